@@ -4,7 +4,7 @@
 include $(src)/kernel/compat/probe.mk
 
 # The core is pure C and knows nothing of the kernel but types, lists and CRC32C.
-core := base/rate format/config format/entry format/lost format/meta format/vmap
+core := base/rate format/config format/entry format/feature format/lost format/meta format/vmap
 core += msg/wire log/log log/recover log/window
 core += $(addprefix raft/,raft raft_election raft_follow raft_lead raft_life raft_member \
 	raft_read raft_recall raft_stuck)

@@ -9,6 +9,7 @@
  *   sector 8       superblock B           (4 KiB, identical copy)
  *   sector 16, 24  vote slots A, B        (512 bytes each, in a 4 KiB block)
  *   sector 32, 40  checkpoint slots A, B  (4 KiB each)
+ *   sector 64, 128 sections A, B          (32 KiB each, with RAFTBLK_FEATURE_SECTIONS)
  *   ring_start     the log ring
  *   vmap_start     the version map, if there is one
  *   data_start     the data area
@@ -39,6 +40,8 @@
 #define RAFTBLK_SUPER_SECTOR(i)	((i) * 8)
 #define RAFTBLK_VOTE_SECTOR(g)	(16 + ((g) & 1) * 8)
 #define RAFTBLK_CKPT_SECTOR(g)	(32 + ((g) & 1) * 8)
+#define RAFTBLK_SECTIONS_BYTES	32768	/* all sections together, at most */
+#define RAFTBLK_SECTIONS_SECTOR(g) (64 + ((g) & 1) * 64)
 #define RAFTBLK_RING_START	2048	/* default: 1 MiB */
 
 #define RAFTBLK_NAME_LEN	32
@@ -46,9 +49,20 @@
 #define RAFTBLK_MAX_MEMBERS	16
 #define RAFTBLK_PATH_LEN	128
 
-/* Features that a reader must know, struct raftblk_disk_super.incompat */
+/* Properties of one disk that a reader must know, struct raftblk_disk_super.incompat */
 #define RAFTBLK_LOG_APART	0x1	/* the ring is on a device of its own, the log device */
 #define RAFTBLK_LOG_DEVICE	0x2	/* this is the log device, not the member's device */
+#define RAFTBLK_CONVERTING	0x4	/* 'raftblk convert' has begun, and has not ended */
+
+/*
+ * Features of a volume.  A member sets a feature's bit in struct raftblk_disk_super.incompat before
+ * it writes anything that needs the feature.
+ */
+#define RAFTBLK_FEATURE_BITS		0xffffffffffffff00ULL
+#define RAFTBLK_FEATURE_SECTIONS	0x100ULL	/* see struct raftblk_disk_section */
+
+/* The number of a release, such as 0.2 */
+#define RAFTBLK_RELEASE(major, minor)	((major) << 16 | (minor))
 
 /**
  * struct raftblk_disk_super - identity and geometry of a member's device
@@ -56,7 +70,9 @@
  * @crc: CRC32C of the 4096 bytes
  * @version: RAFTBLK_FORMAT_VERSION; any other version is refused
  * @compat: features that a reader may ignore
- * @incompat: features that a reader must know: RAFTBLK_LOG_*
+ * @incompat: what a reader must know: RAFTBLK_LOG_*, RAFTBLK_CONVERTING and RAFTBLK_FEATURE_*
+ * @release: the first release that knows all features in @incompat, so that an older one can say
+ *	what to install; 0 if there are none
  * @uuid: UUID of the volume
  * @incarnation: UUID of this member's disk; new at every create or join
  * @key: shared secret of the volume, which authenticates peers
@@ -90,7 +106,8 @@
  *
  * The log device has a copy of its member's superblock, with these exceptions: it has
  * RAFTBLK_LOG_DEVICE, no @key, and its own @incarnation, @home_device, @other and @other_path.
- * Later changes of the member's superblock are not copied to the log device, except for @starts.
+ * Later changes of the member's superblock are not copied to the log device, except for @starts
+ * and new features.
  */
 struct raftblk_disk_super {
 	__le64 magic;
@@ -124,7 +141,8 @@ struct raftblk_disk_super {
 	__u8 other[16];
 	__u8 other_path[RAFTBLK_PATH_LEN];
 	__le64 starts;
-	__u8 reserved[3696];
+	__le32 release;
+	__u8 reserved[3692];
 };
 
 /**
@@ -249,6 +267,25 @@ struct raftblk_disk_lost {
 	__le64 index;
 };
 
+/* Types of sections */
+#define RAFTBLK_SECTION_FEATURES	1	/* __le64: the features that are switched on */
+#define RAFTBLK_SECTION_HASH_KEY	2	/* 2 __le64: key for comparing blocks (SipHash) */
+
+/**
+ * struct raftblk_disk_section - a part of the state that follows from the log
+ * @type: RAFTBLK_SECTION_*
+ * @bytes: length of the content, which follows.  The content is padded with zeros to a multiple of
+ *	8 bytes
+ *
+ * Sections stand one after the other, in ascending order of their types.  The list ends where its
+ * space ends, or with zeros.  Each checkpoint slot has a list, as of its applied_index.  The slot
+ * is valid only if both the checkpoint and the list are whole.
+ */
+struct raftblk_disk_section {
+	__le32 type;
+	__le32 bytes;
+};
+
 #define RAFTBLK_LOST_CHUNKS	60
 #define RAFTBLK_TODO_RANGES	3
 #define RAFTBLK_CHUNK_END	(~0ULL)
@@ -284,6 +321,8 @@ struct raftblk_disk_lost {
  * @lost: lost blocks, in any order; unused places are at the end and all zeros
  * @heard_at: when this member was last known to belong to a majority, in ns since 1970 by the clock
  *	of its machine; 0: unknown.  Only used to help people who have to choose between old disks
+ * @sections_bytes, @sections_crc: length and CRC32C of the list of sections that belongs to this
+ *	slot, at RAFTBLK_SECTIONS_SECTOR(@generation); 0: there is none
  *
  * Some versions do not store @durable_term and @proof_term, nor @durable_term in struct
  * raftblk_disk_vote.  Then the term is 0, although the index that belongs to it is not.  Use the
@@ -327,7 +366,9 @@ struct raftblk_disk_ckpt {
 	__le64 heard_at;
 	__le64 proof_term;
 	__le64 durable_term;
-	__u8 reserved[120];
+	__le32 sections_bytes;
+	__le32 sections_crc;
+	__u8 reserved[112];
 };
 
 #define RAFTBLK_VMAP_VERSIONS	504	/* in a map block */
@@ -362,7 +403,8 @@ struct raftblk_disk_vmap {
 #define RAFTBLK_OP_OWNER	4	/* sector: node id, 0 releases */
 #define RAFTBLK_OP_CONFIG	5	/* payload: struct raftblk_disk_config */
 #define RAFTBLK_OP_RESIZE	6	/* sector: new size of the volume */
-#define RAFTBLK_OP_MAX		6
+#define RAFTBLK_OP_SECTIONS	7	/* sector: all features; payload: sections to set */
+#define RAFTBLK_OP_MAX		7
 
 /**
  * struct raftblk_disk_desc - one entry, in a record and on the wire

@@ -35,6 +35,8 @@ void raftblk_super_encode(const struct raftblk_super *s, void *buf)
 	memcpy(d->other, s->other, sizeof(d->other));
 	memcpy(d->other_path, s->other_path, strnlen(s->other_path, sizeof(d->other_path) - 1));
 	d->starts = cpu_to_le64(s->starts);
+	if (raftblk_super_features(s))
+		d->release = cpu_to_le32(raftblk_features_release(s->incompat));
 	raftblk_addr_encode(&s->listen, &d->listen_family, &d->listen_port, d->listen_addr);
 	d->crc = cpu_to_le32(crc_of(d));
 }

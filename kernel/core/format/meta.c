@@ -18,13 +18,30 @@ bool raftblk_super_is_log_of(const struct raftblk_super *log, const struct raftb
 	       log->starts >= s->starts;
 }
 
+static bool super_is_whole(const struct raftblk_disk_super *d)
+{
+	return le64_to_cpu(d->magic) == RAFTBLK_SUPER_MAGIC && le32_to_cpu(d->crc) == crc_of(d);
+}
+
 int raftblk_super_set(void *buf, u32 field, u64 value)
 {
 	struct raftblk_disk_super *d = buf;
 
-	if (le64_to_cpu(d->magic) != RAFTBLK_SUPER_MAGIC || le32_to_cpu(d->crc) != crc_of(d))
+	if (!super_is_whole(d))
 		return -EBADMSG;
 	*(__le64 *)((u8 *)buf + field) = cpu_to_le64(value);
+	d->crc = cpu_to_le32(crc_of(d));
+	return 0;
+}
+
+int raftblk_super_mark(void *buf, u64 features)
+{
+	struct raftblk_disk_super *d = buf;
+
+	if (!super_is_whole(d))
+		return -EBADMSG;
+	d->incompat |= cpu_to_le64(features);
+	d->release = cpu_to_le32(raftblk_features_release(le64_to_cpu(d->incompat)));
 	d->crc = cpu_to_le32(crc_of(d));
 	return 0;
 }

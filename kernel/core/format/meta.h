@@ -5,6 +5,7 @@
 
 #include "config.h"
 #include "entry.h"
+#include "feature.h"
 #include "lost.h"
 
 #define RAFTBLK_META_SECTORS	48	/* superblocks, votes and checkpoints are below this */
@@ -13,7 +14,7 @@
 #define RAFTBLK_ENTRIES_MAX	(1U << 20)
 #define RAFTBLK_SECTOR_MAX	(1ULL << 54)	/* more than any device has */
 #define RAFTBLK_POS_MAX		(1ULL << 62)	/* maximum ring position; sums do not overflow */
-#define RAFTBLK_INCOMPAT_KNOWN	(RAFTBLK_LOG_APART | RAFTBLK_LOG_DEVICE)
+#define RAFTBLK_INCOMPAT_KNOWN	(RAFTBLK_LOG_APART | RAFTBLK_LOG_DEVICE | RAFTBLK_FEATURES)
 
 /**
  * struct raftblk_home - where a member's disk belongs, see struct raftblk_disk_super
@@ -65,6 +66,12 @@ static inline bool raftblk_super_log_is_apart(const struct raftblk_super *s)
 static inline bool raftblk_super_is_log(const struct raftblk_super *s)
 {
 	return s->incompat & RAFTBLK_LOG_DEVICE;
+}
+
+/* The features that the disk is marked with. */
+static inline u64 raftblk_super_features(const struct raftblk_super *s)
+{
+	return s->incompat & RAFTBLK_FEATURE_BITS;
 }
 
 /* Do the log device @log and the member @s belong together, and is @log not an older copy? */
@@ -156,6 +163,9 @@ void raftblk_ckpt_encode(const struct raftblk_ckpt *c, const u8 *uuid, void *buf
  * without changing anything if the superblock is not valid.
  */
 int raftblk_super_set(void *buf, u32 field, u64 value);
+
+/* Add @features to the superblock @buf.  Return as raftblk_super_set(). */
+int raftblk_super_mark(void *buf, u64 features);
 
 /*
  * Some formats, such as RAID, ZFS and partition tables, have a label at the end of their device.
