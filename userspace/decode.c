@@ -30,12 +30,13 @@ static struct json_object *binary_json(const struct spec_attr *a, const void *da
 	return json_object_new_string(text);
 }
 
+/* Flags without a name come from a newer module and are left out. */
 static struct json_object *flags_json(const struct spec_enum *e, u32 value)
 {
 	struct json_object *list = json_object_new_array();
 
 	for (unsigned int i = 0; i < e->nr; i++) {
-		if (value & (1U << i))
+		if ((value & (1U << i)) && e->names[i])
 			json_object_array_add(list, json_object_new_string(e->names[i]));
 	}
 	return list;
@@ -46,7 +47,7 @@ static struct json_object *number_json(const struct spec_attr *a, u64 value)
 {
 	if (a->values && a->flags)
 		return flags_json(a->values, value);
-	if (a->values && value < a->values->nr)
+	if (a->values && value < a->values->nr && a->values->names[value])
 		return json_object_new_string(a->values->names[value]);
 	return json_object_new_uint64(value);
 }

@@ -3,10 +3,10 @@
 #include "spec_gen.h"
 
 static const char *const spec_role_names[] = {
-	"follower",
-	"precandidate",
-	"candidate",
-	"leader",
+	[0] = "follower",
+	[1] = "precandidate",
+	[2] = "candidate",
+	[3] = "leader",
 };
 
 const struct spec_enum spec_role = {
@@ -15,9 +15,9 @@ const struct spec_enum spec_role = {
 };
 
 static const char *const spec_progress_names[] = {
-	"probe",
-	"stream",
-	"behind",
+	[0] = "probe",
+	[1] = "stream",
+	[2] = "behind",
 };
 
 const struct spec_enum spec_progress = {
@@ -26,11 +26,11 @@ const struct spec_enum spec_progress = {
 };
 
 static const char *const spec_member_flag_names[] = {
-	"old",
-	"new",
-	"promote",
-	"witness",
-	"stays",
+	[0] = "old",
+	[1] = "new",
+	[2] = "promote",
+	[3] = "witness",
+	[4] = "stays",
 };
 
 const struct spec_enum spec_member_flag = {
@@ -39,39 +39,39 @@ const struct spec_enum spec_member_flag = {
 };
 
 static const char *const spec_event_kind_names[] = {
-	"up",
-	"down",
-	"role",
-	"leader",
-	"owner",
-	"fenced",
-	"config",
-	"behind",
-	"fault",
-	"proven",
-	"catchup-begin",
-	"catchup-source",
-	"catchup-end",
-	"removed",
-	"waits-for-data",
-	"read-repaired",
-	"repair-failed",
-	"verify-differs",
-	"verify-end",
-	"mended",
-	"resized",
-	"older-disk",
-	"disk-stuck",
-	"disk-answers",
-	"refused",
-	"blocks-lost",
-	"lost-full",
-	"copy",
-	"superseded",
-	"member-away",
-	"member-back",
-	"majority-lost",
-	"majority-back",
+	[0] = "up",
+	[1] = "down",
+	[2] = "role",
+	[3] = "leader",
+	[4] = "owner",
+	[5] = "fenced",
+	[6] = "config",
+	[7] = "behind",
+	[8] = "fault",
+	[9] = "proven",
+	[10] = "catchup-begin",
+	[11] = "catchup-source",
+	[12] = "catchup-end",
+	[13] = "removed",
+	[14] = "waits-for-data",
+	[15] = "read-repaired",
+	[16] = "repair-failed",
+	[17] = "verify-differs",
+	[18] = "verify-end",
+	[19] = "mended",
+	[20] = "resized",
+	[21] = "older-disk",
+	[22] = "disk-stuck",
+	[23] = "disk-answers",
+	[24] = "refused",
+	[25] = "blocks-lost",
+	[26] = "lost-full",
+	[27] = "copy",
+	[28] = "superseded",
+	[29] = "member-away",
+	[30] = "member-back",
+	[31] = "majority-lost",
+	[32] = "majority-back",
 };
 
 const struct spec_enum spec_event_kind = {

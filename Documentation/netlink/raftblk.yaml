@@ -6,6 +6,9 @@
 #
 #	userspace/gen/specgen		writes them
 #	userspace/gen/specgen --check	fails if they differ from what it says
+#
+# Each attribute, operation and entry has its number in `value`; for flags, that is the number
+# of the bit.  A number that was released never changes, and is never used for something else.
 ---
 name: raftblk
 
@@ -49,15 +52,19 @@ definitions:
     entries:
       -
         name: follower
+        value: 0
         doc: Takes entries from the leader, or waits until a leader is elected.
       -
         name: precandidate
+        value: 1
         doc: Asks the other voters whether they would vote for it.  This does not change the term.
       -
         name: candidate
+        value: 2
         doc: Has begun an election and asks for votes.
       -
         name: leader
+        value: 3
         doc: Decides the order of the entries in the log.
   -
     type: enum
@@ -66,12 +73,15 @@ definitions:
     entries:
       -
         name: probe
+        value: 0
         doc: Looks for the last entry up to which both logs are the same.
       -
         name: stream
+        value: 1
         doc: Sends entries without waiting for answers.
       -
         name: behind
+        value: 2
         doc: Sends none, because its log no longer has the next entry that the member needs.
   -
     type: flags
@@ -82,18 +92,23 @@ definitions:
     entries:
       -
         name: old
+        value: 0
         doc: Votes in the old configuration.
       -
         name: new
+        value: 1
         doc: Votes in the new configuration.
       -
         name: promote
+        value: 2
         doc: A learner that becomes a voter when it has caught up.
       -
         name: witness
+        value: 3
         doc: Has a log, but no data area.
       -
         name: stays
+        value: 4
         doc: Loses its vote in this change, but stays as a learner.
   -
     type: enum
@@ -103,134 +118,167 @@ definitions:
     entries:
       -
         name: up
+        value: 0
         doc: The volume was brought up here.
       -
         name: down
+        value: 1
         doc: The volume was taken down here.
       -
         name: role
+        value: 2
         doc: This member's role changed (role, term).
       -
         name: leader
+        value: 3
         doc: The leader has changed, or is not known (node-id, term).
       -
         name: owner
+        value: 4
         doc: The owner has changed, or there is none (node-id, token).
       -
         name: fenced
+        value: 5
         doc: >-
           The programs that have the device open here have lost the right to write (node-id of the
           new owner).
       -
         name: config
+        value: 6
         doc: The membership changed (index).
       -
         name: behind
+        value: 7
         doc: This member needs entries that the leader's log no longer has.
       -
         name: fault
+        value: 8
         doc: This member has stopped because of an error (error).
       -
         name: proven
+        value: 9
         doc: >-
           This member had lost entries of its log, and has them again.  It can lead and vote without
           restrictions.
       -
         name: catchup-begin
+        value: 10
         doc: >-
           The leader's log no longer has all entries that this member needs.  So this member begins
           to copy the changed data from other members.  Its own log was emptied, and now begins
           after an entry that the leader has named (index of that entry).
       -
         name: catchup-source
+        value: 11
         doc: This member is catching up, and now copies data from another member (node-id).
       -
         name: catchup-end
+        value: 12
         doc: This member has caught up (index of the last entry that is in its data area).
       -
         name: removed
+        value: 13
         doc: >-
           This member was removed from the volume (index of the last configuration that it knows).
       -
         name: waits-for-data
+        value: 14
         doc: >-
           The leader (node-id) is a witness, and its log no longer has all entries that the running
           members need.  I/O waits until another member with data is up.
       -
         name: read-repaired
+        value: 15
         doc: >-
           Blocks that could not be read were rewritten with another member's data (offset, bytes).
       -
         name: repair-failed
+        value: 16
         doc: Blocks that the disk cannot read could not be repaired (offset, bytes).
       -
         name: verify-differs
+        value: 17
         doc: >-
           On the leader: the data of a member (node-id) differs from that of the majority (offset,
           bytes).  node-id 0: no majority has the same data.
       -
         name: verify-end
+        value: 18
         doc: >-
           On the leader: all members were compared (error, differ, mended).
       -
         name: mended
+        value: 19
         doc: Blocks here differed from the majority and were rewritten (offset, bytes).
       -
         name: resized
+        value: 20
         doc: The volume and its block device here have a new size (size).
       -
         name: older-disk
+        value: 21
         doc: >-
           This member runs on an older copy of its disk.  Another member (node-id) remembers more
           than the disk has: the term that this member had reached (term), and the last entry that
           it had acknowledged (index; 0: not known).
       -
         name: disk-stuck
+        value: 22
         doc: >-
           This member's lower device has not answered for some time (milliseconds).  Meanwhile
           another member leads, if one can.
       -
         name: disk-answers
+        value: 23
         doc: The lower device answers again (milliseconds that it took).
       -
         name: refused
+        value: 24
         doc: >-
           Another member (node-id) sent a message that cannot be true, and it was ignored
           (reason).
       -
         name: blocks-lost
+        value: 25
         doc: >-
           Blocks are lost (offset, bytes).  Without node-id: the disk cannot read them, and no other
           member has them.  With node-id: they are lost on that member, from which this one copies
           data to catch up.
       -
         name: lost-full
+        value: 26
         doc: >-
           More blocks are lost than this member can list.  Members that need those blocks cannot
           finish catching up.
       -
         name: copy
+        value: 27
         doc: >-
           Another member (node-id) runs on two machines.  Only the machine where it was started later
           is accepted.  The command get shows the addresses of both.
       -
         name: superseded
+        value: 28
         doc: >-
           This member was started on another machine, later than here.  So it no longer takes part
           on this machine.
       -
         name: member-away
+        value: 29
         doc: Another member (node-id) does not answer (for how many milliseconds).
       -
         name: member-back
+        value: 30
         doc: >-
           Another member (node-id) that did not answer has answered again for some seconds
           (milliseconds that it was away).
       -
         name: majority-lost
+        value: 31
         doc: No majority answers, so I/O waits (for how many milliseconds).
       -
         name: majority-back
+        value: 32
         doc: A majority answers again (milliseconds without one).
 
 attribute-sets:
@@ -240,29 +288,35 @@ attribute-sets:
     attributes:
       -
         name: pad
+        value: 1
         type: pad
       -
         name: path
+        value: 2
         type: string
         doc: Path of the lower device.
         checks:
           max-len: 4095
       -
         name: name
+        value: 3
         type: string
         doc: Name of the volume.
         checks:
           max-len: 31
       -
         name: minor
+        value: 4
         type: u32
         doc: Minor number N of the block device /dev/raftblkN.
       -
         name: force
+        value: 5
         type: flag
         doc: Take the volume down even if the device is open.  Waiting requests end with an error.
       -
         name: uuid
+        value: 6
         type: binary
         doc: The volume's UUID.
         display-hint: uuid
@@ -270,6 +324,7 @@ attribute-sets:
           exact-len: 16
       -
         name: key
+        value: 7
         type: binary
         doc: The secret that proves that somebody is a member.
         display-hint: hex
@@ -277,11 +332,13 @@ attribute-sets:
           exact-len: 32
       -
         name: io-timeout
+        value: 8
         type: u32
         doc: >-
           Requests fail after waiting this long for a majority.  0: they wait forever.
       -
         name: quorum-reads
+        value: 9
         type: u8
         doc: >-
           1: confirm every read with a majority.  0: use the leader's lease.
@@ -289,41 +346,51 @@ attribute-sets:
           max: 1
       -
         name: size
+        value: 10
         type: u64
         doc: Size of the volume.
       -
         name: block-size
+        value: 11
         type: u32
         doc: Logical block size.
       -
         name: node-id
+        value: 12
         type: u32
         doc: Node id of this member.
       -
         name: role
+        value: 13
         type: u32
         enum: role
       -
         name: term
+        value: 14
         type: u64
       -
         name: leader
+        value: 15
         type: u32
         doc: Node id of the leader, 0 if not known.
       -
         name: owner
+        value: 16
         type: u32
         doc: Node id of the owner, 0 for none.
       -
         name: owner-token
+        value: 17
         type: u64
         doc: Index of the entry that says who the owner is.
       -
         name: openers
+        value: 18
         type: u32
         doc: How often the device is open for writing here.
       -
         name: fenced
+        value: 19
         type: u8
         doc: >-
           1 if the programs that have the device open here have lost the right to write.  They
@@ -332,6 +399,7 @@ attribute-sets:
           max: 1
       -
         name: quorum
+        value: 20
         type: u8
         doc: >-
           On the leader: 1 if a majority answers.  On others: 1 if they know a leader.
@@ -339,38 +407,47 @@ attribute-sets:
           max: 1
       -
         name: commit
+        value: 21
         type: u64
         doc: Highest index that is known to be durable on a majority.
       -
         name: applied
+        value: 22
         type: u64
         doc: Every entry up to here is in the data area.
       -
         name: first
+        value: 23
         type: u64
         doc: Lowest index in the log.
       -
         name: last
+        value: 24
         type: u64
         doc: Highest index in the log.
       -
         name: durable
+        value: 25
         type: u64
         doc: Highest index on this member's stable storage.
       -
         name: checkpoint
+        value: 26
         type: u64
         doc: Index of the durable checkpoint.
       -
         name: log-size
+        value: 27
         type: u64
         doc: Size of the ring.
       -
         name: log-usage
+        value: 28
         type: u32
         doc: Percentage of the log that cannot be reused before the next checkpoint.
       -
         name: proof
+        value: 29
         type: u64
         doc: >-
           0, or this member has lost entries up to here that it may have acknowledged.  Until it
@@ -379,42 +456,50 @@ attribute-sets:
           older copy, and nobody knows how much is missing.
       -
         name: fault
+        value: 30
         type: s32
         doc: Why this member has stopped, as a negative errno.
       -
         name: behind
+        value: 31
         type: u8
         doc: 1 if this member needs entries that the leader's log no longer has.
         checks:
           max: 1
       -
         name: config-index
+        value: 32
         type: u64
         doc: Index of the entry that set the membership.
       -
         name: stats
+        value: 33
         type: nest
         nested-attributes: stats
         doc: Counters since the volume came up here.
       -
         name: member
+        value: 34
         type: nest
         nested-attributes: member
         multi-attr: true
         doc: One for each member.
       -
         name: extent-size
+        value: 35
         type: u32
         doc: >-
           Size of the extents of the version map.  0 if there is no map: then this member cannot
           catch up if the leader's log no longer has what it needs.
       -
         name: catchup
+        value: 36
         type: nest
         nested-attributes: catchup
         doc: Present only while this member catches up by extents.
       -
         name: rate-min
+        value: 37
         type: u64
         doc: >-
           Bytes per second that are read for members that catch up, even if users' I/O has to
@@ -423,17 +508,20 @@ attribute-sets:
           min: 1
       -
         name: rate-max
+        value: 38
         type: u64
         doc: >-
           Most bytes per second that are read for members that catch up.  0: no limit.
       -
         name: removed
+        value: 39
         type: u8
         doc: 1 if this member was removed from the volume and no longer takes part.
         checks:
           max: 1
       -
         name: waits-for-data
+        value: 40
         type: u8
         doc: >-
           1 if I/O waits for another member with data, because a witness leads that no longer has
@@ -442,27 +530,32 @@ attribute-sets:
           max: 1
       -
         name: repair
+        value: 41
         type: flag
         doc: >-
           Repair blocks that differ from the majority, if there are only a few and none on the
           leader.
       -
         name: stop
+        value: 42
         type: flag
         doc: Stop comparing.
       -
         name: verify
+        value: 43
         type: nest
         nested-attributes: verify
         doc: Present only if this member has compared all members since it came up.
       -
         name: device-number
+        value: 44
         type: u32
         doc: >-
           Device number of the lower device: the lower 32 bits of st_rdev.  (The path is only
           shown to people.)
       -
         name: as-of
+        value: 45
         type: u64
         doc: >-
           Time of this state in ns of CLOCK_BOOTTIME.  A request never waits for a newer state.
@@ -470,10 +563,12 @@ attribute-sets:
           hangs.
       -
         name: disk-silent
+        value: 46
         type: u32
         doc: For how many milliseconds the lower device has not answered although it has work.
       -
         name: rewrite
+        value: 47
         type: u32
         doc: >-
           Compare only the member with this node id with the leader, and rewrite what differs
@@ -482,17 +577,20 @@ attribute-sets:
           min: 1
       -
         name: thin
+        value: 48
         type: flag
         doc: >-
           The lower device is thin: blocks that were discarded or never written read as zeros.
       -
         name: lost-blocks
+        value: 49
         type: u64
         doc: >-
           Number of 4 KiB blocks that this member has lost.  If no other member has such a block,
           reading it fails until all of it is written again.
       -
         name: elsewhere
+        value: 50
         type: nest
         nested-attributes: address
         doc: >-
@@ -500,36 +598,43 @@ attribute-sets:
           that machine.  The member no longer takes part on this one.
       -
         name: write-latency
+        value: 51
         type: nest
         nested-attributes: latency
         doc: How long writes took, from their arrival on this machine until a majority had them.
       -
         name: log-latency
+        value: 52
         type: nest
         nested-attributes: latency
         doc: How long this machine's disk took to store each record of the log.
       -
         name: log-path
+        value: 53
         type: string
         doc: Path of the log device.  Only if the log is on a device of its own.
         checks:
           max-len: 255
       -
         name: log-device-number
+        value: 54
         type: u32
         doc: Device number of the log device, like device-number.
       -
         name: log-silent
+        value: 55
         type: u32
         doc: Like disk-silent, for the log device.
       -
         name: log-failed
+        value: 56
         type: u8
         doc: 1 if the error in fault came from the log device.
         checks:
           max: 1
       -
         name: leads-until
+        value: 57
         type: u64
         doc: >-
           0 if this member does not lead.  Otherwise a time in ns of CLOCK_BOOTTIME.  Another leader
@@ -543,53 +648,64 @@ attribute-sets:
     attributes:
       -
         name: pad
+        value: 1
         type: pad
       -
         name: running
+        value: 2
         type: u8
         doc: 1 while members are being compared.
         checks:
           max: 1
       -
         name: status
+        value: 3
         type: s32
         doc: >-
           Result: 0 if everything was compared, -ECANCELED if it was stopped, -EREMOTE if another
           member leads now.
       -
         name: done
+        value: 4
         type: u64
         doc: Bytes of the volume that were compared.
       -
         name: total
+        value: 5
         type: u64
         doc: Bytes of the volume.
       -
         name: differ
+        value: 6
         type: u64
         doc: Number of 4 KiB blocks in which a member differs from the others.
       -
         name: mended
+        value: 7
         type: u64
         doc: How many of them were repaired.
       -
         name: skipped
+        value: 8
         type: u64
         doc: >-
           Bytes that could not be compared, because they were written all the time or could not be
           read.
       -
         name: in-part
+        value: 9
         type: u64
         doc: Bytes that were compared without a member, because it could not be reached.
       -
         name: finding
+        value: 10
         type: nest
         multi-attr: true
         nested-attributes: finding
         doc: The first 64 ranges that differ.
       -
         name: ended
+        value: 11
         type: u64
         doc: How long ago it ended, in milliseconds; only if it is not running.
   -
@@ -598,20 +714,25 @@ attribute-sets:
     attributes:
       -
         name: pad
+        value: 1
         type: pad
       -
         name: node-id
+        value: 2
         type: u32
         doc: Node id of that member; 0 if no majority agrees.
       -
         name: offset
+        value: 3
         type: u64
         doc: Start of the range in the volume.
       -
         name: bytes
+        value: 4
         type: u64
       -
         name: mended
+        value: 5
         type: u8
         doc: 1 if it was repaired.
         checks:
@@ -622,35 +743,42 @@ attribute-sets:
     attributes:
       -
         name: pad
+        value: 1
         type: pad
       -
         name: source
+        value: 2
         type: u32
         doc: Node id of the member that it fetches from, 0 if there is none yet.
       -
         name: done
+        value: 3
         type: u64
         doc: >-
           Bytes of the volume that were compared and, if they differed, copied since the catch-up
           began or the member came up.
       -
         name: total
+        value: 4
         type: u64
         doc: >-
           Value that done will have in the end, 0 if that is not known yet.  After that, entries
           of the log follow.
       -
         name: received
+        value: 5
         type: u64
         doc: Bytes of data received.  Blocks that do not differ are not sent.
       -
         name: rate
+        value: 6
         type: u64
         doc: >-
           Bytes per second by which done has grown in the last seconds; absent in the first
           second.
       -
         name: left-ms
+        value: 7
         type: u64
         doc: Remaining time at that rate, in ms; absent if it is not known.
   -
@@ -659,6 +787,7 @@ attribute-sets:
     attributes:
       -
         name: ip
+        value: 1
         type: binary
         doc: 4 bytes of IPv4 or 16 of IPv6, network byte order.
         display-hint: ipv6
@@ -667,6 +796,7 @@ attribute-sets:
           max-len: 16
       -
         name: port
+        value: 2
         type: u16
         doc: TCP port, host byte order.
         checks:
@@ -677,20 +807,25 @@ attribute-sets:
     attributes:
       -
         name: pad
+        value: 1
         type: pad
       -
         name: id
+        value: 2
         type: u32
       -
         name: flags
+        value: 3
         type: u32
         enum: member-flag
       -
         name: address
+        value: 4
         type: nest
         nested-attributes: address
       -
         name: incarnation
+        value: 5
         type: binary
         doc: UUID of the member's disk.
         display-hint: uuid
@@ -698,66 +833,81 @@ attribute-sets:
           exact-len: 16
       -
         name: self
+        value: 6
         type: u8
         doc: 1 for the member that answers.
         checks:
           max: 1
       -
         name: progress
+        value: 7
         type: u32
         enum: progress
         doc: Leader only.
       -
         name: match
+        value: 8
         type: u64
         doc: >-
           Leader only: highest index that is known to be durable there and equal to the leader's
           log.
       -
         name: lag
+        value: 9
         type: u64
         doc: >-
           Number of entries that it has not acknowledged yet, as the leader has told.  Absent, like
           lag-bytes and lag-time, for a member that catches up by extents.
       -
         name: lag-bytes
+        value: 10
         type: u64
         doc: Payload of those entries; only the leader knows it.
       -
         name: heard
+        value: 11
         type: u64
         doc: Milliseconds since the last message of this term from it.
       -
         name: connected-control
+        value: 12
         type: u8
         checks:
           max: 1
       -
         name: connected-data
+        value: 13
         type: u8
         checks:
           max: 1
       -
         name: tx-bytes
+        value: 14
         type: u64
       -
         name: rx-bytes
+        value: 15
         type: u64
       -
         name: tx-messages
+        value: 16
         type: u64
       -
         name: rx-messages
+        value: 17
         type: u64
       -
         name: reconnects
+        value: 18
         type: u64
       -
         name: last-error
+        value: 19
         type: s32
         doc: Why the last attempt to connect failed, as a negative errno.
       -
         name: incomplete
+        value: 20
         type: u8
         doc: >-
           1 if it is catching up by extents, so its acknowledgements do not count.
@@ -765,15 +915,18 @@ attribute-sets:
           max: 1
       -
         name: replaces
+        value: 21
         type: u32
         doc: Node id of the member that it will replace when it has caught up.
       -
         name: lag-time
+        value: 22
         type: u64
         doc: >-
           Age in ms of the oldest entry that it has not acknowledged yet.
       -
         name: runs-at
+        value: 23
         type: nest
         nested-attributes: address
         doc: >-
@@ -781,6 +934,7 @@ attribute-sets:
           that is not its address.
       -
         name: copy-at
+        value: 24
         type: nest
         nested-attributes: address
         doc: >-
@@ -788,10 +942,12 @@ attribute-sets:
           It is not accepted.
       -
         name: away
+        value: 25
         type: u64
         doc: Only if it does not answer; for how long, in ms.
       -
         name: catchup
+        value: 26
         type: nest
         nested-attributes: catchup
         doc: Only while it is catching up, as far as it has told the leader.
@@ -801,90 +957,114 @@ attribute-sets:
     attributes:
       -
         name: pad
+        value: 1
         type: pad
       -
         name: reads
+        value: 2
         type: u64
       -
         name: read-bytes
+        value: 3
         type: u64
       -
         name: writes
+        value: 4
         type: u64
       -
         name: write-bytes
+        value: 5
         type: u64
       -
         name: discards
+        value: 6
         type: u64
       -
         name: discard-bytes
+        value: 7
         type: u64
       -
         name: errors
+        value: 8
         type: u64
         doc: Requests that ended with an error.
       -
         name: log-writes
+        value: 9
         type: u64
         doc: Records written to the ring.
       -
         name: log-write-bytes
+        value: 10
         type: u64
       -
         name: log-reads
+        value: 11
         type: u64
         doc: Payloads read back from the ring.
       -
         name: log-read-bytes
+        value: 12
         type: u64
       -
         name: applies
+        value: 13
         type: u64
         doc: Entries applied to the data area.
       -
         name: apply-bytes
+        value: 14
         type: u64
       -
         name: flushes
+        value: 15
         type: u64
         doc: Flushes of the data area.
       -
         name: votes
+        value: 16
         type: u64
         doc: Writes to a vote slot.
       -
         name: checkpoints
+        value: 17
         type: u64
         doc: Writes to a checkpoint slot.
       -
         name: rounds
+        value: 18
         type: u64
         doc: Rounds of the volume's worker.
       -
         name: fetches
+        value: 19
         type: u64
         doc: Chunks received from other members and written, to catch up.
       -
         name: fetch-bytes
+        value: 20
         type: u64
         doc: Bytes of data received for that.
       -
         name: serves
+        value: 21
         type: u64
         doc: Chunks read and compared for other members that catch up.
       -
         name: serve-bytes
+        value: 22
         type: u64
         doc: Bytes of data sent to them.
       -
         name: repaired
+        value: 23
         type: u64
         doc: >-
           Number of 4 KiB blocks that could not be read and were rewritten with another member's
           data.
       -
         name: repair-failed
+        value: 24
         type: u64
         doc: Number of 4 KiB blocks that could not be read or repaired.
   -
@@ -895,67 +1075,88 @@ attribute-sets:
     attributes:
       -
         name: pad
+        value: 1
         type: pad
       -
         name: sum-us
+        value: 2
         type: u64
         doc: Time of all of them together, in µs.
       -
         name: le-64
+        value: 3
         type: u64
       -
         name: le-128
+        value: 4
         type: u64
       -
         name: le-256
+        value: 5
         type: u64
       -
         name: le-512
+        value: 6
         type: u64
       -
         name: le-1024
+        value: 7
         type: u64
       -
         name: le-2048
+        value: 8
         type: u64
       -
         name: le-4096
+        value: 9
         type: u64
       -
         name: le-8192
+        value: 10
         type: u64
       -
         name: le-16384
+        value: 11
         type: u64
       -
         name: le-32768
+        value: 12
         type: u64
       -
         name: le-65536
+        value: 13
         type: u64
       -
         name: le-131072
+        value: 14
         type: u64
       -
         name: le-262144
+        value: 15
         type: u64
       -
         name: le-524288
+        value: 16
         type: u64
       -
         name: le-1048576
+        value: 17
         type: u64
       -
         name: le-2097152
+        value: 18
         type: u64
       -
         name: le-4194304
+        value: 19
         type: u64
       -
         name: le-8388608
+        value: 20
         type: u64
       -
         name: more
+        value: 21
         type: u64
   -
     name: event
@@ -963,62 +1164,79 @@ attribute-sets:
     attributes:
       -
         name: pad
+        value: 1
         type: pad
       -
         name: type
+        value: 2
         type: u32
         enum: event-kind
       -
         name: name
+        value: 3
         type: string
         doc: Name of the volume.
       -
         name: minor
+        value: 4
         type: u32
         doc: Minor number of its block device.
       -
         name: node-id
+        value: 5
         type: u32
       -
         name: role
+        value: 6
         type: u32
         enum: role
       -
         name: term
+        value: 7
         type: u64
       -
         name: token
+        value: 8
         type: u64
       -
         name: index
+        value: 9
         type: u64
       -
         name: error
+        value: 10
         type: s32
       -
         name: offset
+        value: 11
         type: u64
         doc: Position in the volume, in bytes.
       -
         name: bytes
+        value: 12
         type: u64
       -
         name: differ
+        value: 13
         type: u64
         doc: Number of 4 KiB blocks that differed.
       -
         name: mended
+        value: 14
         type: u64
         doc: How many of them were repaired.
       -
         name: size
+        value: 15
         type: u64
         doc: Size of the volume.
       -
         name: milliseconds
+        value: 16
         type: u64
       -
         name: reason
+        value: 17
         type: string
 
 operations:
@@ -1026,6 +1244,7 @@ operations:
   list:
     -
       name: up
+      value: 1
       doc: >-
         Bring up the member that is on the given device.  If its log is on another device, that one
         has to be named as well.
@@ -1038,6 +1257,7 @@ operations:
           attributes: [name, minor]
     -
       name: down
+      value: 2
       doc: >-
         Take a volume down on this machine, and release its lower device.  If the device does not
         answer, the acknowledgement says so, and the device is released when it answers again.
@@ -1048,6 +1268,7 @@ operations:
           attributes: [name, minor, force]
     -
       name: get
+      value: 3
       doc: Show the state of one volume, or of all, without the key.
       attribute-set: volume
       do:
@@ -1108,6 +1329,7 @@ operations:
         reply: *volume-state
     -
       name: token
+      value: 4
       doc: Show the volume's key, which another machine needs to join.
       attribute-set: volume
       flags: [admin-perm]
@@ -1117,6 +1339,7 @@ operations:
           attributes: [name, uuid, key]
     -
       name: set
+      value: 5
       doc: Change settings of a volume, only on this member and until the volume is taken down.
       attribute-set: volume
       flags: [admin-perm]
@@ -1125,6 +1348,7 @@ operations:
           attributes: [name, minor, io-timeout, quorum-reads, rate-min, rate-max]
     -
       name: verify
+      value: 6
       doc: >-
         On the leader: begin or stop comparing the data of all members.  The command returns at
         once; the command get shows the progress.
@@ -1135,6 +1359,7 @@ operations:
           attributes: [name, minor, repair, rewrite, stop]
     -
       name: event
+      value: 7
       doc: Something happened to a volume.
       attribute-set: event
       mcgrp: events

@@ -33,14 +33,44 @@ planted()	# planted NAME PATTERN SED FILE
 planted "a command without its privilege is found" netlink_gen.c \
 	'0,/GENL_ADMIN_PERM/s//0/' kernel/linux/control/netlink_gen.c
 planted "a changed attribute number is found" uapi/raftblk.h \
-	'/RAFTBLK_A_VOLUME_PATH,/d' kernel/uapi/raftblk.h
+	'/RAFTBLK_A_VOLUME_PATH = /d' kernel/uapi/raftblk.h
 planted "a changed length in the specification is found" netlink_gen.c \
 	's/max-len: 31/max-len: 30/' Documentation/netlink/raftblk.yaml
 planted "a rule the generator does not know is refused" 'unknown key' \
 	's/exact-len: 32/exact-lenght: 32/' Documentation/netlink/raftblk.yaml
 planted "a file that is missing is found" spec_gen.c \
 	'd' userspace/spec_gen.c
+for item in 'attribute volume.block-size' 'operation get' 'entry role.candidate'; do
+	line="/name: ${item##*[ .]}\$/"
+	planted "$item without a number is refused" "$item: no value" \
+		"$line{n;d}" Documentation/netlink/raftblk.yaml
+	planted "$item with the number of another is refused" "$item: value 1 is taken" \
+		"$line{n;s/value: .*/value: 1/}" Documentation/netlink/raftblk.yaml
+done
+planted "a flag beyond 32 bits is refused" 'not a number from 0 to 31' \
+	'/name: stays$/{n;s/value: .*/value: 32/}' Documentation/netlink/raftblk.yaml
 
+reversed()
+{
+	copy
+	python3 - "$TMP/copy/Documentation/netlink/raftblk.yaml" <<'PY' || return
+import sys, yaml
+spec = yaml.safe_load(open(sys.argv[1]))
+for items in [spec["operations"]["list"], *(s["attributes"] for s in spec["attribute-sets"]),
+              *(d.get("entries", []) for d in spec["definitions"])]:
+    items.reverse()
+with open(sys.argv[1], "w") as f:
+    yaml.safe_dump(spec, f)
+PY
+	"$TMP/copy/userspace/gen/specgen" --check
+}
+check "the order in the specification changes no number" reversed
+
+check "the schema allows fields to be added" \
+	test "$(grep -c additionalProperties "$TOP/userspace/status.schema.json")" = 0
+refused "but the tests notice a field that it does not name" 1 'new is not in the schema' \
+	"$TOP/tests/tool/check-json" "$TOP/userspace/status.schema.json" \
+	<(echo '{"volumes": [], "new": 1}')
 check "the schema is JSON" python3 -m json.tool "$TOP/userspace/status.schema.json" /dev/null
 documented()
 {
@@ -50,8 +80,9 @@ top = sys.argv[1]
 schema = json.load(open(f"{top}/userspace/status.schema.json"))
 text = open(f"{top}/Documentation/status-json.md").read()
 words = set(re.findall(r"`([a-z_]+)`", text))
-missing = [f"{name}.{key}" for name in ("volume", "catchup", "member", "address")
-           for key in schema["$defs"][name]["properties"] if key not in words]
+counters = ("stats", "latency")     # described as a whole
+missing = [f"{name}.{key}" for name, part in schema["$defs"].items()
+           for key in part["properties"] if key not in words and name not in counters]
 sys.exit(f"not in status-json.md: {missing}" if missing else 0)
 PY
 }
