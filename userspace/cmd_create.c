@@ -11,6 +11,7 @@
 #include "../kernel/core/format/vmap.h"
 #include "address.h"
 #include "ask.h"
+#include "first.h"
 #include "format.h"
 #include "home.h"
 #include "member.h"
@@ -116,6 +117,10 @@ static int open_disks(struct device *dev, const struct args *a)
 
 	if (!ret && log)
 		ret = device_open_log(dev, log, true);
+	if (!ret)
+		ret = first_refuse(dev);
+	if (!ret && log)
+		ret = first_refuse(dev->log);
 	if (!ret && !a->opt[OPT_FORCE])
 		ret = device_check_blank(dev, true);
 	if (!ret && !a->opt[OPT_FORCE] && log)

@@ -8,6 +8,7 @@
 
 #include "device.h"
 #include "dump.h"
+#include "first.h"
 #include "fstab.h"
 #include "format.h"
 #include "home.h"
@@ -23,6 +24,7 @@ int run_dump(const struct args *a)
 
 	if (ret)
 		return ret;
+	first_refuse(&dev);	/* only to say so: such a device is read right, and is not damaged */
 	no_log = home_open_log(&dev, false);	/* then show the rest */
 	ret = dump_device(&dev, a->opt[OPT_RECORDS], a->opt[OPT_MAP], &j);
 	ret = ret ? ret : no_log;
@@ -55,7 +57,9 @@ int run_wipe(const struct args *a)
 	else if (err && err != -EBADMSG && err != -EOPNOTSUPP)
 		ret = fail(EXIT_ERROR, "%s: cannot be read: %s; check the disk, dmesg may say more",
 			   dev.path, strerror(-err));
-	else if (!a->opt[OPT_YES])
+	else
+		ret = first_refuse(&dev);
+	if (!ret && !a->opt[OPT_YES])
 		ret = device_confirm_loss(&dev);
 	if (!ret) {
 		if (!err)
@@ -91,6 +95,9 @@ int run_probe(const struct args *a)
 		       raftblk_super_is_log(&s) ? "log" : "member", format_uuid(s.uuid, uuid));
 		printf("ID_FS_UUID_SUB=%s\nRAFTBLK_NAME=%s\nRAFTBLK_NODE=%u\n",
 		       format_uuid(s.incarnation, uuid), s.name, s.node_id);
+		/* It is a member all the same, and its unit tells the journal what to do. */
+		if (first_refuse(&dev))
+			puts("RAFTBLK_NEEDS_CONVERT=1");
 		ret = EXIT_OK;
 	}
 	device_close(&dev);

@@ -17,6 +17,7 @@
 #include "address.h"
 #include "ask.h"
 #include "dump.h"
+#include "first.h"
 #include "format.h"
 #include "home.h"
 #include "member.h"
@@ -88,7 +89,7 @@ static int check_new_log(const struct device *log, const struct raftblk_super *s
 	if (!err && raftblk_super_is_log(&old) && memcmp(old.uuid, s->uuid, sizeof(old.uuid)) &&
 	    !memcmp(old.other, s->incarnation, sizeof(old.other)))
 		return EXIT_OK;
-	return device_check_blank(log, false);
+	return first_refuse(log) ?: device_check_blank(log, false);
 }
 
 /* The log device is lost.  What was only there is lost, too, but the data area is not. */
@@ -133,7 +134,7 @@ static int read_disk(struct device *dev, bool write, struct find *f)
 		return fail(EXIT_ERROR, "%s: %s%s", dev->path, err == -ENODATA ?
 			    "this is not a member of a raftblk volume" : why,
 			    err == -EBADMSG ? ". Use the disk of another member, or a backup" : "");
-	ret = home_refuse_log(dev->path, &f->super);
+	ret = first_refuse(dev) ?: home_refuse_log(dev->path, &f->super);
 	if (!ret)
 		ret = open_log(dev, write, f);
 	if (!ret)

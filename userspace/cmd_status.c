@@ -6,6 +6,7 @@
 #include <time.h>
 #include <unistd.h>
 
+#include "first.h"
 #include "home.h"
 #include "metrics.h"
 #include "nl.h"
@@ -26,11 +27,14 @@ static int show_down(struct json_object *volumes)
 {
 	struct copy found[COPIES_MAX];
 	int nr = home_find(found, true), ret = EXIT_OK;
+	char text[FIRST_TEXT];
 
 	for (int i = 0; i < nr; i++) {
 		if (found[i].replaced || has_volume(volumes, found[i].uuid))
 			continue;
-		if (found[i].elsewhere)
+		if (found[i].first)
+			puts(first_explain(found[i].path, found[i].name, found[i].node, text));
+		else if (found[i].elsewhere)
 			home_show_other(&found[i]);
 		else
 			printf("%s has a member of volume '%s' that is not up; 'raftblk up %s' brings it up, "
@@ -42,19 +46,21 @@ static int show_down(struct json_object *volumes)
 
 int run_status(const struct args *a)
 {
+	const char *name = a->nr_pos ? a->pos[0] : NULL;
 	struct json_object *volumes = NULL;
 	struct nl nl;
 	int ret = nl_open(&nl, false);
 
-	if (ret)
-		return ret;
-	ret = nl_show(&nl, a->nr_pos ? a->pos[0] : NULL, &volumes);
-	if (!ret && a->opt[OPT_JSON]) {
+	if (!ret)
+		ret = nl_show(&nl, name, &volumes);
+	if (ret) {
+		first_tell(name);
+	} else if (a->opt[OPT_JSON]) {
 		volumes = status_json(volumes);
 		j_print(volumes);
-	} else if (!ret && a->opt[OPT_SETTINGS]) {
+	} else if (a->opt[OPT_SETTINGS]) {
 		status_show_settings(volumes);
-	} else if (!ret) {
+	} else {
 		int down = EXIT_OK;
 
 		ret = status_show(volumes);

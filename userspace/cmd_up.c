@@ -12,6 +12,7 @@
 #include "busy.h"
 #include "device.h"
 #include "dump.h"
+#include "first.h"
 #include "format.h"
 #include "home.h"
 #include "member.h"
@@ -205,7 +206,7 @@ static int bring_up_locked(struct nl *nl, const char *path, const struct args *a
 
 	if (!a->opt[OPT_ADDR] && is_up(nl, path))
 		return EXIT_OK;
-	ret = home_check(path, a->opt[OPT_FORCE]);
+	ret = first_refuse_path(path) ?: home_check(path, a->opt[OPT_FORCE]);
 	if (!ret && a->opt[OPT_ADDR])
 		ret = move_member(path, a->opt[OPT_ADDR]);
 	if (ret)
@@ -308,6 +309,10 @@ int run_up(const struct args *a)
 	if (!which && (a->opt[OPT_ADDR] || a->opt[OPT_FORCE]))
 		return fail(EXIT_USAGE, "with --addr or --force, name the volume or the device");
 	ret = nl_open(&nl, false);
+	if (ret && which && is_device(which))
+		first_refuse_path(which);
+	else if (ret)
+		first_tell(which);
 	if (ret)
 		return ret;
 	if (which && is_device(which))

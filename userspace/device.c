@@ -14,6 +14,7 @@
 
 #include "busy.h"
 #include "device.h"
+#include "first.h"
 #include "tool.h"
 
 #define ZERO_CHUNK	(64ULL << 20)
@@ -258,7 +259,7 @@ int device_super(const struct device *dev, struct raftblk_super *s, int *copy,
 
 		copy_why = CANNOT_READ;
 		if (!err)
-			err = raftblk_super_decode(&one, buf, &copy_why);
+			err = first_super_decode(&one, buf, &copy_why);
 		if (i && super_rank(err) >= super_rank(best))
 			continue;
 		best = err;

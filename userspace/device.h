@@ -79,7 +79,7 @@ int device_zero(const struct device *dev, u64 offset, u64 len, const char *what)
  *
  * Copy B counts only if A is damaged, as for the module.
  *
- * Return: as raftblk_super_decode(), or -errno of the read.  If both copies are bad, the better
+ * Return: as first_super_decode(), or -errno of the read.  If both copies are bad, the better
  * result counts.
  */
 int device_super(const struct device *dev, struct raftblk_super *s, int *copy,

@@ -6,6 +6,7 @@
 
 #include "address.h"
 #include "dump.h"
+#include "first.h"
 #include "nl.h"
 #include "tool.h"
 
@@ -114,6 +115,9 @@ static void add_catchup(struct json_object *ckpt, const struct raftblk_ckpt *c)
 	struct json_object *j = json_object_new_object();
 	struct json_object *todo = json_object_new_array();
 
+	/* The first range, under the names that it had when there was only one */
+	add_u64(j, "base_index", c->todo[0].above);
+	add_u64(j, "cursor", c->todo[0].from);
 	add_u64(j, "boundary_index", c->boundary.index);
 	add_u64(j, "boundary_term", c->boundary.term);
 	add_u64(j, "tag_index", c->tag_index);
@@ -207,8 +211,8 @@ static bool dump_votes(const struct device *dev, const u8 *uuid, struct json_obj
 }
 
 /* Dump both checkpoint slots.  Return true if one is valid, and put the newest into @newest. */
-static bool dump_ckpts(const struct device *dev, const u8 *uuid, struct json_object *top,
-		       struct raftblk_ckpt *newest)
+static bool dump_ckpts(const struct device *dev, const struct raftblk_super *s,
+		       struct json_object *top, struct raftblk_ckpt *newest)
 {
 	struct json_object *list = json_object_new_array();
 	struct raftblk_ckpt c;
@@ -219,7 +223,7 @@ static bool dump_ckpts(const struct device *dev, const u8 *uuid, struct json_obj
 		struct json_object *j = NULL;
 
 		if (!device_read(dev, RAFTBLK_CKPT_SECTOR(g) * 512, buf, sizeof(buf)) &&
-		    !raftblk_ckpt_decode(&c, uuid, buf)) {
+		    !first_ckpt_decode(&c, s, buf)) {
 			j = ckpt_json(&c);
 			if (!good || c.generation > newest->generation)
 				*newest = c;
@@ -247,7 +251,7 @@ static bool dump_copies(const struct device *dev, struct json_object *top)
 		int err = device_read(dev, RAFTBLK_SUPER_SECTOR(i) * 512, buf[i], sizeof(buf[i]));
 
 		if (!err)
-			err = raftblk_super_decode(&s, buf[i], &why);
+			err = first_super_decode(&s, buf[i], &why);
 		if (!err && i && all && memcmp(buf[0], buf[1], sizeof(buf[0]))) {
 			why = "it differs from copy A, which is used";
 			err = -ESTALE;
@@ -299,8 +303,10 @@ int dump_device(const struct device *dev, bool records, bool versions, struct js
 	json_object_object_add(top, "super", super_json(&s, copy));
 	if (raftblk_super_is_log(&s))
 		return tell_damage(dev, !whole);
+	if (first_needs_convert(dev, &s))
+		json_object_object_add(top, "needs_convert", json_object_new_boolean(true));
 	voted = dump_votes(dev, s.uuid, top, &vote);
-	if (!dump_ckpts(dev, s.uuid, top, &ckpt))
+	if (!dump_ckpts(dev, &s, top, &ckpt))
 		return tell_lost(dev, &s, "checkpoint");
 	map = map_recover(dev, &s, &ckpt, versions);
 	if (map)

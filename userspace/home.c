@@ -15,6 +15,7 @@
 #include <unistd.h>
 
 #include "busy.h"
+#include "first.h"
 #include "format.h"
 #include "home.h"
 #include "tool.h"
@@ -123,20 +124,21 @@ static int read_member(const char *path, struct raftblk_super *s, struct copy *c
 	snprintf(c->path, sizeof(c->path), "%s", path);
 	if (dev.fd < 0 || !buf || read_head(&dev, buf))
 		goto out;
-	if (raftblk_super_decode(s, buf, &why) &&
-	    raftblk_super_decode(s, buf + RAFTBLK_SUPER_SECTOR(1) * 512, &why))
+	if (first_super_decode(s, buf, &why) &&
+	    first_super_decode(s, buf + RAFTBLK_SUPER_SECTOR(1) * 512, &why))
 		goto out;
 	for (int i = 0; i < 2; i++) {
 		if (!raftblk_vote_decode(&v, s->uuid, buf + RAFTBLK_VOTE_SECTOR(i) * 512))
 			c->vote = max(c->vote, v.generation);
-		if (!raftblk_ckpt_decode(&k, s->uuid, buf + RAFTBLK_CKPT_SECTOR(i) * 512))
+		if (!first_ckpt_decode(&k, s, buf + RAFTBLK_CKPT_SECTOR(i) * 512))
 			c->ckpt = max(c->ckpt, k.generation);
 	}
 	home_here(path, &here);
 	c->device = here.device;
 	c->at_home = here.device && here.device == s->home.device;
 	c->node = s->node_id;
-	c->elsewhere = raftblk_home_is_other(&s->home, &here);
+	c->first = first_needs_convert(&dev, s);
+	c->elsewhere = !c->first && raftblk_home_is_other(&s->home, &here);
 	c->replaced = s->home.system == RAFTBLK_HOME_NOWHERE;
 	c->in_raid = device_is_raid_part(path, (s->data_start + s->data_sectors) * 512);
 	snprintf(c->name, sizeof(c->name), "%s", s->name);

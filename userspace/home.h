@@ -42,6 +42,7 @@ int home_confirm(const char *path);
  * @node: its node id
  * @elsewhere: it belongs to another machine, or nowhere
  * @replaced: it belongs nowhere, because another copy was started by force
+ * @first: it is from the first release, and has to be converted
  * @in_raid: it is part of a RAID, which is the member's device
  */
 struct copy {
@@ -55,6 +56,7 @@ struct copy {
 	bool at_home;
 	bool elsewhere;
 	bool replaced;
+	bool first;
 	bool in_raid;
 };
 

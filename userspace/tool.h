@@ -155,6 +155,7 @@ int unnamed_service(const struct args *a);
 int run_serve(const struct args *a);
 int run_guard(const struct args *a);
 int run_dump(const struct args *a);
+int run_convert(const struct args *a);
 int run_rescue(const struct args *a);
 int run_wipe(const struct args *a);
 int run_probe(const struct args *a);

@@ -455,6 +455,23 @@ const struct verb verbs[] = {
 		"on the device is damaged.",
 	},
 	{
+		.name = "convert", .args = "DEV", .min = 1, .max = 1,
+		.summary = "convert a member's device from the first release of raftblk",
+		.run = run_convert,
+		.help =
+		"Members of the first release cannot talk to newer ones, and their devices have\n"
+		"another format. 'raftblk up' says so if a device is one of them.\n"
+		"\n"
+		"1. Take the volume down on all members.\n"
+		"2. Run this for the device of each member, on the machine that it belongs to.\n"
+		"3. Restart each machine that still has the old module loaded; or run 'modprobe -r\n"
+		"   raftblk' and 'raftblk up'.\n"
+		"\n"
+		"Only superblocks and checkpoints are written, so it takes a moment. After a power\n"
+		"cut or an error, run it again. A device that needs nothing is left as it is. There\n"
+		"is no way back: releases before 0.2 refuse a converted device.",
+	},
+	{
 		.name = "rescue", .args = "DEV", .min = 1, .max = 1,
 		.summary = "make a new volume from the only copy that is left",
 		.opts = rescue_opts, .run = run_rescue,

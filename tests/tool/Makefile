@@ -13,7 +13,7 @@ TOOL := $(filter-out $(OUT)/main.o,$(call objects,../../userspace,$(OUT),*)) \
 	$(call objects,../../userspace/port,$(OUT)/port,*) $(call objects,../../kernel/core,$(OUT)/core,*/*)
 
 all: $(OUT)/toolunit $(OUT)/mkring $(OUT)/mkjoiner $(OUT)/nlbad $(OUT)/invite $(OUT)/tear \
-     $(OUT)/eio.so
+     $(OUT)/cut $(OUT)/eio.so
 
 $(OUT)/toolunit: unit.c $(TOOL) $(wildcard ../../userspace/*.h)
 	$(CC) $(CFLAGS) -o $@ unit.c $(TOOL) $(LDLIBS)
@@ -37,3 +37,6 @@ $(OUT)/eio.so: eio.c
 $(OUT)/tear: tear.c $(TOOL) $(wildcard ../../userspace/*.h)
 	$(CC) $(CFLAGS) -Wl,--wrap=device_write,--wrap=device_sync,--wrap=device_zero \
 		-o $@ tear.c $(TOOL) $(LDLIBS)
+
+$(OUT)/cut: cut.c $(TOOL) $(wildcard ../../userspace/*.h)
+	$(CC) $(CFLAGS) -Wl,--wrap=device_write,--wrap=device_sync -o $@ cut.c $(TOOL) $(LDLIBS)

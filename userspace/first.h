@@ -1,0 +1,47 @@
+/* SPDX-License-Identifier: GPL-2.0 */
+/* Disks of the first release of raftblk: recognising, reading and converting them. */
+#ifndef RAFTBLK_FIRST_H
+#define RAFTBLK_FIRST_H
+
+#include "device.h"
+
+/* As raftblk_super_decode(), but RAFTBLK_CONVERTING is accepted, and shows in @s->incompat. */
+int first_super_decode(struct raftblk_super *s, const void *buf, const char **why);
+
+/* As raftblk_ckpt_decode(), for a slot of the member @s in either layout. */
+int first_ckpt_decode(struct raftblk_ckpt *c, const struct raftblk_super *s, const void *buf);
+
+/* Does the member @s on this device need 'raftblk convert', to begin or to go on? */
+bool first_needs_convert(const struct device *dev, const struct raftblk_super *s);
+
+/* Say what such a disk is, and what to do.  @text: FIRST_TEXT bytes; returns it */
+#define FIRST_TEXT	1024
+char *first_explain(const char *path, const char *name, u32 node, char *text);
+
+/* Fail with that text if the device needs to be converted.  Return EXIT_OK or an exit code. */
+int first_refuse(const struct device *dev);
+
+/* The same for a device that is not open.  One that is in use is not read. */
+int first_refuse_path(const char *path);
+
+/* Print that text for each such disk of this machine; with @name, only for those of one volume. */
+void first_tell(const char *name);
+
+/**
+ * first_convert() - convert a member that needs it
+ * @copy: the superblock that counts, from device_super()
+ * @home: where the disk belongs from now on, unless it names a machine already
+ *
+ * 1. Both superblocks get RAFTBLK_CONVERTING, so that every module refuses the disk.
+ * 2. The newest checkpoint is written in today's layout, first over the older slot.
+ * 3. RAFTBLK_FEATURE_SECTIONS replaces that bit, so that older modules go on refusing the disk.
+ *
+ * Each write is flushed before the next one begins, and leaves the other copy whole.  A slot shows
+ * which layout it has.  So after a power cut, the same steps are right again.
+ *
+ * Return: 0; -EBADMSG, without a change, if no checkpoint can be read; or -errno of the device.
+ */
+int first_convert(const struct device *dev, const struct raftblk_super *s, int copy,
+		  const struct raftblk_home *home);
+
+#endif /* RAFTBLK_FIRST_H */
