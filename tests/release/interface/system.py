@@ -1,0 +1,33 @@
+# SPDX-License-Identifier: GPL-2.0
+"""What a machine gets: sysfs attributes, module parameters, installed files, make targets."""
+
+import re
+import tempfile
+from collections.abc import Iterator
+from pathlib import Path
+
+from tree import output
+
+
+def module(tree: Path) -> Iterator[str]:
+    ko = tree / 'build/raftblk.ko'
+    for name in re.findall(r' dev_attr_(\w+)$', output('nm', '--defined-only', ko), re.M):
+        yield f'system sysfs attribute {name}'
+    for name, kind in re.findall(r'parmtype=(\w+):(\w+)', output('readelf', '-p', '.modinfo', ko)):
+        yield f'system module parameter {name} {kind}'
+
+
+def installed(tree: Path) -> Iterator[str]:
+    for prefix in ('/usr', '/usr/local'):
+        with tempfile.TemporaryDirectory() as tmp:
+            output('make', '-C', tree / 'userspace', 'install', f'DESTDIR={tmp}',
+                   f'PREFIX={prefix}')
+            for path in Path(tmp).rglob('*'):
+                if not path.is_dir():
+                    yield f'system PREFIX={prefix} installs /{path.relative_to(tmp)}'
+
+
+def targets(tree: Path) -> Iterator[str]:
+    rules = output('make', '--no-print-directory', '-C', tree, '-pnr', 'help')
+    for name in re.findall(r'^([a-z][a-z0-9-]*):', rules, re.M):
+        yield f'system make {name}'
