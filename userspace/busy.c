@@ -382,7 +382,7 @@ static void find_volume(dev_t rdev, char *who, size_t size)
 	const char *name;
 	struct nl nl;
 
-	if (nl_open(&nl, true))
+	if (nl_open_any(&nl, true))
 		return;
 	vol = device_volume(&nl, rdev);
 	name = j_str(vol, "name");

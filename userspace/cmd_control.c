@@ -12,8 +12,9 @@
 #include "nl.h"
 #include "tool.h"
 
-/* In ms.  Otherwise requests would fail at each election. */
+/* In ms.  With less, requests may fail at each election. */
 #define IO_TIMEOUT_MIN	(2 * RAFT_ELECTION_NS / RAFTBLK_NSEC_PER_MSEC)
+#define IO_TIMEOUT_MAX	(RAFTBLK_QUORUM_READS - 1)	/* what a configuration can store */
 
 /* rate-min=SIZE, rate-max=SIZE or rate-max=none */
 static int put_rate(struct nlmsghdr *nlh, const char *setting)
@@ -29,22 +30,41 @@ static int put_rate(struct nlmsghdr *nlh, const char *setting)
 	return EXIT_OK;
 }
 
-static int put_setting(struct nlmsghdr *nlh, const char *setting)
+/* Say so where a timeout may not do what was meant. */
+static void warn_of_timeout(const char *setting, u32 ms, bool bare)
 {
+	if (ms && bare)
+		fprintf(stderr, "'%s': a number without a unit means milliseconds; for seconds, add an s\n",
+			setting);
+	if (ms && ms < IO_TIMEOUT_MIN)
+		fprintf(stderr, "'%s': I/O may wait %llu ms for a new leader, so with this timeout it may "
+			"fail at any election, on every member\n", setting, IO_TIMEOUT_MIN);
+	if (ms > IO_TIMEOUT_MAX)
+		fprintf(stderr, "'%s': the longest timeout is used instead, which is 24 days and 20 hours\n",
+			setting);
+}
+
+static int put_timeout(struct nlmsghdr *nlh, const char *setting, bool warn)
+{
+	const char *text = strchr(setting, '=') + 1;
 	u32 ms;
 
+	if (parse_duration(text, &ms))
+		return fail(EXIT_USAGE, "'%s': a time looks like 30s or 5m; 0 means forever", setting);
+	if (warn)
+		warn_of_timeout(setting, ms, !strpbrk(text, "ms"));
+	mnl_attr_put_u32(nlh, RAFTBLK_A_VOLUME_IO_TIMEOUT, min(ms, IO_TIMEOUT_MAX));
+	return EXIT_OK;
+}
+
+static int put_setting(struct nlmsghdr *nlh, const char *setting, bool warn)
+{
 	if (!strncmp(setting, "rate-min=", 9) || !strncmp(setting, "rate-max=", 9))
 		return put_rate(nlh, setting);
+	if (!strncmp(setting, "io-timeout=", 11))
+		return put_timeout(nlh, setting, warn);
 
-	if (!strncmp(setting, "io-timeout=", 11)) {
-		if (parse_ms(setting + 11, &ms))
-			return fail(EXIT_USAGE, "'%s': a time looks like 30s or 5m; 0 means forever",
-				    setting);
-		if (ms && ms < IO_TIMEOUT_MIN)
-			return fail(EXIT_USAGE, "'%s': give at least %llu ms, because I/O may wait that long "
-				    "for a new leader; 0 means forever", setting, IO_TIMEOUT_MIN);
-		mnl_attr_put_u32(nlh, RAFTBLK_A_VOLUME_IO_TIMEOUT, ms);
-	} else if (!strcmp(setting, "read-mode=lease")) {
+	if (!strcmp(setting, "read-mode=lease")) {
 		mnl_attr_put_u8(nlh, RAFTBLK_A_VOLUME_QUORUM_READS, 0);
 	} else if (!strcmp(setting, "read-mode=quorum")) {
 		mnl_attr_put_u8(nlh, RAFTBLK_A_VOLUME_QUORUM_READS, 1);
@@ -108,7 +128,7 @@ int run_set(const struct args *a)
 
 	/* Check the settings before talking to the module. */
 	for (int i = 1; i < a->nr_pos && !ret; i++)
-		ret = put_setting(nlh, a->pos[i]);
+		ret = put_setting(nlh, a->pos[i], true);
 	if (ret)
 		return ret;
 	ret = nl_open(&nl, false);
@@ -117,7 +137,7 @@ int run_set(const struct args *a)
 	nlh = nl_request(&nl, RAFTBLK_CMD_SET);
 	nl_put_volume(nlh, a->pos[0]);
 	for (int i = 1; i < a->nr_pos; i++)
-		put_setting(nlh, a->pos[i]);
+		put_setting(nlh, a->pos[i], false);
 	ret = nl_order(&nl, nlh, a->pos[0]);
 	if (!ret)
 		ret = keep_settings(&nl, a);
@@ -128,10 +148,14 @@ int run_set(const struct args *a)
 int run_version(const struct args *a)
 {
 	char loaded[64];
+	struct nl nl;
 
 	(void)a;
 	if (!nl_module_version(loaded, sizeof(loaded)))
 		strcpy(loaded, "not loaded");
+	if (!nl_open_any(&nl, true) && nl.first)
+		strcpy(loaded, "loaded, from the first release");
+	nl_close(&nl);
 	printf("raftblk %s, netlink protocol %d, disk format %d\nkernel module: %s\n",
 	       RAFTBLK_VERSION, RAFTBLK_FAMILY_VERSION, RAFTBLK_FORMAT_VERSION, loaded);
 	return EXIT_OK;

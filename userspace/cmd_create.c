@@ -137,8 +137,8 @@ static int confirm_loss(const struct device *dev, const struct args *a)
 
 	if (!a->opt[OPT_FORCE] || a->opt[OPT_YES])
 		return EXIT_OK;
-	ret = device_confirm_loss(dev);
-	return ret || !dev->log ? ret : device_confirm_loss(dev->log);
+	ret = device_confirm_loss(dev, confirm_if_terminal);
+	return ret || !dev->log ? ret : device_confirm_loss(dev->log, confirm_if_terminal);
 }
 
 /*

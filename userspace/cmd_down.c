@@ -357,7 +357,7 @@ int run_down(const struct args *a)
 	struct leave l = { 0 };
 	struct json_object *vol;
 	struct nl nl;
-	int err, ret = nl_open(&nl, false);
+	int err, ret = nl_open_any(&nl, false);
 
 	if (ret)
 		return ret;

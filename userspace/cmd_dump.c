@@ -60,7 +60,7 @@ int run_wipe(const struct args *a)
 	else
 		ret = first_refuse(&dev);
 	if (!ret && !a->opt[OPT_YES])
-		ret = device_confirm_loss(&dev);
+		ret = device_confirm_loss(&dev, confirm_name);
 	if (!ret) {
 		if (!err)
 			fstab_forget(s.name);

@@ -169,7 +169,7 @@ static int member_invite(struct nl *nl, const struct request *q)
 			   "them", q->name, q->node);
 	status_members(vol);
 	if (!ret && q->node && !q->a->opt[OPT_YES] && health_needs_copy(vol, q->node, why))
-		ret = confirm_name(why, "volume", j_str(vol, "name"));
+		ret = confirm_if_terminal(why, "volume", j_str(vol, "name"));
 	if (!ret)
 		ret = show_join(nl, q, vol);
 	json_object_put(vol);
@@ -192,7 +192,7 @@ static int confirm_less(const struct request *q, struct json_object *vol, bool c
 
 	status_members(vol);
 	return q->a->opt[OPT_YES] || !health_needs(vol, q->node, copy, why) ? EXIT_OK :
-	       confirm_name(why, "volume", j_str(vol, "name"));
+	       confirm_if_terminal(why, "volume", j_str(vol, "name"));
 }
 
 /* The disk has a good copy, and so has the one of the machine where this is typed. */

@@ -372,7 +372,7 @@ int device_check_blank(const struct device *dev, bool force)
 }
 
 /* It holds no member.  @err: from device_super() */
-static int confirm_other_loss(const struct device *dev, int err)
+static int confirm_other_loss(const struct device *dev, int err, confirm_fn *confirm)
 {
 	char warning[800] = "", list[512], size[16];
 	int found = err == -ENODATA ? list_data(dev, list, sizeof(list)) : -1;
@@ -383,7 +383,7 @@ static int confirm_other_loss(const struct device *dev, int err)
 		strcpy(list, "unknown, because it cannot be read");
 	text_add(warning, sizeof(warning), "%s (%s) will be overwritten. What is on it: %s.", dev->path,
 		 format_size(dev->bytes, size), list);
-	return confirm_name(warning, "device", dev->path);
+	return confirm(warning, "device", dev->path);
 }
 
 /* By the newest checkpoint: does no other member have data?  If that cannot be read: no. */
@@ -410,7 +410,7 @@ static bool is_only_copy(const struct device *dev, const struct raftblk_super *s
 	return here;
 }
 
-int device_confirm_loss(const struct device *dev)
+int device_confirm_loss(const struct device *dev, confirm_fn *confirm)
 {
 	char warning[400] = "", size[16];
 	struct raftblk_super s;
@@ -419,17 +419,17 @@ int device_confirm_loss(const struct device *dev)
 
 	explicit_bzero(s.key, sizeof(s.key));
 	if (err && err != -EBADMSG && err != -EOPNOTSUPP)
-		return confirm_other_loss(dev, err);
+		return confirm_other_loss(dev, err, confirm);
 	text_add(warning, sizeof(warning), "%s (%s) ", dev->path, format_size(dev->bytes, size));
 	if (err) {
 		text_add(warning, sizeof(warning), "holds a member of a volume whose name cannot be read "
 			 "(%s). Its data on this device will be lost.", why);
-		return confirm_name(warning, "device", dev->path);
+		return confirm(warning, "device", dev->path);
 	}
 	if (is_only_copy(dev, &s)) {
 		text_add(warning, sizeof(warning), "is the ONLY COPY of volume '%s'. All data of the volume will "
 			 "be lost.", s.name);
-		return confirm_name(warning, "device", dev->path);
+		return confirm(warning, "device", dev->path);
 	}
 	if (raftblk_super_is_log(&s))
 		text_add(warning, sizeof(warning), "holds the log of node %u of volume '%s'. Without it, that "
@@ -437,5 +437,5 @@ int device_confirm_loss(const struct device *dev)
 	else
 		text_add(warning, sizeof(warning), "is node %u of volume '%s'. Its data on this device will "
 			 "be lost.", s.node_id, s.name);
-	return confirm_name(warning, "volume", s.name);
+	return confirm(warning, "volume", s.name);
 }

@@ -4,6 +4,7 @@
 #define RAFTBLK_DEVICE_H
 
 #include "../kernel/core/format/meta.h"
+#include "tool.h"
 
 /**
  * struct device - an open lower device
@@ -102,6 +103,6 @@ int device_check_blank(const struct device *dev, bool force);
  * Before a device is overwritten: if it has data on it, say what would be lost, and have the user
  * type the name of the volume or of the device.  Return EXIT_OK or an exit code.
  */
-int device_confirm_loss(const struct device *dev);
+int device_confirm_loss(const struct device *dev, confirm_fn *confirm);
 
 #endif /* RAFTBLK_DEVICE_H */

@@ -126,7 +126,7 @@ int member_add_name(struct args *a)
 
 	if (at < 0)
 		return EXIT_OK;
-	ret = nl_open(&nl, false);
+	ret = a->verb->run == run_down ? nl_open_any(&nl, false) : nl_open(&nl, false);
 	if (ret)
 		return ret;
 	ret = nl_show(&nl, NULL, &all);
@@ -232,6 +232,8 @@ int member_down(struct nl *nl, const char *name, bool force)
 {
 	struct nlmsghdr *nlh = nl_request(nl, RAFTBLK_CMD_DOWN);
 
+	if (nl->first)
+		nlh->nlmsg_flags = NLM_F_REQUEST | NLM_F_DUMP;
 	nl_put_volume(nlh, name);
 	if (force)
 		mnl_attr_put(nlh, RAFTBLK_A_VOLUME_FORCE, 0, NULL);

@@ -11,6 +11,7 @@
 #include <time.h>
 #include <unistd.h>
 
+#include "first_module.h"
 #include "nl.h"
 #include "tool.h"
 
@@ -212,13 +213,18 @@ int nl_call(struct nl *nl, struct nlmsghdr *nlh, const struct spec_set *set,
 	return err;
 }
 
+static const struct spec_set *volume_set(const struct nl *nl)
+{
+	return nl->first ? &first_module_volume : &spec_set_volume;
+}
+
 static int get_all(struct nl *nl, struct json_object **volumes)
 {
 	int err;
 
 	/* EINTR: volumes came up or went down during the dump, so it is not consistent. */
 	for (int i = 0; i < DUMP_TRIES; i++) {
-		struct answer ans = { .set = &spec_set_volume, .all = json_object_new_array() };
+		struct answer ans = { .set = volume_set(nl), .all = json_object_new_array() };
 		struct nlmsghdr *nlh = request(nl, nl->family, RAFTBLK_CMD_GET, NLM_F_DUMP);
 
 		err = transact(nl, nlh, on_data, &ans);
@@ -247,7 +253,7 @@ static int get_state(struct nl *nl, const char *which, struct json_object **volu
 		return get_all(nl, volumes);
 	nlh = nl_request(nl, RAFTBLK_CMD_GET);
 	nl_put_volume(nlh, which);
-	err = nl_call(nl, nlh, &spec_set_volume, &one);
+	err = nl_call(nl, nlh, volume_set(nl), &one);
 	if (err)
 		return err;
 	*volumes = json_object_new_array();
@@ -283,7 +289,7 @@ int nl_get(struct nl *nl, const char *which, struct json_object **volumes)
 
 	for (long ms = 1;; ms *= 2) {
 		err = get_state(nl, which, volumes);
-		if (err || ms > PATIENCE_MS || is_newer(*volumes, asked))
+		if (err || nl->first || ms > PATIENCE_MS || is_newer(*volumes, asked))
 			return err;
 		json_object_put(*volumes);
 		pause.tv_nsec = ms * 1000000;
@@ -339,6 +345,8 @@ static int on_family(const struct nlmsghdr *nlh, void *arg)
 	mnl_attr_for_each(attr, nlh, sizeof(struct genlmsghdr)) {
 		if (mnl_attr_get_type(attr) == CTRL_ATTR_FAMILY_ID)
 			nl->family = mnl_attr_get_u16(attr);
+		if (mnl_attr_get_type(attr) == CTRL_ATTR_OPS)
+			nl->first = first_module_has(attr);
 		if (mnl_attr_get_type(attr) == CTRL_ATTR_MCAST_GROUPS)
 			mnl_attr_parse_nested(attr, on_group, nl);
 	}
@@ -366,7 +374,7 @@ static void load_module(void)
 		waitpid(pid, NULL, 0);
 }
 
-int nl_open(struct nl *nl, bool quiet)
+int nl_open_any(struct nl *nl, bool quiet)
 {
 	char loaded[64];
 	int one = 1, err;
@@ -404,6 +412,16 @@ int nl_open(struct nl *nl, bool quiet)
 		    "load it. 'dkms status raftblk' says whether it was built for this kernel; if not, "
 		    "install linux-headers-$(uname -r). 'Key was rejected' means Secure Boot: see "
 		    DOCUMENTS "/secure-boot.md");
+}
+
+int nl_open(struct nl *nl, bool quiet)
+{
+	int ret = nl_open_any(nl, quiet);
+
+	if (ret || !nl->first)
+		return ret;
+	nl_close(nl);
+	return quiet ? EXIT_NO_MODULE : first_module_refuse();
 }
 
 void nl_close(struct nl *nl)

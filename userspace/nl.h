@@ -15,6 +15,7 @@
  * @sock: the socket
  * @family: number of the family
  * @group: number of the multicast group
+ * @first: the module is that of the first release, see first_module.h
  * @portid: port id of this socket
  * @seq: sequence number of the last request
  * @error: after a refusal: the kernel's message, or the text for the errno
@@ -24,6 +25,7 @@ struct nl {
 	struct mnl_socket *sock;
 	u16 family;
 	u32 group;
+	bool first;
 	unsigned int portid;
 	unsigned int seq;
 	char error[NL_ERROR_MAX];
@@ -35,6 +37,9 @@ struct nl {
  * errors.  Return EXIT_OK, or an exit code after an error message.
  */
 int nl_open(struct nl *nl, bool quiet);
+
+/* The same, but accept the module of the first release.  It can do nl_get() and member_down(). */
+int nl_open_any(struct nl *nl, bool quiet);
 void nl_close(struct nl *nl);
 
 /* Write the version of the loaded module to @buf; false if none is loaded. */

@@ -176,7 +176,10 @@ int code_of(int err);
  */
 int parse_size(const char *text, u64 *bytes);
 
-/* "500ms", "30s" or "5m"; only 0 needs no unit.  Return 0 or -1. */
+/* "500ms", "30s", "5m", or a number of milliseconds.  Return 0 or -1. */
+int parse_duration(const char *text, u32 *ms);
+
+/* The same, but only 0 needs no unit, and the result fits into an int. */
 int parse_ms(const char *text, u32 *ms);
 
 /* 1536 -> "1.5 KiB"; @buf at least 16 bytes; returns it */
@@ -192,6 +195,12 @@ char *format_time(u64 ns, char *buf);
  * Return EXIT_OK or an exit code.
  */
 int confirm_name(const char *warning, const char *what, const char *name);
+
+/* The same for commands that scripts may run without --yes: without a terminal, only warn. */
+int confirm_if_terminal(const char *warning, const char *what, const char *name);
+
+/* One of these two */
+typedef int confirm_fn(const char *warning, const char *what, const char *name);
 
 /* How many bytes has the UTF-8 character at @p?  0: it is none. */
 int utf8_length(const char *p);

@@ -83,7 +83,7 @@ int parse_size(const char *text, u64 *bytes)
 	return 0;
 }
 
-int parse_ms(const char *text, u32 *ms)
+int parse_duration(const char *text, u32 *ms)
 {
 	unsigned long long n;
 	u32 unit = 1;
@@ -96,12 +96,17 @@ int parse_ms(const char *text, u32 *ms)
 		unit = 1000;
 	else if (!strcmp(end, "m"))
 		unit = 60000;
-	else if (strcmp(end, "ms") && (n || *end))
+	else if (*end && strcmp(end, "ms"))
 		return -1;
-	if (n > 0x7fffffff / unit)
+	if (n > UINT32_MAX / unit)
 		return -1;
 	*ms = n * unit;
 	return 0;
+}
+
+int parse_ms(const char *text, u32 *ms)
+{
+	return parse_duration(text, ms) || *ms > INT32_MAX || (*ms && !strpbrk(text, "ms")) ? -1 : 0;
 }
 
 char *format_size(u64 bytes, char *buf)
@@ -145,6 +150,14 @@ int confirm_name(const char *warning, const char *what, const char *name)
 	line[strcspn(line, "\n")] = 0;
 	if (strcmp(line, name))
 		return fail(EXIT_ERROR, "that is not the %s's name; nothing was done", what);
+	return EXIT_OK;
+}
+
+int confirm_if_terminal(const char *warning, const char *what, const char *name)
+{
+	if (isatty(STDIN_FILENO))
+		return confirm_name(warning, what, name);
+	fprintf(stderr, "%s\nGoing on, because there is no terminal to ask on.\n", warning);
 	return EXIT_OK;
 }
 

@@ -350,7 +350,8 @@ const struct verb verbs[] = {
 		"the volume open for writing, or while another change is under way. The command\n"
 		"asks for confirmation if one more failure could stop the volume after the change,\n"
 		"if only one copy of the data would be left, or if blocks are missing on this\n"
-		"machine that the removed or replaced member may have.",
+		"machine that the removed or replaced member may have. Without a terminal, it only\n"
+		"warns.",
 	},
 	{
 		.name = "resize", .args = "[NAME] SIZE", .min = 1, .max = 2,
@@ -376,8 +377,8 @@ const struct verb verbs[] = {
 		.help =
 		"For all members:\n"
 		"io-timeout=TIME        requests that wait this long for a majority fail with an\n"
-		"                       error (2s or more, as in 30s or 5m); 0, the default: they\n"
-		"                       never fail\n"
+		"                       error, as in 30s or 5m; 0, the default: they never fail.\n"
+		"                       With less than 2s, they may fail at any election\n"
 		"read-mode=lease        the leader answers reads alone (default)\n"
 		"read-mode=quorum       the leader asks a majority before it answers a read. This is\n"
 		"                       slower, but reads are never old, even just after a\n"

@@ -105,7 +105,6 @@ else
 fi
 
 unchanged "create over a member" "$DEV" 1 "member of raftblk volume 'vol0'" create
-unchanged "create --force over a member asks" "$DEV" 1 "no terminal to ask on" create --force
 old=$(field 'j["super"]["uuid"]')
 check "create --force --yes over a member" create --force --yes
 [ "$old" != "$(field 'j["super"]["uuid"]')" ]
@@ -192,9 +191,9 @@ if command -v mkfs.ext4 > /dev/null; then
 	fresh 64M
 	mkfs.ext4 -q -L precious "$DEV"
 	unchanged "create over a filesystem" "$DEV" 1 "data on it: ext4 'precious'; if nobody needs that, add --force" create
-	unchanged "create --force over a filesystem asks" "$DEV" 1 "will be overwritten.*: ext4 'precious'" \
-		create --force
-	check "create --force --yes over a filesystem" create --force --yes
+	check "create --force over a filesystem" create --force < /dev/null
+	grep -q "will be overwritten.*: ext4 'precious'" "$TMP/err"
+	result $? "says what is lost"
 	! blkid -p "$DEV" > /dev/null 2>&1
 	result $? "no trace of the filesystem"
 else

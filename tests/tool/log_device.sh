@@ -125,7 +125,9 @@ flock 9
 unchanged "a log device in use" "$DEV" 1 "log is in use" create
 exec 9<&-
 mkfs.ext4 -q "$LOG"
-unchanged "create --force over a log device with data asks" "$LOG" 1 "log .*will be overwritten.*: ext4" create --force
+check "create --force over a log device with data" create --force < /dev/null
+grep -q "log .*will be overwritten.*: ext4" "$TMP/err"
+result $? "says what is lost"
 fresh
 refused "one device for both" 1 "dev is in use" \
 	"$RAFTBLK" create vol0 "$DEV" --log-device "$DEV" --addr 127.0.0.1 --no-up

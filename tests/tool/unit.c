@@ -17,6 +17,7 @@
  */
 #include <errno.h>
 #include <fcntl.h>
+#include <linux/genetlink.h>
 #include <netinet/in.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -30,6 +31,7 @@
 #include "../../userspace/busy.h"
 #include "../../userspace/catchup.h"
 #include "../../userspace/device.h"
+#include "../../userspace/first_module.h"
 #include "../../userspace/format.h"
 #include "../../userspace/fstab.h"
 #include "../../userspace/health.h"
@@ -761,6 +763,32 @@ static void test_version(void)
 	      "other refusals do not speak of versions");
 }
 
+/* Is a family whose DOWN has these flags taken for that of the first release? */
+static bool is_first_module(u32 down)
+{
+	char buf[256] __attribute__((aligned(8))) = "";
+	struct nlmsghdr *nlh = mnl_nlmsg_put_header(buf);
+	struct nlattr *ops = mnl_attr_nest_start(nlh, CTRL_ATTR_OPS);
+
+	for (u32 cmd = RAFTBLK_CMD_UP; cmd <= RAFTBLK_CMD_GET; cmd++) {
+		struct nlattr *op = mnl_attr_nest_start(nlh, cmd);
+
+		mnl_attr_put_u32(nlh, CTRL_ATTR_OP_ID, cmd);
+		mnl_attr_put_u32(nlh, CTRL_ATTR_OP_FLAGS,
+				 cmd == RAFTBLK_CMD_DOWN ? down : GENL_CMD_CAP_DUMP);
+		mnl_attr_nest_end(nlh, op);
+	}
+	mnl_attr_nest_end(nlh, ops);
+	return first_module_has(ops);
+}
+
+static void test_first_module(void)
+{
+	check(is_first_module(GENL_ADMIN_PERM | GENL_CMD_CAP_DUMP),
+	      "the module of the first release is recognised");
+	check(!is_first_module(GENL_ADMIN_PERM | GENL_CMD_CAP_DO), "a later one is not taken for it");
+}
+
 int main(int argc, char **argv)
 {
 	if (argc >= 3 && !strcmp(argv[1], "--judge"))
@@ -807,5 +835,6 @@ int main(int argc, char **argv)
 	test_service_once();
 	test_is_up();
 	test_version();
+	test_first_module();
 	return failed;
 }

@@ -87,8 +87,6 @@ bad "resizing beyond 2^64" "is not a size" resize vol0 99999999999T
 bad "resizing to two sizes" "unexpected argument" resize vol0 1G 2G
 bad "an unknown setting" "unknown setting 'color=red'" set vol0 color=red
 bad "a time that is none" "a time looks like" set vol0 io-timeout=soon
-bad "a time without a unit" "a time looks like" set vol0 io-timeout=30
-bad "a time in which no leader can be elected" "at least 2000 ms" set vol0 io-timeout=1999ms
 bad "a role that is none" "voter, learner or witness" join 10.0.0.1 "$DEV" --addr 10.0.0.2 --role king
 bad "rate 0" "give the bytes per second" set vol0 rate-min=0
 bad "rate 0 at most" "'none' removes the limit" set vol0 rate-max=0

@@ -2,6 +2,7 @@
 """Each machine says who is dead, who catches up and what the volume waits for."""
 
 from _common import DEVICE, VOLUME, caught_up, expect, finish, form, up
+from rblab import agent
 
 LAB = {'nodes': 3, 'disk': '96M'}
 TIMEOUT = 300
@@ -33,8 +34,10 @@ def run(lab):
         lab.wait(lambda n=node: 'open for writing on n1' in n.raftblk('status').out, 60, 'the owner to show')
 
     for change in ['remove', VOLUME, '3'], ['set', VOLUME, '3', '--role', 'learner']:
-        refused = n1.raftblk('member', *change, check=False)
-        expect('it has to be confirmed', refused.rc != 0 and 'no terminal' in refused.err)
+        asked = n1.spawn(['raftblk', 'member', *change], agent.TERMINAL)
+        asked.write('no\n')
+        asked.wait(60 * lab.patience())
+        expect('on a terminal it has to be confirmed', asked.rc != 0 and 'Type the' in asked.out)
 
     n3.kill()
     # "ok degraded", unless there was an election in between
@@ -60,6 +63,10 @@ def run(lab):
     for node in lab:
         says(lab, node, 'ok', 'may fail')
     lab.wait(lambda: 'a majority answers again' in n1.run('dmesg').out, 60, 'the log to say so')
+    demoted = n1.raftblk('member', 'set', VOLUME, '3', '--role', 'learner')
+    expect('a script is only warned', 'one more failure' in demoted.err)
+    n1.raftblk('member', 'set', VOLUME, '3', '--role', 'voter')
+    says(lab, n1, 'ok', 'any one of n1, n2 and n3 may fail')
     owner.kill()
     owner.wait(60 * lab.patience())
     finish(lab)
