@@ -24,7 +24,7 @@ int run_dump(const struct args *a)
 
 	if (ret)
 		return ret;
-	first_refuse(&dev);	/* only to say so: such a device is read right, and is not damaged */
+	first_refuse(&dev);	/* only to say so, because such a device can be read */
 	no_log = home_open_log(&dev, false);	/* then show the rest */
 	ret = dump_device(&dev, a->opt[OPT_RECORDS], a->opt[OPT_MAP], &j);
 	ret = ret ? ret : no_log;

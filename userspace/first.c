@@ -190,8 +190,8 @@ static bool newest_slot(const struct device *dev, const struct raftblk_super *s,
 
 /*
  * The checkpoint decides, not the home: 'up --force' of a later release may have written a home and
- * left the checkpoint as it was.  A checkpoint that fits both layouts needs no change, but without a
- * home its disk would be taken for that of another machine.
+ * left the checkpoint as it was.  A checkpoint that fits both layouts needs no change, but without
+ * a home its disk would be taken for that of another machine.
  */
 bool first_needs_convert(const struct device *dev, const struct raftblk_super *s)
 {

@@ -109,7 +109,8 @@ static void judge_modules(const u8 *disk)
 		struct raftblk_super s;
 		const char *why;
 
-		if (!raftblk_super_decode(&s, disk + RAFTBLK_SUPER_SECTOR(i) * 512, &why) && !s.incompat)
+		if (!raftblk_super_decode(&s, disk + RAFTBLK_SUPER_SECTOR(i) * 512, &why) &&
+		    !s.incompat)
 			judge(!memcmp(disk + SLOTS_AT, before + SLOTS_AT, HEAD_BYTES - SLOTS_AT),
 			      "an older module would open changed slots");
 	}
