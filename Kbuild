@@ -4,17 +4,19 @@
 include $(src)/kernel/compat/probe.mk
 
 # The core is pure C and knows nothing of the kernel but types, lists and CRC32C.
-core := base/rate format/config format/entry format/feature format/lost format/meta format/vmap
+core := base/rate format/config format/entry format/feature format/lost format/meta \
+	format/sections format/slots format/vmap
 core += msg/wire log/log log/recover log/window
 core += $(addprefix raft/,raft raft_election raft_follow raft_lead raft_life raft_member \
 	raft_read raft_recall raft_stuck)
 core += $(addprefix replica/,replica replica_apply replica_batch replica_broken replica_catchup \
-	replica_change replica_chunk replica_ckpt replica_disk replica_doubt replica_fetch replica_health \
-	replica_list replica_lost replica_owner replica_read replica_repair replica_resize replica_serve \
+	replica_change replica_chunk replica_ckpt replica_disk replica_doubt replica_feature replica_fetch \
+	replica_health replica_list replica_lost replica_owner replica_read replica_repair replica_resize replica_serve \
 	replica_start replica_track replica_verify replica_write wire_change)
 
 linux := main volume load worker publish payload
-linux += $(addprefix block/,blk bio look open lower lower_bio lower_log lower_data lower_chunk lower_grow)
+linux += $(addprefix block/,blk bio look open lower lower_bio lower_log lower_data lower_chunk \
+	lower_grow lower_mark)
 linux += $(addprefix net/,net conn link listen dial answer auth sock recv send)
 linux += $(addprefix control/,netlink netlink_state netlink_gen)
 

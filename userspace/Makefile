@@ -29,7 +29,7 @@ override CFLAGS += -std=gnu11 -fno-tree-slp-vectorize -Wall -Wextra -Werror -Wno
 LDLIBS := $(shell pkg-config --libs $(PKGS))
 
 SRCS := $(wildcard *.c) port/format_user.c port/port_user.c
-CORE := $(addprefix format/,config.c entry.c feature.c lost.c meta.c vmap.c) \
+CORE := $(addprefix format/,config.c entry.c feature.c lost.c meta.c sections.c slots.c vmap.c) \
 	log/log.c log/recover.c log/window.c msg/wire.c replica/wire_change.c
 OBJS := $(SRCS:%.c=$(OUT)/%.o) $(CORE:%.c=$(OUT)/core/%.o)
 

@@ -38,6 +38,15 @@ const struct spec_enum spec_member_flag = {
 	.nr = 5,
 };
 
+static const char *const spec_feature_names[] = {
+	[8] = "sections",
+};
+
+const struct spec_enum spec_feature = {
+	.names = spec_feature_names,
+	.nr = 9,
+};
+
 static const char *const spec_event_kind_names[] = {
 	[0] = "up",
 	[1] = "down",
@@ -72,11 +81,12 @@ static const char *const spec_event_kind_names[] = {
 	[30] = "member-back",
 	[31] = "majority-lost",
 	[32] = "majority-back",
+	[33] = "upgraded",
 };
 
 const struct spec_enum spec_event_kind = {
 	.names = spec_event_kind_names,
-	.nr = 33,
+	.nr = 34,
 };
 
 static const struct spec_attr spec_set_volume_attrs[] = {
@@ -252,6 +262,13 @@ static const struct spec_attr spec_set_volume_attrs[] = {
 	},
 	[RAFTBLK_A_VOLUME_LEADS_UNTIL] = {
 		.name = "leads_until", .type = SPEC_U64,
+	},
+	[RAFTBLK_A_VOLUME_FEATURES] = {
+		.name = "features", .type = SPEC_U64, .values = &spec_feature, .flags = true,
+	},
+	[RAFTBLK_A_VOLUME_OFFERED_FEATURES] = {
+		.name = "offered_features", .type = SPEC_U64, .values = &spec_feature,
+		.flags = true,
 	},
 };
 
@@ -447,6 +464,13 @@ static const struct spec_attr spec_set_member_attrs[] = {
 	},
 	[RAFTBLK_A_MEMBER_CATCHUP] = {
 		.name = "catchup", .type = SPEC_NEST, .nested = &spec_set_catchup,
+	},
+	[RAFTBLK_A_MEMBER_OFFERED_FEATURES] = {
+		.name = "offered_features", .type = SPEC_U64, .values = &spec_feature,
+		.flags = true,
+	},
+	[RAFTBLK_A_MEMBER_NEEDS_RELEASE] = {
+		.name = "needs_release", .type = SPEC_STRING, .max_len = 65535,
 	},
 };
 
@@ -657,6 +681,9 @@ static const struct spec_attr spec_set_event_attrs[] = {
 	},
 	[RAFTBLK_A_EVENT_REASON] = {
 		.name = "reason", .type = SPEC_STRING, .max_len = 65535,
+	},
+	[RAFTBLK_A_EVENT_FEATURES] = {
+		.name = "features", .type = SPEC_U64, .values = &spec_feature, .flags = true,
 	},
 };
 

@@ -111,6 +111,16 @@ definitions:
         value: 4
         doc: Loses its vote in this change, but stays as a learner.
   -
+    type: flags
+    name: feature
+    name-prefix: raftblk-feature-flag-
+    doc: What releases have added to the formats on disk and on the wire.
+    entries:
+      -
+        name: sections
+        value: 8
+        doc: The state of the volume has room for more.  Since release 0.2.
+  -
     type: enum
     name: event-kind
     name-prefix: raftblk-event-
@@ -280,6 +290,10 @@ definitions:
         name: majority-back
         value: 32
         doc: A majority answers again (milliseconds without one).
+      -
+        name: upgraded
+        value: 33
+        doc: More features are switched on (features, all that are on).
 
 attribute-sets:
   -
@@ -640,6 +654,18 @@ attribute-sets:
           0 if this member does not lead.  Otherwise a time in ns of CLOCK_BOOTTIME.  Another leader
           may have been elected half a second before this time, but not earlier.  Each answer of a
           majority moves the time on.
+      -
+        name: features
+        value: 58
+        type: u64
+        enum: feature
+        doc: The features that are switched on.
+      -
+        name: offered-features
+        value: 59
+        type: u64
+        enum: feature
+        doc: The features that this machine's module has.
   -
     name: verify
     doc: >-
@@ -904,7 +930,9 @@ attribute-sets:
         name: last-error
         value: 19
         type: s32
-        doc: Why the last attempt to connect failed, as a negative errno.
+        doc: >-
+          Why the last attempt to connect failed, as a negative errno.  ENOPKG: it lacks a feature
+          of the volume.  EPROTOTYPE: it runs the first release (format 0).
       -
         name: incomplete
         value: 20
@@ -951,6 +979,19 @@ attribute-sets:
         type: nest
         nested-attributes: catchup
         doc: Only while it is catching up, as far as it has told the leader.
+      -
+        name: offered-features
+        value: 27
+        type: u64
+        enum: feature
+        doc: >-
+          Which features of this machine's module it had when it last connected.  Only if it has
+          connected.
+      -
+        name: needs-release
+        value: 28
+        type: string
+        doc: Only if it refuses this member, because the volume needs this newer release.
   -
     name: stats
     doc: Counters of a volume.
@@ -1238,6 +1279,11 @@ attribute-sets:
         name: reason
         value: 17
         type: string
+      -
+        name: features
+        value: 18
+        type: u64
+        enum: feature
 
 operations:
   enum-model: unified
@@ -1324,6 +1370,8 @@ operations:
             - log-silent
             - log-failed
             - leads-until
+            - features
+            - offered-features
       dump:
         pre: raftblk-nl-get-start
         reply: *volume-state
@@ -1364,7 +1412,7 @@ operations:
       attribute-set: event
       mcgrp: events
       event:
-        attributes: [type, name, minor, node-id, role, term, token, index, error, offset, bytes, differ, mended, size]
+        attributes: [type, name, minor, node-id, role, term, token, index, error, offset, bytes, differ, mended, size, features]
 
 mcast-groups:
   list:

@@ -106,17 +106,19 @@ static void restore_super(struct block_device *bdev, const char *path, int good,
 			'B' - good, fault, 'A' + good);
 }
 
+int raftblk_load_write_super(struct block_device *bdev, void *buf)
+{
+	return raftblk_lower_write_sync(bdev, RAFTBLK_SUPER_SECTOR(0), buf, RAFTBLK_META_BYTES) ?:
+	       raftblk_lower_write_sync(bdev, RAFTBLK_SUPER_SECTOR(1), buf, RAFTBLK_META_BYTES);
+}
+
 /* Change the bytes as they are on disk: there may be fields that this version does not know. */
 int raftblk_load_change_super(struct block_device *bdev, int good, void *buf,
 			      u32 field, u64 value)
 {
-	int copy, err = read_slot(bdev, RAFTBLK_SUPER_SECTOR(good), buf) ||
-			raftblk_super_set(buf, field, value) ? -EBADMSG : 0;
-
-	for (copy = 0; !err && copy < 2; copy++)
-		err = raftblk_lower_write_sync(bdev, RAFTBLK_SUPER_SECTOR(copy), buf,
-					       RAFTBLK_META_BYTES);
-	return err;
+	if (read_slot(bdev, RAFTBLK_SUPER_SECTOR(good), buf) || raftblk_super_set(buf, field, value))
+		return -EBADMSG;
+	return raftblk_load_write_super(bdev, buf);
 }
 
 /*
@@ -228,42 +230,21 @@ static int find_log(struct raftblk_volume *vol, void *buf, struct netlink_ext_ac
 	return err ?: check_log_geometry(vol, extack);
 }
 
-/*
- * Read the newest valid vote and the newest valid checkpoint.  Each has two slots.  If one of them
- * is torn, corrupt or unreadable, the other one is enough, because the member does not act on a
- * vote before both slots have it.
- */
+static int meta_read(void *bdev, u64 sector, void *buf)
+{
+	return read_slot(bdev, sector, buf);
+}
+
 static int read_slots(struct raftblk_volume *vol, void *buf, struct raftblk_vote *vote,
 		      struct raftblk_ckpt *ckpt, struct netlink_ext_ack *extack)
 {
-	struct block_device *bdev = raftblk_lower_bdev(vol);
-	struct raftblk_ckpt *c = kmalloc(sizeof(*c), GFP_KERNEL);
-	bool votes = false, ckpts = false;
-	struct raftblk_vote v;
-	int i;
+	const struct raftblk_meta_reader reader = { meta_read, raftblk_lower_bdev(vol), buf };
+	const char *why;
+	int err = raftblk_slots_read(vote, ckpt, vol->super.uuid, &reader, &why);
 
-	if (!c)
-		return -ENOMEM;
-	for (i = 0; i < 2; i++) {
-		if (!read_slot(bdev, RAFTBLK_VOTE_SECTOR(i), buf) &&
-		    !raftblk_vote_decode(&v, vol->super.uuid, buf) &&
-		    (!votes || v.generation > vote->generation)) {
-			*vote = v;
-			votes = true;
-		}
-		if (!read_slot(bdev, RAFTBLK_CKPT_SECTOR(i), buf) &&
-		    !raftblk_ckpt_decode(c, vol->super.uuid, buf) &&
-		    (!ckpts || c->generation > ckpt->generation)) {
-			*ckpt = *c;
-			ckpts = true;
-		}
-	}
-	kfree(c);
-	if (votes && ckpts)
-		return 0;
-	raftblk_extack(extack, votes ? "both copies of the checkpoint are damaged or cannot be read" :
-		       "both copies of this member's vote are damaged or cannot be read");
-	return -EUCLEAN;
+	if (err)
+		raftblk_extack(extack, why);
+	return err;
 }
 
 static int check_ckpt(struct raftblk_volume *vol, const struct raftblk_ckpt *ckpt,
@@ -384,6 +365,20 @@ static void tell_recovered(struct raftblk_volume *vol, const struct raftblk_reco
 			found->corrupt_index, found->why ?: "unreadable");
 }
 
+/* The key for comparing blocks, until the volume has one of its own. */
+static int derive_hash_key(struct raftblk_volume *vol, struct raftblk_hash_key *key,
+			   struct netlink_ext_ack *extack)
+{
+	__le64 word[2];
+	int err = raftblk_auth_derive(vol->super.key, "raftblk hashes", word, sizeof(word));
+
+	if (err)
+		NL_SET_ERR_MSG(extack, "HMAC-SHA256 cannot be set up; check that this kernel supports it, and that there is free memory");
+	*key = (struct raftblk_hash_key){ { le64_to_cpu(word[0]), le64_to_cpu(word[1]) } };
+	memzero_explicit(word, sizeof(word));
+	return err;
+}
+
 static int start_replica(struct raftblk_volume *vol, const struct raftblk_vote *vote,
 			 const struct raftblk_ckpt *ckpt, struct netlink_ext_ack *extack)
 {
@@ -403,10 +398,12 @@ static int start_replica(struct raftblk_volume *vol, const struct raftblk_vote *
 		err = -ENOMEM;
 		goto err_free;
 	}
-	err = load_vmap(vol, reader.buf, ckpt->applied.index, extack);
+	err = derive_hash_key(vol, &params.hash_key, extack) ?:
+	      load_vmap(vol, reader.buf, ckpt->applied.index, extack);
 	if (err)
 		goto err_free;
 	params.catchup = keeps_vmap(vol);
+	params.features = raftblk_super_offers(&vol->super);
 	params.slow_zeroes = vol->super.data_sectors &&
 			     !bdev_write_zeroes_sectors(raftblk_lower_bdev(vol));
 	raftblk_payload_fill_ops(&ops, vol);
@@ -434,33 +431,32 @@ void raftblk_unload_replica(struct raftblk_volume *vol)
 	free_tables(vol);
 }
 
-static int derive_hash_key(struct raftblk_volume *vol, struct netlink_ext_ack *extack)
-{
-	__le64 key[2];
-	int err = raftblk_auth_derive(vol->super.key, "raftblk hashes", key, sizeof(key));
-
-	if (err)
-		NL_SET_ERR_MSG(extack, "HMAC-SHA256 cannot be set up; check that this kernel supports it, and that there is free memory");
-	vol->hash_key.key[0] = le64_to_cpu(key[0]);
-	vol->hash_key.key[1] = le64_to_cpu(key[1]);
-	memzero_explicit(key, sizeof(key));
-	return err;
-}
-
 int raftblk_load_replica(struct raftblk_volume *vol, void *buf, struct netlink_ext_ack *extack)
 {
-	struct raftblk_ckpt *ckpt = kzalloc(sizeof(*ckpt), GFP_KERNEL);
+	struct raftblk_ckpt *ckpt = kvzalloc(sizeof(*ckpt), GFP_KERNEL);
 	struct raftblk_vote vote;
 	int err;
 
 	if (!ckpt)
 		return -ENOMEM;
-	err = derive_hash_key(vol, extack) ?:
-	      read_slots(vol, buf, &vote, ckpt, extack) ?:
+	err = read_slots(vol, buf, &vote, ckpt, extack) ?:
 	      check_ckpt(vol, ckpt, extack) ?:
 	      start_replica(vol, &vote, ckpt, extack);
-	kfree(ckpt);
+	kvfree(ckpt);
 	return err;
+}
+
+/*
+ * A crash may have come before all superblocks were marked.  A feature counts only if each valid one
+ * has it.  Otherwise the replica has them marked again before it uses the feature.
+ */
+static void agree_on_features(struct raftblk_volume *vol, struct block_device *bdev, void *buf)
+{
+	int copy;
+
+	for (copy = 0; copy < 2; copy++)
+		if (!read_slot(bdev, RAFTBLK_SUPER_SECTOR(copy), buf))
+			raftblk_super_agree(&vol->super, buf);
 }
 
 int raftblk_load_super(struct raftblk_volume *vol, void *buf, struct netlink_ext_ack *extack)
@@ -472,9 +468,20 @@ int raftblk_load_super(struct raftblk_volume *vol, void *buf, struct netlink_ext
 		why = "this is only the log of a member; name the member's device";
 		err = -EMEDIUMTYPE;
 	}
+	if (err == -EOPNOTSUPP) {
+		char text[RAFTBLK_NEEDS_TEXT];
+
+		pr_warn("raftblk: %s: %s\n", vol->path, raftblk_super_needs(buf, text));
+	}
 	if (err) {
 		raftblk_extack(extack, err == -ENODATA ? "it has no raftblk superblock: it belongs to no member, or was overwritten; check that this is the right device" : why);
 		return err;
 	}
-	return check_geometry(vol, extack) ?: find_log(vol, buf, extack);
+	err = check_geometry(vol, extack) ?: find_log(vol, buf, extack);
+	if (err)
+		return err;
+	agree_on_features(vol, raftblk_lower_bdev(vol), buf);
+	if (vol->log_path)
+		agree_on_features(vol, raftblk_lower_log_bdev(vol), buf);
+	return 0;
 }

@@ -242,19 +242,18 @@ void raftblk_payload_put(struct raftblk_payload *p)
 static struct raftblk_payload *ops_alloc(void *ctx, u32 bytes)
 {
 	struct raftblk_payload *p;
+	u32 i;
 
-	if (bytes > PAGE_SIZE)
-		return NULL;
 	p = raftblk_payload_alloc(ctx, bytes, true);
-	if (p)
-		clear_highpage(p->page[0]);
+	for (i = 0; p && i < p->nr_pages; i++)
+		clear_highpage(p->page[i]);
 	return p;
 }
 
 /* All pages are allocated without __GFP_HIGHMEM, so page_address() works for them. */
-static void *ops_map(struct raftblk_payload *p)
+static void *ops_map(struct raftblk_payload *p, u32 offset)
 {
-	return page_address(p->page[0]);
+	return page_address(p->page[offset >> PAGE_SHIFT]) + offset_in_page(offset);
 }
 
 void raftblk_payload_fill_ops(struct raftblk_payload_ops *ops, struct raftblk_volume *vol)

@@ -187,6 +187,15 @@ static void tell_health(struct raftblk_volume *vol, const struct raftblk_event *
 	}
 }
 
+static void tell_features(struct raftblk_volume *vol, u64 features)
+{
+	char names[RAFTBLK_FEATURES_TEXT];
+
+	vol_info(vol, "features: %s; members need raftblk " RAFTBLK_RELEASE_FORMAT " or newer\n",
+		 raftblk_features_text(features, names),
+		 RAFTBLK_RELEASE_PARTS(raftblk_features_release(features)));
+}
+
 void raftblk_publish_event(struct raftblk_volume *vol, const struct raftblk_event *ev)
 {
 	/* Publish first, so that whoever reacts to the event sees the new state. */
@@ -283,6 +292,9 @@ void raftblk_publish_event(struct raftblk_volume *vol, const struct raftblk_even
 	case RAFTBLK_EVENT_SUPERSEDED:
 		if (!raftblk_volume_is_stopped(vol))
 			raftblk_net_tell_copy(vol, ev->a);
+		break;
+	case RAFTBLK_EVENT_UPGRADED:
+		tell_features(vol, ev->b);
 		break;
 	case RAFTBLK_EVENT_RESIZED:
 		raftblk_blk_resized(vol, ev->b);

@@ -25,7 +25,6 @@
 #include <linux/rcupdate.h>
 #include <linux/refcount.h>
 #include <linux/seqlock.h>
-#include <linux/siphash.h>
 #include <linux/spinlock.h>
 #include <linux/timekeeping.h>
 #include <linux/workqueue.h>
@@ -117,7 +116,6 @@ struct raftblk_latency {
  * @slot: memory for the table of the log's entries, see struct raftblk_log
  * @vmap: version map: which entry last changed each part of the data area.  Only the worker uses
  *	the map.  It has no arrays if the superblock has no place for a map
- * @hash_key: key for the hashes by which members compare blocks
  * @net: connections, see net.c
  * @report: the state as reported to userspace, see netlink_state.c
  * @lower: I/O to the lower device, see lower.c
@@ -167,7 +165,6 @@ struct raftblk_volume {
 	struct raftblk_replica replica;
 	struct raftblk_entry *slot;
 	struct raftblk_vmap vmap;
-	siphash_key_t hash_key;
 	struct raftblk_net *net;
 	struct raftblk_report *report;
 	struct raftblk_lower *lower;
@@ -334,7 +331,8 @@ void raftblk_volume_exit(void);
 /*
  * load.c: reading a member from its lower device when it is brought up.  @buf is a buffer of
  * RAFTBLK_META_BYTES that these functions may overwrite.  All of them may sleep.  Only
- * raftblk_load_change_super() may be called while the worker runs.
+ * raftblk_load_change_super() and raftblk_load_write_super() may be called while the worker runs,
+ * under lower->super_lock.
  */
 
 /* The most extents in a version map.  A map with this many takes 1 GiB of memory. */
@@ -362,6 +360,9 @@ void raftblk_load_restore_super(struct raftblk_volume *vol, void *buf);
  */
 int raftblk_load_change_super(struct block_device *bdev, int good, void *buf,
 			      u32 field, u64 value);
+
+/* Write @buf to both copies of the superblock, one after the other.  Return 0 or -errno. */
+int raftblk_load_write_super(struct block_device *bdev, void *buf);
 
 /* Start vol->replica.  Return 0, or -errno with a message in @extack. */
 int raftblk_load_replica(struct raftblk_volume *vol, void *buf, struct netlink_ext_ack *extack);

@@ -78,6 +78,15 @@ enum raftblk_member_flag {
 };
 
 /**
+ * enum raftblk_feature - What releases have added to the formats on disk and on the wire.
+ * @RAFTBLK_FEATURE_FLAG_SECTIONS: The state of the volume has room for more.  Since
+ *	release 0.2.
+ */
+enum raftblk_feature {
+	RAFTBLK_FEATURE_FLAG_SECTIONS = 256,
+};
+
+/**
  * enum raftblk_event_kind - What happened.  The attributes that an event has are named in
  *	parentheses.
  * @RAFTBLK_EVENT_UP: The volume was brought up here.
@@ -140,6 +149,7 @@ enum raftblk_member_flag {
  * @RAFTBLK_EVENT_MAJORITY_LOST: No majority answers, so I/O waits (for how many
  *	milliseconds).
  * @RAFTBLK_EVENT_MAJORITY_BACK: A majority answers again (milliseconds without one).
+ * @RAFTBLK_EVENT_UPGRADED: More features are switched on (features, all that are on).
  */
 enum raftblk_event_kind {
 	RAFTBLK_EVENT_UP = 0,
@@ -175,6 +185,7 @@ enum raftblk_event_kind {
 	RAFTBLK_EVENT_MEMBER_BACK = 30,
 	RAFTBLK_EVENT_MAJORITY_LOST = 31,
 	RAFTBLK_EVENT_MAJORITY_BACK = 32,
+	RAFTBLK_EVENT_UPGRADED = 33,
 };
 
 /* A volume as this member sees it. */
@@ -236,6 +247,8 @@ enum raftblk_a_volume {
 	RAFTBLK_A_VOLUME_LOG_SILENT = 55,		/* u32 */
 	RAFTBLK_A_VOLUME_LOG_FAILED = 56,		/* u8 */
 	RAFTBLK_A_VOLUME_LEADS_UNTIL = 57,		/* u64 */
+	RAFTBLK_A_VOLUME_FEATURES = 58,			/* u64, enum raftblk_feature */
+	RAFTBLK_A_VOLUME_OFFERED_FEATURES = 59,		/* u64, enum raftblk_feature */
 
 	__RAFTBLK_A_VOLUME_MAX,
 	RAFTBLK_A_VOLUME_MAX = (__RAFTBLK_A_VOLUME_MAX - 1)
@@ -325,6 +338,8 @@ enum raftblk_a_member {
 	RAFTBLK_A_MEMBER_COPY_AT = 24,			/* nest of RAFTBLK_A_ADDRESS_* */
 	RAFTBLK_A_MEMBER_AWAY = 25,			/* u64 */
 	RAFTBLK_A_MEMBER_CATCHUP = 26,			/* nest of RAFTBLK_A_CATCHUP_* */
+	RAFTBLK_A_MEMBER_OFFERED_FEATURES = 27,		/* u64, enum raftblk_feature */
+	RAFTBLK_A_MEMBER_NEEDS_RELEASE = 28,		/* string */
 
 	__RAFTBLK_A_MEMBER_MAX,
 	RAFTBLK_A_MEMBER_MAX = (__RAFTBLK_A_MEMBER_MAX - 1)
@@ -411,6 +426,7 @@ enum raftblk_a_event {
 	RAFTBLK_A_EVENT_SIZE = 15,		/* u64 */
 	RAFTBLK_A_EVENT_MILLISECONDS = 16,	/* u64 */
 	RAFTBLK_A_EVENT_REASON = 17,		/* string */
+	RAFTBLK_A_EVENT_FEATURES = 18,		/* u64, enum raftblk_feature */
 
 	__RAFTBLK_A_EVENT_MAX,
 	RAFTBLK_A_EVENT_MAX = (__RAFTBLK_A_EVENT_MAX - 1)

@@ -39,9 +39,11 @@ struct raftblk_payload *payload_alloc(void *owner, u32 bytes)
 	return payload_new(owner, bytes);
 }
 
-void *payload_map(struct raftblk_payload *p)
+void *payload_map(struct raftblk_payload *p, u32 offset)
 {
-	return p->data;
+	if (offset % RAFTBLK_MAP_BYTES || offset >= p->bytes)
+		abort();
+	return p->data + offset;
 }
 
 u32 payload_count(const struct list_head *owner)
@@ -89,10 +91,13 @@ struct raftblk_greeting greeting_for(const struct raft *r, u64 now, u32 id)
 	int slot = raftblk_config_find(&r->config, id);
 	struct raftblk_place here = { .life = r->recall.life, .at = r->recall.began_at };
 	struct raftblk_place peer = {};
+	struct raftblk_greeting g;
 
 	if (slot >= 0) {
 		peer.life = r->peer[slot].recall.life;
 		peer.at = r->peer[slot].recall.life_at;
 	}
-	return raft_greet(&here, &peer, now);
+	g = raft_greet(&here, &peer, now);
+	g.features = RAFTBLK_FEATURES;
+	return g;
 }

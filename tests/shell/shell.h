@@ -16,7 +16,7 @@ struct raftblk_payload {
 	struct list_head link;
 	u32 refs;
 	u32 bytes;
-	u8 data[];
+	u8 data[] __attribute__((aligned(8)));
 };
 
 /* Operations whose payloads belong to the list @owner. */
@@ -27,7 +27,7 @@ struct raftblk_payload *payload_new(struct list_head *owner, u32 bytes);
 void payload_get(struct raftblk_payload *p);
 void payload_put(struct raftblk_payload *p);
 struct raftblk_payload *payload_alloc(void *owner, u32 bytes);
-void *payload_map(struct raftblk_payload *p);
+void *payload_map(struct raftblk_payload *p, u32 offset);
 u32 payload_count(const struct list_head *owner);
 /* The machine has lost its power, so nobody will drop its references. */
 void payloads_gone(struct list_head *owner);

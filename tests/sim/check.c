@@ -89,6 +89,7 @@ void check_reset(void)
 	owner_token = 0;
 	owner_node = 0;
 	grow_reset();
+	upgrade_reset();
 	memset(left_in, 0, sizeof(left_in));
 	memset(replaced, 0, sizeof(replaced));
 	if (leader_of)
@@ -407,6 +408,7 @@ static void commit_first(struct node *n, u64 index)
 	nr_committed = index;
 	commit_owner(n, index, &r->e);
 	grow_commit(index, &r->e);
+	upgrade_commit(index, &r->e);
 	if (r->e.op == RAFTBLK_OP_CONFIG)
 		commit_config(n, index);
 	if (r->e.op == RAFTBLK_OP_WRITE || r->e.op == RAFTBLK_OP_ZERO ||
@@ -586,6 +588,7 @@ void check_node(struct node *n)
 		check_log(n, false);
 	check_commit(n);
 	grow_check(n);
+	upgrade_check(n, &n->rep.applied);
 	check_role(n);
 	check_writer(n);
 	/* another configuration may have taken the index of one that was cut */

@@ -348,6 +348,7 @@ void client_join(struct node *at, struct node *joiner, u32 replaces, bool learne
 	w->change.learner = learner;
 	w->joiner = joiner;
 	w->change.kind = RAFTBLK_CHANGE_JOIN;
+	w->change.features = node_features(joiner);
 	w->change.witness = node_is_witness(joiner);
 	node_incarnation(joiner, w->change.member.incarnation);
 	w->change.member.addr.family = 4;
@@ -385,6 +386,16 @@ void client_remove(struct node *at, u32 id)
 	trace("node %u: is asked to remove %u", at->id, id);
 	w->change.kind = RAFTBLK_CHANGE_REMOVE;
 	w->change.to = id;
+	ask_change(at, w);
+}
+
+void client_upgrade(struct node *at)
+{
+	struct wait *w = wait_new(at);
+
+	trace("node %u: is asked to upgrade the volume", at->id);
+	w->change.kind = RAFTBLK_CHANGE_UPGRADE;
+	w->change.features = RAFTBLK_FEATURES;
 	ask_change(at, w);
 }
 
@@ -446,6 +457,8 @@ static void joined(struct node *at, struct wait *w)
 			 at->id, w->change.member.id);
 	config.index = known->index;
 	node_format(w->joiner, w->change.member.id, &config, at->rep.size);
+	if (!w->joiner->old)
+		node_format_features(w->joiner, at->rep.feature.needed);
 	node_boot(w->joiner);
 }
 
@@ -459,6 +472,12 @@ void client_changed(struct node *n, struct raftblk_change *c)
 		COUNT(transfers);
 	if (c->kind == RAFTBLK_CHANGE_RESIZE)
 		resized(n, c);
+	if (c->kind == RAFTBLK_CHANGE_UPGRADE)
+		upgrade_ended(n, c);
+	if (w->joiner && c->status == -EPROTONOSUPPORT) {
+		COUNT(joiners_too_old);
+		w->joiner->old = false;
+	}
 	if (c->kind == RAFTBLK_CHANGE_SET && !c->status) {
 		if (c->role == RAFTBLK_SET_VOTER)
 			COUNT(promotions);

@@ -45,7 +45,7 @@ static u64 long_while(void)
 /* ---- ends of faults ---- */
 
 
-static void boot_again(struct event *ev)
+void boot_again(struct event *ev)
 {
 	struct node *n = ev->arg;
 
@@ -541,6 +541,7 @@ void faults_start(void)
 	media_start();
 	if (sim.set.resizes)
 		grow_start();
+	upgrade_start();
 	set_back_reset();
 	twin_reset();
 	blank_reset();

@@ -587,6 +587,7 @@ void final_run(void)
 {
 	struct node *n;
 
+	upgrade_heal();
 	alive_run();
 	until = sim.now + BOUND;
 	majority_alone();

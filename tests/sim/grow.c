@@ -21,6 +21,7 @@ static void super_written(struct disk_op *op)
 	}
 	io_end(op);
 	COUNT(grows);
+	n->super_busy = false;
 	n->super.data_sectors = sectors;
 	n->versions = calloc(SIM_EXTENTS, sizeof(*n->versions));
 	n->vmap_blocks = calloc(SIM_VMAP_BLOCKS, sizeof(*n->vmap_blocks));
@@ -48,7 +49,17 @@ static void super_write(struct node *n, u64 sectors, u32 copy)
 
 static void new_area_flushed(struct disk_op *op)
 {
-	super_write(op->node, op->a, 0);
+	struct disk_op *again;
+
+	/* Wait while the disk is being marked with a feature. */
+	if (op->node->super_busy) {
+		again = io_new(op->node, DISK_FLUSH, 0, new_area_flushed);
+		again->a = op->a;
+		disk_submit(again);
+	} else {
+		op->node->super_busy = true;
+		super_write(op->node, op->a, 0);
+	}
 	io_end(op);
 }
 

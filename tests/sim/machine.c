@@ -152,9 +152,7 @@ void node_format(struct node *n, u32 id, const struct raftblk_config *config, u6
 	n->told_size = sectors;
 	super_fill(n, sectors);
 	leave_garbage(n);
-	raftblk_super_encode(&n->super, buf);
-	disk_format(&n->disk, RAFTBLK_SUPER_SECTOR(0), buf, sizeof(buf));
-	disk_format(&n->disk, RAFTBLK_SUPER_SECTOR(1), buf, sizeof(buf));
+	node_format_features(n, sim.set.upgrades ? 0 : RAFTBLK_FEATURES);
 	raftblk_ckpt_first(&c, &n->super, config);
 	for (; v.generation < 2; v.generation++, c.generation++) {
 		raftblk_vote_encode(&v, sim.uuid, buf);
@@ -163,6 +161,16 @@ void node_format(struct node *n, u32 id, const struct raftblk_config *config, u6
 		disk_format(&n->disk, RAFTBLK_CKPT_SECTOR(c.generation), buf, sizeof(buf));
 	}
 	n->exists = true;
+}
+
+void node_format_features(struct node *n, u64 features)
+{
+	u8 buf[RAFTBLK_META_BYTES];
+
+	n->super.incompat |= features;
+	raftblk_super_encode(&n->super, buf);
+	disk_format(&n->disk, RAFTBLK_SUPER_SECTOR(0), buf, sizeof(buf));
+	disk_format(&n->disk, RAFTBLK_SUPER_SECTOR(1), buf, sizeof(buf));
 }
 
 /* The machine gets a blank disk, so it may join as another member. */
@@ -199,7 +207,7 @@ static int ring_read(void *ctx, u64 sector, u32 nsect, void *buf)
 /* Read copy A, or B if A was torn.  Afterwards both copies are equal. */
 static void super_read(struct node *n)
 {
-	u8 buf[RAFTBLK_META_BYTES];
+	u8 buf[RAFTBLK_META_BYTES], other[RAFTBLK_META_BYTES];
 	const char *why;
 	u32 copy;
 
@@ -208,10 +216,25 @@ static void super_read(struct node *n)
 		if (disk_read_now(&n->disk, RAFTBLK_SUPER_SECTOR(copy), 8, buf) ||
 		    raftblk_super_decode(&n->super, buf, &why))
 			continue;
+		if (!disk_read_now(&n->disk, RAFTBLK_SUPER_SECTOR(!copy), 8, other))
+			raftblk_super_agree(&n->super, other);
 		disk_format(&n->disk, RAFTBLK_SUPER_SECTOR(!copy), buf, sizeof(buf));
 		return;
 	}
 	sim_fail("node %u: superblock refused: %s", n->id, why);
+}
+
+static int block_read(void *disk, u64 sector, void *buf)
+{
+	return disk_read_now(disk, sector, RAFTBLK_META_BYTES / SECTOR, buf);
+}
+
+int node_ckpt_read(struct node *n, u32 slot, struct raftblk_ckpt *c)
+{
+	u8 buf[RAFTBLK_META_BYTES];
+	const struct raftblk_meta_reader reader = { block_read, &n->disk, buf };
+
+	return raftblk_ckpt_read(c, sim.uuid, slot, &reader);
 }
 
 /* Read both slots of each kind.  A bad slot is treated as if it had never been written. */
@@ -226,8 +249,7 @@ static void slots_read(struct node *n, bool *have_vote, bool *have_ckpt)
 	for (i = 0; i < 2; i++) {
 		vote = !disk_read_now(&n->disk, RAFTBLK_VOTE_SECTOR(i), 1, buf) &&
 		       !raftblk_vote_decode(&n->vote_slot[i], sim.uuid, buf);
-		ckpt = !disk_read_now(&n->disk, RAFTBLK_CKPT_SECTOR(i), 8, buf) &&
-		       !raftblk_ckpt_decode(&n->ckpt_slot[i], sim.uuid, buf);
+		ckpt = !node_ckpt_read(n, i, &n->ckpt_slot[i]);
 		if (!vote)
 			memset(&n->vote_slot[i], 0, sizeof(n->vote_slot[i]));
 		if (!ckpt)
@@ -289,6 +311,7 @@ static void boot_state(struct node *n)
 	n->tick_gen++;
 	n->spins = 0;
 	n->run_due = false;
+	n->super_busy = false;
 	n->gate = (struct raftblk_read_gate){};
 	n->direct_busy = 0;
 	n->direct_ended = 0;
@@ -342,6 +365,9 @@ void node_boot(struct node *n)
 	disk_flush_now(&n->disk);
 	faults_boot(n);
 	meta_read(n, &vote, &ckpt);
+	upgrade_boot(n);
+	params.features = node_features(n);
+	upgrade_check(n, &ckpt.applied);
 	vmap_read(n, ckpt.applied.index);
 	err = raftblk_replica_init(&n->rep, &n->super, &vote, &ckpt, &params, &ops,
 				   n->table, &reader, &n->vmap, node_now(n),

@@ -281,11 +281,12 @@ static void failure_print(u32 me, int status)
 		/* a sanitizer does this after printing the reason */
 		printf("# seed %llu: ended itself with %d\n", (unsigned long long)seed,
 		       WEXITSTATUS(status));
-	printf("# replay: %s%s%s%s%s%s%s%s%s --trace --seed %llu\n", program,
+	printf("# replay: %s%s%s%s%s%s%s%s%s%s --trace --seed %llu\n", program,
 	       sim.takeover ? " --takeover" : "",
 	       sim.blackbox ? " --blackbox" : "", sim.witness ? " --witness" : "",
 	       sim.lse ? " --lse" : "", sim.resize ? " --resize" : "",
 	       sim.recall ? " --recall" : "", sim.clone ? " --clone" : "",
+	       sim.upgrade ? " --upgrade" : "",
 	       !sim.catchup ? "" : sim.catchup > 0 ? " --catchup" : " --no-catchup",
 	       (unsigned long long)seed);
 	trace_write(seed);
@@ -330,7 +331,8 @@ static u32 run_workers(u64 from, u64 to, u32 workers)
 /* If an option applies to every seed, things that do not go with it are never chosen. */
 static bool all_alike(void)
 {
-	return sim.witness || sim.resize || sim.recall || sim.lse || sim.clone || sim.catchup;
+	return sim.witness || sim.resize || sim.recall || sim.lse || sim.clone || sim.upgrade ||
+	       sim.catchup;
 }
 
 static int run_many(u64 from, u64 to, u32 workers, bool expect_bad)
@@ -384,10 +386,11 @@ static int usage(void)
 		"usage: raftblk-sim [--seed N | --seeds N | --seeds FROM..TO] [-j WORKERS]\n"
 		"                   [--trace] [--trace-dir DIR] [--steps N] [--blackbox] [--expect-bad]\n"
 		"                   [--catchup | --no-catchup] [--witness] [--resize] [--recall]\n"
-		"                   [--lse] [--clone] [--takeover]\n"
+		"                   [--lse] [--clone] [--upgrade] [--takeover]\n"
 		"  --catchup     in all seeds, not only in a share of them\n"
 		"  --witness     a witness in all seeds, not only in a share of them\n"
 		"  --resize      the volume grows in all seeds, not only in a share of them\n"
+		"  --upgrade     machines begin with the old module wherever a seed allows it\n"
 		"  --recall      members that start ask the others, in all seeds\n"
 		"  --lse         blocks become unreadable wherever a seed allows it\n"
 		"  --clone       a member's machine is cloned, in all seeds that have a place for it\n"
@@ -407,7 +410,7 @@ int main(int argc, char **argv)
 		{ "trace-dir", 1, NULL, 'd' }, { "steps", 1, NULL, 'x' },
 		{ "witness", 0, NULL, 'w' }, { "catchup", 0, NULL, 'c' }, { "no-catchup", 0, NULL, 'C' },
 		{ "resize", 0, NULL, 'r' }, { "recall", 0, NULL, 'R' },
-		{ "clone", 0, NULL, 'T' },
+		{ "clone", 0, NULL, 'T' }, { "upgrade", 0, NULL, 'U' },
 		{ "lse", 0, NULL, 'L' }, { "takeover", 0, NULL, 'O' },
 		{ "blackbox", 0, NULL, 'b' }, { "expect-bad", 0, NULL, 'e' },
 		{ "dies", 1, NULL, 'D' }, {},
@@ -455,6 +458,9 @@ int main(int argc, char **argv)
 			break;
 		case 'r':
 			sim.resize = true;
+			break;
+		case 'U':
+			sim.upgrade = true;
 			break;
 		case 'R':
 			sim.recall = true;

@@ -177,15 +177,14 @@ static bool super_is_good(const struct node *n, u32 copy)
 
 static bool slot_is_good(const struct node *n, u32 slot, bool vote)
 {
-	u64 sector = vote ? RAFTBLK_VOTE_SECTOR(slot) : RAFTBLK_CKPT_SECTOR(slot);
 	u8 buf[RAFTBLK_META_BYTES];
 	struct raftblk_vote v;
 	struct raftblk_ckpt c;
 
-	if (disk_read_now((struct disk *)&n->disk, sector, vote ? 1 : 8, buf))
-		return false;
-	return vote ? !raftblk_vote_decode(&v, sim.uuid, buf) :
-		      !raftblk_ckpt_decode(&c, sim.uuid, buf);
+	if (!vote)
+		return !node_ckpt_read((struct node *)n, slot, &c);
+	return !disk_read_now((struct disk *)&n->disk, RAFTBLK_VOTE_SECTOR(slot), 1, buf) &&
+	       !raftblk_vote_decode(&v, sim.uuid, buf);
 }
 
 /*
@@ -225,6 +224,11 @@ void faults_boot(struct node *n)
 			return;
 		COUNT(slots_lost);
 		at = RAFTBLK_CKPT_SECTOR(which);
+		if (n->ckpt_slot[which].applied.sections.bytes && chance(500)) {
+			COUNT(sections_lost);
+			at = RAFTBLK_SECTIONS_SECTOR(which);
+			sectors = raftblk_ckpt_list_bytes(&n->ckpt_slot[which]) / SECTOR;
+		}
 	}
 	at += rnd(sectors);
 	trace("node %u: loses sector %llu", n->id, (unsigned long long)at);

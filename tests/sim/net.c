@@ -115,7 +115,8 @@ bool net_ready(const struct node *from, const struct node *to, bool data)
 {
 	const struct link *l = link_of(from, to, data);
 
-	return to->exists && !l->refused && l->queued < LINK_LIMIT && admitted(from, to);
+	return to->exists && !l->refused && l->queued < LINK_LIMIT && admitted(from, to) &&
+	       upgrade_admits(from, to);
 }
 
 void net_packet_drop(struct event *ev)
@@ -190,7 +191,7 @@ static void packet_arrive(struct event *ev)
 	}
 	/* a handshake would have shown that it is another member now */
 	if (l->to->up && l->to->id == p->to_id && (!sim.set.tcp || p->to_life == l->to->life) &&
-	    packet_is_for(p, l->to)) {
+	    packet_is_for(p, l->to) && upgrade_admits(l->from, l->to)) {
 		notice_restart(l->to, l->from);
 		node_receive(l->to, p->from_id, p->bytes, p->len);
 		/* its connection is closed, and it makes another one */
@@ -327,6 +328,7 @@ static void connected(struct event *ev)
 		return;
 	notice_restart(n, to);
 	g = greeting_for(&to->rep.raft, node_now(to), n->id);
+	g.features = node_features(n) & node_features(to);
 	/* Some machines were cloned with their address. */
 	g.known_here = !sim.set.cloned || sim.seed % 2;
 	if (raftblk_replica_greeted(&n->rep, node_now(n), to->id, &g))

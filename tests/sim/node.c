@@ -120,6 +120,8 @@ static void do_log_write(struct node *n, struct raftblk_log_write *w)
 	for (i = 0; i < w->nr; i++) {
 		struct raftblk_entry *e = raftblk_log_entry(&n->rep.log, w->first + i);
 
+		if (e->op == RAFTBLK_OP_SECTIONS)
+			upgrade_logged(n, e);
 		if (!e->bytes)
 			continue;
 		if (!e->payload)
@@ -215,7 +217,7 @@ static void ckpt_written(struct disk_op *op)
 	bool begins;
 
 	COUNT(checkpoints);
-	if (raftblk_ckpt_decode(&c, n->super.uuid, op->buf))
+	if (node_ckpt_read(n, op->a, &c))
 		sim_fail("node %u: wrote a checkpoint that does not decode", n->id);
 	begins = check_ckpt_begins(n, &c);
 	check_ckpt_landed(n, &c);
@@ -228,14 +230,22 @@ static void ckpt_written(struct disk_op *op)
 
 static void do_ckpt_write(struct node *n, const struct raftblk_ckpt *c)
 {
-	struct disk_op *op = io_new(n, DISK_WRITE, RAFTBLK_META_BYTES, ckpt_written);
+	u32 list_bytes = raftblk_ckpt_list_bytes(c);
+	struct disk_op *op = io_new(n, DISK_WRITE, RAFTBLK_META_BYTES + list_bytes, ckpt_written);
 
 	check_ckpt_write(n, c);
+	upgrade_check_marked(n, raftblk_sections_features(&c->applied.sections));
+	upgrade_check(n, &c->applied);
+	op->a = c->generation & 1;
 	if ((c->flags & RAFTBLK_CKPT_F_INCOMPLETE) || n->incomplete)
 		faults_catchup(n);
 	op->fua = true;
 	raftblk_ckpt_encode(c, n->super.uuid, op->buf);
 	disk_add(op, RAFTBLK_CKPT_SECTOR(c->generation), RAFTBLK_META_BYTES / SECTOR, 0);
+	memcpy(op->buf + RAFTBLK_META_BYTES, c->applied.sections.list, list_bytes);
+	if (list_bytes)
+		disk_add(op, RAFTBLK_SECTIONS_SECTOR(c->generation), list_bytes / SECTOR,
+			 RAFTBLK_META_BYTES);
 	disk_submit(op);
 }
 
@@ -410,6 +420,8 @@ static void do_send(struct node *n, struct raftblk_msg *m)
 	check_send(n, m);
 	if (m->type == RAFTBLK_MSG_TIMEOUT_NOW && node_is_witness(n))
 		COUNT(witness_hands_over);
+	if (m->type == RAFTBLK_MSG_BOUNDARY)
+		COUNT(boundaries_with_sections);
 	net_send(n, to, m);
 	if (m->payload)
 		payload_put(m->payload);
@@ -477,6 +489,9 @@ static void do_event(struct node *n, const struct raftblk_action *a)
 		break;
 	case RAFTBLK_EVENT_RESIZED:
 		grow_step(n);
+		break;
+	case RAFTBLK_EVENT_UPGRADED:
+		upgrade_step(n);
 		break;
 	case RAFTBLK_EVENT_OLDER_DISK:
 		COUNT(older_disks);
@@ -592,6 +607,9 @@ static void node_do(struct node *n, struct raftblk_action *a)
 	case RAFTBLK_ACT_REPAIR_WRITE:
 		repair_write(n, &a->io);
 		break;
+	case RAFTBLK_ACT_MARK:
+		upgrade_mark(n, a->features);
+		break;
 	case RAFTBLK_ACT_GROW:
 		has_data(n);
 		grow_step(n);
@@ -700,13 +718,12 @@ void node_run(struct node *n)
 
 static bool payloads_attach(struct node *n, struct raftblk_msg *m, const u8 *bytes)
 {
-	const struct raftblk_wire_data *d = m->body;
 	u32 i;
 
 	if (m->bytes) {
 		m->payload = payload_new(&n->payloads, m->bytes);
 		memcpy(m->payload->data, bytes, m->bytes);
-		return sim_crc(m->payload->data, m->bytes) == le32_to_cpu(d->crc);
+		return sim_crc(m->payload->data, m->bytes) == raftblk_msg_payload_crc(m);
 	}
 	if (m->type != RAFTBLK_MSG_APPEND)
 		return true;
@@ -778,7 +795,7 @@ void node_receive(struct node *n, u32 from, const u8 *bytes, u32 len)
 	if (err && m.type && !sim.set.lies)
 		sim_fail("node %u: %s from node %u is not valid", n->id,
 			 raftblk_msg_kind(h->type)->name, from);
-	if (err)
+	if (err || !upgrade_is_understood(n, &m))
 		return;
 	m.from = from;
 	if (!payloads_attach(n, &m, bytes + head)) {

@@ -54,7 +54,7 @@ static void setup_disk(struct setup *s)
 
 	s->block_sectors = big && chance(500) ? 8 : 1;
 	s->log_align = big ? 4096 : 512;
-	s->ring_start = 64;
+	s->ring_start = RAFTBLK_SECTIONS_END;
 	s->ring_sectors = big ? ONE_OF(512, 1024) : ONE_OF(128, 160, 256, 512);
 	s->max_req_sectors = big ? 32 : 8;
 	s->volume_sectors = s->block_sectors * ONE_OF(32, 64, 128);
@@ -332,6 +332,15 @@ static void setup_twin(struct setup *s)
 	s->tcp = true;
 }
 
+/*
+ * Chosen without the generator.  The other volumes have their features from the start.  A member that
+ * is shut out by an upgrade falls behind, so this needs catch-up.
+ */
+static bool with_upgrades(const struct setup *s)
+{
+	return (sim.upgrade || sim.seed % 9 < 4) && s->params.catchup && !s->twin && !s->set_back;
+}
+
 static void setup_members(struct setup *s)
 {
 	s->members = true;
@@ -390,6 +399,7 @@ void setup_choose(struct setup *s)
 	s->volume_max = s->resizes ? 2 * s->volume_sectors : s->volume_sectors;
 	setup_recall(s);
 	setup_twin(s);
+	s->upgrades = with_upgrades(s);
 	s->slow_votes = with_slow_votes();
 	s->slow_zeroes = slow_zeroes();
 	s->lies = with_lies() && !s->cloned;

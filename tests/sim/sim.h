@@ -94,6 +94,8 @@ void sim_trace(const char *fmt, ...) __attribute__((format(printf, 1, 2)));
 	X(majorities_wiped) \
 	X(recall_seeds) X(set_backs) X(resumed) X(older_disks) X(copies) X(superseded) \
 	X(blank_disks) X(impostors) X(refused) X(blank_joins) X(blank_replaces) \
+	X(upgrade_seeds) X(upgrades) X(upgrades_refused) X(marks) X(modules_back) X(disks_too_new) \
+	X(peers_too_old) X(joiners_too_old) X(sections_set) X(sections_lost) X(boundaries_with_sections) \
 	X(behind) X(join_stale) X(lost_sectors) X(seeds) X(seeds_behind) X(steps) X(virtual_seconds)
 
 /* Counters that may stay at 0 over any number of seeds. */
@@ -159,6 +161,7 @@ struct setup {
 	bool lies;		/* some messages cannot be true */
 	bool twin;		/* another machine is started with a copy of a member's disk */
 	bool cloned;		/* that machine looks like the original, so it comes up */
+	bool upgrades;		/* the volume begins without features, on old modules and new ones */
 	bool slow_votes;	/* writes of term and vote are overtaken by later ones */
 	u64 flip_from;		/* from then on bits flip, and nobody reads meanwhile */
 	struct raftblk_replica_params params;
@@ -175,6 +178,7 @@ struct sim {
 	int catchup;		/* 0: the seed decides; 1: on, -1: off */
 	bool witness;		/* every seed has a witness */
 	bool resize;		/* every seed resizes the volume */
+	bool upgrade;		/* every seed upgrades the volume */
 	bool recall;		/* in every seed, starting members ask for their promises */
 	bool clone;		/* in every seed where that is possible, a machine is cloned */
 	bool lse;		/* in every seed where that is possible, blocks become unreadable */
@@ -339,6 +343,8 @@ struct node {
 	u32 life;
 	u64 ran;		/* raft.recall.life at its last start */
 	bool exists;
+	bool super_busy;	/* its superblocks are being changed */
+	bool old;		/* its module has no features */
 	u32 disks;		/* how many disks it had before */
 	u32 stood;		/* elections it stood in after it had left */
 	bool up;
@@ -437,7 +443,10 @@ static inline bool node_is_witness(const struct node *n)
 void node_make(struct node *n, u32 slot);
 void node_free(struct node *n);
 void node_format(struct node *n, u32 id, const struct raftblk_config *config, u64 sectors);
+/* Add features to the superblocks of a disk that was just formatted. */
+void node_format_features(struct node *n, u64 features);
 void node_boot(struct node *n);
+int node_ckpt_read(struct node *n, u32 slot, struct raftblk_ckpt *c);
 void node_wipe(struct node *n);
 void node_incarnation(const struct node *n, u8 *to);
 void node_power_cut(struct node *n);
@@ -487,6 +496,7 @@ void client_join(struct node *at, struct node *joiner, u32 replaces, bool learne
 void client_transfer(struct node *at, u32 to);
 void client_set(struct node *at, u32 to, bool voter);
 void client_remove(struct node *at, u32 id);
+void client_upgrade(struct node *at);
 void client_resize(struct node *at, u64 sectors);
 u8 *client_read_buf(struct raftblk_req *req);
 
@@ -513,6 +523,7 @@ void faults_alone(struct node *n, u64 gone);
 
 struct node *random_node(bool up);
 struct node *the_leader(void);
+void boot_again(struct event *ev);
 void fault_strike(struct event *ev);
 
 /* ---- members.c: members join, leave and lose their vote ---- */
@@ -588,6 +599,27 @@ void grow_reset(void);
 u64 grow_size_at(u64 index);
 void grow_commit(u64 index, const struct raftblk_entry *e);
 void grow_check(const struct node *n);
+
+/* ---- upgrade.c: features, modules without them, and sections ---- */
+
+void upgrade_reset(void);
+void upgrade_start(void);
+void upgrade_step(struct node *n);
+void upgrade_ended(const struct node *n, const struct raftblk_change *c);
+void upgrade_boot(struct node *n);
+void upgrade_heal(void);
+bool upgrade_admits(const struct node *a, const struct node *b);
+bool upgrade_is_understood(const struct node *n, const struct raftblk_msg *m);
+void upgrade_mark(struct node *n, u64 features);
+void upgrade_logged(const struct node *n, const struct raftblk_entry *e);
+void upgrade_commit(u64 index, const struct raftblk_entry *e);
+void upgrade_check_marked(const struct node *n, u64 features);
+void upgrade_check(const struct node *n, const struct raftblk_snapshot *s);
+
+static inline u64 node_features(const struct node *n)
+{
+	return n->old ? 0 : RAFTBLK_FEATURES;
+}
 
 /* ---- oracle.c: what clients may see ---- */
 

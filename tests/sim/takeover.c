@@ -71,7 +71,7 @@ void takeover_setup(struct setup *s)
 	s->params.catchup = true;
 	s->block_sectors = 1;
 	s->log_align = SECTOR;
-	s->ring_start = 64;
+	s->ring_start = RAFTBLK_SECTIONS_END;
 	s->ring_sectors = 4096;
 	for (i = 0; i < SIM_NODES; i++)
 		s->ring[i] = s->ring_sectors;

@@ -397,6 +397,11 @@ static void complete(struct world *w, struct raftblk_action *a)
 			chunk_write(w, &a->io);
 		raftblk_replica_repair_written(&w->rep, now, a->io.id, status);
 		break;
+	case RAFTBLK_ACT_MARK:
+		if (!status)
+			w->super.incompat |= a->features;
+		raftblk_replica_marked(&w->rep, now, status);
+		break;
 	case RAFTBLK_ACT_GROW:
 		grow(w, a->grow.sectors, a->grow.assume_zero, status);
 		break;

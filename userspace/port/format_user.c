@@ -127,6 +127,8 @@ void raftblk_change_encode(const struct raftblk_change *c, struct raftblk_wire_c
 		d->part = c->assume_zero;
 		d->size = cpu_to_le64(c->size);
 	}
+	if (c->kind == RAFTBLK_CHANGE_UPGRADE)
+		d->features = cpu_to_le64(c->features);
 	if (c->kind == RAFTBLK_CHANGE_TUNE) {
 		d->part = c->tune;
 		d->family = c->quorum_reads;

@@ -10,23 +10,27 @@
 #define RAFTBLK_INDEX_MAX	(1ULL << 62)	/* maximum index and term; sums do not overflow */
 #define RAFTBLK_NO_POS		(~0ULL)		/* position of an entry that is in no record yet */
 
+#define RAFTBLK_MAP_BYTES	4096
+
 struct raftblk_payload;		/* opaque: the kernel module and the simulator each define it */
 
 /**
  * struct raftblk_payload_ops - what the core can do with payloads
  * @get: take a reference
  * @put: drop a reference; the last one frees the payload.  @p may be NULL.  Never sleeps
- * @alloc: return a new zeroed payload of @bytes (at most 4096) with one reference, or NULL
- * @map: return the address of the payload.  Only its first 4096 bytes can be accessed there
+ * @alloc: return a new zeroed payload of @bytes (at most RAFTBLK_SECTIONS_BYTES) with one reference,
+ *	or NULL
+ * @map: return the address of up to RAFTBLK_MAP_BYTES of the payload, from @offset on, which is a
+ *	multiple of that
  * @ctx: argument for @alloc
  *
- * The core looks into payloads of CONFIG entries only.
+ * The core looks into payloads only for configurations and sections.
  */
 struct raftblk_payload_ops {
 	void (*get)(struct raftblk_payload *p);
 	void (*put)(struct raftblk_payload *p);
 	struct raftblk_payload *(*alloc)(void *ctx, u32 bytes);
-	void *(*map)(struct raftblk_payload *p);
+	void *(*map)(struct raftblk_payload *p, u32 offset);
 	void *ctx;
 };
 

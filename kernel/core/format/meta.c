@@ -18,6 +18,15 @@ bool raftblk_super_is_log_of(const struct raftblk_super *log, const struct raftb
 	       log->starts >= s->starts;
 }
 
+u64 raftblk_super_offers(const struct raftblk_super *s)
+{
+	bool room = s->ring_start >= RAFTBLK_SECTIONS_END &&
+		    (!s->vmap_start || s->vmap_start >= RAFTBLK_SECTIONS_END) &&
+		    (!s->data_sectors || s->data_start >= RAFTBLK_SECTIONS_END);
+
+	return room ? RAFTBLK_FEATURES : 0;
+}
+
 static bool super_is_whole(const struct raftblk_disk_super *d)
 {
 	return le64_to_cpu(d->magic) == RAFTBLK_SUPER_MAGIC && le32_to_cpu(d->crc) == crc_of(d);
@@ -44,6 +53,14 @@ int raftblk_super_mark(void *buf, u64 features)
 	d->release = cpu_to_le32(raftblk_features_release(le64_to_cpu(d->incompat)));
 	d->crc = cpu_to_le32(crc_of(d));
 	return 0;
+}
+
+void raftblk_super_agree(struct raftblk_super *s, const void *buf)
+{
+	const struct raftblk_disk_super *d = buf;
+
+	if (super_is_whole(d))
+		s->incompat &= le64_to_cpu(d->incompat) | ~RAFTBLK_FEATURE_BITS;
 }
 
 u64 raftblk_super_room(const struct raftblk_super *s, u64 sectors)
@@ -170,6 +187,8 @@ static const char *check_super(const struct raftblk_super *s)
 		return "the superblock is damaged: a log device does not say whose log it has";
 	if (s->minor != 0xffffffffU && s->minor >= 1U << 20)
 		return "the superblock is damaged: bad minor number";
+	if (raftblk_super_features(s) & ~raftblk_super_offers(s))
+		return "the superblock is damaged: there is no room for the sections";
 	return check_ring(s) ?: check_data(s) ?: check_vmap(s);
 }
 
@@ -230,6 +249,26 @@ int raftblk_super_decode(struct raftblk_super *s, const void *buf, const char **
 		return -EBADMSG;
 	*why = check_super(s);
 	return *why ? -EBADMSG : 0;
+}
+
+const char *raftblk_super_needs(const void *buf, char *text)
+{
+	const struct raftblk_disk_super *d = buf;
+	u64 unknown = le64_to_cpu(d->incompat) & ~RAFTBLK_INCOMPAT_KNOWN;
+	u32 version = le32_to_cpu(d->version), release = le32_to_cpu(d->release);
+
+	if (version != RAFTBLK_FORMAT_VERSION)
+		snprintf(text, RAFTBLK_NEEDS_TEXT, "a newer version of raftblk has written this disk, in format version %u; install that version",
+			 version);
+	else if (unknown == RAFTBLK_CONVERTING)
+		snprintf(text, RAFTBLK_NEEDS_TEXT, "the conversion of this disk was interrupted; run 'raftblk convert' again");
+	else if (release > raftblk_features_release(RAFTBLK_FEATURES))
+		snprintf(text, RAFTBLK_NEEDS_TEXT, "this disk needs a feature (0x%llx) of raftblk " RAFTBLK_RELEASE_FORMAT "; install that release or a newer one",
+			 (unsigned long long)unknown, RAFTBLK_RELEASE_PARTS(release));
+	else
+		snprintf(text, RAFTBLK_NEEDS_TEXT, "this disk needs a feature (0x%llx) that this version of raftblk does not have; install a newer one",
+			 (unsigned long long)unknown);
+	return text;
 }
 
 void raftblk_vote_encode(const struct raftblk_vote *v, const u8 *uuid, void *buf)
@@ -376,6 +415,8 @@ void raftblk_ckpt_encode(const struct raftblk_ckpt *c, const u8 *uuid, void *buf
 	lost_encode(&c->lost, d->lost);
 	d->heard_at = cpu_to_le64(c->heard_at);
 	d->proof_term = cpu_to_le64(c->proof.term);
+	d->sections_bytes = cpu_to_le32(c->applied.sections.bytes);
+	d->sections_crc = cpu_to_le32(c->applied.sections.crc);
 	d->crc = cpu_to_le32(crc_of(d));
 }
 
@@ -443,5 +484,7 @@ int raftblk_ckpt_decode(struct raftblk_ckpt *c, const u8 *uuid, const void *buf)
 	if (raftblk_config_decode(&c->applied.config, &d->config))
 		return -EBADMSG;
 	c->applied.config.index = le64_to_cpu(d->config_index);
-	return 0;
+	c->applied.sections.bytes = le32_to_cpu(d->sections_bytes);
+	c->applied.sections.crc = le32_to_cpu(d->sections_crc);
+	return c->applied.sections.bytes > RAFTBLK_SECTIONS_BYTES ? -EBADMSG : 0;
 }

@@ -5,10 +5,11 @@
 
 #include "config.h"
 #include "entry.h"
-#include "feature.h"
 #include "lost.h"
+#include "sections.h"
 
 #define RAFTBLK_META_SECTORS	48	/* superblocks, votes and checkpoints are below this */
+#define RAFTBLK_SECTIONS_END	(RAFTBLK_SECTIONS_SECTOR(1) + RAFTBLK_SECTIONS_BYTES / 512)
 #define RAFTBLK_RING_SECTORS_MIN	128
 #define RAFTBLK_ENTRIES_MIN	16	/* limits of raftblk_super.max_entries */
 #define RAFTBLK_ENTRIES_MAX	(1U << 20)
@@ -74,6 +75,9 @@ static inline u64 raftblk_super_features(const struct raftblk_super *s)
 	return s->incompat & RAFTBLK_FEATURE_BITS;
 }
 
+/* The features that this code can use on the disk: none if there is no room for sections. */
+u64 raftblk_super_offers(const struct raftblk_super *s);
+
 /* Do the log device @log and the member @s belong together, and is @log not an older copy? */
 bool raftblk_super_is_log_of(const struct raftblk_super *log, const struct raftblk_super *s);
 
@@ -130,6 +134,7 @@ struct raftblk_snapshot {
 	struct raftblk_owner owner;
 	u64 volume_sectors;
 	struct raftblk_config config;
+	struct raftblk_sections sections;
 };
 
 /**
@@ -154,9 +159,21 @@ struct raftblk_ckpt {
 	u64 heard_at;
 };
 
-/* Encode a vote (RAFTBLK_VOTE_BYTES) or a checkpoint (RAFTBLK_META_BYTES) of volume @uuid. */
+/*
+ * Encode a vote (RAFTBLK_VOTE_BYTES) or a checkpoint (RAFTBLK_META_BYTES) of volume @uuid.  With a
+ * checkpoint, raftblk_ckpt_list_bytes() of its list go to RAFTBLK_SECTIONS_SECTOR().
+ */
 void raftblk_vote_encode(const struct raftblk_vote *v, const u8 *uuid, void *buf);
 void raftblk_ckpt_encode(const struct raftblk_ckpt *c, const u8 *uuid, void *buf);
+
+/* If @buf is a whole superblock, take the features that it lacks away from @s. */
+void raftblk_super_agree(struct raftblk_super *s, const void *buf);
+
+/* The length of the list of sections on disk, in whole blocks. */
+static inline u32 raftblk_ckpt_list_bytes(const struct raftblk_ckpt *c)
+{
+	return DIV_ROUND_UP(c->applied.sections.bytes, RAFTBLK_META_BYTES) * RAFTBLK_META_BYTES;
+}
 
 /*
  * Change the field of 64 bits at offset @field in the superblock @buf.  Return 0, or -EBADMSG
@@ -196,8 +213,45 @@ u64 raftblk_super_room(const struct raftblk_super *s, u64 sectors);
  */
 int raftblk_super_decode(struct raftblk_super *s, const void *buf, const char **why);
 
-/* Return 0, or -EBADMSG if the slot is torn, damaged or belongs to another volume. */
+/*
+ * raftblk_super_decode() has returned -EOPNOTSUPP for @buf.  Write to @text what the disk needs, as
+ * a sentence for users.  @text has RAFTBLK_NEEDS_TEXT bytes.  Return @text.
+ */
+#define RAFTBLK_NEEDS_TEXT	200
+const char *raftblk_super_needs(const void *buf, char *text);
+
+/*
+ * Return 0, or -EBADMSG if the slot is torn, damaged or belongs to another volume.  Of the sections,
+ * a checkpoint gets only length and CRC; raftblk_ckpt_read() reads their list as well.
+ */
 int raftblk_vote_decode(struct raftblk_vote *v, const u8 *uuid, const void *buf);
 int raftblk_ckpt_decode(struct raftblk_ckpt *c, const u8 *uuid, const void *buf);
+
+/**
+ * struct raftblk_meta_reader - how the slots are read
+ * @read: read RAFTBLK_META_BYTES at @sector of the member's device into @buf; return 0 or -errno
+ */
+struct raftblk_meta_reader {
+	int (*read)(void *ctx, u64 sector, void *buf);
+	void *ctx;
+	void *buf;
+};
+
+/*
+ * Read checkpoint slot @slot with its sections.  Return 0; -EBADMSG if the checkpoint is unreadable
+ * or not valid; or -EILSEQ if only its sections are.
+ */
+int raftblk_ckpt_read(struct raftblk_ckpt *c, const u8 *uuid, u32 slot,
+		      const struct raftblk_meta_reader *rd);
+
+/**
+ * raftblk_slots_read() - read the newest valid vote and the newest valid checkpoint
+ * @why: on failure, set to a text that says what is wrong
+ *
+ * If one of two slots is torn, damaged or unreadable, the other one is enough, because a member
+ * relies only on what both slots have.  Return: 0 or -EUCLEAN.
+ */
+int raftblk_slots_read(struct raftblk_vote *vote, struct raftblk_ckpt *ckpt, const u8 *uuid,
+		       const struct raftblk_meta_reader *rd, const char **why);
 
 #endif /* RAFTBLK_META_H */

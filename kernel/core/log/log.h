@@ -155,7 +155,7 @@ static inline const void *raftblk_log_config(const struct raftblk_log *log,
 					     const struct raftblk_entry *e)
 {
 	return e->payload && e->bytes >= sizeof(struct raftblk_disk_config) ?
-	       log->ops.map(e->payload) : NULL;
+	       log->ops.map(e->payload, 0) : NULL;
 }
 
 /* The term of the entry at @index, or 0 if @index is outside [first - 1, last]. */

@@ -48,6 +48,7 @@
  * @RAFTBLK_MSG_VERIFY_RESP: the hashes
  * @RAFTBLK_MSG_MEND: the leader asks the receiver to fetch blocks of a chunk from another member
  * @RAFTBLK_MSG_MENDED: whether the receiver of MEND has fetched the blocks
+ * @RAFTBLK_MSG_BOUNDARY: instead of CATCHUP_RESP, if the state includes sections
  *
  * Growing:
  * @RAFTBLK_MSG_GROW_REQ: the leader asks the receiver to make room for a larger volume
@@ -87,6 +88,7 @@ enum raftblk_msg_type {
 	RAFTBLK_MSG_VERIFY_RESP,
 	RAFTBLK_MSG_MEND,
 	RAFTBLK_MSG_MENDED,
+	RAFTBLK_MSG_BOUNDARY,
 	RAFTBLK_MSG_GROW_REQ = 48,
 	RAFTBLK_MSG_GROW_RESP,
 	RAFTBLK_MSG_HEALTH,
@@ -128,8 +130,8 @@ enum raftblk_msg_type {
  * @body, @body_bytes: see the structs in wire*.h.  The body of a received message is valid during
  *	the call that receives the message.  The body of a message to be sent is valid until the
  *	next raftblk_replica_next()
- * @payload, @bytes: payload of DATA.  A received message owns the reference, and the CRC has been
- *	checked.  In a message to be sent, the code that sends it owns the reference
+ * @payload, @bytes: payload of DATA or BOUNDARY.  A received message owns the reference, and the
+ *	CRC has been checked.  In a message to be sent, the code that sends it owns the reference
  */
 struct raftblk_msg {
 	u8 type;
@@ -175,6 +177,7 @@ struct raftblk_place {
  * @known_ns: time since the sender first met life @known
  * @known_addr: address on which the receiver listens in life @known
  * @known_here: not sent; the receiver sets it if @known_addr is its own address
+ * @features: the features that both sides have, from the field "compat" of the handshake
  */
 struct raftblk_greeting {
 	u64 life;
@@ -184,6 +187,7 @@ struct raftblk_greeting {
 	u64 known_ns;
 	struct raftblk_addr known_addr;
 	bool known_here;
+	u64 features;
 };
 
 struct raftblk_wire_header;
@@ -192,7 +196,7 @@ struct raftblk_wire_header;
  * struct raftblk_msg_kind - properties of a message type
  * @name: as in enum raftblk_msg_type
  * @conn: kind of connection that it belongs to, RAFTBLK_CONN_*
- * @body: length of the body; not used if @lengths_ok is set
+ * @body: length of the body, at least; not used if @lengths_ok is set
  * @may_refuse: there is no body if the status is not 0
  * @bulk: nr and payload_bytes of the header may be other than 0
  * @lengths_ok: checks the lengths in the header, or NULL
@@ -210,6 +214,15 @@ struct raftblk_msg_kind {
 
 /* The properties of a type, or NULL if there is no such type. */
 const struct raftblk_msg_kind *raftblk_msg_kind(u8 type);
+
+/* The CRC that the payload of a received DATA or BOUNDARY must have. */
+u32 raftblk_msg_payload_crc(const struct raftblk_msg *m);
+
+/* Is it the leader's answer to CATCHUP_REQ? */
+static inline bool raftblk_msg_is_boundary(u8 type)
+{
+	return type == RAFTBLK_MSG_CATCHUP_RESP || type == RAFTBLK_MSG_BOUNDARY;
+}
 
 static inline bool raftblk_msg_is_recall(u8 type)
 {

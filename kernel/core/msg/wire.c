@@ -133,26 +133,26 @@ static bool join_resp_lengths_ok(const struct raftblk_wire_header *h, u32 body)
 
 	if (!body)
 		return status && status != EREMOTE;
-	return body == sizeof(struct raftblk_wire_join_resp);
+	return body >= sizeof(struct raftblk_wire_join_resp);
 }
 
 /*
- * With EREMOTE, the body names the member to ask instead.  If a resize fails, the body may name the
- * member that prevents it.
+ * With EREMOTE, the body names the member to ask instead.  If a resize or an upgrade fails, the
+ * body may name the member that prevents it.
  */
 static bool change_resp_lengths_ok(const struct raftblk_wire_header *h, u32 body)
 {
 	u32 status = le32_to_cpu(h->status);
 
 	if (status == EREMOTE)
-		return body == sizeof(struct raftblk_disk_member);
-	return !body || (status && body == sizeof(struct raftblk_wire_resize_resp));
+		return body >= sizeof(struct raftblk_disk_member);
+	return !body || (status && body >= sizeof(struct raftblk_wire_resize_resp));
 }
 
 /* The resize fails with the negated status.  If that is no errno, it could look like success. */
 static bool grow_resp_lengths_ok(const struct raftblk_wire_header *h, u32 body)
 {
-	return !body && le32_to_cpu(h->status) <= RAFTBLK_WIRE_ERRNO_MAX;
+	return le32_to_cpu(h->status) <= RAFTBLK_WIRE_ERRNO_MAX;
 }
 
 static bool health_lengths_ok(const struct raftblk_wire_header *h, u32 body)
@@ -176,7 +176,7 @@ static bool fetch_lengths_ok(const struct raftblk_wire_header *h, u32 body)
 	if (!body)
 		return !h->status;
 	return le32_to_cpu(h->status) <= RAFTBLK_FETCH_LOST &&
-	       body == sizeof(struct raftblk_wire_fetch);
+	       body >= sizeof(struct raftblk_wire_fetch);
 }
 
 static bool data_lengths_ok(const struct raftblk_wire_header *h, u32 body)
@@ -185,8 +185,16 @@ static bool data_lengths_ok(const struct raftblk_wire_header *h, u32 body)
 
 	if (h->status)
 		return !h->nr && !body && !payload;
-	return !h->nr && body == sizeof(struct raftblk_wire_data) &&
+	return !h->nr && body >= sizeof(struct raftblk_wire_data) &&
 	       payload <= RAFTBLK_CHUNK_SECTORS * 512 && payload % 512 == 0;
+}
+
+static bool boundary_lengths_ok(const struct raftblk_wire_header *h, u32 body)
+{
+	u32 payload = le32_to_cpu(h->payload_bytes);
+
+	return !h->nr && !h->status && body >= sizeof(struct raftblk_wire_boundary_sections) &&
+	       payload && payload <= RAFTBLK_SECTIONS_BYTES && payload % 512 == 0;
 }
 
 /* ---- content ---- */
@@ -303,11 +311,13 @@ static const struct raftblk_msg_kind msg_kind[] = {
 	[RAFTBLK_MSG_MEND] = { "MEND", CONTROL, sizeof(struct raftblk_wire_mend),
 			       .check = check_mend },
 	[RAFTBLK_MSG_MENDED] = { "MENDED", CONTROL, .check = check_chunk },
+	[RAFTBLK_MSG_BOUNDARY] = { "BOUNDARY", DATA, .bulk = true,
+				   .lengths_ok = boundary_lengths_ok, .check = check_boundary },
 	[RAFTBLK_MSG_GROW_REQ] = { "GROW_REQ", CONTROL },
 	[RAFTBLK_MSG_GROW_RESP] = { "GROW_RESP", CONTROL, .lengths_ok = grow_resp_lengths_ok },
 	[RAFTBLK_MSG_HEALTH] = { "HEALTH", CONTROL, .bulk = true,
 				 .lengths_ok = health_lengths_ok },
-	[RAFTBLK_WIRE_HELLO] = { "HELLO", ANY, sizeof(struct raftblk_wire_hello) },
+	[RAFTBLK_WIRE_HELLO] = { "HELLO", ANY, RAFTBLK_HELLO_MIN },
 	[RAFTBLK_WIRE_CHALLENGE] = { "CHALLENGE", ANY, sizeof(struct raftblk_wire_challenge) },
 	[RAFTBLK_WIRE_RESPONSE] = { "RESPONSE", ANY, sizeof(struct raftblk_wire_response) },
 	[RAFTBLK_WIRE_WELCOME] = { "WELCOME", ANY },
@@ -320,17 +330,25 @@ const struct raftblk_msg_kind *raftblk_msg_kind(u8 type)
 	return type < ARRAY_SIZE(msg_kind) && msg_kind[type].name ? &msg_kind[type] : NULL;
 }
 
+u32 raftblk_msg_payload_crc(const struct raftblk_msg *m)
+{
+	const struct raftblk_wire_boundary_sections *b = m->body;
+	const struct raftblk_wire_data *d = m->body;
+
+	return le32_to_cpu(m->type == RAFTBLK_MSG_DATA ? d->crc : b->crc);
+}
+
 /* ---- decoding ---- */
 
 static bool lengths_ok(const struct raftblk_msg_kind *kind, const struct raftblk_wire_header *h)
 {
 	u32 body = le16_to_cpu(h->body_bytes);
 
-	if (!kind->bulk && (h->nr || h->payload_bytes))
+	if (body > RAFTBLK_WIRE_BODY_MAX || (!kind->bulk && (h->nr || h->payload_bytes)))
 		return false;
 	if (kind->lengths_ok)
 		return kind->lengths_ok(h, body);
-	return body == (kind->may_refuse && h->status ? 0 : kind->body);
+	return kind->may_refuse && h->status ? !body : body >= kind->body;
 }
 
 int raftblk_wire_check_header(const struct raftblk_wire_header *h)

@@ -17,14 +17,14 @@
 #define RAFTBLK_WIRE_VERSION	1
 
 /*
- * Features in struct raftblk_wire_hello.incompat.
+ * The bits of struct raftblk_wire_hello.incompat.  There will be no others: see feature.h.
  * @RAFTBLK_WIRE_SHORT_LEASE: after the sender has heard from a leader, it votes for no other one
  *	for half a second.  Older versions wait for a second, and their leaders answer reads alone
  *	for almost as long (the lease).  The sender must not follow such a leader: its vote could
  *	elect another leader during the lease, and the old one would return old data
  */
 #define RAFTBLK_WIRE_SHORT_LEASE	0x1ULL
-/* The features of this code.  The other side must have the same ones. */
+/* The other side must have the same bits. */
 #define RAFTBLK_WIRE_INCOMPAT		RAFTBLK_WIRE_SHORT_LEASE
 
 #define RAFTBLK_WIRE_BODY_MAX	4096
@@ -37,7 +37,7 @@
 #define RAFTBLK_WIRE_CHALLENGE	65
 #define RAFTBLK_WIRE_RESPONSE	66
 #define RAFTBLK_WIRE_WELCOME	67	/* no body */
-#define RAFTBLK_WIRE_REFUSED	68	/* header.status: the reason, a positive errno */
+#define RAFTBLK_WIRE_REFUSED	68	/* status: the reason, a positive errno; see below */
 #define RAFTBLK_WIRE_REMOVED	69	/* the receiver is no longer a member */
 
 /**
@@ -103,6 +103,9 @@ struct raftblk_wire_header {
  * member with the incarnation in HELLO, and wants to reach this member.  If not, it sends REFUSED,
  * or REMOVED if the sender was removed from the volume.  REMOVED has a MAC of its own, because a
  * member that receives it stops for good.
+ *
+ * REFUSED and JOIN_RESP say in the header what the volume needs: ctx has its features, and index
+ * the first release that has them.  JOIN_REQ says in ctx which features the joiner's module has.
  */
 
 /* Part of HELLO and CHALLENGE, see struct raftblk_greeting. */
@@ -129,8 +132,8 @@ struct raftblk_wire_greeting {
  * @to_id: node id of the member to reach; 0 with RAFTBLK_CONN_JOIN, because any member can answer
  * @role: RAFTBLK_CONN_*
  * @version_min, @version_max: versions of the protocol that the sender speaks
- * @compat: features that the sender can use but does not need; there are none yet
- * @incompat: features that the other side must have as well; otherwise it refuses the connection
+ * @compat: the features that the sender has, RAFTBLK_FEATURE_*
+ * @incompat: RAFTBLK_WIRE_INCOMPAT
  * @greeting: all 0 with RAFTBLK_CONN_JOIN
  * @nonce: random, never used twice
  */
@@ -150,12 +153,17 @@ struct raftblk_wire_hello {
 	__u8 nonce[RAFTBLK_NONCE_LEN];
 };
 
+/* Every release sends this much of HELLO, which is enough to compare versions. */
+#define RAFTBLK_HELLO_MIN	offsetof(struct raftblk_wire_hello, greeting)
+/* The first release (format 0) has a HELLO of this length, and hangs up on any other. */
+#define RAFTBLK_HELLO_FORMAT0	96
+
 /**
  * struct raftblk_wire_challenge - body of CHALLENGE, the answer to HELLO
  * @incarnation: UUID of the sender's disk
  * @node_id: node id of the sender
  * @version: the highest version of the protocol that both sides speak
- * @compat: features that both sides can use; there are none yet
+ * @compat: the features that both sides have
  * @greeting: its @known is 0 if the sender does not know the incarnation in HELLO
  * @nonce: random, never used twice
  * @mac: HMAC-SHA256(key, "raftblk server" || hello || this struct up to here)
@@ -202,6 +210,13 @@ struct raftblk_wire_join_resp {
 	struct raftblk_disk_config config;
 };
 
+/* For REFUSED and JOIN_RESP: say that the volume needs @features. */
+static inline void raftblk_msg_say_needs(struct raftblk_msg *m, u64 features)
+{
+	m->ctx = features;
+	m->index = features ? raftblk_features_release(features) : 0;
+}
+
 void raftblk_greeting_encode(const struct raftblk_greeting *g, struct raftblk_wire_greeting *w);
 
 /* Return 0, or -EPROTO and @g->life = 0 if the life or an address is missing or not valid. */
@@ -219,7 +234,8 @@ u32 raftblk_wire_encode(const struct raftblk_msg *m,
  * raftblk_wire_check_header() - check a header before its fields are used
  *
  * Checks magic, version and type, and that the lengths are within limits and fit the
- * type.  raftblk_wire_decode() checks the CRC when the body has arrived.
+ * type.  A body that is one structure may be longer than this code expects, because a later release
+ * may add to its end.  raftblk_wire_decode() checks the CRC when the body has arrived.
  *
  * Return: 0 or -EPROTO.
  */

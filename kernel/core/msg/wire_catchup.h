@@ -28,6 +28,16 @@ struct raftblk_wire_boundary {
 	struct raftblk_disk_config config;
 };
 
+/**
+ * struct raftblk_wire_boundary_sections - body of BOUNDARY
+ * @crc: CRC of the payload: the sections as of the boundary, padded with zeros to whole sectors
+ */
+struct raftblk_wire_boundary_sections {
+	struct raftblk_wire_boundary boundary;
+	__le32 crc;
+	__le32 reserved;
+};
+
 /* The body of LIST_RESP is nr chunk numbers, __le64, in ascending order. */
 
 /**

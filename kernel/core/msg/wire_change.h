@@ -16,6 +16,7 @@ enum raftblk_change_kind {
 	RAFTBLK_CHANGE_RESIZE,
 	RAFTBLK_CHANGE_TUNE,
 	RAFTBLK_CHANGE_LEAVE,		/* asks whether the member may go down */
+	RAFTBLK_CHANGE_UPGRADE,		/* switches features on */
 };
 
 /* The role that SET gives to a member. */
@@ -32,9 +33,10 @@ enum raftblk_set_role {
  *	TUNE: RAFTBLK_TUNE_* flags
  * @family, @port, @addr: for SET: new address of the member, or all 0 to keep the present one.  For
  *	TUNE: @family is 1 if a majority has to confirm each read, else 0
- * @to: node id of the member to change; 0 for RESIZE
+ * @to: node id of the member to change; 0 for RESIZE and UPGRADE
  * @io_timeout: for TUNE: in milliseconds; else 0
  * @size: for RESIZE: size of the volume in sectors
+ * @features: for UPGRADE: the features to switch on
  * @rate_min, @rate_max: for TUNE: new limits of member @to, see struct raftblk_disk_member
  */
 struct raftblk_wire_change {
@@ -49,6 +51,7 @@ struct raftblk_wire_change {
 	union {
 		__u8 addr[16];
 		__le64 size;
+		__le64 features;
 		struct {
 			__le64 rate_min;
 			__le64 rate_max;
@@ -57,10 +60,10 @@ struct raftblk_wire_change {
 };
 
 /**
- * struct raftblk_wire_resize_resp - body of CHANGE_RESP to RESIZE if a member refuses or
+ * struct raftblk_wire_resize_resp - body of CHANGE_RESP to RESIZE or UPGRADE if a member refuses or
  * has not answered yet
  * @who: node id of that member
- * @room: largest size in sectors that is possible there
+ * @room: RESIZE: largest size in sectors that is possible there
  */
 struct raftblk_wire_resize_resp {
 	__le32 who;

@@ -148,10 +148,10 @@ int raft_propose_config(struct raft *r, u64 now, struct raftblk_config *c, u64 *
 	e.payload = r->log->ops.alloc(r->log->ops.ctx, e.bytes);
 	if (!e.payload)
 		return -ENOMEM;
-	raftblk_config_encode(c, r->log->ops.map(e.payload));
-	e.crc = raftblk_crc(r->log->ops.map(e.payload), e.bytes);
+	raftblk_config_encode(c, r->log->ops.map(e.payload, 0));
+	e.crc = raftblk_crc(r->log->ops.map(e.payload, 0), e.bytes);
 	/* Check first, because an entry that the others would refuse must not get into the log. */
-	err = raft_config_take(r, r->log->ops.map(e.payload)) ? -EINVAL : 0;
+	err = raft_config_take(r, r->log->ops.map(e.payload, 0)) ? -EINVAL : 0;
 	if (!err)
 		err = raft_append_own(r, now, &e, index);
 	if (err)

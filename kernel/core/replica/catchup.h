@@ -34,6 +34,7 @@
  * @zero: for writes: which of these blocks are zeros; the others are in @payload, in order
  * @payload: for writes; valid until the end is reported, may be NULL
  * @zeroed: for RAFTBLK_ACT_CHUNK_SERVE: all blocks of the requester are zeros; @hash is not used
+ * @key: key of the hashes
  * @hash: one hash for each block, valid until the end is reported.  RAFTBLK_ACT_CHUNK_SERVE
  *	compares the blocks with these hashes from the requester; 0 differs from every block.
  *	RAFTBLK_ACT_CHUNK_READ and _HASH store hashes here, with 0 for an unread or unreadable block
@@ -47,6 +48,7 @@ struct raftblk_chunk_io {
 	u64 zero;
 	struct raftblk_payload *payload;
 	bool zeroed;
+	struct raftblk_hash_key key;
 	u64 *hash;
 };
 
@@ -252,7 +254,7 @@ struct raftblk_catchup {
 	u64 pace_max_at;
 	u64 quiet_at;
 	union {
-		struct raftblk_wire_boundary boundary;
+		struct raftblk_wire_boundary_sections boundary;
 		__le64 listed[RAFTBLK_LIST_MAX];
 		struct raftblk_wire_fetch fetch;
 		struct raftblk_wire_data data;

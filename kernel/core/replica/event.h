@@ -18,6 +18,8 @@ enum raftblk_doubt {
 	RAFTBLK_DOUBT_RANGE,
 	RAFTBLK_DOUBT_COMMITTED,
 	RAFTBLK_DOUBT_CONFIG,
+	RAFTBLK_DOUBT_SECTIONS,
+	RAFTBLK_DOUBT_FEATURE,
 };
 
 /* Describes what is wrong with the message, as part of a sentence. */
@@ -26,7 +28,7 @@ const char *raftblk_doubt_text(enum raftblk_doubt doubt);
 /**
  * struct raftblk_event - an event
  * @a: a node id, a role, a count, or -errno
- * @b: a term, a token, an index, a sector, a size in sectors, or a time in milliseconds
+ * @b: a term, a token, an index, a sector, a size in sectors, a time in milliseconds, or features
  * @c: a count of sectors, or a term
  *
  * event_put() in netlink.c shows what they mean for each type.

@@ -182,8 +182,10 @@ bool raftblk_replica_greeted(struct raftblk_replica *rep, u64 now, u32 id,
 		replica_leave(rep, RAFTBLK_EVENT_SUPERSEDED);
 		return false;
 	}
-	if (raft_accepts_life(&rep->raft, now, id, g->life))
-		return true;
+	if (raft_accepts_life(&rep->raft, now, id, g->life)) {
+		raftblk_feature_greeted(rep, id, g->features);
+		return raftblk_replica_admits(rep, g->features);
+	}
 	if (raft_copy_found(&rep->raft, now, id, g))
 		raftblk_replica_event(rep, RAFTBLK_EVENT_COPY, id, 0);
 	return false;
@@ -262,7 +264,7 @@ static void receive_own(struct raftblk_replica *rep, struct raftblk_msg *m)
 	 * a request to catch up, because the leader may have joined after this member's
 	 * configuration was made.
 	 */
-	if (slot < 0 && (m->type != RAFTBLK_MSG_CATCHUP_RESP || m->from != rep->raft.leader))
+	if (slot < 0 && (!raftblk_msg_is_boundary(m->type) || m->from != rep->raft.leader))
 		return;
 	/* Catch-up, repair and verify need a version map. */
 	if (m->type >= RAFTBLK_MSG_CATCHUP_REQ && m->type < RAFTBLK_MSG_GROW_REQ && !rep->vmap)
@@ -311,6 +313,7 @@ static void replica_settle(struct raftblk_replica *rep)
 	raftblk_disk_step(rep);
 	tell_changes(rep);
 	raftblk_replica_owner_step(rep);
+	raftblk_feature_step(rep);
 	raftblk_replica_changes_step(rep);
 	raftblk_replica_requests_expire(rep);
 	raftblk_replica_writes_step(rep);
@@ -364,7 +367,7 @@ static bool log_write_next(struct raftblk_replica *rep, struct raftblk_action *a
 {
 	struct raftblk_log_write *w;
 
-	if (raftblk_catchup_drains(rep))
+	if (raftblk_catchup_drains(rep) || !raftblk_feature_is_marked(rep))
 		return false;
 	w = raftblk_log_next_write(&rep->log);
 	if (!w)
@@ -420,6 +423,7 @@ static bool (*const work[])(struct raftblk_replica *rep, struct raftblk_action *
 	raftblk_replica_vote_next,
 	log_write_next,
 	message_next,
+	raftblk_feature_mark_next,
 	raftblk_replica_read_next,
 	raftblk_replica_apply_next,
 	raftblk_repair_next,

@@ -139,7 +139,8 @@ struct raftblk_open {
 #define RAFTBLK_TUNE_ALL	0x07
 
 /**
- * struct raftblk_change - a requested change of membership, leadership, size or settings
+ * struct raftblk_change - a requested change of membership, leadership, size, settings or features
+ * @features: UPGRADE: the features to switch on.  JOIN: those that the joiner has
  * @size: RESIZE: new size of the volume, in sectors
  * @assume_zero: RESIZE: the space after the data area already reads as zeros on all members
  * @member: JOIN: incarnation is the UUID of the joiner's disk, addr the joiner's address, and id
@@ -155,7 +156,7 @@ struct raftblk_open {
  * @deadline: when to give up, 0: never
  * @status: the result: 0, or one of the errors below
  * @leader: set by the replica at the end: node id of the leader, 0: not known
- * @who, @room: set by the replica: RESIZE: the member that is not ready, and its room in sectors
+ * @who, @room: set by the replica: RESIZE, UPGRADE: the member that is not ready, and its room
  * @index: set by the replica: the entry that must be committed
  * @started: set by the replica: the change has begun, and waits until entry @index is committed
  * @ctx: set by the replica: RESIZE: ctx of the messages that ask the members for room
@@ -168,6 +169,7 @@ struct raftblk_open {
  * - RESIZE ends when the new size applies.  A repeated RESIZE continues where the last one was,
  *   because members keep the room that they have made.
  * - LEAVE only asks whether the member may go down.
+ * - UPGRADE ends when the features are on, at once if they were on before.
  *
  * If REMOVE or SET takes away the leader's own vote, the leader hands leadership over.  Then the
  * change ends with -EREMOTE, and has to be repeated on the new leader.
@@ -182,7 +184,7 @@ struct raftblk_open {
  * - JOIN: -ENOENT: there is no member to replace; -ENOSPC: too many members; -ESTALE: the joiner
  *   could not catch up, because old entries have left the log, and params.catchup is off;
  *   -EOPNOTSUPP: a member with data cannot replace a witness, nor the reverse; -EIDRM: the joiner
- *   was removed again
+ *   was removed again; -EPROTONOSUPPORT: the joiner lacks a feature of the volume
  * - TRANSFER: -ENOENT: @to is no voter; -EOPNOTSUPP: @to is a witness
  * - RESIZE: -EINVAL: not a multiple of RAFTBLK_BLOCK_SECTORS; -EFBIG: no volume can be that large;
  *   -ERANGE: it would shrink; -EINPROGRESS: another RESIZE is under way.  The other errors are
@@ -190,10 +192,13 @@ struct raftblk_open {
  *   -ESTALE: it is catching up; -ETIMEDOUT: it has not answered, or has made room for only @room
  *   sectors so far; or another -errno: its device failed
  * - LEAVE: -EHOSTDOWN: another node has the device open for writing and would lose its majority
+ * - UPGRADE: -EPROTONOSUPPORT: member @who lacks one of the features; -EHOSTDOWN: member @who is
+ *   away; -EINVAL: one of the features needs another one; -E2BIG: the sections are full
  */
 struct raftblk_change {
 	enum raftblk_change_kind kind;
 	struct raftblk_member member;
+	u64 features;
 	u64 size;
 	bool assume_zero;
 	u8 tune;
@@ -226,7 +231,8 @@ struct raftblk_change {
  * @RAFTBLK_ACT_LOG_READ: index, entry: read entry.bytes at ring position entry.pos, check the CRC;
  *	then _log_read()
  * @RAFTBLK_ACT_VOTE_WRITE: vote: write it to the slot for its generation, FUA; then _vote_written()
- * @RAFTBLK_ACT_CKPT_WRITE: ckpt: write it to the slot for its generation, FUA; then _ckpt_written()
+ * @RAFTBLK_ACT_CKPT_WRITE: ckpt: write it and its sections to the slot for its generation, FUA;
+ *	then _ckpt_written()
  * @RAFTBLK_ACT_APPLY: index, entry: write the entry to the data area, and hold a reference to its
  *	payload meanwhile; then _applied()
  * @RAFTBLK_ACT_FLUSH: flush the data area; then _flushed()
@@ -244,6 +250,8 @@ struct raftblk_change {
  * @RAFTBLK_ACT_REPAIR_LOOK: io: read each block alone, to find the unreadable ones; then
  *	_repair_looked()
  * @RAFTBLK_ACT_REPAIR_WRITE: io: write the blocks so that they are durable; then _repair_written()
+ * @RAFTBLK_ACT_MARK: features: add them to both copies of the superblock, one after the other, with
+ *	FUA, also on the log device; then _marked()
  * @RAFTBLK_ACT_GROW: grow: make room for a data area of grow.sectors: read the present size of the
  *	device, zero the new space and flush (unless it is assumed to be zeros), and update both
  *	copies of the superblock; then _grown()
@@ -268,6 +276,7 @@ enum raftblk_action_type {
 	RAFTBLK_ACT_CHUNK_HASH,
 	RAFTBLK_ACT_REPAIR_LOOK,
 	RAFTBLK_ACT_REPAIR_WRITE,
+	RAFTBLK_ACT_MARK,
 	RAFTBLK_ACT_GROW,
 };
 
@@ -288,6 +297,7 @@ struct raftblk_action {
 		struct raftblk_open *open;
 		struct raftblk_change *change;
 		u32 block;
+		u64 features;
 		struct raftblk_chunk_io io;
 		struct {
 			u64 sectors;
@@ -322,6 +332,8 @@ struct raftblk_action {
  *	wait; 0: as many as possible
  * @rate_max: maximum bytes per second that are read for catch-up and verify; 0: no limit
  * @repair_ns: how long a read waits for other members to send blocks that this disk cannot read
+ * @features: the features that this member offers
+ * @hash_key: key for comparing blocks, until the volume has one in its sections
  */
 struct raftblk_replica_params {
 	struct raft_params raft;
@@ -338,6 +350,8 @@ struct raftblk_replica_params {
 	u64 rate_min;
 	u64 rate_max;
 	u64 repair_ns;
+	u64 features;
+	struct raftblk_hash_key hash_key;
 };
 
 #define RAFTBLK_REPLICA_PARAMS_DEFAULT { \
@@ -354,6 +368,7 @@ struct raftblk_replica_params {
 	.rate_min = 4U << 20, \
 	.rate_max = 0, \
 	.repair_ns = 30 * RAFTBLK_NSEC_PER_SEC, \
+	.features = RAFTBLK_FEATURES, \
 }
 
 /**
@@ -438,6 +453,7 @@ struct raftblk_replica {
 	struct raftblk_writes write;
 	struct raftblk_reads read;
 	struct raftblk_changes change;
+	struct raftblk_features feature;
 	struct raftblk_disk disk;
 	struct raftblk_health health;
 	struct raftblk_catchup catchup;
@@ -460,7 +476,8 @@ struct raftblk_replica {
  * because a member without a version map cannot catch up.
  *
  * Return: 0 or -errno.  -EUCLEAN: the data on disk contradicts itself.  For example, superblock and
- * configuration disagree on whether this member is a witness.
+ * configuration disagree on whether this member is a witness.  -EOPNOTSUPP: the disk needs a
+ * feature that @params does not have.
  */
 int raftblk_replica_init(struct raftblk_replica *rep, const struct raftblk_super *super,
 			 const struct raftblk_vote *vote, const struct raftblk_ckpt *ckpt,
@@ -531,6 +548,7 @@ void raftblk_replica_log_read(struct raftblk_replica *rep, u64 now, u64 index, u
 void raftblk_replica_vote_written(struct raftblk_replica *rep, u64 now, int status);
 void raftblk_replica_ckpt_written(struct raftblk_replica *rep, u64 now, int status);
 void raftblk_replica_applied(struct raftblk_replica *rep, u64 now, u64 index, int status);
+void raftblk_replica_marked(struct raftblk_replica *rep, u64 now, int status);
 void raftblk_replica_flushed(struct raftblk_replica *rep, u64 now, int status);
 void raftblk_replica_read_done(struct raftblk_replica *rep, u64 now,
 			       struct raftblk_req *req, int status);
@@ -627,6 +645,18 @@ void raftblk_replica_removed(struct raftblk_replica *rep, u64 now);
  */
 bool raftblk_replica_greeted(struct raftblk_replica *rep, u64 now, u32 id,
 			     const struct raftblk_greeting *g);
+
+/*
+ * May a peer that has only @features take part, or join?  When the answer changes, the worker closes
+ * the connections to such peers.
+ */
+static inline bool raftblk_replica_admits(const struct raftblk_replica *rep, u64 features)
+{
+	return !(rep->feature.needed & ~features);
+}
+
+/* Return what peer @id has offered, or NULL if it has not connected since this member's start. */
+const struct raftblk_offer *raftblk_feature_offer(const struct raftblk_replica *rep, u32 id);
 
 /* An operation that needs several I/Os has made progress, but has not ended yet. */
 void raftblk_replica_disk_moves(struct raftblk_replica *rep, u64 now);

@@ -57,6 +57,19 @@ static void applied_advance(struct raftblk_replica *rep)
 	rep->busy = true;
 }
 
+/* Wait for the payload and for earlier entries: a checkpoint stores sections as of rep->applied. */
+static bool apply_sections(struct raftblk_replica *rep, const struct raftblk_entry *e)
+{
+	if (!e->payload || rep->applied.index + 1 != rep->apply.next)
+		return false;
+	if (!raftblk_sections_apply(&rep->applied.sections, e->sector, rep->ops.map(e->payload, 0),
+				    e->bytes)) {
+		raftblk_replica_fault(rep, -EUCLEAN);
+		return false;
+	}
+	return true;
+}
+
 /*
  * Apply an entry that writes nothing to the data area.  On a witness, this is every entry.  Return
  * false if it cannot be applied yet, or on error.
@@ -83,7 +96,7 @@ static bool apply_own(struct raftblk_replica *rep, const struct raftblk_entry *e
 		 */
 		if (!e->payload || rep->applied.index + 1 != rep->apply.next)
 			return false;
-		if (raftblk_config_decode(&rep->applied.config, rep->ops.map(e->payload))) {
+		if (raftblk_config_decode(&rep->applied.config, rep->ops.map(e->payload, 0))) {
 			raftblk_replica_fault(rep, -EUCLEAN);
 			return false;
 		}
@@ -100,6 +113,8 @@ static bool apply_own(struct raftblk_replica *rep, const struct raftblk_entry *e
 		 */
 		rep->save.wanted = true;
 		return true;
+	case RAFTBLK_OP_SECTIONS:
+		return apply_sections(rep, e);
 	default:
 		/*
 		 * The operation is from a later version.  If it were skipped, this member's data
@@ -461,7 +476,7 @@ static bool pins_yield(struct raftblk_replica *rep, u64 index)
 static bool load_is_missing(const struct raftblk_replica *rep, const struct raftblk_entry *e)
 {
 	return e && e->bytes && !e->payload && !(e->state & RAFTBLK_ENTRY_LOADING) &&
-	       (e->op == RAFTBLK_OP_CONFIG || !raftblk_replica_is_witness(rep));
+	       (!raftblk_entry_is_data(e) || !raftblk_replica_is_witness(rep));
 }
 
 /*

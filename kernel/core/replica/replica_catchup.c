@@ -141,6 +141,7 @@ void raftblk_receive_boundary(struct raftblk_replica *rep, u32 slot, struct raft
 	const struct raftblk_wire_boundary *b = m->body;
 	struct raftblk_catchup *c = &rep->catchup;
 	struct raft *r = &rep->raft;
+	enum raftblk_doubt doubt;
 
 	if (m->status || !c->ask_ctx || m->ctx != c->ask_ctx || !wants_boundary(rep) ||
 	    m->from != r->leader || m->term != r->term)
@@ -165,6 +166,12 @@ void raftblk_receive_boundary(struct raftblk_replica *rep, u32 slot, struct raft
 		return;
 	if (raftblk_config_decode(&rep->change.config, &b->config))
 		return;
+	doubt = raftblk_sections_unpack(rep, m, &c->boundary.sections);
+	if (doubt) {
+		raftblk_replica_event(rep, RAFTBLK_EVENT_REFUSED, m->from, doubt);
+		return;
+	}
+	raftblk_feature_need(rep, raftblk_sections_features(&c->boundary.sections));
 	c->boundary.config = rep->change.config;
 	c->boundary.config.index = le64_to_cpu(b->config_index);
 	/* The configuration that this member was told when it joined may be newer. */
@@ -319,7 +326,7 @@ void raftblk_catchup_step(struct raftblk_replica *rep)
 		if (!boundary_is_current(rep))
 			rep->catchup.state = rep->raft.incomplete ? RAFTBLK_CATCHUP_FETCH :
 								    RAFTBLK_CATCHUP_OFF;
-		else if (is_drained(rep))
+		else if (is_drained(rep) && raftblk_feature_is_marked(rep))
 			begin(rep);
 	}
 	if (rep->catchup.state == RAFTBLK_CATCHUP_FETCH)

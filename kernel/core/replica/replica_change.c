@@ -145,6 +145,8 @@ static int join_begin(struct raftblk_replica *rep, struct raftblk_change *c)
 	const struct raftblk_member *known = join_find(rep, c);
 	int err;
 
+	if (!raftblk_replica_admits(rep, c->features))
+		return -EPROTONOSUPPORT;
 	if (known) {
 		c->member.id = known->id;
 		c->index = rep->raft.config.index;
@@ -363,6 +365,7 @@ static int (*const change_begin[])(struct raftblk_replica *rep, struct raftblk_c
 	[RAFTBLK_CHANGE_RESIZE] = raftblk_resize_begin,
 	[RAFTBLK_CHANGE_TUNE] = edit_begin,
 	[RAFTBLK_CHANGE_LEAVE] = leave_begin,
+	[RAFTBLK_CHANGE_UPGRADE] = raftblk_upgrade_begin,
 };
 
 static void entry_step(struct raftblk_replica *rep, struct raftblk_change *c)

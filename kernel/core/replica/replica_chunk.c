@@ -53,6 +53,7 @@ void raftblk_chunk_io_fill(const struct raftblk_replica *rep, struct raftblk_chu
 	io->chunk = chunk;
 	io->sector = raftblk_vmap_chunk_sector(rep->vmap, chunk);
 	io->nsect = raftblk_chunk_nsect(rep, chunk);
+	io->key = raftblk_replica_hash_key(rep);
 	io->hash = hash;
 }
 

@@ -27,6 +27,8 @@ static const char * const why[] = {
 	[RAFTBLK_DOUBT_RANGE] = "a log entry reaches beyond the end of the volume",
 	[RAFTBLK_DOUBT_COMMITTED] = "the node has another log entry than this member where a majority has agreed on one",
 	[RAFTBLK_DOUBT_CONFIG] = "the message has a damaged list of members",
+	[RAFTBLK_DOUBT_SECTIONS] = "the message has damaged sections",
+	[RAFTBLK_DOUBT_FEATURE] = "the message needs a feature that this version of raftblk does not have",
 };
 
 const char *raftblk_doubt_text(enum raftblk_doubt doubt)
@@ -72,6 +74,14 @@ static enum raftblk_doubt doubt_config(struct raftblk_replica *rep, const struct
 	       RAFTBLK_DOUBT_NONE : RAFTBLK_DOUBT_CONFIG;
 }
 
+static enum raftblk_doubt doubt_sections(struct raftblk_replica *rep, const struct raftblk_entry *e)
+{
+	if (e->sector & ~rep->params.features)
+		return RAFTBLK_DOUBT_FEATURE;
+	return e->payload && raftblk_sections_entry_ok(rep->ops.map(e->payload, 0), e->bytes) ?
+	       RAFTBLK_DOUBT_NONE : RAFTBLK_DOUBT_SECTIONS;
+}
+
 /*
  * Check an entry of an APPEND.  A committed entry that cannot be applied would stop this member
  * after each start.  @owner: token of the newest OWNER entry before this one, 0: not known
@@ -83,6 +93,8 @@ static enum raftblk_doubt doubt_entry(struct raftblk_replica *rep, const struct 
 
 	if (e->op == RAFTBLK_OP_CONFIG)
 		return doubt_config(rep, e);
+	if (e->op == RAFTBLK_OP_SECTIONS)
+		return doubt_sections(rep, e);
 	if (raftblk_entry_is_data(e) && owner && e->token != owner)
 		return RAFTBLK_DOUBT_TOKEN;
 	if (raftblk_replica_is_witness(rep))
@@ -139,7 +151,7 @@ static u64 index_named(const struct raftblk_msg *m)
 
 	if (m->body && m->type == RAFTBLK_MSG_DATA)
 		return max(m->index, le64_to_cpu(d->version));
-	if (m->body && m->type == RAFTBLK_MSG_CATCHUP_RESP)
+	if (m->body && raftblk_msg_is_boundary(m->type))
 		return max(m->index, le64_to_cpu(b->config_index));
 	return m->index;
 }
@@ -161,6 +173,7 @@ static enum raftblk_doubt doubt_type(struct raftblk_replica *rep, const struct r
 	case RAFTBLK_MSG_RECALL_RESP:
 		return doubt_recall(r, m);
 	case RAFTBLK_MSG_CATCHUP_RESP:
+	case RAFTBLK_MSG_BOUNDARY:
 	case RAFTBLK_MSG_READ_RESP:
 	case RAFTBLK_MSG_DATA:
 		if (index_is_far(r, index_named(m)))

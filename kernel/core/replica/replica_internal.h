@@ -108,6 +108,7 @@ typedef void raftblk_receiver(struct raftblk_replica *rep, u32 slot, struct raft
 	row(RAFTBLK_MSG_READ_RESP, raftblk_receive_read_resp), \
 	row(RAFTBLK_MSG_CATCHUP_REQ, raftblk_receive_catchup_req), \
 	row(RAFTBLK_MSG_CATCHUP_RESP, raftblk_receive_boundary), \
+	row(RAFTBLK_MSG_BOUNDARY, raftblk_receive_boundary), \
 	row(RAFTBLK_MSG_LIST_REQ, raftblk_receive_list_req), \
 	row(RAFTBLK_MSG_LIST_RESP, raftblk_receive_list), \
 	row(RAFTBLK_MSG_FETCH, raftblk_receive_fetch), \
@@ -226,6 +227,37 @@ bool raftblk_grow_next(struct raftblk_replica *rep, struct raftblk_action *a);
 static inline bool raftblk_has_room(const struct raftblk_replica *rep, u64 sectors)
 {
 	return raftblk_replica_is_witness(rep) || sectors <= rep->super.data_sectors;
+}
+
+/* replica_feature.c */
+void raftblk_feature_init(struct raftblk_replica *rep);
+void raftblk_feature_restart(struct raftblk_replica *rep);
+void raftblk_feature_greeted(struct raftblk_replica *rep, u32 id, u64 features);
+/* Something that needs @features is about to be stored, so mark the disk. */
+void raftblk_feature_need(struct raftblk_replica *rep, u64 features);
+void raftblk_feature_logged(struct raftblk_replica *rep, const struct raftblk_entry *e, u64 index);
+void raftblk_feature_cut(struct raftblk_replica *rep, u64 from);
+void raftblk_feature_committed(struct raftblk_replica *rep, const struct raftblk_entry *e);
+void raftblk_feature_step(struct raftblk_replica *rep);
+bool raftblk_feature_mark_next(struct raftblk_replica *rep, struct raftblk_action *a);
+int raftblk_upgrade_begin(struct raftblk_replica *rep, struct raftblk_change *c);
+struct raftblk_hash_key raftblk_replica_hash_key(const struct raftblk_replica *rep);
+/*
+ * Leader: propose an entry that switches @features on, and sets the sections in the @bytes at @list.
+ * Return 0, -EAGAIN to try again later, or -E2BIG if there is no room for them.
+ */
+int raftblk_sections_propose(struct raftblk_replica *rep, u64 features, const void *list,
+			     u32 bytes, u64 *index);
+/* Return a payload of @bytes with the applied sections, or NULL if memory is short. */
+struct raftblk_payload *raftblk_sections_pack(struct raftblk_replica *rep, u32 *bytes, u32 *crc);
+/* Copy the sections of the boundary @m to @s.  Return what is wrong with them, if anything is. */
+enum raftblk_doubt raftblk_sections_unpack(struct raftblk_replica *rep,
+					   const struct raftblk_msg *m, struct raftblk_sections *s);
+
+/* May everything that this member holds be written to its disk? */
+static inline bool raftblk_feature_is_marked(const struct raftblk_replica *rep)
+{
+	return !(rep->feature.needed & ~rep->feature.marked);
 }
 
 /* replica_catchup.c */

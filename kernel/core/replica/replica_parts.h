@@ -237,6 +237,33 @@ struct raftblk_changes {
 };
 
 /**
+ * struct raftblk_offer - the features that a peer had in its last handshake
+ * @id: its node id; 0: the struct is free
+ */
+struct raftblk_offer {
+	u32 id;
+	u64 features;
+};
+
+/**
+ * struct raftblk_features - replica_feature.c: the features of the volume, and of its members
+ * @on: features according to the committed entries
+ * @needed: features of all that this member has stored or is about to store, even if it was cut
+ * @marked: features that all superblocks have
+ * @marking: features that are being written to the superblocks; 0: none
+ * @logged_at: the log has no SECTIONS entry after this index
+ * @offer: what members offer, and peers that are about to become members
+ */
+struct raftblk_features {
+	u64 on;
+	u64 needed;
+	u64 marked;
+	u64 marking;
+	u64 logged_at;
+	struct raftblk_offer offer[2 * RAFTBLK_MAX_MEMBERS];
+};
+
+/**
  * struct raftblk_disk_watch - operations of one kind at the lower device
  * @busy: how many are in flight
  * @moved_at: when an operation last ended or, if later, when the first of those in flight began

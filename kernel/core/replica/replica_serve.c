@@ -430,14 +430,31 @@ void raftblk_replica_chunk_served(struct raftblk_replica *rep, u64 now, u32 id,
 
 /* ---- answers ---- */
 
+/* Make the message a BOUNDARY, which has the sections.  Return false if memory is short. */
+static bool put_sections(struct raftblk_replica *rep, struct raftblk_msg *m)
+{
+	struct raftblk_wire_boundary_sections *b = &rep->catchup.body.boundary;
+	u32 crc;
+
+	m->payload = raftblk_sections_pack(rep, &m->bytes, &crc);
+	m->type = RAFTBLK_MSG_BOUNDARY;
+	m->body_bytes = sizeof(*b);
+	b->crc = cpu_to_le32(crc);
+	b->reserved = 0;
+	return m->payload;
+}
+
 /*
  * Name a boundary: the last entry that is applied here.  It is committed, and all later entries are
  * in the log, because only entries up to the checkpoint are dropped.
  */
 static bool poll_boundary(struct raftblk_replica *rep, u32 slot, struct raftblk_msg *m)
 {
-	struct raftblk_wire_boundary *b = &rep->catchup.body.boundary;
+	struct raftblk_wire_boundary *b = &rep->catchup.body.boundary.boundary;
 
+	/* Sections are payload, so they need the data connection. */
+	if (rep->applied.sections.bytes && !(rep->idle.ready & (1U << (16 + slot))))
+		return false;
 	raftblk_replica_msg(rep, m, RAFTBLK_MSG_CATCHUP_RESP, slot);
 	m->ctx = rep->owed[slot].boundary;
 	rep->owed[slot].boundary = 0;
@@ -450,6 +467,9 @@ static bool poll_boundary(struct raftblk_replica *rep, u32 slot, struct raftblk_
 		m->status = EAGAIN;
 		return true;
 	}
+	m->body_bytes = sizeof(*b);
+	if (rep->applied.sections.bytes && !put_sections(rep, m))
+		return false;
 	raft_boundary_named(&rep->raft, slot, rep->applied.index);
 	m->index = rep->applied.index;
 	m->log_term = rep->applied.term;
@@ -460,7 +480,6 @@ static bool poll_boundary(struct raftblk_replica *rep, u32 slot, struct raftblk_
 	b->config_index = cpu_to_le64(rep->applied.config.index);
 	raftblk_config_encode(&rep->applied.config, &b->config);
 	m->body = b;
-	m->body_bytes = sizeof(*b);
 	return true;
 }
 
@@ -526,9 +545,10 @@ static bool poll_list(struct raftblk_replica *rep, u32 slot, struct raftblk_msg 
 
 bool raftblk_serve_answer(struct raftblk_replica *rep, u32 slot, struct raftblk_msg *m)
 {
-	if (rep->owed[slot].boundary && rep->raft.role == RAFT_LEADER)
-		return poll_boundary(rep, slot, m);
-	rep->owed[slot].boundary = 0;
+	if (rep->raft.role != RAFT_LEADER)
+		rep->owed[slot].boundary = 0;
+	if (rep->owed[slot].boundary && poll_boundary(rep, slot, m))
+		return true;
 	return list_is_due(rep, slot) && poll_list(rep, slot, m);
 }
 

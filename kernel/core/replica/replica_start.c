@@ -35,6 +35,7 @@ void raftblk_replica_restart(struct raftblk_replica *rep, const struct raftblk_s
 	raftblk_track_restart(rep);
 	raftblk_apply_restart(rep);
 	raftblk_owner_restart(rep);
+	raftblk_feature_restart(rep);
 }
 
 /*
@@ -60,6 +61,9 @@ int raftblk_replica_init(struct raftblk_replica *rep, const struct raftblk_super
 
 	if (!kind_agrees(super, &ckpt->applied.config))
 		return -EUCLEAN;
+	if ((raftblk_super_features(super) | raftblk_sections_features(&ckpt->applied.sections)) &
+	    ~params->features)
+		return -EOPNOTSUPP;
 	memset(rep, 0, sizeof(*rep));
 	lists_init(rep);
 	rep->super = *super;
@@ -67,6 +71,7 @@ int raftblk_replica_init(struct raftblk_replica *rep, const struct raftblk_super
 	rep->ops = *ops;
 	raftblk_replica_wake(rep, now);
 	rep->ckpt = *ckpt;
+	raftblk_feature_init(rep);
 	rep->vmap = params->catchup ? vmap : NULL;
 	if (rep->vmap)
 		rep->repair.lost = ckpt->lost;

@@ -67,6 +67,7 @@ static void track_cut(struct raftblk_replica *rep)
 	 */
 	if (rep->owner.proposed >= from)
 		rep->owner.proposed = 0;
+	raftblk_feature_cut(rep, from);
 	raftblk_replica_changes_cut(rep, from);
 	raftblk_replica_writes_cut(rep, from);
 }
@@ -97,6 +98,8 @@ static void track_new(struct raftblk_replica *rep)
 		rep->track.unapplied_bytes += raftblk_apply_bytes(rep, e);
 		if (e->op == RAFTBLK_OP_OWNER)
 			rep->owner.logged = (struct raftblk_owner){ e->sector, rep->track.last };
+		else if (e->op == RAFTBLK_OP_SECTIONS)
+			raftblk_feature_logged(rep, e, rep->track.last);
 	}
 	raftblk_replica_writes_returned(rep);
 }
@@ -110,6 +113,8 @@ static void track_commit(struct raftblk_replica *rep)
 		e = raftblk_log_entry(&rep->log, ++rep->track.commit);
 		if (e && e->op == RAFTBLK_OP_RESIZE)
 			track_resize(rep, e->sector);
+		if (e && e->op == RAFTBLK_OP_SECTIONS)
+			raftblk_feature_committed(rep, e);
 		if (e && e->op == RAFTBLK_OP_OWNER)
 			owner = (struct raftblk_owner){ e->sector, rep->track.commit };
 	}

@@ -18,17 +18,26 @@ static int decode_set(struct raftblk_change *c, const struct raftblk_wire_change
 	return raftblk_addr_decode(&c->member.addr, d->family, d->port, d->addr);
 }
 
-/* RESIZE is about the whole volume, so the fields for a member have to be 0. */
+/* RESIZE and UPGRADE are about the whole volume, so the fields for a member have to be 0. */
+static bool names_member(const struct raftblk_wire_change *d)
+{
+	return d->to || d->family || d->port || d->rate_max;
+}
+
 static int decode_resize(struct raftblk_change *c, const struct raftblk_wire_change *d)
 {
-	static const u8 zero[16];
-
-	if (d->to || d->family || d->port || d->part > 1 ||
-	    memcmp(d->addr + sizeof(d->size), zero, sizeof(d->addr) - sizeof(d->size)))
+	if (names_member(d) || d->part > 1)
 		return -EPROTO;
 	c->size = le64_to_cpu(d->size);
 	c->assume_zero = d->part;
 	return 0;
+}
+
+static int decode_upgrade(struct raftblk_change *c, const struct raftblk_wire_change *d)
+{
+	c->features = le64_to_cpu(d->features);
+	return names_member(d) || d->part || !c->features ||
+	       c->features & ~RAFTBLK_FEATURE_BITS ? -EPROTO : 0;
 }
 
 static int decode_tune(struct raftblk_change *c, const struct raftblk_wire_change *d)
@@ -50,7 +59,7 @@ int raftblk_change_decode(struct raftblk_change *c, const struct raftblk_wire_ch
 	static const u8 zero[16];
 
 	memset(c, 0, sizeof(*c));
-	if (!d->kind || d->kind > RAFTBLK_CHANGE_LEAVE || d->reserved || d->reserved2 ||
+	if (!d->kind || d->kind > RAFTBLK_CHANGE_UPGRADE || d->reserved || d->reserved2 ||
 	    (d->kind != RAFTBLK_CHANGE_TUNE && d->io_timeout))
 		return -EPROTO;
 	c->kind = d->kind;
@@ -58,6 +67,8 @@ int raftblk_change_decode(struct raftblk_change *c, const struct raftblk_wire_ch
 		return decode_tune(c, d);
 	if (c->kind == RAFTBLK_CHANGE_RESIZE)
 		return decode_resize(c, d);
+	if (c->kind == RAFTBLK_CHANGE_UPGRADE)
+		return decode_upgrade(c, d);
 	if (!d->to || (!d->family && (d->port || memcmp(d->addr, zero, sizeof(d->addr)))))
 		return -EPROTO;
 	c->to = le32_to_cpu(d->to);

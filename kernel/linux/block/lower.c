@@ -86,30 +86,53 @@ static void submit_flush(struct raftblk_io *io)
  * Always write the whole 4 KiB block of the slot.  A device with 4 KiB sectors cannot write less,
  * or has to read the block first.
  */
-static void slot_write(struct raftblk_lower *lower, enum raftblk_action_type kind, u64 sector)
-{
-	struct raftblk_meta_io *m = &lower->meta[kind];
-
-	raftblk_io_begin(lower, &m->io, kind);
-	raftblk_buf_submit(&m->io, raftblk_stable_opf(&m->io, RAFTBLK_META_BYTES, 1), sector,
-			   m->buf, RAFTBLK_META_BYTES);
-}
-
 static void vote_write(struct raftblk_volume *vol, const struct raftblk_action *act)
 {
-	void *buf = vol->lower->meta[act->type].buf;
+	struct raftblk_meta_io *m = &vol->lower->meta[act->type];
 
 	vol->count[RAFTBLK_A_STATS_VOTES]++;
-	memset(buf, 0, RAFTBLK_META_BYTES);
-	raftblk_vote_encode(&act->vote, vol->super.uuid, buf);
-	slot_write(vol->lower, act->type, RAFTBLK_VOTE_SECTOR(act->vote.generation));
+	memset(m->buf, 0, RAFTBLK_META_BYTES);
+	raftblk_vote_encode(&act->vote, vol->super.uuid, m->buf);
+	raftblk_io_begin(vol->lower, &m->io, act->type);
+	raftblk_buf_submit(&m->io, raftblk_stable_opf(&m->io, RAFTBLK_META_BYTES, 1),
+			   RAFTBLK_VOTE_SECTOR(act->vote.generation), m->buf, RAFTBLK_META_BYTES);
 }
 
+static void add_sections(struct raftblk_bio_chain *c, void *buf, const struct raftblk_ckpt *ckpt)
+{
+	u32 at, bytes = raftblk_ckpt_list_bytes(ckpt);
+
+	memcpy(buf, ckpt->applied.sections.list, bytes);
+	flush_kernel_vmap_range(buf, bytes);
+	raftblk_chain_seek(c, RAFTBLK_SECTIONS_SECTOR(ckpt->generation));
+	for (at = 0; at < bytes; at += RAFTBLK_META_BYTES)
+		raftblk_chain_add(c, vmalloc_to_page(buf + at), offset_in_page(buf + at),
+				  RAFTBLK_META_BYTES);
+}
+
+/* The checkpoint has the CRC of its sections, so the two may reach the disk in any order. */
 static void ckpt_write(struct raftblk_volume *vol, const struct raftblk_action *act)
 {
+	struct raftblk_lower *lower = vol->lower;
+	struct raftblk_meta_io *m = &lower->meta[act->type];
+	u32 list_bytes = raftblk_ckpt_list_bytes(act->ckpt);
+	struct raftblk_bio_chain c = {
+		.io = &m->io,
+		.sector = RAFTBLK_CKPT_SECTOR(act->ckpt->generation),
+		.vecs = 1 + list_bytes / RAFTBLK_META_BYTES,
+	};
+
 	vol->count[RAFTBLK_A_STATS_CHECKPOINTS]++;
-	raftblk_ckpt_encode(act->ckpt, vol->super.uuid, vol->lower->meta[act->type].buf);
-	slot_write(vol->lower, act->type, RAFTBLK_CKPT_SECTOR(act->ckpt->generation));
+	raftblk_ckpt_encode(act->ckpt, vol->super.uuid, m->buf);
+	raftblk_io_begin(lower, &m->io, act->type);
+	c.opf = raftblk_stable_opf(&m->io, RAFTBLK_META_BYTES, list_bytes ? U32_MAX : 1);
+	if (raftblk_io_admit(lower, &m->io)) {
+		raftblk_chain_add(&c, virt_to_page(m->buf), offset_in_page(m->buf),
+				  RAFTBLK_META_BYTES);
+		add_sections(&c, lower->sections, act->ckpt);
+		raftblk_chain_submit(&c);
+	}
+	raftblk_io_end(&m->io);
 }
 
 static void flush(struct raftblk_volume *vol, const struct raftblk_action *act)
@@ -160,6 +183,7 @@ const struct raftblk_io_type *const raftblk_io_type[RAFTBLK_ACTION_TYPES] = {
 	[RAFTBLK_ACT_CHUNK_HASH] = &raftblk_io_chunk_hash,
 	[RAFTBLK_ACT_REPAIR_LOOK] = &raftblk_io_repair_look,
 	[RAFTBLK_ACT_REPAIR_WRITE] = &raftblk_io_repair_write,
+	[RAFTBLK_ACT_MARK] = &raftblk_io_mark,
 };
 
 void raftblk_lower_ended(struct raftblk_volume *vol, struct raftblk_io *io)
@@ -252,6 +276,10 @@ static int lower_alloc(struct raftblk_lower *lower)
 	static_assert(RAFTBLK_RECORD_HEADER_MAX <= RAFTBLK_META_BYTES);
 	static_assert(RAFTBLK_BLOCK_SECTORS << SECTOR_SHIFT <= RAFTBLK_META_BYTES);
 	raftblk_grow_init(lower);
+	mutex_init(&lower->super_lock);
+	lower->sections = vmalloc(RAFTBLK_SECTIONS_BYTES);
+	if (!lower->sections)
+		return -ENOMEM;
 	for (i = 0; i < ARRAY_SIZE(lower->buf); i++) {
 		lower->buf[i] = kzalloc(RAFTBLK_META_BYTES, GFP_KERNEL);
 		if (!lower->buf[i])
@@ -259,6 +287,7 @@ static int lower_alloc(struct raftblk_lower *lower)
 	}
 	lower->meta[RAFTBLK_ACT_VOTE_WRITE].buf = *buf++;
 	lower->meta[RAFTBLK_ACT_CKPT_WRITE].buf = *buf++;
+	lower->mark.buf = *buf++;
 	for (i = 0; i < RAFTBLK_LOG_WRITES; i++)
 		lower->log[i].header = *buf++;
 	for (i = 0; i < RAFTBLK_REPAIR_LOOKS; i++)
@@ -296,6 +325,7 @@ static void lower_free(struct raftblk_lower *lower)
 	int i;
 
 	raftblk_bios_exit(lower);
+	vfree(lower->sections);
 	for (i = 0; i < ARRAY_SIZE(lower->buf); i++)
 		kfree(lower->buf[i]);
 	for (i = 0; i < RAFTBLK_LOOK_PAGES && lower->look[i]; i++)

@@ -72,7 +72,7 @@ struct raftblk_io_type {
 extern const struct raftblk_io_type raftblk_io_log_write, raftblk_io_log_read, raftblk_io_apply,
 	raftblk_io_read, raftblk_io_vmap, raftblk_io_chunk_read, raftblk_io_chunk_write,
 	raftblk_io_chunk_serve, raftblk_io_chunk_hash, raftblk_io_repair_look,
-	raftblk_io_repair_write;
+	raftblk_io_repair_write, raftblk_io_mark;
 
 /* Indexed by type of action.  NULL for those that carry_out() in worker.c does in another way. */
 extern const struct raftblk_io_type *const raftblk_io_type[RAFTBLK_ACTION_TYPES];

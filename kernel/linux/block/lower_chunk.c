@@ -11,6 +11,8 @@
 #include <linux/slab.h>
 #include <linux/string.h>
 
+#include <linux/siphash.h>
+
 #include "lower_internal.h"
 
 #define BLOCK_BYTES	(RAFTBLK_BLOCK_SECTORS << SECTOR_SHIFT)
@@ -64,9 +66,11 @@ static void *payload_at(const struct raftblk_payload *p, u32 off)
 }
 
 /* Never return 0, because a hash of 0 means "unknown". */
-static u64 block_hash(const struct raftblk_volume *vol, const void *block, u32 bytes)
+static u64 block_hash(const struct raftblk_chunk_op *op, const void *block, u32 bytes)
 {
-	return siphash(block, bytes, &vol->hash_key) ?: 1;
+	const siphash_key_t key = { { op->what.key.word[0], op->what.key.word[1] } };
+
+	return siphash(block, bytes, &key) ?: 1;
 }
 
 static bool has_block(u64 mask, u32 i)
@@ -126,8 +130,7 @@ static void hash_work(struct work_struct *work)
 		if (raftblk_volume_is_stopped(op->io.vol))
 			break;
 		if (has_block(op->what.differ, i))
-			op->hash[i] = block_hash(op->io.vol,
-						 payload_at(op->payload, i * BLOCK_BYTES),
+			op->hash[i] = block_hash(op, payload_at(op->payload, i * BLOCK_BYTES),
 						 block_bytes(op, i));
 	}
 	raftblk_io_hand_over(&op->io);
@@ -159,7 +162,7 @@ static bool look_goes_on(struct raftblk_volume *vol, struct raftblk_io *io)
 	if (io->status)
 		op->bad |= BIT_ULL(op->block);
 	else if (op->payload)
-		op->hash[op->block] = block_hash(vol, op->buf, block_bytes(op, op->block));
+		op->hash[op->block] = block_hash(op, op->buf, block_bytes(op, op->block));
 	io->status = op->payload && op->bad ? -EIO : 0;	/* a repair has messages of its own */
 	op->what.differ &= ~BIT_ULL(op->block);
 	/* Each bad block may take half a minute.  A member that catches up can fetch the others. */
@@ -241,7 +244,7 @@ static void compare_chunk(struct raftblk_chunk_op *op)
 		if (!has_block(op->what.differ, i))
 			continue;
 		zero = !memchr_inv(block, 0, bytes);
-		if (op->what.zeroed ? zero : op->hash[i] == block_hash(op->io.vol, block, bytes))
+		if (op->what.zeroed ? zero : op->hash[i] == block_hash(op, block, bytes))
 			continue;
 		d->differ |= BIT_ULL(i);
 		if (zero) {

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: GPL-2.0 */
 /*
  * Shared by lower.c (the device, metadata, flush), lower_bio.c, lower_log.c, lower_data.c,
- * lower_chunk.c and lower_grow.c.
+ * lower_chunk.c, lower_grow.c and lower_mark.c.
  */
 #ifndef RAFTBLK_LOWER_INTERNAL_H
 #define RAFTBLK_LOWER_INTERNAL_H
@@ -108,6 +108,14 @@ struct raftblk_grow_op {
 	struct raftblk_vmap_block *block;
 };
 
+/* Features being added to the superblocks. */
+struct raftblk_mark_op {
+	struct raftblk_io io;
+	struct work_struct work;
+	u64 features;
+	void *buf;			/* RAFTBLK_META_BYTES */
+};
+
 /* A slot being written (vote, checkpoint or version map), or a flush. */
 struct raftblk_meta_io {
 	struct raftblk_io io;
@@ -143,8 +151,10 @@ struct raftblk_lower_dev {
  * @load_free, @apply_free, @map_free: elements of @load, @apply and @map that are not in use.  The
  *	replica never needs more than there are, so the worker need not check for an empty list
  * @starved: operations that wait for memory for their data, newest first
- * @buf: buffers of RAFTBLK_META_BYTES: one for each element of @log, @map and @repair, and two for
- *	those elements of @meta that write slots, see lower_alloc()
+ * @buf: buffers of RAFTBLK_META_BYTES: one for each element of @log, @map and @repair, two for
+ *	those elements of @meta that write slots, and one for @mark; see lower_alloc()
+ * @sections: RAFTBLK_SECTIONS_BYTES for the sections of the checkpoint that is being written
+ * @super_lock: held while a superblock is read, changed and written; never taken by the worker
  * @meta: memory for each kind of operation of which only one is in progress at a time
  * @chunk_reads: number of chunks being read for RAFTBLK_ACT_CHUNK_READ
  * @bios: bios with room for a list of pages
@@ -172,7 +182,9 @@ struct raftblk_lower {
 	struct llist_head apply_free;
 	struct llist_head map_free;
 	struct llist_head starved;
-	void *buf[RAFTBLK_LOG_WRITES + 2 + RAFTBLK_VMAP_WRITES + RAFTBLK_REPAIR_LOOKS];
+	void *buf[RAFTBLK_LOG_WRITES + 3 + RAFTBLK_VMAP_WRITES + RAFTBLK_REPAIR_LOOKS];
+	void *sections;
+	struct mutex super_lock;	/* see above */
 	struct raftblk_log_io log[RAFTBLK_LOG_WRITES];	/* by id, as in struct raftblk_log */
 	struct raftblk_load_io load[RAFTBLK_LOAD_DEPTH];
 	struct raftblk_apply_io apply[RAFTBLK_APPLY_DEPTH];
@@ -184,6 +196,7 @@ struct raftblk_lower {
 	struct raftblk_chunk_op serve[RAFTBLK_SERVE_SLOTS];
 	struct raftblk_chunk_op repair[RAFTBLK_REPAIR_LOOKS];
 	struct raftblk_grow_op grow;
+	struct raftblk_mark_op mark;
 	atomic_t inject[RAFTBLK_ACTION_TYPES];
 	atomic_t inject_no_memory;
 };

@@ -282,6 +282,8 @@ static int event_put(struct sk_buff *skb, const struct raftblk_event *ev)
 	case RAFTBLK_EVENT_SUPERSEDED:
 	case RAFTBLK_EVENT_LOST_FULL:
 		return 0;
+	case RAFTBLK_EVENT_UPGRADED:
+		return event_put_u64(skb, RAFTBLK_A_EVENT_FEATURES, ev->b);
 	case RAFTBLK_EVENT_RESIZED:
 		return event_put_u64(skb, RAFTBLK_A_EVENT_SIZE, ev->b << 9);
 	case RAFTBLK_EVENT_DISK_STUCK:

@@ -23,6 +23,7 @@ static_assert((int)RAFTBLK_MEMBER_FLAG_NEW == RAFTBLK_MEMBER_NEW);
 static_assert((int)RAFTBLK_MEMBER_FLAG_PROMOTE == RAFTBLK_MEMBER_PROMOTE);
 static_assert((int)RAFTBLK_MEMBER_FLAG_WITNESS == RAFTBLK_MEMBER_WITNESS);
 static_assert((int)RAFTBLK_MEMBER_FLAG_STAYS == RAFTBLK_MEMBER_STAYS);
+static_assert((u64)RAFTBLK_FEATURE_FLAG_SECTIONS == RAFTBLK_FEATURE_SECTIONS);
 
 static int put_u64(struct sk_buff *skb, int attr, u64 value)
 {
@@ -140,6 +141,23 @@ static int put_health(struct sk_buff *skb, const struct raftblk_member_health *h
 	       put_catchup(skb, RAFTBLK_A_MEMBER_CATCHUP, &h->progress) : 0;
 }
 
+static int put_release(struct sk_buff *skb, int attr, u32 release)
+{
+	char text[sizeof("65535.65535")];
+
+	snprintf(text, sizeof(text), RAFTBLK_RELEASE_FORMAT, RAFTBLK_RELEASE_PARTS(release));
+	return nla_put_string(skb, attr, text);
+}
+
+static int put_offer(struct sk_buff *skb, const struct raftblk_replica *rep, u32 id)
+{
+	const struct raftblk_offer *o = raftblk_feature_offer(rep, id);
+
+	if (id == rep->raft.id)
+		return put_u64(skb, RAFTBLK_A_MEMBER_OFFERED_FEATURES, rep->params.features);
+	return o ? put_u64(skb, RAFTBLK_A_MEMBER_OFFERED_FEATURES, o->features) : 0;
+}
+
 static int put_connection(struct sk_buff *skb, struct raftblk_volume *vol, u32 slot)
 {
 	u64 heard_at = vol->replica.raft.peer[slot].recall.spoke_at;
@@ -158,6 +176,8 @@ static int put_connection(struct sk_buff *skb, struct raftblk_volume *vol, u32 s
 	    put_u64(skb, RAFTBLK_A_MEMBER_RX_MESSAGES, st.rx_msgs) ||
 	    put_u64(skb, RAFTBLK_A_MEMBER_RECONNECTS, st.reconnects) ||
 	    (st.last_error && nla_put_s32(skb, RAFTBLK_A_MEMBER_LAST_ERROR, st.last_error)) ||
+	    (st.needs_release &&
+	     put_release(skb, RAFTBLK_A_MEMBER_NEEDS_RELEASE, st.needs_release)) ||
 	    (st.runs_at.family && put_address(skb, RAFTBLK_A_MEMBER_RUNS_AT, &st.runs_at)) ||
 	    (st.copy_at.family && put_address(skb, RAFTBLK_A_MEMBER_COPY_AT, &st.copy_at)))
 		return -EMSGSIZE;
@@ -175,7 +195,7 @@ static int put_member(struct sk_buff *skb, struct raftblk_volume *vol, u32 slot)
 	bool self = m->id == rep->raft.id;
 
 	if (!nest || put_known(skb, m) ||
-	    nla_put_u8(skb, RAFTBLK_A_MEMBER_SELF, self) ||
+	    nla_put_u8(skb, RAFTBLK_A_MEMBER_SELF, self) || put_offer(skb, rep, m->id) ||
 	    (leads && put_progress(skb, rep, slot)) ||
 	    (h && !leads && put_told(skb, h, self)) ||
 	    (h && !self && put_health(skb, h)) ||
@@ -199,7 +219,9 @@ static int put_identity(struct sk_buff *skb, const struct raftblk_volume *vol)
 	       put_u64(skb, RAFTBLK_A_VOLUME_SIZE, rep->size << 9) ?:
 	       nla_put_u32(skb, RAFTBLK_A_VOLUME_BLOCK_SIZE, s->block_size) ?:
 	       nla_put_u32(skb, RAFTBLK_A_VOLUME_NODE_ID, s->node_id) ?:
-	       put_u64(skb, RAFTBLK_A_VOLUME_LOG_SIZE, s->ring_sectors << 9);
+	       put_u64(skb, RAFTBLK_A_VOLUME_LOG_SIZE, s->ring_sectors << 9) ?:
+	       put_u64(skb, RAFTBLK_A_VOLUME_FEATURES, rep->feature.on) ?:
+	       put_u64(skb, RAFTBLK_A_VOLUME_OFFERED_FEATURES, rep->params.features);
 }
 
 static int put_log_device(struct sk_buff *skb, const struct raftblk_volume *vol)

@@ -18,6 +18,7 @@
  * @change: the requested change and its result
  * @type: type of the question; the answer's type is the next number
  * @look: the asking machine does not join yet, and only wants to know the volume's properties
+ * @needs: the features that a joiner must have, filled in by the worker
  * @bytes: length of @body
  * @body: body of the answer, filled in by the worker
  */
@@ -26,6 +27,7 @@ struct answer {
 	struct raftblk_change change;
 	u8 type;
 	bool look;
+	u64 needs;
 	u16 bytes;
 	u8 body[sizeof(struct raftblk_wire_join_resp)] __aligned(8);
 };
@@ -77,22 +79,36 @@ static void put_leader(struct answer *ans, struct raftblk_volume *vol)
 	raftblk_member_encode(&config->member[slot], (void *)(ans->body + at));
 }
 
-/* If a member prevents a RESIZE, say which one, and how much room it has. */
+/* If a member prevents a RESIZE or UPGRADE, say which one, and how much room it has. */
 static void put_culprit(struct answer *ans)
 {
 	struct raftblk_wire_resize_resp *r = (void *)ans->body;
 
-	if (ans->change.kind != RAFTBLK_CHANGE_RESIZE || !ans->change.who)
+	if (!ans->change.who)
 		return;
 	r->who = cpu_to_le32(ans->change.who);
 	r->room = cpu_to_le64(ans->change.room);
 	ans->bytes = sizeof(*r);
 }
 
+/* An older tool cannot name what is missing, so say it here. */
+static void tell_joiner_lacks(struct raftblk_volume *vol, u64 features)
+{
+	char names[RAFTBLK_FEATURES_TEXT];
+
+	vol_info_ratelimited(vol, "refused a machine that wants to join, because it lacks features of this volume (%s); install raftblk " RAFTBLK_RELEASE_FORMAT " or newer there\n",
+			     raftblk_features_text(features, names),
+			     RAFTBLK_RELEASE_PARTS(raftblk_features_release(features)));
+}
+
 void raftblk_answer_changed(struct raftblk_volume *vol, struct raftblk_change *c)
 {
 	struct answer *ans = container_of(c, struct answer, change);
 
+	if (ans->type == RAFTBLK_MSG_JOIN_REQ)
+		ans->needs = vol->replica.feature.needed;
+	if (c->kind == RAFTBLK_CHANGE_JOIN && c->status == -EPROTONOSUPPORT)
+		tell_joiner_lacks(vol, ans->needs & ~c->features);
 	if (!c->status && ans->type == RAFTBLK_MSG_JOIN_REQ)
 		put_volume(ans, vol);
 	else if (c->status == -EREMOTE)
@@ -128,6 +144,8 @@ static void answer_task(struct raftblk_volume *vol, struct raftblk_task *task, b
 	}
 	ans->change.leader = vol->replica.raft.leader;
 	ans->change.status = stopped ? -ESHUTDOWN : check_leads(&vol->replica);
+	if (!ans->change.status && !raftblk_replica_admits(&vol->replica, ans->change.features))
+		ans->change.status = -EPROTONOSUPPORT;
 	raftblk_answer_changed(vol, &ans->change);
 }
 
@@ -150,6 +168,7 @@ static int hear_join(struct answer *ans, const struct raftblk_auth *a, const str
 		return -EPROTO;
 	ans->look = m->status;
 	c->kind = RAFTBLK_CHANGE_JOIN;
+	c->features = m->ctx;
 	c->learner = !(member->flags & RAFTBLK_MEMBER_PROMOTE);
 	c->witness = member->flags & RAFTBLK_MEMBER_WITNESS;
 	return 0;
@@ -186,6 +205,19 @@ static int ask_volume(struct raftblk_net *net, struct answer *ans)
 	return err;
 }
 
+static void answer_send(const struct answer *ans, struct raftblk_auth *a, struct socket *sock)
+{
+	struct raftblk_msg m = {
+		.type = ans->type + 1,
+		.status = -ans->change.status,
+		.body = ans->body,
+		.body_bytes = ans->bytes,
+	};
+
+	raftblk_msg_say_needs(&m, ans->needs);
+	raftblk_frame_send(sock, &a->frame, &m, jiffies + RAFTBLK_AUTH_TIMEOUT);
+}
+
 void raftblk_answer(struct raftblk_net *net, struct raftblk_auth *a, struct socket *sock)
 {
 	struct answer *ans = kzalloc(sizeof(*ans), GFP_NOIO);
@@ -197,8 +229,6 @@ void raftblk_answer(struct raftblk_net *net, struct raftblk_auth *a, struct sock
 		return;
 	}
 	if (!ask_volume(net, ans))
-		raftblk_frame_send(sock, &a->frame, ans->type + 1, -ans->change.status,
-				   ans->bytes ? ans->body : NULL, ans->bytes,
-				   jiffies + RAFTBLK_AUTH_TIMEOUT);
+		answer_send(ans, a, sock);
 	raftblk_wait_put(&ans->wait);
 }

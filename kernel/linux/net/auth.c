@@ -84,8 +84,8 @@ static int check_removed(const struct raftblk_auth *a)
 }
 
 /*
- * Receive the next message, which must have this @type and a body of @bytes.  If the other side
- * sends REFUSED or REMOVED instead, return the reason as -errno.
+ * Receive the next message, which must have this @type, and copy up to @bytes of its body.  If the
+ * other side sends REFUSED or REMOVED instead, return the reason as -errno.
  */
 static int auth_expect(struct raftblk_auth *a, struct socket *sock, u8 type, void *body,
 		       u16 bytes)
@@ -102,22 +102,28 @@ static int auth_expect(struct raftblk_auth *a, struct socket *sock, u8 type, voi
 		status = le32_to_cpu(h->status);
 		if (!status || status >= MAX_ERRNO || status == EIDRM)
 			return -EPROTO;
+		if (status == EPROTONOSUPPORT && m.ctx & ~a->offers)
+			a->needs_release = m.index;
 		return -(int)status;
 	}
 	/* The server may answer our RESPONSE with REMOVED instead of WELCOME. */
 	if (h->type == RAFTBLK_WIRE_REMOVED && type == RAFTBLK_WIRE_WELCOME)
 		return check_removed(a);
-	if (h->type != type || le16_to_cpu(h->body_bytes) != bytes)
+	if (h->type != type)
 		return -EPROTO;
 	if (bytes)
-		memcpy(body, a->frame.body, bytes);
+		memcpy(body, a->frame.body, min_t(u32, bytes, m.body_bytes));
 	return 0;
 }
 
 static int auth_send(struct raftblk_auth *a, struct socket *sock, u8 type, int status,
 		     const void *body, u16 bytes)
 {
-	return raftblk_frame_send(sock, &a->frame, type, status, body, bytes, a->deadline);
+	struct raftblk_msg m = { .type = type, .status = status, .body = body, .body_bytes = bytes };
+
+	if (type == RAFTBLK_WIRE_REFUSED && status == EPROTONOSUPPORT)
+		raftblk_msg_say_needs(&m, a->needs);
+	return raftblk_frame_send(sock, &a->frame, &m, a->deadline);
 }
 
 static int client_check_server(struct raftblk_auth *a)
@@ -141,7 +147,9 @@ static int client_check_server(struct raftblk_auth *a)
 		return -EREMCHG;
 	if (c->version != RAFTBLK_WIRE_VERSION)
 		return -EPROTONOSUPPORT;
-	return raftblk_greeting_decode(&a->theirs, &c->greeting);
+	err = raftblk_greeting_decode(&a->theirs, &c->greeting);
+	a->theirs.features = le64_to_cpu(c->compat) & a->offers;
+	return err ?: a->needs & ~a->theirs.features ? -ENOPKG : 0;
 }
 
 int raftblk_auth_client(struct raftblk_auth *a, struct socket *sock)
@@ -157,6 +165,7 @@ int raftblk_auth_client(struct raftblk_auth *a, struct socket *sock)
 	h->role = a->role;
 	h->version_min = RAFTBLK_WIRE_VERSION;
 	h->version_max = RAFTBLK_WIRE_VERSION;
+	h->compat = cpu_to_le64(a->offers);
 	h->incompat = cpu_to_le64(RAFTBLK_WIRE_INCOMPAT);
 	raftblk_greeting_encode(&a->mine, &h->greeting);
 	get_random_bytes(h->nonce, sizeof(h->nonce));
@@ -169,6 +178,16 @@ int raftblk_auth_client(struct raftblk_auth *a, struct socket *sock)
 	       auth_expect(a, sock, RAFTBLK_WIRE_WELCOME, NULL, 0);
 }
 
+/*
+ * That release reads a HELLO of its own length, and refuses it because of RAFTBLK_WIRE_INCOMPAT.
+ * Later ones hang up on so short a HELLO.
+ */
+bool raftblk_auth_is_format0(struct raftblk_auth *a, struct socket *sock)
+{
+	return !auth_send(a, sock, RAFTBLK_WIRE_HELLO, 0, &a->hello, RAFTBLK_HELLO_FORMAT0) &&
+	       auth_expect(a, sock, RAFTBLK_WIRE_CHALLENGE, NULL, 0) == -EPROTONOSUPPORT;
+}
+
 int raftblk_auth_hello(struct raftblk_auth *a, struct socket *sock)
 {
 	const struct raftblk_wire_hello *h = &a->hello;
@@ -177,7 +196,13 @@ int raftblk_auth_hello(struct raftblk_auth *a, struct socket *sock)
 	err = auth_expect(a, sock, RAFTBLK_WIRE_HELLO, &a->hello, sizeof(a->hello));
 	if (err)
 		return err;
-	if (h->role > RAFTBLK_CONN_JOIN)
+	/* Compare the versions first, because the length of HELLO depends on them. */
+	if (h->version_min > RAFTBLK_WIRE_VERSION || h->version_max < RAFTBLK_WIRE_VERSION ||
+	    le64_to_cpu(h->incompat) != RAFTBLK_WIRE_INCOMPAT) {
+		raftblk_auth_verdict(a, sock, -EPROTONOSUPPORT);
+		return -EPROTONOSUPPORT;
+	}
+	if (le16_to_cpu(a->frame.header.body_bytes) < sizeof(*h) || h->role > RAFTBLK_CONN_JOIN)
 		return -EPROTO;
 	a->role = h->role;
 	memcpy(a->uuid, h->uuid, sizeof(a->uuid));
@@ -194,16 +219,11 @@ int raftblk_auth_server(struct raftblk_auth *a, struct socket *sock)
 	u8 mac[RAFTBLK_MAC_LEN];
 	int err;
 
-	if (h->version_min > RAFTBLK_WIRE_VERSION || h->version_max < RAFTBLK_WIRE_VERSION ||
-	    le64_to_cpu(h->incompat) != RAFTBLK_WIRE_INCOMPAT) {
-		raftblk_auth_verdict(a, sock, -EPROTONOSUPPORT);
-		return -EPROTONOSUPPORT;
-	}
-
 	memset(c, 0, sizeof(*c));
 	memcpy(c->incarnation, a->incarnation, sizeof(c->incarnation));
 	c->node_id = cpu_to_le32(a->id);
 	c->version = RAFTBLK_WIRE_VERSION;
+	c->compat = h->compat & cpu_to_le64(a->offers);
 	raftblk_greeting_encode(&a->mine, &c->greeting);
 	get_random_bytes(c->nonce, sizeof(c->nonce));
 	err = server_mac(a, c->mac) ?:
@@ -218,7 +238,9 @@ int raftblk_auth_server(struct raftblk_auth *a, struct socket *sock)
 	}
 	if (a->role == RAFTBLK_CONN_JOIN)
 		return 0;
-	return raftblk_greeting_decode(&a->theirs, &h->greeting);
+	err = raftblk_greeting_decode(&a->theirs, &h->greeting);
+	a->theirs.features = le64_to_cpu(c->compat);
+	return err;
 }
 
 int raftblk_auth_verdict(struct raftblk_auth *a, struct socket *sock, int err)

@@ -21,6 +21,8 @@ struct crypto_shash;
  * @mine: greeting of this side, see struct raftblk_greeting
  * @theirs: greeting of the other side, filled in after it has proved that it has the key.  Not used
  *	with RAFTBLK_CONN_JOIN
+ * @offers, @needs: the features that this side has, and those that the other side must have
+ * @needs_release: client: 0, or the release that the server has asked for in its refusal
  * @deadline: limit for the handshake, in jiffies
  * @hello, @challenge: the messages exchanged
  * @frame: work space
@@ -35,6 +37,9 @@ struct raftblk_auth {
 	u32 peer_id;
 	struct raftblk_greeting mine;
 	struct raftblk_greeting theirs;
+	u64 offers;
+	u64 needs;
+	u32 needs_release;
 	unsigned long deadline;
 	struct raftblk_wire_hello hello;
 	struct raftblk_wire_challenge challenge;
@@ -55,28 +60,34 @@ int raftblk_auth_derive(const u8 *key, const char *label, void *out, u32 bytes);
  * raftblk_auth_client() - handshake on the side that connected
  *
  * Return: 0; -EKEYREJECTED: the other side has another key; -EREMCHG: it is not the member that we
- * want; -EIDRM: it has proved that we were removed; or another -errno.  If the other side refused
- * us, the -errno is the reason that it gave, for example -ENOENT if it does not have the volume.
+ * want; -ENOPKG: it lacks some of @a->needs; -EIDRM: it has proved that we were removed; or another
+ * -errno.  If the other side refused us, the -errno is the reason that it gave, for example -ENOENT
+ * if it does not have the volume.
  */
 int raftblk_auth_client(struct raftblk_auth *a, struct socket *sock);
+
+/*
+ * The other side has hung up on raftblk_auth_client().  Find out on a new connection whether it
+ * runs the first release, which does that.
+ */
+bool raftblk_auth_is_format0(struct raftblk_auth *a, struct socket *sock);
 
 /**
  * raftblk_auth_hello() - server: read HELLO, which names the volume
  *
  * Fills in @a->uuid, @a->role, @a->peer_id and @a->peer_incarnation.  Nothing proves them yet.
  *
- * Return: 0 or -errno.
+ * Return: 0 or -errno.  -EPROTONOSUPPORT: the two sides have no common version; the peer was told.
  */
 int raftblk_auth_hello(struct raftblk_auth *a, struct socket *sock);
 
 /**
  * raftblk_auth_server() - server: send the challenge and check the response
  *
- * The caller has set @a->hmac, @a->id, @a->incarnation and @a->mine.
+ * The caller has set @a->hmac, @a->id, @a->incarnation, @a->mine and @a->offers.
  *
  * Return: 0: the peer has the key, so its HELLO can be trusted; call raftblk_auth_verdict() next.
- * -EACCES: the peer has another key.  -EPROTONOSUPPORT: the two sides have no common version, or
- * differ in features that both must have.  In these two cases, the peer was told the reason.
+ * -EACCES: the peer has another key, and was told so.
  * Another -errno: the handshake has failed for another reason, and the peer was not told.
  */
 int raftblk_auth_server(struct raftblk_auth *a, struct socket *sock);

@@ -40,6 +40,34 @@ static unsigned long dial_delay(struct raftblk_dial *dial)
 	return msecs_to_jiffies(ms + get_random_u32() % (ms + 1));
 }
 
+static int dial_connect(struct raftblk_net *net, struct raftblk_auth *a,
+			const struct raftblk_addr *addr, struct raftblk_sockref *ref,
+			struct socket **sock)
+{
+	int err;
+
+	INIT_LIST_HEAD(&ref->node);
+	err = raftblk_sock_connect(&net->vol->super.listen, addr, &net->guests, ref, sock);
+	a->deadline = jiffies + RAFTBLK_AUTH_TIMEOUT;
+	return err;
+}
+
+/* The peer has hung up without an answer.  Does it run the first release? */
+static bool dial_finds_format0(struct raftblk_net *net, struct raftblk_auth *a,
+			       const struct raftblk_addr *addr)
+{
+	struct raftblk_sockref ref;
+	struct socket *sock;
+	bool found;
+
+	if (dial_connect(net, a, addr, &ref, &sock))
+		return false;
+	found = raftblk_auth_is_format0(a, sock);
+	raftblk_sockset_del(&net->guests, &ref);
+	raftblk_sock_abort(sock);
+	return found;
+}
+
 /* Try once.  On success the worker gets the connection. */
 static int dial_once(struct raftblk_dial *dial, struct raftblk_auth *a,
 		     const struct raftblk_addr *addr)
@@ -50,13 +78,11 @@ static int dial_once(struct raftblk_dial *dial, struct raftblk_auth *a,
 	struct socket *sock;
 	int err;
 
-	INIT_LIST_HEAD(&ref.node);
-	err = raftblk_sock_connect(&vol->super.listen, addr, &net->guests, &ref, &sock);
+	err = dial_connect(net, a, addr, &ref, &sock);
 	if (err)
 		return err;
 	a->role = dial->role;
 	raftblk_net_greet(net, a);
-	a->deadline = jiffies + RAFTBLK_AUTH_TIMEOUT;
 	err = raftblk_auth_client(a, sock);
 	if (err == -EIDRM) {
 		set_bit(RAFTBLK_VOL_REMOVED, &vol->flags);
@@ -66,11 +92,39 @@ static int dial_once(struct raftblk_dial *dial, struct raftblk_auth *a,
 	}
 	/* raftblk_net_stop() must not find the socket after it was released or passed on. */
 	raftblk_sockset_del(&net->guests, &ref);
-	if (err) {
-		raftblk_sock_abort(sock);
-		return err;
-	}
-	return raftblk_net_add(net, sock, a, dial);
+	if (!err)
+		return raftblk_net_add(net, sock, a, dial);
+	raftblk_sock_abort(sock);
+	if (err == -ECONNRESET && !a->challenge.version && dial_finds_format0(net, a, addr))
+		return -EPROTOTYPE;
+	return err;
+}
+
+/* If @err is about the peer's version, say so in the kernel log, but only once.  Under net->lock. */
+static void dial_tell_version(struct raftblk_link *link, int err)
+{
+	const struct raftblk_volume *vol = link->net->vol;
+	char names[RAFTBLK_FEATURES_TEXT];
+	u64 needs = link->net->needs;
+
+	if (err == link->told)
+		return;
+	if (err == -EPROTOTYPE)
+		vol_warn(vol, "node %u runs the first release of raftblk, which cannot talk to later ones. On that machine, take the volume down, install this version, restart, and run 'raftblk convert DEV'\n",
+			 link->id);
+	else if (err == -ENOPKG)
+		vol_warn(vol, "node %u is not connected, because its module lacks features of this volume (%s); install raftblk " RAFTBLK_RELEASE_FORMAT " or newer there, and restart it\n",
+			 link->id, raftblk_features_text(needs, names),
+			 RAFTBLK_RELEASE_PARTS(raftblk_features_release(needs)));
+	else if (err == -EPROTONOSUPPORT && link->needs_release)
+		vol_warn(vol, "node %u refuses this member, because the volume needs raftblk " RAFTBLK_RELEASE_FORMAT " or newer; install that here, and restart\n",
+			 link->id, RAFTBLK_RELEASE_PARTS(link->needs_release));
+	else if (err == -EPROTONOSUPPORT)
+		vol_warn(vol, "node %u runs another version of raftblk, so it is not connected; 'raftblk status %s' says what to do\n",
+			 link->id, vol->super.name);
+	else
+		return;
+	link->told = err;
 }
 
 static void dial_work(struct work_struct *work)
@@ -81,6 +135,7 @@ static void dial_work(struct work_struct *work)
 	struct raftblk_net *net = link->net;
 	struct raftblk_addr addr;
 	struct raftblk_auth *a;
+	u32 needs_release;
 	bool wanted;
 	int err = -ENOMEM;
 
@@ -97,6 +152,7 @@ static void dial_work(struct work_struct *work)
 
 	if (wanted && a)
 		err = dial_once(dial, a, &addr);
+	needs_release = a ? a->needs_release : 0;
 	kfree_sensitive(a);
 	if (wanted && !err)
 		goto out;	/* raftblk_net_add() has cleared dial->busy */
@@ -104,11 +160,8 @@ static void dial_work(struct work_struct *work)
 	spin_lock(&net->lock);
 	/* Take turns between the configured address and the one where the peer was last met. */
 	dial->there = !raftblk_addr_same(&addr, &link->place.addr);
-	if (err == -EPROTONOSUPPORT && !link->told) {
-		link->told = true;
-		vol_warn(net->vol, "node %u runs another version of raftblk, so it is not connected; 'raftblk status %s' says what to do\n",
-			 link->id, net->vol->super.name);
-	}
+	link->needs_release = needs_release;
+	dial_tell_version(link, err);
 	if (err != -EINVAL)	/* then the peer connects, and may have done so already */
 		link->last_error = err;
 	if (link->dials && !net->stopping)

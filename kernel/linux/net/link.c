@@ -23,7 +23,7 @@ static void link_set_error(struct raftblk_link *link, int err)
 	spin_lock(&link->net->lock);
 	link->last_error = err;
 	if (!err)
-		link->told = false;
+		link->told = 0;
 	spin_unlock(&link->net->lock);
 }
 
@@ -76,7 +76,7 @@ void raftblk_link_clear(struct raftblk_link *link)
 	link->place = (struct raftblk_place){ };
 	link->refused = (struct raftblk_place){ };
 	link->knock.life = 0;
-	link->told = false;
+	link->told = 0;
 	spin_unlock(&net->lock);
 }
 
@@ -195,7 +195,8 @@ bool raftblk_link_greeted(struct raftblk_link *link, const struct raftblk_greeti
 
 bool raftblk_link_is_current(const struct raftblk_link *link, const struct raftblk_conn *conn)
 {
-	return conn->greeting.life == link->place.life && conn->life == link->net->here.life;
+	return conn->greeting.life == link->place.life && conn->life == link->net->here.life &&
+	       raftblk_replica_admits(&link->net->vol->replica, conn->greeting.features);
 }
 
 void raftblk_link_take(struct raftblk_net *net, struct raftblk_conn *conn)
@@ -273,6 +274,8 @@ void raftblk_net_stat(struct raftblk_volume *vol, u32 slot, struct raftblk_net_s
 		st->copy_at = link->refused.addr;
 	spin_lock(&net->lock);
 	st->last_error = link->last_error;
+	if (st->last_error == -EPROTONOSUPPORT)
+		st->needs_release = link->needs_release;
 	spin_unlock(&net->lock);
 }
 

@@ -67,7 +67,8 @@ struct raftblk_dial {
  * @knock: the peer's greeting from a handshake that led to no connection, until the worker reads
  *	it.  If its life is 0, there is none
  * @last_error: why the last attempt to connect failed or the last connection ended, -errno
- * @told: the kernel log says that the peer has another version, and it has not connected since
+ * @told: 0, or what the kernel log has said about the peer's version since it last connected, -errno
+ * @needs_release: 0, or the release that the peer asked for when it last refused this member
  * @dial: attempts to make the control and the data connection
  * @conn: control and data connection, or NULL
  * @seen: bit mask of the roles that were connected before
@@ -75,8 +76,8 @@ struct raftblk_dial {
  * @log_limit: limits the messages about this peer in the kernel log
  *
  * The worker changes @id, @dials, @incarnation, @addr and @place under net->lock, and may read them
- * without it.  net->lock protects @knocks, @knock, @last_error and @told.  Only the worker uses
- * @refused, @knock_at, @conn, @seen and @stat.
+ * without it.  net->lock protects @knocks, @knock, @last_error, @told and @needs_release.  Only the
+ * worker uses @refused, @knock_at, @conn, @seen and @stat.
  */
 struct raftblk_link {
 	struct raftblk_net *net;
@@ -90,7 +91,8 @@ struct raftblk_link {
 	unsigned long knock_at;
 	struct raftblk_greeting knock;
 	int last_error;
-	bool told;
+	int told;
+	u32 needs_release;
 	struct raftblk_dial dial[2];
 	struct raftblk_conn *conn[2];
 	u8 seen;
@@ -112,9 +114,11 @@ struct raftblk_link {
  * @incoming: authenticated connections for the worker, at most one per peer and role
  * @config: copy of the configuration in force, for handshakes
  * @settled: @config is committed, so a former member that is not in @config has left for good
+ * @needs: copy of the features that a peer must have, for handshakes
  * @here: this member's address and life (a number that changes with each start), for greetings
  * @knocked: the worker has not yet read the @knock of some link
- * @moved: this member or a peer was started again, so some connections are out of date
+ * @moved: this member or a peer was started again, or @needs has grown, so some connections are out
+ *	of date
  * @elsewhere: if this member was started later on another machine, the address of that machine;
  *	else its family is 0
  * @link: peers; only the first @nr_links were ever used
@@ -136,6 +140,7 @@ struct raftblk_net {
 	struct list_head incoming;
 	struct raftblk_config config;
 	bool settled;
+	u64 needs;
 	struct raftblk_place here;
 	bool knocked;
 
@@ -175,7 +180,7 @@ int raftblk_net_add(struct raftblk_net *net, struct socket *sock,
  * Return: 0: yes.  -EIDRM: the peer was removed from the volume for good.  -EAGAIN: the peer is not
  * in our configuration, but that may change.  -ESTALE: the peer is a member, but has another disk.
  * -EREMCHG: the peer wants to reach another member.  -EINVAL: the peer's id is not above ours, so
- * this side has to connect.
+ * this side has to connect.  -EPROTONOSUPPORT: the peer lacks a feature of the volume.
  */
 int raftblk_net_admit(struct raftblk_net *net, const struct raftblk_auth *auth);
 
@@ -202,7 +207,7 @@ void raftblk_link_clear(struct raftblk_link *link);
 /* Act on the peer's greeting.  Return false if one of the two sides does not accept the other. */
 bool raftblk_link_greeted(struct raftblk_link *link, const struct raftblk_greeting *g);
 
-/* Is the connection still valid?  Not if one of the two sides was started again since. */
+/* Is the connection still valid?  Not if a side was started again since, or lacks a feature. */
 bool raftblk_link_is_current(const struct raftblk_link *link, const struct raftblk_conn *conn);
 
 /* The peer should dial this member but does not.  Connect once; net_knock() repeats this. */

@@ -49,6 +49,7 @@ static struct raftblk_net *net_alloc(struct raftblk_volume *vol)
 	}
 	kref_init(&net->kref);
 	net->vol = vol;
+	net->needs = vol->replica.feature.needed;
 	net_here(net);
 	INIT_LIST_HEAD(&net->in_listener);
 	raftblk_sockset_init(&net->guests);
@@ -158,6 +159,8 @@ int raftblk_net_admit(struct raftblk_net *net, const struct raftblk_auth *auth)
 	if (slot < 0 && net->settled && raftblk_config_has_left(&net->config, auth->peer_id))
 		/* Tell the peer that it was removed, because it may have been away then. */
 		err = -EIDRM;
+	else if (net->needs & ~auth->theirs.features)
+		err = -EPROTONOSUPPORT;
 	else if (auth->peer_id <= vol->super.node_id)
 		err = -EINVAL;
 	else if (slot < 0)
@@ -182,7 +185,9 @@ void raftblk_net_greet(struct raftblk_net *net, struct raftblk_auth *a)
 	a->id = s->node_id;
 	memcpy(a->uuid, s->uuid, sizeof(a->uuid));
 	memcpy(a->incarnation, s->incarnation, sizeof(a->incarnation));
+	a->offers = net->vol->replica.params.features;	/* never changes */
 	spin_lock(&net->lock);
+	a->needs = net->needs;
 	/*
 	 * The greeting says where the peer was last met.  Leave that out if its incarnation is
 	 * wrong, because a client gets the greeting before it has proved that it has the key.
@@ -352,7 +357,16 @@ static void net_renew(struct raftblk_net *net)
 			raftblk_link_knock(&net->link[i]);
 }
 
-/* Drop connections that were made before either side was started again. */
+/* The volume needs more features, so peers without them can no longer take part. */
+static void net_raise_needs(struct raftblk_net *net)
+{
+	spin_lock(&net->lock);
+	net->needs = net->vol->replica.feature.needed;
+	spin_unlock(&net->lock);
+	net->moved = true;
+}
+
+/* Drop connections that were made before either side was started again, or lack a feature. */
 static void net_tidy(struct raftblk_net *net)
 {
 	u32 i, role;
@@ -427,6 +441,8 @@ bool raftblk_net_work(struct raftblk_volume *vol)
 	net_configure(net);
 	if (net->here.life != vol->replica.raft.recall.life)
 		net_renew(net);
+	if (net->needs != vol->replica.feature.needed)
+		net_raise_needs(net);
 	net_knock(net);
 	net_take_knocks(net);
 	net_take_incoming(net);

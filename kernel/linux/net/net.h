@@ -79,6 +79,7 @@ struct raftblk_net_stat {
 	u64 tx_msgs, rx_msgs;
 	u64 reconnects;
 	int last_error;			/* why the last connection or attempt failed, -errno */
+	u32 needs_release;		/* 0, or the release that the peer has asked for */
 	struct raftblk_addr runs_at;	/* where the peer runs, if not at its configured address */
 	struct raftblk_addr copy_at;	/* address of a second machine that runs as this peer */
 };

@@ -112,7 +112,7 @@ static void rx_deliver(struct raftblk_conn *conn)
 	struct raftblk_volume *vol = conn->net->vol;
 	struct raftblk_rx *rx = &conn->rx;
 
-	if (rx->payloads && rx->msg.type == RAFTBLK_MSG_DATA)
+	if (rx->payloads && rx->msg.type != RAFTBLK_MSG_APPEND)
 		rx->msg.payload = rx->ent[0].payload;
 	rx->payloads = false;
 	conn->stat->rx_msgs++;
@@ -132,15 +132,14 @@ static void rx_skip_empty(struct raftblk_rx *rx)
 /* Header and body of a message have arrived, and its payloads follow. */
 static int rx_begin_payloads(struct raftblk_rx *rx)
 {
-	const struct raftblk_wire_data *d = rx->msg.body;
 	u32 i;
 
 	rx->nr = rx->msg.nr;
-	/* Receive the content of a DATA message as if it were the payload of an entry. */
-	if (rx->msg.type == RAFTBLK_MSG_DATA) {
+	/* Receive the payload of DATA or BOUNDARY as if it were that of an entry. */
+	if (rx->msg.type != RAFTBLK_MSG_APPEND) {
 		rx->ent[0] = (struct raftblk_entry){
 			.bytes = rx->msg.bytes,
-			.crc = le32_to_cpu(d->crc),
+			.crc = raftblk_msg_payload_crc(&rx->msg),
 		};
 		rx->nr = 1;
 	}
@@ -299,7 +298,7 @@ static void rx_split(struct raftblk_conn *conn)
 	rest.log_term = rx->ent[n - 1].term;
 	rest.ctx = 0;
 	rest.nr -= n;
-	rx->msg.nr = n;	/* only an APPEND can get here: DATA has one payload */
+	rx->msg.nr = n;	/* only an APPEND can get here: others have one payload */
 	rx_deliver(conn);
 
 	memmove(rx->ent, rx->ent + n, rest.nr * sizeof(*rx->ent));

@@ -284,17 +284,14 @@ static int sock_recv_all(struct socket *sock, void *buf, u32 bytes, unsigned lon
 	return ret == bytes ? 0 : frame_error(ret, deadline);
 }
 
-int raftblk_frame_send(struct socket *sock, struct raftblk_frame *f, u8 type, u32 status,
-		       const void *body, u16 bytes, unsigned long deadline)
+int raftblk_frame_send(struct socket *sock, struct raftblk_frame *f, const struct raftblk_msg *m,
+		       unsigned long deadline)
 {
-	const struct raftblk_msg m = {
-		.type = type, .status = status, .body = body, .body_bytes = bytes,
-	};
 	struct msghdr msg = { .msg_flags = MSG_NOSIGNAL };
 	struct kvec vec = { .iov_base = f };
 	int ret;
 
-	vec.iov_len = raftblk_wire_encode(&m, NULL, NULL, f, sizeof(*f));
+	vec.iov_len = raftblk_wire_encode(m, NULL, NULL, f, sizeof(*f));
 	sock->sk->sk_sndtimeo = time_left(deadline);
 	ret = kernel_sendmsg(sock, &msg, &vec, 1, vec.iov_len);
 	return ret == vec.iov_len ? 0 : frame_error(ret, deadline);

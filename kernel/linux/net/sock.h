@@ -63,8 +63,8 @@ void raftblk_sock_wait_read(struct socket *sock);
 void raftblk_sock_set_role(struct socket *sock, u8 role);
 
 /* Send a frame; may block.  Return -ETIMEDOUT when @deadline (in jiffies) has passed. */
-int raftblk_frame_send(struct socket *sock, struct raftblk_frame *f, u8 type, u32 status,
-		       const void *body, u16 bytes, unsigned long deadline);
+int raftblk_frame_send(struct socket *sock, struct raftblk_frame *f, const struct raftblk_msg *m,
+		       unsigned long deadline);
 
 /**
  * raftblk_frame_recv() - read and check one message without payload
