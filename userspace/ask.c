@@ -29,7 +29,7 @@
  * @local: address to connect from; strangers may have to wait if there are many
  * @remote: the member that is asked; then the one that it names as leader
  * @deadline: in now_ms() time
- * @type, @status, @body, @body_bytes: the request
+ * @request: the request
  * @redirected: @remote comes from an answer
  * @asked: the request was sent to @remote, so it may be carried out even if the answer is
  *	lost
@@ -43,10 +43,7 @@ struct ask {
 	struct raftblk_addr local;
 	struct raftblk_addr remote;
 	u64 deadline;
-	u8 type;
-	u32 status;
-	const void *body;
-	u16 body_bytes;
+	struct raftblk_msg request;
 	bool redirected;
 	bool asked;
 	bool lost;
@@ -128,12 +125,9 @@ static int stream_error(ssize_t n)
 	return errno == EAGAIN ? -ETIMEDOUT : -errno;
 }
 
-static int frame_send(struct ask *q, int fd, u8 type, u32 status, const void *body, u16 bytes)
+static int frame_send(struct ask *q, int fd, const struct raftblk_msg *m)
 {
-	const struct raftblk_msg m = {
-		.type = type, .status = status, .body = body, .body_bytes = bytes,
-	};
-	u32 len = raftblk_wire_encode(&m, NULL, NULL, &q->frame, sizeof(q->frame));
+	u32 len = raftblk_wire_encode(m, NULL, NULL, &q->frame, sizeof(q->frame));
 	ssize_t n = send(fd, &q->frame, len, MSG_NOSIGNAL);
 
 	return n == len ? 0 : stream_error(n);
@@ -178,6 +172,11 @@ static int hmac(const struct ask *q, const char *label, const struct raftblk_wir
 				    ARRAY_SIZE(parts)) ? -EIO : 0;
 }
 
+static int say(struct ask *q, int fd, u8 type, const void *body, u16 bytes)
+{
+	return frame_send(q, fd, &(struct raftblk_msg){ .type = type, .body = body, .body_bytes = bytes });
+}
+
 static int expect(struct ask *q, int fd, u8 type)
 {
 	struct raftblk_msg m;
@@ -196,6 +195,7 @@ static int handshake(struct ask *q, int fd)
 		.role = RAFTBLK_CONN_JOIN,
 		.version_min = RAFTBLK_WIRE_VERSION,
 		.version_max = RAFTBLK_WIRE_VERSION,
+		.compat = cpu_to_le64(RAFTBLK_FEATURES),
 		.incompat = cpu_to_le64(RAFTBLK_WIRE_INCOMPAT),
 	};
 	struct raftblk_wire_challenge c;
@@ -206,7 +206,7 @@ static int handshake(struct ask *q, int fd)
 	memcpy(hello.uuid, q->uuid, sizeof(hello.uuid));
 	memcpy(hello.incarnation, q->incarnation, sizeof(hello.incarnation));
 	random_bytes(hello.nonce, sizeof(hello.nonce));
-	err = frame_send(q, fd, RAFTBLK_WIRE_HELLO, 0, &hello, sizeof(hello));
+	err = say(q, fd, RAFTBLK_WIRE_HELLO, &hello, sizeof(hello));
 	if (!err)
 		err = expect(q, fd, RAFTBLK_WIRE_CHALLENGE);
 	if (err)
@@ -221,7 +221,7 @@ static int handshake(struct ask *q, int fd)
 	if (!err)
 		err = hmac(q, "raftblk client", &hello, &c, sizeof(c), resp.mac);
 	if (!err)
-		err = frame_send(q, fd, RAFTBLK_WIRE_RESPONSE, 0, &resp, sizeof(resp));
+		err = say(q, fd, RAFTBLK_WIRE_RESPONSE, &resp, sizeof(resp));
 	return err ? err : expect(q, fd, RAFTBLK_WIRE_WELCOME);
 }
 
@@ -235,7 +235,7 @@ static int talk(struct ask *q, int fd)
 	if (err)
 		return err;
 	q->asked = true;
-	err = frame_send(q, fd, q->type, q->status, q->body, q->body_bytes);
+	err = frame_send(q, fd, &q->request);
 	if (!err && !set_patience(fd, q->deadline, ANSWER_MS))
 		err = -ETIMEDOUT;
 	if (!err)
@@ -243,7 +243,7 @@ static int talk(struct ask *q, int fd)
 	if (err)
 		return err;
 	/* The answer's type is the next number after the request's. */
-	if (m.type != q->type + 1 || m.status > RAFTBLK_WIRE_ERRNO_MAX)
+	if (m.type != q->request.type + 1 || m.status > RAFTBLK_WIRE_ERRNO_MAX)
 		return -EPROTO;
 	q->answered = true;
 	return -(int)m.status;
@@ -255,7 +255,7 @@ static int redirect(struct ask *q)
 	const u8 *body = q->frame.body;
 	struct raftblk_member leader;
 
-	if (q->type == RAFTBLK_MSG_JOIN_REQ)
+	if (q->request.type == RAFTBLK_MSG_JOIN_REQ)
 		body += offsetof(struct raftblk_wire_join_resp, leader);
 	if (raftblk_member_decode(&leader, (const void *)body) || !leader.addr.port)
 		return -EPROTO;
@@ -430,6 +430,12 @@ static const struct reason not_resized[] = {
 	{ 0, NULL }
 };
 
+static const struct reason not_upgraded[] = {
+	{ ETIMEDOUT, "the leader has not confirmed the upgrade in time, but it may still happen; run this "
+		     "command again" },
+	{ 0, NULL }
+};
+
 static const struct reason any_change[] = {
 	{ ETIMEDOUT, "the leader has not confirmed the change in time, but the change may still happen; "
 		     "'raftblk status' shows whether it did" },
@@ -484,7 +490,20 @@ static int check_answer(const struct ask *q, const struct raftblk_wire_join_resp
 	return look || raftblk_config_find(config, le32_to_cpu(r->node_id)) >= 0 ? 0 : -EPROTO;
 }
 
-int ask_join(const struct join *join, const struct raftblk_super *s, bool look,
+/* The leader says which features the volume has, and since which release they exist. */
+static int refuse_older(const struct ask *q, const struct join *join)
+{
+	u64 missing = le64_to_cpu(q->frame.header.ctx) & ~join->offers;
+	char names[RAFTBLK_FEATURES_TEXT];
+
+	return fail(EXIT_ERROR, "this machine lacks features of the volume (%s). %s raftblk "
+		    RAFTBLK_RELEASE_FORMAT " or newer; 'raftblk version' shows the tool's and the module's version",
+		    raftblk_features_text(missing, names),
+		    missing & ~RAFTBLK_FEATURES ? "Install" : "Restart it, to load the kernel module of",
+		    RAFTBLK_RELEASE_PARTS((u32)le64_to_cpu(q->frame.header.index)));
+}
+
+int ask_join(struct join *join, const struct raftblk_super *s, bool look,
 	     struct raftblk_wire_join_resp *answer, struct raftblk_config *config)
 {
 	struct raftblk_member wish = {
@@ -494,10 +513,13 @@ int ask_join(const struct join *join, const struct raftblk_super *s, bool look,
 	};
 	struct raftblk_disk_member body;
 	struct ask q = {
-		.type = RAFTBLK_MSG_JOIN_REQ,
-		.status = look ? RAFTBLK_JOIN_LOOK : 0,
-		.body = &body,
-		.body_bytes = sizeof(body),
+		.request = {
+			.type = RAFTBLK_MSG_JOIN_REQ,
+			.status = look ? RAFTBLK_JOIN_LOOK : 0,
+			.ctx = join->offers,
+			.body = &body,
+			.body_bytes = sizeof(body),
+		},
 		.local = s->listen,
 		.deadline = now_ms() + TOTAL_MS,
 	};
@@ -521,6 +543,9 @@ int ask_join(const struct join *join, const struct raftblk_super *s, bool look,
 		return fail(EXIT_ERROR, "the leader's answer makes no sense. Install the same version of "
 			    "raftblk on all machines. %sThen try again", look ? "" : "If 'raftblk status' on "
 			    "a member shows a new learner, remove that learner with 'raftblk member remove'. ");
+	if (err == -EPROTONOSUPPORT && q.answered)
+		return refuse_older(&q, join);
+	join->needs = err ? 0 : le64_to_cpu(q.frame.header.ctx) & join->offers;
 	if (!err)
 		return EXIT_OK;
 	why = common_reason(&q, err);
@@ -601,6 +626,7 @@ static void explain_change(const struct ask *q, const struct raftblk_change *c, 
 		[RAFTBLK_CHANGE_RESIZE] = not_resized,
 		[RAFTBLK_CHANGE_TUNE] = not_stored,
 		[RAFTBLK_CHANGE_LEAVE] = not_changed,
+		[RAFTBLK_CHANGE_UPGRADE] = not_upgraded,
 	};
 	const char *why = NULL;
 	char addr[ADDRESS_TEXT];
@@ -624,9 +650,7 @@ int ask_change(struct nl *nl, const char *volume, struct raftblk_change *c)
 {
 	struct raftblk_wire_change body;
 	struct ask q = {
-		.type = RAFTBLK_MSG_CHANGE_REQ,
-		.body = &body,
-		.body_bytes = sizeof(body),
+		.request = { .type = RAFTBLK_MSG_CHANGE_REQ, .body = &body, .body_bytes = sizeof(body) },
 		.deadline = now_ms() + TOTAL_MS,
 	};
 	const struct raftblk_wire_resize_resp *r = (void *)q.frame.body;

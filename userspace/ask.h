@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: GPL-2.0 */
 /*
- * Requests to a cluster: to join it, or to change its members, its leader or its size.  The
- * leader answers them over TCP; any other member says who leads.  See "Questions to the
- * leader" in Documentation/protocol.md.
+ * Requests to a cluster: to join it, or to change its members, its leader, its size or its
+ * features.  The leader answers them over TCP; any other member says who leads.  See
+ * "Questions to the leader" in Documentation/protocol.md.
  */
 #ifndef RAFTBLK_ASK_H
 #define RAFTBLK_ASK_H
@@ -17,12 +17,16 @@
  * @learner: stay a learner
  * @witness: become a witness, without a data area
  * @replaces: node id of the member to replace, or 0
+ * @offers: the features that this machine has
+ * @needs: set by ask_join(): the features of the volume
  */
 struct join {
 	struct raftblk_addr remote;
 	bool learner;
 	bool witness;
 	u32 replaces;
+	u64 offers;
+	u64 needs;
 };
 
 /*
@@ -33,7 +37,7 @@ struct join {
  * @config: the members, from @answer
  * Return: EXIT_OK or an exit code.
  */
-int ask_join(const struct join *join, const struct raftblk_super *s, bool look,
+int ask_join(struct join *join, const struct raftblk_super *s, bool look,
 	     struct raftblk_wire_join_resp *answer, struct raftblk_config *config);
 
 /*

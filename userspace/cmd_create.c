@@ -17,6 +17,7 @@
 #include "member.h"
 #include "nl.h"
 #include "tool.h"
+#include "upgrade.h"
 
 static int parse_block_size(const char *text, u32 *size)
 {
@@ -51,6 +52,34 @@ static int parse_extent(const char *text, u32 *extent)
 			    text);
 	*extent = size;
 	return EXIT_OK;
+}
+
+static int parse_compat(const char *text, u64 *features)
+{
+	u32 release;
+
+	*features = RAFTBLK_FEATURES;
+	if (!text)
+		return EXIT_OK;
+	if (features_parse_release(text, &release) || release < RAFTBLK_RELEASE(0, 1))
+		return fail(EXIT_USAGE, "--compat is a release such as 0.1 or " RAFTBLK_RELEASE_FORMAT ", not '%s'; "
+			    "'raftblk version' shows that of a machine",
+			    RAFTBLK_RELEASE_PARTS(raftblk_features_release(RAFTBLK_FEATURES)), text);
+	*features = raftblk_features_of(release);
+	return EXIT_OK;
+}
+
+/* Between the installation of a release and the restart, the loaded module is the older one. */
+static void leave_to_module(struct raftblk_super *s)
+{
+	u64 missing = raftblk_super_features(s) & ~features_of_module();
+	char names[RAFTBLK_FEATURES_TEXT];
+
+	if (missing)
+		fprintf(stderr, "The loaded kernel module is older than this tool, so the volume begins without "
+			"some features (%s). 'raftblk upgrade %s' adds them after a restart.\n",
+			raftblk_features_text(missing, names), s->name);
+	s->incompat &= ~missing;
 }
 
 /* Names of volumes are unique on a machine. */
@@ -117,10 +146,8 @@ static int open_disks(struct device *dev, const struct args *a)
 
 	if (!ret && log)
 		ret = device_open_log(dev, log, true);
-	if (!ret)
-		ret = first_refuse(dev);
-	if (!ret && log)
-		ret = first_refuse(dev->log);
+	if (!ret && (first_refuse(dev) || (log && first_refuse(dev->log))) && !a->opt[OPT_FORCE])
+		ret = EXIT_ERROR;
 	if (!ret && !a->opt[OPT_FORCE])
 		ret = device_check_blank(dev, true);
 	if (!ret && !a->opt[OPT_FORCE] && log)
@@ -200,6 +227,7 @@ static int create_format(struct device *dev, const struct args *a, struct raftbl
 
 	if (ret)
 		return ret;
+	leave_to_module(s);
 	s->node_id = 1;
 	home_here(dev->path, &s->home);
 	random_uuid(s->uuid);
@@ -253,6 +281,8 @@ int run_create(const struct args *a)
 		ret = parse_size_opt(a, OPT_LOG_SIZE, "log-size", &req.ring);
 	if (!ret)
 		ret = parse_extent(a->opt[OPT_EXTENT_SIZE], &req.extent);
+	if (!ret)
+		ret = parse_compat(a->opt[OPT_COMPAT], &s.incompat);
 	if (ret)
 		return ret;
 	snprintf(s.name, sizeof(s.name), "%s", a->pos[0]);
@@ -391,6 +421,7 @@ static int join_ask(const struct device *dev, struct join *join, bool look,
 	struct raftblk_wire_join_resp answer;
 	int ret = ask_join(join, s, look, &answer, config);
 
+	s->incompat |= join->needs;
 	return ret ? ret : take_answer(&answer, dev, join, s, config);
 }
 
@@ -448,6 +479,7 @@ static int join_device(struct device *dev, const struct args *a, struct join *jo
 	u64 start, sectors;
 	int ret;
 
+	join->offers = features_of_module();
 	random_uuid(s->incarnation);
 	home_here(dev->path, &s->home);
 	ret = join_ask(dev, join, true, s, &config);

@@ -58,7 +58,7 @@ int run_wipe(const struct args *a)
 		ret = fail(EXIT_ERROR, "%s: cannot be read: %s; check the disk, dmesg may say more",
 			   dev.path, strerror(-err));
 	else
-		ret = first_refuse(&dev);
+		first_refuse(&dev);	/* only to say so, before the question */
 	if (!ret && !a->opt[OPT_YES])
 		ret = device_confirm_loss(&dev, confirm_name);
 	if (!ret) {

@@ -244,9 +244,15 @@ static int super_rank(int err)
 	}
 }
 
+int device_read_meta(void *dev, u64 sector, void *buf)
+{
+	return device_read(dev, sector * 512, buf, RAFTBLK_META_BYTES);
+}
+
 int device_super(const struct device *dev, struct raftblk_super *s, int *copy,
 		 const char **why)
 {
+	static char needs[RAFTBLK_NEEDS_TEXT];
 	const char *copy_why = CANNOT_READ;
 	struct raftblk_super one;
 	u8 buf[RAFTBLK_META_BYTES];
@@ -264,7 +270,7 @@ int device_super(const struct device *dev, struct raftblk_super *s, int *copy,
 			continue;
 		best = err;
 		*copy = i;
-		*why = copy_why;
+		*why = err == -EOPNOTSUPP ? raftblk_super_needs(buf, needs) : copy_why;
 		if (!err)
 			*s = one;
 	}
@@ -396,7 +402,7 @@ static bool is_only_copy(const struct device *dev, const struct raftblk_super *s
 
 	for (int i = 0; i < 2; i++) {
 		if (!device_read(dev, RAFTBLK_CKPT_SECTOR(i) * 512, buf, sizeof(buf)) &&
-		    !raftblk_ckpt_decode(&ckpt, s->uuid, buf) &&
+		    !first_ckpt_decode(&ckpt, s, buf) &&
 		    ckpt.generation >= newest.generation)
 			newest = ckpt;
 	}

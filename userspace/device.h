@@ -55,6 +55,8 @@ void device_close(struct device *dev);
 
 /* Return 0 or -errno. */
 int device_read(const struct device *dev, u64 offset, void *buf, size_t len);
+/* For struct raftblk_meta_reader */
+int device_read_meta(void *dev, u64 sector, void *buf);
 int device_write(const struct device *dev, u64 offset, const void *buf, size_t len);
 int device_sync(const struct device *dev);
 

@@ -9,6 +9,7 @@
 #include "first.h"
 #include "nl.h"
 #include "tool.h"
+#include "upgrade.h"
 
 static void add_u64(struct json_object *j, const char *name, u64 value)
 {
@@ -59,6 +60,7 @@ static struct json_object *super_json(const struct raftblk_super *s, int copy)
 		add_u64(j, "minor", s->minor);
 	add_u64(j, "compat", s->compat);
 	add_u64(j, "incompat", s->incompat);
+	json_object_object_add(j, "features", features_to_json(raftblk_super_features(s)));
 	if (raftblk_super_log_is_apart(s)) {
 		add_uuid(j, raftblk_super_is_log(s) ? "member" : "log", s->other);
 		add_str(j, raftblk_super_is_log(s) ? "member_path" : "log_path", s->other_path);
@@ -155,6 +157,28 @@ static void add_promises(struct json_object *ckpt, const struct raftblk_ckpt *c)
 	json_object_object_add(ckpt, "promises", list);
 }
 
+/* Of most sections, show only that they are there, because they may hold secrets. */
+static void add_sections(struct json_object *ckpt, const struct raftblk_sections *s)
+{
+	static const char *const names[] = {
+		[RAFTBLK_SECTION_FEATURES] = "features", [RAFTBLK_SECTION_HASH_KEY] = "hash-key",
+	};
+	struct json_object *list = json_object_new_array();
+	const struct raftblk_disk_section *d = NULL;
+
+	while ((d = raftblk_sections_next(s, d))) {
+		struct json_object *j = json_object_new_object();
+		u32 type = le32_to_cpu(d->type);
+
+		add_u64(j, "type", type);
+		add_str(j, "name", type < ARRAY_SIZE(names) ? names[type] : "unknown");
+		add_u64(j, "bytes", le32_to_cpu(d->bytes));
+		json_object_array_add(list, j);
+	}
+	json_object_object_add(ckpt, "features", features_to_json(raftblk_sections_features(s)));
+	json_object_object_add(ckpt, "sections", list);
+}
+
 static struct json_object *ckpt_json(const struct raftblk_ckpt *c)
 {
 	struct json_object *j = json_object_new_object();
@@ -182,6 +206,7 @@ static struct json_object *ckpt_json(const struct raftblk_ckpt *c)
 		add_catchup(j, c);
 	json_object_object_add(j, "config", config_json(&c->applied.config));
 	add_promises(j, c);
+	add_sections(j, &c->applied.sections);
 	return j;
 }
 
@@ -210,20 +235,29 @@ static bool dump_votes(const struct device *dev, const u8 *uuid, struct json_obj
 	return good;
 }
 
+static int read_ckpt(const struct device *dev, const struct raftblk_super *s, u32 slot,
+		     struct raftblk_ckpt *c)
+{
+	u8 buf[RAFTBLK_META_BYTES];
+	const struct raftblk_meta_reader reader = { device_read_meta, (void *)dev, buf };
+
+	if (!first_needs_convert(dev, s))
+		return raftblk_ckpt_read(c, s->uuid, slot, &reader);
+	return reader.read(reader.ctx, RAFTBLK_CKPT_SECTOR(slot), buf) ?: first_ckpt_decode(c, s, buf);
+}
+
 /* Dump both checkpoint slots.  Return true if one is valid, and put the newest into @newest. */
 static bool dump_ckpts(const struct device *dev, const struct raftblk_super *s,
 		       struct json_object *top, struct raftblk_ckpt *newest)
 {
 	struct json_object *list = json_object_new_array();
 	struct raftblk_ckpt c;
-	u8 buf[RAFTBLK_META_BYTES];
 	bool good = false;
 
 	for (int g = 0; g < 2; g++) {
 		struct json_object *j = NULL;
 
-		if (!device_read(dev, RAFTBLK_CKPT_SECTOR(g) * 512, buf, sizeof(buf)) &&
-		    !first_ckpt_decode(&c, s, buf)) {
+		if (!read_ckpt(dev, s, g, &c)) {
 			j = ckpt_json(&c);
 			if (!good || c.generation > newest->generation)
 				*newest = c;
@@ -307,7 +341,8 @@ int dump_device(const struct device *dev, bool records, bool versions, struct js
 		json_object_object_add(top, "needs_convert", json_object_new_boolean(true));
 	voted = dump_votes(dev, s.uuid, top, &vote);
 	if (!dump_ckpts(dev, &s, top, &ckpt))
-		return tell_lost(dev, &s, "checkpoint");
+		return tell_lost(dev, &s, raftblk_super_features(&s) ? "checkpoint or its sections" :
+				 "checkpoint");
 	map = map_recover(dev, &s, &ckpt, versions);
 	if (map)
 		json_object_object_add(top, "version_map", map);

@@ -352,6 +352,9 @@ static int write_slots(const struct device *dev, const u8 *uuid, const struct ra
 		err = device_write(dev, RAFTBLK_CKPT_SECTOR(ckpt->generation) * 512, buf,
 				   sizeof(buf));
 	}
+	if (ckpt && !err && ckpt->applied.sections.bytes)
+		err = device_write(dev, RAFTBLK_SECTIONS_SECTOR(ckpt->generation) * 512,
+				   ckpt->applied.sections.list, raftblk_ckpt_list_bytes(ckpt));
 	return err ? err : device_sync(dev);
 }
 
@@ -397,28 +400,12 @@ int format_slots(const struct device *dev, const u8 *uuid, struct raftblk_vote *
 		 struct raftblk_ckpt *ckpt)
 {
 	u8 buf[RAFTBLK_META_BYTES];
-	bool votes = false, ckpts = false;
-	struct raftblk_vote v;
-	struct raftblk_ckpt c;
+	const struct raftblk_meta_reader reader = { device_read_meta, (void *)dev, buf };
+	const char *why;
 
-	for (int i = 0; i < 2; i++) {
-		if (!device_read(dev, RAFTBLK_VOTE_SECTOR(i) * 512, buf, sizeof(buf)) &&
-		    !raftblk_vote_decode(&v, uuid, buf) &&
-		    (!votes || v.generation > vote->generation)) {
-			*vote = v;
-			votes = true;
-		}
-		if (!device_read(dev, RAFTBLK_CKPT_SECTOR(i) * 512, buf, sizeof(buf)) &&
-		    !raftblk_ckpt_decode(&c, uuid, buf) &&
-		    (!ckpts || c.generation > ckpt->generation)) {
-			*ckpt = c;
-			ckpts = true;
-		}
-	}
-	return votes && ckpts ? EXIT_OK :
-	       fail(EXIT_ERROR, "%s: both copies of its %s are damaged, so this member cannot "
-		    "start. " REPLACE_ADVICE ". Otherwise restore a backup", dev->path,
-		    votes ? "checkpoint" : "vote");
+	return !raftblk_slots_read(vote, ckpt, uuid, &reader, &why) ? EXIT_OK :
+	       fail(EXIT_ERROR, "%s: %s, so this member cannot start. " REPLACE_ADVICE
+		    ". Otherwise restore a backup", dev->path, why);
 }
 
 static int change_error(const struct device *dev, int err)

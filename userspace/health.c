@@ -7,6 +7,7 @@
 #include "catchup.h"
 #include "health.h"
 #include "member.h"
+#include "upgrade.h"
 
 static const struct {
 	const char *name, *label, *color;
@@ -51,7 +52,9 @@ static bool is_away(struct json_object *m)
 
 bool health_other_version(struct json_object *m)
 {
-	return is_away(m) && j_s64(m, "last_error") == -EPROTONOSUPPORT;
+	s64 err = j_s64(m, "last_error");
+
+	return is_away(m) && (err == -EPROTONOSUPPORT || err == -ENOPKG || err == -EPROTOTYPE);
 }
 
 static bool is_incomplete(struct json_object *vol, struct json_object *m)
@@ -66,13 +69,13 @@ static bool is_voter(struct json_object *m)
 
 /**
  * struct crowd - members of one kind
- * @other: one of them runs another version of raftblk
+ * @other: NULL, or one of them that runs another version of raftblk
  * @last: node id of the last one
  * @names: "n1, n2 and n3", or with another word than "and"
  */
 struct crowd {
 	int nr;
-	bool other;
+	struct json_object *other;
 	u64 last;
 	char names[HEALTH_TEXT];
 };
@@ -97,7 +100,8 @@ static void crowd_find(struct crowd *c, struct json_object *vol,
 			add(c->names, "%s%s", c->nr > 1 ? ", " : "", j_str(before, "host"));
 		before = m;
 		c->last = j_u64(m, "id");
-		c->other |= health_other_version(m);
+		if (health_other_version(m))
+			c->other = m;
 		c->nr++;
 	}
 	if (c->nr > 1)
@@ -389,11 +393,31 @@ static bool judge_self(struct json_object *vol, struct health *h)
 	return true;
 }
 
-static void add_start(char *text, const struct crowd *away)
+/* What to do about member @m, which runs another version. */
+static void add_install(char *text, struct json_object *vol, struct json_object *m)
 {
-	if (away->other)
+	char what[FEATURES_ADVICE];
+
+	if (j_s64(m, "last_error") == -EPROTOTYPE)
+		add(text, "%s has the first release, which cannot talk to later ones; take the volume down "
+		    "there, install this version, restart, and run 'raftblk convert DEV'", j_str(m, "host"));
+	else if (j_s64(m, "last_error") == -ENOPKG)
+		add(text, "the volume has the feature %s; install that on %s, and restart it",
+		    features_describe(features_from_json(j_get(vol, "offered_features")) &
+				      ~features_from_json(j_get(m, "offered_features")), what),
+		    j_str(m, "host"));
+	else if (j_get(m, "needs_release"))
+		add(text, "the volume needs raftblk %s or newer; install that on this machine, and restart it",
+		    j_str(m, "needs_release"));
+	else
 		add(text, "install the same version of raftblk on all machines, and restart those where "
 		    "'raftblk version' still shows an old kernel module");
+}
+
+static void add_start(char *text, struct json_object *vol, const struct crowd *away)
+{
+	if (away->other)
+		add_install(text, vol, away->other);
 	else
 		add(text, "start %s (or repair %s network)", away->names, away->nr > 1 ? "their" : "its");
 }
@@ -458,7 +482,7 @@ static bool judge_waiting(struct json_object *vol, time_t now, struct health *h)
 		add(h->why, "there is no leader yet, and I/O waits");
 	}
 	if (away.nr)
-		add_start(h->next, &away);
+		add_start(h->next, vol, &away);
 	if (away.nr && !away.other && h->state == HEALTH_STOPPED && (data || !quorum))
 		add(h->next, "; if %s gone for good, 'raftblk help rescue' says what to do",
 		    away.nr > 1 ? "they are" : "it is");
@@ -542,7 +566,7 @@ void health_judge(struct json_object *vol, time_t now, struct health *h)
 	if (away.nr) {
 		h->state = HEALTH_DEGRADED;
 		add_spare(h->why, spare_voters(vol, true), false);
-		add_start(h->next, &away);
+		add_start(h->next, vol, &away);
 		add_replace(h->next, vol, &away);
 	} else if (h->why[0]) {
 		h->state = HEALTH_CATCHING_UP;

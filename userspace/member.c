@@ -17,6 +17,7 @@
 #include "status.h"
 #include "systemd.h"
 #include "tool.h"
+#include "upgrade.h"
 
 #define LEADER_WAIT_MS	20000
 #define STALL_MS	60000
@@ -160,6 +161,9 @@ static int put_log_device(struct nlmsghdr *nlh, const char *path, char log[RAFTB
 /* If the disk has lost what only it had, say how this machine becomes a new member. */
 static const char *advice(int err)
 {
+	if (err == -EOPNOTSUPP && features_of_module() != RAFTBLK_FEATURES)
+		return ". The loaded kernel module is older than this tool (raftblk " RAFTBLK_VERSION "); "
+		       "a restart of this machine loads the installed one";
 	return err != -EBADMSG && err != -EUCLEAN ? "" :
 	       ". If the volume has other members, run 'raftblk member replace' on one of them. It "
 	       "prints the command for this machine; add --force to that command. If the volume has "

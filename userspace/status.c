@@ -16,6 +16,7 @@
 #include "member.h"
 #include "status.h"
 #include "tool.h"
+#include "upgrade.h"
 
 #define COLUMNS		6
 #define CELL		80
@@ -467,6 +468,14 @@ static void show_log(struct json_object *vol)
 	puts(color("off"));
 }
 
+static void show_upgrade(struct json_object *vol)
+{
+	char advice[FEATURES_ADVICE];
+
+	if (features_advise(vol, advice))
+		printf("  %s\n", advice);
+}
+
 static enum health_state show_volume(struct json_object *vol)
 {
 	enum health_state state = status_complete(vol);
@@ -477,6 +486,7 @@ static enum health_state show_volume(struct json_object *vol)
 	show_verify(vol);
 	status_show_members(vol);
 	show_log(vol);
+	show_upgrade(vol);
 	show_hints(vol);
 	return state;
 }

@@ -63,6 +63,7 @@ enum opt_id {
 	OPT_RUN,
 	OPT_DRY_RUN,
 	OPT_LOOK,
+	OPT_COMPAT,
 	OPT_MAX
 };
 
@@ -155,6 +156,7 @@ int unnamed_service(const struct args *a);
 int run_serve(const struct args *a);
 int run_guard(const struct args *a);
 int run_dump(const struct args *a);
+int run_upgrade(const struct args *a);
 int run_convert(const struct args *a);
 int run_rescue(const struct args *a);
 int run_wipe(const struct args *a);

@@ -28,6 +28,8 @@ static const struct opt create_opts[] = {
 	{ OPT_BLOCK_SIZE, "block-size", "512|4096", "logical block size; 4096 by default", false },
 	{ OPT_EXTENT_SIZE, "extent-size", "SIZE",
 	  "size of the units in which members track changes; 4 MiB or more by default", false },
+	{ OPT_COMPAT, "compat", "RELEASE",
+	  "use only the features of this release, such as 0.1, so that its machines can join", false },
 	{ OPT_ROLE, "role", "voter", "the first member of a volume is always a voter", false },
 	OPT_DEF_FORCE_DATA,
 	OPT_DEF_YES,
@@ -79,6 +81,11 @@ static const struct opt member_opts[] = {
 	{ OPT_ADDR, "addr", "ADDR[:PORT]", "for set: address at which the others reach the member", false },
 	{ OPT_YES, "yes", NULL, "for replace, remove and set: do not ask for confirmation", false },
 	{ OPT_JSON, "json", NULL, "for list: print JSON, as in 'status --json'", false },
+	OPT_END
+};
+
+static const struct opt upgrade_opts[] = {
+	OPT_DEF_YES,
 	OPT_END
 };
 
@@ -454,6 +461,21 @@ const struct verb verbs[] = {
 		"volume have changed, and where the log ends and why. It changes nothing, and does\n"
 		"not show the volume's key. The device must not be in use. Exit code 1: something\n"
 		"on the device is damaged.",
+	},
+	{
+		.name = "upgrade", .args = "[NAME]", .min = 0, .max = 1,
+		.summary = "switch on the features of a new release, when all members run it",
+		.opts = upgrade_opts, .run = run_upgrade, .unnamed = args_first_missing,
+		.help =
+		"1. Install the new packages on all machines.\n"
+		"2. Restart one machine after the other, each when 'raftblk status' says OK.\n"
+		"3. Run this on any member, while the volume is in use.\n"
+		"\n"
+		"Until step 3, each machine can go back to the old release. After it, none can.\n"
+		"If a member is away or still runs the old kernel module, the command names that\n"
+		"member, and nothing changes. You can interrupt the command and run it again.\n"
+		"\n"
+		"Example: raftblk upgrade vol0",
 	},
 	{
 		.name = "convert", .args = "DEV", .min = 1, .max = 1,

@@ -159,10 +159,8 @@ for state in whole begun; do
 	$up up $DEV
 	$up up $DEV --force --yes --addr 127.0.0.1
 	1 rescue $DEV --yes --force --no-up
-	1 wipe $DEV --yes
 	1 create vol1 $DEV --addr 127.0.0.1 --no-up
-	1 create vol1 $DEV --addr 127.0.0.1 --no-up --force --yes
-	1 create vol1 $TMP/new --log-device $DEV --addr 127.0.0.1 --no-up --force --yes
+	1 create vol1 $TMP/new --log-device $DEV --addr 127.0.0.1 --no-up
 	EOF
 	for verb in dump probe; do
 		"$RAFTBLK" $verb "$DEV" > "$TMP/out" 2> "$TMP/err" && grep -qE "$SAYS" "$TMP/err"
@@ -170,5 +168,14 @@ for state in whole begun; do
 	done
 	grep -qx ID_FS_TYPE=raftblk_member "$TMP/out" && grep -qx RAFTBLK_NEEDS_CONVERT=1 "$TMP/out"
 	result $? "$state: udev learns that it is a member"
+done
+
+# Scripts of both releases overwrite such a disk when they say so.
+for words in "wipe $DEV --yes" "create vol1 $DEV --addr 127.0.0.1 --no-up --force --yes"; do
+	disk voter2
+	# shellcheck disable=SC2086
+	"$RAFTBLK" $words 2> "$TMP/err" > "$TMP/out" && grep -qE "$SAYS" "$TMP/err" &&
+		! "$RAFTBLK" probe "$DEV" 2>&1 | grep -q NEEDS_CONVERT
+	result $? "${words//$TMP\//}: says what the disk was, and overwrites it"
 done
 end

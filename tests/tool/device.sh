@@ -167,9 +167,9 @@ with open(sys.argv[1], "r+b") as f:
         f.write(b)
 PY
 "$RAFTBLK" dump "$DEV" > "$TMP/out" 2> "$TMP/err"
-[ $? -eq 1 ] && grep -q 'unknown format version' "$TMP/err"
+[ $? -eq 1 ] && grep -q 'in format version 99' "$TMP/err"
 result $? "dump of a newer format"
-unchanged "create over a newer format" "$DEV" 1 "unknown format version" create
+unchanged "create over a newer format" "$DEV" 1 "in format version 99" create
 
 fresh 64M; create
 unchanged "wipe of the only copy says so, and asks" "$DEV" 1 "ONLY COPY of volume 'vol0'" "$RAFTBLK" wipe "$DEV"

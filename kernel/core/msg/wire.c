@@ -149,12 +149,6 @@ static bool change_resp_lengths_ok(const struct raftblk_wire_header *h, u32 body
 	return !body || (status && body >= sizeof(struct raftblk_wire_resize_resp));
 }
 
-/* The resize fails with the negated status.  If that is no errno, it could look like success. */
-static bool grow_resp_lengths_ok(const struct raftblk_wire_header *h, u32 body)
-{
-	return le32_to_cpu(h->status) <= RAFTBLK_WIRE_ERRNO_MAX;
-}
-
 static bool health_lengths_ok(const struct raftblk_wire_header *h, u32 body)
 {
 	u32 nr = le16_to_cpu(h->nr);
@@ -206,6 +200,12 @@ static bool boundary_lengths_ok(const struct raftblk_wire_header *h, u32 body)
 static int check_recall(const struct raftblk_msg *m)
 {
 	return m->sent_at <= RAFTBLK_INDEX_MAX && m->commit <= RAFTBLK_INDEX_MAX ? 0 : -EPROTO;
+}
+
+/* The resize fails with the negated status.  If that is no errno, it could look like success. */
+static int check_grow_resp(const struct raftblk_msg *m)
+{
+	return m->status <= RAFTBLK_WIRE_ERRNO_MAX ? 0 : -EPROTO;
 }
 
 static int check_chunk(const struct raftblk_msg *m)
@@ -314,7 +314,7 @@ static const struct raftblk_msg_kind msg_kind[] = {
 	[RAFTBLK_MSG_BOUNDARY] = { "BOUNDARY", DATA, .bulk = true,
 				   .lengths_ok = boundary_lengths_ok, .check = check_boundary },
 	[RAFTBLK_MSG_GROW_REQ] = { "GROW_REQ", CONTROL },
-	[RAFTBLK_MSG_GROW_RESP] = { "GROW_RESP", CONTROL, .lengths_ok = grow_resp_lengths_ok },
+	[RAFTBLK_MSG_GROW_RESP] = { "GROW_RESP", CONTROL, .check = check_grow_resp },
 	[RAFTBLK_MSG_HEALTH] = { "HEALTH", CONTROL, .bulk = true,
 				 .lengths_ok = health_lengths_ok },
 	[RAFTBLK_WIRE_HELLO] = { "HELLO", ANY, RAFTBLK_HELLO_MIN },
