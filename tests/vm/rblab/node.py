@@ -37,6 +37,7 @@ class Node:
                        if number in lab.about['systemd'] else None)
         self.device = '/dev/vda' if lab.about['bus'] == 'virtio' else '/dev/nvme0n1'
         self._agent = None
+        self._replaced = {}     # path in the machine: file of the host
 
     # -- power --
 
@@ -85,6 +86,8 @@ class Node:
             self.run('systemctl start network-online.target', timeout=240)
         if self.lab.about['bus'] == 'nvme':
             self.run(f'modprobe nvme && until [ -b {self.device} ]; do sleep 0.1; done')
+        for target, source in self._replaced.items():
+            self._put(target, source)
 
     def start(self, timeout=None):
         """Power on and wait until it answers."""
@@ -242,6 +245,27 @@ class Node:
         mode = mode or os.stat(source).st_mode & 0o777
         where = shlex.quote(target)
         self.run(f'cat >{where} && chmod {mode:o} {where}', input=data, timeout=300)
+
+    def replace(self, target, source):
+        """Put a file of the host in the place of one that the machine boots with.
+
+        This lasts across restarts, and the machine may be off.  None puts the original back.
+        """
+        if self._replaced.get(target) == source:
+            return
+        if source:
+            self._replaced[target] = source
+        else:
+            del self._replaced[target]
+        if self.alive():
+            self._put(target, source)
+
+    def _put(self, target, source):
+        if source:
+            self.run(f'[ -e {target}.original ] || mv {target} {target}.original')
+            self.push(source, target)
+        else:
+            self.run(['mv', f'{target}.original', target])
 
     def pull(self, source, target):
         """Copy a file of the machine to the host."""
