@@ -137,7 +137,7 @@ STAMP = $(shell [ ! -e .git ] || { date -u ++git%Y%m%d%H%M%S; \
 deb:				## Debian packages in build/deb
 	@tests/deps.sh package
 	@rm -rf $(BUILD)/deb && mkdir -p $(BUILD)/deb/raftblk
-	@cp -rp debian Documentation Kbuild README.md kernel userspace $(BUILD)/deb/raftblk/
+	@cp -rp debian Documentation Kbuild NEWS README.md kernel userspace $(BUILD)/deb/raftblk/
 	@cd $(BUILD)/deb/raftblk && stamp=$(STAMP) && sed -i "1s/)/$$stamp)/" debian/changelog && \
 		sed -i "/VERSION\t/s/\"$$/$$stamp\"/" kernel/version.h
 	cd $(BUILD)/deb/raftblk && DEB_BUILD_OPTIONS=noautodbgsym dpkg-buildpackage -b -us -uc

@@ -2,6 +2,7 @@
 # SPDX-License-Identifier: GPL-2.0
 # Damaged superblocks, slots and log records are repaired, or refused with a message.
 # klog: ^raftblk: /dev/vda: superblock (A is damaged and was rewritten from B|B is damaged and was rewritten from A)$
+# klog: ^raftblk: /dev/vda: a newer version of raftblk has written this disk, in format version 2; install that version$
 # klog: ^raftblk0 \(vol\): flush on /dev/vda failed: error 5; check the disk$
 # klog: ^raftblk0 \(vol\): this member has stopped: error 5; check /dev/
 # klog: ^raftblk0 \(vol\): the log is damaged at entry \d+: .*; this member cannot become the leader until it has got the lost entries from the others$

@@ -5,7 +5,7 @@
  *
  * An older module takes an entry that it does not know for the remains of a torn write, and cuts
  * it off.  But it refuses a superblock with a bit that it does not know.  So nothing that needs a
- * feature is written before both superblocks have its bit (rule 20).
+ * feature is written before both superblocks have its bit (rule 23).
  */
 #include "../base/crc.h"
 #include "replica_internal.h"
