@@ -3,6 +3,9 @@
 # make O=BUILD             builds BUILD/userspace/raftblk
 # make O=BUILD install     also DESTDIR= and PREFIX=
 
+# The folders, lowest first.  Each uses only those before it.
+FOLDERS := port lib module disk view cluster service cmd
+
 O ?= $(abspath ../build)
 OUT := $(O)/userspace
 PREFIX ?= /usr/local
@@ -28,7 +31,7 @@ override CFLAGS += -std=gnu11 -fno-tree-slp-vectorize -Wall -Wextra -Werror -Wno
 	$(shell pkg-config --cflags $(PKGS))
 LDLIBS := $(shell pkg-config --libs $(PKGS))
 
-SRCS := $(wildcard *.c) port/format_user.c port/port_user.c
+SRCS := $(filter-out port/sort_user.c,$(wildcard $(FOLDERS:%=%/*.c)))
 CORE := $(addprefix format/,config.c entry.c feature.c lost.c meta.c sections.c slots.c vmap.c) \
 	log/log.c log/recover.c log/window.c msg/wire.c replica/wire_change.c
 OBJS := $(SRCS:%.c=$(OUT)/%.o) $(CORE:%.c=$(OUT)/core/%.o)
@@ -54,17 +57,18 @@ $(OUT)/core/%.o: ../kernel/core/%.c Makefile
 
 install: all
 	install -D -m 755 $(OUT)/raftblk $(DESTDIR)$(SBINDIR)/raftblk
-	install -D -m 644 raftblk.8 $(DESTDIR)$(MANDIR)/man8/raftblk.8
-	install -D -m 644 raftblk.bash-completion $(DESTDIR)$(COMPDIR)/raftblk
-	install -D -m 755 raftblk.ocf $(DESTDIR)$(OCFDIR)/volume
-	install -D -m 755 raftblk-generator $(DESTDIR)$(GENDIR)/raftblk-generator
-	install -D -m 644 80raftblk $(DESTDIR)$(APTDIR)/80raftblk
+	install -D -m 644 dist/raftblk.8 $(DESTDIR)$(MANDIR)/man8/raftblk.8
+	install -D -m 644 dist/raftblk.bash-completion $(DESTDIR)$(COMPDIR)/raftblk
+	install -D -m 755 dist/raftblk.ocf $(DESTDIR)$(OCFDIR)/volume
+	install -D -m 755 dist/systemd/raftblk-generator $(DESTDIR)$(GENDIR)/raftblk-generator
+	install -D -m 644 dist/80raftblk $(DESTDIR)$(APTDIR)/80raftblk
 	install -d $(DESTDIR)$(UDEVDIR) $(DESTDIR)$(UNITDIR)
-	sed 's|@SBINDIR@|$(SBINDIR)|g' 60-raftblk.rules.in > $(DESTDIR)$(UDEVDIR)/60-raftblk.rules
+	sed 's|@SBINDIR@|$(SBINDIR)|g' dist/60-raftblk.rules.in > $(DESTDIR)$(UDEVDIR)/60-raftblk.rules
 	for unit in raftblk@ raftblk-verify@ raftblk-service@ raftblk-failed@ raftblk-guard; do \
-		sed 's|@SBINDIR@|$(SBINDIR)|g' $$unit.service.in > $(DESTDIR)$(UNITDIR)/$$unit.service; \
+		sed 's|@SBINDIR@|$(SBINDIR)|g' dist/systemd/$$unit.service.in \
+			> $(DESTDIR)$(UNITDIR)/$$unit.service; \
 	done
-	install -m 644 raftblk-verify@.timer $(DESTDIR)$(UNITDIR)/raftblk-verify@.timer
+	install -m 644 dist/systemd/raftblk-verify@.timer $(DESTDIR)$(UNITDIR)/raftblk-verify@.timer
 
 clean:
 	rm -rf $(OUT)

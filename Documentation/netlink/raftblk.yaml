@@ -2,7 +2,7 @@
 #
 # The netlink protocol of raftblk.  kernel/uapi/raftblk.h, the policies and
 # tables in kernel/linux/control/netlink_gen.[ch] and the name tables of the tool in
-# userspace/spec_gen.[ch] are made from this file:
+# userspace/module/spec_gen.[ch] are made from this file:
 #
 #	userspace/gen/specgen		writes them
 #	userspace/gen/specgen --check	fails if they differ from what it says

@@ -4,7 +4,7 @@
  * kernel/linux: it starts the actions of raftblk_replica_next() and reports how they ended.
  */
 #include "sim.h"
-#include "../../userspace/spec_gen.h"
+#include "../../userspace/module/spec_gen.h"
 
 struct node node[SIM_NODES];
 

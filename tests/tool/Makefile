@@ -9,34 +9,34 @@ CFLAGS := -O2 -g -std=gnu11 -Wall -Wextra -Werror -D_GNU_SOURCE $(shell pkg-conf
 LDLIBS := $(shell pkg-config --libs $(PKGS))
 # An object whose source has moved is still there.
 objects = $(wildcard $(patsubst $(1)/%.c,$(2)/%.o,$(wildcard $(1)/$(3).c)))
-TOOL := $(filter-out $(OUT)/main.o,$(call objects,../../userspace,$(OUT),*)) \
-	$(call objects,../../userspace/port,$(OUT)/port,*) $(call objects,../../kernel/core,$(OUT)/core,*/*)
+TOOL := $(filter-out $(OUT)/cmd/main.o,$(call objects,../../userspace,$(OUT),*/*)) \
+	$(call objects,../../kernel/core,$(OUT)/core,*/*)
 
 all: $(OUT)/toolunit $(OUT)/mkring $(OUT)/mkjoiner $(OUT)/nlbad $(OUT)/invite $(OUT)/tear \
      $(OUT)/cut $(OUT)/eio.so
 
-$(OUT)/toolunit: unit.c $(TOOL) $(wildcard ../../userspace/*.h)
+$(OUT)/toolunit: unit.c $(TOOL) $(wildcard ../../userspace/*/*.h)
 	$(CC) $(CFLAGS) -o $@ unit.c $(TOOL) $(LDLIBS)
 
 $(OUT)/mkring: mkring.c $(TOOL)
 	$(CC) $(CFLAGS) -o $@ mkring.c $(TOOL) $(LDLIBS)
 
-$(OUT)/mkjoiner: mkjoiner.c $(TOOL) $(wildcard ../../userspace/*.h)
+$(OUT)/mkjoiner: mkjoiner.c $(TOOL) $(wildcard ../../userspace/*/*.h)
 	$(CC) $(CFLAGS) -o $@ mkjoiner.c $(TOOL) $(LDLIBS)
 
 # For machines that have the module loaded; not run here.
-$(OUT)/nlbad: nlbad.c $(TOOL) $(wildcard ../../userspace/*.h)
+$(OUT)/nlbad: nlbad.c $(TOOL) $(wildcard ../../userspace/*/*.h)
 	$(CC) $(CFLAGS) -o $@ nlbad.c $(TOOL) $(LDLIBS)
 
-$(OUT)/invite: invite.c $(TOOL) $(wildcard ../../userspace/*.h)
+$(OUT)/invite: invite.c $(TOOL) $(wildcard ../../userspace/*/*.h)
 	$(CC) $(CFLAGS) -o $@ invite.c $(TOOL) $(LDLIBS)
 
 $(OUT)/eio.so: eio.c
 	$(CC) $(CFLAGS) -shared -fPIC -o $@ eio.c
 
-$(OUT)/tear: tear.c $(TOOL) $(wildcard ../../userspace/*.h)
+$(OUT)/tear: tear.c $(TOOL) $(wildcard ../../userspace/*/*.h)
 	$(CC) $(CFLAGS) -Wl,--wrap=device_write,--wrap=device_sync,--wrap=device_zero \
 		-o $@ tear.c $(TOOL) $(LDLIBS)
 
-$(OUT)/cut: cut.c $(TOOL) $(wildcard ../../userspace/*.h)
+$(OUT)/cut: cut.c $(TOOL) $(wildcard ../../userspace/*/*.h)
 	$(CC) $(CFLAGS) -Wl,--wrap=device_write,--wrap=device_sync -o $@ cut.c $(TOOL) $(LDLIBS)

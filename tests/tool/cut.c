@@ -12,9 +12,9 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "../../userspace/first.h"
-#include "../../userspace/format.h"
-#include "../../userspace/tool.h"
+#include "../../userspace/disk/first.h"
+#include "../../userspace/disk/format.h"
+#include "../../userspace/lib/tool.h"
 
 #define HEAD_BYTES	(RAFTBLK_META_SECTORS * 512)
 #define SLOTS_AT	(RAFTBLK_VOTE_SECTOR(0) * 512)

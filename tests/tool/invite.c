@@ -14,10 +14,10 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "../../userspace/address.h"
-#include "../../userspace/ask.h"
-#include "../../userspace/member.h"
-#include "../../userspace/tool.h"
+#include "../../userspace/lib/address.h"
+#include "../../userspace/cluster/ask.h"
+#include "../../userspace/cluster/member.h"
+#include "../../userspace/lib/tool.h"
 
 int main(int argc, char **argv)
 {

@@ -12,10 +12,10 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "../../userspace/address.h"
-#include "../../userspace/format.h"
-#include "../../userspace/home.h"
-#include "../../userspace/tool.h"
+#include "../../userspace/lib/address.h"
+#include "../../userspace/disk/format.h"
+#include "../../userspace/disk/home.h"
+#include "../../userspace/lib/tool.h"
 
 #define JOINER		3
 #define VOLUME_BYTES	(24ULL << 20)

@@ -14,8 +14,8 @@
 #include <string.h>
 #include <unistd.h>
 
-#include "../../userspace/nl.h"
-#include "../../userspace/tool.h"
+#include "../../userspace/module/nl.h"
+#include "../../userspace/lib/tool.h"
 
 static struct nl nl;
 static int tests, failed;

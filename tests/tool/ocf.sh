@@ -15,7 +15,7 @@ END
 mkdir -p "$TMP/dev/raftblk" "$HA_RSCTMP"
 touch "$TMP/dev/raftblk0"
 ln -s ../raftblk0 "$TMP/dev/raftblk/vol0"
-sed -e "s|/dev/raftblk|$TMP/dev/raftblk|g" -e 's/ -b / -e /g' "$TOP/userspace/raftblk.ocf" > "$TMP/agent"
+sed -e "s|/dev/raftblk|$TMP/dev/raftblk|g" -e 's/ -b / -e /g' "$TOP/userspace/dist/raftblk.ocf" > "$TMP/agent"
 
 agent() { sh "$TMP/agent" "$1"; }
 # As if the disk were full

@@ -130,7 +130,7 @@ unit address.service Type=oneshot RemainAfterExit=yes
 check "an address" serve vol0 address.service
 check "the command that removes it is not killed" has address.service Slice=raftblk-once:vol0.slice
 # The unit may be killed before it has started, and then systemd runs only ExecStopPost.
-example=$(sed -n '/^# cat .*address.service/,/^# raftblk/{s/\\-/-/g;s/eth0/lo/;p}' "$TOP/userspace/raftblk.8")
+example=$(sed -n '/^# cat .*address.service/,/^# raftblk/{s/\\-/-/g;s/eth0/lo/;p}' "$TOP/userspace/dist/raftblk.8")
 runs() { sed -nE "s/^$1=-?ip/ip/p" <<<"$example"; }
 address() { ip address show dev lo | grep -q 10.0.0.100; }
 export -f address
@@ -363,7 +363,7 @@ boots()		# boots LINE: it is mounted after the network, and the boot does not wa
 	local early=$TMP/early
 	rm -rf "$early" && mkdir "$early"
 	printf '%s\n' 'LABEL=root / ext4 defaults 0 1' "$1" > /etc/fstab
-	"$TOP/userspace/raftblk-generator" "$TMP" "$early" "$TMP" || return 1
+	"$TOP/userspace/dist/systemd/raftblk-generator" "$TMP" "$early" "$TMP" || return 1
 	find "$early"
 	grep -q '^Options=.*_netdev' "$early"/srv.mount && [ -e "$early/remote-fs.target.requires/srv.mount" ] &&
 		[ "$(readlink "$early/local-fs.target.requires/srv.mount")" = /dev/null ] &&

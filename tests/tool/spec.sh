@@ -10,9 +10,10 @@ check "generated files agree with the specification" "$TOP/userspace/gen/specgen
 copy()
 {
 	rm -rf "$TMP/copy"
-	mkdir -p "$TMP/copy/kernel/linux/control" "$TMP/copy/userspace" "$TMP/copy/Documentation"
+	mkdir -p "$TMP/copy/kernel/linux/control" "$TMP"/copy/userspace/{module,dist} "$TMP/copy/Documentation"
 	cp -r "$TOP/userspace/gen" "$TMP/copy/userspace/"
-	cp "$TOP"/userspace/spec_gen.[ch] "$TOP/userspace/status.schema.json" "$TMP/copy/userspace/"
+	cp "$TOP"/userspace/module/spec_gen.[ch] "$TMP/copy/userspace/module/"
+	cp "$TOP/userspace/dist/status.schema.json" "$TMP/copy/userspace/dist/"
 	cp -r "$TOP/kernel/uapi" "$TMP/copy/kernel/"
 	cp "$TOP"/kernel/linux/control/netlink_gen.[ch] "$TMP/copy/kernel/linux/control/"
 	cp -r "$TOP/Documentation/netlink" "$TMP/copy/Documentation/"
@@ -39,7 +40,7 @@ planted "a changed length in the specification is found" netlink_gen.c \
 planted "a rule the generator does not know is refused" 'unknown key' \
 	's/exact-len: 32/exact-lenght: 32/' Documentation/netlink/raftblk.yaml
 planted "a file that is missing is found" spec_gen.c \
-	'd' userspace/spec_gen.c
+	'd' userspace/module/spec_gen.c
 for item in 'attribute volume.block-size' 'operation get' 'entry role.candidate'; do
 	line="/name: ${item##*[ .]}\$/"
 	planted "$item without a number is refused" "$item: no value" \
@@ -67,17 +68,17 @@ PY
 check "the order in the specification changes no number" reversed
 
 check "the schema allows fields to be added" \
-	test "$(grep -c additionalProperties "$TOP/userspace/status.schema.json")" = 0
+	test "$(grep -c additionalProperties "$TOP/userspace/dist/status.schema.json")" = 0
 refused "but the tests notice a field that it does not name" 1 'new is not in the schema' \
-	"$TOP/tests/tool/check-json" "$TOP/userspace/status.schema.json" \
+	"$TOP/tests/tool/check-json" "$TOP/userspace/dist/status.schema.json" \
 	<(echo '{"volumes": [], "new": 1}')
-check "the schema is JSON" python3 -m json.tool "$TOP/userspace/status.schema.json" /dev/null
+check "the schema is JSON" python3 -m json.tool "$TOP/userspace/dist/status.schema.json" /dev/null
 documented()
 {
 	python3 - "$TOP" <<'PY'
 import json, re, sys
 top = sys.argv[1]
-schema = json.load(open(f"{top}/userspace/status.schema.json"))
+schema = json.load(open(f"{top}/userspace/dist/status.schema.json"))
 text = open(f"{top}/Documentation/status-json.md").read()
 words = set(re.findall(r"`([a-z_]+)`", text))
 counters = ("stats", "latency")     # described as a whole

@@ -4,8 +4,8 @@
 # shellcheck source=tests/tool/lib.sh
 . "$(dirname "$0")/lib.sh"
 
-MAN=$TOP/userspace/raftblk.8
-COMPLETION=$TOP/userspace/raftblk.bash-completion
+MAN=$TOP/userspace/dist/raftblk.8
+COMPLETION=$TOP/userspace/dist/raftblk.bash-completion
 
 check "the table can be had as JSON" "$RAFTBLK" help --json
 "$RAFTBLK" help --json > "$TMP/table"

@@ -14,9 +14,9 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "../../userspace/dump.h"
-#include "../../userspace/format.h"
-#include "../../userspace/tool.h"
+#include "../../userspace/disk/dump.h"
+#include "../../userspace/disk/format.h"
+#include "../../userspace/lib/tool.h"
 
 #define HEAD_BYTES	(RAFTBLK_META_SECTORS * 512)
 #define TEARS		(2 * RAFTBLK_META_BYTES / 512 + 2)	/* ways in which a write may end */

@@ -13,10 +13,10 @@ while IFS= read -r line; do
 done < <("$O/userspace/toolunit" "$TMP/status.json" 2>&1; echo "exit $?")
 
 check "a decoded status fits the schema" "$TOP/tests/tool/check-json" \
-	"$TOP/userspace/status.schema.json" "$TMP/status.json"
+	"$TOP/userspace/dist/status.schema.json" "$TMP/status.json"
 for change in 's/"role":"leader"/"role":"king"/' 's/"term"/"trem"/' 's/"minor":7/"minor":"7"/'; do
 	sed "$change" "$TMP/status.json" > "$TMP/bad.json"
-	! "$TOP/tests/tool/check-json" "$TOP/userspace/status.schema.json" "$TMP/bad.json" 2> /dev/null
+	! "$TOP/tests/tool/check-json" "$TOP/userspace/dist/status.schema.json" "$TMP/bad.json" 2> /dev/null
 	result $? "one that does not fit is found ($change)"
 done
 

@@ -24,7 +24,7 @@
 #include <asm/byteorder.h>
 
 #else
-#include "../../../userspace/port/port_user.h"
+#include "port_user.h"
 #endif
 
 /* Loop over all elements of an array; @at points to the current one. */

@@ -144,7 +144,7 @@ def schema(n1):
         file.flush()
         got = subprocess.run(
             [os.path.join(TOP, 'tests/tool/check-json'),
-             os.path.join(TOP, 'userspace/status.schema.json'), file.name],
+             os.path.join(TOP, 'userspace/dist/status.schema.json'), file.name],
             capture_output=True, text=True, check=False)
     expect('status --json fits its schema', (got.returncode, got.stderr), (0, ''))
 

@@ -1,0 +1,57 @@
+/* SPDX-License-Identifier: GPL-2.0 */
+/*
+ * Requests to a cluster: to join it, or to change its members, its leader, its size or its
+ * features.  The leader answers them over TCP; any other member says who leads.  See
+ * "Questions to the leader" in Documentation/protocol.md.
+ */
+#ifndef RAFTBLK_ASK_H
+#define RAFTBLK_ASK_H
+
+#include "../../kernel/core/replica/replica.h"
+#include "../../kernel/core/msg/wire.h"
+#include "../module/nl.h"
+
+/**
+ * struct join - request of a machine that wants to become a member
+ * @remote: address of any member
+ * @learner: stay a learner
+ * @witness: become a witness, without a data area
+ * @replaces: node id of the member to replace, or 0
+ * @offers: the features that this machine has
+ * @needs: set by ask_join(): the features of the volume
+ */
+struct join {
+	struct raftblk_addr remote;
+	bool learner;
+	bool witness;
+	u32 replaces;
+	u64 offers;
+	u64 needs;
+};
+
+/*
+ * Ask to join.
+ * @s: uuid, key, incarnation and listen are set
+ * @look: only ask for the volume's properties
+ * @answer: set on success, and checked
+ * @config: the members, from @answer
+ * Return: EXIT_OK or an exit code.
+ */
+int ask_join(struct join *join, const struct raftblk_super *s, bool look,
+	     struct raftblk_wire_join_resp *answer, struct raftblk_config *config);
+
+/*
+ * Is a member of this volume up at @addr?  If not, @why says what was found instead.
+ * @s: uuid, key and incarnation of another member
+ */
+bool ask_is_up(const struct raftblk_super *s, const struct raftblk_addr *addr, const char **why);
+
+/*
+ * Ask for a change of a volume that has a member on this machine.
+ * @c: any but JOIN; returns who and room, see struct raftblk_change
+ * Return: 0 or -errno.  The reason is in nl->error, unless it concerns one member
+ * (@c->who).
+ */
+int ask_change(struct nl *nl, const char *volume, struct raftblk_change *c);
+
+#endif /* RAFTBLK_ASK_H */

@@ -1,0 +1,66 @@
+// SPDX-License-Identifier: GPL-2.0
+/* convert: bring a member's device from the first release to today's format. */
+#include <errno.h>
+#include <stdio.h>
+#include <string.h>
+
+#include "../disk/first.h"
+#include "../disk/format.h"
+#include "../disk/home.h"
+#include "../lib/tool.h"
+
+/* Without a checkpoint, the format of a member cannot be told. */
+static int tell_unchanged(const struct device *dev, const struct raftblk_super *s)
+{
+	struct raftblk_vote vote;
+	struct raftblk_ckpt ckpt;
+	int ret = s->incompat ? EXIT_OK : format_slots(dev, s->uuid, &vote, &ckpt);
+
+	if (!ret)
+		printf("%s needs no conversion; nothing was done\n", dev->path);
+	return ret;
+}
+
+static int convert(const struct device *dev, const struct raftblk_super *s, int copy)
+{
+	struct raftblk_home home;
+	int err;
+
+	if (device_is_raid_part(dev->path, (s->data_start + s->data_sectors) * 512))
+		return fail(EXIT_ERROR, "%s is part of a RAID, which has the member of volume '%s'; assemble "
+			    "the RAID, and run 'raftblk convert' with the RAID's device", dev->path, s->name);
+	home_here(dev->path, &home);
+	err = first_convert(dev, s, copy, &home);
+	if (err == -EBADMSG)
+		return fail(EXIT_ERROR, "%s: both copies of its checkpoint are damaged; nothing was done. "
+			    REPLACE_ADVICE, dev->path);
+	if (err)
+		return fail(EXIT_ERROR, "%s: cannot be converted: %s; check the disk, and run this command "
+			    "again", dev->path, strerror(-err));
+	printf("%s is converted: node %u of volume '%s'. 'raftblk up %s' brings it up; it connects only "
+	       "to members that are converted, too\n", dev->path, s->node_id, s->name, dev->path);
+	return EXIT_OK;
+}
+
+int run_convert(const struct args *a)
+{
+	struct raftblk_super s;
+	struct device dev;
+	const char *why;
+	int copy, err, ret = device_open(&dev, a->pos[0], true);
+
+	if (ret)
+		return ret;
+	err = device_super(&dev, &s, &copy, &why);
+	explicit_bzero(s.key, sizeof(s.key));
+	if (err == -ENODATA)
+		ret = fail(EXIT_ERROR, "%s is not a member of a raftblk volume; nothing was done", dev.path);
+	else if (err)
+		ret = fail(EXIT_ERROR, "%s: %s", dev.path, why);
+	else if (first_needs_convert(&dev, &s))
+		ret = convert(&dev, &s, copy);
+	else
+		ret = tell_unchanged(&dev, &s);
+	device_close(&dev);
+	return ret;
+}

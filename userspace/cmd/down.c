@@ -1,0 +1,383 @@
+// SPDX-License-Identifier: GPL-2.0
+/*
+ * down.  It is refused if the volume would stop for another node without this member, unless
+ * the machine is shutting down, because nothing may block that.
+ *
+ * With --unmount, which the systemd unit uses, everybody who uses the volume has time to
+ * finish: first on this machine, then on the node that would have to stop.  Each wait has a
+ * limit.
+ */
+#include <dirent.h>
+#include <errno.h>
+#include <fcntl.h>
+#include <inttypes.h>
+#include <spawn.h>
+#include <stdio.h>
+#include <string.h>
+#include <sys/stat.h>
+#include <sys/wait.h>
+#include <unistd.h>
+
+#include "../lib/address.h"
+#include "../cluster/ask.h"
+#include "../disk/busy.h"
+#include "../view/health.h"
+#include "../cluster/member.h"
+#include "../service/service.h"
+#include "../lib/systemd.h"
+#include "../lib/tool.h"
+
+#define POLL_MS		200
+#define ASK_MS		500	/* between questions to the leader */
+#define NO_QUORUM_MS	10000	/* without a majority, nothing can be written */
+#define STUCK_MS	60000	/* with a majority, but without progress */
+#define BUSY_MS		10000	/* for a user of the volume that is not a service being stopped */
+#define UDEV_MS		30000	/* its reads end after a while, even without a majority */
+#define FLUSH_MS	600000	/* for a filesystem that is being unmounted and still writes */
+#define NEEDED_MS	30000	/* for the node that has the volume open */
+#define CONNECT_MS	5000	/* for a member that has just come up */
+
+/**
+ * struct leave - a member that is being taken down
+ * @name: name of the volume
+ * @device: raftblkN
+ * @swap: it is used for swapping; swapoff only reads, so a read is progress as well
+ * @commit: its newest commit index
+ * @reads: how many reads it has done
+ * @moved_at: when there was progress, or none was needed
+ */
+struct leave {
+	struct nl *nl;
+	const char *name;
+	char device[32];
+	bool swap;
+	u64 commit;
+	u64 reads;
+	u64 moved_at;
+};
+
+static struct json_object *get_volume(struct leave *l)
+{
+	struct json_object *all, *vol;
+
+	if (nl_get(l->nl, l->name, &all))
+		return NULL;
+	vol = json_object_get(json_object_array_get_idx(all, 0));
+	json_object_put(all);
+	return vol;
+}
+
+static void pause_ms(unsigned int ms)
+{
+	usleep(ms * 1000);
+}
+
+static char *name_host(struct leave *l, u64 id, char host[ADDRESS_HOST])
+{
+	struct json_object *vol = get_volume(l);
+
+	member_host(member_find(vol, id), host);
+	json_object_put(vol);
+	return host;
+}
+
+/* ---- users on this machine ---- */
+
+/* Is there no more progress?  @writes: it is certain that some are waiting. */
+static bool is_stuck(struct leave *l, bool writes)
+{
+	struct json_object *vol = get_volume(l);
+	u64 now = now_ms(), commit = j_u64(vol, "commit");
+	u64 reads = j_u64(j_get(vol, "stats"), "reads");
+	bool quorum = j_bool(vol, "quorum");
+
+	json_object_put(vol);
+	if (commit != l->commit || (l->swap && reads != l->reads) || (quorum && !writes))
+		l->moved_at = now;
+	l->commit = commit;
+	l->reads = reads;
+	return now - l->moved_at > (quorum ? STUCK_MS : NO_QUORUM_MS);
+}
+
+/* Run a program that may wait for writes.  Return false if it would wait forever. */
+static bool run_program(struct leave *l, char *const argv[])
+{
+	posix_spawn_file_actions_t quiet;
+	pid_t pid;
+	int err;
+
+	posix_spawn_file_actions_init(&quiet);
+	posix_spawn_file_actions_addopen(&quiet, STDERR_FILENO, "/dev/null", O_WRONLY, 0);
+	err = posix_spawnp(&pid, argv[0], &quiet, NULL, argv, environ);
+	posix_spawn_file_actions_destroy(&quiet);
+	while (!err && !waitpid(pid, NULL, WNOHANG)) {
+		if (is_stuck(l, true))
+			return false;
+		pause_ms(POLL_MS / 10);
+	}
+	return true;
+}
+
+/* Unmount the filesystems on a device and on the devices built on it, if nobody uses them. */
+static bool unmount(struct leave *l, const char *name)
+{
+	char path[300], where[1024];
+	struct dirent *e;
+	struct stat st;
+	bool ok = true;
+	DIR *d;
+
+	snprintf(path, sizeof(path), "/sys/class/block/%s/holders", name);
+	d = opendir(path);
+	while (d && ok && (e = readdir(d)))
+		ok = e->d_name[0] == '.' || unmount(l, e->d_name);
+	if (d)
+		closedir(d);
+	snprintf(path, sizeof(path), "/dev/%s", name);
+	if (!ok || stat(path, &st))
+		return ok;
+	if (device_is_mounted(st.st_rdev, where, sizeof(where)))
+		return run_program(l, (char *[]){ "umount", "--all-targets", "--recursive", path, NULL });
+	l->swap = device_is_swap(st.st_rdev);
+	return !l->swap || run_program(l, (char *[]){ "swapoff", path, NULL });
+}
+
+/* ---- users on other nodes ---- */
+
+/*
+ * Would the volume stop for another node, which has it open?  Return its id, or 0.  The leader
+ * knows best, but perhaps cannot be asked, for example because its module is older than this tool.
+ */
+static u64 find_needy(struct leave *l)
+{
+	struct json_object *vol = get_volume(l);
+	struct raftblk_change c = { .kind = RAFTBLK_CHANGE_LEAVE, .to = j_u64(vol, "node_id") };
+	u64 owner = j_bool(vol, "quorum") ? j_u64(vol, "owner") : 0;
+	int err = owner && owner != c.to ? ask_change(l->nl, l->name, &c) : 0;
+
+	if (err != -EHOSTDOWN && (!err || !health_needs_vote(vol)))
+		owner = 0;
+	json_object_put(vol);
+	return owner;
+}
+
+/* Wait @ms at most until no other node needs this member.  Return the one that still does, or 0. */
+static u64 wait_while_needed(struct leave *l, unsigned int ms)
+{
+	u64 until = now_ms() + ms, needy;
+
+	for (;; pause_ms(ASK_MS)) {
+		needy = find_needy(l);
+		if (!needy || now_ms() >= until)
+			return needy;
+	}
+}
+
+static int refuse_if_needed(struct leave *l)
+{
+	u64 owner = systemd_state() & SYSTEMD_GOES_DOWN ? 0 : wait_while_needed(l, CONNECT_MS);
+	char host[ADDRESS_HOST];
+
+	if (!owner)
+		return 0;
+	snprintf(l->nl->error, NL_ERROR_MAX, "without this member there is no majority, and I/O "
+		 "would stop on %s, which has the volume open; close the volume there first, or use "
+		 "--force", name_host(l, owner, host));
+	return -EBUSY;
+}
+
+static void wait_for_owner(struct leave *l)
+{
+	u64 owner = find_needy(l);
+	char host[ADDRESS_HOST];
+
+	if (!owner)
+		return;
+	fprintf(stderr, "%s: %s has the volume open, and has no majority without this member. Waiting "
+		"up to %d s until the volume is closed there.\n",
+		l->name, name_host(l, owner, host), NEEDED_MS / 1000);
+	wait_while_needed(l, NEEDED_MS);
+}
+
+/* ---- the command ---- */
+
+/* Put together an error message that also says who uses the volume, or how to find out. */
+static int name_user(struct leave *l, const char *why, const char *advice)
+{
+	const char *service = service_state(l->name);
+	char path[40], who[200] = "";
+	struct stat st;
+
+	if (service && !strcmp(service, "runs")) {
+		snprintf(l->nl->error, NL_ERROR_MAX, "its service runs here; first run 'raftblk service "
+			 "pause %s', which leaves the service to other machines", l->name);
+		return -EBUSY;
+	}
+
+	snprintf(path, sizeof(path), "/dev/%s", l->device);
+	if (!stat(path, &st))
+		device_user(st.st_rdev, who, sizeof(who));
+	if (!who[0])
+		snprintf(who, sizeof(who), "'fuser -v %s' shows by whom", path);
+	snprintf(l->nl->error, NL_ERROR_MAX, "%s: %s%s", why, who, advice);
+	return -EBUSY;
+}
+
+/* udev reads the device after each change of it, such as a new leader. */
+static bool udev_is_busy(void)
+{
+	return !access("/run/udev/queue", F_OK);
+}
+
+static int leave_now(struct leave *l)
+{
+	u64 until = now_ms() + UDEV_MS;
+	int err;
+
+	while ((err = member_down(l->nl, l->name, false)) == -EBUSY &&
+	       udev_is_busy() && now_ms() < until)
+		pause_ms(POLL_MS);
+	return err != -EBUSY ? err :
+	       name_user(l, "the device is open", "; first unmount or close it. With --force the volume is "
+			 "taken down at once, and data that was not synced yet is lost");
+}
+
+/*
+ * The volume is still in use.  That must not block a machine that is shutting down.
+ * @stuck: writes do not complete, so nobody can finish
+ */
+static int give_up(struct leave *l, bool goes_down, bool stuck)
+{
+	/* Perhaps nobody has it open, as when all members shut down. */
+	int err = stuck ? member_down(l->nl, l->name, false) : -EBUSY;
+
+	if (err != -EBUSY)
+		return err;
+	if (stuck)
+		snprintf(l->nl->error, NL_ERROR_MAX, "the volume is still in use, and no write has "
+			 "completed for a while; 'raftblk status %s' says whether I/O waits", l->name);
+	else
+		name_user(l, "the volume is still in use", "");
+	if (!goes_down)
+		return -EBUSY;
+	fprintf(stderr, "%s: %s. The machine is shutting down, so the volume is taken down now. Data that was "
+		"not synced yet is lost.\n",
+		l->name, l->nl->error);
+	return member_down(l->nl, l->name, true);
+}
+
+/* Is it worth waiting for the users of the volume?  @since: when the wait began. */
+static bool may_end(struct leave *l, u64 since)
+{
+	char path[40], where[1024];
+	u64 now = now_ms();
+	struct stat st;
+
+	if (now < since + BUSY_MS)
+		return true;
+	snprintf(path, sizeof(path), "/dev/%s", l->device);
+	if (stat(path, &st) || device_is_mounted(st.st_rdev, where, sizeof(where)))
+		return false;
+	/* A filesystem that is being unmounted is not in the list of mounts, but still writes. */
+	return !is_stuck(l, true) && now < l->moved_at + BUSY_MS && now < since + FLUSH_MS;
+}
+
+static int leave_volume(struct leave *l)
+{
+	u64 since = 0;
+
+	l->moved_at = now_ms();
+	for (;; pause_ms(POLL_MS)) {
+		unsigned int state = systemd_state();
+		bool goes_down = state & SYSTEMD_GOES_DOWN;
+		int err;
+
+		if (state & SYSTEMD_ENDS_OTHERS) {
+			if (is_stuck(l, false))
+				return give_up(l, goes_down, true);
+			continue;
+		}
+		if (!unmount(l, l->device))
+			return give_up(l, goes_down, true);
+		if (goes_down)
+			wait_for_owner(l);
+		err = member_down(l->nl, l->name, false);
+		if (err != -EBUSY)
+			return err;
+		since = since ? since : now_ms();
+		if (!may_end(l, since))
+			return give_up(l, goes_down, false);
+	}
+}
+
+/* The volume whose member was brought up on a disk that is gone, or NULL. */
+static struct json_object *find_lost(struct nl *nl, const char *path)
+{
+	struct json_object *all, *found = NULL;
+
+	if (nl_get(nl, NULL, &all))
+		return NULL;
+	for (size_t i = 0; i < json_object_array_length(all) && !found; i++) {
+		struct json_object *vol = json_object_array_get_idx(all, i);
+
+		if (!strcmp(j_str(vol, "path"), path))
+			found = json_object_get(vol);
+	}
+	json_object_put(all);
+	return found;
+}
+
+/*
+ * Find the volume by a name that the module knows, or by its lower device.  @unit: systemd's unit
+ * is stopped, which succeeds if the device is gone.
+ */
+static struct json_object *find_volume(struct nl *nl, const char *which, bool unit, int *ret)
+{
+	struct json_object *vol = NULL;
+	bool lost = !strncmp(which, "/dev/", 5) && access(which, F_OK);
+	struct stat st;
+
+	if (strncmp(which, "/dev/raftblk", 12) &&
+	    (lost || (!stat(which, &st) && S_ISBLK(st.st_mode)))) {
+		vol = lost ? find_lost(nl, which) : device_volume(nl, st.st_rdev);
+		if (!vol && nl->error[0])
+			*ret = fail(EXIT_ERROR, "%s: %s", which, nl->error);
+		else if (!vol && lost && !unit)
+			*ret = fail(EXIT_ERROR, "%s does not exist; name the volume", which);
+		else if (!vol)
+			printf("no volume is up on %s\n", which);
+	} else {
+		*ret = member_volume(nl, which, &vol);
+	}
+	return vol;
+}
+
+int run_down(const struct args *a)
+{
+	struct leave l = { 0 };
+	struct json_object *vol;
+	struct nl nl;
+	int err, ret = nl_open_any(&nl, false);
+
+	if (ret)
+		return ret;
+	vol = find_volume(&nl, a->pos[0], a->opt[OPT_UNMOUNT], &ret);
+	if (!vol)
+		goto out;
+	l.nl = &nl;
+	l.name = j_str(vol, "name");
+	snprintf(l.device, sizeof(l.device), "raftblk%" PRIu64, j_u64(vol, "minor"));
+	err = a->opt[OPT_FORCE] ? member_down(&nl, l.name, true) : refuse_if_needed(&l);
+	if (!err && !a->opt[OPT_FORCE])
+		err = a->opt[OPT_UNMOUNT] ? leave_volume(&l) : leave_now(&l);
+	if (err)
+		ret = fail(code_of(-err), "%s: %s", l.name, nl.error);
+	else if (nl.error[0])
+		fprintf(stderr, "%s: %s\n", l.name, nl.error);
+	/* If it was refused, the unit must not count as stopped. */
+	systemd_follow(j_str(vol, "path"), ret);
+	json_object_put(vol);
+out:
+	nl_close(&nl);
+	return ret;
+}

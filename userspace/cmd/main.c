@@ -1,0 +1,52 @@
+// SPDX-License-Identifier: GPL-2.0
+#include <fcntl.h>
+#include <stdio.h>
+#include <string.h>
+#include <unistd.h>
+
+#include "../cluster/member.h"
+#include "../lib/tool.h"
+
+/* If stderr is closed, the next file to be opened takes its number, and messages go there. */
+static void fill_standard_files(void)
+{
+	int fd = 0;
+
+	while (fd >= 0 && fd <= STDERR_FILENO)
+		fd = open("/dev/null", O_RDWR);
+	close(fd);
+}
+
+int main(int argc, char **argv)
+{
+	const struct verb *v;
+	struct args a;
+	int ret;
+
+	fill_standard_files();
+	if (argc < 2) {
+		fputs("usage: raftblk VERB [ARGUMENTS] [OPTIONS]\n"
+		      "'raftblk help' lists the verbs.\n", stderr);
+		return EXIT_USAGE;
+	}
+	if (!strcmp(argv[1], "--help") || !strcmp(argv[1], "-h"))
+		argv[1] = "help";
+	if (!strcmp(argv[1], "--version") || !strcmp(argv[1], "-V"))
+		argv[1] = "version";
+	v = verb_find(argv[1]);
+	if (!v)
+		return fail(EXIT_USAGE, "unknown verb '%s'; 'raftblk help' lists the verbs",
+			    argv[1]);
+	fail_verb = v->name;
+	ret = args_parse(&a, v, argc - 2, argv + 2);
+	if (ret)
+		return ret - 1;
+	ret = member_add_name(&a);
+	if (ret)
+		return ret;
+	ret = v->run(&a);
+	/* A full disk or a closed pipe must not look like success. */
+	if (fflush(stdout) && !ret)
+		return fail(EXIT_ERROR, "cannot write the output: %m");
+	return ret;
+}

@@ -1,0 +1,355 @@
+// SPDX-License-Identifier: GPL-2.0
+/* token, transfer, member: the members of a volume, and its leader. */
+#include <errno.h>
+#include <inttypes.h>
+#include <stdio.h>
+#include <string.h>
+#include <unistd.h>
+
+#include "../lib/address.h"
+#include "../cluster/ask.h"
+#include "../view/health.h"
+#include "../cluster/member.h"
+#include "../module/nl.h"
+#include "../view/status.h"
+#include "../lib/tool.h"
+
+/* Get the volume's token, TOKEN_TEXT bytes; the caller wipes it. */
+static int get_token(struct nl *nl, const char *name, char *text)
+{
+	struct token t;
+	int err = member_token(nl, name, &t);
+
+	if (err)
+		return fail(code_of(-err), "%s: %s", name, nl->error);
+	token_format(&t, text);
+	explicit_bzero(&t, sizeof(t));
+	return EXIT_OK;
+}
+
+static void warn_of_token(void)
+{
+	if (isatty(STDOUT_FILENO))
+		fputs("Keep the token secret: whoever has it can join the volume, read all of its data "
+		      "and change its members.\n", stderr);
+}
+
+int run_token(const struct args *a)
+{
+	char text[TOKEN_TEXT];
+	struct nl nl;
+	int ret = nl_open(&nl, false);
+
+	if (ret)
+		return ret;
+	ret = get_token(&nl, a->pos[0], text);
+	if (!ret) {
+		puts(text);
+		warn_of_token();
+	}
+	explicit_bzero(text, sizeof(text));
+	nl_close(&nl);
+	return ret;
+}
+
+/* Leadership returns to a node that has the device open, as soon as that one can lead. */
+static void tell_leader(struct nl *nl, const char *name, u32 id, bool already)
+{
+	char leader[ADDRESS_HOST], other[ADDRESS_HOST];
+	struct json_object *vol = NULL, *owner;
+	bool returns;
+
+	if (member_volume(nl, name, &vol))
+		return;
+	owner = member_find(vol, j_u64(vol, "owner"));
+	/* A machine that has died stays the owner until another one opens the device. */
+	returns = owner && j_u64(owner, "id") != id && !j_get(owner, "away");
+	member_host(member_find(vol, id), leader);
+	member_host(owner, other);
+	json_object_put(vol);
+	if (returns)
+		printf("%s leads %s for a moment only, because %s has the volume open. To change that, "
+		       "unmount or close the volume there.\n", leader, name, other);
+	else
+		printf("%s leads %s%s\n", leader, name, already ? " already" : "");
+}
+
+int run_transfer(const struct args *a)
+{
+	struct raftblk_change c = { .kind = RAFTBLK_CHANGE_TRANSFER };
+	struct nl nl;
+	int err, ret;
+
+	ret = member_parse_node(a->pos[0], a->pos[1], &c.to);
+	if (!ret)
+		ret = nl_open(&nl, false);
+	if (ret)
+		return ret;
+	err = ask_change(&nl, a->pos[0], &c);
+	if (err && err != -EALREADY)
+		ret = fail(code_of(-err), "%s: %s", a->pos[0], nl.error);
+	else
+		tell_leader(&nl, a->pos[0], c.to, err);
+	nl_close(&nl);
+	return ret;
+}
+
+/**
+ * struct request - a parsed "raftblk member ..."
+ * @node: 0 if none is given
+ * @addr: family 0 if none is given
+ */
+struct request {
+	const char *name;
+	u32 node;
+	struct raftblk_addr addr;
+	const struct args *a;
+};
+
+static int member_list(struct nl *nl, const struct request *q)
+{
+	struct json_object *vol, *members;
+	int ret = member_volume(nl, q->name, &vol);
+
+	if (ret)
+		return ret;
+	members = status_members(vol);
+	if (q->a->opt[OPT_JSON])
+		j_print(members);
+	else
+		status_show_members(vol);
+	json_object_put(vol);
+	return EXIT_OK;
+}
+
+/* Print the command for the new machine; only its device and address have to be filled in. */
+static int show_join(struct nl *nl, const struct request *q, struct json_object *vol)
+{
+	const char *role = q->a->opt[OPT_ROLE];
+	char token[TOKEN_TEXT], addr[ADDRESS_TEXT];
+	struct raftblk_addr self;
+	int ret;
+
+	if (address_from_json(j_get(member_self(vol), "address"), &self))
+		return fail(EXIT_ERROR, "%s: this machine is no longer a member of the volume; run "
+			    "this command on one that is", q->name);
+	ret = get_token(nl, q->name, token);
+	if (ret)
+		return ret;
+	printf("raftblk join %s DEVICE --addr ADDRESS", address_format(&self, addr));
+	if (role && strcmp(role, "voter"))
+		printf(" --role %s", role);
+	if (j_get(vol, "log_path"))
+		printf(" --log-device LOG-DEVICE");
+	if (q->node)
+		printf(" --replace %u", q->node);
+	/* Not as an option, because sudo and the shell note commands. */
+	printf("\n%s\n", token);
+	if (isatty(STDOUT_FILENO))
+		fprintf(stderr, "\nRun the first line on the new machine, with its device and its address in place "
+			"of the words in capitals.\nIt asks for the token, which is the second line.%s\n",
+			q->node ? "\nThe new member replaces the old one as soon as it has caught up. "
+				  "Until then the old one stays a\nmember. If the device holds the old "
+				  "member, add --force, which overwrites its data." : "");
+	warn_of_token();
+	explicit_bzero(token, sizeof(token));
+	return EXIT_OK;
+}
+
+static int member_invite(struct nl *nl, const struct request *q)
+{
+	struct json_object *vol;
+	char why[HEALTH_TEXT];
+	int ret = member_volume(nl, q->name, &vol);
+
+	if (ret)
+		return ret;
+	if (q->node && !member_find(vol, q->node))
+		ret = fail(EXIT_ERROR, "%s: no member has the node id %u; 'raftblk status' lists "
+			   "them", q->name, q->node);
+	status_members(vol);
+	if (!ret && q->node && !q->a->opt[OPT_YES] && health_needs_copy(vol, q->node, why))
+		ret = confirm_if_terminal(why, "volume", j_str(vol, "name"));
+	if (!ret)
+		ret = show_join(nl, q, vol);
+	json_object_put(vol);
+	return ret;
+}
+
+static int request_change(struct nl *nl, const struct request *q, struct raftblk_change *c)
+{
+	int err;
+
+	c->to = q->node;
+	err = ask_change(nl, q->name, c);
+	return err ? fail(code_of(-err), "%s: %s", q->name, nl->error) : EXIT_OK;
+}
+
+/* If the volume would bear less without the member's vote, or its copy, say so and ask. */
+static int confirm_less(const struct request *q, struct json_object *vol, bool copy)
+{
+	char why[HEALTH_TEXT];
+
+	status_members(vol);
+	return q->a->opt[OPT_YES] || !health_needs(vol, q->node, copy, why) ? EXIT_OK :
+	       confirm_if_terminal(why, "volume", j_str(vol, "name"));
+}
+
+/* The disk has a good copy, and so has the one of the machine where this is typed. */
+static void show_removed(const struct request *q, struct json_object *vol)
+{
+	struct json_object *m = member_find(vol, q->node);
+	const char *name = j_str(vol, "name");
+
+	printf("node %u is no longer a member of %s. To free its device, run 'raftblk down %s' and "
+	       "'raftblk wipe DEV' ", q->node, name, name);
+	if (j_bool(m, "self"))
+		puts("on this machine");
+	else
+		printf("on %s, not here\n", m ? j_str(m, "host") : "its machine");
+}
+
+static int member_remove(struct nl *nl, const struct request *q)
+{
+	struct raftblk_change c = { .kind = RAFTBLK_CHANGE_REMOVE };
+	struct json_object *vol;
+	int ret = member_volume(nl, q->name, &vol);
+
+	if (ret)
+		return ret;
+	ret = confirm_less(q, vol, true);
+	if (!ret)
+		ret = request_change(nl, q, &c);
+	if (!ret)
+		show_removed(q, vol);
+	json_object_put(vol);
+	return ret;
+}
+
+static int confirm_demotion(struct nl *nl, const struct request *q)
+{
+	struct json_object *vol;
+	int ret = member_volume(nl, q->name, &vol);
+
+	if (ret)
+		return ret;
+	ret = confirm_less(q, vol, false);
+	json_object_put(vol);
+	return ret;
+}
+
+static int member_set(struct nl *nl, const struct request *q)
+{
+	struct raftblk_change c = { .kind = RAFTBLK_CHANGE_SET, .member.addr = q->addr };
+	const char *role = q->a->opt[OPT_ROLE];
+	int ret = EXIT_OK;
+
+	if (role)
+		c.role = strcmp(role, "voter") ? RAFTBLK_SET_LEARNER : RAFTBLK_SET_VOTER;
+	if (c.role == RAFTBLK_SET_LEARNER)
+		ret = confirm_demotion(nl, q);
+	if (!ret)
+		ret = request_change(nl, q, &c);
+	if (ret)
+		return ret;
+	if (role && !strcmp(role, "voter"))
+		printf("node %u of %s is a voter, or becomes one when it has caught up\n", q->node,
+		       q->name);
+	else if (role)
+		printf("node %u of %s is a learner\n", q->node, q->name);
+	if (q->addr.family)
+		printf("the other members now look for node %u of %s at %s. If it does not listen there "
+		       "yet, run 'raftblk down %s' and 'raftblk up %s --addr %s' on that machine\n",
+		       q->node, q->name, q->a->opt[OPT_ADDR], q->name, q->name,
+		       q->a->opt[OPT_ADDR]);
+	return EXIT_OK;
+}
+
+/**
+ * struct action - an action of 'raftblk member'
+ * @node: it needs a node id
+ */
+static const struct action {
+	const char *name;
+	bool node;
+	int (*run)(struct nl *nl, const struct request *q);
+} actions[] = {
+	{ "list", false, member_list },
+	{ "add", false, member_invite },
+	{ "replace", true, member_invite },
+	{ "remove", true, member_remove },
+	{ "set", true, member_set },
+};
+
+static const struct action *find_action(const char *name)
+{
+	for (size_t i = 0; i < ARRAY_SIZE(actions); i++) {
+		if (!strcmp(actions[i].name, name))
+			return &actions[i];
+	}
+	return NULL;
+}
+
+static int check_role(const char *role, const struct action *act)
+{
+	bool set = act->run == member_set;
+
+	if (!set && strcmp(act->name, "add"))
+		return fail(EXIT_USAGE, "--role is only for 'raftblk member add' and 'member set'");
+	if (!strcmp(role, "voter") || !strcmp(role, "learner"))
+		return EXIT_OK;
+	if (strcmp(role, "witness"))
+		return fail(EXIT_USAGE, "--role is voter, learner or witness, not '%s'", role);
+	return set ? fail(EXIT_USAGE, "an existing member cannot become a witness; 'raftblk member add "
+			  "--role witness' says how to add one") : EXIT_OK;
+}
+
+static int parse_request(const struct args *a, const struct action *act, struct request *q)
+{
+	const char *role = a->opt[OPT_ROLE];
+	bool set = act->run == member_set;
+
+	q->a = a;
+	q->name = a->pos[1];
+	if (act->node != (a->nr_pos == 3))
+		return fail(EXIT_USAGE, act->node ? "which member? 'raftblk member %s NAME NODE'" :
+			    "'raftblk member %s NAME' takes no NODE", act->name);
+	if (!set && a->opt[OPT_ADDR])
+		return fail(EXIT_USAGE, "--addr is only for 'raftblk member set'");
+	if (a->opt[OPT_JSON] && act->run != member_list)
+		return fail(EXIT_USAGE, "--json is only for 'raftblk member list'");
+	if (set && !role && !a->opt[OPT_ADDR])
+		return fail(EXIT_USAGE, "nothing to set: --role or --addr is needed");
+	if (role && check_role(role, act))
+		return EXIT_USAGE;
+	if (a->opt[OPT_ADDR] && member_parse_addr("--addr", a->opt[OPT_ADDR], &q->addr))
+		return EXIT_USAGE;
+	return act->node ? member_parse_node(q->name, a->pos[2], &q->node) : EXIT_OK;
+}
+
+int unnamed_member(const struct args *a)
+{
+	const struct action *act = find_action(a->pos[0]);
+
+	return act && a->nr_pos == 1 + act->node ? 1 : -1;
+}
+
+int run_member(const struct args *a)
+{
+	const struct action *act = find_action(a->pos[0]);
+	struct request q = { 0 };
+	struct nl nl;
+	int ret;
+
+	if (!act)
+		return fail(EXIT_USAGE, "unknown action '%s'; try list, add, replace, remove or set",
+			    a->pos[0]);
+	ret = parse_request(a, act, &q);
+	if (!ret)
+		ret = nl_open(&nl, false);
+	if (ret)
+		return ret;
+	ret = act->run(&nl, &q);
+	nl_close(&nl);
+	return ret;
+}

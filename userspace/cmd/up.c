@@ -1,0 +1,324 @@
+// SPDX-License-Identifier: GPL-2.0
+/* up: the member on a device, or all members of this machine. */
+#include <errno.h>
+#include <fcntl.h>
+#include <stdio.h>
+#include <string.h>
+#include <sys/stat.h>
+#include <sys/sysmacros.h>
+#include <unistd.h>
+
+#include "../lib/address.h"
+#include "../disk/busy.h"
+#include "../disk/device.h"
+#include "../disk/dump.h"
+#include "../disk/first.h"
+#include "../disk/format.h"
+#include "../disk/home.h"
+#include "../cluster/member.h"
+#include "../module/nl.h"
+#include "../service/service.h"
+#include "../lib/tool.h"
+
+/* Take "NODE=ADDR,..." into the configuration. */
+static int parse_places(const char *text, struct raftblk_config *config)
+{
+	char copy[RAFTBLK_MAX_MEMBERS * ADDRESS_TEXT], *rest = copy, *part;
+
+	if (strlen(text) >= sizeof(copy))
+		return fail(EXIT_USAGE, "--addr is too long; give NODE=ADDR once for each member");
+	strcpy(copy, text);
+	while ((part = strsep(&rest, ","))) {
+		char *addr = strchr(part, '=');
+		int slot, ret;
+		u32 id;
+
+		if (!addr)
+			return fail(EXIT_USAGE, "--addr: '%s' is not of the form NODE=ADDR", part);
+		*addr++ = 0;
+		ret = member_parse_id(part, &id);
+		if (ret)
+			return ret;
+		slot = raftblk_config_find(config, id);
+		if (slot < 0)
+			return fail(EXIT_USAGE, "--addr: the volume has no node %u; 'raftblk dump "
+				    "DEV' shows the members", id);
+		ret = member_parse_addr("--addr", addr, &config->member[slot].addr);
+		if (ret)
+			return ret;
+	}
+	return EXIT_OK;
+}
+
+/*
+ * All members have new addresses, so there is no majority that could change them.  Addresses only
+ * say where to look: who a member is, it has to prove.  So they may differ between the members'
+ * disks for a while.  Returns this member's own in @to.
+ */
+static int move_all(struct device *dev, const struct raftblk_super *s, const char *text,
+		    struct raftblk_addr *to)
+{
+	struct raftblk_config *config;
+	struct raftblk_ckpt ckpt;
+	struct raftblk_vote vote;
+	struct json_object *log;
+	bool changing;
+	int slot, ret = home_open_log(dev, false);
+
+	if (!ret)
+		ret = format_slots(dev, s->uuid, &vote, &ckpt);
+	if (ret)
+		return ret;
+	log = ring_recover(dev, s, &ckpt, &vote, false, NULL);
+	changing = j_u64(log, "config_index");
+	json_object_put(log);
+	if (changing)
+		return fail(EXIT_ERROR, "%s: the last change of the list of members may be incomplete on this "
+			    "disk, so the addresses cannot be set here. Give the machines their old addresses "
+			    "as well ('ip addr add'). When the volume has a leader, set the new ones with "
+			    "'raftblk member set'", dev->path);
+	config = &ckpt.applied.config;
+	ret = parse_places(text, config);
+	if (ret)
+		return ret;
+	slot = raftblk_config_find(config, s->node_id);
+	if (slot >= 0)
+		*to = config->member[slot].addr;
+	ret = member_check_local(to);
+	return ret ? ret : format_ckpt(dev, s, &ckpt);
+}
+
+/* Store a new address for this member, or for several. */
+static int move_member(const char *path, const char *text)
+{
+	bool all = strchr(text, '=');
+	struct raftblk_super s;
+	struct raftblk_addr to;
+	const char *why = NULL;
+	struct device dev;
+	int copy, err, ret = EXIT_OK;
+
+	if (!all)
+		ret = member_parse_addr("--addr", text, &to);
+	if (!ret && !all)
+		ret = member_check_local(&to);
+	if (!ret)
+		ret = device_open(&dev, path, true);
+	if (ret)
+		return ret;
+	err = device_super(&dev, &s, &copy, &why);
+	if (err) {
+		ret = fail(EXIT_ERROR, "%s: %s%s", path, err == -ENODATA ?
+			   "there is no raftblk superblock; this is not a member's device, or it was "
+			   "overwritten" : why,
+			   err == -EBADMSG ? ". " REPLACE_ADVICE : "");
+	} else {
+		to = all ? s.listen : to;
+		ret = all ? move_all(&dev, &s, text, &to) : EXIT_OK;
+		ret = ret ? ret : format_move(&dev, &to);
+	}
+	device_close(&dev);
+	explicit_bzero(s.key, sizeof(s.key));
+	return ret;
+}
+
+static void show_up(struct nl *nl, const char *name, u32 minor)
+{
+	struct json_object *all = NULL;
+	char device[MEMBER_DEVICE];
+
+	if (!nl_get(nl, name, &all) &&
+	    member_has_flag(member_self(json_object_array_get_idx(all, 0)), "witness"))
+		printf("the witness of volume '%s' is up on this machine. It has no data, so the volume can "
+		       "only be used on members with data\n", name);
+	else
+		printf("volume '%s' is up as %s\n", name, member_device(name, minor, device));
+	json_object_put(all);
+}
+
+/* This machine does not have the member's address.  Perhaps none has, after a move. */
+static void tell_addresses(const char *path)
+{
+	const char *why;
+	struct raftblk_super s;
+	struct raftblk_vote vote;
+	struct raftblk_ckpt ckpt;
+	struct device dev;
+	int copy;
+
+	fprintf(stderr, "If the address of this machine has changed, run 'raftblk up %s --addr ADDR'.\n",
+		path);
+	if (device_open(&dev, path, false))
+		return;
+	if (!device_super(&dev, &s, &copy, &why) && !format_slots(&dev, s.uuid, &vote, &ckpt) &&
+	    ckpt.applied.config.nr > 1) {
+		fprintf(stderr, "If the addresses of all machines have changed, run this on each of them:\n"
+			"  raftblk up %s --addr ", s.name);
+		for (u32 i = 0; i < ckpt.applied.config.nr; i++)
+			fprintf(stderr, "%s%u=ADDR", i ? "," : "", ckpt.applied.config.member[i].id);
+		fputs("\n", stderr);
+	}
+	explicit_bzero(s.key, sizeof(s.key));
+	device_close(&dev);
+}
+
+/* Is it up already?  Then say so. */
+static bool is_up(struct nl *nl, const char *path)
+{
+	struct json_object *vol;
+	struct stat st;
+
+	vol = stat(path, &st) ? NULL : device_volume(nl, st.st_rdev);
+	if (vol)
+		show_up(nl, j_str(vol, "name"), j_u64(vol, "minor"));
+	json_object_put(vol);
+	return vol;
+}
+
+/*
+ * udev and Pacemaker may bring up the same member at the same time.  The second one waits here, and
+ * then finds it up.  A process that searches a disk that hangs does not inherit such a lock.
+ */
+static int lock_device(const char *path)
+{
+	char file[64];
+	struct stat st;
+	int fd;
+
+	if (stat(path, &st))
+		return -1;
+	mkdir(SERVICE_RUN, 0755);
+	snprintf(file, sizeof(file), SERVICE_RUN "/up-%u:%u", major(st.st_rdev), minor(st.st_rdev));
+	fd = open(file, O_RDWR | O_CREAT | O_CLOEXEC, 0600);
+	if (fd < 0 || !lockf(fd, F_TLOCK, 0))
+		return fd;
+	fprintf(stderr, "%s: waiting for another 'raftblk up' of this device\n", path);
+	if (lockf(fd, F_LOCK, 0))
+		perror(file);
+	return fd;
+}
+
+static int bring_up_locked(struct nl *nl, const char *path, const struct args *a)
+{
+	char name[32];
+	u32 minor;
+	int ret;
+
+	if (!a->opt[OPT_ADDR] && is_up(nl, path))
+		return EXIT_OK;
+	ret = first_refuse_path(path) ?: home_check(path, a->opt[OPT_FORCE]);
+	if (!ret && a->opt[OPT_ADDR])
+		ret = move_member(path, a->opt[OPT_ADDR]);
+	if (ret)
+		return ret;
+	ret = member_up(nl, path, name, &minor);
+	if (!ret)
+		show_up(nl, name, minor);
+	else if (a->opt[OPT_ADDR])
+		fprintf(stderr, "The new address was stored on %s. To try again, run 'raftblk up %s'.\n",
+			path, path);
+	else if (ret == EXIT_NO_ADDRESS)
+		tell_addresses(path);
+	return ret;
+}
+
+static int bring_up(struct nl *nl, const char *path, const struct args *a)
+{
+	int fd, ret = a->opt[OPT_FORCE] && !a->opt[OPT_YES] ? home_confirm(path) : EXIT_OK;
+
+	/* Nobody waits for an answer to that question. */
+	if (ret)
+		return ret;
+	fd = lock_device(path);
+	ret = bring_up_locked(nl, path, a);
+	if (fd >= 0)
+		close(fd);
+	return ret;
+}
+
+/* Which of several copies is the right one, only the user knows. */
+static int check_forced(const struct copy *found, int nr, const char *name)
+{
+	const struct copy *first = NULL;
+
+	for (int i = 0; i < nr; i++) {
+		if (strcmp(found[i].name, name))
+			continue;
+		if (first)
+			return fail(EXIT_ERROR, "%s and %s both hold a member of volume '%s'; with --force, "
+				    "name the device", first->path, found[i].path, name);
+		first = &found[i];
+	}
+	return EXIT_OK;
+}
+
+/* Bring up the members on this machine's disks; with @name, only those of one volume. */
+static int bring_up_found(struct nl *nl, const char *name, const struct args *a)
+{
+	struct copy found[COPIES_MAX];
+	int nr = home_find(found, false), tried = 0, ups = 0, others = 0;
+	int ret = a->opt[OPT_FORCE] ? check_forced(found, nr, name) : EXIT_OK;
+
+	if (ret)
+		return ret;
+	for (int i = 0; i < nr; i++) {
+		int err;
+
+		if (name ? strcmp(found[i].name, name) : found[i].replaced)
+			continue;
+		/* If the user named the volume, bring_up() explains why it is refused. */
+		if (!name && found[i].elsewhere) {
+			home_show_other(&found[i]);
+			others++;
+			continue;
+		}
+		err = bring_up(nl, found[i].path, a);
+		/* That a copy was refused says less than that something is missing. */
+		ret = ret > EXIT_ERROR || !err ? ret : err;
+		tried++;
+		ups += !err;
+	}
+	/* A copy of its disk may have been refused. */
+	if (name && ups)
+		return EXIT_OK;
+	if (!tried && name)
+		return fail(EXIT_ERROR, "no member of volume '%s' was found on the disks of this machine; if "
+			    "you know its device, run 'raftblk up DEV'", name);
+	if (!tried && others)
+		return EXIT_ERROR;
+	if (!tried)
+		printf("no member to bring up was found on the disks of this machine; 'raftblk create' and "
+		       "'raftblk join' make one\n");
+	return ret;
+}
+
+/* A volume may have the name of a file that is in this folder. */
+static bool is_device(const char *which)
+{
+	struct stat st;
+
+	return strchr(which, '/') || (!stat(which, &st) && S_ISBLK(st.st_mode));
+}
+
+int run_up(const struct args *a)
+{
+	const char *which = a->nr_pos ? a->pos[0] : NULL;
+	struct nl nl;
+	int ret;
+
+	if (!which && (a->opt[OPT_ADDR] || a->opt[OPT_FORCE]))
+		return fail(EXIT_USAGE, "with --addr or --force, name the volume or the device");
+	ret = nl_open(&nl, false);
+	if (ret && which && is_device(which))
+		first_refuse_path(which);
+	else if (ret)
+		first_tell(which);
+	if (ret)
+		return ret;
+	if (which && is_device(which))
+		ret = bring_up(&nl, which, a);
+	else
+		ret = bring_up_found(&nl, which, a);
+	nl_close(&nl);
+	return ret;
+}

@@ -1,0 +1,82 @@
+// SPDX-License-Identifier: GPL-2.0
+/* upgrade: switch on the features that all members have. */
+#include <errno.h>
+#include <stdio.h>
+
+#include "../cluster/ask.h"
+#include "../cluster/member.h"
+#include "../lib/tool.h"
+#include "../view/upgrade.h"
+
+static int refuse_old(const char *name, u64 node, u64 features)
+{
+	char what[FEATURES_ADVICE];
+
+	return fail(EXIT_ERROR, "%s: node %llu runs a kernel module without the feature %s. Install that "
+		    "on its machine, restart the machine, and run this command again", name,
+		    (unsigned long long)node, features_describe(features, what));
+}
+
+static int explain_refusal(const char *name, const struct raftblk_change *c, int err)
+{
+	if (err == -EPROTONOSUPPORT)
+		return refuse_old(name, c->who, c->features);
+	return fail(EXIT_ERROR, "%s: node %u does not answer, so it is not known which features it has. "
+		    "Start node %u; if that node is gone for good, run 'raftblk member remove %s %u'",
+		    name, c->who, c->who, name, c->who);
+}
+
+static int confirm_upgrade(const char *name, u64 features)
+{
+	char warning[FEATURES_ADVICE] = "", what[FEATURES_ADVICE];
+
+	text_add(warning, sizeof(warning), "Volume '%s' gets the feature %s. There is no way back: older "
+		 "releases will refuse its disks, and cannot join it.", name,
+		 features_describe(features, what));
+	return confirm_if_terminal(warning, "volume", name);
+}
+
+static int upgrade_volume(struct nl *nl, const struct args *a, struct json_object *vol)
+{
+	struct raftblk_change c = { .kind = RAFTBLK_CHANGE_UPGRADE, .features = features_to_gain(vol) };
+	struct json_object *old = features_lacking(vol, c.features);
+	const char *name = j_str(vol, "name");
+	char what[FEATURES_ADVICE];
+	int err;
+
+	if (!j_get(vol, "features"))
+		return refuse_old(name, j_u64(vol, "node_id"), RAFTBLK_FEATURES);
+	if (!c.features) {
+		printf("%s has all features of this machine's kernel module; nothing was done\n", name);
+		return EXIT_OK;
+	}
+	/* Say this before asking the user.  Besides, an old leader would not understand the request. */
+	if (old)
+		return refuse_old(name, j_u64(old, "id"), c.features);
+	if (!a->opt[OPT_YES] && confirm_upgrade(name, c.features))
+		return EXIT_ERROR;
+	err = ask_change(nl, name, &c);
+	if (err)
+		return c.who ? explain_refusal(name, &c, err) :
+			       fail(code_of(-err), "%s: %s", name, nl->error);
+	printf("%s is upgraded, with no way back: it has the feature %s\n", name,
+	       features_describe(c.features, what));
+	return EXIT_OK;
+}
+
+int run_upgrade(const struct args *a)
+{
+	struct json_object *vol;
+	struct nl nl;
+	int ret = nl_open(&nl, false);
+
+	if (ret)
+		return ret;
+	ret = member_volume(&nl, a->pos[0], &vol);
+	if (!ret) {
+		ret = upgrade_volume(&nl, a, vol);
+		json_object_put(vol);
+	}
+	nl_close(&nl);
+	return ret;
+}

@@ -1,0 +1,221 @@
+// SPDX-License-Identifier: GPL-2.0
+/* verify: compare the data of all members, and repair differences. */
+#include <errno.h>
+#include <inttypes.h>
+#include <poll.h>
+#include <signal.h>
+#include <stdio.h>
+#include <string.h>
+#include <unistd.h>
+
+#include "../../kernel/core/replica/verify.h"
+#include "../cluster/member.h"
+#include "../module/nl.h"
+#include "../lib/tool.h"
+
+#define LOOK_MS		300		/* time between looks at the progress */
+
+/* Get the state of verify from @vol, which the caller frees; or show an error and return NULL. */
+static struct json_object *get_verify(struct nl *nl, const char *name, struct json_object **vol)
+{
+	struct json_object *verify;
+
+	if (member_volume(nl, name, vol))
+		return NULL;
+	verify = j_get(*vol, "verify");
+	if (!verify) {
+		fail(EXIT_ERROR, "%s: the result is lost, probably because the volume was taken down "
+		     "meanwhile; run this command again", name);
+		json_object_put(*vol);
+	}
+	return verify;
+}
+
+static void show_finding(struct json_object *f)
+{
+	u64 offset = j_u64(f, "offset"), end = offset + j_u64(f, "bytes") - 1;
+	u64 node = j_u64(f, "node_id");
+
+	if (!node)
+		printf("bytes %" PRIu64 " to %" PRIu64 ": members differ and no majority "
+		       "agrees; not repaired\n", offset, end);
+	else
+		printf("bytes %" PRIu64 " to %" PRIu64 ": node %" PRIu64 " differs%s\n",
+		       offset, end, node, j_bool(f, "mended") ? "; repaired" : "");
+}
+
+static void show_end(struct json_object *v)
+{
+	struct json_object *findings = j_get(v, "findings");
+	u64 differ = j_u64(v, "differ"), mended = j_u64(v, "mended");
+	u64 skipped = j_u64(v, "skipped"), in_part = j_u64(v, "in_part");
+	size_t nr = findings ? json_object_array_length(findings) : 0;
+	int status = j_s64(v, "status");
+	char size[16];
+
+	for (size_t i = 0; i < nr; i++)
+		show_finding(json_object_array_get_idx(findings, i));
+	if (nr == RAFTBLK_VERIFY_FINDINGS)
+		printf("more ranges may differ: only the first %d are listed\n",
+		       RAFTBLK_VERIFY_FINDINGS);
+	if (in_part)
+		printf("%s were compared without a member that was away or catching up; run this "
+		       "again when 'raftblk status' shows that all members are there\n",
+		       format_size(in_part, size));
+	if (skipped)
+		printf("%s could not be compared, because this part is unreadable or written to all the "
+		       "time. Run this again when there is less I/O. If a disk has unreadable sectors, dmesg on "
+		       "that machine shows them.\n",
+		       format_size(skipped, size));
+	if (status) {
+		fail(EXIT_ERROR, status == -ECANCELED ? "the comparison was stopped before its end" :
+		     status == -EREMOTE ? "the comparison ended early, because this member no longer "
+		     "leads; start again on the leader" : "the comparison ended early, because this "
+		     "member has stopped; 'raftblk status' says why");
+		return;
+	}
+	printf("%" PRIu64 " blocks of 4 KiB differ", differ);
+	if (mended)
+		printf(", %" PRIu64 " of them were repaired", mended);
+	printf("\n");
+	if (differ != mended)
+		printf("'raftblk help verify' says how to repair blocks that differ.\n");
+}
+
+static volatile sig_atomic_t interrupted;
+
+static void on_signal(int signal)
+{
+	interrupted = signal;
+}
+
+/*
+ * The module would go on without this command.  What is ignored stays so, as with nohup.  A second
+ * signal ends the command at once.
+ */
+static void catch_signals(void)
+{
+	static const int signals[] = { SIGINT, SIGTERM, SIGHUP };
+	const struct sigaction catch = {
+		.sa_handler = on_signal, .sa_flags = SA_RESTART | SA_RESETHAND,
+	};
+	struct sigaction old;
+
+	for (size_t i = 0; i < ARRAY_SIZE(signals); i++) {
+		if (!sigaction(signals[i], NULL, &old) && old.sa_handler != SIG_IGN)
+			sigaction(signals[i], &catch, NULL);
+	}
+}
+
+/* Pause.  Return true if the user has given up, or cannot see the result, as after a lost ssh. */
+static bool is_left(void)
+{
+	struct pollfd out = { .fd = STDOUT_FILENO };
+
+	poll(&out, 1, LOOK_MS);
+	return interrupted || (out.revents & (POLLERR | POLLHUP));
+}
+
+static int stop(struct nl *nl, const char *name)
+{
+	struct nlmsghdr *nlh = nl_request(nl, RAFTBLK_CMD_VERIFY);
+
+	nl_put_volume(nlh, name);
+	mnl_attr_put(nlh, RAFTBLK_A_VOLUME_STOP, 0, NULL);
+	return nl_call(nl, nlh, NULL, NULL);
+}
+
+static int wait_end(struct nl *nl, const char *name, bool json)
+{
+	struct json_object *vol, *v;
+	int ret;
+
+	for (;;) {
+		v = get_verify(nl, name, &vol);
+		if (!v)
+			return EXIT_ERROR;
+		progress_show("comparing", j_u64(v, "done"), j_u64(v, "total"), true);
+		if (!j_bool(v, "running"))
+			break;
+		json_object_put(vol);
+		if (is_left())
+			stop(nl, name);
+	}
+	progress_end();
+	if (json)
+		j_print(v);
+	else
+		show_end(v);
+	ret = j_s64(v, "status") || j_u64(v, "differ") != j_u64(v, "mended") || j_u64(v, "skipped") ?
+	      EXIT_ERROR : EXIT_OK;
+	json_object_put(vol);
+	return ret;
+}
+
+static int confirm_rewrite(struct nl *nl, const char *name, u32 node)
+{
+	struct json_object *vol;
+	char warning[300] = "";
+	int ret = member_volume(nl, name, &vol);
+
+	if (ret)
+		return ret;
+	text_add(warning, sizeof(warning), "Blocks that differ on node %u get the data of this machine, "
+		 "node %" PRIu64 ".\nIf node %u has the right data, that data is lost.", node,
+		 j_u64(vol, "node_id"), node);
+	ret = confirm_name(warning, "volume", j_str(vol, "name"));
+	json_object_put(vol);
+	return ret;
+}
+
+static int begin(struct nl *nl, const struct args *a, u32 rewrite)
+{
+	struct nlmsghdr *nlh = nl_request(nl, RAFTBLK_CMD_VERIFY);
+
+	nl_put_volume(nlh, a->pos[0]);
+	if (a->opt[OPT_REPAIR])
+		mnl_attr_put(nlh, RAFTBLK_A_VOLUME_REPAIR, 0, NULL);
+	if (rewrite)
+		mnl_attr_put_u32(nlh, RAFTBLK_A_VOLUME_REWRITE, rewrite);
+	return nl_call(nl, nlh, NULL, NULL);
+}
+
+int run_verify(const struct args *a)
+{
+	bool wait = !a->opt[OPT_STOP] && !a->opt[OPT_NO_WAIT];
+	u32 rewrite = 0;
+	struct nl nl;
+	int err, ret = EXIT_OK;
+
+	if (a->opt[OPT_REWRITE] && (a->opt[OPT_REPAIR] || a->opt[OPT_STOP]))
+		return fail(EXIT_USAGE, "--rewrite cannot be combined with --repair or --stop");
+	if (a->opt[OPT_JSON] && (a->opt[OPT_NO_WAIT] || a->opt[OPT_STOP]))
+		return fail(EXIT_USAGE, "--json needs a result, so it cannot be combined with --no-wait or "
+			    "--stop");
+	if (a->opt[OPT_REWRITE])
+		ret = member_parse_node(a->pos[0], a->opt[OPT_REWRITE], &rewrite);
+	if (!ret)
+		ret = nl_open(&nl, false);
+	if (ret)
+		return ret;
+	if (rewrite && !a->opt[OPT_YES])
+		ret = confirm_rewrite(&nl, a->pos[0], rewrite);
+	if (ret) {
+		nl_close(&nl);
+		return ret;
+	}
+	if (wait)
+		catch_signals();
+	err = a->opt[OPT_STOP] ? stop(&nl, a->pos[0]) : begin(&nl, a, rewrite);
+	if (err && (err != -EREMOTE || !a->opt[OPT_IF_LEADER]))
+		ret = fail(code_of(-err), "%s: %s", a->pos[0], nl.error);
+	else if (err && a->opt[OPT_JSON])
+		puts("null");
+	if (!err && rewrite && !a->opt[OPT_JSON])
+		printf("Blocks that differ on node %u are rewritten with this member's data.\n",
+		       rewrite);
+	if (!err && wait)
+		ret = wait_end(&nl, a->pos[0], a->opt[OPT_JSON]);
+	nl_close(&nl);
+	return ret;
+}

@@ -1,0 +1,487 @@
+// SPDX-License-Identifier: GPL-2.0
+#include <errno.h>
+#include <inttypes.h>
+#include <stdio.h>
+#include <string.h>
+
+#include "../lib/address.h"
+#include "dump.h"
+#include "first.h"
+#include "../module/nl.h"
+#include "../lib/tool.h"
+#include "../view/upgrade.h"
+
+static void add_u64(struct json_object *j, const char *name, u64 value)
+{
+	json_object_object_add(j, name, json_object_new_uint64(value));
+}
+
+static void add_str(struct json_object *j, const char *name, const char *value)
+{
+	json_object_object_add(j, name, json_object_new_string(value));
+}
+
+static void add_uuid(struct json_object *j, const char *name, const u8 *uuid)
+{
+	char text[37];
+
+	add_str(j, name, format_uuid(uuid, text));
+}
+
+static void add_addr(struct json_object *j, const char *name, const struct raftblk_addr *addr)
+{
+	char text[ADDRESS_TEXT];
+
+	add_str(j, name, address_format(addr, text));
+}
+
+/* Never show the key. */
+static struct json_object *super_json(const struct raftblk_super *s, int copy)
+{
+	struct json_object *j = json_object_new_object();
+
+	add_u64(j, "copy", copy);
+	add_str(j, "name", s->name);
+	add_uuid(j, "uuid", s->uuid);
+	add_uuid(j, "incarnation", s->incarnation);
+	add_u64(j, "node_id", s->node_id);
+	add_addr(j, "listen", &s->listen);
+	add_u64(j, "block_size", s->block_size);
+	add_u64(j, "ring_start", s->ring_start);
+	add_u64(j, "ring_sectors", s->ring_sectors);
+	add_u64(j, "vmap_start", s->vmap_start);
+	add_u64(j, "data_start", s->data_start);
+	add_u64(j, "data_sectors", s->data_sectors);
+	add_u64(j, "volume_sectors", s->volume_sectors);
+	add_u64(j, "log_align", s->log_align);
+	add_u64(j, "max_entries", s->max_entries);
+	add_u64(j, "extent_sectors", s->extent_sectors);
+	if (s->minor != 0xffffffff)
+		add_u64(j, "minor", s->minor);
+	add_u64(j, "compat", s->compat);
+	add_u64(j, "incompat", s->incompat);
+	json_object_object_add(j, "features", features_to_json(raftblk_super_features(s)));
+	if (raftblk_super_log_is_apart(s)) {
+		add_uuid(j, raftblk_super_is_log(s) ? "member" : "log", s->other);
+		add_str(j, raftblk_super_is_log(s) ? "member_path" : "log_path", s->other_path);
+		add_u64(j, "starts", s->starts);
+	}
+	return j;
+}
+
+static struct json_object *vote_json(const struct raftblk_vote *v)
+{
+	struct json_object *j = json_object_new_object();
+
+	add_u64(j, "generation", v->generation);
+	add_u64(j, "term", v->term);
+	add_u64(j, "voted_for", v->voted_for);
+	add_u64(j, "durable_index", v->durable.index);
+	add_u64(j, "durable_term", v->durable.term);
+	add_u64(j, "durable_pos", v->durable_pos);
+	return j;
+}
+
+static struct json_object *config_json(const struct raftblk_config *c)
+{
+	static const char *const flags[] = { "old", "new", "promote", "witness", "stays" };
+	struct json_object *j = json_object_new_object();
+	struct json_object *members = json_object_new_array();
+
+	add_u64(j, "index", c->index);
+	add_u64(j, "next_id", c->next_id);
+	for (u32 i = 0; i < c->nr; i++) {
+		const struct raftblk_member *m = &c->member[i];
+		struct json_object *jm = json_object_new_object();
+		struct json_object *jf = json_object_new_array();
+
+		add_u64(jm, "id", m->id);
+		for (size_t k = 0; k < ARRAY_SIZE(flags); k++) {
+			if (m->flags & (1 << k))
+				json_object_array_add(jf, json_object_new_string(flags[k]));
+		}
+		json_object_object_add(jm, "flags", jf);
+		if (m->replaces)
+			add_u64(jm, "replaces", m->replaces);
+		add_addr(jm, "address", &m->addr);
+		add_uuid(jm, "incarnation", m->incarnation);
+		json_object_array_add(members, jm);
+	}
+	json_object_object_add(j, "members", members);
+	return j;
+}
+
+/* Add what a checkpoint says about a member that is catching up. */
+static void add_catchup(struct json_object *ckpt, const struct raftblk_ckpt *c)
+{
+	struct json_object *j = json_object_new_object();
+	struct json_object *todo = json_object_new_array();
+
+	/* The first range, under the names that it had when there was only one */
+	add_u64(j, "base_index", c->todo[0].above);
+	add_u64(j, "cursor", c->todo[0].from);
+	add_u64(j, "boundary_index", c->boundary.index);
+	add_u64(j, "boundary_term", c->boundary.term);
+	add_u64(j, "tag_index", c->tag_index);
+	for (size_t i = 0; i < ARRAY_SIZE(c->todo) && c->todo[i].to; i++) {
+		struct json_object *range = json_object_new_object();
+
+		add_u64(range, "from", c->todo[i].from);
+		if (c->todo[i].to != RAFTBLK_CHUNK_END)
+			add_u64(range, "to", c->todo[i].to);
+		add_u64(range, "above", c->todo[i].above);
+		json_object_array_add(todo, range);
+	}
+	json_object_object_add(j, "todo", todo);
+	json_object_object_add(ckpt, "catchup", j);
+}
+
+/* Add what other members are known to have promised. */
+static void add_promises(struct json_object *ckpt, const struct raftblk_ckpt *c)
+{
+	struct json_object *list = json_object_new_array();
+
+	for (int i = 0; i < RAFTBLK_MAX_MEMBERS; i++) {
+		const struct raftblk_promise *p = &c->promise[i];
+		struct json_object *j;
+
+		if (!p->id)
+			continue;
+		j = json_object_new_object();
+		add_u64(j, "id", p->id);
+		add_u64(j, "term", p->term);
+		add_u64(j, "ack_term", p->ack_term);
+		add_u64(j, "index", p->index);
+		json_object_array_add(list, j);
+	}
+	json_object_object_add(ckpt, "promises", list);
+}
+
+/* Of most sections, show only that they are there, because they may hold secrets. */
+static void add_sections(struct json_object *ckpt, const struct raftblk_sections *s)
+{
+	static const char *const names[] = {
+		[RAFTBLK_SECTION_FEATURES] = "features", [RAFTBLK_SECTION_HASH_KEY] = "hash-key",
+	};
+	struct json_object *list = json_object_new_array();
+	const struct raftblk_disk_section *d = NULL;
+
+	while ((d = raftblk_sections_next(s, d))) {
+		struct json_object *j = json_object_new_object();
+		u32 type = le32_to_cpu(d->type);
+
+		add_u64(j, "type", type);
+		add_str(j, "name", type < ARRAY_SIZE(names) ? names[type] : "unknown");
+		add_u64(j, "bytes", le32_to_cpu(d->bytes));
+		json_object_array_add(list, j);
+	}
+	json_object_object_add(ckpt, "features", features_to_json(raftblk_sections_features(s)));
+	json_object_object_add(ckpt, "sections", list);
+}
+
+static struct json_object *ckpt_json(const struct raftblk_ckpt *c)
+{
+	struct json_object *j = json_object_new_object();
+	char text[TIME_TEXT];
+
+	add_u64(j, "generation", c->generation);
+	add_u64(j, "applied_index", c->applied.index);
+	add_u64(j, "applied_term", c->applied.term);
+	add_u64(j, "replay_pos", c->replay_pos);
+	add_u64(j, "retain_pos", c->retain_pos);
+	add_u64(j, "durable_index", c->durable.index);
+	add_u64(j, "durable_term", c->durable.term);
+	add_u64(j, "durable_pos", c->durable_pos);
+	add_u64(j, "proof_index", c->proof.index);
+	add_u64(j, "proof_term", c->proof.term);
+	add_u64(j, "owner_node", c->applied.owner.node);
+	add_u64(j, "owner_token", c->applied.owner.token);
+	add_u64(j, "volume_sectors", c->applied.volume_sectors);
+	add_u64(j, "lost_blocks", raftblk_lost_count(&c->lost));
+	if (c->heard_at)
+		add_str(j, "heard_at", format_time(c->heard_at, text));
+	json_object_object_add(j, "vmap",
+			       json_object_new_boolean(c->flags & RAFTBLK_CKPT_F_VMAP));
+	if (c->flags & RAFTBLK_CKPT_F_INCOMPLETE)
+		add_catchup(j, c);
+	json_object_object_add(j, "config", config_json(&c->applied.config));
+	add_promises(j, c);
+	add_sections(j, &c->applied.sections);
+	return j;
+}
+
+/* Dump both vote slots.  Return true if one is valid, and put the newest into @newest. */
+static bool dump_votes(const struct device *dev, const u8 *uuid, struct json_object *top,
+		       struct raftblk_vote *newest)
+{
+	struct json_object *list = json_object_new_array();
+	struct raftblk_vote v;
+	u8 buf[RAFTBLK_VOTE_BYTES];
+	bool good = false;
+
+	for (int g = 0; g < 2; g++) {
+		struct json_object *j = NULL;
+
+		if (!device_read(dev, RAFTBLK_VOTE_SECTOR(g) * 512, buf, sizeof(buf)) &&
+		    !raftblk_vote_decode(&v, uuid, buf)) {
+			j = vote_json(&v);
+			if (!good || v.generation > newest->generation)
+				*newest = v;
+			good = true;
+		}
+		json_object_array_add(list, j);
+	}
+	json_object_object_add(top, "votes", list);
+	return good;
+}
+
+static int read_ckpt(const struct device *dev, const struct raftblk_super *s, u32 slot,
+		     struct raftblk_ckpt *c)
+{
+	u8 buf[RAFTBLK_META_BYTES];
+	const struct raftblk_meta_reader reader = { device_read_meta, (void *)dev, buf };
+
+	if (!first_needs_convert(dev, s))
+		return raftblk_ckpt_read(c, s->uuid, slot, &reader);
+	return reader.read(reader.ctx, RAFTBLK_CKPT_SECTOR(slot), buf) ?: first_ckpt_decode(c, s, buf);
+}
+
+/* Dump both checkpoint slots.  Return true if one is valid, and put the newest into @newest. */
+static bool dump_ckpts(const struct device *dev, const struct raftblk_super *s,
+		       struct json_object *top, struct raftblk_ckpt *newest)
+{
+	struct json_object *list = json_object_new_array();
+	struct raftblk_ckpt c;
+	bool good = false;
+
+	for (int g = 0; g < 2; g++) {
+		struct json_object *j = NULL;
+
+		if (!read_ckpt(dev, s, g, &c)) {
+			j = ckpt_json(&c);
+			if (!good || c.generation > newest->generation)
+				*newest = c;
+			good = true;
+		}
+		json_object_array_add(list, j);
+	}
+	json_object_object_add(top, "checkpoints", list);
+	return good;
+}
+
+/*
+ * Report what is wrong with each copy of the superblock.  The copies are changed one after
+ * the other, A first, so after a crash in between B is valid and has the old size.
+ */
+static bool dump_copies(const struct device *dev, struct json_object *top)
+{
+	struct json_object *list = json_object_new_array();
+	u8 buf[2][RAFTBLK_META_BYTES];
+	struct raftblk_super s;
+	bool all = true;
+
+	for (int i = 0; i < 2; i++) {
+		const char *why = "it cannot be read";
+		int err = device_read(dev, RAFTBLK_SUPER_SECTOR(i) * 512, buf[i], sizeof(buf[i]));
+
+		if (!err)
+			err = first_super_decode(&s, buf[i], &why);
+		if (!err && i && all && memcmp(buf[0], buf[1], sizeof(buf[0]))) {
+			why = "it differs from copy A, which is used";
+			err = -ESTALE;
+		}
+		json_object_array_add(list, json_object_new_string(err ? why : "good"));
+		all = all && !err;
+	}
+	json_object_object_add(top, "copies", list);
+	explicit_bzero(buf, sizeof(buf));
+	explicit_bzero(&s, sizeof(s));
+	return all;
+}
+
+static int tell_damage(const struct device *dev, bool damaged)
+{
+	return damaged ? fail(EXIT_ERROR, "%s: one of its two superblocks is damaged or out of date, as "
+			      "the output shows. The other one is enough, and replaces the bad one when "
+			      "the member comes up", dev->path) : EXIT_OK;
+}
+
+static int tell_lost(const struct device *dev, const struct raftblk_super *s, const char *what)
+{
+	return fail(EXIT_ERROR, "%s: both copies of the %s are damaged, so this member cannot come up. "
+		    "If the volume has other members, run 'raftblk member replace %s %u' on one of them",
+		    dev->path, what, s->name, s->node_id);
+}
+
+int dump_device(const struct device *dev, bool records, bool versions, struct json_object **out)
+{
+	struct json_object *top = json_object_new_object(), *log, *map;
+	struct raftblk_vote vote = { 0 };
+	struct raftblk_ckpt ckpt;
+	struct raftblk_super s;
+	const char *why;
+	bool whole, voted;
+	int copy, err = device_super(dev, &s, &copy, &why);
+
+	explicit_bzero(s.key, sizeof(s.key));
+	*out = NULL;
+	if (err == -ENODATA) {
+		json_object_put(top);
+		return fail(EXIT_ERROR, "%s is not a member of a raftblk volume", dev->path);
+	}
+	whole = dump_copies(dev, top);
+	*out = top;
+	if (err)
+		return fail(EXIT_ERROR, "%s: %s%s", dev->path, why,
+			    err == -EBADMSG ? ". " REPLACE_ADVICE : "");
+	json_object_object_add(top, "super", super_json(&s, copy));
+	if (raftblk_super_is_log(&s))
+		return tell_damage(dev, !whole);
+	if (first_needs_convert(dev, &s))
+		json_object_object_add(top, "needs_convert", json_object_new_boolean(true));
+	voted = dump_votes(dev, s.uuid, top, &vote);
+	if (!dump_ckpts(dev, &s, top, &ckpt))
+		return tell_lost(dev, &s, raftblk_super_features(&s) ? "checkpoint or its sections" :
+				 "checkpoint");
+	map = map_recover(dev, &s, &ckpt, versions);
+	if (map)
+		json_object_object_add(top, "version_map", map);
+	if (raftblk_super_log_is_apart(&s) && !dev->log)
+		return EXIT_NO_LOG;	/* the caller has said why */
+	log = ring_recover(dev, &s, &ckpt, &vote, records, NULL);
+	json_object_object_add(top, "log", log);
+	if (j_get(log, "error"))
+		return fail(EXIT_ERROR, "%s: its log cannot be read: %s. Check the disk. If the log stays "
+			    "unreadable, and the volume has other members, run 'raftblk member replace %s "
+			    "%u' on one of them", dev->path, j_str(log, "error"), s.name, s.node_id);
+	if (!voted)
+		return tell_lost(dev, &s, "vote");
+	if (j_u64(log, "corrupt_index"))
+		return fail(EXIT_ERROR, "%s: its log is damaged or incomplete from entry %" PRIu64 " on. If "
+			    "the volume has other members, run 'raftblk up %s': this member then gets the "
+			    "entries from them. If not, 'raftblk help rescue' says what to do", dev->path,
+			    j_u64(log, "corrupt_index"), dev->path);
+	return tell_damage(dev, !whole);
+}
+
+/* Print "name: value" lines with indentation; arrays of objects have one line per object. */
+static void show_object(struct json_object *j, int indent)
+{
+	json_object_object_foreach(j, name, value) {
+		if (json_object_is_type(value, json_type_object)) {
+			printf("%*s%s:\n", indent, "", name);
+			show_object(value, indent + 2);
+		} else if (json_object_is_type(value, json_type_array)) {
+			printf("%*s%s:\n", indent, "", name);
+			for (size_t i = 0; i < json_object_array_length(value); i++)
+				printf("%*s- %s\n", indent + 2, "", json_object_to_json_string_ext(
+				       json_object_array_get_idx(value, i),
+				       JSON_C_TO_STRING_NOSLASHESCAPE | JSON_C_TO_STRING_SPACED));
+		} else {
+			printf("%*s%s: %s\n", indent, "", name, json_object_get_string(value));
+		}
+	}
+}
+
+static void show_slots(const char *what, struct json_object *list)
+{
+	for (size_t i = 0; list && i < json_object_array_length(list); i++) {
+		struct json_object *j = json_object_array_get_idx(list, i);
+
+		printf("%s slot %c:%s\n", what, 'A' + (int)i, j ? "" : " damaged or unreadable");
+		if (j)
+			show_object(j, 2);
+	}
+}
+
+static void show_entry(struct json_object *e)
+{
+	printf("    %" PRIu64 "  term %" PRIu64 "  %-8s", j_u64(e, "index"), j_u64(e, "term"),
+	       j_str(e, "op"));
+	if (j_u64(e, "nsect"))
+		printf("sectors %" PRIu64 "+%" PRIu64, j_u64(e, "sector"), j_u64(e, "nsect"));
+	else if (j_u64(e, "sector"))
+		printf("%" PRIu64, j_u64(e, "sector"));
+	if (j_u64(e, "bytes"))
+		printf("  crc %08" PRIx64, j_u64(e, "crc"));
+	if (j_u64(e, "token"))
+		printf("  owner since %" PRIu64, j_u64(e, "token"));
+	putchar('\n');
+}
+
+static void show_records(struct json_object *list)
+{
+	for (size_t i = 0; list && i < json_object_array_length(list); i++) {
+		struct json_object *r = json_object_array_get_idx(list, i);
+		struct json_object *entries = j_get(r, "entries");
+
+		printf("  record at %" PRIu64 ": when it was written, entries up to %" PRIu64
+		       " were on this disk, and up to %" PRIu64 " were committed%s\n",
+		       j_u64(r, "pos"), j_u64(r, "known_durable"), j_u64(r, "commit"),
+		       j_bool(r, "replaces") ? "; replaces older entries from its first one "
+		       "on" : "");
+		for (size_t k = 0; k < json_object_array_length(entries); k++)
+			show_entry(json_object_array_get_idx(entries, k));
+	}
+}
+
+static void show_versions(struct json_object *list)
+{
+	for (size_t i = 0; list && i < json_object_array_length(list); i++) {
+		struct json_object *run = json_object_array_get_idx(list, i);
+		u64 first = json_object_get_uint64(json_object_array_get_idx(run, 0));
+		u64 count = json_object_get_uint64(json_object_array_get_idx(run, 1));
+		u64 version = json_object_get_uint64(json_object_array_get_idx(run, 2));
+
+		printf("  extents %" PRIu64 " to %" PRIu64 ": last changed by entry %" PRIu64 "\n",
+		       first, first + count - 1, version);
+	}
+}
+
+static void show_map(struct json_object *map)
+{
+	if (!map)
+		return;
+	printf("version map: %" PRIu64 " of its %" PRIu64 " blocks in use; ",
+	       j_u64(map, "written_blocks"), j_u64(map, "blocks"));
+	if (j_u64(map, "newest"))
+		printf("%" PRIu64 " of %" PRIu64 " extents changed, the last by entry %" PRIu64
+		       "\n", j_u64(map, "changed_extents"), j_u64(map, "extents"),
+		       j_u64(map, "newest"));
+	else
+		printf("none of %" PRIu64 " extents changed\n", j_u64(map, "extents"));
+	if (j_u64(map, "vague_extents"))
+		printf("  %" PRIu64 " extents count as changed because their state is unknown, as "
+		       "after a power cut; nothing is lost\n", j_u64(map, "vague_extents"));
+	show_versions(j_get(map, "versions"));
+}
+
+void dump_show(struct json_object *j)
+{
+	struct json_object *copies = j_get(j, "copies"), *log = j_get(j, "log");
+
+	for (size_t i = 0; i < json_object_array_length(copies); i++)
+		printf("superblock %c: %s\n", 'A' + (int)i,
+		       json_object_get_string(json_object_array_get_idx(copies, i)));
+	if (j_get(j, "super"))
+		show_object(j_get(j, "super"), 2);
+	show_slots("vote", j_get(j, "votes"));
+	show_slots("checkpoint", j_get(j, "checkpoints"));
+	show_map(j_get(j, "version_map"));
+	if (!log || j_get(log, "error"))
+		return;
+	printf("log: %" PRIu64 " records from position %" PRIu64 " to %" PRIu64 ", ",
+	       j_u64(log, "records"), j_u64(log, "start_pos"), j_u64(log, "end_pos"));
+	if (j_u64(log, "first_index") <= j_u64(log, "last_index"))
+		printf("entries %" PRIu64 " to %" PRIu64 "\n", j_u64(log, "first_index"),
+		       j_u64(log, "last_index"));
+	else
+		puts("no entries");
+	show_records(j_get(log, "list"));
+	printf("  it ends there because %s\n", j_str(log, "ends"));
+	if (j_bool(log, "torn"))
+		puts("  the last record was not written completely, as after a power cut; nothing "
+		     "is lost");
+	if (j_bool(log, "retained_unreadable"))
+		puts("  some old entries cannot be read; only a member that was away would need them");
+}

@@ -1,0 +1,315 @@
+// SPDX-License-Identifier: GPL-2.0
+/*
+ * The first release calls its format version 1, too, but the end of its checkpoint has another
+ * layout, and its superblock names no home.  Votes, log, version map and data are as today.  All
+ * fields that came later are zeros there, and zero is a value that they may have.
+ */
+#include <errno.h>
+#include <stdio.h>
+#include <string.h>
+
+#include "../../kernel/core/base/crc.h"
+#include "first.h"
+#include "home.h"
+#include "../port/format_user.h"
+#include "../lib/tool.h"
+
+#define TAIL_AT		offsetof(struct raftblk_disk_ckpt, boundary_index)
+#define LIFE_EARLIEST	1
+
+/**
+ * struct first_tail - what follows the configuration in a checkpoint of the first release
+ * @base_index, @cursor: with RAFTBLK_CKPT_F_INCOMPLETE: the chunks from @cursor on lack the changes
+ *	after entry @base_index.  A chunk has the same size as today
+ * @promise: as today, but a life is a random number
+ */
+struct first_tail {
+	__le64 base_index;
+	__le64 boundary_index;
+	__le64 boundary_term;
+	__le64 cursor;
+	__le64 tag_index;
+	struct raftblk_disk_promise promise[RAFTBLK_MAX_MEMBERS];
+	__u8 reserved[2120];
+};
+
+static_assert(TAIL_AT == 1168 && TAIL_AT + sizeof(struct first_tail) == RAFTBLK_META_BYTES,
+	      "checkpoint of the first release");
+
+enum layout {
+	LAYOUT_TODAY,
+	LAYOUT_FIRST,
+	LAYOUT_EITHER,	/* the tail is all zeros, which means the same in both */
+};
+
+/* ---- recognising ---- */
+
+static size_t leading_zeros(const void *buf, size_t len)
+{
+	const u8 *p = buf;
+	size_t n = 0;
+
+	while (n < len && !p[n])
+		n++;
+	return n;
+}
+
+static const struct first_tail *tail_of(const struct raftblk_disk_ckpt *d)
+{
+	return (const void *)((const u8 *)d + TAIL_AT);
+}
+
+/*
+ * Later releases store a durable_term for a member that is catching up, so only a slot that was
+ * converted is left to tell apart.  That one has RAFTBLK_CHUNK_END in the place of tag_index.
+ */
+static bool is_first_catchup(const struct first_tail *t)
+{
+	return le64_to_cpu(t->base_index) < le64_to_cpu(t->boundary_index) && t->boundary_term &&
+	       le64_to_cpu(t->tag_index) != RAFTBLK_CHUNK_END;
+}
+
+/*
+ * The tail of a complete member has only promises, and the first word in it that is not zero is the
+ * id of one.  Today the promises stand 7 words later, so where an id was is the last word of a
+ * promise, which is never the only one that is set.
+ */
+static enum layout layout_of(const struct raftblk_disk_ckpt *d)
+{
+	const struct first_tail *t = tail_of(d);
+	size_t ids = offsetof(struct first_tail, promise), at = leading_zeros(t, sizeof(*t));
+
+	if (d->config.open_sectors || d->config.io_settings ||
+	    leading_zeros(t->reserved, sizeof(t->reserved)) < sizeof(t->reserved))
+		return LAYOUT_TODAY;
+	if (le32_to_cpu(d->flags) & RAFTBLK_CKPT_F_INCOMPLETE)
+		return is_first_catchup(t) ? LAYOUT_FIRST : LAYOUT_TODAY;
+	if (at == sizeof(*t))
+		return LAYOUT_EITHER;
+	return at >= ids && (at - ids) % sizeof(t->promise[0]) < sizeof(t->promise[0].id) ?
+	       LAYOUT_FIRST : LAYOUT_TODAY;
+}
+
+/* The first release knew no such bit, and a converted disk has one. */
+static bool may_be_first(const struct raftblk_super *s)
+{
+	return !(s->incompat & ~(u64)RAFTBLK_CONVERTING);
+}
+
+static bool is_homeless(const struct raftblk_super *s)
+{
+	return !s->home.system && !s->home.board && !s->home.device;
+}
+
+/* ---- reading ---- */
+
+static void seal_super(struct raftblk_disk_super *d, u64 incompat)
+{
+	d->incompat = cpu_to_le64(incompat);
+	d->crc = cpu_to_le32(crc_of(d));
+}
+
+int first_super_decode(struct raftblk_super *s, const void *buf, const char **why)
+{
+	int err = raftblk_super_decode(s, buf, why);
+	struct raftblk_disk_super d;
+
+	memcpy(&d, buf, sizeof(d));
+	if (err == -EOPNOTSUPP && le64_to_cpu(d.incompat) == RAFTBLK_CONVERTING) {
+		seal_super(&d, 0);
+		err = raftblk_super_decode(s, &d, why);
+		s->incompat = RAFTBLK_CONVERTING;
+	}
+	explicit_bzero(&d, sizeof(d));
+	return err;
+}
+
+static void translate(struct raftblk_disk_ckpt *d)
+{
+	struct first_tail t = *tail_of(d);
+
+	memset((u8 *)d + TAIL_AT, 0, sizeof(t));
+	if (le32_to_cpu(d->flags) & RAFTBLK_CKPT_F_INCOMPLETE) {
+		d->boundary_index = t.boundary_index;
+		d->boundary_term = t.boundary_term;
+		d->tag_index = t.tag_index;
+		d->todo[0].from = t.cursor;
+		d->todo[0].to = cpu_to_le64(RAFTBLK_CHUNK_END);
+		d->todo[0].above = t.base_index;
+	}
+	for (int i = 0; i < RAFTBLK_MAX_MEMBERS; i++) {
+		if (!t.promise[i].id)
+			continue;
+		d->promise[i] = t.promise[i];
+		/* Lives are ordered today, and that one came before all that are to come. */
+		d->promise[i].life = cpu_to_le64(LIFE_EARLIEST);
+	}
+	d->crc = cpu_to_le32(crc_of(d));
+}
+
+/* Change the slot @d to today's layout, and decode it.  @was: the layout that it had */
+static int slot_decode(struct raftblk_ckpt *c, const struct raftblk_super *s,
+		       struct raftblk_disk_ckpt *d, enum layout *was)
+{
+	*was = may_be_first(s) && le32_to_cpu(d->crc) == crc_of(d) ? layout_of(d) : LAYOUT_TODAY;
+	if (*was == LAYOUT_FIRST)
+		translate(d);
+	return raftblk_ckpt_decode(c, s->uuid, d);
+}
+
+int first_ckpt_decode(struct raftblk_ckpt *c, const struct raftblk_super *s, const void *buf)
+{
+	struct raftblk_disk_ckpt d;
+	enum layout was;
+
+	memcpy(&d, buf, sizeof(d));
+	return slot_decode(c, s, &d, &was);
+}
+
+/* Get the newest slot that is whole, in today's layout.  Return false if there is none. */
+static bool newest_slot(const struct device *dev, const struct raftblk_super *s,
+			struct raftblk_disk_ckpt *newest, enum layout *was)
+{
+	/* The device may be open with O_DIRECT. */
+	_Alignas(RAFTBLK_META_BYTES) struct raftblk_disk_ckpt d;
+	struct raftblk_ckpt c;
+	enum layout layout;
+	bool found = false;
+
+	for (int i = 0; i < 2; i++) {
+		if (device_read(dev, RAFTBLK_CKPT_SECTOR(i) * 512, &d, sizeof(d)) ||
+		    slot_decode(&c, s, &d, &layout) ||
+		    (found && c.generation <= le64_to_cpu(newest->generation)))
+			continue;
+		*newest = d;
+		*was = layout;
+		found = true;
+	}
+	return found;
+}
+
+/*
+ * The checkpoint decides, not the home: 'up --force' of a later release may have written a home and
+ * left the checkpoint as it was.  A checkpoint that fits both layouts needs no change, but without
+ * a home its disk would be taken for that of another machine.
+ */
+bool first_needs_convert(const struct device *dev, const struct raftblk_super *s)
+{
+	struct raftblk_disk_ckpt d;
+	enum layout was;
+
+	if (s->incompat)
+		return s->incompat == RAFTBLK_CONVERTING;
+	if (!newest_slot(dev, s, &d, &was))
+		return false;
+	return was == LAYOUT_FIRST || (was == LAYOUT_EITHER && is_homeless(s));
+}
+
+/* ---- telling ---- */
+
+char *first_explain(const char *path, const char *name, u32 node, char *text)
+{
+	text[0] = 0;
+	text_add(text, FIRST_TEXT, "%s holds node %u of volume '%s' in the format of the first release of "
+		 "raftblk. It is not damaged. Stop all members of the volume, and run 'raftblk convert "
+		 "%s' here, and the same for the disk of each other member", path, node, name, path);
+	return text;
+}
+
+int first_refuse(const struct device *dev)
+{
+	char text[FIRST_TEXT];
+	struct raftblk_super s;
+	const char *why;
+	int copy, err = device_super(dev, &s, &copy, &why);
+
+	explicit_bzero(s.key, sizeof(s.key));
+	return err || !first_needs_convert(dev, &s) ? EXIT_OK :
+	       fail(EXIT_ERROR, "%s", first_explain(dev->path, s.name, s.node_id, text));
+}
+
+int first_refuse_path(const char *path)
+{
+	struct device dev;
+	int ret;
+
+	if (home_in_use(path) || device_open_shared(&dev, path))
+		return EXIT_OK;
+	ret = first_refuse(&dev);
+	device_close(&dev);
+	return ret;
+}
+
+void first_tell(const char *name)
+{
+	struct copy found[COPIES_MAX];
+	int nr = home_find(found, true);
+	char text[FIRST_TEXT];
+
+	for (int i = 0; i < nr; i++)
+		if (found[i].first && (!name || !strcmp(found[i].name, name)))
+			fail(0, "%s", first_explain(found[i].path, found[i].name, found[i].node, text));
+}
+
+/* ---- converting ---- */
+
+static int write_block(const struct device *dev, u64 sector, const void *buf)
+{
+	int err = device_write(dev, sector * 512, buf, RAFTBLK_META_BYTES);
+
+	return err ? err : device_sync(dev);
+}
+
+/* @last: a copy that is known to be whole */
+static int write_supers(const struct device *dev, const struct raftblk_disk_super *d, int last)
+{
+	int err = write_block(dev, RAFTBLK_SUPER_SECTOR(!last), d);
+
+	return err ? err : write_block(dev, RAFTBLK_SUPER_SECTOR(last), d);
+}
+
+static int write_slots(const struct device *dev, struct raftblk_disk_ckpt *d)
+{
+	int err = 0;
+
+	for (int i = 0; i < 2 && !err; i++) {
+		u64 generation = le64_to_cpu(d->generation) + 1;
+
+		d->generation = cpu_to_le64(generation);
+		d->crc = cpu_to_le32(crc_of(d));
+		err = write_block(dev, RAFTBLK_CKPT_SECTOR(generation), d);
+	}
+	return err;
+}
+
+int first_convert(const struct device *dev, const struct raftblk_super *s, int copy,
+		  const struct raftblk_home *home)
+{
+	struct raftblk_disk_super super;
+	struct raftblk_disk_ckpt ckpt;
+	enum layout was;
+	int err;
+
+	if (!newest_slot(dev, s, &ckpt, &was))
+		return -EBADMSG;
+	/* What was read may be in the cache only, after an attempt that was killed. */
+	err = device_sync(dev);
+	if (!err)
+		err = device_read(dev, RAFTBLK_SUPER_SECTOR(copy) * 512, &super, sizeof(super));
+	if (!err) {
+		seal_super(&super, RAFTBLK_CONVERTING);
+		err = write_supers(dev, &super, copy);
+	}
+	if (!err)
+		err = write_slots(dev, &ckpt);
+	if (!err) {
+		seal_super(&super, 0);
+		raftblk_super_mark(&super, RAFTBLK_FEATURE_SECTIONS);
+		if (!s->home.system && !s->home.board)
+			raftblk_super_settle(&super, home);
+		/* A counts, so the conversion has ended only when both are written. */
+		err = write_supers(dev, &super, 0);
+	}
+	explicit_bzero(&super, sizeof(super));
+	return err;
+}

@@ -1,0 +1,222 @@
+// SPDX-License-Identifier: GPL-2.0
+/*
+ * The log of a member that is not up.  It is read by the same code with which the module
+ * recovers, so dump always agrees with what 'up' would do; but nothing is cut on the
+ * device.
+ */
+#include <errno.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "../../kernel/core/log/log.h"
+#include "dump.h"
+#include "../lib/tool.h"
+
+#define READ_BYTES	(1U << 20)
+
+static void add_u64(struct json_object *j, const char *name, u64 value)
+{
+	json_object_object_add(j, name, json_object_new_uint64(value));
+}
+
+static void add_str(struct json_object *j, const char *name, const char *value)
+{
+	json_object_object_add(j, name, json_object_new_string(value));
+}
+
+/**
+ * struct ring - a log being read
+ * @header: header of the current record
+ */
+struct ring {
+	const struct device *dev;
+	const struct raftblk_super *super;
+	u8 header[RAFTBLK_RECORD_HEADER_MAX];
+};
+
+static int ring_read(void *ctx, u64 sector, u32 nsect, void *buf)
+{
+	const struct ring *r = ctx;
+
+	/* Never take data for the log, if a caller has not opened the log device. */
+	if (raftblk_super_log_is_apart(r->super) && !r->dev->log)
+		return -ENODEV;
+	return device_read(device_log(r->dev), (r->super->ring_start + sector) * 512, buf,
+			   nsect * 512);
+}
+
+/* Read the header at a position; it may continue at the start of the ring. */
+static int read_header(struct ring *r, u64 pos)
+{
+	u64 at = pos % r->super->ring_sectors;
+	u32 all = sizeof(r->header) / 512;
+	u32 n = min((u64)all, r->super->ring_sectors - at);
+	int err = ring_read(r, at, n, r->header);
+
+	if (!err && n < all)
+		err = ring_read(r, 0, all - n, r->header + n * 512);
+	return err;
+}
+
+/* Why does no valid record follow at @pos? */
+static const char *describe_end(struct ring *r, u64 pos)
+{
+	const struct raftblk_disk_record *d = (void *)r->header;
+	const struct raftblk_super *s = r->super;
+
+	if (read_header(r, pos))
+		return "the sectors after it cannot be read";
+	if (le32_to_cpu(d->magic) != RAFTBLK_RECORD_MAGIC)
+		return "no record follows";
+	if (memcmp(d->uuid, s->incarnation, sizeof(d->uuid)))
+		return "the next record is from an earlier use of this disk";
+	if (!raftblk_record_check(d, s->incarnation, s->log_align / 512))
+		return "the next record is damaged, or was not written completely";
+	if (le64_to_cpu(d->pos) != pos)
+		return "the next record is an old one, whose place can be used again";
+	return "the next record does not continue the log, or its data is damaged or not complete";
+}
+
+static const char *op_name(u8 op)
+{
+	static const char *const names[] = {
+		[RAFTBLK_OP_NOOP] = "noop", [RAFTBLK_OP_WRITE] = "write",
+		[RAFTBLK_OP_DISCARD] = "discard", [RAFTBLK_OP_ZERO] = "zero",
+		[RAFTBLK_OP_OWNER] = "owner", [RAFTBLK_OP_CONFIG] = "config",
+		[RAFTBLK_OP_RESIZE] = "resize", [RAFTBLK_OP_SECTIONS] = "sections",
+	};
+
+	return op < ARRAY_SIZE(names) ? names[op] : "unknown";
+}
+
+static struct json_object *entry_json(const struct raftblk_disk_desc *d, u64 index)
+{
+	struct json_object *j = json_object_new_object();
+
+	add_u64(j, "index", index);
+	add_u64(j, "term", le64_to_cpu(d->term));
+	add_str(j, "op", op_name(d->op));
+	add_u64(j, "sector", le64_to_cpu(d->sector));
+	add_u64(j, "nsect", le32_to_cpu(d->nsect));
+	add_u64(j, "bytes", le32_to_cpu(d->bytes));
+	add_u64(j, "crc", le32_to_cpu(d->crc));
+	add_u64(j, "token", le64_to_cpu(d->token));
+	return j;
+}
+
+static struct json_object *record_json(const struct raftblk_disk_record *d, u64 last)
+{
+	struct json_object *j = json_object_new_object();
+	struct json_object *entries = json_object_new_array();
+	u64 first = le64_to_cpu(d->first_index);
+
+	add_u64(j, "pos", le64_to_cpu(d->pos));
+	add_u64(j, "first_index", first);
+	add_u64(j, "known_durable", le64_to_cpu(d->known_durable));
+	add_u64(j, "inflight_sectors", le32_to_cpu(d->inflight_sectors));
+	add_u64(j, "commit", le64_to_cpu(d->commit));
+	json_object_object_add(j, "replaces", json_object_new_boolean(first <= last));
+	for (u32 i = 0; i < le16_to_cpu(d->nr); i++)
+		json_object_array_add(entries, entry_json(&d->desc[i], first + i));
+	json_object_object_add(j, "entries", entries);
+	return j;
+}
+
+/* List the records in [from, to), which recovery has found to be valid. */
+static struct json_object *list_records(struct ring *r, u64 from, u64 to)
+{
+	const struct raftblk_disk_record *d = (void *)r->header;
+	const struct raftblk_super *s = r->super;
+	u32 align = s->log_align / 512;
+	struct json_object *list = json_object_new_array();
+	u64 last = 0;
+
+	while (from < to) {
+		if (read_header(r, from) || !raftblk_record_check(d, s->incarnation, align))
+			break;
+		json_object_array_add(list, record_json(d, last));
+		last = le64_to_cpu(d->first_index) + le16_to_cpu(d->nr) - 1;
+		from += le16_to_cpu(d->header_sectors) +
+			round_up((u64)le32_to_cpu(d->payload_sectors), (u64)align);
+	}
+	return list;
+}
+
+/**
+ * struct configs - configurations in the log that the checkpoint does not have yet
+ * @first: index of the first one, 0: none
+ * @newest: the last one that was found, even if later records replace it
+ */
+struct configs {
+	u64 first;
+	struct raftblk_config newest;
+};
+
+/* See raftblk_log_recover(). */
+static void note_config(void *ctx, u64 index, const void *payload)
+{
+	struct configs *c = ctx;
+
+	if (!payload) {
+		c->first = c->first >= index ? 0 : c->first;
+		return;
+	}
+	c->first = c->first ? c->first : index;
+	raftblk_config_decode(&c->newest, payload);
+}
+
+static void describe(struct json_object *j, struct ring *r, const struct raftblk_log *log,
+		     const struct raftblk_recovered *found, bool records)
+{
+	add_u64(j, "start_pos", log->head_pos);
+	add_u64(j, "end_pos", log->tail_pos);
+	add_u64(j, "records", found->records);
+	add_u64(j, "first_index", log->first);
+	add_u64(j, "last_index", log->last);
+	add_u64(j, "last_term", raftblk_log_term(log, log->last));
+	json_object_object_add(j, "torn", json_object_new_boolean(found->torn));
+	json_object_object_add(j, "retained_unreadable",
+			       json_object_new_boolean(found->discarded));
+	add_u64(j, "corrupt_index", found->corrupt_index);
+	add_u64(j, "proof_index", found->proof.index);
+	add_u64(j, "proof_term", found->proof.term);
+	add_str(j, "ends", found->corrupt_index ? found->why : describe_end(r, log->tail_pos));
+	if (records)
+		json_object_object_add(j, "list", list_records(r, log->head_pos, log->tail_pos));
+}
+
+struct json_object *ring_recover(const struct device *dev, const struct raftblk_super *s,
+				 const struct raftblk_ckpt *ckpt,
+				 const struct raftblk_vote *vote, bool records,
+				 struct raftblk_config *newest)
+{
+	struct raftblk_entry *slot = calloc(s->max_entries, sizeof(*slot));
+	struct ring r = { .dev = dev, .super = s };
+	struct raftblk_reader reader = {
+		.read = ring_read, .ctx = &r, .buf = malloc(READ_BYTES), .buf_bytes = READ_BYTES,
+	};
+	struct json_object *j = json_object_new_object();
+	struct raftblk_payload_ops ops = { 0 };
+	struct raftblk_recovered found;
+	struct raftblk_log log;
+	struct configs configs = { 0 };
+	int err = -ENOMEM;
+
+	if (slot && reader.buf) {
+		/* No payload is ever kept, so none of these functions is called. */
+		raftblk_log_init(&log, s, &ops, slot);
+		err = raftblk_log_recover(&log, ckpt, vote, &reader, note_config,
+					  &configs, &found);
+	}
+	if (!err)
+		describe(j, &r, &log, &found, records);
+	else
+		add_str(j, "error", err == -EUCLEAN ? found.why : strerror(-err));
+	if (configs.first)
+		add_u64(j, "config_index", configs.first);
+	if (newest)
+		*newest = configs.newest;
+	free(reader.buf);
+	free(slot);
+	return j;
+}

@@ -1,0 +1,278 @@
+// SPDX-License-Identifier: GPL-2.0
+#include <arpa/inet.h>
+#include <ctype.h>
+#include <errno.h>
+#include <netdb.h>
+#include <netinet/in.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/socket.h>
+#include <unistd.h>
+
+#include "../../kernel/core/base/crc.h"
+#include "../../kernel/uapi/raftblk.h"
+#include "address.h"
+#include "../module/nl.h"
+
+static const char *parse_port(const char *text, u16 *port)
+{
+	unsigned long n;
+	char *end;
+
+	n = strtoul(text, &end, 10);
+	if (!isdigit((unsigned char)*text) || *end || !n || n > 65535)
+		return "the port has to be a number from 1 to 65535";
+	*port = n;
+	return NULL;
+}
+
+#define LINK_LOCAL	"a link-local address (fe80::) cannot be used, because it is valid only together " \
+			"with a network interface; give another address of that machine"
+
+/* A single member cannot listen on these addresses. */
+static const char *check_ip(const struct raftblk_addr *addr)
+{
+	static const u8 zero[16];
+
+	if (!memcmp(addr->ip, zero, addr->family == 4 ? 4 : 16))
+		return "0.0.0.0 and :: are not the address of one machine; give an address that the "
+		       "other members can reach";
+	if (addr->family == 4 ? addr->ip[0] >= 224 : addr->ip[0] == 0xff)
+		return "this address does not belong to a single machine; give the address of one "
+		       "machine";
+	if (addr->family == 6 && addr->ip[0] == 0xfe && (addr->ip[1] & 0xc0) == 0x80)
+		return LINK_LOCAL;
+	return NULL;
+}
+
+/* Split @text into host and port; @port stays NULL if there is none. */
+static const char *split_port(const char *text, char *host, size_t size, const char **port)
+{
+	const char *end;
+	size_t len;
+
+	if (text[0] == '[') {
+		text++;
+		end = strchr(text, ']');
+		if (!end || (end[1] && end[1] != ':'))
+			return "an IPv6 address with a port is written [ADDR]:PORT";
+		*port = end[1] ? end + 2 : NULL;
+	} else {
+		end = strchr(text, ':');
+		if (end && strchr(end + 1, ':'))	/* several colons: IPv6 without a port */
+			end = NULL;
+		*port = end ? end + 1 : NULL;
+		if (!end)
+			end = text + strlen(text);
+	}
+	len = end - text;
+	if (!len || len >= size)
+		return "the address is missing or too long";
+	memcpy(host, text, len);
+	host[len] = 0;
+	return NULL;
+}
+
+static const char *look_up(const char *host, u8 family, struct raftblk_addr *addr)
+{
+	struct addrinfo hints = {
+		.ai_family = family == 4 ? AF_INET : AF_INET6,
+		.ai_socktype = SOCK_STREAM,
+	};
+	struct addrinfo *found;
+	int err = getaddrinfo(host, NULL, &hints, &found);
+
+	if (err)
+		return family == 4 ? "no IPv4 address was found for this name; check the name, or give an "
+				     "IPv4 address" :
+		       "no IPv6 address was found for this name; check the name, or give an IPv6 address";
+	addr->family = family;
+	if (family == 4)
+		memcpy(addr->ip, &((struct sockaddr_in *)found->ai_addr)->sin_addr, 4);
+	else
+		memcpy(addr->ip, &((struct sockaddr_in6 *)found->ai_addr)->sin6_addr, 16);
+	freeaddrinfo(found);
+	return NULL;
+}
+
+const char *address_find(const char *text, u8 family, struct raftblk_addr *addr)
+{
+	const char *port = NULL, *why;
+	char host[NI_MAXHOST];
+
+	memset(addr, 0, sizeof(*addr));
+	addr->port = RAFTBLK_DEFAULT_PORT;
+	why = split_port(text, host, sizeof(host), &port);
+	if (why)
+		return why;
+	if (inet_pton(AF_INET, host, addr->ip) == 1)
+		addr->family = 4;
+	else if (inet_pton(AF_INET6, host, addr->ip) == 1)
+		addr->family = 6;
+	else if (family)
+		why = look_up(host, family, addr);
+	else
+		why = strchr(host, '%') ? LINK_LOCAL : "not an IP address; a name cannot be used here";
+	if (!why)
+		why = check_ip(addr);
+	if (why || !port)
+		return why;
+	return parse_port(port, &addr->port);
+}
+
+const char *address_parse(const char *text, struct raftblk_addr *addr)
+{
+	return address_find(text, 0, addr);
+}
+
+char *address_format(const struct raftblk_addr *addr, char *buf)
+{
+	char host[INET6_ADDRSTRLEN] = "?";
+
+	inet_ntop(addr->family == 4 ? AF_INET : AF_INET6, addr->ip, host, sizeof(host));
+	snprintf(buf, ADDRESS_TEXT, addr->family == 4 ? "%s:%u" : "[%s]:%u", host, addr->port);
+	return buf;
+}
+
+bool address_is_loopback(const struct raftblk_addr *addr)
+{
+	static const u8 ip6[16] = { [15] = 1 };
+
+	return addr->family == 4 ? addr->ip[0] == 127 : !memcmp(addr->ip, ip6, sizeof(ip6));
+}
+
+int address_is_local(const struct raftblk_addr *addr)
+{
+	struct sockaddr_in in4 = { .sin_family = AF_INET };
+	struct sockaddr_in6 in6 = { .sin6_family = AF_INET6 };
+	int fd = socket(addr->family == 4 ? AF_INET : AF_INET6, SOCK_STREAM | SOCK_CLOEXEC, 0);
+	int err;
+
+	if (fd < 0)
+		return -errno;
+	memcpy(&in4.sin_addr, addr->ip, 4);
+	memcpy(&in6.sin6_addr, addr->ip, 16);
+	/*
+	 * Use port 0, because another volume may already listen on the right port, which
+	 * both can share.
+	 */
+	if (addr->family == 4)
+		err = bind(fd, (struct sockaddr *)&in4, sizeof(in4));
+	else
+		err = bind(fd, (struct sockaddr *)&in6, sizeof(in6));
+	if (err)
+		err = -errno;
+	close(fd);
+	return err;
+}
+
+int address_from_json(struct json_object *j, struct raftblk_addr *addr)
+{
+	const char *ip = j_str(j, "ip");
+
+	memset(addr, 0, sizeof(*addr));
+	addr->port = j_u64(j, "port");
+	addr->family = strchr(ip, ':') ? 6 : 4;
+	return inet_pton(addr->family == 4 ? AF_INET : AF_INET6, ip, addr->ip) == 1 ? 0 : -1;
+}
+
+/* If @line of a hosts file is about this address, write the name of the machine to @buf. */
+static bool host_matches(char *line, const struct raftblk_addr *addr, char *buf)
+{
+	int af = addr->family == 4 ? AF_INET : AF_INET6;
+	char *save, *word;
+	u8 ip[16];
+
+	line[strcspn(line, "#\n")] = 0;
+	word = strtok_r(line, " \t", &save);
+	if (!word || inet_pton(af, word, ip) != 1 ||
+	    memcmp(ip, addr->ip, addr->family == 4 ? 4 : 16))
+		return false;
+	buf[0] = 0;
+	while ((word = strtok_r(NULL, " \t", &save))) {
+		/* Prefer a name without a domain. */
+		if (!buf[0] || (strchr(buf, '.') && !strchr(word, '.')))
+			snprintf(buf, ADDRESS_HOST, "%s", word);
+	}
+	return buf[0];
+}
+
+bool address_host(const struct raftblk_addr *addr, const char *hosts, char *buf)
+{
+	FILE *f = fopen(hosts, "re");
+	bool found = false;
+	char *line = NULL;
+	size_t size = 0;
+
+	while (f && !found && getline(&line, &size, f) > 0)
+		found = host_matches(line, addr, buf);
+	if (f)
+		fclose(f);
+	free(line);
+	if (!found)
+		inet_ntop(addr->family == 4 ? AF_INET : AF_INET6, addr->ip, buf, ADDRESS_HOST);
+	return found;
+}
+
+#define TOKEN_PREFIX	"rb1"
+#define TOKEN_BYTES	(16 + RAFTBLK_KEY_LEN + 4)
+#define DAMAGED_TOKEN	"the token was changed when it was copied; 'raftblk token' on a member prints it again"
+
+static const char base32[] = "abcdefghijklmnopqrstuvwxyz234567";
+
+char *token_format(const struct token *t, char *buf)
+{
+	u8 raw[TOKEN_BYTES];
+	u32 acc = 0;
+	int bits = 0;
+	char *p = buf;
+
+	memcpy(raw, t->uuid, 16);
+	memcpy(raw + 16, t->key, RAFTBLK_KEY_LEN);
+	*(__le32 *)(raw + TOKEN_BYTES - 4) = cpu_to_le32(raftblk_crc(raw, TOKEN_BYTES - 4));
+	p += sprintf(p, TOKEN_PREFIX);
+	for (int i = 0; i < TOKEN_BYTES; i++) {
+		acc = acc << 8 | raw[i];
+		for (bits += 8; bits >= 5; bits -= 5)
+			*p++ = base32[acc >> (bits - 5) & 31];
+	}
+	if (bits)
+		*p++ = base32[acc << (5 - bits) & 31];
+	*p = 0;
+	explicit_bzero(raw, sizeof(raw));
+	return buf;
+}
+
+const char *token_parse(const char *text, struct token *t)
+{
+	u8 raw[TOKEN_BYTES];
+	size_t len;
+	u32 acc = 0;
+	int bits = 0, n = 0;
+
+	text += strspn(text, " \t\r\n");
+	len = strcspn(text, " \t\r\n");
+	if (text[len + strspn(text + len, " \t\r\n")] || len != TOKEN_TEXT - 1 ||
+	    strncmp(text, TOKEN_PREFIX, strlen(TOKEN_PREFIX)))
+		return "this is not a token; a token has 87 characters and begins with 'rb1'. 'raftblk "
+		       "token' on a member prints the right one";
+	for (size_t i = strlen(TOKEN_PREFIX); i < len; i++) {
+		const char *digit = strchr(base32, tolower((unsigned char)text[i]));
+
+		if (!digit || !*digit)
+			return DAMAGED_TOKEN;
+		acc = acc << 5 | (digit - base32);
+		bits += 5;
+		if (bits >= 8 && n < TOKEN_BYTES) {
+			bits -= 8;
+			raw[n++] = acc >> bits;
+		}
+	}
+	if (raftblk_crc(raw, TOKEN_BYTES - 4) != le32_to_cpu(*(__le32 *)(raw + TOKEN_BYTES - 4)))
+		return DAMAGED_TOKEN;
+	memcpy(t->uuid, raw, 16);
+	memcpy(t->key, raw + 16, RAFTBLK_KEY_LEN);
+	explicit_bzero(raw, sizeof(raw));
+	return NULL;
+}

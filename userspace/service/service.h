@@ -1,0 +1,181 @@
+/* SPDX-License-Identifier: GPL-2.0 */
+/* A service that runs on the machine that has a volume: what to do next, and its units. */
+#ifndef RAFTBLK_SERVICE_H
+#define RAFTBLK_SERVICE_H
+
+#include <limits.h>
+
+#include "../lib/systemd.h"
+#include "../lib/tool.h"
+
+#define SERVICE_NEVER	(~0ULL)
+#define SERVICE_TAKEN_MS	30000	/* for another machine to take a service that is moved */
+#define SERVICE_KILL_MS		500	/* from a loss to the first kill, and to the second one */
+
+enum service_state {
+	SERVICE_IDLE,		/* nothing runs here */
+	SERVICE_RUNS,		/* this machine has the volume, and systemd was told to start all */
+	SERVICE_STOPS,		/* systemd was told to stop all */
+};
+
+enum service_act {
+	SERVICE_WAIT,
+	SERVICE_CLAIM,		/* open the device, then start the service */
+	SERVICE_STOP,
+	SERVICE_RETURN,		/* stop the service, so that the preferred machine takes it */
+	SERVICE_KILL,		/* kill all processes, then stop the service */
+	SERVICE_EVICT,		/* kill whoever keeps the filesystem in use, then stop again */
+	SERVICE_REBOOT,
+	SERVICE_EXIT,
+};
+
+/**
+ * struct service_view - all that a decision depends on; times are in ms
+ * @self, @leader, @owner: node ids; 0: none
+ * @able: this member has data and a vote, and is complete
+ * @first_since: since when another machine, which is preferred, has been able to take the service;
+ *	0: it is not
+ * @back: return the service to that machine when it has been able for this long; 0: never
+ * @ends: systemd has asked this process to end
+ * @broken: a unit of the service has failed, and systemd does not restart it
+ * @moves: another machine is to take the service
+ * @unmounted: somebody has unmounted the volume, so systemd has stopped the service
+ * @busy: a command to systemd is under way
+ * @kills: how often the processes were killed since the volume was lost
+ * @changed_at: since when leader, term and owner have been the same
+ * @lost_at: since when this machine cannot use the volume that it has; 0: it can
+ * @gone_at: since when it is certain that this will not change, as after fencing; 0: it is not
+ * @taken: another machine has the volume
+ * @stuck_at: since when the filesystem could not be unmounted because it is in use; 0: it could
+ * @evicted: how often those who use it were killed for that
+ * @retry_at: do not repeat what has failed before this time
+ * @wait: how long another machine that has fallen silent has to stop the service
+ * @reboot: restart the machine if the service cannot be stopped
+ */
+struct service_view {
+	enum service_state state;
+	u32 self, leader, owner;
+	bool able;
+	u64 first_since, back;
+	bool ends, broken, moves, unmounted, busy;
+	unsigned int kills;
+	u64 changed_at, lost_at, gone_at, stuck_at, retry_at;
+	bool taken;
+	unsigned int evicted;
+	u64 wait;
+	bool reboot;
+};
+
+/**
+ * service_decide() - what to do now
+ * @wake: with SERVICE_WAIT: when to ask again if nothing has happened until then
+ */
+enum service_act service_decide(const struct service_view *v, u64 now, u64 *wake);
+
+/**
+ * service_lost_since() - since when this machine cannot use the volume, in ms
+ * @now: the time in ms
+ * @clock: the time in ns, which also goes on while the machine is suspended
+ * @led_until: until when it led, by the same clock; 0: not known, so the answer is @now
+ */
+u64 service_lost_since(u64 now, u64 clock, u64 led_until);
+
+/*
+ * For how many ms to leave the service to others after it has failed here.  @last: the same after
+ * the last failure, or 0; @ran: how long it has run since.
+ */
+u64 service_rest(u64 last, u64 ran);
+
+/* How the daemon's status text begins, and what it has in it; otherwise it waits for something. */
+#define SERVICE_SAYS_RUNS	"the service runs here"
+#define SERVICE_SAYS_FAILED	" failed at "
+
+#define SERVICE_WORDS	1024
+
+/**
+ * struct service - what the user has said
+ * @mount: where the volume is mounted
+ * @units: the units to start, separated by spaces
+ * @prefer: node id of the preferred machine; 0: none
+ * @back, @wait, @reboot: as in struct service_view
+ */
+struct service {
+	char name[32];
+	char mount[PATH_MAX];
+	char units[SERVICE_WORDS];
+	u32 prefer;
+	u64 back, wait;
+	bool reboot;
+};
+
+/**
+ * struct service_units - names of the units of a volume's service
+ * @target: pulls in all others
+ * @slice: has their processes
+ * @once: has those of units that stay active without one, such as an address
+ * @daemon: 'raftblk serve'
+ * @failed: tells the daemon that a unit has failed
+ */
+struct service_units {
+	char target[64], slice[160], once[160], daemon[160], failed[160];
+	char mount[PATH_MAX];
+};
+
+void service_name_units(const struct service *s, struct service_units *u);
+
+/* Read what 'raftblk service' has stored.  Return 0 or -errno; -EINVAL if it is not complete. */
+int service_load(struct service *s, const char *name);
+
+/* Is the mount unit free, or of this volume? */
+bool service_owns_mount(const struct service *s, const struct service_units *u);
+
+/* While this directory has a file with the volume's name, the service may start here. */
+#define SERVICE_RUN	"/run/raftblk"
+
+/* Allow it, or not.  Return 0 or -1 and errno. */
+int service_permit(const struct service *s, bool may_start);
+
+/*
+ * The volume is up again.  systemd starts the daemon when the device appears, but not if it is just
+ * stopping it, as after 'down --force'.  So have it started in any case.
+ */
+void service_restart(const char *name);
+
+/*
+ * Find the unit that made the service fail before it was stopped at @stopped_ms.  Return its
+ * name, or "" if it is not known.
+ */
+char *service_find_failed(const struct service *s, u64 stopped_ms, char *text, size_t size);
+
+/*
+ * Why does the daemon not run?  "paused", or "waits": systemd starts it when the volume has its device.
+ * NULL: it runs.
+ */
+const char *service_rests(const struct service_units *u);
+
+/* "runs", "waits", "failed" or "paused" on this machine, or NULL if no service follows the volume */
+const char *service_state(const char *name);
+
+/**
+ * struct service_parts - all units whose processes belong to the service
+ * @given: the first @given of them are those that the target starts
+ * @own: the first @own are these and their parts, as postgresql@15-main.service is a part of
+ *	postgresql.service.  The others are started by a timer or a socket of the service
+ * @all: so are all instances of the unit's template, also those that are created later
+ */
+struct service_parts {
+	struct unit_list list;
+	unsigned int given, own;
+	bool all[UNIT_LIST_MAX];
+};
+
+void service_find_parts(const struct service *s, struct service_parts *parts);
+
+/*
+ * Write the units in place of those that there are, or remove them.  If they cannot be written,
+ * nothing changes.  Return EXIT_OK or an exit code after an error message.
+ */
+int service_store(const struct service *s, const struct service_parts *parts);
+void service_remove(const struct service *s);
+
+#endif /* RAFTBLK_SERVICE_H */

@@ -1,0 +1,44 @@
+// SPDX-License-Identifier: GPL-2.0
+#include <inttypes.h>
+#include <stdio.h>
+#include <string.h>
+
+#include "catchup.h"
+#include "../module/nl.h"
+
+#define add(text, ...)	text_add(text, CATCHUP_TEXT, __VA_ARGS__)
+
+void catchup_add_left(char *text, size_t size, u64 ms)
+{
+	u64 s = ms / 1000, m = s / 60;
+
+	if (s < 60)
+		text_add(text, size, ", %" PRIu64 " s left", s + 1);
+	else if (m < 60)
+		text_add(text, size, ", %" PRIu64 " min left", m + 1);
+	else if (m < 100 * 60)
+		text_add(text, size, ", %" PRIu64 " h %" PRIu64 " min left", m / 60, m % 60);
+	else
+		text_add(text, size, ", %" PRIu64 " days left", m / 60 / 24 + 1);
+}
+
+char *catchup_text(struct json_object *catchup, char *text)
+{
+	u64 done = j_u64(catchup, "done"), total = j_u64(catchup, "total");
+	u64 source = j_u64(catchup, "source");
+	bool over = total && done >= total;
+	char bar[PROGRESS_BAR], a[16], b[16];
+
+	snprintf(text, CATCHUP_TEXT, "[%s] %3u%%  %s of %s", progress_bar(done, total, bar),
+		 percent_of(done, total), format_size(done, a), format_size(total, b));
+	if (!over && j_get(catchup, "rate"))
+		add(text, ", %s/s", format_size(j_u64(catchup, "rate"), a));
+	if (!over && j_get(catchup, "left_ms"))
+		catchup_add_left(text, CATCHUP_TEXT, j_u64(catchup, "left_ms"));
+	add(text, ", %s received", format_size(j_u64(catchup, "received"), a));
+	if (source && !over)
+		add(text, ", now from node %" PRIu64, source);
+	if (over)
+		add(text, "; the newest writes follow");
+	return text;
+}

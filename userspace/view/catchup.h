@@ -1,0 +1,18 @@
+/* SPDX-License-Identifier: GPL-2.0 */
+/* Progress of a member that catches up: how far, how fast, how long. */
+#ifndef RAFTBLK_TOOL_CATCHUP_H
+#define RAFTBLK_TOOL_CATCHUP_H
+
+#include <json-c/json.h>
+
+#include "../lib/tool.h"
+
+#define CATCHUP_TEXT	256
+
+/* Describe a volume's "catchup" in one line.  @text: CATCHUP_TEXT bytes. */
+char *catchup_text(struct json_object *catchup, char *text);
+
+/* Append how long the rest takes: ", 3 min left".  @size: room in @text */
+void catchup_add_left(char *text, size_t size, u64 ms);
+
+#endif /* RAFTBLK_TOOL_CATCHUP_H */

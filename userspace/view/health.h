@@ -1,0 +1,73 @@
+/* SPDX-License-Identifier: GPL-2.0 */
+/* How well a volume is, in a word and a sentence. */
+#ifndef RAFTBLK_TOOL_HEALTH_H
+#define RAFTBLK_TOOL_HEALTH_H
+
+#include <json-c/json.h>
+#include <time.h>
+
+#include "../lib/tool.h"
+
+#define HEALTH_TEXT	512
+#define DISK_SILENT_MS	5000	/* a disk may be busy for some seconds */
+
+/* In the order of urgency.  The man page explains them. */
+enum health_state {
+	HEALTH_OK,
+	HEALTH_CATCHING_UP,
+	HEALTH_DEGRADED,
+	HEALTH_ELECTING,
+	HEALTH_STOPPED,
+	HEALTH_FAULT,
+};
+
+/**
+ * struct health - a judgement
+ * @why: what is wrong, or how many machines may fail
+ * @next: what to do about it; may be empty
+ */
+struct health {
+	enum health_state state;
+	char why[HEALTH_TEXT];
+	char next[HEALTH_TEXT];
+};
+
+/*
+ * Judge a volume from what status --json says of it, with the hosts of its members.  @now: the
+ * time of day, for "away since".
+ */
+void health_judge(struct json_object *vol, time_t now, struct health *h);
+
+/* Does a member not answer because it runs a version of raftblk that does not fit this one? */
+bool health_other_version(struct json_object *member);
+
+/* Would the volume stop for its owner if this machine went down? */
+bool health_needs_vote(struct json_object *vol);
+
+/* The same, but only if that is because others are missing.  Then say which ones. */
+bool health_needs_self(struct json_object *vol, char why[HEALTH_TEXT]);
+
+/*
+ * A member is about to lose its vote, and with @copy its data too.  If one more failure would then
+ * stop the volume, if a single copy would be left, or if it may have blocks that are missing here,
+ * say so.
+ */
+bool health_needs(struct json_object *vol, u64 id, bool copy, char why[HEALTH_TEXT]);
+
+/* May a member that is about to be replaced have the only copy of blocks?  Then say so. */
+bool health_needs_copy(struct json_object *vol, u64 id, char why[HEALTH_TEXT]);
+
+/* Which disk of this member has returned the error in "fault"? */
+const char *health_failed_disk(struct json_object *vol);
+/* Which one has not answered for too long, and for how long in ms?  NULL if they answer. */
+const char *health_silent_disk(struct json_object *vol, u64 *ms);
+
+/* As in JSON: "ok", "catching-up", ... */
+const char *health_name(enum health_state state);
+/* For people: "OK", "CATCHING UP", ...; and its colour. */
+const char *health_label(enum health_state state);
+const char *health_color(enum health_state state);
+/* The exit code of raftblk status. */
+int health_exit(enum health_state state);
+
+#endif /* RAFTBLK_TOOL_HEALTH_H */

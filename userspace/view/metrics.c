@@ -1,0 +1,188 @@
+// SPDX-License-Identifier: GPL-2.0
+/* The text format of Prometheus: all samples of a metric follow its description. */
+#include <inttypes.h>
+#include <stdio.h>
+#include <string.h>
+
+#include "health.h"
+#include "latency.h"
+#include "metrics.h"
+#include "../module/nl.h"
+
+/**
+ * struct metric - a field of a volume or of a member
+ * @name: without "raftblk_"
+ * @key: the field's name in JSON; left out where there is none
+ * @scale: the value is multiplied by this
+ */
+struct metric {
+	const char *name, *key;
+	double scale;
+	const char *help;
+};
+
+static const struct metric volume_metrics[] = {
+	{ "majority", "quorum", 1, "1 if a majority of the voters is up, as far as this machine knows" },
+	{ "term", "term", 1, "Number of the newest election" },
+	{ "openers", "openers", 1, "1 if the device is open for writing on this machine" },
+	{ "size_bytes", "size", 1, "Size of the volume" },
+	{ "log_used_ratio", "log_usage", 0.01, "Share of the log that is in use, from 0 to 1" },
+	{ "committed_index", "commit", 1, "Newest log entry that is known to be on a majority of the voters" },
+	{ "applied_index", "applied", 1, "Newest log entry that this member has written from its log to its data" },
+	{ "lost_blocks", "lost_blocks", 1, "Blocks of 4 KiB that are missing on this member" },
+};
+
+static const struct metric member_metrics[] = {
+	{ "member_away_seconds", "away", 0.001, "For how long a member has not answered" },
+	{ "member_lag_entries", "lag", 1, "Log entries that a member has still to confirm" },
+	{ "member_lag_seconds", "lag_time", 0.001, "Age of the oldest entry that a member has still to confirm" },
+	{ "member_sent_bytes_total", "tx_bytes", 1, "Bytes sent to a member by this machine" },
+	{ "member_received_bytes_total", "rx_bytes", 1, "Bytes received from a member by this machine" },
+	{ "member_reconnects_total", "reconnects", 1, "How often a connection to a member was made again" },
+};
+
+static void describe(const char *name, const char *help)
+{
+	size_t len = strlen(name);
+	bool counts = len > 6 && !strcmp(name + len - 6, "_total");
+
+	printf("# HELP raftblk_%s %s\n# TYPE raftblk_%s %s\n", name, help, name,
+	       counts ? "counter" : "gauge");
+}
+
+static void sample(const struct metric *metric, struct json_object *j, const char *labels)
+{
+	struct json_object *value = j_get(j, metric->key);
+
+	/* A boolean counts as 0 or 1. */
+	if (value)
+		printf("raftblk_%s{%s} %.15g\n", metric->name, labels,
+		       json_object_get_double(value) * metric->scale);
+}
+
+#define LABELS	256
+
+static char *volume_label(struct json_object *vol, char *labels)
+{
+	snprintf(labels, LABELS, "volume=\"%s\"", j_str(vol, "name"));
+	return labels;
+}
+
+static char *member_label(struct json_object *vol, struct json_object *m, char *labels)
+{
+	snprintf(labels, LABELS, "volume=\"%s\",member=\"%s\",id=\"%" PRIu64 "\"",
+		 j_str(vol, "name"), j_str(m, "host"), j_u64(m, "id"));
+	return labels;
+}
+
+#define for_each(item, array) \
+	for (size_t item##_i = 0; (array) && item##_i < json_object_array_length(array) && \
+	     ((item) = json_object_array_get_idx(array, item##_i)); item##_i++)
+
+static void print_states(struct json_object *volumes)
+{
+	struct json_object *vol;
+
+	describe("state", "State of the volume: 1 for the present one, 0 for the others");
+	for_each(vol, volumes) {
+		for (enum health_state s = HEALTH_OK; s <= HEALTH_FAULT; s++)
+			printf("raftblk_state{volume=\"%s\",state=\"%s\"} %d\n", j_str(vol, "name"),
+			       health_name(s), !strcmp(health_name(s), j_str(vol, "state")));
+	}
+	describe("leader", "1 if this machine leads");
+	for_each(vol, volumes)
+		printf("raftblk_leader{volume=\"%s\"} %d\n", j_str(vol, "name"),
+		       !strcmp(j_str(vol, "role"), "leader"));
+}
+
+/* Of the service that follows the volume, if there is one */
+static void print_services(struct json_object *volumes)
+{
+	static const char *const states[] = { "runs", "waits", "failed", "paused" };
+	struct json_object *vol;
+
+	describe("service", "State of the service on this machine: 1 for the present one, 0 for the others");
+	for_each(vol, volumes)
+		for (size_t i = 0; j_get(vol, "service") && i < ARRAY_SIZE(states); i++)
+			printf("raftblk_service{volume=\"%s\",state=\"%s\"} %d\n", j_str(vol, "name"),
+			       states[i], !strcmp(states[i], j_str(vol, "service")));
+}
+
+static void print_members(struct json_object *volumes)
+{
+	struct json_object *vol, *m;
+	char labels[LABELS];
+
+	describe("member_up", "1 if the member answers");
+	for_each(vol, volumes)
+		for_each(m, j_get(vol, "members"))
+			printf("raftblk_member_up{%s} %d\n", member_label(vol, m, labels),
+			       !j_get(m, "away"));
+	for (size_t i = 0; i < ARRAY_SIZE(member_metrics); i++) {
+		describe(member_metrics[i].name, member_metrics[i].help);
+		for_each(vol, volumes)
+			for_each(m, j_get(vol, "members"))
+				sample(&member_metrics[i], m, member_label(vol, m, labels));
+	}
+}
+
+/* All counters have the same names everywhere, so a new one appears here by itself. */
+static void print_stats(struct json_object *volumes)
+{
+	struct json_object *first = j_get(json_object_array_get_idx(volumes, 0), "stats"), *vol;
+	char labels[LABELS], full[64];
+
+	if (!first)
+		return;
+	json_object_object_foreach(first, name, unused) {
+		struct metric metric = { .name = full, .key = name, .scale = 1 };
+
+		(void)unused;
+		snprintf(full, sizeof(full), "%s_total", name);
+		describe(full, "Counted since the volume came up on this machine");
+		for_each(vol, volumes)
+			sample(&metric, j_get(vol, "stats"), volume_label(vol, labels));
+	}
+}
+
+static void print_latency(struct json_object *volumes, const char *key, const char *help)
+{
+	struct json_object *vol;
+	struct latency l;
+
+	printf("# HELP raftblk_%s_seconds %s\n# TYPE raftblk_%s_seconds histogram\n", key, help, key);
+	for_each(vol, volumes) {
+		const char *name = j_str(vol, "name");
+		u64 sum = 0;
+
+		latency_read(j_get(vol, key), &l);
+		for (int i = 0; i < l.nr; i++) {
+			sum += l.bucket[i];
+			if (l.le_us[i])
+				printf("raftblk_%s_seconds_bucket{volume=\"%s\",le=\"%g\"} %" PRIu64
+				       "\n", key, name, l.le_us[i] / 1e6, sum);
+		}
+		printf("raftblk_%s_seconds_bucket{volume=\"%s\",le=\"+Inf\"} %" PRIu64 "\n"
+		       "raftblk_%s_seconds_sum{volume=\"%s\"} %.15g\n"
+		       "raftblk_%s_seconds_count{volume=\"%s\"} %" PRIu64 "\n", key, name, l.count,
+		       key, name, l.sum_us / 1e6, key, name, l.count);
+	}
+}
+
+void metrics_print(struct json_object *volumes)
+{
+	struct json_object *vol;
+	char labels[LABELS];
+
+	print_states(volumes);
+	print_services(volumes);
+	for (size_t i = 0; i < ARRAY_SIZE(volume_metrics); i++) {
+		describe(volume_metrics[i].name, volume_metrics[i].help);
+		for_each(vol, volumes)
+			sample(&volume_metrics[i], vol, volume_label(vol, labels));
+	}
+	print_members(volumes);
+	print_stats(volumes);
+	print_latency(volumes, "write_latency", "How long writes of this machine take until a majority has them");
+	print_latency(volumes, "log_latency", "How long this machine's disk takes to store a record of the log");
+}

@@ -1,0 +1,556 @@
+// SPDX-License-Identifier: GPL-2.0
+#include <errno.h>
+#include <inttypes.h>
+#include <stdarg.h>
+#include <stdio.h>
+#include <string.h>
+#include <unistd.h>
+
+#include "../../kernel/core/format/entry.h"
+#include "../lib/address.h"
+#include "../disk/busy.h"
+#include "catchup.h"
+#include "../service/fstab.h"
+#include "health.h"
+#include "../lib/kernels.h"
+#include "../cluster/member.h"
+#include "status.h"
+#include "../lib/tool.h"
+#include "upgrade.h"
+
+#define COLUMNS		6
+#define CELL		80
+
+const char *member_part(struct json_object *m)
+{
+	bool old = member_has_flag(m, "old"), new = member_has_flag(m, "new");
+
+	if (old && new)
+		return member_has_flag(m, "witness") ? "witness" : "voter";
+	if (new)
+		return "joining";
+	if (old)
+		return member_has_flag(m, "stays") ? "demoted" : "leaving";
+	return "learner";
+}
+
+static void add_text(struct json_object *j, const char *name, const char *text)
+{
+	json_object_object_add(j, name, json_object_new_string(text));
+}
+
+struct json_object *status_members(struct json_object *vol)
+{
+	struct json_object *members = j_get(vol, "members");
+	char host[ADDRESS_HOST];
+
+	for (size_t k = 0; members && k < json_object_array_length(members); k++) {
+		struct json_object *m = json_object_array_get_idx(members, k);
+
+		add_text(m, "part", member_part(m));
+		add_text(m, "host", member_host(m, host));
+	}
+	return members;
+}
+
+enum health_state status_complete(struct json_object *vol)
+{
+	struct health health;
+	char device[32];
+
+	snprintf(device, sizeof(device), "/dev/raftblk%" PRIu64, j_u64(vol, "minor"));
+	add_text(vol, "device", device);
+	status_members(vol);
+	health_judge(vol, time(NULL), &health);
+	add_text(vol, "state", health_name(health.state));
+	add_text(vol, "why", health.why);
+	add_text(vol, "next", health.next);
+	return health.state;
+}
+
+struct json_object *status_json(struct json_object *volumes)
+{
+	struct json_object *top = json_object_new_object();
+
+	for (size_t i = 0; i < json_object_array_length(volumes); i++) {
+		struct json_object *vol = json_object_array_get_idx(volumes, i), *mounts;
+
+		status_complete(vol);
+		mounts = device_mounts(j_str(vol, "device"));
+		if (mounts)
+			json_object_object_add(vol, "mounts", mounts);
+	}
+	json_object_object_add(top, "volumes", volumes);
+	return top;
+}
+
+/**
+ * struct unit - a unit that 'raftblk set' knows
+ */
+struct unit {
+	u64 size;
+	const char *name;
+};
+
+/**
+ * struct table - rows of cells, printed in columns as wide as needed
+ */
+struct table {
+	int rows;
+	char cell[18][COLUMNS][CELL];
+	const char *paint[18];	/* colour of a row */
+};
+
+static void table_print(const struct table *t)
+{
+	size_t width[COLUMNS] = { 0 };
+
+	for (int r = 0; r < t->rows; r++) {
+		for (int c = 0; c < COLUMNS; c++)
+			width[c] = max(width[c], strlen(t->cell[r][c]));
+	}
+	for (int r = 0; r < t->rows; r++) {
+		printf("  %s", t->paint[r] ? color(t->paint[r]) : "");
+		for (int c = 0; c < COLUMNS; c++) {
+			bool last = c == COLUMNS - 1;
+
+			printf("%-*s%s", last ? 0 : (int)width[c], t->cell[r][c], last ? "" : "  ");
+		}
+		printf("%s\n", t->paint[r] ? color("off") : "");
+	}
+}
+
+static bool is_connected(struct json_object *m)
+{
+	return j_bool(m, "connected_control") && j_bool(m, "connected_data");
+}
+
+static const char *member_state(struct json_object *vol, struct json_object *m)
+{
+	if (j_bool(m, "self") && j_s64(vol, "fault"))
+		return "stopped";
+	if (j_bool(m, "self") && j_bool(vol, "removed"))
+		return "removed";
+	if (j_bool(m, "self") && j_get(vol, "elsewhere"))
+		return "runs elsewhere";
+	if (j_bool(m, "self"))
+		return j_get(vol, "catchup") ? "this machine, catching up" : "this machine";
+	if (health_other_version(m))
+		return "another version";
+	if (j_get(m, "away"))
+		return "does not answer";
+	if (is_connected(m))
+		return j_bool(m, "incomplete") ? "catching up" : "connected";
+	return "not connected here";
+}
+
+/* Show entries, bytes and seconds, as far as they are known. */
+static void format_behind(struct json_object *m, char *out)
+{
+	u64 ms = j_u64(m, "lag_time");
+	char size[16];
+	int n;
+
+	/* Whatever its log has, this must not look like a copy to rely on. */
+	if (j_bool(m, "incomplete")) {
+		snprintf(out, CELL, "not complete");
+		return;
+	}
+	if (!j_get(m, "lag")) {
+		snprintf(out, CELL, "-");
+		return;
+	}
+	if (!j_u64(m, "lag")) {
+		snprintf(out, CELL, "up to date");
+		return;
+	}
+	if (!strcmp(j_str(m, "progress"), "behind"))
+		n = snprintf(out, CELL, "more than the log has");
+	else
+		n = snprintf(out, CELL, "%" PRIu64 " entries", j_u64(m, "lag"));
+	if (j_get(m, "lag_bytes"))
+		n += snprintf(out + n, CELL - n, ", %s",
+			      format_size(j_u64(m, "lag_bytes"), size));
+	if (ms < 10000)
+		snprintf(out + n, CELL - n, ", %" PRIu64 ".%" PRIu64 " s", ms / 1000, ms / 100 % 10);
+	else
+		snprintf(out + n, CELL - n, ", %" PRIu64 " s", ms / 1000);
+}
+
+/* Also mention that it is a witness while it does not vote yet, or will soon no longer vote. */
+static void format_part(struct json_object *m, char *out)
+{
+	const char *part = member_part(m);
+	bool other = member_has_flag(m, "witness") && strcmp(part, "witness");
+	int n = snprintf(out, CELL, "%s%s", part, other ? " (witness)" : "");
+
+	if (j_u64(m, "replaces"))
+		snprintf(out + n, CELL - n, ", will replace node %" PRIu64, j_u64(m, "replaces"));
+}
+
+static void member_row(struct table *t, struct json_object *vol, struct json_object *m)
+{
+	struct json_object *addr = j_get(m, "address");
+	const char *ip = j_str(addr, "ip");
+	char (*cell)[CELL] = t->cell[t->rows];
+	u64 id = j_u64(m, "id");
+
+	snprintf(cell[0], CELL, "%" PRIu64 "%s%s", id, id == j_u64(vol, "leader") ? " leader" : "",
+		 id == j_u64(vol, "owner") ? " owner" : "");
+	snprintf(cell[1], CELL, "%s", j_str(m, "host"));
+	snprintf(cell[2], CELL, strchr(ip, ':') ? "[%s]:%" PRIu64 : "%s:%" PRIu64, ip,
+		 j_u64(addr, "port"));
+	format_part(m, cell[3]);
+	snprintf(cell[4], CELL, "%s", member_state(vol, m));
+	format_behind(m, cell[5]);
+	if (j_get(m, "away"))
+		t->paint[t->rows] = "red";
+	else if (j_bool(m, "self"))
+		t->paint[t->rows] = "bold";
+	t->rows++;
+}
+
+void status_show_members(struct json_object *vol)
+{
+	static const char *const head[COLUMNS] = {
+		"NODE", "HOST", "ADDRESS", "ROLE", "STATE", "BEHIND"
+	};
+	struct json_object *members = j_get(vol, "members");
+	struct table t = { .rows = 1, .paint[0] = "dim" };
+
+	for (int c = 0; c < COLUMNS; c++)
+		snprintf(t.cell[0][c], CELL, "%s", head[c]);
+	for (size_t i = 0; members && i < json_object_array_length(members) && i < 16; i++)
+		member_row(&t, vol, json_object_array_get_idx(members, i));
+	table_print(&t);
+}
+
+static void hint(const char *fmt, ...) __printf(1, 2);
+static void hint(const char *fmt, ...)
+{
+	va_list ap;
+
+	printf("  %s", color("yellow"));
+	va_start(ap, fmt);
+	vprintf(fmt, ap);
+	va_end(ap);
+	printf("%s\n", color("off"));
+}
+
+static const char *format_place(struct json_object *addr, char *text)
+{
+	struct raftblk_addr a;
+
+	return address_from_json(addr, &a) ? "?" : address_format(&a, text);
+}
+
+/* This member was also started on another machine. */
+static void show_elsewhere(struct json_object *vol)
+{
+	char text[ADDRESS_TEXT];
+	const char *at = format_place(j_get(vol, "elsewhere"), text);
+
+	hint("The machine at %s runs a copy of this member. The copy was started later, so the volume "
+	     "uses the copy, and not this one. If the copy is right, run 'raftblk down %s' and then "
+	     "'raftblk wipe %s' here. If you do not, this one starts again at the next boot, and replaces "
+	     "the copy. If this one is right, run 'raftblk down %s' and then 'raftblk wipe DEV' on the "
+	     "other machine. After that, run 'raftblk down %s' and 'raftblk up %s' here.", at,
+	     j_str(vol, "name"), j_str(vol, "path"), j_str(vol, "name"), j_str(vol, "name"),
+	     j_str(vol, "path"));
+}
+
+/* Members that run on two machines. */
+static void show_copies(struct json_object *vol)
+{
+	struct json_object *members = j_get(vol, "members");
+	char one[ADDRESS_TEXT], other[ADDRESS_TEXT];
+
+	for (size_t i = 0; members && i < json_object_array_length(members); i++) {
+		struct json_object *m = json_object_array_get_idx(members, i);
+		struct json_object *at = j_get(m, "runs_at");
+		const char *used;
+
+		if (!j_get(m, "copy_at"))
+			continue;
+		used = format_place(at ? at : j_get(m, "address"), one);
+		hint("Node %" PRIu64 " runs on two machines, at %s and at %s. The volume uses the one that "
+		     "was started later, at %s. On the wrong machine, run 'raftblk down %s' and then "
+		     "'raftblk wipe DEV'; otherwise node %" PRIu64 " starts there again at the next boot.",
+		     j_u64(m, "id"), used, format_place(j_get(m, "copy_at"), other), used,
+		     j_str(vol, "name"), j_u64(m, "id"));
+	}
+}
+
+static void show_repairs(struct json_object *vol)
+{
+	struct json_object *stats = j_get(vol, "stats");
+	u64 repaired = j_u64(stats, "repaired"), failed = j_u64(stats, "repair_failed");
+	u64 lost = j_u64(vol, "lost_blocks");
+
+	if (repaired)
+		hint("Since the volume came up, %" PRIu64 " blocks of 4 KiB of %s were unreadable or out of "
+		     "date, and were rewritten with data from other members.", repaired,
+		     j_str(vol, "path"));
+	if (lost)
+		hint("%" PRIu64 " blocks of 4 KiB are missing on this machine: no other member has sent "
+		     "them, or %s cannot store them. dmesg says which blocks, and why. Check the disk, "
+		     "and start the members that are away. If no member has these blocks, restore the "
+		     "files that have them.",
+		     lost, j_str(vol, "path"));
+	else if (failed)
+		hint("%" PRIu64 " blocks of 4 KiB of %s could not be repaired for a while. No block is "
+		     "known to be missing now, but the disk may be about to fail, so check it.", failed,
+		     j_str(vol, "path"));
+}
+
+static void show_boot(struct json_object *vol)
+{
+	char advice[FSTAB_ADVICE];
+
+	if (fstab_is_wrong(j_str(vol, "name"), j_str(vol, "device"), advice))
+		hint("%s", advice);
+}
+
+/* Somebody lacks entries that the leader's log no longer has. */
+static void show_behind(struct json_object *vol)
+{
+	u64 leader = j_u64(vol, "leader"), self = j_u64(vol, "node_id");
+
+	if (j_bool(vol, "waits_for_data") && leader == self)
+		hint("No running voter with data has all of the newest writes, or can get them from this "
+		     "witness, which leads. I/O waits until another voter with data is back, so start one.");
+	else if (j_bool(vol, "waits_for_data"))
+		hint("This member cannot catch up while node %" PRIu64 " leads, because that is a witness, and "
+		     "its log no longer has all the entries that are needed here. I/O waits until a voter "
+		     "with data leads, so start the members that are away.", leader);
+	if (member_is_stuck(vol))
+		hint("This member cannot catch up, because the leader's log no longer has the entries "
+		     "that this member needs, and this member has no record of which blocks have changed. "
+		     "Run 'raftblk down %s' here. Then run 'raftblk member replace %s %" PRIu64 "' on "
+		     "another member. It prints the command that makes this machine a new member; add "
+		     "--force to it.", j_str(vol, "name"), j_str(vol, "name"), self);
+	else if (j_bool(vol, "behind") && !j_get(vol, "catchup") && !j_bool(vol, "waits_for_data"))
+		hint("The leader's log does not reach back far enough for this member. So %s.",
+		     member_has_flag(member_self(vol), "witness") ? "the log here will begin again at a newer entry" :
+		     "this member will copy the changed blocks from other members");
+}
+
+static void show_hints(struct json_object *vol)
+{
+	u64 silent;
+	const char *hangs = health_silent_disk(vol, &silent);
+
+	if (j_s64(vol, "fault") == -ENOSPC)
+		hint("This member has stopped, because %s has too little space. Enlarge this device or, if "
+		     "it is a thin volume, its pool. Then run 'raftblk down %s' and 'raftblk up %s'.",
+		     health_failed_disk(vol), j_str(vol, "name"), j_str(vol, "name"));
+	if (j_bool(vol, "removed")) {
+		hint("This member was removed from the volume. "
+		     "If nobody needs the data on its disk, run 'raftblk down %s' and 'raftblk wipe %s'.",
+		     j_str(vol, "name"), j_str(vol, "path"));
+		return;
+	}
+	if (j_get(vol, "elsewhere")) {
+		show_elsewhere(vol);
+		return;
+	}
+	show_copies(vol);
+	if (hangs)
+		hint("The disk %s has not answered for %" PRIu64 " s. What is shown here may be just as "
+		     "old.", hangs, silent / 1000);
+	show_behind(vol);
+	if (j_u64(vol, "proof") >= RAFTBLK_INDEX_MAX)
+		hint("This member's disk is an older copy, or has lost writes: it lacks log entries that "
+		     "it had before. This member gets them from the other members by itself. Until then it "
+		     "cannot become the leader, and votes only for a member that surely has them.");
+	else if (j_u64(vol, "proof"))
+		hint("This member has lost log entries (up to entry %" PRIu64 "). This member gets them "
+		     "from the other members by itself. Until then it cannot become the leader, and votes only for "
+		     "a member that surely has them.", j_u64(vol, "proof"));
+	if (j_bool(vol, "fenced"))
+		hint("Programs that have %s open here may work with old data, so they get errors until "
+		     "they close the device. End them, and unmount the volume here.", j_str(vol, "device"));
+	show_repairs(vol);
+	show_boot(vol);
+}
+
+/* Each member that is catching up, with a bar. */
+void status_show_catchup(struct json_object *vol)
+{
+	struct json_object *members = j_get(vol, "members");
+	char text[CATCHUP_TEXT];
+
+	for (size_t i = 0; members && i < json_object_array_length(members); i++) {
+		struct json_object *m = json_object_array_get_idx(members, i);
+		struct json_object *catchup = j_get(j_bool(m, "self") ? vol : m, "catchup");
+
+		if (catchup)
+			printf("  %s [%s\n", j_str(m, "host"), catchup_text(catchup, text) + 1);
+	}
+}
+
+/* An older module does not say when it was. */
+static void show_verified(struct json_object *v)
+{
+	u64 at = time(NULL) - j_u64(v, "ended") / 1000;
+	char when[TIME_TEXT];
+
+	printf("  members last compared by this machine%s%s: %" PRIu64 " blocks differed, %" PRIu64
+	       " were repaired%s\n",
+	       j_get(v, "ended") ? " at " : "",
+	       j_get(v, "ended") ? format_time(at * 1000000000, when) : "", j_u64(v, "differ"),
+	       j_u64(v, "mended"), j_u64(v, "in_part") || j_u64(v, "skipped") ?
+	       "; not all data of all members was compared" : "");
+}
+
+static void show_verify(struct json_object *vol)
+{
+	struct json_object *v = j_get(vol, "verify");
+	u64 done = j_u64(v, "done"), total = j_u64(v, "total");
+	char bar[PROGRESS_BAR], a[16], b[16];
+
+	if (v && !j_bool(v, "running") && !j_s64(v, "status"))
+		show_verified(v);
+	else if (j_bool(v, "running"))
+		printf("  comparing members [%s] %3u%%  %s of %s, %" PRIu64 " blocks differ\n",
+		       progress_bar(done, total, bar), percent_of(done, total),
+		       format_size(done, a), format_size(total, b), j_u64(v, "differ"));
+}
+
+/* The first line has to tell the whole truth. */
+void status_show_verdict(struct json_object *vol, enum health_state state)
+{
+	const char *next = j_str(vol, "next");
+
+	printf("%s%s%s %s%s%s: %s%s%s\n", color("bold"), j_str(vol, "name"), color("off"),
+	       color(health_color(state)), health_label(state), color("off"), j_str(vol, "why"),
+	       next[0] ? ". Next: " : "", next);
+}
+
+static void show_device(struct json_object *vol)
+{
+	struct json_object *owner = member_find(vol, j_u64(vol, "owner"));
+	struct json_object *mounts = device_mounts(j_str(vol, "device"));
+	bool witness = member_has_flag(member_self(vol), "witness");
+	char size[16], device[MEMBER_DEVICE];
+
+	member_device(j_str(vol, "name"), j_u64(vol, "minor"), device);
+	printf("  %s, %s%s on %s, ", device, format_size(j_u64(vol, "size"), size),
+	       witness ? ", witness" : "", j_str(vol, "path"));
+	if (j_get(vol, "log_path"))
+		printf("log on %s, ", j_str(vol, "log_path"));
+	printf("%s%s", owner ? "open for writing on " : "not open for writing",
+	       owner ? j_str(owner, "host") : "");
+	for (size_t i = 0; mounts && i < json_object_array_length(mounts); i++)
+		printf("%s%s", i ? " and " : ", mounted here on ",
+		       json_object_get_string(json_object_array_get_idx(mounts, i)));
+	json_object_put(mounts);
+	putchar('\n');
+	if (witness)
+		puts("  this machine is a witness: it votes and keeps the log, but has no data; the volume can "
+		     "only be used on members with data");
+}
+
+static void show_log(struct json_object *vol)
+{
+	u64 first = j_u64(vol, "first"), last = j_u64(vol, "last");
+	char size[16], entries[64] = "no entries";
+
+	if (first <= last)
+		snprintf(entries, sizeof(entries), "entries %" PRIu64 " to %" PRIu64, first, last);
+	printf("  %s%s in term %" PRIu64 "; log: %" PRIu64 "%% of %s in use, %s; newest "
+	       "entry on this disk: %" PRIu64 ", on a majority: %" PRIu64,
+	       color("dim"), j_str(vol, "role"), j_u64(vol, "term"), j_u64(vol, "log_usage"),
+	       format_size(j_u64(vol, "log_size"), size), entries, j_u64(vol, "durable"),
+	       j_u64(vol, "commit"));
+	if (!member_has_flag(member_self(vol), "witness"))
+		printf(", in the data area: %" PRIu64, j_u64(vol, "applied"));
+	puts(color("off"));
+}
+
+static void show_upgrade(struct json_object *vol)
+{
+	char advice[FEATURES_ADVICE];
+
+	if (features_advise(vol, advice))
+		printf("  %s\n", advice);
+}
+
+static enum health_state show_volume(struct json_object *vol)
+{
+	enum health_state state = status_complete(vol);
+
+	status_show_verdict(vol, state);
+	show_device(vol);
+	status_show_catchup(vol);
+	show_verify(vol);
+	status_show_members(vol);
+	show_log(vol);
+	show_upgrade(vol);
+	show_hints(vol);
+	return state;
+}
+
+int status_show(struct json_object *volumes)
+{
+	size_t n = json_object_array_length(volumes);
+	enum health_state state, worst = HEALTH_OK;
+	char advice[KERNELS_ADVICE];
+
+	if (!n)
+		puts("no volume is up on this machine");
+	for (size_t i = 0; i < n; i++) {
+		if (i)
+			putchar('\n');
+		state = show_volume(json_object_array_get_idx(volumes, i));
+		worst = max(worst, state);
+	}
+	if (n && kernels_lack_module(advice))
+		hint("%s", advice);
+	return health_exit(worst);
+}
+
+/* Show a number in the largest unit that leaves it whole; @unit ends with the one of size 1. */
+static void format_exact(u64 n, const struct unit *unit, char *out, size_t size)
+{
+	while (n % unit->size)
+		unit++;
+	snprintf(out, size, "%" PRIu64 "%s", n / unit->size, n ? unit->name : "");
+}
+
+static void show_setting(const char *setting, const char *value, const char *meaning)
+{
+	char text[48];
+
+	snprintf(text, sizeof(text), "%s=%s", setting, value);
+	printf("  %-18s  %s\n", text, meaning);
+}
+
+static void show_settings(struct json_object *vol)
+{
+	static const struct unit time[] = { { 60000, "m" }, { 1000, "s" }, { 1, "ms" } };
+	static const struct unit size[] = {
+		{ 1ULL << 30, "G" }, { 1 << 20, "M" }, { 1 << 10, "K" }, { 1, "" }
+	};
+	char value[32];
+
+	printf("%s%s%s, settings that apply to all members\n", color("bold"), j_str(vol, "name"), color("off"));
+	format_exact(j_u64(vol, "io_timeout"), time, value, sizeof(value));
+	show_setting("io-timeout", value,
+		     "requests that wait this long for a majority fail; 0 (default): they never fail");
+	show_setting("read-mode", j_bool(vol, "quorum_reads") ? "quorum" : "lease",
+		     "lease (default): the leader answers reads alone; quorum: it asks a majority first");
+	printf("%s%s%s, settings that apply only to this machine\n", color("bold"), j_str(vol, "name"), color("off"));
+	format_exact(j_u64(vol, "rate_min"), size, value, sizeof(value));
+	show_setting("rate-min", value,
+		     "members that catch up may always read this much per second here (default: 4M)");
+	format_exact(j_u64(vol, "rate_max"), size, value, sizeof(value));
+	show_setting("rate-max", j_u64(vol, "rate_max") ? value : "none",
+		     "members that catch up may never read more than this per second here (default: none)");
+}
+
+void status_show_settings(struct json_object *volumes)
+{
+	for (size_t i = 0; i < json_object_array_length(volumes); i++)
+		show_settings(json_object_array_get_idx(volumes, i));
+}

@@ -1,0 +1,125 @@
+// SPDX-License-Identifier: GPL-2.0
+#include <ctype.h>
+#include <inttypes.h>
+#include <stdlib.h>
+
+#include "../lib/tool.h"
+#include "upgrade.h"
+
+#define add(text, ...)	text_add(text, FEATURES_ADVICE, __VA_ARGS__)
+
+int features_parse_release(const char *text, u32 *release)
+{
+	unsigned long major, minor;
+	char *end;
+
+	text += *text == 'v';
+	if (!isdigit((unsigned char)*text))
+		return -1;
+	major = strtoul(text, &end, 10);
+	if (*end != '.' || !isdigit((unsigned char)end[1]))
+		return -1;
+	minor = strtoul(end + 1, &end, 10);
+	if (major > 0xffff || minor > 0xffff || (*end && !strchr(".+-~", *end)))
+		return -1;
+	*release = RAFTBLK_RELEASE(major, minor);
+	return 0;
+}
+
+u64 features_of_module(void)
+{
+	char version[64];
+	u32 release;
+
+	if (!nl_module_version(version, sizeof(version)) || features_parse_release(version, &release))
+		return RAFTBLK_FEATURES;
+	return raftblk_features_of(release);
+}
+
+struct json_object *features_to_json(u64 features)
+{
+	struct json_object *names = json_object_new_array();
+	char name[RAFTBLK_FEATURES_TEXT];
+
+	for (u64 bit = 1; bit; bit <<= 1)
+		if (features & bit)
+			json_object_array_add(names,
+					      json_object_new_string(raftblk_features_text(bit, name)));
+	return names;
+}
+
+u64 features_from_json(struct json_object *names)
+{
+	char name[RAFTBLK_FEATURES_TEXT];
+	u64 features = 0;
+
+	for (size_t i = 0; names && i < json_object_array_length(names); i++)
+		for (u64 bit = 1; bit; bit <<= 1)
+			if (!strcmp(json_object_get_string(json_object_array_get_idx(names, i)),
+				    raftblk_features_text(bit, name)))
+				features |= bit;
+	return features;
+}
+
+u64 features_to_gain(struct json_object *vol)
+{
+	return features_from_json(j_get(vol, "offered_features")) &
+	       ~features_from_json(j_get(vol, "features"));
+}
+
+static bool lacks(struct json_object *m, u64 features)
+{
+	struct json_object *offered = j_get(m, "offered_features");
+
+	return offered && features & ~features_from_json(offered);
+}
+
+struct json_object *features_lacking(struct json_object *vol, u64 features)
+{
+	struct json_object *members = j_get(vol, "members");
+
+	for (size_t i = 0; members && i < json_object_array_length(members); i++)
+		if (lacks(json_object_array_get_idx(members, i), features))
+			return json_object_array_get_idx(members, i);
+	return NULL;
+}
+
+char *features_describe(u64 features, char *text)
+{
+	char names[RAFTBLK_FEATURES_TEXT];
+
+	text[0] = 0;
+	add(text, "%s, which needs raftblk " RAFTBLK_RELEASE_FORMAT " or newer",
+	    raftblk_features_text(features, names),
+	    RAFTBLK_RELEASE_PARTS(raftblk_features_release(features)));
+	return text;
+}
+
+bool features_advise(struct json_object *vol, char *text)
+{
+	struct json_object *members = j_get(vol, "members");
+	char names[RAFTBLK_FEATURES_TEXT], who[FEATURES_ADVICE] = "";
+	u64 gain = features_to_gain(vol);
+
+	text[0] = 0;
+	if (!j_get(vol, "features"))
+		add(text, "this machine still runs an older kernel module; a restart loads the installed one");
+	if (!gain)
+		return text[0];
+	for (size_t i = 0; members && i < json_object_array_length(members); i++) {
+		struct json_object *m = json_object_array_get_idx(members, i);
+		const char *why = j_get(m, "away") || !j_get(m, "offered_features") ? "is away" :
+				  lacks(m, gain) ? "runs an older kernel module" : NULL;
+
+		if (why)
+			add(who, "%snode %" PRIu64 " (%s) %s", who[0] ? ", and " : "", j_u64(m, "id"),
+			    j_str(m, "host"), why);
+	}
+	raftblk_features_text(gain, names);
+	if (who[0])
+		add(text, "new features (%s) have to wait, because %s", names, who);
+	else
+		add(text, "all members have new features (%s); 'raftblk upgrade %s' switches them on", names,
+		    j_str(vol, "name"));
+	return true;
+}

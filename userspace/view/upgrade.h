@@ -1,0 +1,33 @@
+/* SPDX-License-Identifier: GPL-2.0 */
+/* Features and releases: what the loaded module has, and what keeps a volume from an upgrade. */
+#ifndef RAFTBLK_TOOL_UPGRADE_H
+#define RAFTBLK_TOOL_UPGRADE_H
+
+#include "../../kernel/core/format/feature.h"
+#include "../module/nl.h"
+
+#define FEATURES_ADVICE	512
+
+/* Parse a release such as "0.1" or "v0.2.3+git2026".  Return 0 or -1. */
+int features_parse_release(const char *text, u32 *release);
+
+/* The features that both this tool and the loaded module have; the tool's, if none is loaded. */
+u64 features_of_module(void);
+
+/* Convert a set of features to a list of their names, and back. */
+struct json_object *features_to_json(u64 features);
+u64 features_from_json(struct json_object *names);
+
+/* The features that this machine's module could switch on for the volume. */
+u64 features_to_gain(struct json_object *vol);
+
+/* Return a member that is known to lack some of @features, or NULL. */
+struct json_object *features_lacking(struct json_object *vol, u64 features);
+
+/* "sections, which needs raftblk 0.2 or newer".  @text: FEATURES_ADVICE bytes; returns it */
+char *features_describe(u64 features, char *text);
+
+/* If the volume can be upgraded, or soon can, say so in @text, and who holds that up. */
+bool features_advise(struct json_object *vol, char *text);
+
+#endif /* RAFTBLK_TOOL_UPGRADE_H */
