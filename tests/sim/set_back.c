@@ -53,7 +53,7 @@ static bool others_have(const struct node *n)
 /*
  * A leader also counts its own disk, and its heartbeats say how far that has got.  Nobody
  * else knows of entries after the last heartbeat, so these may be lost unnoticed (see
- * design.md).
+ * identity.md).
  */
 static bool others_were_told(const struct node *n)
 {

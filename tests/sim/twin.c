@@ -7,8 +7,8 @@
  *
  * In other seeds the whole machine was cloned, or somebody used --force, so the copy does come up.
  * Then the others have to notice.  At that time all others are up, and can be reached (see
- * design.md, "Two machines with one member's disk").  Later anything may fail again, and no write
- * may be lost.
+ * "Two machines with one member's disk" in identity.md).  Later anything may fail again, and no
+ * write may be lost.
  */
 #include "../../userspace/port/format_user.h"
 #include "sim.h"
@@ -169,7 +169,7 @@ static void copy(struct node *n, struct node *of)
 
 /*
  * Does @m know what @of has counted on its own disk as a leader?  It does not if the network was
- * split soon after the copy was made, and has only just been mended (see design.md).
+ * split soon after the copy was made, and has only just been mended (see identity.md).
  */
 static bool has_heard(const struct node *m, const struct node *of)
 {

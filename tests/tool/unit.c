@@ -578,7 +578,7 @@ static u64 time_of(struct service_view v, enum service_act act, u64 now, unsigne
 /*
  * Another member is elected at 0.  The owner's module knows at 500 ms, at worst, that it has no
  * majority.  raftblk serve may learn of it a little later.  See "A service that follows the volume"
- * in design.md.
+ * in ownership.md.
  */
 static void test_service_once(void)
 {

@@ -2,7 +2,7 @@
 /*
  * Requests to a cluster: to join it, or to change its members, its leader, its size or its
  * features.  The leader answers them over TCP; any other member says who leads.  See
- * "Questions to the leader" in Documentation/protocol.md.
+ * "Questions to the leader" in Documentation/internals/protocol.md.
  */
 #ifndef RAFTBLK_ASK_H
 #define RAFTBLK_ASK_H

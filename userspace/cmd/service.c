@@ -15,7 +15,7 @@
 #include "../service/service.h"
 #include "../lib/systemd.h"
 
-/* Until the silent machine knows that it has no majority, and for the two kills; see design.md. */
+/* Until the silent machine knows that it has no majority, and for the two kills (ownership.md). */
 #define WAIT_MS		(1000 + 2 * SERVICE_KILL_MS)
 
 static int load(struct service *s, struct service_units *u, const char *name)

@@ -449,8 +449,8 @@ const struct verb verbs[] = {
 		"                       its units stay disabled\n"
 		"\n"
 		"Example: raftblk service vol0 --mount /var/lib/postgresql --start postgresql\n"
-		"(First copy the data to the volume, as README.md in /usr/share/doc/raftblk-utils\n"
-		"says.)",
+		"First copy the data to the volume; see\n"
+		DOCUMENTS "/failover.md",
 	},
 	{
 		.name = "dump", .args = "DEV", .min = 1, .max = 1,

@@ -2,7 +2,7 @@
 /*
  * Features: what a release has added to the formats.  A feature has the same bit in a superblock,
  * in a handshake and in the state of a volume.  See "How formats grow" in
- * Documentation/on-disk-format.md.
+ * Documentation/internals/on-disk-format.md.
  */
 #ifndef RAFTBLK_FEATURE_H
 #define RAFTBLK_FEATURE_H

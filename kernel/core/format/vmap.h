@@ -2,7 +2,7 @@
 /*
  * The data area consists of extents, as a rule of 4 MiB.  The version map holds, for each extent,
  * the index of the newest entry that was applied to it.  So a member that was away needs to copy
- * only the extents that have changed since (rule 14; see "Catch-up" in Documentation/design.md).
+ * only the extents that have changed since (rule 14; see Documentation/internals/catch-up.md).
  *
  * An extent is copied in chunks.  Of each chunk, only the blocks of 4 KiB that differ are sent.
  *

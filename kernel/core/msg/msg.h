@@ -7,7 +7,7 @@
 #include "../format/entry.h"
 
 /**
- * enum raftblk_msg_type - types of messages; Documentation/protocol.md says which fields they use
+ * enum raftblk_msg_type - types of messages; protocol.md says which fields they use
  *
  * Consensus:
  * @RAFTBLK_MSG_PREVOTE_REQ: would the receiver vote for the sender?
@@ -120,7 +120,7 @@ enum raftblk_msg_type {
 #define RAFTBLK_MSG_MAX_BYTES	(4U << 20)	/* payload of an APPEND, at most */
 
 /**
- * struct raftblk_msg - one message, host byte order; Documentation/protocol.md explains the fields
+ * struct raftblk_msg - one message, host byte order; protocol.md explains the fields
  * @from: sender; on receipt, the authenticated peer of the connection
  * @life: number of the sender's life (each start of a member begins a new one); 0: unknown
  * @ent: the @nr entries of a received APPEND.  Their payloads are attached, with CRCs checked, and

@@ -2,7 +2,8 @@
 /*
  * Consensus: elections, replication, commit, read confirmation, leadership transfer and membership.
  * It follows "Consensus: Bridging Theory and Practice" (D. Ongaro, 2014, "the thesis"), with
- * pre-vote, check-quorum and leases always on, and the numbered rules in Documentation/design.md.
+ * pre-vote, check-quorum and leases always on, and the numbered rules in
+ * Documentation/internals/overview.md.
  *
  * This code neither sleeps nor does I/O.  Events go in through the functions below; each changes
  * the state and returns at once.  Messages come out of raft_poll(), one at a time, until there are

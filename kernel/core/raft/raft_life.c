@@ -2,7 +2,7 @@
 /*
  * Two machines may run the same member, because a disk or a whole machine was copied.  The others
  * accept only the one that was started last.  See "Two machines with one member's disk" in
- * Documentation/design.md.
+ * Documentation/internals/identity.md.
  */
 #include "raft_internal.h"
 

@@ -7,7 +7,7 @@
  * older copy.  If they remember more than the disk does, the member has lost acknowledged entries
  * (rule 10).  On each new connection it asks again, because the machine may have been restored from
  * a snapshot together with its memory.  See "An older copy of its disk" and "A running member that
- * is set back" in Documentation/design.md.
+ * is set back" in Documentation/internals/identity.md.
  */
 #include "raft_internal.h"
 

@@ -2,7 +2,7 @@
 /*
  * A member is behind if the leader's log no longer has the next entry that it needs.  It then
  * catches up by extents: another member, the source, sends it the chunks of the data area that have
- * changed.  See "Catch-up" in Documentation/design.md.
+ * changed.  See "Catch-up" in Documentation/internals/catch-up.md.
  *
  * - Extent: a part of the data area.  Its version is the index of the newest entry applied to it.
  * - Chunk: the part of an extent that is sent at once.  Block: 4096 bytes, the unit of comparison.

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: GPL-2.0 */
 /*
  * Read repair: if this member's disk cannot read a block, the member gets the block from another
- * member and writes it again.  See "Read repair" in Documentation/design.md.
+ * member and writes it again.  See "Read repair" in Documentation/internals/repair.md.
  */
 #ifndef RAFTBLK_REPAIR_H
 #define RAFTBLK_REPAIR_H

@@ -10,8 +10,8 @@
  * The owner is the node that has the device open for writing, according to the newest OWNER entry
  * of the log.  The index of that entry is the owner's token.  A node that loses ownership while it
  * has the device open is fenced: its I/O fails until the device is closed there.  A witness is a
- * member that votes and keeps the log, but has no data.  See Documentation/hacking.md for terms,
- * design.md for rules.
+ * member that votes and keeps the log, but has no data.  See Documentation/internals/overview.md
+ * for terms and rules.
  *
  * Only the owner writes, and only while it leads.  A write becomes an entry of the log, which goes
  * to the owner's disk and to the other members.  When the entry is committed, the write is complete

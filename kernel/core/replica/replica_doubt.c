@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
  * Recognise messages that cannot be true.  They are dropped, as if they had been lost on the
- * network.  See "What a member believes" in Documentation/design.md.
+ * network.  See "What a member believes" in Documentation/internals/consensus.md.
  */
 #include "replica_internal.h"
 

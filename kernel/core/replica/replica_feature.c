@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
  * Features: who has them, how the log switches them on, and the mark on the disk.  See "How formats
- * grow" in Documentation/on-disk-format.md.
+ * grow" in Documentation/internals/on-disk-format.md.
  *
  * An older module takes an entry that it does not know for the remains of a torn write, and cuts
  * it off.  But it refuses a superblock with a bit that it does not know.  So nothing that needs a

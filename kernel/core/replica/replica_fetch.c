@@ -2,7 +2,7 @@
 /*
  * A member that is catching up: which chunks it fetches, from which member, and when it may write
  * them (rule 15).  The words are explained in catchup.h; see also "Tags" in
- * Documentation/design.md.
+ * Documentation/internals/catch-up.md.
  */
 #include "replica_internal.h"
 

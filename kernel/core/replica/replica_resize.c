@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
  * A volume grows: first every member makes room, then the leader proposes a RESIZE entry.  See
- * "Growing" in Documentation/design.md.
+ * "Growing" in Documentation/internals/membership.md.
  */
 #include "replica_internal.h"
 

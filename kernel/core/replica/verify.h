@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: GPL-2.0 */
 /*
  * Verify checks whether all members have the same data, and repairs differences.  See "Verify" in
- * Documentation/design.md.
+ * Documentation/internals/repair.md.
  */
 #ifndef RAFTBLK_VERIFY_H
 #define RAFTBLK_VERIFY_H

@@ -168,7 +168,7 @@ static bool direct_read(struct raftblk_blk_req *br)
 
 /*
  * Count a request in the budget.  Return false if the budget is used up, because memory must be
- * bounded (rule 21 of Documentation/design.md).  As long as some budget is left, even a request
+ * bounded (rule 21).  As long as some budget is left, even a request
  * that needs more gets through.  Otherwise a large request would have to wait for as long as small
  * ones keep coming.
  */

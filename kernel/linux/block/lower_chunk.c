@@ -5,7 +5,7 @@
  *
  * Blocks are compared by SipHash-2-4 under a key that only members know, so that somebody
  * who writes to the volume cannot make two different blocks with the same hash.  See
- * Documentation/protocol.md.
+ * Documentation/internals/protocol.md.
  */
 #include <linux/siphash.h>
 #include <linux/slab.h>

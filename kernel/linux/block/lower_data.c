@@ -120,7 +120,8 @@ static void zero_begin(struct raftblk_volume *vol, struct raftblk_apply_io *aio,
 /*
  * Choose how to zero blocks.  Even after a discard, they must read as zeros on every member.  But a
  * discard must not allocate space on a device that may be thin, and writing zeros would.  So write
- * zeros only where such a device has other data.  See Documentation/design.md, Zeroes.
+ * zeros only where such a device has other data.  See "Zeroes" in
+ * Documentation/internals/storage.md.
  */
 static enum raftblk_zeroing zero_how(const struct raftblk_lower *lower, u8 op)
 {

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: GPL-2.0
-/* Opening and closing the disk.  Only the owner may write (rule 17 of Documentation/design.md). */
+/* Opening and closing the disk.  Only the owner may write (rule 17). */
 #include <linux/fs.h>
 #include <linux/module.h>
 #include <linux/pagemap.h>

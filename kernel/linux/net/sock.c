@@ -142,9 +142,9 @@ void raftblk_sock_set_role(struct socket *sock, u8 role)
 
 /*
  * SOCK_MEMALLOC lets a socket use the kernel's emergency reserve of memory.  For the reason see
- * "When memory is short" in Documentation/design.md.  A connection takes only a limited amount:
- * most pages that it sends exist already, and it receives at most one receive buffer.  The worker
- * moves that data into payloads, which have a reserve of their own.
+ * "When memory is short" in Documentation/internals/memory.md.  A connection takes only a limited
+ * amount: most pages that it sends exist already, and it receives at most one receive buffer.  The
+ * worker moves that data into payloads, which have a reserve of their own.
  *
  * Accepted sockets inherit the flag.  It must not be cleared while packets may come, not even for
  * strangers.  The kernel has a BUG() for packets from the reserve that are in the backlog of a

@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-2.0
 """A second implementation of the protocol between members, to test the first.
 
-Speaks Documentation/protocol.md from the outside: handshakes, good and bad ones,
+Speaks Documentation/internals/protocol.md from the outside: handshakes, good and bad ones,
 messages, good and bad ones, and noise.  Used by the network tests, and by hand:
 
     peer.py ADDR[:PORT] CASE [--uuid U --key K] [--id N --to N --incarnation U ...]

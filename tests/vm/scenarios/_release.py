@@ -51,7 +51,7 @@ def down_all(nodes):
 
 
 def all_ok(nodes):
-    """Wait for what the README tells the user to wait for."""
+    """Wait for what upgrading.md tells the user to wait for."""
     for node in nodes:
         node.lab.wait(lambda: node.raftblk('status', VOLUME, check=False).rc == 0, 60,
                       f'the status of {node.name} to be OK')

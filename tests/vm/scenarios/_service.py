@@ -7,17 +7,18 @@ import threading
 
 from rblab import paths
 
+PAGE = os.path.join(paths.TOP, 'Documentation', 'failover.md')
 BEAT = r'''[Service]
 ExecStart=/bin/sh -c 'while sleep 0.2; do echo >>/run/beats; done'
 '''
 
 
 def commands(heading):
-    """What README.md says to type below this heading: [(who, command)].
+    """What failover.md says to type below this heading: [(who, command)].
 
     Lines without a prompt belong to the last command.
     """
-    with open(os.path.join(paths.TOP, 'README.md'), encoding='utf-8') as source:
+    with open(PAGE, encoding='utf-8') as source:
         chapter = source.read().split(f'\n## {heading}\n')[1].split('\n## ')[0]
     found = []
     for line in re.findall(r'^    (.*)$', chapter, re.M):
@@ -30,7 +31,7 @@ def commands(heading):
 
 
 def set_up(nodes, options):
-    """Type what README.md says on these machines; they may be slow."""
+    """Type what failover.md says on these machines; they may be slow."""
     for who, command in commands('Failover in ten minutes'):
         if '--mount' in command:
             command += f' --wait 10s {options}'

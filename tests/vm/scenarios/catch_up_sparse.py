@@ -16,13 +16,13 @@ KIB = 1 << 10
 
 
 def tables(volume):
-    """Bytes for what is allocated at `up` and stays: version map, table of entries (design.md)."""
+    """Bytes for what is allocated at `up` and stays: version map, table of entries (memory.md)."""
     extents = -(-volume['size'] // EXTENT)
     return 8 * extents + 16 * -(-extents // 504) + 72 * 8192
 
 
 def bound(volume, peers):
-    """The whole sum of "Memory" in design.md."""
+    """The whole sum of "Memory" in memory.md."""
     return (tables(volume) + 16 * MIB + 17 * MIB + 3 * MIB + peers * (8 * MIB + 512 * KIB)
             + 7 * MIB + 200 * KIB)
 

@@ -52,7 +52,7 @@ def sql(node, text, host='/run/postgresql', timeout=60):
 
 
 def set_up(lab):
-    """Type what README.md says."""
+    """Type what failover.md says."""
     n1 = form(lab, '32M')
     for node in lab:
         node.run(INSTALL)

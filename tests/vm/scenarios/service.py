@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-2.0
-"""A service follows the volume, set up as README.md says: it never runs on two machines."""
+"""A service follows the volume, set up as failover.md says: it never runs on two machines."""
 
 from _common import DEVICE, expect, finish, form, pause, up
 from _service import BEAT, Beats, says, set_up
