@@ -1,0 +1,229 @@
+# SPDX-License-Identifier: GPL-2.0
+"""A cluster of the last release under load, and the steps of its upgrade."""
+
+import copy
+import json
+
+from rblab.compare import superblock
+from rblab.oracle import Oracle
+from rblab.release import Release
+
+from _common import DEVICE, VOLUME, caught_up, expect, finish, undisturbed, up
+from _release import LAST, all_ok, down_all, each, form, read_disk, switch, up_all, write_disk
+
+FEATURE = 'sections'
+VERIFIED = r'^raftblk0 \(vol0\): verify has ended: 0 blocks differed, 0 were repaired$'
+INCOMPAT = slice(24, 32)        # of the superblock
+
+
+def features(node):
+    """The features that are on; None with a module that knows of none."""
+    return node.status(VOLUME).get('features')
+
+
+def has_feature(nodes):
+    for node in nodes:
+        node.lab.wait(lambda: FEATURE in features(node), 60, f'{node.name} to have {FEATURE}')
+
+
+def is_marked(node):
+    """Whether the stable part of a disk says that old modules must refuse it."""
+    with open(node.disk_path, 'rb') as image:
+        return any(image.read(INCOMPAT.stop)[INCOMPAT])
+
+
+def refuses_upgrade(node, because):
+    """`raftblk upgrade` names the member that holds it up, and switches nothing on."""
+    said = node.raftblk('upgrade', VOLUME, check=False)
+    print(f'# {node.name}: {said.err.strip()}', flush=True)
+    expect(f'exit code of upgrade, which says {said.err!r}', said.rc, 1)
+    expect(f'{said.err!r} names node {because.number}', f'node {because.number}' in said.err)
+    expect('features', features(node), [])
+
+
+class Cluster:
+    """Three machines that begin with the last release.  One of them writes all the time."""
+
+    def __init__(self, lab, witness=False):
+        self.lab = lab
+        self.old, self.new = Release(lab, LAST), Release(lab)
+        self.with_data = lab.nodes[:2 if witness else 3]
+        self.oracle = Oracle(DEVICE, blocks=256, qd=4)
+        self.writer = None
+        lab.allow(VERIFIED)
+        each(lab, self.old.install)
+        form(lab.nodes, '--size', '4M', witness=witness)
+        self.write_on(lab.node(1))
+
+    def write_on(self, node):
+        """Move the load.  All that was acknowledged so far must be there."""
+        self.stop_writer()
+        self.oracle.verify(node)
+        self.writer = self.oracle.write(node, pause=10000)
+        self.goes_on()
+
+    def stop_writer(self):
+        if self.writer:
+            self.writer.stop()
+            expect('exit code of the writer', self.writer.command.rc, 0)
+            self.writer = None
+        expect('write errors', self.oracle.errors, 0)
+
+    def goes_on(self):
+        self.writer.wait_acks(self.writer.acks + 20)
+        expect('write errors', self.oracle.errors, 0)
+
+    def install_tool(self):
+        self.lab.say('the new tool, beside the old module')
+        each(self.lab, self.new.install_tool)
+        all_ok(self.lab)
+        expect('features of old modules', [features(node) for node in self.lab], [None] * 3)
+
+    def restart(self, node):
+        """Restart a machine in order.  It comes back with the new module."""
+        self.lab.say(f'{node.name} restarts')
+        self.new.install_module(node)
+        node.raftblk('down', VOLUME)
+        node.poweroff()
+        self.goes_on()
+        node.start()
+        self.comes_back(node)
+        expect(f'features of {node.name}', features(node), [])
+
+    def switch(self, node, release):
+        self.lab.say(f'{node.name} changes to the module and tool of {release.name}')
+        switch(node, release)
+        self.comes_back(node)
+        expect(f'{node.name} runs the old module', features(node) is None, release is self.old)
+
+    def comes_back(self, node):
+        up(node)
+        all_ok(self.lab)
+        self.goes_on()
+
+    def verify(self):
+        """All members have the same data, as `raftblk verify` sees it under load."""
+        node, said = self.writer.node, []
+        # It ends early if a busy host causes an election.
+        undisturbed('the term', lambda: node.status(VOLUME)['term'], lambda: said.append(
+            node.raftblk('verify', VOLUME, check=False, timeout=120)))
+        expect(f'exit code of verify, which says {said[-1].out + said[-1].err!r}', said[-1].rc, 0)
+        found = node.status(VOLUME)['verify']
+        expect(f'verify compared all and found nothing: {json.dumps(found)}',
+               [found[key] for key in ('done', 'differ', 'skipped', 'in_part')],
+               [node.status(VOLUME)['size'], 0, 0, 0])
+
+    def can_upgrade(self):
+        """Each member says so, and none has done it by itself."""
+        for node in self.lab:
+            self.lab.wait(lambda: 'raftblk upgrade' in node.raftblk('status', check=False).out, 60,
+                          f'the status of {node.name} to offer the upgrade')
+        all_ok(self.lab)
+        expect('features', [features(node) for node in self.lab], [[]] * 3)
+        expect('disks that are marked', any(is_marked(node) for node in self.lab), False)
+
+    def upgrade(self, node):
+        self.lab.say(f'raftblk upgrade on {node.name}')
+        node.raftblk('upgrade', VOLUME)
+        has_feature(self.lab)
+        node.raftblk('upgrade', VOLUME)
+        all_ok(self.lab)
+        expect('status still offers it', 'raftblk upgrade' in node.raftblk('status').out, False)
+        self.goes_on()
+
+    def power_cut(self):
+        """All machines lose power, and a random part of what was not flushed."""
+        node = self.writer.node
+        self.lab.kill(keep=self.oracle.run * 10)
+        self.writer.died()
+        self.lab.say(f'the power was cut; marked disks: {[is_marked(one) for one in self.lab]}')
+        self.writer = None
+        self.lab.start()
+        up_all(self.lab)
+        all_ok(self.lab)
+        self.write_on(node)
+
+    def save(self):
+        """Copy all disks while the volume is down, for restore()."""
+        self.stop_writer()
+        down_all(self.lab)
+        saved = {node: read_disk(node) for node in self.lab}, copy.deepcopy(self.oracle)
+        up_all(self.lab)
+        return saved
+
+    def restore(self, saved):
+        disks, oracle = saved
+        self.stop_writer()
+        down_all(self.lab)
+        each(self.lab, lambda node: write_disk(node, disks[node]))
+        self.oracle = copy.deepcopy(oracle)
+        up_all(self.lab)
+        all_ok(self.lab)
+        self.write_on(self.lab.node(1))
+
+    def finish(self):
+        self.stop_writer()
+        caught_up(self.lab)
+        for node in self.with_data:
+            self.oracle.verify(node)
+        finish(self.lab, members=[node.number for node in self.with_data])
+        expect('disks that old modules refuse',
+               [superblock(node.disk_path)['incompat'] != 0 for node in self.lab], [True] * 3)
+
+
+def one_at_a_time(cluster, after_step=lambda: None):
+    """The steps of the README up to `raftblk upgrade`.  Each release leads members of the other."""
+    n1, n2, n3 = cluster.lab
+    cluster.install_tool()
+    after_step()
+    cluster.restart(n2)
+    after_step()
+    cluster.verify()
+    cluster.write_on(n2)
+    cluster.verify()
+    cluster.restart(n3)
+    after_step()
+    refuses_upgrade(n2, because=n1)
+    cluster.restart(n1)
+    after_step()
+    cluster.write_on(n1)
+    cluster.switch(n2, cluster.old)
+    after_step()
+    refuses_upgrade(n3, because=n2)
+    cluster.switch(n2, cluster.new)
+    cluster.can_upgrade()
+
+
+def under_load(lab, witness):
+    cluster = Cluster(lab, witness)
+    one_at_a_time(cluster)
+    cluster.upgrade(lab.node(3))
+    cluster.verify()
+    cluster.finish()
+
+
+def cut_during_upgrade(cluster, slow, enough):
+    """Cut the power as soon as so many disks are marked.  Those of the slow machines come last."""
+    lab = cluster.lab
+    for node in lab:
+        node.disks[0].delay(150000 if node.number in slow else 30000)
+    lab.node(1).spawn(['raftblk', 'upgrade', VOLUME])
+    lab.wait(lambda: sum(is_marked(node) for node in lab) >= enough, 60,
+             f'{enough} disks to be marked', every=0.002)
+    cluster.power_cut()
+
+
+def with_power_cuts(lab, witness):
+    cluster = Cluster(lab, witness)
+    one_at_a_time(cluster, cluster.power_cut)
+    saved = cluster.save()
+    for slow, enough in (((2, 3), 1), ((1,), 1), ((3,), 2), ((), 3)):
+        cluster.restore(saved)
+        cluster.can_upgrade()
+        cut_during_upgrade(cluster, slow, enough)
+        cluster.upgrade(lab.node(2))
+        cluster.verify()
+    cluster.power_cut()
+    has_feature(lab)
+    cluster.verify()
+    cluster.finish()

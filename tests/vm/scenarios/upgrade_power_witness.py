@@ -1,0 +1,12 @@
+# SPDX-License-Identifier: GPL-2.0
+"""An upgrade with a power cut at each step, in a cluster with a witness."""
+
+from _upgrade import with_power_cuts
+
+LAB = {'nodes': 3, 'disk': '24M', 'mem': 256}
+TIMEOUT = 900
+LONG = True
+
+
+def run(lab):
+    with_power_cuts(lab, witness=True)

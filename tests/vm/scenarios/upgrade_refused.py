@@ -1,0 +1,157 @@
+# SPDX-License-Identifier: GPL-2.0
+"""What the last release may do with a volume before and after its upgrade, and what is refused."""
+
+from rblab.agent import TERMINAL
+from rblab.oracle import Oracle
+from rblab.release import Release
+
+from _common import DEVICE, REMOVED_SAYS, VOLUME, expect, finish, members, opens, up
+from _release import (LAST, all_ok, down_all, each, form, join, read_disk, refuses_disk, switch,
+                      write_disk)
+from _upgrade import FEATURE, features, has_feature, is_marked, refuses_upgrade
+
+LAB = {'nodes': 3, 'disk': '24M', 'mem': 256}
+TIMEOUT = 400
+LONG = True
+
+TURNED_AWAY = r'refused a machine that wants to join, because it lacks features .*\(sections\)'
+
+
+def written(node):
+    oracle = Oracle(DEVICE, blocks=256)
+    writer = oracle.write(node)
+    writer.wait_acks(200)
+    writer.stop()
+    expect('write errors', writer.errors, 0)
+    return oracle
+
+
+def on_terminal(node, *words, answer=None):
+    command = node.spawn(['raftblk', *words], TERMINAL)
+    if answer:
+        node.lab.wait(lambda: command.out, 60, 'the question')
+        command.write(answer, 60)
+    return command.wait(60 * node.lab.patience())
+
+
+def cannot_join(node, first):
+    """The machine is turned away, and neither its disk nor the volume changes."""
+    disk, before = read_disk(node), members(first)
+    said = join(node, first, check=False)
+    print(f'# {node.name}: {said.err.strip()}', flush=True)
+    expect('join fails', said.rc != 0)
+    expect('members', members(first), before)
+    expect('its disk is unchanged', read_disk(node) == disk)
+
+
+def start_over(lab):
+    each(lab, lambda node: node.unload())
+    each(lab, write_disk)
+
+
+def new_tool_old_module(lab, old, new):
+    n1, n2, n3 = lab
+    each(lab, old.install_module)
+    form([n1, n2])
+    oracle = written(n1)
+    down_all([n2])
+    up(n2)
+    all_ok([n1, n2])
+    expect('features', features(n1), None)
+    expect('exit code of upgrade', n1.raftblk('upgrade', VOLUME, check=False).rc, 1)
+    oracle.verify(n2)
+
+
+def new_volume(lab, old, new):
+    n1, n2, n3 = lab
+    each([n1, n2], new.install)
+    form([n1, n2])
+    has_feature([n1, n2])
+    switch(n3, old)
+    cannot_join(n3, n1)
+    new.install_tool(n3)
+    cannot_join(n3, n1)
+
+
+def compatible_volume(lab, old, new):
+    n1, n2, n3 = lab
+    old.install(n3)
+    form(lab.nodes, '--compat', '0.1')
+    expect('features', [features(node) for node in lab], [[], [], None])
+    oracle = written(n3)
+    oracle.verify(n1)
+    for node in (n1, n2):
+        refuses_upgrade(node, because=n3)
+    switch(n3, new)
+    up(n3)
+    all_ok(lab)
+
+    lab.say('a member is away')
+    down_all([n2])
+    lab.wait(lambda: any('away' in one for one in n1.status(VOLUME)['members']), 60,
+             'n2 to be away')
+    refuses_upgrade(n1, because=n2)
+    up(n2)
+    all_ok(lab)
+
+    lab.say('at a terminal it asks')
+    said = on_terminal(n1, 'upgrade', VOLUME, answer='no\n')
+    expect(f'upgrade fails, and says {said.out!r}', said.rc != 0)
+    expect('disks that are marked', any(is_marked(node) for node in lab), False)
+    said = on_terminal(n1, 'upgrade', VOLUME, '--yes')
+    expect(f'exit code of upgrade, which says {said.out!r}', said.rc, 0)
+    has_feature(lab)
+    return oracle
+
+
+def old_module_after(lab, old, new):
+    n3 = lab.node(3)
+    switch(n3, old)
+    refuses_disk(n3)
+    new.install_tool(n3)
+    refuses_disk(n3)
+    switch(n3, new)
+    up(n3)
+    all_ok(lab)
+
+
+def old_tool_after(lab, old, new):
+    n1, n2, n3 = lab
+    old.install_tool(n3)
+    all_ok([n3])
+    n3.raftblk('set', VOLUME, 'io-timeout=90s')
+    expect('io_timeout', n3.status(VOLUME)['io_timeout'], 90000)
+    down_all([n3])
+    expect('volumes that are up', n3.status(), [])
+    up(n3)
+    all_ok(lab)
+
+    expect('n1 opens', opens(n1).rc, 0)
+    down_all([n3])
+    n1.raftblk('member', 'remove', VOLUME, '3')
+    lab.wait(lambda: set(members(n1)) == {1, 2}, 60, 'n3 to be removed')
+    write_disk(n3)
+    cannot_join(n3, n1)
+    new.install_tool(n3)
+    join(n3, n1)
+    expect('features of the new member', FEATURE in features(n3))
+    expect('its disk is marked', is_marked(n3))
+
+
+def run(lab):
+    releases = Release(lab, LAST), Release(lab)
+    lab.allow(TURNED_AWAY, *REMOVED_SAYS)
+    lab.say('the new tool with the old module')
+    new_tool_old_module(lab, *releases)
+    start_over(lab)
+    lab.say('a new volume has all features')
+    new_volume(lab, *releases)
+    start_over(lab)
+    lab.say('create --compat')
+    oracle = compatible_volume(lab, *releases)
+    lab.say('the old module after the upgrade')
+    old_module_after(lab, *releases)
+    lab.say('the old tool after the upgrade')
+    old_tool_after(lab, *releases)
+    oracle.verify(lab.node(3))
+    finish(lab)
