@@ -14,11 +14,14 @@ core += $(addprefix replica/,replica replica_apply replica_batch replica_broken 
 	replica_health replica_list replica_lost replica_owner replica_read replica_repair replica_resize replica_serve \
 	replica_start replica_track replica_verify replica_write wire_change)
 
-linux := main volume load worker publish payload
-linux += $(addprefix block/,blk bio look open lower lower_bio lower_log lower_data lower_chunk \
-	lower_grow lower_mark)
+linux := $(addprefix base/,payload)
 linux += $(addprefix net/,net conn link listen dial answer auth sock recv send)
-linux += $(addprefix control/,netlink netlink_state netlink_gen)
+linux += $(addprefix lower/,lower bio log data chunk grow mark load)
+linux += $(addprefix dev/,blk bio look open)
+linux += $(addprefix report/,publish netlink_state)
+linux += $(addprefix run/,updown worker)
+linux += $(addprefix control/,netlink netlink_gen)
+linux += main
 
 raftblk-y := $(addprefix kernel/core/,$(addsuffix .o,$(core))) \
 	     $(addprefix kernel/linux/,$(addsuffix .o,$(linux)))

@@ -4,7 +4,7 @@
 #include <linux/module.h>
 
 #include "control/netlink.h"
-#include "volume.h"
+#include "base/volume.h"
 #include "../version.h"
 
 static const struct {

@@ -12,7 +12,7 @@
 
 #include "netlink.h"
 #include "netlink_gen.h"
-#include "../volume.h"
+#include "../base/volume.h"
 
 /*
  * Is the family registered?  If not, no event may be sent, because the family's group numbers may

@@ -8,7 +8,7 @@
 
 #include "auth.h"
 #include "link.h"
-#include "../volume.h"
+#include "../base/volume.h"
 
 #define ANSWER_TIMEOUT_NS	(5000 * RAFTBLK_NSEC_PER_MSEC)
 

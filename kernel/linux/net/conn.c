@@ -6,7 +6,7 @@
 
 #include "auth.h"
 #include "link.h"
-#include "../volume.h"
+#include "../base/volume.h"
 
 /*
  * Set a bit for the worker, and wake the worker.  The socket's callbacks call this under

@@ -17,7 +17,7 @@
 #include <linux/bvec.h>
 
 #include "../../core/msg/wire.h"
-#include "../payload.h"
+#include "../base/payload.h"
 
 struct raftblk_auth;
 struct raftblk_net;

@@ -7,7 +7,7 @@
 
 #include "auth.h"
 #include "link.h"
-#include "../volume.h"
+#include "../base/volume.h"
 
 #define BACKOFF_MIN_MS	50
 #define BACKOFF_MAX_MS	2000

@@ -3,7 +3,7 @@
 #include <net/sock.h>
 
 #include "link.h"
-#include "../volume.h"
+#include "../base/volume.h"
 
 /* How long a peer may take to connect to us before we connect to it, see net_knock(). */
 #define KNOCK_AFTER	(3 * HZ)

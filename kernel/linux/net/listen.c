@@ -15,7 +15,7 @@
 
 #include "auth.h"
 #include "link.h"
-#include "../volume.h"
+#include "../base/volume.h"
 
 /* Limits for simultaneous handshakes, without those that listener_evict() has dropped. */
 #define MAX_MEMBERS	128	/* from addresses of members of any volume here */

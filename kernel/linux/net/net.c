@@ -7,7 +7,7 @@
 
 #include "auth.h"
 #include "link.h"
-#include "../volume.h"
+#include "../base/volume.h"
 
 /* About how many bytes to read in one call of raftblk_net_work(). */
 #define ROUND_BYTES	(4 << 20)

@@ -11,7 +11,7 @@
 #include "../../compat/socket.h"
 #include "../../core/base/crc.h"
 #include "link.h"
-#include "../volume.h"
+#include "../base/volume.h"
 
 #define RX_BUF_BYTES	8192
 

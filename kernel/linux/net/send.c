@@ -9,7 +9,7 @@
 
 #include "../../compat/socket.h"
 #include "link.h"
-#include "../volume.h"
+#include "../base/volume.h"
 
 #define TX_FLAGS	(MSG_DONTWAIT | MSG_NOSIGNAL)
 #define TX_DATA_HEAD	(sizeof(struct raftblk_wire_header) + \

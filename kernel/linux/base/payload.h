@@ -21,7 +21,7 @@
 #include <linux/mutex.h>
 #include <linux/refcount.h>
 
-#include "../core/format/entry.h"
+#include "../../core/format/entry.h"
 
 struct bio;
 struct raftblk_volume;

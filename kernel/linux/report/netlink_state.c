@@ -8,9 +8,9 @@
 #include <linux/slab.h>
 
 #include "../net/net.h"
-#include "netlink.h"
-#include "netlink_gen.h"
-#include "../volume.h"
+#include "../control/netlink.h"
+#include "../control/netlink_gen.h"
+#include "../base/volume.h"
 
 /* If a peer lacks more entries than this, do not add up their bytes: that would take too long. */
 #define LAG_WALK_MAX	4096

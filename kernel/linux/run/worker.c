@@ -14,11 +14,11 @@
 #include <linux/sched/task.h>
 #include <linux/slab.h>
 
-#include "block/blk.h"
-#include "block/lower.h"
-#include "net/net.h"
-#include "control/netlink.h"
-#include "volume.h"
+#include "../dev/blk.h"
+#include "../lower/lower.h"
+#include "../net/net.h"
+#include "../control/netlink.h"
+#include "../base/volume.h"
 
 /*
  * Limit the actions of a round in number and in time, so that the worker soon looks at new arrivals

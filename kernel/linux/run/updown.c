@@ -10,11 +10,11 @@
 #include <linux/slab.h>
 #include <linux/suspend.h>
 
-#include "block/blk.h"
-#include "block/lower.h"
-#include "net/net.h"
-#include "control/netlink.h"
-#include "volume.h"
+#include "../dev/blk.h"
+#include "../lower/lower.h"
+#include "../net/net.h"
+#include "../control/netlink.h"
+#include "../base/volume.h"
 
 #define MAX_MINOR		4096
 

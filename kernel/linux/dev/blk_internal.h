@@ -8,8 +8,8 @@
 #include <linux/workqueue.h>
 
 #include "../../compat/blk.h"
-#include "lower.h"
-#include "../volume.h"
+#include "../lower/lower.h"
+#include "../base/volume.h"
 
 /**
  * struct raftblk_gendisk - the disk of a volume

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: GPL-2.0 */
 /*
- * Shared by lower.c (the device, metadata, flush), lower_bio.c, lower_log.c, lower_data.c,
- * lower_chunk.c, lower_grow.c and lower_mark.c.
+ * Shared by lower.c (the device, metadata, flush), bio.c, log.c, data.c,
+ * chunk.c, grow.c and mark.c.
  */
 #ifndef RAFTBLK_LOWER_INTERNAL_H
 #define RAFTBLK_LOWER_INTERNAL_H
@@ -11,7 +11,7 @@
 
 #include "../../compat/blk.h"
 #include "lower.h"
-#include "../volume.h"
+#include "../base/volume.h"
 
 /* A record being written to the ring. */
 struct raftblk_log_io {
@@ -238,7 +238,7 @@ void raftblk_io_end(struct raftblk_io *io);
 void raftblk_io_hand_over(struct raftblk_io *io);
 void raftblk_io_fail(struct raftblk_io *io, int err);
 
-/* lower_bio.c.  Worker only, except for the first two. */
+/* bio.c.  Worker only, except for the first two. */
 
 int raftblk_bios_init(struct raftblk_lower *lower);
 /* Also works if raftblk_bios_init() was not called, or failed. */
@@ -266,7 +266,7 @@ void raftblk_range_submit(struct raftblk_io *io, blk_opf_t opf, u64 sector, u32 
 /* Return the flags for a durable write of @bytes in @vecs pages.  May set io->flush_after. */
 blk_opf_t raftblk_stable_opf(struct raftblk_io *io, u32 bytes, u32 vecs);
 
-/* lower_data.c */
+/* data.c */
 
 /*
  * The device failed to zero a range.  If the error says that it never can, write zeros as data from
@@ -286,7 +286,7 @@ static inline bool raftblk_zeroes_by_device(const struct raftblk_lower *lower)
  */
 #define RAFTBLK_BACKGROUND_OPF	(REQ_SYNC | REQ_IDLE)
 
-/* lower_grow.c */
+/* grow.c */
 
 void raftblk_grow_init(struct raftblk_lower *lower);
 

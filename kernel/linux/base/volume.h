@@ -29,7 +29,7 @@
 #include <linux/timekeeping.h>
 #include <linux/workqueue.h>
 
-#include "../core/replica/replica.h"
+#include "../../core/replica/replica.h"
 #include "payload.h"
 
 struct block_device;

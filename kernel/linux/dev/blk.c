@@ -5,7 +5,7 @@
 
 #include "blk.h"
 #include "blk_internal.h"
-#include "lower.h"
+#include "../lower/lower.h"
 
 #define MAX_SEGMENTS	BIO_MAX_VECS
 /* Limit for one discard or write-zeroes.  It has no data, but writing the zeros may be slow. */

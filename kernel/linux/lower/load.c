@@ -5,9 +5,9 @@
 #include <linux/slab.h>
 #include <linux/vmalloc.h>
 
-#include "net/auth.h"
-#include "block/lower.h"
-#include "volume.h"
+#include "../net/auth.h"
+#include "lower.h"
+#include "../base/volume.h"
 
 #define RECOVERY_BUF_BYTES	(1U << 20)
 

@@ -5,11 +5,11 @@
  */
 #include <linux/jiffies.h>
 
-#include "block/blk.h"
-#include "net/net.h"
-#include "control/netlink.h"
-#include "net/sock.h"
-#include "volume.h"
+#include "../dev/blk.h"
+#include "../net/net.h"
+#include "../control/netlink.h"
+#include "../net/sock.h"
+#include "../base/volume.h"
 
 void raftblk_publish_state(struct raftblk_volume *vol)
 {

@@ -4,7 +4,7 @@
 #include <linux/highmem.h>
 #include <linux/slab.h>
 
-#include "../core/base/crc.h"
+#include "../../core/base/crc.h"
 #include "payload.h"
 #include "volume.h"
 
