@@ -13,6 +13,7 @@ from _release import LAST, all_ok, down_all, each, form, read_disk, switch, up_a
 
 FEATURE = 'sections'
 VERIFIED = r'^raftblk0 \(vol0\): verify has ended: 0 blocks differed, 0 were repaired$'
+HALF_MARKED = r'^raftblk: /dev/vda: superblock B is from before the last change and was rewritten'
 INCOMPAT = slice(24, 32)        # of the superblock
 
 
@@ -217,6 +218,7 @@ def with_power_cuts(lab, witness):
     cluster = Cluster(lab, witness)
     one_at_a_time(cluster, cluster.power_cut)
     saved = cluster.save()
+    lab.allow(HALF_MARKED)
     for slow, enough in (((2, 3), 1), ((1,), 1), ((3,), 2), ((), 3)):
         cluster.restore(saved)
         cluster.can_upgrade()
