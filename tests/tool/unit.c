@@ -336,17 +336,13 @@ static void test_malformed(void)
 	check(true, "200000 rubbish messages do no harm");
 }
 
-/* A volume that is catching up, or is @behind and about to; @extent: it has a map. */
-static struct json_object *volume(bool behind, u64 extent, u64 done, u64 received)
+/* A volume that is catching up */
+static struct json_object *volume(u64 done, u64 received)
 {
 	struct json_object *vol = json_object_new_object(), *c;
 
 	json_object_object_add(vol, "last", json_object_new_uint64(5));
 	json_object_object_add(vol, "applied", json_object_new_uint64(5));
-	json_object_object_add(vol, "behind", json_object_new_boolean(behind));
-	json_object_object_add(vol, "extent_size", json_object_new_uint64(extent));
-	if (behind)
-		return vol;
 	c = json_object_new_object();
 	json_object_object_add(c, "source", json_object_new_uint64(2));
 	json_object_object_add(c, "done", json_object_new_uint64(done));
@@ -358,34 +354,23 @@ static struct json_object *volume(bool behind, u64 extent, u64 done, u64 receive
 
 static u64 seen_of(u64 done, u64 received)
 {
-	struct json_object *vol = volume(false, 4096, done, received);
+	struct json_object *vol = volume(done, received);
 	u64 seen = member_seen(vol);
 
 	json_object_put(vol);
 	return seen;
 }
 
-static bool stuck(bool behind, u64 extent)
-{
-	struct json_object *vol = volume(behind, extent, 0, 0);
-	bool is = member_is_stuck(vol);
-
-	json_object_put(vol);
-	return is;
-}
-
 static void test_waiting(void)
 {
 	check(seen_of(0, 0) != seen_of(4096, 0) && seen_of(0, 0) != seen_of(0, 512),
 	      "a chunk and content that came are movement");
-	check(stuck(true, 0) && !stuck(true, 4096) && !stuck(false, 4096) && !member_is_stuck(NULL),
-	      "behind the log is the end only without a version map");
 }
 
 /* The line of a member that has so many MiB of 1024; @rate in MiB/s, @left in s: 0 is not known. */
 static bool shows(const char *want, u64 done, u64 rate, u64 left)
 {
-	struct json_object *vol = volume(false, 4096, done << 20, done << 19);
+	struct json_object *vol = volume(done << 20, done << 19);
 	struct json_object *c = j_get(vol, "catchup");
 	char text[CATCHUP_TEXT];
 

@@ -66,8 +66,6 @@ shows "catching up, nobody asked yet" 'catchup["source"] = 0; v["catchup"] = cat
 shows "catching up, behind once more" 'v["catchup"] = catchup; v["behind"] = True' '!copy the changed blocks'
 shows "about to catch up" 'v["behind"] = True' 'So this member will copy the changed blocks' \
 	'!catching up'
-shows "behind without a map" 'v["behind"] = True; v["extent_size"] = 0' \
-	'has no record of which blocks have changed.* add --force to it'
 shows "another one catches up" 'v["role"] = "leader"; v["members"][1]["incomplete"] = True' \
 	'^  2 .* catching up +not complete' '^  1 .* connected +-'
 shows "another one does, and its log is level" \

@@ -364,9 +364,6 @@ static const struct reason not_let_in[] = {
 		     "change is in progress: see 'raftblk status' on a member, then try again" },
 	{ ESHUTDOWN, "the volume is being taken down on that machine; give the address of another "
 		     "member" },
-	{ ESTALE, "this leader cannot bring a new member up to date, because it keeps no record of "
-		  "which blocks have changed; run 'raftblk transfer' on a member to make another "
-		  "one the leader, and try again" },
 	{ ENOSPC, "the volume already has as many members as it can have; first remove one with "
 		  "'raftblk member remove'" },
 	{ EADDRINUSE, "another member already has the address of this machine. If that member was "

@@ -391,11 +391,6 @@ u64 member_seen(struct json_object *vol)
 	       j_u64(catchup, "received");
 }
 
-bool member_is_stuck(struct json_object *vol)
-{
-	return j_bool(vol, "behind") && !j_get(vol, "catchup") && !j_u64(vol, "extent_size");
-}
-
 /*
  * Show the progress of the data area first, if the member is that far behind, and then of
  * the log.
@@ -446,13 +441,10 @@ int member_wait_joined(struct nl *nl, const char *name)
 
 		level = vol && is_level(vol) ? level + 1 : 0;
 		joined = vol && (level == LEVEL_LOOKS || is_voter(vol));
-		if (member_is_stuck(vol))
-			ret = fail(EXIT_ERROR, "%s: this member cannot catch up; 'raftblk status' says why, "
-				   "and what to do", name);
-		else if (vol)
+		if (vol)
 			show_progress(vol);
 		json_object_put(vol);
-		if (!vol || joined || ret) {
+		if (!vol || joined) {
 			progress_end();
 			return ret;
 		}

@@ -49,9 +49,6 @@ int member_wait_joined(struct nl *nl, const char *name);
 /* A number that changes as long as this member makes progress with entries or extents. */
 u64 member_seen(struct json_object *vol);
 
-/* Does it need entries that the leader's log no longer has, without being able to catch up? */
-bool member_is_stuck(struct json_object *vol);
-
 /*
  * Parse an argument: an address, called @what in the error message, or a node id.  Return
  * EXIT_OK or EXIT_USAGE.

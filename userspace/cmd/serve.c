@@ -166,9 +166,6 @@ static void look_at(struct serve *d, struct json_object *vol, u64 now)
 	v->able = !d->unable;
 	look_at_first(d, vol, now);
 	v->taken = j_bool(vol, "fenced") || j_get(vol, "elsewhere") || (owner && owner != v->self);
-	/* The module is of an earlier version, which does not tell this time. */
-	if (!j_get(vol, "leads_until") && leader == v->self && j_bool(vol, "quorum"))
-		until = clock + 500000000;
 	d->leads_until = until > clock ? now + (until - clock) / 1000000 + 1 : 0;
 	/* This process may look late, and if the module hangs, its answer comes late. */
 	d->led_until = until ? until : d->led_until;

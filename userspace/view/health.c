@@ -382,11 +382,6 @@ static bool judge_self(struct json_object *vol, struct health *h)
 	} else if (hangs) {
 		add(h->why, "the disk %s has not answered for %" PRIu64 " s", hangs, silent / 1000);
 		add(h->next, "check the disk; dmesg may say more");
-	} else if (member_is_stuck(vol)) {
-		add(h->why, "this member cannot catch up");
-		add(h->next, "run 'raftblk down %s' here, then 'raftblk member replace %s %" PRIu64
-		    "' on another member; add --force to the command that it prints, and run that here",
-		    name, name, j_u64(vol, "node_id"));
 	} else {
 		return false;
 	}

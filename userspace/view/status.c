@@ -323,13 +323,7 @@ static void show_behind(struct json_object *vol)
 		hint("This member cannot catch up while node %" PRIu64 " leads, because that is a witness, and "
 		     "its log no longer has all the entries that are needed here. I/O waits until a voter "
 		     "with data leads, so start the members that are away.", leader);
-	if (member_is_stuck(vol))
-		hint("This member cannot catch up, because the leader's log no longer has the entries "
-		     "that this member needs, and this member has no record of which blocks have changed. "
-		     "Run 'raftblk down %s' here. Then run 'raftblk member replace %s %" PRIu64 "' on "
-		     "another member. It prints the command that makes this machine a new member; add "
-		     "--force to it.", j_str(vol, "name"), j_str(vol, "name"), self);
-	else if (j_bool(vol, "behind") && !j_get(vol, "catchup") && !j_bool(vol, "waits_for_data"))
+	if (j_bool(vol, "behind") && !j_get(vol, "catchup") && !j_bool(vol, "waits_for_data"))
 		hint("The leader's log does not reach back far enough for this member. So %s.",
 		     member_has_flag(member_self(vol), "witness") ? "the log here will begin again at a newer entry" :
 		     "this member will copy the changed blocks from other members");
@@ -389,16 +383,13 @@ void status_show_catchup(struct json_object *vol)
 	}
 }
 
-/* An older module does not say when it was. */
 static void show_verified(struct json_object *v)
 {
 	u64 at = time(NULL) - j_u64(v, "ended") / 1000;
 	char when[TIME_TEXT];
 
-	printf("  members last compared by this machine%s%s: %" PRIu64 " blocks differed, %" PRIu64
-	       " were repaired%s\n",
-	       j_get(v, "ended") ? " at " : "",
-	       j_get(v, "ended") ? format_time(at * 1000000000, when) : "", j_u64(v, "differ"),
+	printf("  members last compared by this machine at %s: %" PRIu64 " blocks differed, %" PRIu64
+	       " were repaired%s\n", format_time(at * 1000000000, when), j_u64(v, "differ"),
 	       j_u64(v, "mended"), j_u64(v, "in_part") || j_u64(v, "skipped") ?
 	       "; not all data of all members was compared" : "");
 }
