@@ -4,7 +4,16 @@
 # make O=BUILD install     also DESTDIR= and PREFIX=
 
 # The folders, lowest first.  Each uses only those before it.
-FOLDERS := port lib module disk view cluster service cmd
+#   port     what the core needs from userspace; also for the simulator and the tests
+#   lib      errors, text, sizes, addresses, the terminal, systemd
+#   module   the only door to netlink, and the module's answers as JSON
+#   disk     block devices, and the members on them
+#   service  a service that follows a volume; /etc/fstab
+#   view     status, health, metrics, top
+#   cluster  bringing a member up, and requests to the leader
+#   cmd      the command line: each verb with its options and its help
+# dist has the other files that are installed, and gen the generator for netlink.
+FOLDERS := port lib module disk service view cluster cmd
 
 O ?= $(abspath ../build)
 OUT := $(O)/userspace

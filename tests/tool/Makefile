@@ -15,8 +15,8 @@ TOOL := $(filter-out $(OUT)/cmd/main.o,$(call objects,../../userspace,$(OUT),*/*
 all: $(OUT)/toolunit $(OUT)/mkring $(OUT)/mkjoiner $(OUT)/nlbad $(OUT)/invite $(OUT)/tear \
      $(OUT)/cut $(OUT)/eio.so
 
-$(OUT)/toolunit: unit.c $(TOOL) $(wildcard ../../userspace/*/*.h)
-	$(CC) $(CFLAGS) -o $@ unit.c $(TOOL) $(LDLIBS)
+$(OUT)/toolunit: $(wildcard unit/*) $(TOOL) $(wildcard ../../userspace/*/*.h)
+	$(CC) $(CFLAGS) -o $@ unit/*.c $(TOOL) $(LDLIBS)
 
 $(OUT)/mkring: mkring.c $(TOOL)
 	$(CC) $(CFLAGS) -o $@ mkring.c $(TOOL) $(LDLIBS)

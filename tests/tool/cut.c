@@ -12,9 +12,12 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "../../userspace/disk/first.h"
+#include "../../userspace/cmd/args.h"
+#include "../../userspace/cmd/verbs.h"
+#include "../../userspace/disk/device.h"
 #include "../../userspace/disk/format.h"
-#include "../../userspace/lib/tool.h"
+#include "../../userspace/disk/super.h"
+#include "../../userspace/port/format_user.h"
 
 #define HEAD_BYTES	(RAFTBLK_META_SECTORS * 512)
 #define SLOTS_AT	(RAFTBLK_VOTE_SECTOR(0) * 512)
@@ -125,7 +128,7 @@ static void convert(struct run *run, const u8 *disk)
 	memcpy(now->disk, disk, HEAD_BYTES);
 	if (__real_device_write(&file, 0, disk, HEAD_BYTES))
 		abort();
-	judge(!run_convert(&a), "the command fails");
+	judge(!convert_verb.run(&a), "the command fails");
 	judge(!now->flying, "its last write is not flushed");
 }
 

@@ -14,10 +14,13 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "../../userspace/lib/address.h"
 #include "../../userspace/cluster/ask.h"
-#include "../../userspace/cluster/member.h"
-#include "../../userspace/lib/tool.h"
+#include "../../userspace/lib/address.h"
+#include "../../userspace/lib/error.h"
+#include "../../userspace/lib/random.h"
+#include "../../userspace/lib/token.h"
+#include "../../userspace/module/command.h"
+#include "../../userspace/module/nl.h"
 
 int main(int argc, char **argv)
 {

@@ -12,10 +12,14 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "../../userspace/lib/address.h"
+#include "../../userspace/disk/device.h"
 #include "../../userspace/disk/format.h"
-#include "../../userspace/disk/home.h"
-#include "../../userspace/lib/tool.h"
+#include "../../userspace/disk/identity.h"
+#include "../../userspace/disk/layout.h"
+#include "../../userspace/lib/address.h"
+#include "../../userspace/lib/error.h"
+#include "../../userspace/lib/random.h"
+#include "../../userspace/lib/size.h"
 
 #define JOINER		3
 #define VOLUME_BYTES	(24ULL << 20)

@@ -14,8 +14,9 @@
 #include <string.h>
 #include <unistd.h>
 
+#include "../../userspace/lib/json.h"
+#include "../../userspace/module/message.h"
 #include "../../userspace/module/nl.h"
-#include "../../userspace/lib/tool.h"
 
 static struct nl nl;
 static int tests, failed;

@@ -14,9 +14,12 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "../../userspace/cmd/args.h"
+#include "../../userspace/cmd/verbs.h"
+#include "../../userspace/disk/device.h"
 #include "../../userspace/disk/dump.h"
 #include "../../userspace/disk/format.h"
-#include "../../userspace/lib/tool.h"
+#include "../../userspace/disk/super.h"
 
 #define HEAD_BYTES	(RAFTBLK_META_SECTORS * 512)
 #define TEARS		(2 * RAFTBLK_META_BYTES / 512 + 2)	/* ways in which a write may end */
@@ -208,7 +211,7 @@ int main(int argc, char **argv)
 	arrive = argc > 3 ? strtoul(argv[3], NULL, 10) : 0;
 	if (!strcmp(argv[2], "rescue")) {
 		device_close(&dev);
-		ret = run_rescue(&rescue) || !is_new;
+		ret = rescue_verb.run(&rescue) || !is_new;
 	} else {
 		port = ++ckpt.applied.config.member[0].addr.port;
 		ret = format_ckpt(&dev, &s, &ckpt) || format_move(&dev, &s.listen) ||

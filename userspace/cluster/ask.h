@@ -7,8 +7,8 @@
 #ifndef RAFTBLK_ASK_H
 #define RAFTBLK_ASK_H
 
-#include "../../kernel/core/replica/replica.h"
 #include "../../kernel/core/msg/wire.h"
+#include "../../kernel/core/replica/replica.h"
 #include "../module/nl.h"
 
 /**

@@ -1,19 +1,9 @@
 // SPDX-License-Identifier: GPL-2.0
-/* The command line and the help, both based on the table in verbs.c. */
 #include <stdio.h>
 #include <string.h>
 
-#include "../module/nl.h"
-#include "../lib/tool.h"
-
-const struct verb *verb_find(const char *name)
-{
-	for (const struct verb *v = verbs; v->name; v++) {
-		if (!strcmp(v->name, name))
-			return v;
-	}
-	return NULL;
-}
+#include "../lib/error.h"
+#include "args.h"
 
 static bool repeats(const struct opt *o)
 {
@@ -133,7 +123,7 @@ int args_parse(struct args *a, const struct verb *v, int argc, char **argv)
 
 	memset(a, 0, sizeof(*a));
 	a->verb = v;
-	if (argc > 0 && !strcmp(argv[0], "help") && v->run != run_help) {
+	if (argc > 0 && !strcmp(argv[0], "help") && strcmp(v->name, "help")) {
 		verb_help(v);
 		return EXIT_OK + 1;
 	}
@@ -168,59 +158,4 @@ usage:
 int args_first_missing(const struct args *a)
 {
 	return a->nr_pos < a->verb->max ? 0 : -1;
-}
-
-static struct json_object *verb_json(const struct verb *v)
-{
-	struct json_object *j = json_object_new_object();
-	struct json_object *opts = json_object_new_array();
-
-	json_object_object_add(j, "name", json_object_new_string(v->name));
-	json_object_object_add(j, "args", json_object_new_string(v->args));
-	json_object_object_add(j, "summary", json_object_new_string(v->summary));
-	for (const struct opt *o = v->opts; o && o->name; o++) {
-		struct json_object *jo = json_object_new_object();
-
-		json_object_object_add(jo, "name", json_object_new_string(o->name));
-		json_object_object_add(jo, "arg", o->arg ? json_object_new_string(o->arg) : NULL);
-		json_object_object_add(jo, "help", json_object_new_string(o->help));
-		json_object_object_add(jo, "required", json_object_new_boolean(o->required));
-		json_object_array_add(opts, jo);
-	}
-	json_object_object_add(j, "options", opts);
-	return j;
-}
-
-static int help_json(void)
-{
-	struct json_object *all = json_object_new_array();
-
-	for (const struct verb *v = verbs; v->name; v++)
-		json_object_array_add(all, verb_json(v));
-	j_print(all);
-	json_object_put(all);
-	return EXIT_OK;
-}
-
-int run_help(const struct args *a)
-{
-	const struct verb *v;
-
-	if (a->opt[OPT_JSON])
-		return help_json();
-	if (a->nr_pos) {
-		v = verb_find(a->pos[0]);
-		if (!v)
-			return fail(EXIT_USAGE, "unknown verb '%s'; 'raftblk help' lists the verbs",
-				    a->pos[0]);
-		verb_help(v);
-		return EXIT_OK;
-	}
-	puts("usage: raftblk VERB [ARGUMENTS] [OPTIONS]\n\n"
-	     "A volume is a replicated block device, /dev/raftblk/NAME: several machines have a copy.\n");
-	for (v = verbs; v->name; v++)
-		printf("  %-10s %s\n", v->name, v->summary);
-	puts("\n'raftblk help VERB' explains a verb. Most verbs need no NAME if only one volume is "
-	     "up.");
-	return EXIT_OK;
 }

@@ -4,10 +4,15 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "../disk/device.h"
 #include "../disk/first.h"
 #include "../disk/format.h"
-#include "../disk/home.h"
-#include "../lib/tool.h"
+#include "../disk/identity.h"
+#include "../disk/signature.h"
+#include "../disk/super.h"
+#include "../lib/error.h"
+#include "args.h"
+#include "verbs.h"
 
 /* Without a checkpoint, the format of a member cannot be told. */
 static int tell_unchanged(const struct device *dev, const struct raftblk_super *s)
@@ -42,7 +47,7 @@ static int convert(const struct device *dev, const struct raftblk_super *s, int 
 	return EXIT_OK;
 }
 
-int run_convert(const struct args *a)
+static int run_convert(const struct args *a)
 {
 	struct raftblk_super s;
 	struct device dev;
@@ -64,3 +69,21 @@ int run_convert(const struct args *a)
 	device_close(&dev);
 	return ret;
 }
+
+const struct verb convert_verb = {
+	.name = "convert", .args = "DEV", .min = 1, .max = 1,
+	.summary = "convert a member's device from the first release of raftblk",
+	.run = run_convert,
+	.help =
+	"Members of the first release cannot talk to newer ones, and their devices have\n"
+	"another format. 'raftblk up' says so if a device is one of them.\n"
+	"\n"
+	"1. Take the volume down on all members.\n"
+	"2. Run this for the device of each member, on the machine that it belongs to.\n"
+	"3. Restart each machine that still has the old module loaded; or run 'modprobe -r\n"
+	"   raftblk' and 'raftblk up'.\n"
+	"\n"
+	"Only superblocks and checkpoints are written, so it takes a moment. After a power\n"
+	"cut or an error, run it again. A device that needs nothing is left as it is. There\n"
+	"is no way back: releases before 0.2 refuse a converted device.",
+};

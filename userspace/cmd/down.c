@@ -18,14 +18,21 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
-#include "../lib/address.h"
 #include "../cluster/ask.h"
 #include "../disk/busy.h"
-#include "../view/health.h"
-#include "../cluster/member.h"
-#include "../service/service.h"
+#include "../disk/mounts.h"
+#include "../lib/address.h"
+#include "../lib/clock.h"
+#include "../lib/error.h"
+#include "../lib/json.h"
 #include "../lib/systemd.h"
-#include "../lib/tool.h"
+#include "../module/command.h"
+#include "../module/nl.h"
+#include "../module/volume.h"
+#include "../service/service.h"
+#include "../view/health.h"
+#include "args.h"
+#include "verbs.h"
 
 #define POLL_MS		200
 #define ASK_MS		500	/* between questions to the leader */
@@ -352,7 +359,7 @@ static struct json_object *find_volume(struct nl *nl, const char *which, bool un
 	return vol;
 }
 
-int run_down(const struct args *a)
+static int run_down(const struct args *a)
 {
 	struct leave l = { 0 };
 	struct json_object *vol;
@@ -381,3 +388,30 @@ out:
 	nl_close(&nl);
 	return ret;
 }
+
+static const struct opt down_opts[] = {
+	{ OPT_UNMOUNT, "unmount", NULL,
+	  "unmount the volume first; programs that use it have 10 s to end", false },
+	{ OPT_FORCE, "force", NULL,
+	  "go on even if the volume is in use; unfinished I/O on this machine fails", false },
+	OPT_END
+};
+
+const struct verb down_verb = {
+	.name = "down", .args = "[NAME|DEV]", .min = 0, .max = 1,
+	.summary = "take a volume down on this machine",
+	.opts = down_opts, .run = run_down, .unnamed = args_first_missing,
+	.any_module = true,
+	.help =
+	"If the other members have a majority, they go on, and one of them leads. DEV is\n"
+	"the member's own device. Without --force, the command refuses if the volume is\n"
+	"open here, or if another machine has the volume open and needs this member for a\n"
+	"majority.\n"
+	"\n"
+	"systemd uses --unmount. With this option, nothing is refused while this machine\n"
+	"shuts down. But if another machine has the volume open and needs this member, the\n"
+	"command first waits up to 30 seconds until the volume is closed there.\n"
+	"\n"
+	"The command does not wait for a disk that does not answer. Such a disk stays in\n"
+	"use until it answers.",
+};

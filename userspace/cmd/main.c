@@ -4,8 +4,10 @@
 #include <string.h>
 #include <unistd.h>
 
-#include "../cluster/member.h"
-#include "../lib/tool.h"
+#include "../lib/error.h"
+#include "args.h"
+#include "parse.h"
+#include "verbs.h"
 
 /* If stderr is closed, the next file to be opened takes its number, and messages go there. */
 static void fill_standard_files(void)

@@ -1,18 +1,23 @@
 // SPDX-License-Identifier: GPL-2.0
-/* token, transfer, member: the members of a volume, and its leader. */
-#include <errno.h>
-#include <inttypes.h>
+/* token, member: inviting, showing and changing the members of a volume. */
 #include <stdio.h>
 #include <string.h>
 #include <unistd.h>
 
-#include "../lib/address.h"
 #include "../cluster/ask.h"
-#include "../view/health.h"
-#include "../cluster/member.h"
+#include "../lib/address.h"
+#include "../lib/confirm.h"
+#include "../lib/error.h"
+#include "../lib/json.h"
+#include "../lib/token.h"
+#include "../module/command.h"
 #include "../module/nl.h"
+#include "../module/volume.h"
+#include "../view/health.h"
 #include "../view/status.h"
-#include "../lib/tool.h"
+#include "args.h"
+#include "parse.h"
+#include "verbs.h"
 
 /* Get the volume's token, TOKEN_TEXT bytes; the caller wipes it. */
 static int get_token(struct nl *nl, const char *name, char *text)
@@ -34,7 +39,7 @@ static void warn_of_token(void)
 		      "and change its members.\n", stderr);
 }
 
-int run_token(const struct args *a)
+static int run_token(const struct args *a)
 {
 	char text[TOKEN_TEXT];
 	struct nl nl;
@@ -48,48 +53,6 @@ int run_token(const struct args *a)
 		warn_of_token();
 	}
 	explicit_bzero(text, sizeof(text));
-	nl_close(&nl);
-	return ret;
-}
-
-/* Leadership returns to a node that has the device open, as soon as that one can lead. */
-static void tell_leader(struct nl *nl, const char *name, u32 id, bool already)
-{
-	char leader[ADDRESS_HOST], other[ADDRESS_HOST];
-	struct json_object *vol = NULL, *owner;
-	bool returns;
-
-	if (member_volume(nl, name, &vol))
-		return;
-	owner = member_find(vol, j_u64(vol, "owner"));
-	/* A machine that has died stays the owner until another one opens the device. */
-	returns = owner && j_u64(owner, "id") != id && !j_get(owner, "away");
-	member_host(member_find(vol, id), leader);
-	member_host(owner, other);
-	json_object_put(vol);
-	if (returns)
-		printf("%s leads %s for a moment only, because %s has the volume open. To change that, "
-		       "unmount or close the volume there.\n", leader, name, other);
-	else
-		printf("%s leads %s%s\n", leader, name, already ? " already" : "");
-}
-
-int run_transfer(const struct args *a)
-{
-	struct raftblk_change c = { .kind = RAFTBLK_CHANGE_TRANSFER };
-	struct nl nl;
-	int err, ret;
-
-	ret = member_parse_node(a->pos[0], a->pos[1], &c.to);
-	if (!ret)
-		ret = nl_open(&nl, false);
-	if (ret)
-		return ret;
-	err = ask_change(&nl, a->pos[0], &c);
-	if (err && err != -EALREADY)
-		ret = fail(code_of(-err), "%s: %s", a->pos[0], nl.error);
-	else
-		tell_leader(&nl, a->pos[0], c.to, err);
 	nl_close(&nl);
 	return ret;
 }
@@ -327,14 +290,14 @@ static int parse_request(const struct args *a, const struct action *act, struct 
 	return act->node ? member_parse_node(q->name, a->pos[2], &q->node) : EXIT_OK;
 }
 
-int unnamed_member(const struct args *a)
+static int unnamed_member(const struct args *a)
 {
 	const struct action *act = find_action(a->pos[0]);
 
 	return act && a->nr_pos == 1 + act->node ? 1 : -1;
 }
 
-int run_member(const struct args *a)
+static int run_member(const struct args *a)
 {
 	const struct action *act = find_action(a->pos[0]);
 	struct request q = { 0 };
@@ -353,3 +316,51 @@ int run_member(const struct args *a)
 	nl_close(&nl);
 	return ret;
 }
+
+const struct verb token_verb = {
+	.name = "token", .args = "[NAME]", .min = 0, .max = 1,
+	.summary = "print what another machine needs to join",
+	.run = run_token, .unnamed = args_first_missing,
+	.help =
+	"Prints the token: the volume's UUID and key in one word. Anybody who has it can\n"
+	"join the volume, read all of it and change its members. Keep it like a password.\n"
+	"\n"
+	"Example: raftblk token vol0 | ssh n2 raftblk join 10.0.0.1 /dev/vdb \\\n"
+	"             --addr 10.0.0.2 --token-file -",
+};
+
+static const struct opt member_opts[] = {
+	{ OPT_ROLE, "role", "voter|learner|witness", "for add and set: role of the member", false },
+	{ OPT_ADDR, "addr", "ADDR[:PORT]", "for set: address at which the others reach the member", false },
+	{ OPT_YES, "yes", NULL, "for replace, remove and set: do not ask for confirmation", false },
+	{ OPT_JSON, "json", NULL, "for list: print JSON, as in 'status --json'", false },
+	OPT_END
+};
+
+const struct verb member_verb = {
+	.name = "member", .args = "list|add|replace|remove|set [NAME] [NODE]",
+	.min = 1, .max = 3,
+	.summary = "show and change the members of a volume",
+	.opts = member_opts, .run = run_member, .unnamed = unnamed_member,
+	.help =
+	"list NAME              show the members\n"
+	"add NAME [--role ROLE] print the command that makes another machine a member\n"
+	"replace NAME NODE      the same, for a machine that takes NODE's place in one\n"
+	"                       step; the number of voters never changes\n"
+	"remove NAME NODE       remove NODE for good; its id is not used again\n"
+	"set NAME NODE --role voter|learner\n"
+	"                       a learner votes as soon as it has caught up; a voter\n"
+	"                       gives up its vote, and stays as a copy\n"
+	"set NAME NODE --addr ADDR[:PORT]\n"
+	"                       tell the others where to reach NODE\n"
+	"\n"
+	"NODE is a machine or a node id, as in the list. Run the command on any member. If\n"
+	"you remove the leader, it first hands leadership to another member.\n"
+	"\n"
+	"A change is refused if no majority could be reached after it, if the member has\n"
+	"the volume open for writing, or while another change is under way. The command\n"
+	"asks for confirmation if one more failure could stop the volume after the change,\n"
+	"if only one copy of the data would be left, or if blocks are missing on this\n"
+	"machine that the removed or replaced member may have. Without a terminal, it only\n"
+	"warns.",
+};

@@ -5,8 +5,14 @@
 #include <stdio.h>
 
 #include "../cluster/ask.h"
-#include "../cluster/member.h"
-#include "../lib/tool.h"
+#include "../lib/error.h"
+#include "../lib/json.h"
+#include "../lib/size.h"
+#include "../lib/terminal.h"
+#include "../module/nl.h"
+#include "../module/volume.h"
+#include "args.h"
+#include "verbs.h"
 
 /* Explain which member refuses, and why. */
 static int explain_refusal(const char *name, u64 size, int err, unsigned int node, u64 room)
@@ -116,7 +122,7 @@ static int add_present(struct nl *nl, const char *name, u64 *size)
 	return EXIT_OK;
 }
 
-int run_resize(const struct args *a)
+static int run_resize(const struct args *a)
 {
 	bool more = a->pos[1][0] == '+';
 	struct nl nl;
@@ -136,3 +142,28 @@ int run_resize(const struct args *a)
 	nl_close(&nl);
 	return ret;
 }
+
+static const struct opt resize_opts[] = {
+	{ OPT_ASSUME_ZERO, "assume-zero", NULL,
+	  "do not zero the added space; use this only if it already reads as zeros on every member", false },
+	{ OPT_JSON, "json", NULL, "print the result as JSON", false },
+	OPT_END
+};
+
+const struct verb resize_verb = {
+	.name = "resize", .args = "[NAME] SIZE", .min = 1, .max = 2,
+	.summary = "make a volume larger, while it is in use",
+	.opts = resize_opts, .run = run_resize, .unnamed = args_first_missing,
+	.help =
+	"1. Enlarge the device of every member (lvextend, a larger disk).\n"
+	"2. Run this on any member. Each one zeroes its new part, which may take a while.\n"
+	"   When all have room, the volume has its new size.\n"
+	"3. Grow the filesystem with its own tool (resize2fs, xfs_growfs).\n"
+	"\n"
+	"If a member has no room, is away or is catching up, the command names that member,\n"
+	"and the volume keeps its size. You can interrupt the command and run it again. A\n"
+	"volume cannot shrink. SIZE is in bytes, or like 500M, 10G, 1.5T. With +10G, the\n"
+	"volume becomes 10 GiB larger.\n"
+	"\n"
+	"Example: raftblk resize vol0 20G",
+};

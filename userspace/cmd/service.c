@@ -9,11 +9,21 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
-#include "../lib/address.h"
 #include "../disk/busy.h"
-#include "../cluster/member.h"
-#include "../service/service.h"
+#include "../disk/mounts.h"
+#include "../disk/users.h"
+#include "../lib/address.h"
+#include "../lib/clock.h"
+#include "../lib/error.h"
+#include "../lib/json.h"
 #include "../lib/systemd.h"
+#include "../lib/text.h"
+#include "../module/nl.h"
+#include "../module/volume.h"
+#include "../service/service.h"
+#include "args.h"
+#include "parse.h"
+#include "verbs.h"
 
 /* Until the silent machine knows that it has no majority, and for the two kills (ownership.md). */
 #define WAIT_MS		(1000 + 2 * SERVICE_KILL_MS)
@@ -472,12 +482,12 @@ static const struct order *find_order(const char *name)
 	return NULL;
 }
 
-int unnamed_service(const struct args *a)
+static int unnamed_service(const struct args *a)
 {
 	return !a->nr_pos ? 0 : a->nr_pos == 1 && find_order(a->pos[0]) ? 1 : -1;
 }
 
-int run_service(const struct args *a)
+static int run_service(const struct args *a)
 {
 	const char *name = a->pos[a->nr_pos - 1], *why = name_problem(name);
 	const struct order *order;
@@ -504,3 +514,38 @@ int run_service(const struct args *a)
 	ret = order->stops ? refuse_guests(&s, &u) : EXIT_OK;
 	return ret ? ret : order->run(&s, &u);
 }
+
+static const struct opt service_opts[] = {
+	{ OPT_MOUNT, "mount", "DIR", "where the volume is mounted", false },
+	{ OPT_START, "start", "UNIT", "a systemd unit to start when the volume is mounted", false },
+	{ OPT_PREFER, "prefer", "NODE", "the machine that takes the service if several could", false },
+	{ OPT_RETURN_AFTER, "return-after", "TIME",
+	  "move the service back to the preferred machine when that has been up this long", false },
+	{ OPT_WAIT, "wait", "TIME",
+	  "take over from a machine that has been silent for this long; 2000ms by default", false },
+	{ OPT_ON_STUCK, "on-stuck", "reboot|leave",
+	  "what to do if the service cannot be stopped; reboot by default", false },
+	OPT_END
+};
+
+const struct verb service_verb = {
+	.name = "service", .args = "[pause|resume|move|remove] [NAME]", .min = 0, .max = 2,
+	.summary = "run a service on the machine that has the volume",
+	.opts = service_opts, .run = run_service, .unnamed = unnamed_service,
+	.help =
+	"To make a service follow the volume, run this with --mount, in the same way on\n"
+	"each machine. One machine mounts the volume and starts the units. If that machine\n"
+	"dies or loses the volume, another one takes over. The units no longer start at\n"
+	"boot, but only where the volume is mounted.\n"
+	"\n"
+	"service NAME           show where the service runs\n"
+	"service pause NAME     keep the service away from this machine\n"
+	"service resume NAME    end the pause; after a failed unit, try again at once\n"
+	"service move NAME      hand the service over to another machine\n"
+	"service remove NAME    stop the service here, and undo its setup;\n"
+	"                       its units stay disabled\n"
+	"\n"
+	"Example: raftblk service vol0 --mount /var/lib/postgresql --start postgresql\n"
+	"First copy the data to the volume; see\n"
+	DOCUMENTS "/failover.md",
+};

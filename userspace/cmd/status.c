@@ -1,18 +1,18 @@
 // SPDX-License-Identifier: GPL-2.0
-/* status, metrics, events: print what the module knows. */
-#include <errno.h>
+/* status, metrics: print what the module knows. */
 #include <stdio.h>
 #include <string.h>
-#include <time.h>
-#include <unistd.h>
 
-#include "../disk/first.h"
-#include "../disk/home.h"
-#include "../view/metrics.h"
+#include "../disk/first_tell.h"
+#include "../disk/scan.h"
+#include "../lib/error.h"
+#include "../lib/json.h"
 #include "../module/nl.h"
 #include "../service/service.h"
+#include "../view/metrics.h"
 #include "../view/status.h"
-#include "../lib/tool.h"
+#include "args.h"
+#include "verbs.h"
 
 static bool has_volume(struct json_object *volumes, const char *uuid)
 {
@@ -44,7 +44,7 @@ static int show_down(struct json_object *volumes)
 	return ret;
 }
 
-int run_status(const struct args *a)
+static int run_status(const struct args *a)
 {
 	const char *name = a->nr_pos ? a->pos[0] : NULL;
 	struct json_object *volumes = NULL;
@@ -73,7 +73,7 @@ int run_status(const struct args *a)
 	return ret;
 }
 
-int run_metrics(const struct args *a)
+static int run_metrics(const struct args *a)
 {
 	struct json_object *volumes;
 	struct nl nl;
@@ -98,71 +98,38 @@ int run_metrics(const struct args *a)
 	return ret;
 }
 
-/* Return the event with the time added in front; takes over the reference. */
-static struct json_object *with_time(struct json_object *event)
-{
-	struct json_object *j = json_object_new_object();
-	struct timespec ts;
-	struct tm tm;
-	char text[40];
-	size_t n;
+static const struct opt status_opts[] = {
+	{ OPT_SETTINGS, "settings", NULL, "show what 'raftblk set' can change", false },
+	OPT_DEF_JSON,
+	OPT_END
+};
 
-	clock_gettime(CLOCK_REALTIME, &ts);
-	gmtime_r(&ts.tv_sec, &tm);
-	n = strftime(text, sizeof(text), "%Y-%m-%dT%H:%M:%S", &tm);
-	snprintf(text + n, sizeof(text) - n, ".%03ldZ", ts.tv_nsec / 1000000);
-	json_object_object_add(j, "time", json_object_new_string(text));
-	json_object_object_foreach(event, name, value)
-		json_object_object_add(j, name, json_object_get(value));
-	json_object_put(event);
-	return j;
-}
+const struct verb status_verb = {
+	.name = "status", .args = "[NAME]", .min = 0, .max = 1,
+	.summary = "show volumes, their members and what is wrong",
+	.opts = status_opts, .run = run_status,
+	.help =
+	"The first line of each volume says how the volume is, and what to do about it. All\n"
+	"machines say the same, except that each one reports its own faults first, and takes\n"
+	"the machines' names from its own /etc/hosts. The exit code tells the state, too:\n"
+	"\n"
+	"0   OK           all members are there\n"
+	"10  CATCHING UP  a member is still copying what it has missed\n"
+	"11  DEGRADED     a member does not answer, or data is missing here; I/O goes on\n"
+	"12  ELECTING     there is no leader yet; I/O waits, usually for a second or two\n"
+	"13  STOPPED      I/O waits until members come back, or have caught up\n"
+	"14  FAULT        the member on this machine needs attention, or is not up\n"
+	"\n"
+	"In the list of members, 'leader' is the one that puts all writes in order, and\n"
+	"'owner' is the one that has the volume open for writing.\n"
+	"\n"
+	DOCUMENTS "/status-json.md\n"
+	"explains the fields of --json.",
+};
 
-/* Does the event belong to another volume than the requested one? */
-static bool is_other(struct json_object *event, const char *name)
-{
-	return name && strcmp(j_str(event, "name"), name);
-}
-
-static int follow(struct nl *nl, const char *name)
-{
-	struct json_object *event;
-	int ret;
-
-	for (;;) {
-		ret = nl_event(nl, -1, &event);
-		if (ret == -ENOBUFS) {
-			/* Report it, because silence would look as if nothing had happened. */
-			event = json_object_new_object();
-			json_object_object_add(event, "type", json_object_new_string("lost"));
-			ret = 1;
-		} else if (ret == 1 && is_other(event, name)) {
-			json_object_put(event);
-			continue;
-		}
-		if (ret < 0 && ret != -EINTR)
-			return fail(EXIT_ERROR, NL_NO_EVENTS, strerror(-ret));
-		if (ret <= 0)
-			continue;
-		event = with_time(event);
-		puts(json_object_to_json_string_ext(event, JSON_C_TO_STRING_NOSLASHESCAPE));
-		json_object_put(event);
-		if (fflush(stdout))
-			return EXIT_OK;		/* the reader has gone */
-	}
-}
-
-int run_events(const struct args *a)
-{
-	struct nl nl;
-	int ret = nl_open(&nl, false);
-
-	if (ret)
-		return ret;
-	if (nl_subscribe(&nl))
-		ret = fail(EXIT_ERROR, NL_NO_EVENTS, strerror(errno));
-	else
-		ret = follow(&nl, a->nr_pos ? a->pos[0] : NULL);
-	nl_close(&nl);
-	return ret;
-}
+const struct verb metrics_verb = {
+	.name = "metrics", .args = "[NAME]", .min = 0, .max = 1,
+	.summary = "print the state and all counters for Prometheus",
+	.run = run_metrics,
+	.help = DOCUMENTS "/monitoring.md\nsays how to collect them.",
+};

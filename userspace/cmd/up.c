@@ -8,17 +8,24 @@
 #include <sys/sysmacros.h>
 #include <unistd.h>
 
-#include "../lib/address.h"
-#include "../disk/busy.h"
+#include "../cluster/member.h"
 #include "../disk/device.h"
 #include "../disk/dump.h"
-#include "../disk/first.h"
+#include "../disk/first_tell.h"
 #include "../disk/format.h"
 #include "../disk/home.h"
-#include "../cluster/member.h"
+#include "../disk/log_device.h"
+#include "../disk/scan.h"
+#include "../disk/super.h"
+#include "../lib/address.h"
+#include "../lib/error.h"
+#include "../lib/json.h"
 #include "../module/nl.h"
+#include "../module/volume.h"
 #include "../service/service.h"
-#include "../lib/tool.h"
+#include "args.h"
+#include "parse.h"
+#include "verbs.h"
 
 /* Take "NODE=ADDR,..." into the configuration. */
 static int parse_places(const char *text, struct raftblk_config *config)
@@ -300,7 +307,7 @@ static bool is_device(const char *which)
 	return strchr(which, '/') || (!stat(which, &st) && S_ISBLK(st.st_mode));
 }
 
-int run_up(const struct args *a)
+static int run_up(const struct args *a)
 {
 	const char *which = a->nr_pos ? a->pos[0] : NULL;
 	struct nl nl;
@@ -322,3 +329,35 @@ int run_up(const struct args *a)
 	nl_close(&nl);
 	return ret;
 }
+
+static const struct opt up_opts[] = {
+	{ OPT_ADDR, "addr", "ADDR[:PORT]",
+	  "address on which this member listens from now on; or the new addresses of all "
+	  "members: NODE=ADDR,...", false },
+	{ OPT_FORCE, "force", NULL,
+	  "start this copy of the member; no other copy may ever run again", false },
+	OPT_DEF_YES,
+	OPT_END
+};
+
+const struct verb up_verb = {
+	.name = "up", .args = "[DEV|NAME]", .min = 0, .max = 1,
+	.summary = "bring up the member on a device, or all members of this machine",
+	.opts = up_opts, .run = run_up,
+	.help =
+	"This needs no configuration file. After a reboot, udev brings the member up.\n"
+	"\n"
+	"up DEV     bring up the member on this device\n"
+	"up NAME    find this volume's member on the disks of this machine\n"
+	"up         bring up all members on the disks of this machine\n"
+	"\n"
+	"If the machine has a new address, give that address here with --addr, and run\n"
+	"'raftblk member set NAME NODE --addr ADDR' on another member. If all machines have\n"
+	"new addresses, give all of them, in the same way on each machine.\n"
+	"\n"
+	"A disk that belongs to another machine is refused. So is a disk if another\n"
+	"device here holds a newer copy of it. If two copies ran as the same member,\n"
+	"completed writes could be lost.\n"
+	"\n"
+	"Example: raftblk up vol0 --addr 1=10.1.0.1,2=10.1.0.2,3=10.1.0.3",
+};

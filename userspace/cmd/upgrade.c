@@ -4,9 +4,15 @@
 #include <stdio.h>
 
 #include "../cluster/ask.h"
-#include "../cluster/member.h"
-#include "../lib/tool.h"
-#include "../view/upgrade.h"
+#include "../lib/confirm.h"
+#include "../lib/error.h"
+#include "../lib/json.h"
+#include "../lib/text.h"
+#include "../module/features.h"
+#include "../module/nl.h"
+#include "../module/volume.h"
+#include "args.h"
+#include "verbs.h"
 
 static int refuse_old(const char *name, u64 node, u64 features)
 {
@@ -38,7 +44,10 @@ static int confirm_upgrade(const char *name, u64 features)
 
 static int upgrade_volume(struct nl *nl, const struct args *a, struct json_object *vol)
 {
-	struct raftblk_change c = { .kind = RAFTBLK_CHANGE_UPGRADE, .features = features_to_gain(vol) };
+	struct raftblk_change c = {
+		.kind = RAFTBLK_CHANGE_UPGRADE,
+		.features = features_to_gain(vol),
+	};
 	struct json_object *old = features_lacking(vol, c.features);
 	const char *name = j_str(vol, "name");
 	char what[FEATURES_ADVICE];
@@ -50,7 +59,10 @@ static int upgrade_volume(struct nl *nl, const struct args *a, struct json_objec
 		printf("%s has all features of this machine's kernel module; nothing was done\n", name);
 		return EXIT_OK;
 	}
-	/* Say this before asking the user.  Besides, an old leader would not understand the request. */
+	/*
+	 * Say this before asking the user.  Besides, an old leader would not understand the
+	 * request.
+	 */
 	if (old)
 		return refuse_old(name, j_u64(old, "id"), c.features);
 	if (!a->opt[OPT_YES] && confirm_upgrade(name, c.features))
@@ -64,7 +76,7 @@ static int upgrade_volume(struct nl *nl, const struct args *a, struct json_objec
 	return EXIT_OK;
 }
 
-int run_upgrade(const struct args *a)
+static int run_upgrade(const struct args *a)
 {
 	struct json_object *vol;
 	struct nl nl;
@@ -80,3 +92,24 @@ int run_upgrade(const struct args *a)
 	nl_close(&nl);
 	return ret;
 }
+
+static const struct opt upgrade_opts[] = {
+	OPT_DEF_YES,
+	OPT_END
+};
+
+const struct verb upgrade_verb = {
+	.name = "upgrade", .args = "[NAME]", .min = 0, .max = 1,
+	.summary = "switch on the features of a new release, when all members run it",
+	.opts = upgrade_opts, .run = run_upgrade, .unnamed = args_first_missing,
+	.help =
+	"1. Install the new packages on all machines.\n"
+	"2. Restart one machine after the other, each when 'raftblk status' says OK.\n"
+	"3. Run this on any member, while the volume is in use.\n"
+	"\n"
+	"Until step 3, each machine can go back to the old release. After it, none can.\n"
+	"If a member is away or still runs the old kernel module, the command names that\n"
+	"member, and nothing changes. You can interrupt the command and run it again.\n"
+	"\n"
+	"Example: raftblk upgrade vol0",
+};

@@ -5,13 +5,21 @@
 #include <poll.h>
 #include <signal.h>
 #include <stdio.h>
-#include <string.h>
 #include <unistd.h>
 
 #include "../../kernel/core/replica/verify.h"
-#include "../cluster/member.h"
+#include "../lib/confirm.h"
+#include "../lib/error.h"
+#include "../lib/json.h"
+#include "../lib/size.h"
+#include "../lib/terminal.h"
+#include "../lib/text.h"
+#include "../module/command.h"
 #include "../module/nl.h"
-#include "../lib/tool.h"
+#include "../module/volume.h"
+#include "args.h"
+#include "parse.h"
+#include "verbs.h"
 
 #define LOOK_MS		300		/* time between looks at the progress */
 
@@ -116,15 +124,6 @@ static bool is_left(void)
 	return interrupted || (out.revents & (POLLERR | POLLHUP));
 }
 
-static int stop(struct nl *nl, const char *name)
-{
-	struct nlmsghdr *nlh = nl_request(nl, RAFTBLK_CMD_VERIFY);
-
-	nl_put_volume(nlh, name);
-	mnl_attr_put(nlh, RAFTBLK_A_VOLUME_STOP, 0, NULL);
-	return nl_call(nl, nlh, NULL, NULL);
-}
-
 static int wait_end(struct nl *nl, const char *name, bool json)
 {
 	struct json_object *vol, *v;
@@ -139,7 +138,7 @@ static int wait_end(struct nl *nl, const char *name, bool json)
 			break;
 		json_object_put(vol);
 		if (is_left())
-			stop(nl, name);
+			nl_verify_stop(nl, name);
 	}
 	progress_end();
 	if (json)
@@ -168,19 +167,7 @@ static int confirm_rewrite(struct nl *nl, const char *name, u32 node)
 	return ret;
 }
 
-static int begin(struct nl *nl, const struct args *a, u32 rewrite)
-{
-	struct nlmsghdr *nlh = nl_request(nl, RAFTBLK_CMD_VERIFY);
-
-	nl_put_volume(nlh, a->pos[0]);
-	if (a->opt[OPT_REPAIR])
-		mnl_attr_put(nlh, RAFTBLK_A_VOLUME_REPAIR, 0, NULL);
-	if (rewrite)
-		mnl_attr_put_u32(nlh, RAFTBLK_A_VOLUME_REWRITE, rewrite);
-	return nl_call(nl, nlh, NULL, NULL);
-}
-
-int run_verify(const struct args *a)
+static int run_verify(const struct args *a)
 {
 	bool wait = !a->opt[OPT_STOP] && !a->opt[OPT_NO_WAIT];
 	u32 rewrite = 0;
@@ -206,7 +193,8 @@ int run_verify(const struct args *a)
 	}
 	if (wait)
 		catch_signals();
-	err = a->opt[OPT_STOP] ? stop(&nl, a->pos[0]) : begin(&nl, a, rewrite);
+	err = a->opt[OPT_STOP] ? nl_verify_stop(&nl, a->pos[0]) :
+	      nl_verify(&nl, a->pos[0], a->opt[OPT_REPAIR], rewrite);
 	if (err && (err != -EREMOTE || !a->opt[OPT_IF_LEADER]))
 		ret = fail(code_of(-err), "%s: %s", a->pos[0], nl.error);
 	else if (err && a->opt[OPT_JSON])
@@ -219,3 +207,44 @@ int run_verify(const struct args *a)
 	nl_close(&nl);
 	return ret;
 }
+
+static const struct opt verify_opts[] = {
+	{ OPT_REPAIR, "repair", NULL,
+	  "rewrite blocks that differ from the majority, if there are 16 at most", false },
+	{ OPT_REWRITE, "rewrite", "NODE",
+	  "where NODE differs from this member, overwrite the data of NODE", false },
+	OPT_DEF_YES,
+	{ OPT_STOP, "stop", NULL, "stop the comparison that is under way", false },
+	{ OPT_NO_WAIT, "no-wait", NULL, "return at once; 'raftblk status --json' shows the progress",
+	  false },
+	{ OPT_IF_LEADER, "if-leader", NULL,
+	  "do nothing if another member leads; this is not an error", false },
+	{ OPT_JSON, "json", NULL,
+	  "print the result as JSON; with --if-leader, null if this member does not lead", false },
+	OPT_END
+};
+
+const struct verb verify_verb = {
+	.name = "verify", .args = "[NAME]", .min = 0, .max = 1,
+	.summary = "compare the data of all members, and repair what differs",
+	.opts = verify_opts, .run = run_verify, .unnamed = args_first_missing,
+	.help =
+	"Run this on the leader. It reads the volume on every member while I/O goes on,\n"
+	"and says which member differs where. It obeys rate-min and rate-max of 'raftblk\n"
+	"set', and ends early if another member becomes the leader. Ctrl-C stops it. Exit\n"
+	"code 1: something differs and was not repaired, or could not be compared.\n"
+	"\n"
+	"--repair rewrites up to 16 blocks of 4 KiB with the data of the majority. If more\n"
+	"blocks differ, it rewrites none, because the cause may be worse than a bad disk. It\n"
+	"never changes the leader's data, because programs have already read that data.\n"
+	"\n"
+	"A majority can be wrong: two of three disks may have been wiped. So in all other\n"
+	"cases you have to decide. Find out which member has the right data, and make it\n"
+	"the leader with 'raftblk transfer'. Then run this there, for each other member:\n"
+	"\n"
+	"    raftblk verify vol0 --rewrite 2\n"
+	"\n"
+	"To do this every month, run on every member:\n"
+	"\n"
+	"    systemctl enable --now raftblk-verify@NAME.timer",
+};

@@ -1,10 +1,9 @@
 /* SPDX-License-Identifier: GPL-2.0 */
-/* A lower device: opening it exclusively, checking its content, writing to it. */
+/* A lower device: opening it exclusively, reading and writing it. */
 #ifndef RAFTBLK_DEVICE_H
 #define RAFTBLK_DEVICE_H
 
-#include "../../kernel/core/format/meta.h"
-#include "../lib/tool.h"
+#include "../../kernel/core/base/port.h"
 
 /**
  * struct device - an open lower device
@@ -74,37 +73,5 @@ bool device_is_thin(const char *path);
  * Shows the progress as @what unless that is NULL.  Return 0 or -errno.
  */
 int device_zero(const struct device *dev, u64 offset, u64 len, const char *what);
-
-/**
- * device_super() - read the superblock from whichever copy is good
- * @copy: 0 or 1: the copy that was used
- * @why: what is wrong, if anything
- *
- * Copy B counts only if A is damaged, as for the module.
- *
- * Return: as first_super_decode(), or -errno of the read.  If both copies are bad, the better
- * result counts.
- */
-int device_super(const struct device *dev, struct raftblk_super *s, int *copy,
-		 const char **why);
-
-/*
- * Is the device part of a RAID whose label is behind @end bytes?  Then a member that is found on it
- * is really on the RAID, and writing to one part alone would damage that.
- */
-bool device_is_raid_part(const char *path, u64 end);
-
-/*
- * Refuse a device that has other data or a raftblk member on it, and list what is there.
- * @force: the command has --force for this
- * Return EXIT_OK or an exit code.
- */
-int device_check_blank(const struct device *dev, bool force);
-
-/*
- * Before a device is overwritten: if it has data on it, say what would be lost, and have the user
- * type the name of the volume or of the device.  Return EXIT_OK or an exit code.
- */
-int device_confirm_loss(const struct device *dev, confirm_fn *confirm);
 
 #endif /* RAFTBLK_DEVICE_H */

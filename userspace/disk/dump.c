@@ -5,11 +5,14 @@
 #include <string.h>
 
 #include "../lib/address.h"
+#include "../lib/clock.h"
+#include "../lib/error.h"
+#include "../lib/json.h"
+#include "../lib/random.h"
+#include "../module/features.h"
 #include "dump.h"
 #include "first.h"
-#include "../module/nl.h"
-#include "../lib/tool.h"
-#include "../view/upgrade.h"
+#include "super.h"
 
 static void add_u64(struct json_object *j, const char *name, u64 value)
 {
@@ -243,7 +246,8 @@ static int read_ckpt(const struct device *dev, const struct raftblk_super *s, u3
 
 	if (!first_needs_convert(dev, s))
 		return raftblk_ckpt_read(c, s->uuid, slot, &reader);
-	return reader.read(reader.ctx, RAFTBLK_CKPT_SECTOR(slot), buf) ?: first_ckpt_decode(c, s, buf);
+	return reader.read(reader.ctx, RAFTBLK_CKPT_SECTOR(slot), buf) ?:
+	       first_ckpt_decode(c, s, buf);
 }
 
 /* Dump both checkpoint slots.  Return true if one is valid, and put the newest into @newest. */

@@ -5,6 +5,7 @@
 
 #include <json-c/json.h>
 
+#include "../../kernel/core/format/meta.h"
 #include "device.h"
 
 /**

@@ -5,14 +5,12 @@
  * fields that came later are zeros there, and zero is a value that they may have.
  */
 #include <errno.h>
-#include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
 
 #include "../../kernel/core/base/crc.h"
-#include "first.h"
-#include "home.h"
 #include "../port/format_user.h"
-#include "../lib/tool.h"
+#include "first.h"
 
 #define TAIL_AT		offsetof(struct raftblk_disk_ckpt, boundary_index)
 #define LIFE_EARLIEST	1
@@ -203,52 +201,6 @@ bool first_needs_convert(const struct device *dev, const struct raftblk_super *s
 	if (!newest_slot(dev, s, &d, &was))
 		return false;
 	return was == LAYOUT_FIRST || (was == LAYOUT_EITHER && is_homeless(s));
-}
-
-/* ---- telling ---- */
-
-char *first_explain(const char *path, const char *name, u32 node, char *text)
-{
-	text[0] = 0;
-	text_add(text, FIRST_TEXT, "%s holds node %u of volume '%s' in the format of the first release of "
-		 "raftblk. It is not damaged. Stop all members of the volume, and run 'raftblk convert "
-		 "%s' here, and the same for the disk of each other member", path, node, name, path);
-	return text;
-}
-
-int first_refuse(const struct device *dev)
-{
-	char text[FIRST_TEXT];
-	struct raftblk_super s;
-	const char *why;
-	int copy, err = device_super(dev, &s, &copy, &why);
-
-	explicit_bzero(s.key, sizeof(s.key));
-	return err || !first_needs_convert(dev, &s) ? EXIT_OK :
-	       fail(EXIT_ERROR, "%s", first_explain(dev->path, s.name, s.node_id, text));
-}
-
-int first_refuse_path(const char *path)
-{
-	struct device dev;
-	int ret;
-
-	if (home_in_use(path) || device_open_shared(&dev, path))
-		return EXIT_OK;
-	ret = first_refuse(&dev);
-	device_close(&dev);
-	return ret;
-}
-
-void first_tell(const char *name)
-{
-	struct copy found[COPIES_MAX];
-	int nr = home_find(found, true);
-	char text[FIRST_TEXT];
-
-	for (int i = 0; i < nr; i++)
-		if (found[i].first && (!name || !strcmp(found[i].name, name)))
-			fail(0, "%s", first_explain(found[i].path, found[i].name, found[i].node, text));
 }
 
 /* ---- converting ---- */

@@ -3,6 +3,7 @@
 #ifndef RAFTBLK_FIRST_H
 #define RAFTBLK_FIRST_H
 
+#include "../../kernel/core/format/meta.h"
 #include "device.h"
 
 /* As raftblk_super_decode(), but RAFTBLK_CONVERTING is accepted, and shows in @s->incompat. */
@@ -13,19 +14,6 @@ int first_ckpt_decode(struct raftblk_ckpt *c, const struct raftblk_super *s, con
 
 /* Does the member @s on this device need 'raftblk convert', to begin or to go on? */
 bool first_needs_convert(const struct device *dev, const struct raftblk_super *s);
-
-/* Say what such a disk is, and what to do.  @text: FIRST_TEXT bytes; returns it */
-#define FIRST_TEXT	1024
-char *first_explain(const char *path, const char *name, u32 node, char *text);
-
-/* Fail with that text if the device needs to be converted.  Return EXIT_OK or an exit code. */
-int first_refuse(const struct device *dev);
-
-/* The same for a device that is not open.  One that is in use is not read. */
-int first_refuse_path(const char *path);
-
-/* Print that text for each such disk of this machine; with @name, only for those of one volume. */
-void first_tell(const char *name);
 
 /**
  * first_convert() - convert a member that needs it

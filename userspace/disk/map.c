@@ -3,6 +3,7 @@
 #include <stdlib.h>
 
 #include "../../kernel/core/format/vmap.h"
+#include "device.h"
 #include "dump.h"
 
 /* The two slots of a block, as they are on the device. */

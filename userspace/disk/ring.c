@@ -9,8 +9,8 @@
 #include <string.h>
 
 #include "../../kernel/core/log/log.h"
+#include "device.h"
 #include "dump.h"
-#include "../lib/tool.h"
 
 #define READ_BYTES	(1U << 20)
 

@@ -10,7 +10,6 @@
 #include <unistd.h>
 
 #include "device.h"
-#include "../lib/tool.h"
 
 struct dm_table {
 	struct dm_ioctl io;

@@ -10,10 +10,9 @@
 #include <sys/socket.h>
 #include <unistd.h>
 
-#include "../../kernel/core/base/crc.h"
 #include "../../kernel/uapi/raftblk.h"
 #include "address.h"
-#include "../module/nl.h"
+#include "json.h"
 
 static const char *parse_port(const char *text, u16 *port)
 {
@@ -213,66 +212,4 @@ bool address_host(const struct raftblk_addr *addr, const char *hosts, char *buf)
 	if (!found)
 		inet_ntop(addr->family == 4 ? AF_INET : AF_INET6, addr->ip, buf, ADDRESS_HOST);
 	return found;
-}
-
-#define TOKEN_PREFIX	"rb1"
-#define TOKEN_BYTES	(16 + RAFTBLK_KEY_LEN + 4)
-#define DAMAGED_TOKEN	"the token was changed when it was copied; 'raftblk token' on a member prints it again"
-
-static const char base32[] = "abcdefghijklmnopqrstuvwxyz234567";
-
-char *token_format(const struct token *t, char *buf)
-{
-	u8 raw[TOKEN_BYTES];
-	u32 acc = 0;
-	int bits = 0;
-	char *p = buf;
-
-	memcpy(raw, t->uuid, 16);
-	memcpy(raw + 16, t->key, RAFTBLK_KEY_LEN);
-	*(__le32 *)(raw + TOKEN_BYTES - 4) = cpu_to_le32(raftblk_crc(raw, TOKEN_BYTES - 4));
-	p += sprintf(p, TOKEN_PREFIX);
-	for (int i = 0; i < TOKEN_BYTES; i++) {
-		acc = acc << 8 | raw[i];
-		for (bits += 8; bits >= 5; bits -= 5)
-			*p++ = base32[acc >> (bits - 5) & 31];
-	}
-	if (bits)
-		*p++ = base32[acc << (5 - bits) & 31];
-	*p = 0;
-	explicit_bzero(raw, sizeof(raw));
-	return buf;
-}
-
-const char *token_parse(const char *text, struct token *t)
-{
-	u8 raw[TOKEN_BYTES];
-	size_t len;
-	u32 acc = 0;
-	int bits = 0, n = 0;
-
-	text += strspn(text, " \t\r\n");
-	len = strcspn(text, " \t\r\n");
-	if (text[len + strspn(text + len, " \t\r\n")] || len != TOKEN_TEXT - 1 ||
-	    strncmp(text, TOKEN_PREFIX, strlen(TOKEN_PREFIX)))
-		return "this is not a token; a token has 87 characters and begins with 'rb1'. 'raftblk "
-		       "token' on a member prints the right one";
-	for (size_t i = strlen(TOKEN_PREFIX); i < len; i++) {
-		const char *digit = strchr(base32, tolower((unsigned char)text[i]));
-
-		if (!digit || !*digit)
-			return DAMAGED_TOKEN;
-		acc = acc << 5 | (digit - base32);
-		bits += 5;
-		if (bits >= 8 && n < TOKEN_BYTES) {
-			bits -= 8;
-			raw[n++] = acc >> bits;
-		}
-	}
-	if (raftblk_crc(raw, TOKEN_BYTES - 4) != le32_to_cpu(*(__le32 *)(raw + TOKEN_BYTES - 4)))
-		return DAMAGED_TOKEN;
-	memcpy(t->uuid, raw, 16);
-	memcpy(t->key, raw + 16, RAFTBLK_KEY_LEN);
-	explicit_bzero(raw, sizeof(raw));
-	return NULL;
 }

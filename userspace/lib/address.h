@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: GPL-2.0 */
-/* Addresses of members, and the token that lets a machine join. */
+/* Addresses of members. */
 #ifndef RAFTBLK_ADDRESS_H
 #define RAFTBLK_ADDRESS_H
 
@@ -30,24 +30,6 @@ bool address_host(const struct raftblk_addr *addr, const char *hosts, char *buf)
 
 /* Read a member's "address" in JSON.  Return 0 or -1. */
 int address_from_json(struct json_object *j, struct raftblk_addr *addr);
-
-/**
- * struct token - what a machine needs to join a volume
- */
-struct token {
-	u8 uuid[16];
-	u8 key[RAFTBLK_KEY_LEN];
-};
-
-/*
- * "rb1" and 84 characters of base 32, which encode uuid, key and their CRC32C.
- * @buf: TOKEN_TEXT bytes
- */
-#define TOKEN_TEXT	(3 + 84 + 1)
-char *token_format(const struct token *t, char *buf);
-
-/* Parse a token; white space around it is skipped.  Return NULL, or what is wrong. */
-const char *token_parse(const char *text, struct token *t);
 
 /* Can only this machine reach it? */
 bool address_is_loopback(const struct raftblk_addr *addr);

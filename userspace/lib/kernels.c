@@ -10,7 +10,7 @@
 #include <unistd.h>
 
 #include "kernels.h"
-#include "tool.h"
+#include "text.h"
 
 #define MODULES	"/lib/modules"
 #define BUILD_S	600	/* DKMS may take this long */

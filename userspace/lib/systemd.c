@@ -10,8 +10,8 @@
 #include <sys/un.h>
 #include <unistd.h>
 
+#include "error.h"
 #include "systemd.h"
-#include "tool.h"
 
 #define UNIT	"raftblk@"
 

@@ -4,8 +4,9 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "nl.h"
-#include "../lib/tool.h"
+#include "../lib/random.h"
+#include "message.h"
+#include "spec.h"
 
 static struct json_object *binary_json(const struct spec_attr *a, const void *data, u16 len)
 {
@@ -146,41 +147,4 @@ struct json_object *nl_to_json(const struct spec_set *set, const void *attrs, si
 		attr = mnl_attr_next(attr);
 	}
 	return j;
-}
-
-struct json_object *j_get(struct json_object *j, const char *name)
-{
-	struct json_object *value = NULL;
-
-	if (j)
-		json_object_object_get_ex(j, name, &value);
-	return value;
-}
-
-u64 j_u64(struct json_object *j, const char *name)
-{
-	return json_object_get_uint64(j_get(j, name));
-}
-
-s64 j_s64(struct json_object *j, const char *name)
-{
-	return json_object_get_int64(j_get(j, name));
-}
-
-const char *j_str(struct json_object *j, const char *name)
-{
-	const char *s = json_object_get_string(j_get(j, name));
-
-	return s ? s : "";
-}
-
-bool j_bool(struct json_object *j, const char *name)
-{
-	return json_object_get_boolean(j_get(j, name));
-}
-
-void j_print(struct json_object *j)
-{
-	puts(json_object_to_json_string_ext(j, JSON_C_TO_STRING_PRETTY |
-					    JSON_C_TO_STRING_NOSLASHESCAPE));
 }

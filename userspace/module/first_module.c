@@ -5,8 +5,8 @@
  */
 #include <linux/genetlink.h>
 
+#include "../lib/error.h"
 #include "first_module.h"
-#include "../lib/tool.h"
 
 static const struct spec_attr stats_attrs[] = {
 	[2] = { .name = "reads", .type = SPEC_U64 },

@@ -3,7 +3,9 @@
 #ifndef RAFTBLK_FIRST_MODULE_H
 #define RAFTBLK_FIRST_MODULE_H
 
-#include "nl.h"
+#include <libmnl/libmnl.h>
+
+#include "spec.h"
 
 /* What it says about a volume, as far as 'raftblk down' needs that */
 extern const struct spec_set first_module_volume;

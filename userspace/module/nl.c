@@ -11,9 +11,16 @@
 #include <time.h>
 #include <unistd.h>
 
+#include "../../kernel/version.h"
+#include "../lib/error.h"
+#include "../lib/file.h"
+#include "../lib/json.h"
+#include "../lib/text.h"
 #include "first_module.h"
+#include "message.h"
 #include "nl.h"
-#include "../lib/tool.h"
+#include "spec.h"
+#include "spec_gen.h"
 
 #define NL_BUF_BYTES	65536
 #define DUMP_TRIES	10
@@ -236,8 +243,7 @@ static int get_all(struct nl *nl, struct json_object **volumes)
 		if (err != -EINTR)
 			return err ? err : nl_misread(nl);
 		/* Discard the rest of that dump, so that it is not taken for the next one. */
-		while (recv(mnl_socket_get_fd(nl->sock), nl->buf, NL_BUF_BYTES,
-			    MSG_DONTWAIT) > 0)
+		while (recv(nl_fd(nl), nl->buf, NL_BUF_BYTES, MSG_DONTWAIT) > 0)
 			;
 	}
 	return err;
@@ -441,9 +447,14 @@ int nl_subscribe(struct nl *nl)
 	return 0;
 }
 
+int nl_fd(const struct nl *nl)
+{
+	return mnl_socket_get_fd(nl->sock);
+}
+
 int nl_event(struct nl *nl, int timeout_ms, struct json_object **event)
 {
-	struct pollfd p = { .fd = mnl_socket_get_fd(nl->sock), .events = POLLIN };
+	struct pollfd p = { .fd = nl_fd(nl), .events = POLLIN };
 	const struct nlmsghdr *nlh = (void *)nl->buf;
 	ssize_t n;
 	int ret = poll(&p, 1, timeout_ms);

@@ -8,9 +8,11 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
-#include "fstab.h"
+#include "../lib/error.h"
+#include "../lib/file.h"
 #include "../lib/systemd.h"
-#include "../lib/tool.h"
+#include "../lib/text.h"
+#include "fstab.h"
 
 /* How a line can name a filesystem by what udev has found on the device */
 static const struct {

@@ -5,8 +5,8 @@
 
 #include <limits.h>
 
+#include "../../kernel/core/base/port.h"
 #include "../lib/systemd.h"
-#include "../lib/tool.h"
 
 #define SERVICE_NEVER	(~0ULL)
 #define SERVICE_TAKEN_MS	30000	/* for another machine to take a service that is moved */
@@ -177,5 +177,8 @@ void service_find_parts(const struct service *s, struct service_parts *parts);
  */
 int service_store(const struct service *s, const struct service_parts *parts);
 void service_remove(const struct service *s);
+
+/* Keep the service where its volume is, until this process is stopped.  Return an exit code. */
+int service_serve(const char *name);
 
 #endif /* RAFTBLK_SERVICE_H */

@@ -15,8 +15,9 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
-#include "service.h"
+#include "../lib/error.h"
 #include "../lib/systemd.h"
+#include "service.h"
 
 #define UNITS	"/etc/systemd/system/"
 

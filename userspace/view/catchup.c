@@ -3,8 +3,11 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "../lib/json.h"
+#include "../lib/size.h"
+#include "../lib/terminal.h"
+#include "../lib/text.h"
 #include "catchup.h"
-#include "../module/nl.h"
 
 #define add(text, ...)	text_add(text, CATCHUP_TEXT, __VA_ARGS__)
 

@@ -4,10 +4,14 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "../lib/error.h"
+#include "../lib/json.h"
+#include "../lib/terminal.h"
+#include "../lib/text.h"
+#include "../module/features.h"
+#include "../module/volume.h"
 #include "catchup.h"
 #include "health.h"
-#include "../cluster/member.h"
-#include "upgrade.h"
 
 static const struct {
 	const char *name, *label, *color;

@@ -6,7 +6,7 @@
 #include <json-c/json.h>
 #include <time.h>
 
-#include "../lib/tool.h"
+#include "../../kernel/core/base/port.h"
 
 #define HEALTH_TEXT	512
 #define DISK_SILENT_MS	5000	/* a disk may be busy for some seconds */

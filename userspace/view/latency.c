@@ -2,8 +2,8 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "../lib/json.h"
 #include "latency.h"
-#include "../module/nl.h"
 
 /* The buckets are fields named after their limits: le_64, le_128 ... and "more". */
 void latency_read(struct json_object *j, struct latency *l)

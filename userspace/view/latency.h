@@ -5,7 +5,7 @@
 
 #include <json-c/json.h>
 
-#include "../lib/tool.h"
+#include "../../kernel/core/base/port.h"
 
 #define LATENCY_BUCKETS	20
 

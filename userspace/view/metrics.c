@@ -4,10 +4,10 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "../lib/json.h"
 #include "health.h"
 #include "latency.h"
 #include "metrics.h"
-#include "../module/nl.h"
 
 /**
  * struct metric - a field of a volume or of a member

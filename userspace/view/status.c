@@ -4,35 +4,24 @@
 #include <stdarg.h>
 #include <stdio.h>
 #include <string.h>
-#include <unistd.h>
+#include <time.h>
 
 #include "../../kernel/core/format/entry.h"
+#include "../disk/mounts.h"
 #include "../lib/address.h"
-#include "../disk/busy.h"
-#include "catchup.h"
-#include "../service/fstab.h"
-#include "health.h"
+#include "../lib/clock.h"
+#include "../lib/json.h"
 #include "../lib/kernels.h"
-#include "../cluster/member.h"
+#include "../lib/size.h"
+#include "../lib/terminal.h"
+#include "../module/features.h"
+#include "../module/volume.h"
+#include "../service/fstab.h"
+#include "catchup.h"
 #include "status.h"
-#include "../lib/tool.h"
-#include "upgrade.h"
 
 #define COLUMNS		6
 #define CELL		80
-
-const char *member_part(struct json_object *m)
-{
-	bool old = member_has_flag(m, "old"), new = member_has_flag(m, "new");
-
-	if (old && new)
-		return member_has_flag(m, "witness") ? "witness" : "voter";
-	if (new)
-		return "joining";
-	if (old)
-		return member_has_flag(m, "stays") ? "demoted" : "leaving";
-	return "learner";
-}
 
 static void add_text(struct json_object *j, const char *name, const char *text)
 {

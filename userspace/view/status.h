@@ -36,7 +36,4 @@ void status_show_catchup(struct json_object *vol);
 void status_show_members(struct json_object *vol);
 struct json_object *status_members(struct json_object *vol);
 
-/* Describe a member's part: voter, learner, witness, joining, leaving, demoted. */
-const char *member_part(struct json_object *member);
-
 #endif /* RAFTBLK_STATUS_H */

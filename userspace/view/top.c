@@ -3,8 +3,9 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "../lib/json.h"
+#include "../lib/size.h"
 #include "latency.h"
-#include "../module/nl.h"
 #include "status.h"
 #include "top.h"
 

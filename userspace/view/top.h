@@ -4,7 +4,7 @@
 
 #include <json-c/json.h>
 
-#include "../lib/tool.h"
+#include "../../kernel/core/base/port.h"
 
 /*
  * Show how much the volumes do: what was counted since @before (NULL: nothing yet), which was

@@ -42,6 +42,7 @@ typedef int64_t s64;
 #define fls64(x)	(64 - __builtin_clzll(x))	/* undefined for 0 */
 #define likely(x)	__builtin_expect(!!(x), 1)
 #define unlikely(x)	__builtin_expect(!!(x), 0)
+#define __printf(a, b)	__attribute__((format(printf, a, b)))
 #define static_assert	_Static_assert
 #ifndef fallthrough
 #define fallthrough	__attribute__((__fallthrough__))

@@ -1,10 +1,11 @@
 /* SPDX-License-Identifier: GPL-2.0 */
 /* Features and releases: what the loaded module has, and what keeps a volume from an upgrade. */
-#ifndef RAFTBLK_TOOL_UPGRADE_H
-#define RAFTBLK_TOOL_UPGRADE_H
+#ifndef RAFTBLK_TOOL_FEATURES_H
+#define RAFTBLK_TOOL_FEATURES_H
 
-#include "../../kernel/core/format/feature.h"
-#include "../module/nl.h"
+#include <json-c/json.h>
+
+#include "../../kernel/core/base/port.h"
 
 #define FEATURES_ADVICE	512
 
@@ -30,4 +31,4 @@ char *features_describe(u64 features, char *text);
 /* If the volume can be upgraded, or soon can, say so in @text, and who holds that up. */
 bool features_advise(struct json_object *vol, char *text);
 
-#endif /* RAFTBLK_TOOL_UPGRADE_H */
+#endif /* RAFTBLK_TOOL_FEATURES_H */

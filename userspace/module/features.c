@@ -3,8 +3,11 @@
 #include <inttypes.h>
 #include <stdlib.h>
 
-#include "../lib/tool.h"
-#include "upgrade.h"
+#include "../../kernel/core/format/feature.h"
+#include "../lib/json.h"
+#include "../lib/text.h"
+#include "features.h"
+#include "nl.h"
 
 #define add(text, ...)	text_add(text, FEATURES_ADVICE, __VA_ARGS__)
 
@@ -31,7 +34,8 @@ u64 features_of_module(void)
 	char version[64];
 	u32 release;
 
-	if (!nl_module_version(version, sizeof(version)) || features_parse_release(version, &release))
+	if (!nl_module_version(version, sizeof(version)) ||
+	    features_parse_release(version, &release))
 		return RAFTBLK_FEATURES;
 	return raftblk_features_of(release);
 }
@@ -44,7 +48,7 @@ struct json_object *features_to_json(u64 features)
 	for (u64 bit = 1; bit; bit <<= 1)
 		if (features & bit)
 			json_object_array_add(names,
-					      json_object_new_string(raftblk_features_text(bit, name)));
+				json_object_new_string(raftblk_features_text(bit, name)));
 	return names;
 }
 

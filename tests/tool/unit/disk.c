@@ -1,0 +1,56 @@
+// SPDX-License-Identifier: GPL-2.0
+/* Labels of a RAID, and the layout of a volume that has grown. */
+#include <fcntl.h>
+#include <unistd.h>
+
+#include "../../../userspace/disk/device.h"
+#include "../../../userspace/disk/layout.h"
+#include "../../../userspace/disk/signature.h"
+#include "unit.h"
+
+/* A RAID of version 0.90 has its label in the last 128 KiB. */
+void test_raid(const char *path)
+{
+	const u32 label[] = { 0xa92b4efc, 0, 90, 0, 0, 7, 1, 1, 8128, 2 };
+	struct device dev = { .path = path, .fd = open(path, O_RDWR | O_CREAT | O_TRUNC, 0600) };
+	u64 size = 8 << 20;
+
+	check(!ftruncate(dev.fd, size) && !device_is_raid_part(path, 0), "a blank device is in no RAID");
+	device_write(&dev, size - 65536, label, sizeof(label));
+	check(device_is_raid_part(path, 4 << 20), "a part of a RAID is told by its label");
+	check(!device_is_raid_part(path, size), "a label inside the volume says nothing");
+	device_close(&dev);
+}
+
+/*
+ * Create a volume, replace all disks by larger ones, and let the volume grow into all the room that
+ * they have.  Can another disk of that size join?
+ */
+static void joins_grown(const char *what, u64 first, u64 later, u32 extent, bool log_apart)
+{
+	struct device log = { .path = "/dev/log", .fd = -1, .bytes = 10ULL << 30, .physical = 4096,
+			      .logical = 512 };
+	struct device dev = { .path = "/dev/sdb", .fd = -1, .bytes = first, .physical = 4096,
+			      .logical = 512, .log = log_apart ? &log : NULL };
+	struct layout_request req = { .block_size = 4096, .extent = extent };
+	struct raftblk_super s = { 0 }, joiner = { 0 };
+
+	check(!format_layout(&dev, &req, &s), "a volume that is to grow");
+	dev.bytes = later;
+	req = (struct layout_request){
+		.volume = round_down(raftblk_super_room(&s, later / 512) * 512, 4096),
+		.ring = s.ring_sectors * 512, .ring_is_hint = true, .ring_least = 32 << 20,
+		.block_size = 4096, .extent = s.extent_sectors * 512,
+	};
+	check(!format_layout(&dev, &req, &joiner), what);
+}
+
+void test_grown(void)
+{
+	const u64 tb = 1000000000000ULL;
+
+	joins_grown("a disk of the same size joins", 4 * tb, 4 * tb, 0, false);
+	joins_grown("the same after the volume has grown", 4 * tb, 40 * tb, 0, false);
+	joins_grown("the same with the log apart", 4 * tb, 8 * tb, 0, true);
+	joins_grown("the same with as many extents as a new volume may have", tb, 2 * tb, 128 << 10, false);
+}

@@ -1,0 +1,82 @@
+// SPDX-License-Identifier: GPL-2.0
+/*
+ * Parts of the tool that no command line reaches without the module: tokens,
+ * addresses, sizes, and the decoder of netlink messages, also against rubbish.
+ *
+ * usage: toolunit FILE		writes a decoded status into FILE
+ *	  toolunit --show FILE	shows such a status as people see it
+ *	  toolunit --metrics FILE, --top FILE	show it as these verbs do
+ *	  toolunit --mounted DEV	says where this device is mounted
+ *	  toolunit --mounts DEV	all of these places, as the status has them in JSON
+ *	  toolunit --boot DEV	what is wrong in /etc/fstab for the next boot
+ *	  toolunit --failed VOLUME	which unit made its service fail before it was stopped at 5 s
+ *	  toolunit --strays DIR	kills what was started through su and uses the filesystem there
+ *	  toolunit --up VOLUME	does for its service what 'up' does
+ *	  toolunit --down DEV	what systemd is told when the member on this device is down
+ *	  toolunit --judge FILE	its first lines, at half past noon, and the exit codes
+ */
+#include <stdio.h>
+#include <string.h>
+
+#include "../../../userspace/disk/users.h"
+#include "../../../userspace/lib/systemd.h"
+#include "../../../userspace/service/service.h"
+#include "unit.h"
+
+static int failed;
+
+void check(bool good, const char *what)
+{
+	printf("%s %s\n", good ? "ok" : "not ok", what);
+	failed |= !good;
+}
+
+int main(int argc, char **argv)
+{
+	if (argc >= 3 && !strcmp(argv[1], "--judge"))
+		return judge(argv[2], argv[3], argc > 4);
+	if (argc == 3 && !strcmp(argv[1], "--mounted"))
+		return show_mount(argv[2]);
+	if (argc == 3 && !strcmp(argv[1], "--mounts"))
+		return show_mounts(argv[2]);
+	if (argc == 3 && !strcmp(argv[1], "--boot"))
+		return show_boot(argv[2]);
+	if (argc == 3 && !strcmp(argv[1], "--failed"))
+		return show_failed(argv[2]);
+	/* No device has this number, so only the mount tells who uses it. */
+	if (argc == 3 && !strcmp(argv[1], "--strays")) {
+		device_kill_users(0, argv[2], true);
+		return 0;
+	}
+	if (argc == 3 && !strcmp(argv[1], "--state"))
+		return puts(service_state(argv[2])) < 0;
+	if (argc == 3 && !strcmp(argv[1], "--up")) {
+		service_restart(argv[2]);
+		return 0;
+	}
+	if (argc == 3 && !strcmp(argv[1], "--down")) {
+		systemd_follow(argv[2], false);
+		return 0;
+	}
+	if (argc == 3)
+		return show(argv[1], argv[2]);
+	if (argc != 2)
+		return 2;
+	test_raid(argv[1]);
+	test_grown();
+	test_token();
+	test_address();
+	test_size();
+	test_decode(argv[1]);
+	test_malformed();
+	test_waiting();
+	test_catchup();
+	test_service_idle();
+	test_service_lost();
+	test_service_late();
+	test_service_once();
+	test_is_up();
+	test_version();
+	test_first_module();
+	return failed;
+}

@@ -1,0 +1,123 @@
+// SPDX-License-Identifier: GPL-2.0
+/* What the scripts ask for, and then check themselves. */
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/stat.h>
+#include <time.h>
+
+#include "../../../userspace/disk/mounts.h"
+#include "../../../userspace/lib/json.h"
+#include "../../../userspace/service/fstab.h"
+#include "../../../userspace/service/service.h"
+#include "../../../userspace/view/health.h"
+#include "../../../userspace/view/metrics.h"
+#include "../../../userspace/view/status.h"
+#include "../../../userspace/view/top.h"
+#include "unit.h"
+
+/* The second of two looks, a second after the first */
+static void show_top(struct json_object *volumes)
+{
+	struct json_object *before = NULL;
+
+	json_object_deep_copy(volumes, &before, NULL);
+	json_object_object_add(j_get(json_object_array_get_idx(before, 0), "stats"), "writes",
+			       json_object_new_int(0));
+	json_object_object_del(json_object_array_get_idx(before, 0), "write_latency");
+	top_show(volumes, before, 1000);
+	json_object_put(before);
+}
+
+int show_mount(const char *path)
+{
+	char where[1024];
+	struct stat st;
+
+	if (stat(path, &st) || !device_is_mounted(st.st_rdev, where, sizeof(where)))
+		return 1;
+	puts(where);
+	return 0;
+}
+
+int show_mounts(const char *path)
+{
+	struct json_object *all = device_mounts(path), *again = device_mounts(path);
+
+	if (!all || !json_object_equal(all, again))
+		return 1;
+	puts(json_object_to_json_string(all));
+	json_object_put(all);
+	json_object_put(again);
+	return 0;
+}
+
+int show_boot(const char *path)
+{
+	char advice[FSTAB_ADVICE];
+
+	if (!fstab_is_wrong("vol0", path, advice))
+		return 1;
+	puts(advice);
+	return 0;
+}
+
+int show_failed(const char *volume)
+{
+	struct service s;
+	char text[300];
+
+	if (service_load(&s, volume))
+		return 1;
+	puts(service_find_failed(&s, 5000, text, sizeof(text)));
+	return 0;
+}
+
+int show(const char *how, const char *path)
+{
+	struct json_object *j = json_object_from_file(path);
+
+	if (!j)
+		return 1;
+	if (!strcmp(how, "--metrics"))
+		metrics_print(j_get(j, "volumes"));
+	else if (!strcmp(how, "--top"))
+		show_top(j_get(j, "volumes"));
+	else
+		status_show(j_get(j, "volumes"));
+	json_object_put(j);
+	return 0;
+}
+
+/*
+ * @without: the node id of a member that is to be removed, or "down" for this one
+ * @replaced: another machine takes its place
+ */
+int judge(const char *path, const char *without, bool replaced)
+{
+	const time_t now = 1767270600;		/* 2026-01-01 12:30 UTC */
+	struct json_object *j = json_object_from_file(path), *all = j_get(j, "volumes");
+	struct health h;
+
+	for (size_t i = 0; all && i < json_object_array_length(all); i++) {
+		if (without && !strcmp(without, "down")) {
+			puts(health_needs_vote(json_object_array_get_idx(all, i)) ? "needed" : "not needed");
+			continue;
+		}
+		if (replaced) {
+			health_needs_copy(json_object_array_get_idx(all, i), atoi(without), h.why);
+			puts(h.why);
+			continue;
+		}
+		if (without) {
+			health_needs(json_object_array_get_idx(all, i), atoi(without), true, h.why);
+			puts(h.why);
+			continue;
+		}
+		health_judge(json_object_array_get_idx(all, i), now, &h);
+		printf("%d %s: %s. Next: %s.\n", health_exit(h.state), health_label(h.state), h.why,
+		       h.next);
+	}
+	json_object_put(j);
+	return 0;
+}

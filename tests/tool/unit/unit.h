@@ -1,0 +1,47 @@
+/* SPDX-License-Identifier: GPL-2.0 */
+/* What the files of toolunit share. */
+#ifndef RAFTBLK_TOOL_UNIT_H
+#define RAFTBLK_TOOL_UNIT_H
+
+#include <stdbool.h>
+
+/* Print the result of a test. */
+void check(bool good, const char *what);
+
+/* disk.c */
+void test_raid(const char *path);
+void test_grown(void);
+
+/* lib.c */
+void test_token(void);
+void test_address(void);
+void test_size(void);
+
+/* module.c */
+void test_decode(const char *path);
+void test_malformed(void);
+void test_version(void);
+void test_first_module(void);
+
+/* catchup.c */
+void test_waiting(void);
+void test_catchup(void);
+
+/* service.c */
+void test_service_idle(void);
+void test_service_lost(void);
+void test_service_late(void);
+void test_service_once(void);
+
+/* cluster.c */
+void test_is_up(void);
+
+/* show.c */
+int show_mount(const char *path);
+int show_mounts(const char *path);
+int show_boot(const char *path);
+int show_failed(const char *volume);
+int show(const char *how, const char *path);
+int judge(const char *path, const char *without, bool replaced);
+
+#endif /* RAFTBLK_TOOL_UNIT_H */

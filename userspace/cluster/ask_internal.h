@@ -1,0 +1,92 @@
+/* SPDX-License-Identifier: GPL-2.0 */
+/* What the files behind ask.h share. */
+#ifndef RAFTBLK_TOOL_ASK_INTERNAL_H
+#define RAFTBLK_TOOL_ASK_INTERNAL_H
+
+#include "../../kernel/core/msg/wire.h"
+
+#define CONNECT_MS	3000
+#define AUTH_MS		5000
+#define LEADER_MS	5000	/* the leader answers within this time */
+#define ANSWER_MS	8000
+#define TOTAL_MS	15000	/* limit for everything, however many members are asked */
+#define RETRY_MS	500
+#define MAX_REDIRECTS	4
+
+/**
+ * struct ask - a request
+ * @uuid, @key: of the volume
+ * @incarnation: of the requester's disk
+ * @local: address to connect from; strangers may have to wait if there are many
+ * @remote: the member that is asked; then the one that it names as leader
+ * @deadline: in now_ms() time
+ * @request: the request
+ * @redirected: @remote comes from an answer
+ * @asked: the request was sent to @remote, so it may be carried out even if the answer is
+ *	lost
+ * @lost: an answer may have been lost, now or earlier
+ * @answered: the result of ask() is a member's answer; @frame has its body
+ */
+struct ask {
+	u8 uuid[16];
+	u8 key[RAFTBLK_KEY_LEN];
+	u8 incarnation[16];
+	struct raftblk_addr local;
+	struct raftblk_addr remote;
+	u64 deadline;
+	struct raftblk_msg request;
+	bool redirected;
+	bool asked;
+	bool lost;
+	bool answered;
+	struct {
+		struct raftblk_wire_header header;
+		u8 body[RAFTBLK_WIRE_BODY_MAX];
+	} frame;
+};
+
+/* socket.c */
+
+/* Limit the next socket operation to @ms and to @deadline.  Return false if that has passed. */
+bool set_patience(int fd, u64 deadline, u64 ms);
+
+/* Return a socket or -errno. */
+int connect_to(const struct ask *q);
+
+/* Return 0 or -errno. */
+int frame_send(struct ask *q, int fd, const struct raftblk_msg *m);
+int frame_recv(struct ask *q, int fd, struct raftblk_msg *m);
+
+/* handshake.c */
+
+/* Return 0 or -errno. */
+int handshake(struct ask *q, int fd);
+
+/* reason.c */
+
+struct reason {
+	int err;
+	const char *text;
+};
+
+/* Return the text for @err, or the one at the end of the table. */
+const char *reason(const struct reason *r, int err);
+
+/* NULL: only the answer can tell */
+const char *common_reason(const struct ask *q, int err);
+
+/* ask.c */
+
+/* Return 0, the answer's status as -errno, or the error that prevented an answer. */
+int ask(struct ask *q, const struct raftblk_addr *remote);
+
+/*
+ * Could the same request succeed in a moment, because there is no leader now or the
+ * connection was lost?
+ */
+bool passes(const struct ask *q, int err);
+
+/* Wait a moment before asking again.  Return false if there is no time for another answer. */
+bool pause_ask(const struct ask *q);
+
+#endif /* RAFTBLK_TOOL_ASK_INTERNAL_H */

@@ -1,0 +1,196 @@
+// SPDX-License-Identifier: GPL-2.0
+/* Asking for a change of members, leader, size, settings or features. */
+#include <errno.h>
+#include <stdio.h>
+#include <string.h>
+
+#include "../lib/address.h"
+#include "../lib/clock.h"
+#include "../lib/json.h"
+#include "../lib/token.h"
+#include "../module/command.h"
+#include "../module/nl.h"
+#include "../module/volume.h"
+#include "../port/format_user.h"
+#include "ask.h"
+#include "ask_internal.h"
+
+static const struct reason not_transferred[] = {
+	{ EALREADY, "that member is already the leader" },
+	{ ENOENT, "no voter has this node id; 'raftblk status' lists the members" },
+	{ EBUSY, "leadership is already being transferred; try again in a few seconds" },
+	{ EOPNOTSUPP, "that member is a witness: it has no data, so it cannot take over "
+		      "leadership; choose another one" },
+	{ ETIMEDOUT, "that member did not take over in time; try again when 'raftblk status' shows that "
+		     "it is up and has caught up" },
+	{ 0, NULL }
+};
+
+static const struct reason not_changed[] = {
+	{ ENOENT, "no member has this node id; 'raftblk status' lists them" },
+	{ EBUSY, "this is the last voter with data, and without its vote nobody could use the volume; "
+		 "first add another one" },
+	{ EINPROGRESS, "another membership change is in progress; try again when 'raftblk status' "
+		       "shows that it is done" },
+	{ EALREADY, "the member is being replaced, or replaces another one; try again when 'raftblk "
+		    "status' shows that this is done" },
+	{ ETXTBSY, "that member has the volume open for writing; first unmount or close the volume there" },
+	{ EHOSTDOWN, "the volume would lose its majority: of the remaining voters, too few can be "
+		     "reached and have caught up; start them, or wait until they have caught up" },
+	{ EADDRINUSE, "another member has that address; 'raftblk status' shows which" },
+	{ 0, NULL }
+};
+
+static const struct reason not_stored[] = {
+	{ ENOENT, "this machine is no longer a member of the volume" },
+	{ ETIMEDOUT, "the leader has not confirmed this in time" },
+	{ 0, NULL }
+};
+
+static const struct reason not_resized[] = {
+	{ EFBIG, "no volume can be that large; give a smaller size" },
+	{ EINVAL, "the size has to be a multiple of 4 KiB" },
+	{ ERANGE, "the volume is larger than that and cannot shrink, because the data beyond the new "
+		  "end would be lost" },
+	{ EINPROGRESS, "the volume is already being resized to another size; try again when this is done" },
+	{ 0, NULL }
+};
+
+static const struct reason not_upgraded[] = {
+	{ ETIMEDOUT, "the leader has not confirmed the upgrade in time, but it may still happen; run this "
+		     "command again" },
+	{ 0, NULL }
+};
+
+static const struct reason any_change[] = {
+	{ ETIMEDOUT, "the leader has not confirmed the change in time, but the change may still happen; "
+		     "'raftblk status' shows whether it did" },
+	{ ESHUTDOWN, "the volume is being taken down on that machine; run this command on another "
+		     "member" },
+	{ EPERM, "that machine was removed from the volume; run this command on a member" },
+	{ EIO, "the member on that machine has stopped after an error; run this command on another "
+	       "member" },
+	{ 0, "the leader refused the change, and this version does not know the reason; install "
+	     "the same version of raftblk on all machines" }
+};
+
+/* Another member may soon lead and give another answer. */
+static bool leader_may_change(const struct ask *q, int err)
+{
+	if (!q->asked || passes(q, err))
+		return true;
+	/* An answer of this machine's member about itself does not change. */
+	return q->answered && (err == -EPERM || err == -EIO) &&
+	       memcmp(q->remote.ip, q->local.ip, sizeof(q->local.ip));
+}
+
+/* Where does a member listen?  The others may not have been told of a new address yet. */
+static int member_address(struct json_object *member, struct raftblk_addr *addr)
+{
+	struct json_object *at = j_get(member, "runs_at");
+
+	return address_from_json(at ? at : j_get(member, "address"), addr);
+}
+
+/*
+ * Find the address of the leader as this machine's member knows it, or else of that member
+ * itself.
+ */
+static int find_leader(struct nl *nl, const char *volume, struct ask *q, struct raftblk_addr *to)
+{
+	struct json_object *all, *vol, *leader;
+	int err = nl_get(nl, volume, &all);
+
+	if (err)
+		return err;
+	vol = json_object_array_get_idx(all, 0);
+	leader = member_find(vol, j_u64(vol, "leader"));
+	if (member_address(member_self(vol), &q->local) ||
+	    member_address(leader ? leader : member_self(vol), to) ||
+	    member_parse_hex(j_str(member_self(vol), "incarnation"), q->incarnation, 16))
+		err = -EBADMSG;
+	json_object_put(all);
+	return err;
+}
+
+static void explain_change(const struct ask *q, const struct raftblk_change *c, int err, char *text)
+{
+	static const struct reason *const of_kind[] = {
+		[RAFTBLK_CHANGE_TRANSFER] = not_transferred,
+		[RAFTBLK_CHANGE_REMOVE] = not_changed,
+		[RAFTBLK_CHANGE_SET] = not_changed,
+		[RAFTBLK_CHANGE_RESIZE] = not_resized,
+		[RAFTBLK_CHANGE_TUNE] = not_stored,
+		[RAFTBLK_CHANGE_LEAVE] = not_changed,
+		[RAFTBLK_CHANGE_UPGRADE] = not_upgraded,
+	};
+	const char *why = NULL;
+	char addr[ADDRESS_TEXT];
+
+	if (q->answered)
+		why = reason(of_kind[c->kind], err);
+	else if (q->lost)
+		why = c->kind == RAFTBLK_CHANGE_TUNE ? "the leader did not answer" :
+		      "the leader did not answer, but the change may still happen; 'raftblk status' "
+		      "shows whether it did";
+	if (why) {
+		snprintf(text, NL_ERROR_MAX, "%s", why);
+		return;
+	}
+	why = common_reason(q, err);
+	snprintf(text, NL_ERROR_MAX, "%s: %s", address_format(&q->remote, addr),
+		 why ? why : reason(any_change, err));
+}
+
+int ask_change(struct nl *nl, const char *volume, struct raftblk_change *c)
+{
+	struct raftblk_wire_change body;
+	struct ask q = {
+		.request = {
+			.type = RAFTBLK_MSG_CHANGE_REQ,
+			.body = &body,
+			.body_bytes = sizeof(body),
+		},
+		.deadline = now_ms() + TOTAL_MS,
+	};
+	const struct raftblk_wire_resize_resp *r = (void *)q.frame.body;
+	struct raftblk_addr to;
+	struct token t;
+	int err = member_token(nl, volume, &t);
+
+	if (err)
+		return err;
+	memcpy(q.uuid, t.uuid, sizeof(q.uuid));
+	memcpy(q.key, t.key, sizeof(q.key));
+	explicit_bzero(&t, sizeof(t));
+	raftblk_change_encode(c, &body);
+	do {
+		err = find_leader(nl, volume, &q, &to);
+		if (err)
+			goto out;
+		err = ask(&q, &to);
+		/*
+		 * If there is a body, the answer is about another member, whatever the
+		 * error code is.
+		 */
+		if (q.answered && err && err != -EREMOTE && q.frame.header.body_bytes) {
+			c->who = le32_to_cpu(r->who);
+			c->room = le64_to_cpu(r->room);
+			goto out;
+		}
+		/* The caller asks again itself, until its own time limit. */
+		if (c->kind == RAFTBLK_CHANGE_LEAVE)
+			break;
+	} while (err && leader_may_change(&q, err) && pause_ask(&q));
+	/*
+	 * The first answer was lost, so the request was sent again, but the member had been
+	 * removed already.
+	 */
+	if (err == -ENOENT && q.lost && c->kind == RAFTBLK_CHANGE_REMOVE)
+		err = 0;
+	if (err)
+		explain_change(&q, c, err, nl->error);
+out:
+	explicit_bzero(q.key, sizeof(q.key));
+	return err;
+}

@@ -1,0 +1,119 @@
+// SPDX-License-Identifier: GPL-2.0
+/* Asking to join a volume. */
+#include <errno.h>
+#include <string.h>
+
+#include "../lib/address.h"
+#include "../lib/clock.h"
+#include "../lib/error.h"
+#include "ask.h"
+#include "ask_internal.h"
+
+static const struct reason not_let_in[] = {
+	{ ETIMEDOUT, "the leader has not confirmed this in time. Perhaps there is no majority, or another "
+		     "change is in progress: see 'raftblk status' on a member, then try again" },
+	{ ESHUTDOWN, "the volume is being taken down on that machine; give the address of another "
+		     "member" },
+	{ ENOSPC, "the volume already has as many members as it can have; first remove one with "
+		  "'raftblk member remove'" },
+	{ EADDRINUSE, "another member already has the address of this machine. If that member was "
+		      "this machine, take its place with --replace. Otherwise choose another --addr" },
+	{ ENOENT, "the volume has no member with the node id that --replace names; 'raftblk "
+		  "status' on a member lists them" },
+	{ EALREADY, "a new member is already replacing the one that --replace names; 'raftblk status' on "
+		    "a member shows both. To use this machine instead, first run 'raftblk member remove' "
+		    "for the new member" },
+	{ EINPROGRESS, "another membership change is in progress, or the member to be replaced is itself "
+		       "replacing one; try again when 'raftblk status' shows that this is done" },
+	{ EIDRM, "this machine became a member, but somebody has removed it again; to add it once "
+		 "more, run this command again" },
+	{ EOPNOTSUPP, "a witness can only replace a witness, and a member with data only a member "
+		      "with data; join without --replace" },
+	{ EPERM, "the member at that address was removed from the volume; give the address of another one" },
+	{ EIO, "the member at that address has stopped after an error; give the address of another one. "
+	       "'raftblk status' on that machine says what to do about it" },
+	{ 0, "the leader refused to add this machine, or gave an answer that this version does not "
+	     "know; install the same version of raftblk on all machines" }
+};
+
+/* Check the answer before using any of it. */
+static int check_answer(const struct ask *q, const struct raftblk_wire_join_resp *r,
+			struct raftblk_config *config, bool look)
+{
+	u32 block_size = le32_to_cpu(r->block_size), extent = le32_to_cpu(r->extent_sectors);
+	u64 sectors = le64_to_cpu(r->volume_sectors), ring = le64_to_cpu(r->ring_sectors);
+
+	if (memcmp(r->uuid, q->uuid, sizeof(r->uuid)) || !r->name[0] ||
+	    strnlen((const char *)r->name, sizeof(r->name)) == sizeof(r->name) ||
+	    (block_size != 512 && block_size != 4096) || !sectors || sectors > INT64_MAX >> 9 ||
+	    ring > INT64_MAX >> 9 || extent < RAFTBLK_BLOCK_SECTORS || extent & (extent - 1) ||
+	    extent > UINT32_MAX >> 9 || raftblk_config_decode(config, &r->config) ||
+	    le64_to_cpu(r->config_index) > RAFTBLK_INDEX_MAX)
+		return -EPROTO;
+	/* The log also has older configurations, which do not include this member. */
+	config->index = le64_to_cpu(r->config_index);
+	return look || raftblk_config_find(config, le32_to_cpu(r->node_id)) >= 0 ? 0 : -EPROTO;
+}
+
+/* The leader says which features the volume has, and since which release they exist. */
+static int refuse_older(const struct ask *q, const struct join *join)
+{
+	u64 missing = le64_to_cpu(q->frame.header.ctx) & ~join->offers;
+	char names[RAFTBLK_FEATURES_TEXT];
+
+	return fail(EXIT_ERROR, "this machine lacks features of the volume (%s). %s raftblk "
+		    RAFTBLK_RELEASE_FORMAT " or newer; 'raftblk version' shows the tool's and the module's version",
+		    raftblk_features_text(missing, names),
+		    missing & ~RAFTBLK_FEATURES ? "Install" : "Restart it, to load the kernel module of",
+		    RAFTBLK_RELEASE_PARTS((u32)le64_to_cpu(q->frame.header.index)));
+}
+
+int ask_join(struct join *join, const struct raftblk_super *s, bool look,
+	     struct raftblk_wire_join_resp *answer, struct raftblk_config *config)
+{
+	struct raftblk_member wish = {
+		.addr = s->listen,
+		.flags = join->learner ? 0 : RAFTBLK_MEMBER_PROMOTE,
+		.replaces = join->replaces,
+	};
+	struct raftblk_disk_member body;
+	struct ask q = {
+		.request = {
+			.type = RAFTBLK_MSG_JOIN_REQ,
+			.status = look ? RAFTBLK_JOIN_LOOK : 0,
+			.ctx = join->offers,
+			.body = &body,
+			.body_bytes = sizeof(body),
+		},
+		.local = s->listen,
+		.deadline = now_ms() + TOTAL_MS,
+	};
+	char text[ADDRESS_TEXT];
+	const char *why;
+	int err;
+
+	if (join->witness)
+		wish.flags |= RAFTBLK_MEMBER_WITNESS;
+	memcpy(wish.incarnation, s->incarnation, sizeof(wish.incarnation));
+	raftblk_member_encode(&wish, &body);
+	memcpy(q.uuid, s->uuid, sizeof(q.uuid));
+	memcpy(q.key, s->key, sizeof(q.key));
+	memcpy(q.incarnation, s->incarnation, sizeof(q.incarnation));
+	do {
+		err = ask(&q, &join->remote);
+	} while (err && passes(&q, err) && pause_ask(&q));
+	explicit_bzero(q.key, sizeof(q.key));
+	memcpy(answer, q.frame.body, sizeof(*answer));
+	if (!err && check_answer(&q, answer, config, look))
+		return fail(EXIT_ERROR, "the leader's answer makes no sense. Install the same version of "
+			    "raftblk on all machines. %sThen try again", look ? "" : "If 'raftblk status' on "
+			    "a member shows a new learner, remove that learner with 'raftblk member remove'. ");
+	if (err == -EPROTONOSUPPORT && q.answered)
+		return refuse_older(&q, join);
+	join->needs = err ? 0 : le64_to_cpu(q.frame.header.ctx) & join->offers;
+	if (!err)
+		return EXIT_OK;
+	why = common_reason(&q, err);
+	return fail(code_of(-err), "%s%s: %s", address_format(&q.remote, text),
+		    q.redirected ? " (the leader)" : "", why ? why : reason(not_let_in, err));
+}

@@ -1,0 +1,59 @@
+// SPDX-License-Identifier: GPL-2.0
+/* Reasons for errors that any request may end with. */
+#include <errno.h>
+#include <string.h>
+
+#include "ask_internal.h"
+
+static const struct reason not_asked[] = {
+	{ ECONNREFUSED, "connection refused, probably because no volume is up at that address and port; "
+			"run 'raftblk up' on that machine" },
+	{ ETIMEDOUT, "no answer from that address; check that the machine is up, and that no firewall "
+		     "blocks the port" },
+	{ EHOSTUNREACH, "that machine cannot be reached; check that it is up, that the address is right, "
+			"and that no firewall refuses the connection" },
+	{ ENETUNREACH, "there is no route from here to that address; check 'ip route'" },
+	{ EADDRNOTAVAIL, "cannot be reached from here, because this machine no longer has the address "
+			 "of its own member; check 'ip address'" },
+	{ ECONNRESET, "that machine closed the connection; try again. If this happens each time, check "
+		      "that raftblk uses that address and port" },
+	{ ENOENT, "another volume is up at that address, but not this one; run 'raftblk up' on that "
+		  "machine. If you gave a token, check that it is from the right volume" },
+	{ EPROTO, "what answers at that address is not raftblk, or is another version of it; check the "
+		  "address, the port, and 'raftblk version' on both machines" },
+	{ 0, NULL }
+};
+
+#define OTHER_KEY	"that machine has another key for this volume; if you gave a token, 'raftblk token' on a " \
+			"member prints the right one"
+
+static const struct reason any_question[] = {
+	{ EKEYREJECTED, OTHER_KEY },
+	{ EACCES, OTHER_KEY },
+	{ EREMOTE, "the members do not agree on who leads; try again" },
+	{ EAGAIN, "the volume has no leader that can answer; 'raftblk status' on a member says why" },
+	{ ECONNRESET, "the connection was lost before the answer; try again" },
+	{ EPROTONOSUPPORT, "that machine uses another protocol. Install the same version of raftblk on "
+			   "both machines, and restart those where 'raftblk version' still shows an "
+			   "old kernel module" },
+	{ 0, NULL }
+};
+
+const char *reason(const struct reason *r, int err)
+{
+	while (r->err && r->err != -err)
+		r++;
+	return r->text;
+}
+
+const char *common_reason(const struct ask *q, int err)
+{
+	const char *why = q->asked ? NULL : reason(not_asked, err);
+
+	/* After the question, the connection can be lost in many ways. */
+	if (q->asked && !q->answered && err != -ETIMEDOUT && err != -EPROTO)
+		err = -ECONNRESET;
+	if (!why)
+		why = reason(any_question, err);
+	return why || q->asked ? why : strerror(-err);
+}

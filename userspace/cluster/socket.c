@@ -1,0 +1,105 @@
+// SPDX-License-Identifier: GPL-2.0
+/* The connection to a member, and frames on it. */
+#include <errno.h>
+#include <netinet/in.h>
+#include <string.h>
+#include <sys/socket.h>
+#include <sys/time.h>
+#include <unistd.h>
+
+#include "../lib/clock.h"
+#include "ask_internal.h"
+
+static socklen_t to_sockaddr(const struct raftblk_addr *a, struct sockaddr_storage *ss)
+{
+	struct sockaddr_in *in4 = (void *)ss;
+	struct sockaddr_in6 *in6 = (void *)ss;
+
+	memset(ss, 0, sizeof(*ss));
+	if (a->family == 4) {
+		in4->sin_family = AF_INET;
+		in4->sin_port = htons(a->port);
+		memcpy(&in4->sin_addr, a->ip, 4);
+		return sizeof(*in4);
+	}
+	in6->sin6_family = AF_INET6;
+	in6->sin6_port = htons(a->port);
+	memcpy(&in6->sin6_addr, a->ip, 16);
+	return sizeof(*in6);
+}
+
+bool set_patience(int fd, u64 deadline, u64 ms)
+{
+	u64 now = now_ms();
+	struct timeval tv;
+
+	if (now >= deadline)
+		return false;
+	ms = min(ms, deadline - now);
+	tv.tv_sec = ms / 1000;
+	tv.tv_usec = ms % 1000 * 1000;
+	return !setsockopt(fd, SOL_SOCKET, SO_RCVTIMEO, &tv, sizeof(tv)) &&
+	       !setsockopt(fd, SOL_SOCKET, SO_SNDTIMEO, &tv, sizeof(tv));
+}
+
+int connect_to(const struct ask *q)
+{
+	struct raftblk_addr from = q->local;
+	struct sockaddr_storage ss;
+	socklen_t len;
+	int one = 1, err, fd = socket(q->remote.family == 4 ? AF_INET : AF_INET6,
+			     SOCK_STREAM | SOCK_CLOEXEC, 0);
+
+	if (fd < 0)
+		return -errno;
+	from.port = 0;
+	len = to_sockaddr(&from, &ss);
+	/* The port is chosen with the connection, because bind() alone needs one that has none. */
+	setsockopt(fd, SOL_IP, IP_BIND_ADDRESS_NO_PORT, &one, sizeof(one));
+	if (q->local.family == q->remote.family && bind(fd, (void *)&ss, len))
+		goto err;
+	len = to_sockaddr(&q->remote, &ss);
+	errno = ETIMEDOUT;
+	if (!set_patience(fd, q->deadline, CONNECT_MS) || connect(fd, (void *)&ss, len))
+		goto err;
+	return fd;
+
+err:
+	err = errno == EINPROGRESS ? -ETIMEDOUT : -errno;
+	close(fd);
+	return err;
+}
+
+static int stream_error(ssize_t n)
+{
+	if (n >= 0)
+		return -ECONNRESET;
+	return errno == EAGAIN ? -ETIMEDOUT : -errno;
+}
+
+int frame_send(struct ask *q, int fd, const struct raftblk_msg *m)
+{
+	u32 len = raftblk_wire_encode(m, NULL, NULL, &q->frame, sizeof(q->frame));
+	ssize_t n = send(fd, &q->frame, len, MSG_NOSIGNAL);
+
+	return n == len ? 0 : stream_error(n);
+}
+
+int frame_recv(struct ask *q, int fd, struct raftblk_msg *m)
+{
+	const struct raftblk_wire_header *h = &q->frame.header;
+	u16 bytes;
+	ssize_t n = recv(fd, &q->frame.header, sizeof(q->frame.header), MSG_WAITALL);
+
+	if (n != sizeof(q->frame.header))
+		return stream_error(n);
+	if (raftblk_wire_check_header(h) || h->payload_bytes || h->type == RAFTBLK_MSG_APPEND)
+		return -EPROTO;
+	bytes = le16_to_cpu(h->body_bytes);
+	if (bytes) {
+		n = recv(fd, q->frame.body, bytes, MSG_WAITALL);
+		if (n != bytes)
+			return stream_error(n);
+	}
+	return raftblk_wire_decode(&q->frame.header, q->frame.body, m, NULL, 0);
+}

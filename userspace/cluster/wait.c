@@ -1,0 +1,134 @@
+// SPDX-License-Identifier: GPL-2.0
+#include <unistd.h>
+
+#include "../lib/clock.h"
+#include "../lib/error.h"
+#include "../lib/json.h"
+#include "../lib/terminal.h"
+#include "../module/volume.h"
+#include "wait.h"
+
+#define LEADER_WAIT_MS	20000
+#define STALL_MS	60000
+#define POLL_MS		100
+
+/* Return the volume if its member still works; else NULL, and set *ret. */
+static struct json_object *get_working(struct nl *nl, const char *name, int *ret)
+{
+	struct json_object *vol;
+
+	*ret = member_volume(nl, name, &vol);
+	if (*ret)
+		return NULL;
+	if (j_bool(vol, "removed")) {
+		*ret = fail(EXIT_ERROR, "%s: this member was removed from the volume; 'raftblk status' "
+			    "says what to do", name);
+		json_object_put(vol);
+		return NULL;
+	}
+	if (j_get(vol, "elsewhere")) {
+		*ret = fail(EXIT_ERROR, "%s: this member was also started on another machine; 'raftblk "
+			    "status' says what to do", name);
+		json_object_put(vol);
+		return NULL;
+	}
+	if (!j_s64(vol, "fault"))
+		return vol;
+	*ret = fail(EXIT_ERROR, "%s: this member has stopped; 'raftblk status' says why, and what to do",
+		    name);
+	json_object_put(vol);
+	return NULL;
+}
+
+int member_wait_leader(struct nl *nl, const char *name)
+{
+	u64 until = now_ms() + LEADER_WAIT_MS;
+	int ret = EXIT_OK;
+
+	while (now_ms() < until) {
+		struct json_object *vol = get_working(nl, name, &ret);
+		bool led = vol && j_u64(vol, "leader");
+
+		json_object_put(vol);
+		if (!vol || led)
+			return ret;
+		usleep(POLL_MS * 1000);
+	}
+	return fail(EXIT_TIMEOUT, "%s is up, but has no leader yet; 'raftblk status %s' shows why",
+		    name, name);
+}
+
+u64 member_seen(struct json_object *vol)
+{
+	struct json_object *catchup = j_get(vol, "catchup");
+
+	return j_u64(vol, "last") + j_u64(vol, "applied") + j_u64(catchup, "done") +
+	       j_u64(catchup, "received");
+}
+
+/*
+ * Show the progress of the data area first, if the member is that far behind, and then of
+ * the log.
+ */
+static void show_progress(struct json_object *vol)
+{
+	struct json_object *catchup = j_get(vol, "catchup");
+
+	if (j_u64(catchup, "done") < j_u64(catchup, "total"))
+		progress_show("catching up, data", j_u64(catchup, "done"),
+			      j_u64(catchup, "total"), true);
+	else
+		progress_show("catching up, entries", j_u64(vol, "applied"),
+			      max(j_u64(vol, "commit"), j_u64(vol, "last")), false);
+}
+
+static bool is_voter(struct json_object *vol)
+{
+	return member_has_flag(member_self(vol), "new") && j_u64(vol, "leader") &&
+	       j_u64(vol, "commit");
+}
+
+/*
+ * A permanent learner has joined when it lacks only entries of the last second.  After an election
+ * the leader knows this only for as long as it has led, so it must stay so.
+ */
+#define LEVEL_MS	1000
+#define LEVEL_LOOKS	(3 * LEVEL_MS / POLL_MS)
+
+static bool is_level(struct json_object *vol)
+{
+	struct json_object *self = member_self(vol);
+
+	return !member_has_flag(self, "promote") && !j_get(self, "replaces") &&
+	       !j_get(vol, "catchup") && j_get(self, "lag") && j_u64(self, "lag_time") < LEVEL_MS;
+}
+
+int member_wait_joined(struct nl *nl, const char *name)
+{
+	u64 moved_at = now_ms(), last_seen = 0;
+	u32 level = 0;
+	int ret = EXIT_OK;
+
+	while (now_ms() - moved_at < STALL_MS) {
+		struct json_object *vol = get_working(nl, name, &ret);
+		u64 seen = member_seen(vol);
+		bool joined;
+
+		level = vol && is_level(vol) ? level + 1 : 0;
+		joined = vol && (level == LEVEL_LOOKS || is_voter(vol));
+		if (vol)
+			show_progress(vol);
+		json_object_put(vol);
+		if (!vol || joined) {
+			progress_end();
+			return ret;
+		}
+		if (seen != last_seen)
+			moved_at = now_ms();
+		last_seen = seen;
+		usleep(POLL_MS * 1000);
+	}
+	return fail(EXIT_TIMEOUT, "%s is up, but this member has not caught up, and has made no progress "
+		    "for a minute. It goes on trying; 'raftblk status %s' shows which members it can reach",
+		    name, name);
+}

@@ -1,0 +1,22 @@
+/* SPDX-License-Identifier: GPL-2.0 */
+/* Waiting until a member that has come up is ready. */
+#ifndef RAFTBLK_TOOL_WAIT_H
+#define RAFTBLK_TOOL_WAIT_H
+
+#include <json-c/json.h>
+
+#include "../module/nl.h"
+
+/* Wait a few seconds at most until the volume has a leader. */
+int member_wait_leader(struct nl *nl, const char *name);
+
+/*
+ * Wait, with a progress bar, until this member votes or, as a permanent learner, has caught
+ * up.  Gives up if there is no progress.
+ */
+int member_wait_joined(struct nl *nl, const char *name);
+
+/* A number that changes as long as this member makes progress with entries or extents. */
+u64 member_seen(struct json_object *vol);
+
+#endif /* RAFTBLK_TOOL_WAIT_H */

@@ -1,0 +1,125 @@
+/* SPDX-License-Identifier: GPL-2.0 */
+/* Verbs and their options, and the parser of a command line. */
+#ifndef RAFTBLK_TOOL_ARGS_H
+#define RAFTBLK_TOOL_ARGS_H
+
+#include <stdbool.h>
+
+enum opt_id {
+	OPT_ADDR,
+	OPT_SIZE,
+	OPT_LOG_SIZE,
+	OPT_LOG_DEVICE,
+	OPT_BLOCK_SIZE,
+	OPT_EXTENT_SIZE,
+	OPT_FORCE,
+	OPT_ASSUME_ZERO,
+	OPT_NO_UP,
+	OPT_NO_WAIT,
+	OPT_ROLE,
+	OPT_REPLACE,
+	OPT_TOKEN,
+	OPT_TOKEN_FILE,
+	OPT_JSON,
+	OPT_RECORDS,
+	OPT_MAP,
+	OPT_YES,
+	OPT_REPAIR,
+	OPT_REWRITE,
+	OPT_STOP,
+	OPT_IF_LEADER,
+	OPT_UNMOUNT,
+	OPT_MOUNT,
+	OPT_START,
+	OPT_PREFER,
+	OPT_RETURN_AFTER,
+	OPT_WAIT,
+	OPT_ON_STUCK,
+	OPT_SETTINGS,
+	OPT_RUN,
+	OPT_DRY_RUN,
+	OPT_LOOK,
+	OPT_COMPAT,
+	OPT_MAX
+};
+
+/**
+ * struct opt - an option of a verb
+ * @arg: name of its value in the help; NULL if it takes none
+ * @required: the verb needs it
+ */
+struct opt {
+	enum opt_id id;
+	const char *name;
+	const char *arg;
+	const char *help;
+	bool required;
+};
+
+/* Options that several verbs have */
+#define OPT_DEF_ADDR \
+	{ OPT_ADDR, "addr", "ADDR[:PORT]", \
+	  "address on which this member listens; port 7450 by default", true }
+#define OPT_DEF_FORCE_DATA \
+	{ OPT_FORCE, "force", NULL, "overwrite what is on the device", false }
+#define OPT_DEF_LOG_DEVICE \
+	{ OPT_LOG_DEVICE, "log-device", "DEV", \
+	  "keep the log on this device, for example a fast small one", false }
+#define OPT_DEF_ASSUME_ZERO \
+	{ OPT_ASSUME_ZERO, "assume-zero", NULL, \
+	  "do not zero the data area; only for a device that already reads as zeros", false }
+#define OPT_DEF_YES \
+	{ OPT_YES, "yes", NULL, "do not ask for confirmation", false }
+#define OPT_DEF_JSON \
+	{ OPT_JSON, "json", NULL, "print everything as JSON", false }
+#define OPT_END	{ .name = NULL }
+
+#define ARGS_MAX	8
+
+struct verb;
+
+/**
+ * struct args - a parsed command line
+ * @pos: the others; member_add_name() may add one
+ * @opt: value of each option; "" for options without one, NULL if not given
+ * @list: values of OPT_START, the only option that may be repeated
+ */
+struct args {
+	const struct verb *verb;
+	const char *pos[ARGS_MAX + 1];
+	int nr_pos;
+	const char *opt[OPT_MAX];
+	const char *list[ARGS_MAX];
+	int nr_list;
+};
+
+/**
+ * struct verb - a command of the tool
+ * @args: its arguments as shown in the help
+ * @min, @max: allowed number of arguments
+ * @opts: its options; the last one has no name
+ * @help: text below the synopsis
+ * @unnamed: if the volume's name was left out, return where in the arguments it belongs, else -1.
+ *	NULL if it has to be given, or if the verb does without it
+ * @any_module: it works with the module of the first release, too
+ */
+struct verb {
+	const char *name;
+	const char *args;
+	int min, max;
+	const char *summary;
+	const struct opt *opts;
+	const char *help;
+	int (*run)(const struct args *a);
+	int (*unnamed)(const struct args *a);
+	bool any_module;
+};
+
+int args_parse(struct args *a, const struct verb *v, int argc, char **argv);
+void verb_help(const struct verb *v);
+void verb_usage(const struct verb *v);
+
+/* For @unnamed: the name comes first. */
+int args_first_missing(const struct args *a);
+
+#endif /* RAFTBLK_TOOL_ARGS_H */

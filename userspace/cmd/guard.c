@@ -1,0 +1,120 @@
+// SPDX-License-Identifier: GPL-2.0
+/* guard: warn if a shutdown or the next boot would stop a volume. */
+#include <signal.h>
+#include <spawn.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/wait.h>
+#include <unistd.h>
+
+#include "../lib/error.h"
+#include "../lib/json.h"
+#include "../lib/kernels.h"
+#include "../lib/text.h"
+#include "../service/fstab.h"
+#include "../view/health.h"
+#include "../view/status.h"
+#include "args.h"
+#include "verbs.h"
+#include "watcher.h"
+
+#define GUARD_MS	30000	/* events tell it all; this is in case one was lost */
+
+/*
+ * systemd waits for the lock for some seconds.  An emergency is shown on all terminals.  A lock
+ * that refuses a shutdown would also refuse it to a power button and to a UPS that runs empty.
+ */
+static pid_t inhibit(const char *why)
+{
+	static const char announce[] =
+		"busctl monitor --match \"type='signal',member='PrepareForShutdown'\" "
+		"| { grep -qm1 'BOOLEAN true' && echo \"$0\" "
+		"| systemd-cat -t raftblk -p emerg; kill 0; }";
+	char *argv[] = {
+		"systemd-inhibit", "--what=shutdown", "--who=raftblk", "--why", (char *)why, "--mode=delay",
+		"sh", "-c", (char *)announce, (char *)why, NULL
+	};
+	posix_spawnattr_t group;
+	pid_t pid;
+	int err;
+
+	/* Without logind there is nobody to tell. */
+	if (access("/run/dbus/system_bus_socket", F_OK))
+		return 0;
+	posix_spawnattr_init(&group);
+	posix_spawnattr_setflags(&group, POSIX_SPAWN_SETPGROUP);
+	err = posix_spawnp(&pid, argv[0], NULL, &group, argv, environ);
+	posix_spawnattr_destroy(&group);
+	return err ? 0 : pid;
+}
+
+/* At the next boot it is too late: then the volume does not come up, so nothing looks at it. */
+static void warn_of_boot(struct json_object *vol)
+{
+	struct watched *w = watched_find(j_str(vol, "name"));
+	char advice[FSTAB_ADVICE];
+
+	if (fstab_is_wrong(w->name, j_str(vol, "device"), advice) && strcmp(advice, w->advice))
+		printf("<4>%s: %s\n", w->name, advice);
+	strcpy(w->advice, advice);
+	fflush(stdout);
+}
+
+static void warn_of_kernel(void)
+{
+	static char told[KERNELS_ADVICE];
+	char advice[KERNELS_ADVICE];
+
+	if (kernels_lack_module(advice) && strcmp(advice, told))
+		printf("<4>%s\n", advice);
+	strcpy(told, advice);
+	fflush(stdout);
+}
+
+/* Hold the lock while a volume would stop for its owner without this machine. */
+static int guard_look(const struct args *a, struct json_object *volumes)
+{
+	static char told[1024];
+	static pid_t holder;
+	char why[sizeof(told)] = "", missing[HEALTH_TEXT];
+
+	(void)a;
+	for (size_t i = 0; i < json_object_array_length(volumes); i++) {
+		struct json_object *vol = json_object_array_get_idx(volumes, i);
+
+		status_complete(vol);
+		warn_of_boot(vol);
+		if (health_needs_self(vol, missing))
+			text_add(why, sizeof(why), "%s%s would stop without this machine, because %s",
+				 why[0] ? "; " : "", j_str(vol, "name"), missing);
+	}
+	if (!json_object_array_length(volumes))
+		exit(EXIT_OK);		/* the next 'up' starts it again */
+	warn_of_kernel();
+	if (!strcmp(why, told))
+		return EXIT_OK;
+	strcpy(told, why);
+	if (holder) {
+		kill(-holder, SIGTERM);
+		waitpid(holder, NULL, 0);
+	}
+	holder = why[0] ? inhibit(why) : 0;
+	return EXIT_OK;
+}
+
+static int run_guard(const struct args *a)
+{
+	return watch(a, GUARD_MS, guard_look);
+}
+
+const struct verb guard_verb = {
+	.name = "guard", .args = "", .min = 0, .max = 0,
+	.summary = "warn if a shutdown of this machine would stop a volume (for systemd)",
+	.run = run_guard,
+	.help =
+	"Runs while a volume is up. If somebody shuts this machine down while others are away,\n"
+	"so that a volume cannot go on without it, systemd warns on all terminals. The\n"
+	"journal also says if a line in /etc/fstab may mean another volume at the next boot, or\n"
+	"if the newest kernel has no raftblk module.",
+};

@@ -1,0 +1,76 @@
+// SPDX-License-Identifier: GPL-2.0
+/* monitor: tell when the state of a volume changes. */
+#include <stdio.h>
+#include <stdlib.h>
+
+#include "../lib/clock.h"
+#include "../lib/error.h"
+#include "../lib/json.h"
+#include "../view/health.h"
+#include "../view/status.h"
+#include "args.h"
+#include "verbs.h"
+#include "watcher.h"
+
+/* A change of leader is over before that, and nobody is told. */
+#define SETTLE_MS	4000
+
+static void tell(struct json_object *vol, const struct watched *w, const char *command)
+{
+	status_show_verdict(vol, w->state);
+	fflush(stdout);
+	if (!command)
+		return;
+	setenv("RAFTBLK_VOLUME", w->name, true);
+	setenv("RAFTBLK_STATE", health_name(w->state), true);
+	setenv("RAFTBLK_BEFORE", health_name(w->told), true);
+	setenv("RAFTBLK_WHY", j_str(vol, "why"), true);
+	setenv("RAFTBLK_NEXT", j_str(vol, "next"), true);
+	if (system(command))
+		fail(EXIT_ERROR, "the command of --run failed: %s", command);
+}
+
+static int monitor_look(const struct args *a, struct json_object *volumes)
+{
+	u64 now = now_ms();
+
+	for (size_t i = 0; i < json_object_array_length(volumes); i++) {
+		struct json_object *vol = json_object_array_get_idx(volumes, i);
+		struct watched *w = watched_find(j_str(vol, "name"));
+		enum health_state state = status_complete(vol);
+
+		if (state != w->state)
+			w->since = now;
+		w->state = state;
+		if (w->state == w->told || now - w->since < SETTLE_MS)
+			continue;
+		tell(vol, w, a->opt[OPT_RUN]);
+		w->told = w->state;
+	}
+	return EXIT_OK;
+}
+
+static int run_monitor(const struct args *a)
+{
+	return watch(a, LOOK_MS, monitor_look);
+}
+
+static const struct opt monitor_opts[] = {
+	{ OPT_RUN, "run", "COMMAND", "run this shell command at each change", false },
+	OPT_END
+};
+
+const struct verb monitor_verb = {
+	.name = "monitor", .args = "[NAME]", .min = 0, .max = 1,
+	.summary = "tell when the state of a volume changes",
+	.opts = monitor_opts, .run = run_monitor,
+	.help =
+	"Prints the first line of 'raftblk status' when the state of a volume changes, for\n"
+	"example to DEGRADED. A state that lasts less than four seconds is not reported,\n"
+	"nor is a volume that is OK at the start. COMMAND finds the line in its\n"
+	"environment: RAFTBLK_VOLUME, RAFTBLK_STATE, RAFTBLK_BEFORE (the state before),\n"
+	"RAFTBLK_WHY, RAFTBLK_NEXT.\n"
+	"\n"
+	"Example: raftblk monitor --run 'echo \"$RAFTBLK_WHY\" |\n"
+	"             mail -s \"$RAFTBLK_VOLUME is $RAFTBLK_STATE\" root'",
+};

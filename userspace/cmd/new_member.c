@@ -1,0 +1,51 @@
+// SPDX-License-Identifier: GPL-2.0
+#include <stdio.h>
+
+#include "../disk/first_tell.h"
+#include "../disk/overwrite.h"
+#include "../lib/confirm.h"
+#include "../lib/error.h"
+#include "../lib/size.h"
+#include "../module/volume.h"
+#include "new_member.h"
+
+int open_disks(struct device *dev, const struct args *a)
+{
+	const char *log = a->opt[OPT_LOG_DEVICE];
+	int ret = device_open(dev, a->pos[1], true);
+
+	if (!ret && log)
+		ret = device_open_log(dev, log, true);
+	if (!ret && (first_refuse(dev) || (log && first_refuse(dev->log))) && !a->opt[OPT_FORCE])
+		ret = EXIT_ERROR;
+	if (!ret && !a->opt[OPT_FORCE])
+		ret = device_check_blank(dev, true);
+	if (!ret && !a->opt[OPT_FORCE] && log)
+		ret = device_check_blank(dev->log, true);
+	if (ret)
+		device_close(dev);
+	return ret;
+}
+
+int confirm_loss(const struct device *dev, const struct args *a)
+{
+	int ret = EXIT_OK;
+
+	if (!a->opt[OPT_FORCE] || a->opt[OPT_YES])
+		return EXIT_OK;
+	ret = device_confirm_loss(dev, confirm_if_terminal);
+	return ret || !dev->log ? ret : device_confirm_loss(dev->log, confirm_if_terminal);
+}
+
+void show_created(const char *name, u32 minor, const struct raftblk_super *s)
+{
+	char size[16], device[MEMBER_DEVICE];
+
+	format_size(s->volume_sectors * 512, size);
+	if (s->data_sectors)
+		printf("volume '%s' is up as %s: %s, node %u\n", name,
+		       member_device(name, minor, device), size, s->node_id);
+	else
+		printf("this machine is now node %u of volume '%s' (%s), a witness. It has no data, so "
+		       "the volume can only be used on members with data\n", s->node_id, name, size);
+}

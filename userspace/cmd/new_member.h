@@ -1,0 +1,18 @@
+/* SPDX-License-Identifier: GPL-2.0 */
+/* What create and join share: the device, the log device and what is said at the end. */
+#ifndef RAFTBLK_TOOL_NEW_MEMBER_H
+#define RAFTBLK_TOOL_NEW_MEMBER_H
+
+#include "../../kernel/core/format/meta.h"
+#include "../disk/device.h"
+#include "args.h"
+
+/* Open DEV and the log device, if they are blank or may be overwritten.  Return an exit code. */
+int open_disks(struct device *dev, const struct args *a);
+
+/* Everything was checked, and now the devices are overwritten. */
+int confirm_loss(const struct device *dev, const struct args *a);
+
+void show_created(const char *name, u32 minor, const struct raftblk_super *s);
+
+#endif /* RAFTBLK_TOOL_NEW_MEMBER_H */

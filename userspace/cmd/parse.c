@@ -1,0 +1,117 @@
+// SPDX-License-Identifier: GPL-2.0
+#include <ctype.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "../lib/address.h"
+#include "../lib/error.h"
+#include "../lib/json.h"
+#include "../lib/text.h"
+#include "../module/nl.h"
+#include "../module/volume.h"
+#include "../view/status.h"
+#include "parse.h"
+
+int member_parse_addr(const char *what, const char *text, struct raftblk_addr *addr)
+{
+	const char *why = address_parse(text, addr);
+
+	if (why)
+		return fail(EXIT_USAGE, "%s '%s': %s", what, text, why);
+	return EXIT_OK;
+}
+
+int member_parse_id(const char *text, u32 *id)
+{
+	unsigned long n;
+	char *end;
+
+	n = strtoul(text, &end, 10);
+	if (!isdigit((unsigned char)text[0]) || *end || !n || n > 0xffffffffUL)
+		return fail(EXIT_USAGE, "'%s' is not a node id; 'raftblk status' lists them", text);
+	*id = n;
+	return EXIT_OK;
+}
+
+/* Return EXIT_OK, or an exit code if not exactly one member is on this machine. */
+static int find_machine(struct json_object *vol, const char *machine, u32 *id)
+{
+	struct json_object *members = status_members(vol);
+	const char *volume = j_str(vol, "name");
+
+	*id = 0;
+	for (size_t i = 0; members && i < json_object_array_length(members); i++) {
+		struct json_object *m = json_object_array_get_idx(members, i);
+
+		if (strcmp(j_str(m, "host"), machine))
+			continue;
+		if (*id)
+			return fail(EXIT_ERROR, "%s has several members called %s; name one by its node id, which "
+				    "'raftblk status' shows", volume, machine);
+		*id = j_u64(m, "id");
+	}
+	return *id ? EXIT_OK : fail(EXIT_ERROR, "%s: no member is called %s; 'raftblk status' lists the members",
+				    volume, machine);
+}
+
+int member_parse_node(const char *volume, const char *text, u32 *id)
+{
+	struct json_object *vol;
+	struct nl nl;
+	int ret;
+
+	if (!text[strspn(text, "0123456789")])
+		return member_parse_id(text, id);
+	ret = nl_open(&nl, false);
+	if (ret)
+		return ret;
+	ret = member_volume(&nl, volume, &vol);
+	if (!ret) {
+		ret = find_machine(vol, text, id);
+		json_object_put(vol);
+	}
+	nl_close(&nl);
+	return ret;
+}
+
+/* Write the name of the only volume in @all to @name. */
+static int only_name(struct json_object *all, char *name, size_t size)
+{
+	char names[256] = "";
+
+	for (size_t i = 0; i < json_object_array_length(all); i++) {
+		snprintf(name, size, "%s", j_str(json_object_array_get_idx(all, i), "name"));
+		text_add(names, sizeof(names), "%s%s", i ? ", " : "", name);
+	}
+	if (json_object_array_length(all) == 1)
+		return EXIT_OK;
+	return names[0] ? fail(EXIT_USAGE, "name the volume; these are up: %s", names) :
+	       fail(EXIT_ERROR, "no volume is up on this machine; 'raftblk up' starts those on its "
+		    "disks");
+}
+
+int member_add_name(struct args *a)
+{
+	int at = a->verb->unnamed ? a->verb->unnamed(a) : -1;
+	static char name[RAFTBLK_NAME_LEN];
+	struct json_object *all;
+	struct nl nl;
+	int ret;
+
+	if (at < 0)
+		return EXIT_OK;
+	ret = a->verb->any_module ? nl_open_any(&nl, false) : nl_open(&nl, false);
+	if (ret)
+		return ret;
+	ret = nl_show(&nl, NULL, &all);
+	if (!ret) {
+		ret = only_name(all, name, sizeof(name));
+		json_object_put(all);
+	}
+	nl_close(&nl);
+	memmove(&a->pos[at + 1], &a->pos[at], (a->nr_pos - at) * sizeof(a->pos[0]));
+	a->pos[at] = name;
+	a->nr_pos++;
+	return ret;
+}

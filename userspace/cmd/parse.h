@@ -1,0 +1,28 @@
+/* SPDX-License-Identifier: GPL-2.0 */
+/* Arguments that name an address, a member or a volume. */
+#ifndef RAFTBLK_TOOL_PARSE_H
+#define RAFTBLK_TOOL_PARSE_H
+
+#include "../../kernel/core/format/config.h"
+#include "args.h"
+
+/*
+ * Parse an argument: an address, called @what in the error message, or a node id.  Return
+ * EXIT_OK or EXIT_USAGE.
+ */
+int member_parse_addr(const char *what, const char *text, struct raftblk_addr *addr);
+int member_parse_id(const char *text, u32 *id);
+
+/*
+ * Find the member that an argument means: a node id, or a machine as 'raftblk status' calls it.
+ * An id is not looked up.  Return EXIT_OK or an exit code.
+ */
+int member_parse_node(const char *volume, const char *text, u32 *id);
+
+/*
+ * If the user left out the volume's name, put that of the only volume on this machine into its
+ * place.  Return EXIT_OK or an exit code.
+ */
+int member_add_name(struct args *a);
+
+#endif /* RAFTBLK_TOOL_PARSE_H */

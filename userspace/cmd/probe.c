@@ -1,0 +1,54 @@
+// SPDX-License-Identifier: GPL-2.0
+/* probe: tell udev what is on a device. */
+#include <stdio.h>
+#include <string.h>
+
+#include "../disk/device.h"
+#include "../disk/first_tell.h"
+#include "../disk/super.h"
+#include "../lib/error.h"
+#include "../lib/random.h"
+#include "../service/fstab.h"
+#include "args.h"
+#include "verbs.h"
+
+static int run_probe(const struct args *a)
+{
+	struct device dev = { .path = a->pos[0], .fd = -1 };
+	struct raftblk_super s;
+	char uuid[37];
+	const char *why;
+	int copy, ret;
+
+	if (!strncmp(a->pos[0], "/dev/raftblk", 12)) {
+		fstab_volume_ready(a->pos[0]);
+		return EXIT_OK;
+	}
+	/* Do not open exclusively, because udev also asks about devices in use. */
+	ret = device_open_shared(&dev, a->pos[0]);
+	if (ret)
+		return ret;
+	ret = EXIT_ERROR;
+	if (!device_super(&dev, &s, &copy, &why)) {
+		printf("ID_FS_USAGE=raid\nID_FS_TYPE=raftblk_%s\nID_FS_UUID=%s\n",
+		       raftblk_super_is_log(&s) ? "log" : "member", format_uuid(s.uuid, uuid));
+		printf("ID_FS_UUID_SUB=%s\nRAFTBLK_NAME=%s\nRAFTBLK_NODE=%u\n",
+		       format_uuid(s.incarnation, uuid), s.name, s.node_id);
+		/* It is a member all the same, and its unit tells the journal what to do. */
+		if (first_refuse(&dev))
+			puts("RAFTBLK_NEEDS_CONVERT=1");
+		ret = EXIT_OK;
+	}
+	device_close(&dev);
+	explicit_bzero(s.key, sizeof(s.key));
+	return ret;
+}
+
+const struct verb probe_verb = {
+	.name = "probe", .args = "DEV", .min = 1, .max = 1,
+	.summary = "is this a member's device? (for udev)",
+	.run = run_probe,
+	.help =
+	"Prints properties for udev if DEV is the device of a member. Otherwise exit code\n"
+	"1.",
+};

@@ -1,0 +1,168 @@
+// SPDX-License-Identifier: GPL-2.0
+/* set: change settings of a volume or of this member. */
+#include <stdio.h>
+#include <string.h>
+
+#include "../../kernel/core/raft/raft.h"
+#include "../cluster/ask.h"
+#include "../lib/clock.h"
+#include "../lib/error.h"
+#include "../lib/json.h"
+#include "../lib/size.h"
+#include "../module/command.h"
+#include "../module/nl.h"
+#include "../module/volume.h"
+#include "args.h"
+#include "verbs.h"
+
+/* In ms.  With less, requests may fail at each election. */
+#define IO_TIMEOUT_MIN	(2 * RAFT_ELECTION_NS / RAFTBLK_NSEC_PER_MSEC)
+#define IO_TIMEOUT_MAX	(RAFTBLK_QUORUM_READS - 1)	/* what a configuration can store */
+
+/* rate-min=SIZE, rate-max=SIZE or rate-max=none */
+static int put_rate(struct nl_settings *s, const char *setting)
+{
+	bool max = setting[6] == 'a';
+	const char *text = setting + 9;
+	u64 rate = 0;
+
+	if ((!max || strcmp(text, "none")) && (parse_size(text, &rate) || !rate))
+		return fail(EXIT_USAGE, "'%s': give the bytes per second, as in 500K or 10M; 0 is not "
+			    "possible%s", setting, max ? ", but 'none' removes the limit" : "");
+	if (max) {
+		s->has_rate_max = true;
+		s->rate_max = rate;
+	} else {
+		s->has_rate_min = true;
+		s->rate_min = rate;
+	}
+	return EXIT_OK;
+}
+
+/* Say so where a timeout may not do what was meant. */
+static void warn_of_timeout(const char *setting, u32 ms, bool bare)
+{
+	if (ms && bare)
+		fprintf(stderr, "'%s': a number without a unit means milliseconds; for seconds, add an s\n",
+			setting);
+	if (ms && ms < IO_TIMEOUT_MIN)
+		fprintf(stderr, "'%s': I/O may wait %llu ms for a new leader, so with this timeout it may "
+			"fail at any election, on every member\n", setting, IO_TIMEOUT_MIN);
+	if (ms > IO_TIMEOUT_MAX)
+		fprintf(stderr, "'%s': the longest timeout is used instead, which is 24 days and 20 hours\n",
+			setting);
+}
+
+static int put_timeout(struct nl_settings *s, const char *setting)
+{
+	const char *text = strchr(setting, '=') + 1;
+	u32 ms;
+
+	if (parse_duration(text, &ms))
+		return fail(EXIT_USAGE, "'%s': a time looks like 30s or 5m; 0 means forever", setting);
+	warn_of_timeout(setting, ms, !strpbrk(text, "ms"));
+	s->has_io_timeout = true;
+	s->io_timeout_ms = min(ms, IO_TIMEOUT_MAX);
+	return EXIT_OK;
+}
+
+static int put_setting(struct nl_settings *s, const char *setting)
+{
+	if (!strncmp(setting, "rate-min=", 9) || !strncmp(setting, "rate-max=", 9))
+		return put_rate(s, setting);
+	if (!strncmp(setting, "io-timeout=", 11))
+		return put_timeout(s, setting);
+	if (strcmp(setting, "read-mode=lease") && strcmp(setting, "read-mode=quorum"))
+		return fail(EXIT_USAGE, "unknown setting '%s'; the settings are io-timeout=TIME, "
+			    "read-mode=lease or read-mode=quorum, rate-min=SIZE, rate-max=SIZE",
+			    setting);
+	s->has_read_mode = true;
+	s->quorum_reads = !strcmp(setting, "read-mode=quorum");
+	return EXIT_OK;
+}
+
+/*
+ * Keep the settings in the volume's configuration, which takes a majority.  They are taken from
+ * the module, because one rate may have changed the other.
+ */
+static int keep_settings(struct nl *nl, const struct args *a, const struct nl_settings *s)
+{
+	struct raftblk_change c = { .kind = RAFTBLK_CHANGE_TUNE };
+	struct json_object *vol;
+	int ret = member_volume(nl, a->pos[0], &vol);
+
+	if (ret)
+		return ret;
+	c.to = j_u64(vol, "node_id");
+	c.tune = (s->has_io_timeout ? RAFTBLK_TUNE_IO_TIMEOUT : 0) |
+		 (s->has_read_mode ? RAFTBLK_TUNE_READ_MODE : 0) |
+		 (s->has_rate_min || s->has_rate_max ? RAFTBLK_TUNE_RATES : 0);
+	c.io_timeout_ms = j_u64(vol, "io_timeout");
+	c.quorum_reads = j_bool(vol, "quorum_reads");
+	c.member.rate_min = j_u64(vol, "rate_min");
+	c.member.rate_max = j_u64(vol, "rate_max");
+	json_object_put(vol);
+	ret = ask_change(nl, a->pos[0], &c);
+	if (ret)
+		return fail(code_of(-ret), "%s: the setting applies on this machine until the volume is "
+			    "taken down, but may not have been stored: %s. To store it, run this command "
+			    "again", a->pos[0], nl->error);
+	return EXIT_OK;
+}
+
+static int unnamed_set(const struct args *a)
+{
+	return strchr(a->pos[0], '=') ? 0 : -1;
+}
+
+static int run_set(const struct args *a)
+{
+	struct nl_settings s = { 0 };
+	struct nl nl;
+	int ret = EXIT_OK;
+
+	/* Check the settings before talking to the module. */
+	for (int i = 1; i < a->nr_pos && !ret; i++)
+		ret = put_setting(&s, a->pos[i]);
+	if (ret)
+		return ret;
+	ret = nl_open(&nl, false);
+	if (ret)
+		return ret;
+	ret = nl_set(&nl, a->pos[0], &s);
+	if (!ret)
+		ret = keep_settings(&nl, a, &s);
+	nl_close(&nl);
+	return ret;
+}
+
+const struct verb set_verb = {
+	.name = "set", .args = "[NAME] SETTING=VALUE...", .min = 1, .max = ARGS_MAX,
+	.summary = "change settings of a volume or of this member",
+	.run = run_set, .unnamed = unnamed_set,
+	.help =
+	"For all members:\n"
+	"io-timeout=TIME        requests that wait this long for a majority fail with an\n"
+	"                       error, as in 30s or 5m; 0, the default: they never fail.\n"
+	"                       With less than 2s, they may fail at any election\n"
+	"read-mode=lease        the leader answers reads alone (default)\n"
+	"read-mode=quorum       the leader asks a majority before it answers a read. This is\n"
+	"                       slower, but reads are never old, even just after a\n"
+	"                       hypervisor has paused the leader\n"
+	"\n"
+	"For the member on this machine:\n"
+	"rate-min=SIZE          members that catch up may always read this much per second\n"
+	"                       here, even if users' I/O has to wait; default: 4M\n"
+	"rate-max=SIZE          members that catch up may never read more than this per\n"
+	"                       second here; default: none, which means no limit. If\n"
+	"                       rate-min is higher, it is lowered to this\n"
+	"\n"
+	"Settings last until you change them. Storing them takes a majority. Without one,\n"
+	"the command fails, and the settings apply only on this machine, until the volume\n"
+	"is taken down. 'raftblk status --settings' shows them.\n"
+	"\n"
+	"io-timeout also applies to requests that are waiting already, but not to reads\n"
+	"that this machine's own disk does not answer.\n"
+	"\n"
+	"Example: raftblk set vol0 io-timeout=30s",
+};

@@ -1,0 +1,42 @@
+/* SPDX-License-Identifier: GPL-2.0 */
+/* The list of verbs: help, completion and man page follow it. */
+#ifndef RAFTBLK_TOOL_VERBS_H
+#define RAFTBLK_TOOL_VERBS_H
+
+#include "args.h"
+
+/* Each stands beside its code, with its options and its help. */
+extern const struct verb create_verb;
+extern const struct verb token_verb;
+extern const struct verb join_verb;
+extern const struct verb up_verb;
+extern const struct verb down_verb;
+extern const struct verb status_verb;
+extern const struct verb watch_verb;
+extern const struct verb top_verb;
+extern const struct verb monitor_verb;
+extern const struct verb metrics_verb;
+extern const struct verb events_verb;
+extern const struct verb transfer_verb;
+extern const struct verb member_verb;
+extern const struct verb resize_verb;
+extern const struct verb set_verb;
+extern const struct verb verify_verb;
+extern const struct verb service_verb;
+extern const struct verb dump_verb;
+extern const struct verb upgrade_verb;
+extern const struct verb convert_verb;
+extern const struct verb rescue_verb;
+extern const struct verb wipe_verb;
+extern const struct verb probe_verb;
+extern const struct verb serve_verb;
+extern const struct verb guard_verb;
+extern const struct verb version_verb;
+extern const struct verb help_verb;
+
+/* In the order of the help; the last one is NULL. */
+extern const struct verb *const verbs[];
+
+const struct verb *verb_find(const char *name);
+
+#endif /* RAFTBLK_TOOL_VERBS_H */

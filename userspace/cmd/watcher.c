@@ -1,0 +1,52 @@
+// SPDX-License-Identifier: GPL-2.0
+#include <errno.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "../lib/error.h"
+#include "../module/nl.h"
+#include "watcher.h"
+
+int watch(const struct args *a, unsigned int ms,
+	  int (*look)(const struct args *a, struct json_object *volumes))
+{
+	struct json_object *event = NULL, *volumes;
+	struct nl nl, events;
+	int ret = nl_open(&nl, false);
+
+	if (ret)
+		return ret;
+	ret = nl_open(&events, true);
+	if (!ret && nl_subscribe(&events))
+		ret = fail(EXIT_ERROR, NL_NO_EVENTS, strerror(errno));
+	while (!ret) {
+		ret = nl_show(&nl, a->nr_pos ? a->pos[0] : NULL, &volumes);
+		if (ret)
+			break;
+		ret = look(a, volumes);
+		json_object_put(volumes);
+		if (!ret && nl_event(&events, ms, &event) == 1)
+			json_object_put(event);
+	}
+	nl_close(&events);
+	nl_close(&nl);
+	return ret;
+}
+
+struct watched *watched_find(const char *name)
+{
+	static struct watched *all;
+	static size_t nr;
+
+	for (size_t i = 0; i < nr; i++) {
+		if (!strcmp(all[i].name, name))
+			return &all[i];
+	}
+	all = reallocarray(all, nr + 1, sizeof(*all));
+	if (!all)
+		exit(fail(EXIT_ERROR, "no memory"));
+	memset(&all[nr], 0, sizeof(*all));
+	snprintf(all[nr].name, sizeof(all[nr].name), "%s", name);
+	return &all[nr++];
+}

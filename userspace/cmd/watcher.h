@@ -1,0 +1,37 @@
+/* SPDX-License-Identifier: GPL-2.0 */
+/* What watch, top, monitor and guard share: a look at the volumes whenever something happens. */
+#ifndef RAFTBLK_TOOL_WATCHER_H
+#define RAFTBLK_TOOL_WATCHER_H
+
+#include <json-c/json.h>
+
+#include "../service/fstab.h"
+#include "../view/health.h"
+#include "args.h"
+
+#define LOOK_MS		1000
+
+/*
+ * Call @look with the volumes now, at every event and every @ms, until it returns something else
+ * than EXIT_OK.
+ */
+int watch(const struct args *a, unsigned int ms,
+	  int (*look)(const struct args *a, struct json_object *volumes));
+
+/**
+ * struct watched - a volume that monitor or guard has seen
+ * @told: the state that was last reported
+ * @state: the present one, @since when
+ * @advice: what was last said about the next boot
+ */
+struct watched {
+	char name[32];
+	enum health_state told, state;
+	u64 since;
+	char advice[FSTAB_ADVICE];
+};
+
+/* Return the volume; a new one counts as OK so far. */
+struct watched *watched_find(const char *name);
+
+#endif /* RAFTBLK_TOOL_WATCHER_H */

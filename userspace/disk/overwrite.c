@@ -1,0 +1,118 @@
+// SPDX-License-Identifier: GPL-2.0
+#include <errno.h>
+#include <string.h>
+
+#include "../lib/error.h"
+#include "../lib/size.h"
+#include "../lib/text.h"
+#include "first.h"
+#include "overwrite.h"
+#include "signature.h"
+#include "super.h"
+
+int device_check_blank(const struct device *dev, bool force)
+{
+	const char *or_force = force ? ", or --force overwrites it" : "";
+	struct raftblk_super s;
+	const char *why;
+	char list[512];
+	int copy, found;
+	int err = device_super(dev, &s, &copy, &why);
+
+	if (!err && raftblk_super_is_log(&s))
+		return fail(EXIT_ERROR, "%s is the log device of node %u of raftblk volume '%s'; "
+			    "if nobody needs that member, 'raftblk wipe %s' frees the device%s",
+			    dev->path, s.node_id, s.name, dev->path, or_force);
+	if (!err)
+		return fail(EXIT_ERROR, "%s is a member of raftblk volume '%s' (node %u). 'raftblk "
+			    "up %s' brings the member up, or says why not. If nobody needs it, "
+			    "'raftblk wipe %s' frees the device%s",
+			    dev->path, s.name, s.node_id, dev->path, dev->path, or_force);
+	if (err == -EOPNOTSUPP || err == -EBADMSG)
+		return fail(EXIT_ERROR, "%s seems to hold a raftblk member, but its superblock "
+			    "cannot be used (%s); 'raftblk dump %s' shows more. If nobody needs "
+			    "it, 'raftblk wipe %s' frees the device%s",
+			    dev->path, why, dev->path, dev->path, or_force);
+	if (err != -ENODATA)
+		return fail(EXIT_ERROR, "%s: cannot be read: %s; check the disk, dmesg may say "
+			    "more", dev->path, strerror(-err));
+	found = list_data(dev, list, sizeof(list));
+	if (found < 0)
+		return fail(EXIT_ERROR, "a part of %s cannot be read. The disk may be about to fail, "
+			    "and may have data on it. Use another device%s", dev->path,
+			    force ? ", or add --force if nobody needs the data" : "");
+	if (found && force)
+		return fail(EXIT_ERROR, "%s has data on it: %s; if nobody needs that, add --force to "
+			    "overwrite it", dev->path, list);
+	return !found ? EXIT_OK : fail(EXIT_ERROR, "%s has data on it: %s; if nobody needs that, erase it "
+				       "with 'wipefs -a %s'", dev->path, list, dev->path);
+}
+
+/* It holds no member.  @err: from device_super() */
+static int confirm_other_loss(const struct device *dev, int err, confirm_fn *confirm)
+{
+	char warning[800] = "", list[512], size[16];
+	int found = err == -ENODATA ? list_data(dev, list, sizeof(list)) : -1;
+
+	if (!found)
+		return EXIT_OK;
+	if (found < 0)
+		strcpy(list, "unknown, because it cannot be read");
+	text_add(warning, sizeof(warning), "%s (%s) will be overwritten. What is on it: %s.", dev->path,
+		 format_size(dev->bytes, size), list);
+	return confirm(warning, "device", dev->path);
+}
+
+/* By the newest checkpoint: does no other member have data?  If that cannot be read: no. */
+static bool is_only_copy(const struct device *dev, const struct raftblk_super *s)
+{
+	struct raftblk_ckpt newest = { 0 }, ckpt;
+	const struct raftblk_config *c = &newest.applied.config;
+	u8 buf[RAFTBLK_META_BYTES];
+	bool here = false;
+
+	for (int i = 0; i < 2; i++) {
+		if (!device_read(dev, RAFTBLK_CKPT_SECTOR(i) * 512, buf, sizeof(buf)) &&
+		    !first_ckpt_decode(&ckpt, s, buf) &&
+		    ckpt.generation >= newest.generation)
+			newest = ckpt;
+	}
+	for (u32 i = 0; i < c->nr; i++) {
+		if (!raftblk_member_has_data(&c->member[i]))
+			continue;
+		if (c->member[i].id != s->node_id)
+			return false;
+		here = true;
+	}
+	return here;
+}
+
+int device_confirm_loss(const struct device *dev, confirm_fn *confirm)
+{
+	char warning[400] = "", size[16];
+	struct raftblk_super s;
+	const char *why;
+	int copy, err = device_super(dev, &s, &copy, &why);
+
+	explicit_bzero(s.key, sizeof(s.key));
+	if (err && err != -EBADMSG && err != -EOPNOTSUPP)
+		return confirm_other_loss(dev, err, confirm);
+	text_add(warning, sizeof(warning), "%s (%s) ", dev->path, format_size(dev->bytes, size));
+	if (err) {
+		text_add(warning, sizeof(warning), "holds a member of a volume whose name cannot be read "
+			 "(%s). Its data on this device will be lost.", why);
+		return confirm(warning, "device", dev->path);
+	}
+	if (is_only_copy(dev, &s)) {
+		text_add(warning, sizeof(warning), "is the ONLY COPY of volume '%s'. All data of the volume will "
+			 "be lost.", s.name);
+		return confirm(warning, "device", dev->path);
+	}
+	if (raftblk_super_is_log(&s))
+		text_add(warning, sizeof(warning), "holds the log of node %u of volume '%s'. Without it, that "
+			 "member and its data on %s are lost.", s.node_id, s.name, s.other_path);
+	else
+		text_add(warning, sizeof(warning), "is node %u of volume '%s'. Its data on this device will "
+			 "be lost.", s.node_id, s.name);
+	return confirm(warning, "volume", s.name);
+}

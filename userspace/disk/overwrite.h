@@ -1,0 +1,22 @@
+/* SPDX-License-Identifier: GPL-2.0 */
+/* Before a device is overwritten: refusing, or asking the user. */
+#ifndef RAFTBLK_TOOL_OVERWRITE_H
+#define RAFTBLK_TOOL_OVERWRITE_H
+
+#include "../lib/confirm.h"
+#include "device.h"
+
+/*
+ * Refuse a device that has other data or a raftblk member on it, and list what is there.
+ * @force: the command has --force for this
+ * Return EXIT_OK or an exit code.
+ */
+int device_check_blank(const struct device *dev, bool force);
+
+/*
+ * Before a device is overwritten: if it has data on it, say what would be lost, and have the user
+ * type the name of the volume or of the device.  Return EXIT_OK or an exit code.
+ */
+int device_confirm_loss(const struct device *dev, confirm_fn *confirm);
+
+#endif /* RAFTBLK_TOOL_OVERWRITE_H */

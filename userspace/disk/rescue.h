@@ -1,0 +1,43 @@
+/* SPDX-License-Identifier: GPL-2.0 */
+/* Reading the only copy that is left, and making it the member of a new volume. */
+#ifndef RAFTBLK_TOOL_RESCUE_H
+#define RAFTBLK_TOOL_RESCUE_H
+
+#include "../../kernel/core/format/meta.h"
+#include "device.h"
+
+/**
+ * struct find - a member's disk, as it was found
+ * @path: the disk that a snapshot was made of
+ * @last, @term: the newest entry in its log
+ * @end: position at which its log ends
+ * @proof: 0, or entries up to this one were on this disk or were promised, and are lost
+ * @new_log: the log device is lost, and the new volume gets this one; else NULL
+ * @log: the log device that it has, or ""
+ * @log_snapshot: a snapshot of that, to be used instead; else NULL
+ * @joined: the log has a configuration that the checkpoint does not have yet
+ * @newest: the newest one of these
+ */
+struct find {
+	const char *path;
+	struct raftblk_super super;
+	struct raftblk_vote vote;
+	struct raftblk_ckpt ckpt;
+	u64 last;
+	u64 term;
+	u64 end;
+	struct raftblk_point proof;
+	const char *new_log;
+	char log[RAFTBLK_PATH_LEN];
+	const char *log_snapshot;
+	bool joined;
+	struct raftblk_config newest;
+};
+
+/* Fill in @f, and open the log device.  Return EXIT_OK or an exit code. */
+int read_disk(struct device *dev, bool write, struct find *f);
+
+/* Give the disk another UUID and key, and no other member.  Return EXIT_OK or an exit code. */
+int make_new(const struct device *dev, struct find *f);
+
+#endif /* RAFTBLK_TOOL_RESCUE_H */

@@ -1,0 +1,80 @@
+/* SPDX-License-Identifier: GPL-2.0 */
+/* Finding members, and copies of them, on this machine's disks. */
+#ifndef RAFTBLK_TOOL_SCAN_H
+#define RAFTBLK_TOOL_SCAN_H
+
+#include <sys/types.h>
+
+#include "../../kernel/core/format/meta.h"
+
+/*
+ * Is the device in use?  Then the module refuses it and says why.  So do not read it, because it
+ * may be a disk that hangs.
+ */
+bool home_in_use(const char *path);
+
+/**
+ * struct copy - a device that holds a member
+ * @name, @uuid: of its volume
+ * @vote, @ckpt: generations of the newest slots; each start writes a vote
+ * @at_home: it is the device that its superblock names
+ * @device: its identity, 0: unknown
+ * @node: its node id
+ * @elsewhere: it belongs to another machine, or nowhere
+ * @replaced: it belongs nowhere, because another copy was started by force
+ * @first: it is from the first release, and has to be converted
+ * @in_raid: it is part of a RAID, which is the member's device
+ */
+struct copy {
+	char path[64];
+	char name[RAFTBLK_NAME_LEN + 1];
+	char uuid[37];
+	u64 vote;
+	u64 ckpt;
+	u64 device;
+	u32 node;
+	bool at_home;
+	bool elsewhere;
+	bool replaced;
+	bool first;
+	bool in_raid;
+};
+
+#define COPIES_MAX	1024	/* members on the disks of one machine */
+
+/*
+ * Find all members on this machine's disks; with @idle, only on those that are not in use.  Returns
+ * how many there are.
+ */
+int home_find(struct copy found[COPIES_MAX], bool idle);
+
+/* Tell why a member that belongs to another machine does not come up, and what to do. */
+void home_show_other(const struct copy *c);
+
+/* > 0: @a is the member, < 0: @b is, 0: it cannot be decided. */
+int home_compare(const struct copy *a, const struct copy *b);
+
+/**
+ * struct search - which devices to look for
+ * @s: NULL: all members
+ * @self: NULL: the log device of @s; else copies of @s, which is there
+ * @rdev: the device of @self
+ * @idle: read no device that is in use; it may hang
+ */
+struct search {
+	const struct raftblk_super *s;
+	const struct copy *self;
+	dev_t rdev;
+	bool idle;
+};
+
+/* Find the devices that @q describes.  @copies: room for COPIES_MAX.  Return how many. */
+int find_copies(const struct search *q, struct copy *copies);
+
+/*
+ * Read the member on a device and how new it is.  Return 0 or -1.  Bypasses the cache,
+ * because the module writes below it.
+ */
+int read_member(const char *path, struct raftblk_super *s, struct copy *c);
+
+#endif /* RAFTBLK_TOOL_SCAN_H */

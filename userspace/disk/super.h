@@ -1,0 +1,22 @@
+/* SPDX-License-Identifier: GPL-2.0 */
+/* Reading a member's superblock. */
+#ifndef RAFTBLK_TOOL_SUPER_H
+#define RAFTBLK_TOOL_SUPER_H
+
+#include "../../kernel/core/format/meta.h"
+#include "device.h"
+
+/**
+ * device_super() - read the superblock from whichever copy is good
+ * @copy: 0 or 1: the copy that was used
+ * @why: what is wrong, if anything
+ *
+ * Copy B counts only if A is damaged, as for the module.
+ *
+ * Return: as first_super_decode(), or -errno of the read.  If both copies are bad, the better
+ * result counts.
+ */
+int device_super(const struct device *dev, struct raftblk_super *s, int *copy,
+		 const char **why);
+
+#endif /* RAFTBLK_TOOL_SUPER_H */

@@ -1,0 +1,20 @@
+/* SPDX-License-Identifier: GPL-2.0 */
+/* Times and durations. */
+#ifndef RAFTBLK_TOOL_CLOCK_H
+#define RAFTBLK_TOOL_CLOCK_H
+
+#include "../../kernel/core/base/port.h"
+
+/* "500ms", "30s", "5m", or a number of milliseconds.  Return 0 or -1. */
+int parse_duration(const char *text, u32 *ms);
+
+/* The same, but only 0 needs no unit, and the result fits into an int. */
+int parse_ms(const char *text, u32 *ms);
+
+/* Nanoseconds since 1970 -> "2026-12-19 21:40:12", local time; @buf: TIME_TEXT bytes; returns it */
+#define TIME_TEXT	32
+char *format_time(u64 ns, char *buf);
+
+u64 now_ms(void);		/* from a clock that never goes back */
+
+#endif /* RAFTBLK_TOOL_CLOCK_H */

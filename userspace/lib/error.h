@@ -1,0 +1,36 @@
+/* SPDX-License-Identifier: GPL-2.0 */
+/* Error messages and exit codes. */
+#ifndef RAFTBLK_TOOL_ERROR_H
+#define RAFTBLK_TOOL_ERROR_H
+
+#include "../../kernel/core/base/port.h"
+
+/* Where the packages put Documentation */
+#define DOCUMENTS	"/usr/share/doc/raftblk-utils/Documentation"
+
+/* Exit codes; part of the interface, listed in the man page */
+enum exit_code {
+	EXIT_OK = 0,
+	EXIT_ERROR = 1,		/* refused, or something failed */
+	EXIT_USAGE = 2,		/* the command line is wrong */
+	EXIT_PERM = 3,		/* not permitted */
+	EXIT_TIMEOUT = 4,	/* no answer in time */
+	EXIT_NO_MODULE = 5,	/* the kernel module is not loaded */
+	EXIT_NO_ADDRESS = 6,	/* this machine lacks the member's address, or it is in use */
+	EXIT_NO_LOG = 7,	/* the member's log device is missing, or not there yet */
+	/* status: how the worst volume is, see health.h */
+	EXIT_CATCHING_UP = 10,
+	EXIT_DEGRADED = 11,
+	EXIT_ELECTING = 12,
+	EXIT_STOPPED = 13,
+	EXIT_FAULT = 14,
+};
+
+/* Print "raftblk VERB: message" on stderr.  Returns @code, so that it can end a function. */
+int fail(int code, const char *fmt, ...) __printf(2, 3);
+extern const char *fail_verb;
+
+/* Exit code for an errno. */
+int code_of(int err);
+
+#endif /* RAFTBLK_TOOL_ERROR_H */

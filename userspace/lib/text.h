@@ -1,0 +1,20 @@
+/* SPDX-License-Identifier: GPL-2.0 */
+/* Building and checking strings. */
+#ifndef RAFTBLK_TOOL_TEXT_H
+#define RAFTBLK_TOOL_TEXT_H
+
+#include "../../kernel/core/base/port.h"
+
+/* How many bytes has the UTF-8 character at @p?  0: it is none. */
+int utf8_length(const char *p);
+
+/* Append to @text, which has room for @size bytes; what does not fit is left out. */
+void text_add(char *text, size_t size, const char *fmt, ...) __printf(3, 4);
+
+/*
+ * A volume's name has 1 to 31 characters: letters, digits and . _ -, and does not begin
+ * with a dot or dash.  Return NULL, or what is wrong.
+ */
+const char *name_problem(const char *name);
+
+#endif /* RAFTBLK_TOOL_TEXT_H */

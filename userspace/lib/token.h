@@ -1,0 +1,26 @@
+/* SPDX-License-Identifier: GPL-2.0 */
+/* The token that lets a machine join. */
+#ifndef RAFTBLK_TOOL_TOKEN_H
+#define RAFTBLK_TOOL_TOKEN_H
+
+#include "../../kernel/uapi/raftblk_disk.h"
+
+/**
+ * struct token - what a machine needs to join a volume
+ */
+struct token {
+	u8 uuid[16];
+	u8 key[RAFTBLK_KEY_LEN];
+};
+
+/*
+ * "rb1" and 84 characters of base 32, which encode uuid, key and their CRC32C.
+ * @buf: TOKEN_TEXT bytes
+ */
+#define TOKEN_TEXT	(3 + 84 + 1)
+char *token_format(const struct token *t, char *buf);
+
+/* Parse a token; white space around it is skipped.  Return NULL, or what is wrong. */
+const char *token_parse(const char *text, struct token *t);
+
+#endif /* RAFTBLK_TOOL_TOKEN_H */

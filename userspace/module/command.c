@@ -1,0 +1,88 @@
+// SPDX-License-Identifier: GPL-2.0
+#include "../lib/json.h"
+#include "command.h"
+#include "message.h"
+#include "spec_gen.h"
+#include "volume.h"
+
+int nl_up(struct nl *nl, const struct nl_disks *disks, struct json_object **reply)
+{
+	struct nlmsghdr *nlh = nl_request(nl, RAFTBLK_CMD_UP);
+
+	mnl_attr_put_strz(nlh, RAFTBLK_A_VOLUME_PATH, disks->path);
+	mnl_attr_put_u32(nlh, RAFTBLK_A_VOLUME_DEVICE_NUMBER, disks->rdev);
+	if (disks->thin)
+		mnl_attr_put(nlh, RAFTBLK_A_VOLUME_THIN, 0, NULL);
+	if (disks->log_path[0]) {
+		mnl_attr_put_strz(nlh, RAFTBLK_A_VOLUME_LOG_PATH, disks->log_path);
+		mnl_attr_put_u32(nlh, RAFTBLK_A_VOLUME_LOG_DEVICE_NUMBER, disks->log_rdev);
+	}
+	return nl_call(nl, nlh, &spec_set_volume, reply);
+}
+
+int member_down(struct nl *nl, const char *name, bool force)
+{
+	struct nlmsghdr *nlh = nl_request(nl, RAFTBLK_CMD_DOWN);
+
+	if (nl->first)
+		nlh->nlmsg_flags = NLM_F_REQUEST | NLM_F_DUMP;
+	nl_put_volume(nlh, name);
+	if (force)
+		mnl_attr_put(nlh, RAFTBLK_A_VOLUME_FORCE, 0, NULL);
+	return nl_call(nl, nlh, NULL, NULL);
+}
+
+int member_token(struct nl *nl, const char *name, struct token *t)
+{
+	struct nlmsghdr *nlh = nl_request(nl, RAFTBLK_CMD_TOKEN);
+	struct json_object *reply;
+	int err;
+
+	nl_put_volume(nlh, name);
+	err = nl_call(nl, nlh, &spec_set_volume, &reply);
+	if (err)
+		return err;
+	if (member_parse_hex(j_str(reply, "uuid"), t->uuid, sizeof(t->uuid)) ||
+	    member_parse_hex(j_str(reply, "key"), t->key, sizeof(t->key))) {
+		err = nl_misread(nl);
+	}
+	json_object_put(reply);
+	return err;
+}
+
+int nl_set(struct nl *nl, const char *name, const struct nl_settings *s)
+{
+	struct nlmsghdr *nlh = nl_request(nl, RAFTBLK_CMD_SET);
+
+	nl_put_volume(nlh, name);
+	if (s->has_io_timeout)
+		mnl_attr_put_u32(nlh, RAFTBLK_A_VOLUME_IO_TIMEOUT, s->io_timeout_ms);
+	if (s->has_read_mode)
+		mnl_attr_put_u8(nlh, RAFTBLK_A_VOLUME_QUORUM_READS, s->quorum_reads);
+	if (s->has_rate_min)
+		mnl_attr_put_u64(nlh, RAFTBLK_A_VOLUME_RATE_MIN, s->rate_min);
+	if (s->has_rate_max)
+		mnl_attr_put_u64(nlh, RAFTBLK_A_VOLUME_RATE_MAX, s->rate_max);
+	return nl_order(nl, nlh, name);
+}
+
+int nl_verify(struct nl *nl, const char *name, bool repair, u32 rewrite)
+{
+	struct nlmsghdr *nlh = nl_request(nl, RAFTBLK_CMD_VERIFY);
+
+	nl_put_volume(nlh, name);
+	if (repair)
+		mnl_attr_put(nlh, RAFTBLK_A_VOLUME_REPAIR, 0, NULL);
+	if (rewrite)
+		mnl_attr_put_u32(nlh, RAFTBLK_A_VOLUME_REWRITE, rewrite);
+	return nl_call(nl, nlh, NULL, NULL);
+}
+
+int nl_verify_stop(struct nl *nl, const char *name)
+{
+	struct nlmsghdr *nlh = nl_request(nl, RAFTBLK_CMD_VERIFY);
+
+	nl_put_volume(nlh, name);
+	mnl_attr_put(nlh, RAFTBLK_A_VOLUME_STOP, 0, NULL);
+	return nl_call(nl, nlh, NULL, NULL);
+}

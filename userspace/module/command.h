@@ -1,0 +1,54 @@
+/* SPDX-License-Identifier: GPL-2.0 */
+/* The module's commands.  As a rule, they return 0, or -errno with nl->error set. */
+#ifndef RAFTBLK_TOOL_COMMAND_H
+#define RAFTBLK_TOOL_COMMAND_H
+
+#include <json-c/json.h>
+#include <limits.h>
+#include <sys/types.h>
+
+#include "../lib/token.h"
+#include "nl.h"
+
+/**
+ * struct nl_disks - the devices of a member
+ * @path, @rdev: its own device; the path is absolute
+ * @thin: that is a thin logical volume
+ * @log_path, @log_rdev: the device that its log is on; "" if that is its own
+ */
+struct nl_disks {
+	char path[PATH_MAX];
+	dev_t rdev;
+	bool thin;
+	char log_path[PATH_MAX];
+	dev_t log_rdev;
+};
+
+/* Bring a member up.  @reply: name and minor of its volume; the caller frees it */
+int nl_up(struct nl *nl, const struct nl_disks *disks, struct json_object **reply);
+
+/* Take a volume down; @force: even if it is in use. */
+int member_down(struct nl *nl, const char *name, bool force);
+
+/* Get the volume's uuid and key, which the caller wipes. */
+int member_token(struct nl *nl, const char *name, struct token *t);
+
+/**
+ * struct nl_settings - settings to change; each counts only with its has_ field
+ * @rate_min, @rate_max: bytes per second; 0: no maximum
+ */
+struct nl_settings {
+	bool has_io_timeout, has_read_mode, has_rate_min, has_rate_max;
+	u32 io_timeout_ms;
+	bool quorum_reads;
+	u64 rate_min, rate_max;
+};
+
+/* Apply settings on this machine.  Return EXIT_OK, or an exit code after an error message. */
+int nl_set(struct nl *nl, const char *name, const struct nl_settings *s);
+
+/* Begin to compare the members.  @rewrite: the node that gets this member's data, or 0 */
+int nl_verify(struct nl *nl, const char *name, bool repair, u32 rewrite);
+int nl_verify_stop(struct nl *nl, const char *name);
+
+#endif /* RAFTBLK_TOOL_COMMAND_H */

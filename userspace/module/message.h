@@ -1,0 +1,37 @@
+/* SPDX-License-Identifier: GPL-2.0 */
+/* Building and decoding netlink messages.  Only this folder does that. */
+#ifndef RAFTBLK_TOOL_MESSAGE_H
+#define RAFTBLK_TOOL_MESSAGE_H
+
+#include <json-c/json.h>
+#include <libmnl/libmnl.h>
+
+#include "nl.h"
+#include "spec.h"
+
+/* The module's answer cannot be decoded: set @nl->error.  Returns -EPROTO. */
+int nl_misread(struct nl *nl);
+
+/* Begin a request; then add attributes and call nl_call(). */
+struct nlmsghdr *nl_request(struct nl *nl, u8 cmd);
+
+/* Add the volume: a name, /dev/raftblk/NAME, /dev/raftblkN or raftblkN. */
+void nl_put_volume(struct nlmsghdr *nlh, const char *which);
+
+/*
+ * Send a request and wait for the answer.  Return 0, or -errno with nl->error set.
+ * @set, @reply: how to decode the answer, and the result; NULL if no answer is expected
+ */
+int nl_call(struct nl *nl, struct nlmsghdr *nlh, const struct spec_set *set,
+	    struct json_object **reply);
+
+/*
+ * Send a request about one volume that has no answer except success or failure.  Success
+ * may come with a remark.  Return EXIT_OK, or an exit code after an error message.
+ */
+int nl_order(struct nl *nl, struct nlmsghdr *nlh, const char *which);
+
+/* Attributes as a JSON object, NULL if they are malformed. */
+struct json_object *nl_to_json(const struct spec_set *set, const void *attrs, size_t len);
+
+#endif /* RAFTBLK_TOOL_MESSAGE_H */

@@ -1,0 +1,128 @@
+// SPDX-License-Identifier: GPL-2.0
+#include <stdio.h>
+#include <string.h>
+#include <sys/stat.h>
+#include <unistd.h>
+
+#include "../lib/address.h"
+#include "../lib/error.h"
+#include "../lib/file.h"
+#include "../lib/json.h"
+#include "volume.h"
+
+int member_volume(struct nl *nl, const char *name, struct json_object **vol)
+{
+	struct json_object *all;
+	int ret = nl_show(nl, name, &all);
+
+	if (ret)
+		return ret;
+	*vol = json_object_get(json_object_array_get_idx(all, 0));
+	json_object_put(all);
+	return EXIT_OK;
+}
+
+char *member_device(const char *name, u32 minor, char *path)
+{
+	char number[32];
+	struct stat st;
+
+	snprintf(number, sizeof(number), "/dev/raftblk%u", minor);
+	snprintf(path, MEMBER_DEVICE, "/dev/raftblk/%s", name);
+	if (stat(number, &st) || !same_device(path, st.st_rdev))
+		strcpy(path, number);
+	return path;
+}
+
+struct json_object *member_self(struct json_object *vol)
+{
+	struct json_object *members = j_get(vol, "members");
+
+	for (size_t i = 0; members && i < json_object_array_length(members); i++) {
+		struct json_object *m = json_object_array_get_idx(members, i);
+
+		if (j_bool(m, "self"))
+			return m;
+	}
+	return NULL;
+}
+
+struct json_object *member_find(struct json_object *vol, u64 id)
+{
+	struct json_object *members = j_get(vol, "members");
+
+	for (size_t i = 0; members && i < json_object_array_length(members); i++) {
+		struct json_object *m = json_object_array_get_idx(members, i);
+
+		if (j_u64(m, "id") == id)
+			return m;
+	}
+	return NULL;
+}
+
+char *member_host(struct json_object *member, char *buf)
+{
+	struct raftblk_addr addr;
+
+	snprintf(buf, ADDRESS_HOST, "another machine");
+	if (!address_from_json(j_get(member, "address"), &addr) &&
+	    !address_host(&addr, "/etc/hosts", buf) && j_bool(member, "self"))
+		gethostname(buf, ADDRESS_HOST - 1);
+	return buf;
+}
+
+bool member_has_flag(struct json_object *member, const char *flag)
+{
+	struct json_object *flags = j_get(member, "flags");
+
+	for (size_t i = 0; flags && i < json_object_array_length(flags); i++) {
+		if (!strcmp(json_object_get_string(json_object_array_get_idx(flags, i)), flag))
+			return true;
+	}
+	return false;
+}
+
+int member_parse_hex(const char *text, u8 *out, size_t len)
+{
+	for (size_t i = 0; i < len; i++) {
+		unsigned int byte;
+
+		while (*text == '-')
+			text++;
+		if (sscanf(text, "%2x", &byte) != 1)
+			return -1;
+		out[i] = byte;
+		text += 2;
+	}
+	return *text ? -1 : 0;
+}
+
+struct json_object *device_volume(struct nl *nl, dev_t rdev)
+{
+	struct json_object *all, *found = NULL;
+
+	if (nl_get(nl, NULL, &all))
+		return NULL;
+	for (size_t i = 0; i < json_object_array_length(all) && !found; i++) {
+		struct json_object *vol = json_object_array_get_idx(all, i);
+
+		if (same_device(j_str(vol, "path"), rdev) ||
+		    (j_get(vol, "log_path") && same_device(j_str(vol, "log_path"), rdev)))
+			found = json_object_get(vol);
+	}
+	json_object_put(all);
+	return found;
+}
+
+const char *member_part(struct json_object *m)
+{
+	bool old = member_has_flag(m, "old"), new = member_has_flag(m, "new");
+
+	if (old && new)
+		return member_has_flag(m, "witness") ? "witness" : "voter";
+	if (new)
+		return "joining";
+	if (old)
+		return member_has_flag(m, "stays") ? "demoted" : "leaving";
+	return "learner";
+}

@@ -1,0 +1,48 @@
+/* SPDX-License-Identifier: GPL-2.0 */
+/* A volume and its members, in the JSON that the module's answer becomes. */
+#ifndef RAFTBLK_TOOL_VOLUME_H
+#define RAFTBLK_TOOL_VOLUME_H
+
+#include <json-c/json.h>
+#include <sys/types.h>
+
+#include "nl.h"
+
+/*
+ * Get the volume as this machine's member sees it; the caller frees it.  Return EXIT_OK or
+ * an exit code.
+ */
+int member_volume(struct nl *nl, const char *name, struct json_object **vol);
+
+/*
+ * Name the device of a volume: /dev/raftblk/NAME, or /dev/raftblkN where udev does not make that.
+ * @path: MEMBER_DEVICE bytes; returns it
+ */
+#define MEMBER_DEVICE	64
+char *member_device(const char *name, u32 minor, char *path);
+
+/* The member with this node id, or NULL. */
+struct json_object *member_find(struct json_object *vol, u64 id);
+
+/* This machine's member of a volume, or NULL. */
+struct json_object *member_self(struct json_object *vol);
+
+/*
+ * What to call the machine of a member, or of nobody, in a message.  This machine knows its own
+ * name even if /etc/hosts does not.  @buf: ADDRESS_HOST bytes; returns it
+ */
+char *member_host(struct json_object *member, char *buf);
+
+/* Has a member this flag ("old", "new", "promote", "witness")? */
+bool member_has_flag(struct json_object *member, const char *flag);
+
+/* Parse exactly @len bytes of hex digits, with or without dashes.  Return 0 or -1. */
+int member_parse_hex(const char *text, u8 *out, size_t len);
+
+/* The volume that is up on this lower device or log device, as in 'status', or NULL. */
+struct json_object *device_volume(struct nl *nl, dev_t rdev);
+
+/* Describe a member's part: voter, learner, witness, joining, leaving, demoted. */
+const char *member_part(struct json_object *member);
+
+#endif /* RAFTBLK_TOOL_VOLUME_H */
