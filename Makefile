@@ -15,9 +15,10 @@ JOBS ?= $(shell nproc)
 # Find out again after `make deps` may have installed headers.
 SUBMAKE = $(MAKE) --no-print-directory
 
-.PHONY: all deps build-deps module module-debug module-newer tool demo test test-all test-unit test-trace \
-	test-sim test-planted test-tool test-kselftest test-vm test-debug lint lab lab-shell lab-down bench \
-	bench-takeover profile bench-insn deb install install-files clean help
+.PHONY: all deps build-deps check-deps test-deps module module-debug module-newer tool demo check \
+	test test-all test-unit test-trace test-sim test-planted test-tool test-kselftest test-vm \
+	test-debug lint lab lab-shell lab-down bench bench-takeover profile bench-insn deb install \
+	install-files compile_commands.json tags clean help
 .DEFAULT_GOAL := all
 # Targets depend on each other in their order.  What they call works in parallel.
 .NOTPARALLEL:
@@ -30,6 +31,12 @@ deps:				## install missing Debian packages, also those for tests
 
 build-deps:
 	@tests/deps.sh build
+
+check-deps:
+	@tests/deps.sh check
+
+test-deps:
+	@tests/deps.sh build package test lint
 
 # The kernel's build system writes beside the sources, so each kernel gets a copy.  A changed file is
 # copied without its time, because an object that was compiled just before may be younger than that.
@@ -64,22 +71,25 @@ tool:
 demo: deps all			## the whole story on the terminal: form, write, kill the leader, go on
 	@tests/vm/demo
 
-test: deps			## every kind of test, in half an hour; ends with a count
+check: check-deps		## unit tests, traces, the tool and 200 seeds; no VM; ends with a count
+	@tests/run --check
+
+test: test-deps			## every kind of test but the debug kernel; ends with a count
 	@tests/run
 
 test-all: deps			## everything in full, on all kernels; takes hours
 	@tests/run --all
 
-test-unit: deps			## unit tests of the core
+test-unit: check-deps		## unit tests of the core
 	+@$(SUBMAKE) -C tests/unit O=$(BUILD) run
 
-test-trace: deps		## scripted traces of the consensus (REWRITE=1 regenerates)
+test-trace: check-deps		## scripted traces of the consensus (REWRITE=1 regenerates)
 	+@$(SUBMAKE) -C tests/trace O=$(BUILD) run
 
-test-sim: deps			## the simulator; SEEDS=N or SEED=n
+test-sim: check-deps		## the simulator; SEEDS=N or SEED=n
 	+@$(SUBMAKE) -C tests/sim O=$(BUILD) run SEEDS=$(SEEDS) SEED=$(SEED)
 
-test-planted: deps		## plants faults in the core; the simulator must find each
+test-planted: check-deps	## plants faults in the core; the simulator must find each
 	+@ORACLE=1 $(SUBMAKE) -C tests/sim O=$(BUILD) planted
 
 test-tool: deps all		## the command-line tool, without the module
@@ -94,7 +104,7 @@ test-vm: deps all		## clusters of VMs; ONLY=name
 test-debug: deps all module-debug	## the same on a KASAN + lockdep + kmemleak kernel; ONLY=name
 	@ONLY="$(ONLY)" tests/vm/run --debug
 
-lint: deps			## checkpatch, sparse, W=1, shellcheck
+lint: deps			## checkpatch, sparse, W=1, shellcheck, flake8, mypy
 	@tests/lint/run
 
 lab: deps all			## three VMs to play with
@@ -144,8 +154,26 @@ deb:				## Debian packages in build/deb
 	@rm -r $(BUILD)/deb/raftblk
 	@echo "To install: apt install $(BUILD)/deb/*.deb"
 
+# bear watches a build from nothing.  The module is compiled in a copy, so its paths are put back.
+WATCHED = $(BUILD)/compile_commands
+WATCH = bear --append --output $(WATCHED)/all.json -- $(MAKE) --no-print-directory -s -j$(JOBS)
+NO_CODE = O=$(WATCHED) CC="gcc -fsyntax-only -w"
+
+compile_commands.json:		## for clangd: the module, the tool and the tests in C
+	@tests/deps.sh build edit
+	@rm -rf $(WATCHED) && mkdir -p $(WATCHED)
+	@$(WATCH) BUILD=$(WATCHED) module
+	@for part in userspace tests/tool tests/unit tests/trace tests/sim; do \
+		$(WATCH) -C $$part $(NO_CODE) || exit 1; done
+	@sed 's|$(WATCHED)/module/[^/]*/kernel/|$(CURDIR)/kernel/|g' $(WATCHED)/all.json > $@
+
+tags:				## an index of names, for editors
+	@tests/deps.sh edit
+	@ctags-universal -R --languages=C,Python,Sh --langmap=C:+.h --guess-language-eagerly \
+		kernel userspace tests
+
 clean:
 	rm -rf $(BUILD)
 
 help:				## this list
-	@awk -F ':.*## ' '/^[a-z-]+:.*## /{printf "  make %-16s %s\n", $$1, $$2}' $(MAKEFILE_LIST)
+	@awk -F ':.*## ' '/^[a-z_.-]+:.*## /{printf "  make %-22s %s\n", $$1, $$2}' $(MAKEFILE_LIST)

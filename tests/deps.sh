@@ -4,11 +4,13 @@
 # Installs the Debian packages that building and testing need.  Quiet and
 # quick when nothing is missing: then it does not even start apt.
 #
-# usage: tests/deps.sh [build|package|test|debug|lint]...     (default: all)
+# usage: tests/deps.sh [build|check|package|test|debug|lint|edit]...     (default: all but edit)
 set -eu
 
-build='git gcc make libc6-dev libmnl-dev libjson-c-dev libblkid-dev libgcrypt20-dev pkg-config
-	linux-headers-amd64'
+tool='git gcc make libc6-dev libmnl-dev libjson-c-dev libblkid-dev libgcrypt20-dev pkg-config'
+build="$tool linux-headers-amd64"
+# systemd is here for systemd-escape.
+check="$tool patch python3 python3-yaml e2fsprogs util-linux fdisk strace mandoc systemd"
 package='build-essential debhelper dh-dkms libmnl-dev libjson-c-dev libblkid-dev libgcrypt20-dev
 	pkg-config'
 test='qemu-system-x86 qemu-utils busybox-static nbdkit nbdkit-plugin-dev
@@ -16,18 +18,21 @@ test='qemu-system-x86 qemu-utils busybox-static nbdkit nbdkit-plugin-dev
 	python3 python3-yaml jq drbd-utils strace mandoc lintian dkms libfaketime'
 debug='linux-source-6.1 flex bison bc libelf-dev libssl-dev ccache rsync
 	xz-utils gcc make patch'
-lint='sparse shellcheck linux-source-6.1 clang libclang-rt-14-dev'
+lint='sparse shellcheck linux-source-6.1 clang libclang-rt-14-dev flake8 mypy'
+edit='bear universal-ctags'
 
 want=
 [ $# -gt 0 ] || set -- build package test debug lint
 for group; do
 	case $group in
 	build) want="$want $build" ;;
+	check) want="$want $check" ;;
 	package) want="$want $package" ;;
-	test)  want="$want $test" ;;
+	test)  want="$want $check $test" ;;
 	debug) want="$want $debug" ;;
 	lint)  want="$want $lint" ;;
-	*) echo "usage: $0 [build|package|test|debug|lint]..." >&2; exit 2 ;;
+	edit)  want="$want $edit" ;;
+	*) echo "usage: $0 [build|check|package|test|debug|lint|edit]..." >&2; exit 2 ;;
 	esac
 done
 
