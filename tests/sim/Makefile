@@ -6,6 +6,7 @@
 #   make asan [SEEDS=N]          fewer seeds, with address and undefined-behaviour checks
 #   make takeover [SEEDS=N]      how long the volume is away when the machine dies that has it
 #   make planted                 plant faults in the core, one at a time: each has to be found
+#   make planted REWRITE=1       and note in plants/seeds which seed finds each
 #
 # O=DIR: it is built in DIR/sim.
 
