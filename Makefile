@@ -157,14 +157,15 @@ deb:				## Debian packages in build/deb
 # bear watches a build from nothing.  The module is compiled in a copy, so its paths are put back.
 WATCHED = $(BUILD)/compile_commands
 WATCH = bear --append --output $(WATCHED)/all.json -- $(MAKE) --no-print-directory -s -j$(JOBS)
-NO_CODE = O=$(WATCHED) CC="gcc -fsyntax-only -w"
+NO_CODE = O=$(WATCHED) CC="gcc -fsyntax-only"
 
 compile_commands.json:		## for clangd: the module, the tool and the tests in C
 	@tests/deps.sh build edit
 	@rm -rf $(WATCHED) && mkdir -p $(WATCHED)
 	@$(WATCH) BUILD=$(WATCHED) module
 	@for part in userspace tests/tool tests/unit tests/trace tests/sim; do \
-		$(WATCH) -C $$part $(NO_CODE) || exit 1; done
+		$(WATCH) -C $$part $(NO_CODE) > $(WATCHED)/log 2>&1 || { cat $(WATCHED)/log; exit 1; }; \
+	done
 	@sed 's|$(WATCHED)/module/[^/]*/kernel/|$(CURDIR)/kernel/|g' $(WATCHED)/all.json > $@
 
 tags:				## an index of names, for editors
