@@ -14,11 +14,13 @@ core += $(addprefix replica/,replica replica_apply replica_batch replica_broken 
 	replica_health replica_list replica_lost replica_owner replica_read replica_repair replica_resize replica_serve \
 	replica_start replica_track replica_verify replica_write wire_change)
 
-linux := $(addprefix base/,payload)
+# One statement for each folder, lowest first.  A folder uses only those before it.
+linux :=
+linux += $(addprefix base/,volume task state queue payload)
 linux += $(addprefix net/,net conn link listen dial answer auth sock recv send)
-linux += $(addprefix lower/,lower bio log data chunk grow mark load)
-linux += $(addprefix dev/,blk bio look open)
-linux += $(addprefix report/,publish netlink_state)
+linux += $(addprefix lower/,lower io bio sync log data slots chunk grow mark load debugfs)
+linux += $(addprefix dev/,blk bio look open sysfs)
+linux += $(addprefix report/,publish netlink_event netlink_state)
 linux += $(addprefix run/,updown worker)
 linux += $(addprefix control/,netlink netlink_gen)
 linux += main
@@ -26,6 +28,9 @@ linux += main
 raftblk-y := $(addprefix kernel/core/,$(addsuffix .o,$(core))) \
 	     $(addprefix kernel/linux/,$(addsuffix .o,$(linux)))
 obj-m := raftblk.o
+
+# RAFTBLK_INJECT=y builds fault injection in, for the tests.  DKMS leaves it out.
+ccflags-$(RAFTBLK_INJECT) += -DRAFTBLK_INJECT
 
 # On kernels that have it: without this it is only for the kernel's own objects.
 UBSAN_SANITIZE := y

@@ -49,7 +49,7 @@ define build_module
 		cmp -s "$$f" $(2)/"$$f" || install -D -m 644 "$$f" $(2)/"$$f" || exit 1; done && \
 	(cd $(2) && find kernel -name '*.[ch]' | while read -r f; do \
 		[ -e "$(CURDIR)/$$f" ] || rm "$$f"; done) && \
-	$(MAKE) --no-print-directory -s -C $(1) M=$(2) W=1 modules
+	$(MAKE) --no-print-directory -s -C $(1) M=$(2) W=1 RAFTBLK_INJECT=y modules
 endef
 
 module:

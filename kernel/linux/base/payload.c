@@ -6,6 +6,7 @@
 
 #include "../../core/base/crc.h"
 #include "payload.h"
+#include "task.h"
 #include "volume.h"
 
 /*

@@ -4,21 +4,21 @@
  * the functions here check its meaning.  Every refusal has a message in extack.
  *
  * Commands run in parallel, and none of them touches a replica.  Instead, they read what the worker
- * has published (netlink_state.c), and have the worker make changes (raftblk_volume_call()).  A
- * command that may wait runs as a work item, see raftblk_netlink_wait().
+ * has published (report/netlink_state.c), and have the worker make changes (raftblk_volume_call()).
+ * A command that may wait runs as a work item, see raftblk_netlink_wait().
  */
 #include <linux/module.h>
 #include <linux/slab.h>
 
+#include "../base/extack.h"
+#include "../base/queue.h"
+#include "../base/task.h"
+#include "../base/volume.h"
+#include "../report/netlink_event.h"
+#include "../report/netlink_state.h"
+#include "../run/updown.h"
 #include "netlink.h"
 #include "netlink_gen.h"
-#include "../base/volume.h"
-
-/*
- * Is the family registered?  If not, no event may be sent, because the family's group numbers may
- * belong to somebody else.  Read this variable under RCU, see raftblk_netlink_exit().
- */
-static bool registered;
 
 /*
  * Generic netlink requires CAP_NET_ADMIN for commands with GENL_ADMIN_PERM.  Require CAP_SYS_ADMIN
@@ -220,111 +220,6 @@ err_free:
 err_put:
 	module_put(THIS_MODULE);
 	return -ENOMEM;
-}
-
-/* Events */
-
-static int event_put_u64(struct sk_buff *skb, int attr, u64 value)
-{
-	return nla_put_u64_64bit(skb, attr, value, RAFTBLK_A_EVENT_PAD);
-}
-
-static int event_put(struct sk_buff *skb, const struct raftblk_event *ev)
-{
-	switch (ev->type) {
-	case RAFTBLK_EVENT_ROLE:
-		return nla_put_u32(skb, RAFTBLK_A_EVENT_ROLE, ev->a) ?:
-		       event_put_u64(skb, RAFTBLK_A_EVENT_TERM, ev->b);
-	case RAFTBLK_EVENT_LEADER:
-		return nla_put_u32(skb, RAFTBLK_A_EVENT_NODE_ID, ev->a) ?:
-		       event_put_u64(skb, RAFTBLK_A_EVENT_TERM, ev->b);
-	case RAFTBLK_EVENT_OWNER:
-		return nla_put_u32(skb, RAFTBLK_A_EVENT_NODE_ID, ev->a) ?:
-		       event_put_u64(skb, RAFTBLK_A_EVENT_TOKEN, ev->b);
-	case RAFTBLK_EVENT_FENCED:
-	case RAFTBLK_EVENT_CATCHUP_SOURCE:
-	case RAFTBLK_EVENT_WAITS_FOR_DATA:
-	case RAFTBLK_EVENT_COPY:
-		return nla_put_u32(skb, RAFTBLK_A_EVENT_NODE_ID, ev->a);
-	case RAFTBLK_EVENT_MEMBER_AWAY:
-	case RAFTBLK_EVENT_MEMBER_BACK:
-		return nla_put_u32(skb, RAFTBLK_A_EVENT_NODE_ID, ev->a) ?:
-		       event_put_u64(skb, RAFTBLK_A_EVENT_MILLISECONDS, ev->b);
-	case RAFTBLK_EVENT_CONFIG:
-	case RAFTBLK_EVENT_CATCHUP_BEGIN:
-	case RAFTBLK_EVENT_CATCHUP_END:
-	case RAFTBLK_EVENT_REMOVED:
-		return event_put_u64(skb, RAFTBLK_A_EVENT_INDEX, ev->b);
-	case RAFTBLK_EVENT_FAULT:
-		return nla_put_s32(skb, RAFTBLK_A_EVENT_ERROR, ev->a);
-	case RAFTBLK_EVENT_BLOCKS_LOST:
-		if (ev->a && nla_put_u32(skb, RAFTBLK_A_EVENT_NODE_ID, ev->a))
-			return -EMSGSIZE;
-		return event_put_u64(skb, RAFTBLK_A_EVENT_OFFSET, ev->b << 9) ?:
-		       event_put_u64(skb, RAFTBLK_A_EVENT_BYTES, ev->c << 9);
-	case RAFTBLK_EVENT_VERIFY_DIFFERS:
-		return nla_put_u32(skb, RAFTBLK_A_EVENT_NODE_ID, ev->a) ?:
-		       event_put_u64(skb, RAFTBLK_A_EVENT_OFFSET, ev->b << 9) ?:
-		       event_put_u64(skb, RAFTBLK_A_EVENT_BYTES, ev->c << 9);
-	case RAFTBLK_EVENT_VERIFY_END:
-		return nla_put_s32(skb, RAFTBLK_A_EVENT_ERROR, ev->a) ?:
-		       event_put_u64(skb, RAFTBLK_A_EVENT_DIFFER, ev->b) ?:
-		       event_put_u64(skb, RAFTBLK_A_EVENT_MENDED, ev->c);
-	case RAFTBLK_EVENT_MENDED:
-	case RAFTBLK_EVENT_READ_REPAIRED:
-	case RAFTBLK_EVENT_REPAIR_FAILED:
-		return event_put_u64(skb, RAFTBLK_A_EVENT_OFFSET, ev->b << 9) ?:
-		       event_put_u64(skb, RAFTBLK_A_EVENT_BYTES, ev->a << 9);
-	case RAFTBLK_EVENT_UP:
-	case RAFTBLK_EVENT_DOWN:
-	case RAFTBLK_EVENT_BEHIND:
-	case RAFTBLK_EVENT_PROVEN:
-	case RAFTBLK_EVENT_SUPERSEDED:
-	case RAFTBLK_EVENT_LOST_FULL:
-		return 0;
-	case RAFTBLK_EVENT_UPGRADED:
-		return event_put_u64(skb, RAFTBLK_A_EVENT_FEATURES, ev->b);
-	case RAFTBLK_EVENT_RESIZED:
-		return event_put_u64(skb, RAFTBLK_A_EVENT_SIZE, ev->b << 9);
-	case RAFTBLK_EVENT_DISK_STUCK:
-	case RAFTBLK_EVENT_DISK_ANSWERS:
-	case RAFTBLK_EVENT_MAJORITY_LOST:
-	case RAFTBLK_EVENT_MAJORITY_BACK:
-		return event_put_u64(skb, RAFTBLK_A_EVENT_MILLISECONDS, ev->b);
-	case RAFTBLK_EVENT_REFUSED:
-		return nla_put_u32(skb, RAFTBLK_A_EVENT_NODE_ID, ev->a) ?:
-		       nla_put_string(skb, RAFTBLK_A_EVENT_REASON, raftblk_doubt_text(ev->b));
-	case RAFTBLK_EVENT_OLDER_DISK:
-		return nla_put_u32(skb, RAFTBLK_A_EVENT_NODE_ID, ev->a) ?:
-		       event_put_u64(skb, RAFTBLK_A_EVENT_TERM, ev->c) ?:
-		       event_put_u64(skb, RAFTBLK_A_EVENT_INDEX, ev->b);
-	}
-	return -EINVAL;
-}
-
-void raftblk_netlink_event(struct raftblk_volume *vol, const struct raftblk_event *ev)
-{
-	struct sk_buff *skb = genlmsg_new(GENLMSG_DEFAULT_SIZE,
-					  GFP_NOWAIT | __GFP_NOWARN | __GFP_NOMEMALLOC);
-	void *hdr;
-
-	if (!skb)
-		return;
-	hdr = genlmsg_put(skb, 0, 0, &raftblk_nl_family, 0, RAFTBLK_CMD_EVENT);
-	if (!hdr || nla_put_u32(skb, RAFTBLK_A_EVENT_TYPE, ev->type) ||
-	    nla_put_string(skb, RAFTBLK_A_EVENT_NAME, vol->super.name) ||
-	    nla_put_u32(skb, RAFTBLK_A_EVENT_MINOR, vol->minor) || event_put(skb, ev)) {
-		nlmsg_free(skb);
-		return;
-	}
-	genlmsg_end(skb, hdr);
-	rcu_read_lock();
-	/* raftblk_netlink_exit() clears this, and then waits for RCU readers. */
-	if (READ_ONCE(registered))
-		genlmsg_multicast(&raftblk_nl_family, skb, 0, RAFTBLK_NLGRP_EVENTS, GFP_ATOMIC);
-	else
-		nlmsg_free(skb);
-	rcu_read_unlock();
 }
 
 /* Up and down */
@@ -555,15 +450,14 @@ int raftblk_netlink_init(void)
 {
 	int err = genl_register_family(&raftblk_nl_family);
 
-	WRITE_ONCE(registered, !err);
+	if (!err)
+		raftblk_netlink_events_start(&raftblk_nl_family, RAFTBLK_NLGRP_EVENTS);
 	return err;
 }
 
 void raftblk_netlink_exit(void)
 {
-	WRITE_ONCE(registered, false);
-	/* Wait for those who have seen @registered set and may still be sending. */
-	synchronize_rcu();
+	raftblk_netlink_events_stop();
 	/* This waits for each doit that is running.  No command begins afterwards. */
 	genl_unregister_family(&raftblk_nl_family);
 }

@@ -62,7 +62,7 @@ struct raftblk_blk_req {
 	u32 charged;
 	u64 gate_term;
 	struct raftblk_req req;
-	struct raftblk_io io;
+	struct raftblk_read_io io;
 	struct bio clone;
 };
 
@@ -343,21 +343,12 @@ void raftblk_blk_take(struct raftblk_volume *vol)
 	}
 }
 
-static void blk_read(struct raftblk_volume *vol, const struct raftblk_action *act)
+void raftblk_blk_read(struct raftblk_volume *vol, struct raftblk_req *req)
 {
-	struct raftblk_blk_req *br = container_of(act->req, struct raftblk_blk_req, req);
+	struct raftblk_blk_req *br = container_of(req, struct raftblk_blk_req, req);
 
-	raftblk_lower_read(vol, act->req, br->bio, &br->io);
+	raftblk_lower_read(vol, req, br->bio, &br->io);
 }
-
-static void blk_read_ended(struct raftblk_volume *vol, struct raftblk_io *io)
-{
-	struct raftblk_blk_req *br = container_of(io, struct raftblk_blk_req, io);
-
-	raftblk_replica_read_done(&vol->replica, raftblk_now(), &br->req, io->status);
-}
-
-const struct raftblk_io_type raftblk_io_read = { "read", blk_read, blk_read_ended };
 
 void raftblk_blk_done(struct raftblk_volume *vol, struct raftblk_req *req)
 {

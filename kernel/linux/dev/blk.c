@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: GPL-2.0
 /* The disk itself.  Its requests are in bio.c, and opening it in open.c. */
 #include <linux/slab.h>
-#include <linux/sysfs.h>
 
+#include "../base/extack.h"
+#include "../lower/lower.h"
 #include "blk.h"
 #include "blk_internal.h"
-#include "../lower/lower.h"
 
 #define MAX_SEGMENTS	BIO_MAX_VECS
 /* Limit for one discard or write-zeroes.  It has no data, but writing the zeros may be slow. */
@@ -37,71 +37,6 @@ static const struct block_device_operations blk_fops = {
 	.release	= fops_release,
 	.getgeo		= blk_getgeo,
 	.free_disk	= blk_free_disk,
-};
-
-/* Attributes of the disk.  They show the state that the worker last published, and never wait. */
-
-/* Return the member's state in one word.  If several apply, return the most important one. */
-static const char *state_word(const struct raftblk_volume *vol, const struct raftblk_state *s)
-{
-	if (test_bit(RAFTBLK_VOL_DYING, &vol->flags))
-		return "going";
-	if (s->fault)
-		return "failed";
-	if (s->removed)
-		return s->superseded ? "superseded" : "removed";
-	if (s->fenced)
-		return "fenced";
-	if (s->incomplete)
-		return "catching-up";
-	if (s->behind)
-		return "behind";
-	if (s->proving)
-		return "proving";
-	return s->leader ? "ok" : "no-leader";
-}
-
-/* Define an attribute.  @_value is an expression that may use vol, the volume, and s, its state. */
-#define RAFTBLK_ATTR(_name, _format, _value) \
-static ssize_t _name##_show(struct device *dev, struct device_attribute *attr, char *buf) \
-{ \
-	struct raftblk_volume *vol = dev_to_disk(dev)->private_data; \
-	struct raftblk_state s; \
-\
-	raftblk_volume_state(vol, &s); \
-	return sysfs_emit(buf, _format "\n", _value); \
-} \
-static DEVICE_ATTR_RO(_name)
-
-RAFTBLK_ATTR(name, "%s", vol->super.name);
-RAFTBLK_ATTR(uuid, "%pU", vol->super.uuid);
-RAFTBLK_ATTR(node, "%u", vol->super.node_id);
-RAFTBLK_ATTR(role, "%s", raft_role_name(s.role));
-RAFTBLK_ATTR(term, "%llu", s.term);
-RAFTBLK_ATTR(leader, "%u", s.leader);
-RAFTBLK_ATTR(owner, "%u", s.owner);
-RAFTBLK_ATTR(state, "%s", state_word(vol, &s));
-
-static struct attribute *raftblk_attrs[] = {
-	&dev_attr_name.attr,
-	&dev_attr_uuid.attr,
-	&dev_attr_node.attr,
-	&dev_attr_role.attr,
-	&dev_attr_term.attr,
-	&dev_attr_leader.attr,
-	&dev_attr_owner.attr,
-	&dev_attr_state.attr,
-	NULL
-};
-
-static const struct attribute_group raftblk_group = {
-	.name	= "raftblk",
-	.attrs	= raftblk_attrs,
-};
-
-static const struct attribute_group *blk_groups[] = {
-	&raftblk_group,
-	NULL
 };
 
 static void blk_limits(struct raftblk_volume *vol, struct queue_limits *lim)
@@ -190,7 +125,7 @@ int raftblk_blk_add(struct raftblk_volume *vol, struct netlink_ext_ack *extack)
 	int err;
 
 	raftblk_volume_get(vol);	/* put by blk_free_disk() */
-	err = device_add_disk(NULL, vol->disk->gd, blk_groups);
+	err = device_add_disk(NULL, vol->disk->gd, raftblk_blk_groups);
 	if (err) {
 		raftblk_volume_put(vol);
 		raftblk_extack(extack, set_up_error(err));

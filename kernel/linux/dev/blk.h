@@ -62,6 +62,8 @@ void raftblk_blk_take(struct raftblk_volume *vol);
 bool raftblk_blk_is_due(struct raftblk_volume *vol);
 /* Make raftblk_blk_is_due() true, however few requests there are. */
 void raftblk_blk_hurry(struct raftblk_volume *vol);
+/* Begin the read that the replica has planned for @req. */
+void raftblk_blk_read(struct raftblk_volume *vol, struct raftblk_req *req);
 void raftblk_blk_done(struct raftblk_volume *vol, struct raftblk_req *req);
 /* Tell userspace that the volume can be read now, or that its content may have changed. */
 void raftblk_blk_changed(struct raftblk_volume *vol);

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: GPL-2.0 */
-/* Shared by blk.c (the disk), bio.c (its requests), open.c (its openers) and look.c. */
+/* Shared by blk.c (the disk), bio.c (its requests), open.c (its openers), look.c and sysfs.c. */
 #ifndef RAFTBLK_BLK_INTERNAL_H
 #define RAFTBLK_BLK_INTERNAL_H
 
@@ -8,8 +8,9 @@
 #include <linux/workqueue.h>
 
 #include "../../compat/blk.h"
-#include "../lower/lower.h"
+#include "../base/task.h"
 #include "../base/volume.h"
+#include "../lower/lower.h"
 
 /**
  * struct raftblk_gendisk - the disk of a volume
@@ -69,5 +70,9 @@ extern unsigned int raftblk_reader_timeout_ms;
 void raftblk_gendisk_init(struct raftblk_gendisk *d);
 int raftblk_gendisk_open(struct gendisk *gd, bool write);
 void raftblk_disk_release(struct gendisk *gd);
+
+/* sysfs.c */
+
+extern const struct attribute_group *raftblk_blk_groups[];
 
 #endif /* RAFTBLK_BLK_INTERNAL_H */

@@ -16,6 +16,7 @@
 #include <linux/pagemap.h>
 #include <linux/slab.h>
 
+#include "../base/queue.h"
 #include "blk_internal.h"
 
 /* How long a reader waits for the disk, as a multiple of reader_timeout_ms. */

@@ -91,7 +91,8 @@ static void submit(struct lower_bio *lb, blk_opf_t flags)
 	bio_init_clone(lb->bio.bi_bdev, attempt, &lb->bio, GFP_NOIO);
 	attempt->bi_opf |= flags;
 	attempt->bi_end_io = attempt_ended;
-	if (unlikely(atomic_read(no_memory)) && atomic_dec_if_positive(no_memory) >= 0) {
+	if (RAFTBLK_INJECTS && unlikely(atomic_read(no_memory)) &&
+	    atomic_dec_if_positive(no_memory) >= 0) {
 		attempt->bi_status = BLK_STS_RESOURCE;
 		bio_endio(attempt);
 		return;

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
- * Catch-up and repair on the lower device: writing the version map, and reading, comparing
- * and writing chunks of the data area.
+ * Catch-up and repair on the lower device: reading, comparing and writing chunks of the data area.
  *
  * Blocks are compared by SipHash-2-4 under a key that only members know, so that somebody
  * who writes to the volume cannot make two different blocks with the same hash.  See
@@ -11,8 +10,6 @@
 #include <linux/slab.h>
 #include <linux/string.h>
 
-#include <linux/siphash.h>
-
 #include "lower_internal.h"
 
 #define BLOCK_BYTES	(RAFTBLK_BLOCK_SECTORS << SECTOR_SHIFT)
@@ -20,30 +17,6 @@
 /* A block of a payload is within one page. */
 static_assert(PAGE_SIZE % BLOCK_BYTES == 0);
 static_assert(RAFTBLK_CHUNK_SECTORS << SECTOR_SHIFT <= RAFTBLK_PAYLOAD_MAX_BYTES);
-
-/* ---- the version map ---- */
-
-/* Write a block of the version map, without FUA: the flush before the checkpoint covers it. */
-static void map_write(struct raftblk_volume *vol, const struct raftblk_action *act)
-{
-	struct raftblk_lower *lower = vol->lower;
-	struct raftblk_meta_io *mio = llist_entry(llist_del_first(&lower->map_free),
-						  struct raftblk_meta_io, io.node);
-	u64 generation = raftblk_vmap_encode(&vol->vmap, act->block, mio->buf);
-
-	raftblk_io_begin(lower, &mio->io, RAFTBLK_ACT_VMAP_WRITE);
-	raftblk_buf_submit(&mio->io, REQ_OP_WRITE | RAFTBLK_BACKGROUND_OPF,
-			   raftblk_vmap_sector(&vol->super, act->block, generation), mio->buf,
-			   RAFTBLK_META_BYTES);
-}
-
-static void map_ended(struct raftblk_volume *vol, struct raftblk_io *io)
-{
-	llist_add(&io->node, &vol->lower->map_free);
-	raftblk_replica_vmap_written(&vol->replica, raftblk_now(), io->status);
-}
-
-const struct raftblk_io_type raftblk_io_vmap = { "vmap", map_write, map_ended };
 
 /* ---- blocks ---- */
 

@@ -297,7 +297,7 @@ struct block_device *raftblk_lower_bdev(struct raftblk_volume *vol)
 bool raftblk_lower_remap_read(struct raftblk_volume *vol, struct bio *bio)
 {
 	/* Only the worker injects faults, so leave the read to it if there is one to inject. */
-	if (atomic_read(&vol->lower->inject[RAFTBLK_ACT_READ]) ||
+	if ((RAFTBLK_INJECTS && atomic_read(&vol->lower->inject[RAFTBLK_ACT_READ])) ||
 	    !inside_data_area(vol, bio->bi_iter.bi_sector, bio_sectors(bio)))
 		return false;
 	read_as_ours(bio);
@@ -306,10 +306,12 @@ bool raftblk_lower_remap_read(struct raftblk_volume *vol, struct bio *bio)
 }
 
 void raftblk_lower_read(struct raftblk_volume *vol, struct raftblk_req *req, struct bio *bio,
-			struct raftblk_io *io)
+			struct raftblk_read_io *read)
 {
+	struct raftblk_io *io = &read->io;
 	u32 i;
 
+	read->req = req;
 	vol->count[RAFTBLK_A_STATS_READS]++;
 	vol->count[RAFTBLK_A_STATS_READ_BYTES] += (u64)req->nsect << SECTOR_SHIFT;
 	raftblk_io_begin(vol->lower, io, RAFTBLK_ACT_READ);
@@ -318,3 +320,12 @@ void raftblk_lower_read(struct raftblk_volume *vol, struct raftblk_req *req, str
 			read_segment(vol, io, bio, &req->segment[i]);
 	raftblk_io_end(io);
 }
+
+static void read_ended(struct raftblk_volume *vol, struct raftblk_io *io)
+{
+	struct raftblk_read_io *read = container_of(io, struct raftblk_read_io, io);
+
+	raftblk_replica_read_done(&vol->replica, raftblk_now(), read->req, io->status);
+}
+
+const struct raftblk_io_type raftblk_io_read = { "read", NULL, read_ended };

@@ -8,6 +8,8 @@
 #include <linux/slab.h>
 #include <linux/string.h>
 
+#include "../base/queue.h"
+#include "load.h"
 #include "lower_internal.h"
 
 #define ZERO_STEP_BYTES		(64U << 20)	/* if the device can zero by itself */

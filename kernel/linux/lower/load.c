@@ -5,9 +5,11 @@
 #include <linux/slab.h>
 #include <linux/vmalloc.h>
 
-#include "../net/auth.h"
-#include "lower.h"
+#include "../base/extack.h"
 #include "../base/volume.h"
+#include "../net/auth.h"
+#include "load.h"
+#include "lower.h"
 
 #define RECOVERY_BUF_BYTES	(1U << 20)
 
@@ -116,7 +118,8 @@ int raftblk_load_write_super(struct block_device *bdev, void *buf)
 int raftblk_load_change_super(struct block_device *bdev, int good, void *buf,
 			      u32 field, u64 value)
 {
-	if (read_slot(bdev, RAFTBLK_SUPER_SECTOR(good), buf) || raftblk_super_set(buf, field, value))
+	if (read_slot(bdev, RAFTBLK_SUPER_SECTOR(good), buf) ||
+	    raftblk_super_set(buf, field, value))
 		return -EBADMSG;
 	return raftblk_load_write_super(bdev, buf);
 }
@@ -447,8 +450,8 @@ int raftblk_load_replica(struct raftblk_volume *vol, void *buf, struct netlink_e
 }
 
 /*
- * A crash may have come before all superblocks were marked.  A feature counts only if each valid one
- * has it.  Otherwise the replica has them marked again before it uses the feature.
+ * A crash may have come before all superblocks were marked.  A feature counts only if each valid
+ * one has it.  Otherwise the replica has them marked again before it uses the feature.
  */
 static void agree_on_features(struct raftblk_volume *vol, struct block_device *bdev, void *buf)
 {

@@ -22,6 +22,7 @@
 
 struct bio;
 struct block_device;
+struct dentry;
 struct netlink_ext_ack;
 struct raftblk_lower_dev;
 struct raftblk_volume;
@@ -49,10 +50,17 @@ struct raftblk_io {
 	struct work_struct *then;
 };
 
+/* A read of the volume that the worker does. */
+struct raftblk_read_io {
+	struct raftblk_io io;
+	struct raftblk_req *req;
+};
+
 /**
  * struct raftblk_io_type - functions for one kind of operation; the worker calls them
  * @name: for fault injection and messages
- * @start: begins the operation that @act describes
+ * @start: begins the operation that @act describes.  NULL for a read, which
+ *	raftblk_lower_read() begins
  * @ended: tells the replica that the operation has ended
  * @goes_on: NULL, or called when all bios have ended.  It starts the next step of the operation, or
  *	another attempt after an error.  If there is nothing more to do, it returns false, and
@@ -68,11 +76,6 @@ struct raftblk_io_type {
 	bool (*goes_on)(struct raftblk_volume *vol, struct raftblk_io *io);
 	bool (*begin)(struct raftblk_volume *vol, struct raftblk_io *io);
 };
-
-extern const struct raftblk_io_type raftblk_io_log_write, raftblk_io_log_read, raftblk_io_apply,
-	raftblk_io_read, raftblk_io_vmap, raftblk_io_chunk_read, raftblk_io_chunk_write,
-	raftblk_io_chunk_serve, raftblk_io_chunk_hash, raftblk_io_repair_look,
-	raftblk_io_repair_write, raftblk_io_mark;
 
 /* Indexed by type of action.  NULL for those that carry_out() in worker.c does in another way. */
 extern const struct raftblk_io_type *const raftblk_io_type[RAFTBLK_ACTION_TYPES];
@@ -107,11 +110,11 @@ void raftblk_lower_grow(struct raftblk_volume *vol, u64 sectors, bool assume_zer
 /* Tell the replica how much room raftblk_lower_grow() has made so far. */
 void raftblk_lower_grow_look(struct raftblk_volume *vol);
 /*
- * Read from memory and from the data area into the pages of @bio, as @req->segment says.  @io is
- * in the same struct as @req.  The read ends with raftblk_io_read.ended().
+ * Read from memory and from the data area into the pages of @bio, as @req->segment says.  The
+ * read ends with raftblk_replica_read_done(), and @read must exist until then.
  */
 void raftblk_lower_read(struct raftblk_volume *vol, struct raftblk_req *req, struct bio *bio,
-			struct raftblk_io *io);
+			struct raftblk_read_io *read);
 
 /* Return the lower device.  Any context, because the device stays open until all requests end. */
 struct block_device *raftblk_lower_bdev(struct raftblk_volume *vol);
@@ -139,12 +142,16 @@ void raftblk_lower_grow_stop(struct raftblk_volume *vol);
 /* Worker only: number of operations that were started and not reported to the replica yet. */
 u32 raftblk_lower_inflight(struct raftblk_volume *vol);
 
+/* The module's folder in debugfs. */
+extern struct dentry *raftblk_debugfs;
+
 /*
  * Create the volume's folder in debugfs.  The caller removes it before the device is closed.
  * - direct_reads: number of reads that went past the worker;
  * - inject/KIND: how many of the next operations of this kind will fail with -EIO;
  * - inject/no_memory: how many of the next bios will fail as if the device's driver had no memory.
  *   They are submitted again.
+ * The folder inject exists only in a module that was built with RAFTBLK_INJECT=y.
  */
 void raftblk_lower_debugfs(struct raftblk_volume *vol);
 

@@ -1,8 +1,5 @@
 /* SPDX-License-Identifier: GPL-2.0 */
-/*
- * Shared by lower.c (the device, metadata, flush), bio.c, log.c, data.c,
- * chunk.c, grow.c and mark.c.
- */
+/* Shared by the files of this folder. */
 #ifndef RAFTBLK_LOWER_INTERNAL_H
 #define RAFTBLK_LOWER_INTERNAL_H
 
@@ -10,8 +7,12 @@
 #include <linux/llist.h>
 
 #include "../../compat/blk.h"
-#include "lower.h"
+#include "../base/task.h"
 #include "../base/volume.h"
+#include "lower.h"
+
+/* Is fault injection built in?  See raftblk_lower_debugfs(). */
+#define RAFTBLK_INJECTS	__is_defined(RAFTBLK_INJECT)
 
 /* A record being written to the ring. */
 struct raftblk_log_io {
@@ -220,6 +221,13 @@ struct raftblk_bio_chain {
 	struct bio *bio;
 	u32 room;
 };
+
+extern const struct raftblk_io_type raftblk_io_log_write, raftblk_io_log_read, raftblk_io_apply,
+	raftblk_io_read, raftblk_io_vote, raftblk_io_ckpt, raftblk_io_vmap, raftblk_io_chunk_read,
+	raftblk_io_chunk_write, raftblk_io_chunk_serve, raftblk_io_chunk_hash,
+	raftblk_io_repair_look, raftblk_io_repair_write, raftblk_io_mark;
+
+/* io.c */
 
 /* Worker: begin an operation.  It cannot complete before raftblk_io_end(). */
 void raftblk_io_begin(struct raftblk_lower *lower, struct raftblk_io *io,

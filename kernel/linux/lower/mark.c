@@ -2,6 +2,7 @@
 /* Marking the superblocks with new features, so that an older module refuses the disk. */
 #include <linux/sched/mm.h>
 
+#include "load.h"
 #include "lower_internal.h"
 
 static int mark_device(struct raftblk_mark_op *m, struct block_device *bdev)

@@ -6,9 +6,10 @@
  */
 #include <linux/slab.h>
 
+#include "../base/task.h"
+#include "../base/volume.h"
 #include "auth.h"
 #include "link.h"
-#include "../base/volume.h"
 
 #define ANSWER_TIMEOUT_NS	(5000 * RAFTBLK_NSEC_PER_MSEC)
 

@@ -119,7 +119,9 @@ static int auth_expect(struct raftblk_auth *a, struct socket *sock, u8 type, voi
 static int auth_send(struct raftblk_auth *a, struct socket *sock, u8 type, int status,
 		     const void *body, u16 bytes)
 {
-	struct raftblk_msg m = { .type = type, .status = status, .body = body, .body_bytes = bytes };
+	struct raftblk_msg m = {
+		.type = type, .status = status, .body = body, .body_bytes = bytes,
+	};
 
 	if (type == RAFTBLK_WIRE_REFUSED && status == EPROTONOSUPPORT)
 		raftblk_msg_say_needs(&m, a->needs);

@@ -4,9 +4,10 @@
 #include <linux/slab.h>
 #include <net/sock.h>
 
+#include "../base/task.h"
+#include "../base/volume.h"
 #include "auth.h"
 #include "link.h"
-#include "../base/volume.h"
 
 /*
  * Set a bit for the worker, and wake the worker.  The socket's callbacks call this under

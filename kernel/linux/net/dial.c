@@ -5,9 +5,11 @@
 #include <linux/slab.h>
 #include <net/sock.h>
 
+#include "../base/queue.h"
+#include "../base/task.h"
+#include "../base/volume.h"
 #include "auth.h"
 #include "link.h"
-#include "../base/volume.h"
 
 #define BACKOFF_MIN_MS	50
 #define BACKOFF_MAX_MS	2000
@@ -100,7 +102,7 @@ static int dial_once(struct raftblk_dial *dial, struct raftblk_auth *a,
 	return err;
 }
 
-/* If @err is about the peer's version, say so in the kernel log, but only once.  Under net->lock. */
+/* If @err is about the peer's version, say so in the kernel log, only once.  Under net->lock. */
 static void dial_tell_version(struct raftblk_link *link, int err)
 {
 	const struct raftblk_volume *vol = link->net->vol;

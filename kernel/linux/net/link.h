@@ -67,7 +67,8 @@ struct raftblk_dial {
  * @knock: the peer's greeting from a handshake that led to no connection, until the worker reads
  *	it.  If its life is 0, there is none
  * @last_error: why the last attempt to connect failed or the last connection ended, -errno
- * @told: 0, or what the kernel log has said about the peer's version since it last connected, -errno
+ * @told: 0, or what the kernel log has said about the peer's version since it last connected,
+ *	-errno
  * @needs_release: 0, or the release that the peer asked for when it last refused this member
  * @dial: attempts to make the control and the data connection
  * @conn: control and data connection, or NULL

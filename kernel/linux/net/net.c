@@ -5,9 +5,11 @@
 #include <linux/slab.h>
 #include <net/sock.h>
 
+#include "../base/extack.h"
+#include "../base/task.h"
+#include "../base/volume.h"
 #include "auth.h"
 #include "link.h"
-#include "../base/volume.h"
 
 /* About how many bytes to read in one call of raftblk_net_work(). */
 #define ROUND_BYTES	(4 << 20)

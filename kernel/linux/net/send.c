@@ -8,8 +8,9 @@
 #include <net/sock.h>
 
 #include "../../compat/socket.h"
-#include "link.h"
+#include "../base/task.h"
 #include "../base/volume.h"
+#include "link.h"
 
 #define TX_FLAGS	(MSG_DONTWAIT | MSG_NOSIGNAL)
 #define TX_DATA_HEAD	(sizeof(struct raftblk_wire_header) + \

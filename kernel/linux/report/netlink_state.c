@@ -5,12 +5,12 @@
  * The worker writes the attributes, because only the worker may read the replica.  A request for
  * the state gets a copy of the last version.  So it never waits, even if the worker is busy.
  */
-#include <linux/slab.h>
+#include <net/netlink.h>
 
-#include "../net/net.h"
-#include "../control/netlink.h"
-#include "../control/netlink_gen.h"
+#include "../base/task.h"
 #include "../base/volume.h"
+#include "../net/net.h"
+#include "netlink_state.h"
 
 /* If a peer lacks more entries than this, do not add up their bytes: that would take too long. */
 #define LAG_WALK_MAX	4096
@@ -383,46 +383,6 @@ static int put_state(struct sk_buff *skb, struct raftblk_volume *vol, u64 now)
 }
 
 /* Publishing the state */
-
-/**
- * struct raftblk_report - the last published state
- * @lock: protects @shown
- * @shown: the published state
- * @draft: buffer for the next version; only the worker uses it and the fields below
- * @at: when @shown was written, in raftblk_now() time
- * @round: number of the worker's last round at that time
- */
-struct raftblk_report {
-	spinlock_t lock;
-	struct sk_buff *shown;
-	struct sk_buff *draft;
-	u64 at;
-	u64 round;
-};
-
-int raftblk_report_alloc(struct raftblk_volume *vol)
-{
-	struct raftblk_report *r = kzalloc(sizeof(*r), GFP_KERNEL);
-
-	if (!r)
-		return -ENOMEM;
-	vol->report = r;
-	spin_lock_init(&r->lock);
-	r->shown = alloc_skb(RAFTBLK_NETLINK_STATE_MAX, GFP_KERNEL);
-	r->draft = alloc_skb(RAFTBLK_NETLINK_STATE_MAX, GFP_KERNEL);
-	return r->shown && r->draft ? 0 : -ENOMEM;
-}
-
-void raftblk_report_free(struct raftblk_volume *vol)
-{
-	struct raftblk_report *r = vol->report;
-
-	if (!r)
-		return;
-	kfree_skb(r->shown);
-	kfree_skb(r->draft);
-	kfree(r);
-}
 
 void raftblk_report_publish(struct raftblk_volume *vol)
 {

@@ -6,15 +6,19 @@
 #include <linux/idr.h>
 #include <linux/module.h>
 #include <linux/random.h>
-#include <linux/sched/task.h>
 #include <linux/slab.h>
 #include <linux/suspend.h>
 
+#include "../base/extack.h"
+#include "../base/queue.h"
+#include "../base/task.h"
+#include "../base/volume.h"
 #include "../dev/blk.h"
+#include "../lower/load.h"
 #include "../lower/lower.h"
 #include "../net/net.h"
-#include "../control/netlink.h"
-#include "../base/volume.h"
+#include "updown.h"
+#include "worker.h"
 
 #define MAX_MINOR		4096
 
@@ -31,48 +35,6 @@ static u32 raftblk_generation = 1;
 static bool raftblk_hibernates;		/* while set, no volume comes up */
 
 static DEFINE_IDA(raftblk_minors);	/* those in use */
-
-/* Number of struct raftblk_volume, including those that are down but still open. */
-static atomic_t raftblk_nr_objects;
-
-/* Memory of a volume */
-
-static void volume_free_rcu(struct rcu_head *rcu)
-{
-	struct raftblk_volume *vol = container_of(rcu, struct raftblk_volume, rcu);
-
-	if (vol->worker)
-		put_task_struct(vol->worker);
-	kfree(vol->disk);
-	raftblk_report_free(vol);
-	kfree(vol->path);
-	kfree(vol->log_path);
-	kvfree_sensitive(vol, sizeof(*vol));
-	if (atomic_dec_and_test(&raftblk_nr_objects))
-		wake_up_var(&raftblk_nr_objects);
-}
-
-/*
- * Free the volume through RCU.  When I/O ends, raftblk_io_hand_over() gives the operation to the
- * worker, and then wakes the worker.  In between, the volume may be torn down.  Its memory is still
- * needed for the second step, so both steps are in one RCU read-side section.
- */
-static void volume_release(struct kref *kref)
-{
-	struct raftblk_volume *vol = container_of(kref, struct raftblk_volume, kref);
-
-	call_rcu(&vol->rcu, volume_free_rcu);
-}
-
-void raftblk_volume_get(struct raftblk_volume *vol)
-{
-	kref_get(&vol->kref);
-}
-
-void raftblk_volume_put(struct raftblk_volume *vol)
-{
-	kref_put(&vol->kref, volume_release);
-}
 
 /*
  * Refuse to hibernate while a volume is up.  A member that resumes from hibernation would forget
@@ -150,40 +112,7 @@ void raftblk_volume_exit(void)
 {
 	unregister_random_vmfork_notifier(&raftblk_vm_notifier);
 	unregister_pm_notifier(&raftblk_pm_notifier);
-	wait_var_event(&raftblk_nr_objects, !atomic_read(&raftblk_nr_objects));
-	rcu_barrier();		/* wait until volume_free_rcu() has returned */
-}
-
-static void volume_down_work(struct work_struct *work);
-
-static struct raftblk_volume *volume_alloc(const struct raftblk_where *where)
-{
-	struct raftblk_volume *vol = kvzalloc(sizeof(*vol), GFP_KERNEL);
-
-	if (!vol)
-		return NULL;
-	atomic_inc(&raftblk_nr_objects);
-	kref_init(&vol->kref);
-	vol->path = kstrdup(where->path, GFP_KERNEL);
-	vol->log_path = kstrdup(where->log_path, GFP_KERNEL);
-	vol->dev = where->dev;
-	vol->log_dev = where->log_dev;
-	vol->thin = where->thin;
-	INIT_LIST_HEAD(&vol->link);
-	INIT_WORK(&vol->down, volume_down_work);
-	init_completion(&vol->gone);
-	init_completion(&vol->worker_ended);
-	init_llist_head(&vol->submitted);
-	init_llist_head(&vol->ended);
-	INIT_LIST_HEAD(&vol->inbox);
-	spin_lock_init(&vol->inbox_lock);
-	spin_lock_init(&vol->state_lock);
-	seqcount_init(&vol->gate.seq);
-	if (raftblk_report_alloc(vol) || !vol->path || (where->log_path && !vol->log_path)) {
-		raftblk_volume_put(vol);
-		return NULL;
-	}
-	return vol;
+	raftblk_volume_wait_freed();
 }
 
 /* The table of volumes */
@@ -379,14 +308,14 @@ static void volume_undo(struct raftblk_volume *vol)
 int raftblk_volume_up(const struct raftblk_where *where, struct netlink_ext_ack *extack,
 		      struct raftblk_volume **out)
 {
-	struct raftblk_volume *vol = volume_alloc(where);
+	struct raftblk_volume *vol = raftblk_volume_alloc(where);
 	void *buf = kmalloc(RAFTBLK_META_BYTES, GFP_KERNEL);
 	int err = -ENOMEM;
 
 	if (vol && buf) {
 		/*
-		 * The reference from volume_alloc() belongs to the table.  Take another one for
-		 * the caller before anybody can find the volume and take it down again.
+		 * The reference from raftblk_volume_alloc() belongs to the table.  Take another one
+		 * for the caller before anybody can find the volume and take it down again.
 		 */
 		raftblk_volume_get(vol);
 		err = volume_start(vol, buf, extack);
@@ -494,6 +423,7 @@ static bool volume_stop(struct raftblk_volume *vol)
 	mutex_lock(&raftblk_volumes_lock);
 	list_add(&vol->going, &raftblk_going);
 	mutex_unlock(&raftblk_volumes_lock);
+	INIT_WORK(&vol->down, volume_down_work);
 	queue_work(raftblk_wq[RAFTBLK_WQ_DOWN], &vol->down);
 	for (i = 0; i < DOWN_TRIES; i++) {
 		if (wait_for_completion_timeout(&vol->gone, msecs_to_jiffies(DOWN_PATIENCE_MS)))

@@ -12,13 +12,15 @@
 #include <linux/random.h>
 #include <linux/sched/mm.h>
 #include <linux/sched/task.h>
-#include <linux/slab.h>
 
+#include "../base/task.h"
+#include "../base/volume.h"
 #include "../dev/blk.h"
 #include "../lower/lower.h"
 #include "../net/net.h"
-#include "../control/netlink.h"
-#include "../base/volume.h"
+#include "../report/netlink_state.h"
+#include "../report/publish.h"
+#include "worker.h"
 
 /*
  * Limit the actions of a round in number and in time, so that the worker soon looks at new arrivals
@@ -28,128 +30,6 @@
 #define ROUND_NS		(20 * RAFTBLK_NSEC_PER_MSEC)
 #define STARVED_RETRY_NS	(5 * RAFTBLK_NSEC_PER_MSEC)	/* memory was short: try again */
 
-/*
- * The barrier in test_and_set_bit() pairs with that in test_and_clear_bit() in worker_fn().  So the
- * worker sees what the caller has left for it, or it sees the bit and looks again.
- */
-void raftblk_volume_kick(struct raftblk_volume *vol)
-{
-	struct task_struct *worker;
-
-	if (test_and_set_bit(RAFTBLK_VOL_KICKED, &vol->flags))
-		return;
-	worker = READ_ONCE(vol->worker);	/* NULL: it has not started, and will see the bit */
-	if (worker)
-		wake_up_process(worker);
-}
-
-/* Tasks for the worker */
-
-int raftblk_volume_post(struct raftblk_volume *vol, struct raftblk_task *task)
-{
-	unsigned long flags;
-	bool closed;
-
-	spin_lock_irqsave(&vol->inbox_lock, flags);
-	closed = vol->inbox_closed;
-	if (!closed)
-		list_add_tail(&task->link, &vol->inbox);
-	spin_unlock_irqrestore(&vol->inbox_lock, flags);
-	if (closed)
-		return -ESHUTDOWN;
-	raftblk_volume_kick(vol);
-	return 0;
-}
-
-static void run_tasks(struct raftblk_volume *vol, bool last)
-{
-	bool stopped = raftblk_volume_is_stopped(vol);
-	LIST_HEAD(todo);
-
-	spin_lock_irq(&vol->inbox_lock);
-	list_splice_init(&vol->inbox, &todo);
-	vol->inbox_closed = last;
-	spin_unlock_irq(&vol->inbox_lock);
-	while (!list_empty(&todo)) {
-		struct raftblk_task *task = list_first_entry(&todo, struct raftblk_task, link);
-
-		list_del(&task->link);
-		task->fn(vol, task, stopped);
-	}
-}
-
-/* Functions that the worker runs while their caller waits */
-
-struct call {
-	struct raftblk_task task;
-	int (*fn)(struct raftblk_volume *vol, void *arg);
-	void *arg;
-	int ret;
-	struct completion done;
-};
-
-static void call_task(struct raftblk_volume *vol, struct raftblk_task *task, bool stopped)
-{
-	struct call *call = container_of(task, struct call, task);
-
-	call->ret = stopped ? -ESHUTDOWN : call->fn(vol, call->arg);
-	complete(&call->done);
-}
-
-int raftblk_volume_call(struct raftblk_volume *vol,
-			int (*fn)(struct raftblk_volume *vol, void *arg), void *arg)
-{
-	struct call call = { .task.fn = call_task, .fn = fn, .arg = arg };
-	int err;
-
-	call.done = COMPLETION_INITIALIZER_ONSTACK(call.done);
-	err = raftblk_volume_post(vol, &call.task);
-	if (err)
-		return err;
-	wait_for_completion(&call.done);
-	return call.ret;
-}
-
-/* Requests whose sender waits for the answer, unless it is killed */
-
-void raftblk_wait_put(struct raftblk_wait *wait)
-{
-	if (refcount_dec_and_test(&wait->ref))
-		kfree(wait);
-}
-
-bool raftblk_wait_answer(struct raftblk_wait *wait)
-{
-	bool heard = !atomic_xchg(&wait->over, true);
-
-	complete(&wait->done);
-	raftblk_wait_put(wait);
-	return heard;
-}
-
-int raftblk_wait_post(struct raftblk_volume *vol, struct raftblk_wait *wait)
-{
-	int err;
-
-	refcount_set(&wait->ref, 2);
-	atomic_set(&wait->over, false);
-	init_completion(&wait->done);
-	err = raftblk_volume_post(vol, &wait->task);
-	if (err)
-		raftblk_wait_put(wait);
-	return err;
-}
-
-int raftblk_wait_for(struct raftblk_volume *vol, struct raftblk_wait *wait)
-{
-	int err = raftblk_wait_post(vol, wait);
-
-	if (err || !wait_for_completion_killable(&wait->done))
-		return err;
-	/* An answer that came before the signal counts, because it may have granted something. */
-	return atomic_xchg(&wait->over, true) ? 0 : -EINTR;
-}
-
 /* Actions of the replica */
 
 static void carry_out(struct raftblk_volume *vol, struct raftblk_action *act)
@@ -157,6 +37,9 @@ static void carry_out(struct raftblk_volume *vol, struct raftblk_action *act)
 	switch (act->type) {
 	case RAFTBLK_ACT_SEND:
 		raftblk_net_send(vol, &act->msg);
+		break;
+	case RAFTBLK_ACT_READ:
+		raftblk_blk_read(vol, act->req);
 		break;
 	case RAFTBLK_ACT_DONE:
 		raftblk_blk_done(vol, act->req);
@@ -240,6 +123,23 @@ static bool carry_out_all(struct raftblk_volume *vol)
 }
 
 /* Arrivals */
+
+static void run_tasks(struct raftblk_volume *vol, bool last)
+{
+	bool stopped = raftblk_volume_is_stopped(vol);
+	LIST_HEAD(todo);
+
+	spin_lock_irq(&vol->inbox_lock);
+	list_splice_init(&vol->inbox, &todo);
+	vol->inbox_closed = last;
+	spin_unlock_irq(&vol->inbox_lock);
+	while (!list_empty(&todo)) {
+		struct raftblk_task *task = list_first_entry(&todo, struct raftblk_task, link);
+
+		list_del(&task->link);
+		task->fn(vol, task, stopped);
+	}
+}
 
 static void watch_direct_reads(struct raftblk_volume *vol)
 {

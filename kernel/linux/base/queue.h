@@ -1,0 +1,22 @@
+/* SPDX-License-Identifier: GPL-2.0 */
+/* The module's workqueues.  Each kind of work has its own, so that no kind waits for another. */
+#ifndef RAFTBLK_QUEUE_H
+#define RAFTBLK_QUEUE_H
+
+struct workqueue_struct;
+
+enum raftblk_wq {
+	RAFTBLK_WQ_LOWER,	/* hashing, zeroing and the like, for the lower device */
+	RAFTBLK_WQ_NET,		/* dialling; each work takes a few seconds at most */
+	RAFTBLK_WQ_DOWN,	/* taking volumes down */
+	RAFTBLK_WQ_COMMAND,	/* commands over netlink */
+	RAFTBLK_WQS
+};
+
+extern struct workqueue_struct *raftblk_wq[RAFTBLK_WQS];
+
+/* Return 0 or -ENOMEM.  Call raftblk_queues_destroy() in any case. */
+int raftblk_queues_create(void);
+void raftblk_queues_destroy(void);
+
+#endif /* RAFTBLK_QUEUE_H */

@@ -1,0 +1,91 @@
+/* SPDX-License-Identifier: GPL-2.0 */
+/*
+ * What others see of a volume.  Only the worker may look at the replica, so it publishes the
+ * state for others to read.
+ */
+#ifndef RAFTBLK_STATE_H
+#define RAFTBLK_STATE_H
+
+#include <linux/cache.h>
+#include <linux/seqlock.h>
+#include <linux/spinlock.h>
+
+#include "../../core/replica/replica.h"
+
+struct raftblk_volume;
+struct sk_buff;
+
+/**
+ * struct raftblk_state - copy of a replica's state that anybody may read at any time
+ *
+ * The worker updates the copy in each of its rounds, and before it reports an event.
+ */
+struct raftblk_state {
+	enum raft_role role;
+	u64 term;
+	u32 leader;		/* node id, 0: unknown */
+	u32 owner;		/* id of the node that has the device open for writing, 0: none */
+	bool fenced;		/* may no longer write, so I/O fails until the device is closed */
+	bool proving;		/* may have lost acknowledged entries, so its vote is restricted */
+	bool behind;		/* needs entries that the leader's log no longer has */
+	bool incomplete;	/* catching up: parts of the data area are out of date */
+	bool removed;		/* no longer takes part: has left the volume, or is superseded */
+	bool superseded;	/* also runs on another machine, where it was started later */
+	int fault;		/* 0, or -errno: the member has stopped */
+};
+
+/**
+ * struct raftblk_published_gate - the worker's read gate, for everybody who reads the device
+ *
+ * The gate says whether a read may go straight to the lower device, see struct raftblk_read_gate.
+ * Each read looks at it.  So it has a cache line of its own, and is written only when it changes.
+ */
+struct raftblk_published_gate {
+	seqcount_t seq;
+	struct raftblk_read_gate gate;
+} ____cacheline_aligned_in_smp;
+
+#define RAFTBLK_NETLINK_STATE_MAX	16000	/* maximum bytes of a volume's state in a message */
+
+/**
+ * struct raftblk_report - the last published state
+ * @lock: protects @shown
+ * @shown: the published state
+ * @draft: buffer for the next version; only the worker uses it and the fields below
+ * @at: when @shown was written, in raftblk_now() time
+ * @round: number of the worker's last round at that time
+ */
+struct raftblk_report {
+	spinlock_t lock;
+	struct sk_buff *shown;
+	struct sk_buff *draft;
+	u64 at;
+	u64 round;
+};
+
+/* Set vol->report.  Return 0 or -ENOMEM; call raftblk_report_free() in any case. */
+int raftblk_report_alloc(struct raftblk_volume *vol);
+void raftblk_report_free(struct raftblk_volume *vol);
+
+/* Worker only: update the copy of the state that raftblk_volume_state() returns. */
+void raftblk_publish_state(struct raftblk_volume *vol);
+/* Worker only: update the gate that raftblk_volume_gate() returns. */
+void raftblk_publish_gate(struct raftblk_volume *vol);
+
+/* Copy vol->gate, which says whether a read may go past the worker, to @gate.  Any context. */
+void raftblk_volume_gate(struct raftblk_volume *vol, struct raftblk_read_gate *gate);
+
+/* Copy vol->state to @state.  Process context or softirq. */
+void raftblk_volume_state(struct raftblk_volume *vol, struct raftblk_state *state);
+
+/*
+ * Return for how many ms the lower device or the log device has completed nothing, although
+ * operations are in flight there.  Return 0 if none are.  Any context.
+ */
+u32 raftblk_volume_disk_silent(const struct raftblk_volume *vol);
+u32 raftblk_volume_log_silent(const struct raftblk_volume *vol);
+
+/* Return the path of the lower or the log device, whichever has been silent for longer. */
+const char *raftblk_volume_silent_path(const struct raftblk_volume *vol);
+
+#endif /* RAFTBLK_STATE_H */

@@ -1,0 +1,51 @@
+/* SPDX-License-Identifier: GPL-2.0 */
+/*
+ * Reading a member from its lower device when it is brought up.  @buf is a buffer of
+ * RAFTBLK_META_BYTES that these functions may overwrite.  All of them may sleep.  Only
+ * raftblk_load_change_super() and raftblk_load_write_super() may be called while the worker runs,
+ * under lower->super_lock.
+ */
+#ifndef RAFTBLK_LOAD_H
+#define RAFTBLK_LOAD_H
+
+#include <linux/gfp.h>
+#include <linux/types.h>
+
+struct block_device;
+struct netlink_ext_ack;
+struct raftblk_volume;
+
+/* The most extents in a version map.  A map with this many takes 1 GiB of memory. */
+#define RAFTBLK_VMAP_EXTENTS_MAX	(1U << 27)
+/* If memory for the map is short, fail, instead of killing programs or trying forever. */
+#define RAFTBLK_VMAP_GFP	(GFP_KERNEL | __GFP_RETRY_MAYFAIL | __GFP_NOWARN)
+
+/*
+ * Fill in vol->super, and open the log device if there is one.  Return 0, or -errno with a
+ * message in @extack.
+ */
+int raftblk_load_super(struct raftblk_volume *vol, void *buf, struct netlink_ext_ack *extack);
+
+/*
+ * If one copy of the superblock is damaged or older, rewrite it from the other.  Call this only
+ * after raftblk_load_replica() has succeeded, because a device that is refused must not be changed.
+ * If there is a log device, do the same there, and count this start in both devices' superblocks.
+ */
+void raftblk_load_restore_super(struct raftblk_volume *vol, void *buf);
+
+/*
+ * Change a field in both copies of the superblock, one after the other.  @good: the number of a
+ * valid copy, 0 or 1.  @field, @value: see raftblk_super_set().  Return 0; -EBADMSG if that copy is
+ * unreadable or damaged by now; or another -errno if a write has failed.
+ */
+int raftblk_load_change_super(struct block_device *bdev, int good, void *buf,
+			      u32 field, u64 value);
+
+/* Write @buf to both copies of the superblock, one after the other.  Return 0 or -errno. */
+int raftblk_load_write_super(struct block_device *bdev, void *buf);
+
+/* Start vol->replica.  Return 0, or -errno with a message in @extack. */
+int raftblk_load_replica(struct raftblk_volume *vol, void *buf, struct netlink_ext_ack *extack);
+void raftblk_unload_replica(struct raftblk_volume *vol);
+
+#endif /* RAFTBLK_LOAD_H */

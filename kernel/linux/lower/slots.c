@@ -1,0 +1,93 @@
+// SPDX-License-Identifier: GPL-2.0
+/* Writing the slots of metadata: votes, checkpoints, and blocks of the version map. */
+#include <linux/vmalloc.h>
+
+#include "lower_internal.h"
+
+/*
+ * Always write the whole 4 KiB block of the slot.  A device with 4 KiB sectors cannot write less,
+ * or has to read the block first.
+ */
+static void vote_write(struct raftblk_volume *vol, const struct raftblk_action *act)
+{
+	struct raftblk_meta_io *m = &vol->lower->meta[act->type];
+
+	vol->count[RAFTBLK_A_STATS_VOTES]++;
+	memset(m->buf, 0, RAFTBLK_META_BYTES);
+	raftblk_vote_encode(&act->vote, vol->super.uuid, m->buf);
+	raftblk_io_begin(vol->lower, &m->io, act->type);
+	raftblk_buf_submit(&m->io, raftblk_stable_opf(&m->io, RAFTBLK_META_BYTES, 1),
+			   RAFTBLK_VOTE_SECTOR(act->vote.generation), m->buf, RAFTBLK_META_BYTES);
+}
+
+static void add_sections(struct raftblk_bio_chain *c, void *buf, const struct raftblk_ckpt *ckpt)
+{
+	u32 at, bytes = raftblk_ckpt_list_bytes(ckpt);
+
+	memcpy(buf, ckpt->applied.sections.list, bytes);
+	flush_kernel_vmap_range(buf, bytes);
+	raftblk_chain_seek(c, RAFTBLK_SECTIONS_SECTOR(ckpt->generation));
+	for (at = 0; at < bytes; at += RAFTBLK_META_BYTES)
+		raftblk_chain_add(c, vmalloc_to_page(buf + at), offset_in_page(buf + at),
+				  RAFTBLK_META_BYTES);
+}
+
+/* The checkpoint has the CRC of its sections, so the two may reach the disk in any order. */
+static void ckpt_write(struct raftblk_volume *vol, const struct raftblk_action *act)
+{
+	struct raftblk_lower *lower = vol->lower;
+	struct raftblk_meta_io *m = &lower->meta[act->type];
+	u32 list_bytes = raftblk_ckpt_list_bytes(act->ckpt);
+	struct raftblk_bio_chain c = {
+		.io = &m->io,
+		.sector = RAFTBLK_CKPT_SECTOR(act->ckpt->generation),
+		.vecs = 1 + list_bytes / RAFTBLK_META_BYTES,
+	};
+
+	vol->count[RAFTBLK_A_STATS_CHECKPOINTS]++;
+	raftblk_ckpt_encode(act->ckpt, vol->super.uuid, m->buf);
+	raftblk_io_begin(lower, &m->io, act->type);
+	c.opf = raftblk_stable_opf(&m->io, RAFTBLK_META_BYTES, list_bytes ? U32_MAX : 1);
+	if (raftblk_io_admit(lower, &m->io)) {
+		raftblk_chain_add(&c, virt_to_page(m->buf), offset_in_page(m->buf),
+				  RAFTBLK_META_BYTES);
+		add_sections(&c, lower->sections, act->ckpt);
+		raftblk_chain_submit(&c);
+	}
+	raftblk_io_end(&m->io);
+}
+
+static void vote_ended(struct raftblk_volume *vol, struct raftblk_io *io)
+{
+	raftblk_replica_vote_written(&vol->replica, raftblk_now(), io->status);
+}
+
+static void ckpt_ended(struct raftblk_volume *vol, struct raftblk_io *io)
+{
+	raftblk_replica_ckpt_written(&vol->replica, raftblk_now(), io->status);
+}
+
+const struct raftblk_io_type raftblk_io_vote = { "vote", vote_write, vote_ended };
+const struct raftblk_io_type raftblk_io_ckpt = { "ckpt", ckpt_write, ckpt_ended };
+
+/* Write a block of the version map, without FUA: the flush before the checkpoint covers it. */
+static void map_write(struct raftblk_volume *vol, const struct raftblk_action *act)
+{
+	struct raftblk_lower *lower = vol->lower;
+	struct raftblk_meta_io *mio = llist_entry(llist_del_first(&lower->map_free),
+						  struct raftblk_meta_io, io.node);
+	u64 generation = raftblk_vmap_encode(&vol->vmap, act->block, mio->buf);
+
+	raftblk_io_begin(lower, &mio->io, RAFTBLK_ACT_VMAP_WRITE);
+	raftblk_buf_submit(&mio->io, REQ_OP_WRITE | RAFTBLK_BACKGROUND_OPF,
+			   raftblk_vmap_sector(&vol->super, act->block, generation), mio->buf,
+			   RAFTBLK_META_BYTES);
+}
+
+static void map_ended(struct raftblk_volume *vol, struct raftblk_io *io)
+{
+	llist_add(&io->node, &vol->lower->map_free);
+	raftblk_replica_vmap_written(&vol->replica, raftblk_now(), io->status);
+}
+
+const struct raftblk_io_type raftblk_io_vmap = { "vmap", map_write, map_ended };

@@ -1,0 +1,12 @@
+/* SPDX-License-Identifier: GPL-2.0 */
+/* Events of a volume. */
+#ifndef RAFTBLK_PUBLISH_H
+#define RAFTBLK_PUBLISH_H
+
+struct raftblk_event;
+struct raftblk_volume;
+
+/* Worker only: report an event to the kernel log and to userspace. */
+void raftblk_publish_event(struct raftblk_volume *vol, const struct raftblk_event *ev);
+
+#endif /* RAFTBLK_PUBLISH_H */
