@@ -11,7 +11,7 @@
  *   sector 32, 40  checkpoint slots A, B  (4 KiB each)
  *   sector 64, 128 sections A, B          (32 KiB each, with RAFTBLK_FEATURE_SECTIONS)
  *   ring_start     the log ring
- *   vmap_start     the version map, if there is one
+ *   vmap_start     the version map
  *   data_start     the data area
  *
  * The ring may be on a device of its own, the log device.  That device has superblocks as well.
@@ -91,7 +91,7 @@
  * @listen_family: 4 or 6
  * @listen_port: TCP port that this member listens on
  * @listen_addr: address that this member listens on; IPv4 in the first four bytes
- * @vmap_start: first sector of the version map (struct raftblk_disk_vmap); 0: there is none
+ * @vmap_start: first sector of the version map (struct raftblk_disk_vmap); 0 on a witness
  * @home_system, @home_board, @home_device: where this disk belongs: hashes of /etc/machine-id, of
  *	the machine's DMI product UUID, and of the device's identity.  0: unknown.  All ones:
  *	nowhere, because another copy of this disk is in use

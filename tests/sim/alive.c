@@ -34,7 +34,7 @@ static bool may_judge(void)
 	    s->roles || s->blank || s->witness || s->set_back || s->lse || s->twin)
 		return false;
 	for_each_node(n)
-		if (n->scarred || must_catch_up(n) || n->behind)
+		if (n->scarred || must_catch_up(n))
 			return false;
 	return true;
 }

@@ -658,7 +658,7 @@ void check_boot(struct node *n, const struct raftblk_recovered *found)
 	if (n->commit > nr_committed)
 		LOST("node %u: starts with %llu committed, but only %llu are", n->id,
 		     (unsigned long long)n->commit, (unsigned long long)nr_committed);
-	if (n->rep.vmap && !n->incomplete)
+	if (!n->incomplete)
 		check_vmap(n, false);
 	memset(n->newest, 0, sim.set.volume_max * sizeof(*n->newest));
 	memset(n->applying, 0, sizeof(n->applying));

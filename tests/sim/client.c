@@ -81,7 +81,7 @@ void client_node_down(struct node *n)
 		if (n->stopping && !sim.failed)
 			sim_fail("node %u: stopped without ending an open or a change", n->id);
 		if (w->joiner && !sim.failed)
-			faults_joined(w->joiner, false);
+			faults_joined();
 		wait_free(w);
 	}
 	n->nr_ops = 0;
@@ -225,7 +225,7 @@ void client_done(struct node *n, struct raftblk_req *req)
 	if (read_is_lost(req))
 		COUNT(reads_lost);
 	/* A read may have begun as the member was stopped. */
-	else if (sim.final && req->status && !n->behind && !check_has_left(n->id) &&
+	else if (sim.final && req->status && !check_has_left(n->id) &&
 		 !(n->stopping && req->status == -ESHUTDOWN))
 		sim_fail("node %u: a request ended with %d although nothing is broken now",
 			 n->id, req->status);
@@ -492,7 +492,7 @@ void client_changed(struct node *n, struct raftblk_change *c)
 	if (w->joiner) {
 		if (!c->status)
 			joined(n, w);
-		faults_joined(w->joiner, c->status == -ESTALE);
+		faults_joined();
 	}
 	wait_free(w);
 }
@@ -512,7 +512,7 @@ static bool must_wait(struct node *n)
 	struct node *m;
 
 	for_each_node(m)
-		if (m->exists && !m->behind && !m->impostor && !check_has_left(m->id))
+		if (m->exists && !m->impostor && !check_has_left(m->id))
 			low = min(low, m->dur_last);
 	if (low == log->last || !sim.set.throttle)
 		return false;

@@ -145,7 +145,7 @@ void faults_rot(struct node *n)
 
 	for_each_node(m) {
 		bad += m->exists && m != n && m->scarred;
-		live += m->exists && !m->behind && backs(n, m);
+		live += m->exists && backs(n, m);
 	}
 	if (!may_rot(n, bad, live) || (sim.set.witness && !has_twin(n)))
 		return;

@@ -22,23 +22,10 @@ static bool sim_step_until(bool (*done)(void))
 	return true;
 }
 
-static u32 present(void)
-{
-	struct node *n;
-	u32 nr = 0;
-
-	for_each_node(n)
-		nr += n->exists && !n->behind;
-	return nr;
-}
-
-/*
- * Is it part of the volume: it has a disk, has not left, does not run on another machine as well,
- * and does not wait in vain to catch up?
- */
+/* Is it part of the volume: it has a disk, has not left, and does not run on another machine too? */
 static bool counts(const struct node *n)
 {
-	return n->exists && !n->behind && !check_has_left(n->id) && !n->rep.raft.recall.superseded;
+	return n->exists && !check_has_left(n->id) && !n->rep.raft.recall.superseded;
 }
 
 static bool of_one_mind(void)
@@ -48,9 +35,6 @@ static bool of_one_mind(void)
 	bool led = false;
 
 	for_each_node(n) {
-		/* it was behind one leader's log, but perhaps not behind the next one's */
-		if (n->behind && n->up && n->rep.applied.index == check_committed())
-			n->behind = false;
 		/* a program that gets the device later would keep it */
 		if (n->up && n->opening)
 			return false;
@@ -105,10 +89,10 @@ static void state_print(void)
 		if (!n->exists)
 			continue;
 		fprintf(stderr,
-			"# node %u: %s%s%s%s%s %s term %llu leader %u log %llu..%llu durable %llu "
+			"# node %u: %s%s%s%s %s term %llu leader %u log %llu..%llu durable %llu "
 			"commit %llu applied %llu ops %u opens %u%s\n",
 			n->id, n->up ? "up" : "down", n->rep.raft.removed ? " out" : "",
-			n->behind ? " behind" : "", n->rotten ? " rotten" : "",
+			n->rotten ? " rotten" : "",
 			n->rep.raft.incomplete ? " incomplete" : "",
 			raft_role_name(n->rep.raft.role), (unsigned long long)n->rep.raft.term,
 			n->rep.raft.leader, (unsigned long long)n->rep.log.first,
@@ -327,36 +311,6 @@ static void majority_wiped(void)
 	must(!verify_whole(0)->differ, "a member that was rewritten differs");
 }
 
-/* Can the members that are not behind commit anything with the newest configuration of @n? */
-static bool has_quorum(const struct node *n)
-{
-	const struct raftblk_config *c = &n->rep.raft.config;
-	const struct node *m;
-	u32 mask = 0;
-
-	for_each_node(m)
-		if (m->exists && !m->behind && raftblk_config_find(c, m->id) >= 0)
-			mask |= 1U << raftblk_config_find(c, m->id);
-	return raftblk_config_quorum(c, mask);
-}
-
-/*
- * Is it certain that the remaining members cannot go on?  Those behind the ring wait to
- * catch up.
- */
-static bool hopeless(void)
-{
-	u32 all = 0;
-	struct node *n;
-
-	for_each_node(n) {
-		all += n->exists;
-		if (n->up && n->rep.raft.role == RAFT_LEADER && !has_quorum(n))
-			return true;
-	}
-	return present() * 2 <= all;
-}
-
 static bool all_up(void)
 {
 	struct node *n;
@@ -497,17 +451,6 @@ static void lose_record(void)
 		}
 }
 
-/* Without a version map, a member cannot get back what it lost if the log no longer has it. */
-static bool is_anybody_behind(void)
-{
-	const struct node *n;
-
-	for_each_node(n)
-		if (n->up && n->behind)
-			return true;
-	return false;
-}
-
 /* Is a new term on the disk of a member, and no entry of that term? */
 static bool term_is_empty(void)
 {
@@ -543,7 +486,7 @@ static void lose_power_in_elections(void)
  */
 static void majority_alone(void)
 {
-	bool incomplete = false, behind = false, scarred = false;
+	bool incomplete = false, scarred = false;
 	struct node *n;
 
 	if (sim.set.initial != sim.set.nodes || sim.set.nodes < 3 ||
@@ -554,10 +497,9 @@ static void majority_alone(void)
 		lose_record();
 	for_each_node(n) {
 		incomplete |= n->incomplete;
-		behind |= n->behind;
 		scarred |= n->scarred;
 	}
-	if (!behind && !(scarred && sim.set.witness) && leave_out((sim.set.nodes - 1) / 2)) {
+	if (!(scarred && sim.set.witness) && leave_out((sim.set.nodes - 1) / 2)) {
 		if (incomplete)
 			COUNT(last_complete);
 		faults_heal();
@@ -573,7 +515,7 @@ static void majority_alone(void)
 		if (sim.set.witness && !data_is_there())
 			nothing_happens();
 		else if (!scarred || somebody_has_all())
-			must(sim_step_until(of_one_mind) || is_anybody_behind() ||
+			must(sim_step_until(of_one_mind) ||
 			     (sim.set.witness && !data_is_there()),
 			     "a majority does not go on alone");
 		sim.count->scars_judged += scarred && somebody_has_all();
@@ -592,11 +534,7 @@ void final_run(void)
 	until = sim.now + BOUND;
 	majority_alone();
 	faults_heal();
-	if (!sim_step_until(of_one_mind)) {
-		if (sim.excused && hopeless())
-			return;
-		must(false, "the members do not converge");
-	}
+	must(sim_step_until(of_one_mind), "the members do not converge");
 	if (sim.set.verify) {
 		verify_all();
 		if (chance(500))
@@ -609,8 +547,7 @@ void final_run(void)
 		if (counts(n)) {
 			must(!n->rep.repair.lost.nr, "a block that was written is lost");
 			compare(n);
-			if (n->rep.vmap)
-				check_vmap(n, !sim.vague);
+			check_vmap(n, !sim.vague);
 		}
 	for_each_node(n)
 		if (n->up)

@@ -116,13 +116,13 @@ static void super_fill(struct node *n, u64 sectors)
 	s->data_start = s->ring_start + s->ring_sectors;
 	s->data_sectors = node_is_witness(n) ? 0 : sectors;
 	/* the volume does not get larger by this */
-	if (sim.set.params.catchup && s->data_sectors)
+	if (s->data_sectors)
 		s->data_sectors += n->slot * SIM_DATA_MORE;
 	s->volume_sectors = sectors;
 	s->log_align = sim.set.log_align;
 	s->max_entries = sim.set.max_entries;
 	s->extent_sectors = sim.set.extent_sectors;
-	s->vmap_start = sim.set.params.catchup && s->data_sectors ? vmap_start() : 0;
+	s->vmap_start = s->data_sectors ? vmap_start() : 0;
 	s->minor = ~0U;
 	s->listen.family = 4;
 	s->listen.port = 7789;

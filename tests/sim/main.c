@@ -95,7 +95,6 @@ static bool run(u64 seed)
 	sim.steps = 0;
 	sim.healing = false;
 	sim.final = false;
-	sim.excused = false;
 	sim.vague = false;
 	sim.redone = false;
 	sim.failed = NULL;
@@ -122,8 +121,6 @@ static bool run(u64 seed)
 			final_run();
 		}
 	}
-	if (sim.excused)
-		COUNT(seeds_behind);
 	COUNT(seeds);
 	sim.count->steps += sim.steps;
 	sim.count->virtual_seconds += sim.now / SEC;
@@ -287,7 +284,7 @@ static void failure_print(u32 me, int status)
 	       sim.lse ? " --lse" : "", sim.resize ? " --resize" : "",
 	       sim.recall ? " --recall" : "", sim.clone ? " --clone" : "",
 	       sim.upgrade ? " --upgrade" : "",
-	       !sim.catchup ? "" : sim.catchup > 0 ? " --catchup" : " --no-catchup",
+	       sim.catchup ? " --catchup" : "",
 	       (unsigned long long)seed);
 	trace_write(seed);
 }
@@ -340,26 +337,20 @@ static int run_many(u64 from, u64 to, u32 workers, bool expect_bad)
 	struct timespec t0, t1;
 	u32 bad, zero = 0;
 	double took;
-	u64 seeds, behind;
+	u64 seeds;
 
 	clock_gettime(CLOCK_MONOTONIC, &t0);
 	bad = run_workers(from, to, workers);
 	clock_gettime(CLOCK_MONOTONIC, &t1);
 	took = (t1.tv_sec - t0.tv_sec) + (t1.tv_nsec - t0.tv_nsec) / 1e9;
 	seeds = SUM(seeds);
-	behind = SUM(seeds_behind);
 	if (sim.takeover)
 		takeover_print();
 	else if (!expect_bad && !bad && counters_print(workers) && seeds >= 1000 && !all_alike())
 		zero++;
-	printf("# %llu seeds in %.1f s (%.0f per second), %.0f virtual hours, %.1f million steps, %llu seeds with a member behind the ring\n",
+	printf("# %llu seeds in %.1f s (%.0f per second), %.0f virtual hours, %.1f million steps\n",
 	       (unsigned long long)seeds, took, seeds / took,
-	       SUM(virtual_seconds) / 3600.0, SUM(steps) / 1e6,
-	       (unsigned long long)behind);
-	if (!bad && behind * 10 > seeds && seeds >= 100) {
-		printf("# too many seeds are excused from converging\n");
-		zero++;
-	}
+	       SUM(virtual_seconds) / 3600.0, SUM(steps) / 1e6);
 	printf("%sok 1 - simulator, seeds %llu to %llu\n", bad || zero ? "not " : "",
 	       (unsigned long long)from, (unsigned long long)to);
 	return expect_bad ? !bad : bad || zero;
@@ -385,9 +376,9 @@ static int usage(void)
 	fprintf(stderr,
 		"usage: raftblk-sim [--seed N | --seeds N | --seeds FROM..TO] [-j WORKERS]\n"
 		"                   [--trace] [--trace-dir DIR] [--steps N] [--blackbox] [--expect-bad]\n"
-		"                   [--catchup | --no-catchup] [--witness] [--resize] [--recall]\n"
+		"                   [--catchup] [--witness] [--resize] [--recall]\n"
 		"                   [--lse] [--clone] [--upgrade] [--takeover]\n"
-		"  --catchup     in all seeds, not only in a share of them\n"
+		"  --catchup     small logs in all seeds, not only in a share of them\n"
 		"  --witness     a witness in all seeds, not only in a share of them\n"
 		"  --resize      the volume grows in all seeds, not only in a share of them\n"
 		"  --upgrade     machines begin with the old module wherever a seed allows it\n"
@@ -408,7 +399,7 @@ int main(int argc, char **argv)
 	static const struct option opts[] = {
 		{ "seed", 1, NULL, 's' }, { "seeds", 1, NULL, 'n' }, { "trace", 0, NULL, 't' },
 		{ "trace-dir", 1, NULL, 'd' }, { "steps", 1, NULL, 'x' },
-		{ "witness", 0, NULL, 'w' }, { "catchup", 0, NULL, 'c' }, { "no-catchup", 0, NULL, 'C' },
+		{ "witness", 0, NULL, 'w' }, { "catchup", 0, NULL, 'c' },
 		{ "resize", 0, NULL, 'r' }, { "recall", 0, NULL, 'R' },
 		{ "clone", 0, NULL, 'T' }, { "upgrade", 0, NULL, 'U' },
 		{ "lse", 0, NULL, 'L' }, { "takeover", 0, NULL, 'O' },
@@ -448,10 +439,7 @@ int main(int argc, char **argv)
 			sim.blackbox = true;
 			break;
 		case 'c':
-			sim.catchup = 1;
-			break;
-		case 'C':
-			sim.catchup = -1;
+			sim.catchup = true;
 			break;
 		case 'w':
 			sim.witness = true;

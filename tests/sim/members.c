@@ -57,7 +57,7 @@ static void join_try(struct event *ev)
 	if (joiner)
 		return;
 	for_each_node(n) {
-		if (n->exists || n->stale)
+		if (n->exists)
 			continue;
 		if (!all_vote())
 			return;
@@ -76,12 +76,8 @@ static void join_try(struct event *ev)
 	}
 }
 
-void faults_joined(struct node *n, bool stale)
+void faults_joined(void)
 {
-	if (stale) {
-		COUNT(join_stale);
-		n->stale = true;
-	}
 	joiner = NULL;
 }
 

@@ -448,12 +448,7 @@ static void do_event(struct node *n, const struct raftblk_action *a)
 		client_fenced(n);
 		break;
 	case RAFTBLK_EVENT_BEHIND:
-		if (!n->behind)
-			COUNT(behind);
-		if (n->rep.vmap)
-			break;
-		n->behind = true;
-		sim.excused = true;
+		COUNT(behind);
 		break;
 	case RAFTBLK_EVENT_REFUSED:
 		COUNT(doubts);

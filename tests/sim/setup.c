@@ -119,7 +119,7 @@ static bool with_blank(void)
 
 static bool may_blank(const struct setup *s)
 {
-	return with_blank() && s->params.catchup && s->initial == s->nodes && s->nodes >= 3 &&
+	return with_blank() && s->lags && s->initial == s->nodes && s->nodes >= 3 &&
 	       !s->members && !s->roles && !s->witness;
 }
 
@@ -132,12 +132,10 @@ static bool with_clone(void)
 	return sim.clone || share(6, 4);
 }
 
-/* Chosen without the generator, so that runs without catch-up stay the same. */
+/* Chosen without the generator: logs are small, and members often fall behind them. */
 static bool with_catchup(void)
 {
-	if (sim.catchup)
-		return sim.catchup > 0;
-	return sim.seed % 5 < 2 || with_clone() || with_early_end() || with_blank() ||
+	return sim.catchup || sim.seed % 5 < 2 || with_clone() || with_early_end() || with_blank() ||
 	       (with_witness() && sim.seed % 5 < 4);
 }
 
@@ -198,13 +196,10 @@ static void setup_witness(struct setup *s)
 	COUNT(witness_seeds);
 }
 
-/*
- * Rings may have different sizes.  A member that cannot catch up by extents would fall
- * behind a leader's smaller ring too soon.
- */
+/* Rings may have different sizes. */
 static void setup_rings(struct setup *s)
 {
-	u64 least = s->params.catchup ? s->ring_sectors / 2 : s->ring_sectors;
+	u64 least = s->ring_sectors / 2;
 	u32 i;
 
 	least = max(least, s->log_align > 512 ? 512ULL : 128ULL);
@@ -231,7 +226,7 @@ static bool with_members(void)
  */
 static bool with_lse(const struct setup *s)
 {
-	return (sim.lse || share(5, 1)) && s->params.catchup && s->nodes > 1 &&
+	return (sim.lse || share(5, 1)) && s->lags && s->nodes > 1 &&
 	       !s->members && !s->roles && !s->witness && !s->blank;
 }
 
@@ -242,7 +237,7 @@ static bool with_lse(const struct setup *s)
  */
 static bool with_verify(const struct setup *s)
 {
-	return share(5, 0) && s->params.catchup && s->initial == s->nodes && s->nodes >= 3 &&
+	return share(5, 0) && s->lags && s->initial == s->nodes && s->nodes >= 3 &&
 	       !s->members && !s->roles && !s->witness;
 }
 
@@ -324,7 +319,7 @@ static void setup_twin(struct setup *s)
 	if (!s->twin)
 		return;
 	s->nodes++;
-	s->cloned = with_clone() && s->params.catchup;
+	s->cloned = with_clone() && s->lags;
 	if (!s->cloned)
 		return;
 	s->faults &= ~(1U << FAULT_ROT);
@@ -332,13 +327,10 @@ static void setup_twin(struct setup *s)
 	s->tcp = true;
 }
 
-/*
- * Chosen without the generator.  The other volumes have their features from the start.  A member that
- * is shut out by an upgrade falls behind, so this needs catch-up.
- */
+/* Chosen without the generator.  The other volumes have their features from the start. */
 static bool with_upgrades(const struct setup *s)
 {
-	return (sim.upgrade || sim.seed % 9 < 4) && s->params.catchup && !s->twin && !s->set_back;
+	return (sim.upgrade || sim.seed % 9 < 3) && !s->twin && !s->set_back;
 }
 
 static void setup_members(struct setup *s)
@@ -379,8 +371,8 @@ void setup_choose(struct setup *s)
 	s->drift_ppm = ONE_OF(0, 1000, 50000, 100000);
 	s->throttle = !chance(50);
 	s->extent_sectors = 64;
-	s->params.catchup = with_catchup() || (s->members && sim.catchup >= 0);
-	if (s->params.catchup)
+	s->lags = with_catchup() || s->members;
+	if (s->lags)
 		setup_catchup(s);
 	s->roles = with_roles() && s->nodes >= 3 && s->initial == s->nodes;
 	s->blank = may_blank(s);
@@ -392,7 +384,7 @@ void setup_choose(struct setup *s)
 	setup_rings(s);
 	s->params.raft.align_sectors = s->log_align / SECTOR;
 	/* a witness may be the only member that has them */
-	s->old_rot = s->params.catchup && !s->witness && chance(500);
+	s->old_rot = !s->witness && chance(500);
 	/* A member that was admitted but never started does not answer. */
 	s->params.repair_ns = s->initial < s->nodes ? 5 * SEC : 1000 * SEC;
 	s->resizes = with_resizes();
@@ -418,7 +410,7 @@ void setup_print(const struct setup *s)
 {
 	trace("%u machines, %u at first%s; %s; %s election %llu ms; ring %llu, volume %llu, block %u sectors; faults %x every %llu ms",
 	      s->nodes, s->initial, s->witness ? ", the last one a witness" : "", s->tcp ? "connections" : "datagrams",
-	      s->params.catchup ? "catch-up; " : "",
+	      s->lags ? "small logs; " : "",
 	      (unsigned long long)(s->params.raft.election_ns / MSEC),
 	      (unsigned long long)s->ring_sectors, (unsigned long long)s->volume_sectors,
 	      s->block_sectors, s->faults, (unsigned long long)(s->fault_every / MSEC));

@@ -96,10 +96,10 @@ void sim_trace(const char *fmt, ...) __attribute__((format(printf, 1, 2)));
 	X(blank_disks) X(impostors) X(refused) X(blank_joins) X(blank_replaces) \
 	X(upgrade_seeds) X(upgrades) X(upgrades_refused) X(marks) X(modules_back) X(disks_too_new) \
 	X(peers_too_old) X(joiners_too_old) X(sections_set) X(sections_lost) X(boundaries_with_sections) \
-	X(behind) X(join_stale) X(lost_sectors) X(seeds) X(seeds_behind) X(steps) X(virtual_seconds)
+	X(behind) X(lost_sectors) X(seeds) X(steps) X(virtual_seconds)
 
 /* Counters that may stay at 0 over any number of seeds. */
-#define SIM_COUNTERS_OPTIONAL "behind join_stale seeds_behind map_vague"
+#define SIM_COUNTERS_OPTIONAL "map_vague"
 
 struct counters {
 #define X(name) u64 name;
@@ -139,6 +139,7 @@ struct setup {
 	u32 drift_ppm;		/* clocks run at 1 +- this */
 	bool torn_sectors;	/* a power cut may leave half a sector */
 	bool sound;		/* no sector of the metadata is lost */
+	bool lags;		/* logs are small, so members often fall behind them */
 	bool away;		/* machines are gone for long enough to fall behind */
 	bool end_early;		/* the faults end while a member catches up */
 	bool roles;		/* members lose their vote and get it back */
@@ -175,7 +176,7 @@ struct sim {
 	u64 max_steps;
 	bool tracing;
 	bool blackbox;		/* no internal checks, only the oracle */
-	int catchup;		/* 0: the seed decides; 1: on, -1: off */
+	bool catchup;		/* in every seed, members often fall behind */
 	bool witness;		/* every seed has a witness */
 	bool resize;		/* every seed resizes the volume */
 	bool upgrade;		/* every seed upgrades the volume */
@@ -187,7 +188,6 @@ struct sim {
 	bool vague;		/* a version map could not be read completely */
 	bool healing;		/* the end phase: no more faults */
 	bool final;		/* clients no longer do anything on their own */
-	bool excused;		/* a member fell behind the ring */
 	u8 uuid[16];
 	struct setup set;
 	struct counters *count;
@@ -354,8 +354,6 @@ struct node {
 	u64 late_now;		/* 0, or the time that it read then */
 	bool run_due;		/* the worker will run soon */
 	bool trapped;		/* loses its power when it next writes a record */
-	bool behind;
-	bool stale;
 	bool left_out;		/* stays down for the first part of the end phase */
 	bool rotten;		/* has lost records and not got them back yet */
 	bool robbed;		/* and has not been restarted since */
@@ -530,7 +528,7 @@ void fault_strike(struct event *ev);
 
 void members_start(void);
 void roles_start(void);
-void faults_joined(struct node *n, bool stale);
+void faults_joined(void);
 
 /* ---- media.c: disks lose or change what is on them ---- */
 

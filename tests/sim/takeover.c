@@ -68,7 +68,6 @@ void takeover_setup(struct setup *s)
 	s->params.ckpt_percent = 50;
 	s->params.idle_ckpt_ns = 500 * MSEC;
 	s->params.repair_ns = 1000 * SEC;
-	s->params.catchup = true;
 	s->block_sectors = 1;
 	s->log_align = SECTOR;
 	s->ring_start = RAFTBLK_SECTIONS_END;

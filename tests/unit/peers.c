@@ -40,7 +40,6 @@ void follow_with(u32 nr, u32 extent_sectors)
 	u32 i;
 
 	world_make(1, 3);
-	W1->params.catchup = true;
 	W1->super.extent_sectors = extent_sectors;
 	world_start(W1);
 	for (i = 0; i < nr; i++)

@@ -90,7 +90,6 @@ REPLICA_TEST(alone_behind, "a copy that was catching up leads, and others can ca
 		c->boundary.term = c->applied.term;
 		c->todo[0] = (struct raftblk_range){ 0, RAFTBLK_CHUNK_END, 0 };
 	}
-	W2->params.catchup = true;
 	W2->map_saved = 5000;	/* its sources were ahead of its log */
 	W2->super.extent_sectors = 2 * RAFTBLK_CHUNK_SECTORS;
 	rescue(W2);
@@ -103,7 +102,6 @@ REPLICA_TEST(alone_behind, "a copy that was catching up leads, and others can ca
 	check(W2->rep.log.first > 1 && add_member(W2));
 	world_make(3, 1);
 	W3->super.extent_sectors = 2 * RAFTBLK_CHUNK_SECTORS;
-	W3->params.catchup = true;
 	W3->ckpt[0].applied.config = W2->rep.raft.config;
 	W3->ckpt[0].applied.config.index = 0;
 	world_start(W3);

@@ -423,7 +423,6 @@ REPLICA_TEST(catchup_deposed, "a deposed leader is not told what a later leader 
 	u64 index;
 
 	world_make(1, 5);
-	W1->params.catchup = true;
 	W1->cut = true;
 	world_start(W1);
 	lead_of_five();
@@ -582,7 +581,6 @@ REPLICA_TEST(catchup_discard, "to discard what was never written does not count 
 
 	for (i = 1; i <= 3; i++) {
 		world_make(i, 3);
-		world[i].params.catchup = true;
 		world_start(&world[i]);
 	}
 	lead(W1);

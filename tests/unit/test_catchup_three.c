@@ -10,10 +10,8 @@ REPLICA_TEST(catchup_whole,
 	struct raftblk_open open;
 	u32 i;
 
-	for (i = 1; i <= 3; i++) {
+	for (i = 1; i <= 3; i++)
 		world_make(i, 3);
-		world[i].params.catchup = true;
-	}
 	world_start(W1);
 	world_start(W2);
 	world_start(W3);

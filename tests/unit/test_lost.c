@@ -11,7 +11,6 @@ static void one_voter(u32 nr)
 
 	for (i = 1; i <= nr; i++) {
 		world_make(i, nr);
-		world[i].params.catchup = true;
 		world[i].params.cache_bytes = 64 << 10;
 		for (k = 1; k < nr; k++)
 			world[i].ckpt[0].applied.config.member[k].flags = 0;
@@ -199,7 +198,6 @@ REPLICA_TEST(lost_alone, "a member that has heard no majority stores that a bloc
 	const struct raftblk_ckpt *ckpt = W1->ckpt;
 
 	world_make(1, 3);
-	W1->params.catchup = true;
 	W1->ckpt[0].lost = (struct raftblk_lost){ .nr = 1, .at[0] = { .chunk = 1, .blocks = 1 } };
 	W1->hold = BIT_ACT(REPAIR_LOOK);
 	world_start(W1);

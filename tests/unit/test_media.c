@@ -12,7 +12,6 @@ static void three(void)
 
 	for (i = 1; i <= 3; i++) {
 		world_make(i, 3);
-		world[i].params.catchup = true;
 		world[i].params.cache_bytes = 64 << 10;
 		world_start(&world[i]);
 	}

@@ -155,6 +155,7 @@ TEST(super_refused, "super: every field is checked against the others")
 	REFUSED(-EBADMSG, s.extent_sectors = 2049);
 	REFUSED(-EBADMSG, s.extent_sectors = 4);
 	REFUSED(-EBADMSG, s.extent_sectors = 0);
+	REFUSED(-EBADMSG, s.vmap_start = 0);
 	REFUSED(-EBADMSG, s.vmap_start = 8);
 	REFUSED(-EBADMSG, s.vmap_start = 52);
 	REFUSED(-EBADMSG, s.vmap_start = s.ring_start - 8);

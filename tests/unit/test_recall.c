@@ -37,7 +37,6 @@ static void make(u32 n, u32 voters)
 
 	for (i = 1; i <= n; i++) {
 		world_make(i, n);
-		world[i].params.catchup = true;
 		world[i].params.raft.recall_ns = world[i].params.raft.election_ns;
 	}
 	for (i = 1; i <= n; i++) {
@@ -277,7 +276,6 @@ static void join(struct world *w)
 	c.member.addr.port = id;
 	check(change_now(W1, &c) == 0);
 	world_make(id, 1);
-	w->params.catchup = true;
 	w->params.raft.recall_ns = w->params.raft.election_ns;
 	w->ckpt[0].applied.config = W1->rep.raft.config;
 	w->ckpt[0].applied.config.index = 0;
@@ -516,7 +514,6 @@ REPLICA_TEST(older_while_draining, "a loss is noticed just before a member begin
 					 .flags = RAFTBLK_MSG_F_BEHIND };
 
 	world_make(3, 3);
-	W3->params.catchup = true;
 	W3->params.raft.recall_ns = W3->params.raft.election_ns;
 	W3->vote[0] = (struct raftblk_vote){ .generation = 2, .term = 5, .voted_for = 2 };
 	world_start(W3);

@@ -720,11 +720,11 @@ REPLICA_TEST(join, "a join, a repeated join, a promotion, and a join that comes 
 	W1->changed = NULL;
 	raftblk_replica_change(&W1->rep, now, &again);
 	world_run(W1);
-	check(W1->changed == &again && again.status == -ESTALE);
+	check(W1->changed == &again && again.status == 0);
 	/* Restarted, it still knows who the members are. */
 	world_crash(W1);
 	world_start(W1);
-	check(W1->rep.raft.config.nr == 2 && raftblk_member_votes(&W1->rep.raft.config.member[1]));
+	check(W1->rep.raft.config.nr == 3 && raftblk_member_votes(&W1->rep.raft.config.member[1]));
 }
 
 REPLICA_TEST(transfer, "leadership is transferred on request")

@@ -6,10 +6,8 @@ static void three(void)
 {
 	u32 i;
 
-	for (i = 1; i <= 3; i++) {
+	for (i = 1; i <= 3; i++)
 		world_make(i, 3);
-		world[i].params.catchup = true;
-	}
 	for (i = 1; i <= 3; i++)
 		world_start(&world[i]);
 	lead(W1);

@@ -5,7 +5,6 @@
 static void make(u32 id)
 {
 	world_make(id, 3);
-	world[id].params.catchup = true;
 	world[id].ckpt[0].applied.config.member[2].flags |= RAFTBLK_MEMBER_WITNESS;
 	if (id == 3)
 		world[id].super.data_sectors = 0;
@@ -165,7 +164,6 @@ REPLICA_TEST(witness_joins, "a witness joins; the last member with data can neit
 				      .role = RAFTBLK_SET_LEARNER };
 
 	world_make(1, 1);
-	W1->params.catchup = true;
 	world_start(W1);
 	lead(W1);
 	memset(c.member.incarnation, 0x77, 16);
@@ -177,7 +175,6 @@ REPLICA_TEST(witness_joins, "a witness joins; the last member with data can neit
 	check(W1->rep.raft.config.member[1].flags ==
 	      (RAFTBLK_MEMBER_PROMOTE | RAFTBLK_MEMBER_WITNESS));
 	world_make(2, 1);
-	W2->params.catchup = true;
 	W2->super.data_sectors = 0;
 	memset(W2->super.incarnation, 0x77, 16);
 	W2->ckpt[0].applied.config = W1->rep.raft.config;
@@ -236,7 +233,6 @@ REPLICA_TEST(witness_replaced, "the only member with data is replaced, although 
 
 	for (i = 1; i <= 2; i++) {
 		world_make(i, 2);
-		world[i].params.catchup = true;
 		world[i].ckpt[0].applied.config.member[1].flags |= RAFTBLK_MEMBER_WITNESS;
 	}
 	W2->super.data_sectors = 0;
@@ -248,7 +244,6 @@ REPLICA_TEST(witness_replaced, "the only member with data is replaced, although 
 	c.member.replaces = 1;
 	check(change_now(W1, &c) == 0 && c.member.id == 3);
 	world_make(3, 2);
-	W3->params.catchup = true;
 	memset(W3->super.incarnation, 0x77, 16);
 	W3->ckpt[0].applied.config = W1->rep.raft.config;
 	W3->ckpt[0].applied.config.index = 0;

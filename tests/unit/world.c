@@ -713,7 +713,6 @@ void start_small_backlog(void)
 
 	for (i = 1; i <= 3; i++) {
 		world_make(i, 3);
-		world[i].params.catchup = true;
 		world[i].params.backlog_bytes = 64 << 10;
 		world_start(&world[i]);
 	}
@@ -735,7 +734,6 @@ void open_with_catchup(void)
 
 	for (i = 1; i <= 3; i++) {
 		world_make(i, 3);
-		world[i].params.catchup = true;
 		world[i].params.idle_ckpt_ns = 10 * MS;
 	}
 	for (i = 1; i <= 3; i++)

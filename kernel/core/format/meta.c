@@ -21,8 +21,7 @@ bool raftblk_super_is_log_of(const struct raftblk_super *log, const struct raftb
 u64 raftblk_super_offers(const struct raftblk_super *s)
 {
 	bool room = s->ring_start >= RAFTBLK_SECTIONS_END &&
-		    (!s->vmap_start || s->vmap_start >= RAFTBLK_SECTIONS_END) &&
-		    (!s->data_sectors || s->data_start >= RAFTBLK_SECTIONS_END);
+		    (!s->data_sectors || min(s->vmap_start, s->data_start) >= RAFTBLK_SECTIONS_END);
 
 	return room ? RAFTBLK_FEATURES : 0;
 }
@@ -168,7 +167,7 @@ static const char *check_vmap(const struct raftblk_super *s)
 {
 	u64 sectors;
 
-	if (!s->vmap_start)	/* a witness, or formatted by a version without maps */
+	if (!s->data_sectors)	/* a witness */
 		return NULL;
 	sectors = raftblk_vmap_sectors(s);
 	if (!area_ok(s->vmap_start, sectors) || s->vmap_start & (RAFTBLK_META_BYTES / 512 - 1))

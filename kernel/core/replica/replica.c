@@ -266,9 +266,6 @@ static void receive_own(struct raftblk_replica *rep, struct raftblk_msg *m)
 	 */
 	if (slot < 0 && (!raftblk_msg_is_boundary(m->type) || m->from != rep->raft.leader))
 		return;
-	/* Catch-up, repair and verify need a version map. */
-	if (m->type >= RAFTBLK_MSG_CATCHUP_REQ && m->type < RAFTBLK_MSG_GROW_REQ && !rep->vmap)
-		return;
 	receiver[m->type](rep, slot, m);
 }
 

@@ -181,8 +181,7 @@ struct raftblk_open {
  *   replaced, or replaces another one; -EADDRINUSE: another member has that address; -EINVAL: bad
  *   address; -EBUSY: the member is the last voter with data; -ETXTBSY: the member has the device
  *   open for writing; -EHOSTDOWN: the other voters that can be reached are no majority
- * - JOIN: -ENOENT: there is no member to replace; -ENOSPC: too many members; -ESTALE: the joiner
- *   could not catch up, because old entries have left the log, and params.catchup is off;
+ * - JOIN: -ENOENT: there is no member to replace; -ENOSPC: too many members;
  *   -EOPNOTSUPP: a member with data cannot replace a witness, nor the reverse; -EIDRM: the joiner
  *   was removed again; -EPROTONOSUPPORT: the joiner lacks a feature of the volume
  * - TRANSFER: -ENOENT: @to is no voter; -EOPNOTSUPP: @to is a witness
@@ -326,8 +325,6 @@ struct raftblk_action {
  * @io_timeout_ns: how long requests wait for a majority; 0: forever
  * @look_ns: how long reads wait for a majority while nobody here has the device open for writing;
  *	0: as long as other requests
- * @catchup: keep a version map (vmap.h).  With it, a member can catch up even if the leader's log
- *	no longer has the entries that it needs
  * @rate_min: bytes per second that are read for catch-up and verify, even if users' I/O has to
  *	wait; 0: as many as possible
  * @rate_max: maximum bytes per second that are read for catch-up and verify; 0: no limit
@@ -346,7 +343,6 @@ struct raftblk_replica_params {
 	u64 idle_ckpt_ns;
 	u64 io_timeout_ns;
 	u64 look_ns;
-	bool catchup;
 	u64 rate_min;
 	u64 rate_max;
 	u64 repair_ns;
@@ -364,7 +360,6 @@ struct raftblk_replica_params {
 	.idle_ckpt_ns = 500 * RAFTBLK_NSEC_PER_MSEC, \
 	.io_timeout_ns = 0, \
 	.look_ns = 5 * RAFTBLK_NSEC_PER_SEC, \
-	.catchup = false, \
 	.rate_min = 4U << 20, \
 	.rate_max = 0, \
 	.repair_ns = 30 * RAFTBLK_NSEC_PER_SEC, \
@@ -422,7 +417,7 @@ static inline bool raftblk_gate_confirms(const struct raftblk_read_gate *gate, u
  * @applied: entries up to applied.index are applied, perhaps only in the disk's cache.  While this
  *	member catches up, changes by older entries may still be missing in the data area
  * @ckpt: the newest checkpoint that is in both slots on disk
- * @vmap: version map, NULL without params.catchup
+ * @vmap: version map
  * @owed: owed[i]: messages to be sent to raft.config.member[i]; cleared when raft.config changes
  *
  * For the other parts see replica_parts.h, catchup.h, health.h, repair.h and verify.h.
@@ -467,13 +462,12 @@ struct raftblk_replica {
  * raftblk_replica_init() - start a member from what is on its disk
  * @slot: zeroed array of @super->max_entries elements
  * @reader: reads the ring; used only during this call
- * @vmap: the loaded version map; NULL without @params->catchup
+ * @vmap: the loaded version map
  * @life: a number that is higher at each start of this member, see raft_life()
  *
  * This function may sleep in @reader->read.  It stores in @found what recovery has found.
  *
- * If @super->data_sectors is 0, this member is a witness.  Its @vmap has no extents, but is needed,
- * because a member without a version map cannot catch up.
+ * If @super->data_sectors is 0, this member is a witness.  Its @vmap has no extents.
  *
  * Return: 0 or -errno.  -EUCLEAN: the data on disk contradicts itself.  For example, superblock and
  * configuration disagree on whether this member is a witness.  -EOPNOTSUPP: the disk needs a
@@ -581,7 +575,7 @@ void raftblk_replica_zeroes_slowly(struct raftblk_replica *rep);
  *
  * Return: 0; -EREMOTE: this member does not lead, or has no data; -EALREADY: verify is
  * running; -EBUSY: a member is catching up, or about to; -ENODEV: there is no other member
- * with data; -ESRCH: @rewrite is not another member with data; -EOPNOTSUPP: no version map.
+ * with data; -ESRCH: @rewrite is not another member with data.
  */
 int raftblk_replica_verify(struct raftblk_replica *rep, u64 now, bool repair, u32 rewrite);
 
@@ -602,8 +596,7 @@ void raftblk_replica_grow_moved(struct raftblk_replica *rep, u64 now, u64 sector
  * raftblk_replica_grown() - RAFTBLK_ACT_GROW has ended
  * @status: 0; -ENOSPC: the device is too small; or another -errno
  * @room: with -ENOSPC: the largest possible size, in sectors
- * @version, @block: the new arrays for the version map, if @status is 0 and this member has a map;
- *	see raftblk_vmap_grow()
+ * @version, @block: the new arrays for the version map, if @status is 0; see raftblk_vmap_grow()
  */
 void raftblk_replica_grown(struct raftblk_replica *rep, u64 now, int status, u64 room,
 			   u64 *version, struct raftblk_vmap_block *block);

@@ -216,9 +216,9 @@ static void batch_take(struct raftblk_replica *rep, struct raftblk_entry *e)
 	};
 	ap->settled_bytes += raftblk_apply_bytes(rep, e);
 	/* Raise the version before the write: an extent with version 0 counts as never written. */
-	if (rep->vmap && (e->op != RAFTBLK_OP_DISCARD || rep->raft.incomplete))
+	if (e->op != RAFTBLK_OP_DISCARD || rep->raft.incomplete)
 		raftblk_vmap_set(rep->vmap, e->sector, e->nsect, ap->next);
-	else if (rep->vmap)
+	else
 		raftblk_vmap_discard(rep->vmap, e->sector, e->nsect, ap->next);
 	raftblk_catchup_applying(rep, e, ap->next);
 }

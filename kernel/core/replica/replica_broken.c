@@ -33,11 +33,11 @@ static void wait_for(struct raftblk_replica *rep, struct raftblk_req *req, u64 c
 
 /*
  * This disk does not have all blocks of @req.  Let the request wait for a repair.  Return false if
- * that is not possible, or if the read has failed too often.
+ * the read has failed too often.
  */
 bool raftblk_broken_add(struct raftblk_replica *rep, struct raftblk_req *req)
 {
-	if (!rep->vmap || req->tries == TRIES_MAX)
+	if (req->tries == TRIES_MAX)
 		return false;
 	req->tries++;
 	/* Restart the I/O timeout, because the disk may have taken long to report the error. */

@@ -320,8 +320,6 @@ void raftblk_catchup_end(struct raftblk_replica *rep)
 
 void raftblk_catchup_step(struct raftblk_replica *rep)
 {
-	if (!rep->vmap)
-		return;
 	if (rep->catchup.state == RAFTBLK_CATCHUP_DRAIN) {
 		if (!boundary_is_current(rep))
 			rep->catchup.state = rep->raft.incomplete ? RAFTBLK_CATCHUP_FETCH :
@@ -340,8 +338,6 @@ bool raftblk_catchup_holds(const struct raftblk_replica *rep, const struct raftb
 	const struct raftblk_repair *r;
 	const struct raftblk_fetch *f;
 
-	if (!rep->vmap)
-		return false;
 	raftblk_for_each(f, rep->catchup.fetch)
 		if (rep->raft.incomplete && raftblk_chunk_req_holds(rep, &f->req, e))
 			return true;
@@ -377,7 +373,7 @@ void raftblk_replica_progress(const struct raftblk_replica *rep, u64 now,
 	u64 left;
 
 	memset(p, 0, sizeof(*p));
-	if (!rep->vmap || !rep->raft.incomplete)
+	if (!rep->raft.incomplete)
 		return;
 	p->incomplete = true;
 	p->source = rep->catchup.source;
@@ -412,7 +408,7 @@ bool raftblk_catchup_poll(struct raftblk_replica *rep, u32 ready, struct raftblk
 	struct raftblk_catchup *c = &rep->catchup;
 	int leader = leader_slot(rep);
 
-	if (!rep->vmap || !wants_boundary(rep) || !raftblk_due(rep, c->ask_at) || leader < 0 ||
+	if (!wants_boundary(rep) || !raftblk_due(rep, c->ask_at) || leader < 0 ||
 	    !(ready & (1U << leader)))
 		return false;
 	/* Repeat a request with the same ctx, because an answer may be on its way. */

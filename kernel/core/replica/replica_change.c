@@ -152,9 +152,6 @@ static int join_begin(struct raftblk_replica *rep, struct raftblk_change *c)
 		c->index = rep->raft.config.index;
 		return 0;
 	}
-	/* A joiner needs the log from entry 1 on, or has to catch up, which takes a version map. */
-	if (rep->log.first != 1 && !rep->vmap)
-		return -ESTALE;
 	/* Wait until the configuration is committed, because the checks below rely on it. */
 	if (rep->raft.config.index > rep->raft.commit)
 		return -EAGAIN;

@@ -67,7 +67,7 @@ void raftblk_ckpt_begin(struct raftblk_replica *rep)
 	if (rep->save.heard_at)
 		rep->save.ckpt.heard_at = rep->save.heard_at;
 	rep->save.ckpt.applied = rep->applied;
-	rep->save.ckpt.flags = rep->vmap ? RAFTBLK_CKPT_F_VMAP : 0;
+	rep->save.ckpt.flags = RAFTBLK_CKPT_F_VMAP;
 	rep->save.ckpt.lost = rep->repair.lost;
 	rep->save.news = false;
 	raftblk_catchup_ckpt_fill(rep, &rep->save.ckpt);
@@ -85,7 +85,7 @@ static bool map_write_next(struct raftblk_replica *rep, struct raftblk_action *a
 {
 	struct raftblk_vmap *v = rep->vmap;
 
-	if (!v || !v->nr_dirty || rep->save.map_writing == RAFTBLK_VMAP_WRITES)
+	if (!v->nr_dirty || rep->save.map_writing == RAFTBLK_VMAP_WRITES)
 		return false;
 	rep->save.map_next = raftblk_vmap_next_dirty(v, rep->save.map_next);
 	if (rep->save.map_next >= v->nr_blocks)

@@ -283,8 +283,6 @@ void raftblk_repair_step(struct raftblk_replica *rep)
 {
 	struct raftblk_repair *s;
 
-	if (!rep->vmap)
-		return;
 	if (rep->raft.incomplete || raftblk_catchup_drains(rep)) {
 		repairs_void(rep);
 		return;

@@ -76,11 +76,10 @@ void raftblk_replica_grown(struct raftblk_replica *rep, u64 now, int status, u64
 		rep->owed[i].grow.owe |= rep->owed[i].grow.ctx == g->ctx && g->ctx;
 	if (status)
 		return;
-	if (rep->vmap)
-		raftblk_vmap_grow(rep->vmap, g->sectors, version, block);
+	raftblk_vmap_grow(rep->vmap, g->sectors, version, block);
 	/* The new part may hold anything, so its extents do not count as never written. */
 	for (at = round_down(rep->super.data_sectors, rep->super.extent_sectors);
-	     g->assume_zero && rep->vmap && at < g->sectors; at += rep->super.extent_sectors)
+	     g->assume_zero && at < g->sectors; at += rep->super.extent_sectors)
 		raftblk_vmap_set(rep->vmap, at, 1, 1);
 	/* Even if another member refuses, and no entry follows. */
 	rep->save.news |= g->assume_zero;

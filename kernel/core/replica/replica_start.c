@@ -72,11 +72,10 @@ int raftblk_replica_init(struct raftblk_replica *rep, const struct raftblk_super
 	raftblk_replica_wake(rep, now);
 	rep->ckpt = *ckpt;
 	raftblk_feature_init(rep);
-	rep->vmap = params->catchup ? vmap : NULL;
-	if (rep->vmap)
-		rep->repair.lost = ckpt->lost;
-	/* If this member has run without the version map, the map may lack applied entries. */
-	if (rep->vmap && !(ckpt->flags & RAFTBLK_CKPT_F_VMAP))
+	rep->vmap = vmap;
+	rep->repair.lost = ckpt->lost;
+	/* After a rescue, the data area may have changes that the map does not know of. */
+	if (!(ckpt->flags & RAFTBLK_CKPT_F_VMAP))
 		raftblk_vmap_doubt(vmap, ckpt->applied.index);
 	raftblk_log_init(&rep->log, super, ops, slot);
 	raft_init(&rep->raft, super->node_id, &params->raft, &rep->log, vote,
@@ -112,8 +111,7 @@ int raftblk_replica_init(struct raftblk_replica *rep, const struct raftblk_super
 	 * answer to an old request could be taken for the answer to a new one.
 	 */
 	rep->ctx = life;
-	if (rep->vmap)
-		raftblk_catchup_init(rep);
+	raftblk_catchup_init(rep);
 	raft_log_durable(&rep->raft, now);
 	raftblk_lost_retry(rep);
 	raftblk_replica_track(rep);

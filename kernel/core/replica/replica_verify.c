@@ -88,8 +88,6 @@ int raftblk_replica_verify(struct raftblk_replica *rep, u64 now, bool repair, u3
 	u32 all, present, i;
 
 	raftblk_replica_wake(rep, now);
-	if (!rep->vmap)
-		return -EOPNOTSUPP;
 	if (!raft_leads(&rep->raft) || raftblk_replica_is_witness(rep))
 		return -EREMOTE;
 	if (v->state != RAFTBLK_VERIFY_OFF)
@@ -134,8 +132,6 @@ void raftblk_replica_verify_progress(const struct raftblk_replica *rep,
 	const struct raftblk_verify *v = &rep->verify;
 
 	memset(p, 0, sizeof(*p));
-	if (!rep->vmap)
-		return;
 	p->running = v->state != RAFTBLK_VERIFY_OFF;
 	p->chunk_sectors = rep->vmap->chunk_sectors;
 	p->total = raftblk_chunk_count(rep);

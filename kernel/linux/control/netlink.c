@@ -414,7 +414,6 @@ static const struct raftblk_reason verify_error[] = {
 	{ -ENODEV, "there is no other member with data to compare with" },
 	{ -ESRCH, "no other member with data has this node id; 'raftblk status' lists them" },
 	{ -ENOENT, "the members are not being compared, so there is nothing to stop" },
-	{ -EOPNOTSUPP, "this member keeps no record of which blocks have changed, so it cannot compare the members; make another one the leader with 'raftblk transfer', and run this there" },
 	{ 0, NULL }
 };
 

@@ -23,17 +23,13 @@ static u64 grow_room(struct raftblk_volume *vol)
 	const struct raftblk_super *s = &vol->super;
 	u64 room = raftblk_super_room(s, bdev_nr_sectors(vol->lower->main.bdev));
 
-	if (s->vmap_start)
-		room = min(room, (u64)RAFTBLK_VMAP_EXTENTS_MAX * s->extent_sectors);
-	return room;
+	return min(room, (u64)RAFTBLK_VMAP_EXTENTS_MAX * s->extent_sectors);
 }
 
 static int grow_alloc_map(struct raftblk_volume *vol, struct raftblk_grow_op *g)
 {
 	struct raftblk_super s = vol->super;
 
-	if (!s.vmap_start)
-		return 0;
 	s.data_sectors = g->sectors;
 	g->version = kvcalloc(raftblk_vmap_nr_extents(&s), sizeof(*g->version), RAFTBLK_VMAP_GFP);
 	g->block = kvcalloc(raftblk_vmap_nr_blocks(&s), sizeof(*g->block), RAFTBLK_VMAP_GFP);
@@ -156,7 +152,7 @@ static void grow_ended(struct raftblk_volume *vol, struct raftblk_task *task, bo
 		raftblk_replica_flushed(&vol->replica, raftblk_now(), g->status);
 	raftblk_replica_grown(&vol->replica, raftblk_now(), g->status, g->room, g->version,
 			      g->block);
-	if (!g->status && g->version) {
+	if (!g->status) {
 		g->version = old_version;
 		g->block = old_block;
 	}

@@ -295,15 +295,6 @@ static void load_map_blocks(struct raftblk_volume *vol, u32 first, u32 nr, void 
 	}
 }
 
-/*
- * Does this member keep a version map?  Only if its disk has a place for one, or if it is a
- * witness, whose map is empty.
- */
-static bool keeps_vmap(const struct raftblk_volume *vol)
-{
-	return vol->super.vmap_start || raftblk_volume_is_witness(vol);
-}
-
 static void free_tables(struct raftblk_volume *vol)
 {
 	kvfree(vol->slot);
@@ -313,7 +304,7 @@ static void free_tables(struct raftblk_volume *vol)
 	memset(&vol->vmap, 0, sizeof(vol->vmap));
 }
 
-/* Read the version map, if this member keeps one.  @buf has RECOVERY_BUF_BYTES. */
+/* Read the version map.  @buf has RECOVERY_BUF_BYTES. */
 static int load_vmap(struct raftblk_volume *vol, void *buf, u64 applied,
 		     struct netlink_ext_ack *extack)
 {
@@ -323,8 +314,6 @@ static int load_vmap(struct raftblk_volume *vol, void *buf, u64 applied,
 	u64 *version;
 	u32 i;
 
-	if (!keeps_vmap(vol))
-		return 0;
 	if (raftblk_vmap_nr_extents(s) > RAFTBLK_VMAP_EXTENTS_MAX) {
 		NL_SET_ERR_MSG(extack, "the extents are too small for a volume of this size: their map would take too much memory");
 		return -E2BIG;
@@ -405,7 +394,6 @@ static int start_replica(struct raftblk_volume *vol, const struct raftblk_vote *
 	      load_vmap(vol, reader.buf, ckpt->applied.index, extack);
 	if (err)
 		goto err_free;
-	params.catchup = keeps_vmap(vol);
 	params.features = raftblk_super_offers(&vol->super);
 	params.slow_zeroes = vol->super.data_sectors &&
 			     !bdev_write_zeroes_sectors(raftblk_lower_bdev(vol));

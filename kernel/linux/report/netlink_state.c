@@ -271,8 +271,7 @@ static int put_log(struct sk_buff *skb, const struct raftblk_replica *rep)
 	       nla_put_u8(skb, RAFTBLK_A_VOLUME_QUORUM_READS, rep->raft.params.quorum_reads) ?:
 	       put_u64(skb, RAFTBLK_A_VOLUME_RATE_MIN, rep->params.rate_min) ?:
 	       put_u64(skb, RAFTBLK_A_VOLUME_RATE_MAX, rep->params.rate_max) ?:
-	       nla_put_u32(skb, RAFTBLK_A_VOLUME_EXTENT_SIZE,
-			   rep->vmap ? rep->vmap->extent_sectors << 9 : 0);
+	       nla_put_u32(skb, RAFTBLK_A_VOLUME_EXTENT_SIZE, rep->vmap->extent_sectors << 9);
 }
 
 static int put_finding(struct sk_buff *skb, const struct raftblk_verify_finding *f)

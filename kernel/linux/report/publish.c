@@ -125,11 +125,6 @@ void raftblk_publish_event(struct raftblk_volume *vol, const struct raftblk_even
 		else
 			vol_warn(vol, "this member may no longer write to the volume; I/O fails here until the device is closed\n");
 		break;
-	case RAFTBLK_EVENT_BEHIND:
-		if (!vol->replica.vmap)
-			vol_warn(vol, "this member cannot catch up, because the leader's log no longer has the entries that are missing here; 'raftblk status %s' says what to do\n",
-				 vol->super.name);
-		break;
 	case RAFTBLK_EVENT_CATCHUP_BEGIN:
 		vol_info(vol, "the leader's log does not reach back far enough for this member, so %s entry %llu\n",
 			 raftblk_volume_is_witness(vol) ? "the log here begins again after" :
