@@ -6,13 +6,15 @@ include $(src)/kernel/compat/probe.mk
 # The core is pure C and knows nothing of the kernel but types, lists and CRC32C.
 core := base/rate format/config format/entry format/feature format/lost format/meta \
 	format/sections format/slots format/vmap
-core += msg/wire log/log log/recover log/window
+core += msg/wire msg/wire_change log/log log/recover log/window
 core += $(addprefix raft/,raft raft_election raft_follow raft_lead raft_life raft_member \
 	raft_read raft_recall raft_stuck)
-core += $(addprefix replica/,replica replica_apply replica_batch replica_broken replica_catchup \
-	replica_change replica_chunk replica_ckpt replica_disk replica_doubt replica_feature replica_fetch \
-	replica_health replica_list replica_lost replica_owner replica_read replica_repair replica_resize replica_serve \
-	replica_start replica_track replica_verify replica_write wire_change)
+core += $(addprefix replica/common/,disk event feature msg track wish)
+core += $(addprefix replica/apply/,apply batch cache)
+core += $(addprefix replica/sync/,catchup chunk fetch list lost pace serve)
+core += $(addprefix replica/io/,broken owner read repair request retry write)
+core += $(addprefix replica/admin/,change health resize settings upgrade verify)
+core += $(addprefix replica/,ckpt doubt drain follow replica start tell users vote)
 
 # One statement for each folder, lowest first.  A folder uses only those before it.
 linux :=

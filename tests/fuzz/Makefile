@@ -8,9 +8,9 @@ O ?= $(abspath ../../build)
 B := $(O)/fuzz
 CORE := ../../kernel/core
 PORT := ../../userspace/port
-CORE_OBJ := $(patsubst $(CORE)/%.c,$(B)/core/%.o,$(wildcard $(CORE)/*/*.c)) \
+CORE_OBJ := $(patsubst $(CORE)/%.c,$(B)/core/%.o,$(wildcard $(CORE)/*/*.c $(CORE)/*/*/*.c)) \
 	$(patsubst $(PORT)/%.c,$(B)/port/%.o,$(wildcard $(PORT)/*.c))
-HEADERS := $(wildcard $(CORE)/*/*.h ../../kernel/uapi/*.h)
+HEADERS := $(wildcard $(CORE)/*/*.h $(CORE)/*/*/*.h ../../kernel/uapi/*.h)
 TARGETS := fuzz_wire fuzz_recover
 SECONDS ?= 60
 

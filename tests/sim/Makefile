@@ -27,12 +27,12 @@ WARN := -Wall -Wextra -Wno-unused-parameter -Wno-sign-compare
 ASAN := -O1 -g -fno-omit-frame-pointer -fsanitize=address,undefined -fno-sanitize-recover=all
 
 sim_src := $(notdir $(basename $(wildcard $(here)/*.c)))
-core_src := $(patsubst $(core)/%.c,%,$(wildcard $(core)/*/*.c))
+core_src := $(patsubst $(core)/%.c,%,$(wildcard $(core)/*/*.c $(core)/*/*/*.c))
 port_src := $(notdir $(basename $(wildcard $(port)/*.c)))
 ifeq ($(shell uname -m),x86_64)
 port_src := $(filter-out port_user,$(port_src))
 endif
-headers := $(wildcard $(here)/*.h $(here)/../shell/*.h $(core)/*/*.h $(port)/*.h $(core)/../uapi/*.h)
+headers := $(wildcard $(here)/*.h $(here)/../shell/*.h $(core)/*/*.h $(core)/*/*/*.h $(port)/*.h $(core)/../uapi/*.h)
 
 objs := $(addsuffix .o,$(sim_src) shell $(addprefix core/,$(core_src)) $(addprefix port/,$(port_src)))
 
@@ -47,7 +47,7 @@ all: build
 build: $(out)/raftblk-sim $(out)/plants-fit
 
 # Whoever changes the core learns at once that a planted fault no longer fits.
-$(out)/plants-fit: $(wildcard $(here)/plants/*.patch $(here)/*.c $(core)/*/*.c $(port)/*.c) $(headers)
+$(out)/plants-fit: $(wildcard $(here)/plants/*.patch $(here)/*.c $(core)/*/*.c $(core)/*/*/*.c $(port)/*.c) $(headers)
 	@mkdir -p $(@D)
 	@cd $(top) && for p in $(here)/plants/*.patch; do \
 		patch --dry-run -s -f -p1 -F0 <$$p || { echo "$$p: no longer fits" >&2; exit 1; }; \

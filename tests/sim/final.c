@@ -545,7 +545,7 @@ void final_run(void)
 	check_everything();
 	for_each_node(n)
 		if (counts(n)) {
-			must(!n->rep.repair.lost.nr, "a block that was written is lost");
+			must(!n->rep.lost.list.nr, "a block that was written is lost");
 			compare(n);
 			check_vmap(n, !sim.vague);
 		}

@@ -10,7 +10,7 @@ static bool is_listed(const struct node *n, u64 block)
 {
 	const struct raftblk_ckpt *c = &n->ckpt_slot[n->ckpt_slot[1].generation >
 						     n->ckpt_slot[0].generation];
-	const struct raftblk_lost *l = n->up ? &n->rep.repair.lost : &c->lost;
+	const struct raftblk_lost *l = n->up ? &n->rep.lost.list : &c->lost;
 	u32 per = min_t(u32, sim.set.extent_sectors, RAFTBLK_CHUNK_SECTORS) / RAFTBLK_BLOCK_SECTORS;
 
 	return raftblk_lost_at(l, block / per).blocks & (1ULL << block % per);

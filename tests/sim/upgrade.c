@@ -3,7 +3,7 @@
  * Features: machines change between an old module and a new one, somebody asks for the upgrade at
  * any moment, and later the leader sets sections of any size, as further features will.
  */
-#include "../../kernel/core/replica/replica_internal.h"
+#include "../../kernel/core/replica/internal.h"
 #include "../../userspace/port/format_user.h"
 #include "sim.h"
 

@@ -13,7 +13,7 @@ CFLAGS := -std=gnu11 -Wall -Wextra -Werror -Wno-unused-parameter -fsanitize=addr
 	-fno-sanitize-recover=undefined -g -O1 -MMD -MP
 
 SRC := $(wildcard *.c)
-CORE_SRC := $(patsubst $(CORE)/%,%,$(wildcard $(CORE)/*/*.c))
+CORE_SRC := $(patsubst $(CORE)/%,%,$(wildcard $(CORE)/*/*.c $(CORE)/*/*/*.c))
 PORT := ../../userspace/port
 PORT_SRC := $(notdir $(wildcard $(PORT)/*.c))
 FUZZ_SRC := fuzz_wire.c fuzz_recover.c

@@ -2,7 +2,7 @@
 /* Entries are applied in batches. */
 #include "world.h"
 #include "unit.h"
-#include "../../kernel/core/replica/replica_internal.h"
+#include "../../kernel/core/replica/internal.h"
 
 #define SECTORS	64
 #define ITEMS	40

@@ -555,7 +555,7 @@ REPLICA_TEST(catchup_range_ends, "a checkpoint at the moment when a range of chu
 	list_up_to(1, W_CHUNKS / 2);
 	nothing_differs(0, 50);
 	pass(900);	/* within an election time, or it would stop following */
-	W1->rep.save.wanted = true;
+	W1->rep.wishes |= RAFTBLK_WISH_SOON;
 	entry_51(51);
 	check(W1->rep.ckpt.todo[0].from == W_CHUNKS / 2);
 	behind();

@@ -44,7 +44,7 @@ static void catches_up(struct world *w)
 
 static u64 lost(const struct world *w)
 {
-	return raftblk_lost_count(&w->rep.repair.lost);
+	return raftblk_lost_count(&w->rep.lost.list);
 }
 
 /* A read that may have to wait for other members.  Returns the byte, or -1 if it failed. */
@@ -100,7 +100,7 @@ REPLICA_TEST(lost_gate, "a read does not bypass the replica if the disk has old 
 	pass(2000);
 	raftblk_replica_gate(&W1->rep, &gate);
 	check(gate.clean);	/* the disk of W1 reports an error by itself */
-	W1->rep.repair.lost.at[0].stale = W1->rep.repair.lost.at[0].blocks;
+	W1->rep.lost.list.at[0].stale = W1->rep.lost.list.at[0].blocks;
 	raftblk_replica_gate(&W1->rep, &gate);
 	check(!gate.clean);
 }
@@ -121,7 +121,7 @@ REPLICA_TEST(lost_partly, "a lost block is written in part only if another membe
 	check(read_later(W1, LOST) == 0xbb && read_later(W1, LOST + 1) == 0xcc);
 	pass(1000);
 	W1->bad[LOST / 8] = true;
-	W1->rep.repair.lost = (struct raftblk_lost){ .nr = 1, .at[0] = { .chunk = 1, .blocks = 1 } };
+	W1->rep.lost.list = (struct raftblk_lost){ .nr = 1, .at[0] = { .chunk = 1, .blocks = 1 } };
 	ended(submit(W1, RAFTBLK_OP_WRITE, LOST + 2, 1, 0xdd), 0);
 	check(read_later(W1, LOST) == 0xbb && read_later(W1, LOST + 2) == 0xdd);
 }
@@ -148,7 +148,7 @@ REPLICA_TEST(lost_neighbour, "a block that this disk cannot write does not count
 	catches_up(W2);
 	ended(submit(W1, RAFTBLK_OP_WRITE, LOST, 16, 0xbb), 0);
 	pass(2000);
-	W1->rep.repair.lost = (struct raftblk_lost){ .nr = 1, .at[0] = { .chunk = 1, .blocks = 3 } };
+	W1->rep.lost.list = (struct raftblk_lost){ .nr = 1, .at[0] = { .chunk = 1, .blocks = 3 } };
 	W1->bad[LOST / 8] = true;
 	W1->bad[LOST / 8 + 1] = true;
 	W1->fail = BIT_ACT(REPAIR_WRITE);
@@ -261,18 +261,18 @@ REPLICA_TEST(lost_index, "the list knows when a lost block was last written")
 	one_voter(1);
 	W1->bad[LOST / 8] = true;
 	ended(submit(W1, RAFTBLK_REQ_READ, LOST, 8, 0), -EIO);
-	check(lost(W1) == 1 && W1->rep.repair.lost.at[0].index == 0);
+	check(lost(W1) == 1 && W1->rep.lost.list.at[0].index == 0);
 	ended(submit(W1, RAFTBLK_OP_ZERO, LOST + 8, 8, 0), 0);
 	ended(submit(W1, RAFTBLK_REQ_READ, LOST, 8, 0), -EIO);
-	check(W1->rep.repair.lost.at[0].index == 0);
+	check(W1->rep.lost.list.at[0].index == 0);
 	/* As if another leader, which has the block, had accepted the write. */
-	W1->rep.repair.lost.nr = 0;
+	W1->rep.lost.list.nr = 0;
 	W1->hold = BIT_ACT(APPLY);
 	ended(submit(W1, RAFTBLK_OP_ZERO, LOST, 1, 0), 0);
-	check(raftblk_lost_add(&W1->rep.repair.lost, 1, 1, 0, 0));
+	check(raftblk_lost_add(&W1->rep.lost.list, 1, 1, 0, 0));
 	W1->hold = 0;
 	world_complete(W1, 0);
-	check(W1->rep.repair.lost.at[0].index == W1->rep.log.last);
+	check(W1->rep.lost.list.at[0].index == W1->rep.log.last);
 }
 
 REPLICA_TEST(lost_log, "a block that the source has lost is in this member's log if it was written since")
@@ -324,11 +324,11 @@ REPLICA_TEST(lost_too_many, "if no more lost blocks can be noted, a member keeps
 	pass(500);
 	check(W2->rep.raft.incomplete);	/* so it does not try to repair them */
 	for (i = 0; i < RAFTBLK_LOST_CHUNKS; i++)
-		W2->rep.repair.lost.at[i] = (struct raftblk_lost_chunk){ .chunk = 1000 + i, .blocks = 1 };
-	W2->rep.repair.lost.nr = i;
+		W2->rep.lost.list.at[i] = (struct raftblk_lost_chunk){ .chunk = 1000 + i, .blocks = 1 };
+	W2->rep.lost.list.nr = i;
 	pass(30000);
 	check(W2->rep.raft.incomplete && events(W2, RAFTBLK_EVENT_LOST_FULL) == 1);
-	W2->rep.repair.lost.nr = 0;
+	W2->rep.lost.list.nr = 0;
 	catches_up(W2);
 	check(lost(W2) == 1);
 }

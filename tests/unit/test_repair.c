@@ -147,12 +147,12 @@ REPLICA_TEST(repair_slow_disk, "the time that the disk takes to find bad blocks 
 	ended(req, 0);
 
 	/* Nobody waits for this one. */
-	W1->rep.repair.lost = (struct raftblk_lost){ .nr = 1, .at[0] = { .chunk = 1, .blocks = 1 } };
+	W1->rep.lost.list = (struct raftblk_lost){ .nr = 1, .at[0] = { .chunk = 1, .blocks = 1 } };
 	raftblk_replica_connected(&W1->rep, now, 3);
 	pass(3000);
 	world_complete(W1, 0);
 	data_from(asked(), 1, 5, 0x78);
-	check(W1->data[FIRST * 512] == 0x78 && !W1->rep.repair.lost.nr);
+	check(W1->data[FIRST * 512] == 0x78 && !W1->rep.lost.list.nr);
 }
 
 /* Node 2 has lost these blocks as well.  It answers the newest question, unless it has done so. */
@@ -350,10 +350,10 @@ REPLICA_TEST(repair_grown, "a block of the new part is not lost before the disk 
 	append_after(7, &e);
 	check(W1->rep.size == size && W1->rep.applied.volume_sectors == W_VOLUME);
 	req = read_at(W_VOLUME, 1);
-	check(req->state == RAFTBLK_REQ_WAITING && !W1->rep.repair.lost.nr);
+	check(req->state == RAFTBLK_REQ_WAITING && !W1->rep.lost.list.nr);
 	W1->hold = 0;
 	world_complete(W1, 0);
-	check(req->state == RAFTBLK_REQ_BROKEN && W1->rep.repair.lost.at[0].chunk == W_CHUNKS);
+	check(req->state == RAFTBLK_REQ_BROKEN && W1->rep.lost.list.at[0].chunk == W_CHUNKS);
 	data_from(asked(), W_CHUNKS, 7, 0x77);
 	ended(req, 0);
 }
@@ -369,7 +369,7 @@ REPLICA_TEST(repair_behind, "a search for bad blocks does not delay a catch-up, 
 	boundary(50);
 	check(W1->rep.raft.incomplete);
 	world_complete(W1, 0);
-	check(!W1->rep.repair.lost.nr && !W1->rep.repair.slot[0].req.state);
+	check(!W1->rep.lost.list.nr && !W1->rep.repair.slot[0].req.state);
 	W1->fail = 0;
 	list(NULL, 0);
 	tell((struct raftblk_msg){ .type = RAFTBLK_MSG_READ_RESP, .index = 50,

@@ -148,7 +148,7 @@ REPLICA_TEST(restart, "after a crash, committed data is there, and the owner is 
 	W1->hold = BIT_ACT(APPLY);
 	world_start(W1);
 	check(!W1->found.proof.index && !W1->found.torn);
-	check(W1->rep.owner.logged.node == 1);
+	check(W1->rep.track.owner.node == 1);
 	lead(W1);
 	check(read_byte(W1, 0) == 0);
 	check(read_byte(W1, 1) == 1);
@@ -637,7 +637,7 @@ REPLICA_TEST(lagging_peer, "a peer that lags is served from the ring, and each e
 	check(W1->count[RAFTBLK_ACT_LOG_READ] <= 110);	/* no record is read again and again */
 	check(W3->rep.applied.index == W1->rep.applied.index);
 	check(!memcmp(W1->data, W3->data, sizeof(W1->data)));
-	check(W1->rep.apply.nr_pins == 0);
+	check(W1->rep.cache.nr_pins == 0);
 }
 
 REPLICA_TEST(config_saved, "a change of the members is in the checkpoint soon, even if writes never pause")

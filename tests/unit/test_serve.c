@@ -124,7 +124,7 @@ REPLICA_TEST(serve_late, "a disk that loses a read of a chunk holds up entries o
 	check(served() == 2 && !sent(RAFTBLK_MSG_DATA).status);
 	check(sent(RAFTBLK_MSG_DATA).index == 4);
 	world_complete(W1, 0);
-	check(sent(RAFTBLK_MSG_DATA).status == EAGAIN && W1->rep.catchup.serve_end == 0);
+	check(sent(RAFTBLK_MSG_DATA).status == EAGAIN && W1->rep.serve.end == 0);
 }
 
 REPLICA_TEST(serve_slow_error, "a chunk is not read again while its bad blocks are being searched")
@@ -171,7 +171,7 @@ REPLICA_TEST(hash_late, "a disk that loses a read of verify stops neither writes
 	check(!events(W1, RAFTBLK_EVENT_DISK_STUCK) && read_byte(W1, 0) == 1);
 	world_complete(W1, 0);
 	pass(200);
-	check(W1->rep.catchup.serve_end == 0 && !W1->rep.verify.differ);
+	check(W1->rep.serve.end == 0 && !W1->rep.verify.differ);
 }
 
 REPLICA_TEST(pace_debt, "chunks that were read while the disk was idle do not delay later ones")

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0
 /* Switching features on: who has to have them, the mark on the disk, and members that were away. */
 #include "../../kernel/core/base/crc.h"
-#include "../../kernel/core/replica/replica_internal.h"
+#include "../../kernel/core/replica/internal.h"
 #include "peers.h"
 
 #define ON	RAFTBLK_FEATURE_SECTIONS

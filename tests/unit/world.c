@@ -663,7 +663,7 @@ bool is_writer(const struct world *w)
 	const struct raftblk_replica *rep = &w->rep;
 
 	return raft_leads(&rep->raft) && rep->owner.token &&
-	       rep->owner.logged.token == rep->owner.token && !rep->fault && !rep->stopping;
+	       rep->track.owner.token == rep->owner.token && !rep->fault && !rep->stopping;
 }
 
 u32 events(const struct world *w, enum raftblk_event_kind type)

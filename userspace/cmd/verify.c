@@ -7,7 +7,7 @@
 #include <stdio.h>
 #include <unistd.h>
 
-#include "../../kernel/core/replica/verify.h"
+#include "../../kernel/core/replica/admin/verify.h"
 #include "../lib/confirm.h"
 #include "../lib/error.h"
 #include "../lib/json.h"

@@ -357,4 +357,13 @@ bool raftblk_record_plausible(const struct raftblk_disk_record *d, const u8 *uui
 bool raftblk_record_check(const struct raftblk_disk_record *d, const u8 *uuid,
 			  u32 align_sectors);
 
+/* Return the lowest index that was cut since the last call, or 0. */
+static inline u64 raftblk_log_take_cut(struct raftblk_log *log)
+{
+	u64 from = log->cut_from;
+
+	log->cut_from = 0;
+	return from;
+}
+
 #endif /* RAFTBLK_LOG_H */

@@ -488,4 +488,53 @@ u64 raft_load(struct raft *r, u32 ready, u64 from);
 
 const char *raft_role_name(enum raft_role role);
 
+/* ---- what only the replica knows ---- */
+
+/* @opening: an open for writing waits here, so this member needs a leader soon. */
+static inline void raft_set_device(struct raft *r, const struct raft_device *device, bool opening)
+{
+	r->device = *device;
+	r->election.needed = device->holding || opening;
+}
+
+static inline void raft_set_quorum_reads(struct raft *r, bool on)
+{
+	r->params.quorum_reads = on;
+}
+
+static inline void raft_set_work_left(struct raft *r, u64 bytes)
+{
+	r->follow.work_left = bytes;
+}
+
+/* Another member has applied entry @index, so it is committed. */
+static inline void raft_commit_seen(struct raft *r, u64 index)
+{
+	r->seen_commit = max(r->seen_commit, index);
+}
+
+/* The leader has named a boundary that this log has. */
+static inline void raft_not_behind(struct raft *r)
+{
+	r->follow.behind = false;
+}
+
+/* The member in @slot was allowed to go down, so do not count on it before @until. */
+static inline void raft_peer_leaves(struct raft *r, u32 slot, u64 until)
+{
+	r->peer[slot].leaves_until = until;
+}
+
+/* This member was started later on another machine, see raft_is_superseded(). */
+static inline void raft_supersede(struct raft *r)
+{
+	r->recall.superseded = true;
+}
+
+/* Term and vote have to be written again.  Return their new number. */
+static inline u64 raft_vote_again(struct raft *r)
+{
+	return ++r->vote_wanted;
+}
+
 #endif /* RAFTBLK_RAFT_H */

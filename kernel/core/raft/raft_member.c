@@ -74,6 +74,7 @@ bool raft_has_left(const struct raft *r, u32 id)
 void raft_remove(struct raft *r, u64 now)
 {
 	r->removed = true;
+	r->device.holding = false;
 	raft_become_follower(r, now, r->term, 0);
 }
 

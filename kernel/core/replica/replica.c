@@ -1,140 +1,6 @@
 // SPDX-License-Identifier: GPL-2.0
 /* One member: it takes events, and hands out actions. */
-#include "replica_internal.h"
-
-/* ---- events for userspace ---- */
-
-/*
- * Queue an event.  If the queue is full, drop the oldest event of the same type, because the newest
- * one matters most.  If there is none, drop the oldest of all.
- */
-void raftblk_replica_event3(struct raftblk_replica *rep, enum raftblk_event_kind type, s64 a, u64 b,
-			    u64 c)
-{
-	u32 i = 0;
-
-	if (rep->told.nr_events == RAFTBLK_PENDING_EVENTS) {
-		while (i < rep->told.nr_events && rep->told.event[i].type != type)
-			i++;
-		if (i == rep->told.nr_events)
-			i = 0;
-		rep->told.nr_events--;
-		memmove(&rep->told.event[i], &rep->told.event[i + 1],
-			(rep->told.nr_events - i) * sizeof(rep->told.event[0]));
-	}
-	rep->told.event[rep->told.nr_events++] = (struct raftblk_event){
-		.type = type, .a = a, .b = b, .c = c,
-	};
-}
-
-void raftblk_replica_event(struct raftblk_replica *rep, enum raftblk_event_kind type, s64 a, u64 b)
-{
-	raftblk_replica_event3(rep, type, a, b, 0);
-}
-
-static bool event_next(struct raftblk_replica *rep, struct raftblk_action *a)
-{
-	if (!rep->told.nr_events)
-		return false;
-	a->type = RAFTBLK_ACT_EVENT;
-	a->event = rep->told.event[0];
-	rep->told.nr_events--;
-	memmove(rep->told.event, rep->told.event + 1,
-		rep->told.nr_events * sizeof(rep->told.event[0]));
-	return true;
-}
-
-static void tell_role(struct raftblk_replica *rep)
-{
-	const struct raft *r = &rep->raft;
-
-	if (r->role != rep->told.role || r->term != rep->told.term)
-		raftblk_replica_event(rep, RAFTBLK_EVENT_ROLE, r->role, r->term);
-	if (r->leader != rep->told.leader) {
-		raftblk_replica_event(rep, RAFTBLK_EVENT_LEADER, r->leader, r->term);
-		/* Ask the new leader at once. */
-		rep->owner.pull_at = 0;
-		rep->owner.release_at = 0;
-		rep->read.ask_at = 0;
-	}
-	rep->told.role = r->role;
-	rep->told.term = r->term;
-	rep->told.leader = r->leader;
-	if (raft_leads(r) && !rep->told.leads)
-		rep->told.lead_since = rep->now;
-	rep->told.leads = raft_leads(r);
-}
-
-/*
- * Apply those settings that have changed in the volume's configuration.  The others are left alone,
- * because they may have been changed for this member only.
- */
-void raftblk_replica_follow_settings(struct raftblk_replica *rep)
-{
-	const struct raftblk_config *c = &rep->raft.config;
-	int slot = raftblk_config_find(c, rep->raft.id);
-	struct raftblk_settings new = {
-		.io_timeout_ms = c->io_timeout_ms,
-		.quorum_reads = c->quorum_reads,
-		.rate_min = slot < 0 ? 0 : c->member[slot].rate_min,
-		.rate_max = slot < 0 ? 0 : c->member[slot].rate_max,
-	};
-	struct raftblk_settings old = rep->told.settings;
-
-	rep->told.settings = new;
-	if (new.io_timeout_ms != old.io_timeout_ms)
-		raftblk_replica_set_io_timeout(rep, rep->now,
-					       new.io_timeout_ms * RAFTBLK_NSEC_PER_MSEC);
-	if (new.quorum_reads != old.quorum_reads)
-		rep->raft.params.quorum_reads = new.quorum_reads;
-	if (new.rate_min && (new.rate_min != old.rate_min || new.rate_max != old.rate_max))
-		raftblk_replica_set_rates(rep, rep->now, new.rate_min, new.rate_max);
-}
-
-/*
- * If the configuration has changed, rep->owed[i] may belong to another member now.  So clear all of
- * them.  Nothing is lost, because members repeat requests that are not answered.
- */
-void raftblk_replica_config_moved(struct raftblk_replica *rep)
-{
-	if (rep->raft.config_gen == rep->told.config_gen)
-		return;
-	rep->told.config_gen = rep->raft.config_gen;
-	memset(rep->owed, 0, sizeof(rep->owed));
-	raftblk_replica_follow_settings(rep);
-	raftblk_replica_event(rep, RAFTBLK_EVENT_CONFIG, 0, rep->raft.config.index);
-}
-
-static void tell_changes(struct raftblk_replica *rep)
-{
-	const struct raft *r = &rep->raft;
-	bool waits;
-
-	tell_role(rep);
-	raftblk_replica_config_moved(rep);
-	if (r->recall.olders != rep->told.olders) {
-		raftblk_replica_event3(rep, RAFTBLK_EVENT_OLDER_DISK, r->recall.older_id,
-				       r->recall.older_index, r->recall.older_term);
-		/*
-		 * Another member remembers votes or acknowledgements of this member that this disk
-		 * does not have.  So the data here may be old, and a program that has the device
-		 * open already must be fenced.  It can be open after a restore from a VM snapshot
-		 * with memory, or if the other member was away when this one started.
-		 */
-		if (rep->owner.token)
-			raftblk_replica_fence(rep, 0);
-	}
-	rep->told.olders = r->recall.olders;
-	if (!r->removed && raft_has_left(r, r->id))
-		raftblk_replica_removed(rep, rep->now);
-	if (r->follow.behind && !rep->told.behind)
-		raftblk_replica_event(rep, RAFTBLK_EVENT_BEHIND, 0, 0);
-	rep->told.behind = r->follow.behind;
-	waits = raft_waits_for_data(r, rep->now);
-	if (waits && !rep->told.waits)
-		raftblk_replica_event(rep, RAFTBLK_EVENT_WAITS_FOR_DATA, r->leader, 0);
-	rep->told.waits = waits;
-}
+#include "internal.h"
 
 /* ---- events ---- */
 
@@ -161,7 +27,6 @@ static void replica_leave(struct raftblk_replica *rep, enum raftblk_event_kind w
 	raftblk_replica_changes_end(rep, -EPERM);
 	if (rep->owner.token)
 		raftblk_replica_fence(rep, 0);
-	rep->raft.device.holding = false;
 }
 
 void raftblk_replica_removed(struct raftblk_replica *rep, u64 now)
@@ -178,7 +43,7 @@ bool raftblk_replica_greeted(struct raftblk_replica *rep, u64 now, u32 id,
 	if (rep->raft.removed || raftblk_replica_halted(rep))
 		return false;
 	if (raft_is_superseded(&rep->raft, now, id, g)) {
-		rep->raft.recall.superseded = true;
+		raft_supersede(&rep->raft);
 		replica_leave(rep, RAFTBLK_EVENT_SUPERSEDED);
 		return false;
 	}
@@ -230,19 +95,14 @@ static u64 work_left(const struct raftblk_replica *rep)
 
 static void receive_consensus(struct raftblk_replica *rep, u64 now, const struct raftblk_msg *m)
 {
-	rep->raft.follow.work_left = work_left(rep);
+	raft_set_work_left(&rep->raft, work_left(rep));
 	raft_receive(&rep->raft, now, m);
 	if (rep->raft.contradicted) {
 		raftblk_replica_event(rep, RAFTBLK_EVENT_REFUSED, m->from, RAFTBLK_DOUBT_COMMITTED);
 		raftblk_replica_fault(rep, -EUCLEAN);
 		return;
 	}
-	/*
-	 * This member may just have learnt that it has lost entries that it had acknowledged.  Then
-	 * a checkpoint has to say so before anything else happens.
-	 */
-	if (raftblk_loss_is_news(rep))
-		rep->save.urgent = true;
+	raftblk_ckpt_check_loss(rep);
 	raftblk_replica_track(rep);
 	if (m->type == RAFTBLK_MSG_HEARTBEAT)
 		raftblk_replica_owner_told(rep, m->status, m->chunk);
@@ -267,6 +127,7 @@ static void receive_own(struct raftblk_replica *rep, struct raftblk_msg *m)
 	if (slot < 0 && (!raftblk_msg_is_boundary(m->type) || m->from != rep->raft.leader))
 		return;
 	receiver[m->type](rep, slot, m);
+	raftblk_replica_track(rep);
 }
 
 void raftblk_replica_receive(struct raftblk_replica *rep, u64 now, struct raftblk_msg *m)
@@ -307,8 +168,10 @@ void raftblk_replica_log_written(struct raftblk_replica *rep, u64 now, u64 id, i
 static void replica_settle(struct raftblk_replica *rep)
 {
 	raftblk_replica_track(rep);
+	if (rep->fault)
+		return;
 	raftblk_disk_step(rep);
-	tell_changes(rep);
+	raftblk_tell_changes(rep);
 	raftblk_replica_owner_step(rep);
 	raftblk_feature_step(rep);
 	raftblk_replica_changes_step(rep);
@@ -319,45 +182,16 @@ static void replica_settle(struct raftblk_replica *rep)
 	raftblk_replica_trim(rep);
 	raftblk_replica_forget(rep);
 	raftblk_catchup_step(rep);
+	raftblk_serve_step(rep);
+	raftblk_verify_step(rep);
 	raftblk_health_step(rep);
-}
-
-/*
- * Hand out an event if the size has changed.  It comes before all other actions, so that a program
- * whose open or RESIZE has just succeeded finds the device with its new size.
- */
-static bool size_next(struct raftblk_replica *rep, struct raftblk_action *a)
-{
-	if (rep->told.size == rep->size)
-		return false;
-	rep->told.size = rep->size;
-	a->type = RAFTBLK_ACT_EVENT;
-	a->event.type = RAFTBLK_EVENT_RESIZED;
-	a->event.a = 0;
-	a->event.b = rep->size;
-	return true;
 }
 
 static bool ended_next(struct raftblk_replica *rep, struct raftblk_action *a)
 {
-	if (size_next(rep, a))
-		return true;
-	if (!list_empty(&rep->told.done)) {
-		a->type = RAFTBLK_ACT_DONE;
-		a->req = list_first_entry(&rep->told.done, struct raftblk_req, link);
-		list_del_init(&a->req->link);
-	} else if (!list_empty(&rep->told.opened)) {
-		a->type = RAFTBLK_ACT_OPENED;
-		a->open = list_first_entry(&rep->told.opened, struct raftblk_open, link);
-		list_del_init(&a->open->link);
-	} else if (!list_empty(&rep->told.changed)) {
-		a->type = RAFTBLK_ACT_CHANGED;
-		a->change = list_first_entry(&rep->told.changed, struct raftblk_change, link);
-		list_del_init(&a->change->link);
-	} else {
-		return event_next(rep, a);
-	}
-	return true;
+	return raftblk_size_next(rep, a) || raftblk_done_next(rep, a) ||
+	       raftblk_opened_next(rep, a) || raftblk_changed_next(rep, a) ||
+	       raftblk_event_next(rep, a);
 }
 
 static bool log_write_next(struct raftblk_replica *rep, struct raftblk_action *a)
@@ -464,6 +298,8 @@ bool raftblk_replica_next(struct raftblk_replica *rep, u64 now, u32 ready,
 			replica_settle(rep);
 			rep->idle = (struct raftblk_idle){ .ready = ready };
 		}
+		if (rep->fault)
+			raftblk_replica_end_all(rep);
 		if (ended_next(rep, a))
 			return true;
 		if (raftblk_replica_halted(rep))
@@ -472,7 +308,7 @@ bool raftblk_replica_next(struct raftblk_replica *rep, u64 now, u32 ready,
 			raftblk_disk_began(rep, a->type);
 			return true;
 		}
-		if (!rep->busy && !rep->told.nr_events)
+		if (!rep->busy && !rep->events.nr)
 			return false;
 	}
 }
@@ -481,27 +317,4 @@ u64 raftblk_replica_deadline(const struct raftblk_replica *rep)
 {
 	return raftblk_replica_halted(rep) ? RAFTBLK_NEVER :
 	       min(rep->wake_at, raft_deadline(&rep->raft));
-}
-
-/* ---- messages ---- */
-
-/* Return the place of the leader in raft.config.member; -1: none, or this member leads. */
-int raftblk_replica_leader_slot(const struct raftblk_replica *rep)
-{
-	const struct raft *r = &rep->raft;
-
-	if (!r->leader || r->leader == r->id)
-		return -1;
-	return max(raftblk_config_find(&r->config, r->leader), -1);
-}
-
-void raftblk_replica_msg(const struct raftblk_replica *rep, struct raftblk_msg *m, u8 type,
-			 u32 slot)
-{
-	memset(m, 0, sizeof(*m));
-	m->type = type;
-	m->from = rep->raft.id;
-	m->to = rep->raft.peer[slot].id;
-	m->term = rep->raft.term;
-	m->life = rep->raft.recall.life;
 }

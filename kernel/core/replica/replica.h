@@ -23,12 +23,9 @@
 #ifndef RAFTBLK_REPLICA_H
 #define RAFTBLK_REPLICA_H
 
-#include "catchup.h"
-#include "../msg/wire_change.h"
+#include "../msg/change.h"
 #include "../raft/raft.h"
-#include "repair.h"
-#include "replica_parts.h"
-#include "verify.h"
+#include "parts.h"
 
 #define RAFTBLK_READ_SEGMENTS	16	/* a read that needs more pieces waits for apply */
 
@@ -130,91 +127,6 @@ struct raftblk_open {
 	u32 owner;
 	struct list_head link;
 	u64 token;
-	u64 ctx;
-};
-
-#define RAFTBLK_TUNE_IO_TIMEOUT	0x01
-#define RAFTBLK_TUNE_READ_MODE	0x02
-#define RAFTBLK_TUNE_RATES	0x04
-#define RAFTBLK_TUNE_ALL	0x07
-
-/**
- * struct raftblk_change - a requested change of membership, leadership, size, settings or features
- * @features: UPGRADE: the features to switch on.  JOIN: those that the joiner has
- * @size: RESIZE: new size of the volume, in sectors
- * @assume_zero: RESIZE: the space after the data area already reads as zeros on all members
- * @member: JOIN: incarnation is the UUID of the joiner's disk, addr the joiner's address, and id
- *	its new node id (set by the replica).  SET: addr is the new address; family 0: no change
- * @member.replaces: JOIN: 0, or the member that the joiner replaces when it has caught up.  The
- *	joiner becomes a voter if that member is or will be one, else a learner
- * @tune: TUNE: which settings to change, RAFTBLK_TUNE_*.  The new values are in @io_timeout_ms and
- *	@quorum_reads, and the new rates of member @to in @member.rate_min and rate_max
- * @learner: JOIN: the joiner stays a learner.  Ignored with @witness or @member.replaces
- * @witness: JOIN: the joiner is a witness.  It becomes a voter when it has the log
- * @to: TRANSFER, REMOVE, SET, TUNE, LEAVE: node id of the member
- * @role: SET: the new role of the member
- * @deadline: when to give up, 0: never
- * @status: the result: 0, or one of the errors below
- * @leader: set by the replica at the end: node id of the leader, 0: not known
- * @who, @room: set by the replica: RESIZE, UPGRADE: the member that is not ready, and its room
- * @index: set by the replica: the entry that must be committed
- * @started: set by the replica: the change has begun, and waits until entry @index is committed
- * @ctx: set by the replica: RESIZE: ctx of the messages that ask the members for room
- *
- * - JOIN adds a learner, which becomes a voter when it has caught up, unless @learner is set.  JOIN
- *   may be repeated: the same disk gets the same id and keeps its role.
- * - REMOVE ends when the member has left.
- * - SET to voter ends when the change is committed, but the member gets its vote only when it has
- *   caught up.  SET to learner ends when the vote is gone.
- * - RESIZE ends when the new size applies.  A repeated RESIZE continues where the last one was,
- *   because members keep the room that they have made.
- * - LEAVE only asks whether the member may go down.
- * - UPGRADE ends when the features are on, at once if they were on before.
- *
- * If REMOVE or SET takes away the leader's own vote, the leader hands leadership over.  Then the
- * change ends with -EREMOTE, and has to be repeated on the new leader.
- *
- * Errors:
- * - of all: -EREMOTE: ask @leader; -ETIMEDOUT; -EPERM: this member has left the volume; -EIO: this
- *   member has stopped after a fault; -ESHUTDOWN; -ENOENT: there is no member @to
- * - JOIN, REMOVE, SET: -EINPROGRESS: another change is under way; -EALREADY: the member is being
- *   replaced, or replaces another one; -EADDRINUSE: another member has that address; -EINVAL: bad
- *   address; -EBUSY: the member is the last voter with data; -ETXTBSY: the member has the device
- *   open for writing; -EHOSTDOWN: the other voters that can be reached are no majority
- * - JOIN: -ENOENT: there is no member to replace; -ENOSPC: too many members;
- *   -EOPNOTSUPP: a member with data cannot replace a witness, nor the reverse; -EIDRM: the joiner
- *   was removed again; -EPROTONOSUPPORT: the joiner lacks a feature of the volume
- * - TRANSFER: -ENOENT: @to is no voter; -EOPNOTSUPP: @to is a witness
- * - RESIZE: -EINVAL: not a multiple of RAFTBLK_BLOCK_SECTORS; -EFBIG: no volume can be that large;
- *   -ERANGE: it would shrink; -EINPROGRESS: another RESIZE is under way.  The other errors are
- *   about member @who: -ENOSPC: its device has room for only @room sectors; -EHOSTDOWN: it is away;
- *   -ESTALE: it is catching up; -ETIMEDOUT: it has not answered, or has made room for only @room
- *   sectors so far; or another -errno: its device failed
- * - LEAVE: -EHOSTDOWN: another node has the device open for writing and would lose its majority
- * - UPGRADE: -EPROTONOSUPPORT: member @who lacks one of the features; -EHOSTDOWN: member @who is
- *   away; -EINVAL: one of the features needs another one; -E2BIG: the sections are full
- */
-struct raftblk_change {
-	enum raftblk_change_kind kind;
-	struct raftblk_member member;
-	u64 features;
-	u64 size;
-	bool assume_zero;
-	u8 tune;
-	u32 io_timeout_ms;
-	bool quorum_reads;
-	bool learner;
-	bool witness;
-	u32 to;
-	enum raftblk_set_role role;
-	u64 deadline;
-	int status;
-	u32 leader;
-	u32 who;
-	u64 room;
-	struct list_head link;
-	u64 index;
-	bool started;
 	u64 ctx;
 };
 
@@ -418,44 +330,66 @@ static inline bool raftblk_gate_confirms(const struct raftblk_read_gate *gate, u
  *	member catches up, changes by older entries may still be missing in the data area
  * @ckpt: the newest checkpoint that is in both slots on disk
  * @vmap: version map
+ * @wishes: enum raftblk_wish
+ * @done: requests that have ended, but are not handed out yet
+ * @followed: entries up to here were processed as committed entries
  * @owed: owed[i]: messages to be sent to raft.config.member[i]; cleared when raft.config changes
  *
- * For the other parts see replica_parts.h, catchup.h, health.h, repair.h and verify.h.
+ * The other fields are explained in parts.h of their folder.  Any file may read a field.  If files
+ * are named beside it, only those may write it.  @raft and @log are changed by their functions.
  */
 struct raftblk_replica {
-	struct raftblk_super super;
+	struct raftblk_super super;		/* start.c, admin/resize.c */
 	struct raftblk_replica_params params;
-	struct raftblk_payload_ops ops;
+	struct raftblk_payload_ops ops;		/* start.c */
 	struct raft raft;
 	struct raftblk_log log;
+	struct raftblk_vmap *vmap;		/* start.c */
+
 	u64 now;
 	bool busy;
 	u64 wake_at;
-	struct raftblk_idle idle;
 	u64 ctx;
-	bool stopping;
-	int fault;
+	struct raftblk_scratch scratch;
 
-	u64 size;
-	struct raftblk_snapshot applied;
-	struct raftblk_ckpt ckpt;
-	struct raftblk_vmap *vmap;
-
-	struct raftblk_track track;
-	struct raftblk_apply apply;
-	struct raftblk_save save;
-	struct raftblk_ownership owner;
-	struct raftblk_writes write;
-	struct raftblk_reads read;
-	struct raftblk_changes change;
-	struct raftblk_features feature;
-	struct raftblk_disk disk;
-	struct raftblk_health health;
-	struct raftblk_catchup catchup;
-	struct raftblk_repairs repair;
-	struct raftblk_verify verify;
+	int fault;				/* common/event.c */
+	struct raftblk_events events;		/* common/event.c */
+	u32 wishes;				/* common/wish.c */
+	struct raftblk_track track;		/* common/track.c */
+	struct raftblk_features feature;	/* common/feature.c */
+	struct raftblk_disk disk;		/* common/disk.c */
 	struct raftblk_owed owed[RAFTBLK_MAX_MEMBERS];
-	struct raftblk_told told;
+
+	struct raftblk_snapshot applied;	/* apply/apply.c */
+	struct raftblk_apply apply;		/* apply/apply.c */
+	struct raftblk_cache cache;		/* apply/cache.c */
+
+	struct raftblk_catchup catchup;		/* sync/catchup.c, list.c, fetch.c */
+	struct raftblk_serving serve;		/* sync/serve.c */
+	struct raftblk_pace pace;		/* sync/pace.c */
+	struct raftblk_losses lost;		/* sync/lost.c */
+
+	struct raftblk_writes write;		/* io/request.c, write.c */
+	struct raftblk_reads read;		/* io/request.c, read.c, broken.c */
+	struct list_head done;			/* io/request.c */
+	struct raftblk_ownership owner;		/* io/owner.c */
+	struct raftblk_repairs repair;		/* io/repair.c */
+	struct raftblk_retry retry;		/* io/retry.c */
+
+	struct raftblk_changes change;		/* admin/change.c */
+	struct raftblk_grow grow;		/* admin/resize.c */
+	struct raftblk_configured settings;	/* admin/settings.c */
+	struct raftblk_health health;		/* admin/health.c */
+	struct raftblk_verify verify;		/* admin/verify.c */
+
+	bool stopping;				/* start.c */
+	u64 size;				/* follow.c */
+	u64 followed;				/* follow.c */
+	struct raftblk_ckpt ckpt;		/* start.c, ckpt.c */
+	struct raftblk_save save;		/* ckpt.c */
+	struct raftblk_voting vote;		/* vote.c */
+	struct raftblk_told told;		/* tell.c */
+	struct raftblk_idle idle;		/* replica.c */
 };
 
 /**
@@ -531,6 +465,9 @@ void raftblk_replica_change(struct raftblk_replica *rep, u64 now, struct raftblk
 
 /* Set params.io_timeout_ns.  For requests that wait already, the time counts from @now. */
 void raftblk_replica_set_io_timeout(struct raftblk_replica *rep, u64 now, u64 timeout_ns);
+
+/* Set params.look_ns. */
+void raftblk_replica_set_look(struct raftblk_replica *rep, u64 look_ns);
 
 /* Change these two parameters; see struct raftblk_replica_params. */
 void raftblk_replica_set_rates(struct raftblk_replica *rep, u64 now, u64 rate_min, u64 rate_max);

@@ -385,7 +385,7 @@ static int set_in_worker(struct raftblk_volume *vol, void *arg)
 		raftblk_replica_set_io_timeout(rep, raftblk_now(),
 					       nla_get_u32(timeout) * RAFTBLK_NSEC_PER_MSEC);
 	if (reads)
-		rep->raft.params.quorum_reads = nla_get_u8(reads);
+		raft_set_quorum_reads(&rep->raft, nla_get_u8(reads));
 	return 0;
 }
 

@@ -331,7 +331,8 @@ void raftblk_blk_take(struct raftblk_volume *vol)
 	 */
 	atomic_set(&vol->gathered, 0);
 	first = llist_reverse_order(llist_del_all(&vol->submitted));
-	vol->replica.params.look_ns = READ_ONCE(raftblk_reader_timeout_ms) * RAFTBLK_NSEC_PER_MSEC;
+	raftblk_replica_set_look(&vol->replica,
+				 READ_ONCE(raftblk_reader_timeout_ms) * RAFTBLK_NSEC_PER_MSEC);
 	llist_for_each_entry_safe(br, next, first, node) {
 		if (stopped) {
 			raftblk_payload_put(br->req.payload);

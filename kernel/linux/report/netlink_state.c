@@ -366,7 +366,7 @@ static int put_state(struct sk_buff *skb, struct raftblk_volume *vol, u64 now)
 	if (put_identity(skb, vol) || put_log_device(skb, vol) ||
 	    put_u64(skb, RAFTBLK_A_VOLUME_AS_OF, now) ||
 	    put_consensus(skb, rep) || put_log(skb, rep) ||
-	    put_u64(skb, RAFTBLK_A_VOLUME_LOST_BLOCKS, raftblk_lost_count(&rep->repair.lost)) ||
+	    put_u64(skb, RAFTBLK_A_VOLUME_LOST_BLOCKS, raftblk_lost_count(&rep->lost.list)) ||
 	    (own.incomplete && put_catchup(skb, RAFTBLK_A_VOLUME_CATCHUP, &own)) ||
 	    put_verify(skb, rep) || put_stats(skb, vol) ||
 	    put_latency(skb, RAFTBLK_A_VOLUME_WRITE_LATENCY, &vol->write_time) ||

@@ -1,0 +1,94 @@
+/* SPDX-License-Identifier: GPL-2.0 */
+/* A requested change of the volume: what it asks for, and how it ends. */
+#ifndef RAFTBLK_CHANGE_H
+#define RAFTBLK_CHANGE_H
+
+#include "../format/config.h"
+#include "wire_change.h"
+
+#define RAFTBLK_TUNE_IO_TIMEOUT	0x01
+#define RAFTBLK_TUNE_READ_MODE	0x02
+#define RAFTBLK_TUNE_RATES	0x04
+#define RAFTBLK_TUNE_ALL	0x07
+
+/**
+ * struct raftblk_change - a requested change of membership, leadership, size, settings or features
+ * @features: UPGRADE: the features to switch on.  JOIN: those that the joiner has
+ * @size: RESIZE: new size of the volume, in sectors
+ * @assume_zero: RESIZE: the space after the data area already reads as zeros on all members
+ * @member: JOIN: incarnation is the UUID of the joiner's disk, addr the joiner's address, and id
+ *	its new node id (set by the replica).  SET: addr is the new address; family 0: no change
+ * @member.replaces: JOIN: 0, or the member that the joiner replaces when it has caught up.  The
+ *	joiner becomes a voter if that member is or will be one, else a learner
+ * @tune: TUNE: which settings to change, RAFTBLK_TUNE_*.  The new values are in @io_timeout_ms and
+ *	@quorum_reads, and the new rates of member @to in @member.rate_min and rate_max
+ * @learner: JOIN: the joiner stays a learner.  Ignored with @witness or @member.replaces
+ * @witness: JOIN: the joiner is a witness.  It becomes a voter when it has the log
+ * @to: TRANSFER, REMOVE, SET, TUNE, LEAVE: node id of the member
+ * @role: SET: the new role of the member
+ * @deadline: when to give up, 0: never
+ * @status: the result: 0, or one of the errors below
+ * @leader: set by the replica at the end: node id of the leader, 0: not known
+ * @who, @room: set by the replica: RESIZE, UPGRADE: the member that is not ready, and its room
+ * @index: set by the replica: the entry that must be committed
+ * @started: set by the replica: the change has begun, and waits until entry @index is committed
+ * @ctx: set by the replica: RESIZE: ctx of the messages that ask the members for room
+ *
+ * - JOIN adds a learner, which becomes a voter when it has caught up, unless @learner is set.  JOIN
+ *   may be repeated: the same disk gets the same id and keeps its role.
+ * - REMOVE ends when the member has left.
+ * - SET to voter ends when the change is committed, but the member gets its vote only when it has
+ *   caught up.  SET to learner ends when the vote is gone.
+ * - RESIZE ends when the new size applies.  A repeated RESIZE continues where the last one was,
+ *   because members keep the room that they have made.
+ * - LEAVE only asks whether the member may go down.
+ * - UPGRADE ends when the features are on, at once if they were on before.
+ *
+ * If REMOVE or SET takes away the leader's own vote, the leader hands leadership over.  Then the
+ * change ends with -EREMOTE, and has to be repeated on the new leader.
+ *
+ * Errors:
+ * - of all: -EREMOTE: ask @leader; -ETIMEDOUT; -EPERM: this member has left the volume; -EIO: this
+ *   member has stopped after a fault; -ESHUTDOWN; -ENOENT: there is no member @to
+ * - JOIN, REMOVE, SET: -EINPROGRESS: another change is under way; -EALREADY: the member is being
+ *   replaced, or replaces another one; -EADDRINUSE: another member has that address; -EINVAL: bad
+ *   address; -EBUSY: the member is the last voter with data; -ETXTBSY: the member has the device
+ *   open for writing; -EHOSTDOWN: the other voters that can be reached are no majority
+ * - JOIN: -ENOENT: there is no member to replace; -ENOSPC: too many members;
+ *   -EOPNOTSUPP: a member with data cannot replace a witness, nor the reverse; -EIDRM: the joiner
+ *   was removed again; -EPROTONOSUPPORT: the joiner lacks a feature of the volume
+ * - TRANSFER: -ENOENT: @to is no voter; -EOPNOTSUPP: @to is a witness
+ * - RESIZE: -EINVAL: not a multiple of RAFTBLK_BLOCK_SECTORS; -EFBIG: no volume can be that large;
+ *   -ERANGE: it would shrink; -EINPROGRESS: another RESIZE is under way.  The other errors are
+ *   about member @who: -ENOSPC: its device has room for only @room sectors; -EHOSTDOWN: it is away;
+ *   -ESTALE: it is catching up; -ETIMEDOUT: it has not answered, or has made room for only @room
+ *   sectors so far; or another -errno: its device failed
+ * - LEAVE: -EHOSTDOWN: another node has the device open for writing and would lose its majority
+ * - UPGRADE: -EPROTONOSUPPORT: member @who lacks one of the features; -EHOSTDOWN: member @who is
+ *   away; -EINVAL: one of the features needs another one; -E2BIG: the sections are full
+ */
+struct raftblk_change {
+	enum raftblk_change_kind kind;
+	struct raftblk_member member;
+	u64 features;
+	u64 size;
+	bool assume_zero;
+	u8 tune;
+	u32 io_timeout_ms;
+	bool quorum_reads;
+	bool learner;
+	bool witness;
+	u32 to;
+	enum raftblk_set_role role;
+	u64 deadline;
+	int status;
+	u32 leader;
+	u32 who;
+	u64 room;
+	struct list_head link;
+	u64 index;
+	bool started;
+	u64 ctx;
+};
+
+#endif /* RAFTBLK_CHANGE_H */

@@ -1,0 +1,78 @@
+// SPDX-License-Identifier: GPL-2.0
+#include "../format/feature.h"
+#include "change.h"
+
+static_assert(sizeof(struct raftblk_wire_change) == 32, "struct raftblk_wire_change");
+static_assert(sizeof(struct raftblk_wire_resize_resp) == 16, "struct raftblk_wire_resize_resp");
+
+/* SET has to change something: the role, the address or both. */
+static int decode_set(struct raftblk_change *c, const struct raftblk_wire_change *d)
+{
+	if (d->part > RAFTBLK_SET_LEARNER)
+		return -EPROTO;
+	c->role = d->part;
+	if (!d->family)
+		return c->role == RAFTBLK_SET_KEEP ? -EPROTO : 0;
+	if (!d->port)
+		return -EPROTO;
+	return raftblk_addr_decode(&c->member.addr, d->family, d->port, d->addr);
+}
+
+/* RESIZE and UPGRADE are about the whole volume, so the fields for a member have to be 0. */
+static bool names_member(const struct raftblk_wire_change *d)
+{
+	return d->to || d->family || d->port || d->rate_max;
+}
+
+static int decode_resize(struct raftblk_change *c, const struct raftblk_wire_change *d)
+{
+	if (names_member(d) || d->part > 1)
+		return -EPROTO;
+	c->size = le64_to_cpu(d->size);
+	c->assume_zero = d->part;
+	return 0;
+}
+
+static int decode_upgrade(struct raftblk_change *c, const struct raftblk_wire_change *d)
+{
+	c->features = le64_to_cpu(d->features);
+	return names_member(d) || d->part || !c->features ||
+	       c->features & ~RAFTBLK_FEATURE_BITS ? -EPROTO : 0;
+}
+
+static int decode_tune(struct raftblk_change *c, const struct raftblk_wire_change *d)
+{
+	if (!d->to || !d->part || d->part & ~RAFTBLK_TUNE_ALL || d->family > 1 || d->port ||
+	    le32_to_cpu(d->io_timeout) & RAFTBLK_QUORUM_READS)
+		return -EPROTO;
+	c->to = le32_to_cpu(d->to);
+	c->tune = d->part;
+	c->quorum_reads = d->family;
+	c->io_timeout_ms = le32_to_cpu(d->io_timeout);
+	c->member.rate_min = le64_to_cpu(d->rate_min);
+	c->member.rate_max = le64_to_cpu(d->rate_max);
+	return 0;
+}
+
+int raftblk_change_decode(struct raftblk_change *c, const struct raftblk_wire_change *d)
+{
+	static const u8 zero[16];
+
+	memset(c, 0, sizeof(*c));
+	if (!d->kind || d->kind > RAFTBLK_CHANGE_UPGRADE || d->reserved || d->reserved2 ||
+	    (d->kind != RAFTBLK_CHANGE_TUNE && d->io_timeout))
+		return -EPROTO;
+	c->kind = d->kind;
+	if (c->kind == RAFTBLK_CHANGE_TUNE)
+		return decode_tune(c, d);
+	if (c->kind == RAFTBLK_CHANGE_RESIZE)
+		return decode_resize(c, d);
+	if (c->kind == RAFTBLK_CHANGE_UPGRADE)
+		return decode_upgrade(c, d);
+	if (!d->to || (!d->family && (d->port || memcmp(d->addr, zero, sizeof(d->addr)))))
+		return -EPROTO;
+	c->to = le32_to_cpu(d->to);
+	if (c->kind == RAFTBLK_CHANGE_SET)
+		return decode_set(c, d);
+	return d->part || d->family ? -EPROTO : 0;
+}

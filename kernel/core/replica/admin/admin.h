@@ -1,0 +1,50 @@
+/* SPDX-License-Identifier: GPL-2.0 */
+/* What an administrator asks for: members, size, features, settings, verify, and health. */
+#ifndef RAFTBLK_REPLICA_ADMIN_H
+#define RAFTBLK_REPLICA_ADMIN_H
+
+#include "../io/io.h"
+
+/* settings.c */
+void raftblk_settings_init(struct raftblk_replica *rep);
+void raftblk_replica_config_moved(struct raftblk_replica *rep);
+
+/* change.c */
+void raftblk_changes_init(struct raftblk_replica *rep);
+bool raftblk_changed_next(struct raftblk_replica *rep, struct raftblk_action *a);
+void raftblk_replica_changes_cut(struct raftblk_replica *rep, u64 from);
+void raftblk_replica_changes_step(struct raftblk_replica *rep);
+void raftblk_replica_changes_end(struct raftblk_replica *rep, int status);
+/*
+ * Members that a change needs cannot be reached.  Return the error for the change: -EHOSTDOWN, or
+ * -EAGAIN if this member has only just become leader, because they may still answer.
+ */
+int raftblk_replica_unreachable(const struct raftblk_replica *rep);
+
+/* resize.c */
+int raftblk_resize_begin(struct raftblk_replica *rep, struct raftblk_change *c);
+bool raftblk_resize_is_pending(struct raftblk_replica *rep);
+bool raftblk_grow_poll(struct raftblk_replica *rep, u32 slot, struct raftblk_msg *m);
+bool raftblk_grow_next(struct raftblk_replica *rep, struct raftblk_action *a);
+
+/* upgrade.c */
+void raftblk_feature_step(struct raftblk_replica *rep);
+int raftblk_upgrade_begin(struct raftblk_replica *rep, struct raftblk_change *c);
+/*
+ * Leader: propose an entry that switches @features on, and sets the sections in the @bytes at @list.
+ * Return 0, -EAGAIN to try again later, or -E2BIG if there is no room for them.
+ */
+int raftblk_sections_propose(struct raftblk_replica *rep, u64 features, const void *list,
+			     u32 bytes, u64 *index);
+
+/* verify.c */
+void raftblk_verify_end(struct raftblk_replica *rep, int status);
+void raftblk_verify_step(struct raftblk_replica *rep);
+bool raftblk_verify_poll(struct raftblk_replica *rep, u32 ready, struct raftblk_msg *m);
+
+/* health.c */
+void raftblk_health_init(struct raftblk_replica *rep, u64 life);
+void raftblk_health_step(struct raftblk_replica *rep);
+bool raftblk_health_poll(struct raftblk_replica *rep, u32 slot, struct raftblk_msg *m);
+
+#endif /* RAFTBLK_REPLICA_ADMIN_H */

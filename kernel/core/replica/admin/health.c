@@ -1,0 +1,302 @@
+// SPDX-License-Identifier: GPL-2.0
+/*
+ * Who answers, and who is catching up?
+ *
+ * In normal operation, only the leader hears from all members.  So it tells the others what it
+ * knows, and users see the same on every machine.  A member that is catching up tells the leader
+ * how far it is.  While there is no leader, each member uses only what it hears itself.
+ *
+ * Consensus does not depend on this.  It is for users, and for members that have lost blocks.
+ */
+#include "admin.h"
+
+#define LOOK_NS		(250 * RAFTBLK_NSEC_PER_MSEC)
+#define TELL_NS		RAFTBLK_NSEC_PER_SEC
+/* A member has to answer for this long before an event says that it is back. */
+#define BACK_NS		(5 * RAFTBLK_NSEC_PER_SEC)
+/* A majority counts as lost after this many election times.  A change of leader takes less. */
+#define LOST_ELECTIONS	6
+
+static u64 ms_of(u64 ns)
+{
+	return div64_u64(ns, RAFTBLK_NSEC_PER_MSEC);
+}
+
+void raftblk_health_init(struct raftblk_replica *rep, u64 life)
+{
+	rep->health.majority_at = rep->now;
+	rep->health.clock = life - rep->now;
+}
+
+const struct raftblk_member_health *raftblk_health_find(const struct raftblk_replica *rep, u32 id)
+{
+	const struct raftblk_member_health *h;
+
+	raftblk_for_each(h, rep->health.member)
+		if (h->id == id)
+			return h;
+	return NULL;
+}
+
+/* Return what is known of member @id.  A new member gets a struct that no other one uses. */
+static struct raftblk_member_health *health_get(struct raftblk_replica *rep, u32 id)
+{
+	struct raftblk_member_health *h = (void *)raftblk_health_find(rep, id);
+
+	if (h)
+		return h;
+	h = rep->health.member;
+	while (raftblk_config_find(&rep->raft.config, h->id) >= 0)
+		h++;
+	*h = (struct raftblk_member_health){ .id = id, .heard_at = rep->now };
+	return h;
+}
+
+/* A leader knows who answers it.  Others assume that a leader they hear from has a majority. */
+bool raftblk_replica_has_majority(const struct raftblk_replica *rep, u64 now)
+{
+	const struct raft *r = &rep->raft;
+
+	return r->role == RAFT_LEADER ? raft_has_quorum(r, now) :
+	       r->leader && now < r->election.heard_leader_at + 2 * r->params.election_ns;
+}
+
+/* ---- who answers ---- */
+
+/*
+ * Has the member been silent for too long?  A leader and its followers hear from each other all the
+ * time.  Without a leader, voters hear from each other at least every two election times, because
+ * they ask for votes.  A new leader first gives members time to answer, except those already away.
+ */
+static bool is_silent(const struct raftblk_replica *rep, const struct raftblk_member_health *h)
+{
+	const struct raft *r = &rep->raft;
+	u64 election = r->params.election_ns;
+	bool silent = rep->now >= h->heard_at + election * 3 / 2;
+
+	if (r->role == RAFT_LEADER)
+		return silent && (h->away || rep->now >= r->lead.since + election / 2);
+	if (h->id == rep->health.leader)
+		return silent;
+	if (rep->now < h->heard_at + 3 * election)
+		return false;
+	return h->away || (raftblk_config_votes(&r->config, r->id) &&
+			   raftblk_config_votes(&r->config, h->id) &&
+			   rep->now >= r->election.heard_leader_at + 3 * election);
+}
+
+/*
+ * Note whether the member is away, and since when.  Return true if it has just gone away or come
+ * back.  If it is still away, keep the earliest @since, because an earlier leader may have noticed
+ * the absence sooner.
+ */
+static bool set_away(struct raftblk_member_health *h, bool away, u64 since)
+{
+	bool news = h->away != away;
+
+	if (news || (away && since < h->since))
+		h->since = since;
+	h->away = away;
+	h->met |= !away;
+	return news;
+}
+
+/* Tell users if the member is away, or is back.  One that comes and goes is reported only once. */
+static void tell_member(struct raftblk_replica *rep, struct raftblk_member_health *h)
+{
+	if (h->away && h->met && !h->told_at) {
+		h->told_at = h->since;
+		raftblk_replica_event(rep, RAFTBLK_EVENT_MEMBER_AWAY, h->id,
+				      ms_of(rep->now - h->since));
+	}
+	if (!h->away && h->told_at && rep->now >= h->since + BACK_NS) {
+		raftblk_replica_event(rep, RAFTBLK_EVENT_MEMBER_BACK, h->id,
+				      ms_of(h->since - h->told_at));
+		h->told_at = 0;
+	}
+}
+
+static void tell_majority(struct raftblk_replica *rep)
+{
+	struct raftblk_health *all = &rep->health;
+
+	if (raftblk_replica_has_majority(rep, rep->now)) {
+		if (all->lost_at)
+			raftblk_replica_event(rep, RAFTBLK_EVENT_MAJORITY_BACK, 0,
+					      ms_of(rep->now - all->lost_at));
+		all->lost_at = 0;
+		all->majority_at = rep->now;
+		all->heard_at = rep->now + all->clock;
+	} else if (!all->lost_at &&
+		   rep->now >= all->majority_at + LOST_ELECTIONS * rep->raft.params.election_ns) {
+		all->lost_at = all->majority_at;
+		if (all->heard_at)
+			raftblk_ckpt_wish(rep, RAFTBLK_WISH_NEWS);
+		raftblk_replica_event(rep, RAFTBLK_EVENT_MAJORITY_LOST, 0,
+				      ms_of(rep->now - all->lost_at));
+	}
+}
+
+/* When a member has caught up, ask it for the blocks that are lost here. */
+static void set_incomplete(struct raftblk_replica *rep, struct raftblk_member_health *h,
+			   bool incomplete)
+{
+	if (h->incomplete && !incomplete)
+		raftblk_lost_retry(rep);
+	h->incomplete = incomplete;
+}
+
+static void look_as_leader(struct raftblk_replica *rep, struct raftblk_member_health *h, u32 slot)
+{
+	const struct raft *r = &rep->raft;
+	u64 match = h->id == r->id ? rep->log.durable : r->peer[slot].match;
+
+	set_incomplete(rep, h, h->id != r->id && r->peer[slot].incomplete);
+	h->lag_known = raft_lag_is_known(r, slot);
+	h->lag = rep->log.last - min(match, rep->log.last);
+	h->lag_ms = ms_of(raft_lag_ns(r, rep->now, slot));
+	if (!h->incomplete)
+		memset(&h->progress, 0, sizeof(h->progress));
+}
+
+/*
+ * Check who answers, at most every LOOK_NS.  No raftblk_remind() is needed, because heartbeats and
+ * elections cause events, and without a leader raftblk_replica_tick() is called every second.
+ */
+void raftblk_health_step(struct raftblk_replica *rep)
+{
+	struct raftblk_health *all = &rep->health;
+	const struct raft *r = &rep->raft;
+	bool leads = r->role == RAFT_LEADER;
+	bool led = !leads && raftblk_replica_has_majority(rep, rep->now);
+	bool news = false;
+	u32 i;
+
+	if (rep->now < all->look_at || r->removed)
+		return;
+	all->look_at = rep->now + LOOK_NS;
+	if (r->leader)
+		all->leader = r->leader;
+	for (i = 0; i < r->config.nr; i++) {
+		struct raftblk_member_health *h = health_get(rep, r->config.member[i].id);
+
+		h->heard_at = max(h->heard_at, r->peer[i].recall.spoke_at);
+		/* A follower checks only the leader, which tells it about the others. */
+		if (h->id != r->id && (!led || h->id == r->leader)) {
+			bool silent = is_silent(rep, h);
+
+			news |= set_away(h, silent, silent ? h->heard_at : rep->now);
+		}
+		if (leads)
+			look_as_leader(rep, h, i);
+		tell_member(rep, h);
+	}
+	tell_majority(rep);
+	if (!news && rep->now < all->tell_at)
+		return;
+	all->tell_at = rep->now + TELL_NS;
+	for (i = 0; i < r->config.nr; i++)
+		rep->owed[i].health = leads || (rep->raft.incomplete && r->peer[i].id == r->leader);
+}
+
+/* ---- messages ---- */
+
+static void health_encode(const struct raftblk_replica *rep, const struct raftblk_member_health *h,
+			  struct raftblk_wire_health *w)
+{
+	const struct raftblk_catchup_progress *p = &h->progress;
+	u32 flags = (h->away ? RAFTBLK_HEALTH_AWAY : 0) |
+		    (h->incomplete ? RAFTBLK_HEALTH_INCOMPLETE : 0) |
+		    (h->lag_known ? RAFTBLK_HEALTH_LAG : 0) |
+		    (p->rate_known ? RAFTBLK_HEALTH_RATE : 0);
+
+	*w = (struct raftblk_wire_health){
+		.id = cpu_to_le32(h->id),
+		.flags = cpu_to_le32(flags),
+		.source = cpu_to_le32(p->source),
+		.chunk_sectors = cpu_to_le32(p->chunk_sectors),
+		.away_ms = cpu_to_le64(h->away ? ms_of(rep->now - h->since) : 0),
+		.lag = cpu_to_le64(h->lag),
+		.lag_ms = cpu_to_le64(h->lag_ms),
+		.done = cpu_to_le64(p->done),
+		.left = cpu_to_le64(p->left),
+		.received = cpu_to_le64(p->bytes),
+		.rate = cpu_to_le64(p->rate),
+		.left_ms = cpu_to_le64(p->left_ms),
+	};
+}
+
+static void progress_decode(struct raftblk_catchup_progress *p,
+			    const struct raftblk_wire_health *w)
+{
+	*p = (struct raftblk_catchup_progress){
+		.incomplete = le32_to_cpu(w->flags) & RAFTBLK_HEALTH_INCOMPLETE,
+		.source = le32_to_cpu(w->source),
+		.done = le64_to_cpu(w->done),
+		.left = le64_to_cpu(w->left),
+		.chunk_sectors = le32_to_cpu(w->chunk_sectors),
+		.bytes = le64_to_cpu(w->received),
+		.rate = le64_to_cpu(w->rate),
+		.rate_known = le32_to_cpu(w->flags) & RAFTBLK_HEALTH_RATE,
+		.left_ms = le64_to_cpu(w->left_ms),
+	};
+}
+
+static void health_decode(struct raftblk_replica *rep, const struct raftblk_wire_health *w)
+{
+	u32 id = le32_to_cpu(w->id), flags = le32_to_cpu(w->flags);
+	u64 away_ms = min(le64_to_cpu(w->away_ms), ms_of(rep->now));
+	struct raftblk_member_health *h;
+
+	if (raftblk_config_find(&rep->raft.config, id) < 0)
+		return;
+	h = health_get(rep, id);
+	if (id != rep->raft.id && id != rep->raft.leader)
+		set_away(h, flags & RAFTBLK_HEALTH_AWAY,
+			 rep->now - away_ms * RAFTBLK_NSEC_PER_MSEC);
+	set_incomplete(rep, h, flags & RAFTBLK_HEALTH_INCOMPLETE);
+	h->lag_known = flags & RAFTBLK_HEALTH_LAG;
+	h->lag = le64_to_cpu(w->lag);
+	h->lag_ms = le64_to_cpu(w->lag_ms);
+	progress_decode(&h->progress, w);
+}
+
+void raftblk_receive_health(struct raftblk_replica *rep, u32 slot, struct raftblk_msg *m)
+{
+	const struct raftblk_wire_health *w = m->body;
+	u32 i;
+
+	if (rep->raft.role == RAFT_LEADER) {
+		if (rep->raft.peer[slot].incomplete)
+			progress_decode(&health_get(rep, m->from)->progress, w);
+	} else if (m->from == rep->raft.leader) {
+		for (i = 0; i < m->nr; i++)
+			health_decode(rep, &w[i]);
+	}
+}
+
+bool raftblk_health_poll(struct raftblk_replica *rep, u32 slot, struct raftblk_msg *m)
+{
+	struct raftblk_health *all = &rep->health;
+	u32 i;
+
+	if (!rep->owed[slot].health)
+		return false;
+	rep->owed[slot].health = false;
+	if (rep->raft.role == RAFT_LEADER) {
+		for (i = 0; i < rep->raft.config.nr; i++)
+			health_encode(rep, health_get(rep, rep->raft.config.member[i].id),
+				      &all->body[i]);
+	} else {
+		struct raftblk_member_health self = { .id = rep->raft.id, .incomplete = true };
+
+		raftblk_replica_progress(rep, rep->now, &self.progress);
+		health_encode(rep, &self, all->body);
+		i = 1;
+	}
+	raftblk_replica_msg(rep, m, RAFTBLK_MSG_HEALTH, slot);
+	m->nr = i;
+	m->body = all->body;
+	m->body_bytes = i * sizeof(all->body[0]);
+	return true;
+}

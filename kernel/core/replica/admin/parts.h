@@ -1,0 +1,61 @@
+/* SPDX-License-Identifier: GPL-2.0 */
+/* The state of the parts in this folder.  The words are explained in replica.h. */
+#ifndef RAFTBLK_ADMIN_PARTS_H
+#define RAFTBLK_ADMIN_PARTS_H
+
+#include "health.h"
+#include "verify.h"
+
+/**
+ * struct raftblk_grow - making room for a larger data area here
+ * @ctx: ctx of the request to make room
+ * @sectors: requested size of the data area
+ * @status: result, 0 or -errno
+ * @room: the data area has room for this many sectors so far.  If @status is -ENOSPC, the device
+ *	has no room for more
+ */
+struct raftblk_grow {
+	enum {
+		RAFTBLK_GROW_IDLE,
+		RAFTBLK_GROW_WANTED,
+		RAFTBLK_GROW_BUSY,	/* RAFTBLK_ACT_GROW is under way */
+	} state;
+	u64 ctx;
+	u64 sectors;
+	bool assume_zero;
+	int status;
+	u64 room;
+};
+
+/**
+ * struct raftblk_changes - changes of the volume, struct raftblk_change
+ * @waiting: those that have not ended
+ * @ended: those that have ended, but are not handed out yet
+ */
+struct raftblk_changes {
+	struct list_head waiting;
+	struct list_head ended;
+};
+
+/**
+ * struct raftblk_settings - what a member takes from the configuration, see struct
+ * raftblk_disk_config and struct raftblk_disk_member
+ */
+struct raftblk_settings {
+	u32 io_timeout_ms;
+	bool quorum_reads;
+	u64 rate_min;
+	u64 rate_max;
+};
+
+/**
+ * struct raftblk_configured - the configuration at the last check, to notice what changes
+ * @config_gen: its raft.config_gen
+ * @last: its settings
+ */
+struct raftblk_configured {
+	u32 config_gen;
+	struct raftblk_settings last;
+};
+
+#endif /* RAFTBLK_ADMIN_PARTS_H */

@@ -1,0 +1,45 @@
+// SPDX-License-Identifier: GPL-2.0
+/* What a member does when the configuration changes. */
+#include "admin.h"
+
+/*
+ * Apply those settings that have changed in the volume's configuration.  The others are left alone,
+ * because they may have been changed for this member only.
+ */
+static void raftblk_replica_follow_settings(struct raftblk_replica *rep)
+{
+	const struct raftblk_config *c = &rep->raft.config;
+	int slot = raftblk_config_find(c, rep->raft.id);
+	struct raftblk_settings new = {
+		.io_timeout_ms = c->io_timeout_ms,
+		.quorum_reads = c->quorum_reads,
+		.rate_min = slot < 0 ? 0 : c->member[slot].rate_min,
+		.rate_max = slot < 0 ? 0 : c->member[slot].rate_max,
+	};
+	struct raftblk_settings old = rep->settings.last;
+
+	rep->settings.last = new;
+	if (new.io_timeout_ms != old.io_timeout_ms)
+		raftblk_replica_set_io_timeout(rep, rep->now,
+					       new.io_timeout_ms * RAFTBLK_NSEC_PER_MSEC);
+	if (new.quorum_reads != old.quorum_reads)
+		raft_set_quorum_reads(&rep->raft, new.quorum_reads);
+	if (new.rate_min && (new.rate_min != old.rate_min || new.rate_max != old.rate_max))
+		raftblk_replica_set_rates(rep, rep->now, new.rate_min, new.rate_max);
+}
+
+void raftblk_settings_init(struct raftblk_replica *rep)
+{
+	rep->settings.config_gen = rep->raft.config_gen;
+	raftblk_replica_follow_settings(rep);
+}
+
+void raftblk_replica_config_moved(struct raftblk_replica *rep)
+{
+	if (rep->raft.config_gen == rep->settings.config_gen)
+		return;
+	rep->settings.config_gen = rep->raft.config_gen;
+	raftblk_owed_clear(rep);
+	raftblk_replica_follow_settings(rep);
+	raftblk_replica_event(rep, RAFTBLK_EVENT_CONFIG, 0, rep->raft.config.index);
+}

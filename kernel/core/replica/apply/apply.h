@@ -1,0 +1,27 @@
+/* SPDX-License-Identifier: GPL-2.0 */
+/* Entries on their way to the data area, and their payloads. */
+#ifndef RAFTBLK_REPLICA_APPLY_H
+#define RAFTBLK_REPLICA_APPLY_H
+
+#include "../common/common.h"
+
+/* apply.c */
+void raftblk_apply_init(struct raftblk_replica *rep, const struct raftblk_apply_users *users);
+void raftblk_apply_restart(struct raftblk_replica *rep, const struct raftblk_snapshot *at);
+u64 raftblk_apply_limit(const struct raftblk_replica *rep);
+bool raftblk_replica_apply_next(struct raftblk_replica *rep, struct raftblk_action *a);
+/* For the next params.apply_hurry_ns, apply entries at once. */
+void raftblk_apply_hurry(struct raftblk_replica *rep);
+/* Bytes that must still be written to the data area to apply all entries of the log. */
+u64 raftblk_apply_left(const struct raftblk_replica *rep);
+
+/* batch.c */
+u32 raftblk_batch_choose(struct raftblk_batch_item *item, u32 nr, bool *overlap);
+
+/* cache.c */
+void raftblk_cache_restart(struct raftblk_replica *rep);
+bool raftblk_replica_load_next(struct raftblk_replica *rep, struct raftblk_action *a);
+void raftblk_replica_trim(struct raftblk_replica *rep);
+void raftblk_replica_forget(struct raftblk_replica *rep);
+
+#endif /* RAFTBLK_REPLICA_APPLY_H */

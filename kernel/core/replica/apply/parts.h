@@ -1,0 +1,91 @@
+/* SPDX-License-Identifier: GPL-2.0 */
+/* The state of the parts in this folder.  The words are explained in replica.h. */
+#ifndef RAFTBLK_APPLY_PARTS_H
+#define RAFTBLK_APPLY_PARTS_H
+
+#include "../../format/entry.h"
+
+#define RAFTBLK_APPLY_DEPTH	64	/* entries written to the data area at a time */
+#define RAFTBLK_APPLY_BATCH	2048	/* entries in a batch, which are applied together */
+#define RAFTBLK_LOAD_DEPTH	16	/* payloads read from the ring (log on disk) at a time */
+#define RAFTBLK_PINS		32	/* payloads read from the ring, kept for apply or a peer */
+
+struct raftblk_replica;
+
+/**
+ * struct raftblk_apply_users - all that apply knows of the other users of the data area
+ * @wait: does somebody wait for entries to be applied?
+ * @hold: does somebody hold the range of @e?  Then @e and all later entries wait
+ * @applying: @e has entered a batch, so its range may change from now on
+ * @applied: @e is written to its range
+ */
+struct raftblk_apply_users {
+	bool (*wait)(const struct raftblk_replica *rep);
+	bool (*hold)(const struct raftblk_replica *rep, const struct raftblk_entry *e);
+	void (*applying)(struct raftblk_replica *rep, const struct raftblk_entry *e, u64 index);
+	void (*applied)(struct raftblk_replica *rep, const struct raftblk_entry *e, u64 index);
+};
+
+/**
+ * struct raftblk_batch_item - an entry of a batch
+ * @nr: its index, counted from the first entry of the batch
+ */
+struct raftblk_batch_item {
+	u64 sector;
+	u32 nsect;
+	u32 nr;
+};
+
+/**
+ * struct raftblk_apply - entries on their way to the data area, batch by batch
+ * @next: all entries before this one are applied, or in the batch
+ * @first: the first entry of the batch
+ * @batch: the entries of the batch that have to be written, @nr_batch of them.  The first @begun of
+ *	them were given to the worker
+ * @overlap: some entries of the batch overlap
+ * @settled_bytes: bytes of the batch that are written or need not be written
+ * @limit: entries up to here may be applied
+ * @wait_until: at this time, apply entries even if there are only a few
+ * @hurry_until: until this time, apply entries at once
+ * @index: indices of the entries that are being written, @nr of them
+ * @ended_at: when entries last became applied
+ */
+struct raftblk_apply {
+	const struct raftblk_apply_users *users;
+	u64 next;
+	u64 first;
+	struct raftblk_batch_item batch[RAFTBLK_APPLY_BATCH];
+	u32 nr_batch;
+	u32 begun;
+	bool overlap;
+	u64 settled_bytes;
+	u64 limit;
+	u64 wait_until;
+	u64 hurry_until;
+	u64 index[RAFTBLK_APPLY_DEPTH];
+	u32 nr;
+	u64 ended_at;
+};
+
+/**
+ * struct raftblk_cache - payloads in memory
+ * @loading: number of payloads that are being read from the ring
+ * @pin: entries whose payload was read from the ring, @nr_pins of them.  A payload stays in memory
+ *	(RAFTBLK_ENTRY_PINNED) until apply or a peer has used it, or until @until, because the peer
+ *	may be gone.  One place is reserved for the next entry to be applied
+ * @unreadable: 0, or an applied entry that cannot be read from the ring.  The log will drop all
+ *	entries up to it
+ * @trim_above: drop payloads from memory when they take more bytes than this
+ */
+struct raftblk_cache {
+	u32 loading;
+	struct {
+		u64 index;
+		u64 until;
+	} pin[RAFTBLK_PINS + 1];
+	u32 nr_pins;
+	u64 unreadable;
+	u64 trim_above;
+};
+
+#endif /* RAFTBLK_APPLY_PARTS_H */

@@ -1,0 +1,188 @@
+/* SPDX-License-Identifier: GPL-2.0 */
+/* The lowest floor of the replica: what all parts need.  The words are explained in replica.h. */
+#ifndef RAFTBLK_REPLICA_COMMON_H
+#define RAFTBLK_REPLICA_COMMON_H
+
+#include "../replica.h"
+
+#define RAFTBLK_NEVER		(~0ULL)
+
+/* Repeat a question after this time, because the question or its answer may be lost. */
+#define RAFTBLK_ASK_NS		(150 * RAFTBLK_NSEC_PER_MSEC)
+
+/*
+ * Entries that are applied while a chunk is requested from another member can make the answer too
+ * old.  After this many such answers, these entries wait for the next answer.
+ */
+#define RAFTBLK_DROPS_MAX	2
+
+/* Is the entry applied by writing zeros?  That takes as long as a write of the same size. */
+static inline bool raftblk_zeroes_slowly(const struct raftblk_replica *rep,
+					 const struct raftblk_entry *e)
+{
+	return rep->params.slow_zeroes &&
+	       (e->op == RAFTBLK_OP_DISCARD || e->op == RAFTBLK_OP_ZERO);
+}
+
+/*
+ * How much work it is to apply an entry, in bytes to be written to this member's device.  A write
+ * also keeps its payload in memory until then, so it counts for as much as that takes.
+ */
+static inline u64 raftblk_apply_bytes(const struct raftblk_replica *rep,
+				      const struct raftblk_entry *e)
+{
+	return raftblk_zeroes_slowly(rep, e) ? (u64)e->nsect * 512 : raftblk_entry_memory(e);
+}
+
+/* Has this member stopped, for whatever reason?  Then it begins no new operation. */
+static inline bool raftblk_replica_halted(const struct raftblk_replica *rep)
+{
+	return rep->fault || rep->stopping;
+}
+
+/* A witness has a log, but no data area.  So applying an entry writes nothing. */
+static inline bool raftblk_replica_is_witness(const struct raftblk_replica *rep)
+{
+	return !rep->super.data_sectors;
+}
+
+/* There was an event at @now.  raftblk_replica_next() will follow it up. */
+static inline void raftblk_replica_wake(struct raftblk_replica *rep, u64 now)
+{
+	rep->now = now;
+	rep->busy = true;
+	rep->wake_at = RAFTBLK_NEVER;
+}
+
+/* Have raftblk_replica_tick() called at @at or earlier.  Return @at. */
+static inline u64 raftblk_remind(struct raftblk_replica *rep, u64 at)
+{
+	rep->wake_at = min(rep->wake_at, at);
+	return at;
+}
+
+/*
+ * Has the time @at come?  If not, raftblk_replica_tick() will be called at that time.
+ *
+ * Each event makes the replica forget these times (rep->wake_at).  So after each event, every part
+ * of the replica calls raftblk_due() again for each time that it waits for, or raftblk_remind() for
+ * a time that it has just set.
+ */
+static inline bool raftblk_due(struct raftblk_replica *rep, u64 at)
+{
+	return rep->now >= at || (raftblk_remind(rep, at), false);
+}
+
+/* A @deadline of 0 never passes. */
+static inline bool raftblk_deadline_passed(struct raftblk_replica *rep, u64 deadline)
+{
+	return deadline && raftblk_due(rep, deadline);
+}
+
+/* Does a volume of this size fit in the data area?  Always true for a witness, which needs none. */
+static inline bool raftblk_has_room(const struct raftblk_replica *rep, u64 sectors)
+{
+	return raftblk_replica_is_witness(rep) || sectors <= rep->super.data_sectors;
+}
+
+/*
+ * Is this member about to begin catching up?  Then it finishes the present batch of entries and the
+ * operations in flight, and begins nothing else on the log or the data area.
+ */
+static inline bool raftblk_catchup_drains(const struct raftblk_replica *rep)
+{
+	return rep->catchup.state == RAFTBLK_CATCHUP_DRAIN ||
+	       rep->catchup.state == RAFTBLK_CATCHUP_BEGIN;
+}
+
+/* event.c */
+void raftblk_replica_fault(struct raftblk_replica *rep, int err);
+void raftblk_replica_event(struct raftblk_replica *rep, enum raftblk_event_kind type, s64 a, u64 b);
+void raftblk_replica_event3(struct raftblk_replica *rep, enum raftblk_event_kind type, s64 a, u64 b,
+			    u64 c);
+bool raftblk_event_next(struct raftblk_replica *rep, struct raftblk_action *a);
+
+/* msg.c */
+int raftblk_replica_leader_slot(const struct raftblk_replica *rep);
+void raftblk_replica_msg(const struct raftblk_replica *rep, struct raftblk_msg *m, u8 type,
+			 u32 slot);
+void raftblk_owed_clear(struct raftblk_replica *rep);
+
+/* Receives messages of one type.  The sender is raft.config.member[@slot]. */
+typedef void raftblk_receiver(struct raftblk_replica *rep, u32 slot, struct raftblk_msg *m);
+
+/*
+ * The function that receives each type of message.  Other types are not listed: raft_receive() gets
+ * those of consensus, and raftblk_replica_change() gets requests to join or to change something.
+ */
+#define RAFTBLK_RECEIVERS(row) \
+	row(RAFTBLK_MSG_PULL_REQ, raftblk_receive_pull_req), \
+	row(RAFTBLK_MSG_PULL_RESP, raftblk_receive_pull_resp), \
+	row(RAFTBLK_MSG_RELEASE, raftblk_receive_release), \
+	row(RAFTBLK_MSG_READ_REQ, raftblk_receive_read_req), \
+	row(RAFTBLK_MSG_READ_RESP, raftblk_receive_read_resp), \
+	row(RAFTBLK_MSG_CATCHUP_REQ, raftblk_receive_catchup_req), \
+	row(RAFTBLK_MSG_CATCHUP_RESP, raftblk_receive_boundary), \
+	row(RAFTBLK_MSG_BOUNDARY, raftblk_receive_boundary), \
+	row(RAFTBLK_MSG_LIST_REQ, raftblk_receive_list_req), \
+	row(RAFTBLK_MSG_LIST_RESP, raftblk_receive_list), \
+	row(RAFTBLK_MSG_FETCH, raftblk_receive_fetch), \
+	row(RAFTBLK_MSG_DATA, raftblk_receive_data), \
+	row(RAFTBLK_MSG_VERIFY_REQ, raftblk_receive_verify_req), \
+	row(RAFTBLK_MSG_VERIFY_RESP, raftblk_receive_hashes), \
+	row(RAFTBLK_MSG_MEND, raftblk_receive_mend), \
+	row(RAFTBLK_MSG_MENDED, raftblk_receive_mended), \
+	row(RAFTBLK_MSG_GROW_REQ, raftblk_receive_grow_req), \
+	row(RAFTBLK_MSG_GROW_RESP, raftblk_receive_grow_resp), \
+	row(RAFTBLK_MSG_HEALTH, raftblk_receive_health)
+
+#define RAFTBLK_RECEIVER_NAME(type, function)	function
+
+raftblk_receiver RAFTBLK_RECEIVERS(RAFTBLK_RECEIVER_NAME);
+
+/* wish.c */
+void raftblk_ckpt_wish(struct raftblk_replica *rep, enum raftblk_wish wish);
+void raftblk_ckpt_grant(struct raftblk_replica *rep, enum raftblk_wish wish);
+
+/* track.c */
+void raftblk_track_restart(struct raftblk_replica *rep);
+void raftblk_replica_unapplied_again(struct raftblk_replica *rep);
+int raftblk_replica_propose(struct raftblk_replica *rep, const struct raftblk_entry *e,
+			    u64 *index);
+bool raftblk_track_new(struct raftblk_replica *rep);
+void raftblk_track_cut(struct raftblk_replica *rep, u64 from);
+void raftblk_track_applied(struct raftblk_replica *rep, const struct raftblk_entry *e);
+
+/* disk.c */
+/* The disk counts as hanging after this many election times.  Even a busy disk is faster. */
+#define RAFTBLK_DISK_PATIENCE(rep)	(5 * (rep)->raft.params.election_ns)
+void raftblk_disk_began(struct raftblk_replica *rep, enum raftblk_action_type type);
+/* When a disk operation has ended, call this first, because it sets rep->now. */
+void raftblk_disk_ended(struct raftblk_replica *rep, u64 now, enum raftblk_action_type type);
+void raftblk_disk_step(struct raftblk_replica *rep);
+bool raftblk_disk_direct(struct raftblk_replica *rep, u64 now, u32 busy, u64 ended);
+
+/* feature.c */
+void raftblk_feature_init(struct raftblk_replica *rep);
+void raftblk_feature_restart(struct raftblk_replica *rep);
+void raftblk_feature_greeted(struct raftblk_replica *rep, u32 id, u64 features);
+/* Something that needs @features is about to be stored, so mark the disk. */
+void raftblk_feature_need(struct raftblk_replica *rep, u64 features);
+void raftblk_feature_logged(struct raftblk_replica *rep, const struct raftblk_entry *e, u64 index);
+void raftblk_feature_cut(struct raftblk_replica *rep, u64 from);
+void raftblk_feature_committed(struct raftblk_replica *rep, const struct raftblk_entry *e);
+bool raftblk_feature_mark_next(struct raftblk_replica *rep, struct raftblk_action *a);
+struct raftblk_hash_key raftblk_replica_hash_key(const struct raftblk_replica *rep);
+/* Return a payload of @bytes with the applied sections, or NULL if memory is short. */
+struct raftblk_payload *raftblk_sections_pack(struct raftblk_replica *rep, u32 *bytes, u32 *crc);
+/* Copy the sections of the boundary @m to @s.  Return what is wrong with them, if anything is. */
+enum raftblk_doubt raftblk_sections_unpack(struct raftblk_replica *rep,
+					   const struct raftblk_msg *m, struct raftblk_sections *s);
+
+/* May everything that this member holds be written to its disk? */
+static inline bool raftblk_feature_is_marked(const struct raftblk_replica *rep)
+{
+	return !(rep->feature.needed & ~rep->feature.marked);
+}
+
+#endif /* RAFTBLK_REPLICA_COMMON_H */

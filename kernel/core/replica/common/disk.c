@@ -1,0 +1,98 @@
+// SPDX-License-Identifier: GPL-2.0
+/*
+ * Does the lower device answer?
+ *
+ * A disk that fails returns errors, and the member stops.  A disk that hangs returns nothing, while
+ * heartbeats go on.  So the other members cannot see that this member no longer stores anything.
+ * Therefore the disk is watched: if operations are in flight, and none ends for a while, it counts
+ * as hanging.  A single write that hangs is noticed, too, because later writes soon wait for it.
+ */
+#include "common.h"
+
+/* Return when the disk will count as hanging, unless an operation of this kind ends before. */
+static u64 disk_due(const struct raftblk_replica *rep, const struct raftblk_disk_watch *w)
+{
+	return w->busy ? w->moved_at + RAFTBLK_DISK_PATIENCE(rep) : RAFTBLK_NEVER;
+}
+
+/*
+ * Return where operations of this type are counted, or NULL.  Each group has its own count.
+ * Otherwise reads that still end would hide that writes hang.
+ */
+static struct raftblk_disk_watch *watch_of(struct raftblk_replica *rep,
+					   enum raftblk_action_type type)
+{
+	switch (type) {
+	case RAFTBLK_ACT_SEND:
+	case RAFTBLK_ACT_DONE:
+	case RAFTBLK_ACT_OPENED:
+	case RAFTBLK_ACT_CHANGED:
+	case RAFTBLK_ACT_EVENT:
+	case RAFTBLK_ACT_GROW:		/* may take hours, and no I/O waits for it */
+	case RAFTBLK_ACT_LOG_READ:	/* most are for other members, like the next two */
+	case RAFTBLK_ACT_CHUNK_SERVE:
+	case RAFTBLK_ACT_CHUNK_HASH:
+		return NULL;
+	case RAFTBLK_ACT_READ:
+		return &rep->disk.reads;
+	default:
+		return &rep->disk.others;
+	}
+}
+
+void raftblk_disk_began(struct raftblk_replica *rep, enum raftblk_action_type type)
+{
+	struct raftblk_disk_watch *w = watch_of(rep, type);
+
+	if (!w)
+		return;
+	if (!w->busy++)
+		w->moved_at = rep->now;
+	raftblk_remind(rep, disk_due(rep, w));
+}
+
+void raftblk_disk_ended(struct raftblk_replica *rep, u64 now, enum raftblk_action_type type)
+{
+	struct raftblk_disk_watch *w = watch_of(rep, type);
+
+	raftblk_replica_wake(rep, now);
+	if (!w)
+		return;
+	w->busy -= !!w->busy;
+	w->moved_at = now;
+}
+
+/* See raftblk_replica_direct_reads().  Return true if there were such reads since the last call. */
+bool raftblk_disk_direct(struct raftblk_replica *rep, u64 now, u32 busy, u64 ended)
+{
+	struct raftblk_disk_watch *w = &rep->disk.direct;
+	bool used = busy || ended != rep->disk.direct_ended;
+
+	if (!w->busy || busy < w->busy || ended != rep->disk.direct_ended)
+		w->moved_at = now;
+	if (w->busy != busy)
+		raftblk_replica_wake(rep, now);
+	w->busy = busy;
+	rep->disk.direct_ended = ended;
+	return used;
+}
+
+void raftblk_replica_disk_moves(struct raftblk_replica *rep, u64 now)
+{
+	rep->disk.others.moved_at = now;
+}
+
+void raftblk_disk_step(struct raftblk_replica *rep)
+{
+	u64 reads = min(disk_due(rep, &rep->disk.reads), disk_due(rep, &rep->disk.direct));
+	u64 due = min(reads, disk_due(rep, &rep->disk.others));
+	bool stuck = raftblk_due(rep, due);
+
+	if (stuck == rep->raft.stuck.disk)
+		return;
+	if (stuck)
+		rep->disk.stuck_since = due - RAFTBLK_DISK_PATIENCE(rep);
+	raft_disk_stuck(&rep->raft, rep->now, stuck);
+	raftblk_replica_event(rep, stuck ? RAFTBLK_EVENT_DISK_STUCK : RAFTBLK_EVENT_DISK_ANSWERS, 0,
+			      div64_u64(rep->now - rep->disk.stuck_since, RAFTBLK_NSEC_PER_MSEC));
+}

@@ -1,0 +1,33 @@
+// SPDX-License-Identifier: GPL-2.0
+/* What all messages of the replica have in common. */
+#include "common.h"
+
+/* Return the place of the leader in raft.config.member; -1: none, or this member leads. */
+int raftblk_replica_leader_slot(const struct raftblk_replica *rep)
+{
+	const struct raft *r = &rep->raft;
+
+	if (!r->leader || r->leader == r->id)
+		return -1;
+	return max(raftblk_config_find(&r->config, r->leader), -1);
+}
+
+void raftblk_replica_msg(const struct raftblk_replica *rep, struct raftblk_msg *m, u8 type,
+			 u32 slot)
+{
+	memset(m, 0, sizeof(*m));
+	m->type = type;
+	m->from = rep->raft.id;
+	m->to = rep->raft.peer[slot].id;
+	m->term = rep->raft.term;
+	m->life = rep->raft.recall.life;
+}
+
+/*
+ * The configuration has changed, so rep->owed[i] may belong to another member now.  Clear all of
+ * them.  Nothing is lost, because members repeat requests that are not answered.
+ */
+void raftblk_owed_clear(struct raftblk_replica *rep)
+{
+	memset(rep->owed, 0, sizeof(rep->owed));
+}

@@ -1,0 +1,153 @@
+/* SPDX-License-Identifier: GPL-2.0 */
+/* The state of the parts in this folder.  The words are explained in replica.h. */
+#ifndef RAFTBLK_COMMON_PARTS_H
+#define RAFTBLK_COMMON_PARTS_H
+
+#include "event.h"
+#include "../../raft/raft.h"
+
+#define RAFTBLK_PENDING_EVENTS	16	/* events in the queue, see raftblk_replica_event3() */
+
+/**
+ * struct raftblk_events - events that are not handed out yet
+ * @queue: @nr of them, oldest first
+ */
+struct raftblk_events {
+	struct raftblk_event queue[RAFTBLK_PENDING_EVENTS];
+	u32 nr;
+};
+
+/**
+ * enum raftblk_wish - why a part asks for a checkpoint
+ * @RAFTBLK_WISH_SOON: one is needed soon, for example because the log was full
+ * @RAFTBLK_WISH_NEWS: one is needed even if no entry was applied, for example because the list of
+ *	lost blocks has changed
+ */
+enum raftblk_wish {
+	RAFTBLK_WISH_SOON = 1,
+	RAFTBLK_WISH_NEWS = 2,
+};
+
+/**
+ * struct raftblk_track - what the log holds, committed or not
+ * @last: entries up to here were processed as new entries
+ * @owner: the owner according to the newest OWNER entry
+ * @unapplied_bytes: sum of raftblk_apply_bytes() of the entries in (applied, @last]
+ * @replay_end: entries up to here may be in the data area, because they may have been applied
+ *	before the last restart
+ */
+struct raftblk_track {
+	u64 last;
+	struct raftblk_owner owner;
+	u64 unapplied_bytes;
+	u64 replay_end;
+};
+
+/**
+ * struct raftblk_offer - the features that a peer had in its last handshake
+ * @id: its node id; 0: the struct is free
+ */
+struct raftblk_offer {
+	u32 id;
+	u64 features;
+};
+
+/**
+ * struct raftblk_features - the features of the volume, and of its members
+ * @on: features according to the committed entries
+ * @needed: features of all that this member has stored or is about to store, even if it was cut
+ * @marked: features that all superblocks have
+ * @marking: features that are being written to the superblocks; 0: none
+ * @logged_at: the log has no SECTIONS entry after this index
+ * @offer: what members offer, and peers that are about to become members
+ */
+struct raftblk_features {
+	u64 on;
+	u64 needed;
+	u64 marked;
+	u64 marking;
+	u64 logged_at;
+	struct raftblk_offer offer[2 * RAFTBLK_MAX_MEMBERS];
+};
+
+/**
+ * struct raftblk_disk_watch - operations of one kind at the lower device
+ * @busy: how many are in flight
+ * @moved_at: when an operation last ended or, if later, when the first of those in flight began
+ */
+struct raftblk_disk_watch {
+	u32 busy;
+	u64 moved_at;
+};
+
+/**
+ * struct raftblk_disk - does the lower device answer?
+ * @reads: users' reads that the replica has handed out
+ * @direct: users' reads that went straight to the disk; @direct_ended of them have ended
+ * @others: everything else that I/O waits for
+ * @stuck_since: when the device last stopped answering
+ */
+struct raftblk_disk {
+	struct raftblk_disk_watch reads;
+	struct raftblk_disk_watch others;
+	struct raftblk_disk_watch direct;
+	u64 direct_ended;
+	u64 stuck_since;
+};
+
+/**
+ * struct raftblk_owed - messages to be sent to a peer, except those of consensus (struct raft_owe)
+ * @pull: answer to a PULL_REQ
+ * @read: answer to a READ_REQ.  It is sent when raft_read_confirmed() is true for @round
+ * @boundary: ctx of a CATCHUP_REQ that has to be answered
+ * @list: answer to a LIST_REQ.  It is sent when apply has begun with entry @need, or at @until.
+ *	The fields from @left on belong to list_left()
+ * @mended: answer to a MEND
+ * @grow: answer to a GROW_REQ, to be sent if @owe is set
+ * @grow.answer: the last answer of the peer to a GROW_REQ of this leader
+ * @health: a HEALTH message has to be sent
+ *
+ * Each answer repeats the ctx of the peer's question.  If ctx is 0, no answer is owed.
+ */
+struct raftblk_owed {
+	struct {
+		u64 ctx;
+		u32 status;
+		u32 owner;
+	} pull;			/* io/owner.c */
+	struct {
+		u64 ctx;
+		u64 round;
+	} read;			/* io/read.c */
+	u64 boundary;		/* sync/serve.c */
+	struct {
+		u64 ctx;
+		u64 from;
+		u64 above;
+		u64 need;
+		u64 until;
+		u64 left;
+		u64 left_from;
+		u64 left_above;
+	} list;			/* sync/serve.c */
+	struct {
+		u64 ctx;
+		u64 chunk;
+		u32 status;
+	} mended;		/* io/repair.c */
+	struct {
+		bool owe;
+		u64 ctx;
+		u64 sectors;
+		bool assume_zero;
+		struct raftblk_grow_answer {
+			u64 ctx;
+			u64 ask_at;
+			u64 room;
+			u32 status;
+		} answer;
+	} grow;			/* admin/resize.c */
+	bool health;		/* admin/health.c */
+};
+
+#endif /* RAFTBLK_COMMON_PARTS_H */

@@ -1,0 +1,91 @@
+// SPDX-License-Identifier: GPL-2.0
+/* Keep track of what the log holds, committed or not, and propose new entries. */
+#include "common.h"
+
+void raftblk_track_restart(struct raftblk_replica *rep)
+{
+	rep->track = (struct raftblk_track){
+		.last = rep->applied.index,
+		.owner = rep->applied.owner,
+		.replay_end = rep->log.last,
+	};
+	raftblk_log_take_cut(&rep->log);
+}
+
+/* The newest OWNER entry was cut from the log.  Find the one before it. */
+static void track_owner_again(struct raftblk_replica *rep)
+{
+	const struct raftblk_entry *e;
+	u64 i;
+
+	rep->track.owner = rep->applied.owner;
+	for (i = rep->track.last; i > rep->applied.index; i--) {
+		e = raftblk_log_entry(&rep->log, i);
+		if (e && e->op == RAFTBLK_OP_OWNER) {
+			rep->track.owner = (struct raftblk_owner){ e->sector, i };
+			return;
+		}
+	}
+}
+
+void raftblk_replica_unapplied_again(struct raftblk_replica *rep)
+{
+	const struct raftblk_entry *e;
+	u64 i;
+
+	rep->track.unapplied_bytes = 0;
+	for (i = rep->applied.index + 1; i <= rep->track.last; i++) {
+		e = raftblk_log_entry(&rep->log, i);
+		if (e)
+			rep->track.unapplied_bytes += raftblk_apply_bytes(rep, e);
+	}
+}
+
+void raftblk_track_applied(struct raftblk_replica *rep, const struct raftblk_entry *e)
+{
+	rep->track.unapplied_bytes -= min(rep->track.unapplied_bytes, raftblk_apply_bytes(rep, e));
+}
+
+void raftblk_track_cut(struct raftblk_replica *rep, u64 from)
+{
+	if (rep->track.last >= from)
+		rep->track.last = from - 1;
+	/* The data area has none of the cut entries, because they were never committed. */
+	rep->track.replay_end = min(rep->track.replay_end, from - 1);
+	if (rep->track.owner.token >= from)
+		track_owner_again(rep);
+	raftblk_replica_unapplied_again(rep);
+	raftblk_feature_cut(rep, from);
+}
+
+/* Return false if the log has no new entry. */
+bool raftblk_track_new(struct raftblk_replica *rep)
+{
+	const struct raftblk_entry *e;
+
+	if (rep->track.last == rep->log.last)
+		return false;
+	while (rep->track.last < rep->log.last) {
+		e = raftblk_log_entry(&rep->log, ++rep->track.last);
+		if (!e)
+			continue;
+		rep->track.unapplied_bytes += raftblk_apply_bytes(rep, e);
+		if (e->op == RAFTBLK_OP_OWNER)
+			rep->track.owner = (struct raftblk_owner){ e->sector, rep->track.last };
+		else if (e->op == RAFTBLK_OP_SECTIONS)
+			raftblk_feature_logged(rep, e, rep->track.last);
+	}
+	return true;
+}
+
+int raftblk_replica_propose(struct raftblk_replica *rep, const struct raftblk_entry *e,
+			    u64 *index)
+{
+	int err = raft_propose(&rep->raft, rep->now, e, index);
+
+	if (!err)
+		raftblk_track_new(rep);
+	else if (err == -ENOSPC && !raftblk_log_has_room(&rep->log, e->bytes))
+		raftblk_ckpt_wish(rep, RAFTBLK_WISH_SOON);
+	return err;
+}

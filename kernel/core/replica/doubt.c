@@ -1,0 +1,212 @@
+// SPDX-License-Identifier: GPL-2.0
+/*
+ * Recognise messages that cannot be true.  They are dropped, as if they had been lost on the
+ * network.  See "What a member believes" in Documentation/internals/consensus.md.
+ */
+#include "internal.h"
+
+/* A message may be this many terms ahead: one election per second for eight years. */
+#define TERM_STEP	(1ULL << 28)
+/*
+ * A member that has no term yet accepts terms up to TERM_FIRST.  No volume gets that far, because a
+ * false message can raise the term by TERM_STEP at most, and it would take 4096 of them.
+ */
+#define TERM_FIRST	(TERM_STEP << 12)
+/* A message may name an entry this far ahead: a million writes per second for half a year. */
+#define INDEX_STEP	(1ULL << 44)
+/* A leader cannot store this many entries between two heartbeats. */
+#define LEAD_STEP	(1ULL << 16)
+
+static const char * const why[] = {
+	[RAFTBLK_DOUBT_TERM] = "the message has a higher term than any member can have reached",
+	[RAFTBLK_DOUBT_INDEX] = "the message names a log entry that cannot exist yet",
+	[RAFTBLK_DOUBT_LOG_TERM] = "a log entry has a later term than the message",
+	[RAFTBLK_DOUBT_ACK] = "the node confirms log entries that were never sent to it",
+	[RAFTBLK_DOUBT_LEADER] = "the node names log entries that its leader does not have",
+	[RAFTBLK_DOUBT_TOKEN] = "a write comes from a node that did not have the volume open for writing",
+	[RAFTBLK_DOUBT_RANGE] = "a log entry reaches beyond the end of the volume",
+	[RAFTBLK_DOUBT_COMMITTED] = "the node has another log entry than this member where a majority has agreed on one",
+	[RAFTBLK_DOUBT_CONFIG] = "the message has a damaged list of members",
+	[RAFTBLK_DOUBT_SECTIONS] = "the message has damaged sections",
+	[RAFTBLK_DOUBT_FEATURE] = "the message needs a feature that this version of raftblk does not have",
+};
+
+const char *raftblk_doubt_text(enum raftblk_doubt doubt)
+{
+	return doubt < ARRAY_SIZE(why) && why[doubt] ? why[doubt] : "?";
+}
+
+static bool term_is_far(const struct raft *r, u64 term)
+{
+	return term > r->term + (r->term ? TERM_STEP : TERM_FIRST);
+}
+
+static bool index_is_far(const struct raft *r, u64 index)
+{
+	return index > max(r->log->last, r->commit) + INDEX_STEP;
+}
+
+/*
+ * Is @index higher than any that the leader can have?  Its heartbeats say what it has stored.
+ * Return false if there was no heartbeat in this term.
+ */
+static bool leader_lacks(const struct raftblk_replica *rep, u64 index)
+{
+	const struct raft *r = &rep->raft;
+	int slot = raftblk_replica_leader_slot(rep);
+	const struct raftblk_promise *pr = slot < 0 ? NULL : &r->peer[slot].recall.promise;
+
+	return pr && pr->ack_term == r->term && index > max(pr->index, r->log->last) + LEAD_STEP;
+}
+
+static enum raftblk_doubt doubt_ack(const struct raft *r, const struct raftblk_msg *m)
+{
+	bool mine = r->role == RAFT_LEADER && m->term == r->term;
+
+	return mine && m->index > r->log->last ? RAFTBLK_DOUBT_ACK : RAFTBLK_DOUBT_NONE;
+}
+
+static enum raftblk_doubt doubt_config(struct raftblk_replica *rep, const struct raftblk_entry *e)
+{
+	const void *config = raftblk_log_config(&rep->log, e);
+
+	return config && !raftblk_config_decode(&rep->scratch.config, config) ?
+	       RAFTBLK_DOUBT_NONE : RAFTBLK_DOUBT_CONFIG;
+}
+
+static enum raftblk_doubt doubt_sections(struct raftblk_replica *rep, const struct raftblk_entry *e)
+{
+	if (e->sector & ~rep->params.features)
+		return RAFTBLK_DOUBT_FEATURE;
+	return e->payload && raftblk_sections_entry_ok(rep->ops.map(e->payload, 0), e->bytes) ?
+	       RAFTBLK_DOUBT_NONE : RAFTBLK_DOUBT_SECTIONS;
+}
+
+/*
+ * Check an entry of an APPEND.  A committed entry that cannot be applied would stop this member
+ * after each start.  @owner: token of the newest OWNER entry before this one, 0: not known
+ */
+static enum raftblk_doubt doubt_entry(struct raftblk_replica *rep, const struct raftblk_entry *e,
+				      u64 owner)
+{
+	u64 room = rep->super.data_sectors;
+
+	if (e->op == RAFTBLK_OP_CONFIG)
+		return doubt_config(rep, e);
+	if (e->op == RAFTBLK_OP_SECTIONS)
+		return doubt_sections(rep, e);
+	if (raftblk_entry_is_data(e) && owner && e->token != owner)
+		return RAFTBLK_DOUBT_TOKEN;
+	if (raftblk_replica_is_witness(rep))
+		return RAFTBLK_DOUBT_NONE;
+	if (e->op == RAFTBLK_OP_RESIZE ? e->sector > room :
+	    raftblk_entry_is_data(e) && (e->nsect > room || e->sector > room - e->nsect))
+		return RAFTBLK_DOUBT_RANGE;
+	return RAFTBLK_DOUBT_NONE;
+}
+
+static enum raftblk_doubt doubt_append(struct raftblk_replica *rep, const struct raftblk_msg *m)
+{
+	/* The owner before these entries is known only if they begin where this log ends. */
+	bool continues = m->index == rep->track.last &&
+			 raftblk_log_term(&rep->log, m->index) == m->log_term;
+	u64 owner = continues ? rep->track.owner.token : 0;
+	enum raftblk_doubt doubt;
+	u32 i;
+
+	if (m->log_term > m->term)
+		return RAFTBLK_DOUBT_LOG_TERM;
+	for (i = 0; m->ent && i < m->nr; i++) {
+		doubt = doubt_entry(rep, &m->ent[i], owner);
+		if (doubt)
+			return doubt;
+		if (m->ent[i].op == RAFTBLK_OP_OWNER)
+			owner = m->index + 1 + i;
+	}
+	return RAFTBLK_DOUBT_NONE;
+}
+
+/*
+ * Check a RECALL_RESP, which says in which terms this member has made promises.  These terms may be
+ * above the sender's own term, because a member that withholds its vote does not adopt the term.
+ * But they cannot be far above it.  This also protects a joiner, which has no term to compare with.
+ */
+static enum raftblk_doubt doubt_recall(const struct raft *r, const struct raftblk_msg *m)
+{
+	u64 term = max(m->sent_at, m->commit);
+
+	if (term_is_far(r, term) || term > m->term + TERM_STEP)
+		return RAFTBLK_DOUBT_TERM;
+	return m->log_term > m->commit ? RAFTBLK_DOUBT_LOG_TERM : RAFTBLK_DOUBT_NONE;
+}
+
+/*
+ * Return the highest index that @m names.  DATA also has the version of an extent, and CATCHUP_RESP
+ * the index of a configuration.  Both may be above @m->index.
+ */
+static u64 index_named(const struct raftblk_msg *m)
+{
+	const struct raftblk_wire_boundary *b = m->body;
+	const struct raftblk_wire_data *d = m->body;
+
+	if (m->body && m->type == RAFTBLK_MSG_DATA)
+		return max(m->index, le64_to_cpu(d->version));
+	if (m->body && raftblk_msg_is_boundary(m->type))
+		return max(m->index, le64_to_cpu(b->config_index));
+	return m->index;
+}
+
+static enum raftblk_doubt doubt_type(struct raftblk_replica *rep, const struct raftblk_msg *m)
+{
+	const struct raft *r = &rep->raft;
+
+	switch (m->type) {
+	case RAFTBLK_MSG_PREVOTE_REQ:
+	case RAFTBLK_MSG_VOTE_REQ:
+	case RAFTBLK_MSG_HEARTBEAT:
+		return m->log_term > m->term ? RAFTBLK_DOUBT_LOG_TERM : RAFTBLK_DOUBT_NONE;
+	case RAFTBLK_MSG_APPEND:
+		return doubt_append(rep, m);
+	case RAFTBLK_MSG_APPEND_RESP:
+	case RAFTBLK_MSG_HEARTBEAT_RESP:
+		return doubt_ack(r, m);
+	case RAFTBLK_MSG_RECALL_RESP:
+		return doubt_recall(r, m);
+	case RAFTBLK_MSG_CATCHUP_RESP:
+	case RAFTBLK_MSG_BOUNDARY:
+	case RAFTBLK_MSG_READ_RESP:
+	case RAFTBLK_MSG_DATA:
+		if (index_is_far(r, index_named(m)))
+			return RAFTBLK_DOUBT_INDEX;
+		if (leader_lacks(rep, index_named(m)))
+			return RAFTBLK_DOUBT_LEADER;
+		return RAFTBLK_DOUBT_NONE;
+	default:
+		return RAFTBLK_DOUBT_NONE;
+	}
+}
+
+/* In messages of these types, the field "index" is not the index of an entry. */
+static bool index_is_none(u8 type)
+{
+	return type == RAFTBLK_MSG_GROW_REQ || type == RAFTBLK_MSG_GROW_RESP ||
+	       type == RAFTBLK_MSG_PULL_RESP;
+}
+
+bool raftblk_replica_doubts(struct raftblk_replica *rep, const struct raftblk_msg *m)
+{
+	const struct raft *r = &rep->raft;
+	enum raftblk_doubt doubt = RAFTBLK_DOUBT_NONE;
+
+	if (term_is_far(r, m->term))
+		doubt = RAFTBLK_DOUBT_TERM;
+	else if ((!index_is_none(m->type) && index_is_far(r, m->index)) ||
+		 (m->type != RAFTBLK_MSG_RECALL_RESP && index_is_far(r, m->commit)))
+		doubt = RAFTBLK_DOUBT_INDEX;
+	else
+		doubt = doubt_type(rep, m);
+	if (!doubt)
+		return false;
+	raftblk_replica_event(rep, RAFTBLK_EVENT_REFUSED, m->from, doubt);
+	return true;
+}

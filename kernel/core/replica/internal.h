@@ -1,0 +1,51 @@
+/* SPDX-License-Identifier: GPL-2.0 */
+/*
+ * The top floor of the replica: it takes events, and lets the parts work together.  The floors below
+ * are admin, io, sync, apply and common.  A floor calls only those below it.
+ */
+#ifndef RAFTBLK_REPLICA_INTERNAL_H
+#define RAFTBLK_REPLICA_INTERNAL_H
+
+#include "admin/admin.h"
+
+/* start.c */
+void raftblk_replica_end_all(struct raftblk_replica *rep);
+
+/* follow.c */
+/*
+ * Set the applied state to @at, and go on with the entries after it.  This happens when the member
+ * is started, and when it begins to catch up.
+ */
+void raftblk_replica_restart(struct raftblk_replica *rep, const struct raftblk_snapshot *at);
+void raftblk_replica_track(struct raftblk_replica *rep);
+
+/* tell.c */
+void raftblk_tell_init(struct raftblk_replica *rep);
+void raftblk_tell_changes(struct raftblk_replica *rep);
+bool raftblk_size_next(struct raftblk_replica *rep, struct raftblk_action *a);
+
+/* drain.c */
+void raftblk_catchup_step(struct raftblk_replica *rep);
+void raftblk_catchup_restart(struct raftblk_replica *rep);
+
+/* users.c */
+extern const struct raftblk_apply_users raftblk_apply_users;
+
+/* ckpt.c */
+/* Is a checkpoint needed soon, for example because the log has no room for new entries? */
+bool raftblk_ckpt_is_wanted(const struct raftblk_replica *rep);
+void raftblk_replica_ckpt_init(struct raftblk_replica *rep);
+bool raftblk_replica_ckpt_next(struct raftblk_replica *rep, struct raftblk_action *a);
+void raftblk_ckpt_check_loss(struct raftblk_replica *rep);
+/* Begin a checkpoint, and return it.  The caller may still change it. */
+struct raftblk_ckpt *raftblk_ckpt_begin(struct raftblk_replica *rep);
+
+/* vote.c */
+void raftblk_vote_init(struct raftblk_replica *rep, const struct raftblk_vote *vote);
+bool raftblk_replica_vote_next(struct raftblk_replica *rep, struct raftblk_action *a);
+
+/* doubt.c */
+/* Does @m say something impossible?  Then an event reports that, and @m must be ignored. */
+bool raftblk_replica_doubts(struct raftblk_replica *rep, const struct raftblk_msg *m);
+
+#endif /* RAFTBLK_REPLICA_INTERNAL_H */

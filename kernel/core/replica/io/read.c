@@ -1,0 +1,394 @@
+// SPDX-License-Identifier: GPL-2.0
+/*
+ * Reads.  A read sees every write that completed before it was submitted.
+ *
+ * So this member has to be certain that its commit index covers those writes.  A leader is certain
+ * while it leads.  Any other member asks the leader for the leader's commit index, and waits until
+ * its own commit index is as high (ReadIndex, section 6.4 of the Raft thesis).  Then the read gets
+ * data from the data area, and from memory where committed entries are not applied yet.
+ */
+#include "io.h"
+
+/* ---- the pieces of a read ---- */
+
+void raftblk_read_release(struct raftblk_replica *rep, struct raftblk_req *req)
+{
+	u32 i;
+
+	for (i = 0; i < req->nr_segments; i++) {
+		rep->ops.put(req->segment[i].payload);
+		req->segment[i].payload = NULL;
+	}
+	req->nr_segments = 0;
+}
+
+/* Cut segment @i in two at sector @at, which is inside it.  Return false if there is no room. */
+static bool segment_split(struct raftblk_req *req, u32 i, u64 at)
+{
+	struct raftblk_segment *s = &req->segment[i];
+
+	if (req->nr_segments == RAFTBLK_READ_SEGMENTS)
+		return false;
+	memmove(s + 1, s, (req->nr_segments - i) * sizeof(*s));
+	req->nr_segments++;
+	s[0].nsect = at - s[0].sector;
+	s[1].nsect -= s[0].nsect;
+	s[1].sector = at;
+	return true;
+}
+
+/*
+ * Use the data of @piece for the sectors of the read that have no data yet.  So the caller begins
+ * with the newest piece.  Return false if the read needs data of @piece that is not in memory
+ * (neither payload nor zero), or would have too many segments.
+ */
+bool raftblk_read_lay(struct raftblk_req *req, const struct raftblk_segment *piece)
+{
+	u32 i;
+
+	for (i = 0; i < req->nr_segments; i++) {
+		struct raftblk_segment *s = &req->segment[i];
+		u64 from = max(s->sector, piece->sector);
+		u64 end = min(s->sector + s->nsect, piece->sector + piece->nsect);
+
+		if (s->payload || s->zero || from >= end)
+			continue;
+		if (!piece->payload && !piece->zero)
+			return false;
+		if (s->sector < from) {
+			if (!segment_split(req, i, from))
+				return false;
+			continue;	/* the second half comes next */
+		}
+		if (end < s->sector + s->nsect && !segment_split(req, i, end))
+			return false;
+		s->payload = piece->payload;
+		s->offset = piece->offset + (from - piece->sector) * 512;
+		s->zero = piece->zero;
+	}
+	return true;
+}
+
+static bool read_overlay(struct raftblk_replica *rep, struct raftblk_req *req)
+{
+	struct raftblk_segment piece = {};
+	const struct raftblk_entry *e;
+	u64 i;
+
+	/*
+	 * All attempts of a read use the same commit index, req->index.  Newer entries are
+	 * concurrent with the read, so it need not see them.  If it did, a steady stream of small
+	 * writes could cut the read into too many pieces at each attempt.
+	 */
+	if (!req->index)
+		req->index = rep->raft.commit;
+	/*
+	 * Begin with the newest entry, because the read has to return the newest data.  Include
+	 * entries that are being applied, because the device may not have their data yet.
+	 */
+	for (i = min(req->index, rep->raft.commit); i > rep->applied.index; i--) {
+		e = raftblk_log_entry(&rep->log, i);
+		if (!e || !raftblk_entry_is_data(e) ||
+		    !raftblk_entry_overlaps(e, req->sector, req->nsect))
+			continue;
+		piece.sector = e->sector;
+		piece.nsect = e->nsect;
+		piece.zero = !e->bytes;
+		piece.payload = e->payload;
+		if (!raftblk_read_lay(req, &piece))
+			return false;
+	}
+	return true;
+}
+
+static void read_plan(struct raftblk_replica *rep, struct raftblk_req *req)
+{
+	u32 i;
+
+	/*
+	 * If the disk hangs, let the read wait here, where a time-out can end it.  A read that was
+	 * sent to the disk cannot end before the disk answers, because until then the disk may
+	 * write into the reader's pages.
+	 */
+	if (rep->raft.stuck.disk)
+		return;
+	/*
+	 * If the volume has just grown, wait until the RESIZE entry is applied.  A checkpoint has
+	 * the applied size, so it cannot name lost blocks beyond that.
+	 */
+	if (!rep->read.room || req->sector + req->nsect > rep->applied.volume_sectors) {
+		/* Time that is spent waiting for the disk does not count, so set a new deadline. */
+		req->deadline = raftblk_req_deadline(rep, req);
+		return;
+	}
+	req->nr_segments = 1;
+	req->segment[0] = (struct raftblk_segment){
+		.sector = req->sector,
+		.nsect = req->nsect,
+	};
+	if (!read_overlay(rep, req)) {
+		req->nr_segments = 0;	/* no references were taken yet */
+		return;
+	}
+	for (i = 0; i < req->nr_segments; i++)
+		if (req->segment[i].payload)
+			rep->ops.get(req->segment[i].payload);
+	list_move_tail(&req->link, &rep->read.planned);
+	rep->read.room--;
+}
+
+/* ---- when a read may be served ---- */
+
+void raftblk_read_restart(struct raftblk_replica *rep, struct raftblk_req *req)
+{
+	raftblk_read_release(rep, req);
+	req->state = RAFTBLK_REQ_WAITING;
+	req->term = 0;
+	req->round = 0;
+	req->index = 0;
+}
+
+/*
+ * This member leads, so the read waits until that is confirmed.  All reads that need a new
+ * confirmation share one.  @round is its number, or 0 if there is none yet.
+ */
+static void read_step_lead(struct raftblk_replica *rep, struct raftblk_req *req, u64 *round)
+{
+	struct raft *r = &rep->raft;
+
+	if (req->term != r->term) {
+		raftblk_read_restart(rep, req);
+		req->term = r->term;
+	}
+	if (!req->round) {
+		if (!*round)
+			*round = raft_read_begin(r, rep->now);
+		req->round = *round;
+	}
+	if (!raft_read_confirmed(r, rep->now, req->round))
+		return;
+	if (req->state == RAFTBLK_REQ_RECHECK)
+		raftblk_req_end(rep, req, 0);
+	else
+		read_plan(rep, req);
+}
+
+/*
+ * Another member leads, so the read needs the leader's commit index.  All reads that need a new
+ * READ_REQ share one.  @ctx is the ctx of this READ_REQ, or 0 if there is none yet.
+ */
+static void read_step_follow(struct raftblk_replica *rep, struct raftblk_req *req, u64 *ctx)
+{
+	/* Start again if this member led before, or if the READ_REQ is no longer valid. */
+	if (req->term || (!req->index && req->round != rep->read.asked))
+		raftblk_read_restart(rep, req);
+	if (!req->round && (*ctx || !rep->read.asked)) {
+		/* The answer to an older READ_REQ may lack later writes, so send a new one. */
+		if (!*ctx) {
+			*ctx = ++rep->ctx;
+			rep->read.asked = *ctx;
+			rep->read.ask_at = rep->now;
+		}
+		req->round = *ctx;
+	}
+	if (req->index && rep->raft.commit >= req->index)
+		read_plan(rep, req);
+}
+
+/* Does any read still wait for the answer to the last READ_REQ? */
+static bool remote_wanted(const struct raftblk_replica *rep)
+{
+	const struct raftblk_req *req;
+
+	list_for_each_entry(req, &rep->read.waiting, link)
+		if (!req->term && req->round == rep->read.asked)
+			return true;
+	return false;
+}
+
+void raftblk_replica_reads_step(struct raftblk_replica *rep)
+{
+	bool leads = raft_leads(&rep->raft);
+	struct raftblk_req *req, *n;
+	u64 fresh = 0;
+
+	/* Limit how many reads are in flight.  This function runs again when one ends. */
+	rep->read.room = 0;
+	if (list_empty(&rep->read.planned) && rep->disk.reads.busy < RAFTBLK_READ_DEPTH)
+		rep->read.room = RAFTBLK_READ_DEPTH - rep->disk.reads.busy;
+	/*
+	 * Reads wait while this member catches up, because some parts of its data area are older
+	 * than others (rule 16).
+	 */
+	if (rep->raft.incomplete || raftblk_catchup_drains(rep)) {
+		rep->read.asked = 0;
+		return;
+	}
+	/*
+	 * Reads wait if this leader has not committed an entry of its term yet.  They also wait if
+	 * this node has the device open for writing, but does not lead now.  In both cases it is
+	 * not known yet which earlier writes are committed.
+	 */
+	if (!leads && (rep->raft.role == RAFT_LEADER || rep->owner.token)) {
+		rep->read.asked = 0;
+		return;
+	}
+	if (leads || !remote_wanted(rep))
+		rep->read.asked = 0;
+	list_for_each_entry_safe(req, n, &rep->read.waiting, link) {
+		if (leads)
+			read_step_lead(rep, req, &fresh);
+		else
+			read_step_follow(rep, req, &fresh);
+	}
+}
+
+bool raftblk_replica_read_next(struct raftblk_replica *rep, struct raftblk_action *a)
+{
+	struct raftblk_req *req, *n;
+
+	list_for_each_entry_safe(req, n, &rep->read.planned, link) {
+		/* If the disk would return old data, treat that like a read error. */
+		if (raftblk_lost_hides(rep, req)) {
+			rep->busy = true;
+			if (!raftblk_broken_add(rep, req))
+				raftblk_req_end(rep, req, -EIO);
+			continue;
+		}
+		req->state = RAFTBLK_REQ_READING;
+		list_move_tail(&req->link, &rep->read.reading);
+		a->type = RAFTBLK_ACT_READ;
+		a->req = req;
+		return true;
+	}
+	return false;
+}
+
+/*
+ * The data has arrived.  This member led when it sent the read to the disk.  The data counts only
+ * if it still leads now.  The check before the read is not enough, because any time may have passed
+ * between that check and the read itself (rule 5).
+ */
+static void read_recheck(struct raftblk_replica *rep, struct raftblk_req *req)
+{
+	struct raft *r = &rep->raft;
+
+	list_move_tail(&req->link, &rep->read.waiting);
+	if (req->term != r->term || !raft_leads(r)) {
+		raftblk_read_restart(rep, req);
+	} else if (raft_lease_valid(r, rep->now)) {
+		raftblk_req_end(rep, req, 0);
+	} else {
+		req->state = RAFTBLK_REQ_RECHECK;
+		req->round = 0;
+	}
+}
+
+void raftblk_replica_read_done(struct raftblk_replica *rep, u64 now, struct raftblk_req *req,
+			       int status)
+{
+	raftblk_disk_ended(rep, now, RAFTBLK_ACT_READ);
+	raftblk_serve_io_ended(rep);
+	if (rep->fault || rep->owner.fenced || rep->raft.removed)
+		raftblk_req_end(rep, req, -EIO);
+	else if (rep->stopping)
+		raftblk_req_end(rep, req, -ESHUTDOWN);
+	else if (status && raftblk_broken_add(rep, req))
+		return;
+	else if (status || !req->term)
+		raftblk_req_end(rep, req, status);
+	else
+		read_recheck(rep, req);
+}
+
+/* ---- reads that go past the replica ---- */
+
+/*
+ * Must all reads go through the replica now?  Yes while chunks are sent to other members, and
+ * during verify and repair.  These have to know about each read, because they give way to reads or
+ * work on the same blocks.
+ */
+static bool gate_is_watched(const struct raftblk_replica *rep)
+{
+	return rep->now < rep->pace.min_at || !raftblk_serve_is_idle(rep) ||
+	       raftblk_repair_is_active(rep) || rep->verify.state != RAFTBLK_VERIFY_OFF;
+}
+
+void raftblk_replica_gate(const struct raftblk_replica *rep, struct raftblk_read_gate *gate)
+{
+	const struct raft *r = &rep->raft;
+
+	*gate = (struct raftblk_read_gate){ .term = r->term };
+	if (raftblk_replica_halted(rep) || rep->owner.fenced || r->removed || r->incomplete ||
+	    r->stuck.disk || raftblk_replica_is_witness(rep) || raftblk_catchup_drains(rep))
+		return;
+	gate->until = raft_lease_until(r, rep->now);
+	gate->clean = gate->until && rep->applied.index >= r->commit && !gate_is_watched(rep) &&
+		      !raftblk_lost_is_stale(rep);
+}
+
+void raftblk_replica_direct_reads(struct raftblk_replica *rep, u64 now, u32 busy, u64 ended)
+{
+	if (raftblk_disk_direct(rep, now, busy, ended))
+		raftblk_apply_hurry(rep);
+}
+
+/* ---- asking for the commit index ---- */
+
+void raftblk_read_ask_now(struct raftblk_replica *rep)
+{
+	rep->read.ask_at = 0;
+}
+
+bool raftblk_replica_read_poll(struct raftblk_replica *rep, u32 slot, struct raftblk_msg *m)
+{
+	struct raft *r = &rep->raft;
+
+	if (rep->read.asked && r->peer[slot].id == r->leader &&
+	    raftblk_due(rep, rep->read.ask_at)) {
+		rep->read.ask_at = rep->now + RAFTBLK_ASK_NS;
+		raftblk_replica_msg(rep, m, RAFTBLK_MSG_READ_REQ, slot);
+		m->ctx = rep->read.asked;
+		return true;
+	}
+	if (!rep->owed[slot].read.ctx ||
+	    !raft_read_confirmed(r, rep->now, rep->owed[slot].read.round))
+		return false;
+	raftblk_replica_msg(rep, m, RAFTBLK_MSG_READ_RESP, slot);
+	m->ctx = rep->owed[slot].read.ctx;
+	rep->owed[slot].read.ctx = 0;
+	/* The commit index covers all writes that had completed when the READ_REQ arrived. */
+	m->index = r->commit;
+	return true;
+}
+
+void raftblk_receive_read_req(struct raftblk_replica *rep, u32 slot, struct raftblk_msg *m)
+{
+	/* Only a leader answers.  The READ_REQ will be repeated. */
+	if (!raft_leads(&rep->raft))
+		return;
+	/*
+	 * If the READ_REQ was repeated, a round of heartbeats for it is running already.  If each
+	 * repetition began a new round, none might ever be confirmed.
+	 */
+	if (rep->owed[slot].read.ctx == m->ctx)
+		return;
+	rep->owed[slot].read.ctx = m->ctx;
+	rep->owed[slot].read.round = raft_read_begin(&rep->raft, rep->now);
+}
+
+void raftblk_receive_read_resp(struct raftblk_replica *rep, u32 slot, struct raftblk_msg *m)
+{
+	struct raftblk_req *req;
+
+	/*
+	 * The answer is valid no matter who leads now.  Its sender still led after the READ_REQ was
+	 * sent, so m->index covers all writes that had completed before the READ_REQ.
+	 */
+	if (!rep->read.asked || m->ctx != rep->read.asked)
+		return;
+	rep->read.asked = 0;
+	list_for_each_entry(req, &rep->read.waiting, link)
+		if (!req->term && req->round == m->ctx)
+			req->index = max_t(u64, m->index, 1);
+}

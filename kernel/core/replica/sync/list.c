@@ -1,0 +1,99 @@
+// SPDX-License-Identifier: GPL-2.0
+/*
+ * Which chunks to fetch.  A member that is catching up asks its source for lists of the chunks that
+ * have changed, one list after the other.
+ */
+#include "sync.h"
+
+static bool needs_list(const struct raftblk_replica *rep)
+{
+	return !rep->catchup.list.complete && !rep->catchup.list.nr;
+}
+
+/*
+ * If a list is needed, start its time limit now, and not when the request is sent.  If the source
+ * is down, the request is never sent, and without a limit no other source would be tried.
+ */
+void raftblk_list_await(struct raftblk_replica *rep)
+{
+	struct raftblk_catchup *c = &rep->catchup;
+
+	if (needs_list(rep) && c->list.until == RAFTBLK_NEVER)
+		c->list.until = raftblk_remind(rep, max(rep->now, c->list.ask_at) +
+						       raftblk_catchup_patience(rep));
+}
+
+/*
+ * Take the chunks in the list, but none beyond the end of this member's volume.  The source may
+ * have such chunks if it has applied a RESIZE entry that this member has not.  This member gets
+ * that entry, and all writes beyond the old end, with the log after the boundary.
+ */
+static void list_take(struct raftblk_replica *rep, const struct raftblk_msg *m)
+{
+	struct raftblk_catchup *c = &rep->catchup;
+	u64 end = max(c->list.next, min(c->todo[0].to, raftblk_chunk_count(rep)));
+	const __le64 *listed = m->body;
+	u32 i;
+
+	c->list.nr = 0;
+	for (i = 0; i < m->nr && le64_to_cpu(listed[i]) < end; i++)
+		c->list.chunk[c->list.nr++] = le64_to_cpu(listed[i]);
+	c->list.complete = (m->flags & RAFTBLK_MSG_F_END) || m->chunk >= end;
+	c->list.next = c->list.complete ? end : m->chunk;
+	c->list.left = min(m->index, end - c->list.next);
+}
+
+void raftblk_receive_list(struct raftblk_replica *rep, u32 slot, struct raftblk_msg *m)
+{
+	struct raftblk_catchup *c = &rep->catchup;
+	const __le64 *listed = m->body;
+
+	if (c->state != RAFTBLK_CATCHUP_FETCH || !c->list.ctx || m->ctx != c->list.ctx)
+		return;
+	/* Ignore the refusal if another source was asked in the meantime. */
+	if (m->status && m->from != c->source)
+		return;
+	if (!m->status && (m->chunk < c->list.next ||
+			   (m->nr && le64_to_cpu(listed[0]) < c->list.next)))
+		return;
+	c->list.ctx = 0;
+	c->list.asked = false;
+	c->list.until = RAFTBLK_NEVER;
+	/* An answer without progress counts as a refusal, so that another source is asked. */
+	if (m->status || !(m->nr || m->flags & RAFTBLK_MSG_F_END || m->chunk > c->list.next)) {
+		c->list.ask_at = raftblk_source_refused(rep, m);
+		return;
+	}
+	list_take(rep, m);
+}
+
+bool raftblk_list_poll(struct raftblk_replica *rep, u32 slot, struct raftblk_msg *m)
+{
+	struct raftblk_catchup *c = &rep->catchup;
+
+	if (!needs_list(rep) || c->list.asked || !raftblk_due(rep, c->list.ask_at))
+		return false;
+	if (!c->list.ctx)
+		c->list.ctx = ++rep->ctx;
+	c->list.asked = true;
+	c->list.until = raftblk_remind(rep, rep->now + raftblk_catchup_patience(rep));
+	raftblk_replica_msg(rep, m, RAFTBLK_MSG_LIST_REQ, slot);
+	m->ctx = c->list.ctx;
+	m->chunk = c->list.next;
+	m->commit = c->todo[0].above;
+	m->index = rep->raft.boundary.index;
+	return true;
+}
+
+/* Has the source not answered in time?  Then the list may be requested again at once. */
+bool raftblk_list_expire(struct raftblk_replica *rep)
+{
+	struct raftblk_chunk_list *l = &rep->catchup.list;
+
+	if (!raftblk_due(rep, l->until))
+		return false;
+	l->asked = false;
+	l->until = RAFTBLK_NEVER;
+	l->ask_at = rep->now;
+	return true;
+}

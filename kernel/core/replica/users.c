@@ -1,0 +1,39 @@
+// SPDX-License-Identifier: GPL-2.0
+/*
+ * Who else uses the data area?  Apply knows nothing of them but struct raftblk_apply_users.  A part
+ * that reads or writes the data area by itself adds its functions here.
+ */
+#include "internal.h"
+
+static bool users_wait(const struct raftblk_replica *rep)
+{
+	return !list_empty(&rep->read.waiting) || !list_empty(&rep->write.waiting) ||
+	       raftblk_ckpt_is_wanted(rep) || rep->serve.end ||
+	       rep->verify.state != RAFTBLK_VERIFY_OFF || raftblk_repair_is_active(rep);
+}
+
+static bool users_hold(const struct raftblk_replica *rep, const struct raftblk_entry *e)
+{
+	return raftblk_catchup_holds(rep, e) || raftblk_repair_holds(rep, e) ||
+	       raftblk_serve_holds(rep, e);
+}
+
+static void users_applying(struct raftblk_replica *rep, const struct raftblk_entry *e, u64 index)
+{
+	raftblk_catchup_applying(rep, e, index);
+	raftblk_repair_applying(rep, e, index);
+}
+
+static void users_applied(struct raftblk_replica *rep, const struct raftblk_entry *e, u64 index)
+{
+	raftblk_serve_io_ended(rep);
+	raftblk_repair_applied(rep, e);
+	raftblk_lost_applied(rep, e, index);
+}
+
+const struct raftblk_apply_users raftblk_apply_users = {
+	.wait = users_wait,
+	.hold = users_hold,
+	.applying = users_applying,
+	.applied = users_applied,
+};

@@ -1,0 +1,54 @@
+// SPDX-License-Identifier: GPL-2.0
+/* Term and vote on their way to disk.  They have two slots, like checkpoints (ckpt.c). */
+#include "internal.h"
+
+/*
+ * One of the two slots has @vote, but the other one may be torn or damaged.  So count the vote as
+ * changed.  Then raftblk_replica_vote_next() writes it to the other slot, too.
+ */
+void raftblk_vote_init(struct raftblk_replica *rep, const struct raftblk_vote *vote)
+{
+	rep->vote.generation = vote->generation;
+	rep->vote.written = raft_vote_again(&rep->raft);
+}
+
+/*
+ * Write term and vote, to each slot in turn.  A vote in only one slot does not count as durable.
+ * If that slot were damaged later, it would look as if a crash had interrupted its write.  Then the
+ * previous vote would count, and this member could vote twice in a term.
+ */
+bool raftblk_replica_vote_next(struct raftblk_replica *rep, struct raftblk_action *a)
+{
+	struct raft *r = &rep->raft;
+
+	if (rep->vote.writing || r->vote_wanted == r->vote_durable)
+		return false;
+	rep->vote.writing = r->vote_wanted;
+	a->type = RAFTBLK_ACT_VOTE_WRITE;
+	a->vote = (struct raftblk_vote){
+		.generation = ++rep->vote.generation,
+		.term = r->term,
+		.voted_for = r->voted_for,
+		.durable = raftblk_log_point(&rep->log, rep->log.durable),
+		.durable_pos = raftblk_log_durable_pos(&rep->log),
+	};
+	return true;
+}
+
+void raftblk_replica_vote_written(struct raftblk_replica *rep, u64 now, int status)
+{
+	u64 before = rep->vote.written;
+
+	raftblk_disk_ended(rep, now, RAFTBLK_ACT_VOTE_WRITE);
+	rep->vote.written = rep->vote.writing;
+	rep->vote.writing = 0;
+	if (status) {
+		raftblk_replica_fault(rep, status);
+		return;
+	}
+	if (raftblk_replica_halted(rep))
+		return;
+	if (before == rep->vote.written)
+		raft_vote_durable(&rep->raft, now, before);
+	raftblk_replica_track(rep);
+}
