@@ -79,7 +79,7 @@ $(out)/%/raftblk-sim: $(here)/plants/%.patch $(addprefix $(out)/,$(objs))
 	@rm -rf $(@D) && mkdir -p $(@D)
 	@cd $(top) && cp --parents $(planted_src) $(@D)
 	@patch -s -p1 -F0 -d $(@D) <$< || { echo "$<: no longer fits the sources" >&2; exit 1; }
-	cd $(@D) && $(CC) $(CFLAGS) $(WARN) $(addprefix -iquote ,$(wildcard $(core)/*/) $(port) $(here)) -c $(planted_src)
+	cd $(@D) && $(CC) $(CFLAGS) $(WARN) $(addprefix -iquote ,$(wildcard $(core)/*/ $(core)/*/*/) $(port) $(here)) -c $(planted_src)
 	$(CC) $(CFLAGS) -o $@ $(@D)/*.o $(filter-out $(addprefix $(out)/,$(planted_objs)),$(filter %.o,$^)) -lm
 
 run: build

@@ -42,6 +42,7 @@ struct raftblk_ckpt *raftblk_ckpt_begin(struct raftblk_replica *rep);
 
 /* vote.c */
 void raftblk_vote_init(struct raftblk_replica *rep, const struct raftblk_vote *vote);
+bool raftblk_vote_covers_log(struct raftblk_replica *rep);
 bool raftblk_replica_vote_next(struct raftblk_replica *rep, struct raftblk_action *a);
 
 /* doubt.c */

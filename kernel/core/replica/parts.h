@@ -49,12 +49,15 @@ struct raftblk_save {
  * struct raftblk_voting - votes on their way to disk
  * @generation: generation of the newest write to a vote slot
  * @written: number of the vote that was last written (raft.vote_wanted counts the votes)
- * @writing: number of the vote that is being written, 0: none
+ * @writing: number of the vote that is being written, 0: none; @writing_term: its term
+ * @durable_term: a restart would find this term, or a later one
  */
 struct raftblk_voting {
 	u64 generation;
 	u64 written;
 	u64 writing;
+	u64 writing_term;
+	u64 durable_term;
 };
 
 /**

@@ -198,7 +198,8 @@ static bool log_write_next(struct raftblk_replica *rep, struct raftblk_action *a
 {
 	struct raftblk_log_write *w;
 
-	if (raftblk_catchup_drains(rep) || !raftblk_feature_is_marked(rep))
+	if (raftblk_catchup_drains(rep) || !raftblk_feature_is_marked(rep) ||
+	    !raftblk_vote_covers_log(rep))
 		return false;
 	w = raftblk_log_next_write(&rep->log);
 	if (!w)

@@ -10,6 +10,16 @@ void raftblk_vote_init(struct raftblk_replica *rep, const struct raftblk_vote *v
 {
 	rep->vote.generation = vote->generation;
 	rep->vote.written = raft_vote_again(&rep->raft);
+	rep->vote.durable_term = vote->term;
+}
+
+/*
+ * May the log be written?  Not while it has entries of a term that is not on disk.  A leader sends
+ * entries only to members that have stored its term.  But the disk may have been set back since.
+ */
+bool raftblk_vote_covers_log(struct raftblk_replica *rep)
+{
+	return raftblk_log_term(&rep->log, rep->log.last) <= rep->vote.durable_term;
 }
 
 /*
@@ -24,6 +34,7 @@ bool raftblk_replica_vote_next(struct raftblk_replica *rep, struct raftblk_actio
 	if (rep->vote.writing || r->vote_wanted == r->vote_durable)
 		return false;
 	rep->vote.writing = r->vote_wanted;
+	rep->vote.writing_term = r->term;
 	a->type = RAFTBLK_ACT_VOTE_WRITE;
 	a->vote = (struct raftblk_vote){
 		.generation = ++rep->vote.generation,
@@ -48,7 +59,9 @@ void raftblk_replica_vote_written(struct raftblk_replica *rep, u64 now, int stat
 	}
 	if (raftblk_replica_halted(rep))
 		return;
-	if (before == rep->vote.written)
+	if (before == rep->vote.written) {
+		rep->vote.durable_term = rep->vote.writing_term;
 		raft_vote_durable(&rep->raft, now, before);
+	}
 	raftblk_replica_track(rep);
 }
