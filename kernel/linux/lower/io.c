@@ -10,6 +10,7 @@ void raftblk_io_begin(struct raftblk_lower *lower, struct raftblk_io *io,
 
 	io->vol = lower->vol;
 	io->dev = log ? lower->log_dev : &lower->main;
+	io->failed = io->dev;
 	io->kind = kind;
 	io->status = 0;
 	io->flush_after = false;
@@ -132,9 +133,9 @@ void raftblk_lower_ended(struct raftblk_volume *vol, struct raftblk_io *io)
 	if (!--io->dev->inflight)
 		WRITE_ONCE(*io->dev->waits, 0);
 	if (io->status) {
-		vol->log_failed = io->dev == &lower->apart;
+		vol->log_failed = io->failed == &lower->apart;
 		vol_err_ratelimited(vol, "%s on %s failed: error %d; check the disk\n",
-				    type->name, io->dev->path, -io->status);
+				    type->name, io->failed->path, -io->status);
 	}
 	type->ended(vol, io);
 }

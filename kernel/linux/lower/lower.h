@@ -31,6 +31,7 @@ struct raftblk_volume;
  * struct raftblk_io - an operation in flight; part of a larger struct
  * @node: in vol->ended, or in a list of struct raftblk_lower while the operation is unused or waits
  *	for memory
+ * @dev: the device at which it is counted; @failed: the one that @status is about
  * @bios: bios in flight, plus one while more are being submitted
  * @status: 0 or the first error, -errno
  * @flush_after: the data was written without FUA, so a flush must follow before it is durable
@@ -42,6 +43,7 @@ struct raftblk_io {
 	struct llist_node node;
 	struct raftblk_volume *vol;
 	struct raftblk_lower_dev *dev;
+	struct raftblk_lower_dev *failed;
 	enum raftblk_action_type kind;
 	atomic_t bios;
 	int status;

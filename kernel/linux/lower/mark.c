@@ -30,8 +30,10 @@ static void mark_work(struct work_struct *work)
 	mutex_lock(&lower->super_lock);
 	if (!m->io.status)
 		m->io.status = mark_device(m, lower->main.bdev);
-	if (!m->io.status && lower->log_dev == &lower->apart)
+	if (!m->io.status && lower->log_dev == &lower->apart) {
+		m->io.failed = &lower->apart;
 		m->io.status = mark_device(m, lower->apart.bdev);
+	}
 	mutex_unlock(&lower->super_lock);
 	memzero_explicit(m->buf, RAFTBLK_META_BYTES);
 	memalloc_noio_restore(noio);
