@@ -169,6 +169,9 @@ PY
 "$RAFTBLK" dump "$DEV" > "$TMP/out" 2> "$TMP/err"
 [ $? -eq 1 ] && grep -q 'in format version 99' "$TMP/err"
 result $? "dump of a newer format"
+"$RAFTBLK" probe "$DEV" 2> "$TMP/err" | grep -qx ID_FS_TYPE=raftblk_member &&
+	grep -q 'in format version 99' "$TMP/err"
+result $? "probe claims a newer format, and says what it needs"
 unchanged "create over a newer format" "$DEV" 1 "in format version 99" create
 
 fresh 64M; create

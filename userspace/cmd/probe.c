@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: GPL-2.0
 /* probe: tell udev what is on a device. */
+#include <errno.h>
 #include <stdio.h>
 #include <string.h>
 
@@ -18,7 +19,7 @@ static int run_probe(const struct args *a)
 	struct raftblk_super s;
 	char uuid[37];
 	const char *why;
-	int copy, ret;
+	int copy, err, ret;
 
 	if (!strncmp(a->pos[0], "/dev/raftblk", 12)) {
 		fstab_volume_ready(a->pos[0]);
@@ -29,7 +30,13 @@ static int run_probe(const struct args *a)
 	if (ret)
 		return ret;
 	ret = EXIT_ERROR;
-	if (!device_super(&dev, &s, &copy, &why)) {
+	err = device_super(&dev, &s, &copy, &why);
+	if (err == -EOPNOTSUPP) {
+		/* Nothing else may claim the device, and its unit tells the journal what to do. */
+		puts("ID_FS_USAGE=raid\nID_FS_TYPE=raftblk_member\nRAFTBLK_NEEDS_RELEASE=1");
+		fail(0, "%s: %s", dev.path, why);
+		ret = EXIT_OK;
+	} else if (!err) {
 		printf("ID_FS_USAGE=raid\nID_FS_TYPE=raftblk_%s\nID_FS_UUID=%s\n",
 		       raftblk_super_is_log(&s) ? "log" : "member", format_uuid(s.uuid, uuid));
 		printf("ID_FS_UUID_SUB=%s\nRAFTBLK_NAME=%s\nRAFTBLK_NODE=%u\n",

@@ -34,6 +34,9 @@ static int show_down(struct json_object *volumes)
 			continue;
 		if (found[i].first)
 			puts(first_explain(found[i].path, found[i].name, found[i].node, text));
+		else if (found[i].newer)
+			printf("%s belongs to a volume that needs a newer release of raftblk; 'raftblk dump "
+			       "%s' says which\n", found[i].path, found[i].path);
 		else if (found[i].elsewhere)
 			home_show_other(&found[i]);
 		else

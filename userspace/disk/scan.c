@@ -48,6 +48,23 @@ static int read_head(const struct device *dev, u8 *buf)
 	return some ? 0 : -EIO;
 }
 
+/* Copy B counts only if A is damaged, as in device_super(). */
+static int head_super(const u8 *head, struct raftblk_super *s, struct copy *c)
+{
+	const char *why;
+	int err = -1;
+
+	for (int i = 0; i < 2 && err && !c->newer; i++) {
+		const struct raftblk_disk_super *d = (void *)(head + RAFTBLK_SUPER_SECTOR(i) * 512);
+
+		err = first_super_decode(s, d, &why);
+		c->newer = err == -EOPNOTSUPP;
+		if (c->newer)
+			memcpy(c->name, d->name, RAFTBLK_NAME_LEN);
+	}
+	return err;
+}
+
 int read_member(const char *path, struct raftblk_super *s, struct copy *c)
 {
 	struct device dev = { .path = path, .fd = open(path, O_RDONLY | O_DIRECT | O_CLOEXEC) };
@@ -55,15 +72,13 @@ int read_member(const char *path, struct raftblk_super *s, struct copy *c)
 	struct raftblk_home here;
 	struct raftblk_vote v;
 	struct raftblk_ckpt k;
-	const char *why;
 	int ret = -1;
 
 	memset(c, 0, sizeof(*c));
 	snprintf(c->path, sizeof(c->path), "%s", path);
 	if (dev.fd < 0 || !buf || read_head(&dev, buf))
 		goto out;
-	if (first_super_decode(s, buf, &why) &&
-	    first_super_decode(s, buf + RAFTBLK_SUPER_SECTOR(1) * 512, &why))
+	if (head_super(buf, s, c))
 		goto out;
 	for (int i = 0; i < 2; i++) {
 		if (!raftblk_vote_decode(&v, s->uuid, buf + RAFTBLK_VOTE_SECTOR(i) * 512))
@@ -177,8 +192,10 @@ static void scan_devices(const struct search *q, int fd)
 			*p = '/';
 		if (stat(path, &st) || st.st_rdev == q->rdev ||
 		    (!is_candidate(e->d_name) && st.st_rdev != named.st_rdev) ||
-		    (q->idle && has_user(st.st_rdev)) ||
-		    read_member(path, &other, &c) || c.in_raid || !is_wanted(q, &other, &c))
+		    (q->idle && has_user(st.st_rdev)))
+			continue;
+		if (read_member(path, &other, &c) ? q->s || !c.newer :
+						    c.in_raid || !is_wanted(q, &other, &c))
 			continue;
 		if (write(fd, &c, sizeof(c)) != sizeof(c))
 			break;

@@ -23,6 +23,7 @@ bool home_in_use(const char *path);
  * @elsewhere: it belongs to another machine, or nowhere
  * @replaced: it belongs nowhere, because another copy was started by force
  * @first: it is from the first release, and has to be converted
+ * @newer: it needs a newer release.  Only @path and @name are known
  * @in_raid: it is part of a RAID, which is the member's device
  */
 struct copy {
@@ -37,6 +38,7 @@ struct copy {
 	bool elsewhere;
 	bool replaced;
 	bool first;
+	bool newer;
 	bool in_raid;
 };
 
@@ -73,7 +75,7 @@ int find_copies(const struct search *q, struct copy *copies);
 
 /*
  * Read the member on a device and how new it is.  Return 0 or -1.  Bypasses the cache,
- * because the module writes below it.
+ * because the module writes below it.  With -1, @c->newer may be set.
  */
 int read_member(const char *path, struct raftblk_super *s, struct copy *c);
 
