@@ -502,9 +502,7 @@ attribute-sets:
         name: extent-size
         value: 35
         type: u32
-        doc: >-
-          Size of the extents of the version map.  0 if there is no map: then this member cannot
-          catch up if the leader's log no longer has what it needs.
+        doc: Size of the extents of the version map.
       -
         name: catchup
         value: 36

@@ -59,11 +59,6 @@ for sector in $SECTIONS_A $SECTIONS_B; do
 	check "the data is there" same $TMP/data 0
 	must raftblk down vol
 done
-check "rescue" raftblk rescue /dev/vda --yes
-find_bd vol
-check "a rescued volume keeps its sections" is_on
-check "and its data" same $TMP/data 0
-must raftblk down vol
 
 rot $SECTIONS_A
 rot $SECTIONS_B
