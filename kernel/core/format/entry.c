@@ -51,9 +51,9 @@ static bool op_ok(const struct raftblk_entry *e, u64 max_sector)
 	case RAFTBLK_OP_RESIZE:
 		return e->sector && e->sector <= RAFTBLK_SECTOR_MAX && !e->nsect && !e->bytes;
 	case RAFTBLK_OP_SECTIONS:
-		return e->sector & RAFTBLK_FEATURE_SECTIONS && !(e->sector & ~RAFTBLK_FEATURE_BITS) &&
-		       !e->nsect && e->bytes && e->bytes <= RAFTBLK_SECTIONS_ENTRY_BYTES &&
-		       e->bytes % 512 == 0;
+		return e->sector & RAFTBLK_FEATURE_SECTIONS &&
+		       !(e->sector & ~RAFTBLK_FEATURE_BITS) && !e->nsect && e->bytes &&
+		       e->bytes <= RAFTBLK_SECTIONS_ENTRY_BYTES && e->bytes % 512 == 0;
 	default:
 		return false;
 	}

@@ -18,8 +18,8 @@ struct raftblk_payload;		/* opaque: the kernel module and the simulator each def
  * struct raftblk_payload_ops - what the core can do with payloads
  * @get: take a reference
  * @put: drop a reference; the last one frees the payload.  @p may be NULL.  Never sleeps
- * @alloc: return a new zeroed payload of @bytes (at most RAFTBLK_SECTIONS_BYTES) with one reference,
- *	or NULL
+ * @alloc: return a new zeroed payload of @bytes (at most RAFTBLK_SECTIONS_BYTES) with one
+ *	reference, or NULL
  * @map: return the address of up to RAFTBLK_MAP_BYTES of the payload, from @offset on, which is a
  *	multiple of that
  * @ctx: argument for @alloc

@@ -221,8 +221,8 @@ int raftblk_super_decode(struct raftblk_super *s, const void *buf, const char **
 const char *raftblk_super_needs(const void *buf, char *text);
 
 /*
- * Return 0, or -EBADMSG if the slot is torn, damaged or belongs to another volume.  Of the sections,
- * a checkpoint gets only length and CRC; raftblk_ckpt_read() reads their list as well.
+ * Return 0, or -EBADMSG if the slot is torn, damaged or belongs to another volume.  Of the
+ * sections, a checkpoint gets only length and CRC; raftblk_ckpt_read() reads their list as well.
  */
 int raftblk_vote_decode(struct raftblk_vote *v, const u8 *uuid, const void *buf);
 int raftblk_ckpt_decode(struct raftblk_ckpt *c, const u8 *uuid, const void *buf);

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: GPL-2.0 */
 /*
- * The top floor of the replica: it takes events, and lets the parts work together.  The floors below
- * are admin, io, sync, apply and common.  A floor calls only those below it.
+ * The top floor of the replica: it takes events, and lets the parts work together.  The floors
+ * below are admin, io, sync, apply and common.  A floor calls only those below it.
  */
 #ifndef RAFTBLK_REPLICA_INTERNAL_H
 #define RAFTBLK_REPLICA_INTERNAL_H

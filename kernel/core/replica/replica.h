@@ -577,8 +577,8 @@ bool raftblk_replica_greeted(struct raftblk_replica *rep, u64 now, u32 id,
 			     const struct raftblk_greeting *g);
 
 /*
- * May a peer that has only @features take part, or join?  When the answer changes, the worker closes
- * the connections to such peers.
+ * May a peer that has only @features take part, or join?  When the answer changes, the worker
+ * closes the connections to such peers.
  */
 static inline bool raftblk_replica_admits(const struct raftblk_replica *rep, u64 features)
 {

@@ -31,7 +31,7 @@ bool raftblk_grow_next(struct raftblk_replica *rep, struct raftblk_action *a);
 void raftblk_feature_step(struct raftblk_replica *rep);
 int raftblk_upgrade_begin(struct raftblk_replica *rep, struct raftblk_change *c);
 /*
- * Leader: propose an entry that switches @features on, and sets the sections in the @bytes at @list.
+ * Leader: propose an entry that switches @features on, and sets the sections in @list.
  * Return 0, -EAGAIN to try again later, or -E2BIG if there is no room for them.
  */
 int raftblk_sections_propose(struct raftblk_replica *rep, u64 features, const void *list,

@@ -72,7 +72,7 @@ int raftblk_upgrade_begin(struct raftblk_replica *rep, struct raftblk_change *c)
 		c->index = r->commit;
 		return 0;
 	}
-	/* An uncommitted configuration may still be cut, and bring back a member that it removes. */
+	/* An uncommitted configuration may still be cut, and bring back a removed member. */
 	if (r->config.index > r->commit)
 		return -EAGAIN;
 	for (i = 0; i < r->config.nr; i++) {

@@ -35,7 +35,8 @@ void raftblk_feature_greeted(struct raftblk_replica *rep, u32 id, u64 features)
 			place = o;
 			break;
 		}
-		if (raftblk_config_find(&rep->raft.config, o->id) < 0 && (!place || o->id < place->id))
+		if (raftblk_config_find(&rep->raft.config, o->id) < 0 &&
+		    (!place || o->id < place->id))
 			place = o;
 	}
 	*place = (struct raftblk_offer){ id, features };

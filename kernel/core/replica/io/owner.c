@@ -346,7 +346,7 @@ bool raftblk_replica_leave(struct raftblk_replica *rep, u64 now)
 static void tell_consensus(struct raftblk_replica *rep)
 {
 	struct raft_device device = {
-		/* While this member may not lead, it cannot write.  So let others open the device. */
+		/* While this member may not lead, it cannot write.  So let others open. */
 		.holding = rep->owner.token && !raft_is_aside(&rep->raft, rep->now),
 		.owner = rep->owner.committed,
 	};

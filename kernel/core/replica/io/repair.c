@@ -421,7 +421,7 @@ bool raftblk_repair_holds(const struct raftblk_replica *rep, const struct raftbl
 	return false;
 }
 
-/* Like raftblk_catchup_applying().  But of a chunk under repair, only the bad blocks are written. */
+/* Like raftblk_catchup_applying().  Of a chunk under repair, only the bad blocks are written. */
 void raftblk_repair_applying(struct raftblk_replica *rep, const struct raftblk_entry *e, u64 index)
 {
 	struct raftblk_repair *r;

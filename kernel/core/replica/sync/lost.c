@@ -134,7 +134,7 @@ void raftblk_lost_unwritable(struct raftblk_replica *rep, u64 chunk, u64 blocks)
 	c->unwritable |= blocks & c->blocks;
 }
 
-/* No member has the blocks in @gone.  Tell users once for each block, and return how many are new. */
+/* No member has the blocks in @gone.  Tell users once for each block.  Return how many are new. */
 u32 raftblk_lost_tell(struct raftblk_replica *rep, u64 chunk, u64 gone)
 {
 	struct raftblk_lost_chunk *c = raftblk_lost_find(&rep->lost.list, chunk);
