@@ -124,7 +124,7 @@ TEST(wire_round_trip, "wire: encoding and decoding give the same message")
 	for (type = RAFTBLK_MSG_PREVOTE_REQ; type <= RAFTBLK_MSG_RELEASE; type++) {
 		m = (struct raftblk_msg){ .type = type, .flags = 0xff, .from = 1,
 					  .to = 2, .status = 16, .term = 3, .index = 4,
-					  .log_term = 2, .commit = 9, .ctx = ~0ULL, .sent_at = 1 };
+					  .log_term = 2, .commit = 1, .ctx = ~0U, .sent_at = 1 };
 		CHECK_EQ(encode(&m, NULL, buf), 96);
 		CHECK_EQ(decode(buf, &back, ent), 0);
 		CHECK(!memcmp(&m, &back, sizeof(m)));
@@ -133,6 +133,35 @@ TEST(wire_round_trip, "wire: encoding and decoding give the same message")
 		CHECK_EQ(decode(buf, &back, ent), 0);
 		CHECK(!memcmp(&m, &back, sizeof(m)));
 	}
+}
+
+/* Decode a message of @type without a body, whose header has @value at offset @at. */
+static int decode_word(u8 type, u32 at, u64 value)
+{
+	struct raftblk_msg m = { .type = type, .status = EAGAIN * (type == RAFTBLK_MSG_JOIN_RESP) };
+	__le64 word = cpu_to_le64(value);
+	u8 buf[BUF_BYTES];
+
+	encode(&m, NULL, buf);
+	memcpy(buf + at, &word, sizeof(word));
+	reseal(buf);
+	return decode(buf, &m, NULL);
+}
+
+TEST(wire_too_large, "wire: a value that is too large for its field is refused")
+{
+#define LARGEST(type, word, value) do { \
+	CHECK_EQ(decode_word(type, offsetof(struct raftblk_wire_header, word), value), 0); \
+	CHECK_EQ(decode_word(type, offsetof(struct raftblk_wire_header, word), (value) + 1ULL), \
+		 (u64)-EPROTO); \
+} while (0)
+	LARGEST(RAFTBLK_MSG_FETCH, commit, 1);
+	LARGEST(RAFTBLK_MSG_GROW_REQ, commit, 1);
+	LARGEST(RAFTBLK_MSG_PULL_RESP, index, 0xffffffff);
+	LARGEST(RAFTBLK_MSG_JOIN_RESP, index, 0xffffffff);
+	LARGEST(RAFTBLK_WIRE_REFUSED, index, 0xffffffff);
+	LARGEST(RAFTBLK_MSG_APPEND, ctx, 0xffffffff);
+#undef LARGEST
 }
 
 TEST(wire_greeting, "wire: greetings")

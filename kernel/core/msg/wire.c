@@ -208,6 +208,24 @@ static int check_grow_resp(const struct raftblk_msg *m)
 	return m->status <= RAFTBLK_WIRE_ERRNO_MAX ? 0 : -EPROTO;
 }
 
+/* A word that holds a boolean, a node id, a mark or a release has no larger value than these. */
+static bool words_fit(const struct raftblk_msg *m)
+{
+	switch (m->type) {
+	case RAFTBLK_MSG_FETCH:
+	case RAFTBLK_MSG_GROW_REQ:
+		return m->commit <= 1;
+	case RAFTBLK_MSG_PULL_RESP:
+	case RAFTBLK_MSG_JOIN_RESP:
+	case RAFTBLK_WIRE_REFUSED:
+		return m->index == (u32)m->index;
+	case RAFTBLK_MSG_APPEND:
+		return m->ctx == (u32)m->ctx;
+	default:
+		return true;
+	}
+}
+
 static int check_chunk(const struct raftblk_msg *m)
 {
 	return m->chunk <= RAFTBLK_CHUNK_MAX ? 0 : -EPROTO;
@@ -407,7 +425,7 @@ int raftblk_wire_decode(const struct raftblk_wire_header *h, const void *body,
 	m->chunk = le64_to_cpu(h->chunk);
 	m->life = le64_to_cpu(h->life);
 	/* Adding one to an index or a term must not wrap to 0. */
-	if (m->term > RAFTBLK_INDEX_MAX || m->index > RAFTBLK_INDEX_MAX)
+	if (m->term > RAFTBLK_INDEX_MAX || m->index > RAFTBLK_INDEX_MAX || !words_fit(m))
 		return -EPROTO;
 	if (m->type == RAFTBLK_MSG_APPEND) {
 		m->ent = m->nr ? ent : NULL;

@@ -190,7 +190,17 @@ static enum raftblk_doubt doubt_type(struct raftblk_replica *rep, const struct r
 static bool index_is_none(u8 type)
 {
 	return type == RAFTBLK_MSG_GROW_REQ || type == RAFTBLK_MSG_GROW_RESP ||
-	       type == RAFTBLK_MSG_PULL_RESP;
+	       type == RAFTBLK_MSG_PULL_RESP || type == RAFTBLK_MSG_LIST_RESP ||
+	       type == RAFTBLK_MSG_PREVOTE_RESP || type == RAFTBLK_MSG_VOTE_RESP ||
+	       type == RAFTBLK_MSG_PULL_REQ || type == RAFTBLK_MSG_READ_REQ ||
+	       type == RAFTBLK_MSG_MEND || type == RAFTBLK_MSG_MENDED || type == RAFTBLK_MSG_HEALTH;
+}
+
+static bool commit_is_index(u8 type)
+{
+	return type == RAFTBLK_MSG_HEARTBEAT || type == RAFTBLK_MSG_HEARTBEAT_RESP ||
+	       type == RAFTBLK_MSG_APPEND || type == RAFTBLK_MSG_APPEND_RESP ||
+	       type == RAFTBLK_MSG_LIST_REQ;
 }
 
 bool raftblk_replica_doubts(struct raftblk_replica *rep, const struct raftblk_msg *m)
@@ -201,7 +211,7 @@ bool raftblk_replica_doubts(struct raftblk_replica *rep, const struct raftblk_ms
 	if (term_is_far(r, m->term))
 		doubt = RAFTBLK_DOUBT_TERM;
 	else if ((!index_is_none(m->type) && index_is_far(r, m->index)) ||
-		 (m->type != RAFTBLK_MSG_RECALL_RESP && index_is_far(r, m->commit)))
+		 (commit_is_index(m->type) && index_is_far(r, m->commit)))
 		doubt = RAFTBLK_DOUBT_INDEX;
 	else
 		doubt = doubt_type(rep, m);
