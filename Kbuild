@@ -6,7 +6,7 @@ include $(src)/kernel/compat/probe.mk
 # The core is pure C and knows nothing of the kernel but types, lists and CRC32C.
 core := base/rate format/config format/entry format/feature format/lost format/meta \
 	format/sections format/slots format/vmap
-core += msg/wire msg/wire_change log/log log/recover log/window
+core += msg/kind msg/wire msg/wire_change log/log log/recover log/window
 core += $(addprefix raft/,raft raft_election raft_follow raft_lead raft_life raft_member \
 	raft_read raft_recall raft_stuck)
 core += $(addprefix replica/common/,disk event feature msg track wish)

@@ -52,13 +52,25 @@ static const struct raftblk_entry *entry_at(void *ctx, u32 i)
 	return (const struct raftblk_entry *)ctx + i;
 }
 
-/* What was accepted is what encoding it again gives. */
+/* Encoding gives the same message again, without the words that its type does not use. */
 static void check_again(const struct raftblk_msg *m, u32 len)
 {
-	static u8 buf[sizeof(struct raftblk_wire_header) + RAFTBLK_WIRE_BODY_MAX];
+	static struct raftblk_entry ent[RAFTBLK_MSG_MAX_ENTRIES];
+	static struct {
+		struct raftblk_wire_header header;
+		u8 body[RAFTBLK_WIRE_BODY_MAX];
+	} again;
+	struct raftblk_msg back;
+	u32 i;
 
-	FUZZ_CHECK(raftblk_wire_encode(m, entry_at, m->ent, buf, sizeof(buf)) == len);
-	FUZZ_CHECK(!memcmp(buf, &frame, len));
+	FUZZ_CHECK(raftblk_wire_encode(m, entry_at, m->ent, &again, sizeof(again)) == len);
+	FUZZ_CHECK(!memcmp(again.body, frame.body, len - sizeof(again.header)));
+	for (i = offsetof(struct raftblk_wire_header, version); i < sizeof(again.header); i++)
+		FUZZ_CHECK(!(((u8 *)&again)[i] & ~((u8 *)&frame)[i]));
+	FUZZ_CHECK(!raftblk_wire_decode(&again.header, again.body, &back, ent, MAX_SECTOR));
+	back.ent = m->ent;
+	back.body = m->body;
+	FUZZ_CHECK(!memcmp(m, &back, sizeof(back)));
 }
 
 int fuzz_wire(const u8 *data, size_t size)
@@ -82,7 +94,7 @@ int fuzz_wire(const u8 *data, size_t size)
 	if (raftblk_wire_decode(&frame.header, frame.body, &m, ent, MAX_SECTOR))
 		return 0;
 	FUZZ_CHECK(m.nr <= RAFTBLK_MSG_MAX_ENTRIES);
-	if (m.type != RAFTBLK_MSG_APPEND)
+	if (!raftblk_msg_kind(m.type)->entries)
 		FUZZ_CHECK(m.bytes == payload && m.body_bytes == body);
 	else
 		check_entries(&m, payload);

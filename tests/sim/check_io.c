@@ -86,10 +86,10 @@ void check_send(struct node *n, const struct raftblk_msg *m)
 		break;
 	case RAFTBLK_MSG_VOTE_RESP:
 		if (!m->status)
-			check_vote(n, m->ctx, m->to);
+			check_vote(n, m->vote_resp.asked_term, m->to);
 		break;
 	case RAFTBLK_MSG_APPEND_RESP:
-		if (m->flags & RAFTBLK_MSG_F_REJECT)
+		if (m->ack.reject)
 			break;
 		check_ack(n, m);
 		check_matched(n, m);

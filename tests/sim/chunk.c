@@ -142,7 +142,7 @@ void chunk_write(struct node *n, const struct raftblk_chunk_io *io)
  */
 void chunk_dropped(struct node *n, const struct raftblk_msg *m)
 {
-	u64 sector = raftblk_vmap_chunk_sector(&n->vmap, m->chunk);
+	u64 sector = raftblk_vmap_chunk_sector(&n->vmap, m->data.chunk);
 	const struct raftblk_entry *e;
 	u64 i;
 
@@ -154,7 +154,7 @@ void chunk_dropped(struct node *n, const struct raftblk_msg *m)
 	}
 	if (!sim.set.lies)
 		LOST("node %u: fetches chunk %llu again, and nobody has written to it", n->id,
-		     (unsigned long long)m->chunk);
+		     (unsigned long long)m->data.chunk);
 }
 
 /* ---- unreadable blocks ---- */

@@ -402,6 +402,24 @@ static void do_read(struct node *n, struct raftblk_req *req)
 
 /* ---- the worker ---- */
 
+/* The fields of @m that are not 0, by name. */
+static const char *fields_text(const struct raftblk_msg *m)
+{
+	const struct raftblk_msg_kind *kind = raftblk_msg_kind(m->type);
+	static char text[512];
+	u32 i, len = 0;
+
+	text[0] = 0;
+	for (i = 0; i < kind->nr_fields; i++) {
+		unsigned long long value = raftblk_msg_get(m, &kind->field[i]);
+
+		if (value)
+			len += snprintf(text + len, sizeof(text) - len, " %s %llu",
+					kind->field[i].name, value);
+	}
+	return text;
+}
+
 static void do_send(struct node *n, struct raftblk_msg *m)
 {
 	struct node *to = node_reached(n, m->to);
@@ -412,11 +430,8 @@ static void do_send(struct node *n, struct raftblk_msg *m)
 			payload_put(m->payload);
 		return;
 	}
-	trace("%u -> %u %s%s term %llu index %llu log_term %llu commit %llu nr %u status %u ctx %llu",
-	      n->id, m->to, raftblk_msg_kind(m->type)->name, m->flags & RAFTBLK_MSG_F_REJECT ? " REJECT" : "",
-	      (unsigned long long)m->term, (unsigned long long)m->index,
-	      (unsigned long long)m->log_term, (unsigned long long)m->commit, m->nr, m->status,
-	      (unsigned long long)m->ctx);
+	trace("%u -> %u %s term %llu nr %u%s", n->id, m->to, raftblk_msg_kind(m->type)->name,
+	      (unsigned long long)m->term, m->nr, fields_text(m));
 	check_send(n, m);
 	if (m->type == RAFTBLK_MSG_TIMEOUT_NOW && node_is_witness(n))
 		COUNT(witness_hands_over);

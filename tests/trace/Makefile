@@ -2,7 +2,7 @@
 O ?= $(abspath ../../build)
 CORE := ../../kernel/core
 SRCS := trace.c ../shell/shell.c $(wildcard $(CORE)/raft/*.c) \
-	$(addprefix $(CORE)/,log/log.c format/config.c format/entry.c) \
+	$(addprefix $(CORE)/,log/log.c format/config.c format/entry.c msg/kind.c) \
 	../../userspace/port/port_user.c
 TRACES := $(sort $(wildcard *.txt))
 override CC := ../../userspace/cc $(CC)

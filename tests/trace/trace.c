@@ -170,49 +170,53 @@ static void say_msg(const char *indent, const struct queued *q)
 	case RAFTBLK_MSG_PREVOTE_REQ:
 	case RAFTBLK_MSG_VOTE_REQ:
 		say(" end=%llu/%llu", (unsigned long long)m->index, (unsigned long long)m->log_term);
+		if (m->vote_req.transfer)
+			say(" transfer");
 		break;
 	case RAFTBLK_MSG_PREVOTE_RESP:
 	case RAFTBLK_MSG_VOTE_RESP:
-		say(" for=%llu %s", (unsigned long long)m->ctx, m->status ? "refused" : "granted");
+		say(" for=%llu %s", (unsigned long long)m->vote_resp.asked_term,
+		    m->status ? "refused" : "granted");
 		break;
 	case RAFTBLK_MSG_HEARTBEAT:
-		say(" commit=%llu round=%llu", (unsigned long long)m->commit, (unsigned long long)m->ctx);
+		say(" commit=%llu round=%llu", (unsigned long long)m->heartbeat.commit,
+		    (unsigned long long)m->heartbeat.round);
+		if (m->heartbeat.behind)
+			say(" behind");
 		break;
 	case RAFTBLK_MSG_HEARTBEAT_RESP:
-		say(" match=%llu round=%llu", (unsigned long long)m->index, (unsigned long long)m->ctx);
+		say(" match=%llu round=%llu", (unsigned long long)m->index,
+		    (unsigned long long)m->ack.round);
 		break;
 	case RAFTBLK_MSG_APPEND:
 		say(" prev=%llu/%llu commit=%llu [", (unsigned long long)m->index,
-		    (unsigned long long)m->log_term, (unsigned long long)m->commit);
+		    (unsigned long long)m->log_term, (unsigned long long)m->append.commit);
 		for (i = 0; i < m->nr; i++)
 			say("%s%llu/%llu", i ? " " : "", (unsigned long long)m->index + 1 + i,
 			    (unsigned long long)q->ent[i].term);
 		say("]");
 		break;
 	case RAFTBLK_MSG_APPEND_RESP:
-		if (m->flags & RAFTBLK_MSG_F_REJECT)
-			say(" refused=%llu hint=%llu/%llu", (unsigned long long)m->ctx,
+		if (m->ack.reject)
+			say(" refused=%llu hint=%llu/%llu", (unsigned long long)m->ack.rejected,
 			    (unsigned long long)m->index, (unsigned long long)m->log_term);
 		else
 			say(" match=%llu", (unsigned long long)m->index);
 		break;
 	case RAFTBLK_MSG_RECALL_RESP:
-		say(" had=%llu", (unsigned long long)m->sent_at);
+		say(" had=%llu", (unsigned long long)m->recall_resp.term);
 		if (m->index)
 			say(" acked=%llu/%llu in=%llu", (unsigned long long)m->index,
-			    (unsigned long long)m->log_term, (unsigned long long)m->commit);
-		if (m->status & RAFTBLK_RECALL_EXACT)
+			    (unsigned long long)m->log_term,
+			    (unsigned long long)m->recall_resp.ack_term);
+		if (m->recall_resp.flags & RAFTBLK_RECALL_EXACT)
 			say(" exact");
 		break;
 	default:
 		break;
 	}
-	if (m->flags & RAFTBLK_MSG_F_TRANSFER)
-		say(" transfer");
-	if (m->flags & RAFTBLK_MSG_F_BEHIND)
-		say(" behind");
-	if (m->flags & RAFTBLK_MSG_F_INCOMPLETE)
-		say(" incomplete known=%llu", (unsigned long long)m->commit);
+	if (raftblk_msg_kind(m->type)->says == RAFTBLK_SAYS_ACKED && m->ack.incomplete)
+		say(" incomplete known=%llu", (unsigned long long)m->ack.commit);
 	say("\n");
 }
 
@@ -657,7 +661,24 @@ static void cmd_transfer(char **arg)
 	node_poll(n);
 }
 
-/* Hand-made message: msg TYPE from=.. to=.. term=.. index=.. logterm=.. commit=.. ctx=.. */
+/* Set the field of @m whose name, without that of its struct, is the @len bytes at @name. */
+static bool set_field(struct raftblk_msg *m, const char *name, size_t len, u64 value)
+{
+	const struct raftblk_msg_kind *kind = raftblk_msg_kind(m->type);
+	u32 i;
+
+	for (i = 0; i < kind->nr_fields; i++) {
+		const char *dot = strchr(kind->field[i].name, '.');
+
+		if (dot && strlen(dot + 1) == len && !strncmp(dot + 1, name, len)) {
+			raftblk_msg_set(m, &kind->field[i], value);
+			return true;
+		}
+	}
+	return false;
+}
+
+/* Hand-made message: msg TYPE from=.. to=.. term=.. index=.. logterm=.. FIELD=.. */
 static void cmd_msg(char **arg)
 {
 	struct queued q;
@@ -686,15 +707,11 @@ static void cmd_msg(char **arg)
 			q.m.index = x;
 		else if (!strncmp(*arg, "logterm=", 8))
 			q.m.log_term = x;
-		else if (!strncmp(*arg, "commit=", 7))
-			q.m.commit = x;
-		else if (!strncmp(*arg, "ctx=", 4))
-			q.m.ctx = x;
 		else if (!strncmp(*arg, "entry=", 6)) {
 			q.ent[q.m.nr].op = RAFTBLK_OP_ZERO;
 			q.ent[q.m.nr].nsect = 1;
 			q.ent[q.m.nr++].term = x;
-		} else {
+		} else if (!set_field(&q.m, *arg, v - *arg, x)) {
 			die("msg", *arg);
 		}
 	}

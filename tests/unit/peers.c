@@ -46,7 +46,7 @@ void follow_with(u32 nr, u32 extent_sectors)
 		ent[i] = (struct raftblk_entry){ .op = RAFTBLK_OP_ZERO, .nsect = 1, .term = 1 };
 	tell((struct raftblk_msg){ .type = RAFTBLK_MSG_HEARTBEAT, .term = 1 }, 2);
 	tell((struct raftblk_msg){ .type = RAFTBLK_MSG_APPEND, .term = 1, .nr = nr, .ent = ent,
-				   .commit = nr }, 2);
+				   .append.commit = nr }, 2);
 	check(W1->rep.applied.index == nr);
 }
 
@@ -58,7 +58,7 @@ void follow(u32 nr)
 void behind(void)
 {
 	tell((struct raftblk_msg){ .type = RAFTBLK_MSG_HEARTBEAT,
-				   .flags = RAFTBLK_MSG_F_BEHIND }, 2);
+				   .heartbeat.behind = true }, 2);
 }
 
 void boundary_from(u32 leader, u64 index, u64 sectors)
@@ -83,9 +83,9 @@ void boundary(u64 index)
 
 void list(const __le64 *chunk, u32 nr)
 {
-	tell((struct raftblk_msg){ .type = RAFTBLK_MSG_LIST_RESP, .flags = RAFTBLK_MSG_F_END,
+	tell((struct raftblk_msg){ .type = RAFTBLK_MSG_LIST_RESP, .list_resp.end = true,
 				   .ctx = sent(RAFTBLK_MSG_LIST_REQ).ctx, .nr = nr,
-				   .chunk = W_CHUNKS, .body = chunk,
+				   .list_resp.next = W_CHUNKS, .body = chunk,
 				   .body_bytes = nr * 8 }, 3);
 }
 
@@ -104,7 +104,7 @@ void blocks_from(u32 from, u64 ctx, u64 chunk, u64 blocks, u64 tag, u8 fill)
 	struct raftblk_wire_data d = { .version = cpu_to_le64(tag), .differ = cpu_to_le64(blocks) };
 	u32 bytes = 4096 * hweight64(blocks);
 
-	tell((struct raftblk_msg){ .type = RAFTBLK_MSG_DATA, .chunk = chunk, .index = tag,
+	tell((struct raftblk_msg){ .type = RAFTBLK_MSG_DATA, .data.chunk = chunk, .index = tag,
 				   .ctx = ctx, .body = &d, .body_bytes = sizeof(d), .bytes = bytes,
 				   .payload = world_payload(bytes, fill) }, from);
 }
@@ -124,7 +124,7 @@ void entry_51_at(u64 sector, u64 commit)
 	struct raftblk_entry e = { .op = RAFTBLK_OP_ZERO, .sector = sector, .nsect = 1, .term = 1 };
 
 	tell((struct raftblk_msg){ .type = RAFTBLK_MSG_APPEND, .index = 50, .log_term = 1, .nr = 1,
-				   .ent = &e, .commit = commit }, 2);
+				   .ent = &e, .append.commit = commit }, 2);
 }
 
 void entry_51(u64 commit)
@@ -135,5 +135,5 @@ void entry_51(u64 commit)
 void append_after(u64 index, struct raftblk_entry *e)
 {
 	tell((struct raftblk_msg){ .type = RAFTBLK_MSG_APPEND, .index = index, .log_term = 1,
-				   .nr = 1, .ent = e, .commit = index }, 2);
+				   .nr = 1, .ent = e, .append.commit = index }, 2);
 }

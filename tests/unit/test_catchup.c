@@ -13,7 +13,8 @@ REPLICA_TEST(boundary_known, "a leader that wrongly thinks that a member is behi
 	boundary(4);
 	check(!W1->rep.raft.incomplete && W1->rep.log.last == 5 && W1->rep.log.first == 1);
 	check(nr_sent(RAFTBLK_MSG_APPEND_RESP) == acks + 1 && sent(RAFTBLK_MSG_APPEND_RESP).index == 5);
-	check(!sent(RAFTBLK_MSG_APPEND_RESP).flags);
+	check(!sent(RAFTBLK_MSG_APPEND_RESP).ack.reject);
+	check(!sent(RAFTBLK_MSG_APPEND_RESP).ack.incomplete);
 }
 
 REPLICA_TEST(boundary_below_version, "the leader is told that the newest version here is committed")
@@ -23,7 +24,7 @@ REPLICA_TEST(boundary_below_version, "the leader is told that the newest version
 	behind();
 	boundary(50);
 	tell((struct raftblk_msg){ .type = RAFTBLK_MSG_HEARTBEAT, .term = 1 }, 2);
-	check(W1->rep.raft.incomplete && sent(RAFTBLK_MSG_HEARTBEAT_RESP).commit == 60);
+	check(W1->rep.raft.incomplete && sent(RAFTBLK_MSG_HEARTBEAT_RESP).ack.commit == 60);
 }
 
 REPLICA_TEST(boundary_stale, "a boundary that a former leader named is void")
@@ -66,7 +67,7 @@ REPLICA_TEST(boundary_guest, "a leader that joined while this member was away is
 
 	follow(3);
 	tell((struct raftblk_msg){ .type = RAFTBLK_MSG_HEARTBEAT, .term = 2,
-				   .flags = RAFTBLK_MSG_F_BEHIND }, 4);
+				   .heartbeat.behind = true }, 4);
 	check(sent(RAFTBLK_MSG_CATCHUP_REQ).to == 4);
 	raftblk_config_encode(&W1->rep.raft.config, &b.config);
 	tell((struct raftblk_msg){ .type = RAFTBLK_MSG_CATCHUP_RESP, .index = 50, .log_term = 1,
@@ -107,7 +108,8 @@ REPLICA_TEST(boundary_smaller, "a joiner was told a size that is newer than the 
 REPLICA_TEST(boundary_assumed, "a new part that was only assumed to be zeros is compared with the source")
 {
 	const struct raftblk_msg grow = { .type = RAFTBLK_MSG_GROW_REQ, .ctx = 9,
-					  .index = W_VOLUME + W_EXTENT, .commit = 1 };
+					  .grow_req.sectors = W_VOLUME + W_EXTENT,
+					  .grow_req.assume_zero = true };
 	struct raftblk_entry e = { .op = RAFTBLK_OP_NOOP, .term = 1 };
 	const __le64 chunk = cpu_to_le64(W_CHUNKS);
 
@@ -120,7 +122,8 @@ REPLICA_TEST(boundary_assumed, "a new part that was only assumed to be zeros is 
 	behind();
 	boundary_of(50, W_VOLUME + W_EXTENT);
 	list(&chunk, 1);
-	check(sent(RAFTBLK_MSG_FETCH).chunk == W_CHUNKS && sent(RAFTBLK_MSG_FETCH).body_bytes);
+	check(sent(RAFTBLK_MSG_FETCH).fetch.chunk == W_CHUNKS &&
+	      sent(RAFTBLK_MSG_FETCH).body_bytes);
 }
 
 REPLICA_TEST(list_longer,
@@ -131,11 +134,11 @@ REPLICA_TEST(list_longer,
 	follow(3);
 	behind();
 	boundary(50);
-	tell((struct raftblk_msg){ .type = RAFTBLK_MSG_LIST_RESP, .index = 7,
+	tell((struct raftblk_msg){ .type = RAFTBLK_MSG_LIST_RESP, .list_resp.left = 7,
 				   .ctx = sent(RAFTBLK_MSG_LIST_REQ).ctx, .nr = 2,
-				   .chunk = W_CHUNKS + 4, .body = chunk,
+				   .list_resp.next = W_CHUNKS + 4, .body = chunk,
 				   .body_bytes = sizeof(chunk) }, 3);
-	check(sent(RAFTBLK_MSG_FETCH).chunk == 1);
+	check(sent(RAFTBLK_MSG_FETCH).fetch.chunk == 1);
 	data(1, 50, 0x77);
 	pass(10);
 	check(!W1->rep.raft.incomplete);
@@ -154,7 +157,7 @@ REPLICA_TEST(catchup_begins, "nothing is given up before the checkpoint says so"
 	world_complete(W1, 0);
 	check(W1->rep.log.first == 51 && W1->rep.log.last == 50 && W1->rep.applied.index == 50);
 	check(sent(RAFTBLK_MSG_APPEND_RESP).index == 50);
-	check(sent(RAFTBLK_MSG_APPEND_RESP).flags & RAFTBLK_MSG_F_INCOMPLETE);
+	check(sent(RAFTBLK_MSG_APPEND_RESP).ack.incomplete);
 	check(sent(RAFTBLK_MSG_LIST_REQ).index == 50);
 	/* It must not campaign, however long there is no leader. */
 	W1->nr_msg = 0;
@@ -175,7 +178,7 @@ static struct raftblk_msg fetch_of(u64 chunk)
 	u32 i;
 
 	for (i = W1->nr_msg; i; i--)
-		if (W1->msg[i - 1].type == RAFTBLK_MSG_FETCH && W1->msg[i - 1].chunk == chunk)
+		if (W1->msg[i - 1].type == RAFTBLK_MSG_FETCH && W1->msg[i - 1].fetch.chunk == chunk)
 			return W1->msg[i - 1];
 	return (struct raftblk_msg){ };
 }
@@ -185,7 +188,7 @@ static void nothing_differs(u64 chunk, u64 tag)
 {
 	struct raftblk_wire_data d = { .version = cpu_to_le64(tag) };
 
-	tell((struct raftblk_msg){ .type = RAFTBLK_MSG_DATA, .chunk = chunk, .index = tag,
+	tell((struct raftblk_msg){ .type = RAFTBLK_MSG_DATA, .data.chunk = chunk, .index = tag,
 				   .ctx = fetch_of(chunk).ctx, .body = &d,
 				   .body_bytes = sizeof(d) }, fetch_of(chunk).to);
 }
@@ -284,7 +287,7 @@ REPLICA_TEST(catchup_down, "a source that cannot be reached is replaced by anoth
 REPLICA_TEST(catchup_tag, "data that is older than what was applied is requested again")
 {
 	lists_first_chunk();
-	check(sent(RAFTBLK_MSG_FETCH).chunk == 0 && sent(RAFTBLK_MSG_FETCH).body_bytes);
+	check(sent(RAFTBLK_MSG_FETCH).fetch.chunk == 0 && sent(RAFTBLK_MSG_FETCH).body_bytes);
 	entry_51(51);
 	check(W1->rep.applied.index == 51);
 	data(0, 50, 0x77);	/* read before entry 51 */
@@ -295,14 +298,14 @@ REPLICA_TEST(catchup_tag, "data that is older than what was applied is requested
 	/* It is not complete before 52 is applied, because the chunk already shows that entry. */
 	pass(100);
 	check(W1->rep.raft.incomplete);
-	tell((struct raftblk_msg){ .type = RAFTBLK_MSG_HEARTBEAT, .sent_at = 1 }, 2);
-	check(sent(RAFTBLK_MSG_HEARTBEAT_RESP).commit == 52);
+	tell((struct raftblk_msg){ .type = RAFTBLK_MSG_HEARTBEAT, .heartbeat.sent_at = 1 }, 2);
+	check(sent(RAFTBLK_MSG_HEARTBEAT_RESP).ack.commit == 52);
 	tell((struct raftblk_msg){ .type = RAFTBLK_MSG_APPEND, .index = 51, .log_term = 1, .nr = 1,
 				   .ent = &(struct raftblk_entry){ .op = RAFTBLK_OP_NOOP,
 								   .term = 1 },
-				   .commit = 52 }, 2);
+				   .append.commit = 52 }, 2);
 	check(!W1->rep.raft.incomplete && W1->rep.ckpt.applied.index == 52);
-	check(!(sent(RAFTBLK_MSG_APPEND_RESP).flags & RAFTBLK_MSG_F_INCOMPLETE));
+	check(!sent(RAFTBLK_MSG_APPEND_RESP).ack.incomplete);
 }
 
 /* The source of the first chunk has not applied yet what W1 has. */
@@ -403,10 +406,12 @@ static void lead_of_five(void)
 		pass(10);
 	for (from = 3; from <= 4; from++)
 		tell_leader((struct raftblk_msg){ .type = RAFTBLK_MSG_PREVOTE_RESP,
-						  .ctx = W2->rep.raft.term + 1 }, from);
+						  .vote_resp.asked_term = W2->rep.raft.term + 1 },
+						  from);
 	for (from = 3; from <= 4; from++)
 		tell_leader((struct raftblk_msg){ .type = RAFTBLK_MSG_VOTE_RESP,
-						  .ctx = W2->rep.raft.term }, from);
+						  .vote_resp.asked_term = W2->rep.raft.term },
+						  from);
 	for (from = 3; from <= 4; from++)
 		tell_leader((struct raftblk_msg){ .type = RAFTBLK_MSG_APPEND_RESP, .index = 1 },
 			    from);
@@ -427,7 +432,7 @@ REPLICA_TEST(catchup_deposed, "a deposed leader is not told what a later leader 
 	world_start(W1);
 	lead_of_five();
 	tell((struct raftblk_msg){ .type = RAFTBLK_MSG_HEARTBEAT, .term = W2->rep.raft.term,
-				   .flags = RAFTBLK_MSG_F_BEHIND }, 2);
+				   .heartbeat.behind = true }, 2);
 	boundary(1);
 	check(W1->rep.raft.incomplete);
 	list(&chunk, 1);
@@ -460,7 +465,7 @@ REPLICA_TEST(boundary_term, "no boundary is stored before the term in which it w
 	follow(3);
 	W1->hold = BIT_ACT(VOTE_WRITE);
 	tell((struct raftblk_msg){ .type = RAFTBLK_MSG_HEARTBEAT, .term = 2,
-				   .flags = RAFTBLK_MSG_F_BEHIND }, 3);
+				   .heartbeat.behind = true }, 3);
 	check(sent(RAFTBLK_MSG_CATCHUP_REQ).to == 3);
 	boundary_from(3, 50, W_VOLUME);
 	check(!W1->rep.raft.incomplete && W1->rep.catchup.state == RAFTBLK_CATCHUP_OFF);
@@ -475,7 +480,7 @@ REPLICA_TEST(boundary_term, "no boundary is stored before the term in which it w
 static void committed_by_3(u64 index)
 {
 	tell((struct raftblk_msg){ .type = RAFTBLK_MSG_APPEND, .term = 3, .index = index,
-				   .log_term = 1, .commit = index }, 3);
+				   .log_term = 1, .append.commit = index }, 3);
 }
 
 /* W1 hears that, but crashes before anything of term 3 is on its disk; in term 2 it followed 2. */
@@ -500,8 +505,8 @@ REPLICA_TEST(commit_term_told,
 	entry_51(50);
 	forget_term(51);
 	tell((struct raftblk_msg){ .type = RAFTBLK_MSG_HEARTBEAT, .term = 2 }, 2);
-	check(sent(RAFTBLK_MSG_HEARTBEAT_RESP).flags & RAFTBLK_MSG_F_INCOMPLETE);
-	check(sent(RAFTBLK_MSG_HEARTBEAT_RESP).commit == 50);
+	check(sent(RAFTBLK_MSG_HEARTBEAT_RESP).ack.incomplete);
+	check(sent(RAFTBLK_MSG_HEARTBEAT_RESP).ack.commit == 50);
 	/* It counts as soon as the term is on disk. */
 	committed_by_3(51);
 	committed_by_3(51);
@@ -527,7 +532,7 @@ static void list_up_to(u32 nr, u64 next)
 {
 	static const __le64 first;
 
-	tell((struct raftblk_msg){ .type = RAFTBLK_MSG_LIST_RESP, .nr = nr, .chunk = next,
+	tell((struct raftblk_msg){ .type = RAFTBLK_MSG_LIST_RESP, .nr = nr, .list_resp.next = next,
 				   .ctx = sent(RAFTBLK_MSG_LIST_REQ).ctx, .body = &first,
 				   .body_bytes = nr * 8 }, 3);
 }
@@ -563,7 +568,7 @@ REPLICA_TEST(catchup_range_ends, "a checkpoint at the moment when a range of chu
 	check(W1->rep.ckpt.todo[1].from == 0 && W1->rep.ckpt.todo[1].to == W_CHUNKS / 2);
 	check(W1->rep.ckpt.todo[1].above == 51);
 	list_up_to(0, W_CHUNKS);
-	check(W1->rep.catchup.nr_todo == 1 && sent(RAFTBLK_MSG_LIST_REQ).commit == 51);
+	check(W1->rep.catchup.nr_todo == 1 && sent(RAFTBLK_MSG_LIST_REQ).list_req.above == 51);
 	list_up_to(1, W_CHUNKS / 2);
 	pass(5000);
 	W1->rep.catchup.saved_at = 0;

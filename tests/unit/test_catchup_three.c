@@ -46,8 +46,8 @@ REPLICA_TEST(commit_told_wrong, "what is committed of a leader's own term, nobod
 	write = submit(W1, RAFTBLK_OP_WRITE, 0, 8, 1);
 	raftblk_replica_receive(&W1->rep, now, &(struct raftblk_msg){
 		.type = RAFTBLK_MSG_HEARTBEAT_RESP, .from = 2, .to = 1, .term = W1->rep.raft.term,
-		.life = W2->rep.raft.recall.life, .flags = RAFTBLK_MSG_F_INCOMPLETE,
-		.commit = W1->rep.log.last });
+		.life = W2->rep.raft.recall.life, .ack.incomplete = true,
+		.ack.commit = W1->rep.log.last });
 	world_run(W1);
 	check(W1->rep.raft.peer[1].incomplete && write->state != RAFTBLK_REQ_ENDED);
 	W2->cut = false;
@@ -210,7 +210,7 @@ static u64 lowest_fetched(const struct world *w)
 
 	for (i = 0; i < w->nr_msg; i++)
 		if (w->msg[i].type == RAFTBLK_MSG_FETCH)
-			lowest = min(lowest, w->msg[i].chunk);
+			lowest = min(lowest, w->msg[i].fetch.chunk);
 	return lowest;
 }
 
@@ -234,7 +234,7 @@ REPLICA_TEST(catchup_cursor, "after a crash, a catch-up continues where the chec
 	W3->count[RAFTBLK_ACT_CHUNK_WRITE] = 0;
 	world_start(W3);
 	check(W3->rep.raft.incomplete);
-	check(sent_by(W3, RAFTBLK_MSG_LIST_REQ).chunk == cursor);
+	check(sent_by(W3, RAFTBLK_MSG_LIST_REQ).list_req.first == cursor);
 	write_all_chunks(W3);
 	check(events(W3, RAFTBLK_EVENT_CATCHUP_BEGIN) == 1);
 	check(lowest_fetched(W3) == cursor);

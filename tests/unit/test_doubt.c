@@ -45,7 +45,7 @@ REPLICA_TEST(doubt_term, "a term that cannot be true is ignored in every message
 	refused = 0;
 	check(!W1->rep.raft.term);
 	tell(W1, (struct raftblk_msg){ .type = RAFTBLK_MSG_RECALL_RESP, .term = 1,
-				       .commit = 1ULL << 50 }, RAFTBLK_DOUBT_TERM);
+				       .recall_resp.ack_term = 1ULL << 50 }, RAFTBLK_DOUBT_TERM);
 	tell(W1, (struct raftblk_msg){ .type = RAFTBLK_MSG_VOTE_REQ, .term = 1ULL << 50 },
 	     RAFTBLK_DOUBT_TERM);
 	CHECK_EQ(refused, 2);
@@ -55,7 +55,8 @@ REPLICA_TEST(doubt_term, "a term that cannot be true is ignored in every message
 	for (type = RAFTBLK_MSG_PREVOTE_REQ; type <= RAFTBLK_MSG_TIMEOUT_NOW; type++)
 		tell(W1, (struct raftblk_msg){ .type = type, .term = 1ULL << 61 }, RAFTBLK_DOUBT_TERM);
 	CHECK_EQ(refused, RAFTBLK_MSG_TIMEOUT_NOW);
-	tell(W1, (struct raftblk_msg){ .type = RAFTBLK_MSG_RECALL_RESP, .sent_at = 1ULL << 61 },
+	tell(W1, (struct raftblk_msg){ .type = RAFTBLK_MSG_RECALL_RESP,
+				       .recall_resp.term = 1ULL << 61 },
 	     RAFTBLK_DOUBT_TERM);
 	CHECK_EQ(refused, RAFTBLK_MSG_TIMEOUT_NOW + 1);
 	check(W1->rep.raft.term < 100 && raft_leads(&W1->rep.raft));

@@ -45,13 +45,15 @@ static void random_entry(struct rng *r, struct raftblk_entry *e, u64 term)
 /* Usually with the right lengths, so that the later checks are reached. */
 static void random_catchup(struct rng *r, struct raftblk_msg *m)
 {
+	const struct raftblk_msg_kind *kind = raftblk_msg_kind(m->type);
 	static u64 body[RAFTBLK_WIRE_BODY_MAX / 8];
 	u32 i;
 
 	for (i = 0; i < ARRAY_SIZE(body); i++)
 		body[i] = rng_below(r, 4);
-	m->index = rng_below(r, 4);
-	m->chunk = rng_below(r, 4);
+	for (i = 0; i < kind->nr_fields; i++)
+		raftblk_msg_set(m, &kind->field[i], rng_below(r, min(kind->field[i].max,
+								     3ULL) + 1));
 	m->status = rng_below(r, 5) ? 0 : EAGAIN;
 	m->nr = m->type == RAFTBLK_MSG_LIST_RESP ? rng_below(r, 3) : 0;
 	m->body = body;
@@ -85,7 +87,7 @@ TEST(fuzz_wire_seeded, "fuzz: wire, seeded")
 
 		unit_current_seed = unit_seed() + n;
 		r = rng_seed(unit_current_seed);
-		if (rng_chance(&r, 50))
+		if (rng_chance(&r, 50) || !raftblk_msg_kind(m.type))
 			m.type = RAFTBLK_MSG_APPEND;
 		m.nr = rng_below(&r, rng_chance(&r, 20) ? RAFTBLK_MSG_MAX_ENTRIES + 1 : 6);
 		m.log_term = rng_below(&r, 3);

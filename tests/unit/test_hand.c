@@ -19,9 +19,9 @@ static void lead_by_hand(void)
 	for (ms = 0; ms < 5000 && r->role == RAFT_FOLLOWER; ms++)
 		pass(1);
 	tell((struct raftblk_msg){ .type = RAFTBLK_MSG_PREVOTE_RESP, .term = r->term,
-				   .ctx = r->term + 1 }, 2);
+				   .vote_resp.asked_term = r->term + 1 }, 2);
 	tell((struct raftblk_msg){ .type = RAFTBLK_MSG_VOTE_RESP, .term = r->term,
-				   .ctx = r->term }, 2);
+				   .vote_resp.asked_term = r->term }, 2);
 	check(r->role == RAFT_LEADER);
 }
 
@@ -59,7 +59,7 @@ static void cut_by_3(struct raftblk_req *req)
 	tell((struct raftblk_msg){ .type = RAFTBLK_MSG_APPEND, .term = r->term + 1,
 				   .index = req->index - 1, .nr = 1, .ent = &noop,
 				   .log_term = raftblk_log_term(&W1->rep.log, req->index - 1),
-				   .commit = req->index - 1 }, 3);
+				   .append.commit = req->index - 1 }, 3);
 	check(W1->rep.log.last == req->index);
 	check(req->state == RAFTBLK_REQ_WAITING);
 }
@@ -76,10 +76,10 @@ REPLICA_TEST(cut_entry_returns, "a cut entry that comes back is not proposed aga
 	ent[0].payload = world_payload(512, 0x33);
 	ent[1] = (struct raftblk_entry){ .op = RAFTBLK_OP_NOOP, .term = term + 2 };
 	tell((struct raftblk_msg){ .type = RAFTBLK_MSG_APPEND, .term = term + 2, .index = index - 1,
-				   .log_term = term, .nr = 2, .ent = ent, .commit = 0 }, 2);
+				   .log_term = term, .nr = 2, .ent = ent, .append.commit = 0 }, 2);
 	check(req->state == RAFTBLK_REQ_PROPOSED);
 	tell((struct raftblk_msg){ .type = RAFTBLK_MSG_HEARTBEAT, .term = term + 2,
-				   .commit = index + 1 }, 2);
+				   .heartbeat.commit = index + 1 }, 2);
 	ended(req, 0);
 	lead_by_hand();
 	ack_all(2);
@@ -122,7 +122,8 @@ REPLICA_TEST(cut_owner, "an owner entry that was cut changed nothing")
 	u64 index = req->index;
 
 	tell((struct raftblk_msg){ .type = RAFTBLK_MSG_APPEND, .term = term + 1, .index = index - 1,
-				   .log_term = term, .nr = 2, .ent = ent, .commit = index - 1 }, 3);
+				   .log_term = term, .nr = 2, .ent = ent,
+				   .append.commit = index - 1 }, 3);
 	/*
 	 * There is another owner entry, but it is not committed: nobody is fenced, and
 	 * nothing is proposed.
@@ -132,7 +133,8 @@ REPLICA_TEST(cut_owner, "an owner entry that was cut changed nothing")
 	check(req->state == RAFTBLK_REQ_WAITING);
 	/* The entry is replaced, so the right was never lost. */
 	tell((struct raftblk_msg){ .type = RAFTBLK_MSG_APPEND, .term = term + 2, .index = index - 1,
-				   .log_term = term, .nr = 1, .ent = &noop, .commit = index }, 2);
+				   .log_term = term, .nr = 1, .ent = &noop,
+				   .append.commit = index }, 2);
 	check(W1->rep.track.owner.node == 1 && W1->rep.track.owner.token == token);
 	lead_by_hand();
 	ack_all(2);
@@ -149,7 +151,7 @@ static struct raftblk_req *held_read(void)
 	ack_all(2);
 	ended(req, 0);
 	tell((struct raftblk_msg){ .type = RAFTBLK_MSG_HEARTBEAT_RESP, .term = W1->rep.raft.term,
-				   .index = W1->rep.log.last, .sent_at = now }, 2);
+				   .index = W1->rep.log.last, .ack.sent_at = now }, 2);
 	W1->hold = BIT_ACT(READ);
 	read = submit(W1, RAFTBLK_REQ_READ, 3, 1, 0);
 	check(read->state == RAFTBLK_REQ_READING);
@@ -166,12 +168,12 @@ REPLICA_TEST(read_recheck, "a read whose lease has ended is confirmed again")
 	check(read->state == RAFTBLK_REQ_RECHECK);
 	/* An answer to a heartbeat that was sent earlier confirms nothing. */
 	tell((struct raftblk_msg){ .type = RAFTBLK_MSG_HEARTBEAT_RESP, .term = W1->rep.raft.term,
-				   .index = W1->rep.log.last, .sent_at = now - 850 * MS,
-				   .ctx = W1->rep.raft.lead.read_round - 1 }, 2);
+				   .index = W1->rep.log.last, .ack.sent_at = now - 850 * MS,
+				   .ack.round = W1->rep.raft.lead.read_round - 1 }, 2);
 	check(read->state == RAFTBLK_REQ_RECHECK);
 	tell((struct raftblk_msg){ .type = RAFTBLK_MSG_HEARTBEAT_RESP, .term = W1->rep.raft.term,
-				   .index = W1->rep.log.last, .sent_at = now,
-				   .ctx = W1->rep.raft.lead.read_round }, 2);
+				   .index = W1->rep.log.last, .ack.sent_at = now,
+				   .ack.round = W1->rep.raft.lead.read_round }, 2);
 	check(((u8 *)(read + 1))[0] == 0x33);
 	ended(read, 0);
 }
@@ -206,7 +208,7 @@ REPLICA_TEST(vote_slots, "votes alternate between the slots, and count when both
 	pass(1001);	/* votes are withheld at first */
 	for (i = 0; i < 2; i++)
 		tell((struct raftblk_msg){ .type = RAFTBLK_MSG_VOTE_REQ, .term = 5 + i,
-					   .flags = RAFTBLK_MSG_F_TRANSFER }, 2 + i);
+					   .vote_req.transfer = true }, 2 + i);
 	check(W1->nr_held == 1 && W1->held[0].vote.term == 5);
 	world_complete(W1, 0);
 	check(W1->nr_held == 1 && W1->held[0].vote.term == 6);
@@ -235,7 +237,8 @@ REPLICA_TEST(foreign_owner_uncommitted,
 	ack_all(2);
 	ended(req, 0);
 	tell((struct raftblk_msg){ .type = RAFTBLK_MSG_APPEND, .term = term + 1, .index = index,
-				   .log_term = term, .nr = 2, .ent = ent, .commit = index }, 3);
+				   .log_term = term, .nr = 2, .ent = ent,
+				   .append.commit = index }, 3);
 	lead_by_hand();
 	last = W1->rep.log.last;
 	next = submit(W1, RAFTBLK_OP_WRITE, 4, 1, 1);
@@ -290,7 +293,7 @@ static u64 lead_over_owner_2(u32 led)
 	world_make(1, 3);
 	world_start(W1);
 	tell((struct raftblk_msg){ .type = RAFTBLK_MSG_APPEND, .term = 1, .nr = 2, .ent = ent,
-				   .commit = 2 }, 2);
+				   .append.commit = 2 }, 2);
 	if (led != 2)
 		tell((struct raftblk_msg){ .type = RAFTBLK_MSG_HEARTBEAT, .term = 2 }, led);
 	lead_by_hand();
@@ -324,7 +327,7 @@ REPLICA_TEST(new_leader_waits,
 	check(open_now(W1, &open) == 1);
 	check(W1->rep.log.last == last);
 	tell((struct raftblk_msg){ .type = RAFTBLK_MSG_HEARTBEAT_RESP, .term = W1->rep.raft.term,
-				   .sent_at = now, .flags = RAFTBLK_MSG_F_HOLDING }, 2);
+				   .ack.sent_at = now, .ack.holding = true }, 2);
 	check(W1->opened == &open && open.status == -EBUSY && open.owner == 2);
 	check(W1->rep.owner.committed.token == token);
 }
@@ -380,7 +383,7 @@ static bool replaces_at_once(u64 gone, u32 ms)
 				   .index = gone }, 3);
 	pass(ms);
 	tell((struct raftblk_msg){ .type = RAFTBLK_MSG_VOTE_RESP, .term = r->term,
-				   .ctx = r->term }, 3);
+				   .vote_resp.asked_term = r->term }, 3);
 	ack_all(3);
 	check(raft_leads(r));
 	return W1->rep.owner.proposed;
@@ -421,7 +424,8 @@ REPLICA_TEST(read_answers,
 	check(first->state == RAFTBLK_REQ_WAITING && first->index == 1);	/* not committed here */
 	check(second->state == RAFTBLK_REQ_WAITING && second->index == 0);
 	check(sent_ctx(RAFTBLK_MSG_READ_REQ) == ctx + 1);
-	tell((struct raftblk_msg){ .type = RAFTBLK_MSG_APPEND, .term = 1, .nr = 1, .commit = 1,
+	tell((struct raftblk_msg){ .type = RAFTBLK_MSG_APPEND, .term = 1, .nr = 1,
+				   .append.commit = 1,
 				   .ent = &(struct raftblk_entry){ .op = RAFTBLK_OP_NOOP,
 								   .term = 1 } }, 2);
 	ended(first, 0);
@@ -496,7 +500,7 @@ REPLICA_TEST(vote_slot_rots, "one damaged vote slot does not make a member vote 
 	world_start(W1);
 	pass(1001);
 	tell((struct raftblk_msg){ .type = RAFTBLK_MSG_VOTE_REQ, .term = 6,
-				   .flags = RAFTBLK_MSG_F_TRANSFER }, 2);
+				   .vote_req.transfer = true }, 2);
 	check(W1->rep.raft.voted_for == 2);
 	world_crash(W1);
 	newest = W1->vote[1].generation > W1->vote[0].generation;
@@ -505,7 +509,7 @@ REPLICA_TEST(vote_slot_rots, "one damaged vote slot does not make a member vote 
 	world_start(W1);
 	pass(1001);
 	tell((struct raftblk_msg){ .type = RAFTBLK_MSG_VOTE_REQ, .term = 6,
-				   .flags = RAFTBLK_MSG_F_TRANSFER }, 3);
+				   .vote_req.transfer = true }, 3);
 	for (i = 0; i < W1->nr_msg; i++)
 		check(W1->msg[i].type != RAFTBLK_MSG_VOTE_RESP || W1->msg[i].status);
 }
@@ -602,19 +606,19 @@ REPLICA_TEST(ring_of_cut_entries,
 	world_start(W1);
 	pass(1001);
 	tell((struct raftblk_msg){ .type = RAFTBLK_MSG_APPEND, .term = 1, .nr = 1, .ent = &e,
-				   .commit = 1 }, 2);
+				   .append.commit = 1 }, 2);
 	pass(2000);
 	for (t = 2; t < 6000; t++) {
 		e.term = t;
 		tell((struct raftblk_msg){ .type = RAFTBLK_MSG_APPEND, .term = t, .nr = 1,
 					   .ent = &e, .index = 1, .log_term = 1,
-					   .commit = 1 }, 2 + t % 2);
+					   .append.commit = 1 }, 2 + t % 2);
 	}
 	for (t = 6001; t < 6004; t++) {
 		e.term = 6001;
 		tell((struct raftblk_msg){ .type = RAFTBLK_MSG_APPEND, .term = 6001, .nr = 1,
 					   .ent = &e, .index = 1, .log_term = 1,
-					   .commit = 2 }, 2);
+					   .append.commit = 2 }, 2);
 		pass(1000);
 	}
 	check(W1->rep.raft.commit == 2);
@@ -627,7 +631,7 @@ REPLICA_TEST(leave, "a member that leaves releases the device and hands over lea
 	ack_all(2);
 	ended(req, 0);
 	tell((struct raftblk_msg){ .type = RAFTBLK_MSG_HEARTBEAT_RESP, .term = W1->rep.raft.term,
-				   .index = W1->rep.log.last, .sent_at = now }, 2);
+				   .index = W1->rep.log.last, .ack.sent_at = now }, 2);
 	raftblk_replica_close(&W1->rep, now);
 	/* The release is not in the log yet, and nothing can be proposed during a transfer. */
 	check(raftblk_replica_leave(&W1->rep, now));

@@ -362,7 +362,7 @@ REPLICA_TEST(remove_cut, "a removal that takes effect under another leader has s
 	config_entry(&ent[2], m.term, &config);
 	m.ent = ent;
 	m.nr = 3;
-	m.commit = m.index + 3;
+	m.append.commit = m.index + 3;
 	W2->cut = false;
 	led_by_2(m.term);
 	raftblk_replica_receive(&W1->rep, now, &m);
@@ -395,7 +395,7 @@ REPLICA_TEST(join_undone, "a joiner that was removed in the meantime is not told
 	 */
 	m.index = W1->rep.log.last;
 	m.log_term = W1->rep.raft.term;
-	m.commit = m.index + 1;
+	m.append.commit = m.index + 1;
 	m.term = m.log_term + 1;
 	config.nr = 3;
 	e.term = m.term;

@@ -159,7 +159,8 @@ static struct raftblk_msg asks(struct world *w, u64 life)
 	world_crash(W3);	/* so that the answer is kept */
 	world_run(w);
 	for (i = w->nr_msg; i--; )
-		if (w->msg[i].type == RAFTBLK_MSG_RECALL_RESP && w->msg[i].ctx == life)
+		if (w->msg[i].type == RAFTBLK_MSG_RECALL_RESP &&
+		    w->msg[i].recall_resp.asked_life == life)
 			return w->msg[i];
 	check(!"answered");
 	return m;
@@ -239,8 +240,8 @@ REPLICA_TEST(copy_of_memory, "two machines that continue from the same memory do
 	check(W3->rep.raft.recall.life == life);
 	/* The other machine's clock is ahead, and it has connected since. */
 	raftblk_replica_receive(&W1->rep, now, &(struct raftblk_msg){
-		.type = RAFTBLK_MSG_RECALL_REQ, .from = 3, .to = 1, .status = RAFTBLK_RECALL_NOW,
-		.life = life, .sent_at = now + SECONDS });
+		.type = RAFTBLK_MSG_RECALL_REQ, .from = 3, .to = 1, .recall_req.now = true,
+		.life = life, .recall_req.connected_at = now + SECONDS });
 	world_run(W1);
 	raftblk_replica_connected(&W3->rep, now, 1);
 	pass(100);

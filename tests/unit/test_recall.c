@@ -394,7 +394,7 @@ static struct raftblk_msg recalled(struct world *w, u32 from, u64 life)
 	world_run(w);
 	for (i = w->nr_msg; i--; )
 		if (w->msg[i].type == RAFTBLK_MSG_RECALL_RESP && w->msg[i].to == from &&
-		    w->msg[i].ctx == life)
+		    w->msg[i].recall_resp.asked_life == life)
 			return w->msg[i];
 	check(!"answered");
 	return (struct raftblk_msg){ };
@@ -420,8 +420,8 @@ REPLICA_TEST(recall_of_past, "earlier promises are reported even if the new life
 	tell(W1, 3, (struct raftblk_msg){ .type = RAFTBLK_MSG_HEARTBEAT_RESP, .term = term,
 					  .index = 3, .life = LIFE });
 	m = recalled(W1, 3, LIFE);
-	check(m.sent_at == term && m.commit == term && m.index == last);
-	check((u8)m.status == RAFTBLK_RECALL_EXACT);
+	check(m.recall_resp.term == term && m.recall_resp.ack_term == term && m.index == last);
+	check(m.recall_resp.flags == RAFTBLK_RECALL_EXACT);
 	/* Its promises of that life are reported to its next life, not to this one. */
 	writes(3);
 	tell(W1, 3, (struct raftblk_msg){ .type = RAFTBLK_MSG_APPEND_RESP, .term = term,
@@ -446,7 +446,7 @@ REPLICA_TEST(recall_of_forgotten, "a member that was forgotten and is back is no
 	writes(5);
 	term = r->term;
 	tell(W1, 3, (struct raftblk_msg){ .type = RAFTBLK_MSG_RECALL_REQ, .term = term, .life = LIFE });
-	check((u8)recalled(W1, 3, LIFE).status == RAFTBLK_RECALL_EXACT);
+	check(recalled(W1, 3, LIFE).recall_resp.flags == RAFTBLK_RECALL_EXACT);
 	world_crash(W2);
 	world_crash(W3);
 	/* A configuration without 3, which the next leader does not have. */
@@ -462,22 +462,25 @@ REPLICA_TEST(recall_of_forgotten, "a member that was forgotten and is back is no
 	tell(W1, 3, (struct raftblk_msg){ .type = RAFTBLK_MSG_PREVOTE_RESP, .term = term, .life = LIFE });
 	tell(W1, 3, (struct raftblk_msg){ .type = RAFTBLK_MSG_RECALL_REQ, .term = term, .life = LIFE + 1 });
 	m = recalled(W1, 3, LIFE + 1);
-	check(m.sent_at == term && !m.index && m.status == 0);
+	check(m.recall_resp.term == term && !m.index && !m.recall_resp.flags &&
+	      !m.recall_resp.mark);
 }
 
 REPLICA_TEST(older_not_durable, "entries that are only in memory again may be lost once more")
 {
 	struct raft *r = &W3->rep.raft;
 	struct raftblk_entry noop = { .op = RAFTBLK_OP_NOOP, .term = 5 };
-	struct raftblk_msg exact = { .type = RAFTBLK_MSG_RECALL_RESP, .term = 5, .sent_at = 5,
-				     .commit = 5, .index = 1, .log_term = 5,
-				     .status = RAFTBLK_RECALL_EXACT };
+	struct raftblk_msg exact = { .type = RAFTBLK_MSG_RECALL_RESP, .term = 5,
+				     .recall_resp.term = 5,
+				     .recall_resp.ack_term = 5, .index = 1, .log_term = 5,
+				     .recall_resp.flags = RAFTBLK_RECALL_EXACT };
 
 	world_make(3, 3);
 	W3->params.raft.recall_ns = W3->params.raft.election_ns;
 	world_start(W3);
-	tell(W3, 2, (struct raftblk_msg){ .type = RAFTBLK_MSG_RECALL_RESP, .ctx = r->recall.life,
-					  .sent_at = 5 });
+	tell(W3, 2, (struct raftblk_msg){ .type = RAFTBLK_MSG_RECALL_RESP,
+					  .recall_resp.asked_life = r->recall.life,
+					  .recall_resp.term = 5 });
 	world_run(W3);
 	check(r->proof.index == RAFTBLK_INDEX_MAX && r->term == 5);
 	pass(2000);
@@ -486,14 +489,14 @@ REPLICA_TEST(older_not_durable, "entries that are only in memory again may be lo
 	tell(W3, 1, (struct raftblk_msg){ .type = RAFTBLK_MSG_APPEND, .term = 5, .nr = 1, .ent = &noop });
 	world_run(W3);
 	check(W3->rep.log.last == 1 && !W3->rep.log.durable);
-	exact.ctx = r->recall.life;
+	exact.recall_resp.asked_life = r->recall.life;
 	tell(W3, 1, exact);
 	world_run(W3);
 	check(r->proof.index == 1);
 	W3->hold = 0;
 	world_complete(W3, 0);
 	tell(W3, 1, (struct raftblk_msg){ .type = RAFTBLK_MSG_APPEND, .term = 5, .index = 1,
-					  .log_term = 5, .commit = 1 });
+					  .log_term = 5, .append.commit = 1 });
 	world_run(W3);
 	check(!r->proof.index && events(W3, RAFTBLK_EVENT_PROVEN) == 1);
 }
@@ -511,7 +514,7 @@ REPLICA_TEST(older_while_draining, "a loss is noticed just before a member begin
 	};
 	struct raftblk_wire_boundary b = { .volume_sectors = cpu_to_le64(W_VOLUME) };
 	struct raftblk_msg heartbeat = { .type = RAFTBLK_MSG_HEARTBEAT, .term = 5,
-					 .flags = RAFTBLK_MSG_F_BEHIND };
+					 .heartbeat.behind = true };
 
 	world_make(3, 3);
 	W3->params.raft.recall_ns = W3->params.raft.election_ns;
@@ -520,7 +523,7 @@ REPLICA_TEST(older_while_draining, "a loss is noticed just before a member begin
 	pass(1100);
 	W3->hold = BIT_ACT(APPLY);
 	tell(W3, 2, (struct raftblk_msg){ .type = RAFTBLK_MSG_APPEND, .term = 5, .nr = 2,
-					  .ent = ent, .commit = 2 });
+					  .ent = ent, .append.commit = 2 });
 	world_run(W3);
 	check(W3->nr_held == 1);	/* the other one overlaps */
 	tell(W3, 2, heartbeat);
@@ -531,9 +534,10 @@ REPLICA_TEST(older_while_draining, "a loss is noticed just before a member begin
 					  .body_bytes = sizeof(b) });
 	world_run(W3);
 	check(W3->rep.catchup.state == RAFTBLK_CATCHUP_DRAIN);
-	tell(W3, 1, (struct raftblk_msg){ .type = RAFTBLK_MSG_RECALL_RESP, .term = 5, .sent_at = 5,
-					  .commit = 5, .index = 9, .log_term = 5,
-					  .ctx = r->recall.life });
+	tell(W3, 1, (struct raftblk_msg){ .type = RAFTBLK_MSG_RECALL_RESP, .term = 5,
+					  .recall_resp.term = 5,
+					  .recall_resp.ack_term = 5, .index = 9, .log_term = 5,
+					  .recall_resp.asked_life = r->recall.life });
 	tell(W3, 2, heartbeat);
 	world_run(W3);
 	W3->hold = 0;

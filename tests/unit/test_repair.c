@@ -36,8 +36,8 @@ static struct raftblk_req *broken_read(void)
 
 	disk_fails();
 	req = read_from(FIRST, 1);
-	check(sent(RAFTBLK_MSG_FETCH).chunk == 1);
-	check(sent(RAFTBLK_MSG_FETCH).status == RAFTBLK_FETCH_LOST);
+	check(sent(RAFTBLK_MSG_FETCH).fetch.chunk == 1);
+	check(sent(RAFTBLK_MSG_FETCH).fetch.lost);
 	return req;
 }
 
@@ -48,7 +48,7 @@ static u32 asked(void)
 
 static void refuse(u32 from, u32 status)
 {
-	tell((struct raftblk_msg){ .type = RAFTBLK_MSG_DATA, .chunk = 1, .status = status,
+	tell((struct raftblk_msg){ .type = RAFTBLK_MSG_DATA, .data.chunk = 1, .status = status,
 				   .ctx = sent(RAFTBLK_MSG_FETCH).ctx }, from);
 }
 
@@ -343,7 +343,8 @@ REPLICA_TEST(repair_grown, "a block of the new part is not lost before the disk 
 	struct raftblk_req *req;
 
 	disk_fails();
-	tell((struct raftblk_msg){ .type = RAFTBLK_MSG_GROW_REQ, .ctx = 9, .index = size }, 2);
+	tell((struct raftblk_msg){ .type = RAFTBLK_MSG_GROW_REQ, .ctx = 9,
+				   .grow_req.sectors = size }, 2);
 	W1->hold = BIT_ACT(APPLY);
 	append_after(5, &e);
 	append_after(6, &(struct raftblk_entry){ .op = RAFTBLK_OP_RESIZE, .sector = size, .term = 1 });
@@ -384,7 +385,7 @@ REPLICA_TEST(repair_overwritten, "a lost block that is written in the meantime c
 				   .term = 1 };
 
 	tell((struct raftblk_msg){ .type = RAFTBLK_MSG_APPEND, .index = 5, .log_term = 1, .nr = 1,
-				   .ent = &e, .commit = 6 }, 2);
+				   .ent = &e, .append.commit = 6 }, 2);
 	check(W1->rep.applied.index == 6);
 	W1->fail = 0;
 	refuse(asked(), EIO);
@@ -400,7 +401,7 @@ REPLICA_TEST(repair_too_old, "data that is older than what was applied since is 
 	u64 ctx = sent(RAFTBLK_MSG_FETCH).ctx;
 
 	tell((struct raftblk_msg){ .type = RAFTBLK_MSG_APPEND, .index = 5, .log_term = 1, .nr = 1,
-				   .ent = &e, .commit = 6 }, 2);
+				   .ent = &e, .append.commit = 6 }, 2);
 	check(W1->rep.applied.index == 6);
 	data_from(asked(), 1, 5, 0x77);
 	check(W1->count[RAFTBLK_ACT_REPAIR_WRITE] == 0);
@@ -415,7 +416,8 @@ REPLICA_TEST(repair_mend, "blocks that a former leader wanted to be rewritten st
 	const struct raftblk_wire_mend mend = { .blocks = cpu_to_le64(1), .source = cpu_to_le32(3) };
 
 	follow(5);
-	tell((struct raftblk_msg){ .type = RAFTBLK_MSG_MEND, .ctx = 9, .chunk = 1, .body = &mend,
+	tell((struct raftblk_msg){ .type = RAFTBLK_MSG_MEND, .ctx = 9, .mend.chunk = 1,
+				   .body = &mend,
 				   .body_bytes = sizeof(mend) }, 2);
 	check(asked() == 3);
 	tell((struct raftblk_msg){ .type = RAFTBLK_MSG_HEARTBEAT, .term = 2 }, 3);
@@ -442,9 +444,9 @@ REPLICA_TEST(repair_serve,
 	struct raftblk_wire_fetch f = { };
 	struct raftblk_msg m = { .type = RAFTBLK_MSG_FETCH,
 				 .ctx = 99,
-				 .chunk = 0,
-				 .commit = 1,
-				 .status = RAFTBLK_FETCH_LOST,
+				 .fetch.chunk = 0,
+				 .fetch.urgent = true,
+				 .fetch.lost = true,
 				 .body = &f,
 				 .body_bytes = sizeof(f) };
 

@@ -9,14 +9,14 @@ REPLICA_TEST(serve_state, "a served chunk is exactly the state at one index")
 	follow(3);
 	W1->hold = BIT_ACT(APPLY) | BIT_ACT(CHUNK_SERVE);
 	tell((struct raftblk_msg){ .type = RAFTBLK_MSG_APPEND, .index = 3, .log_term = 1, .nr = 1,
-				   .ent = &e, .commit = 4 }, 2);
+				   .ent = &e, .append.commit = 4 }, 2);
 	check(W1->nr_held == 1);	/* entry 4 is being applied */
 	tell((struct raftblk_msg){ .type = RAFTBLK_MSG_FETCH, .index = 3, .ctx = 7 }, 3);
 	check(W1->nr_held == 1);
 	world_complete(W1, 0);
 	check(W1->nr_held == 1 && world_held(W1, RAFTBLK_ACT_CHUNK_SERVE, 0) == 0);
 	tell((struct raftblk_msg){ .type = RAFTBLK_MSG_APPEND, .index = 4, .log_term = 1, .nr = 1,
-				   .ent = &e, .commit = 5 }, 2);
+				   .ent = &e, .append.commit = 5 }, 2);
 	check(W1->rep.apply.nr == 0);	/* entry 5 waits until it is read */
 	world_complete(W1, 0);
 	check(sent(RAFTBLK_MSG_DATA).ctx == 7 && sent(RAFTBLK_MSG_DATA).index == 4);
@@ -33,7 +33,7 @@ REPLICA_TEST(list_hurries, "a follower applies what a member needs that asks for
 {
 	struct raftblk_entry e = { .op = RAFTBLK_OP_ZERO, .nsect = 1, .term = 1 };
 	struct raftblk_msg append = { .type = RAFTBLK_MSG_APPEND, .index = 3, .log_term = 1,
-				      .nr = 1, .ent = &e, .commit = 4 };
+				      .nr = 1, .ent = &e, .append.commit = 4 };
 
 	follow(3);
 	W1->rep.params.apply_wait_ns = 1000 * MS;
@@ -45,7 +45,7 @@ REPLICA_TEST(list_hurries, "a follower applies what a member needs that asks for
 	ask_list(8, 5);
 	check(sent(RAFTBLK_MSG_LIST_RESP).ctx == 7);
 	append.index = 4;
-	append.commit = 5;
+	append.append.commit = 5;
 	tell(append, 2);
 	check(sent(RAFTBLK_MSG_LIST_RESP).ctx == 8 && !sent(RAFTBLK_MSG_LIST_RESP).status);
 	ask_list(9, 6);
@@ -67,7 +67,8 @@ static void ask(u32 nr)
 	u32 i;
 
 	for (i = 0; i < nr; i++)
-		tell((struct raftblk_msg){ .type = RAFTBLK_MSG_FETCH, .ctx = 100 + i, .chunk = i,
+		tell((struct raftblk_msg){ .type = RAFTBLK_MSG_FETCH, .ctx = 100 + i,
+					   .fetch.chunk = i,
 					   .index = 1 }, 3);
 }
 
@@ -185,17 +186,17 @@ REPLICA_TEST(pace_debt, "chunks that were read while the disk was idle do not de
 	check(served() == 8);
 	W1->hold = BIT_ACT(LOG_WRITE);
 	append_after(3, &e);
-	tell((struct raftblk_msg){ .type = RAFTBLK_MSG_FETCH, .ctx = 200, .chunk = 9,
+	tell((struct raftblk_msg){ .type = RAFTBLK_MSG_FETCH, .ctx = 200, .fetch.chunk = 9,
 				   .index = 1 }, 3);
 	check(served() == 8);
 	pass(490);
-	tell((struct raftblk_msg){ .type = RAFTBLK_MSG_FETCH, .ctx = 201, .chunk = 9,
+	tell((struct raftblk_msg){ .type = RAFTBLK_MSG_FETCH, .ctx = 201, .fetch.chunk = 9,
 				   .index = 1 }, 3);
 	pass(20);
 	check(served() == 9);
 	/* a requester that holds up entries for the chunk need not wait */
-	tell((struct raftblk_msg){ .type = RAFTBLK_MSG_FETCH, .ctx = 202, .chunk = 10,
-				   .index = 1, .commit = 1 }, 3);
+	tell((struct raftblk_msg){ .type = RAFTBLK_MSG_FETCH, .ctx = 202, .fetch.chunk = 10,
+				   .index = 1, .fetch.urgent = true }, 3);
 	check(served() == 10);
 	W1->hold = 0;
 	world_complete(W1, world_held(W1, RAFTBLK_ACT_LOG_WRITE, 0));

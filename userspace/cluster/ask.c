@@ -10,7 +10,7 @@
 
 static int talk(struct ask *q, int fd)
 {
-	struct raftblk_msg m;
+	struct raftblk_msg *m = &q->answer;
 	int err = set_patience(fd, q->deadline, AUTH_MS) ? handshake(q, fd) : -ETIMEDOUT;
 
 	if (err)
@@ -20,14 +20,15 @@ static int talk(struct ask *q, int fd)
 	if (!err && !set_patience(fd, q->deadline, ANSWER_MS))
 		err = -ETIMEDOUT;
 	if (!err)
-		err = frame_recv(q, fd, &m);
+		err = frame_recv(q, fd, m);
 	if (err)
 		return err;
 	/* The answer's type is the next number after the request's. */
-	if (m.type != q->request.type + 1 || m.status > RAFTBLK_WIRE_ERRNO_MAX)
+	if (m->type != raftblk_msg_kind(q->request.type)->answer ||
+	    m->status > RAFTBLK_WIRE_ERRNO_MAX)
 		return -EPROTO;
 	q->answered = true;
-	return -(int)m.status;
+	return -(int)m->status;
 }
 
 /* Continue with the member that the answer names. */

@@ -21,6 +21,7 @@
  * @remote: the member that is asked; then the one that it names as leader
  * @deadline: in now_ms() time
  * @request: the request
+ * @answer: its answer, if @answered
  * @redirected: @remote comes from an answer
  * @asked: the request was sent to @remote, so it may be carried out even if the answer is
  *	lost
@@ -35,6 +36,7 @@ struct ask {
 	struct raftblk_addr remote;
 	u64 deadline;
 	struct raftblk_msg request;
+	struct raftblk_msg answer;
 	bool redirected;
 	bool asked;
 	bool lost;

@@ -58,14 +58,14 @@ static int check_answer(const struct ask *q, const struct raftblk_wire_join_resp
 /* The leader says which features the volume has, and since which release they exist. */
 static int refuse_older(const struct ask *q, const struct join *join)
 {
-	u64 missing = le64_to_cpu(q->frame.header.ctx) & ~join->offers;
+	u64 missing = q->answer.needs.features & ~join->offers;
 	char names[RAFTBLK_FEATURES_TEXT];
 
 	return fail(EXIT_ERROR, "this machine lacks features of the volume (%s). %s raftblk "
 		    RAFTBLK_RELEASE_FORMAT " or newer; 'raftblk version' shows the tool's and the module's version",
 		    raftblk_features_text(missing, names),
 		    missing & ~RAFTBLK_FEATURES ? "Install" : "Restart it, to load the kernel module of",
-		    RAFTBLK_RELEASE_PARTS((u32)le64_to_cpu(q->frame.header.index)));
+		    RAFTBLK_RELEASE_PARTS(q->answer.needs.release));
 }
 
 int ask_join(struct join *join, const struct raftblk_super *s, bool look,
@@ -80,8 +80,7 @@ int ask_join(struct join *join, const struct raftblk_super *s, bool look,
 	struct ask q = {
 		.request = {
 			.type = RAFTBLK_MSG_JOIN_REQ,
-			.status = look ? RAFTBLK_JOIN_LOOK : 0,
-			.ctx = join->offers,
+			.join_req = { .features = join->offers, .look = look },
 			.body = &body,
 			.body_bytes = sizeof(body),
 		},
@@ -110,7 +109,7 @@ int ask_join(struct join *join, const struct raftblk_super *s, bool look,
 			    "a member shows a new learner, remove that learner with 'raftblk member remove'. ");
 	if (err == -EPROTONOSUPPORT && q.answered)
 		return refuse_older(&q, join);
-	join->needs = err ? 0 : le64_to_cpu(q.frame.header.ctx) & join->offers;
+	join->needs = err ? 0 : q.answer.needs.features & join->offers;
 	if (!err)
 		return EXIT_OK;
 	why = common_reason(&q, err);

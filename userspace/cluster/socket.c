@@ -93,7 +93,7 @@ int frame_recv(struct ask *q, int fd, struct raftblk_msg *m)
 
 	if (n != sizeof(q->frame.header))
 		return stream_error(n);
-	if (raftblk_wire_check_header(h) || h->payload_bytes || h->type == RAFTBLK_MSG_APPEND)
+	if (raftblk_wire_check_header(h) || h->payload_bytes || raftblk_msg_kind(h->type)->entries)
 		return -EPROTO;
 	bytes = le16_to_cpu(h->body_bytes);
 	if (bytes) {

@@ -7,7 +7,7 @@
 #include "../format/entry.h"
 
 /**
- * enum raftblk_msg_type - types of messages; protocol.md says which fields they use
+ * enum raftblk_msg_type - types of messages; their rows in kind.c say which fields they have
  *
  * Consensus:
  * @RAFTBLK_MSG_PREVOTE_REQ: would the receiver vote for the sender?
@@ -94,61 +94,252 @@ enum raftblk_msg_type {
 	RAFTBLK_MSG_HEALTH,
 };
 
-/* flags of messages */
-#define RAFTBLK_MSG_F_TRANSFER	0x01	/* vote requests: the leader asked for this election */
-#define RAFTBLK_MSG_F_REJECT	0x02	/* append refused */
-#define RAFTBLK_MSG_F_HOLDING	0x04	/* answers: the sender has the device open for writing */
-#define RAFTBLK_MSG_F_BEHIND	0x08	/* heartbeat: the leader's log lacks what the peer needs */
-#define RAFTBLK_MSG_F_NEEDED	0x10	/* no majority without the candidate and its voters */
-#define RAFTBLK_MSG_F_INCOMPLETE 0x20	/* answers: the sender is catching up */
-#define RAFTBLK_MSG_F_END	0x40	/* LIST_RESP: no changed chunks come after this list */
-#define RAFTBLK_MSG_F_NEEDED_NEW 0x40	/* as NEEDED, but only among the incoming voters */
-#define RAFTBLK_MSG_F_STUCK	0x80	/* answers: the sender's disk does not answer */
+#define RAFTBLK_MSG_MAX_ENTRIES	64	/* entries of an APPEND, at most */
+#define RAFTBLK_MSG_MAX_BYTES	(4U << 20)	/* payload of an APPEND, at most */
 
-/*
- * Flags in the status of RECALL_REQ and RECALL_RESP.  The asker is the member that sent the
- * RECALL_REQ.  Each start of a member begins a new life.
+/**
+ * struct raftblk_msg_vote_req - PREVOTE_REQ and VOTE_REQ
+ * @transfer: the leader asked for this election
+ * @needed: there is no majority without the candidate and those that have voted for it
+ * @needed_new: the same, but only among the incoming voters
  */
+struct raftblk_msg_vote_req {
+	bool transfer;
+	bool needed;
+	bool needed_new;
+};
+
+/**
+ * struct raftblk_msg_vote_resp - PREVOTE_RESP and VOTE_RESP
+ * @asked_term: the term of the request
+ */
+struct raftblk_msg_vote_resp {
+	u64 asked_term;
+};
+
+/**
+ * struct raftblk_msg_heartbeat - HEARTBEAT
+ * @commit: entries up to this index are committed, and the receiver is known to have them
+ * @round: the leader's read round
+ * @sent_at: by the leader's clock
+ * @owner_token, @owner_node: index and owner of the newest committed OWNER entry
+ * @behind: the leader's log lacks what the receiver needs
+ */
+struct raftblk_msg_heartbeat {
+	u64 commit;
+	u64 round;
+	u64 sent_at;
+	u64 owner_token;
+	u32 owner_node;
+	bool behind;
+};
+
+/**
+ * struct raftblk_msg_append - APPEND
+ * @commit: the leader's commit index
+ * @mark: raftblk_log_mark() of the entry before the first one; 0: unknown
+ */
+struct raftblk_msg_append {
+	u64 commit;
+	u32 mark;
+};
+
+/**
+ * struct raftblk_msg_ack - APPEND_RESP and HEARTBEAT_RESP
+ * @incomplete: the sender is catching up
+ * @commit: with @incomplete, the highest index that the sender knows to be committed
+ * @stuck: the sender's disk does not answer
+ * @reject, @rejected: APPEND_RESP: the sender lacks the entry that an APPEND named, and its index
+ * @round, @sent_at: HEARTBEAT_RESP: as in the heartbeat
+ * @askers: HEARTBEAT_RESP: who has asked for votes lately, see raft_askers()
+ * @holding: HEARTBEAT_RESP: the sender has the device open for writing
+ */
+struct raftblk_msg_ack {
+	u64 commit;
+	u64 rejected;
+	u64 round;
+	u64 sent_at;
+	u32 askers;
+	bool incomplete;
+	bool stuck;
+	bool reject;
+	bool holding;
+};
+
+/**
+ * struct raftblk_msg_recall_req - RECALL_REQ
+ * @connected_at: when the connection was made, by the sender's clock
+ * @now: the answer is to include promises of the sender's present life
+ */
+struct raftblk_msg_recall_req {
+	u64 connected_at;
+	bool now;
+};
+
+/* Flags of RECALL_RESP.  The asker is the member that sent the RECALL_REQ. */
 #define RAFTBLK_RECALL_EXACT	1	/* the answer is complete: its sender led that term */
 #define RAFTBLK_RECALL_NOW	2	/* includes promises of the asker's present life */
 #define RAFTBLK_RECALL_MADE	4	/* the asker leads; @index: last entry that it has sent */
 #define RAFTBLK_RECALL_PASSED	8	/* the same life has asked on a newer connection already */
 #define RAFTBLK_RECALL_LAST	16	/* the mark is that of the named entry alone */
-#define RAFTBLK_RECALL_MARK(status)	((status) >> 8)	/* raftblk_log_mark() */
-
-#define RAFTBLK_MSG_MAX_ENTRIES	64	/* entries of an APPEND, at most */
-#define RAFTBLK_MSG_MAX_BYTES	(4U << 20)	/* payload of an APPEND, at most */
 
 /**
- * struct raftblk_msg - one message, host byte order; protocol.md explains the fields
+ * struct raftblk_msg_recall_resp - RECALL_RESP
+ * @asked_life: the life that asked
+ * @connected_at: with RAFTBLK_RECALL_NOW, as in the request
+ * @term: the highest term that the asker is known to have had on its disk
+ * @ack_term: the term in which the asker acknowledged the entry that the message names
+ * @mark: raftblk_log_mark() of the entries from the index in the request up to that entry
+ * @flags: RAFTBLK_RECALL_*
+ */
+struct raftblk_msg_recall_resp {
+	u64 asked_life;
+	u64 connected_at;
+	u64 term;
+	u64 ack_term;
+	u32 mark;
+	u8 flags;
+};
+
+/**
+ * struct raftblk_msg_pull_resp - PULL_RESP
+ * @owner: node id of the owner, or 0
+ */
+struct raftblk_msg_pull_resp {
+	u32 owner;
+};
+
+/**
+ * struct raftblk_msg_join_req - JOIN_REQ
+ * @features: those of the joiner's module
+ * @look: answer, but do not add the sender
+ */
+struct raftblk_msg_join_req {
+	u64 features;
+	bool look;
+};
+
+/**
+ * struct raftblk_msg_needs - JOIN_RESP and REFUSED: what the volume needs
+ * @features: those of the volume
+ * @release: the first release that has them
+ */
+struct raftblk_msg_needs {
+	u64 features;
+	u32 release;
+};
+
+/**
+ * struct raftblk_msg_list_req - LIST_REQ
+ * @first: list from this chunk on
+ * @above: list the chunks whose version is above this index
+ */
+struct raftblk_msg_list_req {
+	u64 first;
+	u64 above;
+};
+
+/**
+ * struct raftblk_msg_list_resp - LIST_RESP
+ * @next: the chunk with which the next list is to begin
+ * @left: how many changed chunks there are from @next on, for the progress bar
+ * @end: no changed chunks come after this list
+ */
+struct raftblk_msg_list_resp {
+	u64 next;
+	u64 left;
+	bool end;
+};
+
+/**
+ * struct raftblk_msg_fetch - FETCH
+ * @chunk: number of the chunk
+ * @urgent: entries or a user wait for the answer
+ * @lost: send only the blocks whose hash is 0
+ */
+struct raftblk_msg_fetch {
+	u64 chunk;
+	bool urgent;
+	bool lost;
+};
+
+/**
+ * struct raftblk_msg_chunk - DATA, VERIFY_REQ, VERIFY_RESP, MEND and MENDED
+ * @chunk: number of the chunk
+ */
+struct raftblk_msg_chunk {
+	u64 chunk;
+};
+
+/**
+ * struct raftblk_msg_grow_req - GROW_REQ
+ * @sectors: size that the data area is to have
+ * @assume_zero: the new part of the device reads as zeros already
+ */
+struct raftblk_msg_grow_req {
+	u64 sectors;
+	bool assume_zero;
+};
+
+/**
+ * struct raftblk_msg_grow_resp - GROW_RESP
+ * @room: sectors that the data area has so far or, with ENOSPC, could have
+ */
+struct raftblk_msg_grow_resp {
+	u64 room;
+};
+
+/**
+ * struct raftblk_msg - one message, host byte order
+ * @nr: number of entries, or of items in the body
  * @from: sender; on receipt, the authenticated peer of the connection
+ * @status: 0, or why a request was refused: a positive errno
  * @life: number of the sender's life (each start of a member begins a new one); 0: unknown
+ * @index, @log_term: index and term of an entry
+ * @ctx: number of a request, which its answer repeats
  * @ent: the @nr entries of a received APPEND.  Their payloads are attached, with CRCs checked, and
  *	the message owns the references.  In a message to be sent, @ent is NULL, and the entries are
  *	those at @index + 1 ... @index + @nr in the log
- * @chunk: number of a chunk; HEARTBEAT and RECALL_RESP use this field for something else
  * @body, @body_bytes: see the structs in wire*.h.  The body of a received message is valid during
  *	the call that receives the message.  The body of a message to be sent is valid until the
  *	next raftblk_replica_next()
- * @payload, @bytes: payload of DATA or BOUNDARY.  A received message owns the reference, and the
- *	CRC has been checked.  In a message to be sent, the code that sends it owns the reference
+ * @payload, @bytes: the payload, unless the message has entries.  A received message owns the
+ *	reference, and the CRC has been checked.  In a message to be sent, the code that sends it
+ *	owns the reference
+ *
+ * The row of @type in kind.c says which of @status, @index, @log_term, @ctx and the union the
+ * message has.  The others are not sent.
  */
 struct raftblk_msg {
 	u8 type;
-	u8 flags;
 	u16 nr;
 	u32 from;
 	u32 to;
 	u32 status;
 	u64 term;
+	u64 life;
 	u64 index;
 	u64 log_term;
-	u64 commit;
 	u64 ctx;
-	u64 sent_at;
-	u64 life;
+	union {
+		struct raftblk_msg_vote_req vote_req;
+		struct raftblk_msg_vote_resp vote_resp;
+		struct raftblk_msg_heartbeat heartbeat;
+		struct raftblk_msg_append append;
+		struct raftblk_msg_ack ack;
+		struct raftblk_msg_recall_req recall_req;
+		struct raftblk_msg_recall_resp recall_resp;
+		struct raftblk_msg_pull_resp pull_resp;
+		struct raftblk_msg_join_req join_req;
+		struct raftblk_msg_needs needs;
+		struct raftblk_msg_list_req list_req;
+		struct raftblk_msg_list_resp list_resp;
+		struct raftblk_msg_fetch fetch;
+		struct raftblk_msg_chunk data, verify, mend;
+		struct raftblk_msg_grow_req grow_req;
+		struct raftblk_msg_grow_resp grow_resp;
+	};
 	struct raftblk_entry *ent;
-	u64 chunk;
 	const void *body;
 	u32 body_bytes;
 	u32 bytes;
@@ -189,50 +380,5 @@ struct raftblk_greeting {
 	bool known_here;
 	u64 features;
 };
-
-struct raftblk_wire_header;
-
-/**
- * struct raftblk_msg_kind - properties of a message type
- * @name: as in enum raftblk_msg_type
- * @conn: kind of connection that it belongs to, RAFTBLK_CONN_*
- * @body: length of the body, at least; not used if @lengths_ok is set
- * @may_refuse: there is no body if the status is not 0
- * @bulk: nr and payload_bytes of the header may be other than 0
- * @lengths_ok: checks the lengths in the header, or NULL
- * @check: checks the content when the lengths are right, or NULL; returns 0 or -EPROTO
- */
-struct raftblk_msg_kind {
-	const char *name;
-	u8 conn;
-	u16 body;
-	bool may_refuse;
-	bool bulk;
-	bool (*lengths_ok)(const struct raftblk_wire_header *h, u32 body);
-	int (*check)(const struct raftblk_msg *m);
-};
-
-/* The properties of a type, or NULL if there is no such type. */
-const struct raftblk_msg_kind *raftblk_msg_kind(u8 type);
-
-/* The CRC that the payload of a received DATA or BOUNDARY must have. */
-u32 raftblk_msg_payload_crc(const struct raftblk_msg *m);
-
-/* Is it the leader's answer to CATCHUP_REQ? */
-static inline bool raftblk_msg_is_boundary(u8 type)
-{
-	return type == RAFTBLK_MSG_CATCHUP_RESP || type == RAFTBLK_MSG_BOUNDARY;
-}
-
-static inline bool raftblk_msg_is_recall(u8 type)
-{
-	return type == RAFTBLK_MSG_RECALL_REQ || type == RAFTBLK_MSG_RECALL_RESP;
-}
-
-/* Messages that raft_receive() takes. */
-static inline bool raftblk_msg_is_consensus(u8 type)
-{
-	return type <= RAFTBLK_MSG_TIMEOUT_NOW || raftblk_msg_is_recall(type);
-}
 
 #endif /* RAFTBLK_MSG_H */

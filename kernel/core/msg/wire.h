@@ -8,7 +8,7 @@
 #define RAFTBLK_WIRE_H
 
 #include "../format/meta.h"
-#include "msg.h"
+#include "kind.h"
 #include "wire_catchup.h"
 #include "wire_change.h"
 #include "wire_health.h"
@@ -40,6 +40,17 @@
 #define RAFTBLK_WIRE_REFUSED	68	/* status: the reason, a positive errno; see below */
 #define RAFTBLK_WIRE_REMOVED	69	/* the receiver is no longer a member */
 
+/* Bits of the word "flags".  The row of a type in kind.c says which field each bit stands for. */
+#define RAFTBLK_MSG_F_TRANSFER		0x01
+#define RAFTBLK_MSG_F_REJECT		0x02
+#define RAFTBLK_MSG_F_HOLDING		0x04
+#define RAFTBLK_MSG_F_BEHIND		0x08
+#define RAFTBLK_MSG_F_NEEDED		0x10
+#define RAFTBLK_MSG_F_INCOMPLETE	0x20
+#define RAFTBLK_MSG_F_END		0x40	/* in LIST_RESP */
+#define RAFTBLK_MSG_F_NEEDED_NEW	0x40	/* in vote requests */
+#define RAFTBLK_MSG_F_STUCK		0x80
+
 /**
  * struct raftblk_wire_header - 96 bytes before every message
  * @crc: CRC32C of header (crc as zero) and body
@@ -48,7 +59,8 @@
  * @payload_bytes: length of the payloads, which follow the body.  @crc does not cover them, because
  *	the body has a CRC of each payload
  * @auth_bytes: 0; reserved for a message authentication code after the header
- * @chunk: see struct raftblk_msg
+ * @flags, @status, @index, @log_term, @commit, @ctx, @sent_at, @chunk: each type has its own use
+ *	for these words, see its row in kind.c
  * @life: number of the sender's life, see struct raftblk_greeting
  */
 struct raftblk_wire_header {
@@ -103,9 +115,6 @@ struct raftblk_wire_header {
  * member with the incarnation in HELLO, and wants to reach this member.  If not, it sends REFUSED,
  * or REMOVED if the sender was removed from the volume.  REMOVED has a MAC of its own, because a
  * member that receives it stops for good.
- *
- * REFUSED and JOIN_RESP say in the header what the volume needs: ctx has its features, and index
- * the first release that has them.  JOIN_REQ says in ctx which features the joiner's module has.
  */
 
 /* Part of HELLO and CHALLENGE, see struct raftblk_greeting. */
@@ -213,8 +222,8 @@ struct raftblk_wire_join_resp {
 /* For REFUSED and JOIN_RESP: say that the volume needs @features. */
 static inline void raftblk_msg_say_needs(struct raftblk_msg *m, u64 features)
 {
-	m->ctx = features;
-	m->index = features ? raftblk_features_release(features) : 0;
+	m->needs.features = features;
+	m->needs.release = features ? raftblk_features_release(features) : 0;
 }
 
 void raftblk_greeting_encode(const struct raftblk_greeting *g, struct raftblk_wire_greeting *w);
@@ -223,8 +232,8 @@ void raftblk_greeting_encode(const struct raftblk_greeting *g, struct raftblk_wi
 int raftblk_greeting_decode(struct raftblk_greeting *g, const struct raftblk_wire_greeting *w);
 
 /*
- * Encode the header and body of @m.  For an APPEND, @ent(i) returns its entries, i = 0 ... nr - 1.
- * Return the length, or 0 if it is more than @room, the size of @buf.
+ * Encode the header and body of @m, whose type must exist.  If it has entries, @ent(i) returns
+ * them, i = 0 ... nr - 1.  Return the length, or 0 if it is more than @room, the size of @buf.
  */
 u32 raftblk_wire_encode(const struct raftblk_msg *m,
 			const struct raftblk_entry *(*ent)(void *ctx, u32 i), void *ctx,

@@ -289,7 +289,7 @@ void raft_receive(struct raft *r, u64 now, const struct raftblk_msg *m)
 		return;
 	if (!p)
 		p = raft_guest(r, now, m->from);
-	if (raftblk_msg_is_recall(m->type)) {
+	if (raftblk_msg_kind(m->type)->recall) {
 		raft_receive_recall(r, now, m);
 		return;
 	}
@@ -311,29 +311,28 @@ static void poll_vote_req(struct raft *r, struct raft_peer *p, struct raftblk_ms
 	m->term = pre ? r->term + 1 : r->term;
 	m->index = r->log->last;
 	m->log_term = raftblk_log_term(r->log, r->log->last);
-	if (r->election.by_transfer)
-		m->flags |= RAFTBLK_MSG_F_TRANSFER;
+	m->vote_req.transfer = r->election.by_transfer;
 	p->claimed = raft_claims(r);
-	m->flags |= p->claimed;
+	m->vote_req.needed = p->claimed & RAFT_CLAIM_NEEDED;
+	m->vote_req.needed_new = p->claimed & RAFT_CLAIM_NEEDED_NEW;
 }
 
 /* Add to an answer what a leader must know before it relies on this member. */
 static void poll_state(const struct raft *r, struct raftblk_msg *m)
 {
-	if (r->stuck.disk)
-		m->flags |= RAFTBLK_MSG_F_STUCK;
+	m->ack.stuck = r->stuck.disk;
 	if (!r->incomplete)
 		return;
-	m->flags |= RAFTBLK_MSG_F_INCOMPLETE;
-	m->commit = max(r->commit, r->seen_commit);
+	m->ack.incomplete = true;
+	m->ack.commit = max(r->commit, r->seen_commit);
 }
 
 static void poll_append_resp(struct raft *r, struct raft_peer *p, struct raftblk_msg *m)
 {
 	m->type = RAFTBLK_MSG_APPEND_RESP;
 	if (p->append_resp.reject) {
-		m->flags |= RAFTBLK_MSG_F_REJECT;
-		m->ctx = p->append_resp.rejected;
+		m->ack.reject = true;
+		m->ack.rejected = p->append_resp.rejected;
 		m->index = p->append_resp.hint_index;
 		m->log_term = p->append_resp.hint_term;
 	} else {
@@ -350,18 +349,17 @@ static void poll_heartbeat(struct raft *r, struct raft_peer *p, struct raftblk_m
 	 * Name no index beyond the entries that are known to match, because the peer's log may have
 	 * other entries after them.
 	 */
-	m->commit = min(r->commit, p->match);
-	m->ctx = r->lead.read_round;
+	m->heartbeat.commit = min(r->commit, p->match);
+	m->heartbeat.round = r->lead.read_round;
 	/*
 	 * Tell the peer what is durable here.  This is a promise like an acknowledgement, because
 	 * this leader counts its own disk for commits.
 	 */
 	m->index = r->log->durable;
 	m->log_term = raftblk_log_term(r->log, r->log->durable);
-	m->status = r->device.owner.node;
-	m->chunk = r->device.owner.token;
-	if (p->progress == RAFT_BEHIND)
-		m->flags |= RAFTBLK_MSG_F_BEHIND;
+	m->heartbeat.owner_node = r->device.owner.node;
+	m->heartbeat.owner_token = r->device.owner.token;
+	m->heartbeat.behind = p->progress == RAFT_BEHIND;
 }
 
 static void poll_heartbeat_resp(struct raft *r, u64 now, struct raft_peer *p,
@@ -369,11 +367,10 @@ static void poll_heartbeat_resp(struct raft *r, u64 now, struct raft_peer *p,
 {
 	m->type = RAFTBLK_MSG_HEARTBEAT_RESP;
 	m->index = p->id == r->leader ? raft_ack_index(r) : 0;
-	m->ctx = p->heartbeat.ctx;
-	m->sent_at = p->heartbeat.sent_at;
-	m->status = raft_askers(r, now);
-	if (r->device.holding)
-		m->flags |= RAFTBLK_MSG_F_HOLDING;
+	m->ack.round = p->heartbeat.round;
+	m->ack.sent_at = p->heartbeat.sent_at;
+	m->ack.askers = raft_askers(r, now);
+	m->ack.holding = r->device.holding;
 	poll_state(r, m);
 }
 
@@ -388,7 +385,7 @@ static bool raft_poll_control(struct raft *r, u64 now, struct raft_peer *p,
 		p->owe.vote_resp = false;
 		m->type = p->vote_resp.type;
 		m->term = p->vote_resp.term;
-		m->ctx = p->vote_resp.asked_term;
+		m->vote_resp.asked_term = p->vote_resp.asked_term;
 		m->status = p->vote_resp.status;
 	} else if (p->owe.vote_req && (durable || r->role == RAFT_PRECANDIDATE)) {
 		p->owe.vote_req = false;
@@ -400,7 +397,7 @@ static bool raft_poll_control(struct raft *r, u64 now, struct raft_peer *p,
 		m->index = r->device.gone;
 	} else if (p->owe.heartbeat) {
 		p->owe.heartbeat = false;
-		m->sent_at = now;
+		m->heartbeat.sent_at = now;
 		poll_heartbeat(r, p, m);
 	} else if ((p->owe.append_resp || (p->owe.room && !raft_is_full(r))) && durable) {
 		p->owe.append_resp = false;

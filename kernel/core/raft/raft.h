@@ -20,7 +20,7 @@
 #define RAFTBLK_RAFT_H
 
 #include "../log/log.h"
-#include "../msg/msg.h"
+#include "../msg/kind.h"
 #include "raft_parts.h"
 
 enum raft_role {
@@ -256,7 +256,7 @@ void raft_tick(struct raft *r, u64 now);
 u64 raft_deadline(const struct raft *r);
 
 /**
- * raft_receive() - process a consensus message, see raftblk_msg_is_consensus()
+ * raft_receive() - process a message whose kind says "consensus"
  *
  * If entries of an APPEND get into the log, the log takes over their payloads, and their pointers
  * in @m->ent become NULL.  The caller keeps the other payloads.

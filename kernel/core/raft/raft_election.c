@@ -128,16 +128,16 @@ static void raft_ask_all(struct raft *r)
 /*
  * Return flags for a vote request.  For what they prove, see raft_log_suffices().
  *
- * RAFTBLK_MSG_F_NEEDED: there is no majority without this member and those that have voted for it.
- * So at least one of them has taken part in every commit.  RAFTBLK_MSG_F_NEEDED_NEW: the same, but
+ * RAFT_CLAIM_NEEDED: there is no majority without this member and those that have voted for it.
+ * So at least one of them has taken part in every commit.  RAFT_CLAIM_NEEDED_NEW: the same, but
  * only for majorities of the incoming voters.
  */
 u8 raft_claims(const struct raft *r)
 {
 	u32 mask = r->election.voted;
 
-	return (raftblk_config_needs(&r->config, mask) ? RAFTBLK_MSG_F_NEEDED : 0) |
-	       (raftblk_config_quorum_new(&r->config, ~mask) ? 0 : RAFTBLK_MSG_F_NEEDED_NEW);
+	return (raftblk_config_needs(&r->config, mask) ? RAFT_CLAIM_NEEDED : 0) |
+	       (raftblk_config_quorum_new(&r->config, ~mask) ? 0 : RAFT_CLAIM_NEEDED_NEW);
 }
 
 /*
@@ -252,7 +252,7 @@ void raft_election_check(struct raft *r, u64 now)
  */
 static bool raft_withholds_vote(const struct raft *r, u64 now, const struct raftblk_msg *m)
 {
-	if (m->flags & RAFTBLK_MSG_F_TRANSFER)
+	if (m->vote_req.transfer)
 		return false;
 	return r->role == RAFT_LEADER || now < r->election.heard_leader_at + r->params.withhold_ns;
 }
@@ -278,7 +278,7 @@ static struct raftblk_point raft_end(const struct raft *r)
  *
  * There is an exception, because otherwise two voters could never go on after one of them has had a
  * bad sector.  Let S be the candidate and the members that have voted for it.  If there is no
- * majority without S (RAFTBLK_MSG_F_NEEDED), some member of S has taken part in every commit.  The
+ * majority without S (RAFT_CLAIM_NEEDED), some member of S has taken part in every commit.  The
  * candidate's log has everything that the others in S have, so it has every committed entry.  The
  * candidate may judge this by its own configuration.  A later one could do without S only after a
  * member of S had acknowledged the change, and then the candidate's log would have it.
@@ -289,7 +289,7 @@ static struct raftblk_point raft_end(const struct raft *r)
  * the leader of T had all entries up to that one, so it had the joint configuration, too.  To
  * commit anything after that entry, it needed a majority of the incoming voters.  Everything up to
  * that entry is in the candidate's log.  So it is enough that the incoming voters have no majority
- * without S (RAFTBLK_MSG_F_NEEDED_NEW).
+ * without S (RAFT_CLAIM_NEEDED_NEW).
  */
 static bool raft_log_suffices(const struct raft *r, const struct raftblk_msg *m)
 {
@@ -298,8 +298,8 @@ static bool raft_log_suffices(const struct raft *r, const struct raftblk_msg *m)
 
 	if (!r->proof.index)
 		return raftblk_reaches(sender, end);
-	if (m->flags & RAFTBLK_MSG_F_NEEDED ||
-	    (m->flags & RAFTBLK_MSG_F_NEEDED_NEW && sender.term == max(end.term, r->proof.term)))
+	if (m->vote_req.needed ||
+	    (m->vote_req.needed_new && sender.term == max(end.term, r->proof.term)))
 		return true;
 	return raftblk_reaches(sender, end) && raftblk_reaches(sender, r->proof);
 }
@@ -311,7 +311,7 @@ static void raft_answer_vote(struct raft *r, const struct raftblk_msg *m, bool g
 	if (!p)
 		return;
 	p->owe.vote_resp = true;
-	p->vote_resp.type = m->type + 1;
+	p->vote_resp.type = raftblk_msg_kind(m->type)->answer;
 	p->vote_resp.term = r->term;
 	p->vote_resp.asked_term = m->term;
 	p->vote_resp.status = granted ? 0 : EPERM;
@@ -392,6 +392,7 @@ void raft_receive_vote_req(struct raft *r, u64 now, const struct raftblk_msg *m)
 void raft_receive_vote_resp(struct raft *r, u64 now, const struct raftblk_msg *m)
 {
 	bool pre = m->type == RAFTBLK_MSG_PREVOTE_RESP;
+	u64 asked_term = m->vote_resp.asked_term;
 	int slot = raftblk_config_find(&r->config, m->from);
 
 	if (m->term > r->term) {
@@ -401,8 +402,8 @@ void raft_receive_vote_resp(struct raft *r, u64 now, const struct raftblk_msg *m
 	if (slot < 0 || r->election.voted & (1U << slot))
 		return;
 	/* Ignore answers to an earlier election. */
-	if (pre ? r->role != RAFT_PRECANDIDATE || m->ctx != r->term + 1 :
-		  r->role != RAFT_CANDIDATE || m->ctx != r->term || m->term != r->term)
+	if (pre ? r->role != RAFT_PRECANDIDATE || asked_term != r->term + 1 :
+		  r->role != RAFT_CANDIDATE || asked_term != r->term || m->term != r->term)
 		return;
 	if (m->status) {
 		r->election.refused |= 1U << slot;

@@ -122,7 +122,7 @@ static bool raft_has_prev(struct raft *r, const struct raftblk_msg *m)
 {
 	if (m->index > r->log->last)
 		return false;
-	if (raft_same_entry(r, m->index, m->log_term, m->ctx))
+	if (raft_same_entry(r, m->index, m->log_term, m->append.mark))
 		return true;
 	r->contradicted |= m->index <= r->commit &&
 			   raftblk_log_term(r->log, m->index) != m->log_term;
@@ -218,7 +218,7 @@ void raft_receive_append(struct raft *r, u64 now, const struct raftblk_msg *m)
 	}
 	index = m->index + i;
 	r->follow.matched = max(r->follow.matched, index);
-	raft_follow_commit(r, m->commit);
+	raft_follow_commit(r, m->append.commit);
 
 	/*
 	 * Acknowledge the entries now if they are durable.  Otherwise raft_log_durable() will do
@@ -291,12 +291,12 @@ void raft_receive_heartbeat(struct raft *r, u64 now, const struct raftblk_msg *m
 		return;
 	/* Make the gap a little shorter with each heartbeat: by half in 35 seconds. */
 	r->election.gap -= r->election.gap / 512;
-	r->follow.behind = m->flags & RAFTBLK_MSG_F_BEHIND;
-	raft_follow_commit(r, m->commit);
+	r->follow.behind = m->heartbeat.behind;
+	raft_follow_commit(r, m->heartbeat.commit);
 	p = raft_peer(r, m->from);
 	if (p) {
 		p->owe.heartbeat_resp = true;
-		p->heartbeat.ctx = m->ctx;
-		p->heartbeat.sent_at = m->sent_at;
+		p->heartbeat.round = m->heartbeat.round;
+		p->heartbeat.sent_at = m->heartbeat.sent_at;
 	}
 }

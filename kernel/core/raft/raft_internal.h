@@ -43,6 +43,8 @@ static inline u64 raft_election_due(const struct raft *r)
 void raft_election_reset(struct raft *r, u64 now);
 void raft_leader_heard(struct raft *r, u64 now, u32 leader);
 void raft_campaign(struct raft *r, u64 now, bool transfer);
+#define RAFT_CLAIM_NEEDED	1
+#define RAFT_CLAIM_NEEDED_NEW	2
 u8 raft_claims(const struct raft *r);
 void raft_election_check(struct raft *r, u64 now);
 void raft_receive_vote_req(struct raft *r, u64 now, const struct raftblk_msg *m);

@@ -312,12 +312,13 @@ static void raft_lead_matched(struct raft *r, u64 now, struct raft_peer *p, u64 
 }
 
 /* An answer says that the peer's log is durable and equal to this one up to @index. */
-static void raft_lead_acked(struct raft *r, u64 now, struct raft_peer *p, u64 index, u8 flags)
+static void raft_lead_acked(struct raft *r, u64 now, struct raft_peer *p, u64 index,
+			    const struct raftblk_msg_ack *ack)
 {
-	bool counts = !(flags & RAFTBLK_MSG_F_INCOMPLETE);
+	bool counts = !ack->incomplete;
 
 	p->incomplete = !counts;
-	p->disk_stuck = flags & RAFTBLK_MSG_F_STUCK;
+	p->disk_stuck = ack->stuck;
 	if (index > r->log->last)
 		return;
 	if (index > p->match)
@@ -331,17 +332,17 @@ static void raft_lead_acked(struct raft *r, u64 now, struct raft_peer *p, u64 in
 }
 
 /*
- * The logs differ at m->ctx.  Go on with the entry that the follower's hint names, or with an
- * earlier one (thesis, 3.5; the hint is as in etcd).
+ * The logs differ at m->ack.rejected.  Go on with the entry that the follower's hint names, or
+ * with an earlier one (thesis, 3.5; the hint is as in etcd).
  */
 static void raft_lead_refused(struct raft *r, struct raft_peer *p, const struct raftblk_msg *m)
 {
 	u64 index = m->index;
 
-	if (m->ctx > r->log->last || p->progress == RAFT_BEHIND ||
-	    (p->progress == RAFT_PROBE && m->ctx != p->next - 1))
+	if (m->ack.rejected > r->log->last || p->progress == RAFT_BEHIND ||
+	    (p->progress == RAFT_PROBE && m->ack.rejected != p->next - 1))
 		return;
-	if (m->ctx <= p->match) {
+	if (m->ack.rejected <= p->match) {
 		/* This refusal is older than the acknowledgement, unless it answers a probe. */
 		if (p->progress != RAFT_PROBE || !p->probe_sent)
 			return;
@@ -353,7 +354,7 @@ static void raft_lead_refused(struct raft *r, struct raft_peer *p, const struct 
 		p->match = 0;
 		p->counted = 0;
 	}
-	index = min(index, m->ctx - 1);
+	index = min(index, m->ack.rejected - 1);
 	while (index > p->match && raftblk_log_term(r->log, index) > m->log_term)
 		index--;
 	raft_lead_probe(p, max(index, p->match) + 1);
@@ -374,13 +375,13 @@ void raft_receive_append_resp(struct raft *r, u64 now, const struct raftblk_msg 
 
 	if (!p)
 		return;
-	if (m->flags & RAFTBLK_MSG_F_INCOMPLETE)
-		raft_commit_known(r, m->commit);
-	if (m->flags & RAFTBLK_MSG_F_REJECT) {
+	if (m->ack.incomplete)
+		raft_commit_known(r, m->ack.commit);
+	if (m->ack.reject) {
 		raft_lead_refused(r, p, m);
 		return;
 	}
-	raft_lead_acked(r, now, p, m->index, m->flags);
+	raft_lead_acked(r, now, p, m->index, &m->ack);
 	/*
 	 * Acknowledging earlier entries does not answer the probe.  The peer does so whenever its
 	 * own writes become durable, even if it has matched nothing with this leader yet.  On a
@@ -402,16 +403,16 @@ void raft_receive_heartbeat_resp(struct raft *r, u64 now, const struct raftblk_m
 
 	if (!p)
 		return;
-	if (m->sent_at <= now)
-		p->lease_at = max(p->lease_at, m->sent_at);
+	if (m->ack.sent_at <= now)
+		p->lease_at = max(p->lease_at, m->ack.sent_at);
 	raft_lease_renew(r);
-	if (m->ctx <= r->lead.read_round)
-		p->read_acked = max(p->read_acked, m->ctx);
-	p->holding = m->flags & RAFTBLK_MSG_F_HOLDING;
-	raft_askers_told(r, now, m->status);
-	if (m->flags & RAFTBLK_MSG_F_INCOMPLETE)
-		raft_commit_known(r, m->commit);
-	raft_lead_acked(r, now, p, m->index, m->flags);
+	if (m->ack.round <= r->lead.read_round)
+		p->read_acked = max(p->read_acked, m->ack.round);
+	p->holding = m->ack.holding;
+	raft_askers_told(r, now, m->ack.askers);
+	if (m->ack.incomplete)
+		raft_commit_known(r, m->ack.commit);
+	raft_lead_acked(r, now, p, m->index, &m->ack);
 	/*
 	 * If the peer has asked for votes in the meantime, it has forgotten how far its log matches
 	 * this one, and cannot raise its commit index.  The next append will tell it.  If no append
@@ -461,8 +462,8 @@ bool raft_lead_poll(struct raft *r, u64 now, struct raft_peer *p, struct raftblk
 	m->type = RAFTBLK_MSG_APPEND;
 	m->index = p->next - 1;
 	m->log_term = raftblk_log_term(r->log, p->next - 1);
-	m->ctx = raftblk_log_mark(r->log, m->index, m->index);
-	m->commit = r->commit;
+	m->append.mark = raftblk_log_mark(r->log, m->index, m->index);
+	m->append.commit = r->commit;
 	if (p->progress == RAFT_PROBE) {
 		if (p->probe_sent && now < p->probe_at)
 			return false;

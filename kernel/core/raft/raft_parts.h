@@ -152,7 +152,7 @@ struct raft_peer {
 		u64 hint_term;
 	} append_resp;
 	struct {
-		u64 ctx;
+		u64 round;
 		u64 sent_at;
 	} heartbeat;
 };

@@ -13,12 +13,6 @@
 
 /* ---- what others promise ---- */
 
-/* Is the term in messages of this type on the sender's disk?  PREVOTE_REQ has a future term. */
-static bool raft_promises_term(u8 type)
-{
-	return type > RAFTBLK_MSG_PREVOTE_REQ && type < RAFTBLK_MSG_TIMEOUT_NOW;
-}
-
 static void raft_promise_index(struct raftblk_promise *pr, u64 term, u64 index, u64 log_term)
 {
 	if (!index || term < pr->ack_term || (term == pr->ack_term && index <= pr->index))
@@ -31,8 +25,8 @@ static void raft_promise_index(struct raftblk_promise *pr, u64 term, u64 index, 
 /* Is this an acknowledgement that this leader counts? */
 static bool raft_is_acked(const struct raft *r, const struct raftblk_msg *m)
 {
-	return (m->type == RAFTBLK_MSG_APPEND_RESP || m->type == RAFTBLK_MSG_HEARTBEAT_RESP) &&
-	       !(m->flags & (RAFTBLK_MSG_F_REJECT | RAFTBLK_MSG_F_INCOMPLETE)) &&
+	return raftblk_msg_kind(m->type)->says == RAFTBLK_SAYS_ACKED &&
+	       !m->ack.reject && !m->ack.incomplete &&
 	       r->role == RAFT_LEADER && m->term == r->term &&
 	       m->index + 1 >= r->log->first && m->index <= r->log->last;
 }
@@ -45,7 +39,7 @@ void raft_promise_note(const struct raft *r, struct raft_peer *p, const struct r
 {
 	struct raftblk_promise *pr = &p->recall.promise;
 
-	if (!m->life || !raft_promises_term(m->type) || m->term < pr->term)
+	if (!m->life || !raftblk_msg_kind(m->type)->promises_term || m->term < pr->term)
 		return;
 	/* Keep a copy for raft_recall_answer(): a new life asks only about earlier ones. */
 	if (m->life != pr->life)
@@ -181,11 +175,11 @@ static void raft_recall_made(const struct raft *r, const struct raft_peer *p,
 			     struct raftblk_msg *m)
 {
 	if (r->leader != p->id || raftblk_log_term(r->log, r->log->last) != r->term ||
-	    (m->commit == r->term && m->index >= r->log->last))
+	    (m->recall_resp.ack_term == r->term && m->index >= r->log->last))
 		return;
-	m->status = RAFTBLK_RECALL_MADE;
-	m->sent_at = r->term;
-	m->commit = r->term;
+	m->recall_resp.flags = RAFTBLK_RECALL_MADE;
+	m->recall_resp.term = r->term;
+	m->recall_resp.ack_term = r->term;
 	m->index = r->log->last;
 	m->log_term = r->term;
 }
@@ -200,29 +194,29 @@ static void raft_recall_answer(const struct raft *r, const struct raft_peer *p,
 	if (!p->recall.asked_now && pr->life == p->recall.asked_life)
 		pr = &p->recall.past;
 	m->type = RAFTBLK_MSG_RECALL_RESP;
-	m->ctx = p->recall.asked_life;
+	m->recall_resp.asked_life = p->recall.asked_life;
 	if (pr->life) {
-		m->sent_at = pr->term;
-		m->commit = pr->ack_term;
+		m->recall_resp.term = pr->term;
+		m->recall_resp.ack_term = pr->ack_term;
 		m->index = pr->index;
 		m->log_term = pr->log_term;
 		if (pr->term == r->recall.led_term)
-			m->status = RAFTBLK_RECALL_EXACT;
+			m->recall_resp.flags = RAFTBLK_RECALL_EXACT;
 	}
 	if (p->recall.asked_now) {
 		raft_recall_made(r, p, m);
-		m->status |= RAFTBLK_RECALL_NOW;
-		m->chunk = p->recall.asked_conn;
+		m->recall_resp.flags |= RAFTBLK_RECALL_NOW;
+		m->recall_resp.connected_at = p->recall.asked_conn;
 		if (p->recall.asked_conn < p->recall.newest_conn)
-			m->status |= RAFTBLK_RECALL_PASSED;
+			m->recall_resp.flags |= RAFTBLK_RECALL_PASSED;
 	}
 	if (raftblk_log_term(r->log, m->index) != m->log_term)
 		return;
 	if (p->recall.asked_base + 1 < r->log->first) {
 		base = m->index;	/* raftblk_log_mark() includes this one in any case */
-		m->status |= RAFTBLK_RECALL_LAST;
+		m->recall_resp.flags |= RAFTBLK_RECALL_LAST;
 	}
-	m->status |= raftblk_log_mark(r->log, base, m->index) << 8;
+	m->recall_resp.mark = raftblk_log_mark(r->log, base, m->index);
 }
 
 bool raft_recall_poll(struct raft *r, u64 now, struct raft_peer *p, struct raftblk_msg *m)
@@ -233,8 +227,8 @@ bool raft_recall_poll(struct raft *r, u64 now, struct raft_peer *p, struct raftb
 		if (r->recall.sure && !p->recall.unchecked)
 			p->recall.ask_at = now + r->params.election_ns;
 		m->type = RAFTBLK_MSG_RECALL_REQ;
-		m->status = p->recall.told ? RAFTBLK_RECALL_NOW : 0;
-		m->sent_at = p->recall.connected_at;
+		m->recall_req.now = p->recall.told;
+		m->recall_req.connected_at = p->recall.connected_at;
 		m->index = p->recall.base;
 		return true;
 	}
@@ -255,9 +249,9 @@ static bool raft_knows(const struct raft *r, const struct raftblk_msg *m)
 {
 	int slot = raftblk_config_find(&r->config, m->from);
 	const struct raft_peer *p = &r->peer[slot < 0 ? (int)r->config.nr : slot];
-	u64 base = m->status & RAFTBLK_RECALL_LAST ? m->index : p->recall.base;
+	u64 base = m->recall_resp.flags & RAFTBLK_RECALL_LAST ? m->index : p->recall.base;
 
-	return raftblk_log_has(r->log, base, m->index, m->log_term, RAFTBLK_RECALL_MARK(m->status));
+	return raftblk_log_has(r->log, base, m->index, m->log_term, m->recall_resp.mark);
 }
 
 /*
@@ -283,9 +277,9 @@ static bool raft_holds(const struct raft *r, const struct raftblk_msg *m)
  */
 static u64 raft_lost_up_to(const struct raft *r, const struct raftblk_msg *m, u64 term)
 {
-	u64 index = m->commit == term ? m->index : 0;
+	u64 index = m->recall_resp.ack_term == term ? m->index : 0;
 
-	if (!(m->status & RAFTBLK_RECALL_EXACT))
+	if (!(m->recall_resp.flags & RAFTBLK_RECALL_EXACT))
 		return RAFTBLK_INDEX_MAX;
 	if (index && m->log_term == term && raft_holds(r, m))
 		return 0;
@@ -298,8 +292,8 @@ static u64 raft_lost_up_to(const struct raft *r, const struct raftblk_msg *m, u6
  */
 static bool raft_lacks(const struct raft *r, const struct raftblk_msg *m)
 {
-	return m->commit == r->recall.term && r->term == r->recall.term &&
-	       (m->commit > r->proof.term || m->index > r->proof.index) &&
+	return m->recall_resp.ack_term == r->recall.term && r->term == r->recall.term &&
+	       (m->recall_resp.ack_term > r->proof.term || m->index > r->proof.index) &&
 	       !raft_holds(r, m);
 }
 
@@ -312,9 +306,9 @@ static void raft_lost(struct raft *r, const struct raftblk_msg *m, u64 term)
 
 static void raft_recall_judge(struct raft *r, u64 now, const struct raftblk_msg *m)
 {
-	u64 term = max(m->sent_at, m->commit);
+	u64 term = max(m->recall_resp.term, m->recall_resp.ack_term);
 	bool refines = r->proof.index == RAFTBLK_INDEX_MAX && term == r->proof.term &&
-		       (m->status & RAFTBLK_RECALL_EXACT);
+		       (m->recall_resp.flags & RAFTBLK_RECALL_EXACT);
 
 	if (term > r->recall.term ||
 	    (!r->recall.older && term == r->recall.term && raft_lacks(r, m))) {
@@ -358,11 +352,11 @@ static void raft_recall_judge(struct raft *r, u64 now, const struct raftblk_msg 
  */
 static bool raft_forgot(const struct raft *r, const struct raftblk_msg *m)
 {
-	if (max(m->sent_at, m->commit) > r->term)
+	if (max(m->recall_resp.term, m->recall_resp.ack_term) > r->term)
 		return true;
-	if ((m->status & RAFTBLK_RECALL_MADE) && r->recall.led_term != r->term)
+	if ((m->recall_resp.flags & RAFTBLK_RECALL_MADE) && r->recall.led_term != r->term)
 		return false;
-	return m->commit == r->term && !r->proof.index && m->index >= r->log->first &&
+	return m->recall_resp.ack_term == r->term && !r->proof.index && m->index >= r->log->first &&
 	       !raft_knows(r, m);
 }
 
@@ -397,18 +391,18 @@ void raft_receive_recall(struct raft *r, u64 now, const struct raftblk_msg *m)
 		if (m->life != p->recall.asked_life)
 			p->recall.newest_conn = 0;
 		p->recall.asked_life = m->life;
-		p->recall.asked_now = m->status & RAFTBLK_RECALL_NOW;
-		p->recall.asked_conn = m->sent_at;
+		p->recall.asked_now = m->recall_req.now;
+		p->recall.asked_conn = m->recall_req.connected_at;
 		p->recall.asked_base = m->index;
-		p->recall.newest_conn = max(p->recall.newest_conn, m->sent_at);
+		p->recall.newest_conn = max(p->recall.newest_conn, m->recall_req.connected_at);
 		/* The peer has ignored all messages on this connection.  It accepts the next. */
 		p->probe_sent = false;
 		return;
 	}
-	if (m->ctx != r->recall.life)
+	if (m->recall_resp.asked_life != r->recall.life)
 		return;
-	if (m->status & RAFTBLK_RECALL_NOW) {
-		if (!p->recall.unchecked || m->chunk != p->recall.connected_at)
+	if (m->recall_resp.flags & RAFTBLK_RECALL_NOW) {
+		if (!p->recall.unchecked || m->recall_resp.connected_at != p->recall.connected_at)
 			return;	/* the answer to a question on an earlier connection */
 		p->recall.unchecked = false;
 		/*
@@ -418,7 +412,7 @@ void raft_receive_recall(struct raft *r, u64 now, const struct raftblk_msg *m)
 		if (raft_forgot(r, m)) {
 			raft_resumed(r, now, now);
 			raft_recall_judge(r, now, m);
-		} else if (m->status & RAFTBLK_RECALL_PASSED) {
+		} else if (m->recall_resp.flags & RAFTBLK_RECALL_PASSED) {
 			raft_begin_anew(r, now, raft_life_after(r->recall.life, now));
 		}
 		return;

@@ -114,8 +114,6 @@ static enum raftblk_doubt doubt_append(struct raftblk_replica *rep, const struct
 	enum raftblk_doubt doubt;
 	u32 i;
 
-	if (m->log_term > m->term)
-		return RAFTBLK_DOUBT_LOG_TERM;
 	for (i = 0; m->ent && i < m->nr; i++) {
 		doubt = doubt_entry(rep, &m->ent[i], owner);
 		if (doubt)
@@ -133,74 +131,44 @@ static enum raftblk_doubt doubt_append(struct raftblk_replica *rep, const struct
  */
 static enum raftblk_doubt doubt_recall(const struct raft *r, const struct raftblk_msg *m)
 {
-	u64 term = max(m->sent_at, m->commit);
+	u64 term = max(m->recall_resp.term, m->recall_resp.ack_term);
 
 	if (term_is_far(r, term) || term > m->term + TERM_STEP)
 		return RAFTBLK_DOUBT_TERM;
-	return m->log_term > m->commit ? RAFTBLK_DOUBT_LOG_TERM : RAFTBLK_DOUBT_NONE;
+	return m->log_term > m->recall_resp.ack_term ? RAFTBLK_DOUBT_LOG_TERM : RAFTBLK_DOUBT_NONE;
 }
 
-/*
- * Return the highest index that @m names.  DATA also has the version of an extent, and CATCHUP_RESP
- * the index of a configuration.  Both may be above @m->index.
- */
-static u64 index_named(const struct raftblk_msg *m)
+/* The body may name a committed entry too, and that one may be above @m->index. */
+static enum raftblk_doubt doubt_committed(struct raftblk_replica *rep, const struct raftblk_msg *m,
+					  const struct raftblk_msg_kind *kind)
 {
-	const struct raftblk_wire_boundary *b = m->body;
-	const struct raftblk_wire_data *d = m->body;
+	u64 index = m->index;
 
-	if (m->body && m->type == RAFTBLK_MSG_DATA)
-		return max(m->index, le64_to_cpu(d->version));
-	if (m->body && raftblk_msg_is_boundary(m->type))
-		return max(m->index, le64_to_cpu(b->config_index));
-	return m->index;
+	if (m->body && kind->body_index)
+		index = max(index, kind->body_index(m->body));
+	if (index_is_far(&rep->raft, index))
+		return RAFTBLK_DOUBT_INDEX;
+	return leader_lacks(rep, index) ? RAFTBLK_DOUBT_LEADER : RAFTBLK_DOUBT_NONE;
 }
 
 static enum raftblk_doubt doubt_type(struct raftblk_replica *rep, const struct raftblk_msg *m)
 {
-	const struct raft *r = &rep->raft;
+	const struct raftblk_msg_kind *kind = raftblk_msg_kind(m->type);
 
-	switch (m->type) {
-	case RAFTBLK_MSG_PREVOTE_REQ:
-	case RAFTBLK_MSG_VOTE_REQ:
-	case RAFTBLK_MSG_HEARTBEAT:
-		return m->log_term > m->term ? RAFTBLK_DOUBT_LOG_TERM : RAFTBLK_DOUBT_NONE;
-	case RAFTBLK_MSG_APPEND:
-		return doubt_append(rep, m);
-	case RAFTBLK_MSG_APPEND_RESP:
-	case RAFTBLK_MSG_HEARTBEAT_RESP:
-		return doubt_ack(r, m);
-	case RAFTBLK_MSG_RECALL_RESP:
-		return doubt_recall(r, m);
-	case RAFTBLK_MSG_CATCHUP_RESP:
-	case RAFTBLK_MSG_BOUNDARY:
-	case RAFTBLK_MSG_READ_RESP:
-	case RAFTBLK_MSG_DATA:
-		if (index_is_far(r, index_named(m)))
-			return RAFTBLK_DOUBT_INDEX;
-		if (leader_lacks(rep, index_named(m)))
-			return RAFTBLK_DOUBT_LEADER;
-		return RAFTBLK_DOUBT_NONE;
+	switch (kind->says) {
+	case RAFTBLK_SAYS_OWN:
+		if (m->log_term > m->term)
+			return RAFTBLK_DOUBT_LOG_TERM;
+		return kind->entries ? doubt_append(rep, m) : RAFTBLK_DOUBT_NONE;
+	case RAFTBLK_SAYS_ACKED:
+		return doubt_ack(&rep->raft, m);
+	case RAFTBLK_SAYS_PROMISED:
+		return doubt_recall(&rep->raft, m);
+	case RAFTBLK_SAYS_COMMITTED:
+		return doubt_committed(rep, m, kind);
 	default:
 		return RAFTBLK_DOUBT_NONE;
 	}
-}
-
-/* In messages of these types, the field "index" is not the index of an entry. */
-static bool index_is_none(u8 type)
-{
-	return type == RAFTBLK_MSG_GROW_REQ || type == RAFTBLK_MSG_GROW_RESP ||
-	       type == RAFTBLK_MSG_PULL_RESP || type == RAFTBLK_MSG_LIST_RESP ||
-	       type == RAFTBLK_MSG_PREVOTE_RESP || type == RAFTBLK_MSG_VOTE_RESP ||
-	       type == RAFTBLK_MSG_PULL_REQ || type == RAFTBLK_MSG_READ_REQ ||
-	       type == RAFTBLK_MSG_MEND || type == RAFTBLK_MSG_MENDED || type == RAFTBLK_MSG_HEALTH;
-}
-
-static bool commit_is_index(u8 type)
-{
-	return type == RAFTBLK_MSG_HEARTBEAT || type == RAFTBLK_MSG_HEARTBEAT_RESP ||
-	       type == RAFTBLK_MSG_APPEND || type == RAFTBLK_MSG_APPEND_RESP ||
-	       type == RAFTBLK_MSG_LIST_REQ;
 }
 
 bool raftblk_replica_doubts(struct raftblk_replica *rep, const struct raftblk_msg *m)
@@ -210,8 +178,7 @@ bool raftblk_replica_doubts(struct raftblk_replica *rep, const struct raftblk_ms
 
 	if (term_is_far(r, m->term))
 		doubt = RAFTBLK_DOUBT_TERM;
-	else if ((!index_is_none(m->type) && index_is_far(r, m->index)) ||
-		 (commit_is_index(m->type) && index_is_far(r, m->commit)))
+	else if (index_is_far(r, raftblk_msg_top_index(m)))
 		doubt = RAFTBLK_DOUBT_INDEX;
 	else
 		doubt = doubt_type(rep, m);

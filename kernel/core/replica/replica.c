@@ -105,7 +105,7 @@ static void receive_consensus(struct raftblk_replica *rep, u64 now, const struct
 	raftblk_ckpt_check_loss(rep);
 	raftblk_replica_track(rep);
 	if (m->type == RAFTBLK_MSG_HEARTBEAT)
-		raftblk_replica_owner_told(rep, m->status, m->chunk);
+		raftblk_replica_owner_told(rep, m->heartbeat.owner_node, m->heartbeat.owner_token);
 }
 
 #define RECEIVER_ROW(type, function) \
@@ -124,7 +124,7 @@ static void receive_own(struct raftblk_replica *rep, struct raftblk_msg *m)
 	 * a request to catch up, because the leader may have joined after this member's
 	 * configuration was made.
 	 */
-	if (slot < 0 && (!raftblk_msg_is_boundary(m->type) || m->from != rep->raft.leader))
+	if (slot < 0 && (!raftblk_msg_kind(m->type)->from_guest || m->from != rep->raft.leader))
 		return;
 	receiver[m->type](rep, slot, m);
 	raftblk_replica_track(rep);
@@ -137,7 +137,7 @@ void raftblk_replica_receive(struct raftblk_replica *rep, u64 now, struct raftbl
 	raftblk_replica_wake(rep, now);
 	if (!raftblk_replica_halted(rep) && raft_accepts_life(&rep->raft, now, m->from, m->life) &&
 	    !raftblk_replica_doubts(rep, m)) {
-		if (raftblk_msg_is_consensus(m->type))
+		if (raftblk_msg_kind(m->type)->consensus)
 			receive_consensus(rep, now, m);
 		else
 			receive_own(rep, m);

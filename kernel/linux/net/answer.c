@@ -157,8 +157,7 @@ static int hear_join(struct answer *ans, const struct raftblk_auth *a, const str
 	struct raftblk_change *c = &ans->change;
 	struct raftblk_member *member = &c->member;
 
-	if (m->status > RAFTBLK_JOIN_LOOK ||
-	    raftblk_member_decode(member, (const void *)a->frame.body) || member->id ||
+	if (raftblk_member_decode(member, (const void *)a->frame.body) || member->id ||
 	    !member->addr.port)
 		return -EPROTO;
 	if (member->flags && member->flags != RAFTBLK_MEMBER_PROMOTE &&
@@ -167,9 +166,9 @@ static int hear_join(struct answer *ans, const struct raftblk_auth *a, const str
 	/* the request must name the same disk as the handshake */
 	if (memcmp(member->incarnation, a->peer_incarnation, sizeof(member->incarnation)))
 		return -EPROTO;
-	ans->look = m->status;
+	ans->look = m->join_req.look;
 	c->kind = RAFTBLK_CHANGE_JOIN;
-	c->features = m->ctx;
+	c->features = m->join_req.features;
 	c->learner = !(member->flags & RAFTBLK_MEMBER_PROMOTE);
 	c->witness = member->flags & RAFTBLK_MEMBER_WITNESS;
 	return 0;
@@ -209,7 +208,7 @@ static int ask_volume(struct raftblk_net *net, struct answer *ans)
 static void answer_send(const struct answer *ans, struct raftblk_auth *a, struct socket *sock)
 {
 	struct raftblk_msg m = {
-		.type = ans->type + 1,
+		.type = raftblk_msg_kind(ans->type)->answer,
 		.status = -ans->change.status,
 		.body = ans->body,
 		.body_bytes = ans->bytes,

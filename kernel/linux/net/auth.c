@@ -102,8 +102,8 @@ static int auth_expect(struct raftblk_auth *a, struct socket *sock, u8 type, voi
 		status = le32_to_cpu(h->status);
 		if (!status || status >= MAX_ERRNO || status == EIDRM)
 			return -EPROTO;
-		if (status == EPROTONOSUPPORT && m.ctx & ~a->offers)
-			a->needs_release = m.index;
+		if (status == EPROTONOSUPPORT && m.needs.features & ~a->offers)
+			a->needs_release = m.needs.release;
 		return -(int)status;
 	}
 	/* The server may answer our RESPONSE with REMOVED instead of WELCOME. */

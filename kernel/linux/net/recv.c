@@ -112,7 +112,7 @@ static void rx_deliver(struct raftblk_conn *conn)
 	struct raftblk_volume *vol = conn->net->vol;
 	struct raftblk_rx *rx = &conn->rx;
 
-	if (rx->payloads && rx->msg.type != RAFTBLK_MSG_APPEND)
+	if (rx->payloads && rx->msg.bytes)
 		rx->msg.payload = rx->ent[0].payload;
 	rx->payloads = false;
 	conn->stat->rx_msgs++;
@@ -135,8 +135,8 @@ static int rx_begin_payloads(struct raftblk_rx *rx)
 	u32 i;
 
 	rx->nr = rx->msg.nr;
-	/* Receive the payload of DATA or BOUNDARY as if it were that of an entry. */
-	if (rx->msg.type != RAFTBLK_MSG_APPEND) {
+	/* Receive the payload of a message without entries as if it were that of an entry. */
+	if (rx->msg.bytes) {
 		rx->ent[0] = (struct raftblk_entry){
 			.bytes = rx->msg.bytes,
 			.crc = raftblk_msg_payload_crc(&rx->msg),
@@ -296,7 +296,7 @@ static void rx_split(struct raftblk_conn *conn)
 
 	rest.index += n;
 	rest.log_term = rx->ent[n - 1].term;
-	rest.ctx = 0;
+	rest.append.mark = 0;
 	rest.nr -= n;
 	rx->msg.nr = n;	/* only an APPEND can get here: others have one payload */
 	rx_deliver(conn);

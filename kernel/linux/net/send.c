@@ -140,7 +140,7 @@ void raftblk_conn_send(struct raftblk_conn *conn, const struct raftblk_msg *m)
 	struct raftblk_tx *tx = &conn->tx;
 	u32 slot = tx_slot(tx, tx->count);
 	struct raftblk_out *out = &tx->out[slot];
-	u32 nr = m->type == RAFTBLK_MSG_APPEND ? m->nr : 0;
+	u32 nr = raftblk_msg_kind(m->type)->entries ? m->nr : 0;
 
 	if (tx->count == tx->size || nr > RAFTBLK_MSG_MAX_ENTRIES) {
 		raftblk_payload_put(m->payload);

@@ -308,7 +308,7 @@ int raftblk_frame_recv(struct socket *sock, struct raftblk_frame *f, struct raft
 	err = raftblk_wire_check_header(&f->header);
 	if (err)
 		return err;
-	if (f->header.payload_bytes || f->header.type == RAFTBLK_MSG_APPEND)
+	if (f->header.payload_bytes || raftblk_msg_kind(f->header.type)->entries)
 		return -EPROTO;
 	err = sock_recv_all(sock, f->body, le16_to_cpu(f->header.body_bytes), deadline);
 	if (err)

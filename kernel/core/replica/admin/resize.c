@@ -234,17 +234,17 @@ void raftblk_receive_grow_resp(struct raftblk_replica *rep, u32 slot, struct raf
 		return;
 	a->ctx = m->ctx;
 	a->status = m->status;
-	a->room = m->index;
+	a->room = m->grow_resp.room;
 }
 
 void raftblk_receive_grow_req(struct raftblk_replica *rep, u32 slot, struct raftblk_msg *m)
 {
-	if (m->from != rep->raft.leader || m->index > RAFTBLK_SECTOR_MAX)
+	if (m->from != rep->raft.leader || m->grow_req.sectors > RAFTBLK_SECTOR_MAX)
 		return;
 	rep->owed[slot].grow.owe = true;
 	rep->owed[slot].grow.ctx = m->ctx;
-	rep->owed[slot].grow.sectors = m->index;
-	rep->owed[slot].grow.assume_zero = m->commit;
+	rep->owed[slot].grow.sectors = m->grow_req.sectors;
+	rep->owed[slot].grow.assume_zero = m->grow_req.assume_zero;
 }
 
 static bool poll_answer(struct raftblk_replica *rep, u32 slot, struct raftblk_msg *m)
@@ -256,7 +256,7 @@ static bool poll_answer(struct raftblk_replica *rep, u32 slot, struct raftblk_ms
 	raftblk_replica_msg(rep, m, RAFTBLK_MSG_GROW_RESP, slot);
 	m->ctx = rep->owed[slot].grow.ctx;
 	m->status = -status;
-	m->index = status ? rep->grow.room : rep->super.data_sectors;
+	m->grow_resp.room = status ? rep->grow.room : rep->super.data_sectors;
 	return true;
 }
 
@@ -284,7 +284,7 @@ bool raftblk_grow_poll(struct raftblk_replica *rep, u32 slot, struct raftblk_msg
 	rep->owed[slot].grow.answer.ask_at = rep->now + RAFTBLK_ASK_NS;
 	raftblk_replica_msg(rep, m, RAFTBLK_MSG_GROW_REQ, slot);
 	m->ctx = c->ctx;
-	m->index = c->size;
-	m->commit = c->assume_zero;
+	m->grow_req.sectors = c->size;
+	m->grow_req.assume_zero = c->assume_zero;
 	return true;
 }

@@ -589,7 +589,8 @@ void raftblk_receive_hashes(struct raftblk_replica *rep, u32 slot, struct raftbl
 	for (i = 0; f && i < RAFTBLK_CHUNK_BLOCKS; i++)
 		hash[i] = le64_to_cpu(f->hash[i]);
 	if (m->status || m->index == rep->verify.index)
-		raftblk_verify_take(rep, slot, m->ctx, m->chunk, m->status ? -EAGAIN : 0, hash);
+		raftblk_verify_take(rep, slot, m->ctx, m->verify.chunk, m->status ? -EAGAIN : 0,
+				    hash);
 }
 
 static void poll_mend(struct raftblk_replica *rep, u32 slot, struct raftblk_msg *m)
@@ -600,6 +601,7 @@ static void poll_mend(struct raftblk_replica *rep, u32 slot, struct raftblk_msg 
 	w->blocks = cpu_to_le64(rep->verify.bad[slot]);
 	w->source = cpu_to_le32(mend_source(rep, slot));
 	raftblk_replica_msg(rep, m, RAFTBLK_MSG_MEND, slot);
+	m->mend.chunk = rep->verify.chunk;
 	m->body = w;
 	m->body_bytes = sizeof(*w);
 }
@@ -623,8 +625,8 @@ bool raftblk_verify_poll(struct raftblk_replica *rep, u32 ready, struct raftblk_
 	} else {
 		raftblk_replica_msg(rep, m, RAFTBLK_MSG_VERIFY_REQ, slot);
 		m->index = v->index;
+		m->verify.chunk = v->chunk;
 	}
 	m->ctx = v->ctx;
-	m->chunk = v->chunk;
 	return true;
 }

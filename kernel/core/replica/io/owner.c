@@ -413,7 +413,8 @@ void raftblk_receive_pull_resp(struct raftblk_replica *rep, u32 slot, struct raf
 		return;
 	list_for_each_entry_safe(open, n, &rep->owner.opens, link)
 		if (m->ctx >= open->ctx)
-			open_end(rep, open, m->status == EBUSY ? -EBUSY : -EPERM, m->index);
+			open_end(rep, open, m->status == EBUSY ? -EBUSY : -EPERM,
+				 m->pull_resp.owner);
 }
 
 void raftblk_receive_release(struct raftblk_replica *rep, u32 slot, struct raftblk_msg *m)
@@ -449,7 +450,7 @@ bool raftblk_replica_owner_poll(struct raftblk_replica *rep, u32 slot, struct ra
 	raftblk_replica_msg(rep, m, RAFTBLK_MSG_PULL_RESP, slot);
 	m->ctx = rep->owed[slot].pull.ctx;
 	m->status = rep->owed[slot].pull.status;
-	m->index = rep->owed[slot].pull.owner;
+	m->pull_resp.owner = rep->owed[slot].pull.owner;
 	rep->owed[slot].pull.ctx = 0;
 	return true;
 }

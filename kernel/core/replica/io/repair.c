@@ -255,14 +255,14 @@ void raftblk_receive_mend(struct raftblk_replica *rep, u32 slot, struct raftblk_
 
 	if (m->from != rep->raft.leader || m->term != rep->raft.term)
 		return;
-	if (m->chunk < raftblk_chunk_count(rep) && !rep->raft.incomplete &&
+	if (m->mend.chunk < raftblk_chunk_count(rep) && !rep->raft.incomplete &&
 	    rep->catchup.state == RAFTBLK_CATCHUP_OFF)
-		s = raftblk_repair_blocks(rep, m->chunk, le64_to_cpu(w->blocks) &
-				 raftblk_chunk_blocks(rep, m->chunk), false);
+		s = raftblk_repair_blocks(rep, m->mend.chunk, le64_to_cpu(w->blocks) &
+				 raftblk_chunk_blocks(rep, m->mend.chunk), false);
 	if (!s || !s->want) {
 		if (s)
 			repair_free(rep, s);
-		mend_answer(rep, m->from, m->ctx, m->chunk, -EAGAIN);
+		mend_answer(rep, m->from, m->ctx, m->mend.chunk, -EAGAIN);
 		return;
 	}
 	s->mend_for = m->from;
@@ -327,7 +327,7 @@ bool raftblk_mended_poll(struct raftblk_replica *rep, u32 slot, struct raftblk_m
 		return false;
 	raftblk_replica_msg(rep, m, RAFTBLK_MSG_MENDED, slot);
 	m->ctx = rep->owed[slot].mended.ctx;
-	m->chunk = rep->owed[slot].mended.chunk;
+	m->mend.chunk = rep->owed[slot].mended.chunk;
 	m->status = rep->owed[slot].mended.status;
 	rep->owed[slot].mended.ctx = 0;
 	return true;
@@ -352,8 +352,8 @@ bool raftblk_repair_poll(struct raftblk_replica *rep, u32 ready, struct raftblk_
 		s->req.until = raftblk_remind(rep, rep->now + raftblk_catchup_patience(rep));
 		s->asked |= 1U << slot;
 		raftblk_chunk_req_poll(rep, &s->req, slot, m);
-		m->status = RAFTBLK_FETCH_LOST;
-		m->commit = 1;	/* do not limit the rate */
+		m->fetch.lost = true;
+		m->fetch.urgent = true;	/* do not limit the rate */
 		for (b = 0; b < RAFTBLK_CHUNK_BLOCKS; b++)
 			f->hash[b] = cpu_to_le64(!(s->bad & (1ULL << b)));
 		m->body = f;
@@ -385,7 +385,7 @@ static void receive_refusal(struct raftblk_replica *rep, struct raftblk_repair *
 
 static void raftblk_repair_receive(struct raftblk_replica *rep, u32 slot, struct raftblk_msg *m)
 {
-	struct raftblk_repair *s = raftblk_repair_find(rep, m->chunk);
+	struct raftblk_repair *s = raftblk_repair_find(rep, m->data.chunk);
 	const struct raftblk_wire_data *d = m->body;
 
 	if (!s || !raftblk_chunk_req_is_for(&s->req, m) || !(s->asked & (1U << slot)))

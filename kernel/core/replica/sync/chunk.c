@@ -165,7 +165,7 @@ void raftblk_chunk_req_poll(struct raftblk_replica *rep, struct raftblk_chunk_re
 	q->peer = rep->raft.config.member[slot].id;
 	raftblk_replica_msg(rep, m, RAFTBLK_MSG_FETCH, slot);
 	m->ctx = q->ctx;
-	m->chunk = q->chunk;
+	m->fetch.chunk = q->chunk;
 	m->index = q->need;
 }
 
@@ -173,7 +173,7 @@ void raftblk_chunk_req_poll(struct raftblk_replica *rep, struct raftblk_chunk_re
 bool raftblk_chunk_req_is_for(const struct raftblk_chunk_req *q, const struct raftblk_msg *m)
 {
 	return (q->state == RAFTBLK_CHUNK_ASK || q->state == RAFTBLK_CHUNK_ASKED) &&
-	       q->ctx == m->ctx && q->chunk == m->chunk;
+	       q->ctx == m->ctx && q->chunk == m->data.chunk;
 }
 
 /* Does the payload have the right length for the blocks that the message names? */
@@ -181,10 +181,10 @@ bool raftblk_chunk_data_is_whole(const struct raftblk_replica *rep, const struct
 {
 	const struct raftblk_wire_data *d = m->body;
 	u64 differ = le64_to_cpu(d->differ);
-	u32 nsect = raftblk_chunk_nsect(rep, m->chunk);
+	u32 nsect = raftblk_chunk_nsect(rep, m->data.chunk);
 	u32 i, bytes = 0;
 
-	if (differ & ~raftblk_chunk_blocks(rep, m->chunk))
+	if (differ & ~raftblk_chunk_blocks(rep, m->data.chunk))
 		return false;
 	for (i = 0; i < RAFTBLK_CHUNK_BLOCKS; i++)
 		if (differ & ~le64_to_cpu(d->zero) & (1ULL << i))

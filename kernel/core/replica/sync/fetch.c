@@ -356,7 +356,7 @@ static void receive_refusal(struct raftblk_replica *rep, struct raftblk_fetch *f
 void raftblk_fetch_receive(struct raftblk_replica *rep, struct raftblk_msg *m)
 {
 	const struct raftblk_wire_data *d = m->body;
-	struct raftblk_fetch *f = fetch_find(rep, m->chunk);
+	struct raftblk_fetch *f = fetch_find(rep, m->data.chunk);
 	struct raftblk_catchup *c = &rep->catchup;
 	u64 lost;
 
@@ -411,7 +411,7 @@ bool raftblk_fetch_poll(struct raftblk_replica *rep, u32 ready, struct raftblk_m
 		if (f->req.state != RAFTBLK_CHUNK_ASK || !raftblk_due(rep, f->req.ask_at))
 			continue;
 		raftblk_chunk_req_poll(rep, &f->req, slot, m);
-		m->commit = f->req.drops >= RAFTBLK_DROPS_MAX;
+		m->fetch.urgent = f->req.drops >= RAFTBLK_DROPS_MAX;
 		if (f->zeroed)
 			return true;
 		for (i = 0; i < RAFTBLK_CHUNK_BLOCKS; i++)

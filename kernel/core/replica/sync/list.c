@@ -38,9 +38,9 @@ static void list_take(struct raftblk_replica *rep, const struct raftblk_msg *m)
 	c->list.nr = 0;
 	for (i = 0; i < m->nr && le64_to_cpu(listed[i]) < end; i++)
 		c->list.chunk[c->list.nr++] = le64_to_cpu(listed[i]);
-	c->list.complete = (m->flags & RAFTBLK_MSG_F_END) || m->chunk >= end;
-	c->list.next = c->list.complete ? end : m->chunk;
-	c->list.left = min(m->index, end - c->list.next);
+	c->list.complete = m->list_resp.end || m->list_resp.next >= end;
+	c->list.next = c->list.complete ? end : m->list_resp.next;
+	c->list.left = min(m->list_resp.left, end - c->list.next);
 }
 
 void raftblk_receive_list(struct raftblk_replica *rep, u32 slot, struct raftblk_msg *m)
@@ -53,14 +53,14 @@ void raftblk_receive_list(struct raftblk_replica *rep, u32 slot, struct raftblk_
 	/* Ignore the refusal if another source was asked in the meantime. */
 	if (m->status && m->from != c->source)
 		return;
-	if (!m->status && (m->chunk < c->list.next ||
+	if (!m->status && (m->list_resp.next < c->list.next ||
 			   (m->nr && le64_to_cpu(listed[0]) < c->list.next)))
 		return;
 	c->list.ctx = 0;
 	c->list.asked = false;
 	c->list.until = RAFTBLK_NEVER;
 	/* An answer without progress counts as a refusal, so that another source is asked. */
-	if (m->status || !(m->nr || m->flags & RAFTBLK_MSG_F_END || m->chunk > c->list.next)) {
+	if (m->status || !(m->nr || m->list_resp.end || m->list_resp.next > c->list.next)) {
 		c->list.ask_at = raftblk_source_refused(rep, m);
 		return;
 	}
@@ -79,8 +79,8 @@ bool raftblk_list_poll(struct raftblk_replica *rep, u32 slot, struct raftblk_msg
 	c->list.until = raftblk_remind(rep, rep->now + raftblk_catchup_patience(rep));
 	raftblk_replica_msg(rep, m, RAFTBLK_MSG_LIST_REQ, slot);
 	m->ctx = c->list.ctx;
-	m->chunk = c->list.next;
-	m->commit = c->todo[0].above;
+	m->list_req.first = c->list.next;
+	m->list_req.above = c->todo[0].above;
 	m->index = rep->raft.boundary.index;
 	return true;
 }

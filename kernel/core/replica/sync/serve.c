@@ -135,21 +135,21 @@ bool raftblk_serve_hash(struct raftblk_replica *rep, u32 peer, u64 ctx, u64 chun
 
 void raftblk_receive_fetch(struct raftblk_replica *rep, u32 slot, struct raftblk_msg *m)
 {
-	struct raftblk_serve *s = serve_find(rep, m->from, m->ctx, m->chunk, false);
+	struct raftblk_serve *s = serve_find(rep, m->from, m->ctx, m->fetch.chunk, false);
 	const struct raftblk_wire_fetch *f = m->body;
 	u32 i;
 
-	if (!s || m->chunk >= raftblk_chunk_count(rep))
+	if (!s || m->fetch.chunk >= raftblk_chunk_count(rep))
 		return;
-	serve_begin(rep, s, m->from, m->ctx, m->chunk);
-	s->repair = m->status == RAFTBLK_FETCH_LOST;
+	serve_begin(rep, s, m->from, m->ctx, m->fetch.chunk);
+	s->repair = m->fetch.lost;
 	/*
 	 * Before the last restart, this member may have applied entries that it has not applied
 	 * again yet.  The data area includes them, but the tag would not.  For a repair, apply them
 	 * first.  Otherwise the requester could show their data to users before it has the entries.
 	 */
 	s->need = s->repair ? max(m->index, rep->track.replay_end) : m->index;
-	s->urgent = m->commit;
+	s->urgent = m->fetch.urgent;
 	s->zeroed = !f;
 	for (i = 0; !s->zeroed && i < RAFTBLK_CHUNK_BLOCKS; i++)
 		s->hash[i] = le64_to_cpu(f->hash[i]);
@@ -167,14 +167,14 @@ void raftblk_receive_list_req(struct raftblk_replica *rep, u32 slot, struct raft
 	raftblk_apply_hurry(rep);
 	rep->owed[slot].list.until = rep->now + raftblk_catchup_patience(rep) / 2;
 	rep->owed[slot].list.ctx = m->ctx;
-	rep->owed[slot].list.from = m->chunk;
-	rep->owed[slot].list.above = m->commit;
+	rep->owed[slot].list.from = m->list_req.first;
+	rep->owed[slot].list.above = m->list_req.above;
 	rep->owed[slot].list.need = m->index;
 }
 
 void raftblk_receive_verify_req(struct raftblk_replica *rep, u32 slot, struct raftblk_msg *m)
 {
-	raftblk_serve_hash(rep, m->from, m->ctx, m->chunk, m->index);
+	raftblk_serve_hash(rep, m->from, m->ctx, m->verify.chunk, m->index);
 }
 
 /* ---- reading ---- */
@@ -465,10 +465,9 @@ static bool poll_list(struct raftblk_replica *rep, u32 slot, struct raftblk_msg 
 		listed[m->nr++] = cpu_to_le64(chunk);
 		chunk = raftblk_vmap_next_above(v, chunk + 1, end, above);
 	}
-	m->chunk = chunk;
-	m->index = list_left(rep, slot, chunk, m->nr);
-	if (chunk >= end)
-		m->flags = RAFTBLK_MSG_F_END;
+	m->list_resp.next = chunk;
+	m->list_resp.left = list_left(rep, slot, chunk, m->nr);
+	m->list_resp.end = chunk >= end;
 	m->body = listed;
 	m->body_bytes = m->nr * sizeof(*listed);
 	return true;
@@ -487,6 +486,9 @@ static void put_data(struct raftblk_replica *rep, struct raftblk_serve *s, struc
 {
 	struct raftblk_wire_data *d = &rep->scratch.body.data;
 
+	m->data.chunk = s->chunk;
+	if (s->status)
+		return;
 	*d = (struct raftblk_wire_data){
 		.version = cpu_to_le64(s->version),
 		.differ = cpu_to_le64(s->diff.differ),
@@ -508,6 +510,7 @@ static void put_hashes(struct raftblk_replica *rep, struct raftblk_serve *s, str
 	struct raftblk_wire_fetch *f = &rep->scratch.body.fetch;
 	u32 i;
 
+	m->verify.chunk = s->chunk;
 	m->index = s->need;
 	if (s->status)
 		return;
@@ -545,11 +548,10 @@ bool raftblk_serve_poll(struct raftblk_replica *rep, u32 ready, struct raftblk_m
 		raftblk_replica_msg(rep, m, s->exact ? RAFTBLK_MSG_VERIFY_RESP : RAFTBLK_MSG_DATA,
 				    slot);
 		m->ctx = s->ctx;
-		m->chunk = s->chunk;
 		m->status = -s->status;
 		if (s->exact)
 			put_hashes(rep, s, m);
-		else if (!s->status)
+		else
 			put_data(rep, s, m);
 		serve_free(rep, s);
 		/* Another request may wait for this slot. */
