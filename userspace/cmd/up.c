@@ -213,7 +213,8 @@ static int bring_up_locked(struct nl *nl, const char *path, const struct args *a
 
 	if (!a->opt[OPT_ADDR] && is_up(nl, path))
 		return EXIT_OK;
-	ret = first_refuse_path(path) ?: home_check(path, a->opt[OPT_FORCE]);
+	ret = a->opt[OPT_FORCE] ? EXIT_OK : home_refuse_reused(path);
+	ret = ret ?: first_refuse_path(path) ?: home_check(path, a->opt[OPT_FORCE]);
 	if (!ret && a->opt[OPT_ADDR])
 		ret = move_member(path, a->opt[OPT_ADDR]);
 	if (ret)

@@ -30,6 +30,23 @@ static int refuse_machine(const char *path, const struct raftblk_super *s)
 		    s->name, s->node_id, path, path);
 }
 
+int home_refuse_reused(const char *path)
+{
+	struct raftblk_super s;
+	struct copy self;
+
+	if (home_in_use(path) || read_member(path, &s, &self))
+		return EXIT_OK;
+	explicit_bzero(s.key, sizeof(s.key));
+	if (!self.reused[0])
+		return EXIT_OK;
+	return fail(EXIT_ERROR, "%s once belonged to volume '%s', but holds something else now: %s. "
+		    "Nothing was done, because that would be overwritten.\n"
+		    "If that was put there by mistake, it may have damaged the member, so replace the "
+		    "member. If no other one is left, run 'raftblk up %s --force'.",
+		    path, s.name, self.reused, path);
+}
+
 int home_confirm(const char *path)
 {
 	char warning[600] = "";

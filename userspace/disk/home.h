@@ -18,6 +18,9 @@
  */
 int home_check(const char *path, bool force);
 
+/* Refuse a device that another program has taken over.  Return EXIT_OK or an exit code. */
+int home_refuse_reused(const char *path);
+
 /*
  * Before that with @force, have it confirmed if the disk is one of another machine.  Return EXIT_OK
  * or an exit code.

@@ -55,7 +55,7 @@ int home_find_log(const char *path, bool tell, char *log, size_t size)
 		return EXIT_OK;
 	explicit_bzero(s.key, sizeof(s.key));
 	if (!read_member(s.other_path, &other, &found[0]) && raftblk_super_is_log_of(&other, &s) &&
-	    (found[0].at_home || is_file(s.other_path))) {
+	    !found[0].reused[0] && (found[0].at_home || is_file(s.other_path))) {
 		snprintf(log, size, "%s", s.other_path);
 		return EXIT_OK;
 	}

@@ -65,6 +65,28 @@ static int head_super(const u8 *head, struct raftblk_super *s, struct copy *c)
 	return err;
 }
 
+/*
+ * Other programs do not know a member's device, and their labels leave one superblock whole.  With
+ * two whole ones, whatever libblkid finds is a part of the volume's content.
+ */
+static void find_reuse(const char *path, const u8 *head, struct copy *c)
+{
+	struct device dev = { .path = path };
+	struct raftblk_super s;
+	const char *why;
+	int whole = 0;
+
+	for (int i = 0; i < 2; i++)
+		whole += !first_super_decode(&s, head + RAFTBLK_SUPER_SECTOR(i) * 512, &why);
+	explicit_bzero(&s, sizeof(s));
+	if (whole == 2)
+		return;
+	dev.fd = open(path, O_RDONLY | O_CLOEXEC);
+	if (dev.fd >= 0)
+		list_signatures(&dev, c->reused, sizeof(c->reused));
+	device_close(&dev);
+}
+
 int read_member(const char *path, struct raftblk_super *s, struct copy *c)
 {
 	struct device dev = { .path = path, .fd = open(path, O_RDONLY | O_DIRECT | O_CLOEXEC) };
@@ -94,6 +116,7 @@ int read_member(const char *path, struct raftblk_super *s, struct copy *c)
 	c->elsewhere = !c->first && raftblk_home_is_other(&s->home, &here);
 	c->replaced = s->home.system == RAFTBLK_HOME_NOWHERE;
 	c->in_raid = device_is_raid_part(path, (s->data_start + s->data_sectors) * 512);
+	find_reuse(path, buf, c);
 	snprintf(c->name, sizeof(c->name), "%s", s->name);
 	format_uuid(s->uuid, c->uuid);
 	ret = 0;
@@ -195,7 +218,7 @@ static void scan_devices(const struct search *q, int fd)
 		    (q->idle && has_user(st.st_rdev)))
 			continue;
 		if (read_member(path, &other, &c) ? q->s || !c.newer :
-						    c.in_raid || !is_wanted(q, &other, &c))
+		    c.in_raid || c.reused[0] || !is_wanted(q, &other, &c))
 			continue;
 		if (write(fd, &c, sizeof(c)) != sizeof(c))
 			break;

@@ -24,6 +24,7 @@ bool home_in_use(const char *path);
  * @replaced: it belongs nowhere, because another copy was started by force
  * @first: it is from the first release, and has to be converted
  * @newer: it needs a newer release.  Only @path and @name are known
+ * @reused: what another program has put on the device, over one of the superblocks; or ""
  * @in_raid: it is part of a RAID, which is the member's device
  */
 struct copy {
@@ -40,6 +41,7 @@ struct copy {
 	bool first;
 	bool newer;
 	bool in_raid;
+	char reused[64];
 };
 
 #define COPIES_MAX	1024	/* members on the disks of one machine */

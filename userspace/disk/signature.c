@@ -7,8 +7,7 @@
 #include "partitions.h"
 #include "signature.h"
 
-/* List everything that libblkid finds, one item each, in @list.  Return how many, or -1. */
-static int list_signatures(const struct device *dev, char *list, size_t size)
+int list_signatures(const struct device *dev, char *list, size_t size)
 {
 	blkid_probe pr = blkid_new_probe();
 	const char *type;

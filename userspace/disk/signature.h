@@ -11,6 +11,9 @@
  */
 bool device_is_raid_part(const char *path, u64 end);
 
+/* Write the types of what libblkid finds on the device to @list.  Return how many, or -1. */
+int list_signatures(const struct device *dev, char *list, size_t size);
+
 /* Write the signatures and the partitions to @list.  Return how many signatures, or -1. */
 int list_data(const struct device *dev, char *list, size_t size);
 
