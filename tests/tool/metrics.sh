@@ -21,6 +21,10 @@ cat > "$TMP/volumes" <<'JSON'
 JSON
 "$O/userspace/toolunit" --metrics "$TMP/volumes" > "$TMP/metrics"
 
+sed 's/"n2"/"a\\"b\\\\c"/' "$TMP/volumes" > "$TMP/odd"
+"$O/userspace/toolunit" --metrics "$TMP/odd" | grep -qF 'member="a\"b\\c",id="2"'
+result $? "quotes and backslashes in a name are escaped"
+
 well_formed()
 {
 	python3 - "$TMP/metrics" "$TOP/Documentation/monitoring" <<'PY'

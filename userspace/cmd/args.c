@@ -124,6 +124,9 @@ int args_parse(struct args *a, const struct verb *v, int argc, char **argv)
 	memset(a, 0, sizeof(*a));
 	a->verb = v;
 	if (argc > 0 && !strcmp(argv[0], "help") && strcmp(v->name, "help")) {
+		if (argc > 2)
+			return fail(EXIT_USAGE, "nothing was done, because 'help' asks for help, and is no "
+				    "name for a volume; see 'raftblk help %s'", v->name) + 1;
 		verb_help(v);
 		return EXIT_OK + 1;
 	}

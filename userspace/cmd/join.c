@@ -70,32 +70,30 @@ static bool wants_role(const struct args *a, const char *role)
 }
 
 /* Read a line from a file or standard input; without echo if it is a terminal. */
-static int read_line(FILE *f, char *buf, size_t size)
+static const char *read_quietly(FILE *f, struct token *t)
 {
 	bool tty = isatty(fileno(f));
 	struct termios old, quiet;
-	char *got;
+	const char *why;
 
 	if (tty && !tcgetattr(fileno(f), &old)) {
 		fputs("token (from 'raftblk token' on a member): ", stderr);
 		quiet = old;
 		quiet.c_lflag &= ~ECHO;
 		tcsetattr(fileno(f), TCSANOW, &quiet);
-		got = fgets(buf, size, f);
+		why = token_read(f, true, t);
 		tcsetattr(fileno(f), TCSANOW, &old);
 		fputc('\n', stderr);
 	} else {
-		got = fgets(buf, size, f);
+		why = token_read(f, false, t);
 	}
-	return got ? 0 : -1;
+	return why;
 }
 
 static int read_token(const struct args *a, struct token *t)
 {
-	char line[256] = "";
 	const char *why;
 	FILE *f = stdin;
-	int ret;
 
 	if (a->opt[OPT_TOKEN]) {
 		why = token_parse(a->opt[OPT_TOKEN], t);
@@ -106,14 +104,9 @@ static int read_token(const struct args *a, struct token *t)
 		if (!f)
 			return fail(code_of(errno), "%s: %m", a->opt[OPT_TOKEN_FILE]);
 	}
-	ret = read_line(f, line, sizeof(line));
+	why = read_quietly(f, t);
 	if (f != stdin)
 		fclose(f);
-	if (ret)
-		return fail(EXIT_USAGE, "no token was given; add --token and what 'raftblk token' prints on "
-			    "a member");
-	why = token_parse(line, t);
-	explicit_bzero(line, sizeof(line));
 	return why ? fail(EXIT_USAGE, "%s", why) : EXIT_OK;
 }
 

@@ -60,7 +60,7 @@ static int put_timeout(struct nl_settings *s, const char *setting)
 
 	if (parse_duration(text, &ms))
 		return fail(EXIT_USAGE, "'%s': a time looks like 30s or 5m; 0 means forever", setting);
-	warn_of_timeout(setting, ms, !strpbrk(text, "ms"));
+	warn_of_timeout(setting, ms, !duration_has_unit(text));
 	s->has_io_timeout = true;
 	s->io_timeout_ms = min(ms, IO_TIMEOUT_MAX);
 	return EXIT_OK;

@@ -95,6 +95,21 @@ static const char *look_up(const char *host, u8 family, struct raftblk_addr *add
 	return NULL;
 }
 
+/* Read an IPv4 address.  Numbers with leading zeros are decimal; getaddrinfo() would read octal. */
+static bool parse_ip4(const char *host, u8 *ip)
+{
+	unsigned int n[4];
+	int end = 0;
+
+	if (host[strspn(host, "0123456789.")] ||
+	    sscanf(host, "%3u.%3u.%3u.%3u%n", &n[0], &n[1], &n[2], &n[3], &end) != 4 || host[end] ||
+	    (n[0] | n[1] | n[2] | n[3]) > 255)
+		return false;
+	for (int i = 0; i < 4; i++)
+		ip[i] = n[i];
+	return true;
+}
+
 const char *address_find(const char *text, u8 family, struct raftblk_addr *addr)
 {
 	const char *port = NULL, *why;
@@ -102,10 +117,12 @@ const char *address_find(const char *text, u8 family, struct raftblk_addr *addr)
 
 	memset(addr, 0, sizeof(*addr));
 	addr->port = RAFTBLK_DEFAULT_PORT;
+	if (strchr(text, '/'))
+		return "give only the address, without the '/' and the length of the network's prefix";
 	why = split_port(text, host, sizeof(host), &port);
 	if (why)
 		return why;
-	if (inet_pton(AF_INET, host, addr->ip) == 1)
+	if (parse_ip4(host, addr->ip))
 		addr->family = 4;
 	else if (inet_pton(AF_INET6, host, addr->ip) == 1)
 		addr->family = 6;
@@ -183,7 +200,7 @@ static bool host_matches(char *line, const struct raftblk_addr *addr, char *buf)
 	char *save, *word;
 	u8 ip[16];
 
-	line[strcspn(line, "#\n")] = 0;
+	line[strcspn(line, "#\r\n")] = 0;
 	word = strtok_r(line, " \t", &save);
 	if (!word || inet_pton(af, word, ip) != 1 ||
 	    memcmp(ip, addr->ip, addr->family == 4 ? 4 : 16))

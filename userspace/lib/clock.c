@@ -6,30 +6,63 @@
 
 #include "clock.h"
 
+#define LETTERS	"abcdefghijklmnopqrstuvwxyz"
+
+/* Return how many milliseconds the unit stands for, or 0 if it is none. */
+static u32 duration_unit(const char *text, size_t len)
+{
+	static const struct {
+		const char *names;
+		u32 ms;
+	} units[] = {
+		{ " ms msec ", 1 },
+		{ " s sec second seconds ", 1000 },
+		{ " m min minute minutes ", 60000 },
+		{ " h hr hour hours ", 3600000 },
+	};
+	char word[16];
+
+	snprintf(word, sizeof(word), " %.*s ", (int)len, text);
+	for (size_t i = 0; i < ARRAY_SIZE(units); i++)
+		if (strstr(units[i].names, word))
+			return units[i].ms;
+	return 0;
+}
+
+bool duration_has_unit(const char *text)
+{
+	return strpbrk(text, LETTERS);
+}
+
 int parse_duration(const char *text, u32 *ms)
 {
-	unsigned long long n;
-	u32 unit = 1;
-	char *end;
+	bool plain = !duration_has_unit(text);
+	long double sum = 0;
 
-	n = strtoull(text, &end, 10);
-	if (end == text || text[0] == '-')
+	text += strspn(text, " \t+");
+	do {
+		size_t digits = strspn(text, "0123456789.");
+		const char *unit = text + digits + strspn(text + digits, " ");
+		size_t len = strspn(unit, LETTERS);
+		u32 factor = plain && !*unit ? 1 : duration_unit(unit, len);
+		char *end;
+
+		sum += strtold(text, &end) * factor;
+		if (!digits || end != text + digits || !factor)
+			return -1;
+		text = unit + len + strspn(unit + len, " ");
+	} while (*text);
+	if (sum > UINT32_MAX)
 		return -1;
-	if (!strcmp(end, "s"))
-		unit = 1000;
-	else if (!strcmp(end, "m"))
-		unit = 60000;
-	else if (*end && strcmp(end, "ms"))
-		return -1;
-	if (n > UINT32_MAX / unit)
-		return -1;
-	*ms = n * unit;
-	return 0;
+	*ms = sum + 0.5L;
+	/* Less than half a millisecond must not become 0, which means forever. */
+	return sum && !*ms ? -1 : 0;
 }
 
 int parse_ms(const char *text, u32 *ms)
 {
-	return parse_duration(text, ms) || *ms > INT32_MAX || (*ms && !strpbrk(text, "ms")) ? -1 : 0;
+	return parse_duration(text, ms) || *ms > INT32_MAX || (*ms && !duration_has_unit(text)) ?
+	       -1 : 0;
 }
 
 char *format_time(u64 ns, char *buf)

@@ -5,8 +5,9 @@
 
 #include "../../kernel/core/base/port.h"
 
-/* "500ms", "30s", "5m", or a number of milliseconds.  Return 0 or -1. */
+/* "500ms", "2.5s", "5m", "1h 30min", or a number of milliseconds.  Return 0 or -1. */
 int parse_duration(const char *text, u32 *ms);
+bool duration_has_unit(const char *text);
 
 /* The same, but only 0 needs no unit, and the result fits into an int. */
 int parse_ms(const char *text, u32 *ms);

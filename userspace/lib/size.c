@@ -13,7 +13,7 @@ static u64 size_unit(const char *unit)
 	const char *at = *unit ? strchr(letters, toupper((unsigned char)*unit)) : NULL;
 	u64 base = 1024, size = 1;
 
-	if (!*unit)
+	if (!*unit || !strcmp(unit, "B"))
 		return 1;
 	if (!at)
 		return 0;
@@ -29,7 +29,7 @@ static u64 size_unit(const char *unit)
 int parse_size(const char *text, u64 *bytes)
 {
 	size_t digits = strspn(text, "0123456789.");
-	u64 unit = size_unit(text + digits);
+	u64 unit = size_unit(text + digits + strspn(text + digits, " "));
 	long double n;
 	char *end;
 

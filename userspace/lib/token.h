@@ -3,6 +3,8 @@
 #ifndef RAFTBLK_TOOL_TOKEN_H
 #define RAFTBLK_TOOL_TOKEN_H
 
+#include <stdio.h>
+
 #include "../../kernel/uapi/raftblk_disk.h"
 
 /**
@@ -22,5 +24,11 @@ char *token_format(const struct token *t, char *buf);
 
 /* Parse a token; white space around it is skipped.  Return NULL, or what is wrong. */
 const char *token_parse(const char *text, struct token *t);
+
+/*
+ * The same from @f, where the token may take several lines.  Nothing after its last line is read.
+ * @typed: ask for each further line, and end at an empty one.
+ */
+const char *token_read(FILE *f, bool typed, struct token *t);
 
 #endif /* RAFTBLK_TOOL_TOKEN_H */

@@ -60,18 +60,35 @@ static void sample(const struct metric *metric, struct json_object *j, const cha
 		       json_object_get_double(value) * metric->scale);
 }
 
-#define LABELS	256
+#define LABELS	768
+#define VALUE	300
+
+/* Write the field as the value of a label to @value, which has VALUE bytes. */
+static char *escaped(struct json_object *j, const char *key, char *value)
+{
+	char *p = value;
+
+	for (const char *c = j_str(j, key); *c && p < value + VALUE - 2; c++) {
+		if (strchr("\\\"\n", *c))
+			*p++ = '\\';
+		*p++ = *c == '\n' ? 'n' : *c;
+	}
+	*p = 0;
+	return value;
+}
+
+#define label(j, key)	escaped(j, key, (char[VALUE]){ })
 
 static char *volume_label(struct json_object *vol, char *labels)
 {
-	snprintf(labels, LABELS, "volume=\"%s\"", j_str(vol, "name"));
+	snprintf(labels, LABELS, "volume=\"%s\"", label(vol, "name"));
 	return labels;
 }
 
 static char *member_label(struct json_object *vol, struct json_object *m, char *labels)
 {
 	snprintf(labels, LABELS, "volume=\"%s\",member=\"%s\",id=\"%" PRIu64 "\"",
-		 j_str(vol, "name"), j_str(m, "host"), j_u64(m, "id"));
+		 label(vol, "name"), label(m, "host"), j_u64(m, "id"));
 	return labels;
 }
 
@@ -86,12 +103,12 @@ static void print_states(struct json_object *volumes)
 	describe("state", "State of the volume: 1 for the present one, 0 for the others");
 	for_each(vol, volumes) {
 		for (enum health_state s = HEALTH_OK; s <= HEALTH_FAULT; s++)
-			printf("raftblk_state{volume=\"%s\",state=\"%s\"} %d\n", j_str(vol, "name"),
+			printf("raftblk_state{volume=\"%s\",state=\"%s\"} %d\n", label(vol, "name"),
 			       health_name(s), !strcmp(health_name(s), j_str(vol, "state")));
 	}
 	describe("leader", "1 if this machine leads");
 	for_each(vol, volumes)
-		printf("raftblk_leader{volume=\"%s\"} %d\n", j_str(vol, "name"),
+		printf("raftblk_leader{volume=\"%s\"} %d\n", label(vol, "name"),
 		       !strcmp(j_str(vol, "role"), "leader"));
 }
 
@@ -104,7 +121,7 @@ static void print_services(struct json_object *volumes)
 	describe("service", "State of the service on this machine: 1 for the present one, 0 for the others");
 	for_each(vol, volumes)
 		for (size_t i = 0; j_get(vol, "service") && i < ARRAY_SIZE(states); i++)
-			printf("raftblk_service{volume=\"%s\",state=\"%s\"} %d\n", j_str(vol, "name"),
+			printf("raftblk_service{volume=\"%s\",state=\"%s\"} %d\n", label(vol, "name"),
 			       states[i], !strcmp(states[i], j_str(vol, "service")));
 }
 
@@ -152,7 +169,7 @@ static void print_latency(struct json_object *volumes, const char *key, const ch
 
 	printf("# HELP raftblk_%s_seconds %s\n# TYPE raftblk_%s_seconds histogram\n", key, help, key);
 	for_each(vol, volumes) {
-		const char *name = j_str(vol, "name");
+		const char *name = label(vol, "name");
 		u64 sum = 0;
 
 		latency_read(j_get(vol, key), &l);

@@ -7,10 +7,39 @@
 
 #include "../../../kernel/uapi/raftblk.h"
 #include "../../../userspace/lib/address.h"
+#include "../../../userspace/lib/clock.h"
 #include "../../../userspace/lib/random.h"
 #include "../../../userspace/lib/size.h"
 #include "../../../userspace/lib/token.h"
 #include "unit.h"
+
+/* Does a file with these bytes give the token, and is the line after it left alone? */
+static bool file_has(char *bytes, size_t len, const struct token *t)
+{
+	FILE *f = fmemopen(bytes, len, "r");
+	struct token back;
+	bool same = !token_read(f, false, &back) && !memcmp(t, &back, sizeof(back)) && getc(f) != EOF;
+
+	fclose(f);
+	return same;
+}
+
+static void test_token_files(void)
+{
+	char text[TOKEN_TEXT], file[200], wide[400] = "\xff\xfe";
+	struct token t, back;
+
+	random_bytes(&t, sizeof(t));
+	token_format(&t, text);
+	sprintf(file, "\n> %.70s\r\n> %s\r\n", text, text + 70);
+	check(!token_parse(file, &back) && file_has(file, strlen(strcat(file, "next\n")), &t),
+	      "a token that a mail program has wrapped and quoted");
+	sprintf(file, "\xef\xbb\xbf%s\r\nnext\r\n", text);
+	check(file_has(file, strlen(file), &t), "a token after a byte order mark");
+	for (size_t i = 3; file[i]; i++)
+		wide[2 * i - 4] = file[i];
+	check(file_has(wide, 2 * strlen(file) - 4, &t), "a token in UTF-16");
+}
 
 void test_token(void)
 {
@@ -31,12 +60,13 @@ void test_token(void)
 	check(same, "200 tokens come back as they were");
 	check(found, "a changed character in a token is found");
 	check(token_parse("", &back) && token_parse("rb1", &back), "half a token is none");
+	test_token_files();
 }
 
 static bool has_host(const char *addr, const char *want)
 {
 	static const char hosts[] = "# 10.0.0.3 wrong\n127.0.0.1 localhost\n"
-		"10.0.0.3\tn3.example.com n3 db # the third\nfd00::4 n4\n10.0.0.5\n";
+		"10.0.0.3\tn3.example.com n3 db # the third\nfd00::4 n4\r\n10.0.0.5\n";
 	char path[] = "/tmp/hosts.XXXXXX", name[ADDRESS_HOST];
 	int fd = mkstemp(path);
 	struct raftblk_addr a;
@@ -74,6 +104,11 @@ void test_address(void)
 	      "IPv4 without a port");
 	check(!address_parse("fd00::1", &a) && a.port == RAFTBLK_DEFAULT_PORT && a.family == 6,
 	      "IPv6 without a port or brackets");
+	check(!address_parse("192.168.001.010", &a) && a.ip[3] == 10 &&
+	      !address_find("192.168.001.010", 4, &a) && a.ip[3] == 10 &&
+	      address_parse("10.0.0.256", &a) && address_parse("10.0.0.1.2", &a),
+	      "leading zeros do not make a number octal");
+	check(strstr(address_parse("10.0.0.1/24", &a), "prefix"), "a prefix is named as the cause");
 	address_parse("127.0.0.1", &a);
 	check(!address_is_local(&a), "127.0.0.1 is this machine's");
 	test_host();
@@ -81,8 +116,34 @@ void test_address(void)
 	check(address_is_local(&a), "a documentation address is not");
 }
 
+static bool lasts(const char *text, u32 want)
+{
+	u32 ms;
+
+	return !parse_duration(text, &ms) && ms == want;
+}
+
+static void test_duration(void)
+{
+	static const char *const bad[] = {
+		"", "s", "-1s", "1d", "1M", "1min 30", "1 2", "1e3s", "0x10", "1.2.3s", "0.0001s",
+		"1200h", "1millisecondsandmore",
+	};
+	bool refused = true;
+	u32 ms;
+
+	check(lasts("0", 0) && lasts("30000", 30000) && lasts("500ms", 500) && lasts("5m", 300000),
+	      "times of the releases");
+	check(lasts("5min", 300000) && lasts("2.5s", 2500) && lasts("0.1 sec", 100) &&
+	      lasts("1h", 3600000) && lasts("1min 30s", 90000), "times as systemd takes them");
+	for (size_t i = 0; i < ARRAY_SIZE(bad); i++)
+		refused = refused && parse_duration(bad[i], &ms);
+	check(refused && parse_ms("30", &ms) && !parse_ms("1h", &ms), "times that are none");
+}
+
 void test_size(void)
 {
+	char text[16];
 	u64 n;
 
 	check(!parse_size("512", &n) && n == 512 && !parse_size("4K", &n) && n == 4096 &&
@@ -92,7 +153,10 @@ void test_size(void)
 	      n == -4096ULL, "fractions, and the largest size");
 	check(!parse_size("8192kB", &n) && n == 8192000 && !parse_size("10GB", &n) && n <= 10000000000 &&
 	      n > 10000000000 - 4096 && !(n % 4096), "powers of 1000, in whole blocks");
-	check(parse_size("16777216T", &n) && parse_size("1 G", &n) && parse_size("0x10", &n) &&
+	check(!parse_size(format_size(10ULL << 30, text), &n) && n == 10ULL << 30 &&
+	      !parse_size(format_size(512, text), &n) && n == 512, "sizes as the tool prints them");
+	test_duration();
+	check(parse_size("16777216T", &n) && parse_size("1 2G", &n) && parse_size("0x10", &n) &&
 	      parse_size("1.5", &n) && parse_size("1e3", &n) && parse_size("1.2.3G", &n) &&
 	      parse_size(".", &n) && parse_size("G", &n) && parse_size("inf", &n),
 	      "sizes that are none");
