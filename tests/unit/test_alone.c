@@ -111,3 +111,28 @@ REPLICA_TEST(alone_behind, "a copy that was catching up leads, and others can ca
 	check(!memcmp(W2->data, W3->data, sizeof(W2->data)));
 	write_ok(W2, 0, 5);
 }
+
+/* A release may have written entries of a new term, and crashed before the term was on disk. */
+REPLICA_TEST(replica_term_below_log, "a member never leads in a term below that of its log")
+{
+	int i;
+
+	start_all(3);
+	for (i = 0; i < 4; i++) {
+		lead(i & 1 ? W1 : W3);
+		pass(1500);
+	}
+	W2->vote[0].term -= 2;
+	W2->vote[1].term -= 2;
+	rescue(W2);
+	W2->hold = BIT_ACT(FLUSH);
+	pass(1500);
+	W2->hold |= BIT_ACT(APPLY);
+	check(open_now(W2, &(struct raftblk_open){}) == 0);
+	write_ok(W2, 0, 4);
+	world_crash(W2);
+	W2->hold = 0;
+	world_start(W2);
+	pass(5000);
+	check(read_byte(W2, 0) == 4);
+}

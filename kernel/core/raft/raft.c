@@ -201,6 +201,17 @@ void raft_start(struct raft *r, struct raftblk_point proof, u64 now, u64 life)
 	raft_election_reset(r, now);
 }
 
+void raft_term_from_log(struct raft *r, u64 now)
+{
+	u64 term = raftblk_log_term(r->log, r->log->last);
+
+	if (term <= r->term)
+		return;
+	r->term = term;
+	r->voted_for = r->id;	/* that term has had its leader, so there is no vote to give */
+	raft_vote_changed(r, now);
+}
+
 void raft_tick(struct raft *r, u64 now)
 {
 	raft_recall_tick(r, now);

@@ -202,6 +202,12 @@ void raft_config_cut(struct raft *r, u64 index);
 void raft_start(struct raft *r, struct raftblk_point proof, u64 now, u64 life);
 
 /*
+ * After the start: raise the term to that of the last entry.  Releases up to 0.1 could write an
+ * entry before its term.  Entries of a lower term after it would be lost in the next recovery.
+ */
+void raft_term_from_log(struct raft *r, u64 now);
+
+/*
  * Save to a checkpoint, or load from it, which votes and acknowledgements this member has received
  * from others (see raft_recall.c).  @promise has RAFTBLK_MAX_MEMBERS elements.
  */

@@ -11,6 +11,7 @@ void raftblk_vote_init(struct raftblk_replica *rep, const struct raftblk_vote *v
 	rep->vote.generation = vote->generation;
 	rep->vote.written = raft_vote_again(&rep->raft);
 	rep->vote.durable_term = vote->term;
+	raft_term_from_log(&rep->raft, rep->now);
 }
 
 /*
