@@ -63,6 +63,8 @@ judged "that one did not get far" "m[2]['away'] = MINUTE; m.append(learner(4, re
 
 judged "one catches up" "m[2].update(incomplete=True, catchup=catchup)" \
 	"10 CATCHING UP: n3 catching up 25%, 2 min left; until this is done, one more failure can stop the volume. Next: ."
+judged "one lacks more than the log has" "m[2]['progress'] = 'behind'" \
+	"10 CATCHING UP: n3 catching up; until this is done, one more failure can stop the volume. Next: ."
 judged "this one catches up" "v['catchup'] = catchup" \
 	"10 CATCHING UP: n1 catching up 25%, 2 min left; until this is done, one more failure can stop the volume. Next: ."
 judged "a learner catches up" "m.append(learner(4, incomplete=True))" \
