@@ -363,7 +363,8 @@ boots()		# boots LINE: it is mounted after the network, and the boot does not wa
 	local early=$TMP/early
 	rm -rf "$early" && mkdir "$early"
 	printf '%s\n' 'LABEL=root / ext4 defaults 0 1' "$1" > /etc/fstab
-	"$TOP/userspace/dist/systemd/raftblk-generator" "$TMP" "$early" "$TMP" || return 1
+	sed "s|@SBINDIR@/raftblk|$RAFTBLK|" "$TOP/userspace/dist/systemd/raftblk-generator.in" |
+		sh -s "$TMP" "$early" "$TMP" || return 1
 	find "$early"
 	grep -q '^Options=.*_netdev' "$early"/srv.mount && [ -e "$early/remote-fs.target.requires/srv.mount" ] &&
 		[ "$(readlink "$early/local-fs.target.requires/srv.mount")" = /dev/null ] &&
@@ -373,7 +374,7 @@ boots()		# boots LINE: it is mounted after the network, and the boot does not wa
 ignores() { ! boots "$1" && [ -z "$(ls "$TMP/early")" ]; }
 
 mkdir /etc/raftblk
-printf '%s\n' UUID=8a2d /dev/disk/by-uuid/8a2d LABEL=data > /etc/raftblk/vol0.tags
+printf '%s\n' /dev/disk/by-uuid/8a2d /dev/disk/by-label/{data,'my\x20data'} > /etc/raftblk/vol0.tags
 check "a line for a volume in /etc/fstab" boots "/dev/raftblk/vol0 /srv ext4 defaults 0 2"
 check "one without options" boots "/dev/raftblk/vol0 /srv ext4"
 check "one with its UUID" boots "UUID=8a2d /srv ext4 noatime 0 0"
@@ -381,6 +382,22 @@ check "one with a link of udev" boots "/dev/disk/by-uuid/8a2d /srv ext4 noatime 
 check "one with its label" boots "LABEL=data /srv ext4 noatime 0 0"
 check "a bind mount from a volume" boots "/dev/raftblk/vol0 /data ext4 defaults 0 0
 /data/srv /srv none bind 0 0"
+check "a slash after the volume's mount point" boots "/dev/raftblk/vol0 /data/ ext4 defaults 0 0
+/data/srv /srv none bind 0 0"
+check "bind mounts above the lines that they need" boots "/other/srv /srv none bind 0 0
+/data/a /other none bind 0 0
+/dev/raftblk/vol0 /data ext4 defaults 0 0"
+check "a label with a space" boots 'LABEL=my\040data /srv ext4 defaults 0 0'
+check "a UUID in single quotes" boots "UUID='8a2d' /srv ext4 defaults 0 0"
+ln -s /srv "$TMP/alias"
+check "a bind mount by another name of the mount point" boots "/dev/raftblk/vol0 $TMP/alias ext4 defaults 0 0
+/srv/a /mnt none bind 0 0"
+check "which waits, too" grep -q '^Options=.*_netdev' "$TMP/early/mnt.mount"
+wants() { [ "$(ID_FS_LABEL_ENC='my\x20data' "$RAFTBLK" probe /dev/raftblk99)" = "SYSTEMD_WANTS=$1" ]; }
+printf 'LABEL="my\\040data" %s ext4 defaults 0 0\n' "$TMP/alias/" > /etc/fstab
+check "udev starts the unit that systemd has made of such a line" wants srv.mount
+check "a mount point that only begins like that of a volume" ignores "/dev/raftblk/vol0 /data ext4 _netdev 0 0
+/database /srv none bind 0 0"
 check "a line for another filesystem" ignores "LABEL=dat /srv ext4 defaults 0 0"
 check "one that has _netdev already" ignores "/dev/raftblk/vol0 /srv ext4 _netdev 0 0"
 ln -s /dev/null /etc/systemd/system/srv.mount

@@ -21,6 +21,8 @@ static int run_probe(const struct args *a)
 	const char *why;
 	int copy, err, ret;
 
+	if (a->opt[OPT_FSTAB])
+		return fstab_print_late(a->pos[0]);
 	if (!strncmp(a->pos[0], "/dev/raftblk", 12)) {
 		fstab_volume_ready(a->pos[0]);
 		return EXIT_OK;
@@ -51,10 +53,16 @@ static int run_probe(const struct args *a)
 	return ret;
 }
 
+static const struct opt probe_opts[] = {
+	{ OPT_FSTAB, "fstab", NULL, "DEV is a file like /etc/fstab; print its lines that need a volume",
+	  false },
+	OPT_END
+};
+
 const struct verb probe_verb = {
 	.name = "probe", .args = "DEV", .min = 1, .max = 1,
 	.summary = "is this a member's device? (for udev)",
-	.run = run_probe,
+	.opts = probe_opts, .run = run_probe,
 	.help =
 	"Prints properties for udev if DEV is the device of a member. Otherwise exit code\n"
 	"1.",

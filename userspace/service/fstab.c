@@ -1,5 +1,11 @@
 // SPDX-License-Identifier: GPL-2.0
-/* The lines for volumes in /etc/fstab. */
+/*
+ * The lines for volumes in /etc/fstab.  They are compared by what they mean to systemd, so they are
+ * read as systemd reads them: with getmntent(), and with libblkid's rules for tags.
+ */
+#include <argz.h>
+#include <blkid/blkid.h>
+#include <glob.h>
 #include <limits.h>
 #include <mntent.h>
 #include <stdio.h>
@@ -14,17 +20,23 @@
 #include "../lib/text.h"
 #include "fstab.h"
 
-/* How a line can name a filesystem by what udev has found on the device */
+/* On the root filesystem, because raftblk-generator runs before others are mounted. */
+#define TAGS	"/etc/raftblk"
+
+/*
+ * How a line can name a filesystem by what udev has found on the device.  Only the links are
+ * compared.  The generator of release 0.1 needs the other forms, and a machine may go back to it.
+ */
 static const struct {
 	const char *format;
 	const char *property;
 } tags[] = {
 	{ "UUID=%s", "ID_FS_UUID" },
 	{ "UUID=\"%s\"", "ID_FS_UUID" },
-	{ "/dev/disk/by-uuid/%s", "ID_FS_UUID" },
+	{ "/dev/disk/by-uuid/%s", "ID_FS_UUID_ENC" },
 	{ "LABEL=%s", "ID_FS_LABEL" },
 	{ "LABEL=\"%s\"", "ID_FS_LABEL" },
-	{ "/dev/disk/by-label/%s", "ID_FS_LABEL" },
+	{ "/dev/disk/by-label/%s", "ID_FS_LABEL_ENC" },
 };
 
 static bool print_tag(size_t which, char *tag, size_t size)
@@ -42,11 +54,44 @@ static bool read_name(const char *path, char *name, size_t size)
 	return read_first_line(attr, name, size) && name[0];
 }
 
-/* Compare names, because the links to the device may not exist yet. */
-static bool is_source(const char *what, const char *path)
+/* Write @path to @out with symbolic links resolved, as far as it exists, and no slash too many. */
+static char *resolve(const char *path, char out[PATH_MAX])
 {
-	char name[64], tag[300];
+	char rest[PATH_MAX], longer[PATH_MAX], *save;
 
+	snprintf(rest, sizeof(rest), "%s", path);
+	out[0] = 0;
+	for (char *part = strtok_r(rest, "/", &save); part; part = strtok_r(NULL, "/", &save)) {
+		if (!strcmp(part, "."))
+			continue;
+		text_add(out, PATH_MAX, "/%s", part);
+		if (realpath(out, longer))
+			strcpy(out, strcmp(longer, "/") ? longer : "");
+	}
+	return out;
+}
+
+/* Write the first field of a line to @out.  UUID= and LABEL= become the links that udev makes. */
+static char *source_path(const char *source, char out[PATH_MAX])
+{
+	char *type = NULL, *value = NULL, encoded[1024];
+
+	snprintf(out, PATH_MAX, "%s", source);
+	if (!blkid_parse_tag_string(source, &type, &value) &&
+	    (!strcmp(type, "UUID") || !strcmp(type, "LABEL")) &&
+	    !blkid_encode_string(value, encoded, sizeof(encoded)))
+		snprintf(out, PATH_MAX, "/dev/disk/by-%s/%s", *type == 'U' ? "uuid" : "label", encoded);
+	free(type);
+	free(value);
+	return out;
+}
+
+/* Compare names, because the links to the device may not exist yet. */
+static bool is_source(const char *source, const char *path)
+{
+	char name[64], tag[300], what[PATH_MAX];
+
+	source_path(source, what);
 	for (size_t i = 0; i < ARRAY_SIZE(tags); i++)
 		if (print_tag(i, tag, sizeof(tag)) && !strcmp(what, tag))
 			return true;
@@ -61,13 +106,14 @@ static void show_mounts(const char *path)
 	FILE *f = setmntent("/etc/fstab", "re");
 	const struct mntent *m;
 	const char *separator = "SYSTEMD_WANTS=";
-	char unit[PATH_MAX];
+	char dir[PATH_MAX], unit[PATH_MAX];
 
 	while (f && (m = getmntent(f))) {
 		if (m->mnt_dir[0] != '/' || hasmntopt(m, "noauto") ||
 		    hasmntopt(m, "x-systemd.automount") || !is_source(m->mnt_fsname, path))
 			continue;
-		printf("%s%s.mount", separator, systemd_escape(m->mnt_dir, unit, sizeof(unit)));
+		systemd_escape(resolve(m->mnt_dir, dir), unit, sizeof(unit));
+		printf("%s%s.mount", separator, unit);
 		separator = " ";
 	}
 	if (*separator == ' ')
@@ -75,9 +121,6 @@ static void show_mounts(const char *path)
 	if (f)
 		endmntent(f);
 }
-
-/* On the root filesystem, because raftblk-generator runs before others are mounted. */
-#define TAGS	"/etc/raftblk"
 
 static bool has_text(const char *file, const char *text)
 {
@@ -128,6 +171,105 @@ void fstab_volume_ready(const char *path)
 	/* Only once, so that later events do not undo an umount. */
 	if (!getenv("RAFTBLK_READY"))
 		show_mounts(path);
+}
+
+/* Is it a volume, by its path or by what remember_tags() has stored? */
+static bool is_volume(const char *source)
+{
+	char what[PATH_MAX], tag[PATH_MAX];
+	bool found = !strncmp(source_path(source, what), "/dev/raftblk", 12);
+	glob_t files;
+
+	if (found || glob(TAGS "/*.tags", 0, NULL, &files))
+		return found;
+	for (size_t i = 0; i < files.gl_pathc && !found; i++) {
+		FILE *f = fopen(files.gl_pathv[i], "re");
+
+		while (f && !found && fgets(tag, sizeof(tag), f)) {
+			tag[strcspn(tag, "\n")] = 0;
+			found = !strcmp(tag, what);
+		}
+		if (f)
+			fclose(f);
+	}
+	globfree(&files);
+	return found;
+}
+
+/* The mount points that need a volume, resolved, as one string after the other */
+struct late {
+	char *dirs;
+	size_t size;
+};
+
+static bool is_below(const struct late *late, const char *path)
+{
+	char real[PATH_MAX];
+
+	if (!late->size || path[0] != '/')
+		return false;
+	resolve(path, real);
+	for (const char *dir = NULL; (dir = argz_next(late->dirs, late->size, dir)); ) {
+		size_t len = strlen(dir);
+
+		if (!strncmp(real, dir, len) && (!real[len] || real[len] == '/'))
+			return true;
+	}
+	return false;
+}
+
+/* Does the line mount a volume, or something from or below the mount point of one? */
+static bool needs_volume(const struct late *late, const struct mntent *m)
+{
+	return m->mnt_dir[0] == '/' && (is_volume(m->mnt_fsname) || is_below(late, m->mnt_fsname) ||
+					is_below(late, m->mnt_dir));
+}
+
+/* Return true if a mount point was added.  A line may stand above the one that it needs. */
+static bool late_grow(struct late *late, FILE *f)
+{
+	const struct mntent *m;
+	char dir[PATH_MAX];
+	bool grown = false;
+
+	rewind(f);
+	while ((m = getmntent(f)))
+		if (needs_volume(late, m) && !is_below(late, m->mnt_dir) && *resolve(m->mnt_dir, dir))
+			grown |= !argz_add(&late->dirs, &late->size, dir);
+	return grown;
+}
+
+/* Print a field, with the escapes that getmntent() takes back. */
+static void print_field(const char *text, const char *after)
+{
+	for (; *text; text++)
+		printf(strchr(" \t\n\\", *text) ? "\\%03o" : "%c", *text);
+	fputs(after, stdout);
+}
+
+int fstab_print_late(const char *fstab)
+{
+	FILE *f = setmntent(fstab, "re");
+	struct late late = { };
+	const struct mntent *m;
+
+	if (!f)
+		return fail(EXIT_ERROR, "%s: %m", fstab);
+	while (late_grow(&late, f))
+		;
+	rewind(f);
+	while ((m = getmntent(f))) {
+		if (!needs_volume(&late, m) || hasmntopt(m, "_netdev"))
+			continue;
+		print_field(m->mnt_fsname, " ");
+		print_field(m->mnt_dir, " ");
+		print_field(m->mnt_type[0] ? m->mnt_type : "auto", " ");
+		print_field(m->mnt_opts[0] ? m->mnt_opts : "defaults", ",_netdev");
+		printf(" %d %d\n", m->mnt_freq, m->mnt_passno);
+	}
+	endmntent(f);
+	free(late.dirs);
+	return EXIT_OK;
 }
 
 bool fstab_is_wrong(const char *name, const char *device, char *advice)

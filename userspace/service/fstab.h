@@ -10,9 +10,15 @@
  *
  * Prints the units that mount it at boot, as property SYSTEMD_WANTS, unless RAFTBLK_READY is set.
  * Writes its UUID and label to /etc/raftblk, for raftblk-generator.  Expects them in the
- * environment as ID_FS_UUID and ID_FS_LABEL, where udev puts them.
+ * environment as ID_FS_UUID and ID_FS_LABEL, also with _ENC, where udev puts them.
  */
 void fstab_volume_ready(const char *path);
+
+/*
+ * For raftblk-generator: print the lines of @fstab that need a volume but lack the option _netdev,
+ * and add it.  Return EXIT_OK or an exit code.
+ */
+int fstab_print_late(const char *fstab);
 
 /* This machine no longer has the volume.  A filesystem on a local disk may get its UUID. */
 void fstab_forget(const char *name);
