@@ -14,6 +14,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "../../kernel/core/format/feature.h"
 #include "../../userspace/cluster/ask.h"
 #include "../../userspace/lib/address.h"
 #include "../../userspace/lib/error.h"
@@ -24,7 +25,11 @@
 
 int main(int argc, char **argv)
 {
-	struct join join = { .witness = argc > 3, .replaces = argc > 4 ? atoi(argv[4]) : 0 };
+	struct join join = {
+		.witness = argc > 3,
+		.replaces = argc > 4 ? atoi(argv[4]) : 0,
+		.offers = RAFTBLK_FEATURES,
+	};
 	struct raftblk_wire_join_resp answer;
 	struct raftblk_super s = { 0 };
 	struct raftblk_config config;

@@ -159,7 +159,7 @@ static u64 data_version(const void *body)
 #define IN_HEADER(w)	(((struct raftblk_wire_header *)NULL)->w)
 #define IN_MSG(f)	(((struct raftblk_msg *)NULL)->f)
 #define ALL_BITS(x)	(~0ULL >> (64 - 8 * sizeof(x)))
-#define LARGEST(f)	_Generic(IN_MSG(f), bool: 1, u8: 0xff, u32: 0xffffffff, u64: ~0ULL)
+#define LARGEST(f)	_Generic(IN_MSG(f), bool : 1, u8 : 0xff, u32 : 0xffffffff, u64 : ~0ULL)
 
 #define FIELD(f, w, bits, limit, names_entry) {						\
 	.name = #f, .at = offsetof(struct raftblk_msg, f), .size = sizeof(IN_MSG(f)),	\
