@@ -67,5 +67,6 @@ def run(lab):
     owner.run('systemctl is-active raftblk@vda; systemctl reload raftblk@vda; cat /mnt/other')
     owner.run('systemctl stop raftblk@vda')
     expect('up after its unit was stopped', owner.status(), [])
-    owner.run(f'raftblk up {VOLUME}; systemctl is-active raftblk@vda')
+    owner.raftblk('up', VOLUME)
+    lab.wait(lambda: holds(owner, 'systemctl is-active raftblk@vda'), 60, 'the unit to start')
     finish(lab)
