@@ -234,7 +234,8 @@ static bool late_grow(struct late *late, FILE *f)
 
 	rewind(f);
 	while ((m = getmntent(f)))
-		if (needs_volume(late, m) && !is_below(late, m->mnt_dir) && *resolve(m->mnt_dir, dir))
+		if (needs_volume(late, m) && !is_below(late, m->mnt_dir) &&
+		    *resolve(m->mnt_dir, dir))
 			grown |= !argz_add(&late->dirs, &late->size, dir);
 	return grown;
 }

@@ -61,7 +61,7 @@ bool health_other_version(struct json_object *m)
 	return is_away(m) && (err == -EPROTONOSUPPORT || err == -ENOPKG || err == -EPROTOTYPE);
 }
 
-/* A member that lacks more than the log has stores no new write either, and is about to catch up. */
+/* A member that lacks more than the log has stores no new write, and is about to catch up. */
 static bool is_incomplete(struct json_object *vol, struct json_object *m)
 {
 	return j_bool(m, "self") ? !!j_get(vol, "catchup") :
