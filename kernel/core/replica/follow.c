@@ -66,7 +66,7 @@ void raftblk_replica_track(struct raftblk_replica *rep)
 
 	if (cut)
 		track_cut(rep, cut);
-	if (raftblk_track_new(rep))
+	if (rep->track.last != rep->log.last && raftblk_track_new(rep))
 		raftblk_replica_writes_returned(rep);
 	track_commit(rep);
 }

@@ -165,6 +165,7 @@ void raftblk_replica_log_written(struct raftblk_replica *rep, u64 now, u64 id, i
 
 /* ---- consequences of events ---- */
 
+/* This runs after each event, so it leaves out parts that have nothing to do. */
 static void replica_settle(struct raftblk_replica *rep)
 {
 	raftblk_replica_track(rep);
@@ -173,25 +174,38 @@ static void replica_settle(struct raftblk_replica *rep)
 	raftblk_disk_step(rep);
 	raftblk_tell_changes(rep);
 	raftblk_replica_owner_step(rep);
-	raftblk_feature_step(rep);
-	raftblk_replica_changes_step(rep);
+	if (rep->feature.marked & ~rep->feature.on)
+		raftblk_feature_step(rep);
+	if (!list_empty(&rep->change.waiting))
+		raftblk_replica_changes_step(rep);
 	raftblk_replica_requests_expire(rep);
 	raftblk_replica_writes_step(rep);
 	raftblk_repair_step(rep);
 	raftblk_replica_reads_step(rep);
 	raftblk_replica_trim(rep);
-	raftblk_replica_forget(rep);
-	raftblk_catchup_step(rep);
-	raftblk_serve_step(rep);
-	raftblk_verify_step(rep);
+	if (rep->cache.unreadable)
+		raftblk_replica_forget(rep);
+	if (rep->catchup.state != RAFTBLK_CATCHUP_OFF)
+		raftblk_catchup_step(rep);
+	if (rep->serve.end)
+		raftblk_serve_step(rep);
+	if (rep->serve.end || rep->verify.state != RAFTBLK_VERIFY_OFF)
+		raftblk_verify_step(rep);
 	raftblk_health_step(rep);
 }
 
+/* This runs before each action, so it calls only the part that has something. */
 static bool ended_next(struct raftblk_replica *rep, struct raftblk_action *a)
 {
-	return raftblk_size_next(rep, a) || raftblk_done_next(rep, a) ||
-	       raftblk_opened_next(rep, a) || raftblk_changed_next(rep, a) ||
-	       raftblk_event_next(rep, a);
+	if (rep->told.size != rep->size)
+		return raftblk_size_next(rep, a);
+	if (!list_empty(&rep->done))
+		return raftblk_done_next(rep, a);
+	if (!list_empty(&rep->owner.opened))
+		return raftblk_opened_next(rep, a);
+	if (!list_empty(&rep->change.ended))
+		return raftblk_changed_next(rep, a);
+	return rep->events.nr && raftblk_event_next(rep, a);
 }
 
 static bool log_write_next(struct raftblk_replica *rep, struct raftblk_action *a)

@@ -20,7 +20,8 @@ void raftblk_vote_init(struct raftblk_replica *rep, const struct raftblk_vote *v
  */
 bool raftblk_vote_covers_log(struct raftblk_replica *rep)
 {
-	return raftblk_log_term(&rep->log, rep->log.last) <= rep->vote.durable_term;
+	return rep->raft.term == rep->vote.durable_term ||
+	       raftblk_log_term(&rep->log, rep->log.last) <= rep->vote.durable_term;
 }
 
 /*

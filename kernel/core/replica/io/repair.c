@@ -303,6 +303,8 @@ void raftblk_repair_step(struct raftblk_replica *rep)
 		return;
 	}
 	raftblk_for_each(s, rep->repair.slot) {
+		if (s->req.state == RAFTBLK_CHUNK_FREE)
+			continue;
 		repair_expire(rep, s);
 		if (s->req.state != RAFTBLK_CHUNK_DONE)
 			continue;
@@ -315,8 +317,10 @@ void raftblk_repair_step(struct raftblk_replica *rep)
 		repair_free(rep, s);
 		rep->busy = true;	/* a write or another chunk may wait for the slot */
 	}
-	raftblk_broken_step(rep);
-	raftblk_lost_step(rep);
+	if (!list_empty(&rep->read.broken))
+		raftblk_broken_step(rep);
+	if (rep->lost.list.nr)
+		raftblk_lost_step(rep);
 }
 
 /* ---- messages ---- */
