@@ -27,6 +27,7 @@ HEADER = struct.Struct("<IIBBBBHHIIIIQQQQQQQQ")
 # Where the sender runs (life, age, address), and where it believes that the receiver runs.
 GREETING = struct.Struct("<QQ16sHB5xQQ16sHB5x")
 CHALLENGE_BYTES = 64 + GREETING.size + 32
+FEATURES = 1 << 8       # sections
 PROVEN = CHALLENGE_BYTES - 32       # bytes that the server's proof covers
 HELLO_T, CHALLENGE_T, RESPONSE_T, WELCOME_T, REFUSED_T = 64, 65, 66, 67, 68
 HEARTBEAT, HEARTBEAT_RESP, APPEND, APPEND_RESP = 5, 6, 7, 8
@@ -159,7 +160,7 @@ class Peer:
     def hello(self, role=CONTROL, **over):
         a = self.a
         v = dict(uuid=a.uuid, incarnation=a.incarnation, id=a.id, to=a.to, role=role,
-                 vmin=1, vmax=1, compat=0, incompat=1, nonce=os.urandom(32),
+                 vmin=1, vmax=1, compat=FEATURES, incompat=1, nonce=os.urandom(32),
                  life=self.life or 1, age=1, known=0, known_ns=0, place=(bytes(16), 0, 0))
         v.update(over)
         here = socket.inet_aton("192.0.2.1") + bytes(12)
