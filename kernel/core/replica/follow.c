@@ -56,8 +56,10 @@ static void track_commit(struct raftblk_replica *rep)
 			owner = (struct raftblk_owner){ e->sector, rep->followed };
 	}
 	/* End the committed writes before a newer OWNER entry makes all others fail. */
-	raftblk_replica_writes_committed(rep);
-	raftblk_owner_committed(rep, owner);
+	if (!list_empty(&rep->write.proposed))
+		raftblk_replica_writes_committed(rep);
+	if (owner.token != rep->owner.committed.token)
+		raftblk_owner_committed(rep, owner);
 }
 
 void raftblk_replica_track(struct raftblk_replica *rep)

@@ -179,7 +179,8 @@ static void replica_settle(struct raftblk_replica *rep)
 	if (!list_empty(&rep->change.waiting))
 		raftblk_replica_changes_step(rep);
 	raftblk_replica_requests_expire(rep);
-	raftblk_replica_writes_step(rep);
+	if (!list_empty(&rep->write.waiting))
+		raftblk_replica_writes_step(rep);
 	raftblk_repair_step(rep);
 	raftblk_replica_reads_step(rep);
 	raftblk_replica_trim(rep);
@@ -223,6 +224,18 @@ static bool log_write_next(struct raftblk_replica *rep, struct raftblk_action *a
 	return true;
 }
 
+/* These messages are rare, so look first whether there can be one. */
+static bool seldom_poll(struct raftblk_replica *rep, u32 slot, struct raftblk_msg *m)
+{
+	const struct raftblk_owed *o = &rep->owed[slot];
+
+	if (!o->grow.owe && !o->boundary && !o->list.ctx && !o->mended.ctx && !o->health &&
+	    list_empty(&rep->change.waiting))
+		return false;
+	return raftblk_grow_poll(rep, slot, m) || raftblk_serve_answer(rep, slot, m) ||
+	       raftblk_mended_poll(rep, slot, m) || raftblk_health_poll(rep, slot, m);
+}
+
 /* Make the next message of consensus or, if there is none, another short question or answer. */
 static bool owed_poll(struct raftblk_replica *rep, u32 ready, struct raftblk_msg *m)
 {
@@ -233,9 +246,7 @@ static bool owed_poll(struct raftblk_replica *rep, u32 ready, struct raftblk_msg
 	for (i = 0; i < rep->raft.config.nr; i++)
 		if ((ready & (1U << i)) &&
 		    (raftblk_replica_owner_poll(rep, i, m) ||
-		     raftblk_replica_read_poll(rep, i, m) || raftblk_grow_poll(rep, i, m) ||
-		     raftblk_serve_answer(rep, i, m) || raftblk_mended_poll(rep, i, m) ||
-		     raftblk_health_poll(rep, i, m)))
+		     raftblk_replica_read_poll(rep, i, m) || seldom_poll(rep, i, m)))
 			return true;
 	return false;
 }

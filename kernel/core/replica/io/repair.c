@@ -420,7 +420,7 @@ bool raftblk_repair_holds(const struct raftblk_replica *rep, const struct raftbl
 	const struct raftblk_repair *r;
 
 	raftblk_for_each(r, rep->repair.slot)
-		if (raftblk_chunk_req_holds(rep, &r->req, e))
+		if (r->req.state != RAFTBLK_CHUNK_FREE && raftblk_chunk_req_holds(rep, &r->req, e))
 			return true;
 	return false;
 }
@@ -476,7 +476,7 @@ bool raftblk_repair_next(struct raftblk_replica *rep, struct raftblk_action *a)
 			a->io.differ = s->want;
 			return true;
 		}
-		if (!repair_is_due(rep, s))
+		if (s->req.state != RAFTBLK_CHUNK_HAVE || !repair_is_due(rep, s))
 			continue;
 		a->type = RAFTBLK_ACT_REPAIR_WRITE;
 		raftblk_chunk_req_write(rep, &s->req, i, &a->io);
