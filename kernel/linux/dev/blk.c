@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: GPL-2.0
 /* The disk itself.  Its requests are in bio.c, and opening it in open.c. */
+#include <linux/math64.h>
 #include <linux/slab.h>
 
 #include "../base/extack.h"
@@ -48,7 +49,9 @@ static void blk_limits(struct raftblk_volume *vol, struct queue_limits *lim)
 	/* A pool frees only whole blocks of its own, so split discards where these begin. */
 	u32 unit = !vol->thin ? block :
 		   clamp(bdev_discard_granularity(lower), block, MAX_ZERO_BYTES);
+	u32 into_unit;
 
+	div_u64_rem(vol->super.data_start << SECTOR_SHIFT, unit, &into_unit);
 	*lim = (struct queue_limits){
 		.logical_block_size = block,
 		.physical_block_size = physical,
@@ -64,7 +67,7 @@ static void blk_limits(struct raftblk_volume *vol, struct queue_limits *lim)
 		/* If @discards is false, a discard would only write zeros. */
 		.max_hw_discard_sectors = discards ? MAX_ZERO_BYTES >> SECTOR_SHIFT : 0,
 		.discard_granularity = discards ? unit : 0,
-		.discard_alignment = unit - (vol->super.data_start << SECTOR_SHIFT) % unit,
+		.discard_alignment = unit - into_unit,
 	};
 }
 
