@@ -106,12 +106,12 @@ class Disk:
 class SystemDisk:
     """The disk of a machine that runs Debian with systemd; what it changes is its own."""
 
-    def __init__(self, folder, packages):
+    def __init__(self, folder, packages, suite):
         self.image = os.path.join(folder, 'system.qcow2')
-        self.packages = packages
+        self.words = [f'--suite={suite or ""}', *packages]
 
     def create(self):
-        base = subprocess.run([f'{paths.VM}/guest/mksystem', *self.packages], check=True,
+        base = subprocess.run([f'{paths.VM}/guest/mksystem', *self.words], check=True,
                               text=True, stdout=subprocess.PIPE).stdout.strip()
         subprocess.run(['qemu-img', 'create', '-q', '-f', 'qcow2', '-F', 'raw', '-b', base,
                         self.image], check=True)

@@ -26,6 +26,7 @@ class LabError(Exception):
 DEFAULTS = {'nodes': 3, 'disk': '64M', 'kernel': None, 'debug': False,
             'mem': 0, 'smp': 0, 'volatile': True, 'extra_disks': {},
             'sector': 512, 'bus': 'virtio', 'systemd': (), 'packages': (),
+            'suite': None, 'modules': (),
             'bench': False, 'counted': False, 'slow': 1, 'append': '', 'short': False,
             'lifetime': 4 * 3600, 'daemon': False}
 
@@ -38,7 +39,8 @@ class Lab:
     '32M'}: /dev/vdb and on, in this order), sector (of the disks: 512 or 4096
     bytes), bus ('virtio', or 'nvme': then the disk is /dev/nvme0n1 and has no
     volatile cache), systemd (numbers of the machines that run Debian with systemd,
-    on a disk of their own), packages (more of them there), bench (the tools of the
+    on a disk of their own), packages (more of them there), suite (which Debian they run,
+    such as 'trixie'; by default the host's), modules (of the kernel, for them), bench (the tools of the
     benchmark, and a processor for measuring time), counted (the machines are
     emulated, and Node.instructions() works), slow (10: time passes ten times slower
     in the machines, so that an emulated processor seems as fast as a real one; without

@@ -33,7 +33,7 @@ class Node:
         self.disks = [Disk(lab.state, lab.sockets, number, name,
                            lab.about['sector'], lab.about['bus'])
                       for name in lab.disk_names()]
-        self.system = (SystemDisk(self.folder, lab.about['packages'])
+        self.system = (SystemDisk(self.folder, lab.about['packages'], lab.about['suite'])
                        if number in lab.about['systemd'] else None)
         self.device = '/dev/vda' if lab.about['bus'] == 'virtio' else '/dev/nvme0n1'
         self._agent = None
@@ -68,6 +68,7 @@ class Node:
         if self.system:
             more += self.system.options()
             append += ' rdinit=/sbin/system-start net.ifnames=0'
+            append += f' lab.modules={",".join(about["modules"])}'
         words = qemu.command(
             self.number, self.lab.sockets, self.lab.kernel, self.lab.initrd,
             self.lab.host, about['mem'], about['smp'], self.console_path, more,

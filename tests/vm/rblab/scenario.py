@@ -48,18 +48,18 @@ class Scenario:
         """The host may be busy and slow, and the debug kernel is."""
         return self.settings['TIMEOUT'] * (10 if debug else 4)
 
-    def lab_name(self, debug, kernel=None):
-        return f'{"debug" if debug else kernel or "test"}-{self.name}'
+    def lab_name(self, debug, kernel=None, suite=None):
+        return f'{"debug" if debug else kernel or suite or "test"}-{self.name}'
 
-    def run(self, debug, kernel=None, short=False):
+    def run(self, debug, kernel=None, short=False, suite=None):
         """Run it in this process; return the exit code: 0, 1 or 4."""
         spec = importlib.util.spec_from_file_location(self.name, self.path)
         module = importlib.util.module_from_spec(spec)
         spec.loader.exec_module(module)
-        options = dict(self.settings['LAB'], debug=debug, kernel=kernel,
+        options = dict(self.settings['LAB'], debug=debug, kernel=kernel, suite=suite,
                        short=short, lifetime=self.timeout(debug) + 120)
         try:
-            with Lab(self.lab_name(debug, kernel), **options) as lab:
+            with Lab(self.lab_name(debug, kernel, suite), **options) as lab:
                 if self.settings['MODULE'] and not lab.node(1).has_module():
                     raise Skip(f'no raftblk.ko for {lab.kernel.release}')
                 module.run(lab)
@@ -88,11 +88,12 @@ def all_names():
 
 
 def main():
-    """python3 -m rblab.scenario NAME [debug] [short] [kernel=VER]"""
+    """python3 -m rblab.scenario NAME [debug] [short] [kernel=VER] [suite=SUITE]"""
     sys.path.insert(0, FOLDER)
     name, *words = sys.argv[1:]
     kernel = next((word[7:] for word in words if word.startswith('kernel=')), None)
-    sys.exit(Scenario(name).run('debug' in words, kernel, 'short' in words))
+    suite = next((word[6:] for word in words if word.startswith('suite=')), None)
+    sys.exit(Scenario(name).run('debug' in words, kernel, 'short' in words, suite))
 
 
 if __name__ == '__main__':
