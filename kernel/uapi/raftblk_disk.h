@@ -270,6 +270,7 @@ struct raftblk_disk_lost {
 /* Types of sections */
 #define RAFTBLK_SECTION_FEATURES	1	/* __le64: the features that are switched on */
 #define RAFTBLK_SECTION_HASH_KEY	2	/* 2 __le64: key for comparing blocks (SipHash) */
+#define RAFTBLK_SECTION_NOTICE		3	/* struct raftblk_disk_notice */
 
 /**
  * struct raftblk_disk_section - a part of the state that follows from the log
@@ -284,6 +285,22 @@ struct raftblk_disk_lost {
 struct raftblk_disk_section {
 	__le32 type;
 	__le32 bytes;
+};
+
+#define RAFTBLK_NOTICE_F_READY	0x01	/* the owner's service has been started */
+#define RAFTBLK_NOTICE_WAIT_MAX	600000
+
+/**
+ * struct raftblk_disk_notice - what an owner tells the other members
+ * @token: the OWNER entry of that owner.  The notice ends with the next OWNER entry
+ * @wait_ms: if the owner falls silent, a leader lets no other node become the owner before it has
+ *	led for this long, but for RAFTBLK_NOTICE_WAIT_MAX at most
+ * @flags: RAFTBLK_NOTICE_F_*
+ */
+struct raftblk_disk_notice {
+	__le64 token;
+	__le32 wait_ms;
+	__le32 flags;
 };
 
 #define RAFTBLK_LOST_CHUNKS	60

@@ -66,6 +66,16 @@ int nl_set(struct nl *nl, const char *name, const struct nl_settings *s)
 	return nl_order(nl, nlh, name);
 }
 
+int nl_give_notice(struct nl *nl, const char *name, u32 wait_ms, bool ready)
+{
+	struct nlmsghdr *nlh = nl_request(nl, RAFTBLK_CMD_SET);
+
+	nl_put_volume(nlh, name);
+	mnl_attr_put_u32(nlh, RAFTBLK_A_VOLUME_OWNER_WAIT, wait_ms);
+	mnl_attr_put_u8(nlh, RAFTBLK_A_VOLUME_OWNER_READY, ready);
+	return nl_call(nl, nlh, NULL, NULL);
+}
+
 int nl_verify(struct nl *nl, const char *name, bool repair, u32 rewrite)
 {
 	struct nlmsghdr *nlh = nl_request(nl, RAFTBLK_CMD_VERIFY);

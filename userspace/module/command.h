@@ -47,6 +47,9 @@ struct nl_settings {
 /* Apply settings on this machine.  Return EXIT_OK, or an exit code after an error message. */
 int nl_set(struct nl *nl, const char *name, const struct nl_settings *s);
 
+/* As the owner: propose "owner_wait" and "owner_ready" of the status.  Return 0 or -errno. */
+int nl_give_notice(struct nl *nl, const char *name, u32 wait_ms, bool ready);
+
 /* Begin to compare the members.  @rewrite: the node that gets this member's data, or 0 */
 int nl_verify(struct nl *nl, const char *name, bool repair, u32 rewrite);
 int nl_verify_stop(struct nl *nl, const char *name);

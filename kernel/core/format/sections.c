@@ -4,11 +4,13 @@
 #include "sections.h"
 
 static_assert(sizeof(struct raftblk_disk_section) == 8, "struct raftblk_disk_section");
+static_assert(sizeof(struct raftblk_disk_notice) == 16, "struct raftblk_disk_notice");
 
 /* The length of the content that this code reads.  A later release may add to its end. */
 static const u32 content_min[] = {
 	[RAFTBLK_SECTION_FEATURES] = sizeof(__le64),
 	[RAFTBLK_SECTION_HASH_KEY] = 2 * sizeof(__le64),
+	[RAFTBLK_SECTION_NOTICE] = sizeof(struct raftblk_disk_notice),
 };
 
 static const struct raftblk_disk_section *section_at(const void *list, u32 offset)
@@ -163,4 +165,16 @@ void raftblk_sections_hash_key(const struct raftblk_sections *s, struct raftblk_
 
 	if (word)
 		*key = (struct raftblk_hash_key){ { le64_to_cpu(word[0]), le64_to_cpu(word[1]) } };
+}
+
+bool raftblk_sections_notice(const struct raftblk_sections *s, u64 token, struct raftblk_notice *n)
+{
+	const struct raftblk_disk_notice *d = (const void *)content_of(s, RAFTBLK_SECTION_NOTICE);
+
+	*n = (struct raftblk_notice){ };
+	if (!d || le64_to_cpu(d->token) != token)
+		return false;
+	n->wait_ms = min_t(u32, le32_to_cpu(d->wait_ms), RAFTBLK_NOTICE_WAIT_MAX);
+	n->ready = le32_to_cpu(d->flags) & RAFTBLK_NOTICE_F_READY;
+	return true;
 }

@@ -24,6 +24,12 @@ struct raftblk_hash_key {
 	u64 word[2];
 };
 
+/* See struct raftblk_disk_notice. */
+struct raftblk_notice {
+	u32 wait_ms;
+	bool ready;
+};
+
 /* The space that a section with @bytes of content takes in a list. */
 static inline u32 raftblk_section_space(u32 bytes)
 {
@@ -60,5 +66,8 @@ u64 raftblk_sections_features(const struct raftblk_sections *s);
 
 /* Set @key to the volume's key for comparing blocks.  Leave it alone if @s has none. */
 void raftblk_sections_hash_key(const struct raftblk_sections *s, struct raftblk_hash_key *key);
+
+/* Get the notice of the owner with @token.  If it has given none, zero @n and return false. */
+bool raftblk_sections_notice(const struct raftblk_sections *s, u64 token, struct raftblk_notice *n);
 
 #endif /* RAFTBLK_SECTIONS_H */

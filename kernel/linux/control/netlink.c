@@ -371,13 +371,31 @@ static int set_rates(struct raftblk_replica *rep, struct genl_info *info)
 	return 0;
 }
 
+static const struct raftblk_reason notice_error[] = {
+	{ -EOPNOTSUPP, "this needs the feature 'sections'; run 'raftblk upgrade'" },
+	{ -EPERM, "this machine does not have the volume open for writing" },
+	{ -EAGAIN, "this member does not lead, or an earlier change is not applied yet; try again" },
+	{ 0, NULL }
+};
+
+static int set_notice(struct raftblk_replica *rep, struct genl_info *info)
+{
+	struct nlattr *wait = info->attrs[RAFTBLK_A_VOLUME_OWNER_WAIT];
+	struct nlattr *ready = info->attrs[RAFTBLK_A_VOLUME_OWNER_READY];
+	struct raftblk_notice n = { wait ? nla_get_u32(wait) : 0, ready && nla_get_u8(ready) };
+	int err = wait || ready ? raftblk_replica_give_notice(rep, raftblk_now(), &n) : 0;
+
+	raftblk_explain(info->extack, err, notice_error);
+	return err;
+}
+
 static int set_in_worker(struct raftblk_volume *vol, void *arg)
 {
 	struct raftblk_replica *rep = &vol->replica;
 	struct genl_info *info = arg;
 	struct nlattr *timeout = info->attrs[RAFTBLK_A_VOLUME_IO_TIMEOUT];
 	struct nlattr *reads = info->attrs[RAFTBLK_A_VOLUME_QUORUM_READS];
-	int err = set_rates(rep, info);
+	int err = set_notice(rep, info) ?: set_rates(rep, info);
 
 	if (err)
 		return err;
@@ -393,6 +411,7 @@ static int run_set(struct genl_info *info, struct sk_buff *reply)
 {
 	if (!info->attrs[RAFTBLK_A_VOLUME_IO_TIMEOUT] &&
 	    !info->attrs[RAFTBLK_A_VOLUME_QUORUM_READS] &&
+	    !info->attrs[RAFTBLK_A_VOLUME_OWNER_WAIT] && !info->attrs[RAFTBLK_A_VOLUME_OWNER_READY] &&
 	    !info->attrs[RAFTBLK_A_VOLUME_RATE_MIN] && !info->attrs[RAFTBLK_A_VOLUME_RATE_MAX]) {
 		GENL_SET_ERR_MSG(info, "the request contains no setting");
 		return -EINVAL;

@@ -233,6 +233,16 @@ static int put_log_device(struct sk_buff *skb, const struct raftblk_volume *vol)
 			  vol->replica.fault && vol->log_failed);
 }
 
+static int put_notice(struct sk_buff *skb, const struct raftblk_replica *rep)
+{
+	struct raftblk_notice n;
+
+	if (!raftblk_sections_notice(&rep->applied.sections, rep->owner.committed.token, &n))
+		return 0;
+	return nla_put_u32(skb, RAFTBLK_A_VOLUME_OWNER_WAIT, n.wait_ms) ?:
+	       nla_put_u8(skb, RAFTBLK_A_VOLUME_OWNER_READY, n.ready);
+}
+
 static int put_consensus(struct sk_buff *skb, const struct raftblk_replica *rep)
 {
 	const struct raft *r = &rep->raft;
@@ -249,6 +259,7 @@ static int put_consensus(struct sk_buff *skb, const struct raftblk_replica *rep)
 	       put_u64(skb, RAFTBLK_A_VOLUME_CONFIG_INDEX, r->config.index) ?:
 	       nla_put_u32(skb, RAFTBLK_A_VOLUME_OWNER, rep->owner.committed.node) ?:
 	       put_u64(skb, RAFTBLK_A_VOLUME_OWNER_TOKEN, rep->owner.committed.token) ?:
+	       put_notice(skb, rep) ?:
 	       nla_put_u32(skb, RAFTBLK_A_VOLUME_OPENERS, rep->owner.openers) ?:
 	       nla_put_u8(skb, RAFTBLK_A_VOLUME_FENCED, rep->owner.fenced) ?:
 	       nla_put_u8(skb, RAFTBLK_A_VOLUME_REMOVED, r->removed && !r->recall.superseded) ?:

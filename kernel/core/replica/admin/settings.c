@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: GPL-2.0
-/* What a member does when the configuration changes. */
+/* Settings: following those of the configuration, and giving the owner's notice. */
 #include "admin.h"
 
 /*
@@ -42,4 +42,30 @@ void raftblk_replica_config_moved(struct raftblk_replica *rep)
 	raftblk_owed_clear(rep);
 	raftblk_replica_follow_settings(rep);
 	raftblk_replica_event(rep, RAFTBLK_EVENT_CONFIG, 0, rep->raft.config.index);
+}
+
+int raftblk_replica_give_notice(struct raftblk_replica *rep, u64 now, const struct raftblk_notice *n)
+{
+	struct raftblk_disk_notice d = {
+		.token = cpu_to_le64(rep->owner.token),
+		.flags = cpu_to_le32(n->ready ? RAFTBLK_NOTICE_F_READY : 0),
+	};
+	__le64 list[1 + sizeof(d) / sizeof(__le64)] = { };
+	struct raftblk_notice old;
+	u64 index;
+	u32 bytes;
+
+	raftblk_replica_wake(rep, now);
+	if (!(rep->feature.on & RAFTBLK_FEATURE_SECTIONS))
+		return -EOPNOTSUPP;
+	if (!rep->owner.token || rep->owner.token != rep->track.owner.token)
+		return -EPERM;
+	if (!raft_leads(&rep->raft) || raftblk_replica_halted(rep))
+		return -EAGAIN;
+	/* The owner may rely on the old time until it has applied the new one, so it only grows. */
+	raftblk_sections_notice(&rep->applied.sections, rep->owner.token, &old);
+	d.wait_ms = cpu_to_le32(max(n->wait_ms, old.wait_ms));
+	bytes = raftblk_section_encode(list, RAFTBLK_SECTION_NOTICE, &d, sizeof(d));
+	raftblk_apply_hurry(rep);
+	return raftblk_sections_propose(rep, 0, list, bytes, &index);
 }

@@ -203,6 +203,38 @@ int raftblk_replica_owner_holds(struct raftblk_replica *rep, u32 node)
 	       rep->now < r->peer[slot].heard_at + r->params.election_ns;
 }
 
+/*
+ * Has the time passed that the owner has asked for, to stop its service?  See "The owner's time" in
+ * Documentation/internals/service.md.
+ */
+static bool notice_has_run_out(struct raftblk_replica *rep)
+{
+	u64 token = rep->track.owner.token;
+	struct raftblk_notice n;
+
+	/* The last leader has waited. */
+	if (token == rep->raft.election.owner_gone)
+		return true;
+	/* The newest notice may not be applied yet. */
+	if (rep->feature.logged_at > max(rep->applied.index, token)) {
+		raftblk_apply_hurry(rep);
+		return false;
+	}
+	raftblk_sections_notice(&rep->applied.sections, token, &n);
+	return !n.wait_ms ||
+	       (rep->told.leads &&
+		raftblk_due(rep, rep->told.lead_since + n.wait_ms * RAFTBLK_NSEC_PER_MSEC));
+}
+
+/* Does the owner keep another node from becoming the owner?  Return 1, 0, or -EAGAIN for a while. */
+static int owner_blocks(struct raftblk_replica *rep)
+{
+	u32 owner = rep->track.owner.node;
+	int holds = raftblk_replica_owner_holds(rep, owner);
+
+	return holds || !owner || owner == rep->raft.id || notice_has_run_out(rep) ? holds : -EAGAIN;
+}
+
 /* ---- opening ---- */
 
 /* Propose @node as the owner, or 0 if nobody has the device open. */
@@ -254,7 +286,7 @@ static void opens_step_lead(struct raftblk_replica *rep)
 
 	if (rep->owner.proposed)
 		return;
-	holds = owner == rep->raft.id ? 0 : raftblk_replica_owner_holds(rep, owner);
+	holds = owner == rep->raft.id ? 0 : owner_blocks(rep);
 	if (holds > 0)
 		raftblk_replica_opens_end(rep, -EBUSY, owner);
 	if (holds)
@@ -351,7 +383,7 @@ static void tell_consensus(struct raftblk_replica *rep)
 		.owner = rep->owner.committed,
 	};
 
-	if (rep->raft.lead.transfer_to && !raftblk_replica_owner_holds(rep, rep->track.owner.node))
+	if (rep->raft.lead.transfer_to && !owner_blocks(rep))
 		device.gone = rep->track.owner.token;
 	raft_set_device(&rep->raft, &device, !list_empty(&rep->owner.opens) && may_lead_soon(rep));
 }
@@ -381,7 +413,7 @@ void raftblk_replica_owner_step(struct raftblk_replica *rep)
 static int pull_status(struct raftblk_replica *rep, u32 from)
 {
 	u32 owner = rep->track.owner.node;
-	int err = owner == from ? 0 : raftblk_replica_owner_holds(rep, owner);
+	int err = owner == from ? 0 : owner_blocks(rep);
 
 	if (err)
 		return err < 0 ? err : -EBUSY;
