@@ -7,12 +7,13 @@
 # usage: tests/deps.sh [build|check|package|test|debug|lint|edit]...     (default: all but edit)
 set -eu
 
-tool='git gcc make libc6-dev libmnl-dev libjson-c-dev libblkid-dev libgcrypt20-dev pkg-config'
+tool='git gcc make libc6-dev libmnl-dev libjson-c-dev libblkid-dev libgcrypt20-dev
+	libmount-dev libsystemd-dev pkg-config'
 build="$tool linux-headers-amd64"
 # systemd is here for systemd-escape.
 check="$tool patch python3 python3-yaml e2fsprogs util-linux fdisk strace mandoc systemd"
 package='build-essential debhelper dh-dkms libmnl-dev libjson-c-dev libblkid-dev libgcrypt20-dev
-	pkg-config'
+	libmount-dev libsystemd-dev pkg-config'
 test='qemu-system-x86 qemu-utils busybox-static nbdkit nbdkit-plugin-dev
 	e2fsprogs util-linux fdisk kmod cpio xz-utils zstd fio dmsetup lvm2 iproute2
 	python3 python3-yaml jq drbd-utils strace mandoc lintian dkms libfaketime'

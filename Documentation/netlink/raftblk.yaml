@@ -664,6 +664,21 @@ attribute-sets:
         type: u64
         enum: feature
         doc: The features that this machine's module has.
+      -
+        name: owner-wait
+        value: 60
+        type: u32
+        doc: >-
+          Only if the owner has given a notice.  If the owner falls silent, no other node becomes
+          the owner before a new leader has led for this many ms.  It never shrinks while the owner
+          stays.  More than 600000 counts as 600000.
+      -
+        name: owner-ready
+        value: 61
+        type: u8
+        doc: Only if the owner has given a notice.  1 if its service has been started.
+        checks:
+          max: 1
   -
     name: verify
     doc: >-
@@ -1368,6 +1383,8 @@ operations:
             - log-silent
             - log-failed
             - leads-until
+            - owner-wait
+            - owner-ready
             - features
             - offered-features
       dump:
@@ -1386,12 +1403,15 @@ operations:
     -
       name: set
       value: 5
-      doc: Change settings of a volume, only on this member and until the volume is taken down.
+      doc: >-
+        Change settings of a volume, only on this member and until the volume is taken down.  With
+        owner-wait or owner-ready, the owner gives a notice to all members.  That counts when the
+        command get shows it, and ends with the ownership.
       attribute-set: volume
       flags: [admin-perm]
       do:
         request:
-          attributes: [name, minor, io-timeout, quorum-reads, rate-min, rate-max]
+          attributes: [name, minor, io-timeout, quorum-reads, rate-min, rate-max, owner-wait, owner-ready]
     -
       name: verify
       value: 6

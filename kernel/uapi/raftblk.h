@@ -249,6 +249,8 @@ enum raftblk_a_volume {
 	RAFTBLK_A_VOLUME_LEADS_UNTIL = 57,		/* u64 */
 	RAFTBLK_A_VOLUME_FEATURES = 58,			/* u64, enum raftblk_feature */
 	RAFTBLK_A_VOLUME_OFFERED_FEATURES = 59,		/* u64, enum raftblk_feature */
+	RAFTBLK_A_VOLUME_OWNER_WAIT = 60,		/* u32 */
+	RAFTBLK_A_VOLUME_OWNER_READY = 61,		/* u8 */
 
 	__RAFTBLK_A_VOLUME_MAX,
 	RAFTBLK_A_VOLUME_MAX = (__RAFTBLK_A_VOLUME_MAX - 1)
@@ -442,7 +444,8 @@ enum raftblk_a_event {
  * @RAFTBLK_CMD_GET: Show the state of one volume, or of all, without the key.
  * @RAFTBLK_CMD_TOKEN: Show the volume's key, which another machine needs to join.
  * @RAFTBLK_CMD_SET: Change settings of a volume, only on this member and until the volume
- *	is taken down.
+ *	is taken down. With owner-wait or owner-ready, the owner gives a notice to all members.
+ *	That counts when the command get shows it, and ends with the ownership.
  * @RAFTBLK_CMD_VERIFY: On the leader: begin or stop comparing the data of all members. The
  *	command returns at once; the command get shows the progress.
  * @RAFTBLK_CMD_EVENT: Something happened to a volume.

@@ -270,6 +270,12 @@ static const struct spec_attr spec_set_volume_attrs[] = {
 		.name = "offered_features", .type = SPEC_U64, .values = &spec_feature,
 		.flags = true,
 	},
+	[RAFTBLK_A_VOLUME_OWNER_WAIT] = {
+		.name = "owner_wait", .type = SPEC_U32,
+	},
+	[RAFTBLK_A_VOLUME_OWNER_READY] = {
+		.name = "owner_ready", .type = SPEC_BOOL,
+	},
 };
 
 const struct spec_set spec_set_volume = {

@@ -31,13 +31,15 @@ static const struct nla_policy raftblk_token_nl_policy[RAFTBLK_A_VOLUME_MINOR + 
 };
 
 /* RAFTBLK_CMD_SET */
-static const struct nla_policy raftblk_set_nl_policy[RAFTBLK_A_VOLUME_RATE_MAX + 1] = {
+static const struct nla_policy raftblk_set_nl_policy[RAFTBLK_A_VOLUME_OWNER_READY + 1] = {
 	[RAFTBLK_A_VOLUME_NAME] = { .type = NLA_NUL_STRING, .len = 31, },
 	[RAFTBLK_A_VOLUME_MINOR] = { .type = NLA_U32, },
 	[RAFTBLK_A_VOLUME_IO_TIMEOUT] = { .type = NLA_U32, },
 	[RAFTBLK_A_VOLUME_QUORUM_READS] = NLA_POLICY_MAX(NLA_U8, 1),
 	[RAFTBLK_A_VOLUME_RATE_MIN] = NLA_POLICY_MIN(NLA_U64, 1),
 	[RAFTBLK_A_VOLUME_RATE_MAX] = { .type = NLA_U64, },
+	[RAFTBLK_A_VOLUME_OWNER_WAIT] = { .type = NLA_U32, },
+	[RAFTBLK_A_VOLUME_OWNER_READY] = NLA_POLICY_MAX(NLA_U8, 1),
 };
 
 /* RAFTBLK_CMD_VERIFY */
@@ -83,7 +85,7 @@ static const struct genl_ops raftblk_nl_ops[] = {
 		.cmd		= RAFTBLK_CMD_SET,
 		.doit		= raftblk_nl_set_doit,
 		.policy		= raftblk_set_nl_policy,
-		.maxattr	= RAFTBLK_A_VOLUME_RATE_MAX,
+		.maxattr	= RAFTBLK_A_VOLUME_OWNER_READY,
 		.flags		= GENL_ADMIN_PERM,
 	},
 	{
