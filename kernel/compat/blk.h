@@ -93,6 +93,17 @@ static inline struct address_space *compat_bdev_mapping(struct block_device *bde
 #endif
 }
 
+/* Is it stacked on exactly one other device?  False if that is not known. */
+static inline bool compat_bdev_on_one_device(struct block_device *bdev)
+{
+#if defined(COMPAT_SLAVE_BDEVS) && defined(CONFIG_BLOCK_HOLDER_DEPRECATED)
+	/* This only compares pointers, so it needs no lock. */
+	return data_race(list_is_singular(&bdev->bd_disk->slave_bdevs));
+#else
+	return false;
+#endif
+}
+
 /* Is the I/O already complete when submit_bio() returns, as with a RAM disk? */
 static inline bool compat_bdev_synchronous(struct block_device *bdev)
 {

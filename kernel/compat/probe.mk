@@ -8,6 +8,7 @@ ccflags-y += $(call compat-probe,blkdev.h,bdev_file_open_by_path,COMPAT_BDEV_FIL
 ccflags-y += $(call compat-probe,blkdev.h,typedef unsigned int __bitwise blk_mode_t,COMPAT_BLK_MODE)
 ccflags-y += $(call compat-probe,blkdev.h,getgeo..struct gendisk,COMPAT_GETGEO_DISK)
 ccflags-y += $(call compat-probe,blkdev.h,queue_limits_start_update,COMPAT_QUEUE_LIMITS)
+ccflags-y += $(call compat-probe,blkdev.h,list_head slave_bdevs;,COMPAT_SLAVE_BDEVS)
 ccflags-y += $(call compat-probe,blk_types.h,bd_mapping,COMPAT_BD_MAPPING)
 ccflags-y += $(call compat-probe,../net/genetlink.h,pre_doit.*genl_split_ops,COMPAT_GENL_SPLIT_OPS)
 ccflags-y += $(call compat-probe,net.h,kernel_sendpage_locked,COMPAT_SENDPAGE)

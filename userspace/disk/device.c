@@ -202,6 +202,33 @@ static bool zero_by_device(const struct device *dev, u64 offset, u64 len)
 	       !ioctl(dev->fd, BLKZEROOUT, range);
 }
 
+/* Shorten the range to the part in which a thin volume may have other data than zeros. */
+static void thin_narrow(const struct device *dev, u64 *offset, u64 *len)
+{
+	u64 start, end;
+
+	device_thin_used(dev, &start, &end);
+	end = min(end, *offset + *len);
+	*offset = max(start, *offset);
+	*len = end > *offset ? end - *offset : 0;
+}
+
+/* Blocks of the pool that are only partly covered stay as they are. */
+static void thin_discard(const struct device *dev, u64 offset, u64 len)
+{
+	thin_narrow(dev, &offset, &len);
+	if (len)
+		ioctl(dev->fd, BLKDISCARD, (u64[]){ offset, len });
+}
+
+bool device_thin_free(const struct device *dev)
+{
+	if (!device_is_thin(dev->path))
+		return false;
+	thin_discard(dev, 0, dev->bytes);
+	return true;
+}
+
 int device_zero(const struct device *dev, u64 offset, u64 len, const char *what)
 {
 	bool thin = device_is_thin(dev->path);
@@ -209,13 +236,14 @@ int device_zero(const struct device *dev, u64 offset, u64 len, const char *what)
 	u64 done = 0;
 	int err = 0;
 
+	/* A pool may ignore a discard, and report success.  So ask it what is left. */
+	if (thin) {
+		thin_discard(dev, offset, len);
+		thin_narrow(dev, &offset, &len);
+	}
 	while (done < len && !err) {
 		u64 n = min(len - done, ZERO_CHUNK);
-		u64 range[2] = { offset + done, n };
 
-		/* Blocks of the pool that are only partly covered stay as they are. */
-		if (thin)
-			ioctl(dev->fd, BLKDISCARD, range);
 		by_device = by_device && zero_by_device(dev, offset + done, n);
 		if (!by_device)
 			err = write_zeros(dev, offset + done, n, thin);

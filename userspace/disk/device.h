@@ -68,6 +68,15 @@ void device_lasting_name(const char *path, char *name);
 /* Is it a thin logical volume, where discarded or never written blocks read as zeros? */
 bool device_is_thin(const char *path);
 
+/* For a thin logical volume: before @start and from @end on, it is certain to read as zeros. */
+void device_thin_used(const struct device *dev, u64 *start, u64 *end);
+
+/*
+ * Give all blocks of a thin logical volume back to the pool, so that device_zero() has nothing to
+ * read.  The pool may keep any of them.  Return false if the device is of another kind.
+ */
+bool device_thin_free(const struct device *dev);
+
 /*
  * Zero a range, by the device itself if possible; allocates nothing on a thin device.
  * Shows the progress as @what unless that is NULL.  Return 0 or -errno.

@@ -44,6 +44,9 @@ int format_device(const struct device *dev, const struct raftblk_super *s, bool 
 		if (err)
 			return format_error(dev->log, err);
 	}
+	/* Where a thin volume has an origin, its signatures show again afterwards. */
+	if (!err && !assume_zero && device_thin_free(dev))
+		err = clear_ends(dev, tail);
 	/*
 	 * The ring needs no zeroing, because records from an earlier use have another UUID.
 	 * The same is true for blocks of the map, but there a block that is neither zero

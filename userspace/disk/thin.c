@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: GPL-2.0
-/* Detects thin logical volumes, by asking the device mapper. */
+/* What the device mapper knows about a thin logical volume. */
 #include <fcntl.h>
 #include <linux/dm-ioctl.h>
 #include <stdio.h>
@@ -11,47 +11,97 @@
 
 #include "device.h"
 
-struct dm_table {
+struct dm_answer {
 	struct dm_ioctl io;
 	struct dm_target_spec target;
-	char args[4096];
+	char text[4096];
 };
 
-/* Does the device consist of a single target of @type?  @t then has its arguments. */
-static bool dm_is(dev_t dev, const char *type, struct dm_table *t)
+/**
+ * struct thin - a thin logical volume
+ * @block: sectors in a block of its pool
+ * @origin: where it has no block, it reads from another device
+ */
+struct thin {
+	dev_t dev;
+	unsigned long long block;
+	bool origin;
+};
+
+/*
+ * Does the device consist of a single target of @type?  @a->text then has its status, or its
+ * arguments with DM_STATUS_TABLE_FLAG.  Those of other targets may hold a key, so they are wiped,
+ * here and in the kernel.
+ */
+static bool dm_is(dev_t dev, const char *type, u32 flags, struct dm_answer *a)
 {
 	int fd = open("/dev/mapper/control", O_RDWR | O_CLOEXEC);
-	int err;
+	bool is;
 
 	if (fd < 0)
 		return false;
-	*t = (struct dm_table){
+	*a = (struct dm_answer){
 		.io = {
 			.version = { DM_VERSION_MAJOR },
-			.data_size = sizeof(*t),
-			.data_start = offsetof(struct dm_table, target),
-			.flags = DM_STATUS_TABLE_FLAG,
+			.data_size = sizeof(*a),
+			.data_start = offsetof(struct dm_answer, target),
+			.flags = flags | DM_SECURE_DATA_FLAG,
 			.dev = dev,
 		},
 	};
-	err = ioctl(fd, DM_TABLE_STATUS, t);
+	is = !ioctl(fd, DM_TABLE_STATUS, a) && !(a->io.flags & DM_BUFFER_FULL_FLAG) &&
+	     a->io.target_count == 1 && !strcmp(a->target.target_type, type);
 	close(fd);
-	return !err && !(t->io.flags & DM_BUFFER_FULL_FLAG) && t->io.target_count == 1 &&
-	       !strcmp(t->target.target_type, type);
+	if (!is)
+		explicit_bzero(a, sizeof(*a));
+	return is;
 }
 
 /*
- * The arguments of a thin device begin with its pool.  If the pool does not zero new
- * blocks, the first write to a block exposes old data of others beside it.
+ * The arguments of a thin device are its pool, its number and, if it has one, its origin.  If the
+ * pool does not zero new blocks, the first write to a block exposes old data of others beside it.
  */
-bool device_is_thin(const char *path)
+static bool thin_find(const char *path, struct thin *t)
 {
 	unsigned int major, minor;
-	struct dm_table t;
+	struct dm_answer a;
 	struct stat st;
+	char more = 0;
 
-	return !stat(path, &st) && S_ISBLK(st.st_mode) && dm_is(st.st_rdev, "thin", &t) &&
-	       sscanf(t.args, "%u:%u", &major, &minor) == 2 &&
-	       dm_is(makedev(major, minor), "thin-pool", &t) &&
-	       !strstr(t.args, "skip_block_zeroing");
+	if (stat(path, &st) || !S_ISBLK(st.st_mode) ||
+	    !dm_is(st.st_rdev, "thin", DM_STATUS_TABLE_FLAG, &a) ||
+	    sscanf(a.text, "%u:%u %*u %c", &major, &minor, &more) < 2)
+		return false;
+	*t = (struct thin){ .dev = st.st_rdev, .origin = more };
+	return dm_is(makedev(major, minor), "thin-pool", DM_STATUS_TABLE_FLAG, &a) &&
+	       sscanf(a.text, "%*s %*s %llu", &t->block) == 1 &&
+	       !strstr(a.text, "skip_block_zeroing");
+}
+
+bool device_is_thin(const char *path)
+{
+	struct thin t;
+
+	return thin_find(path, &t);
+}
+
+/* The status has the number of sectors that have a block, and the last of them. */
+void device_thin_used(const struct device *dev, u64 *start, u64 *end)
+{
+	unsigned long long used = 1, last;
+	struct dm_answer a;
+	struct thin t;
+
+	*start = 0;
+	*end = dev->bytes;
+	/* What is only in the page cache has no block yet. */
+	if (device_sync(dev) || !thin_find(dev->path, &t) || t.origin ||
+	    !dm_is(t.dev, "thin", 0, &a))
+		return;
+	if (sscanf(a.text, "%llu %llu", &used, &last) == 2) {
+		*start = used == t.block ? (last + 1 - used) * 512 : 0;
+		*end = min(*end, (u64)(last + 1) * 512);
+	} else if (!used) {
+		*end = 0;
+	}
 }

@@ -93,6 +93,8 @@ struct task_struct;
  * @inbox_lock: protects @inbox and @inbox_closed; taken from any context
  * @inbox_closed: the worker has ended, and nothing more is accepted
  * @gate: says whether direct reads are allowed, see raftblk_volume_gate()
+ * @unsettled: counts how often the data area began to hold, for a moment, what no entry has put
+ *	there.  A direct read during which this changes is done again
  * @direct_begun: number of direct reads that are in flight or have succeeded
  * @direct_reads, @direct_read_bytes: number and size of direct reads that have succeeded
  * @state: copy of the replica's state for others, see raftblk_volume_state()
@@ -143,6 +145,7 @@ struct raftblk_volume {
 	bool inbox_closed;
 
 	struct raftblk_published_gate gate;
+	atomic_t unsettled;
 	atomic64_t direct_begun ____cacheline_aligned_in_smp;
 	atomic64_t direct_reads;
 	atomic64_t direct_read_bytes;

@@ -48,6 +48,7 @@
  * @since: when a write was submitted, in raftblk_now() time
  * @charged: bytes that the request counts for in the budget, see struct raftblk_gendisk
  * @gate_term: for a read past the worker: the term of the gate when the read began
+ * @unsettled: the same for vol->unsettled
  * @req: the request as the replica sees it.  Once @node is in the list, only the worker uses it
  * @io: for a read that the worker does
  * @clone: the bio for a read past the worker.  disk->requests[] allocates it together with the
@@ -61,6 +62,7 @@ struct raftblk_blk_req {
 	u64 since;
 	u32 charged;
 	u64 gate_term;
+	int unsettled;
 	struct raftblk_req req;
 	struct raftblk_read_io io;
 	struct bio clone;
@@ -138,7 +140,8 @@ static void direct_ended(struct bio *clone)
 	struct raftblk_read_gate gate;
 
 	raftblk_volume_gate(vol, &gate);
-	if (clone->bi_status || !raftblk_gate_confirms(&gate, br->gate_term, raftblk_now())) {
+	if (clone->bi_status || !raftblk_gate_confirms(&gate, br->gate_term, raftblk_now()) ||
+	    br->unsettled != atomic_read(&vol->unsettled)) {
 		atomic64_dec(&vol->direct_begun);
 		blk_read_again(br);
 		return;
@@ -153,6 +156,7 @@ static bool direct_read(struct raftblk_blk_req *br)
 	struct raftblk_volume *vol = br->vol;
 	struct raftblk_read_gate gate;
 
+	br->unsettled = atomic_read_acquire(&vol->unsettled);
 	raftblk_volume_gate(vol, &gate);
 	if (!raftblk_gate_is_open(&gate, raftblk_now()) ||
 	    !raftblk_lower_remap_read(vol, &br->clone))

@@ -7,8 +7,6 @@
 
 #include "lower_internal.h"
 
-#define RANGE_MAX_SECTORS	(1U << 22)	/* maximum sectors of a bio without data: 2 GiB */
-
 static void apply_write(struct raftblk_volume *vol, struct raftblk_apply_io *aio)
 {
 	const struct raftblk_payload *p = aio->entry.payload;
@@ -27,14 +25,14 @@ static void apply_write(struct raftblk_volume *vol, struct raftblk_apply_io *aio
 	raftblk_chain_submit(&c);
 }
 
-/* Let the device zero or discard the whole range. */
+/* Let the device zero the whole range. */
 static void zero_by_device(struct raftblk_apply_io *aio, blk_opf_t opf)
 {
 	u64 done;
 	u32 n;
 
 	for (done = 0; done < aio->zero_left; done += n) {
-		n = min_t(u64, aio->zero_left - done, RANGE_MAX_SECTORS);
+		n = min_t(u64, aio->zero_left - done, RAFTBLK_RANGE_MAX_SECTORS);
 		raftblk_range_submit(&aio->io, opf, aio->zero_sector + done, n);
 	}
 }
@@ -42,7 +40,8 @@ static void zero_by_device(struct raftblk_apply_io *aio, blk_opf_t opf)
 /* Write zeros to the next part of the range or, if @look, read it into lower->look. */
 static void zero_by_pages(struct raftblk_lower *lower, struct raftblk_apply_io *aio, bool look)
 {
-	u32 off, bytes = min_t(u64, aio->zero_left << SECTOR_SHIFT, RAFTBLK_ZERO_STEP_BYTES);
+	u32 off, bytes = look ? min_t(u64, (u64)aio->piece.nsect * 512, RAFTBLK_LOOK_BYTES) :
+				min_t(u64, aio->zero_left * 512, RAFTBLK_ZERO_STEP_BYTES);
 	struct raftblk_bio_chain c = {
 		.io = &aio->io,
 		.opf = (look ? REQ_OP_READ : REQ_OP_WRITE) | RAFTBLK_BACKGROUND_OPF,
@@ -55,6 +54,7 @@ static void zero_by_pages(struct raftblk_lower *lower, struct raftblk_apply_io *
 				  min_t(u32, bytes - off, PAGE_SIZE));
 	raftblk_chain_submit(&c);
 	aio->looked = look ? bytes : 0;
+	aio->piece.nsect -= aio->looked >> SECTOR_SHIFT;
 	aio->zero_sector += bytes >> SECTOR_SHIFT;
 	aio->zero_left -= bytes >> SECTOR_SHIFT;
 }
@@ -82,6 +82,103 @@ static void zero_rest(struct raftblk_lower *lower, struct raftblk_apply_io *aio)
 		raftblk_chain_add(&c, ZERO_PAGE(0), 0, n);
 	}
 	raftblk_chain_submit(&c);
+	aio->looked = 0;
+}
+
+/* Is the worker reading any of these sectors of the device?  It has begun before the entry came. */
+static bool is_being_read(const struct raftblk_lower *lower, u64 sector, u32 nsect)
+{
+	const struct raftblk_segment *seg;
+	const struct raftblk_read_io *r;
+
+	sector -= lower->vol->super.data_start;
+	list_for_each_entry(r, &lower->reads, link)
+		for (seg = r->req->segment; seg < r->req->segment + r->req->nr_segments; seg++)
+			if (!seg->payload && !seg->zero && seg->sector < sector + nsect &&
+			    sector < seg->sector + seg->nsect)
+				return true;
+	return false;
+}
+
+/* Begin the next piece of the range.  Return its first step. */
+static enum raftblk_zeroing piece_begin(struct raftblk_lower *lower, struct raftblk_apply_io *aio)
+{
+	struct raftblk_thin_piece *piece = &aio->piece;
+
+	if (lower->vol->thin)
+		raftblk_thin_piece(lower->main.bdev, aio->zero_sector, aio->zero_left, piece);
+	else
+		*piece = (struct raftblk_thin_piece){ .nsect = aio->zero_left };
+	if (!piece->discard || is_being_read(lower, aio->zero_sector, piece->nsect))
+		return RAFTBLK_ZERO_LOOK;
+	lower->unsettled = &aio->entry;
+	atomic_inc(&lower->vol->unsettled);
+	smp_mb__after_atomic();		/* pairs with direct_read() */
+	return piece->mark ? RAFTBLK_ZERO_PEEK : RAFTBLK_ZERO_DISCARD;
+}
+
+/* Read or write the place of the mark, with the first page of lower->look. */
+static void mark_submit(struct raftblk_lower *lower, struct raftblk_apply_io *aio, blk_opf_t opf)
+{
+	struct raftblk_bio_chain c = {
+		.io = &aio->io,
+		.opf = opf | RAFTBLK_BACKGROUND_OPF,
+		.sector = aio->piece.mark,
+		.vecs = 1,
+	};
+
+	raftblk_chain_add(&c, lower->look[0], 0, RAFTBLK_MARK_BYTES);
+	raftblk_chain_submit(&c);
+}
+
+/* A step that submits nothing ends at once, and then the next one follows. */
+static void piece_step(struct raftblk_lower *lower, struct raftblk_apply_io *aio)
+{
+	struct raftblk_thin_piece *piece = &aio->piece;
+	void *buf = page_address(lower->look[0]);
+
+	switch (aio->zeroing) {
+	case RAFTBLK_ZERO_PEEK:
+		mark_submit(lower, aio, REQ_OP_READ);
+		aio->zeroing = RAFTBLK_ZERO_MARK;
+		break;
+	case RAFTBLK_ZERO_MARK:
+		if (piece->mark && !memchr_inv(buf, 0, RAFTBLK_MARK_BYTES)) {
+			memset(buf, RAFTBLK_MARK, RAFTBLK_MARK_BYTES);
+			mark_submit(lower, aio, REQ_OP_WRITE);
+		}
+		aio->zeroing = RAFTBLK_ZERO_DISCARD;
+		break;
+	case RAFTBLK_ZERO_DISCARD:
+		raftblk_range_submit(&aio->io, REQ_OP_DISCARD, aio->zero_sector, piece->nsect);
+		aio->zeroing = RAFTBLK_ZERO_CHECK;
+		break;
+	case RAFTBLK_ZERO_CHECK:
+		if (piece->mark)
+			mark_submit(lower, aio, REQ_OP_READ);
+		aio->zeroing = RAFTBLK_ZERO_CHECKED;
+		break;
+	default:
+		if (piece->mark && !memchr_inv(buf, 0, RAFTBLK_MARK_BYTES)) {
+			aio->zero_sector += piece->nsect;
+			aio->zero_left -= piece->nsect;
+			piece->nsect = 0;
+		}
+		aio->zeroing = RAFTBLK_ZERO_LOOK;
+	}
+}
+
+static void look_step(struct raftblk_lower *lower, struct raftblk_apply_io *aio)
+{
+	/* A piece begins in a step of its own, because errors with its mark are forgiven. */
+	if (aio->looked)
+		zero_rest(lower, aio);
+	else if (!aio->piece.nsect)
+		aio->zeroing = piece_begin(lower, aio);
+	if (aio->zeroing != RAFTBLK_ZERO_LOOK)
+		piece_step(lower, aio);
+	else if (aio->piece.nsect)
+		zero_by_pages(lower, aio, true);
 }
 
 static void zero_step(struct raftblk_lower *lower, struct raftblk_apply_io *aio)
@@ -96,14 +193,11 @@ static void zero_step(struct raftblk_lower *lower, struct raftblk_apply_io *aio)
 	case RAFTBLK_ZERO_BY_PAGES:
 		zero_by_pages(lower, aio, false);
 		break;
-	case RAFTBLK_ZERO_DISCARD:
-		zero_by_device(aio, REQ_OP_DISCARD);
-		aio->zeroing = RAFTBLK_ZERO_LOOK;
-		break;
 	case RAFTBLK_ZERO_LOOK:
-		zero_rest(lower, aio);
-		zero_by_pages(lower, aio, true);
+		look_step(lower, aio);
 		break;
+	default:
+		piece_step(lower, aio);
 	}
 }
 
@@ -113,6 +207,7 @@ static void zero_begin(struct raftblk_volume *vol, struct raftblk_apply_io *aio,
 	aio->zero_sector = vol->super.data_start + aio->entry.sector;
 	aio->zero_left = aio->entry.nsect;
 	aio->looked = 0;
+	aio->piece.nsect = 0;
 	aio->zeroing = how;
 	zero_step(vol->lower, aio);
 }
@@ -129,8 +224,6 @@ static enum raftblk_zeroing zero_how(const struct raftblk_lower *lower, u8 op)
 		return RAFTBLK_ZERO_BY_DEVICE;
 	if (op == RAFTBLK_OP_ZERO || !lower->look[0])
 		return RAFTBLK_ZERO_BY_PAGES;
-	if (lower->vol->thin && bdev_max_discard_sectors(lower->main.bdev))
-		return RAFTBLK_ZERO_DISCARD;
 	return RAFTBLK_ZERO_LOOK;
 }
 
@@ -194,7 +287,7 @@ static bool zero_falls_back(struct raftblk_volume *vol, struct raftblk_apply_io 
 {
 	if (aio->entry.op == RAFTBLK_OP_WRITE || aio->zeroing == RAFTBLK_ZERO_BY_PAGES)
 		return false;
-	if (aio->zeroing != RAFTBLK_ZERO_LOOK)
+	if (aio->zeroing == RAFTBLK_ZERO_BY_DEVICE)
 		raftblk_zero_failed(vol, &aio->io);
 	return true;
 }
@@ -206,8 +299,14 @@ static bool zero_falls_back(struct raftblk_volume *vol, struct raftblk_apply_io 
 static bool apply_goes_on(struct raftblk_volume *vol, struct raftblk_io *io)
 {
 	struct raftblk_apply_io *aio = container_of(io, struct raftblk_apply_io, io);
-	bool fall_back = aio->io.status && zero_falls_back(vol, aio);
+	bool fall_back;
 
+	/* The mark or the discard has failed; the pool may be full.  So read the piece. */
+	if (aio->io.status && aio->zeroing > RAFTBLK_ZERO_LOOK) {
+		aio->io.status = 0;
+		aio->piece.mark = 0;
+	}
+	fall_back = aio->io.status && zero_falls_back(vol, aio);
 	if (aio->io.status ? !fall_back : !aio->zero_left && !aio->looked)
 		return false;
 	/*
@@ -232,6 +331,8 @@ static void apply_ended(struct raftblk_volume *vol, struct raftblk_io *io)
 {
 	struct raftblk_apply_io *aio = container_of(io, struct raftblk_apply_io, io);
 
+	if (vol->lower->unsettled == &aio->entry)
+		vol->lower->unsettled = NULL;
 	raftblk_payload_put(aio->entry.payload);
 	llist_add(&io->node, &vol->lower->apply_free);
 	raftblk_replica_applied(&vol->replica, raftblk_now(), aio->index, aio->io.status);
@@ -289,6 +390,35 @@ static void read_segment(struct raftblk_volume *vol, struct raftblk_io *io, stru
 		read_data(vol, io, bio, seg);
 }
 
+/*
+ * A read may be older than the entry lower->unsettled.  But that entry is committed, so the read
+ * may get its zeros.
+ */
+static void read_settled(struct raftblk_volume *vol, struct raftblk_io *io, struct bio *bio,
+			 const struct raftblk_segment *seg)
+{
+	const struct raftblk_entry *e = vol->lower->unsettled;
+	u64 edge[4] = { seg->sector, [3] = seg->sector + seg->nsect };
+	u32 i;
+
+	if (likely(!e) || seg->payload || seg->zero) {
+		read_segment(vol, io, bio, seg);
+		return;
+	}
+	edge[1] = clamp(e->sector, edge[0], edge[3]);
+	edge[2] = clamp(e->sector + e->nsect, edge[0], edge[3]);
+	for (i = 0; i < 3; i++) {
+		struct raftblk_segment part = {
+			.sector = edge[i],
+			.nsect = edge[i + 1] - edge[i],
+			.zero = i == 1,
+		};
+
+		if (part.nsect)
+			read_segment(vol, io, bio, &part);
+	}
+}
+
 struct block_device *raftblk_lower_bdev(struct raftblk_volume *vol)
 {
 	return vol->lower->main.bdev;
@@ -312,12 +442,13 @@ void raftblk_lower_read(struct raftblk_volume *vol, struct raftblk_req *req, str
 	u32 i;
 
 	read->req = req;
+	list_add(&read->link, &vol->lower->reads);
 	vol->count[RAFTBLK_A_STATS_READS]++;
 	vol->count[RAFTBLK_A_STATS_READ_BYTES] += (u64)req->nsect << SECTOR_SHIFT;
 	raftblk_io_begin(vol->lower, io, RAFTBLK_ACT_READ);
 	if (raftblk_io_admit(vol->lower, io))
 		for (i = 0; i < req->nr_segments; i++)
-			read_segment(vol, io, bio, &req->segment[i]);
+			read_settled(vol, io, bio, &req->segment[i]);
 	raftblk_io_end(io);
 }
 
@@ -325,6 +456,7 @@ static void read_ended(struct raftblk_volume *vol, struct raftblk_io *io)
 {
 	struct raftblk_read_io *read = container_of(io, struct raftblk_read_io, io);
 
+	list_del(&read->link);
 	raftblk_replica_read_done(&vol->replica, raftblk_now(), read->req, io->status);
 }
 

@@ -6,7 +6,6 @@
 #include <linux/blkdev.h>
 #include <linux/sched/mm.h>
 #include <linux/slab.h>
-#include <linux/string.h>
 
 #include "../base/queue.h"
 #include "load.h"
@@ -36,29 +35,6 @@ static int grow_alloc_map(struct raftblk_volume *vol, struct raftblk_grow_op *g)
 	return g->version && g->block ? 0 : -ENOMEM;
 }
 
-/*
- * On a thin device, space that was never written reads as zeros, and writing zeros would allocate
- * it.  So write them only where the device has other data.
- */
-static int grow_zero_thin(struct raftblk_volume *vol, u64 sector, u32 nsect)
-{
-	struct block_device *bdev = vol->lower->main.bdev;
-	void *buf = kvmalloc(RAFTBLK_ZERO_STEP_BYTES, GFP_KERNEL);
-	int err = buf ? 0 : -ENOMEM;
-
-	while (!err && nsect) {
-		u32 n = min_t(u32, nsect, RAFTBLK_ZERO_STEP_BYTES >> SECTOR_SHIFT);
-
-		err = raftblk_lower_read_sync(bdev, sector, buf, n << SECTOR_SHIFT);
-		if (!err && memchr_inv(buf, 0, n << SECTOR_SHIFT))
-			err = blkdev_issue_zeroout(bdev, sector, n, GFP_NOIO, 0);
-		sector += n;
-		nsect -= n;
-	}
-	kvfree(buf);
-	return err;
-}
-
 /* Zero the new space, in steps: it takes long, and the volume may be taken down meanwhile. */
 static int grow_zero(struct raftblk_volume *vol, struct raftblk_grow_op *g)
 {
@@ -69,11 +45,12 @@ static int grow_zero(struct raftblk_volume *vol, struct raftblk_grow_op *g)
 	int err = 0;
 
 	while (!err && at < g->sectors) {
-		u32 n = min_t(u64, g->sectors - at, step >> SECTOR_SHIFT);
+		u32 n = min_t(u64, g->sectors - at,
+			      vol->thin ? RAFTBLK_RANGE_MAX_SECTORS : step >> SECTOR_SHIFT);
 
 		if (raftblk_volume_is_stopped(vol))
 			return -ESHUTDOWN;
-		err = vol->thin ? grow_zero_thin(vol, vol->super.data_start + at, n) :
+		err = vol->thin ? raftblk_thin_zero_sync(vol, vol->super.data_start + at, &n) :
 		      blkdev_issue_zeroout(vol->lower->main.bdev, vol->super.data_start + at, n,
 					   GFP_NOIO, 0);
 		at += n;

@@ -16,6 +16,7 @@ static int lower_alloc(struct raftblk_lower *lower)
 	static_assert(RAFTBLK_BLOCK_SECTORS << SECTOR_SHIFT <= RAFTBLK_META_BYTES);
 	raftblk_grow_init(lower);
 	mutex_init(&lower->super_lock);
+	INIT_LIST_HEAD(&lower->reads);
 	lower->sections = vmalloc(RAFTBLK_SECTIONS_BYTES);
 	if (!lower->sections)
 		return -ENOMEM;

@@ -56,6 +56,7 @@ struct raftblk_io {
 struct raftblk_read_io {
 	struct raftblk_io io;
 	struct raftblk_req *req;
+	struct list_head link;		/* in lower->reads */
 };
 
 /**

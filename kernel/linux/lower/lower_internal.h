@@ -35,14 +35,38 @@ struct raftblk_load_io {
 	struct raftblk_payload *payload;
 };
 
+#define RAFTBLK_RANGE_MAX_SECTORS (1U << 22)	/* maximum sectors of a bio without data: 2 GiB */
 #define RAFTBLK_ZERO_STEP_BYTES	(1U << 20)	/* per step, if the device cannot zero by itself */
-#define RAFTBLK_LOOK_PAGES	(RAFTBLK_ZERO_STEP_BYTES / PAGE_SIZE)
+#define RAFTBLK_LOOK_BYTES	(256U << 10)	/* per step, if the range is read */
+#define RAFTBLK_LOOK_PAGES	(RAFTBLK_LOOK_BYTES / PAGE_SIZE)
 
+/* The mark that shows whether a thin volume has carried out a discard, see thin.c. */
+#define RAFTBLK_MARK		0xff
+#define RAFTBLK_MARK_BYTES	4096
+
+/**
+ * struct raftblk_thin_piece - the part of a range that is zeroed next on a thin volume
+ * @nsect: its length
+ * @discard: it consists of whole blocks of the pool, and one request can discard them
+ * @mark: the sector for the mark.  0: there is none, so the piece has to be read in any case
+ */
+struct raftblk_thin_piece {
+	u32 nsect;
+	bool discard;
+	u64 mark;
+};
+
+/* The next step of zeroing. */
 enum raftblk_zeroing {
 	RAFTBLK_ZERO_BY_DEVICE,
 	RAFTBLK_ZERO_BY_PAGES,		/* write zeros as data */
-	RAFTBLK_ZERO_DISCARD,		/* discard, which frees space on a thin device; then LOOK */
 	RAFTBLK_ZERO_LOOK,		/* read, and write zeros where there is other data */
+	/* For each piece on a thin volume, in this order.  LOOK follows where it is needed. */
+	RAFTBLK_ZERO_PEEK,		/* read the place of the mark */
+	RAFTBLK_ZERO_MARK,		/* write the mark, unless other data serves as one */
+	RAFTBLK_ZERO_DISCARD,
+	RAFTBLK_ZERO_CHECK,		/* read the place of the mark again */
+	RAFTBLK_ZERO_CHECKED,
 };
 
 struct raftblk_apply_io {
@@ -53,6 +77,7 @@ struct raftblk_apply_io {
 	u64 zero_left;
 	enum raftblk_zeroing zeroing;
 	u32 looked;			/* this many bytes before zero_sector are in lower->look */
+	struct raftblk_thin_piece piece;	/* what is left of it begins at zero_sector */
 };
 
 /**
@@ -166,6 +191,9 @@ struct raftblk_lower_dev {
  *	itself, but can discard them or is thin.  One set is enough, because the replica zeroes one
  *	entry at a time on such a device
  * @look_vec: list of pages for writing these zeros
+ * @reads: the struct raftblk_read_io that are in flight
+ * @unsettled: NULL, or the entry for which a thin volume has got a discard.  Until it is applied,
+ *	the device may show what no reader may see in its range: a mark, or an origin's data
  * @inject, @inject_no_memory: see raftblk_lower_debugfs()
  */
 struct raftblk_lower {
@@ -178,6 +206,8 @@ struct raftblk_lower {
 	bool no_write_zeroes;
 	struct page *look[RAFTBLK_LOOK_PAGES];
 	struct bio_vec look_vec[RAFTBLK_LOOK_PAGES];
+	struct list_head reads;
+	const struct raftblk_entry *unsettled;
 
 	struct llist_head load_free;
 	struct llist_head apply_free;
@@ -293,6 +323,14 @@ static inline bool raftblk_zeroes_by_device(const struct raftblk_lower *lower)
  * that would block the worker.
  */
 #define RAFTBLK_BACKGROUND_OPF	(REQ_SYNC | REQ_IDLE)
+
+/* thin.c */
+
+/* Find the first piece of the @left sectors from @sector on. */
+void raftblk_thin_piece(struct block_device *bdev, u64 sector, u64 left,
+			struct raftblk_thin_piece *piece);
+/* Not for the worker: zero the first part of a range.  *@nsect becomes the length of that part. */
+int raftblk_thin_zero_sync(struct raftblk_volume *vol, u64 sector, u32 *nsect);
 
 /* grow.c */
 
