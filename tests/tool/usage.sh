@@ -31,6 +31,15 @@ for addr in "" nonsense 10.0.0 10.0.0.256 10.0.0.1: 10.0.0.1:0 10.0.0.1:65536 10
 	localhost; do
 	bad "address '$addr'" "--addr '.*': " create vol0 "$DEV" --no-up --addr "$addr"
 done
+bad "an address with a scheme" "without the part up to" create vol0 "$DEV" --no-up --addr tcp://$GOOD
+for addr in 10.0.1 10.1 167772161 0x0a.0.0.1 10.0.0.0010 10,0,0,1; do
+	bad "joining '$addr'" "four numbers from 0 to 255" join $addr "$DEV" --addr 10.0.0.2
+done
+bad "a dash from a web page" "Word 5 .* typographic dash" create vol0 "$DEV" --no-up $'\xe2\x80\x93addr' $GOOD
+bad "its quotation marks" "quotation mark" create $'\xe2\x80\x9cvol0\xe2\x80\x9d' "$DEV" --no-up --addr $GOOD
+bad "its spaces" "no-break space" create vol0 "$DEV" --no-up $'--addr\xc2\xa0'$GOOD
+check "a script that was saved on Windows" "$RAFTBLK" help $'up\r'
+check "with a space at the end of the line" "$RAFTBLK" help up $'\r'
 for size in "" 0 x 1X -1 10GG 99999999999999999999 9999999999P; do
 	bad "size '$size'" "not a size" create vol0 "$DEV" --no-up --addr $GOOD --size "$size"
 done

@@ -33,6 +33,9 @@ int member_check_local(const struct raftblk_addr *addr)
 	if (err == -EADDRNOTAVAIL)
 		return fail(EXIT_ERROR, "%s is not an address of this machine; give one of "
 			    "its addresses with --addr ('ip address' lists them)", text);
+	if (err == -EXDEV)
+		return fail(EXIT_ERROR, "%s is in a VRF, but members talk only in the default one; give "
+			    "another address with --addr", text);
 	if (err)
 		return fail(code_of(-err), "cannot listen on %s: %s; choose another --addr",
 			    text, strerror(-err));

@@ -5,6 +5,7 @@
 #include <unistd.h>
 
 #include "../lib/error.h"
+#include "../lib/pasted.h"
 #include "args.h"
 #include "parse.h"
 #include "verbs.h"
@@ -19,13 +20,12 @@ static void fill_standard_files(void)
 	close(fd);
 }
 
-int main(int argc, char **argv)
+static int run(int argc, char **argv)
 {
 	const struct verb *v;
 	struct args a;
 	int ret;
 
-	fill_standard_files();
 	if (argc < 2) {
 		fputs("usage: raftblk VERB [ARGUMENTS] [OPTIONS]\n"
 		      "'raftblk help' lists the verbs.\n", stderr);
@@ -50,5 +50,17 @@ int main(int argc, char **argv)
 	/* A full disk or a closed pipe must not look like success. */
 	if (fflush(stdout) && !ret)
 		return fail(EXIT_ERROR, "cannot write the output: %m");
+	return ret;
+}
+
+int main(int argc, char **argv)
+{
+	int ret;
+
+	fill_standard_files();
+	argc = pasted_trim(argc, argv);
+	ret = run(argc, argv);
+	if (ret == EXIT_ERROR || ret == EXIT_USAGE)
+		pasted_explain(argc, argv);
 	return ret;
 }

@@ -2,6 +2,7 @@
 #include <arpa/inet.h>
 #include <ctype.h>
 #include <errno.h>
+#include <ifaddrs.h>
 #include <netdb.h>
 #include <netinet/in.h>
 #include <stdio.h>
@@ -12,6 +13,7 @@
 
 #include "../../kernel/uapi/raftblk.h"
 #include "address.h"
+#include "file.h"
 #include "json.h"
 
 static const char *parse_port(const char *text, u16 *port)
@@ -110,6 +112,14 @@ static bool parse_ip4(const char *host, u8 *ip)
 	return true;
 }
 
+/* Is it meant as an IPv4 address?  getaddrinfo() would read 10.0.1 as 10.0.0.1. */
+static bool is_numbers(const char *host)
+{
+	struct in_addr ip;
+
+	return !host[strspn(host, "0123456789., ")] || inet_aton(host, &ip);
+}
+
 const char *address_find(const char *text, u8 family, struct raftblk_addr *addr)
 {
 	const char *port = NULL, *why;
@@ -117,6 +127,8 @@ const char *address_find(const char *text, u8 family, struct raftblk_addr *addr)
 
 	memset(addr, 0, sizeof(*addr));
 	addr->port = RAFTBLK_DEFAULT_PORT;
+	if (strstr(text, "://"))
+		return "give only the address, without the part up to '://'";
 	if (strchr(text, '/'))
 		return "give only the address, without the '/' and the length of the network's prefix";
 	why = split_port(text, host, sizeof(host), &port);
@@ -126,6 +138,8 @@ const char *address_find(const char *text, u8 family, struct raftblk_addr *addr)
 		addr->family = 4;
 	else if (inet_pton(AF_INET6, host, addr->ip) == 1)
 		addr->family = 6;
+	else if (is_numbers(host))
+		why = "an IPv4 address consists of four numbers from 0 to 255, with dots between them";
 	else if (family)
 		why = look_up(host, family, addr);
 	else
@@ -158,7 +172,7 @@ bool address_is_loopback(const struct raftblk_addr *addr)
 	return addr->family == 4 ? addr->ip[0] == 127 : !memcmp(addr->ip, ip6, sizeof(ip6));
 }
 
-int address_is_local(const struct raftblk_addr *addr)
+static int try_bind(const struct raftblk_addr *addr)
 {
 	struct sockaddr_in in4 = { .sin_family = AF_INET };
 	struct sockaddr_in6 in6 = { .sin6_family = AF_INET6 };
@@ -183,6 +197,60 @@ int address_is_local(const struct raftblk_addr *addr)
 	return err;
 }
 
+static bool is_same_ip(const struct sockaddr *sa, const struct raftblk_addr *addr)
+{
+	if (!sa || sa->sa_family != (addr->family == 4 ? AF_INET : AF_INET6))
+		return false;
+	return addr->family == 4 ? !memcmp(&((struct sockaddr_in *)sa)->sin_addr, addr->ip, 4) :
+	       !memcmp(&((struct sockaddr_in6 *)sa)->sin6_addr, addr->ip, 16);
+}
+
+/* Is the interface a VRF, or a part of one?  @label: such as eth0 or eth0:1 */
+static bool is_in_vrf(const char *label)
+{
+	char path[100], type[32];
+	bool found = false;
+
+	for (int master = 0; master < 2 && !found; master++) {
+		snprintf(path, sizeof(path), "/sys/class/net/%.*s/%suevent", (int)strcspn(label, ":"),
+			 label, master ? "master/" : "");
+		found = read_first_line(path, type, sizeof(type)) && !strcmp(type, "DEVTYPE=vrf");
+	}
+	return found;
+}
+
+/* Return 0 if an interface has the address; -EXDEV if only one in a VRF has; else -errno. */
+static int find_interface(const struct raftblk_addr *addr)
+{
+	int err = -EADDRNOTAVAIL;
+	struct ifaddrs *all;
+
+	if (getifaddrs(&all))
+		return -errno;
+	for (struct ifaddrs *i = all; i && err; i = i->ifa_next)
+		if (is_same_ip(i->ifa_addr, addr))
+			err = is_in_vrf(i->ifa_name) ? -EXDEV : 0;
+	freeifaddrs(all);
+	return err;
+}
+
+static bool binds_to_any(const struct raftblk_addr *addr)
+{
+	char path[64], value[8];
+
+	snprintf(path, sizeof(path), "/proc/sys/net/ipv%u/ip_nonlocal_bind", addr->family);
+	return read_first_line(path, value, sizeof(value)) && strcmp(value, "0");
+}
+
+int address_is_local(const struct raftblk_addr *addr)
+{
+	int err = try_bind(addr);
+
+	if (err == -EADDRNOTAVAIL && find_interface(addr) == -EXDEV)
+		return -EXDEV;
+	return !err && binds_to_any(addr) && !address_is_loopback(addr) ? find_interface(addr) : err;
+}
+
 int address_from_json(struct json_object *j, struct raftblk_addr *addr)
 {
 	const char *ip = j_str(j, "ip");
@@ -200,6 +268,7 @@ static bool host_matches(char *line, const struct raftblk_addr *addr, char *buf)
 	char *save, *word;
 	u8 ip[16];
 
+	line += strspn(line, "\ufeff");		/* editors of Windows begin a file with this */
 	line[strcspn(line, "#\r\n")] = 0;
 	word = strtok_r(line, " \t", &save);
 	if (!word || inet_pton(af, word, ip) != 1 ||

@@ -17,7 +17,10 @@ const char *address_find(const char *text, u8 family, struct raftblk_addr *addr)
 #define ADDRESS_TEXT	64
 char *address_format(const struct raftblk_addr *addr, char *buf);
 
-/* Can this machine listen on the address?  Return 0 or -errno (-EADDRNOTAVAIL: not its address). */
+/*
+ * Can this machine listen on the address?  Return 0 or -errno.  -EADDRNOTAVAIL: it is not its
+ * address; -EXDEV: it is in a VRF.
+ */
 int address_is_local(const struct raftblk_addr *addr);
 
 #define ADDRESS_HOST	64

@@ -5,6 +5,7 @@
 
 #include "confirm.h"
 #include "error.h"
+#include "text.h"
 
 int confirm_name(const char *warning, const char *what, const char *name)
 {
@@ -17,8 +18,7 @@ int confirm_name(const char *warning, const char *what, const char *name)
 	fprintf(stderr, "Type the %s's name to go on: ", what);
 	if (!fgets(line, sizeof(line), stdin))
 		return fail(EXIT_ERROR, "nothing was done");
-	line[strcspn(line, "\n")] = 0;
-	if (strcmp(line, name))
+	if (strcmp(text_trim(line), name))
 		return fail(EXIT_ERROR, "that is not the %s's name; nothing was done", what);
 	return EXIT_OK;
 }

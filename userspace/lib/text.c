@@ -33,6 +33,17 @@ void text_add(char *text, size_t size, const char *fmt, ...)
 	va_end(ap);
 }
 
+char *text_trim(char *text)
+{
+	size_t len = strlen(text);
+
+	while (len && isspace((unsigned char)text[len - 1]))
+		text[--len] = 0;
+	while (isspace((unsigned char)*text))
+		text++;
+	return text;
+}
+
 const char *name_problem(const char *name)
 {
 	size_t len = strlen(name);

@@ -11,6 +11,9 @@ int utf8_length(const char *p);
 /* Append to @text, which has room for @size bytes; what does not fit is left out. */
 void text_add(char *text, size_t size, const char *fmt, ...) __printf(3, 4);
 
+/* Remove white space at both ends.  Return where the text begins now. */
+char *text_trim(char *text);
+
 /*
  * A volume's name has 1 to 31 characters: letters, digits and . _ -, and does not begin
  * with a dot or dash.  Return NULL, or what is wrong.

@@ -65,7 +65,7 @@ void test_token(void)
 
 static bool has_host(const char *addr, const char *want)
 {
-	static const char hosts[] = "# 10.0.0.3 wrong\n127.0.0.1 localhost\n"
+	static const char hosts[] = "\ufeff10.0.0.2 n2\n# 10.0.0.3 wrong\n127.0.0.1 localhost\n"
 		"10.0.0.3\tn3.example.com n3 db # the third\nfd00::4 n4\r\n10.0.0.5\n";
 	char path[] = "/tmp/hosts.XXXXXX", name[ADDRESS_HOST];
 	int fd = mkstemp(path);
@@ -83,6 +83,7 @@ static void test_host(void)
 {
 	check(has_host("10.0.0.3:99", "n3") && has_host("[fd00::4]:1", "n4"),
 	      "a machine's name comes from the hosts file, without a domain if possible");
+	check(has_host("10.0.0.2", "n2"), "a hosts file may begin with a byte order mark");
 	check(has_host("10.0.0.5", "10.0.0.5") && has_host("[fd00::6]:1", "fd00::6"),
 	      "a machine without a name is called by its address");
 }
