@@ -19,8 +19,8 @@
 #include <unistd.h>
 
 #include "../cluster/ask.h"
-#include "../disk/busy.h"
 #include "../disk/mounts.h"
+#include "../disk/openers.h"
 #include "../lib/address.h"
 #include "../lib/clock.h"
 #include "../lib/error.h"
@@ -212,8 +212,7 @@ static void wait_for_owner(struct leave *l)
 static int name_user(struct leave *l, const char *why, const char *advice)
 {
 	const char *service = service_state(l->name);
-	char path[40], who[200] = "";
-	struct stat st;
+	char path[40], who[200];
 
 	if (service && !strcmp(service, "runs")) {
 		snprintf(l->nl->error, NL_ERROR_MAX, "its service runs here; first run 'raftblk service "
@@ -222,10 +221,9 @@ static int name_user(struct leave *l, const char *why, const char *advice)
 	}
 
 	snprintf(path, sizeof(path), "/dev/%s", l->device);
-	if (!stat(path, &st))
-		device_user(st.st_rdev, who, sizeof(who));
+	device_openers(path, who, sizeof(who));
 	if (!who[0])
-		snprintf(who, sizeof(who), "'fuser -v %s' shows by whom", path);
+		snprintf(who, sizeof(who), "no process has it open, but perhaps a driver such as an iSCSI or NVMe target");
 	snprintf(l->nl->error, NL_ERROR_MAX, "%s: %s%s", why, who, advice);
 	return -EBUSY;
 }

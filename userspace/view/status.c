@@ -8,6 +8,7 @@
 
 #include "../../kernel/core/format/entry.h"
 #include "../disk/mounts.h"
+#include "../disk/openers.h"
 #include "../lib/address.h"
 #include "../lib/clock.h"
 #include "../lib/json.h"
@@ -407,6 +408,15 @@ void status_show_verdict(struct json_object *vol, enum health_state state)
 	       next[0] ? ". Next: " : "", next);
 }
 
+static void show_openers(const char *device)
+{
+	char who[300];
+
+	device_openers(device, who, sizeof(who));
+	if (who[0])
+		printf("; here: %s", who);
+}
+
 static void show_device(struct json_object *vol)
 {
 	struct json_object *owner = member_find(vol, j_u64(vol, "owner"));
@@ -424,6 +434,8 @@ static void show_device(struct json_object *vol)
 	for (size_t i = 0; mounts && i < json_object_array_length(mounts); i++)
 		printf("%s%s", i ? " and " : ", mounted here on ",
 		       json_object_get_string(json_object_array_get_idx(mounts, i)));
+	if (j_u64(vol, "openers") && !(mounts && json_object_array_length(mounts)))
+		show_openers(device);
 	json_object_put(mounts);
 	putchar('\n');
 	if (witness)
