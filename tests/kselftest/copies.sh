@@ -47,4 +47,25 @@ fails "an older copy" "/dev/vda and /dev/vdd both hold node 1 of volume 'vol', a
 check "by its name, the newer one comes up" raftblk up vol
 find_bd vol
 check "the newer one has all" same $TMP/new 65536
+fails_quietly() { ! "$@" > $TMP/said && grep -F "not needed: $_why" $TMP/said; }
+_why="the volume is up on /dev/vdd"
+check "systemd skips the copy" fails_quietly raftblk up /dev/vda --is-needed
+must raftblk down vol
+_why="it is a copy of /dev/vdd"
+check "also before the member is up" fails_quietly raftblk up /dev/vda --is-needed
+check "but not the member" raftblk up /dev/vdd --is-needed
+fails "no clone beside the original" "both hold node 1" raftblk clone /dev/vda --addr 127.0.0.1 --yes
+
+# Devices that hang do not hide the others.
+must modprobe dm_mod
+for name in one two; do
+	must dmsetup create $name --table "0 8192 linear /dev/vdc 0"
+	must dmsetup suspend $name
+done
+fails "the copy is found all the same" "/dev/vdd is newer" raftblk up /dev/vda
+fails "and they are named" "Check /dev/dm-0, /dev/dm-1;" raftblk up /dev/vda
+for name in one two; do
+	must dmsetup resume $name
+	soon "$name is free again" dmsetup remove $name
+done
 end

@@ -178,4 +178,9 @@ for words in "wipe $DEV --yes" "create vol1 $DEV --addr 127.0.0.1 --no-up --forc
 		! "$RAFTBLK" probe "$DEV" 2>&1 | grep -q NEEDS_CONVERT
 	result $? "${words//$TMP\//}: says what the disk was, and overwrites it"
 done
+
+disk voter2
+mkswap -q "$DEV" 2> /dev/null
+unchanged "a disk that another program has taken" "$DEV" 1 "something else now: swap" "$RAFTBLK" convert "$DEV"
+check "is converted only by force" "$RAFTBLK" convert "$DEV" --force
 end

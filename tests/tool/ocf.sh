@@ -12,6 +12,7 @@ have_binary() { false; }
 check_binary() { :; }
 ocf_exit_reason() { echo "$*" >&2; }
 END
+ln -s "$RAFTBLK" "$TMP/bin/raftblk"
 mkdir -p "$TMP/dev/raftblk" "$HA_RSCTMP"
 touch "$TMP/dev/raftblk0"
 ln -s ../raftblk0 "$TMP/dev/raftblk/vol0"
@@ -29,8 +30,8 @@ refused "promoted with a full disk" 1 "cannot write to" full promote
 check "then nobody has the device open" free
 check "promoted" agent promote
 check "one process has it open" test "$(holders | wc -l)" -eq 1
-check "but not for writing, so that each kernel can mount it" \
-	test -z "$(find /proc/[0-9]*/fd/9 -lname "$TMP/dev/raftblk0*" -perm -200 2>/dev/null)"
+check "as a keeper: a reader would lose the volume, and a writer keep some kernels from mounting it" \
+	test -z "$(find /proc/[0-9]*/fd/9 -lname "$TMP/dev/raftblk0*" -perm /600 2>/dev/null)"
 check "monitored" gives 8 monitor
 rm "$TMP/dev/raftblk0"
 check "it has failed when the device is gone" gives 9 monitor

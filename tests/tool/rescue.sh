@@ -129,4 +129,21 @@ check "a power cut while a member moves to another machine" "$O/userspace/tear" 
 member 1:1:0:0
 poke 40
 check "the same if superblock A is damaged" "$O/userspace/tear" "$DEV" move
+
+# Another program has taken the disk, and has left the second superblock whole.
+member 1:1:0:0 2:3:8:0
+mkswap -q "$DEV" 2> /dev/null
+for words in "rescue --no-up" "clone --no-up --addr 127.0.0.1" wipe; do
+	# shellcheck disable=SC2086
+	unchanged "${words%% *} of a disk with swap on it" "$DEV" 1 "something else now: swap" \
+		"$RAFTBLK" $words "$DEV" --yes
+done
+check "rescue by force" "$RAFTBLK" rescue "$DEV" --no-up --yes --force
+
+member 1:1:0:0 2:3:8:0
+uuid=$(field 'j["super"]["uuid"]')
+unchanged "clone asks first" "$DEV" 1 "NEW VOLUME" "$RAFTBLK" clone "$DEV" --no-up --addr 192.0.2.1
+says "clone" 0 "The new volume 'vol0'" "$RAFTBLK" clone "$DEV" --no-up --addr 192.0.2.1 --yes
+check "has another UUID" test "$(field 'j["super"]["uuid"]')" != "$uuid"
+check "and keeps the log" is 'j["log"]["last_index"]' 4
 end

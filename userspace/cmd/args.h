@@ -41,6 +41,7 @@ enum opt_id {
 	OPT_DRY_RUN,
 	OPT_LOOK,
 	OPT_COMPAT,
+	OPT_IS_NEEDED,
 	OPT_MAX
 };
 
@@ -63,6 +64,8 @@ struct opt {
 	  "address on which this member listens; port 7450 by default", true }
 #define OPT_DEF_FORCE_DATA \
 	{ OPT_FORCE, "force", NULL, "overwrite what is on the device", false }
+#define OPT_DEF_FORCE_LABEL \
+	{ OPT_FORCE, "force", NULL, "go on even if another program has put a label on DEV", false }
 #define OPT_DEF_LOG_DEVICE \
 	{ OPT_LOG_DEVICE, "log-device", "DEV", \
 	  "keep the log on this device, for example a fast small one", false }

@@ -7,6 +7,7 @@
 #include "../disk/device.h"
 #include "../disk/first.h"
 #include "../disk/format.h"
+#include "../disk/home.h"
 #include "../disk/identity.h"
 #include "../disk/signature.h"
 #include "../disk/super.h"
@@ -63,17 +64,23 @@ static int run_convert(const struct args *a)
 	else if (err)
 		ret = fail(EXIT_ERROR, "%s: %s", dev.path, why);
 	else if (first_needs_convert(&dev, &s))
-		ret = convert(&dev, &s, copy);
+		ret = (a->opt[OPT_FORCE] ? EXIT_OK : home_refuse_reused(&dev)) ?:
+		      convert(&dev, &s, copy);
 	else
 		ret = tell_unchanged(&dev, &s);
 	device_close(&dev);
 	return ret;
 }
 
+static const struct opt convert_opts[] = {
+	OPT_DEF_FORCE_LABEL,
+	OPT_END
+};
+
 const struct verb convert_verb = {
 	.name = "convert", .args = "DEV", .min = 1, .max = 1,
 	.summary = "convert a member's device from the first release of raftblk",
-	.run = run_convert,
+	.opts = convert_opts, .run = run_convert,
 	.help =
 	"Members of the first release cannot talk to newer ones, and their devices have\n"
 	"another format. 'raftblk up' says so if a device is one of them.\n"

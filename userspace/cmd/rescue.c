@@ -12,6 +12,7 @@
 #include "../cluster/ask.h"
 #include "../cluster/member.h"
 #include "../disk/device.h"
+#include "../disk/home.h"
 #include "../disk/rescue.h"
 #include "../lib/address.h"
 #include "../lib/clock.h"
@@ -23,12 +24,6 @@
 #include "parse.h"
 #include "rescue_look.h"
 #include "verbs.h"
-
-/* Is the data that of no single moment? */
-static bool is_mixture(const struct find *f)
-{
-	return f->proof.index || (f->ckpt.flags & RAFTBLK_CKPT_F_INCOMPLETE);
-}
 
 static bool needs_nobody(const struct find *f)
 {
@@ -76,7 +71,7 @@ static void show_missing(const struct find *f)
 	u32 lost = raftblk_lost_count(&f->ckpt.lost);
 	char size[16];
 
-	if (needs_nobody(f) && !is_mixture(f) && !lost) {
+	if (needs_nobody(f) && !find_is_mixture(f) && !lost) {
 		puts("Missing:      nothing, because this member needs no other one");
 		return;
 	}
@@ -120,7 +115,7 @@ static void show_find(const struct device *dev, const struct find *f)
 		       format_time(f->ckpt.heard_at, time));
 	else
 		puts("Last contact: unknown");
-	printf("Data:         %s\n", is_mixture(f) ? "A MIXTURE of old and new" :
+	printf("Data:         %s\n", find_is_mixture(f) ? "A MIXTURE of old and new" :
 	       raftblk_lost_count(&f->ckpt.lost) ? "complete except for missing blocks" : "complete");
 }
 
@@ -181,14 +176,14 @@ static int check_find(const struct device *dev, const struct find *f, bool force
 
 	if (ret)
 		return ret;
-	if (needs_nobody(f) && !is_mixture(f))
+	if (needs_nobody(f) && !find_is_mixture(f))
 		return fail(EXIT_ERROR, "nothing has to be rescued, because this member needs no other one; "
 			    "run 'raftblk up %s'", dev->path);
 	if (ask_others(f))
 		return fail(EXIT_ERROR, "nothing was done, because another member is up. See 'raftblk "
 			    "status %s' there. Only if the volume cannot go on, and this copy is the "
 			    "better one, run 'raftblk down %s' there, and then this command again", name, name);
-	if (is_mixture(f) && !force)
+	if (find_is_mixture(f) && !force)
 		return fail(EXIT_ERROR, "nothing was done, because the data is a mixture of old and new: "
 			    "files and filesystem may be damaged. If there is no better copy and no "
 			    "backup, add --force");
@@ -232,7 +227,8 @@ static int open_disk(const char *path, const struct args *a, struct find *f)
 	if (ret)
 		return ret;
 	f->new_log = a->opt[OPT_LOG_DEVICE];
-	ret = read_disk(&dev, change, f);
+	ret = change && !a->opt[OPT_FORCE] ? home_refuse_reused(&dev) : EXIT_OK;
+	ret = ret ?: read_disk(&dev, change, f);
 	if (!ret) {
 		show_find(&dev, f);
 		show_missing(f);
@@ -286,7 +282,8 @@ static const struct opt rescue_opts[] = {
 	  "show its data as volume NAME-look, and leave the device as it is", false },
 	{ OPT_ADDR, "addr", "ADDR[:PORT]", "address on which this member listens from now on", false },
 	{ OPT_LOG_DEVICE, "log-device", "DEV", "the member's log device is lost; use this blank one instead", false },
-	{ OPT_FORCE, "force", NULL, "go on even if the data is a mixture of old and new blocks", false },
+	{ OPT_FORCE, "force", NULL,
+	  "go on even if the data is a mixture, or another program has put a label on DEV", false },
 	OPT_DEF_YES,
 	{ OPT_NO_UP, "no-up", NULL, "do not bring the new volume up", false },
 	OPT_END

@@ -8,6 +8,7 @@
 #include <sys/sysmacros.h>
 #include <unistd.h>
 
+#include "../cluster/comeback.h"
 #include "../cluster/member.h"
 #include "../disk/device.h"
 #include "../disk/dump.h"
@@ -20,12 +21,26 @@
 #include "../lib/address.h"
 #include "../lib/error.h"
 #include "../lib/json.h"
+#include "../lib/text.h"
 #include "../module/nl.h"
 #include "../module/volume.h"
 #include "../service/service.h"
 #include "args.h"
 #include "parse.h"
 #include "verbs.h"
+
+static int check_places(const struct raftblk_config *c)
+{
+	char text[ADDRESS_TEXT];
+
+	for (u32 i = 0; i < c->nr; i++)
+		for (u32 j = 0; j < i; j++)
+			if (!memcmp(&c->member[i].addr, &c->member[j].addr, sizeof(c->member[i].addr)))
+				return fail(EXIT_USAGE, "--addr: nodes %u and %u would both have the address %s",
+					    c->member[j].id, c->member[i].id,
+					    address_format(&c->member[i].addr, text));
+	return EXIT_OK;
+}
 
 /* Take "NODE=ADDR,..." into the configuration. */
 static int parse_places(const char *text, struct raftblk_config *config)
@@ -43,18 +58,18 @@ static int parse_places(const char *text, struct raftblk_config *config)
 		if (!addr)
 			return fail(EXIT_USAGE, "--addr: '%s' is not of the form NODE=ADDR", part);
 		*addr++ = 0;
-		ret = member_parse_id(part, &id);
+		ret = member_parse_id(text_trim(part), &id);
 		if (ret)
 			return ret;
 		slot = raftblk_config_find(config, id);
 		if (slot < 0)
 			return fail(EXIT_USAGE, "--addr: the volume has no node %u; 'raftblk dump "
 				    "DEV' shows the members", id);
-		ret = member_parse_addr("--addr", addr, &config->member[slot].addr);
+		ret = member_parse_addr("--addr", text_trim(addr), &config->member[slot].addr);
 		if (ret)
 			return ret;
 	}
-	return EXIT_OK;
+	return check_places(config);
 }
 
 /*
@@ -153,8 +168,8 @@ static void tell_addresses(const char *path)
 	struct device dev;
 	int copy;
 
-	fprintf(stderr, "If the address of this machine has changed, run 'raftblk up %s --addr ADDR'.\n",
-		path);
+	fprintf(stderr, HOME_CLONE_HINT
+		"If the address of this machine has changed, run 'raftblk up %s --addr ADDR'.\n", path, path);
 	if (device_open(&dev, path, false))
 		return;
 	if (!device_super(&dev, &s, &copy, &why) && !format_slots(&dev, s.uuid, &vote, &ckpt) &&
@@ -205,16 +220,30 @@ static int lock_device(const char *path)
 	return fd;
 }
 
-static int bring_up_locked(struct nl *nl, const char *path, const struct args *a)
+/* May the member come up?  If @path is a log device that has come back, it becomes the member's. */
+static int prepare(struct nl *nl, char path[PATH_MAX], bool force)
 {
-	char name[32];
+	struct home_disk d;
+	int ret;
+
+	if (!home_read(path, &d))
+		return EXIT_OK;
+	ret = d.self.reused[0] ? EXIT_OK : comeback_prepare(nl, &d.self, path);
+	if (ret || (d.self.log && !home_read(path, &d)))
+		return ret;
+	return home_check(&d, force);
+}
+
+static int bring_up_locked(struct nl *nl, const char *device, const struct args *a)
+{
+	char name[32], path[PATH_MAX];
 	u32 minor;
 	int ret;
 
-	if (!a->opt[OPT_ADDR] && is_up(nl, path))
+	if (!a->opt[OPT_ADDR] && is_up(nl, device))
 		return EXIT_OK;
-	ret = a->opt[OPT_FORCE] ? EXIT_OK : home_refuse_reused(path);
-	ret = ret ?: first_refuse_path(path) ?: home_check(path, a->opt[OPT_FORCE]);
+	snprintf(path, sizeof(path), "%s", device);
+	ret = prepare(nl, path, a->opt[OPT_FORCE]);
 	if (!ret && a->opt[OPT_ADDR])
 		ret = move_member(path, a->opt[OPT_ADDR]);
 	if (ret)
@@ -308,6 +337,44 @@ static bool is_device(const char *which)
 	return strchr(which, '/') || (!stat(which, &st) && S_ISBLK(st.st_mode));
 }
 
+/* Does this machine have the member without this device?  Then write why to @why. */
+static bool is_spare(const struct home_disk *d, char *why, size_t size)
+{
+	struct json_object *vol = NULL;
+	struct copy better;
+	struct nl nl;
+
+	if (!nl_open(&nl, true)) {
+		vol = comeback_volume(&nl, &d->self);
+		nl_close(&nl);
+	}
+	if (vol && comeback_is_due(vol, &d->self))
+		why[0] = 0;
+	else if (d->self.log)
+		snprintf(why, size, "it has only the log");
+	else if (vol && !j_bool(vol, "fault"))
+		snprintf(why, size, "the volume is up on %s", j_str(vol, "path"));
+	else if (d->self.replaced)
+		snprintf(why, size, "it was replaced by a copy");
+	else if (home_has_better(d, &better))
+		snprintf(why, size, "it is a copy of %s", better.path);
+	json_object_put(vol);
+	return why[0];
+}
+
+/* A snapshot of a member's disk is rightly refused, and its unit must not fail for that. */
+static int tell_needed(const char *path)
+{
+	char why[PATH_MAX] = "";
+	struct home_disk d;
+
+	if (!home_read(path, &d) || !is_spare(&d, why, sizeof(why)))
+		return EXIT_OK;
+	printf("%s belongs to node %u of volume '%s', but is not needed: %s\n", path, d.self.node,
+	       d.self.name, why);
+	return EXIT_ERROR;
+}
+
 static int run_up(const struct args *a)
 {
 	const char *which = a->nr_pos ? a->pos[0] : NULL;
@@ -316,6 +383,10 @@ static int run_up(const struct args *a)
 
 	if (!which && (a->opt[OPT_ADDR] || a->opt[OPT_FORCE]))
 		return fail(EXIT_USAGE, "with --addr or --force, name the volume or the device");
+	if (a->opt[OPT_IS_NEEDED] && (!which || !is_device(which)))
+		return fail(EXIT_USAGE, "with --is-needed, name the device");
+	if (a->opt[OPT_IS_NEEDED])
+		return tell_needed(which);
 	ret = nl_open(&nl, false);
 	if (ret && which && is_device(which))
 		first_refuse_path(which);
@@ -338,6 +409,8 @@ static const struct opt up_opts[] = {
 	{ OPT_FORCE, "force", NULL,
 	  "start this copy of the member; no other copy may ever run again", false },
 	OPT_DEF_YES,
+	{ OPT_IS_NEEDED, "is-needed", NULL,
+	  "do nothing, but exit with 1 if DEV is a spare copy, such as a snapshot (for systemd)", false },
 	OPT_END
 };
 
@@ -358,7 +431,9 @@ const struct verb up_verb = {
 	"\n"
 	"A disk that belongs to another machine is refused. So is a disk if another\n"
 	"device here holds a newer copy of it. If two copies ran as the same member,\n"
-	"completed writes could be lost.\n"
+	"completed writes could be lost. 'raftblk clone' makes a copy a volume of its own.\n"
+	"\n"
+	"If a disk has failed and is back under another name, its member is started again.\n"
 	"\n"
 	"Example: raftblk up vol0 --addr 1=10.1.0.1,2=10.1.0.2,3=10.1.0.3",
 };

@@ -6,6 +6,7 @@
 #include "../disk/device.h"
 #include "../disk/first_tell.h"
 #include "../disk/format.h"
+#include "../disk/home.h"
 #include "../disk/overwrite.h"
 #include "../disk/super.h"
 #include "../lib/confirm.h"
@@ -34,6 +35,8 @@ static int run_wipe(const struct args *a)
 			   dev.path, strerror(-err));
 	else
 		first_refuse(&dev);	/* only to say so, before the question */
+	if (!ret && !a->opt[OPT_FORCE])
+		ret = home_refuse_reused(&dev);
 	if (!ret && !a->opt[OPT_YES])
 		ret = device_confirm_loss(&dev, confirm_name);
 	if (!ret) {
@@ -49,6 +52,7 @@ static int run_wipe(const struct args *a)
 }
 
 static const struct opt wipe_opts[] = {
+	OPT_DEF_FORCE_LABEL,
 	OPT_DEF_YES,
 	OPT_END
 };

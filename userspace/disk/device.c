@@ -16,6 +16,7 @@
 #include "../lib/terminal.h"
 #include "busy.h"
 #include "device.h"
+#include "zoned.h"
 
 #define ZERO_CHUNK	(64ULL << 20)
 
@@ -75,7 +76,7 @@ int device_open(struct device *dev, const char *path, bool write)
 	if (dev->fd < 0)
 		return open_error(path, &st);
 	if (S_ISBLK(st.st_mode)) {
-		ret = block_geometry(dev);
+		ret = (write ? refuse_zoned(path, st.st_rdev) : EXIT_OK) ?: block_geometry(dev);
 	} else if (flock(dev->fd, LOCK_EX | LOCK_NB)) {
 		ret = fail(EXIT_ERROR, "%s is in use", path);
 	} else {

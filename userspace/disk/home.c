@@ -11,6 +11,7 @@
 #include "../lib/error.h"
 #include "../lib/text.h"
 #include "device.h"
+#include "first_tell.h"
 #include "format.h"
 #include "home.h"
 #include "identity.h"
@@ -21,47 +22,95 @@ static int refuse_machine(const char *path, const struct raftblk_super *s)
 {
 	return fail(EXIT_ERROR, "%s holds node %u of volume '%s', but it was last used by another "
 		    "machine or installation, or was replaced by a copy. If two copies ran, acknowledged "
-		    "writes could be lost.\n"
-		    "To make this machine a new member in its place, run 'raftblk member replace %s %u' "
-		    "on another member. It prints the command for this machine; add --force to it.\n"
-		    "If no other copy will ever run again, run 'raftblk up %s --force' instead. Add --addr "
-		    "ADDR if this machine has another address.\n"
+		    "writes could be lost.\n" HOME_CLONE_HINT
+		    "Only if this machine is to take the place of node %u in the original volume, run "
+		    "'raftblk member replace %s %u' on another member. It prints the command for this "
+		    "machine; add --force to it.\n"
+		    "Only if the disk was moved here, and no other copy will ever run again, run 'raftblk up "
+		    "%s --force'. Add --addr ADDR if this machine has another address.\n"
 		    "If no other member is left, run 'raftblk rescue %s'.", path, s->node_id, s->name,
-		    s->name, s->node_id, path, path);
+		    path, s->node_id, s->name, s->node_id, path, path);
 }
 
-int home_refuse_reused(const char *path)
+static int refuse_reused(const char *path, const struct copy *self)
 {
-	struct raftblk_super s;
-	struct copy self;
-
-	if (home_in_use(path) || read_member(path, &s, &self))
-		return EXIT_OK;
-	explicit_bzero(s.key, sizeof(s.key));
-	if (!self.reused[0])
-		return EXIT_OK;
 	return fail(EXIT_ERROR, "%s once belonged to volume '%s', but holds something else now: %s. "
 		    "Nothing was done, because that would be overwritten.\n"
 		    "If that was put there by mistake, it may have damaged the member, so replace the "
-		    "member. If no other one is left, run 'raftblk up %s --force'.",
-		    path, s.name, self.reused, path);
+		    "member. If nobody needs it, and no other member is left, add --force.",
+		    path, self->name, self->reused);
+}
+
+int home_refuse_reused(const struct device *dev)
+{
+	struct raftblk_super s;
+	struct copy self;
+	int err = read_member(dev->path, &s, &self);
+
+	explicit_bzero(s.key, sizeof(s.key));
+	return err || !self.reused[0] ? EXIT_OK : refuse_reused(dev->path, &self);
+}
+
+bool home_read(const char *path, struct home_disk *d)
+{
+	struct stat st;
+
+	d->path = path;
+	if (stat(path, &st) || home_in_use(path) || read_member(path, &d->super, &d->self))
+		return false;
+	explicit_bzero(d->super.key, sizeof(d->super.key));
+	d->rdev = st.st_rdev;
+	return true;
+}
+
+static int find_twins(const struct home_disk *d, struct copy *copies)
+{
+	return find_copies(&(struct search){ .s = &d->super, .self = &d->self, .rdev = d->rdev },
+			   copies);
+}
+
+int home_refuse_twin(const char *path, struct copy *self)
+{
+	struct home_disk d = { .path = path };
+	struct copy copies[COPIES_MAX];
+	struct stat st;
+
+	if (stat(path, &st) || read_member(path, &d.super, &d.self))
+		return fail(EXIT_ERROR, "%s cannot be read; check the disk, dmesg may say more", path);
+	explicit_bzero(d.super.key, sizeof(d.super.key));
+	d.rdev = st.st_rdev;
+	*self = d.self;
+	if (!find_twins(&d, copies))
+		return EXIT_OK;
+	return fail(EXIT_ERROR, "%s and %s both hold node %u of volume '%s', and a machine can have only "
+		    "one volume of that name. Move the copy to another machine. To look at its data here, "
+		    "run 'raftblk rescue DEV --look'", path, copies[0].path, self->node, self->name);
+}
+
+bool home_has_better(const struct home_disk *d, struct copy *better)
+{
+	struct copy copies[COPIES_MAX];
+
+	for (int i = find_twins(d, copies) - 1; i >= 0; i--) {
+		*better = copies[i];
+		if (!better->elsewhere && home_compare(&d->self, better) < 0)
+			return true;
+	}
+	return false;
 }
 
 int home_confirm(const char *path)
 {
-	char warning[600] = "";
-	struct raftblk_super s;
-	struct copy self;
+	char warning[800] = "";
+	struct home_disk d;
 
-	if (home_in_use(path) || read_member(path, &s, &self))
-		return EXIT_OK;
-	explicit_bzero(s.key, sizeof(s.key));
-	if (!self.elsewhere || self.in_raid || raftblk_super_is_log(&s))
+	if (!home_read(path, &d) || !d.self.elsewhere || d.self.in_raid || d.self.log)
 		return EXIT_OK;
 	text_add(warning, sizeof(warning), "%s holds node %u of volume '%s'. It was last used by another "
-		 "machine or installation, or was replaced by a copy.\nFrom now on, that member is here. "
-		 "If it is ever started anywhere else, ACKNOWLEDGED WRITES CAN BE LOST.", path, s.node_id, s.name);
-	return confirm_name(warning, "volume", s.name);
+		 "machine or installation, or was replaced by a copy.\n" HOME_CLONE_HINT
+		 "If you go on, that member is here from now on. If it is ever started anywhere else, "
+		 "ACKNOWLEDGED WRITES CAN BE LOST.", path, d.self.node, d.self.name, path);
+	return confirm_name(warning, "volume", d.self.name);
 }
 
 static int refuse_copy(const struct raftblk_super *s, const struct copy *self,
@@ -97,40 +146,46 @@ static void keep_known(struct raftblk_home *here, const struct raftblk_home *dis
 	here->board = here->board ? here->board : disk->board;
 }
 
-int home_check(const char *path, bool force)
+/* Refuse what is wrong with the disk itself. */
+static int check_disk(const struct home_disk *d, bool force)
+{
+	char text[FIRST_TEXT];
+
+	if (d->self.reused[0] && !force)
+		return refuse_reused(d->path, &d->self);
+	if (d->self.first)
+		return fail(EXIT_ERROR, "%s", first_explain(d->path, d->self.name, d->self.node, text));
+	if (d->self.in_raid)
+		return fail(EXIT_ERROR, "%s is part of a RAID, which has the member of volume '%s'; assemble "
+			    "the RAID, and run 'raftblk up' with the RAID's device", d->path, d->self.name);
+	if (d->self.log)
+		return home_refuse_log(d->path, &d->super);
+	return d->self.elsewhere && !force ? refuse_machine(d->path, &d->super) : EXIT_OK;
+}
+
+int home_check(const struct home_disk *d, bool force)
 {
 	static const struct raftblk_home nowhere = {
 		RAFTBLK_HOME_NOWHERE, RAFTBLK_HOME_NOWHERE, RAFTBLK_HOME_NOWHERE,
 	};
-	struct copy self, copies[COPIES_MAX];
+	struct copy copies[COPIES_MAX];
 	struct raftblk_home here;
-	struct raftblk_super s;
-	int nr, ret = EXIT_OK;
-	struct stat st;
+	int nr, ret = check_disk(d, force);
 
-	if (stat(path, &st) || home_in_use(path) || read_member(path, &s, &self))
-		return EXIT_OK;
-	explicit_bzero(s.key, sizeof(s.key));
-	if (self.in_raid)
-		return fail(EXIT_ERROR, "%s is part of a RAID, which has the member of volume '%s'; assemble "
-			    "the RAID, and run 'raftblk up' with the RAID's device", path, s.name);
-	ret = home_refuse_log(path, &s);
 	if (ret)
 		return ret;
-	if (self.elsewhere && !force)
-		return refuse_machine(path, &s);
-	home_here(path, &here);
-	nr = find_copies(&(struct search){ .s = &s, .self = &self, .rdev = st.st_rdev }, copies);
+	home_here(d->path, &here);
+	nr = find_twins(d, copies);
 	for (int i = 0; i < nr && !ret; i++) {
-		int order = home_compare(&self, &copies[i]);
+		int order = home_compare(&d->self, &copies[i]);
 
 		if (force)
 			ret = store_home(copies[i].path, &nowhere);
 		else if (order <= 0)
-			ret = refuse_copy(&s, &self, &copies[i], order);
+			ret = refuse_copy(&d->super, &d->self, &copies[i], order);
 	}
-	keep_known(&here, &s.home);
-	if (!ret && memcmp(&s.home, &here, sizeof(here)))
-		ret = store_home(path, &here);
+	keep_known(&here, &d->super.home);
+	if (!ret && memcmp(&d->super.home, &here, sizeof(here)))
+		ret = store_home(d->path, &here);
 	return ret;
 }

@@ -3,27 +3,49 @@
 #ifndef RAFTBLK_HOME_H
 #define RAFTBLK_HOME_H
 
-#include <stdbool.h>
+#include "device.h"
+#include "scan.h"
+
+/* The first hint wherever a disk may be a copy, because the others change the original volume. */
+#define HOME_CLONE_HINT	"If this is a copy, as for a test system, run 'raftblk clone %s --addr ADDR'. " \
+			"That leaves the original volume alone.\n"
+
+/* A member's device that is not in use.  @super is without the key. */
+struct home_disk {
+	const char *path;
+	dev_t rdev;
+	struct raftblk_super super;
+	struct copy self;
+};
+
+/* Return false if the device is in use, or cannot be read properly.  The module will say why. */
+bool home_read(const char *path, struct home_disk *d);
 
 /**
  * home_check() - may the member on this device come up here?
  * @force: the user says that no other copy runs or ever will
  *
- * Refuses, with a message, a disk that belongs to another machine, and a disk of which this
- * machine has a copy that is newer or equally new.  If the disk may come up, it belongs
- * here from now on; with @force, its copies on this machine belong nowhere.
+ * Refuses, with a message, a disk that another program has taken over, a disk that belongs to
+ * another machine, and a disk of which this machine has a copy that is newer or equally new.  If
+ * the disk may come up, it belongs here from now on; with @force, its copies on this machine belong
+ * nowhere.
  *
- * Return: EXIT_OK, also if the device cannot be read properly, because the module will say
- * why; or an exit code.
+ * Return: EXIT_OK or an exit code.
  */
-int home_check(const char *path, bool force);
+int home_check(const struct home_disk *d, bool force);
+
+/* Has this machine another copy, which comes up instead?  Then store it in @better. */
+bool home_has_better(const struct home_disk *d, struct copy *better);
 
 /* Refuse a device that another program has taken over.  Return EXIT_OK or an exit code. */
-int home_refuse_reused(const char *path);
+int home_refuse_reused(const struct device *dev);
+
+/* Describe the device in @self, and refuse it if this machine has a copy of it. */
+int home_refuse_twin(const char *path, struct copy *self);
 
 /*
- * Before that with @force, have it confirmed if the disk is one of another machine.  Return EXIT_OK
- * or an exit code.
+ * Before home_check() with @force, have it confirmed if the disk is one of another machine.  Return
+ * EXIT_OK or an exit code.
  */
 int home_confirm(const char *path);
 

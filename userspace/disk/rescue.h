@@ -34,6 +34,12 @@ struct find {
 	struct raftblk_config newest;
 };
 
+/* Is the data that of no single moment? */
+static inline bool find_is_mixture(const struct find *f)
+{
+	return f->proof.index || (f->ckpt.flags & RAFTBLK_CKPT_F_INCOMPLETE);
+}
+
 /* Fill in @f, and open the log device.  Return EXIT_OK or an exit code. */
 int read_disk(struct device *dev, bool write, struct find *f);
 

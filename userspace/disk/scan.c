@@ -2,14 +2,13 @@
 #include <dirent.h>
 #include <errno.h>
 #include <fcntl.h>
-#include <poll.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/stat.h>
 #include <unistd.h>
 
-#include "../lib/clock.h"
+#include "../lib/file.h"
 #include "../lib/random.h"
 #include "../port/format_user.h"
 #include "busy.h"
@@ -18,9 +17,8 @@
 #include "identity.h"
 #include "scan.h"
 #include "signature.h"
-
-#define HEAD_BYTES	(RAFTBLK_META_SECTORS * 512)	/* superblocks, votes, checkpoints */
-#define SCAN_MS		5000
+#include "super.h"
+#include "survey.h"
 
 bool home_in_use(const char *path)
 {
@@ -32,100 +30,71 @@ bool home_in_use(const char *path)
 	return false;
 }
 
-/* Blocks that cannot be read become zeros, because there are two copies of everything. */
-static int read_head(const struct device *dev, u8 *buf)
-{
-	bool some = false;
-
-	if (!device_read(dev, 0, buf, HEAD_BYTES))
-		return 0;
-	for (u32 at = 0; at < HEAD_BYTES; at += RAFTBLK_META_BYTES) {
-		if (device_read(dev, at, buf + at, RAFTBLK_META_BYTES))
-			memset(buf + at, 0, RAFTBLK_META_BYTES);
-		else
-			some = true;
-	}
-	return some ? 0 : -EIO;
-}
-
-/* Copy B counts only if A is damaged, as in device_super(). */
-static int head_super(const u8 *head, struct raftblk_super *s, struct copy *c)
-{
-	const char *why;
-	int err = -1;
-
-	for (int i = 0; i < 2 && err && !c->newer; i++) {
-		const struct raftblk_disk_super *d = (void *)(head + RAFTBLK_SUPER_SECTOR(i) * 512);
-
-		err = first_super_decode(s, d, &why);
-		c->newer = err == -EOPNOTSUPP;
-		if (c->newer)
-			memcpy(c->name, d->name, RAFTBLK_NAME_LEN);
-	}
-	return err;
-}
-
 /*
  * Other programs do not know a member's device, and their labels leave one superblock whole.  With
  * two whole ones, whatever libblkid finds is a part of the volume's content.
  */
-static void find_reuse(const char *path, const u8 *head, struct copy *c)
+static void find_reuse(const char *path, const struct supers *supers, struct copy *c)
 {
-	struct device dev = { .path = path };
-	struct raftblk_super s;
-	const char *why;
-	int whole = 0;
+	struct device dev;
 
-	for (int i = 0; i < 2; i++)
-		whole += !first_super_decode(&s, head + RAFTBLK_SUPER_SECTOR(i) * 512, &why);
-	explicit_bzero(&s, sizeof(s));
-	if (whole == 2)
+	if (supers->whole == 2 || device_open_shared(&dev, path))
 		return;
-	dev.fd = open(path, O_RDONLY | O_CLOEXEC);
-	if (dev.fd >= 0)
-		list_signatures(&dev, c->reused, sizeof(c->reused));
+	list_signatures(&dev, c->reused, sizeof(c->reused));
 	device_close(&dev);
+}
+
+static void read_generations(const struct device *dev, const struct raftblk_super *s,
+			     struct copy *c)
+{
+	_Alignas(RAFTBLK_META_BYTES) u8 buf[RAFTBLK_META_BYTES];
+	struct raftblk_vote v;
+	struct raftblk_ckpt k;
+
+	for (int i = 0; i < 2; i++) {
+		if (!device_read(dev, RAFTBLK_VOTE_SECTOR(i) * 512, buf, sizeof(buf)) &&
+		    !raftblk_vote_decode(&v, s->uuid, buf))
+			c->vote = max(c->vote, v.generation);
+		if (!device_read(dev, RAFTBLK_CKPT_SECTOR(i) * 512, buf, sizeof(buf)) &&
+		    !first_ckpt_decode(&k, s, buf))
+			c->ckpt = max(c->ckpt, k.generation);
+	}
+}
+
+static void describe(const struct device *dev, const struct raftblk_super *s, struct copy *c)
+{
+	struct raftblk_home here;
+
+	read_generations(dev, s, c);
+	home_here(dev->path, &here);
+	c->device = here.device;
+	c->at_home = here.device && here.device == s->home.device;
+	c->moved = s->home.device && !c->at_home;
+	c->node = s->node_id;
+	c->log = raftblk_super_is_log(s);
+	c->first = first_needs_convert(dev, s);
+	c->elsewhere = !c->first && raftblk_home_is_other(&s->home, &here);
+	c->replaced = s->home.system == RAFTBLK_HOME_NOWHERE;
+	c->in_raid = device_is_raid_part(dev->path, (s->data_start + s->data_sectors) * 512);
+	format_uuid(s->uuid, c->uuid);
 }
 
 int read_member(const char *path, struct raftblk_super *s, struct copy *c)
 {
 	struct device dev = { .path = path, .fd = open(path, O_RDONLY | O_DIRECT | O_CLOEXEC) };
-	u8 *buf = aligned_alloc(4096, HEAD_BYTES);
-	struct raftblk_home here;
-	struct raftblk_vote v;
-	struct raftblk_ckpt k;
-	int ret = -1;
+	struct supers supers;
+	int err = device_supers(&dev, s, &supers, true);
 
 	memset(c, 0, sizeof(*c));
 	snprintf(c->path, sizeof(c->path), "%s", path);
-	if (dev.fd < 0 || !buf || read_head(&dev, buf))
-		goto out;
-	if (head_super(buf, s, c))
-		goto out;
-	for (int i = 0; i < 2; i++) {
-		if (!raftblk_vote_decode(&v, s->uuid, buf + RAFTBLK_VOTE_SECTOR(i) * 512))
-			c->vote = max(c->vote, v.generation);
-		if (!first_ckpt_decode(&k, s, buf + RAFTBLK_CKPT_SECTOR(i) * 512))
-			c->ckpt = max(c->ckpt, k.generation);
+	strcpy(c->name, supers.name);
+	c->newer = err == -EOPNOTSUPP;
+	if (!err) {
+		describe(&dev, s, c);
+		find_reuse(path, &supers, c);
 	}
-	home_here(path, &here);
-	c->device = here.device;
-	c->at_home = here.device && here.device == s->home.device;
-	c->node = s->node_id;
-	c->first = first_needs_convert(&dev, s);
-	c->elsewhere = !c->first && raftblk_home_is_other(&s->home, &here);
-	c->replaced = s->home.system == RAFTBLK_HOME_NOWHERE;
-	c->in_raid = device_is_raid_part(path, (s->data_start + s->data_sectors) * 512);
-	find_reuse(path, buf, c);
-	snprintf(c->name, sizeof(c->name), "%s", s->name);
-	format_uuid(s->uuid, c->uuid);
-	ret = 0;
-out:
-	if (buf)
-		explicit_bzero(buf, HEAD_BYTES);
-	free(buf);
 	device_close(&dev);
-	return ret;
+	return err ? -1 : 0;
 }
 
 int home_compare(const struct copy *a, const struct copy *b)
@@ -168,13 +137,14 @@ static bool is_candidate(const char *name)
 
 /*
  * Is it another device with the same member?  Not the same disk on another path.  A rescue changes
- * the volume's UUID, but not the incarnation.
+ * the volume's UUID, but not the incarnation.  Nor does a clone, which is another machine's volume.
  */
 static bool is_copy(const struct raftblk_super *s, const struct copy *self,
 		    const struct raftblk_super *other, const struct copy *c)
 {
 	return !memcmp(other->incarnation, s->incarnation, 16) &&
 	       (!c->device || c->device != self->device) &&
+	       (!c->elsewhere || !strcmp(c->uuid, self->uuid)) &&
 	       other->home.system != RAFTBLK_HOME_NOWHERE;
 }
 
@@ -195,85 +165,35 @@ static bool has_user(dev_t rdev)
 	return who[0];
 }
 
-/* Write all devices that are wanted to @fd. */
-static void scan_devices(const struct search *q, int fd)
+/* Is the device one that is searched for?  Then describe it in @result, a struct copy. */
+static bool look_at(const char *name, const char *path, const void *search, void *result)
 {
-	DIR *d = opendir("/sys/class/block");
-	struct stat st, named = { 0 };
-	struct dirent *e;
+	const struct search *q = search;
+	struct raftblk_super other;
+	struct copy *c = result;
+	struct stat st;
 
+	if (stat(path, &st) || st.st_rdev == q->rdev)
+		return false;
 	/* The log may have been put on a kind of device that is left out otherwise. */
-	if (q->s && !q->self && stat(q->s->other_path, &named))
-		named.st_rdev = 0;
-	while (d && (e = readdir(d))) {
-		struct raftblk_super other;
-		char path[300];
-		struct copy c;
-
-		snprintf(path, sizeof(path), "/dev/%s", e->d_name);
-		for (char *p = path; (p = strchr(p, '!')); )
-			*p = '/';
-		if (stat(path, &st) || st.st_rdev == q->rdev ||
-		    (!is_candidate(e->d_name) && st.st_rdev != named.st_rdev) ||
-		    (q->idle && has_user(st.st_rdev)))
-			continue;
-		if (read_member(path, &other, &c) ? q->s || !c.newer :
-		    c.in_raid || c.reused[0] || !is_wanted(q, &other, &c))
-			continue;
-		if (write(fd, &c, sizeof(c)) != sizeof(c))
-			break;
-	}
-	if (d)
-		closedir(d);
+	if (!is_candidate(name) && (!q->s || q->self || !same_device(q->s->other_path, st.st_rdev)))
+		return false;
+	if (q->idle && has_user(st.st_rdev))
+		return false;
+	if (read_member(path, &other, c))
+		return !q->s && c->newer;
+	return !c->in_raid && !c->reused[0] && is_wanted(q, &other, c);
 }
 
-/*
- * Close all files but this one, and return its new number.  Otherwise a process that hangs would
- * keep devices in use, and whoever reads the output would wait for it.
- */
-static int keep_only(int fd)
-{
-	int null;
-
-	fd = dup2(fd, STDERR_FILENO + 1);
-	null = open("/dev/null", O_RDWR);
-	for (int i = 0; i <= STDERR_FILENO; i++)
-		dup2(null, i);
-	close_range(fd + 1, ~0U, 0);
-	return fd;
-}
-
-/* Search in a separate process, because a disk that hangs must not keep others from coming up. */
 int find_copies(const struct search *q, struct copy *copies)
 {
-	u64 until = now_ms() + SCAN_MS;
-	struct pollfd p;
-	int pipes[2], nr = 0;
+	struct survey survey = { .look = look_at, .data = q, .result_size = sizeof(*copies) };
+	int nr = survey_devices(&survey, copies, COPIES_MAX);
 
-	if (pipe2(pipes, O_CLOEXEC))
-		return 0;
-	if (!fork()) {
-		scan_devices(q, keep_only(pipes[1]));
-		_exit(0);
-	}
-	close(pipes[1]);
-	p = (struct pollfd){ .fd = pipes[0], .events = POLLIN };
-	while (nr < COPIES_MAX) {
-		u64 now = now_ms();
-
-		if (now >= until || poll(&p, 1, until - now) <= 0) {
-			fprintf(stderr, "A device does not answer, so not all devices were searched for "
-				"%s%s. Check the disks of this machine; dmesg may say which one does "
-				"not answer.\n",
-				q->self ? "a copy of " : q->s ? "the log of volume " : "members",
-				q->self ? q->self->path : q->s ? q->s->name : "");
-			break;
-		}
-		if (read(pipes[0], &copies[nr], sizeof(copies[nr])) != sizeof(copies[nr]))
-			break;
-		nr++;
-	}
-	close(pipes[0]);
+	if (survey.silent[0])
+		fprintf(stderr, "A device does not answer, so not all devices were searched for %s%s. Check %s; "
+			"dmesg may say more.\n", q->self ? "a copy of " : q->s ? "the log of volume " : "members",
+			q->self ? q->self->path : q->s ? q->s->name : "", survey.silent);
 	return nr;
 }
 

@@ -18,6 +18,8 @@ bool home_in_use(const char *path);
  * @name, @uuid: of its volume
  * @vote, @ckpt: generations of the newest slots; each start writes a vote
  * @at_home: it is the device that its superblock names
+ * @moved: its superblock names another device
+ * @log: it has only the log of the member
  * @device: its identity, 0: unknown
  * @node: its node id
  * @elsewhere: it belongs to another machine, or nowhere
@@ -36,6 +38,8 @@ struct copy {
 	u64 device;
 	u32 node;
 	bool at_home;
+	bool moved;
+	bool log;
 	bool elsewhere;
 	bool replaced;
 	bool first;

@@ -23,32 +23,45 @@ static int super_rank(int err)
 	}
 }
 
-int device_super(const struct device *dev, struct raftblk_super *s, int *copy,
-		 const char **why)
+int device_supers(const struct device *dev, struct raftblk_super *s, struct supers *f, bool both)
 {
 	static char needs[RAFTBLK_NEEDS_TEXT];
-	const char *copy_why = CANNOT_READ;
+	/* The device may be open with O_DIRECT. */
+	_Alignas(RAFTBLK_META_BYTES) u8 buf[RAFTBLK_META_BYTES];
 	struct raftblk_super one;
-	u8 buf[RAFTBLK_META_BYTES];
 	int best = -EIO;
 
-	*why = copy_why;
+	*f = (struct supers){ .why = CANNOT_READ };
 	/* If A is for another version, B may be left over from before. */
-	for (int i = 0; i < 2 && best && best != -EOPNOTSUPP; i++) {
+	for (int i = 0; i < 2 && (best || both) && best != -EOPNOTSUPP; i++) {
 		int err = device_read(dev, RAFTBLK_SUPER_SECTOR(i) * 512, buf, sizeof(buf));
+		const char *why = CANNOT_READ;
 
-		copy_why = CANNOT_READ;
 		if (!err)
-			err = first_super_decode(&one, buf, &copy_why);
+			err = first_super_decode(&one, buf, &why);
+		f->whole += !err;
 		if (i && super_rank(err) >= super_rank(best))
 			continue;
 		best = err;
-		*copy = i;
-		*why = err == -EOPNOTSUPP ? raftblk_super_needs(buf, needs) : copy_why;
+		f->copy = i;
+		f->why = err == -EOPNOTSUPP ? raftblk_super_needs(buf, needs) : why;
+		if (!err || err == -EOPNOTSUPP)
+			memcpy(f->name, ((struct raftblk_disk_super *)buf)->name, RAFTBLK_NAME_LEN);
 		if (!err)
 			*s = one;
 	}
 	explicit_bzero(buf, sizeof(buf));
 	explicit_bzero(&one, sizeof(one));
 	return best;
+}
+
+int device_super(const struct device *dev, struct raftblk_super *s, int *copy,
+		 const char **why)
+{
+	struct supers f;
+	int err = device_supers(dev, s, &f, false);
+
+	*copy = f.copy;
+	*why = f.why;
+	return err;
 }

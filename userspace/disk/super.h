@@ -19,4 +19,20 @@
 int device_super(const struct device *dev, struct raftblk_super *s, int *copy,
 		 const char **why);
 
+/**
+ * struct supers - what a device has in the places of its superblocks
+ * @copy, @why: as for device_super()
+ * @whole: how many good copies were read
+ * @name: that of the volume, even if it needs a newer release
+ */
+struct supers {
+	int copy;
+	const char *why;
+	int whole;
+	char name[RAFTBLK_NAME_LEN + 1];
+};
+
+/* The same, with more results.  @both: read copy B even if A is good */
+int device_supers(const struct device *dev, struct raftblk_super *s, struct supers *f, bool both);
+
 #endif /* RAFTBLK_TOOL_SUPER_H */

@@ -24,6 +24,7 @@
 #include <time.h>
 #include <unistd.h>
 
+#include "../disk/keep.h"
 #include "../disk/mounts.h"
 #include "../disk/users.h"
 #include "../lib/address.h"
@@ -257,18 +258,9 @@ static void start(struct serve *d, const char *units)
 				"exit; sleep 1; done; exit 1", units, d->u.target));
 }
 
-/*
- * To get the volume takes a writer, but to keep it, a reader is enough.  Some kernels do not mount
- * what another process could write to (bdev_allow_write_mounted=0).
- */
 static void claim(struct serve *d)
 {
-	int writer = open(d->device, O_RDWR | O_CLOEXEC);
-
-	if (writer >= 0) {
-		d->fd = open(d->device, O_RDONLY | O_CLOEXEC);
-		close(writer);
-	}
+	d->fd = device_keep(d->device);
 	if (d->fd >= 0) {
 		d->declined = d->v.first_since;
 		d->falls += d->v.owner && d->v.owner == d->s.prefer;
@@ -568,15 +560,8 @@ static int serve(struct serve *d)
  */
 static void begin(struct serve *d)
 {
-	int read_only;
-
 	if (is_mounted(d))
-		d->fd = open(d->device, O_RDONLY | O_CLOEXEC);
-	/* Then this machine does not have the volume, and somebody only looks at it. */
-	if (d->fd >= 0 && (ioctl(d->fd, BLKROGET, &read_only) || read_only)) {
-		close(d->fd);
-		d->fd = -1;
-	}
+		d->fd = device_keep_mounted(d->device);
 	d->v.state = SERVICE_RUNS;
 	look(d);
 	if (d->fd >= 0 && !d->v.lost_at)

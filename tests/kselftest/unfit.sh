@@ -1,0 +1,16 @@
+#!/bin/sh
+# SPDX-License-Identifier: GPL-2.0
+# Disks and addresses that a member cannot use are refused with the cause.
+. ./lib.sh
+
+must sh -c 'echo 1 > /proc/sys/net/ipv4/ip_nonlocal_bind'
+fails "an address of another machine, with ip_nonlocal_bind" "not an address of this machine" \
+	raftblk create vol /dev/vda --addr 192.0.2.1
+check "one of this machine" raftblk create vol /dev/vda --addr 10.0.0.1
+must sh -c 'echo 0 > /proc/sys/net/ipv4/ip_nonlocal_bind'
+
+must modprobe null_blk zoned=1 zone_size=4 gb=1
+fails "a zoned disk" "is a zoned disk" raftblk create other /dev/nullb0 --addr 127.0.0.1
+fails "a zoned log device" "is a zoned disk" \
+	raftblk create other /dev/vdb --log-device /dev/nullb0 --addr 127.0.0.1
+end

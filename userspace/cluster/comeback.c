@@ -1,0 +1,112 @@
+// SPDX-License-Identifier: GPL-2.0
+#include <inttypes.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <unistd.h>
+
+#include "../lib/clock.h"
+#include "../lib/error.h"
+#include "../lib/file.h"
+#include "../lib/json.h"
+#include "../lib/systemd.h"
+#include "../module/command.h"
+#include "../service/service.h"
+#include "comeback.h"
+
+#define RETURNS_MAX	3
+#define RETURNS_MS	(24 * 3600 * 1000ULL)
+
+struct json_object *comeback_volume(struct nl *nl, const struct copy *disk)
+{
+	struct json_object *all, *vol;
+
+	if (nl_get(nl, disk->name, &all))
+		return NULL;
+	vol = json_object_array_get_idx(all, 0);
+	/* A log device has the UUID from before a rescue. */
+	vol = disk->log || !strcmp(j_str(vol, "uuid"), disk->uuid) ? json_object_get(vol) : NULL;
+	json_object_put(all);
+	return vol;
+}
+
+static bool is_gone(const char *path)
+{
+	return access(path, F_OK);
+}
+
+/* A member that has nothing to write does not notice that its disk is gone. */
+bool comeback_is_due(struct json_object *vol, const struct copy *disk)
+{
+	const char *old = j_str(vol, disk->log ? "log_path" : "path");
+
+	if (!old[0] || j_u64(vol, "node_id") != disk->node || disk->moved)
+		return false;
+	/* If both disks are gone, the member comes back with the one that has the data. */
+	if (disk->log ? is_gone(j_str(vol, "path")) : disk->elsewhere)
+		return false;
+	return is_gone(old) || j_bool(vol, "fault");
+}
+
+/* Count a return.  Return false if there were too many.  One that was typed clears the count. */
+static bool count_return(const char *name, bool by_itself)
+{
+	u64 since = 0, now = now_ms();
+	char path[100], line[64];
+	unsigned int count = 0;
+	FILE *f;
+
+	snprintf(path, sizeof(path), SERVICE_RUN "/returns-%s", name);
+	if (!by_itself) {
+		unlink(path);
+		return true;
+	}
+	read_first_line(path, line, sizeof(line));
+	if (sscanf(line, "%u %" SCNu64, &count, &since) != 2 || now - since > RETURNS_MS) {
+		count = 0;
+		since = now;
+	}
+	f = count < RETURNS_MAX ? fopen(path, "we") : NULL;
+	if (!f)
+		return false;
+	fprintf(f, "%u %" PRIu64 "\n", count + 1, since);
+	return !fclose(f);
+}
+
+/* All I/O on this machine fails already, so to force it loses nothing. */
+static int take_down(struct nl *nl, struct json_object *vol, const struct copy *disk)
+{
+	const char *unit = getenv("SYSTEMD_EXEC_PID");
+	const char *old = j_str(vol, disk->log ? "log_path" : "path");
+	int err;
+
+	if (!count_return(disk->name, unit && atoi(unit) == getpid()))
+		return fail(EXIT_ERROR, "%s of volume '%s' has failed, and is back as %s. That has happened "
+			    "more than %d times within a day, so the member stays stopped. Check the disk and "
+			    "its cable, and then run 'raftblk up %s'", old, disk->name, disk->path,
+			    RETURNS_MAX, disk->path);
+	fprintf(stderr, "%s of volume '%s' has failed, and is back as %s, so the member is started again.\n",
+		old, disk->name, disk->path);
+	err = member_down(nl, disk->name, true);
+	if (err)
+		return fail(code_of(-err), "%s: %s", disk->name, nl->error);
+	/* The old name may be used again, and then its unit has to start.  It is not this one. */
+	unsetenv("SYSTEMD_EXEC_PID");
+	if (is_gone(old))
+		systemd_follow(old, false);
+	return EXIT_OK;
+}
+
+int comeback_prepare(struct nl *nl, const struct copy *disk, char path[PATH_MAX])
+{
+	struct json_object *vol = comeback_volume(nl, disk);
+	int ret = EXIT_OK;
+
+	if (vol && comeback_is_due(vol, disk)) {
+		ret = take_down(nl, vol, disk);
+		if (disk->log)
+			snprintf(path, PATH_MAX, "%s", j_str(vol, "path"));
+	}
+	json_object_put(vol);
+	return ret;
+}

@@ -1,0 +1,124 @@
+// SPDX-License-Identifier: GPL-2.0
+/*
+ * clone: give a copy of a member's disk an identity of its own.
+ *
+ * This does to the disk what rescue does.  But the original volume goes on, and is not even asked.
+ */
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "../cluster/member.h"
+#include "../disk/home.h"
+#include "../disk/rescue.h"
+#include "../lib/confirm.h"
+#include "../lib/error.h"
+#include "../lib/text.h"
+#include "../module/volume.h"
+#include "args.h"
+#include "parse.h"
+#include "verbs.h"
+
+static int check_copy(const struct device *dev, const struct find *f, bool force)
+{
+	if (!f->super.data_sectors)
+		return fail(EXIT_ERROR, "%s is the disk of a witness, which has no data; use the copy of "
+			    "another member", dev->path);
+	if (find_is_mixture(f) && !force)
+		return fail(EXIT_ERROR, "nothing was done, because this member was catching up when it was "
+			    "copied, or has lost writes. Its data is a mixture of old and new. Use the copy of "
+			    "another member, or add --force");
+	return force ? EXIT_OK : home_refuse_reused(dev);
+}
+
+static int confirm(const struct device *dev, const struct find *f, const struct copy *self)
+{
+	char warning[600] = "";
+
+	text_add(warning, sizeof(warning), "%s holds node %u of volume '%s'. It becomes a NEW VOLUME with "
+		 "the same name and data,\nand can never be a member of the original again.", dev->path,
+		 f->super.node_id, f->super.name);
+	if (!self->elsewhere)
+		text_add(warning, sizeof(warning), "\nNothing shows that this disk is a copy. If it is the "
+			 "original, the volume LOSES THIS MEMBER.");
+	return confirm_name(warning, "volume", f->super.name);
+}
+
+static int clone_device(struct device *dev, const struct args *a, struct find *f)
+{
+	struct copy self;
+	int ret = read_disk(dev, true, f);
+
+	ret = ret ?: check_copy(dev, f, a->opt[OPT_FORCE]) ?: home_refuse_twin(dev->path, &self);
+	if (!ret)
+		ret = member_parse_addr("--addr", a->opt[OPT_ADDR], &f->super.listen);
+	if (!ret && !a->opt[OPT_NO_UP])
+		ret = member_check_local(&f->super.listen);
+	if (!ret && !a->opt[OPT_YES])
+		ret = confirm(dev, f, &self);
+	return ret ?: make_new(dev, f);
+}
+
+static int up_clone(const char *path, const char *name)
+{
+	char device[MEMBER_DEVICE];
+	u32 minor;
+	int ret = member_bring_up(path, &minor);
+
+	if (ret)
+		fprintf(stderr, "The new volume is on %s; 'raftblk up %s' tries again.\n", path, path);
+	else
+		printf("The new volume '%s' is up as %s, with this member only.\n"
+		       "For each other copy, run 'raftblk member add %s' here. It prints a command to run\n"
+		       "on that machine; add --force to it.\n", name, member_device(name, minor, device),
+		       name);
+	return ret;
+}
+
+static int run_clone(const struct args *a)
+{
+	const char *path = a->pos[0];
+	char name[RAFTBLK_NAME_LEN];
+	struct device dev;
+	struct find *f;
+	int ret = device_open(&dev, path, true);
+
+	if (ret)
+		return ret;
+	f = calloc(1, sizeof(*f));
+	ret = clone_device(&dev, a, f);
+	device_close(&dev);	/* the module needs it exclusively */
+	snprintf(name, sizeof(name), "%s", f->super.name);
+	explicit_bzero(f, sizeof(*f));
+	free(f);
+	if (ret)
+		return ret;
+	if (!a->opt[OPT_NO_UP])
+		return up_clone(path, name);
+	printf("The new volume '%s' is on %s; 'raftblk up %s' brings it up.\n", name, path, path);
+	return EXIT_OK;
+}
+
+static const struct opt clone_opts[] = {
+	OPT_DEF_ADDR,
+	{ OPT_FORCE, "force", NULL,
+	  "go on even if the data is a mixture, or another program has put a label on DEV", false },
+	OPT_DEF_YES,
+	{ OPT_NO_UP, "no-up", NULL, "do not bring the new volume up", false },
+	OPT_END
+};
+
+const struct verb clone_verb = {
+	.name = "clone", .args = "DEV", .min = 1, .max = 1,
+	.summary = "make a copy of a member's disk a volume of its own, as for a test system",
+	.opts = clone_opts, .run = run_clone,
+	.help =
+	"DEV is a copy of a member's disk, in another machine. It becomes the only member of\n"
+	"a new volume with the same name and data, but with another UUID and key. So the two\n"
+	"volumes can never connect. The original is not contacted, and does not change.\n"
+	"\n"
+	"If all machines were copied, run this on one of the copies. The others then join the\n"
+	"new volume, with --force.\n"
+	"\n"
+	"Example: raftblk clone /dev/vdb --addr 10.9.0.1",
+};
