@@ -12,7 +12,7 @@ core += $(addprefix raft/,raft raft_election raft_follow raft_lead raft_life raf
 core += $(addprefix replica/common/,disk event feature msg track wish)
 core += $(addprefix replica/apply/,apply batch cache)
 core += $(addprefix replica/sync/,catchup chunk fetch list lost pace serve)
-core += $(addprefix replica/io/,broken owner read repair request retry write)
+core += $(addprefix replica/io/,broken openers owner read repair request retry write)
 core += $(addprefix replica/admin/,change health resize settings upgrade verify)
 core += $(addprefix replica/,ckpt doubt drain follow replica start tell users vote)
 
@@ -21,7 +21,7 @@ linux :=
 linux += $(addprefix base/,volume task state queue payload)
 linux += $(addprefix net/,net conn link listen dial answer auth sock recv send)
 linux += $(addprefix lower/,lower io bio sync log data thin slots chunk grow mark load debugfs)
-linux += $(addprefix dev/,blk bio look open sysfs)
+linux += $(addprefix dev/,blk bio look open readers sysfs)
 linux += $(addprefix report/,publish netlink_event netlink_state)
 linux += $(addprefix run/,updown worker)
 linux += $(addprefix control/,netlink netlink_gen)

@@ -12,7 +12,7 @@ noise $TMP/data 65536
 # Readers do not own the device.
 exec 7< "$BD"
 is "open for reading: no owner" "$(attr owner)" 0
-is "read-only while nobody writes" "$(blockdev --getro "$BD")" 1
+is "it does not say that it is read-only" "$(blockdev --getro "$BD")" 0
 check "reading" zeros 0 65536
 fails "a write through a descriptor for reading" "" sh -c "cat $TMP/data >&7"
 
@@ -34,12 +34,9 @@ is "one of two writers closed: still the owner" "$(attr owner)" 1
 dd if=$TMP/data bs=4k count=1 seek=2 conv=notrunc oflag=direct status=none >&9
 result $? "the other goes on"
 exec 9>&-
-# The block layer does not tell how a device that is being closed was opened.
-is "a reader keeps the session" "$(attr owner)" 1
-exec 7<&-
-soon "the last close ends it" owner 0
+soon "the last writer ends it" owner 0
 soon "no openers" openers 0
-is "read-only again" "$(blockdev --getro "$BD")" 1
+exec 7<&-
 exec 8<> "$BD"
 [ "$(status vol owner_token)" -gt "$token" ]
 result $? "the next session has another token"
@@ -54,7 +51,10 @@ must umount /mnt/vol
 must mount -o ro,noload "$BD" /mnt/vol
 soon "mounted read-only: no owner" owner 0
 fails "nobody may begin to write under it" "busy" dd if=$TMP/data "of=$BD" conv=notrunc
+is "it is read-only" "$(blockdev --getro "$BD")" 1
+fails "so it cannot be remounted" "" mount -o remount,rw /mnt/vol
 must umount /mnt/vol
+is "but not after umount" "$(blockdev --getro "$BD")" 0
 check "after umount one may" dd if=$TMP/data "of=$BD" conv=notrunc
 
 # Very many opens.

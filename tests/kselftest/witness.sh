@@ -12,7 +12,8 @@ must mkjoiner /dev/vdb 16M
 up /dev/vdb vol0
 is "it has a device, of no size" "$(size)" 0
 fails "open for writing" "Operation not permitted" dd if=/dev/zero "of=$BD" count=1 conv=notrunc
-fails "open for reading" "Operation not permitted" dd "if=$BD" of=/dev/null count=1
+# udev gives a device up after any other error.
+fails "open for reading" "No such device or address" dd "if=$BD" of=/dev/null count=1
 fails "mounting" "" mount -t ext4 "$BD" /mnt
 _says='a witness: it votes and keeps the log, but has no data'
 check "status says what it is" says raftblk status vol0

@@ -4,6 +4,7 @@
  * favourite, which opens the device for writing and works.  The others read now and then,
  * and sometimes try to open it as well.
  */
+#include "../../kernel/core/replica/io/openers.h"
 #include "sim.h"
 
 /* A request, with what the oracle has to know about it. */
@@ -29,6 +30,10 @@ struct wait {
 
 static struct node *favourite;
 
+/* What the module knows of the openers on each machine, and how many of them only read. */
+static struct raftblk_openers openers[SIM_NODES];
+static u32 readers[SIM_NODES];
+
 static void client_tick(struct event *ev);
 
 /* Nobody can work where there is no device, but somebody tries now and then. */
@@ -44,6 +49,8 @@ void client_reset(void)
 
 void client_start(struct node *n)
 {
+	openers[n->slot] = (struct raftblk_openers){};
+	readers[n->slot] = 0;
 	n->opens = 0;
 	n->opening = false;
 	n->fenced = false;
@@ -274,6 +281,7 @@ void client_open(struct node *n)
 
 	trace("node %u: opens", n->id);
 	n->opening = true;
+	w->open.wary = sim.seed % 3 == 0;
 	w->open.deadline = node_now(n) + rnd_range(sim.set.params.raft.election_ns,
 						   6 * sim.set.params.raft.election_ns);
 	/*
@@ -302,6 +310,7 @@ void client_opened(struct node *n, struct raftblk_open *open)
 		return;
 	if (n->fenced)
 		sim_fail("node %u: opened again while it is fenced", n->id);
+	raftblk_openers_open(&openers[n->slot], true);
 	/*
 	 * a second opener shares the first one's right, even if that was lost without its
 	 * knowledge
@@ -319,11 +328,41 @@ void client_opened(struct node *n, struct raftblk_open *open)
 	oracle_new_owner(n->session);
 }
 
+/*
+ * An opener has closed the device, and @writers are left.  Some kernels do not say who it was, and
+ * then the module looks for the readers.  The right to write has to end with the last writer.
+ */
+static void opener_leaves(struct node *n, enum raftblk_closer who, u32 writers)
+{
+	struct raftblk_openers *o = &openers[n->slot];
+
+	raftblk_openers_close(o, (sim.seed + n->slot) % 2 ? who : RAFTBLK_CLOSER_UNKNOWN);
+	if (raftblk_openers_in_doubt(o, false))
+		raftblk_openers_found(o, readers[n->slot]);
+	if (raftblk_openers_may_write(o, false) != (writers > 0))
+		sim_fail("node %u: %s", n->id, writers ? "a writer loses its right" :
+			 "readers keep the right to write");
+}
+
+/* This draws no random number, so that it does not change what else a seed does. */
+static void readers_come_and_go(struct node *n)
+{
+	if (sim.now % 5 < 2) {
+		readers[n->slot]++;
+		raftblk_openers_open(&openers[n->slot], false);
+	} else if (readers[n->slot]) {
+		readers[n->slot]--;
+		opener_leaves(n, RAFTBLK_CLOSER_OTHER, n->opens);
+	}
+}
+
 void client_close(struct node *n)
 {
 	trace("node %u: closes", n->id);
-	for (; n->opens; n->opens--)
+	for (; n->opens; n->opens--) {
+		opener_leaves(n, RAFTBLK_CLOSER_WRITER, n->opens - 1);
 		raftblk_replica_close(&n->rep, node_now(n));
+	}
 	n->fenced = false;
 }
 
@@ -611,6 +650,7 @@ static void client_tick(struct event *ev)
 	sim_post(rnd_range(1, 2 * sim.set.think), client_tick, n, NULL)->life = n->life;
 	if (n->stopping)
 		return;
+	readers_come_and_go(n);
 	if (sim.final) {
 		/* A member that was cut off learns only now that another one has the device. */
 		if (n->fenced && n->opens && !n->nr_ops) {

@@ -396,20 +396,36 @@ REPLICA_TEST(busy_while_owner_follows, "open fails with EBUSY while another node
 	check(events(W1, RAFTBLK_EVENT_FENCED) == 0);
 }
 
-REPLICA_TEST(owner_while_open_waits, "an open fails if another node became the owner meanwhile and fell silent")
+/* While @open waits on node 3, node 2 becomes the owner and falls silent. */
+static void miss_owner(struct raftblk_open *open, bool wary)
 {
-	struct raftblk_open open;
-
 	start_all(3);
 	lead(W1);
 	W3->cut = true;
-	check(open_now(W3, &open) == 1);
+	check(open_now(W3, open) == 1);
+	open->wary = wary;
 	check(open_now(W2, &(struct raftblk_open){}) == 0);
 	W2->cut = true;
 	W3->cut = false;
 	pass(3000);
-	check(W3->opened == &open && open.status == -EBUSY && open.owner == 2);
+	check(W3->opened == open);
+}
+
+REPLICA_TEST(owner_while_open_waits, "a wary open fails if another node became the owner meanwhile and fell silent")
+{
+	struct raftblk_open open;
+
+	miss_owner(&open, true);
+	check(open.status == -EBUSY && open.owner == 2);
 	check(open_now(W3, &open) == 0);	/* whoever opens now knows about it */
+}
+
+REPLICA_TEST(dead_owner_missed, "a dead owner blocks no other open, even if this node had not heard of it")
+{
+	struct raftblk_open open;
+
+	miss_owner(&open, false);
+	check(!open.status && is_writer(W3));
 }
 
 REPLICA_TEST(open_after_start, "a node that has just started may open the device of a dead owner")

@@ -113,6 +113,7 @@ struct raftblk_req {
 /**
  * struct raftblk_open - a request to open the device for writing; ends with RAFTBLK_ACT_OPENED
  * @deadline: when to give up, 0: never
+ * @wary: also end with -EBUSY if a node becomes the owner meanwhile, and then falls silent
  * @status: the result: 0; -EBUSY: another node, @owner, has the device open and can be reached;
  *	-ETIMEDOUT: @deadline has passed; -EPERM: this member is a witness, has no vote or has left
  *	the volume; -EIO: this node was fenced and the device is still open here, or this member has
@@ -123,6 +124,7 @@ struct raftblk_req {
  */
 struct raftblk_open {
 	u64 deadline;
+	bool wary;
 	int status;
 	u32 owner;
 	struct list_head link;

@@ -29,7 +29,7 @@ static void blk_free_disk(struct gendisk *gd)
 	raftblk_volume_put(gd->private_data);
 }
 
-COMPAT_DEFINE_OPEN_RELEASE(fops, raftblk_gendisk_open, raftblk_disk_release)
+COMPAT_DEFINE_OPEN_CLOSE(fops, raftblk_gendisk_open, raftblk_disk_release)
 
 static const struct block_device_operations blk_fops = {
 	.owner		= THIS_MODULE,
@@ -110,7 +110,6 @@ int raftblk_blk_alloc(struct raftblk_volume *vol, struct netlink_ext_ack *extack
 	snprintf(gd->disk_name, sizeof(gd->disk_name), "raftblk%u", vol->minor);
 	/* A witness has no data, so its disk is empty. */
 	set_capacity(gd, raftblk_volume_is_witness(vol) ? 0 : vol->replica.size);
-	set_disk_ro(gd, true);
 	raftblk_gendisk_init(d);
 	vol->disk = d;
 	return 0;

@@ -3,10 +3,11 @@
  * The disk: /dev/raftblkN, its requests, and who has it open.
  *
  * A session begins with the first open for writing.  This node then becomes the owner, which is the
- * only node that may write.  The session ends when the last opener closes the disk, even if that
- * opener only reads.  It cannot end earlier, because the block layer does not tell release() how
- * the disk was opened, and because the page cache is emptied only at the last close.  Between
- * sessions the disk is read-only.
+ * only node that may write.  The session ends when the last writer closes the disk; see openers.h.
+ *
+ * A keeper opens the disk with access mode 3, which allows only ioctls.  It counts as a writer, but
+ * does not keep any kernel from mounting the disk.  `raftblk serve` is one, so its open is wary;
+ * see struct raftblk_open.
  *
  * A witness has no data, but it has a disk with capacity 0, which nobody can open.  So a program
  * that wants to write to /dev/raftblkN gets an error, instead of creating a file with that name.

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: GPL-2.0 */
-/* Shared by blk.c (the disk), bio.c (its requests), open.c (its openers), look.c and sysfs.c. */
+/* Shared by blk.c (the disk), bio.c (its requests), open.c (its openers) and the files beside. */
 #ifndef RAFTBLK_BLK_INTERNAL_H
 #define RAFTBLK_BLK_INTERNAL_H
 
@@ -8,6 +8,8 @@
 #include <linux/workqueue.h>
 
 #include "../../compat/blk.h"
+#include "../../compat/open.h"
+#include "../../core/replica/io/openers.h"
 #include "../base/task.h"
 #include "../base/volume.h"
 #include "../lower/lower.h"
@@ -23,6 +25,7 @@
  * @budget: when @charged has reached this, new requests have to wait
  * @room: tasks that wait until @charged is below @budget
  * @openers: how often the disk is open; negative: it can no longer be opened
+ * @who: how many of the openers write; protected by gd->open_mutex
  * @closed: tasks that wait until nobody has the disk open
  * @session: the disk may be written to, see blk.h; protected by gd->open_mutex
  * @close_task: tells the replica that the session is over.  The same task serves every session,
@@ -42,6 +45,7 @@ struct raftblk_gendisk {
 	s64 budget;
 	wait_queue_head_t room;
 	atomic_t openers;
+	struct raftblk_openers who;
 	wait_queue_head_t closed;
 	bool session;
 	struct raftblk_task close_task;
@@ -68,8 +72,12 @@ void raftblk_looks_init(struct raftblk_gendisk *d);
 extern unsigned int raftblk_reader_timeout_ms;
 
 void raftblk_gendisk_init(struct raftblk_gendisk *d);
-int raftblk_gendisk_open(struct gendisk *gd, bool write);
-void raftblk_disk_release(struct gendisk *gd);
+int raftblk_gendisk_open(struct gendisk *gd, blk_mode_t mode);
+void raftblk_disk_release(struct gendisk *gd, blk_mode_t mode);
+
+/* readers.c */
+
+u32 raftblk_readers_count(struct raftblk_gendisk *d);
 
 /* sysfs.c */
 

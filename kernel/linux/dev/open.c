@@ -53,7 +53,7 @@ static void ask_task(struct raftblk_volume *vol, struct raftblk_task *task, bool
  * Make this node the owner, which is the only one that may write.  Return 0, or -errno as in
  * struct raftblk_open; -EINTR if the task was killed.
  */
-static int ask_ownership(struct raftblk_volume *vol)
+static int ask_ownership(struct raftblk_volume *vol, bool wary)
 {
 	struct ask *ask = kzalloc(sizeof(*ask), GFP_KERNEL);
 	int err;
@@ -61,11 +61,12 @@ static int ask_ownership(struct raftblk_volume *vol)
 	if (!ask)
 		return -ENOMEM;
 	ask->wait.task.fn = ask_task;
+	ask->open.wary = wary;
 	ask->open.deadline = raftblk_now() + READ_ONCE(open_timeout_ms) * RAFTBLK_NSEC_PER_MSEC;
 	err = raftblk_wait_for(vol, &ask->wait) ?: ask->open.status;
 	/* Say which node has the device open, because mount only says that the device is busy. */
 	if (err == -EBUSY)
-		vol_warn_ratelimited(vol, "cannot be opened for writing, because node %u has it open; close it there first\n",
+		vol_warn_ratelimited(vol, "cannot be opened for writing, because node %u has it open; close it there first ('raftblk status' there names the program)\n",
 				     ask->open.owner);
 	raftblk_wait_put(&ask->wait);
 	return err;
@@ -79,7 +80,25 @@ static void close_task(struct raftblk_volume *vol, struct raftblk_task *task, bo
 
 /* Sessions, see blk.h */
 
-static int session_begin(struct raftblk_volume *vol)
+/* Has somebody opened the disk exclusively, such as a filesystem or the device mapper? */
+static bool is_held(const struct raftblk_gendisk *d)
+{
+	return READ_ONCE(d->gd->part0->bd_holder);
+}
+
+/*
+ * The disk is read-only while it is held outside a session.  So a filesystem that is mounted
+ * read-only neither replays its journal, nor can it be remounted for writing.
+ *
+ * set_disk_ro() would send a uevent.  udev may answer that with an exclusive open, as it does for
+ * btrfs, and that would never end.
+ */
+static void disk_protect(struct raftblk_gendisk *d, bool held)
+{
+	assign_bit(GD_READ_ONLY, &d->gd->state, held && !d->session);
+}
+
+static int session_begin(struct raftblk_volume *vol, bool wary)
 {
 	struct raftblk_gendisk *d = vol->disk;
 	int err;
@@ -90,9 +109,9 @@ static int session_begin(struct raftblk_volume *vol)
 	 * newer data since.  If the disk became writable now, the filesystem could overwrite that
 	 * data with old blocks.
 	 */
-	if (READ_ONCE(d->gd->part0->bd_holder))
+	if (is_held(d))
 		return -EBUSY;
-	err = ask_ownership(vol);
+	err = ask_ownership(vol, wary);
 	if (err)
 		return err == -ESHUTDOWN ? -ENODEV : err;
 	/*
@@ -105,7 +124,6 @@ static int session_begin(struct raftblk_volume *vol)
 		return -EBUSY;
 	}
 	d->session = true;
-	set_disk_ro(d->gd, false);
 	return 0;
 }
 
@@ -117,48 +135,96 @@ static int session_join(struct raftblk_volume *vol)
 	return state.fenced || state.fault ? -EIO : 0;
 }
 
+static void session_end(struct raftblk_volume *vol)
+{
+	struct raftblk_gendisk *d = vol->disk;
+
+	/* The block layer does this only at the last close, but readers may remain. */
+	sync_blockdev(d->gd->part0);
+	invalidate_bdev(d->gd->part0);
+	d->session = false;
+	raftblk_volume_post(vol, &d->close_task);
+}
+
+/* Opening and closing */
+
+/* A keeper can neither read nor write, but has the right to write; see blk.h. */
+static bool is_keeper(blk_mode_t mode)
+{
+	return mode & BLK_OPEN_WRITE_IOCTL;
+}
+
+static bool needs_session(blk_mode_t mode)
+{
+	return mode & BLK_OPEN_WRITE || is_keeper(mode);
+}
+
+/* In the sense of openers.h */
+static bool is_writer(blk_mode_t mode)
+{
+	return needs_session(mode) && !(mode & BLK_OPEN_EXCL);
+}
+
+/*
+ * Readers are refused too, or a backup would be empty without an error.  They get ENXIO, because
+ * udev runs no rules for a disk if its own open fails with any other error than "not there".
+ */
+static int witness_refuse(struct raftblk_volume *vol, blk_mode_t mode)
+{
+	if (!needs_session(mode))
+		return -ENXIO;
+	vol_warn_ratelimited(vol, "this member is a witness and has no data; open the device on another member\n");
+	return -EPERM;
+}
+
 static void disk_leave(struct raftblk_gendisk *d)
 {
 	if (atomic_dec_and_test(&d->openers))
 		wake_up_all(&d->closed);
 }
 
-/* Somebody opens the disk.  If @write, this may take open_timeout_ms, with gd->open_mutex held. */
-int raftblk_gendisk_open(struct gendisk *gd, bool write)
+/* Somebody opens the disk.  For a writer, this may take open_timeout_ms. */
+int raftblk_gendisk_open(struct gendisk *gd, blk_mode_t mode)
 {
 	struct raftblk_volume *vol = gd->private_data;
 	struct raftblk_gendisk *d = vol->disk;
 	int err = 0;
 
 	lockdep_assert_held(&gd->open_mutex);
-	if (raftblk_volume_is_witness(vol)) {
-		if (write)
-			vol_warn_ratelimited(vol, "this member is a witness and has no data; open the device on another member\n");
-		return -EPERM;
-	}
+	if (raftblk_volume_is_witness(vol))
+		return witness_refuse(vol, mode);
 	if (!atomic_inc_unless_negative(&d->openers))
 		return -ENODEV;
 	if (test_bit(RAFTBLK_VOL_DYING, &vol->flags))
 		err = -ENODEV;
-	else if (write)
-		err = d->session ? session_join(vol) : session_begin(vol);
-	if (err)
+	else if (needs_session(mode))
+		err = d->session ? session_join(vol) : session_begin(vol, is_keeper(mode));
+	else if (!d->session && !is_held(d))
+		invalidate_bdev(gd->part0);	/* other readers keep the cache, but it may be old */
+	if (err) {
 		disk_leave(d);
-	return err;
+		return err;
+	}
+	raftblk_openers_open(&d->who, is_writer(mode));
+	disk_protect(d, is_held(d) || mode & BLK_OPEN_EXCL);
+	return 0;
 }
 
-void raftblk_disk_release(struct gendisk *gd)
+/* @mode: how the disk was opened; 0: the kernel does not say */
+void raftblk_disk_release(struct gendisk *gd, blk_mode_t mode)
 {
 	struct raftblk_volume *vol = gd->private_data;
 	struct raftblk_gendisk *d = vol->disk;
+	bool held = is_held(d);
 
 	lockdep_assert_held(&gd->open_mutex);
-	if (atomic_read(&d->openers) == 1 && d->session) {
-		/* The block layer has written everything back, and has emptied the page cache. */
-		d->session = false;
-		set_disk_ro(gd, true);
-		raftblk_volume_post(vol, &d->close_task);
-	}
+	raftblk_openers_close(&d->who, !mode ? RAFTBLK_CLOSER_UNKNOWN :
+			      is_writer(mode) ? RAFTBLK_CLOSER_WRITER : RAFTBLK_CLOSER_OTHER);
+	if (raftblk_openers_in_doubt(&d->who, held))
+		raftblk_openers_found(&d->who, raftblk_readers_count(d));
+	if (d->session && !raftblk_openers_may_write(&d->who, held))
+		session_end(vol);
+	disk_protect(d, held);
 	disk_leave(d);
 }
 

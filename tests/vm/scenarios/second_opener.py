@@ -25,7 +25,17 @@ def run(lab):
     expect('a second writer on the same machine', opens(lab.node(1)).rc, 0)
     writer.stop()
     expect('write errors', writer.errors, 0)
+    # A program that only reads does not keep the volume from the others, or old data from them.
+    reader = lab.node(1).spawn(f'exec 9<{DEVICE}; echo open; cat')
+    next(reader.lines(60))
+    expect('n1 opens beside a reader', opens(lab.node(1)).rc, 0)
     for number in (2, 3, 1):
         expect(f'n{number} opens', opens(lab.node(number)).rc, 0)
     oracle.verify(lab.node(3))
+    holder = lab.node(2).raftblk('hold', DEVICE).out.strip()
+    for word in ('first', 'second'):
+        lab.node(2).run(f'echo {word} | dd conv=fsync of={DEVICE}')
+        expect('what n1 reads', lab.node(1).run(f'head -n 1 {DEVICE}').out, f'{word}\n')
+    lab.node(2).run(f'kill {holder}')
+    reader.kill()
     finish(lab)

@@ -265,7 +265,7 @@ static void own_committed(struct raftblk_replica *rep)
 /*
  * @owner has fallen silent, but programs there may still run for a moment.  `raftblk serve` gives
  * them time before it opens the device.  It could not do so if @owner became the owner only while
- * the open waited.  So end such an open.
+ * the open waited.  So end such an open.  Others need no such care, because of the token.
  */
 static void opens_end_earlier(struct raftblk_replica *rep, u32 owner)
 {
@@ -275,7 +275,7 @@ static void opens_end_earlier(struct raftblk_replica *rep, u32 owner)
 	if (slot < 0 || rep->raft.peer[slot].lease_at)
 		return;
 	list_for_each_entry_safe(open, n, &rep->owner.opens, link)
-		if (open->token < rep->track.owner.token)
+		if (open->wary && open->token < rep->track.owner.token)
 			open_end(rep, open, -EBUSY, owner);
 }
 

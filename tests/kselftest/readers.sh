@@ -1,0 +1,59 @@
+#!/bin/sh
+# SPDX-License-Identifier: GPL-2.0
+# The right to write ends with the last writer, and what still has it is named.
+. ./lib.sh
+
+owner() { [ "$(attr owner)" = "$1" ]; }
+names() { raftblk status vol | grep -F -- "$1"; }
+keeps()		# keeps NAME: a reader comes and goes, and the right stays
+{
+	must dd "if=$BD" of=/dev/null count=1
+	is "$1" "$(status vol openers)" 1
+}
+
+create vol /dev/vda
+noise $TMP/data 65536
+must mkdir -p /mnt/vol
+
+# Two processes share the reader's descriptor.
+exec 7< "$BD"
+sleep 1000 &
+sleeper=$!
+must dd if=$TMP/data "of=$BD" conv=notrunc
+soon "it ends although a reader stays" owner 0
+check "what was only in the page cache is written" same $TMP/data 0
+fails "down names the readers" "process $sleeper (sleep)" raftblk down vol
+kill $sleeper
+wait $sleeper 2> /dev/null
+
+exec 8<> "$BD"
+keeps "a writer keeps it"
+check "and is named" names "open for writing in process $$ ("
+exec 8>&-
+soon "until it closes" owner 0
+
+holder=$(raftblk hold "$BD")
+keeps "'raftblk hold' keeps it"
+check "and is named" names "held by process $holder (raftblk)"
+must mkfs.ext4 -q "$BD"
+must mount "$BD" /mnt/vol
+must umount /mnt/vol
+keeps "also across a mount"
+
+# A filesystem that was mounted read-only with the right may be remounted.
+must mount -o ro "$BD" /mnt/vol
+kill "$holder"
+soon "the holder ends" test ! -e "/proc/$holder/fd/9"
+check "remounted for writing" mount -o remount,rw /mnt/vol
+check "and written" dd if=$TMP/data of=/mnt/vol/file conv=fsync
+must umount /mnt/vol
+soon "it ends with the unmount" owner 0
+
+# This writer has no descriptor.
+must modprobe loop
+must losetup /dev/loop0 "$BD"
+keeps "a loop device keeps it"
+check "and is named" names "loop0 is built on it"
+must losetup -d /dev/loop0
+soon "until it is detached" owner 0
+end
