@@ -4,14 +4,14 @@
 include $(src)/kernel/compat/probe.mk
 
 # The core is pure C and knows nothing of the kernel but types, lists and CRC32C.
-core := base/rate format/config format/entry format/feature format/lost format/meta \
-	format/sections format/slots format/vmap
+core := base/rate format/config format/entry format/feature format/history format/lost \
+	format/meta format/sections format/slots format/vmap
 core += msg/kind msg/wire msg/wire_change log/log log/recover log/window
 core += $(addprefix raft/,raft raft_election raft_follow raft_lead raft_life raft_member \
 	raft_read raft_recall raft_stuck)
 core += $(addprefix replica/common/,disk event feature msg track wish)
-core += $(addprefix replica/apply/,apply batch cache)
-core += $(addprefix replica/sync/,catchup chunk fetch list lost pace serve)
+core += $(addprefix replica/apply/,apply batch cache zeroes)
+core += $(addprefix replica/sync/,catchup chunk fetch history list listing lost pace serve survey)
 core += $(addprefix replica/io/,broken openers owner read repair request retry write)
 core += $(addprefix replica/admin/,change health resize settings upgrade verify)
 core += $(addprefix replica/,ckpt doubt drain follow replica start tell users vote)
@@ -20,7 +20,8 @@ core += $(addprefix replica/,ckpt doubt drain follow replica start tell users vo
 linux :=
 linux += $(addprefix base/,volume task state queue payload)
 linux += $(addprefix net/,net conn link listen dial answer auth sock recv send)
-linux += $(addprefix lower/,lower io bio sync log data thin slots chunk grow mark load debugfs)
+linux += $(addprefix lower/,lower io bio sync log data thin slots history chunk grow mark load \
+	debugfs)
 linux += $(addprefix dev/,blk bio look open readers sysfs)
 linux += $(addprefix report/,publish netlink_event netlink_state)
 linux += $(addprefix run/,updown worker)

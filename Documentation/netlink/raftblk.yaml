@@ -120,6 +120,10 @@ definitions:
         name: sections
         value: 8
         doc: The state of the volume has room for more.  Since release 0.2.
+      -
+        name: history
+        value: 9
+        doc: A member that was away fetches only the blocks that it has missed.  Since release 0.2.
   -
     type: enum
     name: event-kind

@@ -81,9 +81,12 @@ enum raftblk_member_flag {
  * enum raftblk_feature - What releases have added to the formats on disk and on the wire.
  * @RAFTBLK_FEATURE_FLAG_SECTIONS: The state of the volume has room for more.  Since
  *	release 0.2.
+ * @RAFTBLK_FEATURE_FLAG_HISTORY: A member that was away fetches only the blocks that it
+ *	has missed.  Since release 0.2.
  */
 enum raftblk_feature {
 	RAFTBLK_FEATURE_FLAG_SECTIONS = 256,
+	RAFTBLK_FEATURE_FLAG_HISTORY = 512,
 };
 
 /**

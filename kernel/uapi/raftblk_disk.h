@@ -11,7 +11,7 @@
  *   sector 32, 40  checkpoint slots A, B  (4 KiB each)
  *   sector 64, 128 sections A, B          (32 KiB each, with RAFTBLK_FEATURE_SECTIONS)
  *   ring_start     the log ring
- *   vmap_start     the version map
+ *   vmap_start     the version map, and the history (with RAFTBLK_FEATURE_HISTORY)
  *   data_start     the data area
  *
  * The ring may be on a device of its own, the log device.  That device has superblocks as well.
@@ -33,6 +33,7 @@
 #define RAFTBLK_CKPT_MAGIC	0x31504b43		/* "CKP1" */
 #define RAFTBLK_RECORD_MAGIC	0x31434552		/* "REC1" */
 #define RAFTBLK_VMAP_MAGIC	0x31504d56		/* "VMP1" */
+#define RAFTBLK_HISTORY_MAGIC	0x31534948		/* "HIS1" */
 #define RAFTBLK_FORMAT_VERSION	1
 
 #define RAFTBLK_META_BYTES	4096	/* superblock, checkpoint, block of the version map */
@@ -60,6 +61,7 @@
  */
 #define RAFTBLK_FEATURE_BITS		0xffffffffffffff00ULL
 #define RAFTBLK_FEATURE_SECTIONS	0x100ULL	/* see struct raftblk_disk_section */
+#define RAFTBLK_FEATURE_HISTORY		0x200ULL	/* see struct raftblk_disk_history */
 
 /* The number of a release, such as 0.2 */
 #define RAFTBLK_RELEASE(major, minor)	((major) << 16 | (minor))
@@ -410,6 +412,28 @@ struct raftblk_disk_vmap {
 	__le32 reserved0;
 	__u8 reserved[24];
 	__le64 version[RAFTBLK_VMAP_VERSIONS];
+};
+
+#define RAFTBLK_HISTORY_SPANS		60	/* in a sector of the history */
+#define RAFTBLK_SPAN_LENGTH_BITS	21
+#define RAFTBLK_SPAN_UNKNOWN		(~0ULL)
+
+/**
+ * struct raftblk_disk_history - a sector of the history
+ * @uuid: UUID of the volume
+ * @first_index: index of the first entry, a multiple of RAFTBLK_HISTORY_SPANS
+ * @span: the blocks of 4 KiB that the committed entry @first_index + i touches.  The low
+ *	RAFTBLK_SPAN_LENGTH_BITS say how many, and the other bits have the number of the first.
+ *	0: none.  Or RAFTBLK_SPAN_UNKNOWN
+ *
+ * Each sector has its own CRC.  So a torn write loses nothing that an earlier write had stored.
+ */
+struct raftblk_disk_history {
+	__le32 magic;
+	__le32 crc;
+	__u8 uuid[16];
+	__le64 first_index;
+	__le64 span[RAFTBLK_HISTORY_SPANS];
 };
 
 /* Operations of entries, struct raftblk_disk_desc.op */

@@ -39,6 +39,16 @@ struct raftblk_payload *payload_alloc(void *owner, u32 bytes)
 	return payload_new(owner, bytes);
 }
 
+u32 spare_refusals;
+
+struct raftblk_payload *payload_alloc_spare(void *owner, u32 bytes)
+{
+	if (!spare_refusals)
+		return payload_new(owner, bytes);
+	spare_refusals--;
+	return NULL;
+}
+
 void *payload_map(struct raftblk_payload *p, u32 offset)
 {
 	if (offset % RAFTBLK_MAP_BYTES || offset >= p->bytes)

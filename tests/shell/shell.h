@@ -20,13 +20,16 @@ struct raftblk_payload {
 };
 
 /* Operations whose payloads belong to the list @owner. */
-#define PAYLOAD_OPS(owner) { payload_get, payload_put, payload_alloc, payload_map, owner }
+#define PAYLOAD_OPS(owner) \
+	{ payload_get, payload_put, payload_alloc, payload_alloc_spare, payload_map, owner }
 
 /* Zeros, with one reference. */
 struct raftblk_payload *payload_new(struct list_head *owner, u32 bytes);
 void payload_get(struct raftblk_payload *p);
 void payload_put(struct raftblk_payload *p);
 struct raftblk_payload *payload_alloc(void *owner, u32 bytes);
+struct raftblk_payload *payload_alloc_spare(void *owner, u32 bytes);
+extern u32 spare_refusals;	/* so often, payload_alloc_spare() will find no memory */
 void *payload_map(struct raftblk_payload *p, u32 offset);
 u32 payload_count(const struct list_head *owner);
 /* The machine has lost its power, so nobody will drop its references. */

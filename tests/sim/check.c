@@ -107,6 +107,12 @@ u64 check_committed(void)
 }
 
 /* Term of the committed entry at @index, 0 if there is none. */
+const struct raftblk_entry *check_committed_entry(u64 index)
+{
+	assert(index && index <= nr_committed);
+	return &committed[index].reg->e;
+}
+
 u64 check_committed_term(u64 index)
 {
 	return index && index <= nr_committed ? committed[index].reg->e.term : 0;

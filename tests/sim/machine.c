@@ -36,11 +36,18 @@ u64 node_machine(const struct node *n)
 	return 1000 + n->slot;
 }
 
-/* The map is behind everything else. */
-static u64 vmap_start(void)
+static u64 disk_sectors(void)
 {
-	return round_up(sim.set.ring_start + 2 * sim.set.ring_sectors + sim.set.volume_max +
-			SIM_NODES * SIM_DATA_MORE, 8ULL);
+	return round_up(sim.set.ring_start + 2 * sim.set.ring_sectors + SIM_VMAP_SECTORS +
+			sim.set.volume_max + SIM_NODES * SIM_DATA_MORE, 8ULL);
+}
+
+/* Chosen without the generator: the history has no page, or so few that it may wrap around. */
+static u64 map_room(const struct node *n)
+{
+	static const u64 room[] = { 16, 24, 32, SIM_VMAP_SECTORS, SIM_VMAP_SECTORS };
+
+	return node_is_witness(n) ? 0 : room[(sim.seed / 5 + n->slot) % ARRAY_SIZE(room)];
 }
 
 void node_make(struct node *n, u32 slot)
@@ -50,7 +57,7 @@ void node_make(struct node *n, u32 slot)
 	memset(n, 0, sizeof(*n));
 	n->slot = slot;
 	n->life = 1;
-	disk_make(&n->disk, vmap_start() + SIM_VMAP_SECTORS);
+	disk_make(&n->disk, disk_sectors());
 	INIT_LIST_HEAD(&n->payloads);
 	INIT_LIST_HEAD(&n->ops);
 	INIT_LIST_HEAD(&n->waits);
@@ -113,7 +120,7 @@ static void super_fill(struct node *n, u64 sectors)
 	s->block_size = sim.set.block_sectors * SECTOR;
 	s->ring_start = sim.set.ring_start;
 	s->ring_sectors = sim.set.ring[n->slot];
-	s->data_start = s->ring_start + s->ring_sectors;
+	s->data_start = s->ring_start + s->ring_sectors + map_room(n);
 	s->data_sectors = node_is_witness(n) ? 0 : sectors;
 	/* the volume does not get larger by this */
 	if (s->data_sectors)
@@ -122,7 +129,7 @@ static void super_fill(struct node *n, u64 sectors)
 	s->log_align = sim.set.log_align;
 	s->max_entries = sim.set.max_entries;
 	s->extent_sectors = sim.set.extent_sectors;
-	s->vmap_start = s->data_sectors ? vmap_start() : 0;
+	s->vmap_start = s->data_sectors ? s->ring_start + s->ring_sectors : 0;
 	s->minor = ~0U;
 	s->listen.family = 4;
 	s->listen.port = 7789;
@@ -137,7 +144,7 @@ static void leave_garbage(struct node *n)
 	u8 sector[SECTOR];
 
 	memset(sector, 0xdb, sizeof(sector));
-	for (; s < vmap_start(); s++)
+	for (; s < disk_sectors(); s++)
 		disk_format(&n->disk, s, sector, sizeof(sector));
 }
 
@@ -180,7 +187,7 @@ void node_wipe(struct node *n)
 	COUNT(wiped);
 	node_power_cut(n);
 	disk_free_all(&n->disk);
-	disk_make(&n->disk, vmap_start() + SIM_VMAP_SECTORS);
+	disk_make(&n->disk, disk_sectors());
 	n->disks++;
 	n->exists = false;
 	n->impostor = false;
@@ -374,6 +381,7 @@ void node_boot(struct node *n)
 				   next_life(n), &found);
 	if (err)
 		sim_fail("node %u: does not start: %d %s", n->id, err, found.why ? found.why : "");
+	history_boot(n);
 	if (n->resumes)
 		node_goes_on(n);
 	trace("node %u: up, life %u, term %llu log %llu..%llu commit %llu%s%s proof %llu", n->id,

@@ -433,6 +433,8 @@ static void do_send(struct node *n, struct raftblk_msg *m)
 	trace("%u -> %u %s term %llu nr %u%s", n->id, m->to, raftblk_msg_kind(m->type)->name,
 	      (unsigned long long)m->term, m->nr, fields_text(m));
 	check_send(n, m);
+	if (m->type == RAFTBLK_MSG_LIST_RESP || m->type == RAFTBLK_MSG_BLOCKS)
+		history_check_list(n, m);
 	if (m->type == RAFTBLK_MSG_TIMEOUT_NOW && node_is_witness(n))
 		COUNT(witness_hands_over);
 	if (m->type == RAFTBLK_MSG_BOUNDARY)
@@ -619,6 +621,12 @@ static void node_do(struct node *n, struct raftblk_action *a)
 		break;
 	case RAFTBLK_ACT_MARK:
 		upgrade_mark(n, a->features);
+		break;
+	case RAFTBLK_ACT_HISTORY_WRITE:
+		history_write(n, a->run);
+		break;
+	case RAFTBLK_ACT_HISTORY_READ:
+		history_read(n, a->run);
 		break;
 	case RAFTBLK_ACT_GROW:
 		has_data(n);

@@ -42,6 +42,7 @@ static void setup_replica(struct setup *s)
 	p->backlog_bytes = ONE_OF(32, 64, 256) << 10;
 	p->apply_wait_ns = ONE_OF(0, 5, 50, 200) * MSEC;
 	p->apply_hurry_ns = ONE_OF(0, 0, 10, 1000) * MSEC;
+	p->survey_blocks = sim.seed % 7 < 4 ? 64 : 4096;	/* chosen without the generator */
 	p->ckpt_percent = rnd_range(15, 60);
 	p->idle_ckpt_ns = ONE_OF(20, 100, 500) * MSEC;
 	p->io_timeout_ns = chance(150) ? p->raft.election_ns * rnd_range(2, 10) : 0;

@@ -84,6 +84,7 @@ void sim_trace(const char *fmt, ...) __attribute__((format(printf, 1, 2)));
 	X(resets_seen) \
 	X(catchups_begun) X(catchups_again) X(catchups_ended) X(chunks_read) X(chunks_written) \
 	X(chunks_served) X(chunks_dropped) X(source_changes) X(catchups_at_once) \
+	X(history_writes) X(history_reads) X(lists_fine) X(lists_coarse) \
 	X(long_absences) X(catchup_faults) X(last_complete) \
 	X(witness_seeds) X(witness_leads) X(witness_hands_over) X(witness_boundaries) \
 	X(resizes) X(grows) X(resize_small) X(resize_away) X(resize_behind) X(resize_shrinks) \
@@ -205,7 +206,7 @@ void setup_print(const struct setup *s);
 #define trace(...) do { if (__builtin_expect(sim.tracing, 0)) sim_trace(__VA_ARGS__); } while (0)
 #define COUNT(name) (sim.count->name++)
 
-/* Place of the version map on every disk, behind the volume. */
+/* Room for the version map and the history, at most. */
 #define SIM_VMAP_SECTORS	64
 #define SIM_VMAP_BLOCKS		64
 #define SIM_DATA_MORE		24
@@ -475,6 +476,13 @@ void chunk_dropped(struct node *n, const struct raftblk_msg *m);
 void repair_look(struct node *n, const struct raftblk_chunk_io *io);
 void repair_write(struct node *n, const struct raftblk_chunk_io *io);
 
+/* ---- history.c: the history, and lists of blocks ---- */
+
+void history_write(struct node *n, struct raftblk_history_run run);
+void history_read(struct node *n, struct raftblk_history_run run);
+void history_boot(struct node *n);
+void history_check_list(const struct node *n, const struct raftblk_msg *m);
+
 /* ---- client.c: what uses the device ---- */
 
 void client_reset(void);
@@ -666,6 +674,7 @@ void check_log_reset(struct node *n, u64 index, u64 term);
 void shadow_grow(struct node *n, u64 want);
 void check_caught_up(const struct node *n);
 u64 check_committed_term(u64 index);
+const struct raftblk_entry *check_committed_entry(u64 index);
 bool check_has_left(u32 id);
 void check_apply(struct node *n, u64 index, const struct raftblk_entry *e);
 void check_applied(struct node *n, u64 index);

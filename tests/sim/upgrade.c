@@ -48,7 +48,7 @@ bool upgrade_is_understood(const struct node *n, const struct raftblk_msg *m)
 	for (i = 0; n->old && m->ent && i < m->nr; i++)
 		if (m->ent[i].op == RAFTBLK_OP_SECTIONS)
 			return false;
-	return !n->old || m->type != RAFTBLK_MSG_BOUNDARY;
+	return !n->old || (m->type != RAFTBLK_MSG_BOUNDARY && m->type != RAFTBLK_MSG_BLOCKS);
 }
 
 /* The end phase expects no restarts, so the last old modules become new ones while they run. */

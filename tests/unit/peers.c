@@ -34,6 +34,11 @@ u32 nr_sent(u8 type)
 	return n;
 }
 
+u64 chunks_done(const struct world *w)
+{
+	return w->rep.catchup.done * RAFTBLK_BLOCK_SECTORS / w->vmap.chunk_sectors;
+}
+
 void follow_with(u32 nr, u32 extent_sectors)
 {
 	struct raftblk_entry ent[8] = { };

@@ -17,6 +17,9 @@ struct raftblk_msg sent_by(const struct world *w, u8 type);
 struct raftblk_msg sent(u8 type);
 u32 nr_sent(u8 type);
 
+/* How many whole chunks it has fetched. */
+u64 chunks_done(const struct world *w);
+
 /* W1 follows 2, and has @nr committed entries that write to sector 0. */
 void follow(u32 nr);
 void follow_with(u32 nr, u32 extent_sectors);

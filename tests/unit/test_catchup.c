@@ -218,9 +218,23 @@ REPLICA_TEST(catchup_slow_link, "a source is not silent as long as its answers a
 		nothing_differs(i, 50);
 	}
 	check(nr_sent(RAFTBLK_MSG_FETCH) == 3 * RAFTBLK_FETCH_SLOTS);
-	check(W1->rep.catchup.done == 2 * RAFTBLK_FETCH_SLOTS && W1->rep.catchup.sources == 1);
+	check(chunks_done(W1) == 2 * RAFTBLK_FETCH_SLOTS && W1->rep.catchup.sources == 1);
 	pass(W1->params.raft.election_ns / MS);
 	check(W1->rep.catchup.sources == 2);
+}
+
+REPLICA_TEST(catchup_slower_link, "chunks are not asked for again if each takes longer than an election")
+{
+	u32 i, asked = 0;
+
+	fetch_many();
+	for (i = 0; i < 2 * RAFTBLK_FETCH_SLOTS; i++) {
+		pass(3 * W1->params.raft.election_ns / MS);
+		blocks_from(fetch_of(i).to, fetch_of(i).ctx, i, 1, 50, 7);
+		if (i == RAFTBLK_FETCH_SLOTS - 1)
+			asked = nr_sent(RAFTBLK_MSG_FETCH);
+	}
+	check(nr_sent(RAFTBLK_MSG_FETCH) == asked + RAFTBLK_FETCH_SLOTS);
 }
 
 REPLICA_TEST(catchup_request_lost, "a request that was lost is repeated while others are answered")

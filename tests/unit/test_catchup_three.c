@@ -33,7 +33,7 @@ REPLICA_TEST(catchup_whole,
 	check(!W3->rep.raft.incomplete && W3->rep.applied.index == W1->rep.applied.index);
 	check(!memcmp(W1->data, W3->data, sizeof(W1->data)));
 	check(!memcmp(W1->version, W3->version, sizeof(W1->version)));
-	check(W3->rep.catchup.done <= 4);	/* only the chunks that changed, of 32 */
+	check(chunks_done(W3) <= 4);	/* only the chunks that changed, of 32 */
 }
 
 REPLICA_TEST(commit_told_wrong, "what is committed of a leader's own term, nobody can tell it")
@@ -164,7 +164,7 @@ REPLICA_TEST(catchup_leaders, "a catch-up continues under other leaders and from
 	leave_behind(W3);
 	begin_catchup(W3);
 	write_chunks(W3, W_CHUNKS / 2);
-	check(W3->rep.catchup.done == W_CHUNKS / 2);
+	check(chunks_done(W3) == W_CHUNKS / 2);
 	source = &world[W3->rep.catchup.source];
 	other = source == W1 ? W2 : W1;
 	next = W3->rep.catchup.list.next;
@@ -176,22 +176,22 @@ REPLICA_TEST(catchup_leaders, "a catch-up continues under other leaders and from
 	lead(source);
 	pass(500);
 	check(W3->rep.raft.leader == source->id && W3->rep.raft.incomplete);
-	check(W3->rep.catchup.done == W_CHUNKS / 2 && W3->rep.catchup.list.next == next);
+	check(chunks_done(W3) == W_CHUNKS / 2 && W3->rep.catchup.list.next == next);
 	check(W3->rep.catchup.bytes == bytes);
 	write_chunks(W3, 4);
-	check(W3->rep.catchup.done == W_CHUNKS / 2 + 4);
+	check(chunks_done(W3) == W_CHUNKS / 2 + 4);
 	/* The source dies. */
 	world_crash(source);
 	pass_until_elected(other, 0, 0);
 	pass(500);
 	check(W3->rep.raft.leader == other->id);
-	check(W3->rep.raft.incomplete && W3->rep.catchup.done == W_CHUNKS / 2 + 4);
+	check(W3->rep.raft.incomplete && chunks_done(W3) == W_CHUNKS / 2 + 4);
 	write_all_chunks(W3);
 	check(W3->rep.catchup.source == other->id && W3->rep.catchup.sources >= 1);
 	check(other->count[RAFTBLK_ACT_CHUNK_SERVE] > 0);
 	check(events(W3, RAFTBLK_EVENT_CATCHUP_BEGIN) == 1);
 	/* Each chunk was fetched once, no matter from which member. */
-	check(W3->count[RAFTBLK_ACT_CHUNK_WRITE] == W_CHUNKS && W3->rep.catchup.done == W_CHUNKS);
+	check(W3->count[RAFTBLK_ACT_CHUNK_WRITE] == W_CHUNKS && chunks_done(W3) == W_CHUNKS);
 	check(W3->rep.catchup.bytes == W_CHUNKS * CHUNK_BYTES);
 	same(other, W3);
 	check(!memcmp(other->version, W3->version, sizeof(W3->version)));

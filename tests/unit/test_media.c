@@ -3,6 +3,7 @@
  * A sector goes bad or the log is full, and all members lose power: nothing is lost, and
  * all go on.
  */
+#include "../../kernel/core/replica/internal.h"
 #include "world.h"
 
 /* Three members that can catch up by extents; W1 has the device open. */
@@ -247,10 +248,9 @@ REPLICA_TEST(media_full_quiet, "a member without room in its log is not sent the
 		ended(req[nr], 0);
 }
 
-/* The data area has all of these entries, and so has W2. */
-REPLICA_TEST(media_old_record, "a member that needs an old record that was damaged gets extents instead")
+/* W3 is down while more is written than W1 keeps in memory. */
+static void writes_leave_memory(void)
 {
-	const struct raftblk_entry *e;
 	u32 i;
 
 	three();
@@ -258,6 +258,14 @@ REPLICA_TEST(media_old_record, "a member that needs an old record that was damag
 	for (i = 0; i < 100; i++)
 		ended(submit(W1, RAFTBLK_OP_WRITE, i * 8, 8, i + 1), 0);
 	pass(1000);
+}
+
+/* The data area has all of these entries, and so has W2. */
+REPLICA_TEST(media_old_record, "a member that needs an old record that was damaged gets extents instead")
+{
+	const struct raftblk_entry *e;
+
+	writes_leave_memory();
 	e = raftblk_log_entry(&W1->rep.log, W1->rep.log.last - 80);
 	check(e && !e->payload && W1->rep.ckpt.applied.index == W1->rep.log.last);
 	W1->ring[e->pos % W_RING_SECTORS * 512] ^= 1;
@@ -334,4 +342,49 @@ REPLICA_TEST(media_lost_earlier, "a member with lost entries judges by the term 
 	pass(20000);
 	check(raft_leads(&W2->rep.raft) && !W3->rep.raft.proof.index);
 	check(open_now(W2, &open) == 0 && read_byte(W2, 7) == 8);
+}
+
+REPLICA_TEST(media_load_lost, "if a read of the log for a member is never answered, it gets extents")
+{
+	writes_leave_memory();
+	W1->hold = BIT_ACT(LOG_READ);
+	world_start(W3);
+	pass(20000);
+	check(W1->nr_held && W3->rep.applied.index < W1->rep.applied.index);
+	W1->hold = 0;
+	pass(20000);
+	check(events(W3, RAFTBLK_EVENT_CATCHUP_END) == 1 && !events(W1, RAFTBLK_EVENT_DISK_STUCK));
+	check(!memcmp(W3->data, W1->data, W_VOLUME * 512));
+}
+
+REPLICA_TEST(media_load_hangs, "if apply waits for such a read, the disk counts as hanging")
+{
+	three();
+	W3->hold = BIT_ACT(APPLY);
+	ended(submit(W1, RAFTBLK_OP_WRITE, 0, 8, 1), 0);
+	pass(200);
+	world_crash(W3);
+	W3->hold = BIT_ACT(LOG_READ);
+	world_start(W3);
+	pass(35000);
+	check(W3->nr_held == 1 && W3->rep.raft.stuck.disk);
+	world_release(W3);
+	check(!W3->rep.raft.stuck.disk && W3->data[0] == 1);
+}
+
+REPLICA_TEST(media_lost_applied, "entries that the log has lost are not taken for differences by verify")
+{
+	u64 last;
+
+	three();
+	ended(submit(W1, RAFTBLK_OP_WRITE, 0, 8, 1), 0);
+	last = W1->rep.log.last;
+	W3->rep.raft.proof = (struct raftblk_point){ last + 2, W1->rep.raft.term };
+	ended(submit(W1, RAFTBLK_OP_WRITE, 0, 8, 2), 0);
+	check(raftblk_replay_end(&W3->rep) == last + 2);
+	ended(submit(W1, RAFTBLK_OP_WRITE, 0, 8, 3), 0);
+	ended(submit(W1, RAFTBLK_OP_WRITE, 0, 8, 4), 0);
+	check(!W3->rep.raft.proof.index && raftblk_replay_end(&W3->rep) == last + 2);
+	check(raftblk_serve_hash(&W3->rep, 1, 77, 1, last + 1));
+	check(W3->rep.serve.slot[0].status == -EAGAIN);
 }

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: GPL-2.0
 /* What a complete member does for one that is catching up. */
+#include "../../kernel/core/replica/internal.h"
 #include "peers.h"
 
 REPLICA_TEST(serve_state, "a served chunk is exactly the state at one index")
@@ -175,6 +176,38 @@ REPLICA_TEST(hash_late, "a disk that loses a read of verify stops neither writes
 	check(W1->rep.serve.end == 0 && !W1->rep.verify.differ);
 }
 
+REPLICA_TEST(pace_turns, "however busy users keep the disk, catch-up gets it half of the time")
+{
+	struct raftblk_entry e = { .op = RAFTBLK_OP_ZERO, .nsect = 1, .term = 1 };
+	u32 ms, before, turns = 0;
+
+	follow(3);
+	raftblk_replica_set_rates(&W1->rep, now, 1, 0);
+	W1->hold = BIT_ACT(LOG_WRITE);
+	append_after(3, &e);
+	for (ms = 0; ms < 400; ms++) {
+		before = served();
+		tell((struct raftblk_msg){ .type = RAFTBLK_MSG_FETCH, .ctx = 1 + ms, .index = 1 }, 3);
+		turns += served() > before;
+		pass(1);
+	}
+	check(turns == 200);
+	/* a requester that holds up entries for the chunk need not wait */
+	pass(60);
+	before = served();
+	tell((struct raftblk_msg){ .type = RAFTBLK_MSG_FETCH, .ctx = 900, .index = 1 }, 3);
+	check(served() == before);
+	tell((struct raftblk_msg){ .type = RAFTBLK_MSG_FETCH, .ctx = 901, .fetch.chunk = 10,
+				   .index = 1, .fetch.urgent = true }, 3);
+	check(served() == before + 1);
+}
+
+/* In how many ms may the next chunk be read outside of these turns, or for verify? */
+static s64 due_in(void)
+{
+	return (s64)(raftblk_serve_pace_at(&W1->rep) - now) / (s64)MS;
+}
+
 REPLICA_TEST(pace_debt, "chunks that were read while the disk was idle do not delay later ones")
 {
 	struct raftblk_entry e = { .op = RAFTBLK_OP_ZERO, .nsect = 1, .term = 1 };
@@ -186,21 +219,7 @@ REPLICA_TEST(pace_debt, "chunks that were read while the disk was idle do not de
 	check(served() == 8);
 	W1->hold = BIT_ACT(LOG_WRITE);
 	append_after(3, &e);
-	tell((struct raftblk_msg){ .type = RAFTBLK_MSG_FETCH, .ctx = 200, .fetch.chunk = 9,
-				   .index = 1 }, 3);
-	check(served() == 8);
-	pass(490);
-	tell((struct raftblk_msg){ .type = RAFTBLK_MSG_FETCH, .ctx = 201, .fetch.chunk = 9,
-				   .index = 1 }, 3);
-	pass(20);
-	check(served() == 9);
-	/* a requester that holds up entries for the chunk need not wait */
-	tell((struct raftblk_msg){ .type = RAFTBLK_MSG_FETCH, .ctx = 202, .fetch.chunk = 10,
-				   .index = 1, .fetch.urgent = true }, 3);
-	check(served() == 10);
-	W1->hold = 0;
-	world_complete(W1, world_held(W1, RAFTBLK_ACT_LOG_WRITE, 0));
-	world_run(W1);
+	check(due_in() == 500);
 }
 
 REPLICA_TEST(pace_yields, "chunks wait for users' I/O, but are not slower than rate_min")
@@ -211,38 +230,16 @@ REPLICA_TEST(pace_yields, "chunks wait for users' I/O, but are not slower than r
 	raftblk_replica_set_rates(&W1->rep, now, 64 << 10, 0);
 	W1->hold = BIT_ACT(LOG_WRITE);
 	append_after(3, &e);
-	ask(4);
-	check(served() == 1);
-	pass(380);
-	check(served() == 1);
-	pass(40);
-	check(served() == 2);
-	W1->hold = 0;
-	world_complete(W1, world_held(W1, RAFTBLK_ACT_LOG_WRITE, 0));
-	world_run(W1);
-	check(served() == 2);
-	pass(19);
-	check(served() == 2);	/* it may be a gap between two requests */
-	pass(1);
-	check(served() == 4);
+	ask(1);
+	check(served() == 1 && due_in() == 400);
+	world_release(W1);
+	check(due_in() == 20);	/* it may be a gap between two requests */
 }
 
-REPLICA_TEST(pace_gaps, "chunks are not read in the gaps between a user's requests")
+REPLICA_TEST(pace_blocks, "only the blocks that are read count for rate_max")
 {
-	struct raftblk_entry e = { .op = RAFTBLK_OP_ZERO, .nsect = 1, .term = 1 };
-	u32 i;
-
 	follow(3);
-	raftblk_replica_set_rates(&W1->rep, now, 64 << 10, 0);
-	for (i = 0; i < 25; i++) {	/* 250 ms with a write every 10 ms */
-		append_after(3 + i, &e);
-		if (!i)
-			ask(4);
-		pass(10);
-	}
-	check(served() == 1);
-	pass(9);
-	check(served() == 1);
-	pass(1);
-	check(served() == 4);
+	raftblk_replica_set_rates(&W1->rep, now, 0, 4 << 10);
+	tell((struct raftblk_msg){ .type = RAFTBLK_MSG_FETCH, .ctx = 1, .fetch.skip = ~2ULL }, 3);
+	check(W1->blocks_read == 1 && due_in() == 900);
 }

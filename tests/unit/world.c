@@ -103,6 +103,19 @@ void world_make(u32 id, u32 voters)
 	c->next_id = voters + 1;
 }
 
+static void *history_at(const struct world *w, u64 sector)
+{
+	return w->history + (sector - W_MAP_START) * 512;
+}
+
+void world_history_found(struct world *w)
+{
+	u64 sector = raftblk_replica_history_tail(&w->rep);
+
+	if (sector)
+		raftblk_replica_history_found(&w->rep, history_at(w, sector));
+}
+
 void world_start(struct world *w)
 {
 	struct raftblk_reader rd = { ring_read, w, w->work, sizeof(w->work) };
@@ -120,6 +133,7 @@ void world_start(struct world *w)
 	check(!raftblk_replica_init(&w->rep, &w->super, &w->vote[v], &w->ckpt[c], &w->params,
 				    &ops, w->slot, &rd, &w->vmap, now,
 				    12345 + w->id + ((u64)w->lives++ << 32), &w->found));
+	world_history_found(w);
 	for (i = 1; i < ARRAY_SIZE(world); i++)
 		if (world[i].up && i != w->id)
 			raftblk_replica_connected(&world[i].rep, now, w->id);
@@ -259,6 +273,13 @@ static void vmap_write(struct world *w, u32 block)
 	raftblk_vmap_encode(&w->vmap, block, buf);
 }
 
+static void history_read(struct world *w, struct raftblk_history_run run, int status)
+{
+	memcpy(w->work, history_at(w, run.sector), run.pages * RAFTBLK_META_BYTES);
+	w->history_read += run.pages;
+	raftblk_replica_history_read(&w->rep, now, w->work, status);
+}
+
 static void chunk_write(struct world *w, const struct raftblk_chunk_io *io)
 {
 	u32 i;
@@ -372,7 +393,14 @@ static void complete(struct world *w, struct raftblk_action *a)
 	case RAFTBLK_ACT_VMAP_WRITE:
 		raftblk_replica_vmap_written(&w->rep, now, status);
 		break;
+	case RAFTBLK_ACT_HISTORY_WRITE:
+		raftblk_replica_history_written(&w->rep, now, status);
+		break;
+	case RAFTBLK_ACT_HISTORY_READ:
+		history_read(w, a->run, status);
+		break;
 	case RAFTBLK_ACT_CHUNK_READ:
+		w->blocks_read += hweight64(a->io.differ);
 		chunk_hash(w, &a->io);
 		raftblk_replica_chunk_read(&w->rep, now, a->io.id);
 		break;
@@ -381,6 +409,7 @@ static void complete(struct world *w, struct raftblk_action *a)
 		raftblk_replica_chunk_written(&w->rep, now, a->io.id, status);
 		break;
 	case RAFTBLK_ACT_CHUNK_SERVE:
+		w->blocks_read += hweight64(a->io.differ);
 		chunk_serve(w, &a->io, status);
 		break;
 	case RAFTBLK_ACT_CHUNK_HASH:
@@ -555,6 +584,9 @@ static void act(struct world *w, struct raftblk_action *a)
 		break;
 	case RAFTBLK_ACT_VMAP_WRITE:
 		vmap_write(w, a->block);
+		break;
+	case RAFTBLK_ACT_HISTORY_WRITE:
+		raftblk_replica_history_encode(&w->rep, history_at(w, a->run.sector));
 		break;
 	default:
 		break;

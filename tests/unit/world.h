@@ -16,6 +16,7 @@
 #define W_ENTRIES	1024
 #define W_EXTENT	64
 #define W_CHUNKS	(W_VOLUME / W_EXTENT)
+#define W_MAP_START	(1 << 20)	/* sector at which world.history begins */
 #define W_MSGS		4096
 #define W_HELD		128
 /*
@@ -40,6 +41,8 @@
  *	unreadable; READ: fails for data that is not in memory
  * @bad: blocks of the data area that the disk cannot read until they are written
  * @map_saved: version of each extent in the map on disk
+ * @history: NULL, or the room of the map and the history
+ * @blocks_read, @history_read: blocks of data and pages of the history that were read for catch-up
  * @unready: bit 1 << slot: no message can be sent to that member
  * @count: how many actions of each type there were
  * @msg: messages sent to members that are not worlds
@@ -59,6 +62,8 @@ struct world {
 	struct raftblk_vmap_block vmap_block[2];
 	u32 maps;
 	u64 map_saved;
+	u8 *history;
+	u64 blocks_read, history_read;
 	u8 ring[W_RING_SECTORS * 512];
 	u8 data[W_VOLUME_MAX * 512];
 	u64 room;		/* sectors that the data area can have */
@@ -102,6 +107,7 @@ void world_begin(void);
 void world_end(void);		/* stops all members, and fails the test if anything was wrong */
 void world_make(u32 id, u32 voters);	/* formatted, not started */
 void world_start(struct world *w);
+void world_history_found(struct world *w);
 void start_all(u32 n);		/* members 1 to n, all voters: made and started */
 void open_with_catchup(void);	/* members 1 to 3, with catch-up; W1 has the device open */
 void start_small_backlog(void);	/* members 1 to 3, with catch-up and a backlog of 64 KiB */

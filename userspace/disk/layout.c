@@ -10,7 +10,9 @@
 #define RING_WITNESS_MAX	(1024 * MIB)	/* each start reads all of it */
 #define EXTENT_DEFAULT	(4 * MIB)
 #define EXTENTS_DEFAULT_MAX	(1U << 20)
-#define GROW_FACTOR	16	/* how many times its size a volume can grow */
+#define GROW_FACTOR	16	/* how many times its size a volume can grow, at least */
+#define HISTORY_SHARE	2048	/* of the volume */
+#define HISTORY_MAX	(64 * MIB)
 
 /* A sixteenth of the device, within limits, and never more than half of it. */
 static u64 default_ring(u64 usable)
@@ -162,9 +164,11 @@ static void choose_volume(const struct device *dev, const struct layout_request 
 	l->extent = req->extent ? req->extent : default_extent(l->volume);
 	/*
 	 * The map cannot be moved, so it gets room for a volume that grows.  But a volume that has
-	 * grown must fit on a device that is just as large as that of the other members.
+	 * grown must fit on a device that is just as large as that of the other members.  The
+	 * history uses the same room, and gets some more.
 	 */
-	l->map = map_bytes(l->volume, l->extent, GROW_FACTOR);
+	l->map = map_bytes(l->volume, l->extent, GROW_FACTOR) +
+		 round_down(min(l->volume / HISTORY_SHARE, HISTORY_MAX), MIB);
 	if (req->volume)
 		l->map = min(l->map, round_down(room - l->volume, MIB));
 	else

@@ -40,11 +40,12 @@ const struct spec_enum spec_member_flag = {
 
 static const char *const spec_feature_names[] = {
 	[8] = "sections",
+	[9] = "history",
 };
 
 const struct spec_enum spec_feature = {
 	.names = spec_feature_names,
-	.nr = 9,
+	.nr = 10,
 };
 
 static const char *const spec_event_kind_names[] = {

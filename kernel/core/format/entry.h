@@ -20,16 +20,18 @@ struct raftblk_payload;		/* opaque: the kernel module and the simulator each def
  * @put: drop a reference; the last one frees the payload.  @p may be NULL.  Never sleeps
  * @alloc: return a new zeroed payload of @bytes (at most RAFTBLK_SECTIONS_BYTES) with one
  *	reference, or NULL
+ * @alloc_spare: the same, but never from memory that is reserved for writes
  * @map: return the address of up to RAFTBLK_MAP_BYTES of the payload, from @offset on, which is a
  *	multiple of that
- * @ctx: argument for @alloc
+ * @ctx: argument for @alloc and @alloc_spare
  *
- * The core looks into payloads only for configurations and sections.
+ * The core looks into payloads only for configurations and sections, and uses some as memory.
  */
 struct raftblk_payload_ops {
 	void (*get)(struct raftblk_payload *p);
 	void (*put)(struct raftblk_payload *p);
 	struct raftblk_payload *(*alloc)(void *ctx, u32 bytes);
+	struct raftblk_payload *(*alloc_spare)(void *ctx, u32 bytes);
 	void *(*map)(struct raftblk_payload *p, u32 offset);
 	void *ctx;
 };
@@ -111,6 +113,19 @@ static inline bool raftblk_entry_is_data(const struct raftblk_entry *e)
 {
 	return e->op == RAFTBLK_OP_WRITE || e->op == RAFTBLK_OP_DISCARD ||
 	       e->op == RAFTBLK_OP_ZERO;
+}
+
+#define RAFTBLK_ZERO_KINDS	2
+
+/* 0 for a DISCARD, 1 for a ZERO.  A device may be fast at one, and slow at the other. */
+static inline u32 raftblk_zero_kind(u8 op)
+{
+	return op == RAFTBLK_OP_ZERO;
+}
+
+static inline bool raftblk_entry_is_zeroes(const struct raftblk_entry *e)
+{
+	return e->op == RAFTBLK_OP_DISCARD || e->op == RAFTBLK_OP_ZERO;
 }
 
 /* How much memory the payload takes.  Even a small one takes a whole page. */

@@ -37,15 +37,23 @@ void raftblk_vmap_grow(struct raftblk_vmap *v, u64 data_sectors, u64 *version,
 	v->block = block;
 }
 
+u64 raftblk_vmap_room(const struct raftblk_super *s)
+{
+	u64 end = s->data_start;
+
+	if (!s->vmap_start || s->data_start < s->vmap_start)
+		return 0;
+	if (!raftblk_super_log_is_apart(s) && s->ring_start > s->vmap_start)
+		end = min(end, s->ring_start);
+	return end - s->vmap_start;
+}
+
 u64 raftblk_vmap_reach(const struct raftblk_super *s)
 {
-	u64 end = s->data_start, blocks;
+	u64 blocks = raftblk_vmap_room(s) / (2 * RAFTBLK_META_BYTES / 512);
 
 	if (!s->vmap_start || s->data_start < s->vmap_start)
 		return RAFTBLK_SECTOR_MAX;
-	if (!raftblk_super_log_is_apart(s) && s->ring_start > s->vmap_start)
-		end = min(end, s->ring_start);
-	blocks = div64_u64(end - s->vmap_start, 2 * (RAFTBLK_META_BYTES / 512));
 	return min(blocks * RAFTBLK_VMAP_VERSIONS * s->extent_sectors, RAFTBLK_SECTOR_MAX);
 }
 
@@ -167,13 +175,27 @@ static u32 block_extents(const struct raftblk_vmap *v, u32 block)
 		     v->nr_extents - (u64)block * RAFTBLK_VMAP_VERSIONS);
 }
 
-static bool slot_is_blank(const void *slot)
+/* The history may have been here before the volume grew. */
+static bool sector_is_blank(const void *sector)
 {
-	const u64 *word = slot;
+	const struct raftblk_disk_history *d = sector;
+	const u64 *word = sector;
 	u32 i;
 
-	for (i = 0; i < RAFTBLK_META_BYTES / sizeof(*word); i++)
+	if (le32_to_cpu(d->magic) == RAFTBLK_HISTORY_MAGIC)
+		return le32_to_cpu(d->crc) == crc_of(d);
+	for (i = 0; i < 512 / sizeof(*word); i++)
 		if (word[i])
+			return false;
+	return true;
+}
+
+static bool slot_is_blank(const void *slot)
+{
+	u32 at;
+
+	for (at = 0; at < RAFTBLK_META_BYTES; at += 512)
+		if (!sector_is_blank(slot + at))
 			return false;
 	return true;
 }

@@ -98,6 +98,9 @@ void raftblk_vmap_init(struct raftblk_vmap *v, const struct raftblk_super *s, u6
 void raftblk_vmap_grow(struct raftblk_vmap *v, u64 data_sectors, u64 *version,
 		       struct raftblk_vmap_block *block);
 
+/* Sectors that the map may take; 0 if there is none, or if it comes after the data area. */
+u64 raftblk_vmap_room(const struct raftblk_super *s);
+
 /*
  * Largest data area, in sectors, for which the map has room on the device.  Returns
  * RAFTBLK_SECTOR_MAX if there is no map, or if the map comes after the data area.

@@ -47,10 +47,12 @@ static bool health_lengths_ok(const struct raftblk_wire_header *h, u32 body)
 
 static bool list_lengths_ok(const struct raftblk_wire_header *h, u32 body)
 {
+	u32 item = h->type == RAFTBLK_MSG_BLOCKS ? sizeof(struct raftblk_wire_blocks) :
+						   sizeof(__le64);
 	u32 nr = le16_to_cpu(h->nr);
 
 	return !h->payload_bytes && nr <= RAFTBLK_LIST_MAX && (!nr || !h->status) &&
-	       body == nr * sizeof(__le64);
+	       body == nr * item;
 }
 
 static bool fetch_lengths_ok(const struct raftblk_wire_header *h, u32 body)
@@ -101,12 +103,11 @@ static int check_boundary(const struct raftblk_msg *m)
  */
 static int check_list(const struct raftblk_msg *m)
 {
-	const __le64 *listed = m->body;
 	u64 from = 0;
 	u32 i;
 
 	for (i = 0; i < m->nr; i++) {
-		u64 chunk = le64_to_cpu(listed[i]);
+		u64 chunk = raftblk_listed_chunk(m, i);
 
 		if (chunk < from || chunk >= m->list_resp.next)
 			return -EPROTO;
@@ -200,6 +201,11 @@ static u64 data_version(const void *body)
 	INDEX(ack.commit, commit),							\
 	BITS(ack.incomplete, flags, RAFTBLK_MSG_F_INCOMPLETE),				\
 	BITS(ack.stuck, flags, RAFTBLK_MSG_F_STUCK)
+#define LIST_FIELDS									\
+	CTX,										\
+	CHUNK(list_resp.next),								\
+	WORD(list_resp.left, index),							\
+	BITS(list_resp.end, flags, RAFTBLK_MSG_F_END)
 #define NEEDS_FIELDS	WORD(needs.features, ctx), WORD(needs.release, index)
 
 static const struct raftblk_msg_kind msg_kind[] = {
@@ -241,7 +247,9 @@ static const struct raftblk_msg_kind msg_kind[] = {
 		       WORD(ack.round, ctx),
 		       WORD(ack.sent_at, sent_at),
 		       WORD(ack.askers, status),
-		       BITS(ack.holding, flags, RAFTBLK_MSG_F_HOLDING)),
+		       BITS(ack.holding, flags, RAFTBLK_MSG_F_HOLDING),
+		       BITS(ack.zero_shift[0], chunk, 0xff),
+		       BITS(ack.zero_shift[1], chunk, 0xff00)),
 	},
 	[RAFTBLK_MSG_APPEND] = {
 		"APPEND", DATA, .consensus = true, .promises_term = true, .says = RAFTBLK_SAYS_OWN,
@@ -329,20 +337,19 @@ static const struct raftblk_msg_kind msg_kind[] = {
 		"LIST_REQ", CONTROL,
 		FIELDS(CTX, ENTRY,	/* the receiver must have applied it */
 		       CHUNK(list_req.first),
-		       INDEX(list_req.above, commit)),
+		       INDEX(list_req.above, commit),
+		       BITS(list_req.blocks, status, 1)),
 	},
 	[RAFTBLK_MSG_LIST_RESP] = {
 		"LIST_RESP", CONTROL,
 		.bulk = true, .lengths_ok = list_lengths_ok, .check = check_list,
-		FIELDS(CTX, STATUS,
-		       CHUNK(list_resp.next),
-		       WORD(list_resp.left, index),
-		       BITS(list_resp.end, flags, RAFTBLK_MSG_F_END)),
+		FIELDS(STATUS, LIST_FIELDS),
 	},
 	[RAFTBLK_MSG_FETCH] = {
 		"FETCH", CONTROL, .lengths_ok = fetch_lengths_ok,
 		FIELDS(CTX, ENTRY,	/* the receiver must have applied it */
 		       CHUNK(fetch.chunk),
+		       WORD(fetch.skip, sent_at),
 		       WORD(fetch.urgent, commit),
 		       WORD(fetch.lost, status)),
 	},
@@ -375,6 +382,11 @@ static const struct raftblk_msg_kind msg_kind[] = {
 		.body_index = boundary_config_index, .lengths_ok = boundary_lengths_ok,
 		.check = check_boundary,
 		FIELDS(CTX, ENTRY_AND_TERM),	/* the boundary */
+	},
+	[RAFTBLK_MSG_BLOCKS] = {
+		"BLOCKS", CONTROL,
+		.bulk = true, .lengths_ok = list_lengths_ok, .check = check_list,
+		FIELDS(LIST_FIELDS),
 	},
 	[RAFTBLK_MSG_GROW_REQ] = {
 		"GROW_REQ", CONTROL,

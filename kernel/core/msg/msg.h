@@ -49,6 +49,7 @@
  * @RAFTBLK_MSG_MEND: the leader asks the receiver to fetch blocks of a chunk from another member
  * @RAFTBLK_MSG_MENDED: whether the receiver of MEND has fetched the blocks
  * @RAFTBLK_MSG_BOUNDARY: instead of CATCHUP_RESP, if the state includes sections
+ * @RAFTBLK_MSG_BLOCKS: instead of LIST_RESP: the chunks, and which of their blocks have changed
  *
  * Growing:
  * @RAFTBLK_MSG_GROW_REQ: the leader asks the receiver to make room for a larger volume
@@ -89,6 +90,7 @@ enum raftblk_msg_type {
 	RAFTBLK_MSG_MEND,
 	RAFTBLK_MSG_MENDED,
 	RAFTBLK_MSG_BOUNDARY,
+	RAFTBLK_MSG_BLOCKS,
 	RAFTBLK_MSG_GROW_REQ = 48,
 	RAFTBLK_MSG_GROW_RESP,
 	RAFTBLK_MSG_HEALTH,
@@ -153,6 +155,7 @@ struct raftblk_msg_append {
  * @round, @sent_at: HEARTBEAT_RESP: as in the heartbeat
  * @askers: HEARTBEAT_RESP: who has asked for votes lately, see raft_askers()
  * @holding: HEARTBEAT_RESP: the sender has the device open for writing
+ * @zero_shift: HEARTBEAT_RESP: how fast the sender discards and zeroes, see struct raftblk_zeroes
  */
 struct raftblk_msg_ack {
 	u64 commit;
@@ -164,6 +167,7 @@ struct raftblk_msg_ack {
 	bool stuck;
 	bool reject;
 	bool holding;
+	u8 zero_shift[RAFTBLK_ZERO_KINDS];
 };
 
 /**
@@ -233,16 +237,18 @@ struct raftblk_msg_needs {
  * struct raftblk_msg_list_req - LIST_REQ
  * @first: list from this chunk on
  * @above: list the chunks whose version is above this index
+ * @blocks: answer with BLOCKS if the history allows it
  */
 struct raftblk_msg_list_req {
 	u64 first;
 	u64 above;
+	bool blocks;
 };
 
 /**
- * struct raftblk_msg_list_resp - LIST_RESP
+ * struct raftblk_msg_list_resp - LIST_RESP and BLOCKS
  * @next: the chunk with which the next list is to begin
- * @left: how many changed chunks there are from @next on, for the progress bar
+ * @left: about how many chunks (BLOCKS: blocks) have changed from @next on, for the progress bar
  * @end: no changed chunks come after this list
  */
 struct raftblk_msg_list_resp {
@@ -254,11 +260,13 @@ struct raftblk_msg_list_resp {
 /**
  * struct raftblk_msg_fetch - FETCH
  * @chunk: number of the chunk
+ * @skip: bit i: leave block i out
  * @urgent: entries or a user wait for the answer
  * @lost: send only the blocks whose hash is 0
  */
 struct raftblk_msg_fetch {
 	u64 chunk;
+	u64 skip;
 	bool urgent;
 	bool lost;
 };

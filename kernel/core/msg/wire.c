@@ -22,7 +22,7 @@ static_assert(sizeof(struct raftblk_wire_health) == 80, "struct raftblk_wire_hea
 static_assert(RAFTBLK_WIRE_CONTROL_MAX <= RAFTBLK_WIRE_BODY_MAX, "HEALTH fits");
 static_assert(sizeof(struct raftblk_wire_boundary) <= RAFTBLK_WIRE_CONTROL_MAX &&
 	      sizeof(struct raftblk_wire_fetch) <= RAFTBLK_WIRE_CONTROL_MAX &&
-	      RAFTBLK_LIST_MAX * sizeof(__le64) <= RAFTBLK_WIRE_CONTROL_MAX,
+	      RAFTBLK_LIST_MAX * sizeof(struct raftblk_wire_blocks) <= RAFTBLK_WIRE_CONTROL_MAX,
 	      "bodies on a control connection fit");
 
 /* CRC of header and body.  Copying the header to clear its crc is faster than a CRC in parts. */

@@ -9,7 +9,7 @@
 #include "msg.h"
 #include "../format/vmap.h"
 
-#define RAFTBLK_LIST_MAX	64	/* chunks in a LIST_RESP, at most */
+#define RAFTBLK_LIST_MAX	64	/* chunks in a LIST_RESP or BLOCKS, at most */
 #define RAFTBLK_FETCH_LOST	1	/* status of FETCH: send only blocks whose hash is 0 */
 #define RAFTBLK_CHUNK_MAX	(1ULL << 54)	/* more than any data area has */
 
@@ -39,6 +39,32 @@ struct raftblk_wire_boundary_sections {
 };
 
 /* The body of LIST_RESP is nr chunk numbers, __le64, in ascending order. */
+
+/**
+ * struct raftblk_wire_blocks - the body of BLOCKS is nr of these, in ascending order
+ * @blocks: bit i: block i of @chunk has changed
+ */
+struct raftblk_wire_blocks {
+	__le64 chunk;
+	__le64 blocks;
+};
+
+/* The number of chunk @i in a LIST_RESP or BLOCKS. */
+static inline u64 raftblk_listed_chunk(const struct raftblk_msg *m, u32 i)
+{
+	const struct raftblk_wire_blocks *with_blocks = m->body;
+	const __le64 *alone = m->body;
+
+	return le64_to_cpu(m->type == RAFTBLK_MSG_BLOCKS ? with_blocks[i].chunk : alone[i]);
+}
+
+/* Its blocks that may have changed. */
+static inline u64 raftblk_listed_blocks(const struct raftblk_msg *m, u32 i)
+{
+	const struct raftblk_wire_blocks *with_blocks = m->body;
+
+	return m->type == RAFTBLK_MSG_BLOCKS ? le64_to_cpu(with_blocks[i].blocks) : ~0ULL;
+}
 
 /**
  * struct raftblk_wire_fetch - body of FETCH unless the chunk is all zeros, and of

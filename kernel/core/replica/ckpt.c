@@ -105,8 +105,13 @@ static bool map_write_next(struct raftblk_replica *rep, struct raftblk_action *a
 	return true;
 }
 
+/* The history comes first, because the map may have grown into the place where it is written. */
 static bool map_next(struct raftblk_replica *rep, struct raftblk_action *a)
 {
+	if (raftblk_history_next(rep, rep->save.ckpt.applied.index, a))
+		return true;
+	if (rep->history.writing)
+		return false;
 	if (map_write_next(rep, a))
 		return true;
 	if (rep->save.map_writing)

@@ -15,6 +15,7 @@ void raftblk_replica_restart(struct raftblk_replica *rep, const struct raftblk_s
 	rep->followed = at->index;
 	raftblk_apply_restart(rep, at);
 	raftblk_cache_restart(rep);
+	raftblk_history_restart(rep, at->index);
 	raftblk_track_restart(rep);
 	raftblk_owner_restart(rep);
 	raftblk_feature_restart(rep);

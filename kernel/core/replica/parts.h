@@ -88,6 +88,7 @@ struct raftblk_scratch {
 	union {
 		struct raftblk_wire_boundary_sections boundary;
 		__le64 listed[RAFTBLK_LIST_MAX];
+		struct raftblk_wire_blocks blocks[RAFTBLK_LIST_MAX];
 		struct raftblk_wire_fetch fetch;
 		struct raftblk_wire_data data;
 	} body;

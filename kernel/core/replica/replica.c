@@ -106,6 +106,8 @@ static void receive_consensus(struct raftblk_replica *rep, u64 now, const struct
 	raftblk_replica_track(rep);
 	if (m->type == RAFTBLK_MSG_HEARTBEAT)
 		raftblk_replica_owner_told(rep, m->heartbeat.owner_node, m->heartbeat.owner_token);
+	else if (m->type == RAFTBLK_MSG_HEARTBEAT_RESP)
+		raftblk_zeroes_told(rep, m);
 }
 
 #define RECEIVER_ROW(type, function) \
@@ -171,6 +173,8 @@ static void replica_settle(struct raftblk_replica *rep)
 	raftblk_replica_track(rep);
 	if (rep->fault)
 		return;
+	if (rep->cache.loading)
+		raftblk_loads_step(rep);
 	raftblk_disk_step(rep);
 	raftblk_tell_changes(rep);
 	raftblk_replica_owner_step(rep);
@@ -188,6 +192,8 @@ static void replica_settle(struct raftblk_replica *rep)
 		raftblk_replica_forget(rep);
 	if (rep->catchup.state != RAFTBLK_CATCHUP_OFF)
 		raftblk_catchup_step(rep);
+	if (rep->survey.nr)
+		raftblk_survey_step(rep);
 	if (rep->serve.end)
 		raftblk_serve_step(rep);
 	if (rep->serve.end || rep->verify.state != RAFTBLK_VERIFY_OFF)
@@ -233,7 +239,8 @@ static bool seldom_poll(struct raftblk_replica *rep, u32 slot, struct raftblk_ms
 	    list_empty(&rep->change.waiting))
 		return false;
 	return raftblk_grow_poll(rep, slot, m) || raftblk_serve_answer(rep, slot, m) ||
-	       raftblk_mended_poll(rep, slot, m) || raftblk_health_poll(rep, slot, m);
+	       raftblk_listing_poll(rep, slot, m) || raftblk_mended_poll(rep, slot, m) ||
+	       raftblk_health_poll(rep, slot, m);
 }
 
 /* Make the next message of consensus or, if there is none, another short question or answer. */
@@ -241,8 +248,11 @@ static bool owed_poll(struct raftblk_replica *rep, u32 ready, struct raftblk_msg
 {
 	u32 i;
 
-	if (raft_poll(&rep->raft, rep->now, ready, m))
+	if (raft_poll(&rep->raft, rep->now, ready, m)) {
+		if (m->type == RAFTBLK_MSG_HEARTBEAT_RESP)
+			raftblk_zeroes_tell(rep, m);
 		return true;
+	}
 	for (i = 0; i < rep->raft.config.nr; i++)
 		if ((ready & (1U << i)) &&
 		    (raftblk_replica_owner_poll(rep, i, m) ||
@@ -285,6 +295,7 @@ static bool (*const work[])(struct raftblk_replica *rep, struct raftblk_action *
 	raftblk_replica_apply_next,
 	raftblk_repair_next,
 	raftblk_serve_next,
+	raftblk_survey_next,
 	raftblk_fetch_next,
 	raftblk_replica_load_next,
 	raftblk_grow_next,

@@ -165,6 +165,9 @@ struct raftblk_open {
  * @RAFTBLK_ACT_REPAIR_WRITE: io: write the blocks so that they are durable; then _repair_written()
  * @RAFTBLK_ACT_MARK: features: add them to both copies of the superblock, one after the other, with
  *	FUA, also on the log device; then _marked()
+ * @RAFTBLK_ACT_HISTORY_WRITE: run: get its pages from _history_encode() at once, and write them
+ *	without FUA, because a flush follows; then _history_written()
+ * @RAFTBLK_ACT_HISTORY_READ: run: read its pages; then _history_read()
  * @RAFTBLK_ACT_GROW: grow: make room for a data area of grow.sectors: read the present size of the
  *	device, zero the new space and flush (unless it is assumed to be zeros), and update both
  *	copies of the superblock; then _grown()
@@ -190,6 +193,8 @@ enum raftblk_action_type {
 	RAFTBLK_ACT_REPAIR_LOOK,
 	RAFTBLK_ACT_REPAIR_WRITE,
 	RAFTBLK_ACT_MARK,
+	RAFTBLK_ACT_HISTORY_WRITE,
+	RAFTBLK_ACT_HISTORY_READ,
 	RAFTBLK_ACT_GROW,
 };
 
@@ -212,6 +217,7 @@ struct raftblk_action {
 		u32 block;
 		u64 features;
 		struct raftblk_chunk_io io;
+		struct raftblk_history_run run;
 		struct {
 			u64 sectors;
 			bool assume_zero;
@@ -224,8 +230,8 @@ struct raftblk_action {
  * struct raftblk_replica_params - parameters that can be tuned
  * @cache_bytes: drop payloads of durable entries from memory when all payloads take more than this
  * @backlog_bytes: at most this many bytes wait to be applied, unless a single write is larger.
- *	Further writes are proposed later.  With @slow_zeroes, sectors to be zeroed count like data
- * @slow_zeroes: the device cannot zero by itself, so zeros have to be written
+ *	Further writes are proposed later.  Sectors to be zeroed count too, see struct raftblk_zeroes
+ * @slow_zeroes: the device cannot zero by itself, so zeros may have to be written
  * @apply_wait_ns: committed entries are applied when no more have come for this long.  They are
  *	applied at once if there are many, or if somebody waits until they are applied
  * @apply_hurry_ns: for this long after a read, entries are applied at once, because later reads can
@@ -242,6 +248,7 @@ struct raftblk_action {
  * @rate_min: bytes per second that are read for catch-up and verify, even if users' I/O has to
  *	wait; 0: as many as possible
  * @rate_max: maximum bytes per second that are read for catch-up and verify; 0: no limit
+ * @survey_blocks: the window of a survey has at least this many blocks
  * @repair_ns: how long a read waits for other members to send blocks that this disk cannot read
  * @features: the features that this member offers
  * @hash_key: key for comparing blocks, until the volume has one in its sections
@@ -259,6 +266,7 @@ struct raftblk_replica_params {
 	u64 look_ns;
 	u64 rate_min;
 	u64 rate_max;
+	u64 survey_blocks;
 	u64 repair_ns;
 	u64 features;
 	struct raftblk_hash_key hash_key;
@@ -276,6 +284,7 @@ struct raftblk_replica_params {
 	.look_ns = 5 * RAFTBLK_NSEC_PER_SEC, \
 	.rate_min = 4U << 20, \
 	.rate_max = 0, \
+	.survey_blocks = 8U << 20, \
 	.repair_ns = 30 * RAFTBLK_NSEC_PER_SEC, \
 	.features = RAFTBLK_FEATURES, \
 }
@@ -364,10 +373,13 @@ struct raftblk_replica {
 
 	struct raftblk_snapshot applied;	/* apply/apply.c */
 	struct raftblk_apply apply;		/* apply/apply.c */
+	struct raftblk_zeroes zeroes;		/* apply/zeroes.c */
 	struct raftblk_cache cache;		/* apply/cache.c */
 
 	struct raftblk_catchup catchup;		/* sync/catchup.c, list.c, fetch.c */
 	struct raftblk_serving serve;		/* sync/serve.c */
+	struct raftblk_history history;		/* sync/history.c */
+	struct raftblk_surveys survey;		/* sync/survey.c */
 	struct raftblk_pace pace;		/* sync/pace.c */
 	struct raftblk_losses lost;		/* sync/lost.c */
 
@@ -498,6 +510,18 @@ void raftblk_replica_read_done(struct raftblk_replica *rep, u64 now,
 void raftblk_replica_direct_reads(struct raftblk_replica *rep, u64 now, u32 busy, u64 ended);
 void raftblk_replica_vmap_written(struct raftblk_replica *rep, u64 now, int status);
 
+/* @buf has the pages of the action, at most RAFTBLK_HISTORY_IO_PAGES.  It may be changed. */
+void raftblk_replica_history_encode(struct raftblk_replica *rep, void *buf);
+void raftblk_replica_history_written(struct raftblk_replica *rep, u64 now, int status);
+void raftblk_replica_history_read(struct raftblk_replica *rep, u64 now, void *buf, int status);
+
+/*
+ * Right after raftblk_replica_init(), read the page at the sector that the first function returns,
+ * unless that is 0, and pass it to the second.  Without this, the history gets a gap.
+ */
+u64 raftblk_replica_history_tail(const struct raftblk_replica *rep);
+void raftblk_replica_history_found(struct raftblk_replica *rep, const void *page);
+
 /*
  * @id: from the action.  _chunk_read() has no status: if a block is unreadable, its hash is 0.  An
  *	error in _chunk_served() is sent to the member that asked for the chunk.  An error in
@@ -507,6 +531,21 @@ void raftblk_replica_chunk_read(struct raftblk_replica *rep, u64 now, u32 id);
 void raftblk_replica_chunk_written(struct raftblk_replica *rep, u64 now, u32 id, int status);
 void raftblk_replica_chunk_served(struct raftblk_replica *rep, u64 now, u32 id,
 				  const struct raftblk_chunk_diff *diff, int status);
+
+#define RAFTBLK_ZERO_SECTORS	16384U	/* 8 MiB: any device zeroes that in a moment */
+#define RAFTBLK_ZERO_SHIFT_MAX	7	/* 1 GiB */
+
+/* The most that a request to discard or zero should have, so that other writes do not wait long. */
+static inline u32 raftblk_replica_zero_sectors(const struct raftblk_replica *rep, u32 kind)
+{
+	return RAFTBLK_ZERO_SECTORS << rep->zeroes.agreed[kind];
+}
+
+/* The most that this member's device should get at a time, so that it does not seem to hang. */
+static inline u32 raftblk_replica_zero_step(const struct raftblk_replica *rep, u32 kind)
+{
+	return RAFTBLK_ZERO_SECTORS << rep->zeroes.shift[kind];
+}
 
 /* It has turned out that the device cannot zero by itself, see params.slow_zeroes. */
 void raftblk_replica_zeroes_slowly(struct raftblk_replica *rep);

@@ -90,6 +90,7 @@ void raftblk_replica_exit(struct raftblk_replica *rep)
 	raftblk_catchup_exit(rep);
 	raftblk_repair_exit(rep);
 	raftblk_serve_exit(rep);
+	raftblk_survey_exit(rep);
 	raftblk_log_exit(&rep->log);
 }
 

@@ -240,15 +240,23 @@ void raftblk_payload_put(struct raftblk_payload *p)
 	pool_relieved(pool);
 }
 
-static struct raftblk_payload *ops_alloc(void *ctx, u32 bytes)
+static struct raftblk_payload *cleared(struct raftblk_payload *p)
 {
-	struct raftblk_payload *p;
 	u32 i;
 
-	p = raftblk_payload_alloc(ctx, bytes, true);
 	for (i = 0; p && i < p->nr_pages; i++)
 		clear_highpage(p->page[i]);
 	return p;
+}
+
+static struct raftblk_payload *ops_alloc(void *ctx, u32 bytes)
+{
+	return cleared(raftblk_payload_alloc(ctx, bytes, true));
+}
+
+static struct raftblk_payload *ops_alloc_spare(void *ctx, u32 bytes)
+{
+	return cleared(raftblk_payload_alloc(ctx, bytes, false));
 }
 
 /* All pages are allocated without __GFP_HIGHMEM, so page_address() works for them. */
@@ -262,6 +270,7 @@ void raftblk_payload_fill_ops(struct raftblk_payload_ops *ops, struct raftblk_vo
 	ops->get = raftblk_payload_get;
 	ops->put = raftblk_payload_put;
 	ops->alloc = ops_alloc;
+	ops->alloc_spare = ops_alloc_spare;
 	ops->map = ops_map;
 	ops->ctx = vol;
 }

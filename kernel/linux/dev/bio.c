@@ -30,6 +30,8 @@
  * So the number of requests is limited as well.  Reads that begin past the worker do not count.
  */
 #define CHARGE_MIN	(32U << 10)
+/* However large a request to zero is, it takes about as long as the write of this much. */
+#define CHARGE_MAX	(RAFTBLK_ZERO_SECTORS << SECTOR_SHIFT)
 
 /*
  * Memory is reserved for this many writes, and for as many reads.  If only a few writes could run
@@ -196,7 +198,7 @@ static bool blk_prepare(struct raftblk_blk_req *br)
 	bool write = br->req.op == RAFTBLK_OP_WRITE;
 	struct raftblk_gendisk *d = br->vol->disk;
 	u32 bytes = br->req.op == RAFTBLK_REQ_READ ? CHARGE_MIN :
-		    max(CHARGE_MIN, br->bio->bi_iter.bi_size);
+		    clamp(br->bio->bi_iter.bi_size, CHARGE_MIN, CHARGE_MAX);
 
 	if (!blk_charge(d, bytes)) {
 		if (br->bio->bi_opf & REQ_NOWAIT)
@@ -221,6 +223,30 @@ static u8 blk_op(const struct bio *bio)
 	default:
 		return bio->bi_opf & REQ_NOUNMAP ? RAFTBLK_OP_ZERO : RAFTBLK_OP_DISCARD;
 	}
+}
+
+/*
+ * Return the front of a request to discard or zero, and submit the rest again.  Split where a block
+ * of a thin pool begins, because a pool frees only whole blocks.
+ */
+static struct bio *blk_split_zeroes(struct raftblk_volume *vol, struct bio *bio)
+{
+	u32 most = READ_ONCE(vol->disk->zero_sectors[raftblk_zero_kind(blk_op(bio))]);
+	u32 unit = bdev_discard_granularity(bio->bi_bdev) >> SECTOR_SHIFT, over = 0;
+	struct bio *front;
+
+	if (bio_op(bio) == REQ_OP_DISCARD)
+		most = min_not_zero(most, bdev_max_discard_sectors(bio->bi_bdev));
+	if (bio_sectors(bio) <= most)
+		return bio;
+	if (unit && unit <= most)
+		div_u64_rem(vol->super.data_start + bio->bi_iter.bi_sector + most, unit, &over);
+	front = bio_split(bio, most - over, GFP_NOIO, &vol->disk->gd->bio_split);
+	if (WARN_ON_ONCE(IS_ERR_OR_NULL(front)))
+		return bio;
+	bio_chain(front, bio);
+	submit_bio_noacct(bio);
+	return front;
 }
 
 struct blk_unplug {
@@ -284,7 +310,10 @@ void raftblk_blk_submit(struct bio *bio)
 	struct raftblk_volume *vol = bio->bi_bdev->bd_disk->private_data;
 	struct raftblk_blk_req *br;
 
-	bio = bio_split_to_limits(bio);
+	if (unlikely(bio_op(bio) == REQ_OP_DISCARD || bio_op(bio) == REQ_OP_WRITE_ZEROES))
+		bio = blk_split_zeroes(vol, bio);
+	else
+		bio = bio_split_to_limits(bio);
 	if (!bio)
 		return;
 	bio = raftblk_look(vol->disk, bio);
@@ -310,6 +339,14 @@ void raftblk_blk_submit(struct bio *bio)
 
 /* Worker's side */
 
+static void blk_note_zero_sectors(struct raftblk_gendisk *d, const struct raftblk_replica *rep)
+{
+	u32 kind;
+
+	for (kind = 0; kind < RAFTBLK_ZERO_KINDS; kind++)
+		WRITE_ONCE(d->zero_sectors[kind], raftblk_replica_zero_sectors(rep, kind));
+}
+
 static void blk_count(struct raftblk_volume *vol, const struct raftblk_req *req)
 {
 	u64 bytes = (u64)req->nsect << SECTOR_SHIFT;
@@ -320,6 +357,7 @@ static void blk_count(struct raftblk_volume *vol, const struct raftblk_req *req)
 	} else if (req->op != RAFTBLK_REQ_READ) {
 		vol->count[RAFTBLK_A_STATS_DISCARDS]++;
 		vol->count[RAFTBLK_A_STATS_DISCARD_BYTES] += bytes;
+		blk_note_zero_sectors(vol->disk, &vol->replica);
 	}
 }
 
@@ -387,6 +425,8 @@ int raftblk_gendisk_requests_init(struct raftblk_gendisk *d)
 
 	init_waitqueue_head(&d->room);
 	init_completion(&d->idle);
+	for (i = 0; i < RAFTBLK_ZERO_KINDS; i++)
+		d->zero_sectors[i] = RAFTBLK_ZERO_SECTORS;
 	err = percpu_ref_init(&d->live, live_release, 0, GFP_KERNEL);
 	if (err)
 		return err;

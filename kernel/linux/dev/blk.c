@@ -9,8 +9,8 @@
 #include "blk_internal.h"
 
 #define MAX_SEGMENTS	BIO_MAX_VECS
-/* Limit for one discard or write-zeroes.  It has no data, but writing the zeros may be slow. */
-#define MAX_ZERO_BYTES	(8U << 20)
+/* Limit for one discard or write-zeroes.  blk_split_zeroes() has a lower one for slow devices. */
+#define MAX_ZERO_SECTORS	(RAFTBLK_ZERO_SECTORS << RAFTBLK_ZERO_SHIFT_MAX)
 /* Maximum data of writes in progress.  More writes have to wait. */
 #define WRITE_BUDGET	(32U << 20)
 #define WRITE_BUDGET_SHARE	32	/* or 1/32 of memory, if that is less */
@@ -48,7 +48,8 @@ static void blk_limits(struct raftblk_volume *vol, struct queue_limits *lim)
 	bool discards = raftblk_lower_discards(vol);
 	/* A pool frees only whole blocks of its own, so split discards where these begin. */
 	u32 unit = !vol->thin ? block :
-		   clamp(bdev_discard_granularity(lower), block, MAX_ZERO_BYTES);
+		   clamp(bdev_discard_granularity(lower), block,
+			 RAFTBLK_ZERO_SECTORS << SECTOR_SHIFT);
 	u32 into_unit;
 
 	div_u64_rem(vol->super.data_start << SECTOR_SHIFT, unit, &into_unit);
@@ -63,9 +64,9 @@ static void blk_limits(struct raftblk_volume *vol, struct queue_limits *lim)
 		.virt_boundary_mask = queue_virt_boundary(bdev_get_queue(lower)),
 		.max_segments = MAX_SEGMENTS,
 		.max_segment_size = UINT_MAX,
-		.max_write_zeroes_sectors = MAX_ZERO_BYTES >> SECTOR_SHIFT,
+		.max_write_zeroes_sectors = MAX_ZERO_SECTORS,
 		/* If @discards is false, a discard would only write zeros. */
-		.max_hw_discard_sectors = discards ? MAX_ZERO_BYTES >> SECTOR_SHIFT : 0,
+		.max_hw_discard_sectors = discards ? MAX_ZERO_SECTORS : 0,
 		.discard_granularity = discards ? unit : 0,
 		.discard_alignment = unit - into_unit,
 	};

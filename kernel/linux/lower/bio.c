@@ -7,6 +7,7 @@
  */
 #include <linux/blk-integrity.h>
 #include <linux/sched/mm.h>
+#include <linux/vmalloc.h>
 
 #include "lower_internal.h"
 
@@ -221,6 +222,16 @@ added:
 	c->room -= nsect;
 	c->sector += nsect;
 	c->vecs -= !!c->vecs;
+}
+
+void raftblk_chain_add_vmalloc(struct raftblk_bio_chain *c, void *buf, u32 bytes)
+{
+	u32 at;
+
+	flush_kernel_vmap_range(buf, bytes);
+	for (at = 0; at < bytes; at += RAFTBLK_META_BYTES)
+		raftblk_chain_add(c, vmalloc_to_page(buf + at), offset_in_page(buf + at),
+				  RAFTBLK_META_BYTES);
 }
 
 void raftblk_buf_submit(struct raftblk_io *io, blk_opf_t opf, u64 sector, void *buf, u32 bytes)

@@ -58,12 +58,24 @@ static u64 block_sector(const struct raftblk_chunk_op *op, u32 i)
 
 /* ---- reading ---- */
 
+/* Where block @i is in op->payload.  That has only the blocks to be read. */
+static u32 block_offset(const struct raftblk_chunk_op *op, u32 i)
+{
+	return hweight64(op->what.differ & (BIT_ULL(i) - 1)) * BLOCK_BYTES;
+}
+
+static struct raftblk_payload *blocks_alloc(struct raftblk_volume *vol,
+					    const struct raftblk_chunk_op *op, bool reserve)
+{
+	return raftblk_payload_alloc(vol, hweight64(op->what.differ ?: 1) * BLOCK_BYTES, reserve);
+}
+
 static void add_wanted(struct raftblk_bio_chain *c, const struct raftblk_chunk_op *op)
 {
 	u32 i;
 
 	for (i = 0; i < nr_blocks(op); i++) {
-		u32 off = i * BLOCK_BYTES;
+		u32 off = block_offset(op, i);
 
 		if (!has_block(op->what.differ, i))
 			continue;
@@ -103,7 +115,7 @@ static void hash_work(struct work_struct *work)
 		if (raftblk_volume_is_stopped(op->io.vol))
 			break;
 		if (has_block(op->what.differ, i))
-			op->hash[i] = block_hash(op, payload_at(op->payload, i * BLOCK_BYTES),
+			op->hash[i] = block_hash(op, payload_at(op->payload, block_offset(op, i)),
 						 block_bytes(op, i));
 	}
 	raftblk_io_hand_over(&op->io);
@@ -154,8 +166,7 @@ static bool chunk_read_begin(struct raftblk_volume *vol, struct raftblk_io *io)
 {
 	struct raftblk_chunk_op *op = container_of(io, struct raftblk_chunk_op, io);
 
-	op->payload = raftblk_payload_alloc(vol, op->what.nsect << SECTOR_SHIFT,
-					    !vol->lower->chunk_reads);
+	op->payload = blocks_alloc(vol, op, !vol->lower->chunk_reads);
 	if (!op->payload)
 		return false;
 	op->buf = payload_at(op->payload, 0);
@@ -211,11 +222,12 @@ static void compare_chunk(struct raftblk_chunk_op *op)
 
 	for (i = 0; i < nr_blocks(op); i++) {
 		u32 bytes = block_bytes(op, i);
-		void *block = payload_at(op->payload, i * BLOCK_BYTES);
+		void *block;
 		bool zero;
 
 		if (!has_block(op->what.differ, i))
 			continue;
+		block = payload_at(op->payload, block_offset(op, i));
 		zero = !memchr_inv(block, 0, bytes);
 		if (op->what.zeroed ? zero : op->hash[i] == block_hash(op, block, bytes))
 			continue;
@@ -224,7 +236,7 @@ static void compare_chunk(struct raftblk_chunk_op *op)
 			d->zero |= BIT_ULL(i);
 			continue;
 		}
-		if (d->bytes != i * BLOCK_BYTES)
+		if (d->bytes != block_offset(op, i))
 			memcpy(payload_at(op->payload, d->bytes), block, bytes);
 		d->bytes += bytes;
 	}
@@ -260,7 +272,7 @@ static void chunk_serve(struct raftblk_volume *vol, const struct raftblk_action 
 	op->what = *what;
 	memset(&op->diff, 0, sizeof(op->diff));
 	memcpy(op->hash, what->hash, sizeof(op->hash));
-	op->payload = raftblk_payload_alloc(vol, what->nsect << SECTOR_SHIFT, false);
+	op->payload = blocks_alloc(vol, op, false);
 	INIT_WORK(&op->work, act->type == RAFTBLK_ACT_CHUNK_HASH ? hash_work : compare_work);
 	if (op->payload)
 		read_submit(vol, op, act->type);

@@ -25,16 +25,17 @@ static void apply_write(struct raftblk_volume *vol, struct raftblk_apply_io *aio
 	raftblk_chain_submit(&c);
 }
 
-/* Let the device zero the whole range. */
-static void zero_by_device(struct raftblk_apply_io *aio, blk_opf_t opf)
+/* Let the device zero the next part of the range.  Only a discard may free the space. */
+static void zero_by_device(struct raftblk_lower *lower, struct raftblk_apply_io *aio)
 {
-	u64 done;
-	u32 n;
+	u32 step = raftblk_replica_zero_step(&lower->vol->replica, raftblk_zero_kind(aio->entry.op));
+	u32 nsect = min_t(u64, aio->zero_left, step);
 
-	for (done = 0; done < aio->zero_left; done += n) {
-		n = min_t(u64, aio->zero_left - done, RAFTBLK_RANGE_MAX_SECTORS);
-		raftblk_range_submit(&aio->io, opf, aio->zero_sector + done, n);
-	}
+	raftblk_range_submit(&aio->io, REQ_OP_WRITE_ZEROES |
+				       (aio->entry.op == RAFTBLK_OP_ZERO ? REQ_NOUNMAP : 0),
+			     aio->zero_sector, nsect);
+	aio->zero_sector += nsect;
+	aio->zero_left -= nsect;
 }
 
 /* Write zeros to the next part of the range or, if @look, read it into lower->look. */
@@ -185,10 +186,7 @@ static void zero_step(struct raftblk_lower *lower, struct raftblk_apply_io *aio)
 {
 	switch (aio->zeroing) {
 	case RAFTBLK_ZERO_BY_DEVICE:
-		/* A discard may free the space; a write of zeros must keep it allocated. */
-		zero_by_device(aio, REQ_OP_WRITE_ZEROES |
-				    (aio->entry.op == RAFTBLK_OP_ZERO ? REQ_NOUNMAP : 0));
-		aio->zero_left = 0;
+		zero_by_device(lower, aio);
 		break;
 	case RAFTBLK_ZERO_BY_PAGES:
 		zero_by_pages(lower, aio, false);

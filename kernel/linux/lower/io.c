@@ -110,6 +110,8 @@ const struct raftblk_io_type *const raftblk_io_type[RAFTBLK_ACTION_TYPES] = {
 	[RAFTBLK_ACT_REPAIR_LOOK] = &raftblk_io_repair_look,
 	[RAFTBLK_ACT_REPAIR_WRITE] = &raftblk_io_repair_write,
 	[RAFTBLK_ACT_MARK] = &raftblk_io_mark,
+	[RAFTBLK_ACT_HISTORY_WRITE] = &raftblk_io_history_write,
+	[RAFTBLK_ACT_HISTORY_READ] = &raftblk_io_history_read,
 };
 
 void raftblk_lower_ended(struct raftblk_volume *vol, struct raftblk_io *io)

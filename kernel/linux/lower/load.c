@@ -333,6 +333,15 @@ static int load_vmap(struct raftblk_volume *vol, void *buf, u64 applied,
 	return 0;
 }
 
+/* If this page cannot be read, members that come back get whole chunks from here for a while. */
+static void load_history(struct raftblk_volume *vol, void *buf)
+{
+	u64 sector = raftblk_replica_history_tail(&vol->replica);
+
+	if (sector && !read_slot(raftblk_lower_bdev(vol), sector, buf))
+		raftblk_replica_history_found(&vol->replica, buf);
+}
+
 static int ring_read(void *ctx, u64 sector, u32 nsect, void *buf)
 {
 	struct raftblk_volume *vol = ctx;
@@ -406,6 +415,7 @@ static int start_replica(struct raftblk_volume *vol, const struct raftblk_vote *
 		raftblk_extack(extack, found.why ?: "the log is damaged or cannot be read; check the disk, dmesg may say more");
 		goto err_free;
 	}
+	load_history(vol, reader.buf);
 	vfree(reader.buf);
 	tell_recovered(vol, &found);
 	return 0;

@@ -18,7 +18,10 @@ static int lower_alloc(struct raftblk_lower *lower)
 	mutex_init(&lower->super_lock);
 	INIT_LIST_HEAD(&lower->reads);
 	lower->sections = vmalloc(RAFTBLK_SECTIONS_BYTES);
-	if (!lower->sections)
+	lower->meta[RAFTBLK_ACT_HISTORY_WRITE].buf = vmalloc(RAFTBLK_HISTORY_IO_BYTES);
+	lower->meta[RAFTBLK_ACT_HISTORY_READ].buf = vmalloc(RAFTBLK_HISTORY_IO_BYTES);
+	if (!lower->sections || !lower->meta[RAFTBLK_ACT_HISTORY_WRITE].buf ||
+	    !lower->meta[RAFTBLK_ACT_HISTORY_READ].buf)
 		return -ENOMEM;
 	for (i = 0; i < ARRAY_SIZE(lower->buf); i++) {
 		lower->buf[i] = kzalloc(RAFTBLK_META_BYTES, GFP_KERNEL);
@@ -66,6 +69,8 @@ static void lower_free(struct raftblk_lower *lower)
 
 	raftblk_bios_exit(lower);
 	vfree(lower->sections);
+	vfree(lower->meta[RAFTBLK_ACT_HISTORY_WRITE].buf);
+	vfree(lower->meta[RAFTBLK_ACT_HISTORY_READ].buf);
 	for (i = 0; i < ARRAY_SIZE(lower->buf); i++)
 		kfree(lower->buf[i]);
 	for (i = 0; i < RAFTBLK_LOOK_PAGES && lower->look[i]; i++)

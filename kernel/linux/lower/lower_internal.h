@@ -89,7 +89,7 @@ struct raftblk_apply_io {
  *
  * @work: hashes or compares blocks, which would take the worker too long
  * @what: the replica's description of the operation
- * @payload: READ, HASH, SERVE: the data that was read
+ * @payload: READ, HASH, SERVE: the blocks that were read, without gaps
  * @hash: READ, HASH: the result; SERVE: hashes of the other member's blocks
  * @diff: SERVE: the result
  * @by_pages: WRITE, REPAIR_WRITE: write zeros as data
@@ -142,10 +142,12 @@ struct raftblk_mark_op {
 	void *buf;			/* RAFTBLK_META_BYTES */
 };
 
-/* A slot being written (vote, checkpoint or version map), or a flush. */
+#define RAFTBLK_HISTORY_IO_BYTES	(RAFTBLK_HISTORY_IO_PAGES * RAFTBLK_META_BYTES)
+
+/* A slot being written (vote, checkpoint or version map), pages of the history, or a flush. */
 struct raftblk_meta_io {
 	struct raftblk_io io;
-	void *buf;			/* RAFTBLK_META_BYTES */
+	void *buf;			/* RAFTBLK_META_BYTES, or RAFTBLK_HISTORY_IO_BYTES */
 };
 
 /**
@@ -255,7 +257,8 @@ struct raftblk_bio_chain {
 extern const struct raftblk_io_type raftblk_io_log_write, raftblk_io_log_read, raftblk_io_apply,
 	raftblk_io_read, raftblk_io_vote, raftblk_io_ckpt, raftblk_io_vmap, raftblk_io_chunk_read,
 	raftblk_io_chunk_write, raftblk_io_chunk_serve, raftblk_io_chunk_hash,
-	raftblk_io_repair_look, raftblk_io_repair_write, raftblk_io_mark;
+	raftblk_io_repair_look, raftblk_io_repair_write, raftblk_io_mark, raftblk_io_history_write,
+	raftblk_io_history_read;
 
 /* io.c */
 
@@ -292,6 +295,8 @@ void raftblk_bio_submit(struct bio *bio);
 
 /* Add bytes of a page.  Submit the current bio if they do not fit into it. */
 void raftblk_chain_add(struct raftblk_bio_chain *c, struct page *page, u32 off, u32 len);
+/* The same for whole blocks of RAFTBLK_META_BYTES from vmalloc(). */
+void raftblk_chain_add_vmalloc(struct raftblk_bio_chain *c, void *buf, u32 bytes);
 /* Continue at another place on the device. */
 void raftblk_chain_seek(struct raftblk_bio_chain *c, u64 sector);
 void raftblk_chain_submit(struct raftblk_bio_chain *c);

@@ -1,7 +1,5 @@
 // SPDX-License-Identifier: GPL-2.0
 /* Writing the slots of metadata: votes, checkpoints, and blocks of the version map. */
-#include <linux/vmalloc.h>
-
 #include "lower_internal.h"
 
 /*
@@ -22,14 +20,11 @@ static void vote_write(struct raftblk_volume *vol, const struct raftblk_action *
 
 static void add_sections(struct raftblk_bio_chain *c, void *buf, const struct raftblk_ckpt *ckpt)
 {
-	u32 at, bytes = raftblk_ckpt_list_bytes(ckpt);
+	u32 bytes = raftblk_ckpt_list_bytes(ckpt);
 
 	memcpy(buf, ckpt->applied.sections.list, bytes);
-	flush_kernel_vmap_range(buf, bytes);
 	raftblk_chain_seek(c, RAFTBLK_SECTIONS_SECTOR(ckpt->generation));
-	for (at = 0; at < bytes; at += RAFTBLK_META_BYTES)
-		raftblk_chain_add(c, vmalloc_to_page(buf + at), offset_in_page(buf + at),
-				  RAFTBLK_META_BYTES);
+	raftblk_chain_add_vmalloc(c, buf, bytes);
 }
 
 /* The checkpoint has the CRC of its sections, so the two may reach the disk in any order. */

@@ -16,7 +16,7 @@ LAB = {'nodes': 3, 'disk': '24M', 'mem': 256}
 TIMEOUT = 600
 LONG = True
 
-LACKS = r'node 3 is not connected, because its module lacks features of this volume \(sections\)'
+LACKS = r'node 3 is not connected, because its module lacks features of this volume \(sections, '
 OLD_SAYS = r'node [12] runs another version of raftblk, so it is not connected; '
 
 

@@ -14,7 +14,7 @@ LAB = {'nodes': 3, 'disk': '24M', 'mem': 256}
 TIMEOUT = 400
 LONG = True
 
-TURNED_AWAY = r'refused a machine that wants to join, because it lacks features .*\(sections\)'
+TURNED_AWAY = r'refused a machine that wants to join, because it lacks features .*\(sections, '
 
 
 def written(node):

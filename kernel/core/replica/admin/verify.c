@@ -264,7 +264,7 @@ static void verify_ask(struct raftblk_replica *rep)
 	v->state = RAFTBLK_VERIFY_ASKED;
 	v->until = rep->now + raftblk_catchup_patience(rep);
 	rep->busy = true;
-	raftblk_serve_pace(rep, v->chunk);
+	raftblk_serve_pace(rep, v->chunk, 0);
 	if (!raftblk_serve_hash(rep, rep->raft.id, v->ctx, v->chunk, v->index))
 		verify_retry(rep);
 }

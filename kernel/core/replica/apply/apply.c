@@ -267,6 +267,8 @@ static void batch_begin(struct raftblk_replica *rep)
 		e = batch_entry(rep, i);
 		e->state |= RAFTBLK_ENTRY_APPLYING;
 		ap->settled_bytes -= raftblk_apply_bytes(rep, e);
+		if (raftblk_entry_is_zeroes(e))
+			raftblk_zeroes_begin(rep, e);
 	}
 }
 
@@ -285,6 +287,7 @@ static void batch_end(struct raftblk_replica *rep)
 	ap->begun = 0;
 	ap->settled_bytes = 0;
 	applied_advance(rep);
+	raftblk_zeroes_ended(rep, batch_bytes(rep) / 2);
 }
 
 /*

@@ -18,9 +18,17 @@ u64 raftblk_apply_left(const struct raftblk_replica *rep);
 /* batch.c */
 u32 raftblk_batch_choose(struct raftblk_batch_item *item, u32 nr, bool *overlap);
 
+/* zeroes.c */
+void raftblk_zeroes_begin(struct raftblk_replica *rep, const struct raftblk_entry *e);
+void raftblk_zeroes_ended(struct raftblk_replica *rep, u64 enough);
+/* Members tell their leader how fast they zero, in each HEARTBEAT_RESP. */
+void raftblk_zeroes_tell(const struct raftblk_replica *rep, struct raftblk_msg *m);
+void raftblk_zeroes_told(struct raftblk_replica *rep, const struct raftblk_msg *m);
+
 /* cache.c */
 void raftblk_cache_restart(struct raftblk_replica *rep);
 bool raftblk_replica_load_next(struct raftblk_replica *rep, struct raftblk_action *a);
+void raftblk_loads_step(struct raftblk_replica *rep);
 void raftblk_replica_trim(struct raftblk_replica *rep);
 void raftblk_replica_forget(struct raftblk_replica *rep);
 

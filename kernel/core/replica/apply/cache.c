@@ -5,9 +5,13 @@
 /* How long a payload that was read from the ring is pinned in memory, at most. */
 #define PIN_NS	(1000 * RAFTBLK_NSEC_PER_MSEC)
 
+/* A read of the ring counts as lost after this time, even if the disk answers others. */
+#define LOAD_NS(rep)	(6 * RAFTBLK_DISK_PATIENCE(rep))
+
 void raftblk_cache_restart(struct raftblk_replica *rep)
 {
 	rep->cache.nr_pins = 0;
+	rep->cache.lost_at = RAFTBLK_NEVER;
 	rep->cache.unreadable = 0;
 	rep->cache.trim_above = rep->params.cache_bytes;
 }
@@ -173,7 +177,9 @@ bool raftblk_replica_load_next(struct raftblk_replica *rep, struct raftblk_actio
 	if (!e)
 		return false;
 	e->state |= RAFTBLK_ENTRY_LOADING;
-	rep->cache.loading++;
+	rep->cache.load[rep->cache.loading].index = i;
+	rep->cache.load[rep->cache.loading].term = e->term;
+	rep->cache.load[rep->cache.loading++].lost_at = raftblk_remind(rep, rep->now + LOAD_NS(rep));
 	a->type = RAFTBLK_ACT_LOG_READ;
 	a->index = i;
 	a->entry = *e;
@@ -191,6 +197,40 @@ static void load_failed(struct raftblk_replica *rep, u64 index)
 		raftblk_replica_fault(rep, -EIO);
 	else
 		rep->cache.unreadable = max(rep->cache.unreadable, index);
+}
+
+/*
+ * A disk may never answer one read.  If only members that lag need the entry, it counts as
+ * unreadable.  If apply needs it, the disk counts as hanging, see raftblk_disk_step().
+ */
+void raftblk_loads_step(struct raftblk_replica *rep)
+{
+	struct raftblk_cache *c = &rep->cache;
+	const struct raftblk_entry *e;
+	u32 i;
+
+	c->lost_at = RAFTBLK_NEVER;
+	for (i = 0; i < c->loading; i++) {
+		e = raftblk_log_entry(&rep->log, c->load[i].index);
+		if (!e || e->term != c->load[i].term || e->payload)
+			continue;
+		if (c->load[i].index >= rep->apply.next)
+			c->lost_at = min(c->lost_at, c->load[i].lost_at);
+		else if (raftblk_due(rep, c->load[i].lost_at))
+			load_failed(rep, c->load[i].index);
+	}
+}
+
+static void load_ended(struct raftblk_replica *rep, u64 index, u64 term)
+{
+	struct raftblk_cache *c = &rep->cache;
+	u32 i = 0;
+
+	c->loading--;
+	while (i < c->loading && (c->load[i].index != index || c->load[i].term != term))
+		i++;
+	c->load[i] = c->load[c->loading];
+	c->lost_at = RAFTBLK_NEVER;
 }
 
 /*
@@ -216,7 +256,7 @@ void raftblk_replica_log_read(struct raftblk_replica *rep, u64 now, u64 index, u
 	struct raftblk_entry *e = raftblk_log_entry(&rep->log, index);
 
 	raftblk_disk_ended(rep, now, RAFTBLK_ACT_LOG_READ);
-	rep->cache.loading--;
+	load_ended(rep, index, term);
 	/*
 	 * Ignore what was read if the entry was replaced or removed in the meantime, because its
 	 * place in the ring may have been reused.

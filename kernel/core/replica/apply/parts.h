@@ -68,8 +68,24 @@ struct raftblk_apply {
 };
 
 /**
+ * struct raftblk_zeroes - how fast devices discard and zero; all arrays by raftblk_zero_kind()
+ * @shift: on this member's device, 2 ** @shift bytes take as long as the write of one byte
+ * @agreed: the same for a majority, as far as this leader knows
+ * @work: bytes that the present batch zeroes, divided by 2 ** @shift
+ * @began_at: when that batch began
+ */
+struct raftblk_zeroes {
+	u8 shift[RAFTBLK_ZERO_KINDS];
+	u8 agreed[RAFTBLK_ZERO_KINDS];
+	u64 work[RAFTBLK_ZERO_KINDS];
+	u64 began_at;
+};
+
+/**
  * struct raftblk_cache - payloads in memory
- * @loading: number of payloads that are being read from the ring
+ * @load: payloads that are being read from the ring, @loading of them, and when each read counts
+ *	as lost
+ * @lost_at: the earliest of these times for a payload that apply needs; RAFTBLK_NEVER: none
  * @pin: entries whose payload was read from the ring, @nr_pins of them.  A payload stays in memory
  *	(RAFTBLK_ENTRY_PINNED) until apply or a peer has used it, or until @until, because the peer
  *	may be gone.  One place is reserved for the next entry to be applied
@@ -78,7 +94,13 @@ struct raftblk_apply {
  * @trim_above: drop payloads from memory when they take more bytes than this
  */
 struct raftblk_cache {
+	struct {
+		u64 index;
+		u64 term;
+		u64 lost_at;
+	} load[RAFTBLK_LOAD_DEPTH];
 	u32 loading;
+	u64 lost_at;
 	struct {
 		u64 index;
 		u64 until;

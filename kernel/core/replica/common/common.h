@@ -16,22 +16,24 @@
  */
 #define RAFTBLK_DROPS_MAX	2
 
-/* Is the entry applied by writing zeros?  That takes as long as a write of the same size. */
+/* May zeros have to be written for this entry?  That is done for one entry at a time. */
 static inline bool raftblk_zeroes_slowly(const struct raftblk_replica *rep,
 					 const struct raftblk_entry *e)
 {
-	return rep->params.slow_zeroes &&
-	       (e->op == RAFTBLK_OP_DISCARD || e->op == RAFTBLK_OP_ZERO);
+	return rep->params.slow_zeroes && raftblk_entry_is_zeroes(e);
 }
 
 /*
  * How much work it is to apply an entry, in bytes to be written to this member's device.  A write
- * also keeps its payload in memory until then, so it counts for as much as that takes.
+ * also keeps its payload in memory until then, so it counts for as much as that takes.  Zeroing
+ * counts for less if the device is fast at it.
  */
 static inline u64 raftblk_apply_bytes(const struct raftblk_replica *rep,
 				      const struct raftblk_entry *e)
 {
-	return raftblk_zeroes_slowly(rep, e) ? (u64)e->nsect * 512 : raftblk_entry_memory(e);
+	if (raftblk_entry_is_zeroes(e))
+		return (u64)e->nsect * 512 >> rep->zeroes.shift[raftblk_zero_kind(e->op)];
+	return raftblk_entry_memory(e);
 }
 
 /* Has this member stopped, for whatever reason?  Then it begins no new operation. */
@@ -77,6 +79,12 @@ static inline bool raftblk_due(struct raftblk_replica *rep, u64 at)
 static inline bool raftblk_deadline_passed(struct raftblk_replica *rep, u64 deadline)
 {
 	return deadline && raftblk_due(rep, deadline);
+}
+
+/* Entries up to here may be in the data area already, even those that the log has lost. */
+static inline u64 raftblk_replay_end(const struct raftblk_replica *rep)
+{
+	return max(rep->track.replay_end, rep->raft.proof.index);
 }
 
 /* Does a volume of this size fit in the data area?  Always true for a witness, which needs none. */
@@ -126,6 +134,7 @@ typedef void raftblk_receiver(struct raftblk_replica *rep, u32 slot, struct raft
 	row(RAFTBLK_MSG_BOUNDARY, raftblk_receive_boundary), \
 	row(RAFTBLK_MSG_LIST_REQ, raftblk_receive_list_req), \
 	row(RAFTBLK_MSG_LIST_RESP, raftblk_receive_list), \
+	row(RAFTBLK_MSG_BLOCKS, raftblk_receive_list), \
 	row(RAFTBLK_MSG_FETCH, raftblk_receive_fetch), \
 	row(RAFTBLK_MSG_DATA, raftblk_receive_data), \
 	row(RAFTBLK_MSG_VERIFY_REQ, raftblk_receive_verify_req), \

@@ -29,7 +29,8 @@ static struct raftblk_disk_watch *watch_of(struct raftblk_replica *rep,
 	case RAFTBLK_ACT_CHANGED:
 	case RAFTBLK_ACT_EVENT:
 	case RAFTBLK_ACT_GROW:		/* may take hours, and no I/O waits for it */
-	case RAFTBLK_ACT_LOG_READ:	/* most are for other members, like the next two */
+	case RAFTBLK_ACT_LOG_READ:	/* most are for other members, like the next three */
+	case RAFTBLK_ACT_HISTORY_READ:
 	case RAFTBLK_ACT_CHUNK_SERVE:
 	case RAFTBLK_ACT_CHUNK_HASH:
 		return NULL;
@@ -85,7 +86,7 @@ void raftblk_replica_disk_moves(struct raftblk_replica *rep, u64 now)
 void raftblk_disk_step(struct raftblk_replica *rep)
 {
 	u64 reads = min(disk_due(rep, &rep->disk.reads), disk_due(rep, &rep->disk.direct));
-	u64 due = min(reads, disk_due(rep, &rep->disk.others));
+	u64 due = min(min(reads, disk_due(rep, &rep->disk.others)), rep->cache.lost_at);
 	bool stuck = raftblk_due(rep, due);
 
 	if (stuck == rep->raft.stuck.disk)

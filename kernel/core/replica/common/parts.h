@@ -100,12 +100,13 @@ struct raftblk_disk {
  * @pull: answer to a PULL_REQ
  * @read: answer to a READ_REQ.  It is sent when raft_read_confirmed() is true for @round
  * @boundary: ctx of a CATCHUP_REQ that has to be answered
- * @list: answer to a LIST_REQ.  It is sent when apply has begun with entry @need, or at @until.
- *	The fields from @left on belong to list_left()
+ * @list: answer to a LIST_REQ.  It is sent when the list can be made, or at @until.  The fields
+ *	from @left on belong to chunks_left()
  * @mended: answer to a MEND
  * @grow: answer to a GROW_REQ, to be sent if @owe is set
  * @grow.answer: the last answer of the peer to a GROW_REQ of this leader
  * @health: a HEALTH message has to be sent
+ * @zero_shift: what the peer has last said of its device, see struct raftblk_zeroes
  *
  * Each answer repeats the ctx of the peer's question.  If ctx is 0, no answer is owed.
  */
@@ -120,16 +121,17 @@ struct raftblk_owed {
 		u64 round;
 	} read;			/* io/read.c */
 	u64 boundary;		/* sync/serve.c */
-	struct {
+	struct raftblk_owed_list {
 		u64 ctx;
 		u64 from;
 		u64 above;
 		u64 need;
+		bool blocks;
 		u64 until;
 		u64 left;
 		u64 left_from;
 		u64 left_above;
-	} list;			/* sync/serve.c */
+	} list;			/* sync/listing.c */
 	struct {
 		u64 ctx;
 		u64 chunk;
@@ -148,6 +150,7 @@ struct raftblk_owed {
 		} answer;
 	} grow;			/* admin/resize.c */
 	bool health;		/* admin/health.c */
+	u8 zero_shift[RAFTBLK_ZERO_KINDS];	/* apply/zeroes.c */
 };
 
 #endif /* RAFTBLK_COMMON_PARTS_H */

@@ -69,6 +69,8 @@ bool raftblk_track_new(struct raftblk_replica *rep)
 		e = raftblk_log_entry(&rep->log, ++rep->track.last);
 		if (!e)
 			continue;
+		if (rep->track.last <= rep->raft.proof.index)
+			rep->track.replay_end = max(rep->track.replay_end, rep->track.last);
 		rep->track.unapplied_bytes += raftblk_apply_bytes(rep, e);
 		if (e->op == RAFTBLK_OP_OWNER)
 			rep->track.owner = (struct raftblk_owner){ e->sector, rep->track.last };

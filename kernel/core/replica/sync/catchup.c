@@ -217,6 +217,8 @@ void raftblk_catchup_begin(struct raftblk_replica *rep, struct raftblk_ckpt *ckp
 	raft_commit_seen(&rep->raft, raftblk_vmap_newest(rep->vmap));
 	c->done = 0;
 	c->bytes = 0;
+	c->data_at = 0;
+	c->gap = 0;
 	raftblk_rate_begin(&c->rate, rep->now);
 	c->state = RAFTBLK_CATCHUP_BEGIN;
 	raftblk_fetch_start(rep);
@@ -324,21 +326,20 @@ void raftblk_catchup_applying(struct raftblk_replica *rep, const struct raftblk_
 void raftblk_replica_progress(const struct raftblk_replica *rep, u64 now,
 			      struct raftblk_catchup_progress *p)
 {
-	u64 left;
+	u32 per = raftblk_chunk_nr_blocks(rep);
+	u64 left = raftblk_fetch_left(rep);
 
 	memset(p, 0, sizeof(*p));
 	if (!rep->raft.incomplete)
 		return;
 	p->incomplete = true;
 	p->source = rep->catchup.source;
-	p->done = rep->catchup.done;
-	p->left = raftblk_fetch_left(rep);
+	p->done = div64_u64(rep->catchup.done, per);
+	p->left = div64_u64(left + per - 1, per);
 	p->chunk_sectors = rep->vmap->chunk_sectors;
 	p->bytes = rep->catchup.bytes;
 	p->rate_known = raftblk_rate_get(&rep->catchup.rate, now, &p->rate);
-	/* Limit the number of chunks, because it comes from another member and may be wrong. */
-	left = min(p->left, raftblk_chunk_count(rep)) * p->chunk_sectors * 512;
-	p->left_ms = raftblk_rate_left_ms(p->rate, left);
+	p->left_ms = raftblk_rate_left_ms(p->rate, left * RAFTBLK_BLOCK_SECTORS * 512);
 }
 
 /* ---- messages ---- */

@@ -111,6 +111,7 @@ struct raftblk_chunk_req {
 
 /**
  * struct raftblk_fetch - a chunk being fetched to catch up
+ * @blocks: those of its blocks that may have changed; the others are left alone
  * @zeroed: the chunk was never written here, so it is zeros
  * @hash: hashes of this member's blocks
  * @lost_at: 0, or when to take the chunk although the sources have lost some of its blocks
@@ -118,6 +119,7 @@ struct raftblk_chunk_req {
  */
 struct raftblk_fetch {
 	struct raftblk_chunk_req req;
+	u64 blocks;
 	bool zeroed;
 	u64 hash[RAFTBLK_CHUNK_BLOCKS];
 	u64 lost_at;
@@ -136,7 +138,7 @@ enum raftblk_serve_state {
 /**
  * struct raftblk_serve - a chunk that another member has requested
  * @peer: its node id
- * @ctx, @chunk: from the request
+ * @ctx, @chunk, @skip: from the request
  * @need: entry that has to be applied first
  * @until: in state WAITING: when to refuse the request; the request with the lowest value is
  *	answered first.  READING: when the read counts as lost.  READY: when to drop the answer
@@ -157,6 +159,7 @@ struct raftblk_serve {
 	u32 peer;
 	u64 ctx;
 	u64 chunk;
+	u64 skip;
 	u64 need;
 	u64 until;
 	int status;
@@ -183,8 +186,9 @@ enum raftblk_catchup_state {
  * struct raftblk_chunk_list - chunks to fetch next
  * @next: in the range catchup.todo[0], all chunks below chunk @next were listed
  * @complete: the whole range was listed
- * @chunk: chunks that were listed but not begun, @nr of them
- * @left: how many chunks the source still has to list
+ * @item: chunks that were listed but not begun, @nr of them, with the blocks to fetch
+ * @left: about how many blocks the source still has to list
+ * @coarse: how many sources in a row have listed whole chunks, although blocks were asked for
  * @ctx: ctx of the open request for a list; 0: there is none
  * @asked: that request was sent to the present source
  * @ask_at: do not ask for a list before this time
@@ -193,9 +197,13 @@ enum raftblk_catchup_state {
 struct raftblk_chunk_list {
 	u64 next;
 	bool complete;
-	u64 chunk[RAFTBLK_LIST_MAX];
+	struct raftblk_list_item {
+		u64 chunk;
+		u64 blocks;
+	} item[RAFTBLK_LIST_MAX];
 	u32 nr;
 	u64 left;
+	u32 coarse;
 	u64 ctx;
 	bool asked;
 	u64 ask_at;
@@ -215,8 +223,9 @@ struct raftblk_chunk_list {
  * @source: node id of the member that is asked for chunks
  * @tag: the highest tag of any chunk that was fetched
  * @saved_at: when the progress was last written to disk
- * @rate: speed, in bytes of the volume, counted in whole chunks
- * @done, @bytes, @dropped, @sources: statistics: chunks done, bytes received, answers that were too
+ * @data_at: when the last content came; @gap: how far apart contents have come lately
+ * @rate: speed, in bytes of the volume that were compared
+ * @done, @bytes, @dropped, @sources: statistics: blocks done, bytes received, answers that were too
  *	old, changes of source
  */
 struct raftblk_catchup {
@@ -236,6 +245,8 @@ struct raftblk_catchup {
 	u64 tag;
 	u64 saved_at;
 	struct raftblk_fetch fetch[RAFTBLK_FETCH_SLOTS];
+	u64 data_at;
+	u64 gap;
 	struct raftblk_rate rate;
 	u64 done;
 	u64 bytes;
@@ -247,8 +258,9 @@ struct raftblk_catchup {
  * struct raftblk_catchup_progress - progress of the catch-up, for users
  * @incomplete: the member is catching up
  * @source: node id of the source
- * @done: chunks done since the catch-up began or the member was started
- * @left: chunks that are left; 0 may also mean that this is not known yet
+ * @done: how much was compared since the catch-up began or the member was started
+ * @left: how much is left; 0 may also mean that this is not known yet
+ * @chunk_sectors: the unit of these two
  * @bytes: bytes of content received
  * @rate, @rate_known: bytes of the volume done per second, if that is known
  * @left_ms: how long the rest will take; 0: unknown

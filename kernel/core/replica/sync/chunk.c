@@ -59,11 +59,6 @@ void raftblk_chunk_io_fill(const struct raftblk_replica *rep, struct raftblk_chu
 
 /* ---- blocks of a chunk, as bits ---- */
 
-static u64 blocks_below(u64 nr)
-{
-	return nr < RAFTBLK_CHUNK_BLOCKS ? (1ULL << nr) - 1 : ~0ULL;
-}
-
 /* Limit a range to the chunk, and count it from the chunk's start.  Return false if it is empty. */
 static bool part_of(const struct raftblk_replica *rep, u64 chunk, u64 *from, u64 *end)
 {
@@ -79,7 +74,9 @@ static bool part_of(const struct raftblk_replica *rep, u64 chunk, u64 *from, u64
 
 u64 raftblk_chunk_blocks(const struct raftblk_replica *rep, u64 chunk)
 {
-	return blocks_below(DIV_ROUND_UP(raftblk_chunk_nsect(rep, chunk), RAFTBLK_BLOCK_SECTORS));
+	u32 nsect = raftblk_chunk_nsect(rep, chunk);
+
+	return raftblk_blocks_below(DIV_ROUND_UP(nsect, RAFTBLK_BLOCK_SECTORS));
 }
 
 u64 raftblk_chunk_touched(const struct raftblk_replica *rep, u64 chunk, u64 sector, u32 nsect)
@@ -88,8 +85,8 @@ u64 raftblk_chunk_touched(const struct raftblk_replica *rep, u64 chunk, u64 sect
 
 	if (!part_of(rep, chunk, &from, &end))
 		return 0;
-	return blocks_below(DIV_ROUND_UP(end, RAFTBLK_BLOCK_SECTORS)) &
-	       ~blocks_below(from / RAFTBLK_BLOCK_SECTORS);
+	return raftblk_blocks_below(DIV_ROUND_UP(end, RAFTBLK_BLOCK_SECTORS)) &
+	       ~raftblk_blocks_below(from / RAFTBLK_BLOCK_SECTORS);
 }
 
 /* The last block of the volume may be shorter.  All sectors that it has must be covered. */
@@ -101,8 +98,8 @@ u64 raftblk_chunk_covered(const struct raftblk_replica *rep, u64 chunk, u64 sect
 		return 0;
 	if (end == raftblk_chunk_nsect(rep, chunk))
 		end = round_up(end, RAFTBLK_BLOCK_SECTORS);
-	return blocks_below(end / RAFTBLK_BLOCK_SECTORS) &
-	       ~blocks_below(DIV_ROUND_UP(from, RAFTBLK_BLOCK_SECTORS));
+	return raftblk_blocks_below(end / RAFTBLK_BLOCK_SECTORS) &
+	       ~raftblk_blocks_below(DIV_ROUND_UP(from, RAFTBLK_BLOCK_SECTORS));
 }
 
 /*

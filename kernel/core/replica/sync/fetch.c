@@ -8,6 +8,8 @@
 
 /* After this many refusals, entries that change the chunk no longer wait for it. */
 #define REFUSALS_MAX	16
+/* On a slow link, a request waits up to this many times as long as usual. */
+#define PATIENCE_MAX	16
 
 /* ---- start and stop ---- */
 
@@ -31,15 +33,19 @@ void raftblk_fetch_start(struct raftblk_replica *rep)
 	};
 }
 
-/* Return how many chunks of the first range are left. */
+/* Return about how many blocks of the first range are left. */
 u64 raftblk_fetch_left(const struct raftblk_replica *rep)
 {
 	const struct raftblk_catchup *c = &rep->catchup;
-	u64 left = c->list.left + c->list.nr;
 	const struct raftblk_fetch *f;
+	u64 left = c->list.left;
+	u32 i;
 
+	for (i = 0; i < c->list.nr; i++)
+		left += hweight64(c->list.item[i].blocks);
 	raftblk_for_each(f, c->fetch)
-		left += f->req.state != RAFTBLK_CHUNK_FREE;
+		if (f->req.state != RAFTBLK_CHUNK_FREE)
+			left += hweight64(f->blocks);
 	return left;
 }
 
@@ -68,7 +74,7 @@ bool raftblk_fetch_stop(struct raftblk_replica *rep)
 u64 raftblk_fetch_cursor(const struct raftblk_replica *rep)
 {
 	const struct raftblk_catchup *c = &rep->catchup;
-	u64 cursor = c->list.nr ? c->list.chunk[0] : c->list.next;
+	u64 cursor = c->list.nr ? c->list.item[0].chunk : c->list.next;
 	const struct raftblk_fetch *f;
 
 	raftblk_for_each(f, c->fetch)
@@ -134,11 +140,22 @@ static void source_change(struct raftblk_replica *rep)
 
 /* ---- requests ---- */
 
+/*
+ * On a slow link, a single answer may take longer than the usual patience.  To ask again would only
+ * fill the link with the same content.
+ */
+static u64 fetch_patience(const struct raftblk_replica *rep)
+{
+	u64 usual = raftblk_catchup_patience(rep);
+
+	return min(max(usual, 2 * rep->catchup.gap), PATIENCE_MAX * usual);
+}
+
 static void fetch_ask(struct raftblk_replica *rep, struct raftblk_fetch *f, u64 at)
 {
 	f->req.state = RAFTBLK_CHUNK_ASK;
 	f->req.ask_at = at;
-	f->req.until = raftblk_remind(rep, at + raftblk_catchup_patience(rep));
+	f->req.until = raftblk_remind(rep, at + fetch_patience(rep));
 }
 
 /*
@@ -183,13 +200,14 @@ static void slots_fill(struct raftblk_replica *rep)
 		 * Wait if an older request for this chunk is left.  raftblk_fetch_stop() cannot
 		 * drop a chunk that is being read or written.
 		 */
-		if (fetch_find(rep, c->list.chunk[0]))
+		if (fetch_find(rep, c->list.item[0].chunk))
 			return;
-		f->req.chunk = c->list.chunk[0];
+		f->req.chunk = c->list.item[0].chunk;
+		f->blocks = c->list.item[0].blocks;
 		f->req.drops = 0;
 		f->lost_at = 0;
 		c->list.nr--;
-		memmove(c->list.chunk, c->list.chunk + 1, c->list.nr * sizeof(c->list.chunk[0]));
+		memmove(c->list.item, c->list.item + 1, c->list.nr * sizeof(c->list.item[0]));
 		fetch_begin(rep, f);
 	}
 }
@@ -261,13 +279,17 @@ u64 raftblk_source_refused(struct raftblk_replica *rep, const struct raftblk_msg
  */
 static void source_heard(struct raftblk_replica *rep, const struct raftblk_msg *m)
 {
-	u64 until = rep->now + raftblk_catchup_patience(rep);
+	struct raftblk_catchup *c = &rep->catchup;
 	struct raftblk_fetch *f;
 
-	raftblk_for_each(f, rep->catchup.fetch)
+	if (m->bytes) {
+		c->gap = max(c->gap / 2, c->data_at ? rep->now - c->data_at : 0);
+		c->data_at = rep->now;
+	}
+	raftblk_for_each(f, c->fetch)
 		if (f->req.state == RAFTBLK_CHUNK_ASKED && f->req.peer == m->from &&
 		    f->req.ctx + RAFTBLK_FETCH_SLOTS > m->ctx)
-			f->req.until = raftblk_remind(rep, until);
+			f->req.until = raftblk_remind(rep, rep->now + fetch_patience(rep));
 }
 
 /*
@@ -278,7 +300,7 @@ static void source_heard(struct raftblk_replica *rep, const struct raftblk_msg *
 static u64 data_lost(struct raftblk_replica *rep, const struct raftblk_fetch *f,
 		     const struct raftblk_wire_data *d)
 {
-	u64 lost = le64_to_cpu(d->lost) & raftblk_chunk_blocks(rep, f->req.chunk);
+	u64 lost = le64_to_cpu(d->lost) & f->blocks & raftblk_chunk_blocks(rep, f->req.chunk);
 	const struct raftblk_catchup *c = &rep->catchup;
 	u32 i;
 
@@ -411,6 +433,7 @@ bool raftblk_fetch_poll(struct raftblk_replica *rep, u32 ready, struct raftblk_m
 		if (f->req.state != RAFTBLK_CHUNK_ASK || !raftblk_due(rep, f->req.ask_at))
 			continue;
 		raftblk_chunk_req_poll(rep, &f->req, slot, m);
+		m->fetch.skip = raftblk_chunk_blocks(rep, f->req.chunk) & ~f->blocks;
 		m->fetch.urgent = f->req.drops >= RAFTBLK_DROPS_MAX;
 		if (f->zeroed)
 			return true;
@@ -427,10 +450,11 @@ bool raftblk_fetch_poll(struct raftblk_replica *rep, u32 ready, struct raftblk_m
 
 static void fetch_done(struct raftblk_replica *rep, struct raftblk_fetch *f)
 {
-	raftblk_lost_forget(rep, f->req.chunk, ~f->lost);
+	raftblk_lost_forget(rep, f->req.chunk, f->blocks & ~f->lost);
 	fetch_free(rep, f);
-	rep->catchup.done++;
-	raftblk_rate_note(&rep->catchup.rate, rep->now, rep->vmap->chunk_sectors * 512);
+	rep->catchup.done += hweight64(f->blocks);
+	raftblk_rate_note(&rep->catchup.rate, rep->now,
+			  hweight64(f->blocks) * RAFTBLK_BLOCK_SECTORS * 512);
 	rep->busy = true;
 }
 
@@ -447,7 +471,7 @@ bool raftblk_fetch_next(struct raftblk_replica *rep, struct raftblk_action *a)
 			f->req.state = RAFTBLK_CHUNK_READING;
 			a->type = RAFTBLK_ACT_CHUNK_READ;
 			raftblk_chunk_io_fill(rep, &a->io, i, f->req.chunk, f->hash);
-			a->io.differ = raftblk_chunk_blocks(rep, f->req.chunk) &
+			a->io.differ = f->blocks & raftblk_chunk_blocks(rep, f->req.chunk) &
 				       ~raftblk_lost_at(&rep->lost.list, f->req.chunk).blocks;
 			return true;
 		}

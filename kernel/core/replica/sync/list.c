@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
  * Which chunks to fetch.  A member that is catching up asks its source for lists of the chunks that
- * have changed, one list after the other.
+ * have changed, one list after the other.  If it can, the source names their blocks as well.
  */
 #include "sync.h"
 
@@ -32,21 +32,53 @@ static void list_take(struct raftblk_replica *rep, const struct raftblk_msg *m)
 {
 	struct raftblk_catchup *c = &rep->catchup;
 	u64 end = max(c->list.next, min(c->todo[0].to, raftblk_chunk_count(rep)));
-	const __le64 *listed = m->body;
+	u32 per = raftblk_chunk_nr_blocks(rep);
 	u32 i;
 
-	c->list.nr = 0;
-	for (i = 0; i < m->nr && le64_to_cpu(listed[i]) < end; i++)
-		c->list.chunk[c->list.nr++] = le64_to_cpu(listed[i]);
+	for (i = 0; i < m->nr && raftblk_listed_chunk(m, i) < end; i++) {
+		c->list.item[i].chunk = raftblk_listed_chunk(m, i);
+		c->list.item[i].blocks = raftblk_listed_blocks(m, i) & raftblk_blocks_below(per);
+	}
+	c->list.nr = i;
 	c->list.complete = m->list_resp.end || m->list_resp.next >= end;
 	c->list.next = c->list.complete ? end : m->list_resp.next;
-	c->list.left = min(m->list_resp.left, end - c->list.next);
+	c->list.left = (end - c->list.next) * per;
+	if (m->type == RAFTBLK_MSG_BLOCKS)
+		c->list.left = min(c->list.left, m->list_resp.left);
+	else if (m->list_resp.left < end - c->list.next)
+		c->list.left = m->list_resp.left * per;
+}
+
+/* A member that has never applied an entry needs all that was ever written, and no history. */
+static bool wants_blocks(const struct raftblk_replica *rep)
+{
+	return rep->feature.on & RAFTBLK_FEATURE_HISTORY && rep->catchup.todo[0].above;
+}
+
+/*
+ * Is this list worth taking?  A source lists whole chunks if its history has a gap, for example
+ * because it has caught up itself.  That may be a thousand times more work, so try others first.
+ */
+static bool list_will_do(struct raftblk_replica *rep, const struct raftblk_msg *m)
+{
+	const struct raftblk_config *config = &rep->raft.config;
+	struct raftblk_chunk_list *l = &rep->catchup.list;
+	u32 i, sources = 0;
+
+	if (m->type == RAFTBLK_MSG_BLOCKS)
+		l->coarse = 0;
+	if (m->type == RAFTBLK_MSG_BLOCKS || !wants_blocks(rep))
+		return true;
+	for (i = 0; i < config->nr; i++)
+		sources += config->member[i].id != rep->raft.id &&
+			   raftblk_member_has_data(&config->member[i]);
+	l->coarse = min(l->coarse + 1, sources);
+	return l->coarse >= sources;
 }
 
 void raftblk_receive_list(struct raftblk_replica *rep, u32 slot, struct raftblk_msg *m)
 {
 	struct raftblk_catchup *c = &rep->catchup;
-	const __le64 *listed = m->body;
 
 	if (c->state != RAFTBLK_CATCHUP_FETCH || !c->list.ctx || m->ctx != c->list.ctx)
 		return;
@@ -54,13 +86,14 @@ void raftblk_receive_list(struct raftblk_replica *rep, u32 slot, struct raftblk_
 	if (m->status && m->from != c->source)
 		return;
 	if (!m->status && (m->list_resp.next < c->list.next ||
-			   (m->nr && le64_to_cpu(listed[0]) < c->list.next)))
+			   (m->nr && raftblk_listed_chunk(m, 0) < c->list.next)))
 		return;
 	c->list.ctx = 0;
 	c->list.asked = false;
 	c->list.until = RAFTBLK_NEVER;
 	/* An answer without progress counts as a refusal, so that another source is asked. */
-	if (m->status || !(m->nr || m->list_resp.end || m->list_resp.next > c->list.next)) {
+	if (m->status || !(m->nr || m->list_resp.end || m->list_resp.next > c->list.next) ||
+	    !list_will_do(rep, m)) {
 		c->list.ask_at = raftblk_source_refused(rep, m);
 		return;
 	}
@@ -81,6 +114,7 @@ bool raftblk_list_poll(struct raftblk_replica *rep, u32 slot, struct raftblk_msg
 	m->ctx = c->list.ctx;
 	m->list_req.first = c->list.next;
 	m->list_req.above = c->todo[0].above;
+	m->list_req.blocks = wants_blocks(rep);
 	m->index = rep->raft.boundary.index;
 	return true;
 }

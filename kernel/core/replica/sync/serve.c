@@ -12,12 +12,6 @@
 #define for_each_serve(s, rep) \
 	for ((s) = (rep)->serve.slot; (s) < (rep)->serve.slot + (rep)->serve.end; (s)++)
 
-static bool may_serve(const struct raftblk_replica *rep)
-{
-	return !rep->raft.incomplete && rep->catchup.state == RAFTBLK_CATCHUP_OFF &&
-	       rep->super.data_sectors;
-}
-
 static void serve_free(struct raftblk_replica *rep, struct raftblk_serve *s)
 {
 	rep->ops.put(s->diff.payload);
@@ -128,7 +122,7 @@ bool raftblk_serve_hash(struct raftblk_replica *rep, u32 peer, u64 ctx, u64 chun
 	s->exact = true;
 	s->need = index;
 	s->urgent = true;	/* the leader has limited the rate already */
-	if (index < rep->track.replay_end || is_past(rep, chunk, index))
+	if (index < raftblk_replay_end(rep) || is_past(rep, chunk, index))
 		serve_refuse(s, -EAGAIN);
 	return true;
 }
@@ -142,13 +136,14 @@ void raftblk_receive_fetch(struct raftblk_replica *rep, u32 slot, struct raftblk
 	if (!s || m->fetch.chunk >= raftblk_chunk_count(rep))
 		return;
 	serve_begin(rep, s, m->from, m->ctx, m->fetch.chunk);
+	s->skip = m->fetch.skip;
 	s->repair = m->fetch.lost;
 	/*
 	 * Before the last restart, this member may have applied entries that it has not applied
 	 * again yet.  The data area includes them, but the tag would not.  For a repair, apply them
 	 * first.  Otherwise the requester could show their data to users before it has the entries.
 	 */
-	s->need = s->repair ? max(m->index, rep->track.replay_end) : m->index;
+	s->need = s->repair ? max(m->index, raftblk_replay_end(rep)) : m->index;
 	s->urgent = m->fetch.urgent;
 	s->zeroed = !f;
 	for (i = 0; !s->zeroed && i < RAFTBLK_CHUNK_BLOCKS; i++)
@@ -159,17 +154,6 @@ void raftblk_receive_fetch(struct raftblk_replica *rep, u32 slot, struct raftblk
 void raftblk_receive_catchup_req(struct raftblk_replica *rep, u32 slot, struct raftblk_msg *m)
 {
 	rep->owed[slot].boundary = rep->raft.role == RAFT_LEADER ? m->ctx : 0;
-}
-
-/* The answer has to wait until entry @m->index is applied, so apply entries at once for a while. */
-void raftblk_receive_list_req(struct raftblk_replica *rep, u32 slot, struct raftblk_msg *m)
-{
-	raftblk_apply_hurry(rep);
-	rep->owed[slot].list.until = rep->now + raftblk_catchup_patience(rep) / 2;
-	rep->owed[slot].list.ctx = m->ctx;
-	rep->owed[slot].list.from = m->list_req.first;
-	rep->owed[slot].list.above = m->list_req.above;
-	rep->owed[slot].list.need = m->index;
 }
 
 void raftblk_receive_verify_req(struct raftblk_replica *rep, u32 slot, struct raftblk_msg *m)
@@ -215,8 +199,8 @@ static void serve_expire(struct raftblk_replica *rep, struct raftblk_serve *s)
 {
 	if (s->state == RAFTBLK_SERVE_READY && raftblk_due(rep, s->until))
 		serve_free(rep, s);
-	else if (!may_serve(rep) && (s->state == RAFTBLK_SERVE_WAITING ||
-				     s->state == RAFTBLK_SERVE_HOLD))
+	else if (!raftblk_may_serve(rep) &&
+		 (s->state == RAFTBLK_SERVE_WAITING || s->state == RAFTBLK_SERVE_HOLD))
 		serve_refuse(s, -EAGAIN);
 	else if (s->state == RAFTBLK_SERVE_WAITING && raftblk_due(rep, s->until))
 		serve_refuse(s, rep->raft.stuck.disk ? -EAGAIN :
@@ -247,11 +231,11 @@ void raftblk_serve_step(struct raftblk_replica *rep)
 	while (busy++ < RAFTBLK_SERVE_READS) {
 		s = serve_waiting(rep);
 		/* Only urgent requests ignore the rate, because I/O may wait for their answers. */
-		if (!s || (!s->urgent && !raftblk_due(rep, raftblk_serve_pace_at(rep))))
+		if (!s || (!s->urgent && !raftblk_serve_has_turn(rep)))
 			return;
 		s->state = RAFTBLK_SERVE_HOLD;
 		if (!s->exact)
-			raftblk_serve_pace(rep, s->chunk);
+			raftblk_serve_pace(rep, s->chunk, s->skip);
 	}
 }
 
@@ -268,8 +252,8 @@ static u64 blocks_to_mend(const struct raftblk_replica *rep, const struct raftbl
 }
 
 /*
- * Return the blocks to read: all that are not lost.  But for a repair, these are the requested
- * blocks, even if they are lost, because the disk may be able to read them again.
+ * Return the blocks to read: those that were asked for, unless they are lost.  But for a repair,
+ * read lost blocks too, because the disk may be able to read them again.
  */
 static u64 serve_blocks(struct raftblk_replica *rep, struct raftblk_serve *s)
 {
@@ -277,9 +261,9 @@ static u64 serve_blocks(struct raftblk_replica *rep, struct raftblk_serve *s)
 
 	if (s->repair)
 		return blocks_to_mend(rep, s);
-	s->lost = lost.blocks;
+	s->lost = lost.blocks & ~s->skip;
 	s->lost_index = lost.index;
-	return raftblk_chunk_blocks(rep, s->chunk) & ~s->lost;
+	return raftblk_chunk_blocks(rep, s->chunk) & ~s->skip & ~s->lost;
 }
 
 /*
@@ -414,72 +398,11 @@ static bool poll_boundary(struct raftblk_replica *rep, u32 slot, struct raftblk_
 	return true;
 }
 
-/*
- * Return how many changed chunks follow the @nr chunks that are listed now.  They are counted only
- * for the first list of a requester, because it takes long to search a large map.  For later lists,
- * @nr is subtracted from the last result.
- */
-static u64 list_left(struct raftblk_replica *rep, u32 slot, u64 next, u32 nr)
-{
-	u64 from = rep->owed[slot].list.from, above = rep->owed[slot].list.above;
-	u64 left = rep->owed[slot].list.left;
-
-	if (from && from == rep->owed[slot].list.left_from &&
-	    above == rep->owed[slot].list.left_above)
-		left -= min_t(u64, left, nr);
-	else
-		left = raftblk_vmap_count_above(rep->vmap, next, raftblk_chunk_count(rep), above);
-	rep->owed[slot].list.left = left;
-	rep->owed[slot].list.left_from = next;
-	rep->owed[slot].list.left_above = above;
-	return left;
-}
-
-/*
- * Is it time to answer a LIST_REQ?  Yes if apply has begun with the required entry, if this member
- * has to refuse, or shortly before the requester gives up.
- */
-static bool list_is_due(struct raftblk_replica *rep, u32 slot)
-{
-	return rep->owed[slot].list.ctx &&
-	       (!may_serve(rep) || rep->owed[slot].list.need < rep->apply.next ||
-		raftblk_due(rep, rep->owed[slot].list.until));
-}
-
-static bool poll_list(struct raftblk_replica *rep, u32 slot, struct raftblk_msg *m)
-{
-	const struct raftblk_vmap *v = rep->vmap;
-	__le64 *listed = rep->scratch.body.listed;
-	u64 above = rep->owed[slot].list.above;
-	u64 chunk, end = raftblk_chunk_count(rep);
-
-	raftblk_replica_msg(rep, m, RAFTBLK_MSG_LIST_RESP, slot);
-	m->ctx = rep->owed[slot].list.ctx;
-	rep->owed[slot].list.ctx = 0;
-	if (!may_serve(rep) || rep->owed[slot].list.need >= rep->apply.next) {
-		m->status = EAGAIN;
-		return true;
-	}
-	chunk = raftblk_vmap_next_above(v, rep->owed[slot].list.from, end, above);
-	while (chunk < end && m->nr < RAFTBLK_LIST_MAX) {
-		listed[m->nr++] = cpu_to_le64(chunk);
-		chunk = raftblk_vmap_next_above(v, chunk + 1, end, above);
-	}
-	m->list_resp.next = chunk;
-	m->list_resp.left = list_left(rep, slot, chunk, m->nr);
-	m->list_resp.end = chunk >= end;
-	m->body = listed;
-	m->body_bytes = m->nr * sizeof(*listed);
-	return true;
-}
-
 bool raftblk_serve_answer(struct raftblk_replica *rep, u32 slot, struct raftblk_msg *m)
 {
 	if (rep->raft.role != RAFT_LEADER)
 		rep->owed[slot].boundary = 0;
-	if (rep->owed[slot].boundary && poll_boundary(rep, slot, m))
-		return true;
-	return list_is_due(rep, slot) && poll_list(rep, slot, m);
+	return rep->owed[slot].boundary && poll_boundary(rep, slot, m);
 }
 
 static void put_data(struct raftblk_replica *rep, struct raftblk_serve *s, struct raftblk_msg *m)

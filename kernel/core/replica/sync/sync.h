@@ -14,6 +14,18 @@ bool raftblk_chunk_is_applying(struct raftblk_replica *rep, u64 chunk);
 void raftblk_chunk_io_fill(const struct raftblk_replica *rep, struct raftblk_chunk_io *io, u32 id,
 			   u64 chunk, u64 *hash);
 
+/* The number of blocks in a chunk.  Only the last chunk may have fewer. */
+static inline u32 raftblk_chunk_nr_blocks(const struct raftblk_replica *rep)
+{
+	return rep->vmap->chunk_sectors / RAFTBLK_BLOCK_SECTORS;
+}
+
+/* The set of the first @nr blocks. */
+static inline u64 raftblk_blocks_below(u64 nr)
+{
+	return nr < RAFTBLK_CHUNK_BLOCKS ? (1ULL << nr) - 1 : ~0ULL;
+}
+
 /*
  * The first three functions return a set of blocks, one bit each: all blocks of the chunk; those
  * that the sectors touch; those that the sectors cover as a whole.
@@ -92,7 +104,37 @@ bool raftblk_fetch_next(struct raftblk_replica *rep, struct raftblk_action *a);
 int raftblk_source_next(const struct raftblk_replica *rep, u32 id, u32 mask);
 void raftblk_fetch_receive(struct raftblk_replica *rep, struct raftblk_msg *m);
 
+/* history.c */
+void raftblk_history_restart(struct raftblk_replica *rep, u64 index);
+bool raftblk_history_next(struct raftblk_replica *rep, u64 index, struct raftblk_action *a);
+u64 raftblk_history_in_memory(const struct raftblk_replica *rep);
+u64 raftblk_history_span(struct raftblk_replica *rep, u64 index);
+
+/* survey.c */
+void raftblk_survey_exit(struct raftblk_replica *rep);
+void raftblk_survey_ask(struct raftblk_replica *rep, u32 peer, u64 block, u64 above, u64 upto);
+struct raftblk_survey *raftblk_survey_find(struct raftblk_replica *rep, u32 peer);
+void raftblk_survey_step(struct raftblk_replica *rep);
+bool raftblk_survey_next(struct raftblk_replica *rep, struct raftblk_action *a);
+u64 raftblk_survey_next_block(struct raftblk_replica *rep, const struct raftblk_survey *s,
+			      u64 block);
+u64 raftblk_survey_list(struct raftblk_replica *rep, struct raftblk_survey *s, u64 block, u32 nr);
+
+static inline bool raftblk_survey_has_ended(const struct raftblk_survey *s)
+{
+	return s->failed || s->seen >= s->upto;
+}
+
+/* listing.c */
+bool raftblk_listing_poll(struct raftblk_replica *rep, u32 slot, struct raftblk_msg *m);
+
 /* serve.c */
+static inline bool raftblk_may_serve(const struct raftblk_replica *rep)
+{
+	return !rep->raft.incomplete && rep->catchup.state == RAFTBLK_CATCHUP_OFF &&
+	       rep->super.data_sectors;
+}
+
 void raftblk_serve_exit(struct raftblk_replica *rep);
 void raftblk_serve_step(struct raftblk_replica *rep);
 bool raftblk_serve_hash(struct raftblk_replica *rep, u32 peer, u64 ctx, u64 chunk, u64 index);
@@ -107,8 +149,9 @@ void raftblk_serve_self(struct raftblk_replica *rep,
 			void (*take)(struct raftblk_replica *rep, const struct raftblk_serve *s));
 
 /* pace.c */
-void raftblk_serve_pace(struct raftblk_replica *rep, u64 chunk);
+void raftblk_serve_pace(struct raftblk_replica *rep, u64 chunk, u64 skip);
 void raftblk_serve_io_ended(struct raftblk_replica *rep);
 u64 raftblk_serve_pace_at(const struct raftblk_replica *rep);
+bool raftblk_serve_has_turn(struct raftblk_replica *rep);
 
 #endif /* RAFTBLK_REPLICA_SYNC_H */
