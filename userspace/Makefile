@@ -71,10 +71,12 @@ install: all
 	install -D -m 755 dist/raftblk.ocf $(DESTDIR)$(OCFDIR)/volume
 	install -D -m 644 dist/80raftblk $(DESTDIR)$(APTDIR)/80raftblk
 	install -d $(DESTDIR)$(UDEVDIR) $(DESTDIR)$(UNITDIR) $(DESTDIR)$(GENDIR)
-	sed 's|@SBINDIR@|$(SBINDIR)|g' dist/systemd/raftblk-generator.in > $(DESTDIR)$(GENDIR)/raftblk-generator
+	sed 's|@SBINDIR@|$(SBINDIR)|g; s|@UNITDIR@|$(UNITDIR)|g' dist/systemd/raftblk-generator.in \
+		> $(DESTDIR)$(GENDIR)/raftblk-generator
 	chmod 755 $(DESTDIR)$(GENDIR)/raftblk-generator
 	sed 's|@SBINDIR@|$(SBINDIR)|g' dist/60-raftblk.rules.in > $(DESTDIR)$(UDEVDIR)/60-raftblk.rules
-	for unit in raftblk@ raftblk-verify@ raftblk-service@ raftblk-failed@ raftblk-guard; do \
+	for unit in raftblk@ raftblk-verify@ raftblk-service@ raftblk-failed@ raftblk-guard \
+		raftblk-lvm@ raftblk-members; do \
 		sed 's|@SBINDIR@|$(SBINDIR)|g' dist/systemd/$$unit.service.in \
 			> $(DESTDIR)$(UNITDIR)/$$unit.service; \
 	done

@@ -17,11 +17,12 @@ complete()	# complete DIR PREFIX UDEV UNITS
 		"$3/60-raftblk.rules" "$4/raftblk@.service" \
 		"$4/raftblk-verify@.service" "$4/raftblk-verify@.timer" \
 		"$4/raftblk-service@.service" "$4/raftblk-failed@.service" "$4/raftblk-guard.service" \
+		"$4/raftblk-lvm@.service" "$4/raftblk-members.service" \
 		/usr/lib/ocf/resource.d/raftblk/volume /etc/apt/apt.conf.d/80raftblk \
 		"$4-generators/raftblk-generator"; do
 		[ -s "$1$file" ] || { echo "no $file"; return 1; }
 	done
-	[ "$(find "$1" -type f | wc -l)" -eq 13 ] || { find "$1" -type f; return 1; }
+	[ "$(find "$1" -type f | wc -l)" -eq 15 ] || { find "$1" -type f; return 1; }
 	[ -x "$1$2/sbin/raftblk" ] && ! grep -r '@[A-Z]*@' "$1$3" "$1$4" &&
 		grep -q "IMPORT{program}=\"$2/sbin/raftblk probe " "$1$3/60-raftblk.rules" &&
 		grep -q "^ExecStart=$2/sbin/raftblk up " "$1$4/raftblk@.service" &&

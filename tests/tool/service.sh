@@ -165,21 +165,84 @@ refused "a mount point that is in /etc/fstab" 1 "/etc/fstab has a line for $TMP/
 : > /etc/fstab
 check "the line is gone, but systemd does not know yet" serve vol0 db.service
 
-# fails WHAT: what the daemon says
-fails() { [ "$("$O/userspace/toolunit" --failed vol0)" = "$1" ] || { "$O/userspace/toolunit" --failed vol0; false; }; }
-unit pg.service ActiveState=active "ConsistsOf=pg@1.service pg@2.service"
-unit pg@1.service ActiveState=failed InactiveEnterTimestampMonotonic=4000000
-unit pg@2.service ActiveState=failed InactiveEnterTimestampMonotonic=6000000
-check "a unit with two parts" serve vol0 pg.service db.service
-check "the one that failed first is named" fails "pg@1.service"
-unit db.service LoadState=not-found
-sed -i /loaded/d "$TMP/units/db.service"
-check "or the one that is missing" fails "db.service"
-unit db.service
-unit app.target Wants=extra.service
-echo LoadState=not-found > "$TMP/units/extra.service"
-check "a target that wants a missing unit" serve vol0 app.target
-check "that one is not named" fails ""
+fails() { "$O/userspace/toolunit" --fails vol0 "$1"; }
+goes_on() { fails "$1"; [ $? = 1 ]; }
+unit pg.service ConsistsOf=pg@1.service
+check "a unit with a part" serve vol0 pg.service save.timer
+check "the service fails with the part" fails pg@1.service
+check "and with its mount" fails "$(systemd-escape --path "$TMP/vol0").mount"
+check "not with what a timer starts" goes_on save.service
+check "nor with another unit" goes_on db.service
+check "no call to systemd waits for it" timeout 60 "$O/userspace/toolunit" --jobs
+
+# Other shapes
+set_up() { "$RAFTBLK" service vol0 "$@"; }
+target() { grep -qxF -e "$1" "$UNITS/raftblk-vol0.target"; }
+mounts_as()	# mounts_as DIR LINE...
+{
+	local line
+	for line in "${@:2}"; do
+		grep -qxF -e "$line" "$UNITS/$(systemd-escape --path "$1").mount" || return 1
+	done
+}
+unit 'app-*'
+refused "a pattern" 2 "a pattern cannot be used" serve vol0 'app-*'
+check "no filesystem" set_up --start db.service
+check "nothing is mounted" test -z "$(find "$UNITS" -name '*.mount')"
+check "mount options, and a second volume" set_up --start db.service \
+	--mount "/dev/raftblk/vol0 $TMP/a xfs noatime,prjquota" --mount "/dev/raftblk/wal $TMP/b"
+check "the options are used" mounts_as "$TMP/a" Type=xfs Options=noatime,prjquota,_netdev
+check "the unit needs both" has db.service "RequiresMountsFor=$TMP/a" "RequiresMountsFor=$TMP/b"
+check "the second volume belongs to the service" target With=wal
+refused "and to no other one" 1 "wal already belongs to the service of vol0" serve wal save.timer
+refused "nor the first one" 1 "vol0 already belongs" "$RAFTBLK" service vol1 --with vol0 --start save.timer
+crypt='systemd-cryptsetup@a\x2db.service'
+unit "$crypt"
+check "LUKS" serve vol0 "$crypt" db.service
+check "what it opens is mounted after it" mounts_as "$TMP/vol0" What=/dev/mapper/a-b "After=$crypt"
+check "it stays if the unmount fails" lacks "$crypt" PartOf
+check "the old mounts are gone" test "$(find "$UNITS" -name '*.mount' | wc -l)" = 1
+unit lvm.service
+check "LVM on LUKS" set_up --layer "$crypt" --layer lvm.service --mount "/dev/vg/db $TMP/a"
+check "the layers are in order" has lvm.service "Requires=$crypt" "After=$crypt" AssertPathExists=/run/raftblk/vol0
+refused "a layer, but no device" 2 "say which device" set_up --layer lvm.service --mount "$TMP/a"
+refused "a device, but no layer" 2 "name the unit that makes it" set_up --mount "/dev/vg/db $TMP/a"
+refused "a volume by its number" 2 "is not /dev/raftblk/NAME" set_up --layer lvm.service --mount "/dev/raftblk0 $TMP/a"
+refused "options without a type" 2 "type comes before" set_up --mount "/dev/raftblk/vol0 $TMP/a ro,noatime"
+refused "a directory with a space" 2 "without spaces" set_up --mount "$TMP/a b"
+refused "a directory twice" 2 "given twice" set_up --mount "$TMP/a" --mount "/dev/raftblk/wal $TMP/a/"
+refused "only a layer" 2 "nothing would use" set_up --start "$crypt"
+refused "a layer that is started, too" 2 "cannot be both" set_up --layer lvm.service --start lvm.service
+for property in Before=cryptsetup.target RequiredBy=remote-cryptsetup.target; do
+	unit "$crypt" "$property"
+	refused "LUKS with $property" 1 "needs the options noauto,_netdev" serve vol0 "$crypt"
+done
+check "the plain shape again" serve vol0 db.service
+check "it has the settings of release 0.1" diff - <(sed -n '/^.X-Raftblk/,$p' "$UNITS/raftblk-vol0.target") <<END
+[X-Raftblk]
+Mount=$TMP/vol0
+Prefer=0
+ReturnAfter=0
+Wait=2000
+OnStuck=reboot
+END
+
+# generate: the generator's units go to $TMP/normal and $TMP/early
+generate()
+{
+	rm -rf "$TMP/early" "$TMP/normal" && mkdir "$TMP/early" "$TMP/normal"
+	sed "s|@SBINDIR@/raftblk|$RAFTBLK|; s|systemctl --version|echo systemd ${1:-252}|" \
+		"$TOP/userspace/dist/systemd/raftblk-generator.in" | sh -s "$TMP/normal" "$TMP/early" "$TMP"
+}
+generate 257
+check "a newer systemd looks at the permit before a restart, and reports no crash" diff - \
+	"$TMP/normal/db.service.d/raftblk-vol0:restart.conf" <<END
+[Service]
+RestartMode=direct
+ExecCondition=+test -e /run/raftblk/vol0
+END
+generate 252
+check "an older one gets no setting that it does not know" test ! -e "$TMP/normal/db.service.d"
 
 # Without a leader the volume has no device, so systemd does not start the daemon.
 is_state() { [ "$("$O/userspace/toolunit" --state vol0)" = "$1" ]; }
@@ -361,10 +424,8 @@ fi
 boots()		# boots LINE: it is mounted after the network, and the boot does not wait for it
 {
 	local early=$TMP/early
-	rm -rf "$early" && mkdir "$early"
 	printf '%s\n' 'LABEL=root / ext4 defaults 0 1' "$1" > /etc/fstab
-	sed "s|@SBINDIR@/raftblk|$RAFTBLK|" "$TOP/userspace/dist/systemd/raftblk-generator.in" |
-		sh -s "$TMP" "$early" "$TMP" || return 1
+	generate || return 1
 	find "$early"
 	grep -q '^Options=.*_netdev' "$early"/srv.mount && [ -e "$early/remote-fs.target.requires/srv.mount" ] &&
 		[ "$(readlink "$early/local-fs.target.requires/srv.mount")" = /dev/null ] &&
@@ -396,6 +457,13 @@ check "which waits, too" grep -q '^Options=.*_netdev' "$TMP/early/mnt.mount"
 wants() { [ "$(ID_FS_LABEL_ENC='my\x20data' "$RAFTBLK" probe /dev/raftblk99)" = "SYSTEMD_WANTS=$1" ]; }
 printf 'LABEL="my\\040data" %s ext4 defaults 0 0\n' "$TMP/alias/" > /etc/fstab
 check "udev starts the unit that systemd has made of such a line" wants srv.mount
+printf '%s\n' 'LABEL=my\040data /srv ext4' '/srv/a /mnt none bind' '/srv/b /opt none bind,noauto' \
+	'/srv/file none swap sw' > /etc/fstab
+check "and those that need that one" wants "srv.mount mnt.mount srv-file.swap"
+printf '%s\n' '/dev/raftblk99 none swap pri=5 0 0' '/dev/vdz none swap sw 0 0' > /etc/fstab
+check "udev switches swap on" wants dev-raftblk99.swap
+check "the boot does not" test "$("$RAFTBLK" probe --fstab /etc/fstab)" = "/dev/raftblk99 none swap pri=5,noauto 0 0"
+check "a line with tabs, after one that is wrong" boots $'nonsense\n\t/dev/raftblk/vol0\t/srv\text4\tdefaults\t0\t0\r'
 check "a mount point that only begins like that of a volume" ignores "/dev/raftblk/vol0 /data ext4 _netdev 0 0
 /database /srv none bind 0 0"
 check "a line for another filesystem" ignores "LABEL=dat /srv ext4 defaults 0 0"

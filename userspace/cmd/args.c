@@ -7,7 +7,7 @@
 
 static bool repeats(const struct opt *o)
 {
-	return o->id == OPT_START;
+	return o->id == OPT_START || o->id == OPT_MOUNT || o->id == OPT_LAYER || o->id == OPT_WITH;
 }
 
 static void synopsis(FILE *f, const struct verb *v)
@@ -58,11 +58,18 @@ static const struct opt *find_opt(const struct verb *v, const char *name, size_t
 
 static int set_option(struct args *a, const struct opt *o, const char *value)
 {
-	if (repeats(o) && a->nr_list == ARGS_MAX)
-		return fail(-1, "--%s can be given %d times at most; for more units, make a "
-			    "systemd target with Wants= for them, and give that", o->name, ARGS_MAX);
-	if (repeats(o))
-		a->list[a->nr_list++] = value;
+	int given = 0;
+
+	for (int i = 0; i < a->nr_list; i++)
+		given += a->list[i].id == o->id;
+	if (given == ARGS_MAX)
+		return fail(-1, "--%s can be given %d times at most%s", o->name, ARGS_MAX,
+			    o->id != OPT_START ? "" :
+			    "; for more units, make a systemd target with Wants= for them, and give that");
+	if (repeats(o)) {
+		a->list[a->nr_list].id = o->id;
+		a->list[a->nr_list++].value = value;
+	}
 	a->opt[o->id] = value;
 	return 0;
 }

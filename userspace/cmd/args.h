@@ -32,6 +32,8 @@ enum opt_id {
 	OPT_UNMOUNT,
 	OPT_MOUNT,
 	OPT_START,
+	OPT_LAYER,
+	OPT_WITH,
 	OPT_PREFER,
 	OPT_RETURN_AFTER,
 	OPT_WAIT,
@@ -86,14 +88,17 @@ struct verb;
  * struct args - a parsed command line
  * @pos: the others; member_add_name() may add one
  * @opt: value of each option; "" for options without one, NULL if not given
- * @list: values of OPT_START, the only option that may be repeated
+ * @list: the options that may be repeated, in their order; each ARGS_MAX times at most
  */
 struct args {
 	const struct verb *verb;
 	const char *pos[ARGS_MAX + 1];
 	int nr_pos;
 	const char *opt[OPT_MAX];
-	const char *list[ARGS_MAX];
+	struct {
+		enum opt_id id;
+		const char *value;
+	} list[4 * ARGS_MAX];
 	int nr_list;
 };
 

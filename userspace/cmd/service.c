@@ -1,6 +1,5 @@
 // SPDX-License-Identifier: GPL-2.0
 /* service: set up a service that follows a volume, and say where it is to run. */
-#include <ctype.h>
 #include <errno.h>
 #include <fcntl.h>
 #include <stdio.h>
@@ -22,15 +21,15 @@
 #include "../module/volume.h"
 #include "../service/service.h"
 #include "args.h"
-#include "parse.h"
+#include "service_setup.h"
 #include "verbs.h"
 
-/* Until the silent machine knows that it has no majority, and for the two kills (ownership.md). */
-#define WAIT_MS		(1000 + 2 * SERVICE_KILL_MS)
+#define LOOK_MS		200	/* no event says that a service has been started */
+#define NOTICE_MS	3000	/* for a new owner to say that it starts the service */
 
 static int load(struct service *s, struct service_units *u, const char *name)
 {
-	int err = service_load(s, name);
+	int err = service_find(s, name);
 
 	if (err == -ENOENT)
 		return fail(EXIT_ERROR, "no service follows volume '%s' on this machine; 'raftblk service "
@@ -40,218 +39,6 @@ static int load(struct service *s, struct service_units *u, const char *name)
 			    "system/raftblk-%s.target: %s. To store them again, run 'raftblk service %s "
 			    "--mount DIR' with the same options as before", name, strerror(-err), name);
 	service_name_units(s, u);
-	return EXIT_OK;
-}
-
-/* ---- setting it up ---- */
-
-static bool is_plain_path(const char *path)
-{
-	int n;
-
-	for (const char *p = path; *p; p += n) {
-		n = utf8_length(p);
-		if (!n || (n == 1 && !isgraph(*p)) || strchr("%\\'\"", *p))
-			return false;
-	}
-	return path[0] == '/' && path[strspn(path, "/")] && strlen(path) < PATH_MAX / 4;
-}
-
-static int parse_settings(struct service *s, const struct args *a)
-{
-	const char *stuck = a->opt[OPT_ON_STUCK], *back = a->opt[OPT_RETURN_AFTER];
-	u32 wait = WAIT_MS, after = 0;
-
-	if (back && !a->opt[OPT_PREFER])
-		return fail(EXIT_USAGE, "--return-after needs --prefer: name the machine to return to");
-	if (back && parse_ms(back, &after))
-		return fail(EXIT_USAGE, "--return-after '%s': a time looks like 5s or 1m", back);
-	if (a->opt[OPT_WAIT] && parse_ms(a->opt[OPT_WAIT], &wait))
-		return fail(EXIT_USAGE, "--wait '%s': a time looks like 5s or 1m", a->opt[OPT_WAIT]);
-	if (wait < WAIT_MS)
-		return fail(EXIT_USAGE, "--wait '%s': a time of at least %d ms is needed, as in 5s",
-			    a->opt[OPT_WAIT], WAIT_MS);
-	if (stuck && strcmp(stuck, "reboot") && strcmp(stuck, "leave"))
-		return fail(EXIT_USAGE, "--on-stuck is reboot or leave, not '%s'", stuck);
-	s->back = back ? max(after, 1U) : 0;
-	s->wait = wait;
-	s->reboot = !stuck || !strcmp(stuck, "reboot");
-	if (!a->opt[OPT_PREFER])
-		return EXIT_OK;
-	return member_parse_node(s->name, a->opt[OPT_PREFER], &s->prefer);
-}
-
-/* Name the mount point as systemd and the kernel do: without links.  For that, it has to exist. */
-static int parse_mount(struct service *s, const char *path)
-{
-	if (!is_plain_path(path))
-		return fail(EXIT_USAGE, "--mount '%s': give a full path other than '/', in UTF-8, without "
-			    "spaces, quotes, %% and \\", path);
-	if (systemd_run("mkdir -p '%s'", path))
-		return EXIT_ERROR;
-	if (!realpath(path, s->mount) || !is_plain_path(s->mount))
-		return fail(EXIT_ERROR, "--mount '%s' leads to '%s'; give a full path other than "
-			    "'/', in UTF-8, without spaces, quotes, %% and \\", path, s->mount);
-	return EXIT_OK;
-}
-
-/* Get the full names of the units, if systemd knows them. */
-static int find_units(struct unit_list *units, const struct args *a)
-{
-	char id[300], state[32];
-
-	for (int i = 0; i < a->nr_list; i++) {
-		if (!a->list[i][0] || strpbrk(a->list[i], " '/"))
-			return fail(EXIT_USAGE, "--start '%s' is not the name of a unit", a->list[i]);
-		systemd_property(a->list[i], "LoadState", state, sizeof(state));
-		if (strcmp(state, "loaded"))
-			return fail(EXIT_ERROR, "%s: systemd cannot load this unit (%s); check the "
-				    "name, 'systemctl status %s' may say more", a->list[i], state,
-				    a->list[i]);
-		systemd_property(a->list[i], "Id", id, sizeof(id));
-		systemd_add(units, id);
-	}
-	return EXIT_OK;
-}
-
-static int start_these(struct service *s, const struct unit_list *units)
-{
-	size_t n = 0;
-
-	for (unsigned int i = 0; i < units->count; i++) {
-		n += snprintf(s->units + n, sizeof(s->units) - n, "%s%s", n ? " " : "", units->name[i]);
-		if (n >= sizeof(s->units))
-			return fail(EXIT_USAGE, "the names of the units are too long; make a "
-				    "systemd target with Wants= for them, and give that to --start");
-	}
-	return EXIT_OK;
-}
-
-/*
- * Find all that belongs to the service.  A socket or a timer that starts a part of it is one of its
- * units, because it would start that part again while the service stops.
- */
-static int find_parts(struct service *s, const struct args *a, struct service_parts *parts)
-{
-	static struct unit_list units;
-	int ret = find_units(&units, a);
-	unsigned int named = units.count;
-
-	if (!ret)
-		ret = start_these(s, &units);
-	if (ret)
-		return ret;
-	service_find_parts(s, parts);
-	for (unsigned int i = 0; i < parts->list.count; i++)
-		systemd_add_from(&units, parts->list.name[i], "TriggeredBy");
-	if (units.count == named)
-		return EXIT_OK;
-	ret = start_these(s, &units);
-	service_find_parts(s, parts);
-	return ret;
-}
-
-/* Would all of its processes end here when the service leaves, and only then? */
-static int check_unit(const struct service_units *u, const char *unit)
-{
-	struct unit_list owners = { 0 };
-	char mode[32], delegate[8];
-
-	systemd_property(unit, "KillMode", mode, sizeof(mode));
-	/* Containers may not even be in its cgroup.  Of others, the service changes the mode. */
-	if ((!strcmp(mode, "process") || !strcmp(mode, "none")) &&
-	    !strcmp(systemd_property(unit, "Delegate", delegate, sizeof(delegate)), "yes"))
-		return fail(EXIT_ERROR, "%s: its processes go on running when it is stopped "
-			    "(KillMode=%s), so they could run on two machines; for containers, see "
-			    "SERVICES in raftblk(8)", unit, mode);
-	systemd_add_from(&owners, unit, "PartOf");
-	for (unsigned int i = 0; i < owners.count; i++)
-		if (!strncmp(owners.name[i], "raftblk-", 8) && strcmp(owners.name[i], u->target))
-			return fail(EXIT_ERROR, "%s already belongs to %s, and cannot follow two volumes; leave out "
-				    "this unit, or first run 'raftblk service remove %.*s'", unit, owners.name[i],
-				    (int)(strlen(owners.name[i] + 8) - strlen(".target")), owners.name[i] + 8);
-	return EXIT_OK;
-}
-
-static int check_units(const struct service_units *u, const struct service_parts *parts)
-{
-	int ret = EXIT_OK;
-
-	if (parts->list.full)
-		return fail(EXIT_ERROR, "more than %zu units belong to the service, which is too "
-			    "many; leave out some", ARRAY_SIZE(parts->list.name));
-	for (unsigned int i = 0; i < parts->list.count && !ret; i++)
-		ret = check_unit(u, parts->list.name[i]);
-	return ret;
-}
-
-static int check_free(const struct service *s, const struct service_units *u)
-{
-	char path[PATH_MAX + 64];
-
-	snprintf(path, sizeof(path), "/run/systemd/generator/%s", u->mount);
-	/* The line may be gone, but systemd has not read the file again. */
-	if (!access(path, F_OK))
-		systemd_run("systemctl daemon-reload");
-	if (!access(path, F_OK))
-		return fail(EXIT_ERROR, "/etc/fstab has a line for %s, too; remove that line, then run this "
-			    "command again", s->mount);
-	if (!service_owns_mount(s, u))
-		return fail(EXIT_ERROR, "%s is already the mount point of another unit, /etc/systemd/system/"
-			    "%s. Choose another --mount, or remove that unit. If it belongs to another "
-			    "volume, use 'raftblk service remove' for that", s->mount, u->mount);
-	/* Without it, nothing could stop the service at once when the volume is lost. */
-	if (access("/sys/fs/cgroup/cgroup.controllers", F_OK))
-		return fail(EXIT_ERROR, "this machine does not use version 2 of cgroups; set "
-			    "systemd.unified_cgroup_hierarchy=1 on the kernel's command line, and restart "
-			    "this machine");
-	if (!systemd_run("systemctl is-active --quiet '%s'", u->target))
-		return fail(EXIT_ERROR, "the service of %s runs here; first run 'raftblk service pause %s'",
-			    s->name, s->name);
-	return EXIT_OK;
-}
-
-/* Only the target may start them.  Some units cannot be disabled, and need not be. */
-static void stop_units(const struct service_parts *parts)
-{
-	for (unsigned int i = 0; i < parts->list.count; i++)
-		systemd_run("systemctl %s '%s' 2>/dev/null", i < parts->given ?
-			    "disable --quiet --no-reload --now" : "stop", parts->list.name[i]);
-}
-
-static int set_up(const char *name, const struct args *a)
-{
-	static struct service_parts parts;
-	struct service s = { 0 };
-	struct service_units u;
-	int ret;
-
-	snprintf(s.name, sizeof(s.name), "%s", name);
-	ret = parse_settings(&s, a);
-	if (!ret)
-		ret = find_parts(&s, a, &parts);
-	if (!ret)
-		ret = parse_mount(&s, a->opt[OPT_MOUNT]);
-	if (ret)
-		return ret;
-	service_name_units(&s, &u);
-	ret = check_free(&s, &u);
-	if (!ret)
-		ret = check_units(&u, &parts);
-	if (!ret)
-		ret = service_store(&s, &parts);
-	if (ret)
-		return ret;
-	stop_units(&parts);
-	/* One reload is enough, and may take long.  A restart would not stop what runs. */
-	if (systemd_run("systemctl enable --quiet --no-reload '%s' && systemctl daemon-reload && "
-			"systemctl stop '%s' && systemctl start --no-block '%s'", u.daemon, u.daemon,
-			u.daemon))
-		return fail(EXIT_ERROR, "systemd did not start %s; 'journalctl -u \"%s\"' may say why",
-			    u.daemon, u.daemon);
-	sync();
-	printf("%s%s%s now follow%s volume %s. Run the same command on each machine\n", s.mount,
-	       s.units[0] ? " and " : "", s.units, s.units[0] ? "" : "s", name);
 	return EXIT_OK;
 }
 
@@ -287,7 +74,12 @@ static int show(const struct service *s, const struct service_units *u)
 		return ret;
 	}
 	owner = j_u64(vol, "owner");
-	printf("%s  %s  %s\n", s->name, s->mount, s->units);
+	for (unsigned int i = 0; i < s->nr_volumes; i++)
+		printf("%s%s", i ? " " : "", s->volume[i]);
+	printf("%s%s", s->layers[0] ? "  " : "", s->layers);
+	for (unsigned int i = 0; i < s->nr_mounts; i++)
+		printf("%s%s", i ? " " : "  ", s->mount[i].where);
+	printf("  %s\n", s->units);
 	if (owner)
 		printf("  the volume is open on %s\n", member_host(member_find(vol, owner), host));
 	else
@@ -339,38 +131,18 @@ static void add_guest(const char *pid, const char *name, void *data)
 static int refuse_guests(const struct service *s, const struct service_units *u)
 {
 	struct guests g = { .u = u };
-	char path[64];
 	struct stat st;
 
-	snprintf(path, sizeof(path), "/dev/raftblk/%s", s->name);
-	/* This process may have been started in that filesystem, too. */
-	if (!chdir("/") && !stat(path, &st) && device_is_mounted_on(st.st_rdev, s->mount))
-		device_each_user(st.st_rdev, s->mount, add_guest, &g);
-	return !g.names[0] ? EXIT_OK :
-	       fail(EXIT_ERROR, "processes that do not belong to the service use %s: %s. Nothing was "
-		    "stopped. End them, or leave that directory if they are shells, then run this command "
-		    "again", s->mount, g.names);
-}
-
-/* The daemon kills who uses the filesystem, but it does not insist, because of shutdowns. */
-static int pause_here(const struct service *s, const struct service_units *u)
-{
-	char path[64], who[200] = "";
-	struct stat st;
-	int fd;
-
-	if (systemd_run("systemctl disable --quiet --now '%s'", u->daemon))
-		return EXIT_ERROR;
-	snprintf(path, sizeof(path), "/dev/raftblk/%s", s->name);
-	fd = open(path, O_RDONLY | O_EXCL | O_CLOEXEC);
-	if (fd >= 0)
-		close(fd);
-	if (fd >= 0 || errno != EBUSY)
-		return EXIT_OK;
-	if (!stat(path, &st))
-		device_user(st.st_rdev, who, sizeof(who));
-	return fail(EXIT_ERROR, "%s is still in use here: %s. End what uses it, then run this command again",
-		    s->name, who[0] ? who : "perhaps in a container");
+	for (const struct service_mount *m = s->mount; m < s->mount + s->nr_mounts; m++) {
+		/* This process may have been started in that filesystem, too. */
+		if (!chdir("/") && !stat(m->what, &st) && device_is_mounted_on(st.st_rdev, m->where))
+			device_each_user(st.st_rdev, m->where, add_guest, &g);
+		if (g.names[0])
+			return fail(EXIT_ERROR, "processes that do not belong to the service use %s: %s. "
+				    "Nothing was stopped. End them, or leave that directory if they are "
+				    "shells, then run this command again", m->where, g.names);
+	}
+	return EXIT_OK;
 }
 
 /* A daemon that starts forgets that it was waiting after a failure. */
@@ -379,6 +151,41 @@ static int resume_here(const struct service *s, const struct service_units *u)
 	(void)s;
 	return systemd_run("systemctl enable --quiet '%s' && systemctl restart --no-block '%s'", u->daemon,
 			   u->daemon) ? EXIT_ERROR : EXIT_OK;
+}
+
+static int check_unused(const char *volume)
+{
+	char path[64], who[200] = "";
+	struct stat st;
+	int fd;
+
+	snprintf(path, sizeof(path), "/dev/raftblk/%s", volume);
+	fd = open(path, O_RDONLY | O_EXCL | O_CLOEXEC);
+	if (fd >= 0)
+		close(fd);
+	if (fd >= 0 || errno != EBUSY)
+		return EXIT_OK;
+	if (!stat(path, &st))
+		device_user(st.st_rdev, who, sizeof(who));
+	return fail(EXIT_ERROR, "%s is still in use here: %s. End what uses it, then run this command again",
+		    volume, who[0] ? who : "perhaps in a container, or by a filesystem that was unmounted "
+		    "while it was frozen");
+}
+
+/* The daemon kills who uses the filesystem, but it does not insist, because of shutdowns. */
+static int pause_here(const struct service *s, const struct service_units *u)
+{
+	const char *state = service_state(s->name);
+	int ret = EXIT_OK;
+
+	if (systemd_run("systemctl disable --quiet --now '%s'", u->daemon))
+		return EXIT_ERROR;
+	for (unsigned int i = 0; i < s->nr_volumes && !ret; i++)
+		ret = check_unused(s->volume[i]);
+	/* No other machine can take the service, and it is better to run here than nowhere. */
+	if (ret && state && !strcmp(state, "runs") && !resume_here(s, u))
+		fail(0, "this machine is not paused, so that the service can go on here");
+	return ret;
 }
 
 /* Get the name of another machine that has the volume.  Return false if there is none in time. */
@@ -400,6 +207,35 @@ static bool wait_taken(struct nl *nl, struct nl *events, const char *name, char 
 }
 
 /*
+ * Wait while the machine that has taken the volume starts the service.  A daemon or a volume of
+ * release 0.1 does not tell when that is done.
+ */
+static int wait_started(struct nl *nl, const struct service *s, const char *host)
+{
+	u64 until = now_ms() + NOTICE_MS, token = 0;
+	bool same, ready, starts;
+	struct json_object *vol;
+
+	do {
+		if (member_volume(nl, s->name, &vol))
+			return EXIT_ERROR;
+		token = token ? token : j_u64(vol, "owner_token");
+		same = j_u64(vol, "owner") && j_u64(vol, "owner_token") == token;
+		ready = j_bool(vol, "owner_ready");
+		starts = j_get(vol, "owner_wait") || now_ms() < until;
+		json_object_put(vol);
+	} while (same && starts && !ready && !usleep(LOOK_MS * 1000));
+	if (!same)
+		return fail(EXIT_ERROR, "%s has given %s up before the service ran; 'raftblk service %s' there "
+			    "says why", host, s->name, s->name);
+	if (ready)
+		printf("the service runs on %s\n", host);
+	else
+		printf("'raftblk service %s' there says when the service runs\n", s->name);
+	return EXIT_OK;
+}
+
+/*
  * The daemon stops the service, and takes it back if no other machine takes it.  So this command
  * may be interrupted.
  */
@@ -416,7 +252,8 @@ static int hand_over(struct nl *nl, struct nl *events, const struct service *s,
 			    s->name, SERVICE_TAKEN_MS / 1000, u->daemon,
 			    systemd_property(u->daemon, "StatusText", text, sizeof(text)));
 	printf("%s has %s now\n", host, s->name);
-	return EXIT_OK;
+	fflush(stdout);
+	return wait_started(nl, s, host);
 }
 
 static int refuse_elsewhere(const struct service *s, struct json_object *vol)
@@ -497,14 +334,14 @@ static int run_service(const struct args *a)
 
 	if (ret)
 		return ret;
-	if (a->nr_pos == 1 && a->opt[OPT_MOUNT])
-		return set_up(name, a);
+	if (a->nr_pos == 1 && (a->opt[OPT_MOUNT] || a->opt[OPT_START]))
+		return service_set_up(name, a);
 	for (size_t i = 0; i < OPT_MAX; i++)
 		if (a->opt[i] && a->nr_pos > 1)
 			return fail(EXIT_USAGE, "'raftblk service %s' takes no options", a->pos[0]);
 		else if (a->opt[i])
 			return fail(EXIT_USAGE, "options are only for setting a service up, so "
-				    "--mount is needed, too");
+				    "--mount or --start is needed, too");
 	ret = load(&s, &u, name);
 	if (ret || a->nr_pos == 1)
 		return ret ? ret : show(&s, &u);
@@ -516,13 +353,16 @@ static int run_service(const struct args *a)
 }
 
 static const struct opt service_opts[] = {
-	{ OPT_MOUNT, "mount", "DIR", "where the volume is mounted", false },
+	{ OPT_MOUNT, "mount", "DIR", "where the volume is mounted; or 'DEVICE DIR TYPE OPTIONS'", false },
 	{ OPT_START, "start", "UNIT", "a systemd unit to start when the volume is mounted", false },
+	{ OPT_LAYER, "layer", "UNIT", "a unit that makes a device from the volume, as for LUKS or LVM", false },
+	{ OPT_WITH, "with", "VOLUME", "another volume that the service needs", false },
 	{ OPT_PREFER, "prefer", "NODE", "the machine that takes the service if several could", false },
 	{ OPT_RETURN_AFTER, "return-after", "TIME",
 	  "move the service back to the preferred machine when that has been up this long", false },
 	{ OPT_WAIT, "wait", "TIME",
-	  "take over from a machine that has been silent for this long; 2000ms by default", false },
+	  "take over from a machine that has been silent for this long; 2000ms by default. "
+	  "The service survives almost half as long without its network", false },
 	{ OPT_ON_STUCK, "on-stuck", "reboot|leave",
 	  "what to do if the service cannot be stopped; reboot by default", false },
 	OPT_END
@@ -536,7 +376,8 @@ const struct verb service_verb = {
 	"To make a service follow the volume, run this with --mount, in the same way on\n"
 	"each machine. One machine mounts the volume and starts the units. If that machine\n"
 	"dies or loses the volume, another one takes over. The units no longer start at\n"
-	"boot, but only where the volume is mounted.\n"
+	"boot, but only where the volume is mounted. Without --mount, nothing is mounted,\n"
+	"and the units use the device itself.\n"
 	"\n"
 	"service NAME           show where the service runs\n"
 	"service pause NAME     keep the service away from this machine\n"
@@ -547,5 +388,6 @@ const struct verb service_verb = {
 	"\n"
 	"Example: raftblk service vol0 --mount /var/lib/postgresql --start postgresql\n"
 	"First copy the data to the volume; see\n"
-	DOCUMENTS "/failover.md",
+	DOCUMENTS "/failover.md\n"
+	"For LUKS, LVM, mount options and several volumes, see service-shapes.md there.",
 };

@@ -113,24 +113,6 @@ int systemd_run(const char *fmt, ...)
 	return system(command);
 }
 
-pid_t systemd_begin(const char *fmt, ...)
-{
-	char command[COMMAND_MAX];
-	va_list ap;
-	pid_t pid;
-
-	va_start(ap, fmt);
-	vsnprintf(command, sizeof(command), fmt, ap);
-	va_end(ap);
-	/* posix_spawn() would wait for the disk that has the shell, and that may hang. */
-	pid = fork();
-	if (!pid) {
-		execl("/bin/sh", "sh", "-c", command, NULL);
-		_exit(127);
-	}
-	return pid;
-}
-
 static FILE *open_property(const char *unit, const char *name)
 {
 	char command[1024];
@@ -150,6 +132,13 @@ char *systemd_property(const char *unit, const char *name, char *value, size_t s
 	if (f)
 		pclose(f);
 	return value;
+}
+
+bool systemd_is_set(const char *unit, const char *property, const char *value)
+{
+	char text[64];
+
+	return !strcmp(systemd_property(unit, property, text, sizeof(text)), value);
 }
 
 void systemd_add(struct unit_list *list, const char *name)
@@ -190,23 +179,42 @@ void systemd_add_from(struct unit_list *list, const char *unit, const char *prop
 		pclose(f);
 }
 
-void systemd_notify(const char *text)
+static void attach(struct msghdr *m, int fd)
 {
+	struct cmsghdr *c = CMSG_FIRSTHDR(m);
+
+	c->cmsg_level = SOL_SOCKET;
+	c->cmsg_type = SCM_RIGHTS;
+	c->cmsg_len = CMSG_LEN(sizeof(fd));
+	memcpy(CMSG_DATA(c), &fd, sizeof(fd));
+}
+
+/* sd_notify() would wait if systemd does not read its messages. */
+bool systemd_notify(const char *text, int fd)
+{
+	struct cmsghdr control[2] = { };
 	struct sockaddr_un to = { .sun_family = AF_UNIX };
+	struct iovec iov = { (char *)text, strlen(text) };
+	struct msghdr m = { .msg_name = &to, .msg_iov = &iov, .msg_iovlen = 1 };
 	const char *path = getenv("NOTIFY_SOCKET");
-	int fd;
+	bool sent;
+	int sock;
 
 	if (!path || strlen(path) >= sizeof(to.sun_path))
-		return;
-	fd = socket(AF_UNIX, SOCK_DGRAM | SOCK_CLOEXEC, 0);
-	if (fd < 0)
-		return;
+		return true;
 	strcpy(to.sun_path, path);
 	if (path[0] == '@')
 		to.sun_path[0] = 0;
-	if (sendto(fd, text, strlen(text), MSG_NOSIGNAL, (struct sockaddr *)&to,
-		   offsetof(struct sockaddr_un, sun_path) + strlen(path)) < 0)
-		fprintf(stderr, "cannot notify systemd: %m; 'systemctl status' may show an old "
-			"state\n");
-	close(fd);
+	m.msg_namelen = offsetof(struct sockaddr_un, sun_path) + strlen(path);
+	if (fd >= 0) {
+		m.msg_control = control;
+		m.msg_controllen = CMSG_SPACE(sizeof(fd));
+		attach(&m, fd);
+	}
+	sock = socket(AF_UNIX, SOCK_DGRAM | SOCK_CLOEXEC, 0);
+	if (sock < 0)
+		return false;
+	sent = sendmsg(sock, &m, MSG_NOSIGNAL | MSG_DONTWAIT) >= 0;
+	close(sock);
+	return sent;
 }

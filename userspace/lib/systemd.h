@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: GPL-2.0 */
-/* Communication with systemd, if it is running. */
+/* Communication with systemd, if it is running.  What must not wait uses jobs.h. */
 #ifndef RAFTBLK_SYSTEMD_H
 #define RAFTBLK_SYSTEMD_H
 
@@ -31,11 +31,9 @@ char *systemd_escape(const char *text, char *out, size_t size);
 /* Run a shell command, such as systemctl, and return 0 if it succeeds. */
 int systemd_run(const char *fmt, ...) __attribute__((format(printf, 1, 2)));
 
-/* Start a shell command without waiting for it.  Return its process id, or -1. */
-pid_t systemd_begin(const char *fmt, ...) __attribute__((format(printf, 1, 2)));
-
 /* Get a property of a unit; "" if there is none.  Return @value. */
 char *systemd_property(const char *unit, const char *name, char *value, size_t size);
+bool systemd_is_set(const char *unit, const char *property, const char *value);
 
 #define UNIT_LIST_MAX	256
 
@@ -53,7 +51,10 @@ struct unit_list {
 void systemd_add(struct unit_list *list, const char *name);
 void systemd_add_from(struct unit_list *list, const char *unit, const char *property);
 
-/* Tell systemd about this process, as in sd_notify(3). */
-void systemd_notify(const char *text);
+/*
+ * Tell systemd about this process, as in sd_notify(3), and pass @fd unless it is negative.  This
+ * never waits.  Return false if it has to be said again.
+ */
+bool systemd_notify(const char *text, int fd);
 
 #endif /* RAFTBLK_SYSTEMD_H */

@@ -31,7 +31,7 @@ static enum service_act decide_idle(const struct service_view *v, u64 now, u64 *
 	 * returns, leadership returns to it, and changed_at starts over.
 	 */
 	if (v->owner)
-		when += v->wait;
+		when += max(v->wait, v->granted);
 	if (v->first_since)
 		when += OTHER_FIRST_MS;
 	return at(max(when, v->retry_at), SERVICE_CLAIM, now, wake);
@@ -44,16 +44,19 @@ static bool is_lost_for_good(const struct service_view *v)
 }
 
 /*
- * Others may start the service soon, so nothing of it may still run here.  A short loss is
- * only a pause.  Kill twice, because systemd may restart a killed process before it knows
- * that it is to stop it.  The times do not depend on @wait, which may differ on the others.
+ * Others may start the service soon, so nothing of it may still run here.  A short loss is only a
+ * pause, unless a shutdown waits for it.  Kill twice, because systemd may be starting a process
+ * just then, and go on until it knows that it is to stop them.
  */
 static enum service_act decide_lost(const struct service_view *v, u64 now, u64 *wake)
 {
-	u64 steps = v->kills + !v->gone_at;
+	u64 pause = v->gone_at ? 0 : service_pause(v->ends ? 0 : v->granted);
 
-	if (v->kills < 2)
-		return at(v->lost_at + steps * SERVICE_KILL_MS, SERVICE_KILL, now, wake);
+	if (!v->kills)
+		return at(v->lost_at + pause, SERVICE_KILL, now, wake);
+	if ((v->kills < 2 || v->unheard) &&
+	    at(v->killed_at + SERVICE_KILL_MS, SERVICE_KILL, now, wake))
+		return SERVICE_KILL;
 	/*
 	 * Without a majority an unmount waits, which does no harm.  But now nothing may wait,
 	 * unless the machine is shutting down anyway.
@@ -103,6 +106,11 @@ enum service_act service_decide(const struct service_view *v, u64 now, u64 *wake
 		return SERVICE_RETURN;
 	return v->first_since && v->back ?
 	       at(v->first_since + v->back, SERVICE_RETURN, now, wake) : SERVICE_WAIT;
+}
+
+u64 service_pause(u64 granted)
+{
+	return (max(granted, (u64)SERVICE_WAIT_MS) - 2 * SERVICE_KILL_MS) / 2;
 }
 
 u64 service_lost_since(u64 now, u64 clock, u64 led_until)

@@ -4,13 +4,15 @@
 #define RAFTBLK_SERVICE_H
 
 #include <limits.h>
+#include <stdio.h>
 
 #include "../../kernel/core/base/port.h"
 #include "../lib/systemd.h"
 
 #define SERVICE_NEVER	(~0ULL)
 #define SERVICE_TAKEN_MS	30000	/* for another machine to take a service that is moved */
-#define SERVICE_KILL_MS		500	/* from a loss to the first kill, and to the second one */
+#define SERVICE_KILL_MS		500	/* from one kill to the next */
+#define SERVICE_WAIT_MS		2000	/* the shortest --wait, in every release */
 
 enum service_state {
 	SERVICE_IDLE,		/* nothing runs here */
@@ -40,8 +42,9 @@ enum service_act {
  * @broken: a unit of the service has failed, and systemd does not restart it
  * @moves: another machine is to take the service
  * @unmounted: somebody has unmounted the volume, so systemd has stopped the service
- * @busy: a command to systemd is under way
- * @kills: how often the processes were killed since the volume was lost
+ * @busy: the service is being stopped
+ * @unheard: systemd has not confirmed that it stops the service
+ * @kills: how often the processes were killed since the volume was lost, last at @killed_at
  * @changed_at: since when leader, term and owner have been the same
  * @lost_at: since when this machine cannot use the volume that it has; 0: it can
  * @gone_at: since when it is certain that this will not change, as after fencing; 0: it is not
@@ -50,6 +53,7 @@ enum service_act {
  * @evicted: how often those who use it were killed for that
  * @retry_at: do not repeat what has failed before this time
  * @wait: how long another machine that has fallen silent has to stop the service
+ * @granted: how long the owner has for that according to the log, whoever it is; 0: nothing special
  * @reboot: restart the machine if the service cannot be stopped
  */
 struct service_view {
@@ -57,12 +61,12 @@ struct service_view {
 	u32 self, leader, owner;
 	bool able;
 	u64 first_since, back;
-	bool ends, broken, moves, unmounted, busy;
+	bool ends, broken, moves, unmounted, busy, unheard;
 	unsigned int kills;
-	u64 changed_at, lost_at, gone_at, stuck_at, retry_at;
+	u64 killed_at, changed_at, lost_at, gone_at, stuck_at, retry_at;
 	bool taken;
 	unsigned int evicted;
-	u64 wait;
+	u64 wait, granted;
 	bool reboot;
 };
 
@@ -71,6 +75,9 @@ struct service_view {
  * @wake: with SERVICE_WAIT: when to ask again if nothing has happened until then
  */
 enum service_act service_decide(const struct service_view *v, u64 now, u64 *wake);
+
+/* For how many ms a service survives the loss of its volume.  @granted: as in the view */
+u64 service_pause(u64 granted);
 
 /**
  * service_lost_since() - since when this machine cannot use the volume, in ms
@@ -88,21 +95,36 @@ u64 service_rest(u64 last, u64 ran);
 
 /* How the daemon's status text begins, and what it has in it; otherwise it waits for something. */
 #define SERVICE_SAYS_RUNS	"the service runs here"
+#define SERVICE_SAYS_STARTS	"the service is being started here"
 #define SERVICE_SAYS_FAILED	" failed at "
 
+/* ---- settings.c ---- */
+
+#define SERVICE_UNITS	"/etc/systemd/system/"
 #define SERVICE_WORDS	1024
+#define SERVICE_VOLUMES	9
+#define SERVICE_MOUNTS	8
+
+/* The first four fields of a line of /etc/fstab; @type and @options may be "". */
+struct service_mount {
+	char what[256], where[1024], type[32], options[512];
+};
 
 /**
  * struct service - what the user has said
- * @mount: where the volume is mounted
+ * @name: the volume that the service follows.  Whoever has it takes the other volumes
+ * @volume: all volumes of the service; the first one is @name
  * @units: the units to start, separated by spaces
+ * @layers: the units that make devices from the volumes, the lowest first
  * @prefer: node id of the preferred machine; 0: none
  * @back, @wait, @reboot: as in struct service_view
  */
 struct service {
 	char name[32];
-	char mount[PATH_MAX];
-	char units[SERVICE_WORDS];
+	char volume[SERVICE_VOLUMES][32];
+	struct service_mount mount[SERVICE_MOUNTS];
+	unsigned int nr_volumes, nr_mounts;
+	char units[SERVICE_WORDS], layers[SERVICE_WORDS];
 	u32 prefer;
 	u64 back, wait;
 	bool reboot;
@@ -118,16 +140,31 @@ struct service {
  */
 struct service_units {
 	char target[64], slice[160], once[160], daemon[160], failed[160];
-	char mount[PATH_MAX];
+	char mount[SERVICE_MOUNTS][PATH_MAX];
 };
 
+void service_init(struct service *s, const char *name);
 void service_name_units(const struct service *s, struct service_units *u);
+
+/* Add a volume, unless the service has it.  Return false if there are too many. */
+bool service_add_volume(struct service *s, const char *name);
+
+/* Add "DIR" or "DEVICE DIR [TYPE [OPTIONS]]".  Return it, or NULL if it has another form. */
+struct service_mount *service_add_mount(struct service *s, const char *text);
+
+/* Copy the next word of @*words to @word, which has SERVICE_WORDS bytes.  False: there is none. */
+bool service_next_word(const char **words, char *word);
+
+/* Write the settings to the target's file. */
+void service_print(const struct service *s, FILE *f);
 
 /* Read what 'raftblk service' has stored.  Return 0 or -errno; -EINVAL if it is not complete. */
 int service_load(struct service *s, const char *name);
 
-/* Is the mount unit free, or of this volume? */
-bool service_owns_mount(const struct service *s, const struct service_units *u);
+/* The same for the service that has this volume, as its first one or as another one. */
+int service_find(struct service *s, const char *volume);
+
+/* ---- state.c ---- */
 
 /* While this directory has a file with the volume's name, the service may start here. */
 #define SERVICE_RUN	"/run/raftblk"
@@ -142,12 +179,6 @@ int service_permit(const struct service *s, bool may_start);
 void service_restart(const char *name);
 
 /*
- * Find the unit that made the service fail before it was stopped at @stopped_ms.  Return its
- * name, or "" if it is not known.
- */
-char *service_find_failed(const struct service *s, u64 stopped_ms, char *text, size_t size);
-
-/*
  * Why does the daemon not run?  "paused", or "waits": systemd starts it when the volume has its device.
  * NULL: it runs.
  */
@@ -155,6 +186,8 @@ const char *service_rests(const struct service_units *u);
 
 /* "runs", "waits", "failed" or "paused" on this machine, or NULL if no service follows the volume */
 const char *service_state(const char *name);
+
+/* ---- parts.c ---- */
 
 /**
  * struct service_parts - all units whose processes belong to the service
@@ -171,12 +204,25 @@ struct service_parts {
 
 void service_find_parts(const struct service *s, struct service_parts *parts);
 
+/* Is the unit a "service", a "timer" and so on? */
+bool service_unit_is(const char *unit, const char *type);
+
+/* ---- units.c ---- */
+
+/* Is this mount unit free, or of this service? */
+bool service_owns_mount(const struct service *s, const char *unit);
+
+/* Does the service fail if this unit does?  This asks only the files. */
+bool service_fails_with(const struct service *s, const char *unit);
+
 /*
  * Write the units in place of those that there are, or remove them.  If they cannot be written,
  * nothing changes.  Return EXIT_OK or an exit code after an error message.
  */
 int service_store(const struct service *s, const struct service_parts *parts);
 void service_remove(const struct service *s);
+
+/* ---- serve.c ---- */
 
 /* Keep the service where its volume is, until this process is stopped.  Return an exit code. */
 int service_serve(const char *name);

@@ -490,7 +490,8 @@ void raftblk_replica_set_rates(struct raftblk_replica *rep, u64 now, u64 rate_mi
  * As the owner: propose a notice.  It counts when rep->applied has it.  Return 0; -EAGAIN: not now;
  * -EPERM: this node is not the owner; -EOPNOTSUPP: the volume lacks the feature "sections".
  */
-int raftblk_replica_give_notice(struct raftblk_replica *rep, u64 now, const struct raftblk_notice *n);
+int raftblk_replica_give_notice(struct raftblk_replica *rep, u64 now,
+				const struct raftblk_notice *n);
 
 /* An action has ended.  @status: 0 or -errno; a failed write or flush stops the member. */
 void raftblk_replica_log_written(struct raftblk_replica *rep, u64 now, u64 id, int status);

@@ -9,7 +9,8 @@
  *	  toolunit --mounted DEV	says where this device is mounted
  *	  toolunit --mounts DEV	all of these places, as the status has them in JSON
  *	  toolunit --boot DEV	what is wrong in /etc/fstab for the next boot
- *	  toolunit --failed VOLUME	which unit made its service fail before it was stopped at 5 s
+ *	  toolunit --fails VOLUME UNIT	does its service fail if this unit does?
+ *	  toolunit --jobs	gives jobs to a systemd that never answers
  *	  toolunit --strays DIR	kills what was started through su and uses the filesystem there
  *	  toolunit --up VOLUME	does for its service what 'up' does
  *	  toolunit --down DEV	what systemd is told when the member on this device is down
@@ -41,8 +42,10 @@ int main(int argc, char **argv)
 		return show_mounts(argv[2]);
 	if (argc == 3 && !strcmp(argv[1], "--boot"))
 		return show_boot(argv[2]);
-	if (argc == 3 && !strcmp(argv[1], "--failed"))
-		return show_failed(argv[2]);
+	if (argc == 4 && !strcmp(argv[1], "--fails"))
+		return show_fails(argv[2], argv[3]);
+	if (argc == 2 && !strcmp(argv[1], "--jobs"))
+		return !jobs_never_wait();
 	/* No device has this number, so only the mount tells who uses it. */
 	if (argc == 3 && !strcmp(argv[1], "--strays")) {
 		device_kill_users(0, argv[2], true);
@@ -74,6 +77,7 @@ int main(int argc, char **argv)
 	test_service_idle();
 	test_service_lost();
 	test_service_late();
+	test_service_pause();
 	test_service_once();
 	test_is_up();
 	test_version();

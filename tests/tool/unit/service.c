@@ -89,9 +89,15 @@ void test_service_lost(void)
 	v.state = SERVICE_STOPS;
 	v.busy = true;
 	v.kills = 1;
+	v.killed_at = 1500;
 	check(decides("wait 2000", &v, 1500) && decides("kill", &v, 2000),
 	      "service: what was restarted meanwhile is killed, too");
 	v.kills = 2;
+	v.killed_at = 2000;
+	v.unheard = true;
+	check(decides("wait 2500", &v, 2000) && decides("kill", &v, 2500),
+	      "service: and so on, until systemd knows that it is to stop them");
+	v.unheard = false;
 	check(decides("wait", &v, 99999), "service: an unmount may wait for a majority");
 	v.gone_at = 50000;
 	check(decides("wait", &v, 99999), "service: nor a broken disk, if nobody has taken over");
@@ -141,6 +147,24 @@ void test_service_lost(void)
 	check(decides("kill", &v, 70), "service: after fencing it is killed at once");
 }
 
+void test_service_pause(void)
+{
+	struct service_view v = { .state = SERVICE_RUNS, .lost_at = 1000, .wait = 30000 };
+
+	check(decides("wait 1500", &v, 1000), "service: a long wait of its own gives it no time");
+	v.granted = 30000;
+	check(decides("wait 15500", &v, 4000) && decides("kill", &v, 15500),
+	      "service: one that is in the log does");
+	v.ends = true;
+	check(decides("kill", &v, 1500), "service: a shutdown does not wait for that long");
+	v.ends = false;
+	v.gone_at = 2000;
+	check(decides("kill", &v, 2000), "service: nor does a machine that cannot use the volume");
+	v = (struct service_view){ .self = 1, .leader = 2, .owner = 3, .able = true, .wait = WAIT,
+				   .granted = 30000 };
+	check(decides("wait 30000", &v, 100), "service: the others wait for as long as the log says");
+}
+
 void test_service_late(void)
 {
 	const u64 s = 1000000000;
@@ -166,8 +190,8 @@ static u64 time_of(struct service_view v, enum service_act act, u64 now, unsigne
 
 /*
  * Another member is elected at 0.  The owner's module knows at 500 ms, at worst, that it has no
- * majority.  raftblk serve may learn of it a little later.  See "A service that follows the volume"
- * in ownership.md.
+ * majority.  raftblk serve may learn of it a little later.  Each machine has a --wait of its own, and the
+ * log may have that of the owner.  See "Why it never runs twice" in Documentation/internals/service.md.
  */
 void test_service_once(void)
 {
@@ -179,10 +203,14 @@ void test_service_once(void)
 					    .wait = WAIT + rand() % 10000 };
 		struct service_view new = { .self = 2, .leader = 2, .owner = 1, .able = true,
 					    .wait = WAIT + rand() % 10000 };
-		u64 killed = time_of(old, SERVICE_KILL, lost, 40);
+		u64 killed;
 
+		old.granted = rand() % 2 ? old.wait : 0;
+		new.granted = old.granted;
+		killed = time_of(old, SERVICE_KILL, lost, 40);
 		old.state = SERVICE_STOPS;
 		old.kills = 1;
+		old.killed_at = killed;
 		killed = time_of(old, SERVICE_KILL, killed, 40);
 		once = once && killed < time_of(new, SERVICE_CLAIM, 0, 0);
 	}

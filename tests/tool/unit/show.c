@@ -62,15 +62,11 @@ int show_boot(const char *path)
 	return 0;
 }
 
-int show_failed(const char *volume)
+int show_fails(const char *volume, const char *unit)
 {
 	struct service s;
-	char text[300];
 
-	if (service_load(&s, volume))
-		return 1;
-	puts(service_find_failed(&s, 5000, text, sizeof(text)));
-	return 0;
+	return service_load(&s, volume) ? 2 : !service_fails_with(&s, unit);
 }
 
 int show(const char *how, const char *path)

@@ -32,6 +32,8 @@ void test_service_idle(void);
 void test_service_lost(void);
 void test_service_late(void);
 void test_service_once(void);
+void test_service_pause(void);
+bool jobs_never_wait(void);
 
 /* cluster.c */
 void test_is_up(void);
@@ -40,7 +42,7 @@ void test_is_up(void);
 int show_mount(const char *path);
 int show_mounts(const char *path);
 int show_boot(const char *path);
-int show_failed(const char *volume);
+int show_fails(const char *volume, const char *unit);
 int show(const char *how, const char *path);
 int judge(const char *path, const char *without, bool replaced);
 

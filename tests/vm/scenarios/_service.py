@@ -74,3 +74,26 @@ class Beats:
 
 def says(node):
     return node.raftblk('service', 'vol0').out.rstrip()
+
+
+# What the kernel says when it has lost the volume under a mounted filesystem
+LOST_SAYS = (r'(Buffer )?I/O error', r'^(EXT4-fs|JBD2)\b.*\b[Ee]rror', r'^EXT4-fs .*data loss',
+             r'^Aborting journal', r'I/O fails here until the device is closed')
+
+
+def holds(node, command):
+    return node.run(command, check=False).rc == 0
+
+
+def put_unit(nodes, name, text):
+    for node in nodes:
+        node.run(f'cat >/etc/systemd/system/{name}', input=text)
+
+
+def process_of(node, unit):
+    return int(node.run(f'systemctl show --value -p MainPID {unit}').out)
+
+
+def runs_on(node):
+    """Wait until the daemon says that the service runs on this machine."""
+    node.lab.wait(lambda: 'runs here' in says(node), 30, f'the service on {node.name}', every=2)

@@ -44,7 +44,8 @@ void raftblk_replica_config_moved(struct raftblk_replica *rep)
 	raftblk_replica_event(rep, RAFTBLK_EVENT_CONFIG, 0, rep->raft.config.index);
 }
 
-int raftblk_replica_give_notice(struct raftblk_replica *rep, u64 now, const struct raftblk_notice *n)
+int raftblk_replica_give_notice(struct raftblk_replica *rep, u64 now,
+				const struct raftblk_notice *n)
 {
 	struct raftblk_disk_notice d = {
 		.token = cpu_to_le64(rep->owner.token),

@@ -226,13 +226,15 @@ static bool notice_has_run_out(struct raftblk_replica *rep)
 		raftblk_due(rep, rep->told.lead_since + n.wait_ms * RAFTBLK_NSEC_PER_MSEC));
 }
 
-/* Does the owner keep another node from becoming the owner?  Return 1, 0, or -EAGAIN for a while. */
+/* Does the owner keep the volume from other nodes?  Return 1, 0, or -EAGAIN for a while. */
 static int owner_blocks(struct raftblk_replica *rep)
 {
 	u32 owner = rep->track.owner.node;
 	int holds = raftblk_replica_owner_holds(rep, owner);
 
-	return holds || !owner || owner == rep->raft.id || notice_has_run_out(rep) ? holds : -EAGAIN;
+	if (holds || !owner || owner == rep->raft.id)
+		return holds;
+	return notice_has_run_out(rep) ? 0 : -EAGAIN;
 }
 
 /* ---- opening ---- */

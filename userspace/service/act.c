@@ -1,0 +1,177 @@
+// SPDX-License-Identifier: GPL-2.0
+/* How the daemon takes the volumes and starts the service, and how it tells others about that. */
+#include <errno.h>
+#include <stdlib.h>
+#include <string.h>
+#include <systemd/sd-daemon.h>
+#include <unistd.h>
+
+#include "../disk/keep.h"
+#include "../lib/clock.h"
+#include "../module/command.h"
+#include "daemon.h"
+
+/* ---- the volumes ---- */
+
+void daemon_release(struct daemon *d)
+{
+	/* The first one last, because other machines claim all of them when that one is free. */
+	for (unsigned int i = d->s.nr_volumes; i--; ) {
+		if (d->held[i].fd >= 0)
+			close(d->held[i].fd);
+		d->held[i].fd = -1;
+	}
+}
+
+void daemon_claim(struct daemon *d)
+{
+	for (unsigned int i = 0; i < d->s.nr_volumes; i++) {
+		d->held[i].fd = device_keep(d->held[i].device);
+		if (d->held[i].fd >= 0)
+			continue;
+		/* EBUSY: another machine was faster. */
+		if (errno != EBUSY)
+			daemon_say(d, "cannot open %s: %m; tries again in 5 s", d->held[i].device);
+		daemon_release(d);
+		d->v.retry_at = now_ms() + DAEMON_RETRY_MS;
+		return;
+	}
+	d->declined = d->v.first_since;
+	d->falls += d->v.owner && d->v.owner == d->s.prefer;
+	d->refusal[0] = 0;
+	d->led_until = 0;
+	daemon_start(d, false);
+}
+
+static void take_stored(struct daemon *d)
+{
+	char **names = NULL;
+	int n = sd_listen_fds_with_names(true, &names);
+
+	for (int k = 0; k < n; k++) {
+		for (unsigned int i = 0; i < d->s.nr_volumes; i++) {
+			if (strcmp(names[k], d->s.volume[i]))
+				continue;
+			d->held[i].fd = SD_LISTEN_FDS_START + k;
+			d->held[i].stored = true;
+		}
+		free(names[k]);
+	}
+	free(names);
+}
+
+/* Nothing is stored after a failed stop, or by release 0.1.  But a mount keeps the volume. */
+bool daemon_inherit(struct daemon *d)
+{
+	bool all = true;
+
+	take_stored(d);
+	for (unsigned int i = 0; i < d->s.nr_volumes; i++) {
+		struct held *h = &d->held[i];
+
+		if (h->fd < 0 && d->mounted && h->open)
+			h->fd = device_keep_mounted(h->device);
+		all &= h->fd >= 0;
+	}
+	return all;
+}
+
+/* ---- the start ---- */
+
+void daemon_start(struct daemon *d, bool resumes)
+{
+	d->returns = false;
+	d->resumes = resumes;
+	d->started = false;
+	d->culprit[0] = 0;
+	d->v.state = SERVICE_RUNS;
+	d->v.kills = 0;
+	d->v.broken = false;
+	d->v.unmounted = false;
+	d->v.moves = false;
+	d->v.stuck_at = 0;
+	d->v.evicted = 0;
+	d->started_at = now_ms();
+	d->again_at = d->started_at;
+}
+
+static void ask_start(struct daemon *d)
+{
+	char unit[SERVICE_WORDS];
+
+	if (service_permit(&d->s, true))
+		daemon_say(d, "cannot write to " SERVICE_RUN ", so the service cannot start: %m");
+	jobs_begin(&d->jobs);
+	jobs_start(&d->jobs, d->u.target);
+	/* The target would start without a unit that is missing. */
+	for (const char *p = d->s.units; !d->resumes && service_next_word(&p, unit); )
+		jobs_start(&d->jobs, unit);
+}
+
+/* A unit whose start has failed does not count here, because systemd may restart it. */
+static void start_ended(struct daemon *d)
+{
+	const struct jobs *j = &d->jobs;
+
+	d->started = !j->refused[0] && !strcmp(j->result, "done");
+	if (!strcmp(j->result, "canceled"))
+		d->v.unmounted = true;
+	else
+		d->v.broken |= !d->started;
+	if (strcmp(j->refused, d->u.target))
+		strcpy(d->culprit, j->refused);
+	jobs_end(&d->jobs);
+}
+
+void daemon_start_step(struct daemon *d)
+{
+	/* The first volume may have been lost while the open of another one waited. */
+	if (d->again_at && now_ms() >= d->again_at && !d->v.lost_at) {
+		d->again_at = 0;
+		ask_start(d);
+	}
+	jobs_step(&d->jobs);
+	if (d->jobs.lost) {
+		jobs_end(&d->jobs);
+		d->again_at = now_ms() + DAEMON_AGAIN_MS;
+	} else if (d->jobs.first && jobs_are_heard(&d->jobs) &&
+		   (d->jobs.refused[0] || d->jobs.result[0])) {
+		start_ended(d);
+	}
+}
+
+/* ---- telling others ---- */
+
+/* Return true if systemd has @h->fd if and only if this process has. */
+static bool store(struct held *h, const char *name)
+{
+	bool wanted = h->fd >= 0;
+	char text[100];
+
+	snprintf(text, sizeof(text), "%s\nFDNAME=%s", wanted ? "FDSTORE=1\nFDPOLL=0" : "FDSTOREREMOVE=1",
+		 name);
+	if (h->stored != wanted && systemd_notify(text, h->fd))
+		h->stored = wanted;
+	return h->stored == wanted;
+}
+
+/* Return true if the notice does not count yet.  All machines keep the shortest wait anyway. */
+static bool give_notice(struct daemon *d)
+{
+	if (d->v.state != SERVICE_RUNS || d->v.lost_at || !d->may_notice || !d->owes_notice)
+		return false;
+	nl_give_notice(&d->nl, d->s.name, d->s.wait > SERVICE_WAIT_MS ? d->s.wait : 0, d->started);
+	return true;
+}
+
+bool daemon_publish(struct daemon *d)
+{
+	char status[sizeof(d->said) + 8];
+	bool left = give_notice(d);
+
+	for (unsigned int i = d->s.nr_volumes; i--; )
+		left |= !store(&d->held[i], d->s.volume[i]);
+	snprintf(status, sizeof(status), "STATUS=%s", d->said);
+	d->told = d->told || systemd_notify(status, -1);
+	return left || !d->told;
+}

@@ -1,0 +1,254 @@
+// SPDX-License-Identifier: GPL-2.0
+/* What the daemon sees, and what it says about that. */
+#include <errno.h>
+#include <fcntl.h>
+#include <stdarg.h>
+#include <string.h>
+#include <sys/stat.h>
+#include <unistd.h>
+
+#include "../../kernel/uapi/raftblk_disk.h"
+#include "../disk/mounts.h"
+#include "../lib/clock.h"
+#include "../lib/json.h"
+#include "../module/features.h"
+#include "../module/volume.h"
+#include "daemon.h"
+
+/* ---- this machine ---- */
+
+/* After 'down --force' the device is gone, but the filesystem may still be mounted. */
+static bool is_mounted(struct daemon *d, unsigned int i)
+{
+	const struct service_mount *m = &d->s.mount[i];
+	struct stat st;
+
+	if (d->rdev[i] && device_is_mounted_on(d->rdev[i], m->where))
+		return true;
+	d->rdev[i] = stat(m->what, &st) ? 0 : st.st_rdev;
+	return d->rdev[i] && device_is_mounted_on(d->rdev[i], m->where);
+}
+
+unsigned int daemon_count_mounts(struct daemon *d)
+{
+	unsigned int n = 0;
+
+	for (unsigned int i = 0; i < d->s.nr_mounts; i++)
+		n += is_mounted(d, i);
+	return n;
+}
+
+/*
+ * A container may have a mount of its own, which is in no list here.  But nobody else can open the
+ * device exclusively meanwhile.
+ */
+const struct held *daemon_find_used(struct daemon *d)
+{
+	for (unsigned int i = 0; i < d->s.nr_volumes; i++) {
+		const struct held *h = &d->held[i];
+		int fd = h->fd < 0 ? -1 : open(h->device, O_RDONLY | O_EXCL | O_CLOEXEC);
+
+		if (fd >= 0)
+			close(fd);
+		else if (h->fd >= 0 && errno == EBUSY)
+			return h;
+	}
+	return daemon_count_mounts(d) ? d->held : NULL;
+}
+
+/* ---- the volumes ---- */
+
+static void since(u64 *when, bool is_so, u64 now)
+{
+	*when = !is_so ? 0 : *when ? *when : now;
+}
+
+/* Could the preferred machine, if it is another one, take the service? */
+static void look_at_first(struct daemon *d, struct json_object *vol, u64 now)
+{
+	struct json_object *first = member_find(vol, d->s.prefer);
+	bool able = first && !j_bool(first, "self") && j_bool(first, "connected_control") &&
+		    !j_bool(first, "incomplete");
+
+	d->declined &= able;
+	/* A machine that loses it again and again would interrupt the service each time. */
+	d->v.back = d->declined ? 0 : d->s.back << min(d->falls, 16U);
+	since(&d->v.first_since, able, now);
+}
+
+/* Why can this member not take the service?  @gone: it has lost the volume, or is not up */
+static const char *find_unable(struct json_object *vol, bool gone)
+{
+	struct json_object *self = member_self(vol);
+
+	if (!vol)
+		return "the volume is not up on this machine; 'raftblk up' starts it";
+	if (gone)
+		return "this machine cannot use the volume; 'raftblk status' says why";
+	if (j_get(vol, "catchup") || j_bool(vol, "behind"))
+		return "this member has not caught up; 'raftblk status' says more";
+	if (member_has_flag(self, "witness"))
+		return "this member is a witness, which has no data";
+	return member_has_flag(self, "new") ? NULL : "this member is a learner, and only a voter can open the "
+	       "volume for writing; 'raftblk help member' says how a learner becomes a voter";
+}
+
+/**
+ * struct sight - all volumes of the service together
+ * @until: the earliest "leads_until"
+ * @gone: one of them cannot be used here any more
+ * @unsure: the module has not answered about one, which may pass
+ */
+struct sight {
+	u64 until;
+	bool gone, unsure;
+};
+
+/* Whoever has the first volume has the service, so that one tells who may claim, and when. */
+static void look_at_owner(struct daemon *d, struct json_object *vol, u64 now)
+{
+	u64 leader = j_u64(vol, "leader"), owner = j_u64(vol, "owner"), term = j_u64(vol, "term");
+	u64 wait = min(d->s.wait, (u64)RAFTBLK_NOTICE_WAIT_MAX);
+	struct service_view *v = &d->v;
+
+	if (leader != v->leader || owner != v->owner || term != d->term)
+		v->changed_at = now;
+	v->self = j_u64(vol, "node_id");
+	v->leader = leader;
+	v->owner = owner;
+	v->granted = j_u64(vol, "owner_wait");
+	d->term = term;
+	d->may_notice = features_from_json(j_get(vol, "features")) & RAFTBLK_FEATURE_SECTIONS;
+	d->owes_notice = !j_get(vol, "owner_wait") || j_bool(vol, "owner_ready") != d->started ||
+			 service_pause(v->granted) < service_pause(wait);
+	/* While the service runs, nothing may wait for a disk. */
+	if (v->state == SERVICE_IDLE)
+		member_host(member_find(vol, owner), d->host);
+	look_at_first(d, vol, now);
+}
+
+static void look_at(struct daemon *d, unsigned int i, struct json_object *vol, struct sight *all)
+{
+	u64 leader = j_u64(vol, "leader"), owner = j_u64(vol, "owner"), self = j_u64(vol, "node_id");
+	bool taken = j_bool(vol, "fenced") || j_get(vol, "elsewhere");
+	bool gone = !vol || taken || j_s64(vol, "fault") || j_bool(vol, "removed");
+	const char *unable = find_unable(vol, gone);
+
+	if (unable && !d->unable[0])
+		snprintf(d->unable, sizeof(d->unable), "%s%s%s%s", i ? "it needs " : "",
+			 i ? d->s.volume[i] : "", i ? ", but " : "", unable);
+	if (i && (!leader || owner == leader || owner == self))
+		d->busy_volume = d->s.volume[i];
+	d->held[i].open = j_u64(vol, "openers");
+	d->v.taken |= taken || (owner && owner != self);
+	all->until = min(all->until, j_u64(vol, "leads_until"));
+	all->gone |= gone;
+}
+
+static void look_at_loss(struct daemon *d, const struct sight *all)
+{
+	u64 now = now_ms(), clock = nl_now();
+	struct service_view *v = &d->v;
+
+	d->leads_until = all->until > clock ? now + (all->until - clock) / 1000000 + 1 : 0;
+	/* This process may look late, and if the module hangs, its answer comes late. */
+	d->led_until = all->until ? all->until : d->led_until;
+	since(&v->lost_at, v->state != SERVICE_IDLE && (all->gone || all->until <= clock),
+	      service_lost_since(now, clock, d->led_until));
+	since(&v->gone_at, v->state != SERVICE_IDLE && all->gone && !all->unsure, now);
+	/* A daemon that was started during a loss does not know how much of the time is left. */
+	if (v->lost_at && !d->led_until)
+		v->granted = 0;
+}
+
+void daemon_look(struct daemon *d)
+{
+	struct sight all = { .until = SERVICE_NEVER };
+	unsigned int was = d->mounted;
+
+	d->unable[0] = 0;
+	d->busy_volume = NULL;
+	d->v.taken = false;
+	for (unsigned int i = 0; i < d->s.nr_volumes; i++) {
+		struct json_object *list, *vol;
+		int err = nl_get(&d->nl, d->s.volume[i], &list);
+
+		vol = err ? NULL : json_object_array_get_idx(list, 0);
+		if (!i)
+			look_at_owner(d, vol, now_ms());
+		look_at(d, i, vol, &all);
+		all.unsure |= err && err != -ENODEV;
+		if (!err)
+			json_object_put(list);
+	}
+	d->v.able = !d->unable[0] && !d->busy_volume;
+	look_at_loss(d, &all);
+	d->mounted = daemon_count_mounts(d);
+	d->v.unmounted |= d->mounted < was;
+}
+
+/* ---- the status text ---- */
+
+void daemon_say(struct daemon *d, const char *fmt, ...)
+{
+	char text[sizeof(d->said)];
+	va_list ap;
+
+	va_start(ap, fmt);
+	vsnprintf(text, sizeof(text), fmt, ap);
+	va_end(ap);
+	if (!strcmp(text, d->said))
+		return;
+	strcpy(d->said, text);
+	d->told = false;
+	printf("%s: %s\n", d->s.name, text);
+	fflush(stdout);
+}
+
+static void tell_runs(struct daemon *d)
+{
+	if (d->v.lost_at)
+		daemon_say(d, "this machine no longer leads the volume, or has no majority; if this lasts "
+			   "for %.1f s, the service is killed here, so that another machine can take over",
+			   service_pause(d->v.granted) / 1000.0);
+	else if (!d->started)
+		daemon_say(d, SERVICE_SAYS_STARTS "%s", d->refusal);
+	else
+		daemon_say(d, SERVICE_SAYS_RUNS "%s%s", d->refusal,
+			   d->may_notice || d->s.wait == SERVICE_WAIT_MS ? "" :
+			   "; until 'raftblk upgrade', it survives only 0.5 s without its network");
+}
+
+static void tell_idle(struct daemon *d)
+{
+	const struct service_view *v = &d->v;
+
+	if (now_ms() < d->rest_end)
+		daemon_say(d, "%s", d->failure);
+	else if (d->unable[0])
+		daemon_say(d, "waits, because %s", d->unable);
+	else if (!v->leader)
+		daemon_say(d, "waits until the volume has a leader; 'raftblk status' says why there is none");
+	else if (v->owner == v->self)
+		daemon_say(d, "waits, because something else on this machine has the volume open; "
+			   "'findmnt %s' and 'fuser -v %s' show what", d->held->device, d->held->device);
+	else if (v->owner && v->owner != v->leader)
+		daemon_say(d, "%s has the volume, but does not lead it now; unless that changes soon, "
+			   "another machine takes over", d->host);
+	else if (v->owner)
+		daemon_say(d, "waits, because %s has the volume", d->host);
+	else if (d->busy_volume)
+		daemon_say(d, "waits, because it needs %s, which is open or has no leader; 'raftblk status "
+			   "%s' says more", d->busy_volume, d->busy_volume);
+}
+
+void daemon_tell_state(struct daemon *d)
+{
+	if (d->v.state == SERVICE_RUNS)
+		tell_runs(d);
+	else if (d->v.state == SERVICE_IDLE)
+		tell_idle(d);
+	else if (d->step != STOP_DONE)
+		daemon_say(d, d->held->fd < 0 ? "makes sure that the service does not run here" :
+			   "the service is being stopped");
+}

@@ -1,0 +1,64 @@
+// SPDX-License-Identifier: GPL-2.0
+/* How a service is on this machine, and whether it may start. */
+#include <errno.h>
+#include <fcntl.h>
+#include <string.h>
+#include <sys/stat.h>
+#include <unistd.h>
+
+#include "service.h"
+
+int service_permit(const struct service *s, bool may_start)
+{
+	char path[64];
+	int fd;
+
+	snprintf(path, sizeof(path), SERVICE_RUN "/%s", s->name);
+	if (!may_start)
+		return unlink(path);
+	if (mkdir(SERVICE_RUN, 0755) && errno != EEXIST)
+		return -1;
+	fd = open(path, O_WRONLY | O_CREAT | O_CLOEXEC, 0644);
+	return fd < 0 ? -1 : close(fd);
+}
+
+const char *service_rests(const struct service_units *u)
+{
+	char text[32];
+
+	systemd_property(u->daemon, "ActiveState", text, sizeof(text));
+	if (strcmp(text, "inactive") && strcmp(text, "failed"))
+		return NULL;
+	systemd_property(u->daemon, "UnitFileState", text, sizeof(text));
+	return strcmp(text, "disabled") ? "waits" : "paused";
+}
+
+const char *service_state(const char *name)
+{
+	static const char runs[] = SERVICE_SAYS_RUNS, starts[] = SERVICE_SAYS_STARTS;
+	const char *rests;
+	struct service_units u;
+	struct service s;
+	char text[300];
+
+	if (service_find(&s, name))
+		return NULL;
+	service_name_units(&s, &u);
+	rests = service_rests(&u);
+	if (rests)
+		return rests;
+	systemd_property(u.daemon, "StatusText", text, sizeof(text));
+	return !strncmp(text, runs, strlen(runs)) || !strncmp(text, starts, strlen(starts)) ? "runs" :
+	       strstr(text, SERVICE_SAYS_FAILED) ? "failed" : "waits";
+}
+
+void service_restart(const char *name)
+{
+	struct service_units u;
+	struct service s;
+
+	if (service_find(&s, name))
+		return;
+	service_name_units(&s, &u);
+	systemd_run("systemctl is-enabled --quiet '%s' && systemctl start --no-block '%s'", u.daemon, u.daemon);
+}
