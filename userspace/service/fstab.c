@@ -1,13 +1,13 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
  * The lines for volumes in /etc/fstab.  They are compared by what they mean to systemd, so they are
- * read as systemd reads them: with getmntent(), and with libblkid's rules for tags.
+ * read with libmount.  One function tells the generator and udev which lines need a volume.
  */
 #include <argz.h>
 #include <blkid/blkid.h>
 #include <glob.h>
+#include <libmount/libmount.h>
 #include <limits.h>
-#include <mntent.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -71,57 +71,6 @@ static char *resolve(const char *path, char out[PATH_MAX])
 	return out;
 }
 
-/* Write the first field of a line to @out.  UUID= and LABEL= become the links that udev makes. */
-static char *source_path(const char *source, char out[PATH_MAX])
-{
-	char *type = NULL, *value = NULL, encoded[1024];
-
-	snprintf(out, PATH_MAX, "%s", source);
-	if (!blkid_parse_tag_string(source, &type, &value) &&
-	    (!strcmp(type, "UUID") || !strcmp(type, "LABEL")) &&
-	    !blkid_encode_string(value, encoded, sizeof(encoded)))
-		snprintf(out, PATH_MAX, "/dev/disk/by-%s/%s", *type == 'U' ? "uuid" : "label", encoded);
-	free(type);
-	free(value);
-	return out;
-}
-
-/* Compare names, because the links to the device may not exist yet. */
-static bool is_source(const char *source, const char *path)
-{
-	char name[64], tag[300], what[PATH_MAX];
-
-	source_path(source, what);
-	for (size_t i = 0; i < ARRAY_SIZE(tags); i++)
-		if (print_tag(i, tag, sizeof(tag)) && !strcmp(what, tag))
-			return true;
-	if (!strcmp(what, path))
-		return true;
-	return read_name(path, name, sizeof(name)) && !strncmp(what, "/dev/raftblk/", 13) &&
-	       !strcmp(what + 13, name);
-}
-
-static void show_mounts(const char *path)
-{
-	FILE *f = setmntent("/etc/fstab", "re");
-	const struct mntent *m;
-	const char *separator = "SYSTEMD_WANTS=";
-	char dir[PATH_MAX], unit[PATH_MAX];
-
-	while (f && (m = getmntent(f))) {
-		if (m->mnt_dir[0] != '/' || hasmntopt(m, "noauto") ||
-		    hasmntopt(m, "x-systemd.automount") || !is_source(m->mnt_fsname, path))
-			continue;
-		systemd_escape(resolve(m->mnt_dir, dir), unit, sizeof(unit));
-		printf("%s%s.mount", separator, unit);
-		separator = " ";
-	}
-	if (*separator == ' ')
-		putchar('\n');
-	if (f)
-		endmntent(f);
-}
-
 static bool has_text(const char *file, const char *text)
 {
 	char old[2048];
@@ -165,19 +114,40 @@ void fstab_forget(const char *name)
 	unlink(file);
 }
 
-void fstab_volume_ready(const char *path)
+/* ---- which lines need a volume ---- */
+
+/* Write the first field of a line to @out.  UUID= and LABEL= become the links that udev makes. */
+static char *source_path(struct libmnt_fs *fs, char out[PATH_MAX])
 {
-	remember_tags(path);
-	/* Only once, so that later events do not undo an umount. */
-	if (!getenv("RAFTBLK_READY"))
-		show_mounts(path);
+	const char *source = mnt_fs_get_source(fs), *type, *value;
+	char encoded[1024];
+
+	snprintf(out, PATH_MAX, "%s", source ? source : "");
+	if (!mnt_fs_get_tag(fs, &type, &value) && (!strcmp(type, "UUID") || !strcmp(type, "LABEL")) &&
+	    !blkid_encode_string(value, encoded, sizeof(encoded)))
+		snprintf(out, PATH_MAX, "/dev/disk/by-%s/%s", *type == 'U' ? "uuid" : "label", encoded);
+	return out;
+}
+
+/* Compare names, because the links to the device may not exist yet. */
+static bool is_this_volume(const char *what, const char *device)
+{
+	char name[64], tag[300];
+
+	for (size_t i = 0; i < ARRAY_SIZE(tags); i++)
+		if (print_tag(i, tag, sizeof(tag)) && !strcmp(what, tag))
+			return true;
+	if (!strcmp(what, device))
+		return true;
+	return read_name(device, name, sizeof(name)) && !strncmp(what, "/dev/raftblk/", 13) &&
+	       !strcmp(what + 13, name);
 }
 
 /* Is it a volume, by its path or by what remember_tags() has stored? */
-static bool is_volume(const char *source)
+static bool is_any_volume(const char *what)
 {
-	char what[PATH_MAX], tag[PATH_MAX];
-	bool found = !strncmp(source_path(source, what), "/dev/raftblk", 12);
+	bool found = !strncmp(what, "/dev/raftblk", 12);
+	char tag[PATH_MAX];
 	glob_t files;
 
 	if (found || glob(TAGS "/*.tags", 0, NULL, &files))
@@ -196,8 +166,13 @@ static bool is_volume(const char *source)
 	return found;
 }
 
-/* The mount points that need a volume, resolved, as one string after the other */
+/**
+ * struct late - the lines of a table that need a volume
+ * @device: /dev/raftblkN of that volume; NULL: any volume
+ * @dirs: their mount points, resolved, as one string after the other; @size bytes
+ */
 struct late {
+	const char *device;
 	char *dirs;
 	size_t size;
 };
@@ -218,73 +193,149 @@ static bool is_below(const struct late *late, const char *path)
 	return false;
 }
 
-/* Does the line mount a volume, or something from or below the mount point of one? */
-static bool needs_volume(const struct late *late, const struct mntent *m)
+static const char *target_of(struct libmnt_fs *fs)
 {
-	return m->mnt_dir[0] == '/' && (is_volume(m->mnt_fsname) || is_below(late, m->mnt_fsname) ||
-					is_below(late, m->mnt_dir));
+	return mnt_fs_get_target(fs) ? mnt_fs_get_target(fs) : "";
+}
+
+static bool has_option(struct libmnt_fs *fs, const char *name)
+{
+	return !mnt_fs_get_option(fs, name, NULL, NULL);
+}
+
+/* Does the line use a volume, or something from or below the mount point of one? */
+static bool needs_volume(const struct late *late, struct libmnt_fs *fs)
+{
+	char what[PATH_MAX];
+
+	if (!mnt_fs_is_swaparea(fs) && target_of(fs)[0] != '/')
+		return false;
+	source_path(fs, what);
+	return (late->device ? is_this_volume(what, late->device) : is_any_volume(what)) ||
+	       is_below(late, what) || is_below(late, target_of(fs));
 }
 
 /* Return true if a mount point was added.  A line may stand above the one that it needs. */
-static bool late_grow(struct late *late, FILE *f)
+static bool late_grow(struct late *late, struct libmnt_table *table, struct libmnt_iter *iter)
 {
-	const struct mntent *m;
+	struct libmnt_fs *fs;
 	char dir[PATH_MAX];
 	bool grown = false;
 
-	rewind(f);
-	while ((m = getmntent(f)))
-		if (needs_volume(late, m) && !is_below(late, m->mnt_dir) &&
-		    *resolve(m->mnt_dir, dir))
+	while (!mnt_table_next_fs(table, iter, &fs))
+		if (!mnt_fs_is_swaparea(fs) && needs_volume(late, fs) &&
+		    !is_below(late, target_of(fs)) && *resolve(target_of(fs), dir))
 			grown |= !argz_add(&late->dirs, &late->size, dir);
+	mnt_reset_iter(iter, MNT_ITER_FORWARD);
 	return grown;
 }
 
-/* Print a field, with the escapes that getmntent() takes back. */
-static void print_field(const char *text, const char *after)
+/* libmount leaves out a line that is wrong, and systemd reports it. */
+static struct libmnt_table *read_table(const char *fstab)
 {
-	for (; *text; text++)
-		printf(strchr(" \t\n\\", *text) ? "\\%03o" : "%c", *text);
-	fputs(after, stdout);
+	struct libmnt_table *table = mnt_new_table();
+
+	if (table && !mnt_table_parse_fstab(table, fstab))
+		return table;
+	mnt_unref_table(table);
+	return NULL;
+}
+
+/* Call a function for each line that needs @device, or any volume.  Return false and errno. */
+static bool each_late(const char *fstab, const char *device,
+		      void (*call)(struct libmnt_fs *fs, void *data), void *data)
+{
+	struct libmnt_iter *iter = mnt_new_iter(MNT_ITER_FORWARD);
+	struct libmnt_table *table = iter ? read_table(fstab) : NULL;
+	struct late late = { .device = device };
+	struct libmnt_fs *fs;
+
+	while (table && late_grow(&late, table, iter))
+		;
+	while (table && !mnt_table_next_fs(table, iter, &fs))
+		if (needs_volume(&late, fs))
+			call(fs, data);
+	free(late.dirs);
+	mnt_free_iter(iter);
+	mnt_unref_table(table);
+	return table;
+}
+
+/* ---- for udev ---- */
+
+static void print_unit(struct libmnt_fs *fs, void *count)
+{
+	char path[PATH_MAX], unit[PATH_MAX];
+	bool swap = mnt_fs_is_swaparea(fs);
+
+	if (has_option(fs, "noauto") || has_option(fs, "x-systemd.automount"))
+		return;
+	systemd_escape(swap ? source_path(fs, path) : resolve(target_of(fs), path), unit,
+		       sizeof(unit));
+	printf("%s%s.%s", (*(unsigned int *)count)++ ? " " : "SYSTEMD_WANTS=", unit, swap ? "swap" : "mount");
+}
+
+void fstab_volume_ready(const char *path)
+{
+	unsigned int count = 0;
+
+	remember_tags(path);
+	/* Only once, so that later events do not undo an umount. */
+	if (!getenv("RAFTBLK_READY"))
+		each_late("/etc/fstab", path, print_unit, &count);
+	if (count)
+		putchar('\n');
+}
+
+/* ---- for the generator ---- */
+
+static void print_field(const char *text, const char *otherwise, const char *after)
+{
+	char *escaped = mnt_mangle(text && text[0] ? text : otherwise);
+
+	printf("%s%s", escaped ? escaped : "", after);
+	free(escaped);
+}
+
+/* systemd switches swap on before the network, whatever its options say.  So leave that to udev. */
+static void print_line(struct libmnt_fs *fs, void *data)
+{
+	const char *option = mnt_fs_is_swaparea(fs) ? "noauto" : "_netdev";
+
+	(void)data;
+	if (has_option(fs, option))
+		return;
+	print_field(mnt_fs_get_source(fs), "none", " ");
+	print_field(mnt_fs_get_target(fs), "none", " ");
+	print_field(mnt_fs_get_fstype(fs), "auto", " ");
+	print_field(mnt_fs_get_options(fs), "defaults", ",");
+	printf("%s %d %d\n", option, mnt_fs_get_freq(fs), mnt_fs_get_passno(fs));
 }
 
 int fstab_print_late(const char *fstab)
 {
-	FILE *f = setmntent(fstab, "re");
-	struct late late = { };
-	const struct mntent *m;
+	return each_late(fstab, NULL, print_line, NULL) ? EXIT_OK : fail(EXIT_ERROR, "%s: %m", fstab);
+}
 
-	if (!f)
-		return fail(EXIT_ERROR, "%s: %m", fstab);
-	while (late_grow(&late, f))
-		;
-	rewind(f);
-	while ((m = getmntent(f))) {
-		if (!needs_volume(&late, m) || hasmntopt(m, "_netdev"))
-			continue;
-		print_field(m->mnt_fsname, " ");
-		print_field(m->mnt_dir, " ");
-		print_field(m->mnt_type[0] ? m->mnt_type : "auto", " ");
-		print_field(m->mnt_opts[0] ? m->mnt_opts : "defaults", ",_netdev");
-		printf(" %d %d\n", m->mnt_freq, m->mnt_passno);
-	}
-	endmntent(f);
-	free(late.dirs);
-	return EXIT_OK;
+/* ---- advice ---- */
+
+static int has_source(struct libmnt_fs *fs, void *device)
+{
+	return mnt_fs_streq_srcpath(fs, device);
 }
 
 bool fstab_is_wrong(const char *name, const char *device, char *advice)
 {
-	FILE *f = setmntent("/etc/fstab", "re");
-	const struct mntent *m;
+	struct libmnt_iter *iter = mnt_new_iter(MNT_ITER_FORWARD);
+	struct libmnt_table *table = read_table("/etc/fstab");
+	struct libmnt_fs *fs;
 
 	advice[0] = 0;
-	while (f && !advice[0] && (m = getmntent(f)))
-		if (!strcmp(m->mnt_fsname, device))
-			snprintf(advice, FSTAB_ADVICE, "/etc/fstab has %s, which is volume '%s' now, and can "
-				 "be another one after the next boot of this machine. Write /dev/raftblk/NAME "
-				 "of the volume that you mean.", device, name);
-	if (f)
-		endmntent(f);
+	if (iter && table && !mnt_table_find_next_fs(table, iter, has_source, (void *)device, &fs))
+		snprintf(advice, FSTAB_ADVICE, "/etc/fstab has %s, which is volume '%s' now, and can "
+			 "be another one after the next boot of this machine. Write /dev/raftblk/NAME "
+			 "of the volume that you mean.", device, name);
+	mnt_free_iter(iter);
+	mnt_unref_table(table);
 	return advice[0];
 }

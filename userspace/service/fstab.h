@@ -8,7 +8,7 @@
  * fstab_volume_ready() - a volume can be read, and udev has looked for a filesystem on it
  * @path: /dev/raftblkN
  *
- * Prints the units that mount it at boot, as property SYSTEMD_WANTS, unless RAFTBLK_READY is set.
+ * Prints the units of /etc/fstab that need it, as SYSTEMD_WANTS, unless RAFTBLK_READY is set.
  * Writes its UUID and label to /etc/raftblk, for raftblk-generator.  Expects them in the
  * environment as ID_FS_UUID and ID_FS_LABEL, also with _ENC, where udev puts them.
  */
@@ -16,7 +16,7 @@ void fstab_volume_ready(const char *path);
 
 /*
  * For raftblk-generator: print the lines of @fstab that need a volume but lack the option _netdev,
- * and add it.  Return EXIT_OK or an exit code.
+ * and add it; for swap, the same with noauto.  Return EXIT_OK or an exit code.
  */
 int fstab_print_late(const char *fstab);
 
