@@ -1,11 +1,13 @@
 // SPDX-License-Identifier: GPL-2.0
 /* guard: warn if a shutdown or the next boot would stop a volume. */
 #include <signal.h>
-#include <spawn.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/wait.h>
+#include <syslog.h>
+#include <systemd/sd-bus.h>
+#include <systemd/sd-journal.h>
 #include <unistd.h>
 
 #include "../lib/error.h"
@@ -21,32 +23,44 @@
 
 #define GUARD_MS	30000	/* events tell it all; this is in case one was lost */
 
-/*
- * systemd waits for the lock for some seconds.  An emergency is shown on all terminals.  A lock
- * that refuses a shutdown would also refuse it to a power button and to a UPS that runs empty.
- */
-static pid_t inhibit(const char *why)
-{
-	static const char announce[] =
-		"busctl monitor --match \"type='signal',member='PrepareForShutdown'\" "
-		"| { grep -qm1 'BOOLEAN true' && echo \"$0\" "
-		"| systemd-cat -t raftblk -p emerg; kill 0; }";
-	char *argv[] = {
-		"systemd-inhibit", "--what=shutdown", "--who=raftblk", "--why", (char *)why, "--mode=delay",
-		"sh", "-c", (char *)announce, (char *)why, NULL
-	};
-	posix_spawnattr_t group;
-	pid_t pid;
-	int err;
+#define LOGIND	"org.freedesktop.login1", "/org/freedesktop/login1", "org.freedesktop.login1.Manager"
 
-	/* Without logind there is nobody to tell. */
-	if (access("/run/dbus/system_bus_socket", F_OK))
+/* An emergency is shown on all terminals.  The lock ends with the process. */
+static int announce(sd_bus_message *m, void *why, sd_bus_error *error)
+{
+	int begins;
+
+	(void)error;
+	if (sd_bus_message_read(m, "b", &begins) <= 0 || !begins)
 		return 0;
-	posix_spawnattr_init(&group);
-	posix_spawnattr_setflags(&group, POSIX_SPAWN_SETPGROUP);
-	err = posix_spawnp(&pid, argv[0], NULL, &group, argv, environ);
-	posix_spawnattr_destroy(&group);
-	return err ? 0 : pid;
+	sd_journal_send("MESSAGE=%s", (char *)why, "PRIORITY=%d", LOG_EMERG, "SYSLOG_IDENTIFIER=raftblk",
+			NULL);
+	_exit(0);
+}
+
+/*
+ * Start a child that holds a lock, for which systemd waits for some seconds.  A lock that refuses a
+ * shutdown would also refuse it to a power button and to a UPS that runs empty.
+ */
+static pid_t inhibit(char *why)
+{
+	sd_bus_message *lock;
+	pid_t pid = fork();
+	sd_bus *bus;
+	int n;
+
+	if (pid)
+		return max(pid, 0);
+	/* Without logind there is nobody to tell. */
+	if (sd_bus_open_system(&bus) < 0 ||
+	    sd_bus_match_signal(bus, NULL, LOGIND, "PrepareForShutdown", announce, why) < 0 ||
+	    sd_bus_call_method(bus, LOGIND, "Inhibit", NULL, &lock, "ssss", "shutdown", "raftblk", why,
+			       "delay") < 0)
+		_exit(1);
+	while ((n = sd_bus_process(bus, NULL)) >= 0)
+		if (!n)
+			sd_bus_wait(bus, UINT64_MAX);
+	_exit(1);
 }
 
 /* At the next boot it is too late: then the volume does not come up, so nothing looks at it. */
@@ -96,7 +110,7 @@ static int guard_look(const struct args *a, struct json_object *volumes)
 		return EXIT_OK;
 	strcpy(told, why);
 	if (holder) {
-		kill(-holder, SIGTERM);
+		kill(holder, SIGTERM);
 		waitpid(holder, NULL, 0);
 	}
 	holder = why[0] ? inhibit(why) : 0;

@@ -39,8 +39,6 @@ def run(lab):
     n3.kill()
     lab.wait(lambda: 'raftblk' in locks(n1), 60, 'the lock')
     lab.say(locks(n1).strip())
-    lab.wait(lambda: 'became a monitor' in n1.run('journalctl -o cat -u dbus').out, 60,
-             'it to listen')
     n1.detach('systemctl reboot')
     lab.wait(lambda: 'because n3 is away' in n1.console(), 30, 'the announcement')
     user.kill()
