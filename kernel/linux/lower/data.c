@@ -145,7 +145,7 @@ static void piece_step(struct raftblk_lower *lower, struct raftblk_apply_io *aio
 		break;
 	case RAFTBLK_ZERO_MARK:
 		if (piece->mark && !memchr_inv(buf, 0, RAFTBLK_MARK_BYTES)) {
-			memset(buf, RAFTBLK_MARK, RAFTBLK_MARK_BYTES);
+			raftblk_thin_mark(lower->vol, buf);
 			mark_submit(lower, aio, REQ_OP_WRITE);
 		}
 		aio->zeroing = RAFTBLK_ZERO_DISCARD;

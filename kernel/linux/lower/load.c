@@ -415,6 +415,12 @@ static int start_replica(struct raftblk_volume *vol, const struct raftblk_vote *
 		raftblk_extack(extack, found.why ?: "the log is damaged or cannot be read; check the disk, dmesg may say more");
 		goto err_free;
 	}
+	err = raftblk_thin_unmark(vol, reader.buf);
+	if (err) {
+		NL_SET_ERR_MSG(extack, "the thin volume cannot be written; check its pool");
+		raftblk_replica_exit(&vol->replica);
+		goto err_free;
+	}
 	load_history(vol, reader.buf);
 	vfree(reader.buf);
 	tell_recovered(vol, &found);

@@ -95,6 +95,9 @@ int raftblk_lower_open_log(struct raftblk_volume *vol, struct netlink_ext_ack *e
 /* Close the lower device and the log device.  Call this only when no operation is in flight. */
 void raftblk_lower_close(struct raftblk_volume *vol);
 
+/* Remove the marks that a discard has left on a thin volume, see thin.c.  @buf has 8 KiB. */
+int raftblk_thin_unmark(struct raftblk_volume *vol, void *buf);
+
 /* Should the volume accept discards?  Yes, if the device can zero or discard ranges, or is thin. */
 bool raftblk_lower_discards(struct raftblk_volume *vol);
 

@@ -41,7 +41,6 @@ struct raftblk_load_io {
 #define RAFTBLK_LOOK_PAGES	(RAFTBLK_LOOK_BYTES / PAGE_SIZE)
 
 /* The mark that shows whether a thin volume has carried out a discard, see thin.c. */
-#define RAFTBLK_MARK		0xff
 #define RAFTBLK_MARK_BYTES	4096
 
 /**
@@ -334,6 +333,8 @@ static inline bool raftblk_zeroes_by_device(const struct raftblk_lower *lower)
 /* Find the first piece of the @left sectors from @sector on. */
 void raftblk_thin_piece(struct block_device *bdev, u64 sector, u64 left,
 			struct raftblk_thin_piece *piece);
+/* Fill @buf, which has RAFTBLK_MARK_BYTES, with the mark. */
+void raftblk_thin_mark(const struct raftblk_volume *vol, void *buf);
 /* Not for the worker: zero the first part of a range.  *@nsect becomes the length of that part. */
 int raftblk_thin_zero_sync(struct raftblk_volume *vol, u64 sector, u32 *nsect);
 

@@ -25,7 +25,8 @@ void raftblk_thin_piece(struct block_device *bdev, u64 sector, u64 left,
 	u32 into, n = min_t(u64, left, RAFTBLK_RANGE_MAX_SECTORS);
 
 	*piece = (struct raftblk_thin_piece){ .nsect = n };
-	if (block < MARK_SECTORS || most < block || n < block)
+	/* With an external origin below it, beside the pool, a free block reads as the origin's. */
+	if (block < MARK_SECTORS || most < block || n < block || !compat_bdev_on_one_device(bdev))
 		return;
 	div_u64_rem(sector, block, &into);
 	if (into) {
@@ -37,20 +38,78 @@ void raftblk_thin_piece(struct block_device *bdev, u64 sector, u64 left,
 	div_u64_rem(sector, most, &into);
 	piece->nsect = rounddown(min(n, most - into), block);
 	piece->discard = true;
-	/* With an external origin below it, beside the pool, a free block reads as the origin's. */
-	if (piece->nsect > FEW_SECTORS && compat_bdev_on_one_device(bdev))
+	if (piece->nsect > FEW_SECTORS)
 		piece->mark = sector + piece->nsect - block;
 }
 
+/* The mark is made of the disk's UUID, so that no data of a user is taken for it. */
+void raftblk_thin_mark(const struct raftblk_volume *vol, void *buf)
+{
+	u32 at;
+
+	for (at = 0; at < RAFTBLK_MARK_BYTES; at += sizeof(vol->super.incarnation))
+		memcpy(buf + at, vol->super.incarnation, sizeof(vol->super.incarnation));
+}
+
+/* Zero what there is of a mark at @sector.  A power cut may have left only some of its sectors. */
+static int mark_remove(struct raftblk_volume *vol, u64 sector, void *buf)
+{
+	struct block_device *bdev = vol->lower->main.bdev;
+	void *mark = buf + RAFTBLK_MARK_BYTES;
+	bool found = false;
+	u32 at;
+
+	/* Nobody gets data from a block that cannot be read. */
+	if (raftblk_lower_read_sync(bdev, sector, buf, RAFTBLK_MARK_BYTES))
+		return 0;
+	raftblk_thin_mark(vol, mark);
+	for (at = 0; at < RAFTBLK_MARK_BYTES; at += SECTOR_SIZE) {
+		if (memcmp(buf + at, mark, SECTOR_SIZE))
+			continue;
+		memset(buf + at, 0, SECTOR_SIZE);
+		found = true;
+	}
+	return found ? raftblk_lower_write_sync(bdev, sector, buf, RAFTBLK_MARK_BYTES) : 0;
+}
+
+/*
+ * A discard may have been interrupted, and its entry may never be applied again, because the member
+ * may catch up instead.  That skips what was never written.  A mark stands only where zeros were.
+ */
+int raftblk_thin_unmark(struct raftblk_volume *vol, void *buf)
+{
+	struct raftblk_replica *rep = &vol->replica;
+	const struct raftblk_entry *e;
+	struct raftblk_thin_piece piece;
+	u64 index, done;
+	int err = 0;
+
+	if (!vol->thin || raftblk_volume_is_witness(vol))
+		return 0;
+	for (index = rep->applied.index + 1; index <= rep->log.last && !err; index++) {
+		e = raftblk_log_entry(&rep->log, index);
+		for (done = 0; e->op == RAFTBLK_OP_DISCARD && done < e->nsect && !err;
+		     done += piece.nsect) {
+			raftblk_thin_piece(vol->lower->main.bdev,
+					   vol->super.data_start + e->sector + done,
+					   e->nsect - done, &piece);
+			if (piece.mark)
+				err = mark_remove(vol, piece.mark, buf);
+		}
+	}
+	return err;
+}
+
 /* Return true if the discard has zeroed the piece.  @buf has RAFTBLK_MARK_BYTES. */
-static bool discard_sync(struct block_device *bdev, u64 sector,
+static bool discard_sync(struct raftblk_volume *vol, u64 sector,
 			 const struct raftblk_thin_piece *piece, void *buf)
 {
+	struct block_device *bdev = vol->lower->main.bdev;
 	bool marked = piece->mark &&
 		      !raftblk_lower_read_sync(bdev, piece->mark, buf, RAFTBLK_MARK_BYTES);
 
 	if (marked && !memchr_inv(buf, 0, RAFTBLK_MARK_BYTES)) {
-		memset(buf, RAFTBLK_MARK, RAFTBLK_MARK_BYTES);
+		raftblk_thin_mark(vol, buf);
 		marked = !raftblk_lower_write_sync(bdev, piece->mark, buf, RAFTBLK_MARK_BYTES);
 	}
 	return piece->discard && !blkdev_issue_discard(bdev, sector, piece->nsect, GFP_NOIO) &&
@@ -69,7 +128,7 @@ int raftblk_thin_zero_sync(struct raftblk_volume *vol, u64 sector, u32 *nsect)
 		return -ENOMEM;
 	raftblk_thin_piece(bdev, sector, *nsect, &piece);
 	*nsect = piece.nsect;
-	if (!discard_sync(bdev, sector, &piece, buf)) {
+	if (!discard_sync(vol, sector, &piece, buf)) {
 		*nsect = min(piece.nsect, RAFTBLK_ZERO_STEP_BYTES >> SECTOR_SHIFT);
 		err = raftblk_lower_read_sync(bdev, sector, buf, *nsect << SECTOR_SHIFT);
 		if (!err && memchr_inv(buf, 0, *nsect << SECTOR_SHIFT))
