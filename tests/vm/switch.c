@@ -13,6 +13,8 @@
  *
  *	cut A B			join A B
  *	shape A B DELAY_US LOSS_PPM RATE_KBIT		(0 means none)
+ *	mtu A B BYTES		drop larger IP packets without a word (0: none)
+ *	drop A B nothing|tcp|run	drop TCP, or what has RUN_BYTES bytes of RUN_BYTE in a row
  *	seed N			for the losses
  *	stats			"A B frames bytes lost" per link that was used
  *	quit
@@ -38,6 +40,9 @@
 #define OUT_SIZE	(1024 * 1024)
 #define QUEUE_MAX	(1024 * 1024)	/* bytes a shaped link may hold */
 #define FRAME_MAX	65536
+#define HEADERS		(4 + 14)	/* length and Ethernet header */
+#define RUN_BYTE	0xee
+#define RUN_BYTES	8
 #define SECOND		1000000000ull
 
 struct delayed {
@@ -47,8 +52,12 @@ struct delayed {
 	unsigned char data[];
 };
 
+enum drop { DROP_NOTHING, DROP_TCP, DROP_RUN };
+
 struct link {
 	bool cut;
+	uint32_t mtu;
+	enum drop drop;
 	uint32_t delay_us, loss_ppm, rate_kbit;
 	uint64_t frames, bytes, lost;
 	uint64_t free_at;		/* when the narrow link has sent all */
@@ -176,12 +185,25 @@ static bool link_delay(struct link *l, const unsigned char *data, size_t len)
 	return true;
 }
 
+static bool link_refuses(const struct link *l, const unsigned char *data, size_t len)
+{
+	unsigned char run[RUN_BYTES];
+
+	if (l->cut || (l->mtu && len > HEADERS + l->mtu))
+		return true;
+	if (l->drop == DROP_TCP)
+		return len > HEADERS + 9 && data[HEADERS - 2] == 0x08 && data[HEADERS - 1] == 0 &&
+		       data[HEADERS + 9] == IPPROTO_TCP;
+	memset(run, RUN_BYTE, sizeof(run));
+	return l->drop == DROP_RUN && memmem(data, len, run, sizeof(run));
+}
+
 static void link_send(int from, int to, const unsigned char *data, size_t len)
 {
 	struct link *l = &links[from][to];
 	bool sent;
 
-	if (l->cut || (l->loss_ppm && random_below(1000000) < l->loss_ppm))
+	if (link_refuses(l, data, len) || (l->loss_ppm && random_below(1000000) < l->loss_ppm))
 		sent = false;
 	else if (l->delay_us || l->rate_kbit || l->head)
 		sent = link_delay(l, data, len);
@@ -201,7 +223,7 @@ static void route(int from, const unsigned char *data, size_t len)
 	const unsigned char *mac = data + 4;
 	int to;
 
-	if (len < 4 + 14)
+	if (len < HEADERS)
 		return;
 	if (!(mac[0] & 1) && mac[5] >= 1 && mac[5] <= ports) {
 		link_send(from, mac[5], data, len);
@@ -292,7 +314,8 @@ static bool valid(int a, int b)
 
 static void command(int fd, const char *line)
 {
-	unsigned int delay, loss, rate;
+	unsigned int delay, loss, rate, mtu;
+	char what[8];
 	unsigned long long seed;
 	int a, b;
 
@@ -305,6 +328,11 @@ static void command(int fd, const char *line)
 		links[a][b].delay_us = delay;
 		links[a][b].loss_ppm = loss;
 		links[a][b].rate_kbit = rate;
+	} else if (sscanf(line, "mtu %d %d %u", &a, &b, &mtu) == 3 && valid(a, b)) {
+		links[a][b].mtu = mtu;
+	} else if (sscanf(line, "drop %d %d %7s", &a, &b, what) == 3 && valid(a, b)) {
+		links[a][b].drop = !strcmp(what, "tcp") ? DROP_TCP :
+				   !strcmp(what, "run") ? DROP_RUN : DROP_NOTHING;
 	} else if (sscanf(line, "seed %llu", &seed) == 1) {
 		random_state = seed;
 	} else if (!strcmp(line, "stats")) {

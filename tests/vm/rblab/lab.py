@@ -358,6 +358,8 @@ class Lab:
         for a, b in self._links():
             self.net.join(a, b)
             self.net.shape(a, b)
+            self.net.mtu(a, b)
+            self.net.drop(a, b)
 
     def slow(self, a, b, delay=0, loss=0, rate=0, oneway=False):
         """delay in ms, loss in percent, rate in Mbit/s, on each direction."""

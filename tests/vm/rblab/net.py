@@ -46,6 +46,14 @@ class Net:
         self.ask(f'shape {a} {b} {int(delay_ms * 1000)} '
                  f'{int(loss_pct * 10000)} {int(rate_mbit * 1000)}')
 
+    def mtu(self, a, b, size=0):
+        """Larger packets from a to b vanish, and nobody is told."""
+        self.ask(f'mtu {a} {b} {size}')
+
+    def drop(self, a, b, what='nothing'):
+        """'tcp', or 'run': the frames from a to b that have eight bytes 0xee in a row."""
+        self.ask(f'drop {a} {b} {what}')
+
     def seed(self, seed):
         """Makes the losses repeat themselves."""
         self.ask(f'seed {seed}')

@@ -99,11 +99,12 @@ def leader(lab, timeout=60):
 
 
 def level(lab, members=None):
-    """Wait until every member (or those given) has applied everything that is committed."""
+    """Has every member (or those given) applied all that is committed, and ended its catch-up?"""
     states = [node.status(VOLUME) for node in lab
               if node.alive() and (not members or node.number in members)]
     leads = [s for s in states if s and s['role'] == 'leader']
     return (len(leads) == 1 and all(states)
+            and not any('catchup' in s for s in states)
             and {s['applied'] for s in states} == {leads[0]['last']})
 
 
