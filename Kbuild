@@ -13,7 +13,7 @@ core += $(addprefix replica/common/,disk event feature msg track wish)
 core += $(addprefix replica/apply/,apply batch cache zeroes)
 core += $(addprefix replica/sync/,catchup chunk fetch history list listing lost pace serve survey)
 core += $(addprefix replica/io/,broken openers owner read repair request retry write)
-core += $(addprefix replica/admin/,change health resize settings upgrade verify)
+core += $(addprefix replica/admin/,change health resize settings trouble upgrade verify)
 core += $(addprefix replica/,ckpt doubt drain follow replica start tell users vote)
 
 # One statement for each folder, lowest first.  A folder uses only those before it.

@@ -112,6 +112,52 @@ definitions:
         doc: Loses its vote in this change, but stays as a learner.
   -
     type: flags
+    name: trouble
+    name-prefix: raftblk-trouble-
+    doc: What is wrong with a member that answers.
+    entries:
+      -
+        name: stalled
+        value: 0
+        doc: It lacks entries, and has stored none for five seconds.
+      -
+        name: deaf
+        value: 1
+        doc: Its messages reach the leader, but it does not answer those of the leader.
+      -
+        name: behind
+        value: 2
+        doc: The leader's log no longer has the entries that it needs.
+      -
+        name: late
+        value: 3
+        doc: It lacks an entry that is older than ten seconds.
+      -
+        name: past-witness
+        value: 4
+        doc: It lacks entries that the log of a witness no longer has.
+      -
+        name: disk-hangs
+        value: 5
+        doc: Its disk does not answer.
+      -
+        name: lost-log
+        value: 6
+        doc: It has lost log entries, and has not got them back yet.
+      -
+        name: lost-full
+        value: 7
+        doc: Its list of lost blocks is full.
+      -
+        name: catchup-stalled
+        value: 8
+        doc: It is catching up, but has got no further for thirty seconds.
+      -
+        name: io-waits
+        value: 9
+        doc: It has the device open for writing, and I/O has waited there for five seconds.
+  -
+    type: flags
     name: feature
     name-prefix: raftblk-feature-flag-
     doc: What releases have added to the formats on disk and on the wire.
@@ -683,6 +729,27 @@ attribute-sets:
         doc: Only if the owner has given a notice.  1 if its service has been started.
         checks:
           max: 1
+      -
+        name: electing
+        value: 62
+        type: u64
+        doc: >-
+          For how many ms there has been no leader with a majority, but at most since a member came
+          back.
+      -
+        name: leaders-lost
+        value: 63
+        type: u32
+        doc: >-
+          How many leaders were replaced in the last minute without having handed over, up to 4.
+          0 if the present one has led for 20 seconds.
+      -
+        name: waiting
+        value: 64
+        type: u64
+        doc: >-
+          While the device is open for writing here: for how many ms the oldest request has been
+          the oldest, or this member has not led.
   -
     name: verify
     doc: >-
@@ -1009,6 +1076,18 @@ attribute-sets:
         value: 28
         type: string
         doc: Only if it refuses this member, because the volume needs this newer release.
+      -
+        name: troubles
+        value: 29
+        type: u32
+        enum: trouble
+        doc: What is wrong with it, although it answers.
+      -
+        name: unheard-id
+        value: 30
+        type: u32
+        multi-attr: true
+        doc: Node id of each member from which it hears nothing, although the leader does.
   -
     name: stats
     doc: Counters of a volume.
@@ -1391,6 +1470,9 @@ operations:
             - owner-ready
             - features
             - offered-features
+            - electing
+            - leaders-lost
+            - waiting
       dump:
         pre: raftblk-nl-get-start
         reply: *volume-state

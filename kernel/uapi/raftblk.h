@@ -78,6 +78,35 @@ enum raftblk_member_flag {
 };
 
 /**
+ * enum raftblk_trouble - What is wrong with a member that answers.
+ * @RAFTBLK_TROUBLE_STALLED: It lacks entries, and has stored none for five seconds.
+ * @RAFTBLK_TROUBLE_DEAF: Its messages reach the leader, but it does not answer those of
+ *	the leader.
+ * @RAFTBLK_TROUBLE_BEHIND: The leader's log no longer has the entries that it needs.
+ * @RAFTBLK_TROUBLE_LATE: It lacks an entry that is older than ten seconds.
+ * @RAFTBLK_TROUBLE_PAST_WITNESS: It lacks entries that the log of a witness no longer has.
+ * @RAFTBLK_TROUBLE_DISK_HANGS: Its disk does not answer.
+ * @RAFTBLK_TROUBLE_LOST_LOG: It has lost log entries, and has not got them back yet.
+ * @RAFTBLK_TROUBLE_LOST_FULL: Its list of lost blocks is full.
+ * @RAFTBLK_TROUBLE_CATCHUP_STALLED: It is catching up, but has got no further for thirty
+ *	seconds.
+ * @RAFTBLK_TROUBLE_IO_WAITS: It has the device open for writing, and I/O has waited there
+ *	for five seconds.
+ */
+enum raftblk_trouble {
+	RAFTBLK_TROUBLE_STALLED = 1,
+	RAFTBLK_TROUBLE_DEAF = 2,
+	RAFTBLK_TROUBLE_BEHIND = 4,
+	RAFTBLK_TROUBLE_LATE = 8,
+	RAFTBLK_TROUBLE_PAST_WITNESS = 16,
+	RAFTBLK_TROUBLE_DISK_HANGS = 32,
+	RAFTBLK_TROUBLE_LOST_LOG = 64,
+	RAFTBLK_TROUBLE_LOST_FULL = 128,
+	RAFTBLK_TROUBLE_CATCHUP_STALLED = 256,
+	RAFTBLK_TROUBLE_IO_WAITS = 512,
+};
+
+/**
  * enum raftblk_feature - What releases have added to the formats on disk and on the wire.
  * @RAFTBLK_FEATURE_FLAG_SECTIONS: The state of the volume has room for more.  Since
  *	release 0.2.
@@ -254,6 +283,9 @@ enum raftblk_a_volume {
 	RAFTBLK_A_VOLUME_OFFERED_FEATURES = 59,		/* u64, enum raftblk_feature */
 	RAFTBLK_A_VOLUME_OWNER_WAIT = 60,		/* u32 */
 	RAFTBLK_A_VOLUME_OWNER_READY = 61,		/* u8 */
+	RAFTBLK_A_VOLUME_ELECTING = 62,			/* u64 */
+	RAFTBLK_A_VOLUME_LEADERS_LOST = 63,		/* u32 */
+	RAFTBLK_A_VOLUME_WAITING = 64,			/* u64 */
 
 	__RAFTBLK_A_VOLUME_MAX,
 	RAFTBLK_A_VOLUME_MAX = (__RAFTBLK_A_VOLUME_MAX - 1)
@@ -345,6 +377,8 @@ enum raftblk_a_member {
 	RAFTBLK_A_MEMBER_CATCHUP = 26,			/* nest of RAFTBLK_A_CATCHUP_* */
 	RAFTBLK_A_MEMBER_OFFERED_FEATURES = 27,		/* u64, enum raftblk_feature */
 	RAFTBLK_A_MEMBER_NEEDS_RELEASE = 28,		/* string */
+	RAFTBLK_A_MEMBER_TROUBLES = 29,			/* u32, enum raftblk_trouble */
+	RAFTBLK_A_MEMBER_UNHEARD_ID = 30,		/* u32 */
 
 	__RAFTBLK_A_MEMBER_MAX,
 	RAFTBLK_A_MEMBER_MAX = (__RAFTBLK_A_MEMBER_MAX - 1)

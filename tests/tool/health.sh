@@ -32,6 +32,9 @@ PY
 	[ "$(cat "$TMP/judge")" = "$3" ] || sed 's/^/# /' "$TMP/judge"
 }
 
+LARGE="whether the network passes large packets (MTU)"
+RISK="one more failure can stop the volume"
+
 judged "three members" "" "0 OK: any one of n1, n2 and n3 may fail. Next: ."
 judged "five members" "m += [member(4), member(5)]" \
 	"0 OK: any two of n1, n2, n3, n4 and n5 may fail. Next: ."
@@ -90,12 +93,76 @@ judged "a witness waits for data" \
 judged "an election" "v['quorum'] = False; v['leader'] = 0" \
 	"12 ELECTING: there is no leader yet, and I/O waits. Next: ."
 judged "nothing is committed, although all answer" "m[0]['lag_time'] = 0; m[1]['lag_time'] = m[2]['lag_time'] = 20000" \
-	"13 STOPPED: too few of the members that answer store new writes, and I/O waits. Next: check their disks, and whether the network passes large packets."
+	"13 STOPPED: too few of the members that answer store new writes, and I/O waits: n2 is 20 s behind, n3 is 20 s behind. Next: check their disks, and $LARGE."
 judged "the leader has just died" "v['quorum'] = False; m[1]['away'] = 2000" \
 	"12 ELECTING: there is no leader yet, and I/O waits. Next: start n2 (or repair its network)."
 judged "the only complete one is dead, and the others are catching up" \
 	"v['quorum'] = False; v['leader'] = 0; v['catchup'] = catchup; m[1]['away'] = 30 * MINUTE; m[2]['incomplete'] = True" \
 	"13 STOPPED: I/O waits for n2, because the members that are up lack some of the data. Next: start n2 (or repair its network); if it is gone for good, 'raftblk help rescue' says what to do."
+
+# Members answer, but that is not enough.
+judged "a follower stores nothing" "m[2]['troubles'] = ['stalled']" \
+	"11 DEGRADED: n3 answers but stores nothing; $RISK. Next: check $LARGE from the leader to n3, and the disk there."
+judged "no follower does" "m[1]['troubles'] = m[2]['troubles'] = ['stalled']" \
+	"13 STOPPED: too few of the members that answer store new writes, and I/O waits: n2 answers but stores nothing, n3 answers but stores nothing. Next: check $LARGE from the leader to n2 and n3, and the disk there."
+judged "the writer gets nothing done, and another one leads" "v['owner'] = 2; m[1]['troubles'] = ['io-waits']" \
+	"13 STOPPED: I/O waits on n2, which has the volume open. Next: check $LARGE from n2 to the others, and the disk there."
+judged "the writer has to catch up" "m[1].update(troubles=['io-waits'], incomplete=True)" \
+	"13 STOPPED: I/O waits on n2, which has the volume open: n2 catching up. Next: ."
+judged "the disk of another member hangs" "m[2]['troubles'] = ['stalled', 'disk-hangs']" \
+	"11 DEGRADED: the disk of n3 does not answer; $RISK. Next: check the disk of n3."
+REACH="because each member has to reach every other one"
+judged "a member does not hear the leader" "m[2]['troubles'] = ['deaf', 'stalled']" \
+	"11 DEGRADED: n3 does not hear the leader; $RISK. Next: check the firewall and the routes of n3, $REACH."
+judged "two followers do not hear each other" "m[1]['unheard_ids'] = [3]; m[2]['unheard_ids'] = [2]" \
+	"11 DEGRADED: n2 does not hear n3, n3 does not hear n2; $RISK. Next: check the firewall and the routes of n2 and n3, $REACH."
+judged "one of five hears only the leader" \
+	"m += [member(4), member(5, unheard_ids=[2, 3, 4])]" \
+	"11 DEGRADED: n5 does not hear n2, n3 and n4; one more machine may fail. Next: check the firewall and the routes of n5, $REACH."
+judged "a follower knows that another one is behind the log" "m[2]['troubles'] = ['behind']" \
+	"10 CATCHING UP: n3 catching up; until this is done, $RISK. Next: ."
+judged "this one is behind the log" "v['behind'] = True" \
+	"10 CATCHING UP: n1 catching up; until this is done, $RISK. Next: ."
+judged "a voter is far behind" "m[2]['lag_time'] = 45000" \
+	"10 CATCHING UP: n3 is 45 s behind; until this is done, $RISK. Next: ."
+judged "a learner may be" "m.append(learner(4, lag_time=45000))" "0 OK: any one of n1, n2 and n3 may fail. Next: ."
+judged "the witness could not help" "m[1]['troubles'] = ['past-witness']; m[2] = witness(3)" \
+	"10 CATCHING UP: n2 lacks writes that the witness no longer has; until this is done, $RISK. Next: ."
+judged "a member has lost entries" "m[2]['troubles'] = ['lost-log']" \
+	"11 DEGRADED: n3 has lost a part of its log; $RISK. Next: ."
+judged "leaders keep changing" "v['leaders_lost'] = 4" \
+	"11 DEGRADED: any one of n1, n2 and n3 may fail; leaders keep changing, and I/O pauses each time. Next: check whether the network loses packets, or machines or disks stand still at times; dmesg says who has led."
+NOWHERE="11 DEGRADED: the service runs nowhere; any one of n1, n2 and n3 may fail. Next: 'raftblk service vol0' on each machine says why."
+judged "nobody has the volume for the service" "v.update(service='failed', owner=0)" "$NOWHERE"
+judged "it is open here, but not for the service" "v['service'] = 'paused'" "$NOWHERE"
+judged "another machine has not started it yet" "v.update(service='waits', owner=2, owner_ready=False)" "$NOWHERE"
+judged "the service runs here" "v['service'] = 'runs'" "0 OK: any one of n1, n2 and n3 may fail. Next: ."
+judged "it runs elsewhere" "v.update(service='waits', owner=2)" "0 OK: any one of n1, n2 and n3 may fail. Next: ."
+
+# What does not end by itself is not shown as passing.
+LEADERLESS="v.update(quorum=False, leader=0, electing=50000)"
+LOST="m[1]['troubles'] = m[2]['troubles'] = ['lost-log']"
+NOBODY="no member can lead, and I/O waits: n2 and n3 may lack writes that were completed, because of a damaged log or an older copy of a disk"
+WAY_OUT="this does not end by itself: make a new volume from the best copy. Run 'raftblk down vol0 --force' on all machines, and follow \"Which copy is newer\" in recovery.md"
+judged "an election that does not end" "$LEADERLESS" \
+	"13 STOPPED: a majority answers, but has elected no leader for 50 s, and I/O waits. Next: check the disks, and whether each member can reach every other one."
+judged "a majority has older disks" "$LEADERLESS; $LOST" "13 STOPPED: $NOBODY. Next: $WAY_OUT."
+judged "but they may still find a leader" "$LEADERLESS; $LOST; v['electing'] = 3000" \
+	"12 ELECTING: there is no leader yet, and I/O waits. Next: ."
+judged "or one that is away may lead" "$LEADERLESS; $LOST; m.append(member(4, away=MINUTE))" \
+	"13 STOPPED: $NOBODY. Next: start n4 (or repair its network); if it is gone for good, 'raftblk help rescue' says what to do."
+judged "all members with data are catching up" \
+	"$LEADERLESS; v['catchup'] = catchup; m[1]['incomplete'] = True; m[2] = witness(3)
+m[0]['troubles'] = m[1]['troubles'] = ['catchup-stalled']" \
+	"13 STOPPED: no member has all of the data, and I/O waits. Next: $WAY_OUT."
+judged "a catch-up gets no further" "m[2].update(incomplete=True, troubles=['catchup-stalled'])" \
+	"11 DEGRADED: n3 has to catch up but gets no further; $RISK. Next: check $LARGE to n3, the disks, and 'rate-max' on the other members."
+judged "because too many blocks are lost" \
+	"m[1]['troubles'] = ['lost-full']; m[2].update(incomplete=True, troubles=['catchup-stalled'])" \
+	"11 DEGRADED: n3 has to catch up but gets no further; $RISK. Next: too many blocks are lost on n2, so this does not end by itself: restore or overwrite the blocks that dmesg names there."
+judged "a machine is back with another disk" "m[2].update(away=MINUTE, last_error=-78)" \
+	"11 DEGRADED: n3 answers, but not with the disk of node 3; $RISK. Next: bring the right disk up on n3; if it is gone for good, run 'raftblk member replace vol0 3'."
+
 judged "the members differ" "v['verify'] = {'running': False, 'status': 0, 'differ': 5000, 'mended': 0}" \
 	"11 DEGRADED: any one of n1, n2 and n3 may fail; 5000 blocks differ between the members. Next: 'raftblk help verify' says how to repair them."
 

@@ -7,6 +7,7 @@
 cat > "$TMP/volumes" <<'JSON'
 {"volumes": [
   {"name": "vol0", "minor": 0, "role": "leader", "state": "degraded", "service": "waits",
+   "uuid": "5e1f", "cause": "away", "spare": 0, "waiting": 2500,
    "quorum": true, "term": 3,
    "openers": 1, "size": 1073741824, "log_usage": 25, "commit": 7, "applied": 7, "lost_blocks": 0,
    "stats": {"reads": 5, "read_bytes": 20480, "writes": 100, "write_bytes": 409600},
@@ -68,6 +69,9 @@ has()		# has LINE...: the metrics have these lines
 }
 check "the state" has 'raftblk_state{volume="vol0",state="degraded"} 1' \
 	'raftblk_state{volume="vol0",state="ok"} 0' 'raftblk_state{volume="vol1",state="ok"} 1'
+check "the verdict" has 'raftblk_cause{volume="vol0",cause="away"} 1' \
+	'raftblk_spare_members{volume="vol0"} 0' 'raftblk_waiting_seconds{volume="vol0"} 2.5' \
+	'raftblk_volume_info{volume="vol0",uuid="5e1f"} 1'
 check "the service" has 'raftblk_service{volume="vol0",state="waits"} 1' \
 	'raftblk_service{volume="vol0",state="runs"} 0'
 check "members" has 'raftblk_member_up{volume="vol0",member="n1",id="1"} 1' \

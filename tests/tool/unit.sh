@@ -65,7 +65,7 @@ shows "catching up, nobody asked yet" 'catchup["source"] = 0; v["catchup"] = cat
 	'3 MiB received$'
 shows "catching up, behind once more" 'v["catchup"] = catchup; v["behind"] = True' '!copy the changed blocks'
 shows "about to catch up" 'v["behind"] = True' 'So this member will copy the changed blocks' \
-	'!catching up'
+	'^vol0 CATCHING UP' '!this machine, catching up'
 shows "another one catches up" 'v["role"] = "leader"; v["members"][1]["incomplete"] = True' \
 	'^  2 .* catching up +not complete' '^  1 .* connected +-'
 shows "another one does, and its log is level" \

@@ -107,6 +107,37 @@ REPLICA_TEST(older_disk, "a disk that was reset does not help to elect a leader 
 	check(same_data());
 }
 
+static enum raftblk_cause cause_at(struct world *w)
+{
+	struct raftblk_verdict v;
+	struct raftblk_facts f;
+
+	raftblk_replica_facts(&w->rep, now, &f);
+	raftblk_judge(&f, &v);
+	return v.cause;
+}
+
+REPLICA_TEST(older_disk_named, "within a minute all say that an older disk lets nobody lead")
+{
+	needed_and_set_back();
+	world_start(W3);
+	W3->hold = BIT_ACT(LOG_WRITE);
+	pass(2000);
+	world_crash(W3);
+	world_crash(W1);
+	W3->hold = 0;
+	W2->cut = false;
+	world_start(W3);
+	pass(5000);
+	check(W3->rep.raft.proof.index && cause_at(W2) == RAFTBLK_CAUSE_ELECTING);
+	pass(50000);
+	check(cause_at(W2) == RAFTBLK_CAUSE_NOBODY_CAN_LEAD);
+	check(cause_at(W3) == RAFTBLK_CAUSE_NOBODY_CAN_LEAD);
+	world_start(W1);
+	pass(10000);
+	check(cause_at(W2) == RAFTBLK_CAUSE_NONE && cause_at(W3) == RAFTBLK_CAUSE_NONE);
+}
+
 REPLICA_TEST(older_disk_of_two, "the one that led at the time continues with a disk that was reset")
 {
 	u64 commit;

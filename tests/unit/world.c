@@ -522,6 +522,16 @@ static void slow_arrive(void)
 
 /* ---- messages ---- */
 
+static bool is_lost(struct world *from, const struct raftblk_msg *m)
+{
+	bool data = m->payload;
+	u32 i;
+
+	for (i = 0; m->type == RAFTBLK_MSG_APPEND && i < m->nr; i++)
+		data |= !!raftblk_log_entry(&from->rep.log, m->index + 1 + i)->bytes;
+	return (from->lost_to | (data ? from->data_lost_to : 0)) & (1U << m->to);
+}
+
 static void deliver(struct world *from, const struct raftblk_msg *sent)
 {
 	struct world *to = sent->to < ARRAY_SIZE(world) ? &world[sent->to] : NULL;
@@ -531,7 +541,7 @@ static void deliver(struct world *from, const struct raftblk_msg *sent)
 
 	if (from->nr_msg < W_MSGS)
 		from->msg[from->nr_msg++] = *sent;
-	if (!to || !to->up || to->cut || from->cut) {
+	if (!to || !to->up || to->cut || from->cut || is_lost(from, sent)) {
 		if (m.payload)
 			payload_put(m.payload);
 		return;

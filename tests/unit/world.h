@@ -44,6 +44,8 @@
  * @history: NULL, or the room of the map and the history
  * @blocks_read, @history_read: blocks of data and pages of the history that were read for catch-up
  * @unready: bit 1 << slot: no message can be sent to that member
+ * @lost_to: bit 1 << id: messages to that member get lost
+ * @data_lost_to: the same, but only for messages that have data
  * @count: how many actions of each type there were
  * @msg: messages sent to members that are not worlds
  */
@@ -74,6 +76,7 @@ struct world {
 
 	u64 recover_ns;		/* how long the next start takes to read the log */
 	u32 hold, fail, unready;
+	u32 lost_to, data_lost_to;
 	bool bad[W_VOLUME_MAX / RAFTBLK_BLOCK_SECTORS];
 	struct raftblk_action held[W_HELD];
 	u32 nr_held;

@@ -97,7 +97,7 @@ static int guard_look(const struct args *a, struct json_object *volumes)
 	for (size_t i = 0; i < json_object_array_length(volumes); i++) {
 		struct json_object *vol = json_object_array_get_idx(volumes, i);
 
-		status_complete(vol);
+		status_describe(vol);
 		warn_of_boot(vol);
 		if (health_needs_self(vol, missing))
 			text_add(why, sizeof(why), "%s%s would stop without this machine, because %s",

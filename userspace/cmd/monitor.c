@@ -12,18 +12,17 @@
 #include "verbs.h"
 #include "watcher.h"
 
-/* A change of leader is over before that, and nobody is told. */
-#define SETTLE_MS	4000
-
-static void tell(struct json_object *vol, const struct watched *w, const char *command)
+static void tell(struct json_object *vol, enum raftblk_grade state, enum raftblk_grade before,
+		 const char *command)
 {
-	status_show_verdict(vol, w->state);
+	status_show_verdict(vol, state);
 	fflush(stdout);
 	if (!command)
 		return;
-	setenv("RAFTBLK_VOLUME", w->name, true);
-	setenv("RAFTBLK_STATE", health_name(w->state), true);
-	setenv("RAFTBLK_BEFORE", health_name(w->told), true);
+	setenv("RAFTBLK_VOLUME", j_str(vol, "name"), true);
+	setenv("RAFTBLK_STATE", health_name(state), true);
+	setenv("RAFTBLK_CAUSE", j_str(vol, "cause"), true);
+	setenv("RAFTBLK_BEFORE", health_name(before), true);
 	setenv("RAFTBLK_WHY", j_str(vol, "why"), true);
 	setenv("RAFTBLK_NEXT", j_str(vol, "next"), true);
 	if (system(command))
@@ -37,15 +36,10 @@ static int monitor_look(const struct args *a, struct json_object *volumes)
 	for (size_t i = 0; i < json_object_array_length(volumes); i++) {
 		struct json_object *vol = json_object_array_get_idx(volumes, i);
 		struct watched *w = watched_find(j_str(vol, "name"));
-		enum health_state state = status_complete(vol);
+		enum raftblk_grade state = status_complete(vol), before = w->told.state;
 
-		if (state != w->state)
-			w->since = now;
-		w->state = state;
-		if (w->state == w->told || now - w->since < SETTLE_MS)
-			continue;
-		tell(vol, w, a->opt[OPT_RUN]);
-		w->told = w->state;
+		if (news_is_due(&w->told, state, j_str(vol, "cause"), now))
+			tell(vol, state, before, a->opt[OPT_RUN]);
 	}
 	return EXIT_OK;
 }
@@ -66,10 +60,10 @@ const struct verb monitor_verb = {
 	.opts = monitor_opts, .run = run_monitor,
 	.help =
 	"Prints the first line of 'raftblk status' when the state of a volume changes, for\n"
-	"example to DEGRADED. A state that lasts less than four seconds is not reported,\n"
-	"nor is a volume that is OK at the start. COMMAND finds the line in its\n"
-	"environment: RAFTBLK_VOLUME, RAFTBLK_STATE, RAFTBLK_BEFORE (the state before),\n"
-	"RAFTBLK_WHY, RAFTBLK_NEXT.\n"
+	"example to DEGRADED, or its cause does. A change that is over within four seconds\n"
+	"is not reported, nor is a volume that is OK at the start. COMMAND finds the line\n"
+	"in its environment: RAFTBLK_VOLUME, RAFTBLK_STATE, RAFTBLK_BEFORE (the state\n"
+	"before), RAFTBLK_CAUSE, RAFTBLK_WHY, RAFTBLK_NEXT.\n"
 	"\n"
 	"Example: raftblk monitor --run 'echo \"$RAFTBLK_WHY\" |\n"
 	"             mail -s \"$RAFTBLK_VOLUME is $RAFTBLK_STATE\" root'",

@@ -8,7 +8,6 @@
 #include "../lib/error.h"
 #include "../lib/json.h"
 #include "../module/nl.h"
-#include "../service/service.h"
 #include "../view/metrics.h"
 #include "../view/status.h"
 #include "args.h"
@@ -86,14 +85,8 @@ static int run_metrics(const struct args *a)
 		return ret;
 	ret = nl_show(&nl, a->nr_pos ? a->pos[0] : NULL, &volumes);
 	if (!ret) {
-		for (size_t i = 0; i < json_object_array_length(volumes); i++) {
-			struct json_object *vol = json_object_array_get_idx(volumes, i);
-			const char *service = service_state(j_str(vol, "name"));
-
-			status_complete(vol);
-			if (service)
-				json_object_object_add(vol, "service", json_object_new_string(service));
-		}
+		for (size_t i = 0; i < json_object_array_length(volumes); i++)
+			status_complete(json_object_array_get_idx(volumes, i));
 		metrics_print(volumes);
 		json_object_put(volumes);
 	}
@@ -116,18 +109,18 @@ const struct verb status_verb = {
 	"machines say the same, except that each one reports its own faults first, and takes\n"
 	"the machines' names from its own /etc/hosts. The exit code tells the state, too:\n"
 	"\n"
-	"0   OK           all members are there\n"
+	"0   OK           all members store what is written\n"
 	"10  CATCHING UP  a member is still copying what it has missed\n"
-	"11  DEGRADED     a member does not answer, or data is missing here; I/O goes on\n"
+	"11  DEGRADED     I/O goes on, but a member, some data or the service is missing\n"
 	"12  ELECTING     there is no leader yet; I/O waits, usually for a second or two\n"
-	"13  STOPPED      I/O waits until members come back, or have caught up\n"
+	"13  STOPPED      I/O waits, and the line says for what\n"
 	"14  FAULT        the member on this machine needs attention, or is not up\n"
 	"\n"
 	"In the list of members, 'leader' is the one that puts all writes in order, and\n"
 	"'owner' is the one that has the volume open for writing.\n"
 	"\n"
-	DOCUMENTS "/status-json.md\n"
-	"explains the fields of --json.",
+	DOCUMENTS "/verdict.md\n"
+	"lists all causes, and status-json.md beside it explains the fields of --json.",
 };
 
 const struct verb metrics_verb = {

@@ -7,6 +7,7 @@
 
 #include "../service/fstab.h"
 #include "../view/health.h"
+#include "../view/news.h"
 #include "args.h"
 
 #define LOOK_MS		1000
@@ -20,14 +21,12 @@ int watch(const struct args *a, unsigned int ms,
 
 /**
  * struct watched - a volume that monitor or guard has seen
- * @told: the state that was last reported
- * @state: the present one, @since when
+ * @told: what was last reported
  * @advice: what was last said about the next boot
  */
 struct watched {
 	char name[32];
-	enum health_state told, state;
-	u64 since;
+	struct news told;
 	char advice[FSTAB_ADVICE];
 };
 

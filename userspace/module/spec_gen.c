@@ -38,6 +38,24 @@ const struct spec_enum spec_member_flag = {
 	.nr = 5,
 };
 
+static const char *const spec_trouble_names[] = {
+	[0] = "stalled",
+	[1] = "deaf",
+	[2] = "behind",
+	[3] = "late",
+	[4] = "past-witness",
+	[5] = "disk-hangs",
+	[6] = "lost-log",
+	[7] = "lost-full",
+	[8] = "catchup-stalled",
+	[9] = "io-waits",
+};
+
+const struct spec_enum spec_trouble = {
+	.names = spec_trouble_names,
+	.nr = 10,
+};
+
 static const char *const spec_feature_names[] = {
 	[8] = "sections",
 	[9] = "history",
@@ -277,6 +295,15 @@ static const struct spec_attr spec_set_volume_attrs[] = {
 	[RAFTBLK_A_VOLUME_OWNER_READY] = {
 		.name = "owner_ready", .type = SPEC_BOOL,
 	},
+	[RAFTBLK_A_VOLUME_ELECTING] = {
+		.name = "electing", .type = SPEC_U64,
+	},
+	[RAFTBLK_A_VOLUME_LEADERS_LOST] = {
+		.name = "leaders_lost", .type = SPEC_U32,
+	},
+	[RAFTBLK_A_VOLUME_WAITING] = {
+		.name = "waiting", .type = SPEC_U64,
+	},
 };
 
 const struct spec_set spec_set_volume = {
@@ -478,6 +505,12 @@ static const struct spec_attr spec_set_member_attrs[] = {
 	},
 	[RAFTBLK_A_MEMBER_NEEDS_RELEASE] = {
 		.name = "needs_release", .type = SPEC_STRING, .max_len = 65535,
+	},
+	[RAFTBLK_A_MEMBER_TROUBLES] = {
+		.name = "troubles", .type = SPEC_U32, .values = &spec_trouble, .flags = true,
+	},
+	[RAFTBLK_A_MEMBER_UNHEARD_ID] = {
+		.name = "unheard_id", .type = SPEC_U32, .multi = true,
 	},
 };
 

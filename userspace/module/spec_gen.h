@@ -8,6 +8,7 @@
 extern const struct spec_enum spec_role;
 extern const struct spec_enum spec_progress;
 extern const struct spec_enum spec_member_flag;
+extern const struct spec_enum spec_trouble;
 extern const struct spec_enum spec_feature;
 extern const struct spec_enum spec_event_kind;
 

@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: GPL-2.0
+/* The verdict in words.  What decides is in kernel/core/verdict. */
 #include <errno.h>
 #include <inttypes.h>
 #include <stdio.h>
@@ -11,38 +12,48 @@
 #include "../module/features.h"
 #include "../module/volume.h"
 #include "catchup.h"
+#include "facts.h"
 #include "health.h"
 
 static const struct {
 	const char *name, *label, *color;
 	int code;
 } states[] = {
-	[HEALTH_OK] = { "ok", "OK", "green", EXIT_OK },
-	[HEALTH_CATCHING_UP] = { "catching-up", "CATCHING UP", "yellow", EXIT_CATCHING_UP },
-	[HEALTH_DEGRADED] = { "degraded", "DEGRADED", "yellow", EXIT_DEGRADED },
-	[HEALTH_ELECTING] = { "electing", "ELECTING", "yellow", EXIT_ELECTING },
-	[HEALTH_STOPPED] = { "stopped", "STOPPED", "red", EXIT_STOPPED },
-	[HEALTH_FAULT] = { "fault", "FAULT", "red", EXIT_FAULT },
+	[RAFTBLK_GRADE_OK] = { "ok", "OK", "green", EXIT_OK },
+	[RAFTBLK_GRADE_CATCHING_UP] = { "catching-up", "CATCHING UP", "yellow", EXIT_CATCHING_UP },
+	[RAFTBLK_GRADE_DEGRADED] = { "degraded", "DEGRADED", "yellow", EXIT_DEGRADED },
+	[RAFTBLK_GRADE_ELECTING] = { "electing", "ELECTING", "yellow", EXIT_ELECTING },
+	[RAFTBLK_GRADE_STOPPED] = { "stopped", "STOPPED", "red", EXIT_STOPPED },
+	[RAFTBLK_GRADE_FAULT] = { "fault", "FAULT", "red", EXIT_FAULT },
 };
 
-const char *health_name(enum health_state state)
+const char *health_name(enum raftblk_grade state)
 {
 	return states[state].name;
 }
 
-const char *health_label(enum health_state state)
+const char *health_label(enum raftblk_grade state)
 {
 	return states[state].label;
 }
 
-const char *health_color(enum health_state state)
+const char *health_color(enum raftblk_grade state)
 {
 	return states[state].color;
 }
 
-int health_exit(enum health_state state)
+int health_exit(enum raftblk_grade state)
 {
 	return states[state].code;
+}
+
+#define WORD_ROW(name, word, grade)	word,
+
+const char *health_cause(enum raftblk_cause cause)
+{
+	static const char *const words[] = { RAFTBLK_CAUSES(WORD_ROW) };
+
+	return words[cause];
 }
 
 #define add(text, ...)	text_add(text, HEALTH_TEXT, __VA_ARGS__)
@@ -61,115 +72,85 @@ bool health_other_version(struct json_object *m)
 	return is_away(m) && (err == -EPROTONOSUPPORT || err == -ENOPKG || err == -EPROTOTYPE);
 }
 
-/* A member that lacks more than the log has stores no new write, and is about to catch up. */
-static bool is_incomplete(struct json_object *vol, struct json_object *m)
+/* Does another member answer at its address, or its machine with a blank disk? */
+static bool is_stranger(struct json_object *m)
 {
-	return j_bool(m, "self") ? !!j_get(vol, "catchup") :
-	       j_bool(m, "incomplete") || !strcmp(j_str(m, "progress"), "behind");
-}
+	s64 err = j_s64(m, "last_error");
 
-static bool is_voter(struct json_object *m)
-{
-	return member_has_flag(m, "old") || member_has_flag(m, "new");
+	return is_away(m) && (err == -EREMCHG || err == -EKEYREJECTED);
 }
 
 /**
- * struct crowd - members of one kind
- * @other: NULL, or one of them that runs another version of raftblk
- * @last: node id of the last one
- * @names: "n1, n2 and n3", or with another word than "and"
+ * struct view - a volume, and the facts that follow from it
+ * @now: the time of day
  */
-struct crowd {
-	int nr;
-	struct json_object *other;
-	u64 last;
-	char names[HEALTH_TEXT];
+struct view {
+	struct json_object *vol;
+	const char *name;
+	struct raftblk_facts facts;
+	time_t now;
 };
 
-static bool is_away_with_data(struct json_object *m)
+static void view_init(struct view *v, struct json_object *vol, time_t now)
 {
-	return is_away(m) && !member_has_flag(m, "witness");
+	*v = (struct view){ .vol = vol, .name = j_str(vol, "name"), .now = now };
+	facts_read(vol, &v->facts);
 }
 
-static void crowd_find(struct crowd *c, struct json_object *vol,
-		       bool (*belongs)(struct json_object *m), const char *word)
+/* Sets of members are as in verdict.h. */
+#define for_each_in(i, set)	for (u32 i = 0; i < RAFTBLK_MAX_MEMBERS; i++) if ((set) & (1U << i))
+
+static struct json_object *member(const struct view *v, u32 i)
 {
-	struct json_object *members = j_get(vol, "members"), *before = NULL;
-
-	memset(c, 0, sizeof(*c));
-	for (size_t i = 0; members && i < json_object_array_length(members); i++) {
-		struct json_object *m = json_object_array_get_idx(members, i);
-
-		if (!belongs(m))
-			continue;
-		if (before)
-			add(c->names, "%s%s", c->nr > 1 ? ", " : "", j_str(before, "host"));
-		before = m;
-		c->last = j_u64(m, "id");
-		if (health_other_version(m))
-			c->other = m;
-		c->nr++;
-	}
-	if (c->nr > 1)
-		add(c->names, " %s ", word);
-	if (before)
-		add(c->names, "%s", j_str(before, "host"));
+	return json_object_array_get_idx(j_get(v->vol, "members"), i);
 }
 
-/*
- * How many more voters may fail if member @without, or 0, is no voter?  Negative: there is no
- * majority.  While the members change, both sets of voters need one.  @whole: members that are
- * catching up do not count, and one with data has to be left.
- */
-static int spare_without(struct json_object *vol, bool whole, u64 without)
+static const char *host(const struct view *v, u32 i)
 {
-	static const char *const set[] = { "old", "new" };
-	struct json_object *members = j_get(vol, "members");
-	int spare = 99;
-
-	for (size_t s = 0; s < ARRAY_SIZE(set); s++) {
-		int all = 0, here = 0, copies = 0;
-
-		for (size_t i = 0; members && i < json_object_array_length(members); i++) {
-			struct json_object *m = json_object_array_get_idx(members, i);
-
-			if (!member_has_flag(m, set[s]) || j_u64(m, "id") == without)
-				continue;
-			all++;
-			if (is_away(m) || (whole && is_incomplete(vol, m)))
-				continue;
-			here++;
-			copies += !member_has_flag(m, "witness");
-		}
-		if (all)
-			spare = min(spare, here - (all / 2 + 1));
-		if (all && whole)
-			spare = min(spare, max(copies - 1, 0));
-	}
-	return spare;
+	return j_str(member(v, i), "host");
 }
 
-static int spare_voters(struct json_object *vol, bool whole)
+static u32 first_of(u32 set)
 {
-	return spare_without(vol, whole, 0);
+	return __builtin_ctz(set);
 }
 
-/* Which members can be reached and have all data? */
-static int find_copies(struct json_object *vol, u64 without, const char **host)
+static u32 those(const struct view *v, bool (*belongs)(struct json_object *m))
 {
-	struct json_object *members = j_get(vol, "members");
-	int nr = 0;
+	u32 set = 0;
 
-	for (size_t i = 0; members && i < json_object_array_length(members); i++) {
-		struct json_object *m = json_object_array_get_idx(members, i);
+	for_each_in(i, raftblk_facts_all(&v->facts))
+		set |= (u32)belongs(member(v, i)) << i;
+	return set;
+}
 
-		if (is_away(m) || is_incomplete(vol, m) || member_has_flag(m, "witness") ||
-		    j_u64(m, "id") == without)
-			continue;
-		*host = j_str(m, "host");
-		nr++;
-	}
-	return nr;
+static u32 with_id(const struct view *v, u64 id)
+{
+	for_each_in(i, raftblk_facts_all(&v->facts))
+		if (j_u64(member(v, i), "id") == id)
+			return 1U << i;
+	return 0;
+}
+
+static u32 with_data(const struct view *v)
+{
+	return raftblk_facts_all(&v->facts) &
+	       ~raftblk_facts_flagged(&v->facts, RAFTBLK_MEMBER_WITNESS);
+}
+
+static u32 voters(const struct view *v)
+{
+	return raftblk_facts_flagged(&v->facts, RAFTBLK_MEMBER_OLD | RAFTBLK_MEMBER_NEW);
+}
+
+static u32 troubled(const struct view *v, u32 troubles)
+{
+	return raftblk_facts_troubled(&v->facts, troubles);
+}
+
+static int spare_without(const struct view *v, u32 without)
+{
+	return raftblk_facts_spare(&v->facts, raftblk_facts_fit(&v->facts), without);
 }
 
 /* ---- sentences ---- */
@@ -205,28 +186,85 @@ static void add_progress(char *text, struct json_object *catchup)
 		catchup_add_left(text, HEALTH_TEXT, j_u64(catchup, "left_ms"));
 }
 
-/* "n3 away since 12:03, n4 catching up 25%, 3 min left" */
-static void add_members(char *text, struct json_object *vol, time_t now)
+static const char *add_names(char *text, const struct view *v, u32 set, const char *word)
 {
-	struct json_object *members = j_get(vol, "members");
-	const char *comma = "";
+	for_each_in(i, set) {
+		int left = hweight32(set >> i) - 1;
 
-	for (size_t i = 0; members && i < json_object_array_length(members); i++) {
-		struct json_object *m = json_object_array_get_idx(members, i);
-
-		if (health_other_version(m)) {
-			add(text, "%s%s runs another version of raftblk", comma, j_str(m, "host"));
-		} else if (is_away(m)) {
-			add(text, "%s%s away", comma, j_str(m, "host"));
-			add_since(text, now, j_u64(m, "away"));
-		} else if (is_incomplete(vol, m)) {
-			add(text, "%s%s catching up", comma, j_str(m, "host"));
-			add_progress(text, j_get(j_bool(m, "self") ? vol : m, "catchup"));
-		} else {
-			continue;
-		}
-		comma = ", ";
+		add(text, "%s", host(v, i));
+		if (left)
+			add(text, left > 1 ? ", " : " %s ", word);
 	}
+	return text;
+}
+
+/* "n1, n2 and n3", or with another @word than "and" */
+#define names(v, set, word)	add_names((char[HEALTH_TEXT]){ }, v, set, word)
+
+/* Begin another part of a sentence. */
+static char *more(char *text, const char *separator)
+{
+	if (text[0])
+		add(text, "%s", separator);
+	return text;
+}
+
+/* What is wrong with member @i, which answers and is complete?  Add nothing if all is well. */
+static void add_trouble(char *text, const struct view *v, u32 i)
+{
+	u32 troubles = v->facts.member[i].troubles, unheard = raftblk_facts_unheard(&v->facts, i);
+	const char *name = host(v, i);
+
+	if (troubles & RAFTBLK_TROUBLE_DISK_HANGS)
+		add(more(text, ", "), "the disk of %s does not answer", name);
+	else if (troubles & RAFTBLK_TROUBLE_DEAF)
+		add(more(text, ", "), "%s does not hear the leader", name);
+	else if (troubles & RAFTBLK_TROUBLE_STALLED)
+		add(more(text, ", "), "%s answers but stores nothing", name);
+	else if (troubles & RAFTBLK_TROUBLE_LOST_LOG)
+		add(more(text, ", "), "%s has lost a part of its log", name);
+	else if (unheard)
+		add(more(text, ", "), "%s does not hear %s", name, names(v, unheard, "and"));
+	else if (raftblk_facts_fit(&v->facts) & (1U << i))
+		return;
+	else if (troubles & RAFTBLK_TROUBLE_LATE)
+		add(more(text, ", "), "%s is %" PRIu64 " s behind", name,
+		    max(j_u64(member(v, i), "lag_time") / 1000, RAFTBLK_LATE_TIMES));
+	else
+		add(more(text, ", "), "%s lacks writes that the witness no longer has", name);
+}
+
+static void add_member(char *text, const struct view *v, u32 i)
+{
+	struct json_object *m = member(v, i);
+
+	if (health_other_version(m)) {
+		add(more(text, ", "), "%s runs another version of raftblk", host(v, i));
+	} else if (is_stranger(m)) {
+		add(more(text, ", "), "%s answers, but not with the disk of node %" PRIu64, host(v, i),
+		    j_u64(m, "id"));
+	} else if (is_away(m)) {
+		add(more(text, ", "), "%s away", host(v, i));
+		add_since(text, v->now, j_u64(m, "away"));
+	} else if (troubled(v, RAFTBLK_TROUBLE_CATCHUP_STALLED) & (1U << i)) {
+		add(more(text, ", "), "%s has to catch up but gets no further", host(v, i));
+	} else if (!(raftblk_facts_complete(&v->facts) & (1U << i))) {
+		add(more(text, ", "), "%s catching up", host(v, i));
+		add_progress(text, j_get(j_bool(m, "self") ? v->vol : m, "catchup"));
+	} else {
+		add_trouble(text, v, i);
+	}
+}
+
+/* "n3 away since 12:03, n4 catching up 25%, 3 min left", after @before; or nothing. */
+static void add_members(char *text, const struct view *v, const char *before)
+{
+	char list[HEALTH_TEXT] = "";
+
+	for_each_in(i, raftblk_facts_all(&v->facts))
+		add_member(list, v, i);
+	if (list[0])
+		add(more(text, before), "%s", list);
 }
 
 /* What the next failure would do; @until: members are still catching up. */
@@ -242,29 +280,34 @@ static void add_spare(char *text, int spare, bool until)
 		add(text, " %s more machine%s may fail", number(spare), spare > 1 ? "s" : "");
 }
 
+static bool is_self(struct json_object *m)
+{
+	return j_bool(m, "self");
+}
+
 bool health_needs_vote(struct json_object *vol)
 {
-	struct json_object *self = member_self(vol);
+	struct view v;
 
-	return j_u64(vol, "owner") && is_voter(self) && !is_incomplete(vol, self) &&
-	       !spare_voters(vol, true);
+	view_init(&v, vol, 0);
+	return j_u64(vol, "owner") && (those(&v, is_self) & voters(&v) & raftblk_facts_fit(&v.facts)) &&
+	       !spare_without(&v, 0);
 }
 
 bool health_needs_self(struct json_object *vol, char why[HEALTH_TEXT])
 {
-	struct json_object *members = j_get(vol, "members");
-	const char *comma = "";
+	struct view v;
 
 	why[0] = 0;
 	if (!health_needs_vote(vol))
 		return false;
-	for (size_t i = 0; i < json_object_array_length(members); i++) {
-		struct json_object *m = json_object_array_get_idx(members, i);
-
-		if (!is_away(m) && !is_incomplete(vol, m))
-			continue;
-		add(why, "%s%s is %s", comma, j_str(m, "host"), is_away(m) ? "away" : "catching up");
-		comma = ", ";
+	view_init(&v, vol, 0);
+	for_each_in(i, raftblk_facts_all(&v.facts) & ~raftblk_facts_fit(&v.facts)) {
+		if (raftblk_facts_complete(&v.facts) & (1U << i))
+			add_trouble(why, &v, i);
+		else
+			add(more(why, ", "), "%s is %s", host(&v, i),
+			    is_away(member(&v, i)) ? "away" : "catching up");
 	}
 	return why[0];
 }
@@ -281,16 +324,22 @@ static void add_lost(char *text, struct json_object *vol, struct json_object *m)
 
 bool health_needs(struct json_object *vol, u64 id, bool copy, char why[HEALTH_TEXT])
 {
-	int spare = spare_without(vol, true, id);
-	const char *host = "";
+	struct view v;
+	u32 it, copies;
+	int spare;
 
+	view_init(&v, vol, 0);
+	it = with_id(&v, id);
+	copies = raftblk_facts_complete(&v.facts) & with_data(&v);
+	spare = spare_without(&v, it);
 	why[0] = 0;
-	if (spare < 0)
+	if (raftblk_facts_margin(&v.facts, raftblk_facts_complete(&v.facts), it) < 0)
 		return false;		/* the leader refuses this */
-	if (!spare && spare_voters(vol, true) > 0)
-		add(why, "After this, one more failure can stop '%s'.", j_str(vol, "name"));
-	if (copy && find_copies(vol, 0, &host) > 1 && find_copies(vol, id, &host) == 1)
-		add(why, "%sAfter this, only %s has a whole copy of the data.", why[0] ? " " : "", host);
+	if (spare <= 0 && spare_without(&v, 0) > 0)
+		add(why, "After this, one more failure can stop '%s'.", v.name);
+	if (copy && (copies & it) && hweight32(copies) == 2)
+		add(more(why, " "), "After this, only %s has a whole copy of the data.",
+		    host(&v, first_of(copies & ~it)));
 	if (copy)
 		add_lost(why, vol, member_find(vol, id));
 	return why[0];
@@ -359,39 +408,34 @@ static void judge_fault(struct json_object *vol, s64 fault, struct health *h)
 		    j_u64(vol, "node_id"));
 }
 
-/* Something is wrong with the member on this machine.  Return false if nothing is. */
-static bool judge_self(struct json_object *vol, struct health *h)
+/* Something is wrong with the member on this machine. */
+static void judge_self(struct json_object *vol, struct health *h)
 {
 	const char *name = j_str(vol, "name"), *path = j_str(vol, "path");
 	struct json_object *owner = member_find(vol, j_u64(vol, "owner"));
-	s64 fault = j_s64(vol, "fault");
 	u64 silent;
 	const char *hangs = health_silent_disk(vol, &silent);
 
-	h->state = HEALTH_FAULT;
-	if (fault) {
-		judge_fault(vol, fault, h);
-	} else if (j_bool(vol, "removed")) {
+	if (h->verdict.cause == RAFTBLK_CAUSE_FAILED) {
+		judge_fault(vol, j_s64(vol, "fault"), h);
+	} else if (h->verdict.cause == RAFTBLK_CAUSE_REMOVED) {
 		add(h->why, "this machine was removed from the volume");
 		add(h->next, "if nobody needs the data on its disk, run 'raftblk down %s' and 'raftblk wipe "
 		    "%s'", name, path);
-	} else if (j_get(vol, "elsewhere")) {
+	} else if (h->verdict.cause == RAFTBLK_CAUSE_SUPERSEDED) {
 		add(h->why, "another machine runs a copy of this member, and the volume uses the copy");
 		add(h->next, "if the copy is right, run 'raftblk down %s' and 'raftblk wipe %s' here; if this "
 		    "one is right, first run 'raftblk down %s' and 'raftblk wipe DEV' on the other machine, "
 		    "then 'raftblk down %s' and 'raftblk up %s' here", name, path, name, name, path);
-	} else if (j_bool(vol, "fenced")) {
+	} else if (h->verdict.cause == RAFTBLK_CAUSE_FENCED) {
 		if (owner && !j_bool(owner, "self"))
 			add(h->why, "%s has taken over the volume, and ", j_str(owner, "host"));
 		add(h->why, "programs that use the volume here get errors");
 		add(h->next, "end these programs, and unmount the volume here");
-	} else if (hangs) {
+	} else {
 		add(h->why, "the disk %s has not answered for %" PRIu64 " s", hangs, silent / 1000);
 		add(h->next, "check the disk; dmesg may say more");
-	} else {
-		return false;
 	}
-	return true;
 }
 
 /* What to do about member @m, which runs another version. */
@@ -415,165 +459,231 @@ static void add_install(char *text, struct json_object *vol, struct json_object 
 		    "'raftblk version' still shows an old kernel module");
 }
 
-static void add_start(char *text, struct json_object *vol, const struct crowd *away)
+/* How to get the members in @away back.  @word: "and" if all of them are needed, else "or". */
+static void add_start(char *text, const struct view *v, u32 away, const char *word)
 {
-	if (away->other)
-		add_install(text, vol, away->other);
-	else
-		add(text, "start %s (or repair %s network)", away->names, away->nr > 1 ? "their" : "its");
+	u32 other = away & those(v, health_other_version), strangers = away & those(v, is_stranger);
+	u32 off = away & ~strangers;
+
+	if (other) {
+		add_install(more(text, "; "), v->vol, member(v, first_of(other)));
+		return;
+	}
+	if (off)
+		add(more(text, "; "), "start %s (or repair %s network)", names(v, off, word),
+		    hweight32(off) > 1 ? "their" : "its");
+	if (strangers)
+		add(more(text, "; "), "bring the right disk up on %s", names(v, strangers, word));
 }
 
-#define LATE_MS		10000	/* a write that takes longer counts as waiting */
-
-/*
- * Do so few members confirm new entries that none can be committed?  Their disks may hang, or only
- * small packets get through.  While the members change, both sets of voters need a majority.
- */
-static bool stores_nothing(struct json_object *vol)
+/* I/O waits for the members in @away, or one of them. */
+static void add_start_or_rescue(char *text, const struct view *v, u32 away, const char *word)
 {
-	static const char *const set[] = { "old", "new" };
-	struct json_object *members = j_get(vol, "members");
-
-	for (size_t s = 0; s < ARRAY_SIZE(set); s++) {
-		int all = 0, store = 0;
-
-		for (size_t i = 0; members && i < json_object_array_length(members); i++) {
-			struct json_object *m = json_object_array_get_idx(members, i);
-
-			if (!member_has_flag(m, set[s]))
-				continue;
-			all++;
-			store += !is_away(m) && !is_incomplete(vol, m) && j_u64(m, "lag_time") <= LATE_MS;
-		}
-		if (all && store <= all / 2)
-			return true;
-	}
-	return false;
-}
-
-/* I/O waits, and somebody has to come back.  Return false if it does not wait. */
-static bool judge_waiting(struct json_object *vol, time_t now, struct health *h)
-{
-	bool data = j_bool(vol, "waits_for_data"), quorum = j_bool(vol, "quorum");
-	int spare = spare_voters(vol, false);
-	struct crowd away;
-	const char *host;
-
-	/* Members that are catching up elect nobody. */
-	data |= !quorum && spare >= 0 && !find_copies(vol, 0, &host);
-	if (quorum && !data && !stores_nothing(vol))
-		return false;
-	h->state = HEALTH_STOPPED;
-	crowd_find(&away, vol, data ? is_away_with_data : is_away, data || spare > -2 ? "or" : "and");
-	if (data) {
-		add(h->why, "I/O waits for %s, because the members that are up lack some of the data",
-		    away.nr ? away.names : "another member with data");
-	} else if (quorum && spare_voters(vol, true) >= 0) {
-		add(h->why, "too few of the members that answer store new writes, and I/O waits");
-		if (!away.nr)
-			add(h->next, "check their disks, and whether the network passes large packets");
-	} else if (quorum) {
-		add(h->why, "I/O waits until members have caught up: ");
-		add_members(h->why, vol, now);
-	} else if (spare < 0) {
-		add(h->why, "no majority answers, and I/O waits: ");
-		add_members(h->why, vol, now);
-	} else {
-		h->state = HEALTH_ELECTING;
-		add(h->why, "there is no leader yet, and I/O waits");
-	}
-	if (away.nr)
-		add_start(h->next, vol, &away);
-	if (away.nr && !away.other && h->state == HEALTH_STOPPED && (data || !quorum))
-		add(h->next, "; if %s gone for good, 'raftblk help rescue' says what to do",
-		    away.nr > 1 ? "they are" : "it is");
-	return true;
+	add_start(text, v, away, word);
+	if (away && !(away & those(v, health_other_version)))
+		add(text, "; if %s gone for good, 'raftblk help rescue' says what to do",
+		    hweight32(away) > 1 ? "they are" : "it is");
 }
 
 /* A member that is away, and will not come back, is replaced; unless that has begun already. */
-static void add_replace(char *text, struct json_object *vol, const struct crowd *away)
+static void add_replace(char *text, const struct view *v, u32 away)
 {
-	struct json_object *members = j_get(vol, "members");
-	const char *name = j_str(vol, "name");
-
-	for (size_t i = 0; members && i < json_object_array_length(members); i++) {
-		struct json_object *m = json_object_array_get_idx(members, i);
+	for_each_in(i, raftblk_facts_all(&v->facts)) {
+		struct json_object *m = member(v, i);
 
 		if (!j_get(m, "replaces"))
 			continue;
 		if (is_away(m))
 			add(text, "; if %s is gone for good, run 'raftblk member remove %s %" PRIu64 "'",
-			    j_str(m, "host"), name, j_u64(m, "id"));
+			    host(v, i), v->name, j_u64(m, "id"));
 		return;
 	}
-	if (away->nr == 1 && !away->other)
-		add(text, "; if it is gone for good, run 'raftblk member replace %s %" PRIu64 "'", name,
-		    away->last);
+	if (hweight32(away) == 1 && !those(v, health_other_version))
+		add(text, "; if it is gone for good, run 'raftblk member replace %s %" PRIu64 "'", v->name,
+		    j_u64(member(v, first_of(away)), "id"));
 }
 
-static bool is_voter_with_data(struct json_object *m)
+#define LARGE_PACKETS	"whether the network passes large packets (MTU)"
+
+/* What to do about members that answer, but get nothing done. */
+static void add_checks(char *text, const struct view *v)
 {
-	return is_voter(m) && !member_has_flag(m, "witness");
+	u32 hangs = troubled(v, RAFTBLK_TROUBLE_DISK_HANGS);
+	u32 deaf = troubled(v, RAFTBLK_TROUBLE_DEAF) & ~hangs;
+	u32 stalled = troubled(v, RAFTBLK_TROUBLE_STALLED) & ~hangs & ~deaf;
+	u32 stuck = troubled(v, RAFTBLK_TROUBLE_CATCHUP_STALLED);
+	u32 full = troubled(v, RAFTBLK_TROUBLE_LOST_FULL);
+
+	for_each_in(i, voters(v))
+		if (raftblk_facts_unheard(&v->facts, i))
+			deaf |= 1U << i;
+	if (hangs)
+		add(more(text, "; "), "check the disk of %s", names(v, hangs, "and"));
+	if (deaf)
+		add(more(text, "; "), "check the firewall and the routes of %s, because each member has to "
+		    "reach every other one", names(v, deaf, "and"));
+	if (stalled)
+		add(more(text, "; "), "check " LARGE_PACKETS " from the leader to %s, and the disk there",
+		    names(v, stalled, "and"));
+	if (stuck && full)
+		add(more(text, "; "), "too many blocks are lost on %s, so this does not end by itself: "
+		    "restore or overwrite the blocks that dmesg names there", names(v, full, "and"));
+	else if (stuck)
+		add(more(text, "; "), "check " LARGE_PACKETS " to %s, the disks, and 'rate-max' on the "
+		    "other members", names(v, stuck, "and"));
 }
 
-/* Nothing is wrong: say what the volume would survive. */
-static void judge_good(struct json_object *vol, struct health *h)
+/* No member will ever lead.  Nothing is lost by waiting, but nothing is gained. */
+static void add_way_out(char *text, const struct view *v)
 {
-	int spare = spare_voters(vol, true);
-	struct crowd voters;
+	add(text, "this does not end by itself: make a new volume from the best copy. Run 'raftblk down %s "
+	    "--force' on all machines, and follow \"Which copy is newer\" in recovery.md", v->name);
+}
 
+static void judge_without_leader(const struct view *v, struct health *h)
+{
+	u32 away = those(v, is_away);
+	int margin = raftblk_facts_margin(&v->facts, ~away, 0);
+
+	if (h->verdict.cause == RAFTBLK_CAUSE_NO_MAJORITY) {
+		add(h->why, "no majority answers, and I/O waits");
+		add_members(h->why, v, ": ");
+		add_start_or_rescue(h->next, v, away, margin > -2 ? "or" : "and");
+	} else if (h->verdict.cause == RAFTBLK_CAUSE_NOBODY_CAN_LEAD) {
+		add(h->why, "no member can lead, and I/O waits: %s may lack writes that were completed, "
+		    "because of a damaged log or an older copy of a disk",
+		    names(v, troubled(v, RAFTBLK_TROUBLE_LOST_LOG), "and"));
+		if (away & voters(v))
+			add_start_or_rescue(h->next, v, away & voters(v), "and");
+		else
+			add_way_out(h->next, v);
+	} else if (h->verdict.cause == RAFTBLK_CAUSE_NO_LEADER) {
+		add(h->why, "a majority answers, but has elected no leader for %" PRIu64 " s, and I/O waits",
+		    v->facts.electing_ms / 1000);
+		add_members(h->why, v, ": ");
+		add_start(h->next, v, away, "and");
+		add(more(h->next, "; "), "check the disks, and whether each member can reach every other one");
+	} else {
+		add(h->why, "there is no leader yet, and I/O waits");
+		add_start(h->next, v, away, "or");
+	}
+}
+
+static void judge_io_waits(const struct view *v, struct health *h)
+{
+	const char *owner = names(v, troubled(v, RAFTBLK_TROUBLE_IO_WAITS), "and");
+
+	add(h->why, "I/O waits on %s, which has the volume open", owner);
+	add_members(h->why, v, ": ");
+	if (troubled(v, RAFTBLK_TROUBLE_IO_WAITS) & raftblk_facts_fit(&v->facts))
+		add(h->next, "check " LARGE_PACKETS " from %s to the others, and the disk there", owner);
+	add_checks(h->next, v);
+}
+
+/* I/O waits. */
+static void judge_waiting(const struct view *v, struct health *h)
+{
+	u32 away = those(v, is_away), data = away & with_data(v);
+
+	switch (h->verdict.cause) {
+	case RAFTBLK_CAUSE_NO_COPY:
+		add(h->why, "no member has all of the data, and I/O waits");
+		add_way_out(h->next, v);
+		break;
+	case RAFTBLK_CAUSE_DATA_MISSING:
+		add(h->why, "I/O waits for %s, because the members that are up lack some of the data",
+		    data ? names(v, data, "or") : "another member with data");
+		add_start_or_rescue(h->next, v, data, "or");
+		break;
+	case RAFTBLK_CAUSE_TOO_FEW_COMPLETE:
+		add(h->why, "I/O waits until members have caught up");
+		add_members(h->why, v, ": ");
+		add_start(h->next, v, away, "or");
+		add_checks(h->next, v);
+		break;
+	case RAFTBLK_CAUSE_TOO_FEW_STORE:
+		add(h->why, "too few of the members that answer store new writes, and I/O waits");
+		add_members(h->why, v, ": ");
+		add_start(h->next, v, away, "or");
+		add_checks(h->next, v);
+		if (!h->next[0])
+			add(h->next, "check their disks, and " LARGE_PACKETS);
+		break;
+	case RAFTBLK_CAUSE_IO_WAITS:
+		judge_io_waits(v, h);
+		break;
+	default:
+		judge_without_leader(v, h);
+	}
+}
+
+/* No member has a trouble: say what the volume would survive. */
+static void add_good(char *text, const struct view *v, u32 spare)
+{
 	/* If a majority would be left, it is the last copy that matters. */
-	crowd_find(&voters, vol,
-		   !spare && spare_voters(vol, false) > 0 ? is_voter_with_data : is_voter,
-		   spare > 0 ? "and" : "or");
-	if (spare > 0)
-		add(h->why, "any %s of %s may fail", number(spare), voters.names);
+	u32 needed = raftblk_facts_margin(&v->facts, ~0U, 0) > 0 ? with_data(v) : ~0U;
+
+	if (spare)
+		add(text, "any %s of %s may fail", number(spare), names(v, voters(v), "and"));
 	else
-		add(h->why, "I/O stops if %s fails", voters.names);
+		add(text, "I/O stops if %s fails", names(v, voters(v) & needed, "or"));
 }
 
-static void judge_losses(struct json_object *vol, struct health *h)
+static void judge_members(const struct view *v, struct health *h)
 {
-	u64 lost = j_u64(vol, "lost_blocks");
-	struct json_object *v = j_get(vol, "verify");
-	u64 differ = j_bool(v, "running") ? 0 : j_u64(v, "differ") - j_u64(v, "mended");
+	u32 away = those(v, is_away);
+	char list[HEALTH_TEXT] = "";
 
-	if (differ) {
-		h->state = HEALTH_DEGRADED;
-		add(h->why, "; %" PRIu64 " blocks differ between the members", differ);
-		add(h->next, "%s'raftblk help verify' says how to repair them", h->next[0] ? "; " : "");
+	add_members(list, v, "");
+	if (list[0])
+		add_spare(list, h->verdict.spare, h->verdict.cause == RAFTBLK_CAUSE_CATCHING_UP);
+	else
+		add_good(list, v, h->verdict.spare);
+	add(more(h->why, "; "), "%s", list);
+	if (away) {
+		add_start(h->next, v, away, "and");
+		add_replace(h->next, v, away);
 	}
-	if (!lost && !j_u64(vol, "proof"))
-		return;
-	h->state = HEALTH_DEGRADED;
-	if (!lost) {
-		add(h->why, "; this machine has lost a part of its log, and gets it from the others");
-		return;
+	add_checks(h->next, v);
+}
+
+/* I/O goes on. */
+static void judge_working(const struct view *v, struct health *h)
+{
+	struct json_object *verify = j_get(v->vol, "verify");
+
+	if (v->facts.no_service) {
+		add(h->why, "the service runs nowhere");
+		add(h->next, "'raftblk service %s' on each machine says why", v->name);
 	}
-	add(h->why, "; %" PRIu64 " blocks are missing on this machine", lost);
-	add(h->next, "%sdmesg says which blocks are missing, and what to do", h->next[0] ? "; " : "");
+	judge_members(v, h);
+	if (v->facts.leaders_lost >= RAFTBLK_RESTLESS) {
+		add(h->why, "; leaders keep changing, and I/O pauses each time");
+		add(more(h->next, "; "), "check whether the network loses packets, or machines or disks "
+		    "stand still at times; dmesg says who has led");
+	}
+	if (v->facts.differ) {
+		add(h->why, "; %" PRIu64 " blocks differ between the members",
+		    j_u64(verify, "differ") - j_u64(verify, "mended"));
+		add(more(h->next, "; "), "'raftblk help verify' says how to repair them");
+	}
+	if (v->facts.lost_blocks) {
+		add(h->why, "; %" PRIu64 " blocks are missing on this machine", j_u64(v->vol, "lost_blocks"));
+		add(more(h->next, "; "), "dmesg says which blocks are missing, and what to do");
+	}
 }
 
 void health_judge(struct json_object *vol, time_t now, struct health *h)
 {
-	struct crowd away;
+	struct view v;
 
 	memset(h, 0, sizeof(*h));
-	if (judge_self(vol, h) || judge_waiting(vol, now, h))
-		return;
-	h->state = HEALTH_OK;
-	crowd_find(&away, vol, is_away, "and");
-	add_members(h->why, vol, now);
-	if (away.nr) {
-		h->state = HEALTH_DEGRADED;
-		add_spare(h->why, spare_voters(vol, true), false);
-		add_start(h->next, vol, &away);
-		add_replace(h->next, vol, &away);
-	} else if (h->why[0]) {
-		h->state = HEALTH_CATCHING_UP;
-		add_spare(h->why, spare_voters(vol, true), true);
-	} else {
-		judge_good(vol, h);
-	}
-	judge_losses(vol, h);
+	view_init(&v, vol, now);
+	raftblk_judge(&v.facts, &h->verdict);
+	if (h->verdict.grade == RAFTBLK_GRADE_FAULT)
+		judge_self(vol, h);
+	else if (h->verdict.grade >= RAFTBLK_GRADE_ELECTING)
+		judge_waiting(&v, h);
+	else
+		judge_working(&v, h);
 }

@@ -6,20 +6,9 @@
 #include <json-c/json.h>
 #include <time.h>
 
-#include "../../kernel/core/base/port.h"
+#include "../../kernel/core/verdict/verdict.h"
 
-#define HEALTH_TEXT	512
-#define DISK_SILENT_MS	5000	/* a disk may be busy for some seconds */
-
-/* In the order of urgency.  The man page explains them. */
-enum health_state {
-	HEALTH_OK,
-	HEALTH_CATCHING_UP,
-	HEALTH_DEGRADED,
-	HEALTH_ELECTING,
-	HEALTH_STOPPED,
-	HEALTH_FAULT,
-};
+#define HEALTH_TEXT	768
 
 /**
  * struct health - a judgement
@@ -27,7 +16,7 @@ enum health_state {
  * @next: what to do about it; may be empty
  */
 struct health {
-	enum health_state state;
+	struct raftblk_verdict verdict;
 	char why[HEALTH_TEXT];
 	char next[HEALTH_TEXT];
 };
@@ -63,11 +52,13 @@ const char *health_failed_disk(struct json_object *vol);
 const char *health_silent_disk(struct json_object *vol, u64 *ms);
 
 /* As in JSON: "ok", "catching-up", ... */
-const char *health_name(enum health_state state);
+const char *health_name(enum raftblk_grade state);
 /* For people: "OK", "CATCHING UP", ...; and its colour. */
-const char *health_label(enum health_state state);
-const char *health_color(enum health_state state);
+const char *health_label(enum raftblk_grade state);
+const char *health_color(enum raftblk_grade state);
+/* As in JSON: "no-majority", ... */
+const char *health_cause(enum raftblk_cause cause);
 /* The exit code of raftblk status. */
-int health_exit(enum health_state state);
+int health_exit(enum raftblk_grade state);
 
 #endif /* RAFTBLK_TOOL_HEALTH_H */

@@ -23,6 +23,8 @@ struct metric {
 
 static const struct metric volume_metrics[] = {
 	{ "majority", "quorum", 1, "1 if a majority of the voters is up, as far as this machine knows" },
+	{ "spare_members", "spare", 1, "How many more members may fail, whichever they are" },
+	{ "waiting_seconds", "waiting", 0.001, "For how long no I/O has succeeded on this machine, although it waits" },
 	{ "term", "term", 1, "Number of the newest election" },
 	{ "openers", "openers", 1, "1 if the device is open for writing on this machine" },
 	{ "size_bytes", "size", 1, "Size of the volume" },
@@ -102,10 +104,18 @@ static void print_states(struct json_object *volumes)
 
 	describe("state", "State of the volume: 1 for the present one, 0 for the others");
 	for_each(vol, volumes) {
-		for (enum health_state s = HEALTH_OK; s <= HEALTH_FAULT; s++)
+		for (enum raftblk_grade s = RAFTBLK_GRADE_OK; s <= RAFTBLK_GRADE_FAULT; s++)
 			printf("raftblk_state{volume=\"%s\",state=\"%s\"} %d\n", label(vol, "name"),
 			       health_name(s), !strcmp(health_name(s), j_str(vol, "state")));
 	}
+	describe("cause", "The most urgent reason for the state; always 1");
+	for_each(vol, volumes)
+		printf("raftblk_cause{volume=\"%s\",cause=\"%s\"} 1\n", label(vol, "name"),
+		       label(vol, "cause"));
+	describe("volume_info", "Tells volumes of the same name apart; always 1");
+	for_each(vol, volumes)
+		printf("raftblk_volume_info{volume=\"%s\",uuid=\"%s\"} 1\n", label(vol, "name"),
+		       label(vol, "uuid"));
 	describe("leader", "1 if this machine leads");
 	for_each(vol, volumes)
 		printf("raftblk_leader{volume=\"%s\"} %d\n", label(vol, "name"),

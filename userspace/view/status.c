@@ -18,7 +18,9 @@
 #include "../module/features.h"
 #include "../module/volume.h"
 #include "../service/fstab.h"
+#include "../service/service.h"
 #include "catchup.h"
+#include "facts.h"
 #include "status.h"
 
 #define COLUMNS		6
@@ -43,19 +45,30 @@ struct json_object *status_members(struct json_object *vol)
 	return members;
 }
 
-enum health_state status_complete(struct json_object *vol)
+void status_describe(struct json_object *vol)
 {
-	struct health health;
 	char device[32];
 
 	snprintf(device, sizeof(device), "/dev/raftblk%" PRIu64, j_u64(vol, "minor"));
 	add_text(vol, "device", device);
 	status_members(vol);
+}
+
+enum raftblk_grade status_complete(struct json_object *vol)
+{
+	const char *service = service_state(j_str(vol, "name"));
+	struct health health;
+
+	status_describe(vol);
+	if (service)
+		add_text(vol, "service", service);
 	health_judge(vol, time(NULL), &health);
-	add_text(vol, "state", health_name(health.state));
+	add_text(vol, "state", health_name(health.verdict.grade));
+	add_text(vol, "cause", health_cause(health.verdict.cause));
+	json_object_object_add(vol, "spare", json_object_new_int(health.verdict.spare));
 	add_text(vol, "why", health.why);
 	add_text(vol, "next", health.next);
-	return health.state;
+	return health.verdict.grade;
 }
 
 struct json_object *status_json(struct json_object *volumes)
@@ -129,6 +142,10 @@ static const char *member_state(struct json_object *vol, struct json_object *m)
 		return "another version";
 	if (j_get(m, "away"))
 		return "does not answer";
+	if (facts_troubles(m) & RAFTBLK_TROUBLE_DISK_HANGS)
+		return "disk does not answer";
+	if (facts_troubles(m) & (RAFTBLK_TROUBLE_STALLED | RAFTBLK_TROUBLE_DEAF))
+		return "stores nothing";
 	if (is_connected(m))
 		return j_bool(m, "incomplete") ? "catching up" : "connected";
 	return "not connected here";
@@ -154,7 +171,7 @@ static void format_behind(struct json_object *m, char *out)
 		snprintf(out, CELL, "up to date");
 		return;
 	}
-	if (!strcmp(j_str(m, "progress"), "behind"))
+	if (facts_troubles(m) & RAFTBLK_TROUBLE_BEHIND)
 		n = snprintf(out, CELL, "more than the log has");
 	else
 		n = snprintf(out, CELL, "%" PRIu64 " entries", j_u64(m, "lag"));
@@ -342,12 +359,14 @@ static void show_hints(struct json_object *vol)
 	if (hangs)
 		hint("The disk %s has not answered for %" PRIu64 " s. What is shown here may be just as "
 		     "old.", hangs, silent / 1000);
-	show_behind(vol);
-	if (j_u64(vol, "proof") >= RAFTBLK_INDEX_MAX)
+	if (strcmp(j_str(vol, "cause"), health_cause(RAFTBLK_CAUSE_NO_COPY)))
+		show_behind(vol);
+	/* Without a leader, nobody sends the entries.  Then the first line says what to do. */
+	if (j_bool(vol, "quorum") && j_u64(vol, "proof") >= RAFTBLK_INDEX_MAX)
 		hint("This member's disk is an older copy, or has lost writes: it lacks log entries that "
 		     "it had before. This member gets them from the other members by itself. Until then it "
 		     "cannot become the leader, and votes only for a member that surely has them.");
-	else if (j_u64(vol, "proof"))
+	else if (j_bool(vol, "quorum") && j_u64(vol, "proof"))
 		hint("This member has lost log entries (up to entry %" PRIu64 "). This member gets them "
 		     "from the other members by itself. Until then it cannot become the leader, and votes only for "
 		     "a member that surely has them.", j_u64(vol, "proof"));
@@ -399,7 +418,7 @@ static void show_verify(struct json_object *vol)
 }
 
 /* The first line has to tell the whole truth. */
-void status_show_verdict(struct json_object *vol, enum health_state state)
+void status_show_verdict(struct json_object *vol, enum raftblk_grade state)
 {
 	const char *next = j_str(vol, "next");
 
@@ -468,9 +487,9 @@ static void show_upgrade(struct json_object *vol)
 		printf("  %s\n", advice);
 }
 
-static enum health_state show_volume(struct json_object *vol)
+static enum raftblk_grade show_volume(struct json_object *vol)
 {
-	enum health_state state = status_complete(vol);
+	enum raftblk_grade state = status_complete(vol);
 
 	status_show_verdict(vol, state);
 	show_device(vol);
@@ -486,7 +505,7 @@ static enum health_state show_volume(struct json_object *vol)
 int status_show(struct json_object *volumes)
 {
 	size_t n = json_object_array_length(volumes);
-	enum health_state state, worst = HEALTH_OK;
+	enum raftblk_grade state, worst = RAFTBLK_GRADE_OK;
 	char advice[KERNELS_ADVICE];
 
 	if (!n)

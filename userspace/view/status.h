@@ -22,14 +22,17 @@ int status_show(struct json_object *volumes);
  */
 struct json_object *status_json(struct json_object *volumes);
 
+/* Add to a volume what follows from other fields: "device", and "part" and "host" of members. */
+void status_describe(struct json_object *vol);
+
 /*
- * Add to a volume what follows from other fields: "device", "state", "why" and "next", and
- * "part" and "host" of each member.  Return its state.
+ * The same, and judge the volume: add "service", "state", "cause", "spare", "why" and "next".
+ * Return its state.
  */
-enum health_state status_complete(struct json_object *vol);
+enum raftblk_grade status_complete(struct json_object *vol);
 
 /* Show parts of the status: the first line, and members that are catching up. */
-void status_show_verdict(struct json_object *vol, enum health_state state);
+void status_show_verdict(struct json_object *vol, enum raftblk_grade state);
 void status_show_catchup(struct json_object *vol);
 
 /* Show the members of a volume as a table, or return them as in status --json. */

@@ -9,12 +9,17 @@
 #define RAFTBLK_HEALTH_INCOMPLETE	0x02	/* is catching up */
 #define RAFTBLK_HEALTH_LAG		0x04	/* lag and lag_ms are known */
 #define RAFTBLK_HEALTH_RATE		0x08	/* rate is known */
+#define RAFTBLK_HEALTH_REPORTS		0x10	/* reports about itself to all members */
+#define RAFTBLK_HEALTH_UNHEARD		0x20	/* in a report: the sender does not hear it */
+#define RAFTBLK_HEALTH_ELECTED		0x40	/* the leader: has just replaced a lost one */
+#define RAFTBLK_HEALTH_TROUBLE_SHIFT	16	/* enum raftblk_trouble begins at this bit */
 
 /**
  * struct raftblk_wire_health - part of the body of HEALTH: one member
  * @flags: RAFTBLK_HEALTH_*
  * @away_ms: for how long it has not answered
- * @lag, @lag_ms: number of entries that it has not acknowledged, and the age of the oldest
+ * @lag, @lag_ms: number of entries that it has not acknowledged, and the age of the oldest.  In its
+ *	report about itself, @lag is the first entry of its log
  * @source, @chunk_sectors, @done, @left, @received, @rate, @left_ms: see struct
  *	raftblk_catchup_progress
  */

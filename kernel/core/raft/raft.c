@@ -300,6 +300,8 @@ void raft_receive(struct raft *r, u64 now, const struct raftblk_msg *m)
 		return;
 	if (!p)
 		p = raft_guest(r, now, m->from);
+	if (p)
+		p->took_part_at = now;
 	if (raftblk_msg_kind(m->type)->recall) {
 		raft_receive_recall(r, now, m);
 		return;

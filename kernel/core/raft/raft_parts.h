@@ -98,6 +98,7 @@ struct raft_owe {
  * @probe_sent: leader: the probe was sent and not answered; it is sent again at @probe_at
  * @slow: leader: the probe follows appends that are late, and that the peer may still acknowledge
  * @heard_at: when any message of this term last came from it, or when this member became leader
+ * @took_part_at: when a message of consensus last came from it, of whatever term
  * @lease_at: leader: when the newest heartbeat that the peer has answered was sent
  * @asked_at: when the peer last asked for a vote in a later term than this member's
  * @read_acked: leader: newest read round that the peer has confirmed, see raft_read_begin()
@@ -126,6 +127,7 @@ struct raft_peer {
 	bool slow;
 	u64 probe_at;
 	u64 heard_at;
+	u64 took_part_at;
 	u64 lease_at;
 	u64 asked_at;
 	u64 read_acked;

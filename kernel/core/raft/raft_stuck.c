@@ -141,7 +141,7 @@ bool raft_is_spare(const struct raft *r, u64 now)
 
 	for (i = 0; i < r->config.nr; i++)
 		if (!raft_is_self(r, i) &&
-		    now < r->peer[i].recall.spoke_at + RAFT_PATIENCE_MIN * r->params.election_ns)
+		    now < r->peer[i].took_part_at + RAFT_PATIENCE_MIN * r->params.election_ns)
 			mask |= 1U << i;
 	return raftblk_config_quorum(&r->config, mask);
 }

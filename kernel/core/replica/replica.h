@@ -393,7 +393,7 @@ struct raftblk_replica {
 	struct raftblk_changes change;		/* admin/change.c */
 	struct raftblk_grow grow;		/* admin/resize.c */
 	struct raftblk_configured settings;	/* admin/settings.c */
-	struct raftblk_health health;		/* admin/health.c */
+	struct raftblk_health health;		/* admin/health.c, trouble.c */
 	struct raftblk_verify verify;		/* admin/verify.c */
 
 	bool stopping;				/* start.c */
@@ -650,6 +650,12 @@ void raftblk_replica_progress(const struct raftblk_replica *rep, u64 now,
 
 /* Does a majority answer, as far as this member knows? */
 bool raftblk_replica_has_majority(const struct raftblk_replica *rep, u64 now);
+
+/* Gather the facts for raftblk_judge().  Member i is raft.config.member[i]. */
+void raftblk_replica_facts(const struct raftblk_replica *rep, u64 now, struct raftblk_facts *f);
+
+/* For how many ms no I/O has succeeded here, although the device is open for writing. */
+u64 raftblk_replica_waiting_ms(const struct raftblk_replica *rep);
 
 /* Return what is known of member @id, or NULL. */
 const struct raftblk_member_health *raftblk_health_find(const struct raftblk_replica *rep, u32 id);

@@ -185,7 +185,20 @@ static int put_connection(struct sk_buff *skb, struct raftblk_volume *vol, u32 s
 	return 0;
 }
 
-static int put_member(struct sk_buff *skb, struct raftblk_volume *vol, u32 slot)
+static int put_troubles(struct sk_buff *skb, const struct raftblk_config *config,
+			const struct raftblk_member_facts *m)
+{
+	int err = nla_put_u32(skb, RAFTBLK_A_MEMBER_TROUBLES, m->troubles);
+	u32 i;
+
+	for (i = 0; i < config->nr && !err; i++)
+		if (m->unheard & (1U << i))
+			err = nla_put_u32(skb, RAFTBLK_A_MEMBER_UNHEARD_ID, config->member[i].id);
+	return err;
+}
+
+static int put_member(struct sk_buff *skb, struct raftblk_volume *vol, u32 slot,
+		      const struct raftblk_facts *facts)
 {
 	struct raftblk_replica *rep = &vol->replica;
 	const struct raftblk_member *m = &rep->raft.config.member[slot];
@@ -200,6 +213,7 @@ static int put_member(struct sk_buff *skb, struct raftblk_volume *vol, u32 slot)
 	    (leads && put_progress(skb, rep, slot)) ||
 	    (h && !leads && put_told(skb, h, self)) ||
 	    (h && !self && put_health(skb, h)) ||
+	    put_troubles(skb, &rep->raft.config, &facts->member[slot]) ||
 	    (self && !raftblk_addr_same(listen, &m->addr) &&
 	     put_address(skb, RAFTBLK_A_MEMBER_RUNS_AT, listen)) ||
 	    (!self && put_connection(skb, vol, slot)))
@@ -244,7 +258,8 @@ static int put_notice(struct sk_buff *skb, const struct raftblk_replica *rep)
 	       nla_put_u8(skb, RAFTBLK_A_VOLUME_OWNER_READY, n.ready);
 }
 
-static int put_consensus(struct sk_buff *skb, const struct raftblk_replica *rep)
+static int put_consensus(struct sk_buff *skb, const struct raftblk_replica *rep,
+			 const struct raftblk_facts *facts)
 {
 	const struct raft *r = &rep->raft;
 	u64 now = raftblk_now();
@@ -252,18 +267,21 @@ static int put_consensus(struct sk_buff *skb, const struct raftblk_replica *rep)
 	return nla_put_u32(skb, RAFTBLK_A_VOLUME_ROLE, r->role) ?:
 	       put_u64(skb, RAFTBLK_A_VOLUME_TERM, r->term) ?:
 	       nla_put_u32(skb, RAFTBLK_A_VOLUME_LEADER, r->leader) ?:
-	       nla_put_u8(skb, RAFTBLK_A_VOLUME_QUORUM, raftblk_replica_has_majority(rep, now)) ?:
+	       nla_put_u8(skb, RAFTBLK_A_VOLUME_QUORUM, facts->quorum) ?:
+	       put_u64(skb, RAFTBLK_A_VOLUME_ELECTING, facts->electing_ms) ?:
+	       nla_put_u32(skb, RAFTBLK_A_VOLUME_LEADERS_LOST, facts->leaders_lost) ?:
+	       put_u64(skb, RAFTBLK_A_VOLUME_WAITING, raftblk_replica_waiting_ms(rep)) ?:
 	       put_u64(skb, RAFTBLK_A_VOLUME_LEADS_UNTIL, raft_leads_until(r, now)) ?:
 	       put_u64(skb, RAFTBLK_A_VOLUME_PROOF, r->proof.index) ?:
 	       nla_put_u8(skb, RAFTBLK_A_VOLUME_BEHIND, r->follow.behind) ?:
-	       nla_put_u8(skb, RAFTBLK_A_VOLUME_WAITS_FOR_DATA, raft_waits_for_data(r, now)) ?:
+	       nla_put_u8(skb, RAFTBLK_A_VOLUME_WAITS_FOR_DATA, facts->waits_for_data) ?:
 	       put_u64(skb, RAFTBLK_A_VOLUME_CONFIG_INDEX, r->config.index) ?:
 	       nla_put_u32(skb, RAFTBLK_A_VOLUME_OWNER, rep->owner.committed.node) ?:
 	       put_u64(skb, RAFTBLK_A_VOLUME_OWNER_TOKEN, rep->owner.committed.token) ?:
 	       put_notice(skb, rep) ?:
 	       nla_put_u32(skb, RAFTBLK_A_VOLUME_OPENERS, rep->owner.openers) ?:
 	       nla_put_u8(skb, RAFTBLK_A_VOLUME_FENCED, rep->owner.fenced) ?:
-	       nla_put_u8(skb, RAFTBLK_A_VOLUME_REMOVED, r->removed && !r->recall.superseded) ?:
+	       nla_put_u8(skb, RAFTBLK_A_VOLUME_REMOVED, facts->removed) ?:
 	       nla_put_s32(skb, RAFTBLK_A_VOLUME_FAULT, rep->fault);
 }
 
@@ -372,12 +390,14 @@ static int put_state(struct sk_buff *skb, struct raftblk_volume *vol, u64 now)
 {
 	const struct raftblk_replica *rep = &vol->replica;
 	struct raftblk_catchup_progress own;
+	struct raftblk_facts facts;
 	u32 i;
 
+	raftblk_replica_facts(rep, now, &facts);
 	raftblk_replica_progress(rep, now, &own);
 	if (put_identity(skb, vol) || put_log_device(skb, vol) ||
 	    put_u64(skb, RAFTBLK_A_VOLUME_AS_OF, now) ||
-	    put_consensus(skb, rep) || put_log(skb, rep) ||
+	    put_consensus(skb, rep, &facts) || put_log(skb, rep) ||
 	    put_u64(skb, RAFTBLK_A_VOLUME_LOST_BLOCKS, raftblk_lost_count(&rep->lost.list)) ||
 	    (own.incomplete && put_catchup(skb, RAFTBLK_A_VOLUME_CATCHUP, &own)) ||
 	    put_verify(skb, rep) || put_stats(skb, vol) ||
@@ -387,7 +407,7 @@ static int put_state(struct sk_buff *skb, struct raftblk_volume *vol, u64 now)
 	     put_address(skb, RAFTBLK_A_VOLUME_ELSEWHERE, raftblk_net_elsewhere(vol))))
 		return -EMSGSIZE;
 	for (i = 0; i < rep->raft.config.nr; i++) {
-		if (put_member(skb, vol, i))
+		if (put_member(skb, vol, i, &facts))
 			return -EMSGSIZE;
 	}
 	return 0;

@@ -80,6 +80,7 @@ int main(int argc, char **argv)
 	test_service_pause();
 	test_service_once();
 	test_is_up();
+	test_news();
 	test_version();
 	test_first_module();
 	return failed;

@@ -111,8 +111,8 @@ int judge(const char *path, const char *without, bool replaced)
 			continue;
 		}
 		health_judge(json_object_array_get_idx(all, i), now, &h);
-		printf("%d %s: %s. Next: %s.\n", health_exit(h.state), health_label(h.state), h.why,
-		       h.next);
+		printf("%d %s: %s. Next: %s.\n", health_exit(h.verdict.grade),
+		       health_label(h.verdict.grade), h.why, h.next);
 	}
 	json_object_put(j);
 	return 0;

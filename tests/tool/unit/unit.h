@@ -38,6 +38,9 @@ bool jobs_never_wait(void);
 /* cluster.c */
 void test_is_up(void);
 
+/* news.c */
+void test_news(void);
+
 /* show.c */
 int show_mount(const char *path);
 int show_mounts(const char *path);

@@ -47,4 +47,22 @@ void raftblk_health_init(struct raftblk_replica *rep, u64 life);
 void raftblk_health_step(struct raftblk_replica *rep);
 bool raftblk_health_poll(struct raftblk_replica *rep, u32 slot, struct raftblk_msg *m);
 
+/* The bit for a member in a set.  Unlike its slot, it stays the same when the members change. */
+static inline u32 raftblk_health_bit(const struct raftblk_replica *rep,
+				     const struct raftblk_member_health *h)
+{
+	return 1U << (h - rep->health.member);
+}
+
+/* trouble.c */
+u32 raftblk_troubles_own(struct raftblk_replica *rep);
+u32 raftblk_troubles_seen(struct raftblk_replica *rep, struct raftblk_member_health *h, u32 slot,
+			  u64 match);
+void raftblk_troubles_told(struct raftblk_replica *rep, struct raftblk_member_health *h,
+			   u32 troubles);
+bool raftblk_trouble_unheard(struct raftblk_replica *rep, struct raftblk_member_health *h,
+			     bool led);
+bool raftblk_trouble_elected(const struct raftblk_replica *rep);
+void raftblk_trouble_leader_lost(struct raftblk_replica *rep);
+
 #endif /* RAFTBLK_REPLICA_ADMIN_H */

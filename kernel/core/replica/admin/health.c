@@ -3,15 +3,18 @@
  * Who answers, and who is catching up?
  *
  * In normal operation, only the leader hears from all members.  So it tells the others what it
- * knows, and users see the same on every machine.  A member that is catching up tells the leader
- * how far it is.  While there is no leader, each member uses only what it hears itself.
+ * knows, and users see the same on every machine.  The others report to all members what only they
+ * know: their own troubles, whom they do not hear, and how far their catch-up is.  While there is
+ * no leader, each member uses only what it hears itself.
  *
  * Consensus does not depend on this.  It is for users, and for members that have lost blocks.
  */
 #include "admin.h"
 
-#define LOOK_NS		(250 * RAFTBLK_NSEC_PER_MSEC)
-#define TELL_NS		RAFTBLK_NSEC_PER_SEC
+/* HEALTH is sent once in an election time.  In that time, members are looked at this often. */
+#define LOOKS		4
+/* A report is forgotten after this many election times. */
+#define REPORT_TIMES	3
 /* A member has to answer for this long before an event says that it is back. */
 #define BACK_NS		(5 * RAFTBLK_NSEC_PER_SEC)
 /* A majority counts as lost after this many election times.  A change of leader takes less. */
@@ -49,6 +52,7 @@ static struct raftblk_member_health *health_get(struct raftblk_replica *rep, u32
 	while (raftblk_config_find(&rep->raft.config, h->id) >= 0)
 		h++;
 	*h = (struct raftblk_member_health){ .id = id, .heard_at = rep->now };
+	h->stored_at = rep->now;
 	return h;
 }
 
@@ -66,7 +70,8 @@ bool raftblk_replica_has_majority(const struct raftblk_replica *rep, u64 now)
 /*
  * Has the member been silent for too long?  A leader and its followers hear from each other all the
  * time.  Without a leader, voters hear from each other at least every two election times, because
- * they ask for votes.  A new leader first gives members time to answer, except those already away.
+ * they ask for votes or report.  A new leader first gives members time to answer, except those
+ * already away.
  */
 static bool is_silent(const struct raftblk_replica *rep, const struct raftblk_member_health *h)
 {
@@ -157,28 +162,50 @@ static void look_as_leader(struct raftblk_replica *rep, struct raftblk_member_he
 	h->lag_ms = ms_of(raft_lag_ns(r, rep->now, slot));
 	if (!h->incomplete)
 		memset(&h->progress, 0, sizeof(h->progress));
+	h->reports = h->said_at;
+	h->seen = raftblk_troubles_seen(rep, h, slot, match);
 }
 
-/*
- * Check who answers, at most every LOOK_NS.  No raftblk_remind() is needed, because heartbeats and
- * elections cause events, and without a leader raftblk_replica_tick() is called every second.
- */
-void raftblk_health_step(struct raftblk_replica *rep)
+/* What a lost leader has seen says nothing about the next one.  But a stall has to end first. */
+static void look_without_leader(struct raftblk_replica *rep, struct raftblk_member_health *h)
 {
-	struct raftblk_health *all = &rep->health;
+	raftblk_troubles_told(rep, h, h->seen & RAFTBLK_TROUBLE_STALLED);
+}
+
+static void forget_report(const struct raftblk_replica *rep, struct raftblk_member_health *h)
+{
+	if (rep->now < h->said_at + REPORT_TIMES * rep->raft.params.election_ns)
+		return;
+	h->said_at = 0;
+	h->said = 0;
+	h->unheard = 0;
+}
+
+/* Return true if there is news for the others. */
+static bool look_at_self(struct raftblk_replica *rep, u32 unheard)
+{
+	struct raftblk_member_health *self = (void *)raftblk_health_find(rep, rep->raft.id);
+	u32 said = raftblk_troubles_own(rep);
+
+	if (!self || (self->said == said && self->unheard == unheard))
+		return false;
+	self->said = said;
+	self->unheard = unheard;
+	return true;
+}
+
+/* Return true if there is news for the others. */
+static bool look_at_members(struct raftblk_replica *rep)
+{
 	const struct raft *r = &rep->raft;
 	bool leads = r->role == RAFT_LEADER;
 	bool led = !leads && raftblk_replica_has_majority(rep, rep->now);
 	bool news = false;
-	u32 i;
+	u32 i, unheard = 0;
 
-	if (rep->now < all->look_at || r->removed)
-		return;
-	all->look_at = rep->now + LOOK_NS;
-	if (r->leader)
-		all->leader = r->leader;
 	for (i = 0; i < r->config.nr; i++) {
 		struct raftblk_member_health *h = health_get(rep, r->config.member[i].id);
+		u32 seen = h->seen;
 
 		h->heard_at = max(h->heard_at, r->peer[i].recall.spoke_at);
 		/* A follower checks only the leader, which tells it about the others. */
@@ -187,19 +214,55 @@ void raftblk_health_step(struct raftblk_replica *rep)
 
 			news |= set_away(h, silent, silent ? h->heard_at : rep->now);
 		}
+		if (h->id != r->id) {
+			forget_report(rep, h);
+			if (raftblk_trouble_unheard(rep, h, led))
+				unheard |= raftblk_health_bit(rep, h);
+		}
 		if (leads)
 			look_as_leader(rep, h, i);
+		else if (!led)
+			look_without_leader(rep, h);
+		news |= h->seen != seen;
 		tell_member(rep, h);
 	}
+	return look_at_self(rep, unheard) || news;
+}
+
+/*
+ * Check who answers, and what gets done.  While there is a leader, no raftblk_remind() is needed,
+ * because heartbeats cause events.
+ */
+void raftblk_health_step(struct raftblk_replica *rep)
+{
+	struct raftblk_health *all = &rep->health;
+	const struct raft *r = &rep->raft;
+	bool news;
+	u32 i;
+
+	if (r->removed || (r->leader ? rep->now < all->look_at : !raftblk_due(rep, all->look_at)))
+		return;
+	all->looked_at = rep->now;
+	all->look_at = rep->now + r->params.election_ns / LOOKS;
+	if (!r->leader)
+		raftblk_remind(rep, all->look_at);
+	if (r->leader)
+		all->leader = r->leader;
+	if (r->role == RAFT_LEADER && raftblk_trouble_elected(rep))
+		raftblk_trouble_leader_lost(rep);
+	news = look_at_members(rep);
 	tell_majority(rep);
 	if (!news && rep->now < all->tell_at)
 		return;
-	all->tell_at = rep->now + TELL_NS;
+	all->tell_at = rep->now + r->params.election_ns;
 	for (i = 0; i < r->config.nr; i++)
-		rep->owed[i].health = leads || (rep->raft.incomplete && r->peer[i].id == r->leader);
+		rep->owed[i].health = r->config.member[i].id != r->id;
 }
 
 /* ---- messages ---- */
+
+/* A later release may know more. */
+#define TROUBLES	(2 * RAFTBLK_TROUBLE_IO_WAITS - 1)
 
 static void health_encode(const struct raftblk_replica *rep, const struct raftblk_member_health *h,
 			  struct raftblk_wire_health *w)
@@ -208,7 +271,9 @@ static void health_encode(const struct raftblk_replica *rep, const struct raftbl
 	u32 flags = (h->away ? RAFTBLK_HEALTH_AWAY : 0) |
 		    (h->incomplete ? RAFTBLK_HEALTH_INCOMPLETE : 0) |
 		    (h->lag_known ? RAFTBLK_HEALTH_LAG : 0) |
-		    (p->rate_known ? RAFTBLK_HEALTH_RATE : 0);
+		    (p->rate_known ? RAFTBLK_HEALTH_RATE : 0) |
+		    (h->reports ? RAFTBLK_HEALTH_REPORTS : 0) |
+		    (h->seen | h->said) << RAFTBLK_HEALTH_TROUBLE_SHIFT;
 
 	*w = (struct raftblk_wire_health){
 		.id = cpu_to_le32(h->id),
@@ -242,6 +307,11 @@ static void progress_decode(struct raftblk_catchup_progress *p,
 	};
 }
 
+static u32 troubles_decode(const struct raftblk_wire_health *w)
+{
+	return le32_to_cpu(w->flags) >> RAFTBLK_HEALTH_TROUBLE_SHIFT & TROUBLES;
+}
+
 static void health_decode(struct raftblk_replica *rep, const struct raftblk_wire_health *w)
 {
 	u32 id = le32_to_cpu(w->id), flags = le32_to_cpu(w->flags);
@@ -259,6 +329,42 @@ static void health_decode(struct raftblk_replica *rep, const struct raftblk_wire
 	h->lag = le64_to_cpu(w->lag);
 	h->lag_ms = le64_to_cpu(w->lag_ms);
 	progress_decode(&h->progress, w);
+	h->reports = flags & RAFTBLK_HEALTH_REPORTS;
+	raftblk_troubles_told(rep, h, troubles_decode(w));
+	if (flags & RAFTBLK_HEALTH_ELECTED)
+		raftblk_trouble_leader_lost(rep);
+}
+
+/* A report begins with the sender.  The members that it does not hear follow. */
+static void report_decode(struct raftblk_replica *rep, const struct raftblk_msg *m)
+{
+	struct raftblk_member_health *h = health_get(rep, m->from);
+	const struct raftblk_wire_health *w = m->body;
+	u32 i;
+
+	h->said_at = rep->now;
+	h->said = troubles_decode(w);
+	h->first = le64_to_cpu(w->lag);
+	h->unheard = 0;
+	for (i = 1; i < m->nr; i++) {
+		const struct raftblk_member_health *other =
+			raftblk_health_find(rep, le32_to_cpu(w[i].id));
+
+		if (other && (le32_to_cpu(w[i].flags) & RAFTBLK_HEALTH_UNHEARD))
+			h->unheard |= raftblk_health_bit(rep, other);
+	}
+	if (!raftblk_replica_has_majority(rep, rep->now)) {
+		set_incomplete(rep, h, le32_to_cpu(w->flags) & RAFTBLK_HEALTH_INCOMPLETE);
+		progress_decode(&h->progress, w);
+	}
+}
+
+/* A leader does not set this flag for itself, and modules of release 0.1 never set it. */
+static bool is_report(const struct raftblk_msg *m)
+{
+	const struct raftblk_wire_health *w = m->body;
+
+	return le32_to_cpu(w->id) == m->from && (le32_to_cpu(w->flags) & RAFTBLK_HEALTH_REPORTS);
 }
 
 void raftblk_receive_health(struct raftblk_replica *rep, u32 slot, struct raftblk_msg *m)
@@ -266,37 +372,68 @@ void raftblk_receive_health(struct raftblk_replica *rep, u32 slot, struct raftbl
 	const struct raftblk_wire_health *w = m->body;
 	u32 i;
 
+	if (is_report(m))
+		report_decode(rep, m);
 	if (rep->raft.role == RAFT_LEADER) {
 		if (rep->raft.peer[slot].incomplete)
 			progress_decode(&health_get(rep, m->from)->progress, w);
-	} else if (m->from == rep->raft.leader) {
+	} else if (m->from == rep->raft.leader && !is_report(m)) {
 		for (i = 0; i < m->nr; i++)
 			health_decode(rep, &w[i]);
 	}
 }
 
+/* What the leader knows of all members.  Return their number. */
+static u32 members_encode(struct raftblk_replica *rep, struct raftblk_wire_health *w)
+{
+	const struct raft *r = &rep->raft;
+	u32 i;
+
+	for (i = 0; i < r->config.nr; i++) {
+		health_encode(rep, health_get(rep, r->config.member[i].id), &w[i]);
+		if (r->config.member[i].id == r->id && raftblk_trouble_elected(rep))
+			w[i].flags |= cpu_to_le32(RAFTBLK_HEALTH_ELECTED);
+	}
+	return i;
+}
+
+static u32 report_encode(struct raftblk_replica *rep, struct raftblk_wire_health *w)
+{
+	const struct raftblk_member_health *h = raftblk_health_find(rep, rep->raft.id);
+	struct raftblk_member_health self = {
+		.id = rep->raft.id,
+		.incomplete = rep->raft.incomplete,
+		.reports = true,
+		.lag = rep->log.first,
+		.said = h ? h->said : 0,
+	};
+	u32 unheard = h ? h->unheard : 0, nr = 1;
+
+	if (self.incomplete)
+		raftblk_replica_progress(rep, rep->now, &self.progress);
+	health_encode(rep, &self, w);
+	raftblk_for_each(h, rep->health.member)
+		if (unheard & raftblk_health_bit(rep, h))
+			w[nr++] = (struct raftblk_wire_health){
+				.id = cpu_to_le32(h->id),
+				.flags = cpu_to_le32(RAFTBLK_HEALTH_UNHEARD),
+			};
+	return nr;
+}
+
 bool raftblk_health_poll(struct raftblk_replica *rep, u32 slot, struct raftblk_msg *m)
 {
-	struct raftblk_health *all = &rep->health;
-	u32 i;
+	struct raftblk_wire_health *body = rep->health.body;
 
 	if (!rep->owed[slot].health)
 		return false;
 	rep->owed[slot].health = false;
-	if (rep->raft.role == RAFT_LEADER) {
-		for (i = 0; i < rep->raft.config.nr; i++)
-			health_encode(rep, health_get(rep, rep->raft.config.member[i].id),
-				      &all->body[i]);
-	} else {
-		struct raftblk_member_health self = { .id = rep->raft.id, .incomplete = true };
-
-		raftblk_replica_progress(rep, rep->now, &self.progress);
-		health_encode(rep, &self, all->body);
-		i = 1;
-	}
 	raftblk_replica_msg(rep, m, RAFTBLK_MSG_HEALTH, slot);
-	m->nr = i;
-	m->body = all->body;
-	m->body_bytes = i * sizeof(all->body[0]);
+	if (rep->raft.role == RAFT_LEADER)
+		m->nr = members_encode(rep, body);
+	else
+		m->nr = report_encode(rep, body);
+	m->body = body;
+	m->body_bytes = m->nr * sizeof(*body);
 	return true;
 }

@@ -38,11 +38,13 @@ struct raftblk_ownership {
  * @waiting: not in the log, oldest first
  * @proposed: in the log but not committed, in order of index
  * @usual: the highest recent number of uncommitted entries; decreases slowly
+ * @completed: how many writes have ended without an error
  */
 struct raftblk_writes {
 	struct list_head waiting;
 	struct list_head proposed;
 	u32 usual;
+	u64 completed;
 };
 
 /**
@@ -56,6 +58,7 @@ struct raftblk_writes {
  *	member is catching up
  * @asked: ctx of the unanswered READ_REQ, 0: none.  A READ_REQ asks for the leader's commit index
  * @ask_at: when to send this READ_REQ, or to send it again
+ * @completed: how many reads have ended without an error
  */
 struct raftblk_reads {
 	struct list_head waiting;
@@ -66,6 +69,7 @@ struct raftblk_reads {
 	u64 blind_since;
 	u64 asked;
 	u64 ask_at;
+	u64 completed;
 };
 
 #endif /* RAFTBLK_IO_PARTS_H */

@@ -19,6 +19,10 @@ void raftblk_req_end(struct raftblk_replica *rep, struct raftblk_req *req, int s
 	raftblk_read_release(rep, req);
 	rep->ops.put(req->payload);
 	req->payload = NULL;
+	if (req->op == RAFTBLK_REQ_READ)
+		rep->read.completed += !status;
+	else
+		rep->write.completed += !status;
 	req->status = status;
 	req->state = RAFTBLK_REQ_ENDED;
 	list_move_tail(&req->link, &rep->done);
