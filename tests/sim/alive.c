@@ -146,6 +146,22 @@ static bool serves(struct node *n, u64 until)
 	return false;
 }
 
+/* Ask each machine once.  Those that are well get time @until. */
+bool alive_serves(const bool *well, u64 until)
+{
+	struct node *n;
+
+	for_each_node(n)
+		/*
+		 * The node that has the device open may work after all; then nobody
+		 * else gets it.  It may wait for slow disks.
+		 */
+		if (well[n->slot] ? serves(n, until) :
+		    does_io(n, sim.now + sim.set.params.raft.election_ns + 2 * disk_lag()))
+			return true;
+	return false;
+}
+
 void alive_run(void)
 {
 	u64 until = sim.now + BOUND;
@@ -166,15 +182,8 @@ void alive_run(void)
 			node_boot(n);
 	}
 	while (sim.now < until)
-		for_each_node(n)
-			/*
-			 * The node that has the device open may work after all; then nobody
-			 * else gets it.  It may wait for slow disks.
-			 */
-			if (is_well[n->slot] ? serves(n, until) :
-			    does_io(n, sim.now + sim.set.params.raft.election_ns +
-				       2 * disk_lag()))
-				return;
+		if (alive_serves(is_well, until))
+			return;
 	sim_fail("a majority is well, and the volume does not serve within %llu s",
 		 (unsigned long long)(BOUND / SEC));
 }

@@ -530,7 +530,8 @@ void final_run(void)
 	struct node *n;
 
 	upgrade_heal();
-	alive_run();
+	if (!verdict_run())
+		alive_run();
 	until = sim.now + BOUND;
 	majority_alone();
 	faults_heal();

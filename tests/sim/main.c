@@ -278,12 +278,12 @@ static void failure_print(u32 me, int status)
 		/* a sanitizer does this after printing the reason */
 		printf("# seed %llu: ended itself with %d\n", (unsigned long long)seed,
 		       WEXITSTATUS(status));
-	printf("# replay: %s%s%s%s%s%s%s%s%s%s --trace --seed %llu\n", program,
+	printf("# replay: %s%s%s%s%s%s%s%s%s%s%s --trace --seed %llu\n", program,
 	       sim.takeover ? " --takeover" : "",
 	       sim.blackbox ? " --blackbox" : "", sim.witness ? " --witness" : "",
 	       sim.lse ? " --lse" : "", sim.resize ? " --resize" : "",
 	       sim.recall ? " --recall" : "", sim.clone ? " --clone" : "",
-	       sim.upgrade ? " --upgrade" : "",
+	       sim.upgrade ? " --upgrade" : "", sim.verdict ? " --verdict" : "",
 	       sim.catchup ? " --catchup" : "",
 	       (unsigned long long)seed);
 	trace_write(seed);
@@ -329,7 +329,7 @@ static u32 run_workers(u64 from, u64 to, u32 workers)
 static bool all_alike(void)
 {
 	return sim.witness || sim.resize || sim.recall || sim.lse || sim.clone || sim.upgrade ||
-	       sim.catchup;
+	       sim.catchup || sim.verdict;
 }
 
 static int run_many(u64 from, u64 to, u32 workers, bool expect_bad)
@@ -377,7 +377,7 @@ static int usage(void)
 		"usage: raftblk-sim [--seed N | --seeds N | --seeds FROM..TO] [-j WORKERS]\n"
 		"                   [--trace] [--trace-dir DIR] [--steps N] [--blackbox] [--expect-bad]\n"
 		"                   [--catchup] [--witness] [--resize] [--recall]\n"
-		"                   [--lse] [--clone] [--upgrade] [--takeover]\n"
+		"                   [--lse] [--clone] [--upgrade] [--verdict] [--takeover]\n"
 		"  --catchup     small logs in all seeds, not only in a share of them\n"
 		"  --witness     a witness in all seeds, not only in a share of them\n"
 		"  --resize      the volume grows in all seeds, not only in a share of them\n"
@@ -385,6 +385,7 @@ static int usage(void)
 		"  --recall      members that start ask the others, in all seeds\n"
 		"  --lse         blocks become unreadable wherever a seed allows it\n"
 		"  --clone       a member's machine is cloned, in all seeds that have a place for it\n"
+		"  --verdict     members die if the verdict allows it, wherever a seed allows that\n"
 		"  --takeover    measure how long the volume is away when its owner dies\n"
 		"  --blackbox    only what clients see counts, no look inside\n"
 		"  --expect-bad  succeed if a seed fails\n"
@@ -402,6 +403,7 @@ int main(int argc, char **argv)
 		{ "witness", 0, NULL, 'w' }, { "catchup", 0, NULL, 'c' },
 		{ "resize", 0, NULL, 'r' }, { "recall", 0, NULL, 'R' },
 		{ "clone", 0, NULL, 'T' }, { "upgrade", 0, NULL, 'U' },
+		{ "verdict", 0, NULL, 'V' },
 		{ "lse", 0, NULL, 'L' }, { "takeover", 0, NULL, 'O' },
 		{ "blackbox", 0, NULL, 'b' }, { "expect-bad", 0, NULL, 'e' },
 		{ "dies", 1, NULL, 'D' }, {},
@@ -455,6 +457,9 @@ int main(int argc, char **argv)
 			break;
 		case 'T':
 			sim.clone = true;
+			break;
+		case 'V':
+			sim.verdict = true;
 			break;
 		case 'L':
 			sim.lse = true;

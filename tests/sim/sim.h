@@ -92,7 +92,7 @@ void sim_trace(const char *fmt, ...) __attribute__((format(printf, 1, 2)));
 	X(flushes_stuck) X(logs_full) X(rounds) X(old_rotten) X(slots_lost) X(supers_lost) X(bad_blocks) X(reads_broken) X(looks) X(repairs) X(repair_writes_failed) X(repairs_failed) \
 	X(last_copies_bad) X(blocks_lost) X(reads_lost) X(lost_rewritten) \
 	X(verify_seeds) X(verifies) X(verified) X(hashes) X(flips) X(flips_found) X(mended) \
-	X(majorities_wiped) \
+	X(majorities_wiped) X(verdicts) X(verdicts_tried) X(verdicts_tried_degraded) \
 	X(recall_seeds) X(set_backs) X(resumed) X(older_disks) X(copies) X(superseded) \
 	X(blank_disks) X(impostors) X(refused) X(blank_joins) X(blank_replaces) \
 	X(upgrade_seeds) X(upgrades) X(upgrades_refused) X(marks) X(modules_back) X(disks_too_new) \
@@ -184,6 +184,7 @@ struct sim {
 	bool recall;		/* in every seed, starting members ask for their promises */
 	bool clone;		/* in every seed where that is possible, a machine is cloned */
 	bool lse;		/* in every seed where that is possible, blocks become unreadable */
+	bool verdict;		/* in every seed where that is possible, the verdict is tried */
 	bool takeover;		/* measure take-overs, and nothing else */
 	bool redone;		/* writes were proposed again although they may have been kept */
 	bool vague;		/* a version map could not be read completely */
@@ -584,6 +585,12 @@ u32 lost_overwrite(struct node *owner);
 /* ---- alive.c: a majority is sufficient ---- */
 
 void alive_run(void);
+bool alive_serves(const bool *well, u64 until);
+
+/* ---- verdict.c: what the verdict promises is true ---- */
+
+/* Return false if this is not done in this seed. */
+bool verdict_run(void);
 
 /* ---- takeover.c: how long is the volume away when its owner dies ---- */
 

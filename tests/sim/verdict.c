@@ -1,0 +1,168 @@
+// SPDX-License-Identifier: GPL-2.0
+/*
+ * The verdict is true: if a member says that so many members may fail, and that many lose their
+ * power, the volume goes on.  The verdict is the one of 'raftblk status'.
+ *
+ * No new fault comes meanwhile, but nothing is mended either, and some faults are added that stay.
+ * The verdict first gets the time that it needs to notice them.
+ */
+#include "sim.h"
+
+#define BOUND		(60 * SEC)
+#define ELECTION	(sim.set.params.raft.election_ns)
+
+/*
+ * With a time limit every request ends, whether the volume serves or not.  The other seeds that are
+ * left out have a second machine for a member, or a time in which nobody may read.
+ */
+static bool may_judge(void)
+{
+	const struct setup *s = &sim.set;
+
+	return (sim.verdict || sim.seed % 7 < 2) && s->nodes >= 3 && !s->params.io_timeout_ns &&
+	       !s->blank && !s->twin && !s->verify;
+}
+
+static void add_fault(void)
+{
+	struct node *n = random_node(true), *other = random_node(true), *leader = the_leader();
+
+	if (!n || n == other || !other)
+		return;
+	switch (rnd(4)) {
+	case 0:
+		hang_disk(n);
+		break;
+	case 1:
+		net_cut(n, other, true);
+		net_cut(other, n, chance(500));
+		break;
+	case 2:
+		/* as if only small packets got through */
+		if (leader && leader != n)
+			net_cut_link(leader, n, true, true);
+		break;
+	default:
+		node_power_cut(n);
+	}
+}
+
+static void pass(u64 ns)
+{
+	u64 until = sim.now + ns;
+
+	while (sim.now < until)
+		sim_step();
+}
+
+/* A stall shows only when something is to be stored. */
+static void write_for(u64 ns)
+{
+	u64 until = sim.now + ns;
+	struct node *n;
+
+	while (sim.now < until) {
+		for_each_node(n) {
+			if (!n->up || n->stopping || n->paused || n->opening || n->fenced || n->nr_ops)
+				continue;
+			if (n->opens)
+				client_write(n, RAFTBLK_OP_WRITE, 0, sim.set.block_sectors);
+			else if (n == the_leader())
+				client_open(n);
+			node_run(n);
+		}
+		pass(ELECTION / 2);
+	}
+}
+
+/* Nobody can know that a connection for data has failed on which nothing has been sent. */
+static void mend_unused(void)
+{
+	struct node *n, *m;
+
+	for_each_node(n)
+		for_each_node(m)
+			if (n != m && n != the_leader() && !net_is_cut(n, m))
+				net_cut_link(n, m, true, false);
+}
+
+/* Return a machine that says that members may fail, or NULL. */
+static struct node *find_promise(struct raftblk_verdict *v)
+{
+	u32 i, first = rnd(sim.set.nodes);
+	struct raftblk_facts facts;
+
+	for (i = 0; i < sim.set.nodes; i++) {
+		struct node *n = &node[(first + i) % sim.set.nodes];
+
+		if (!n->up || n->stopping || n->paused)
+			continue;
+		raftblk_replica_facts(&n->rep, node_now(n), &facts);
+		raftblk_judge(&facts, v);
+		trace("node %u: its verdict has cause %u, and %u may fail", n->id, v->cause, v->spare);
+		if (v->spare)
+			return n;
+	}
+	return NULL;
+}
+
+static void kill_some(u32 nr)
+{
+	struct node *n;
+
+	while (nr--) {
+		n = chance(600) && the_leader() ? the_leader() : random_node(true);
+		trace("node %u may fail, and does", n->id);
+		node_power_cut(n);
+		n->left_out = true;
+	}
+}
+
+static void must_go_on(const struct node *judge, const struct raftblk_verdict *v)
+{
+	const struct raftblk_config config = judge->rep.raft.config;
+	u64 until = sim.now + BOUND;
+	bool well[SIM_NODES];
+	struct node *n;
+
+	kill_some(v->spare);
+	for_each_node(n) {
+		int slot = raftblk_config_find(&config, n->id);
+
+		well[n->slot] = n->up && slot >= 0 && (v->sound & (1U << slot));
+	}
+	do {
+		if (sim.now > until)
+			sim_fail("node %u says that %u may fail, but then the volume does not serve within %llu s",
+				 judge->id, v->spare, (unsigned long long)(BOUND / SEC));
+		pass(ELECTION);
+	} while (!alive_serves(well, until));
+	for_each_node(n)
+		n->left_out = false;
+}
+
+bool verdict_run(void)
+{
+	struct raftblk_verdict v;
+	const struct node *judge;
+	u32 nr;
+
+	if (!may_judge())
+		return false;
+	COUNT(verdicts);
+	sim.healing = true;
+	sim.set.drop = 0;
+	for (nr = rnd(3); nr; nr--)
+		add_fault();
+	write_for(rnd_range(3, 5) * RAFTBLK_STALL_TIMES * ELECTION);
+	pass(2 * ELECTION);
+	judge = find_promise(&v);
+	if (!judge)
+		return true;
+	COUNT(verdicts_tried);
+	if (v.grade != RAFTBLK_GRADE_OK)
+		COUNT(verdicts_tried_degraded);
+	mend_unused();
+	must_go_on(judge, &v);
+	return true;
+}
