@@ -3,8 +3,10 @@
 groups:
   - name: raftblk
     rules:
+      # Volumes of different clusters may have the same name, so rules that look at several
+      # machines go by the UUID.
       - alert: RaftblkStopped
-        expr: raftblk_state{state=~"stopped|electing"} == 1
+        expr: max without (state) (raftblk_state{state=~"stopped|electing"}) == 1
         for: 30s
         labels: {severity: critical}
         annotations:
@@ -15,6 +17,18 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: 'The member of volume {{ $labels.volume }} on {{ $labels.instance }} has a fault'
+      - alert: RaftblkDegraded
+        expr: raftblk_state{state="degraded"} == 1 unless on (instance, volume) raftblk_cause{cause="away"}
+        for: 2m
+        labels: {severity: warning}
+        annotations:
+          summary: 'Volume {{ $labels.volume }} is degraded; run raftblk status on {{ $labels.instance }}'
+      - alert: RaftblkStale
+        expr: time() - node_textfile_mtime_seconds{file=~"(.*/)?raftblk.prom"} > 120
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: 'What {{ $labels.instance }} reports of its volumes is out of date'
       - alert: RaftblkSilent
         expr: absent(raftblk_state)
         for: 5m
@@ -23,14 +37,16 @@ groups:
           summary: 'No machine reports the state of its volumes'
       - alert: RaftblkVolumeGone
         expr: >-
-          group by (volume) (last_over_time(raftblk_state[1d]))
-          unless group by (volume) (raftblk_state)
+          group by (volume, uuid) (last_over_time(raftblk_volume_info[1d]))
+          unless group by (volume, uuid) (raftblk_volume_info)
         for: 5m
         labels: {severity: critical}
         annotations:
           summary: 'No machine reports volume {{ $labels.volume }} any more'
       - alert: RaftblkServiceStopped
-        expr: max by (volume) (raftblk_service{state="runs"}) == 0
+        expr: >-
+          max by (volume, uuid) (raftblk_service{state="runs"}
+          * on (instance, volume) group_left (uuid) raftblk_volume_info) == 0
         for: 1m
         labels: {severity: critical}
         annotations:
@@ -41,13 +57,17 @@ groups:
         annotations:
           summary: 'The service of {{ $labels.volume }} has failed on {{ $labels.instance }}'
       - alert: RaftblkMemberAway
-        expr: min by (volume, member) (raftblk_member_up) == 0
+        expr: >-
+          min by (volume, uuid, member) (raftblk_member_up
+          * on (instance, volume) group_left (uuid) raftblk_volume_info) == 0
         for: 2m
         labels: {severity: warning}
         annotations:
           summary: 'Member {{ $labels.member }} of volume {{ $labels.volume }} does not answer'
       - alert: RaftblkCatchingUp
-        expr: max by (volume) (raftblk_state{state="catching-up"}) == 1
+        expr: >-
+          max by (volume, uuid) (raftblk_state{state="catching-up"}
+          * on (instance, volume) group_left (uuid) raftblk_volume_info) == 1
         for: 6h
         labels: {severity: warning}
         annotations:
