@@ -25,12 +25,11 @@
 
 static int parse_block_size(const char *text, u32 *size)
 {
-	*size = 4096;
-	if (!text || !strcmp(text, "4096") || !strcasecmp(text, "4k"))
-		return EXIT_OK;
-	if (strcmp(text, "512"))
+	u64 bytes = 4096;
+
+	if (text && (parse_size(text, &bytes) || (bytes != 512 && bytes != 4096)))
 		return fail(EXIT_USAGE, "--block-size is 512 or 4096, not '%s'", text);
-	*size = 512;
+	*size = bytes;
 	return EXIT_OK;
 }
 

@@ -26,7 +26,7 @@ static int put_rate(struct nl_settings *s, const char *setting)
 	const char *text = setting + 9;
 	u64 rate = 0;
 
-	if ((!max || strcmp(text, "none")) && (parse_size(text, &rate) || !rate))
+	if ((!max || strcmp(text, "none")) && (parse_rate(text, &rate) || !rate))
 		return fail(EXIT_USAGE, "'%s': give the bytes per second, as in 500K or 10M; 0 is not "
 			    "possible%s", setting, max ? ", but 'none' removes the limit" : "");
 	if (max) {

@@ -15,6 +15,7 @@
 #include "address.h"
 #include "file.h"
 #include "json.h"
+#include "text.h"
 
 static const char *parse_port(const char *text, u16 *port)
 {
@@ -120,7 +121,21 @@ static bool is_numbers(const char *host)
 	return !host[strspn(host, "0123456789., ")] || inet_aton(host, &ip);
 }
 
-const char *address_find(const char *text, u8 family, struct raftblk_addr *addr)
+/* ss and many logs show an IPv4 address as ::ffff:10.0.0.1. */
+static bool parse_ip6(const char *host, struct raftblk_addr *addr)
+{
+	struct in6_addr ip;
+	bool mapped;
+
+	if (inet_pton(AF_INET6, host, &ip) != 1)
+		return false;
+	mapped = IN6_IS_ADDR_V4MAPPED(&ip);
+	addr->family = mapped ? 4 : 6;
+	memcpy(addr->ip, ip.s6_addr + (mapped ? 12 : 0), mapped ? 4 : 16);
+	return true;
+}
+
+static const char *find_trimmed(const char *text, u8 family, struct raftblk_addr *addr)
 {
 	const char *port = NULL, *why;
 	char host[NI_MAXHOST];
@@ -136,8 +151,8 @@ const char *address_find(const char *text, u8 family, struct raftblk_addr *addr)
 		return why;
 	if (parse_ip4(host, addr->ip))
 		addr->family = 4;
-	else if (inet_pton(AF_INET6, host, addr->ip) == 1)
-		addr->family = 6;
+	else if (parse_ip6(host, addr))
+		why = NULL;
 	else if (is_numbers(host))
 		why = "an IPv4 address consists of four numbers from 0 to 255, with dots between them";
 	else if (family)
@@ -149,6 +164,14 @@ const char *address_find(const char *text, u8 family, struct raftblk_addr *addr)
 	if (why || !port)
 		return why;
 	return parse_port(port, &addr->port);
+}
+
+const char *address_find(const char *text, u8 family, struct raftblk_addr *addr)
+{
+	char copy[NI_MAXHOST + 16];
+
+	snprintf(copy, sizeof(copy), "%s", text);
+	return find_trimmed(text_trim(copy), family, addr);
 }
 
 const char *address_parse(const char *text, struct raftblk_addr *addr)

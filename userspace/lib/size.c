@@ -5,8 +5,9 @@
 #include <string.h>
 
 #include "size.h"
+#include "text.h"
 
-/* What a unit stands for: 1024 for K and KiB, 1000 for KB, and so on; 0 if it is none. */
+/* What a unit stands for: 1024 for K, Ki and KiB, 1000 for KB, and so on; 0 if it is none. */
 static u64 size_unit(const char *unit)
 {
 	static const char letters[] = "KMGTP";
@@ -19,14 +20,14 @@ static u64 size_unit(const char *unit)
 		return 0;
 	if (!strcasecmp(unit + 1, "b"))
 		base = 1000;
-	else if (unit[1] && strcasecmp(unit + 1, "ib"))
+	else if (unit[1] && strcasecmp(unit + 1, "ib") && strcasecmp(unit + 1, "i"))
 		return 0;
 	for (long power = at - letters + 1; power; power--)
 		size *= base;
 	return size;
 }
 
-int parse_size(const char *text, u64 *bytes)
+static int parse_trimmed(const char *text, u64 *bytes)
 {
 	size_t digits = strspn(text, "0123456789.");
 	u64 unit = size_unit(text + digits + strspn(text + digits, " "));
@@ -43,6 +44,29 @@ int parse_size(const char *text, u64 *bytes)
 	if (*bytes > 4096)
 		*bytes -= *bytes % 4096;
 	return 0;
+}
+
+static int parse_with_suffix(const char *text, const char *suffix, u64 *bytes)
+{
+	char copy[64], *size, *end;
+
+	if (snprintf(copy, sizeof(copy), "%s", text) >= (int)sizeof(copy))
+		return -1;
+	size = text_trim(copy);
+	end = suffix ? strstr(size, suffix) : NULL;
+	if (end && !strcmp(end, suffix))
+		*end = 0;
+	return parse_trimmed(size, bytes);
+}
+
+int parse_size(const char *text, u64 *bytes)
+{
+	return parse_with_suffix(text, NULL, bytes);
+}
+
+int parse_rate(const char *text, u64 *bytes)
+{
+	return parse_with_suffix(text, "/s", bytes);
 }
 
 char *format_size(u64 bytes, char *buf)

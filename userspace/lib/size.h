@@ -11,6 +11,9 @@
  */
 int parse_size(const char *text, u64 *bytes);
 
+/* The same for bytes per second, with or without "/s" */
+int parse_rate(const char *text, u64 *bytes);
+
 /* 1536 -> "1.5 KiB"; @buf at least 16 bytes; returns it */
 char *format_size(u64 bytes, char *buf);
 

@@ -109,6 +109,9 @@ void test_address(void)
 	      !address_find("192.168.001.010", 4, &a) && a.ip[3] == 10 &&
 	      address_parse("10.0.0.256", &a) && address_parse("10.0.0.1.2", &a),
 	      "leading zeros do not make a number octal");
+	check(!address_parse(" 10.0.0.1:5 ", &a) && a.port == 5, "spaces around an address");
+	check(!address_parse("[::ffff:10.0.0.1]:5", &a) && !strcmp(address_format(&a, text), "10.0.0.1:5"),
+	      "an IPv4 address in the form of IPv6");
 	check(strstr(address_parse("10.0.0.1/24", &a), "prefix"), "a prefix is named as the cause");
 	address_parse("127.0.0.1", &a);
 	check(!address_is_local(&a), "127.0.0.1 is this machine's");
@@ -156,6 +159,9 @@ void test_size(void)
 	      n > 10000000000 - 4096 && !(n % 4096), "powers of 1000, in whole blocks");
 	check(!parse_size(format_size(10ULL << 30, text), &n) && n == 10ULL << 30 &&
 	      !parse_size(format_size(512, text), &n) && n == 512, "sizes as the tool prints them");
+	check(!parse_size(" 8Mi ", &n) && n == 8 << 20, "sizes as in Kubernetes, and with spaces around");
+	check(!parse_rate("8 MiB/s", &n) && n == 8 << 20 && parse_size("8M/s", &n) && parse_rate("8M/h", &n),
+	      "rates as the tool prints them");
 	test_duration();
 	check(parse_size("16777216T", &n) && parse_size("1 2G", &n) && parse_size("0x10", &n) &&
 	      parse_size("1.5", &n) && parse_size("1e3", &n) && parse_size("1.2.3G", &n) &&
