@@ -20,6 +20,7 @@
 #include "../disk/super.h"
 #include "../lib/address.h"
 #include "../lib/error.h"
+#include "../lib/file.h"
 #include "../lib/json.h"
 #include "../lib/text.h"
 #include "../module/nl.h"
@@ -337,42 +338,52 @@ static bool is_device(const char *which)
 	return strchr(which, '/') || (!stat(which, &st) && S_ISBLK(st.st_mode));
 }
 
-/* Does this machine have the member without this device?  Then write why to @why. */
-static bool is_spare(const struct home_disk *d, char *why, size_t size)
+/* If this machine has the member without this device, write why to @why.  @nl may be NULL. */
+static void why_spare(struct nl *nl, const struct home_disk *d, char *why, size_t size)
 {
-	struct json_object *vol = NULL;
+	struct json_object *vol = nl ? comeback_volume(nl, &d->self) : NULL;
 	struct copy better;
-	struct nl nl;
 
-	if (!nl_open(&nl, true)) {
-		vol = comeback_volume(&nl, &d->self);
-		nl_close(&nl);
-	}
 	if (vol && comeback_is_due(vol, &d->self))
 		why[0] = 0;
 	else if (d->self.log)
 		snprintf(why, size, "it has only the log");
-	else if (vol && !j_bool(vol, "fault"))
+	else if (vol && !j_bool(vol, "fault") && !same_device(j_str(vol, "path"), d->rdev))
 		snprintf(why, size, "the volume is up on %s", j_str(vol, "path"));
 	else if (d->self.replaced)
 		snprintf(why, size, "it was replaced by a copy");
 	else if (home_has_better(d, &better))
 		snprintf(why, size, "it is a copy of %s", better.path);
 	json_object_put(vol);
-	return why[0];
 }
 
-/* A snapshot of a member's disk is rightly refused, and its unit must not fail for that. */
+/*
+ * A snapshot of a member's disk is rightly refused, and its unit must not fail for that.  Nothing
+ * is opened exclusively, because another process may be bringing the member up.  A device that is
+ * up is not read, because it may hang.
+ */
 static int tell_needed(const char *path)
 {
+	struct json_object *vol = NULL;
 	char why[PATH_MAX] = "";
 	struct home_disk d;
+	struct stat st;
+	struct nl nl;
+	bool loaded = !nl_open(&nl, true);
 
-	if (!home_read(path, &d) || !is_spare(&d, why, sizeof(why)))
-		return EXIT_OK;
-	printf("%s belongs to node %u of volume '%s', but is not needed: %s\n", path, d.self.node,
-	       d.self.name, why);
-	return EXIT_ERROR;
+	if (loaded && !stat(path, &st))
+		vol = device_volume(&nl, st.st_rdev);
+	if (vol && !same_device(j_str(vol, "path"), st.st_rdev))
+		snprintf(why, sizeof(why), "it has only the log");
+	else if (!vol && home_describe(path, &d))
+		why_spare(loaded ? &nl : NULL, &d, why, sizeof(why));
+	if (why[0])
+		printf("%s belongs to volume '%s', but is not needed: %s\n", path,
+		       vol ? j_str(vol, "name") : d.self.name, why);
+	json_object_put(vol);
+	if (loaded)
+		nl_close(&nl);
+	return why[0] ? EXIT_ERROR : EXIT_OK;
 }
 
 static int run_up(const struct args *a)

@@ -41,26 +41,29 @@ static int refuse_reused(const char *path, const struct copy *self)
 		    path, self->name, self->reused);
 }
 
-int home_refuse_reused(const struct device *dev)
-{
-	struct raftblk_super s;
-	struct copy self;
-	int err = read_member(dev->path, &s, &self);
-
-	explicit_bzero(s.key, sizeof(s.key));
-	return err || !self.reused[0] ? EXIT_OK : refuse_reused(dev->path, &self);
-}
-
-bool home_read(const char *path, struct home_disk *d)
+bool home_describe(const char *path, struct home_disk *d)
 {
 	struct stat st;
 
 	d->path = path;
-	if (stat(path, &st) || home_in_use(path) || read_member(path, &d->super, &d->self))
+	if (stat(path, &st) || read_member(path, &d->super, &d->self))
 		return false;
 	explicit_bzero(d->super.key, sizeof(d->super.key));
 	d->rdev = st.st_rdev;
 	return true;
+}
+
+bool home_read(const char *path, struct home_disk *d)
+{
+	return !home_in_use(path) && home_describe(path, d);
+}
+
+int home_refuse_reused(const struct device *dev)
+{
+	struct home_disk d;
+
+	return home_describe(dev->path, &d) && d.self.reused[0] ? refuse_reused(d.path, &d.self) :
+	       EXIT_OK;
 }
 
 static int find_twins(const struct home_disk *d, struct copy *copies)
@@ -71,14 +74,11 @@ static int find_twins(const struct home_disk *d, struct copy *copies)
 
 int home_refuse_twin(const char *path, struct copy *self)
 {
-	struct home_disk d = { .path = path };
 	struct copy copies[COPIES_MAX];
-	struct stat st;
+	struct home_disk d;
 
-	if (stat(path, &st) || read_member(path, &d.super, &d.self))
+	if (!home_describe(path, &d))
 		return fail(EXIT_ERROR, "%s cannot be read; check the disk, dmesg may say more", path);
-	explicit_bzero(d.super.key, sizeof(d.super.key));
-	d.rdev = st.st_rdev;
 	*self = d.self;
 	if (!find_twins(&d, copies))
 		return EXIT_OK;

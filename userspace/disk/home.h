@@ -10,7 +10,7 @@
 #define HOME_CLONE_HINT	"If this is a copy, as for a test system, run 'raftblk clone %s --addr ADDR'. " \
 			"That leaves the original volume alone.\n"
 
-/* A member's device that is not in use.  @super is without the key. */
+/* A member's device.  @super is without the key. */
 struct home_disk {
 	const char *path;
 	dev_t rdev;
@@ -18,7 +18,10 @@ struct home_disk {
 	struct copy self;
 };
 
-/* Return false if the device is in use, or cannot be read properly.  The module will say why. */
+/* Return false if the device cannot be read properly. */
+bool home_describe(const char *path, struct home_disk *d);
+
+/* Also return false if it is in use.  To find that out keeps others from opening it for a moment. */
 bool home_read(const char *path, struct home_disk *d);
 
 /**
