@@ -23,7 +23,7 @@ def state(node, name=VOLUME):
 def failed_units(node):
     node.run('udevadm settle; while systemctl list-jobs | grep -q raftblk@; do sleep 1; done',
              timeout=120)
-    return node.run('systemctl --failed --plain --no-legend "raftblk*"').out.split()[:1]
+    return node.run('systemctl list-units --failed --plain --no-legend "raftblk*"').out.split()[:1]
 
 
 def replug(node, key, write):
