@@ -381,6 +381,9 @@ static int run_down(const struct args *a)
 		fprintf(stderr, "%s: %s\n", l.name, nl.error);
 	/* If it was refused, the unit must not count as stopped. */
 	systemd_follow(j_str(vol, "path"), ret);
+	/* The unit of a log device runs only if that has come back after a failure. */
+	if (!ret && j_get(vol, "log_path"))
+		systemd_follow(j_str(vol, "log_path"), false);
 	json_object_put(vol);
 out:
 	nl_close(&nl);

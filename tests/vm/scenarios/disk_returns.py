@@ -32,8 +32,8 @@ def replug(node, key, write):
     slot = node.run(f'basename $(readlink -f /sys/block/{old[5:]}/device)').out.strip()
     node.run(f'echo {slot} >{DRIVER}/unbind')
     if write:
-        lost = node.run(f'dd if=/dev/zero of={LINK} bs=4k seek=9 count=1 oflag=direct', check=False)
-        expect('a write without the disk fails', lost.rc != 0)
+        node.run(f'dd if=/dev/zero of={LINK} bs=4k seek=9 count=1 oflag=direct', check=False)
+        node.lab.wait(lambda: state(node).get('fault'), 60, 'the member to stop')
     node.run(f'echo {slot} >{DRIVER}/bind')
     return old
 
@@ -78,3 +78,5 @@ def run(lab):
     node.raftblk('up', '/dev/' + unit.split('@')[1].removesuffix('.service'), timeout=120)
     is_back(lab, node, 'path', old)
     node.raftblk('down', VOLUME)
+    expect('units that are left',
+           node.run('systemctl list-units --state active --no-legend "raftblk@*"').out, '')
