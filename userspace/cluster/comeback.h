@@ -17,7 +17,7 @@ bool comeback_is_due(struct json_object *vol, const struct copy *disk);
 
 /**
  * comeback_prepare() - if @disk has come back, take its member down
- * @path: the device to bring up then, which is another one if @disk has only the log; else as it was
+ * @path: the device to bring up; it is changed if @disk has only the log
  *
  * systemd may do this only a few times a day, because each return disturbs the volume.
  *

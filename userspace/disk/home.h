@@ -21,7 +21,7 @@ struct home_disk {
 /* Return false if the device cannot be read properly. */
 bool home_describe(const char *path, struct home_disk *d);
 
-/* Also return false if it is in use.  To find that out keeps others from opening it for a moment. */
+/* Also return false if it is in use.  That test keeps others from opening it for a moment. */
 bool home_read(const char *path, struct home_disk *d);
 
 /**

@@ -271,7 +271,9 @@ int address_is_local(const struct raftblk_addr *addr)
 
 	if (err == -EADDRNOTAVAIL && find_interface(addr) == -EXDEV)
 		return -EXDEV;
-	return !err && binds_to_any(addr) && !address_is_loopback(addr) ? find_interface(addr) : err;
+	if (!err && binds_to_any(addr) && !address_is_loopback(addr))
+		return find_interface(addr);
+	return err;
 }
 
 int address_from_json(struct json_object *j, struct raftblk_addr *addr)

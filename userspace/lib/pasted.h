@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: GPL-2.0 */
-/* Command lines that come from a web page, a word processor, or a script that was saved on Windows. */
+/* Command lines from a web page, a word processor, or a script that was saved on Windows. */
 #ifndef RAFTBLK_TOOL_PASTED_H
 #define RAFTBLK_TOOL_PASTED_H
 

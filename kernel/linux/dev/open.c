@@ -200,7 +200,7 @@ int raftblk_gendisk_open(struct gendisk *gd, blk_mode_t mode)
 	else if (needs_session(mode))
 		err = d->session ? session_join(vol) : session_begin(vol, is_keeper(mode));
 	else if (!d->session && !is_held(d))
-		invalidate_bdev(gd->part0);	/* other readers keep the cache, but it may be old */
+		invalidate_bdev(gd->part0);	/* other readers may keep old pages */
 	if (err) {
 		disk_leave(d);
 		return err;

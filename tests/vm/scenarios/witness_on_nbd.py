@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-2.0
-"""Under udev, a witness has its link, and a member on a network disk comes up when that connects."""
+"""Under udev, a witness has its link, and a member on a network disk comes up by itself."""
 
 from _common import VOLUME, expect
 
