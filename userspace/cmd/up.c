@@ -36,8 +36,8 @@ static int check_places(const struct raftblk_config *c)
 
 	for (u32 i = 0; i < c->nr; i++)
 		for (u32 j = 0; j < i; j++)
-			if (!memcmp(&c->member[i].addr, &c->member[j].addr,
-				    sizeof(struct raftblk_addr)))
+			if (raftblk_addr_same_ip(&c->member[i].addr, &c->member[j].addr) &&
+			    c->member[i].addr.port == c->member[j].addr.port)
 				return fail(EXIT_USAGE, "--addr: nodes %u and %u would both have the address %s",
 					    c->member[j].id, c->member[i].id,
 					    address_format(&c->member[i].addr, text));
