@@ -22,9 +22,14 @@
 #include <linux/string.h>
 #include <linux/types.h>
 #include <asm/byteorder.h>
+#include <asm/page.h>
+
+#define RAFTBLK_PAGE_BYTES	((u32)PAGE_SIZE)
 
 #else
 #include "port_user.h"
+
+#define RAFTBLK_PAGE_BYTES	4096
 #endif
 
 /* Loop over all elements of an array; @at points to the current one. */

@@ -131,7 +131,7 @@ static inline bool raftblk_entry_is_zeroes(const struct raftblk_entry *e)
 /* How much memory the payload takes.  Even a small one takes a whole page. */
 static inline u32 raftblk_entry_memory(const struct raftblk_entry *e)
 {
-	return round_up(e->bytes, 4096);
+	return round_up(e->bytes, RAFTBLK_PAGE_BYTES);
 }
 
 static inline bool raftblk_entry_overlaps(const struct raftblk_entry *a,

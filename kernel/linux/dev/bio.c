@@ -198,7 +198,7 @@ static bool blk_prepare(struct raftblk_blk_req *br)
 	bool write = br->req.op == RAFTBLK_OP_WRITE;
 	struct raftblk_gendisk *d = br->vol->disk;
 	u32 bytes = br->req.op == RAFTBLK_REQ_READ ? CHARGE_MIN :
-		    clamp(br->bio->bi_iter.bi_size, CHARGE_MIN, CHARGE_MAX);
+		    clamp_t(u32, PAGE_ALIGN(br->bio->bi_iter.bi_size), CHARGE_MIN, CHARGE_MAX);
 
 	if (!blk_charge(d, bytes)) {
 		if (br->bio->bi_opf & REQ_NOWAIT)
