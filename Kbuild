@@ -1,8 +1,6 @@
 # SPDX-License-Identifier: GPL-2.0
 # raftblk.ko, as an external module: make -C KERNEL_BUILD M=THIS_FOLDER
 
-include $(src)/kernel/compat/probe.mk
-
 # The core is pure C and knows nothing of the kernel but types, lists and CRC32C.
 core := base/rate format/config format/entry format/feature format/history format/lost \
 	format/meta format/sections format/slots format/vmap
@@ -31,6 +29,8 @@ linux += main
 raftblk-y := $(addprefix kernel/core/,$(addsuffix .o,$(core))) \
 	     $(addprefix kernel/linux/,$(addsuffix .o,$(linux)))
 obj-m := raftblk.o
+
+include $(src)/kernel/compat/probe.mk
 
 # RAFTBLK_INJECT=y builds fault injection in, for the tests.  DKMS leaves it out.
 ccflags-$(RAFTBLK_INJECT) += -DRAFTBLK_INJECT

@@ -12,12 +12,16 @@
 /* A lower device, opened exclusively for reading and writing. */
 struct compat_bdev {
 	struct block_device *bdev;
-#ifdef COMPAT_BDEV_FILE
+#if defined(COMPAT_BDEV_FILE)
 	struct file *file;
+#elif defined(COMPAT_BDEV_HANDLE)
+	struct bdev_handle *handle;
+#elif defined(COMPAT_BDEV_HOLDER)
+	void *holder;
 #endif
 };
 
-#ifdef COMPAT_BDEV_FILE
+#if defined(COMPAT_BDEV_FILE)
 static inline int compat_bdev_open(struct compat_bdev *b, dev_t dev, void *holder)
 {
 	b->file = bdev_file_open_by_dev(dev, BLK_OPEN_READ | BLK_OPEN_WRITE, holder, NULL);
@@ -35,6 +39,32 @@ static inline void compat_bdev_close(struct compat_bdev *b)
 	 */
 	bdev_fput(b->file);
 	flush_delayed_fput();
+}
+#elif defined(COMPAT_BDEV_HANDLE)
+static inline int compat_bdev_open(struct compat_bdev *b, dev_t dev, void *holder)
+{
+	b->handle = bdev_open_by_dev(dev, BLK_OPEN_READ | BLK_OPEN_WRITE, holder, NULL);
+	if (IS_ERR(b->handle))
+		return PTR_ERR(b->handle);
+	b->bdev = b->handle->bdev;
+	return 0;
+}
+
+static inline void compat_bdev_close(struct compat_bdev *b)
+{
+	bdev_release(b->handle);
+}
+#elif defined(COMPAT_BDEV_HOLDER)
+static inline int compat_bdev_open(struct compat_bdev *b, dev_t dev, void *holder)
+{
+	b->holder = holder;
+	b->bdev = blkdev_get_by_dev(dev, BLK_OPEN_READ | BLK_OPEN_WRITE, holder, NULL);
+	return PTR_ERR_OR_ZERO(b->bdev);
+}
+
+static inline void compat_bdev_close(struct compat_bdev *b)
+{
+	blkdev_put(b->bdev, b->holder);
 }
 #else
 static inline int compat_bdev_open(struct compat_bdev *b, dev_t dev, void *holder)
@@ -96,7 +126,7 @@ static inline struct address_space *compat_bdev_mapping(struct block_device *bde
 /* Is it stacked on exactly one other device?  False if that is not known. */
 static inline bool compat_bdev_on_one_device(struct block_device *bdev)
 {
-#if defined(COMPAT_SLAVE_BDEVS) && defined(CONFIG_BLOCK_HOLDER_DEPRECATED)
+#ifdef COMPAT_SLAVE_BDEVS
 	/* This only compares pointers, so it needs no lock. */
 	return data_race(list_is_singular(&bdev->bd_disk->slave_bdevs));
 #else
@@ -107,12 +137,22 @@ static inline bool compat_bdev_on_one_device(struct block_device *bdev)
 /* Is the I/O already complete when submit_bio() returns, as with a RAM disk? */
 static inline bool compat_bdev_synchronous(struct block_device *bdev)
 {
-#ifdef COMPAT_QUEUE_LIMITS
+#ifdef COMPAT_BDEV_SYNCHRONOUS
 	return bdev_synchronous(bdev);
 #else
 	return bdev->bd_disk->fops->rw_page;
 #endif
 }
+
+#ifndef COMPAT_LIMITS_FEATURES
+static inline void compat_queue_flags(struct request_queue *q)
+{
+	blk_queue_write_cache(q, false, false);
+	blk_queue_flag_set(QUEUE_FLAG_NONROT, q);
+	blk_queue_flag_set(QUEUE_FLAG_NOWAIT, q);
+	blk_queue_flag_clear(QUEUE_FLAG_ADD_RANDOM, q);
+}
+#endif
 
 /*
  * Allocate a disk with these limits.  It has no write cache, because a write that has completed is
@@ -120,9 +160,15 @@ static inline bool compat_bdev_synchronous(struct block_device *bdev)
  */
 static inline struct gendisk *compat_alloc_disk(struct queue_limits *lim)
 {
-#ifdef COMPAT_QUEUE_LIMITS
+#if defined(COMPAT_LIMITS_FEATURES)
 	lim->features = BLK_FEAT_IO_STAT | BLK_FEAT_NOWAIT;
 	return blk_alloc_disk(lim, NUMA_NO_NODE);
+#elif defined(COMPAT_ALLOC_DISK_LIMITS)
+	struct gendisk *gd = blk_alloc_disk(lim, NUMA_NO_NODE);
+
+	if (!IS_ERR(gd))
+		compat_queue_flags(gd->queue);
+	return gd;
 #else
 	struct gendisk *gd = blk_alloc_disk(NUMA_NO_NODE);
 	struct request_queue *q;
@@ -143,10 +189,7 @@ static inline struct gendisk *compat_alloc_disk(struct queue_limits *lim)
 	blk_queue_max_segments(q, lim->max_segments);
 	blk_queue_max_segment_size(q, lim->max_segment_size);
 	blk_queue_virt_boundary(q, lim->virt_boundary_mask);
-	blk_queue_write_cache(q, false, false);
-	blk_queue_flag_set(QUEUE_FLAG_NONROT, q);
-	blk_queue_flag_set(QUEUE_FLAG_NOWAIT, q);
-	blk_queue_flag_clear(QUEUE_FLAG_ADD_RANDOM, q);
+	compat_queue_flags(q);
 	return gd;
 #endif
 }
