@@ -18,7 +18,7 @@ SUBMAKE = $(MAKE) --no-print-directory
 .PHONY: all deps build-deps check-deps test-deps module module-debug module-newer tool demo check \
 	test test-all test-unit test-trace test-sim test-planted test-tool test-kselftest test-vm \
 	test-debug lint lab lab-shell lab-down bench bench-takeover profile bench-insn deb install \
-	install-files compile_commands.json tags clean help
+	install-files compile_commands.json tags clean help module-only
 .DEFAULT_GOAL := all
 # Targets depend on each other in their order.  What they call works in parallel.
 .NOTPARALLEL:
@@ -52,8 +52,10 @@ define build_module
 	$(MAKE) --no-print-directory -s -C $(1) M=$(2) W=1 RAFTBLK_INJECT=y modules
 endef
 
-module:
+module-only:
 	$(call build_module,$(KDIR),$(BUILD)/module/$(KVER))
+
+module: module-only
 	@ln -sfn module/$(KVER)/raftblk.ko $(BUILD)/raftblk.ko
 
 module-debug:
@@ -128,7 +130,8 @@ profile: deps all		## instructions per request, by function: WORKLOAD=randwrite-
 bench-insn: deps all			## instructions per request of all systems, beside the stored ones
 	@tests/bench/profile --table --system "$(SYSTEM)" --workload "$(WORKLOAD)"
 
-install: build-deps		## all that is needed to use it, for the running kernel; DESTDIR, PREFIX
+# With DESTDIR, nothing outside of it and of build/ changes.
+install: $(if $(DESTDIR),,build-deps)	## all that is needed to use it, for the running kernel; DESTDIR, PREFIX
 	+@KDIR=/lib/modules/$$(tests/kernel/headers --running)/build $(SUBMAKE) module tool install-files
 
 install-files:

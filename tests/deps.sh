@@ -4,7 +4,7 @@
 # Installs the Debian packages that building and testing need.  Quiet and
 # quick when nothing is missing: then it does not even start apt.
 #
-# usage: tests/deps.sh [build|check|package|test|debug|lint|edit]...     (default: all but edit)
+# usage: tests/deps.sh [build|check|package|test|debug|lint|cross|edit]...     (default: all but the last two)
 set -eu
 
 tool='git gcc make libc6-dev libmnl-dev libjson-c-dev libblkid-dev libgcrypt20-dev
@@ -20,6 +20,7 @@ test='qemu-system-x86 qemu-utils busybox-static nbdkit nbdkit-plugin-dev
 debug='linux-source-6.1 flex bison bc libelf-dev libssl-dev ccache rsync
 	xz-utils gcc make patch'
 lint='sparse shellcheck linux-source-6.1 clang libclang-rt-14-dev flake8 mypy'
+cross='gcc-aarch64-linux-gnu libc6-dev-arm64-cross qemu-system-arm'
 edit='bear universal-ctags'
 
 want=
@@ -32,8 +33,9 @@ for group; do
 	test)  want="$want $check $test" ;;
 	debug) want="$want $debug" ;;
 	lint)  want="$want $lint" ;;
+	cross) want="$want $cross" ;;
 	edit)  want="$want $edit" ;;
-	*) echo "usage: $0 [build|check|package|test|debug|lint|edit]..." >&2; exit 2 ;;
+	*) echo "usage: $0 [build|check|package|test|debug|lint|cross|edit]..." >&2; exit 2 ;;
 	esac
 done
 

@@ -32,6 +32,12 @@ complete()	# complete DIR PREFIX UDEV UNITS
 # Its backslashes would be lost.
 no_escaped_names() { ! grep -r 'sh -c.*%[inp]' "$TMP/a/etc/systemd/system"; }
 
+# deps ARGUMENT...: `make install` would install packages on this machine
+deps() { make -n -C "$TOP" SUBMAKE=: install "$@" | grep tests/deps.sh; }
+no_deps() { ! deps "$@"; }
+
+check "installing here installs what the build needs" deps
+check "installing into a folder leaves this machine alone" no_deps DESTDIR="$TMP/a"
 check "install" install_to "$TMP/a" /usr/local
 check "installed, and nothing else; rule and unit find it" \
 	complete "$TMP/a" /usr/local /etc/udev/rules.d /etc/systemd/system

@@ -18,6 +18,7 @@ class Kernel:
             about = json.load(source)
         self.release = about['release']
         self.machine = about['machine']
+        self.arch = about.get('arch')       # None: x86-64, like this machine
         self.debug = about['debug']
         self.image = f'{folder}/{about["image"]}'
 
@@ -25,7 +26,7 @@ class Kernel:
     def stock(cls, release=None):
         """Debian's: what the module is built for, of this release, or of this suite.
 
-        Those of other suites tests/kernel/newer has fetched.
+        Those of other suites tests/kernel/newer has fetched, and 'arm64' tests/kernel/cross.
         """
         words = [f'{paths.VM}/fetch-kernel', '--print']
         for folder in glob.glob(f'{paths.TOP}/build/newer/{release}/root/lib/modules/*'):
@@ -43,7 +44,7 @@ class Kernel:
 
     def initramfs(self, bench=False):
         got = subprocess.run(
-            [f'{paths.VM}/guest/mkinitramfs', self.folder]
+            [f'{paths.VM}/guest/mkinitramfs{f"-{self.arch}" if self.arch else ""}', self.folder]
             + (['--bench'] if bench else []),
             check=True, text=True, stdout=subprocess.PIPE)
         return got.stdout.strip()

@@ -101,7 +101,7 @@ class Lab:
         about['mem'] = about['mem'] or (768 if self.kernel.debug else 384)
         about['smp'] = about['smp'] or (2 if self.kernel.debug else 1)
         self.initrd = self.kernel.initramfs(about['bench'])
-        self.host = host.facts(self._trial)
+        self.host = {'kvm': False} if self.kernel.arch else host.facts(self._trial)
         if about['counted']:
             self.host['kvm'] = False
         elif about['bench']:

@@ -37,7 +37,10 @@ def command(node, sockets, kernel, initrd, host, mem, smp, console, more=(),
     """
     slow = host.get('slow', 1)
     clock = [] if slow == 1 else ['env', f'LD_PRELOAD={SLOW_CLOCK}', f'FAKETIME=+0 x{1 / slow}']
-    if host['kvm']:
+    if kernel.arch:
+        speed = ['-accel', 'tcg,thread=multi', '-cpu', 'cortex-a72']
+        words = COMMAND_LINE.replace('ttyS0', 'ttyAMA0')
+    elif host['kvm']:
         speed = ['-accel', 'kvm', '-cpu', 'host']
         words = COMMAND_LINE
     else:
@@ -48,7 +51,8 @@ def command(node, sockets, kernel, initrd, host, mem, smp, console, more=(),
         ports += ['-chardev', f'socket,id=lab{port},server=on,wait=off,'
                               f'path={sockets}/n{node}.lab{port}',
                   '-device', f'virtserialport,chardev=lab{port},name=lab{port}']
-    return [*clock, 'qemu-system-x86_64', '-nodefaults', '-no-user-config',
+    program = 'qemu-system-aarch64' if kernel.arch else 'qemu-system-x86_64'
+    return [*clock, program, '-nodefaults', '-no-user-config',
             '-display', 'none', '-no-reboot', '-name', f'n{node}',
             '-uuid', f'6c61622d-0000-4000-8000-{node:012x}',
             '-M', kernel.machine, *speed, '-m', str(mem),
