@@ -79,32 +79,6 @@ static inline void compat_bdev_close(struct compat_bdev *b)
 }
 #endif
 
-/*
- * Define the open and release functions of a disk.  The release function is not told how the
- * device was opened, because newer kernels do not say so.
- */
-#ifdef COMPAT_BLK_MODE
-#define COMPAT_DEFINE_OPEN_RELEASE(name, do_open, do_release)			\
-static int name##_open(struct gendisk *gd, blk_mode_t mode)			\
-{										\
-	return do_open(gd, mode & BLK_OPEN_WRITE);				\
-}										\
-static void name##_release(struct gendisk *gd)					\
-{										\
-	do_release(gd);								\
-}
-#else
-#define COMPAT_DEFINE_OPEN_RELEASE(name, do_open, do_release)			\
-static int name##_open(struct block_device *bdev, fmode_t mode)			\
-{										\
-	return do_open(bdev->bd_disk, mode & FMODE_WRITE);			\
-}										\
-static void name##_release(struct gendisk *gd, fmode_t mode)			\
-{										\
-	do_release(gd);								\
-}
-#endif
-
 /* getgeo() gets a gendisk or a block_device, depending on the kernel. */
 #ifdef COMPAT_GETGEO_DISK
 #define compat_geo_dev		gendisk

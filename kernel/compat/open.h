@@ -10,7 +10,7 @@
  * of BLK_OPEN_ flags.  Newer kernels do not say how a device that is closed was opened, and then
  * @do_release gets 0.
  */
-#ifdef BLK_OPEN_READ
+#ifdef COMPAT_BLK_MODE
 #define COMPAT_DEFINE_OPEN_CLOSE(name, do_open, do_release)			\
 static int name##_open(struct gendisk *gd, blk_mode_t mode)			\
 {										\
