@@ -9,11 +9,13 @@ TIMEOUT = 600
 LONG = True
 
 SWAP = 'echo "/dev/raftblk/vol0 none swap sw 0 0" >/etc/fstab'
-# The lab's agent has to outlive both.
+# The lab's agent has to outlive both, and nobody logs in.
 STAYS = '''mkdir /etc/systemd/system/lab-agent.service.d
 printf '[Unit]\\nIgnoreOnIsolate=yes\\nSurviveFinalKillSignal=yes\\n' \
 >/etc/systemd/system/lab-agent.service.d/stays.conf
-systemctl mask emergency.service; systemctl daemon-reload
+printf '[Unit]\\nDefaultDependencies=no\\n[Service]\\nExecStart=sleep 9999\\n' \
+>/etc/systemd/system/emergency.service
+systemctl daemon-reload
 '''
 MISSING = 'echo "/dev/missing /mnt ext4 x-systemd.device-timeout=15s 0 0" >>/etc/fstab'
 
@@ -34,8 +36,7 @@ def run(lab):
     n1.poweroff(60)
     n1.power_on()
     n1.agent(lab.boot_timeout())
-    lab.wait(lambda: holds(n1, 'journalctl -b | grep "Dependency failed for local-fs"'), 30,
-             'the failure', every=2)
+    lab.wait(lambda: holds(n1, 'systemctl is-active emergency.target'), 30, 'it', every=3)
     expect('up in emergency mode', n1.status(), [])
     n1.run(f'{SWAP}; systemctl daemon-reload; systemctl default', timeout=120)
     swaps(lab, n1)
