@@ -25,7 +25,7 @@ def check_daemon(node):
     """It keeps the volume, and needs neither the disk nor the volume to get memory."""
     pid = node.run('systemctl show --value -p MainPID raftblk-service@vol0').out.strip()
     opened = node.run(f"find /proc/{pid}/fd -lname '/dev/raftblk[0-9]*' -printf '%M '").out
-    expect('the device is open only for reading', opened.split(), ['lr-x------'])
+    expect('it can neither read nor write', opened.split(), ['l---------'])
     flags = int(node.run(f'cut -d " " -f 9 /proc/{pid}/stat').out)
     expect('PF_MEMALLOC_NOIO', bool(flags & 0x80000))
 
