@@ -92,6 +92,31 @@ REPLICA_TEST(witness_passes_on, "a witness leads to pass on the entries that the
 	check(!events(W2, RAFTBLK_EVENT_CATCHUP_BEGIN));
 }
 
+REPLICA_TEST(witness_verdict, "nobody may fail while a member lacks what only the leader's log has")
+{
+	struct raftblk_verdict v;
+	struct raftblk_facts f;
+
+	make(1);
+	make(2);
+	make(3);
+	W3->super.ring_sectors /= 4;
+	world_start(W1);
+	world_start(W2);
+	world_start(W3);
+	lead(W1);
+	check(open_now(W1, &(struct raftblk_open){ }) == 0);
+	pass(1000);
+	W1->data_lost_to = 1U << 2;
+	write_some(130);
+	pass(2500);
+	check(W3->rep.log.first > W2->rep.log.last + 1 && W1->rep.log.first <= W2->rep.log.last);
+	raftblk_replica_facts(&W2->rep, now, &f);
+	raftblk_judge(&f, &v);
+	check(f.member[1].troubles == RAFTBLK_TROUBLE_PAST_WITNESS);
+	check(v.grade == RAFTBLK_GRADE_CATCHING_UP && !v.spare);
+}
+
 REPLICA_TEST(witness_wrapped, "if the witness has dropped entries, the volume waits for the member that has them")
 {
 	u64 commit;
