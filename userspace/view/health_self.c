@@ -1,0 +1,93 @@
+// SPDX-License-Identifier: GPL-2.0
+/* The verdict in words, if the member on this machine has a fault. */
+#include <errno.h>
+#include <inttypes.h>
+#include <string.h>
+
+#include "../lib/json.h"
+#include "../module/volume.h"
+#include "facts.h"
+#include "health_internal.h"
+
+const char *health_failed_disk(struct json_object *vol)
+{
+	return j_str(vol, j_bool(vol, "log_failed") ? "log_path" : "path");
+}
+
+const char *health_silent_disk(struct json_object *vol, u64 *ms)
+{
+	bool log = j_u64(vol, "log_silent") > j_u64(vol, "disk_silent");
+
+	*ms = j_u64(vol, log ? "log_silent" : "disk_silent");
+	return *ms > DISK_SILENT_MS ? j_str(vol, log ? "log_path" : "path") : NULL;
+}
+
+/* The disk may have the only copy of some writes. */
+static void judge_inconsistent(struct json_object *vol, bool alone, struct health *h)
+{
+	const char *name = j_str(vol, "name"), *path = j_str(vol, "path"), *log = j_str(vol, "log_path");
+
+	add(h->why, "this member has stopped, because its data or its log is inconsistent");
+	if (alone)
+		add(h->next, "run 'raftblk down %s', then copy all of %s%s%s to a safe place; after that, run "
+		    "'raftblk up %s'; if the member stops again, restore a backup", name, path,
+		    log[0] ? " and " : "", log, path);
+	else
+		add(h->next, "run 'raftblk down %s', then disconnect %s%s%s and keep what is on it, because "
+		    "that may be the only copy of some writes; after that, run 'raftblk member replace %s %" PRIu64
+		    "' on another member, and use other disks in the command that it prints", name, path,
+		    log[0] ? " and " : "", log, name, j_u64(vol, "node_id"));
+}
+
+/* Not every error is that of a disk, and a good one may have the only copy of some writes. */
+static void judge_fault(struct json_object *vol, s64 fault, struct health *h)
+{
+	const char *name = j_str(vol, "name"), *path = j_str(vol, "path");
+	bool alone = json_object_array_length(j_get(vol, "members")) == 1;
+
+	if (fault == -EUCLEAN) {
+		judge_inconsistent(vol, alone, h);
+		return;
+	}
+	add(h->why, "this member has stopped: %s", strerror(-fault));
+	add(h->next, "%s %s%s, then run 'raftblk down %s' and 'raftblk up %s'",
+	    fault == -ENOSPC ? "enlarge" : "check", health_failed_disk(vol),
+	    fault == -ENOSPC ? " (if it is a thin volume, its pool)" : "", name, name);
+	if (fault != -ENOSPC && alone && j_bool(vol, "log_failed"))
+		add(h->next, "; if that device is lost, 'raftblk help rescue' says how to go on with %s", path);
+	else if (fault != -ENOSPC && alone)
+		add(h->next, "; if the disk is lost, restore a backup");
+	else if (fault != -ENOSPC)
+		add(h->next, "; if the disk is lost, run 'raftblk down %s', and 'raftblk member replace %s %" PRIu64
+		    "' on another member, or 'raftblk help rescue' if the others have no majority", name, name,
+		    j_u64(vol, "node_id"));
+}
+
+void health_judge_self(struct json_object *vol, struct health *h)
+{
+	const char *name = j_str(vol, "name"), *path = j_str(vol, "path");
+	struct json_object *owner = member_find(vol, j_u64(vol, "owner"));
+	u64 silent;
+	const char *hangs = health_silent_disk(vol, &silent);
+
+	if (h->verdict.cause == RAFTBLK_CAUSE_FAILED) {
+		judge_fault(vol, j_s64(vol, "fault"), h);
+	} else if (h->verdict.cause == RAFTBLK_CAUSE_REMOVED) {
+		add(h->why, "this machine was removed from the volume");
+		add(h->next, "if nobody needs the data on its disk, run 'raftblk down %s' and 'raftblk wipe "
+		    "%s'", name, path);
+	} else if (h->verdict.cause == RAFTBLK_CAUSE_SUPERSEDED) {
+		add(h->why, "another machine runs a copy of this member, and the volume uses the copy");
+		add(h->next, "if the copy is right, run 'raftblk down %s' and 'raftblk wipe %s' here; if this "
+		    "one is right, first run 'raftblk down %s' and 'raftblk wipe DEV' on the other machine, "
+		    "then 'raftblk down %s' and 'raftblk up %s' here", name, path, name, name, path);
+	} else if (h->verdict.cause == RAFTBLK_CAUSE_FENCED) {
+		if (owner && !j_bool(owner, "self"))
+			add(h->why, "%s has taken over the volume, and ", j_str(owner, "host"));
+		add(h->why, "programs that use the volume here get errors");
+		add(h->next, "end these programs, and unmount the volume here");
+	} else {
+		add(h->why, "the disk %s has not answered for %" PRIu64 " s", hangs, silent / 1000);
+		add(h->next, "check the disk; dmesg may say more");
+	}
+}
