@@ -250,6 +250,9 @@ unit raftblk-service@vol0.service ActiveState=inactive UnitFileState=enabled
 check "it waits for the volume" is_state waits
 unit raftblk-service@vol0.service ActiveState=inactive UnitFileState=disabled
 check "it is paused" is_state paused
+echo '{"volumes": [{"name": "vol0", "quorum": true, "members": [{"id": 1, "self": true, "flags": ["old", "new"]}]}]}' > "$TMP/status.json"
+check "then status says that it runs nowhere" \
+	grep "^vol0 DEGRADED: the service runs nowhere" <("$O/userspace/toolunit" --show "$TMP/status.json")
 
 # systemd may begin to stop the daemon only after the volume is up again, so its state does not matter.
 unit raftblk-service@vol0.service ActiveState=active
