@@ -33,7 +33,7 @@ REPLICA_TEST(zero_size_grows, "requests to discard become larger on fast devices
 	discard(3, 0);
 	check(size(DISCARDS) == 8 && size(ZEROES) == 1);
 	discard(1, 1 << 1);
-	check(size(DISCARDS) == 4);
+	check(size(DISCARDS) == 1);
 	check(!W1->rep.track.unapplied_bytes);
 }
 
@@ -62,4 +62,20 @@ REPLICA_TEST(zero_size_backlog, "a device that zeroes by itself gets no more tha
 	world_release(W1);
 	ended(first, 0);
 	ended(second, 0);
+}
+
+REPLICA_TEST(zero_size_follower, "a follower that zeroes slowly takes no more work than its log's size")
+{
+	u32 i;
+
+	open_with_catchup();
+	W3->hold = BIT_ACT(APPLY);
+	for (i = 0; i < 8; i++) {
+		ended(submit(W1, RAFTBLK_OP_DISCARD, 0, W_VOLUME, 0), 0);
+		pass(200);
+	}
+	check(W3->rep.log.last + 4 <= W1->rep.log.last);
+	world_release(W3);
+	pass(7000);
+	check(W3->rep.log.last == W1->rep.log.last);
 }

@@ -508,9 +508,10 @@ static inline void raft_set_quorum_reads(struct raft *r, bool on)
 	r->params.quorum_reads = on;
 }
 
-static inline void raft_set_work_left(struct raft *r, u64 bytes)
+static inline void raft_set_work_left(struct raft *r, u64 bytes, const u8 *zero_shift)
 {
 	r->follow.work_left = bytes;
+	memcpy(r->follow.zero_shift, zero_shift, sizeof(r->follow.zero_shift));
 }
 
 /* Another member has applied entry @index, so it is committed. */

@@ -131,11 +131,13 @@ static bool raft_has_prev(struct raft *r, const struct raftblk_msg *m)
 
 static bool raft_may_work(struct raft *r, const struct raftblk_entry *e)
 {
+	u32 shift = raftblk_entry_is_zeroes(e) ? r->follow.zero_shift[raftblk_zero_kind(e->op)] : 0;
+
 	if (!raftblk_entry_is_data(e))
 		return true;
 	if (!r->follow.work_left)
 		return false;
-	r->follow.work_left -= min(r->follow.work_left, (u64)e->nsect * 512);
+	r->follow.work_left -= min(r->follow.work_left, (u64)e->nsect * 512 >> shift);
 	return true;
 }
 

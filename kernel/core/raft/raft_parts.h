@@ -196,6 +196,7 @@ struct raft_lead {
  * @behind: the leader's log no longer has entries that this member needs
  * @work_left: this member still accepts entries that change this many bytes of the data area; set
  *	by the replica for each message
+ * @zero_shift: by kind: a sector that is zeroed counts for that many halvings less
  * @refused_index, @refused_bytes: the last entry that was not accepted from a leader: its index,
  *	and the length of its payload
  */
@@ -203,6 +204,7 @@ struct raft_follow {
 	u64 matched;
 	bool behind;
 	u64 work_left;
+	u8 zero_shift[RAFTBLK_ZERO_KINDS];
 	u64 refused_index;
 	u32 refused_bytes;
 };

@@ -73,9 +73,8 @@ void raftblk_replica_resumed(struct raftblk_replica *rep, u64 now, u64 seed)
 /*
  * Return how much work this member accepts with new entries, in bytes to write to its data area.
  *
- * An entry that zeroes takes only a few bytes in the log, but a device that cannot zero by itself
- * needs a long time to apply it.  So with such a device, a sector to be zeroed counts like a sector
- * of data, and the entries that are not applied may have at most as many bytes as the ring.
+ * An entry that zeroes takes only a few bytes in the log, but a device may need a long time to
+ * apply it.  So the work for the entries that are not applied may be at most the size of the ring.
  *
  * If everything that may be applied is applied, return at least 1, so that one more entry is
  * accepted, whatever its size.  The older entries may be from an earlier term, and a new leader can
@@ -86,7 +85,7 @@ static u64 work_left(const struct raftblk_replica *rep)
 {
 	u64 most = rep->log.ring_sectors * 512;
 
-	if (!rep->params.slow_zeroes)
+	if (raftblk_replica_is_witness(rep))
 		return ~0ULL;
 	if (rep->track.unapplied_bytes < most)
 		return most - rep->track.unapplied_bytes;
@@ -95,7 +94,7 @@ static u64 work_left(const struct raftblk_replica *rep)
 
 static void receive_consensus(struct raftblk_replica *rep, u64 now, const struct raftblk_msg *m)
 {
-	raft_set_work_left(&rep->raft, work_left(rep));
+	raft_set_work_left(&rep->raft, work_left(rep), rep->zeroes.shift);
 	raft_receive(&rep->raft, now, m);
 	if (rep->raft.contradicted) {
 		raftblk_replica_event(rep, RAFTBLK_EVENT_REFUSED, m->from, RAFTBLK_DOUBT_COMMITTED);

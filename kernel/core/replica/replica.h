@@ -542,10 +542,13 @@ static inline u32 raftblk_replica_zero_sectors(const struct raftblk_replica *rep
 	return RAFTBLK_ZERO_SECTORS << rep->zeroes.agreed[kind];
 }
 
-/* The most that this member's device should get at a time, so that it does not seem to hang. */
+/*
+ * The most that this member's device should get at a time, so that it does not seem to hang.  It is
+ * 128 MiB at most, because a device that was fast on unused space may be slow on the next range.
+ */
 static inline u32 raftblk_replica_zero_step(const struct raftblk_replica *rep, u32 kind)
 {
-	return RAFTBLK_ZERO_SECTORS << rep->zeroes.shift[kind];
+	return RAFTBLK_ZERO_SECTORS << min_t(u32, rep->zeroes.shift[kind], 4);
 }
 
 /* It has turned out that the device cannot zero by itself, see params.slow_zeroes. */

@@ -309,9 +309,10 @@ static bool apply_goes_on(struct raftblk_volume *vol, struct raftblk_io *io)
 		return false;
 	/*
 	 * The volume is being taken down, so do not zero the rest.  The replica no longer counts
-	 * any entry as applied, so this one is applied again after the next start.
+	 * any entry as applied, so this one is applied again after the next start.  But leave no
+	 * mark behind: that start may be of an older module.
 	 */
-	if (raftblk_volume_is_stopped(vol)) {
+	if (raftblk_volume_is_stopped(vol) && aio->zeroing != RAFTBLK_ZERO_DISCARD) {
 		aio->io.status = 0;
 		return false;
 	}

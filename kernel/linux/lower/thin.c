@@ -7,6 +7,8 @@
  * if it has given up halfway for lack of memory.  It works from the first block to the last.  So we
  * see to it that the last block has a mark: bytes that are not zero.  If the mark is gone after the
  * discard, so is the rest.  If not, the caller reads all of it, and overwrites what is left.
+ *
+ * dm-thin would skip blocks in the middle that other I/O is using.  There is none in the range.
  */
 #include <linux/math64.h>
 #include <linux/string.h>

@@ -68,18 +68,19 @@ void raftblk_zeroes_ended(struct raftblk_replica *rep, u64 enough)
 {
 	struct raftblk_zeroes *z = &rep->zeroes;
 	u64 ns = rep->now - z->began_at, work;
-	u32 kind;
+	u32 kind, was;
 
 	for (kind = 0; kind < RAFTBLK_ZERO_KINDS; kind++) {
+		was = z->shift[kind];
 		work = z->work[kind];
 		z->work[kind] = 0;
 		if (work < enough)
 			continue;
 		if (ns < work * FAST_NS && z->shift[kind] < RAFTBLK_ZERO_SHIFT_MAX)
 			z->shift[kind]++;
-		else if (ns > work * SLOW_NS && z->shift[kind])
+		for (; ns > work * SLOW_NS && z->shift[kind]; work *= 2)
 			z->shift[kind]--;
-		else
+		if (z->shift[kind] == was)
 			continue;
 		raftblk_replica_unapplied_again(rep);
 		zeroes_agree(rep);
