@@ -142,6 +142,26 @@ REPLICA_TEST(verdict_disk, "the others know that a follower's disk hangs")
 	check(all_say(RAFTBLK_CAUSE_NONE, 1));
 }
 
+REPLICA_TEST(verdict_one_request, "a member whose checkpoint or apply hangs is no spare, while its log goes on")
+{
+	static const u32 hangs[] = { BIT_ACT(CKPT_WRITE), BIT_ACT(APPLY) };
+	u32 i, second;
+
+	three_open();
+	for (i = 0; i < ARRAY_SIZE(hangs); i++) {
+		W3->hold = hangs[i];
+		for (second = 0; second < 15; second++) {
+			ended(submit(W1, RAFTBLK_OP_WRITE, 0, 8, 1), 0);
+			pass(1000);
+		}
+		check(!W3->rep.raft.stuck.disk && W3->rep.log.durable == W1->rep.log.last);
+		check(!verdict_at(W1).spare && !verdict_at(W2).spare && !verdict_at(W3).spare);
+		world_release(W3);
+		pass(3000);
+		check(all_say(RAFTBLK_CAUSE_NONE, 1));
+	}
+}
+
 REPLICA_TEST(verdict_cut, "the leader may not fail while two followers do not hear each other")
 {
 	three_open();

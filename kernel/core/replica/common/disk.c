@@ -5,7 +5,7 @@
  * A disk that fails returns errors, and the member stops.  A disk that hangs returns nothing, while
  * heartbeats go on.  So the other members cannot see that this member no longer stores anything.
  * Therefore the disk is watched: if operations are in flight, and none ends for a while, it counts
- * as hanging.  A single write that hangs is noticed, too, because later writes soon wait for it.
+ * as hanging.  A single write to the log that hangs is noticed, too, because later ones wait for it.
  */
 #include "common.h"
 
@@ -41,26 +41,60 @@ static struct raftblk_disk_watch *watch_of(struct raftblk_replica *rep,
 	}
 }
 
+/* The second count for an operation that can hang while the log goes on, or NULL. */
+static struct raftblk_disk_watch *part_of(struct raftblk_replica *rep, enum raftblk_action_type type)
+{
+	switch (type) {
+	case RAFTBLK_ACT_APPLY:
+		return &rep->disk.applies;
+	case RAFTBLK_ACT_HISTORY_WRITE:
+	case RAFTBLK_ACT_VMAP_WRITE:
+	case RAFTBLK_ACT_FLUSH:
+	case RAFTBLK_ACT_CKPT_WRITE:
+		return &rep->disk.checkpoint;
+	default:
+		return NULL;
+	}
+}
+
+static void watch_began(struct raftblk_disk_watch *w, u64 now)
+{
+	if (w && !w->busy++)
+		w->moved_at = now;
+}
+
+static void watch_ended(struct raftblk_disk_watch *w, u64 now)
+{
+	if (!w)
+		return;
+	w->busy -= !!w->busy;
+	w->moved_at = now;
+}
+
 void raftblk_disk_began(struct raftblk_replica *rep, enum raftblk_action_type type)
 {
 	struct raftblk_disk_watch *w = watch_of(rep, type);
 
 	if (!w)
 		return;
-	if (!w->busy++)
-		w->moved_at = rep->now;
+	watch_began(w, rep->now);
+	watch_began(part_of(rep, type), rep->now);
 	raftblk_remind(rep, disk_due(rep, w));
 }
 
 void raftblk_disk_ended(struct raftblk_replica *rep, u64 now, enum raftblk_action_type type)
 {
-	struct raftblk_disk_watch *w = watch_of(rep, type);
-
 	raftblk_replica_wake(rep, now);
-	if (!w)
-		return;
-	w->busy -= !!w->busy;
-	w->moved_at = now;
+	watch_ended(watch_of(rep, type), now);
+	watch_ended(part_of(rep, type), now);
+}
+
+bool raftblk_disk_part_hangs(const struct raftblk_replica *rep)
+{
+	u64 due = min(disk_due(rep, &rep->disk.applies), disk_due(rep, &rep->disk.checkpoint));
+
+	/* A flush may take long, so be twice as patient. */
+	return rep->now >= due && rep->now - due >= RAFTBLK_DISK_PATIENCE(rep);
 }
 
 /* See raftblk_replica_direct_reads().  Return true if there were such reads since the last call. */
@@ -81,6 +115,7 @@ bool raftblk_disk_direct(struct raftblk_replica *rep, u64 now, u32 busy, u64 end
 void raftblk_replica_disk_moves(struct raftblk_replica *rep, u64 now)
 {
 	rep->disk.others.moved_at = now;
+	rep->disk.applies.moved_at = now;
 }
 
 void raftblk_disk_step(struct raftblk_replica *rep)
