@@ -6,7 +6,7 @@ core := base/rate format/config format/entry format/feature format/history forma
 	format/meta format/sections format/slots format/vmap
 core += msg/kind msg/wire msg/wire_change log/log log/recover log/window
 core += $(addprefix raft/,raft raft_election raft_follow raft_lead raft_life raft_member \
-	raft_read raft_recall raft_stuck)
+	raft_paxos raft_read raft_recall raft_stuck)
 core += $(addprefix replica/common/,disk event feature msg track wish)
 core += $(addprefix replica/apply/,apply batch cache zeroes)
 core += $(addprefix replica/sync/,catchup chunk fetch history list listing lost pace serve survey)

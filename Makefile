@@ -70,8 +70,8 @@ module-newer:			## the module for the kernels of other Debian suites; SUITES="tr
 tool:
 	+@$(SUBMAKE) -C userspace O=$(BUILD)
 
-demo: deps all			## the whole story on the terminal: form, write, kill the leader, go on
-	@tests/vm/demo
+demo: deps all			## the whole story on the terminal: form, write, kill the leader, go on; ELECTION=paxos
+	@tests/vm/demo $(ELECTION)
 
 check: check-deps		## unit tests, traces, the tool and 200 seeds; no VM; ends with a count
 	@tests/run --check

@@ -170,6 +170,24 @@ definitions:
         name: history
         value: 9
         doc: A member that was away fetches only the blocks that it has missed.  Since release 0.2.
+      -
+        name: paxos
+        value: 10
+        doc: Leaders can be elected by Paxos.  Since release 0.2.
+  -
+    type: enum
+    name: election
+    name-prefix: raftblk-election-
+    doc: How a leader is elected.
+    entries:
+      -
+        name: raft
+        value: 0
+        doc: Only a member with the newest log can win.
+      -
+        name: paxos
+        value: 1
+        doc: A candidate fetches the entries that it lacks from its voters.
   -
     type: enum
     name: event-kind
@@ -750,6 +768,12 @@ attribute-sets:
         doc: >-
           While the device is open for writing here: for how many ms the oldest request has been
           the oldest, or this member has not led.
+      -
+        name: election
+        value: 65
+        type: u32
+        enum: election
+        doc: How this member stands for election.  It follows the volume's setting.
   -
     name: verify
     doc: >-
@@ -1468,6 +1492,7 @@ operations:
             - leads-until
             - owner-wait
             - owner-ready
+            - election
             - features
             - offered-features
             - electing

@@ -112,10 +112,22 @@ enum raftblk_trouble {
  *	release 0.2.
  * @RAFTBLK_FEATURE_FLAG_HISTORY: A member that was away fetches only the blocks that it
  *	has missed.  Since release 0.2.
+ * @RAFTBLK_FEATURE_FLAG_PAXOS: Leaders can be elected by Paxos.  Since release 0.2.
  */
 enum raftblk_feature {
 	RAFTBLK_FEATURE_FLAG_SECTIONS = 256,
 	RAFTBLK_FEATURE_FLAG_HISTORY = 512,
+	RAFTBLK_FEATURE_FLAG_PAXOS = 1024,
+};
+
+/**
+ * enum raftblk_election - How a leader is elected.
+ * @RAFTBLK_ELECTION_RAFT: Only a member with the newest log can win.
+ * @RAFTBLK_ELECTION_PAXOS: A candidate fetches the entries that it lacks from its voters.
+ */
+enum raftblk_election {
+	RAFTBLK_ELECTION_RAFT = 0,
+	RAFTBLK_ELECTION_PAXOS = 1,
 };
 
 /**
@@ -286,6 +298,7 @@ enum raftblk_a_volume {
 	RAFTBLK_A_VOLUME_ELECTING = 62,			/* u64 */
 	RAFTBLK_A_VOLUME_LEADERS_LOST = 63,		/* u32 */
 	RAFTBLK_A_VOLUME_WAITING = 64,			/* u64 */
+	RAFTBLK_A_VOLUME_ELECTION = 65,			/* u32, enum raftblk_election */
 
 	__RAFTBLK_A_VOLUME_MAX,
 	RAFTBLK_A_VOLUME_MAX = (__RAFTBLK_A_VOLUME_MAX - 1)

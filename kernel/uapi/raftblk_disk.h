@@ -62,6 +62,7 @@
 #define RAFTBLK_FEATURE_BITS		0xffffffffffffff00ULL
 #define RAFTBLK_FEATURE_SECTIONS	0x100ULL	/* see struct raftblk_disk_section */
 #define RAFTBLK_FEATURE_HISTORY		0x200ULL	/* see struct raftblk_disk_history */
+#define RAFTBLK_FEATURE_PAXOS		0x400ULL	/* see RAFTBLK_SECTION_ELECTION */
 
 /* The number of a release, such as 0.2 */
 #define RAFTBLK_RELEASE(major, minor)	((major) << 16 | (minor))
@@ -273,6 +274,7 @@ struct raftblk_disk_lost {
 #define RAFTBLK_SECTION_FEATURES	1	/* __le64: the features that are switched on */
 #define RAFTBLK_SECTION_HASH_KEY	2	/* 2 __le64: key for comparing blocks (SipHash) */
 #define RAFTBLK_SECTION_NOTICE		3	/* struct raftblk_disk_notice */
+#define RAFTBLK_SECTION_ELECTION	4	/* __le64: 0 for Raft, 1 for Paxos */
 
 /**
  * struct raftblk_disk_section - a part of the state that follows from the log

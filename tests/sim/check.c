@@ -106,13 +106,13 @@ u64 check_committed(void)
 	return nr_committed;
 }
 
-/* Term of the committed entry at @index, 0 if there is none. */
 const struct raftblk_entry *check_committed_entry(u64 index)
 {
 	assert(index && index <= nr_committed);
 	return &committed[index].reg->e;
 }
 
+/* Term of the committed entry at @index, 0 if there is none. */
 u64 check_committed_term(u64 index)
 {
 	return index && index <= nr_committed ? committed[index].reg->e.term : 0;
@@ -309,12 +309,20 @@ static bool same_set(const struct raftblk_config *a, u8 set_a, const struct raft
 	return subset(a, set_a, b, set_b) && subset(b, set_b, a, set_a);
 }
 
+/* Has this member made its configuration, as leader?  A candidate may have fetched one. */
+static bool has_made_config(const struct node *n)
+{
+	const struct raft *r = &n->rep.raft;
+
+	return r->role == RAFT_LEADER && raftblk_log_term(r->log, r->config.index) == r->term;
+}
+
 /* A leader makes one change at a time, and votes change only through a joint configuration. */
 static void check_config(struct node *n)
 {
 	const struct raftblk_config *was = &n->config, *now = &n->rep.raft.config;
 
-	if (n->rep.raft.role != RAFT_LEADER || now->index <= was->index)
+	if (!has_made_config(n) || now->index <= was->index)
 		return;
 	if (was->index > n->rep.raft.commit)
 		LOST("node %u: sets a configuration while that of %llu is not committed", n->id,
@@ -497,6 +505,7 @@ static void check_leader(struct node *n)
 	u64 i;
 
 	COUNT(leaders);
+	sim.count->logs_adopted += !!n->rep.raft.paxos.source;
 	if (node_is_witness(n))
 		COUNT(witness_leads);
 	leader_of = grow(leader_of, &leader_room, term + 1, sizeof(*leader_of));
@@ -575,7 +584,7 @@ static void check_promotion(struct node *n)
 		const struct node *m = node_by_id(now->member[i].id);
 		int was = raftblk_config_find(&n->config, now->member[i].id);
 
-		if (n->rep.raft.role != RAFT_LEADER || was < 0 ||
+		if (!has_made_config(n) || was < 0 ||
 		    !raftblk_member_votes(&now->member[i]) ||
 		    raftblk_member_votes(&n->config.member[was]))
 			continue;

@@ -87,6 +87,11 @@ void check_send(struct node *n, const struct raftblk_msg *m)
 	case RAFTBLK_MSG_VOTE_RESP:
 		if (!m->status)
 			check_vote(n, m->vote_resp.asked_term, m->to);
+		sim.count->promises += !!m->index;
+		break;
+	case RAFTBLK_MSG_SUFFIX:
+		check_vote(n, m->term, m->to);
+		COUNT(suffixes);
 		break;
 	case RAFTBLK_MSG_APPEND_RESP:
 		if (m->ack.reject)

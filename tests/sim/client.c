@@ -438,6 +438,16 @@ void client_upgrade(struct node *at)
 	ask_change(at, w);
 }
 
+void client_election(struct node *at, bool paxos)
+{
+	struct wait *w = wait_new(at);
+
+	trace("node %u: is asked for elections by %s", at->id, paxos ? "Paxos" : "Raft");
+	w->change.kind = RAFTBLK_CHANGE_ELECTION;
+	w->change.paxos = paxos;
+	ask_change(at, w);
+}
+
 void client_resize(struct node *at, u64 sectors)
 {
 	struct wait *w = wait_new(at);
@@ -509,6 +519,8 @@ void client_changed(struct node *n, struct raftblk_change *c)
 	      c->leader, c->member.id);
 	if (c->kind == RAFTBLK_CHANGE_TRANSFER && !c->status)
 		COUNT(transfers);
+	if (c->kind == RAFTBLK_CHANGE_ELECTION && !c->status)
+		COUNT(elections_set);
 	if (c->kind == RAFTBLK_CHANGE_RESIZE)
 		resized(n, c);
 	if (c->kind == RAFTBLK_CHANGE_UPGRADE)

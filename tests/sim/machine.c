@@ -366,6 +366,9 @@ void node_boot(struct node *n)
 	if (n->up || !n->exists)
 		return;
 	params.slow_zeroes = sim.set.slow_zeroes & (1U << n->slot);
+	/* Until a section says otherwise.  Old modules would not understand a candidate. */
+	params.raft.paxos = !sim.set.upgrades && (sim.set.election == ELECTION_PAXOS ||
+						  (sim.set.election == ELECTION_MIXED && chance(500)));
 	boot_state(n);
 	n->ran = n->rep.raft.recall.life;
 	/* everything that is read from here on counts as durable */

@@ -101,7 +101,9 @@ static bool run(u64 seed)
 	memset(node, 0, sizeof(node));
 	rng_seed(seed);
 	memset(sim.uuid, seed & 0xff, sizeof(sim.uuid));
-	if (sim.takeover)
+	if (sim.lagging)
+		lagging_setup(&sim.set);
+	else if (sim.takeover)
 		takeover_setup(&sim.set);
 	else
 		setup_choose(&sim.set);
@@ -112,7 +114,9 @@ static bool run(u64 seed)
 	client_reset();
 	if (!setjmp(failed)) {
 		cluster_make();
-		if (sim.takeover) {
+		if (sim.lagging) {
+			lagging_run();
+		} else if (sim.takeover) {
 			takeover_run();
 		} else {
 			faults_start();
@@ -278,8 +282,9 @@ static void failure_print(u32 me, int status)
 		/* a sanitizer does this after printing the reason */
 		printf("# seed %llu: ended itself with %d\n", (unsigned long long)seed,
 		       WEXITSTATUS(status));
-	printf("# replay: %s%s%s%s%s%s%s%s%s%s%s --trace --seed %llu\n", program,
-	       sim.takeover ? " --takeover" : "",
+	printf("# replay: %s%s%s%s%s%s%s%s%s%s%s%s%s --trace --seed %llu\n", program,
+	       sim.takeover ? " --takeover" : "", sim.lagging ? " --lagging" : "",
+	       sim.election == ELECTION_RAFT ? " --raft" : sim.election ? " --paxos" : "",
 	       sim.blackbox ? " --blackbox" : "", sim.witness ? " --witness" : "",
 	       sim.lse ? " --lse" : "", sim.resize ? " --resize" : "",
 	       sim.recall ? " --recall" : "", sim.clone ? " --clone" : "",
@@ -329,7 +334,7 @@ static u32 run_workers(u64 from, u64 to, u32 workers)
 static bool all_alike(void)
 {
 	return sim.witness || sim.resize || sim.recall || sim.lse || sim.clone || sim.upgrade ||
-	       sim.catchup || sim.verdict;
+	       sim.catchup || sim.verdict || sim.election;
 }
 
 static int run_many(u64 from, u64 to, u32 workers, bool expect_bad)
@@ -344,7 +349,9 @@ static int run_many(u64 from, u64 to, u32 workers, bool expect_bad)
 	clock_gettime(CLOCK_MONOTONIC, &t1);
 	took = (t1.tv_sec - t0.tv_sec) + (t1.tv_nsec - t0.tv_nsec) / 1e9;
 	seeds = SUM(seeds);
-	if (sim.takeover)
+	if (sim.lagging)
+		zero += !bad && !lagging_print();
+	else if (sim.takeover)
 		takeover_print();
 	else if (!expect_bad && !bad && counters_print(workers) && seeds >= 1000 && !all_alike())
 		zero++;
@@ -377,7 +384,8 @@ static int usage(void)
 		"usage: raftblk-sim [--seed N | --seeds N | --seeds FROM..TO] [-j WORKERS]\n"
 		"                   [--trace] [--trace-dir DIR] [--steps N] [--blackbox] [--expect-bad]\n"
 		"                   [--catchup] [--witness] [--resize] [--recall]\n"
-		"                   [--lse] [--clone] [--upgrade] [--verdict] [--takeover]\n"
+		"                   [--lse] [--clone] [--upgrade] [--verdict] [--raft | --paxos]\n"
+		"                   [--takeover | --lagging]\n"
 		"  --catchup     small logs in all seeds, not only in a share of them\n"
 		"  --witness     a witness in all seeds, not only in a share of them\n"
 		"  --resize      the volume grows in all seeds, not only in a share of them\n"
@@ -387,6 +395,8 @@ static int usage(void)
 		"  --clone       a member's machine is cloned, in all seeds that have a place for it\n"
 		"  --verdict     members die if the verdict allows it, wherever a seed allows that\n"
 		"  --takeover    measure how long the volume is away when its owner dies\n"
+		"  --lagging     the same for both elections, when the next owner lacks an entry\n"
+		"  --raft, --paxos   that election in all seeds, not only in a share of them\n"
 		"  --blackbox    only what clients see counts, no look inside\n"
 		"  --expect-bad  succeed if a seed fails\n"
 		"  --dies N      crash at that seed, to see that it is reported\n"
@@ -406,6 +416,7 @@ int main(int argc, char **argv)
 		{ "verdict", 0, NULL, 'V' },
 		{ "lse", 0, NULL, 'L' }, { "takeover", 0, NULL, 'O' },
 		{ "blackbox", 0, NULL, 'b' }, { "expect-bad", 0, NULL, 'e' },
+		{ "raft", 0, NULL, 'F' }, { "paxos", 0, NULL, 'P' }, { "lagging", 0, NULL, 'l' },
 		{ "dies", 1, NULL, 'D' }, {},
 	};
 	u64 from = 1, to = 200;
@@ -467,6 +478,15 @@ int main(int argc, char **argv)
 		case 'O':
 			sim.takeover = true;
 			break;
+		case 'l':
+			sim.lagging = true;
+			break;
+		case 'F':
+			sim.election = ELECTION_RAFT;
+			break;
+		case 'P':
+			sim.election = ELECTION_PAXOS;
+			break;
 		case 'e':
 			expect_bad = true;
 			break;
@@ -486,6 +506,7 @@ int main(int argc, char **argv)
 		      -1, 0);
 	assert(shared != MAP_FAILED);
 	takeover_begin(from, to);
+	lagging_begin(from, to);
 	memory_limit();
 	if (from == to)
 		return run_one(from);

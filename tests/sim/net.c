@@ -271,7 +271,7 @@ static u32 encode(struct node *from, const struct raftblk_msg *m)
 		memcpy(out + len, m->payload->data, m->bytes);
 		return len + m->bytes;
 	}
-	for (i = 0; m->type == RAFTBLK_MSG_APPEND && i < m->nr; i++) {
+	for (i = 0; raftblk_msg_kind(m->type)->entries && i < m->nr; i++) {
 		const struct raftblk_entry *e = source_entry(&src, i);
 
 		if (e->bytes && !e->payload)

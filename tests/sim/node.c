@@ -743,7 +743,7 @@ static bool payloads_attach(struct node *n, struct raftblk_msg *m, const u8 *byt
 		memcpy(m->payload->data, bytes, m->bytes);
 		return sim_crc(m->payload->data, m->bytes) == raftblk_msg_payload_crc(m);
 	}
-	if (m->type != RAFTBLK_MSG_APPEND)
+	if (!raftblk_msg_kind(m->type)->entries)
 		return true;
 	for (i = 0; i < m->nr; i++) {
 		struct raftblk_entry *e = &m->ent[i];

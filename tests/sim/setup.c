@@ -334,6 +334,17 @@ static bool with_upgrades(const struct setup *s)
 	return (sim.upgrade || sim.seed % 9 < 3) && !s->twin && !s->set_back;
 }
 
+/* Chosen without the generator, and without regard to what else the seed decides. */
+static void setup_election(struct setup *s)
+{
+	u32 eighth = sim.seed * 0x9e3779b97f4a7c15ULL >> 61;
+
+	s->election = sim.election ?: eighth < 4 ? ELECTION_PAXOS :
+				      eighth == 4 ? ELECTION_MIXED : ELECTION_RAFT;
+	sim.count->paxos_seeds += s->election == ELECTION_PAXOS;
+	sim.count->mixed_seeds += s->election == ELECTION_MIXED;
+}
+
 static void setup_members(struct setup *s)
 {
 	s->members = true;
@@ -393,6 +404,7 @@ void setup_choose(struct setup *s)
 	setup_recall(s);
 	setup_twin(s);
 	s->upgrades = with_upgrades(s);
+	setup_election(s);
 	s->slow_votes = with_slow_votes();
 	s->slow_zeroes = slow_zeroes();
 	s->lies = with_lies() && !s->cloned;

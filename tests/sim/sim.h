@@ -72,6 +72,7 @@ void sim_trace(const char *fmt, ...) __attribute__((format(printf, 1, 2)));
 #define SIM_COUNTERS(X) \
 	X(elections) X(leaders) X(cuts) X(wraps) X(crashes) X(resets) X(all_crashes) X(clean_restarts) \
 	X(pauses) X(partitions) X(oneway_cuts) X(slow_disks) X(votes_stuck) X(clock_drifts) \
+	X(paxos_seeds) X(mixed_seeds) X(elections_set) X(promises) X(suffixes) X(logs_adopted) \
 	X(transfers) X(owner_changes) X(fenced) X(ebusy) X(joins) X(joint_configs) X(demotions) X(promotions) \
 	X(owners_stripped) X(removals) X(replacements) X(told) X(wiped) \
 	X(torn_tails) X(rotten_records) X(corruption_found) X(proven) \
@@ -109,6 +110,8 @@ struct counters {
 };
 
 /* ---- the run ---- */
+
+enum election { ELECTION_ANY, ELECTION_RAFT, ELECTION_PAXOS, ELECTION_MIXED };
 
 /**
  * struct setup - what the seed has decided about this run
@@ -164,6 +167,7 @@ struct setup {
 	bool twin;		/* another machine is started with a copy of a member's disk */
 	bool cloned;		/* that machine looks like the original, so it comes up */
 	bool upgrades;		/* the volume begins without features, on old modules and new ones */
+	enum election election;
 	bool slow_votes;	/* writes of term and vote are overtaken by later ones */
 	u64 flip_from;		/* from then on bits flip, and nobody reads meanwhile */
 	struct raftblk_replica_params params;
@@ -185,6 +189,8 @@ struct sim {
 	bool clone;		/* in every seed where that is possible, a machine is cloned */
 	bool lse;		/* in every seed where that is possible, blocks become unreadable */
 	bool verdict;		/* in every seed where that is possible, the verdict is tried */
+	enum election election;	/* of every seed */
+	bool lagging;		/* compare take-overs by both elections, and nothing else */
 	bool takeover;		/* measure take-overs, and nothing else */
 	bool redone;		/* writes were proposed again although they may have been kept */
 	bool vague;		/* a version map could not be read completely */
@@ -504,6 +510,7 @@ void client_transfer(struct node *at, u32 to);
 void client_set(struct node *at, u32 to, bool voter);
 void client_remove(struct node *at, u32 id);
 void client_upgrade(struct node *at);
+void client_election(struct node *at, bool paxos);
 void client_resize(struct node *at, u64 sectors);
 u8 *client_read_buf(struct raftblk_req *req);
 
@@ -597,7 +604,19 @@ bool verdict_run(void);
 void takeover_begin(u64 from, u64 to);
 void takeover_setup(struct setup *s);
 void takeover_run(void);
+void takeover_own(struct node *owner);
+void takeover_write(struct node *n);
+/* The owner has just died.  Open the device on @n and write.  Return how long that took. */
+u64 takeover_time(struct node *n);
+u64 takeover_median(u64 *took, u64 nr);
 void takeover_print(void);
+
+/* lagging.c */
+void lagging_begin(u64 from, u64 to);
+void lagging_setup(struct setup *s);
+void lagging_run(void);
+/* Return false if Paxos does not keep what it promises. */
+bool lagging_print(void);
 
 /* ---- lie.c: messages that cannot be true ---- */
 

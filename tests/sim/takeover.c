@@ -91,7 +91,7 @@ void takeover_setup(struct setup *s)
 	s->depth = 8;
 }
 
-static void write_one(struct node *n)
+void takeover_write(struct node *n)
 {
 	client_write(n, RAFTBLK_OP_WRITE, rnd(sim.set.volume_sectors), sim.set.block_sectors);
 	node_run(n);
@@ -103,7 +103,7 @@ static void program(struct event *ev)
 
 	sim_post(rnd(2 * sim.set.think), program, n, NULL)->life = n->life;
 	if (n->nr_ops < sim.set.depth)
-		write_one(n);
+		takeover_write(n);
 }
 
 static u64 exponential(u64 mean)
@@ -179,7 +179,7 @@ static void take_over(struct node *n, struct outage *o)
 		if (sim.now > died + 60 * SEC)
 			sim_fail("nobody has taken over after 60 s");
 	}
-	write_one(n);
+	takeover_write(n);
 	while (n->nr_ops)
 		sim_step();
 	at[PART_WRITE] = sim.now;
@@ -188,17 +188,30 @@ static void take_over(struct node *n, struct outage *o)
 	o->took[PART_ALL] = sim.now - died;
 }
 
+u64 takeover_time(struct node *n)
+{
+	struct outage o;
+
+	take_over(n, &o);
+	return o.took[PART_ALL];
+}
+
+void takeover_own(struct node *owner)
+{
+	sim.final = true;	/* the usual programs do nothing */
+	while (!owner->opens) {
+		open_on(owner);
+		sim_step();
+	}
+}
+
 void takeover_run(void)
 {
 	struct outage *o = &outages[sim.seed - first_seed];
 	struct node *owner = &node[rnd(3)], *n;
 	u64 until = 10 * SEC + rnd(SEC), elections;
 
-	sim.final = true;	/* the usual programs do nothing */
-	while (!owner->opens) {
-		open_on(owner);
-		sim_step();
-	}
+	takeover_own(owner);
 	sim_post(0, program, owner, NULL)->life = owner->life;
 	while (sim.now < until)
 		sim_step();
@@ -230,6 +243,13 @@ static int compare(const void *a, const void *b)
 	return x < y ? -1 : x > y;
 }
 
+/* This sorts @took. */
+u64 takeover_median(u64 *took, u64 nr)
+{
+	qsort(took, nr, sizeof(*took), compare);
+	return took[nr / 2];
+}
+
 static void print_table(u32 kind)
 {
 	static const char *const name[] = {
@@ -247,9 +267,8 @@ static void print_table(u32 kind)
 				one[nr++] = outages[i].took[part];
 		if (!nr)
 			break;
-		qsort(one, nr, sizeof(*one), compare);
-		printf("# %-40s %8.1f %8.1f %8.1f\n", part_name[part], one[nr / 2] / 1e6,
-		       one[nr * 99 / 100] / 1e6, one[nr - 1] / 1e6);
+		printf("# %-40s %8.1f", part_name[part], takeover_median(one, nr) / 1e6);
+		printf(" %8.1f %8.1f\n", one[nr * 99 / 100] / 1e6, one[nr - 1] / 1e6);
 	}
 	free(one);
 }

@@ -179,7 +179,12 @@ static void upgrade_try(struct event *ev)
 		change_module();
 	if (!is_at_work(at))
 		return;
-	if (at->rep.feature.on && chance(900))
+	if (at->rep.feature.on && sim.set.election == ELECTION_MIXED && chance(300))
+		client_election(at, chance(500));
+	else if (at->rep.feature.on && sim.set.election == ELECTION_PAXOS &&
+		 !at->rep.raft.params.paxos)
+		client_election(at, true);
+	else if (at->rep.feature.on && chance(900))
 		set_section(at);
 	else if (!at->old && (!sim.set.upgrades || chance(300)))
 		client_upgrade(at);

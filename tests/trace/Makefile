@@ -8,10 +8,27 @@ TRACES := $(sort $(wildcard *.txt))
 override CC := ../../userspace/cc $(CC)
 CFLAGS := -std=gnu11 -O1 -g -Wall -Wextra -Werror -Wno-unused-parameter -fsanitize=address,undefined
 
-.PHONY: run
+PLANTS := $(patsubst plants/%.patch,%,$(wildcard plants/*.patch))
+PAXOS := $(CORE)/raft/raft_paxos.c
+
+.PHONY: run planted
 $(O)/trace/trace: $(SRCS) ../shell/shell.h $(wildcard $(CORE)/*/*.h)
 	@mkdir -p $(dir $@)
 	$(CC) $(CFLAGS) -o $@ $(SRCS)
 
 run: $(O)/trace/trace
 	@$< $(if $(REWRITE),--rewrite) $(TRACES)
+
+# A plant changes raft_paxos.c.  The trace of the same name has to show two leaders then.
+$(O)/trace/planted-%: plants/%.patch $(O)/trace/trace
+	patch -s -F0 -o $@.c $(PAXOS) $<
+	$(CC) -std=gnu11 -iquote $(CORE)/raft -o $@ $@.c $(filter-out $(PAXOS),$(SRCS))
+
+planted: $(PLANTS:%=$(O)/trace/planted-%)
+	@echo 1..$(words $(PLANTS))
+	@n=0; for plant in $(PLANTS); do \
+		n=$$((n + 1)) copy=$(O)/trace/planted-$$plant.txt; \
+		cp $$plant.txt $$copy && $(O)/trace/planted-$$plant --rewrite $$copy > /dev/null; \
+		grep -q '^TWO LEADERS' $$copy || { echo "not ok $$n - planted $$plant is not found"; exit 1; }; \
+		echo "ok $$n - planted $$plant gives two leaders"; \
+	done

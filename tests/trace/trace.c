@@ -157,6 +157,7 @@ static const char * const type_names[] = {
 	[RAFTBLK_MSG_APPEND] = "append", [RAFTBLK_MSG_APPEND_RESP] = "append!",
 	[RAFTBLK_MSG_TIMEOUT_NOW] = "timeout-now",
 	[RAFTBLK_MSG_RECALL_REQ] = "recall?", [RAFTBLK_MSG_RECALL_RESP] = "recall!",
+	[RAFTBLK_MSG_SUFFIX_REQ] = "suffix?", [RAFTBLK_MSG_SUFFIX] = "suffix",
 };
 
 static void say_msg(const char *indent, const struct queued *q)
@@ -172,11 +173,21 @@ static void say_msg(const char *indent, const struct queued *q)
 		say(" end=%llu/%llu", (unsigned long long)m->index, (unsigned long long)m->log_term);
 		if (m->vote_req.transfer)
 			say(" transfer");
+		if (m->vote_req.fetches)
+			say(" fetches");
+		break;
+	case RAFTBLK_MSG_SUFFIX_REQ:
+		say(" end=%llu/%llu need=%llu/%llu", (unsigned long long)m->index,
+		    (unsigned long long)m->log_term, (unsigned long long)m->vote_req.need,
+		    (unsigned long long)m->vote_req.need_term);
 		break;
 	case RAFTBLK_MSG_PREVOTE_RESP:
 	case RAFTBLK_MSG_VOTE_RESP:
 		say(" for=%llu %s", (unsigned long long)m->vote_resp.asked_term,
 		    m->status ? "refused" : "granted");
+		if (m->index)
+			say(" need=%llu/%llu", (unsigned long long)m->index,
+			    (unsigned long long)m->log_term);
 		break;
 	case RAFTBLK_MSG_HEARTBEAT:
 		say(" commit=%llu round=%llu", (unsigned long long)m->heartbeat.commit,
@@ -189,6 +200,7 @@ static void say_msg(const char *indent, const struct queued *q)
 		    (unsigned long long)m->ack.round);
 		break;
 	case RAFTBLK_MSG_APPEND:
+	case RAFTBLK_MSG_SUFFIX:
 		say(" prev=%llu/%llu commit=%llu [", (unsigned long long)m->index,
 		    (unsigned long long)m->log_term, (unsigned long long)m->append.commit);
 		for (i = 0; i < m->nr; i++)
@@ -220,6 +232,20 @@ static void say_msg(const char *indent, const struct queued *q)
 	say("\n");
 }
 
+/* The member that has led each term. */
+static u32 leader_of[64];
+
+static void check_leader(const struct node *n)
+{
+	const struct raft *r = &n->raft;
+
+	if (r->role != RAFT_LEADER || r->term >= ARRAY_SIZE(leader_of) || leader_of[r->term] == r->id)
+		return;
+	if (leader_of[r->term])
+		say("TWO LEADERS in term %llu\n", (unsigned long long)r->term);
+	leader_of[r->term] = r->id;
+}
+
 static void node_poll(struct node *n)
 {
 	struct raftblk_msg m;
@@ -231,6 +257,7 @@ static void node_poll(struct node *n)
 		node_persist_log(n);
 		node_persist_vote(n);
 	}
+	check_leader(n);
 	while (raft_poll(&n->raft, node_now(n), ~0U, &m)) {
 		struct queued *q = &queue[nr_queue];
 
@@ -285,21 +312,23 @@ static void msg_deliver(struct queued *q)
 	node_poll(n);
 }
 
-/* from=, to=, type= select messages; absent ones match all */
+/* from=, to=, without=, type= select messages; absent ones match all */
 struct filter {
-	int from, to;
+	int from, to, without;
 	const char *type;
 };
 
 static struct filter filter_args(char **arg)
 {
-	struct filter f = { 0, 0, NULL };
+	struct filter f = { };
 
 	for (; *arg; arg++) {
 		if (!strncmp(*arg, "from=", 5))
 			f.from = atoi(*arg + 5);
 		else if (!strncmp(*arg, "to=", 3))
 			f.to = atoi(*arg + 3);
+		else if (!strncmp(*arg, "without=", 8))
+			f.without = atoi(*arg + 8);
 		else if (!strncmp(*arg, "type=", 5))
 			f.type = *arg + 5;
 		else
@@ -311,6 +340,7 @@ static struct filter filter_args(char **arg)
 static bool filter_match(const struct filter *f, const struct queued *q)
 {
 	return (!f->from || f->from == (int)q->m.from) && (!f->to || f->to == (int)q->m.to) &&
+	       f->without != (int)q->m.from && f->without != (int)q->m.to &&
 	       (!f->type || !strcmp(f->type, type_names[q->m.type]));
 }
 
@@ -380,6 +410,7 @@ static void reset(void)
 	for (i = 1; i <= nr_nodes; i++)
 		raftblk_log_exit(&nodes[i].log);
 	memset(nodes, 0, sizeof(nodes));
+	memset(leader_of, 0, sizeof(leader_of));
 	memset(nr_begun, 0, sizeof(nr_begun));
 	nr_queue = nr_nodes = 0;
 	now_ms = 10000;
@@ -747,6 +778,25 @@ static void cmd_recall(char **arg)
 	params.recall_ns = arg[0] && !strcmp(arg[0], "on") ? params.election_ns : 0;
 }
 
+/* paxos N: as a candidate, it fetches what it lacks */
+static void cmd_paxos(char **arg)
+{
+	raft_set_paxos(&node_arg(arg[0])->raft, true);
+}
+
+/* hush COMMAND: leave out what the command prints, unless that is a second leader */
+static void run_words(char **arg);
+
+static void cmd_hush(char **arg)
+{
+	size_t len = out_len;
+
+	run_words(arg);
+	out[out_len] = 0;
+	if (!strstr(out + len, "TWO LEADERS"))
+		out_len = len;
+}
+
 /* keep N: a copy of its disk, with entries that have no payload */
 static void cmd_keep(char **arg)
 {
@@ -788,16 +838,8 @@ static void cmd_complete(char **arg)
 	node_poll(n);
 }
 
-static void run_line(char *line)
+static void run_words(char **arg)
 {
-	char *arg[32] = { NULL };
-	int n = 0;
-	char *tok;
-
-	for (tok = strtok(line, " \t\n"); tok && n < 31; tok = strtok(NULL, " \t\n"))
-		arg[n++] = tok;
-	if (!n || arg[0][0] == '#')
-		return;
 	if (!strcmp(arg[0], "deliver") || !strcmp(arg[0], "drop") || !strcmp(arg[0], "duplicate"))
 		cmd_messages(arg[0], arg + 1);
 #define CMD(name) else if (!strcmp(arg[0], #name)) cmd_##name(arg + 1)
@@ -824,10 +866,24 @@ static void run_line(char *line)
 	CMD(recall);
 	CMD(keep);
 	CMD(restore);
+	CMD(paxos);
+	CMD(hush);
 	else if (!strcmp(arg[0], "quiet"))
 		cmd_quiet();
 	else
 		die("no such command", arg[0]);
+}
+
+static void run_line(char *line)
+{
+	char *arg[32] = { NULL };
+	int n = 0;
+	char *tok;
+
+	for (tok = strtok(line, " \t\n"); tok && n < 31; tok = strtok(NULL, " \t\n"))
+		arg[n++] = tok;
+	if (n && arg[0][0] != '#')
+		run_words(arg);
 }
 
 /* Returns 0 if the output is as expected; with rewrite, writes the file again. */

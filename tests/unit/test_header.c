@@ -23,18 +23,20 @@ struct pinned {
 };
 
 #define ENTRY_AND_TERM	.index = INDEX, .log_term = LTERM
-#define VOTE_REQ	ENTRY_AND_TERM, .vote_req = { true, true, true }
+#define VOTE_REQ	ENTRY_AND_TERM, .vote_req = { .commit = COMMIT, .fetches = true, \
+			.transfer = true, .needed = true, .needed_new = true }
 #define NEEDS		.status = STATUS, .needs = { .features = CTX, .release = INDEX }
 
 static const struct pinned pinned[] = {
-	{ 1, 0x51, ENTRY_AND_TERM, .m = { RAFTBLK_MSG_PREVOTE_REQ, VOTE_REQ } },
+	{ 1, 0x51, 1, INDEX, LTERM, COMMIT, .m = { RAFTBLK_MSG_PREVOTE_REQ, VOTE_REQ } },
 	{ 2, .status = STATUS, .ctx = CTX,
 	  .m = { RAFTBLK_MSG_PREVOTE_RESP, .status = STATUS, .vote_resp.asked_term = CTX } },
-	{ 3, 0x51, ENTRY_AND_TERM, .m = { RAFTBLK_MSG_VOTE_REQ, VOTE_REQ } },
+	{ 3, 0x51, 1, INDEX, LTERM, COMMIT, .m = { RAFTBLK_MSG_VOTE_REQ, VOTE_REQ } },
 	{ 3, 0x01, .m = { RAFTBLK_MSG_VOTE_REQ, .vote_req.transfer = true } },
 	{ 3, 0x10, .m = { RAFTBLK_MSG_VOTE_REQ, .vote_req.needed = true } },
-	{ 4, .status = STATUS, .ctx = CTX,
-	  .m = { RAFTBLK_MSG_VOTE_RESP, .status = STATUS, .vote_resp.asked_term = CTX } },
+	{ 4, .status = STATUS, ENTRY_AND_TERM, .ctx = CTX,
+	  .m = { RAFTBLK_MSG_VOTE_RESP, .status = STATUS, ENTRY_AND_TERM,
+		 .vote_resp.asked_term = CTX } },
 	{ 5, 0x08, 0xa4a3a2a1, INDEX, LTERM, COMMIT, CTX, SENT, CHUNK,
 	  .m = { RAFTBLK_MSG_HEARTBEAT, ENTRY_AND_TERM,
 		 .heartbeat = { .commit = COMMIT, .round = CTX, .sent_at = SENT, .behind = true,
@@ -75,6 +77,12 @@ static const struct pinned pinned[] = {
 	  .m = { RAFTBLK_MSG_RECALL_RESP, ENTRY_AND_TERM,
 		 .recall_resp = { .asked_life = CTX, .connected_at = CHUNK, .term = SENT,
 				  .ack_term = COMMIT, .mark = 0xa4a3a2, .flags = 0x1f } } },
+	{ 21, ENTRY_AND_TERM, .commit = COMMIT, .sent_at = SENT, .chunk = CHUNK,
+	  .m = { RAFTBLK_MSG_SUFFIX_REQ, ENTRY_AND_TERM,
+		 .vote_req = { .commit = COMMIT, .need = CHUNK, .need_term = SENT } } },
+	{ 22, ENTRY_AND_TERM, .commit = COMMIT, .ctx = 0xe3e2e1, .sent_at = SENT, .chunk = CHUNK,
+	  .m = { RAFTBLK_MSG_SUFFIX, ENTRY_AND_TERM,
+		 .append = { .commit = COMMIT, .mark = 0xe3e2e1, .end = CHUNK, .end_term = SENT } } },
 	{ 32, .index = INDEX, .ctx = CTX,
 	  .m = { RAFTBLK_MSG_CATCHUP_REQ, .index = INDEX, .ctx = CTX } },
 	{ 33, .status = STATUS, ENTRY_AND_TERM, .ctx = CTX,

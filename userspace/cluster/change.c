@@ -123,6 +123,7 @@ static void explain_change(const struct ask *q, const struct raftblk_change *c, 
 		[RAFTBLK_CHANGE_TUNE] = not_stored,
 		[RAFTBLK_CHANGE_LEAVE] = not_changed,
 		[RAFTBLK_CHANGE_UPGRADE] = not_upgraded,
+		[RAFTBLK_CHANGE_ELECTION] = not_stored,
 	};
 	const char *why = NULL;
 	char addr[ADDRESS_TEXT];

@@ -43,6 +43,7 @@ enum opt_id {
 	OPT_DRY_RUN,
 	OPT_LOOK,
 	OPT_COMPAT,
+	OPT_ELECTION,
 	OPT_IS_NEEDED,
 	OPT_MAX
 };

@@ -4,6 +4,7 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "../cluster/election.h"
 #include "../cluster/member.h"
 #include "../cluster/wait.h"
 #include "../disk/device.h"
@@ -70,6 +71,22 @@ static int parse_compat(const char *text, u64 *features)
 			    RAFTBLK_RELEASE_PARTS(raftblk_features_release(RAFTBLK_FEATURES)),
 			    text);
 	*features = raftblk_features_of(release);
+	return EXIT_OK;
+}
+
+/* The setting is an entry of the log, so it takes a member that runs. */
+static int parse_election(const struct args *a, u64 features, bool *paxos)
+{
+	int ret = election_parse(a->opt[OPT_ELECTION] ?: "raft", paxos);
+
+	if (ret || !*paxos)
+		return ret;
+	if (!(features & RAFTBLK_FEATURE_PAXOS))
+		return fail(EXIT_USAGE, "release %s does not know Paxos; leave out --compat or --election",
+			    a->opt[OPT_COMPAT]);
+	if (a->opt[OPT_NO_UP])
+		return fail(EXIT_USAGE, "--election paxos does not go with --no-up; when the volume is up, "
+			    "run 'raftblk set %s election=paxos'", a->pos[0]);
 	return EXIT_OK;
 }
 
@@ -179,7 +196,7 @@ static int create_up(struct nl *nl, const struct args *a, const struct raftblk_s
 
 static int run_create(const struct args *a)
 {
-	bool up = !a->opt[OPT_NO_UP];
+	bool up = !a->opt[OPT_NO_UP], paxos = false;
 	struct raftblk_super s = { 0 };
 	struct layout_request req = { 0 };
 	struct device dev;
@@ -203,6 +220,8 @@ static int run_create(const struct args *a)
 		ret = parse_extent(a->opt[OPT_EXTENT_SIZE], &req.extent);
 	if (!ret)
 		ret = parse_compat(a->opt[OPT_COMPAT], &s.incompat);
+	if (!ret)
+		ret = parse_election(a, s.incompat, &paxos);
 	if (ret)
 		return ret;
 	snprintf(s.name, sizeof(s.name), "%s", a->pos[0]);
@@ -217,11 +236,16 @@ static int run_create(const struct args *a)
 			goto err_close;
 		ret = check_name_free(&nl, s.name);
 	}
+	if (!ret && paxos && !(features_of_module() & RAFTBLK_FEATURE_PAXOS))
+		ret = fail(EXIT_ERROR, "the loaded kernel module is older than this tool, and does not know "
+			   "Paxos; restart this machine, or leave out --election");
 	if (!ret)
 		ret = create_format(&dev, a, &s, &req);
 	device_close(&dev);	/* the module needs it exclusively */
 	if (!ret && up)
 		ret = create_up(&nl, a, &s);
+	if (!ret && paxos)
+		ret = election_set(&nl, s.name, true);
 	if (up)
 		nl_close(&nl);
 	explicit_bzero(s.key, sizeof(s.key));
@@ -243,6 +267,8 @@ static const struct opt create_opts[] = {
 	  "size of the units in which members track changes; 4 MiB or more by default", false },
 	{ OPT_COMPAT, "compat", "RELEASE",
 	  "use only the features of this release, such as 0.1, so that its machines can join", false },
+	{ OPT_ELECTION, "election", "raft|paxos",
+	  "how leaders are elected; raft by default, see 'raftblk help set'", false },
 	{ OPT_ROLE, "role", "voter", "the first member of a volume is always a voter", false },
 	OPT_DEF_FORCE_DATA,
 	OPT_DEF_YES,

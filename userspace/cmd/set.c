@@ -5,6 +5,7 @@
 
 #include "../../kernel/core/raft/raft.h"
 #include "../cluster/ask.h"
+#include "../cluster/election.h"
 #include "../lib/clock.h"
 #include "../lib/error.h"
 #include "../lib/json.h"
@@ -74,8 +75,8 @@ static int put_setting(struct nl_settings *s, const char *setting)
 		return put_timeout(s, setting);
 	if (strcmp(setting, "read-mode=lease") && strcmp(setting, "read-mode=quorum"))
 		return fail(EXIT_USAGE, "unknown setting '%s'; the settings are io-timeout=TIME, "
-			    "read-mode=lease or read-mode=quorum, rate-min=SIZE, rate-max=SIZE",
-			    setting);
+			    "read-mode=lease or read-mode=quorum, election=raft or election=paxos, "
+			    "rate-min=SIZE, rate-max=SIZE", setting);
 	s->has_read_mode = true;
 	s->quorum_reads = !strcmp(setting, "read-mode=quorum");
 	return EXIT_OK;
@@ -118,20 +119,28 @@ static int unnamed_set(const struct args *a)
 static int run_set(const struct args *a)
 {
 	struct nl_settings s = { 0 };
+	bool elects = false, tunes = false, paxos = false;
 	struct nl nl;
 	int ret = EXIT_OK;
 
 	/* Check the settings before talking to the module. */
-	for (int i = 1; i < a->nr_pos && !ret; i++)
-		ret = put_setting(&s, a->pos[i]);
+	for (int i = 1; i < a->nr_pos && !ret; i++) {
+		bool is_election = !strncmp(a->pos[i], "election=", 9);
+
+		ret = is_election ? election_parse(a->pos[i] + 9, &paxos) : put_setting(&s, a->pos[i]);
+		elects |= is_election;
+		tunes |= !is_election;
+	}
 	if (ret)
 		return ret;
 	ret = nl_open(&nl, false);
 	if (ret)
 		return ret;
-	ret = nl_set(&nl, a->pos[0], &s);
-	if (!ret)
-		ret = keep_settings(&nl, a, &s);
+	/* These come first, because they have an effect even without a majority. */
+	if (tunes)
+		ret = nl_set(&nl, a->pos[0], &s) ?: keep_settings(&nl, a, &s);
+	if (elects && !ret)
+		ret = election_set(&nl, a->pos[0], paxos);
 	nl_close(&nl);
 	return ret;
 }
@@ -149,6 +158,9 @@ const struct verb set_verb = {
 	"read-mode=quorum       the leader asks a majority before it answers a read. This is\n"
 	"                       slower, but reads are never old, even just after a\n"
 	"                       hypervisor has paused the leader\n"
+	"election=raft          only a member with the newest log becomes leader (default)\n"
+	"election=paxos         a candidate fetches the last writes if it lacks them. So the\n"
+	"                       machine that takes over need not wait for another leader\n"
 	"\n"
 	"For the member on this machine:\n"
 	"rate-min=SIZE          members that catch up may always read this much per second\n"
@@ -159,7 +171,7 @@ const struct verb set_verb = {
 	"\n"
 	"Settings last until you change them. Storing them takes a majority. Without one,\n"
 	"the command fails, and the settings apply only on this machine, until the volume\n"
-	"is taken down. 'raftblk status --settings' shows them.\n"
+	"is taken down; the election stays as it was. 'raftblk status --settings' shows them.\n"
 	"\n"
 	"io-timeout also applies to requests that are waiting already, but not to reads\n"
 	"that this machine's own disk does not answer.\n"

@@ -165,7 +165,7 @@ static void add_sections(struct json_object *ckpt, const struct raftblk_sections
 {
 	static const char *const names[] = {
 		[RAFTBLK_SECTION_FEATURES] = "features", [RAFTBLK_SECTION_HASH_KEY] = "hash-key",
-		[RAFTBLK_SECTION_NOTICE] = "notice",
+		[RAFTBLK_SECTION_NOTICE] = "notice", [RAFTBLK_SECTION_ELECTION] = "election",
 	};
 	struct json_object *list = json_object_new_array();
 	const struct raftblk_disk_section *d = NULL;

@@ -59,11 +59,22 @@ const struct spec_enum spec_trouble = {
 static const char *const spec_feature_names[] = {
 	[8] = "sections",
 	[9] = "history",
+	[10] = "paxos",
 };
 
 const struct spec_enum spec_feature = {
 	.names = spec_feature_names,
-	.nr = 10,
+	.nr = 11,
+};
+
+static const char *const spec_election_names[] = {
+	[0] = "raft",
+	[1] = "paxos",
+};
+
+const struct spec_enum spec_election = {
+	.names = spec_election_names,
+	.nr = 2,
 };
 
 static const char *const spec_event_kind_names[] = {
@@ -303,6 +314,9 @@ static const struct spec_attr spec_set_volume_attrs[] = {
 	},
 	[RAFTBLK_A_VOLUME_WAITING] = {
 		.name = "waiting", .type = SPEC_U64,
+	},
+	[RAFTBLK_A_VOLUME_ELECTION] = {
+		.name = "election", .type = SPEC_U32, .values = &spec_election,
 	},
 };
 

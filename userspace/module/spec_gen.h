@@ -10,6 +10,7 @@ extern const struct spec_enum spec_progress;
 extern const struct spec_enum spec_member_flag;
 extern const struct spec_enum spec_trouble;
 extern const struct spec_enum spec_feature;
+extern const struct spec_enum spec_election;
 extern const struct spec_enum spec_event_kind;
 
 extern const struct spec_set spec_set_volume;

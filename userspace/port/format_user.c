@@ -129,6 +129,8 @@ void raftblk_change_encode(const struct raftblk_change *c, struct raftblk_wire_c
 	}
 	if (c->kind == RAFTBLK_CHANGE_UPGRADE)
 		d->features = cpu_to_le64(c->features);
+	if (c->kind == RAFTBLK_CHANGE_ELECTION)
+		d->part = c->paxos;
 	if (c->kind == RAFTBLK_CHANGE_TUNE) {
 		d->part = c->tune;
 		d->family = c->quorum_reads;

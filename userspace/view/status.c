@@ -6,6 +6,7 @@
 #include <string.h>
 #include <time.h>
 
+#include "../cluster/election.h"
 #include "../../kernel/core/format/entry.h"
 #include "../disk/mounts.h"
 #include "../disk/openers.h"
@@ -551,6 +552,8 @@ static void show_settings(struct json_object *vol)
 		     "requests that wait this long for a majority fail; 0 (default): they never fail");
 	show_setting("read-mode", j_bool(vol, "quorum_reads") ? "quorum" : "lease",
 		     "lease (default): the leader answers reads alone; quorum: it asks a majority first");
+	show_setting("election", election_of(vol),
+		     "raft (default): the newest log wins; paxos: a candidate fetches what it lacks");
 	printf("%s%s%s, settings that apply only to this machine\n", color("bold"), j_str(vol, "name"), color("off"));
 	format_exact(j_u64(vol, "rate_min"), size, value, sizeof(value));
 	show_setting("rate-min", value,

@@ -13,7 +13,8 @@
 /* A row for each feature: its name, its bit, the features that it needs, its first release. */
 #define RAFTBLK_FEATURE_TABLE(row) \
 	row("sections", RAFTBLK_FEATURE_SECTIONS, 0, RAFTBLK_RELEASE(0, 2)) \
-	row("history", RAFTBLK_FEATURE_HISTORY, RAFTBLK_FEATURE_SECTIONS, RAFTBLK_RELEASE(0, 2))
+	row("history", RAFTBLK_FEATURE_HISTORY, RAFTBLK_FEATURE_SECTIONS, RAFTBLK_RELEASE(0, 2)) \
+	row("paxos", RAFTBLK_FEATURE_PAXOS, RAFTBLK_FEATURE_SECTIONS, RAFTBLK_RELEASE(0, 2))
 
 #define RAFTBLK_FEATURE_BIT(name, bit, needs, release)	| (bit)
 

@@ -11,6 +11,7 @@ static const u32 content_min[] = {
 	[RAFTBLK_SECTION_FEATURES] = sizeof(__le64),
 	[RAFTBLK_SECTION_HASH_KEY] = 2 * sizeof(__le64),
 	[RAFTBLK_SECTION_NOTICE] = sizeof(struct raftblk_disk_notice),
+	[RAFTBLK_SECTION_ELECTION] = sizeof(__le64),
 };
 
 static const struct raftblk_disk_section *section_at(const void *list, u32 offset)
@@ -165,6 +166,14 @@ void raftblk_sections_hash_key(const struct raftblk_sections *s, struct raftblk_
 
 	if (word)
 		*key = (struct raftblk_hash_key){ { le64_to_cpu(word[0]), le64_to_cpu(word[1]) } };
+}
+
+void raftblk_sections_paxos(const struct raftblk_sections *s, bool *paxos)
+{
+	const __le64 *election = content_of(s, RAFTBLK_SECTION_ELECTION);
+
+	if (election)
+		*paxos = le64_to_cpu(*election) == 1;
 }
 
 bool raftblk_sections_notice(const struct raftblk_sections *s, u64 token, struct raftblk_notice *n)

@@ -67,6 +67,9 @@ u64 raftblk_sections_features(const struct raftblk_sections *s);
 /* Set @key to the volume's key for comparing blocks.  Leave it alone if @s has none. */
 void raftblk_sections_hash_key(const struct raftblk_sections *s, struct raftblk_hash_key *key);
 
+/* Set @paxos to whether leaders are elected that way.  Leave it alone if @s does not say. */
+void raftblk_sections_paxos(const struct raftblk_sections *s, bool *paxos);
+
 /* Get the notice of the owner with @token.  If it has given none, zero @n and return false. */
 bool raftblk_sections_notice(const struct raftblk_sections *s, u64 token, struct raftblk_notice *n);
 

@@ -22,6 +22,7 @@
  *	joiner becomes a voter if that member is or will be one, else a learner
  * @tune: TUNE: which settings to change, RAFTBLK_TUNE_*.  The new values are in @io_timeout_ms and
  *	@quorum_reads, and the new rates of member @to in @member.rate_min and rate_max
+ * @paxos: ELECTION: elect leaders by Paxos, not by Raft
  * @learner: JOIN: the joiner stays a learner.  Ignored with @witness or @member.replaces
  * @witness: JOIN: the joiner is a witness.  It becomes a voter when it has the log
  * @to: TRANSFER, REMOVE, SET, TUNE, LEAVE: node id of the member
@@ -66,6 +67,7 @@
  * - LEAVE: -EHOSTDOWN: another node has the device open for writing and would lose its majority
  * - UPGRADE: -EPROTONOSUPPORT: member @who lacks one of the features; -EHOSTDOWN: member @who is
  *   away; -EINVAL: one of the features needs another one; -E2BIG: the sections are full
+ * - ELECTION: -EOPNOTSUPP: the volume lacks the feature
  */
 struct raftblk_change {
 	enum raftblk_change_kind kind;
@@ -76,6 +78,7 @@ struct raftblk_change {
 	u8 tune;
 	u32 io_timeout_ms;
 	bool quorum_reads;
+	bool paxos;
 	bool learner;
 	bool witness;
 	u32 to;

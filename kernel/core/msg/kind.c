@@ -196,7 +196,13 @@ static u64 data_version(const void *body)
 	ENTRY_AND_TERM,		/* the last one in the sender's log */			\
 	BITS(vote_req.transfer, flags, RAFTBLK_MSG_F_TRANSFER),				\
 	BITS(vote_req.needed, flags, RAFTBLK_MSG_F_NEEDED),				\
-	BITS(vote_req.needed_new, flags, RAFTBLK_MSG_F_NEEDED_NEW)
+	BITS(vote_req.needed_new, flags, RAFTBLK_MSG_F_NEEDED_NEW),			\
+	BITS(vote_req.fetches, status, 1),						\
+	INDEX(vote_req.commit, commit)
+#define APPEND_FIELDS									\
+	ENTRY_AND_TERM,		/* the one before the first that is sent */		\
+	INDEX(append.commit, commit),							\
+	WORD(append.mark, ctx)
 #define ACK_FIELDS									\
 	INDEX(ack.commit, commit),							\
 	BITS(ack.incomplete, flags, RAFTBLK_MSG_F_INCOMPLETE),				\
@@ -226,7 +232,8 @@ static const struct raftblk_msg_kind msg_kind[] = {
 	},
 	[RAFTBLK_MSG_VOTE_RESP] = {
 		"VOTE_RESP", CONTROL, .consensus = true, .promises_term = true,
-		FIELDS(STATUS, WORD(vote_resp.asked_term, ctx)),
+		FIELDS(STATUS, WORD(vote_resp.asked_term, ctx),
+		       ENTRY_AND_TERM),	/* of a promise: the need; else 0 */
 	},
 	[RAFTBLK_MSG_HEARTBEAT] = {
 		"HEARTBEAT", CONTROL, .consensus = true, .promises_term = true,
@@ -254,9 +261,7 @@ static const struct raftblk_msg_kind msg_kind[] = {
 	[RAFTBLK_MSG_APPEND] = {
 		"APPEND", DATA, .consensus = true, .promises_term = true, .says = RAFTBLK_SAYS_OWN,
 		.bulk = true, .entries = true, .lengths_ok = append_lengths_ok,
-		FIELDS(ENTRY_AND_TERM,	/* the one before the first that is sent */
-		       INDEX(append.commit, commit),
-		       WORD(append.mark, ctx)),
+		FIELDS(APPEND_FIELDS),
 	},
 	[RAFTBLK_MSG_APPEND_RESP] = {
 		"APPEND_RESP", CONTROL, .consensus = true, .promises_term = true,
@@ -322,6 +327,19 @@ static const struct raftblk_msg_kind msg_kind[] = {
 		       UP_TO(recall_resp.ack_term, commit, RAFTBLK_INDEX_MAX),
 		       BITS(recall_resp.mark, status, 0xffffff00),
 		       BITS(recall_resp.flags, status, 0xff)),
+	},
+	[RAFTBLK_MSG_SUFFIX_REQ] = {
+		"SUFFIX_REQ", CONTROL, .consensus = true, .promises_term = true,
+		.says = RAFTBLK_SAYS_OWN,
+		FIELDS(ENTRY_AND_TERM,	/* the last one in the sender's log */
+		       INDEX(vote_req.commit, commit),
+		       INDEX(vote_req.need, chunk),
+		       WORD(vote_req.need_term, sent_at)),
+	},
+	[RAFTBLK_MSG_SUFFIX] = {
+		"SUFFIX", DATA, .consensus = true, .promises_term = true, .says = RAFTBLK_SAYS_OWN,
+		.bulk = true, .entries = true, .lengths_ok = append_lengths_ok,
+		FIELDS(APPEND_FIELDS, INDEX(append.end, chunk), WORD(append.end_term, sent_at)),
 	},
 	[RAFTBLK_MSG_CATCHUP_REQ] = {
 		"CATCHUP_REQ", CONTROL,

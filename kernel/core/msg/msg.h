@@ -23,6 +23,10 @@
  * @RAFTBLK_MSG_RECALL_REQ: what has the sender promised to the receiver?
  * @RAFTBLK_MSG_RECALL_RESP: the receiver's newest promises, as the sender remembers them
  *
+ * Elections by Paxos, see raft_paxos.c:
+ * @RAFTBLK_MSG_SUFFIX_REQ: a candidate asks a voter for the entries that it lacks
+ * @RAFTBLK_MSG_SUFFIX: some of these entries
+ *
  * Ownership and reads:
  * @RAFTBLK_MSG_PULL_REQ: the sender asks the leader for leadership, because it wants to own the
  *	device
@@ -79,6 +83,8 @@ enum raftblk_msg_type {
 	RAFTBLK_MSG_CHANGE_RESP,
 	RAFTBLK_MSG_RECALL_REQ,
 	RAFTBLK_MSG_RECALL_RESP,
+	RAFTBLK_MSG_SUFFIX_REQ,
+	RAFTBLK_MSG_SUFFIX,
 	RAFTBLK_MSG_CATCHUP_REQ = 32,
 	RAFTBLK_MSG_CATCHUP_RESP,
 	RAFTBLK_MSG_LIST_REQ,
@@ -100,12 +106,18 @@ enum raftblk_msg_type {
 #define RAFTBLK_MSG_MAX_BYTES	(4U << 20)	/* payload of an APPEND, at most */
 
 /**
- * struct raftblk_msg_vote_req - PREVOTE_REQ and VOTE_REQ
+ * struct raftblk_msg_vote_req - PREVOTE_REQ, VOTE_REQ and SUFFIX_REQ
  * @transfer: the leader asked for this election
  * @needed: there is no majority without the candidate and those that have voted for it
  * @needed_new: the same, but only among the incoming voters
+ * @fetches: the candidate would fetch entries that it lacks; @commit: then, its commit index
+ * @need, @need_term: SUFFIX_REQ: the entry that the receiver has named in its promise
  */
 struct raftblk_msg_vote_req {
+	u64 commit;
+	u64 need;
+	u64 need_term;
+	bool fetches;
 	bool transfer;
 	bool needed;
 	bool needed_new;
@@ -137,12 +149,15 @@ struct raftblk_msg_heartbeat {
 };
 
 /**
- * struct raftblk_msg_append - APPEND
- * @commit: the leader's commit index
+ * struct raftblk_msg_append - APPEND and SUFFIX
+ * @commit: the sender's commit index
+ * @end, @end_term: SUFFIX: the last entry in the sender's log
  * @mark: raftblk_log_mark() of the entry before the first one; 0: unknown
  */
 struct raftblk_msg_append {
 	u64 commit;
+	u64 end;
+	u64 end_term;
 	u32 mark;
 };
 
@@ -305,7 +320,7 @@ struct raftblk_msg_grow_resp {
  * @life: number of the sender's life (each start of a member begins a new one); 0: unknown
  * @index, @log_term: index and term of an entry
  * @ctx: number of a request, which its answer repeats
- * @ent: the @nr entries of a received APPEND.  Their payloads are attached, with CRCs checked, and
+ * @ent: the @nr entries of an APPEND or SUFFIX.  Their payloads are attached, with CRCs checked, and
  *	the message owns the references.  In a message to be sent, @ent is NULL, and the entries are
  *	those at @index + 1 ... @index + @nr in the log
  * @body, @body_bytes: see the structs in wire*.h.  The body of a received message is valid during

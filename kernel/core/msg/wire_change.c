@@ -18,7 +18,7 @@ static int decode_set(struct raftblk_change *c, const struct raftblk_wire_change
 	return raftblk_addr_decode(&c->member.addr, d->family, d->port, d->addr);
 }
 
-/* RESIZE and UPGRADE are about the whole volume, so the fields for a member have to be 0. */
+/* Some changes are about the whole volume, so the fields for a member have to be 0. */
 static bool names_member(const struct raftblk_wire_change *d)
 {
 	return d->to || d->family || d->port || d->rate_max;
@@ -40,6 +40,12 @@ static int decode_upgrade(struct raftblk_change *c, const struct raftblk_wire_ch
 	       c->features & ~RAFTBLK_FEATURE_BITS ? -EPROTO : 0;
 }
 
+static int decode_election(struct raftblk_change *c, const struct raftblk_wire_change *d)
+{
+	c->paxos = d->part;
+	return names_member(d) || d->part > 1 || d->size ? -EPROTO : 0;
+}
+
 static int decode_tune(struct raftblk_change *c, const struct raftblk_wire_change *d)
 {
 	if (!d->to || !d->part || d->part & ~RAFTBLK_TUNE_ALL || d->family > 1 || d->port ||
@@ -59,7 +65,7 @@ int raftblk_change_decode(struct raftblk_change *c, const struct raftblk_wire_ch
 	static const u8 zero[16];
 
 	memset(c, 0, sizeof(*c));
-	if (!d->kind || d->kind > RAFTBLK_CHANGE_UPGRADE || d->reserved || d->reserved2 ||
+	if (!d->kind || d->kind > RAFTBLK_CHANGE_ELECTION || d->reserved || d->reserved2 ||
 	    (d->kind != RAFTBLK_CHANGE_TUNE && d->io_timeout))
 		return -EPROTO;
 	c->kind = d->kind;
@@ -69,6 +75,8 @@ int raftblk_change_decode(struct raftblk_change *c, const struct raftblk_wire_ch
 		return decode_resize(c, d);
 	if (c->kind == RAFTBLK_CHANGE_UPGRADE)
 		return decode_upgrade(c, d);
+	if (c->kind == RAFTBLK_CHANGE_ELECTION)
+		return decode_election(c, d);
 	if (!d->to || (!d->family && (d->port || memcmp(d->addr, zero, sizeof(d->addr)))))
 		return -EPROTO;
 	c->to = le32_to_cpu(d->to);

@@ -17,6 +17,7 @@ enum raftblk_change_kind {
 	RAFTBLK_CHANGE_TUNE,
 	RAFTBLK_CHANGE_LEAVE,		/* asks whether the member may go down */
 	RAFTBLK_CHANGE_UPGRADE,		/* switches features on */
+	RAFTBLK_CHANGE_ELECTION,	/* chooses Raft or Paxos */
 };
 
 /* The role that SET gives to a member. */
@@ -30,10 +31,10 @@ enum raftblk_set_role {
  * struct raftblk_wire_change - body of CHANGE_REQ
  * @kind: enum raftblk_change_kind
  * @part: for SET: enum raftblk_set_role; for RESIZE: 1 if the new space already holds zeros; for
- *	TUNE: RAFTBLK_TUNE_* flags
+ *	TUNE: RAFTBLK_TUNE_* flags; for ELECTION: 1 for Paxos
  * @family, @port, @addr: for SET: new address of the member, or all 0 to keep the present one.  For
  *	TUNE: @family is 1 if a majority has to confirm each read, else 0
- * @to: node id of the member to change; 0 for RESIZE and UPGRADE
+ * @to: node id of the member to change; 0 for RESIZE, UPGRADE and ELECTION
  * @io_timeout: for TUNE: in milliseconds; else 0
  * @size: for RESIZE: size of the volume in sectors
  * @features: for UPGRADE: the features to switch on

@@ -89,6 +89,7 @@ static u32 raft_nr_peers(const struct raft *r)
 static void raft_peer_forget_debts(struct raft_peer *p)
 {
 	p->owe.vote_req = false;
+	p->owe.suffix_req = false;
 	p->owe.append_resp = false;
 	p->owe.room = false;
 	p->owe.heartbeat_resp = false;
@@ -136,6 +137,7 @@ void raft_become_leader(struct raft *r, u64 now)
 	r->lead.transfer_to = 0;
 	r->election.by_transfer = false;
 	r->election.vote_ns = 0;
+	r->paxos.failed = false;
 	/* If the election took long, the device's owner may be back, so do not count it as gone. */
 	if (now >= r->election.heard_leader_at + r->params.election_ns)
 		r->election.owner_gone = 0;
@@ -289,6 +291,8 @@ static void (*const receiver[])(struct raft *r, u64 now, const struct raftblk_ms
 	[RAFTBLK_MSG_APPEND] = raft_receive_append,
 	[RAFTBLK_MSG_APPEND_RESP] = raft_receive_append_resp,
 	[RAFTBLK_MSG_TIMEOUT_NOW] = raft_receive_timeout_now,
+	[RAFTBLK_MSG_SUFFIX_REQ] = raft_receive_suffix_req,
+	[RAFTBLK_MSG_SUFFIX] = raft_receive_suffix,
 };
 
 void raft_receive(struct raft *r, u64 now, const struct raftblk_msg *m)
@@ -328,6 +332,7 @@ static void poll_vote_req(struct raft *r, struct raft_peer *p, struct raftblk_ms
 	p->claimed = raft_claims(r);
 	m->vote_req.needed = p->claimed & RAFT_CLAIM_NEEDED;
 	m->vote_req.needed_new = p->claimed & RAFT_CLAIM_NEEDED_NEW;
+	raft_paxos_prepare(r, m);
 }
 
 /* Add to an answer what a leader must know before it relies on this member. */
@@ -400,7 +405,10 @@ static bool raft_poll_control(struct raft *r, u64 now, struct raft_peer *p,
 		m->term = p->vote_resp.term;
 		m->vote_resp.asked_term = p->vote_resp.asked_term;
 		m->status = p->vote_resp.status;
-	} else if (p->owe.vote_req && (durable || r->role == RAFT_PRECANDIDATE)) {
+		m->index = p->vote_resp.need.index;
+		m->log_term = p->vote_resp.need.term;
+	} else if (p->owe.vote_req && (durable || r->role == RAFT_PRECANDIDATE) &&
+		   !raft_paxos_is_cut(r)) {
 		p->owe.vote_req = false;
 		poll_vote_req(r, p, m);
 	} else if (p->owe.timeout_now) {
@@ -420,7 +428,7 @@ static bool raft_poll_control(struct raft *r, u64 now, struct raft_peer *p,
 		p->owe.heartbeat_resp = false;
 		poll_heartbeat_resp(r, now, p, m);
 	} else {
-		return false;
+		return p->owe.suffix_req && raft_paxos_poll_request(r, p, m);
 	}
 	return true;
 }
@@ -441,7 +449,9 @@ static bool raft_poll_peer(struct raft *r, u64 now, u32 slot, u32 ready, struct 
 	if ((ready & (1U << slot)) && raft_poll_control(r, now, p, m))
 		return true;
 	/* A guest gets no entries. */
-	return slot < r->config.nr && (ready & (1U << (16 + slot))) && raft_lead_poll(r, now, p, m);
+	if (slot == r->config.nr || !(ready & (1U << (16 + slot))))
+		return false;
+	return r->leader ? raft_lead_poll(r, now, p, m) : raft_paxos_poll_suffix(r, p, m);
 }
 
 bool raft_poll(struct raft *r, u64 now, u32 ready, struct raftblk_msg *m)

@@ -43,6 +43,7 @@ enum raft_role {
  * @window_entries: maximum number of unacknowledged entries in flight to one peer
  * @batch_bytes: maximum payload of an APPEND with more than one entry
  * @quorum_reads: do not use the lease, confirm every read with a majority
+ * @paxos: as a candidate, fetch the entries that voters have and this member lacks (raft_paxos.c)
  * @align_sectors: largest alignment in any member's log, to compute how much space entries need
  * @recall_ns: a member that has just started asks the others which votes and acknowledgements it
  *	has given (raft_recall.c), and waits this long for the answers; 0: it does not ask
@@ -56,6 +57,7 @@ struct raft_params {
 	u32 window_entries;
 	u32 batch_bytes;
 	bool quorum_reads;
+	bool paxos;
 	u32 align_sectors;
 	u64 recall_ns;
 };
@@ -150,6 +152,7 @@ struct raft {
 	struct raft_lead lead;
 	struct raft_follow follow;
 	struct raft_election election;
+	struct raft_paxos paxos;
 	struct raft_recall recall;
 	struct raft_stuck stuck;
 
@@ -484,13 +487,19 @@ bool raft_poll(struct raft *r, u64 now, u32 ready, struct raftblk_msg *m);
 
 /**
  * raft_load() - find an entry whose payload must be read from the ring, to continue sending
- * to a lagging peer
+ * to a lagging peer or a candidate
  * @ready: as for raft_poll().  Nothing is read for a peer whose data connection is not ready
  * @from: ignore entries before this index
  *
  * Return: the lowest index from @from on that is needed, not in memory and not being read, or 0.
  */
 u64 raft_load(struct raft *r, u32 ready, u64 from);
+
+/* Is this member about to send entry @index to another one? */
+bool raft_sends_soon(const struct raft *r, u64 index);
+
+/* Does this candidate wait for the SUFFIX @m, but @m is not of the log that was promised? */
+bool raft_suffix_is_false(const struct raft *r, const struct raftblk_msg *m);
 
 const char *raft_role_name(enum raft_role role);
 
@@ -506,6 +515,11 @@ static inline void raft_set_device(struct raft *r, const struct raft_device *dev
 static inline void raft_set_quorum_reads(struct raft *r, bool on)
 {
 	r->params.quorum_reads = on;
+}
+
+static inline void raft_set_paxos(struct raft *r, bool on)
+{
+	r->params.paxos = on;
 }
 
 static inline void raft_set_work_left(struct raft *r, u64 bytes, const u8 *zero_shift)

@@ -83,6 +83,7 @@ void raft_leader_heard(struct raft *r, u64 now, u32 leader)
 	r->election.heard_leader_at = now;
 	r->election.reset = false;
 	r->election.vote_ns = 0;
+	r->paxos.failed = false;
 	raft_election_reset(r, now);
 }
 
@@ -106,23 +107,57 @@ bool raft_replaced(const struct raft *r, u32 id)
 	       r->lead.since >= r->election.heard_leader_at + r->params.withhold_ns;
 }
 
-static void raft_ask_rest(struct raft *r)
+void raft_ask_rest(struct raft *r)
 {
 	u32 i;
 
 	for (i = 0; i < r->config.nr; i++)
-		r->peer[i].owe.vote_req = !(r->election.voted & (1U << i)) &&
+		r->peer[i].owe.vote_req = !raft_is_self(r, i) && !r->peer[i].vote.granted &&
 					  raftblk_member_votes(&r->config.member[i]);
 }
 
 static void raft_ask_all(struct raft *r)
 {
-	int slot = raftblk_config_find(&r->config, r->id);
+	u32 i;
 
-	r->election.hope = r->election.by_transfer ? ~0U : r->election.voted;
-	r->election.voted = slot < 0 ? 0 : 1U << slot;
-	r->election.refused = 0;
+	for (i = 0; i < r->config.nr; i++)
+		r->peer[i].vote = (struct raft_vote){
+			.hopeless = !r->election.by_transfer && !r->peer[i].vote.granted,
+		};
 	raft_ask_rest(r);
+}
+
+/**
+ * struct raft_tally - the answers in this member's election; bit i: member i
+ * @counts: votes that count, this member's own included
+ * @granted: the same, and promises that do not count yet
+ * @hope: the same, and votes that may still come
+ * @refused: refusals
+ *
+ * It is made anew each time, because a candidate may fetch another configuration.
+ */
+struct raft_tally {
+	u32 counts;
+	u32 granted;
+	u32 hope;
+	u32 refused;
+};
+
+static struct raft_tally raft_tally(const struct raft *r)
+{
+	struct raft_tally t = { };
+	u32 i;
+
+	for (i = 0; i < r->config.nr; i++) {
+		const struct raft_vote *v = &r->peer[i].vote;
+		bool self = raft_is_self(r, i);
+
+		t.counts |= (self || (v->granted && raft_paxos_is_met(r, v->need))) << i;
+		t.granted |= (self || v->granted) << i;
+		t.hope |= (self || v->granted || !v->hopeless) << i;
+		t.refused |= v->refused << i;
+	}
+	return t;
 }
 
 /*
@@ -134,7 +169,7 @@ static void raft_ask_all(struct raft *r)
  */
 u8 raft_claims(const struct raft *r)
 {
-	u32 mask = r->election.voted;
+	u32 mask = raft_tally(r).counts;
 
 	return (raftblk_config_needs(&r->config, mask) ? RAFT_CLAIM_NEEDED : 0) |
 	       (raftblk_config_quorum_new(&r->config, ~mask) ? 0 : RAFT_CLAIM_NEEDED_NEW);
@@ -153,7 +188,7 @@ static void raft_ask_doubters(struct raft *r)
 	if (r->role != RAFT_PRECANDIDATE && r->role != RAFT_CANDIDATE)
 		return;
 	for (i = 0; i < r->config.nr; i++)
-		if ((r->election.refused & (1U << i)) && (claims & ~r->peer[i].claimed))
+		if (r->peer[i].vote.refused && (claims & ~r->peer[i].claimed))
 			r->peer[i].owe.vote_req = true;
 }
 
@@ -191,6 +226,7 @@ static void raft_stand(struct raft *r, u64 now)
 	r->term++;
 	r->voted_for = r->id;
 	raft_vote_changed(r, now);
+	raft_paxos_begin(r);
 	raft_ask_all(r);
 	raft_election_check(r, now);
 }
@@ -206,7 +242,7 @@ void raft_campaign(struct raft *r, u64 now, bool transfer)
 	} else if (transfer) {
 		r->election.by_transfer = true;
 		raft_stand(r, now);
-	} else if (r->role == RAFT_CANDIDATE && !r->election.refused) {
+	} else if (r->role == RAFT_CANDIDATE && !raft_paxos_gives_up(r) && !raft_tally(r).refused) {
 		/*
 		 * The missing votes may come late, because disks are slow.  So do not begin another
 		 * term, in which all would have to write their votes again.
@@ -218,19 +254,28 @@ void raft_campaign(struct raft *r, u64 now, bool transfer)
 	}
 }
 
+/* The votes that count are no majority.  Do not wait for more if that cannot help. */
+static void raft_votes_lack(struct raft *r, u64 now, struct raft_tally t)
+{
+	if (raftblk_config_quorum(&r->config, t.granted)) {
+		raft_paxos_adopt(r, now);
+	} else if (!raftblk_config_quorum(&r->config, t.hope) &&
+		   raft_paxos_is_met(r, r->paxos.need)) {
+		raft_ask_again(r, now);
+		r->election.vote_at = 0;
+	}
+}
+
 void raft_election_check(struct raft *r, u64 now)
 {
-	u32 votes = r->election.voted;
+	struct raft_tally t;
 
-	if (r->role != RAFT_PRECANDIDATE && r->role != RAFT_CANDIDATE)
+	if ((r->role != RAFT_PRECANDIDATE && r->role != RAFT_CANDIDATE) || raft_paxos_is_cut(r))
 		return;
-	if (!raftblk_config_quorum(&r->config, votes)) {
-		/* The votes that may still come (hope) are too few, so do not wait for them. */
-		if (r->role == RAFT_CANDIDATE &&
-		    !raftblk_config_quorum(&r->config, votes | r->election.hope)) {
-			raft_ask_again(r, now);
-			r->election.vote_at = 0;
-		}
+	t = raft_tally(r);
+	if (!raftblk_config_quorum(&r->config, t.counts)) {
+		if (r->role == RAFT_CANDIDATE)
+			raft_votes_lack(r, now, t);
 		return;
 	}
 	/*
@@ -304,7 +349,8 @@ static bool raft_log_suffices(const struct raft *r, const struct raftblk_msg *m)
 	return raftblk_reaches(sender, end) && raftblk_reaches(sender, r->proof);
 }
 
-static void raft_answer_vote(struct raft *r, const struct raftblk_msg *m, bool granted)
+static void raft_answer_vote(struct raft *r, const struct raftblk_msg *m, bool granted,
+			     struct raftblk_point need)
 {
 	struct raft_peer *p = raft_peer(r, m->from);
 
@@ -315,6 +361,7 @@ static void raft_answer_vote(struct raft *r, const struct raftblk_msg *m, bool g
 	p->vote_resp.term = r->term;
 	p->vote_resp.asked_term = m->term;
 	p->vote_resp.status = granted ? 0 : EPERM;
+	p->vote_resp.need = granted ? need : (struct raftblk_point){ };
 }
 
 /*
@@ -346,6 +393,7 @@ void raft_receive_vote_req(struct raft *r, u64 now, const struct raftblk_msg *m)
 {
 	bool pre = m->type == RAFTBLK_MSG_PREVOTE_REQ;
 	struct raft_peer *p = raft_peer(r, m->from);
+	struct raftblk_point need = { };
 	bool granted;
 
 	if (p && m->term > r->term) {
@@ -370,6 +418,10 @@ void raft_receive_vote_req(struct raft *r, u64 now, const struct raftblk_msg *m)
 	 * requester may know a newer configuration, and counts votes by that one.
 	 */
 	granted = raft_log_suffices(r, m);
+	if (!granted && p && p->id != r->guest) {
+		need = raft_paxos_promise(r, m);
+		granted = need.index;
+	}
 	if (pre && !granted && m->term > r->term)
 		raft_helps(r, now);
 	if (pre)
@@ -386,7 +438,7 @@ void raft_receive_vote_req(struct raft *r, u64 now, const struct raftblk_msg *m)
 			raft_vote_changed(r, now);
 		}
 	}
-	raft_answer_vote(r, m, granted);
+	raft_answer_vote(r, m, granted, need);
 }
 
 void raft_receive_vote_resp(struct raft *r, u64 now, const struct raftblk_msg *m)
@@ -399,19 +451,18 @@ void raft_receive_vote_resp(struct raft *r, u64 now, const struct raftblk_msg *m
 		raft_become_follower(r, now, m->term, 0);
 		return;
 	}
-	if (slot < 0 || r->election.voted & (1U << slot))
+	if (slot < 0 || r->peer[slot].vote.granted)
 		return;
 	/* Ignore answers to an earlier election. */
 	if (pre ? r->role != RAFT_PRECANDIDATE || asked_term != r->term + 1 :
 		  r->role != RAFT_CANDIDATE || asked_term != r->term || m->term != r->term)
 		return;
-	if (m->status) {
-		r->election.refused |= 1U << slot;
-		r->election.hope &= ~(1U << slot);
-	} else {
-		r->election.refused &= ~(1U << slot);
-		r->election.voted |= 1U << slot;
-	}
+	r->peer[slot].vote = (struct raft_vote){
+		.granted = !m->status,
+		.need = { pre ? 0 : m->index, pre ? 0 : m->log_term },
+		.refused = m->status,
+		.hopeless = m->status,
+	};
 	raft_election_check(r, now);
 	raft_ask_doubters(r);
 }

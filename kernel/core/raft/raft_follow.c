@@ -54,24 +54,27 @@ static bool raft_follow(struct raft *r, u64 now, const struct raftblk_msg *m)
 }
 
 /*
- * Raise the commit index, but never beyond what is known to equal the leader's log (rule 3).
- *
- * Do not raise it before the leader's term is on this member's disk.  Otherwise this member could
+ * Raise the commit index, but not before the leader's term is on disk.  Otherwise this member could
  * apply the committed entries, crash before the term is on its disk, and then follow a deposed
  * leader of an older term.  That leader has other entries at these indices.  This member would tell
  * it that the indices are committed (see raft_commit_known()), or would take its entries for those
  * applied here, and acknowledge them (see raft_has_prev()).  Then that leader could complete writes
  * that no other member has.
  */
-static void raft_follow_commit(struct raft *r, u64 commit)
+void raft_commit_raise(struct raft *r, u64 commit)
 {
 	bool known = raft_vote_is_durable(r);
 
-	commit = min(commit, r->follow.matched);
 	if (known && commit > r->commit) {
 		r->commit = commit;
 		r->log->commit = commit;
 	}
+}
+
+/* Never commit beyond what is known to equal the leader's log (rule 3). */
+static void raft_follow_commit(struct raft *r, u64 commit)
+{
+	raft_commit_raise(r, min(commit, r->follow.matched));
 }
 
 static void raft_refuse(struct raft *r, const struct raftblk_msg *m)
@@ -103,11 +106,11 @@ static void raft_refuse(struct raft *r, const struct raftblk_msg *m)
  *
  * A committed entry is in the log of every leader of the term in which it was committed, or of a
  * later term (Leader Completeness).  This member follows no older leader, because it stores the
- * leader's term before it raises its commit index (see raft_follow_commit()).  So a committed entry
+ * leader's term before it raises its commit index (see raft_commit_raise()).  So a committed entry
  * can differ only if a disk was replaced by an older copy of it, and nobody has noticed.  Then this
  * member must acknowledge nothing, because an acknowledgement claims that the logs are equal.
  */
-static bool raft_same_entry(struct raft *r, u64 index, u64 term, u32 mark)
+bool raft_same_entry(struct raft *r, u64 index, u64 term, u32 mark)
 {
 	/* Below the start of the log, terms are unknown. */
 	return index + 1 < r->log->first || raftblk_log_has(r->log, index, index, term, mark);
@@ -152,7 +155,7 @@ void raft_cut(struct raft *r, u64 index)
  * Store one entry at @index.  Return false if that is not possible now, for example because there
  * is no room.  Then the rest of the message is useless as well.
  */
-static bool raft_follow_entry(struct raft *r, u64 index, struct raftblk_entry *e)
+bool raft_follow_entry(struct raft *r, u64 index, struct raftblk_entry *e)
 {
 	if (index <= r->log->last) {
 		/*

@@ -46,12 +46,31 @@ void raft_campaign(struct raft *r, u64 now, bool transfer);
 #define RAFT_CLAIM_NEEDED	1
 #define RAFT_CLAIM_NEEDED_NEW	2
 u8 raft_claims(const struct raft *r);
+void raft_ask_rest(struct raft *r);
 void raft_election_check(struct raft *r, u64 now);
 void raft_receive_vote_req(struct raft *r, u64 now, const struct raftblk_msg *m);
 void raft_receive_vote_resp(struct raft *r, u64 now, const struct raftblk_msg *m);
 void raft_receive_timeout_now(struct raft *r, u64 now, const struct raftblk_msg *m);
 
+/* raft_paxos.c: all that the rest of consensus knows of Paxos.  First for a voter ... */
+struct raftblk_point raft_paxos_promise(const struct raft *r, const struct raftblk_msg *m);
+void raft_receive_suffix_req(struct raft *r, u64 now, const struct raftblk_msg *m);
+bool raft_paxos_gives(const struct raft *r, const struct raft_peer *p);
+bool raft_paxos_poll_suffix(struct raft *r, struct raft_peer *p, struct raftblk_msg *m);
+/* ... and for a candidate */
+void raft_paxos_begin(struct raft *r);
+void raft_paxos_prepare(const struct raft *r, struct raftblk_msg *m);
+bool raft_paxos_is_met(const struct raft *r, struct raftblk_point need);
+bool raft_paxos_is_cut(const struct raft *r);
+void raft_paxos_adopt(struct raft *r, u64 now);
+bool raft_paxos_poll_request(struct raft *r, struct raft_peer *p, struct raftblk_msg *m);
+void raft_receive_suffix(struct raft *r, u64 now, const struct raftblk_msg *m);
+bool raft_paxos_gives_up(struct raft *r);
+
 /* raft_follow.c */
+bool raft_same_entry(struct raft *r, u64 index, u64 term, u32 mark);
+bool raft_follow_entry(struct raft *r, u64 index, struct raftblk_entry *e);
+void raft_commit_raise(struct raft *r, u64 commit);
 void raft_receive_append(struct raft *r, u64 now, const struct raftblk_msg *m);
 void raft_receive_heartbeat(struct raft *r, u64 now, const struct raftblk_msg *m);
 u64 raft_ack_index(const struct raft *r);
@@ -68,6 +87,8 @@ void raft_lead_commit(struct raft *r);
 void raft_lead_tick(struct raft *r, u64 now);
 void raft_receive_append_resp(struct raft *r, u64 now, const struct raftblk_msg *m);
 void raft_receive_heartbeat_resp(struct raft *r, u64 now, const struct raftblk_msg *m);
+void raft_name_previous(const struct raft *r, const struct raft_peer *p, struct raftblk_msg *m);
+u16 raft_gather(struct raft *r, const struct raft_peer *p, u32 *bytes);
 bool raft_lead_poll(struct raft *r, u64 now, struct raft_peer *p, struct raftblk_msg *m);
 
 /* raft_read.c */

@@ -136,12 +136,14 @@ bool raft_transfer_due(const struct raft *r, u64 now)
  *
  * The witness does not wait until its no-op is committed, because that may never happen.  If a
  * majority needs members that are behind, only a leader with data can bring them up to date.
+ * It does wait for the owner's answer, because the next leader would have to wait longer for that.
  */
 static void raft_lead_hand_over(struct raft *r, u64 now)
 {
 	u32 to;
 
-	if (r->role != RAFT_LEADER || !raft_is_witness(r) || r->lead.transfer_to)
+	if (r->role != RAFT_LEADER || !raft_is_witness(r) || r->lead.transfer_to ||
+	    r->device.unsure)
 		return;
 	to = raft_successor(r, now);
 	if (to && raft_peer(r, to)->counted == r->log->last)
@@ -424,7 +426,7 @@ void raft_receive_heartbeat_resp(struct raft *r, u64 now, const struct raftblk_m
 }
 
 /* How many entries from p->next on go into one append?  Stop at a payload that is not in memory. */
-static u16 raft_lead_gather(struct raft *r, const struct raft_peer *p, u32 *bytes)
+u16 raft_gather(struct raft *r, const struct raft_peer *p, u32 *bytes)
 {
 	u16 nr = 0;
 
@@ -448,6 +450,15 @@ static bool raft_window_open(const struct raft *r, const struct raft_peer *p)
 	       p->next - p->match <= r->params.window_entries;
 }
 
+/* Entries from p->next on are sent with @m.  Name the one before them, and what is committed. */
+void raft_name_previous(const struct raft *r, const struct raft_peer *p, struct raftblk_msg *m)
+{
+	m->index = p->next - 1;
+	m->log_term = raftblk_log_term(r->log, p->next - 1);
+	m->append.mark = raftblk_log_mark(r->log, m->index, m->index);
+	m->append.commit = r->commit;
+}
+
 bool raft_lead_poll(struct raft *r, u64 now, struct raft_peer *p, struct raftblk_msg *m)
 {
 	u32 bytes;
@@ -460,10 +471,7 @@ bool raft_lead_poll(struct raft *r, u64 now, struct raft_peer *p, struct raftblk
 		return false;
 	}
 	m->type = RAFTBLK_MSG_APPEND;
-	m->index = p->next - 1;
-	m->log_term = raftblk_log_term(r->log, p->next - 1);
-	m->append.mark = raftblk_log_mark(r->log, m->index, m->index);
-	m->append.commit = r->commit;
+	raft_name_previous(r, p, m);
 	if (p->progress == RAFT_PROBE) {
 		if (p->probe_sent && now < p->probe_at)
 			return false;
@@ -473,7 +481,7 @@ bool raft_lead_poll(struct raft *r, u64 now, struct raft_peer *p, struct raftblk
 	}
 	if (p->next > r->log->last || !raft_window_open(r, p))
 		return false;
-	m->nr = raft_lead_gather(r, p, &bytes);
+	m->nr = raft_gather(r, p, &bytes);
 	if (!m->nr)
 		return false;
 	if (p->next == p->match + 1)
@@ -483,17 +491,41 @@ bool raft_lead_poll(struct raft *r, u64 now, struct raft_peer *p, struct raftblk
 	return true;
 }
 
+bool raft_sends_soon(const struct raft *r, u64 index)
+{
+	u32 i;
+
+	for (i = 0; i < r->config.nr; i++) {
+		const struct raft_peer *p = &r->peer[i];
+
+		if ((r->role == RAFT_LEADER ? !raft_is_self(r, i) : raft_paxos_gives(r, p)) &&
+		    p->next <= index && index < p->next + RAFTBLK_MSG_MAX_ENTRIES)
+			return true;
+	}
+	return false;
+}
+
+/* Would the peer in @slot get entries now, if their payloads were in memory? */
+static bool raft_sends_now(const struct raft *r, u32 slot)
+{
+	const struct raft_peer *p = &r->peer[slot];
+
+	if (r->role != RAFT_LEADER)
+		return raft_paxos_gives(r, p);
+	return !raft_is_self(r, slot) && p->progress == RAFT_STREAM && raft_window_open(r, p);
+}
+
 u64 raft_load(struct raft *r, u32 ready, u64 from)
 {
 	u64 best = 0;
 	u64 i;
 	u32 n;
 
-	for (n = 0; r->role == RAFT_LEADER && n < r->config.nr; n++) {
+	for (n = 0; (r->role == RAFT_LEADER || !r->leader) && n < r->config.nr; n++) {
 		const struct raft_peer *p = &r->peer[n];
 		u64 end = p->next + RAFTBLK_MSG_MAX_ENTRIES;
 
-		if (raft_is_self(r, n) || p->progress != RAFT_STREAM || !raft_window_open(r, p))
+		if (!raft_sends_now(r, n))
 			continue;
 		/*
 		 * Do not load entries for a peer that cannot receive them now.  If memory is short,

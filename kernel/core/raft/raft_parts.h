@@ -63,6 +63,7 @@ struct raft_peer_recall {
  * struct raft_owe - which messages must still be sent to a peer; raft_poll() makes them
  * @vote_req: a (pre)vote request of this election
  * @vote_resp: an answer to a (pre)vote request, in raft_peer.vote_resp
+ * @suffix_req: a request for the entries that the peer has promised
  * @append_resp: an acknowledgement, or a refusal, in raft_peer.append_resp
  * @room: an acknowledgement that waits until this member can take entries again, see raft_is_full()
  * @heartbeat_resp: an answer to raft_peer.heartbeat
@@ -73,6 +74,7 @@ struct raft_peer_recall {
 struct raft_owe {
 	bool vote_req;
 	bool vote_resp;
+	bool suffix_req;
 	bool append_resp;
 	bool room;
 	bool heartbeat_resp;
@@ -80,6 +82,20 @@ struct raft_owe {
 	bool timeout_now;
 	bool recall_req;
 	bool recall_resp;
+};
+
+/**
+ * struct raft_vote - raft_election.c: what a peer has answered in this member's election
+ * @granted: it has voted for this member, or has promised
+ * @need: of a promise: the vote counts only while this member's log reaches this entry; else zeros
+ * @refused: it has refused its vote in its last answer
+ * @hopeless: it has not said yes in the pre-vote, or has refused since
+ */
+struct raft_vote {
+	bool granted;
+	struct raftblk_point need;
+	bool refused;
+	bool hopeless;
 };
 
 /**
@@ -93,7 +109,7 @@ struct raft_owe {
  *	may be about to catch up and empty its log.  This is the last entry that this log had
  *	dropped when the peer still needed it, or a higher boundary that the peer was told
  * @incomplete: its last answer said that it is catching up
- * @next: leader: next index to send
+ * @next: leader, or with @gives: next index to send
  * @inflight_bytes: leader: bytes of payload that were sent but not acknowledged
  * @probe_sent: leader: the probe was sent and not answered; it is sent again at @probe_at
  * @slow: leader: the probe follows appends that are late, and that the peer may still acknowledge
@@ -112,6 +128,7 @@ struct raft_owe {
  * @leaves_until: leader: the peer was allowed to go down.  Do not count on it before this time,
  *	unless it connects again
  * @claimed: the flags from raft_claims() in the last vote request to the peer
+ * @gives: the peer is a candidate in this term, and has asked for the log that ends with this need
  * @vote_resp, @append_resp: content of the answers that must still be sent to it
  * @heartbeat: the last heartbeat that came from it
  */
@@ -139,6 +156,11 @@ struct raft_peer {
 	u64 leaves_until;
 	bool incomplete;
 	u8 claimed;
+	struct raft_vote vote;
+	struct {
+		u64 term;
+		struct raftblk_point need;
+	} gives;
 	struct raft_peer_recall recall;
 	struct raft_owe owe;
 	struct {
@@ -146,6 +168,7 @@ struct raft_peer {
 		u64 term;
 		u64 asked_term;
 		u32 status;
+		struct raftblk_point need;
 	} vote_resp;
 	struct {
 		bool reject;
@@ -225,10 +248,6 @@ struct raft_follow {
  *	change since the start, or this member has lost its election
  * @vote_ns: how long the other voters may need to write their votes: twice the time that this
  *	member needed.  0 once there is a leader
- * @voted: members that have voted for this one in its election, this one included; bit i: member i
- *	of the configuration, which never changes during an election
- * @refused: members that have refused their vote in their last answer
- * @hope: members that would vote for this one according to the pre-vote, and have not refused since
  * @random: state of the generator for election times
  */
 struct raft_election {
@@ -244,10 +263,21 @@ struct raft_election {
 	bool reset;
 	u64 vote_at;
 	u64 vote_ns;
-	u32 voted;
-	u32 refused;
-	u32 hope;
 	u64 random;
+};
+
+/**
+ * struct raft_paxos - raft_paxos.c: a candidate that adopts a newer log
+ * @source: node id of the voter whose log is fetched; 0: none so far in this election
+ * @need: the last entry of that log
+ * @newest: this member's log has ended with this entry during the election, and with no newer one
+ * @failed: a fetch has not ended in time, and there has been no leader since
+ */
+struct raft_paxos {
+	u32 source;
+	struct raftblk_point need;
+	struct raftblk_point newest;
+	bool failed;
 };
 
 /**
@@ -256,11 +286,13 @@ struct raft_election {
  * @owner: the newest committed ownership; sent with heartbeats
  * @gone: during a transfer of leadership: token of the newest ownership if this leader knows that
  *	the owner is gone, else 0.  The next leader is told
+ * @unsure: this witness leads, and is about to know whether the owner is gone
  */
 struct raft_device {
 	bool holding;
 	struct raftblk_owner owner;
 	u64 gone;
+	bool unsure;
 };
 
 /**

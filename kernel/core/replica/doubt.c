@@ -29,6 +29,7 @@ static const char * const why[] = {
 	[RAFTBLK_DOUBT_CONFIG] = "the message has a damaged list of members",
 	[RAFTBLK_DOUBT_SECTIONS] = "the message has damaged sections",
 	[RAFTBLK_DOUBT_FEATURE] = "the message needs a feature that this version of raftblk does not have",
+	[RAFTBLK_DOUBT_SUFFIX] = "the node sends other log entries than it has promised in the election",
 };
 
 const char *raftblk_doubt_text(enum raftblk_doubt doubt)
@@ -159,6 +160,8 @@ static enum raftblk_doubt doubt_type(struct raftblk_replica *rep, const struct r
 	case RAFTBLK_SAYS_OWN:
 		if (m->log_term > m->term)
 			return RAFTBLK_DOUBT_LOG_TERM;
+		if (m->type == RAFTBLK_MSG_SUFFIX && raft_suffix_is_false(&rep->raft, m))
+			return RAFTBLK_DOUBT_SUFFIX;
 		return kind->entries ? doubt_append(rep, m) : RAFTBLK_DOUBT_NONE;
 	case RAFTBLK_SAYS_ACKED:
 		return doubt_ack(&rep->raft, m);

@@ -51,8 +51,10 @@ static void track_commit(struct raftblk_replica *rep)
 		e = raftblk_log_entry(&rep->log, ++rep->followed);
 		if (e && e->op == RAFTBLK_OP_RESIZE)
 			track_resize(rep, e->sector);
-		if (e && e->op == RAFTBLK_OP_SECTIONS)
+		if (e && e->op == RAFTBLK_OP_SECTIONS) {
 			raftblk_feature_committed(rep, e);
+			raftblk_apply_hurry(rep);
+		}
 		if (e && e->op == RAFTBLK_OP_OWNER)
 			owner = (struct raftblk_owner){ e->sector, rep->followed };
 	}

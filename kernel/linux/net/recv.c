@@ -298,7 +298,7 @@ static void rx_split(struct raftblk_conn *conn)
 	rest.log_term = rx->ent[n - 1].term;
 	rest.append.mark = 0;
 	rest.nr -= n;
-	rx->msg.nr = n;	/* only an APPEND can get here: others have one payload */
+	rx->msg.nr = n;	/* only entries get here: other messages have one payload */
 	rx_deliver(conn);
 
 	memmove(rx->ent, rx->ent + n, rest.nr * sizeof(*rx->ent));

@@ -25,6 +25,7 @@ static_assert((int)RAFTBLK_MEMBER_FLAG_WITNESS == RAFTBLK_MEMBER_WITNESS);
 static_assert((int)RAFTBLK_MEMBER_FLAG_STAYS == RAFTBLK_MEMBER_STAYS);
 static_assert((u64)RAFTBLK_FEATURE_FLAG_SECTIONS == RAFTBLK_FEATURE_SECTIONS);
 static_assert((u64)RAFTBLK_FEATURE_FLAG_HISTORY == RAFTBLK_FEATURE_HISTORY);
+static_assert((u64)RAFTBLK_FEATURE_FLAG_PAXOS == RAFTBLK_FEATURE_PAXOS);
 
 static int put_u64(struct sk_buff *skb, int attr, u64 value)
 {
@@ -299,6 +300,8 @@ static int put_log(struct sk_buff *skb, const struct raftblk_replica *rep)
 	       nla_put_u32(skb, RAFTBLK_A_VOLUME_LOG_USAGE, raftblk_log_usage(log)) ?:
 	       nla_put_u32(skb, RAFTBLK_A_VOLUME_IO_TIMEOUT, min_t(u64, timeout_ms, U32_MAX)) ?:
 	       nla_put_u8(skb, RAFTBLK_A_VOLUME_QUORUM_READS, rep->raft.params.quorum_reads) ?:
+	       nla_put_u32(skb, RAFTBLK_A_VOLUME_ELECTION, rep->raft.params.paxos ?
+			   RAFTBLK_ELECTION_PAXOS : RAFTBLK_ELECTION_RAFT) ?:
 	       put_u64(skb, RAFTBLK_A_VOLUME_RATE_MIN, rep->params.rate_min) ?:
 	       put_u64(skb, RAFTBLK_A_VOLUME_RATE_MAX, rep->params.rate_max) ?:
 	       nla_put_u32(skb, RAFTBLK_A_VOLUME_EXTENT_SIZE, rep->vmap->extent_sectors << 9);

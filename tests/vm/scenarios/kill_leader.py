@@ -22,9 +22,9 @@ FIO = (f'fio --name=verify --filename={DEVICE} --offset=32M --size=4M --bs=4k '
        '--ioengine=libaio --direct=1 --verify=crc32c --output-format=terse ')
 
 
-def run(lab):
+def run(lab, create=()):
     chance = random.Random(20)
-    form(lab, '96M')
+    form(lab, '96M', create)
     oracle = Oracle(DEVICE, blocks=2048, qd=8)
     lab.node(1).run(FIO + '--rw=write --iodepth=16 --do_verify=0', timeout=120)
     at = 1

@@ -127,11 +127,11 @@ def refused(node, code, sentence, *words):
         raise AssertionError(f'{words}: {got.err!r} does not say {sentence!r}')
 
 
-def form(lab):
+def form(lab, create):
     """The witness joins before the second member with data."""
     n1, n2, n3, _ = lab
     lab.load()
-    n1.raftblk('create', VOLUME, n1.device, '--addr', n1.address, '--log-size', '16M')
+    n1.raftblk('create', VOLUME, n1.device, '--addr', n1.address, '--log-size', '16M', *create)
     words = [{'ADDRESS': n3.address}.get(word, word)
              for word in join_words(n1.raftblk('member', 'add', VOLUME, '--role', 'witness').out)]
     refused(n3, 1, 'but 8 MiB are needed',
@@ -228,10 +228,10 @@ def replace(lab):
     caught_up(lab, members=[1, 2, 4])
 
 
-def run(lab):
+def run(lab, create=()):
     n1, _, n3, _ = lab
     lab.allow(*ALLOWED)
-    form(lab)
+    form(lab, create)
     no_device(n3)
     oracle = Oracle(DEVICE, blocks=256, qd=4)
     for failures, promised in promises()[:lab.times(36, 3)]:

@@ -8,6 +8,7 @@
 /* settings.c */
 void raftblk_settings_init(struct raftblk_replica *rep);
 void raftblk_replica_config_moved(struct raftblk_replica *rep);
+int raftblk_election_begin(struct raftblk_replica *rep, struct raftblk_change *c);
 
 /* change.c */
 void raftblk_changes_init(struct raftblk_replica *rep);

@@ -379,6 +379,7 @@ static int (*const change_begin[])(struct raftblk_replica *rep, struct raftblk_c
 	[RAFTBLK_CHANGE_TUNE] = edit_begin,
 	[RAFTBLK_CHANGE_LEAVE] = leave_begin,
 	[RAFTBLK_CHANGE_UPGRADE] = raftblk_upgrade_begin,
+	[RAFTBLK_CHANGE_ELECTION] = raftblk_election_begin,
 };
 
 static void entry_step(struct raftblk_replica *rep, struct raftblk_change *c)

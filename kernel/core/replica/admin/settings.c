@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: GPL-2.0
-/* Settings: following those of the configuration, and giving the owner's notice. */
+/* Settings: following those of the configuration, and proposing those that are sections. */
 #include "admin.h"
 
 /*
@@ -42,6 +42,22 @@ void raftblk_replica_config_moved(struct raftblk_replica *rep)
 	raftblk_owed_clear(rep);
 	raftblk_replica_follow_settings(rep);
 	raftblk_replica_event(rep, RAFTBLK_EVENT_CONFIG, 0, rep->raft.config.index);
+}
+
+int raftblk_election_begin(struct raftblk_replica *rep, struct raftblk_change *c)
+{
+	const __le64 election = cpu_to_le64(c->paxos);
+	__le64 list[2] = { };
+	u32 bytes = raftblk_section_encode(list, RAFTBLK_SECTION_ELECTION, &election,
+					   sizeof(election));
+
+	if (rep->feature.on & RAFTBLK_FEATURE_PAXOS)
+		return raftblk_sections_propose(rep, 0, list, bytes, &c->index);
+	/* A new volume is about to switch its features on. */
+	if (rep->feature.marked & RAFTBLK_FEATURE_PAXOS && rep->raft.config.nr == 1)
+		return -EAGAIN;
+	c->index = 0;
+	return c->paxos ? -EOPNOTSUPP : 0;
 }
 
 int raftblk_replica_give_notice(struct raftblk_replica *rep, u64 now,

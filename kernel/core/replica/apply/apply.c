@@ -68,6 +68,7 @@ static bool apply_sections(struct raftblk_replica *rep, const struct raftblk_ent
 		raftblk_replica_fault(rep, -EUCLEAN);
 		return false;
 	}
+	raftblk_sections_follow(rep);
 	return true;
 }
 

@@ -20,16 +20,7 @@ void raftblk_cache_restart(struct raftblk_replica *rep)
 
 static bool pin_wanted(const struct raftblk_replica *rep, u64 index)
 {
-	const struct raft *r = &rep->raft;
-	u32 i;
-
-	if (index >= rep->apply.next)
-		return true;
-	for (i = 0; r->role == RAFT_LEADER && i < r->config.nr; i++)
-		if (r->config.member[i].id != r->id && r->peer[i].next <= index &&
-		    index < r->peer[i].next + RAFTBLK_MSG_MAX_ENTRIES)
-			return true;
-	return false;
+	return index >= rep->apply.next || raft_sends_soon(&rep->raft, index);
 }
 
 static void pin_drop(struct raftblk_replica *rep, u32 i)

@@ -20,6 +20,7 @@ enum raftblk_doubt {
 	RAFTBLK_DOUBT_CONFIG,
 	RAFTBLK_DOUBT_SECTIONS,
 	RAFTBLK_DOUBT_FEATURE,
+	RAFTBLK_DOUBT_SUFFIX,
 };
 
 /* Describes what is wrong with the message, as part of a sentence. */

@@ -86,10 +86,20 @@ static void switch_on(struct raftblk_replica *rep, u64 features)
 	raftblk_feature_need(rep, features);
 }
 
+/* The applied sections may have changed, so pass on the settings in them. */
+void raftblk_sections_follow(struct raftblk_replica *rep)
+{
+	bool paxos = rep->params.raft.paxos;
+
+	raftblk_sections_paxos(&rep->applied.sections, &paxos);
+	raft_set_paxos(&rep->raft, paxos);
+}
+
 void raftblk_feature_restart(struct raftblk_replica *rep)
 {
 	switch_on(rep, raftblk_sections_features(&rep->applied.sections));
 	rep->feature.logged_at = 0;
+	raftblk_sections_follow(rep);
 }
 
 void raftblk_feature_logged(struct raftblk_replica *rep, const struct raftblk_entry *e, u64 index)

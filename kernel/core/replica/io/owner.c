@@ -364,50 +364,6 @@ static void hand_over_step(struct raftblk_replica *rep)
 		raft_transfer(r, rep->now, owner);
 }
 
-bool raftblk_replica_leave(struct raftblk_replica *rep, u64 now)
-{
-	raftblk_replica_wake(rep, now);
-	/* If this node has the device open, it would get leadership back at once. */
-	if (!raft_leads(&rep->raft) || raftblk_replica_halted(rep) || rep->owner.openers)
-		return false;
-	/* Wait until ownership is released, because nothing can be proposed during a transfer. */
-	if (release_is_due(rep))
-		return true;
-	raft_step_aside(&rep->raft, now);
-	return rep->raft.lead.transfer_to;
-}
-
-static void tell_consensus(struct raftblk_replica *rep)
-{
-	struct raft_device device = {
-		/* While this member may not lead, it cannot write.  So let others open. */
-		.holding = rep->owner.token && !raft_is_aside(&rep->raft, rep->now),
-		.owner = rep->owner.committed,
-	};
-
-	if (rep->raft.lead.transfer_to && !owner_blocks(rep))
-		device.gone = rep->track.owner.token;
-	raft_set_device(&rep->raft, &device, !list_empty(&rep->owner.opens) && may_lead_soon(rep));
-}
-
-void raftblk_replica_owner_step(struct raftblk_replica *rep)
-{
-	rep->owner.owe_pull = false;
-	rep->owner.owe_release = false;
-	/*
-	 * This member may have lost its vote while it was away.  Then it can never lead again, and
-	 * requests here would wait forever.
-	 */
-	if (rep->owner.token && vote_is_gone(rep))
-		raftblk_replica_fence(rep, 0);
-	opens_step(rep);
-	release_step(rep);
-	hand_over_step(rep);
-	tell_consensus(rep);
-}
-
-/* ---- messages ---- */
-
 /*
  * Member @from asks for leadership, because it wants to own the device.  Transfer leadership if
  * that is allowed, and return the status for the answer.
@@ -430,13 +386,91 @@ static int pull_status(struct raftblk_replica *rep, u32 from)
 	return err ? -EAGAIN : 0;
 }
 
+/* A new leader cannot decide at once.  It does so as soon as it can, and needs no second request. */
+static void pull_step(struct raftblk_replica *rep)
+{
+	int slot = raftblk_config_find(&rep->raft.config, rep->owner.asked.from);
+	int status = -EAGAIN;
+
+	if (slot < 0 || rep->raft.role != RAFT_LEADER || rep->now >= rep->owner.asked.until) {
+		rep->owner.asked.from = 0;
+		return;
+	}
+	if (raft_leads(&rep->raft))
+		status = pull_status(rep, rep->owner.asked.from);
+	if (status == -EAGAIN)
+		return;
+	rep->owner.asked.from = 0;
+	rep->owed[slot].pull.status = -status;
+	rep->owed[slot].pull.owner = rep->track.owner.node;
+	rep->owed[slot].pull.ctx = rep->owner.asked.ctx;
+}
+
+bool raftblk_replica_leave(struct raftblk_replica *rep, u64 now)
+{
+	raftblk_replica_wake(rep, now);
+	/* If this node has the device open, it would get leadership back at once. */
+	if (!raft_leads(&rep->raft) || raftblk_replica_halted(rep) || rep->owner.openers)
+		return false;
+	/* Wait until ownership is released, because nothing can be proposed during a transfer. */
+	if (release_is_due(rep))
+		return true;
+	raft_step_aside(&rep->raft, now);
+	return rep->raft.lead.transfer_to;
+}
+
+/* Will this new leader know soon whether the owner is gone?  Its no-op may never be committed. */
+static bool owner_is_awaited(struct raftblk_replica *rep)
+{
+	const struct raft *r = &rep->raft;
+	u32 owner = rep->track.owner.node;
+
+	if (raft_leads(r))
+		return raftblk_replica_owner_holds(rep, owner) < 0;
+	return owner && !raftblk_due(rep, r->lead.since + 2 * r->params.heartbeat_ns);
+}
+
+static void tell_consensus(struct raftblk_replica *rep)
+{
+	struct raft_device device = {
+		/* While this member may not lead, it cannot write.  So let others open. */
+		.holding = rep->owner.token && !raft_is_aside(&rep->raft, rep->now),
+		.owner = rep->owner.committed,
+	};
+
+	if (rep->raft.lead.transfer_to && !owner_blocks(rep))
+		device.gone = rep->track.owner.token;
+	if (rep->raft.role == RAFT_LEADER && raftblk_replica_is_witness(rep))
+		device.unsure = owner_is_awaited(rep);
+	raft_set_device(&rep->raft, &device, !list_empty(&rep->owner.opens) && may_lead_soon(rep));
+}
+
+void raftblk_replica_owner_step(struct raftblk_replica *rep)
+{
+	rep->owner.owe_pull = false;
+	rep->owner.owe_release = false;
+	/*
+	 * This member may have lost its vote while it was away.  Then it can never lead again, and
+	 * requests here would wait forever.
+	 */
+	if (rep->owner.token && vote_is_gone(rep))
+		raftblk_replica_fence(rep, 0);
+	opens_step(rep);
+	release_step(rep);
+	hand_over_step(rep);
+	if (rep->owner.asked.from)
+		pull_step(rep);
+	tell_consensus(rep);
+}
+
+/* ---- messages ---- */
+
 void raftblk_receive_pull_req(struct raftblk_replica *rep, u32 slot, struct raftblk_msg *m)
 {
-	if (!raft_leads(&rep->raft))
-		return;	/* the sender will ask again */
-	rep->owed[slot].pull.status = -pull_status(rep, m->from);
-	rep->owed[slot].pull.owner = rep->track.owner.node;
-	rep->owed[slot].pull.ctx = m->ctx;
+	rep->owner.asked.from = m->from;
+	rep->owner.asked.ctx = m->ctx;
+	rep->owner.asked.until = rep->now + RAFTBLK_ASK_NS;	/* then the sender asks again */
+	pull_step(rep);
 }
 
 void raftblk_receive_pull_resp(struct raftblk_replica *rep, u32 slot, struct raftblk_msg *m)

@@ -18,6 +18,7 @@
  * @owe_pull: the leader has to be asked for leadership (PULL_REQ); @pull_at: when that is due
  * @owe_release: the leader has to be told that nobody here has the device open; @release_at: when
  *	that is due
+ * @asked: leader: the newest PULL_REQ that could not be decided yet, and until when it counts
  */
 struct raftblk_ownership {
 	struct raftblk_owner committed;
@@ -31,6 +32,11 @@ struct raftblk_ownership {
 	u64 pull_at;
 	bool owe_release;
 	u64 release_at;
+	struct {
+		u32 from;
+		u64 ctx;
+		u64 until;
+	} asked;
 };
 
 /**
