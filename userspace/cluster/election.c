@@ -61,7 +61,8 @@ int election_set(struct nl *nl, const char *volume, bool paxos)
 	if (err)
 		return err;
 	/* An old leader would not understand the request. */
-	known = j_get(vol, "election") && !features_lacking(vol, RAFTBLK_FEATURE_PAXOS);
+	known = features_from_json(j_get(vol, "features")) & RAFTBLK_FEATURE_PAXOS ||
+		(j_get(vol, "election") && !features_lacking(vol, RAFTBLK_FEATURE_PAXOS));
 	json_object_put(vol);
 	if (!known)
 		return paxos ? refuse_not_upgraded(volume) : EXIT_OK;

@@ -451,7 +451,7 @@ static bool raft_poll_peer(struct raft *r, u64 now, u32 slot, u32 ready, struct 
 	/* A guest gets no entries. */
 	if (slot == r->config.nr || !(ready & (1U << (16 + slot))))
 		return false;
-	return r->leader ? raft_lead_poll(r, now, p, m) : raft_paxos_poll_suffix(r, p, m);
+	return r->leader ? raft_lead_poll(r, now, p, m) : raft_paxos_poll_suffix(r, now, p, m);
 }
 
 bool raft_poll(struct raft *r, u64 now, u32 ready, struct raftblk_msg *m)

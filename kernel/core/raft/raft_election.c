@@ -261,6 +261,7 @@ static void raft_votes_lack(struct raft *r, u64 now, struct raft_tally t)
 		raft_paxos_adopt(r, now);
 	} else if (!raftblk_config_quorum(&r->config, t.hope) &&
 		   raft_paxos_is_met(r, r->paxos.need)) {
+		raft_paxos_gives_up(r);
 		raft_ask_again(r, now);
 		r->election.vote_at = 0;
 	}

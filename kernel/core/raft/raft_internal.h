@@ -56,7 +56,7 @@ void raft_receive_timeout_now(struct raft *r, u64 now, const struct raftblk_msg 
 struct raftblk_point raft_paxos_promise(const struct raft *r, const struct raftblk_msg *m);
 void raft_receive_suffix_req(struct raft *r, u64 now, const struct raftblk_msg *m);
 bool raft_paxos_gives(const struct raft *r, const struct raft_peer *p);
-bool raft_paxos_poll_suffix(struct raft *r, struct raft_peer *p, struct raftblk_msg *m);
+bool raft_paxos_poll_suffix(struct raft *r, u64 now, struct raft_peer *p, struct raftblk_msg *m);
 /* ... and for a candidate */
 void raft_paxos_begin(struct raft *r);
 void raft_paxos_prepare(const struct raft *r, struct raftblk_msg *m);

@@ -80,7 +80,7 @@ bool raft_paxos_gives(const struct raft *r, const struct raft_peer *p)
 	       p->next >= r->log->first && p->next <= r->log->last;
 }
 
-bool raft_paxos_poll_suffix(struct raft *r, struct raft_peer *p, struct raftblk_msg *m)
+bool raft_paxos_poll_suffix(struct raft *r, u64 now, struct raft_peer *p, struct raftblk_msg *m)
 {
 	u32 bytes;
 
@@ -92,6 +92,9 @@ bool raft_paxos_poll_suffix(struct raft *r, struct raft_peer *p, struct raftblk_
 	m->append.end_term = log_end(r).term;
 	m->nr = raft_gather(r, p, &bytes);
 	p->next += m->nr;
+	/* Do not stand against a candidate whose fetch goes on. */
+	if (m->nr)
+		raft_election_reset(r, now);
 	return m->nr;
 }
 
@@ -132,19 +135,25 @@ static void fetch_wait(struct raft *r, u64 now)
 	r->election.at = max(r->election.at, r->election.first);
 }
 
-/* A majority has voted or promised, but the votes that count are too few.  Fetch the newest log. */
-void raft_paxos_adopt(struct raft *r, u64 now)
+/* The voter that has promised the newest log, if that is newer than this one. */
+static struct raft_peer *newest_promise(struct raft *r)
 {
 	struct raft_peer *best = NULL;
 	u32 i;
 
-	if (!raft_paxos_is_met(r, r->paxos.need))
-		return;
 	for (i = 0; i < r->config.nr; i++)
 		if (r->peer[i].vote.granted &&
 		    !raftblk_reaches(best ? best->vote.need : log_end(r), r->peer[i].vote.need))
 			best = &r->peer[i];
-	if (!best)
+	return best;
+}
+
+/* A majority has voted or promised, but the votes that count are too few.  Fetch the newest log. */
+void raft_paxos_adopt(struct raft *r, u64 now)
+{
+	struct raft_peer *best = newest_promise(r);
+
+	if (!best || !raft_paxos_is_met(r, r->paxos.need))
 		return;
 	r->paxos.source = best->id;
 	r->paxos.need = best->vote.need;
@@ -167,15 +176,16 @@ bool raft_paxos_poll_request(struct raft *r, struct raft_peer *p, struct raftblk
 }
 
 /*
- * The election's time is up.  Return true if a fetch has not ended.  Perhaps only small packets get
- * through.  So this member asks the Raft way from now on, and the one with the newer log can win.
+ * The election is not won.  Return true if a newer log was promised, but has not come.  Perhaps only
+ * small packets get through, or other voters insist on that log.  So this member asks the Raft way
+ * from now on, and the one with the newer log can win.
  */
 bool raft_paxos_gives_up(struct raft *r)
 {
-	bool fetching = !raft_paxos_is_met(r, r->paxos.need);
+	bool lacks = !raft_paxos_is_met(r, r->paxos.need) || newest_promise(r);
 
-	r->paxos.failed |= fetching;
-	return fetching;
+	r->paxos.failed |= lacks;
+	return lacks;
 }
 
 static bool suffix_is_awaited(const struct raft *r, const struct raftblk_msg *m)
