@@ -550,12 +550,12 @@ static void deliver(struct world *from, const struct raftblk_msg *sent)
 		slow_send(sent);
 		return;
 	}
-	for (i = 0; m.type == RAFTBLK_MSG_APPEND && i < m.nr; i++) {
+	for (i = 0; raftblk_msg_kind(m.type)->entries && i < m.nr; i++) {
 		ent[i] = *raftblk_log_entry(&from->rep.log, m.index + 1 + i);
 		if (ent[i].payload)
 			payload_get(ent[i].payload);
 	}
-	m.ent = m.type == RAFTBLK_MSG_APPEND ? ent : NULL;
+	m.ent = raftblk_msg_kind(m.type)->entries ? ent : NULL;
 	raftblk_replica_receive(&to->rep, now, &m);
 }
 
