@@ -22,12 +22,18 @@ rot() { must put $TMP/noise $(($1 * 512)) 0 4096 /dev/vda; }
 
 fails "a release is a number" "--compat is a release such as 0.1" \
 	raftblk create vol /dev/vdb --addr 127.0.0.1 --compat old
+fails "an old release has no Paxos" "release 0.1 does not know Paxos" \
+	raftblk create vol /dev/vdb --addr 127.0.0.1 --compat 0.1 --election paxos
+fails "there are two elections" "raft or paxos, not 'zab'" \
+	raftblk create vol /dev/vdb --addr 127.0.0.1 --election zab
 create vol /dev/vdb --log-device /dev/vdc --log-size 16M --compat 0.1
 must put $TMP/data 0
 check "with --compat, there are no features" is_off
 is "and no marks" "$(marks /dev/vdb) $(marks /dev/vdc)" "0 0"
 raftblk status vol | grep -q "'raftblk upgrade vol' switches them on"
 result $? "status says that the volume can be upgraded"
+fails "no Paxos before that" "vol is not upgraded" raftblk set vol election=paxos
+check "but Raft" raftblk set vol election=raft
 
 inject vol mark 1
 fails "an upgrade fails if the disk cannot be marked" "stopped after an error" raftblk upgrade vol
@@ -42,6 +48,9 @@ soon "the feature is on" is_on
 is "all four superblocks are marked" "$(marks /dev/vdb) $(marks /dev/vdc)" "2 2"
 raftblk upgrade vol | grep -q "nothing was done"
 result $? "a second upgrade changes nothing"
+check "Paxos, as people type it, beside another setting" raftblk set vol election=Paxos rate-min=8M
+raftblk status vol --settings | grep -q election=paxos
+result $? "status shows it"
 check "the data is there" same $TMP/data 0
 must raftblk down vol
 
