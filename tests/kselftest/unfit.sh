@@ -14,6 +14,9 @@ if modprobe vrf 2> /dev/null; then
 	must ip address add 192.0.2.1/24 dev blue
 	must ip link set blue up
 	fails "an address in a VRF" "is in a VRF" raftblk create other /dev/vdb --addr 192.0.2.1
+	must ip link set eth0 master blue
+	fails "one of an interface in a VRF" "is in a VRF" \
+		raftblk create other /dev/vdb --addr 10.0.0.1
 	must ip link delete blue
 fi
 

@@ -3,11 +3,16 @@
 #include <ctype.h>
 #include <errno.h>
 #include <ifaddrs.h>
+#include <limits.h>
+#include <linux/ethtool.h>
+#include <linux/sockios.h>
+#include <net/if.h>
 #include <netdb.h>
 #include <netinet/in.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/ioctl.h>
 #include <sys/socket.h>
 #include <unistd.h>
 
@@ -228,18 +233,27 @@ static bool is_same_ip(const struct sockaddr *sa, const struct raftblk_addr *add
 	       !memcmp(&((struct sockaddr_in6 *)sa)->sin6_addr, addr->ip, 16);
 }
 
+static bool is_vrf(const char *interface)
+{
+	struct ethtool_drvinfo info = { .cmd = ETHTOOL_GDRVINFO };
+	struct ifreq request = { .ifr_data = (void *)&info };
+	int fd = socket(AF_INET, SOCK_DGRAM | SOCK_CLOEXEC, 0);
+
+	if (fd < 0)
+		return false;
+	snprintf(request.ifr_name, sizeof(request.ifr_name), "%.*s", IFNAMSIZ - 1, interface);
+	ioctl(fd, SIOCETHTOOL, &request);
+	close(fd);
+	return !strcmp(info.driver, "vrf");
+}
+
 /* Is the interface a VRF, or a part of one?  @label: such as eth0 or eth0:1 */
 static bool is_in_vrf(const char *label)
 {
-	char path[100], type[32];
-	bool found = false;
+	char link[100], master[PATH_MAX];
 
-	for (int master = 0; master < 2 && !found; master++) {
-		snprintf(path, sizeof(path), "/sys/class/net/%.*s/%suevent", (int)strcspn(label, ":"),
-			 label, master ? "master/" : "");
-		found = read_first_line(path, type, sizeof(type)) && !strcmp(type, "DEVTYPE=vrf");
-	}
-	return found;
+	snprintf(link, sizeof(link), "/sys/class/net/%.*s/master", (int)strcspn(label, ":"), label);
+	return is_vrf(label) || (realpath(link, master) && is_vrf(strrchr(master, '/') + 1));
 }
 
 /* Return 0 if an interface has the address; -EXDEV if only one in a VRF has; else -errno. */
