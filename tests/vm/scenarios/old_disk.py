@@ -3,7 +3,8 @@
 
 from _common import DEVICE, VOLUME, expect
 
-LAB = {'nodes': 1, 'disk': '360M', 'extra_disks': {'old': '300M'}, 'mem': 512}
+LAB = {'nodes': 1, 'disk': '360M', 'extra_disks': {'old': '300M'}, 'mem': 512, 'systemd': [1],
+       'packages': ['xfsprogs'], 'modules': ['xfs']}
 TIMEOUT = 600
 LONG = True
 
@@ -23,7 +24,7 @@ def run(lab):
     node = lab.node(1)
     lab.allow(r'^XFS \(raftblk0\): device supports 4096 byte sectors')
     lab.load()
-    node.run('modprobe xfs && mkfs.xfs -q /dev/vdb && mount /dev/vdb /mnt && '
+    node.run('mkfs.xfs -q /dev/vdb && mount /dev/vdb /mnt && '
              'echo kept >/mnt/file && umount /mnt', timeout=120)
     expect('on the default sectors', copy(node, 'count=1'), '')
     expect('the kernel says why', TOO_LARGE in node.run('dmesg').out)
