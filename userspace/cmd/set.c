@@ -127,7 +127,8 @@ static int run_set(const struct args *a)
 	for (int i = 1; i < a->nr_pos && !ret; i++) {
 		bool is_election = !strncmp(a->pos[i], "election=", 9);
 
-		ret = is_election ? election_parse(a->pos[i] + 9, &paxos) : put_setting(&s, a->pos[i]);
+		ret = is_election ? election_parse(a->pos[i] + 9, &paxos) :
+				    put_setting(&s, a->pos[i]);
 		elects |= is_election;
 		tunes |= !is_election;
 	}

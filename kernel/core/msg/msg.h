@@ -320,8 +320,8 @@ struct raftblk_msg_grow_resp {
  * @life: number of the sender's life (each start of a member begins a new one); 0: unknown
  * @index, @log_term: index and term of an entry
  * @ctx: number of a request, which its answer repeats
- * @ent: the @nr entries of an APPEND or SUFFIX.  Their payloads are attached, with CRCs checked, and
- *	the message owns the references.  In a message to be sent, @ent is NULL, and the entries are
+ * @ent: the @nr entries of an APPEND or SUFFIX.  Their payloads are attached, with CRCs checked,
+ *	and the message owns the references.  In a message to be sent, @ent is NULL, and they are
  *	those at @index + 1 ... @index + @nr in the log
  * @body, @body_bytes: see the structs in wire*.h.  The body of a received message is valid during
  *	the call that receives the message.  The body of a message to be sent is valid until the

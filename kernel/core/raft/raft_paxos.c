@@ -50,7 +50,7 @@ static bool suffix_fits(const struct raft *r, u64 index)
  * zeros.
  *
  * The log must have no entry of the election's term.  Such an entry comes from that term's leader,
- * which may have changed the members since.  The candidate could find a majority among the new ones.
+ * which may have changed the members since.  The candidate could find a majority among those.
  */
 struct raftblk_point raft_paxos_promise(const struct raft *r, const struct raftblk_msg *m)
 {
@@ -176,7 +176,7 @@ bool raft_paxos_poll_request(struct raft *r, struct raft_peer *p, struct raftblk
 }
 
 /*
- * The election is not won.  Return true if a newer log was promised, but has not come.  Perhaps only
+ * The election is not won.  Return true if a promised log has not come.  Perhaps only
  * small packets get through, or other voters insist on that log.  So this member asks the Raft way
  * from now on, and the one with the newer log can win.
  */

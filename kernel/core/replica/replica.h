@@ -230,7 +230,7 @@ struct raftblk_action {
  * struct raftblk_replica_params - parameters that can be tuned
  * @cache_bytes: drop payloads of durable entries from memory when all payloads take more than this
  * @backlog_bytes: at most this many bytes wait to be applied, unless a single write is larger.
- *	Further writes are proposed later.  Sectors to be zeroed count too, see struct raftblk_zeroes
+ *	Further writes are proposed later.  Sectors to be zeroed count too: struct raftblk_zeroes
  * @slow_zeroes: the device cannot zero by itself, so zeros may have to be written
  * @apply_wait_ns: committed entries are applied when no more have come for this long.  They are
  *	applied at once if there are many, or if somebody waits until they are applied

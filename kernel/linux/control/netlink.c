@@ -411,7 +411,8 @@ static int run_set(struct genl_info *info, struct sk_buff *reply)
 {
 	if (!info->attrs[RAFTBLK_A_VOLUME_IO_TIMEOUT] &&
 	    !info->attrs[RAFTBLK_A_VOLUME_QUORUM_READS] &&
-	    !info->attrs[RAFTBLK_A_VOLUME_OWNER_WAIT] && !info->attrs[RAFTBLK_A_VOLUME_OWNER_READY] &&
+	    !info->attrs[RAFTBLK_A_VOLUME_OWNER_WAIT] &&
+	    !info->attrs[RAFTBLK_A_VOLUME_OWNER_READY] &&
 	    !info->attrs[RAFTBLK_A_VOLUME_RATE_MIN] && !info->attrs[RAFTBLK_A_VOLUME_RATE_MAX]) {
 		GENL_SET_ERR_MSG(info, "the request contains no setting");
 		return -EINVAL;

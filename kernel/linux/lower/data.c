@@ -28,7 +28,8 @@ static void apply_write(struct raftblk_volume *vol, struct raftblk_apply_io *aio
 /* Let the device zero the next part of the range.  Only a discard may free the space. */
 static void zero_by_device(struct raftblk_lower *lower, struct raftblk_apply_io *aio)
 {
-	u32 step = raftblk_replica_zero_step(&lower->vol->replica, raftblk_zero_kind(aio->entry.op));
+	u32 kind = raftblk_zero_kind(aio->entry.op);
+	u32 step = raftblk_replica_zero_step(&lower->vol->replica, kind);
 	u32 nsect = min_t(u64, aio->zero_left, step);
 
 	raftblk_range_submit(&aio->io, REQ_OP_WRITE_ZEROES |

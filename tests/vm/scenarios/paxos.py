@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-2.0
-"""With Paxos, a machine that lacks the last writes takes over, and fetches them from the witness."""
+"""With Paxos, a machine that lacks the last writes takes over, and fetches them."""
 
 from rblab.oracle import Oracle
 

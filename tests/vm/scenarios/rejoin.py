@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-2.0
-"""A member misses scattered writes on 1 TiB.  About that much is read, also if all have restarted."""
+"""A member misses scattered writes on 1 TiB.  About that much is read, also after restarts."""
 
 import os
 import time

@@ -170,7 +170,8 @@ bool raftblk_replica_load_next(struct raftblk_replica *rep, struct raftblk_actio
 	e->state |= RAFTBLK_ENTRY_LOADING;
 	rep->cache.load[rep->cache.loading].index = i;
 	rep->cache.load[rep->cache.loading].term = e->term;
-	rep->cache.load[rep->cache.loading++].lost_at = raftblk_remind(rep, rep->now + LOAD_NS(rep));
+	rep->cache.load[rep->cache.loading].lost_at = raftblk_remind(rep, rep->now + LOAD_NS(rep));
+	rep->cache.loading++;
 	a->type = RAFTBLK_ACT_LOG_READ;
 	a->index = i;
 	a->entry = *e;

@@ -5,7 +5,7 @@
  * A disk that fails returns errors, and the member stops.  A disk that hangs returns nothing, while
  * heartbeats go on.  So the other members cannot see that this member no longer stores anything.
  * Therefore the disk is watched: if operations are in flight, and none ends for a while, it counts
- * as hanging.  A single write to the log that hangs is noticed, too, because later ones wait for it.
+ * as hanging.  A single write to the log that hangs is noticed, too, as later ones wait for it.
  */
 #include "common.h"
 
@@ -42,7 +42,8 @@ static struct raftblk_disk_watch *watch_of(struct raftblk_replica *rep,
 }
 
 /* The second count for an operation that can hang while the log goes on, or NULL. */
-static struct raftblk_disk_watch *part_of(struct raftblk_replica *rep, enum raftblk_action_type type)
+static struct raftblk_disk_watch *part_of(struct raftblk_replica *rep,
+					  enum raftblk_action_type type)
 {
 	switch (type) {
 	case RAFTBLK_ACT_APPLY:

@@ -386,7 +386,7 @@ static int pull_status(struct raftblk_replica *rep, u32 from)
 	return err ? -EAGAIN : 0;
 }
 
-/* A new leader cannot decide at once.  It does so as soon as it can, and needs no second request. */
+/* A new leader cannot decide at once.  It does so as soon as it can, unasked. */
 static void pull_step(struct raftblk_replica *rep)
 {
 	int slot = raftblk_config_find(&rep->raft.config, rep->owner.asked.from);

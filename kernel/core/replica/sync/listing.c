@@ -23,12 +23,12 @@ void raftblk_receive_list_req(struct raftblk_replica *rep, u32 slot, struct raft
 }
 
 /* Return 0 if the list can be made now, else why not. */
-static u32 list_status(struct raftblk_replica *rep, const struct raftblk_owed_list *l,
+static int list_status(struct raftblk_replica *rep, const struct raftblk_owed_list *l,
 		       const struct raftblk_survey *s)
 {
 	if (!raftblk_may_serve(rep) || l->need >= rep->apply.next)
-		return EAGAIN;
-	return l->blocks && !(s && raftblk_survey_has_ended(s)) ? EBUSY : 0;
+		return -EAGAIN;
+	return l->blocks && !(s && raftblk_survey_has_ended(s)) ? -EBUSY : 0;
 }
 
 /*
@@ -115,7 +115,7 @@ bool raftblk_listing_poll(struct raftblk_replica *rep, u32 slot, struct raftblk_
 	if (!l->ctx)
 		return false;
 	s = l->blocks ? raftblk_survey_find(rep, rep->raft.config.member[slot].id) : NULL;
-	status = list_status(rep, l, s);
+	status = -list_status(rep, l, s);
 	if (status && raftblk_may_serve(rep) && !raftblk_due(rep, l->until))
 		return false;
 	raftblk_replica_msg(rep, m, RAFTBLK_MSG_LIST_RESP, slot);

@@ -129,12 +129,12 @@ u64 raftblk_survey_next_block(struct raftblk_replica *rep, const struct raftblk_
 
 	while (block < s->end) {
 		word = word_of(rep, s, block);
-		if (!word)
-			block = min(s->from + round_up(block - s->from + 1, PART_BLOCKS), s->end);
-		else if (*word >> block % WORD_BLOCKS)
+		if (word && *word >> block % WORD_BLOCKS)
 			return block + __ffs64(*word >> block % WORD_BLOCKS);
-		else
+		if (word)
 			block = round_down(block, WORD_BLOCKS) + WORD_BLOCKS;
+		else
+			block = min(s->from + round_up(block - s->from + 1, PART_BLOCKS), s->end);
 	}
 	return max(block, s->beyond);
 }
