@@ -3,8 +3,8 @@
 
 import kill_leader
 
-LAB = kill_leader.LAB
-TIMEOUT = kill_leader.TIMEOUT
+LAB = {'nodes': 3, 'disk': '192M'}
+TIMEOUT = 900
 LONG = True
 
 

@@ -3,8 +3,8 @@
 
 import witness
 
-LAB = witness.LAB
-TIMEOUT = witness.TIMEOUT
+LAB = {'nodes': 4, 'disk': '40M', 'mem': 256, 'extra_disks': {'small': '17M', 'tiny': '6M'}}
+TIMEOUT = 900
 LONG = True
 
 
