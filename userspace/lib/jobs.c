@@ -37,6 +37,7 @@ static int job_removed(sd_bus_message *m, void *data, sd_bus_error *error)
 		if (job->state != JOB_QUEUED || strcmp(job->path, path))
 			continue;
 		job->state = JOB_ENDED;
+		j->canceled |= !strcmp(result, "canceled");
 		if (job == j->first)
 			snprintf(j->result, sizeof(j->result), "%s", result);
 	}

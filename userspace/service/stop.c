@@ -216,9 +216,12 @@ void daemon_stop_step(struct daemon *d)
 		jobs_step(&d->jobs);
 		if (d->step == STOP_UNITS && jobs_are_heard(&d->jobs))
 			d->v.unheard = false;
-		if (d->jobs.lost)
+		/* Who starts a unit cancels the stop of its slice, in which others may still run. */
+		if (d->jobs.lost || d->jobs.canceled) {
+			jobs_end(&d->jobs);
 			d->again_at = now_ms() + DAEMON_AGAIN_MS;
-		if (!jobs_have_ended(&d->jobs))
+		}
+		if (d->again_at || !jobs_have_ended(&d->jobs))
 			return;
 		go_to(d, d->step + 1);
 	}

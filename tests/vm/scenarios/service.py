@@ -79,7 +79,8 @@ def run(lab):
     third = beats.next(3)
     expect('the service where the volume was lost', holds(second, 'systemctl is-active beat'), False)
     expect('its helper', second.run('cat /run/ended').out.split(), ['killed', 'end'])
-    second.run('systemctl start beat', check=False)
+    # The stop may wait for a process that hangs in I/O, and the start waits for the stop.
+    second.run('systemctl start --no-block beat')
     second.run('systemctl kill --kill-who=main --signal=KILL raftblk-service@vol0')
     pause(3)
     expect('the machines that ran it', len(beats.order), 3)
