@@ -29,6 +29,9 @@ static_assert(RAFT_RECALL_NS >=
 static_assert(RAFT_LATE_TIMES * RAFT_ELECTION_NS >
 	      RAFTBLK_AUTH_TIMEOUT / HZ * RAFTBLK_NSEC_PER_SEC);
 
+/* The longest time between two looks at a socket that waits for an answer. */
+#define LOOK_MAX	(HZ / 10)
+
 /* If a connection ends sooner than this, the delay before the next attempt grows. */
 #define LIVED_LONG	(2 * HZ)
 
@@ -42,16 +45,42 @@ static unsigned long dial_delay(struct raftblk_dial *dial)
 	return msecs_to_jiffies(ms + get_random_u32() % (ms + 1));
 }
 
-static int dial_connect(struct raftblk_net *net, struct raftblk_auth *a,
-			const struct raftblk_addr *addr, struct raftblk_sockref *ref,
-			struct socket **sock)
+static void dial_hang_up(struct raftblk_dial *dial)
+{
+	if (dial->sock)
+		raftblk_sock_abort(dial->sock);
+	dial->sock = NULL;
+}
+
+/*
+ * Begin to connect dial->sock, or see how that has gone on.  Do not wait for the answer.  A
+ * workqueue has only a few hundred places, and just one when memory is short.  The volumes of a
+ * machine that is silent would take them all, and keep others from connecting.
+ */
+static int dial_connect(struct raftblk_dial *dial)
 {
 	int err;
 
-	INIT_LIST_HEAD(&ref->node);
-	err = raftblk_sock_connect(&net->vol->super.listen, addr, &net->guests, ref, sock);
-	a->deadline = jiffies + RAFTBLK_AUTH_TIMEOUT;
+	if (!dial->sock) {
+		err = raftblk_sock_for(&dial->link->net->vol->super.listen, &dial->addr,
+				       &dial->sock);
+		if (err)
+			return err;
+		dial->since = jiffies;
+	}
+	err = raftblk_sock_connect(dial->sock, &dial->addr, false);
+	if (err == -EINPROGRESS &&
+	    jiffies - dial->since >= msecs_to_jiffies(RAFTBLK_CONNECT_TIMEOUT_MS))
+		return -ETIMEDOUT;
 	return err;
+}
+
+/* Look again soon, and then less and less often. */
+static void dial_look_later(struct raftblk_dial *dial)
+{
+	unsigned long delay = clamp_t(unsigned long, (jiffies - dial->since) / 4, 1, LOOK_MAX);
+
+	queue_delayed_work(raftblk_wq[RAFTBLK_WQ_NET], &dial->work, delay);
 }
 
 /* The peer has hung up without an answer.  Does it run the first release? */
@@ -60,29 +89,35 @@ static bool dial_finds_format0(struct raftblk_net *net, struct raftblk_auth *a,
 {
 	struct raftblk_sockref ref;
 	struct socket *sock;
-	bool found;
+	bool found = false;
 
-	if (dial_connect(net, a, addr, &ref, &sock))
+	if (raftblk_sock_for(&net->vol->super.listen, addr, &sock))
 		return false;
-	found = raftblk_auth_is_format0(a, sock);
-	raftblk_sockset_del(&net->guests, &ref);
+	if (!raftblk_sockset_add(&net->guests, &ref, sock)) {
+		if (!raftblk_sock_connect(sock, addr, true)) {
+			a->deadline = jiffies + RAFTBLK_AUTH_TIMEOUT;
+			found = raftblk_auth_is_format0(a, sock);
+		}
+		raftblk_sockset_del(&net->guests, &ref);
+	}
 	raftblk_sock_abort(sock);
 	return found;
 }
 
-/* Try once.  On success the worker gets the connection. */
-static int dial_once(struct raftblk_dial *dial, struct raftblk_auth *a,
-		     const struct raftblk_addr *addr)
+/* dial->sock is connected, so do the handshake.  On success the worker gets the connection. */
+static int dial_greet(struct raftblk_dial *dial, struct raftblk_auth *a)
 {
 	struct raftblk_net *net = dial->link->net;
 	struct raftblk_volume *vol = net->vol;
+	struct socket *sock = dial->sock;
 	struct raftblk_sockref ref;
-	struct socket *sock;
 	int err;
 
-	err = dial_connect(net, a, addr, &ref, &sock);
+	err = raftblk_sockset_add(&net->guests, &ref, sock);
 	if (err)
 		return err;
+	dial->sock = NULL;
+	a->deadline = jiffies + RAFTBLK_AUTH_TIMEOUT;
 	a->role = dial->role;
 	raftblk_net_greet(net, a);
 	err = raftblk_auth_client(a, sock);
@@ -97,7 +132,7 @@ static int dial_once(struct raftblk_dial *dial, struct raftblk_auth *a,
 	if (!err)
 		return raftblk_net_add(net, sock, a, dial);
 	raftblk_sock_abort(sock);
-	if (err == -ECONNRESET && !a->challenge.version && dial_finds_format0(net, a, addr))
+	if (err == -ECONNRESET && !a->challenge.version && dial_finds_format0(net, a, &dial->addr))
 		return -EPROTOTYPE;
 	return err;
 }
@@ -135,33 +170,44 @@ static void dial_work(struct work_struct *work)
 	unsigned int noreclaim = memalloc_noreclaim_save();
 	struct raftblk_link *link = dial->link;
 	struct raftblk_net *net = link->net;
-	struct raftblk_addr addr;
-	struct raftblk_auth *a;
-	u32 needs_release;
+	u8 incarnation[sizeof(link->incarnation)];
+	struct raftblk_auth *a = NULL;
+	u32 id, needs_release;
 	bool wanted;
-	int err = -ENOMEM;
+	int err;
 
-	a = kzalloc(sizeof(*a), GFP_NOIO);
 	spin_lock(&net->lock);
-	wanted = (link->dials || link->knocks) && !net->stopping;
+	id = link->id;
+	memcpy(incarnation, link->incarnation, sizeof(incarnation));
+	wanted = (link->dials || link->knocks || (dial->sock && id)) && !net->stopping;
 	link->knocks = false;
-	addr = dial->there && link->place.life ? link->place.addr : link->addr;
-	if (a) {
-		a->peer_id = link->id;
-		memcpy(a->peer_incarnation, link->incarnation, sizeof(a->peer_incarnation));
-	}
+	if (!dial->sock)
+		dial->addr = dial->there && link->place.life ? link->place.addr : link->addr;
 	spin_unlock(&net->lock);
 
-	if (wanted && a)
-		err = dial_once(dial, a, &addr);
+	err = wanted ? dial_connect(dial) : -ECANCELED;
+	if (err == -EINPROGRESS) {
+		dial_look_later(dial);
+		goto out;
+	}
+	if (!err) {
+		a = kzalloc(sizeof(*a), GFP_NOIO);
+		err = -ENOMEM;
+	}
+	if (a) {
+		a->peer_id = id;
+		memcpy(a->peer_incarnation, incarnation, sizeof(incarnation));
+		err = dial_greet(dial, a);
+	}
 	needs_release = a ? a->needs_release : 0;
 	kfree_sensitive(a);
-	if (wanted && !err)
+	if (!err)
 		goto out;	/* raftblk_net_add() has cleared dial->busy */
 
+	dial_hang_up(dial);
 	spin_lock(&net->lock);
 	/* Take turns between the configured address and the one where the peer was last met. */
-	dial->there = !raftblk_addr_same(&addr, &link->place.addr);
+	dial->there = !raftblk_addr_same(&dial->addr, &link->place.addr);
 	link->needs_release = needs_release;
 	dial_tell_version(link, err);
 	if (err != -EINVAL)	/* then the peer connects, and may have done so already */
@@ -180,6 +226,16 @@ void raftblk_dial_init(struct raftblk_dial *dial, struct raftblk_link *link, u8 
 	INIT_DELAYED_WORK(&dial->work, dial_work);
 	dial->link = link;
 	dial->role = role;
+}
+
+void raftblk_dial_stop(struct raftblk_dial *dial)
+{
+	unsigned int noreclaim;
+
+	cancel_delayed_work_sync(&dial->work);
+	noreclaim = memalloc_noreclaim_save();
+	dial_hang_up(dial);
+	memalloc_noreclaim_restore(noreclaim);
 }
 
 void raftblk_dial_knock(struct raftblk_dial *dial)

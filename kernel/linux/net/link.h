@@ -39,6 +39,9 @@ struct raftblk_volume;
 
 /**
  * struct raftblk_dial - attempts to make one connection
+ * @sock: NULL, or the socket of an attempt that has no answer yet.  Only the work uses it, like
+ *	the next two
+ * @addr, @since: where this attempt goes, and when it began, in jiffies
  * @busy: the work is queued or running; protected by net->lock, like the fields below
  * @backoff_ms: upper bound of the last delay, 0 if there was none
  * @there: the next attempt goes to link->place, where the peer was last met, not to the address in
@@ -48,6 +51,9 @@ struct raftblk_dial {
 	struct delayed_work work;
 	struct raftblk_link *link;
 	u8 role;
+	struct socket *sock;
+	struct raftblk_addr addr;
+	unsigned long since;
 	bool busy;
 	u32 backoff_ms;
 	bool there;
@@ -223,6 +229,8 @@ void raftblk_link_take(struct raftblk_net *net, struct raftblk_conn *conn);
 /* dial.c */
 
 void raftblk_dial_init(struct raftblk_dial *dial, struct raftblk_link *link, u8 role);
+/* End the attempts, and wait for that.  The caller has set net->stopping. */
+void raftblk_dial_stop(struct raftblk_dial *dial);
 
 /* Worker: start dialling, if this side dials and has not started yet. */
 void raftblk_dial_start(struct raftblk_dial *dial);

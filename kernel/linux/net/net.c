@@ -141,8 +141,8 @@ void raftblk_net_stop(struct raftblk_volume *vol)
 	raftblk_unlisten(net);
 	raftblk_sockset_close(&net->guests);
 	for (i = 0; i < RAFTBLK_LINKS; i++) {
-		cancel_delayed_work_sync(&net->link[i].dial[RAFTBLK_CONN_CONTROL].work);
-		cancel_delayed_work_sync(&net->link[i].dial[RAFTBLK_CONN_DATA].work);
+		raftblk_dial_stop(&net->link[i].dial[RAFTBLK_CONN_CONTROL]);
+		raftblk_dial_stop(&net->link[i].dial[RAFTBLK_CONN_DATA]);
 	}
 	net_close_all(net);
 	vol->net = NULL;

@@ -13,6 +13,7 @@
 #include <net/ipv6.h>
 #include <net/net_namespace.h>
 #include <net/sock.h>
+#include <net/tcp.h>
 
 #include "../../compat/socket.h"
 #include "sock.h"
@@ -133,10 +134,15 @@ void raftblk_sock_set_role(struct socket *sock, u8 role)
 		 */
 		sock_setopt_int(sock, SOL_TCP, TCP_THIN_LINEAR_TIMEOUTS, 1);
 	}
-	/* End the limit that listener_accepted() has set. */
+	/*
+	 * End the limit that listener_accepted() has set.  Some kernels have limited the window to
+	 * that buffer, too, and TCP's tuning would never lift this.
+	 */
 	lock_sock(sk);
 	sk->sk_userlocks &= ~SOCK_RCVBUF_LOCK;
 	WRITE_ONCE(sk->sk_rcvbuf, max(sk->sk_rcvbuf, sock_net(sk)->ipv4.sysctl_tcp_rmem[1]));
+	WRITE_ONCE(tcp_sk(sk)->window_clamp,
+		   max_t(u32, tcp_sk(sk)->window_clamp, tcp_full_space(sk)));
 	release_sock(sk);
 }
 
@@ -178,17 +184,13 @@ static int sock_bind(struct socket *sock, const struct raftblk_addr *addr, bool 
 	return kernel_bind(sock, compat_sockaddr(&ss), len);
 }
 
-int raftblk_sock_connect(const struct raftblk_addr *local, const struct raftblk_addr *remote,
-			 struct raftblk_sockset *set, struct raftblk_sockref *ref,
-			 struct socket **out)
+int raftblk_sock_for(const struct raftblk_addr *local, const struct raftblk_addr *remote,
+		     struct socket **out)
 {
-	struct sockaddr_storage ss;
 	struct socket *sock;
-	int len, err;
+	int err;
 
-	*out = NULL;
-	len = raftblk_addr_to_sockaddr(remote, &ss);
-	if (!len)
+	if (remote->family != 4 && remote->family != 6)
 		return -EAFNOSUPPORT;
 	err = sock_open(remote->family, &sock);
 	if (err)
@@ -207,24 +209,21 @@ int raftblk_sock_connect(const struct raftblk_addr *local, const struct raftblk_
 	if (local->family == remote->family) {
 		sock_setopt_int(sock, SOL_IP, IP_BIND_ADDRESS_NO_PORT, 1);
 		err = sock_bind(sock, local, true);
-		if (err)
-			goto err_release;
 	}
-	err = raftblk_sockset_add(set, ref, sock);
 	if (err)
-		goto err_release;
-	err = kernel_connect(sock, compat_sockaddr(&ss), len, 0);
-	if (err)
-		goto err_del;
-	*out = sock;
-	return 0;
+		raftblk_sock_abort(sock);
+	else
+		*out = sock;
+	return err;
+}
 
-err_del:
-	raftblk_sockset_del(set, ref);
-err_release:
-	raftblk_sock_abort(sock);
-	/* These errors mean that kernel_connect() has timed out. */
-	return err == -EINPROGRESS || err == -EALREADY ? -ETIMEDOUT : err;
+int raftblk_sock_connect(struct socket *sock, const struct raftblk_addr *remote, bool wait)
+{
+	struct sockaddr_storage ss;
+	int len = raftblk_addr_to_sockaddr(remote, &ss);
+	int err = kernel_connect(sock, compat_sockaddr(&ss), len, wait ? 0 : O_NONBLOCK);
+
+	return err == -EALREADY ? -EINPROGRESS : err;
 }
 
 int raftblk_sock_listen(const struct raftblk_addr *addr, struct socket **out)

@@ -32,17 +32,15 @@ struct raftblk_frame {
 /* Convert an address.  Return the length of @ss, or 0 if the family is unknown. */
 int raftblk_addr_to_sockaddr(const struct raftblk_addr *addr, struct sockaddr_storage *ss);
 
-/**
- * raftblk_sock_connect() - connect to a listener over TCP
- * @local: local address; the kernel chooses the port
- * @set, @ref: the socket is added to @set before anything blocks.  So another thread can end the
- *	attempt with raftblk_sockset_close().  After success, the socket is still in @set
- *
- * Return: 0; or -errno, and then *@out is NULL and @ref is in no set.
+/* Make a socket for a connection from @local to @remote.  Return 0 or -errno. */
+int raftblk_sock_for(const struct raftblk_addr *local, const struct raftblk_addr *remote,
+		     struct socket **out);
+
+/*
+ * Connect that socket.  With @wait, wait for up to RAFTBLK_CONNECT_TIMEOUT_MS.  Return 0, -errno,
+ * or -EINPROGRESS if there is no answer yet.  Then the next call says how it has gone on.
  */
-int raftblk_sock_connect(const struct raftblk_addr *local, const struct raftblk_addr *remote,
-			 struct raftblk_sockset *set, struct raftblk_sockref *ref,
-			 struct socket **out);
+int raftblk_sock_connect(struct socket *sock, const struct raftblk_addr *remote, bool wait);
 
 /* Bind and listen.  Return 0 or -errno.  May sleep. */
 int raftblk_sock_listen(const struct raftblk_addr *addr, struct socket **out);
