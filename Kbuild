@@ -16,7 +16,7 @@ core += $(addprefix replica/,ckpt doubt drain follow replica start tell users vo
 
 # One statement for each folder, lowest first.  A folder uses only those before it.
 linux :=
-linux += $(addprefix base/,volume task state queue payload)
+linux += $(addprefix base/,volume task state queue reserve payload)
 linux += $(addprefix net/,net conn link listen dial answer auth sock recv send)
 linux += $(addprefix lower/,lower io bio sync log data thin slots history chunk grow mark load \
 	debugfs)

@@ -5,13 +5,14 @@
 
 #include "../version.h"
 #include "base/queue.h"
+#include "base/reserve.h"
 #include "control/netlink.h"
 #include "lower/lower.h"
 #include "run/updown.h"
 
 static int __init raftblk_init(void)
 {
-	int err = raftblk_queues_create() ?: raftblk_volume_init();
+	int err = raftblk_queues_create() ?: raftblk_bios_create() ?: raftblk_volume_init();
 
 	if (err)
 		goto err_queues;
@@ -23,6 +24,7 @@ static int __init raftblk_init(void)
 	debugfs_remove_recursive(raftblk_debugfs);
 	raftblk_volume_exit();
 err_queues:
+	raftblk_bios_destroy();
 	raftblk_queues_destroy();
 	return err;
 }
@@ -37,6 +39,8 @@ static void __exit raftblk_exit(void)
 	raftblk_volume_exit();
 	debugfs_remove_recursive(raftblk_debugfs);
 	raftblk_queues_destroy();
+	raftblk_bios_destroy();
+	raftblk_reserve_exit();
 	/*
 	 * Wait for socket callbacks that were still running when they were removed from their
 	 * socket.  They run under RCU, like all softirq code.

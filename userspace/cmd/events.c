@@ -87,7 +87,7 @@ const struct verb events_verb = {
 	.help =
 	"Prints one JSON object per line, with time and type of the event, name and minor\n"
 	"number of the volume, and more that depends on the type. The type 'lost' means that\n"
-	"some events are missing, because they came faster than they were read. It is the\n"
+	"some events are missing: they came too fast, or memory was short. It is the\n"
 	"only one without a volume. The other types are explained in\n"
 	DOCUMENTS "/status-json.md",
 };

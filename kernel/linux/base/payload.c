@@ -9,22 +9,9 @@
 #include "task.h"
 #include "volume.h"
 
-/*
- * Sizes of a volume's reserves, in requests or entries of the largest size.  With 3 for tx,
- * requests get through although two slow members hold one message each.  With 2 for rx, an entry
- * can be received while another one is read back from the ring.
- */
-#define TX_REQUESTS	3
-#define RX_ENTRIES	2
+/* Each volume reserves the structs for so many payloads. */
 #define SMALL_STRUCTS	128
 #define LARGE_STRUCTS	16
-
-/*
- * Allocate without waiting, and never from the system's emergency reserves, because a volume might
- * use them up.  __GFP_NOMEMALLOC forbids them even to tasks that have PF_MEMALLOC, such as the
- * worker, or a submitter that reclaims memory.
- */
-#define GFP_EASY	(GFP_NOWAIT | __GFP_NOWARN | __GFP_NOMEMALLOC)
 
 /*
  * Allocate pages in contiguous blocks of 32 KiB if possible, because fewer pieces mean less work
@@ -35,39 +22,41 @@
 #define SMALL_BYTES	offsetof(struct raftblk_payload, page[RAFTBLK_PAYLOAD_SMALL_PAGES])
 #define LARGE_BYTES	offsetof(struct raftblk_payload, page[RAFTBLK_PAYLOAD_MAX_PAGES])
 
-static int reserve_init(struct raftblk_payload_reserve *r, u32 nr)
+static int reserve_init(struct raftblk_payload_reserve *r, enum raftblk_reserve from)
 {
-	return mempool_init_page_pool(&r->pages, nr * RAFTBLK_PAYLOAD_MAX_PAGES, 0) ?:
-	       mempool_init_kmalloc_pool(&r->small, SMALL_STRUCTS, SMALL_BYTES) ?:
+	r->loan.from = from;
+	return mempool_init_kmalloc_pool(&r->small, SMALL_STRUCTS, SMALL_BYTES) ?:
 	       mempool_init_kmalloc_pool(&r->large, LARGE_STRUCTS, LARGE_BYTES);
 }
 
 /* Also works for a reserve that is zeroed or only partly set up. */
 static void reserve_exit(struct raftblk_payload_reserve *r)
 {
-	mempool_exit(&r->pages);
+	WARN_ON_ONCE(r->loan.pages);
 	mempool_exit(&r->small);
 	mempool_exit(&r->large);
 }
 
 int raftblk_payload_pool_init(struct raftblk_payload_pool *pool, struct raftblk_volume *vol)
 {
-	int err;
+	int err = raftblk_reserve_join();
 
-	memset(pool, 0, sizeof(*pool));
+	if (err)
+		return err;
 	pool->vol = vol;
 	mutex_init(&pool->tx_lock);
-	err = reserve_init(&pool->tx, TX_REQUESTS) ?: reserve_init(&pool->rx, RX_ENTRIES);
-	if (err)
-		raftblk_payload_pool_exit(pool);
-	return err;
+	return reserve_init(&pool->tx, RAFTBLK_RESERVE_TX) ?:
+	       reserve_init(&pool->rx, RAFTBLK_RESERVE_RX);
 }
 
 void raftblk_payload_pool_exit(struct raftblk_payload_pool *pool)
 {
+	if (!pool->vol)
+		return;
 	reserve_exit(&pool->tx);
 	reserve_exit(&pool->rx);
 	mutex_destroy(&pool->tx_lock);
+	raftblk_reserve_leave();
 }
 
 static mempool_t *struct_pool(struct raftblk_payload_reserve *r, bool large)
@@ -91,31 +80,10 @@ static struct raftblk_payload *payload_set(struct raftblk_payload *p,
 	refcount_set(&p->ref, 1);
 	p->bytes = bytes;
 	p->nr_pages = 0;
-	p->reserved = false;
+	p->borrowed = 0;
 	p->pool = pool;
 	p->reserve = reserve;
 	return p;
-}
-
-/*
- * The network stack may still hold a reference to a page, for a segment that was not acknowledged
- * yet.  Such a page must not go back into the reserve, because its next user would change data
- * that may be sent again.  So only drop our reference to it.
- */
-static void page_free(mempool_t *pages, struct page *page)
-{
-	if (page_ref_count(page) == 1 && !PageCompound(page)) {
-		mempool_free(page, pages);
-		return;
-	}
-	put_page(page);
-	/* If the reserve lacks pages, refill it, because somebody may wait for them. */
-	while (READ_ONCE(pages->curr_nr) < pages->min_nr) {
-		page = alloc_page(GFP_EASY | __GFP_HIGH);
-		if (!page)
-			return;
-		mempool_free(page, pages);
-	}
 }
 
 static struct raftblk_payload *payload_new(struct raftblk_payload_pool *pool,
@@ -134,7 +102,7 @@ static void payload_cut(struct raftblk_payload *p, u32 first)
 	for (i = 0; i < p->nr_pages; i += nr) {
 		nr = compound_nr(p->page[i]);
 		if (i >= first)
-			page_free(&p->reserve->pages, p->page[i]);
+			raftblk_reserve_free(&p->reserve->loan, p->page[i]);
 	}
 	p->nr_pages = first;
 }
@@ -146,10 +114,10 @@ static void payload_add_pages(struct raftblk_payload *p, u32 nr_pages)
 	struct page *page;
 	u32 i;
 
-	while (p->nr_pages < nr_pages) {
+	while (p->nr_pages < nr_pages && !raftblk_memory_is_out()) {
 		if (nr_pages - p->nr_pages < 1U << order)
 			order = 0;
-		page = alloc_pages(GFP_EASY | __GFP_COMP, order);
+		page = alloc_pages(RAFTBLK_GFP_EASY | __GFP_COMP, order);
 		if (!page && !order)
 			return;
 		if (!page) {
@@ -159,6 +127,23 @@ static void payload_add_pages(struct raftblk_payload *p, u32 nr_pages)
 		for (i = 0; i < 1U << order; i++)
 			p->page[p->nr_pages++] = page + i;
 	}
+}
+
+/* Allocate the pages that @p lacks, or with @reserve borrow them.  Return true if it has all. */
+static bool payload_complete(struct raftblk_payload *p, bool reserve)
+{
+	u32 nr_pages = DIV_ROUND_UP(p->bytes, PAGE_SIZE);
+	u32 lacks;
+
+	payload_add_pages(p, nr_pages);
+	lacks = nr_pages - p->nr_pages;
+	if (likely(!lacks))
+		return true;
+	if (!reserve || !raftblk_reserve_borrow(&p->reserve->loan, p->page + p->nr_pages, lacks))
+		return false;
+	p->borrowed = lacks;
+	p->nr_pages = nr_pages;
+	return true;
 }
 
 /* Memory was freed.  Wake the worker if it got none before. */
@@ -171,6 +156,8 @@ static void pool_relieved(struct raftblk_payload_pool *pool)
 static void payload_free(struct raftblk_payload *p)
 {
 	payload_cut(p, 0);
+	if (unlikely(p->borrowed))
+		raftblk_reserve_repay(&p->reserve->loan, p->borrowed);
 	mempool_free(p, struct_pool(p->reserve, p->large));
 }
 
@@ -181,21 +168,10 @@ static void payload_free(struct raftblk_payload *p)
  */
 static struct raftblk_payload *payload_fill(struct raftblk_payload *p, bool reserve)
 {
-	u32 nr_pages = p ? DIV_ROUND_UP(p->bytes, PAGE_SIZE) : 0;
-	struct page *page;
-
-	if (p)
-		payload_add_pages(p, nr_pages);
-	while (p && p->nr_pages < nr_pages) {
-		page = reserve ? mempool_alloc(&p->reserve->pages, GFP_EASY) : NULL;
-		if (!page) {
-			payload_free(p);
-			return NULL;
-		}
-		p->reserved = true;
-		p->page[p->nr_pages++] = page;
-	}
-	return p;
+	if (!p || payload_complete(p, reserve))
+		return p;
+	payload_free(p);
+	return NULL;
 }
 
 struct raftblk_payload *raftblk_payload_alloc(struct raftblk_volume *vol, u32 bytes, bool reserve)
@@ -207,10 +183,10 @@ struct raftblk_payload *raftblk_payload_alloc(struct raftblk_volume *vol, u32 by
 		return NULL;
 	/* payload_free() can free either, because the reserve's structs are from kmalloc(), too. */
 	if (reserve)
-		p = payload_new(pool, &pool->rx, bytes, GFP_EASY);
+		p = payload_new(pool, &pool->rx, bytes, RAFTBLK_GFP_EASY);
 	else
-		p = payload_set(kmalloc(is_large(bytes) ? LARGE_BYTES : SMALL_BYTES, GFP_EASY),
-				pool, &pool->rx, bytes);
+		p = payload_set(kmalloc(is_large(bytes) ? LARGE_BYTES : SMALL_BYTES,
+					RAFTBLK_GFP_EASY), pool, &pool->rx, bytes);
 	p = payload_fill(p, reserve);
 	if (!p && reserve)
 		atomic_set(&pool->starved, 1);
@@ -306,26 +282,18 @@ static bool tx_may_wait(struct raftblk_volume *vol, const struct bio *bio)
  */
 static struct raftblk_payload *tx_wait(struct raftblk_payload_pool *pool, const struct bio *bio)
 {
-	u32 nr_pages = DIV_ROUND_UP(bio->bi_iter.bi_size, PAGE_SIZE);
 	struct raftblk_payload *p;
-	struct page *page;
+	bool complete;
 
 	atomic_inc(&pool->waiting);
 	raftblk_volume_kick(pool->vol);
 	p = payload_new(pool, &pool->tx, bio->bi_iter.bi_size, GFP_NOIO);
-	p->reserved = true;
-	payload_add_pages(p, nr_pages);
 	mutex_lock(&pool->tx_lock);
-	while (p->nr_pages < nr_pages && tx_may_wait(pool->vol, bio)) {
-		page = mempool_alloc(&pool->tx.pages, GFP_EASY);
-		if (page)
-			p->page[p->nr_pages++] = page;
-		else
-			schedule_timeout_uninterruptible(1);
-	}
+	while (!(complete = payload_complete(p, true)) && tx_may_wait(pool->vol, bio))
+		schedule_timeout_uninterruptible(1);
 	mutex_unlock(&pool->tx_lock);
 	atomic_dec(&pool->waiting);
-	if (p->nr_pages == nr_pages)
+	if (complete)
 		return p;
 	raftblk_payload_put(p);
 	return NULL;
@@ -342,7 +310,7 @@ struct raftblk_payload *raftblk_payload_from_bio(struct raftblk_volume *vol, str
 	u32 crc = 0;
 	u32 pos = 0;
 
-	p = payload_fill(payload_new(pool, &pool->tx, bytes, GFP_EASY), false);
+	p = payload_fill(payload_new(pool, &pool->tx, bytes, RAFTBLK_GFP_EASY), false);
 	if (unlikely(!p) && tx_may_wait(vol, bio))
 		p = tx_wait(pool, bio);
 	if (!p)

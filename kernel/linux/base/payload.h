@@ -22,6 +22,7 @@
 #include <linux/refcount.h>
 
 #include "../../core/format/entry.h"
+#include "reserve.h"
 
 struct bio;
 struct raftblk_volume;
@@ -35,10 +36,10 @@ struct raftblk_volume;
  * @ref: references
  * @bytes: length
  * @nr_pages: number of pages
- * @large: @page has room for more than RAFTBLK_PAYLOAD_SMALL_PAGES
- * @reserved: some pages may come from the reserve.  The data of such a payload is copied for
+ * @borrowed: how many pages come from the reserve.  The data of such a payload is copied for
  *	sending, because TCP would otherwise keep the pages until the peer acknowledges them.  If
  *	the peer never answers, the reserve would not get its pages back
+ * @large: @page has room for more than RAFTBLK_PAYLOAD_SMALL_PAGES
  * @pool: the volume's memory for payloads
  * @reserve: the reserve of @pool that gets the memory when the payload is freed, unless it is full
  * @page: the pages
@@ -47,16 +48,16 @@ struct raftblk_payload {
 	refcount_t ref;
 	u32 bytes;
 	u32 nr_pages;
+	u32 borrowed;
 	bool large;
-	bool reserved;
 	struct raftblk_payload_pool *pool;
 	struct raftblk_payload_reserve *reserve;
 	struct page *page[];
 };
 
-/* Memory that is set aside for times when the system has no free memory. */
+/* Memory for times when the system has none free.  The pages are shared with other volumes. */
 struct raftblk_payload_reserve {
-	mempool_t pages;
+	struct raftblk_loan loan;
 	mempool_t small;	/* structs for up to RAFTBLK_PAYLOAD_SMALL_PAGES */
 	mempool_t large;	/* structs for up to RAFTBLK_PAYLOAD_MAX_PAGES */
 };
@@ -64,12 +65,9 @@ struct raftblk_payload_reserve {
 /**
  * struct raftblk_payload_pool - one volume's memory for payloads
  * @vol: the volume
- * @tx: reserve for requests of this node
- * @rx: reserve for the worker: for data received from peers and data read back from the ring.  It
- *	is separate, because requests that wait for a majority must not use up the memory that is
- *	needed to reach the majority
- * @tx_lock: held while a task takes pages from @tx.  Otherwise two requests could each hold a part
- *	of the reserve and wait for the rest
+ * @tx, @rx: see enum raftblk_reserve
+ * @tx_lock: held while a task waits for pages from @tx.  Otherwise a large request would have to
+ *	wait for as long as small ones keep coming
  * @starved: the worker got no memory; the next payload that is freed wakes it
  * @waiting: number of requests that wait for memory
  */
@@ -82,8 +80,15 @@ struct raftblk_payload_pool {
 	atomic_t waiting;
 };
 
+/* @pool is zeroed.  Call raftblk_payload_pool_exit() even if this fails, or was not called. */
 int raftblk_payload_pool_init(struct raftblk_payload_pool *pool, struct raftblk_volume *vol);
 void raftblk_payload_pool_exit(struct raftblk_payload_pool *pool);
+
+/* Does the volume hold pages that others may need? */
+static inline bool raftblk_payload_pool_borrows(const struct raftblk_payload_pool *pool)
+{
+	return READ_ONCE(pool->tx.loan.pages) || READ_ONCE(pool->rx.loan.pages);
+}
 
 /**
  * raftblk_payload_alloc() - allocate a payload for data to be received or read back

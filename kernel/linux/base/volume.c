@@ -2,6 +2,7 @@
 /* The memory of a volume, and its references. */
 #include <linux/sched/task.h>
 #include <linux/slab.h>
+#include <linux/vmalloc.h>
 #include <linux/wait_bit.h>
 
 #include "volume.h"
@@ -48,7 +49,8 @@ void raftblk_volume_put(struct raftblk_volume *vol)
 
 struct raftblk_volume *raftblk_volume_alloc(const struct raftblk_where *where)
 {
-	struct raftblk_volume *vol = kvzalloc(sizeof(*vol), GFP_KERNEL);
+	/* kvzalloc() would round it up to a power of two. */
+	struct raftblk_volume *vol = vzalloc(sizeof(*vol));
 
 	if (!vol)
 		return NULL;

@@ -74,6 +74,7 @@ struct task_struct;
  * @report: the state as reported to userspace, see report/netlink_state.c
  * @lower: I/O to the lower device, see lower/lower.h
  * @disk: the block device /dev/raftblkN, see dev/blk.h
+ * @idle_index, @idle_at: if this is still the last entry then, the volume is idle; for the worker
  * @count: statistics, indexed by RAFTBLK_A_STATS_*; only the worker uses them
  * @write_time, @log_time: how long writes to the volume took, and writes to the ring
  * @worker_ended: completed when the worker ends
@@ -126,6 +127,8 @@ struct raftblk_volume {
 	struct raftblk_lower *lower;
 	struct raftblk_gendisk *disk;
 	struct raftblk_payload_pool pool;
+	u64 idle_index;
+	u64 idle_at;
 	u64 count[RAFTBLK_A_STATS_MAX + 1];
 	struct raftblk_latency write_time;
 	struct raftblk_latency log_time;

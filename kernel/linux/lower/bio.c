@@ -13,8 +13,14 @@
 
 /*
  * The worker must not wait for the memory of a bio either, because the disk may hang while there
- * is no free memory.  So enough bios are reserved for all operations that may be in progress.
- *
+ * is no free memory.  So the volumes share enough bios for all operations that SHARES of them may
+ * have in progress.  When these are all in use, a volume takes its own OWN_RESERVE.  Then it may
+ * have to wait, but only for its own disk, never for another volume.
+ */
+#define SHARES		2
+#define OWN_RESERVE	16
+
+/*
  * This is the number of bios that have room for a list of pages and so take more than 4 KiB each:
  * one for each operation that needs such a list, and 64 more, because a device may take a large
  * operation only in several bios.
@@ -43,8 +49,14 @@
  */
 #define INTEGRITY_MAX_SECTORS	(PAGE_SIZE / 8)
 
+/* @left: how many more bios of @set are certain to be there without waiting */
+static struct shared_bios {
+	struct bio_set set;
+	atomic_t left;
+} shared[RAFTBLK_BIO_KINDS];
+
 /**
- * struct lower_bio - a bio of lower->bios or lower->pieces
+ * struct lower_bio - a bio of shared[] or lower->bios[]
  * @work: submits the bio if the worker might have to wait
  * @attempt: the clone of @bio that is submitted, made again for each attempt
  * @bio: the original
@@ -54,6 +66,25 @@ struct lower_bio {
 	struct bio attempt;
 	struct bio bio;
 };
+
+/* Return the set for the next bio.  The caller must allocate one; lower_bio_put() frees it. */
+static struct bio_set *set_for(struct raftblk_io *io, enum raftblk_bio_kind kind)
+{
+	if (likely(atomic_dec_if_positive(&shared[kind].left) >= 0))
+		return &shared[kind].set;
+	return &io->vol->lower->bios[kind];
+}
+
+static void lower_bio_put(struct bio *bio)
+{
+	struct bio_set *set = bio->bi_pool;
+	struct shared_bios *s;
+
+	bio_put(bio);
+	raftblk_for_each(s, shared)
+		if (set == &s->set)
+			atomic_inc(&s->left);
+}
 
 /* Submitting */
 
@@ -73,7 +104,7 @@ static void attempt_ended(struct bio *attempt)
 	}
 	if (unlikely(status))
 		raftblk_io_fail(io, blk_status_to_errno(status));
-	bio_put(&lb->bio);
+	lower_bio_put(&lb->bio);
 	raftblk_io_end(io);
 }
 
@@ -139,9 +170,8 @@ void raftblk_bio_submit(struct bio *bio)
 /* Allocate a bio for the device of @io.  raftblk_io_begin() must have been called. */
 static struct bio *alloc(struct raftblk_io *io, u32 vecs, blk_opf_t opf, u64 sector)
 {
-	struct raftblk_lower *lower = io->vol->lower;
-	struct bio *bio = bio_alloc_bioset(io->dev->bdev, vecs, opf, GFP_NOIO,
-					   vecs ? &lower->bios : &lower->pieces);
+	struct bio_set *set = set_for(io, vecs ? RAFTBLK_BIO_LIST : RAFTBLK_BIO_PIECE);
+	struct bio *bio = bio_alloc_bioset(io->dev->bdev, vecs, opf, GFP_NOIO, set);
 
 	bio->bi_iter.bi_sector = sector;
 	bio->bi_private = io;
@@ -150,7 +180,8 @@ static struct bio *alloc(struct raftblk_io *io, u32 vecs, blk_opf_t opf, u64 sec
 
 struct bio *raftblk_bio_clone(struct raftblk_io *io, struct bio *bio)
 {
-	struct bio *clone = bio_alloc_clone(io->dev->bdev, bio, GFP_NOIO, &io->vol->lower->pieces);
+	struct bio *clone = bio_alloc_clone(io->dev->bdev, bio, GFP_NOIO,
+					    set_for(io, RAFTBLK_BIO_PIECE));
 
 	clone->bi_private = io;
 	return clone;
@@ -271,16 +302,38 @@ blk_opf_t raftblk_stable_opf(struct raftblk_io *io, u32 bytes, u32 vecs)
 
 /* Memory */
 
+static int set_init(struct bio_set *set, enum raftblk_bio_kind kind, u32 nr)
+{
+	return bioset_init(set, nr, offsetof(struct lower_bio, bio),
+			   kind == RAFTBLK_BIO_LIST ? BIOSET_NEED_BVECS : 0);
+}
+
+static int shared_init(enum raftblk_bio_kind kind, u32 nr)
+{
+	atomic_set(&shared[kind].left, nr);
+	return set_init(&shared[kind].set, kind, nr);
+}
+
+int raftblk_bios_create(void)
+{
+	return shared_init(RAFTBLK_BIO_LIST, SHARES * BIO_RESERVE) ?:
+	       shared_init(RAFTBLK_BIO_PIECE, SHARES * PIECE_RESERVE);
+}
+
+void raftblk_bios_destroy(void)
+{
+	bioset_exit(&shared[RAFTBLK_BIO_PIECE].set);
+	bioset_exit(&shared[RAFTBLK_BIO_LIST].set);
+}
+
 int raftblk_bios_init(struct raftblk_lower *lower)
 {
-	u32 pad = offsetof(struct lower_bio, bio);
-
-	return bioset_init(&lower->bios, BIO_RESERVE, pad, BIOSET_NEED_BVECS) ?:
-	       bioset_init(&lower->pieces, PIECE_RESERVE, pad, 0);
+	return set_init(&lower->bios[RAFTBLK_BIO_LIST], RAFTBLK_BIO_LIST, OWN_RESERVE) ?:
+	       set_init(&lower->bios[RAFTBLK_BIO_PIECE], RAFTBLK_BIO_PIECE, OWN_RESERVE);
 }
 
 void raftblk_bios_exit(struct raftblk_lower *lower)
 {
-	bioset_exit(&lower->pieces);
-	bioset_exit(&lower->bios);
+	bioset_exit(&lower->bios[RAFTBLK_BIO_PIECE]);
+	bioset_exit(&lower->bios[RAFTBLK_BIO_LIST]);
 }

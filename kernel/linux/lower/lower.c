@@ -75,7 +75,7 @@ static void lower_free(struct raftblk_lower *lower)
 		kfree(lower->buf[i]);
 	for (i = 0; i < RAFTBLK_LOOK_PAGES && lower->look[i]; i++)
 		__free_page(lower->look[i]);
-	kvfree(lower);
+	vfree(lower);
 }
 
 static const char *open_error(int err)
@@ -129,7 +129,7 @@ static void dev_close(struct raftblk_lower_dev *d)
 
 int raftblk_lower_open(struct raftblk_volume *vol, struct netlink_ext_ack *extack)
 {
-	struct raftblk_lower *lower = kvzalloc(sizeof(*lower), GFP_KERNEL);
+	struct raftblk_lower *lower = vzalloc(sizeof(*lower));
 	int err;
 
 	if (!lower)

@@ -83,6 +83,10 @@ struct raftblk_io_type {
 /* Indexed by type of action.  NULL for those that carry_out() in worker.c does in another way. */
 extern const struct raftblk_io_type *const raftblk_io_type[RAFTBLK_ACTION_TYPES];
 
+/* The bios that all volumes share.  Return 0 or -ENOMEM.  Call the second one in any case. */
+int raftblk_bios_create(void);
+void raftblk_bios_destroy(void);
+
 /* Open vol->dev exclusively and set vol->lower.  Return 0, or -errno with a message in @extack. */
 int raftblk_lower_open(struct raftblk_volume *vol, struct netlink_ext_ack *extack);
 

@@ -11,9 +11,6 @@
 #include "../base/volume.h"
 #include "lower.h"
 
-/* Is fault injection built in?  See raftblk_lower_debugfs(). */
-#define RAFTBLK_INJECTS	__is_defined(RAFTBLK_INJECT)
-
 /* A record being written to the ring. */
 struct raftblk_log_io {
 	struct raftblk_io io;
@@ -37,7 +34,7 @@ struct raftblk_load_io {
 
 #define RAFTBLK_RANGE_MAX_SECTORS (1U << 22)	/* maximum sectors of a bio without data: 2 GiB */
 #define RAFTBLK_ZERO_STEP_BYTES	(1U << 20)	/* per step, if the device cannot zero by itself */
-#define RAFTBLK_LOOK_BYTES	(256U << 10)	/* per step, if the range is read */
+#define RAFTBLK_LOOK_BYTES	(64U << 10)	/* per step, if the range is read */
 #define RAFTBLK_LOOK_PAGES	(RAFTBLK_LOOK_BYTES / PAGE_SIZE)
 
 /* The mark that shows whether a thin volume has carried out a discard, see thin.c. */
@@ -170,6 +167,12 @@ struct raftblk_lower_dev {
 	unsigned long *waits;
 };
 
+enum raftblk_bio_kind {
+	RAFTBLK_BIO_LIST,	/* with room for a list of pages */
+	RAFTBLK_BIO_PIECE,	/* without: clones, bios for scattered blocks, bios without data */
+	RAFTBLK_BIO_KINDS
+};
+
 /**
  * struct raftblk_lower - the lower device of a volume
  * @main: the member's device
@@ -184,8 +187,7 @@ struct raftblk_lower_dev {
  * @super_lock: held while a superblock is read, changed and written; never taken by the worker
  * @meta: memory for each kind of operation of which only one is in progress at a time
  * @chunk_reads: number of chunks being read for RAFTBLK_ACT_CHUNK_READ
- * @bios: bios with room for a list of pages
- * @pieces: bios without that room: clones, bios for scattered blocks, and bios without data
+ * @bios: for when those that all volumes share are in use, see bio.c
  * @no_write_zeroes: the device claims to support REQ_OP_WRITE_ZEROES, but has failed to do it
  * @look: pages for zeroing ranges.  Blocks are read into them first, so that zeros are written only
  *	where the device has other data.  The pages exist only if the device cannot zero ranges by
@@ -202,8 +204,7 @@ struct raftblk_lower {
 	struct raftblk_lower_dev main;
 	struct raftblk_lower_dev apart;
 	struct raftblk_lower_dev *log_dev;
-	struct bio_set bios;
-	struct bio_set pieces;
+	struct bio_set bios[RAFTBLK_BIO_KINDS];
 	bool no_write_zeroes;
 	struct page *look[RAFTBLK_LOOK_PAGES];
 	struct bio_vec look_vec[RAFTBLK_LOOK_PAGES];
@@ -287,8 +288,8 @@ void raftblk_bios_exit(struct raftblk_lower *lower);
 /* Return a bio for the device of @io, with the pages of @bio.  Call raftblk_io_begin() before. */
 struct bio *raftblk_bio_clone(struct raftblk_io *io, struct bio *bio);
 /*
- * Submit a bio of lower->bios or lower->pieces.  This never waits for the device.  The operation
- * cannot end before the bio has ended.
+ * Submit a bio that bio.c has allocated.  This never waits for the device.  The operation cannot
+ * end before the bio has ended.
  */
 void raftblk_bio_submit(struct bio *bio);
 

@@ -124,7 +124,7 @@ static bool tx_take_payloads(struct raftblk_out *out, struct raftblk_payload **p
 		raftblk_payload_get(e->payload);
 		p[out->nr++] = e->payload;
 		out->bytes += e->bytes;
-		out->reserved |= e->payload->reserved;
+		out->reserved |= e->payload->borrowed;
 	}
 	return true;
 
@@ -202,13 +202,13 @@ static int tx_send_pages(struct raftblk_conn *conn)
 	u32 slot = tx_slot(tx, 0);
 	const struct raftblk_out *out = &tx->out[slot];
 	u32 i = tx->cur, off = tx->cur_off, nr = 0, bytes = 0;
-	bool copy = tx_payloads(tx, slot)[i]->reserved;
+	bool copy = tx_payloads(tx, slot)[i]->borrowed;
 	int flags = TX_FLAGS;
 
 	while (i < out->nr && nr < CONN_VECTOR) {
 		const struct raftblk_payload *p = tx_payloads(tx, slot)[i];
 
-		if (p->reserved != copy)
+		if (!!p->borrowed != copy)
 			break;
 		bv[nr].bv_page = p->page[off >> PAGE_SHIFT];
 		bv[nr].bv_offset = offset_in_page(off);

@@ -93,12 +93,15 @@ static int event_put(struct sk_buff *skb, const struct raftblk_event *ev)
 static void event_send(const struct genl_family *family, struct raftblk_volume *vol,
 		       const struct raftblk_event *ev)
 {
-	struct sk_buff *skb = genlmsg_new(GENLMSG_DEFAULT_SIZE,
-					  GFP_NOWAIT | __GFP_NOWARN | __GFP_NOMEMALLOC);
+	struct sk_buff *skb = raftblk_memory_is_out() ? NULL :
+			      genlmsg_new(GENLMSG_DEFAULT_SIZE, RAFTBLK_GFP_EASY);
 	void *hdr;
 
-	if (!skb)
+	/* Tell listeners that they have missed something, as if their socket had been full. */
+	if (!skb) {
+		genl_set_err(family, &init_net, 0, events_group, -ENOBUFS);
 		return;
+	}
 	hdr = genlmsg_put(skb, 0, 0, family, 0, RAFTBLK_CMD_EVENT);
 	if (!hdr || nla_put_u32(skb, RAFTBLK_A_EVENT_TYPE, ev->type) ||
 	    nla_put_string(skb, RAFTBLK_A_EVENT_NAME, vol->super.name) ||

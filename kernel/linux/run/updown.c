@@ -6,6 +6,7 @@
 #include <linux/idr.h>
 #include <linux/module.h>
 #include <linux/random.h>
+#include <linux/sizes.h>
 #include <linux/slab.h>
 #include <linux/suspend.h>
 
@@ -21,6 +22,9 @@
 #include "worker.h"
 
 #define MAX_MINOR		4096
+
+/* What a volume takes to come up, with its shares of the reserves, but without its tables. */
+#define VOLUME_BYTES		SZ_8M
 
 /* The command that takes a volume down waits for this long, and again unless a device is silent. */
 #define DOWN_PATIENCE_MS	5000
@@ -241,9 +245,25 @@ static void tell_awaited(dev_t dev, int err, struct netlink_ext_ack *extack)
 		NL_SET_ERR_MSG(extack, "the volume was taken down, but a disk of this member has not finished its last requests; try again later. If that does not help, check the disk");
 }
 
+/*
+ * Refuse a volume for which there is no room.  Its allocations would not fail: the kernel would
+ * kill programs for them, and panic when none is left.  Before the superblock is read, the sizes of
+ * the tables are 0.
+ */
+static int volume_fits(const struct raftblk_volume *vol)
+{
+	const struct raftblk_super *s = &vol->super;
+	u64 extents = s->vmap_start ? raftblk_vmap_nr_extents(s) : 0;
+	u64 bytes = VOLUME_BYTES + (u64)s->max_entries * sizeof(*vol->slot);
+
+	if (extents <= RAFTBLK_VMAP_EXTENTS_MAX)	/* otherwise it is refused for that */
+		bytes += extents * sizeof(*vol->vmap.version);
+	return raftblk_memory_allows(bytes) ? 0 : -ENOMEM;
+}
+
 static int volume_start(struct raftblk_volume *vol, void *buf, struct netlink_ext_ack *extack)
 {
-	int err = raftblk_lower_open(vol, extack);
+	int err = volume_fits(vol) ?: raftblk_lower_open(vol, extack);
 
 	tell_awaited(vol->dev, err, extack);
 	if (err)
@@ -261,7 +281,7 @@ static int volume_start(struct raftblk_volume *vol, void *buf, struct netlink_ex
 	err = raftblk_load_super(vol, buf, extack);
 	tell_awaited(vol->log_dev, err, extack);
 	err = err ?: table_insert(vol, extack) ?:
-	      raftblk_payload_pool_init(&vol->pool, vol) ?:
+	      volume_fits(vol) ?: raftblk_payload_pool_init(&vol->pool, vol) ?:
 	      raftblk_load_replica(vol, buf, extack);
 	if (err)
 		return err;
@@ -296,7 +316,7 @@ static void volume_undo(struct raftblk_volume *vol)
 		raftblk_blk_put(vol);
 	if (vol->slot)
 		raftblk_unload_replica(vol);
-	raftblk_payload_pool_exit(&vol->pool);	/* also works for a pool that is zeroed */
+	raftblk_payload_pool_exit(&vol->pool);
 	if (!list_empty(&vol->link)) {
 		table_remove(vol);
 		ida_free(&raftblk_minors, vol->minor);
@@ -325,6 +345,8 @@ int raftblk_volume_up(const struct raftblk_where *where, struct netlink_ext_ack 
 		}
 	}
 	kfree_sensitive(buf);
+	if (err == -ENOMEM && !extack->_msg)
+		NL_SET_ERR_MSG(extack, "this machine has too little free memory for the volume; free some, or take another volume down, and try again");
 	if (!err)
 		*out = vol;
 	else if (vol)

@@ -30,6 +30,11 @@
 #define ROUND_NS		(20 * RAFTBLK_NSEC_PER_MSEC)
 #define STARVED_RETRY_NS	(5 * RAFTBLK_NSEC_PER_MSEC)	/* memory was short: try again */
 
+/* A volume whose log has not grown for so long keeps no payloads that it has applied. */
+#define IDLE_NS			(5 * RAFTBLK_NSEC_PER_SEC)
+/* Nor does it if it has more than its part of what all volumes may have: 1/4 of memory. */
+#define CACHE_SHARE		4
+
 /* Actions of the replica */
 
 static void carry_out(struct raftblk_volume *vol, struct raftblk_action *act)
@@ -154,6 +159,24 @@ static void watch_direct_reads(struct raftblk_volume *vol)
 	WRITE_ONCE(vol->reads_wait, w->busy ? w->moved_at : 0);
 }
 
+/* Should the volume give up the payloads that it only keeps in case a peer needs them? */
+static bool cache_is_unwanted(struct raftblk_volume *vol)
+{
+	const struct raftblk_log *log = &vol->replica.log;
+	u64 now = vol->replica.now;
+	bool grown = vol->idle_index != log->last;
+	bool idle = !grown && now >= vol->idle_at;
+
+	if (grown || idle) {
+		vol->idle_index = log->last;
+		vol->idle_at = now + IDLE_NS;
+	}
+	return log->cached_bytes &&
+	       (idle || raftblk_payload_pool_borrows(&vol->pool) ||
+		(log->cached_bytes >> PAGE_SHIFT) * raftblk_reserve_volumes() >
+		totalram_pages() / CACHE_SHARE);
+}
+
 /*
  * Take in what has arrived, and do what follows from it.  Return true if that was too much for one
  * round.  New arrivals need not be reported, because worker_sleep() looks for them.
@@ -186,7 +209,7 @@ static bool worker_round(struct raftblk_volume *vol)
 	more |= carry_out_all(vol);
 	/* If only requests wait for memory, they can wait until entries are applied. */
 	starved = atomic_read(&vol->pool.starved);
-	if (unlikely(starved || atomic_read(&vol->pool.waiting)))
+	if (unlikely(cache_is_unwanted(vol) || starved || atomic_read(&vol->pool.waiting)))
 		raftblk_replica_relieve(&vol->replica, starved);
 	raftblk_publish_state(vol);
 	raftblk_report_publish(vol);
@@ -201,6 +224,8 @@ static long worker_timeout(struct raftblk_volume *vol)
 	if (raftblk_volume_is_stopped(vol))
 		return MAX_SCHEDULE_TIMEOUT;
 	deadline = min(deadline, raftblk_report_due(vol));
+	if (vol->replica.log.cached_bytes)
+		deadline = min(deadline, vol->idle_at);
 	if (atomic_read(&vol->pool.starved))
 		deadline = min(deadline, now + STARVED_RETRY_NS);
 	/* Without a connection to a leader, wake up once a second for net_knock(). */
