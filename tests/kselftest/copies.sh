@@ -14,6 +14,8 @@ noise $TMP/new 65536 2
 must put $TMP/old 0
 must raftblk down vol
 
+fails "the original is not cloned" "/dev/vdb is no copy" raftblk clone /dev/vdb --addr 127.0.0.1 --yes
+
 # The member was moved to a larger disk, and the old one is still in the machine.
 copy /dev/vdb /dev/vda
 fails "a copy that is as new" \

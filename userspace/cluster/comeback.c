@@ -42,6 +42,9 @@ bool comeback_is_due(struct json_object *vol, const struct copy *disk)
 
 	if (!old[0] || j_u64(vol, "node_id") != disk->node || disk->moved)
 		return false;
+	/* A disk without a serial number may be a snapshot.  That lacks the last checkpoint. */
+	if (disk->ckpt && disk->applied < j_u64(vol, "checkpoint"))
+		return false;
 	/* If both disks are gone, the member comes back with the one that has the data. */
 	if (disk->log ? is_gone(j_str(vol, "path")) : disk->elsewhere)
 		return false;

@@ -31,6 +31,20 @@ static int check_copy(const struct device *dev, const struct find *f, bool force
 	return force ? EXIT_OK : home_refuse_reused(dev);
 }
 
+/* A disk that has the serial number which its superblock names is no copy. */
+static int refuse_original(const struct device *dev, const struct copy *self)
+{
+	struct home_disk log;
+	const char *path = self->at_home && !self->elsewhere ? dev->path : NULL;
+
+	if (dev->log && home_describe(dev->log->path, &log) && log.self.at_home && !log.self.elsewhere)
+		path = dev->log->path;
+	return !path ? EXIT_OK :
+	       fail(EXIT_ERROR, "nothing was done, because %s is no copy, but a disk of node %u itself. "
+		    "Disconnect it, and use a copy. If volume '%s' is to lose this member, add --force",
+		    path, self->node, self->name);
+}
+
 static int confirm(const struct device *dev, const struct find *f, const struct copy *self)
 {
 	char warning[600] = "";
@@ -50,6 +64,8 @@ static int clone_device(struct device *dev, const struct args *a, struct find *f
 	int ret = read_disk(dev, true, f);
 
 	ret = ret ?: check_copy(dev, f, a->opt[OPT_FORCE]) ?: home_refuse_twin(dev->path, &self);
+	if (!ret && !a->opt[OPT_FORCE])
+		ret = refuse_original(dev, &self);
 	if (!ret)
 		ret = member_parse_addr("--addr", a->opt[OPT_ADDR], &f->super.listen);
 	if (!ret && !a->opt[OPT_NO_UP])
@@ -102,7 +118,7 @@ static int run_clone(const struct args *a)
 static const struct opt clone_opts[] = {
 	OPT_DEF_ADDR,
 	{ OPT_FORCE, "force", NULL,
-	  "go on even if the data is a mixture, or another program has put a label on DEV", false },
+	  "go on even if DEV is the original, has a mixture of data, or another program's label", false },
 	OPT_DEF_YES,
 	{ OPT_NO_UP, "no-up", NULL, "do not bring the new volume up", false },
 	OPT_END

@@ -56,8 +56,10 @@ static void read_generations(const struct device *dev, const struct raftblk_supe
 		    !raftblk_vote_decode(&v, s->uuid, buf))
 			c->vote = max(c->vote, v.generation);
 		if (!device_read(dev, RAFTBLK_CKPT_SECTOR(i) * 512, buf, sizeof(buf)) &&
-		    !first_ckpt_decode(&k, s, buf))
-			c->ckpt = max(c->ckpt, k.generation);
+		    !first_ckpt_decode(&k, s, buf) && k.generation >= c->ckpt) {
+			c->ckpt = k.generation;
+			c->applied = k.applied.index;
+		}
 	}
 }
 

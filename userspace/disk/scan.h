@@ -17,6 +17,7 @@ bool home_in_use(const char *path);
  * struct copy - a device that holds a member
  * @name, @uuid: of its volume
  * @vote, @ckpt: generations of the newest slots; each start writes a vote
+ * @applied: the last entry that its newest checkpoint covers
  * @at_home: it is the device that its superblock names
  * @moved: its superblock names another device
  * @log: it has only the log of the member
@@ -35,6 +36,7 @@ struct copy {
 	char uuid[37];
 	u64 vote;
 	u64 ckpt;
+	u64 applied;
 	u64 device;
 	u32 node;
 	bool at_home;

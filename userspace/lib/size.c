@@ -66,7 +66,8 @@ int parse_size(const char *text, u64 *bytes)
 
 int parse_rate(const char *text, u64 *bytes)
 {
-	return parse_with_suffix(text, "/s", bytes);
+	/* 100Mb/s are bits, and would count as eight times too much. */
+	return strstr(text, "b/s") ? -1 : parse_with_suffix(text, "/s", bytes);
 }
 
 char *format_size(u64 bytes, char *buf)

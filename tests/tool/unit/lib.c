@@ -160,7 +160,8 @@ void test_size(void)
 	check(!parse_size(format_size(10ULL << 30, text), &n) && n == 10ULL << 30 &&
 	      !parse_size(format_size(512, text), &n) && n == 512, "sizes as the tool prints them");
 	check(!parse_size(" 8Mi ", &n) && n == 8 << 20, "sizes as in Kubernetes, and with spaces around");
-	check(!parse_rate("8 MiB/s", &n) && n == 8 << 20 && parse_size("8M/s", &n) && parse_rate("8M/h", &n),
+	check(!parse_rate("8 MiB/s", &n) && n == 8 << 20 && parse_size("8M/s", &n) && parse_rate("8M/h", &n) &&
+	      parse_rate("100Mb/s", &n),
 	      "rates as the tool prints them");
 	test_duration();
 	check(parse_size("16777216T", &n) && parse_size("1 2G", &n) && parse_size("0x10", &n) &&
