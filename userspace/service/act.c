@@ -43,6 +43,15 @@ void daemon_claim(struct daemon *d)
 	daemon_start(d, false);
 }
 
+void daemon_fence(struct daemon *d)
+{
+	int fd = device_keep(d->stray->device);
+
+	if (fd >= 0)
+		close(fd);
+	d->v.stray_at = 0;
+}
+
 static void take_stored(struct daemon *d)
 {
 	char **names = NULL;
@@ -158,7 +167,7 @@ static bool store(struct held *h, const char *name)
 /* Return true if the notice does not count yet.  All machines keep the shortest wait anyway. */
 static bool give_notice(struct daemon *d)
 {
-	if (d->v.state != SERVICE_RUNS || d->v.lost_at || !d->may_notice || !d->owes_notice)
+	if (d->held->fd < 0 || d->v.lost_at || !d->may_notice || !d->owes_notice)
 		return false;
 	nl_give_notice(&d->nl, d->s.name, d->s.wait > SERVICE_WAIT_MS ? d->s.wait : 0, d->started);
 	return true;

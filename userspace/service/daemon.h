@@ -57,6 +57,7 @@ struct held {
  * @rest: for how long it was left to others after it had failed here, in ms
  * @unable: why this member cannot take the service, or ""
  * @busy_volume: a further volume that is not free, or NULL
+ * @stray: one that this member could take from a silent owner, or NULL
  * @culprit: the unit that has failed, or ""
  * @failure: what to say until @rest_end
  * @refusal: why the service is still here although it was to leave, or ""
@@ -79,6 +80,7 @@ struct daemon {
 	bool returns, declined, resumes, started, owes_notice, may_notice;
 	u64 started_at, rest, rest_end;
 	const char *busy_volume;
+	const struct held *stray;
 	char unable[300], culprit[300], failure[500], refusal[200], host[ADDRESS_HOST];
 	enum stop_step step;
 	struct jobs jobs;
@@ -99,6 +101,7 @@ void daemon_tell_state(struct daemon *d);
 
 /* act.c */
 void daemon_claim(struct daemon *d);
+void daemon_fence(struct daemon *d);
 /* Take over the volumes from the last daemon.  Return true if all of them are held now. */
 bool daemon_inherit(struct daemon *d);
 void daemon_release(struct daemon *d);

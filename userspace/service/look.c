@@ -139,6 +139,8 @@ static void look_at(struct daemon *d, unsigned int i, struct json_object *vol, s
 			 i ? d->s.volume[i] : "", i ? ", but " : "", unable);
 	if (i && (!leader || owner == leader || owner == self))
 		d->busy_volume = d->s.volume[i];
+	else if (i && owner && !unable)
+		d->stray = &d->held[i];
 	d->held[i].open = j_u64(vol, "openers");
 	d->v.taken |= taken || (owner && owner != self);
 	all->until = min(all->until, j_u64(vol, "leads_until"));
@@ -168,6 +170,7 @@ void daemon_look(struct daemon *d)
 
 	d->unable[0] = 0;
 	d->busy_volume = NULL;
+	d->stray = NULL;
 	d->v.taken = false;
 	for (unsigned int i = 0; i < d->s.nr_volumes; i++) {
 		struct json_object *list, *vol;
@@ -182,6 +185,7 @@ void daemon_look(struct daemon *d)
 			json_object_put(list);
 	}
 	d->v.able = !d->unable[0] && !d->busy_volume;
+	since(&d->v.stray_at, d->stray, now_ms());
 	look_at_loss(d, &all);
 	d->mounted = daemon_count_mounts(d);
 	d->v.unmounted |= d->mounted < was;

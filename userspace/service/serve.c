@@ -122,6 +122,9 @@ static int serve(struct daemon *d)
 			daemon_claim(d);
 			daemon_publish(d);
 			break;
+		case SERVICE_FENCE:
+			daemon_fence(d);
+			break;
 		case SERVICE_RETURN:
 			d->returns = true;
 			daemon_stop(d);

@@ -23,6 +23,12 @@ static enum service_act decide_idle(const struct service_view *v, u64 now, u64 *
 
 	if (v->ends)
 		return SERVICE_EXIT;
+	/*
+	 * The machine with the service has lost only a further volume.  It cannot unmount that, and
+	 * so keeps the first one, until its I/O there fails.
+	 */
+	if (v->stray_at && v->owner && v->owner == v->leader && v->owner != v->self)
+		return at(v->stray_at + max(v->wait, v->granted), SERVICE_FENCE, now, wake);
 	/* If this node is the owner, somebody here uses the device for something else. */
 	if (!v->able || !v->leader || v->owner == v->self || (v->owner && v->owner == v->leader))
 		return SERVICE_WAIT;

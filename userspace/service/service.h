@@ -29,6 +29,7 @@ enum service_act {
 	SERVICE_EVICT,		/* kill whoever keeps the filesystem in use, then stop again */
 	SERVICE_REBOOT,
 	SERVICE_EXIT,
+	SERVICE_FENCE,		/* take a further volume from its silent owner, and give it up again */
 };
 
 /**
@@ -46,6 +47,7 @@ enum service_act {
  * @unheard: systemd has not confirmed that it stops the service
  * @kills: how often the processes were killed since the volume was lost, last at @killed_at
  * @changed_at: since when leader, term and owner have been the same
+ * @stray_at: since when the owner of a further volume has not been its leader; 0: it is
  * @lost_at: since when this machine cannot use the volume that it has; 0: it can
  * @gone_at: since when it is certain that this will not change, as after fencing; 0: it is not
  * @taken: another machine has the volume
@@ -63,7 +65,7 @@ struct service_view {
 	u64 first_since, back;
 	bool ends, broken, moves, unmounted, busy, unheard;
 	unsigned int kills;
-	u64 killed_at, changed_at, lost_at, gone_at, stuck_at, retry_at;
+	u64 killed_at, changed_at, stray_at, lost_at, gone_at, stuck_at, retry_at;
 	bool taken;
 	unsigned int evicted;
 	u64 wait, granted;

@@ -33,6 +33,15 @@ const char *service_rests(const struct service_units *u)
 	return strcmp(text, "disabled") ? "waits" : "paused";
 }
 
+/* It may be busy, or this user may have no way to ask it. */
+static bool systemd_answers(const struct service_units *u)
+{
+	char text[32];
+
+	systemd_property(u->daemon, "ActiveState", text, sizeof(text));
+	return text[0];
+}
+
 const char *service_state(const char *name)
 {
 	static const char runs[] = SERVICE_SAYS_RUNS, starts[] = SERVICE_SAYS_STARTS;
@@ -48,6 +57,8 @@ const char *service_state(const char *name)
 	if (rests)
 		return rests;
 	systemd_property(u.daemon, "StatusText", text, sizeof(text));
+	if (!text[0] && !systemd_answers(&u))
+		return NULL;
 	return !strncmp(text, runs, strlen(runs)) || !strncmp(text, starts, strlen(starts)) ? "runs" :
 	       strstr(text, SERVICE_SAYS_FAILED) ? "failed" : "waits";
 }

@@ -275,9 +275,9 @@ void daemon_kill(struct daemon *d)
 	/* Once systemd stops them, the command that removes an address is there, too. */
 	if (d->v.state == SERVICE_RUNS || d->step == STOP_THAW)
 		kill_slice(d, d->u.once);
-	/* su moves what it starts out of the service's cgroup. */
+	/* su and libvirt move what they start out of the service's cgroup. */
 	if (d->v.kills < 2)
-		in_child(d, stack_kill_strays);
+		in_child(d, d->s.nr_mounts ? stack_kill_strays : stack_kill_users);
 	d->v.kills++;
 	d->v.killed_at = now_ms();
 	d->v.broken = false;

@@ -73,10 +73,13 @@ static bool service_is_missing(struct json_object *vol)
 {
 	struct json_object *owner = member_find(vol, j_u64(vol, "owner"));
 
-	if (!j_get(vol, "service") || !strcmp(j_str(vol, "service"), "runs"))
+	if (!j_get(vol, "service"))
 		return false;
-	return !owner || j_get(owner, "away") || j_bool(owner, "self") ||
-	       (j_get(vol, "owner_ready") && !j_bool(vol, "owner_ready"));
+	/* "runs" includes a start that hangs. */
+	if (j_get(vol, "owner_ready") && !j_bool(vol, "owner_ready"))
+		return true;
+	return strcmp(j_str(vol, "service"), "runs") &&
+	       (!owner || j_get(owner, "away") || j_bool(owner, "self"));
 }
 
 void facts_read(struct json_object *vol, struct raftblk_facts *f)

@@ -13,7 +13,7 @@
 static bool decides(const char *want, const struct service_view *v, u64 now)
 {
 	static const char *const names[] = { "wait", "claim", "stop", "return", "kill", "evict",
-					     "reboot", "exit" };
+					     "reboot", "exit", "fence" };
 	enum service_act act;
 	char text[40];
 	u64 wake;
@@ -41,6 +41,10 @@ void test_service_idle(void)
 	check(decides("wait 700", &v, 100), "service: what failed is not repeated at once");
 	v.owner = 2;
 	check(decides("wait", &v, 9999), "service: another machine has the volume");
+	v.stray_at = 500;
+	check(decides("wait 2500", &v, 600) && decides("fence", &v, 2500),
+	      "service: it has lost a further volume, and cannot unmount that");
+	v.stray_at = 0;
 	v.owner = 3;
 	check(decides("wait 2100", &v, 100) && decides("claim", &v, 2100),
 	      "service: a silent owner has time to stop");

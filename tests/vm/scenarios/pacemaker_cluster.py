@@ -43,6 +43,7 @@ RESOURCES = f'''<resources>
     </meta_attributes>
     <primitive id="vol0" class="ocf" provider="raftblk" type="volume">
       <instance_attributes id="vol0-set"><nvpair id="volume" name="volume" value="{VOLUME}"/>
+        <nvpair id="patience" name="patience" value="10"/>
       </instance_attributes>
       <operations>
         <op id="vol0-promoted" name="monitor" interval="10s" role="Promoted"/>
