@@ -362,7 +362,7 @@ static void show_hints(struct json_object *vol)
 		     "old.", hangs, silent / 1000);
 	if (strcmp(j_str(vol, "cause"), health_cause(RAFTBLK_CAUSE_NO_COPY)))
 		show_behind(vol);
-	/* Without a leader, nobody sends the entries.  Then the first line says what to do. */
+	/* Without a leader, nobody sends the entries.  The first line says what to do if that lasts. */
 	if (j_bool(vol, "quorum") && j_u64(vol, "proof") >= RAFTBLK_INDEX_MAX)
 		hint("This member's disk is an older copy, or has lost writes: it lacks log entries that "
 		     "it had before. This member gets them from the other members by itself. Until then it "
@@ -371,6 +371,8 @@ static void show_hints(struct json_object *vol)
 		hint("This member has lost log entries (up to entry %" PRIu64 "). This member gets them "
 		     "from the other members by itself. Until then it cannot become the leader, and votes only for "
 		     "a member that surely has them.", j_u64(vol, "proof"));
+	else if (j_u64(vol, "proof"))
+		hint("This member has lost log entries, so it cannot become the leader.");
 	if (j_bool(vol, "fenced"))
 		hint("Programs that have %s open here may work with old data, so they get errors until "
 		     "they close the device. End them, and unmount the volume here.", j_str(vol, "device"));
