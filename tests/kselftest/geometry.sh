@@ -15,9 +15,9 @@ limits()	# limits BLOCK
 	is "$1: largest request" "$(queue max_hw_sectors_kb)" 1024
 	is "$1: used in full" "$(queue max_sectors_kb)" 1024
 	is "$1: segments" "$(queue max_segments)" 256
-	is "$1: largest discard" "$(queue discard_max_hw_bytes)" $((8 << 20))
+	is "$1: largest discard" "$(queue discard_max_hw_bytes)" $((1 << 30))
 	is "$1: discard granularity" "$(queue discard_granularity)" "$1"
-	is "$1: largest write-zeroes" "$(queue write_zeroes_max_bytes)" $((8 << 20))
+	is "$1: largest write-zeroes" "$(queue write_zeroes_max_bytes)" $((1 << 30))
 	is "$1: write cache" "$(queue write_cache)" "write through"
 	is "$1: fua" "$(queue fua)" 0
 	is "$1: rotational" "$(queue rotational)" 0

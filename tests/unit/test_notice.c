@@ -121,3 +121,16 @@ REPLICA_TEST(notice_refused, "only the owner gives a notice, and only if all mem
 	pass(3000);
 	check(give(W1, WAIT, false) == -EAGAIN);
 }
+
+REPLICA_TEST(notice_inherited_change, "a new leader relies on no majority while a change of members is open")
+{
+	struct raft r;
+
+	open_with_catchup();
+	pass(300);
+	r = W1->rep.raft;
+	r.config.index = r.commit + 1;
+	check(raft_leads_until(&r, now) > now);		/* its own change */
+	r.commit = 0;
+	check(!raft_leads(&r) && !raft_leads_until(&r, now));
+}

@@ -23,10 +23,14 @@ u64 raft_lease_until(const struct raft *r, u64 now)
 /*
  * A majority has answered a heartbeat that was sent at lease_from, and each of these members then
  * withheld its vote for withhold_ns.  After a TIMEOUT_NOW, votes are not withheld, so count less.
+ *
+ * A new leader may have inherited a change of members.  Until that is committed, a follower may be
+ * the only voter in its own configuration, and then elects itself without waiting.
  */
 u64 raft_leads_until(const struct raft *r, u64 now)
 {
-	if (r->role != RAFT_LEADER || !r->lead.lease_from)
+	if (r->role != RAFT_LEADER || !r->lead.lease_from ||
+	    (!raft_leads(r) && r->config.index > r->commit))
 		return 0;
 	return min(r->lead.lease_from, now) + r->params.election_ns -
 	       (r->lead.lease_lost ? r->params.withhold_ns : 0);
