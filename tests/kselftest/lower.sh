@@ -40,7 +40,7 @@ new_loop()	# new_loop WHAT: the volume on a loop device that was not asked anyth
 must modprobe brd rd_nr=1 rd_size=16384
 create vol /dev/ram0 --log-size 4M
 is "no discard" "$(queue discard_max_hw_bytes)" 0
-is "but write-zeroes" "$(queue write_zeroes_max_bytes)" $((8 << 20))
+is "but write-zeroes" "$(queue write_zeroes_max_bytes)" $((1 << 30))
 fails "discard" "not supported" blkdiscard -f "$BD"
 gap "zeroes by pages" blkdiscard -fz
 again "RAM disk" /dev/ram0
