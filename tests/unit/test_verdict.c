@@ -230,3 +230,21 @@ REPLICA_TEST(verdict_no_leader, "an election that does not end is not shown as p
 	pass(15000);
 	check(all_say(RAFTBLK_CAUSE_NO_LEADER, 0));
 }
+
+TEST(verdict_unheard, "verdict: a member counts on nobody whose reports it does not get")
+{
+	struct raftblk_facts f = { .election_ms = 1000, .quorum = true, .nr = 5 };
+	struct raftblk_verdict v;
+	u32 i;
+
+	for (i = 0; i < f.nr; i++)
+		f.member[i].flags = RAFTBLK_MEMBER_OLD | RAFTBLK_MEMBER_NEW;
+	f.member[0].unheard = 6;
+	f.member[4].self = true;
+	raftblk_judge(&f, &v);
+	CHECK_EQ(v.spare, 1);
+	f.member[0].self = true;
+	f.member[4].self = false;
+	raftblk_judge(&f, &v);
+	CHECK_EQ(v.spare, 0);
+}

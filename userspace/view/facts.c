@@ -58,6 +58,7 @@ static void member_read(struct json_object *vol, struct raftblk_facts *facts, u3
 	bool self = j_bool(m, "self");
 
 	f->flags = flags_of(j_get(m, "flags"), &spec_member_flag);
+	f->self = self;
 	f->away = j_get(m, "away");
 	f->incomplete = self ? !!j_get(vol, "catchup") : j_bool(m, "incomplete");
 	f->troubles = facts_troubles(m);

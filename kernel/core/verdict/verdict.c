@@ -109,6 +109,17 @@ static u32 connected(const struct raftblk_facts *f, u32 set)
 	}
 }
 
+/* Return the voters whose reports do not arrive here.  Nothing is known of their connections. */
+static u32 unknown(const struct raftblk_facts *f)
+{
+	u32 i;
+
+	for (i = 0; i < f->nr; i++)
+		if (f->member[i].self)
+			return f->member[i].unheard & raftblk_facts_flagged(f, VOTER);
+	return 0;
+}
+
 /* ---- majorities ---- */
 
 /* While the members change, both sets of voters need a majority. */
@@ -238,7 +249,7 @@ void raftblk_judge(const struct raftblk_facts *f, struct raftblk_verdict *v)
 	v->cause = min(min(cause_here(f), cause_of_data(f)), cause_of_risk(f));
 	v->cause = min(v->cause, f->quorum ? cause_with_leader(f) : cause_without_leader(f));
 	v->grade = grade[v->cause];
-	v->sound = connected(f, raftblk_facts_fit(f));
+	v->sound = connected(f, raftblk_facts_fit(f) & ~unknown(f));
 	v->spare = v->grade > RAFTBLK_GRADE_DEGRADED ? 0 :
 		   max(raftblk_facts_spare(f, v->sound, 0), 0);
 }

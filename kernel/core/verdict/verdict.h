@@ -27,6 +27,7 @@
 /**
  * struct raftblk_member_facts - what is known of a member
  * @flags: RAFTBLK_MEMBER_*
+ * @self: it is the member that knows these facts
  * @away: it does not answer
  * @incomplete: it is catching up
  * @troubles: enum raftblk_trouble
@@ -34,6 +35,7 @@
  */
 struct raftblk_member_facts {
 	u32 flags;
+	bool self;
 	bool away;
 	bool incomplete;
 	u32 troubles;

@@ -4,7 +4,8 @@
 from _common import expect, form
 from _service import BEAT, LOST_SAYS, Beats, put_unit, runs_on, says
 
-LAB = {'nodes': 3, 'disk': '64M', 'extra_disks': {'b': '64M'}, 'systemd': [1, 2], 'slow': 2}
+LAB = {'nodes': 3, 'disk': '64M', 'extra_disks': {'b': '64M'}, 'systemd': [1, 2], 'slow': 2,
+       'modules': ['dm_mod']}
 TIMEOUT = 600
 LONG = True
 

@@ -151,10 +151,10 @@ def form(lab, create):
 
 def no_device(n3):
     """Nobody opens the device of a witness, and is told why."""
-    for how in (f'dd if=/dev/null of={DEVICE} conv=notrunc', f'dd if={DEVICE} of=/dev/null'):
+    for how, why in ((f'dd if=/dev/null of={DEVICE} conv=notrunc', 'not permitted'),
+                     (f'dd if={DEVICE} of=/dev/null', 'No such device')):
         got = n3.run(f'{how} 2>&1', check=False)
-        expect(f'{how}: {got.out.strip()}', (got.rc != 0, 'not permitted' in got.out),
-               (True, True))
+        expect(f'{how}: {got.out.strip()}', (got.rc != 0, why in got.out), (True, True))
     n3.lab.wait(lambda: NO_DATA in n3.console(), 10, 'the kernel to say why')
     expect('so does status', 'a witness: it votes' in n3.raftblk('status', VOLUME, check=False).out)
 

@@ -208,6 +208,7 @@ static void member_facts(const struct raftblk_replica *rep, const struct raftblk
 	bool self = h->id == r->id;
 	u32 i;
 
+	m->self = self;
 	m->away = !self && h->away;
 	m->incomplete = self ? r->incomplete : h->incomplete;
 	if (m->away)
