@@ -847,3 +847,18 @@ REPLICA_TEST(same_memory, "a new connection to a member that was not reset chang
 	pass(500);
 	check(W2->rep.raft.commit == W1->rep.raft.commit);
 }
+
+REPLICA_TEST(recall_guest, "a leader that this member does not know yet is asked until it answers")
+{
+	struct raftblk_msg m = { .type = RAFTBLK_MSG_HEARTBEAT, .from = 4, .to = 1, .term = 9 };
+	u32 i, asked = 0;
+
+	start_all(3);
+	W1->rep.raft.params.recall_ns = 1000 * MS;
+	W1->nr_msg = 0;
+	raftblk_replica_receive(&W1->rep, now, &m);
+	pass(500);
+	for (i = 0; i < W1->nr_msg; i++)
+		asked += W1->msg[i].to == 4 && W1->msg[i].type == RAFTBLK_MSG_RECALL_REQ;
+	check(asked > 1);
+}

@@ -81,11 +81,6 @@ void raft_vote_changed(struct raft *r, u64 now)
 	r->election.vote_at = now;
 }
 
-static u32 raft_nr_peers(const struct raft *r)
-{
-	return r->config.nr + (r->guest ? 1 : 0);
-}
-
 static void raft_peer_forget_debts(struct raft_peer *p)
 {
 	p->owe.vote_req = false;

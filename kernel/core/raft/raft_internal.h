@@ -17,6 +17,12 @@ bool raft_is_witness(const struct raft *r);
 bool raft_has_vote(const struct raft *r);
 void raft_proof_check(struct raft *r);
 
+/* The members, and a guest. */
+static inline u32 raft_nr_peers(const struct raft *r)
+{
+	return r->config.nr + (r->guest ? 1 : 0);
+}
+
 /* Is this member in @slot?  Members have the same slot in config.member and in peer. */
 static inline bool raft_is_self(const struct raft *r, u32 slot)
 {

@@ -142,10 +142,10 @@ void raft_recall_tick(struct raft *r, u64 now)
 		r->recall.until = now + r->params.recall_ns;
 	if (now >= r->recall.until)
 		r->recall.sure = true;
-	for (i = 0; i < r->config.nr; i++) {
+	for (i = 0; i < raft_nr_peers(r); i++) {
 		struct raft_peer *p = &r->peer[i];
 
-		if (!raft_is_self(r, i) && (!p->recall.told || p->recall.unchecked) &&
+		if (p->id != r->id && (!p->recall.told || p->recall.unchecked) &&
 		    now >= p->recall.ask_at)
 			p->owe.recall_req = true;
 	}
@@ -156,10 +156,10 @@ u64 raft_recall_deadline(const struct raft *r)
 	u64 at = r->recall.sure ? RAFT_NEVER : r->recall.until;
 	u32 i;
 
-	for (i = 0; i < r->config.nr; i++) {
+	for (i = 0; i < raft_nr_peers(r); i++) {
 		const struct raft_peer *p = &r->peer[i];
 
-		if (!raft_is_self(r, i) && (!p->recall.told || p->recall.unchecked) &&
+		if (p->id != r->id && (!p->recall.told || p->recall.unchecked) &&
 		    !p->owe.recall_req)
 			at = min(at, p->recall.ask_at);
 	}
