@@ -172,6 +172,7 @@ static const struct raftblk_verify *verify_whole(u32 rewrite)
 {
 	const struct raftblk_verify *v;
 	u32 tries = 10;
+	int refused;
 
 	next_try = sim.now;
 	do {
@@ -182,11 +183,11 @@ static const struct raftblk_verify *verify_whole(u32 rewrite)
 		raftblk_replica_verify_stop(&verifier->rep, node_now(verifier));
 		/* At the lowest rate it may take longer than the time for all of this. */
 		raftblk_replica_set_rates(&verifier->rep, node_now(verifier), 0, 0);
-		faults_verify(verifier, !rewrite, rewrite);
+		refused = faults_verify(verifier, !rewrite, rewrite);
 		node_run(verifier);
 		must(sim_step_until(verify_ended), "verify does not end");
 		v = &verifier->rep.verify;
-	} while (v->status || v->skipped || v->left_out);
+	} while (refused || v->status || v->skipped || v->left_out);
 	return v;
 }
 

@@ -93,6 +93,7 @@ static bool run(u64 seed)
 	sim.now = 0;
 	sim.seq = 0;
 	sim.steps = 0;
+	sim.unrest_at = 0;
 	sim.healing = false;
 	sim.final = false;
 	sim.vague = false;

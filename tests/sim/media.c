@@ -137,13 +137,14 @@ static void flips_forget(void)
 	}
 }
 
-void faults_verify(struct node *n, bool repair, u32 rewrite)
+int faults_verify(struct node *n, bool repair, u32 rewrite)
 {
 	int err = raftblk_replica_verify(&n->rep, node_now(n), repair, rewrite);
 
 	if (!err)
 		COUNT(verifies);
 	trace("node %u: is asked to compare all members: %d", n->id, err);
+	return err;
 }
 
 static void verify_try(struct event *ev)

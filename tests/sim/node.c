@@ -459,6 +459,8 @@ static void do_event(struct node *n, const struct raftblk_action *a)
 {
 	trace("node %u: event %s a %lld b %llu", n->id, spec_event_kind.names[a->event.type],
 	      (long long)a->event.a, (unsigned long long)a->event.b);
+	if (a->event.type == RAFTBLK_EVENT_LEADER || a->event.type == RAFTBLK_EVENT_MEMBER_BACK)
+		sim.unrest_at = sim.now;
 	switch (a->event.type) {
 	case RAFTBLK_EVENT_FENCED:
 		COUNT(fenced);

@@ -188,6 +188,7 @@ struct sim {
 	bool recall;		/* in every seed, starting members ask for their promises */
 	bool clone;		/* in every seed where that is possible, a machine is cloned */
 	bool lse;		/* in every seed where that is possible, blocks become unreadable */
+	u64 unrest_at;		/* when a member last saw a new leader, or another member come back */
 	bool verdict;		/* in every seed where that is possible, the verdict is tried */
 	enum election election;	/* of every seed */
 	bool lagging;		/* compare take-overs by both elections, and nothing else */
@@ -552,7 +553,7 @@ void media_start(void);
 bool faults_wiped(void);
 bool faults_flipped(u32 id, u64 sector, u64 nsect);
 void faults_unflip(void);
-void faults_verify(struct node *n, bool repair, u32 rewrite);
+int faults_verify(struct node *n, bool repair, u32 rewrite);
 void faults_wipe(struct node *n, u64 sector, u64 nsect);
 void faults_boot(struct node *n);	/* a start may find a sector of the metadata unreadable */
 

@@ -156,7 +156,10 @@ bool verdict_run(void)
 		add_fault();
 	write_for(rnd_range(3, 5) * RAFTBLK_STALL_TIMES * ELECTION);
 	pass(2 * ELECTION);
-	judge = find_promise(&v);
+	/* Broken connections are noticed anew when the leader changes or a member comes back. */
+	if (sim.now < sim.unrest_at + 8 * ELECTION)
+		write_for(8 * ELECTION);
+	judge = sim.now < sim.unrest_at + 8 * ELECTION ? NULL : find_promise(&v);
 	if (!judge)
 		return true;
 	COUNT(verdicts_tried);

@@ -144,6 +144,21 @@ REPLICA_TEST(list_longer,
 	check(!W1->rep.raft.incomplete);
 }
 
+REPLICA_TEST(catchup_skipped, "an answer does not count if it has left out blocks that were wanted")
+{
+	struct raftblk_wire_data d = { .version = cpu_to_le64(50) };
+
+	lists_first_chunk();
+	tell((struct raftblk_msg){ .type = RAFTBLK_MSG_DATA, .index = 50, .data.skip = 2,
+				   .ctx = sent(RAFTBLK_MSG_FETCH).ctx, .body = &d,
+				   .body_bytes = sizeof(d) }, 3);
+	pass(10);
+	check(W1->rep.raft.incomplete);
+	data(0, 50, 0x77);
+	pass(10);
+	check(!W1->rep.raft.incomplete);
+}
+
 REPLICA_TEST(catchup_begins, "nothing is given up before the checkpoint says so")
 {
 	follow(3);

@@ -376,7 +376,7 @@ static const struct raftblk_msg_kind msg_kind[] = {
 		.bulk = true, .payload_crc = offsetof(struct raftblk_wire_data, crc),
 		.body_index = data_version, .lengths_ok = data_lengths_ok, .check = check_data,
 		FIELDS(CTX, STATUS, ENTRY,	/* the tag: the blocks have all entries up to it */
-		       CHUNK(data.chunk)),
+		       CHUNK(data.chunk), WORD(data.skip, sent_at)),
 	},
 	[RAFTBLK_MSG_VERIFY_REQ] = {
 		"VERIFY_REQ", CONTROL,

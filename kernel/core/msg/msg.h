@@ -289,9 +289,11 @@ struct raftblk_msg_fetch {
 /**
  * struct raftblk_msg_chunk - DATA, VERIFY_REQ, VERIFY_RESP, MEND and MENDED
  * @chunk: number of the chunk
+ * @skip: DATA: from the request.  These blocks were not compared
  */
 struct raftblk_msg_chunk {
 	u64 chunk;
+	u64 skip;
 };
 
 /**

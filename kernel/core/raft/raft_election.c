@@ -123,6 +123,7 @@ static void raft_ask_all(struct raft *r)
 	for (i = 0; i < r->config.nr; i++)
 		r->peer[i].vote = (struct raft_vote){
 			.hopeless = !r->election.by_transfer && !r->peer[i].vote.granted,
+			.claims = r->peer[i].vote.granted ? r->peer[i].claimed : 0,
 		};
 	raft_ask_rest(r);
 }
@@ -462,7 +463,8 @@ void raft_receive_vote_resp(struct raft *r, u64 now, const struct raftblk_msg *m
 		.granted = !m->status,
 		.need = { pre ? 0 : m->index, pre ? 0 : m->log_term },
 		.refused = m->status,
-		.hopeless = m->status,
+		.hopeless = m->status && !(r->peer[slot].vote.claims & ~r->peer[slot].claimed),
+		.claims = r->peer[slot].vote.claims,
 	};
 	raft_election_check(r, now);
 	raft_ask_doubters(r);

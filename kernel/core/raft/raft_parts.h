@@ -89,13 +89,15 @@ struct raft_owe {
  * @granted: it has voted for this member, or has promised
  * @need: of a promise: the vote counts only while this member's log reaches this entry; else zeros
  * @refused: it has refused its vote in its last answer
- * @hopeless: it has not said yes in the pre-vote, or has refused since
+ * @hopeless: it has not said yes in the pre-vote, or has refused since, although it got @claims
+ * @claims: raft_peer.claimed in the pre-vote.  Its vote may depend on that
  */
 struct raft_vote {
 	bool granted;
 	struct raftblk_point need;
 	bool refused;
 	bool hopeless;
+	u8 claims;
 };
 
 /**

@@ -168,7 +168,7 @@ void raftblk_track_applied(struct raftblk_replica *rep, const struct raftblk_ent
 void raftblk_disk_began(struct raftblk_replica *rep, enum raftblk_action_type type);
 /* When a disk operation has ended, call this first, because it sets rep->now. */
 void raftblk_disk_ended(struct raftblk_replica *rep, u64 now, enum raftblk_action_type type);
-/* Does an apply or a checkpoint hang?  Then entries are stored only until the log is full. */
+/* Does one kind of write hang, although other operations may end? */
 bool raftblk_disk_part_hangs(const struct raftblk_replica *rep);
 void raftblk_disk_step(struct raftblk_replica *rep);
 bool raftblk_disk_direct(struct raftblk_replica *rep, u64 now, u32 busy, u64 ended);

@@ -41,11 +41,13 @@ static struct raftblk_disk_watch *watch_of(struct raftblk_replica *rep,
 	}
 }
 
-/* The second count for an operation that can hang while the log goes on, or NULL. */
+/* The second count for an operation that can hang while others go on, or NULL. */
 static struct raftblk_disk_watch *part_of(struct raftblk_replica *rep,
 					  enum raftblk_action_type type)
 {
 	switch (type) {
+	case RAFTBLK_ACT_LOG_WRITE:
+		return &rep->disk.log;
 	case RAFTBLK_ACT_APPLY:
 		return &rep->disk.applies;
 	case RAFTBLK_ACT_HISTORY_WRITE:
@@ -94,6 +96,7 @@ bool raftblk_disk_part_hangs(const struct raftblk_replica *rep)
 {
 	u64 due = min(disk_due(rep, &rep->disk.applies), disk_due(rep, &rep->disk.checkpoint));
 
+	due = min(due, disk_due(rep, &rep->disk.log));
 	/* A flush may take long, so be twice as patient. */
 	return rep->now >= due && rep->now - due >= RAFTBLK_DISK_PATIENCE(rep);
 }

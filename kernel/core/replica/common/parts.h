@@ -85,12 +85,13 @@ struct raftblk_disk_watch {
  * @reads: users' reads that the replica has handed out
  * @direct: users' reads that went straight to the disk; @direct_ended of them have ended
  * @others: everything else that I/O waits for
- * @applies, @checkpoint: parts of @others that writes wait for only when the log is full
+ * @log, @applies, @checkpoint: parts of @others, each of which can hang while the rest goes on
  * @stuck_since: when the device last stopped answering
  */
 struct raftblk_disk {
 	struct raftblk_disk_watch reads;
 	struct raftblk_disk_watch others;
+	struct raftblk_disk_watch log;
 	struct raftblk_disk_watch applies;
 	struct raftblk_disk_watch checkpoint;
 	struct raftblk_disk_watch direct;

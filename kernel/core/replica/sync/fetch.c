@@ -389,7 +389,8 @@ void raftblk_fetch_receive(struct raftblk_replica *rep, struct raftblk_msg *m)
 		receive_refusal(rep, f, m);
 		return;
 	}
-	if (!raftblk_chunk_data_is_whole(rep, m))
+	/* A block that was left out by mistake would count as equal. */
+	if (!raftblk_chunk_data_is_whole(rep, m) || m->data.skip & f->blocks)
 		return;
 	/*
 	 * Wait until @m->term is on disk.  Otherwise this member could restart in an older term,

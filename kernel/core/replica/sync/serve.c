@@ -410,6 +410,7 @@ static void put_data(struct raftblk_replica *rep, struct raftblk_serve *s, struc
 	struct raftblk_wire_data *d = &rep->scratch.body.data;
 
 	m->data.chunk = s->chunk;
+	m->data.skip = s->skip;
 	if (s->status)
 		return;
 	*d = (struct raftblk_wire_data){
