@@ -505,7 +505,7 @@ static void check_leader(struct node *n)
 	u64 i;
 
 	COUNT(leaders);
-	sim.count->logs_adopted += !!n->rep.raft.paxos.source;
+	sim.count->logs_adopted += !!n->rep.raft.paxos.need.index;
 	if (node_is_witness(n))
 		COUNT(witness_leads);
 	leader_of = grow(leader_of, &leader_room, term + 1, sizeof(*leader_of));

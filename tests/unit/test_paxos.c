@@ -87,9 +87,9 @@ REPLICA_TEST(paxos_false_suffix, "a suffix that is not the one promised is dropp
 	leave_w3_behind();
 	W2->unready = 1U << (16 + 2);	/* its entries do not get through */
 	raftblk_replica_open(&W3->rep, now, &open);
-	for (ms = 0; ms < 2000 && !r->paxos.source; ms++)
+	for (ms = 0; ms < 2000 && !r->paxos.need.index; ms++)
 		pass(1);
-	check(r->role == RAFT_CANDIDATE && r->paxos.source == 2);
+	check(r->role == RAFT_CANDIDATE && r->paxos.need.index);
 	m.term = r->term;
 	m.index = r->log->last;
 	m.log_term = raftblk_log_term(r->log, m.index);

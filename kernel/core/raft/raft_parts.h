@@ -88,6 +88,7 @@ struct raft_owe {
  * struct raft_vote - raft_election.c: what a peer has answered in this member's election
  * @granted: it has voted for this member, or has promised
  * @need: of a promise: the vote counts only while this member's log reaches this entry; else zeros
+ * @asked: it was asked for the entries up to @need
  * @refused: it has refused its vote in its last answer
  * @hopeless: it has not said yes in the pre-vote, or has refused since, although it got @claims
  * @claims: raft_peer.claimed in the pre-vote.  Its vote may depend on that
@@ -95,6 +96,7 @@ struct raft_owe {
 struct raft_vote {
 	bool granted;
 	struct raftblk_point need;
+	bool asked;
 	bool refused;
 	bool hopeless;
 	u8 claims;
@@ -270,13 +272,11 @@ struct raft_election {
 
 /**
  * struct raft_paxos - raft_paxos.c: a candidate that adopts a newer log
- * @source: node id of the voter whose log is fetched; 0: none so far in this election
- * @need: the last entry of that log
+ * @need: the last entry of the log that is fetched; zeros: none so far in this election
  * @newest: this member's log has ended with this entry during the election, and with no newer one
  * @failed: a fetch has not ended in time, and there has been no leader since
  */
 struct raft_paxos {
-	u32 source;
 	struct raftblk_point need;
 	struct raftblk_point newest;
 	bool failed;

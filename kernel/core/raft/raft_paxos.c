@@ -148,22 +148,34 @@ static struct raft_peer *newest_promise(struct raft *r)
 	return best;
 }
 
-/* A majority has voted or promised, but the votes that count are too few.  Fetch the newest log. */
+static bool has_promised_need(const struct raft *r, const struct raft_peer *p)
+{
+	return r->role == RAFT_CANDIDATE && p->vote.granted && is_same(p->vote.need, r->paxos.need) &&
+	       !raft_paxos_is_met(r, r->paxos.need);
+}
+
+/*
+ * A majority has voted or promised, but the votes that count are too few.  Fetch the newest log.
+ * Ask all that have it, because a connection for entries may be broken.
+ */
 void raft_paxos_adopt(struct raft *r, u64 now)
 {
-	struct raft_peer *best = newest_promise(r);
+	struct raft_peer *best = newest_promise(r), *p;
 
-	if (!best || !raft_paxos_is_met(r, r->paxos.need))
-		return;
-	r->paxos.source = best->id;
-	r->paxos.need = best->vote.need;
-	best->owe.suffix_req = true;
-	fetch_wait(r, now);
+	if (best && raft_paxos_is_met(r, r->paxos.need))
+		r->paxos.need = best->vote.need;
+	for (p = r->peer; p < r->peer + r->config.nr; p++) {
+		if (p->vote.asked || !has_promised_need(r, p))
+			continue;
+		p->vote.asked = true;
+		p->owe.suffix_req = true;
+		fetch_wait(r, now);
+	}
 }
 
 bool raft_paxos_poll_request(struct raft *r, struct raft_peer *p, struct raftblk_msg *m)
 {
-	if (r->role != RAFT_CANDIDATE || r->paxos.source != p->id)
+	if (!has_promised_need(r, p))
 		return false;
 	p->owe.suffix_req = false;
 	m->type = RAFTBLK_MSG_SUFFIX_REQ;
@@ -190,8 +202,9 @@ bool raft_paxos_gives_up(struct raft *r)
 
 static bool suffix_is_awaited(const struct raft *r, const struct raftblk_msg *m)
 {
-	return r->role == RAFT_CANDIDATE && m->term == r->term && m->from == r->paxos.source &&
-	       !raft_paxos_is_met(r, r->paxos.need);
+	int slot = raftblk_config_find(&r->config, m->from);
+
+	return slot >= 0 && m->term == r->term && has_promised_need(r, &r->peer[slot]);
 }
 
 bool raft_suffix_is_false(const struct raft *r, const struct raftblk_msg *m)
