@@ -1,7 +1,7 @@
 #!/bin/sh
 # SPDX-License-Identifier: GPL-2.0
 # A lower device fails: the member stops with EIO and a report; the other volume goes on.
-# klog: ^raftblk1 \(vol\): (log_write|vote|ckpt|vmap|apply|flush|read) on /dev/vda failed: error 5; check the disk$
+# klog: ^raftblk1 \(vol\): (log_write|vote|ckpt|vmap|history_write|apply|flush|read) on /dev/vda failed: error 5; check the disk$
 # klog: ^raftblk1 \(vol\): this member has stopped: error 5; check /dev/
 # klog: ^Buffer I/O error on dev raftblk1, logical block \d+, (async page read|lost async page write)$
 . ./lib.sh

@@ -1,7 +1,7 @@
 #!/bin/sh
 # SPDX-License-Identifier: GPL-2.0
 # The lower device returns errors and recovers: no acknowledged write is lost.
-# klog: ^raftblk0 \(vol\): (log_write|vote|ckpt|vmap|apply|flush|read) on /dev/(mapper/low|dm-0) failed: error 5; check the disk$
+# klog: ^raftblk0 \(vol\): (log_write|vote|ckpt|vmap|history_write|apply|flush|read) on /dev/(mapper/low|dm-0) failed: error 5; check the disk$
 # klog: ^raftblk0 \(vol\): this member has stopped: error 5; check /dev/
 # klog: ^(I/O|critical \w+) error, dev (raftblk0|dm-0|vda), sector \d+ op 0x
 # klog: ^Buffer I/O error on dev (raftblk0|dm-0), logical block \d+, (async page read|lost async page write)$

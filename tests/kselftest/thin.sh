@@ -4,7 +4,7 @@
 # klog: ^device-mapper: core: CONFIG_IMA
 # klog: ^device-mapper: thin: \d+:\d+: (reached low water mark|no free data space|switching pool to|growing the data device)
 # klog: ^raftblk0 \(vol\): node 1 starts on /dev/mapper/thin: newest log entry \d+, applied to \d+, term \d+$
-# klog: ^raftblk0 \(vol\): (log_write|vote|ckpt|vmap|apply|flush) on /dev/mapper/thin failed: error 28; check the disk$
+# klog: ^raftblk0 \(vol\): (log_write|vote|ckpt|vmap|history_write|apply|flush) on /dev/mapper/thin failed: error 28; check the disk$
 # klog: ^raftblk0 \(vol\): this member has stopped, because /dev/mapper/thin has too little space; enlarge
 # klog: ^(I/O|critical space allocation) error, dev (raftblk0|dm-\d+), sector \d+ op 0x
 # klog: ^Buffer I/O error on dev (raftblk0|dm-\d+), logical block \d+, (async page read|lost async page write)$
