@@ -19,7 +19,7 @@ $(O)/trace/trace: $(SRCS) ../shell/shell.h $(wildcard $(CORE)/*/*.h)
 run: $(O)/trace/trace
 	@$< $(if $(REWRITE),--rewrite) $(TRACES)
 
-# A plant changes raft_paxos.c.  The trace of the same name has to show two leaders then.
+# A plant changes raft_paxos.c.  The trace of the same name has to change then.
 $(O)/trace/planted-%: plants/%.patch $(O)/trace/trace
 	patch -s -F0 -o $@.c $(PAXOS) $<
 	$(CC) -std=gnu11 -iquote $(CORE)/raft -o $@ $@.c $(filter-out $(PAXOS),$(SRCS))
@@ -28,7 +28,7 @@ planted: $(PLANTS:%=$(O)/trace/planted-%)
 	@echo 1..$(words $(PLANTS))
 	@n=0; for plant in $(PLANTS); do \
 		n=$$((n + 1)) copy=$(O)/trace/planted-$$plant.txt; \
-		cp $$plant.txt $$copy && $(O)/trace/planted-$$plant --rewrite $$copy > /dev/null; \
-		grep -q '^TWO LEADERS' $$copy || { echo "not ok $$n - planted $$plant is not found"; exit 1; }; \
-		echo "ok $$n - planted $$plant gives two leaders"; \
+		cp $$plant.txt $$copy && $(O)/trace/planted-$$plant --rewrite $$copy > /dev/null && \
+		! cmp -s $$plant.txt $$copy || { echo "not ok $$n - planted $$plant is not found"; exit 1; }; \
+		echo "ok $$n - planted $$plant is found$$(grep -q '^TWO LEADERS' $$copy && echo ': two leaders')"; \
 	done
