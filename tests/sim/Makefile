@@ -8,6 +8,7 @@
 #   make lagging                 only the part of that which compares Raft and Paxos
 #   make planted                 plant faults in the core, one at a time: each has to be found
 #   make planted REWRITE=1       and note in plants/seeds which seed finds each
+#   make planted RARE=1          the faults that take thousands of seeds
 #
 # O=DIR: it is built in DIR/sim.
 
@@ -19,7 +20,7 @@ O ?= $(top)/build
 out := $(O)/sim
 SEEDS ?= 2000
 JOBS ?= 2
-PLANTED_SEEDS ?= 3000
+PLANTED_SEEDS ?= $(if $(RARE),9000,3000)
 
 override CC := $(top)/userspace/cc $(CC)
 # -fno-tree-slp-vectorize: see Kbuild
@@ -38,7 +39,7 @@ headers := $(wildcard $(here)/*.h $(here)/../shell/*.h $(core)/*/*.h $(core)/*/*
 objs := $(addsuffix .o,$(sim_src) shell $(addprefix core/,$(core_src)) $(addprefix port/,$(port_src)))
 
 # A planted fault is a patch.  Only the files that it changes are compiled again.
-PLANTS := $(patsubst $(here)/plants/%.patch,%,$(wildcard $(here)/plants/*.patch))
+PLANTS := $(patsubst $(here)/plants/%.patch,%,$(wildcard $(here)/plants/$(if $(RARE),rare/)*.patch))
 planted_src = $(shell sed -n 's,^+++ b/,,p' $<)
 planted_objs = $(patsubst kernel/%,%,$(patsubst userspace/%,%,$(patsubst tests/sim/%,%,$(planted_src:.c=.o))))
 
@@ -48,9 +49,9 @@ all: build
 build: $(out)/raftblk-sim $(out)/plants-fit
 
 # Whoever changes the core learns at once that a planted fault no longer fits.
-$(out)/plants-fit: $(wildcard $(here)/plants/*.patch $(here)/*.c $(core)/*/*.c $(core)/*/*/*.c $(port)/*.c) $(headers)
+$(out)/plants-fit: $(wildcard $(here)/plants/*.patch $(here)/plants/rare/*.patch $(here)/*.c $(core)/*/*.c $(core)/*/*/*.c $(port)/*.c) $(headers)
 	@mkdir -p $(@D)
-	@cd $(top) && for p in $(here)/plants/*.patch; do \
+	@cd $(top) && for p in $(filter %.patch,$^); do \
 		patch --dry-run -s -f -p1 -F0 <$$p || { echo "$$p: no longer fits" >&2; exit 1; }; \
 	done
 	@touch $@

@@ -33,11 +33,11 @@ echo "# SPDX-License-Identifier: GPL-2.0" > "$dir/seeds"
 for fault; do
 	n=$((n + 1))
 	options=$(sed -n 's/^Options: //p' "$plants/$fault.patch")
-	known=$(sed -n "s/^$fault //p" "$plants/seeds")
+	known=$(sed -n "s,^$fault ,,p" "$plants/seeds")
 	# --expect-bad needs more than one seed.
 	if { [ -n "$known" ] && search "$known..$((known + 1))" 1; } || search "$seeds" "$jobs"; then
 		echo "ok $n - planted $fault is found"
-		echo "$out" | sed -n "s/^# seed \([0-9]*\):.*/$fault \1/p" | head -n 1 >> "$dir/seeds"
+		echo "$out" | sed -n "s,^# seed \([0-9]*\):.*,$fault \1,p" | head -n 1 >> "$dir/seeds"
 	else
 		echo "not ok $n - planted $fault is not found in $seeds seeds"
 		failed=$((failed + 1))
