@@ -37,7 +37,8 @@ static int refuse_original(const struct device *dev, const struct copy *self)
 	struct home_disk log;
 	const char *path = self->at_home && !self->elsewhere ? dev->path : NULL;
 
-	if (dev->log && home_describe(dev->log->path, &log) && log.self.at_home && !log.self.elsewhere)
+	if (dev->log && home_describe(dev->log->path, &log) && log.self.at_home &&
+	    !log.self.elsewhere)
 		path = dev->log->path;
 	return !path ? EXIT_OK :
 	       fail(EXIT_ERROR, "nothing was done, because %s is no copy, but a disk of node %u itself. "

@@ -29,7 +29,7 @@ enum service_act {
 	SERVICE_EVICT,		/* kill whoever keeps the filesystem in use, then stop again */
 	SERVICE_REBOOT,
 	SERVICE_EXIT,
-	SERVICE_FENCE,		/* take a further volume from its silent owner, and give it up again */
+	SERVICE_FENCE,		/* open and close a further volume whose owner is silent */
 };
 
 /**

@@ -362,7 +362,7 @@ static void show_hints(struct json_object *vol)
 		     "old.", hangs, silent / 1000);
 	if (strcmp(j_str(vol, "cause"), health_cause(RAFTBLK_CAUSE_NO_COPY)))
 		show_behind(vol);
-	/* Without a leader, nobody sends the entries.  The first line says what to do if that lasts. */
+	/* Without a leader, nobody sends the entries.  The first line says what to do. */
 	if (j_bool(vol, "quorum") && j_u64(vol, "proof") >= RAFTBLK_INDEX_MAX)
 		hint("This member's disk is an older copy, or has lost writes: it lacks log entries that "
 		     "it had before. This member gets them from the other members by itself. Until then it "

@@ -150,8 +150,8 @@ static struct raft_peer *newest_promise(struct raft *r)
 
 static bool has_promised_need(const struct raft *r, const struct raft_peer *p)
 {
-	return r->role == RAFT_CANDIDATE && p->vote.granted && is_same(p->vote.need, r->paxos.need) &&
-	       !raft_paxos_is_met(r, r->paxos.need);
+	return r->role == RAFT_CANDIDATE && p->vote.granted &&
+	       is_same(p->vote.need, r->paxos.need) && !raft_paxos_is_met(r, r->paxos.need);
 }
 
 /*
