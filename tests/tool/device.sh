@@ -226,7 +226,8 @@ assert vmap == ring + nr and vmap % 8 == 0, "not behind the ring"
 assert vmap + -(-extents // 504) * 16 <= data, "too small"
 assert data % 2048 == 0, "data area not aligned"
 need = -(-16 * extents // 504) * 16	# for a volume that grows
-assert need <= data - vmap < need + need // 64 + 2048, "not the room it is to have"
+need += min(sectors // 2048, 64 * 2048) // 2048 * 2048	# for the history
+assert need <= data - vmap < need + need // 64 + 4096, "not the room it is to have"
 assert data + sectors <= int(sys.argv[1]) // 512, "beyond the device"
 ' "$(stat -c %s "$DEV")"
 }
@@ -245,7 +246,7 @@ check "the log has an upper limit" is 'j["super"]["ring_sectors"] // 2048' 512
 check "entries in memory have one, too" is 'j["super"]["max_entries"]' 65536
 check "most of it is data" is 'j["super"]["data_sectors"] * 512 > 1020 << 30' True
 check "extents of 4 MiB" is 'j["super"]["extent_sectors"]' 8192
-check "a map of 65 MiB" is '(j["super"]["data_start"] - j["super"]["vmap_start"]) // 2048' 65
+check "a map of 65 MiB, and 64 for the history" is '(j["super"]["data_start"] - j["super"]["vmap_start"]) // 2048' 129
 check "in its place" map_is_placed
 unchanged_head() { cmp -s <(head -c 1M "$DEV") "$TMP/head"; }
 head -c 1M "$DEV" > "$TMP/head"
@@ -254,7 +255,7 @@ refused "extents too small for it" 2 "take 127 MiB of memory; choose an --extent
 check "extents too small: nothing changed" unchanged_head
 check "the smallest that are not" create --force --yes --assume-zero --extent-size 128K
 check "as asked for" is 'j["super"]["extent_sectors"]' 256
-check "a map of 2080 MiB" is '(j["super"]["data_start"] - j["super"]["vmap_start"]) // 2048' 2080
+check "a map of 2080 MiB" is '(j["super"]["data_start"] - j["super"]["vmap_start"]) // 2048' 2144
 check "it has its place, too" map_is_placed
 fresh 8T
 check "more than a million extents" create --assume-zero

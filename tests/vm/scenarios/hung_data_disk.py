@@ -15,12 +15,19 @@ def run(lab):
     # Whatever goes to a device mapper target may have to wait.
     node.run('modprobe dm_mod && dmsetup create log --table '
              '"0 $(cat /sys/block/vdb/size) linear /dev/vdb 0" && dmsetup mknodes')
+    lab.allow(r'/dev/vda has not answered for ', r'/dev/vda answers again')
     lab.form(log_device='/dev/mapper/log')
+    # A member whose disk hangs keeps the right to write, but does not get it anew.
+    holder = node.spawn(f'exec 9<>{DEVICE} && echo open && cat')
+    expect('the device opens', bool(holder.read(90)))
     hang(lab, node)
+    lab.wait(lambda: 'has not answered for' in node.console(), 60, 'the disk to count as hanging')
     wrote = node.run(f'timeout 100 dd if=/dev/zero of={DEVICE} bs=4k count=1 seek=9 oflag=direct '
                      'conv=notrunc', check=False)
     node.disks[0].process.signal(signal.SIGCONT)
     expect('the exit code of a write', wrote.rc, 0)
+    holder.close_stdin()
+    holder.wait(60)
     node.run('killall fio')
     lab.wait(lambda: not node.run(f'{WRITERS}; pidof fio', check=False).out, 60,
              'everybody to be done')
