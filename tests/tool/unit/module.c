@@ -62,7 +62,7 @@ static void put_any(struct nlmsghdr *nlh, const struct spec_set *set)
 			break;
 		case SPEC_U32:
 		case SPEC_S32:
-			mnl_attr_put_u32(nlh, i, a->values ? 3 : 7);
+			mnl_attr_put_u32(nlh, i, a->values ? min(a->values->nr - 1, 3U) : 7);
 			break;
 		case SPEC_U64:
 		case SPEC_S64:
