@@ -5,8 +5,6 @@
  * With --lagging, each seed is one case: a round trip, an election, three members with data or two
  * and a witness, and an opener that has or lacks the last write.  The rest is as in takeover.c.
  */
-#include <sys/mman.h>
-
 #include "sim.h"
 
 enum { CASE_LAGS = 1, CASE_PAXOS = 2, CASE_WITNESS = 4, CASES_PER_TRIP = 8 };
@@ -15,18 +13,6 @@ static const u64 round_trip[] = { 200 * USEC, 10 * MSEC, 50 * MSEC };
 
 #define CASES		(ARRAY_SIZE(round_trip) * CASES_PER_TRIP)
 #define SLOWER_PERCENT	10	/* what the missing entry may cost with Paxos */
-
-static u64 *took;	/* by seed; shared with the workers */
-static u64 first_seed, nr_seeds;
-
-void lagging_begin(u64 from, u64 to)
-{
-	first_seed = from;
-	nr_seeds = to - from + 1;
-	took = mmap(NULL, nr_seeds * sizeof(*took), PROT_READ | PROT_WRITE,
-		    MAP_SHARED | MAP_ANONYMOUS, -1, 0);
-	assert(took != MAP_FAILED);
-}
 
 void lagging_setup(struct setup *s)
 {
@@ -66,22 +52,9 @@ void lagging_run(void)
 		sim_fail("the opener's log is not what this case is about");
 	witness_leads = sim.count->witness_leads;
 	node_power_cut(owner);
-	took[sim.seed - first_seed] = takeover_time(opener);
+	takeover_time(opener, sim.seed % CASES);
 	if (sim.seed & CASE_PAXOS && sim.count->witness_leads != witness_leads)
 		sim_fail("the witness has led, although the opener could have fetched");
-}
-
-static u64 median_of(u32 which)
-{
-	u64 *one = calloc(nr_seeds, sizeof(*one)), nr = 0, median, i;
-
-	assert(one);
-	for (i = 0; i < nr_seeds; i++)
-		if ((first_seed + i) % CASES == which)
-			one[nr++] = took[i];
-	median = takeover_median(one, nr);
-	free(one);
-	return median;
 }
 
 bool lagging_print(void)
@@ -93,13 +66,14 @@ bool lagging_print(void)
 	printf("# %-30s %9s %9s %9s %9s\n", "the opener lacks", "nothing", "an entry", "nothing",
 	       "an entry");
 	for (row = 0; row < CASES; row += CASE_WITNESS) {
-		u64 has = median_of(row | CASE_PAXOS), lacks = median_of(row | CASE_PAXOS | CASE_LAGS);
+		u64 has = takeover_median(row | CASE_PAXOS);
+		u64 lacks = takeover_median(row | CASE_PAXOS | CASE_LAGS);
 		bool slow = lacks > has + has * SLOWER_PERCENT / 100;
 
 		printf("# round trip %4.1f ms, %-10s", round_trip[row / CASES_PER_TRIP] / 1e6,
 		       row & CASE_WITNESS ? "witness" : "no witness");
 		for (column = 0; column < CASE_WITNESS; column++)
-			printf(" %9.0f", median_of(row | column) / 1e6);
+			printf(" %9.0f", takeover_median(row | column) / 1e6);
 		printf("%s\n", slow ? "  too slow" : "");
 		ok &= !slow;
 	}

@@ -507,7 +507,6 @@ int main(int argc, char **argv)
 		      -1, 0);
 	assert(shared != MAP_FAILED);
 	takeover_begin(from, to);
-	lagging_begin(from, to);
 	memory_limit();
 	if (from == to)
 		return run_one(from);

@@ -607,13 +607,12 @@ void takeover_setup(struct setup *s);
 void takeover_run(void);
 void takeover_own(struct node *owner);
 void takeover_write(struct node *n);
-/* The owner has just died.  Open the device on @n and write.  Return how long that took. */
-u64 takeover_time(struct node *n);
-u64 takeover_median(u64 *took, u64 nr);
+/* The owner has just died.  Open the device on @n and write.  Note the time under @kind. */
+void takeover_time(struct node *n, u32 kind);
+u64 takeover_median(u32 kind);
 void takeover_print(void);
 
 /* lagging.c */
-void lagging_begin(u64 from, u64 to);
 void lagging_setup(struct setup *s);
 void lagging_run(void);
 /* Return false if Paxos does not keep what it promises. */

@@ -28,7 +28,7 @@ static const char *const part_name[PARTS] = {
 
 /**
  * struct outage - what one seed has shown
- * @kind: bit 0: busy machines; bit 1: connections are reset
+ * @kind: bit 0: busy machines; bit 1: connections are reset.  With --lagging, the case
  * @took: length of each part in ns
  * @needless: elections before the owner died
  */
@@ -188,12 +188,12 @@ static void take_over(struct node *n, struct outage *o)
 	o->took[PART_ALL] = sim.now - died;
 }
 
-u64 takeover_time(struct node *n)
+void takeover_time(struct node *n, u32 kind)
 {
-	struct outage o;
+	struct outage *o = &outages[sim.seed - first_seed];
 
-	take_over(n, &o);
-	return o.took[PART_ALL];
+	o->kind = kind;
+	take_over(n, o);
 }
 
 void takeover_own(struct node *owner)
@@ -243,11 +243,26 @@ static int compare(const void *a, const void *b)
 	return x < y ? -1 : x > y;
 }
 
-/* This sorts @took. */
-u64 takeover_median(u64 *took, u64 nr)
+/* Fill @took with the times of @part in all seeds of @kind, sorted.  Return their number. */
+static u64 sorted_times(u64 *took, u32 kind, u32 part)
 {
+	u64 nr = 0, i;
+
+	for (i = 0; i < nr_seeds; i++)
+		if (outages[i].kind == kind && outages[i].took[PART_ALL])
+			took[nr++] = outages[i].took[part];
 	qsort(took, nr, sizeof(*took), compare);
-	return took[nr / 2];
+	return nr;
+}
+
+u64 takeover_median(u32 kind)
+{
+	u64 *took = calloc(nr_seeds, sizeof(*took)), median;
+
+	assert(took);
+	median = took[sorted_times(took, kind, PART_ALL) / 2];
+	free(took);
+	return median;
 }
 
 static void print_table(u32 kind)
@@ -256,19 +271,17 @@ static void print_table(u32 kind)
 		"idle machines, silent death, ms", "busy machines, silent death, ms",
 		"idle machines, connections reset, ms", "busy machines, connections reset, ms",
 	};
-	u64 *one = calloc(nr_seeds, sizeof(*one)), nr, i;
+	u64 *one = calloc(nr_seeds, sizeof(*one)), nr;
 	u32 part;
 
 	assert(one);
 	printf("# %-40s %8s %8s %8s\n", name[kind], "median", "99 %", "worst");
 	for (part = 0; part < PARTS; part++) {
-		for (nr = 0, i = 0; i < nr_seeds; i++)
-			if (outages[i].kind == kind && outages[i].took[PART_ALL])
-				one[nr++] = outages[i].took[part];
+		nr = sorted_times(one, kind, part);
 		if (!nr)
 			break;
-		printf("# %-40s %8.1f", part_name[part], takeover_median(one, nr) / 1e6);
-		printf(" %8.1f %8.1f\n", one[nr * 99 / 100] / 1e6, one[nr - 1] / 1e6);
+		printf("# %-40s %8.1f %8.1f %8.1f\n", part_name[part], one[nr / 2] / 1e6,
+		       one[nr * 99 / 100] / 1e6, one[nr - 1] / 1e6);
 	}
 	free(one);
 }

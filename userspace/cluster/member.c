@@ -127,3 +127,22 @@ int member_bring_up(const char *path, u32 *minor)
 	nl_close(&nl);
 	return ret;
 }
+
+int member_up_new(const char *path, const char *name, bool up)
+{
+	char device[MEMBER_DEVICE];
+	u32 minor;
+	int ret;
+
+	if (!up) {
+		printf("The new volume '%s' is on %s; 'raftblk up %s' brings it up.\n", name, path, path);
+		return EXIT_OK;
+	}
+	ret = member_bring_up(path, &minor);
+	if (ret)
+		fprintf(stderr, "The new volume is on %s; 'raftblk up %s' tries again.\n", path, path);
+	else
+		printf("The new volume '%s' is up as %s, with this member only.\n", name,
+		       member_device(name, minor, device));
+	return ret;
+}

@@ -14,7 +14,6 @@
 #include "../lib/confirm.h"
 #include "../lib/error.h"
 #include "../lib/text.h"
-#include "../module/volume.h"
 #include "args.h"
 #include "parse.h"
 #include "verbs.h"
@@ -76,22 +75,6 @@ static int clone_device(struct device *dev, const struct args *a, struct find *f
 	return ret ?: make_new(dev, f);
 }
 
-static int up_clone(const char *path, const char *name)
-{
-	char device[MEMBER_DEVICE];
-	u32 minor;
-	int ret = member_bring_up(path, &minor);
-
-	if (ret)
-		fprintf(stderr, "The new volume is on %s; 'raftblk up %s' tries again.\n", path, path);
-	else
-		printf("The new volume '%s' is up as %s, with this member only.\n"
-		       "For each other copy, run 'raftblk member add %s' here. It prints a command to run\n"
-		       "on that machine; add --force to it.\n", name, member_device(name, minor, device),
-		       name);
-	return ret;
-}
-
 static int run_clone(const struct args *a)
 {
 	const char *path = a->pos[0];
@@ -110,10 +93,11 @@ static int run_clone(const struct args *a)
 	free(f);
 	if (ret)
 		return ret;
-	if (!a->opt[OPT_NO_UP])
-		return up_clone(path, name);
-	printf("The new volume '%s' is on %s; 'raftblk up %s' brings it up.\n", name, path, path);
-	return EXIT_OK;
+	ret = member_up_new(path, name, !a->opt[OPT_NO_UP]);
+	if (!ret && !a->opt[OPT_NO_UP])
+		printf("For each other copy, run 'raftblk member add %s' here. It prints a command to run\n"
+		       "on that machine; add --force to it.\n", name);
+	return ret;
 }
 
 static const struct opt clone_opts[] = {

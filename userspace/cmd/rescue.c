@@ -242,21 +242,6 @@ static int open_disk(const char *path, const struct args *a, struct find *f)
 	return ret;
 }
 
-static int up_rescued(const char *path, const char *name)
-{
-	char device[MEMBER_DEVICE];
-	u32 minor;
-	int ret = member_bring_up(path, &minor);
-
-	if (ret)
-		fprintf(stderr, "The new volume is on %s; 'raftblk up %s' tries again.\n", path, path);
-	else
-		printf("The new volume '%s' is up as %s, with this member only.\n"
-		       "'raftblk member add %s' prints how another machine joins it.\n", name,
-		       member_device(name, minor, device), name);
-	return ret;
-}
-
 static int run_rescue(const struct args *a)
 {
 	struct find *f = calloc(1, sizeof(*f));
@@ -270,10 +255,10 @@ static int run_rescue(const struct args *a)
 	free(f);
 	if (ret || a->opt[OPT_DRY_RUN] || a->opt[OPT_LOOK])
 		return ret;
-	if (!a->opt[OPT_NO_UP])
-		return up_rescued(a->pos[0], name);
-	printf("The new volume '%s' is on %s; 'raftblk up %s' brings it up.\n", name, a->pos[0], a->pos[0]);
-	return EXIT_OK;
+	ret = member_up_new(a->pos[0], name, !a->opt[OPT_NO_UP]);
+	if (!ret && !a->opt[OPT_NO_UP])
+		printf("'raftblk member add %s' prints how another machine joins it.\n", name);
+	return ret;
 }
 
 static const struct opt rescue_opts[] = {
