@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
- * The verdict is true: if a member says that so many members may fail, and that many lose their
- * power, the volume goes on.  The verdict is the one of 'raftblk status'.
+ * Check the verdict of 'raftblk status'.  If a member says that N members may fail, cut the power
+ * of N members.  The volume has to go on.
  *
  * No new fault comes meanwhile, but nothing is mended either, and some faults are added that stay.
  * The verdict first gets the time that it needs to notice them.
@@ -156,7 +156,7 @@ bool verdict_run(void)
 		add_fault();
 	write_for(rnd_range(3, 5) * RAFTBLK_STALL_TIMES * ELECTION);
 	pass(2 * ELECTION);
-	/* Broken connections are noticed anew when the leader changes or a member comes back. */
+	/* Members need time to find broken connections after a new leader or a return. */
 	if (sim.now < sim.unrest_at + 8 * ELECTION)
 		write_for(8 * ELECTION);
 	judge = sim.now < sim.unrest_at + 8 * ELECTION ? NULL : find_promise(&v);

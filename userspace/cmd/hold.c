@@ -12,7 +12,7 @@
 
 #define HELD_FD		9	/* raftblk.ocf knows the process by this */
 
-/* Whoever reads the output must not wait for this process. */
+/* A program that reads the output must not wait for this process. */
 static void hold_forever(void)
 {
 	int null = open("/dev/null", O_RDWR);

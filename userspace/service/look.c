@@ -104,7 +104,7 @@ struct sight {
 	bool gone, unsure;
 };
 
-/* Whoever has the first volume has the service, so that one tells who may claim, and when. */
+/* The owner of the first volume runs the service.  So that volume decides who may claim it. */
 static void look_at_owner(struct daemon *d, struct json_object *vol, u64 now)
 {
 	u64 leader = j_u64(vol, "leader"), owner = j_u64(vol, "owner"), term = j_u64(vol, "term");

@@ -114,7 +114,7 @@ struct service_mount {
 
 /**
  * struct service - what the user has said
- * @name: the volume that the service follows.  Whoever has it takes the other volumes
+ * @name: the volume that the service follows.  Its owner takes the other volumes
  * @volume: all volumes of the service; the first one is @name
  * @units: the units to start, separated by spaces
  * @layers: the units that make devices from the volumes, the lowest first

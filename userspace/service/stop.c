@@ -216,7 +216,7 @@ void daemon_stop_step(struct daemon *d)
 		jobs_step(&d->jobs);
 		if (d->step == STOP_UNITS && jobs_are_heard(&d->jobs))
 			d->v.unheard = false;
-		/* Who starts a unit cancels the stop of its slice, where others may run. */
+		/* Starting a unit cancels the stop of its slice, so stop the slice again. */
 		if (d->jobs.lost || d->jobs.canceled) {
 			jobs_end(&d->jobs);
 			d->again_at = now_ms() + DAEMON_AGAIN_MS;

@@ -135,7 +135,7 @@ static void raft_ask_all(struct raft *r)
  * @hope: the same, and votes that may still come
  * @refused: refusals
  *
- * It is made anew each time, because a candidate may fetch another configuration.
+ * The tally is computed each time, because a candidate may fetch another configuration.
  */
 struct raft_tally {
 	u32 counts;

@@ -246,7 +246,7 @@ static u64 suffix_store(struct raft *r, const struct raftblk_msg *m)
 	return index;
 }
 
-/* Nothing is acknowledged.  The new entries may change the members, and then votes count anew. */
+/* Nothing is acknowledged.  The new entries may change the members, so count the votes again. */
 void raft_receive_suffix(struct raft *r, u64 now, const struct raftblk_msg *m)
 {
 	u64 equal;

@@ -9,7 +9,7 @@
 #include "task.h"
 #include "volume.h"
 
-/* Each volume reserves the structs for so many payloads. */
+/* The number of payload structs that each volume reserves. */
 #define SMALL_STRUCTS	128
 #define LARGE_STRUCTS	16
 

@@ -17,7 +17,7 @@ def run(lab):
              '"0 $(cat /sys/block/vdb/size) linear /dev/vdb 0" && dmsetup mknodes')
     lab.allow(r'/dev/vda has not answered for ', r'/dev/vda answers again')
     lab.form(log_device='/dev/mapper/log')
-    # A member whose disk hangs keeps the right to write, but does not get it anew.
+    # A member whose disk hangs keeps the right to write, but cannot get it again.
     holder = node.spawn(f'exec 9<>{DEVICE} && echo open && cat')
     expect('the device opens', bool(holder.read(90)))
     hang(lab, node)
