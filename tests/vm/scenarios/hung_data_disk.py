@@ -28,7 +28,8 @@ def run(lab):
     expect('the exit code of a write', wrote.rc, 0)
     holder.close_stdin()
     holder.wait(60)
-    node.run('killall fio')
+    # After SIGTERM, fio 3.33 may wait for requests that it has collected already.
+    node.run('killall -KILL fio')
     lab.wait(lambda: not node.run(f'{WRITERS}; pidof fio', check=False).out, 60,
              'everybody to be done')
     finish(lab)
