@@ -203,6 +203,38 @@ REPLICA_TEST(owner_unheard, "a leader that the owner does not hear makes way for
 	ended(submit(W1, RAFTBLK_OP_WRITE, 0, 8, 0xaa), 0);
 }
 
+/* Let W1 lead, commit its no-op and then fail.  Return for how long it lets others lead. */
+static u64 pause_after_failure(bool writes)
+{
+	struct raft *r = &W1->rep.raft;
+	static struct raftblk_open open;
+	u32 i;
+
+	W1->unready = 0;
+	pass(35000);
+	lead(W1);
+	if (writes) {
+		check(open_now(W1, &open) == 0);
+		raftblk_replica_close(&W1->rep, now);
+	}
+	pass(500);
+	for (i = 0; i < 40000 && r->role == RAFT_LEADER; i++) {
+		raft_lead_wanted(r, now);
+		pass(1);
+	}
+	return r->stuck.aside_until - now;
+}
+
+REPLICA_TEST(pause_grows, "a leader that commits only its no-op stands aside for longer each time")
+{
+	u64 first;
+
+	start_all(3);
+	first = pause_after_failure(false);
+	check(pause_after_failure(false) > first * 3 / 2);
+	check(pause_after_failure(true) < first * 3 / 2);
+}
+
 REPLICA_TEST(read_times_out, "a disk that hangs gets no more reads, so that these can time out")
 {
 	struct raftblk_req *first, *read, *late;

@@ -335,6 +335,7 @@ struct raft_recall {
  * @wanted_at: leader: when somebody last wanted leadership, 0: never
  * @patience: how long it leads without progress if others could do better
  * @aside_until: it gave up leadership, and gives others time to lead until then
+ * @pause: how long that was, or 0 if it has led with success since
  */
 struct raft_stuck {
 	bool disk;
@@ -344,6 +345,7 @@ struct raft_stuck {
 	u64 wanted_at;
 	u64 patience;
 	u64 aside_until;
+	u64 pause;
 };
 
 #endif /* RAFTBLK_RAFT_PARTS_H */

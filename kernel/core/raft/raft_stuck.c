@@ -86,6 +86,11 @@ void raft_patience_reset(struct raft *r)
 	r->stuck.patience = RAFT_PATIENCE_MIN * r->params.election_ns;
 }
 
+static u64 raft_longer(const struct raft *r, u64 ns)
+{
+	return min(2 * ns, RAFT_PATIENCE_MAX * r->params.election_ns);
+}
+
 void raft_lead_wanted(struct raft *r, u64 now)
 {
 	r->stuck.wanted_at = now;
@@ -106,12 +111,14 @@ static bool raft_lead_is_idle(const struct raft *r, u64 now)
  * If its disk answers, the reason is elsewhere, for example in the network.  Then this member could
  * be elected again at once, or get leadership back as the owner of the device, and fail again.  So
  * it does not lead for a while.  This pause becomes longer each time, until the member has
- * committed something as leader.
+ * committed more than its no-op.  Otherwise two such members could take turns forever.
  */
 bool raft_lead_gives_up(struct raft *r, u64 now)
 {
 	if (r->commit != r->stuck.moved_commit)
 		raft_patience_reset(r);
+	if (raft_leads(r) && r->commit > r->lead.term_start)
+		r->stuck.pause = 0;
 	if (r->commit != r->stuck.moved_commit || raft_lead_is_idle(r, now))
 		r->stuck.moved_at = now;
 	r->stuck.moved_commit = r->commit;
@@ -122,9 +129,9 @@ bool raft_lead_gives_up(struct raft *r, u64 now)
 	if (!raft_others_can(r, now))
 		return false;
 	if (!r->stuck.disk) {
-		r->stuck.aside_until = now + r->stuck.patience;
-		r->stuck.patience = min(2 * r->stuck.patience,
-					RAFT_PATIENCE_MAX * r->params.election_ns);
+		r->stuck.pause = max(raft_longer(r, r->stuck.pause), r->stuck.patience);
+		r->stuck.aside_until = now + r->stuck.pause;
+		r->stuck.patience = raft_longer(r, r->stuck.patience);
 	}
 	raft_become_follower(r, now, r->term, 0);
 	return true;
