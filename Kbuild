@@ -3,23 +3,24 @@
 
 # The core is pure C and knows nothing of the kernel but types, lists and CRC32C.
 core := base/rate format/config format/entry format/feature format/history format/lost \
-	format/meta format/sections format/slots format/vmap
+	format/meta format/sections format/slots format/vmap format/writers
 core += msg/kind msg/wire msg/wire_change log/log log/recover log/window
 core += $(addprefix raft/,raft raft_election raft_follow raft_lead raft_life raft_member \
 	raft_paxos raft_read raft_recall raft_stuck)
 core += $(addprefix replica/common/,disk event feature msg track wish)
 core += $(addprefix replica/apply/,apply batch cache zeroes)
 core += $(addprefix replica/sync/,catchup chunk fetch history list listing lost pace serve survey)
-core += $(addprefix replica/io/,broken openers owner read repair request retry write)
-core += $(addprefix replica/admin/,change health resize settings trouble upgrade verify)
-core += $(addprefix replica/,ckpt doubt drain follow replica start tell users vote)
+core += $(addprefix replica/io/,admit broken forward grant openers owner read remote repair \
+	request retry senders write)
+core += $(addprefix replica/admin/,access change health resize settings trouble upgrade verify)
+core += $(addprefix replica/,ckpt diskless doubt drain follow replica start tell users vote)
 
 # One statement for each folder, lowest first.  A folder uses only those before it.
 linux :=
 linux += $(addprefix base/,volume task state queue reserve payload)
 linux += $(addprefix net/,net conn link listen dial answer auth sock recv send)
-linux += $(addprefix lower/,lower io bio sync log data thin slots history chunk grow mark load \
-	debugfs)
+linux += $(addprefix lower/,lower io bio sync log data remote thin slots history chunk grow mark \
+	load debugfs)
 linux += $(addprefix dev/,blk bio look open readers sysfs)
 linux += $(addprefix report/,publish netlink_event netlink_state)
 linux += $(addprefix run/,updown worker)

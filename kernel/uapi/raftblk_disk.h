@@ -63,6 +63,7 @@
 #define RAFTBLK_FEATURE_SECTIONS	0x100ULL	/* see struct raftblk_disk_section */
 #define RAFTBLK_FEATURE_HISTORY		0x200ULL	/* see struct raftblk_disk_history */
 #define RAFTBLK_FEATURE_PAXOS		0x400ULL	/* see RAFTBLK_SECTION_ELECTION */
+#define RAFTBLK_FEATURE_WRITERS		0x800ULL	/* see struct raftblk_disk_writers */
 
 /* The number of a release, such as 0.2 */
 #define RAFTBLK_RELEASE(major, minor)	((major) << 16 | (minor))
@@ -275,6 +276,7 @@ struct raftblk_disk_lost {
 #define RAFTBLK_SECTION_HASH_KEY	2	/* 2 __le64: key for comparing blocks (SipHash) */
 #define RAFTBLK_SECTION_NOTICE		3	/* struct raftblk_disk_notice */
 #define RAFTBLK_SECTION_ELECTION	4	/* __le64: 0 for Raft, 1 for Paxos */
+#define RAFTBLK_SECTION_WRITERS		5	/* struct raftblk_disk_writers */
 
 /**
  * struct raftblk_disk_section - a part of the state that follows from the log
@@ -305,6 +307,44 @@ struct raftblk_disk_notice {
 	__le64 token;
 	__le32 wait_ms;
 	__le32 flags;
+};
+
+#define RAFTBLK_WRITER_ROWS	16
+#define RAFTBLK_WRITER_WRITES	0x01	/* the machine may write */
+#define RAFTBLK_WRITER_BANNED	0x02	/* it was fenced, and may neither read nor write */
+#define RAFTBLK_WRITERS_SHARED	0x01	/* several machines may write */
+
+/**
+ * struct raftblk_disk_writer - a machine that writes to the volume, has done so, or is fenced
+ * @node: its node id; 0: neither this row nor a later one is used
+ * @flags: RAFTBLK_WRITER_*
+ * @version: index of the last entry that has changed the row, and is not a write
+ * @token: index of the entry that has given the machine its last right to write
+ * @nonce: from that entry; the machine knows the entry by it
+ * @count: number of writes with @token
+ * @mark: a checksum of what these writes change
+ */
+struct raftblk_disk_writer {
+	__le32 node;
+	__le32 flags;
+	__le64 version;
+	__le64 token;
+	__le64 nonce;
+	__le64 count;
+	__le32 mark;
+	__le32 reserved;
+};
+
+/**
+ * struct raftblk_disk_writers - the table of writers
+ * @flags: RAFTBLK_WRITERS_*
+ *
+ * The entry that switches the feature on only makes room for the section.  The content follows from
+ * the descriptors of all entries.
+ */
+struct raftblk_disk_writers {
+	__le64 flags;
+	struct raftblk_disk_writer row[RAFTBLK_WRITER_ROWS];
 };
 
 #define RAFTBLK_LOST_CHUNKS	60
@@ -447,7 +487,19 @@ struct raftblk_disk_history {
 #define RAFTBLK_OP_CONFIG	5	/* payload: struct raftblk_disk_config */
 #define RAFTBLK_OP_RESIZE	6	/* sector: new size of the volume */
 #define RAFTBLK_OP_SECTIONS	7	/* sector: all features; payload: sections to set */
-#define RAFTBLK_OP_MAX		7
+#define RAFTBLK_OP_ACCESS	8	/* sector: RAFTBLK_ACCESS_* << 32 | node id */
+#define RAFTBLK_OP_MAX		8
+
+/* What an ACCESS entry does to the table of writers */
+#define RAFTBLK_ACCESS_OPEN	1	/* shared: the node may write, beside the others */
+#define RAFTBLK_ACCESS_RENEW	2	/* its row gets a new version */
+#define RAFTBLK_ACCESS_CLOSE	3	/* it may no longer write */
+#define RAFTBLK_ACCESS_FENCE	4	/* the same, and it is banned */
+#define RAFTBLK_ACCESS_UNFENCE	5	/* it is no longer banned */
+#define RAFTBLK_ACCESS_FORGET	6	/* its row is removed */
+#define RAFTBLK_ACCESS_SHARE	7	/* the volume is shared; no node */
+#define RAFTBLK_ACCESS_UNSHARE	8	/* it is not; the node is the writer that stays, or 0 */
+#define RAFTBLK_ACCESS_MAX	8
 
 /**
  * struct raftblk_disk_desc - one entry, in a record and on the wire
@@ -458,7 +510,7 @@ struct raftblk_disk_history {
  * @nsect: number of sectors
  * @crc: CRC32C of the payload, 0 if there is none
  * @term: term of the leader that created the entry
- * @token: index of the OWNER entry that allowed the writer to write; 0 for none
+ * @token: of a write: index of the entry that allowed it.  Of that entry: the opener's nonce
  */
 struct raftblk_disk_desc {
 	__u8 op;

@@ -32,8 +32,6 @@ struct committed {
 
 static struct committed *committed;
 static u64 nr_committed, committed_room;
-static u64 owner_token;
-static u32 owner_node;
 static u64 left_in[1024]; /* by id: 0, or term in which a configuration without it was committed */
 static u32 replaced[1024];	/* by id: the member that replaces it */
 static u32 *leader_of;		/* by term: slot + 1 */
@@ -86,8 +84,7 @@ void check_reset(void)
 {
 	check_free();
 	nr_committed = 0;
-	owner_token = 0;
-	owner_node = 0;
+	writers_reset();
 	grow_reset();
 	upgrade_reset();
 	memset(left_in, 0, sizeof(left_in));
@@ -118,7 +115,7 @@ u64 check_committed_term(u64 index)
 	return index && index <= nr_committed ? committed[index].reg->e.term : 0;
 }
 
-/* Is there a committed entry that made @id the owner under @token? */
+/* Is there a committed entry that let @id write under @token? */
 bool check_was_owner(u32 id, u64 token)
 {
 	const struct raftblk_entry *e;
@@ -126,7 +123,8 @@ bool check_was_owner(u32 id, u64 token)
 	if (!token || token > nr_committed)
 		return false;
 	e = &committed[token].reg->e;
-	return e->op == RAFTBLK_OP_OWNER && e->sector == id;
+	return e->op == RAFTBLK_OP_OWNER ? e->sector == id :
+	       e->op == RAFTBLK_OP_ACCESS && e->sector == ((u64)RAFTBLK_ACCESS_OPEN << 32 | id);
 }
 
 /* ---- logs ---- */
@@ -339,22 +337,6 @@ static void check_config(struct node *n)
 		LOST("node %u: the voters change in one step", n->id);
 }
 
-/* A write's token must be the newest one before it. */
-static void commit_owner(struct node *n, u64 index, const struct raftblk_entry *e)
-{
-	if (e->op == RAFTBLK_OP_OWNER) {
-		if (e->sector && node_is_witness(node_by_id(e->sector)))
-			LOST("node %llu: owns the device, and is a witness",
-			     (unsigned long long)e->sector);
-		owner_node = e->sector;
-		owner_token = index;
-	} else if (raftblk_entry_is_data(e) && e->token != owner_token) {
-		LOST("entry %llu of term %llu is committed with token %llu, but the owner's is %llu",
-		     (unsigned long long)index, (unsigned long long)e->term,
-		     (unsigned long long)e->token, (unsigned long long)owner_token);
-	}
-}
-
 /* The configuration of the entry at @index. */
 static const struct raftblk_config *config_at(const struct node *n, u64 index)
 {
@@ -420,14 +402,15 @@ static void commit_first(struct node *n, u64 index)
 	committed = grow(committed, &committed_room, index + 1, sizeof(*committed));
 	committed[index] = (struct committed){ r, n->rep.raft.term };
 	nr_committed = index;
-	commit_owner(n, index, &r->e);
+	writers_commit(index, &r->e);
 	grow_commit(index, &r->e);
 	upgrade_commit(index, &r->e);
 	if (r->e.op == RAFTBLK_OP_CONFIG)
 		commit_config(n, index);
-	if (r->e.op == RAFTBLK_OP_WRITE || r->e.op == RAFTBLK_OP_ZERO ||
-	    r->e.op == RAFTBLK_OP_DISCARD)
+	if (raftblk_entry_is_data(&r->e)) {
 		oracle_commit(&r->e, r->id, index);
+		order_commit(&r->e, r->id, index);
+	}
 }
 
 static void check_commit(struct node *n)
@@ -558,15 +541,12 @@ static void check_role(struct node *n)
 
 static void check_writer(struct node *n)
 {
-	struct raftblk_replica *rep = &n->rep;
+	const struct raftblk_replica *rep = &n->rep;
 
-	if (!rep->owner.openers || rep->owner.fenced || !rep->owner.token)
-		return;
-	if (rep->owner.token > owner_token)
-		LOST("node %u: writes under token %llu, which is not committed", n->id,
-		     (unsigned long long)rep->owner.token);
-	if (rep->owner.token == owner_token && owner_node != n->id)
-		LOST("node %u: writes under the token of node %u", n->id, owner_node);
+	if (rep->owner.token && !check_was_owner(n->id, rep->owner.token))
+		LOST("node %u: writes under token %llu, which is not its own, or not committed",
+		     n->id, (unsigned long long)rep->owner.token);
+	writers_check(n, &rep->writers, rep->followed);
 }
 
 #define PROMOTE_LAG	64

@@ -104,6 +104,9 @@ void check_send(struct node *n, const struct raftblk_msg *m)
 			check_ack(n, m);
 		check_matched(n, m);
 		break;
+	case RAFTBLK_MSG_SUBMIT:
+		COUNT(submits);
+		break;
 	case RAFTBLK_MSG_APPEND:
 		check_flood(n, m);
 		if (m->nr && m->index + m->nr > n->sh_last)
@@ -294,6 +297,10 @@ static bool data_between(struct node *n, u64 from, u64 to)
 
 void check_ckpt_write(struct node *n, const struct raftblk_ckpt *c)
 {
+	struct raftblk_writers writers;
+
+	raftblk_writers_load(&writers, &c->applied);
+	writers_check(n, &writers, c->applied.index);
 	if (check_ckpt_begins(n, c)) {
 		if (check_committed_term(c->boundary.index) != c->boundary.term)
 			LOST("node %u: begins to catch up behind (%llu, %llu), which is not committed",
@@ -335,7 +342,8 @@ void check_log_reset(struct node *n, u64 index, u64 term)
 
 	if (n->rep.catchup.nr_todo > 1)
 		COUNT(catchups_again);
-	if (!list_empty(&n->rep.write.waiting))
+	/* Only a volume without the table of writers may carry out a write twice. */
+	if (!n->rep.writers.stored && !list_empty(&n->rep.write.waiting))
 		sim.redone = true;
 	shadow_grow(n, index + 1);
 	n->boundary = index;
@@ -361,8 +369,7 @@ void check_done(struct node *n, const struct raftblk_req *req)
 {
 	if (req->op == RAFTBLK_REQ_READ || req->status)
 		return;
-	if (!req->index || req->index > check_committed() ||
-	    req->index > n->rep.raft.commit)
+	if (!req->index || req->index > check_committed())
 		LOST("node %u: a write is done that is not committed (index %llu)", n->id,
 		     (unsigned long long)req->index);
 }

@@ -2,7 +2,7 @@
 /*
  * The users of the device: one program on each machine.  At any time one of them is the
  * favourite, which opens the device for writing and works.  The others read now and then,
- * and sometimes try to open it as well.
+ * and sometimes try to open it as well.  If the volume is shared, all are favourites.
  */
 #include "../../kernel/core/replica/io/openers.h"
 #include "sim.h"
@@ -13,7 +13,7 @@ struct op {
 	struct list_head link;
 	u64 id;
 	u64 invoked;
-	u64 index, term;		/* where it was last proposed */
+	u64 floor;			/* order_floor() at the start of a read */
 	u64 gate_term;
 	u8 *buf;
 	struct sight *sight;
@@ -26,6 +26,7 @@ struct wait {
 	struct raftblk_change change;
 	struct list_head link;
 	struct node *joiner;
+	u64 committed;		/* when a fence was asked for */
 };
 
 static struct node *favourite;
@@ -40,6 +41,11 @@ static void client_tick(struct event *ev);
 void client_favour(struct node *n)
 {
 	favourite = node_is_witness(n) && chance(900) ? node : n;
+}
+
+static bool is_favourite(const struct node *n)
+{
+	return n == favourite || (writers_shared_since() && !node_is_witness(n));
 }
 
 void client_reset(void)
@@ -80,8 +86,10 @@ void client_node_down(struct node *n)
 	list_for_each_entry_safe(op, op2, &n->ops, link) {
 		if (n->stopping && !sim.failed)
 			sim_fail("node %u: stopped without ending a request", n->id);
-		if (op->id)
+		if (op->id) {
 			COUNT(writes_maybe);
+			order_write_settles(op->id, 2 * sim.set.params.raft.election_ns);
+		}
 		op_free(op);
 	}
 	list_for_each_entry_safe(w, w2, &n->waits, link) {
@@ -118,6 +126,7 @@ void client_write(struct node *n, u8 kind, u64 sector, u32 nsect)
 	struct op *op = op_new(n, kind, sector, nsect);
 
 	op->id = oracle_write(n->session, sector, nsect, kind != RAFTBLK_OP_WRITE);
+	order_write(op->id);
 	if (kind == RAFTBLK_OP_WRITE) {
 		op->req.payload = payload_new(&n->payloads, nsect * SECTOR);
 		oracle_fill(op->id, sector, nsect, op->req.payload->data);
@@ -183,6 +192,7 @@ void client_read(struct node *n, u64 sector, u32 nsect)
 	memset(op->buf, 0xdb, nsect * SECTOR);
 	op->lost = lost_is_any(sector, nsect);
 	oracle_read_begin(sector, nsect, op->sight);
+	op->floor = order_floor();
 	if (read_direct(n, op))
 		return;
 	raftblk_replica_submit(&n->rep, node_now(n), &op->req);
@@ -190,7 +200,7 @@ void client_read(struct node *n, u64 sector, u32 nsect)
 
 u8 *client_read_buf(struct raftblk_req *req)
 {
-	return ((struct op *)req)->buf;
+	return req->peer ? req->payload->data : ((struct op *)req)->buf;
 }
 
 static void count_read(struct node *n)
@@ -219,9 +229,17 @@ static bool status_known(int status)
 	return !status || status == -EIO || status == -ETIMEDOUT || status == -ESHUTDOWN;
 }
 
+/* Is there a reason for EIO that has nothing to do with the data? */
+static bool is_cut_off(const struct node *n)
+{
+	return (n->rep.fault && (!n->rep.diskless || n->stopping)) || n->rep.owner.fenced ||
+	       n->rep.raft.removed || raftblk_writer_is_banned(&n->rep.stream.row);
+}
+
 void client_done(struct node *n, struct raftblk_req *req)
 {
 	struct op *op = (struct op *)req;
+	bool remote = req->payload;
 
 	trace("node %u: %s %llu sector %llu + %u done, status %d index %llu", n->id,
 	      op->id ? "write" : "read", (unsigned long long)op->id,
@@ -229,6 +247,11 @@ void client_done(struct node *n, struct raftblk_req *req)
 	      (unsigned long long)req->index);
 	if (!status_known(req->status))
 		sim_fail("node %u: a request ended with status %d", n->id, req->status);
+	if (remote) {
+		COUNT(reads_remote);
+		memcpy(op->buf, req->payload->data, req->nsect * SECTOR);
+		payload_put(req->payload);
+	}
 	if (read_is_lost(req))
 		COUNT(reads_lost);
 	/* A read may have begun as the member was stopped. */
@@ -237,27 +260,32 @@ void client_done(struct node *n, struct raftblk_req *req)
 		sim_fail("node %u: a request ended with %d although nothing is broken now",
 			 n->id, req->status);
 	/* a read may fail if the member was fenced or stopped */
-	else if (sim.set.lse && !op->id && req->status == -EIO && !n->rep.fault &&
-		 !n->rep.owner.fenced)
+	else if ((sim.set.lse || n->rep.diskless) && !op->id && req->status == -EIO && !is_cut_off(n))
 		LOST("node %u: a read fails, and others have what it wants", n->id);
 	if (req->status == -ETIMEDOUT)
 		COUNT(io_timeouts);
 	if (!req->status && node_is_witness(n))
 		LOST("node %u: a request is done, and it is a witness", n->id);
-	if (!op->id && !req->status && n->incomplete)
+	if (!op->id && !req->status && n->incomplete && !remote)
 		LOST("node %u: answers a read and is incomplete", n->id);
 	if (op->id) {
 		oracle_write_done(op->id, req->status);
 		if (req->status)
 			COUNT(writes_maybe);
+		else
+			order_write_done(op->id, req->op != RAFTBLK_OP_WRITE);
+		if (req->status == -ETIMEDOUT && n->rep.stream.shared)
+			order_write_settles(op->id, 0);
 		if (req->status == -EIO)
 			COUNT(writes_eio);
 	} else if (req->status) {
 		COUNT(reads_failed);
 	} else {
 		/* A read that waited while its disk was wiped shows the disk's present content. */
-		if (!faults_wiped())
+		if (!faults_wiped()) {
 			oracle_read_done(op->invoked, req->sector, req->nsect, op->sight, op->buf);
+			order_read_done(op->invoked, op->floor, req->sector, req->nsect, op->buf);
+		}
 		count_read(n);
 	}
 	n->nr_ops--;
@@ -281,7 +309,7 @@ void client_open(struct node *n)
 
 	trace("node %u: opens", n->id);
 	n->opening = true;
-	w->open.wary = sim.seed % 3 == 0;
+	w->open.wary = sim.seed % 3 == 0 && !sim.set.shares;
 	w->open.deadline = node_now(n) + rnd_range(sim.set.params.raft.election_ns,
 						   6 * sim.set.params.raft.election_ns);
 	/*
@@ -325,7 +353,8 @@ void client_opened(struct node *n, struct raftblk_open *open)
 	/* the right may already be lost by the time the node learns of it */
 	n->session = n->rep.owner.token;
 	COUNT(owner_changes);
-	oracle_new_owner(n->session);
+	if (check_committed_entry(n->session)->op == RAFTBLK_OP_OWNER)
+		oracle_new_owner(n->session);
 }
 
 /*
@@ -448,6 +477,49 @@ void client_election(struct node *at, bool paxos)
 	ask_change(at, w);
 }
 
+void client_share(struct node *at, bool shared)
+{
+	struct wait *w = wait_new(at);
+
+	trace("node %u: is asked to set shared to %d", at->id, shared);
+	w->change.kind = RAFTBLK_CHANGE_SHARE;
+	w->change.shared = shared;
+	ask_change(at, w);
+}
+
+void client_fence(struct node *at, u32 id, u32 by)
+{
+	struct wait *w = wait_new(at);
+
+	trace("node %u: is asked by %u to fence %u", at->id, by, id);
+	w->change.kind = RAFTBLK_CHANGE_FENCE;
+	w->change.to = id;
+	w->change.by = by;
+	w->committed = check_committed();
+	ask_change(at, w);
+}
+
+void client_unfence(struct node *at, u32 id, u64 fenced_at)
+{
+	struct wait *w = wait_new(at);
+
+	trace("node %u: is asked to unfence %u", at->id, id);
+	w->change.kind = RAFTBLK_CHANGE_UNFENCE;
+	w->change.to = id;
+	w->change.fenced_at = fenced_at;
+	ask_change(at, w);
+}
+
+static void fenced(const struct node *n, const struct wait *w)
+{
+	const struct raftblk_change *c = &w->change;
+
+	COUNT(fences);
+	if (c->index <= w->committed || c->index > check_committed() ||
+	    check_committed_entry(c->index)->sector != ((u64)RAFTBLK_ACCESS_FENCE << 32 | c->to))
+		LOST("node %u: says that %u is fenced, and no such entry is committed", n->id, c->to);
+}
+
 void client_resize(struct node *at, u64 sectors)
 {
 	struct wait *w = wait_new(at);
@@ -521,6 +593,10 @@ void client_changed(struct node *n, struct raftblk_change *c)
 		COUNT(transfers);
 	if (c->kind == RAFTBLK_CHANGE_ELECTION && !c->status)
 		COUNT(elections_set);
+	if (c->kind == RAFTBLK_CHANGE_FENCE && !c->status)
+		fenced(n, w);
+	if (c->kind == RAFTBLK_CHANGE_SHARE && !c->status && !c->shared)
+		COUNT(unshares);
 	if (c->kind == RAFTBLK_CHANGE_RESIZE)
 		resized(n, c);
 	if (c->kind == RAFTBLK_CHANGE_UPGRADE)
@@ -642,7 +718,7 @@ static void work(struct node *n)
 {
 	u32 burst = chance(50) ? sim.set.depth : 1 + rnd(3);
 
-	if (n->fenced || sim.healing || chance(3) || (n != favourite && chance(30))) {
+	if (n->fenced || sim.healing || chance(3) || (!is_favourite(n) && chance(30))) {
 		if (!n->nr_ops && !n->opening)
 			client_close(n);
 		else if (n->fenced && chance(300))
@@ -676,7 +752,7 @@ static void client_tick(struct event *ev)
 	if (n->opens) {
 		work(n);
 	} else if (!sim.healing) {
-		if (!n->opening && chance(n == favourite ? 300 : 2))
+		if (!n->opening && chance(is_favourite(n) ? 300 : 2))
 			client_open(n);
 		if (chance(n == favourite ? 300 : 60) && n->nr_ops < 4)
 			some_request(n, false);

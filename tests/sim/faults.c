@@ -542,6 +542,7 @@ void faults_start(void)
 	if (sim.set.resizes)
 		grow_start();
 	upgrade_start();
+	writers_start();
 	set_back_reset();
 	twin_reset();
 	blank_reset();

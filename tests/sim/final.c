@@ -249,6 +249,35 @@ static void read_everywhere(void)
 	} while (nr);
 }
 
+/* The writer's disk fails.  Its program notices nothing, if the others can do without the member. */
+static void go_on_without_disk(void)
+{
+	if (!sim.set.disks_fail)
+		return;
+	client_write(owner, RAFTBLK_OP_WRITE, 0, sim.set.block_sectors);
+	read_all(owner);
+	writers_fail_disk(owner);
+	client_write(owner, RAFTBLK_OP_WRITE, 0, sim.set.block_sectors);
+	read_all(owner);
+	must(sim_step_until(no_requests), "requests do not end without a disk");
+	COUNT(diskless_judged);
+}
+
+static bool may_lose_disk(void)
+{
+	const struct raftblk_config *c = &owner->rep.raft.config;
+
+	return owner->rep.writers.stored && !sim.set.members && !sim.set.roles &&
+	       raftblk_config_data_voters(c) >= 2 &&
+	       raftblk_config_quorum(c, ~(1U << raftblk_config_find(c, owner->id)));
+}
+
+static void unfence_all(void)
+{
+	while (somebody_leads() && writers_unfence(verifier))
+		must(sim_step_until(of_one_mind) && sim.now < until, "a member stays fenced");
+}
+
 static void write_and_read(void)
 {
 	sim.final = true;
@@ -259,8 +288,11 @@ static void write_and_read(void)
 	must(sim_step_until(no_requests), "a write does not end");
 	read_all(owner);
 	must(sim_step_until(no_requests), "reads after it do not end");
+	if (may_lose_disk())
+		go_on_without_disk();
 	client_close(owner);
 	node_run(owner);
+	writers_mend_disks();
 }
 
 static void compare(struct node *n)
@@ -531,12 +563,16 @@ void final_run(void)
 	struct node *n;
 
 	upgrade_heal();
-	if (!verdict_run())
+	sim.healing |= sim.set.disks_fail;
+	writers_mend_disks();
+	/* A machine that is fenced cannot serve, however well it is. */
+	if (!sim.set.fences && !verdict_run())
 		alive_run();
 	until = sim.now + BOUND;
 	majority_alone();
 	faults_heal();
 	must(sim_step_until(of_one_mind), "the members do not converge");
+	unfence_all();
 	if (sim.set.verify) {
 		verify_all();
 		if (chance(500))

@@ -85,6 +85,7 @@ static void run_free(void)
 			node_free(&node[i]);
 	check_free();
 	oracle_free();
+	order_free();
 }
 
 static bool run(u64 seed)
@@ -110,6 +111,7 @@ static bool run(u64 seed)
 		setup_choose(&sim.set);
 	setup_print(&sim.set);
 	oracle_reset();
+	order_reset();
 	check_reset();
 	net_reset();
 	client_reset();
@@ -283,14 +285,14 @@ static void failure_print(u32 me, int status)
 		/* a sanitizer does this after printing the reason */
 		printf("# seed %llu: ended itself with %d\n", (unsigned long long)seed,
 		       WEXITSTATUS(status));
-	printf("# replay: %s%s%s%s%s%s%s%s%s%s%s%s%s --trace --seed %llu\n", program,
+	printf("# replay: %s%s%s%s%s%s%s%s%s%s%s%s%s%s --trace --seed %llu\n", program,
 	       sim.takeover ? " --takeover" : "", sim.lagging ? " --lagging" : "",
 	       sim.election == ELECTION_RAFT ? " --raft" : sim.election ? " --paxos" : "",
 	       sim.blackbox ? " --blackbox" : "", sim.witness ? " --witness" : "",
 	       sim.lse ? " --lse" : "", sim.resize ? " --resize" : "",
 	       sim.recall ? " --recall" : "", sim.clone ? " --clone" : "",
 	       sim.upgrade ? " --upgrade" : "", sim.verdict ? " --verdict" : "",
-	       sim.catchup ? " --catchup" : "",
+	       sim.catchup ? " --catchup" : "", sim.shared ? " --shared" : "",
 	       (unsigned long long)seed);
 	trace_write(seed);
 }
@@ -335,7 +337,7 @@ static u32 run_workers(u64 from, u64 to, u32 workers)
 static bool all_alike(void)
 {
 	return sim.witness || sim.resize || sim.recall || sim.lse || sim.clone || sim.upgrade ||
-	       sim.catchup || sim.verdict || sim.election;
+	       sim.catchup || sim.verdict || sim.shared || sim.election;
 }
 
 static int run_many(u64 from, u64 to, u32 workers, bool expect_bad)
@@ -385,7 +387,8 @@ static int usage(void)
 		"usage: raftblk-sim [--seed N | --seeds N | --seeds FROM..TO] [-j WORKERS]\n"
 		"                   [--trace] [--trace-dir DIR] [--steps N] [--blackbox] [--expect-bad]\n"
 		"                   [--catchup] [--witness] [--resize] [--recall]\n"
-		"                   [--lse] [--clone] [--upgrade] [--verdict] [--raft | --paxos]\n"
+		"                   [--lse] [--clone] [--upgrade] [--verdict] [--shared]\n"
+		"                   [--raft | --paxos]\n"
 		"                   [--takeover | --lagging]\n"
 		"  --catchup     small logs in all seeds, not only in a share of them\n"
 		"  --witness     a witness in all seeds, not only in a share of them\n"
@@ -394,6 +397,7 @@ static int usage(void)
 		"  --recall      members that start ask the others, in all seeds\n"
 		"  --lse         blocks become unreadable wherever a seed allows it\n"
 		"  --clone       a member's machine is cloned, in all seeds that have a place for it\n"
+		"  --shared      several machines write, wherever a seed allows that\n"
 		"  --verdict     members die if the verdict allows it, wherever a seed allows that\n"
 		"  --takeover    measure how long the volume is away when its owner dies\n"
 		"  --lagging     the same for both elections, when the next owner lacks an entry\n"
@@ -415,6 +419,7 @@ int main(int argc, char **argv)
 		{ "resize", 0, NULL, 'r' }, { "recall", 0, NULL, 'R' },
 		{ "clone", 0, NULL, 'T' }, { "upgrade", 0, NULL, 'U' },
 		{ "verdict", 0, NULL, 'V' },
+		{ "shared", 0, NULL, 'H' },
 		{ "lse", 0, NULL, 'L' }, { "takeover", 0, NULL, 'O' },
 		{ "blackbox", 0, NULL, 'b' }, { "expect-bad", 0, NULL, 'e' },
 		{ "raft", 0, NULL, 'F' }, { "paxos", 0, NULL, 'P' }, { "lagging", 0, NULL, 'l' },
@@ -472,6 +477,9 @@ int main(int argc, char **argv)
 			break;
 		case 'V':
 			sim.verdict = true;
+			break;
+		case 'H':
+			sim.shared = true;
 			break;
 		case 'L':
 			sim.lse = true;

@@ -240,6 +240,7 @@ static struct packet *packet_new(struct link *l, const u8 *bytes, u32 len)
 struct source {
 	struct node *node;
 	u64 index;
+	const struct raftblk_entry *own;
 };
 
 static const struct raftblk_entry *source_entry(void *ctx, u32 i)
@@ -247,6 +248,8 @@ static const struct raftblk_entry *source_entry(void *ctx, u32 i)
 	struct source *s = ctx;
 	struct raftblk_entry *e = raftblk_log_entry(&s->node->rep.log, s->index + 1 + i);
 
+	if (s->own)
+		return &s->own[i];
 	if (!e)
 		sim_fail("node %u: sends entry %llu, which its log does not have",
 			 s->node->id, (unsigned long long)(s->index + 1 + i));
@@ -259,10 +262,10 @@ static u32 encode(struct node *from, const struct raftblk_msg *m)
 {
 	bool data = raftblk_msg_kind(m->type)->conn == RAFTBLK_CONN_DATA;
 	u32 room = data ? MSG_BYTES : CONTROL_BYTES;
-	struct source src = { from, m->index };
+	struct source src = { from, m->index, m->ent };
 	u32 len, i;
 
-	if (m->ent)
+	if (m->ent && m->type != RAFTBLK_MSG_SUBMIT)
 		sim_fail("node %u: a message to be sent brings its own entries", from->id);
 	len = raftblk_wire_encode(m, source_entry, &src, out, room);
 	if (!len)

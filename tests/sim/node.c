@@ -549,7 +549,7 @@ static void do_event(struct node *n, const struct raftblk_action *a)
 			LOST("node %u: believes that another machine runs as the same member", n->id);
 		break;
 	case RAFTBLK_EVENT_FAULT:
-		if (!n->rotten)
+		if (!n->rotten && n->disk_failed != n->life)
 			sim_fail("node %u: stopped itself with %lld", n->id, (long long)a->event.a);
 		break;
 	default:
@@ -659,6 +659,8 @@ static u32 node_ready(const struct node *n)
 
 		if (to && net_ready(n, to, false))
 			ready |= 1U << c->nr;
+		if (to && net_ready(n, to, true))
+			ready |= 1U << (16 + c->nr);
 	}
 	return ready;
 }

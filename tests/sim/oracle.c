@@ -20,7 +20,6 @@ struct write {
 	u64 session;
 	u64 start;
 	u64 end;
-	u64 index;
 	u32 nsect;
 	bool zero;
 	bool proposed;
@@ -254,9 +253,5 @@ void oracle_commit(const struct raftblk_entry *e, u64 id, u64 index)
 	if (w->sector != e->sector || w->nsect != e->nsect)
 		sim_fail("entry %llu does not match write %llu",
 			 (unsigned long long)index, (unsigned long long)id);
-	if (w->index && !sim.blackbox && !sim.redone)
-		sim_fail("write %llu is committed twice, at %llu and %llu", (unsigned long long)id,
-			 (unsigned long long)w->index, (unsigned long long)index);
-	w->index = index;
 	oracle_fill(id, e->sector, e->nsect, model + e->sector * SECTOR);
 }

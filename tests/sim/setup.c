@@ -345,6 +345,16 @@ static void setup_election(struct setup *s)
 	sim.count->mixed_seeds += s->election == ELECTION_MIXED;
 }
 
+/* Chosen without the generator.  Not where a restart needs care. */
+static void setup_writers(struct setup *s)
+{
+	u32 bits = sim.seed * 0xc2b2ae3d27d4eb4fULL >> 58;
+
+	s->shares = sim.shared || bits % 4 == 0;
+	s->fences = s->shares ? bits & 4 : bits / 4 % 4 == 1 && bits % 2;
+	s->disks_fail = bits / 16 == 0 && !s->set_back && !s->twin && !s->blank;
+}
+
 static void setup_members(struct setup *s)
 {
 	s->members = true;
@@ -405,6 +415,7 @@ void setup_choose(struct setup *s)
 	setup_twin(s);
 	s->upgrades = with_upgrades(s);
 	setup_election(s);
+	setup_writers(s);
 	s->slow_votes = with_slow_votes();
 	s->slow_zeroes = slow_zeroes();
 	s->lies = with_lies() && !s->cloned;

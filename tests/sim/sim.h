@@ -98,6 +98,8 @@ void sim_trace(const char *fmt, ...) __attribute__((format(printf, 1, 2)));
 	X(blank_disks) X(impostors) X(refused) X(blank_joins) X(blank_replaces) \
 	X(upgrade_seeds) X(upgrades) X(upgrades_refused) X(marks) X(modules_back) X(disks_too_new) \
 	X(peers_too_old) X(joiners_too_old) X(sections_set) X(sections_lost) X(boundaries_with_sections) \
+	X(writes_shared) X(submits) X(reads_remote) X(renewals) X(fences) X(unshares) X(rows_forgotten) \
+	X(diskless) X(diskless_judged) X(writes_settled) \
 	X(behind) X(lost_sectors) X(seeds) X(steps) X(virtual_seconds)
 
 /* Counters that may stay at 0 over any number of seeds. */
@@ -167,6 +169,9 @@ struct setup {
 	bool twin;		/* another machine is started with a copy of a member's disk */
 	bool cloned;		/* that machine looks like the original, so it comes up */
 	bool upgrades;		/* the volume begins without features, on old modules and new ones */
+	bool shares;		/* the volume is shared most of the time */
+	bool fences;		/* machines are fenced */
+	bool disks_fail;	/* a disk fails, and its machine goes on */
 	enum election election;
 	bool slow_votes;	/* writes of term and vote are overtaken by later ones */
 	u64 flip_from;		/* from then on bits flip, and nobody reads meanwhile */
@@ -185,6 +190,7 @@ struct sim {
 	bool witness;		/* every seed has a witness */
 	bool resize;		/* every seed resizes the volume */
 	bool upgrade;		/* every seed upgrades the volume */
+	bool shared;		/* in every seed where that is possible, the volume is shared */
 	bool recall;		/* in every seed, starting members ask for their promises */
 	bool clone;		/* in every seed where that is possible, a machine is cloned */
 	bool lse;		/* in every seed where that is possible, blocks become unreadable */
@@ -366,6 +372,7 @@ struct node {
 	bool left_out;		/* stays down for the first part of the end phase */
 	bool rotten;		/* has lost records and not got them back yet */
 	bool robbed;		/* and has not been restarted since */
+	u32 disk_failed;	/* 0, or the life in which its disk has failed */
 	bool old_rot;		/* old records may read back wrong */
 	bool set_back;		/* its disk was set back to an older copy */
 	u64 resumes;		/* 0, or the life in which it continues with old memory */
@@ -512,6 +519,9 @@ void client_set(struct node *at, u32 to, bool voter);
 void client_remove(struct node *at, u32 id);
 void client_upgrade(struct node *at);
 void client_election(struct node *at, bool paxos);
+void client_share(struct node *at, bool shared);
+void client_fence(struct node *at, u32 id, u32 by);
+void client_unfence(struct node *at, u32 id, u64 fenced_at);
 void client_resize(struct node *at, u64 sectors);
 u8 *client_read_buf(struct raftblk_req *req);
 
@@ -652,6 +662,32 @@ static inline u64 node_features(const struct node *n)
 {
 	return n->old ? 0 : RAFTBLK_FEATURES;
 }
+
+/* ---- writers.c: who may write ---- */
+
+void writers_reset(void);
+void writers_start(void);
+void writers_commit(u64 index, const struct raftblk_entry *e);
+void writers_check(const struct node *n, const struct raftblk_writers *t, u64 index);
+/* Return the committed entry since which the volume is shared, or 0. */
+u64 writers_shared_since(void);
+bool writers_is_fenced(u32 id);
+bool writers_unfence(struct node *at);
+void writers_fail_disk(struct node *n);
+void writers_mend_disks(void);
+
+/* ---- order.c: the committed log is the order of all requests ---- */
+
+void order_reset(void);
+void order_free(void);
+/* Return the newest entry that a request which has ended has shown. */
+u64 order_floor(void);
+void order_write(u64 id);
+void order_commit(const struct raftblk_entry *e, u64 id, u64 index);
+void order_write_done(u64 id, bool zeros);
+/* The write takes effect within @ns or never, if the volume is shared. */
+void order_write_settles(u64 id, u64 ns);
+void order_read_done(u64 invoked, u64 floor, u64 sector, u32 nsect, const u8 *buf);
 
 /* ---- oracle.c: what clients may see ---- */
 

@@ -48,6 +48,8 @@ bool upgrade_is_understood(const struct node *n, const struct raftblk_msg *m)
 	for (i = 0; n->old && m->ent && i < m->nr; i++)
 		if (m->ent[i].op == RAFTBLK_OP_SECTIONS)
 			return false;
+	if (n->old && m->type >= RAFTBLK_MSG_WISH && m->type <= RAFTBLK_MSG_GOT)
+		return false;
 	return !n->old || (m->type != RAFTBLK_MSG_BOUNDARY && m->type != RAFTBLK_MSG_BLOCKS);
 }
 
@@ -286,6 +288,26 @@ void upgrade_ended(const struct node *n, const struct raftblk_change *c)
 		LOST("node %u: says that the volume is upgraded, and no such entry is committed", n->id);
 }
 
+/* The CRC of the sections, without the table of writers, for which there is writers_check(). */
+static u32 crc_of(const struct node *n, const struct raftblk_sections *s)
+{
+	static struct raftblk_sections copy;
+	static u32 last[SIM_NODES][2];
+	u32 *known = last[n->slot];
+
+	if (!raftblk_sections_content(s, RAFTBLK_SECTION_WRITERS))
+		return s->crc;
+	if (known[0] != s->crc) {
+		memcpy(copy.list, s->list, s->bytes);
+		copy.bytes = s->bytes;
+		memset(raftblk_sections_edit(&copy, RAFTBLK_SECTION_WRITERS), 0,
+		       sizeof(struct raftblk_disk_writers));
+		known[0] = s->crc;
+		known[1] = sim_crc(copy.list, copy.bytes);
+	}
+	return known[1];
+}
+
 /* The sections follow from the log, and an old module never gets to see any. */
 void upgrade_check(const struct node *n, const struct raftblk_snapshot *s)
 {
@@ -293,7 +315,7 @@ void upgrade_check(const struct node *n, const struct raftblk_snapshot *s)
 
 	while (history[i].index > s->index)
 		i--;
-	if (s->sections.bytes != history[i].bytes || s->sections.crc != history[i].crc)
+	if (s->sections.bytes != history[i].bytes || crc_of(n, &s->sections) != history[i].crc)
 		LOST("node %u: its sections are not those of entry %llu", n->id,
 		     (unsigned long long)s->index);
 	if (n->old && (s->sections.bytes || (s == &n->rep.applied && n->rep.feature.needed)))

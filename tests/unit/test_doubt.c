@@ -110,10 +110,10 @@ REPLICA_TEST(doubt_boundary, "entries that the leader cannot have, or that nobod
 	m.index = W1->rep.log.last;
 	m.log_term = raftblk_log_term(&W1->rep.log, m.index);
 	ent.term = W1->rep.raft.term;
-	ent.token = W1->rep.track.owner.token + 1;
+	ent.token = W1->rep.track.writers.owner.token + 1;
 	tell(W1, m, RAFTBLK_DOUBT_TOKEN);
 	CHECK_EQ(refused, 3);
-	ent.token = W1->rep.track.owner.token;
+	ent.token = W1->rep.track.writers.owner.token;
 	ent.sector = W_VOLUME;
 	tell(W1, m, RAFTBLK_DOUBT_RANGE);
 	CHECK_EQ(refused, 4);

@@ -128,14 +128,14 @@ REPLICA_TEST(cut_owner, "an owner entry that was cut changed nothing")
 	 * There is another owner entry, but it is not committed: nobody is fenced, and
 	 * nothing is proposed.
 	 */
-	check(W1->rep.track.owner.node == 3 && W1->rep.track.owner.token == index + 1);
+	check(W1->rep.track.writers.owner.node == 3 && W1->rep.track.writers.owner.token == index + 1);
 	check(W1->rep.owner.token == token && !W1->rep.owner.fenced);
 	check(req->state == RAFTBLK_REQ_WAITING);
 	/* The entry is replaced, so the right was never lost. */
 	tell((struct raftblk_msg){ .type = RAFTBLK_MSG_APPEND, .term = term + 2, .index = index - 1,
 				   .log_term = term, .nr = 1, .ent = &noop,
 				   .append.commit = index }, 2);
-	check(W1->rep.track.owner.node == 1 && W1->rep.track.owner.token == token);
+	check(W1->rep.track.writers.owner.node == 1 && W1->rep.track.writers.owner.token == token);
 	lead_by_hand();
 	ack_all(2);
 	check(req->state == RAFTBLK_REQ_PROPOSED);
@@ -311,7 +311,7 @@ REPLICA_TEST(release_token, "a release ends only the ownership that it names")
 	tell((struct raftblk_msg){ .type = RAFTBLK_MSG_RELEASE, .index = token }, 3);
 	check(W1->rep.log.last == last);
 	tell((struct raftblk_msg){ .type = RAFTBLK_MSG_RELEASE, .index = token }, 2);
-	check(W1->rep.log.last == last + 1 && W1->rep.track.owner.node == 0);
+	check(W1->rep.log.last == last + 1 && W1->rep.track.writers.owner.node == 0);
 	/* A repetition finds nothing left to release. */
 	tell((struct raftblk_msg){ .type = RAFTBLK_MSG_RELEASE, .index = token }, 2);
 	check(W1->rep.log.last == last + 1);
@@ -635,10 +635,10 @@ REPLICA_TEST(leave, "a member that leaves releases the device and hands over lea
 	raftblk_replica_close(&W1->rep, now);
 	/* The release is not in the log yet, and nothing can be proposed during a transfer. */
 	check(raftblk_replica_leave(&W1->rep, now));
-	check(W1->rep.track.owner.node == 1 && !W1->rep.raft.lead.transfer_to);
+	check(W1->rep.track.writers.owner.node == 1 && !W1->rep.raft.lead.transfer_to);
 	world_run(W1);
 	check(raftblk_replica_leave(&W1->rep, now));
-	check(!W1->rep.track.owner.node && W1->rep.raft.lead.transfer_to == 2);
+	check(!W1->rep.track.writers.owner.node && W1->rep.raft.lead.transfer_to == 2);
 	tell((struct raftblk_msg){ .type = RAFTBLK_MSG_HEARTBEAT,
 				   .term = W1->rep.raft.term + 1 }, 2);
 	check(!raftblk_replica_leave(&W1->rep, now));

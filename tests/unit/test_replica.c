@@ -148,7 +148,7 @@ REPLICA_TEST(restart, "after a crash, committed data is there, and the owner is 
 	W1->hold = BIT_ACT(APPLY);
 	world_start(W1);
 	check(!W1->found.proof.index && !W1->found.torn);
-	check(W1->rep.track.owner.node == 1);
+	check(W1->rep.track.writers.owner.node == 1);
 	lead(W1);
 	check(read_byte(W1, 0) == 0);
 	check(read_byte(W1, 1) == 1);

@@ -705,7 +705,7 @@ bool is_writer(const struct world *w)
 	const struct raftblk_replica *rep = &w->rep;
 
 	return raft_leads(&rep->raft) && rep->owner.token &&
-	       rep->track.owner.token == rep->owner.token && !rep->fault && !rep->stopping;
+	       rep->track.writers.owner.token == rep->owner.token && !rep->fault && !rep->stopping;
 }
 
 u32 events(const struct world *w, enum raftblk_event_kind type)

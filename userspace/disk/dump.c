@@ -409,7 +409,7 @@ static void show_entry(struct json_object *e)
 		printf("%" PRIu64, j_u64(e, "sector"));
 	if (j_u64(e, "bytes"))
 		printf("  crc %08" PRIx64, j_u64(e, "crc"));
-	if (j_u64(e, "token"))
+	if (j_u64(e, "token") && j_u64(e, "nsect"))
 		printf("  owner since %" PRIu64, j_u64(e, "token"));
 	putchar('\n');
 }

@@ -84,6 +84,7 @@ static const char *op_name(u8 op)
 		[RAFTBLK_OP_DISCARD] = "discard", [RAFTBLK_OP_ZERO] = "zero",
 		[RAFTBLK_OP_OWNER] = "owner", [RAFTBLK_OP_CONFIG] = "config",
 		[RAFTBLK_OP_RESIZE] = "resize", [RAFTBLK_OP_SECTIONS] = "sections",
+		[RAFTBLK_OP_ACCESS] = "access",
 	};
 
 	return op < ARRAY_SIZE(names) ? names[op] : "unknown";

@@ -131,6 +131,12 @@ void raftblk_change_encode(const struct raftblk_change *c, struct raftblk_wire_c
 		d->features = cpu_to_le64(c->features);
 	if (c->kind == RAFTBLK_CHANGE_ELECTION)
 		d->part = c->paxos;
+	if (c->kind == RAFTBLK_CHANGE_SHARE)
+		d->part = c->shared;
+	if (c->kind == RAFTBLK_CHANGE_FENCE)
+		d->by = cpu_to_le64(c->by);
+	if (c->kind == RAFTBLK_CHANGE_UNFENCE)
+		d->fenced_at = cpu_to_le64(c->fenced_at);
 	if (c->kind == RAFTBLK_CHANGE_TUNE) {
 		d->part = c->tune;
 		d->family = c->quorum_reads;

@@ -46,6 +46,9 @@ static bool op_ok(const struct raftblk_entry *e, u64 max_sector)
 		return !e->sector && !e->nsect && !e->bytes;
 	case RAFTBLK_OP_OWNER:
 		return e->sector <= 0xffffffffU && !e->nsect && !e->bytes;
+	case RAFTBLK_OP_ACCESS:
+		return e->sector >> 32 && e->sector >> 32 <= RAFTBLK_ACCESS_MAX && !e->nsect &&
+		       !e->bytes;
 	case RAFTBLK_OP_CONFIG:
 		return !e->sector && !e->nsect && e->bytes == RAFTBLK_CONFIG_BYTES;
 	case RAFTBLK_OP_RESIZE:

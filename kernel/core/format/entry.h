@@ -20,7 +20,8 @@ struct raftblk_payload;		/* opaque: the kernel module and the simulator each def
  * @put: drop a reference; the last one frees the payload.  @p may be NULL.  Never sleeps
  * @alloc: return a new zeroed payload of @bytes (at most RAFTBLK_SECTIONS_BYTES) with one
  *	reference, or NULL
- * @alloc_spare: the same, but never from memory that is reserved for writes
+ * @alloc_spare: the same, but up to the size of a request, and never from memory that is reserved
+ *	for writes
  * @map: return the address of up to RAFTBLK_MAP_BYTES of the payload, from @offset on, which is a
  *	multiple of that
  * @ctx: argument for @alloc and @alloc_spare
@@ -44,7 +45,7 @@ struct raftblk_payload_ops {
 /**
  * struct raftblk_entry - an entry of the log: one operation
  * @term: term in which the entry was created
- * @token: index of the OWNER entry that allowed the writer to write; 0 for none
+ * @token: of a write: index of the entry that allowed it.  Of that entry: the opener's nonce
  * @sector: first sector that the entry changes; some operations use this field for something else,
  *	see RAFTBLK_OP_*
  * @nsect: number of sectors that the entry changes

@@ -12,6 +12,7 @@ static const u32 content_min[] = {
 	[RAFTBLK_SECTION_HASH_KEY] = 2 * sizeof(__le64),
 	[RAFTBLK_SECTION_NOTICE] = sizeof(struct raftblk_disk_notice),
 	[RAFTBLK_SECTION_ELECTION] = sizeof(__le64),
+	[RAFTBLK_SECTION_WRITERS] = sizeof(struct raftblk_disk_writers),
 };
 
 static const struct raftblk_disk_section *section_at(const void *list, u32 offset)
@@ -91,7 +92,17 @@ static const __le64 *content_of(const struct raftblk_sections *s, u32 type)
 	return space ? (const void *)(section_at(s->list, at) + 1) : NULL;
 }
 
-static void seal(struct raftblk_sections *s)
+const void *raftblk_sections_content(const struct raftblk_sections *s, u32 type)
+{
+	return content_of(s, type);
+}
+
+void *raftblk_sections_edit(struct raftblk_sections *s, u32 type)
+{
+	return (void *)content_of(s, type);
+}
+
+void raftblk_sections_seal(struct raftblk_sections *s)
 {
 	memset((u8 *)s->list + s->bytes, 0, sizeof(s->list) - s->bytes);
 	s->crc = raftblk_crc(s->list, s->bytes);
@@ -102,7 +113,7 @@ int raftblk_sections_take(struct raftblk_sections *s, u32 room)
 	int bytes = list_length(s->list, room);
 
 	s->bytes = max(bytes, 0);
-	seal(s);
+	raftblk_sections_seal(s);
 	return raftblk_sections_features(s) & RAFTBLK_FEATURE_SECTIONS ? 0 : -EPROTO;
 }
 
@@ -149,7 +160,7 @@ bool raftblk_sections_apply(struct raftblk_sections *s, u64 features, const void
 		d = section_at(list, at);
 		section_set(s, le32_to_cpu(d->type), d + 1, le32_to_cpu(d->bytes));
 	}
-	seal(s);
+	raftblk_sections_seal(s);
 	return true;
 }
 

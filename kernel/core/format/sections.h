@@ -61,6 +61,13 @@ bool raftblk_sections_fit(const struct raftblk_sections *s, const void *list, u3
  */
 bool raftblk_sections_apply(struct raftblk_sections *s, u64 features, const void *list, u32 room);
 
+/* The content of the section of @type, or NULL. */
+const void *raftblk_sections_content(const struct raftblk_sections *s, u32 type);
+
+/* The same, to change it in place.  Then call raftblk_sections_seal(). */
+void *raftblk_sections_edit(struct raftblk_sections *s, u32 type);
+void raftblk_sections_seal(struct raftblk_sections *s);
+
 /* The features that are switched on. */
 u64 raftblk_sections_features(const struct raftblk_sections *s);
 

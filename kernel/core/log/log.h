@@ -150,6 +150,11 @@ void raftblk_log_exit(struct raftblk_log *log);
 /* The entry at @index, or NULL outside [first, last]. */
 struct raftblk_entry *raftblk_log_entry(struct raftblk_log *log, u64 index);
 
+static inline const struct raftblk_entry *raftblk_log_look(const struct raftblk_log *log, u64 index)
+{
+	return raftblk_log_entry((struct raftblk_log *)log, index);
+}
+
 /* The configuration in a CONFIG entry, or NULL if its payload is not in memory or too short. */
 static inline const void *raftblk_log_config(const struct raftblk_log *log,
 					     const struct raftblk_entry *e)

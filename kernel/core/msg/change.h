@@ -23,9 +23,12 @@
  * @tune: TUNE: which settings to change, RAFTBLK_TUNE_*.  The new values are in @io_timeout_ms and
  *	@quorum_reads, and the new rates of member @to in @member.rate_min and rate_max
  * @paxos: ELECTION: elect leaders by Paxos, not by Raft
+ * @shared: SHARE: several machines may write
+ * @by: FENCE: node id of the member that asks, or 0
+ * @fenced_at: UNFENCE: index of the entry that has fenced the member: the version of its row
  * @learner: JOIN: the joiner stays a learner.  Ignored with @witness or @member.replaces
  * @witness: JOIN: the joiner is a witness.  It becomes a voter when it has the log
- * @to: TRANSFER, REMOVE, SET, TUNE, LEAVE: node id of the member
+ * @to: TRANSFER, REMOVE, SET, TUNE, LEAVE, FENCE, UNFENCE: node id of the member
  * @role: SET: the new role of the member
  * @deadline: when to give up, 0: never
  * @status: the result: 0, or one of the errors below
@@ -67,7 +70,10 @@
  * - LEAVE: -EHOSTDOWN: another node has the device open for writing and would lose its majority
  * - UPGRADE: -EPROTONOSUPPORT: member @who lacks one of the features; -EHOSTDOWN: member @who is
  *   away; -EINVAL: one of the features needs another one; -E2BIG: the sections are full
- * - ELECTION: -EOPNOTSUPP: the volume lacks the feature
+ * - ELECTION, FENCE, UNFENCE, SHARE: -EOPNOTSUPP: the volume lacks the feature
+ * - FENCE: -EACCES: member @by is fenced itself
+ * - UNFENCE: -ESTALE: the member was fenced again after @fenced_at
+ * - SHARE: -EBUSY: a service, or a keeper, has the volume; -ETXTBSY: several machines write
  */
 struct raftblk_change {
 	enum raftblk_change_kind kind;
@@ -79,6 +85,9 @@ struct raftblk_change {
 	u32 io_timeout_ms;
 	bool quorum_reads;
 	bool paxos;
+	bool shared;
+	u32 by;
+	u64 fenced_at;
 	bool learner;
 	bool witness;
 	u32 to;

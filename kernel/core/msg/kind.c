@@ -81,6 +81,16 @@ static bool boundary_lengths_ok(const struct raftblk_wire_header *h, u32 body)
 	       payload && payload <= RAFTBLK_SECTIONS_BYTES && payload % 512 == 0;
 }
 
+static bool got_lengths_ok(const struct raftblk_wire_header *h, u32 body)
+{
+	u32 payload = le32_to_cpu(h->payload_bytes);
+
+	if (h->status)
+		return !h->nr && !body && !payload;
+	return !h->nr && body >= sizeof(struct raftblk_wire_got) && payload &&
+	       payload <= RAFTBLK_MSG_MAX_BYTES && payload % 512 == 0;
+}
+
 /* ---- content ---- */
 
 static int check_boundary(const struct raftblk_msg *m)
@@ -340,6 +350,45 @@ static const struct raftblk_msg_kind msg_kind[] = {
 		"SUFFIX", DATA, .consensus = true, .promises_term = true, .says = RAFTBLK_SAYS_OWN,
 		.bulk = true, .entries = true, .lengths_ok = append_lengths_ok,
 		FIELDS(APPEND_FIELDS, INDEX(append.end, chunk), WORD(append.end_term, sent_at)),
+	},
+	[RAFTBLK_MSG_WISH] = {
+		"WISH", CONTROL, .from_user = true,
+		FIELDS(UP_TO(wish.kind, status, RAFTBLK_WISH_CLOSE),
+		       INDEX(wish.version, index),
+		       WORD(wish.nonce, ctx),
+		       WORD(wish.echo, sent_at),
+		       BITS(wish.holding, flags, RAFTBLK_MSG_F_HOLDING)),
+	},
+	[RAFTBLK_MSG_PROGRESS] = {
+		"PROGRESS", CONTROL, .from_guest = true, .says = RAFTBLK_SAYS_COMMITTED,
+		.body = sizeof(struct raftblk_disk_writer),
+		FIELDS(CTX, STATUS, ENTRY,	/* the last committed one */
+		       WORD(progress.clock, sent_at),
+		       INDEX(progress.taken, commit),
+		       WORD(progress.dropped, log_term),
+		       WORD(progress.owner, chunk),
+		       BITS(progress.shared, flags, RAFTBLK_MSG_F_SHARED),
+		       BITS(progress.waits, flags, RAFTBLK_MSG_F_WAITS)),
+	},
+	[RAFTBLK_MSG_SUBMIT] = {
+		"SUBMIT", DATA, .from_user = true, .says = RAFTBLK_SAYS_REQUEST,
+		.bulk = true, .entries = true, .lengths_ok = append_lengths_ok,
+		FIELDS(ENTRY,		/* not an entry, but the count of writes before these */
+		       INDEX(submit.version, ctx),
+		       WORD(submit.echo, sent_at),
+		       WORD(submit.attempt, status)),
+	},
+	[RAFTBLK_MSG_GET] = {
+		"GET", CONTROL, .from_user = true, .says = RAFTBLK_SAYS_REQUEST,
+		FIELDS(CTX,
+		       WORD(get.sector, chunk),
+		       INDEX(get.token, index),
+		       UP_TO(get.nsect, status, RAFTBLK_MSG_MAX_BYTES / 512)),
+	},
+	[RAFTBLK_MSG_GOT] = {
+		"GOT", DATA, .from_guest = true, .bulk = true, .lengths_ok = got_lengths_ok,
+		.payload_crc = offsetof(struct raftblk_wire_got, crc),
+		FIELDS(CTX, STATUS),
 	},
 	[RAFTBLK_MSG_CATCHUP_REQ] = {
 		"CATCHUP_REQ", CONTROL,

@@ -34,6 +34,7 @@ struct raftblk_msg_field {
  * @RAFTBLK_SAYS_ACKED: the sender has it from the receiver; see struct raftblk_msg_ack
  * @RAFTBLK_SAYS_PROMISED: the receiver has acknowledged it; see struct raftblk_msg_recall_resp
  * @RAFTBLK_SAYS_COMMITTED: it is committed
+ * @RAFTBLK_SAYS_REQUEST: nothing, but it has reads or writes, which must fit the volume
  */
 enum raftblk_msg_says {
 	RAFTBLK_SAYS_NOTHING,
@@ -41,6 +42,7 @@ enum raftblk_msg_says {
 	RAFTBLK_SAYS_ACKED,
 	RAFTBLK_SAYS_PROMISED,
 	RAFTBLK_SAYS_COMMITTED,
+	RAFTBLK_SAYS_REQUEST,
 };
 
 /**
@@ -53,6 +55,7 @@ enum raftblk_msg_says {
  * @recall: it is about promises, so it counts before the receiver is sure of its own
  * @promises_term: its term is on the sender's disk
  * @from_guest: it counts from a leader that is not in the receiver's configuration
+ * @from_user: it does not show that its sender works as a member, whose disk may have failed
  * @says: what it says about the entry that it names
  * @body: length of the body, at least; not used if @lengths_ok is set
  * @may_refuse: there is no body if the status is not 0
@@ -73,6 +76,7 @@ struct raftblk_msg_kind {
 	bool recall;
 	bool promises_term;
 	bool from_guest;
+	bool from_user;
 	enum raftblk_msg_says says;
 	u16 body;
 	bool may_refuse;

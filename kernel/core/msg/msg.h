@@ -35,6 +35,13 @@
  * @RAFTBLK_MSG_READ_REQ: the sender asks the leader which entries must be committed before a read
  * @RAFTBLK_MSG_READ_RESP: the index of the last one
  *
+ * Using the volume through the leader, see forward.c and remote.c:
+ * @RAFTBLK_MSG_WISH: what the sender wants its row in the table of writers to be
+ * @RAFTBLK_MSG_PROGRESS: the committed row, and how far the leader has got with the writes
+ * @RAFTBLK_MSG_SUBMIT: writes for the leader's log
+ * @RAFTBLK_MSG_GET: the sender asks the leader to read for it
+ * @RAFTBLK_MSG_GOT: the data
+ *
  * Questions to the leader from the tool, each on its own connection:
  * @RAFTBLK_MSG_JOIN_REQ: asks to add a member
  * @RAFTBLK_MSG_JOIN_RESP: the new member's id, and what it has to know about the volume
@@ -85,6 +92,11 @@ enum raftblk_msg_type {
 	RAFTBLK_MSG_RECALL_RESP,
 	RAFTBLK_MSG_SUFFIX_REQ,
 	RAFTBLK_MSG_SUFFIX,
+	RAFTBLK_MSG_WISH,
+	RAFTBLK_MSG_PROGRESS,
+	RAFTBLK_MSG_SUBMIT,
+	RAFTBLK_MSG_GET,
+	RAFTBLK_MSG_GOT,
 	RAFTBLK_MSG_CATCHUP_REQ = 32,
 	RAFTBLK_MSG_CATCHUP_RESP,
 	RAFTBLK_MSG_LIST_REQ,
@@ -228,6 +240,75 @@ struct raftblk_msg_pull_resp {
 	u32 owner;
 };
 
+/* What a machine wants, with the numbers on the wire. */
+enum raftblk_wish_kind {
+	RAFTBLK_WISH_NONE,	/* only an answer */
+	RAFTBLK_WISH_OPEN,	/* the right to write */
+	RAFTBLK_WISH_WRITE,	/* to go on writing */
+	RAFTBLK_WISH_RENEW,	/* that none of the writes that are on their way is appended */
+	RAFTBLK_WISH_CLOSE,	/* to give the right back */
+};
+
+/**
+ * struct raftblk_msg_wish - WISH; the term is that of the leader whose clock is echoed
+ * @kind: enum raftblk_wish_kind
+ * @version: the wish counts only while the sender's row has this version
+ * @nonce: of the open that waits, or else of the row
+ * @echo: the clock in the newest PROGRESS
+ * @holding: an open on another machine has to fail
+ */
+struct raftblk_msg_wish {
+	u64 version;
+	u64 nonce;
+	u64 echo;
+	u8 kind;
+	bool holding;
+};
+
+/**
+ * struct raftblk_msg_progress - PROGRESS; the body is the receiver's row as of the named entry
+ * @clock: the leader's
+ * @taken: number of the last write in the leader's log, under the version of the row
+ * @dropped: the receiver has to send the later writes again if this is its present attempt
+ * @owner: node id of the owner, or 0
+ * @shared: the volume is shared
+ * @waits: writes of the receiver wait for room in the log
+ *
+ * A status refuses the open whose nonce is in ctx.
+ */
+struct raftblk_msg_progress {
+	u64 clock;
+	u64 taken;
+	u32 dropped;
+	u32 owner;
+	bool shared;
+	bool waits;
+};
+
+/**
+ * struct raftblk_msg_submit - SUBMIT; index is the number of the write before the first one
+ * @version: of the sender's row
+ * @echo: as in a WISH
+ * @attempt: is raised whenever the sender goes back to an earlier write
+ *
+ * In each descriptor, the token is the running mark after that write.
+ */
+struct raftblk_msg_submit {
+	u64 version;
+	u64 echo;
+	u32 attempt;
+};
+
+/**
+ * struct raftblk_msg_get - GET
+ * @token: the sender's right to write, or 0 if it only reads
+ */
+struct raftblk_msg_get {
+	u64 sector;
+	u64 token;
+	u32 nsect;
+};
+
 /**
  * struct raftblk_msg_join_req - JOIN_REQ
  * @features: those of the joiner's module
@@ -322,9 +403,9 @@ struct raftblk_msg_grow_resp {
  * @life: number of the sender's life (each start of a member begins a new one); 0: unknown
  * @index, @log_term: index and term of an entry
  * @ctx: number of a request, which its answer repeats
- * @ent: the @nr entries of an APPEND or SUFFIX.  Their payloads are attached, with CRCs checked,
- *	and the message owns the references.  In a message to be sent, @ent is NULL, and they are
- *	those at @index + 1 ... @index + @nr in the log
+ * @ent: the @nr entries of an APPEND, SUFFIX or SUBMIT.  Their payloads are attached, with CRCs
+ *	checked, and the message owns the references.  A message to be sent owns none.  If its @ent
+ *	is NULL, the entries are those at @index + 1 ... @index + @nr in the log
  * @body, @body_bytes: see the structs in wire*.h.  The body of a received message is valid during
  *	the call that receives the message.  The body of a message to be sent is valid until the
  *	next raftblk_replica_next()
@@ -355,6 +436,10 @@ struct raftblk_msg {
 		struct raftblk_msg_recall_req recall_req;
 		struct raftblk_msg_recall_resp recall_resp;
 		struct raftblk_msg_pull_resp pull_resp;
+		struct raftblk_msg_wish wish;
+		struct raftblk_msg_progress progress;
+		struct raftblk_msg_submit submit;
+		struct raftblk_msg_get get;
 		struct raftblk_msg_join_req join_req;
 		struct raftblk_msg_needs needs;
 		struct raftblk_msg_list_req list_req;

@@ -50,6 +50,8 @@
 #define RAFTBLK_MSG_F_END		0x40	/* in LIST_RESP */
 #define RAFTBLK_MSG_F_NEEDED_NEW	0x40	/* in vote requests */
 #define RAFTBLK_MSG_F_STUCK		0x80
+#define RAFTBLK_MSG_F_SHARED		0x01	/* in PROGRESS */
+#define RAFTBLK_MSG_F_WAITS		0x02	/* in PROGRESS */
 
 /**
  * struct raftblk_wire_header - 96 bytes before every message
@@ -84,6 +86,12 @@ struct raftblk_wire_header {
 	__le64 sent_at;
 	__le64 chunk;
 	__le64 life;
+};
+
+/* Body of a GOT whose status is 0.  @crc: CRC32C of the payload */
+struct raftblk_wire_got {
+	__le32 crc;
+	__le32 reserved;
 };
 
 /* kinds of connections */

@@ -46,6 +46,24 @@ static int decode_election(struct raftblk_change *c, const struct raftblk_wire_c
 	return names_member(d) || d->part > 1 || d->size ? -EPROTO : 0;
 }
 
+static int decode_share(struct raftblk_change *c, const struct raftblk_wire_change *d)
+{
+	c->shared = d->part;
+	return names_member(d) || d->part > 1 || d->size ? -EPROTO : 0;
+}
+
+static int decode_fence(struct raftblk_change *c, const struct raftblk_wire_change *d)
+{
+	c->to = le32_to_cpu(d->to);
+	if (c->kind == RAFTBLK_CHANGE_UNFENCE)
+		c->fenced_at = le64_to_cpu(d->fenced_at);
+	else if (le64_to_cpu(d->by) >> 32)
+		return -EPROTO;
+	else
+		c->by = le64_to_cpu(d->by);
+	return !d->to || d->part || d->family || d->port || d->rate_max ? -EPROTO : 0;
+}
+
 static int decode_tune(struct raftblk_change *c, const struct raftblk_wire_change *d)
 {
 	if (!d->to || !d->part || d->part & ~RAFTBLK_TUNE_ALL || d->family > 1 || d->port ||
@@ -65,7 +83,7 @@ int raftblk_change_decode(struct raftblk_change *c, const struct raftblk_wire_ch
 	static const u8 zero[16];
 
 	memset(c, 0, sizeof(*c));
-	if (!d->kind || d->kind > RAFTBLK_CHANGE_ELECTION || d->reserved || d->reserved2 ||
+	if (!d->kind || d->kind > RAFTBLK_CHANGE_SHARE || d->kind == 9 || d->reserved || d->reserved2 ||
 	    (d->kind != RAFTBLK_CHANGE_TUNE && d->io_timeout))
 		return -EPROTO;
 	c->kind = d->kind;
@@ -77,6 +95,10 @@ int raftblk_change_decode(struct raftblk_change *c, const struct raftblk_wire_ch
 		return decode_upgrade(c, d);
 	if (c->kind == RAFTBLK_CHANGE_ELECTION)
 		return decode_election(c, d);
+	if (c->kind == RAFTBLK_CHANGE_SHARE)
+		return decode_share(c, d);
+	if (c->kind == RAFTBLK_CHANGE_FENCE || c->kind == RAFTBLK_CHANGE_UNFENCE)
+		return decode_fence(c, d);
 	if (!d->to || (!d->family && (d->port || memcmp(d->addr, zero, sizeof(d->addr)))))
 		return -EPROTO;
 	c->to = le32_to_cpu(d->to);

@@ -18,6 +18,9 @@ enum raftblk_change_kind {
 	RAFTBLK_CHANGE_LEAVE,		/* asks whether the member may go down */
 	RAFTBLK_CHANGE_UPGRADE,		/* switches features on */
 	RAFTBLK_CHANGE_ELECTION,	/* chooses Raft or Paxos */
+	RAFTBLK_CHANGE_FENCE = 10,	/* cuts a machine off */
+	RAFTBLK_CHANGE_UNFENCE,
+	RAFTBLK_CHANGE_SHARE,		/* chooses whether several machines may write */
 };
 
 /* The role that SET gives to a member. */
@@ -31,13 +34,15 @@ enum raftblk_set_role {
  * struct raftblk_wire_change - body of CHANGE_REQ
  * @kind: enum raftblk_change_kind
  * @part: for SET: enum raftblk_set_role; for RESIZE: 1 if the new space already holds zeros; for
- *	TUNE: RAFTBLK_TUNE_* flags; for ELECTION: 1 for Paxos
+ *	TUNE: RAFTBLK_TUNE_* flags; for ELECTION: 1 for Paxos; for SHARE: 1 for shared
  * @family, @port, @addr: for SET: new address of the member, or all 0 to keep the present one.  For
  *	TUNE: @family is 1 if a majority has to confirm each read, else 0
- * @to: node id of the member to change; 0 for RESIZE, UPGRADE and ELECTION
+ * @to: node id of the member to change; 0 for RESIZE, UPGRADE, ELECTION and SHARE
  * @io_timeout: for TUNE: in milliseconds; else 0
  * @size: for RESIZE: size of the volume in sectors
  * @features: for UPGRADE: the features to switch on
+ * @by: for FENCE: node id of the member that asks, or 0
+ * @fenced_at: for UNFENCE: index of the entry that has fenced the member
  * @rate_min, @rate_max: for TUNE: new limits of member @to, see struct raftblk_disk_member
  */
 struct raftblk_wire_change {
@@ -53,6 +58,8 @@ struct raftblk_wire_change {
 		__u8 addr[16];
 		__le64 size;
 		__le64 features;
+		__le64 by;
+		__le64 fenced_at;
 		struct {
 			__le64 rate_min;
 			__le64 rate_max;

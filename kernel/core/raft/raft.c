@@ -28,7 +28,7 @@ struct raft_peer *raft_peer(struct raft *r, u32 id)
  * member was away.  The newcomer must get answers.  Otherwise it could neither lead this member nor
  * get its vote, and the volume could stay without a leader although a majority is up.
  */
-static struct raft_peer *raft_guest(struct raft *r, u64 now, u32 id)
+struct raft_peer *raft_guest(struct raft *r, u64 now, u32 id)
 {
 	struct raft_peer *p;
 
@@ -102,6 +102,7 @@ void raft_become_follower(struct raft *r, u64 now, u64 term, u32 leader)
 
 	if (term > r->term || leader != r->leader || r->role != RAFT_FOLLOWER) {
 		r->follow.matched = 0;
+		r->follow.told = 0;
 		r->follow.behind = false;
 		for (i = 0; i < raft_nr_peers(r); i++)
 			raft_peer_forget_debts(&r->peer[i]);
@@ -118,6 +119,11 @@ void raft_become_follower(struct raft *r, u64 now, u64 term, u32 leader)
 	r->election.by_transfer = false;
 	r->election.owner_gone = 0;
 	raft_election_reset(r, now);
+}
+
+void raft_resign(struct raft *r, u64 now, u32 leader)
+{
+	raft_become_follower(r, now, r->term, leader);
 }
 
 void raft_become_leader(struct raft *r, u64 now)

@@ -228,6 +228,9 @@ struct raftblk_greeting raft_greet(const struct raftblk_place *here,
  */
 bool raft_is_superseded(struct raft *r, u64 now, u32 id, const struct raftblk_greeting *g);
 
+/* Has raft_accepts_life() accepted @life, and no later one? */
+bool raft_knows_life(struct raft *r, u32 id, u64 life);
+
 /* Is @life the latest life of @id?  If so, note it: no earlier one is accepted from now on. */
 bool raft_accepts_life(struct raft *r, u64 now, u32 id, u64 life);
 
@@ -273,6 +276,15 @@ u64 raft_deadline(const struct raft *r);
  * If the log has no room for an APPEND, the answer waits until there is room, see raft_is_full().
  */
 void raft_receive(struct raft *r, u64 now, const struct raftblk_msg *m);
+
+/* @m says that entry m->index is committed.  That counts if it comes from the present leader. */
+void raft_commit_told(struct raft *r, const struct raftblk_msg *m);
+
+/* This member has stopped for good.  Only note who leads: @leader, or 0 if that is not known. */
+void raft_resign(struct raft *r, u64 now, u32 leader);
+
+/* Make @id the guest, and return its state.  Return NULL if it is no newcomer. */
+struct raft_peer *raft_guest(struct raft *r, u64 now, u32 id);
 
 /* log->durable has moved. */
 void raft_log_durable(struct raft *r, u64 now);

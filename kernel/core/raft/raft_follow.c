@@ -74,7 +74,19 @@ void raft_commit_raise(struct raft *r, u64 commit)
 /* Never commit beyond what is known to equal the leader's log (rule 3). */
 static void raft_follow_commit(struct raft *r, u64 commit)
 {
-	raft_commit_raise(r, min(commit, r->follow.matched));
+	raft_commit_raise(r, min(max(commit, r->follow.told), r->follow.matched));
+}
+
+/*
+ * Otherwise a read would wait for the next append or heartbeat.  The word of another leader does not
+ * count, because this member's leader may be an older one, with other entries.
+ */
+void raft_commit_told(struct raft *r, const struct raftblk_msg *m)
+{
+	if (r->role != RAFT_FOLLOWER || m->from != r->leader || m->term != r->term)
+		return;
+	r->follow.told = max(r->follow.told, m->index);
+	raft_follow_commit(r, 0);
 }
 
 static void raft_refuse(struct raft *r, const struct raftblk_msg *m)

@@ -27,6 +27,13 @@ u64 raft_life_after(u64 life, u64 seed)
 	return raft_life(life + LIFE_RANDOM + 1, seed);
 }
 
+bool raft_knows_life(struct raft *r, u32 id, u64 life)
+{
+	const struct raft_peer *p = raft_peer(r, id);
+
+	return p && life == p->recall.life;
+}
+
 bool raft_accepts_life(struct raft *r, u64 now, u32 id, u64 life)
 {
 	struct raft_peer *p = raft_peer(r, id);

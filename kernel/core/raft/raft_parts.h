@@ -220,6 +220,7 @@ struct raft_lead {
  * struct raft_follow - raft_follow.c: what only a follower has
  * @matched: highest index known to equal the leader's log in this term; an acknowledgement is
  *	min(matched, log->durable), never more
+ * @told: the leader has named this entry as committed, outside of consensus
  * @behind: the leader's log no longer has entries that this member needs
  * @work_left: this member still accepts entries that change this many bytes of the data area; set
  *	by the replica for each message
@@ -229,6 +230,7 @@ struct raft_lead {
  */
 struct raft_follow {
 	u64 matched;
+	u64 told;
 	bool behind;
 	u64 work_left;
 	u8 zero_shift[RAFTBLK_ZERO_KINDS];

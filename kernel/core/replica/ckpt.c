@@ -75,6 +75,7 @@ struct raftblk_ckpt *raftblk_ckpt_begin(struct raftblk_replica *rep)
 {
 	if (rep->health.heard_at)
 		rep->save.ckpt.heard_at = rep->health.heard_at;
+	raftblk_apply_seal(rep);
 	rep->save.ckpt.applied = rep->applied;
 	rep->save.ckpt.flags = RAFTBLK_CKPT_F_VMAP;
 	rep->save.ckpt.lost = rep->lost.list;

@@ -30,6 +30,8 @@ static const char * const why[] = {
 	[RAFTBLK_DOUBT_SECTIONS] = "the message has damaged sections",
 	[RAFTBLK_DOUBT_FEATURE] = "the message needs a feature that this version of raftblk does not have",
 	[RAFTBLK_DOUBT_SUFFIX] = "the node sends other log entries than it has promised in the election",
+	[RAFTBLK_DOUBT_REQUEST] = "a read or write does not fit the volume",
+	[RAFTBLK_DOUBT_STREAM] = "the node's writes do not go on from those that are in the log",
 };
 
 const char *raftblk_doubt_text(enum raftblk_doubt doubt)
@@ -49,7 +51,7 @@ static bool index_is_far(const struct raft *r, u64 index)
 
 /*
  * Is @index higher than any that the leader can have?  Its heartbeats say what it has stored.
- * Return false if there was no heartbeat in this term.
+ * Return false if there was no heartbeat in this term, or if this member no longer takes them.
  */
 static bool leader_lacks(const struct raftblk_replica *rep, u64 index)
 {
@@ -57,7 +59,8 @@ static bool leader_lacks(const struct raftblk_replica *rep, u64 index)
 	int slot = raftblk_replica_leader_slot(rep);
 	const struct raftblk_promise *pr = slot < 0 ? NULL : &r->peer[slot].recall.promise;
 
-	return pr && pr->ack_term == r->term && index > max(pr->index, r->log->last) + LEAD_STEP;
+	return pr && !rep->fault && pr->ack_term == r->term &&
+	       index > max(pr->index, r->log->last) + LEAD_STEP;
 }
 
 static enum raftblk_doubt doubt_ack(const struct raft *r, const struct raftblk_msg *m)
@@ -85,10 +88,9 @@ static enum raftblk_doubt doubt_sections(struct raftblk_replica *rep, const stru
 
 /*
  * Check an entry of an APPEND.  A committed entry that cannot be applied would stop this member
- * after each start.  @owner: token of the newest OWNER entry before this one, 0: not known
+ * after each start.
  */
-static enum raftblk_doubt doubt_entry(struct raftblk_replica *rep, const struct raftblk_entry *e,
-				      u64 owner)
+static enum raftblk_doubt doubt_entry(struct raftblk_replica *rep, const struct raftblk_entry *e)
 {
 	u64 room = rep->super.data_sectors;
 
@@ -96,8 +98,6 @@ static enum raftblk_doubt doubt_entry(struct raftblk_replica *rep, const struct 
 		return doubt_config(rep, e);
 	if (e->op == RAFTBLK_OP_SECTIONS)
 		return doubt_sections(rep, e);
-	if (raftblk_entry_is_data(e) && owner && e->token != owner)
-		return RAFTBLK_DOUBT_TOKEN;
 	if (raftblk_replica_is_witness(rep))
 		return RAFTBLK_DOUBT_NONE;
 	if (e->op == RAFTBLK_OP_RESIZE ? e->sector > room :
@@ -108,21 +108,58 @@ static enum raftblk_doubt doubt_entry(struct raftblk_replica *rep, const struct 
 
 static enum raftblk_doubt doubt_append(struct raftblk_replica *rep, const struct raftblk_msg *m)
 {
-	/* The owner before these entries is known only if they begin where this log ends. */
-	bool continues = m->index == rep->track.last &&
-			 raftblk_log_term(&rep->log, m->index) == m->log_term;
-	u64 owner = continues ? rep->track.owner.token : 0;
+	/* The writers before these entries are known only if they begin where this log ends. */
+	const struct raftblk_writers *t = &rep->track.writers;
+	bool known = m->index == rep->track.last && (t->stored || t->owner.token) &&
+		     raftblk_log_term(&rep->log, m->index) == m->log_term;
+	const struct raftblk_entry *e;
 	enum raftblk_doubt doubt;
+	u64 owner = 0;		/* if an entry of the message has named one */
 	u32 i;
 
 	for (i = 0; m->ent && i < m->nr; i++) {
-		doubt = doubt_entry(rep, &m->ent[i], owner);
+		e = &m->ent[i];
+		if (raftblk_entry_is_data(e) &&
+		    (owner ? e->token != owner : known && !raftblk_writers_allow(t, e->token)))
+			return RAFTBLK_DOUBT_TOKEN;
+		doubt = doubt_entry(rep, e);
 		if (doubt)
 			return doubt;
-		if (m->ent[i].op == RAFTBLK_OP_OWNER)
-			owner = m->index + 1 + i;
+		if (e->op == RAFTBLK_OP_OWNER || e->op == RAFTBLK_OP_ACCESS) {
+			owner = e->op == RAFTBLK_OP_OWNER ? m->index + 1 + i : 0;
+			known = false;
+		}
 	}
 	return RAFTBLK_DOUBT_NONE;
+}
+
+static bool range_fits(const struct raftblk_replica *rep, u64 sector, u32 nsect)
+{
+	return nsect && nsect <= rep->size && sector <= rep->size - nsect &&
+	       !((sector | nsect) & (rep->super.block_size / 512 - 1));
+}
+
+/*
+ * Check a GET or a SUBMIT.  Its sender knows only what is committed, so the leader has a volume of
+ * that size, and the entry of that version.  Each write that it has counted is an entry, too.
+ */
+static enum raftblk_doubt doubt_request(struct raftblk_replica *rep, const struct raftblk_msg *m)
+{
+	u32 i;
+
+	if (!raftblk_replica_admits_others(rep) || m->term != rep->raft.term)
+		return RAFTBLK_DOUBT_NONE;
+	if (m->type == RAFTBLK_MSG_GET)
+		return range_fits(rep, m->get.sector, m->get.nsect) ? RAFTBLK_DOUBT_NONE :
+								      RAFTBLK_DOUBT_REQUEST;
+	for (i = 0; i < m->nr; i++)
+		if (!raftblk_entry_is_data(&m->ent[i]) ||
+		    !range_fits(rep, m->ent[i].sector, m->ent[i].nsect))
+			return RAFTBLK_DOUBT_REQUEST;
+	if (m->submit.version > rep->log.last ||
+	    !raftblk_writers_find(&rep->track.writers, m->from)->token)
+		return RAFTBLK_DOUBT_TOKEN;
+	return m->index > rep->log.last + LEAD_STEP ? RAFTBLK_DOUBT_STREAM : RAFTBLK_DOUBT_NONE;
 }
 
 /*
@@ -169,6 +206,8 @@ static enum raftblk_doubt doubt_type(struct raftblk_replica *rep, const struct r
 		return doubt_recall(&rep->raft, m);
 	case RAFTBLK_SAYS_COMMITTED:
 		return doubt_committed(rep, m, kind);
+	case RAFTBLK_SAYS_REQUEST:
+		return doubt_request(rep, m);
 	default:
 		return RAFTBLK_DOUBT_NONE;
 	}

@@ -23,22 +23,15 @@ void raftblk_catchup_step(struct raftblk_replica *rep)
 		raftblk_fetch_step(rep);
 }
 
-/*
- * The checkpoint is on disk.  Begin the log again after the boundary.  The new log does not show
- * which of this node's writes were committed.  So propose all of them again, in the same order, if
- * the token has not changed.  Some may then be applied twice, which does no harm, because nobody
- * else has written in between (rule 18).
- */
+/* The checkpoint is on disk.  Begin the log again after the boundary. */
 void raftblk_catchup_restart(struct raftblk_replica *rep)
 {
 	const struct raftblk_catchup *c = &rep->catchup;
 	struct raft *r = &rep->raft;
 
-	raftblk_replica_writes_cut(rep, 0);
 	raftblk_replica_changes_cut(rep, 0);
 	raft_reset(r, &c->boundary.config, r->leader == c->leader && r->term == c->term);
 	raftblk_replica_restart(rep, &c->boundary);
-	raftblk_replica_writes_returned(rep);
 	raftblk_replica_track(rep);
 	raftblk_catchup_begun(rep);
 }

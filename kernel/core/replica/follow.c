@@ -5,28 +5,31 @@
  * Consensus changes the log as a whole, but requests, ownership and changes of membership depend on
  * single entries.  This code runs after every event that can change the log, and handles a cut
  * first.  Otherwise other entries could be committed at the indices of those that were cut, and a
- * write whose entry was cut would be taken for committed.
+ * change whose entry was cut would be taken for committed.
  */
 #include "internal.h"
 
 void raftblk_replica_restart(struct raftblk_replica *rep, const struct raftblk_snapshot *at)
 {
+	bool was_stored = rep->writers.stored;
+
 	rep->size = max(rep->size, at->volume_sectors);
 	rep->followed = at->index;
+	raftblk_writers_load(&rep->writers, at);
 	raftblk_apply_restart(rep, at);
 	raftblk_cache_restart(rep);
 	raftblk_history_restart(rep, at->index);
 	raftblk_track_restart(rep);
-	raftblk_owner_restart(rep);
+	raftblk_owner_follow(rep);
+	raftblk_stream_shared(rep, rep->writers.shared, at->index);
+	raftblk_stream_restart(rep, was_stored);
 	raftblk_feature_restart(rep);
 }
 
 static void track_cut(struct raftblk_replica *rep, u64 from)
 {
 	raftblk_track_cut(rep, from);
-	raftblk_owner_cut(rep, from);
 	raftblk_replica_changes_cut(rep, from);
-	raftblk_replica_writes_cut(rep, from);
 }
 
 /*
@@ -42,27 +45,36 @@ static void track_resize(struct raftblk_replica *rep, u64 sectors)
 		raftblk_replica_fault(rep, -ENOSPC);
 }
 
+/* Entry @e, which is no write, is the next one that is committed. */
+static void track_other(struct raftblk_replica *rep, const struct raftblk_entry *e)
+{
+	/* End the committed writes first, because this entry may begin the count again. */
+	raftblk_stream_follow(rep);
+	raftblk_writers_step(&rep->writers, e, ++rep->followed);
+	raftblk_owner_follow(rep);
+	raftblk_stream_shared(rep, rep->writers.shared, rep->followed);
+	if (e->op == RAFTBLK_OP_RESIZE)
+		track_resize(rep, e->sector);
+	if (e->op == RAFTBLK_OP_SECTIONS) {
+		raftblk_feature_committed(rep, e);
+		raftblk_apply_hurry(rep);
+	}
+}
+
 static void track_commit(struct raftblk_replica *rep)
 {
-	struct raftblk_owner owner = rep->owner.committed;
 	const struct raftblk_entry *e;
 
 	while (rep->followed < rep->raft.commit) {
-		e = raftblk_log_entry(&rep->log, ++rep->followed);
-		if (e && e->op == RAFTBLK_OP_RESIZE)
-			track_resize(rep, e->sector);
-		if (e && e->op == RAFTBLK_OP_SECTIONS) {
-			raftblk_feature_committed(rep, e);
-			raftblk_apply_hurry(rep);
-		}
-		if (e && e->op == RAFTBLK_OP_OWNER)
-			owner = (struct raftblk_owner){ e->sector, rep->followed };
+		e = raftblk_log_entry(&rep->log, rep->followed + 1);
+		if (!e)
+			rep->followed++;
+		else if (raftblk_entry_is_data(e))
+			raftblk_writers_step(&rep->writers, e, ++rep->followed);
+		else
+			track_other(rep, e);
 	}
-	/* End the committed writes before a newer OWNER entry makes all others fail. */
-	if (!list_empty(&rep->write.proposed))
-		raftblk_replica_writes_committed(rep);
-	if (owner.token != rep->owner.committed.token)
-		raftblk_owner_committed(rep, owner);
+	raftblk_stream_follow(rep);
 }
 
 void raftblk_replica_track(struct raftblk_replica *rep)
@@ -71,7 +83,8 @@ void raftblk_replica_track(struct raftblk_replica *rep)
 
 	if (cut)
 		track_cut(rep, cut);
-	if (rep->track.last != rep->log.last && raftblk_track_new(rep))
-		raftblk_replica_writes_returned(rep);
-	track_commit(rep);
+	if (rep->track.last != rep->log.last)
+		raftblk_track_new(rep);
+	if (rep->followed < rep->raft.commit)
+		track_commit(rep);
 }

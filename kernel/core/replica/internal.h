@@ -19,6 +19,10 @@ void raftblk_replica_end_all(struct raftblk_replica *rep);
 void raftblk_replica_restart(struct raftblk_replica *rep, const struct raftblk_snapshot *at);
 void raftblk_replica_track(struct raftblk_replica *rep);
 
+/* diskless.c */
+void raftblk_diskless_settle(struct raftblk_replica *rep);
+void raftblk_diskless_receive(struct raftblk_replica *rep, struct raftblk_msg *m);
+
 /* tell.c */
 void raftblk_tell_init(struct raftblk_replica *rep);
 void raftblk_tell_changes(struct raftblk_replica *rep);

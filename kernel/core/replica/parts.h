@@ -3,6 +3,7 @@
 #ifndef RAFTBLK_REPLICA_PARTS_H
 #define RAFTBLK_REPLICA_PARTS_H
 
+#include "../msg/wire.h"
 #include "admin/parts.h"
 #include "apply/parts.h"
 #include "common/parts.h"
@@ -81,7 +82,7 @@ struct raftblk_told {
 /**
  * struct raftblk_scratch - work space for all parts, too large for the stack
  * @config: a configuration that is received, or that will be proposed
- * @body: body of the last message of catch-up or repair that was made
+ * @body: body or entries of the last message that was made, or sections that will be proposed
  */
 struct raftblk_scratch {
 	struct raftblk_config config;
@@ -91,6 +92,10 @@ struct raftblk_scratch {
 		struct raftblk_wire_blocks blocks[RAFTBLK_LIST_MAX];
 		struct raftblk_wire_fetch fetch;
 		struct raftblk_wire_data data;
+		struct raftblk_wire_got got;
+		__le64 sections[128];
+		struct raftblk_disk_writer writer;
+		struct raftblk_entry submit[RAFTBLK_SUBMIT_MAX];
 	} body;
 };
 

@@ -29,10 +29,17 @@ static void replica_leave(struct raftblk_replica *rep, enum raftblk_event_kind w
 		raftblk_replica_fence(rep, 0);
 }
 
+/* Does this member still talk to the others? */
+static bool is_in_touch(const struct raftblk_replica *rep)
+{
+	return raftblk_replica_is_diskless(rep) ||
+	       (!rep->raft.removed && !raftblk_replica_halted(rep));
+}
+
 void raftblk_replica_removed(struct raftblk_replica *rep, u64 now)
 {
 	raftblk_replica_wake(rep, now);
-	if (!rep->raft.removed && !raftblk_replica_halted(rep))
+	if (is_in_touch(rep))
 		replica_leave(rep, RAFTBLK_EVENT_REMOVED);
 }
 
@@ -40,7 +47,7 @@ bool raftblk_replica_greeted(struct raftblk_replica *rep, u64 now, u32 id,
 			     const struct raftblk_greeting *g)
 {
 	raftblk_replica_wake(rep, now);
-	if (rep->raft.removed || raftblk_replica_halted(rep))
+	if (!is_in_touch(rep))
 		return false;
 	if (raft_is_superseded(&rep->raft, now, id, g)) {
 		raft_supersede(&rep->raft);
@@ -61,6 +68,16 @@ void raftblk_replica_connected(struct raftblk_replica *rep, u64 now, u32 id)
 	raftblk_replica_wake(rep, now);
 	raft_peer_connected(&rep->raft, now, id);
 	raftblk_lost_retry(rep);
+	if (id == rep->forward.leader)
+		raftblk_forward_again(rep);
+}
+
+/* Writes that wait for room in the log may hold the memory that apply needs to make room. */
+void raftblk_replica_relieve(struct raftblk_replica *rep, bool all)
+{
+	if (all)
+		raftblk_queue_drop(rep);
+	raftblk_cache_relieve(rep, all);
 }
 
 void raftblk_replica_resumed(struct raftblk_replica *rep, u64 now, u64 seed)
@@ -121,9 +138,8 @@ static void receive_own(struct raftblk_replica *rep, struct raftblk_msg *m)
 	if (m->from == rep->raft.id || m->type >= ARRAY_SIZE(receiver) || !receiver[m->type])
 		return;
 	/*
-	 * Ignore messages from nodes that are not members.  The exception is the leader's answer to
-	 * a request to catch up, because the leader may have joined after this member's
-	 * configuration was made.
+	 * Ignore messages from nodes that are not members.  The exceptions are answers of the
+	 * leader, because it may have joined after this member's configuration was made.
 	 */
 	if (slot < 0 && (!raftblk_msg_kind(m->type)->from_guest || m->from != rep->raft.leader))
 		return;
@@ -131,14 +147,24 @@ static void receive_own(struct raftblk_replica *rep, struct raftblk_msg *m)
 	raftblk_replica_track(rep);
 }
 
+static bool is_of_latest_life(struct raftblk_replica *rep, const struct raftblk_msg_kind *kind,
+			      const struct raftblk_msg *m)
+{
+	return (kind->from_user && raft_knows_life(&rep->raft, m->from, m->life)) ||
+	       raft_accepts_life(&rep->raft, rep->now, m->from, m->life);
+}
+
 void raftblk_replica_receive(struct raftblk_replica *rep, u64 now, struct raftblk_msg *m)
 {
+	const struct raftblk_msg_kind *kind = raftblk_msg_kind(m->type);
 	u32 i;
 
 	raftblk_replica_wake(rep, now);
-	if (!raftblk_replica_halted(rep) && raft_accepts_life(&rep->raft, now, m->from, m->life) &&
-	    !raftblk_replica_doubts(rep, m)) {
-		if (raftblk_msg_kind(m->type)->consensus)
+	if ((!raftblk_replica_halted(rep) || raftblk_replica_is_diskless(rep)) &&
+	    is_of_latest_life(rep, kind, m) && !raftblk_replica_doubts(rep, m)) {
+		if (rep->fault)
+			raftblk_diskless_receive(rep, m);
+		else if (kind->consensus)
 			receive_consensus(rep, now, m);
 		else
 			receive_own(rep, m);
@@ -182,10 +208,14 @@ static void replica_settle(struct raftblk_replica *rep)
 	if (!list_empty(&rep->change.waiting))
 		raftblk_replica_changes_step(rep);
 	raftblk_replica_requests_expire(rep);
-	if (!list_empty(&rep->write.waiting))
-		raftblk_replica_writes_step(rep);
+	if (rep->now < rep->senders.until)
+		raftblk_senders_step(rep);
+	if (rep->owner.token || rep->queue.nr)
+		raftblk_admit_step(rep);
 	raftblk_repair_step(rep);
 	raftblk_replica_reads_step(rep);
+	if (raftblk_replica_forwards(rep))
+		raftblk_forward_step(rep);
 	raftblk_replica_trim(rep);
 	if (rep->cache.unreadable)
 		raftblk_replica_forget(rep);
@@ -235,11 +265,22 @@ static bool seldom_poll(struct raftblk_replica *rep, u32 slot, struct raftblk_ms
 	const struct raftblk_owed *o = &rep->owed[slot];
 
 	if (!o->grow.owe && !o->boundary && !o->list.ctx && !o->mended.ctx && !o->health &&
-	    list_empty(&rep->change.waiting))
+	    !o->pull.ctx && list_empty(&rep->change.waiting))
 		return false;
-	return raftblk_grow_poll(rep, slot, m) || raftblk_serve_answer(rep, slot, m) ||
+	return raftblk_pull_answer(rep, slot, m) ||
+	       raftblk_grow_poll(rep, slot, m) || raftblk_serve_answer(rep, slot, m) ||
 	       raftblk_listing_poll(rep, slot, m) || raftblk_mended_poll(rep, slot, m) ||
 	       raftblk_health_poll(rep, slot, m);
+}
+
+/* Make the next message about reads and writes of machines that do not lead. */
+static bool users_poll(struct raftblk_replica *rep, u32 ready, struct raftblk_msg *m)
+{
+	if (rep->now < rep->senders.until && raftblk_progress_poll(rep, ready, m))
+		return true;
+	if (rep->served.nr && raftblk_got_poll(rep, ready, m))
+		return true;
+	return rep->forward.wish_at && raftblk_forward_poll(rep, ready, m);
 }
 
 /* Make the next message of consensus or, if there is none, another short question or answer. */
@@ -257,7 +298,7 @@ static bool owed_poll(struct raftblk_replica *rep, u32 ready, struct raftblk_msg
 		    (raftblk_replica_owner_poll(rep, i, m) ||
 		     raftblk_replica_read_poll(rep, i, m) || seldom_poll(rep, i, m)))
 			return true;
-	return false;
+	return users_poll(rep, ready, m);
 }
 
 static bool (*const poll[])(struct raftblk_replica *rep, u32 ready, struct raftblk_msg *m) = {
@@ -322,6 +363,18 @@ static bool work_next(struct raftblk_replica *rep, struct raftblk_action *a)
 	return false;
 }
 
+static bool diskless_next(struct raftblk_replica *rep, u32 ready, struct raftblk_action *a)
+{
+	if (rep->busy) {
+		rep->busy = false;
+		raftblk_diskless_settle(rep);
+	}
+	if (ended_next(rep, a))
+		return true;
+	a->type = RAFTBLK_ACT_SEND;
+	return raftblk_forward_poll(rep, ready, &a->msg);
+}
+
 bool raftblk_replica_next(struct raftblk_replica *rep, u64 now, u32 ready,
 			  struct raftblk_action *a)
 {
@@ -334,6 +387,8 @@ bool raftblk_replica_next(struct raftblk_replica *rep, u64 now, u32 ready,
 			replica_settle(rep);
 			rep->idle = (struct raftblk_idle){ .ready = ready };
 		}
+		if (rep->fault && raftblk_replica_is_diskless(rep))
+			return diskless_next(rep, ready, a);
 		if (rep->fault)
 			raftblk_replica_end_all(rep);
 		if (ended_next(rep, a))
@@ -351,6 +406,7 @@ bool raftblk_replica_next(struct raftblk_replica *rep, u64 now, u32 ready,
 
 u64 raftblk_replica_deadline(const struct raftblk_replica *rep)
 {
-	return raftblk_replica_halted(rep) ? RAFTBLK_NEVER :
-	       min(rep->wake_at, raft_deadline(&rep->raft));
+	if (raftblk_replica_halted(rep))
+		return raftblk_replica_is_diskless(rep) ? rep->wake_at : RAFTBLK_NEVER;
+	return min(rep->wake_at, raft_deadline(&rep->raft));
 }

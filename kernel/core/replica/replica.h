@@ -7,18 +7,16 @@
  * arrived.  Then it calls raftblk_replica_next() to get actions, for example a write to the disk.
  * When a disk operation ends, that is another event.
  *
- * The owner is the node that has the device open for writing, according to the newest OWNER entry
- * of the log.  The index of that entry is the owner's token.  A node that loses ownership while it
- * has the device open is fenced: its I/O fails until the device is closed there.  A witness is a
- * member that votes and keeps the log, but has no data.  See Documentation/internals/overview.md
- * for terms and rules.
+ * A writer is a node that has the device open for writing, according to the log.  The index of the
+ * entry that says so is its token.  Unless the volume is shared, there is one writer at most, the
+ * owner.  A node that loses its right while it has the device open is fenced: its I/O fails until
+ * the device is closed there.  A witness is a member that votes and keeps the log, but has no data.
+ * See Documentation/internals/overview.md for terms and rules.
  *
- * Only the owner writes, and only while it leads.  A write becomes an entry of the log, which goes
- * to the owner's disk and to the other members.  When the entry is committed, the write is complete
- * (RAFTBLK_ACT_DONE).  Later the entry is applied, that is, written to the data area.  If the owner
- * loses leadership, new writes wait until it leads again.  If a later leader cuts the entry of a
- * write, the owner proposes the write again when it leads again.  If the entry stays in the log,
- * the write completes when the entry is committed, no matter who leads then.
+ * A write becomes an entry of the leader's log, which goes to the leader's disk and to the other
+ * members.  When the entry is committed, the write is complete (RAFTBLK_ACT_DONE).  Later the entry
+ * is applied, that is, written to the data area.  If a later leader cuts the entry, the writer
+ * offers the write again.
  */
 #ifndef RAFTBLK_REPLICA_H
 #define RAFTBLK_REPLICA_H
@@ -27,96 +25,15 @@
 #include "../raft/raft.h"
 #include "parts.h"
 
-#define RAFTBLK_READ_SEGMENTS	16	/* a read that needs more pieces waits for apply */
-
-enum raftblk_req_state {
-	RAFTBLK_REQ_NEW,
-	RAFTBLK_REQ_WAITING,	/* write: to be proposed; read: may not begin yet */
-	RAFTBLK_REQ_PROPOSED,	/* write: in the log at (index, term) */
-	RAFTBLK_REQ_READING,	/* read: was handed to the worker */
-	RAFTBLK_REQ_RECHECK,	/* read: has the data; leadership must be confirmed again */
-	RAFTBLK_REQ_BROKEN,	/* read: failed, waits for data from another member */
-	RAFTBLK_REQ_ENDED,
-};
-
-/**
- * struct raftblk_segment - one piece of a read
- * @payload: NULL, or memory with the data from byte @offset on.  The segment holds a reference
- * @zero: the data is zeros.  Without @payload and @zero, the data is read from the disk
- */
-struct raftblk_segment {
-	u64 sector;
-	u32 nsect;
-	u32 offset;
-	bool zero;
-	struct raftblk_payload *payload;
-};
-
-/**
- * struct raftblk_req - a request from the block device
- * @op: RAFTBLK_OP_WRITE, _DISCARD, _ZERO, or RAFTBLK_REQ_READ
- * @sector: first sector
- * @nsect: number of sectors
- * @payload: write: the copied data.  The replica takes over one reference, and keeps it until the
- *	request ends, because it may have to propose the write again
- *
- * The other fields belong to the replica between submit and RAFTBLK_ACT_DONE.
- *
- * @index: write: index of its entry.  Read: it must see all entries up to here; 0: not known yet
- * @term: write: term of its entry; 0: it was never proposed.  When the entry is cut from the log,
- *	@index and @term stay, because a later leader may send the same entry again.  Read: the
- *	present term if this member leads, else 0
- * @round: write: the owner's token at submit.  Read: number of the question that must be answered
- *	first: does this member still lead (raft_read_begin())?  Or, if another member leads: what
- *	is the leader's commit index?
- * @chunk: read in state BROKEN: the chunk that is being repaired.  The chunks before it are done
- * @tries: read: how often it has failed
- * @late: read in state BROKEN: too late for the present repair of @chunk; waits for the next one
- *
- * After a DISCARD, the sectors read as zeros on every member.  It is not enough to pass the DISCARD
- * on to the disk, because some disks return old data afterwards.
- *
- * At the end, @status is 0 or:
- * - -EIO: the request is a write, but the device is not open for writing here; this node was
- *   fenced; the request reaches beyond the end of the volume; this member is a witness, has stopped
- *   after a fault or has left the volume; or the request needs a block that is unreadable here and
- *   could not be repaired
- * - -EINVAL: a field is not valid; -ESHUTDOWN: see raftblk_replica_stop()
- * - -ETIMEDOUT: params.io_timeout_ns or params.look_ns has passed
- *
- * A write that was proposed and ends with an error may still be committed and applied.  There are
- * no requests to FLUSH, because completed writes are durable.
- */
-struct raftblk_req {
-	u8 op;
-	u64 sector;
-	u32 nsect;
-	u32 crc;
-	struct raftblk_payload *payload;
-
-	struct list_head link;
-	enum raftblk_req_state state;
-	int status;
-	u64 index;
-	u64 term;
-	u64 round;
-	u64 deadline;		/* 0: none */
-	u64 chunk;
-	u32 tries;
-	bool late;
-	u32 nr_segments;
-	struct raftblk_segment segment[RAFTBLK_READ_SEGMENTS];
-};
-
-#define RAFTBLK_REQ_READ	0xff
-
 /**
  * struct raftblk_open - a request to open the device for writing; ends with RAFTBLK_ACT_OPENED
  * @deadline: when to give up, 0: never
- * @wary: also end with -EBUSY if a node becomes the owner meanwhile, and then falls silent
+ * @wary: the opener needs leadership, as a service does.  Also end with -EBUSY if a node becomes
+ *	the owner meanwhile, and then falls silent
  * @status: the result: 0; -EBUSY: another node, @owner, has the device open and can be reached;
- *	-ETIMEDOUT: @deadline has passed; -EPERM: this member is a witness, has no vote or has left
- *	the volume; -EIO: this node was fenced and the device is still open here, or this member has
+ *	-ETIMEDOUT: @deadline has passed; -EPERM: this member is a witness, is banned or has left
+ *	the volume; the opener needs leadership, but this member has no vote or the volume is
+ *	shared; -EIO: this node was fenced and the device is still open here, or this member has
  *	stopped after a fault; -ESHUTDOWN: see raftblk_replica_stop()
  * @token: set by the replica: token of the newest owner when the open began; ~0: it was not known
  * @ctx: set by the replica: an answer of the leader with a lower ctx does not count, because it
@@ -138,7 +55,7 @@ struct raftblk_open {
  * Each description begins with the fields of struct raftblk_action that the action uses.  "Then
  * _x()" means: when the action has ended, the worker calls raftblk_replica_x().
  *
- * @RAFTBLK_ACT_SEND: msg: send it.  An APPEND holds no references to the payloads of its entries,
+ * @RAFTBLK_ACT_SEND: msg: send it.  It holds no references to the payloads of its entries,
  *	so take references at once, before the log drops the payloads
  * @RAFTBLK_ACT_LOG_WRITE: write: encode it at once, and write it with FUA; then _log_written()
  * @RAFTBLK_ACT_LOG_READ: index, entry: read entry.bytes at ring position entry.pos, check the CRC;
@@ -334,6 +251,7 @@ static inline bool raftblk_gate_confirms(const struct raftblk_read_gate *gate, u
  * @idle: what need not be checked again before the next event
  * @ctx: number of the newest request to another member.  The answer has the same number
  * @fault: -errno of the fault that stopped this member
+ * @diskless: after that fault, this machine's reads and writes go on through the leader
  *
  * @size: size of the volume according to the committed entries.  Users see this size, and requests
  *	are checked against it.  It is never above super.data_sectors, except on a witness
@@ -344,6 +262,7 @@ static inline bool raftblk_gate_confirms(const struct raftblk_read_gate *gate, u
  * @wishes: enum raftblk_wish
  * @done: requests that have ended, but are not handed out yet
  * @followed: entries up to here were processed as committed entries
+ * @writers: the table of writers as of @followed
  * @owed: owed[i]: messages to be sent to raft.config.member[i]; cleared when raft.config changes
  *
  * The other fields are explained in parts.h of their folder.  Any file may read a field.  If files
@@ -364,6 +283,7 @@ struct raftblk_replica {
 	struct raftblk_scratch scratch;
 
 	int fault;				/* common/event.c */
+	bool diskless;				/* common/event.c */
 	struct raftblk_events events;		/* common/event.c */
 	u32 wishes;				/* common/wish.c */
 	struct raftblk_track track;		/* common/track.c */
@@ -384,9 +304,15 @@ struct raftblk_replica {
 	struct raftblk_losses lost;		/* sync/lost.c */
 
 	struct raftblk_writes write;		/* io/request.c, write.c */
-	struct raftblk_reads read;		/* io/request.c, read.c, broken.c */
+	struct raftblk_reads read;		/* io/request.c, read.c, broken.c, remote.c */
 	struct list_head done;			/* io/request.c */
 	struct raftblk_ownership owner;		/* io/owner.c */
+	struct raftblk_stream stream;		/* io/write.c */
+	struct raftblk_forward forward;		/* io/forward.c */
+	struct raftblk_pull pull;		/* io/grant.c */
+	struct raftblk_senders senders;		/* io/senders.c, admit.c */
+	struct raftblk_queue queue;		/* io/admit.c */
+	struct raftblk_reads_served served;	/* io/request.c, remote.c */
 	struct raftblk_repairs repair;		/* io/repair.c */
 	struct raftblk_retry retry;		/* io/retry.c */
 
@@ -399,6 +325,7 @@ struct raftblk_replica {
 	bool stopping;				/* start.c */
 	u64 size;				/* follow.c */
 	u64 followed;				/* follow.c */
+	struct raftblk_writers writers;		/* follow.c */
 	struct raftblk_ckpt ckpt;		/* start.c, ckpt.c */
 	struct raftblk_save save;		/* ckpt.c */
 	struct raftblk_voting vote;		/* vote.c */
@@ -472,7 +399,7 @@ u32 raftblk_replica_gather(struct raftblk_replica *rep);
 void raftblk_replica_open(struct raftblk_replica *rep, u64 now, struct raftblk_open *open);
 /*
  * A writer whose open had succeeded has closed the device.  If it was the last one, this node gives
- * up the ownership, and writes that are not in the log end with -EIO.
+ * up its right, and writes that have not ended end with -EIO.
  */
 void raftblk_replica_close(struct raftblk_replica *rep, u64 now);
 void raftblk_replica_change(struct raftblk_replica *rep, u64 now, struct raftblk_change *c);

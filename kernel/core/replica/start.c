@@ -87,6 +87,7 @@ int raftblk_replica_init(struct raftblk_replica *rep, const struct raftblk_super
 
 void raftblk_replica_exit(struct raftblk_replica *rep)
 {
+	raftblk_served_drop(rep);
 	raftblk_catchup_exit(rep);
 	raftblk_repair_exit(rep);
 	raftblk_serve_exit(rep);
@@ -103,6 +104,8 @@ void raftblk_replica_end_all(struct raftblk_replica *rep)
 	raftblk_replica_opens_end(rep, status, 0);
 	raftblk_replica_changes_end(rep, status);
 	raftblk_verify_end(rep, status);
+	raftblk_queue_drop(rep);
+	raftblk_served_drop(rep);
 	rep->busy = true;
 }
 

@@ -19,6 +19,8 @@ static void tell_role(struct raftblk_replica *rep)
 		/* Ask the new leader at once. */
 		raftblk_owner_ask_now(rep);
 		raftblk_read_ask_now(rep);
+		if (r->leader != rep->forward.leader)
+			raftblk_forward_again(rep);
 	}
 	rep->told.role = r->role;
 	rep->told.term = r->term;

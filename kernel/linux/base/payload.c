@@ -271,7 +271,7 @@ static bool tx_may_wait(struct raftblk_volume *vol, const struct bio *bio)
 	struct raftblk_state state;
 
 	raftblk_volume_state(vol, &state);
-	return !(bio->bi_opf & REQ_NOWAIT) && !state.fault && !state.fenced &&
+	return !(bio->bi_opf & REQ_NOWAIT) && !raftblk_state_fails_io(&state) &&
 	       !raftblk_volume_is_stopped(vol);
 }
 

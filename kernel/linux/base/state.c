@@ -21,6 +21,8 @@ void raftblk_publish_state(struct raftblk_volume *vol)
 		.removed = rep->raft.removed,
 		.superseded = rep->raft.recall.superseded,
 		.fault = rep->fault,
+		.diskless = rep->diskless,
+		.shared = rep->stream.shared,
 	};
 
 	spin_lock_bh(&vol->state_lock);

@@ -32,7 +32,15 @@ struct raftblk_state {
 	bool removed;		/* no longer takes part: has left the volume, or is superseded */
 	bool superseded;	/* also runs on another machine, where it was started later */
 	int fault;		/* 0, or -errno: the member has stopped */
+	bool diskless;		/* it has stopped, but I/O goes on through the leader */
+	bool shared;		/* several machines may write */
 };
+
+/* Does every request fail until the device is closed? */
+static inline bool raftblk_state_fails_io(const struct raftblk_state *s)
+{
+	return s->fenced || (s->fault && !s->diskless);
+}
 
 /**
  * struct raftblk_published_gate - the worker's read gate, for everybody who reads the device

@@ -397,6 +397,13 @@ void raftblk_blk_done(struct raftblk_volume *vol, struct raftblk_req *req)
 {
 	struct raftblk_blk_req *br = container_of(req, struct raftblk_blk_req, req);
 
+	/* The leader has read for this member. */
+	if (unlikely(req->payload)) {
+		raftblk_payload_to_bio(req->payload, 0, br->bio, br->bio->bi_iter);
+		raftblk_payload_put(req->payload);
+		vol->count[RAFTBLK_A_STATS_READS]++;
+		vol->count[RAFTBLK_A_STATS_READ_BYTES] += (u64)req->nsect << SECTOR_SHIFT;
+	}
 	if (req->status)
 		vol->count[RAFTBLK_A_STATS_ERRORS]++;
 	else if (req->op == RAFTBLK_OP_WRITE)

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: GPL-2.0
-/* Opening and closing the disk.  Only the owner may write (rule 17). */
+/* Opening and closing the disk.  Writing needs a right from the log (rule 17). */
 #include <linux/fs.h>
 #include <linux/module.h>
 #include <linux/pagemap.h>
@@ -50,8 +50,8 @@ static void ask_task(struct raftblk_volume *vol, struct raftblk_task *task, bool
 }
 
 /*
- * Make this node the owner, which is the only one that may write.  Return 0, or -errno as in
- * struct raftblk_open; -EINTR if the task was killed.
+ * Get the right to write.  Return 0, or -errno as in struct raftblk_open; -EINTR if the task was
+ * killed.
  */
 static int ask_ownership(struct raftblk_volume *vol, bool wary)
 {
@@ -68,6 +68,9 @@ static int ask_ownership(struct raftblk_volume *vol, bool wary)
 	if (err == -EBUSY)
 		vol_warn_ratelimited(vol, "cannot be opened for writing, because node %u has it open; close it there first ('raftblk status' there names the program)\n",
 				     ask->open.owner);
+	else if (err == -EPERM)
+		vol_warn_ratelimited(vol, "cannot be opened for writing here; 'raftblk status %s' says whether this member is fenced, and whether the volume is shared\n",
+				     vol->super.name);
 	raftblk_wait_put(&ask->wait);
 	return err;
 }
@@ -132,7 +135,7 @@ static int session_join(struct raftblk_volume *vol)
 	struct raftblk_state state;
 
 	raftblk_volume_state(vol, &state);
-	return state.fenced || state.fault ? -EIO : 0;
+	return raftblk_state_fails_io(&state) ? -EIO : 0;
 }
 
 static void session_end(struct raftblk_volume *vol)
@@ -157,6 +160,15 @@ static bool is_keeper(blk_mode_t mode)
 static bool needs_session(blk_mode_t mode)
 {
 	return mode & BLK_OPEN_WRITE || is_keeper(mode);
+}
+
+/*
+ * On a shared volume, a mount gets the right even if it is read-only.  A cluster filesystem writes
+ * its heartbeat and replays the journals of others, or would work without the locks of its cluster.
+ */
+static bool wants_session(blk_mode_t mode, bool shared)
+{
+	return needs_session(mode) || (shared && mode & BLK_OPEN_EXCL);
 }
 
 /* In the sense of openers.h */
@@ -188,23 +200,26 @@ int raftblk_gendisk_open(struct gendisk *gd, blk_mode_t mode)
 {
 	struct raftblk_volume *vol = gd->private_data;
 	struct raftblk_gendisk *d = vol->disk;
+	struct raftblk_state state;
 	int err = 0;
 
 	lockdep_assert_held(&gd->open_mutex);
+	raftblk_volume_state(vol, &state);
 	if (raftblk_volume_is_witness(vol))
 		return witness_refuse(vol, mode);
 	if (!atomic_inc_unless_negative(&d->openers))
 		return -ENODEV;
 	if (test_bit(RAFTBLK_VOL_DYING, &vol->flags))
 		err = -ENODEV;
-	else if (needs_session(mode))
+	else if (wants_session(mode, state.shared))
 		err = d->session ? session_join(vol) : session_begin(vol, is_keeper(mode));
-	else if (!d->session && !is_held(d))
-		invalidate_bdev(gd->part0);	/* other readers may keep old pages */
 	if (err) {
 		disk_leave(d);
 		return err;
 	}
+	/* Other machines may have written since the openers here have read. */
+	if ((!d->session || state.shared) && !is_held(d))
+		invalidate_bdev(gd->part0);
 	raftblk_openers_open(&d->who, is_writer(mode));
 	disk_protect(d, is_held(d) || mode & BLK_OPEN_EXCL);
 	return 0;

@@ -442,6 +442,7 @@ void raftblk_lower_read(struct raftblk_volume *vol, struct raftblk_req *req, str
 	u32 i;
 
 	read->req = req;
+	read->free = NULL;
 	list_add(&read->link, &vol->lower->reads);
 	vol->count[RAFTBLK_A_STATS_READS]++;
 	vol->count[RAFTBLK_A_STATS_READ_BYTES] += (u64)req->nsect << SECTOR_SHIFT;
@@ -458,6 +459,8 @@ static void read_ended(struct raftblk_volume *vol, struct raftblk_io *io)
 
 	list_del(&read->link);
 	raftblk_replica_read_done(&vol->replica, raftblk_now(), read->req, io->status);
+	if (read->free)
+		read->free(read);
 }
 
 const struct raftblk_io_type raftblk_io_read = { "read", NULL, read_ended };

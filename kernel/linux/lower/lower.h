@@ -52,11 +52,12 @@ struct raftblk_io {
 	struct work_struct *then;
 };
 
-/* A read of the volume that the worker does. */
+/* A read of the volume that the worker does.  @free: NULL, or called when it has ended */
 struct raftblk_read_io {
 	struct raftblk_io io;
 	struct raftblk_req *req;
 	struct list_head link;		/* in lower->reads */
+	void (*free)(struct raftblk_read_io *read);
 };
 
 /**
@@ -125,6 +126,8 @@ void raftblk_lower_grow_look(struct raftblk_volume *vol);
  */
 void raftblk_lower_read(struct raftblk_volume *vol, struct raftblk_req *req, struct bio *bio,
 			struct raftblk_read_io *read);
+/* The same for another member, into @req->payload. */
+void raftblk_lower_read_for(struct raftblk_volume *vol, struct raftblk_req *req);
 
 /* Return the lower device.  Any context, because the device stays open until all requests end. */
 struct block_device *raftblk_lower_bdev(struct raftblk_volume *vol);

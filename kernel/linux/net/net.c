@@ -502,7 +502,7 @@ u32 raftblk_net_ready(struct raftblk_volume *vol)
 	for (i = 0; i < r->config.nr; i++)
 		ready |= net_ready_to(net, r->config.member[i].id) << i;
 	if (r->guest)
-		ready |= (net_ready_to(net, r->guest) & BIT(0)) << r->config.nr;
+		ready |= net_ready_to(net, r->guest) << r->config.nr;
 	return ready;
 }
 

@@ -45,8 +45,8 @@ u32 raftblk_net_ready(struct raftblk_volume *vol);
 
 /*
  * Worker only: queue a message, or drop it if there is no connection or no room.  In both cases,
- * this function takes over the caller's reference to m->payload.  An APPEND that is queued gets
- * references of its own to the payloads of log entries index + 1 ... index + nr.
+ * this function takes over the caller's reference to m->payload.  A message that is queued gets
+ * references of its own to the payloads of its entries.
  */
 void raftblk_net_send(struct raftblk_volume *vol, const struct raftblk_msg *m);
 

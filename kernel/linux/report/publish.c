@@ -60,6 +60,8 @@ static void tell_fault(struct raftblk_volume *vol, s64 err)
 {
 	const char *name = vol->super.name, *disk = vol->log_failed ? vol->log_path : vol->path;
 
+	if (vol->replica.diskless)
+		vol_warn(vol, "reads and writes on this machine go on without its disk, through the other members\n");
 	if (err == -ENOSPC)
 		vol_err(vol, "this member has stopped, because %s has too little space; enlarge this device or, if it is thin, its pool; then run 'raftblk down %s' and 'raftblk up %s'\n",
 			disk, name, name);

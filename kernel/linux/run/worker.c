@@ -44,7 +44,10 @@ static void carry_out(struct raftblk_volume *vol, struct raftblk_action *act)
 		raftblk_net_send(vol, &act->msg);
 		break;
 	case RAFTBLK_ACT_READ:
-		raftblk_blk_read(vol, act->req);
+		if (act->req->peer)
+			raftblk_lower_read_for(vol, act->req);
+		else
+			raftblk_blk_read(vol, act->req);
 		break;
 	case RAFTBLK_ACT_DONE:
 		raftblk_blk_done(vol, act->req);
@@ -229,7 +232,8 @@ static long worker_timeout(struct raftblk_volume *vol)
 	if (atomic_read(&vol->pool.starved))
 		deadline = min(deadline, now + STARVED_RETRY_NS);
 	/* Without a connection to a leader, wake up once a second for net_knock(). */
-	if (!vol->replica.raft.removed && !vol->replica.fault && !raftblk_net_has_leader(vol))
+	if (!vol->replica.raft.removed && (!vol->replica.fault || vol->replica.diskless) &&
+	    !raftblk_net_has_leader(vol))
 		deadline = min(deadline, now + RAFTBLK_NSEC_PER_SEC);
 	if (deadline <= now)
 		return 1;

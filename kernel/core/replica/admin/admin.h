@@ -10,6 +10,11 @@ void raftblk_settings_init(struct raftblk_replica *rep);
 void raftblk_replica_config_moved(struct raftblk_replica *rep);
 int raftblk_election_begin(struct raftblk_replica *rep, struct raftblk_change *c);
 
+/* access.c */
+int raftblk_fence_begin(struct raftblk_replica *rep, struct raftblk_change *c);
+int raftblk_unfence_begin(struct raftblk_replica *rep, struct raftblk_change *c);
+int raftblk_share_begin(struct raftblk_replica *rep, struct raftblk_change *c);
+
 /* change.c */
 void raftblk_changes_init(struct raftblk_replica *rep);
 bool raftblk_changed_next(struct raftblk_replica *rep, struct raftblk_action *a);

@@ -215,18 +215,26 @@ static void transfer_step(struct raftblk_replica *rep, struct raftblk_change *c)
 
 /* ---- remove, set ---- */
 
+/* Return 0 if member @id does not have the device open for writing. */
+static int check_closed(struct raftblk_replica *rep, u32 id)
+{
+	int holds = raftblk_replica_owner_holds(rep, id);
+
+	return holds > 0 ? -ETXTBSY : holds;
+}
+
 /*
  * May member @id lose its vote?  @config is the configuration without that vote.  Return 0 if it
- * may.  Refuse if the member has the device open, because it could no longer write, or if the other
+ * may.  Refuse if the member has the device open, because it may need to lead, or if the other
  * voters that can be reached are no majority.
  */
 static int vote_may_go(struct raftblk_replica *rep, const struct raftblk_config *config, u32 id)
 {
 	struct raft *r = &rep->raft;
-	int holds = raftblk_replica_owner_holds(rep, id);
+	int err = check_closed(rep, id);
 
-	if (holds)
-		return holds < 0 ? holds : -ETXTBSY;
+	if (err)
+		return err;
 	/* The bits of raft_reachable() fit @config, which has the same order of members. */
 	if (!raftblk_config_quorum_new(config, raft_reachable(r, rep->now)))
 		return raftblk_replica_unreachable(rep);
@@ -255,7 +263,7 @@ static int remove_build(struct raftblk_replica *rep, struct raftblk_config *conf
 	if (is_last_voter(config, m))
 		return -EBUSY;
 	raftblk_config_remove(config, id);
-	return votes ? vote_may_go(rep, config, id) : 0;
+	return votes ? vote_may_go(rep, config, id) : check_closed(rep, id);
 }
 
 static int set_build(struct raftblk_replica *rep, struct raftblk_config *config,
@@ -344,8 +352,8 @@ static int leave_begin(struct raftblk_replica *rep, struct raftblk_change *c)
 {
 	struct raft *r = &rep->raft;
 	int slot = raftblk_config_find(&r->config, c->to);
-	u32 owner = rep->track.owner.node, mask = raft_reachable(r, rep->now);
-	int holds = owner && owner != c->to ? raftblk_replica_owner_holds(rep, owner) : 0;
+	u32 writer, mask = raft_reachable(r, rep->now);
+	int holds = raftblk_writers_held(rep, c->to, &writer);
 
 	if (slot < 0)
 		return -ENOENT;
@@ -380,6 +388,9 @@ static int (*const change_begin[])(struct raftblk_replica *rep, struct raftblk_c
 	[RAFTBLK_CHANGE_LEAVE] = leave_begin,
 	[RAFTBLK_CHANGE_UPGRADE] = raftblk_upgrade_begin,
 	[RAFTBLK_CHANGE_ELECTION] = raftblk_election_begin,
+	[RAFTBLK_CHANGE_FENCE] = raftblk_fence_begin,
+	[RAFTBLK_CHANGE_UNFENCE] = raftblk_unfence_begin,
+	[RAFTBLK_CHANGE_SHARE] = raftblk_share_begin,
 };
 
 static void entry_step(struct raftblk_replica *rep, struct raftblk_change *c)

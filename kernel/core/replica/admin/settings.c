@@ -75,7 +75,7 @@ int raftblk_replica_give_notice(struct raftblk_replica *rep, u64 now,
 	raftblk_replica_wake(rep, now);
 	if (!(rep->feature.on & RAFTBLK_FEATURE_SECTIONS))
 		return -EOPNOTSUPP;
-	if (!rep->owner.token || rep->owner.token != rep->track.owner.token)
+	if (!rep->owner.token || rep->owner.token != rep->track.writers.owner.token)
 		return -EPERM;
 	if (!raft_leads(&rep->raft) || raftblk_replica_halted(rep))
 		return -EAGAIN;

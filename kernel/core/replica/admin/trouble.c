@@ -40,8 +40,8 @@ static u64 waits_since(const struct raftblk_replica *rep)
 
 /*
  * A long queue makes requests old although all is well.  So what counts is for how long the oldest
- * request has been the oldest.  An owner that does not lead can neither read nor write, even if no
- * request shows it, or if io_timeout_ns ends them all.
+ * request has been the oldest.  A writer that neither leads nor hears a leader can neither read nor
+ * write, even if no request shows it, or if io_timeout_ns ends them all.  A service has to lead.
  */
 static void watch_requests(struct raftblk_replica *rep)
 {
@@ -49,7 +49,8 @@ static void watch_requests(struct raftblk_replica *rep)
 	bool owns = rep->owner.token;
 	bool writes = !list_empty(&rep->write.waiting) || !list_empty(&rep->write.proposed);
 
-	watch(rep, &all->lead, owns && !raft_leads(&rep->raft), 0);
+	watch(rep, &all->lead, owns && !raft_leads(&rep->raft) &&
+	      (rep->owner.wary || !raftblk_forward_hears(rep)), 0);
 	watch(rep, &all->writes, owns && writes, rep->write.completed);
 	watch(rep, &all->reads, owns && !list_empty(&rep->read.waiting), rep->read.completed);
 }

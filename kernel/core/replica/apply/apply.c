@@ -23,10 +23,17 @@ void raftblk_apply_init(struct raftblk_replica *rep, const struct raftblk_apply_
 void raftblk_apply_restart(struct raftblk_replica *rep, const struct raftblk_snapshot *at)
 {
 	rep->applied = *at;
+	raftblk_writers_load(&rep->apply.writers, at);
 	rep->apply.next = rep->applied.index + 1;
 	rep->apply.nr_batch = 0;
 	rep->apply.begun = 0;
 	rep->apply.settled_bytes = 0;
+}
+
+/* This is done only when the snapshot is needed, because each write changes the table. */
+void raftblk_apply_seal(struct raftblk_replica *rep)
+{
+	raftblk_writers_store(&rep->apply.writers, &rep->applied);
 }
 
 /* Count the entry after rep->applied as applied.  Return 0, or -EUCLEAN if it should not exist. */
@@ -35,12 +42,7 @@ static int applied_pass(struct raftblk_replica *rep, const struct raftblk_entry 
 	rep->applied.index++;
 	rep->applied.term = e->term;
 	raftblk_track_applied(rep, e);
-	if (e->op == RAFTBLK_OP_OWNER)
-		rep->applied.owner = (struct raftblk_owner){ e->sector, rep->applied.index };
-	/* A leader may propose a write only with the token of the last OWNER entry before it. */
-	if (raftblk_entry_is_data(e) && e->token != rep->applied.owner.token)
-		return -EUCLEAN;
-	return 0;
+	return raftblk_writers_step(&rep->apply.writers, e, rep->applied.index) ? 0 : -EUCLEAN;
 }
 
 static void applied_advance(struct raftblk_replica *rep)
@@ -52,6 +54,7 @@ static void applied_advance(struct raftblk_replica *rep)
 		e = raftblk_log_entry(&rep->log, rep->applied.index + 1);
 		err = applied_pass(rep, e);
 	}
+	rep->applied.owner = rep->apply.writers.owner;
 	if (err)
 		raftblk_replica_fault(rep, err);
 	rep->apply.ended_at = rep->now;
@@ -81,6 +84,7 @@ static bool apply_own(struct raftblk_replica *rep, const struct raftblk_entry *e
 	switch (e->op) {
 	case RAFTBLK_OP_NOOP:
 	case RAFTBLK_OP_OWNER:
+	case RAFTBLK_OP_ACCESS:
 	case RAFTBLK_OP_WRITE:		/* these three only on a witness, which has no data area */
 	case RAFTBLK_OP_DISCARD:
 	case RAFTBLK_OP_ZERO:

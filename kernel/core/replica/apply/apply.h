@@ -11,6 +11,8 @@ void raftblk_apply_restart(struct raftblk_replica *rep, const struct raftblk_sna
 u64 raftblk_apply_limit(const struct raftblk_replica *rep);
 bool raftblk_replica_apply_next(struct raftblk_replica *rep, struct raftblk_action *a);
 /* For the next params.apply_hurry_ns, apply entries at once. */
+/* Bring the sections of rep->applied up to date. */
+void raftblk_apply_seal(struct raftblk_replica *rep);
 void raftblk_apply_hurry(struct raftblk_replica *rep);
 /* Bytes that must still be written to the data area to apply all entries of the log. */
 u64 raftblk_apply_left(const struct raftblk_replica *rep);
@@ -29,6 +31,7 @@ void raftblk_zeroes_told(struct raftblk_replica *rep, const struct raftblk_msg *
 void raftblk_cache_restart(struct raftblk_replica *rep);
 bool raftblk_replica_load_next(struct raftblk_replica *rep, struct raftblk_action *a);
 void raftblk_loads_step(struct raftblk_replica *rep);
+void raftblk_cache_relieve(struct raftblk_replica *rep, bool all);
 void raftblk_replica_trim(struct raftblk_replica *rep);
 void raftblk_replica_forget(struct raftblk_replica *rep);
 

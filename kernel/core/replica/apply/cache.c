@@ -84,7 +84,7 @@ void raftblk_replica_trim(struct raftblk_replica *rep)
  * Memory is short, and may stay so.  So apply entries at once for a while.  A member that has
  * stopped applies nothing more, and needs no payload.
  */
-void raftblk_replica_relieve(struct raftblk_replica *rep, bool all)
+void raftblk_cache_relieve(struct raftblk_replica *rep, bool all)
 {
 	if (raftblk_replica_halted(rep)) {
 		raftblk_log_exit(&rep->log);

@@ -3,7 +3,7 @@
 #ifndef RAFTBLK_APPLY_PARTS_H
 #define RAFTBLK_APPLY_PARTS_H
 
-#include "../../format/entry.h"
+#include "../../format/writers.h"
 
 #define RAFTBLK_APPLY_DEPTH	64	/* entries written to the data area at a time */
 #define RAFTBLK_APPLY_BATCH	2048	/* entries in a batch, which are applied together */
@@ -49,6 +49,7 @@ struct raftblk_batch_item {
  * @hurry_until: until this time, apply entries at once
  * @index: indices of the entries that are being written, @nr of them
  * @ended_at: when entries last became applied
+ * @writers: the table of writers as of the last applied entry
  */
 struct raftblk_apply {
 	const struct raftblk_apply_users *users;
@@ -65,6 +66,7 @@ struct raftblk_apply {
 	u64 index[RAFTBLK_APPLY_DEPTH];
 	u32 nr;
 	u64 ended_at;
+	struct raftblk_writers writers;
 };
 
 /**

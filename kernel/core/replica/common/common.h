@@ -42,6 +42,12 @@ static inline bool raftblk_replica_halted(const struct raftblk_replica *rep)
 	return rep->fault || rep->stopping;
 }
 
+/* Has this member's disk failed, while its programs go on through the leader? */
+static inline bool raftblk_replica_is_diskless(const struct raftblk_replica *rep)
+{
+	return rep->diskless && !rep->stopping && !rep->raft.removed;
+}
+
 /* A witness has a log, but no data area.  So applying an entry writes nothing. */
 static inline bool raftblk_replica_is_witness(const struct raftblk_replica *rep)
 {
@@ -129,6 +135,11 @@ typedef void raftblk_receiver(struct raftblk_replica *rep, u32 slot, struct raft
 	row(RAFTBLK_MSG_RELEASE, raftblk_receive_release), \
 	row(RAFTBLK_MSG_READ_REQ, raftblk_receive_read_req), \
 	row(RAFTBLK_MSG_READ_RESP, raftblk_receive_read_resp), \
+	row(RAFTBLK_MSG_WISH, raftblk_receive_wish), \
+	row(RAFTBLK_MSG_PROGRESS, raftblk_receive_progress), \
+	row(RAFTBLK_MSG_SUBMIT, raftblk_receive_submit), \
+	row(RAFTBLK_MSG_GET, raftblk_receive_get), \
+	row(RAFTBLK_MSG_GOT, raftblk_receive_got), \
 	row(RAFTBLK_MSG_CATCHUP_REQ, raftblk_receive_catchup_req), \
 	row(RAFTBLK_MSG_CATCHUP_RESP, raftblk_receive_boundary), \
 	row(RAFTBLK_MSG_BOUNDARY, raftblk_receive_boundary), \
@@ -158,7 +169,7 @@ void raftblk_track_restart(struct raftblk_replica *rep);
 void raftblk_replica_unapplied_again(struct raftblk_replica *rep);
 int raftblk_replica_propose(struct raftblk_replica *rep, const struct raftblk_entry *e,
 			    u64 *index);
-bool raftblk_track_new(struct raftblk_replica *rep);
+void raftblk_track_new(struct raftblk_replica *rep);
 void raftblk_track_cut(struct raftblk_replica *rep, u64 from);
 void raftblk_track_applied(struct raftblk_replica *rep, const struct raftblk_entry *e);
 

@@ -21,6 +21,8 @@ enum raftblk_doubt {
 	RAFTBLK_DOUBT_SECTIONS,
 	RAFTBLK_DOUBT_FEATURE,
 	RAFTBLK_DOUBT_SUFFIX,
+	RAFTBLK_DOUBT_REQUEST,
+	RAFTBLK_DOUBT_STREAM,
 };
 
 /* Describes what is wrong with the message, as part of a sentence. */

@@ -4,6 +4,7 @@
 #define RAFTBLK_COMMON_PARTS_H
 
 #include "event.h"
+#include "../../format/writers.h"
 #include "../../raft/raft.h"
 
 #define RAFTBLK_PENDING_EVENTS	16	/* events in the queue, see raftblk_replica_event3() */
@@ -31,16 +32,16 @@ enum raftblk_wish {
 /**
  * struct raftblk_track - what the log holds, committed or not
  * @last: entries up to here were processed as new entries
- * @owner: the owner according to the newest OWNER entry
+ * @writers: the table of writers as of @last
  * @unapplied_bytes: sum of raftblk_apply_bytes() of the entries in (applied, @last]
  * @replay_end: entries up to here may be in the data area, because they may have been applied
  *	before the last restart
  */
 struct raftblk_track {
 	u64 last;
-	struct raftblk_owner owner;
 	u64 unapplied_bytes;
 	u64 replay_end;
+	struct raftblk_writers writers;
 };
 
 /**
@@ -102,7 +103,8 @@ struct raftblk_disk {
 /**
  * struct raftblk_owed - messages to be sent to a peer, except those of consensus (struct raft_owe)
  * @pull: answer to a PULL_REQ
- * @read: answer to a READ_REQ.  It is sent when raft_read_confirmed() is true for @round
+ * @read: answer to a READ_REQ.  It is sent when raft_read_confirmed() is true for @round, and
+ *	entry @index is committed
  * @boundary: ctx of a CATCHUP_REQ that has to be answered
  * @list: answer to a LIST_REQ.  It is sent when the list can be made, or at @until.  The fields
  *	from @left on belong to chunks_left()
@@ -119,10 +121,11 @@ struct raftblk_owed {
 		u64 ctx;
 		u32 status;
 		u32 owner;
-	} pull;			/* io/owner.c */
+	} pull;			/* io/grant.c */
 	struct {
 		u64 ctx;
 		u64 round;
+		u64 index;
 	} read;			/* io/read.c */
 	u64 boundary;		/* sync/serve.c */
 	struct raftblk_owed_list {

@@ -4,27 +4,24 @@
 
 void raftblk_track_restart(struct raftblk_replica *rep)
 {
-	rep->track = (struct raftblk_track){
-		.last = rep->applied.index,
-		.owner = rep->applied.owner,
-		.replay_end = rep->log.last,
-	};
+	rep->track.last = rep->applied.index;
+	rep->track.unapplied_bytes = 0;
+	rep->track.replay_end = rep->log.last;
+	rep->track.writers = rep->writers;
 	raftblk_log_take_cut(&rep->log);
 }
 
-/* The newest OWNER entry was cut from the log.  Find the one before it. */
-static void track_owner_again(struct raftblk_replica *rep)
+/* Entries were cut from the log.  Make the table again from the committed one. */
+static void track_writers_again(struct raftblk_replica *rep)
 {
 	const struct raftblk_entry *e;
 	u64 i;
 
-	rep->track.owner = rep->applied.owner;
-	for (i = rep->track.last; i > rep->applied.index; i--) {
+	rep->track.writers = rep->writers;
+	for (i = rep->followed + 1; i <= rep->track.last; i++) {
 		e = raftblk_log_entry(&rep->log, i);
-		if (e && e->op == RAFTBLK_OP_OWNER) {
-			rep->track.owner = (struct raftblk_owner){ e->sector, i };
-			return;
-		}
+		if (e)
+			raftblk_writers_step(&rep->track.writers, e, i);
 	}
 }
 
@@ -52,19 +49,15 @@ void raftblk_track_cut(struct raftblk_replica *rep, u64 from)
 		rep->track.last = from - 1;
 	/* The data area has none of the cut entries, because they were never committed. */
 	rep->track.replay_end = min(rep->track.replay_end, from - 1);
-	if (rep->track.owner.token >= from)
-		track_owner_again(rep);
+	track_writers_again(rep);
 	raftblk_replica_unapplied_again(rep);
 	raftblk_feature_cut(rep, from);
 }
 
-/* Return false if the log has no new entry. */
-bool raftblk_track_new(struct raftblk_replica *rep)
+void raftblk_track_new(struct raftblk_replica *rep)
 {
 	const struct raftblk_entry *e;
 
-	if (rep->track.last == rep->log.last)
-		return false;
 	while (rep->track.last < rep->log.last) {
 		e = raftblk_log_entry(&rep->log, ++rep->track.last);
 		if (!e)
@@ -72,12 +65,10 @@ bool raftblk_track_new(struct raftblk_replica *rep)
 		if (rep->track.last <= rep->raft.proof.index)
 			rep->track.replay_end = max(rep->track.replay_end, rep->track.last);
 		rep->track.unapplied_bytes += raftblk_apply_bytes(rep, e);
-		if (e->op == RAFTBLK_OP_OWNER)
-			rep->track.owner = (struct raftblk_owner){ e->sector, rep->track.last };
-		else if (e->op == RAFTBLK_OP_SECTIONS)
+		raftblk_writers_step(&rep->track.writers, e, rep->track.last);
+		if (e->op == RAFTBLK_OP_SECTIONS)
 			raftblk_feature_logged(rep, e, rep->track.last);
 	}
-	return true;
 }
 
 int raftblk_replica_propose(struct raftblk_replica *rep, const struct raftblk_entry *e,

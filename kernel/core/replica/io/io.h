@@ -5,6 +5,27 @@
 
 #include "../sync/sync.h"
 
+/* Do this machine's requests go to another member, which leads? */
+static inline bool raftblk_replica_forwards(const struct raftblk_replica *rep)
+{
+	return rep->writers.stored && rep->raft.role != RAFT_LEADER;
+}
+
+/* Does this member take requests from others?  A witness hands leadership over first. */
+static inline bool raftblk_replica_admits_others(const struct raftblk_replica *rep)
+{
+	return rep->writers.stored && raft_leads(&rep->raft) && !raftblk_replica_is_witness(rep);
+}
+
+/*
+ * How long a write may wait before it is appended, and then before reads wait for it (rule 24).
+ * Both together are less than two election times, even if clocks drift as much as leases allow.
+ */
+static inline u64 raftblk_late_ns(const struct raftblk_replica *rep)
+{
+	return div64_u64(rep->raft.params.election_ns, 100) * rep->raft.params.lease_percent;
+}
+
 /* request.c */
 void raftblk_requests_init(struct raftblk_replica *rep);
 u64 raftblk_req_deadline(const struct raftblk_replica *rep, const struct raftblk_req *req);
@@ -12,16 +33,75 @@ void raftblk_req_end(struct raftblk_replica *rep, struct raftblk_req *req, int s
 /* End all requests except reads that the worker has begun. */
 void raftblk_replica_requests_end(struct raftblk_replica *rep, int status);
 void raftblk_replica_requests_expire(struct raftblk_replica *rep);
-void raftblk_waiting_writes_end(struct raftblk_replica *rep, int status);
+void raftblk_writes_end(struct raftblk_replica *rep, int status);
 bool raftblk_done_next(struct raftblk_replica *rep, struct raftblk_action *a);
 
 /* write.c */
-void raftblk_replica_writes_cut(struct raftblk_replica *rep, u64 from);
-void raftblk_replica_writes_returned(struct raftblk_replica *rep);
-void raftblk_replica_writes_committed(struct raftblk_replica *rep);
-void raftblk_replica_writes_step(struct raftblk_replica *rep);
+/* Number the writes that have not ended, from the committed row on. */
+void raftblk_stream_begin(struct raftblk_replica *rep);
+/* As of the committed entry @index, @row is this machine's, and @owner is the owner. */
+void raftblk_stream_learn(struct raftblk_replica *rep, const struct raftblk_writer *row, u64 index,
+			  u32 owner);
+void raftblk_stream_shared(struct raftblk_replica *rep, bool shared, u64 index);
+/* Learn from this member's own table. */
+void raftblk_stream_follow(struct raftblk_replica *rep);
+void raftblk_stream_restart(struct raftblk_replica *rep, bool was_stored);
+void raftblk_stream_recount(struct raftblk_replica *rep);
+void raftblk_numbered_expire(struct raftblk_replica *rep);
+/* Return the write that comes after @number, or NULL if none may go now. */
+struct raftblk_req *raftblk_write_after(struct raftblk_replica *rep, u64 number);
+/* That write is appended or sent as @e.  It gets its number, if it has none yet. */
+void raftblk_write_leaves(struct raftblk_replica *rep, struct raftblk_req *req,
+			  const struct raftblk_entry *e);
+
+static inline struct raftblk_entry raftblk_write_entry(const struct raftblk_req *req, u64 token)
+{
+	return (struct raftblk_entry){
+		.op = req->op,
+		.token = token,
+		.sector = req->sector,
+		.nsect = req->nsect,
+		.bytes = req->payload ? req->nsect * 512 : 0,
+		.crc = req->crc,
+		.payload = req->payload,
+	};
+}
+
+/* forward.c */
+void raftblk_forward_again(struct raftblk_replica *rep);
+/* Has a leader answered lately? */
+bool raftblk_forward_hears(const struct raftblk_replica *rep);
+/* Return the place in raft.peer of the leader that answered last, or -1. */
+int raftblk_forward_slot(const struct raftblk_replica *rep);
+void raftblk_forward_step(struct raftblk_replica *rep);
+bool raftblk_forward_poll(struct raftblk_replica *rep, u32 ready, struct raftblk_msg *m);
+
+/* admit.c */
+void raftblk_admit_step(struct raftblk_replica *rep);
+/* Drop the writes of others that are not appended.  Their senders send them again. */
+void raftblk_queue_drop(struct raftblk_replica *rep);
+
+/* senders.c */
+struct raftblk_sender *raftblk_sender_find(struct raftblk_replica *rep, u32 node);
+/* Has the machine of row @w said lately that it uses its right? */
+bool raftblk_sender_holds(struct raftblk_replica *rep, const struct raftblk_writer *w);
+void raftblk_sender_echoes(struct raftblk_replica *rep, struct raftblk_sender *s, u64 version,
+			   u64 echo);
+void raftblk_senders_step(struct raftblk_replica *rep);
+bool raftblk_progress_poll(struct raftblk_replica *rep, u32 ready, struct raftblk_msg *m);
+
+/* remote.c */
+/* Does the leader have to read for this member? */
+bool raftblk_copy_is_unfit(const struct raftblk_replica *rep);
+void raftblk_gets_again(struct raftblk_replica *rep);
+bool raftblk_get_poll(struct raftblk_replica *rep, u32 ready, struct raftblk_msg *m);
+bool raftblk_got_poll(struct raftblk_replica *rep, u32 ready, struct raftblk_msg *m);
+/* Drop the reads for others that wait or have ended. */
+void raftblk_served_drop(struct raftblk_replica *rep);
 
 /* read.c */
+/* Let all reads begin again that the disk has not got. */
+void raftblk_reads_take_back(struct raftblk_replica *rep);
 void raftblk_read_release(struct raftblk_replica *rep, struct raftblk_req *req);
 void raftblk_read_restart(struct raftblk_replica *rep, struct raftblk_req *req);
 bool raftblk_read_lay(struct raftblk_req *req, const struct raftblk_segment *piece);
@@ -32,18 +112,33 @@ void raftblk_read_ask_now(struct raftblk_replica *rep);
 
 /* owner.c */
 void raftblk_owner_init(struct raftblk_replica *rep);
-void raftblk_owner_cut(struct raftblk_replica *rep, u64 from);
 void raftblk_owner_ask_now(struct raftblk_replica *rep);
 bool raftblk_opened_next(struct raftblk_replica *rep, struct raftblk_action *a);
-void raftblk_owner_restart(struct raftblk_replica *rep);
-void raftblk_owner_committed(struct raftblk_replica *rep, struct raftblk_owner owner);
+/* The committed table may name another owner. */
+void raftblk_owner_follow(struct raftblk_replica *rep);
 void raftblk_replica_fence(struct raftblk_replica *rep, u32 owner);
 void raftblk_replica_owner_told(struct raftblk_replica *rep, u32 owner, u64 token);
+enum raftblk_wish_kind raftblk_owner_wish(const struct raftblk_replica *rep);
+/* Does this machine keep the volume from others? */
+bool raftblk_owner_insists(const struct raftblk_replica *rep);
+void raftblk_opens_step(struct raftblk_replica *rep);
 void raftblk_replica_owner_step(struct raftblk_replica *rep);
 void raftblk_replica_opens_end(struct raftblk_replica *rep, int status, u32 owner);
 bool raftblk_replica_owner_poll(struct raftblk_replica *rep, u32 slot, struct raftblk_msg *m);
+
+/* grant.c; all for the leader */
 /* Return 1 if @node has the device open for writing, 0 if not, -EAGAIN if that is not known yet. */
 int raftblk_replica_owner_holds(struct raftblk_replica *rep, u32 node);
+/* Return how many nodes other than @but do, or -EAGAIN.  Set @one to one of them. */
+int raftblk_writers_held(struct raftblk_replica *rep, u32 but, u32 *one);
+/* Does the owner keep the volume from other nodes?  Return 1, 0, or -EAGAIN for a while. */
+int raftblk_owner_blocks(struct raftblk_replica *rep);
+/* May @node get the right to write?  Return 0, -EBUSY, -EPERM, or -EAGAIN for a while. */
+int raftblk_may_open(struct raftblk_replica *rep, u32 node);
+/* Propose the entry that @node wishes for, if any.  Return as raftblk_may_open(). */
+int raftblk_wish_grant(struct raftblk_replica *rep, u32 node, const struct raftblk_msg_wish *wish);
+void raftblk_grant_step(struct raftblk_replica *rep);
+bool raftblk_pull_answer(struct raftblk_replica *rep, u32 slot, struct raftblk_msg *m);
 
 /* broken.c */
 bool raftblk_broken_add(struct raftblk_replica *rep, struct raftblk_req *req);

@@ -5,7 +5,8 @@
  * So this member has to be certain that its commit index covers those writes.  A leader is certain
  * while it leads.  Any other member asks the leader for the leader's commit index, and waits until
  * its own commit index is as high (ReadIndex, section 6.4 of the Raft thesis).  Then the read gets
- * data from the data area, and from memory where committed entries are not applied yet.
+ * data from the data area, and from memory where committed entries are not applied yet.  If this
+ * member's copy is of no use, the leader reads for it (remote.c).
  */
 #include "io.h"
 
@@ -105,6 +106,10 @@ static void read_plan(struct raftblk_replica *rep, struct raftblk_req *req)
 {
 	u32 i;
 
+	if (!req->peer && raftblk_writer_is_banned(&rep->stream.row)) {
+		raftblk_req_end(rep, req, -EIO);
+		return;
+	}
 	/*
 	 * If the disk hangs, let the read wait here, where a time-out can end it.  A read that was
 	 * sent to the disk cannot end before the disk answers, because until then the disk may
@@ -146,6 +151,43 @@ void raftblk_read_restart(struct raftblk_replica *rep, struct raftblk_req *req)
 	req->term = 0;
 	req->round = 0;
 	req->index = 0;
+	req->ask_at = 0;
+}
+
+void raftblk_reads_take_back(struct raftblk_replica *rep)
+{
+	struct raftblk_req *req, *n;
+
+	raftblk_broken_restart(rep);
+	list_for_each_entry_safe(req, n, &rep->read.planned, link) {
+		list_move_tail(&req->link, &rep->read.waiting);
+		raftblk_read_restart(rep, req);
+	}
+}
+
+/*
+ * Leader: until when may reads ignore the entries that are not committed?
+ *
+ * On a shared volume, an entry that has been open for long may be from a machine that has
+ * died.  It must not take effect after others have read what that machine left (rule 24).
+ */
+static u64 open_entries_ignored_until(const struct raftblk_replica *rep)
+{
+	u32 now_ms = div64_u64(rep->now, RAFTBLK_NSEC_PER_MSEC);
+	const struct raftblk_entry *e;
+	u64 age;
+
+	if (!rep->writers.shared || rep->raft.commit == rep->log.last)
+		return RAFTBLK_NEVER;
+	e = raftblk_log_look(&rep->log, rep->raft.commit + 1);
+	age = (u64)(u32)(now_ms + 1 - e->at_ms) * RAFTBLK_NSEC_PER_MSEC;
+	return rep->now + raftblk_late_ns(rep) - min(age, raftblk_late_ns(rep));
+}
+
+/* Leader: return the entry that must be committed before a read that begins now, or 0. */
+static u64 read_floor(const struct raftblk_replica *rep)
+{
+	return rep->now < open_entries_ignored_until(rep) ? 0 : rep->log.last;
 }
 
 /*
@@ -159,13 +201,14 @@ static void read_step_lead(struct raftblk_replica *rep, struct raftblk_req *req,
 	if (req->term != r->term) {
 		raftblk_read_restart(rep, req);
 		req->term = r->term;
+		req->index = read_floor(rep);
 	}
 	if (!req->round) {
 		if (!*round)
 			*round = raft_read_begin(r, rep->now);
 		req->round = *round;
 	}
-	if (!raft_read_confirmed(r, rep->now, req->round))
+	if (!raft_read_confirmed(r, rep->now, req->round) || r->commit < req->index)
 		return;
 	if (req->state == RAFTBLK_REQ_RECHECK)
 		raftblk_req_end(rep, req, 0);
@@ -206,12 +249,35 @@ static bool remote_wanted(const struct raftblk_replica *rep)
 	return false;
 }
 
+/* Decide whether the leader reads for this member.  If that changes, all reads begin again. */
+static bool reads_are_remote(struct raftblk_replica *rep)
+{
+	bool remote = raftblk_copy_is_unfit(rep);
+	struct raftblk_req *req, *n;
+
+	if (likely(!remote && !rep->read.remote))
+		return false;
+	list_for_each_entry_safe(req, n, &rep->read.waiting, link) {
+		if (remote != rep->read.remote || req->term)
+			raftblk_read_restart(rep, req);
+		if (remote && raftblk_forward_hears(rep) && raftblk_writer_is_banned(&rep->stream.row))
+			raftblk_req_end(rep, req, -EIO);
+	}
+	rep->read.remote = remote;
+	rep->read.asked = 0;
+	return remote;
+}
+
 void raftblk_replica_reads_step(struct raftblk_replica *rep)
 {
 	bool leads = raft_leads(&rep->raft);
 	struct raftblk_req *req, *n;
 	u64 fresh = 0;
 
+	if (!leads && rep->served.nr)
+		raftblk_served_drop(rep);
+	if ((!leads || rep->read.remote) && reads_are_remote(rep))
+		return;
 	/* Limit how many reads are in flight.  This function runs again when one ends. */
 	rep->read.room = 0;
 	if (list_empty(&rep->read.planned) && rep->disk.reads.busy < RAFTBLK_READ_DEPTH)
@@ -225,11 +291,12 @@ void raftblk_replica_reads_step(struct raftblk_replica *rep)
 		return;
 	}
 	/*
-	 * Reads wait if this leader has not committed an entry of its term yet.  They also wait if
-	 * this node has the device open for writing, but does not lead now.  In both cases it is
-	 * not known yet which earlier writes are committed.
+	 * Reads wait if this leader has not committed an entry of its term yet, because it is not
+	 * known yet which earlier writes are committed.  Without the feature, an owner's reads wait
+	 * for leadership as its writes do.
 	 */
-	if (!leads && (rep->raft.role == RAFT_LEADER || rep->owner.token)) {
+	if (!leads &&
+	    (rep->raft.role == RAFT_LEADER || (rep->owner.token && !rep->writers.stored))) {
 		rep->read.asked = 0;
 		return;
 	}
@@ -289,16 +356,24 @@ void raftblk_replica_read_done(struct raftblk_replica *rep, u64 now, struct raft
 {
 	raftblk_disk_ended(rep, now, RAFTBLK_ACT_READ);
 	raftblk_serve_io_ended(rep);
-	if (rep->fault || rep->owner.fenced || rep->raft.removed)
+	if (req->peer && (raftblk_replica_halted(rep) || rep->raft.removed || status == -ENOMEM)) {
+		raftblk_req_end(rep, req, -EAGAIN);
+	} else if ((rep->owner.fenced && !req->peer) || rep->raft.removed ||
+		   (rep->fault && !raftblk_replica_is_diskless(rep))) {
 		raftblk_req_end(rep, req, -EIO);
-	else if (rep->stopping)
+	} else if (rep->stopping) {
 		raftblk_req_end(rep, req, -ESHUTDOWN);
-	else if (status && raftblk_broken_add(rep, req))
-		return;
-	else if (status || !req->term)
-		raftblk_req_end(rep, req, status);
-	else
+	} else if (rep->fault) {
+		list_move_tail(&req->link, &rep->read.waiting);
+		raftblk_read_restart(rep, req);
+	} else if (status) {
+		if (!raftblk_broken_add(rep, req))
+			raftblk_req_end(rep, req, status);
+	} else if (req->term) {
 		read_recheck(rep, req);
+	} else {
+		raftblk_req_end(rep, req, 0);
+	}
 }
 
 /* ---- reads that go past the replica ---- */
@@ -320,9 +395,12 @@ void raftblk_replica_gate(const struct raftblk_replica *rep, struct raftblk_read
 
 	*gate = (struct raftblk_read_gate){ .term = r->term };
 	if (raftblk_replica_halted(rep) || rep->owner.fenced || r->removed || r->incomplete ||
-	    r->stuck.disk || raftblk_replica_is_witness(rep) || raftblk_catchup_drains(rep))
+	    r->stuck.disk || raftblk_replica_is_witness(rep) || raftblk_catchup_drains(rep) ||
+	    raftblk_writer_is_banned(&rep->stream.row))
 		return;
 	gate->until = raft_lease_until(r, rep->now);
+	if (rep->writers.shared && gate->until)
+		gate->until = min(gate->until, open_entries_ignored_until(rep));
 	gate->clean = gate->until && rep->applied.index >= r->commit && !gate_is_watched(rep) &&
 		      !raftblk_lost_is_stale(rep);
 }
@@ -352,7 +430,8 @@ bool raftblk_replica_read_poll(struct raftblk_replica *rep, u32 slot, struct raf
 		return true;
 	}
 	if (!rep->owed[slot].read.ctx ||
-	    !raft_read_confirmed(r, rep->now, rep->owed[slot].read.round))
+	    !raft_read_confirmed(r, rep->now, rep->owed[slot].read.round) ||
+	    r->commit < min(rep->owed[slot].read.index, rep->log.last))
 		return false;
 	raftblk_replica_msg(rep, m, RAFTBLK_MSG_READ_RESP, slot);
 	m->ctx = rep->owed[slot].read.ctx;
@@ -374,6 +453,7 @@ void raftblk_receive_read_req(struct raftblk_replica *rep, u32 slot, struct raft
 	if (rep->owed[slot].read.ctx == m->ctx)
 		return;
 	rep->owed[slot].read.ctx = m->ctx;
+	rep->owed[slot].read.index = read_floor(rep);
 	rep->owed[slot].read.round = raft_read_begin(&rep->raft, rep->now);
 }
 
@@ -387,6 +467,7 @@ void raftblk_receive_read_resp(struct raftblk_replica *rep, u32 slot, struct raf
 	 */
 	if (!rep->read.asked || m->ctx != rep->read.asked)
 		return;
+	raft_commit_told(&rep->raft, m);
 	rep->read.asked = 0;
 	list_for_each_entry(req, &rep->read.waiting, link)
 		if (!req->term && req->round == m->ctx)

@@ -10,28 +10,34 @@ void raftblk_requests_init(struct raftblk_replica *rep)
 	INIT_LIST_HEAD(&rep->read.broken);
 	INIT_LIST_HEAD(&rep->read.planned);
 	INIT_LIST_HEAD(&rep->read.reading);
+	INIT_LIST_HEAD(&rep->served.ended);
 	INIT_LIST_HEAD(&rep->done);
 }
 
-/* End a request.  The worker gets it back with RAFTBLK_ACT_DONE. */
+/* End a request.  The worker gets it back with RAFTBLK_ACT_DONE, unless it is another member's. */
 void raftblk_req_end(struct raftblk_replica *rep, struct raftblk_req *req, int status)
 {
 	raftblk_read_release(rep, req);
 	rep->ops.put(req->payload);
 	req->payload = NULL;
 	if (req->op == RAFTBLK_REQ_READ)
-		rep->read.completed += !status;
+		rep->read.completed += !status && !req->peer;
 	else
 		rep->write.completed += !status;
 	req->status = status;
 	req->state = RAFTBLK_REQ_ENDED;
-	list_move_tail(&req->link, &rep->done);
+	list_move_tail(&req->link, req->peer ? &rep->served.ended : &rep->done);
 }
 
+/* The reason concerns only this member, so other members ask for their reads again. */
 static void raftblk_reqs_end(struct raftblk_replica *rep, struct list_head *list, int status)
 {
-	while (!list_empty(list))
-		raftblk_req_end(rep, list_first_entry(list, struct raftblk_req, link), status);
+	struct raftblk_req *req;
+
+	while (!list_empty(list)) {
+		req = list_first_entry(list, struct raftblk_req, link);
+		raftblk_req_end(rep, req, req->peer ? -EAGAIN : status);
+	}
 }
 
 void raftblk_replica_requests_end(struct raftblk_replica *rep, int status)
@@ -43,8 +49,9 @@ void raftblk_replica_requests_end(struct raftblk_replica *rep, int status)
 	raftblk_reqs_end(rep, &rep->write.proposed, status);
 }
 
-void raftblk_waiting_writes_end(struct raftblk_replica *rep, int status)
+void raftblk_writes_end(struct raftblk_replica *rep, int status)
 {
+	raftblk_reqs_end(rep, &rep->write.proposed, status);
 	raftblk_reqs_end(rep, &rep->write.waiting, status);
 }
 
@@ -69,7 +76,7 @@ static int req_check(const struct raftblk_replica *rep, const struct raftblk_req
 	if (write && req->nsect > RAFTBLK_MSG_MAX_BYTES / 512)
 		return -EINVAL;
 	if (req->nsect > rep->size || req->sector > rep->size - req->nsect ||
-	    rep->fault || rep->raft.removed)
+	    (rep->fault && !raftblk_replica_is_diskless(rep)) || rep->raft.removed)
 		return -EIO;
 	if (rep->stopping)
 		return -ESHUTDOWN;
@@ -105,7 +112,10 @@ void raftblk_replica_submit(struct raftblk_replica *rep, u64 now, struct raftblk
 	req->status = 0;
 	req->index = 0;
 	req->term = 0;
-	req->round = read ? 0 : rep->owner.token;
+	req->round = 0;
+	req->peer = 0;
+	req->ask_at = 0;
+	req->asks = 0;
 	req->deadline = raftblk_req_deadline(rep, req);
 	req->tries = 0;
 	req->nr_segments = 0;
@@ -174,8 +184,9 @@ void raftblk_replica_set_look(struct raftblk_replica *rep, u64 look_ns)
 
 void raftblk_replica_requests_expire(struct raftblk_replica *rep)
 {
-	/* Note since when reads cannot be answered: without a leader, or during catch-up. */
-	if (rep->raft.leader && !rep->raft.incomplete && !raftblk_catchup_drains(rep))
+	/* Note since when reads cannot be answered: without a leader, or without a copy. */
+	if (rep->read.remote ? raftblk_forward_hears(rep) :
+	    rep->raft.leader && !rep->raft.incomplete && !raftblk_catchup_drains(rep))
 		rep->read.blind_since = 0;
 	else if (!rep->read.blind_since)
 		rep->read.blind_since = rep->now;
@@ -188,7 +199,7 @@ void raftblk_replica_requests_expire(struct raftblk_replica *rep)
 		raftblk_reqs_end(rep, &rep->read.waiting, -ETIMEDOUT);
 	if (!rep->params.io_timeout_ns && rep->owner.token)
 		return;
-	writes_expire(rep, &rep->write.proposed);
+	raftblk_numbered_expire(rep);
 	writes_expire(rep, &rep->write.waiting);
 	reads_expire(rep, &rep->read.waiting);
 	reads_expire(rep, &rep->read.broken);

@@ -1,175 +1,207 @@
 // SPDX-License-Identifier: GPL-2.0
-/* Writes: from submit to commit. */
+/*
+ * This machine's writes: from submit to commit, each exactly once (rule 18).
+ *
+ * The writes of one open are a stream, with the numbers 1, 2, 3 and so on.  The table of writers
+ * counts those that are in the log, and a leader appends only the next one (admit.c).  So a write
+ * may be offered again and again, to any leader.  It is complete when the committed row of this
+ * machine has reached its number.
+ */
 #include "io.h"
 
-/*
- * Entries from @from on were cut.  Their writes wait to be proposed again, if this node still has
- * the token with which they were submitted.  They wait in front of writes that were never proposed,
- * so that overlapping writes keep their order.  Each write keeps the index and the term of its old
- * entry, because a later leader may send that entry again.
- */
-void raftblk_replica_writes_cut(struct raftblk_replica *rep, u64 from)
+void raftblk_stream_begin(struct raftblk_replica *rep)
 {
-	while (!list_empty(&rep->write.proposed)) {
-		struct raftblk_req *req = list_entry(rep->write.proposed.prev, struct raftblk_req,
-						     link);
+	struct raftblk_stream *s = &rep->stream;
+	struct raftblk_req *req;
 
-		if (req->index < from)
-			break;
-		/*
-		 * If the token has changed since the request was submitted, another node may have
-		 * written.  So the request must not be proposed again.
-		 */
-		if (req->round != rep->owner.token) {
-			raftblk_req_end(rep, req, -EIO);
-			continue;
-		}
+	/* Writes that had a number wait in front of the others, so that all keep their order. */
+	while (!list_empty(&rep->write.proposed)) {
+		req = list_entry(rep->write.proposed.prev, struct raftblk_req, link);
 		req->state = RAFTBLK_REQ_WAITING;
 		list_del(&req->link);
 		list_add(&req->link, &rep->write.waiting);
 	}
+	s->version = s->row.version;
+	s->number = s->row.count;
+	s->mark = s->row.mark;
+	s->unsure = false;
 }
 
+/* ---- giving numbers ---- */
+
 /*
- * The entry of @last was cut, and is in the log again.  So are the entries of all requests that
- * were proposed before @last, because two logs that have the same entry are equal up to it.  After
- * catch-up, the log may begin after some of these entries, but then they are committed.
+ * Return the oldest write without a number, or NULL if it has to wait for a lost block.  The check
+ * looks for earlier writes in this member's log, so a refusal waits until they are there.
  */
-static void writes_return_until(struct raftblk_replica *rep, struct raftblk_req *last)
+static struct raftblk_req *first_waiting(struct raftblk_replica *rep)
 {
 	struct raftblk_req *req;
-
-	do {
-		req = list_first_entry(&rep->write.waiting, struct raftblk_req, link);
-		req->state = RAFTBLK_REQ_PROPOSED;
-		list_move_tail(&req->link, &rep->write.proposed);
-	} while (req != last);
-}
-
-/*
- * New entries have arrived.  Some may have been in this log before: they were cut because one
- * leader did not have them, but a later leader has them.  The write of such an entry must not be
- * proposed again (rule 18).  Otherwise the log would have two entries for this write, and the
- * second one could overwrite a newer write that was acknowledged in between.
- */
-void raftblk_replica_writes_returned(struct raftblk_replica *rep)
-{
-	struct raftblk_req *req, *n;
-
-	list_for_each_entry_safe(req, n, &rep->write.waiting, link) {
-		if (!req->term)
-			break;	/* never proposed, nor were later ones */
-		if (raftblk_log_term(&rep->log, req->index) == req->term)
-			writes_return_until(rep, req);
-	}
-}
-
-/* End the writes whose entries are committed, no matter who leads now (rule 13). */
-void raftblk_replica_writes_committed(struct raftblk_replica *rep)
-{
-	struct raftblk_req *req;
-
-	while (!list_empty(&rep->write.proposed)) {
-		req = list_first_entry(&rep->write.proposed, struct raftblk_req, link);
-		if (req->index > rep->raft.commit)
-			break;
-		raftblk_req_end(rep, req, 0);
-	}
-}
-
-/*
- * May this entry be proposed?  Not if the uncommitted entries would zero too many sectors in all.
- * Such entries take few bytes in the log, but other members' devices may have to write the zeros,
- * even if the leader's own device zeroes quickly.
- */
-static bool zeroes_fit(const struct raftblk_replica *rep, const struct raftblk_entry *e)
-{
-	const struct raftblk_req *req;
-	u64 sectors = 0;
-
-	if (e->op == RAFTBLK_OP_WRITE)
-		return true;
-	list_for_each_entry(req, &rep->write.proposed, link)
-		sectors += req->op == RAFTBLK_OP_WRITE ? 0 : req->nsect;
-	return !sectors || sectors + e->nsect <= rep->log.ring_sectors;
-}
-
-static bool write_may_propose(const struct raftblk_replica *rep, const struct raftblk_req *req,
-			      const struct raftblk_entry *e)
-{
-	u64 bytes = raftblk_apply_bytes(rep, e);
-
-	if (rep->raft.role != RAFT_LEADER)
-		return false;
-	/*
-	 * If there is a newer OWNER entry, committed or not, this node may be losing ownership.  A
-	 * write after that entry would come from a node that is no longer the owner.
-	 */
-	if (!rep->owner.token || rep->track.owner.token != rep->owner.token)
-		return false;
-	/*
-	 * A write that was cut may be proposed again only when no member that still has the old
-	 * entry can win an election.  That takes a committed entry of this leader's term.
-	 */
-	if (req->term && !raft_leads(&rep->raft))
-		return false;
-	/*
-	 * Limit the bytes that wait to be applied (rule 21).  But if none wait, allow any write,
-	 * because a very large one would otherwise wait forever.
-	 */
-	return zeroes_fit(rep, e) &&
-	       (!rep->track.unapplied_bytes ||
-		raftblk_apply_left(rep) + bytes <= rep->params.backlog_bytes);
-}
-
-static bool write_propose(struct raftblk_replica *rep, struct raftblk_req *req)
-{
-	struct raftblk_entry e = {
-		.op = req->op,
-		.token = rep->owner.token,
-		.sector = req->sector,
-		.nsect = req->nsect,
-		.bytes = req->payload ? req->nsect * 512 : 0,
-		.crc = req->crc,
-		.payload = req->payload,
-	};
-	u64 index;
 	int err;
 
-	if (!write_may_propose(rep, req, &e))
-		return false;
-	/*
-	 * If the write was in the log before, do not check for lost blocks.  Other members may have
-	 * kept its entry and committed it, and a committed write should not end with an error.
-	 */
-	err = req->term ? 0 : raftblk_lost_check(rep, req);
-	if (err) {
-		if (err != -EAGAIN)
-			raftblk_req_end(rep, req, err);
-		return err != -EAGAIN;
+	while (!list_empty(&rep->write.waiting)) {
+		req = list_first_entry(&rep->write.waiting, struct raftblk_req, link);
+		if (likely(!rep->lost.list.nr) || raftblk_copy_is_unfit(rep))
+			return req;
+		err = raftblk_lost_check(rep, req);
+		if (!err)
+			return req;
+		if (err == -EAGAIN ||
+		    raftblk_writers_find(&rep->track.writers, rep->raft.id)->count <
+		    rep->stream.number)
+			return NULL;
+		raftblk_req_end(rep, req, err);
+		rep->busy = true;
 	}
-	if (e.payload)
-		rep->ops.get(e.payload);
-	if (raftblk_replica_propose(rep, &e, &index)) {
-		rep->ops.put(e.payload);
-		return false;
-	}
-	req->index = index;
-	req->term = rep->raft.term;
+	return NULL;
+}
+
+struct raftblk_req *raftblk_write_after(struct raftblk_replica *rep, u64 number)
+{
+	struct raftblk_req *req;
+
+	if (!rep->owner.token || rep->stream.unsure)
+		return NULL;
+	if (number == rep->stream.number)
+		return first_waiting(rep);
+	list_for_each_entry(req, &rep->write.proposed, link)
+		if (req->round == number + 1)
+			return req;
+	return NULL;
+}
+
+void raftblk_write_leaves(struct raftblk_replica *rep, struct raftblk_req *req,
+			  const struct raftblk_entry *e)
+{
+	struct raftblk_stream *s = &rep->stream;
+
+	if (req->state == RAFTBLK_REQ_PROPOSED)
+		return;
+	s->mark = raftblk_writer_mark(s->mark, e);
+	req->mark = s->mark;
+	req->round = ++s->number;
 	req->state = RAFTBLK_REQ_PROPOSED;
 	list_move_tail(&req->link, &rep->write.proposed);
+}
+
+/* ---- learning what is committed ---- */
+
+/*
+ * End the writes that the committed row has counted (rule 13).  Return false if it has counted
+ * others than these.  That happens if this machine was set back or copied with its memory.
+ */
+static bool writes_committed(struct raftblk_replica *rep)
+{
+	const struct raftblk_stream *s = &rep->stream;
+	struct raftblk_req *req, *last = NULL;
+
+	if (s->row.count > s->number)
+		return false;
+	list_for_each_entry(req, &rep->write.proposed, link) {
+		if (req->round > s->row.count)
+			break;
+		last = req;
+	}
+	if (!last)
+		return true;
+	if (last->mark != s->row.mark)
+		return false;
+	do {
+		req = list_first_entry(&rep->write.proposed, struct raftblk_req, link);
+		req->index = s->index;
+		raftblk_req_end(rep, req, 0);
+	} while (req != last);
 	return true;
 }
 
-void raftblk_replica_writes_step(struct raftblk_replica *rep)
+void raftblk_stream_learn(struct raftblk_replica *rep, const struct raftblk_writer *row, u64 index,
+			  u32 owner)
 {
-	while (!list_empty(&rep->write.waiting)) {
-		struct raftblk_req *req = list_first_entry(&rep->write.waiting, struct raftblk_req,
-							   link);
+	struct raftblk_stream *s = &rep->stream;
 
-		if (!write_propose(rep, req))
-			return;
+	if (index < s->index)
+		return;
+	s->row = *row;
+	s->index = index;
+	if (!rep->owner.token)
+		return;
+	/*
+	 * Another node may have written since the right has ended (rule 17).  Then a program that
+	 * has the device open here works with old data, and its writes would destroy newer data.
+	 */
+	if (row->token != rep->owner.token || !writes_committed(rep) || !raftblk_writer_writes(row))
+		raftblk_replica_fence(rep, owner == rep->raft.id ? 0 : owner);
+	else if (row->version != s->version && rep->writers.stored)
+		raftblk_stream_begin(rep);
+}
+
+void raftblk_stream_follow(struct raftblk_replica *rep)
+{
+	raftblk_stream_learn(rep, raftblk_writers_find(&rep->writers, rep->raft.id), rep->followed,
+			     rep->writers.owner.node);
+}
+
+/*
+ * If the boundary has no table, it does not show which of this node's writes are committed.  So all
+ * of them are proposed again, in the same order.  Some may then be applied twice, which does no
+ * harm, because nobody else has written in between.  That is not certain if the volume has got its
+ * table meanwhile, because it may have been shared.
+ */
+void raftblk_stream_restart(struct raftblk_replica *rep, bool was_stored)
+{
+	if (!rep->writers.stored) {
+		raftblk_stream_begin(rep);
+		rep->stream.number = RAFTBLK_INDEX_MAX;		/* any count may be right */
+		rep->stream.unsure = true;
+	} else if (!was_stored && !list_empty(&rep->write.proposed)) {
+		raftblk_replica_fence(rep, 0);
 	}
+	raftblk_stream_follow(rep);
+}
+
+/* ---- writes that time out ---- */
+
+/*
+ * A write that has timed out leaves a gap in the stream, and may still be on its way.  So nothing
+ * more is sent until the row has a new version, under which the old numbers do not count.
+ *
+ * On a shared volume, others take the failed write for settled.  So it fails only when it can no
+ * longer take effect (rule 24).
+ */
+void raftblk_numbered_expire(struct raftblk_replica *rep)
+{
+	u64 settled = rep->stream.shared ? 2 * rep->raft.params.election_ns : 0;
+	struct raftblk_stream *s = &rep->stream;
+	struct raftblk_req *req, *n;
+
+	list_for_each_entry_safe(req, n, &rep->write.proposed, link) {
+		if (!raftblk_deadline_passed(rep, req->deadline))
+			return;
+		if (!s->unsure)
+			s->unsure_at = rep->now;
+		s->unsure = true;
+		if (!raftblk_due(rep, s->unsure_at + settled))
+			return;
+		raftblk_req_end(rep, req, -ETIMEDOUT);
+	}
+}
+
+/*
+ * Without the feature, only this node proposes its writes.  When it leads, no write of an earlier
+ * term can be committed any more.  So the count is final when the log has no open one.
+ */
+void raftblk_stream_recount(struct raftblk_replica *rep)
+{
+	const struct raftblk_writer *end = raftblk_writers_find(&rep->track.writers, rep->raft.id);
+
+	if (raft_leads(&rep->raft) && !rep->track.writers.stored &&
+	    end->count == rep->stream.row.count)
+		raftblk_stream_begin(rep);
+}
+
+void raftblk_stream_shared(struct raftblk_replica *rep, bool shared, u64 index)
+{
+	if (index >= rep->stream.index)
+		rep->stream.shared = shared;
 }
 
 /*

@@ -383,6 +383,7 @@ static bool poll_boundary(struct raftblk_replica *rep, u32 slot, struct raftblk_
 		return true;
 	}
 	m->body_bytes = sizeof(*b);
+	raftblk_apply_seal(rep);
 	if (rep->applied.sections.bytes && !put_sections(rep, m))
 		return false;
 	raft_boundary_named(&rep->raft, slot, rep->applied.index);

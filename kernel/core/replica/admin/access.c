@@ -1,0 +1,86 @@
+// SPDX-License-Identifier: GPL-2.0
+/* An administrator changes who may write: fence, unfence, and whether the volume is shared. */
+#include "admin.h"
+
+static int access_propose(struct raftblk_replica *rep, u32 what, u32 node, struct raftblk_change *c)
+{
+	struct raftblk_entry e = raftblk_access_entry(what, node, 0);
+
+	return raftblk_replica_propose(rep, &e, &c->index) ? -EAGAIN : 0;
+}
+
+/* Return 0 if the table at the end of the log may be changed for member @c->to. */
+static int member_check(struct raftblk_replica *rep, const struct raftblk_change *c)
+{
+	const struct raftblk_writers *t = &rep->track.writers;
+
+	if (!rep->writers.stored)
+		return -EOPNOTSUPP;
+	if (raftblk_config_find(&rep->raft.config, c->to) < 0)
+		return -ENOENT;
+	return raftblk_writers_have_room(t, c->to) ? 0 : -EAGAIN;
+}
+
+/*
+ * Of two machines that fence each other, the first one wins.  A member that is fenced already gets
+ * another entry, so that an UNFENCE that is on its way does not lift this fence.
+ */
+int raftblk_fence_begin(struct raftblk_replica *rep, struct raftblk_change *c)
+{
+	if (c->by != c->to &&
+	    raftblk_writer_is_banned(raftblk_writers_find(&rep->track.writers, c->by)))
+		return -EACCES;
+	return member_check(rep, c) ?: access_propose(rep, RAFTBLK_ACCESS_FENCE, c->to, c);
+}
+
+int raftblk_unfence_begin(struct raftblk_replica *rep, struct raftblk_change *c)
+{
+	const struct raftblk_writer *w = raftblk_writers_find(&rep->track.writers, c->to);
+	int err = member_check(rep, c);
+
+	c->index = w->version;
+	if (err || !raftblk_writer_is_banned(w))
+		return err;
+	if (w->version != c->fenced_at)
+		return -ESTALE;
+	return access_propose(rep, RAFTBLK_ACCESS_UNFENCE, c->to, c);
+}
+
+/* A service must run on one machine only, and relies on the volume for that. */
+static int share_begin(struct raftblk_replica *rep, struct raftblk_change *c)
+{
+	const struct raftblk_owner *owner = &rep->track.writers.owner;
+	struct raftblk_notice n;
+
+	if (rep->feature.logged_at > rep->applied.index) {
+		raftblk_apply_hurry(rep);
+		return -EAGAIN;
+	}
+	if (owner->node && (raftblk_sections_notice(&rep->applied.sections, owner->token, &n) ||
+			    (owner->node == rep->raft.id && rep->owner.wary)))
+		return -EBUSY;
+	return access_propose(rep, RAFTBLK_ACCESS_SHARE, 0, c);
+}
+
+static int unshare_begin(struct raftblk_replica *rep, struct raftblk_change *c)
+{
+	u32 stays;
+	int nr = raftblk_writers_held(rep, 0, &stays);
+
+	if (nr < 0 || nr > 1)
+		return nr < 0 ? nr : -ETXTBSY;
+	return access_propose(rep, RAFTBLK_ACCESS_UNSHARE, stays, c);
+}
+
+int raftblk_share_begin(struct raftblk_replica *rep, struct raftblk_change *c)
+{
+	if (c->shared == rep->track.writers.shared) {
+		c->index = rep->log.last;
+		return 0;
+	}
+	if (rep->writers.stored)
+		return c->shared ? share_begin(rep, c) : unshare_begin(rep, c);
+	/* A new volume is about to switch its features on. */
+	return rep->feature.marked & RAFTBLK_FEATURE_WRITERS && rep->raft.config.nr == 1 ?
+	       -EAGAIN : -EOPNOTSUPP;
+}

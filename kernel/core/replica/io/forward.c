@@ -1,0 +1,246 @@
+// SPDX-License-Identifier: GPL-2.0
+/*
+ * Using the volume while another member leads.  The leader's side is in senders.c and admit.c.
+ *
+ * With each heartbeat, this machine sends a WISH: what it wants its row in the table of writers to
+ * be.  The leader answers with PROGRESS, which has the committed row.  Writes go in SUBMITs.
+ *
+ * This code needs neither log nor consensus, so it also works when the disk has failed.
+ */
+#include "io.h"
+
+#define WINDOW_WRITES	64		/* sent, and not known to be committed */
+#define WINDOW_BYTES	(4U << 20)
+#define PATIENCE_MAX	8		/* in election times */
+
+/* Send all writes again that the leader has not appended. */
+static void go_back(struct raftblk_replica *rep)
+{
+	struct raftblk_forward *f = &rep->forward;
+
+	f->sent = f->taken;
+	f->moved_at = rep->now;
+	f->attempt++;
+}
+
+/* The stream has begun again, so the leader has nothing beyond the committed row. */
+static void follow_stream(struct raftblk_replica *rep)
+{
+	struct raftblk_forward *f = &rep->forward;
+
+	if (f->version == rep->stream.version)
+		return;
+	f->version = rep->stream.version;
+	f->taken = rep->stream.row.count;
+	go_back(rep);
+}
+
+/* There is another leader, or another connection to the leader.  Messages in flight are lost. */
+void raftblk_forward_again(struct raftblk_replica *rep)
+{
+	rep->forward.leader = 0;
+	rep->forward.wish_at = 0;
+	rep->forward.owed = 0;
+}
+
+bool raftblk_forward_hears(const struct raftblk_replica *rep)
+{
+	const struct raftblk_forward *f = &rep->forward;
+
+	return f->leader && rep->now < f->heard_at + 3 * rep->raft.params.heartbeat_ns;
+}
+
+int raftblk_forward_slot(const struct raftblk_replica *rep)
+{
+	const struct raft *r = &rep->raft;
+
+	if (!rep->forward.leader)
+		return -1;
+	return rep->forward.leader == r->guest ? r->config.nr :
+						 raftblk_config_find(&r->config, rep->forward.leader);
+}
+
+/* ---- wishes ---- */
+
+/*
+ * TCP loses no SUBMIT without a new connection, and the leader says when it drops one.  So this is
+ * only the last resort.  It waits longer each time, because the link may just be slow.
+ */
+static void writes_watch(struct raftblk_replica *rep)
+{
+	struct raftblk_forward *f = &rep->forward;
+
+	if (list_empty(&rep->write.proposed) || !f->patience)
+		f->patience = 1;
+	if (f->taken >= f->sent ||
+	    !raftblk_due(rep, f->moved_at + f->patience * rep->raft.params.election_ns))
+		return;
+	f->patience = min_t(u32, 2 * f->patience, PATIENCE_MAX);
+	go_back(rep);
+}
+
+void raftblk_forward_step(struct raftblk_replica *rep)
+{
+	enum raftblk_wish_kind wish = raftblk_owner_wish(rep);
+	struct raftblk_forward *f = &rep->forward;
+	int slot = raftblk_forward_slot(rep);
+
+	if (!wish && !rep->read.remote) {
+		raftblk_forward_again(rep);
+		return;
+	}
+	follow_stream(rep);
+	writes_watch(rep);
+	if (wish == f->wish && rep->stream.row.version == f->wish_version &&
+	    !raftblk_due(rep, f->wish_at))
+		return;
+	f->wish = wish;
+	f->wish_version = rep->stream.row.version;
+	f->wish_at = raftblk_remind(rep, rep->now + rep->raft.params.heartbeat_ns);
+	/* Only the leader answers.  The others learn that this machine is alive. */
+	f->owed = slot >= 0 && raftblk_forward_hears(rep) ? 1U << slot : 0xffff;
+}
+
+static bool wish_poll(struct raftblk_replica *rep, u32 ready, struct raftblk_msg *m)
+{
+	struct raftblk_forward *f = &rep->forward;
+	const struct raft *r = &rep->raft;
+	u32 i;
+
+	for (i = 0; f->owed & ready && i < r->config.nr + !!r->guest; i++) {
+		if (!(f->owed & ready & (1U << i)) || r->peer[i].id == r->id)
+			continue;
+		f->owed &= ~(1U << i);
+		raftblk_replica_msg(rep, m, RAFTBLK_MSG_WISH, i);
+		m->term = f->term;
+		m->wish = (struct raftblk_msg_wish){
+			.kind = raftblk_owner_wish(rep),
+			.version = rep->stream.row.version,
+			.nonce = rep->owner.nonce ?: rep->stream.row.nonce,
+			.echo = f->clock,
+			.holding = raftblk_owner_insists(rep),
+		};
+		return true;
+	}
+	return false;
+}
+
+/* ---- writes ---- */
+
+/* Return the bytes of the writes that are sent, and not known to be committed. */
+static u32 bytes_in_flight(const struct raftblk_replica *rep)
+{
+	const struct raftblk_req *req;
+	u32 bytes = 0;
+
+	list_for_each_entry(req, &rep->write.proposed, link) {
+		if (req->round > rep->forward.sent)
+			break;
+		bytes += req->payload ? req->nsect * 512 : 0;
+	}
+	return bytes;
+}
+
+/* Put the next writes into scratch.body.submit, and return how many. */
+static u32 writes_gather(struct raftblk_replica *rep)
+{
+	struct raftblk_entry *e = rep->scratch.body.submit;
+	struct raftblk_forward *f = &rep->forward;
+	u32 nr = 0, before = bytes_in_flight(rep), bytes = 0;
+	struct raftblk_req *req;
+
+	while (nr < RAFTBLK_SUBMIT_MAX && f->sent < rep->stream.row.count + WINDOW_WRITES &&
+	       before + bytes < WINDOW_BYTES) {
+		req = raftblk_write_after(rep, f->sent);
+		if (!req)
+			break;
+		e[nr] = raftblk_write_entry(req, 0);
+		if (nr && bytes + e[nr].bytes > rep->raft.params.batch_bytes)
+			break;
+		raftblk_write_leaves(rep, req, &e[nr]);
+		e[nr].term = f->term;
+		e[nr].token = req->mark;
+		bytes += e[nr++].bytes;
+		f->sent++;
+	}
+	return nr;
+}
+
+static bool submit_poll(struct raftblk_replica *rep, u32 ready, struct raftblk_msg *m)
+{
+	struct raftblk_forward *f = &rep->forward;
+	int slot = raftblk_forward_slot(rep);
+	u32 nr;
+
+	if (slot < 0 || !(ready & (1U << (16 + slot))) || f->version != rep->stream.version)
+		return false;
+	f->taken = max(f->taken, rep->stream.row.count);
+	f->sent = max(f->sent, f->taken);
+	if (f->sent == f->taken)
+		f->moved_at = rep->now;
+	nr = writes_gather(rep);
+	if (!nr)
+		return false;
+	raftblk_replica_msg(rep, m, RAFTBLK_MSG_SUBMIT, slot);
+	m->term = f->term;
+	m->index = f->sent - nr;
+	m->nr = nr;
+	m->ent = rep->scratch.body.submit;
+	m->submit = (struct raftblk_msg_submit){ f->version, f->clock, f->attempt };
+	return true;
+}
+
+bool raftblk_forward_poll(struct raftblk_replica *rep, u32 ready, struct raftblk_msg *m)
+{
+	return raftblk_replica_forwards(rep) &&
+	       (wish_poll(rep, ready, m) || submit_poll(rep, ready, m) ||
+		raftblk_get_poll(rep, ready, m));
+}
+
+/* ---- answers ---- */
+
+/* How far the leader has got with the writes.  @fresh: it is another leader than before. */
+static void progress_taken(struct raftblk_replica *rep, const struct raftblk_msg_progress *p,
+			   bool fresh)
+{
+	struct raftblk_forward *f = &rep->forward;
+
+	if (p->taken > f->taken || p->waits)
+		f->moved_at = rep->now;
+	f->taken = p->taken;
+	if (fresh || p->dropped == f->attempt)
+		go_back(rep);
+}
+
+void raftblk_receive_progress(struct raftblk_replica *rep, u32 slot, struct raftblk_msg *m)
+{
+	struct raftblk_forward *f = &rep->forward;
+	bool fresh = m->from != f->leader || m->term != f->term;
+	struct raftblk_writer row;
+
+	if (!raftblk_replica_forwards(rep))
+		return;
+	/* The row is committed, so it counts no matter who leads now. */
+	raftblk_writer_decode(&row, m->body);
+	raftblk_stream_shared(rep, m->progress.shared, m->index);
+	raftblk_stream_learn(rep, &row, m->index, m->progress.owner);
+	if (!rep->fault)
+		raft_commit_told(&rep->raft, m);
+	if (m->term < f->term)
+		return;
+	f->leader = m->from;
+	f->term = m->term;
+	f->heard_at = rep->now;
+	f->clock = m->progress.clock;
+	follow_stream(rep);
+	if (fresh) {
+		f->taken = rep->stream.row.count;
+		go_back(rep);
+		raftblk_gets_again(rep);
+	}
+	if (row.version == f->version)
+		progress_taken(rep, &m->progress, fresh);
+	if (m->status && m->ctx == rep->owner.nonce)
+		raftblk_replica_opens_end(rep, m->status == EBUSY ? -EBUSY : -EPERM,
+					  m->progress.owner);
+}

@@ -1,0 +1,283 @@
+// SPDX-License-Identifier: GPL-2.0
+/* The leader decides who gets the right to write.  The other side is in owner.c. */
+#include "io.h"
+
+/* ---- what the leader knows about the writers ---- */
+
+/*
+ * Return until when to wait for the writer @node to tell this new leader whether it has the device
+ * open.
+ *
+ * Wait less if it was the last leader, and was replaced because it fell silent: it has been silent
+ * for a while already.  Return 0 if the last leader knew that the owner was gone, and said so when
+ * it handed leadership over.
+ */
+static u64 owner_grace(const struct raftblk_replica *rep, u32 node)
+{
+	const struct raftblk_owner *owner = &rep->track.writers.owner;
+	u64 heartbeat = rep->raft.params.heartbeat_ns;
+
+	if (owner->node == node && owner->token == rep->raft.election.owner_gone)
+		return 0;
+	return rep->told.lead_since +
+	       (raft_replaced(&rep->raft, node) ? heartbeat / 2 : 2 * heartbeat);
+}
+
+/* Do the answers to heartbeats say that the member in @slot has the device open? */
+static bool peer_holds(const struct raftblk_replica *rep, u32 slot)
+{
+	const struct raft_peer *p = &rep->raft.peer[slot];
+
+	return p->holding && rep->now < p->heard_at + rep->raft.params.election_ns;
+}
+
+int raftblk_replica_owner_holds(struct raftblk_replica *rep, u32 node)
+{
+	const struct raftblk_writers *t = &rep->track.writers;
+	const struct raftblk_writer *w = raftblk_writers_find(t, node);
+	const struct raft *r = &rep->raft;
+	int slot;
+
+	if (!raftblk_writer_writes(w))
+		return 0;
+	if (node == r->id)
+		return rep->owner.token || (rep->owner.nonce && rep->owner.nonce == w->nonce);
+	slot = raftblk_config_find(&r->config, node);
+	/* Without the feature, a member without a vote cannot write, whatever it has open. */
+	if (slot < 0 || (!t->stored && !raftblk_member_votes(&r->config.member[slot])))
+		return 0;
+	if (raftblk_sender_holds(rep, w))
+		return 1;
+	/* Wait a little until @node has answered whether it has the device open. */
+	if (!r->peer[slot].lease_at || t->shared)
+		return raftblk_due(rep, owner_grace(rep, node)) ? 0 : -EAGAIN;
+	return peer_holds(rep, slot);
+}
+
+int raftblk_writers_held(struct raftblk_replica *rep, u32 but, u32 *one)
+{
+	const struct raftblk_writers *t = &rep->track.writers;
+	int holds, nr = 0;
+	u32 i;
+
+	*one = 0;
+	for (i = 0; i < t->nr; i++) {
+		holds = t->row[i].node == but ? 0 : raftblk_replica_owner_holds(rep, t->row[i].node);
+		if (holds < 0)
+			return holds;
+		if (holds)
+			*one = t->row[i].node;
+		nr += holds;
+	}
+	return nr;
+}
+
+/*
+ * Has the time passed that the owner has asked for, to stop its service?  See "The owner's time" in
+ * Documentation/internals/service.md.
+ */
+static bool notice_has_run_out(struct raftblk_replica *rep)
+{
+	u64 token = rep->track.writers.owner.token;
+	struct raftblk_notice n;
+
+	/* The last leader has waited. */
+	if (token == rep->raft.election.owner_gone)
+		return true;
+	/* The newest notice may not be applied yet. */
+	if (rep->feature.logged_at > max(rep->applied.index, token)) {
+		raftblk_apply_hurry(rep);
+		return false;
+	}
+	raftblk_sections_notice(&rep->applied.sections, token, &n);
+	return !n.wait_ms ||
+	       (rep->told.leads &&
+		raftblk_due(rep, rep->told.lead_since + n.wait_ms * RAFTBLK_NSEC_PER_MSEC));
+}
+
+int raftblk_owner_blocks(struct raftblk_replica *rep)
+{
+	u32 owner = rep->track.writers.owner.node;
+	int holds = raftblk_replica_owner_holds(rep, owner);
+
+	if (holds || !owner || owner == rep->raft.id)
+		return holds;
+	return notice_has_run_out(rep) ? 0 : -EAGAIN;
+}
+
+/* ---- wishes ---- */
+
+int raftblk_may_open(struct raftblk_replica *rep, u32 node)
+{
+	const struct raftblk_writers *t = &rep->track.writers;
+	int err = t->owner.node == node ? 0 : raftblk_owner_blocks(rep);
+
+	if (raftblk_writer_is_banned(raftblk_writers_find(t, node)))
+		return -EPERM;
+	if (err)
+		return err < 0 ? err : -EBUSY;
+	return raftblk_writers_have_room(t, node) ? 0 : -EAGAIN;
+}
+
+/* An OWNER entry makes @node the only writer, or nobody if it is 0. */
+static struct raftblk_entry owner_entry(u32 node, u64 nonce)
+{
+	return (struct raftblk_entry){ .op = RAFTBLK_OP_OWNER, .sector = node, .token = nonce };
+}
+
+int raftblk_wish_grant(struct raftblk_replica *rep, u32 node, const struct raftblk_msg_wish *wish)
+{
+	const struct raftblk_writers *t = &rep->track.writers;
+	const struct raftblk_writer *w = raftblk_writers_find(t, node);
+	struct raftblk_entry e;
+	u64 index;
+	int err;
+
+	/* Each entry gives the row a new version, so a repeated or late wish does nothing. */
+	if (wish->version != w->version)
+		return -EAGAIN;
+	if (wish->kind == RAFTBLK_WISH_OPEN) {
+		err = raftblk_may_open(rep, node);
+		if (err)
+			return err;
+		e = t->shared ? raftblk_access_entry(RAFTBLK_ACCESS_OPEN, node, wish->nonce) :
+				owner_entry(node, wish->nonce);
+	} else if (wish->kind == RAFTBLK_WISH_RENEW && raftblk_writer_writes(w) && t->stored) {
+		e = raftblk_access_entry(RAFTBLK_ACCESS_RENEW, node, 0);
+	} else if (wish->kind == RAFTBLK_WISH_CLOSE && raftblk_writer_writes(w)) {
+		e = t->shared ? raftblk_access_entry(RAFTBLK_ACCESS_CLOSE, node, 0) :
+				owner_entry(0, 0);
+	} else {
+		return 0;
+	}
+	return raftblk_replica_propose(rep, &e, &index) ? -EAGAIN : 0;
+}
+
+void raftblk_receive_release(struct raftblk_replica *rep, u32 slot, struct raftblk_msg *m)
+{
+	const struct raftblk_owner *owner = &rep->track.writers.owner;
+	struct raftblk_entry e = owner_entry(0, 0);
+	u64 index;
+
+	/* Compare the token, so that a late message does not release a newer ownership. */
+	if (raft_leads(&rep->raft) && owner->node == m->from && owner->token == m->index)
+		raftblk_replica_propose(rep, &e, &index);
+}
+
+/* Remove the rows of members that have left.  The owner's stays, because its notice may count. */
+static void forget_step(struct raftblk_replica *rep)
+{
+	const struct raftblk_writers *t = &rep->track.writers;
+	struct raftblk_entry e;
+	u64 index;
+	u32 i;
+
+	if (!t->stored || rep->raft.config.index > rep->raft.commit)
+		return;
+	for (i = 0; i < t->nr; i++) {
+		if (t->row[i].node == t->owner.node ||
+		    raftblk_config_find(&rep->raft.config, t->row[i].node) >= 0)
+			continue;
+		e = raftblk_access_entry(RAFTBLK_ACCESS_FORGET, t->row[i].node, 0);
+		if (!raftblk_replica_propose(rep, &e, &index))
+			rep->busy = true;
+		return;
+	}
+}
+
+/* ---- handing leadership to the owner ---- */
+
+/*
+ * Hand leadership to the owner, because its requests take one round trip more otherwise.  Without
+ * the feature, or with a service, it even has to lead.
+ */
+static void hand_over_step(struct raftblk_replica *rep)
+{
+	struct raft *r = &rep->raft;
+	u32 owner = rep->track.writers.owner.node;
+	int slot;
+
+	if (!owner || owner == r->id || !raft_transfer_due(r, rep->now))
+		return;
+	slot = raftblk_config_find(&r->config, owner);
+	if (slot < 0 || !raftblk_member_votes(&r->config.member[slot]) || !peer_holds(rep, slot) ||
+	    (rep->writers.stored && r->peer[slot].incomplete))
+		return;
+	raft_lead_wanted(r, rep->now);
+	if (r->peer[slot].counted + RAFT_HAND_OVER_LAG >= rep->log.last)
+		raft_transfer(r, rep->now, owner);
+}
+
+/*
+ * Member @from asks for leadership, because it wants to own the device.  Transfer leadership if
+ * that is allowed, and return the status for the answer.
+ */
+static int pull_status(struct raftblk_replica *rep, u32 from)
+{
+	int err = raftblk_may_open(rep, from);
+
+	if (err)
+		return err;
+	/* An open on this node comes first. */
+	if (!list_empty(&rep->owner.opens))
+		return -EAGAIN;
+	if (rep->raft.lead.transfer_to == from)
+		return 0;
+	err = raft_transfer(&rep->raft, rep->now, from);
+	/* A learner or a witness.  With the feature, a learner sends a wish when it knows its role. */
+	if (err == -EOPNOTSUPP || (err == -ENOENT && !rep->writers.stored))
+		return -EPERM;
+	return err ? -EAGAIN : 0;
+}
+
+/* A new leader cannot decide at once.  It does so as soon as it can, unasked. */
+static void pull_step(struct raftblk_replica *rep)
+{
+	int slot = raftblk_config_find(&rep->raft.config, rep->pull.from);
+	int status = -EAGAIN;
+
+	if (slot < 0 || rep->raft.role != RAFT_LEADER || rep->now >= rep->pull.until) {
+		rep->pull.from = 0;
+		return;
+	}
+	if (raft_leads(&rep->raft))
+		status = pull_status(rep, rep->pull.from);
+	if (status == -EAGAIN)
+		return;
+	rep->pull.from = 0;
+	rep->owed[slot].pull.status = -status;
+	rep->owed[slot].pull.owner = rep->track.writers.owner.node;
+	rep->owed[slot].pull.ctx = rep->pull.ctx;
+}
+
+void raftblk_receive_pull_req(struct raftblk_replica *rep, u32 slot, struct raftblk_msg *m)
+{
+	/* After RAFTBLK_ASK_NS, the sender asks again. */
+	rep->pull = (struct raftblk_pull){ m->from, m->ctx, rep->now + RAFTBLK_ASK_NS };
+	pull_step(rep);
+}
+
+bool raftblk_pull_answer(struct raftblk_replica *rep, u32 slot, struct raftblk_msg *m)
+{
+	if (!rep->owed[slot].pull.ctx)
+		return false;
+	raftblk_replica_msg(rep, m, RAFTBLK_MSG_PULL_RESP, slot);
+	m->ctx = rep->owed[slot].pull.ctx;
+	m->status = rep->owed[slot].pull.status;
+	m->pull_resp.owner = rep->owed[slot].pull.owner;
+	rep->owed[slot].pull.ctx = 0;
+	return true;
+}
+
+void raftblk_grant_step(struct raftblk_replica *rep)
+{
+	const struct raftblk_writers *t = &rep->track.writers;
+
+	/* Most of the time, the only row is that of this leader. */
+	if ((t->nr > 1 || t->owner.node != rep->raft.id) && raft_leads(&rep->raft)) {
+		forget_step(rep);
+		hand_over_step(rep);
+	}
+	if (rep->pull.from)
+		pull_step(rep);
+}

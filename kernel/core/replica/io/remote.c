@@ -1,0 +1,184 @@
+// SPDX-License-Identifier: GPL-2.0
+/*
+ * Reads at the leader, for a member whose own copy is of no use now.
+ *
+ * The member sends a GET.  The leader reads as for itself (read.c), and answers with a GOT.  If it
+ * cannot, for example for lack of memory, it says nothing, and the member asks again.
+ */
+#include "../../base/crc.h"
+#include "io.h"
+
+#define GETS_MAX	8	/* unanswered at a time */
+
+/* ---- asking ---- */
+
+bool raftblk_copy_is_unfit(const struct raftblk_replica *rep)
+{
+	const struct raft *r = &rep->raft;
+
+	if (!raftblk_replica_forwards(rep) || raftblk_replica_is_witness(rep))
+		return false;
+	return rep->fault || r->stuck.disk || r->incomplete || r->follow.behind ||
+	       raftblk_catchup_drains(rep) || r->follow.told > r->commit + r->params.window_entries;
+}
+
+void raftblk_gets_again(struct raftblk_replica *rep)
+{
+	struct raftblk_req *req;
+
+	list_for_each_entry(req, &rep->read.waiting, link)
+		req->ask_at = 0;
+}
+
+bool raftblk_get_poll(struct raftblk_replica *rep, u32 ready, struct raftblk_msg *m)
+{
+	int slot = raftblk_forward_slot(rep);
+	struct raftblk_req *req;
+	u32 nr = 0;
+
+	if (!rep->read.remote || slot < 0 || !(ready & (1U << slot)))
+		return false;
+	list_for_each_entry(req, &rep->read.waiting, link) {
+		if (++nr > GETS_MAX)
+			break;
+		if (!raftblk_due(rep, req->ask_at))
+			continue;
+		/* The number stays, so that an answer over a slow link counts.  Wait longer, too. */
+		req->round = req->round ?: ++rep->ctx;
+		req->ask_at = rep->now + (rep->raft.params.election_ns << min(req->asks++, 3U));
+		raftblk_remind(rep, req->ask_at);
+		raftblk_replica_msg(rep, m, RAFTBLK_MSG_GET, slot);
+		m->term = rep->forward.term;
+		m->ctx = req->round;
+		m->get = (struct raftblk_msg_get){ req->sector, rep->owner.token, req->nsect };
+		return true;
+	}
+	return false;
+}
+
+void raftblk_receive_got(struct raftblk_replica *rep, u32 slot, struct raftblk_msg *m)
+{
+	struct raftblk_req *req;
+
+	if (!rep->read.remote)
+		return;
+	list_for_each_entry(req, &rep->read.waiting, link) {
+		if (!req->round || req->round != m->ctx || req->term ||
+		    (!m->status && m->bytes != req->nsect * 512))
+			continue;
+		raftblk_req_end(rep, req, m->status ? -EIO : 0);
+		req->payload = m->payload;
+		m->payload = NULL;
+		return;
+	}
+}
+
+/* ---- answering ---- */
+
+static void served_free(struct raftblk_replica *rep, struct raftblk_served *s)
+{
+	list_del(&s->req.link);
+	rep->ops.put(s->data);
+	s->data = NULL;
+	rep->served.nr--;
+}
+
+void raftblk_receive_get(struct raftblk_replica *rep, u32 slot, struct raftblk_msg *m)
+{
+	struct raftblk_served *s, *place = NULL;
+
+	if (!raftblk_replica_admits_others(rep) || m->term != rep->raft.term)
+		return;
+	raftblk_for_each(s, rep->served.read) {
+		if (!s->data)
+			place = s;
+		else if (s->req.peer == m->from && s->ctx == m->ctx)
+			return;
+	}
+	if (place)
+		place->data = rep->ops.alloc_spare(rep->ops.ctx, m->get.nsect * 512);
+	if (!place || !place->data)
+		return;
+	rep->served.nr++;
+	place->ctx = m->ctx;
+	place->token = m->get.token;
+	place->until = 0;
+	place->req = (struct raftblk_req){
+		.op = RAFTBLK_REQ_READ,
+		.sector = m->get.sector,
+		.nsect = m->get.nsect,
+		.payload = place->data,
+		.peer = m->from,
+		.state = RAFTBLK_REQ_WAITING,
+	};
+	rep->ops.get(place->data);
+	list_add_tail(&place->req.link, &rep->read.waiting);
+	raftblk_apply_hurry(rep);
+}
+
+/*
+ * The right to read is checked when the read has ended.  A writer that has lost its right must not
+ * see what others have written since.  PROGRESS tells it why there is no answer.
+ */
+static bool is_worth_sending(struct raftblk_replica *rep, struct raftblk_served *s)
+{
+	const struct raftblk_writer *w = raftblk_writers_find(&rep->writers, s->req.peer);
+	int status = s->req.status;
+
+	if (status == -EAGAIN || status == -ETIMEDOUT || raftblk_writer_is_banned(w) ||
+	    (s->token && (w->token != s->token || !raftblk_writer_writes(w))))
+		return false;
+	s->until = s->until ?: rep->now + 2 * rep->raft.params.election_ns;
+	return !raftblk_due(rep, s->until);
+}
+
+static void got_fill(struct raftblk_replica *rep, struct raftblk_served *s, struct raftblk_msg *m)
+{
+	u32 bytes = s->req.nsect * 512, crc = 0, at;
+
+	m->ctx = s->ctx;
+	m->status = s->req.status ? EIO : 0;
+	if (m->status)
+		return;
+	for (at = 0; at < bytes; at += RAFTBLK_MAP_BYTES)
+		crc = raftblk_crc_update(crc, rep->ops.map(s->data, at),
+					 min_t(u32, bytes - at, RAFTBLK_MAP_BYTES));
+	rep->scratch.body.got = (struct raftblk_wire_got){ .crc = cpu_to_le32(crc) };
+	m->body = &rep->scratch.body.got;
+	m->body_bytes = sizeof(rep->scratch.body.got);
+	m->bytes = bytes;
+	m->payload = s->data;
+	rep->ops.get(s->data);
+}
+
+bool raftblk_got_poll(struct raftblk_replica *rep, u32 ready, struct raftblk_msg *m)
+{
+	struct raftblk_served *s, *n;
+	int slot;
+
+	list_for_each_entry_safe(s, n, &rep->served.ended, req.link) {
+		slot = raftblk_config_find(&rep->raft.config, s->req.peer);
+		if (slot < 0 || !is_worth_sending(rep, s)) {
+			served_free(rep, s);
+		} else if (ready & (1U << (16 + slot))) {
+			raftblk_replica_msg(rep, m, RAFTBLK_MSG_GOT, slot);
+			got_fill(rep, s, m);
+			served_free(rep, s);
+			return true;
+		}
+	}
+	return false;
+}
+
+void raftblk_served_drop(struct raftblk_replica *rep)
+{
+	struct raftblk_served *s;
+
+	raftblk_for_each(s, rep->served.read) {
+		if (s->data && (s->req.state == RAFTBLK_REQ_RECHECK ||
+				(s->req.state == RAFTBLK_REQ_WAITING && !s->req.nr_segments)))
+			raftblk_req_end(rep, &s->req, -EAGAIN);
+		if (s->data && s->req.state == RAFTBLK_REQ_ENDED)
+			served_free(rep, s);
+	}
+}

@@ -1,0 +1,142 @@
+// SPDX-License-Identifier: GPL-2.0
+/*
+ * Members that use the volume through this one: what they wish, and what they are told.  Their side
+ * is in forward.c.
+ */
+#include "io.h"
+
+struct raftblk_sender *raftblk_sender_find(struct raftblk_replica *rep, u32 node)
+{
+	struct raftblk_sender *s;
+
+	raftblk_for_each(s, rep->senders.sender)
+		if (s->node == node)
+			return s;
+	return NULL;
+}
+
+/* Give @node the place of the sender that has been silent for longest. */
+static struct raftblk_sender *sender_add(struct raftblk_replica *rep, u32 node)
+{
+	struct raftblk_sender *s, *place = NULL;
+
+	raftblk_for_each(s, rep->senders.sender)
+		if (!s->queued && (!place || s->heard_at < place->heard_at))
+			place = s;
+	if (place)
+		*place = (struct raftblk_sender){ .node = node };
+	return place;
+}
+
+static bool is_heard(const struct raftblk_replica *rep, const struct raftblk_sender *s)
+{
+	return s->node && rep->now < s->heard_at + rep->raft.params.election_ns;
+}
+
+bool raftblk_sender_holds(struct raftblk_replica *rep, const struct raftblk_writer *w)
+{
+	const struct raftblk_sender *s = raftblk_sender_find(rep, w->node);
+
+	return s && is_heard(rep, s) && s->wish.holding && s->wish.nonce == w->nonce;
+}
+
+/* The echo counts for one version of the row, because the machine may have been restarted. */
+void raftblk_sender_echoes(struct raftblk_replica *rep, struct raftblk_sender *s, u64 version,
+			   u64 echo)
+{
+	if (version != raftblk_writers_find(&rep->track.writers, s->node)->version)
+		return;
+	if (version != s->version) {
+		s->version = version;
+		s->echo = 0;
+		s->dropped = 0;
+	}
+	if (echo <= rep->now)
+		s->echo = max(s->echo, echo);
+}
+
+/* Each member notes the wish, because it may be about to lead. */
+void raftblk_receive_wish(struct raftblk_replica *rep, u32 slot, struct raftblk_msg *m)
+{
+	struct raftblk_sender *s = raftblk_sender_find(rep, m->from) ?: sender_add(rep, m->from);
+
+	if (!s)
+		return;
+	s->wish = m->wish;
+	s->heard_at = rep->now;
+	s->refusal = 0;
+	s->owed = true;
+	rep->senders.until = rep->now + rep->raft.params.election_ns;
+	if (m->wish.kind == RAFTBLK_WISH_WRITE && m->term == rep->raft.term &&
+	    rep->raft.role == RAFT_LEADER)
+		raftblk_sender_echoes(rep, s, m->wish.version, m->wish.echo);
+}
+
+/* A wish that cannot be decided yet is tried again, until its sender would have repeated it. */
+void raftblk_senders_step(struct raftblk_replica *rep)
+{
+	struct raftblk_sender *s;
+	int err;
+
+	if (!raftblk_replica_admits_others(rep))
+		return;
+	raftblk_for_each(s, rep->senders.sender) {
+		if (!s->node || s->refusal || rep->now >= s->heard_at + RAFTBLK_ASK_NS ||
+		    raftblk_config_find(&rep->raft.config, s->node) < 0)
+			continue;
+		err = raftblk_wish_grant(rep, s->node, &s->wish);
+		if (err && err != -EAGAIN) {
+			s->refusal = -err;
+			s->owed = true;
+		}
+	}
+}
+
+static void progress_fill(struct raftblk_replica *rep, struct raftblk_sender *s,
+			  const struct raftblk_writer *w, struct raftblk_msg *m)
+{
+	const struct raftblk_writer *end = raftblk_writers_find(&rep->track.writers, s->node);
+
+	raftblk_writer_encode(w, &rep->scratch.body.writer);
+	m->body = &rep->scratch.body.writer;
+	m->body_bytes = sizeof(rep->scratch.body.writer);
+	m->index = rep->followed;
+	m->ctx = s->wish.nonce;
+	m->status = s->refusal;
+	m->progress = (struct raftblk_msg_progress){
+		.clock = rep->now,
+		.taken = end->version == w->version ? end->count : w->count,
+		.dropped = s->queued ? 0 : s->dropped,
+		.owner = s->refusal ? rep->track.writers.owner.node : rep->writers.owner.node,
+		.shared = rep->writers.shared,
+		.waits = s->queued,
+	};
+	s->owed = false;
+	s->told_version = w->version;
+	s->told_count = w->count;
+}
+
+/* Answer each wish, and tell each sender at once when its committed row changes. */
+bool raftblk_progress_poll(struct raftblk_replica *rep, u32 ready, struct raftblk_msg *m)
+{
+	const struct raftblk_writer *w;
+	struct raftblk_sender *s;
+	int slot;
+
+	if (!raft_leads(&rep->raft) || !rep->writers.stored)
+		return false;
+	raftblk_for_each(s, rep->senders.sender) {
+		if (!is_heard(rep, s))
+			continue;
+		w = raftblk_writers_find(&rep->writers, s->node);
+		if (!s->owed && w->version == s->told_version && w->count == s->told_count)
+			continue;
+		slot = raftblk_config_find(&rep->raft.config, s->node);
+		if (slot < 0 || !(ready & (1U << slot)))
+			continue;
+		raftblk_replica_msg(rep, m, RAFTBLK_MSG_PROGRESS, slot);
+		progress_fill(rep, s, w, m);
+		return true;
+	}
+	return false;
+}

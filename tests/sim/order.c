@@ -1,0 +1,140 @@
+// SPDX-License-Identifier: GPL-2.0
+/*
+ * The committed log is the order of all requests.  oracle.c judges without a look at the log.
+ *
+ * A write is in the log once if it has succeeded, and at most once otherwise.  A request comes
+ * after every entry that one which had ended before its start has shown.  Each sector of a read is
+ * as it was at some entry between that one and the last committed one.
+ */
+#include "sim.h"
+
+/**
+ * struct placed - a write
+ * @floor: order_floor() at its start
+ * @settled: 0, or the time from which no request may overtake it
+ * @shared: writers_shared_since() when that time was set
+ */
+struct placed {
+	u64 start;
+	u64 floor;
+	u64 index;
+	u64 settled;
+	u64 shared;
+};
+
+/* From entry @index on, a sector has the data of write @id, or zeros. */
+struct version {
+	u64 index;
+	u64 id;
+	struct version *older;
+};
+
+static struct placed *placed;
+static u64 room;
+static struct version **newest;
+static u64 floor_index;
+static u64 overtaker;	/* the latest start of a request that has its place in the order */
+
+void order_reset(void)
+{
+	newest = calloc(sim.set.volume_max, sizeof(*newest));
+	assert(newest);
+	floor_index = 0;
+	overtaker = 0;
+}
+
+void order_free(void)
+{
+	struct version *v;
+	u64 s;
+
+	for (s = 0; s < sim.set.volume_max; s++)
+		while ((v = newest[s])) {
+			newest[s] = v->older;
+			free(v);
+		}
+	free(newest);
+}
+
+u64 order_floor(void)
+{
+	return floor_index;
+}
+
+void order_write(u64 id)
+{
+	if (id >= room) {
+		room = 2 * id + 1024;
+		placed = realloc(placed, room * sizeof(*placed));
+		assert(placed);
+	}
+	placed[id] = (struct placed){ .start = sim.now, .floor = floor_index };
+}
+
+static void write_commit(struct placed *w, u64 id, u64 index)
+{
+	if (w->index && !sim.redone)
+		LOST("write %llu is committed twice, at %llu and %llu", (unsigned long long)id,
+		     (unsigned long long)w->index, (unsigned long long)index);
+	if (w->settled && w->shared == writers_shared_since() && overtaker > w->settled)
+		LOST("write %llu takes effect at %llu, after requests that took it for settled",
+		     (unsigned long long)id, (unsigned long long)index);
+	w->index = index;
+	overtaker = max(overtaker, w->start);
+}
+
+/* @id: 0 for zeros, because their entries do not say which request they are. */
+void order_commit(const struct raftblk_entry *e, u64 id, u64 index)
+{
+	struct version *v;
+	u64 s;
+
+	if (id)
+		write_commit(&placed[id], id, index);
+	for (s = e->sector; s < e->sector + e->nsect; s++) {
+		if (!id && (!newest[s] || !newest[s]->id))
+			continue;
+		v = malloc(sizeof(*v));
+		assert(v);
+		*v = (struct version){ index, id, newest[s] };
+		newest[s] = v;
+	}
+}
+
+void order_write_done(u64 id, bool zeros)
+{
+	if (!zeros && placed[id].index <= placed[id].floor)
+		LOST("write %llu has succeeded, and is not in the log after its start",
+		     (unsigned long long)id);
+	floor_index = max(floor_index, placed[id].index);
+}
+
+void order_write_settles(u64 id, u64 ns)
+{
+	placed[id].shared = writers_shared_since();
+	if (!placed[id].shared)
+		return;
+	COUNT(writes_settled);
+	placed[id].settled = sim.now + ns;
+}
+
+void order_read_done(u64 invoked, u64 floor, u64 sector, u32 nsect, const u8 *buf)
+{
+	const struct version *v;
+	u64 id;
+	u32 i;
+
+	for (i = 0; i < nsect; i++) {
+		memcpy(&id, buf + i * SECTOR, sizeof(id));
+		for (v = newest[sector + i]; v && v->id != id && v->index > floor; v = v->older)
+			;
+		if ((v ? v->id : 0) != id)
+			LOST("read of sector %llu returns write %llu, which it has not had since entry %llu",
+			     (unsigned long long)(sector + i), (unsigned long long)id,
+			     (unsigned long long)floor);
+		/* Zeros may be those of an older entry. */
+		if (v && id && !sim.redone)
+			floor_index = max(floor_index, v->index);
+	}
+	overtaker = max(overtaker, invoked);
+}
