@@ -340,9 +340,9 @@ static void replaced_after(u32 led, u32 ms)
 
 	check(open_now(W1, &open) == 1);
 	pass(ms - 10);
-	check(!W1->rep.owner.proposed);
+	check(W1->rep.track.writers.owner.token == token);
 	pass(20);
-	check(W1->rep.owner.proposed > token);
+	check(W1->rep.track.writers.owner.token > token);
 	ack_all(3);
 	check(W1->opened == &open && open.status == 0 && W1->rep.owner.token > token);
 }
@@ -386,7 +386,7 @@ static bool replaces_at_once(u64 gone, u32 ms)
 				   .vote_resp.asked_term = r->term }, 3);
 	ack_all(3);
 	check(raft_leads(r));
-	return W1->rep.owner.proposed;
+	return W1->rep.track.writers.owner.node == 1;
 }
 
 REPLICA_TEST(owner_known_gone, "who is given leadership need not ask again whether the owner lives")

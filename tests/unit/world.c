@@ -222,7 +222,7 @@ static void apply(struct world *w, const struct raftblk_entry *e)
 /* The buffer of a read follows its request. */
 static void fill_read(struct world *w, struct raftblk_req *req)
 {
-	u8 *buf = (u8 *)(req + 1);
+	u8 *buf = req->peer ? req->payload->data : (u8 *)(req + 1);
 	u32 i;
 
 	for (i = 0; i < req->nr_segments; i++) {
@@ -524,7 +524,7 @@ static void slow_arrive(void)
 
 static bool is_lost(struct world *from, const struct raftblk_msg *m)
 {
-	bool data = m->payload;
+	bool data = m->payload || m->type == RAFTBLK_MSG_SUBMIT;
 	u32 i;
 
 	for (i = 0; m->type == RAFTBLK_MSG_APPEND && i < m->nr; i++)
@@ -551,7 +551,7 @@ static void deliver(struct world *from, const struct raftblk_msg *sent)
 		return;
 	}
 	for (i = 0; raftblk_msg_kind(m.type)->entries && i < m.nr; i++) {
-		ent[i] = *raftblk_log_entry(&from->rep.log, m.index + 1 + i);
+		ent[i] = m.ent ? m.ent[i] : *raftblk_log_entry(&from->rep.log, m.index + 1 + i);
 		if (ent[i].payload)
 			payload_get(ent[i].payload);
 	}
@@ -580,6 +580,10 @@ static void act(struct world *w, struct raftblk_action *a)
 		w->changed = a->change;
 		return;
 	case RAFTBLK_ACT_DONE:
+		if (a->req->payload) {
+			memcpy(a->req + 1, a->req->payload->data, a->req->nsect * 512);
+			payload_put(a->req->payload);
+		}
 		return;
 	case RAFTBLK_ACT_LOG_WRITE: {
 		u64 id = a->write->id;

@@ -357,7 +357,8 @@ static const struct raftblk_msg_kind msg_kind[] = {
 		       INDEX(wish.version, index),
 		       WORD(wish.nonce, ctx),
 		       WORD(wish.echo, sent_at),
-		       BITS(wish.holding, flags, RAFTBLK_MSG_F_HOLDING)),
+		       BITS(wish.holding, flags, RAFTBLK_MSG_F_HOLDING),
+		       BITS(wish.stalled, flags, RAFTBLK_MSG_F_STUCK)),
 	},
 	[RAFTBLK_MSG_PROGRESS] = {
 		"PROGRESS", CONTROL, .from_guest = true, .says = RAFTBLK_SAYS_COMMITTED,

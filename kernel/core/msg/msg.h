@@ -256,6 +256,7 @@ enum raftblk_wish_kind {
  * @nonce: of the open that waits, or else of the row
  * @echo: the clock in the newest PROGRESS
  * @holding: an open on another machine has to fail
+ * @stalled: the sender's requests have not got on for a while
  */
 struct raftblk_msg_wish {
 	u64 version;
@@ -263,6 +264,7 @@ struct raftblk_msg_wish {
 	u64 echo;
 	u8 kind;
 	bool holding;
+	bool stalled;
 };
 
 /**

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-2.0
-"""A permanent learner follows, but never counts."""
+"""A permanent learner follows and can write, but never counts."""
 
 import time
 
@@ -58,8 +58,10 @@ def run(lab):
     expect('n3 still is', part(n1, 3), 'learner')
     level = member(leader(lab), 3)
     expect('behind in the end', (level['lag'], level['lag_time']), (0, 0))
-    refused = opens(n3)
-    expect('a learner opens the device for writing', refused.rc != 0)
+    writer = oracle.write(n3)
+    writer.wait_acks(200)
+    expect('a second writer is refused', 'busy' in opens(n1).err)
+    expect('write errors on the learner', writer.stop().errors, 0)
     expect('it does not lead', n3.status(VOLUME)['role'], 'follower')
     n1.raftblk('member', 'set', VOLUME, '3', '--role', 'voter')
     lab.wait(lambda: part(n1, 3) == 'voter', 60, 'n3 to become a voter, as it was told to')

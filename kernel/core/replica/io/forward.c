@@ -56,8 +56,9 @@ int raftblk_forward_slot(const struct raftblk_replica *rep)
 
 	if (!rep->forward.leader)
 		return -1;
-	return rep->forward.leader == r->guest ? r->config.nr :
-						 raftblk_config_find(&r->config, rep->forward.leader);
+	if (rep->forward.leader == r->guest)
+		return r->config.nr;
+	return raftblk_config_find(&r->config, rep->forward.leader);
 }
 
 /* ---- wishes ---- */
@@ -79,6 +80,21 @@ static void writes_watch(struct raftblk_replica *rep)
 	go_back(rep);
 }
 
+/* An open that the leader answers may have to wait for long, so that is no stall. */
+static void requests_watch(struct raftblk_replica *rep)
+{
+	u64 done = rep->write.completed + rep->read.completed;
+	struct raftblk_forward *f = &rep->forward;
+	bool waits = !list_empty(&rep->write.waiting) || !list_empty(&rep->write.proposed) ||
+		     !list_empty(&rep->read.waiting);
+
+	if (!rep->owner.token)
+		waits = !list_empty(&rep->owner.opens) && !raftblk_forward_hears(rep);
+	if (!waits || !f->wish || done != f->done)
+		f->fine_at = rep->now;
+	f->done = done;
+}
+
 void raftblk_forward_step(struct raftblk_replica *rep)
 {
 	enum raftblk_wish_kind wish = raftblk_owner_wish(rep);
@@ -87,10 +103,12 @@ void raftblk_forward_step(struct raftblk_replica *rep)
 
 	if (!wish && !rep->read.remote) {
 		raftblk_forward_again(rep);
+		f->wish = wish;
 		return;
 	}
 	follow_stream(rep);
 	writes_watch(rep);
+	requests_watch(rep);
 	if (wish == f->wish && rep->stream.row.version == f->wish_version &&
 	    !raftblk_due(rep, f->wish_at))
 		return;
@@ -119,6 +137,7 @@ static bool wish_poll(struct raftblk_replica *rep, u32 ready, struct raftblk_msg
 			.nonce = rep->owner.nonce ?: rep->stream.row.nonce,
 			.echo = f->clock,
 			.holding = raftblk_owner_insists(rep),
+			.stalled = rep->now > f->fine_at + r->params.election_ns,
 		};
 		return true;
 	}

@@ -75,6 +75,7 @@ struct raftblk_stream {
  * @sent, @taken: number of the last write that was sent, and of the last one in the leader's log
  * @moved_at: when the leader was last known to get on; @patience: election times to wait after that
  * @attempt: see struct raftblk_msg_submit
+ * @fine_at: when nothing waited here, or the number of requests that are done became @done
  */
 struct raftblk_forward {
 	u32 leader;
@@ -91,6 +92,8 @@ struct raftblk_forward {
 	u64 moved_at;
 	u32 patience;
 	u32 attempt;
+	u64 fine_at;
+	u64 done;
 };
 
 /**

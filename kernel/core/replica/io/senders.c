@@ -67,9 +67,16 @@ void raftblk_receive_wish(struct raftblk_replica *rep, u32 slot, struct raftblk_
 	s->refusal = 0;
 	s->owed = true;
 	rep->senders.until = rep->now + rep->raft.params.election_ns;
-	if (m->wish.kind == RAFTBLK_WISH_WRITE && m->term == rep->raft.term &&
-	    rep->raft.role == RAFT_LEADER)
+	if (rep->raft.role != RAFT_LEADER)
+		return;
+	if (m->wish.kind == RAFTBLK_WISH_WRITE && m->term == rep->raft.term)
 		raftblk_sender_echoes(rep, s, m->wish.version, m->wish.echo);
+	/*
+	 * Perhaps only some of this leader's packets reach the sender.  So it makes way after a
+	 * while, unless it commits for others.  A repair would only begin again on the next leader.
+	 */
+	if (m->wish.stalled && list_empty(&rep->read.broken))
+		raft_lead_wanted(&rep->raft, rep->now);
 }
 
 /* A wish that cannot be decided yet is tried again, until its sender would have repeated it. */

@@ -1,0 +1,484 @@
+// SPDX-License-Identifier: GPL-2.0
+/* Writers that do not lead: shared volumes, fences, and members without a disk. */
+#include "../../kernel/core/replica/internal.h"
+#include "peers.h"
+
+#define ALL	(~0U)
+
+static int change(struct raftblk_change c)
+{
+	static struct raftblk_change asked;
+
+	asked = c;
+	return change_now(W1, &asked);
+}
+
+static int share(bool shared)
+{
+	return change((struct raftblk_change){ .kind = RAFTBLK_CHANGE_SHARE, .shared = shared });
+}
+
+static int fence(u32 id, u32 by)
+{
+	return change((struct raftblk_change){ .kind = RAFTBLK_CHANGE_FENCE, .to = id, .by = by });
+}
+
+static int unfence(u32 id, u64 at)
+{
+	return change((struct raftblk_change){ .kind = RAFTBLK_CHANGE_UNFENCE, .to = id,
+					       .fenced_at = at });
+}
+
+static const struct raftblk_writer *row(u32 id)
+{
+	return raftblk_writers_find(&W1->rep.writers, id);
+}
+
+static int opens(struct world *w)
+{
+	static struct raftblk_open open[ARRAY_SIZE(world)];
+
+	open_now(w, &open[w->id]);
+	pass(500);
+	return w->opened == &open[w->id] ? open[w->id].status : 1;
+}
+
+static void closes(struct world *w)
+{
+	raftblk_replica_close(&w->rep, now);
+	world_run(w);
+}
+
+static struct raftblk_req *writes(struct world *w, u64 sector, u8 fill)
+{
+	return submit(w, RAFTBLK_OP_WRITE, sector, 8, fill);
+}
+
+static void upgrade(void)
+{
+	u32 i, j;
+
+	for (i = 1; i <= 3; i++)
+		for (j = 1; j <= 3; j++)
+			if (i != j && world[i].up)
+				raftblk_feature_greeted(&world[i].rep, j, RAFTBLK_FEATURES);
+	check(!change((struct raftblk_change){ .kind = RAFTBLK_CHANGE_UPGRADE,
+					       .features = RAFTBLK_FEATURES }));
+}
+
+/* W1 leads a volume with all features. */
+static void upgraded(u32 members)
+{
+	start_all(members);
+	lead(W1);
+	pass(200);
+	upgrade();
+}
+
+/* All three have it open. */
+static void shared(void)
+{
+	upgraded(3);
+	check(!share(true));
+	check(!opens(W1) && !opens(W2) && !opens(W3));
+}
+
+REPLICA_TEST(follower_read_at_once, "a follower's read does not wait for the next heartbeat")
+{
+	start_all(3);
+	lead(W1);
+	check(!opens(W1));
+	ended(writes(W1, 0, 0xaa), 0);
+	check(W2->rep.raft.commit < W1->rep.raft.commit);
+	check(read_byte(W2, 0) == 0xaa);
+}
+
+REPLICA_TEST(all_write, "on a shared volume all write, each sees the others' writes, and the leader stays")
+{
+	u64 term;
+
+	shared();
+	term = W1->rep.raft.term;
+	ended(writes(W2, 0, 0xaa), 0);
+	check(read_byte(W3, 0) == 0xaa);
+	ended(writes(W3, 0, 0xbb), 0);
+	check(read_byte(W1, 0) == 0xbb);
+	ended(writes(W1, 0, 0xcc), 0);
+	check(read_byte(W2, 0) == 0xcc);
+	pass(5000);
+	check(W1->rep.raft.term == term && !W1->rep.owner.committed.node);
+}
+
+REPLICA_TEST(forwarded_messages, "a follower's write costs one message to the leader, and one back")
+{
+	shared();
+	W1->nr_msg = 0;
+	W2->nr_msg = 0;
+	ended(writes(W2, 0, 0xaa), 0);
+	check(nr_sent(RAFTBLK_MSG_APPEND) == 2 && nr_sent(RAFTBLK_MSG_PROGRESS) == 1);
+	check(W1->nr_msg == 3 && W2->nr_msg == 2 && W2->msg[0].type == RAFTBLK_MSG_SUBMIT);
+}
+
+REPLICA_TEST(answer_lost, "a write whose answer is lost does not overwrite a later one of another machine")
+{
+	struct raftblk_req *first;
+
+	shared();
+	W1->lost_to = 1 << 2;
+	first = writes(W2, 0, 0xaa);
+	check(first->state == RAFTBLK_REQ_PROPOSED && read_byte(W3, 0) == 0xaa);
+	ended(writes(W3, 0, 0xbb), 0);
+	world_crash(W1);
+	pass(5000);
+	ended(first, 0);
+	check(read_byte(W2, 0) == 0xbb && entries_at(W3, 0) == 2);
+}
+
+REPLICA_TEST(submit_lost, "writes that get lost on their way are sent again, in their order")
+{
+	struct raftblk_req *first, *second;
+
+	shared();
+	W2->data_lost_to = ALL;
+	first = writes(W2, 0, 0xaa);
+	W2->data_lost_to = 0;
+	second = writes(W2, 0, 0xbb);
+	check(!entries_at(W1, 0));
+	pass(300);
+	ended(first, 0);
+	ended(second, 0);
+	check(read_byte(W3, 0) == 0xbb && entries_at(W1, 0) == 2);
+}
+
+/* The leader's log takes nothing, so W2's write waits in the queue. */
+static struct raftblk_req *queued(void)
+{
+	struct raftblk_req *req;
+
+	W1->rep.params.backlog_bytes = 4096;
+	W1->hold = BIT_ACT(APPLY);
+	ended(writes(W1, 64, 0x11), 0);
+	req = writes(W2, 0, 0xaa);
+	check(W1->rep.queue.nr == 1);
+	return req;
+}
+
+REPLICA_TEST(dead_writer_queued, "a write that has waited since its machine died is not appended")
+{
+	struct raftblk_req *late;
+
+	shared();
+	late = queued();
+	W2->cut = true;
+	pass(2000);
+	world_release(W1);
+	check(!W1->rep.queue.nr && !entries_at(W1, 0));
+	W2->cut = false;
+	pass(2000);
+	ended(late, 0);
+}
+
+REPLICA_TEST(queue_relieved, "when memory is short the leader drops waiting writes, and gets them again")
+{
+	struct raftblk_req *req;
+
+	shared();
+	req = queued();
+	raftblk_replica_relieve(&W1->rep, true);
+	check(!W1->rep.queue.nr);
+	world_release(W1);
+	pass(300);
+	ended(req, 0);
+}
+
+REPLICA_TEST(old_entry_holds_reads, "reads wait for an entry that has been open for long")
+{
+	struct raftblk_req *write, *read[2];
+	struct raftblk_read_gate gate;
+
+	shared();
+	W2->hold = BIT_ACT(LOG_WRITE);
+	W3->hold = BIT_ACT(LOG_WRITE);
+	write = writes(W2, 0, 0xaa);
+	check(!read_byte(W1, 0));
+	pass(1000);
+	raftblk_replica_gate(&W1->rep, &gate);
+	check(!raftblk_gate_is_open(&gate, now));
+	read[0] = submit(W1, RAFTBLK_REQ_READ, 0, 1, 0);
+	read[1] = submit(W3, RAFTBLK_REQ_READ, 0, 1, 0);
+	pass(1000);
+	check(read[0]->state != RAFTBLK_REQ_ENDED && read[1]->state != RAFTBLK_REQ_ENDED);
+	world_release(W2);
+	world_release(W3);
+	check(*(u8 *)(read[0] + 1) == 0xaa && *(u8 *)(read[1] + 1) == 0xaa);
+	ended(read[0], 0);
+	ended(read[1], 0);
+	ended(write, 0);
+}
+
+REPLICA_TEST(timed_out_settled, "on a shared volume a write times out only when it can no longer land")
+{
+	struct raftblk_req *req;
+
+	shared();
+	raftblk_replica_set_io_timeout(&W2->rep, now, 2000 * MS);
+	req = queued();
+	pass(3900);
+	check(req->state != RAFTBLK_REQ_ENDED);
+	pass(4000);
+	ended(req, -ETIMEDOUT);
+	world_release(W1);
+	pass(500);
+	ended(writes(W2, 8, 0xbb), 0);
+	check(!entries_at(W1, 0) && !events(W2, RAFTBLK_EVENT_FENCED));
+}
+
+REPLICA_TEST(writer_stalls, "an idle leader makes way if a writer's requests do not get through to it")
+{
+	struct raftblk_req *req;
+
+	shared();
+	W2->data_lost_to = 1 << 1;
+	req = writes(W2, 0, 0xaa);
+	pass(15000);
+	ended(req, 0);
+}
+
+REPLICA_TEST(set_back_writer, "a machine whose memory was set back is fenced, and completes nothing")
+{
+	struct raftblk_stream before;
+	struct raftblk_req *other;
+
+	shared();
+	before = W2->rep.stream;
+	ended(writes(W2, 0, 0xaa), 0);
+	W2->rep.stream = before;
+	W2->rep.forward.sent = 0;
+	W2->rep.forward.taken = 0;
+	other = writes(W2, 8, 0xbb);
+	pass(300);
+	ended(other, -EIO);
+	check(events(W2, RAFTBLK_EVENT_FENCED) == 1 && !entries_at(W1, 8));
+}
+
+REPLICA_TEST(fence_and_unfence, "a fenced machine gets errors until it is unfenced and has closed the device")
+{
+	shared();
+	check(!fence(2, 3));
+	ended(writes(W2, 0, 0xaa), -EIO);
+	closes(W2);
+	ended(submit(W2, RAFTBLK_REQ_READ, 0, 8, 0), -EIO);
+	check(opens(W2) == -EPERM);
+	ended(writes(W3, 0, 0xbb), 0);
+	check(!unfence(2, row(2)->version));
+	check(!opens(W2) && read_byte(W2, 0) == 0xbb);
+	ended(writes(W2, 0, 0xaa), 0);
+}
+
+REPLICA_TEST(fence_leader, "a leader whose machine is fenced goes on leading for the others")
+{
+	shared();
+	check(!fence(1, 2));
+	ended(submit(W1, RAFTBLK_REQ_READ, 0, 8, 0), -EIO);
+	ended(writes(W2, 0, 0xaa), 0);
+	check(raft_leads(&W1->rep.raft) && read_byte(W3, 0) == 0xaa);
+}
+
+REPLICA_TEST(fence_races, "of two that fence each other one wins, and a late unfence lifts no newer fence")
+{
+	u64 first;
+
+	shared();
+	check(!fence(2, 3) && fence(3, 2) == -EACCES);
+	first = row(2)->version;
+	check(!fence(2, 1));
+	check(unfence(2, first) == -ESTALE && raftblk_writer_is_banned(row(2)));
+	check(fence(7, 1) == -ENOENT);
+}
+
+REPLICA_TEST(fence_survives, "a fence outlasts checkpoints and restarts")
+{
+	u32 i;
+
+	shared();
+	check(!fence(2, 1));
+	pass(2000);
+	check(W1->rep.ckpt.applied.index == W1->rep.log.last);
+	for (i = 1; i <= 3; i++) {
+		world_crash(&world[i]);
+		world_start(&world[i]);
+	}
+	lead(W1);
+	check(opens(W2) == -EPERM && !opens(W3) && !opens(W1));
+}
+
+REPLICA_TEST(unshare, "shared=no is refused while two write; then the one that is left is the owner")
+{
+	shared();
+	check(share(false) == -ETXTBSY);
+	closes(W1);
+	W3->cut = true;
+	pass(1500);
+	check(!share(false) && W1->rep.owner.committed.node == 2);
+	ended(writes(W2, 0, 0xaa), 0);
+	check(opens(W1) == -EBUSY);
+	W3->cut = false;
+	pass(1000);
+	check(events(W3, RAFTBLK_EVENT_FENCED) == 1 && raft_leads(&W2->rep.raft));
+}
+
+REPLICA_TEST(share_refused, "a volume is not shared without the feature, or while a service has it")
+{
+	struct raftblk_open keeper = { .wary = true };
+
+	start_all(3);
+	lead(W1);
+	check(share(true) == -EOPNOTSUPP && fence(2, 1) == -EOPNOTSUPP && !share(false));
+	upgrade();
+	raftblk_replica_open(&W1->rep, now, &keeper);
+	pass(100);
+	check(W1->opened == &keeper && !keeper.status && share(true) == -EBUSY);
+	closes(W1);
+	check(!share(true));
+	raftblk_replica_open(&W1->rep, now, &keeper);
+	pass(100);
+	check(keeper.status == -EPERM);
+}
+
+REPLICA_TEST(upgrade_under_writes, "writes that are open at the upgrade are carried out once")
+{
+	struct raftblk_change c = { .kind = RAFTBLK_CHANGE_UPGRADE, .features = RAFTBLK_FEATURES };
+	struct raftblk_req *before, *after;
+
+	open_with_catchup();
+	pass(200);
+	raftblk_feature_greeted(&W1->rep, 2, RAFTBLK_FEATURES);
+	raftblk_feature_greeted(&W1->rep, 3, RAFTBLK_FEATURES);
+	W2->hold = BIT_ACT(LOG_WRITE);
+	W3->hold = BIT_ACT(LOG_WRITE);
+	before = writes(W1, 0, 0xaa);
+	check(change_now(W1, &c) == 1);
+	after = writes(W1, 0, 0xbb);
+	world_release(W2);
+	world_release(W3);
+	ended(before, 0);
+	ended(after, 0);
+	check(entries_at(W1, 0) == 2 && read_byte(W1, 0) == 0xbb);
+}
+
+REPLICA_TEST(learner_writes, "a learner opens the device, keeps others out, and never leads")
+{
+	upgraded(3);
+	check(!change((struct raftblk_change){ .kind = RAFTBLK_CHANGE_SET, .to = 3,
+					       .role = RAFTBLK_SET_LEARNER }));
+	check(!opens(W3));
+	ended(writes(W3, 0, 0xaa), 0);
+	check(opens(W2) == -EBUSY && opens(W1) == -EBUSY);
+	check(change((struct raftblk_change){ .kind = RAFTBLK_CHANGE_REMOVE, .to = 3 }) == -ETXTBSY);
+	pass(20000);
+	check(raft_leads(&W1->rep.raft) && events(W1, RAFTBLK_EVENT_LEADER) == 1);
+	closes(W3);
+	check(!opens(W2) && read_byte(W2, 0) == 0xaa);
+}
+
+REPLICA_TEST(disk_fails_under_writer, "the owner's disk fails: its requests go on, and others stay out")
+{
+	struct raftblk_req *req;
+
+	upgraded(3);
+	check(!opens(W1));
+	ended(writes(W1, 8, 0x11), 0);
+	W1->fail = ALL;
+	req = writes(W1, 0, 0xaa);
+	check(W1->rep.fault && W1->rep.diskless);
+	check(opens(W2) == 1);
+	pass(2000);
+	check(W2->opened && W2->opened->status == -EBUSY);
+	ended(req, 0);
+	memset(W1->data, 0xdb, sizeof(W1->data));
+	check(read_byte(W1, 0) == 0xaa && read_byte(W1, 8) == 0x11);
+	closes(W1);
+	check(!opens(W1));
+	ended(writes(W1, 0, 0xbb), 0);
+	check(read_byte(W3, 0) == 0xbb);
+}
+
+REPLICA_TEST(diskless_replaced, "a machine without a disk that was replaced sees no newer data")
+{
+	struct raftblk_req *read;
+
+	upgraded(3);
+	check(!opens(W1));
+	raftblk_replica_fault(&W1->rep, -EIO);
+	pass(3000);
+	W1->cut = true;
+	pass(1500);
+	check(!opens(W2));
+	ended(writes(W2, 0, 0xbb), 0);
+	read = submit(W1, RAFTBLK_REQ_READ, 0, 8, 0);
+	W1->cut = false;
+	pass(3000);
+	ended(read, -EIO);
+}
+
+REPLICA_TEST(no_diskless, "I/O fails if the others are no majority, or if the member's state is in doubt")
+{
+	upgraded(2);
+	check(!opens(W1));
+	raftblk_replica_fault(&W1->rep, -EIO);
+	ended(writes(W1, 0, 0xaa), -EIO);
+	world_stop(W1);
+	world_stop(W2);
+
+	upgraded(3);
+	check(!opens(W1));
+	raftblk_replica_fault(&W1->rep, -EUCLEAN);
+	ended(writes(W1, 0, 0xaa), -EIO);
+}
+
+/* W2 sends one entry as its next write.  Return why the leader refuses it, or 0. */
+static u64 refusal(struct raftblk_entry e, u64 number, u64 version)
+{
+	struct raftblk_msg m = {
+		.type = RAFTBLK_MSG_SUBMIT, .index = number - 1, .nr = 1, .ent = &e,
+		.submit = { .version = version, .echo = now },
+	};
+	u64 last = W1->rep.log.last;
+
+	e.token = e.token ?: raftblk_writer_mark(row(2)->mark, &e);
+	W1->nr_event = 0;
+	tell(m, 2);
+	check((W1->rep.log.last == last) == !!events(W1, RAFTBLK_EVENT_REFUSED));
+	return events(W1, RAFTBLK_EVENT_REFUSED) ? W1->event[0].b : 0;
+}
+
+REPLICA_TEST(bad_submit, "a forwarded request with a bad range, number or token is reported, and changes nothing")
+{
+	const struct raftblk_entry good = { .op = RAFTBLK_OP_ZERO, .sector = 8, .nsect = 8 };
+	struct raftblk_entry e = good;
+	u64 version;
+
+	shared();
+	version = row(2)->version;
+	e.sector = W_VOLUME - 7;
+	check(refusal(e, 1, version) == RAFTBLK_DOUBT_REQUEST);
+	check(refusal((struct raftblk_entry){ .op = RAFTBLK_OP_OWNER, .sector = 2 }, 1, version) ==
+	      RAFTBLK_DOUBT_REQUEST);
+	check(refusal(good, 1 << 20, version) == RAFTBLK_DOUBT_STREAM);
+	check(refusal(good, 1, version + 1000) == RAFTBLK_DOUBT_TOKEN);
+	e = good;
+	e.token = 12345;
+	check(refusal(e, 1, version) == RAFTBLK_DOUBT_STREAM);
+	W1->nr_event = 0;
+	tell((struct raftblk_msg){ .type = RAFTBLK_MSG_GET, .get = { W_VOLUME, 0, 1 } }, 2);
+	check(events(W1, RAFTBLK_EVENT_REFUSED) == 1 && !W1->rep.served.nr);
+	check(!refusal(good, 1, version));
+}
+
+REPLICA_TEST(rows_forgotten, "the row of a member that has left is removed")
+{
+	shared();
+	closes(W3);
+	check(!change((struct raftblk_change){ .kind = RAFTBLK_CHANGE_REMOVE, .to = 3 }));
+	check(W1->rep.writers.nr == 2 && !row(3)->node);
+}
