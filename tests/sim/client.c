@@ -14,6 +14,7 @@ struct op {
 	u64 id;
 	u64 invoked;
 	u64 floor;			/* order_floor() at the start of a read */
+	u64 token;			/* the machine's right to write at that time */
 	u64 gate_term;
 	u8 *buf;
 	struct sight *sight;
@@ -193,6 +194,7 @@ void client_read(struct node *n, u64 sector, u32 nsect)
 	op->lost = lost_is_any(sector, nsect);
 	oracle_read_begin(sector, nsect, op->sight);
 	op->floor = order_floor();
+	op->token = n->rep.owner.token;
 	if (read_direct(n, op))
 		return;
 	raftblk_replica_submit(&n->rep, node_now(n), &op->req);
@@ -284,7 +286,8 @@ void client_done(struct node *n, struct raftblk_req *req)
 		/* A read that waited while its disk was wiped shows the disk's present content. */
 		if (!faults_wiped()) {
 			oracle_read_done(op->invoked, req->sector, req->nsect, op->sight, op->buf);
-			order_read_done(op->invoked, op->floor, req->sector, req->nsect, op->buf);
+			writers_check_read(n, op->token, order_read_done(op->invoked, op->floor,
+					   req->sector, req->nsect, op->buf));
 		}
 		count_read(n);
 	}

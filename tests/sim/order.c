@@ -118,10 +118,10 @@ void order_write_settles(u64 id, u64 ns)
 	placed[id].settled = sim.now + ns;
 }
 
-void order_read_done(u64 invoked, u64 floor, u64 sector, u32 nsect, const u8 *buf)
+u64 order_read_done(u64 invoked, u64 floor, u64 sector, u32 nsect, const u8 *buf)
 {
 	const struct version *v;
-	u64 id;
+	u64 id, seen = 0;
 	u32 i;
 
 	for (i = 0; i < nsect; i++) {
@@ -134,7 +134,9 @@ void order_read_done(u64 invoked, u64 floor, u64 sector, u32 nsect, const u8 *bu
 			     (unsigned long long)floor);
 		/* Zeros may be those of an older entry. */
 		if (v && id && !sim.redone)
-			floor_index = max(floor_index, v->index);
+			seen = max(seen, v->index);
 	}
+	floor_index = max(floor_index, seen);
 	overtaker = max(overtaker, invoked);
+	return seen;
 }

@@ -669,6 +669,7 @@ void writers_reset(void);
 void writers_start(void);
 void writers_commit(u64 index, const struct raftblk_entry *e);
 void writers_check(const struct node *n, const struct raftblk_writers *t, u64 index);
+void writers_check_read(const struct node *n, u64 token, u64 seen);
 /* Return the committed entry since which the volume is shared, or 0. */
 u64 writers_shared_since(void);
 bool writers_is_fenced(u32 id);
@@ -687,7 +688,8 @@ void order_commit(const struct raftblk_entry *e, u64 id, u64 index);
 void order_write_done(u64 id, bool zeros);
 /* The write takes effect within @ns or never, if the volume is shared. */
 void order_write_settles(u64 id, u64 ns);
-void order_read_done(u64 invoked, u64 floor, u64 sector, u32 nsect, const u8 *buf);
+/* Return the newest write that the read has seen. */
+u64 order_read_done(u64 invoked, u64 floor, u64 sector, u32 nsect, const u8 *buf);
 
 /* ---- oracle.c: what clients may see ---- */
 

@@ -13,6 +13,7 @@
 
 static u64 token_of[IDS];	/* by id: 0, or the token with which it may write */
 static u64 fenced_at[IDS];
+static u64 unfence_of[IDS];	/* the newest fence that somebody wants lifted */
 static bool shared;
 static u64 shared_at;
 
@@ -24,6 +25,7 @@ void writers_reset(void)
 {
 	memset(token_of, 0, sizeof(token_of));
 	memset(fenced_at, 0, sizeof(fenced_at));
+	memset(unfence_of, 0, sizeof(unfence_of));
 	memset(&table, 0, sizeof(table));
 	shared = false;
 	shared_at = 0;
@@ -64,6 +66,10 @@ static void commit_open(u64 index, u32 id, bool alone)
 		LOST("entry %llu lets node %u write, which it must not", (unsigned long long)index, id);
 	if (id && node_by_id(id) && node_is_witness(node_by_id(id)))
 		LOST("node %u: may write, and is a witness", id);
+	if (token_of[id] && !sim.set.twin && node_by_id(id) && node_by_id(id)->up &&
+	    node_by_id(id)->rep.owner.token == token_of[id])
+		LOST("entry %llu takes from node %u the right that it uses, for an old wish",
+		     (unsigned long long)index, id);
 	token_of[id] = id ? index : 0;
 	if (alone)
 		only(id);
@@ -76,6 +82,9 @@ static void commit_access(u64 index, u32 what, u32 id)
 	if (what == RAFTBLK_ACCESS_CLOSE || what == RAFTBLK_ACCESS_FENCE ||
 	    what == RAFTBLK_ACCESS_FORGET)
 		token_of[id] = 0;
+	if (what == RAFTBLK_ACCESS_UNFENCE && unfence_of[id] != fenced_at[id])
+		LOST("entry %llu lifts a fence of node %u that nobody wants lifted",
+		     (unsigned long long)index, id);
 	if (what == RAFTBLK_ACCESS_FENCE || what == RAFTBLK_ACCESS_UNFENCE)
 		fenced_at[id] = what == RAFTBLK_ACCESS_FENCE ? index : 0;
 	if (what == RAFTBLK_ACCESS_SHARE || what == RAFTBLK_ACCESS_UNSHARE) {
@@ -115,6 +124,23 @@ void writers_commit(u64 index, const struct raftblk_entry *e)
 	digests[index] = digest(&table);
 }
 
+/* A writer whose right has ended must not see what was written afterwards. */
+void writers_check_read(const struct node *n, u64 token, u64 seen)
+{
+	u64 i;
+
+	if (!token || token_of[n->id] == token)
+		return;
+	for (i = token + 1; i < seen; i++) {
+		const struct raftblk_entry *e = check_committed_entry(i);
+
+		if (e->op == RAFTBLK_OP_OWNER ||
+		    (e->op == RAFTBLK_OP_ACCESS && e->sector == ((u64)RAFTBLK_ACCESS_FENCE << 32 | n->id)))
+			LOST("node %u: reads entry %llu, and its right has ended with entry %llu", n->id,
+			     (unsigned long long)seen, (unsigned long long)i);
+	}
+}
+
 /* All members have the same table at the same index, however they got there. */
 void writers_check(const struct node *n, const struct raftblk_writers *t, u64 index)
 {
@@ -130,13 +156,22 @@ static bool is_at_work(const struct node *n)
 	return n && n->up && !n->paused && !n->stopping;
 }
 
+static void unfence(struct node *at, u32 id)
+{
+	unfence_of[id] = fenced_at[id];
+	client_unfence(at, id, fenced_at[id]);
+}
+
 static void fence_or_unfence(struct node *at)
 {
 	const struct node *n, *victim = &node[rnd(sim.set.nodes)];
 
 	for_each_node(n)
 		if (n->id && fenced_at[n->id] && chance(800)) {
-			client_unfence(at, n->id, fenced_at[n->id]);
+			/* Somebody else may just be fencing it again. */
+			if (chance(200))
+				client_fence(at, n->id, 0);
+			unfence(at, n->id);
 			return;
 		}
 	if (victim->id && chance(300))
@@ -172,7 +207,7 @@ bool writers_unfence(struct node *at)
 
 	for_each_node(n)
 		if (n->id && fenced_at[n->id] && !check_has_left(n->id)) {
-			client_unfence(at, n->id, fenced_at[n->id]);
+			unfence(at, n->id);
 			any = true;
 		}
 	node_run(at);

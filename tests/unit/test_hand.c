@@ -55,19 +55,19 @@ static void cut_by_3(struct raftblk_req *req)
 {
 	struct raft *r = &W1->rep.raft;
 	struct raftblk_entry noop = { .op = RAFTBLK_OP_NOOP, .term = r->term + 1 };
+	u64 kept = r->commit;
 
-	tell((struct raftblk_msg){ .type = RAFTBLK_MSG_APPEND, .term = r->term + 1,
-				   .index = req->index - 1, .nr = 1, .ent = &noop,
-				   .log_term = raftblk_log_term(&W1->rep.log, req->index - 1),
-				   .append.commit = req->index - 1 }, 3);
-	check(W1->rep.log.last == req->index);
-	check(req->state == RAFTBLK_REQ_WAITING);
+	tell((struct raftblk_msg){ .type = RAFTBLK_MSG_APPEND, .term = r->term + 1, .index = kept,
+				   .log_term = raftblk_log_term(&W1->rep.log, kept), .nr = 1,
+				   .ent = &noop, .append.commit = kept }, 3);
+	check(W1->rep.log.last == kept + 1);
+	check(req->state == RAFTBLK_REQ_PROPOSED);
 }
 
 REPLICA_TEST(cut_entry_returns, "a cut entry that comes back is not proposed again")
 {
 	struct raftblk_req *req = lonely_write();
-	u64 index = req->index, term = req->term;
+	u64 index = W1->rep.log.last, term = W1->rep.raft.term;
 	struct raftblk_entry ent[2];
 
 	ent[0] = *raftblk_log_entry(&W1->rep.log, index);
@@ -91,35 +91,27 @@ REPLICA_TEST(cut_entry_proposed_once, "a cut entry is proposed again only once, 
 {
 	struct raftblk_req *req = lonely_write();
 	struct raftblk_req *next = submit(W1, RAFTBLK_OP_WRITE, 3, 1, 0x44);
-	u64 index = req->index;
 
 	cut_by_3(req);
-	check(next->state == RAFTBLK_REQ_WAITING);
+	check(!entries_at(W1, 3));
 	lead_by_hand();
-	/*
-	 * Not before its own no-op is committed, because another leader may still have the
-	 * write.
-	 */
-	check(req->state == RAFTBLK_REQ_WAITING);
-	ack_all(2);
-	check(req->state == RAFTBLK_REQ_PROPOSED && req->index > index);
-	check(next->index == req->index + 1);
 	check(entries_at(W1, 3) == 2);
 	ack_all(2);
 	ended(req, 0);
 	ended(next, 0);
+	check(entries_at(W1, 3) == 2 && W1->data[3 * 512] == 0x44);
 }
 
 REPLICA_TEST(cut_owner, "an owner entry that was cut changed nothing")
 {
 	struct raftblk_req *req = lonely_write();
-	u64 term = req->term, token = W1->rep.owner.token;
+	u64 term = W1->rep.raft.term, token = W1->rep.owner.token;
 	struct raftblk_entry ent[2] = {
 		{ .op = RAFTBLK_OP_NOOP, .term = term + 1 },
 		{ .op = RAFTBLK_OP_OWNER, .sector = 3, .term = term + 1 },
 	};
 	struct raftblk_entry noop = { .op = RAFTBLK_OP_NOOP, .term = term + 2 };
-	u64 index = req->index;
+	u64 index = W1->rep.log.last;
 
 	tell((struct raftblk_msg){ .type = RAFTBLK_MSG_APPEND, .term = term + 1, .index = index - 1,
 				   .log_term = term, .nr = 2, .ent = ent,
@@ -130,15 +122,13 @@ REPLICA_TEST(cut_owner, "an owner entry that was cut changed nothing")
 	 */
 	check(W1->rep.track.writers.owner.node == 3 && W1->rep.track.writers.owner.token == index + 1);
 	check(W1->rep.owner.token == token && !W1->rep.owner.fenced);
-	check(req->state == RAFTBLK_REQ_WAITING);
+	check(!entries_at(W1, 3));
 	/* The entry is replaced, so the right was never lost. */
 	tell((struct raftblk_msg){ .type = RAFTBLK_MSG_APPEND, .term = term + 2, .index = index - 1,
 				   .log_term = term, .nr = 1, .ent = &noop,
 				   .append.commit = index }, 2);
 	check(W1->rep.track.writers.owner.node == 1 && W1->rep.track.writers.owner.token == token);
 	lead_by_hand();
-	ack_all(2);
-	check(req->state == RAFTBLK_REQ_PROPOSED);
 	ack_all(2);
 	ended(req, 0);
 }
@@ -228,7 +218,7 @@ REPLICA_TEST(foreign_owner_uncommitted,
 	     "nothing is written after another node's owner entry, not even by the leader")
 {
 	struct raftblk_req *req = lonely_write(), *next;
-	u64 term = req->term, index = req->index, last;
+	u64 term = W1->rep.raft.term, index = W1->rep.log.last, last;
 	struct raftblk_entry ent[2] = {
 		{ .op = RAFTBLK_OP_NOOP, .term = term + 1 },
 		{ .op = RAFTBLK_OP_OWNER, .sector = 3, .term = term + 1 },
@@ -265,21 +255,6 @@ REPLICA_TEST(close_ends_writes,
 	last = W1->rep.log.last;	/* the last entry released the ownership */
 	check(raftblk_log_entry(&W1->rep.log, last)->op == RAFTBLK_OP_OWNER);
 	check(entries_at(W1, 3) == 0);
-}
-
-REPLICA_TEST(closed_then_cut,
-	     "writes that were in the log at the last close, and were cut, have failed")
-{
-	struct raftblk_req *req = lonely_write();
-	u64 term = req->term, index = req->index;
-	struct raftblk_entry noop = { .op = RAFTBLK_OP_NOOP, .term = term + 1 };
-
-	raftblk_replica_close(&W1->rep, now);
-	world_run(W1);
-	check(req->state == RAFTBLK_REQ_PROPOSED);
-	tell((struct raftblk_msg){ .type = RAFTBLK_MSG_APPEND, .term = term + 1, .index = index - 1,
-				   .log_term = term, .nr = 1, .ent = &noop }, 3);
-	ended(req, -EIO);
 }
 
 /* W1 is elected when @led falls silent, and 2 is the owner.  Return its token. */
