@@ -293,6 +293,7 @@ REPLICA_TEST(fence_races, "of two that fence each other one wins, and a late unf
 	first = row(2)->version;
 	check(!fence(2, 1));
 	check(unfence(2, first) == -ESTALE && raftblk_writer_is_banned(row(2)));
+	check(unfence(2, 0) == -ESTALE && !unfence(1, 0));
 	check(fence(7, 1) == -ENOENT);
 }
 

@@ -72,7 +72,8 @@
  *   away; -EINVAL: one of the features needs another one; -E2BIG: the sections are full
  * - ELECTION, FENCE, UNFENCE, SHARE: -EOPNOTSUPP: the volume lacks the feature
  * - FENCE: -EACCES: member @by is fenced itself
- * - UNFENCE: -ESTALE: the member was fenced again after @fenced_at
+ * - UNFENCE: -ESTALE: member @who is fenced by the committed entry @room, not by @fenced_at.  So
+ *   with a @fenced_at of 0, UNFENCE only asks
  * - SHARE: -EBUSY: a service, or a keeper, has the volume; -ETXTBSY: several machines write
  */
 struct raftblk_change {

@@ -71,7 +71,7 @@ struct raftblk_wire_change {
  * struct raftblk_wire_resize_resp - body of CHANGE_RESP to RESIZE or UPGRADE if a member refuses or
  * has not answered yet
  * @who: node id of that member
- * @room: RESIZE: largest size in sectors that is possible there
+ * @room: RESIZE: largest size in sectors that is possible there.  UNFENCE: see change.h
  */
 struct raftblk_wire_resize_resp {
 	__le32 who;

@@ -33,6 +33,17 @@ int raftblk_fence_begin(struct raftblk_replica *rep, struct raftblk_change *c)
 	return member_check(rep, c) ?: access_propose(rep, RAFTBLK_ACCESS_FENCE, c->to, c);
 }
 
+/* The asker's own table may be old, or it has none.  So say which fence there is. */
+static int tell_fence(struct raftblk_replica *rep, const struct raftblk_writer *w,
+		      struct raftblk_change *c)
+{
+	if (w->version > rep->raft.commit)
+		return -EAGAIN;
+	c->who = c->to;
+	c->room = w->version;
+	return -ESTALE;
+}
+
 int raftblk_unfence_begin(struct raftblk_replica *rep, struct raftblk_change *c)
 {
 	const struct raftblk_writer *w = raftblk_writers_find(&rep->track.writers, c->to);
@@ -42,7 +53,7 @@ int raftblk_unfence_begin(struct raftblk_replica *rep, struct raftblk_change *c)
 	if (err || !raftblk_writer_is_banned(w))
 		return err;
 	if (w->version != c->fenced_at)
-		return -ESTALE;
+		return tell_fence(rep, w, c);
 	return access_propose(rep, RAFTBLK_ACCESS_UNFENCE, c->to, c);
 }
 
