@@ -26,6 +26,7 @@ COMPDIR ?= $(PREFIX)/share/bash-completion/completions
 UDEVDIR ?= $(if $(filter /usr,$(PREFIX)),/usr/lib,/etc)/udev/rules.d
 # So does Pacemaker.
 OCFDIR ?= /usr/lib/ocf/resource.d/raftblk
+FENCEDIR ?= /usr/sbin
 # So does apt.
 APTDIR ?= /etc/apt/apt.conf.d
 UNITDIR ?= $(if $(filter /usr,$(PREFIX)),/usr/lib,/etc)/systemd/system
@@ -41,7 +42,8 @@ override CFLAGS += -std=gnu11 -fno-tree-slp-vectorize -Wall -Wextra -Werror -Wno
 LDLIBS := $(shell pkg-config --libs $(PKGS))
 
 SRCS := $(filter-out port/sort_user.c,$(wildcard $(FOLDERS:%=%/*.c)))
-CORE := $(addprefix format/,config.c entry.c feature.c lost.c meta.c sections.c slots.c vmap.c) \
+CORE := $(addprefix format/,config.c entry.c feature.c lost.c meta.c sections.c slots.c vmap.c \
+		writers.c) \
 	log/log.c log/recover.c log/window.c msg/kind.c msg/wire.c msg/wire_change.c \
 	verdict/verdict.c
 OBJS := $(SRCS:%.c=$(OUT)/%.o) $(CORE:%.c=$(OUT)/core/%.o)
@@ -70,6 +72,8 @@ install: all
 	install -D -m 644 dist/raftblk.8 $(DESTDIR)$(MANDIR)/man8/raftblk.8
 	install -D -m 644 dist/raftblk.bash-completion $(DESTDIR)$(COMPDIR)/raftblk
 	install -D -m 755 dist/raftblk.ocf $(DESTDIR)$(OCFDIR)/volume
+	install -D -m 755 dist/fence_raftblk $(DESTDIR)$(FENCEDIR)/fence_raftblk
+	install -D -m 644 dist/fence_raftblk.8 $(DESTDIR)$(MANDIR)/man8/fence_raftblk.8
 	install -D -m 644 dist/80raftblk $(DESTDIR)$(APTDIR)/80raftblk
 	install -d $(DESTDIR)$(UDEVDIR) $(DESTDIR)$(UNITDIR) $(DESTDIR)$(GENDIR)
 	sed 's|@SBINDIR@|$(SBINDIR)|g; s|@UNITDIR@|$(UNITDIR)|g' dist/systemd/raftblk-generator.in \

@@ -174,6 +174,12 @@ definitions:
         name: paxos
         value: 10
         doc: Leaders can be elected by Paxos.  Since release 0.2.
+      -
+        name: writers
+        value: 11
+        doc: >-
+          Any member with data can write, the volume can be shared, and members can be fenced.
+          Since release 0.2.
   -
     type: enum
     name: election
@@ -459,7 +465,7 @@ attribute-sets:
         name: owner
         value: 16
         type: u32
-        doc: Node id of the owner, 0 for none.
+        doc: Node id of the owner, 0 for none.  A shared volume has none.
       -
         name: owner-token
         value: 17
@@ -774,6 +780,22 @@ attribute-sets:
         type: u32
         enum: election
         doc: How this member stands for election.  It follows the volume's setting.
+      -
+        name: shared
+        value: 74
+        type: u8
+        doc: 1 if several machines may have the device open for writing.  Then there is no owner.
+        checks:
+          max: 1
+      -
+        name: diskless
+        value: 75
+        type: u8
+        doc: >-
+          1 if this member has stopped, but reads and writes on this machine go on through the
+          leader.
+        checks:
+          max: 1
   -
     name: verify
     doc: >-
@@ -1112,6 +1134,23 @@ attribute-sets:
         type: u32
         multi-attr: true
         doc: Node id of each member from which it hears nothing, although the leader does.
+      -
+        name: writes
+        value: 39
+        type: u8
+        doc: >-
+          1 if it has the right to write.  A member that has stopped knows this only of itself.
+        checks:
+          max: 1
+      -
+        name: fenced
+        value: 40
+        type: u8
+        doc: >-
+          1 if it may neither read nor write until it is unfenced.  A member that has stopped knows
+          this only of itself.
+        checks:
+          max: 1
   -
     name: stats
     doc: Counters of a volume.
@@ -1498,6 +1537,8 @@ operations:
             - electing
             - leaders-lost
             - waiting
+            - shared
+            - diskless
       dump:
         pre: raftblk-nl-get-start
         reply: *volume-state

@@ -113,11 +113,14 @@ enum raftblk_trouble {
  * @RAFTBLK_FEATURE_FLAG_HISTORY: A member that was away fetches only the blocks that it
  *	has missed.  Since release 0.2.
  * @RAFTBLK_FEATURE_FLAG_PAXOS: Leaders can be elected by Paxos.  Since release 0.2.
+ * @RAFTBLK_FEATURE_FLAG_WRITERS: Any member with data can write, the volume can be shared,
+ *	and members can be fenced. Since release 0.2.
  */
 enum raftblk_feature {
 	RAFTBLK_FEATURE_FLAG_SECTIONS = 256,
 	RAFTBLK_FEATURE_FLAG_HISTORY = 512,
 	RAFTBLK_FEATURE_FLAG_PAXOS = 1024,
+	RAFTBLK_FEATURE_FLAG_WRITERS = 2048,
 };
 
 /**
@@ -299,6 +302,8 @@ enum raftblk_a_volume {
 	RAFTBLK_A_VOLUME_LEADERS_LOST = 63,		/* u32 */
 	RAFTBLK_A_VOLUME_WAITING = 64,			/* u64 */
 	RAFTBLK_A_VOLUME_ELECTION = 65,			/* u32, enum raftblk_election */
+	RAFTBLK_A_VOLUME_SHARED = 74,			/* u8 */
+	RAFTBLK_A_VOLUME_DISKLESS = 75,			/* u8 */
 
 	__RAFTBLK_A_VOLUME_MAX,
 	RAFTBLK_A_VOLUME_MAX = (__RAFTBLK_A_VOLUME_MAX - 1)
@@ -392,6 +397,8 @@ enum raftblk_a_member {
 	RAFTBLK_A_MEMBER_NEEDS_RELEASE = 28,		/* string */
 	RAFTBLK_A_MEMBER_TROUBLES = 29,			/* u32, enum raftblk_trouble */
 	RAFTBLK_A_MEMBER_UNHEARD_ID = 30,		/* u32 */
+	RAFTBLK_A_MEMBER_WRITES = 39,			/* u8 */
+	RAFTBLK_A_MEMBER_FENCED = 40,			/* u8 */
 
 	__RAFTBLK_A_MEMBER_MAX,
 	RAFTBLK_A_MEMBER_MAX = (__RAFTBLK_A_MEMBER_MAX - 1)

@@ -139,6 +139,20 @@ judged "another machine has not started it yet" "v.update(service='waits', owner
 judged "the service runs here" "v['service'] = 'runs'" "0 OK: any one of n1, n2 and n3 may fail. Next: ."
 judged "it runs elsewhere" "v.update(service='waits', owner=2)" "0 OK: any one of n1, n2 and n3 may fail. Next: ."
 
+# Several writers, fences, and a machine without its disk
+judged "two writers get nothing done" "m[1]['troubles'] = m[2]['troubles'] = ['io-waits']" \
+	"13 STOPPED: I/O waits on n2 and n3, which have the volume open. Next: check $LARGE from n2 and n3 to the others, and the disk there."
+judged "another machine is fenced" "m[2]['fenced'] = True" \
+	"0 OK: any one of n1, n2 and n3 may fail; n3 is fenced. Next: ."
+judged "this machine is fenced, and has nothing open" "v['node_id'] = 1; m[0]['fenced'] = True" \
+	"14 FAULT: this machine is fenced, so it can neither read nor write the volume. Next: end the programs that use the volume here, and unmount it; then run 'raftblk unfence vol0 1'."
+DISKLESS="v.update(node_id=1, fault=-5, diskless=True, openers=1)"
+IF_LOST="if the disk is lost, run 'raftblk down vol0', and 'raftblk member replace vol0 1' on another member, or 'raftblk help rescue' if the others have no majority"
+judged "programs go on without the disk" "$DISKLESS" \
+	"14 FAULT: this member has stopped: Input/output error; reads and writes here go on without its disk, through the other members. Next: check /dev/vdb, then unmount the volume here, and run 'raftblk down vol0' and 'raftblk up vol0'; $IF_LOST."
+judged "but not if they are fenced" "$DISKLESS; v['fenced'] = True" \
+	"14 FAULT: this member has stopped: Input/output error. Next: check /dev/vdb, then run 'raftblk down vol0' and 'raftblk up vol0'; $IF_LOST."
+
 # What does not end by itself is not shown as passing.
 LEADERLESS="v.update(quorum=False, leader=0, electing=50000)"
 LOST="m[1]['troubles'] = m[2]['troubles'] = ['lost-log']"

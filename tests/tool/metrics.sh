@@ -8,13 +8,13 @@ cat > "$TMP/volumes" <<'JSON'
 {"volumes": [
   {"name": "vol0", "minor": 0, "role": "leader", "state": "degraded", "service": "waits",
    "uuid": "5e1f", "cause": "away", "spare": 0, "waiting": 2500,
-   "quorum": true, "term": 3,
+   "quorum": true, "term": 3, "shared": true, "diskless": false,
    "openers": 1, "size": 1073741824, "log_usage": 25, "commit": 7, "applied": 7, "lost_blocks": 0,
    "stats": {"reads": 5, "read_bytes": 20480, "writes": 100, "write_bytes": 409600},
    "write_latency": {"sum_us": 10000, "le_64": 50, "le_128": 45, "le_256": 0, "more": 5},
    "log_latency": {"sum_us": 100, "le_64": 4, "le_128": 0, "le_256": 0, "more": 0},
    "members": [
-     {"id": 1, "host": "n1", "self": true, "lag": 0, "lag_time": 0},
+     {"id": 1, "host": "n1", "self": true, "writes": true, "fenced": false, "lag": 0, "lag_time": 0},
      {"id": 2, "host": "n2", "away": 1500, "lag": 9, "lag_time": 1500, "tx_bytes": 1,
       "rx_bytes": 2, "reconnects": 3}]},
   {"name": "vol1", "minor": 1, "role": "follower", "state": "ok", "quorum": true,

@@ -98,6 +98,10 @@ bad "resizing to two sizes" "unexpected argument" resize vol0 1G 2G
 bad "an unknown setting" "unknown setting 'color=red'" set vol0 color=red
 bad "a time that is none" "a time looks like" set vol0 io-timeout=soon
 bad "a role that is none" "voter, learner or witness" join 10.0.0.1 "$DEV" --addr 10.0.0.2 --role king
+bad "shared is yes or no" "shared is yes or no, not 'maybe'" set vol0 shared=maybe
+bad "shared, for an old release" "release 0.1 cannot share" create vol0 "$DEV" --addr 127.0.0.1 --shared --compat 0.1
+bad "shared, but not up" "raftblk set vol0 shared=yes" create vol0 "$DEV" --addr 127.0.0.1 --shared --no-up
+bad "fence node 0" "is not a node id" fence vol0 0
 bad "rate 0" "give the bytes per second" set vol0 rate-min=0
 bad "rate 0 at most" "'none' removes the limit" set vol0 rate-max=0
 bad "a rate that is none" "give the bytes per second" set vol0 rate-min=none
@@ -108,7 +112,7 @@ if module_loaded; then
 else
 	for verb in "status" "watch" "events" "token vol0" "down vol0" "transfer vol0 2" "member remove vol0 2" \
 		"transfer vol0 n2" "transfer 2" "member list" "set io-timeout=2s" "verify" "service" \
-		"set vol0 io-timeout=2s" "resize vol0 1G" "up $DEV"; do
+		"set vol0 io-timeout=2s" "resize vol0 1G" "up $DEV" "fence vol0 2" "unfence vol0 2"; do
 		# shellcheck disable=SC2086
 		refused "without the module: ${verb%% *}" 5 "module raftblk is not loaded" \
 			"$RAFTBLK" $verb

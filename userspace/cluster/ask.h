@@ -11,6 +11,10 @@
 #include "../../kernel/core/replica/replica.h"
 #include "../module/nl.h"
 
+#define ASK_NOT_UPGRADED \
+	"the volume is not upgraded; when all machines run this release, run 'raftblk upgrade', and then " \
+	"this command again"
+
 /**
  * struct join - request of a machine that wants to become a member
  * @remote: address of any member

@@ -62,6 +62,23 @@ static const struct reason not_upgraded[] = {
 	{ 0, NULL }
 };
 
+static const struct reason not_fenced[] = {
+	{ ENOENT, "no member has this node id; 'raftblk status' lists them" },
+	{ EOPNOTSUPP, ASK_NOT_UPGRADED },
+	{ EACCES, "this machine is fenced itself, so it cannot fence another one; run this command on "
+		  "another member" },
+	{ 0, NULL }
+};
+
+static const struct reason not_shared[] = {
+	{ EOPNOTSUPP, ASK_NOT_UPGRADED },
+	{ EBUSY, "a service or 'raftblk hold' has the volume, and relies on being its only writer; first "
+		 "run 'raftblk service remove' on all machines, or stop the resource in Pacemaker" },
+	{ ETXTBSY, "several machines have the volume open for writing; first unmount or close it on all "
+		   "but one. 'raftblk status' names them" },
+	{ 0, NULL }
+};
+
 static const struct reason any_change[] = {
 	{ ETIMEDOUT, "the leader has not confirmed the change in time, but the change may still happen; "
 		     "'raftblk status' shows whether it did" },
@@ -92,11 +109,27 @@ static int member_address(struct json_object *member, struct raftblk_addr *addr)
 	return address_from_json(at ? at : j_get(member, "address"), addr);
 }
 
+/* Another member than this machine's, a different one at each @turn; NULL if there is none. */
+static struct json_object *other_member(struct json_object *vol, unsigned int turn)
+{
+	struct json_object *members = j_get(vol, "members");
+	size_t nr = json_object_array_length(members);
+
+	for (size_t i = 0; i < nr; i++) {
+		struct json_object *m = json_object_array_get_idx(members, i);
+
+		if (!j_bool(m, "self") && !(turn-- % (nr - 1)))
+			return m;
+	}
+	return NULL;
+}
+
 /*
  * Find the address of the leader as this machine's member knows it, or else of that member
- * itself.
+ * itself.  A member without a disk cannot say who leads, so the others are asked in turn.
  */
-static int find_leader(struct nl *nl, const char *volume, struct ask *q, struct raftblk_addr *to)
+static int find_leader(struct nl *nl, const char *volume, unsigned int turn, struct ask *q,
+		       struct raftblk_addr *to)
 {
 	struct json_object *all, *vol, *leader;
 	int err = nl_get(nl, volume, &all);
@@ -105,6 +138,8 @@ static int find_leader(struct nl *nl, const char *volume, struct ask *q, struct 
 		return err;
 	vol = json_object_array_get_idx(all, 0);
 	leader = member_find(vol, j_u64(vol, "leader"));
+	if (!leader && j_bool(vol, "diskless"))
+		leader = other_member(vol, turn);
 	if (member_address(member_self(vol), &q->local) ||
 	    member_address(leader ? leader : member_self(vol), to) ||
 	    member_parse_hex(j_str(member_self(vol), "incarnation"), q->incarnation, 16))
@@ -124,6 +159,9 @@ static void explain_change(const struct ask *q, const struct raftblk_change *c, 
 		[RAFTBLK_CHANGE_LEAVE] = not_changed,
 		[RAFTBLK_CHANGE_UPGRADE] = not_upgraded,
 		[RAFTBLK_CHANGE_ELECTION] = not_stored,
+		[RAFTBLK_CHANGE_FENCE] = not_fenced,
+		[RAFTBLK_CHANGE_UNFENCE] = not_fenced,
+		[RAFTBLK_CHANGE_SHARE] = not_shared,
 	};
 	const char *why = NULL;
 	char addr[ADDRESS_TEXT];
@@ -156,6 +194,7 @@ int ask_change(struct nl *nl, const char *volume, struct raftblk_change *c)
 	};
 	const struct raftblk_wire_resize_resp *r = (void *)q.frame.body;
 	struct raftblk_addr to;
+	unsigned int turn = 0;
 	struct token t;
 	int err = member_token(nl, volume, &t);
 
@@ -166,7 +205,7 @@ int ask_change(struct nl *nl, const char *volume, struct raftblk_change *c)
 	explicit_bzero(&t, sizeof(t));
 	raftblk_change_encode(c, &body);
 	do {
-		err = find_leader(nl, volume, &q, &to);
+		err = find_leader(nl, volume, turn++, &q, &to);
 		if (err)
 			goto out;
 		err = ask(&q, &to);

@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: GPL-2.0
+#include <errno.h>
 #include <inttypes.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -11,7 +12,9 @@
 #include "../lib/json.h"
 #include "../lib/systemd.h"
 #include "../module/command.h"
+#include "../module/features.h"
 #include "../service/service.h"
+#include "../view/facts.h"
 #include "comeback.h"
 
 #define RETURNS_MAX	3
@@ -76,23 +79,50 @@ static bool count_return(const char *name, bool by_itself)
 	return !fclose(f);
 }
 
-/* All I/O on this machine fails already, so to force it loses nothing. */
+/* Would I/O on this machine go on, although the disk is gone?  A service moves away by itself. */
+static bool goes_on(struct json_object *vol)
+{
+	struct raftblk_facts facts;
+
+	if (j_bool(vol, "fenced") || service_state(j_str(vol, "name")))
+		return false;
+	if (j_bool(vol, "fault"))
+		return j_bool(vol, "diskless");
+	facts_read(vol, &facts);
+	return features_from_json(j_get(vol, "features")) & RAFTBLK_FEATURE_WRITERS &&
+	       raftblk_facts_spare(&facts, ~0U, 0) > 0;
+}
+
+static int refuse_in_use(const char *old, const struct copy *disk)
+{
+	return fail(EXIT_ERROR, "%s of volume '%s' has failed, and is back as %s. Programs on this machine "
+		    "use the volume, and go on without that disk. To start the member again, unmount or "
+		    "close the volume here, and then run 'raftblk up %s'", old, disk->name, disk->path,
+		    disk->path);
+}
+
+/* If all I/O on this machine fails already, to force it loses nothing. */
 static int take_down(struct nl *nl, struct json_object *vol, const struct copy *disk)
 {
 	const char *unit = getenv("SYSTEMD_EXEC_PID");
 	const char *old = j_str(vol, disk->log ? "log_path" : "path");
+	bool force = !goes_on(vol);
 	int err;
 
+	if (!force && j_u64(vol, "openers"))
+		return refuse_in_use(old, disk);
 	if (!count_return(disk->name, unit && atoi(unit) == getpid()))
 		return fail(EXIT_ERROR, "%s of volume '%s' has failed, and is back as %s. That has happened "
 			    "more than %d times within a day, so the member stays stopped. Check the disk and "
 			    "its cable, and then run 'raftblk up %s'", old, disk->name, disk->path,
 			    RETURNS_MAX, disk->path);
-	fprintf(stderr, "%s of volume '%s' has failed, and is back as %s, so the member is started again.\n",
-		old, disk->name, disk->path);
-	err = member_down(nl, disk->name, true);
+	err = member_down(nl, disk->name, force);
+	if (err == -EBUSY && !force)
+		return refuse_in_use(old, disk);
 	if (err)
 		return fail(code_of(-err), "%s: %s", disk->name, nl->error);
+	fprintf(stderr, "%s of volume '%s' has failed, and is back as %s, so the member is started again.\n",
+		old, disk->name, disk->path);
 	/* The old name may be used again, and then its unit has to start.  It is not this one. */
 	unsetenv("SYSTEMD_EXEC_PID");
 	if (is_gone(old))

@@ -45,6 +45,8 @@ enum opt_id {
 	OPT_COMPAT,
 	OPT_ELECTION,
 	OPT_IS_NEEDED,
+	OPT_SHARED,
+	OPT_STATUS,
 	OPT_MAX
 };
 

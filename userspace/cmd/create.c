@@ -4,6 +4,7 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "../cluster/access.h"
 #include "../cluster/election.h"
 #include "../cluster/member.h"
 #include "../cluster/wait.h"
@@ -87,6 +88,20 @@ static int parse_election(const struct args *a, u64 features, bool *paxos)
 	if (a->opt[OPT_NO_UP])
 		return fail(EXIT_USAGE, "--election paxos does not go with --no-up; when the volume is up, "
 			    "run 'raftblk set %s election=paxos'", a->pos[0]);
+	return EXIT_OK;
+}
+
+static int check_shared(const struct args *a, u64 features)
+{
+	if (!(features & RAFTBLK_FEATURE_WRITERS))
+		return fail(EXIT_USAGE, "release %s cannot share a volume; leave out --compat or --shared",
+			    a->opt[OPT_COMPAT]);
+	if (a->opt[OPT_NO_UP])
+		return fail(EXIT_USAGE, "--shared does not go with --no-up; when the volume is up, run "
+			    "'raftblk set %s shared=yes'", a->pos[0]);
+	if (!(features_of_module() & RAFTBLK_FEATURE_WRITERS))
+		return fail(EXIT_ERROR, "the loaded kernel module is older than this tool, and cannot share a "
+			    "volume; restart this machine, or leave out --shared");
 	return EXIT_OK;
 }
 
@@ -222,6 +237,8 @@ static int run_create(const struct args *a)
 		ret = parse_compat(a->opt[OPT_COMPAT], &s.incompat);
 	if (!ret)
 		ret = parse_election(a, s.incompat, &paxos);
+	if (!ret && a->opt[OPT_SHARED])
+		ret = check_shared(a, s.incompat);
 	if (ret)
 		return ret;
 	snprintf(s.name, sizeof(s.name), "%s", a->pos[0]);
@@ -246,6 +263,8 @@ static int run_create(const struct args *a)
 		ret = create_up(&nl, a, &s);
 	if (!ret && paxos)
 		ret = election_set(&nl, s.name, true);
+	if (!ret && a->opt[OPT_SHARED])
+		ret = access_share(&nl, s.name, true);
 	if (up)
 		nl_close(&nl);
 	explicit_bzero(s.key, sizeof(s.key));
@@ -269,6 +288,8 @@ static const struct opt create_opts[] = {
 	  "use only the features of this release, such as 0.1, so that its machines can join", false },
 	{ OPT_ELECTION, "election", "raft|paxos",
 	  "how leaders are elected; raft by default, see 'raftblk help set'", false },
+	{ OPT_SHARED, "shared", NULL,
+	  "let all machines write at once; ext4 or XFS mounted twice will be destroyed", false },
 	{ OPT_ROLE, "role", "voter", "the first member of a volume is always a voter", false },
 	OPT_DEF_FORCE_DATA,
 	OPT_DEF_YES,

@@ -98,6 +98,11 @@ static bool is_stuck(struct leave *l, bool writes)
 	u64 reads = j_u64(j_get(vol, "stats"), "reads");
 	bool quorum = j_bool(vol, "quorum");
 
+	/* Without its disk, a member has no log that could move on. */
+	if (j_bool(vol, "diskless")) {
+		commit = j_u64(j_get(vol, "stats"), "writes");
+		quorum = j_u64(vol, "leader");
+	}
 	json_object_put(vol);
 	if (commit != l->commit || (l->swap && reads != l->reads) || (quorum && !writes))
 		l->moved_at = now;
@@ -159,8 +164,8 @@ static u64 find_needy(struct leave *l)
 {
 	struct json_object *vol = get_volume(l);
 	struct raftblk_change c = { .kind = RAFTBLK_CHANGE_LEAVE, .to = j_u64(vol, "node_id") };
-	u64 owner = j_bool(vol, "quorum") ? j_u64(vol, "owner") : 0;
-	int err = owner && owner != c.to ? ask_change(l->nl, l->name, &c) : 0;
+	u64 owner = j_bool(vol, "quorum") && !j_bool(vol, "fault") ? member_writer(vol, c.to) : 0;
+	int err = owner ? ask_change(l->nl, l->name, &c) : 0;
 
 	if (err != -EHOSTDOWN && (!err || !health_needs_vote(vol)))
 		owner = 0;

@@ -7,6 +7,9 @@
 
 #include "../disk/keep.h"
 #include "../lib/error.h"
+#include "../lib/json.h"
+#include "../module/nl.h"
+#include "../module/volume.h"
 #include "args.h"
 #include "verbs.h"
 
@@ -28,14 +31,42 @@ static void hold_forever(void)
 		pause();
 }
 
+/* Why could this machine not stay the only writer?  NULL if nothing is known against it. */
+static const char *find_obstacle(const char *path)
+{
+	struct json_object *all, *vol;
+	const char *why = NULL;
+	struct nl nl;
+
+	if (nl_open(&nl, true))
+		return NULL;
+	if (!nl_get(&nl, path, &all)) {
+		vol = json_object_array_get_idx(all, 0);
+		if (j_bool(vol, "shared"))
+			why = "the volume is shared, so other machines could write all the same; "
+			      "'raftblk set shared=no' changes that";
+		else if (j_bool(vol, "fault"))
+			why = "the member on this machine has stopped; 'raftblk status' says why";
+		else if (!member_has_flag(member_self(vol), "new"))
+			why = "the member on this machine has no vote; 'raftblk help member' says how a "
+			      "learner becomes a voter";
+		json_object_put(all);
+	}
+	nl_close(&nl);
+	return why;
+}
+
 static int run_hold(const struct args *a)
 {
-	const char *path = a->pos[0];
-	/* First as a writer, because unlike 'raftblk serve' this does not wait for a dead owner. */
-	int writer = open(path, O_RDWR | O_CLOEXEC);
-	int fd = writer < 0 ? -1 : device_keep(path);
+	const char *path = a->pos[0], *why = find_obstacle(path);
+	int writer, fd;
 	pid_t pid;
 
+	if (why)
+		return fail(EXIT_ERROR, "%s cannot be held, because %s", path, why);
+	/* First as a writer, because unlike 'raftblk serve' this does not wait for a dead owner. */
+	writer = open(path, O_RDWR | O_CLOEXEC);
+	fd = writer < 0 ? -1 : device_keep(path);
 	if (fd < 0)
 		return fail(code_of(errno), "%s cannot be opened for writing: %m; 'raftblk status' says why",
 			    path);
@@ -56,5 +87,6 @@ const struct verb hold_verb = {
 	.help =
 	"DEV is a volume's device, such as /dev/raftblk/vol0. This gets the right to write,\n"
 	"starts a process that keeps it, and prints the id of that process. The volume can be\n"
-	"mounted and unmounted here meanwhile. Kill the process to give the right up.",
+	"mounted and unmounted here meanwhile. Kill the process to give the right up.\n"
+	"A shared volume cannot be held.",
 };

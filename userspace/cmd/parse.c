@@ -44,7 +44,8 @@ static int find_machine(struct json_object *vol, const char *machine, u32 *id)
 	for (size_t i = 0; members && i < json_object_array_length(members); i++) {
 		struct json_object *m = json_object_array_get_idx(members, i);
 
-		if (strcasecmp(j_str(m, "host"), machine))
+		if (strcasecmp(j_str(m, "host"), machine) &&
+		    strcasecmp(j_str(j_get(m, "address"), "ip"), machine))
 			continue;
 		if (*id)
 			return fail(EXIT_ERROR, "%s has several members called %s; name one by its node id, which "

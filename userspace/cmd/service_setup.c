@@ -9,7 +9,9 @@
 
 #include "../lib/clock.h"
 #include "../lib/error.h"
+#include "../lib/json.h"
 #include "../lib/text.h"
+#include "../module/nl.h"
 #include "../service/service.h"
 #include "parse.h"
 #include "service_setup.h"
@@ -368,6 +370,28 @@ static int check_free(const struct service *s, const struct service_units *u)
 }
 
 /* Only the target may start them.  Some units cannot be disabled, and need not be. */
+/* A service relies on the volume to keep other machines out.  The volume need not be up yet. */
+static int check_not_shared(const struct service *s)
+{
+	struct json_object *all;
+	int ret = EXIT_OK;
+	struct nl nl;
+
+	if (nl_open(&nl, true))
+		return EXIT_OK;
+	for (unsigned int i = 0; i < s->nr_volumes && !ret; i++) {
+		if (nl_get(&nl, s->volume[i], &all))
+			continue;
+		if (j_bool(json_object_array_get_idx(all, 0), "shared"))
+			ret = fail(EXIT_ERROR, "%s is shared, so nothing would keep the service from running "
+				   "on two machines; first run 'raftblk set %s shared=no'", s->volume[i],
+				   s->volume[i]);
+		json_object_put(all);
+	}
+	nl_close(&nl);
+	return ret;
+}
+
 static void stop_units(const struct service *s, const struct service_parts *parts)
 {
 	char layer[SERVICE_WORDS];
@@ -396,8 +420,8 @@ int service_set_up(const char *name, const struct args *a)
 	int ret;
 
 	service_init(&s, name);
-	ret = parse_settings(&s, a) ?: parse_volumes(&s, a) ?: find_parts(&s, a, &parts) ?:
-	      parse_mounts(&s, a);
+	ret = parse_settings(&s, a) ?: parse_volumes(&s, a) ?: check_not_shared(&s) ?:
+	      find_parts(&s, a, &parts) ?: parse_mounts(&s, a);
 	if (ret)
 		return ret;
 	if (!s.nr_mounts && !s.units[0])

@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include "../../kernel/core/raft/raft.h"
+#include "../cluster/access.h"
 #include "../cluster/ask.h"
 #include "../cluster/election.h"
 #include "../lib/clock.h"
@@ -76,7 +77,7 @@ static int put_setting(struct nl_settings *s, const char *setting)
 	if (strcmp(setting, "read-mode=lease") && strcmp(setting, "read-mode=quorum"))
 		return fail(EXIT_USAGE, "unknown setting '%s'; the settings are io-timeout=TIME, "
 			    "read-mode=lease or read-mode=quorum, election=raft or election=paxos, "
-			    "rate-min=SIZE, rate-max=SIZE", setting);
+			    "shared=yes or shared=no, rate-min=SIZE, rate-max=SIZE", setting);
 	s->has_read_mode = true;
 	s->quorum_reads = !strcmp(setting, "read-mode=quorum");
 	return EXIT_OK;
@@ -119,18 +120,22 @@ static int unnamed_set(const struct args *a)
 static int run_set(const struct args *a)
 {
 	struct nl_settings s = { 0 };
-	bool elects = false, tunes = false, paxos = false;
+	bool elects = false, tunes = false, paxos = false, shares = false, shared = false;
 	struct nl nl;
 	int ret = EXIT_OK;
 
 	/* Check the settings before talking to the module. */
 	for (int i = 1; i < a->nr_pos && !ret; i++) {
-		bool is_election = !strncmp(a->pos[i], "election=", 9);
-
-		ret = is_election ? election_parse(a->pos[i] + 9, &paxos) :
-				    put_setting(&s, a->pos[i]);
-		elects |= is_election;
-		tunes |= !is_election;
+		if (!strncmp(a->pos[i], "election=", 9)) {
+			ret = election_parse(a->pos[i] + 9, &paxos);
+			elects = true;
+		} else if (!strncmp(a->pos[i], "shared=", 7)) {
+			ret = access_parse_shared(a->pos[i] + 7, &shared);
+			shares = true;
+		} else {
+			ret = put_setting(&s, a->pos[i]);
+			tunes = true;
+		}
 	}
 	if (ret)
 		return ret;
@@ -142,6 +147,8 @@ static int run_set(const struct args *a)
 		ret = nl_set(&nl, a->pos[0], &s) ?: keep_settings(&nl, a, &s);
 	if (elects && !ret)
 		ret = election_set(&nl, a->pos[0], paxos);
+	if (shares && !ret)
+		ret = access_share(&nl, a->pos[0], shared);
 	nl_close(&nl);
 	return ret;
 }
@@ -162,6 +169,11 @@ const struct verb set_verb = {
 	"election=raft          only a member with the newest log becomes leader (default)\n"
 	"election=paxos         a candidate fetches the last writes if it lacks them. So the\n"
 	"                       machine that takes over need not wait for another leader\n"
+	"shared=no              one machine at a time can write (default). This is refused\n"
+	"                       while several have the volume open for writing\n"
+	"shared=yes             all machines can write at the same time. This is only for a\n"
+	"                       cluster filesystem such as OCFS2 or GFS2. ext4 or XFS that\n"
+	"                       is mounted on two machines will be destroyed\n"
 	"\n"
 	"For the member on this machine:\n"
 	"rate-min=SIZE          members that catch up may always read this much per second\n"
@@ -172,7 +184,8 @@ const struct verb set_verb = {
 	"\n"
 	"Settings last until you change them. Storing them takes a majority. Without one,\n"
 	"the command fails, and the settings apply only on this machine, until the volume\n"
-	"is taken down; the election stays as it was. 'raftblk status --settings' shows them.\n"
+	"is taken down; election and shared stay as they were. 'raftblk status --settings'\n"
+	"shows them.\n"
 	"\n"
 	"io-timeout also applies to requests that are waiting already, but not to reads\n"
 	"that this machine's own disk does not answer.\n"

@@ -117,7 +117,8 @@ const struct verb status_verb = {
 	"14  FAULT        the member on this machine needs attention, or is not up\n"
 	"\n"
 	"In the list of members, 'leader' is the one that puts all writes in order, and\n"
-	"'owner' is the one that has the volume open for writing.\n"
+	"'owner' is the one that has the volume open for writing. A shared volume has a\n"
+	"'writer' for each such machine. 'fenced' is one that 'raftblk fence' has cut off.\n"
 	"\n"
 	DOCUMENTS "/verdict.md\n"
 	"lists all causes, and status-json.md beside it explains the fields of --json.",

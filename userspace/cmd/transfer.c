@@ -24,7 +24,8 @@ static void tell_leader(struct nl *nl, const char *name, u32 id, bool already)
 		return;
 	owner = member_find(vol, j_u64(vol, "owner"));
 	/* A machine that has died stays the owner until another one opens the device. */
-	returns = owner && j_u64(owner, "id") != id && !j_get(owner, "away");
+	returns = owner && j_u64(owner, "id") != id && !j_get(owner, "away") &&
+		  member_has_flag(owner, "new");
 	member_host(member_find(vol, id), leader);
 	member_host(owner, other);
 	json_object_put(vol);
@@ -63,6 +64,6 @@ const struct verb transfer_verb = {
 	"NODE is a machine or a node id, as in 'raftblk status'. Requests in flight wait for\n"
 	"the new leader, and none fails.\n"
 	"\n"
-	"If a node has the volume open for writing, leadership returns to it by itself.\n"
-	"So use this for volumes that nobody has open.",
+	"If a voter has the volume open for writing, leadership returns to it by itself.\n"
+	"So use this for volumes that are shared, or that nobody has open.",
 };

@@ -19,6 +19,8 @@ const struct verb *const verbs[] = {
 	&member_verb,
 	&resize_verb,
 	&set_verb,
+	&fence_verb,
+	&unfence_verb,
 	&verify_verb,
 	&service_verb,
 	&dump_verb,

@@ -21,6 +21,8 @@ extern const struct verb transfer_verb;
 extern const struct verb member_verb;
 extern const struct verb resize_verb;
 extern const struct verb set_verb;
+extern const struct verb fence_verb;
+extern const struct verb unfence_verb;
 extern const struct verb verify_verb;
 extern const struct verb service_verb;
 extern const struct verb dump_verb;

@@ -4,6 +4,7 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "../../kernel/core/format/writers.h"
 #include "../lib/address.h"
 #include "../lib/clock.h"
 #include "../lib/error.h"
@@ -166,6 +167,7 @@ static void add_sections(struct json_object *ckpt, const struct raftblk_sections
 	static const char *const names[] = {
 		[RAFTBLK_SECTION_FEATURES] = "features", [RAFTBLK_SECTION_HASH_KEY] = "hash-key",
 		[RAFTBLK_SECTION_NOTICE] = "notice", [RAFTBLK_SECTION_ELECTION] = "election",
+		[RAFTBLK_SECTION_WRITERS] = "writers",
 	};
 	struct json_object *list = json_object_new_array();
 	const struct raftblk_disk_section *d = NULL;
@@ -181,6 +183,35 @@ static void add_sections(struct json_object *ckpt, const struct raftblk_sections
 	}
 	json_object_object_add(ckpt, "features", features_to_json(raftblk_sections_features(s)));
 	json_object_object_add(ckpt, "sections", list);
+}
+
+static void add_bool(struct json_object *j, const char *name, bool value)
+{
+	json_object_object_add(j, name, json_object_new_boolean(value));
+}
+
+static void add_writers(struct json_object *ckpt, const struct raftblk_snapshot *s)
+{
+	struct json_object *list;
+	struct raftblk_writers t;
+
+	raftblk_writers_load(&t, s);
+	if (!t.stored)
+		return;
+	list = json_object_new_array();
+	for (const struct raftblk_writer *w = t.row; w < t.row + t.nr; w++) {
+		struct json_object *j = json_object_new_object();
+
+		add_u64(j, "id", w->node);
+		add_bool(j, "writes", raftblk_writer_writes(w));
+		add_bool(j, "fenced", raftblk_writer_is_banned(w));
+		add_u64(j, "version", w->version);
+		add_u64(j, "token", w->token);
+		add_u64(j, "count", w->count);
+		json_object_array_add(list, j);
+	}
+	add_bool(ckpt, "shared", t.shared);
+	json_object_object_add(ckpt, "writers", list);
 }
 
 static struct json_object *ckpt_json(const struct raftblk_ckpt *c)
@@ -211,6 +242,7 @@ static struct json_object *ckpt_json(const struct raftblk_ckpt *c)
 	json_object_object_add(j, "config", config_json(&c->applied.config));
 	add_promises(j, c);
 	add_sections(j, &c->applied.sections);
+	add_writers(j, &c->applied);
 	return j;
 }
 
@@ -403,14 +435,18 @@ static void show_entry(struct json_object *e)
 {
 	printf("    %" PRIu64 "  term %" PRIu64 "  %-8s", j_u64(e, "index"), j_u64(e, "term"),
 	       j_str(e, "op"));
-	if (j_u64(e, "nsect"))
+	if (j_get(e, "access") && j_u64(e, "node_id"))
+		printf("%s node %" PRIu64, j_str(e, "access"), j_u64(e, "node_id"));
+	else if (j_get(e, "access"))
+		printf("%s", j_str(e, "access"));
+	else if (j_u64(e, "nsect"))
 		printf("sectors %" PRIu64 "+%" PRIu64, j_u64(e, "sector"), j_u64(e, "nsect"));
 	else if (j_u64(e, "sector"))
 		printf("%" PRIu64, j_u64(e, "sector"));
 	if (j_u64(e, "bytes"))
 		printf("  crc %08" PRIx64, j_u64(e, "crc"));
 	if (j_u64(e, "token") && j_u64(e, "nsect"))
-		printf("  owner since %" PRIu64, j_u64(e, "token"));
+		printf("  writer since %" PRIu64, j_u64(e, "token"));
 	putchar('\n');
 }
 

@@ -90,6 +90,20 @@ static const char *op_name(u8 op)
 	return op < ARRAY_SIZE(names) ? names[op] : "unknown";
 }
 
+static void add_access(struct json_object *j, u64 sector)
+{
+	static const char *const names[RAFTBLK_ACCESS_MAX + 1] = {
+		[RAFTBLK_ACCESS_OPEN] = "open", [RAFTBLK_ACCESS_RENEW] = "renew",
+		[RAFTBLK_ACCESS_CLOSE] = "close", [RAFTBLK_ACCESS_FENCE] = "fence",
+		[RAFTBLK_ACCESS_UNFENCE] = "unfence", [RAFTBLK_ACCESS_FORGET] = "forget",
+		[RAFTBLK_ACCESS_SHARE] = "share", [RAFTBLK_ACCESS_UNSHARE] = "unshare",
+	};
+	u32 what = sector >> 32;
+
+	add_str(j, "access", what < ARRAY_SIZE(names) && names[what] ? names[what] : "unknown");
+	add_u64(j, "node_id", (u32)sector);
+}
+
 static struct json_object *entry_json(const struct raftblk_disk_desc *d, u64 index)
 {
 	struct json_object *j = json_object_new_object();
@@ -102,6 +116,8 @@ static struct json_object *entry_json(const struct raftblk_disk_desc *d, u64 ind
 	add_u64(j, "bytes", le32_to_cpu(d->bytes));
 	add_u64(j, "crc", le32_to_cpu(d->crc));
 	add_u64(j, "token", le64_to_cpu(d->token));
+	if (d->op == RAFTBLK_OP_ACCESS)
+		add_access(j, le64_to_cpu(d->sector));
 	return j;
 }
 

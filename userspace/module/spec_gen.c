@@ -60,11 +60,12 @@ static const char *const spec_feature_names[] = {
 	[8] = "sections",
 	[9] = "history",
 	[10] = "paxos",
+	[11] = "writers",
 };
 
 const struct spec_enum spec_feature = {
 	.names = spec_feature_names,
-	.nr = 11,
+	.nr = 12,
 };
 
 static const char *const spec_election_names[] = {
@@ -318,6 +319,12 @@ static const struct spec_attr spec_set_volume_attrs[] = {
 	[RAFTBLK_A_VOLUME_ELECTION] = {
 		.name = "election", .type = SPEC_U32, .values = &spec_election,
 	},
+	[RAFTBLK_A_VOLUME_SHARED] = {
+		.name = "shared", .type = SPEC_BOOL,
+	},
+	[RAFTBLK_A_VOLUME_DISKLESS] = {
+		.name = "diskless", .type = SPEC_BOOL,
+	},
 };
 
 const struct spec_set spec_set_volume = {
@@ -525,6 +532,12 @@ static const struct spec_attr spec_set_member_attrs[] = {
 	},
 	[RAFTBLK_A_MEMBER_UNHEARD_ID] = {
 		.name = "unheard_id", .type = SPEC_U32, .multi = true,
+	},
+	[RAFTBLK_A_MEMBER_WRITES] = {
+		.name = "writes", .type = SPEC_BOOL,
+	},
+	[RAFTBLK_A_MEMBER_FENCED] = {
+		.name = "fenced", .type = SPEC_BOOL,
 	},
 };
 

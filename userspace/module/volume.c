@@ -60,6 +60,26 @@ struct json_object *member_find(struct json_object *vol, u64 id)
 	return NULL;
 }
 
+bool member_writes(struct json_object *vol, struct json_object *m)
+{
+	return j_get(m, "writes") ? j_bool(m, "writes") : j_u64(m, "id") == j_u64(vol, "owner");
+}
+
+/* A machine that has died keeps its right for a while, so one that answers comes first. */
+u64 member_writer(struct json_object *vol, u64 but)
+{
+	struct json_object *members = j_get(vol, "members");
+	u64 id = 0;
+
+	for (size_t i = 0; members && i < json_object_array_length(members); i++) {
+		struct json_object *m = json_object_array_get_idx(members, i);
+
+		if (j_u64(m, "id") != but && member_writes(vol, m) && (!id || !j_get(m, "away")))
+			id = j_u64(m, "id");
+	}
+	return id;
+}
+
 char *member_host(struct json_object *member, char *buf)
 {
 	struct raftblk_addr addr;

@@ -27,6 +27,12 @@ struct json_object *member_find(struct json_object *vol, u64 id);
 /* This machine's member of a volume, or NULL. */
 struct json_object *member_self(struct json_object *vol);
 
+/* Has this member the right to write?  An older module only says who the owner is. */
+bool member_writes(struct json_object *vol, struct json_object *member);
+
+/* The node id of a member other than @but that has the right to write, or 0. */
+u64 member_writer(struct json_object *vol, u64 but);
+
 /*
  * What to call the machine of a member, or of nobody, in a message.  This machine knows its own
  * name even if /etc/hosts does not.  @buf: ADDRESS_HOST bytes; returns it

@@ -85,12 +85,15 @@ static const char *find_unable(struct json_object *vol, bool gone)
 		return "the volume is not up on this machine; 'raftblk up' starts it";
 	if (gone)
 		return "this machine cannot use the volume; 'raftblk status' says why";
+	if (j_bool(vol, "shared"))
+		return "the volume is shared, so nothing would keep the service from running on two machines; "
+		       "'raftblk set shared=no' changes that";
 	if (j_get(vol, "catchup") || j_bool(vol, "behind"))
 		return "this member has not caught up; 'raftblk status' says more";
 	if (member_has_flag(self, "witness"))
 		return "this member is a witness, which has no data";
-	return member_has_flag(self, "new") ? NULL : "this member is a learner, and only a voter can open the "
-	       "volume for writing; 'raftblk help member' says how a learner becomes a voter";
+	return member_has_flag(self, "new") ? NULL : "this member is a learner, and only a voter can run "
+	       "a service; 'raftblk help member' says how a learner becomes a voter";
 }
 
 /**
@@ -130,7 +133,8 @@ static void look_at_owner(struct daemon *d, struct json_object *vol, u64 now)
 static void look_at(struct daemon *d, unsigned int i, struct json_object *vol, struct sight *all)
 {
 	u64 leader = j_u64(vol, "leader"), owner = j_u64(vol, "owner"), self = j_u64(vol, "node_id");
-	bool taken = j_bool(vol, "fenced") || j_get(vol, "elsewhere");
+	bool taken = j_bool(vol, "fenced") || j_bool(member_self(vol), "fenced") ||
+		     j_get(vol, "elsewhere");
 	bool gone = !vol || taken || j_s64(vol, "fault") || j_bool(vol, "removed");
 	const char *unable = find_unable(vol, gone);
 
@@ -142,7 +146,7 @@ static void look_at(struct daemon *d, unsigned int i, struct json_object *vol, s
 	else if (i && owner && !unable)
 		d->stray = &d->held[i];
 	d->held[i].open = j_u64(vol, "openers");
-	d->v.taken |= taken || (owner && owner != self);
+	d->v.taken |= taken || (owner && owner != self) || j_bool(vol, "shared");
 	all->until = min(all->until, j_u64(vol, "leads_until"));
 	all->gone |= gone;
 }

@@ -92,7 +92,7 @@ void facts_read(struct json_object *vol, struct raftblk_facts *f)
 		.fault = j_s64(vol, "fault"),
 		.removed = j_bool(vol, "removed"),
 		.superseded = j_get(vol, "elsewhere"),
-		.fenced = j_bool(vol, "fenced"),
+		.fenced = j_bool(vol, "fenced") || j_bool(member_self(vol), "fenced"),
 		.disk_hangs = max(j_u64(vol, "disk_silent"), j_u64(vol, "log_silent")) > DISK_SILENT_MS,
 		.quorum = j_bool(vol, "quorum"),
 		.waits_for_data = j_bool(vol, "waits_for_data"),

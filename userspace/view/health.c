@@ -287,7 +287,7 @@ bool health_needs_vote(struct json_object *vol)
 	struct view v;
 
 	view_init(&v, vol, 0);
-	return j_u64(vol, "owner") && (those(&v, is_self) & voters(&v) & raftblk_facts_fit(&v.facts)) &&
+	return member_writer(vol, 0) && (those(&v, is_self) & voters(&v) & raftblk_facts_fit(&v.facts)) &&
 	       !spare_without(&v, 0);
 }
 
@@ -486,7 +486,8 @@ static void judge_io_waits(const struct view *v, struct health *h)
 {
 	const char *owner = names(v, troubled(v, RAFTBLK_TROUBLE_IO_WAITS), "and");
 
-	add(h->why, "I/O waits on %s, which has the volume open", owner);
+	add(h->why, "I/O waits on %s, which %s the volume open", owner,
+	    hweight32(troubled(v, RAFTBLK_TROUBLE_IO_WAITS)) > 1 ? "have" : "has");
 	add_members(h->why, v, ": ");
 	if (troubled(v, RAFTBLK_TROUBLE_IO_WAITS) & raftblk_facts_fit(&v->facts))
 		add(h->next, "check " LARGE_PACKETS " from %s to the others, and the disk there", owner);
@@ -560,16 +561,24 @@ static void judge_members(const struct view *v, struct health *h)
 	add_checks(h->next, v);
 }
 
+static bool is_fenced(struct json_object *m)
+{
+	return j_bool(m, "fenced");
+}
+
 /* I/O goes on. */
 static void judge_working(const struct view *v, struct health *h)
 {
 	struct json_object *verify = j_get(v->vol, "verify");
+	u32 fenced = those(v, is_fenced);
 
 	if (v->facts.no_service) {
 		add(h->why, "the service runs nowhere");
 		add(h->next, "'raftblk service %s' on each machine says why", v->name);
 	}
 	judge_members(v, h);
+	if (fenced)
+		add(h->why, "; %s %s fenced", names(v, fenced, "and"), hweight32(fenced) > 1 ? "are" : "is");
 	if (v->facts.leaders_lost >= RAFTBLK_RESTLESS) {
 		add(h->why, "; leaders keep changing, and I/O pauses each time");
 		add(more(h->next, "; "), "check whether the network loses packets, or machines or disks "

@@ -30,7 +30,7 @@ void health_judge(struct json_object *vol, time_t now, struct health *h);
 /* Does a member not answer because it runs a version of raftblk that does not fit this one? */
 bool health_other_version(struct json_object *member);
 
-/* Would the volume stop for its owner if this machine went down? */
+/* Would the volume stop for a writer if this machine went down? */
 bool health_needs_vote(struct json_object *vol);
 
 /* The same, but only if that is because others are missing.  Then say which ones. */

@@ -44,15 +44,20 @@ static void judge_fault(struct json_object *vol, s64 fault, struct health *h)
 {
 	const char *name = j_str(vol, "name"), *path = j_str(vol, "path");
 	bool alone = json_object_array_length(j_get(vol, "members")) == 1;
+	bool goes_on = j_bool(vol, "diskless") && !j_bool(vol, "fenced") &&
+		       !j_bool(member_self(vol), "fenced");
 
 	if (fault == -EUCLEAN) {
 		judge_inconsistent(vol, alone, h);
 		return;
 	}
 	add(h->why, "this member has stopped: %s", strerror(-fault));
-	add(h->next, "%s %s%s, then run 'raftblk down %s' and 'raftblk up %s'",
+	if (goes_on)
+		add(h->why, "; reads and writes here go on without its disk, through the other members");
+	add(h->next, "%s %s%s, then %srun 'raftblk down %s' and 'raftblk up %s'",
 	    fault == -ENOSPC ? "enlarge" : "check", health_failed_disk(vol),
-	    fault == -ENOSPC ? " (if it is a thin volume, its pool)" : "", name, name);
+	    fault == -ENOSPC ? " (if it is a thin volume, its pool)" : "",
+	    goes_on && j_u64(vol, "openers") ? "unmount the volume here, and " : "", name, name);
 	if (fault != -ENOSPC && alone && j_bool(vol, "log_failed"))
 		add(h->next, "; if that device is lost, 'raftblk help rescue' says how to go on with %s", path);
 	else if (fault != -ENOSPC && alone)
@@ -81,6 +86,10 @@ void health_judge_self(struct json_object *vol, struct health *h)
 		add(h->next, "if the copy is right, run 'raftblk down %s' and 'raftblk wipe %s' here; if this "
 		    "one is right, first run 'raftblk down %s' and 'raftblk wipe DEV' on the other machine, "
 		    "then 'raftblk down %s' and 'raftblk up %s' here", name, path, name, name, path);
+	} else if (h->verdict.cause == RAFTBLK_CAUSE_FENCED && j_bool(member_self(vol), "fenced")) {
+		add(h->why, "this machine is fenced, so it can neither read nor write the volume");
+		add(h->next, "end the programs that use the volume here, and unmount it; then run 'raftblk "
+		    "unfence %s %" PRIu64 "'", name, j_u64(vol, "node_id"));
 	} else if (h->verdict.cause == RAFTBLK_CAUSE_FENCED) {
 		if (owner && !j_bool(owner, "self"))
 			add(h->why, "%s has taken over the volume, and ", j_str(owner, "host"));

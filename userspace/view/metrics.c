@@ -27,6 +27,8 @@ static const struct metric volume_metrics[] = {
 	{ "waiting_seconds", "waiting", 0.001, "For how long no I/O has succeeded on this machine, although it waits" },
 	{ "term", "term", 1, "Number of the newest election" },
 	{ "openers", "openers", 1, "1 if the device is open for writing on this machine" },
+	{ "shared", "shared", 1, "1 if several machines may write at the same time" },
+	{ "diskless", "diskless", 1, "1 if I/O on this machine goes on without its failed disk" },
 	{ "size_bytes", "size", 1, "Size of the volume" },
 	{ "log_used_ratio", "log_usage", 0.01, "Share of the log that is in use, from 0 to 1" },
 	{ "committed_index", "commit", 1, "Newest log entry that is known to be on a majority of the voters" },
@@ -36,6 +38,8 @@ static const struct metric volume_metrics[] = {
 
 static const struct metric member_metrics[] = {
 	{ "member_away_seconds", "away", 0.001, "For how long a member has not answered" },
+	{ "member_writes", "writes", 1, "1 if a member has the right to write" },
+	{ "member_fenced", "fenced", 1, "1 if a member is fenced, so that it can neither read nor write" },
 	{ "member_lag_entries", "lag", 1, "Log entries that a member has still to confirm" },
 	{ "member_lag_seconds", "lag_time", 0.001, "Age of the oldest entry that a member has still to confirm" },
 	{ "member_sent_bytes_total", "tx_bytes", 1, "Bytes sent to a member by this machine" },

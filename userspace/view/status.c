@@ -132,7 +132,7 @@ static bool is_connected(struct json_object *m)
 static const char *member_state(struct json_object *vol, struct json_object *m)
 {
 	if (j_bool(m, "self") && j_s64(vol, "fault"))
-		return "stopped";
+		return j_bool(vol, "diskless") ? "this machine, without a disk" : "stopped";
 	if (j_bool(m, "self") && j_bool(vol, "removed"))
 		return "removed";
 	if (j_bool(m, "self") && j_get(vol, "elsewhere"))
@@ -196,6 +196,15 @@ static void format_part(struct json_object *m, char *out)
 		snprintf(out + n, CELL - n, ", will replace node %" PRIu64, j_u64(m, "replaces"));
 }
 
+static const char *member_right(struct json_object *vol, struct json_object *m)
+{
+	if (j_bool(m, "fenced"))
+		return " fenced";
+	if (!member_writes(vol, m))
+		return "";
+	return j_bool(vol, "shared") ? " writer" : " owner";
+}
+
 static void member_row(struct table *t, struct json_object *vol, struct json_object *m)
 {
 	struct json_object *addr = j_get(m, "address");
@@ -204,7 +213,7 @@ static void member_row(struct table *t, struct json_object *vol, struct json_obj
 	u64 id = j_u64(m, "id");
 
 	snprintf(cell[0], CELL, "%" PRIu64 "%s%s", id, id == j_u64(vol, "leader") ? " leader" : "",
-		 id == j_u64(vol, "owner") ? " owner" : "");
+		 member_right(vol, m));
 	snprintf(cell[1], CELL, "%s", j_str(m, "host"));
 	snprintf(cell[2], CELL, strchr(ip, ':') ? "[%s]:%" PRIu64 : "%s:%" PRIu64, ip,
 		 j_u64(addr, "port"));
@@ -439,9 +448,28 @@ static void show_openers(const char *device)
 		printf("; here: %s", who);
 }
 
+static void show_writers(struct json_object *vol)
+{
+	struct json_object *members = j_get(vol, "members");
+	const char *host[RAFTBLK_MAX_MEMBERS];
+	size_t nr = 0;
+
+	for (size_t i = 0; members && i < json_object_array_length(members); i++) {
+		struct json_object *m = json_object_array_get_idx(members, i);
+
+		if (member_writes(vol, m) && nr < ARRAY_SIZE(host))
+			host[nr++] = j_str(m, "host");
+	}
+	printf("%s%sopen for writing", j_bool(vol, "shared") ? "shared, " : "", nr ? "" : "not ");
+	for (size_t i = 0; i < nr; i++)
+		printf("%s%s", !i ? " on " : i + 1 < nr ? ", " : " and ", host[i]);
+	/* It does not know what the others do. */
+	if (!nr && j_bool(vol, "shared") && j_bool(vol, "fault"))
+		printf(" here");
+}
+
 static void show_device(struct json_object *vol)
 {
-	struct json_object *owner = member_find(vol, j_u64(vol, "owner"));
 	struct json_object *mounts = device_mounts(j_str(vol, "device"));
 	bool witness = member_has_flag(member_self(vol), "witness");
 	char size[16], device[MEMBER_DEVICE];
@@ -451,8 +479,7 @@ static void show_device(struct json_object *vol)
 	       witness ? ", witness" : "", j_str(vol, "path"));
 	if (j_get(vol, "log_path"))
 		printf("log on %s, ", j_str(vol, "log_path"));
-	printf("%s%s", owner ? "open for writing on " : "not open for writing",
-	       owner ? j_str(owner, "host") : "");
+	show_writers(vol);
 	for (size_t i = 0; mounts && i < json_object_array_length(mounts); i++)
 		printf("%s%s", i ? " and " : ", mounted here on ",
 		       json_object_get_string(json_object_array_get_idx(mounts, i)));
@@ -556,6 +583,8 @@ static void show_settings(struct json_object *vol)
 		     "lease (default): the leader answers reads alone; quorum: it asks a majority first");
 	show_setting("election", election_of(vol),
 		     "raft (default): the newest log wins; paxos: a candidate fetches what it lacks");
+	show_setting("shared", j_bool(vol, "shared") ? "yes" : "no",
+		     "no (default): one machine writes at a time; yes: all can, for a cluster filesystem");
 	printf("%s%s%s, settings that apply only to this machine\n", color("bold"), j_str(vol, "name"), color("off"));
 	format_exact(j_u64(vol, "rate_min"), size, value, sizeof(value));
 	show_setting("rate-min", value,

@@ -26,6 +26,7 @@ static_assert((int)RAFTBLK_MEMBER_FLAG_STAYS == RAFTBLK_MEMBER_STAYS);
 static_assert((u64)RAFTBLK_FEATURE_FLAG_SECTIONS == RAFTBLK_FEATURE_SECTIONS);
 static_assert((u64)RAFTBLK_FEATURE_FLAG_HISTORY == RAFTBLK_FEATURE_HISTORY);
 static_assert((u64)RAFTBLK_FEATURE_FLAG_PAXOS == RAFTBLK_FEATURE_PAXOS);
+static_assert((u64)RAFTBLK_FEATURE_FLAG_WRITERS == RAFTBLK_FEATURE_WRITERS);
 
 static int put_u64(struct sk_buff *skb, int attr, u64 value)
 {
@@ -198,6 +199,19 @@ static int put_troubles(struct sk_buff *skb, const struct raftblk_config *config
 	return err;
 }
 
+/* A member that has stopped no longer follows the log, but the leader tells it its own row. */
+static int put_rights(struct sk_buff *skb, const struct raftblk_replica *rep, u32 id)
+{
+	const struct raftblk_writer *w = raftblk_writers_find(&rep->writers, id);
+
+	if (id == rep->raft.id)
+		w = &rep->stream.row;
+	else if (rep->fault)
+		return 0;
+	return nla_put_u8(skb, RAFTBLK_A_MEMBER_WRITES, raftblk_writer_writes(w)) ?:
+	       nla_put_u8(skb, RAFTBLK_A_MEMBER_FENCED, raftblk_writer_is_banned(w));
+}
+
 static int put_member(struct sk_buff *skb, struct raftblk_volume *vol, u32 slot,
 		      const struct raftblk_facts *facts)
 {
@@ -211,6 +225,7 @@ static int put_member(struct sk_buff *skb, struct raftblk_volume *vol, u32 slot,
 
 	if (!nest || put_known(skb, m) ||
 	    nla_put_u8(skb, RAFTBLK_A_MEMBER_SELF, self) || put_offer(skb, rep, m->id) ||
+	    put_rights(skb, rep, m->id) ||
 	    (leads && put_progress(skb, rep, slot)) ||
 	    (h && !leads && put_told(skb, h, self)) ||
 	    (h && !self && put_health(skb, h)) ||
@@ -280,6 +295,8 @@ static int put_consensus(struct sk_buff *skb, const struct raftblk_replica *rep,
 	       nla_put_u32(skb, RAFTBLK_A_VOLUME_OWNER, rep->owner.committed.node) ?:
 	       put_u64(skb, RAFTBLK_A_VOLUME_OWNER_TOKEN, rep->owner.committed.token) ?:
 	       put_notice(skb, rep) ?:
+	       nla_put_u8(skb, RAFTBLK_A_VOLUME_SHARED, rep->stream.shared) ?:
+	       nla_put_u8(skb, RAFTBLK_A_VOLUME_DISKLESS, rep->diskless && !rep->raft.removed) ?:
 	       nla_put_u32(skb, RAFTBLK_A_VOLUME_OPENERS, rep->owner.openers) ?:
 	       nla_put_u8(skb, RAFTBLK_A_VOLUME_FENCED, rep->owner.fenced) ?:
 	       nla_put_u8(skb, RAFTBLK_A_VOLUME_REMOVED, facts->removed) ?:

@@ -1,0 +1,108 @@
+// SPDX-License-Identifier: GPL-2.0
+/* fence, unfence: cut a machine off from a volume, and let it back in. */
+#include <stdio.h>
+
+#include "../cluster/access.h"
+#include "../lib/address.h"
+#include "../lib/error.h"
+#include "../module/nl.h"
+#include "../module/volume.h"
+#include "args.h"
+#include "parse.h"
+#include "verbs.h"
+
+static void tell(struct nl *nl, const char *name, u32 id, const char *what)
+{
+	struct json_object *all = NULL, *vol;
+	char host[ADDRESS_HOST];
+
+	vol = nl_get(nl, name, &all) ? NULL : json_object_array_get_idx(all, 0);
+	printf("%s: %s %s\n", name, member_host(member_find(vol, id), host), what);
+	json_object_put(all);
+}
+
+static int fence(struct nl *nl, const char *name, u32 id)
+{
+	int ret = access_fence(nl, name, id);
+
+	if (!ret)
+		tell(nl, name, id, "is fenced, and can neither read nor write until 'raftblk unfence'");
+	return ret;
+}
+
+static int show_fence(struct nl *nl, const char *name, u32 id)
+{
+	u64 at;
+	int ret = access_find_fence(nl, name, id, &at);
+
+	if (!ret)
+		puts(at ? "fenced" : "not fenced");
+	return ret;
+}
+
+static int unfence(struct nl *nl, const char *name, u32 id)
+{
+	u64 at;
+	int ret = access_find_fence(nl, name, id, &at);
+
+	if (!ret && at)
+		ret = access_unfence(nl, name, id, at);
+	if (!ret)
+		tell(nl, name, id, at ? "is no longer fenced; if it has the volume mounted or open for "
+		     "writing, it has to close it first" : "is not fenced");
+	return ret;
+}
+
+static int run_for_node(const struct args *a, int (*run)(struct nl *nl, const char *name, u32 id))
+{
+	struct nl nl;
+	u32 id;
+	int ret = member_parse_node(a->pos[0], a->pos[1], &id) ?: nl_open(&nl, false);
+
+	if (ret)
+		return ret;
+	ret = run(&nl, a->pos[0], id);
+	nl_close(&nl);
+	return ret;
+}
+
+static int run_fence(const struct args *a)
+{
+	return run_for_node(a, a->opt[OPT_STATUS] ? show_fence : fence);
+}
+
+static int run_unfence(const struct args *a)
+{
+	return run_for_node(a, unfence);
+}
+
+static const struct opt fence_opts[] = {
+	{ OPT_STATUS, "status", NULL, "change nothing; print \"fenced\" or \"not fenced\"", false },
+	OPT_END
+};
+
+const struct verb fence_verb = {
+	.name = "fence", .args = "[NAME] NODE", .min = 1, .max = 2,
+	.summary = "cut a machine off from a volume",
+	.opts = fence_opts, .run = run_fence, .unnamed = args_first_missing,
+	.help =
+	"NODE is a machine, its address or its node id, as in 'raftblk status'. When the\n"
+	"command has succeeded, no write of that machine takes effect any more, even if the\n"
+	"machine does not answer or is paused. Its reads fail, too.\n"
+	"\n"
+	"Run the command on any member that is not fenced itself. It takes a majority. The\n"
+	"fence lasts until 'raftblk unfence', also across restarts. It stops no program, and\n"
+	"the member keeps its vote and its copy.\n"
+	"\n"
+	"fence_raftblk(8) does the same for Pacemaker and DLM.",
+};
+
+const struct verb unfence_verb = {
+	.name = "unfence", .args = "[NAME] NODE", .min = 1, .max = 2,
+	.summary = "let a fenced machine use a volume again",
+	.run = run_unfence, .unnamed = args_first_missing,
+	.help =
+	"Run the command on any member, also on the fenced one. Programs that had the volume\n"
+	"open for writing there may work with old data. So they get errors until all of them\n"
+	"have closed it, and a filesystem has to be unmounted.",
+};
