@@ -2,8 +2,8 @@
 # raftblk.ko, as an external module: make -C KERNEL_BUILD M=THIS_FOLDER
 
 # The core is pure C and knows nothing of the kernel but types, lists and CRC32C.
-core := base/rate format/config format/entry format/feature format/history format/lost \
-	format/meta format/sections format/slots format/vmap
+core := base/rate format/config format/entry format/feature format/history format/lock \
+	format/lost format/meta format/sections format/slots format/vmap
 core += msg/kind msg/wire msg/wire_change log/log log/recover log/window
 core += $(addprefix raft/,raft raft_election raft_follow raft_lead raft_life raft_member \
 	raft_paxos raft_read raft_recall raft_stuck)
@@ -11,7 +11,7 @@ core += $(addprefix replica/common/,disk event feature msg track wish)
 core += $(addprefix replica/apply/,apply batch cache zeroes)
 core += $(addprefix replica/sync/,catchup chunk fetch history list listing lost pace serve survey)
 core += $(addprefix replica/io/,broken openers owner read repair request retry write)
-core += $(addprefix replica/admin/,change health resize settings trouble upgrade verify)
+core += $(addprefix replica/admin/,change health lock resize settings trouble upgrade verify)
 core += $(addprefix replica/,ckpt doubt drain follow replica start tell users vote)
 
 # One statement for each folder, lowest first.  A folder uses only those before it.

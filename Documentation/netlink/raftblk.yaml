@@ -174,6 +174,10 @@ definitions:
         name: paxos
         value: 10
         doc: Leaders can be elected by Paxos.  Since release 0.2.
+      -
+        name: locks
+        value: 12
+        doc: Processes on the members can hold locks.  Since release 0.2.
   -
     type: enum
     name: election
@@ -774,6 +778,38 @@ attribute-sets:
         type: u32
         enum: election
         doc: How this member stands for election.  It follows the volume's setting.
+      -
+        name: lock
+        value: 66
+        type: nest
+        nested-attributes: lock
+        multi-attr: true
+        doc: One for each lock that is held, as far as this member knows.
+  -
+    name: lock
+    doc: A lock that a process holds.
+    attributes:
+      -
+        name: pad
+        value: 1
+        type: pad
+      -
+        name: name
+        value: 2
+        type: string
+        doc: Name of the lock.
+        checks:
+          max-len: 32
+      -
+        name: node-id
+        value: 3
+        type: u32
+        doc: Node id of the member on whose machine the holder runs.
+      -
+        name: token
+        value: 4
+        type: u64
+        doc: Index of the entry that granted the lock.
   -
     name: verify
     doc: >-
@@ -1498,6 +1534,7 @@ operations:
             - electing
             - leaders-lost
             - waiting
+            - lock
       dump:
         pre: raftblk-nl-get-start
         reply: *volume-state

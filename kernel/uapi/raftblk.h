@@ -113,11 +113,14 @@ enum raftblk_trouble {
  * @RAFTBLK_FEATURE_FLAG_HISTORY: A member that was away fetches only the blocks that it
  *	has missed.  Since release 0.2.
  * @RAFTBLK_FEATURE_FLAG_PAXOS: Leaders can be elected by Paxos.  Since release 0.2.
+ * @RAFTBLK_FEATURE_FLAG_LOCKS: Processes on the members can hold locks.  Since release
+ *	0.2.
  */
 enum raftblk_feature {
 	RAFTBLK_FEATURE_FLAG_SECTIONS = 256,
 	RAFTBLK_FEATURE_FLAG_HISTORY = 512,
 	RAFTBLK_FEATURE_FLAG_PAXOS = 1024,
+	RAFTBLK_FEATURE_FLAG_LOCKS = 4096,
 };
 
 /**
@@ -299,9 +302,21 @@ enum raftblk_a_volume {
 	RAFTBLK_A_VOLUME_LEADERS_LOST = 63,		/* u32 */
 	RAFTBLK_A_VOLUME_WAITING = 64,			/* u64 */
 	RAFTBLK_A_VOLUME_ELECTION = 65,			/* u32, enum raftblk_election */
+	RAFTBLK_A_VOLUME_LOCK = 66,			/* nest of RAFTBLK_A_LOCK_* */
 
 	__RAFTBLK_A_VOLUME_MAX,
 	RAFTBLK_A_VOLUME_MAX = (__RAFTBLK_A_VOLUME_MAX - 1)
+};
+
+/* A lock that a process holds. */
+enum raftblk_a_lock {
+	RAFTBLK_A_LOCK_PAD = 1,		/* for alignment */
+	RAFTBLK_A_LOCK_NAME = 2,	/* string */
+	RAFTBLK_A_LOCK_NODE_ID = 3,	/* u32 */
+	RAFTBLK_A_LOCK_TOKEN = 4,	/* u64 */
+
+	__RAFTBLK_A_LOCK_MAX,
+	RAFTBLK_A_LOCK_MAX = (__RAFTBLK_A_LOCK_MAX - 1)
 };
 
 /*

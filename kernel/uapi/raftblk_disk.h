@@ -63,6 +63,7 @@
 #define RAFTBLK_FEATURE_SECTIONS	0x100ULL	/* see struct raftblk_disk_section */
 #define RAFTBLK_FEATURE_HISTORY		0x200ULL	/* see struct raftblk_disk_history */
 #define RAFTBLK_FEATURE_PAXOS		0x400ULL	/* see RAFTBLK_SECTION_ELECTION */
+#define RAFTBLK_FEATURE_LOCKS		0x1000ULL	/* see struct raftblk_disk_lock */
 
 /* The number of a release, such as 0.2 */
 #define RAFTBLK_RELEASE(major, minor)	((major) << 16 | (minor))
@@ -275,6 +276,7 @@ struct raftblk_disk_lost {
 #define RAFTBLK_SECTION_HASH_KEY	2	/* 2 __le64: key for comparing blocks (SipHash) */
 #define RAFTBLK_SECTION_NOTICE		3	/* struct raftblk_disk_notice */
 #define RAFTBLK_SECTION_ELECTION	4	/* __le64: 0 for Raft, 1 for Paxos */
+#define RAFTBLK_SECTION_LOCKS		6	/* an array of struct raftblk_disk_lock */
 
 /**
  * struct raftblk_disk_section - a part of the state that follows from the log
@@ -305,6 +307,27 @@ struct raftblk_disk_notice {
 	__le64 token;
 	__le32 wait_ms;
 	__le32 flags;
+};
+
+#define RAFTBLK_LOCK_NAME_LEN	32
+#define RAFTBLK_MAX_LOCKS	32
+
+/**
+ * struct raftblk_disk_lock - a place in the table of held locks
+ * @name: printable ASCII without spaces, padded with zeros
+ * @token: index of the entry that granted the lock; 0: this place is free
+ * @nonce: a random number by which the holder is known
+ * @node: node id of the holder's machine
+ * @reserved: zeros
+ *
+ * A lock keeps its place while it is held.  The table has RAFTBLK_MAX_LOCKS places at most.
+ */
+struct raftblk_disk_lock {
+	char name[RAFTBLK_LOCK_NAME_LEN];
+	__le64 token;
+	__le64 nonce;
+	__le32 node;
+	__le32 reserved[3];
 };
 
 #define RAFTBLK_LOST_CHUNKS	60

@@ -8,14 +8,14 @@
 SECTIONS_A=64 SECTIONS_B=128
 noise $TMP/data 65536
 noise $TMP/noise 4096 1
-is_on() { raftblk status vol --json | tr -d ' \n' | grep -q '"features":\["sections","history","paxos"\]'; }
+is_on() { raftblk status vol --json | tr -d ' \n' | grep -q '"features":\["sections","history","paxos","locks"\]'; }
 is_off() { raftblk status vol --json | tr -d ' \n' | grep -q '"features":\[\]'; }
 marks()		# marks DEV: in how many superblocks the bits of the features are set
 {
 	for _sector in 0 8; do
 		dd if="$1" bs=4096 skip=$((_sector / 8)) count=1 iflag=direct status=none |
 			od -An -tu1 -j25 -N1
-	done | grep -c 7
+	done | grep -cw 23
 }
 stopped() { [ "$(status vol fault)" = -5 ]; }
 rot() { must put $TMP/noise $(($1 * 512)) 0 4096 /dev/vda; }
@@ -33,6 +33,7 @@ is "and no marks" "$(marks /dev/vdb) $(marks /dev/vdc)" "0 0"
 raftblk status vol | grep -q "'raftblk upgrade vol' switches them on"
 result $? "status says that the volume can be upgraded"
 fails "no Paxos before that" "vol is not upgraded" raftblk set vol election=paxos
+fails "no locks before that" "the volume is not upgraded" raftblk lock vol job -- true
 check "but Raft" raftblk set vol election=raft
 
 inject vol mark 1
@@ -48,6 +49,7 @@ soon "the feature is on" is_on
 is "all four superblocks are marked" "$(marks /dev/vdb) $(marks /dev/vdc)" "2 2"
 raftblk upgrade vol | grep -q "nothing was done"
 result $? "a second upgrade changes nothing"
+check "locks after that" raftblk lock -n vol job -- true
 check "Paxos, as people type it, beside another setting" raftblk set vol election=Paxos rate-min=8M
 raftblk status vol --settings | grep -q election=paxos
 result $? "status shows it"

@@ -542,6 +542,8 @@ void faults_start(void)
 	if (sim.set.resizes)
 		grow_start();
 	upgrade_start();
+	if (sim.set.locks)
+		lock_start();
 	set_back_reset();
 	twin_reset();
 	blank_reset();

@@ -283,14 +283,14 @@ static void failure_print(u32 me, int status)
 		/* a sanitizer does this after printing the reason */
 		printf("# seed %llu: ended itself with %d\n", (unsigned long long)seed,
 		       WEXITSTATUS(status));
-	printf("# replay: %s%s%s%s%s%s%s%s%s%s%s%s%s --trace --seed %llu\n", program,
+	printf("# replay: %s%s%s%s%s%s%s%s%s%s%s%s%s%s --trace --seed %llu\n", program,
 	       sim.takeover ? " --takeover" : "", sim.lagging ? " --lagging" : "",
 	       sim.election == ELECTION_RAFT ? " --raft" : sim.election ? " --paxos" : "",
 	       sim.blackbox ? " --blackbox" : "", sim.witness ? " --witness" : "",
 	       sim.lse ? " --lse" : "", sim.resize ? " --resize" : "",
 	       sim.recall ? " --recall" : "", sim.clone ? " --clone" : "",
 	       sim.upgrade ? " --upgrade" : "", sim.verdict ? " --verdict" : "",
-	       sim.catchup ? " --catchup" : "",
+	       sim.catchup ? " --catchup" : "", sim.locks ? " --locks" : "",
 	       (unsigned long long)seed);
 	trace_write(seed);
 }
@@ -335,7 +335,7 @@ static u32 run_workers(u64 from, u64 to, u32 workers)
 static bool all_alike(void)
 {
 	return sim.witness || sim.resize || sim.recall || sim.lse || sim.clone || sim.upgrade ||
-	       sim.catchup || sim.verdict || sim.election;
+	       sim.catchup || sim.verdict || sim.election || sim.locks;
 }
 
 static int run_many(u64 from, u64 to, u32 workers, bool expect_bad)
@@ -384,7 +384,7 @@ static int usage(void)
 	fprintf(stderr,
 		"usage: raftblk-sim [--seed N | --seeds N | --seeds FROM..TO] [-j WORKERS]\n"
 		"                   [--trace] [--trace-dir DIR] [--steps N] [--blackbox] [--expect-bad]\n"
-		"                   [--catchup] [--witness] [--resize] [--recall]\n"
+		"                   [--catchup] [--witness] [--resize] [--recall] [--locks]\n"
 		"                   [--lse] [--clone] [--upgrade] [--verdict] [--raft | --paxos]\n"
 		"                   [--takeover | --lagging]\n"
 		"  --catchup     small logs in all seeds, not only in a share of them\n"
@@ -392,6 +392,7 @@ static int usage(void)
 		"  --resize      the volume grows in all seeds, not only in a share of them\n"
 		"  --upgrade     machines begin with the old module wherever a seed allows it\n"
 		"  --recall      members that start ask the others, in all seeds\n"
+		"  --locks       machines compete for locks in all seeds, not only in a share of them\n"
 		"  --lse         blocks become unreadable wherever a seed allows it\n"
 		"  --clone       a member's machine is cloned, in all seeds that have a place for it\n"
 		"  --verdict     members die if the verdict allows it, wherever a seed allows that\n"
@@ -414,7 +415,7 @@ int main(int argc, char **argv)
 		{ "witness", 0, NULL, 'w' }, { "catchup", 0, NULL, 'c' },
 		{ "resize", 0, NULL, 'r' }, { "recall", 0, NULL, 'R' },
 		{ "clone", 0, NULL, 'T' }, { "upgrade", 0, NULL, 'U' },
-		{ "verdict", 0, NULL, 'V' },
+		{ "verdict", 0, NULL, 'V' }, { "locks", 0, NULL, 'K' },
 		{ "lse", 0, NULL, 'L' }, { "takeover", 0, NULL, 'O' },
 		{ "blackbox", 0, NULL, 'b' }, { "expect-bad", 0, NULL, 'e' },
 		{ "raft", 0, NULL, 'F' }, { "paxos", 0, NULL, 'P' }, { "lagging", 0, NULL, 'l' },
@@ -472,6 +473,9 @@ int main(int argc, char **argv)
 			break;
 		case 'V':
 			sim.verdict = true;
+			break;
+		case 'K':
+			sim.locks = true;
 			break;
 		case 'L':
 			sim.lse = true;

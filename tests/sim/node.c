@@ -592,7 +592,10 @@ static void node_do(struct node *n, struct raftblk_action *a)
 		client_opened(n, a->open);
 		break;
 	case RAFTBLK_ACT_CHANGED:
-		client_changed(n, a->change);
+		if (a->change->kind == RAFTBLK_CHANGE_LOCK)
+			lock_answered(a->change);
+		else
+			client_changed(n, a->change);
 		break;
 	case RAFTBLK_ACT_EVENT:
 		do_event(n, a);

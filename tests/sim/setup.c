@@ -345,6 +345,13 @@ static void setup_election(struct setup *s)
 	sim.count->mixed_seeds += s->election == ELECTION_MIXED;
 }
 
+/* Chosen without the generator. */
+static void setup_locks(struct setup *s)
+{
+	s->locks = sim.locks || sim.seed % 17 < 2;
+	s->params.lock_ns = 8 * s->params.raft.election_ns;
+}
+
 static void setup_members(struct setup *s)
 {
 	s->members = true;
@@ -405,6 +412,7 @@ void setup_choose(struct setup *s)
 	setup_twin(s);
 	s->upgrades = with_upgrades(s);
 	setup_election(s);
+	setup_locks(s);
 	s->slow_votes = with_slow_votes();
 	s->slow_zeroes = slow_zeroes();
 	s->lies = with_lies() && !s->cloned;

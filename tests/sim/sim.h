@@ -98,6 +98,7 @@ void sim_trace(const char *fmt, ...) __attribute__((format(printf, 1, 2)));
 	X(blank_disks) X(impostors) X(refused) X(blank_joins) X(blank_replaces) \
 	X(upgrade_seeds) X(upgrades) X(upgrades_refused) X(marks) X(modules_back) X(disks_too_new) \
 	X(peers_too_old) X(joiners_too_old) X(sections_set) X(sections_lost) X(boundaries_with_sections) \
+	X(locks_taken) X(locks_busy) X(locks_lost) \
 	X(behind) X(lost_sectors) X(seeds) X(steps) X(virtual_seconds)
 
 /* Counters that may stay at 0 over any number of seeds. */
@@ -167,6 +168,7 @@ struct setup {
 	bool twin;		/* another machine is started with a copy of a member's disk */
 	bool cloned;		/* that machine looks like the original, so it comes up */
 	bool upgrades;		/* the volume begins without features, on old modules and new ones */
+	bool locks;		/* processes on the machines compete for locks */
 	enum election election;
 	bool slow_votes;	/* writes of term and vote are overtaken by later ones */
 	u64 flip_from;		/* from then on bits flip, and nobody reads meanwhile */
@@ -185,6 +187,7 @@ struct sim {
 	bool witness;		/* every seed has a witness */
 	bool resize;		/* every seed resizes the volume */
 	bool upgrade;		/* every seed upgrades the volume */
+	bool locks;		/* every seed has locks */
 	bool recall;		/* in every seed, starting members ask for their promises */
 	bool clone;		/* in every seed where that is possible, a machine is cloned */
 	bool lse;		/* in every seed where that is possible, blocks become unreadable */
@@ -652,6 +655,11 @@ static inline u64 node_features(const struct node *n)
 {
 	return n->old ? 0 : RAFTBLK_FEATURES;
 }
+
+/* ---- lock.c: processes that compete for locks ---- */
+
+void lock_start(void);
+void lock_answered(struct raftblk_change *c);
 
 /* ---- oracle.c: what clients may see ---- */
 

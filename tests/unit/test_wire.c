@@ -271,11 +271,12 @@ TEST(wire_change, "wire: changes are decoded as they were encoded, and invalid o
 
 	for (i = 0; i < ARRAY_SIZE(change); i++) {
 		raftblk_change_encode(&change[i], &d);
-		CHECK_EQ(raftblk_change_decode(&back, &d), 0);
+		CHECK_EQ(raftblk_change_decode(&back, &d, sizeof(d)), 0);
 		CHECK(same_change(&back, &change[i]));
 	}
 	raftblk_change_encode(&change[4], &good);
-#define REFUSED(how) do { d = good; how; CHECK(raftblk_change_decode(&back, &d)); } while (0)
+#define REFUSED(how) \
+	do { d = good; how; CHECK(raftblk_change_decode(&back, &d, sizeof(d))); } while (0)
 	REFUSED(d.kind = 0);
 	REFUSED(d.kind = 7);
 	REFUSED(d.to = 0);

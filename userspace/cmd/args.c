@@ -20,7 +20,7 @@ static void synopsis(FILE *f, const struct verb *v)
 			o->arg ? " " : "", o->arg ? o->arg : "", o->required ? "" : "]",
 			repeats(o) ? "..." : "");
 	}
-	fputc('\n', f);
+	fputs(v->has_command ? " -- COMMAND...\n" : "\n", f);
 }
 
 void verb_usage(const struct verb *v)
@@ -39,16 +39,27 @@ void verb_help(const struct verb *v)
 		return;
 	puts("\nOptions:");
 	for (const struct opt *o = v->opts; o->name; o++) {
-		char left[64];
+		char left[64], letter[8] = "";
 
-		snprintf(left, sizeof(left), "--%s%s%s", o->name, o->arg ? " " : "",
+		if (v->letters && (size_t)(o - v->opts) < strlen(v->letters))
+			snprintf(letter, sizeof(letter), "-%c, ", v->letters[o - v->opts]);
+		snprintf(left, sizeof(left), "%s--%s%s%s", letter, o->name, o->arg ? " " : "",
 			 o->arg ? o->arg : "");
 		printf("  %-29s %s\n", left, o->help);
 	}
 }
 
-static const struct opt *find_opt(const struct verb *v, const char *name, size_t len)
+/* Find the option in @word, as in -w5 or --wait=5.  Set @value to its value there, or to NULL. */
+static const struct opt *find_opt(const struct verb *v, const char *word, const char **value)
 {
+	const char *name = word + 2, *letter = v->letters ? strchr(v->letters, word[1]) : NULL;
+	size_t len = strcspn(name, "=");
+
+	if (word[1] != '-') {
+		*value = *name ? name : NULL;
+		return letter ? &v->opts[letter - v->letters] : NULL;
+	}
+	*value = name[len] ? name + len + 1 : NULL;
 	for (const struct opt *o = v->opts; o && o->name; o++) {
 		if (strlen(o->name) == len && !strncmp(o->name, name, len))
 			return o;
@@ -77,10 +88,10 @@ static int set_option(struct args *a, const struct opt *o, const char *value)
 /* Parse the option in argv[i].  Return how many words it takes, or 0 after an error. */
 static int parse_option(struct args *a, int argc, char **argv, int i)
 {
-	const char *name = argv[i] + 2, *eq = strchr(name, '=');
-	const struct opt *o = find_opt(a->verb, name, eq ? (size_t)(eq - name) : strlen(name));
+	const char *value;
+	const struct opt *o = find_opt(a->verb, argv[i], &value);
 
-	if (strncmp(argv[i], "--", 2) || !o) {
+	if (!o) {
 		fail(0, "unknown option %s", argv[i]);
 		return 0;
 	}
@@ -89,15 +100,15 @@ static int parse_option(struct args *a, int argc, char **argv, int i)
 		return 0;
 	}
 	if (!o->arg) {
-		if (eq) {
+		if (value) {
 			fail(0, "--%s takes no value", o->name);
 			return 0;
 		}
 		a->opt[o->id] = "";
 		return 1;
 	}
-	if (eq)
-		return set_option(a, o, eq + 1) ? 0 : 1;
+	if (value)
+		return set_option(a, o, value) ? 0 : 1;
 	if (i + 1 >= argc) {
 		fail(0, "--%s needs a value: %s", o->name, o->arg);
 		return 0;
@@ -113,6 +124,8 @@ static int check_required(const struct args *a)
 		fail(0, "missing argument: expected %s", v->args);
 		return -1;
 	}
+	if (v->has_command && (!a->command || !a->command[0]))
+		return fail(-1, "the command is missing; it follows after --");
 	for (const struct opt *o = v->opts; o && o->name; o++) {
 		if (o->required && !a->opt[o->id]) {
 			fail(0, "--%s %s is needed", o->name, o->arg);
@@ -138,7 +151,10 @@ int args_parse(struct args *a, const struct verb *v, int argc, char **argv)
 		return EXIT_OK + 1;
 	}
 	while (i < argc) {
-		if (!only_pos && !strcmp(argv[i], "--")) {
+		if (v->has_command && !strcmp(argv[i], "--")) {
+			a->command = &argv[i + 1];
+			break;
+		} else if (!only_pos && !strcmp(argv[i], "--")) {
 			only_pos = true;
 			i++;
 		} else if (!only_pos && (!strcmp(argv[i], "--help") || !strcmp(argv[i], "-h"))) {
@@ -152,7 +168,8 @@ int args_parse(struct args *a, const struct verb *v, int argc, char **argv)
 			i += n;
 		} else {
 			if (a->nr_pos >= v->max) {
-				fail(0, "unexpected argument '%s'", argv[i]);
+				fail(0, "unexpected argument '%s'%s", argv[i],
+				     v->has_command ? "; the command follows after --" : "");
 				goto usage;
 			}
 			a->pos[a->nr_pos++] = argv[i++];

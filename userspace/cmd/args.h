@@ -45,6 +45,8 @@ enum opt_id {
 	OPT_COMPAT,
 	OPT_ELECTION,
 	OPT_IS_NEEDED,
+	OPT_NONBLOCK,
+	OPT_CONFLICT_EXIT_CODE,
 	OPT_MAX
 };
 
@@ -90,6 +92,7 @@ struct verb;
  * @pos: the others; member_add_name() may add one
  * @opt: value of each option; "" for options without one, NULL if not given
  * @list: the options that may be repeated, in their order; each ARGS_MAX times at most
+ * @command: the words after "--" if the verb has a command; the last one is NULL
  */
 struct args {
 	const struct verb *verb;
@@ -101,6 +104,7 @@ struct args {
 		const char *value;
 	} list[4 * ARGS_MAX];
 	int nr_list;
+	char **command;
 };
 
 /**
@@ -108,6 +112,8 @@ struct args {
  * @args: its arguments as shown in the help
  * @min, @max: allowed number of arguments
  * @opts: its options; the last one has no name
+ * @letters: NULL, or the short forms of the first options, in their order
+ * @has_command: a command to run follows after "--"
  * @help: text below the synopsis
  * @unnamed: if the volume's name was left out, return where in the arguments it belongs, else -1.
  *	NULL if it has to be given, or if the verb does without it
@@ -119,6 +125,8 @@ struct verb {
 	int min, max;
 	const char *summary;
 	const struct opt *opts;
+	const char *letters;
+	bool has_command;
 	const char *help;
 	int (*run)(const struct args *a);
 	int (*unnamed)(const struct args *a);

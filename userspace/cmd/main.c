@@ -53,14 +53,26 @@ static int run(int argc, char **argv)
 	return ret;
 }
 
+/* The words of a command that the verb runs are passed on as they are. */
+static int own_words(int argc, char **argv)
+{
+	const struct verb *v = argc > 1 ? verb_find(argv[1]) : NULL;
+
+	for (int i = 2; v && v->has_command && i < argc; i++)
+		if (!strcmp(argv[i], "--"))
+			return i;
+	return argc;
+}
+
 int main(int argc, char **argv)
 {
 	int ret;
 
 	fill_standard_files();
-	argc = pasted_trim(argc, argv);
+	if (own_words(argc, argv) == argc)
+		argc = pasted_trim(argc, argv);
 	ret = run(argc, argv);
 	if (ret == EXIT_ERROR || ret == EXIT_USAGE)
-		pasted_explain(argc, argv);
+		pasted_explain(own_words(argc, argv), argv);
 	return ret;
 }

@@ -21,6 +21,7 @@ const struct verb *const verbs[] = {
 	&set_verb,
 	&verify_verb,
 	&service_verb,
+	&lock_verb,
 	&dump_verb,
 	&upgrade_verb,
 	&convert_verb,

@@ -23,6 +23,7 @@ extern const struct verb resize_verb;
 extern const struct verb set_verb;
 extern const struct verb verify_verb;
 extern const struct verb service_verb;
+extern const struct verb lock_verb;
 extern const struct verb dump_verb;
 extern const struct verb upgrade_verb;
 extern const struct verb convert_verb;

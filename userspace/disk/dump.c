@@ -166,6 +166,7 @@ static void add_sections(struct json_object *ckpt, const struct raftblk_sections
 	static const char *const names[] = {
 		[RAFTBLK_SECTION_FEATURES] = "features", [RAFTBLK_SECTION_HASH_KEY] = "hash-key",
 		[RAFTBLK_SECTION_NOTICE] = "notice", [RAFTBLK_SECTION_ELECTION] = "election",
+		[RAFTBLK_SECTION_LOCKS] = "locks",
 	};
 	struct json_object *list = json_object_new_array();
 	const struct raftblk_disk_section *d = NULL;
@@ -175,7 +176,7 @@ static void add_sections(struct json_object *ckpt, const struct raftblk_sections
 		u32 type = le32_to_cpu(d->type);
 
 		add_u64(j, "type", type);
-		add_str(j, "name", type < ARRAY_SIZE(names) ? names[type] : "unknown");
+		add_str(j, "name", type < ARRAY_SIZE(names) && names[type] ? names[type] : "unknown");
 		add_u64(j, "bytes", le32_to_cpu(d->bytes));
 		json_object_array_add(list, j);
 	}

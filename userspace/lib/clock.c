@@ -75,10 +75,20 @@ char *format_time(u64 ns, char *buf)
 	return buf;
 }
 
-u64 now_ms(void)
+static u64 clock_ms(clockid_t clock)
 {
 	struct timespec ts;
 
-	clock_gettime(CLOCK_MONOTONIC, &ts);
+	clock_gettime(clock, &ts);
 	return ts.tv_sec * 1000ULL + ts.tv_nsec / 1000000;
+}
+
+u64 now_ms(void)
+{
+	return clock_ms(CLOCK_MONOTONIC);
+}
+
+u64 boot_ms(void)
+{
+	return clock_ms(CLOCK_BOOTTIME);
 }

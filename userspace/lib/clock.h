@@ -17,5 +17,6 @@ int parse_ms(const char *text, u32 *ms);
 char *format_time(u64 ns, char *buf);
 
 u64 now_ms(void);		/* from a clock that never goes back */
+u64 boot_ms(void);		/* from one that also runs while the machine is suspended */
 
 #endif /* RAFTBLK_TOOL_CLOCK_H */

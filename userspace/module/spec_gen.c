@@ -60,11 +60,12 @@ static const char *const spec_feature_names[] = {
 	[8] = "sections",
 	[9] = "history",
 	[10] = "paxos",
+	[12] = "locks",
 };
 
 const struct spec_enum spec_feature = {
 	.names = spec_feature_names,
-	.nr = 11,
+	.nr = 13,
 };
 
 static const char *const spec_election_names[] = {
@@ -318,11 +319,34 @@ static const struct spec_attr spec_set_volume_attrs[] = {
 	[RAFTBLK_A_VOLUME_ELECTION] = {
 		.name = "election", .type = SPEC_U32, .values = &spec_election,
 	},
+	[RAFTBLK_A_VOLUME_LOCK] = {
+		.name = "lock", .type = SPEC_NEST, .nested = &spec_set_lock, .multi = true,
+	},
 };
 
 const struct spec_set spec_set_volume = {
 	.attrs = spec_set_volume_attrs,
 	.max = RAFTBLK_A_VOLUME_MAX,
+};
+
+static const struct spec_attr spec_set_lock_attrs[] = {
+	[RAFTBLK_A_LOCK_PAD] = {
+		.name = "pad", .type = SPEC_PAD,
+	},
+	[RAFTBLK_A_LOCK_NAME] = {
+		.name = "name", .type = SPEC_STRING, .max_len = 32,
+	},
+	[RAFTBLK_A_LOCK_NODE_ID] = {
+		.name = "node_id", .type = SPEC_U32,
+	},
+	[RAFTBLK_A_LOCK_TOKEN] = {
+		.name = "token", .type = SPEC_U64,
+	},
+};
+
+const struct spec_set spec_set_lock = {
+	.attrs = spec_set_lock_attrs,
+	.max = RAFTBLK_A_LOCK_MAX,
 };
 
 static const struct spec_attr spec_set_verify_attrs[] = {

@@ -144,3 +144,13 @@ void raftblk_change_encode(const struct raftblk_change *c, struct raftblk_wire_c
 	if (c->member.addr.family)
 		raftblk_addr_encode(&c->member.addr, &d->family, &d->port, d->addr);
 }
+
+void raftblk_lock_encode(const struct raftblk_change *c, struct raftblk_wire_lock *d)
+{
+	memset(d, 0, sizeof(*d));
+	d->change.kind = RAFTBLK_CHANGE_LOCK;
+	d->change.part = c->lock_op;
+	d->change.to = cpu_to_le32(c->lock.node);
+	d->nonce = cpu_to_le64(c->lock.nonce);
+	memcpy(d->name, c->lock.name, sizeof(d->name));
+}

@@ -56,5 +56,6 @@ void raftblk_ckpt_alone(struct raftblk_ckpt *c, const struct raftblk_super *s, u
 
 /* Encode @c, which is not a JOIN. */
 void raftblk_change_encode(const struct raftblk_change *c, struct raftblk_wire_change *d);
+void raftblk_lock_encode(const struct raftblk_change *c, struct raftblk_wire_lock *d);
 
 #endif /* RAFTBLK_FORMAT_USER_H */

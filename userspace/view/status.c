@@ -482,6 +482,19 @@ static void show_log(struct json_object *vol)
 	puts(color("off"));
 }
 
+static void show_locks(struct json_object *vol)
+{
+	struct json_object *locks = j_get(vol, "locks");
+
+	for (size_t i = 0; locks && i < json_object_array_length(locks); i++) {
+		struct json_object *l = json_object_array_get_idx(locks, i);
+		struct json_object *holder = member_find(vol, j_u64(l, "node_id"));
+
+		printf("  lock %s is held on %s, with token %" PRIu64 "\n", j_str(l, "name"),
+		       holder ? j_str(holder, "host") : "a machine that was removed", j_u64(l, "token"));
+	}
+}
+
 static void show_upgrade(struct json_object *vol)
 {
 	char advice[FEATURES_ADVICE];
@@ -499,6 +512,7 @@ static enum raftblk_grade show_volume(struct json_object *vol)
 	status_show_catchup(vol);
 	show_verify(vol);
 	status_show_members(vol);
+	show_locks(vol);
 	show_log(vol);
 	show_upgrade(vol);
 	show_hints(vol);

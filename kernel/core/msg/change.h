@@ -4,6 +4,7 @@
 #define RAFTBLK_CHANGE_H
 
 #include "../format/config.h"
+#include "../format/lock.h"
 #include "wire_change.h"
 
 #define RAFTBLK_TUNE_IO_TIMEOUT	0x01
@@ -27,6 +28,8 @@
  * @witness: JOIN: the joiner is a witness.  It becomes a voter when it has the log
  * @to: TRANSFER, REMOVE, SET, TUNE, LEAVE: node id of the member
  * @role: SET: the new role of the member
+ * @lock_op, @lock: LOCK: what to do, and for whom.  The replica sets lock.token if it is held
+ * @lock_term: set by the replica: LOCK: the term in which the read with the number @ctx began
  * @deadline: when to give up, 0: never
  * @status: the result: 0, or one of the errors below
  * @leader: set by the replica at the end: node id of the leader, 0: not known
@@ -44,6 +47,8 @@
  *   because members keep the room that they have made.
  * - LEAVE only asks whether the member may go down.
  * - UPGRADE ends when the features are on, at once if they were on before.
+ * - LOCK may be repeated.  If a take or a confirmation ends with 0, the lock is not freed before
+ *   params.lock_ns have passed since it was asked for, except by a release.
  *
  * If REMOVE or SET takes away the leader's own vote, the leader hands leadership over.  Then the
  * change ends with -EREMOTE, and has to be repeated on the new leader.
@@ -68,6 +73,9 @@
  * - UPGRADE: -EPROTONOSUPPORT: member @who lacks one of the features; -EHOSTDOWN: member @who is
  *   away; -EINVAL: one of the features needs another one; -E2BIG: the sections are full
  * - ELECTION: -EOPNOTSUPP: the volume lacks the feature
+ * - LOCK: -EOPNOTSUPP: the volume lacks the feature; -ENOENT: that node may not hold locks; -EBUSY:
+ *   a process on member @who holds it; -ENOSPC, -E2BIG: there is no room for another lock;
+ *   -ENOLCK: the one who asks for a confirmation does not hold it
  */
 struct raftblk_change {
 	enum raftblk_change_kind kind;
@@ -83,6 +91,9 @@ struct raftblk_change {
 	bool witness;
 	u32 to;
 	enum raftblk_set_role role;
+	enum raftblk_lock_op lock_op;
+	struct raftblk_lock lock;
+	u64 lock_term;
 	u64 deadline;
 	int status;
 	u32 leader;

@@ -305,7 +305,7 @@ static const struct raftblk_msg_kind msg_kind[] = {
 	},
 	[RAFTBLK_MSG_CHANGE_RESP] = {
 		"CHANGE_RESP", JOIN, .lengths_ok = change_resp_lengths_ok,
-		FIELDS(STATUS),
+		FIELDS(STATUS, ENTRY),	/* of a lock that is held: its token; else 0 */
 	},
 	[RAFTBLK_MSG_RECALL_REQ] = {
 		"RECALL_REQ", CONTROL, .consensus = true, .recall = true,

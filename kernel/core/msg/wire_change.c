@@ -3,6 +3,7 @@
 #include "change.h"
 
 static_assert(sizeof(struct raftblk_wire_change) == 32, "struct raftblk_wire_change");
+static_assert(sizeof(struct raftblk_wire_lock) == 72, "struct raftblk_wire_lock");
 static_assert(sizeof(struct raftblk_wire_resize_resp) == 16, "struct raftblk_wire_resize_resp");
 
 /* SET has to change something: the role, the address or both. */
@@ -60,12 +61,27 @@ static int decode_tune(struct raftblk_change *c, const struct raftblk_wire_chang
 	return 0;
 }
 
-int raftblk_change_decode(struct raftblk_change *c, const struct raftblk_wire_change *d)
+static int decode_lock(struct raftblk_change *c, const struct raftblk_wire_lock *l, u32 bytes)
+{
+	const struct raftblk_wire_change *d = &l->change;
+
+	if (bytes < sizeof(*l) || d->part < RAFTBLK_LOCK_TAKE || d->part > RAFTBLK_LOCK_RELEASE ||
+	    !d->to || d->family || d->port || d->rate_min || d->rate_max ||
+	    !raftblk_lock_name_ok(l->name))
+		return -EPROTO;
+	c->lock_op = d->part;
+	c->lock.node = le32_to_cpu(d->to);
+	c->lock.nonce = le64_to_cpu(l->nonce);
+	memcpy(c->lock.name, l->name, sizeof(l->name));
+	return 0;
+}
+
+int raftblk_change_decode(struct raftblk_change *c, const struct raftblk_wire_change *d, u32 bytes)
 {
 	static const u8 zero[16];
 
 	memset(c, 0, sizeof(*c));
-	if (!d->kind || d->kind > RAFTBLK_CHANGE_ELECTION || d->reserved || d->reserved2 ||
+	if (!d->kind || d->kind > RAFTBLK_CHANGE_LOCK || d->reserved || d->reserved2 ||
 	    (d->kind != RAFTBLK_CHANGE_TUNE && d->io_timeout))
 		return -EPROTO;
 	c->kind = d->kind;
@@ -77,6 +93,8 @@ int raftblk_change_decode(struct raftblk_change *c, const struct raftblk_wire_ch
 		return decode_upgrade(c, d);
 	if (c->kind == RAFTBLK_CHANGE_ELECTION)
 		return decode_election(c, d);
+	if (c->kind == RAFTBLK_CHANGE_LOCK)
+		return decode_lock(c, (const void *)d, bytes);
 	if (!d->to || (!d->family && (d->port || memcmp(d->addr, zero, sizeof(d->addr)))))
 		return -EPROTO;
 	c->to = le32_to_cpu(d->to);

@@ -4,6 +4,7 @@
 #define RAFTBLK_WIRE_CHANGE_H
 
 #include "../base/port.h"
+#include "../../uapi/raftblk_disk.h"
 
 struct raftblk_change;
 
@@ -18,6 +19,7 @@ enum raftblk_change_kind {
 	RAFTBLK_CHANGE_LEAVE,		/* asks whether the member may go down */
 	RAFTBLK_CHANGE_UPGRADE,		/* switches features on */
 	RAFTBLK_CHANGE_ELECTION,	/* chooses Raft or Paxos */
+	RAFTBLK_CHANGE_LOCK,		/* takes, confirms or releases a lock */
 };
 
 /* The role that SET gives to a member. */
@@ -25,6 +27,13 @@ enum raftblk_set_role {
 	RAFTBLK_SET_KEEP,
 	RAFTBLK_SET_VOTER,
 	RAFTBLK_SET_LEARNER,
+};
+
+/* What LOCK does. */
+enum raftblk_lock_op {
+	RAFTBLK_LOCK_TAKE = 1,
+	RAFTBLK_LOCK_CONFIRM,
+	RAFTBLK_LOCK_RELEASE,
 };
 
 /**
@@ -61,8 +70,19 @@ struct raftblk_wire_change {
 };
 
 /**
+ * struct raftblk_wire_lock - body of CHANGE_REQ for LOCK
+ * @change: part is an enum raftblk_lock_op, and to is the node id of the holder.  The rest is 0
+ * @nonce, @name: see struct raftblk_disk_lock
+ */
+struct raftblk_wire_lock {
+	struct raftblk_wire_change change;
+	__le64 nonce;
+	char name[RAFTBLK_LOCK_NAME_LEN];
+};
+
+/**
  * struct raftblk_wire_resize_resp - body of CHANGE_RESP to RESIZE or UPGRADE if a member refuses or
- * has not answered yet
+ * has not answered yet, and to LOCK if a process on another member or on this one holds the lock
  * @who: node id of that member
  * @room: RESIZE: largest size in sectors that is possible there
  */
@@ -73,11 +93,11 @@ struct raftblk_wire_resize_resp {
 };
 
 /*
- * Check and decode a request.  Fields of @c that the request does not set become 0.  The leader
- * checks later whether a size makes sense.
+ * Check and decode a request, whose body @d has @bytes, at least sizeof(*@d).  Fields of @c that
+ * the request does not set become 0.  The leader checks later whether a size makes sense.
  *
  * Return: 0, or -EPROTO if a field is not valid for this kind of change, or if SET changes nothing.
  */
-int raftblk_change_decode(struct raftblk_change *c, const struct raftblk_wire_change *d);
+int raftblk_change_decode(struct raftblk_change *c, const struct raftblk_wire_change *d, u32 bytes);
 
 #endif /* RAFTBLK_WIRE_CHANGE_H */

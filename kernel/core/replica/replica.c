@@ -179,6 +179,7 @@ static void replica_settle(struct raftblk_replica *rep)
 	raftblk_replica_owner_step(rep);
 	if (rep->feature.marked & ~rep->feature.on)
 		raftblk_feature_step(rep);
+	raftblk_locks_step(rep);
 	if (!list_empty(&rep->change.waiting))
 		raftblk_replica_changes_step(rep);
 	raftblk_replica_requests_expire(rep);

@@ -250,6 +250,7 @@ struct raftblk_action {
  * @rate_max: maximum bytes per second that are read for catch-up and verify; 0: no limit
  * @survey_blocks: the window of a survey has at least this many blocks
  * @repair_ns: how long a read waits for other members to send blocks that this disk cannot read
+ * @lock_ns: as the leader, free a lock that was not confirmed for this long
  * @features: the features that this member offers
  * @hash_key: key for comparing blocks, until the volume has one in its sections
  */
@@ -268,6 +269,7 @@ struct raftblk_replica_params {
 	u64 rate_max;
 	u64 survey_blocks;
 	u64 repair_ns;
+	u64 lock_ns;
 	u64 features;
 	struct raftblk_hash_key hash_key;
 };
@@ -286,6 +288,7 @@ struct raftblk_replica_params {
 	.rate_max = 0, \
 	.survey_blocks = 8U << 20, \
 	.repair_ns = 30 * RAFTBLK_NSEC_PER_SEC, \
+	.lock_ns = RAFTBLK_LOCK_FREE_MS * RAFTBLK_NSEC_PER_MSEC, \
 	.features = RAFTBLK_FEATURES, \
 }
 
@@ -395,6 +398,7 @@ struct raftblk_replica {
 	struct raftblk_configured settings;	/* admin/settings.c */
 	struct raftblk_health health;		/* admin/health.c, trouble.c */
 	struct raftblk_verify verify;		/* admin/verify.c */
+	struct raftblk_locks locks;		/* admin/lock.c */
 
 	bool stopping;				/* start.c */
 	u64 size;				/* follow.c */

@@ -45,7 +45,7 @@ struct raftblk_published_gate {
 	struct raftblk_read_gate gate;
 } ____cacheline_aligned_in_smp;
 
-#define RAFTBLK_NETLINK_STATE_MAX	16000	/* maximum bytes of a volume's state in a message */
+#define RAFTBLK_NETLINK_STATE_MAX	18400	/* maximum bytes of a volume's state in a message */
 
 /**
  * struct raftblk_report - the last published state

@@ -80,7 +80,7 @@ static void put_leader(struct answer *ans, struct raftblk_volume *vol)
 	raftblk_member_encode(&config->member[slot], (void *)(ans->body + at));
 }
 
-/* If a member prevents a RESIZE or UPGRADE, say which one, and how much room it has. */
+/* If a member prevents a RESIZE, UPGRADE or LOCK, say which one, and how much room it has. */
 static void put_culprit(struct answer *ans)
 {
 	struct raftblk_wire_resize_resp *r = (void *)ans->body;
@@ -185,7 +185,8 @@ static int hear(struct answer *ans, struct raftblk_auth *a, struct socket *sock)
 	if (m.type == RAFTBLK_MSG_JOIN_REQ)
 		err = hear_join(ans, a, &m);
 	else if (m.type == RAFTBLK_MSG_CHANGE_REQ)
-		err = raftblk_change_decode(&ans->change, (const void *)a->frame.body);
+		err = raftblk_change_decode(&ans->change, (const void *)a->frame.body,
+					    m.body_bytes);
 	else
 		err = -EPROTO;
 	ans->change.deadline = raftblk_now() + ANSWER_TIMEOUT_NS;
@@ -210,6 +211,7 @@ static void answer_send(const struct answer *ans, struct raftblk_auth *a, struct
 	struct raftblk_msg m = {
 		.type = raftblk_msg_kind(ans->type)->answer,
 		.status = -ans->change.status,
+		.index = ans->change.lock.token,
 		.body = ans->body,
 		.body_bytes = ans->bytes,
 	};

@@ -26,6 +26,7 @@ static_assert((int)RAFTBLK_MEMBER_FLAG_STAYS == RAFTBLK_MEMBER_STAYS);
 static_assert((u64)RAFTBLK_FEATURE_FLAG_SECTIONS == RAFTBLK_FEATURE_SECTIONS);
 static_assert((u64)RAFTBLK_FEATURE_FLAG_HISTORY == RAFTBLK_FEATURE_HISTORY);
 static_assert((u64)RAFTBLK_FEATURE_FLAG_PAXOS == RAFTBLK_FEATURE_PAXOS);
+static_assert((u64)RAFTBLK_FEATURE_FLAG_LOCKS == RAFTBLK_FEATURE_LOCKS);
 
 static int put_u64(struct sk_buff *skb, int attr, u64 value)
 {
@@ -259,6 +260,25 @@ static int put_notice(struct sk_buff *skb, const struct raftblk_replica *rep)
 	       nla_put_u8(skb, RAFTBLK_A_VOLUME_OWNER_READY, n.ready);
 }
 
+static int put_locks(struct sk_buff *skb, const struct raftblk_replica *rep)
+{
+	struct raftblk_lock l;
+	struct nlattr *nest;
+	u32 i;
+
+	for (i = 0; i < RAFTBLK_MAX_LOCKS; i++) {
+		if (!raftblk_lock_at(&rep->applied.sections, i, &l))
+			continue;
+		nest = nla_nest_start(skb, RAFTBLK_A_VOLUME_LOCK);
+		if (!nest || nla_put_string(skb, RAFTBLK_A_LOCK_NAME, l.name) ||
+		    nla_put_u32(skb, RAFTBLK_A_LOCK_NODE_ID, l.node) ||
+		    put_u64(skb, RAFTBLK_A_LOCK_TOKEN, l.token))
+			return -EMSGSIZE;
+		nla_nest_end(skb, nest);
+	}
+	return 0;
+}
+
 static int put_consensus(struct sk_buff *skb, const struct raftblk_replica *rep,
 			 const struct raftblk_facts *facts)
 {
@@ -403,7 +423,7 @@ static int put_state(struct sk_buff *skb, struct raftblk_volume *vol, u64 now)
 	    put_consensus(skb, rep, &facts) || put_log(skb, rep) ||
 	    put_u64(skb, RAFTBLK_A_VOLUME_LOST_BLOCKS, raftblk_lost_count(&rep->lost.list)) ||
 	    (own.incomplete && put_catchup(skb, RAFTBLK_A_VOLUME_CATCHUP, &own)) ||
-	    put_verify(skb, rep) || put_stats(skb, vol) ||
+	    put_verify(skb, rep) || put_locks(skb, rep) || put_stats(skb, vol) ||
 	    put_latency(skb, RAFTBLK_A_VOLUME_WRITE_LATENCY, &vol->write_time) ||
 	    put_latency(skb, RAFTBLK_A_VOLUME_LOG_LATENCY, &vol->log_time) ||
 	    (rep->raft.recall.superseded &&

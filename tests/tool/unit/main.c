@@ -14,6 +14,7 @@
  *	  toolunit --strays DIR	kills what was started through su and uses the filesystem there
  *	  toolunit --up VOLUME	does for its service what 'up' does
  *	  toolunit --down DEV	what systemd is told when the member on this device is down
+ *	  toolunit --warden MS COMMAND...	runs it with a deadline
  *	  toolunit --judge FILE	its first lines, at half past noon, and the exit codes
  */
 #include <stdio.h>
@@ -36,6 +37,8 @@ int main(int argc, char **argv)
 {
 	if (argc >= 3 && !strcmp(argv[1], "--judge"))
 		return judge(argv[2], argv[3], argc > 4);
+	if (argc >= 4 && !strcmp(argv[1], "--warden"))
+		return run_warden(argv[2], argv + 3);
 	if (argc == 3 && !strcmp(argv[1], "--mounted"))
 		return show_mount(argv[2]);
 	if (argc == 3 && !strcmp(argv[1], "--mounts"))

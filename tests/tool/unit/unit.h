@@ -38,6 +38,9 @@ bool jobs_never_wait(void);
 /* cluster.c */
 void test_is_up(void);
 
+/* warden.c */
+int run_warden(const char *ms, char *const argv[]);
+
 /* news.c */
 void test_news(void);
 

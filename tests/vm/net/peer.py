@@ -27,7 +27,7 @@ HEADER = struct.Struct("<IIBBBBHHIIIIQQQQQQQQ")
 # Where the sender runs (life, age, address), and where it believes that the receiver runs.
 GREETING = struct.Struct("<QQ16sHB5xQQ16sHB5x")
 CHALLENGE_BYTES = 64 + GREETING.size + 32
-FEATURES = 7 << 8       # sections, history, paxos
+FEATURES = 0x1700       # sections, history, paxos, locks
 PROVEN = CHALLENGE_BYTES - 32       # bytes that the server's proof covers
 HELLO_T, CHALLENGE_T, RESPONSE_T, WELCOME_T, REFUSED_T = 64, 65, 66, 67, 68
 HEARTBEAT, HEARTBEAT_RESP, APPEND, APPEND_RESP = 5, 6, 7, 8

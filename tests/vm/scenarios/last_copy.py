@@ -34,7 +34,7 @@ def one_is_left(lab):
         said = type_in(n1, text, may_fail=text.startswith('fsck'))
     files_are_there(n1, 'one', 'two')
     expect('members', members(n1), {1: 'voter'})
-    expect('features', n1.status(VOLUME)['features'], ['sections', 'history', 'paxos'])
+    expect('features', n1.status(VOLUME)['features'], ['sections', 'history', 'paxos', 'locks'])
     write_file(n1, 'three')
     return join_words(said)
 

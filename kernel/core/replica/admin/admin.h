@@ -38,6 +38,11 @@ int raftblk_upgrade_begin(struct raftblk_replica *rep, struct raftblk_change *c)
 int raftblk_sections_propose(struct raftblk_replica *rep, u64 features, const void *list,
 			     u32 bytes, u64 *index);
 
+/* lock.c */
+/* This has to run before raftblk_replica_changes_step(). */
+void raftblk_locks_step(struct raftblk_replica *rep);
+int raftblk_lock_begin(struct raftblk_replica *rep, struct raftblk_change *c);
+
 /* verify.c */
 void raftblk_verify_end(struct raftblk_replica *rep, int status);
 void raftblk_verify_step(struct raftblk_replica *rep);

@@ -46,6 +46,8 @@ void raftblk_replica_change(struct raftblk_replica *rep, u64 now, struct raftblk
 	c->who = 0;
 	c->room = 0;
 	c->ctx = 0;
+	c->lock.token = 0;
+	c->lock_term = 0;
 	c->started = false;
 	list_add_tail(&c->link, &rep->change.waiting);
 	if (rep->fault)
@@ -380,6 +382,7 @@ static int (*const change_begin[])(struct raftblk_replica *rep, struct raftblk_c
 	[RAFTBLK_CHANGE_LEAVE] = leave_begin,
 	[RAFTBLK_CHANGE_UPGRADE] = raftblk_upgrade_begin,
 	[RAFTBLK_CHANGE_ELECTION] = raftblk_election_begin,
+	[RAFTBLK_CHANGE_LOCK] = raftblk_lock_begin,
 };
 
 static void entry_step(struct raftblk_replica *rep, struct raftblk_change *c)

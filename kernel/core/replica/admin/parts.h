@@ -3,6 +3,7 @@
 #ifndef RAFTBLK_ADMIN_PARTS_H
 #define RAFTBLK_ADMIN_PARTS_H
 
+#include "../../format/lock.h"
 #include "health.h"
 #include "verify.h"
 
@@ -56,6 +57,20 @@ struct raftblk_settings {
 struct raftblk_configured {
 	u32 config_gen;
 	struct raftblk_settings last;
+};
+
+/**
+ * struct raftblk_locks - what only the leader knows about locks
+ * @term: the term to which the times belong
+ * @free_at: when to free the lock in each place of the table, unless it is confirmed before
+ * @look_at: no lock has to be freed before this time
+ * @draft: the table that will be proposed
+ */
+struct raftblk_locks {
+	u64 term;
+	u64 free_at[RAFTBLK_MAX_LOCKS];
+	u64 look_at;
+	struct raftblk_lock_list draft;
 };
 
 #endif /* RAFTBLK_ADMIN_PARTS_H */

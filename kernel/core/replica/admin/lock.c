@@ -1,0 +1,143 @@
+// SPDX-License-Identifier: GPL-2.0
+/*
+ * The leader grants, confirms and frees locks.  "Why two holders never run at once" in
+ * Documentation/internals/locks.md has the argument that this code follows.
+ */
+#include "admin.h"
+
+/* May @node take a lock, or have one confirmed? */
+static bool may_hold(const struct raftblk_replica *rep, u32 node)
+{
+	return raftblk_config_find(&rep->raft.config, node) >= 0;
+}
+
+/* Is the applied table the newest one?  If not, an entry may be about to free any lock in it. */
+static bool table_is_newest(const struct raftblk_replica *rep)
+{
+	return rep->feature.logged_at <= rep->applied.index;
+}
+
+static int table_propose(struct raftblk_replica *rep)
+{
+	struct raftblk_lock_list *list = &rep->locks.draft;
+	u64 index;
+
+	return raftblk_sections_propose(rep, 0, list, raftblk_lock_list_end(list), &index);
+}
+
+/* ---- freeing the locks of silent holders ---- */
+
+/* An earlier leader may have confirmed any lock until a moment ago. */
+static void count_from_now(struct raftblk_replica *rep)
+{
+	u32 i;
+
+	for (i = 0; i < RAFTBLK_MAX_LOCKS; i++)
+		rep->locks.free_at[i] = rep->now + rep->params.lock_ns;
+	rep->locks.term = rep->raft.term;
+	rep->locks.look_at = 0;
+}
+
+static void free_silent(struct raftblk_replica *rep)
+{
+	struct raftblk_locks *t = &rep->locks;
+	struct raftblk_lock held;
+	u32 i;
+
+	raftblk_lock_list_begin(&t->draft, &rep->applied.sections);
+	t->look_at = RAFTBLK_NEVER;
+	for (i = 0; i < RAFTBLK_MAX_LOCKS; i++) {
+		if (!raftblk_lock_at(&rep->applied.sections, i, &held))
+			continue;
+		t->look_at = min(t->look_at, t->free_at[i]);
+		if (raftblk_due(rep, t->free_at[i]))
+			raftblk_lock_list_set(&t->draft, i, NULL);
+	}
+	/* If this fails, look_at has passed, so it is tried again after the next event. */
+	if (t->look_at <= rep->now)
+		table_propose(rep);
+}
+
+void raftblk_locks_step(struct raftblk_replica *rep)
+{
+	if (rep->raft.role != RAFT_LEADER)
+		return;
+	if (rep->locks.term != rep->raft.term)
+		count_from_now(rep);
+	if (raftblk_due(rep, rep->locks.look_at) && raft_leads(&rep->raft) && table_is_newest(rep))
+		free_silent(rep);
+}
+
+/* ---- questions ---- */
+
+/* Return the place of the lock @name and fill in @held, or return -ENOENT. */
+static int place_of(const struct raftblk_replica *rep, const char *name, struct raftblk_lock *held)
+{
+	u32 i;
+
+	for (i = 0; i < RAFTBLK_MAX_LOCKS; i++)
+		if (raftblk_lock_at(&rep->applied.sections, i, held) &&
+		    !memcmp(held->name, name, RAFTBLK_LOCK_NAME_LEN))
+			return i;
+	return -ENOENT;
+}
+
+/* Propose the table with @l in @place.  The question waits, and is answered from the new table. */
+static int place_propose(struct raftblk_replica *rep, u32 place, const struct raftblk_lock *l)
+{
+	raftblk_lock_list_begin(&rep->locks.draft, &rep->applied.sections);
+	raftblk_lock_list_set(&rep->locks.draft, place, l);
+	return table_propose(rep) ?: -EAGAIN;
+}
+
+static int grant(struct raftblk_replica *rep, struct raftblk_lock l)
+{
+	struct raftblk_lock held;
+	u32 place = 0;
+
+	while (raftblk_lock_at(&rep->applied.sections, place, &held))
+		place++;
+	if (place == RAFTBLK_MAX_LOCKS)
+		return -ENOSPC;
+	l.token = rep->log.last + 1;
+	rep->locks.free_at[place] = rep->now + rep->params.lock_ns;
+	rep->locks.look_at = min(rep->locks.look_at, rep->locks.free_at[place]);
+	return place_propose(rep, place, &l);
+}
+
+static int answer(struct raftblk_replica *rep, struct raftblk_change *c)
+{
+	struct raftblk_lock held;
+	int place = place_of(rep, c->lock.name, &held);
+	bool holds = place >= 0 && held.node == c->lock.node && held.nonce == c->lock.nonce;
+
+	if (c->lock_op == RAFTBLK_LOCK_RELEASE)
+		return holds ? place_propose(rep, place, NULL) : 0;
+	if (!may_hold(rep, c->lock.node))
+		return -ENOENT;
+	if (holds) {
+		rep->locks.free_at[place] = rep->now + rep->params.lock_ns;
+		c->lock.token = held.token;
+		return 0;
+	}
+	if (c->lock_op == RAFTBLK_LOCK_CONFIRM)
+		return -ENOLCK;
+	if (place < 0)
+		return grant(rep, c->lock);
+	c->who = held.node;
+	return -EBUSY;
+}
+
+/* Each answer is a linearizable read of the table, so it needs no entry of its own. */
+int raftblk_lock_begin(struct raftblk_replica *rep, struct raftblk_change *c)
+{
+	struct raft *r = &rep->raft;
+
+	if (c->lock_term != r->term) {
+		c->lock_term = r->term;
+		c->ctx = raft_read_begin(r, rep->now);
+	}
+	if (!raft_read_confirmed(r, rep->now, c->ctx) || !table_is_newest(rep))
+		return -EAGAIN;
+	return rep->feature.on & RAFTBLK_FEATURE_LOCKS ? answer(rep, c) : -EOPNOTSUPP;
+}

@@ -1,0 +1,149 @@
+// SPDX-License-Identifier: GPL-2.0
+#include <errno.h>
+#include <stdio.h>
+#include <string.h>
+
+#include "../lib/address.h"
+#include "../lib/clock.h"
+#include "../lib/error.h"
+#include "../lib/json.h"
+#include "../lib/random.h"
+#include "../lib/token.h"
+#include "../module/command.h"
+#include "../module/features.h"
+#include "../module/volume.h"
+#include "../port/format_user.h"
+#include "lock.h"
+
+/* A question to a leader that has died must leave time for one to its successor. */
+#define QUESTION_MS	(RAFTBLK_LOCK_HOLD_MS * 2 / 5)
+
+#define NOT_UPGRADED	"the volume is not upgraded, and older releases have no locks. When all " \
+			"machines run this release, run 'raftblk upgrade'"
+
+static const struct reason refused[] = {
+	{ EBUSY, "another process holds it" },
+	{ ENOLCK, "the leader has freed it, because it had not heard from this process in time" },
+	{ ENOENT, "this machine may not hold locks; 'raftblk status' on another member says why" },
+	{ ENOSPC, "the volume has no room for another lock; try again when fewer are held" },
+	{ E2BIG, "the volume has no room for another lock; try again when fewer are held" },
+	{ EOPNOTSUPP, NOT_UPGRADED },
+	{ 0, NULL }
+};
+
+/* What is so on this machine does not pass with a change of leader. */
+static const struct reason refused_here[] = {
+	{ EPERM, "this machine was removed from the volume; run this command on a member" },
+	{ EIO, "this machine's member has stopped after an error; 'raftblk status' says why" },
+	{ 0, NULL }
+};
+
+static int know_member(struct holder *h, const char *volume, struct json_object *vol)
+{
+	struct json_object *self = member_self(vol);
+	/*
+	 * An old leader would not understand the question.  But if none is known to be old, ask,
+	 * because a member that has just started may not know of the upgrade yet.
+	 */
+	bool known = features_from_json(j_get(vol, "features")) & RAFTBLK_FEATURE_LOCKS ||
+		     (features_of_module() & RAFTBLK_FEATURE_LOCKS &&
+		      !features_lacking(vol, RAFTBLK_FEATURE_LOCKS));
+
+	if (!known)
+		return fail(EXIT_ERROR, "%s: %s", volume, NOT_UPGRADED);
+	if (!self)
+		return fail(EXIT_ERROR, "%s: %s", volume, reason(refused_here, -EPERM));
+	if (address_from_json(j_get(self, "runs_at") ?: j_get(self, "address"), &h->member) ||
+	    member_parse_hex(j_str(self, "incarnation"), h->ask.incarnation, 16))
+		return fail(EXIT_ERROR, "%s: the module does not name its member's address", volume);
+	h->ask.local = h->member;
+	h->lock.node = j_u64(self, "id");
+	return EXIT_OK;
+}
+
+static int know_volume(struct holder *h, struct nl *nl, const char *volume)
+{
+	struct json_object *vol;
+	struct token t;
+	int err, ret = member_volume(nl, volume, &vol);
+
+	if (ret)
+		return ret;
+	ret = know_member(h, volume, vol);
+	json_object_put(vol);
+	if (ret)
+		return ret;
+	err = member_token(nl, volume, &t);
+	if (err)
+		return fail(code_of(-err), "%s: %s", volume, nl->error);
+	memcpy(h->ask.uuid, t.uuid, sizeof(t.uuid));
+	memcpy(h->ask.key, t.key, sizeof(t.key));
+	explicit_bzero(&t, sizeof(t));
+	return EXIT_OK;
+}
+
+int holder_init(struct holder *h, const char *volume, const char *name)
+{
+	struct nl nl;
+	int ret = nl_open(&nl, false);
+
+	if (ret)
+		return ret;
+	memset(h, 0, sizeof(*h));
+	snprintf(h->lock.name, sizeof(h->lock.name), "%s", name);
+	random_bytes(&h->lock.nonce, sizeof(h->lock.nonce));
+	ret = know_volume(h, &nl, volume);
+	nl_close(&nl);
+	return ret;
+}
+
+/* Say why in @h.  Return @err if it is final, else -EAGAIN. */
+static int explain(struct holder *h, int err)
+{
+	const struct ask *q = &h->ask;
+	const char *why = q->answered ? reason(refused, err) : NULL;
+	char addr[ADDRESS_TEXT];
+
+	if (!why && q->answered && !q->redirected)
+		why = reason(refused_here, err);
+	if (!q->asked && !q->redirected && (err == -ECONNREFUSED || err == -ENOENT))
+		why = "the volume is no longer up on this machine";
+	if (why) {
+		snprintf(h->why, sizeof(h->why), "%s", why);
+		return err;
+	}
+	if (q->asked && (err == -ETIMEDOUT || err == -EAGAIN))
+		snprintf(h->why, sizeof(h->why), "no leader has answered in time; 'raftblk status' says "
+			 "whether this machine reaches a majority");
+	else
+		snprintf(h->why, sizeof(h->why), "%s: %s", address_format(&q->remote, addr),
+			 common_reason(q, err) ?: strerror(-err));
+	return -EAGAIN;
+}
+
+/* Begin with this machine's member each time, because it is the first to know of a new leader. */
+int holder_ask(struct holder *h, enum raftblk_lock_op op)
+{
+	struct raftblk_change c = { .kind = RAFTBLK_CHANGE_LOCK, .lock_op = op, .lock = h->lock };
+	struct ask *q = &h->ask;
+	const struct raftblk_wire_resize_resp *r = (void *)q->frame.body;
+	struct raftblk_wire_lock body;
+	u64 asked = boot_ms();
+	int err;
+
+	raftblk_lock_encode(&c, &body);
+	q->request = (struct raftblk_msg){
+		.type = RAFTBLK_MSG_CHANGE_REQ,
+		.body = &body,
+		.body_bytes = sizeof(body),
+	};
+	q->deadline = now_ms() + QUESTION_MS;
+	err = ask(q, &h->member);
+	if (err == -EBUSY && q->answered && q->frame.header.body_bytes)
+		h->other = le32_to_cpu(r->who);
+	if (err)
+		return explain(h, err);
+	h->lock.token = q->answer.index;
+	h->until = asked + RAFTBLK_LOCK_HOLD_MS;
+	return 0;
+}

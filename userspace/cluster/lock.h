@@ -1,0 +1,38 @@
+/* SPDX-License-Identifier: GPL-2.0 */
+/* Questions to the leader about a lock.  See Documentation/internals/locks.md. */
+#ifndef RAFTBLK_TOOL_LOCK_H
+#define RAFTBLK_TOOL_LOCK_H
+
+#include "../../kernel/core/msg/change.h"
+#include "../module/nl.h"
+#include "ask_internal.h"
+
+/**
+ * struct holder - a process that wants a lock, or holds it
+ * @lock: its token is that of the last answer 0
+ * @until: the command may run until this boot_ms() time, by the last answer 0
+ * @other: after -EBUSY: node id of the holder
+ * @why: after an error: the reason
+ * @member: address of this machine's member
+ */
+struct holder {
+	struct raftblk_lock lock;
+	u64 until;
+	u32 other;
+	char why[NL_ERROR_MAX];
+	struct raftblk_addr member;
+	struct ask ask;
+};
+
+/* Prepare @h for the lock @name, which is valid.  Return EXIT_OK or an exit code. */
+int holder_init(struct holder *h, const char *volume, const char *name);
+
+/*
+ * Ask once, for about a second at most.
+ *
+ * Return: 0; -EBUSY: another process holds the lock; -EAGAIN: there was no answer from a leader, so
+ * the request may still be carried out; or another -errno: asking again is of no use.
+ */
+int holder_ask(struct holder *h, enum raftblk_lock_op op);
+
+#endif /* RAFTBLK_TOOL_LOCK_H */

@@ -1,0 +1,236 @@
+// SPDX-License-Identifier: GPL-2.0
+/* lock: run a command under a lock that all members of a volume share. */
+#include <errno.h>
+#include <inttypes.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <unistd.h>
+
+#include "../cluster/lock.h"
+#include "../lib/address.h"
+#include "../lib/clock.h"
+#include "../lib/error.h"
+#include "../lib/random.h"
+#include "../lib/warden.h"
+#include "../module/volume.h"
+#include "args.h"
+#include "verbs.h"
+
+#define CONFIRM_MS	500
+#define AGAIN_MS	100	/* after a question that had no answer */
+#define FOREVER		UINT64_MAX
+
+/**
+ * struct wish - the command line
+ * @wait_ms: how long to wait for the lock
+ * @conflict: exit code if it is still held then
+ */
+struct wish {
+	const char *volume;
+	const char *name;
+	u64 wait_ms;
+	int conflict;
+};
+
+static int parse_name(const char *text)
+{
+	char name[RAFTBLK_LOCK_NAME_LEN + 1] = "";
+
+	if (snprintf(name, sizeof(name), "%s", text) < (int)sizeof(name) &&
+	    raftblk_lock_name_ok(name))
+		return EXIT_OK;
+	return fail(EXIT_USAGE, "a lock's name has 1 to %d ASCII characters and no spaces, unlike '%s'",
+		    RAFTBLK_LOCK_NAME_LEN, text);
+}
+
+/* A number alone is in seconds, as for flock(1). */
+static int parse_wait(const char *text, u64 *wait_ms)
+{
+	char with_unit[64];
+	u32 ms;
+
+	if (snprintf(with_unit, sizeof(with_unit), "%s%s", text, duration_has_unit(text) ? "" : "s") >=
+	    (int)sizeof(with_unit) || parse_duration(with_unit, &ms))
+		return fail(EXIT_USAGE, "--wait '%s': give seconds, or a time such as 500ms or 5m", text);
+	*wait_ms = ms;
+	return EXIT_OK;
+}
+
+static int parse_code(const char *text, int *code)
+{
+	size_t digits = strspn(text, "0123456789");
+
+	if (!digits || digits > 3 || text[digits] || atoi(text) > 255)
+		return fail(EXIT_USAGE, "--conflict-exit-code '%s': give a number from 0 to 255", text);
+	*code = atoi(text);
+	return EXIT_OK;
+}
+
+static int parse_wish(const struct args *a, struct wish *w)
+{
+	int ret = parse_name(a->pos[1]);
+
+	*w = (struct wish){ a->pos[0], a->pos[1], a->opt[OPT_NONBLOCK] ? 0 : FOREVER, EXIT_ERROR };
+	if (!ret && a->opt[OPT_NONBLOCK] && a->opt[OPT_WAIT])
+		ret = fail(EXIT_USAGE, "give --nonblock or --wait, not both");
+	if (!ret && a->opt[OPT_WAIT])
+		ret = parse_wait(a->opt[OPT_WAIT], &w->wait_ms);
+	if (!ret && a->opt[OPT_CONFLICT_EXIT_CODE])
+		ret = parse_code(a->opt[OPT_CONFLICT_EXIT_CODE], &w->conflict);
+	return ret;
+}
+
+/* Like flock(1), say nothing to a script, so that cron sends no mail. */
+static void tell_holder(const struct holder *h, const struct wish *w, const char *then)
+{
+	struct json_object *vol;
+	char host[ADDRESS_HOST];
+	struct nl nl;
+
+	if (!isatty(STDERR_FILENO) || nl_open(&nl, false))
+		return;
+	if (!member_volume(&nl, w->volume, &vol)) {
+		fail(0, "%s is held on %s%s", w->name, member_host(member_find(vol, h->other), host),
+		     then);
+		json_object_put(vol);
+	}
+	nl_close(&nl);
+}
+
+/* The times differ, so that no waiter always comes second. */
+static void pause_waiter(void)
+{
+	u8 more_ms;
+
+	random_bytes(&more_ms, sizeof(more_ms));
+	usleep((AGAIN_MS + more_ms) * 1000);
+}
+
+/* Return 0 with enough time left for the first confirmation, or the last error. */
+static int take(struct holder *h, const struct wish *w)
+{
+	u64 start = boot_ms();
+	bool told = false;
+
+	for (;;) {
+		int err = holder_ask(h, RAFTBLK_LOCK_TAKE);
+		u64 now = boot_ms();
+
+		if (!err && now + RAFTBLK_LOCK_HOLD_MS / 2 > h->until) {
+			snprintf(h->why, sizeof(h->why), "the leader answers too slowly");
+			err = -EAGAIN;
+		}
+		if (err != -EBUSY && err != -EAGAIN)
+			return err;
+		/* Even --nonblock waits for an election. */
+		if (now - start >= w->wait_ms && (err == -EBUSY || now - start >= LEADER_MS))
+			return err;
+		if (err == -EBUSY && !told)
+			tell_holder(h, w, "; waiting");
+		told |= err == -EBUSY;
+		pause_waiter();
+	}
+}
+
+/* If this fails, the next holder only has to wait longer. */
+static void release(struct holder *h)
+{
+	u64 give_up = boot_ms() + RAFTBLK_LOCK_HOLD_MS;
+
+	while (holder_ask(h, RAFTBLK_LOCK_RELEASE) == -EAGAIN && boot_ms() < give_up)
+		usleep(AGAIN_MS * 1000);
+}
+
+/* Have the lock confirmed until the command has ended. */
+static void keep(struct holder *h)
+{
+	u64 token = h->lock.token, next = boot_ms() + CONFIRM_MS;
+
+	while (!warden_wait(next)) {
+		int err = holder_ask(h, RAFTBLK_LOCK_CONFIRM);
+
+		/* Another token: it was freed, and a late request has taken it again. */
+		if (err == -ENOLCK || (!err && h->lock.token != token))
+			warden_allow(0);
+		else if (!err)
+			warden_allow(h->until);
+		next = boot_ms() + (err == -EAGAIN ? AGAIN_MS : CONFIRM_MS);
+	}
+}
+
+static int run_command(struct holder *h, const struct wish *w, char *const argv[])
+{
+	char token[24];
+	int code, err;
+
+	snprintf(token, sizeof(token), "%" PRIu64, (uint64_t)h->lock.token);
+	err = setenv("RAFTBLK_TOKEN", token, 1) ? -errno : warden_start(argv, h->until);
+	if (err)
+		return fail(EXIT_ERROR, "cannot start %s: %s", argv[0],
+			    err == -ESRCH ? "/proc is not mounted" : strerror(-err));
+	snprintf(h->why, sizeof(h->why), "this process or the leader was too slow to confirm it");
+	keep(h);
+	switch (warden_finish(&code)) {
+	case WARDEN_DONE:
+		return code;
+	case WARDEN_LATE:
+		return fail(EXIT_LOCK_LOST, "%s: killed %s, because the lock %s is lost: %s", w->volume,
+			    argv[0], w->name, h->why);
+	default:
+		return fail(EXIT_LOCK_LOST, "%s: killed %s, because the process that watched over it "
+			    "was killed", w->volume, argv[0]);
+	}
+}
+
+static int run_lock(const struct args *a)
+{
+	static struct holder h;
+	struct wish w;
+	int err, ret = parse_wish(a, &w);
+
+	ret = ret ?: holder_init(&h, w.volume, w.name);
+	if (ret)
+		return ret;
+	err = take(&h, &w);
+	if (!err) {
+		ret = run_command(&h, &w, a->command);
+		release(&h);
+		return ret;
+	}
+	if (err == -EBUSY) {
+		tell_holder(&h, &w, "");
+		ret = w.conflict;
+	} else {
+		ret = fail(err == -EAGAIN ? EXIT_TIMEOUT : EXIT_ERROR, "%s: cannot take the lock %s: %s",
+			   w.volume, w.name, h.why);
+	}
+	/* A question without an answer may have taken the lock. */
+	if (h.ask.lost || h.lock.token)
+		holder_ask(&h, RAFTBLK_LOCK_RELEASE);
+	return ret;
+}
+
+static const struct opt lock_opts[] = {
+	{ OPT_NONBLOCK, "nonblock", NULL, "give up at once if the lock is held", false },
+	{ OPT_WAIT, "wait", "SECONDS", "give up if it is still held after this time", false },
+	{ OPT_CONFLICT_EXIT_CODE, "conflict-exit-code", "N",
+	  "exit code after giving up; 1 by default", false },
+	OPT_END
+};
+
+const struct verb lock_verb = {
+	.name = "lock", .args = "[NAME] LOCK", .min = 1, .max = 2, .has_command = true,
+	.summary = "run a command under a lock that all members share",
+	.opts = lock_opts, .letters = "nwE", .run = run_lock, .unnamed = args_first_missing,
+	.help =
+	"This is flock(1) across machines. LOCK is a name of your choice. The lock is held until\n"
+	"COMMAND and all processes that it has started have ended. The exit code is that of\n"
+	"COMMAND. This works on any member, and does not open the volume's device.\n"
+	"\n"
+	"If the leader does not confirm the lock for 3 s, all these processes are killed, and the\n"
+	"exit code is 8. Another machine gets the lock 5 s after that, at the earliest.\n"
+	"\n"
+	"COMMAND finds a number in RAFTBLK_TOKEN that is higher for each new holder. Only this\n"
+	"number protects you from a holder whose machine was paused.",
+};
