@@ -285,7 +285,7 @@ static void failure_print(u32 me, int status)
 		/* a sanitizer does this after printing the reason */
 		printf("# seed %llu: ended itself with %d\n", (unsigned long long)seed,
 		       WEXITSTATUS(status));
-	printf("# replay: %s%s%s%s%s%s%s%s%s%s%s%s%s%s --trace --seed %llu\n", program,
+	printf("# replay: %s%s%s%s%s%s%s%s%s%s%s%s%s%s%s --trace --seed %llu\n", program,
 	       sim.takeover ? " --takeover" : "", sim.lagging ? " --lagging" : "",
 	       sim.election == ELECTION_RAFT ? " --raft" : sim.election ? " --paxos" : "",
 	       sim.blackbox ? " --blackbox" : "", sim.witness ? " --witness" : "",
@@ -293,6 +293,7 @@ static void failure_print(u32 me, int status)
 	       sim.recall ? " --recall" : "", sim.clone ? " --clone" : "",
 	       sim.upgrade ? " --upgrade" : "", sim.verdict ? " --verdict" : "",
 	       sim.catchup ? " --catchup" : "", sim.shared ? " --shared" : "",
+	       sim.locks ? " --locks" : "",
 	       (unsigned long long)seed);
 	trace_write(seed);
 }
@@ -337,7 +338,7 @@ static u32 run_workers(u64 from, u64 to, u32 workers)
 static bool all_alike(void)
 {
 	return sim.witness || sim.resize || sim.recall || sim.lse || sim.clone || sim.upgrade ||
-	       sim.catchup || sim.verdict || sim.shared || sim.election;
+	       sim.catchup || sim.verdict || sim.shared || sim.election || sim.locks;
 }
 
 static int run_many(u64 from, u64 to, u32 workers, bool expect_bad)
@@ -386,7 +387,7 @@ static int usage(void)
 	fprintf(stderr,
 		"usage: raftblk-sim [--seed N | --seeds N | --seeds FROM..TO] [-j WORKERS]\n"
 		"                   [--trace] [--trace-dir DIR] [--steps N] [--blackbox] [--expect-bad]\n"
-		"                   [--catchup] [--witness] [--resize] [--recall]\n"
+		"                   [--catchup] [--witness] [--resize] [--recall] [--locks]\n"
 		"                   [--lse] [--clone] [--upgrade] [--verdict] [--shared]\n"
 		"                   [--raft | --paxos]\n"
 		"                   [--takeover | --lagging]\n"
@@ -395,6 +396,7 @@ static int usage(void)
 		"  --resize      the volume grows in all seeds, not only in a share of them\n"
 		"  --upgrade     machines begin with the old module wherever a seed allows it\n"
 		"  --recall      members that start ask the others, in all seeds\n"
+		"  --locks       machines compete for locks in all seeds, not only in a share of them\n"
 		"  --lse         blocks become unreadable wherever a seed allows it\n"
 		"  --clone       a member's machine is cloned, in all seeds that have a place for it\n"
 		"  --shared      several machines write, wherever a seed allows that\n"
@@ -418,7 +420,7 @@ int main(int argc, char **argv)
 		{ "witness", 0, NULL, 'w' }, { "catchup", 0, NULL, 'c' },
 		{ "resize", 0, NULL, 'r' }, { "recall", 0, NULL, 'R' },
 		{ "clone", 0, NULL, 'T' }, { "upgrade", 0, NULL, 'U' },
-		{ "verdict", 0, NULL, 'V' },
+		{ "verdict", 0, NULL, 'V' }, { "locks", 0, NULL, 'K' },
 		{ "shared", 0, NULL, 'H' },
 		{ "lse", 0, NULL, 'L' }, { "takeover", 0, NULL, 'O' },
 		{ "blackbox", 0, NULL, 'b' }, { "expect-bad", 0, NULL, 'e' },
@@ -480,6 +482,9 @@ int main(int argc, char **argv)
 			break;
 		case 'H':
 			sim.shared = true;
+			break;
+		case 'K':
+			sim.locks = true;
 			break;
 		case 'L':
 			sim.lse = true;

@@ -355,6 +355,13 @@ static void setup_writers(struct setup *s)
 	s->disks_fail = bits / 16 == 0 && !s->set_back && !s->twin && !s->blank;
 }
 
+/* Chosen without the generator. */
+static void setup_locks(struct setup *s)
+{
+	s->locks = sim.locks || sim.seed % 17 < 2;
+	s->params.lock_ns = 8 * s->params.raft.election_ns;
+}
+
 static void setup_members(struct setup *s)
 {
 	s->members = true;
@@ -416,6 +423,7 @@ void setup_choose(struct setup *s)
 	s->upgrades = with_upgrades(s);
 	setup_election(s);
 	setup_writers(s);
+	setup_locks(s);
 	s->slow_votes = with_slow_votes();
 	s->slow_zeroes = slow_zeroes();
 	s->lies = with_lies() && !s->cloned;

@@ -100,6 +100,7 @@ void sim_trace(const char *fmt, ...) __attribute__((format(printf, 1, 2)));
 	X(peers_too_old) X(joiners_too_old) X(sections_set) X(sections_lost) X(boundaries_with_sections) \
 	X(writes_shared) X(submits) X(reads_remote) X(renewals) X(fences) X(unshares) X(rows_forgotten) \
 	X(diskless) X(diskless_judged) X(writes_settled) \
+	X(locks_taken) X(locks_busy) X(locks_lost) \
 	X(behind) X(lost_sectors) X(seeds) X(steps) X(virtual_seconds)
 
 /* Counters that may stay at 0 over any number of seeds. */
@@ -172,6 +173,7 @@ struct setup {
 	bool shares;		/* the volume is shared most of the time */
 	bool fences;		/* machines are fenced */
 	bool disks_fail;	/* a disk fails, and its machine goes on */
+	bool locks;		/* processes on the machines compete for locks */
 	enum election election;
 	bool slow_votes;	/* writes of term and vote are overtaken by later ones */
 	u64 flip_from;		/* from then on bits flip, and nobody reads meanwhile */
@@ -191,6 +193,7 @@ struct sim {
 	bool resize;		/* every seed resizes the volume */
 	bool upgrade;		/* every seed upgrades the volume */
 	bool shared;		/* in every seed where that is possible, the volume is shared */
+	bool locks;		/* every seed has locks */
 	bool recall;		/* in every seed, starting members ask for their promises */
 	bool clone;		/* in every seed where that is possible, a machine is cloned */
 	bool lse;		/* in every seed where that is possible, blocks become unreadable */
@@ -672,7 +675,6 @@ void writers_check(const struct node *n, const struct raftblk_writers *t, u64 in
 void writers_check_read(const struct node *n, u64 token, u64 seen);
 /* Return the committed entry since which the volume is shared, or 0. */
 u64 writers_shared_since(void);
-bool writers_is_fenced(u32 id);
 bool writers_unfence(struct node *at);
 void writers_fail_disk(struct node *n);
 void writers_mend_disks(void);
@@ -690,6 +692,10 @@ void order_write_done(u64 id, bool zeros);
 void order_write_settles(u64 id, u64 ns);
 /* Return the newest write that the read has seen. */
 u64 order_read_done(u64 invoked, u64 floor, u64 sector, u32 nsect, const u8 *buf);
+/* ---- lock.c: processes that compete for locks ---- */
+
+void lock_start(void);
+void lock_answered(struct raftblk_change *c);
 
 /* ---- oracle.c: what clients may see ---- */
 
