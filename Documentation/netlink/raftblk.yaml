@@ -177,9 +177,11 @@ definitions:
       -
         name: writers
         value: 11
-        doc: >-
-          Any member with data can write, the volume can be shared, and members can be fenced.
-          Since release 0.2.
+        doc: Any member can write, and the volume can be shared.  Since release 0.2.
+      -
+        name: locks
+        value: 12
+        doc: Processes on the members can hold locks.  Since release 0.2.
   -
     type: enum
     name: election
@@ -781,6 +783,13 @@ attribute-sets:
         enum: election
         doc: How this member stands for election.  It follows the volume's setting.
       -
+        name: lock
+        value: 66
+        type: nest
+        nested-attributes: lock
+        multi-attr: true
+        doc: One for each lock that is held, as far as this member knows.
+      -
         name: shared
         value: 74
         type: u8
@@ -796,6 +805,31 @@ attribute-sets:
           leader.
         checks:
           max: 1
+  -
+    name: lock
+    doc: A lock that a process holds.
+    attributes:
+      -
+        name: pad
+        value: 1
+        type: pad
+      -
+        name: name
+        value: 2
+        type: string
+        doc: Name of the lock.
+        checks:
+          max-len: 32
+      -
+        name: node-id
+        value: 3
+        type: u32
+        doc: Node id of the member on whose machine the holder runs.
+      -
+        name: token
+        value: 4
+        type: u64
+        doc: Index of the entry that granted the lock.
   -
     name: verify
     doc: >-
@@ -1537,6 +1571,7 @@ operations:
             - electing
             - leaders-lost
             - waiting
+            - lock
             - shared
             - diskless
       dump:

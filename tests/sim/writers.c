@@ -36,11 +36,6 @@ u64 writers_shared_since(void)
 	return shared ? shared_at : 0;
 }
 
-bool writers_is_fenced(u32 id)
-{
-	return fenced_at[id];
-}
-
 static u64 digest(const struct raftblk_writers *t)
 {
 	u64 sum = 1 + t->shared + 2 * t->owner.node + 64 * t->owner.token;

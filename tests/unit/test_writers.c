@@ -223,11 +223,13 @@ REPLICA_TEST(timed_out_settled, "on a shared volume a write times out only when 
 	shared();
 	raftblk_replica_set_io_timeout(&W2->rep, now, 2000 * MS);
 	req = queued();
+	W2->cut = true;
 	pass(3900);
 	check(req->state != RAFTBLK_REQ_ENDED);
-	pass(4000);
+	pass(200);
 	ended(req, -ETIMEDOUT);
 	world_release(W1);
+	W2->cut = false;
 	pass(500);
 	ended(writes(W2, 8, 0xbb), 0);
 	check(!entries_at(W1, 0) && !events(W2, RAFTBLK_EVENT_FENCED));
@@ -295,6 +297,18 @@ REPLICA_TEST(fence_races, "of two that fence each other one wins, and a late unf
 	check(unfence(2, first) == -ESTALE && raftblk_writer_is_banned(row(2)));
 	check(unfence(2, 0) == -ESTALE && !unfence(1, 0));
 	check(fence(7, 1) == -ENOENT);
+}
+
+REPLICA_TEST(fence_and_locks, "a fenced machine gets no lock")
+{
+	struct raftblk_change take = {
+		.kind = RAFTBLK_CHANGE_LOCK, .lock_op = RAFTBLK_LOCK_TAKE,
+		.lock = { .name = "job", .node = 2, .nonce = 1 },
+	};
+
+	shared();
+	check(!fence(2, 1) && change(take) == -ENOENT);
+	check(!unfence(2, row(2)->version) && !change(take));
 }
 
 REPLICA_TEST(fence_survives, "a fence outlasts checkpoints and restarts")

@@ -23,6 +23,7 @@ const struct verb *const verbs[] = {
 	&unfence_verb,
 	&verify_verb,
 	&service_verb,
+	&lock_verb,
 	&dump_verb,
 	&upgrade_verb,
 	&convert_verb,

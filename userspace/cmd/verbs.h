@@ -25,6 +25,7 @@ extern const struct verb fence_verb;
 extern const struct verb unfence_verb;
 extern const struct verb verify_verb;
 extern const struct verb service_verb;
+extern const struct verb lock_verb;
 extern const struct verb dump_verb;
 extern const struct verb upgrade_verb;
 extern const struct verb convert_verb;
