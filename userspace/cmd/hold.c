@@ -66,11 +66,11 @@ static int run_hold(const struct args *a)
 		return fail(EXIT_ERROR, "%s cannot be held, because %s", path, why);
 	/* First as a writer, because unlike 'raftblk serve' this does not wait for a dead owner. */
 	writer = open(path, O_RDWR | O_CLOEXEC);
-	fd = writer < 0 ? -1 : device_keep(path);
+	/* The module knows of a keeper only if that is the first opener. */
+	fd = writer < 0 || close(writer) ? -1 : device_keep(path);
 	if (fd < 0)
 		return fail(code_of(errno), "%s cannot be opened for writing: %m; 'raftblk status' says why",
 			    path);
-	close(writer);
 	pid = dup2(fd, HELD_FD) < 0 ? -1 : fork();
 	if (pid < 0)
 		return fail(EXIT_ERROR, "no process can be started: %m");
