@@ -15,7 +15,7 @@ check="$tool patch python3 python3-yaml e2fsprogs util-linux fdisk strace mandoc
 package='build-essential debhelper dh-dkms libmnl-dev libjson-c-dev libblkid-dev libgcrypt20-dev
 	libmount-dev libsystemd-dev pkg-config'
 test='qemu-system-x86 qemu-utils busybox-static nbdkit nbdkit-plugin-dev
-	e2fsprogs util-linux fdisk kmod cpio xz-utils zstd fio dmsetup lvm2 iproute2
+	e2fsprogs util-linux fdisk kmod cpio xz-utils zstd fio dmsetup lvm2 iproute2 ocfs2-tools
 	python3 python3-yaml jq drbd-utils strace mandoc lintian dkms libfaketime'
 debug='linux-source-6.1 flex bison bc libelf-dev libssl-dev ccache rsync
 	xz-utils gcc make patch'
