@@ -1,0 +1,50 @@
+# SPDX-License-Identifier: GPL-2.0
+"""The commands of cluster-filesystem.md, word for word, and a reboot."""
+
+import os
+import re
+
+from rblab import paths
+
+import _ocfs2
+from _common import VOLUME, expect, finish, form
+from _shared import on_all
+
+LAB = {'nodes': 3, 'disk': '256M', 'systemd': [1, 2, 3], 'packages': ['ocfs2-tools', 'mawk'],
+       'modules': ['ocfs2_stack_o2cb', 'ocfs2_dlmfs', 'ocfs2']}
+TIMEOUT = 1200
+LONG = True
+
+PAGE = os.path.join(paths.VM, '..', '..', 'Documentation', 'cluster-filesystem.md')
+# The package is unpacked already.  This is what the scripts of the packages would have done.
+INSTALL = ('ln -sf mawk /usr/bin/awk; printf "O2CB_ENABLED=false\\nO2CB_BOOTCLUSTER=ocfs2\\n" '
+           '>/etc/default/o2cb; ln -sf /proc/mounts /etc/mtab')
+
+
+def type_in(lab, heading):
+    with open(PAGE, encoding='utf-8') as page:
+        section = page.read().split(f'\n## {heading}\n')[1].split('\n## ')[0]
+    for where, command in re.findall(r'^    (all|n\d)# (.*)$', section, re.M):
+        lab.say(f'{where}# {command}')
+        on_all([node for node in lab if where in ('all', node.name)],
+               INSTALL if command.startswith('apt install') else command)
+
+
+def run(lab):
+    n1, _, n3 = lab
+    form(lab, '16M')
+    type_in(lab, 'The steps')
+    expect('status', 'shared, open for writing on n1, n2 and n3' in
+           n1.raftblk('status', VOLUME).out)
+    said = n1.raftblk('service', VOLUME, '--mount', '/mnt', check=False)
+    expect('a service', (said.rc, 'vol0 is shared' in said.err), (1, True))
+
+    lab.say('n3 mounts it at boot')
+    n3.reboot(120)
+    lab.wait(lambda: ' /data ' in n3.run('cat /proc/mounts').out, 120, 'the mount', every=2)
+    expect('the files', sorted(n3.run('cat /data/hello-*').out.split()), ['n1', 'n2', 'n3'])
+
+    on_all(lab, 'umount /data')
+    type_in(lab, 'Fencing')
+    _ocfs2.fsck(n3)
+    finish(lab)
