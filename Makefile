@@ -15,7 +15,7 @@ JOBS ?= $(shell nproc)
 # Find out again after `make deps` may have installed headers.
 SUBMAKE = $(MAKE) --no-print-directory
 
-.PHONY: all deps build-deps check-deps test-deps module module-debug module-newer tool demo check \
+.PHONY: all deps build-deps check-deps test-deps module module-debug module-newer tool demo demo-shared check \
 	test test-all test-unit test-trace test-sim test-planted test-tool test-kselftest test-vm \
 	test-debug lint lab lab-shell lab-down bench bench-takeover profile bench-insn deb install \
 	install-files compile_commands.json tags clean help module-only
@@ -72,6 +72,9 @@ tool:
 
 demo: deps all			## the whole story on the terminal: form, write, kill the leader, go on; ELECTION=paxos
 	@tests/vm/demo $(ELECTION)
+
+demo-shared: deps all		## three machines write into one directory, and one of them is killed
+	@tests/vm/demo-shared
 
 check: check-deps		## unit tests, traces, the tool and 200 seeds; no VM; ends with a count
 	@tests/run --check

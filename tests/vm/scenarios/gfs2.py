@@ -30,7 +30,7 @@ echo '{dlm}' >/etc/dlm/dlm.conf
 systemctl daemon-reload
 sync
 '''
-# A machine that mounts before corosync has found the others makes a lockspace of its own, and hangs.
+# A machine that mounts before corosync has found the others can hang in DLM.
 START = ('systemctl start dlm && '
          'until [ $(dlm_tool status | grep -c "^node . M") = 3 ]; do sleep 1; done')
 # DLM of Linux 6.1 warns of a memcpy() of its own.  Other warnings still show by their first line.
@@ -102,7 +102,8 @@ def through_cuts(lab):
 
 
 def run(lab):
-    lab.allow(*DLM_SAYS, *FENCED_SAYS, r'^(Buffer )?I/O error.* dev raftblk0', r'^gfs2: .*I/O error')
+    lab.allow(*DLM_SAYS, *FENCED_SAYS, r'^(Buffer )?I/O error.* dev raftblk0',
+              r'^gfs2: .*I/O error')
     try:
         through_cuts(lab)
     except Exception:
