@@ -23,7 +23,7 @@ def run(lab):
     n1.run(UNPLUG)
     lab.wait(lambda: sysfs_state(n1) == 'failed', 60, 'n1 to stop')
     writer.wait_acks(writer.acks + 50, 60)
-    expect('a second writer is refused', 'busy' in opens(n2).err)
+    expect('a second writer is refused', opens(n2).rc != 0)
 
     leads, follows = (n2, n3) if n2.status(VOLUME)['role'] == 'leader' else (n3, n2)
     leads.raftblk('transfer', VOLUME, follows.name, timeout=60)

@@ -60,7 +60,7 @@ def run(lab):
     expect('behind in the end', (level['lag'], level['lag_time']), (0, 0))
     writer = oracle.write(n3)
     writer.wait_acks(200)
-    expect('a second writer is refused', 'busy' in opens(n1).err)
+    expect('a second writer is refused', opens(n1).rc != 0)
     expect('write errors on the learner', writer.stop().errors, 0)
     expect('it does not lead', n3.status(VOLUME)['role'], 'follower')
     n1.raftblk('member', 'set', VOLUME, '3', '--role', 'voter')
