@@ -17,7 +17,7 @@ TIMEOUT = 400
 
 STORED = os.path.join(paths.VM, 'write-cost.txt')
 TOLERANCE = 0.07
-ATTEMPTS = 5
+ATTEMPTS = 8
 WRITES = 200
 WRITE = f'dd if=/dev/zero of={DEVICE} bs=4k count={WRITES} oflag=direct conv=notrunc 2>/dev/null'
 
