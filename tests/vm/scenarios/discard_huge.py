@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: GPL-2.0
 """1 TiB is discarded in few entries, and reads as zeros on every member afterwards."""
 
+import os
 import time
 
 from _common import DEVICE, VOLUME, caught_up, expect
@@ -11,6 +12,14 @@ TIMEOUT = 900
 LONG = True
 
 PLACES_MIB = (0, 4095, 700_001)
+# How many GiB a disk discards in a second; 0: as many as a sparse file.
+RATE = int(os.environ.get('RATE') or 16)
+
+
+def throttle(node):
+    for disk in node.monitor('query-block'):
+        node.monitor('block_set_io_throttle', id=disk['qdev'], bps=0, bps_rd=0, bps_wr=RATE << 30,
+                     iops=0, iops_rd=0, iops_wr=0)
 
 
 def device_alone(lab):
@@ -23,6 +32,8 @@ def device_alone(lab):
 
 def run(lab):
     n1 = lab.node(1)
+    for node in lab:
+        throttle(node)
     alone = device_alone(lab)
     form_huge(lab)
     for place in PLACES_MIB:
