@@ -467,7 +467,7 @@ attribute-sets:
         name: owner
         value: 16
         type: u32
-        doc: Node id of the owner, 0 for none.
+        doc: Node id of the owner, 0 for none.  A shared volume has none.
       -
         name: owner-token
         value: 17
@@ -789,6 +789,22 @@ attribute-sets:
         nested-attributes: lock
         multi-attr: true
         doc: One for each lock that is held, as far as this member knows.
+      -
+        name: shared
+        value: 74
+        type: u8
+        doc: 1 if several machines may have the device open for writing.  Then there is no owner.
+        checks:
+          max: 1
+      -
+        name: diskless
+        value: 75
+        type: u8
+        doc: >-
+          1 if this member has stopped, but reads and writes on this machine go on through the
+          leader.
+        checks:
+          max: 1
   -
     name: lock
     doc: A lock that a process holds.
@@ -1152,6 +1168,23 @@ attribute-sets:
         type: u32
         multi-attr: true
         doc: Node id of each member from which it hears nothing, although the leader does.
+      -
+        name: writes
+        value: 39
+        type: u8
+        doc: >-
+          1 if it has the right to write.  A member that has stopped knows this only of itself.
+        checks:
+          max: 1
+      -
+        name: fenced
+        value: 40
+        type: u8
+        doc: >-
+          1 if it may neither read nor write until it is unfenced.  A member that has stopped knows
+          this only of itself.
+        checks:
+          max: 1
   -
     name: stats
     doc: Counters of a volume.
@@ -1539,6 +1572,8 @@ operations:
             - leaders-lost
             - waiting
             - lock
+            - shared
+            - diskless
       dump:
         pre: raftblk-nl-get-start
         reply: *volume-state

@@ -306,6 +306,8 @@ enum raftblk_a_volume {
 	RAFTBLK_A_VOLUME_WAITING = 64,			/* u64 */
 	RAFTBLK_A_VOLUME_ELECTION = 65,			/* u32, enum raftblk_election */
 	RAFTBLK_A_VOLUME_LOCK = 66,			/* nest of RAFTBLK_A_LOCK_* */
+	RAFTBLK_A_VOLUME_SHARED = 74,			/* u8 */
+	RAFTBLK_A_VOLUME_DISKLESS = 75,			/* u8 */
 
 	__RAFTBLK_A_VOLUME_MAX,
 	RAFTBLK_A_VOLUME_MAX = (__RAFTBLK_A_VOLUME_MAX - 1)
@@ -410,6 +412,8 @@ enum raftblk_a_member {
 	RAFTBLK_A_MEMBER_NEEDS_RELEASE = 28,		/* string */
 	RAFTBLK_A_MEMBER_TROUBLES = 29,			/* u32, enum raftblk_trouble */
 	RAFTBLK_A_MEMBER_UNHEARD_ID = 30,		/* u32 */
+	RAFTBLK_A_MEMBER_WRITES = 39,			/* u8 */
+	RAFTBLK_A_MEMBER_FENCED = 40,			/* u8 */
 
 	__RAFTBLK_A_MEMBER_MAX,
 	RAFTBLK_A_MEMBER_MAX = (__RAFTBLK_A_MEMBER_MAX - 1)

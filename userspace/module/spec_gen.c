@@ -323,6 +323,12 @@ static const struct spec_attr spec_set_volume_attrs[] = {
 	[RAFTBLK_A_VOLUME_LOCK] = {
 		.name = "lock", .type = SPEC_NEST, .nested = &spec_set_lock, .multi = true,
 	},
+	[RAFTBLK_A_VOLUME_SHARED] = {
+		.name = "shared", .type = SPEC_BOOL,
+	},
+	[RAFTBLK_A_VOLUME_DISKLESS] = {
+		.name = "diskless", .type = SPEC_BOOL,
+	},
 };
 
 const struct spec_set spec_set_volume = {
@@ -550,6 +556,12 @@ static const struct spec_attr spec_set_member_attrs[] = {
 	},
 	[RAFTBLK_A_MEMBER_UNHEARD_ID] = {
 		.name = "unheard_id", .type = SPEC_U32, .multi = true,
+	},
+	[RAFTBLK_A_MEMBER_WRITES] = {
+		.name = "writes", .type = SPEC_BOOL,
+	},
+	[RAFTBLK_A_MEMBER_FENCED] = {
+		.name = "fenced", .type = SPEC_BOOL,
 	},
 };
 
