@@ -43,9 +43,10 @@ ssh-keygen -y -f id_ed25519 >authorized_keys
 echo "* $(cat authorized_keys)" >known_hosts
 printf 'HostKey /root/.ssh/id_ed25519\\nKexAlgorithms curve25519-sha256\\n' >/etc/ssh/sshd_config
 '''
-BOOT = '''set -e
+BOOT = 'systemctl start dbus.socket ssh.service libvirtd.socket'
+CONFINE = '''set -e
 apparmor_parser /etc/apparmor.d/usr.sbin.libvirtd /etc/apparmor.d/usr.lib.libvirt.virt-aa-helper
-systemctl start dbus.socket ssh.service libvirtd.socket
+systemctl restart libvirtd
 '''
 
 # What differs from the page.  The hosts are virtual machines themselves, and small.
@@ -187,16 +188,20 @@ def power_cut(host):
     host.kill()
 
 
+def returns(guest, host):
+    host.start()
+    host.run(BOOT, timeout=120)
+    guest.listen(host)
+    all_there(guest.lab, host)
+
+
 def dies(guest, host, other):
-    lab = guest.lab
     power_cut(host)
     start(other)
     guest.writes_on(other)
     guest.check(other)
-    host.start()
-    host.run(BOOT, timeout=120)
-    guest.listen(host)
-    all_there(lab, host)
+    returns(guest, host)
+    other.run('virsh destroy guest')
 
 
 def as_a_service(guest, hosts):
@@ -210,11 +215,25 @@ def as_a_service(guest, hosts):
     lab.say(f'{second.name} dies')
     power_cut(second)
     guest.writes_on(first)
-    second.start()
+    returns(guest, second)
     for node in second, first:
         node.raftblk('service', 'remove', VOLUME, timeout=120)
     expect('the guest without the service', state(first), 'shut off')
     guest.check(first)
+
+
+def with_apparmor(guest, source, target):
+    """Debian has it by default.  It comes last, because it makes each start of QEMU slow."""
+    guest.lab.say('with AppArmor')
+    for node in source, target:
+        node.run(CONFINE, timeout=120)
+    start(source)
+    guest.writes_on(source)
+    migrate(source, target)
+    guest.writes_on(target)
+    expect('the guest is confined', 'enforcing' in target.run('virsh dominfo guest').out)
+    target.run('virsh destroy guest')
+    guest.check(target)
 
 
 def run(lab):
@@ -244,6 +263,6 @@ def run(lab):
     is_cut_off(guest, source, target)
     lab.say(f'{target.name} dies')
     dies(guest, target, source)
-    source.run('virsh destroy guest')
     as_a_service(guest, hosts)
+    with_apparmor(guest, source, target)
     finish(lab)
