@@ -139,7 +139,7 @@ def start(node, check=True):
 def is_refused(guest, source, target, got, why):
     """The command has failed, and the guest goes on at the source."""
     guest.lab.say(got.err.strip())
-    expect(f'it fails with "{why}"', got.rc != 0 and why in got.err)
+    expect(f'it fails with "{why}"', bool(got.rc and re.search(why, got.err)))
     guest.writes_on(source)
     expect('the guest on the target', state(target), 'shut off')
 
@@ -153,7 +153,9 @@ def break_off(guest, source, target):
              'the copy to begin', every=1)
     source.run('virsh domjobabort guest')
     lab.heal()
-    is_refused(guest, source, target, command.wait(60 * lab.patience()), 'canceled')
+    # Either host may be the first to report it.
+    is_refused(guest, source, target, command.wait(60 * lab.patience()),
+               'canceled|load of migration failed')
 
 
 def fail_at_the_switch(guest, source, target):
