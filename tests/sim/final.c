@@ -267,7 +267,9 @@ static bool may_lose_disk(void)
 {
 	const struct raftblk_config *c = &owner->rep.raft.config;
 
+	/* The pause may be longer than a time-out. */
 	return owner->rep.writers.stored && !sim.set.members && !sim.set.roles &&
+	       !sim.set.params.io_timeout_ns &&
 	       raftblk_config_data_voters(c) >= 2 &&
 	       raftblk_config_quorum(c, ~(1U << raftblk_config_find(c, owner->id)));
 }

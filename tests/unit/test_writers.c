@@ -311,6 +311,34 @@ REPLICA_TEST(fence_and_locks, "a fenced machine gets no lock")
 	check(!unfence(2, row(2)->version) && !change(take));
 }
 
+REPLICA_TEST(fence_and_service, "the machine that has a service cannot be fenced")
+{
+	upgraded(3);
+	check(!opens(W1));
+	check(!raftblk_replica_give_notice(&W1->rep, now, &(struct raftblk_notice){ 0, true }));
+	world_run(W1);
+	check(fence(1, 2) == -EBUSY && !fence(3, 2));
+	closes(W1);
+	check(!fence(1, 2));
+}
+
+REPLICA_TEST(gather_own, "the leader's writes do not wait behind those of other members")
+{
+	struct raftblk_req *req[8];
+	u32 i;
+
+	shared();
+	W1->data_lost_to = ALL;
+	for (i = 0; i < ARRAY_SIZE(req); i++)
+		req[i] = writes(W2, 8 * i, 0xaa);
+	check(W1->rep.log.last == W1->rep.raft.commit + ARRAY_SIZE(req));
+	check(!raftblk_replica_gather(&W1->rep));
+	W1->data_lost_to = 0;
+	pass(3000);
+	for (i = 0; i < ARRAY_SIZE(req); i++)
+		ended(req[i], 0);
+}
+
 REPLICA_TEST(fence_survives, "a fence outlasts checkpoints and restarts")
 {
 	u32 i;
@@ -434,6 +462,16 @@ REPLICA_TEST(diskless_replaced, "a machine without a disk that was replaced sees
 	W1->cut = false;
 	pass(3000);
 	ended(read, -EIO);
+}
+
+REPLICA_TEST(diskless_refers, "a machine without a disk names the leader to whoever asks for a change")
+{
+	static struct raftblk_change c = { .kind = RAFTBLK_CHANGE_FENCE, .to = 3, .by = 2 };
+
+	upgraded(3);
+	raftblk_replica_fault(&W2->rep, -EIO);
+	pass(3000);
+	check(change_now(W2, &c) == -EREMOTE && c.leader == 1);
 }
 
 REPLICA_TEST(no_diskless, "I/O fails if the others are no majority, or if the member's state is in doubt")

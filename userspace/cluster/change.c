@@ -67,6 +67,8 @@ static const struct reason not_fenced[] = {
 	{ EOPNOTSUPP, ASK_NOT_UPGRADED },
 	{ EACCES, "this machine is fenced itself, so it cannot fence another one; run this command on "
 		  "another member" },
+	{ EBUSY, "this member has the volume's service, which would start elsewhere while it still "
+		 "runs there; first run 'raftblk service move', or wait until the service has moved" },
 	{ 0, NULL }
 };
 

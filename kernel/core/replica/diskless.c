@@ -30,7 +30,7 @@ static void guest_next(struct raftblk_replica *rep)
 void raftblk_diskless_settle(struct raftblk_replica *rep)
 {
 	raft_resign(&rep->raft, rep->now, raftblk_forward_hears(rep) ? rep->forward.leader : 0);
-	raftblk_replica_changes_end(rep, -EIO);
+	raftblk_replica_changes_refer(rep);
 	raftblk_verify_end(rep, -EIO);
 	raftblk_queue_drop(rep);
 	raftblk_reads_take_back(rep);

@@ -45,6 +45,14 @@ static void track_resize(struct raftblk_replica *rep, u64 sectors)
 		raftblk_replica_fault(rep, -ENOSPC);
 }
 
+/* A machine has closed a shared volume, and may have changed its label, for example. */
+static bool ends_shared_writing(const struct raftblk_replica *rep, const struct raftblk_entry *e)
+{
+	return rep->writers.shared && e->op == RAFTBLK_OP_ACCESS &&
+	       e->sector >> 32 == RAFTBLK_ACCESS_CLOSE &&
+	       raftblk_writers_find(&rep->writers, (u32)e->sector)->count;
+}
+
 /* Entry @e, which is no write, is the next one that is committed. */
 static void track_other(struct raftblk_replica *rep, const struct raftblk_entry *e)
 {
@@ -52,6 +60,8 @@ static void track_other(struct raftblk_replica *rep, const struct raftblk_entry 
 	raftblk_stream_follow(rep);
 	raftblk_writers_step(&rep->writers, e, ++rep->followed);
 	raftblk_owner_follow(rep);
+	if (ends_shared_writing(rep, e))
+		raftblk_replica_event(rep, RAFTBLK_EVENT_OWNER, 0, rep->followed);
 	raftblk_stream_shared(rep, rep->writers.shared, rep->followed);
 	if (e->op == RAFTBLK_OP_RESIZE)
 		track_resize(rep, e->sector);

@@ -15,6 +15,7 @@ void raftblk_publish_state(struct raftblk_volume *vol)
 		.leader = rep->raft.leader,
 		.owner = rep->owner.committed.node,
 		.fenced = rep->owner.fenced,
+		.banned = raftblk_writer_is_banned(&rep->stream.row),
 		.proving = rep->raft.proof.index != 0,
 		.behind = rep->raft.follow.behind,
 		.incomplete = rep->raft.incomplete,

@@ -26,6 +26,7 @@ struct raftblk_state {
 	u32 leader;		/* node id, 0: unknown */
 	u32 owner;		/* id of the node that has the device open for writing, 0: none */
 	bool fenced;		/* may no longer write, so I/O fails until the device is closed */
+	bool banned;		/* cut off by 'raftblk fence' */
 	bool proving;		/* may have lost acknowledged entries, so its vote is restricted */
 	bool behind;		/* needs entries that the leader's log no longer has */
 	bool incomplete;	/* catching up: parts of the data area are out of date */

@@ -13,7 +13,7 @@ static const char *state_word(const struct raftblk_volume *vol, const struct raf
 		return "failed";
 	if (s->removed)
 		return s->superseded ? "superseded" : "removed";
-	if (s->fenced)
+	if (s->fenced || s->banned)
 		return "fenced";
 	if (s->incomplete)
 		return "catching-up";

@@ -296,7 +296,8 @@ static void rx_split(struct raftblk_conn *conn)
 
 	rest.index += n;
 	rest.log_term = rx->ent[n - 1].term;
-	rest.append.mark = 0;
+	if (rest.type == RAFTBLK_MSG_APPEND)
+		rest.append.mark = 0;
 	rest.nr -= n;
 	rx->msg.nr = n;	/* only entries get here: other messages have one payload */
 	rx_deliver(conn);

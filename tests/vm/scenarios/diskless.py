@@ -15,7 +15,7 @@ LARGE = f'dd if={DEVICE} bs=1M skip=8 count=6 iflag=direct | md5sum'
 
 def run(lab):
     n1, n2, n3 = lab
-    lab.allow(*SAYS, r'go on without its disk', r'because node 1 has it open')
+    lab.allow(*SAYS, r'because node 1 has it open')
     form(lab, '16M')
     oracle = Oracle(DEVICE, blocks=256, qd=4)
     writer = oracle.write(n1, pause=2000)

@@ -12,6 +12,7 @@ LONG = True
 UNPLUG = 'basename $(readlink -f /sys/block/vda/device) >/sys/bus/virtio/drivers/virtio_blk/unbind'
 SAYS = (r'^raftblk0 \(vol0\): \w+ on /dev/vda failed: error \d+; check the disk$',
         r'^raftblk0 \(vol0\): this member has stopped: error \d+; check /dev/vda',
+        r'^raftblk0 \(vol0\): reads and writes on this machine go on without its disk',
         r'^(Buffer )?I/O error.* dev (vda|raftblk0)',
         r'attempt to access beyond end of device$', r'^vda: rw=')
 

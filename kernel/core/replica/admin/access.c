@@ -21,15 +21,34 @@ static int member_check(struct raftblk_replica *rep, const struct raftblk_change
 	return raftblk_writers_have_room(t, c->to) ? 0 : -EAGAIN;
 }
 
+/* Return 1 if the owner has given a notice, as a service does; 0 if not; or -EAGAIN. */
+static int owner_serves(struct raftblk_replica *rep)
+{
+	const struct raftblk_owner *owner = &rep->track.writers.owner;
+	struct raftblk_notice n;
+
+	if (rep->feature.logged_at > rep->applied.index) {
+		raftblk_apply_hurry(rep);
+		return -EAGAIN;
+	}
+	return owner->node && raftblk_sections_notice(&rep->applied.sections, owner->token, &n);
+}
+
 /*
  * Of two machines that fence each other, the first one wins.  A member that is fenced already gets
  * another entry, so that an UNFENCE that is on its way does not lift this fence.
+ *
+ * A fence frees the volume at once.  A service would then start elsewhere while it still runs.
  */
 int raftblk_fence_begin(struct raftblk_replica *rep, struct raftblk_change *c)
 {
+	int serves = c->to == rep->track.writers.owner.node ? owner_serves(rep) : 0;
+
 	if (c->by != c->to &&
 	    raftblk_writer_is_banned(raftblk_writers_find(&rep->track.writers, c->by)))
 		return -EACCES;
+	if (serves)
+		return serves < 0 ? serves : -EBUSY;
 	return member_check(rep, c) ?: access_propose(rep, RAFTBLK_ACCESS_FENCE, c->to, c);
 }
 
@@ -60,15 +79,11 @@ int raftblk_unfence_begin(struct raftblk_replica *rep, struct raftblk_change *c)
 /* A service must run on one machine only, and relies on the volume for that. */
 static int share_begin(struct raftblk_replica *rep, struct raftblk_change *c)
 {
-	const struct raftblk_owner *owner = &rep->track.writers.owner;
-	struct raftblk_notice n;
+	int serves = owner_serves(rep);
 
-	if (rep->feature.logged_at > rep->applied.index) {
-		raftblk_apply_hurry(rep);
-		return -EAGAIN;
-	}
-	if (owner->node && (raftblk_sections_notice(&rep->applied.sections, owner->token, &n) ||
-			    (owner->node == rep->raft.id && rep->owner.wary)))
+	if (serves < 0)
+		return serves;
+	if (serves || (rep->track.writers.owner.node == rep->raft.id && rep->owner.wary))
 		return -EBUSY;
 	return access_propose(rep, RAFTBLK_ACCESS_SHARE, 0, c);
 }

@@ -21,6 +21,7 @@ bool raftblk_changed_next(struct raftblk_replica *rep, struct raftblk_action *a)
 void raftblk_replica_changes_cut(struct raftblk_replica *rep, u64 from);
 void raftblk_replica_changes_step(struct raftblk_replica *rep);
 void raftblk_replica_changes_end(struct raftblk_replica *rep, int status);
+void raftblk_replica_changes_refer(struct raftblk_replica *rep);
 /*
  * Members that a change needs cannot be reached.  Return the error for the change: -EHOSTDOWN, or
  * -EAGAIN if this member has only just become leader, because they may still answer.

@@ -50,12 +50,28 @@ void raftblk_replica_change(struct raftblk_replica *rep, u64 now, struct raftblk
 	c->lock_term = 0;
 	c->started = false;
 	list_add_tail(&c->link, &rep->change.waiting);
-	if (rep->fault)
+	if (rep->fault && !rep->diskless)
 		change_end(rep, c, -EIO);
 	else if (rep->stopping)
 		change_end(rep, c, -ESHUTDOWN);
 	else if (rep->raft.removed)
 		change_end(rep, c, -EPERM);
+}
+
+/* This member has no disk, so it can only name the leader. */
+void raftblk_replica_changes_refer(struct raftblk_replica *rep)
+{
+	struct raftblk_change *c, *n;
+
+	list_for_each_entry_safe(c, n, &rep->change.waiting, link) {
+		c->who = 0;
+		if (c->started || c->kind == RAFTBLK_CHANGE_TRANSFER)
+			change_end(rep, c, -EIO);
+		else if (rep->raft.leader)
+			change_end(rep, c, -EREMOTE);
+		else if (raftblk_deadline_passed(rep, c->deadline))
+			change_end(rep, c, -ETIMEDOUT);
+	}
 }
 
 /* Entries from @from on were cut.  Changes that wait for one of them have to start again. */

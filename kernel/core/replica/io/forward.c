@@ -101,7 +101,8 @@ void raftblk_forward_step(struct raftblk_replica *rep)
 	struct raftblk_forward *f = &rep->forward;
 	int slot = raftblk_forward_slot(rep);
 
-	if (!wish && !rep->read.remote) {
+	/* Without a disk, only PROGRESS says who leads, and a change has to know that. */
+	if (!wish && !rep->read.remote && (!rep->diskless || list_empty(&rep->change.waiting))) {
 		raftblk_forward_again(rep);
 		f->wish = wish;
 		return;

@@ -208,8 +208,8 @@ void raftblk_stream_shared(struct raftblk_replica *rep, bool shared, u64 index)
  * Return how many new writes the worker may hold back, so that they go into one record and one
  * message.  This is a quarter of the usual number of uncommitted entries, so that most writes are
  * always under way.  No write is held back for long: the worker asks again after each event, and
- * gets 0 when everything is committed.  Without a majority, writes are held back until the leader's
- * next tick, but they could not be committed earlier anyway.
+ * gets 0 when this member's own writes are committed.  Without a majority, writes are held back
+ * until the leader's next tick, but they could not be committed earlier anyway.
  */
 u32 raftblk_replica_gather(struct raftblk_replica *rep)
 {
@@ -217,7 +217,8 @@ u32 raftblk_replica_gather(struct raftblk_replica *rep)
 	u32 usual = rep->write.usual - DIV_ROUND_UP(rep->write.usual, 32);
 
 	rep->write.usual = max_t(u64, usual, min_t(u64, open, 4 * RAFTBLK_GATHER_MAX));
-	if (!open || !raft_leads(&rep->raft) || raftblk_replica_halted(rep))
+	if (list_empty(&rep->write.proposed) || !raft_leads(&rep->raft) ||
+	    raftblk_replica_halted(rep))
 		return 0;
 	return rep->write.usual / 4;
 }
