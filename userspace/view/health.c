@@ -287,7 +287,8 @@ bool health_needs_vote(struct json_object *vol)
 	struct view v;
 
 	view_init(&v, vol, 0);
-	return member_writer(vol, 0) && (those(&v, is_self) & voters(&v) & raftblk_facts_fit(&v.facts)) &&
+	return member_writer(vol, 0) &&
+	       (those(&v, is_self) & voters(&v) & raftblk_facts_fit(&v.facts)) &&
 	       !spare_without(&v, 0);
 }
 

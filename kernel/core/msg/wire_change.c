@@ -56,10 +56,10 @@ static int decode_share(struct raftblk_change *c, const struct raftblk_wire_chan
 static int decode_fence(struct raftblk_change *c, const struct raftblk_wire_change *d)
 {
 	c->to = le32_to_cpu(d->to);
+	if (c->kind == RAFTBLK_CHANGE_FENCE && le64_to_cpu(d->by) >> 32)
+		return -EPROTO;
 	if (c->kind == RAFTBLK_CHANGE_UNFENCE)
 		c->fenced_at = le64_to_cpu(d->fenced_at);
-	else if (le64_to_cpu(d->by) >> 32)
-		return -EPROTO;
 	else
 		c->by = le64_to_cpu(d->by);
 	return !d->to || d->part || d->family || d->port || d->rate_max ? -EPROTO : 0;

@@ -78,8 +78,8 @@ static void raft_follow_commit(struct raft *r, u64 commit)
 }
 
 /*
- * Otherwise a read would wait for the next append or heartbeat.  The word of another leader does not
- * count, because this member's leader may be an older one, with other entries.
+ * Otherwise a read would wait for the next append or heartbeat.  The word of another leader does
+ * not count, because this member's leader may be an older one, with other entries.
  */
 void raft_commit_told(struct raft *r, const struct raftblk_msg *m)
 {

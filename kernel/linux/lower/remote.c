@@ -33,7 +33,8 @@ void raftblk_lower_read_for(struct raftblk_volume *vol, struct raftblk_req *req)
 	bio_init(&r->bio, raftblk_lower_bdev(vol), r->vec, p->nr_pages, REQ_OP_READ);
 	r->bio.bi_iter.bi_sector = req->sector;
 	for (i = 0; i < p->nr_pages; i++)
-		__bio_add_page(&r->bio, p->page[i], min_t(u32, PAGE_SIZE, p->bytes - i * PAGE_SIZE), 0);
+		__bio_add_page(&r->bio, p->page[i],
+			       min_t(u32, PAGE_SIZE, p->bytes - i * PAGE_SIZE), 0);
 	raftblk_lower_read(vol, req, &r->bio, &r->io);
 	r->io.free = remote_free;
 }

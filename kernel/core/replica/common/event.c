@@ -48,7 +48,8 @@ static bool others_suffice(const struct raft *r)
 	int slot = raftblk_config_find(&r->config, r->id);
 
 	return slot >= 0 && raftblk_config_quorum(&r->config, ~(1U << slot)) &&
-	       raftblk_config_data_voters(&r->config) > raftblk_member_votes(&r->config.member[slot]);
+	       raftblk_config_data_voters(&r->config) >
+	       raftblk_member_votes(&r->config.member[slot]);
 }
 
 /*

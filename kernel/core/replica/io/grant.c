@@ -62,7 +62,9 @@ int raftblk_writers_held(struct raftblk_replica *rep, u32 but, u32 *one)
 
 	*one = 0;
 	for (i = 0; i < t->nr; i++) {
-		holds = t->row[i].node == but ? 0 : raftblk_replica_owner_holds(rep, t->row[i].node);
+		if (t->row[i].node == but)
+			continue;
+		holds = raftblk_replica_owner_holds(rep, t->row[i].node);
 		if (holds < 0)
 			return holds;
 		if (holds)
@@ -224,7 +226,7 @@ static int pull_status(struct raftblk_replica *rep, u32 from)
 	if (rep->raft.lead.transfer_to == from)
 		return 0;
 	err = raft_transfer(&rep->raft, rep->now, from);
-	/* A learner or a witness.  With the feature, a learner sends a wish when it knows its role. */
+	/* A learner or a witness.  With the feature, a learner that knows its role wishes. */
 	if (err == -EOPNOTSUPP || (err == -ENOENT && !rep->writers.stored))
 		return -EPERM;
 	return err ? -EAGAIN : 0;

@@ -260,7 +260,8 @@ static bool reads_are_remote(struct raftblk_replica *rep)
 	list_for_each_entry_safe(req, n, &rep->read.waiting, link) {
 		if (remote != rep->read.remote || req->term)
 			raftblk_read_restart(rep, req);
-		if (remote && raftblk_forward_hears(rep) && raftblk_writer_is_banned(&rep->stream.row))
+		if (remote && raftblk_forward_hears(rep) &&
+		    raftblk_writer_is_banned(&rep->stream.row))
 			raftblk_req_end(rep, req, -EIO);
 	}
 	rep->read.remote = remote;

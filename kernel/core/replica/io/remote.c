@@ -43,7 +43,7 @@ bool raftblk_get_poll(struct raftblk_replica *rep, u32 ready, struct raftblk_msg
 			break;
 		if (!raftblk_due(rep, req->ask_at))
 			continue;
-		/* The number stays, so that an answer over a slow link counts.  Wait longer, too. */
+		/* The number stays, so that a late answer counts.  Wait longer, too. */
 		req->round = req->round ?: ++rep->ctx;
 		req->ask_at = rep->now + (rep->raft.params.election_ns << min(req->asks++, 3U));
 		raftblk_remind(rep, req->ask_at);
