@@ -13,16 +13,16 @@ ExecStart=/bin/sh -c 'while sleep 0.2; do echo >>/run/beats; done'
 '''
 
 
-def commands(heading):
-    """What failover.md says to type below this heading: [(who, command)].
+def commands(heading, page=PAGE):
+    """What the page says to type below this heading: [(who, command)].
 
     Lines without a prompt belong to the last command.
     """
-    with open(PAGE, encoding='utf-8') as source:
+    with open(page, encoding='utf-8') as source:
         chapter = source.read().split(f'\n## {heading}\n')[1].split('\n## ')[0]
     found = []
     for line in re.findall(r'^    (.*)$', chapter, re.M):
-        prompt = re.match(r'(n1|all)# (.*)', line)
+        prompt = re.match(r'(n\d|all)# (.*)', line)
         if prompt:
             found.append(list(prompt.groups()))
         else:
