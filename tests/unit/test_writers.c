@@ -93,6 +93,25 @@ REPLICA_TEST(follower_read_at_once, "a follower's read does not wait for the nex
 	check(read_byte(W2, 0) == 0xaa);
 }
 
+REPLICA_TEST(told_by_leader, "only its own leader's commit index counts for a follower's entries")
+{
+	struct raftblk_msg m = { .type = RAFTBLK_MSG_PROGRESS, .from = 3 };
+	struct raftblk_req *req;
+
+	start_all(3);
+	lead(W1);
+	check(!opens(W1));
+	W3->cut = true;
+	W1->hold = BIT_ACT(LOG_WRITE);
+	req = writes(W1, 0, 0xaa);
+	m.term = W2->rep.raft.term + 1;
+	m.index = W2->rep.log.last;
+	raft_commit_told(&W2->rep.raft, &m);
+	check(m.index == W1->rep.log.last && W2->rep.raft.commit < m.index);
+	world_release(W1);
+	ended(req, 0);
+}
+
 REPLICA_TEST(all_write, "on a shared volume all write, each sees the others' writes, and the leader stays")
 {
 	u64 term;
