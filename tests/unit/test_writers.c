@@ -483,6 +483,25 @@ REPLICA_TEST(diskless_replaced, "a machine without a disk that was replaced sees
 	ended(read, -EIO);
 }
 
+REPLICA_TEST(get_needs_right, "the leader does not read for a writer whose right has ended")
+{
+	struct raftblk_msg get = { .type = RAFTBLK_MSG_GET, .ctx = 1, .get.nsect = 8 };
+
+	upgraded(3);
+	check(!opens(W2));
+	get.get.token = W2->rep.owner.token;
+	world_crash(W2);
+	pass(1500);
+	check(!opens(W1));
+	tell(get, 2);
+	pass(50);
+	check(!nr_sent(RAFTBLK_MSG_GOT));
+	get.get.token = 0;
+	tell(get, 2);
+	pass(50);
+	check(nr_sent(RAFTBLK_MSG_GOT) == 1);
+}
+
 REPLICA_TEST(diskless_refers, "a machine without a disk names the leader to whoever asks for a change")
 {
 	static struct raftblk_change c = { .kind = RAFTBLK_CHANGE_FENCE, .to = 3, .by = 2 };
