@@ -93,6 +93,25 @@ REPLICA_TEST(follower_read_at_once, "a follower's read does not wait for the nex
 	check(read_byte(W2, 0) == 0xaa);
 }
 
+REPLICA_TEST(told_by_leader, "only its own leader's commit index counts for a follower's entries")
+{
+	struct raftblk_msg m = { .type = RAFTBLK_MSG_PROGRESS, .from = 3 };
+	struct raftblk_req *req;
+
+	start_all(3);
+	lead(W1);
+	check(!opens(W1));
+	W3->cut = true;
+	W1->hold = BIT_ACT(LOG_WRITE);
+	req = writes(W1, 0, 0xaa);
+	m.term = W2->rep.raft.term + 1;
+	m.index = W2->rep.log.last;
+	raft_commit_told(&W2->rep.raft, &m);
+	check(m.index == W1->rep.log.last && W2->rep.raft.commit < m.index);
+	world_release(W1);
+	ended(req, 0);
+}
+
 REPLICA_TEST(all_write, "on a shared volume all write, each sees the others' writes, and the leader stays")
 {
 	u64 term;
@@ -311,6 +330,34 @@ REPLICA_TEST(fence_and_locks, "a fenced machine gets no lock")
 	check(!unfence(2, row(2)->version) && !change(take));
 }
 
+REPLICA_TEST(fence_and_service, "the machine that has a service cannot be fenced")
+{
+	upgraded(3);
+	check(!opens(W1));
+	check(!raftblk_replica_give_notice(&W1->rep, now, &(struct raftblk_notice){ 0, true }));
+	world_run(W1);
+	check(fence(1, 2) == -EBUSY && !fence(3, 2));
+	closes(W1);
+	check(!fence(1, 2));
+}
+
+REPLICA_TEST(gather_own, "the leader's writes do not wait behind those of other members")
+{
+	struct raftblk_req *req[8];
+	u32 i;
+
+	shared();
+	W1->data_lost_to = ALL;
+	for (i = 0; i < ARRAY_SIZE(req); i++)
+		req[i] = writes(W2, 8 * i, 0xaa);
+	check(W1->rep.log.last == W1->rep.raft.commit + ARRAY_SIZE(req));
+	check(!raftblk_replica_gather(&W1->rep));
+	W1->data_lost_to = 0;
+	pass(3000);
+	for (i = 0; i < ARRAY_SIZE(req); i++)
+		ended(req[i], 0);
+}
+
 REPLICA_TEST(fence_survives, "a fence outlasts checkpoints and restarts")
 {
 	u32 i;
@@ -434,6 +481,35 @@ REPLICA_TEST(diskless_replaced, "a machine without a disk that was replaced sees
 	W1->cut = false;
 	pass(3000);
 	ended(read, -EIO);
+}
+
+REPLICA_TEST(get_needs_right, "the leader does not read for a writer whose right has ended")
+{
+	struct raftblk_msg get = { .type = RAFTBLK_MSG_GET, .ctx = 1, .get.nsect = 8 };
+
+	upgraded(3);
+	check(!opens(W2));
+	get.get.token = W2->rep.owner.token;
+	world_crash(W2);
+	pass(1500);
+	check(!opens(W1));
+	tell(get, 2);
+	pass(50);
+	check(!nr_sent(RAFTBLK_MSG_GOT));
+	get.get.token = 0;
+	tell(get, 2);
+	pass(50);
+	check(nr_sent(RAFTBLK_MSG_GOT) == 1);
+}
+
+REPLICA_TEST(diskless_refers, "a machine without a disk names the leader to whoever asks for a change")
+{
+	static struct raftblk_change c = { .kind = RAFTBLK_CHANGE_FENCE, .to = 3, .by = 2 };
+
+	upgraded(3);
+	raftblk_replica_fault(&W2->rep, -EIO);
+	pass(3000);
+	check(change_now(W2, &c) == -EREMOTE && c.leader == 1);
 }
 
 REPLICA_TEST(no_diskless, "I/O fails if the others are no majority, or if the member's state is in doubt")
