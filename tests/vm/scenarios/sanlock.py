@@ -3,9 +3,6 @@
 
 Three machines compete for it, and raise a counter on it.  The holder loses its power or its
 network.  CUTS in the environment says how often; 20 by default.
-
-It has not passed as a whole yet.  After a restart, `vgchange --lockstart` may fail with "invalid
-parameters for sanlock", and the cause is not known.
 """
 
 from _common import DEVICE, back, expect, finish, form
@@ -17,6 +14,7 @@ TIMEOUT = 7200
 LONG = True
 
 # With an I/O time-out of 3 s instead of 10 s, a lease is taken over after 84 s instead of 140 s.
+# LVM makes its device nodes itself, because lvmlockd gives udev only a second for it.
 INSTALL = '''set -e
 echo 'sanlock:x:910:910::/run/sanlock:/usr/sbin/nologin' >>/etc/passwd
 echo 'sanlock:x:910:' >>/etc/group
@@ -28,7 +26,7 @@ printf '[Service]\\nExecStart=\\nExecStart=/sbin/lvmlockd --foreground --sanlock
 cat >/etc/lvm/lvm.conf <<END
 global { use_lvmlockd = 1 }
 devices { types = [ "raftblk", 1 ] }
-activation { monitoring = 0 }
+activation { monitoring = 0 udev_sync = 0 udev_rules = 0 }
 local { host_id = $(hostname | tr -d n) }
 END
 systemctl daemon-reload
