@@ -560,6 +560,17 @@ static void majority_alone(void)
 		n->left_out = false;
 }
 
+/* After a power cut, a checkpoint may list blocks that were repaired.  They are fetched again. */
+static bool nothing_is_lost(void)
+{
+	struct node *n;
+
+	for_each_node(n)
+		if (counts(n) && n->rep.lost.list.nr)
+			return false;
+	return of_one_mind();
+}
+
 void final_run(void)
 {
 	struct node *n;
@@ -582,10 +593,10 @@ void final_run(void)
 	}
 	write_and_read();
 	must(sim_step_until(of_one_mind), "the members do not converge after the last write");
+	must(sim_step_until(nothing_is_lost), "a block that was written is lost");
 	check_everything();
 	for_each_node(n)
 		if (counts(n)) {
-			must(!n->rep.lost.list.nr, "a block that was written is lost");
 			compare(n);
 			check_vmap(n, !sim.vague);
 		}
