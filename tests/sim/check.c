@@ -33,6 +33,7 @@ struct committed {
 static struct committed *committed;
 static u64 nr_committed, committed_room;
 static u64 left_in[1024]; /* by id: 0, or term in which a configuration without it was committed */
+static u64 left_at[1024];	/* how many entries were committed then */
 static u32 replaced[1024];	/* by id: the member that replaces it */
 static u32 *leader_of;		/* by term: slot + 1 */
 static u64 leader_room;
@@ -96,6 +97,11 @@ void check_reset(void)
 bool check_has_left(u32 id)
 {
 	return id < ARRAY_SIZE(left_in) && left_in[id];
+}
+
+bool check_left_before(u32 id, u64 index)
+{
+	return check_has_left(id) && left_at[id] < index;
 }
 
 u64 check_committed(void)
@@ -363,6 +369,7 @@ static void commit_left(const struct raftblk_config *c, u64 term)
 		if (left_in[id] || raftblk_config_find(c, id) >= 0)
 			continue;
 		left_in[id] = term;
+		left_at[id] = nr_committed;
 		if (raftblk_config_find(c, replaced[id]) >= 0)
 			COUNT(replacements);
 		trace("node %u has left", id);

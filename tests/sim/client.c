@@ -348,7 +348,8 @@ void client_opened(struct node *n, struct raftblk_open *open)
 	 */
 	if (n->opens++)
 		return;
-	if (check_has_left(n->id))
+	/* A member that does not lead may learn of its right only after it has left. */
+	if (check_left_before(n->id, n->rep.writers.stored ? n->rep.owner.token : ~0ULL))
 		LOST("node %u: was let in and has left", n->id);
 	if (!check_was_owner(n->id, n->rep.owner.token))
 		LOST("node %u: opened with token %llu, which was never its own",

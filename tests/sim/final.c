@@ -252,6 +252,8 @@ static void read_everywhere(void)
 /* The writer's disk fails.  Its program notices nothing, if the others can do without the member. */
 static void go_on_without_disk(void)
 {
+	u32 open;
+
 	if (!sim.set.disks_fail)
 		return;
 	client_write(owner, RAFTBLK_OP_WRITE, 0, sim.set.block_sectors);
@@ -259,7 +261,11 @@ static void go_on_without_disk(void)
 	writers_fail_disk(owner);
 	client_write(owner, RAFTBLK_OP_WRITE, 0, sim.set.block_sectors);
 	read_all(owner);
-	must(sim_step_until(no_requests), "requests do not end without a disk");
+	/* Over a long link, a thousand reads take more than a minute. */
+	for (open = owner->nr_ops; !sim_step_until(no_requests); open = owner->nr_ops) {
+		must(owner->nr_ops + 100 <= open, "requests do not end without a disk");
+		until = sim.now + BOUND;
+	}
 	COUNT(diskless_judged);
 }
 

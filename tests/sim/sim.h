@@ -746,6 +746,7 @@ void check_caught_up(const struct node *n);
 u64 check_committed_term(u64 index);
 const struct raftblk_entry *check_committed_entry(u64 index);
 bool check_has_left(u32 id);
+bool check_left_before(u32 id, u64 index);
 void check_apply(struct node *n, u64 index, const struct raftblk_entry *e);
 void check_applied(struct node *n, u64 index);
 u64 check_flush(struct node *n);
