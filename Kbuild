@@ -1,10 +1,11 @@
 # SPDX-License-Identifier: GPL-2.0
 # raftblk.ko, as an external module: make -C KERNEL_BUILD M=THIS_FOLDER
 
-# The core is pure C and knows nothing of the kernel but types, lists and CRC32C.
-core := base/rate format/config format/entry format/feature format/history format/lock \
-	format/lost format/meta format/sections format/slots format/vmap format/writers
+# The core is pure C and knows nothing of the kernel but types, lists, CRC32C and ciphers.
+core := base/rate format/config format/entry format/feature format/history format/keys \
+	format/lock format/lost format/meta format/sections format/slots format/vmap format/writers
 core += msg/kind msg/wire msg/wire_change log/log log/recover log/window
+core += $(addprefix secure/,crypto handshake line noise record version_1 version_2)
 core += $(addprefix raft/,raft raft_election raft_follow raft_lead raft_life raft_member \
 	raft_paxos raft_read raft_recall raft_stuck)
 core += $(addprefix replica/common/,disk event feature msg track wish)
@@ -12,14 +13,14 @@ core += $(addprefix replica/apply/,apply batch cache zeroes)
 core += $(addprefix replica/sync/,catchup chunk fetch history list listing lost pace serve survey)
 core += $(addprefix replica/io/,admit broken forward grant openers owner read remote repair \
 	request retry senders write)
-core += $(addprefix replica/admin/,access change health lock resize settings trouble upgrade \
-	verify)
+core += $(addprefix replica/admin/,access change health keys lock resize settings trouble \
+	upgrade verify)
 core += $(addprefix replica/,ckpt diskless doubt drain follow replica start tell users vote)
 
 # One statement for each folder, lowest first.  A folder uses only those before it.
 linux :=
 linux += $(addprefix base/,volume task state queue reserve payload)
-linux += $(addprefix net/,net conn link listen dial answer auth sock recv send)
+linux += $(addprefix net/,net conn link listen dial answer auth sock stream recv send)
 linux += $(addprefix lower/,lower io bio sync log data remote thin slots history chunk grow mark \
 	load debugfs)
 linux += $(addprefix dev/,blk bio look open readers sysfs)

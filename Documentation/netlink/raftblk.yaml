@@ -182,6 +182,10 @@ definitions:
         name: locks
         value: 12
         doc: Processes on the members can hold locks.  Since release 0.2.
+      -
+        name: keys
+        value: 13
+        doc: Each member has a key of its own, and secrets and tokens can end.  Since release 0.2.
   -
     type: enum
     name: election
@@ -416,7 +420,7 @@ attribute-sets:
         name: key
         value: 7
         type: binary
-        doc: The secret that proves that somebody is a member.
+        doc: The secret part of the token, with which a machine can join.
         display-hint: hex
         checks:
           exact-len: 32
@@ -805,6 +809,38 @@ attribute-sets:
           leader.
         checks:
           max: 1
+      -
+        name: encrypt
+        value: 76
+        type: u8
+        doc: The setting.  With 0, members connect in the clear.
+        checks:
+          max: 1
+      -
+        name: secret-number
+        value: 77
+        type: u32
+        doc: Number of the newest secret.  Each change of the key adds one.
+      -
+        name: keys-version
+        value: 78
+        type: u64
+        doc: Grows with each change of secrets, tokens, members' keys or encrypt.
+      -
+        name: keys-changing
+        value: 79
+        type: u8
+        doc: 1 if a new secret is about to end the present tokens.
+        checks:
+          max: 1
+      -
+        name: secrets
+        value: 80
+        type: binary
+        doc: >-
+          What a program needs to ask the leader in this member's name: the fields key and
+          private_key of struct raftblk_disk_super, and then a struct raftblk_disk_keys.
+        display-hint: hex
   -
     name: lock
     doc: A lock that a process holds.
@@ -1183,6 +1219,21 @@ attribute-sets:
         doc: >-
           1 if it may neither read nor write until it is unfenced.  A member that has stopped knows
           this only of itself.
+        checks:
+          max: 1
+      -
+        name: public-key
+        value: 41
+        type: binary
+        doc: The member's key, if it is known.
+        display-hint: hex
+        checks:
+          exact-len: 32
+      -
+        name: encrypted
+        value: 42
+        type: u8
+        doc: 1 if the connections to it are encrypted.  Only while it is connected.
         checks:
           max: 1
   -
@@ -1574,19 +1625,23 @@ operations:
             - lock
             - shared
             - diskless
+            - encrypt
+            - secret-number
+            - keys-version
+            - keys-changing
       dump:
         pre: raftblk-nl-get-start
         reply: *volume-state
     -
       name: token
       value: 4
-      doc: Show the volume's key, which another machine needs to join.
+      doc: Show the volume's token, which another machine needs to join, and this member's secrets.
       attribute-set: volume
       flags: [admin-perm]
       do:
         request: *volume-id
         reply:
-          attributes: [name, uuid, key]
+          attributes: [name, uuid, key, secrets]
     -
       name: set
       value: 5

@@ -72,16 +72,6 @@ static inline int compat_sock_send_pages(struct socket *sock, struct bio_vec *bv
 }
 #endif
 
-/* Receive into parts of pages.  Return the number of bytes, 0 if the peer has closed, or -errno. */
-static inline int compat_sock_recv_pages(struct socket *sock, struct bio_vec *bv, u32 nr,
-					 size_t bytes, int flags)
-{
-	struct msghdr msg = { };
-
-	iov_iter_bvec(&msg.msg_iter, ITER_DEST, bv, nr, bytes);
-	return sock_recvmsg(sock, &msg, flags);
-}
-
 #ifdef COMPAT_SOCKADDR_UNSIZED
 #define compat_sockaddr(ss)	((struct sockaddr_unsized *)(ss))
 #else

@@ -117,6 +117,8 @@ enum raftblk_trouble {
  *	Since release 0.2.
  * @RAFTBLK_FEATURE_FLAG_LOCKS: Processes on the members can hold locks.  Since release
  *	0.2.
+ * @RAFTBLK_FEATURE_FLAG_KEYS: Each member has a key of its own, and secrets and tokens can
+ *	end.  Since release 0.2.
  */
 enum raftblk_feature {
 	RAFTBLK_FEATURE_FLAG_SECTIONS = 256,
@@ -124,6 +126,7 @@ enum raftblk_feature {
 	RAFTBLK_FEATURE_FLAG_PAXOS = 1024,
 	RAFTBLK_FEATURE_FLAG_WRITERS = 2048,
 	RAFTBLK_FEATURE_FLAG_LOCKS = 4096,
+	RAFTBLK_FEATURE_FLAG_KEYS = 8192,
 };
 
 /**
@@ -308,6 +311,11 @@ enum raftblk_a_volume {
 	RAFTBLK_A_VOLUME_LOCK = 66,			/* nest of RAFTBLK_A_LOCK_* */
 	RAFTBLK_A_VOLUME_SHARED = 74,			/* u8 */
 	RAFTBLK_A_VOLUME_DISKLESS = 75,			/* u8 */
+	RAFTBLK_A_VOLUME_ENCRYPT = 76,			/* u8 */
+	RAFTBLK_A_VOLUME_SECRET_NUMBER = 77,		/* u32 */
+	RAFTBLK_A_VOLUME_KEYS_VERSION = 78,		/* u64 */
+	RAFTBLK_A_VOLUME_KEYS_CHANGING = 79,		/* u8 */
+	RAFTBLK_A_VOLUME_SECRETS = 80,			/* binary */
 
 	__RAFTBLK_A_VOLUME_MAX,
 	RAFTBLK_A_VOLUME_MAX = (__RAFTBLK_A_VOLUME_MAX - 1)
@@ -414,6 +422,8 @@ enum raftblk_a_member {
 	RAFTBLK_A_MEMBER_UNHEARD_ID = 30,		/* u32 */
 	RAFTBLK_A_MEMBER_WRITES = 39,			/* u8 */
 	RAFTBLK_A_MEMBER_FENCED = 40,			/* u8 */
+	RAFTBLK_A_MEMBER_PUBLIC_KEY = 41,		/* binary */
+	RAFTBLK_A_MEMBER_ENCRYPTED = 42,		/* u8 */
 
 	__RAFTBLK_A_MEMBER_MAX,
 	RAFTBLK_A_MEMBER_MAX = (__RAFTBLK_A_MEMBER_MAX - 1)
@@ -514,7 +524,8 @@ enum raftblk_a_event {
  *	the device does not answer, the acknowledgement says so, and the device is released when
  *	it answers again.
  * @RAFTBLK_CMD_GET: Show the state of one volume, or of all, without the key.
- * @RAFTBLK_CMD_TOKEN: Show the volume's key, which another machine needs to join.
+ * @RAFTBLK_CMD_TOKEN: Show the volume's token, which another machine needs to join, and
+ *	this member's secrets.
  * @RAFTBLK_CMD_SET: Change settings of a volume, only on this member and until the volume
  *	is taken down. With owner-wait or owner-ready, the owner gives a notice to all members.
  *	That counts when the command get shows it, and ends with the ownership.

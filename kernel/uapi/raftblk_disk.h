@@ -65,9 +65,62 @@
 #define RAFTBLK_FEATURE_PAXOS		0x400ULL	/* see RAFTBLK_SECTION_ELECTION */
 #define RAFTBLK_FEATURE_WRITERS		0x800ULL	/* see struct raftblk_disk_writers */
 #define RAFTBLK_FEATURE_LOCKS		0x1000ULL	/* see struct raftblk_disk_lock */
+#define RAFTBLK_FEATURE_KEYS		0x2000ULL	/* see struct raftblk_disk_keys */
 
 /* The number of a release, such as 0.2 */
 #define RAFTBLK_RELEASE(major, minor)	((major) << 16 | (minor))
+
+/**
+ * struct raftblk_disk_key - the public key of a member
+ * @id: node id; 0: this place is free
+ * @key: for X25519
+ */
+struct raftblk_disk_key {
+	__le32 id;
+	__le32 reserved;
+	__u8 key[RAFTBLK_KEY_LEN];
+};
+
+#define RAFTBLK_TOKEN_GIVEN	0x01	/* the place is used */
+#define RAFTBLK_TOKEN_ONCE	0x02	/* the token serves only one join */
+
+/**
+ * struct raftblk_disk_token - what lets a machine join
+ * @key: random
+ * @expires: in seconds since 1970, by the leader's clock; 0: never
+ * @flags: RAFTBLK_TOKEN_*
+ * @used_by: with RAFTBLK_TOKEN_ONCE: 0, or the node id of the member that has joined with it
+ */
+struct raftblk_disk_token {
+	__u8 key[RAFTBLK_KEY_LEN];
+	__le64 expires;
+	__le32 flags;
+	__le32 used_by;
+};
+
+#define RAFTBLK_SECRETS		16
+#define RAFTBLK_TOKENS		16
+#define RAFTBLK_KEYS_PLAIN	0x01	/* encrypt=off */
+#define RAFTBLK_KEYS_EXPOSED	0x02	/* the secrets have travelled in the clear */
+
+/**
+ * struct raftblk_disk_keys - the keyring of a volume, see Documentation/internals/keys.md
+ * @version: grows with each change; 0: there is no keyring, and all fields are 0
+ * @number: of the newest secret
+ * @flags: RAFTBLK_KEYS_*
+ * @secret: the newest secrets; secret n is in place n % RAFTBLK_SECRETS.  Secret 0 is not here, but
+ *	in the superblock
+ * @member: in any order
+ * @token: the first one is what a plain 'raftblk token' prints
+ */
+struct raftblk_disk_keys {
+	__le64 version;
+	__le32 number;
+	__le32 flags;
+	__u8 secret[RAFTBLK_SECRETS][RAFTBLK_KEY_LEN];
+	struct raftblk_disk_key member[RAFTBLK_MAX_MEMBERS];
+	struct raftblk_disk_token token[RAFTBLK_TOKENS];
+};
 
 /**
  * struct raftblk_disk_super - identity and geometry of a member's device
@@ -80,7 +133,9 @@
  *	what to install; 0 if there are none
  * @uuid: UUID of the volume
  * @incarnation: UUID of this member's disk; new at every create or join
- * @key: shared secret of the volume, which authenticates peers
+ * @key: secret 0 of the volume, the same on all members
+ * @private_key: this member's own key, for X25519; all zeros: it has none yet
+ * @first_keys: the keyring with which this member has joined, if the volume had one
  * @name: volume name, NUL padded
  * @node_id: node id of this member, 1 or more
  * @block_size: logical block size of the volume in bytes: 512 or 4096
@@ -110,7 +165,7 @@
  *	copy
  *
  * The log device has a copy of its member's superblock, with these exceptions: it has
- * RAFTBLK_LOG_DEVICE, no @key, and its own @incarnation, @home_device, @other and @other_path.
+ * RAFTBLK_LOG_DEVICE, no keys, and its own @incarnation, @home_device, @other and @other_path.
  * Later changes of the member's superblock are not copied to the log device, except for @starts
  * and new features.
  */
@@ -147,7 +202,10 @@ struct raftblk_disk_super {
 	__u8 other_path[RAFTBLK_PATH_LEN];
 	__le64 starts;
 	__le32 release;
-	__u8 reserved[3692];
+	__le32 reserved1;
+	__u8 private_key[RAFTBLK_KEY_LEN];
+	struct raftblk_disk_keys first_keys;
+	__u8 reserved[1720];
 };
 
 /**
@@ -279,6 +337,7 @@ struct raftblk_disk_lost {
 #define RAFTBLK_SECTION_ELECTION	4	/* __le64: 0 for Raft, 1 for Paxos */
 #define RAFTBLK_SECTION_WRITERS		5	/* struct raftblk_disk_writers */
 #define RAFTBLK_SECTION_LOCKS		6	/* an array of struct raftblk_disk_lock */
+#define RAFTBLK_SECTION_KEYS		7	/* struct raftblk_disk_keys */
 
 /**
  * struct raftblk_disk_section - a part of the state that follows from the log

@@ -40,4 +40,4 @@ $(B)/port/%.o: $(PORT)/%.c $(HEADERS)
 	$(CLANG) $(CFLAGS) -c -o $@ $<
 
 $(B)/fuzz_%: fuzz_%.c fuzz.h $(CORE_OBJ)
-	$(CLANG) $(CFLAGS) -o $@ $< $(CORE_OBJ)
+	$(CLANG) $(CFLAGS) -o $@ $< $(CORE_OBJ) -lgcrypt

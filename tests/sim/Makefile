@@ -59,7 +59,7 @@ $(out)/plants-fit: $(wildcard $(here)/plants/*.patch $(here)/plants/rare/*.patch
 # $(1): folder under O, $(2): more flags
 define variant
 $(out)/$(1)raftblk-sim: $(addprefix $(out)/$(1),$(objs))
-	$$(CC) $$(CFLAGS) $(2) -o $$@ $$^ -lm
+	$$(CC) $$(CFLAGS) $(2) -o $$@ $$^ -lm -lgcrypt
 $(out)/$(1)core/%.o: $(core)/%.c $(headers)
 	@mkdir -p $$(@D)
 	$$(CC) $$(CFLAGS) $(WARN) $(2) -c -o $$@ $$<
@@ -82,7 +82,7 @@ $(out)/%/raftblk-sim: $(here)/plants/%.patch $(addprefix $(out)/,$(objs))
 	@cd $(top) && cp --parents $(planted_src) $(@D)
 	@patch -s -p1 -F0 -d $(@D) <$< || { echo "$<: no longer fits the sources" >&2; exit 1; }
 	cd $(@D) && $(CC) $(CFLAGS) $(WARN) $(addprefix -iquote ,$(wildcard $(core)/*/ $(core)/*/*/) $(port) $(here)) -c $(planted_src)
-	$(CC) $(CFLAGS) -o $@ $(@D)/*.o $(filter-out $(addprefix $(out)/,$(planted_objs)),$(filter %.o,$^)) -lm
+	$(CC) $(CFLAGS) -o $@ $(@D)/*.o $(filter-out $(addprefix $(out)/,$(planted_objs)),$(filter %.o,$^)) -lm -lgcrypt
 
 run: build
 ifdef SEED

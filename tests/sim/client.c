@@ -467,7 +467,7 @@ void client_upgrade(struct node *at)
 
 	trace("node %u: is asked to upgrade the volume", at->id);
 	w->change.kind = RAFTBLK_CHANGE_UPGRADE;
-	w->change.features = RAFTBLK_FEATURES;
+	w->change.features = SIM_FEATURES;
 	ask_change(at, w);
 }
 

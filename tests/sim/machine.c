@@ -114,7 +114,7 @@ static void super_fill(struct node *n, u64 sectors)
 	memset(s, 0, sizeof(*s));
 	memcpy(s->uuid, sim.uuid, 16);
 	node_incarnation(n, s->incarnation);
-	memset(s->key, 0x5e, sizeof(s->key));
+	memset(s->secrets.first, 0x5e, sizeof(s->secrets.first));
 	strcpy(s->name, "sim");
 	s->node_id = n->id;
 	s->block_size = sim.set.block_sectors * SECTOR;
@@ -159,7 +159,7 @@ void node_format(struct node *n, u32 id, const struct raftblk_config *config, u6
 	n->told_size = sectors;
 	super_fill(n, sectors);
 	leave_garbage(n);
-	node_format_features(n, sim.set.upgrades ? 0 : RAFTBLK_FEATURES);
+	node_format_features(n, sim.set.upgrades ? 0 : SIM_FEATURES);
 	raftblk_ckpt_first(&c, &n->super, config);
 	for (; v.generation < 2; v.generation++, c.generation++) {
 		raftblk_vote_encode(&v, sim.uuid, buf);

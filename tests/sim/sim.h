@@ -17,6 +17,8 @@
 #include "../shell/shell.h"
 #include "../../kernel/core/msg/wire.h"
 
+#define SIM_FEATURES	(RAFTBLK_FEATURES & ~RAFTBLK_FEATURE_KEYS)
+
 #define SIM_NODES	5
 #define SECTOR		512
 #define USEC		1000ULL
@@ -663,7 +665,7 @@ void upgrade_check(const struct node *n, const struct raftblk_snapshot *s);
 
 static inline u64 node_features(const struct node *n)
 {
-	return n->old ? 0 : RAFTBLK_FEATURES;
+	return n->old ? 0 : SIM_FEATURES;
 }
 
 /* ---- writers.c: who may write ---- */

@@ -62,7 +62,7 @@ void upgrade_heal(void)
 		if (!n->old)
 			continue;
 		n->old = false;
-		n->rep.params.features = RAFTBLK_FEATURES;
+		n->rep.params.features = SIM_FEATURES;
 		net_node_up(n);
 	}
 }

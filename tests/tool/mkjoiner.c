@@ -64,7 +64,7 @@ int main(int argc, char **argv)
 	address_parse("127.0.0.1", &s.listen);
 	random_uuid(s.uuid);
 	random_uuid(s.incarnation);
-	random_bytes(s.key, sizeof(s.key));
+	secrets_new(&s.secrets);
 	home_here(dev.path, &s.home);
 	config_fill(&config, &s, req.witness);
 	ret = format_layout(&dev, &req, &s);

@@ -29,7 +29,7 @@ run: $(B)/core-tests
 	@$(B)/core-tests $(ONLY)
 
 $(B)/core-tests: $(OBJ)
-	$(CC) $(CFLAGS) -o $@ $^
+	$(CC) $(CFLAGS) -o $@ $^ -lgcrypt
 
 $(B)/%.o: %.c
 	@mkdir -p $(@D)

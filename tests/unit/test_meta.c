@@ -25,7 +25,7 @@ static struct raftblk_super super(void)
 
 	memset(s.uuid, 0x11, 16);
 	memset(s.incarnation, 0x22, 16);
-	memset(s.key, 0x33, sizeof(s.key));
+	memset(&s.secrets, 0x33, sizeof(s.secrets));
 	return s;
 }
 
@@ -189,7 +189,8 @@ TEST(super_log_apart, "super: a member and its log device name each other")
 	CHECK(!raftblk_super_is_log_of(&s, &s));
 
 	raftblk_super_for_log(&s, &log);
-	CHECK(!log.key[0] && !log.other_path[0] && !log.home.device);
+	CHECK(!log.secrets.first[0] && !log.secrets.private_key[0] && !log.secrets.keys.version);
+	CHECK(!log.other_path[0] && !log.home.device);
 	CHECK_EQ(reread(&log, &back), 0);
 	CHECK(raftblk_super_is_log_of(&back, &s));
 	CHECK(!raftblk_super_is_log_of(&s, &log));

@@ -5,22 +5,34 @@
 #include <unistd.h>
 
 #include "../lib/clock.h"
+#include "../module/command.h"
 #include "ask.h"
 #include "ask_internal.h"
+
+int ask_as_member(struct ask *q, struct nl *nl, const char *volume)
+{
+	struct token t;
+	int err = member_token(nl, volume, &t, &q->secrets);
+
+	if (!err)
+		memcpy(q->uuid, t.uuid, sizeof(q->uuid));
+	explicit_bzero(&t, sizeof(t));
+	return err;
+}
 
 static int talk(struct ask *q, int fd)
 {
 	struct raftblk_msg *m = &q->answer;
-	int err = set_patience(fd, q->deadline, AUTH_MS) ? handshake(q, fd) : -ETIMEDOUT;
+	int err = handshake(q, fd);
 
 	if (err)
 		return err;
 	q->asked = true;
-	err = frame_send(q, fd, &q->request);
+	err = raftblk_line_send(&q->line, &q->request);
 	if (!err && !set_patience(fd, q->deadline, ANSWER_MS))
 		err = -ETIMEDOUT;
 	if (!err)
-		err = frame_recv(q, fd, m);
+		err = raftblk_line_receive(&q->line, m);
 	if (err)
 		return err;
 	/* The answer's type is the next number after the request's. */
@@ -34,7 +46,7 @@ static int talk(struct ask *q, int fd)
 /* Continue with the member that the answer names. */
 static int redirect(struct ask *q)
 {
-	const u8 *body = q->frame.body;
+	const u8 *body = q->line.frame.body;
 	struct raftblk_member leader;
 
 	if (q->request.type == RAFTBLK_MSG_JOIN_REQ)
@@ -97,7 +109,8 @@ bool pause_ask(const struct ask *q)
 /* A member with another version of raftblk, or with another key, is a member all the same. */
 static bool is_member_error(int err)
 {
-	return err == -EPROTONOSUPPORT || err == -EACCES || err == -EKEYREJECTED;
+	return err == -EPROTONOSUPPORT || err == -EACCES || err == -EKEYREJECTED ||
+	       err == -EKEYREVOKED;
 }
 
 bool ask_is_up(const struct raftblk_super *s, const struct raftblk_addr *addr, const char **why)
@@ -106,13 +119,13 @@ bool ask_is_up(const struct raftblk_super *s, const struct raftblk_addr *addr, c
 	int err, fd = connect_to(&q);
 
 	memcpy(q.uuid, s->uuid, sizeof(q.uuid));
-	memcpy(q.key, s->key, sizeof(q.key));
+	q.secrets = s->secrets;
 	memcpy(q.incarnation, s->incarnation, sizeof(q.incarnation));
-	err = fd < 0 ? fd : set_patience(fd, q.deadline, AUTH_MS) ? handshake(&q, fd) : -ETIMEDOUT;
+	err = fd < 0 ? fd : handshake(&q, fd);
 	if (fd >= 0)
 		close(fd);
-	explicit_bzero(q.key, sizeof(q.key));
 	*why = err != -ENOENT ? common_reason(&q, err) : "another volume is up there. If that was rescued from "
 	       "this one, use it, and rescue nothing here. If not, run 'raftblk up' on that machine";
+	explicit_bzero(&q, sizeof(q));
 	return !err || (fd >= 0 && is_member_error(err));
 }

@@ -21,6 +21,7 @@
  * @learner: stay a learner
  * @witness: become a witness, without a data area
  * @replaces: node id of the member to replace, or 0
+ * @token: its secret part
  * @offers: the features that this machine has
  * @needs: set by ask_join(): the features of the volume
  */
@@ -29,24 +30,25 @@ struct join {
 	bool learner;
 	bool witness;
 	u32 replaces;
+	u8 token[RAFTBLK_KEY_LEN];
 	u64 offers;
 	u64 needs;
 };
 
 /*
  * Ask to join.
- * @s: uuid, key, incarnation and listen are set
+ * @s: uuid, incarnation, listen and the private key are set.  It gets the other secrets
  * @look: only ask for the volume's properties
  * @answer: set on success, and checked
  * @config: the members, from @answer
  * Return: EXIT_OK or an exit code.
  */
-int ask_join(struct join *join, const struct raftblk_super *s, bool look,
+int ask_join(struct join *join, struct raftblk_super *s, bool look,
 	     struct raftblk_wire_join_resp *answer, struct raftblk_config *config);
 
 /*
  * Is a member of this volume up at @addr?  If not, @why says what was found instead.
- * @s: uuid, key and incarnation of another member
+ * @s: uuid, secrets and incarnation of another member
  */
 bool ask_is_up(const struct raftblk_super *s, const struct raftblk_addr *addr, const char **why);
 

@@ -3,7 +3,8 @@
 #ifndef RAFTBLK_TOOL_ASK_INTERNAL_H
 #define RAFTBLK_TOOL_ASK_INTERNAL_H
 
-#include "../../kernel/core/msg/wire.h"
+#include "../../kernel/core/secure/line.h"
+#include "../module/nl.h"
 
 #define CONNECT_MS	3000
 #define AUTH_MS		5000
@@ -15,7 +16,8 @@
 
 /**
  * struct ask - a request
- * @uuid, @key: of the volume
+ * @uuid: of the volume
+ * @secrets, @by_token: those of a member, or a token; see struct raftblk_handshake
  * @incarnation: of the requester's disk
  * @local: address to connect from; strangers may have to wait if there are many
  * @remote: the member that is asked; then the one that it names as leader
@@ -26,11 +28,15 @@
  * @asked: the request was sent to @remote, so it may be carried out even if the answer is
  *	lost
  * @lost: an answer may have been lost, now or earlier
- * @answered: the result of ask() is a member's answer; @frame has its body
+ * @answered: the result of ask() is a member's answer; @line.frame has its body
+ * @fd, @line: the connection
+ *
+ * It holds secrets, so erase it in the end.
  */
 struct ask {
 	u8 uuid[16];
-	u8 key[RAFTBLK_KEY_LEN];
+	struct raftblk_secrets secrets;
+	bool by_token;
 	u8 incarnation[16];
 	struct raftblk_addr local;
 	struct raftblk_addr remote;
@@ -41,10 +47,8 @@ struct ask {
 	bool asked;
 	bool lost;
 	bool answered;
-	struct {
-		struct raftblk_wire_header header;
-		u8 body[RAFTBLK_WIRE_BODY_MAX];
-	} frame;
+	int fd;
+	struct raftblk_line line;
 };
 
 /* socket.c */
@@ -55,13 +59,7 @@ bool set_patience(int fd, u64 deadline, u64 ms);
 /* Return a socket or -errno. */
 int connect_to(const struct ask *q);
 
-/* Return 0 or -errno. */
-int frame_send(struct ask *q, int fd, const struct raftblk_msg *m);
-int frame_recv(struct ask *q, int fd, struct raftblk_msg *m);
-
-/* handshake.c */
-
-/* Return 0 or -errno. */
+/* Begin q->line on this socket.  Return 0 or -errno. */
 int handshake(struct ask *q, int fd);
 
 /* reason.c */
@@ -78,6 +76,9 @@ const char *reason(const struct reason *r, int err);
 const char *common_reason(const struct ask *q, int err);
 
 /* ask.c */
+
+/* Ask in the name of this machine's member, with its present keys.  Return 0 or -errno. */
+int ask_as_member(struct ask *q, struct nl *nl, const char *volume);
 
 /* Return 0, the answer's status as -errno, or the error that prevented an answer. */
 int ask(struct ask *q, const struct raftblk_addr *remote);

@@ -1,19 +1,20 @@
 // SPDX-License-Identifier: GPL-2.0
-/* Asking for a change of members, leader, size, settings or features. */
+/* Asking for a change of members, leader, size, settings, features or keys. */
 #include <errno.h>
 #include <stdio.h>
 #include <string.h>
+#include <unistd.h>
 
 #include "../lib/address.h"
 #include "../lib/clock.h"
 #include "../lib/json.h"
-#include "../lib/token.h"
-#include "../module/command.h"
 #include "../module/nl.h"
 #include "../module/volume.h"
 #include "../port/format_user.h"
 #include "ask.h"
 #include "ask_internal.h"
+
+#define ARRIVAL_MS	2000	/* for a new keyring to reach this machine's member */
 
 static const struct reason not_transferred[] = {
 	{ EALREADY, "that member is already the leader" },
@@ -78,6 +79,15 @@ static const struct reason not_shared[] = {
 		 "run 'raftblk service remove' on all machines, or stop the resource in Pacemaker" },
 	{ ETXTBSY, "several machines have the volume open for writing; first unmount or close it on all "
 		   "but one. 'raftblk status' names them" },
+	{ 0, NULL }
+};
+
+static const struct reason keys_not_changed[] = {
+	{ EOPNOTSUPP, ASK_NOT_UPGRADED },
+	{ ENOSPC, "the volume has 15 tokens that can still be used, and no room for more; wait until one "
+		  "is used or has expired, or end them all with 'raftblk key rotate'" },
+	{ ETIMEDOUT, "the leader has not confirmed this in time; when 'raftblk status' shows a majority, "
+		     "run this command again" },
 	{ 0, NULL }
 };
 
@@ -164,6 +174,7 @@ static void explain_change(const struct ask *q, const struct raftblk_change *c, 
 		[RAFTBLK_CHANGE_FENCE] = not_fenced,
 		[RAFTBLK_CHANGE_UNFENCE] = not_fenced,
 		[RAFTBLK_CHANGE_SHARE] = not_shared,
+		[RAFTBLK_CHANGE_KEYS] = keys_not_changed,
 	};
 	const char *why = NULL;
 	char addr[ADDRESS_TEXT];
@@ -183,56 +194,89 @@ static void explain_change(const struct ask *q, const struct raftblk_change *c, 
 		 why ? why : reason(any_change, err));
 }
 
-int ask_change(struct nl *nl, const char *volume, struct raftblk_change *c)
+/* So that the next command on this machine gets the new token, and shows the new setting. */
+static void await_keys(struct nl *nl, const char *volume, u64 version)
 {
-	struct raftblk_wire_change body;
-	struct ask q = {
-		.request = {
-			.type = RAFTBLK_MSG_CHANGE_REQ,
-			.body = &body,
-			.body_bytes = sizeof(body),
-		},
-		.deadline = now_ms() + TOTAL_MS,
-	};
-	const struct raftblk_wire_resize_resp *r = (void *)q.frame.body;
+	u64 deadline = now_ms() + ARRIVAL_MS;
+	struct json_object *all, *vol;
+	bool waits = true;
+
+	while (waits && now_ms() < deadline && !nl_get(nl, volume, &all)) {
+		vol = json_object_array_get_idx(all, 0);
+		waits = j_u64(vol, "keys_version") < version && !j_bool(vol, "removed") &&
+			!j_bool(vol, "fault");
+		json_object_put(all);
+		if (waits)
+			usleep(20000);
+	}
+}
+
+/* The first answer was lost, so the request was sent again, but the member had been removed. */
+static bool was_removed(const struct ask *q, const struct raftblk_change *c, int err)
+{
+	u8 own[RAFTBLK_KEY_LEN];
+
+	if (!q->lost || c->kind != RAFTBLK_CHANGE_REMOVE)
+		return false;
+	return err == -ENOENT ||
+	       (err == -EKEYREVOKED && curve25519_generate_public(own, q->secrets.private_key) &&
+		raftblk_keys_owner(&q->secrets.keys, own) == c->to);
+}
+
+static int ask_leader(struct nl *nl, const char *volume, struct ask *q, struct raftblk_change *c)
+{
+	const struct raftblk_wire_resize_resp *r = (void *)q->line.frame.body;
 	struct raftblk_addr to;
 	unsigned int turn = 0;
-	struct token t;
-	int err = member_token(nl, volume, &t);
+	int err;
 
-	if (err)
-		return err;
-	memcpy(q.uuid, t.uuid, sizeof(q.uuid));
-	memcpy(q.key, t.key, sizeof(q.key));
-	explicit_bzero(&t, sizeof(t));
-	raftblk_change_encode(c, &body);
 	do {
-		err = find_leader(nl, volume, turn++, &q, &to);
+		err = ask_as_member(q, nl, volume) ?: find_leader(nl, volume, turn++, q, &to);
 		if (err)
-			goto out;
-		err = ask(&q, &to);
+			return err;
+		err = ask(q, &to);
 		/*
 		 * If there is a body, the answer is about another member, whatever the
 		 * error code is.
 		 */
-		if (q.answered && err && err != -EREMOTE && q.frame.header.body_bytes) {
+		if (q->answered && err && err != -EREMOTE && q->answer.body_bytes) {
 			c->who = le32_to_cpu(r->who);
 			c->room = le64_to_cpu(r->room);
-			goto out;
+			return err;
 		}
 		/* The caller asks again itself, until its own time limit. */
 		if (c->kind == RAFTBLK_CHANGE_LEAVE)
 			break;
-	} while (err && leader_may_change(&q, err) && pause_ask(&q));
-	/*
-	 * The first answer was lost, so the request was sent again, but the member had been
-	 * removed already.
-	 */
-	if (err == -ENOENT && q.lost && c->kind == RAFTBLK_CHANGE_REMOVE)
-		err = 0;
+	} while (err && leader_may_change(q, err) && pause_ask(q));
+	if (was_removed(q, c, err))
+		return 0;
 	if (err)
-		explain_change(&q, c, err, nl->error);
-out:
-	explicit_bzero(q.key, sizeof(q.key));
+		explain_change(q, c, err, nl->error);
+	else if (q->answer.ctx > raftblk_keys_version(&q->secrets.keys))
+		await_keys(nl, volume, q->answer.ctx);
+	return err;
+}
+
+int ask_change(struct nl *nl, const char *volume, struct raftblk_change *c)
+{
+	bool keys = c->kind == RAFTBLK_CHANGE_KEYS;
+	struct raftblk_wire_keys body;
+	struct ask q = {
+		.request = {
+			.type = RAFTBLK_MSG_CHANGE_REQ,
+			.body = &body,
+			.body_bytes = keys ? sizeof(body) : sizeof(body.change),
+		},
+		.deadline = now_ms() + TOTAL_MS,
+	};
+	int err;
+
+	if (keys)
+		raftblk_keys_encode(c, &body);
+	else
+		raftblk_change_encode(c, &body.change);
+	err = ask_leader(nl, volume, &q, c);
+	explicit_bzero(&q, sizeof(q));
+	explicit_bzero(&body, sizeof(body));
 	return err;
 }

@@ -68,7 +68,29 @@ static int refuse_older(const struct ask *q, const struct join *join)
 		    RAFTBLK_RELEASE_PARTS(q->answer.needs.release));
 }
 
-int ask_join(struct join *join, const struct raftblk_super *s, bool look,
+/* A volume without a keyring has only secret 0, which is its token. */
+static void take_secrets(const struct ask *q, struct raftblk_secrets *s)
+{
+	const struct raftblk_wire_joined *j = (const void *)q->line.frame.body;
+	bool has_keys = q->answer.body_bytes >= sizeof(*j);
+
+	memcpy(s->first, has_keys ? j->first : q->secrets.first, sizeof(s->first));
+	if (has_keys)
+		s->keys = j->keys;
+}
+
+static int explain_join(const struct ask *q, const struct join *join, int err)
+{
+	char text[ADDRESS_TEXT];
+
+	if (err == -EPROTONOSUPPORT && q->answered)
+		return refuse_older(q, join);
+	return fail(code_of(-err), "%s%s: %s", address_format(&q->remote, text),
+		    q->redirected ? " (the leader)" : "",
+		    common_reason(q, err) ?: reason(not_let_in, err));
+}
+
+int ask_join(struct join *join, struct raftblk_super *s, bool look,
 	     struct raftblk_wire_join_resp *answer, struct raftblk_config *config)
 {
 	struct raftblk_member wish = {
@@ -84,35 +106,33 @@ int ask_join(struct join *join, const struct raftblk_super *s, bool look,
 			.body = &body,
 			.body_bytes = sizeof(body),
 		},
+		.by_token = true,
 		.local = s->listen,
 		.deadline = now_ms() + TOTAL_MS,
 	};
-	char text[ADDRESS_TEXT];
-	const char *why;
-	int err;
+	int err, ret = EXIT_OK;
 
 	if (join->witness)
 		wish.flags |= RAFTBLK_MEMBER_WITNESS;
 	memcpy(wish.incarnation, s->incarnation, sizeof(wish.incarnation));
 	raftblk_member_encode(&wish, &body);
 	memcpy(q.uuid, s->uuid, sizeof(q.uuid));
-	memcpy(q.key, s->key, sizeof(q.key));
+	memcpy(q.secrets.first, join->token, sizeof(join->token));
+	memcpy(q.secrets.private_key, s->secrets.private_key, sizeof(q.secrets.private_key));
 	memcpy(q.incarnation, s->incarnation, sizeof(q.incarnation));
 	do {
 		err = ask(&q, &join->remote);
 	} while (err && passes(&q, err) && pause_ask(&q));
-	explicit_bzero(q.key, sizeof(q.key));
-	memcpy(answer, q.frame.body, sizeof(*answer));
-	if (!err && check_answer(&q, answer, config, look))
-		return fail(EXIT_ERROR, "the leader's answer makes no sense. Install the same version of "
-			    "raftblk on all machines. %sThen try again", look ? "" : "If 'raftblk status' on "
-			    "a member shows a new learner, remove that learner with 'raftblk member remove'. ");
-	if (err == -EPROTONOSUPPORT && q.answered)
-		return refuse_older(&q, join);
-	join->needs = err ? 0 : q.answer.needs.features & join->offers;
-	if (!err)
-		return EXIT_OK;
-	why = common_reason(&q, err);
-	return fail(code_of(-err), "%s%s: %s", address_format(&q.remote, text),
-		    q.redirected ? " (the leader)" : "", why ? why : reason(not_let_in, err));
+	memcpy(answer, q.line.frame.body, sizeof(*answer));
+	if (err)
+		ret = explain_join(&q, join, err);
+	else if (check_answer(&q, answer, config, look))
+		ret = fail(EXIT_ERROR, "the leader's answer makes no sense. Install the same version of "
+			   "raftblk on all machines. %sThen try again", look ? "" : "If 'raftblk status' on "
+			   "a member shows a new learner, remove that learner with 'raftblk member remove'. ");
+	else
+		take_secrets(&q, &s->secrets);
+	join->needs = ret ? 0 : q.answer.needs.features & join->offers;
+	explicit_bzero(&q, sizeof(q));
+	return ret;
 }

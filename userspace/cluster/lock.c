@@ -8,8 +8,6 @@
 #include "../lib/error.h"
 #include "../lib/json.h"
 #include "../lib/random.h"
-#include "../lib/token.h"
-#include "../module/command.h"
 #include "../module/features.h"
 #include "../module/volume.h"
 #include "../port/format_user.h"
@@ -27,6 +25,7 @@ static const struct reason refused[] = {
 	{ ENOENT, "this machine is fenced, or no longer a member; 'raftblk status' on another member says why" },
 	{ ENOSPC, "the volume has no room for another lock; try again when fewer are held" },
 	{ E2BIG, "the volume has no room for another lock; try again when fewer are held" },
+	{ EKEYREVOKED, "this machine was removed from the volume; run this command on a member" },
 	{ EOPNOTSUPP, NOT_UPGRADED },
 	{ 0, NULL }
 };
@@ -64,7 +63,6 @@ static int know_member(struct holder *h, const char *volume, struct json_object 
 static int know_volume(struct holder *h, struct nl *nl, const char *volume)
 {
 	struct json_object *vol;
-	struct token t;
 	int err, ret = member_volume(nl, volume, &vol);
 
 	if (ret)
@@ -73,13 +71,8 @@ static int know_volume(struct holder *h, struct nl *nl, const char *volume)
 	json_object_put(vol);
 	if (ret)
 		return ret;
-	err = member_token(nl, volume, &t);
-	if (err)
-		return fail(code_of(-err), "%s: %s", volume, nl->error);
-	memcpy(h->ask.uuid, t.uuid, sizeof(t.uuid));
-	memcpy(h->ask.key, t.key, sizeof(t.key));
-	explicit_bzero(&t, sizeof(t));
-	return EXIT_OK;
+	err = ask_as_member(&h->ask, nl, volume);
+	return err ? fail(code_of(-err), "%s: %s", volume, nl->error) : EXIT_OK;
 }
 
 int holder_init(struct holder *h, const char *volume, const char *name)
@@ -91,7 +84,7 @@ int holder_init(struct holder *h, const char *volume, const char *name)
 		return ret;
 	memset(h, 0, sizeof(*h));
 	snprintf(h->lock.name, sizeof(h->lock.name), "%s", name);
-	random_bytes(&h->lock.nonce, sizeof(h->lock.nonce));
+	get_random_bytes(&h->lock.nonce, sizeof(h->lock.nonce));
 	ret = know_volume(h, &nl, volume);
 	nl_close(&nl);
 	return ret;
@@ -126,7 +119,7 @@ int holder_ask(struct holder *h, enum raftblk_lock_op op)
 {
 	struct raftblk_change c = { .kind = RAFTBLK_CHANGE_LOCK, .lock_op = op, .lock = h->lock };
 	struct ask *q = &h->ask;
-	const struct raftblk_wire_resize_resp *r = (void *)q->frame.body;
+	const struct raftblk_wire_resize_resp *r = (void *)q->line.frame.body;
 	struct raftblk_wire_lock body;
 	u64 asked = boot_ms();
 	int err;
@@ -139,7 +132,7 @@ int holder_ask(struct holder *h, enum raftblk_lock_op op)
 	};
 	q->deadline = now_ms() + QUESTION_MS;
 	err = ask(q, &h->member);
-	if (err == -EBUSY && q->answered && q->frame.header.body_bytes)
+	if (err == -EBUSY && q->answered && q->answer.body_bytes)
 		h->other = le32_to_cpu(r->who);
 	if (err)
 		return explain(h, err);

@@ -26,10 +26,19 @@ static const struct reason not_asked[] = {
 
 #define OTHER_KEY	"that machine has another key for this volume; if you gave a token, 'raftblk token' on a " \
 			"member prints the right one"
+#define NEW_TOKEN	"'raftblk token' on a member prints a new one"
 
 static const struct reason any_question[] = {
 	{ EKEYREJECTED, OTHER_KEY },
 	{ EACCES, OTHER_KEY },
+	{ ENOKEY, "that machine does not know this token. It is wrong, or it has ended because a member was "
+		  "removed or the key was changed; " NEW_TOKEN },
+	{ EKEYEXPIRED, "the token has expired; " NEW_TOKEN },
+	{ EUSERS, "the token was already used, and serves only one join; " NEW_TOKEN },
+	{ EKEYREVOKED, "this machine's key is not that of a member, probably because it was removed; run "
+		       "this command on a member" },
+	{ EBADMSG, "a message was damaged or changed on the way; try again. If this repeats, check the "
+		   "network" },
 	{ EREMOTE, "the members do not agree on who leads; try again" },
 	{ EAGAIN, "the volume has no leader that can answer; 'raftblk status' on a member says why" },
 	{ ECONNRESET, "the connection was lost before the answer; try again" },

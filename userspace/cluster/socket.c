@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: GPL-2.0
-/* The connection to a member, and frames on it. */
+/* The connection to a member, and the handshake on it. */
 #include <errno.h>
 #include <netinet/in.h>
+#include <netinet/tcp.h>
 #include <string.h>
 #include <sys/socket.h>
 #include <sys/time.h>
@@ -56,6 +57,8 @@ int connect_to(const struct ask *q)
 	len = to_sockaddr(&from, &ss);
 	/* The port is chosen with the connection, because bind() alone needs one that has none. */
 	setsockopt(fd, SOL_IP, IP_BIND_ADDRESS_NO_PORT, &one, sizeof(one));
+	/* The handshake has many short messages. */
+	setsockopt(fd, SOL_TCP, TCP_NODELAY, &one, sizeof(one));
 	if (q->local.family == q->remote.family && bind(fd, (void *)&ss, len))
 		goto err;
 	len = to_sockaddr(&q->remote, &ss);
@@ -77,29 +80,33 @@ static int stream_error(ssize_t n)
 	return errno == EAGAIN ? -ETIMEDOUT : -errno;
 }
 
-int frame_send(struct ask *q, int fd, const struct raftblk_msg *m)
+static int line_write(struct raftblk_line *line, const void *buf, u32 bytes)
 {
-	u32 len = raftblk_wire_encode(m, NULL, NULL, &q->frame, sizeof(q->frame));
-	ssize_t n = send(fd, &q->frame, len, MSG_NOSIGNAL);
+	ssize_t n = send(container_of(line, struct ask, line)->fd, buf, bytes, MSG_NOSIGNAL);
 
-	return n == len ? 0 : stream_error(n);
+	return n == (ssize_t)bytes ? 0 : stream_error(n);
 }
 
-int frame_recv(struct ask *q, int fd, struct raftblk_msg *m)
+static int line_read(struct raftblk_line *line, void *buf, u32 bytes)
 {
-	const struct raftblk_wire_header *h = &q->frame.header;
-	u16 bytes;
-	ssize_t n = recv(fd, &q->frame.header, sizeof(q->frame.header), MSG_WAITALL);
+	ssize_t n = recv(container_of(line, struct ask, line)->fd, buf, bytes, MSG_WAITALL);
 
-	if (n != sizeof(q->frame.header))
-		return stream_error(n);
-	if (raftblk_wire_check_header(h) || h->payload_bytes || raftblk_msg_kind(h->type)->entries)
-		return -EPROTO;
-	bytes = le16_to_cpu(h->body_bytes);
-	if (bytes) {
-		n = recv(fd, q->frame.body, bytes, MSG_WAITALL);
-		if (n != bytes)
-			return stream_error(n);
-	}
-	return raftblk_wire_decode(&q->frame.header, q->frame.body, m, NULL, 0);
+	return n == (ssize_t)bytes ? 0 : stream_error(n);
+}
+
+int handshake(struct ask *q, int fd)
+{
+	struct raftblk_handshake *h = &q->line.h;
+
+	q->fd = fd;
+	memset(&q->line, 0, sizeof(q->line));
+	q->line.write = line_write;
+	q->line.read = line_read;
+	memcpy(h->uuid, q->uuid, sizeof(h->uuid));
+	memcpy(h->incarnation, q->incarnation, sizeof(h->incarnation));
+	h->role = RAFTBLK_CONN_JOIN;
+	h->by_token = q->by_token;
+	h->secrets = q->secrets;
+	h->offers = RAFTBLK_FEATURES;
+	return set_patience(fd, q->deadline, AUTH_MS) ? raftblk_line_connect(&q->line) : -ETIMEDOUT;
 }

@@ -58,7 +58,7 @@ static int run_convert(const struct args *a)
 	if (ret)
 		return ret;
 	err = device_super(&dev, &s, &copy, &why);
-	explicit_bzero(s.key, sizeof(s.key));
+	raftblk_secrets_forget(&s.secrets);
 	if (err == -ENODATA)
 		ret = fail(EXIT_ERROR, "%s is not a member of a raftblk volume; nothing was done", dev.path);
 	else if (err)

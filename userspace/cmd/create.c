@@ -184,7 +184,7 @@ static int create_format(struct device *dev, const struct args *a, struct raftbl
 	home_here(dev->path, &s->home);
 	random_uuid(s->uuid);
 	random_uuid(s->incarnation);
-	random_bytes(s->key, sizeof(s->key));
+	secrets_new(&s->secrets);
 	single_member(s, &config);
 	ret = confirm_loss(dev, a);
 	if (!ret)
@@ -267,7 +267,7 @@ static int run_create(const struct args *a)
 		ret = access_share(&nl, s.name, true);
 	if (up)
 		nl_close(&nl);
-	explicit_bzero(s.key, sizeof(s.key));
+	raftblk_secrets_forget(&s.secrets);
 	return ret;
 
 err_close:

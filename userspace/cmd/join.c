@@ -90,13 +90,13 @@ static const char *read_quietly(FILE *f, struct token *t)
 	return why;
 }
 
-static int read_token(const struct args *a, struct token *t)
+static int read_token(const struct args *a, const char *given, struct token *t)
 {
 	const char *why;
 	FILE *f = stdin;
 
 	if (a->opt[OPT_TOKEN]) {
-		why = token_parse(a->opt[OPT_TOKEN], t);
+		why = token_parse(given, t);
 		return why ? fail(EXIT_USAGE, "--token: %s", why) : EXIT_OK;
 	}
 	if (a->opt[OPT_TOKEN_FILE] && strcmp(a->opt[OPT_TOKEN_FILE], "-")) {
@@ -249,7 +249,8 @@ static int join_device(struct device *dev, const struct args *a, struct join *jo
 	return ret;
 }
 
-static int join_args(const struct args *a, struct join *join, struct raftblk_super *s)
+static int join_args(const struct args *a, const char *token, struct join *join,
+		     struct raftblk_super *s)
 {
 	const char *why;
 	struct token t;
@@ -280,13 +281,29 @@ static int join_args(const struct args *a, struct join *join, struct raftblk_sup
 		ret = fail(EXIT_USAGE, "the first address must be another member's address; --addr is the "
 			   "address of this machine");
 	if (!ret)
-		ret = read_token(a, &t);
+		ret = read_token(a, token, &t);
 	if (ret)
 		return ret;
 	memcpy(s->uuid, t.uuid, sizeof(s->uuid));
-	memcpy(s->key, t.key, sizeof(s->key));
+	memcpy(join->token, t.key, sizeof(t.key));
+	get_random_bytes(s->secrets.private_key, sizeof(s->secrets.private_key));
 	explicit_bzero(&t, sizeof(t));
 	return EXIT_OK;
+}
+
+/* All users can read the arguments of a process, and finding an address may take long. */
+static int join_args_hidden(const struct args *a, struct join *join, struct raftblk_super *s)
+{
+	char token[4 * TOKEN_TEXT] = "";
+	int ret;
+
+	if (a->opt[OPT_TOKEN]) {
+		snprintf(token, sizeof(token), "%s", a->opt[OPT_TOKEN]);
+		memset((char *)a->opt[OPT_TOKEN], 'x', strlen(a->opt[OPT_TOKEN]));
+	}
+	ret = join_args(a, token, join, s);
+	explicit_bzero(token, sizeof(token));
+	return ret;
 }
 
 static int run_join(const struct args *a)
@@ -295,7 +312,7 @@ static int run_join(const struct args *a)
 	struct join join = { 0 };
 	struct device dev;
 	struct nl nl;
-	int ret = join_args(a, &join, &s);
+	int ret = join_args_hidden(a, &join, &s);
 
 	if (!ret)
 		ret = open_disks(&dev, a);
@@ -317,7 +334,8 @@ static int run_join(const struct args *a)
 	if (!ret)
 		ret = join_up(&nl, a, &s);
 	nl_close(&nl);
-	explicit_bzero(s.key, sizeof(s.key));
+	raftblk_secrets_forget(&s.secrets);
+	explicit_bzero(join.token, sizeof(join.token));
 	return ret;
 }
 
@@ -329,7 +347,7 @@ static const struct opt join_opts[] = {
 	{ OPT_REPLACE, "replace", "NODE",
 	  "take the place of the member with this node id", false },
 	{ OPT_TOKEN, "token", "TOKEN",
-	  "the token; other users of this machine can see it while the command runs", false },
+	  "the token; other users of this machine can see it for a moment", false },
 	{ OPT_TOKEN_FILE, "token-file", "FILE", "read the token from FILE; - is standard input",
 	  false },
 	OPT_DEF_LOG_DEVICE,

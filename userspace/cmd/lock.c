@@ -103,7 +103,7 @@ static void pause_waiter(void)
 {
 	u8 more_ms;
 
-	random_bytes(&more_ms, sizeof(more_ms));
+	get_random_bytes(&more_ms, sizeof(more_ms));
 	usleep((AGAIN_MS + more_ms) * 1000);
 }
 

@@ -1,16 +1,16 @@
 // SPDX-License-Identifier: GPL-2.0
-/* token, member: inviting, showing and changing the members of a volume. */
+/* member: showing and changing the members of a volume. */
 #include <stdio.h>
 #include <string.h>
 #include <unistd.h>
 
 #include "../cluster/ask.h"
+#include "../cluster/keys.h"
 #include "../lib/address.h"
 #include "../lib/confirm.h"
 #include "../lib/error.h"
 #include "../lib/json.h"
 #include "../lib/token.h"
-#include "../module/command.h"
 #include "../module/nl.h"
 #include "../module/volume.h"
 #include "../view/health.h"
@@ -18,44 +18,6 @@
 #include "args.h"
 #include "parse.h"
 #include "verbs.h"
-
-/* Get the volume's token, TOKEN_TEXT bytes; the caller wipes it. */
-static int get_token(struct nl *nl, const char *name, char *text)
-{
-	struct token t;
-	int err = member_token(nl, name, &t);
-
-	if (err)
-		return fail(code_of(-err), "%s: %s", name, nl->error);
-	token_format(&t, text);
-	explicit_bzero(&t, sizeof(t));
-	return EXIT_OK;
-}
-
-static void warn_of_token(void)
-{
-	if (isatty(STDOUT_FILENO))
-		fputs("Keep the token secret: whoever has it can join the volume, read all of its data "
-		      "and change its members.\n", stderr);
-}
-
-static int run_token(const struct args *a)
-{
-	char text[TOKEN_TEXT];
-	struct nl nl;
-	int ret = nl_open(&nl, false);
-
-	if (ret)
-		return ret;
-	ret = get_token(&nl, a->pos[0], text);
-	if (!ret) {
-		puts(text);
-		warn_of_token();
-	}
-	explicit_bzero(text, sizeof(text));
-	nl_close(&nl);
-	return ret;
-}
 
 /**
  * struct request - a parsed "raftblk member ..."
@@ -91,12 +53,13 @@ static int show_join(struct nl *nl, const struct request *q, struct json_object 
 	const char *role = q->a->opt[OPT_ROLE];
 	char token[TOKEN_TEXT], addr[ADDRESS_TEXT];
 	struct raftblk_addr self;
+	struct token t;
 	int ret;
 
 	if (address_from_json(j_get(member_self(vol), "address"), &self))
 		return fail(EXIT_ERROR, "%s: this machine is no longer a member of the volume; run "
 			    "this command on one that is", q->name);
-	ret = get_token(nl, q->name, token);
+	ret = keys_plain_token(nl, q->name, &t);
 	if (ret)
 		return ret;
 	printf("raftblk join %s DEVICE --addr ADDRESS", address_format(&self, addr));
@@ -107,14 +70,15 @@ static int show_join(struct nl *nl, const struct request *q, struct json_object 
 	if (q->node)
 		printf(" --replace %u", q->node);
 	/* Not as an option, because sudo and the shell note commands. */
-	printf("\n%s\n", token);
+	printf("\n%s\n", token_format(&t, token));
 	if (isatty(STDOUT_FILENO))
 		fprintf(stderr, "\nRun the first line on the new machine, with its device and its address in place "
 			"of the words in capitals.\nIt asks for the token, which is the second line.%s\n",
 			q->node ? "\nThe new member replaces the old one as soon as it has caught up. "
 				  "Until then the old one stays a\nmember. If the device holds the old "
 				  "member, add --force, which overwrites its data." : "");
-	warn_of_token();
+	token_warn();
+	explicit_bzero(&t, sizeof(t));
 	explicit_bzero(token, sizeof(token));
 	return EXIT_OK;
 }
@@ -317,18 +281,6 @@ static int run_member(const struct args *a)
 	return ret;
 }
 
-const struct verb token_verb = {
-	.name = "token", .args = "[NAME]", .min = 0, .max = 1,
-	.summary = "print what another machine needs to join",
-	.run = run_token, .unnamed = args_first_missing,
-	.help =
-	"Prints the token: the volume's UUID and key in one word. Anybody who has it can\n"
-	"join the volume, read all of it and change its members. Keep it like a password.\n"
-	"\n"
-	"Example: raftblk token vol0 | ssh n2 raftblk join 10.0.0.1 /dev/vdb \\\n"
-	"             --addr 10.0.0.2 --token-file -",
-};
-
 static const struct opt member_opts[] = {
 	{ OPT_ROLE, "role", "voter|learner|witness", "for add and set: role of the member", false },
 	{ OPT_ADDR, "addr", "ADDR[:PORT]", "for set: address at which the others reach the member", false },
@@ -347,7 +299,8 @@ const struct verb member_verb = {
 	"add NAME [--role ROLE] print the command that makes another machine a member\n"
 	"replace NAME NODE      the same, for a machine that takes NODE's place in one\n"
 	"                       step; the number of voters never changes\n"
-	"remove NAME NODE       remove NODE for good; its id is not used again\n"
+	"remove NAME NODE       remove NODE for good; its id is not used again, its key no\n"
+	"                       longer counts, and all tokens end\n"
 	"set NAME NODE --role voter|learner\n"
 	"                       a learner votes as soon as it has caught up; a voter\n"
 	"                       gives up its vote, and stays as a copy\n"

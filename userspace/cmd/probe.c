@@ -49,7 +49,7 @@ static int run_probe(const struct args *a)
 		ret = EXIT_OK;
 	}
 	device_close(&dev);
-	explicit_bzero(s.key, sizeof(s.key));
+	raftblk_secrets_forget(&s.secrets);
 	return ret;
 }
 

@@ -7,6 +7,7 @@
 #include "../cluster/access.h"
 #include "../cluster/ask.h"
 #include "../cluster/election.h"
+#include "../cluster/keys.h"
 #include "../lib/clock.h"
 #include "../lib/error.h"
 #include "../lib/json.h"
@@ -77,7 +78,8 @@ static int put_setting(struct nl_settings *s, const char *setting)
 	if (strcmp(setting, "read-mode=lease") && strcmp(setting, "read-mode=quorum"))
 		return fail(EXIT_USAGE, "unknown setting '%s'; the settings are io-timeout=TIME, "
 			    "read-mode=lease or read-mode=quorum, election=raft or election=paxos, "
-			    "shared=yes or shared=no, rate-min=SIZE, rate-max=SIZE", setting);
+			    "shared=yes or shared=no, encrypt=on or encrypt=off, rate-min=SIZE, "
+			    "rate-max=SIZE", setting);
 	s->has_read_mode = true;
 	s->quorum_reads = !strcmp(setting, "read-mode=quorum");
 	return EXIT_OK;
@@ -121,6 +123,7 @@ static int run_set(const struct args *a)
 {
 	struct nl_settings s = { 0 };
 	bool elects = false, tunes = false, paxos = false, shares = false, shared = false;
+	bool ciphers = false, encrypt = true;
 	struct nl nl;
 	int ret = EXIT_OK;
 
@@ -132,6 +135,9 @@ static int run_set(const struct args *a)
 		} else if (!strncmp(a->pos[i], "shared=", 7)) {
 			ret = access_parse_shared(a->pos[i] + 7, &shared);
 			shares = true;
+		} else if (!strncmp(a->pos[i], "encrypt=", 8)) {
+			ret = keys_parse_encrypt(a->pos[i] + 8, &encrypt);
+			ciphers = true;
 		} else {
 			ret = put_setting(&s, a->pos[i]);
 			tunes = true;
@@ -149,6 +155,8 @@ static int run_set(const struct args *a)
 		ret = election_set(&nl, a->pos[0], paxos);
 	if (shares && !ret)
 		ret = access_share(&nl, a->pos[0], shared);
+	if (ciphers && !ret)
+		ret = keys_set_encrypt(&nl, a->pos[0], encrypt);
 	nl_close(&nl);
 	return ret;
 }
@@ -174,6 +182,10 @@ const struct verb set_verb = {
 	"shared=yes             all machines can write at the same time. This is only for a\n"
 	"                       cluster filesystem such as OCFS2 or GFS2. ext4 or XFS that\n"
 	"                       is mounted on two machines will be destroyed\n"
+	"encrypt=on             members encrypt what they send to each other (default).\n"
+	"                       Switching this on again ends all tokens\n"
+	"encrypt=off            they only prove who they are when they connect. This is\n"
+	"                       faster, but only for links that you trust\n"
 	"\n"
 	"For the member on this machine:\n"
 	"rate-min=SIZE          members that catch up may always read this much per second\n"
@@ -184,8 +196,8 @@ const struct verb set_verb = {
 	"\n"
 	"Settings last until you change them. Storing them takes a majority. Without one,\n"
 	"the command fails, and the settings apply only on this machine, until the volume\n"
-	"is taken down; election and shared stay as they were. 'raftblk status --settings'\n"
-	"shows them.\n"
+	"is taken down; election, shared and encrypt stay as they were. 'raftblk status\n"
+	"--settings' shows them.\n"
 	"\n"
 	"io-timeout also applies to requests that are waiting already, but not to reads\n"
 	"that this machine's own disk does not answer.\n"

@@ -142,7 +142,7 @@ static int move_member(const char *path, const char *text)
 		ret = ret ? ret : format_move(&dev, &to);
 	}
 	device_close(&dev);
-	explicit_bzero(s.key, sizeof(s.key));
+	raftblk_secrets_forget(&s.secrets);
 	return ret;
 }
 
@@ -182,7 +182,7 @@ static void tell_addresses(const char *path)
 			fprintf(stderr, "%s%u=ADDR", i ? "," : "", ckpt.applied.config.member[i].id);
 		fputs("\n", stderr);
 	}
-	explicit_bzero(s.key, sizeof(s.key));
+	raftblk_secrets_forget(&s.secrets);
 	device_close(&dev);
 }
 

@@ -4,6 +4,7 @@
 #include <stdio.h>
 
 #include "../cluster/ask.h"
+#include "../cluster/keys.h"
 #include "../lib/confirm.h"
 #include "../lib/error.h"
 #include "../lib/json.h"
@@ -73,7 +74,12 @@ static int upgrade_volume(struct nl *nl, const struct args *a, struct json_objec
 			       fail(code_of(-err), "%s: %s", name, nl->error);
 	printf("%s is upgraded, with no way back: it has the feature %s\n", name,
 	       features_describe(c.features, what));
-	return EXIT_OK;
+	if (!(c.features & RAFTBLK_FEATURE_KEYS))
+		return EXIT_OK;
+	fflush(stdout);
+	fprintf(stderr, "Its old token has ended, and only these keys count from now on. Check that 'raftblk "
+		"key list %s' on each machine shows the same key for that machine.\n", name);
+	return keys_list(nl, name);
 }
 
 static int run_upgrade(const struct args *a)

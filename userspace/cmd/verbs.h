@@ -19,6 +19,7 @@ extern const struct verb metrics_verb;
 extern const struct verb events_verb;
 extern const struct verb transfer_verb;
 extern const struct verb member_verb;
+extern const struct verb key_verb;
 extern const struct verb resize_verb;
 extern const struct verb set_verb;
 extern const struct verb fence_verb;

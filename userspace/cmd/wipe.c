@@ -15,6 +15,28 @@
 #include "args.h"
 #include "verbs.h"
 
+/* @s: NULL if the superblock cannot be read */
+static int erase(const struct device *dev, const struct raftblk_super *s)
+{
+	bool has_keys = !s || raftblk_super_features(s) & RAFTBLK_FEATURE_KEYS;
+	/* Where the log was, the other program may have data by now. */
+	bool finds_log = s && !home_is_reused(dev);
+	int err = has_keys && finds_log ? format_erase_keys(dev, s) : 0;
+
+	if (!err)
+		err = format_erase(dev);
+	if (err)
+		return fail(EXIT_ERROR, "%s: cannot be written: %s; check the disk, dmesg may say more",
+			    dev->path, strerror(-err));
+	if (has_keys && !finds_log)
+		fprintf(stderr, "The log on %s was not erased, and may hold secrets of the volume. They no "
+			"longer count when this member has been removed.\n", dev->path);
+	else if (has_keys && raftblk_super_log_is_apart(s) && !raftblk_super_is_log(s))
+		fprintf(stderr, "The log device (%s) still holds secrets of the volume; wipe it as well.\n",
+			s->other_path);
+	return EXIT_OK;
+}
+
 static int run_wipe(const struct args *a)
 {
 	struct raftblk_super s;
@@ -26,7 +48,7 @@ static int run_wipe(const struct args *a)
 	if (ret)
 		return ret;
 	err = device_super(&dev, &s, &copy, &why);
-	explicit_bzero(s.key, sizeof(s.key));
+	raftblk_secrets_forget(&s.secrets);
 	if (err == -ENODATA)
 		ret = fail(EXIT_ERROR, "%s is not a member of a raftblk volume; nothing was done",
 			   dev.path);
@@ -42,10 +64,7 @@ static int run_wipe(const struct args *a)
 	if (!ret) {
 		if (!err)
 			fstab_forget(s.name);
-		err = format_erase(&dev);
-		if (err)
-			ret = fail(EXIT_ERROR, "%s: cannot be written: %s; check the disk, dmesg "
-				   "may say more", dev.path, strerror(-err));
+		ret = erase(&dev, err ? NULL : &s);
 	}
 	device_close(&dev);
 	return ret;
@@ -63,7 +82,7 @@ const struct verb wipe_verb = {
 	.opts = wipe_opts, .run = run_wipe,
 	.help =
 	"Asks for the volume's name, or for that of DEV if this is the only copy. Then it\n"
-	"erases superblocks, votes and checkpoints, so that DEV is no longer a member. The\n"
-	"volume's data is not overwritten. The other members still count this one until you\n"
-	"remove it. Refuses a device that is in use.",
+	"erases superblocks, votes, checkpoints and all keys, so that DEV is no longer a\n"
+	"member. The volume's data is not overwritten. The other members still count this one\n"
+	"until you remove it. Refuses a device that is in use.",
 };

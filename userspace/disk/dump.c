@@ -361,7 +361,7 @@ int dump_device(const struct device *dev, bool records, bool versions, struct js
 	bool whole, voted;
 	int copy, err = device_super(dev, &s, &copy, &why);
 
-	explicit_bzero(s.key, sizeof(s.key));
+	raftblk_secrets_forget(&s.secrets);
 	*out = NULL;
 	if (err == -ENODATA) {
 		json_object_put(top);

@@ -24,7 +24,7 @@ int first_refuse(const struct device *dev)
 	const char *why;
 	int copy, err = device_super(dev, &s, &copy, &why);
 
-	explicit_bzero(s.key, sizeof(s.key));
+	raftblk_secrets_forget(&s.secrets);
 	return err || !first_needs_convert(dev, &s) ? EXIT_OK :
 	       fail(EXIT_ERROR, "%s", first_explain(dev->path, s.name, s.node_id, text));
 }

@@ -214,7 +214,7 @@ static int change_super(const struct device *dev, const struct raftblk_addr *lis
 	const char *why;
 	int copy, err = device_super(dev, &s, &copy, &why);
 
-	explicit_bzero(s.key, sizeof(s.key));
+	raftblk_secrets_forget(&s.secrets);
 	if (err)
 		return fail(EXIT_ERROR, "%s: %s", dev->path, why);
 	/* The bytes from disk, because there may be features that this version does not know. */
@@ -239,6 +239,18 @@ int format_move(const struct device *dev, const struct raftblk_addr *listen)
 int format_settle(const struct device *dev, const struct raftblk_home *home)
 {
 	return change_super(dev, NULL, home);
+}
+
+int format_erase_keys(const struct device *dev, const struct raftblk_super *s)
+{
+	u64 slots = RAFTBLK_VOTE_SECTOR(0) * 512, ring = min(dev->bytes, s->ring_start * 512);
+	int err = device_zero(dev, slots, min(dev->bytes, HEAD_BYTES) - slots, NULL) ?:
+		  device_sync(dev);
+
+	if (err || (raftblk_super_log_is_apart(s) && !raftblk_super_is_log(s)))
+		return err;
+	return device_zero(dev, ring, min(dev->bytes - ring, s->ring_sectors * 512),
+			   "erasing the log") ?: device_sync(dev);
 }
 
 int format_erase(const struct device *dev)

@@ -66,6 +66,12 @@ int format_move(const struct device *dev, const struct raftblk_addr *listen);
 /* The same with another home. */
 int format_settle(const struct device *dev, const struct raftblk_home *home);
 
+/*
+ * Erase votes, checkpoints and the log, which may hold a keyring.  The superblocks stay, so that
+ * this can be repeated.  Return 0 or -errno.
+ */
+int format_erase_keys(const struct device *dev, const struct raftblk_super *s);
+
 /* Undo format_finish(); also used by wipe.  Return 0 or -errno. */
 int format_erase(const struct device *dev);
 

@@ -48,7 +48,7 @@ bool home_describe(const char *path, struct home_disk *d)
 	d->path = path;
 	if (stat(path, &st) || read_member(path, &d->super, &d->self))
 		return false;
-	explicit_bzero(d->super.key, sizeof(d->super.key));
+	raftblk_secrets_forget(&d->super.secrets);
 	d->rdev = st.st_rdev;
 	return true;
 }
@@ -56,6 +56,13 @@ bool home_describe(const char *path, struct home_disk *d)
 bool home_read(const char *path, struct home_disk *d)
 {
 	return !home_in_use(path) && home_describe(path, d);
+}
+
+bool home_is_reused(const struct device *dev)
+{
+	struct home_disk d;
+
+	return home_describe(dev->path, &d) && d.self.reused[0];
 }
 
 int home_refuse_reused(const struct device *dev)

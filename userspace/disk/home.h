@@ -40,6 +40,9 @@ int home_check(const struct home_disk *d, bool force);
 /* Has this machine another copy, which comes up instead?  Then store it in @better. */
 bool home_has_better(const struct home_disk *d, struct copy *better);
 
+/* Has another program put its label on the device? */
+bool home_is_reused(const struct device *dev);
+
 /* Refuse a device that another program has taken over.  Return EXIT_OK or an exit code. */
 int home_refuse_reused(const struct device *dev);
 

@@ -53,7 +53,7 @@ int home_find_log(const char *path, bool tell, char *log, size_t size)
 	if (read_member(path, &s, &found[0]) || !raftblk_super_log_is_apart(&s) ||
 	    raftblk_super_is_log(&s))
 		return EXIT_OK;
-	explicit_bzero(s.key, sizeof(s.key));
+	raftblk_secrets_forget(&s.secrets);
 	if (!read_member(s.other_path, &other, &found[0]) && raftblk_super_is_log_of(&other, &s) &&
 	    !found[0].reused[0] && (found[0].at_home || is_file(s.other_path))) {
 		snprintf(log, size, "%s", s.other_path);
@@ -89,7 +89,7 @@ static int refuse_shared(const char *path, const char *log)
 
 	if (stat(path, &st) || read_member(path, &s, &self))
 		return EXIT_OK;
-	explicit_bzero(s.key, sizeof(s.key));
+	raftblk_secrets_forget(&s.secrets);
 	if (!find_copies(&(struct search){ .s = &s, .self = &self, .rdev = st.st_rdev }, copies))
 		return EXIT_OK;
 	return fail(EXIT_ERROR, "%s and %s both hold node %u of volume '%s', and %s is the log of both. "

@@ -94,7 +94,7 @@ int device_confirm_loss(const struct device *dev, confirm_fn *confirm)
 	const char *why;
 	int copy, err = device_super(dev, &s, &copy, &why);
 
-	explicit_bzero(s.key, sizeof(s.key));
+	raftblk_secrets_forget(&s.secrets);
 	if (err && err != -EBADMSG && err != -EOPNOTSUPP)
 		return confirm_other_loss(dev, err, confirm);
 	text_add(warning, sizeof(warning), "%s (%s) ", dev->path, format_size(dev->bytes, size));

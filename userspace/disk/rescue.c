@@ -140,7 +140,7 @@ int make_new(const struct device *dev, struct find *f)
 	/* No copy from before the rescue may count as newer, even if it has often started since. */
 	f->vote.generation += NEWER;
 	random_uuid(f->super.uuid);
-	random_bytes(f->super.key, sizeof(f->super.key));
+	secrets_new(&f->super.secrets);
 	home_here(dev->path, &f->super.home);
 	raftblk_ckpt_alone(&f->ckpt, &f->super, f->last);
 	if (f->new_log || f->log_snapshot)

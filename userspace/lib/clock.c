@@ -19,6 +19,7 @@ static u32 duration_unit(const char *text, size_t len)
 		{ " s sec second seconds ", 1000 },
 		{ " m min minute minutes ", 60000 },
 		{ " h hr hour hours ", 3600000 },
+		{ " d day days ", 86400000 },
 	};
 	char word[16];
 

@@ -1,11 +1,13 @@
 /* SPDX-License-Identifier: GPL-2.0 */
-/* Random numbers and UUIDs. */
+/* Random keys and UUIDs. */
 #ifndef RAFTBLK_TOOL_RANDOM_H
 #define RAFTBLK_TOOL_RANDOM_H
 
-#include "../../kernel/core/base/port.h"
+#include "../../kernel/core/secure/crypto.h"
 
-void random_bytes(void *buf, size_t len);
+/* Make the secrets of a new volume's first member. */
+void secrets_new(struct raftblk_secrets *s);
+
 void random_uuid(u8 uuid[16]);
 char *format_uuid(const u8 uuid[16], char *buf);	/* @buf: 37 bytes */
 

@@ -2,6 +2,7 @@
 #include <ctype.h>
 #include <stdio.h>
 #include <string.h>
+#include <unistd.h>
 
 #include "../../kernel/core/base/crc.h"
 #include "token.h"
@@ -9,7 +10,7 @@
 #define TOKEN_PREFIX	"rb1"
 #define TOKEN_BYTES	(16 + RAFTBLK_KEY_LEN + 4)
 #define TOKEN_FILE_MAX	4096
-#define DAMAGED_TOKEN	"the token was changed when it was copied; 'raftblk token' on a member prints it again"
+#define DAMAGED_TOKEN	"the token was changed when it was copied; 'raftblk token' on a member prints one again"
 
 static const char base32[] = "abcdefghijklmnopqrstuvwxyz234567";
 
@@ -34,6 +35,13 @@ char *token_format(const struct token *t, char *buf)
 	*p = 0;
 	explicit_bzero(raw, sizeof(raw));
 	return buf;
+}
+
+void token_warn(void)
+{
+	if (isatty(STDOUT_FILENO))
+		fputs("Keep the token secret: whoever has it can join the volume, read all of its data "
+		      "and change its members.\n", stderr);
 }
 
 /*

@@ -5,7 +5,7 @@
 
 #include <stdio.h>
 
-#include "../../kernel/uapi/raftblk_disk.h"
+#include "../../kernel/core/format/keys.h"
 
 /**
  * struct token - what a machine needs to join a volume
@@ -21,6 +21,9 @@ struct token {
  */
 #define TOKEN_TEXT	(3 + 84 + 1)
 char *token_format(const struct token *t, char *buf);
+
+/* A token was printed.  On a terminal, say that it is a secret. */
+void token_warn(void);
 
 /* Parse a token; white space around it is skipped.  Return NULL, or what is wrong. */
 const char *token_parse(const char *text, struct token *t);

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: GPL-2.0
 #include "../lib/json.h"
+#include "../lib/random.h"
 #include "command.h"
 #include "message.h"
 #include "spec_gen.h"
@@ -32,7 +33,17 @@ int member_down(struct nl *nl, const char *name, bool force)
 	return nl_call(nl, nlh, NULL, NULL);
 }
 
-int member_token(struct nl *nl, const char *name, struct token *t)
+/* An older module has only the key.  It does not know who asks, so any private key will do. */
+static int take_secrets(struct json_object *reply, const struct token *t, struct raftblk_secrets *s)
+{
+	if (j_get(reply, "secrets"))
+		return member_parse_hex(j_str(reply, "secrets"), (u8 *)s, sizeof(*s));
+	secrets_new(s);
+	memcpy(s->first, t->key, sizeof(s->first));
+	return 0;
+}
+
+int member_token(struct nl *nl, const char *name, struct token *t, struct raftblk_secrets *s)
 {
 	struct nlmsghdr *nlh = nl_request(nl, RAFTBLK_CMD_TOKEN);
 	struct json_object *reply;
@@ -43,9 +54,9 @@ int member_token(struct nl *nl, const char *name, struct token *t)
 	if (err)
 		return err;
 	if (member_parse_hex(j_str(reply, "uuid"), t->uuid, sizeof(t->uuid)) ||
-	    member_parse_hex(j_str(reply, "key"), t->key, sizeof(t->key))) {
+	    member_parse_hex(j_str(reply, "key"), t->key, sizeof(t->key)) ||
+	    (s && take_secrets(reply, t, s)))
 		err = nl_misread(nl);
-	}
 	json_object_put(reply);
 	return err;
 }

@@ -30,8 +30,8 @@ int nl_up(struct nl *nl, const struct nl_disks *disks, struct json_object **repl
 /* Take a volume down; @force: even if it is in use. */
 int member_down(struct nl *nl, const char *name, bool force);
 
-/* Get the volume's uuid and key, which the caller wipes. */
-int member_token(struct nl *nl, const char *name, struct token *t);
+/* Get the volume's plain token and, unless @s is NULL, this member's secrets.  Erase both. */
+int member_token(struct nl *nl, const char *name, struct token *t, struct raftblk_secrets *s);
 
 /**
  * struct nl_settings - settings to change; each counts only with its has_ field

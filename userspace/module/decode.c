@@ -8,10 +8,23 @@
 #include "message.h"
 #include "spec.h"
 
+static struct json_object *hex_json(const u8 *p, u16 len)
+{
+	char text[2 * len + 1];
+	struct json_object *j;
+
+	text[0] = 0;
+	for (u16 i = 0; i < len; i++)
+		sprintf(text + 2 * i, "%02x", p[i]);
+	j = json_object_new_string(text);
+	explicit_bzero(text, sizeof(text));
+	return j;
+}
+
 static struct json_object *binary_json(const struct spec_attr *a, const void *data, u16 len)
 {
 	const u8 *p = data;
-	char text[2 * 64 + 1];
+	char text[INET6_ADDRSTRLEN];
 
 	switch (a->hint) {
 	case SPEC_HINT_UUID:
@@ -25,10 +38,7 @@ static struct json_object *binary_json(const struct spec_attr *a, const void *da
 	case SPEC_HINT_HEX:
 		break;
 	}
-	for (u16 i = 0; i < len && i < 64; i++)
-		sprintf(text + 2 * i, "%02x", p[i]);
-	text[2 * min(len, 64)] = 0;
-	return json_object_new_string(text);
+	return hex_json(p, len);
 }
 
 /* Flags without a name come from a newer module and are left out. */

@@ -62,11 +62,12 @@ static const char *const spec_feature_names[] = {
 	[10] = "paxos",
 	[11] = "writers",
 	[12] = "locks",
+	[13] = "keys",
 };
 
 const struct spec_enum spec_feature = {
 	.names = spec_feature_names,
-	.nr = 13,
+	.nr = 14,
 };
 
 static const char *const spec_election_names[] = {
@@ -329,6 +330,22 @@ static const struct spec_attr spec_set_volume_attrs[] = {
 	[RAFTBLK_A_VOLUME_DISKLESS] = {
 		.name = "diskless", .type = SPEC_BOOL,
 	},
+	[RAFTBLK_A_VOLUME_ENCRYPT] = {
+		.name = "encrypt", .type = SPEC_BOOL,
+	},
+	[RAFTBLK_A_VOLUME_SECRET_NUMBER] = {
+		.name = "secret_number", .type = SPEC_U32,
+	},
+	[RAFTBLK_A_VOLUME_KEYS_VERSION] = {
+		.name = "keys_version", .type = SPEC_U64,
+	},
+	[RAFTBLK_A_VOLUME_KEYS_CHANGING] = {
+		.name = "keys_changing", .type = SPEC_BOOL,
+	},
+	[RAFTBLK_A_VOLUME_SECRETS] = {
+		.name = "secrets", .type = SPEC_BINARY, .hint = SPEC_HINT_HEX, .min_len = 0,
+		.max_len = 65535,
+	},
 };
 
 const struct spec_set spec_set_volume = {
@@ -562,6 +579,13 @@ static const struct spec_attr spec_set_member_attrs[] = {
 	},
 	[RAFTBLK_A_MEMBER_FENCED] = {
 		.name = "fenced", .type = SPEC_BOOL,
+	},
+	[RAFTBLK_A_MEMBER_PUBLIC_KEY] = {
+		.name = "public_key", .type = SPEC_BINARY, .hint = SPEC_HINT_HEX, .min_len = 32,
+		.max_len = 32,
+	},
+	[RAFTBLK_A_MEMBER_ENCRYPTED] = {
+		.name = "encrypted", .type = SPEC_BOOL,
 	},
 };
 

@@ -15,7 +15,9 @@ void raftblk_super_encode(const struct raftblk_super *s, void *buf)
 	d->incompat = cpu_to_le64(s->incompat);
 	memcpy(d->uuid, s->uuid, sizeof(d->uuid));
 	memcpy(d->incarnation, s->incarnation, sizeof(d->incarnation));
-	memcpy(d->key, s->key, sizeof(d->key));
+	memcpy(d->key, s->secrets.first, sizeof(d->key));
+	memcpy(d->private_key, s->secrets.private_key, sizeof(d->private_key));
+	d->first_keys = s->secrets.keys;
 	memcpy(d->name, s->name, strnlen(s->name, sizeof(d->name) - 1));
 	d->node_id = cpu_to_le32(s->node_id);
 	d->block_size = cpu_to_le32(s->block_size);
@@ -48,7 +50,7 @@ void raftblk_super_for_log(const struct raftblk_super *s, struct raftblk_super *
 	memcpy(log->incarnation, s->other, sizeof(log->incarnation));
 	memcpy(log->other, s->incarnation, sizeof(log->other));
 	memset(log->other_path, 0, sizeof(log->other_path));
-	memset(log->key, 0, sizeof(log->key));
+	raftblk_secrets_forget(&log->secrets);
 	log->home.device = 0;
 }
 
@@ -159,4 +161,13 @@ void raftblk_lock_encode(const struct raftblk_change *c, struct raftblk_wire_loc
 	d->change.to = cpu_to_le32(c->lock.node);
 	d->nonce = cpu_to_le64(c->lock.nonce);
 	memcpy(d->name, c->lock.name, sizeof(d->name));
+}
+
+void raftblk_keys_encode(const struct raftblk_change *c, struct raftblk_wire_keys *d)
+{
+	memset(d, 0, sizeof(*d));
+	d->change.kind = RAFTBLK_CHANGE_KEYS;
+	d->change.part = c->keys_op;
+	d->seconds = cpu_to_le32(c->seconds);
+	memcpy(d->token, c->token, sizeof(d->token));
 }

@@ -57,5 +57,6 @@ void raftblk_ckpt_alone(struct raftblk_ckpt *c, const struct raftblk_super *s, u
 /* Encode @c, which is not a JOIN. */
 void raftblk_change_encode(const struct raftblk_change *c, struct raftblk_wire_change *d);
 void raftblk_lock_encode(const struct raftblk_change *c, struct raftblk_wire_lock *d);
+void raftblk_keys_encode(const struct raftblk_change *c, struct raftblk_wire_keys *d);
 
 #endif /* RAFTBLK_FORMAT_USER_H */

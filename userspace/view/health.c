@@ -77,6 +77,12 @@ static bool is_stranger(struct json_object *m)
 	return is_away(m) && (err == -EREMCHG || err == -EKEYREJECTED);
 }
 
+/* Has it refused this member, whose disk has another key than the volume knows? */
+static bool distrusts_us(struct json_object *m)
+{
+	return is_away(m) && j_s64(m, "last_error") == -EKEYREVOKED;
+}
+
 /**
  * struct view - a volume, and the facts that follow from it
  * @now: the time of day
@@ -240,6 +246,8 @@ static void add_member(char *text, const struct view *v, u32 i)
 	} else if (is_stranger(m)) {
 		add(more(text, ", "), "%s answers, but not with the disk of node %" PRIu64, host(v, i),
 		    j_u64(m, "id"));
+	} else if (distrusts_us(m)) {
+		add(more(text, ", "), "%s does not know this member's key", host(v, i));
 	} else if (is_away(m)) {
 		add(more(text, ", "), "%s away", host(v, i));
 		add_since(text, v->now, j_u64(m, "away"));
@@ -383,6 +391,11 @@ static void add_start(char *text, const struct view *v, u32 away, const char *wo
 		add_install(more(text, "; "), v->vol, member(v, first_of(other)));
 		return;
 	}
+	if (away & those(v, distrusts_us)) {
+		add(more(text, "; "), "run 'raftblk member replace %s %" PRIu64 "' on another member, and "
+		    "join again with this machine", j_str(v->vol, "name"), j_u64(v->vol, "node_id"));
+		return;
+	}
 	if (off)
 		add(more(text, "; "), "start %s (or repair %s network)", names(v, off, word),
 		    hweight32(off) > 1 ? "their" : "its");
@@ -394,7 +407,7 @@ static void add_start(char *text, const struct view *v, u32 away, const char *wo
 static void add_start_or_rescue(char *text, const struct view *v, u32 away, const char *word)
 {
 	add_start(text, v, away, word);
-	if (away && !(away & those(v, health_other_version)))
+	if (away && !(away & (those(v, health_other_version) | those(v, distrusts_us))))
 		add(text, "; if %s gone for good, 'raftblk help rescue' says what to do",
 		    hweight32(away) > 1 ? "they are" : "it is");
 }

@@ -522,6 +522,16 @@ static void show_locks(struct json_object *vol)
 	}
 }
 
+/* Say nothing if all is as it is by default. */
+static void show_exposure(struct json_object *vol)
+{
+	if (j_get(vol, "encrypt") && !j_bool(vol, "encrypt"))
+		printf("  not encrypted; 'raftblk set %s encrypt=on' changes that\n", j_str(vol, "name"));
+	else if (features_to_gain(vol) & RAFTBLK_FEATURE_KEYS)
+		puts("  until it is upgraded, it also takes connections that are not encrypted, and its "
+		     "token cannot end");
+}
+
 static void show_upgrade(struct json_object *vol)
 {
 	char advice[FEATURES_ADVICE];
@@ -542,6 +552,7 @@ static enum raftblk_grade show_volume(struct json_object *vol)
 	show_locks(vol);
 	show_log(vol);
 	show_upgrade(vol);
+	show_exposure(vol);
 	show_hints(vol);
 	return state;
 }
@@ -599,6 +610,8 @@ static void show_settings(struct json_object *vol)
 		     "raft (default): the newest log wins; paxos: a candidate fetches what it lacks");
 	show_setting("shared", j_bool(vol, "shared") ? "yes" : "no",
 		     "no (default): one machine writes at a time; yes: all can, for a cluster filesystem");
+	show_setting("encrypt", j_bool(vol, "encrypt") ? "on" : "off",
+		     "on (default): members encrypt what they send; off: only for links that you trust");
 	printf("%s%s%s, settings that apply only to this machine\n", color("bold"), j_str(vol, "name"), color("off"));
 	format_exact(j_u64(vol, "rate_min"), size, value, sizeof(value));
 	show_setting("rate-min", value,

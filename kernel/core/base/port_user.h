@@ -44,6 +44,8 @@ typedef int64_t s64;
 #define unlikely(x)	__builtin_expect(!!(x), 0)
 #define __printf(a, b)	__attribute__((format(printf, a, b)))
 #define static_assert	_Static_assert
+#define memzero_explicit	explicit_bzero
+#define OPTIMIZER_HIDE_VAR(v)	__asm__("" : "+r" (v))
 #ifndef fallthrough
 #define fallthrough	__attribute__((__fallthrough__))
 #endif

@@ -54,6 +54,17 @@ int raftblk_super_mark(void *buf, u64 features)
 	return 0;
 }
 
+int raftblk_super_set_private_key(void *buf, const u8 *key)
+{
+	struct raftblk_disk_super *d = buf;
+
+	if (!super_is_whole(d))
+		return -EBADMSG;
+	memcpy(d->private_key, key, sizeof(d->private_key));
+	d->crc = cpu_to_le32(crc_of(d));
+	return 0;
+}
+
 void raftblk_super_agree(struct raftblk_super *s, const void *buf)
 {
 	const struct raftblk_disk_super *d = buf;
@@ -196,7 +207,9 @@ static void super_from_disk(struct raftblk_super *s, const struct raftblk_disk_s
 	memset(s, 0, sizeof(*s));
 	memcpy(s->uuid, d->uuid, sizeof(s->uuid));
 	memcpy(s->incarnation, d->incarnation, sizeof(s->incarnation));
-	memcpy(s->key, d->key, sizeof(s->key));
+	memcpy(s->secrets.first, d->key, sizeof(d->key));
+	memcpy(s->secrets.private_key, d->private_key, sizeof(d->private_key));
+	s->secrets.keys = d->first_keys;
 	memcpy(s->name, d->name, sizeof(s->name));
 	s->compat = le64_to_cpu(d->compat);
 	s->incompat = le64_to_cpu(d->incompat);

@@ -5,6 +5,7 @@
 
 #include "config.h"
 #include "entry.h"
+#include "keys.h"
 #include "lost.h"
 #include "sections.h"
 
@@ -34,7 +35,7 @@ struct raftblk_home {
 struct raftblk_super {
 	u8 uuid[16];
 	u8 incarnation[16];
-	u8 key[RAFTBLK_KEY_LEN];
+	struct raftblk_secrets secrets;
 	char name[RAFTBLK_NAME_LEN];	/* NUL terminated */
 	u64 compat;
 	u64 incompat;
@@ -183,6 +184,9 @@ int raftblk_super_set(void *buf, u32 field, u64 value);
 
 /* Add @features to the superblock @buf.  Return as raftblk_super_set(). */
 int raftblk_super_mark(void *buf, u64 features);
+
+/* Store the member's own key in the superblock @buf.  Return as raftblk_super_set(). */
+int raftblk_super_set_private_key(void *buf, const u8 *key);
 
 /*
  * Some formats, such as RAID, ZFS and partition tables, have a label at the end of their device.

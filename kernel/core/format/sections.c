@@ -13,6 +13,7 @@ static const u32 content_min[] = {
 	[RAFTBLK_SECTION_NOTICE] = sizeof(struct raftblk_disk_notice),
 	[RAFTBLK_SECTION_ELECTION] = sizeof(__le64),
 	[RAFTBLK_SECTION_WRITERS] = sizeof(struct raftblk_disk_writers),
+	[RAFTBLK_SECTION_KEYS] = sizeof(struct raftblk_disk_keys),
 };
 
 static const struct raftblk_disk_section *section_at(const void *list, u32 offset)

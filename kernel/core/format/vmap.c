@@ -25,14 +25,10 @@ void raftblk_vmap_init(struct raftblk_vmap *v, const struct raftblk_super *s, u6
 void raftblk_vmap_grow(struct raftblk_vmap *v, u64 data_sectors, u64 *version,
 		       struct raftblk_vmap_block *block)
 {
-	const struct raftblk_super s = {
-		.data_sectors = data_sectors, .extent_sectors = v->extent_sectors,
-	};
-
 	memcpy(version, v->version, v->nr_extents * sizeof(*version));
 	memcpy(block, v->block, v->nr_blocks * sizeof(*block));
-	v->nr_extents = raftblk_vmap_nr_extents(&s);
-	v->nr_blocks = raftblk_vmap_nr_blocks(&s);
+	v->nr_extents = raftblk_vmap_extents_for(data_sectors, v->extent_sectors);
+	v->nr_blocks = raftblk_vmap_blocks_for(v->nr_extents);
 	v->version = version;
 	v->block = block;
 }

@@ -62,15 +62,24 @@ static inline u32 raftblk_vmap_chunk_sectors(const struct raftblk_super *s)
 }
 
 /* How many extents the data area has, and how many blocks the map has. */
+static inline u64 raftblk_vmap_extents_for(u64 data_sectors, u32 extent_sectors)
+{
+	return div64_u64(data_sectors + extent_sectors - 1, extent_sectors);
+}
+
+static inline u64 raftblk_vmap_blocks_for(u64 extents)
+{
+	return div64_u64(extents + RAFTBLK_VMAP_VERSIONS - 1, RAFTBLK_VMAP_VERSIONS);
+}
+
 static inline u64 raftblk_vmap_nr_extents(const struct raftblk_super *s)
 {
-	return div64_u64(s->data_sectors + s->extent_sectors - 1, s->extent_sectors);
+	return raftblk_vmap_extents_for(s->data_sectors, s->extent_sectors);
 }
 
 static inline u64 raftblk_vmap_nr_blocks(const struct raftblk_super *s)
 {
-	return div64_u64(raftblk_vmap_nr_extents(s) + RAFTBLK_VMAP_VERSIONS - 1,
-			 RAFTBLK_VMAP_VERSIONS);
+	return raftblk_vmap_blocks_for(raftblk_vmap_nr_extents(s));
 }
 
 /* Sectors that the map takes on the device: two slots for each block. */

@@ -13,6 +13,24 @@
 #define RAFTBLK_TUNE_ALL	0x07
 
 /**
+ * struct raftblk_asker - what the one who asks for a change has proved in the handshake
+ * @kind: RAFTBLK_ASKER_SELF: the change has not come over the network
+ * @public_key: its own key
+ * @token: with RAFTBLK_ASKER_TOKEN
+ * @clock: this machine's time when the request came, in seconds since 1970
+ */
+struct raftblk_asker {
+	enum {
+		RAFTBLK_ASKER_SELF,
+		RAFTBLK_ASKER_MEMBER,
+		RAFTBLK_ASKER_TOKEN,
+	} kind;
+	u8 public_key[RAFTBLK_KEY_LEN];
+	u8 token[RAFTBLK_KEY_LEN];
+	u64 clock;
+};
+
+/**
  * struct raftblk_change - a requested change of membership, leadership, size, settings or features
  * @features: UPGRADE: the features to switch on.  JOIN: those that the joiner has
  * @size: RESIZE: new size of the volume, in sectors
@@ -33,6 +51,9 @@
  * @role: SET: the new role of the member
  * @lock_op, @lock: LOCK: what to do, and for whom.  The replica sets lock.token if it is held
  * @lock_term: set by the replica: LOCK: the term in which the read with the number @ctx began
+ * @keys_op: KEYS: what to do
+ * @token, @seconds: KEYS: the new token, and how long it lasts
+ * @asker: who asks
  * @deadline: when to give up, 0: never
  * @status: the result: 0, or one of the errors below
  * @leader: set by the replica at the end: node id of the leader, 0: not known
@@ -43,7 +64,7 @@
  *
  * - JOIN adds a learner, which becomes a voter when it has caught up, unless @learner is set.  JOIN
  *   may be repeated: the same disk gets the same id and keeps its role.
- * - REMOVE ends when the member has left.
+ * - REMOVE ends when the member has left, and the volume has a new secret.
  * - SET to voter ends when the change is committed, but the member gets its vote only when it has
  *   caught up.  SET to learner ends when the vote is gone.
  * - RESIZE ends when the new size applies.  A repeated RESIZE continues where the last one was,
@@ -59,6 +80,9 @@
  * Errors:
  * - of all: -EREMOTE: ask @leader; -ETIMEDOUT; -EPERM: this member has left the volume; -EIO: this
  *   member has stopped after a fault; -ESHUTDOWN; -ENOENT: there is no member @to
+ * - of all, about @asker: -EKEYREVOKED: its key is not that of a member; -ENOKEY: its token is
+ *   unknown; -EKEYEXPIRED; -EUSERS: another machine has used the token; -EKEYREJECTED: what it has
+ *   proved does not allow this change
  * - JOIN, REMOVE, SET: -EINPROGRESS: another change is under way; -EALREADY: the member is being
  *   replaced, or replaces another one; -EADDRINUSE: another member has that address; -EINVAL: bad
  *   address; -EBUSY: the member is the last voter with data; -ETXTBSY: the member has the device
@@ -75,7 +99,8 @@
  * - LEAVE: -EHOSTDOWN: another node has the device open for writing and would lose its majority
  * - UPGRADE: -EPROTONOSUPPORT: member @who lacks one of the features; -EHOSTDOWN: member @who is
  *   away; -EINVAL: one of the features needs another one; -E2BIG: the sections are full
- * - ELECTION, FENCE, UNFENCE, SHARE: -EOPNOTSUPP: the volume lacks the feature
+ * - ELECTION, FENCE, UNFENCE, SHARE, KEYS: -EOPNOTSUPP: the volume lacks the feature
+ * - KEYS: -ENOSPC: there is no room for another token
  * - FENCE: -EACCES: member @by is fenced itself
  * - UNFENCE: -ESTALE: member @who is fenced by the committed entry @room, not by @fenced_at.  So
  *   with a @fenced_at of 0, UNFENCE only asks
@@ -104,6 +129,10 @@ struct raftblk_change {
 	enum raftblk_lock_op lock_op;
 	struct raftblk_lock lock;
 	u64 lock_term;
+	enum raftblk_keys_op keys_op;
+	u8 token[RAFTBLK_KEY_LEN];
+	u32 seconds;
+	struct raftblk_asker asker;
 	u64 deadline;
 	int status;
 	u32 leader;

@@ -315,7 +315,8 @@ static const struct raftblk_msg_kind msg_kind[] = {
 	},
 	[RAFTBLK_MSG_CHANGE_RESP] = {
 		"CHANGE_RESP", JOIN, .lengths_ok = change_resp_lengths_ok,
-		FIELDS(STATUS, ENTRY),	/* of a lock that is held: its token; else 0 */
+		FIELDS(STATUS, ENTRY,	/* of a lock that is held: its token; else 0 */
+		       CTX),		/* the version of the leader's keyring */
 	},
 	[RAFTBLK_MSG_RECALL_REQ] = {
 		"RECALL_REQ", CONTROL, .consensus = true, .recall = true,
@@ -475,6 +476,16 @@ static const struct raftblk_msg_kind msg_kind[] = {
 	[RAFTBLK_WIRE_WELCOME] = { "WELCOME", ANY, .body = 0 },
 	[RAFTBLK_WIRE_REFUSED] = { "REFUSED", ANY, FIELDS(STATUS, NEEDS_FIELDS) },
 	[RAFTBLK_WIRE_REMOVED] = { "REMOVED", ANY, .body = sizeof(struct raftblk_wire_response) },
+	[RAFTBLK_WIRE_OFFER] = { "OFFER", ANY, .body = sizeof(struct raftblk_wire_offer) },
+	[RAFTBLK_WIRE_NOISE_1] = { "NOISE_1", ANY, .body = sizeof(struct raftblk_wire_noise_1) },
+	[RAFTBLK_WIRE_NOISE_2] = { "NOISE_2", ANY, .body = RAFTBLK_NOISE_2_BYTES },
+	[RAFTBLK_WIRE_NOISE_3] = {
+		"NOISE_3", ANY, .body = RAFTBLK_NOISE_3_BYTES + sizeof(struct raftblk_wire_intro),
+	},
+	[RAFTBLK_WIRE_VERDICT] = {
+		"VERDICT", ANY, .body = sizeof(struct raftblk_wire_intro),
+		FIELDS(STATUS, NEEDS_FIELDS),
+	},
 };
 
 const struct raftblk_msg_kind *raftblk_msg_kind(u8 type)

@@ -481,6 +481,7 @@ struct raftblk_place {
  * @known_addr: address on which the receiver listens in life @known
  * @known_here: not sent; the receiver sets it if @known_addr is its own address
  * @features: the features that both sides have, from the field "compat" of the handshake
+ * @public_key: the key that the sender has proved in the handshake, or zeros
  */
 struct raftblk_greeting {
 	u64 life;
@@ -491,6 +492,7 @@ struct raftblk_greeting {
 	struct raftblk_addr known_addr;
 	bool known_here;
 	u64 features;
+	u8 public_key[RAFTBLK_KEY_LEN];
 };
 
 #endif /* RAFTBLK_MSG_H */

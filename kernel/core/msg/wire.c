@@ -8,8 +8,10 @@ static_assert(sizeof(struct raftblk_wire_greeting) == 80, "struct raftblk_wire_g
 static_assert(sizeof(struct raftblk_wire_hello) == 176, "struct raftblk_wire_hello");
 static_assert(sizeof(struct raftblk_wire_challenge) == 176, "struct raftblk_wire_challenge");
 static_assert(sizeof(struct raftblk_wire_response) == 32, "struct raftblk_wire_response");
+static_assert(sizeof(struct raftblk_wire_offer) == 72, "struct raftblk_wire_offer");
+static_assert(sizeof(struct raftblk_wire_intro) == 88, "struct raftblk_wire_intro");
 static_assert(sizeof(struct raftblk_wire_join_resp) == 1192, "struct raftblk_wire_join_resp");
-static_assert(sizeof(struct raftblk_wire_join_resp) <= RAFTBLK_WIRE_BODY_MAX &&
+static_assert(sizeof(struct raftblk_wire_joined) <= RAFTBLK_WIRE_BODY_MAX &&
 	      RAFTBLK_MSG_MAX_ENTRIES * sizeof(struct raftblk_disk_desc) <= RAFTBLK_WIRE_BODY_MAX,
 	      "bodies fit");
 static_assert(RAFTBLK_ENTRY_MAX_BYTES <= RAFTBLK_MSG_MAX_BYTES, "every entry can be sent");

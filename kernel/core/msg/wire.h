@@ -14,7 +14,11 @@
 #include "wire_health.h"
 
 #define RAFTBLK_WIRE_MAGIC	0x574b4c42	/* "BLKW" */
-#define RAFTBLK_WIRE_VERSION	1
+#define RAFTBLK_WIRE_VERSION	1	/* of the header */
+
+/* Versions of the handshake */
+#define RAFTBLK_HANDSHAKE_MAC	1
+#define RAFTBLK_HANDSHAKE_NOISE	2
 
 /*
  * The bits of struct raftblk_wire_hello.incompat.  There will be no others: see feature.h.
@@ -39,6 +43,11 @@
 #define RAFTBLK_WIRE_WELCOME	67	/* no body */
 #define RAFTBLK_WIRE_REFUSED	68	/* status: the reason, a positive errno; see below */
 #define RAFTBLK_WIRE_REMOVED	69	/* the receiver is no longer a member */
+#define RAFTBLK_WIRE_OFFER	70
+#define RAFTBLK_WIRE_NOISE_1	71
+#define RAFTBLK_WIRE_NOISE_2	72
+#define RAFTBLK_WIRE_NOISE_3	73
+#define RAFTBLK_WIRE_VERDICT	74	/* status: 0, or the reason of the refusal */
 
 /* Bits of the word "flags".  The row of a type in kind.c says which field each bit stands for. */
 #define RAFTBLK_MSG_F_TRANSFER		0x01
@@ -104,9 +113,11 @@ struct raftblk_wire_got {
 #define RAFTBLK_MAC_LEN		32
 
 /*
- * The handshake: HELLO ->, <- CHALLENGE, RESPONSE ->, <- WELCOME.  The side that connects sends
- * HELLO.  The accepting side may send REFUSED instead of CHALLENGE or WELCOME, and close the
- * connection.  Header fields that are not mentioned are 0 and are ignored.
+ * Documentation/internals/keys.md describes version 2 of the handshake.
+ *
+ * Version 1: HELLO ->, <- CHALLENGE, RESPONSE ->, <- WELCOME.  The side that connects sends HELLO.
+ * The accepting side may send REFUSED instead of CHALLENGE or WELCOME, and close the connection.
+ * Header fields that are not mentioned are 0 and are ignored.
  *
  * CHALLENGE and RESPONSE each have a MAC, which proves that the sender has the volume's key.  It is
  * HMAC-SHA256 with this key over a label (ASCII, without a NUL), the body of HELLO, and the body of
@@ -148,10 +159,12 @@ struct raftblk_wire_greeting {
  * @node_id: node id of the sender; 0 with RAFTBLK_CONN_JOIN
  * @to_id: node id of the member to reach; 0 with RAFTBLK_CONN_JOIN, because any member can answer
  * @role: RAFTBLK_CONN_*
- * @version_min, @version_max: versions of the protocol that the sender speaks
+ * @version_min, @version_max: versions of the handshake that the sender speaks
+ * @by_token: version 2: 1 if the sender has a token, 0 if it has the secrets of a member
+ * @number: version 2: the number of that token, or of the sender's newest secret
  * @compat: the features that the sender has, RAFTBLK_FEATURE_*
  * @incompat: RAFTBLK_WIRE_INCOMPAT
- * @greeting: all 0 with RAFTBLK_CONN_JOIN
+ * @greeting: all 0 with RAFTBLK_CONN_JOIN, and if @version_min is 2
  * @nonce: random, never used twice
  */
 struct raftblk_wire_hello {
@@ -162,8 +175,8 @@ struct raftblk_wire_hello {
 	__u8 role;
 	__u8 version_min;
 	__u8 version_max;
-	__u8 reserved;
-	__le32 reserved2;
+	__u8 by_token;
+	__le32 number;
 	__le64 compat;
 	__le64 incompat;
 	struct raftblk_wire_greeting greeting;
@@ -179,7 +192,7 @@ struct raftblk_wire_hello {
  * struct raftblk_wire_challenge - body of CHALLENGE, the answer to HELLO
  * @incarnation: UUID of the sender's disk
  * @node_id: node id of the sender
- * @version: the highest version of the protocol that both sides speak
+ * @version: 1
  * @compat: the features that both sides have
  * @greeting: its @known is 0 if the sender does not know the incarnation in HELLO
  * @nonce: random, never used twice
@@ -205,6 +218,43 @@ struct raftblk_wire_response {
 	__u8 mac[RAFTBLK_MAC_LEN];
 };
 
+/**
+ * struct raftblk_wire_offer - body of OFFER, the answer to HELLO in version 2
+ * @incarnation, @node_id, @compat, @nonce: as in struct raftblk_wire_challenge
+ * @version: 2
+ * @number: of the secret or token to use
+ */
+struct raftblk_wire_offer {
+	__u8 incarnation[16];
+	__le32 node_id;
+	__u8 version;
+	__u8 reserved[3];
+	__le64 compat;
+	__le32 number;
+	__le32 reserved2;
+	__u8 nonce[RAFTBLK_NONCE_LEN];
+};
+
+#define RAFTBLK_INTRO_PLAIN	0x01	/* the sender has encrypt=off */
+
+/* Payload of Noise's third message, and body of VERDICT.  @flags: RAFTBLK_INTRO_* */
+struct raftblk_wire_intro {
+	struct raftblk_wire_greeting greeting;
+	__u8 flags;
+	__u8 reserved[7];
+};
+
+/* Lengths of Noise's messages without their payloads */
+#define RAFTBLK_NOISE_1_BYTES	48
+#define RAFTBLK_NOISE_2_BYTES	96
+#define RAFTBLK_NOISE_3_BYTES	64
+
+/* Body of NOISE_1.  @gate: a MAC, which is checked before any work with public keys */
+struct raftblk_wire_noise_1 {
+	__u8 message[RAFTBLK_NOISE_1_BYTES];
+	__u8 gate[RAFTBLK_MAC_LEN];
+};
+
 #define RAFTBLK_JOIN_LOOK	1	/* status of JOIN_REQ: answer, but do not add the sender */
 
 /**
@@ -227,7 +277,17 @@ struct raftblk_wire_join_resp {
 	struct raftblk_disk_config config;
 };
 
-/* For REFUSED and JOIN_RESP: say that the volume needs @features. */
+/**
+ * struct raftblk_wire_joined - body of JOIN_RESP to a new member of a volume with a keyring
+ * @first: secret 0
+ */
+struct raftblk_wire_joined {
+	struct raftblk_wire_join_resp resp;
+	__u8 first[RAFTBLK_KEY_LEN];
+	struct raftblk_disk_keys keys;
+};
+
+/* For REFUSED, VERDICT and JOIN_RESP: say that the volume needs @features. */
 static inline void raftblk_msg_say_needs(struct raftblk_msg *m, u64 features)
 {
 	m->needs.features = features;

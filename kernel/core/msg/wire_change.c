@@ -4,6 +4,7 @@
 
 static_assert(sizeof(struct raftblk_wire_change) == 32, "struct raftblk_wire_change");
 static_assert(sizeof(struct raftblk_wire_lock) == 72, "struct raftblk_wire_lock");
+static_assert(sizeof(struct raftblk_wire_keys) == 72, "struct raftblk_wire_keys");
 static_assert(sizeof(struct raftblk_wire_resize_resp) == 16, "struct raftblk_wire_resize_resp");
 
 /* SET has to change something: the role, the address or both. */
@@ -94,12 +95,26 @@ static int decode_lock(struct raftblk_change *c, const struct raftblk_wire_lock 
 	return 0;
 }
 
+static int decode_keys(struct raftblk_change *c, const struct raftblk_wire_keys *k, u32 bytes)
+{
+	const struct raftblk_wire_change *d = &k->change;
+
+	if (bytes < sizeof(*k) || d->part < RAFTBLK_KEYS_ROTATE ||
+	    d->part > RAFTBLK_KEYS_TOKEN_ONCE || names_member(d) || d->size || k->reserved ||
+	    (d->part >= RAFTBLK_KEYS_TOKEN) != !!k->seconds)
+		return -EPROTO;
+	c->keys_op = d->part;
+	c->seconds = le32_to_cpu(k->seconds);
+	memcpy(c->token, k->token, sizeof(k->token));
+	return 0;
+}
+
 int raftblk_change_decode(struct raftblk_change *c, const struct raftblk_wire_change *d, u32 bytes)
 {
 	static const u8 zero[16];
 
 	memset(c, 0, sizeof(*c));
-	if (!d->kind || d->kind > RAFTBLK_CHANGE_SHARE || d->reserved || d->reserved2 ||
+	if (!d->kind || d->kind > RAFTBLK_CHANGE_KEYS || d->reserved || d->reserved2 ||
 	    (d->kind != RAFTBLK_CHANGE_TUNE && d->io_timeout))
 		return -EPROTO;
 	c->kind = d->kind;
@@ -113,6 +128,8 @@ int raftblk_change_decode(struct raftblk_change *c, const struct raftblk_wire_ch
 		return decode_election(c, d);
 	if (c->kind == RAFTBLK_CHANGE_LOCK)
 		return decode_lock(c, (const void *)d, bytes);
+	if (c->kind == RAFTBLK_CHANGE_KEYS)
+		return decode_keys(c, (const void *)d, bytes);
 	if (c->kind == RAFTBLK_CHANGE_SHARE)
 		return decode_share(c, d);
 	if (c->kind == RAFTBLK_CHANGE_FENCE || c->kind == RAFTBLK_CHANGE_UNFENCE)

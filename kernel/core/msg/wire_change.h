@@ -23,6 +23,7 @@ enum raftblk_change_kind {
 	RAFTBLK_CHANGE_FENCE,		/* cuts a machine off */
 	RAFTBLK_CHANGE_UNFENCE,
 	RAFTBLK_CHANGE_SHARE,		/* chooses whether several machines may write */
+	RAFTBLK_CHANGE_KEYS,		/* changes the keyring */
 };
 
 /* The role that SET gives to a member. */
@@ -37,6 +38,15 @@ enum raftblk_lock_op {
 	RAFTBLK_LOCK_TAKE = 1,
 	RAFTBLK_LOCK_CONFIRM,
 	RAFTBLK_LOCK_RELEASE,
+};
+
+/* What KEYS does. */
+enum raftblk_keys_op {
+	RAFTBLK_KEYS_ROTATE = 1,
+	RAFTBLK_KEYS_ENCRYPT_ON,
+	RAFTBLK_KEYS_ENCRYPT_OFF,
+	RAFTBLK_KEYS_TOKEN,
+	RAFTBLK_KEYS_TOKEN_ONCE,
 };
 
 /**
@@ -85,6 +95,18 @@ struct raftblk_wire_lock {
 	struct raftblk_wire_change change;
 	__le64 nonce;
 	char name[RAFTBLK_LOCK_NAME_LEN];
+};
+
+/**
+ * struct raftblk_wire_keys - body of CHANGE_REQ for KEYS
+ * @change: part is an enum raftblk_keys_op.  The rest is 0
+ * @token, @seconds: the new token and how long it lasts; else 0
+ */
+struct raftblk_wire_keys {
+	struct raftblk_wire_change change;
+	__u8 token[RAFTBLK_KEY_LEN];
+	__le32 seconds;
+	__le32 reserved;
 };
 
 /**

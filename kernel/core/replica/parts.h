@@ -93,7 +93,7 @@ struct raftblk_scratch {
 		struct raftblk_wire_fetch fetch;
 		struct raftblk_wire_data data;
 		struct raftblk_wire_got got;
-		__le64 sections[128];
+		__le64 sections[384];
 		struct raftblk_disk_writer writer;
 		struct raftblk_entry submit[RAFTBLK_SUBMIT_MAX];
 	} body;

@@ -55,7 +55,7 @@ bool raftblk_replica_greeted(struct raftblk_replica *rep, u64 now, u32 id,
 		return false;
 	}
 	if (raft_accepts_life(&rep->raft, now, id, g->life)) {
-		raftblk_feature_greeted(rep, id, g->features);
+		raftblk_feature_greeted(rep, id, g);
 		return raftblk_replica_admits(rep, g->features);
 	}
 	if (raft_copy_found(&rep->raft, now, id, g))
@@ -205,6 +205,8 @@ static void replica_settle(struct raftblk_replica *rep)
 	raftblk_replica_owner_step(rep);
 	if (rep->feature.marked & ~rep->feature.on)
 		raftblk_feature_step(rep);
+	if (rep->keyring.check)
+		raftblk_keys_step(rep);
 	raftblk_locks_step(rep);
 	if (!list_empty(&rep->change.waiting))
 		raftblk_replica_changes_step(rep);

@@ -170,6 +170,8 @@ struct raftblk_action {
  * @lock_ns: as the leader, free a lock that was not confirmed for this long
  * @features: the features that this member offers
  * @hash_key: key for comparing blocks, until the volume has one in its sections
+ * @public_key: belongs to this member's private key
+ * @random: makes secrets and tokens
  */
 struct raftblk_replica_params {
 	struct raft_params raft;
@@ -189,6 +191,8 @@ struct raftblk_replica_params {
 	u64 lock_ns;
 	u64 features;
 	struct raftblk_hash_key hash_key;
+	u8 public_key[RAFTBLK_KEY_LEN];
+	void (*random)(void *buf, size_t bytes);
 };
 
 #define RAFTBLK_REPLICA_PARAMS_DEFAULT { \
@@ -291,6 +295,7 @@ struct raftblk_replica {
 	u32 wishes;				/* common/wish.c */
 	struct raftblk_track track;		/* common/track.c */
 	struct raftblk_features feature;	/* common/feature.c */
+	struct raftblk_keyring keyring;		/* common/feature.c, admin/keys.c */
 	struct raftblk_disk disk;		/* common/disk.c */
 	struct raftblk_owed owed[RAFTBLK_MAX_MEMBERS];
 
@@ -566,6 +571,15 @@ static inline bool raftblk_replica_admits(const struct raftblk_replica *rep, u64
 {
 	return !(rep->feature.needed & ~features);
 }
+
+/* The keyring that this member uses; all zeros if it knows of none. */
+const struct raftblk_disk_keys *raftblk_replica_keys(const struct raftblk_replica *rep);
+
+/* Is a new secret or the first keyring about to come, and to end the present token? */
+bool raftblk_replica_keys_change(const struct raftblk_replica *rep);
+
+/* Leader: may @c->asker ask for @c?  Return 0, -EAGAIN if that is not known yet, or the refusal. */
+int raftblk_replica_may_ask(const struct raftblk_replica *rep, const struct raftblk_change *c);
 
 /* Return what peer @id has offered, or NULL if it has not connected since this member's start. */
 const struct raftblk_offer *raftblk_feature_offer(const struct raftblk_replica *rep, u32 id);

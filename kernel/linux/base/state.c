@@ -128,3 +128,18 @@ void raftblk_report_free(struct raftblk_volume *vol)
 	kfree_skb(r->draft);
 	kfree(r);
 }
+
+void raftblk_keys_publish(struct raftblk_volume *vol)
+{
+	spin_lock_bh(&vol->state_lock);
+	vol->keys = *raftblk_replica_keys(&vol->replica);
+	spin_unlock_bh(&vol->state_lock);
+}
+
+void raftblk_keys_get(struct raftblk_volume *vol, struct raftblk_secrets *s)
+{
+	*s = vol->super.secrets;
+	spin_lock_bh(&vol->state_lock);
+	s->keys = vol->keys;
+	spin_unlock_bh(&vol->state_lock);
+}

@@ -54,7 +54,7 @@ struct raftblk_published_gate {
 	struct raftblk_read_gate gate;
 } ____cacheline_aligned_in_smp;
 
-#define RAFTBLK_NETLINK_STATE_MAX	18400	/* maximum bytes of a volume's state in a message */
+#define RAFTBLK_NETLINK_STATE_MAX	19200	/* maximum bytes of a volume's state in a message */
 
 /**
  * struct raftblk_report - the last published state
@@ -96,5 +96,11 @@ u32 raftblk_volume_log_silent(const struct raftblk_volume *vol);
 
 /* Return the path of the lower or the log device, whichever has been silent for longer. */
 const char *raftblk_volume_silent_path(const struct raftblk_volume *vol);
+
+/* Worker, or before it starts: let other tasks see the replica's present keyring. */
+void raftblk_keys_publish(struct raftblk_volume *vol);
+
+/* Get this member's secrets, with that keyring.  The caller erases them. */
+void raftblk_keys_get(struct raftblk_volume *vol, struct raftblk_secrets *s);
 
 #endif /* RAFTBLK_STATE_H */

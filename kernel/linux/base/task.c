@@ -76,7 +76,7 @@ int raftblk_volume_call(struct raftblk_volume *vol,
 void raftblk_wait_put(struct raftblk_wait *wait)
 {
 	if (refcount_dec_and_test(&wait->ref))
-		kfree(wait);
+		kfree_sensitive(wait);
 }
 
 bool raftblk_wait_answer(struct raftblk_wait *wait)

@@ -10,7 +10,7 @@
  *	disk->open_mutex		held by the block layer while it opens or closes a disk
  *	  raftblk_volumes_lock		table of volumes, generation
  *	  vol->inbox_lock		tasks for the worker
- *	  vol->state_lock		vol->state
+ *	  vol->state_lock		vol->state, vol->keys
  * While one of the last three is held, no other lock is taken.  The worker takes no lock that
  * somebody may hold while waiting for the worker.
  */
@@ -62,6 +62,7 @@ struct task_struct;
  *	only the worker changes it
  * @super_copy, @log_copy: which copy of the superblock was read, on the lower device and on the
  *	log device
+ * @key_is_new: the private key in @super was made at this start
  * @path: path of the lower device as the user gave it; for messages and status
  * @log_dev, @log_path: the log device and its path; 0 and NULL if the log is on @dev
  * @thin: the lower device allocates space only for blocks that are written.  Blocks that were never
@@ -99,7 +100,8 @@ struct task_struct;
  * @direct_begun: number of direct reads that are in flight or have succeeded
  * @direct_reads, @direct_read_bytes: number and size of direct reads that have succeeded
  * @state: copy of the replica's state for others, see raftblk_volume_state()
- * @state_lock: protects @state
+ * @state_lock: protects @state and @keys
+ * @keys: copy of the keyring that the replica uses
  */
 struct raftblk_volume {
 	struct kref kref;
@@ -115,6 +117,7 @@ struct raftblk_volume {
 	struct raftblk_super super;
 	u8 super_copy;
 	u8 log_copy;
+	bool key_is_new;
 	char *path;
 	char *log_path;
 	bool thin;
@@ -155,6 +158,7 @@ struct raftblk_volume {
 
 	spinlock_t state_lock;
 	struct raftblk_state state;
+	struct raftblk_disk_keys keys;
 	struct dentry *debugfs;
 };
 

@@ -329,15 +329,23 @@ int raftblk_nl_get_dumpit(struct sk_buff *skb, struct netlink_callback *cb)
 	}
 }
 
-/* The volume's key */
+/* The volume's token, and this member's secrets */
 
 static int put_token(struct raftblk_volume *vol, struct sk_buff *skb)
 {
+	struct raftblk_secrets *secrets = kmalloc(sizeof(*secrets), GFP_KERNEL);
 	const struct raftblk_super *s = &vol->super;
+	int err;
 
-	return nla_put_string(skb, RAFTBLK_A_VOLUME_NAME, s->name) ?:
-	       nla_put(skb, RAFTBLK_A_VOLUME_UUID, sizeof(s->uuid), s->uuid) ?:
-	       nla_put(skb, RAFTBLK_A_VOLUME_KEY, sizeof(s->key), s->key);
+	if (!secrets)
+		return -ENOMEM;
+	raftblk_keys_get(vol, secrets);
+	err = nla_put_string(skb, RAFTBLK_A_VOLUME_NAME, s->name) ?:
+	      nla_put(skb, RAFTBLK_A_VOLUME_UUID, sizeof(s->uuid), s->uuid) ?:
+	      nla_put(skb, RAFTBLK_A_VOLUME_KEY, RAFTBLK_KEY_LEN, raftblk_plain_token(secrets)) ?:
+	      nla_put(skb, RAFTBLK_A_VOLUME_SECRETS, sizeof(*secrets), secrets);
+	kfree_sensitive(secrets);
+	return err;
 }
 
 int raftblk_nl_token_doit(struct sk_buff *req, struct genl_info *info)

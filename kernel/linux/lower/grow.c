@@ -27,11 +27,10 @@ static u64 grow_room(struct raftblk_volume *vol)
 
 static int grow_alloc_map(struct raftblk_volume *vol, struct raftblk_grow_op *g)
 {
-	struct raftblk_super s = vol->super;
+	u64 extents = raftblk_vmap_extents_for(g->sectors, vol->super.extent_sectors);
 
-	s.data_sectors = g->sectors;
-	g->version = kvcalloc(raftblk_vmap_nr_extents(&s), sizeof(*g->version), RAFTBLK_VMAP_GFP);
-	g->block = kvcalloc(raftblk_vmap_nr_blocks(&s), sizeof(*g->block), RAFTBLK_VMAP_GFP);
+	g->version = kvcalloc(extents, sizeof(*g->version), RAFTBLK_VMAP_GFP);
+	g->block = kvcalloc(raftblk_vmap_blocks_for(extents), sizeof(*g->block), RAFTBLK_VMAP_GFP);
 	return g->version && g->block ? 0 : -ENOMEM;
 }
 

@@ -5,9 +5,9 @@
 #include <linux/slab.h>
 #include <linux/vmalloc.h>
 
+#include "../../core/secure/crypto.h"
 #include "../base/extack.h"
 #include "../base/volume.h"
-#include "../net/auth.h"
 #include "load.h"
 #include "lower.h"
 
@@ -142,13 +142,32 @@ static void count_start(struct raftblk_volume *vol, void *buf)
 			 -err, vol->log_path);
 }
 
-void raftblk_load_restore_super(struct raftblk_volume *vol, void *buf)
+/* A peer must not see a key that the next start would lack. */
+static int store_private_key(struct raftblk_volume *vol, void *buf)
 {
+	const u8 *key = vol->super.secrets.private_key;
+	struct block_device *bdev = raftblk_lower_bdev(vol);
+
+	if (!vol->key_is_new)
+		return 0;
+	return read_slot(bdev, RAFTBLK_SUPER_SECTOR(vol->super_copy), buf) ?:
+	       raftblk_super_set_private_key(buf, key) ?: raftblk_load_write_super(bdev, buf);
+}
+
+int raftblk_load_restore_super(struct raftblk_volume *vol, void *buf,
+			       struct netlink_ext_ack *extack)
+{
+	int err;
+
 	restore_super(raftblk_lower_bdev(vol), vol->path, vol->super_copy, buf);
-	if (!vol->log_path)
-		return;
-	restore_super(raftblk_lower_log_bdev(vol), vol->log_path, vol->log_copy, buf);
-	count_start(vol, buf);
+	if (vol->log_path) {
+		restore_super(raftblk_lower_log_bdev(vol), vol->log_path, vol->log_copy, buf);
+		count_start(vol, buf);
+	}
+	err = store_private_key(vol, buf);
+	if (err)
+		NL_SET_ERR_MSG(extack, "the superblock cannot be written; check the disk, dmesg may say more");
+	return err;
 }
 
 /* Are version map and data area inside the lower device, and do they fit its sectors? */
@@ -366,18 +385,24 @@ static void tell_recovered(struct raftblk_volume *vol, const struct raftblk_reco
 			found->corrupt_index, found->why ?: "unreadable");
 }
 
-/* The key for comparing blocks, until the volume has one of its own. */
-static int derive_hash_key(struct raftblk_volume *vol, struct raftblk_hash_key *key,
-			   struct netlink_ext_ack *extack)
+/* Make a private key if the disk is from an older release, and derive what the replica needs. */
+static int take_keys(struct raftblk_volume *vol, struct raftblk_replica_params *params)
 {
-	__le64 word[2];
-	int err = raftblk_auth_derive(vol->super.key, "raftblk hashes", word, sizeof(word));
+	struct raftblk_secrets *s = &vol->super.secrets;
+	__le64 word[RAFTBLK_KEY_LEN / sizeof(__le64)];
+	int err = wait_for_random_bytes();
 
 	if (err)
-		NL_SET_ERR_MSG(extack, "HMAC-SHA256 cannot be set up; check that this kernel supports it, and that there is free memory");
-	*key = (struct raftblk_hash_key){ { le64_to_cpu(word[0]), le64_to_cpu(word[1]) } };
+		return err;
+	vol->key_is_new = !raftblk_key_is_set(s->private_key);
+	if (vol->key_is_new)
+		curve25519_generate_secret(s->private_key);
+	raftblk_derive((u8 *)word, s->first, "raftblk hashes");
+	params->hash_key.word[0] = le64_to_cpu(word[0]);
+	params->hash_key.word[1] = le64_to_cpu(word[1]);
 	memzero_explicit(word, sizeof(word));
-	return err;
+	params->random = get_random_bytes;
+	return curve25519_generate_public(params->public_key, s->private_key) ? 0 : -EINVAL;
 }
 
 static int start_replica(struct raftblk_volume *vol, const struct raftblk_vote *vote,
@@ -399,8 +424,7 @@ static int start_replica(struct raftblk_volume *vol, const struct raftblk_vote *
 		err = -ENOMEM;
 		goto err_free;
 	}
-	err = derive_hash_key(vol, &params.hash_key, extack) ?:
-	      load_vmap(vol, reader.buf, ckpt->applied.index, extack);
+	err = take_keys(vol, &params) ?: load_vmap(vol, reader.buf, ckpt->applied.index, extack);
 	if (err)
 		goto err_free;
 	params.features = raftblk_super_offers(&vol->super);

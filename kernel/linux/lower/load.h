@@ -30,8 +30,10 @@ int raftblk_load_super(struct raftblk_volume *vol, void *buf, struct netlink_ext
  * If one copy of the superblock is damaged or older, rewrite it from the other.  Call this only
  * after raftblk_load_replica() has succeeded, because a device that is refused must not be changed.
  * If there is a log device, do the same there, and count this start in both devices' superblocks.
+ * Store the private key if it is new.  Return 0, or -errno with a message in @extack if that fails.
  */
-void raftblk_load_restore_super(struct raftblk_volume *vol, void *buf);
+int raftblk_load_restore_super(struct raftblk_volume *vol, void *buf,
+			       struct netlink_ext_ack *extack);
 
 /*
  * Change a field in both copies of the superblock, one after the other.  @good: the number of a

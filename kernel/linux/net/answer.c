@@ -20,6 +20,7 @@
  * @type: type of the question; the answer's type is the next number
  * @look: the asking machine does not join yet, and only wants to know the volume's properties
  * @needs: the features that a joiner must have, filled in by the worker
+ * @keys_version: that of the keyring, filled in by the worker
  * @bytes: length of @body
  * @body: body of the answer, filled in by the worker
  */
@@ -29,11 +30,29 @@ struct answer {
 	u8 type;
 	bool look;
 	u64 needs;
+	u64 keys_version;
 	u16 bytes;
-	u8 body[sizeof(struct raftblk_wire_join_resp)] __aligned(8);
+	u8 body[sizeof(struct raftblk_wire_joined)] __aligned(8);
 };
 
 /* In the worker */
+
+/* The new member needs these before it can connect to anybody. */
+static void put_secrets(struct answer *ans, struct raftblk_volume *vol)
+{
+	struct raftblk_wire_joined *j = (void *)ans->body;
+
+	memcpy(j->first, vol->super.secrets.first, sizeof(j->first));
+	j->keys = *raftblk_replica_keys(&vol->replica);
+	ans->bytes = sizeof(*j);
+}
+
+/* Does the keyring have the key of the one who asks?  Then that is a member, not just invited. */
+static bool has_joined(const struct answer *ans, const struct raftblk_replica *rep)
+{
+	return !ans->look &&
+	       raftblk_keys_owner(raftblk_replica_keys(rep), ans->change.asker.public_key);
+}
 
 /*
  * Add what a machine must know to format its disk and join, such as how large its log should be.  A
@@ -59,6 +78,8 @@ static void put_volume(struct answer *ans, struct raftblk_volume *vol)
 	r->config_index = cpu_to_le64(config->index);
 	raftblk_config_encode(config, &r->config);
 	ans->bytes = sizeof(*r);
+	if (has_joined(ans, &vol->replica))
+		put_secrets(ans, vol);
 }
 
 /* Add the leader's address.  If it is unknown, answer as if there were no leader. */
@@ -92,24 +113,16 @@ static void put_culprit(struct answer *ans)
 	ans->bytes = sizeof(*r);
 }
 
-/* An older tool cannot name what is missing, so say it here. */
-static void tell_joiner_lacks(struct raftblk_volume *vol, u64 features)
-{
-	char names[RAFTBLK_FEATURES_TEXT];
-
-	vol_info_ratelimited(vol, "refused a machine that wants to join, because it lacks features of this volume (%s); install raftblk " RAFTBLK_RELEASE_FORMAT " or newer there\n",
-			     raftblk_features_text(features, names),
-			     RAFTBLK_RELEASE_PARTS(raftblk_features_release(features)));
-}
-
 void raftblk_answer_changed(struct raftblk_volume *vol, struct raftblk_change *c)
 {
 	struct answer *ans = container_of(c, struct answer, change);
 
 	if (ans->type == RAFTBLK_MSG_JOIN_REQ)
 		ans->needs = vol->replica.feature.needed;
-	if (c->kind == RAFTBLK_CHANGE_JOIN && c->status == -EPROTONOSUPPORT)
-		tell_joiner_lacks(vol, ans->needs & ~c->features);
+	/* Whoever gets the answer may rely on the new keyring in the next handshake. */
+	if (!raftblk_volume_is_stopped(vol))
+		raftblk_net_follow_keys(vol->net);
+	ans->keys_version = vol->replica.keyring.version;
 	if (!c->status && ans->type == RAFTBLK_MSG_JOIN_REQ)
 		put_volume(ans, vol);
 	else if (c->status == -EREMOTE)
@@ -147,24 +160,26 @@ static void answer_task(struct raftblk_volume *vol, struct raftblk_task *task, b
 	ans->change.status = stopped ? -ESHUTDOWN : check_leads(&vol->replica);
 	if (!ans->change.status && !raftblk_replica_admits(&vol->replica, ans->change.features))
 		ans->change.status = -EPROTONOSUPPORT;
+	if (!ans->change.status)
+		ans->change.status = raftblk_replica_may_ask(&vol->replica, &ans->change);
 	raftblk_answer_changed(vol, &ans->change);
 }
 
 /* In the work item of the handshake, see listen.c */
 
-static int hear_join(struct answer *ans, const struct raftblk_auth *a, const struct raftblk_msg *m)
+static int hear_join(struct answer *ans, const struct raftblk_handshake *h,
+		     const struct raftblk_msg *m)
 {
 	struct raftblk_change *c = &ans->change;
 	struct raftblk_member *member = &c->member;
 
-	if (raftblk_member_decode(member, (const void *)a->frame.body) || member->id ||
-	    !member->addr.port)
+	if (raftblk_member_decode(member, m->body) || member->id || !member->addr.port)
 		return -EPROTO;
 	if (member->flags && member->flags != RAFTBLK_MEMBER_PROMOTE &&
 	    member->flags != (RAFTBLK_MEMBER_PROMOTE | RAFTBLK_MEMBER_WITNESS))
 		return -EPROTO;
 	/* the request must name the same disk as the handshake */
-	if (memcmp(member->incarnation, a->peer_incarnation, sizeof(member->incarnation)))
+	if (memcmp(member->incarnation, h->peer_incarnation, sizeof(member->incarnation)))
 		return -EPROTO;
 	ans->look = m->join_req.look;
 	c->kind = RAFTBLK_CHANGE_JOIN;
@@ -174,22 +189,28 @@ static int hear_join(struct answer *ans, const struct raftblk_auth *a, const str
 	return 0;
 }
 
-static int hear(struct answer *ans, struct raftblk_auth *a, struct socket *sock)
+static int hear(struct answer *ans, struct raftblk_line *line)
 {
+	struct raftblk_asker *asker = &ans->change.asker;
+	const struct raftblk_handshake *h = &line->h;
 	struct raftblk_msg m;
-	int err = raftblk_frame_recv(sock, &a->frame, &m, a->deadline);
+	int err = raftblk_line_receive(line, &m);
 
 	if (err)
 		return err;
 	ans->type = m.type;
 	if (m.type == RAFTBLK_MSG_JOIN_REQ)
-		err = hear_join(ans, a, &m);
+		err = hear_join(ans, h, &m);
 	else if (m.type == RAFTBLK_MSG_CHANGE_REQ)
-		err = raftblk_change_decode(&ans->change, (const void *)a->frame.body,
-					    m.body_bytes);
+		err = raftblk_change_decode(&ans->change, m.body, m.body_bytes);
 	else
 		err = -EPROTO;
 	ans->change.deadline = raftblk_now() + ANSWER_TIMEOUT_NS;
+	asker->kind = h->by_token ? RAFTBLK_ASKER_TOKEN : RAFTBLK_ASKER_MEMBER;
+	asker->clock = ktime_get_real_seconds();
+	memcpy(asker->public_key, h->theirs.public_key, sizeof(asker->public_key));
+	if (h->by_token)
+		memcpy(asker->token, h->proof, sizeof(asker->token));
 	return err;
 }
 
@@ -206,7 +227,7 @@ static int ask_volume(struct raftblk_net *net, struct answer *ans)
 	return err;
 }
 
-static void answer_send(const struct answer *ans, struct raftblk_auth *a, struct socket *sock)
+static void answer_send(const struct answer *ans, struct raftblk_auth *a)
 {
 	struct raftblk_msg m = {
 		.type = raftblk_msg_kind(ans->type)->answer,
@@ -216,21 +237,38 @@ static void answer_send(const struct answer *ans, struct raftblk_auth *a, struct
 		.body_bytes = ans->bytes,
 	};
 
-	raftblk_msg_say_needs(&m, ans->needs);
-	raftblk_frame_send(sock, &a->frame, &m, jiffies + RAFTBLK_AUTH_TIMEOUT);
+	if (ans->type == RAFTBLK_MSG_JOIN_REQ)
+		raftblk_msg_say_needs(&m, ans->needs);
+	else
+		m.ctx = ans->keys_version;
+	raftblk_auth_begin(a, a->sock);
+	raftblk_line_send(&a->line, &m);
 }
 
-void raftblk_answer(struct raftblk_net *net, struct raftblk_auth *a, struct socket *sock)
+/* Is @status about the one who asks?  Some of these numbers have other meanings in other answers. */
+static bool refuses_asker(const struct answer *ans)
+{
+	int status = ans->change.status;
+
+	return status == -ENOKEY || status == -EKEYEXPIRED || status == -EUSERS ||
+	       status == -EKEYREVOKED || status == -EKEYREJECTED ||
+	       (status == -EPROTONOSUPPORT && ans->type == RAFTBLK_MSG_JOIN_REQ);
+}
+
+void raftblk_answer(struct raftblk_net *net, struct raftblk_auth *a)
 {
 	struct answer *ans = kzalloc(sizeof(*ans), GFP_NOIO);
 
 	if (!ans)
 		return;
-	if (hear(ans, a, sock)) {
-		kfree(ans);
+	if (hear(ans, &a->line)) {
+		kfree_sensitive(ans);
 		return;
 	}
-	if (!ask_volume(net, ans))
-		answer_send(ans, a, sock);
+	if (!ask_volume(net, ans)) {
+		if (refuses_asker(ans))
+			raftblk_auth_tell(net->vol, a, ans->change.status);
+		answer_send(ans, a);
+	}
 	raftblk_wait_put(&ans->wait);
 }

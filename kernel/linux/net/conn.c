@@ -6,7 +6,6 @@
 
 #include "../base/task.h"
 #include "../base/volume.h"
-#include "auth.h"
 #include "link.h"
 
 /*
@@ -100,30 +99,34 @@ static void conn_free(struct raftblk_conn *conn)
 {
 	raftblk_rx_exit(&conn->rx);
 	raftblk_tx_exit(&conn->tx);
+	raftblk_bytes_exit(&conn->stream);
 	kfree(conn);
 }
 
 struct raftblk_conn *raftblk_conn_create(struct raftblk_net *net, struct socket *sock,
-					 const struct raftblk_auth *auth)
+					 const struct raftblk_handshake *h)
 {
 	struct raftblk_conn *conn = kzalloc(sizeof(*conn), GFP_NOIO);
 
 	if (!conn)
 		return NULL;
-	if (raftblk_rx_init(&conn->rx, auth->role) || raftblk_tx_init(&conn->tx, auth->role)) {
+	if (raftblk_rx_init(&conn->rx, h->role) || raftblk_tx_init(&conn->tx, h->role) ||
+	    raftblk_bytes_init(&conn->stream, sock, h)) {
 		conn_free(conn);
 		return NULL;
 	}
 	INIT_LIST_HEAD(&conn->node);
-	conn->role = auth->role;
-	conn->peer = auth->peer_id;
-	memcpy(conn->incarnation, auth->peer_incarnation, sizeof(conn->incarnation));
-	conn->greeting = auth->theirs;
-	conn->life = auth->mine.life;
+	conn->role = h->role;
+	conn->peer = h->peer_id;
+	memcpy(conn->incarnation, h->peer_incarnation, sizeof(conn->incarnation));
+	conn->greeting = h->theirs;
+	conn->life = h->mine.life;
+	conn->number = h->number;
+	conn->wanted_plain = raftblk_keys_are_plain(&h->secrets.keys);
 	conn->since = jiffies;
 	conn->sock = sock;
 	conn->net = net;
-	raftblk_sock_set_role(sock, auth->role);
+	raftblk_sock_set_role(sock, h->role);
 	return conn;
 }
 

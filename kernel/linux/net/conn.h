@@ -16,10 +16,9 @@
 
 #include <linux/bvec.h>
 
-#include "../../core/msg/wire.h"
 #include "../base/payload.h"
+#include "stream.h"
 
-struct raftblk_auth;
 struct raftblk_net;
 struct raftblk_net_stat;
 struct sock;
@@ -118,6 +117,8 @@ struct raftblk_tx {
  * @incarnation: incarnation of the peer, authenticated
  * @greeting: greeting of the peer
  * @life: this member's life at the handshake: a number that changes with each start of the member
+ * @number: of the secret that the peer has proved to have
+ * @wanted_plain: this member had encrypt=off at the handshake
  * @flags: CONN_*
  * @node: in net->incoming
  * @since: jiffies when it was established
@@ -132,6 +133,8 @@ struct raftblk_conn {
 	u8 incarnation[16];
 	struct raftblk_greeting greeting;
 	u64 life;
+	u32 number;
+	bool wanted_plain;
 	unsigned long flags;
 	struct list_head node;
 	unsigned long since;
@@ -140,6 +143,7 @@ struct raftblk_conn {
 	void (*saved_write_space)(struct sock *sk);
 	void (*saved_state_change)(struct sock *sk);
 
+	struct raftblk_byte_stream stream;
 	struct raftblk_rx rx;
 	struct raftblk_tx tx;
 	struct raftblk_net_stat *stat;
@@ -149,7 +153,7 @@ struct raftblk_conn {
 
 /* Make a connection that owns @sock, or return NULL if there is no memory.  May sleep. */
 struct raftblk_conn *raftblk_conn_create(struct raftblk_net *net, struct socket *sock,
-					 const struct raftblk_auth *auth);
+					 const struct raftblk_handshake *h);
 
 /* Worker: install the callbacks. */
 void raftblk_conn_attach(struct raftblk_conn *conn);

@@ -94,10 +94,7 @@ static bool dial_finds_format0(struct raftblk_net *net, struct raftblk_auth *a,
 	if (raftblk_sock_for(&net->vol->super.listen, addr, &sock))
 		return false;
 	if (!raftblk_sockset_add(&net->guests, &ref, sock)) {
-		if (!raftblk_sock_connect(sock, addr, true)) {
-			a->deadline = jiffies + RAFTBLK_AUTH_TIMEOUT;
-			found = raftblk_auth_is_format0(a, sock);
-		}
+		found = !raftblk_sock_connect(sock, addr, true) && raftblk_auth_is_format0(a, sock);
 		raftblk_sockset_del(&net->guests, &ref);
 	}
 	raftblk_sock_abort(sock);
@@ -109,6 +106,7 @@ static int dial_greet(struct raftblk_dial *dial, struct raftblk_auth *a)
 {
 	struct raftblk_net *net = dial->link->net;
 	struct raftblk_volume *vol = net->vol;
+	struct raftblk_handshake *h = &a->line.h;
 	struct socket *sock = dial->sock;
 	struct raftblk_sockref ref;
 	int err;
@@ -117,28 +115,28 @@ static int dial_greet(struct raftblk_dial *dial, struct raftblk_auth *a)
 	if (err)
 		return err;
 	dial->sock = NULL;
-	a->deadline = jiffies + RAFTBLK_AUTH_TIMEOUT;
-	a->role = dial->role;
-	raftblk_net_greet(net, a);
-	err = raftblk_auth_client(a, sock);
+	raftblk_auth_begin(a, sock);
+	h->role = dial->role;
+	raftblk_net_greet(net, h);
+	err = raftblk_line_connect(&a->line);
 	if (err == -EIDRM) {
 		set_bit(RAFTBLK_VOL_REMOVED, &vol->flags);
 		raftblk_volume_kick(vol);
 	} else if (err) {
-		raftblk_net_knocked(net, a);
+		raftblk_net_knocked(net, h);
 	}
 	/* raftblk_net_stop() must not find the socket after it was released or passed on. */
 	raftblk_sockset_del(&net->guests, &ref);
 	if (!err)
-		return raftblk_net_add(net, sock, a, dial);
+		return raftblk_net_add(net, sock, h, dial);
 	raftblk_sock_abort(sock);
-	if (err == -ECONNRESET && !a->challenge.version && dial_finds_format0(net, a, &dial->addr))
+	if (err == -ECONNRESET && !h->version && dial_finds_format0(net, a, &dial->addr))
 		return -EPROTOTYPE;
 	return err;
 }
 
-/* If @err is about the peer's version, say so in the kernel log, only once.  Under net->lock. */
-static void dial_tell_version(struct raftblk_link *link, int err)
+/* If @err is about the peer's version or key, say so in the log, only once.  Under net->lock. */
+static void dial_tell(struct raftblk_link *link, int err)
 {
 	const struct raftblk_volume *vol = link->net->vol;
 	char names[RAFTBLK_FEATURES_TEXT];
@@ -159,6 +157,15 @@ static void dial_tell_version(struct raftblk_link *link, int err)
 	else if (err == -EPROTONOSUPPORT)
 		vol_warn(vol, "node %u runs another version of raftblk, so it is not connected; 'raftblk status %s' says what to do\n",
 			 link->id, vol->super.name);
+	else if (err == -EKEYREJECTED)
+		vol_warn(vol, "refused the machine at the address of node %u, because it does not have that member's key; 'raftblk status %s' says what to do\n",
+			 link->id, vol->super.name);
+	else if (err == -EKEYREVOKED)
+		vol_warn(vol, "node %u does not know this member's key; 'raftblk status %s' says what to do\n",
+			 link->id, vol->super.name);
+	else if (err == -EBADMSG)
+		vol_warn(vol, "the connection to node %u was closed because a message arrived damaged; if this repeats, check the network, and who can change packets on it\n",
+			 link->id);
 	else
 		return;
 	link->told = err;
@@ -195,11 +202,11 @@ static void dial_work(struct work_struct *work)
 		err = -ENOMEM;
 	}
 	if (a) {
-		a->peer_id = id;
-		memcpy(a->peer_incarnation, incarnation, sizeof(incarnation));
+		a->line.h.peer_id = id;
+		memcpy(a->line.h.peer_incarnation, incarnation, sizeof(incarnation));
 		err = dial_greet(dial, a);
 	}
-	needs_release = a ? a->needs_release : 0;
+	needs_release = a ? a->line.h.needs_release : 0;
 	kfree_sensitive(a);
 	if (!err)
 		goto out;	/* raftblk_net_add() has cleared dial->busy */
@@ -209,7 +216,7 @@ static void dial_work(struct work_struct *work)
 	/* Take turns between the configured address and the one where the peer was last met. */
 	dial->there = !raftblk_addr_same(&dial->addr, &link->place.addr);
 	link->needs_release = needs_release;
-	dial_tell_version(link, err);
+	dial_tell(link, err);
 	if (err != -EINVAL)	/* then the peer connects, and may have done so already */
 		link->last_error = err;
 	if (link->dials && !net->stopping)

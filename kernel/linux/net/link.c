@@ -35,7 +35,7 @@ static void link_report(struct raftblk_link *link, int err)
 	else if (__ratelimit(&link->log_limit))
 		vol_warn(link->net->vol, "the connection to node %u was closed because %s\n", link->id,
 			 err == -EPROTO ? "that node sent an invalid message; check that both machines have the same version of raftblk" :
-			 "a message arrived damaged; if this repeats, check the network");
+			 "a message arrived damaged; if this repeats, check the network, and who can change packets on it");
 }
 
 void raftblk_link_knock(struct raftblk_link *link)
@@ -195,8 +195,13 @@ bool raftblk_link_greeted(struct raftblk_link *link, const struct raftblk_greeti
 
 bool raftblk_link_is_current(const struct raftblk_link *link, const struct raftblk_conn *conn)
 {
+	const struct raftblk_replica *rep = &link->net->vol->replica;
+	const struct raftblk_disk_keys *keys = raftblk_replica_keys(rep);
+
 	return conn->greeting.life == link->place.life && conn->life == link->net->here.life &&
-	       raftblk_replica_admits(&link->net->vol->replica, conn->greeting.features);
+	       raftblk_replica_admits(rep, conn->greeting.features) &&
+	       raftblk_keys_trust(keys, conn->peer, conn->greeting.public_key, conn->number) &&
+	       conn->wanted_plain == raftblk_keys_are_plain(keys);
 }
 
 void raftblk_link_take(struct raftblk_net *net, struct raftblk_conn *conn)
@@ -261,13 +266,18 @@ void raftblk_net_stat(struct raftblk_volume *vol, u32 slot, struct raftblk_net_s
 	const struct raftblk_config *config = &vol->replica.raft.config;
 	struct raftblk_net *net = vol->net;
 	struct raftblk_link *link = raftblk_link_find(net, config->member[slot].id);
+	u32 role;
 
 	memset(st, 0, sizeof(*st));
 	if (!link)
 		return;
 	*st = link->stat;
-	st->connected[RAFTBLK_CONN_CONTROL] = link->conn[RAFTBLK_CONN_CONTROL];
-	st->connected[RAFTBLK_CONN_DATA] = link->conn[RAFTBLK_CONN_DATA];
+	st->encrypted = true;
+	for (role = 0; role < 2; role++) {
+		st->connected[role] = link->conn[role];
+		if (link->conn[role] && !raftblk_bytes_are_sealed(&link->conn[role]->stream))
+			st->encrypted = false;
+	}
 	if (link->place.life && !raftblk_addr_same(&link->place.addr, &link->addr))
 		st->runs_at = link->place.addr;
 	if (link_has_copy(link))

@@ -25,7 +25,6 @@
 #include "net.h"
 #include "sock.h"
 
-struct crypto_shash;
 struct raftblk_auth;
 struct raftblk_link;
 struct raftblk_listener;
@@ -73,8 +72,8 @@ struct raftblk_dial {
  * @knock: the peer's greeting from a handshake that led to no connection, until the worker reads
  *	it.  If its life is 0, there is none
  * @last_error: why the last attempt to connect failed or the last connection ended, -errno
- * @told: 0, or what the kernel log has said about the peer's version since it last connected,
- *	-errno
+ * @told: 0, or what the kernel log has said about the peer's version or key since it last
+ *	connected, -errno
  * @needs_release: 0, or the release that the peer asked for when it last refused this member
  * @dial: attempts to make the control and the data connection
  * @conn: control and data connection, or NULL
@@ -112,7 +111,6 @@ struct raftblk_link {
  * @kref: held by the volume (from start to stop), and by each handshake that has found this struct
  * @vol: the volume.  The worker, callbacks, dials and handshakes may use it until
  *	raftblk_net_stop() has ended
- * @hmac: HMAC with the volume's key
  * @listener: NULL if the member has no address
  * @in_listener: in listener->nets; protected by listener->lock
  * @guests: sockets that are connecting, or in a handshake for this volume
@@ -124,8 +122,8 @@ struct raftblk_link {
  * @needs: copy of the features that a peer must have, for handshakes
  * @here: this member's address and life (a number that changes with each start), for greetings
  * @knocked: the worker has not yet read the @knock of some link
- * @moved: this member or a peer was started again, or @needs has grown, so some connections are out
- *	of date
+ * @moved: this member or a peer was started again, or @needs or the keyring has changed, so some
+ *	connections are out of date
  * @elsewhere: if this member was started later on another machine, the address of that machine;
  *	else its family is 0
  * @link: peers; only the first @nr_links were ever used
@@ -137,7 +135,6 @@ struct raftblk_link {
 struct raftblk_net {
 	struct kref kref;
 	struct raftblk_volume *vol;
-	struct crypto_shash *hmac;
 	struct raftblk_listener *listener;
 	struct list_head in_listener;
 	struct raftblk_sockset guests;
@@ -175,13 +172,13 @@ void raftblk_net_put(struct raftblk_net *net);
  * of its dials.  Return: 0 or -errno.
  */
 int raftblk_net_add(struct raftblk_net *net, struct socket *sock,
-		    const struct raftblk_auth *auth, struct raftblk_dial *dial);
+		    const struct raftblk_handshake *h, struct raftblk_dial *dial);
 
 /**
  * raftblk_net_admit() - server: may the peer connect to this member?
  *
  * A peer that is not in this member's configuration may have joined while this member was away.  So
- * accept the peer if it has the key, and a higher id than all that this member knows.  Otherwise
+ * accept the peer if it is trusted, and a higher id than all that this member knows.  Otherwise
  * the two could not elect a leader together, although they may be a majority.
  *
  * Return: 0: yes.  -EIDRM: the peer was removed from the volume for good.  -EAGAIN: the peer is not
@@ -189,13 +186,16 @@ int raftblk_net_add(struct raftblk_net *net, struct socket *sock,
  * -EREMCHG: the peer wants to reach another member.  -EINVAL: the peer's id is not above ours, so
  * this side has to connect.  -EPROTONOSUPPORT: the peer lacks a feature of the volume.
  */
-int raftblk_net_admit(struct raftblk_net *net, const struct raftblk_auth *auth);
+int raftblk_net_admit(struct raftblk_net *net, const struct raftblk_handshake *h);
 
-/* Fill in what the handshake says about this side.  @a->peer_id and so on are set. */
-void raftblk_net_greet(struct raftblk_net *net, struct raftblk_auth *a);
+/* Fill in what the handshake says about this side.  @h->peer_id and so on are set. */
+void raftblk_net_greet(struct raftblk_net *net, struct raftblk_handshake *h);
 
 /* A handshake has led to no connection.  Pass the peer's greeting, if it came, to the worker. */
-void raftblk_net_knocked(struct raftblk_net *net, const struct raftblk_auth *auth);
+void raftblk_net_knocked(struct raftblk_net *net, const struct raftblk_handshake *h);
+
+/* Worker: if the replica has a new keyring, use it for handshakes from now on. */
+void raftblk_net_follow_keys(struct raftblk_net *net);
 
 /* link.c; worker only */
 
@@ -214,7 +214,7 @@ void raftblk_link_clear(struct raftblk_link *link);
 /* Act on the peer's greeting.  Return false if one of the two sides does not accept the other. */
 bool raftblk_link_greeted(struct raftblk_link *link, const struct raftblk_greeting *g);
 
-/* Is the connection still valid?  Not if a side was started again since, or lacks a feature. */
+/* Is the connection still valid?  Not if it would not be made like this now. */
 bool raftblk_link_is_current(const struct raftblk_link *link, const struct raftblk_conn *conn);
 
 /* The peer should dial this member but does not.  Connect once; net_knock() repeats this. */
@@ -248,7 +248,7 @@ void raftblk_dial_knock(struct raftblk_dial *dial);
 /* answer.c */
 
 /* Receive one question after the handshake, and answer it.  Blocks for at most a few seconds. */
-void raftblk_answer(struct raftblk_net *net, struct raftblk_auth *a, struct socket *sock);
+void raftblk_answer(struct raftblk_net *net, struct raftblk_auth *a);
 
 /* listen.c */
 

@@ -95,7 +95,7 @@ static struct raftblk_net *handshake_find_net(struct handshake *hs)
 	spin_lock(&l->lock);
 	list_for_each_entry(net, &l->nets, in_listener) {
 		/* net->vol exists at least until raftblk_net_stop() has taken @net off this list */
-		if (memcmp(net->vol->super.uuid, hs->auth.uuid, sizeof(hs->auth.uuid)))
+		if (memcmp(net->vol->super.uuid, hs->auth.line.h.uuid, sizeof(net->vol->super.uuid)))
 			continue;
 		kref_get(&net->kref);
 		found = net;
@@ -117,62 +117,50 @@ static struct raftblk_net *handshake_find_net(struct handshake *hs)
  */
 static int handshake_with(struct handshake *hs, struct raftblk_net *net)
 {
-	struct raftblk_auth *a = &hs->auth;
-	struct raftblk_volume *vol = net->vol;
-	int err, verdict = 0;
+	struct raftblk_line *line = &hs->auth.line;
+	struct raftblk_handshake *h = &line->h;
+	int err;
 
-	raftblk_net_greet(net, a);
-	err = raftblk_auth_server(a, hs->sock);
-	if (err == -EACCES && a->peer_id)
-		vol_info_ratelimited(vol, "refused a machine that says it is node %u, because it does not have the key of this volume; if the real node %u does not answer, 'raftblk member replace %s %u' replaces it\n",
-				     a->peer_id, a->peer_id, vol->super.name, a->peer_id);
-	else if (err == -EACCES)
-		vol_info_ratelimited(vol, "refused a machine that does not have the key of this volume; if it wants to join, 'raftblk token %s' prints the right token\n",
-				     vol->super.name);
-	if (err)
+	raftblk_net_greet(net, h);
+	err = raftblk_line_accept(line);
+	if (!err) {
+		if (h->trusted)
+			WRITE_ONCE(hs->unproven, false);
+		if (h->role == RAFTBLK_CONN_JOIN)
+			err = h->peer_id ? -EPROTO : 0;
+		else
+			err = raftblk_net_admit(net, h);
+		/* This side has to connect.  The greeting tells the worker where the peer is. */
+		if (err == -EINVAL)
+			raftblk_net_knocked(net, h);
+		err = raftblk_line_verdict(line, err);
+	}
+	if (err) {
+		raftblk_auth_tell(net->vol, &hs->auth, err);
 		return err;
-	WRITE_ONCE(hs->unproven, false);
-	if (a->role == RAFTBLK_CONN_JOIN)
-		verdict = a->peer_id ? -EPROTO : 0;
-	else
-		verdict = raftblk_net_admit(net, a);
-	/* This side has to connect.  The peer's greeting tells the worker where the peer is. */
-	if (verdict == -EINVAL)
-		raftblk_net_knocked(net, a);
-	if (verdict == -ESTALE)
-		vol_info_ratelimited(vol, "refused node %u: it came back with another disk, so it has to join as a new member; 'raftblk member replace %s %u' says how\n",
-				     a->peer_id, vol->super.name, a->peer_id);
-	if (verdict == -EIDRM)
-		vol_info_ratelimited(vol, "refused node %u: it was removed from the volume; 'raftblk status' on that machine says what to do\n",
-				     a->peer_id);
-	err = raftblk_auth_verdict(a, hs->sock, verdict) ?: verdict;
-	if (err)
-		return err;
-	if (a->role == RAFTBLK_CONN_JOIN) {
-		raftblk_answer(net, a, hs->sock);
+	}
+	if (h->role == RAFTBLK_CONN_JOIN) {
+		raftblk_answer(net, &hs->auth);
 		return -ESHUTDOWN;	/* handshake_work() waits until the answer has arrived */
 	}
 	/* From now on the socket belongs to the worker, so nobody else may shut it down. */
 	raftblk_sockset_del(&net->guests, &hs->guest);
 	raftblk_sockset_del(&hs->listener->pending, &hs->pending);
-	raftblk_net_add(net, hs->sock, a, NULL);
+	raftblk_net_add(net, hs->sock, h, NULL);
 	return 0;
 }
 
 static int handshake_run(struct handshake *hs)
 {
-	struct raftblk_auth *a = &hs->auth;
 	struct raftblk_net *net;
 	int err;
 
-	err = raftblk_auth_hello(a, hs->sock);
+	err = raftblk_line_hello(&hs->auth.line);
 	if (err)
 		return err;
 	net = handshake_find_net(hs);
-	if (!net) {
-		raftblk_auth_verdict(a, hs->sock, -ENOENT);
-		return -ENOENT;
-	}
+	if (!net)
+		return raftblk_line_verdict(&hs->auth.line, -ENOENT);
 	err = handshake_with(hs, net);
 	raftblk_sockset_del(&net->guests, &hs->guest);
 	raftblk_net_put(net);
@@ -218,23 +206,18 @@ static bool net_knows(struct raftblk_net *net, const struct raftblk_addr *addr)
 	return known;
 }
 
-static bool listener_knows(struct raftblk_listener *l, struct socket *sock)
+static bool listener_knows(struct raftblk_listener *l, const struct sockaddr_storage *peer)
 {
+	const struct sockaddr_in6 *in6 = (const void *)peer;
+	const struct sockaddr_in *in = (const void *)peer;
 	struct raftblk_addr addr = { .family = l->addr.family };
 	struct raftblk_net *net;
-	union {
-		struct sockaddr_storage any;
-		struct sockaddr_in in;
-		struct sockaddr_in6 in6;
-	} peer;
 	bool known = false;
 
-	if (kernel_getpeername(sock, (struct sockaddr *)&peer.any) < 0)
-		return false;
 	if (addr.family == 6)
-		memcpy(addr.ip, &peer.in6.sin6_addr, sizeof(peer.in6.sin6_addr));
+		memcpy(addr.ip, &in6->sin6_addr, sizeof(in6->sin6_addr));
 	else
-		memcpy(addr.ip, &peer.in.sin_addr, sizeof(peer.in.sin_addr));
+		memcpy(addr.ip, &in->sin_addr, sizeof(in->sin_addr));
 	spin_lock(&l->lock);
 	list_for_each_entry(net, &l->nets, in_listener)
 		known |= net_knows(net, &addr);
@@ -278,6 +261,7 @@ static bool listener_has_room(struct raftblk_listener *l, bool member)
 
 static void listener_accepted(struct raftblk_listener *l, struct socket *sock)
 {
+	struct sockaddr_storage from = { };
 	struct handshake *hs;
 	bool member;
 
@@ -287,7 +271,8 @@ static void listener_accepted(struct raftblk_listener *l, struct socket *sock)
 	sock->sk->sk_data_ready = l->saved_data_ready;
 	write_unlock_bh(&sock->sk->sk_callback_lock);
 
-	member = listener_knows(l, sock);
+	member = kernel_getpeername(sock, (struct sockaddr *)&from) >= 0 &&
+		 listener_knows(l, &from);
 	atomic_inc(&l->count[member]);
 	if (!listener_has_room(l, member))
 		goto err_count;
@@ -301,7 +286,8 @@ static void listener_accepted(struct raftblk_listener *l, struct socket *sock)
 	hs->sock = sock;
 	hs->member = member;
 	hs->unproven = true;
-	hs->auth.deadline = jiffies + RAFTBLK_AUTH_TIMEOUT;
+	hs->auth.from = from;
+	raftblk_auth_begin(&hs->auth, sock);
 	raftblk_sock_prepare(sock);
 	sock_set_rcvbuf(sock->sk, HANDSHAKE_BUFFER);
 	if (raftblk_sockset_add(&l->pending, &hs->pending, sock))

@@ -1,6 +1,5 @@
 // SPDX-License-Identifier: GPL-2.0
 /* A volume's part of the network code: start, stop, peers, and the worker's rounds. */
-#include <crypto/hash.h>
 #include <linux/sched.h>
 #include <linux/slab.h>
 #include <net/sock.h>
@@ -8,7 +7,6 @@
 #include "../base/extack.h"
 #include "../base/task.h"
 #include "../base/volume.h"
-#include "auth.h"
 #include "link.h"
 
 /* About how many bytes to read in one call of raftblk_net_work(). */
@@ -18,7 +16,6 @@ static void net_free(struct kref *kref)
 {
 	struct raftblk_net *net = container_of(kref, struct raftblk_net, kref);
 
-	crypto_free_shash(net->hmac);
 	kvfree(net);
 }
 
@@ -41,14 +38,7 @@ static struct raftblk_net *net_alloc(struct raftblk_volume *vol)
 	u32 i;
 
 	if (!net)
-		return ERR_PTR(-ENOMEM);
-	net->hmac = raftblk_auth_hmac(vol->super.key);
-	if (IS_ERR(net->hmac)) {
-		int err = PTR_ERR(net->hmac);
-
-		kvfree(net);
-		return ERR_PTR(err);
-	}
+		return NULL;
 	kref_init(&net->kref);
 	net->vol = vol;
 	net->needs = vol->replica.feature.needed;
@@ -84,10 +74,9 @@ int raftblk_net_start(struct raftblk_volume *vol, struct netlink_ext_ack *extack
 	int err;
 
 	net = net_alloc(vol);
-	if (IS_ERR(net)) {
-		raftblk_extack(extack, "HMAC-SHA256 cannot be set up; check that this kernel supports it, and that there is free memory");
-		return PTR_ERR(net);
-	}
+	if (!net)
+		return -ENOMEM;
+	raftblk_keys_publish(vol);
 	/* A member without an address is the only one of its volume, so nobody connects. */
 	if (vol->super.listen.family) {
 		err = raftblk_listen(net, &vol->super.listen);
@@ -149,25 +138,25 @@ void raftblk_net_stop(struct raftblk_volume *vol)
 	raftblk_net_put(net);
 }
 
-int raftblk_net_admit(struct raftblk_net *net, const struct raftblk_auth *auth)
+int raftblk_net_admit(struct raftblk_net *net, const struct raftblk_handshake *h)
 {
 	struct raftblk_volume *vol = net->vol;
 	int slot, err = 0;
 
-	if (le32_to_cpu(auth->hello.to_id) != vol->super.node_id)
+	if (le32_to_cpu(h->hello.to_id) != vol->super.node_id)
 		return -EREMCHG;
 	spin_lock(&net->lock);
-	slot = raftblk_config_find(&net->config, auth->peer_id);
-	if (slot < 0 && net->settled && raftblk_config_has_left(&net->config, auth->peer_id))
+	slot = raftblk_config_find(&net->config, h->peer_id);
+	if (slot < 0 && net->settled && raftblk_config_has_left(&net->config, h->peer_id))
 		/* Tell the peer that it was removed, because it may have been away then. */
 		err = -EIDRM;
-	else if (net->needs & ~auth->theirs.features)
+	else if (net->needs & ~h->theirs.features)
 		err = -EPROTONOSUPPORT;
-	else if (auth->peer_id <= vol->super.node_id)
+	else if (h->peer_id <= vol->super.node_id)
 		err = -EINVAL;
 	else if (slot < 0)
-		err = raftblk_config_is_newcomer(&net->config, auth->peer_id) ? 0 : -EAGAIN;
-	else if (memcmp(net->config.member[slot].incarnation, auth->peer_incarnation, 16))
+		err = raftblk_config_is_newcomer(&net->config, h->peer_id) ? 0 : -EAGAIN;
+	else if (memcmp(net->config.member[slot].incarnation, h->peer_incarnation, 16))
 		/*
 		 * The id is the same but the disk is another one.  That disk may not know what the
 		 * member has acknowledged and how it has voted.
@@ -177,42 +166,42 @@ int raftblk_net_admit(struct raftblk_net *net, const struct raftblk_auth *auth)
 	return err;
 }
 
-void raftblk_net_greet(struct raftblk_net *net, struct raftblk_auth *a)
+void raftblk_net_greet(struct raftblk_net *net, struct raftblk_handshake *h)
 {
 	const struct raftblk_super *s = &net->vol->super;
 	struct raftblk_place peer = {};
 	u32 i;
 
-	a->hmac = net->hmac;
-	a->id = s->node_id;
-	memcpy(a->uuid, s->uuid, sizeof(a->uuid));
-	memcpy(a->incarnation, s->incarnation, sizeof(a->incarnation));
-	a->offers = net->vol->replica.params.features;	/* never changes */
+	raftblk_keys_get(net->vol, &h->secrets);
+	h->id = s->node_id;
+	memcpy(h->uuid, s->uuid, sizeof(h->uuid));
+	memcpy(h->incarnation, s->incarnation, sizeof(h->incarnation));
+	h->offers = net->vol->replica.params.features;	/* never changes */
 	spin_lock(&net->lock);
-	a->needs = net->needs;
+	h->needs = net->needs;
 	/*
 	 * The greeting says where the peer was last met.  Leave that out if its incarnation is
-	 * wrong, because a client gets the greeting before it has proved that it has the key.
+	 * wrong, because in version 1 a client gets the greeting before it has proved anything.
 	 */
 	for (i = 0; i < RAFTBLK_LINKS; i++)
-		if (a->peer_id && net->link[i].id == a->peer_id &&
-		    !memcmp(net->link[i].incarnation, a->peer_incarnation, 16))
+		if (h->peer_id && net->link[i].id == h->peer_id &&
+		    !memcmp(net->link[i].incarnation, h->peer_incarnation, 16))
 			peer = net->link[i].place;
-	a->mine = raft_greet(&net->here, &peer, raftblk_now());
+	h->mine = raft_greet(&net->here, &peer, raftblk_now());
 	spin_unlock(&net->lock);
 }
 
-void raftblk_net_knocked(struct raftblk_net *net, const struct raftblk_auth *auth)
+void raftblk_net_knocked(struct raftblk_net *net, const struct raftblk_handshake *h)
 {
 	u32 i;
 
-	if (!auth->theirs.life)
+	if (!h->theirs.life)
 		return;
 	spin_lock(&net->lock);
 	for (i = 0; i < RAFTBLK_LINKS && !net->stopping; i++) {
-		if (net->link[i].id != auth->peer_id)
+		if (net->link[i].id != h->peer_id)
 			continue;
-		net->link[i].knock = auth->theirs;
+		net->link[i].knock = h->theirs;
 		net->knocked = true;
 		raftblk_volume_kick(net->vol);
 	}
@@ -231,11 +220,11 @@ static struct raftblk_conn *net_incoming_find(struct raftblk_net *net, u32 peer,
 }
 
 int raftblk_net_add(struct raftblk_net *net, struct socket *sock,
-		    const struct raftblk_auth *auth, struct raftblk_dial *dial)
+		    const struct raftblk_handshake *h, struct raftblk_dial *dial)
 {
 	struct raftblk_conn *conn, *old;
 
-	conn = raftblk_conn_create(net, sock, auth);
+	conn = raftblk_conn_create(net, sock, h);
 	if (!conn) {
 		raftblk_sock_abort(sock);
 		return -ENOMEM;
@@ -368,7 +357,15 @@ static void net_raise_needs(struct raftblk_net *net)
 	net->moved = true;
 }
 
-/* Drop connections that were made before either side was started again, or lack a feature. */
+void raftblk_net_follow_keys(struct raftblk_net *net)
+{
+	if (raftblk_keys_version(&net->vol->keys) == net->vol->replica.keyring.version)
+		return;
+	raftblk_keys_publish(net->vol);
+	net->moved = true;
+}
+
+/* Drop the connections that are out of date. */
 static void net_tidy(struct raftblk_net *net)
 {
 	u32 i, role;
@@ -434,6 +431,18 @@ static void net_knock(struct raftblk_net *net)
 	}
 }
 
+void raftblk_net_resumed(struct raftblk_volume *vol)
+{
+	struct raftblk_net *net = vol->net;
+	u32 i, role;
+
+	net_take_incoming(net);
+	for (i = 0; i < net->nr_links; i++)
+		for (role = 0; role < 2; role++)
+			if (net->link[i].conn[role])
+				raftblk_link_drop(&net->link[i], role, -ESTALE);
+}
+
 bool raftblk_net_work(struct raftblk_volume *vol)
 {
 	struct raftblk_net *net = vol->net;
@@ -462,7 +471,14 @@ void raftblk_net_flush(struct raftblk_volume *vol)
 	struct raftblk_net *net = vol->net;
 	u32 i, role;
 
+	/* The next round closes all connections.  Until then, nothing must be encrypted. */
+	if (test_bit(RAFTBLK_VOL_RESUMED, &vol->flags))
+		return;
 	net_configure(net);
+	/* A new secret must not go out on a connection that is still in the clear. */
+	raftblk_net_follow_keys(net);
+	if (net->moved)
+		net_tidy(net);
 	for (role = 0; role < 2; role++) {
 		for (i = 0; i < net->nr_links; i++) {
 			struct raftblk_link *link = &net->link[i];

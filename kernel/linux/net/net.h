@@ -38,6 +38,12 @@ void raftblk_net_stop(struct raftblk_volume *vol);
 bool raftblk_net_work(struct raftblk_volume *vol);
 
 /*
+ * Worker only: the machine was set back with its memory.  Close all connections, because their keys
+ * would be used twice with the same nonces.
+ */
+void raftblk_net_resumed(struct raftblk_volume *vol);
+
+/*
  * Worker only: to which members can a message be queued now?  Return the bits for raft_poll().  A
  * bit is 0 if there is no connection or its queue is full.
  */
@@ -75,6 +81,7 @@ void raftblk_answer_changed(struct raftblk_volume *vol, struct raftblk_change *c
 /* The two connections to a peer, for status.  An address with family 0 is not set. */
 struct raftblk_net_stat {
 	bool connected[2];		/* control, data */
+	bool encrypted;			/* all that are connected */
 	u64 tx_bytes, rx_bytes;
 	u64 tx_msgs, rx_msgs;
 	u64 reconnects;

@@ -5,10 +5,7 @@
  */
 #include <linux/highmem.h>
 #include <linux/slab.h>
-#include <linux/tcp.h>
-#include <net/sock.h>
 
-#include "../../compat/socket.h"
 #include "../../core/base/crc.h"
 #include "link.h"
 #include "../base/volume.h"
@@ -43,7 +40,7 @@ void raftblk_rx_exit(struct raftblk_rx *rx)
 
 	for (i = 0; rx->payloads && i < rx->nr; i++)
 		raftblk_payload_put(rx->ent[i].payload);
-	kfree(rx->buf);
+	kfree_sensitive(rx->buf);
 	kfree(rx->ent);
 }
 
@@ -59,24 +56,16 @@ static bool rx_begin(struct raftblk_conn *conn)
 }
 
 /*
- * Is there still data, the end of the stream or an error to read?  If so, CONN_READABLE must be set
- * again, because no callback sets it for what had arrived before rx_begin() cleared it.
+ * Receive into @to, after rx_begin().  If something is left, CONN_READABLE must be set again,
+ * because no callback sets it for what had arrived before rx_begin() cleared it.
  */
-static bool rx_is_left(const struct sock *sk)
+static int rx_read(struct raftblk_conn *conn, struct iov_iter *to)
 {
-	const struct tcp_sock *tp = tcp_sk(sk);
+	int ret = raftblk_bytes_receive(&conn->stream, to);
 
-	return READ_ONCE(tp->rcv_nxt) != READ_ONCE(tp->copied_seq) || READ_ONCE(sk->sk_err) ||
-	       (READ_ONCE(sk->sk_shutdown) & RCV_SHUTDOWN);
-}
-
-static int rx_end(struct raftblk_conn *conn, int ret)
-{
-	if (ret == 0)
-		return -ECONNRESET;
-	if (ret < 0)
-		return ret;
-	if (rx_is_left(conn->sock->sk))
+	if (ret <= 0)
+		return ret ?: -ECONNRESET;
+	if (raftblk_bytes_are_left(&conn->stream))
 		set_bit(CONN_READABLE, &conn->flags);
 	conn->stat->rx_bytes += ret;
 	return ret;
@@ -87,7 +76,7 @@ static int rx_fill(struct raftblk_conn *conn, u32 need)
 {
 	u32 ahead = conn->role == RAFTBLK_CONN_DATA ? RX_AHEAD_DATA : RX_AHEAD_CONTROL;
 	struct raftblk_rx *rx = &conn->rx;
-	struct msghdr msg = { };
+	struct iov_iter to;
 	struct kvec vec;
 	int ret;
 
@@ -100,8 +89,8 @@ static int rx_fill(struct raftblk_conn *conn, u32 need)
 	}
 	vec.iov_base = rx->buf + rx->tail;
 	vec.iov_len = min_t(u32, max(need, ahead), RX_BUF_BYTES) - rx->tail;
-	ret = kernel_recvmsg(conn->sock, &msg, &vec, 1, vec.iov_len, MSG_DONTWAIT | MSG_NOSIGNAL);
-	ret = rx_end(conn, ret);
+	iov_iter_kvec(&to, ITER_DEST, &vec, 1, vec.iov_len);
+	ret = rx_read(conn, &to);
 	if (ret > 0)
 		rx->tail += ret;
 	return ret;
@@ -253,14 +242,15 @@ static u32 rx_vector(const struct raftblk_rx *rx, struct bio_vec *bv, u32 *bytes
 static int rx_from_socket(struct raftblk_conn *conn)
 {
 	struct bio_vec *bv = conn->net->vec.page;
+	struct iov_iter to;
 	u32 nr, bytes;
 	int ret;
 
 	if (!rx_begin(conn))
 		return -EAGAIN;
 	nr = rx_vector(&conn->rx, bv, &bytes);
-	ret = compat_sock_recv_pages(conn->sock, bv, nr, bytes, MSG_DONTWAIT | MSG_NOSIGNAL);
-	ret = rx_end(conn, ret);
+	iov_iter_bvec(&to, ITER_DEST, bv, nr, bytes);
+	ret = rx_read(conn, &to);
 	return ret < 0 ? ret : rx_advance(&conn->rx, ret);
 }
 

@@ -7,12 +7,10 @@
 #include <linux/tcp.h>
 #include <net/sock.h>
 
-#include "../../compat/socket.h"
 #include "../base/task.h"
 #include "../base/volume.h"
 #include "link.h"
 
-#define TX_FLAGS	(MSG_DONTWAIT | MSG_NOSIGNAL)
 #define TX_DATA_HEAD	(sizeof(struct raftblk_wire_header) + \
 			 RAFTBLK_MSG_MAX_ENTRIES * sizeof(struct raftblk_disk_desc))
 
@@ -172,12 +170,12 @@ static int tx_send_heads(struct raftblk_conn *conn)
 {
 	struct kvec *vec = conn->net->vec.head;
 	struct raftblk_tx *tx = &conn->tx;
-	struct msghdr msg = { .msg_flags = TX_FLAGS };
+	bool payloads = false;
 	u32 skip = tx->off;
 	size_t bytes = 0;
 	u32 nr = 0;
 
-	while (nr < tx->count && nr < CONN_VECTOR) {
+	while (nr < tx->count && nr < CONN_VECTOR && !payloads) {
 		u32 slot = tx_slot(tx, nr);
 		const struct raftblk_out *out = &tx->out[slot];
 
@@ -185,14 +183,9 @@ static int tx_send_heads(struct raftblk_conn *conn)
 		vec[nr].iov_len = out->head_bytes - skip;
 		bytes += vec[nr++].iov_len;
 		skip = 0;
-		if (out->nr) {
-			msg.msg_flags |= MSG_MORE;
-			break;
-		}
+		payloads = out->nr;
 	}
-	if (nr < tx->count)
-		msg.msg_flags |= MSG_MORE;
-	return kernel_sendmsg(conn->sock, &msg, vec, nr, bytes);
+	return raftblk_bytes_send(&conn->stream, vec, nr, bytes, payloads || nr < tx->count);
 }
 
 /* Send payloads of the first message.  Only those from the reserve are copied, see payload.h. */
@@ -204,7 +197,6 @@ static int tx_send_pages(struct raftblk_conn *conn)
 	const struct raftblk_out *out = &tx->out[slot];
 	u32 i = tx->cur, off = tx->cur_off, nr = 0, bytes = 0;
 	bool copy = tx_payloads(tx, slot)[i]->borrowed;
-	int flags = TX_FLAGS;
 
 	while (i < out->nr && nr < CONN_VECTOR) {
 		const struct raftblk_payload *p = tx_payloads(tx, slot)[i];
@@ -221,10 +213,8 @@ static int tx_send_pages(struct raftblk_conn *conn)
 			off = 0;
 		}
 	}
-	if (tx->off + bytes < out->bytes || tx->count > 1)
-		flags |= MSG_MORE;
-	return copy ? compat_sock_copy_pages(conn->sock, bv, nr, bytes, flags) :
-		      compat_sock_send_pages(conn->sock, bv, nr, bytes, flags);
+	return raftblk_bytes_send_pages(&conn->stream, bv, nr, bytes,
+					tx->off + bytes < out->bytes || tx->count > 1, copy);
 }
 
 static void tx_advance(struct raftblk_conn *conn, u32 n)
@@ -280,27 +270,39 @@ static void tx_refused(struct raftblk_conn *conn, bool was_idle)
 	raftblk_volume_kick(conn->net->vol);
 }
 
+/* Send the next piece.  Return a positive number or -errno. */
+static int tx_send(struct raftblk_conn *conn)
+{
+	struct raftblk_tx *tx = &conn->tx;
+	int ret;
+
+	if (raftblk_bytes_are_due(&conn->stream))
+		return raftblk_bytes_push(&conn->stream);
+	ret = tx->off < tx->out[tx_slot(tx, 0)].head_bytes ? tx_send_heads(conn) :
+							      tx_send_pages(conn);
+	if (ret > 0)
+		tx_advance(conn, ret);
+	return ret;
+}
+
 /*
- * With MSG_MORE, TCP keeps back a segment that is not full.  So the flag is set only if this loop
- * has more data to send at once.  If the socket accepts no more before the segment is full, TCP
- * sends the segment as soon as acknowledgements arrive.
+ * If more is announced, the stream keeps back a segment or record that is not full.  So that is
+ * done only if this loop has more data to send at once.  If the socket accepts no more before the
+ * segment is full, TCP sends the segment as soon as acknowledgements arrive.
  */
 int raftblk_conn_flush(struct raftblk_conn *conn)
 {
-	struct raftblk_tx *tx = &conn->tx;
 	bool was_idle;
 	int ret;
 
-	while (tx->count && test_bit(CONN_WRITABLE, &conn->flags)) {
+	while ((conn->tx.count || raftblk_bytes_are_due(&conn->stream)) &&
+	       test_bit(CONN_WRITABLE, &conn->flags)) {
 		/* clear the bit first, so that room that appears from now on is noticed */
 		clear_bit(CONN_WRITABLE, &conn->flags);
 		/* pairs with the barrier in conn_signal() */
 		smp_mb__after_atomic();
 		was_idle = tx_is_idle(conn);
-		if (tx->off < tx->out[tx_slot(tx, 0)].head_bytes)
-			ret = tx_send_heads(conn);
-		else
-			ret = tx_send_pages(conn);
+		ret = tx_send(conn);
 		if (ret == -EAGAIN) {
 			tx_refused(conn, was_idle);
 			return 0;
@@ -308,7 +310,6 @@ int raftblk_conn_flush(struct raftblk_conn *conn)
 		if (ret <= 0)
 			return ret ?: -EPIPE;
 		set_bit(CONN_WRITABLE, &conn->flags);
-		tx_advance(conn, ret);
 	}
 	return 0;
 }

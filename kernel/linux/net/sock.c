@@ -1,8 +1,5 @@
 // SPDX-License-Identifier: GPL-2.0
-/*
- * Kernel TCP sockets: creating them, setting their options, and sending and receiving single
- * messages, which may block.
- */
+/* Kernel TCP sockets: creating them, their options, and sending and receiving that may block. */
 #include <linux/delay.h>
 #include <linux/in.h>
 #include <linux/in6.h>
@@ -262,57 +259,34 @@ void raftblk_sock_unlisten(struct socket *sock)
 	sock_put(sk);
 }
 
-static int frame_error(int ret, unsigned long deadline)
+static int short_error(int ret, unsigned long deadline)
 {
 	if (ret >= 0)	/* the stream ended, or time ran out halfway */
 		return time_before(jiffies, deadline) ? -ECONNRESET : -ETIMEDOUT;
 	return ret == -EAGAIN ? -ETIMEDOUT : ret;
 }
 
-static int sock_recv_all(struct socket *sock, void *buf, u32 bytes, unsigned long deadline)
+int raftblk_sock_read(struct socket *sock, void *buf, u32 bytes, unsigned long deadline)
 {
 	struct msghdr msg = { .msg_flags = MSG_WAITALL | MSG_NOSIGNAL };
 	struct kvec vec = { .iov_base = buf, .iov_len = bytes };
 	int ret;
 
-	if (!bytes)
-		return 0;
 	/* With MSG_WAITALL, this limits the whole call, even if the peer sends byte by byte. */
 	sock->sk->sk_rcvtimeo = time_left(deadline);
 	ret = kernel_recvmsg(sock, &msg, &vec, 1, bytes, msg.msg_flags);
-	return ret == bytes ? 0 : frame_error(ret, deadline);
+	return ret == bytes ? 0 : short_error(ret, deadline);
 }
 
-int raftblk_frame_send(struct socket *sock, struct raftblk_frame *f, const struct raftblk_msg *m,
-		       unsigned long deadline)
+int raftblk_sock_write(struct socket *sock, const void *buf, u32 bytes, unsigned long deadline)
 {
+	struct kvec vec = { .iov_base = (void *)buf, .iov_len = bytes };
 	struct msghdr msg = { .msg_flags = MSG_NOSIGNAL };
-	struct kvec vec = { .iov_base = f };
 	int ret;
 
-	vec.iov_len = raftblk_wire_encode(m, NULL, NULL, f, sizeof(*f));
 	sock->sk->sk_sndtimeo = time_left(deadline);
-	ret = kernel_sendmsg(sock, &msg, &vec, 1, vec.iov_len);
-	return ret == vec.iov_len ? 0 : frame_error(ret, deadline);
-}
-
-int raftblk_frame_recv(struct socket *sock, struct raftblk_frame *f, struct raftblk_msg *m,
-		       unsigned long deadline)
-{
-	int err;
-
-	err = sock_recv_all(sock, &f->header, sizeof(f->header), deadline);
-	if (err)
-		return err;
-	err = raftblk_wire_check_header(&f->header);
-	if (err)
-		return err;
-	if (f->header.payload_bytes || raftblk_msg_kind(f->header.type)->entries)
-		return -EPROTO;
-	err = sock_recv_all(sock, f->body, le16_to_cpu(f->header.body_bytes), deadline);
-	if (err)
-		return err;
-	return raftblk_wire_decode(&f->header, f->body, m, NULL, 0);
+	ret = kernel_sendmsg(sock, &msg, &vec, 1, bytes);
+	return ret == bytes ? 0 : short_error(ret, deadline);
 }
 
 void raftblk_sockset_init(struct raftblk_sockset *set)

@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: GPL-2.0 */
 /*
- * Kernel TCP sockets: creating them, setting their options, and sending and receiving single
- * messages (frames), which may block.  All this is for the time before a connection belongs to the
- * worker: listening, connecting, the handshake, and joining.
+ * Kernel TCP sockets: creating them, setting their options, and sending and receiving that may
+ * block.  All this is for the time before a connection belongs to the worker: listening,
+ * connecting, the handshake, and joining.
  */
 #ifndef RAFTBLK_SOCK_H
 #define RAFTBLK_SOCK_H
@@ -18,16 +18,6 @@
 struct raftblk_sockref;
 struct raftblk_sockset;
 struct socket;
-
-/**
- * struct raftblk_frame - a message without payload, as on the wire
- *
- * Too large for the stack; allocate it on the heap.
- */
-struct raftblk_frame {
-	struct raftblk_wire_header header;
-	u8 body[RAFTBLK_WIRE_BODY_MAX];
-};
 
 /* Convert an address.  Return the length of @ss, or 0 if the family is unknown. */
 int raftblk_addr_to_sockaddr(const struct raftblk_addr *addr, struct sockaddr_storage *ss);
@@ -60,19 +50,12 @@ void raftblk_sock_wait_read(struct socket *sock);
 /* Set the options for one of the two connections to a peer: control or data. */
 void raftblk_sock_set_role(struct socket *sock, u8 role);
 
-/* Send a frame; may block.  Return -ETIMEDOUT when @deadline (in jiffies) has passed. */
-int raftblk_frame_send(struct socket *sock, struct raftblk_frame *f, const struct raftblk_msg *m,
-		       unsigned long deadline);
-
-/**
- * raftblk_frame_recv() - read and check one message without payload
- * @m: decoded header
- *
- * Return: 0; -ETIMEDOUT: @deadline has passed; -ECONNRESET: the other side has closed; -EBADMSG:
- * the message was damaged; -EPROTO: it is not valid; or another error of the socket.
+/*
+ * Send or receive exactly @bytes; may block.  Return 0; -ETIMEDOUT: @deadline (in jiffies) has
+ * passed; -ECONNRESET: the other side has closed; or another error of the socket.
  */
-int raftblk_frame_recv(struct socket *sock, struct raftblk_frame *f, struct raftblk_msg *m,
-		       unsigned long deadline);
+int raftblk_sock_write(struct socket *sock, const void *buf, u32 bytes, unsigned long deadline);
+int raftblk_sock_read(struct socket *sock, void *buf, u32 bytes, unsigned long deadline);
 
 /**
  * struct raftblk_sockset - sockets on which tasks may block

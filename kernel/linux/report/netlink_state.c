@@ -28,6 +28,7 @@ static_assert((u64)RAFTBLK_FEATURE_FLAG_HISTORY == RAFTBLK_FEATURE_HISTORY);
 static_assert((u64)RAFTBLK_FEATURE_FLAG_PAXOS == RAFTBLK_FEATURE_PAXOS);
 static_assert((u64)RAFTBLK_FEATURE_FLAG_WRITERS == RAFTBLK_FEATURE_WRITERS);
 static_assert((u64)RAFTBLK_FEATURE_FLAG_LOCKS == RAFTBLK_FEATURE_LOCKS);
+static_assert((u64)RAFTBLK_FEATURE_FLAG_KEYS == RAFTBLK_FEATURE_KEYS);
 
 static int put_u64(struct sk_buff *skb, int attr, u64 value)
 {
@@ -162,6 +163,19 @@ static int put_offer(struct sk_buff *skb, const struct raftblk_replica *rep, u32
 	return o ? put_u64(skb, RAFTBLK_A_MEMBER_OFFERED_FEATURES, o->features) : 0;
 }
 
+/* Before there is a keyring, show the key with which the member has connected. */
+static int put_public_key(struct sk_buff *skb, const struct raftblk_replica *rep, u32 id)
+{
+	const struct raftblk_offer *o = raftblk_feature_offer(rep, id);
+	const u8 *key = raftblk_keys_of(raftblk_replica_keys(rep), id);
+
+	if (id == rep->raft.id)
+		key = rep->params.public_key;
+	else if (!key && o && raftblk_key_is_set(o->public_key))
+		key = o->public_key;
+	return key ? nla_put(skb, RAFTBLK_A_MEMBER_PUBLIC_KEY, RAFTBLK_KEY_LEN, key) : 0;
+}
+
 static int put_connection(struct sk_buff *skb, struct raftblk_volume *vol, u32 slot)
 {
 	u64 heard_at = vol->replica.raft.peer[slot].recall.spoke_at;
@@ -174,6 +188,8 @@ static int put_connection(struct sk_buff *skb, struct raftblk_volume *vol, u32 s
 		return -EMSGSIZE;
 	if (nla_put_u8(skb, RAFTBLK_A_MEMBER_CONNECTED_CONTROL, st.connected[0]) ||
 	    nla_put_u8(skb, RAFTBLK_A_MEMBER_CONNECTED_DATA, st.connected[1]) ||
+	    ((st.connected[0] || st.connected[1]) &&
+	     nla_put_u8(skb, RAFTBLK_A_MEMBER_ENCRYPTED, st.encrypted)) ||
 	    put_u64(skb, RAFTBLK_A_MEMBER_TX_BYTES, st.tx_bytes) ||
 	    put_u64(skb, RAFTBLK_A_MEMBER_RX_BYTES, st.rx_bytes) ||
 	    put_u64(skb, RAFTBLK_A_MEMBER_TX_MESSAGES, st.tx_msgs) ||
@@ -226,7 +242,7 @@ static int put_member(struct sk_buff *skb, struct raftblk_volume *vol, u32 slot,
 
 	if (!nest || put_known(skb, m) ||
 	    nla_put_u8(skb, RAFTBLK_A_MEMBER_SELF, self) || put_offer(skb, rep, m->id) ||
-	    put_rights(skb, rep, m->id) ||
+	    put_rights(skb, rep, m->id) || put_public_key(skb, rep, m->id) ||
 	    (leads && put_progress(skb, rep, slot)) ||
 	    (h && !leads && put_told(skb, h, self)) ||
 	    (h && !self && put_health(skb, h)) ||
@@ -273,6 +289,16 @@ static int put_notice(struct sk_buff *skb, const struct raftblk_replica *rep)
 		return 0;
 	return nla_put_u32(skb, RAFTBLK_A_VOLUME_OWNER_WAIT, n.wait_ms) ?:
 	       nla_put_u8(skb, RAFTBLK_A_VOLUME_OWNER_READY, n.ready);
+}
+
+static int put_keys(struct sk_buff *skb, const struct raftblk_replica *rep)
+{
+	const struct raftblk_disk_keys *k = raftblk_replica_keys(rep);
+
+	return nla_put_u8(skb, RAFTBLK_A_VOLUME_ENCRYPT, !raftblk_keys_are_plain(k)) ?:
+	       nla_put_u32(skb, RAFTBLK_A_VOLUME_SECRET_NUMBER, raftblk_keys_number(k)) ?:
+	       put_u64(skb, RAFTBLK_A_VOLUME_KEYS_VERSION, raftblk_keys_version(k)) ?:
+	       nla_put_u8(skb, RAFTBLK_A_VOLUME_KEYS_CHANGING, raftblk_replica_keys_change(rep));
 }
 
 static int put_locks(struct sk_buff *skb, const struct raftblk_replica *rep)
@@ -440,7 +466,8 @@ static int put_state(struct sk_buff *skb, struct raftblk_volume *vol, u64 now)
 	    put_consensus(skb, rep, &facts) || put_log(skb, rep) ||
 	    put_u64(skb, RAFTBLK_A_VOLUME_LOST_BLOCKS, raftblk_lost_count(&rep->lost.list)) ||
 	    (own.incomplete && put_catchup(skb, RAFTBLK_A_VOLUME_CATCHUP, &own)) ||
-	    put_verify(skb, rep) || put_locks(skb, rep) || put_stats(skb, vol) ||
+	    put_verify(skb, rep) || put_locks(skb, rep) || put_keys(skb, rep) ||
+	    put_stats(skb, vol) ||
 	    put_latency(skb, RAFTBLK_A_VOLUME_WRITE_LATENCY, &vol->write_time) ||
 	    put_latency(skb, RAFTBLK_A_VOLUME_LOG_LATENCY, &vol->log_time) ||
 	    (rep->raft.recall.superseded &&

@@ -282,10 +282,10 @@ static int volume_start(struct raftblk_volume *vol, void *buf, struct netlink_ex
 	tell_awaited(vol->log_dev, err, extack);
 	err = err ?: table_insert(vol, extack) ?:
 	      volume_fits(vol) ?: raftblk_payload_pool_init(&vol->pool, vol) ?:
-	      raftblk_load_replica(vol, buf, extack);
+	      raftblk_load_replica(vol, buf, extack) ?:
+	      raftblk_load_restore_super(vol, buf, extack);
 	if (err)
 		return err;
-	raftblk_load_restore_super(vol, buf);
 	/* Let others reach the volume: first peers, then users. */
 	err = raftblk_blk_alloc(vol, extack) ?: raftblk_net_start(vol, extack) ?:
 	      raftblk_worker_start(vol) ?: raftblk_blk_add(vol, extack);

@@ -191,8 +191,11 @@ static bool worker_round(struct raftblk_volume *vol)
 	vol->count[RAFTBLK_A_STATS_ROUNDS]++;
 	if (test_and_clear_bit(RAFTBLK_VOL_REMOVED, &vol->flags))
 		raftblk_replica_removed(&vol->replica, raftblk_now());
-	if (test_and_clear_bit(RAFTBLK_VOL_RESUMED, &vol->flags))
+	if (test_and_clear_bit(RAFTBLK_VOL_RESUMED, &vol->flags)) {
 		raftblk_replica_resumed(&vol->replica, raftblk_now(), get_random_u64());
+		if (!raftblk_volume_is_stopped(vol))
+			raftblk_net_resumed(vol);
+	}
 	run_tasks(vol, false);
 	take_ended(vol);
 	raftblk_lower_grow_look(vol);

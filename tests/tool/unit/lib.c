@@ -29,7 +29,7 @@ static void test_token_files(void)
 	char text[TOKEN_TEXT], file[200], wide[400] = "\xff\xfe";
 	struct token t, back;
 
-	random_bytes(&t, sizeof(t));
+	get_random_bytes(&t, sizeof(t));
 	token_format(&t, text);
 	sprintf(file, "\n> %.70s\r\n> %s\r\n", text, text + 70);
 	check(!token_parse(file, &back) && file_has(file, strlen(strcat(file, "next\n")), &t),
@@ -48,7 +48,7 @@ void test_token(void)
 	bool same = true, found = true;
 
 	for (int i = 0; i < 200; i++) {
-		random_bytes(&t, sizeof(t));
+		get_random_bytes(&t, sizeof(t));
 		token_format(&t, text);
 		snprintf(line, sizeof(line), " %s\r\n", text);
 		same = same && strlen(text) == TOKEN_TEXT - 1 && !token_parse(line, &back) &&

@@ -44,6 +44,16 @@ int raftblk_upgrade_begin(struct raftblk_replica *rep, struct raftblk_change *c)
 int raftblk_sections_propose(struct raftblk_replica *rep, u64 features, const void *list,
 			     u32 bytes, u64 *index);
 
+/* keys.c */
+/* Write the section with the first keyring to @to, which is zeroed.  Return its space. */
+u32 raftblk_keys_first(struct raftblk_replica *rep, void *to);
+void raftblk_keys_step(struct raftblk_replica *rep);
+int raftblk_keys_begin(struct raftblk_replica *rep, struct raftblk_change *c);
+/* Leader: give the joiner's key a place.  Return 0 when it has one, -EAGAIN, or a refusal. */
+int raftblk_keys_enrol(struct raftblk_replica *rep, const struct raftblk_change *c);
+/* @c is committed.  Is all that it means for the keyring in force here? */
+bool raftblk_keys_have_followed(const struct raftblk_replica *rep, const struct raftblk_change *c);
+
 /* lock.c */
 /* This has to run before raftblk_replica_changes_step(). */
 void raftblk_locks_step(struct raftblk_replica *rep);

@@ -172,6 +172,17 @@ static int join_replaces(const struct raftblk_config *config, struct raftblk_cha
 	return 0;
 }
 
+/* Has another join come before @c?  It may be about to use up the same token. */
+static bool join_has_to_wait(const struct raftblk_replica *rep, const struct raftblk_change *c)
+{
+	const struct raftblk_change *other;
+
+	list_for_each_entry(other, &rep->change.waiting, link)
+		if (other->kind == RAFTBLK_CHANGE_JOIN)
+			return other != c;
+	return false;
+}
+
 /* Return 0 if the join has begun, -EAGAIN to try again later, or the reason for a refusal. */
 static int join_begin(struct raftblk_replica *rep, struct raftblk_change *c)
 {
@@ -181,10 +192,12 @@ static int join_begin(struct raftblk_replica *rep, struct raftblk_change *c)
 
 	if (!raftblk_replica_admits(rep, c->features))
 		return -EPROTONOSUPPORT;
+	if (rep->keyring.version && join_has_to_wait(rep, c))
+		return -EAGAIN;
 	if (known) {
 		c->member.id = known->id;
 		c->index = rep->raft.config.index;
-		return 0;
+		return rep->keyring.version ? raftblk_keys_enrol(rep, c) : 0;
 	}
 	/* Wait until the configuration is committed, because the checks below rely on it. */
 	if (rep->raft.config.index > rep->raft.commit)
@@ -209,7 +222,8 @@ static int join_begin(struct raftblk_replica *rep, struct raftblk_change *c)
 		return -EAGAIN;
 	c->member.id = config->next_id++;
 	config->member[config->nr++] = c->member;
-	return propose_config(rep, config, c);
+	/* With a keyring, the join goes on above when the joiner is known. */
+	return propose_config(rep, config, c) ?: rep->keyring.version ? -EAGAIN : 0;
 }
 
 /* ---- transfer ---- */
@@ -410,6 +424,7 @@ static int (*const change_begin[])(struct raftblk_replica *rep, struct raftblk_c
 	[RAFTBLK_CHANGE_FENCE] = raftblk_fence_begin,
 	[RAFTBLK_CHANGE_UNFENCE] = raftblk_unfence_begin,
 	[RAFTBLK_CHANGE_SHARE] = raftblk_share_begin,
+	[RAFTBLK_CHANGE_KEYS] = raftblk_keys_begin,
 };
 
 static void entry_step(struct raftblk_replica *rep, struct raftblk_change *c)
@@ -428,6 +443,8 @@ static void entry_step(struct raftblk_replica *rep, struct raftblk_change *c)
 	/* If the new configuration is joint, wait until the final one is committed, too. */
 	if (change_begin[c->kind] == edit_begin &&
 	    (r->commit < r->config.index || raftblk_config_is_joint(&r->config)))
+		return;
+	if (!raftblk_keys_have_followed(rep, c))
 		return;
 	/*
 	 * The joiner may have been removed again.  If this member no longer leads, it may learn of
@@ -462,12 +479,18 @@ static bool was_removed(const struct raftblk_replica *rep, const struct raftblk_
 
 static void change_step(struct raftblk_replica *rep, struct raftblk_change *c)
 {
+	int refusal = !c->started && raft_leads(&rep->raft) ? raftblk_replica_may_ask(rep, c) : 0;
+
 	if (was_removed(rep, c))
 		change_end(rep, c, 0);
 	else if (is_for_leader(rep, c))
 		change_end(rep, c, -EREMOTE);
 	else if (raftblk_deadline_passed(rep, c->deadline))
 		change_end(rep, c, -ETIMEDOUT);
+	else if (refusal == -EAGAIN)
+		return;
+	else if (refusal)
+		change_end(rep, c, refusal);
 	else if (c->kind == RAFTBLK_CHANGE_TRANSFER)
 		transfer_step(rep, c);
 	else

@@ -48,6 +48,8 @@ static int upgrade_propose(struct raftblk_replica *rep, u64 features, u64 *index
 	if (features & ~rep->feature.on & RAFTBLK_FEATURE_WRITERS)
 		bytes += raftblk_section_encode((u8 *)list + bytes, RAFTBLK_SECTION_WRITERS, &room,
 						sizeof(room));
+	if (features & ~rep->feature.on & RAFTBLK_FEATURE_KEYS)
+		bytes += raftblk_keys_first(rep, (u8 *)list + bytes);
 	return raftblk_sections_propose(rep, features, list, bytes, index);
 }
 

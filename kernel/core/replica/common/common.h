@@ -188,7 +188,7 @@ bool raftblk_disk_direct(struct raftblk_replica *rep, u64 now, u32 busy, u64 end
 void raftblk_feature_init(struct raftblk_replica *rep);
 void raftblk_feature_restart(struct raftblk_replica *rep);
 void raftblk_sections_follow(struct raftblk_replica *rep);
-void raftblk_feature_greeted(struct raftblk_replica *rep, u32 id, u64 features);
+void raftblk_feature_greeted(struct raftblk_replica *rep, u32 id, const struct raftblk_greeting *g);
 /* Something that needs @features is about to be stored, so mark the disk. */
 void raftblk_feature_need(struct raftblk_replica *rep, u64 features);
 void raftblk_feature_logged(struct raftblk_replica *rep, const struct raftblk_entry *e, u64 index);

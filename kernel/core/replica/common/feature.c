@@ -26,7 +26,7 @@ const struct raftblk_offer *raftblk_feature_offer(const struct raftblk_replica *
  * A peer may connect before it is in this member's configuration, and is not greeted again then.
  * Ids ascend, so the lowest one that is not in the configuration is the first to give up its place.
  */
-void raftblk_feature_greeted(struct raftblk_replica *rep, u32 id, u64 features)
+void raftblk_feature_greeted(struct raftblk_replica *rep, u32 id, const struct raftblk_greeting *g)
 {
 	struct raftblk_offer *o, *place = NULL;
 
@@ -39,7 +39,8 @@ void raftblk_feature_greeted(struct raftblk_replica *rep, u32 id, u64 features)
 		    (!place || o->id < place->id))
 			place = o;
 	}
-	*place = (struct raftblk_offer){ id, features };
+	*place = (struct raftblk_offer){ .id = id, .features = g->features };
+	memcpy(place->public_key, g->public_key, sizeof(g->public_key));
 }
 
 /* ---- the mark on the disk ---- */
@@ -86,6 +87,27 @@ static void switch_on(struct raftblk_replica *rep, u64 features)
 	raftblk_feature_need(rep, features);
 }
 
+const struct raftblk_disk_keys *raftblk_replica_keys(const struct raftblk_replica *rep)
+{
+	const struct raftblk_disk_keys *first = &rep->super.secrets.keys, *applied;
+
+	applied = raftblk_sections_content(&rep->applied.sections, RAFTBLK_SECTION_KEYS);
+	return applied && raftblk_keys_version(applied) >= raftblk_keys_version(first) ?
+	       applied : first;
+}
+
+static void keyring_follow(struct raftblk_replica *rep)
+{
+	u64 version = raftblk_keys_version(raftblk_replica_keys(rep));
+
+	if (version == rep->keyring.version)
+		return;
+	/* Until a checkpoint has the new keyring, a restart would bring the old one back. */
+	if (rep->applied.index > rep->ckpt.applied.index)
+		raftblk_ckpt_wish(rep, RAFTBLK_WISH_SOON);
+	rep->keyring = (struct raftblk_keyring){ .version = version, .check = true };
+}
+
 /* The applied sections may have changed, so pass on the settings in them. */
 void raftblk_sections_follow(struct raftblk_replica *rep)
 {
@@ -93,6 +115,7 @@ void raftblk_sections_follow(struct raftblk_replica *rep)
 
 	raftblk_sections_paxos(&rep->applied.sections, &paxos);
 	raft_set_paxos(&rep->raft, paxos);
+	keyring_follow(rep);
 }
 
 void raftblk_feature_restart(struct raftblk_replica *rep)

@@ -51,6 +51,17 @@ struct raftblk_track {
 struct raftblk_offer {
 	u32 id;
 	u64 features;
+	u8 public_key[RAFTBLK_KEY_LEN];
+};
+
+/**
+ * struct raftblk_keyring - this member's view of the keyring
+ * @version: of the one that it uses, see raftblk_replica_keys()
+ * @check: it has to be compared with the configuration
+ */
+struct raftblk_keyring {
+	u64 version;
+	bool check;
 };
 
 /**

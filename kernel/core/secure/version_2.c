@@ -1,0 +1,194 @@
+// SPDX-License-Identifier: GPL-2.0
+/* Version 2 of the handshake.  See "Handshake" in Documentation/internals/keys.md. */
+#include "steps.h"
+
+static_assert(sizeof(struct raftblk_wire_intro) <= RAFTBLK_NOISE_PAYLOAD_MAX, "the payload fits");
+
+u32 raftblk_token_number(const u8 *token)
+{
+	__le32 word[RAFTBLK_KEY_LEN / sizeof(__le32)];
+
+	raftblk_derive((u8 *)word, token, "raftblk token");
+	return le32_to_cpu(word[0]);
+}
+
+/* ---- both sides ---- */
+
+static void noise_begin(struct raftblk_handshake *h, bool client)
+{
+	struct raftblk_noise *n = &h->noise;
+
+	memcpy(n->private_key, h->secrets.private_key, sizeof(n->private_key));
+	get_random_bytes(n->ephemeral, sizeof(n->ephemeral));
+	raftblk_derive(n->psk, h->proof, "raftblk psk");
+	raftblk_noise_begin(n, client, h->prologue, sizeof(h->prologue));
+}
+
+static void gate_of(const struct raftblk_handshake *h, const u8 *message, u8 *gate)
+{
+	u8 key[RAFTBLK_KEY_LEN], buf[sizeof(h->prologue) + RAFTBLK_NOISE_1_BYTES];
+
+	memcpy(buf, h->prologue, sizeof(h->prologue));
+	memcpy(buf + sizeof(h->prologue), message, RAFTBLK_NOISE_1_BYTES);
+	raftblk_derive(key, h->proof, "raftblk gate");
+	raftblk_hmac(gate, key, buf, sizeof(buf));
+	memzero_explicit(key, sizeof(key));
+}
+
+/* With a token, nobody knows the other's key.  Then the psk proves all that there is to prove. */
+static void judge_key(struct raftblk_handshake *h)
+{
+	memcpy(h->theirs.public_key, h->noise.their_key, sizeof(h->theirs.public_key));
+	h->trusted = h->by_token ||
+		     raftblk_keys_trust(&h->secrets.keys, h->peer_id, h->noise.their_key, h->number);
+}
+
+static void split(struct raftblk_handshake *h)
+{
+	raftblk_noise_split(&h->noise, &h->send, &h->receive);
+	h->sealed = true;
+}
+
+static bool wants_plain(const struct raftblk_handshake *h)
+{
+	return h->role != RAFTBLK_CONN_JOIN && raftblk_keys_are_plain(&h->secrets.keys);
+}
+
+static void introduce(const struct raftblk_handshake *h, struct raftblk_wire_intro *w)
+{
+	memset(w, 0, sizeof(*w));
+	if (h->trusted && h->role != RAFTBLK_CONN_JOIN)
+		raftblk_greeting_encode(&h->mine, &w->greeting);
+	w->flags = wants_plain(h) ? RAFTBLK_INTRO_PLAIN : 0;
+}
+
+static int introduced(struct raftblk_handshake *h, const struct raftblk_wire_intro *w)
+{
+	h->plain = wants_plain(h) && w->flags & RAFTBLK_INTRO_PLAIN;
+	return raftblk_step_greeted(h, &w->greeting);
+}
+
+/* ---- client ---- */
+
+int raftblk_noise_first(struct raftblk_handshake *h, const struct raftblk_msg *in,
+			struct raftblk_msg *out)
+{
+	const struct raftblk_wire_offer *o = in->body;
+	struct raftblk_wire_noise_1 *w = &h->body.noise_1;
+	const u8 *proof;
+	int err;
+
+	h->version = RAFTBLK_HANDSHAKE_NOISE;
+	h->number = le32_to_cpu(o->number);
+	proof = raftblk_secret(&h->secrets, h->by_token ? 0 : h->number);
+	if (o->version != RAFTBLK_HANDSHAKE_NOISE || !o->node_id || !proof)
+		return -EPROTO;
+	memcpy(h->proof, proof, sizeof(h->proof));
+	sha256(in->body, in->body_bytes, h->prologue[1]);
+	noise_begin(h, true);
+	err = raftblk_step_meet(h, o->node_id, o->incarnation, o->compat) ?:
+	      raftblk_noise_write(&h->noise, w->message, "", 0);
+	if (err)
+		return err;
+	gate_of(h, w->message, w->gate);
+	return raftblk_step_say(h, out, RAFTBLK_WIRE_NOISE_1, w, sizeof(*w), RAFTBLK_WIRE_NOISE_2);
+}
+
+int raftblk_noise_third(struct raftblk_handshake *h, const struct raftblk_msg *in,
+			struct raftblk_msg *out)
+{
+	struct raftblk_wire_intro intro;
+	int err = raftblk_noise_read(&h->noise, in->body, &intro, 0);
+
+	if (err)
+		return err;
+	judge_key(h);
+	if (!h->trusted)
+		return -EKEYREJECTED;
+	introduce(h, &intro);
+	err = raftblk_noise_write(&h->noise, h->body.noise, &intro, sizeof(intro));
+	if (err)
+		return err;
+	split(h);
+	return raftblk_step_say(h, out, RAFTBLK_WIRE_NOISE_3, &h->body, sizeof(h->body.noise),
+				RAFTBLK_WIRE_VERDICT);
+}
+
+/* A refusal may have a greeting as well. */
+int raftblk_noise_judged(struct raftblk_handshake *h, const struct raftblk_msg *in)
+{
+	int err = introduced(h, in->body);
+
+	return in->status ? raftblk_step_refused(h, in) : err;
+}
+
+/* ---- server ---- */
+
+static const u8 *token_by_number(const struct raftblk_secrets *s, u32 number)
+{
+	const u8 *token;
+	u32 place;
+
+	for (place = 0; place < RAFTBLK_TOKENS; place++) {
+		token = raftblk_token(s, place);
+		if (token && raftblk_token_number(token) == number)
+			return token;
+	}
+	return NULL;
+}
+
+int raftblk_noise_offer(struct raftblk_handshake *h, struct raftblk_msg *out)
+{
+	struct raftblk_wire_offer *o = &h->body.offer;
+	u32 theirs = le32_to_cpu(h->hello.number);
+	const u8 *proof;
+
+	h->number = h->by_token ? theirs : raftblk_keys_common(&h->secrets.keys, theirs);
+	proof = h->by_token ? token_by_number(&h->secrets, theirs) :
+			      raftblk_secret(&h->secrets, h->number);
+	if (!proof)
+		return raftblk_handshake_verdict(h, -ENOKEY, out);
+	memcpy(h->proof, proof, sizeof(h->proof));
+	memcpy(o->incarnation, h->incarnation, sizeof(o->incarnation));
+	o->node_id = cpu_to_le32(h->id);
+	o->version = RAFTBLK_HANDSHAKE_NOISE;
+	o->compat = cpu_to_le64(h->theirs.features);
+	o->number = cpu_to_le32(h->number);
+	get_random_bytes(o->nonce, sizeof(o->nonce));
+	sha256((const u8 *)o, sizeof(*o), h->prologue[1]);
+	return raftblk_step_say(h, out, RAFTBLK_WIRE_OFFER, o, sizeof(*o), RAFTBLK_WIRE_NOISE_1);
+}
+
+int raftblk_noise_second(struct raftblk_handshake *h, const struct raftblk_msg *in,
+			 struct raftblk_msg *out)
+{
+	const struct raftblk_wire_noise_1 *w = in->body;
+	u8 gate[RAFTBLK_MAC_LEN];
+
+	gate_of(h, w->message, gate);
+	if (!raftblk_key_same(gate, w->gate))
+		return raftblk_handshake_verdict(h, -EACCES, out);
+	noise_begin(h, false);
+	return raftblk_noise_read(&h->noise, w->message, gate, 0) ?:
+	       raftblk_noise_write(&h->noise, h->body.noise, "", 0) ?:
+	       raftblk_step_say(h, out, RAFTBLK_WIRE_NOISE_2, &h->body, RAFTBLK_NOISE_2_BYTES,
+				RAFTBLK_WIRE_NOISE_3);
+}
+
+int raftblk_noise_check(struct raftblk_handshake *h, const struct raftblk_msg *in)
+{
+	struct raftblk_wire_intro intro;
+	int err = raftblk_noise_read(&h->noise, in->body, &intro, sizeof(intro));
+
+	if (err)
+		return err;
+	judge_key(h);
+	split(h);
+	return h->trusted ? introduced(h, &intro) : 0;
+}
+
+void raftblk_noise_verdict(struct raftblk_handshake *h, struct raftblk_msg *out)
+{
+	introduce(h, &h->body.intro);
+	raftblk_step_say(h, out, RAFTBLK_WIRE_VERDICT, &h->body, sizeof(h->body.intro), 0);
+}

@@ -1,0 +1,137 @@
+// SPDX-License-Identifier: GPL-2.0
+#include <inttypes.h>
+#include <stdio.h>
+#include <string.h>
+#include <unistd.h>
+
+#include "../lib/clock.h"
+#include "../lib/error.h"
+#include "../lib/json.h"
+#include "../lib/random.h"
+#include "../module/command.h"
+#include "../module/features.h"
+#include "../module/volume.h"
+#include "../view/status.h"
+#include "ask.h"
+#include "keys.h"
+
+#define SETTLE_MS	5000	/* for a change of the key that is under way */
+
+/* Wait while the keyring is about to change.  Return the volume in @vol, also if that goes on. */
+static int await_settled(struct nl *nl, const char *volume, struct json_object **vol)
+{
+	u64 deadline = now_ms() + SETTLE_MS;
+	int ret;
+
+	while (!(ret = member_volume(nl, volume, vol)) && j_bool(*vol, "keys_changing") &&
+	       now_ms() < deadline) {
+		json_object_put(*vol);
+		usleep(20000);
+	}
+	return ret;
+}
+
+static int keys_change(struct nl *nl, const char *volume, struct raftblk_change *c)
+{
+	struct json_object *vol;
+	bool known;
+	int err = member_volume(nl, volume, &vol);
+
+	if (err)
+		return err;
+	/* An old leader would not understand the request. */
+	known = j_u64(vol, "keys_version") ||
+		(j_get(vol, "keys_version") && !features_lacking(vol, RAFTBLK_FEATURE_KEYS));
+	json_object_put(vol);
+	if (!known)
+		return fail(EXIT_ERROR, "%s: " ASK_NOT_UPGRADED, volume);
+	c->kind = RAFTBLK_CHANGE_KEYS;
+	err = ask_change(nl, volume, c);
+	return err ? fail(code_of(-err), "%s: %s", volume, nl->error) : EXIT_OK;
+}
+
+int keys_rotate(struct nl *nl, const char *volume)
+{
+	struct raftblk_change c = { .keys_op = RAFTBLK_KEYS_ROTATE };
+
+	return keys_change(nl, volume, &c);
+}
+
+int keys_parse_encrypt(const char *text, bool *encrypt)
+{
+	*encrypt = !strcasecmp(text, "on") || !strcasecmp(text, "yes");
+	if (!*encrypt && strcasecmp(text, "off") && strcasecmp(text, "no"))
+		return fail(EXIT_USAGE, "encrypt is on or off, not '%s'", text);
+	return EXIT_OK;
+}
+
+int keys_set_encrypt(struct nl *nl, const char *volume, bool encrypt)
+{
+	struct raftblk_change c = {
+		.keys_op = encrypt ? RAFTBLK_KEYS_ENCRYPT_ON : RAFTBLK_KEYS_ENCRYPT_OFF,
+	};
+	int ret = keys_change(nl, volume, &c);
+
+	if (!ret && !encrypt)
+		fprintf(stderr, "%s is no longer encrypted: whoever can read or change packets between its "
+			"members can read or change its data.\n", volume);
+	return ret;
+}
+
+int keys_plain_token(struct nl *nl, const char *volume, struct token *t)
+{
+	struct json_object *vol;
+	int err = await_settled(nl, volume, &vol);
+
+	if (err)
+		return err;
+	if (j_bool(vol, "keys_changing"))
+		fprintf(stderr, "The key of %s changes as soon as there is a majority. This token ends then.\n",
+			volume);
+	else if (j_u64(vol, "keys_version") && (j_bool(vol, "fault") || j_bool(vol, "removed")))
+		fprintf(stderr, "This member no longer follows %s, so this token may have ended. Another "
+			"member prints the present one.\n", volume);
+	json_object_put(vol);
+	err = member_token(nl, volume, t, NULL);
+	return err ? fail(code_of(-err), "%s: %s", volume, nl->error) : EXIT_OK;
+}
+
+int keys_new_token(struct nl *nl, const char *volume, u32 seconds, bool once, struct token *t)
+{
+	struct raftblk_change c = {
+		.keys_op = once ? RAFTBLK_KEYS_TOKEN_ONCE : RAFTBLK_KEYS_TOKEN,
+		.seconds = seconds,
+	};
+	int ret = member_token(nl, volume, t, NULL);
+
+	if (ret)
+		return fail(code_of(-ret), "%s: %s", volume, nl->error);
+	get_random_bytes(t->key, sizeof(t->key));
+	memcpy(c.token, t->key, sizeof(c.token));
+	ret = keys_change(nl, volume, &c);
+	explicit_bzero(&c, sizeof(c));
+	return ret;
+}
+
+int keys_list(struct nl *nl, const char *volume)
+{
+	struct json_object *vol, *members;
+	int ret = member_volume(nl, volume, &vol);
+
+	if (ret)
+		return ret;
+	members = status_members(vol);
+	printf("%-5s %-39s  %s\n", "NODE", "KEY BEGINS WITH", "MACHINE");
+	for (size_t i = 0; i < json_object_array_length(members); i++) {
+		struct json_object *m = json_object_array_get_idx(members, i);
+		const char *key = j_get(m, "public_key") ? j_str(m, "public_key") : "";
+
+		printf("%-5" PRIu64, j_u64(m, "id"));
+		for (int at = 0; key[0] && at < 32; at += 4)
+			printf(" %.4s", key + at);
+		printf("%-*s  %s%s\n", key[0] ? 0 : 40, key[0] ? "" : " unknown", j_str(m, "host"),
+		       j_bool(m, "self") ? " (this machine)" : "");
+	}
+	json_object_put(vol);
+	return EXIT_OK;
+}
