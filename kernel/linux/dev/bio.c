@@ -390,7 +390,7 @@ void raftblk_blk_read(struct raftblk_volume *vol, struct raftblk_req *req)
 {
 	struct raftblk_blk_req *br = container_of(req, struct raftblk_blk_req, req);
 
-	raftblk_lower_read(vol, req, br->bio, &br->io);
+	raftblk_lower_read(vol, req, br->bio, &br->io, NULL);
 }
 
 void raftblk_blk_done(struct raftblk_volume *vol, struct raftblk_req *req)

@@ -436,13 +436,13 @@ bool raftblk_lower_remap_read(struct raftblk_volume *vol, struct bio *bio)
 }
 
 void raftblk_lower_read(struct raftblk_volume *vol, struct raftblk_req *req, struct bio *bio,
-			struct raftblk_read_io *read)
+			struct raftblk_read_io *read, void (*free)(struct raftblk_read_io *read))
 {
 	struct raftblk_io *io = &read->io;
 	u32 i;
 
 	read->req = req;
-	read->free = NULL;
+	read->free = free;
 	list_add(&read->link, &vol->lower->reads);
 	vol->count[RAFTBLK_A_STATS_READS]++;
 	vol->count[RAFTBLK_A_STATS_READ_BYTES] += (u64)req->nsect << SECTOR_SHIFT;

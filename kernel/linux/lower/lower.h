@@ -122,10 +122,11 @@ void raftblk_lower_grow(struct raftblk_volume *vol, u64 sectors, bool assume_zer
 void raftblk_lower_grow_look(struct raftblk_volume *vol);
 /*
  * Read from memory and from the data area into the pages of @bio, as @req->segment says.  The
- * read ends with raftblk_replica_read_done(), and @read must exist until then.
+ * read ends with raftblk_replica_read_done(), and @read must exist until then.  @free is NULL, or
+ * frees @read afterwards.
  */
 void raftblk_lower_read(struct raftblk_volume *vol, struct raftblk_req *req, struct bio *bio,
-			struct raftblk_read_io *read);
+			struct raftblk_read_io *read, void (*free)(struct raftblk_read_io *read));
 /* The same for another member, into @req->payload. */
 void raftblk_lower_read_for(struct raftblk_volume *vol, struct raftblk_req *req);
 

@@ -35,6 +35,5 @@ void raftblk_lower_read_for(struct raftblk_volume *vol, struct raftblk_req *req)
 	for (i = 0; i < p->nr_pages; i++)
 		__bio_add_page(&r->bio, p->page[i],
 			       min_t(u32, PAGE_SIZE, p->bytes - i * PAGE_SIZE), 0);
-	raftblk_lower_read(vol, req, &r->bio, &r->io);
-	r->io.free = remote_free;
+	raftblk_lower_read(vol, req, &r->bio, &r->io, remote_free);
 }

@@ -27,7 +27,7 @@ static int owner_serves(struct raftblk_replica *rep)
 	const struct raftblk_owner *owner = &rep->track.writers.owner;
 	struct raftblk_notice n;
 
-	if (rep->feature.logged_at > rep->applied.index) {
+	if (!raftblk_sections_are_newest(rep)) {
 		raftblk_apply_hurry(rep);
 		return -EAGAIN;
 	}

@@ -12,12 +12,6 @@ static bool may_hold(const struct raftblk_replica *rep, u32 node)
 	       !raftblk_writer_is_banned(raftblk_writers_find(&rep->track.writers, node));
 }
 
-/* Is the applied table the newest one?  If not, an entry may be about to free any lock in it. */
-static bool table_is_newest(const struct raftblk_replica *rep)
-{
-	return rep->feature.logged_at <= rep->applied.index;
-}
-
 static int table_propose(struct raftblk_replica *rep)
 {
 	struct raftblk_lock_list *list = &rep->locks.draft;
@@ -65,7 +59,8 @@ void raftblk_locks_step(struct raftblk_replica *rep)
 		return;
 	if (rep->locks.term != rep->raft.term)
 		count_from_now(rep);
-	if (raftblk_due(rep, rep->locks.look_at) && raft_leads(&rep->raft) && table_is_newest(rep))
+	if (raftblk_due(rep, rep->locks.look_at) && raft_leads(&rep->raft) &&
+	    raftblk_sections_are_newest(rep))
 		free_silent(rep);
 }
 
@@ -138,7 +133,8 @@ int raftblk_lock_begin(struct raftblk_replica *rep, struct raftblk_change *c)
 		c->lock_term = r->term;
 		c->ctx = raft_read_begin(r, rep->now);
 	}
-	if (!raft_read_confirmed(r, rep->now, c->ctx) || !table_is_newest(rep))
+	/* An entry that is not applied yet may be about to free any lock. */
+	if (!raft_read_confirmed(r, rep->now, c->ctx) || !raftblk_sections_are_newest(rep))
 		return -EAGAIN;
 	return rep->feature.on & RAFTBLK_FEATURE_LOCKS ? answer(rep, c) : -EOPNOTSUPP;
 }

@@ -208,4 +208,10 @@ static inline bool raftblk_feature_is_marked(const struct raftblk_replica *rep)
 	return !(rep->feature.needed & ~rep->feature.marked);
 }
 
+/* Are all SECTIONS entries of the log applied? */
+static inline bool raftblk_sections_are_newest(const struct raftblk_replica *rep)
+{
+	return rep->feature.logged_at <= rep->applied.index;
+}
+
 #endif /* RAFTBLK_REPLICA_COMMON_H */

@@ -86,8 +86,8 @@ static bool notice_has_run_out(struct raftblk_replica *rep)
 	/* The last leader has waited. */
 	if (token == rep->raft.election.owner_gone)
 		return true;
-	/* The newest notice may not be applied yet. */
-	if (rep->feature.logged_at > max(rep->applied.index, token)) {
+	/* The newest notice may not be applied yet.  It comes after the owner's entry. */
+	if (!raftblk_sections_are_newest(rep) && rep->feature.logged_at > token) {
 		raftblk_apply_hurry(rep);
 		return false;
 	}
