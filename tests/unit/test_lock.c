@@ -31,27 +31,12 @@ static u32 nr_held(const struct world *w)
 	return nr;
 }
 
-static void upgrade(void)
-{
-	struct raftblk_change c = { .kind = RAFTBLK_CHANGE_UPGRADE, .features = FEATURES };
-	u32 i;
-
-	for (i = 2; i <= 3; i++) {
-		struct raftblk_greeting g = greeting_for(&world[i].rep.raft, now, 1);
-
-		g.features = FEATURES;
-		check(raftblk_replica_greeted(&W1->rep, now, i, &g));
-	}
-	pass(1500);
-	check(change_now(W1, &c) == 0);
-}
-
 /* W1 leads, and @first has just taken the lock.  Return its token. */
 static u64 start_held(void)
 {
 	start_all(3);
 	lead(W1);
-	upgrade();
+	upgrade_all(FEATURES);
 	check(ask(W1, TAKE, first) == 0);
 	return last.lock.token;
 }
@@ -216,7 +201,7 @@ REPLICA_TEST(lock_witness, "a witness holds locks, and knows the table")
 	for (i = 1; i <= 3; i++)
 		world_start(&world[i]);
 	lead(W1);
-	upgrade();
+	upgrade_all(FEATURES);
 	check(ask(W1, TAKE, second) == 0 && nr_held(W3) == 1);
 }
 

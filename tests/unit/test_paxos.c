@@ -11,22 +11,6 @@ static int set_election(bool paxos)
 	return change_now(W1, &c);
 }
 
-static void upgrade(void)
-{
-	struct raftblk_change c = { .kind = RAFTBLK_CHANGE_UPGRADE, .features = FEATURES };
-	u32 i;
-
-	for (i = 2; i <= 3; i++) {
-		struct raftblk_greeting g = greeting_for(&world[i].rep.raft, now, 1);
-
-		g.features = FEATURES;
-		check(raftblk_replica_greeted(&W1->rep, now, i, &g));
-	}
-	pass(1500);
-	check(change_now(W1, &c) == 0);
-	pass(1000);
-}
-
 static u32 members_with_paxos(void)
 {
 	return W1->rep.raft.params.paxos + W2->rep.raft.params.paxos + W3->rep.raft.params.paxos;
@@ -36,7 +20,7 @@ static u32 members_with_paxos(void)
 static void leave_w3_behind(void)
 {
 	open_with_catchup();
-	upgrade();
+	upgrade_all(FEATURES);
 	check(set_election(true) == 0);
 	pass(300);
 	W3->cut = true;
@@ -50,7 +34,7 @@ REPLICA_TEST(paxos_setting, "the election is a setting of an upgraded volume, an
 {
 	open_with_catchup();
 	check(set_election(true) == -EOPNOTSUPP && set_election(false) == 0);
-	upgrade();
+	upgrade_all(FEATURES);
 	check(members_with_paxos() == 0);
 	check(set_election(true) == 0);
 	pass(300);

@@ -54,25 +54,13 @@ static struct raftblk_req *writes(struct world *w, u64 sector, u8 fill)
 	return submit(w, RAFTBLK_OP_WRITE, sector, 8, fill);
 }
 
-static void upgrade(void)
-{
-	u32 i, j;
-
-	for (i = 1; i <= 3; i++)
-		for (j = 1; j <= 3; j++)
-			if (i != j && world[i].up)
-				raftblk_feature_greeted(&world[i].rep, j, RAFTBLK_FEATURES);
-	check(!change((struct raftblk_change){ .kind = RAFTBLK_CHANGE_UPGRADE,
-					       .features = RAFTBLK_FEATURES }));
-}
-
 /* W1 leads a volume with all features. */
 static void upgraded(u32 members)
 {
 	start_all(members);
 	lead(W1);
 	pass(200);
-	upgrade();
+	upgrade_all(RAFTBLK_FEATURES);
 }
 
 /* All three have it open. */
@@ -396,7 +384,7 @@ REPLICA_TEST(share_refused, "a volume is not shared without the feature, or whil
 	start_all(3);
 	lead(W1);
 	check(share(true) == -EOPNOTSUPP && fence(2, 1) == -EOPNOTSUPP && !share(false));
-	upgrade();
+	upgrade_all(RAFTBLK_FEATURES);
 	raftblk_replica_open(&W1->rep, now, &keeper);
 	pass(100);
 	check(W1->opened == &keeper && !keeper.status && share(true) == -EBUSY);

@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: GPL-2.0
+#include "../../kernel/core/replica/internal.h"
 #include "world.h"
 
 struct world world[4];
@@ -772,6 +773,19 @@ int change_now(struct world *w, struct raftblk_change *c)
 	world_run(w);
 	pass(200);
 	return w->changed == c ? c->status : 1;
+}
+
+void upgrade_all(u64 features)
+{
+	static struct raftblk_change c;
+	u32 i, j;
+
+	for (i = 1; i <= 3; i++)
+		for (j = 1; j <= 3; j++)
+			if (i != j && world[i].up)
+				raftblk_feature_greeted(&world[i].rep, j, features);
+	c = (struct raftblk_change){ .kind = RAFTBLK_CHANGE_UPGRADE, .features = features };
+	check(!change_now(W1, &c));
 }
 
 void open_with_catchup(void)

@@ -134,6 +134,8 @@ int read_byte(struct world *w, u64 sector);	/* first byte of the sector, or -1 o
 int open_now(struct world *w, struct raftblk_open *open);
 /* The same for a change, after giving it some time. */
 int change_now(struct world *w, struct raftblk_change *c);
+/* All members offer @features, and W1 switches them on. */
+void upgrade_all(u64 features);
 /* Check that the request has ended with @status, and free it. */
 void ended(struct raftblk_req *req, int status);
 /* How many data entries in its log begin at @sector? */
