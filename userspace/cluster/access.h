@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: GPL-2.0 */
-/* Who may write: the setting "shared", and fences. */
+/* Ask the leader to share a volume, to fence a member, or to lift a fence. */
 #ifndef RAFTBLK_TOOL_ACCESS_H
 #define RAFTBLK_TOOL_ACCESS_H
 
