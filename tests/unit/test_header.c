@@ -69,8 +69,8 @@ static const struct pinned pinned[] = {
 	  .m = { RAFTBLK_MSG_JOIN_REQ, .join_req = { .features = CTX, .look = true } } },
 	{ 16, .status = STATUS, .index = INDEX, .ctx = CTX, .m = { RAFTBLK_MSG_JOIN_RESP, NEEDS } },
 	{ 17, .m = { .type = RAFTBLK_MSG_CHANGE_REQ } },
-	{ 18, .status = STATUS, .index = INDEX,
-	  .m = { RAFTBLK_MSG_CHANGE_RESP, .status = STATUS, .index = INDEX } },
+	{ 18, .status = STATUS, .index = INDEX, .ctx = CTX,
+	  .m = { RAFTBLK_MSG_CHANGE_RESP, .status = STATUS, .index = INDEX, .ctx = CTX } },
 	{ 19, .status = 2, .index = INDEX, .sent_at = SENT,
 	  .m = { RAFTBLK_MSG_RECALL_REQ, .index = INDEX,
 		 .recall_req = { .connected_at = SENT, .now = true } } },
@@ -144,6 +144,11 @@ static const struct pinned pinned[] = {
 	{ 67, .m = { .type = RAFTBLK_WIRE_WELCOME } },
 	{ 68, .status = STATUS, .index = INDEX, .ctx = CTX, .m = { RAFTBLK_WIRE_REFUSED, NEEDS } },
 	{ 69, .m = { .type = RAFTBLK_WIRE_REMOVED } },
+	{ 70, .m = { .type = RAFTBLK_WIRE_OFFER } },
+	{ 71, .m = { .type = RAFTBLK_WIRE_NOISE_1 } },
+	{ 72, .m = { .type = RAFTBLK_WIRE_NOISE_2 } },
+	{ 73, .m = { .type = RAFTBLK_WIRE_NOISE_3 } },
+	{ 74, .status = STATUS, .index = INDEX, .ctx = CTX, .m = { RAFTBLK_WIRE_VERDICT, NEEDS } },
 };
 
 static void put(u8 *header, u32 at, u32 bytes, u64 value)

@@ -21,18 +21,19 @@ static bool set(u32 type, u32 bytes, u8 fill)
 
 TEST(sections_order, "sections: they stay in order, and a new one replaces that of its type")
 {
-	static const u32 type[] = { RAFTBLK_SECTION_FEATURES, 7, 8, 9 }, bytes[] = { 8, 0, 100, 3 };
+	static const u32 type[] = { RAFTBLK_SECTION_FEATURES, 107, 108, 109 };
+	static const u32 bytes[] = { 8, 0, 100, 3 };
 	const struct raftblk_disk_section *d = NULL;
 	u32 i;
 
 	memset(&s, 0, sizeof(s));
-	CHECK(set(9, 3, 0x99) && set(7, 2000, 0x77) && set(8, 5, 0x11));
-	CHECK(set(8, 100, 0x88) && set(7, 0, 0));
+	CHECK(set(109, 3, 0x99) && set(107, 2000, 0x77) && set(108, 5, 0x11));
+	CHECK(set(108, 100, 0x88) && set(107, 0, 0));
 	for (i = 0; i < ARRAY_SIZE(type); i++) {
 		d = raftblk_sections_next(&s, d);
 		CHECK_EQ(le32_to_cpu(d->type), type[i]);
 		CHECK_EQ(le32_to_cpu(d->bytes), bytes[i]);
-		CHECK(i < 2 || ((const u8 *)(d + 1))[bytes[i] - 1] == type[i] * 0x11);
+		CHECK(i < 2 || ((const u8 *)(d + 1))[bytes[i] - 1] == (type[i] - 100) * 0x11);
 	}
 	CHECK(!raftblk_sections_next(&s, d));
 	CHECK_EQ(s.bytes, 16 + 8 + 112 + 16);

@@ -402,8 +402,8 @@ REPLICA_TEST(upgrade_under_writes, "writes that are open at the upgrade are carr
 
 	open_with_catchup();
 	pass(200);
-	raftblk_feature_greeted(&W1->rep, 2, RAFTBLK_FEATURES);
-	raftblk_feature_greeted(&W1->rep, 3, RAFTBLK_FEATURES);
+	world_offer(W1, 2, RAFTBLK_FEATURES);
+	world_offer(W1, 3, RAFTBLK_FEATURES);
 	W2->hold = BIT_ACT(LOG_WRITE);
 	W3->hold = BIT_ACT(LOG_WRITE);
 	before = writes(W1, 0, 0xaa);

@@ -68,6 +68,14 @@ static void ring_write(struct world *w, const struct raftblk_log_write *wr, bool
 
 /* ---- setting up a world ---- */
 
+static struct rng secrets;
+
+static void make_secret(void *buf, size_t bytes)
+{
+	while (bytes--)
+		((u8 *)buf)[bytes] = rng_next(&secrets);
+}
+
 void world_make(u32 id, u32 voters)
 {
 	struct world *w = &world[id];
@@ -79,6 +87,8 @@ void world_make(u32 id, u32 voters)
 	w->params = (struct raftblk_replica_params)RAFTBLK_REPLICA_PARAMS_DEFAULT;
 	w->params.raft.recall_ns = 0;	/* tests play some members themselves */
 	w->params.apply_wait_ns = 0;
+	w->params.random = make_secret;
+	memset(w->params.public_key, W_KEY(id), RAFTBLK_KEY_LEN);
 	memset(w->super.uuid, 7, 16);
 	memset(w->super.incarnation, id, 16);
 	w->super.node_id = id;
@@ -172,6 +182,7 @@ void world_begin(void)
 	now = 1000 * MS;
 	payloads_gone(&payloads);
 	acts = 0;
+	secrets = rng_seed(1);
 	world_failures = 0;
 }
 
@@ -775,6 +786,14 @@ int change_now(struct world *w, struct raftblk_change *c)
 	return w->changed == c ? c->status : 1;
 }
 
+void world_offer(struct world *w, u32 id, u64 features)
+{
+	struct raftblk_greeting g = { .features = features };
+
+	memset(g.public_key, W_KEY(id), sizeof(g.public_key));
+	raftblk_feature_greeted(&w->rep, id, &g);
+}
+
 void upgrade_all(u64 features)
 {
 	static struct raftblk_change c;
@@ -783,7 +802,7 @@ void upgrade_all(u64 features)
 	for (i = 1; i <= 3; i++)
 		for (j = 1; j <= 3; j++)
 			if (i != j && world[i].up)
-				raftblk_feature_greeted(&world[i].rep, j, features);
+				world_offer(&world[i], j, features);
 	c = (struct raftblk_change){ .kind = RAFTBLK_CHANGE_UPGRADE, .features = features };
 	check(!change_now(W1, &c));
 }

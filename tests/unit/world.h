@@ -17,6 +17,7 @@
 #define W_EXTENT	64
 #define W_CHUNKS	(W_VOLUME / W_EXTENT)
 #define W_MAP_START	(1 << 20)	/* sector at which world.history begins */
+#define W_KEY(id)	(0x40 + (id))	/* each byte of a member's public key */
 #define W_MSGS		4096
 #define W_HELD		128
 /*
@@ -134,6 +135,8 @@ int read_byte(struct world *w, u64 sector);	/* first byte of the sector, or -1 o
 int open_now(struct world *w, struct raftblk_open *open);
 /* The same for a change, after giving it some time. */
 int change_now(struct world *w, struct raftblk_change *c);
+/* Member @id has offered @features to @w, and has shown its key. */
+void world_offer(struct world *w, u32 id, u64 features);
 /* All members offer @features, and W1 switches them on. */
 void upgrade_all(u64 features);
 /* Check that the request has ended with @status, and free it. */
