@@ -20,7 +20,7 @@ FUZZ_SRC := fuzz_wire.c fuzz_recover.c
 
 OBJ := $(SRC:%.c=$(B)/%.o) $(CORE_SRC:%.c=$(B)/core/%.o) $(FUZZ_SRC:%.c=$(B)/fuzz/%.o) \
 	$(PORT_SRC:%.c=$(B)/port/%.o) \
-	$(B)/shell.o
+	$(B)/shell.o $(B)/pair.o
 
 .PHONY: all run
 all: $(B)/core-tests
@@ -43,7 +43,7 @@ $(B)/port/%.o: $(PORT)/%.c
 	@mkdir -p $(@D)
 	$(CC) $(CFLAGS) -c -o $@ $<
 
-$(B)/shell.o: ../shell/shell.c
+$(B)/shell.o $(B)/pair.o: $(B)/%.o: ../shell/%.c
 	@mkdir -p $(@D)
 	$(CC) $(CFLAGS) -c -o $@ $<
 
