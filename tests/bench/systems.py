@@ -155,14 +155,17 @@ class Drbd(System):
 
 
 class Raftblk(System):
-    """raftblk with default settings."""
+    """raftblk with default settings, but without encryption, as DRBD runs."""
 
     log = True
+    encrypt = False
 
     def make(self):
         self.lab.form(self.name, range(1, self.nodes + 1), device=self.lower, create=[
             '--size', self.sizes['size'], '--log-size', self.sizes['log'], '--assume-zero'])
         self.lab.wait(self.all_vote, 60, f'{self.name}: all members to vote')
+        if not self.encrypt:
+            self.front.raftblk('set', self.name, 'encrypt=off')
 
     def up(self):
         self.everywhere(lambda node: node.raftblk('up', self.lower, timeout=120))
@@ -208,4 +211,10 @@ class Raftblk2(Raftblk):
     name, title, nodes = 'raftblk2', 'raftblk, 2 members', 2
 
 
-SYSTEMS = [Raftblk3, Raftblk2, Drbd, Bare]
+class Raftblk3Encrypted(Raftblk3):
+    """The same as a new volume has it."""
+
+    name, title, encrypt = 'encrypted3', 'raftblk, 3 members, encrypted', True
+
+
+SYSTEMS = [Raftblk3, Raftblk3Encrypted, Raftblk2, Drbd, Bare]

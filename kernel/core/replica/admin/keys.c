@@ -5,12 +5,6 @@
  */
 #include "admin.h"
 
-/* Is the applied keyring the newest one? */
-static bool is_newest(const struct raftblk_replica *rep)
-{
-	return rep->feature.logged_at <= rep->applied.index;
-}
-
 static bool is_member(const struct raftblk_replica *rep, u32 id)
 {
 	return raftblk_config_find(&rep->raft.config, id) >= 0;
@@ -118,14 +112,14 @@ bool raftblk_replica_keys_change(const struct raftblk_replica *rep)
 		return secret_is_due(rep) || somebody_leaves(&rep->raft.config);
 	/* The first keyring is in the log, or a new volume is about to make it. */
 	return rep->feature.needed & RAFTBLK_FEATURE_KEYS &&
-	       (!is_newest(rep) || rep->raft.config.nr == 1);
+	       (!raftblk_sections_are_newest(rep) || rep->raft.config.nr == 1);
 }
 
 /* A configuration that is not committed may be cut, and bring a removed member back. */
 static bool may_draft(const struct raftblk_replica *rep)
 {
 	return raft_leads(&rep->raft) && rep->raft.config.index <= rep->raft.commit &&
-	       is_newest(rep);
+	       raftblk_sections_are_newest(rep);
 }
 
 void raftblk_keys_step(struct raftblk_replica *rep)
@@ -176,7 +170,7 @@ int raftblk_replica_may_ask(const struct raftblk_replica *rep, const struct raft
 
 	if (!rep->keyring.version)
 		return raftblk_replica_keys_change(rep) ? -EAGAIN : 0;
-	if (joins && (!is_newest(rep) || secret_is_due(rep)))
+	if (joins && (!raftblk_sections_are_newest(rep) || secret_is_due(rep)))
 		return -EAGAIN;
 	if (c->asker.kind == RAFTBLK_ASKER_SELF)
 		return 0;
