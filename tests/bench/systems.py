@@ -217,4 +217,4 @@ class Raftblk3Encrypted(Raftblk3):
     name, title, encrypt = 'encrypted3', 'raftblk, 3 members, encrypted', True
 
 
-SYSTEMS = [Raftblk3, Raftblk3Encrypted, Raftblk2, Drbd, Bare]
+SYSTEMS = [Raftblk3, Raftblk2, Drbd, Bare]

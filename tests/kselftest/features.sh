@@ -8,14 +8,14 @@
 SECTIONS_A=64 SECTIONS_B=128
 noise $TMP/data 65536
 noise $TMP/noise 4096 1
-is_on() { raftblk status vol --json | tr -d ' \n' | grep -q '"features":\["sections","history","paxos","writers","locks"\]'; }
+is_on() { raftblk status vol --json | tr -d ' \n' | grep -q '"features":\["sections","history","paxos","writers","locks","keys"\]'; }
 is_off() { raftblk status vol --json | tr -d ' \n' | grep -q '"features":\[\]'; }
 marks()		# marks DEV: in how many superblocks the bits of the features are set
 {
 	for _sector in 0 8; do
 		dd if="$1" bs=4096 skip=$((_sector / 8)) count=1 iflag=direct status=none |
 			od -An -tu1 -j25 -N1
-	done | grep -cw 31
+	done | grep -cw 63
 }
 stopped() { [ "$(status vol fault)" = -5 ]; }
 rot() { must put $TMP/noise $(($1 * 512)) 0 4096 /dev/vda; }

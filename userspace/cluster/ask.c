@@ -5,6 +5,7 @@
 #include <unistd.h>
 
 #include "../lib/clock.h"
+#include "../lib/random.h"
 #include "../module/command.h"
 #include "ask.h"
 #include "ask_internal.h"
@@ -106,26 +107,24 @@ bool pause_ask(const struct ask *q)
 	return true;
 }
 
-/* A member with another version of raftblk, or with another key, is a member all the same. */
-static bool is_member_error(int err)
-{
-	return err == -EPROTONOSUPPORT || err == -EACCES || err == -EKEYREJECTED ||
-	       err == -EKEYREVOKED;
-}
-
+/* A member with another version of raftblk, or with other keys, is a member all the same. */
 bool ask_is_up(const struct raftblk_super *s, const struct raftblk_addr *addr, const char **why)
 {
-	struct ask q = { .remote = *addr, .deadline = now_ms() + AUTH_MS };
+	struct ask q = { .remote = *addr, .secrets = s->secrets, .deadline = now_ms() + AUTH_MS };
 	int err, fd = connect_to(&q);
+	bool up;
 
 	memcpy(q.uuid, s->uuid, sizeof(q.uuid));
-	q.secrets = s->secrets;
 	memcpy(q.incarnation, s->incarnation, sizeof(q.incarnation));
+	/* The disk may be from an older release. */
+	if (!raftblk_key_is_set(q.secrets.private_key))
+		get_random_bytes(q.secrets.private_key, sizeof(q.secrets.private_key));
 	err = fd < 0 ? fd : handshake(&q, fd);
 	if (fd >= 0)
 		close(fd);
 	*why = err != -ENOENT ? common_reason(&q, err) : "another volume is up there. If that was rescued from "
 	       "this one, use it, and rescue nothing here. If not, run 'raftblk up' on that machine";
+	up = q.line.h.version || (fd >= 0 && err == -EPROTONOSUPPORT);
 	explicit_bzero(&q, sizeof(q));
-	return !err || (fd >= 0 && is_member_error(err));
+	return up;
 }

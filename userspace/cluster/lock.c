@@ -83,6 +83,7 @@ int holder_init(struct holder *h, const char *volume, const char *name)
 	if (ret)
 		return ret;
 	memset(h, 0, sizeof(*h));
+	h->volume = volume;
 	snprintf(h->lock.name, sizeof(h->lock.name), "%s", name);
 	get_random_bytes(&h->lock.nonce, sizeof(h->lock.nonce));
 	ret = know_volume(h, &nl, volume);
@@ -114,6 +115,17 @@ static int explain(struct holder *h, int err)
 	return -EAGAIN;
 }
 
+/* A lock may be held for months.  If this fails, the next question goes with the old keys. */
+static void renew_keys(struct holder *h)
+{
+	struct nl nl;
+
+	if (nl_open(&nl, true))
+		return;
+	ask_as_member(&h->ask, &nl, h->volume);
+	nl_close(&nl);
+}
+
 /* Begin with this machine's member each time, because it is the first to know of a new leader. */
 int holder_ask(struct holder *h, enum raftblk_lock_op op)
 {
@@ -132,6 +144,9 @@ int holder_ask(struct holder *h, enum raftblk_lock_op op)
 	};
 	q->deadline = now_ms() + QUESTION_MS;
 	err = ask(q, &h->member);
+	if (q->answered ? q->answer.ctx > raftblk_keys_version(&q->secrets.keys) :
+			  err == -EKEYREJECTED)
+		renew_keys(h);
 	if (err == -EBUSY && q->answered && q->answer.body_bytes)
 		h->other = le32_to_cpu(r->who);
 	if (err)

@@ -13,6 +13,7 @@
  * @until: the command may run until this boot_ms() time, by the last answer 0
  * @other: after -EBUSY: node id of the holder
  * @why: after an error: the reason
+ * @volume: as the user has named it
  * @member: address of this machine's member
  */
 struct holder {
@@ -20,6 +21,7 @@ struct holder {
 	u64 until;
 	u32 other;
 	char why[NL_ERROR_MAX];
+	const char *volume;
 	struct raftblk_addr member;
 	struct ask ask;
 };

@@ -85,7 +85,7 @@ static int hear_refusal(struct raftblk_handshake *h, const struct raftblk_msg *i
 {
 	int err = raftblk_step_refused(h, in);
 
-	/* An older release does not speak version 2, and names no feature. */
+	/* Only an older release, which does not speak version 2, names no feature. */
 	if (err == -EPROTONOSUPPORT && !in->needs.features && h->needs & RAFTBLK_FEATURE_KEYS)
 		return -ENOPKG;
 	return err == -EIDRM ? -EPROTO : err;
@@ -101,8 +101,10 @@ static int hear_hello(struct raftblk_handshake *h, const struct raftblk_msg *in,
 	memcpy(&h->hello, in->body, min_t(u32, in->body_bytes, sizeof(*w)));
 	/* Compare the versions first, because the length of HELLO depends on them. */
 	if (w->version_min > RAFTBLK_HANDSHAKE_NOISE || w->version_max < RAFTBLK_HANDSHAKE_MAC ||
-	    le64_to_cpu(w->incompat) != RAFTBLK_WIRE_INCOMPAT)
+	    le64_to_cpu(w->incompat) != RAFTBLK_WIRE_INCOMPAT) {
+		h->needs = RAFTBLK_FEATURES;	/* see hear_refusal() */
 		return raftblk_handshake_verdict(h, -EPROTONOSUPPORT, out);
+	}
 	h->version = min_t(u8, w->version_max, RAFTBLK_HANDSHAKE_NOISE);
 	h->role = w->role;
 	h->peer_id = le32_to_cpu(w->node_id);

@@ -473,7 +473,7 @@ int raftblk_load_replica(struct raftblk_volume *vol, void *buf, struct netlink_e
 	err = read_slots(vol, buf, &vote, ckpt, extack) ?:
 	      check_ckpt(vol, ckpt, extack) ?:
 	      start_replica(vol, &vote, ckpt, extack);
-	kvfree(ckpt);
+	kvfree_sensitive(ckpt, sizeof(*ckpt));
 	return err;
 }
 

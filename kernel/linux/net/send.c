@@ -5,6 +5,7 @@
  */
 #include <linux/slab.h>
 #include <linux/tcp.h>
+#include <linux/vmalloc.h>
 #include <net/sock.h>
 
 #include "../base/task.h"
@@ -26,7 +27,8 @@ int raftblk_tx_init(struct raftblk_tx *tx, u8 role)
 	tx->size = data ? CONN_DATA_MSGS : CONN_CONTROL_MSGS;
 	tx->head_cap = data ? TX_DATA_HEAD : TX_CONTROL_HEAD;
 	tx->out = kcalloc(tx->size, sizeof(*tx->out), GFP_NOIO);
-	tx->heads = kvmalloc_array(tx->size, tx->head_cap, GFP_NOIO);
+	/* kvmalloc() would round it up to a power of two. */
+	tx->heads = __vmalloc(tx->size * tx->head_cap, GFP_NOIO);
 	if (data)
 		tx->payload = kvcalloc(tx->size * RAFTBLK_MSG_MAX_ENTRIES,
 				       sizeof(*tx->payload), GFP_NOIO);
@@ -69,7 +71,7 @@ void raftblk_tx_exit(struct raftblk_tx *tx)
 	while (tx->count)
 		tx_pop(tx);
 	kfree(tx->out);
-	kvfree(tx->heads);
+	vfree(tx->heads);
 	kvfree(tx->payload);
 }
 

@@ -9,7 +9,7 @@
 
 #define FLAGS		(MSG_DONTWAIT | MSG_NOSIGNAL)
 #define OUT_CONTROL	4096
-#define OUT_DATA	(4 * RAFTBLK_SEALED_MAX)
+#define OUT_DATA	(2 * RAFTBLK_SEALED_MAX)
 
 int raftblk_bytes_init(struct raftblk_byte_stream *s, struct socket *sock,
 		       const struct raftblk_handshake *h)

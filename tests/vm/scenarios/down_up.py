@@ -70,7 +70,8 @@ def other_version(lab):
     n1, n2, n3 = lab
     says = 'node 2 runs another version of raftblk'
     lab.allow(rf'^raftblk0 \(vol0\): {says}, so it is not connected; ')
-    answer = peer.Message(type=peer.REFUSED_T, status=errno.EPROTONOSUPPORT).encode()
+    answer = peer.Message(type=peer.REFUSED_T, status=errno.EPROTONOSUPPORT,
+                          ctx=peer.FEATURES).encode()
     n2.run('cat >/tmp/answer', input=answer)
     n2.detach('while [ -e /tmp/answer ]; do nc -l -p 7450 </tmp/answer; done; touch /tmp/ended')
     for node in n1, n3:
