@@ -317,6 +317,17 @@ REPLICA_TEST(keys_other_disk, "keys: a joiner cannot take over a member by namin
 	check(W1->rep.log.last == last && has_key(W1, 2, 2));
 }
 
+REPLICA_TEST(keys_once_same_key, "keys: a used token serves no second disk, even with the first one's key")
+{
+	struct raftblk_change c;
+
+	with_keys(3);
+	check(give_token(1, true, CLOCK) == 0 && ask(W1, join_of(4, token(1))) == 0);
+	c = join_of(5, token(1));
+	memset(c.asker.public_key, W_KEY(4), KEY);
+	check(ask(W1, c) == -EKEYREJECTED && W1->rep.raft.config.nr == 4);
+}
+
 REPLICA_TEST(keys_first_keys, "keys: a joiner keeps its first keyring while it replays older ones")
 {
 	const struct raftblk_disk_keys *applied;

@@ -149,15 +149,20 @@ static bool has_expired(const struct raftblk_disk_token *t, u64 clock)
 	return t->expires && clock >= le64_to_cpu(t->expires);
 }
 
-static int may_join(const struct raftblk_disk_keys *k, const struct raftblk_asker *a)
+static int may_join(const struct raftblk_replica *rep, const struct raftblk_change *c)
 {
+	const struct raftblk_disk_keys *k = raftblk_replica_keys(rep);
+	const struct raftblk_config *config = &rep->raft.config;
+	const struct raftblk_asker *a = &c->asker;
+	int slot = raftblk_config_find(config, raftblk_keys_owner(k, a->public_key));
 	int place = raftblk_keys_find_token(k, a->token);
 
 	if (place < 0)
 		return place;
-	/* The answer to its join was lost. */
-	if (raftblk_keys_owner(k, a->public_key))
-		return 0;
+	/* The answer to its join was lost.  No other disk may have this key. */
+	if (slot >= 0)
+		return memcmp(config->member[slot].incarnation, c->member.incarnation,
+			      sizeof(c->member.incarnation)) ? -EKEYREJECTED : 0;
 	if (k->token[place].used_by)
 		return -EUSERS;
 	return has_expired(&k->token[place], a->clock) ? -EKEYEXPIRED : 0;
@@ -177,7 +182,7 @@ int raftblk_replica_may_ask(const struct raftblk_replica *rep, const struct raft
 	if (joins != (c->asker.kind == RAFTBLK_ASKER_TOKEN))
 		return -EKEYREJECTED;
 	if (joins)
-		return may_join(k, &c->asker);
+		return may_join(rep, c);
 	if (is_member(rep, raftblk_keys_owner(k, c->asker.public_key)))
 		return 0;
 	/* An entry that is not applied or not committed may still make it a member. */
