@@ -511,3 +511,48 @@ REPLICA_TEST(keys_encrypt, "keys: encrypt=on brings a new secret, but only after
 	check(!on.status && !ring(W1)->flags && is_renewed(W1, &old));
 	check(W1->rep.log.last == last + 2);
 }
+
+/* ---- checkpoints ---- */
+
+static void without_idle_checkpoints(void)
+{
+	u32 i;
+
+	for (i = 1; i <= 3; i++) {
+		world_make(i, 3);
+		world[i].params.idle_ckpt_ns = 500000 * MS;
+		world_start(&world[i]);
+	}
+	lead(W1);
+	pass(100);
+	upgrade_all(RAFTBLK_FEATURES);
+}
+
+static u32 number_after_power_cut(struct world *w)
+{
+	world_crash(w);
+	w->cut = true;
+	world_start(w);
+	return number(w);
+}
+
+REPLICA_TEST(keys_checkpoint, "keys: a checkpoint follows a keyring that is the only new entry")
+{
+	without_idle_checkpoints();
+	CHECK(W3->rep.ckpt.applied.index == W1->rep.log.last);
+	check(ask(W1, keys_op(RAFTBLK_KEYS_ROTATE)) == 0);
+	check(number_after_power_cut(W3) == 2);
+}
+
+REPLICA_TEST(keys_checkpoint_busy, "keys: a checkpoint follows a keyring that comes during another")
+{
+	without_idle_checkpoints();
+	W3->hold = BIT_ACT(FLUSH);
+	check(ask(W1, by_member(1, (struct raftblk_change){
+		.kind = RAFTBLK_CHANGE_TUNE, .to = 1, .tune = RAFTBLK_TUNE_READ_MODE })) == 0);
+	CHECK(world_held(W3, RAFTBLK_ACT_FLUSH, 0) >= 0);
+	check(ask(W1, keys_op(RAFTBLK_KEYS_ROTATE)) == 0 && number(W3) == 2);
+	world_release(W3);
+	pass(200);
+	check(number_after_power_cut(W3) == 2);
+}

@@ -43,7 +43,7 @@ void raftblk_replica_ckpt_init(struct raftblk_replica *rep)
 /* A change of the members is stored soon, because 'raftblk up --addr' changes only checkpoints. */
 bool raftblk_ckpt_is_wanted(const struct raftblk_replica *rep)
 {
-	return rep->wishes & RAFTBLK_WISH_SOON || raft_lacks_room(&rep->raft) ||
+	return rep->wishes & (RAFTBLK_WISH_SOON | RAFTBLK_WISH_KEYS) || raft_lacks_room(&rep->raft) ||
 	       rep->applied.config.index > rep->ckpt.applied.config.index ||
 	       (rep->raft.role == RAFT_LEADER && !rep->raft.lead.term_start);
 }
@@ -79,7 +79,7 @@ struct raftblk_ckpt *raftblk_ckpt_begin(struct raftblk_replica *rep)
 	rep->save.ckpt.applied = rep->applied;
 	rep->save.ckpt.flags = RAFTBLK_CKPT_F_VMAP;
 	rep->save.ckpt.lost = rep->lost.list;
-	raftblk_ckpt_grant(rep, RAFTBLK_WISH_NEWS);
+	raftblk_ckpt_grant(rep, RAFTBLK_WISH_NEWS | RAFTBLK_WISH_KEYS);
 	raftblk_catchup_ckpt_fill(rep, &rep->save.ckpt);
 	rep->save.map_next = 0;
 	rep->save.state = RAFTBLK_CKPT_MAPPING;

@@ -103,8 +103,8 @@ static void keyring_follow(struct raftblk_replica *rep)
 	if (version == rep->keyring.version)
 		return;
 	/* Until a checkpoint has the new keyring, a restart would bring the old one back. */
-	if (rep->applied.index > rep->ckpt.applied.index)
-		raftblk_ckpt_wish(rep, RAFTBLK_WISH_SOON);
+	if (rep->applied.sections.crc != rep->ckpt.applied.sections.crc)
+		raftblk_ckpt_wish(rep, RAFTBLK_WISH_KEYS);
 	rep->keyring = (struct raftblk_keyring){ .version = version, .check = true };
 }
 

@@ -23,10 +23,12 @@ struct raftblk_events {
  * @RAFTBLK_WISH_SOON: one is needed soon, for example because the log was full
  * @RAFTBLK_WISH_NEWS: one is needed even if no entry was applied, for example because the list of
  *	lost blocks has changed
+ * @RAFTBLK_WISH_KEYS: one is needed soon, and one that has already begun will not do
  */
 enum raftblk_wish {
 	RAFTBLK_WISH_SOON = 1,
 	RAFTBLK_WISH_NEWS = 2,
+	RAFTBLK_WISH_KEYS = 4,
 };
 
 /**
