@@ -5,6 +5,7 @@
 #   make run [SEEDS=N] [SEED=n]  seeds 1 to N, or one with its trace
 #   make asan [SEEDS=N]          fewer seeds, with address and undefined-behaviour checks
 #   make takeover [SEEDS=N]      how long the volume is away when the machine dies that has it
+#   make keys [SEEDS=N]          the same as run, with keyrings and tokens
 #   make lagging                 only the part of that which compares Raft and Paxos
 #   make planted                 plant faults in the core, one at a time: each has to be found
 #   make planted REWRITE=1       and note in plants/seeds which seed finds each
@@ -43,7 +44,7 @@ PLANTS := $(patsubst $(here)/plants/%.patch,%,$(wildcard $(here)/plants/$(if $(R
 planted_src = $(shell sed -n 's,^+++ b/,,p' $<)
 planted_objs = $(patsubst kernel/%,%,$(patsubst userspace/%,%,$(patsubst tests/sim/%,%,$(planted_src:.c=.o))))
 
-.PHONY: all build run asan takeover lagging planted clean
+.PHONY: all build run asan takeover lagging keys planted clean
 all: build
 
 build: $(out)/raftblk-sim $(out)/plants-fit
@@ -99,6 +100,9 @@ takeover: build lagging
 
 lagging: build
 	$(out)/raftblk-sim --lagging --seeds 2400 -j $(JOBS) --trace-dir $(out)
+
+keys: build
+	$(out)/raftblk-sim --keys --seeds $(SEEDS) -j $(JOBS) --trace-dir $(out)
 
 planted: build $(foreach p,$(PLANTS),$(out)/$(p)/raftblk-sim)
 	@$(here)/planted.sh $(out) $(PLANTED_SEEDS) $(JOBS) $(PLANTS)

@@ -28,6 +28,7 @@ struct wait {
 	struct list_head link;
 	struct node *joiner;
 	u64 committed;		/* when a fence was asked for */
+	bool former;		/* a former member asks */
 };
 
 static struct node *favourite;
@@ -427,6 +428,8 @@ void client_join(struct node *at, struct node *joiner, u32 replaces, bool learne
 	/* the old id may still have the old address */
 	w->change.member.addr.port = 7789 + (replaces ? 0 : joiner->disks);
 	w->change.member.addr.ip[3] = joiner->slot + 1;
+	if (sim.keys)
+		keys_join(&w->change);
 	ask_change(at, w);
 }
 
@@ -524,6 +527,16 @@ static void fenced(const struct node *n, const struct wait *w)
 		LOST("node %u: says that %u is fenced, and no such entry is committed", n->id, c->to);
 }
 
+void client_keys(struct node *at, const struct raftblk_change *c, bool former)
+{
+	struct wait *w = wait_new(at);
+
+	trace("node %u: is asked for change %d of the keyring", at->id, c->keys_op);
+	w->change = *c;
+	w->former = former;
+	ask_change(at, w);
+}
+
 void client_resize(struct node *at, u64 sectors)
 {
 	struct wait *w = wait_new(at);
@@ -582,6 +595,7 @@ static void joined(struct node *at, struct wait *w)
 			 at->id, w->change.member.id);
 	config.index = known->index;
 	node_format(w->joiner, w->change.member.id, &config, at->rep.size);
+	keys_joined(at, w->joiner, &w->change);
 	if (!w->joiner->old)
 		node_format_features(w->joiner, at->rep.feature.needed);
 	node_boot(w->joiner);
@@ -605,6 +619,10 @@ void client_changed(struct node *n, struct raftblk_change *c)
 		resized(n, c);
 	if (c->kind == RAFTBLK_CHANGE_UPGRADE)
 		upgrade_ended(n, c);
+	if (w->former && !c->status)
+		LOST("node %u: changes the keyring for a machine that has left", n->id);
+	if (c->status == -EKEYREVOKED || c->status == -ENOKEY || c->status == -EUSERS)
+		COUNT(askers_refused);
 	if (w->joiner && c->status == -EPROTONOSUPPORT) {
 		COUNT(joiners_too_old);
 		w->joiner->old = false;

@@ -538,6 +538,8 @@ void faults_start(void)
 	if (sim.set.twin)
 		twin_start();
 	members_start();
+	if (sim.keys)
+		keys_start();
 	media_start();
 	if (sim.set.resizes)
 		grow_start();

@@ -601,6 +601,7 @@ void final_run(void)
 	must(sim_step_until(of_one_mind), "the members do not converge after the last write");
 	must(sim_step_until(nothing_is_lost), "a block that was written is lost");
 	check_everything();
+	keys_check_end();
 	for_each_node(n)
 		if (counts(n)) {
 			compare(n);

@@ -377,6 +377,8 @@ void node_boot(struct node *n)
 	meta_read(n, &vote, &ckpt);
 	upgrade_boot(n);
 	params.features = node_features(n);
+	params.random = keys_random;
+	keys_public(n, params.public_key);
 	upgrade_check(n, &ckpt.applied);
 	vmap_read(n, ckpt.applied.index);
 	err = raftblk_replica_init(&n->rep, &n->super, &vote, &ckpt, &params, &ops,

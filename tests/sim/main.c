@@ -285,7 +285,8 @@ static void failure_print(u32 me, int status)
 		/* a sanitizer does this after printing the reason */
 		printf("# seed %llu: ended itself with %d\n", (unsigned long long)seed,
 		       WEXITSTATUS(status));
-	printf("# replay: %s%s%s%s%s%s%s%s%s%s%s%s%s%s%s --trace --seed %llu\n", program,
+	printf("# replay: %s%s%s%s%s%s%s%s%s%s%s%s%s%s%s%s --trace --seed %llu\n", program,
+	       sim.keys ? " --keys" : "",
 	       sim.takeover ? " --takeover" : "", sim.lagging ? " --lagging" : "",
 	       sim.election == ELECTION_RAFT ? " --raft" : sim.election ? " --paxos" : "",
 	       sim.blackbox ? " --blackbox" : "", sim.witness ? " --witness" : "",
@@ -338,7 +339,8 @@ static u32 run_workers(u64 from, u64 to, u32 workers)
 static bool all_alike(void)
 {
 	return sim.witness || sim.resize || sim.recall || sim.lse || sim.clone || sim.upgrade ||
-	       sim.catchup || sim.verdict || sim.shared || sim.election || sim.locks;
+	       sim.catchup || sim.verdict || sim.shared || sim.election || sim.locks ||
+	       sim.keys;
 }
 
 static int run_many(u64 from, u64 to, u32 workers, bool expect_bad)
@@ -388,7 +390,7 @@ static int usage(void)
 		"usage: raftblk-sim [--seed N | --seeds N | --seeds FROM..TO] [-j WORKERS]\n"
 		"                   [--trace] [--trace-dir DIR] [--steps N] [--blackbox] [--expect-bad]\n"
 		"                   [--catchup] [--witness] [--resize] [--recall] [--locks]\n"
-		"                   [--lse] [--clone] [--upgrade] [--verdict] [--shared]\n"
+		"                   [--lse] [--clone] [--upgrade] [--verdict] [--shared] [--keys]\n"
 		"                   [--raft | --paxos]\n"
 		"                   [--takeover | --lagging]\n"
 		"  --catchup     small logs in all seeds, not only in a share of them\n"
@@ -397,6 +399,7 @@ static int usage(void)
 		"  --upgrade     machines begin with the old module wherever a seed allows it\n"
 		"  --recall      members that start ask the others, in all seeds\n"
 		"  --locks       machines compete for locks in all seeds, not only in a share of them\n"
+		"  --keys        the volume gets the feature keys, which no seed has otherwise\n"
 		"  --lse         blocks become unreadable wherever a seed allows it\n"
 		"  --clone       a member's machine is cloned, in all seeds that have a place for it\n"
 		"  --shared      several machines write, wherever a seed allows that\n"
@@ -425,7 +428,7 @@ int main(int argc, char **argv)
 		{ "lse", 0, NULL, 'L' }, { "takeover", 0, NULL, 'O' },
 		{ "blackbox", 0, NULL, 'b' }, { "expect-bad", 0, NULL, 'e' },
 		{ "raft", 0, NULL, 'F' }, { "paxos", 0, NULL, 'P' }, { "lagging", 0, NULL, 'l' },
-		{ "dies", 1, NULL, 'D' }, {},
+		{ "keys", 0, NULL, 'k' }, { "dies", 1, NULL, 'D' }, {},
 	};
 	u64 from = 1, to = 200;
 	u32 workers = 1;
@@ -485,6 +488,9 @@ int main(int argc, char **argv)
 			break;
 		case 'K':
 			sim.locks = true;
+			break;
+		case 'k':
+			sim.keys = true;
 			break;
 		case 'L':
 			sim.lse = true;

@@ -168,6 +168,22 @@ static void notice_restart(struct node *n, const struct node *from)
 
 static void link_connected(struct link *l);
 
+static void packet_deliver(const struct packet *p)
+{
+	struct node *from = p->link->from, *to = p->link->to;
+
+	/* Even a peer that is not trusted is told that it was removed. */
+	if (!keys_trust(to, from)) {
+		node_tell_left(to, p->from_id);
+		return;
+	}
+	notice_restart(to, from);
+	node_receive(to, p->from_id, p->bytes, p->len);
+	/* its connection is closed, and it makes another one */
+	if (is_superseded(from, to))
+		link_connected(link_of(from, to, true));
+}
+
 static void packet_arrive(struct event *ev)
 {
 	struct packet *p = ev->arg;
@@ -191,13 +207,8 @@ static void packet_arrive(struct event *ev)
 	}
 	/* a handshake would have shown that it is another member now */
 	if (l->to->up && l->to->id == p->to_id && (!sim.set.tcp || p->to_life == l->to->life) &&
-	    packet_is_for(p, l->to) && upgrade_admits(l->from, l->to)) {
-		notice_restart(l->to, l->from);
-		node_receive(l->to, p->from_id, p->bytes, p->len);
-		/* its connection is closed, and it makes another one */
-		if (is_superseded(l->from, l->to))
-			link_connected(link_of(l->from, l->to, true));
-	}
+	    packet_is_for(p, l->to) && upgrade_admits(l->from, l->to))
+		packet_deliver(p);
 	packet_free(p);
 	link_has_room(l);
 }
@@ -327,11 +338,12 @@ static void connected(struct event *ev)
 		COUNT(refused);
 		return;
 	}
-	if (n->stopping || !to->up)
+	if (n->stopping || !to->up || !keys_trust(n, to) || !keys_trust(to, n))
 		return;
 	notice_restart(n, to);
 	g = greeting_for(&to->rep.raft, node_now(to), n->id);
 	g.features = node_features(n) & node_features(to);
+	keys_public(to, g.public_key);
 	/* Some machines were cloned with their address. */
 	g.known_here = !sim.set.cloned || sim.seed % 2;
 	if (raftblk_replica_greeted(&n->rep, node_now(n), to->id, &g))

@@ -650,7 +650,7 @@ static u32 node_ready(const struct node *n)
 	for (i = 0; i < c->nr; i++) {
 		const struct node *to = node_reached(n, c->member[i].id);
 
-		if (!to || to == n)
+		if (!to || to == n || !keys_trust(n, to))
 			continue;
 		if (net_ready(n, to, false))
 			ready |= 1U << i;
@@ -660,9 +660,11 @@ static u32 node_ready(const struct node *n)
 	if (n->rep.raft.guest) {
 		const struct node *to = node_reached(n, n->rep.raft.guest);
 
-		if (to && net_ready(n, to, false))
+		if (!to || !keys_trust(n, to))
+			return ready;
+		if (net_ready(n, to, false))
 			ready |= 1U << c->nr;
-		if (to && net_ready(n, to, true))
+		if (net_ready(n, to, true))
 			ready |= 1U << (16 + c->nr);
 	}
 	return ready;
@@ -707,6 +709,7 @@ void node_run_at(struct node *n, u64 now)
 	}
 	check_node(n);
 	raftblk_replica_gate(&n->rep, &n->gate);
+	keys_follow(n);
 	if (!n->stopping)
 		node_arm(n);
 	else if (!n->nr_io)
@@ -790,7 +793,7 @@ static void told(struct event *ev)
 }
 
 /* Tell it as the shell does when a removed member connects, but here not always, and late. */
-static void tell_left(const struct node *n, u32 from)
+void node_tell_left(const struct node *n, u32 from)
 {
 	struct node *m = node_by_id(from);
 
@@ -827,9 +830,10 @@ void node_receive(struct node *n, u32 from, const u8 *bytes, u32 len)
 		payloads_detach(&m);
 		return;
 	}
+	keys_in_message(n, &m);
 	raftblk_replica_receive(&n->rep, node_now(n), &m);
 	if (n->rep.catchup.dropped != dropped)
 		chunk_dropped(n, &m);
-	tell_left(n, from);
+	node_tell_left(n, from);
 	node_run(n);
 }

@@ -17,7 +17,7 @@
 #include "../shell/shell.h"
 #include "../../kernel/core/msg/wire.h"
 
-#define SIM_FEATURES	(RAFTBLK_FEATURES & ~RAFTBLK_FEATURE_KEYS)
+#define SIM_FEATURES	(RAFTBLK_FEATURES & ~(sim.keys ? 0 : RAFTBLK_FEATURE_KEYS))
 
 #define SIM_NODES	5
 #define SECTOR		512
@@ -103,10 +103,11 @@ void sim_trace(const char *fmt, ...) __attribute__((format(printf, 1, 2)));
 	X(writes_shared) X(submits) X(reads_remote) X(renewals) X(fences) X(unshares) X(rows_forgotten) \
 	X(diskless) X(diskless_judged) X(writes_settled) \
 	X(locks_taken) X(locks_busy) X(locks_lost) \
+	X(secrets_made) X(token_joins) X(distrusted) X(askers_refused) \
 	X(behind) X(lost_sectors) X(seeds) X(steps) X(virtual_seconds)
 
 /* Counters that may stay at 0 over any number of seeds. */
-#define SIM_COUNTERS_OPTIONAL "map_vague"
+#define SIM_COUNTERS_OPTIONAL "map_vague secrets_made token_joins distrusted askers_refused"
 
 struct counters {
 #define X(name) u64 name;
@@ -196,6 +197,7 @@ struct sim {
 	bool upgrade;		/* every seed upgrades the volume */
 	bool shared;		/* in every seed where that is possible, the volume is shared */
 	bool locks;		/* every seed has locks */
+	bool keys;		/* the volume gets the feature keys; never without this */
 	bool recall;		/* in every seed, starting members ask for their promises */
 	bool clone;		/* in every seed where that is possible, a machine is cloned */
 	bool lse;		/* in every seed where that is possible, blocks become unreadable */
@@ -481,6 +483,7 @@ u64 node_now(const struct node *n);
 void node_run(struct node *n);
 void node_run_at(struct node *n, u64 now);
 void node_receive(struct node *n, u32 from, const u8 *bytes, u32 len);
+void node_tell_left(const struct node *n, u32 from);
 struct node *node_by_id(u32 id);
 struct node *node_reached(const struct node *from, u32 id);
 u64 node_machine(const struct node *n);
@@ -527,6 +530,8 @@ void client_election(struct node *at, bool paxos);
 void client_share(struct node *at, bool shared);
 void client_fence(struct node *at, u32 id, u32 by);
 void client_unfence(struct node *at, u32 id, u64 fenced_at);
+/* @former: the one who asks has left the volume. */
+void client_keys(struct node *at, const struct raftblk_change *c, bool former);
 void client_resize(struct node *at, u64 sectors);
 u8 *client_read_buf(struct raftblk_req *req);
 
@@ -667,6 +672,22 @@ static inline u64 node_features(const struct node *n)
 {
 	return n->old ? 0 : SIM_FEATURES;
 }
+
+/* ---- keys.c: keyrings, tokens, and who knows which secret ---- */
+
+void keys_reset(void);
+void keys_start(void);
+void keys_public(const struct node *n, u8 *key);
+void keys_random(void *buf, size_t bytes);
+/* As the handshake decides on the side of @n. */
+bool keys_trust(const struct node *n, const struct node *peer);
+void keys_follow(struct node *n);
+void keys_in_entry(const struct node *n, const struct raftblk_entry *e);
+void keys_in_message(const struct node *n, const struct raftblk_msg *m);
+void keys_commit(u64 index, const struct raftblk_sections *sections);
+void keys_join(struct raftblk_change *c);
+void keys_joined(const struct node *at, struct node *joiner, const struct raftblk_change *c);
+void keys_check_end(void);
 
 /* ---- writers.c: who may write ---- */
 

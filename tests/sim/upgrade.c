@@ -223,6 +223,7 @@ void upgrade_reset(void)
 	memset(&model, 0, sizeof(model));
 	nr_logged = 0;
 	nr_history = 1;
+	keys_reset();
 }
 
 static const struct payload_copy *logged_find(u32 crc)
@@ -252,6 +253,7 @@ void upgrade_check_marked(const struct node *n, u64 features)
 void upgrade_logged(const struct node *n, const struct raftblk_entry *e)
 {
 	upgrade_check_marked(n, e->sector);
+	keys_in_entry(n, e);
 	if (logged_find(e->crc))
 		return;
 	assert(nr_logged < ARRAY_SIZE(logged));
@@ -271,6 +273,7 @@ void upgrade_commit(u64 index, const struct raftblk_entry *e)
 		     (unsigned long long)index);
 		return;
 	}
+	keys_commit(index, &model);
 	assert(nr_history < ARRAY_SIZE(history));
 	history[nr_history].index = index;
 	history[nr_history].bytes = model.bytes;

@@ -1,0 +1,303 @@
+// SPDX-License-Identifier: GPL-2.0
+/*
+ * The feature keys, with --keys: members listen only to those whom their keyrings trust, joiners
+ * need tokens, and nobody who has left learns a later secret.  Nothing is encrypted here.  A
+ * machine's public key follows from its disk's incarnation.
+ */
+#include "sim.h"
+
+#define KEY	RAFTBLK_KEY_LEN
+#define IDS	1024
+
+/**
+ * struct secret - a secret that was in a message or in a committed entry
+ * @word: its first bytes
+ * @since: 0, or the first committed entry that has it
+ * @known: by id: it has reached that member
+ */
+struct secret {
+	u64 word;
+	u64 since;
+	bool known[IDS];
+};
+
+static struct secret secrets[1024];
+static u32 nr_secrets;
+
+/* The keyring by what is committed, and the version that each machine was last seen with. */
+static struct raftblk_disk_keys newest;
+static u64 followed[SIM_NODES];
+
+/* The last one-time token that was asked for. */
+static u8 once[KEY];
+
+void keys_reset(void)
+{
+	nr_secrets = 0;
+	memset(&newest, 0, sizeof(newest));
+	memset(followed, 0, sizeof(followed));
+	memset(once, 0, sizeof(once));
+}
+
+/* ---- the machines ---- */
+
+static void key_of_disk(const u8 *incarnation, u8 *key)
+{
+	memcpy(key, incarnation, KEY / 2);
+	memcpy(key + KEY / 2, incarnation, KEY / 2);
+}
+
+void keys_public(const struct node *n, u8 *key)
+{
+	key_of_disk(n->super.incarnation, key);
+}
+
+void keys_random(void *buf, size_t bytes)
+{
+	while (bytes--)
+		((u8 *)buf)[bytes] = rng_next();
+}
+
+static const struct raftblk_disk_keys *ring_of(const struct node *n)
+{
+	return raftblk_replica_keys(&n->rep);
+}
+
+bool keys_trust(const struct node *n, const struct node *peer)
+{
+	const struct raftblk_disk_keys *k;
+	u8 key[KEY];
+
+	if (!sim.keys || !n->up || !peer->up)
+		return true;
+	k = ring_of(n);
+	keys_public(peer, key);
+	if (raftblk_keys_trust(k, peer->id, key,
+			       raftblk_keys_common(k, raftblk_keys_number(ring_of(peer)))))
+		return true;
+	COUNT(distrusted);
+	return false;
+}
+
+/* With another keyring, connections may come about that were refused. */
+void keys_follow(struct node *n)
+{
+	if (followed[n->slot] == n->rep.keyring.version)
+		return;
+	followed[n->slot] = n->rep.keyring.version;
+	trace("node %u: has keyring %llu with secret %u", n->id,
+	      (unsigned long long)n->rep.keyring.version, raftblk_keys_number(ring_of(n)));
+	net_node_up(n);
+}
+
+/* ---- who knows which secret ---- */
+
+static struct secret *secret_at(const struct raftblk_disk_keys *k, u32 place)
+{
+	struct secret *s;
+	u64 word;
+
+	memcpy(&word, k->secret[place], sizeof(word));
+	for (s = secrets; s < secrets + nr_secrets; s++)
+		if (s->word == word)
+			return s;
+	assert(nr_secrets < ARRAY_SIZE(secrets));
+	secrets[nr_secrets++] = (struct secret){ .word = word };
+	return s;
+}
+
+static void check_known(const struct secret *s, u32 id)
+{
+	if (s->known[id] && check_left_before(id, s->since))
+		LOST("node %u: knows the secret of entry %llu, and had left before", id,
+		     (unsigned long long)s->since);
+}
+
+static void learn(u32 id, const struct raftblk_disk_keys *k)
+{
+	struct secret *s;
+	u32 place;
+
+	assert(id < IDS);
+	for (place = 0; k && place < RAFTBLK_SECRETS; place++) {
+		if (!raftblk_key_is_set(k->secret[place]))
+			continue;
+		s = secret_at(k, place);
+		s->known[id] = true;
+		check_known(s, id);
+	}
+}
+
+/* The keyring in a list of sections, or NULL. */
+static const struct raftblk_disk_keys *ring_in(const u8 *list, u32 bytes)
+{
+	const struct raftblk_disk_section *d;
+	u32 at;
+
+	for (at = 0; at + sizeof(*d) + sizeof(newest) <= bytes;
+	     at += raftblk_section_space(le32_to_cpu(d->bytes))) {
+		d = (const void *)(list + at);
+		if (le32_to_cpu(d->type) == RAFTBLK_SECTION_KEYS)
+			return (const void *)(d + 1);
+	}
+	return NULL;
+}
+
+void keys_in_entry(const struct node *n, const struct raftblk_entry *e)
+{
+	if (sim.keys && e->op == RAFTBLK_OP_SECTIONS && e->payload)
+		learn(n->id, ring_in(e->payload->data, e->bytes));
+}
+
+void keys_in_message(const struct node *n, const struct raftblk_msg *m)
+{
+	u32 i;
+
+	for (i = 0; sim.keys && m->ent && i < m->nr; i++)
+		keys_in_entry(n, &m->ent[i]);
+	if (sim.keys && m->type == RAFTBLK_MSG_BOUNDARY && m->payload)
+		learn(n->id, ring_in(m->payload->data, m->bytes));
+}
+
+static struct secret *newest_secret(void)
+{
+	return secret_at(&newest, raftblk_keys_number(&newest) % RAFTBLK_SECRETS);
+}
+
+void keys_commit(u64 index, const struct raftblk_sections *sections)
+{
+	const struct raftblk_disk_keys *k = raftblk_sections_content(sections, RAFTBLK_SECTION_KEYS);
+	struct secret *s;
+	u32 id;
+
+	if (!k || !memcmp(k, &newest, sizeof(*k)))
+		return;
+	if (raftblk_keys_version(k) != raftblk_keys_version(&newest) + 1)
+		LOST("the keyring of entry %llu does not follow from the last one",
+		     (unsigned long long)index);
+	newest = *k;
+	s = newest_secret();
+	if (s->since)
+		return;
+	COUNT(secrets_made);
+	s->since = index;
+	for (id = 1; id < IDS; id++)
+		check_known(s, id);
+}
+
+/* ---- requests ---- */
+
+/* The token is from any member, so it may have ended. */
+void keys_join(struct raftblk_change *c)
+{
+	const struct node *n = random_node(true);
+
+	c->asker.kind = RAFTBLK_ASKER_TOKEN;
+	key_of_disk(c->member.incarnation, c->asker.public_key);
+	if (raftblk_key_is_set(once) && chance(400))
+		memcpy(c->asker.token, once, KEY);
+	else if (n)
+		memcpy(c->asker.token, (chance(700) ? &newest : ring_of(n))->token[0].key, KEY);
+}
+
+/* The leader @at has let @joiner in, whose superblock is about to be written. */
+void keys_joined(const struct node *at, struct node *joiner, const struct raftblk_change *c)
+{
+	const struct raftblk_disk_keys *k = ring_of(at);
+
+	if (!k->version)
+		return;
+	COUNT(token_joins);
+	if (raftblk_keys_owner(k, c->asker.public_key) != joiner->id)
+		LOST("node %u: lets %u join, and does not have its key", at->id, joiner->id);
+	joiner->super.secrets.keys = *k;
+	learn(joiner->id, k);
+}
+
+/*
+ * A member does not trust a newcomer if it has missed RAFTBLK_SECRETS secrets.  So where machines
+ * join, nobody asks for a new secret while a member is half that far behind.
+ */
+static bool may_rotate(void)
+{
+	const struct node *n;
+
+	if (sim.set.initial == sim.set.nodes && !sim.set.members && !sim.set.blank)
+		return true;
+	for_each_node(n)
+		if (n->exists && !n->impostor && !check_has_left(n->id) &&
+		    raftblk_keys_number(ring_of(n)) + RAFTBLK_SECRETS / 2 <
+		    raftblk_keys_number(&newest))
+			return false;
+	return true;
+}
+
+static void ask(struct node *at, const struct node *asker)
+{
+	static const enum raftblk_keys_op ops[] = {
+		RAFTBLK_KEYS_ROTATE, RAFTBLK_KEYS_ROTATE, RAFTBLK_KEYS_ENCRYPT_ON,
+		RAFTBLK_KEYS_ENCRYPT_OFF, RAFTBLK_KEYS_TOKEN_ONCE,
+	};
+	struct raftblk_change c = {
+		.kind = RAFTBLK_CHANGE_KEYS,
+		.keys_op = ops[rnd(ARRAY_SIZE(ops))],
+		.asker.kind = RAFTBLK_ASKER_MEMBER,
+	};
+
+	keys_public(asker, c.asker.public_key);
+	if (c.keys_op == RAFTBLK_KEYS_TOKEN_ONCE) {
+		keys_random(once, KEY);
+		memcpy(c.token, once, KEY);
+		c.seconds = 60;
+	}
+	client_keys(at, &c, check_has_left(asker->id) || asker->impostor);
+	node_run(at);
+	if (sim.set.faults && chance(50))
+		sim_post(rnd(4 * sim.set.disk_max), fault_strike, NULL, at);
+}
+
+/* Some seeds have so many new secrets that a member misses more of them than a keyring holds. */
+static void keys_try(struct event *ev)
+{
+	u64 every = sim.set.params.raft.election_ns * (sim.seed % 5 ? 12 : 1);
+	struct node *at = chance(800) ? the_leader() : random_node(true);
+	const struct node *asker = &node[rnd(sim.set.nodes)];
+
+	if (sim.healing)
+		return;
+	sim_post(rnd_range(1, every), keys_try, NULL, NULL);
+	if (at && at->up && !at->paused && !at->stopping && asker->exists && may_rotate())
+		ask(at, asker);
+}
+
+void keys_start(void)
+{
+	sim_post(rnd(4 * sim.set.params.raft.election_ns), keys_try, NULL, NULL);
+}
+
+/* ---- the end ---- */
+
+void keys_check_end(void)
+{
+	const struct raftblk_disk_key *row;
+	const struct node *n;
+	u8 key[KEY];
+	u32 id;
+
+	if (!newest.version)
+		return;
+	raftblk_for_each(row, newest.member)
+		if (check_has_left(le32_to_cpu(row->id)))
+			LOST("node %u: has left, and its key is still there", le32_to_cpu(row->id));
+	for (id = 1; id < IDS; id++)
+		if (check_has_left(id) && newest_secret()->known[id])
+			LOST("node %u: has left, and knows the newest secret", id);
+	for_each_node(n) {
+		if (!n->up || check_has_left(n->id) || n->rep.raft.recall.superseded)
+			continue;
+		keys_public(n, key);
+		if (memcmp(ring_of(n), &newest, sizeof(newest)) ||
+		    raftblk_keys_owner(&newest, key) != n->id)
+			LOST("node %u: lacks the newest keyring, or is not in it", n->id);
+	}
+}
