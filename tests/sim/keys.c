@@ -28,6 +28,9 @@ static u32 nr_secrets;
 static struct raftblk_disk_keys newest;
 static u64 followed[SIM_NODES];
 
+/* By id: 0, or the configuration with which that member got its first keyring. */
+static u64 joined_at[IDS];
+
 /* The last one-time token that was asked for. */
 static u8 once[KEY];
 
@@ -36,6 +39,7 @@ void keys_reset(void)
 	nr_secrets = 0;
 	memset(&newest, 0, sizeof(newest));
 	memset(followed, 0, sizeof(followed));
+	memset(joined_at, 0, sizeof(joined_at));
 	memset(once, 0, sizeof(once));
 }
 
@@ -63,25 +67,39 @@ static const struct raftblk_disk_keys *ring_of(const struct node *n)
 	return raftblk_replica_keys(&n->rep);
 }
 
-bool keys_trust(const struct node *n, const struct node *peer)
+static bool trusts(const struct node *n, const struct node *peer)
 {
-	const struct raftblk_disk_keys *k;
+	const struct raftblk_disk_keys *k = ring_of(n);
 	u8 key[KEY];
 
-	if (!sim.keys || !n->up || !peer->up)
-		return true;
-	k = ring_of(n);
 	keys_public(peer, key);
-	if (raftblk_keys_trust(k, peer->id, key,
-			       raftblk_keys_common(k, raftblk_keys_number(ring_of(peer)))))
+	return raftblk_keys_trust(k, peer->id, key,
+				  raftblk_keys_common(k, raftblk_keys_number(ring_of(peer))));
+}
+
+bool keys_trust(const struct node *n, const struct node *peer)
+{
+	if (!sim.keys || !n->up || !peer->up || trusts(n, peer))
 		return true;
 	COUNT(distrusted);
 	return false;
 }
 
+/* The log has older keyrings, which would let a former member in. */
+static void check_joiner(const struct node *n)
+{
+	const struct node *m;
+
+	for_each_node(m)
+		if (m->up && check_left_before(m->id, joined_at[n->id]) && trusts(n, m))
+			LOST("node %u: trusts %u, which had left before it joined", n->id, m->id);
+}
+
 /* With another keyring, connections may come about that were refused. */
 void keys_follow(struct node *n)
 {
+	if (sim.keys && !n->impostor)
+		check_joiner(n);
 	if (followed[n->slot] == n->rep.keyring.version)
 		return;
 	followed[n->slot] = n->rep.keyring.version;
@@ -212,6 +230,7 @@ void keys_joined(const struct node *at, struct node *joiner, const struct raftbl
 		LOST("node %u: lets %u join, and does not have its key", at->id, joiner->id);
 	joiner->super.secrets.keys = *k;
 	learn(joiner->id, k);
+	joined_at[joiner->id] = c->index;
 }
 
 /*
