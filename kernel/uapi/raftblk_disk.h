@@ -112,6 +112,7 @@ struct raftblk_disk_token {
  *	in the superblock
  * @member: in any order
  * @token: the first one is what a plain 'raftblk token' prints
+ * @gone: how many members had left the volume when the newest secret was made
  */
 struct raftblk_disk_keys {
 	__le64 version;
@@ -120,6 +121,8 @@ struct raftblk_disk_keys {
 	__u8 secret[RAFTBLK_SECRETS][RAFTBLK_KEY_LEN];
 	struct raftblk_disk_key member[RAFTBLK_MAX_MEMBERS];
 	struct raftblk_disk_token token[RAFTBLK_TOKENS];
+	__le32 gone;
+	__le32 reserved;
 };
 
 /**
@@ -205,7 +208,7 @@ struct raftblk_disk_super {
 	__le32 reserved1;
 	__u8 private_key[RAFTBLK_KEY_LEN];
 	struct raftblk_disk_keys first_keys;
-	__u8 reserved[1720];
+	__u8 reserved[1712];
 };
 
 /**

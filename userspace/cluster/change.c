@@ -218,7 +218,7 @@ static bool was_removed(const struct ask *q, const struct raftblk_change *c, int
 
 	if (!q->lost || c->kind != RAFTBLK_CHANGE_REMOVE)
 		return false;
-	return err == -ENOENT ||
+	return (err == -ENOENT && q->answered) ||
 	       (err == -EKEYREVOKED && curve25519_generate_public(own, q->secrets.private_key) &&
 		raftblk_keys_owner(&q->secrets.keys, own) == c->to);
 }

@@ -168,7 +168,7 @@ static void add_sections(struct json_object *ckpt, const struct raftblk_sections
 		[RAFTBLK_SECTION_FEATURES] = "features", [RAFTBLK_SECTION_HASH_KEY] = "hash-key",
 		[RAFTBLK_SECTION_NOTICE] = "notice", [RAFTBLK_SECTION_ELECTION] = "election",
 		[RAFTBLK_SECTION_WRITERS] = "writers",
-		[RAFTBLK_SECTION_LOCKS] = "locks",
+		[RAFTBLK_SECTION_LOCKS] = "locks", [RAFTBLK_SECTION_KEYS] = "keys",
 	};
 	struct json_object *list = json_object_new_array();
 	const struct raftblk_disk_section *d = NULL;

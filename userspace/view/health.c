@@ -77,7 +77,7 @@ static bool is_stranger(struct json_object *m)
 	return is_away(m) && (err == -EREMCHG || err == -EKEYREJECTED);
 }
 
-/* Has it refused this member, whose disk has another key than the volume knows? */
+/* Has it refused this member's key?  Either that is wrong, or it has missed too many secrets. */
 static bool distrusts_us(struct json_object *m)
 {
 	return is_away(m) && j_s64(m, "last_error") == -EKEYREVOKED;
@@ -381,6 +381,18 @@ static void add_install(char *text, struct json_object *vol, struct json_object 
 		    "'raftblk version' still shows an old kernel module");
 }
 
+/* What to do about the members in @set, which do not know this member's key. */
+static void add_distrust(char *text, const struct view *v, u32 set)
+{
+	if (j_u64(v->vol, "leader"))
+		add(text, "%s has missed too many changes of the key; 'raftblk transfer' to a member that "
+		    "is older than its absence, or else replace it", host(v, first_of(set)));
+	else
+		add(text, "if this disk is a copy from before the upgrade, replace this member; otherwise "
+		    "%s has missed too many changes of the key, so start the other members",
+		    host(v, first_of(set)));
+}
+
 /* How to get the members in @away back.  @word: "and" if all of them are needed, else "or". */
 static void add_start(char *text, const struct view *v, u32 away, const char *word)
 {
@@ -392,8 +404,7 @@ static void add_start(char *text, const struct view *v, u32 away, const char *wo
 		return;
 	}
 	if (away & those(v, distrusts_us)) {
-		add(more(text, "; "), "run 'raftblk member replace %s %" PRIu64 "' on another member, and "
-		    "join again with this machine", j_str(v->vol, "name"), j_u64(v->vol, "node_id"));
+		add_distrust(more(text, "; "), v, away & those(v, distrusts_us));
 		return;
 	}
 	if (off)

@@ -2,7 +2,7 @@
 /* Looking things up in a keyring. */
 #include "keys.h"
 
-static_assert(sizeof(struct raftblk_disk_keys) == 1936, "struct raftblk_disk_keys");
+static_assert(sizeof(struct raftblk_disk_keys) == 1944, "struct raftblk_disk_keys");
 
 bool raftblk_key_same(const u8 *a, const u8 *b)
 {

@@ -578,6 +578,13 @@ const struct raftblk_disk_keys *raftblk_replica_keys(const struct raftblk_replic
 /* Is a new secret or the first keyring about to come, and to end the present token? */
 bool raftblk_replica_keys_change(const struct raftblk_replica *rep);
 
+/*
+ * May peer @id have a connection, with the key and the secret that it has proved?  The answer changes
+ * with the keyring, the configuration and this member's role.
+ */
+bool raftblk_replica_trusts(const struct raftblk_replica *rep, u32 id, const u8 *public_key,
+			    u32 number);
+
 /* Leader: may @c->asker ask for @c?  Return 0, -EAGAIN if that is not known yet, or the refusal. */
 int raftblk_replica_may_ask(const struct raftblk_replica *rep, const struct raftblk_change *c);
 

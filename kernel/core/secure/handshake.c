@@ -80,7 +80,7 @@ int raftblk_step_refused(struct raftblk_handshake *h, const struct raftblk_msg *
 	return -(int)in->status;
 }
 
-/* Anybody on the way can send this.  So it must not make a member stop for good. */
+/* Anybody on the way can send this.  So it must not count as a verdict on this side's key. */
 static int hear_refusal(struct raftblk_handshake *h, const struct raftblk_msg *in)
 {
 	int err = raftblk_step_refused(h, in);
@@ -88,7 +88,7 @@ static int hear_refusal(struct raftblk_handshake *h, const struct raftblk_msg *i
 	/* Only an older release, which does not speak version 2, names no feature. */
 	if (err == -EPROTONOSUPPORT && !in->needs.features && h->needs & RAFTBLK_FEATURE_KEYS)
 		return -ENOPKG;
-	return err == -EIDRM ? -EPROTO : err;
+	return err == -EIDRM || err == -EKEYREVOKED ? -EPROTO : err;
 }
 
 /* ---- server ---- */

@@ -258,10 +258,13 @@ static bool refuses_asker(const struct answer *ans)
 void raftblk_answer(struct raftblk_net *net, struct raftblk_auth *a)
 {
 	struct answer *ans = kzalloc(sizeof(*ans), GFP_NOIO);
+	int err;
 
 	if (!ans)
 		return;
-	if (hear(ans, &a->line)) {
+	err = hear(ans, &a->line);
+	if (err) {
+		raftblk_auth_tell(net->vol, a, err);
 		kfree_sensitive(ans);
 		return;
 	}

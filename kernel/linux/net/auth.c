@@ -70,16 +70,20 @@ static const char *cause_of(const struct raftblk_handshake *h, int err)
 	}
 }
 
-/* An older release cannot name what it lacks, so say it here. */
-static void tell_lacks(struct raftblk_volume *vol, const struct raftblk_handshake *h)
+/* An older release cannot name what it lacks, so say it here.  For members, see dial.c. */
+static void tell_lacks(struct raftblk_volume *vol, const struct raftblk_auth *a)
 {
+	const struct raftblk_handshake *h = &a->line.h;
 	u64 features = h->needs & ~le64_to_cpu(h->hello.compat);
 	char names[RAFTBLK_FEATURES_TEXT];
 
+	if (h->version == RAFTBLK_HANDSHAKE_MAC)
+		features |= h->needs & RAFTBLK_FEATURE_KEYS;
 	if (features && h->role == RAFTBLK_CONN_JOIN)
-		vol_info_ratelimited(vol, "refused a machine that wants to join, because it lacks features of this volume (%s); install raftblk " RAFTBLK_RELEASE_FORMAT " or newer there\n",
+		vol_info_ratelimited(vol, "refused a machine that wants to join, because it lacks features of this volume (%s); install raftblk " RAFTBLK_RELEASE_FORMAT " or newer at %pISc\n",
 				     raftblk_features_text(features, names),
-				     RAFTBLK_RELEASE_PARTS(raftblk_features_release(features)));
+				     RAFTBLK_RELEASE_PARTS(raftblk_features_release(features)),
+				     &a->from);
 }
 
 void raftblk_auth_tell(struct raftblk_volume *vol, const struct raftblk_auth *a, int err)
@@ -88,10 +92,10 @@ void raftblk_auth_tell(struct raftblk_volume *vol, const struct raftblk_auth *a,
 	const char *cause = cause_of(h, err);
 
 	if (err == -EPROTONOSUPPORT)
-		tell_lacks(vol, h);
+		tell_lacks(vol, a);
 	else if (err == -ESTALE && h->peer_id)
-		vol_info_ratelimited(vol, "refused node %u: it came back with another disk, so it has to join as a new member; 'raftblk member replace %s %u' says how\n",
-				     h->peer_id, vol->super.name, h->peer_id);
+		vol_info_ratelimited(vol, "refused node %u: it came back with another disk, so it has to join as a new member; 'raftblk member replace %s %u' says how (the machine is %pISc)\n",
+				     h->peer_id, vol->super.name, h->peer_id, &a->from);
 	else if (err == -EIDRM && h->peer_id)
 		vol_info_ratelimited(vol, "refused node %u: it was removed from the volume; 'raftblk status' on that machine (%pISc) says what to do\n",
 				     h->peer_id, &a->from);

@@ -193,27 +193,33 @@ bool raftblk_link_greeted(struct raftblk_link *link, const struct raftblk_greeti
 	return false;
 }
 
+static bool conn_is_trusted(const struct raftblk_conn *conn)
+{
+	return raftblk_replica_trusts(&conn->net->vol->replica, conn->peer,
+				      conn->greeting.public_key, conn->number);
+}
+
 bool raftblk_link_is_current(const struct raftblk_link *link, const struct raftblk_conn *conn)
 {
 	const struct raftblk_replica *rep = &link->net->vol->replica;
-	const struct raftblk_disk_keys *keys = raftblk_replica_keys(rep);
 
 	return conn->greeting.life == link->place.life && conn->life == link->net->here.life &&
-	       raftblk_replica_admits(rep, conn->greeting.features) &&
-	       raftblk_keys_trust(keys, conn->peer, conn->greeting.public_key, conn->number) &&
-	       conn->wanted_plain == raftblk_keys_are_plain(keys);
+	       raftblk_replica_admits(rep, conn->greeting.features) && conn_is_trusted(conn) &&
+	       conn->wanted_plain == raftblk_keys_are_plain(raftblk_replica_keys(rep));
 }
 
 void raftblk_link_take(struct raftblk_net *net, struct raftblk_conn *conn)
 {
 	struct raftblk_link *link = raftblk_link_find(net, conn->peer);
+	bool trusted = conn_is_trusted(conn);
 	struct raftblk_conn *old;
 
-	if (!link)
+	if (!link && trusted)
 		link = link_for_newcomer(net, conn);
 
-	/* the configuration may have changed since the handshake */
-	if (!link || memcmp(link->incarnation, conn->incarnation, sizeof(conn->incarnation))) {
+	/* Keyring and configuration may have changed since the handshake. */
+	if (!link || !trusted ||
+	    memcmp(link->incarnation, conn->incarnation, sizeof(conn->incarnation))) {
 		if (link)
 			raftblk_dial_again(&link->dial[conn->role], 0);
 		raftblk_conn_close(conn);

@@ -122,8 +122,8 @@ struct raftblk_link {
  * @needs: copy of the features that a peer must have, for handshakes
  * @here: this member's address and life (a number that changes with each start), for greetings
  * @knocked: the worker has not yet read the @knock of some link
- * @moved: this member or a peer was started again, or @needs or the keyring has changed, so some
- *	connections are out of date
+ * @moved: some connections may be out of date, see raftblk_link_is_current()
+ * @led: this member was the leader when the worker last looked
  * @elsewhere: if this member was started later on another machine, the address of that machine;
  *	else its family is 0
  * @link: peers; only the first @nr_links were ever used
@@ -149,6 +149,7 @@ struct raftblk_net {
 	bool knocked;
 
 	bool moved;
+	bool led;
 	struct raftblk_addr elsewhere;
 	struct raftblk_link link[RAFTBLK_LINKS];
 	u32 nr_links;
@@ -194,7 +195,7 @@ void raftblk_net_greet(struct raftblk_net *net, struct raftblk_handshake *h);
 /* A handshake has led to no connection.  Pass the peer's greeting, if it came, to the worker. */
 void raftblk_net_knocked(struct raftblk_net *net, const struct raftblk_handshake *h);
 
-/* Worker: if the replica has a new keyring, use it for handshakes from now on. */
+/* Worker: use the replica's keyring for handshakes, and notice if it trusts fewer peers. */
 void raftblk_net_follow_keys(struct raftblk_net *net);
 
 /* link.c; worker only */

@@ -191,11 +191,22 @@ void raftblk_net_greet(struct raftblk_net *net, struct raftblk_handshake *h)
 	spin_unlock(&net->lock);
 }
 
+static bool keys_are_present(struct raftblk_volume *vol, const struct raftblk_handshake *h)
+{
+	bool same;
+
+	spin_lock_bh(&vol->state_lock);
+	same = vol->keys.version == h->secrets.keys.version;
+	spin_unlock_bh(&vol->state_lock);
+	return same;
+}
+
 void raftblk_net_knocked(struct raftblk_net *net, const struct raftblk_handshake *h)
 {
 	u32 i;
 
-	if (!h->theirs.life)
+	/* The keyring may have changed since the handshake began. */
+	if (!h->theirs.life || !keys_are_present(net->vol, h))
 		return;
 	spin_lock(&net->lock);
 	for (i = 0; i < RAFTBLK_LINKS && !net->stopping; i++) {
@@ -280,6 +291,7 @@ static void net_configure(struct raftblk_net *net)
 	net->settled = settled;
 	spin_unlock(&net->lock);
 	net->config_gen = r->config_gen;
+	net->moved = true;
 	for (i = 0; i < config->nr; i++) {
 		const struct raftblk_member *m = &config->member[i];
 		struct raftblk_link *link;
@@ -359,6 +371,10 @@ static void net_raise_needs(struct raftblk_net *net)
 
 void raftblk_net_follow_keys(struct raftblk_net *net)
 {
+	bool leads = net->vol->replica.raft.role == RAFT_LEADER;
+
+	net->moved |= leads && !net->led;
+	net->led = leads;
 	if (raftblk_keys_version(&net->vol->keys) == net->vol->replica.keyring.version)
 		return;
 	raftblk_keys_publish(net->vol);

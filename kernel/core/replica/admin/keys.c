@@ -10,6 +10,12 @@ static bool is_member(const struct raftblk_replica *rep, u32 id)
 	return raftblk_config_find(&rep->raft.config, id) >= 0;
 }
 
+/* Node ids are given out in order, from 1 on, and never again. */
+static u32 members_gone(const struct raftblk_replica *rep)
+{
+	return rep->raft.config.next_id - 1 - rep->raft.config.nr;
+}
+
 /* ---- making the next keyring ---- */
 
 /* Write a section with a copy of the keyring to @to, which is zeroed.  Return the copy. */
@@ -60,6 +66,7 @@ static void rotate(struct raftblk_replica *rep, struct raftblk_disk_keys *k)
 			memset(row, 0, sizeof(*row));
 	set_key(k, rep->raft.id, rep->params.public_key);
 	k->number = cpu_to_le32(number);
+	k->gone = cpu_to_le32(members_gone(rep));
 	k->flags &= ~cpu_to_le32(RAFTBLK_KEYS_EXPOSED);
 	rep->params.random(k->secret[number % RAFTBLK_SECRETS], RAFTBLK_KEY_LEN);
 	memset(k->token, 0, sizeof(k->token));
@@ -81,7 +88,10 @@ u32 raftblk_keys_first(struct raftblk_replica *rep, void *to)
 
 /* ---- following the configuration ---- */
 
-/* Does somebody know the secrets who must not?  A rescue gives this member another key. */
+/*
+ * Does somebody know secrets or tokens who must not?  A member whose join was interrupted has no
+ * key here, but a token.  A rescue gives this member another key.
+ */
 static bool secret_is_due(const struct raftblk_replica *rep)
 {
 	const struct raftblk_disk_keys *k = raftblk_replica_keys(rep);
@@ -91,7 +101,8 @@ static bool secret_is_due(const struct raftblk_replica *rep)
 	raftblk_for_each(row, k->member)
 		if (row->id && !is_member(rep, le32_to_cpu(row->id)))
 			return true;
-	return le32_to_cpu(k->flags) & RAFTBLK_KEYS_EXPOSED ||
+	return le32_to_cpu(k->gone) != members_gone(rep) ||
+	       le32_to_cpu(k->flags) & RAFTBLK_KEYS_EXPOSED ||
 	       (own && !raftblk_key_same(own, rep->params.public_key));
 }
 
@@ -142,22 +153,43 @@ bool raftblk_keys_have_followed(const struct raftblk_replica *rep, const struct 
 	return min(c->index, rep->feature.logged_at) <= rep->applied.index && !secret_is_due(rep);
 }
 
-/* ---- who may ask ---- */
+/* ---- who may connect, and ask ---- */
+
+/*
+ * A learner without a key has never come up, because its join was interrupted.  Whoever comes in
+ * its name must not get the log, which will have later secrets.  No commit needs a learner, so a
+ * leader that has not applied the key yet will do so.
+ */
+bool raftblk_replica_trusts(const struct raftblk_replica *rep, u32 id, const u8 *public_key,
+			    u32 number)
+{
+	const struct raftblk_disk_keys *k = raftblk_replica_keys(rep);
+
+	if (rep->raft.role == RAFT_LEADER && k->version && !raftblk_keys_of(k, id) &&
+	    is_member(rep, id) && !raftblk_config_votes(&rep->raft.config, id))
+		return false;
+	return raftblk_keys_trust(k, id, public_key, number);
+}
 
 static bool has_expired(const struct raftblk_disk_token *t, u64 clock)
 {
 	return t->expires && clock >= le64_to_cpu(t->expires);
 }
 
-static int may_join(const struct raftblk_disk_keys *k, const struct raftblk_asker *a)
+static int may_join(const struct raftblk_replica *rep, const struct raftblk_change *c)
 {
+	const struct raftblk_disk_keys *k = raftblk_replica_keys(rep);
+	const struct raftblk_config *config = &rep->raft.config;
+	const struct raftblk_asker *a = &c->asker;
+	int slot = raftblk_config_find(config, raftblk_keys_owner(k, a->public_key));
 	int place = raftblk_keys_find_token(k, a->token);
 
 	if (place < 0)
 		return place;
-	/* The answer to its join was lost. */
-	if (raftblk_keys_owner(k, a->public_key))
-		return 0;
+	/* It may ask again for an answer that was lost, but a key serves only one member. */
+	if (slot >= 0)
+		return memcmp(config->member[slot].incarnation, c->member.incarnation,
+			      sizeof(c->member.incarnation)) ? -EKEYREJECTED : 0;
 	if (k->token[place].used_by)
 		return -EUSERS;
 	return has_expired(&k->token[place], a->clock) ? -EKEYEXPIRED : 0;
@@ -177,7 +209,7 @@ int raftblk_replica_may_ask(const struct raftblk_replica *rep, const struct raft
 	if (joins != (c->asker.kind == RAFTBLK_ASKER_TOKEN))
 		return -EKEYREJECTED;
 	if (joins)
-		return may_join(k, &c->asker);
+		return may_join(rep, c);
 	if (is_member(rep, raftblk_keys_owner(k, c->asker.public_key)))
 		return 0;
 	/* An entry that is not applied or not committed may still make it a member. */
