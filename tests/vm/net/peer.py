@@ -1,15 +1,16 @@
-#!/usr/bin/env python3
+#!/usr/bin/python3
 # SPDX-License-Identifier: GPL-2.0
 """A second implementation of the protocol between members, to test the first.
 
-Speaks Documentation/internals/protocol.md from the outside: handshakes, good and bad ones,
-messages, good and bad ones, and noise.  Used by the network tests, and by hand:
+Speaks protocol.md and keys.md of Documentation/internals from the outside: handshakes, good and
+bad ones, messages, good and bad ones, and noise.  Used by the network tests, and by hand:
 
-    peer.py ADDR[:PORT] CASE [--uuid U --key K] [--id N --to N --incarnation U ...]
+    peer.py ADDR[:PORT] CASE [--uuid U --key K --number N --private K] [--id N --to N ...]
 
 Exits 0 if the other side behaved as the protocol says, 1 if it did not.
 """
 import argparse
+import base64
 import errno
 import functools
 import hashlib
@@ -22,17 +23,23 @@ import sys
 import threading
 import time
 
+import secure
+
 MAGIC = 0x574B4C42
 HEADER = struct.Struct("<IIBBBBHHIIIIQQQQQQQQ")
 # Where the sender runs (life, age, address), and where it believes that the receiver runs.
 GREETING = struct.Struct("<QQ16sHB5xQQ16sHB5x")
 CHALLENGE_BYTES = 64 + GREETING.size + 32
-FEATURES = 0x1f00       # sections, history, paxos, writers, locks
+OFFER = struct.Struct("<16sIB3xQI4x32s")
+INTRODUCTION = struct.Struct(f"<{GREETING.size}sB7x")
+PLAIN = 1               # its flag: the sender has encrypt=off
+FEATURES = 0x3f00       # sections, history, paxos, writers, locks, keys
 PROVEN = CHALLENGE_BYTES - 32       # bytes that the server's proof covers
 HELLO_T, CHALLENGE_T, RESPONSE_T, WELCOME_T, REFUSED_T = 64, 65, 66, 67, 68
+OFFER_T, NOISE_1_T, NOISE_2_T, NOISE_3_T, VERDICT_T = 70, 71, 72, 73, 74
 HEARTBEAT, HEARTBEAT_RESP, APPEND, APPEND_RESP = 5, 6, 7, 8
 PREVOTE_REQ, PREVOTE_RESP, VOTE_REQ = 1, 2, 3
-JOIN_REQ, JOIN_RESP = 15, 16
+JOIN_REQ, JOIN_RESP, CHANGE_REQ, CHANGE_RESP = 15, 16, 17, 18
 CONTROL, DATA, JOIN = 0, 1, 2
 
 AUTH_TIMEOUT = 5        # seconds that the other side gives a handshake
@@ -113,14 +120,36 @@ class Refused(Exception):
         self.status = status
 
 
+def arguments(**given):
+    """Who the peer is.  `key` is the secret with this `number`.  With `passes`, it is a token."""
+    usual = dict(host="127.0.0.1", port=7450, bind="", uuid=bytes(16), incarnation=bytes(16), id=2,
+                 to=1, version=2, key=bytes(32), number=0, passes=False, private=os.urandom(32),
+                 server_key=None, count=1000, seed=1)
+    return argparse.Namespace(**{**usual, **given})
+
+
+def changed(args, **given):
+    return argparse.Namespace(**{**vars(args), **given})
+
+
+def as_newcomer(args):
+    """No real member takes the place of its connections, so only a violation ends them."""
+    return changed(args, id=args.id + 1000, private=os.urandom(32))
+
+
 class Peer:
     def __init__(self, args):
         self.a = args
         self.sock = None
         self.life = None
         self.begun = 0
+        self.greeting = None                    # of the server
+        self.sending = self.receiving = None    # records, if the connection has them
+        self.text = b""                         # what is left of the last record
 
     def connect(self, timeout=60.0):
+        self.sending = self.receiving = None
+        self.text = b""
         self.begun = time.monotonic()
         bind = (self.a.bind, 0) if self.a.bind else None
         self.sock = socket.create_connection((self.a.host, self.a.port), timeout, bind)
@@ -131,9 +160,21 @@ class Peer:
         self.sock.close()
 
     def send(self, data):
-        self.sock.sendall(data.encode() if isinstance(data, Message) else data)
+        data = data.encode() if isinstance(data, Message) else data
+        self.sock.sendall(self.sending.seal_stream(data) if self.sending else data)
 
     def recv_all(self, n):
+        if not self.receiving:
+            return self.recv_raw(n)
+        while len(self.text) < n:
+            length, inverted = secure.FRAME.unpack(self.recv_raw(secure.FRAME.size))
+            assert length ^ inverted == 0xFFFF, "the frame of a record"
+            assert 0 < length - secure.TAG_BYTES <= secure.TEXT_MAX, "the length of a record"
+            self.text += self.receiving.open(self.recv_raw(length))
+        out, self.text = self.text[:n], self.text[n:]
+        return out
+
+    def recv_raw(self, n):
         out = b""
         while len(out) < n:
             try:
@@ -157,55 +198,119 @@ class Peer:
         assert f[1] == crc32c(head[:4] + bytes(4) + head[8:] + m.body), "header crc"
         return m
 
+    def expect(self, type, size):
+        """The body of the next message of the handshake."""
+        m = self.recv()
+        if m.type == REFUSED_T:
+            raise Refused(m.status)
+        assert (m.type, len(m.body)) == (type, size), f"type {m.type} with {len(m.body)} bytes"
+        return m.body
+
+    def greet(self, **over):
+        v = dict(life=self.life or 1, age=1, known=0, known_ns=0, place=(bytes(16), 0, 0))
+        v.update(over)
+        here = socket.inet_aton("192.0.2.1") + bytes(12)
+        return GREETING.pack(v["life"], v["age"], here, 7450, 4, v["known"], v["known_ns"],
+                             *v["place"])
+
     def hello(self, role=CONTROL, **over):
         a = self.a
         v = dict(uuid=a.uuid, incarnation=a.incarnation, id=a.id, to=a.to, role=role,
-                 vmin=1, vmax=1, compat=FEATURES, incompat=1, nonce=os.urandom(32),
-                 life=self.life or 1, age=1, known=0, known_ns=0, place=(bytes(16), 0, 0))
+                 vmin=a.version, vmax=a.version, compat=FEATURES, incompat=1, nonce=os.urandom(32))
         v.update(over)
-        here = socket.inet_aton("192.0.2.1") + bytes(12)
-        greeting = GREETING.pack(v["life"], v["age"], here, 7450, 4, v["known"],
-                                 v["known_ns"], *v["place"])
+        greeting = self.greet(**over) if v["vmin"] < 2 and role != JOIN else bytes(GREETING.size)
         if role == JOIN:
             v["id"] = v["to"] = over.get("id", 0)
+        passes = a.version == 2 and a.passes
+        number = secure.token_number(a.key) if passes else a.number if a.version == 2 else 0
         return (v["uuid"] + v["incarnation"] +
-                struct.pack("<IIBBBBIQQ", v["id"], v["to"], v["role"], v["vmin"], v["vmax"], 0, 0,
-                            v["compat"], v["incompat"]) + greeting + v["nonce"])
+                struct.pack("<IIBBBBIQQ", v["id"], v["to"], v["role"], v["vmin"], v["vmax"], passes,
+                            number, v["compat"], v["incompat"]) + greeting + v["nonce"])
 
     def mac(self, label, hello, challenge):
         return hmac.new(self.a.key, label + hello + challenge, hashlib.sha256).digest()
 
     def challenge(self, hello):
+        """Send HELLO.  Return the body of the answer, which is CHALLENGE or OFFER."""
         self.send(Message(HELLO_T, hello))
-        m = self.recv()
-        if m.type == REFUSED_T:
-            raise Refused(m.status)
-        assert m.type == CHALLENGE_T and len(m.body) == CHALLENGE_BYTES, "no CHALLENGE"
-        return m.body
+        if self.a.version == 1:
+            return self.expect(CHALLENGE_T, CHALLENGE_BYTES)
+        offer = self.expect(OFFER_T, OFFER.size)
+        assert OFFER.unpack(offer)[2] == 2, "OFFER names another version"
+        return offer
 
-    def learn_life(self):
-        """A client that knows a member's incarnation is told which life of it is accepted."""
+    def proof(self, hello, answer):
+        """The client's second message, which shows that it has the key."""
+        if self.a.version == 1:
+            return Message(RESPONSE_T, self.mac(b"raftblk client", hello, answer))
+        return Message(NOISE_1_T, secure.Client(hello, answer, self.a.private, self.a.key).first())
+
+    def look(self):
+        """The server's greeting, from a handshake that gives no connection."""
         other = Peer(self.a).connect()
         other.life = 1
         try:
-            self.life = GREETING.unpack_from(other.challenge(other.hello()), 32)[5] or 1
+            if self.a.version == 1:
+                return GREETING.unpack_from(other.challenge(other.hello()), 32)
+            other.handshake(to=self.a.to + 100)
+        except Refused as r:
+            if not other.greeting or r.status != errno.EREMCHG:
+                raise
+            return other.greeting
         finally:
             other.close()
+        raise AssertionError("it answers for another member")
 
     def handshake(self, role=CONTROL, **over):
         if not self.life and role != JOIN:
-            self.learn_life()
+            self.life = self.look()[5] or 1     # the life of this member that is accepted
         hello = self.hello(role, **over)
-        ch = self.challenge(hello)
+        answer = self.challenge(hello)
+        if self.a.version == 1:
+            self.finish_1(hello, answer)
+        else:
+            self.finish_2(hello, answer, role, over)
+        self.begun = time.monotonic()
+
+    def finish_1(self, hello, ch):
         assert hmac.compare_digest(ch[PROVEN:], self.mac(b"raftblk server", hello, ch[:PROVEN])), \
             "the server's proof is wrong"
-        self.send(Message(RESPONSE_T, self.mac(b"raftblk client", hello, ch)))
+        self.send(self.proof(hello, ch))
+        self.expect(WELCOME_T, 0)
+
+    def finish_2(self, hello, offer, role, over):
+        a = self.a
+        assert OFFER.pack(*OFFER.unpack(offer)) == offer, "reserved bytes of OFFER"
+        assert offer[32:36] == hello[44:48], "OFFER names another key"
+        client = secure.Client(hello, offer, a.private, a.key, over.get("psk"))
+        self.send(Message(NOISE_1_T, client.first()))
+        server_key = client.second(self.expect(NOISE_2_T, 96))
+        assert a.server_key in (None, server_key), "the server has another public key"
+        greeting = bytes(GREETING.size) if role == JOIN else self.greet(**over)
+        mine = over.get("flags", 0)
+        third, sending, receiving = client.third(INTRODUCTION.pack(greeting, mine))
+        self.send(Message(NOISE_3_T, third))
+        self.sending, self.receiving = sending, receiving
         m = self.recv()
-        if m.type == REFUSED_T:
+        assert m.type == VERDICT_T and (receiving.count, self.text) == (1, b""), "no VERDICT"
+        greeting, theirs = INTRODUCTION.unpack(m.body)
+        self.greeting = GREETING.unpack(greeting)
+        if role == JOIN or m.status == errno.EKEYREVOKED:
+            assert not any(greeting), "the greeting is none of this client's business"
+        if m.status:
             raise Refused(m.status)
-        assert m.type == WELCOME_T, "no WELCOME"
-        self.begun = time.monotonic()
-        return ch
+        if mine & theirs & PLAIN and role != JOIN:
+            self.sending = self.receiving = None
+
+    def ask(self, m):
+        """One question on a connection of role join, and its answer."""
+        self.connect()
+        try:
+            self.handshake(JOIN)
+            self.send(m)
+            return self.recv()
+        finally:
+            self.close()
 
     def is_late(self):
         return time.monotonic() >= self.begun + AUTH_TIMEOUT
@@ -338,46 +443,158 @@ def unknown(args):
     refused(Peer(args), [errno.ENOENT], uuid=os.urandom(16))
 
 
+def unproven(p, m, what):
+    """The server refuses this as the client's second message."""
+    p.send(m)
+    m = p.recv()
+    assert m.type == REFUSED_T and m.status == errno.EACCES, f"{what} not refused"
+
+
 @case
 @patient
 def wrong_key(args):
-    p = Peer(args).connect()
+    p = Peer(changed(args, key=os.urandom(32))).connect()
     hello = p.hello()
-    ch = p.challenge(hello)
-    p.send(Message(RESPONSE_T, os.urandom(32)))
-    m = p.recv()
-    assert m.type == REFUSED_T and m.status == errno.EACCES, "wrong response not refused"
-    p.must_close("wrong response")
-    del ch
+    unproven(p, p.proof(hello, p.challenge(hello)), "wrong key")
+    p.must_close("wrong key")
 
 
 @case
 @patient
 def reflect(args):
-    """Send the server's own proof back as ours."""
+    """Version 1: send the server's own proof back as ours."""
     p = Peer(args).connect()
-    hello = p.hello()
-    ch = p.challenge(hello)
-    p.send(Message(RESPONSE_T, ch[PROVEN:]))
-    m = p.recv()
-    assert m.type == REFUSED_T and m.status == errno.EACCES, "reflected proof not refused"
+    unproven(p, Message(RESPONSE_T, p.challenge(p.hello())[PROVEN:]), "reflected proof")
     p.close()
 
 
 @case
 @patient
 def replay(args):
-    """A good HELLO and RESPONSE, used a second time."""
+    """A good HELLO and a good proof, used a second time."""
     p = Peer(args).connect()
     hello = p.hello()
-    ch = p.challenge(hello)
-    resp = p.mac(b"raftblk client", hello, ch)
+    proof = p.proof(hello, p.challenge(hello))
     p.close()
     p.connect()
     p.challenge(hello)
-    p.send(Message(RESPONSE_T, resp))
-    m = p.recv()
-    assert m.type == REFUSED_T and m.status == errno.EACCES, "replay not refused"
+    unproven(p, proof, "replay")
+    p.close()
+
+
+@case
+@patient
+def wrong_psk(args):
+    """Version 2: the gate is right, but Noise has another key.  There is no VERDICT."""
+    p = Peer(as_newcomer(args)).connect()
+    p.life = 1
+    try:
+        p.handshake(psk=os.urandom(32))
+    except Late:
+        raise
+    except Closed:
+        assert p.receiving and not p.receiving.count, "closed at another step"
+        return
+    finally:
+        p.close()
+    raise AssertionError("not refused")
+
+
+@case
+def wrong_private_key(args):
+    """Version 2: the newest secret does not make anybody a member that the server knows."""
+    p = Peer(changed(args, private=os.urandom(32)))
+    p.life = 1
+    refused(p, [errno.EKEYREVOKED])
+
+
+@case
+def unknown_token(args):
+    refused(Peer(changed(args, key=os.urandom(32), passes=True)), [errno.ENOKEY], role=JOIN)
+
+
+@case
+def old_way(args):
+    """A volume with the feature keys refuses version 1."""
+    for role in (CONTROL, DATA, JOIN):
+        p = Peer(changed(args, version=1))
+        p.life = 1
+        refused(p, [errno.EPROTONOSUPPORT], role=role)
+
+
+def answers(p):
+    """Wait for the answer to a PREVOTE_REQ."""
+    while p.recv().type != PREVOTE_RESP:
+        pass
+
+
+@case
+@patient
+def small_records(args):
+    """Version 2: records cut the stream anywhere.  One side alone cannot switch them off."""
+    p = Peer(as_newcomer(args)).connect()
+    p.handshake(flags=PLAIN)
+    assert p.sending, "the server has agreed to a plain connection"
+    question = Message(PREVOTE_REQ, term=1).encode()
+    for step in (1, 7, 95, 96):
+        p.sock.sendall(p.sending.seal_stream(question, step))
+        answers(p)
+    p.sock.sendall(question)
+    p.must_close("a plain message")
+
+
+@patient
+def bad_record(args, what, make):
+    p = Peer(as_newcomer(args)).connect()
+    p.handshake()
+    question = Message(PREVOTE_REQ, term=1).encode()
+    p.send(question)
+    answers(p)
+    p.sock.sendall(make(p.sending.seal, question))
+    try:
+        answers(p)
+    except Late:
+        raise
+    except Closed:
+        return
+    finally:
+        p.close()
+    raise AssertionError(f"{what}: it was answered")
+
+
+@case
+def records(args):
+    """Version 2: a good question in a bad record gets no answer, and ends the connection."""
+    def flip(record, at):
+        bad = bytearray(record)
+        bad[at] ^= 1
+        return bytes(bad)
+
+    bad = {
+        "tag": lambda seal, text: flip(seal(text), -1),
+        "length": lambda seal, text: flip(seal(text), 0),
+        "inverted length": lambda seal, text: flip(seal(text), 3),
+        "length 0": lambda seal, text: secure.frame(0) + seal(text),
+        "shorter than a tag": lambda seal, text: secure.frame(15) + bytes(15) + seal(text),
+        "no text": lambda seal, text: seal(b"") + seal(text),
+        "too long": lambda seal, text: seal((text * 200)[:secure.TEXT_MAX + 1]),
+        "one is missing": lambda seal, text: [seal(text), seal(text)][1],
+    }
+    for what, make in bad.items():
+        bad_record(args, what, make)
+
+
+@case
+def rekey(args):
+    """Version 2: the server still reads what is sent after 2^20 records."""
+    p = Peer(as_newcomer(args)).connect(600)
+    p.handshake()
+    question = Message(PREVOTE_REQ, term=1).encode()
+    while p.sending.count < secure.REKEY_RECORDS + 200 * len(question):
+        p.sock.sendall(p.sending.seal_stream(question * 100, 1))
+    p.send(Message(PREVOTE_REQ, term=2))
+    while (m := p.recv()).type != PREVOTE_RESP or m.ctx != 2:
+        pass
     p.close()
 
 
@@ -386,15 +603,16 @@ def identity(args):
     """Authenticated, but as another member than claimed, or wanting another one."""
     refused(Peer(args), [errno.ESTALE], incarnation=os.urandom(16))
     refused(Peer(args), [errno.EREMCHG], to=args.to + 100)
-    refused(Peer(args), [errno.EINVAL], id=args.to)
+    # With version 2, it would need the server's private key to pass as the server.
+    refused(Peer(args), [errno.EINVAL if args.version == 1 else errno.EKEYREVOKED], id=args.to)
 
 
 @case
 @patient
 def newcomer(args):
     """Has the key and an id not given out yet: it is accepted, but a working leader stays."""
-    p = Peer(args).connect()
-    p.handshake(id=args.id + 1000)
+    p = Peer(as_newcomer(args)).connect()
+    p.handshake()
     p.send(Message(VOTE_REQ, term=1 << 40, index=1 << 40, log_term=1 << 39))
     assert not p.closed_within(1), "a newcomer's request for votes is none of its business"
     p.send(os.urandom(96))
@@ -416,10 +634,7 @@ def clock_behind(args):
     """A member had a later life before it was started: it begins one after that."""
     @patient
     def runs():
-        p = Peer(args).connect()
-        seen = GREETING.unpack_from(p.challenge(p.hello()), 32)
-        p.close()
-        return seen
+        return Peer(args).look()
     life, _, *place = runs()[:5]
     later = life + (1 << 40)
     p = Peer(args).connect()
@@ -433,11 +648,11 @@ def clock_behind(args):
 
 @case
 def versions(args):
-    refused(Peer(args), [errno.EPROTONOSUPPORT], vmin=2, vmax=9)
+    refused(Peer(args), [errno.EPROTONOSUPPORT], vmin=3, vmax=9)
     refused(Peer(args), [errno.EPROTONOSUPPORT], vmin=0, vmax=0)
     refused(Peer(args), [errno.EPROTONOSUPPORT], incompat=1 << 63 | 1)
     refused(Peer(args), [errno.EPROTONOSUPPORT], incompat=0)
-    accepted(args, vmin=0, vmax=200, compat=(1 << 64) - 1)
+    accepted(args, vmin=0, vmax=200 if args.version == 2 else 1, compat=(1 << 64) - 1)
 
 
 @patient
@@ -566,6 +781,11 @@ def read_token(text):
     return raw[:16], raw[16:48]
 
 
+def write_token(uuid, key):
+    raw = uuid + key + struct.pack("<I", crc32c(uuid + key))
+    return "rb1" + base64.b32encode(raw).decode().rstrip("=").lower()
+
+
 def main():
     def uuid(s):
         return bytes.fromhex(s.replace("-", ""))
@@ -574,18 +794,20 @@ def main():
                                  formatter_class=argparse.RawDescriptionHelpFormatter)
     ap.add_argument("addr")
     ap.add_argument("case", choices=sorted(CASES))
-    ap.add_argument("--uuid", type=uuid, default=bytes(16))
-    ap.add_argument("--key", type=bytes.fromhex, default=bytes(32))
+    ap.add_argument("--version", type=int, choices=(1, 2), help="of the handshake")
+    ap.add_argument("--uuid", type=uuid)
+    ap.add_argument("--key", type=bytes.fromhex, help="a secret of the volume")
+    ap.add_argument("--number", type=int, help="of that secret")
+    ap.add_argument("--private", type=bytes.fromhex, help="the private key of member --id")
     ap.add_argument("--token", type=read_token, help="instead of --uuid and --key")
-    ap.add_argument("--incarnation", type=uuid, default=bytes(16))
-    ap.add_argument("--id", type=int, default=2)
-    ap.add_argument("--to", type=int, default=1)
-    ap.add_argument("--bind", default="")
-    ap.add_argument("--count", type=int, default=1000)
-    ap.add_argument("--seed", type=int, default=1)
-    args = ap.parse_args()
+    ap.add_argument("--incarnation", type=uuid)
+    for name in ("id", "to", "count", "seed"):
+        ap.add_argument(f"--{name}", type=int)
+    ap.add_argument("--bind")
+    args = ap.parse_args(namespace=arguments())
     if args.token:
         args.uuid, args.key = args.token
+        args.passes = True
     args.host, _, port = args.addr.partition(":")
     args.port = int(port or 7450)
     try:

@@ -1,31 +1,26 @@
 # SPDX-License-Identifier: GPL-2.0
 """Noise, forgeries and protocol violations on the port, under load: nothing changes."""
 
-import argparse
-import os
 import re
 import socket
-import sys
 from concurrent.futures import ThreadPoolExecutor
 
 from rblab.oracle import Oracle
-from rblab.paths import TOP
-
-sys.path.insert(0, os.path.join(TOP, 'tests', 'vm', 'net'))
-
-import peer                                     # noqa: E402
-from relay import Relay                         # noqa: E402
 
 from _common import DEVICE, VOLUME, expect, finish, undisturbed, up, voters
+from _keys import REFUSED as REFUSED_PEER, Disk, peer, reaching, stored
 
-LAB = {'nodes': 3, 'disk': '128M'}
+LAB = {'nodes': 3, 'disk': '128M', 'extra_disks': {'old': '24M'}}
 TIMEOUT = 400
 DEBUG = True
 
 # what anybody can do, and what a machine with a member's address can do
-STRANGER = ('garbage', 'almost', 'unknown', 'wrong-key', 'reflect', 'replay', 'silent', 'slow',
-            'flood')
-MEMBER = ('identity', 'earlier', 'clock-behind', 'versions', 'good-join', 'good', 'messages', 'fuzz')
+STRANGER = ('garbage', 'almost', 'unknown', 'wrong-key', 'unknown-token', 'old-way', 'replay',
+            'silent', 'slow', 'flood')
+SECRET = ('wrong-psk', 'wrong-private-key')
+MEMBER = ('identity', 'earlier', 'clock-behind', 'versions', 'good-join', 'good', 'messages',
+          'small-records', 'records', 'fuzz')
+VERSION_1 = ('wrong-key', 'reflect', 'replay', 'identity', 'versions', 'good-join', 'good')
 COUNT = {'hold': 40, 'flood': 160, 'fuzz': 40}
 
 # The newcomer asks for votes in term 2^40.
@@ -51,11 +46,11 @@ def kept(server, client):
                for row in rows)
 
 
-def hold(lab, frm, token, claim):
+def hold(lab, frm, claim):
     """Many silent connections: only a few are accepted at a time."""
     most = 0
     with ThreadPoolExecutor() as pool:
-        holding = pool.submit(attack, lab, frm, 'hold', token, claim)
+        holding = pool.submit(attack, lab, frm, 'hold', claim)
         while not holding.done():
             most = max(most, kept(lab.node(1), frm))
         holding.result()
@@ -63,16 +58,11 @@ def hold(lab, frm, token, claim):
     expect(f'of {COUNT["hold"]} some, not more than {STRANGERS}', 0 < most <= STRANGERS)
 
 
-def attack(lab, frm, case, token, claim):
+def attack(lab, frm, case, claim):
     """Run a case of peer.py from one machine against the first member."""
-    n1 = lab.node(1)
-    uuid, key = peer.read_token(token)
-    with Relay(frm, n1.address, 7450) as port:
-        args = argparse.Namespace(host='127.0.0.1', port=port, uuid=uuid, key=key, bind='',
-                                  id=claim['id'], to=1, seed=1, count=COUNT.get(case, 0),
-                                  incarnation=bytes.fromhex(claim['incarnation'].replace('-', '')))
+    with reaching(frm, lab.node(1), {**claim, 'count': COUNT.get(case, 0)}) as args:
         peer.CASES[case](args)
-    print(f'# {case}: ok', flush=True)
+    lab.say(f'{case}: ok')
 
 
 def returns(lab, node, crowded, crowd):
@@ -90,17 +80,27 @@ def returns(lab, node, crowded, crowd):
     hog.kill()
 
 
-def strangers(lab, writer, token, two):
+def strangers(lab, writer, two):
     """All that a stranger can do, and one that could be a member nobody here has heard of yet."""
     n1, n2, n3 = lab
     said = n1.console().count(REFUSED)
-    for case in STRANGER:
-        attack(lab, n3, case, token, two)
-    hold(lab, n3, token, two)
+    for case in STRANGER + SECRET:
+        attack(lab, n3, case, two)
+    hold(lab, n3, two)
     expect('refused before the newcomer', n1.console().count(REFUSED), said)
-    attack(lab, n2, 'newcomer', token, two)
+    attack(lab, n2, 'newcomer', two)
     lab.wait(lambda: REFUSED in n1.console(), 10, 'what the newcomer says to be refused')
     writer.wait_acks(writer.acks + 20, 60)
+
+
+def version_1(lab):
+    """A volume without the feature `keys` still speaks version 1, and checks it as strictly."""
+    n1, n2, _ = lab
+    lab.form('old', members=[1, 2], create=['--log-size', '8M', '--compat', '0.1'],
+             device='/dev/vdb')
+    two = {**Disk(n2.disks[1].image).claim(), 'version': 1}
+    for case in VERSION_1:
+        attack(lab, n2, case, two)
 
 
 def consensus(node):
@@ -112,26 +112,25 @@ def consensus(node):
 
 def run(lab):
     n1, n2, n3 = lab
-    lab.allow(r'refused a machine that says it is node \d+, because it does not have the key of this '
-              r'volume; ',
-              r'refused a machine that does not have the key of this volume; ',
-              r'refused node \d+: it came back with another disk, so it has to join as a new member; ',
+    lab.allow(REFUSED_PEER,
               rf'{REFUSED}\. If this repeats, check the memory of that machine$', re.escape(COPY))
     lab.form(members=[1, 2], create=['--log-size', '32M'])
     lab.wait(lambda: len(voters(n1)) == 2, 60, 'both members to vote')
     token = n1.raftblk('token', 'vol0').out.strip()
-    two = next(m for m in n1.status('vol0')['members'] if m['id'] == 2)
+    two = {**stored(n2).claim(), 'server_key': stored(n1).public_key()}
 
     oracle = Oracle(DEVICE, blocks=512, qd=2)
     writer = oracle.write(n1, pause=2000)
     writer.wait_acks(50)
     # They must not even be noticed.
     undisturbed('leader, term, members, connections', lambda: consensus(n1),
-                lambda: strangers(lab, writer, token, two))
+                lambda: strangers(lab, writer, two))
 
     # a peer with the key and a member's identity can break connections, but no more
     for case in MEMBER:
-        attack(lab, n2, case, token, two)
+        attack(lab, n2, case, two)
+    if lab.times(True, False):
+        attack(lab, n2, 'rekey', two)
     for said in ('node 2 was closed because that node sent an invalid message', COPY):
         lab.wait(lambda said=said: said in n1.console(), 10, f'the kernel to say: {said}')
     writer.wait_acks(writer.acks + 20, 120)
@@ -141,4 +140,5 @@ def run(lab):
 
     n3.raftblk('join', n1.address, '/dev/vda', '--addr', n3.address, '--token', token, timeout=120)
     returns(lab, n3, n1, n2)
+    version_1(lab)
     finish(lab)
