@@ -28,7 +28,8 @@ REFUSED = ('ignored a message from node 1002, because it cannot be right: '
            'the message has a higher term than any member can have reached')
 
 # Who says that it has been node 2 for long.
-COPY = 'node 2 runs on two machines, at 10.0.0.2:7450 and at 192.0.2.1:7450. The volume uses the one'
+COPY = ('node 2 runs on two machines, at 10.0.0.2:7450 and at 192.0.2.1:7450. '
+        'The volume uses the one')
 
 # Handshakes with strangers at once (listen.c), and some that are about to be closed
 STRANGERS = 16 + 4
