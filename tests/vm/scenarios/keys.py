@@ -112,10 +112,9 @@ def token_rights(lab: Lab, token: str) -> None:
     change = peer.Message(peer.CHANGE_REQ, struct.pack('<BB10xI16x', TUNE, 1, 777000))
     before = n1.status(VOLUME)['config_index']
     newest = {**disk.claim(), 'private': os.urandom(32), 'incarnation': os.urandom(16)}
-    for who, asker in (('a token', claim), ('the newest secret alone', newest)):
-        status = ask(n4, asker, change).status
-        expect(f'CHANGE_REQ with {who}: {errno.errorcode.get(status)}',
-               status in (errno.EACCES, errno.EPERM, errno.EKEYREVOKED))
+    expect('CHANGE_REQ with a token', ask(n4, claim, change).status, errno.EKEYREJECTED)
+    expect('CHANGE_REQ with the newest secret alone', ask(n4, newest, change).status,
+           errno.EKEYREVOKED)
     expect('the configuration', n1.status(VOLUME)['config_index'], before)
     expect('the same with the key of a member', ask(n4, disk.claim(), change).status, 0)
     lab.wait(lambda: n1.status(VOLUME)['config_index'] > before, 60, 'that change to arrive')
@@ -125,7 +124,7 @@ def token_rights(lab: Lab, token: str) -> None:
         ended = verdict(n4, n1, {**claim, 'id': 1000})
     except peer.Closed:
         ended = 'closed'
-    expect(f'a newcomer with a token ({ended}) is accepted', ended == 'accepted', False)
+    expect('the connection of a newcomer with a token', ended, 'closed')
 
 
 def goes_on(writer: Round) -> None:
