@@ -38,9 +38,9 @@ def joins(node: Node, token: str) -> None:
                   f'{node.name} to vote')
 
 
-def refusals(lab: Lab, node: Node) -> list[str]:
-    """The lines in which the kernels say that they have refused this machine."""
-    return [line for one in lab for line in re.findall(r'\): (refused .*)\n', one.console())
+def refusals(by: Node, node: Node) -> list[str]:
+    """The lines in which a kernel says that it has refused this machine."""
+    return [line for line in re.findall(r'\): (refused .*)', by.run('dmesg').out)
             if node.address in line]
 
 
@@ -64,12 +64,12 @@ def tokens(lab: Lab) -> list[str]:
     joins(n2, once)
     n1.run('sleep 1')
     wrong = peer.write_token(peer.read_token(once)[0], os.urandom(32))
-    for token, because, logged in ((once, 'was already used', 'used'),
-                                   (brief, 'has expired', 'expired'), (wrong, UNKNOWN, 'token')):
-        before = refusals(lab, n3)
+    for token, because, logged in ((once, 'was already used', 'was already used'),
+                                   (brief, 'has expired', 'has expired'),
+                                   (wrong, UNKNOWN, 'token is wrong')):
         cannot_join(n3, token, because)
-        lab.wait(lambda: any(logged in line for line in refusals(lab, n3) if line not in before),
-                 10, f'a kernel to name {n3.address} and the cause')
+        lab.wait(lambda: any(logged in line for one in (n1, n2) for line in refusals(one, n3)),
+                 10, f'a kernel to name {n3.address}, and to say {logged!r}')
     plain = new_token(n2)
     not_in_process_list(n3, plain)
     joins(n3, plain)
