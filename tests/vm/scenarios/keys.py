@@ -109,7 +109,7 @@ def token_rights(lab: Lab, token: str) -> None:
            (peer.JOIN_RESP, 0, disk.uuid))
     expect('keys in that answer', found(disk.all_keys(), look.body), [])
 
-    change = peer.Message(peer.CHANGE_REQ, struct.pack('<BB10xI16x', TUNE, 1, 777000))
+    change = peer.Message(peer.CHANGE_REQ, struct.pack('<BB2xI4xI16x', TUNE, 1, 1, 777000))
     before = n1.status(VOLUME)['config_index']
     newest = {**disk.claim(), 'private': os.urandom(32), 'incarnation': os.urandom(16)}
     expect('CHANGE_REQ with a token', ask(n4, claim, change).status, errno.EKEYREJECTED)
