@@ -85,7 +85,7 @@ def strangers(lab, writer, two):
     """All that a stranger can do, and one that could be a member nobody here has heard of yet."""
     n1, n2, n3 = lab
     said = n1.console().count(REFUSED)
-    for case in STRANGER + SECRET:
+    for case in SECRET + STRANGER:
         attack(lab, n3, case, two)
     hold(lab, n3, two)
     expect('refused before the newcomer', n1.console().count(REFUSED), said)

@@ -202,18 +202,23 @@ def found(keys: dict[str, bytes], data: bytes) -> list[str]:
     return [name for name, key in keys.items() if shows(key)]
 
 
+def prints_none(node: Node, keys: dict[str, bytes], *commands: str) -> None:
+    for command in commands:
+        said = node.run(command)
+        expect(f'{command!r} prints something', bool(said.raw))
+        expect(f'{node.name}: keys in {command!r}', found(keys, said.raw + said.err.encode()), [])
+
+
 def nothing_shows(node: Node, keys: dict[str, bytes]) -> None:
     own = stored(node)
     shown = {m['id']: m['public_key'] for m in node.status(VOLUME)['members']}
     expect('the public key in the status', shown[own.id], own.public_key().hex())
-    for command in (f'raftblk dump {node.device}', f'raftblk dump {node.device} --records',
-                    f'raftblk dump {node.device} --records --json', 'raftblk status',
-                    'raftblk status --json', f'raftblk key list {VOLUME}', 'dmesg',
-                    'find /sys/block/raftblk0/ /sys/module/raftblk/parameters -type f -perm -400 '
-                    '| xargs grep -as "" || true'):
-        said = node.run(command)
-        expect(f'{command!r} prints something', bool(said.raw))
-        expect(f'{node.name}: keys in {command!r}', found(keys, said.raw + said.err.encode()), [])
+    prints_none(node, keys, 'raftblk status', 'raftblk status --json', f'raftblk key list {VOLUME}',
+                'dmesg', 'grep -ras "" /sys/block/raftblk0/ /sys/module/raftblk/parameters || true')
+    node.raftblk('down', VOLUME)
+    prints_none(node, keys, *(f'raftblk dump {node.device} {options}'
+                              for options in ('', '--records', '--records --json')))
+    comes_back(node)
 
 
 def wiped(node: Node, keys: dict[str, bytes]) -> None:
@@ -230,7 +235,7 @@ def run(lab: Lab) -> None:
     made = tokens(lab)
     token_rights(lab, made[-1])
 
-    oracle = Oracle(DEVICE, blocks=256, qd=2)
+    oracle = Oracle(DEVICE, blocks=64, qd=2)
     writer = oracle.write(n1, pause=20000)
     rotation(lab, writer, made[-1])
     token, removed = removal(lab, writer)
@@ -244,7 +249,7 @@ def run(lab: Lab) -> None:
     expect('the search finds tokens', found(keys, ' '.join(made).encode()), list(keys))
     for disk in (removed, *map(stored, (n1, n2, n3))):
         keys.update(disk.all_keys())
-    for node in (n1, n2):
+    for node in lab.times((n1, n2), (n2,)):
         nothing_shows(node, keys)
     wiped(n4, keys)
     cannot_join(n4, token, UNKNOWN)

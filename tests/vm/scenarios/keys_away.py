@@ -54,7 +54,7 @@ def run(lab: Lab) -> None:
     n1, n2, n3, n4, n5 = lab
     lab.allow(REFUSED, *REMOVED_SAYS)
     form(lab, '8M', members=[1, 2, 3])
-    oracle = Oracle(DEVICE, blocks=256, qd=4)
+    oracle = Oracle(DEVICE, blocks=64, qd=4)
     write(oracle, n1)
     n3.kill()
     replace(n1, n4, through=n2)

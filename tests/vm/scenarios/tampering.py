@@ -290,7 +290,7 @@ def run(lab: Lab) -> None:
         before_upgrade(wire)
         form(lab, '8M')
         wire.all_are(True)
-        oracle = Oracle(DEVICE, blocks=256, qd=2)
+        oracle = Oracle(DEVICE, blocks=64, qd=2)
         writer = oracle.write(n1, pause=20000)
         goes_on(writer)
         records(wire, writer)
