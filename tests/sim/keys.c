@@ -24,9 +24,19 @@ struct secret {
 static struct secret secrets[1024];
 static u32 nr_secrets;
 
-/* The keyring by what is committed, and the version that each machine was last seen with. */
+/* The keyring by what is committed. */
 static struct raftblk_disk_keys newest;
-static u64 followed[SIM_NODES];
+
+/**
+ * struct view - what a machine's trust depends on
+ * @refused: a connection from or to it was refused since that last changed
+ */
+static struct view {
+	u64 version;
+	u64 config_gen;
+	bool leads;
+	bool refused;
+} view[SIM_NODES];
 
 /* By id: 0, or the configuration with which that member got its first keyring. */
 static u64 joined_at[IDS];
@@ -38,7 +48,7 @@ void keys_reset(void)
 {
 	nr_secrets = 0;
 	memset(&newest, 0, sizeof(newest));
-	memset(followed, 0, sizeof(followed));
+	memset(view, 0, sizeof(view));
 	memset(joined_at, 0, sizeof(joined_at));
 	memset(once, 0, sizeof(once));
 }
@@ -69,12 +79,11 @@ static const struct raftblk_disk_keys *ring_of(const struct node *n)
 
 static bool trusts(const struct node *n, const struct node *peer)
 {
-	const struct raftblk_disk_keys *k = ring_of(n);
+	u32 number = raftblk_keys_common(ring_of(n), raftblk_keys_number(ring_of(peer)));
 	u8 key[KEY];
 
 	keys_public(peer, key);
-	return raftblk_keys_trust(k, peer->id, key,
-				  raftblk_keys_common(k, raftblk_keys_number(ring_of(peer))));
+	return raftblk_replica_trusts(&n->rep, peer->id, key, number);
 }
 
 bool keys_trust(const struct node *n, const struct node *peer)
@@ -82,6 +91,8 @@ bool keys_trust(const struct node *n, const struct node *peer)
 	if (!sim.keys || !n->up || !peer->up || trusts(n, peer))
 		return true;
 	COUNT(distrusted);
+	view[n->slot].refused = true;
+	view[peer->slot].refused = true;
 	return false;
 }
 
@@ -95,17 +106,27 @@ static void check_joiner(const struct node *n)
 			LOST("node %u: trusts %u, which had left before it joined", n->id, m->id);
 }
 
-/* With another keyring, connections may come about that were refused. */
+/* With another keyring, configuration or role, connections may come about that were refused. */
 void keys_follow(struct node *n)
 {
-	if (sim.keys && !n->impostor)
-		check_joiner(n);
-	if (followed[n->slot] == n->rep.keyring.version)
+	const struct view was = view[n->slot], is = {
+		.version = n->rep.keyring.version,
+		.config_gen = n->rep.raft.config_gen,
+		.leads = n->rep.raft.role == RAFT_LEADER,
+	};
+
+	if (!sim.keys)
 		return;
-	followed[n->slot] = n->rep.keyring.version;
-	trace("node %u: has keyring %llu with secret %u", n->id,
-	      (unsigned long long)n->rep.keyring.version, raftblk_keys_number(ring_of(n)));
-	net_node_up(n);
+	if (!n->impostor)
+		check_joiner(n);
+	if (is.version == was.version && is.config_gen == was.config_gen && is.leads == was.leads)
+		return;
+	if (is.version != was.version)
+		trace("node %u: has keyring %llu with secret %u", n->id,
+		      (unsigned long long)is.version, raftblk_keys_number(ring_of(n)));
+	view[n->slot] = is;
+	if (was.refused)
+		net_node_up(n);
 }
 
 /* ---- who knows which secret ---- */

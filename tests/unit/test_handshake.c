@@ -299,6 +299,7 @@ TEST(handshake_forged_refusal, "handshake: no message without proof says that a 
 	static const u8 zeros[sizeof(struct raftblk_wire_intro)];
 	static const struct raftblk_msg forged[] = {
 		{ .type = RAFTBLK_WIRE_REFUSED, .status = EIDRM },
+		{ .type = RAFTBLK_WIRE_REFUSED, .status = EKEYREVOKED },
 		{ .type = RAFTBLK_WIRE_REMOVED, .body = zeros, .body_bytes = RAFTBLK_MAC_LEN },
 		{ .type = RAFTBLK_WIRE_VERDICT, .status = EIDRM, .body = zeros,
 		  .body_bytes = sizeof(zeros) },

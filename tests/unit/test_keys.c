@@ -437,6 +437,20 @@ REPLICA_TEST(keys_remove_new_leader, "keys: the next leader makes the secret tha
 	check(is_renewed(W2, &old) && has_key(W2, 0, 4) && same_ring(W2, W3));
 }
 
+REPLICA_TEST(keys_interrupted, "keys: a learner without a key is not trusted; its removal ends tokens")
+{
+	struct raftblk_disk_keys old;
+	struct raftblk_change c;
+
+	with_keys(3);
+	old = *ring(W1);
+	c = join_of(4, old.token[0].key);
+	leader_dies_after_config(&c);
+	check(!raftblk_replica_trusts(&W2->rep, 4, c.asker.public_key, number(W2)));
+	check(raftblk_replica_trusts(&W2->rep, 3, W3->params.public_key, 0));
+	check(ask(W2, removal(4)) == 0 && is_renewed(W2, &old));
+}
+
 REPLICA_TEST(keys_replace, "keys: a replacement brings a new secret when the old member has left")
 {
 	struct raftblk_disk_keys old;
