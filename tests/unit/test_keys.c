@@ -425,6 +425,16 @@ REPLICA_TEST(keys_remove, "keys: a removal ends only with a new secret, which th
 	check(ask(W1, join_of(4, token(1))) == -ENOKEY);
 }
 
+REPLICA_TEST(keys_remove_without, "keys: a removal makes no keyring on a volume without the feature")
+{
+	start_all(3);
+	lead(W1);
+	pass(100);
+	check(ask(W1, removal(3)) == 0);
+	pass(1000);
+	check(W1->rep.log.last == W1->rep.raft.config.index && !ring(W1)->version);
+}
+
 REPLICA_TEST(keys_remove_new_leader, "keys: the next leader makes the secret that a removal is owed")
 {
 	struct raftblk_change c = removal(4);

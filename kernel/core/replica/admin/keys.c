@@ -98,6 +98,8 @@ static bool secret_is_due(const struct raftblk_replica *rep)
 	const u8 *own = raftblk_keys_of(k, rep->raft.id);
 	const struct raftblk_disk_key *row;
 
+	if (!k->version)
+		return false;
 	raftblk_for_each(row, k->member)
 		if (row->id && !is_member(rep, le32_to_cpu(row->id)))
 			return true;
