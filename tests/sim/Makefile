@@ -4,6 +4,7 @@
 #   make build                   build it
 #   make run [SEEDS=N] [SEED=n]  seeds 1 to N, or one with its trace
 #   make asan [SEEDS=N]          fewer seeds, with address and undefined-behaviour checks
+#   make ambush [SEEDS=N]        faults hit a writer in orders that chance hardly ever gives
 #   make takeover [SEEDS=N]      how long the volume is away when the machine dies that has it
 #   make lagging                 only the part of that which compares Raft and Paxos
 #   make planted                 plant faults in the core, one at a time: each has to be found
@@ -43,7 +44,7 @@ PLANTS := $(patsubst $(here)/plants/%.patch,%,$(wildcard $(here)/plants/$(if $(R
 planted_src = $(shell sed -n 's,^+++ b/,,p' $<)
 planted_objs = $(patsubst kernel/%,%,$(patsubst userspace/%,%,$(patsubst tests/sim/%,%,$(planted_src:.c=.o))))
 
-.PHONY: all build run asan takeover lagging planted clean
+.PHONY: all build run asan ambush takeover lagging planted clean
 all: build
 
 build: $(out)/raftblk-sim $(out)/plants-fit
@@ -93,6 +94,9 @@ endif
 
 asan: $(out)/asan/raftblk-sim
 	$(out)/asan/raftblk-sim --seeds $(SEEDS) -j $(JOBS) --trace-dir $(out)
+
+ambush: build
+	$(out)/raftblk-sim --ambush --seeds $(SEEDS) -j $(JOBS) --trace-dir $(out)
 
 takeover: build lagging
 	$(out)/raftblk-sim --takeover --seeds $(SEEDS) -j $(JOBS) --trace-dir $(out)

@@ -735,6 +735,24 @@ static void work(struct node *n)
 		client_open(n);
 }
 
+/*
+ * A write ends at its time-out.  On a shared volume it takes two election times more, in which it
+ * settles.  The rest of the limit is for clocks that drift.
+ */
+static void check_time_outs(const struct node *n)
+{
+	const struct raftblk_replica_params *p = &sim.set.params;
+	u64 limit = 2 * (p->io_timeout_ns + 2 * p->raft.election_ns);
+	const struct op *op;
+
+	if (!p->io_timeout_ns)
+		return;
+	list_for_each_entry(op, &n->ops, link)
+		if (op->id && sim.now > max(op->invoked, n->resumed_at) + limit)
+			sim_fail("node %u: write %llu does not time out", n->id,
+				 (unsigned long long)op->id);
+}
+
 static void client_tick(struct event *ev)
 {
 	struct node *n = ev->node;
@@ -742,6 +760,7 @@ static void client_tick(struct event *ev)
 	sim_post(rnd_range(1, 2 * sim.set.think), client_tick, n, NULL)->life = n->life;
 	if (n->stopping)
 		return;
+	check_time_outs(n);
 	readers_come_and_go(n);
 	if (sim.final) {
 		/* A member that was cut off learns only now that another one has the device. */

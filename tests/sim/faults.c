@@ -543,6 +543,8 @@ void faults_start(void)
 		grow_start();
 	upgrade_start();
 	writers_start();
+	if (sim.ambush)
+		ambush_start();
 	if (sim.set.locks)
 		lock_start();
 	set_back_reset();

@@ -473,6 +473,7 @@ void node_resume(struct node *n)
 		return;
 	trace("node %u: resumed", n->id);
 	n->paused = false;
+	n->resumed_at = sim.now;
 	n->deferred = NULL;
 	n->deferred_tail = &n->deferred;
 	if (n->late_now) {

@@ -99,6 +99,7 @@ static bool run(u64 seed)
 	sim.final = false;
 	sim.vague = false;
 	sim.redone = false;
+	sim.forgetful = false;
 	sim.failed = NULL;
 	memset(node, 0, sizeof(node));
 	rng_seed(seed);
@@ -285,7 +286,7 @@ static void failure_print(u32 me, int status)
 		/* a sanitizer does this after printing the reason */
 		printf("# seed %llu: ended itself with %d\n", (unsigned long long)seed,
 		       WEXITSTATUS(status));
-	printf("# replay: %s%s%s%s%s%s%s%s%s%s%s%s%s%s%s --trace --seed %llu\n", program,
+	printf("# replay: %s%s%s%s%s%s%s%s%s%s%s%s%s%s%s%s --trace --seed %llu\n", program,
 	       sim.takeover ? " --takeover" : "", sim.lagging ? " --lagging" : "",
 	       sim.election == ELECTION_RAFT ? " --raft" : sim.election ? " --paxos" : "",
 	       sim.blackbox ? " --blackbox" : "", sim.witness ? " --witness" : "",
@@ -293,7 +294,7 @@ static void failure_print(u32 me, int status)
 	       sim.recall ? " --recall" : "", sim.clone ? " --clone" : "",
 	       sim.upgrade ? " --upgrade" : "", sim.verdict ? " --verdict" : "",
 	       sim.catchup ? " --catchup" : "", sim.shared ? " --shared" : "",
-	       sim.locks ? " --locks" : "",
+	       sim.locks ? " --locks" : "", sim.ambush ? " --ambush" : "",
 	       (unsigned long long)seed);
 	trace_write(seed);
 }
@@ -338,7 +339,7 @@ static u32 run_workers(u64 from, u64 to, u32 workers)
 static bool all_alike(void)
 {
 	return sim.witness || sim.resize || sim.recall || sim.lse || sim.clone || sim.upgrade ||
-	       sim.catchup || sim.verdict || sim.shared || sim.election || sim.locks;
+	       sim.catchup || sim.verdict || sim.shared || sim.election || sim.locks || sim.ambush;
 }
 
 static int run_many(u64 from, u64 to, u32 workers, bool expect_bad)
@@ -389,7 +390,7 @@ static int usage(void)
 		"                   [--trace] [--trace-dir DIR] [--steps N] [--blackbox] [--expect-bad]\n"
 		"                   [--catchup] [--witness] [--resize] [--recall] [--locks]\n"
 		"                   [--lse] [--clone] [--upgrade] [--verdict] [--shared]\n"
-		"                   [--raft | --paxos]\n"
+		"                   [--ambush] [--raft | --paxos]\n"
 		"                   [--takeover | --lagging]\n"
 		"  --catchup     small logs in all seeds, not only in a share of them\n"
 		"  --witness     a witness in all seeds, not only in a share of them\n"
@@ -400,6 +401,7 @@ static int usage(void)
 		"  --lse         blocks become unreadable wherever a seed allows it\n"
 		"  --clone       a member's machine is cloned, in all seeds that have a place for it\n"
 		"  --shared      several machines write, wherever a seed allows that\n"
+		"  --ambush      faults hit a writer in orders that chance hardly ever gives\n"
 		"  --verdict     members die if the verdict allows it, wherever a seed allows that\n"
 		"  --takeover    measure how long the volume is away when its owner dies\n"
 		"  --lagging     the same for both elections, when the next owner lacks an entry\n"
@@ -421,7 +423,7 @@ int main(int argc, char **argv)
 		{ "resize", 0, NULL, 'r' }, { "recall", 0, NULL, 'R' },
 		{ "clone", 0, NULL, 'T' }, { "upgrade", 0, NULL, 'U' },
 		{ "verdict", 0, NULL, 'V' }, { "locks", 0, NULL, 'K' },
-		{ "shared", 0, NULL, 'H' },
+		{ "shared", 0, NULL, 'H' }, { "ambush", 0, NULL, 'A' },
 		{ "lse", 0, NULL, 'L' }, { "takeover", 0, NULL, 'O' },
 		{ "blackbox", 0, NULL, 'b' }, { "expect-bad", 0, NULL, 'e' },
 		{ "raft", 0, NULL, 'F' }, { "paxos", 0, NULL, 'P' }, { "lagging", 0, NULL, 'l' },
@@ -482,6 +484,9 @@ int main(int argc, char **argv)
 			break;
 		case 'H':
 			sim.shared = true;
+			break;
+		case 'A':
+			sim.ambush = true;
 			break;
 		case 'K':
 			sim.locks = true;

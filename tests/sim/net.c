@@ -48,6 +48,8 @@ struct link {
 };
 
 static struct link links[SIM_NODES][SIM_NODES][2];
+static const struct node *sieved;
+static u32 sieved_leader;
 
 static struct link *link_of(const struct node *from, const struct node *to, bool data)
 {
@@ -76,6 +78,7 @@ void net_reset(void)
 	u32 i, j, k;
 
 	memset(links, 0, sizeof(links));
+	sieved = NULL;
 	for (i = 0; i < SIM_NODES; i++)
 		for (j = 0; j < SIM_NODES; j++)
 			for (k = 0; k < 2; k++) {
@@ -289,6 +292,18 @@ static u32 encode(struct node *from, const struct raftblk_msg *m)
 	return len;
 }
 
+void net_sieve(const struct node *n)
+{
+	sieved = n;
+	sieved_leader = n ? n->rep.raft.leader : 0;
+}
+
+static bool sieve_holds(const struct link *l, const struct raftblk_msg *m)
+{
+	return (l->from == sieved || l->to == sieved) && raftblk_msg_kind(m->type)->consensus &&
+	       l->from->id != sieved_leader && l->to->id != sieved_leader;
+}
+
 void net_send(struct node *from, struct node *to, const struct raftblk_msg *m)
 {
 	struct link *l = link_of(from, to, raftblk_msg_kind(m->type)->conn == RAFTBLK_CONN_DATA);
@@ -296,7 +311,7 @@ void net_send(struct node *from, struct node *to, const struct raftblk_msg *m)
 
 	COUNT(msg_sent);
 	lie_maybe(out);
-	if (!sim.set.tcp && (l->cut || chance(sim.set.drop))) {
+	if (!sim.set.tcp && (l->cut || sieve_holds(l, m) || chance(sim.set.drop))) {
 		COUNT(msg_dropped);
 		return;
 	}

@@ -471,7 +471,7 @@ static void do_event(struct node *n, const struct raftblk_action *a)
 		break;
 	case RAFTBLK_EVENT_REFUSED:
 		COUNT(doubts);
-		if (!sim.set.lies)
+		if (!sim.set.lies && !(sim.forgetful && a->event.b == RAFTBLK_DOUBT_STREAM))
 			LOST("node %u: refuses what node %lld says: %s", n->id, (long long)a->event.a,
 			     raftblk_doubt_text(a->event.b));
 		break;

@@ -21,6 +21,8 @@ static void setup_raft(struct raft_params *p)
 {
 	*p = (struct raft_params)RAFT_PARAMS_DEFAULT;
 	p->election_ns = ONE_OF(100, 150, 200, 300, 500) * MSEC;
+	if (sim.ambush)
+		p->election_ns = 500 * MSEC;
 	if (with_distance())
 		p->election_ns = SEC;
 	/* chosen without the generator */
@@ -88,10 +90,10 @@ static void setup_net(struct setup *s)
 
 static bool with_witness(void);
 
-/* Choose one of @of seeds.  Most things do not go together with a cloned machine. */
+/* Choose one of @of seeds.  Most things do not go together with a clone or an ambush. */
 static bool share(u32 of, u32 which)
 {
-	return !sim.clone && sim.seed % of == which;
+	return !sim.clone && !sim.ambush && sim.seed % of == which;
 }
 
 /*
@@ -383,6 +385,8 @@ void setup_choose(struct setup *s)
 	}
 	if (sim.clone)
 		s->nodes = s->initial = 3;
+	if (sim.ambush)
+		s->nodes = s->initial = 5;
 	if (with_witness())
 		setup_witness(s);
 	if (with_members())
@@ -423,6 +427,8 @@ void setup_choose(struct setup *s)
 	s->upgrades = with_upgrades(s);
 	setup_election(s);
 	setup_writers(s);
+	if (sim.ambush)
+		ambush_setup(s);
 	setup_locks(s);
 	s->slow_votes = with_slow_votes();
 	s->slow_zeroes = slow_zeroes();

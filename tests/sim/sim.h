@@ -99,12 +99,12 @@ void sim_trace(const char *fmt, ...) __attribute__((format(printf, 1, 2)));
 	X(upgrade_seeds) X(upgrades) X(upgrades_refused) X(marks) X(modules_back) X(disks_too_new) \
 	X(peers_too_old) X(joiners_too_old) X(sections_set) X(sections_lost) X(boundaries_with_sections) \
 	X(writes_shared) X(submits) X(reads_remote) X(renewals) X(fences) X(unshares) X(rows_forgotten) \
-	X(diskless) X(diskless_judged) X(writes_settled) \
+	X(diskless) X(diskless_judged) X(writes_settled) X(ambushes) \
 	X(locks_taken) X(locks_busy) X(locks_lost) \
 	X(behind) X(lost_sectors) X(seeds) X(steps) X(virtual_seconds)
 
 /* Counters that may stay at 0 over any number of seeds. */
-#define SIM_COUNTERS_OPTIONAL "map_vague"
+#define SIM_COUNTERS_OPTIONAL "map_vague ambushes"
 
 struct counters {
 #define X(name) u64 name;
@@ -194,6 +194,7 @@ struct sim {
 	bool upgrade;		/* every seed upgrades the volume */
 	bool shared;		/* in every seed where that is possible, the volume is shared */
 	bool locks;		/* every seed has locks */
+	bool ambush;		/* in every seed, writers are ambushed */
 	bool recall;		/* in every seed, starting members ask for their promises */
 	bool clone;		/* in every seed where that is possible, a machine is cloned */
 	bool lse;		/* in every seed where that is possible, blocks become unreadable */
@@ -203,6 +204,7 @@ struct sim {
 	bool lagging;		/* compare take-overs by both elections, and nothing else */
 	bool takeover;		/* measure take-overs, and nothing else */
 	bool redone;		/* writes were proposed again although they may have been kept */
+	bool forgetful;		/* a writer has used its numbers twice */
 	bool vague;		/* a version map could not be read completely */
 	bool healing;		/* the end phase: no more faults */
 	bool final;		/* clients no longer do anything on their own */
@@ -317,6 +319,8 @@ void net_send(struct node *from, struct node *to, const struct raftblk_msg *m);
 void net_cut(struct node *from, struct node *to, bool cut);
 void net_cut_link(struct node *from, struct node *to, bool data, bool cut);
 bool net_is_cut(const struct node *from, const struct node *to);
+/* NULL, or the machine that exchanges messages of consensus only with its present leader. */
+void net_sieve(const struct node *n);
 void net_heal(void);
 void net_node_up(struct node *n);
 void net_node_down(struct node *n);
@@ -370,6 +374,7 @@ struct node {
 	bool paused;
 	bool pause_in_run;	/* will be paused right after it has read the clock */
 	u64 late_now;		/* 0, or the time that it read then */
+	u64 resumed_at;		/* when its last pause ended */
 	bool run_due;		/* the worker will run soon */
 	bool trapped;		/* loses its power when it next writes a record */
 	bool left_out;		/* stays down for the first part of the end phase */
@@ -678,6 +683,11 @@ u64 writers_shared_since(void);
 bool writers_unfence(struct node *at);
 void writers_fail_disk(struct node *n);
 void writers_mend_disks(void);
+
+/* ---- ambush.c: faults that hit a writer in a certain order ---- */
+
+void ambush_setup(struct setup *s);
+void ambush_start(void);
 
 /* ---- order.c: the committed log is the order of all requests ---- */
 

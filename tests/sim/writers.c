@@ -1,7 +1,9 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
- * Who may write: volumes that are shared, machines that are fenced, and disks that fail while their
- * machines go on.  And a model of the rights that shares no code with the table of writers.
+ * Who may write.  A model follows the rights through the committed log.  It shares no code with the
+ * table of writers, so it can judge that table.
+ *
+ * An administrator shares the volume and fences machines.  Disks fail, and their machines go on.
  */
 #include "../../kernel/core/replica/internal.h"
 #include "sim.h"
@@ -102,6 +104,16 @@ static void commit_write(u64 index, const struct raftblk_entry *e)
 	sim.count->writes_shared += shared;
 }
 
+static void check_rights(u64 index)
+{
+	const struct raftblk_writer *w;
+
+	for (w = table.row; table.stored && w < table.row + table.nr; w++)
+		if (token_of[w->node] != (raftblk_writer_writes(w) ? w->token : 0))
+			LOST("after entry %llu, the table is wrong about the right of node %u",
+			     (unsigned long long)index, w->node);
+}
+
 void writers_commit(u64 index, const struct raftblk_entry *e)
 {
 	if (e->op == RAFTBLK_OP_OWNER)
@@ -111,6 +123,7 @@ void writers_commit(u64 index, const struct raftblk_entry *e)
 	else if (raftblk_entry_is_data(e))
 		commit_write(index, e);
 	raftblk_writers_step(&table, e, index);
+	check_rights(index);
 	if (index >= digests_room) {
 		digests_room = 2 * index + 1024;
 		digests = realloc(digests, digests_room * sizeof(*digests));
