@@ -14,7 +14,6 @@ TIMEOUT = 7200
 LONG = True
 
 # With an I/O time-out of 3 s instead of 10 s, a lease is taken over after 84 s instead of 140 s.
-# LVM makes its device nodes itself, because lvmlockd gives udev only a second for it.
 INSTALL = '''set -e
 echo 'sanlock:x:910:910::/run/sanlock:/usr/sbin/nologin' >>/etc/passwd
 echo 'sanlock:x:910:' >>/etc/group
@@ -26,7 +25,7 @@ printf '[Service]\\nExecStart=\\nExecStart=/sbin/lvmlockd --foreground --sanlock
 cat >/etc/lvm/lvm.conf <<END
 global { use_lvmlockd = 1 }
 devices { types = [ "raftblk", 1 ] }
-activation { monitoring = 0 udev_sync = 0 udev_rules = 0 }
+activation { monitoring = 0 }
 local { host_id = $(hostname | tr -d n) }
 END
 systemctl daemon-reload
@@ -34,7 +33,11 @@ sync
 '''
 START = ('mkdir -p /run/lvm /run/lock/lvm && wdmd && systemctl start sanlock lvmlockd && '
          'until [ -S /run/lvm/lvmlockd.socket ]; do sleep 1; done')
-JOIN = 'vgchange --lockstart vg'
+# vgchange activates the logical volume with the leases, and does not wait for udev to make its
+# link.  lvmlockd needs that link one second later, which is too soon for an emulated machine.  So
+# make it first.  The kernel itself makes dm-0, and there is no other mapped device yet.
+JOIN = ('test ! -e /dev/dm-0 && ln -s ../dm-0 /dev/mapper/vg-lvmlock && '
+        'vgchange --lockstart vg')
 
 # Prints each value that it has written.  It keeps the lease while /tmp/keep exists.
 COUNTER = '''set -e
