@@ -130,7 +130,7 @@ static bool lasts(const char *text, u32 want)
 static void test_duration(void)
 {
 	static const char *const bad[] = {
-		"", "s", "-1s", "1d", "1M", "1min 30", "1 2", "1e3s", "0x10", "1.2.3s", "0.0001s",
+		"", "s", "-1s", "1y", "50d", "1M", "1min 30", "1 2", "1e3s", "0x10", "1.2.3s", "0.0001s",
 		"1200h", "1millisecondsandmore",
 	};
 	bool refused = true;
@@ -139,7 +139,8 @@ static void test_duration(void)
 	check(lasts("0", 0) && lasts("30000", 30000) && lasts("500ms", 500) && lasts("5m", 300000),
 	      "times of the releases");
 	check(lasts("5min", 300000) && lasts("2.5s", 2500) && lasts("0.1 sec", 100) &&
-	      lasts("1h", 3600000) && lasts("1min 30s", 90000), "times as systemd takes them");
+	      lasts("1h", 3600000) && lasts("1min 30s", 90000) && lasts("2 days", 172800000),
+	      "times as systemd takes them");
 	for (size_t i = 0; i < ARRAY_SIZE(bad); i++)
 		refused = refused && parse_duration(bad[i], &ms);
 	check(refused && parse_ms("30", &ms) && !parse_ms("1h", &ms), "times that are none");
