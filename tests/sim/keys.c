@@ -205,10 +205,11 @@ static struct secret *newest_secret(void)
 
 void keys_commit(u64 index, const struct raftblk_sections *sections)
 {
-	const struct raftblk_disk_keys *k = raftblk_sections_content(sections, RAFTBLK_SECTION_KEYS);
+	const struct raftblk_disk_keys *k;
 	struct secret *s;
 	u32 id;
 
+	k = raftblk_sections_content(sections, RAFTBLK_SECTION_KEYS);
 	if (!k || !memcmp(k, &newest, sizeof(*k)))
 		return;
 	if (raftblk_keys_version(k) != raftblk_keys_version(&newest) + 1)

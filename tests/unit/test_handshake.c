@@ -345,7 +345,7 @@ TEST(handshake_no_way_back, "handshake: with the feature, both sides refuse vers
 	ENDS_WITH(-EKEYREJECTED, PAIR_WAITS);
 }
 
-TEST(handshake_no_downgrade, "handshake: without the feature, nobody on the way can force version 1")
+TEST(handshake_no_downgrade, "handshake: without the feature, nobody between can force version 1")
 {
 	struct raftblk_wire_hello *hello = (void *)(pair.wire + HEADER);
 

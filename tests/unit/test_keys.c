@@ -157,12 +157,14 @@ REPLICA_TEST(keys_new_volume, "keys: a new volume makes its keyring before anybo
 	world_release(W1);
 	pass(2000);
 	check(number(W1) == 1 && has_key(W1, 1, 1) && !raftblk_replica_keys_change(&W1->rep));
-	check(raftblk_key_is_set(ring(W1)->secret[1]) && raftblk_key_is_set(ring(W1)->token[0].key));
+	check(raftblk_key_is_set(ring(W1)->secret[1]) &&
+	      raftblk_key_is_set(ring(W1)->token[0].key));
 	check(!raftblk_keys_are_plain(ring(W1)));
 	check(early.status == -ENOKEY && W1->rep.raft.config.nr == 1);
 }
 
-REPLICA_TEST(keys_upgrade, "keys: an upgrade makes a keyring with all members, and ends the old token")
+REPLICA_TEST(keys_upgrade,
+	     "keys: an upgrade makes a keyring with all members, and ends the old token")
 {
 	start_all(3);
 	lead(W1);
@@ -209,7 +211,8 @@ REPLICA_TEST(keys_join_new_leader, "keys: the next leader completes a join that 
 	check(ask(W2, join_of(5, token(1))) == -EUSERS);
 }
 
-REPLICA_TEST(keys_once_raced, "keys: of two machines with the same one-time token, only the first joins")
+REPLICA_TEST(keys_once_raced,
+	     "keys: of two machines with the same one-time token, only the first joins")
 {
 	struct raftblk_change first, second;
 
@@ -257,7 +260,8 @@ REPLICA_TEST(keys_tokens_full, "keys: a new token takes only the place of one th
 	check(give_token(100, true, CLOCK) == -ENOSPC);
 	check(give_token(7, true, CLOCK) == 0);		/* repeated */
 	check(ask(W1, join_of(4, token(7))) == 0);
-	check(give_token(100, true, CLOCK + 9) == 0 && give_token(101, true, CLOCK + 60) == -ENOSPC);
+	check(give_token(100, true, CLOCK + 9) == 0 &&
+	      give_token(101, true, CLOCK + 60) == -ENOSPC);
 	check(give_token(101, true, CLOCK + 61) == 0);
 	for (i = 1; i < RAFTBLK_TOKENS; i++)
 		check((raftblk_keys_find_token(ring(W1), token(i)) < 0) == (i == 1 || i == 7));
@@ -317,7 +321,8 @@ REPLICA_TEST(keys_other_disk, "keys: a joiner cannot take over a member by namin
 	check(W1->rep.log.last == last && has_key(W1, 2, 2));
 }
 
-REPLICA_TEST(keys_once_same_key, "keys: a used token serves no second disk, even with the first one's key")
+REPLICA_TEST(keys_once_same_key,
+	     "keys: a used token serves no second disk, even with the first one's key")
 {
 	struct raftblk_change c;
 
@@ -389,7 +394,8 @@ static bool is_renewed(const struct world *w, const struct raftblk_disk_keys *ol
 				ring(w)->secret[was % RAFTBLK_SECRETS]);
 }
 
-REPLICA_TEST(keys_rotate, "keys: each rotation makes a new secret, ends all tokens, and keeps the keys")
+REPLICA_TEST(keys_rotate,
+	     "keys: each rotation makes a new secret, ends all tokens, and keeps the keys")
 {
 	struct raftblk_disk_keys old;
 	u32 i;
@@ -407,7 +413,8 @@ REPLICA_TEST(keys_rotate, "keys: each rotation makes a new secret, ends all toke
 	check(same_ring(W1, W3));
 }
 
-REPLICA_TEST(keys_remove, "keys: a removal ends only with a new secret, which that member does not get")
+REPLICA_TEST(keys_remove,
+	     "keys: a removal ends only with a new secret, which that member does not get")
 {
 	struct raftblk_change c = removal(3);
 	struct raftblk_disk_keys old;
@@ -425,7 +432,8 @@ REPLICA_TEST(keys_remove, "keys: a removal ends only with a new secret, which th
 	check(ask(W1, join_of(4, token(1))) == -ENOKEY);
 }
 
-REPLICA_TEST(keys_remove_without, "keys: a removal makes no keyring on a volume without the feature")
+REPLICA_TEST(keys_remove_without,
+	     "keys: a removal makes no keyring on a volume without the feature")
 {
 	start_all(3);
 	lead(W1);
@@ -435,7 +443,8 @@ REPLICA_TEST(keys_remove_without, "keys: a removal makes no keyring on a volume 
 	check(W1->rep.log.last == W1->rep.raft.config.index && !ring(W1)->version);
 }
 
-REPLICA_TEST(keys_remove_new_leader, "keys: the next leader makes the secret that a removal is owed")
+REPLICA_TEST(keys_remove_new_leader,
+	     "keys: the next leader makes the secret that a removal is owed")
 {
 	struct raftblk_change c = removal(4);
 	struct raftblk_disk_keys old;
@@ -447,7 +456,8 @@ REPLICA_TEST(keys_remove_new_leader, "keys: the next leader makes the secret tha
 	check(is_renewed(W2, &old) && has_key(W2, 0, 4) && same_ring(W2, W3));
 }
 
-REPLICA_TEST(keys_interrupted, "keys: a learner without a key is not trusted; its removal ends tokens")
+REPLICA_TEST(keys_interrupted,
+	     "keys: a learner without a key is not trusted; its removal ends tokens")
 {
 	struct raftblk_disk_keys old;
 	struct raftblk_change c;

@@ -103,7 +103,8 @@ TEST(sealed_order, "sealed: a record is taken only in its place")
 		seal(&send, record[i], 8, 9);
 	for (u32 due = 0; due < 3; due++) {
 		for (u32 i = 0; i < 3; i++)
-			CHECK(i == due || take(&receive, record[i], sizeof(*record), 9) == -EBADMSG);
+			if (i != due)
+				CHECK(take(&receive, record[i], sizeof(*record), 9) == -EBADMSG);
 		CHECK_EQ(take(&receive, record[due], sizeof(*record), 9), 8);
 	}
 }
