@@ -40,6 +40,7 @@ OFFER_T, NOISE_1_T, NOISE_2_T, NOISE_3_T, VERDICT_T = 70, 71, 72, 73, 74
 HEARTBEAT, HEARTBEAT_RESP, APPEND, APPEND_RESP = 5, 6, 7, 8
 PREVOTE_REQ, PREVOTE_RESP, VOTE_REQ = 1, 2, 3
 JOIN_REQ, JOIN_RESP, CHANGE_REQ, CHANGE_RESP = 15, 16, 17, 18
+RECALL_REQ, RECALL_RESP, RECALL_NOW = 19, 20, 2
 CONTROL, DATA, JOIN = 0, 1, 2
 
 AUTH_TIMEOUT = 5        # seconds that the other side gives a handshake
@@ -522,10 +523,11 @@ def old_way(args):
         refused(p, [errno.EPROTONOSUPPORT], role=role)
 
 
-def answers(p):
-    """Wait for the answer to a PREVOTE_REQ."""
-    while p.recv().type != PREVOTE_RESP:
-        pass
+def answers(p, status=0):
+    """Wait for the answer to a RECALL_REQ with this status.  A member answers that at any time."""
+    end = time.monotonic() + p.sock.gettimeout()
+    while (m := p.recv()).type != RECALL_RESP or m.status & RECALL_NOW != status:
+        assert time.monotonic() < end, "no answer"
 
 
 @case
@@ -535,7 +537,7 @@ def small_records(args):
     p = Peer(as_newcomer(args)).connect()
     p.handshake(flags=PLAIN)
     assert p.sending, "the server has agreed to a plain connection"
-    question = Message(PREVOTE_REQ, term=1).encode()
+    question = Message(RECALL_REQ).encode()
     for step in (1, 7, 95, 96):
         p.sock.sendall(p.sending.seal_stream(question, step))
         answers(p)
@@ -547,7 +549,7 @@ def small_records(args):
 def bad_record(args, what, make):
     p = Peer(as_newcomer(args)).connect()
     p.handshake()
-    question = Message(PREVOTE_REQ, term=1).encode()
+    question = Message(RECALL_REQ).encode()
     p.send(question)
     answers(p)
     p.sock.sendall(make(p.sending.seal, question))
@@ -589,12 +591,11 @@ def rekey(args):
     """Version 2: the server still reads what is sent after 2^20 records."""
     p = Peer(as_newcomer(args)).connect(600)
     p.handshake()
-    question = Message(PREVOTE_REQ, term=1).encode()
+    question = Message(RECALL_REQ).encode()
     while p.sending.count < secure.REKEY_RECORDS + 200 * len(question):
         p.sock.sendall(p.sending.seal_stream(question * 100, 1))
-    p.send(Message(PREVOTE_REQ, term=2))
-    while (m := p.recv()).type != PREVOTE_RESP or m.ctx != 2:
-        pass
+    p.send(Message(RECALL_REQ, status=RECALL_NOW))
+    answers(p, RECALL_NOW)
     p.close()
 
 
