@@ -77,7 +77,7 @@ class Message:
         self.flags = self.auth = self.nr = 0
         self.src = self.dst = self.status = 0
         self.term = self.index = self.log_term = self.commit = 0
-        self.ctx = self.sent_at = 0
+        self.ctx = self.sent_at = self.life = 0
         for k, v in fields.items():
             setattr(self, k, v)
 
@@ -86,7 +86,7 @@ class Message:
             return HEADER.pack(MAGIC, crc, self.version, self.type, self.flags, self.auth,
                                self.nr, len(self.body), len(self.payload), self.src, self.dst,
                                self.status, self.term, self.index, self.log_term, self.commit,
-                               self.ctx, self.sent_at, 0, 0)
+                               self.ctx, self.sent_at, 0, self.life)
         return head(crc32c(head(0) + self.body)) + self.body + self.payload
 
 
@@ -537,7 +537,7 @@ def small_records(args):
     p = Peer(as_newcomer(args)).connect()
     p.handshake(flags=PLAIN)
     assert p.sending, "the server has agreed to a plain connection"
-    question = Message(RECALL_REQ).encode()
+    question = Message(RECALL_REQ, life=p.life).encode()
     for step in (1, 7, 95, 96):
         p.sock.sendall(p.sending.seal_stream(question, step))
         answers(p)
@@ -549,7 +549,7 @@ def small_records(args):
 def bad_record(args, what, make):
     p = Peer(as_newcomer(args)).connect()
     p.handshake()
-    question = Message(RECALL_REQ).encode()
+    question = Message(RECALL_REQ, life=p.life).encode()
     p.send(question)
     answers(p)
     p.sock.sendall(make(p.sending.seal, question))
@@ -591,10 +591,10 @@ def rekey(args):
     """Version 2: the server still reads what is sent after 2^20 records."""
     p = Peer(as_newcomer(args)).connect(600)
     p.handshake()
-    question = Message(RECALL_REQ).encode()
+    question = Message(RECALL_REQ, life=p.life).encode()
     while p.sending.count < secure.REKEY_RECORDS + 200 * len(question):
         p.sock.sendall(p.sending.seal_stream(question * 100, 1))
-    p.send(Message(RECALL_REQ, status=RECALL_NOW))
+    p.send(Message(RECALL_REQ, status=RECALL_NOW, life=p.life))
     answers(p, RECALL_NOW)
     p.close()
 

@@ -253,6 +253,4 @@ def run(lab: Lab) -> None:
         nothing_shows(node, keys)
     wiped(n4, keys)
     cannot_join(n4, token, UNKNOWN)
-    n4.unload()
-    n4.poweroff()
     finish(lab, members=[1, 2, 3])

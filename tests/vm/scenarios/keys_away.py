@@ -35,7 +35,6 @@ def replace(old: Node, new: Node, through: Node) -> None:
     lab.wait(lambda: old.number not in members(new) and settled(new)
              and secret_number(new) > before, 60, f'{old.name} to be out')
     old.unload()
-    old.poweroff()
 
 
 def comes_back(node: Node, other: Node, oracle: Oracle) -> None:
