@@ -80,15 +80,15 @@ int raftblk_step_refused(struct raftblk_handshake *h, const struct raftblk_msg *
 	return -(int)in->status;
 }
 
-/* Anybody on the way can send this.  So it must not make a member stop for good. */
+/* Anybody on the way can send this.  So it must not count as a verdict on this side's key. */
 static int hear_refusal(struct raftblk_handshake *h, const struct raftblk_msg *in)
 {
 	int err = raftblk_step_refused(h, in);
 
-	/* An older release does not speak version 2, and names no feature. */
+	/* Only an older release, which does not speak version 2, names no feature. */
 	if (err == -EPROTONOSUPPORT && !in->needs.features && h->needs & RAFTBLK_FEATURE_KEYS)
 		return -ENOPKG;
-	return err == -EIDRM ? -EPROTO : err;
+	return err == -EIDRM || err == -EKEYREVOKED ? -EPROTO : err;
 }
 
 /* ---- server ---- */
@@ -101,8 +101,10 @@ static int hear_hello(struct raftblk_handshake *h, const struct raftblk_msg *in,
 	memcpy(&h->hello, in->body, min_t(u32, in->body_bytes, sizeof(*w)));
 	/* Compare the versions first, because the length of HELLO depends on them. */
 	if (w->version_min > RAFTBLK_HANDSHAKE_NOISE || w->version_max < RAFTBLK_HANDSHAKE_MAC ||
-	    le64_to_cpu(w->incompat) != RAFTBLK_WIRE_INCOMPAT)
+	    le64_to_cpu(w->incompat) != RAFTBLK_WIRE_INCOMPAT) {
+		h->needs = RAFTBLK_FEATURES;	/* see hear_refusal() */
 		return raftblk_handshake_verdict(h, -EPROTONOSUPPORT, out);
+	}
 	h->version = min_t(u8, w->version_max, RAFTBLK_HANDSHAKE_NOISE);
 	h->role = w->role;
 	h->peer_id = le32_to_cpu(w->node_id);
