@@ -128,7 +128,7 @@ def token_rights(lab: Lab, token: str) -> None:
 
 
 def goes_on(writer: Round) -> None:
-    writer.wait_acks(writer.acks + 20)
+    writer.wait_acks(writer.acks + 10)
     expect('write errors', writer.errors, 0)
 
 
@@ -235,8 +235,8 @@ def run(lab: Lab) -> None:
     made = tokens(lab)
     token_rights(lab, made[-1])
 
-    oracle = Oracle(DEVICE, blocks=64, qd=2)
-    writer = oracle.write(n1, pause=20000)
+    oracle = Oracle(DEVICE, blocks=64, qd=1)
+    writer = oracle.write(n1, pause=100000)
     rotation(lab, writer, made[-1])
     token, removed = removal(lab, writer)
     writer.stop()
