@@ -13,7 +13,7 @@ int raftblk_sections_propose(struct raftblk_replica *rep, u64 features, const vo
 	};
 
 	/* An entry that does not fit would stop every member, so judge by the newest list. */
-	if (rep->feature.logged_at > rep->applied.index) {
+	if (!raftblk_sections_are_newest(rep)) {
 		raftblk_apply_hurry(rep);
 		return -EAGAIN;
 	}
