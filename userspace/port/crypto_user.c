@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: GPL-2.0
-/* The primitives of kernel/core/secure/crypto.h, from libgcrypt. */
+/* The primitives of kernel/core/base/port_crypto.h, from libgcrypt. */
 #include <gcrypt.h>
 #include <stdlib.h>
 #include <sys/random.h>

@@ -2,7 +2,7 @@
 /*
  * What the core needs from its environment: types, byte order, lists and CRC32C.  The core is
  * compiled twice: for raftblk.ko, and for userspace (simulator, tests and tool).  All differences
- * between the two are in this file and in secure/crypto.h.
+ * between the two are in this file and in port_crypto.h.
  */
 #ifndef RAFTBLK_PORT_H
 #define RAFTBLK_PORT_H

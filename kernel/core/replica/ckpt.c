@@ -43,7 +43,8 @@ void raftblk_replica_ckpt_init(struct raftblk_replica *rep)
 /* A change of the members is stored soon, because 'raftblk up --addr' changes only checkpoints. */
 bool raftblk_ckpt_is_wanted(const struct raftblk_replica *rep)
 {
-	return rep->wishes & (RAFTBLK_WISH_SOON | RAFTBLK_WISH_KEYS) || raft_lacks_room(&rep->raft) ||
+	return rep->wishes & (RAFTBLK_WISH_SOON | RAFTBLK_WISH_KEYS) ||
+	       raft_lacks_room(&rep->raft) ||
 	       rep->applied.config.index > rep->ckpt.applied.config.index ||
 	       (rep->raft.role == RAFT_LEADER && !rep->raft.lead.term_start);
 }

@@ -579,8 +579,8 @@ const struct raftblk_disk_keys *raftblk_replica_keys(const struct raftblk_replic
 bool raftblk_replica_keys_change(const struct raftblk_replica *rep);
 
 /*
- * May peer @id have a connection, with the key and the secret that it has proved?  The answer changes
- * with the keyring, the configuration and this member's role.
+ * May peer @id have a connection, with the key and the secret that it has proved?  The answer
+ * changes with the keyring, the configuration and this member's role.
  */
 bool raftblk_replica_trusts(const struct raftblk_replica *rep, u32 id, const u8 *public_key,
 			    u32 number);

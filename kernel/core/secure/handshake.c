@@ -156,8 +156,9 @@ static bool may_come_instead(const struct raftblk_handshake *h, u8 type)
 {
 	switch (h->expects) {
 	case RAFTBLK_WIRE_OFFER:
-		return type == RAFTBLK_WIRE_REFUSED ||
-		       (type == RAFTBLK_WIRE_CHALLENGE && oldest_version(h) == RAFTBLK_HANDSHAKE_MAC);
+		if (type == RAFTBLK_WIRE_CHALLENGE)
+			return oldest_version(h) == RAFTBLK_HANDSHAKE_MAC;
+		return type == RAFTBLK_WIRE_REFUSED;
 	case RAFTBLK_WIRE_NOISE_2:
 		return type == RAFTBLK_WIRE_REFUSED;
 	case RAFTBLK_WIRE_WELCOME:

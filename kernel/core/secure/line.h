@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: GPL-2.0 */
 /*
- * A line: single messages without payload, on a connection that may block.  It serves the handshake,
- * and the questions that follow it with RAFTBLK_CONN_JOIN.
+ * A line: single messages without payload, on a connection that may block.  It serves the
+ * handshake, and the questions that follow it with RAFTBLK_CONN_JOIN.
  */
 #ifndef RAFTBLK_LINE_H
 #define RAFTBLK_LINE_H

@@ -39,8 +39,8 @@ static void gate_of(const struct raftblk_handshake *h, const u8 *message, u8 *ga
 static void judge_key(struct raftblk_handshake *h)
 {
 	memcpy(h->theirs.public_key, h->noise.their_key, sizeof(h->theirs.public_key));
-	h->trusted = h->by_token ||
-		     raftblk_keys_trust(&h->secrets.keys, h->peer_id, h->noise.their_key, h->number);
+	h->trusted = h->by_token || raftblk_keys_trust(&h->secrets.keys, h->peer_id,
+						       h->noise.their_key, h->number);
 }
 
 static void split(struct raftblk_handshake *h)

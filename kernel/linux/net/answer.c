@@ -245,7 +245,7 @@ static void answer_send(const struct answer *ans, struct raftblk_auth *a)
 	raftblk_line_send(&a->line, &m);
 }
 
-/* Is @status about the one who asks?  Some of these numbers have other meanings in other answers. */
+/* Is the answer a refusal of the one who asks, not of the change? */
 static bool refuses_asker(const struct answer *ans)
 {
 	int status = ans->change.status;

@@ -31,7 +31,7 @@ void raftblk_auth_begin(struct raftblk_auth *a, struct socket *sock);
  */
 bool raftblk_auth_is_format0(struct raftblk_auth *a, struct socket *sock);
 
-/* Server: the other side is refused with @err.  If the cause is worth a line in the log, write it. */
+/* Server: the other side is refused with @err.  Log the cause, if it is worth a line. */
 void raftblk_auth_tell(struct raftblk_volume *vol, const struct raftblk_auth *a, int err);
 
 #endif /* RAFTBLK_AUTH_H */

@@ -90,12 +90,13 @@ static LIST_HEAD(listeners);
 static struct raftblk_net *handshake_find_net(struct handshake *hs)
 {
 	struct raftblk_listener *l = hs->listener;
+	const struct raftblk_handshake *h = &hs->auth.line.h;
 	struct raftblk_net *net, *found = NULL;
 
 	spin_lock(&l->lock);
 	list_for_each_entry(net, &l->nets, in_listener) {
 		/* net->vol exists at least until raftblk_net_stop() has taken @net off this list */
-		if (memcmp(net->vol->super.uuid, hs->auth.line.h.uuid, sizeof(net->vol->super.uuid)))
+		if (memcmp(net->vol->super.uuid, h->uuid, sizeof(h->uuid)))
 			continue;
 		kref_get(&net->kref);
 		found = net;

@@ -47,6 +47,7 @@ int raftblk_sections_propose(struct raftblk_replica *rep, u64 features, const vo
 /* keys.c */
 /* Write the section with the first keyring to @to, which is zeroed.  Return its space. */
 u32 raftblk_keys_first(struct raftblk_replica *rep, void *to);
+void raftblk_keys_config_moved(struct raftblk_replica *rep);
 void raftblk_keys_step(struct raftblk_replica *rep);
 int raftblk_keys_begin(struct raftblk_replica *rep, struct raftblk_change *c);
 /* Leader: give the joiner's key a place.  Return 0 when it has one, -EAGAIN, or a refusal. */

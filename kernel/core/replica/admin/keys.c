@@ -135,6 +135,11 @@ static bool may_draft(const struct raftblk_replica *rep)
 	       raftblk_sections_are_newest(rep);
 }
 
+void raftblk_keys_config_moved(struct raftblk_replica *rep)
+{
+	rep->keyring.check = true;
+}
+
 void raftblk_keys_step(struct raftblk_replica *rep)
 {
 	u64 index;
@@ -240,9 +245,10 @@ int raftblk_keys_enrol(struct raftblk_replica *rep, const struct raftblk_change 
 	return draft_propose(rep, &index) ?: -EAGAIN;
 }
 
-/* Take a free place if there is one, so that a token that has ended can be told from a wrong one. */
+/* Prefer a free place, so that a token that has ended can be told from a wrong one. */
 static int add_token(struct raftblk_disk_keys *k, const struct raftblk_change *c)
 {
+	u32 once = c->keys_op == RAFTBLK_KEYS_TOKEN_ONCE ? RAFTBLK_TOKEN_ONCE : 0;
 	struct raftblk_disk_token *t, *place = NULL;
 
 	if (raftblk_keys_find_token(k, c->token) >= 0)
@@ -254,8 +260,7 @@ static int add_token(struct raftblk_disk_keys *k, const struct raftblk_change *c
 		return -ENOSPC;
 	*place = (struct raftblk_disk_token){
 		.expires = cpu_to_le64(c->asker.clock + c->seconds),
-		.flags = cpu_to_le32(RAFTBLK_TOKEN_GIVEN |
-				     (c->keys_op == RAFTBLK_KEYS_TOKEN_ONCE ? RAFTBLK_TOKEN_ONCE : 0)),
+		.flags = cpu_to_le32(RAFTBLK_TOKEN_GIVEN | once),
 	};
 	memcpy(place->key, c->token, sizeof(place->key));
 	return 0;

@@ -39,7 +39,7 @@ void raftblk_replica_config_moved(struct raftblk_replica *rep)
 	if (rep->raft.config_gen == rep->settings.config_gen)
 		return;
 	rep->settings.config_gen = rep->raft.config_gen;
-	rep->keyring.check = true;
+	raftblk_keys_config_moved(rep);
 	raftblk_owed_clear(rep);
 	raftblk_replica_follow_settings(rep);
 	raftblk_replica_event(rep, RAFTBLK_EVENT_CONFIG, 0, rep->raft.config.index);

@@ -1,0 +1,35 @@
+/* SPDX-License-Identifier: GPL-2.0 */
+/*
+ * The cryptographic primitives.  In the module they are those of the kernel's library, which
+ * neither allocate nor sleep.  In userspace, port/crypto_user.c has them under the same names.
+ */
+#ifndef RAFTBLK_PORT_CRYPTO_H
+#define RAFTBLK_PORT_CRYPTO_H
+
+#include "port.h"
+
+#ifdef __KERNEL__
+
+#include <crypto/chacha20poly1305.h>
+#include <crypto/curve25519.h>
+#include <crypto/sha2.h>
+#include <linux/random.h>
+
+#else
+
+void get_random_bytes(void *buf, size_t len);
+void sha256(const u8 *data, size_t len, u8 *out);
+
+/* Return false if the result is zero, which a peer can bring about with a bad public key. */
+bool curve25519(u8 *shared, const u8 *private_key, const u8 *public_key);
+bool curve25519_generate_public(u8 *public_key, const u8 *private_key);
+
+/* The tag follows the ciphertext.  @dst may be @src. */
+void chacha20poly1305_encrypt(u8 *dst, const u8 *src, size_t src_len, const u8 *ad, size_t ad_len,
+			      u64 nonce, const u8 *key);
+bool chacha20poly1305_decrypt(u8 *dst, const u8 *src, size_t src_len, const u8 *ad, size_t ad_len,
+			      u64 nonce, const u8 *key);
+
+#endif
+
+#endif /* RAFTBLK_PORT_CRYPTO_H */
