@@ -5,6 +5,7 @@ CUTS in the environment says how many; 20 by default.
 """
 
 import os
+import re
 
 from rblab import paths
 
@@ -37,6 +38,17 @@ START = ('systemctl start dlm && '
 DLM_SAYS = (r'^(WARNING|RIP): .*dlm_add_requestqueue', r'-\[ (cut here|end trace)',
             r'^Modules linked in:', r'^Call Trace:')
 MOUNT = f'mount -t gfs2 {DEVICE} /mnt'
+# What fsck says when it finds nothing.
+FSCK_STEPS = (r'Initializing fsck|Validating resource group index\.|Level 1 .* are good\.|'
+              r'\(level 1 passed\)|Starting \w+|\d+ percent complete\.|Reconciling bitmaps\.|'
+              r'\w+ completed in [\d.]+s|fsck\.gfs2 complete')
+# When GFS2 of Linux 6.1 replays a journal, it changes the totals that df shows without taking their
+# lock.  So they are wrong after some power cuts, also on a plain shared disk.
+FSCK_TOTALS = r'(?s)The statfs file is wrong:.*?The statfs file was not fixed\.'
+
+
+def fsck_findings(said):
+    return re.sub(FSCK_STEPS, '', re.sub(FSCK_TOTALS, '', said)).split()
 
 
 def dlm_conf():
@@ -97,7 +109,8 @@ def through_cuts(lab):
     files.check(lab)
     on_all(lab, 'umount /mnt')
     said = lab.node(1).run(f'fsck.gfs2 -n {DEVICE} 2>&1', check=False, timeout=300)
-    expect(f'the exit code of fsck:\n{said.out}', said.rc, 0)
+    expect(f'what fsck has found:\n{said.out}', fsck_findings(said.out), [])
+    expect('the exit code of fsck', said.rc, 4 if re.search(FSCK_TOTALS, said.out) else 0)
     on_all(lab, 'systemctl stop dlm corosync')
 
 
