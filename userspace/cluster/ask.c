@@ -124,7 +124,7 @@ bool ask_is_up(const struct raftblk_super *s, const struct raftblk_addr *addr, c
 		close(fd);
 	*why = err != -ENOENT ? common_reason(&q, err) : "another volume is up there. If that was rescued from "
 	       "this one, use it, and rescue nothing here. If not, run 'raftblk up' on that machine";
-	up = q.line.h.version || (fd >= 0 && err == -EPROTONOSUPPORT);
+	up = q.line.h.version || (fd >= 0 && (err == -EPROTONOSUPPORT || err == -EACCES));
 	explicit_bzero(&q, sizeof(q));
 	return up;
 }

@@ -173,14 +173,17 @@ static u64 find_needy(struct leave *l)
 	return owner;
 }
 
-/* Wait @ms at most until no other node needs this member.  Return the one that still does, or 0. */
+/* Wait about @ms until no other node needs this member.  Return the one that still does, or 0. */
 static u64 wait_while_needed(struct leave *l, unsigned int ms)
 {
 	u64 until = now_ms() + ms, needy;
 
 	for (;; pause_ms(ASK_MS)) {
+		/* A question may take all of the time, and the majority may be gone by then. */
+		bool last = now_ms() >= until;
+
 		needy = find_needy(l);
-		if (!needy || now_ms() >= until)
+		if (!needy || last)
 			return needy;
 	}
 }

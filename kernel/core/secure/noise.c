@@ -4,10 +4,14 @@
 
 #define KEY	RAFTBLK_KEY_LEN
 
-enum token { END, E, S, EE, ES, SE, PSK };
+enum token { T_END, T_E, T_S, T_EE, T_ES, T_SE, T_PSK };
 
 static const char protocol[] = "Noise_XXpsk3_25519_ChaChaPoly_SHA256";
-static const u8 pattern[][5] = { { E }, { E, EE, S, ES }, { S, SE, PSK } };
+static const u8 pattern[][5] = {
+	{ T_E },
+	{ T_E, T_EE, T_S, T_ES },
+	{ T_S, T_SE, T_PSK },
+};
 
 /* ---- SymmetricState ---- */
 
@@ -92,12 +96,12 @@ static void mix_ephemeral(struct raftblk_noise *n, const u8 *public_key)
 /* The tokens that put nothing into a message.  The first letter is about the initiator's key. */
 static bool mix_token(struct raftblk_noise *n, enum token t)
 {
-	bool my_static = t == (n->initiator ? SE : ES);
-	bool their_static = t == (n->initiator ? ES : SE);
+	bool my_static = t == (n->initiator ? T_SE : T_ES);
+	bool their_static = t == (n->initiator ? T_ES : T_SE);
 	u8 shared[KEY];
 	bool ok;
 
-	if (t == PSK) {
+	if (t == T_PSK) {
 		mix_key_and_hash(n, n->psk);
 		return true;
 	}
@@ -114,11 +118,11 @@ int raftblk_noise_write(struct raftblk_noise *n, u8 *message, const void *payloa
 	bool ok = true;
 
 	for (t = pattern[n->done++]; *t && ok; t++) {
-		if (*t == E) {
+		if (*t == T_E) {
 			ok = curve25519_generate_public(message, n->ephemeral);
 			mix_ephemeral(n, message);
 			message += KEY;
-		} else if (*t == S) {
+		} else if (*t == T_S) {
 			ok = curve25519_generate_public(message, n->private_key);
 			encrypt_and_hash(n, message, message, KEY);
 			message += KEY + RAFTBLK_TAG_LEN;
@@ -138,11 +142,11 @@ int raftblk_noise_read(struct raftblk_noise *n, const u8 *message, void *payload
 	bool ok = true;
 
 	for (t = pattern[n->done++]; *t && ok; t++) {
-		if (*t == E) {
+		if (*t == T_E) {
 			memcpy(n->their_ephemeral, message, KEY);
 			mix_ephemeral(n, message);
 			message += KEY;
-		} else if (*t == S) {
+		} else if (*t == T_S) {
 			ok = decrypt_and_hash(n, message, n->their_key, KEY);
 			message += KEY + RAFTBLK_TAG_LEN;
 		} else {
