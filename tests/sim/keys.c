@@ -297,7 +297,7 @@ static void ask(struct node *at, const struct node *asker)
 		sim_post(rnd(4 * sim.set.disk_max), fault_strike, NULL, at);
 }
 
-/* Some seeds have so many new secrets that a member misses more of them than a keyring holds. */
+/* In some seeds, a member misses more secrets than a keyring holds. */
 static void keys_try(struct event *ev)
 {
 	u64 every = sim.set.params.raft.election_ns * (sim.seed % 5 ? 12 : 1);

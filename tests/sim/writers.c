@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
- * Who may write.  A model follows the rights through the committed log.  It shares no code with the
+ * A model of the right to write, which follows the committed log.  It shares no code with the
  * table of writers, so it can judge that table.
  *
  * An administrator shares the volume and fences machines.  Disks fail, and their machines go on.

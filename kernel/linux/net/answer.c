@@ -119,7 +119,7 @@ void raftblk_answer_changed(struct raftblk_volume *vol, struct raftblk_change *c
 
 	if (ans->type == RAFTBLK_MSG_JOIN_REQ)
 		ans->needs = vol->replica.feature.needed;
-	/* Whoever gets the answer may rely on the new keyring in the next handshake. */
+	/* The client's next handshake may depend on the new keyring, so publish it first. */
 	if (!raftblk_volume_is_stopped(vol))
 		raftblk_net_follow_keys(vol->net);
 	ans->keys_version = vol->replica.keyring.version;

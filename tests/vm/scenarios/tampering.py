@@ -78,7 +78,7 @@ def swap() -> Change:
 
 
 class Attack:
-    """Changes the first unit that is wanted, or so many in a row.  It is an edit for Between."""
+    """An edit for Between.  It changes the first `count` matching units of one connection."""
 
     def __init__(self, wanted: Callable[[Link, int, bytes], bool], change: Change,
                  count: int = 1) -> None:
