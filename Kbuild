@@ -2,8 +2,9 @@
 # raftblk.ko, as an external module: make -C KERNEL_BUILD M=THIS_FOLDER
 
 # The core is pure C and knows nothing of the kernel but types, lists, CRC32C and ciphers.
-core := base/rate format/config format/entry format/feature format/history format/keys \
-	format/lock format/lost format/meta format/sections format/slots format/vmap format/writers
+core := base/rate
+core += $(addprefix format/,clients config entry feature history keys lock lost meta sections \
+	slots vmap writers)
 core += msg/kind msg/wire msg/wire_change log/log log/recover log/window
 core += $(addprefix secure/,crypto handshake line noise record version_1 version_2)
 core += $(addprefix raft/,raft raft_election raft_follow raft_lead raft_life raft_member \

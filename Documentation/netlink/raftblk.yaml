@@ -186,6 +186,10 @@ definitions:
         name: keys
         value: 13
         doc: Each member has a key of its own, and secrets and tokens can end.  Since release 0.2.
+      -
+        name: clients
+        value: 14
+        doc: Machines without a disk can use the volume.  Since release 0.2.
   -
     type: enum
     name: election
@@ -341,7 +345,7 @@ definitions:
           More blocks are lost than this member can list.  Members that need those blocks cannot
           finish catching up.
       -
-        name: copy
+        name: holder
         value: 27
         doc: >-
           Another member (node-id) runs on two machines.  Only the machine where it was started later
@@ -841,6 +845,170 @@ attribute-sets:
           What a program needs to ask the leader in this member's name: the fields key and
           private_key of struct raftblk_disk_super, and then a struct raftblk_disk_keys.
         display-hint: hex
+      -
+        name: ticket
+        value: 81
+        type: binary
+        doc: What a client needs to use the volume, as a struct raftblk_disk_ticket.
+        display-hint: hex
+        checks:
+          exact-len: 1928
+      -
+        name: client-name
+        value: 82
+        type: string
+        doc: Only on a machine without a disk, which is no member.  Its name.
+        checks:
+          max-len: 31
+      -
+        name: client
+        value: 83
+        type: nest
+        nested-attributes: client
+        multi-attr: true
+        doc: A machine that may use the volume without a disk.  Only members know them.
+      -
+        name: shards
+        value: 84
+        type: u32
+        doc: How many shards the volume has.  Absent if it has none.
+      -
+        name: copies
+        value: 85
+        type: u32
+        doc: How many copies each shard should have.
+      -
+        name: shard
+        value: 86
+        type: u32
+        doc: >-
+          Number of a shard, from 1 on.  A request with this is about this machine's copy of that
+          shard, which is a member of a group of its own.
+        checks:
+          min: 1
+          max: 64
+      -
+        name: overview
+        value: 87
+        type: flag
+        doc: >-
+          With shard: the request is about the shard as this machine uses it.  That needs no copy
+          here.  The answer has the attribute holder.
+      -
+        name: holder
+        value: 88
+        type: nest
+        nested-attributes: holder
+        multi-attr: true
+        doc: >-
+          On a client, and in the overview of a shard: a member, as the group has last described
+          it.  There is none while no member has answered.
+  -
+    name: client
+    doc: A machine that may use the volume without a disk.
+    attributes:
+      -
+        name: pad
+        value: 1
+        type: pad
+      -
+        name: id
+        value: 2
+        type: u32
+        doc: Its node id, which is above 1000000.
+      -
+        name: name
+        value: 3
+        type: string
+        doc: Its name.
+        checks:
+          max-len: 31
+      -
+        name: public-key
+        value: 4
+        type: binary
+        doc: Its key.  Absent until it has attached.
+        display-hint: hex
+        checks:
+          exact-len: 32
+      -
+        name: connected
+        value: 5
+        type: u8
+        doc: 1 if it is connected to this member.
+        checks:
+          max: 1
+      -
+        name: writes
+        value: 6
+        type: u8
+        doc: 1 if it has the right to write.
+        checks:
+          max: 1
+      -
+        name: fenced
+        value: 7
+        type: u8
+        doc: 1 if it was cut off with 'raftblk fence'.
+        checks:
+          max: 1
+  -
+    name: holder
+    doc: A member of a group, as seen by a machine that uses the group.
+    attributes:
+      -
+        name: pad
+        value: 1
+        type: pad
+      -
+        name: id
+        value: 2
+        type: u32
+        doc: Its node id in that group.
+      -
+        name: machine
+        value: 3
+        type: u32
+        doc: The node id of its machine in the volume.  Without shards, that is the same.
+      -
+        name: flags
+        value: 4
+        type: u32
+        enum: member-flag
+        doc: Its rights.
+      -
+        name: replaces
+        value: 5
+        type: u32
+        doc: The node id, in that group, of the member that this learner replaces.
+      -
+        name: connected
+        value: 6
+        type: u8
+        doc: 1 if this machine is connected to it.
+        checks:
+          max: 1
+      -
+        name: leads
+        value: 7
+        type: u8
+        doc: 1 if it has said that it leads, and is still connected.
+        checks:
+          max: 1
+      -
+        name: good
+        value: 8
+        type: u8
+        doc: 1 if the last leader has said that it answers, and has all data.
+        checks:
+          max: 1
+      -
+        name: catching-up
+        value: 9
+        type: u8
+        doc: 1 if the last leader has said that it answers, and is catching up.
+        checks:
+          max: 1
   -
     name: lock
     doc: A lock that a process holds.
@@ -1537,12 +1705,13 @@ operations:
       value: 1
       doc: >-
         Bring up the member that is on the given device.  If its log is on another device, that one
-        has to be named as well.
+        has to be named as well.  The copy of a shard needs the attribute shard, and its volume has
+        to be up.  With a ticket instead of a device, this machine attaches as a client.
       attribute-set: volume
       flags: [admin-perm]
       do:
         request:
-          attributes: [path, device-number, thin, log-path, log-device-number]
+          attributes: [path, device-number, thin, log-path, log-device-number, shard, ticket]
         reply:
           attributes: [name, minor]
     -
@@ -1551,19 +1720,20 @@ operations:
       doc: >-
         Take a volume down on this machine, and release its lower device.  If the device does not
         answer, the acknowledgement says so, and the device is released when it answers again.
+        The copies of shards go down with their volume.
       attribute-set: volume
       flags: [admin-perm]
       do:
         request:
-          attributes: [name, minor, force]
+          attributes: [name, minor, force, shard]
     -
       name: get
       value: 3
       doc: Show the state of one volume, or of all, without the key.
       attribute-set: volume
       do:
-        request: &volume-id
-          attributes: [name, minor]
+        request:
+          attributes: [name, minor, shard, overview]
         reply: &volume-state
           attributes:
             - name
@@ -1629,19 +1799,28 @@ operations:
             - secret-number
             - keys-version
             - keys-changing
+            - client-name
+            - client
+            - shards
+            - copies
+            - shard
+            - holder
       dump:
         pre: raftblk-nl-get-start
         reply: *volume-state
     -
       name: token
       value: 4
-      doc: Show the volume's token, which another machine needs to join, and this member's secrets.
+      doc: >-
+        Show the volume's token, which another machine needs to join, and this member's secrets.  A
+        client has no such token, but its own secrets, and its ticket with the newest members.
       attribute-set: volume
       flags: [admin-perm]
       do:
-        request: *volume-id
+        request:
+          attributes: [name, minor]
         reply:
-          attributes: [name, uuid, key, secrets]
+          attributes: [name, uuid, key, secrets, ticket]
     -
       name: set
       value: 5
@@ -1653,7 +1832,7 @@ operations:
       flags: [admin-perm]
       do:
         request:
-          attributes: [name, minor, io-timeout, quorum-reads, rate-min, rate-max, owner-wait, owner-ready]
+          attributes: [name, minor, io-timeout, quorum-reads, rate-min, rate-max, owner-wait, owner-ready, shard]
     -
       name: verify
       value: 6
@@ -1664,7 +1843,7 @@ operations:
       flags: [admin-perm]
       do:
         request:
-          attributes: [name, minor, repair, rewrite, stop]
+          attributes: [name, minor, repair, rewrite, stop, shard]
     -
       name: event
       value: 7

@@ -119,6 +119,8 @@ enum raftblk_trouble {
  *	0.2.
  * @RAFTBLK_FEATURE_FLAG_KEYS: Each member has a key of its own, and secrets and tokens can
  *	end.  Since release 0.2.
+ * @RAFTBLK_FEATURE_FLAG_CLIENTS: Machines without a disk can use the volume.  Since
+ *	release 0.2.
  */
 enum raftblk_feature {
 	RAFTBLK_FEATURE_FLAG_SECTIONS = 256,
@@ -127,6 +129,7 @@ enum raftblk_feature {
 	RAFTBLK_FEATURE_FLAG_WRITERS = 2048,
 	RAFTBLK_FEATURE_FLAG_LOCKS = 4096,
 	RAFTBLK_FEATURE_FLAG_KEYS = 8192,
+	RAFTBLK_FEATURE_FLAG_CLIENTS = 16384,
 };
 
 /**
@@ -191,7 +194,7 @@ enum raftblk_election {
  *	member, from which this one copies data to catch up.
  * @RAFTBLK_EVENT_LOST_FULL: More blocks are lost than this member can list.  Members that
  *	need those blocks cannot finish catching up.
- * @RAFTBLK_EVENT_COPY: Another member (node-id) runs on two machines.  Only the machine
+ * @RAFTBLK_EVENT_HOLDER: Another member (node-id) runs on two machines.  Only the machine
  *	where it was started later is accepted.  The command get shows the addresses of both.
  * @RAFTBLK_EVENT_SUPERSEDED: This member was started on another machine, later than here.
  *	So it no longer takes part on this machine.
@@ -232,7 +235,7 @@ enum raftblk_event_kind {
 	RAFTBLK_EVENT_REFUSED = 24,
 	RAFTBLK_EVENT_BLOCKS_LOST = 25,
 	RAFTBLK_EVENT_LOST_FULL = 26,
-	RAFTBLK_EVENT_COPY = 27,
+	RAFTBLK_EVENT_HOLDER = 27,
 	RAFTBLK_EVENT_SUPERSEDED = 28,
 	RAFTBLK_EVENT_MEMBER_AWAY = 29,
 	RAFTBLK_EVENT_MEMBER_BACK = 30,
@@ -316,9 +319,47 @@ enum raftblk_a_volume {
 	RAFTBLK_A_VOLUME_KEYS_VERSION = 78,		/* u64 */
 	RAFTBLK_A_VOLUME_KEYS_CHANGING = 79,		/* u8 */
 	RAFTBLK_A_VOLUME_SECRETS = 80,			/* binary */
+	RAFTBLK_A_VOLUME_TICKET = 81,			/* binary */
+	RAFTBLK_A_VOLUME_CLIENT_NAME = 82,		/* string */
+	RAFTBLK_A_VOLUME_CLIENT = 83,			/* nest of RAFTBLK_A_CLIENT_* */
+	RAFTBLK_A_VOLUME_SHARDS = 84,			/* u32 */
+	RAFTBLK_A_VOLUME_COPIES = 85,			/* u32 */
+	RAFTBLK_A_VOLUME_SHARD = 86,			/* u32 */
+	RAFTBLK_A_VOLUME_OVERVIEW = 87,			/* flag */
+	RAFTBLK_A_VOLUME_HOLDER = 88,			/* nest of RAFTBLK_A_HOLDER_* */
 
 	__RAFTBLK_A_VOLUME_MAX,
 	RAFTBLK_A_VOLUME_MAX = (__RAFTBLK_A_VOLUME_MAX - 1)
+};
+
+/* A machine that may use the volume without a disk. */
+enum raftblk_a_client {
+	RAFTBLK_A_CLIENT_PAD = 1,		/* for alignment */
+	RAFTBLK_A_CLIENT_ID = 2,		/* u32 */
+	RAFTBLK_A_CLIENT_NAME = 3,		/* string */
+	RAFTBLK_A_CLIENT_PUBLIC_KEY = 4,	/* binary */
+	RAFTBLK_A_CLIENT_CONNECTED = 5,		/* u8 */
+	RAFTBLK_A_CLIENT_WRITES = 6,		/* u8 */
+	RAFTBLK_A_CLIENT_FENCED = 7,		/* u8 */
+
+	__RAFTBLK_A_CLIENT_MAX,
+	RAFTBLK_A_CLIENT_MAX = (__RAFTBLK_A_CLIENT_MAX - 1)
+};
+
+/* A member of a group, as seen by a machine that uses the group. */
+enum raftblk_a_holder {
+	RAFTBLK_A_HOLDER_PAD = 1,		/* for alignment */
+	RAFTBLK_A_HOLDER_ID = 2,		/* u32 */
+	RAFTBLK_A_HOLDER_MACHINE = 3,		/* u32 */
+	RAFTBLK_A_HOLDER_FLAGS = 4,		/* u32, enum raftblk_member_flag */
+	RAFTBLK_A_HOLDER_REPLACES = 5,		/* u32 */
+	RAFTBLK_A_HOLDER_CONNECTED = 6,		/* u8 */
+	RAFTBLK_A_HOLDER_LEADS = 7,		/* u8 */
+	RAFTBLK_A_HOLDER_GOOD = 8,		/* u8 */
+	RAFTBLK_A_HOLDER_CATCHING_UP = 9,	/* u8 */
+
+	__RAFTBLK_A_HOLDER_MAX,
+	RAFTBLK_A_HOLDER_MAX = (__RAFTBLK_A_HOLDER_MAX - 1)
 };
 
 /* A lock that a process holds. */
@@ -519,13 +560,16 @@ enum raftblk_a_event {
 /**
  * enum raftblk_cmd - Commands.
  * @RAFTBLK_CMD_UP: Bring up the member that is on the given device. If its log is on
- *	another device, that one has to be named as well.
+ *	another device, that one has to be named as well. The copy of a shard needs the
+ *	attribute shard, and its volume has to be up. With a ticket instead of a device, this
+ *	machine attaches as a client.
  * @RAFTBLK_CMD_DOWN: Take a volume down on this machine, and release its lower device. If
  *	the device does not answer, the acknowledgement says so, and the device is released when
- *	it answers again.
+ *	it answers again. The copies of shards go down with their volume.
  * @RAFTBLK_CMD_GET: Show the state of one volume, or of all, without the key.
  * @RAFTBLK_CMD_TOKEN: Show the volume's token, which another machine needs to join, and
- *	this member's secrets.
+ *	this member's secrets. A client has no such token, but its own secrets, and its ticket
+ *	with the newest members.
  * @RAFTBLK_CMD_SET: Change settings of a volume, only on this member and until the volume
  *	is taken down. With owner-wait or owner-ready, the owner gives a notice to all members.
  *	That counts when the command get shows it, and ends with the ownership.

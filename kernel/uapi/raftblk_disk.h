@@ -54,6 +54,7 @@
 #define RAFTBLK_LOG_APART	0x1	/* the ring is on a device of its own, the log device */
 #define RAFTBLK_LOG_DEVICE	0x2	/* this is the log device, not the member's device */
 #define RAFTBLK_CONVERTING	0x4	/* 'raftblk convert' has begun, and has not ended */
+#define RAFTBLK_SHARDED		0x8	/* this is the root or a shard of a volume with shards */
 
 /*
  * Features of a volume.  A member sets a feature's bit in struct raftblk_disk_super.incompat before
@@ -66,6 +67,17 @@
 #define RAFTBLK_FEATURE_WRITERS		0x800ULL	/* see struct raftblk_disk_writers */
 #define RAFTBLK_FEATURE_LOCKS		0x1000ULL	/* see struct raftblk_disk_lock */
 #define RAFTBLK_FEATURE_KEYS		0x2000ULL	/* see struct raftblk_disk_keys */
+#define RAFTBLK_FEATURE_CLIENTS		0x4000ULL	/* see struct raftblk_disk_clients */
+
+/*
+ * Node ids of machines that use a group without being its members.  Members have lower ones.
+ * A member of a root uses its shards with RAFTBLK_MACHINE_IDS + its node id in the root.
+ */
+#define RAFTBLK_CLIENT_IDS	1000000U	/* + 1, 2, 3 and so on */
+#define RAFTBLK_MACHINE_IDS	2000000U
+
+#define RAFTBLK_MAX_SHARDS	64
+#define RAFTBLK_STRIPE_SECTORS	2048	/* 1 MiB.  Stripe s is on shard 1 + s % shards */
 
 /* The number of a release, such as 0.2 */
 #define RAFTBLK_RELEASE(major, minor)	((major) << 16 | (minor))
@@ -159,6 +171,11 @@ struct raftblk_disk_keys {
  *	the machine's DMI product UUID, and of the device's identity.  0: unknown.  All ones:
  *	nowhere, because another copy of this disk is in use
  *
+ * The following fields are used only with RAFTBLK_SHARDED, and are 0 otherwise:
+ * @shards, @copies: how many shards the volume has, and how many copies each of them should have
+ * @shard: 0 for the root, else 1 to @shards.  The last byte of @uuid is that of the volume XOR this
+ * @shard_sectors: the root only: what the volume used of each shard when the member was formatted
+ *
  * The following fields are used only if the member has two devices (RAFTBLK_LOG_APART), and are 0
  * otherwise:
  * @other: @incarnation of the other device
@@ -208,7 +225,12 @@ struct raftblk_disk_super {
 	__le32 reserved1;
 	__u8 private_key[RAFTBLK_KEY_LEN];
 	struct raftblk_disk_keys first_keys;
-	__u8 reserved[1712];
+	__u8 shards;
+	__u8 copies;
+	__u8 shard;
+	__u8 reserved2[5];
+	__le64 shard_sectors;
+	__u8 reserved[1696];
 };
 
 /**
@@ -248,6 +270,7 @@ struct raftblk_disk_vote {
  *	only one of them, the configuration is joint
  * @replaces: for a learner: 0, or the member that it replaces.  When the learner has caught up, one
  *	change of the configuration gives the learner that member's role, and removes that member
+ * @machine: in a shard: the node id that this member's machine has in the root; else 0
  * @rate_min, @rate_max: limits for reading data for other members that catch up, in bytes per
  *	second; see 'raftblk set'.  @rate_min 0: the default.  @rate_max 0: no limit
  */
@@ -259,7 +282,7 @@ struct raftblk_disk_member {
 	__u8 addr[16];
 	__u8 incarnation[16];
 	__le32 replaces;
-	__le32 reserved;
+	__le32 machine;
 	__le64 rate_min;
 	__le64 rate_max;
 };
@@ -341,6 +364,8 @@ struct raftblk_disk_lost {
 #define RAFTBLK_SECTION_WRITERS		5	/* struct raftblk_disk_writers */
 #define RAFTBLK_SECTION_LOCKS		6	/* an array of struct raftblk_disk_lock */
 #define RAFTBLK_SECTION_KEYS		7	/* struct raftblk_disk_keys */
+#define RAFTBLK_SECTION_CLIENTS		8	/* struct raftblk_disk_clients */
+#define RAFTBLK_SECTION_SHARDS		9	/* __le64: the sectors that are used of each shard */
 
 /**
  * struct raftblk_disk_section - a part of the state that follows from the log
@@ -373,7 +398,9 @@ struct raftblk_disk_notice {
 	__le32 flags;
 };
 
+#define RAFTBLK_MAX_CLIENTS	24
 #define RAFTBLK_WRITER_ROWS	16
+#define RAFTBLK_USER_ROWS	(RAFTBLK_WRITER_ROWS + RAFTBLK_MAX_CLIENTS)
 #define RAFTBLK_WRITER_WRITES	0x01	/* the machine may write */
 #define RAFTBLK_WRITER_BANNED	0x02	/* it was fenced, and may neither read nor write */
 #define RAFTBLK_WRITERS_SHARED	0x01	/* several machines may write */
@@ -404,11 +431,92 @@ struct raftblk_disk_writer {
  * @flags: RAFTBLK_WRITERS_*
  *
  * The entry that switches the feature on only makes room for the section.  The content follows from
- * the descriptors of all entries.
+ * the descriptors of all entries.  With RAFTBLK_FEATURE_CLIENTS, there are RAFTBLK_USER_ROWS rows.
  */
 struct raftblk_disk_writers {
 	__le64 flags;
 	struct raftblk_disk_writer row[RAFTBLK_WRITER_ROWS];
+};
+
+/**
+ * struct raftblk_disk_client - a machine that may use the volume without a disk
+ * @id: its node id, above RAFTBLK_CLIENT_IDS; 0: this place is free
+ * @name: see raftblk_client_name_ok(); NUL padded
+ * @token: the secret of its handshakes
+ * @key: its public key; all zeros until it has attached
+ */
+struct raftblk_disk_client {
+	__le32 id;
+	__le32 reserved;
+	char name[RAFTBLK_NAME_LEN];
+	__u8 token[RAFTBLK_KEY_LEN];
+	__u8 key[RAFTBLK_KEY_LEN];
+};
+
+/**
+ * struct raftblk_disk_clients - the clients of a volume
+ * @version: grows with each change
+ * @added: how many were ever added; ids are not used again
+ */
+struct raftblk_disk_clients {
+	__le64 version;
+	__le32 added;
+	__le32 reserved;
+	struct raftblk_disk_client client[RAFTBLK_MAX_CLIENTS];
+};
+
+#define RAFTBLK_VIEW_PLAIN	0x01	/* encrypt=off */
+
+/**
+ * struct raftblk_disk_view - what a member tells the machines that use its group without a disk
+ * @config_index, @config: the newest committed configuration
+ * @sectors: size of the group
+ * @shard_sectors: of a root: what the volume uses of each shard
+ * @features: those that are switched on
+ * @flags: RAFTBLK_VIEW_*
+ * @leader: node id of the leader, or 0.  Only a leader sets this, @good and @behind
+ * @good: bit i: config.member[i] answers, has all data, and has no trouble with its disk
+ * @behind: bit i: it answers, and is catching up
+ * @zero_shift: a request may discard, or zero, 8 MiB shifted left by this
+ * @key: the public keys of the members, unless the group is a shard
+ */
+struct raftblk_disk_view {
+	__le64 config_index;
+	__le64 sectors;
+	__le64 shard_sectors;
+	__le64 features;
+	__le32 flags;
+	__le32 leader;
+	__le16 good;
+	__le16 behind;
+	__u8 zero_shift[2];
+	__u8 reserved[2];
+	struct raftblk_disk_config config;
+	struct raftblk_disk_key key[RAFTBLK_MAX_MEMBERS];
+};
+
+#define RAFTBLK_TICKET_MAGIC	0x314b4354	/* "TCK1" */
+
+/**
+ * struct raftblk_disk_ticket - all that a client needs to use a volume.  It keeps this in a file
+ * @crc: CRC32C of this struct
+ * @uuid, @name, @block_size, @shards, @copies: as in struct raftblk_disk_super
+ * @client: as in the volume's list
+ * @private_key: the client's own key, for X25519
+ * @view: the newest one that the client has got
+ */
+struct raftblk_disk_ticket {
+	__le32 magic;
+	__le32 crc;
+	__u8 uuid[16];
+	__u8 name[RAFTBLK_NAME_LEN];
+	__le32 block_size;
+	__u8 shards;
+	__u8 copies;
+	__u8 reserved[2];
+	struct raftblk_disk_client client;
+	__u8 private_key[RAFTBLK_KEY_LEN];
+	struct raftblk_disk_view view;
 };
 
 #define RAFTBLK_LOCK_NAME_LEN	32

@@ -63,11 +63,12 @@ static const char *const spec_feature_names[] = {
 	[11] = "writers",
 	[12] = "locks",
 	[13] = "keys",
+	[14] = "clients",
 };
 
 const struct spec_enum spec_feature = {
 	.names = spec_feature_names,
-	.nr = 14,
+	.nr = 15,
 };
 
 static const char *const spec_election_names[] = {
@@ -108,7 +109,7 @@ static const char *const spec_event_kind_names[] = {
 	[24] = "refused",
 	[25] = "blocks-lost",
 	[26] = "lost-full",
-	[27] = "copy",
+	[27] = "holder",
 	[28] = "superseded",
 	[29] = "member-away",
 	[30] = "member-back",
@@ -346,11 +347,101 @@ static const struct spec_attr spec_set_volume_attrs[] = {
 		.name = "secrets", .type = SPEC_BINARY, .hint = SPEC_HINT_HEX, .min_len = 0,
 		.max_len = 65535,
 	},
+	[RAFTBLK_A_VOLUME_TICKET] = {
+		.name = "ticket", .type = SPEC_BINARY, .hint = SPEC_HINT_HEX, .min_len = 1928,
+		.max_len = 1928,
+	},
+	[RAFTBLK_A_VOLUME_CLIENT_NAME] = {
+		.name = "client_name", .type = SPEC_STRING, .max_len = 31,
+	},
+	[RAFTBLK_A_VOLUME_CLIENT] = {
+		.name = "client", .type = SPEC_NEST, .nested = &spec_set_client, .multi = true,
+	},
+	[RAFTBLK_A_VOLUME_SHARDS] = {
+		.name = "shards", .type = SPEC_U32,
+	},
+	[RAFTBLK_A_VOLUME_COPIES] = {
+		.name = "copies", .type = SPEC_U32,
+	},
+	[RAFTBLK_A_VOLUME_SHARD] = {
+		.name = "shard", .type = SPEC_U32,
+	},
+	[RAFTBLK_A_VOLUME_OVERVIEW] = {
+		.name = "overview", .type = SPEC_FLAG,
+	},
+	[RAFTBLK_A_VOLUME_HOLDER] = {
+		.name = "holder", .type = SPEC_NEST, .nested = &spec_set_holder, .multi = true,
+	},
 };
 
 const struct spec_set spec_set_volume = {
 	.attrs = spec_set_volume_attrs,
 	.max = RAFTBLK_A_VOLUME_MAX,
+};
+
+static const struct spec_attr spec_set_client_attrs[] = {
+	[RAFTBLK_A_CLIENT_PAD] = {
+		.name = "pad", .type = SPEC_PAD,
+	},
+	[RAFTBLK_A_CLIENT_ID] = {
+		.name = "id", .type = SPEC_U32,
+	},
+	[RAFTBLK_A_CLIENT_NAME] = {
+		.name = "name", .type = SPEC_STRING, .max_len = 31,
+	},
+	[RAFTBLK_A_CLIENT_PUBLIC_KEY] = {
+		.name = "public_key", .type = SPEC_BINARY, .hint = SPEC_HINT_HEX, .min_len = 32,
+		.max_len = 32,
+	},
+	[RAFTBLK_A_CLIENT_CONNECTED] = {
+		.name = "connected", .type = SPEC_BOOL,
+	},
+	[RAFTBLK_A_CLIENT_WRITES] = {
+		.name = "writes", .type = SPEC_BOOL,
+	},
+	[RAFTBLK_A_CLIENT_FENCED] = {
+		.name = "fenced", .type = SPEC_BOOL,
+	},
+};
+
+const struct spec_set spec_set_client = {
+	.attrs = spec_set_client_attrs,
+	.max = RAFTBLK_A_CLIENT_MAX,
+};
+
+static const struct spec_attr spec_set_holder_attrs[] = {
+	[RAFTBLK_A_HOLDER_PAD] = {
+		.name = "pad", .type = SPEC_PAD,
+	},
+	[RAFTBLK_A_HOLDER_ID] = {
+		.name = "id", .type = SPEC_U32,
+	},
+	[RAFTBLK_A_HOLDER_MACHINE] = {
+		.name = "machine", .type = SPEC_U32,
+	},
+	[RAFTBLK_A_HOLDER_FLAGS] = {
+		.name = "flags", .type = SPEC_U32, .values = &spec_member_flag, .flags = true,
+	},
+	[RAFTBLK_A_HOLDER_REPLACES] = {
+		.name = "replaces", .type = SPEC_U32,
+	},
+	[RAFTBLK_A_HOLDER_CONNECTED] = {
+		.name = "connected", .type = SPEC_BOOL,
+	},
+	[RAFTBLK_A_HOLDER_LEADS] = {
+		.name = "leads", .type = SPEC_BOOL,
+	},
+	[RAFTBLK_A_HOLDER_GOOD] = {
+		.name = "good", .type = SPEC_BOOL,
+	},
+	[RAFTBLK_A_HOLDER_CATCHING_UP] = {
+		.name = "catching_up", .type = SPEC_BOOL,
+	},
+};
+
+const struct spec_set spec_set_holder = {
+	.attrs = spec_set_holder_attrs,
+	.max = RAFTBLK_A_HOLDER_MAX,
 };
 
 static const struct spec_attr spec_set_lock_attrs[] = {

@@ -14,6 +14,8 @@ extern const struct spec_enum spec_election;
 extern const struct spec_enum spec_event_kind;
 
 extern const struct spec_set spec_set_volume;
+extern const struct spec_set spec_set_client;
+extern const struct spec_set spec_set_holder;
 extern const struct spec_set spec_set_lock;
 extern const struct spec_set spec_set_verify;
 extern const struct spec_set spec_set_finding;

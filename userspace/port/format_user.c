@@ -37,6 +37,10 @@ void raftblk_super_encode(const struct raftblk_super *s, void *buf)
 	memcpy(d->other, s->other, sizeof(d->other));
 	memcpy(d->other_path, s->other_path, strnlen(s->other_path, sizeof(d->other_path) - 1));
 	d->starts = cpu_to_le64(s->starts);
+	d->shards = s->shards;
+	d->copies = s->copies;
+	d->shard = s->shard;
+	d->shard_sectors = cpu_to_le64(s->shard_sectors);
 	if (raftblk_super_features(s))
 		d->release = cpu_to_le32(raftblk_features_release(s->incompat));
 	raftblk_addr_encode(&s->listen, &d->listen_family, &d->listen_port, d->listen_addr);

@@ -42,6 +42,7 @@ void raftblk_member_encode(const struct raftblk_member *m, struct raftblk_disk_m
 	memcpy(d->incarnation, m->incarnation, sizeof(d->incarnation));
 	raftblk_addr_encode(&m->addr, &d->family, &d->port, d->addr);
 	d->replaces = cpu_to_le32(m->replaces);
+	d->machine = cpu_to_le32(m->machine);
 	d->rate_min = cpu_to_le64(m->rate_min);
 	d->rate_max = cpu_to_le64(m->rate_max);
 }
@@ -54,6 +55,7 @@ int raftblk_member_decode(struct raftblk_member *m, const struct raftblk_disk_me
 	m->id = le32_to_cpu(d->id);
 	m->flags = d->flags;
 	m->replaces = le32_to_cpu(d->replaces);
+	m->machine = le32_to_cpu(d->machine);
 	m->rate_min = le64_to_cpu(d->rate_min);
 	m->rate_max = le64_to_cpu(d->rate_max);
 	memcpy(m->incarnation, d->incarnation, sizeof(m->incarnation));

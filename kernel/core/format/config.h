@@ -23,6 +23,12 @@ static inline bool raftblk_addr_same(const struct raftblk_addr *a, const struct 
 	return a->port == b->port && raftblk_addr_same_ip(a, b);
 }
 
+/* Does @id use the group without being its member?  See RAFTBLK_CLIENT_IDS. */
+static inline bool raftblk_is_client(u32 id)
+{
+	return id > RAFTBLK_CLIENT_IDS;
+}
+
 /**
  * struct raftblk_member - one member, see struct raftblk_disk_member
  */
@@ -32,6 +38,7 @@ struct raftblk_member {
 	u8 incarnation[16];
 	struct raftblk_addr addr;
 	u32 replaces;
+	u32 machine;
 	u64 rate_min;
 	u64 rate_max;
 };
@@ -97,7 +104,7 @@ int raftblk_config_find(const struct raftblk_config *c, u32 id);
  */
 static inline bool raftblk_config_is_newcomer(const struct raftblk_config *c, u32 id)
 {
-	return id >= c->next_id && c->nr < RAFTBLK_MAX_MEMBERS;
+	return id >= c->next_id && !raftblk_is_client(id) && c->nr < RAFTBLK_MAX_MEMBERS;
 }
 
 bool raftblk_config_is_joint(const struct raftblk_config *c);

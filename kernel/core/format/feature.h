@@ -17,12 +17,16 @@
 	row("paxos", RAFTBLK_FEATURE_PAXOS, RAFTBLK_FEATURE_SECTIONS, RAFTBLK_RELEASE(0, 2)) \
 	row("writers", RAFTBLK_FEATURE_WRITERS, RAFTBLK_FEATURE_SECTIONS, RAFTBLK_RELEASE(0, 2)) \
 	row("locks", RAFTBLK_FEATURE_LOCKS, RAFTBLK_FEATURE_SECTIONS, RAFTBLK_RELEASE(0, 2)) \
-	row("keys", RAFTBLK_FEATURE_KEYS, RAFTBLK_FEATURE_SECTIONS, RAFTBLK_RELEASE(0, 2))
+	row("keys", RAFTBLK_FEATURE_KEYS, RAFTBLK_FEATURE_SECTIONS, RAFTBLK_RELEASE(0, 2)) \
+	row("clients", RAFTBLK_FEATURE_CLIENTS, RAFTBLK_FEATURE_WRITERS, RAFTBLK_RELEASE(0, 2))
 
 #define RAFTBLK_FEATURE_BIT(name, bit, needs, release)	| (bit)
 
 /* The features of this code. */
 #define RAFTBLK_FEATURES	(0 RAFTBLK_FEATURE_TABLE(RAFTBLK_FEATURE_BIT))
+
+/* Those of a shard.  Keys and locks belong to its root. */
+#define RAFTBLK_SHARD_FEATURES	(RAFTBLK_FEATURES & ~(RAFTBLK_FEATURE_KEYS | RAFTBLK_FEATURE_LOCKS))
 
 /* Does this code know all of @features, and does each of them come with those that it needs? */
 bool raftblk_features_ok(u64 features);

@@ -59,6 +59,17 @@ static inline const u8 *raftblk_plain_token(const struct raftblk_secrets *s)
 	return s->keys.version ? s->keys.token[0].key : s->first;
 }
 
+/*
+ * The id under which the keyring has the peer of node @self, or 0 if the key has to tell.  A shard
+ * has node ids of its own, but the keyring of its root.
+ */
+static inline u32 raftblk_keyring_id(bool shard, u32 self, u32 peer)
+{
+	if (!shard || self > RAFTBLK_CLIENT_IDS)
+		return peer;
+	return peer > RAFTBLK_MACHINE_IDS ? peer - RAFTBLK_MACHINE_IDS : 0;
+}
+
 /* The place of the token @key, or -ENOKEY. */
 int raftblk_keys_find_token(const struct raftblk_disk_keys *k, const u8 *key);
 

@@ -23,7 +23,9 @@ u64 raftblk_super_offers(const struct raftblk_super *s)
 	bool room = s->ring_start >= RAFTBLK_SECTIONS_END &&
 		    (!s->data_sectors || min(s->vmap_start, s->data_start) >= RAFTBLK_SECTIONS_END);
 
-	return room ? RAFTBLK_FEATURES : 0;
+	if (!room)
+		return 0;
+	return s->shard ? RAFTBLK_SHARD_FEATURES : RAFTBLK_FEATURES;
 }
 
 static bool super_is_whole(const struct raftblk_disk_super *d)
@@ -107,7 +109,7 @@ static bool text_ok(const u8 *text, u32 size)
 }
 
 /* A name must not have a slash, because sysfs uses it as a file name. */
-static bool name_ok(const u8 *name)
+bool raftblk_name_ok(const u8 *name)
 {
 	return name[0] && text_ok(name, RAFTBLK_NAME_LEN) && !strchr((const char *)name, '/');
 }
@@ -189,6 +191,16 @@ static const char *check_vmap(const struct raftblk_super *s)
 	return NULL;
 }
 
+static bool shards_ok(const struct raftblk_super *s)
+{
+	if (!(s->incompat & RAFTBLK_SHARDED))
+		return true;
+	return s->shards && s->shards <= RAFTBLK_MAX_SHARDS && s->shard <= s->shards &&
+	       s->copies && s->copies <= RAFTBLK_MEMBERS_LIMIT && s->data_sectors &&
+	       s->incompat & RAFTBLK_FEATURE_CLIENTS &&
+	       (s->shard || raftblk_shard_sectors_ok(s->shards, s->shard_sectors));
+}
+
 static const char *check_super(const struct raftblk_super *s)
 {
 	if (!s->node_id)
@@ -197,6 +209,8 @@ static const char *check_super(const struct raftblk_super *s)
 		return "the superblock is damaged: a log device does not say whose log it has";
 	if (s->minor != 0xffffffffU && s->minor >= 1U << 20)
 		return "the superblock is damaged: bad minor number";
+	if (!shards_ok(s))
+		return "the superblock is damaged: bad number or size of shards";
 	if (raftblk_super_features(s) & ~raftblk_super_offers(s))
 		return "the superblock is damaged: there is no room for the sections";
 	return check_ring(s) ?: check_data(s) ?: check_vmap(s);
@@ -231,6 +245,12 @@ static void super_from_disk(struct raftblk_super *s, const struct raftblk_disk_s
 	memcpy(s->other, d->other, sizeof(s->other));
 	memcpy(s->other_path, d->other_path, sizeof(s->other_path));
 	s->starts = le64_to_cpu(d->starts);
+	if (!(s->incompat & RAFTBLK_SHARDED))
+		return;
+	s->shards = d->shards;
+	s->copies = d->copies;
+	s->shard = d->shard;
+	s->shard_sectors = le64_to_cpu(d->shard_sectors);
 }
 
 int raftblk_super_decode(struct raftblk_super *s, const void *buf, const char **why)
@@ -250,7 +270,7 @@ int raftblk_super_decode(struct raftblk_super *s, const void *buf, const char **
 	if (le64_to_cpu(d->incompat) & ~RAFTBLK_INCOMPAT_KNOWN)
 		return -EOPNOTSUPP;
 	*why = "the superblock is damaged: bad volume name";
-	if (!name_ok(d->name))
+	if (!raftblk_name_ok(d->name))
 		return -EBADMSG;
 	*why = "the superblock is damaged: bad path of the member's other device (log or data)";
 	if (!text_ok(d->other_path, sizeof(d->other_path)))

@@ -16,7 +16,8 @@
 #define RAFTBLK_ENTRIES_MAX	(1U << 20)
 #define RAFTBLK_SECTOR_MAX	(1ULL << 54)	/* more than any device has */
 #define RAFTBLK_POS_MAX		(1ULL << 62)	/* maximum ring position; sums do not overflow */
-#define RAFTBLK_INCOMPAT_KNOWN	(RAFTBLK_LOG_APART | RAFTBLK_LOG_DEVICE | RAFTBLK_FEATURES)
+#define RAFTBLK_INCOMPAT_KNOWN	(RAFTBLK_LOG_APART | RAFTBLK_LOG_DEVICE | RAFTBLK_SHARDED | \
+				 RAFTBLK_FEATURES)
 
 /**
  * struct raftblk_home - where a member's disk belongs, see struct raftblk_disk_super
@@ -56,7 +57,27 @@ struct raftblk_super {
 	u8 other[16];
 	char other_path[RAFTBLK_PATH_LEN];	/* NUL terminated */
 	u64 starts;
+	u8 shards;
+	u8 copies;
+	u8 shard;
+	u64 shard_sectors;
 };
+
+/* Turn the UUID of a volume into that of its shard @shard, or back. */
+static inline void raftblk_uuid_shard(u8 *uuid, u32 shard)
+{
+	uuid[15] ^= shard;
+}
+
+/* Can a volume with @shards shards use this many sectors of each? */
+static inline bool raftblk_shard_sectors_ok(u32 shards, u64 sectors)
+{
+	return shards && sectors && !(sectors % RAFTBLK_STRIPE_SECTORS) &&
+	       sectors <= RAFTBLK_SECTOR_MAX / RAFTBLK_MAX_SHARDS;
+}
+
+/* Is this a volume's name, padded with NULs to RAFTBLK_NAME_LEN? */
+bool raftblk_name_ok(const u8 *name);
 
 /* Is the ring on another device than the superblock of the member? */
 static inline bool raftblk_super_log_is_apart(const struct raftblk_super *s)

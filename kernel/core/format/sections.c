@@ -14,6 +14,8 @@ static const u32 content_min[] = {
 	[RAFTBLK_SECTION_ELECTION] = sizeof(__le64),
 	[RAFTBLK_SECTION_WRITERS] = sizeof(struct raftblk_disk_writers),
 	[RAFTBLK_SECTION_KEYS] = sizeof(struct raftblk_disk_keys),
+	[RAFTBLK_SECTION_CLIENTS] = sizeof(struct raftblk_disk_clients),
+	[RAFTBLK_SECTION_SHARDS] = sizeof(__le64),
 };
 
 static const struct raftblk_disk_section *section_at(const void *list, u32 offset)

@@ -3,6 +3,7 @@
 #ifndef RAFTBLK_CHANGE_H
 #define RAFTBLK_CHANGE_H
 
+#include "../format/clients.h"
 #include "../format/config.h"
 #include "../format/lock.h"
 #include "wire_change.h"
@@ -16,7 +17,7 @@
  * struct raftblk_asker - what the one who asks for a change has proved in the handshake
  * @kind: RAFTBLK_ASKER_SELF: the change has not come over the network
  * @public_key: its own key
- * @token: with RAFTBLK_ASKER_TOKEN
+ * @token: with RAFTBLK_ASKER_TOKEN and RAFTBLK_ASKER_CLIENT
  * @clock: this machine's time when the request came, in seconds since 1970
  */
 struct raftblk_asker {
@@ -24,6 +25,7 @@ struct raftblk_asker {
 		RAFTBLK_ASKER_SELF,
 		RAFTBLK_ASKER_MEMBER,
 		RAFTBLK_ASKER_TOKEN,
+		RAFTBLK_ASKER_CLIENT,
 	} kind;
 	u8 public_key[RAFTBLK_KEY_LEN];
 	u8 token[RAFTBLK_KEY_LEN];
@@ -33,7 +35,7 @@ struct raftblk_asker {
 /**
  * struct raftblk_change - a requested change of membership, leadership, size, settings or features
  * @features: UPGRADE: the features to switch on.  JOIN: those that the joiner has
- * @size: RESIZE: new size of the volume, in sectors
+ * @size: RESIZE: new size of the volume, in sectors.  SHARDS: what it is to use of each shard
  * @assume_zero: RESIZE: the space after the data area already reads as zeros on all members
  * @member: JOIN: incarnation is the UUID of the joiner's disk, addr the joiner's address, and id
  *	its new node id (set by the replica).  SET: addr is the new address; family 0: no change
@@ -47,12 +49,13 @@ struct raftblk_asker {
  * @fenced_at: UNFENCE: index of the entry that has fenced the member: the version of its row
  * @learner: JOIN: the joiner stays a learner.  Ignored with @witness or @member.replaces
  * @witness: JOIN: the joiner is a witness.  It becomes a voter when it has the log
- * @to: TRANSFER, REMOVE, SET, TUNE, LEAVE, FENCE, UNFENCE: node id of the member
+ * @to: TRANSFER, REMOVE, SET, TUNE, LEAVE, FENCE, UNFENCE, CLIENT: node id of the member or client
  * @role: SET: the new role of the member
  * @lock_op, @lock: LOCK: what to do, and for whom.  The replica sets lock.token if it is held
  * @lock_term: set by the replica: LOCK: the term in which the read with the number @ctx began
  * @keys_op: KEYS: what to do
  * @token, @seconds: KEYS: the new token, and how long it lasts
+ * @client_op: CLIENT: what to do.  ADD has @name and @token.  The replica sets @to for ATTACH
  * @asker: who asks
  * @deadline: when to give up, 0: never
  * @status: the result: 0, or one of the errors below
@@ -71,6 +74,9 @@ struct raftblk_asker {
  *   because members keep the room that they have made.
  * - LEAVE only asks whether the member may go down.
  * - UPGRADE ends when the features are on, at once if they were on before.
+ * - CLIENT may be repeated.  A removal ends when the client can no longer write in this group.
+ * - SHARDS is for a root.  The one who asks has made all shards large enough.
+ * - A client may only ask for its own ATTACH and LOCK, and to FENCE itself.
  * - LOCK may be repeated.  If a take or a confirmation ends with 0, the lock is not freed before
  *   params.lock_ns have passed since it was asked for, except by a release.
  *
@@ -100,6 +106,10 @@ struct raftblk_asker {
  * - UPGRADE: -EPROTONOSUPPORT: member @who lacks one of the features; -EHOSTDOWN: member @who is
  *   away; -EINVAL: one of the features needs another one; -E2BIG: the sections are full
  * - ELECTION, FENCE, UNFENCE, SHARE, KEYS: -EOPNOTSUPP: the volume lacks the feature
+ * - CLIENT: -EOPNOTSUPP: the volume lacks the feature; -EEXIST: another client has the name;
+ *   -ENOSPC: there are too many clients; -ENOENT: there is no client @to
+ * - SHARDS: -EOPNOTSUPP: this is no root; -EINVAL: not whole stripes, or too large; -ERANGE: it
+ *   would shrink
  * - KEYS: -ENOSPC: there is no room for another token
  * - FENCE: -EACCES: member @by is fenced itself
  * - UNFENCE: -ESTALE: member @who is fenced by the committed entry @room, not by @fenced_at.  So
@@ -132,6 +142,8 @@ struct raftblk_change {
 	enum raftblk_keys_op keys_op;
 	u8 token[RAFTBLK_KEY_LEN];
 	u32 seconds;
+	enum raftblk_client_op client_op;
+	char name[RAFTBLK_NAME_LEN];
 	struct raftblk_asker asker;
 	u64 deadline;
 	int status;

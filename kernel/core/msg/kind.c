@@ -26,7 +26,7 @@ static bool join_resp_lengths_ok(const struct raftblk_wire_header *h, u32 body)
 
 /*
  * With EREMOTE, the body names the member to ask instead.  If a resize or an upgrade fails, the
- * body may name the member that prevents it.
+ * body may name the member that prevents it.  A client that has attached gets its ticket.
  */
 static bool change_resp_lengths_ok(const struct raftblk_wire_header *h, u32 body)
 {
@@ -34,7 +34,8 @@ static bool change_resp_lengths_ok(const struct raftblk_wire_header *h, u32 body
 
 	if (status == EREMOTE)
 		return body >= sizeof(struct raftblk_disk_member);
-	return !body || (status && body >= sizeof(struct raftblk_wire_resize_resp));
+	return !body || body >= (status ? sizeof(struct raftblk_wire_resize_resp) :
+					  sizeof(struct raftblk_disk_ticket));
 }
 
 static bool health_lengths_ok(const struct raftblk_wire_header *h, u32 body)
@@ -254,7 +255,8 @@ static const struct raftblk_msg_kind msg_kind[] = {
 		       WORD(heartbeat.sent_at, sent_at),
 		       WORD(heartbeat.owner_token, chunk),
 		       WORD(heartbeat.owner_node, status),
-		       BITS(heartbeat.behind, flags, RAFTBLK_MSG_F_BEHIND)),
+		       BITS(heartbeat.behind, flags, RAFTBLK_MSG_F_BEHIND),
+		       BITS(heartbeat.quiet, flags, RAFTBLK_MSG_F_QUIET)),
 	},
 	[RAFTBLK_MSG_HEARTBEAT_RESP] = {
 		"HEARTBEAT_RESP", CONTROL, .consensus = true, .promises_term = true,
@@ -265,6 +267,7 @@ static const struct raftblk_msg_kind msg_kind[] = {
 		       WORD(ack.sent_at, sent_at),
 		       WORD(ack.askers, status),
 		       BITS(ack.holding, flags, RAFTBLK_MSG_F_HOLDING),
+		       BITS(ack.wake, flags, RAFTBLK_MSG_F_WAKE),
 		       BITS(ack.zero_shift[0], chunk, 0xff),
 		       BITS(ack.zero_shift[1], chunk, 0xff00)),
 	},
@@ -359,7 +362,8 @@ static const struct raftblk_msg_kind msg_kind[] = {
 		       WORD(wish.nonce, ctx),
 		       WORD(wish.echo, sent_at),
 		       BITS(wish.holding, flags, RAFTBLK_MSG_F_HOLDING),
-		       BITS(wish.stalled, flags, RAFTBLK_MSG_F_STUCK)),
+		       BITS(wish.stalled, flags, RAFTBLK_MSG_F_STUCK),
+		       BITS(wish.shared, flags, RAFTBLK_MSG_F_SHARED)),
 	},
 	[RAFTBLK_MSG_PROGRESS] = {
 		"PROGRESS", CONTROL, .from_guest = true, .says = RAFTBLK_SAYS_COMMITTED,
@@ -370,7 +374,8 @@ static const struct raftblk_msg_kind msg_kind[] = {
 		       WORD(progress.dropped, log_term),
 		       WORD(progress.owner, chunk),
 		       BITS(progress.shared, flags, RAFTBLK_MSG_F_SHARED),
-		       BITS(progress.waits, flags, RAFTBLK_MSG_F_WAITS)),
+		       BITS(progress.waits, flags, RAFTBLK_MSG_F_WAITS),
+		       BITS(progress.again, flags, RAFTBLK_MSG_F_AGAIN)),
 	},
 	[RAFTBLK_MSG_SUBMIT] = {
 		"SUBMIT", DATA, .from_user = true, .says = RAFTBLK_SAYS_REQUEST,
@@ -392,6 +397,7 @@ static const struct raftblk_msg_kind msg_kind[] = {
 		.payload_crc = offsetof(struct raftblk_wire_got, crc),
 		FIELDS(CTX, STATUS),
 	},
+	[RAFTBLK_MSG_VIEW] = { "VIEW", DATA, .body = sizeof(struct raftblk_disk_view) },
 	[RAFTBLK_MSG_CATCHUP_REQ] = {
 		"CATCHUP_REQ", CONTROL,
 		FIELDS(CTX, ENTRY),	/* the last applied one in the sender's checkpoint */

@@ -41,6 +41,7 @@
  * @RAFTBLK_MSG_SUBMIT: writes for the leader's log
  * @RAFTBLK_MSG_GET: the sender asks the leader to read for it
  * @RAFTBLK_MSG_GOT: the data
+ * @RAFTBLK_MSG_VIEW: to a client: the members, the size, and how the group is
  *
  * Questions to the leader from the tool, each on its own connection:
  * @RAFTBLK_MSG_JOIN_REQ: asks to add a member
@@ -97,6 +98,7 @@ enum raftblk_msg_type {
 	RAFTBLK_MSG_SUBMIT,
 	RAFTBLK_MSG_GET,
 	RAFTBLK_MSG_GOT,
+	RAFTBLK_MSG_VIEW,
 	RAFTBLK_MSG_CATCHUP_REQ = 32,
 	RAFTBLK_MSG_CATCHUP_RESP,
 	RAFTBLK_MSG_LIST_REQ,
@@ -150,6 +152,7 @@ struct raftblk_msg_vote_resp {
  * @sent_at: by the leader's clock
  * @owner_token, @owner_node: index and owner of the newest committed OWNER entry
  * @behind: the leader's log lacks what the receiver needs
+ * @quiet: the next heartbeat may take long, see raft_quiet.c
  */
 struct raftblk_msg_heartbeat {
 	u64 commit;
@@ -158,6 +161,7 @@ struct raftblk_msg_heartbeat {
 	u64 owner_token;
 	u32 owner_node;
 	bool behind;
+	bool quiet;
 };
 
 /**
@@ -182,6 +186,7 @@ struct raftblk_msg_append {
  * @round, @sent_at: HEARTBEAT_RESP: as in the heartbeat
  * @askers: HEARTBEAT_RESP: who has asked for votes lately, see raft_askers()
  * @holding: HEARTBEAT_RESP: the sender has the device open for writing
+ * @wake: HEARTBEAT_RESP: the group has to stop being quiet
  * @zero_shift: HEARTBEAT_RESP: how fast the sender discards and zeroes, see struct raftblk_zeroes
  */
 struct raftblk_msg_ack {
@@ -194,6 +199,7 @@ struct raftblk_msg_ack {
 	bool stuck;
 	bool reject;
 	bool holding;
+	bool wake;
 	u8 zero_shift[RAFTBLK_ZERO_KINDS];
 };
 
@@ -257,6 +263,7 @@ enum raftblk_wish_kind {
  * @echo: the clock in the newest PROGRESS
  * @holding: an open on another machine has to fail
  * @stalled: the sender's requests have not got on for a while
+ * @shared: in a shard: the volume is shared, according to its root
  */
 struct raftblk_msg_wish {
 	u64 version;
@@ -265,6 +272,7 @@ struct raftblk_msg_wish {
 	u8 kind;
 	bool holding;
 	bool stalled;
+	bool shared;
 };
 
 /**
@@ -275,6 +283,7 @@ struct raftblk_msg_wish {
  * @owner: node id of the owner, or 0
  * @shared: the volume is shared
  * @waits: writes of the receiver wait for room in the log
+ * @again: there was no room for a GET of the receiver, and there is now
  *
  * A status refuses the open whose nonce is in ctx.
  */
@@ -285,6 +294,7 @@ struct raftblk_msg_progress {
 	u32 owner;
 	bool shared;
 	bool waits;
+	bool again;
 };
 
 /**

@@ -59,8 +59,11 @@
 #define RAFTBLK_MSG_F_END		0x40	/* in LIST_RESP */
 #define RAFTBLK_MSG_F_NEEDED_NEW	0x40	/* in vote requests */
 #define RAFTBLK_MSG_F_STUCK		0x80
-#define RAFTBLK_MSG_F_SHARED		0x01	/* in PROGRESS */
+#define RAFTBLK_MSG_F_SHARED		0x01	/* in WISH and PROGRESS */
 #define RAFTBLK_MSG_F_WAITS		0x02	/* in PROGRESS */
+#define RAFTBLK_MSG_F_AGAIN		0x04	/* in PROGRESS */
+#define RAFTBLK_MSG_F_QUIET		0x01	/* in HEARTBEAT */
+#define RAFTBLK_MSG_F_WAKE		0x01	/* in HEARTBEAT_RESP */
 
 /**
  * struct raftblk_wire_header - 96 bytes before every message
@@ -152,6 +155,10 @@ struct raftblk_wire_greeting {
 	__u8 reserved2[5];
 };
 
+#define RAFTBLK_BY_SECRET	0	/* the secrets of a member */
+#define RAFTBLK_BY_TOKEN	1	/* a token, to join */
+#define RAFTBLK_BY_CLIENT	2	/* the token of a client */
+
 /**
  * struct raftblk_wire_hello - body of HELLO, from the side that connected
  * @uuid: UUID of the volume
@@ -160,7 +167,7 @@ struct raftblk_wire_greeting {
  * @to_id: node id of the member to reach; 0 with RAFTBLK_CONN_JOIN, because any member can answer
  * @role: RAFTBLK_CONN_*
  * @version_min, @version_max: versions of the handshake that the sender speaks
- * @by_token: version 2: 1 if the sender has a token, 0 if it has the secrets of a member
+ * @by_token: version 2: what the sender has, RAFTBLK_BY_*
  * @number: version 2: the number of that token, or of the sender's newest secret
  * @compat: the features that the sender has, RAFTBLK_FEATURE_*
  * @incompat: RAFTBLK_WIRE_INCOMPAT
@@ -261,6 +268,7 @@ struct raftblk_wire_noise_1 {
  * struct raftblk_wire_join_resp - body of JOIN_RESP with status 0 or EREMOTE
  * @node_id: id of the new member; 0 in answer to RAFTBLK_JOIN_LOOK
  * @config, @config_index: the newest committed configuration, and the entry that set it
+ * @shards, @copies: see struct raftblk_disk_super
  * @leader: with EREMOTE: the member to ask instead
  */
 struct raftblk_wire_join_resp {
@@ -271,7 +279,9 @@ struct raftblk_wire_join_resp {
 	__le64 volume_sectors;
 	__le64 ring_sectors;
 	__le32 extent_sectors;
-	__le32 reserved;
+	__u8 shards;
+	__u8 copies;
+	__le16 reserved;
 	struct raftblk_disk_member leader;
 	__le64 config_index;
 	struct raftblk_disk_config config;
@@ -280,11 +290,13 @@ struct raftblk_wire_join_resp {
 /**
  * struct raftblk_wire_joined - body of JOIN_RESP to a new member of a volume with a keyring
  * @first: secret 0
+ * @shard_sectors: see struct raftblk_disk_super
  */
 struct raftblk_wire_joined {
 	struct raftblk_wire_join_resp resp;
 	__u8 first[RAFTBLK_KEY_LEN];
 	struct raftblk_disk_keys keys;
+	__le64 shard_sectors;
 };
 
 /* For REFUSED, VERDICT and JOIN_RESP: say that the volume needs @features. */

@@ -5,6 +5,7 @@
 static_assert(sizeof(struct raftblk_wire_change) == 32, "struct raftblk_wire_change");
 static_assert(sizeof(struct raftblk_wire_lock) == 72, "struct raftblk_wire_lock");
 static_assert(sizeof(struct raftblk_wire_keys) == 72, "struct raftblk_wire_keys");
+static_assert(sizeof(struct raftblk_wire_client) == 96, "struct raftblk_wire_client");
 static_assert(sizeof(struct raftblk_wire_resize_resp) == 16, "struct raftblk_wire_resize_resp");
 
 /* SET has to change something: the role, the address or both. */
@@ -109,18 +110,35 @@ static int decode_keys(struct raftblk_change *c, const struct raftblk_wire_keys 
 	return 0;
 }
 
+static int decode_client(struct raftblk_change *c, const struct raftblk_wire_client *w, u32 bytes)
+{
+	const struct raftblk_wire_change *d = &w->change;
+
+	if (bytes < sizeof(*w) || d->part < RAFTBLK_CLIENT_ADD || d->part > RAFTBLK_CLIENT_ATTACH ||
+	    (d->part == RAFTBLK_CLIENT_REMOVE) != !!d->to || d->family || d->port || d->rate_min ||
+	    d->rate_max || (d->part == RAFTBLK_CLIENT_ADD && !raftblk_client_name_ok(w->name)))
+		return -EPROTO;
+	c->client_op = d->part;
+	c->to = le32_to_cpu(d->to);
+	memcpy(c->name, w->name, sizeof(w->name));
+	memcpy(c->token, w->token, sizeof(w->token));
+	return 0;
+}
+
 int raftblk_change_decode(struct raftblk_change *c, const struct raftblk_wire_change *d, u32 bytes)
 {
 	static const u8 zero[16];
 
 	memset(c, 0, sizeof(*c));
-	if (!d->kind || d->kind > RAFTBLK_CHANGE_KEYS || d->reserved || d->reserved2 ||
+	if (!d->kind || d->kind > RAFTBLK_CHANGE_SHARDS || d->reserved || d->reserved2 ||
 	    (d->kind != RAFTBLK_CHANGE_TUNE && d->io_timeout))
 		return -EPROTO;
 	c->kind = d->kind;
 	if (c->kind == RAFTBLK_CHANGE_TUNE)
 		return decode_tune(c, d);
-	if (c->kind == RAFTBLK_CHANGE_RESIZE)
+	if (c->kind == RAFTBLK_CHANGE_CLIENT)
+		return decode_client(c, (const void *)d, bytes);
+	if (c->kind == RAFTBLK_CHANGE_RESIZE || c->kind == RAFTBLK_CHANGE_SHARDS)
 		return decode_resize(c, d);
 	if (c->kind == RAFTBLK_CHANGE_UPGRADE)
 		return decode_upgrade(c, d);

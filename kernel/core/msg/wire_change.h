@@ -24,6 +24,8 @@ enum raftblk_change_kind {
 	RAFTBLK_CHANGE_UNFENCE,
 	RAFTBLK_CHANGE_SHARE,		/* chooses whether several machines may write */
 	RAFTBLK_CHANGE_KEYS,		/* changes the keyring */
+	RAFTBLK_CHANGE_CLIENT,		/* changes the list of clients */
+	RAFTBLK_CHANGE_SHARDS,		/* lets a volume use more of each of its shards */
 };
 
 /* The role that SET gives to a member. */
@@ -49,6 +51,13 @@ enum raftblk_keys_op {
 	RAFTBLK_KEYS_TOKEN_ONCE,
 };
 
+/* What CLIENT does. */
+enum raftblk_client_op {
+	RAFTBLK_CLIENT_ADD = 1,
+	RAFTBLK_CLIENT_REMOVE,
+	RAFTBLK_CLIENT_ATTACH,		/* from the client itself */
+};
+
 /**
  * struct raftblk_wire_change - body of CHANGE_REQ
  * @kind: enum raftblk_change_kind
@@ -56,9 +65,9 @@ enum raftblk_keys_op {
  *	TUNE: RAFTBLK_TUNE_* flags; for ELECTION: 1 for Paxos; for SHARE: 1 for shared
  * @family, @port, @addr: for SET: new address of the member, or all 0 to keep the present one.  For
  *	TUNE: @family is 1 if a majority has to confirm each read, else 0
- * @to: node id of the member to change; 0 for RESIZE, UPGRADE, ELECTION and SHARE
+ * @to: node id of the member to change; 0 for RESIZE, UPGRADE, ELECTION, SHARE and SHARDS
  * @io_timeout: for TUNE: in milliseconds; else 0
- * @size: for RESIZE: size of the volume in sectors
+ * @size: for RESIZE: size of the volume in sectors; for SHARDS: of each shard
  * @features: for UPGRADE: the features to switch on
  * @by: for FENCE: node id of the member that asks, or 0
  * @fenced_at: for UNFENCE: index of the entry that has fenced the member
@@ -107,6 +116,19 @@ struct raftblk_wire_keys {
 	__u8 token[RAFTBLK_KEY_LEN];
 	__le32 seconds;
 	__le32 reserved;
+};
+
+/**
+ * struct raftblk_wire_client - body of CHANGE_REQ for CLIENT
+ * @change: part is an enum raftblk_client_op.  With REMOVE, to is the client's id.  The rest is 0
+ * @name, @token: ADD: those of the new client; else 0
+ *
+ * The body of the answer to ATTACH is a struct raftblk_disk_ticket, without private key and CRC.
+ */
+struct raftblk_wire_client {
+	struct raftblk_wire_change change;
+	char name[RAFTBLK_NAME_LEN];
+	__u8 token[RAFTBLK_KEY_LEN];
 };
 
 /**

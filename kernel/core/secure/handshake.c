@@ -4,7 +4,8 @@
 
 static u8 oldest_version(const struct raftblk_handshake *h)
 {
-	return h->needs & RAFTBLK_FEATURE_KEYS || h->secrets.keys.version ?
+	return h->needs & RAFTBLK_FEATURE_KEYS || h->secrets.keys.version || h->shard ||
+	       h->by_client ?
 	       RAFTBLK_HANDSHAKE_NOISE : RAFTBLK_HANDSHAKE_MAC;
 }
 
@@ -45,8 +46,8 @@ void raftblk_handshake_hello(struct raftblk_handshake *h, struct raftblk_msg *ou
 	w->role = h->role;
 	w->version_min = oldest_version(h);
 	w->version_max = RAFTBLK_HANDSHAKE_NOISE;
-	w->by_token = h->by_token;
-	w->number = h->by_token ? cpu_to_le32(raftblk_token_number(h->secrets.first)) :
+	w->by_token = h->by_client ? RAFTBLK_BY_CLIENT : h->by_token;
+	w->number = w->by_token ? cpu_to_le32(raftblk_token_number(h->secrets.first)) :
 				  h->secrets.keys.number;
 	w->compat = cpu_to_le64(h->offers);
 	w->incompat = cpu_to_le64(RAFTBLK_WIRE_INCOMPAT);
@@ -111,8 +112,9 @@ static int hear_hello(struct raftblk_handshake *h, const struct raftblk_msg *in,
 	if (in->body_bytes < sizeof(*w) || h->role > RAFTBLK_CONN_JOIN)
 		return -EPROTO;
 	/* In version 1, the secret is the token. */
+	h->by_client = h->version != RAFTBLK_HANDSHAKE_MAC && w->by_token == RAFTBLK_BY_CLIENT;
 	h->by_token = h->version == RAFTBLK_HANDSHAKE_MAC ? h->role == RAFTBLK_CONN_JOIN :
-							    w->by_token;
+							    w->by_token && !h->by_client;
 	if (h->by_token && h->role != RAFTBLK_CONN_JOIN)
 		return -EPROTO;
 	memcpy(h->uuid, w->uuid, sizeof(h->uuid));

@@ -13,11 +13,14 @@
  * struct raftblk_handshake - one side of a handshake; begins as zeros, and has to be erased
  * @uuid, @role: the volume, and RAFTBLK_CONN_*
  * @by_token: the client has a token.  It keeps that in @secrets.first
+ * @by_client: the same, but it is the token of a machine without a disk.  The server then sets
+ *	@client to the one with the number in HELLO, if there is one
  * @peer_id, @peer_incarnation: the other side.  A client names the member that it wants to reach,
  *	or 0 for any.  The tool has the node id 0
  *
  * The client sets the fields above.  The server takes them from HELLO.  Both set these:
  * @id, @incarnation, @secrets, @mine: this side, and its greeting
+ * @shard: the group is a shard, and @secrets are those of its root
  * @offers, @needs: the features that this side has, and those that the other side must have
  *
  * The results:
@@ -41,12 +44,15 @@ struct raftblk_handshake {
 	u8 uuid[16];
 	u8 role;
 	bool by_token;
+	bool by_client;
 	u32 peer_id;
 	u8 peer_incarnation[16];
 
 	u32 id;
 	u8 incarnation[16];
 	struct raftblk_secrets secrets;
+	struct raftblk_disk_client client;
+	bool shard;
 	struct raftblk_greeting mine;
 	u64 offers;
 	u64 needs;
@@ -80,6 +86,9 @@ struct raftblk_handshake {
  * Each of these functions sets @out to the message to send.  Its type is 0 if there is none.  After
  * an error, it may be a refusal.
  */
+
+/* The number by which HELLO names @token. */
+u32 raftblk_token_number(const u8 *token);
 
 /* Client: begin. */
 void raftblk_handshake_hello(struct raftblk_handshake *h, struct raftblk_msg *out);

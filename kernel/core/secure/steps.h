@@ -34,8 +34,6 @@ void raftblk_mac_say_removed(struct raftblk_handshake *h, struct raftblk_msg *ou
 int raftblk_mac_removed(struct raftblk_handshake *h, const struct raftblk_msg *in);
 
 /* version_2.c */
-
-u32 raftblk_token_number(const u8 *token);
 int raftblk_noise_offer(struct raftblk_handshake *h, struct raftblk_msg *out);
 int raftblk_noise_first(struct raftblk_handshake *h, const struct raftblk_msg *in,
 			struct raftblk_msg *out);

@@ -35,12 +35,47 @@ static void gate_of(const struct raftblk_handshake *h, const u8 *message, u8 *ga
 	memzero_explicit(key, sizeof(key));
 }
 
-/* With a token, nobody knows the other's key.  Then the psk proves all that there is to prove. */
-static void judge_key(struct raftblk_handshake *h)
+/*
+ * A machine without a disk judges a member.  Former members know its token as well, so only the key
+ * counts.  But a machine that attaches knows no keys yet.
+ */
+static bool member_is_trusted(const struct raftblk_handshake *h)
+{
+	const struct raftblk_disk_keys *k = &h->secrets.keys;
+	const struct raftblk_disk_key *row;
+
+	raftblk_for_each(row, k->member)
+		if (row->id)
+			return raftblk_keys_owner(k, h->noise.their_key) == h->peer_id;
+	return h->role == RAFTBLK_CONN_JOIN;
+}
+
+/* A member judges a machine without a disk.  The leader decides who may attach. */
+static bool client_is_trusted(const struct raftblk_handshake *h)
+{
+	if (h->role == RAFTBLK_CONN_JOIN)
+		return true;
+	return h->peer_id == le32_to_cpu(h->client.id) &&
+	       raftblk_key_same(h->client.key, h->noise.their_key);
+}
+
+static bool key_is_trusted(const struct raftblk_handshake *h, bool server)
+{
+	/* With a token, nobody knows the other's key.  Then the psk proves all there is to prove. */
+	if (h->by_token)
+		return true;
+	if (h->by_client)
+		return server ? client_is_trusted(h) : member_is_trusted(h);
+	if (raftblk_is_client(h->peer_id) && (!h->shard || h->peer_id <= RAFTBLK_MACHINE_IDS))
+		return false;
+	return raftblk_keys_trust(&h->secrets.keys, raftblk_keyring_id(h->shard, h->id, h->peer_id),
+				  h->noise.their_key, h->number);
+}
+
+static void judge_key(struct raftblk_handshake *h, bool server)
 {
 	memcpy(h->theirs.public_key, h->noise.their_key, sizeof(h->theirs.public_key));
-	h->trusted = h->by_token || raftblk_keys_trust(&h->secrets.keys, h->peer_id,
-						       h->noise.their_key, h->number);
+	h->trusted = key_is_trusted(h, server);
 }
 
 static void split(struct raftblk_handshake *h)
@@ -80,7 +115,7 @@ int raftblk_noise_first(struct raftblk_handshake *h, const struct raftblk_msg *i
 
 	h->version = RAFTBLK_HANDSHAKE_NOISE;
 	h->number = le32_to_cpu(o->number);
-	proof = raftblk_secret(&h->secrets, h->by_token ? 0 : h->number);
+	proof = raftblk_secret(&h->secrets, h->by_token || h->by_client ? 0 : h->number);
 	if (o->version != RAFTBLK_HANDSHAKE_NOISE || !o->node_id || !proof)
 		return -EPROTO;
 	memcpy(h->proof, proof, sizeof(h->proof));
@@ -102,7 +137,7 @@ int raftblk_noise_third(struct raftblk_handshake *h, const struct raftblk_msg *i
 
 	if (err)
 		return err;
-	judge_key(h);
+	judge_key(h, false);
 	if (!h->trusted)
 		return -EKEYREJECTED;
 	introduce(h, &intro);
@@ -137,15 +172,26 @@ static const u8 *token_by_number(const struct raftblk_secrets *s, u32 number)
 	return NULL;
 }
 
+/* Return the secret or the token that the client has to prove, or NULL. */
+static const u8 *proof_wanted(struct raftblk_handshake *h)
+{
+	h->number = le32_to_cpu(h->hello.number);
+	/* A shard lets in whoever its root has let in, and asks no more. */
+	if (h->shard && h->role == RAFTBLK_CONN_JOIN && (h->by_token || h->by_client))
+		return NULL;
+	if (h->by_client)
+		return h->client.id ? h->client.token : NULL;
+	if (h->by_token)
+		return token_by_number(&h->secrets, h->number);
+	h->number = raftblk_keys_common(&h->secrets.keys, h->number);
+	return raftblk_secret(&h->secrets, h->number);
+}
+
 int raftblk_noise_offer(struct raftblk_handshake *h, struct raftblk_msg *out)
 {
 	struct raftblk_wire_offer *o = &h->body.offer;
-	u32 theirs = le32_to_cpu(h->hello.number);
-	const u8 *proof;
+	const u8 *proof = proof_wanted(h);
 
-	h->number = h->by_token ? theirs : raftblk_keys_common(&h->secrets.keys, theirs);
-	proof = h->by_token ? token_by_number(&h->secrets, theirs) :
-			      raftblk_secret(&h->secrets, h->number);
 	if (!proof)
 		return raftblk_handshake_verdict(h, -ENOKEY, out);
 	memcpy(h->proof, proof, sizeof(h->proof));
@@ -182,7 +228,7 @@ int raftblk_noise_check(struct raftblk_handshake *h, const struct raftblk_msg *i
 
 	if (err)
 		return err;
-	judge_key(h);
+	judge_key(h, true);
 	split(h);
 	return h->trusted ? introduced(h, &intro) : 0;
 }

@@ -3,25 +3,30 @@
 #include "netlink_gen.h"
 
 /* RAFTBLK_CMD_UP */
-static const struct nla_policy raftblk_up_nl_policy[RAFTBLK_A_VOLUME_LOG_DEVICE_NUMBER + 1] = {
+static const struct nla_policy raftblk_up_nl_policy[RAFTBLK_A_VOLUME_SHARD + 1] = {
 	[RAFTBLK_A_VOLUME_PATH] = { .type = NLA_NUL_STRING, .len = 4095, },
 	[RAFTBLK_A_VOLUME_DEVICE_NUMBER] = { .type = NLA_U32, },
 	[RAFTBLK_A_VOLUME_THIN] = { .type = NLA_FLAG, },
 	[RAFTBLK_A_VOLUME_LOG_PATH] = { .type = NLA_NUL_STRING, .len = 255, },
 	[RAFTBLK_A_VOLUME_LOG_DEVICE_NUMBER] = { .type = NLA_U32, },
+	[RAFTBLK_A_VOLUME_TICKET] = NLA_POLICY_EXACT_LEN(1928),
+	[RAFTBLK_A_VOLUME_SHARD] = NLA_POLICY_RANGE(NLA_U32, 1, 64),
 };
 
 /* RAFTBLK_CMD_DOWN */
-static const struct nla_policy raftblk_down_nl_policy[RAFTBLK_A_VOLUME_FORCE + 1] = {
+static const struct nla_policy raftblk_down_nl_policy[RAFTBLK_A_VOLUME_SHARD + 1] = {
 	[RAFTBLK_A_VOLUME_NAME] = { .type = NLA_NUL_STRING, .len = 31, },
 	[RAFTBLK_A_VOLUME_MINOR] = { .type = NLA_U32, },
 	[RAFTBLK_A_VOLUME_FORCE] = { .type = NLA_FLAG, },
+	[RAFTBLK_A_VOLUME_SHARD] = NLA_POLICY_RANGE(NLA_U32, 1, 64),
 };
 
 /* RAFTBLK_CMD_GET */
-static const struct nla_policy raftblk_get_nl_policy[RAFTBLK_A_VOLUME_MINOR + 1] = {
+static const struct nla_policy raftblk_get_nl_policy[RAFTBLK_A_VOLUME_OVERVIEW + 1] = {
 	[RAFTBLK_A_VOLUME_NAME] = { .type = NLA_NUL_STRING, .len = 31, },
 	[RAFTBLK_A_VOLUME_MINOR] = { .type = NLA_U32, },
+	[RAFTBLK_A_VOLUME_SHARD] = NLA_POLICY_RANGE(NLA_U32, 1, 64),
+	[RAFTBLK_A_VOLUME_OVERVIEW] = { .type = NLA_FLAG, },
 };
 
 /* RAFTBLK_CMD_TOKEN */
@@ -31,7 +36,7 @@ static const struct nla_policy raftblk_token_nl_policy[RAFTBLK_A_VOLUME_MINOR + 
 };
 
 /* RAFTBLK_CMD_SET */
-static const struct nla_policy raftblk_set_nl_policy[RAFTBLK_A_VOLUME_OWNER_READY + 1] = {
+static const struct nla_policy raftblk_set_nl_policy[RAFTBLK_A_VOLUME_SHARD + 1] = {
 	[RAFTBLK_A_VOLUME_NAME] = { .type = NLA_NUL_STRING, .len = 31, },
 	[RAFTBLK_A_VOLUME_MINOR] = { .type = NLA_U32, },
 	[RAFTBLK_A_VOLUME_IO_TIMEOUT] = { .type = NLA_U32, },
@@ -40,15 +45,17 @@ static const struct nla_policy raftblk_set_nl_policy[RAFTBLK_A_VOLUME_OWNER_READ
 	[RAFTBLK_A_VOLUME_RATE_MAX] = { .type = NLA_U64, },
 	[RAFTBLK_A_VOLUME_OWNER_WAIT] = { .type = NLA_U32, },
 	[RAFTBLK_A_VOLUME_OWNER_READY] = NLA_POLICY_MAX(NLA_U8, 1),
+	[RAFTBLK_A_VOLUME_SHARD] = NLA_POLICY_RANGE(NLA_U32, 1, 64),
 };
 
 /* RAFTBLK_CMD_VERIFY */
-static const struct nla_policy raftblk_verify_nl_policy[RAFTBLK_A_VOLUME_REWRITE + 1] = {
+static const struct nla_policy raftblk_verify_nl_policy[RAFTBLK_A_VOLUME_SHARD + 1] = {
 	[RAFTBLK_A_VOLUME_NAME] = { .type = NLA_NUL_STRING, .len = 31, },
 	[RAFTBLK_A_VOLUME_MINOR] = { .type = NLA_U32, },
 	[RAFTBLK_A_VOLUME_REPAIR] = { .type = NLA_FLAG, },
 	[RAFTBLK_A_VOLUME_STOP] = { .type = NLA_FLAG, },
 	[RAFTBLK_A_VOLUME_REWRITE] = NLA_POLICY_MIN(NLA_U32, 1),
+	[RAFTBLK_A_VOLUME_SHARD] = NLA_POLICY_RANGE(NLA_U32, 1, 64),
 };
 
 static const struct genl_ops raftblk_nl_ops[] = {
@@ -56,14 +63,14 @@ static const struct genl_ops raftblk_nl_ops[] = {
 		.cmd		= RAFTBLK_CMD_UP,
 		.doit		= raftblk_nl_up_doit,
 		.policy		= raftblk_up_nl_policy,
-		.maxattr	= RAFTBLK_A_VOLUME_LOG_DEVICE_NUMBER,
+		.maxattr	= RAFTBLK_A_VOLUME_SHARD,
 		.flags		= GENL_ADMIN_PERM,
 	},
 	{
 		.cmd		= RAFTBLK_CMD_DOWN,
 		.doit		= raftblk_nl_down_doit,
 		.policy		= raftblk_down_nl_policy,
-		.maxattr	= RAFTBLK_A_VOLUME_FORCE,
+		.maxattr	= RAFTBLK_A_VOLUME_SHARD,
 		.flags		= GENL_ADMIN_PERM,
 	},
 	{
@@ -72,7 +79,7 @@ static const struct genl_ops raftblk_nl_ops[] = {
 		.start		= raftblk_nl_get_start,
 		.dumpit		= raftblk_nl_get_dumpit,
 		.policy		= raftblk_get_nl_policy,
-		.maxattr	= RAFTBLK_A_VOLUME_MINOR,
+		.maxattr	= RAFTBLK_A_VOLUME_OVERVIEW,
 	},
 	{
 		.cmd		= RAFTBLK_CMD_TOKEN,
@@ -85,14 +92,14 @@ static const struct genl_ops raftblk_nl_ops[] = {
 		.cmd		= RAFTBLK_CMD_SET,
 		.doit		= raftblk_nl_set_doit,
 		.policy		= raftblk_set_nl_policy,
-		.maxattr	= RAFTBLK_A_VOLUME_OWNER_READY,
+		.maxattr	= RAFTBLK_A_VOLUME_SHARD,
 		.flags		= GENL_ADMIN_PERM,
 	},
 	{
 		.cmd		= RAFTBLK_CMD_VERIFY,
 		.doit		= raftblk_nl_verify_doit,
 		.policy		= raftblk_verify_nl_policy,
-		.maxattr	= RAFTBLK_A_VOLUME_REWRITE,
+		.maxattr	= RAFTBLK_A_VOLUME_SHARD,
 		.flags		= GENL_ADMIN_PERM,
 	},
 };
