@@ -345,7 +345,7 @@ definitions:
           More blocks are lost than this member can list.  Members that need those blocks cannot
           finish catching up.
       -
-        name: holder
+        name: copy
         value: 27
         doc: >-
           Another member (node-id) runs on two machines.  Only the machine where it was started later

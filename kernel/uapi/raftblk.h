@@ -194,7 +194,7 @@ enum raftblk_election {
  *	member, from which this one copies data to catch up.
  * @RAFTBLK_EVENT_LOST_FULL: More blocks are lost than this member can list.  Members that
  *	need those blocks cannot finish catching up.
- * @RAFTBLK_EVENT_HOLDER: Another member (node-id) runs on two machines.  Only the machine
+ * @RAFTBLK_EVENT_COPY: Another member (node-id) runs on two machines.  Only the machine
  *	where it was started later is accepted.  The command get shows the addresses of both.
  * @RAFTBLK_EVENT_SUPERSEDED: This member was started on another machine, later than here.
  *	So it no longer takes part on this machine.
@@ -235,7 +235,7 @@ enum raftblk_event_kind {
 	RAFTBLK_EVENT_REFUSED = 24,
 	RAFTBLK_EVENT_BLOCKS_LOST = 25,
 	RAFTBLK_EVENT_LOST_FULL = 26,
-	RAFTBLK_EVENT_HOLDER = 27,
+	RAFTBLK_EVENT_COPY = 27,
 	RAFTBLK_EVENT_SUPERSEDED = 28,
 	RAFTBLK_EVENT_MEMBER_AWAY = 29,
 	RAFTBLK_EVENT_MEMBER_BACK = 30,
