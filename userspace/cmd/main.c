@@ -43,7 +43,9 @@ static int run(int argc, char **argv)
 	ret = args_parse(&a, v, argc - 2, argv + 2);
 	if (ret)
 		return ret - 1;
-	ret = member_add_name(&a);
+	ret = member_refuse_shards(&a);
+	if (!ret)
+		ret = member_add_name(&a);
 	if (ret)
 		return ret;
 	ret = v->run(&a);

@@ -3,12 +3,14 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <unistd.h>
 
 #include "../lib/address.h"
 #include "../lib/error.h"
 #include "../lib/json.h"
 #include "../lib/text.h"
 #include "../module/nl.h"
+#include "../module/shard.h"
 #include "../module/volume.h"
 #include "../view/status.h"
 #include "parse.h"
@@ -90,6 +92,18 @@ static int only_name(struct json_object *all, char *name, size_t size)
 	return names[0] ? fail(EXIT_USAGE, "name the volume; these are up: %s", names) :
 	       fail(EXIT_ERROR, "no volume is up on this machine; 'raftblk up' starts those on its "
 		    "disks");
+}
+
+int member_refuse_shards(const struct args *a)
+{
+	char volume[RAFTBLK_NAME_LEN];
+
+	for (int i = 0; i < a->nr_pos && strstr(a->verb->args, "NAME"); i++)
+		if (shard_parse(a->pos[i], volume) && !name_problem(volume) &&
+		    access(a->pos[i], F_OK))
+			return fail(EXIT_USAGE, "'%s' is neither a volume's name nor a device. A volume with "
+				    "shards is handled as a whole; name it as '%s'", a->pos[i], volume);
+	return EXIT_OK;
 }
 
 int member_add_name(struct args *a)

@@ -25,4 +25,7 @@ int member_parse_node(const char *volume, const char *text, u32 *id);
  */
 int member_add_name(struct args *a);
 
+/* Names such as VOL/3 are for the tool's own use.  Return EXIT_OK if @a has none. */
+int member_refuse_shards(const struct args *a);
+
 #endif /* RAFTBLK_TOOL_PARSE_H */

@@ -1,4 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0
+#include <errno.h>
+#include <stdio.h>
+
 #include "../lib/json.h"
 #include "../lib/random.h"
 #include "command.h"
@@ -18,7 +21,37 @@ int nl_up(struct nl *nl, const struct nl_disks *disks, struct json_object **repl
 		mnl_attr_put_strz(nlh, RAFTBLK_A_VOLUME_LOG_PATH, disks->log_path);
 		mnl_attr_put_u32(nlh, RAFTBLK_A_VOLUME_LOG_DEVICE_NUMBER, disks->log_rdev);
 	}
+	if (disks->shard)
+		mnl_attr_put_u32(nlh, RAFTBLK_A_VOLUME_SHARD, disks->shard);
 	return nl_call(nl, nlh, &spec_set_volume, reply);
+}
+
+int nl_attach(struct nl *nl, const struct raftblk_disk_ticket *ticket, struct json_object **reply)
+{
+	struct nlmsghdr *nlh = nl_request(nl, RAFTBLK_CMD_UP);
+
+	mnl_attr_put(nlh, RAFTBLK_A_VOLUME_TICKET, sizeof(*ticket), ticket);
+	return nl_call(nl, nlh, &spec_set_volume, reply);
+}
+
+int nl_ticket(struct nl *nl, const char *name, struct raftblk_disk_ticket *ticket)
+{
+	struct nlmsghdr *nlh = nl_request(nl, RAFTBLK_CMD_TOKEN);
+	struct json_object *reply;
+	int err;
+
+	nl_put_volume(nlh, name);
+	err = nl_call(nl, nlh, &spec_set_volume, &reply);
+	if (err)
+		return err;
+	if (!j_get(reply, "ticket")) {
+		snprintf(nl->error, sizeof(nl->error), "this machine is a member, not a client");
+		err = -EINVAL;
+	} else if (member_parse_hex(j_str(reply, "ticket"), (u8 *)ticket, sizeof(*ticket))) {
+		err = nl_misread(nl);
+	}
+	json_object_put(reply);
+	return err;
 }
 
 int member_down(struct nl *nl, const char *name, bool force)

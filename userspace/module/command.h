@@ -7,6 +7,7 @@
 #include <limits.h>
 #include <sys/types.h>
 
+#include "../../kernel/uapi/raftblk_disk.h"
 #include "../lib/token.h"
 #include "nl.h"
 
@@ -15,6 +16,7 @@
  * @path, @rdev: its own device; the path is absolute
  * @thin: that is a thin logical volume
  * @log_path, @log_rdev: the device that its log is on; "" if that is its own
+ * @shard: the shard that the member is a copy of, or 0
  */
 struct nl_disks {
 	char path[PATH_MAX];
@@ -22,10 +24,17 @@ struct nl_disks {
 	bool thin;
 	char log_path[PATH_MAX];
 	dev_t log_rdev;
+	u32 shard;
 };
 
 /* Bring a member up.  @reply: name and minor of its volume; the caller frees it */
 int nl_up(struct nl *nl, const struct nl_disks *disks, struct json_object **reply);
+
+/* The same for a client, which has a ticket instead of a disk. */
+int nl_attach(struct nl *nl, const struct raftblk_disk_ticket *ticket, struct json_object **reply);
+
+/* Get a client's ticket, with the newest members.  Erase it.  -EINVAL: this machine is a member. */
+int nl_ticket(struct nl *nl, const char *name, struct raftblk_disk_ticket *ticket);
 
 /* Take a volume down; @force: even if it is in use. */
 int member_down(struct nl *nl, const char *name, bool force);

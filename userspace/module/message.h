@@ -15,7 +15,7 @@ int nl_misread(struct nl *nl);
 /* Begin a request; then add attributes and call nl_call(). */
 struct nlmsghdr *nl_request(struct nl *nl, u8 cmd);
 
-/* Add the volume: a name, /dev/raftblk/NAME, /dev/raftblkN or raftblkN. */
+/* Add the volume: a name, /dev/raftblk/NAME, /dev/raftblkN, or NAME/3 (see shard.h). */
 void nl_put_volume(struct nlmsghdr *nlh, const char *which);
 
 /*
@@ -30,6 +30,10 @@ int nl_call(struct nl *nl, struct nlmsghdr *nlh, const struct spec_set *set,
  * may come with a remark.  Return EXIT_OK, or an exit code after an error message.
  */
 int nl_order(struct nl *nl, struct nlmsghdr *nlh, const char *which);
+
+/* nl_get(), for a state that is not older than @since.  @overview: see shard_overview() */
+int nl_get_since(struct nl *nl, const char *which, bool overview, u64 since,
+		 struct json_object **volumes);
 
 /* Attributes as a JSON object, NULL if they are malformed. */
 struct json_object *nl_to_json(const struct spec_set *set, const void *attrs, size_t len);

@@ -19,6 +19,7 @@
 #include "first_module.h"
 #include "message.h"
 #include "nl.h"
+#include "shard.h"
 #include "spec.h"
 #include "spec_gen.h"
 
@@ -194,8 +195,14 @@ struct nlmsghdr *nl_request(struct nl *nl, u8 cmd)
 void nl_put_volume(struct nlmsghdr *nlh, const char *which)
 {
 	static const char by_name[] = "/dev/raftblk/";
+	char volume[RAFTBLK_NAME_LEN];
+	u32 shard = shard_parse(which, volume);
 	const char *number = NULL;
 
+	if (shard) {
+		mnl_attr_put_u32(nlh, RAFTBLK_A_VOLUME_SHARD, shard);
+		which = volume;
+	}
 	if (!strncmp(which, by_name, strlen(by_name)))
 		which += strlen(by_name);
 	else if (!strncmp(which, "/dev/raftblk", 12))
@@ -249,7 +256,7 @@ static int get_all(struct nl *nl, struct json_object **volumes)
 	return err;
 }
 
-static int get_state(struct nl *nl, const char *which, struct json_object **volumes)
+static int get_state(struct nl *nl, const char *which, bool overview, struct json_object **volumes)
 {
 	struct json_object *one;
 	struct nlmsghdr *nlh;
@@ -259,6 +266,8 @@ static int get_state(struct nl *nl, const char *which, struct json_object **volu
 		return get_all(nl, volumes);
 	nlh = nl_request(nl, RAFTBLK_CMD_GET);
 	nl_put_volume(nlh, which);
+	if (overview)
+		mnl_attr_put(nlh, RAFTBLK_A_VOLUME_OVERVIEW, 0, NULL);
 	err = nl_call(nl, nlh, volume_set(nl), &one);
 	if (err)
 		return err;
@@ -287,20 +296,25 @@ u64 nl_now(void)
  * The module answers at once with its last published state, which may be a second old, and
  * makes sure that the next answer is newer.  Only a member that hangs does not renew it.
  */
-int nl_get(struct nl *nl, const char *which, struct json_object **volumes)
+int nl_get_since(struct nl *nl, const char *which, bool overview, u64 since,
+		 struct json_object **volumes)
 {
 	struct timespec pause = {};
-	u64 asked = nl_now();
 	int err;
 
 	for (long ms = 1;; ms *= 2) {
-		err = get_state(nl, which, volumes);
-		if (err || nl->first || ms > PATIENCE_MS || is_newer(*volumes, asked))
+		err = get_state(nl, which, overview, volumes);
+		if (err || nl->first || ms > PATIENCE_MS || is_newer(*volumes, since))
 			return err;
 		json_object_put(*volumes);
 		pause.tv_nsec = ms * 1000000;
 		nanosleep(&pause, NULL);
 	}
+}
+
+int nl_get(struct nl *nl, const char *which, struct json_object **volumes)
+{
+	return nl_get_since(nl, which, false, nl_now(), volumes);
 }
 
 int nl_show(struct nl *nl, const char *which, struct json_object **volumes)

@@ -1,0 +1,57 @@
+// SPDX-License-Identifier: GPL-2.0
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "message.h"
+#include "shard.h"
+
+char *shard_name(const char *volume, u32 shard, char *name)
+{
+	if (shard)
+		snprintf(name, SHARD_NAME, "%s/%u", volume, shard);
+	else
+		snprintf(name, SHARD_NAME, "%s", volume);
+	return name;
+}
+
+u32 shard_parse(const char *name, char *volume)
+{
+	size_t len = strcspn(name, "/");
+	unsigned long shard;
+	char *end;
+
+	if (!len || len >= RAFTBLK_NAME_LEN || !name[len] || name[0] == '.' ||
+	    name[len + 1] < '1' || name[len + 1] > '9')
+		return 0;
+	shard = strtoul(name + len + 1, &end, 10);
+	if (*end || shard > RAFTBLK_MAX_SHARDS)
+		return 0;
+	if (volume)
+		snprintf(volume, RAFTBLK_NAME_LEN, "%.*s", (int)len, name);
+	return shard;
+}
+
+static int get(struct nl *nl, const char *volume, u32 shard, bool overview,
+	       struct json_object **state)
+{
+	struct json_object *all;
+	char name[SHARD_NAME];
+	int err = nl_get_since(nl, shard_name(volume, shard, name), overview, nl_now(), &all);
+
+	if (err)
+		return err;
+	*state = json_object_get(json_object_array_get_idx(all, 0));
+	json_object_put(all);
+	return 0;
+}
+
+int shard_overview(struct nl *nl, const char *volume, u32 shard, struct json_object **overview)
+{
+	return get(nl, volume, shard, true, overview);
+}
+
+int shard_copy(struct nl *nl, const char *volume, u32 shard, struct json_object **copy)
+{
+	return get(nl, volume, shard, false, copy);
+}
