@@ -6,20 +6,8 @@
 
 #include "../lib/clock.h"
 #include "../lib/random.h"
-#include "../module/command.h"
 #include "ask.h"
 #include "ask_internal.h"
-
-int ask_as_member(struct ask *q, struct nl *nl, const char *volume)
-{
-	struct token t;
-	int err = member_token(nl, volume, &t, &q->secrets);
-
-	if (!err)
-		memcpy(q->uuid, t.uuid, sizeof(q->uuid));
-	explicit_bzero(&t, sizeof(t));
-	return err;
-}
 
 static int talk(struct ask *q, int fd)
 {
@@ -89,6 +77,17 @@ int ask(struct ask *q, const struct raftblk_addr *remote)
 		if (err)
 			return err;
 	}
+}
+
+int ask_any(struct ask *q, const struct whom *whom, u32 turn)
+{
+	u32 i = 0;
+	int err;
+
+	do {
+		err = ask(q, &whom->addr[(turn + i) % whom->nr]);
+	} while (!q->asked && !q->redirected && ++i < whom->nr && now_ms() < q->deadline);
+	return err;
 }
 
 bool passes(const struct ask *q, int err)

@@ -53,7 +53,8 @@ int ask_join(struct join *join, struct raftblk_super *s, bool look,
 bool ask_is_up(const struct raftblk_super *s, const struct raftblk_addr *addr, const char **why);
 
 /*
- * Ask for a change of a volume that has a member on this machine.
+ * Ask for a change of a volume that is up on this machine.
+ * @volume: the volume, or one of its shards as "VOL/3".  That needs no copy on this machine
  * @c: any but JOIN; returns who and room, see struct raftblk_change
  * Return: 0 or -errno.  The reason is in nl->error, unless it concerns one member
  * (@c->who).

@@ -17,7 +17,8 @@
 /**
  * struct ask - a request
  * @uuid: of the volume
- * @secrets, @by_token: those of a member, or a token; see struct raftblk_handshake
+ * @secrets, @by_token, @by_client: those of a member, or a token; see struct raftblk_handshake
+ * @shard: @uuid is that of a shard, and @secrets are those of its root
  * @incarnation: of the requester's disk
  * @local: address to connect from; strangers may have to wait if there are many
  * @remote: the member that is asked; then the one that it names as leader
@@ -37,6 +38,8 @@ struct ask {
 	u8 uuid[16];
 	struct raftblk_secrets secrets;
 	bool by_token;
+	bool by_client;
+	bool shard;
 	u8 incarnation[16];
 	struct raftblk_addr local;
 	struct raftblk_addr remote;
@@ -49,6 +52,14 @@ struct ask {
 	bool answered;
 	int fd;
 	struct raftblk_line line;
+};
+
+/**
+ * struct whom - the addresses that may lead to the leader, the best first
+ */
+struct whom {
+	u32 nr;
+	struct raftblk_addr addr[RAFTBLK_MAX_MEMBERS];
 };
 
 /* socket.c */
@@ -75,13 +86,21 @@ const char *reason(const struct reason *r, int err);
 /* NULL: only the answer can tell */
 const char *common_reason(const struct ask *q, int err);
 
-/* ask.c */
+/* whom.c.  @group is a volume, or one of its shards as "VOL/3".  Both return 0 or -errno. */
 
-/* Ask in the name of this machine's member, with its present keys.  Return 0 or -errno. */
-int ask_as_member(struct ask *q, struct nl *nl, const char *volume);
+/* Ask in the name of this machine, with its present keys. */
+int ask_as_member(struct ask *q, struct nl *nl, const char *group);
+
+/* Find the addresses to ask, and note in @q who asks from where. */
+int ask_whom(struct ask *q, struct nl *nl, const char *group, struct whom *whom);
+
+/* ask.c */
 
 /* Return 0, the answer's status as -errno, or the error that prevented an answer. */
 int ask(struct ask *q, const struct raftblk_addr *remote);
+
+/* The same with the first of @whom that takes the request.  Each @turn begins with another one. */
+int ask_any(struct ask *q, const struct whom *whom, u32 turn);
 
 /*
  * Could the same request succeed in a moment, because there is no leader now or the

@@ -91,6 +91,25 @@ static const struct reason keys_not_changed[] = {
 	{ 0, NULL }
 };
 
+static const struct reason clients_not_changed[] = {
+	{ EOPNOTSUPP, ASK_NOT_UPGRADED },
+	{ EEXIST, "another client has this name; choose another one, or first run 'raftblk client remove'" },
+	{ ENOSPC, "the volume has 24 clients, and no room for more; first remove one with 'raftblk client "
+		  "remove'" },
+	{ ENOENT, "the volume has no such client; 'raftblk client list' shows them" },
+	{ ETIMEDOUT, "the leader has not confirmed this in time, but it may still happen; when 'raftblk "
+		     "status' shows a majority, see 'raftblk client list'" },
+	{ 0, NULL }
+};
+
+static const struct reason shards_not_used[] = {
+	{ EOPNOTSUPP, "the volume has no shards" },
+	{ EINVAL, "each shard needs a multiple of 1 MiB, and no volume can be larger than 8 EiB" },
+	{ ERANGE, "the volume is larger than that and cannot shrink, because the data beyond the new "
+		  "end would be lost" },
+	{ 0, NULL }
+};
+
 static const struct reason any_change[] = {
 	{ ETIMEDOUT, "the leader has not confirmed the change in time, but the change may still happen; "
 		     "'raftblk status' shows whether it did" },
@@ -108,56 +127,15 @@ static bool leader_may_change(const struct ask *q, int err)
 {
 	if (!q->asked || passes(q, err))
 		return true;
-	/* An answer of this machine's member about itself does not change. */
+	/* An answer of this machine's member about itself does not change.  A copy is not needed. */
 	return q->answered && (err == -EPERM || err == -EIO) &&
-	       memcmp(q->remote.ip, q->local.ip, sizeof(q->local.ip));
+	       (q->shard || memcmp(q->remote.ip, q->local.ip, sizeof(q->local.ip)));
 }
 
-/* Where does a member listen?  The others may not have been told of a new address yet. */
-static int member_address(struct json_object *member, struct raftblk_addr *addr)
+/* The last machine that was asked has no copy.  Its ENOENT must not be taken for an answer. */
+static bool no_copy_answers(const struct ask *q, int err)
 {
-	struct json_object *at = j_get(member, "runs_at");
-
-	return address_from_json(at ? at : j_get(member, "address"), addr);
-}
-
-/* Another member than this machine's, a different one at each @turn; NULL if there is none. */
-static struct json_object *other_member(struct json_object *vol, unsigned int turn)
-{
-	struct json_object *members = j_get(vol, "members");
-	size_t nr = json_object_array_length(members);
-
-	for (size_t i = 0; i < nr; i++) {
-		struct json_object *m = json_object_array_get_idx(members, i);
-
-		if (!j_bool(m, "self") && !(turn-- % (nr - 1)))
-			return m;
-	}
-	return NULL;
-}
-
-/*
- * Find the address of the leader as this machine's member knows it, or else of that member
- * itself.  A member without a disk cannot say who leads, so the others are asked in turn.
- */
-static int find_leader(struct nl *nl, const char *volume, unsigned int turn, struct ask *q,
-		       struct raftblk_addr *to)
-{
-	struct json_object *all, *vol, *leader;
-	int err = nl_get(nl, volume, &all);
-
-	if (err)
-		return err;
-	vol = json_object_array_get_idx(all, 0);
-	leader = member_find(vol, j_u64(vol, "leader"));
-	if (!leader && j_bool(vol, "diskless"))
-		leader = other_member(vol, turn);
-	if (member_address(member_self(vol), &q->local) ||
-	    member_address(leader ? leader : member_self(vol), to) ||
-	    member_parse_hex(j_str(member_self(vol), "incarnation"), q->incarnation, 16))
-		err = -EBADMSG;
-	json_object_put(all);
-	return err;
+	return q->shard && !q->answered && err == -ENOENT;
 }
 
 static void explain_change(const struct ask *q, const struct raftblk_change *c, int err, char *text)
@@ -175,6 +153,8 @@ static void explain_change(const struct ask *q, const struct raftblk_change *c, 
 		[RAFTBLK_CHANGE_UNFENCE] = not_fenced,
 		[RAFTBLK_CHANGE_SHARE] = not_shared,
 		[RAFTBLK_CHANGE_KEYS] = keys_not_changed,
+		[RAFTBLK_CHANGE_CLIENT] = clients_not_changed,
+		[RAFTBLK_CHANGE_SHARDS] = shards_not_used,
 	};
 	const char *why = NULL;
 	char addr[ADDRESS_TEXT];
@@ -185,6 +165,8 @@ static void explain_change(const struct ask *q, const struct raftblk_change *c, 
 		why = c->kind == RAFTBLK_CHANGE_TUNE ? "the leader did not answer" :
 		      "the leader did not answer, but the change may still happen; 'raftblk status' "
 		      "shows whether it did";
+	else if (no_copy_answers(q, err))
+		why = "no machine with a copy of this shard answers; 'raftblk status' shows where they are";
 	if (why) {
 		snprintf(text, NL_ERROR_MAX, "%s", why);
 		return;
@@ -219,22 +201,23 @@ static bool was_removed(const struct ask *q, const struct raftblk_change *c, int
 	if (!q->lost || c->kind != RAFTBLK_CHANGE_REMOVE)
 		return false;
 	return (err == -ENOENT && q->answered) ||
-	       (err == -EKEYREVOKED && curve25519_generate_public(own, q->secrets.private_key) &&
+	       (err == -EKEYREVOKED && !q->shard &&
+		curve25519_generate_public(own, q->secrets.private_key) &&
 		raftblk_keys_owner(&q->secrets.keys, own) == c->to);
 }
 
 static int ask_leader(struct nl *nl, const char *volume, struct ask *q, struct raftblk_change *c)
 {
 	const struct raftblk_wire_resize_resp *r = (void *)q->line.frame.body;
-	struct raftblk_addr to;
-	unsigned int turn = 0;
+	struct whom whom;
+	u32 turn = 0;
 	int err;
 
 	do {
-		err = ask_as_member(q, nl, volume) ?: find_leader(nl, volume, turn++, q, &to);
+		err = ask_as_member(q, nl, volume) ?: ask_whom(q, nl, volume, &whom);
 		if (err)
 			return err;
-		err = ask(q, &to);
+		err = ask_any(q, &whom, turn++);
 		/*
 		 * If there is a body, the answer is about another member, whatever the
 		 * error code is.
@@ -252,29 +235,43 @@ static int ask_leader(struct nl *nl, const char *volume, struct ask *q, struct r
 		return 0;
 	if (err)
 		explain_change(q, c, err, nl->error);
-	else if (q->answer.ctx > raftblk_keys_version(&q->secrets.keys))
+	else if (!q->shard && !q->by_client && q->answer.ctx > raftblk_keys_version(&q->secrets.keys))
 		await_keys(nl, volume, q->answer.ctx);
-	return err;
+	return no_copy_answers(q, err) ? -EHOSTUNREACH : err;
+}
+
+union body {
+	struct raftblk_wire_change change;
+	struct raftblk_wire_keys keys;
+	struct raftblk_wire_client client;
+};
+
+/* Return the length. */
+static u32 encode(const struct raftblk_change *c, union body *body)
+{
+	switch (c->kind) {
+	case RAFTBLK_CHANGE_KEYS:
+		raftblk_keys_encode(c, &body->keys);
+		return sizeof(body->keys);
+	case RAFTBLK_CHANGE_CLIENT:
+		raftblk_client_encode(c, &body->client);
+		return sizeof(body->client);
+	default:
+		raftblk_change_encode(c, &body->change);
+		return sizeof(body->change);
+	}
 }
 
 int ask_change(struct nl *nl, const char *volume, struct raftblk_change *c)
 {
-	bool keys = c->kind == RAFTBLK_CHANGE_KEYS;
-	struct raftblk_wire_keys body;
+	union body body;
 	struct ask q = {
-		.request = {
-			.type = RAFTBLK_MSG_CHANGE_REQ,
-			.body = &body,
-			.body_bytes = keys ? sizeof(body) : sizeof(body.change),
-		},
+		.request = { .type = RAFTBLK_MSG_CHANGE_REQ, .body = &body },
 		.deadline = now_ms() + TOTAL_MS,
 	};
 	int err;
 
-	if (keys)
-		raftblk_keys_encode(c, &body);
-	else
-		raftblk_change_encode(c, &body.change);
+	q.request.body_bytes = encode(c, &body);
 	err = ask_leader(nl, volume, &q, c);
 	explicit_bzero(&q, sizeof(q));
 	explicit_bzero(&body, sizeof(body));

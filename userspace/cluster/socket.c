@@ -106,6 +106,8 @@ int handshake(struct ask *q, int fd)
 	memcpy(h->incarnation, q->incarnation, sizeof(h->incarnation));
 	h->role = RAFTBLK_CONN_JOIN;
 	h->by_token = q->by_token;
+	h->by_client = q->by_client;
+	h->shard = q->shard;
 	h->secrets = q->secrets;
 	h->offers = RAFTBLK_FEATURES;
 	return set_patience(fd, q->deadline, AUTH_MS) ? raftblk_line_connect(&q->line) : -ETIMEDOUT;

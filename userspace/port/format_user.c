@@ -129,7 +129,7 @@ void raftblk_change_encode(const struct raftblk_change *c, struct raftblk_wire_c
 	memset(d, 0, sizeof(*d));
 	d->kind = c->kind;
 	d->to = cpu_to_le32(c->to);
-	if (c->kind == RAFTBLK_CHANGE_RESIZE) {
+	if (c->kind == RAFTBLK_CHANGE_RESIZE || c->kind == RAFTBLK_CHANGE_SHARDS) {
 		d->part = c->assume_zero;
 		d->size = cpu_to_le64(c->size);
 	}
@@ -173,5 +173,15 @@ void raftblk_keys_encode(const struct raftblk_change *c, struct raftblk_wire_key
 	d->change.kind = RAFTBLK_CHANGE_KEYS;
 	d->change.part = c->keys_op;
 	d->seconds = cpu_to_le32(c->seconds);
+	memcpy(d->token, c->token, sizeof(d->token));
+}
+
+void raftblk_client_encode(const struct raftblk_change *c, struct raftblk_wire_client *d)
+{
+	memset(d, 0, sizeof(*d));
+	d->change.kind = RAFTBLK_CHANGE_CLIENT;
+	d->change.part = c->client_op;
+	d->change.to = cpu_to_le32(c->to);
+	memcpy(d->name, c->name, sizeof(d->name));
 	memcpy(d->token, c->token, sizeof(d->token));
 }

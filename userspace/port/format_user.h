@@ -58,5 +58,6 @@ void raftblk_ckpt_alone(struct raftblk_ckpt *c, const struct raftblk_super *s, u
 void raftblk_change_encode(const struct raftblk_change *c, struct raftblk_wire_change *d);
 void raftblk_lock_encode(const struct raftblk_change *c, struct raftblk_wire_lock *d);
 void raftblk_keys_encode(const struct raftblk_change *c, struct raftblk_wire_keys *d);
+void raftblk_client_encode(const struct raftblk_change *c, struct raftblk_wire_client *d);
 
 #endif /* RAFTBLK_FORMAT_USER_H */
