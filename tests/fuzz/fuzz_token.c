@@ -12,12 +12,12 @@
 static bool parse(char *text, size_t size, struct token *t)
 {
 	FILE *f = size ? fmemopen(text, size, "r") : NULL;
-	bool parsed = !token_parse(text, t), is_read;
+	bool parsed = !token_parse(text, TOKEN_JOIN, t), is_read;
 	struct token other;
 
 	if (!f)
 		return parsed;
-	is_read = !token_read(f, false, &other);
+	is_read = !token_read(f, false, TOKEN_JOIN, &other);
 	fclose(f);
 	/* A short line means the same in a file and as an argument. */
 	if (strcspn(text, "\n") == size && size < 4096)
@@ -32,7 +32,7 @@ static void change_valid(const u8 *data, size_t size)
 	u32 i, changed = 0;
 
 	memcpy(&made, data, sizeof(made));
-	FUZZ_CHECK(strlen(token_format(&made, text)) == TOKEN_TEXT - 1);
+	FUZZ_CHECK(strlen(token_format(&made, TOKEN_JOIN, text)) == TOKEN_TEXT - 1);
 	for (i = 0; i < TOKEN_TEXT - 1 && sizeof(made) + i < size; i++) {
 		text[i] ^= data[sizeof(made) + i];
 		changed += !!data[sizeof(made) + i];

@@ -3,7 +3,6 @@
 #include <errno.h>
 #include <stdio.h>
 #include <string.h>
-#include <termios.h>
 #include <unistd.h>
 
 #include "../cluster/ask.h"
@@ -21,6 +20,7 @@
 #include "../module/features.h"
 #include "../module/nl.h"
 #include "args.h"
+#include "given_token.h"
 #include "new_member.h"
 #include "parse.h"
 #include "verbs.h"
@@ -67,47 +67,6 @@ static int check_not_member(struct nl *nl, const u8 *uuid)
 static bool wants_role(const struct args *a, const char *role)
 {
 	return a->opt[OPT_ROLE] && !strcmp(a->opt[OPT_ROLE], role);
-}
-
-/* Read a line from a file or standard input; without echo if it is a terminal. */
-static const char *read_quietly(FILE *f, struct token *t)
-{
-	bool tty = isatty(fileno(f));
-	struct termios old, quiet;
-	const char *why;
-
-	if (tty && !tcgetattr(fileno(f), &old)) {
-		fputs("token (from 'raftblk token' on a member): ", stderr);
-		quiet = old;
-		quiet.c_lflag &= ~ECHO;
-		tcsetattr(fileno(f), TCSANOW, &quiet);
-		why = token_read(f, true, t);
-		tcsetattr(fileno(f), TCSANOW, &old);
-		fputc('\n', stderr);
-	} else {
-		why = token_read(f, false, t);
-	}
-	return why;
-}
-
-static int read_token(const struct args *a, const char *given, struct token *t)
-{
-	const char *why;
-	FILE *f = stdin;
-
-	if (a->opt[OPT_TOKEN]) {
-		why = token_parse(given, t);
-		return why ? fail(EXIT_USAGE, "--token: %s", why) : EXIT_OK;
-	}
-	if (a->opt[OPT_TOKEN_FILE] && strcmp(a->opt[OPT_TOKEN_FILE], "-")) {
-		f = fopen(a->opt[OPT_TOKEN_FILE], "re");
-		if (!f)
-			return fail(code_of(errno), "%s: %m", a->opt[OPT_TOKEN_FILE]);
-	}
-	why = read_quietly(f, t);
-	if (f != stdin)
-		fclose(f);
-	return why ? fail(EXIT_USAGE, "%s", why) : EXIT_OK;
 }
 
 /* A member that replaces another one is of the same kind. */
@@ -261,8 +220,6 @@ static int join_args(const struct args *a, const char *token, struct join *join,
 	if (a->opt[OPT_ROLE] && !wants_role(a, "voter") && !join->learner && !join->witness)
 		return fail(EXIT_USAGE, "--role is voter, learner or witness, not '%s'",
 			    a->opt[OPT_ROLE]);
-	if (a->opt[OPT_TOKEN] && a->opt[OPT_TOKEN_FILE])
-		return fail(EXIT_USAGE, "use --token or --token-file, not both");
 	if (a->opt[OPT_REPLACE] && a->opt[OPT_ROLE])
 		return fail(EXIT_USAGE, "use --role or --replace, not both: a new member gets the role of "
 			    "the one it replaces");
@@ -281,7 +238,7 @@ static int join_args(const struct args *a, const char *token, struct join *join,
 		ret = fail(EXIT_USAGE, "the first address must be another member's address; --addr is the "
 			   "address of this machine");
 	if (!ret)
-		ret = read_token(a, token, &t);
+		ret = token_take(a, token, TOKEN_JOIN, &t);
 	if (ret)
 		return ret;
 	memcpy(s->uuid, t.uuid, sizeof(s->uuid));
@@ -291,17 +248,11 @@ static int join_args(const struct args *a, const char *token, struct join *join,
 	return EXIT_OK;
 }
 
-/* All users can read the arguments of a process, and finding an address may take long. */
 static int join_args_hidden(const struct args *a, struct join *join, struct raftblk_super *s)
 {
-	char token[4 * TOKEN_TEXT] = "";
-	int ret;
+	char token[TOKEN_GIVEN];
+	int ret = token_hide(a, token) ?: join_args(a, token, join, s);
 
-	if (a->opt[OPT_TOKEN]) {
-		snprintf(token, sizeof(token), "%s", a->opt[OPT_TOKEN]);
-		memset((char *)a->opt[OPT_TOKEN], 'x', strlen(a->opt[OPT_TOKEN]));
-	}
-	ret = join_args(a, token, join, s);
 	explicit_bzero(token, sizeof(token));
 	return ret;
 }
@@ -346,10 +297,8 @@ static const struct opt join_opts[] = {
 	  false },
 	{ OPT_REPLACE, "replace", "NODE",
 	  "take the place of the member with this node id", false },
-	{ OPT_TOKEN, "token", "TOKEN",
-	  "the token; other users of this machine can see it for a moment", false },
-	{ OPT_TOKEN_FILE, "token-file", "FILE", "read the token from FILE; - is standard input",
-	  false },
+	OPT_DEF_TOKEN,
+	OPT_DEF_TOKEN_FILE,
 	OPT_DEF_LOG_DEVICE,
 	OPT_DEF_FORCE_DATA,
 	OPT_DEF_YES,

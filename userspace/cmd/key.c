@@ -41,7 +41,7 @@ static int run_token(const struct args *a)
 	ret = seconds ? keys_new_token(&nl, a->pos[0], seconds, a->opt[OPT_ONCE], &t) :
 			keys_plain_token(&nl, a->pos[0], &t);
 	if (!ret) {
-		puts(token_format(&t, text));
+		puts(token_format(&t, TOKEN_JOIN, text));
 		token_warn();
 	}
 	explicit_bzero(&t, sizeof(t));

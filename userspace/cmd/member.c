@@ -70,7 +70,7 @@ static int show_join(struct nl *nl, const struct request *q, struct json_object 
 	if (q->node)
 		printf(" --replace %u", q->node);
 	/* Not as an option, because sudo and the shell note commands. */
-	printf("\n%s\n", token_format(&t, token));
+	printf("\n%s\n", token_format(&t, TOKEN_JOIN, token));
 	if (isatty(STDOUT_FILENO))
 		fprintf(stderr, "\nRun the first line on the new machine, with its device and its address in place "
 			"of the words in capitals.\nIt asks for the token, which is the second line.%s\n",

@@ -7,14 +7,39 @@
 #include "../../kernel/core/base/crc.h"
 #include "token.h"
 
-#define TOKEN_PREFIX	"rb1"
+#define PREFIX_LEN	3
 #define TOKEN_BYTES	(16 + RAFTBLK_KEY_LEN + 4)
 #define TOKEN_FILE_MAX	4096
-#define DAMAGED_TOKEN	"the token was changed when it was copied; 'raftblk token' on a member prints one again"
+
+/* The prefix says what a token is for, so that the wrong verb can refuse it and name the cause. */
+static const struct {
+	const char *prefix;
+	const char *missing, *not_one, *damaged, *misused;
+} kinds[] = {
+	[TOKEN_JOIN] = {
+		"rb1",
+		"no token was given; add --token and what 'raftblk token' prints on a member",
+		"this is not a token; a token has 87 characters and begins with 'rb1'. 'raftblk token' "
+		"on a member prints the right one",
+		"the token was changed when it was copied; 'raftblk token' on a member prints one again",
+		"this token is for 'raftblk join', which makes a member with a disk. For a client, run "
+		"'raftblk client add' on a member",
+	},
+	[TOKEN_CLIENT] = {
+		"rc1",
+		"no token was given; 'raftblk client add' on a member prints one",
+		"this is not a client's token; that has 87 characters and begins with 'rc1'. 'raftblk "
+		"client add' on a member prints one",
+		"the token was changed when it was copied; copy it again from what 'raftblk client add' "
+		"has printed",
+		"this is a client's token, which is for 'raftblk attach'. For a member, run 'raftblk "
+		"token' on a member",
+	},
+};
 
 static const char base32[] = "abcdefghijklmnopqrstuvwxyz234567";
 
-char *token_format(const struct token *t, char *buf)
+char *token_format(const struct token *t, enum token_kind kind, char *buf)
 {
 	u8 raw[TOKEN_BYTES];
 	u32 acc = 0;
@@ -24,7 +49,7 @@ char *token_format(const struct token *t, char *buf)
 	memcpy(raw, t->uuid, 16);
 	memcpy(raw + 16, t->key, RAFTBLK_KEY_LEN);
 	*(__le32 *)(raw + TOKEN_BYTES - 4) = cpu_to_le32(raftblk_crc(raw, TOKEN_BYTES - 4));
-	p += sprintf(p, TOKEN_PREFIX);
+	p = stpcpy(p, kinds[kind].prefix);
 	for (int i = 0; i < TOKEN_BYTES; i++) {
 		acc = acc << 8 | raw[i];
 		for (bits += 8; bits >= 5; bits -= 5)
@@ -58,12 +83,17 @@ static void token_add(char *clean, unsigned char c)
 	}
 }
 
-static bool is_begun(const char *clean)
+static bool begins_as(const char *clean, enum token_kind kind)
 {
-	return !strncmp(clean, TOKEN_PREFIX, strlen(TOKEN_PREFIX));
+	return !strncmp(clean, kinds[kind].prefix, PREFIX_LEN);
 }
 
-static const char *token_decode(const char *text, struct token *t)
+static bool is_begun(const char *clean)
+{
+	return begins_as(clean, TOKEN_JOIN) || begins_as(clean, TOKEN_CLIENT);
+}
+
+static const char *token_decode(const char *text, enum token_kind kind, struct token *t)
 {
 	size_t len = strlen(text);
 	u8 raw[TOKEN_BYTES];
@@ -71,13 +101,14 @@ static const char *token_decode(const char *text, struct token *t)
 	int bits = 0, n = 0;
 
 	if (len != TOKEN_TEXT - 1 || !is_begun(text))
-		return "this is not a token; a token has 87 characters and begins with 'rb1'. 'raftblk "
-		       "token' on a member prints the right one";
-	for (size_t i = strlen(TOKEN_PREFIX); i < len; i++) {
+		return kinds[kind].not_one;
+	if (!begins_as(text, kind))
+		return kinds[!kind].misused;
+	for (size_t i = PREFIX_LEN; i < len; i++) {
 		const char *digit = strchr(base32, text[i]);
 
 		if (!digit)
-			return DAMAGED_TOKEN;
+			return kinds[kind].damaged;
 		acc = acc << 5 | (digit - base32);
 		bits += 5;
 		if (bits >= 8 && n < TOKEN_BYTES) {
@@ -86,26 +117,26 @@ static const char *token_decode(const char *text, struct token *t)
 		}
 	}
 	if (raftblk_crc(raw, TOKEN_BYTES - 4) != le32_to_cpu(*(__le32 *)(raw + TOKEN_BYTES - 4)))
-		return DAMAGED_TOKEN;
+		return kinds[kind].damaged;
 	memcpy(t->uuid, raw, 16);
 	memcpy(t->key, raw + 16, RAFTBLK_KEY_LEN);
 	explicit_bzero(raw, sizeof(raw));
 	return NULL;
 }
 
-const char *token_parse(const char *text, struct token *t)
+const char *token_parse(const char *text, enum token_kind kind, struct token *t)
 {
 	char clean[TOKEN_TEXT + 1] = "";
 	const char *why;
 
 	while (*text)
 		token_add(clean, *text++);
-	why = token_decode(clean, t);
+	why = token_decode(clean, kind, t);
 	explicit_bzero(clean, sizeof(clean));
 	return why;
 }
 
-const char *token_read(FILE *f, bool typed, struct token *t)
+const char *token_read(FILE *f, bool typed, enum token_kind kind, struct token *t)
 {
 	char clean[TOKEN_TEXT + 1] = "";
 	size_t before = 0;
@@ -124,8 +155,7 @@ const char *token_read(FILE *f, bool typed, struct token *t)
 			fputs("\nthe rest of the token: ", stderr);
 		before = len;
 	}
-	why = clean[0] ? token_decode(clean, t) :
-	      "no token was given; add --token and what 'raftblk token' prints on a member";
+	why = clean[0] ? token_decode(clean, kind, t) : kinds[kind].missing;
 	explicit_bzero(clean, sizeof(clean));
 	return why;
 }

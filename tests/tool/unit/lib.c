@@ -18,7 +18,7 @@ static bool file_has(char *bytes, size_t len, const struct token *t)
 {
 	FILE *f = fmemopen(bytes, len, "r");
 	struct token back;
-	bool same = !token_read(f, false, &back) && !memcmp(t, &back, sizeof(back)) && getc(f) != EOF;
+	bool same = !token_read(f, false, TOKEN_JOIN, &back) && !memcmp(t, &back, sizeof(back)) && getc(f) != EOF;
 
 	fclose(f);
 	return same;
@@ -30,9 +30,9 @@ static void test_token_files(void)
 	struct token t, back;
 
 	get_random_bytes(&t, sizeof(t));
-	token_format(&t, text);
+	token_format(&t, TOKEN_JOIN, text);
 	sprintf(file, "\n> %.70s\r\n> %s\r\n", text, text + 70);
-	check(!token_parse(file, &back) && file_has(file, strlen(strcat(file, "next\n")), &t),
+	check(!token_parse(file, TOKEN_JOIN, &back) && file_has(file, strlen(strcat(file, "next\n")), &t),
 	      "a token that a mail program has wrapped and quoted");
 	sprintf(file, "\xef\xbb\xbf%s\r\nnext\r\n", text);
 	check(file_has(file, strlen(file), &t), "a token after a byte order mark");
@@ -49,17 +49,17 @@ void test_token(void)
 
 	for (int i = 0; i < 200; i++) {
 		get_random_bytes(&t, sizeof(t));
-		token_format(&t, text);
+		token_format(&t, TOKEN_JOIN, text);
 		snprintf(line, sizeof(line), " %s\r\n", text);
-		same = same && strlen(text) == TOKEN_TEXT - 1 && !token_parse(line, &back) &&
+		same = same && strlen(text) == TOKEN_TEXT - 1 && !token_parse(line, TOKEN_JOIN, &back) &&
 		       !memcmp(&t, &back, sizeof(t));
 		/* Any other character in any place must be noticed. */
 		text[3 + i % 84] = text[3 + i % 84] == 'q' ? 'r' : 'q';
-		found = found && (token_parse(text, &back) || !memcmp(&t, &back, sizeof(t)));
+		found = found && (token_parse(text, TOKEN_JOIN, &back) || !memcmp(&t, &back, sizeof(t)));
 	}
 	check(same, "200 tokens come back as they were");
 	check(found, "a changed character in a token is found");
-	check(token_parse("", &back) && token_parse("rb1", &back), "half a token is none");
+	check(token_parse("", TOKEN_JOIN, &back) && token_parse("rb1", TOKEN_JOIN, &back), "half a token is none");
 	test_token_files();
 }
 
