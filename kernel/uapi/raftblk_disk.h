@@ -441,13 +441,14 @@ struct raftblk_disk_writers {
 /**
  * struct raftblk_disk_client - a machine that may use the volume without a disk
  * @id: its node id, above RAFTBLK_CLIENT_IDS; 0: this place is free
- * @name: see raftblk_client_name_ok(); NUL padded
+ * @number: of the newest secret when it was added.  It can attach only until there is a newer one
+ * @name: letters, digits and ".-_", with a letter first; NUL padded
  * @token: the secret of its handshakes
  * @key: its public key; all zeros until it has attached
  */
 struct raftblk_disk_client {
 	__le32 id;
-	__le32 reserved;
+	__le32 number;
 	char name[RAFTBLK_NAME_LEN];
 	__u8 token[RAFTBLK_KEY_LEN];
 	__u8 key[RAFTBLK_KEY_LEN];

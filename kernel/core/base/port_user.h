@@ -136,4 +136,8 @@ static inline void list_move_tail(struct list_head *item, struct list_head *list
 	     &pos->member != (list); \
 	     pos = n, n = list_next_entry(n, member))
 
+/* Outside the kernel, the core runs in one thread. */
+#define READ_ONCE(x)		(x)
+#define WRITE_ONCE(x, value)	((x) = (value))
+
 #endif /* RAFTBLK_PORT_USER_H */

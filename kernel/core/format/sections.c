@@ -34,7 +34,8 @@ u32 raftblk_section_encode(void *to, u32 type, const void *content, u32 bytes)
 
 	d->type = cpu_to_le32(type);
 	d->bytes = cpu_to_le32(bytes);
-	memcpy(d + 1, content, bytes);
+	if (content)
+		memcpy(d + 1, content, bytes);
 	return space_of(d);
 }
 

@@ -36,7 +36,7 @@ static inline u32 raftblk_section_space(u32 bytes)
 	return sizeof(struct raftblk_disk_section) + round_up(bytes, 8);
 }
 
-/* Write a section to @to, which is zeroed.  Return the space that it takes. */
+/* Write a section to @to, which is zeroed.  @content may be NULL.  Return its space. */
 u32 raftblk_section_encode(void *to, u32 type, const void *content, u32 bytes);
 
 /* The section after @prev in the valid list @s, the first one if @prev is NULL; NULL at the end. */

@@ -18,6 +18,21 @@ const struct raftblk_writer *raftblk_writers_find(const struct raftblk_writers *
 	return &none;
 }
 
+u64 raftblk_writers_epoch(const struct raftblk_writers *t)
+{
+	const struct raftblk_writer *w;
+	u64 epoch = 0;
+
+	for_each_row(w, t)
+		epoch = max(epoch, w->nonce);
+	return epoch;
+}
+
+static u32 room_with(u64 features)
+{
+	return features & RAFTBLK_FEATURE_CLIENTS ? RAFTBLK_USER_ROWS : RAFTBLK_WRITER_ROWS;
+}
+
 /* ---- writes ---- */
 
 /* Return the number of the row that may write with @token, or t->nr. */
@@ -56,7 +71,7 @@ static struct raftblk_writer *row_for(struct raftblk_writers *t, u32 node)
 	for_each_row(w, t)
 		if (w->node == node)
 			return w;
-	if (!node || t->nr == RAFTBLK_WRITER_ROWS)
+	if (!node || t->nr == t->room)
 		return NULL;
 	t->nr++;
 	*w = (struct raftblk_writer){ .node = node };
@@ -168,6 +183,8 @@ bool raftblk_writers_step(struct raftblk_writers *t, const struct raftblk_entry 
 {
 	if (raftblk_entry_is_data(e))
 		return step_write(t, e);
+	if (e->op == RAFTBLK_OP_SECTIONS)
+		t->room = max(t->room, room_with(e->sector));
 	if (e->op == RAFTBLK_OP_OWNER) {
 		step_owner(t, e->sector, e->token, index);
 	} else if (e->op == RAFTBLK_OP_ACCESS && t->stored) {
@@ -209,12 +226,31 @@ void raftblk_writer_decode(struct raftblk_writer *w, const struct raftblk_disk_w
 	};
 }
 
+u32 raftblk_writers_bytes(u64 features)
+{
+	return offsetof(struct raftblk_disk_writers, row) +
+	       room_with(features) * sizeof(struct raftblk_disk_writer);
+}
+
+/* The rows of a section, which may be more than the struct has.  Set @nr to their number. */
+static struct raftblk_disk_writer *rows_of(const struct raftblk_disk_writers *d, u32 *nr)
+{
+	const struct raftblk_disk_section *head = (const struct raftblk_disk_section *)d - 1;
+	u32 at = offsetof(struct raftblk_disk_writers, row);
+
+	*nr = (le32_to_cpu(head->bytes) - at) / sizeof(struct raftblk_disk_writer);
+	return (void *)d + at;
+}
+
 void raftblk_writers_load(struct raftblk_writers *t, const struct raftblk_snapshot *s)
 {
 	const struct raftblk_disk_writers *d =
 		raftblk_sections_content(&s->sections, RAFTBLK_SECTION_WRITERS);
+	const struct raftblk_disk_writer *row;
+	u32 nr;
 
 	memset(t, 0, sizeof(*t));
+	t->room = room_with(raftblk_sections_features(&s->sections));
 	t->owner = s->owner;
 	t->stored = raftblk_sections_features(&s->sections) & RAFTBLK_FEATURE_WRITERS;
 	if (!t->stored || !d) {
@@ -222,21 +258,23 @@ void raftblk_writers_load(struct raftblk_writers *t, const struct raftblk_snapsh
 		return;
 	}
 	t->shared = le64_to_cpu(d->flags) & RAFTBLK_WRITERS_SHARED;
-	for (; t->nr < RAFTBLK_WRITER_ROWS && d->row[t->nr].node; t->nr++)
-		raftblk_writer_decode(&t->row[t->nr], &d->row[t->nr]);
+	for (row = rows_of(d, &nr); t->nr < min(nr, t->room) && row[t->nr].node; t->nr++)
+		raftblk_writer_decode(&t->row[t->nr], &row[t->nr]);
 }
 
 void raftblk_writers_store(const struct raftblk_writers *t, struct raftblk_snapshot *s)
 {
 	struct raftblk_disk_writers *d =
 		raftblk_sections_edit(&s->sections, RAFTBLK_SECTION_WRITERS);
-	u32 i;
+	struct raftblk_disk_writer *row;
+	u32 i, nr;
 
 	if (!t->stored || !d)
 		return;
-	memset(d, 0, sizeof(*d));
+	row = rows_of(d, &nr);
+	memset(row, 0, nr * sizeof(*row));
 	d->flags = cpu_to_le64(t->shared ? RAFTBLK_WRITERS_SHARED : 0);
-	for (i = 0; i < t->nr; i++)
-		raftblk_writer_encode(&t->row[i], &d->row[i]);
+	for (i = 0; i < min(nr, t->nr); i++)
+		raftblk_writer_encode(&t->row[i], &row[i]);
 	raftblk_sections_seal(&s->sections);
 }

@@ -28,14 +28,16 @@ struct raftblk_writer {
  * @stored: the volume has RAFTBLK_FEATURE_WRITERS.  Without it, the table has only the owner's row,
  *	and that counts from the snapshot with which this member began
  * @shared: several machines may write
+ * @room: how many rows there may be
  * @row: @nr of them
  */
 struct raftblk_writers {
 	struct raftblk_owner owner;
 	bool stored;
 	bool shared;
+	u32 room;
 	u32 nr;
-	struct raftblk_writer row[RAFTBLK_WRITER_ROWS];
+	struct raftblk_writer row[RAFTBLK_USER_ROWS];
 };
 
 /* Get the table as of a snapshot. */
@@ -52,10 +54,16 @@ bool raftblk_writers_allow(const struct raftblk_writers *t, u64 token);
 /* Return the row of @node, or one that is all zeros. */
 const struct raftblk_writer *raftblk_writers_find(const struct raftblk_writers *t, u32 node);
 
+/* In a shard, where nonces are epochs: return the highest one that any claim has had. */
+u64 raftblk_writers_epoch(const struct raftblk_writers *t);
+
+/* The length of the section that holds the table, in a volume with @features. */
+u32 raftblk_writers_bytes(u64 features);
+
 /* Has @node a row, or could it get one? */
 static inline bool raftblk_writers_have_room(const struct raftblk_writers *t, u32 node)
 {
-	return t->nr < RAFTBLK_WRITER_ROWS || raftblk_writers_find(t, node)->node;
+	return t->nr < t->room || raftblk_writers_find(t, node)->node;
 }
 
 static inline bool raftblk_writer_writes(const struct raftblk_writer *w)

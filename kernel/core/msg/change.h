@@ -44,7 +44,8 @@ struct raftblk_asker {
  * @tune: TUNE: which settings to change, RAFTBLK_TUNE_*.  The new values are in @io_timeout_ms and
  *	@quorum_reads, and the new rates of member @to in @member.rate_min and rate_max
  * @paxos: ELECTION: elect leaders by Paxos, not by Raft
- * @shared: SHARE: several machines may write
+ * @shared: SHARE: several machines may write.  If not, a shard needs the root's owner in @to, with
+ *	the id under which it writes there, or 0
  * @by: FENCE: node id of the member that asks, or 0
  * @fenced_at: UNFENCE: index of the entry that has fenced the member: the version of its row
  * @learner: JOIN: the joiner stays a learner.  Ignored with @witness or @member.replaces
@@ -94,7 +95,8 @@ struct raftblk_asker {
  *   address; -EBUSY: the member is the last voter with data; -ETXTBSY: the member has the device
  *   open for writing; -EHOSTDOWN: the other voters that can be reached are no majority
  * - JOIN: -ENOENT: there is no member to replace; -ENOSPC: too many members;
- *   -EOPNOTSUPP: a member with data cannot replace a witness, nor the reverse; -EIDRM: the joiner
+ *   -EOPNOTSUPP: a member with data cannot replace a witness, nor the reverse, and a volume with
+ *   shards has neither witnesses nor learners; -EIDRM: the joiner
  *   was removed again; -EPROTONOSUPPORT: the joiner lacks a feature of the volume
  * - TRANSFER: -ENOENT: @to is no voter; -EOPNOTSUPP: @to is a witness
  * - RESIZE: -EINVAL: not a multiple of RAFTBLK_BLOCK_SECTORS; -EFBIG: no volume can be that large;
@@ -107,7 +109,8 @@ struct raftblk_asker {
  *   away; -EINVAL: one of the features needs another one; -E2BIG: the sections are full
  * - ELECTION, FENCE, UNFENCE, SHARE, KEYS: -EOPNOTSUPP: the volume lacks the feature
  * - CLIENT: -EOPNOTSUPP: the volume lacks the feature; -EEXIST: another client has the name;
- *   -ENOSPC: there are too many clients; -ENOENT: there is no client @to
+ *   -ENOSPC: there are too many clients; -ENOENT: there is no client @to; -EKEYEXPIRED: the
+ *   volume has got a new secret before the client has attached, so ADD it again
  * - SHARDS: -EOPNOTSUPP: this is no root; -EINVAL: not whole stripes, or too large; -ERANGE: it
  *   would shrink
  * - KEYS: -ENOSPC: there is no room for another token

@@ -52,7 +52,9 @@ static int decode_election(struct raftblk_change *c, const struct raftblk_wire_c
 static int decode_share(struct raftblk_change *c, const struct raftblk_wire_change *d)
 {
 	c->shared = d->part;
-	return names_member(d) || d->part > 1 || d->size ? -EPROTO : 0;
+	c->to = le32_to_cpu(d->to);
+	return (d->to && (d->part || !raftblk_is_client(c->to))) || d->family || d->port ||
+	       d->rate_max || d->part > 1 || d->size ? -EPROTO : 0;
 }
 
 static int decode_fence(struct raftblk_change *c, const struct raftblk_wire_change *d)

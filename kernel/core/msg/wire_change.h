@@ -65,7 +65,8 @@ enum raftblk_client_op {
  *	TUNE: RAFTBLK_TUNE_* flags; for ELECTION: 1 for Paxos; for SHARE: 1 for shared
  * @family, @port, @addr: for SET: new address of the member, or all 0 to keep the present one.  For
  *	TUNE: @family is 1 if a majority has to confirm each read, else 0
- * @to: node id of the member to change; 0 for RESIZE, UPGRADE, ELECTION, SHARE and SHARDS
+ * @to: node id of the member to change; 0 for RESIZE, UPGRADE, ELECTION and SHARDS.  For SHARE
+ *	see change.h
  * @io_timeout: for TUNE: in milliseconds; else 0
  * @size: for RESIZE: size of the volume in sectors; for SHARDS: of each shard
  * @features: for UPGRADE: the features to switch on

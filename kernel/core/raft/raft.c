@@ -112,6 +112,8 @@ void raft_become_follower(struct raft *r, u64 now, u64 term, u32 leader)
 		r->voted_for = 0;
 		raft_vote_changed(r, now);
 	}
+	if (r->quiet.on)
+		r->quiet = (struct raft_quiet){ .ended_at = now };
 	r->role = RAFT_FOLLOWER;
 	r->leader = leader;
 	r->lead.term_start = 0;
@@ -218,7 +220,9 @@ void raft_term_from_log(struct raft *r, u64 now)
 void raft_tick(struct raft *r, u64 now)
 {
 	raft_recall_tick(r, now);
-	if (r->role == RAFT_LEADER)
+	if (r->quiet.on)
+		raft_quiet_tick(r, now);
+	else if (r->role == RAFT_LEADER)
 		raft_lead_tick(r, now);
 	else if (r->recall.sure && now >= raft_election_due(r))
 		raft_campaign(r, now, false);
@@ -230,6 +234,8 @@ u64 raft_deadline(const struct raft *r)
 
 	if (!r->recall.sure)
 		return at;
+	if (r->quiet.on)
+		return min(at, raft_quiet_deadline(r));
 	return min(at, r->role == RAFT_LEADER ? r->lead.tick_at : raft_election_due(r));
 }
 
@@ -379,6 +385,7 @@ static void poll_heartbeat(struct raft *r, struct raft_peer *p, struct raftblk_m
 	m->heartbeat.owner_node = r->device.owner.node;
 	m->heartbeat.owner_token = r->device.owner.token;
 	m->heartbeat.behind = p->progress == RAFT_BEHIND;
+	m->heartbeat.quiet = r->quiet.on;
 }
 
 static void poll_heartbeat_resp(struct raft *r, u64 now, struct raft_peer *p,
@@ -390,6 +397,7 @@ static void poll_heartbeat_resp(struct raft *r, u64 now, struct raft_peer *p,
 	m->ack.sent_at = p->heartbeat.sent_at;
 	m->ack.askers = raft_askers(r, now);
 	m->ack.holding = r->device.holding;
+	m->ack.wake = r->quiet.objects;
 	poll_state(r, m);
 }
 

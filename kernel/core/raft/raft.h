@@ -155,6 +155,7 @@ struct raft {
 	struct raft_paxos paxos;
 	struct raft_recall recall;
 	struct raft_stuck stuck;
+	struct raft_quiet quiet;
 
 	struct raftblk_config config;
 	struct {
@@ -282,6 +283,9 @@ void raft_commit_told(struct raft *r, const struct raftblk_msg *m);
 
 /* This member has stopped for good.  Only note who leads: @leader, or 0 if that is not known. */
 void raft_resign(struct raft *r, u64 now, u32 leader);
+
+/* This is no member, and has no log.  Take @config as the list of peers. */
+void raft_adopt(struct raft *r, const struct raftblk_config *config);
 
 /* Make @id the guest, and return its state.  Return NULL if it is no newcomer. */
 struct raft_peer *raft_guest(struct raft *r, u64 now, u32 id);
@@ -451,6 +455,13 @@ bool raft_is_aside(const struct raft *r, u64 now);
 /* Hand leadership to the best successor, if there is one and raft_transfer_due() allows it. */
 void raft_step_aside(struct raft *r, u64 now);
 
+/* May this leader go quiet? */
+bool raft_is_settled(const struct raft *r, u64 now);
+void raft_quiet_begin(struct raft *r, u64 now);
+
+/* Wake up, if quiet.  @wait: a follower counts the leader as heard just now. */
+void raft_quiet_end(struct raft *r, u64 now, bool wait);
+
 /* Has this leader heard from a majority within the last election time? */
 bool raft_has_quorum(const struct raft *r, u64 now);
 
@@ -517,11 +528,16 @@ const char *raft_role_name(enum raft_role role);
 
 /* ---- what only the replica knows ---- */
 
-/* @opening: an open for writing waits here, so this member needs a leader soon. */
+/* @opening: this member is to lead soon, for example because an open for writing waits here. */
 static inline void raft_set_device(struct raft *r, const struct raft_device *device, bool opening)
 {
 	r->device = *device;
 	r->election.needed = device->holding || opening;
+}
+
+static inline void raft_set_busy(struct raft *r, bool busy)
+{
+	r->quiet.busy = busy;
 }
 
 static inline void raft_set_quorum_reads(struct raft *r, bool on)

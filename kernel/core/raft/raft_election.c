@@ -75,7 +75,7 @@ void raft_election_reset(struct raft *r, u64 now)
 
 void raft_leader_heard(struct raft *r, u64 now, u32 leader)
 {
-	if (r->term == r->election.heard_term)
+	if (r->term == r->election.heard_term && !r->quiet.on && !r->quiet.objects)
 		r->election.gap = max(r->election.gap, min(now - r->election.heard_leader_at,
 							   r->params.election_ns));
 	r->election.heard_leader = leader;

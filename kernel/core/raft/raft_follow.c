@@ -309,6 +309,7 @@ void raft_receive_heartbeat(struct raft *r, u64 now, const struct raftblk_msg *m
 	/* Make the gap a little shorter with each heartbeat: by half in 35 seconds. */
 	r->election.gap -= r->election.gap / 512;
 	r->follow.behind = m->heartbeat.behind;
+	raft_quiet_heartbeat(r, now, m->heartbeat.quiet);
 	raft_follow_commit(r, m->heartbeat.commit);
 	p = raft_peer(r, m->from);
 	if (p) {

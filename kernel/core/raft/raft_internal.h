@@ -97,6 +97,11 @@ void raft_name_previous(const struct raft *r, const struct raft_peer *p, struct 
 u16 raft_gather(struct raft *r, const struct raft_peer *p, u32 *bytes);
 bool raft_lead_poll(struct raft *r, u64 now, struct raft_peer *p, struct raftblk_msg *m);
 
+/* raft_quiet.c; the last two only while the group is quiet */
+void raft_quiet_heartbeat(struct raft *r, u64 now, bool quiet);
+void raft_quiet_tick(struct raft *r, u64 now);
+u64 raft_quiet_deadline(const struct raft *r);
+
 /* raft_read.c */
 /* Compute the lease again: an answer to a heartbeat has come, or the members have changed. */
 void raft_lease_renew(struct raft *r);

@@ -350,4 +350,19 @@ struct raft_stuck {
 	u64 pause;
 };
 
+/**
+ * struct raft_quiet - raft_quiet.c: a group that has nothing to do
+ * @on: heartbeats come seldom; @ended_at: when that last ended
+ * @beat_at: leader: when the next ones are due
+ * @busy: set by the replica: this member has something to do
+ * @objects: follower: its answers to heartbeats ask the leader to wake up
+ */
+struct raft_quiet {
+	bool on;
+	bool busy;
+	bool objects;
+	u64 beat_at;
+	u64 ended_at;
+};
+
 #endif /* RAFTBLK_RAFT_PARTS_H */

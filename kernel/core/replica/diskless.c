@@ -35,11 +35,16 @@ void raftblk_diskless_settle(struct raftblk_replica *rep)
 	raftblk_queue_drop(rep);
 	raftblk_reads_take_back(rep);
 	raftblk_opens_step(rep);
+	raftblk_confirm_step(rep);
 	raftblk_replica_requests_expire(rep);
 	raftblk_replica_reads_step(rep);
 	if (!raftblk_forward_hears(rep) && rep->now >= rep->forward.wish_at)
 		guest_next(rep);
 	raftblk_forward_step(rep);
+	if (raftblk_replica_is_client(rep))
+		raftblk_client_step(rep);
+	if (raftblk_replica_is_root(rep))
+		raftblk_roster_step(rep);
 }
 
 void raftblk_diskless_receive(struct raftblk_replica *rep, struct raftblk_msg *m)

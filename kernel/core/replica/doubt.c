@@ -148,7 +148,7 @@ static enum raftblk_doubt doubt_request(struct raftblk_replica *rep, const struc
 	u32 i;
 
 	if (!raftblk_replica_admits_others(rep) || m->term != rep->raft.term ||
-	    raftblk_config_find(&rep->raft.config, m->from) < 0)
+	    !raftblk_is_user(rep, m->from))
 		return RAFTBLK_DOUBT_NONE;
 	if (m->type == RAFTBLK_MSG_GET)
 		return range_fits(rep, m->get.sector, m->get.nsect) ? RAFTBLK_DOUBT_NONE :

@@ -26,6 +26,12 @@ void raftblk_replica_restart(struct raftblk_replica *rep, const struct raftblk_s
 	raftblk_feature_restart(rep);
 }
 
+void raftblk_replica_assume(struct raftblk_replica *rep, u64 sectors)
+{
+	rep->size = max(rep->size, sectors);
+	rep->writers.stored = true;
+}
+
 static void track_cut(struct raftblk_replica *rep, u64 from)
 {
 	raftblk_track_cut(rep, from);

@@ -49,6 +49,9 @@ bool raftblk_replica_greeted(struct raftblk_replica *rep, u64 now, u32 id,
 	raftblk_replica_wake(rep, now);
 	if (!is_in_touch(rep))
 		return false;
+	/* Members find out among themselves which of two machines is the right one. */
+	if (raftblk_replica_is_client(rep))
+		return true;
 	if (raft_is_superseded(&rep->raft, now, id, g)) {
 		raft_supersede(&rep->raft);
 		replica_leave(rep, RAFTBLK_EVENT_SUPERSEDED);
@@ -66,10 +69,24 @@ bool raftblk_replica_greeted(struct raftblk_replica *rep, u64 now, u32 id,
 void raftblk_replica_connected(struct raftblk_replica *rep, u64 now, u32 id)
 {
 	raftblk_replica_wake(rep, now);
+	if (raftblk_is_client(id)) {
+		raftblk_viewer_connected(rep, id);
+		return;
+	}
+	if (!raftblk_replica_is_client(rep))
+		raftblk_replica_stir(rep, now);
 	raft_peer_connected(&rep->raft, now, id);
 	raftblk_lost_retry(rep);
 	if (id == rep->forward.leader)
 		raftblk_forward_again(rep);
+}
+
+void raftblk_replica_reset(struct raftblk_replica *rep, u64 now, u32 id)
+{
+	if (raftblk_replica_is_client(rep))
+		return;
+	raftblk_replica_stir(rep, now);
+	raft_peer_reset(&rep->raft, id);
 }
 
 /* Writes that wait for room in the log may hold the memory that apply needs to make room. */
@@ -82,7 +99,7 @@ void raftblk_replica_relieve(struct raftblk_replica *rep, bool all)
 
 void raftblk_replica_resumed(struct raftblk_replica *rep, u64 now, u64 seed)
 {
-	raftblk_replica_wake(rep, now);
+	raftblk_replica_stir(rep, now);
 	if (!raftblk_replica_halted(rep))
 		raft_resumed(&rep->raft, now, seed);
 }
@@ -139,9 +156,11 @@ static void receive_own(struct raftblk_replica *rep, struct raftblk_msg *m)
 		return;
 	/*
 	 * Ignore messages from nodes that are not members.  The exceptions are answers of the
-	 * leader, because it may have joined after this member's configuration was made.
+	 * leader, because it may have joined after this member's configuration was made, and
+	 * requests of clients.
 	 */
-	if (slot < 0 && (!raftblk_msg_kind(m->type)->from_guest || m->from != rep->raft.leader))
+	if (slot < 0 && !raftblk_is_client(m->from) &&
+	    (!raftblk_msg_kind(m->type)->from_guest || m->from != rep->raft.leader))
 		return;
 	receiver[m->type](rep, slot, m);
 	raftblk_replica_track(rep);
@@ -154,14 +173,29 @@ static bool is_of_latest_life(struct raftblk_replica *rep, const struct raftblk_
 	       raft_accepts_life(&rep->raft, rep->now, m->from, m->life);
 }
 
+/* Does @m count?  A client may send only what a user sends. */
+static bool is_heeded(struct raftblk_replica *rep, const struct raftblk_msg_kind *kind,
+		      const struct raftblk_msg *m)
+{
+	if (raftblk_replica_halted(rep) && !raftblk_replica_is_diskless(rep))
+		return false;
+	if (raftblk_is_client(m->from) && (!kind->from_user || !raftblk_is_user(rep, m->from)))
+		return false;
+	return is_of_latest_life(rep, kind, m) && !raftblk_replica_doubts(rep, m);
+}
+
 void raftblk_replica_receive(struct raftblk_replica *rep, u64 now, struct raftblk_msg *m)
 {
 	const struct raftblk_msg_kind *kind = raftblk_msg_kind(m->type);
 	u32 i;
 
 	raftblk_replica_wake(rep, now);
-	if ((!raftblk_replica_halted(rep) || raftblk_replica_is_diskless(rep)) &&
-	    is_of_latest_life(rep, kind, m) && !raftblk_replica_doubts(rep, m)) {
+	if (raftblk_replica_is_client(rep)) {
+		if (!rep->stopping)
+			raftblk_client_receive(rep, m);
+	} else if (is_heeded(rep, kind, m)) {
+		if (rep->super.shard)
+			raftblk_quiet_hears(rep, m);
 		if (rep->fault)
 			raftblk_diskless_receive(rep, m);
 		else if (kind->consensus)
@@ -191,6 +225,17 @@ void raftblk_replica_log_written(struct raftblk_replica *rep, u64 now, u64 id, i
 }
 
 /* ---- consequences of events ---- */
+
+/* Is anything going on here that needs the other members, or that they should hear of? */
+static bool is_busy(const struct raftblk_replica *rep)
+{
+	const struct raft *r = &rep->raft;
+
+	return r->incomplete || r->proof.index || r->stuck.disk || r->follow.behind ||
+	       !r->recall.sure || rep->lost.list.nr || rep->serve.end || rep->served.nr ||
+	       rep->verify.state != RAFTBLK_VERIFY_OFF || raftblk_repair_is_active(rep) ||
+	       !list_empty(&rep->change.waiting);
+}
 
 /* This runs after each event, so it leaves out parts that have nothing to do. */
 static void replica_settle(struct raftblk_replica *rep)
@@ -230,7 +275,13 @@ static void replica_settle(struct raftblk_replica *rep)
 		raftblk_serve_step(rep);
 	if (rep->serve.end || rep->verify.state != RAFTBLK_VERIFY_OFF)
 		raftblk_verify_step(rep);
+	if (rep->super.shard)
+		raftblk_quiet_step(rep, is_busy(rep));
 	raftblk_health_step(rep);
+	if (raftblk_replica_is_root(rep))
+		raftblk_roster_step(rep);
+	if (rep->viewers.nr)
+		raftblk_view_step(rep);
 }
 
 /* This runs before each action, so it calls only the part that has something. */
@@ -282,6 +333,8 @@ static bool users_poll(struct raftblk_replica *rep, u32 ready, struct raftblk_ms
 	if (rep->now < rep->senders.until && raftblk_progress_poll(rep, ready, m))
 		return true;
 	if (rep->served.nr && raftblk_got_poll(rep, ready, m))
+		return true;
+	if (rep->viewers.owed && raftblk_view_poll(rep, m))
 		return true;
 	return rep->forward.wish_at && raftblk_forward_poll(rep, ready, m);
 }

@@ -25,6 +25,8 @@
 #include "../raft/raft.h"
 #include "parts.h"
 
+struct raftblk_replica;
+
 /**
  * struct raftblk_open - a request to open the device for writing; ends with RAFTBLK_ACT_OPENED
  * @deadline: when to give up, 0: never
@@ -38,6 +40,9 @@
  * @token: set by the replica: token of the newest owner when the open began; ~0: it was not known
  * @ctx: set by the replica: an answer of the leader with a lower ctx does not count, because it
  *	answers a question that was asked before this open
+ * @epoch: 0, or this is the claim of a shard.  It also ends with -EBUSY if there was a later one
+ * @shared: of a claim: the volume is shared.  The replica sets that, too, if the open succeeds
+ * @granted: set by the replica: the token, if the open succeeds
  */
 struct raftblk_open {
 	u64 deadline;
@@ -47,6 +52,9 @@ struct raftblk_open {
 	struct list_head link;
 	u64 token;
 	u64 ctx;
+	u64 epoch;
+	bool shared;
+	u64 granted;
 };
 
 /**
@@ -172,6 +180,8 @@ struct raftblk_action {
  * @hash_key: key for comparing blocks, until the volume has one in its sections
  * @public_key: belongs to this member's private key
  * @random: makes secrets and tokens
+ * @reaches: can a message be queued now on the connection of client @id with @role?  With
+ *	RAFTBLK_CONN_ANY: has it a connection at all?  NULL: no client connects
  */
 struct raftblk_replica_params {
 	struct raft_params raft;
@@ -193,6 +203,7 @@ struct raftblk_replica_params {
 	struct raftblk_hash_key hash_key;
 	u8 public_key[RAFTBLK_KEY_LEN];
 	void (*random)(void *buf, size_t bytes);
+	bool (*reaches)(const struct raftblk_replica *rep, u32 id, u32 role);
 };
 
 #define RAFTBLK_REPLICA_PARAMS_DEFAULT { \
@@ -276,7 +287,7 @@ static inline bool raftblk_gate_confirms(const struct raftblk_read_gate *gate, u
  * are named beside it, only those may write it.  @raft and @log are changed by their functions.
  */
 struct raftblk_replica {
-	struct raftblk_super super;		/* start.c, admin/resize.c */
+	struct raftblk_super super;		/* start.c, client.c, admin/resize.c */
 	struct raftblk_replica_params params;
 	struct raftblk_payload_ops ops;		/* start.c */
 	struct raft raft;
@@ -296,6 +307,8 @@ struct raftblk_replica {
 	struct raftblk_track track;		/* common/track.c */
 	struct raftblk_features feature;	/* common/feature.c */
 	struct raftblk_keyring keyring;		/* common/feature.c, admin/keys.c */
+	struct raftblk_roster roster;		/* common/roster.c */
+	struct raftblk_quiet quiet;		/* common/quiet.c */
 	struct raftblk_disk disk;		/* common/disk.c */
 	struct raftblk_owed owed[RAFTBLK_MAX_MEMBERS];
 
@@ -330,6 +343,7 @@ struct raftblk_replica {
 	struct raftblk_health health;		/* admin/health.c, trouble.c */
 	struct raftblk_verify verify;		/* admin/verify.c */
 	struct raftblk_locks locks;		/* admin/lock.c */
+	struct raftblk_viewers viewers;		/* admin/view.c */
 
 	bool stopping;				/* start.c */
 	u64 size;				/* follow.c */
@@ -339,6 +353,7 @@ struct raftblk_replica {
 	struct raftblk_save save;		/* ckpt.c */
 	struct raftblk_voting vote;		/* vote.c */
 	struct raftblk_told told;		/* tell.c */
+	struct raftblk_outside outside;		/* client.c */
 	struct raftblk_idle idle;		/* replica.c */
 };
 
@@ -364,6 +379,50 @@ int raftblk_replica_init(struct raftblk_replica *rep, const struct raftblk_super
 			 struct raftblk_entry *slot, const struct raftblk_reader *reader,
 			 struct raftblk_vmap *vmap, u64 now, u64 life,
 			 struct raftblk_recovered *found);
+
+/**
+ * raftblk_client_init() - start a client, which has no disk
+ * @super: identity, geometry and secrets.  The node id is that of a client
+ * @config: the members to dial.  For a shard: those of the root
+ * @view: the one from the ticket; NULL for a shard
+ *
+ * The other functions are the same as for a member.  Its only actions are SEND, DONE, OPENED and
+ * EVENT.  The caller dials each member of raft.config, and says when a connection is made.
+ */
+void raftblk_client_init(struct raftblk_replica *rep, const struct raftblk_super *super,
+			 const struct raftblk_config *config, const struct raftblk_disk_view *view,
+			 const struct raftblk_replica_params *params,
+			 const struct raftblk_payload_ops *ops, u64 now, u64 life);
+
+static inline bool raftblk_replica_is_client(const struct raftblk_replica *rep)
+{
+	return raftblk_is_client(rep->super.node_id);
+}
+
+/* Is this group the root of a volume with shards? */
+static inline bool raftblk_replica_is_root(const struct raftblk_replica *rep)
+{
+	return rep->super.shards && !rep->super.shard;
+}
+
+/* The size of the device.  Not for a shard. */
+static inline u64 raftblk_replica_sectors(const struct raftblk_replica *rep)
+{
+	return rep->super.shards ? rep->super.shards * rep->roster.shard_sectors : rep->size;
+}
+
+/*
+ * A shard, member or client: call this at its start, and when the roster of the root on this
+ * machine has a new version.
+ */
+void raftblk_replica_follow_root(struct raftblk_replica *rep, u64 now,
+				 const struct raftblk_roster *root);
+
+/* Member: describe the group for a client. */
+void raftblk_replica_view(const struct raftblk_replica *rep, struct raftblk_disk_view *v);
+
+/* Something is about to happen.  A quiet shard wakes up, and its client looks for the leader. */
+void raftblk_replica_stir(struct raftblk_replica *rep, u64 now);
 
 /*
  * Drop all payload references.  There must be no request, open or change left: first call
@@ -393,8 +452,11 @@ u64 raftblk_replica_deadline(const struct raftblk_replica *rep);
 /* @m has arrived from an authenticated peer.  Takes over its payload references. */
 void raftblk_replica_receive(struct raftblk_replica *rep, u64 now, struct raftblk_msg *m);
 
-/* There is a new connection to peer @id, so messages in flight on the old one are lost. */
+/* There is a new connection to peer or client @id, so messages on the old one are lost. */
 void raftblk_replica_connected(struct raftblk_replica *rep, u64 now, u32 id);
+
+/* The connections to member @id were reset, see raft_peer_reset(). */
+void raftblk_replica_reset(struct raftblk_replica *rep, u64 now, u32 id);
 
 /* The machine may have been restored from a VM snapshot with its memory, see raft_resumed(). */
 void raftblk_replica_resumed(struct raftblk_replica *rep, u64 now, u64 seed);
@@ -411,6 +473,22 @@ void raftblk_replica_open(struct raftblk_replica *rep, u64 now, struct raftblk_o
  * up its right, and writes that have not ended end with -EIO.
  */
 void raftblk_replica_close(struct raftblk_replica *rep, u64 now);
+
+/*
+ * Have the log confirm that this node still has its right.  That ends like an open: with 0; -EBUSY:
+ * it has not; -ETIMEDOUT; or as the replica ends.  One at a time, and not while writes wait.
+ */
+void raftblk_replica_confirm(struct raftblk_replica *rep, u64 now, struct raftblk_open *open);
+
+/* Fence this node, if it has the right to write, because it is fenced in another group. */
+void raftblk_replica_lose(struct raftblk_replica *rep, u64 now);
+
+/* While @on, this owner lets other nodes open. */
+void raftblk_replica_yield(struct raftblk_replica *rep, u64 now, bool on);
+
+/* Have the requests of a writer that does not lead stood still for a long time? */
+bool raftblk_replica_is_stalled(const struct raftblk_replica *rep);
+
 void raftblk_replica_change(struct raftblk_replica *rep, u64 now, struct raftblk_change *c);
 
 /* Set params.io_timeout_ns.  For requests that wait already, the time counts from @now. */

@@ -24,6 +24,26 @@ static bool kind_agrees(const struct raftblk_super *super, const struct raftblk_
 	return slot < 0 || raftblk_member_has_data(&config->member[slot]) == !!super->data_sectors;
 }
 
+void raftblk_replica_prepare(struct raftblk_replica *rep, const struct raftblk_super *super,
+			     const struct raftblk_replica_params *params,
+			     const struct raftblk_payload_ops *ops, u64 now, u64 life)
+{
+	memset(rep, 0, sizeof(*rep));
+	rep->super = *super;
+	rep->params = *params;
+	rep->ops = *ops;
+	raftblk_replica_wake(rep, now);
+	raftblk_requests_init(rep);
+	raftblk_owner_init(rep);
+	raftblk_changes_init(rep);
+	raftblk_health_init(rep, life);
+	/*
+	 * Start request numbers above all that were used before this restart.  Otherwise a late
+	 * answer to an old request could be taken for the answer to a new one.
+	 */
+	rep->ctx = life;
+}
+
 int raftblk_replica_init(struct raftblk_replica *rep, const struct raftblk_super *super,
 			 const struct raftblk_vote *vote, const struct raftblk_ckpt *ckpt,
 			 const struct raftblk_replica_params *params,
@@ -39,19 +59,12 @@ int raftblk_replica_init(struct raftblk_replica *rep, const struct raftblk_super
 	if ((raftblk_super_features(super) | raftblk_sections_features(&ckpt->applied.sections)) &
 	    ~params->features)
 		return -EOPNOTSUPP;
-	memset(rep, 0, sizeof(*rep));
-	rep->super = *super;
-	rep->params = *params;
-	rep->ops = *ops;
-	raftblk_replica_wake(rep, now);
+	raftblk_replica_prepare(rep, super, params, ops, now, life);
 	rep->ckpt = *ckpt;
 	raftblk_feature_init(rep);
 	raftblk_apply_init(rep, &raftblk_apply_users);
 	raftblk_lost_init(rep);
-	raftblk_requests_init(rep);
-	raftblk_owner_init(rep);
-	raftblk_changes_init(rep);
-	raftblk_health_init(rep, life);
+	raftblk_owner_load(rep);
 	rep->vmap = vmap;
 	/* After a rescue, the data area may have changes that the map does not know of. */
 	if (!(ckpt->flags & RAFTBLK_CKPT_F_VMAP))
@@ -74,11 +87,6 @@ int raftblk_replica_init(struct raftblk_replica *rep, const struct raftblk_super
 	raftblk_tell_init(rep);
 	raftblk_replica_ckpt_init(rep);
 	raftblk_vote_init(rep, vote);
-	/*
-	 * Start request numbers above all that were used before this restart.  Otherwise a late
-	 * answer to an old request could be taken for the answer to a new one.
-	 */
-	rep->ctx = life;
 	raftblk_catchup_init(rep);
 	raft_log_durable(&rep->raft, now);
 	raftblk_replica_track(rep);
@@ -102,6 +110,7 @@ void raftblk_replica_end_all(struct raftblk_replica *rep)
 
 	raftblk_replica_requests_end(rep, status);
 	raftblk_replica_opens_end(rep, status, 0);
+	raftblk_confirm_end(rep, status);
 	raftblk_replica_changes_end(rep, status);
 	raftblk_verify_end(rep, status);
 	raftblk_queue_drop(rep);

@@ -73,6 +73,6 @@ bool raftblk_size_next(struct raftblk_replica *rep, struct raftblk_action *a)
 	a->type = RAFTBLK_ACT_EVENT;
 	a->event.type = RAFTBLK_EVENT_RESIZED;
 	a->event.a = 0;
-	a->event.b = rep->size;
+	a->event.b = raftblk_replica_sectors(rep);
 	return true;
 }

@@ -16,8 +16,10 @@ static int member_check(struct raftblk_replica *rep, const struct raftblk_change
 
 	if (!rep->writers.stored)
 		return -EOPNOTSUPP;
-	if (raftblk_config_find(&rep->raft.config, c->to) < 0)
-		return -ENOENT;
+	/* The roster may not have a new client yet. */
+	if (!raftblk_is_user(rep, c->to))
+		return raftblk_user_has_left(rep, c->to) ||
+		       (!rep->super.shard && raftblk_sections_are_newest(rep)) ? -ENOENT : -EAGAIN;
 	return raftblk_writers_have_room(t, c->to) ? 0 : -EAGAIN;
 }
 
@@ -90,8 +92,9 @@ static int share_begin(struct raftblk_replica *rep, struct raftblk_change *c)
 
 static int unshare_begin(struct raftblk_replica *rep, struct raftblk_change *c)
 {
-	u32 stays;
-	int nr = raftblk_writers_held(rep, 0, &stays);
+	u32 stays = c->to;
+	/* Idle writers of a shard are silent.  The root has decided who stays. */
+	int nr = rep->super.shard ? 0 : raftblk_writers_held(rep, 0, &stays);
 
 	if (nr < 0 || nr > 1)
 		return nr < 0 ? nr : -ETXTBSY;

@@ -9,11 +9,22 @@
 void raftblk_settings_init(struct raftblk_replica *rep);
 void raftblk_replica_config_moved(struct raftblk_replica *rep);
 int raftblk_election_begin(struct raftblk_replica *rep, struct raftblk_change *c);
+int raftblk_shards_begin(struct raftblk_replica *rep, struct raftblk_change *c);
 
 /* access.c */
 int raftblk_fence_begin(struct raftblk_replica *rep, struct raftblk_change *c);
 int raftblk_unfence_begin(struct raftblk_replica *rep, struct raftblk_change *c);
 int raftblk_share_begin(struct raftblk_replica *rep, struct raftblk_change *c);
+
+/* clients.c */
+int raftblk_client_begin(struct raftblk_replica *rep, struct raftblk_change *c);
+/* As raftblk_replica_may_ask(), if a client asks. */
+int raftblk_client_may_ask(const struct raftblk_replica *rep, const struct raftblk_change *c);
+
+/* view.c */
+void raftblk_viewer_connected(struct raftblk_replica *rep, u32 id);
+void raftblk_view_step(struct raftblk_replica *rep);
+bool raftblk_view_poll(struct raftblk_replica *rep, struct raftblk_msg *m);
 
 /* change.c */
 void raftblk_changes_init(struct raftblk_replica *rep);

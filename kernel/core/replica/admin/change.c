@@ -39,7 +39,7 @@ void raftblk_replica_changes_end(struct raftblk_replica *rep, int status)
 
 void raftblk_replica_change(struct raftblk_replica *rep, u64 now, struct raftblk_change *c)
 {
-	raftblk_replica_wake(rep, now);
+	raftblk_replica_stir(rep, now);
 	c->status = 0;
 	c->leader = 0;
 	c->index = 0;
@@ -88,9 +88,9 @@ void raftblk_replica_changes_cut(struct raftblk_replica *rep, u64 from)
 
 int raftblk_replica_unreachable(const struct raftblk_replica *rep)
 {
-	u64 patience = rep->told.lead_since + rep->raft.params.election_ns;
+	u64 since = max(rep->told.lead_since, rep->raft.quiet.ended_at);
 
-	return rep->now < patience ? -EAGAIN : -EHOSTDOWN;
+	return rep->now < since + rep->raft.params.election_ns ? -EAGAIN : -EHOSTDOWN;
 }
 
 static int propose_config(struct raftblk_replica *rep, struct raftblk_config *config,
@@ -192,6 +192,10 @@ static int join_begin(struct raftblk_replica *rep, struct raftblk_change *c)
 
 	if (!raftblk_replica_admits(rep, c->features))
 		return -EPROTONOSUPPORT;
+	if (rep->super.shards && (c->witness || c->learner))
+		return -EOPNOTSUPP;
+	if (!rep->super.shard != !c->member.machine)
+		return -EINVAL;
 	if (rep->keyring.version && join_has_to_wait(rep, c))
 		return -EAGAIN;
 	if (known) {
@@ -205,7 +209,8 @@ static int join_begin(struct raftblk_replica *rep, struct raftblk_change *c)
 	/* Wait for a pending RESIZE, because the joiner was not asked for room for the new size. */
 	if (raftblk_resize_is_pending(rep))
 		return -EAGAIN;
-	if (rep->raft.config.nr >= RAFTBLK_MEMBERS_LIMIT)
+	if (rep->raft.config.nr >= RAFTBLK_MEMBERS_LIMIT ||
+	    rep->raft.config.next_id >= RAFTBLK_CLIENT_IDS)
 		return -ENOSPC;
 	*config = rep->raft.config;
 	c->member.flags = c->learner && !c->witness ? 0 : RAFTBLK_MEMBER_PROMOTE;
@@ -315,6 +320,8 @@ static int set_build(struct raftblk_replica *rep, struct raftblk_config *config,
 		m->flags |= RAFTBLK_MEMBER_PROMOTE;
 	if (c->role != RAFTBLK_SET_LEARNER)
 		return 0;
+	if (rep->super.shards)
+		return -EOPNOTSUPP;
 	m->flags &= ~RAFTBLK_MEMBER_PROMOTE;
 	if (!votes)
 		return 0;
@@ -425,6 +432,8 @@ static int (*const change_begin[])(struct raftblk_replica *rep, struct raftblk_c
 	[RAFTBLK_CHANGE_UNFENCE] = raftblk_unfence_begin,
 	[RAFTBLK_CHANGE_SHARE] = raftblk_share_begin,
 	[RAFTBLK_CHANGE_KEYS] = raftblk_keys_begin,
+	[RAFTBLK_CHANGE_CLIENT] = raftblk_client_begin,
+	[RAFTBLK_CHANGE_SHARDS] = raftblk_shards_begin,
 };
 
 static void entry_step(struct raftblk_replica *rep, struct raftblk_change *c)

@@ -61,6 +61,8 @@ bool raftblk_replica_has_majority(const struct raftblk_replica *rep, u64 now)
 {
 	const struct raft *r = &rep->raft;
 
+	if (r->quiet.on)
+		return true;
 	return r->role == RAFT_LEADER ? raft_has_quorum(r, now) :
 	       r->leader && now < r->election.heard_leader_at + 2 * r->params.election_ns;
 }
@@ -229,6 +231,19 @@ static bool look_at_members(struct raftblk_replica *rep)
 	return look_at_self(rep, unheard) || news;
 }
 
+/* Nobody had to answer or report while the group was quiet. */
+static void excuse_silence(struct raftblk_replica *rep)
+{
+	struct raftblk_member_health *h;
+
+	raftblk_for_each(h, rep->health.member) {
+		h->heard_at = rep->now;
+		h->stored_at = rep->now;
+		h->said_at = h->said_at ? rep->now : 0;
+	}
+	rep->health.majority_at = rep->now;
+}
+
 /*
  * Check who answers, and what gets done.  While there is a leader, no raftblk_remind() is needed,
  * because heartbeats cause events.
@@ -240,8 +255,11 @@ void raftblk_health_step(struct raftblk_replica *rep)
 	bool news;
 	u32 i;
 
-	if (r->removed || (r->leader ? rep->now < all->look_at : !raftblk_due(rep, all->look_at)))
+	if (r->removed || r->quiet.on ||
+	    (r->leader ? rep->now < all->look_at : !raftblk_due(rep, all->look_at)))
 		return;
+	if (r->quiet.ended_at > all->looked_at)
+		excuse_silence(rep);
 	all->looked_at = rep->now;
 	all->look_at = rep->now + r->params.election_ns / LOOKS;
 	if (!r->leader)

@@ -207,8 +207,10 @@ int raftblk_replica_may_ask(const struct raftblk_replica *rep, const struct raft
 	const struct raftblk_disk_keys *k = raftblk_replica_keys(rep);
 	bool joins = c->kind == RAFTBLK_CHANGE_JOIN;
 
-	if (!rep->keyring.version)
+	if (!rep->keyring.version && c->asker.kind != RAFTBLK_ASKER_CLIENT)
 		return raftblk_replica_keys_change(rep) ? -EAGAIN : 0;
+	if (c->asker.kind == RAFTBLK_ASKER_CLIENT)
+		return raftblk_client_may_ask(rep, c);
 	if (joins && (!raftblk_sections_are_newest(rep) || secret_is_due(rep)))
 		return -EAGAIN;
 	if (c->asker.kind == RAFTBLK_ASKER_SELF)

@@ -8,7 +8,7 @@
 /* May @node take a lock, or have one confirmed? */
 static bool may_hold(const struct raftblk_replica *rep, u32 node)
 {
-	return raftblk_config_find(&rep->raft.config, node) >= 0 &&
+	return raftblk_is_user(rep, node) &&
 	       !raftblk_writer_is_banned(raftblk_writers_find(&rep->track.writers, node));
 }
 

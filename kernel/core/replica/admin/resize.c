@@ -191,6 +191,8 @@ int raftblk_resize_begin(struct raftblk_replica *rep, struct raftblk_change *c)
 	const struct raft *r = &rep->raft;
 	int err;
 
+	if (raftblk_replica_is_root(rep))
+		return -EOPNOTSUPP;
 	/*
 	 * If the log has an uncommitted RESIZE entry, wait, because it may be for the same size,
 	 * for example if a user has repeated the request.  Then nothing is left to do when the

@@ -61,6 +61,24 @@ int raftblk_election_begin(struct raftblk_replica *rep, struct raftblk_change *c
 	return c->paxos ? -EOPNOTSUPP : 0;
 }
 
+int raftblk_shards_begin(struct raftblk_replica *rep, struct raftblk_change *c)
+{
+	const __le64 sectors = cpu_to_le64(c->size);
+	__le64 list[2] = { };
+	u32 bytes = raftblk_section_encode(list, RAFTBLK_SECTION_SHARDS, &sectors, sizeof(sectors));
+
+	if (!raftblk_replica_is_root(rep))
+		return -EOPNOTSUPP;
+	if (!raftblk_shard_sectors_ok(rep->super.shards, c->size))
+		return -EINVAL;
+	if (!rep->feature.on || !raftblk_sections_are_newest(rep))
+		return -EAGAIN;
+	if (c->size <= rep->roster.shard_sectors)
+		return c->size == rep->roster.shard_sectors ? 0 : -ERANGE;
+	/* The change ends above, when the device has its new size here. */
+	return raftblk_sections_propose(rep, 0, list, bytes, &c->index) ?: -EAGAIN;
+}
+
 int raftblk_replica_give_notice(struct raftblk_replica *rep, u64 now,
 				const struct raftblk_notice *n)
 {

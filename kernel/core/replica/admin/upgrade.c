@@ -39,15 +39,14 @@ static int upgrade_propose(struct raftblk_replica *rep, u64 features, u64 *index
 {
 	const struct raftblk_hash_key key = raftblk_replica_hash_key(rep);
 	const __le64 word[] = { cpu_to_le64(key.word[0]), cpu_to_le64(key.word[1]) };
-	static const struct raftblk_disk_writers room;
 	__le64 *list = rep->scratch.body.sections;
 	u32 bytes;
 
 	memset(list, 0, sizeof(rep->scratch.body.sections));
 	bytes = raftblk_section_encode(list, RAFTBLK_SECTION_HASH_KEY, word, sizeof(word));
-	if (features & ~rep->feature.on & RAFTBLK_FEATURE_WRITERS)
-		bytes += raftblk_section_encode((u8 *)list + bytes, RAFTBLK_SECTION_WRITERS, &room,
-						sizeof(room));
+	if (features & ~rep->feature.on & (RAFTBLK_FEATURE_WRITERS | RAFTBLK_FEATURE_CLIENTS))
+		bytes += raftblk_section_encode((u8 *)list + bytes, RAFTBLK_SECTION_WRITERS, NULL,
+						raftblk_writers_bytes(features));
 	if (features & ~rep->feature.on & RAFTBLK_FEATURE_KEYS)
 		bytes += raftblk_keys_first(rep, (u8 *)list + bytes);
 	return raftblk_sections_propose(rep, features, list, bytes, index);

@@ -87,7 +87,7 @@ int raftblk_replica_verify(struct raftblk_replica *rep, u64 now, bool repair, u3
 	struct raftblk_verify *v = &rep->verify;
 	u32 all, present, i;
 
-	raftblk_replica_wake(rep, now);
+	raftblk_replica_stir(rep, now);
 	if (!raft_leads(&rep->raft) || raftblk_replica_is_witness(rep))
 		return -EREMOTE;
 	if (v->state != RAFTBLK_VERIFY_OFF)

@@ -111,6 +111,8 @@ static inline bool raftblk_catchup_drains(const struct raftblk_replica *rep)
 
 /* event.c */
 void raftblk_replica_fault(struct raftblk_replica *rep, int err);
+/* A client runs like a member whose disk has failed. */
+void raftblk_replica_do_without_disk(struct raftblk_replica *rep);
 void raftblk_replica_event(struct raftblk_replica *rep, enum raftblk_event_kind type, s64 a, u64 b);
 void raftblk_replica_event3(struct raftblk_replica *rep, enum raftblk_event_kind type, s64 a, u64 b,
 			    u64 c);
@@ -118,9 +120,22 @@ bool raftblk_event_next(struct raftblk_replica *rep, struct raftblk_action *a);
 
 /* msg.c */
 int raftblk_replica_leader_slot(const struct raftblk_replica *rep);
-void raftblk_replica_msg(const struct raftblk_replica *rep, struct raftblk_msg *m, u8 type,
-			 u32 slot);
+void raftblk_replica_msg_to(const struct raftblk_replica *rep, struct raftblk_msg *m, u8 type,
+			    u32 id);
+/* Can member or client @id get a message now?  @ready: see raft_poll(); @role: RAFTBLK_CONN_* */
+bool raftblk_user_is_ready(const struct raftblk_replica *rep, u32 ready, u32 id, u32 role);
 void raftblk_owed_clear(struct raftblk_replica *rep);
+
+static inline void raftblk_replica_msg(const struct raftblk_replica *rep, struct raftblk_msg *m,
+				       u8 type, u32 slot)
+{
+	raftblk_replica_msg_to(rep, m, type, rep->raft.peer[slot].id);
+}
+
+static inline bool raftblk_client_is_connected(const struct raftblk_replica *rep, u32 id)
+{
+	return rep->params.reaches && rep->params.reaches(rep, id, RAFTBLK_CONN_ANY);
+}
 
 /* Receives messages of one type.  The sender is raft.config.member[@slot]. */
 typedef void raftblk_receiver(struct raftblk_replica *rep, u32 slot, struct raftblk_msg *m);
@@ -159,6 +174,22 @@ typedef void raftblk_receiver(struct raftblk_replica *rep, u32 slot, struct raft
 #define RAFTBLK_RECEIVER_NAME(type, function)	function
 
 raftblk_receiver RAFTBLK_RECEIVERS(RAFTBLK_RECEIVER_NAME);
+
+/* roster.c */
+/* Is @id a member, or a client that may use this group? */
+bool raftblk_is_user(const struct raftblk_replica *rep, u32 id);
+/* The opposite, but only if it is certain.  The roster may not have a new client yet. */
+bool raftblk_user_has_left(const struct raftblk_replica *rep, u32 id);
+/* The applied sections or the view may have changed. */
+void raftblk_roster_follow(struct raftblk_replica *rep);
+/* For a root, and for a shard */
+void raftblk_roster_step(struct raftblk_replica *rep);
+void raftblk_roster_take(struct raftblk_replica *rep, const struct raftblk_roster *root);
+
+/* quiet.c; for a shard */
+void raftblk_quiet_hears(struct raftblk_replica *rep, const struct raftblk_msg *m);
+/* @busy: something goes on here that needs the other members */
+void raftblk_quiet_step(struct raftblk_replica *rep, bool busy);
 
 /* wish.c */
 void raftblk_ckpt_wish(struct raftblk_replica *rep, enum raftblk_wish wish);

@@ -42,6 +42,12 @@ bool raftblk_event_next(struct raftblk_replica *rep, struct raftblk_action *a)
 	return true;
 }
 
+void raftblk_replica_do_without_disk(struct raftblk_replica *rep)
+{
+	rep->fault = -ENODEV;
+	rep->diskless = true;
+}
+
 /* Could the other members do without this one?  They need a majority, and a voter with data. */
 static bool others_suffice(const struct raft *r)
 {

@@ -116,6 +116,7 @@ void raftblk_sections_follow(struct raftblk_replica *rep)
 	raftblk_sections_paxos(&rep->applied.sections, &paxos);
 	raft_set_paxos(&rep->raft, paxos);
 	keyring_follow(rep);
+	raftblk_roster_follow(rep);
 }
 
 void raftblk_feature_restart(struct raftblk_replica *rep)

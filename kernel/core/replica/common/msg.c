@@ -12,13 +12,22 @@ int raftblk_replica_leader_slot(const struct raftblk_replica *rep)
 	return max(raftblk_config_find(&r->config, r->leader), -1);
 }
 
-void raftblk_replica_msg(const struct raftblk_replica *rep, struct raftblk_msg *m, u8 type,
-			 u32 slot)
+bool raftblk_user_is_ready(const struct raftblk_replica *rep, u32 ready, u32 id, u32 role)
+{
+	int slot = raftblk_config_find(&rep->raft.config, id);
+
+	if (slot >= 0)
+		return ready & (1U << (16 * role + slot));
+	return raftblk_is_client(id) && rep->params.reaches && rep->params.reaches(rep, id, role);
+}
+
+void raftblk_replica_msg_to(const struct raftblk_replica *rep, struct raftblk_msg *m, u8 type,
+			    u32 id)
 {
 	memset(m, 0, sizeof(*m));
 	m->type = type;
 	m->from = rep->raft.id;
-	m->to = rep->raft.peer[slot].id;
+	m->to = id;
 	m->term = rep->raft.term;
 	m->life = rep->raft.recall.life;
 }

@@ -4,6 +4,7 @@
 #define RAFTBLK_COMMON_PARTS_H
 
 #include "event.h"
+#include "../../format/clients.h"
 #include "../../format/writers.h"
 #include "../../raft/raft.h"
 
@@ -44,6 +45,37 @@ struct raftblk_track {
 	u64 unapplied_bytes;
 	u64 replay_end;
 	struct raftblk_writers writers;
+};
+
+/**
+ * struct raftblk_roster - who may use a volume.  A shard has a copy of that of its root
+ * @version: grows with each change of these fields, or of the keyring
+ * @client, @added: the ids in struct raftblk_disk_clients, and its count
+ *
+ * The rest is kept up to date only if the volume has shards:
+ * @machines: the committed configuration of the root
+ * @away: bit i: machines.member[i] does not answer
+ * @shard_sectors: what the device uses of each shard
+ * @io_timeout_ns: the root's parameter
+ */
+struct raftblk_roster {
+	u64 version;
+	u32 client[RAFTBLK_MAX_CLIENTS];
+	u32 added;
+	u32 away;
+	u64 shard_sectors;
+	u64 io_timeout_ns;
+	struct raftblk_config machines;
+};
+
+/**
+ * struct raftblk_quiet - a shard: is there anything to do?
+ * @stirred_at: when there last was
+ * @last: the last entry of the log at that time
+ */
+struct raftblk_quiet {
+	u64 stirred_at;
+	u64 last;
 };
 
 /**

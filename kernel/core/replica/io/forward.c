@@ -12,6 +12,8 @@
 #define WINDOW_WRITES	64		/* sent, and not known to be committed */
 #define WINDOW_BYTES	(4U << 20)
 #define PATIENCE_MAX	8		/* in election times */
+#define STALL_TIMES	8		/* the same */
+#define AWAKE_TIMES	2		/* the same */
 
 /* Send all writes again that the leader has not appended. */
 static void go_back(struct raftblk_replica *rep)
@@ -80,13 +82,18 @@ static void writes_watch(struct raftblk_replica *rep)
 	go_back(rep);
 }
 
+static bool requests_wait(const struct raftblk_replica *rep)
+{
+	return !list_empty(&rep->write.waiting) || !list_empty(&rep->write.proposed) ||
+	       !list_empty(&rep->read.waiting);
+}
+
 /* An open that the leader answers may have to wait for long, so that is no stall. */
 static void requests_watch(struct raftblk_replica *rep)
 {
 	u64 done = rep->write.completed + rep->read.completed;
 	struct raftblk_forward *f = &rep->forward;
-	bool waits = !list_empty(&rep->write.waiting) || !list_empty(&rep->write.proposed) ||
-		     !list_empty(&rep->read.waiting);
+	bool waits = requests_wait(rep);
 
 	if (!rep->owner.token)
 		waits = !list_empty(&rep->owner.opens) && !raftblk_forward_hears(rep);
@@ -95,14 +102,45 @@ static void requests_watch(struct raftblk_replica *rep)
 	f->done = done;
 }
 
+bool raftblk_replica_is_stalled(const struct raftblk_replica *rep)
+{
+	return rep->owner.token && rep->forward.wish_at && requests_wait(rep) &&
+	       rep->now > rep->forward.fine_at + STALL_TIMES * rep->raft.params.election_ns;
+}
+
+/* A claim does not have to be kept up, so the client of a shard lets the shard go quiet. */
+static bool is_asleep(struct raftblk_replica *rep, enum raftblk_wish_kind wish)
+{
+	struct raftblk_forward *f = &rep->forward;
+
+	if (f->asleep)
+		f->fine_at = rep->now;
+	if (requests_wait(rep) || (wish != RAFTBLK_WISH_NONE && wish != RAFTBLK_WISH_WRITE))
+		f->used_at = rep->now;
+	f->asleep = rep->super.shard &&
+		    raftblk_due(rep, max(f->used_at, rep->quiet.stirred_at) +
+				     AWAKE_TIMES * rep->raft.params.election_ns);
+	return f->asleep;
+}
+
+static bool needs_leader(struct raftblk_replica *rep, enum raftblk_wish_kind wish)
+{
+	if (raftblk_replica_is_client(rep))
+		return !is_asleep(rep, wish);
+	/* No machine uses a shard through its member. */
+	if (rep->super.shard && list_empty(&rep->change.waiting))
+		return false;
+	/* Without a disk, only PROGRESS says who leads, and a change has to know that. */
+	return wish || rep->read.remote || (rep->diskless && !list_empty(&rep->change.waiting));
+}
+
 void raftblk_forward_step(struct raftblk_replica *rep)
 {
 	enum raftblk_wish_kind wish = raftblk_owner_wish(rep);
 	struct raftblk_forward *f = &rep->forward;
 	int slot = raftblk_forward_slot(rep);
 
-	/* Without a disk, only PROGRESS says who leads, and a change has to know that. */
-	if (!wish && !rep->read.remote && (!rep->diskless || list_empty(&rep->change.waiting))) {
+	if (!needs_leader(rep, wish)) {
 		raftblk_forward_again(rep);
 		f->wish = wish;
 		return;
@@ -139,6 +177,7 @@ static bool wish_poll(struct raftblk_replica *rep, u32 ready, struct raftblk_msg
 			.echo = f->clock,
 			.holding = raftblk_owner_insists(rep),
 			.stalled = rep->now > f->fine_at + r->params.election_ns,
+			.shared = raftblk_owner_shares(rep),
 		};
 		return true;
 	}
@@ -256,8 +295,9 @@ void raftblk_receive_progress(struct raftblk_replica *rep, u32 slot, struct raft
 	if (fresh) {
 		f->taken = rep->stream.row.count;
 		go_back(rep);
-		raftblk_gets_again(rep);
 	}
+	if (fresh || m->progress.again)
+		raftblk_gets_again(rep);
 	if (row.version == f->version)
 		progress_taken(rep, &m->progress, fresh);
 	if (m->status && m->ctx == rep->owner.nonce)

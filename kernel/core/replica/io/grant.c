@@ -31,6 +31,22 @@ static bool peer_holds(const struct raftblk_replica *rep, u32 slot)
 	return p->holding && rep->now < p->heard_at + rep->raft.params.election_ns;
 }
 
+/*
+ * A client wishes only at the leader that it knows, and takes a while to find a new one.  The
+ * client of a shard is silent while it has nothing to do.
+ */
+static int client_holds(struct raftblk_replica *rep, const struct raftblk_writer *w)
+{
+	if (rep->super.shard)
+		return raftblk_client_is_connected(rep, w->node);
+	if (raftblk_user_has_left(rep, w->node))
+		return 0;
+	if (raftblk_sender_holds(rep, w))
+		return 1;
+	return !owner_grace(rep, w->node) ||
+	       raftblk_due(rep, rep->told.lead_since + rep->raft.params.election_ns) ? 0 : -EAGAIN;
+}
+
 int raftblk_replica_owner_holds(struct raftblk_replica *rep, u32 node)
 {
 	const struct raftblk_writers *t = &rep->track.writers;
@@ -41,7 +57,10 @@ int raftblk_replica_owner_holds(struct raftblk_replica *rep, u32 node)
 	if (!raftblk_writer_writes(w))
 		return 0;
 	if (node == r->id)
-		return rep->owner.token || (rep->owner.nonce && rep->owner.nonce == w->nonce);
+		return rep->owner.token ? !rep->owner.yields || t->shared :
+		       rep->owner.nonce && rep->owner.nonce == w->nonce;
+	if (raftblk_is_client(node))
+		return client_holds(rep, w);
 	slot = raftblk_config_find(&r->config, node);
 	/* Without the feature, a member without a vote cannot write, whatever it has open. */
 	if (slot < 0 || (!t->stored && !raftblk_member_votes(&r->config.member[slot])))
@@ -127,6 +146,30 @@ static struct raftblk_entry owner_entry(u32 node, u64 nonce)
 	return (struct raftblk_entry){ .op = RAFTBLK_OP_OWNER, .sector = node, .token = nonce };
 }
 
+/*
+ * The root has decided who may write, so a shard only keeps late claims out.  It becomes shared, or
+ * ceases to be, with the newest claim.  Return as raftblk_may_open().
+ */
+static int may_claim(struct raftblk_replica *rep, u32 node, const struct raftblk_msg_wish *wish)
+{
+	const struct raftblk_writers *t = &rep->track.writers;
+	bool newest = wish->nonce > raftblk_writers_epoch(t);
+	struct raftblk_entry e;
+	u64 index;
+
+	if (raftblk_writer_is_banned(raftblk_writers_find(t, node)))
+		return -EPERM;
+	if (!newest && !t->shared)
+		return -EBUSY;
+	if (newest && wish->shared != t->shared) {
+		e = raftblk_access_entry(wish->shared ? RAFTBLK_ACCESS_SHARE : RAFTBLK_ACCESS_UNSHARE,
+					 0, 0);
+		if (raftblk_replica_propose(rep, &e, &index))
+			return -EAGAIN;
+	}
+	return raftblk_writers_have_room(t, node) ? 0 : -EAGAIN;
+}
+
 int raftblk_wish_grant(struct raftblk_replica *rep, u32 node, const struct raftblk_msg_wish *wish)
 {
 	const struct raftblk_writers *t = &rep->track.writers;
@@ -139,7 +182,7 @@ int raftblk_wish_grant(struct raftblk_replica *rep, u32 node, const struct raftb
 	if (wish->version != w->version)
 		return -EAGAIN;
 	if (wish->kind == RAFTBLK_WISH_OPEN) {
-		err = raftblk_may_open(rep, node);
+		err = rep->super.shard ? may_claim(rep, node, wish) : raftblk_may_open(rep, node);
 		if (err)
 			return err;
 		e = t->shared ? raftblk_access_entry(RAFTBLK_ACCESS_OPEN, node, wish->nonce) :
@@ -166,21 +209,35 @@ void raftblk_receive_release(struct raftblk_replica *rep, u32 slot, struct raftb
 		raftblk_replica_propose(rep, &e, &index);
 }
 
-/* Remove the rows of members that have left.  The owner's stays, because its notice may count. */
+/*
+ * Return what has to happen to the row of a machine that has left, or 0.  The row of a member that
+ * is the owner stays, because its notice may count.  So does the one with a shard's highest epoch.
+ */
+static u32 fate_of(const struct raftblk_replica *rep, const struct raftblk_writer *w)
+{
+	const struct raftblk_writers *t = &rep->track.writers;
+
+	if (!raftblk_user_has_left(rep, w->node))
+		return 0;
+	if (rep->super.shard && w->nonce && w->nonce == raftblk_writers_epoch(t))
+		return raftblk_writer_writes(w) ? RAFTBLK_ACCESS_CLOSE : 0;
+	return w->node != t->owner.node || raftblk_is_client(w->node) ? RAFTBLK_ACCESS_FORGET : 0;
+}
+
 static void forget_step(struct raftblk_replica *rep)
 {
 	const struct raftblk_writers *t = &rep->track.writers;
 	struct raftblk_entry e;
+	u32 i, what;
 	u64 index;
-	u32 i;
 
 	if (!t->stored || rep->raft.config.index > rep->raft.commit)
 		return;
 	for (i = 0; i < t->nr; i++) {
-		if (t->row[i].node == t->owner.node ||
-		    raftblk_config_find(&rep->raft.config, t->row[i].node) >= 0)
+		what = fate_of(rep, &t->row[i]);
+		if (!what)
 			continue;
-		e = raftblk_access_entry(RAFTBLK_ACCESS_FORGET, t->row[i].node, 0);
+		e = raftblk_access_entry(what, t->row[i].node, 0);
 		if (!raftblk_replica_propose(rep, &e, &index))
 			rep->busy = true;
 		return;

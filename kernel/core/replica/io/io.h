@@ -17,6 +17,13 @@ static inline bool raftblk_replica_admits_others(const struct raftblk_replica *r
 	return rep->writers.stored && raft_leads(&rep->raft) && !raftblk_replica_is_witness(rep);
 }
 
+/* Leader: may @id get a right, or data?  An entry that is not applied yet may remove a client. */
+static inline bool raftblk_may_use(const struct raftblk_replica *rep, u32 id)
+{
+	return raftblk_is_user(rep, id) &&
+	       (!raftblk_is_client(id) || raftblk_sections_are_newest(rep));
+}
+
 /*
  * How long a write may wait before it is appended, and then before reads wait for it (rule 24).
  * Both together are less than two election times, even if clocks drift as much as leases allow.
@@ -46,6 +53,8 @@ void raftblk_stream_shared(struct raftblk_replica *rep, bool shared, u64 index);
 /* Learn from this member's own table. */
 void raftblk_stream_follow(struct raftblk_replica *rep);
 void raftblk_stream_restart(struct raftblk_replica *rep, bool was_stored);
+/* Send no more writes until the row has a new version. */
+void raftblk_stream_renew(struct raftblk_replica *rep);
 void raftblk_stream_recount(struct raftblk_replica *rep);
 void raftblk_numbered_expire(struct raftblk_replica *rep);
 /* Return the write that comes after @number, or NULL if none may go now. */
@@ -83,6 +92,8 @@ void raftblk_queue_drop(struct raftblk_replica *rep);
 
 /* senders.c */
 struct raftblk_sender *raftblk_sender_find(struct raftblk_replica *rep, u32 node);
+/* A read of @node has found no room.  It is told when there is some. */
+void raftblk_sender_turn_away(struct raftblk_replica *rep, u32 node);
 /* Has the machine of row @w said lately that it uses its right? */
 bool raftblk_sender_holds(struct raftblk_replica *rep, const struct raftblk_writer *w);
 void raftblk_sender_echoes(struct raftblk_replica *rep, struct raftblk_sender *s, u64 version,
@@ -112,6 +123,12 @@ void raftblk_read_ask_now(struct raftblk_replica *rep);
 
 /* owner.c */
 void raftblk_owner_init(struct raftblk_replica *rep);
+void raftblk_owner_load(struct raftblk_replica *rep);
+void raftblk_owner_heard(struct raftblk_replica *rep, u32 owner);
+void raftblk_confirm_step(struct raftblk_replica *rep);
+void raftblk_confirm_end(struct raftblk_replica *rep, int status);
+/* Does the open that waits say that the volume is shared?  Only a claim does. */
+bool raftblk_owner_shares(const struct raftblk_replica *rep);
 void raftblk_owner_ask_now(struct raftblk_replica *rep);
 bool raftblk_opened_next(struct raftblk_replica *rep, struct raftblk_action *a);
 /* The committed table may name another owner. */

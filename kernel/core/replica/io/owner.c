@@ -35,6 +35,8 @@ static void open_end(struct raftblk_replica *rep, struct raftblk_open *open, int
 {
 	open->status = status;
 	open->owner = owner;
+	open->granted = rep->owner.token;
+	open->shared = rep->stream.shared;
 	rep->owner.openers += !status;
 	rep->owner.wary |= !status && open->wary;
 	list_move_tail(&open->link, &rep->owner.opened);
@@ -65,6 +67,11 @@ void raftblk_owner_init(struct raftblk_replica *rep)
 {
 	INIT_LIST_HEAD(&rep->owner.opens);
 	INIT_LIST_HEAD(&rep->owner.opened);
+	INIT_LIST_HEAD(&rep->owner.confirms);
+}
+
+void raftblk_owner_load(struct raftblk_replica *rep)
+{
 	rep->owner.committed = rep->ckpt.applied.owner;
 }
 
@@ -80,7 +87,9 @@ void raftblk_replica_open(struct raftblk_replica *rep, u64 now, struct raftblk_o
 	/* Ignore answers to earlier PULL_REQs, because they may be out of date. */
 	open->ctx = rep->ctx + 1;
 	list_add_tail(&open->link, &rep->owner.opens);
-	if ((rep->fault && (open->wary || !rep->diskless)) || rep->owner.fenced)
+	if (open->wary && raftblk_replica_is_client(rep))
+		open_end(rep, open, -EPERM, 0);
+	else if ((rep->fault && (open->wary || !rep->diskless)) || rep->owner.fenced)
 		open_end(rep, open, -EIO, rep->owner.committed.node);
 	else if (rep->stopping)
 		open_end(rep, open, -ESHUTDOWN, 0);
@@ -116,14 +125,36 @@ void raftblk_replica_fence(struct raftblk_replica *rep, u32 owner)
 	raftblk_replica_event(rep, RAFTBLK_EVENT_FENCED, owner, rep->owner.committed.token);
 }
 
-void raftblk_owner_follow(struct raftblk_replica *rep)
+void raftblk_replica_lose(struct raftblk_replica *rep, u64 now)
 {
-	struct raftblk_owner owner = rep->writers.owner;
+	raftblk_replica_wake(rep, now);
+	if (rep->owner.token)
+		raftblk_replica_fence(rep, 0);
+}
 
+void raftblk_replica_yield(struct raftblk_replica *rep, u64 now, bool on)
+{
+	raftblk_replica_wake(rep, now);
+	rep->owner.yields = on;
+}
+
+static void owner_is(struct raftblk_replica *rep, struct raftblk_owner owner)
+{
 	if (rep->owner.committed.token == owner.token && rep->owner.committed.node == owner.node)
 		return;
 	rep->owner.committed = owner;
 	raftblk_replica_event(rep, RAFTBLK_EVENT_OWNER, owner.node, owner.token);
+}
+
+void raftblk_owner_follow(struct raftblk_replica *rep)
+{
+	owner_is(rep, rep->writers.owner);
+}
+
+/* A client has no log, so it does not learn the owner's token. */
+void raftblk_owner_heard(struct raftblk_replica *rep, u32 owner)
+{
+	owner_is(rep, (struct raftblk_owner){ .node = owner });
 }
 
 void raftblk_owner_ask_now(struct raftblk_replica *rep)
@@ -146,9 +177,19 @@ void raftblk_replica_owner_told(struct raftblk_replica *rep, u32 owner, u64 toke
 
 /* ---- what this node wants ---- */
 
+static const struct raftblk_open *first_open(const struct raftblk_replica *rep)
+{
+	return list_first_entry(&rep->owner.opens, struct raftblk_open, link);
+}
+
 static bool open_is_wary(const struct raftblk_replica *rep)
 {
-	return list_first_entry(&rep->owner.opens, struct raftblk_open, link)->wary;
+	return first_open(rep)->wary;
+}
+
+bool raftblk_owner_shares(const struct raftblk_replica *rep)
+{
+	return !list_empty(&rep->owner.opens) && first_open(rep)->epoch && first_open(rep)->shared;
 }
 
 /* Does the open that waits go by way of leadership? */
@@ -171,7 +212,7 @@ enum raftblk_wish_kind raftblk_owner_wish(const struct raftblk_replica *rep)
 /*
  * An owner whose disk hangs may have reads that never end, and so can never close the device.  One
  * that has given up leadership may be unable to write.  A service stops where its member cannot
- * lead.  All of these let others open.
+ * lead.  Another one may not reach all shards.  All of these let others open.
  */
 bool raftblk_owner_insists(const struct raftblk_replica *rep)
 {
@@ -179,7 +220,7 @@ bool raftblk_owner_insists(const struct raftblk_replica *rep)
 		return false;
 	if (rep->stream.shared)
 		return true;
-	if (rep->owner.wary && !may_lead(rep))
+	if (rep->owner.yields || (rep->owner.wary && !may_lead(rep)))
 		return false;
 	return rep->fault || !raft_is_aside(&rep->raft, rep->now);
 }
@@ -280,7 +321,7 @@ void raftblk_opens_step(struct raftblk_replica *rep)
 	opens_expire(rep);
 	if (list_empty(&rep->owner.opens))
 		return;
-	rep->owner.nonce = rep->owner.nonce ?: nonce_new(rep);
+	rep->owner.nonce = rep->owner.nonce ?: first_open(rep)->epoch ?: nonce_new(rep);
 	if (rep->fault || !may_lead_soon(rep))
 		return;
 	if (raft_leads(&rep->raft))
@@ -290,6 +331,42 @@ void raftblk_opens_step(struct raftblk_replica *rep)
 }
 
 /* ---- renewing and releasing ---- */
+
+/* The entry that renews the row is committed only if the row still has the right. */
+void raftblk_replica_confirm(struct raftblk_replica *rep, u64 now, struct raftblk_open *open)
+{
+	raftblk_replica_wake(rep, now);
+	list_add_tail(&open->link, &rep->owner.confirms);
+	if (rep->stopping)
+		raftblk_confirm_end(rep, -ESHUTDOWN);
+	else if (rep->owner.token)
+		raftblk_stream_renew(rep);
+}
+
+void raftblk_confirm_end(struct raftblk_replica *rep, int status)
+{
+	struct raftblk_open *open, *n;
+
+	list_for_each_entry_safe(open, n, &rep->owner.confirms, link) {
+		open->status = status;
+		list_move_tail(&open->link, &rep->owner.opened);
+	}
+}
+
+void raftblk_confirm_step(struct raftblk_replica *rep)
+{
+	const struct raftblk_open *open;
+
+	if (list_empty(&rep->owner.confirms))
+		return;
+	open = list_first_entry(&rep->owner.confirms, struct raftblk_open, link);
+	if (rep->owner.token != open->epoch)
+		raftblk_confirm_end(rep, -EBUSY);
+	else if (!rep->stream.unsure)
+		raftblk_confirm_end(rep, 0);
+	else if (raftblk_deadline_passed(rep, open->deadline))
+		raftblk_confirm_end(rep, -ETIMEDOUT);
+}
 
 static void wish_step(struct raftblk_replica *rep)
 {
@@ -311,7 +388,7 @@ bool raftblk_replica_leave(struct raftblk_replica *rep, u64 now)
 {
 	const struct raftblk_writer *end = raftblk_writers_find(&rep->track.writers, rep->raft.id);
 
-	raftblk_replica_wake(rep, now);
+	raftblk_replica_stir(rep, now);
 	/* If this node has the device open, it would get leadership back at once. */
 	if (rep->stopping || rep->owner.openers)
 		return false;
@@ -339,6 +416,19 @@ static bool owner_is_awaited(struct raftblk_replica *rep)
 	return owner && !raftblk_due(rep, r->lead.since + 2 * r->params.heartbeat_ns);
 }
 
+/* No member of a shard opens it.  So that one stands early all the same, the first other does. */
+static bool is_heir(const struct raftblk_replica *rep)
+{
+	const struct raft *r = &rep->raft;
+	u32 i;
+
+	for (i = 0; i < r->config.nr; i++)
+		if (r->config.member[i].id != r->election.heard_leader &&
+		    raftblk_member_votes(&r->config.member[i]))
+			return r->config.member[i].id == r->id;
+	return false;
+}
+
 static void tell_consensus(struct raftblk_replica *rep)
 {
 	/* On a shared volume, no writer needs leadership more than the others. */
@@ -353,7 +443,7 @@ static void tell_consensus(struct raftblk_replica *rep)
 		device.gone = rep->track.writers.owner.token;
 	if (rep->raft.role == RAFT_LEADER && raftblk_replica_is_witness(rep))
 		device.unsure = owner_is_awaited(rep);
-	raft_set_device(&rep->raft, &device,
+	raft_set_device(&rep->raft, &device, rep->super.shard ? is_heir(rep) :
 			!list_empty(&rep->owner.opens) && may_lead_soon(rep) && open_pulls(rep));
 }
 
@@ -369,6 +459,7 @@ void raftblk_replica_owner_step(struct raftblk_replica *rep)
 		raftblk_replica_fence(rep, 0);
 	if (!list_empty(&rep->owner.opens))
 		raftblk_opens_step(rep);
+	raftblk_confirm_step(rep);
 	wish_step(rep);
 	raftblk_grant_step(rep);
 	tell_consensus(rep);

@@ -20,6 +20,8 @@
  * @opens: opens that wait, struct raftblk_open; @opened: those that have ended
  * @nonce: the entry for the opens that wait has this nonce; 0: none waits
  * @wary: an opener needs leadership
+ * @yields: see raftblk_replica_yield()
+ * @confirms: what waits for raftblk_replica_confirm()
  * @owe_pull: the leader has to be asked for leadership (PULL_REQ); @pull_at: when that is due
  * @owe_release: the leader has to be told that nobody here has the device open; @release_at: when
  *	that is due
@@ -33,6 +35,8 @@ struct raftblk_ownership {
 	struct list_head opened;
 	u64 nonce;
 	bool wary;
+	bool yields;
+	struct list_head confirms;
 	bool owe_pull;
 	u64 pull_at;
 	bool owe_release;
@@ -76,6 +80,7 @@ struct raftblk_stream {
  * @moved_at: when the leader was last known to get on; @patience: election times to wait after that
  * @attempt: see struct raftblk_msg_submit
  * @fine_at: when nothing waited here, or the number of requests that are done became @done
+ * @used_at, @asleep: the client of a shard sends no wishes if it has not been used for a while
  */
 struct raftblk_forward {
 	u32 leader;
@@ -94,10 +99,12 @@ struct raftblk_forward {
 	u32 attempt;
 	u64 fine_at;
 	u64 done;
+	u64 used_at;
+	bool asleep;
 };
 
 /**
- * struct raftblk_sender - another member that uses the volume
+ * struct raftblk_sender - another member that uses the volume, or a client
  * @node: its id; 0: the place is free
  * @wish: its last wish, which came at @heard_at
  * @refusal: 0, or why that wish is refused: a positive errno
@@ -105,6 +112,7 @@ struct raftblk_forward {
  * @echo: it was alive at this time of this member's clock, and wrote under @version of its row
  * @queued: how many of its writes are in the queue
  * @dropped: the last attempt of which a write was dropped
+ * @turned_away: there was no room for one of its reads, and it has not been told to ask again
  */
 struct raftblk_sender {
 	u32 node;
@@ -118,12 +126,13 @@ struct raftblk_sender {
 	u64 echo;
 	u32 queued;
 	u32 dropped;
+	bool turned_away;
 };
 
 /* @until: all senders count as silent from then on */
 struct raftblk_senders {
 	u64 until;
-	struct raftblk_sender sender[RAFTBLK_WRITER_ROWS];
+	struct raftblk_sender sender[RAFTBLK_USER_ROWS];
 };
 
 /* A write from a SUBMIT.  It holds a reference to its payload. */

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
- * Reads at the leader, for a member whose own copy is of no use now.
+ * Reads at the leader, for a client, or a member whose own copy is of no use now.
  *
  * The member sends a GET.  The leader reads as for itself (read.c), and answers with a GOT.  If it
  * cannot, for example for lack of memory, it says nothing, and the member asks again.
@@ -97,6 +97,8 @@ void raftblk_receive_get(struct raftblk_replica *rep, u32 slot, struct raftblk_m
 	}
 	if (place)
 		place->data = rep->ops.alloc_spare(rep->ops.ctx, m->get.nsect * 512);
+	else
+		raftblk_sender_turn_away(rep, m->from);
 	if (!place || !place->data)
 		return;
 	rep->served.nr++;
@@ -154,14 +156,13 @@ static void got_fill(struct raftblk_replica *rep, struct raftblk_served *s, stru
 bool raftblk_got_poll(struct raftblk_replica *rep, u32 ready, struct raftblk_msg *m)
 {
 	struct raftblk_served *s, *n;
-	int slot;
 
 	list_for_each_entry_safe(s, n, &rep->served.ended, req.link) {
-		slot = raftblk_config_find(&rep->raft.config, s->req.peer);
-		if (slot < 0 || !is_worth_sending(rep, s)) {
+		if (!raftblk_is_user(rep, s->req.peer) || !is_worth_sending(rep, s)) {
 			served_free(rep, s);
-		} else if (ready & (1U << (16 + slot))) {
-			raftblk_replica_msg(rep, m, RAFTBLK_MSG_GOT, slot);
+		} else if (raftblk_may_use(rep, s->req.peer) &&
+			   raftblk_user_is_ready(rep, ready, s->req.peer, RAFTBLK_CONN_DATA)) {
+			raftblk_replica_msg_to(rep, m, RAFTBLK_MSG_GOT, s->req.peer);
 			got_fill(rep, s, m);
 			served_free(rep, s);
 			return true;

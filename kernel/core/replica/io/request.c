@@ -185,7 +185,7 @@ void raftblk_replica_set_look(struct raftblk_replica *rep, u64 look_ns)
 void raftblk_replica_requests_expire(struct raftblk_replica *rep)
 {
 	/* Note since when reads cannot be answered: without a leader, or without a copy. */
-	if (rep->read.remote ? raftblk_forward_hears(rep) :
+	if (rep->read.remote ? rep->forward.asleep || raftblk_forward_hears(rep) :
 	    rep->raft.leader && !rep->raft.incomplete && !raftblk_catchup_drains(rep))
 		rep->read.blind_since = 0;
 	else if (!rep->read.blind_since)

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
- * Members that use the volume through this one: what they wish, and what they are told.  Their side
- * is in forward.c.
+ * Machines that use the volume through this one: what they wish, and what they are told.  Their
+ * side is in forward.c.
  */
 #include "io.h"
 
@@ -31,6 +31,19 @@ static struct raftblk_sender *sender_add(struct raftblk_replica *rep, u32 node)
 static bool is_heard(const struct raftblk_replica *rep, const struct raftblk_sender *s)
 {
 	return s->node && rep->now < s->heard_at + rep->raft.params.election_ns;
+}
+
+void raftblk_sender_turn_away(struct raftblk_replica *rep, u32 node)
+{
+	struct raftblk_sender *s = raftblk_sender_find(rep, node);
+
+	if (s)
+		s->turned_away = true;
+}
+
+static bool may_ask_again(const struct raftblk_replica *rep, const struct raftblk_sender *s)
+{
+	return s->turned_away && rep->served.nr <= ARRAY_SIZE(rep->served.read) / 2;
 }
 
 bool raftblk_sender_holds(struct raftblk_replica *rep, const struct raftblk_writer *w)
@@ -89,7 +102,7 @@ void raftblk_senders_step(struct raftblk_replica *rep)
 		return;
 	raftblk_for_each(s, rep->senders.sender) {
 		if (!s->node || s->refusal || rep->now >= s->heard_at + RAFTBLK_ASK_NS ||
-		    raftblk_config_find(&rep->raft.config, s->node) < 0)
+		    !raftblk_may_use(rep, s->node))
 			continue;
 		err = raftblk_wish_grant(rep, s->node, &s->wish);
 		if (err && err != -EAGAIN) {
@@ -117,7 +130,9 @@ static void progress_fill(struct raftblk_replica *rep, struct raftblk_sender *s,
 		.owner = s->refusal ? rep->track.writers.owner.node : rep->writers.owner.node,
 		.shared = rep->writers.shared,
 		.waits = s->queued,
+		.again = may_ask_again(rep, s),
 	};
+	s->turned_away &= !m->progress.again;
 	s->owed = false;
 	s->told_version = w->version;
 	s->told_count = w->count;
@@ -128,7 +143,6 @@ bool raftblk_progress_poll(struct raftblk_replica *rep, u32 ready, struct raftbl
 {
 	const struct raftblk_writer *w;
 	struct raftblk_sender *s;
-	int slot;
 
 	if (!raft_leads(&rep->raft) || !rep->writers.stored)
 		return false;
@@ -136,12 +150,12 @@ bool raftblk_progress_poll(struct raftblk_replica *rep, u32 ready, struct raftbl
 		if (!is_heard(rep, s))
 			continue;
 		w = raftblk_writers_find(&rep->writers, s->node);
-		if (!s->owed && w->version == s->told_version && w->count == s->told_count)
+		if (!s->owed && w->version == s->told_version && w->count == s->told_count &&
+		    !may_ask_again(rep, s))
 			continue;
-		slot = raftblk_config_find(&rep->raft.config, s->node);
-		if (slot < 0 || !(ready & (1U << slot)))
+		if (!raftblk_user_is_ready(rep, ready, s->node, RAFTBLK_CONN_CONTROL))
 			continue;
-		raftblk_replica_msg(rep, m, RAFTBLK_MSG_PROGRESS, slot);
+		raftblk_replica_msg_to(rep, m, RAFTBLK_MSG_PROGRESS, s->node);
 		progress_fill(rep, s, w, m);
 		return true;
 	}

@@ -160,6 +160,13 @@ void raftblk_stream_restart(struct raftblk_replica *rep, bool was_stored)
 
 /* ---- writes that time out ---- */
 
+void raftblk_stream_renew(struct raftblk_replica *rep)
+{
+	if (!rep->stream.unsure)
+		rep->stream.unsure_at = rep->now;
+	rep->stream.unsure = true;
+}
+
 /*
  * A write that has timed out leaves a gap in the stream, and may still be on its way.  So nothing
  * more is sent until the row has a new version, under which the old numbers do not count.
@@ -176,9 +183,7 @@ void raftblk_numbered_expire(struct raftblk_replica *rep)
 	list_for_each_entry_safe(req, n, &rep->write.proposed, link) {
 		if (!raftblk_deadline_passed(rep, req->deadline))
 			return;
-		if (!s->unsure)
-			s->unsure_at = rep->now;
-		s->unsure = true;
+		raftblk_stream_renew(rep);
 		if (!raftblk_due(rep, s->unsure_at + settled))
 			return;
 		raftblk_req_end(rep, req, -ETIMEDOUT);

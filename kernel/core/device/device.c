@@ -1,0 +1,159 @@
+// SPDX-License-Identifier: GPL-2.0
+/* Opening, closing and fencing all groups of a device together. */
+#include "device.h"
+
+static void announce(struct raftblk_device *dev)
+{
+	WRITE_ONCE(dev->news, dev->news + 1);
+}
+
+static void enter(struct raftblk_device *dev, enum raftblk_device_state state)
+{
+	WRITE_ONCE(dev->state, state);
+	announce(dev);
+}
+
+void raftblk_device_stir(struct raftblk_device *dev)
+{
+	dev->stirs++;
+	announce(dev);
+}
+
+void raftblk_device_claim(struct raftblk_device *dev, const struct raftblk_open *root)
+{
+	dev->epoch = root->granted;
+	dev->shared = root->shared;
+	dev->deadline = root->deadline;
+	dev->claimed = 0;
+	dev->status = 0;
+	enter(dev, RAFTBLK_DEVICE_CLAIMING);
+}
+
+void raftblk_device_close(struct raftblk_device *dev)
+{
+	WRITE_ONCE(dev->fenced, false);
+	enter(dev, RAFTBLK_DEVICE_CLOSED);
+}
+
+static void give_up(struct raftblk_device *dev, u32 group, int status)
+{
+	dev->status = status;
+	dev->culprit = group;
+	raftblk_device_close(dev);
+}
+
+/* Does the device need what was last asked of this group? */
+static bool is_current(const struct raftblk_device *dev, const struct raftblk_device_group *g)
+{
+	return dev->state != RAFTBLK_DEVICE_CLOSED && g->epoch == dev->epoch;
+}
+
+/* Has the group got its right for the present epoch, whether or not it still has it? */
+static bool takes_part(const struct raftblk_device *dev, u32 group)
+{
+	const struct raftblk_device_group *g = &dev->group[group];
+
+	return group ? g->holds && is_current(dev, g) : dev->state != RAFTBLK_DEVICE_CLOSED;
+}
+
+static void hear_group(struct raftblk_device *dev, u32 group, const struct raftblk_replica *rep)
+{
+	struct raftblk_device_group *g = &dev->group[group];
+	bool stalled = group && raftblk_replica_is_stalled(rep);
+
+	if (stalled != g->stalled) {
+		dev->stalled += stalled - g->stalled;
+		announce(dev);
+	}
+	g->stalled = stalled;
+	g->fenced = rep->owner.fenced;
+	if (!g->fenced || dev->fenced || !takes_part(dev, group))
+		return;
+	if (dev->state != RAFTBLK_DEVICE_OPEN) {
+		give_up(dev, group, -EBUSY);
+		return;
+	}
+	WRITE_ONCE(dev->fenced, true);
+	announce(dev);
+}
+
+static void ask(struct raftblk_device *dev, u32 group, struct raftblk_replica *rep, u64 now)
+{
+	struct raftblk_device_group *g = &dev->group[group];
+
+	if (g->asking || g->epoch == dev->epoch)
+		return;
+	g->asking = true;
+	g->epoch = dev->epoch;
+	g->open = (struct raftblk_open){
+		.deadline = dev->deadline,
+		.epoch = dev->epoch,
+		.shared = dev->shared,
+	};
+	if (group)
+		raftblk_replica_open(rep, now, &g->open);
+	else
+		raftblk_replica_confirm(rep, now, &g->open);
+}
+
+static void serve_root(struct raftblk_device *dev, struct raftblk_replica *rep, u64 now)
+{
+	raftblk_replica_yield(rep, now, dev->state == RAFTBLK_DEVICE_OPEN && dev->stalled);
+	if (dev->state == RAFTBLK_DEVICE_CONFIRMING)
+		ask(dev, 0, rep, now);
+}
+
+static void serve_shard(struct raftblk_device *dev, u32 shard, struct raftblk_replica *rep, u64 now)
+{
+	struct raftblk_device_group *g = &dev->group[shard];
+
+	if (g->stirs != dev->stirs)
+		raftblk_replica_stir(rep, now);
+	g->stirs = dev->stirs;
+	if (g->holds && !is_current(dev, g)) {
+		g->holds = false;
+		raftblk_replica_close(rep, now);
+	}
+	if (dev->state == RAFTBLK_DEVICE_CLAIMING)
+		ask(dev, shard, rep, now);
+}
+
+bool raftblk_device_is_due(const struct raftblk_device *dev, u32 group,
+			   const struct raftblk_replica *rep)
+{
+	const struct raftblk_device_group *g = &dev->group[group];
+
+	return g->news != READ_ONCE(dev->news) || g->fenced != rep->owner.fenced ||
+	       (group && g->stalled != raftblk_replica_is_stalled(rep));
+}
+
+void raftblk_device_serve(struct raftblk_device *dev, u32 group, struct raftblk_replica *rep,
+			  u64 now)
+{
+	hear_group(dev, group, rep);
+	if (dev->fenced && takes_part(dev, group))
+		raftblk_replica_lose(rep, now);
+	if (group)
+		serve_shard(dev, group, rep, now);
+	else
+		serve_root(dev, rep, now);
+	dev->group[group].news = dev->news;
+}
+
+void raftblk_device_opened(struct raftblk_device *dev, u32 group, struct raftblk_replica *rep,
+			   u64 now)
+{
+	struct raftblk_device_group *g = &dev->group[group];
+
+	g->asking = false;
+	g->holds = group && !g->open.status;
+	if (!is_current(dev, g))
+		;	/* too late; a claim is given back below */
+	else if (g->open.status)
+		give_up(dev, group, g->open.status);
+	else if (!group)
+		enter(dev, RAFTBLK_DEVICE_OPEN);
+	else if (++dev->claimed == dev->shards)
+		enter(dev, RAFTBLK_DEVICE_CONFIRMING);
+	raftblk_device_serve(dev, group, rep, now);
+}

@@ -1,0 +1,111 @@
+// SPDX-License-Identifier: GPL-2.0
+/* The view: what a member tells its clients about the group.  Their side is in client.c. */
+#include "../../base/crc.h"
+#include "admin.h"
+
+/* A copy with one of these is not to be counted on. */
+#define UNFIT	(RAFTBLK_TROUBLE_DISK_HANGS | RAFTBLK_TROUBLE_STALLED | RAFTBLK_TROUBLE_LOST_LOG)
+
+static void put_health(const struct raftblk_replica *rep, const struct raftblk_config *config,
+		       struct raftblk_disk_view *v)
+{
+	const struct raftblk_member_health *h;
+	u32 i, good = 0, behind = 0;
+	int slot;
+
+	for (i = 0; i < config->nr; i++) {
+		h = raftblk_health_find(rep, config->member[i].id);
+		slot = raftblk_config_find(&rep->raft.config, config->member[i].id);
+		if (!h || slot < 0 || h->away ||
+		    (h->id != rep->raft.id && !rep->raft.peer[slot].lease_at))
+			continue;
+		if (h->incomplete || rep->raft.peer[slot].progress == RAFT_BEHIND)
+			behind |= 1U << i;
+		else if (!((h->seen | h->said) & UNFIT))
+			good |= 1U << i;
+	}
+	v->leader = cpu_to_le32(rep->raft.id);
+	v->good = cpu_to_le16(good);
+	v->behind = cpu_to_le16(behind);
+}
+
+void raftblk_replica_view(const struct raftblk_replica *rep, struct raftblk_disk_view *v)
+{
+	const struct raftblk_config *config = raft_config_committed(&rep->raft);
+	const struct raftblk_disk_keys *k = raftblk_replica_keys(rep);
+
+	memset(v, 0, sizeof(*v));
+	v->config_index = cpu_to_le64(config->index);
+	raftblk_config_encode(config, &v->config);
+	v->sectors = cpu_to_le64(rep->size);
+	v->features = cpu_to_le64(rep->feature.on);
+	memcpy(v->zero_shift, rep->zeroes.agreed, sizeof(v->zero_shift));
+	if (raft_leads(&rep->raft))
+		put_health(rep, config, v);
+	if (rep->super.shard)
+		return;
+	v->shard_sectors = cpu_to_le64(rep->roster.shard_sectors);
+	v->flags = cpu_to_le32(raftblk_keys_are_plain(k) ? RAFTBLK_VIEW_PLAIN : 0);
+	memcpy(v->key, k->member, sizeof(v->key));
+}
+
+/* The place of a client that is no longer connected can be used again. */
+void raftblk_viewer_connected(struct raftblk_replica *rep, u32 id)
+{
+	struct raftblk_viewers *all = &rep->viewers;
+	u32 i, place = all->nr;
+
+	for (i = 0; i < all->nr; i++)
+		if (all->id[i] == id)
+			place = i;
+	if (place == ARRAY_SIZE(all->id))
+		for (i = 0; i < all->nr; i++)
+			if (!raftblk_client_is_connected(rep, all->id[i]))
+				place = i;
+	if (place == ARRAY_SIZE(all->id))
+		return;
+	all->nr = max(all->nr, place + 1);
+	all->id[place] = id;
+	all->owed |= 1ULL << place;
+}
+
+/* The view changes with health, which is looked at a few times a second, and with the roster. */
+void raftblk_view_step(struct raftblk_replica *rep)
+{
+	struct raftblk_disk_view *v = &rep->scratch.body.view;
+	struct raftblk_viewers *all = &rep->viewers;
+	u32 crc;
+
+	if (all->looked_at == rep->health.looked_at && all->roster == rep->roster.version)
+		return;
+	all->looked_at = rep->health.looked_at;
+	all->roster = rep->roster.version;
+	raftblk_replica_view(rep, v);
+	crc = raftblk_crc(v, sizeof(*v));
+	if (crc != all->crc || rep->raft.term != all->term)
+		all->owed = (1ULL << all->nr) - 1;
+	all->crc = crc;
+	all->term = rep->raft.term;
+}
+
+bool raftblk_view_poll(struct raftblk_replica *rep, struct raftblk_msg *m)
+{
+	struct raftblk_viewers *all = &rep->viewers;
+	u32 i;
+
+	for (i = 0; i < all->nr; i++) {
+		if (!(all->owed & 1ULL << i))
+			continue;
+		if (!raftblk_client_is_connected(rep, all->id[i]))
+			all->owed &= ~(1ULL << i);
+		if (!raftblk_user_is_ready(rep, 0, all->id[i], RAFTBLK_CONN_DATA))
+			continue;
+		all->owed &= ~(1ULL << i);
+		raftblk_replica_msg_to(rep, m, RAFTBLK_MSG_VIEW, all->id[i]);
+		raftblk_replica_view(rep, &rep->scratch.body.view);
+		m->body = &rep->scratch.body.view;
+		m->body_bytes = sizeof(rep->scratch.body.view);
+		return true;
+	}
+	return false;
+}
