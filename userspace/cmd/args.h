@@ -39,6 +39,7 @@ enum opt_id {
 	OPT_WAIT,
 	OPT_ON_STUCK,
 	OPT_SETTINGS,
+	OPT_EACH_SHARD,
 	OPT_RUN,
 	OPT_DRY_RUN,
 	OPT_LOOK,
@@ -85,6 +86,8 @@ struct opt {
 	{ OPT_YES, "yes", NULL, "do not ask for confirmation", false }
 #define OPT_DEF_JSON \
 	{ OPT_JSON, "json", NULL, "print everything as JSON", false }
+#define OPT_DEF_SHOW_SHARDS \
+	{ OPT_EACH_SHARD, "shards", NULL, "show a line for each shard", false }
 #define OPT_END	{ .name = NULL }
 
 #define ARGS_MAX	8

@@ -5,6 +5,7 @@
 #include <string.h>
 #include <time.h>
 
+#include "../../kernel/uapi/raftblk_disk.h"
 #include "../lib/error.h"
 #include "../lib/json.h"
 #include "../module/nl.h"
@@ -29,6 +30,27 @@ static struct json_object *with_time(struct json_object *event)
 		json_object_object_add(j, name, json_object_get(value));
 	json_object_put(event);
 	return j;
+}
+
+/* If the event is about a client, add its name.  A connection for events takes no requests. */
+static void name_client(struct json_object *event)
+{
+	u64 id = j_u64(event, "node_id");
+	struct json_object *all, *vol, *client;
+	struct nl nl;
+
+	if (id <= RAFTBLK_CLIENT_IDS || nl_open(&nl, true))
+		return;
+	if (!nl_get(&nl, j_str(event, "name"), &all)) {
+		vol = json_object_array_get_idx(all, 0);
+		client = j_find(j_get(vol, "clients"), "id", id);
+		if (client)
+			j_set_str(event, "client", j_str(client, "name"));
+		else if (id == j_u64(vol, "node_id"))
+			j_set_str(event, "client", j_str(vol, "client_name"));
+		json_object_put(all);
+	}
+	nl_close(&nl);
 }
 
 /* Does the event belong to another volume than the requested one? */
@@ -58,6 +80,7 @@ static int follow(struct nl *nl, const char *name)
 		if (ret <= 0)
 			continue;
 		event = with_time(event);
+		name_client(event);
 		puts(json_object_to_json_string_ext(event, JSON_C_TO_STRING_NOSLASHESCAPE));
 		json_object_put(event);
 		if (fflush(stdout))

@@ -81,7 +81,7 @@ static int show(const struct service *s, const struct service_units *u)
 		printf("%s%s", i ? " " : "  ", s->mount[i].where);
 	printf("  %s\n", s->units);
 	if (owner)
-		printf("  the volume is open on %s\n", member_host(member_find(vol, owner), host));
+		printf("  the volume is open on %s\n", member_user(vol, owner, host));
 	else
 		puts("  the volume is not open for writing on any machine");
 	show_here(s, u);
@@ -198,7 +198,7 @@ static bool wait_taken(struct nl *nl, struct nl *events, const char *name, char 
 	while (!owner && (now = now_ms()) < until && !member_volume(nl, name, &vol)) {
 		owner = j_u64(vol, "owner");
 		owner = owner == j_u64(vol, "node_id") ? 0 : owner;
-		member_host(member_find(vol, owner), host);
+		member_user(vol, owner, host);
 		json_object_put(vol);
 		if (!owner && nl_event(events, until - now, &event) == 1)
 			json_object_put(event);
@@ -265,7 +265,7 @@ static int refuse_elsewhere(const struct service *s, struct json_object *vol)
 		return fail(EXIT_ERROR, "no machine has %s open for writing, so there is nothing to move; "
 			    "'raftblk service %s' on each machine says why", s->name, s->name);
 	return fail(EXIT_ERROR, "%s is open on %s, not on this machine; run this command there", s->name,
-		    member_host(member_find(vol, owner), host));
+		    member_user(vol, owner, host));
 }
 
 static int move(const struct service *s, const struct service_units *u)

@@ -7,7 +7,7 @@
 #include "../disk/scan.h"
 #include "../lib/error.h"
 #include "../lib/json.h"
-#include "../module/nl.h"
+#include "../module/whole.h"
 #include "../view/metrics.h"
 #include "../view/status.h"
 #include "args.h"
@@ -54,7 +54,7 @@ static int run_status(const struct args *a)
 	int ret = nl_open(&nl, false);
 
 	if (!ret)
-		ret = nl_show(&nl, name, &volumes);
+		ret = whole_show(&nl, name, &volumes);
 	if (ret) {
 		first_tell(name);
 	} else if (a->opt[OPT_JSON]) {
@@ -65,7 +65,7 @@ static int run_status(const struct args *a)
 	} else {
 		int down = EXIT_OK;
 
-		ret = status_show(volumes);
+		ret = status_show(volumes, a->opt[OPT_EACH_SHARD]);
 		if (!a->nr_pos)
 			down = show_down(volumes);
 		ret = max(ret, down);
@@ -83,7 +83,7 @@ static int run_metrics(const struct args *a)
 
 	if (ret)
 		return ret;
-	ret = nl_show(&nl, a->nr_pos ? a->pos[0] : NULL, &volumes);
+	ret = whole_show(&nl, a->nr_pos ? a->pos[0] : NULL, &volumes);
 	if (!ret) {
 		for (size_t i = 0; i < json_object_array_length(volumes); i++)
 			status_complete(json_object_array_get_idx(volumes, i));
@@ -96,6 +96,7 @@ static int run_metrics(const struct args *a)
 
 static const struct opt status_opts[] = {
 	{ OPT_SETTINGS, "settings", NULL, "show what 'raftblk set' can change", false },
+	OPT_DEF_SHOW_SHARDS,
 	OPT_DEF_JSON,
 	OPT_END
 };
@@ -111,7 +112,7 @@ const struct verb status_verb = {
 	"\n"
 	"0   OK           all members store what is written\n"
 	"10  CATCHING UP  a member is still copying what it has missed\n"
-	"11  DEGRADED     I/O goes on, but a member, some data or the service is missing\n"
+	"11  DEGRADED     I/O goes on, but a member, a copy, data or the service is missing\n"
 	"12  ELECTING     there is no leader yet; I/O waits, usually for a second or two\n"
 	"13  STOPPED      I/O waits, and the line says for what\n"
 	"14  FAULT        the member on this machine needs attention, or is not up\n"
@@ -119,6 +120,9 @@ const struct verb status_verb = {
 	"In the list of members, 'leader' is the one that puts all writes in order, and\n"
 	"'owner' is the one that has the volume open for writing. A shared volume has a\n"
 	"'writer' for each such machine. 'fenced' is one that 'raftblk fence' has cut off.\n"
+	"\n"
+	"A volume with shards is as well as the worst of them. The line says which machines\n"
+	"may fail, and the list how many copies each machine has.\n"
 	"\n"
 	DOCUMENTS "/verdict.md\n"
 	"lists all causes, and status-json.md beside it explains the fields of --json.",

@@ -33,9 +33,8 @@ static int paint_end(void)
 
 static int watch_look(const struct args *a, struct json_object *volumes)
 {
-	(void)a;
 	paint_begin();
-	status_show(volumes);
+	status_show(volumes, a->opt[OPT_EACH_SHARD]);
 	return paint_end();
 }
 
@@ -67,10 +66,15 @@ static int run_top(const struct args *a)
 	return watch(a, LOOK_MS, top_look);
 }
 
+static const struct opt watch_opts[] = {
+	OPT_DEF_SHOW_SHARDS,
+	OPT_END
+};
+
 const struct verb watch_verb = {
 	.name = "watch", .args = "[NAME]", .min = 0, .max = 1,
 	.summary = "show the status, and keep it up to date",
-	.run = run_watch,
+	.opts = watch_opts, .run = run_watch,
 	.help =
 	"Repaints the status at every event and every second, until Ctrl-C.",
 };

@@ -5,7 +5,7 @@
 #include <string.h>
 
 #include "../lib/error.h"
-#include "../module/nl.h"
+#include "../module/whole.h"
 #include "watcher.h"
 
 int watch(const struct args *a, unsigned int ms,
@@ -21,7 +21,7 @@ int watch(const struct args *a, unsigned int ms,
 	if (!ret && nl_subscribe(&events))
 		ret = fail(EXIT_ERROR, NL_NO_EVENTS, strerror(errno));
 	while (!ret) {
-		ret = nl_show(&nl, a->nr_pos ? a->pos[0] : NULL, &volumes);
+		ret = whole_show(&nl, a->nr_pos ? a->pos[0] : NULL, &volumes);
 		if (ret)
 			break;
 		ret = look(a, volumes);

@@ -34,6 +34,38 @@ bool j_bool(struct json_object *j, const char *name)
 	return json_object_get_boolean(j_get(j, name));
 }
 
+void j_set_u64(struct json_object *j, const char *name, u64 value)
+{
+	json_object_object_add(j, name, json_object_new_uint64(value));
+}
+
+void j_set_str(struct json_object *j, const char *name, const char *value)
+{
+	json_object_object_add(j, name, json_object_new_string(value));
+}
+
+void j_set_bool(struct json_object *j, const char *name, bool value)
+{
+	json_object_object_add(j, name, json_object_new_boolean(value));
+}
+
+struct json_object *j_array(struct json_object *j, const char *name)
+{
+	if (!j_get(j, name))
+		json_object_object_add(j, name, json_object_new_array());
+	return j_get(j, name);
+}
+
+struct json_object *j_find(struct json_object *array, const char *name, u64 value)
+{
+	struct json_object *item;
+
+	j_for_each(item, array)
+		if (j_u64(item, name) == value)
+			return item;
+	return NULL;
+}
+
 void j_print(struct json_object *j)
 {
 	puts(json_object_to_json_string_ext(j, JSON_C_TO_STRING_PRETTY |

@@ -3,6 +3,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "../lib/text.h"
 #include "message.h"
 #include "shard.h"
 
@@ -30,6 +31,23 @@ u32 shard_parse(const char *name, char *volume)
 	if (volume)
 		snprintf(volume, RAFTBLK_NAME_LEN, "%.*s", (int)len, name);
 	return shard;
+}
+
+char *shard_list(u64 set, char *text)
+{
+	snprintf(text, SHARD_LIST, "shard%s", set & (set - 1) ? "s" : "");
+	for (bool first = true; set; first = false) {
+		u32 from = __builtin_ctzll(set) + 1, to = from;
+
+		while (to < RAFTBLK_MAX_SHARDS && set & shard_bit(to + 1))
+			to++;
+		to = to - from < 2 ? from : to;
+		set &= ~(shard_bit(to) | (shard_bit(to) - 1));
+		text_add(text, SHARD_LIST, "%s%u", first ? " " : set ? ", " : " and ", from);
+		if (to > from)
+			text_add(text, SHARD_LIST, " to %u", to);
+	}
+	return text;
 }
 
 static int get(struct nl *nl, const char *volume, u32 shard, bool overview,

@@ -22,6 +22,16 @@ char *shard_name(const char *volume, u32 shard, char *name);
  */
 u32 shard_parse(const char *name, char *volume);
 
+/* The bit of @shard in a set of shards. */
+static inline u64 shard_bit(u32 shard)
+{
+	return 1ULL << (shard - 1);
+}
+
+/* Write "shard 3" or "shards 1 to 4, 7 and 9" to @text, which has SHARD_LIST bytes.  Return it. */
+#define SHARD_LIST	256
+char *shard_list(u64 set, char *text);
+
 /*
  * Get a shard as this machine uses it, with its "holders"; that needs no copy here.  The caller
  * frees it.  Return 0, or -errno with nl->error set.

@@ -1,9 +1,11 @@
 // SPDX-License-Identifier: GPL-2.0
+#include <inttypes.h>
 #include <stdio.h>
 #include <string.h>
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include "../../kernel/uapi/raftblk_disk.h"
 #include "../lib/address.h"
 #include "../lib/error.h"
 #include "../lib/file.h"
@@ -49,15 +51,12 @@ struct json_object *member_self(struct json_object *vol)
 
 struct json_object *member_find(struct json_object *vol, u64 id)
 {
-	struct json_object *members = j_get(vol, "members");
+	return j_find(j_get(vol, "members"), "id", id);
+}
 
-	for (size_t i = 0; members && i < json_object_array_length(members); i++) {
-		struct json_object *m = json_object_array_get_idx(members, i);
-
-		if (j_u64(m, "id") == id)
-			return m;
-	}
-	return NULL;
+bool member_is_client(struct json_object *vol)
+{
+	return j_get(vol, "client_name");
 }
 
 bool member_writes(struct json_object *vol, struct json_object *m)
@@ -68,15 +67,15 @@ bool member_writes(struct json_object *vol, struct json_object *m)
 /* A machine that has died keeps its right for a while, so one that answers comes first. */
 u64 member_writer(struct json_object *vol, u64 but)
 {
-	struct json_object *members = j_get(vol, "members");
+	struct json_object *m;
 	u64 id = 0;
 
-	for (size_t i = 0; members && i < json_object_array_length(members); i++) {
-		struct json_object *m = json_object_array_get_idx(members, i);
-
+	j_for_each(m, j_get(vol, "members"))
 		if (j_u64(m, "id") != but && member_writes(vol, m) && (!id || !j_get(m, "away")))
 			id = j_u64(m, "id");
-	}
+	j_for_each(m, j_get(vol, "clients"))
+		if (j_u64(m, "id") != but && member_writes(vol, m) && (!id || j_bool(m, "connected")))
+			id = j_u64(m, "id");
 	return id;
 }
 
@@ -88,6 +87,24 @@ char *member_host(struct json_object *member, char *buf)
 	if (!address_from_json(j_get(member, "address"), &addr) &&
 	    !address_host(&addr, "/etc/hosts", buf) && j_bool(member, "self"))
 		gethostname(buf, ADDRESS_HOST - 1);
+	return buf;
+}
+
+char *member_user(struct json_object *vol, u64 id, char *buf)
+{
+	struct json_object *client = j_find(j_get(vol, "clients"), "id", id);
+	struct json_object *m = member_find(vol, id);
+
+	if (client)
+		snprintf(buf, ADDRESS_HOST, "client %s", j_str(client, "name"));
+	else if (member_is_client(vol) && id == j_u64(vol, "node_id"))
+		snprintf(buf, ADDRESS_HOST, "client %s", j_str(vol, "client_name"));
+	else if (id > RAFTBLK_CLIENT_IDS)
+		snprintf(buf, ADDRESS_HOST, "client %" PRIu64, id);
+	else if (j_get(m, "host"))
+		snprintf(buf, ADDRESS_HOST, "%s", j_str(m, "host"));
+	else
+		member_host(m, buf);
 	return buf;
 }
 

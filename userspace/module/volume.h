@@ -27,10 +27,13 @@ struct json_object *member_find(struct json_object *vol, u64 id);
 /* This machine's member of a volume, or NULL. */
 struct json_object *member_self(struct json_object *vol);
 
+/* Does this machine use the volume as a client, without being a member? */
+bool member_is_client(struct json_object *vol);
+
 /* Has this member the right to write?  An older module only says who the owner is. */
 bool member_writes(struct json_object *vol, struct json_object *member);
 
-/* The node id of a member other than @but that has the right to write, or 0. */
+/* The node id of a member or client other than @but that has the right to write, or 0. */
 u64 member_writer(struct json_object *vol, u64 but);
 
 /*
@@ -38,6 +41,9 @@ u64 member_writer(struct json_object *vol, u64 but);
  * name even if /etc/hosts does not.  @buf: ADDRESS_HOST bytes; returns it
  */
 char *member_host(struct json_object *member, char *buf);
+
+/* The same for any node that may use the volume: "n2", or "client web1". */
+char *member_user(struct json_object *vol, u64 id, char *buf);
 
 /* Has a member this flag ("old", "new", "promote", "witness")? */
 bool member_has_flag(struct json_object *member, const char *flag);

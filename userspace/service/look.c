@@ -83,6 +83,8 @@ static const char *find_unable(struct json_object *vol, bool gone)
 
 	if (!vol)
 		return "the volume is not up on this machine; 'raftblk up' starts it";
+	if (member_is_client(vol))
+		return "this machine is a client, and only a member can run a service";
 	if (gone)
 		return "this machine cannot use the volume; 'raftblk status' says why";
 	if (j_bool(vol, "shared"))
@@ -126,7 +128,7 @@ static void look_at_owner(struct daemon *d, struct json_object *vol, u64 now)
 			 service_pause(v->granted) < service_pause(wait);
 	/* While the service runs, nothing may wait for a disk. */
 	if (v->state == SERVICE_IDLE)
-		member_host(member_find(vol, owner), d->host);
+		member_user(vol, owner, d->host);
 	look_at_first(d, vol, now);
 }
 
@@ -240,7 +242,7 @@ static void tell_idle(struct daemon *d)
 	else if (v->owner == v->self)
 		daemon_say(d, "waits, because something else on this machine has the volume open; "
 			   "'findmnt %s' and 'fuser -v %s' show what", d->held->device, d->held->device);
-	else if (v->owner && v->owner != v->leader)
+	else if (v->owner && v->owner != v->leader && v->owner <= RAFTBLK_CLIENT_IDS)
 		daemon_say(d, "%s has the volume, but does not lead it now; unless that changes soon, "
 			   "another machine takes over", d->host);
 	else if (v->owner)

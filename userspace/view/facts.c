@@ -1,13 +1,10 @@
 // SPDX-License-Identifier: GPL-2.0
 #include <string.h>
 
-#include "../../kernel/core/raft/raft.h"
 #include "../lib/json.h"
 #include "../module/spec_gen.h"
 #include "../module/volume.h"
 #include "facts.h"
-
-#define ELECTION_MS	(RAFT_ELECTION_NS / RAFTBLK_NSEC_PER_MSEC)
 
 /* Turn an array of names back into flags. */
 static u32 flags_of(struct json_object *names, const struct spec_enum *flags)

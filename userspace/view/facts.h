@@ -5,8 +5,10 @@
 
 #include <json-c/json.h>
 
+#include "../../kernel/core/raft/raft.h"
 #include "../../kernel/core/verdict/verdict.h"
 
+#define ELECTION_MS	(RAFT_ELECTION_NS / RAFTBLK_NSEC_PER_MSEC)
 #define DISK_SILENT_MS	5000	/* a disk may be busy for some seconds */
 
 /* Member i of @f is element i of "members". */

@@ -55,6 +55,15 @@ const char *health_cause(enum raftblk_cause cause)
 	return words[cause];
 }
 
+#define GRADE_ROW(name, word, grade)	RAFTBLK_GRADE_##grade,
+
+enum raftblk_grade health_grade(enum raftblk_cause cause)
+{
+	static const enum raftblk_grade grades[] = { RAFTBLK_CAUSES(GRADE_ROW) };
+
+	return grades[cause];
+}
+
 /* ---- members ---- */
 
 static bool is_away(struct json_object *m)
@@ -83,39 +92,10 @@ static bool distrusts_us(struct json_object *m)
 	return is_away(m) && j_s64(m, "last_error") == -EKEYREVOKED;
 }
 
-/**
- * struct view - a volume, and the facts that follow from it
- * @now: the time of day
- */
-struct view {
-	struct json_object *vol;
-	const char *name;
-	struct raftblk_facts facts;
-	time_t now;
-};
-
 static void view_init(struct view *v, struct json_object *vol, time_t now)
 {
 	*v = (struct view){ .vol = vol, .name = j_str(vol, "name"), .now = now };
 	facts_read(vol, &v->facts);
-}
-
-/* Sets of members are as in verdict.h. */
-#define for_each_in(i, set)	for (u32 i = 0; i < RAFTBLK_MAX_MEMBERS; i++) if ((set) & (1U << i))
-
-static struct json_object *member(const struct view *v, u32 i)
-{
-	return json_object_array_get_idx(j_get(v->vol, "members"), i);
-}
-
-static const char *host(const struct view *v, u32 i)
-{
-	return j_str(member(v, i), "host");
-}
-
-static u32 first_of(u32 set)
-{
-	return __builtin_ctz(set);
 }
 
 static u32 those(const struct view *v, bool (*belongs)(struct json_object *m))
@@ -158,7 +138,7 @@ static int spare_without(const struct view *v, u32 without)
 
 /* ---- sentences ---- */
 
-static const char *number(int n)
+const char *health_number(int n)
 {
 	static const char *const words[] = { "no", "one", "two", "three", "four", "five", "six", "seven" };
 
@@ -189,7 +169,7 @@ static void add_progress(char *text, struct json_object *catchup)
 		catchup_add_left(text, HEALTH_TEXT, j_u64(catchup, "left_ms"));
 }
 
-static const char *add_names(char *text, const struct view *v, u32 set, const char *word)
+const char *health_add_names(char *text, const struct view *v, u32 set, const char *word)
 {
 	for_each_in(i, set) {
 		int left = hweight32(set >> i) - 1;
@@ -198,17 +178,6 @@ static const char *add_names(char *text, const struct view *v, u32 set, const ch
 		if (left)
 			add(text, left > 1 ? ", " : " %s ", word);
 	}
-	return text;
-}
-
-/* "n1, n2 and n3", or with another @word than "and" */
-#define names(v, set, word)	add_names((char[HEALTH_TEXT]){ }, v, set, word)
-
-/* Begin another part of a sentence. */
-static char *more(char *text, const char *separator)
-{
-	if (text[0])
-		add(text, "%s", separator);
 	return text;
 }
 
@@ -261,8 +230,7 @@ static void add_member(char *text, const struct view *v, u32 i)
 	}
 }
 
-/* "n3 away since 12:03, n4 catching up 25%, 3 min left", after @before; or nothing. */
-static void add_members(char *text, const struct view *v, const char *before)
+void health_add_members(char *text, const struct view *v, const char *before)
 {
 	char list[HEALTH_TEXT] = "";
 
@@ -282,7 +250,7 @@ static void add_spare(char *text, int spare, bool until)
 	if (spare <= 0)
 		add(text, " one more failure can stop the volume");
 	else
-		add(text, " %s more machine%s may fail", number(spare), spare > 1 ? "s" : "");
+		add(text, " %s more machine%s may fail", health_number(spare), spare > 1 ? "s" : "");
 }
 
 static bool is_self(struct json_object *m)
@@ -295,6 +263,8 @@ bool health_needs_vote(struct json_object *vol)
 	struct view v;
 
 	view_init(&v, vol, 0);
+	if (j_get(vol, "groups"))
+		return member_writer(vol, 0) && those(&v, is_self) & health_shards_need(&v);
 	return member_writer(vol, 0) &&
 	       (those(&v, is_self) & voters(&v) & raftblk_facts_fit(&v.facts)) &&
 	       !spare_without(&v, 0);
@@ -307,7 +277,11 @@ bool health_needs_self(struct json_object *vol, char why[HEALTH_TEXT])
 	why[0] = 0;
 	if (!health_needs_vote(vol))
 		return false;
-	view_init(&v, vol, 0);
+	view_init(&v, vol, time(NULL));
+	if (j_get(vol, "groups")) {
+		health_add_reasons(why, &v);
+		return why[0];
+	}
 	for_each_in(i, raftblk_facts_all(&v.facts) & ~raftblk_facts_fit(&v.facts)) {
 		if (raftblk_facts_complete(&v.facts) & (1U << i))
 			add_trouble(why, &v, i);
@@ -393,8 +367,7 @@ static void add_distrust(char *text, const struct view *v, u32 set)
 		    host(v, first_of(set)));
 }
 
-/* How to get the members in @away back.  @word: "and" if all of them are needed, else "or". */
-static void add_start(char *text, const struct view *v, u32 away, const char *word)
+void health_add_start(char *text, const struct view *v, u32 away, const char *word)
 {
 	u32 other = away & those(v, health_other_version), strangers = away & those(v, is_stranger);
 	u32 off = away & ~strangers;
@@ -417,7 +390,7 @@ static void add_start(char *text, const struct view *v, u32 away, const char *wo
 /* I/O waits for the members in @away, or one of them. */
 static void add_start_or_rescue(char *text, const struct view *v, u32 away, const char *word)
 {
-	add_start(text, v, away, word);
+	health_add_start(text, v, away, word);
 	if (away && !(away & (those(v, health_other_version) | those(v, distrusts_us))))
 		add(text, "; if %s gone for good, 'raftblk help rescue' says what to do",
 		    hweight32(away) > 1 ? "they are" : "it is");
@@ -443,8 +416,7 @@ static void add_replace(char *text, const struct view *v, u32 away)
 
 #define LARGE_PACKETS	"whether the network passes large packets (MTU)"
 
-/* What to do about members that answer, but get nothing done. */
-static void add_checks(char *text, const struct view *v)
+void health_add_checks(char *text, const struct view *v)
 {
 	u32 hangs = troubled(v, RAFTBLK_TROUBLE_DISK_HANGS);
 	u32 deaf = troubled(v, RAFTBLK_TROUBLE_DEAF) & ~hangs;
@@ -485,7 +457,7 @@ static void judge_without_leader(const struct view *v, struct health *h)
 
 	if (h->verdict.cause == RAFTBLK_CAUSE_NO_MAJORITY) {
 		add(h->why, "no majority answers, and I/O waits");
-		add_members(h->why, v, ": ");
+		health_add_members(h->why, v, ": ");
 		add_start_or_rescue(h->next, v, away, margin > -2 ? "or" : "and");
 	} else if (h->verdict.cause == RAFTBLK_CAUSE_NOBODY_CAN_LEAD) {
 		add(h->why, "no member can lead, and I/O waits: %s may lack writes that were completed, "
@@ -498,12 +470,12 @@ static void judge_without_leader(const struct view *v, struct health *h)
 	} else if (h->verdict.cause == RAFTBLK_CAUSE_NO_LEADER) {
 		add(h->why, "a majority answers, but has elected no leader for %" PRIu64 " s, and I/O waits",
 		    v->facts.electing_ms / 1000);
-		add_members(h->why, v, ": ");
-		add_start(h->next, v, away, "and");
+		health_add_members(h->why, v, ": ");
+		health_add_start(h->next, v, away, "and");
 		add(more(h->next, "; "), "check the disks, and whether each member can reach every other one");
 	} else {
 		add(h->why, "there is no leader yet, and I/O waits");
-		add_start(h->next, v, away, "or");
+		health_add_start(h->next, v, away, "or");
 	}
 }
 
@@ -513,10 +485,10 @@ static void judge_io_waits(const struct view *v, struct health *h)
 
 	add(h->why, "I/O waits on %s, which %s the volume open", owner,
 	    hweight32(troubled(v, RAFTBLK_TROUBLE_IO_WAITS)) > 1 ? "have" : "has");
-	add_members(h->why, v, ": ");
+	health_add_members(h->why, v, ": ");
 	if (troubled(v, RAFTBLK_TROUBLE_IO_WAITS) & raftblk_facts_fit(&v->facts))
 		add(h->next, "check " LARGE_PACKETS " from %s to the others, and the disk there", owner);
-	add_checks(h->next, v);
+	health_add_checks(h->next, v);
 }
 
 /* I/O waits. */
@@ -536,15 +508,15 @@ static void judge_waiting(const struct view *v, struct health *h)
 		break;
 	case RAFTBLK_CAUSE_TOO_FEW_COMPLETE:
 		add(h->why, "I/O waits until members have caught up");
-		add_members(h->why, v, ": ");
-		add_start(h->next, v, away, "or");
-		add_checks(h->next, v);
+		health_add_members(h->why, v, ": ");
+		health_add_start(h->next, v, away, "or");
+		health_add_checks(h->next, v);
 		break;
 	case RAFTBLK_CAUSE_TOO_FEW_STORE:
 		add(h->why, "too few of the members that answer store new writes, and I/O waits");
-		add_members(h->why, v, ": ");
-		add_start(h->next, v, away, "or");
-		add_checks(h->next, v);
+		health_add_members(h->why, v, ": ");
+		health_add_start(h->next, v, away, "or");
+		health_add_checks(h->next, v);
 		if (!h->next[0])
 			add(h->next, "check their disks, and " LARGE_PACKETS);
 		break;
@@ -563,7 +535,7 @@ static void add_good(char *text, const struct view *v, u32 spare)
 	u32 needed = raftblk_facts_margin(&v->facts, ~0U, 0) > 0 ? with_data(v) : ~0U;
 
 	if (spare)
-		add(text, "any %s of %s may fail", number(spare), names(v, voters(v), "and"));
+		add(text, "any %s of %s may fail", health_number(spare), names(v, voters(v), "and"));
 	else
 		add(text, "I/O stops if %s fails", names(v, voters(v) & needed, "or"));
 }
@@ -573,17 +545,17 @@ static void judge_members(const struct view *v, struct health *h)
 	u32 away = those(v, is_away);
 	char list[HEALTH_TEXT] = "";
 
-	add_members(list, v, "");
+	health_add_members(list, v, "");
 	if (list[0])
 		add_spare(list, h->verdict.spare, h->verdict.cause == RAFTBLK_CAUSE_CATCHING_UP);
 	else
 		add_good(list, v, h->verdict.spare);
 	add(more(h->why, "; "), "%s", list);
 	if (away) {
-		add_start(h->next, v, away, "and");
+		health_add_start(h->next, v, away, "and");
 		add_replace(h->next, v, away);
 	}
-	add_checks(h->next, v);
+	health_add_checks(h->next, v);
 }
 
 static bool is_fenced(struct json_object *m)
@@ -591,19 +563,34 @@ static bool is_fenced(struct json_object *m)
 	return j_bool(m, "fenced");
 }
 
+static void add_fenced(char *text, const struct view *v)
+{
+	u32 fenced = those(v, is_fenced);
+	struct json_object *client;
+
+	if (fenced)
+		add(text, "; %s %s fenced", names(v, fenced, "and"), hweight32(fenced) > 1 ? "are" : "is");
+	j_for_each(client, j_get(v->vol, "clients"))
+		if (is_fenced(client))
+			add(text, "; client %s is fenced", j_str(client, "name"));
+}
+
 /* I/O goes on. */
 static void judge_working(const struct view *v, struct health *h)
 {
 	struct json_object *verify = j_get(v->vol, "verify");
-	u32 fenced = those(v, is_fenced);
 
 	if (v->facts.no_service) {
 		add(h->why, "the service runs nowhere");
 		add(h->next, "'raftblk service %s' on each machine says why", v->name);
 	}
-	judge_members(v, h);
-	if (fenced)
-		add(h->why, "; %s %s fenced", names(v, fenced, "and"), hweight32(fenced) > 1 ? "are" : "is");
+	if (j_get(v->vol, "groups"))
+		health_tell_shards(v, h);
+	else if (member_is_client(v->vol))
+		health_tell_client(v, h);
+	else
+		judge_members(v, h);
+	add_fenced(h->why, v);
 	if (v->facts.leaders_lost >= RAFTBLK_RESTLESS) {
 		add(h->why, "; leaders keep changing, and I/O pauses each time");
 		add(more(h->next, "; "), "check whether the network loses packets, or machines or disks "
@@ -620,17 +607,45 @@ static void judge_working(const struct view *v, struct health *h)
 	}
 }
 
+/* Judge the root, or the only group.  Unless I/O goes on, say so in words. */
+static void judge_root(const struct view *v, struct health *h)
+{
+	memset(h, 0, sizeof(*h));
+	if (member_is_client(v->vol)) {
+		health_judge_client(v, h);
+		return;
+	}
+	raftblk_judge(&v->facts, &h->verdict);
+	if (h->verdict.grade == RAFTBLK_GRADE_FAULT)
+		health_judge_self(v->vol, h);
+	else if (h->verdict.grade >= RAFTBLK_GRADE_ELECTING)
+		judge_waiting(v, h);
+}
+
+enum raftblk_grade health_root(struct json_object *vol)
+{
+	struct health h;
+	struct view v;
+
+	view_init(&v, vol, 0);
+	/* These are sums over the shards. */
+	v.facts.lost_blocks = v.facts.differ = false;
+	judge_root(&v, &h);
+	return h.verdict.grade;
+}
+
 void health_judge(struct json_object *vol, time_t now, struct health *h)
 {
 	struct view v;
+	bool by_shards;
 
-	memset(h, 0, sizeof(*h));
 	view_init(&v, vol, now);
-	raftblk_judge(&v.facts, &h->verdict);
-	if (h->verdict.grade == RAFTBLK_GRADE_FAULT)
-		health_judge_self(vol, h);
-	else if (h->verdict.grade >= RAFTBLK_GRADE_ELECTING)
-		judge_waiting(&v, h);
-	else
+	judge_root(&v, h);
+	by_shards = j_get(vol, "groups") && health_judge_shards(&v, h);
+	if (h->verdict.grade < RAFTBLK_GRADE_ELECTING) {
 		judge_working(&v, h);
+	} else if (by_shards) {
+		h->why[0] = h->next[0] = 0;
+		health_tell_shards(&v, h);
+	}
 }

@@ -27,6 +27,9 @@ struct health {
  */
 void health_judge(struct json_object *vol, time_t now, struct health *h);
 
+/* The state of the root alone, without the shards. */
+enum raftblk_grade health_root(struct json_object *vol);
+
 /* Does a member not answer because it runs a version of raftblk that does not fit this one? */
 bool health_other_version(struct json_object *member);
 
@@ -50,6 +53,8 @@ bool health_needs_copy(struct json_object *vol, u64 id, char why[HEALTH_TEXT]);
 const char *health_failed_disk(struct json_object *vol);
 /* Which one has not answered for too long, and for how long in ms?  NULL if they answer. */
 const char *health_silent_disk(struct json_object *vol, u64 *ms);
+
+enum raftblk_grade health_grade(enum raftblk_cause cause);
 
 /* As in JSON: "ok", "catching-up", ... */
 const char *health_name(enum raftblk_grade state);

@@ -1,14 +1,86 @@
 /* SPDX-License-Identifier: GPL-2.0 */
-/* What health.c and health_self.c share. */
+/* What the files share that put the verdict into words. */
 #ifndef RAFTBLK_TOOL_HEALTH_INTERNAL_H
 #define RAFTBLK_TOOL_HEALTH_INTERNAL_H
 
+#include "../lib/json.h"
 #include "../lib/text.h"
 #include "health.h"
 
 #define add(text, ...)	text_add(text, HEALTH_TEXT, __VA_ARGS__)
 
-/* Fill in @h->why and @h->next for a verdict with RAFTBLK_GRADE_FAULT. */
+/**
+ * struct view - a volume, and the facts that follow from it
+ * @now: the time of day
+ */
+struct view {
+	struct json_object *vol;
+	const char *name;
+	struct raftblk_facts facts;
+	time_t now;
+};
+
+/* Sets of members are as in verdict.h. */
+#define for_each_in(i, set)	for (u32 i = 0; i < RAFTBLK_MAX_MEMBERS; i++) if ((set) & (1U << i))
+
+static inline struct json_object *member(const struct view *v, u32 i)
+{
+	return json_object_array_get_idx(j_get(v->vol, "members"), i);
+}
+
+static inline const char *host(const struct view *v, u32 i)
+{
+	return j_str(member(v, i), "host");
+}
+
+static inline u32 first_of(u32 set)
+{
+	return __builtin_ctz(set);
+}
+
+/* Begin another part of a sentence. */
+static inline char *more(char *text, const char *separator)
+{
+	if (text[0])
+		add(text, "%s", separator);
+	return text;
+}
+
+/* health.c */
+
+/* "n1, n2 and n3", or with another @word than "and" */
+#define names(v, set, word)	health_add_names((char[HEALTH_TEXT]){ }, v, set, word)
+const char *health_add_names(char *text, const struct view *v, u32 set, const char *word);
+
+/* "no", "one", "two", ... */
+const char *health_number(int n);
+
+/* "n3 away since 12:03, n4 catching up 25%, 3 min left", after @before; or nothing. */
+void health_add_members(char *text, const struct view *v, const char *before);
+
+/* How to get the members in @away back.  @word: "and" if all of them are needed, else "or". */
+void health_add_start(char *text, const struct view *v, u32 away, const char *word);
+
+/* What to do about members that answer, but get nothing done. */
+void health_add_checks(char *text, const struct view *v);
+
+/* health_self.c: fill in @h->why and @h->next for a verdict with RAFTBLK_GRADE_FAULT. */
 void health_judge_self(struct json_object *vol, struct health *h);
+
+/* health_client.c: judge the root, or the only group, on a client; with words if I/O waits. */
+void health_judge_client(const struct view *v, struct health *h);
+/* The words if I/O goes on, without shards. */
+void health_tell_client(const struct view *v, struct health *h);
+/* What a client knows of members that are not well, and what to do about them. */
+void health_add_holders(const struct view *v, char *text, char *next);
+
+/* health_shards.c: make the verdict that of root and shards.  Return true if the shards decide. */
+bool health_judge_shards(const struct view *v, struct health *h);
+/* The words for that verdict, unless the root has a fault or makes I/O wait. */
+void health_tell_shards(const struct view *v, struct health *h);
+/* The machines of which each one alone would stop a volume with shards. */
+u32 health_shards_need(const struct view *v);
+/* Why shards have too few copies. */
+void health_add_reasons(char *text, const struct view *v);
 
 #endif /* RAFTBLK_TOOL_HEALTH_INTERNAL_H */

@@ -4,6 +4,7 @@
 #include <inttypes.h>
 #include <string.h>
 
+#include "../lib/address.h"
 #include "../lib/json.h"
 #include "../module/volume.h"
 #include "facts.h"
@@ -71,8 +72,8 @@ static void judge_fault(struct json_object *vol, s64 fault, struct health *h)
 void health_judge_self(struct json_object *vol, struct health *h)
 {
 	const char *name = j_str(vol, "name"), *path = j_str(vol, "path");
-	struct json_object *owner = member_find(vol, j_u64(vol, "owner"));
-	u64 silent;
+	u64 owner = j_u64(vol, "owner"), silent;
+	char other[ADDRESS_HOST];
 	const char *hangs = health_silent_disk(vol, &silent);
 
 	if (h->verdict.cause == RAFTBLK_CAUSE_FAILED) {
@@ -91,8 +92,8 @@ void health_judge_self(struct json_object *vol, struct health *h)
 		add(h->next, "end the programs that use the volume here, and unmount it; then run 'raftblk "
 		    "unfence %s %" PRIu64 "'", name, j_u64(vol, "node_id"));
 	} else if (h->verdict.cause == RAFTBLK_CAUSE_FENCED) {
-		if (owner && !j_bool(owner, "self"))
-			add(h->why, "%s has taken over the volume, and ", j_str(owner, "host"));
+		if (owner && owner != j_u64(member_self(vol), "id"))
+			add(h->why, "%s has taken over the volume, and ", member_user(vol, owner, other));
 		add(h->why, "programs that use the volume here get errors");
 		add(h->next, "end these programs, and unmount the volume here");
 	} else {

@@ -5,6 +5,7 @@
 #include <string.h>
 
 #include "../lib/json.h"
+#include "group.h"
 #include "health.h"
 #include "latency.h"
 #include "metrics.h"
@@ -34,6 +35,8 @@ static const struct metric volume_metrics[] = {
 	{ "committed_index", "commit", 1, "Newest log entry that is known to be on a majority of the voters" },
 	{ "applied_index", "applied", 1, "Newest log entry that this member has written from its log to its data" },
 	{ "lost_blocks", "lost_blocks", 1, "Blocks of 4 KiB that are missing on this member" },
+	{ "shards", "shards", 1, "Number of shards" },
+	{ "shard_wanted_copies", "copies", 1, "How many copies each shard should have" },
 };
 
 static const struct metric member_metrics[] = {
@@ -45,6 +48,17 @@ static const struct metric member_metrics[] = {
 	{ "member_sent_bytes_total", "tx_bytes", 1, "Bytes sent to a member by this machine" },
 	{ "member_received_bytes_total", "rx_bytes", 1, "Bytes received from a member by this machine" },
 	{ "member_reconnects_total", "reconnects", 1, "How often a connection to a member was made again" },
+	{ "member_copies", "copies", 1, "Of how many shards a member has a copy" },
+};
+
+static const struct metric client_metrics[] = {
+	{ "client_connected", "connected", 1, "1 if a client is connected to this member" },
+	{ "client_writes", "writes", 1, "1 if a client has the right to write" },
+	{ "client_fenced", "fenced", 1, "1 if a client is fenced, so that it can neither read nor write" },
+};
+
+static const struct metric shard_metric = {
+	"shard_good_copies", "good_copies", 1, "Copies of a shard that vote, answer and have all data",
 };
 
 static void describe(const char *name, const char *help)
@@ -98,30 +112,26 @@ static char *member_label(struct json_object *vol, struct json_object *m, char *
 	return labels;
 }
 
-#define for_each(item, array) \
-	for (size_t item##_i = 0; (array) && item##_i < json_object_array_length(array) && \
-	     ((item) = json_object_array_get_idx(array, item##_i)); item##_i++)
-
 static void print_states(struct json_object *volumes)
 {
 	struct json_object *vol;
 
 	describe("state", "State of the volume: 1 for the present one, 0 for the others");
-	for_each(vol, volumes) {
+	j_for_each(vol, volumes) {
 		for (enum raftblk_grade s = RAFTBLK_GRADE_OK; s <= RAFTBLK_GRADE_FAULT; s++)
 			printf("raftblk_state{volume=\"%s\",state=\"%s\"} %d\n", label(vol, "name"),
 			       health_name(s), !strcmp(health_name(s), j_str(vol, "state")));
 	}
 	describe("cause", "The most urgent reason for the state; always 1");
-	for_each(vol, volumes)
+	j_for_each(vol, volumes)
 		printf("raftblk_cause{volume=\"%s\",cause=\"%s\"} 1\n", label(vol, "name"),
 		       label(vol, "cause"));
 	describe("volume_info", "Tells volumes of the same name apart; always 1");
-	for_each(vol, volumes)
+	j_for_each(vol, volumes)
 		printf("raftblk_volume_info{volume=\"%s\",uuid=\"%s\"} 1\n", label(vol, "name"),
 		       label(vol, "uuid"));
 	describe("leader", "1 if this machine leads");
-	for_each(vol, volumes)
+	j_for_each(vol, volumes)
 		printf("raftblk_leader{volume=\"%s\"} %d\n", label(vol, "name"),
 		       !strcmp(j_str(vol, "role"), "leader"));
 }
@@ -133,7 +143,7 @@ static void print_services(struct json_object *volumes)
 	struct json_object *vol;
 
 	describe("service", "State of the service on this machine: 1 for the present one, 0 for the others");
-	for_each(vol, volumes)
+	j_for_each(vol, volumes)
 		for (size_t i = 0; j_get(vol, "service") && i < ARRAY_SIZE(states); i++)
 			printf("raftblk_service{volume=\"%s\",state=\"%s\"} %d\n", label(vol, "name"),
 			       states[i], !strcmp(states[i], j_str(vol, "service")));
@@ -145,15 +155,47 @@ static void print_members(struct json_object *volumes)
 	char labels[LABELS];
 
 	describe("member_up", "1 if the member answers");
-	for_each(vol, volumes)
-		for_each(m, j_get(vol, "members"))
+	j_for_each(vol, volumes)
+		j_for_each(m, j_get(vol, "members"))
 			printf("raftblk_member_up{%s} %d\n", member_label(vol, m, labels),
-			       !j_get(m, "away"));
+			       !group_machine_away(vol, m));
 	for (size_t i = 0; i < ARRAY_SIZE(member_metrics); i++) {
 		describe(member_metrics[i].name, member_metrics[i].help);
-		for_each(vol, volumes)
-			for_each(m, j_get(vol, "members"))
+		j_for_each(vol, volumes)
+			j_for_each(m, j_get(vol, "members"))
 				sample(&member_metrics[i], m, member_label(vol, m, labels));
+	}
+}
+
+static void print_clients(struct json_object *volumes)
+{
+	struct json_object *vol, *client;
+	char labels[LABELS];
+
+	for (size_t i = 0; i < ARRAY_SIZE(client_metrics); i++) {
+		describe(client_metrics[i].name, client_metrics[i].help);
+		j_for_each(vol, volumes) {
+			j_for_each(client, j_get(vol, "clients")) {
+				snprintf(labels, LABELS, "volume=\"%s\",client=\"%s\"", label(vol, "name"),
+					 label(client, "name"));
+				sample(&client_metrics[i], client, labels);
+			}
+		}
+	}
+}
+
+static void print_shards(struct json_object *volumes)
+{
+	struct json_object *vol, *group;
+	char labels[LABELS];
+
+	describe(shard_metric.name, shard_metric.help);
+	j_for_each(vol, volumes) {
+		j_for_each(group, j_get(vol, "groups")) {
+			snprintf(labels, LABELS, "volume=\"%s\",shard=\"%s\"", label(vol, "name"),
+				 label(group, "shard"));
+			sample(&shard_metric, group, labels);
+		}
 	}
 }
 
@@ -171,7 +213,7 @@ static void print_stats(struct json_object *volumes)
 		(void)unused;
 		snprintf(full, sizeof(full), "%s_total", name);
 		describe(full, "Counted since the volume came up on this machine");
-		for_each(vol, volumes)
+		j_for_each(vol, volumes)
 			sample(&metric, j_get(vol, "stats"), volume_label(vol, labels));
 	}
 }
@@ -182,7 +224,7 @@ static void print_latency(struct json_object *volumes, const char *key, const ch
 	struct latency l;
 
 	printf("# HELP raftblk_%s_seconds %s\n# TYPE raftblk_%s_seconds histogram\n", key, help, key);
-	for_each(vol, volumes) {
+	j_for_each(vol, volumes) {
 		const char *name = label(vol, "name");
 		u64 sum = 0;
 
@@ -209,10 +251,12 @@ void metrics_print(struct json_object *volumes)
 	print_services(volumes);
 	for (size_t i = 0; i < ARRAY_SIZE(volume_metrics); i++) {
 		describe(volume_metrics[i].name, volume_metrics[i].help);
-		for_each(vol, volumes)
+		j_for_each(vol, volumes)
 			sample(&volume_metrics[i], vol, volume_label(vol, labels));
 	}
 	print_members(volumes);
+	print_clients(volumes);
+	print_shards(volumes);
 	print_stats(volumes);
 	print_latency(volumes, "write_latency", "How long writes of this machine take until a majority has them");
 	print_latency(volumes, "log_latency", "How long this machine's disk takes to store a record of the log");

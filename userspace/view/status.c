@@ -23,14 +23,7 @@
 #include "catchup.h"
 #include "facts.h"
 #include "status.h"
-
-#define COLUMNS		6
-#define CELL		80
-
-static void add_text(struct json_object *j, const char *name, const char *text)
-{
-	json_object_object_add(j, name, json_object_new_string(text));
-}
+#include "status_shards.h"
 
 struct json_object *status_members(struct json_object *vol)
 {
@@ -40,8 +33,8 @@ struct json_object *status_members(struct json_object *vol)
 	for (size_t k = 0; members && k < json_object_array_length(members); k++) {
 		struct json_object *m = json_object_array_get_idx(members, k);
 
-		add_text(m, "part", member_part(m));
-		add_text(m, "host", member_host(m, host));
+		j_set_str(m, "part", member_part(m));
+		j_set_str(m, "host", member_host(m, host));
 	}
 	return members;
 }
@@ -51,8 +44,9 @@ void status_describe(struct json_object *vol)
 	char device[32];
 
 	snprintf(device, sizeof(device), "/dev/raftblk%" PRIu64, j_u64(vol, "minor"));
-	add_text(vol, "device", device);
+	j_set_str(vol, "device", device);
 	status_members(vol);
+	status_describe_shards(vol);
 }
 
 enum raftblk_grade status_complete(struct json_object *vol)
@@ -62,13 +56,13 @@ enum raftblk_grade status_complete(struct json_object *vol)
 
 	status_describe(vol);
 	if (service)
-		add_text(vol, "service", service);
+		j_set_str(vol, "service", service);
 	health_judge(vol, time(NULL), &health);
-	add_text(vol, "state", health_name(health.verdict.grade));
-	add_text(vol, "cause", health_cause(health.verdict.cause));
+	j_set_str(vol, "state", health_name(health.verdict.grade));
+	j_set_str(vol, "cause", health_cause(health.verdict.cause));
 	json_object_object_add(vol, "spare", json_object_new_int(health.verdict.spare));
-	add_text(vol, "why", health.why);
-	add_text(vol, "next", health.next);
+	j_set_str(vol, "why", health.why);
+	j_set_str(vol, "next", health.next);
 	return health.verdict.grade;
 }
 
@@ -95,152 +89,6 @@ struct unit {
 	u64 size;
 	const char *name;
 };
-
-/**
- * struct table - rows of cells, printed in columns as wide as needed
- */
-struct table {
-	int rows;
-	char cell[18][COLUMNS][CELL];
-	const char *paint[18];	/* colour of a row */
-};
-
-static void table_print(const struct table *t)
-{
-	size_t width[COLUMNS] = { 0 };
-
-	for (int r = 0; r < t->rows; r++) {
-		for (int c = 0; c < COLUMNS; c++)
-			width[c] = max(width[c], strlen(t->cell[r][c]));
-	}
-	for (int r = 0; r < t->rows; r++) {
-		printf("  %s", t->paint[r] ? color(t->paint[r]) : "");
-		for (int c = 0; c < COLUMNS; c++) {
-			bool last = c == COLUMNS - 1;
-
-			printf("%-*s%s", last ? 0 : (int)width[c], t->cell[r][c], last ? "" : "  ");
-		}
-		printf("%s\n", t->paint[r] ? color("off") : "");
-	}
-}
-
-static bool is_connected(struct json_object *m)
-{
-	return j_bool(m, "connected_control") && j_bool(m, "connected_data");
-}
-
-static const char *member_state(struct json_object *vol, struct json_object *m)
-{
-	if (j_bool(m, "self") && j_s64(vol, "fault"))
-		return j_bool(vol, "diskless") ? "this machine, without a disk" : "stopped";
-	if (j_bool(m, "self") && j_bool(vol, "removed"))
-		return "removed";
-	if (j_bool(m, "self") && j_get(vol, "elsewhere"))
-		return "runs elsewhere";
-	if (j_bool(m, "self"))
-		return j_get(vol, "catchup") ? "this machine, catching up" : "this machine";
-	if (health_other_version(m))
-		return "another version";
-	if (j_get(m, "away"))
-		return "does not answer";
-	if (facts_troubles(m) & RAFTBLK_TROUBLE_DISK_HANGS)
-		return "disk does not answer";
-	if (facts_troubles(m) & (RAFTBLK_TROUBLE_STALLED | RAFTBLK_TROUBLE_DEAF))
-		return "stores nothing";
-	if (is_connected(m))
-		return j_bool(m, "incomplete") ? "catching up" : "connected";
-	return "not connected here";
-}
-
-/* Show entries, bytes and seconds, as far as they are known. */
-static void format_behind(struct json_object *m, char *out)
-{
-	u64 ms = j_u64(m, "lag_time");
-	char size[16];
-	int n;
-
-	/* Whatever its log has, this must not look like a copy to rely on. */
-	if (j_bool(m, "incomplete")) {
-		snprintf(out, CELL, "not complete");
-		return;
-	}
-	if (!j_get(m, "lag")) {
-		snprintf(out, CELL, "-");
-		return;
-	}
-	if (!j_u64(m, "lag")) {
-		snprintf(out, CELL, "up to date");
-		return;
-	}
-	if (facts_troubles(m) & RAFTBLK_TROUBLE_BEHIND)
-		n = snprintf(out, CELL, "more than the log has");
-	else
-		n = snprintf(out, CELL, "%" PRIu64 " entries", j_u64(m, "lag"));
-	if (j_get(m, "lag_bytes"))
-		n += snprintf(out + n, CELL - n, ", %s",
-			      format_size(j_u64(m, "lag_bytes"), size));
-	if (ms < 10000)
-		snprintf(out + n, CELL - n, ", %" PRIu64 ".%" PRIu64 " s", ms / 1000, ms / 100 % 10);
-	else
-		snprintf(out + n, CELL - n, ", %" PRIu64 " s", ms / 1000);
-}
-
-/* Also mention that it is a witness while it does not vote yet, or will soon no longer vote. */
-static void format_part(struct json_object *m, char *out)
-{
-	const char *part = member_part(m);
-	bool other = member_has_flag(m, "witness") && strcmp(part, "witness");
-	int n = snprintf(out, CELL, "%s%s", part, other ? " (witness)" : "");
-
-	if (j_u64(m, "replaces"))
-		snprintf(out + n, CELL - n, ", will replace node %" PRIu64, j_u64(m, "replaces"));
-}
-
-static const char *member_right(struct json_object *vol, struct json_object *m)
-{
-	if (j_bool(m, "fenced"))
-		return " fenced";
-	if (!member_writes(vol, m))
-		return "";
-	return j_bool(vol, "shared") ? " writer" : " owner";
-}
-
-static void member_row(struct table *t, struct json_object *vol, struct json_object *m)
-{
-	struct json_object *addr = j_get(m, "address");
-	const char *ip = j_str(addr, "ip");
-	char (*cell)[CELL] = t->cell[t->rows];
-	u64 id = j_u64(m, "id");
-
-	snprintf(cell[0], CELL, "%" PRIu64 "%s%s", id, id == j_u64(vol, "leader") ? " leader" : "",
-		 member_right(vol, m));
-	snprintf(cell[1], CELL, "%s", j_str(m, "host"));
-	snprintf(cell[2], CELL, strchr(ip, ':') ? "[%s]:%" PRIu64 : "%s:%" PRIu64, ip,
-		 j_u64(addr, "port"));
-	format_part(m, cell[3]);
-	snprintf(cell[4], CELL, "%s", member_state(vol, m));
-	format_behind(m, cell[5]);
-	if (j_get(m, "away"))
-		t->paint[t->rows] = "red";
-	else if (j_bool(m, "self"))
-		t->paint[t->rows] = "bold";
-	t->rows++;
-}
-
-void status_show_members(struct json_object *vol)
-{
-	static const char *const head[COLUMNS] = {
-		"NODE", "HOST", "ADDRESS", "ROLE", "STATE", "BEHIND"
-	};
-	struct json_object *members = j_get(vol, "members");
-	struct table t = { .rows = 1, .paint[0] = "dim" };
-
-	for (int c = 0; c < COLUMNS; c++)
-		snprintf(t.cell[0][c], CELL, "%s", head[c]);
-	for (size_t i = 0; members && i < json_object_array_length(members) && i < 16; i++)
-		member_row(&t, vol, json_object_array_get_idx(members, i));
-	table_print(&t);
-}
 
 static void hint(const char *fmt, ...) __printf(1, 2);
 static void hint(const char *fmt, ...)
@@ -302,22 +150,22 @@ static void show_repairs(struct json_object *vol)
 {
 	struct json_object *stats = j_get(vol, "stats");
 	u64 repaired = j_u64(stats, "repaired"), failed = j_u64(stats, "repair_failed");
+	const char *path = j_get(vol, "shards") ? "a shard's copy" : j_str(vol, "path");
 	u64 lost = j_u64(vol, "lost_blocks");
 
 	if (repaired)
 		hint("Since the volume came up, %" PRIu64 " blocks of 4 KiB of %s were unreadable or out of "
-		     "date, and were rewritten with data from other members.", repaired,
-		     j_str(vol, "path"));
+		     "date, and were rewritten with data from other members.", repaired, path);
 	if (lost)
 		hint("%" PRIu64 " blocks of 4 KiB are missing on this machine: no other member has sent "
 		     "them, or %s cannot store them. dmesg says which blocks, and why. Check the disk, "
 		     "and start the members that are away. If no member has these blocks, restore the "
 		     "files that have them.",
-		     lost, j_str(vol, "path"));
+		     lost, path);
 	else if (failed)
 		hint("%" PRIu64 " blocks of 4 KiB of %s could not be repaired for a while. No block is "
 		     "known to be missing now, but the disk may be about to fail, so check it.", failed,
-		     j_str(vol, "path"));
+		     path);
 }
 
 static void show_boot(struct json_object *vol)
@@ -402,6 +250,7 @@ void status_show_catchup(struct json_object *vol)
 		if (catchup)
 			printf("  %s [%s\n", j_str(m, "host"), catchup_text(catchup, text) + 1);
 	}
+	status_show_copies(vol);
 }
 
 static void show_verified(struct json_object *v)
@@ -409,7 +258,11 @@ static void show_verified(struct json_object *v)
 	u64 at = time(NULL) - j_u64(v, "ended") / 1000;
 	char when[TIME_TEXT];
 
-	printf("  members last compared by this machine at %s: %" PRIu64 " blocks differed, %" PRIu64
+	if (j_get(v, "shards"))
+		printf("  copies of %zu shards", json_object_array_length(j_get(v, "shards")));
+	else
+		printf("  members");
+	printf(" last compared by this machine at %s: %" PRIu64 " blocks differed, %" PRIu64
 	       " were repaired%s\n", format_time(at * 1000000000, when), j_u64(v, "differ"),
 	       j_u64(v, "mended"), j_u64(v, "in_part") || j_u64(v, "skipped") ?
 	       "; not all data of all members was compared" : "");
@@ -448,23 +301,37 @@ static void show_openers(const char *device)
 		printf("; here: %s", who);
 }
 
-static void show_writers(struct json_object *vol)
+/* Store the nodes that have the right to write in @id.  Return how many they are. */
+static size_t find_writers(struct json_object *vol, u64 id[RAFTBLK_USER_ROWS])
 {
-	struct json_object *members = j_get(vol, "members");
-	const char *host[RAFTBLK_MAX_MEMBERS];
+	struct json_object *m;
 	size_t nr = 0;
 
-	for (size_t i = 0; members && i < json_object_array_length(members); i++) {
-		struct json_object *m = json_object_array_get_idx(members, i);
-
-		if (member_writes(vol, m) && nr < ARRAY_SIZE(host))
-			host[nr++] = j_str(m, "host");
+	/* A client knows only the owner, and itself. */
+	if (member_is_client(vol)) {
+		id[0] = j_u64(vol, "owner") ?: j_u64(vol, "openers") ? j_u64(vol, "node_id") : 0;
+		return !!id[0];
 	}
+	j_for_each(m, j_get(vol, "members"))
+		if (member_writes(vol, m) && nr < RAFTBLK_USER_ROWS)
+			id[nr++] = j_u64(m, "id");
+	j_for_each(m, j_get(vol, "clients"))
+		if (member_writes(vol, m) && nr < RAFTBLK_USER_ROWS)
+			id[nr++] = j_u64(m, "id");
+	return nr;
+}
+
+static void show_writers(struct json_object *vol)
+{
+	u64 id[RAFTBLK_USER_ROWS];
+	size_t nr = find_writers(vol, id);
+	char name[ADDRESS_HOST];
+
 	printf("%s%sopen for writing", j_bool(vol, "shared") ? "shared, " : "", nr ? "" : "not ");
 	for (size_t i = 0; i < nr; i++)
-		printf("%s%s", !i ? " on " : i + 1 < nr ? ", " : " and ", host[i]);
+		printf("%s%s", !i ? " on " : i + 1 < nr ? ", " : " and ", member_user(vol, id[i], name));
 	/* It does not know what the others do. */
-	if (!nr && j_bool(vol, "shared") && j_bool(vol, "fault"))
+	if (!nr && j_bool(vol, "shared") && (j_bool(vol, "fault") || member_is_client(vol)))
 		printf(" here");
 }
 
@@ -475,8 +342,14 @@ static void show_device(struct json_object *vol)
 	char size[16], device[MEMBER_DEVICE];
 
 	member_device(j_str(vol, "name"), j_u64(vol, "minor"), device);
-	printf("  %s, %s%s on %s, ", device, format_size(j_u64(vol, "size"), size),
-	       witness ? ", witness" : "", j_str(vol, "path"));
+	printf("  %s, %s", device, format_size(j_u64(vol, "size"), size));
+	if (j_get(vol, "shards"))
+		printf(" in %" PRIu64 " shards", j_u64(vol, "shards"));
+	if (member_is_client(vol))
+		printf(", as client %s, ", j_str(vol, "client_name"));
+	else
+		printf("%s on %s, ", witness ? ", witness" : j_get(vol, "shards") ? ", root" : "",
+		       j_str(vol, "path"));
 	if (j_get(vol, "log_path"))
 		printf("log on %s, ", j_str(vol, "log_path"));
 	show_writers(vol);
@@ -511,14 +384,16 @@ static void show_log(struct json_object *vol)
 
 static void show_locks(struct json_object *vol)
 {
-	struct json_object *locks = j_get(vol, "locks");
+	char name[ADDRESS_HOST];
+	struct json_object *l;
 
-	for (size_t i = 0; locks && i < json_object_array_length(locks); i++) {
-		struct json_object *l = json_object_array_get_idx(locks, i);
-		struct json_object *holder = member_find(vol, j_u64(l, "node_id"));
+	j_for_each(l, j_get(vol, "locks")) {
+		u64 id = j_u64(l, "node_id");
+		bool known = member_find(vol, id) || id > RAFTBLK_CLIENT_IDS;
 
 		printf("  lock %s is held on %s, with token %" PRIu64 "\n", j_str(l, "name"),
-		       holder ? j_str(holder, "host") : "a machine that was removed", j_u64(l, "token"));
+		       known ? member_user(vol, id, name) : "a machine that was removed",
+		       j_u64(l, "token"));
 	}
 }
 
@@ -540,7 +415,7 @@ static void show_upgrade(struct json_object *vol)
 		printf("  %s\n", advice);
 }
 
-static enum raftblk_grade show_volume(struct json_object *vol)
+static enum raftblk_grade show_volume(struct json_object *vol, bool shards)
 {
 	enum raftblk_grade state = status_complete(vol);
 
@@ -549,15 +424,24 @@ static enum raftblk_grade show_volume(struct json_object *vol)
 	status_show_catchup(vol);
 	show_verify(vol);
 	status_show_members(vol);
+	status_show_clients(vol);
+	if (shards)
+		status_show_shards(vol);
 	show_locks(vol);
-	show_log(vol);
+	if (member_is_client(vol)) {
+		show_boot(vol);
+		return state;
+	}
+	/* The log of a root says little about the volume. */
+	if (!j_get(vol, "shards"))
+		show_log(vol);
 	show_upgrade(vol);
 	show_exposure(vol);
 	show_hints(vol);
 	return state;
 }
 
-int status_show(struct json_object *volumes)
+int status_show(struct json_object *volumes, bool shards)
 {
 	size_t n = json_object_array_length(volumes);
 	enum raftblk_grade state, worst = RAFTBLK_GRADE_OK;
@@ -568,7 +452,7 @@ int status_show(struct json_object *volumes)
 	for (size_t i = 0; i < n; i++) {
 		if (i)
 			putchar('\n');
-		state = show_volume(json_object_array_get_idx(volumes, i));
+		state = show_volume(json_object_array_get_idx(volumes, i), shards);
 		worst = max(worst, state);
 	}
 	if (n && kernels_lack_module(advice))
@@ -606,12 +490,16 @@ static void show_settings(struct json_object *vol)
 		     "requests that wait this long for a majority fail; 0 (default): they never fail");
 	show_setting("read-mode", j_bool(vol, "quorum_reads") ? "quorum" : "lease",
 		     "lease (default): the leader answers reads alone; quorum: it asks a majority first");
-	show_setting("election", election_of(vol),
-		     "raft (default): the newest log wins; paxos: a candidate fetches what it lacks");
+	if (!member_is_client(vol) || j_get(vol, "election"))
+		show_setting("election", election_of(vol),
+			     "raft (default): the newest log wins; paxos: a candidate fetches what it lacks");
 	show_setting("shared", j_bool(vol, "shared") ? "yes" : "no",
 		     "no (default): one machine writes at a time; yes: all can, for a cluster filesystem");
-	show_setting("encrypt", j_bool(vol, "encrypt") ? "on" : "off",
-		     "on (default): members encrypt what they send; off: only for links that you trust");
+	if (!member_is_client(vol) || j_get(vol, "encrypt"))
+		show_setting("encrypt", j_bool(vol, "encrypt") ? "on" : "off",
+			     "on (default): members encrypt what they send; off: only for links that you trust");
+	if (member_is_client(vol))
+		return;
 	printf("%s%s%s, settings that apply only to this machine\n", color("bold"), j_str(vol, "name"), color("off"));
 	format_exact(j_u64(vol, "rate_min"), size, value, sizeof(value));
 	show_setting("rate-min", value,

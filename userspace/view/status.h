@@ -12,9 +12,9 @@ void status_show_settings(struct json_object *volumes);
 
 /*
  * Show all of @volumes (an array), with hints if something is wrong.  Return the exit code that
- * says how the worst of them is.
+ * says how the worst of them is.  @shards: with a line for each shard
  */
-int status_show(struct json_object *volumes);
+int status_show(struct json_object *volumes, bool shards);
 
 /*
  * The output of status --json: {"volumes": [...]}, with "mounts", and the fields that
@@ -38,5 +38,8 @@ void status_show_catchup(struct json_object *vol);
 /* Show the members of a volume as a table, or return them as in status --json. */
 void status_show_members(struct json_object *vol);
 struct json_object *status_members(struct json_object *vol);
+
+/* Show its clients as a table, if it has any. */
+void status_show_clients(struct json_object *vol);
 
 #endif /* RAFTBLK_STATUS_H */

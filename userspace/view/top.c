@@ -5,6 +5,7 @@
 
 #include "../lib/json.h"
 #include "../lib/size.h"
+#include "../module/volume.h"
 #include "latency.h"
 #include "status.h"
 #include "top.h"
@@ -64,18 +65,6 @@ static void show_work(const struct span *vol, const char *title, const char *nr,
 	putchar('\n');
 }
 
-/* The element of @list with the same value of @key, a number */
-static struct json_object *same_in(struct json_object *list, struct json_object *j, const char *key)
-{
-	for (size_t i = 0; list && i < json_object_array_length(list); i++) {
-		struct json_object *other = json_object_array_get_idx(list, i);
-
-		if (j_u64(other, key) == j_u64(j, key))
-			return other;
-	}
-	return NULL;
-}
-
 static void show_traffic(const struct span *vol)
 {
 	struct json_object *members = j_get(vol->now, "members"), *old = j_get(vol->old, "members");
@@ -83,7 +72,7 @@ static void show_traffic(const struct span *vol)
 
 	for (size_t i = 0; members && i < json_object_array_length(members); i++) {
 		struct json_object *m = json_object_array_get_idx(members, i);
-		struct span s = { m, same_in(old, m, "id"), vol->ms };
+		struct span s = { m, j_find(old, "id", j_u64(m, "id")), vol->ms };
 
 		if (!j_bool(m, "self"))
 			printf("  %-10s  sent %s, received %s\n", j_str(m, "host"),
@@ -95,16 +84,18 @@ void top_show(struct json_object *volumes, struct json_object *before, u64 ms)
 {
 	for (size_t i = 0; i < json_object_array_length(volumes); i++) {
 		struct json_object *vol = json_object_array_get_idx(volumes, i);
-		struct span s = { vol, same_in(before, vol, "minor"), ms };
+		struct span s = { vol, j_find(before, "minor", j_u64(vol, "minor")), ms };
 
 		if (i)
 			putchar('\n');
 		status_show_verdict(vol, status_complete(vol));
 		show_work(&s, "reads", "reads", "read_bytes", NULL);
 		show_work(&s, "writes", "writes", "write_bytes", "write_latency");
-		show_work(&s, "log", "log_writes", "log_write_bytes", "log_latency");
+		if (!member_is_client(vol))
+			show_work(&s, "log", "log_writes", "log_write_bytes", "log_latency");
 		show_traffic(&s);
 		status_show_catchup(vol);
 		status_show_members(vol);
+		status_show_clients(vol);
 	}
 }

@@ -80,7 +80,7 @@ enum raftblk_grade {
 
 /*
  * Name, word in JSON, and grade.  Of those that apply, the first is the cause.
- * Documentation/verdict.md explains them.
+ * Documentation/verdict.md explains them.  FEW_COPIES is about shards, which only the tool judges.
  */
 #define RAFTBLK_CAUSES(X) \
 	X(FAILED,		"failed",		FAULT) \
@@ -99,6 +99,7 @@ enum raftblk_grade {
 	X(ELECTING,		"electing",		ELECTING) \
 	X(NO_SERVICE,		"no-service",		DEGRADED) \
 	X(AWAY,			"away",			DEGRADED) \
+	X(FEW_COPIES,		"few-copies",		DEGRADED) \
 	X(STALLED,		"stalled",		DEGRADED) \
 	X(CATCHUP_STALLED,	"catchup-stalled",	DEGRADED) \
 	X(CUT,			"cut",			DEGRADED) \

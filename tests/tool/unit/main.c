@@ -5,7 +5,7 @@
  *
  * usage: toolunit FILE		writes a decoded status into FILE
  *	  toolunit --show FILE	shows such a status as people see it
- *	  toolunit --metrics FILE, --top FILE	show it as these verbs do
+ *	  toolunit --metrics FILE, --top FILE, --json FILE	show it in these ways
  *	  toolunit --mounted DEV	says where this device is mounted
  *	  toolunit --mounts DEV	all of these places, as the status has them in JSON
  *	  toolunit --boot DEV	what is wrong in /etc/fstab for the next boot

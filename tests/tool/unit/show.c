@@ -8,6 +8,7 @@
 
 #include "../../../userspace/disk/mounts.h"
 #include "../../../userspace/lib/json.h"
+#include "../../../userspace/module/whole.h"
 #include "../../../userspace/service/fstab.h"
 #include "../../../userspace/service/service.h"
 #include "../../../userspace/view/health.h"
@@ -69,18 +70,35 @@ int show_fails(const char *volume, const char *unit)
 	return service_load(&s, volume) ? 2 : !service_fails_with(&s, unit);
 }
 
+/* A volume's "overviews" and "local" are what the module would say of its shards. */
+static struct json_object *load(const char *path)
+{
+	struct json_object *j = json_object_from_file(path), *vol;
+
+	j_for_each(vol, j_get(j, "volumes"))
+		for (u64 i = 0; j_get(vol, "overviews") && i < j_u64(vol, "shards"); i++)
+			whole_add(vol, json_object_array_get_idx(j_get(vol, "overviews"), i),
+				  json_object_array_get_idx(j_get(vol, "local"), i));
+	return j;
+}
+
 int show(const char *how, const char *path)
 {
-	struct json_object *j = json_object_from_file(path);
+	struct json_object *j = load(path), *vol;
 
 	if (!j)
 		return 1;
-	if (!strcmp(how, "--metrics"))
+	j_for_each(vol, j_get(j, "volumes"))
+		if (j_get(vol, "overviews"))
+			status_complete(vol);
+	if (!strcmp(how, "--json"))
+		puts(json_object_to_json_string_ext(j, JSON_C_TO_STRING_PLAIN));
+	else if (!strcmp(how, "--metrics"))
 		metrics_print(j_get(j, "volumes"));
 	else if (!strcmp(how, "--top"))
 		show_top(j_get(j, "volumes"));
 	else
-		status_show(j_get(j, "volumes"));
+		status_show(j_get(j, "volumes"), true);
 	json_object_put(j);
 	return 0;
 }
@@ -92,7 +110,7 @@ int show(const char *how, const char *path)
 int judge(const char *path, const char *without, bool replaced)
 {
 	const time_t now = 1767270600;		/* 2026-01-01 12:30 UTC */
-	struct json_object *j = json_object_from_file(path), *all = j_get(j, "volumes");
+	struct json_object *j = load(path), *all = j_get(j, "volumes");
 	struct health h;
 
 	for (size_t i = 0; all && i < json_object_array_length(all); i++) {

@@ -1,0 +1,120 @@
+// SPDX-License-Identifier: GPL-2.0
+/* The verdict on a client.  It knows less than a member, and can change nothing. */
+#include <inttypes.h>
+
+#include "../lib/address.h"
+#include "../module/volume.h"
+#include "group.h"
+#include "health_internal.h"
+
+static void tell_removed(const struct view *v, struct health *h)
+{
+	add(h->why, "the members refuse this client, because it was removed from the volume");
+	add(h->next, "unmount the volume here, and run 'raftblk detach %s'", v->name);
+}
+
+static void tell_fenced(const struct view *v, struct health *h)
+{
+	u64 owner = j_u64(v->vol, "owner");
+	char name[ADDRESS_HOST];
+
+	if (owner && owner != j_u64(v->vol, "node_id"))
+		add(h->why, "%s has the volume, and ", member_user(v->vol, owner, name));
+	add(h->why, "programs that use the volume here get errors");
+	add(h->next, "end these programs, and unmount the volume here; if this client is fenced, 'raftblk "
+	    "status %s' on a member says so", v->name);
+}
+
+void health_add_holders(const struct view *v, char *text, char *next)
+{
+	u32 all = raftblk_facts_all(&v->facts), silent, ill;
+	struct group g;
+
+	group_read(v->vol, v->vol, &g);
+	silent = all & ~g.answering;
+	ill = g.leader ? g.answering & ~g.good & ~g.behind : 0;
+	if (silent)
+		add(more(text, ", "), "%s %s not answer", names(v, silent, "and"),
+		    hweight32(silent) > 1 ? "do" : "does");
+	for_each_in(i, ill)
+		add(more(text, ", "), "%s answers but is not up to date", host(v, i));
+	for_each_in(i, g.behind)
+		add(more(text, ", "), "%s catching up", host(v, i));
+	if (g.cut)
+		add(more(text, ", "), "this machine does not reach %s", names(v, g.cut, "or"));
+	if (silent)
+		add(more(next, "; "), "start %s (or repair the network)", names(v, silent, "and"));
+	if (g.cut)
+		add(more(next, "; "), "check the firewall and the routes from here to %s",
+		    names(v, g.cut, "and"));
+	if (ill)
+		add(more(next, "; "), "'raftblk status %s' on %s says more", v->name,
+		    host(v, first_of(ill)));
+}
+
+static void tell_waiting(const struct view *v, const struct group *g, struct health *h)
+{
+	char list[HEALTH_TEXT] = "";
+
+	if (h->verdict.cause == RAFTBLK_CAUSE_ELECTING && !g->holders) {
+		add(h->why, "no member has answered yet, and I/O waits");
+		return;
+	}
+	if (h->verdict.cause == RAFTBLK_CAUSE_ELECTING)
+		add(h->why, "there is no leader yet, and I/O waits");
+	else if (h->verdict.cause == RAFTBLK_CAUSE_NO_MAJORITY)
+		add(h->why, "this machine reaches no majority, and I/O waits");
+	else if (h->verdict.cause == RAFTBLK_CAUSE_NO_LEADER)
+		add(h->why, "no leader has answered for %" PRIu64 " s, and I/O waits",
+		    v->facts.electing_ms / 1000);
+	else
+		add(h->why, "too few members have all of the data, and I/O waits");
+	health_add_holders(v, list, h->next);
+	if (list[0])
+		add(h->why, ": %s", list);
+	if (!h->next[0] && h->verdict.grade == RAFTBLK_GRADE_STOPPED)
+		add(h->next, "'raftblk status %s' on a member says more", v->name);
+}
+
+static struct survival survival(const struct group *g)
+{
+	struct quorum q[GROUP_QUORUMS];
+
+	return survival_of(q, group_quorums(g, q), g->answering);
+}
+
+void health_judge_client(const struct view *v, struct health *h)
+{
+	struct group g;
+
+	group_read(v->vol, v->vol, &g);
+	h->verdict.cause = v->facts.removed ? RAFTBLK_CAUSE_REMOVED :
+			   v->facts.fenced ? RAFTBLK_CAUSE_FENCED : g.cause;
+	h->verdict.grade = health_grade(h->verdict.cause);
+	h->verdict.sound = g.good & ~g.cut;
+	if (v->facts.removed)
+		tell_removed(v, h);
+	else if (v->facts.fenced)
+		tell_fenced(v, h);
+	else if (h->verdict.grade >= RAFTBLK_GRADE_ELECTING)
+		tell_waiting(v, &g, h);
+	else
+		h->verdict.spare = max(survival(&g).spare, 0);
+}
+
+void health_tell_client(const struct view *v, struct health *h)
+{
+	struct survival s;
+	struct group g;
+
+	group_read(v->vol, v->vol, &g);
+	s = survival(&g);
+	health_add_holders(v, h->why, h->next);
+	if (s.spare > 0)
+		add(more(h->why, "; "), "any %s of %s may fail", health_number(s.spare),
+		    names(v, h->verdict.sound & (g.old.machines | g.new.machines), "and"));
+	else if (s.needed)
+		add(more(h->why, "; "), "I/O stops if %s fails", names(v, s.needed, "or"));
+	else
+		add(more(h->why, "; "), "one more failure can stop the volume");
+}

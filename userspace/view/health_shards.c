@@ -1,0 +1,327 @@
+// SPDX-License-Identifier: GPL-2.0
+/* The verdict on a volume with shards.  It is only as well as the worst of its groups. */
+#include <errno.h>
+#include <inttypes.h>
+#include <string.h>
+
+#include "../module/shard.h"
+#include "../module/volume.h"
+#include "../module/whole.h"
+#include "facts.h"
+#include "group.h"
+#include "health_internal.h"
+
+/**
+ * struct shards - all shards of a volume
+ * @group: @nr of them; shard n is element n - 1
+ * @copies: how many each should have
+ * @self, @away: sets of machines
+ */
+struct shards {
+	const struct view *v;
+	struct group group[RAFTBLK_MAX_SHARDS];
+	u32 nr;
+	u32 copies;
+	u32 self, away;
+};
+
+#define for_each_group(g, s)	for (const struct group *g = (s)->group; g < (s)->group + (s)->nr; g++)
+
+static void shards_read(const struct view *v, struct shards *s)
+{
+	struct json_object *j;
+
+	*s = (struct shards){ .v = v, .copies = j_u64(v->vol, "copies") };
+	j_for_each(j, j_get(v->vol, "groups"))
+		if (s->nr < RAFTBLK_MAX_SHARDS)
+			group_read(v->vol, j, &s->group[s->nr++]);
+	for_each_in(i, raftblk_facts_all(&v->facts)) {
+		s->self |= (u32)j_bool(member(v, i), "self") << i;
+		s->away |= (u32)group_machine_away(v->vol, member(v, i)) << i;
+	}
+}
+
+static struct json_object *local_copy(const struct shards *s, const struct group *g)
+{
+	return j_get(whole_group(s->v->vol, g->shard), "copy");
+}
+
+/* @sound: the machines on which the root can rely */
+static struct survival survival(const struct shards *s, u32 sound)
+{
+	struct quorum q[2 + RAFTBLK_MAX_SHARDS * GROUP_QUORUMS];
+	u32 nr = 0;
+
+	for (u32 flag = RAFTBLK_MEMBER_OLD; flag <= RAFTBLK_MEMBER_NEW; flag <<= 1) {
+		u32 voters = raftblk_facts_flagged(&s->v->facts, flag);
+
+		q[nr++] = (struct quorum){ voters & sound, hweight32(voters) / 2 + 1 };
+	}
+	for_each_group(g, s)
+		nr += group_quorums(g, q + nr);
+	return survival_of(q, nr, raftblk_facts_all(&s->v->facts) & ~s->away);
+}
+
+u32 health_shards_need(const struct view *v)
+{
+	struct shards s;
+
+	shards_read(v, &s);
+	return survival(&s, raftblk_facts_fit(&v->facts)).needed;
+}
+
+bool health_judge_shards(const struct view *v, struct health *h)
+{
+	enum raftblk_cause root = h->verdict.cause;
+	struct shards s;
+
+	shards_read(v, &s);
+	for_each_group(g, &s)
+		h->verdict.cause = min(h->verdict.cause, g->cause);
+	/* The shards of a root that waits are a small matter, and little is known of them. */
+	if (health_grade(root) >= RAFTBLK_GRADE_STOPPED)
+		h->verdict.cause = root;
+	h->verdict.grade = health_grade(h->verdict.cause);
+	h->verdict.spare = h->verdict.grade > RAFTBLK_GRADE_DEGRADED ? 0 :
+			   max(survival(&s, h->verdict.sound).spare, 0);
+	return h->verdict.cause != root;
+}
+
+/* ---- what is wrong ---- */
+
+#define numbers(set)	shard_list(set, (char[SHARD_LIST]){ })
+
+/* The shards whose copy on machine @i does not work. */
+static u64 failed_on(const struct shards *s, u32 i)
+{
+	u64 set = 0;
+
+	for_each_group(g, s)
+		if (g->holders & ~(g->leader ? g->good | g->behind : g->answering) & (1U << i))
+			set |= shard_bit(g->shard);
+	return set;
+}
+
+/* Say what is wrong with the first copy here that fails.  Return the shards that have the same. */
+static u64 add_local(const struct shards *s, u64 failed, char *text, char *next)
+{
+	struct json_object *first = local_copy(s, &s->group[__builtin_ctzll(failed)]);
+	const char *name = s->v->name, *path = j_str(first, "path");
+	s64 fault = j_s64(first, "fault");
+	u64 same = 0;
+
+	for_each_group(g, s)
+		if (!local_copy(s, g) == !first && j_s64(local_copy(s, g), "fault") == fault)
+			same |= failed & shard_bit(g->shard);
+	add(more(text, ", "), "this machine's copy of %s ", numbers(same));
+	if (!first) {
+		add(text, "is not up");
+		add(more(next, "; "), "run 'raftblk up %s'; if the copy is lost, run 'raftblk balance %s'",
+		    name, name);
+	} else if (fault) {
+		add(text, "has stopped (%s)", fault == -EUCLEAN ? "it is inconsistent" : strerror(-fault));
+		add(more(next, "; "), "%s %s, then run 'raftblk down %s' and 'raftblk up %s'",
+		    fault == -ENOSPC ? "make room for" : fault == -EUCLEAN ? "keep a copy of" : "check",
+		    path, name, name);
+	} else {
+		add(text, "does not keep up");
+		add(more(next, "; "), "check the disk of %s; dmesg may say more", path);
+	}
+	return same;
+}
+
+/* What is wrong with the copies on machine @i, which answers? */
+static void add_machine(const struct shards *s, u32 i, char *text, char *next)
+{
+	u64 failed = failed_on(s, i), behind = 0, cut = 0;
+	const char *name = host(s->v, i);
+
+	for_each_group(g, s) {
+		behind |= g->behind & (1U << i) ? shard_bit(g->shard) : 0;
+		cut |= g->cut & (1U << i) ? shard_bit(g->shard) : 0;
+	}
+	while (failed && s->self & (1U << i))
+		failed &= ~add_local(s, failed, text, next);
+	if (failed) {
+		add(more(text, ", "), "the copy of %s on %s does not work", numbers(failed), name);
+		add(more(next, "; "), "'raftblk status %s' on %s says more", s->v->name, name);
+	}
+	if (behind)
+		add(more(text, ", "), "%s catching up on %s", name, numbers(behind));
+	if (cut)
+		add(more(text, ", "), "this machine does not reach %s on %s", numbers(cut), name);
+	if (cut && !strstr(next, "firewall"))
+		add(more(next, "; "), "check the firewall and the routes from here to %s", name);
+}
+
+static void add_reasons(const struct shards *s, char *text, char *next)
+{
+	const struct view *v = s->v;
+	bool strays = false;
+
+	if (member_is_client(v->vol)) {
+		health_add_holders(v, text, next);
+	} else {
+		health_add_members(text, v, ", ");
+		health_add_start(next, v, s->away, "and");
+		health_add_checks(next, v);
+	}
+	for_each_in(i, raftblk_facts_all(&v->facts) & ~s->away)
+		add_machine(s, i, text, next);
+	for_each_group(g, s)
+		strays |= g->strays;
+	if (strays)
+		add(more(text, ", "), "a machine with copies was removed");
+}
+
+void health_add_reasons(char *text, const struct view *v)
+{
+	struct shards s;
+
+	shards_read(v, &s);
+	add_reasons(&s, text, (char[HEALTH_TEXT]){ });
+}
+
+/* "2 of 12 shards have 1 of 3 copies, and 4 have 2", or that all have enough */
+static void add_copies(char *text, const struct shards *s)
+{
+	bool all = true;
+
+	for (u32 copies = 0; copies < s->copies; copies++) {
+		u32 nr = 0;
+
+		for_each_group(g, s)
+			nr += group_copies(g) == copies;
+		if (nr && all)
+			add(text, "%u of %u shards %s %u of %u copies", nr, s->nr, nr > 1 ? "have" : "has",
+			    copies, s->copies);
+		else if (nr)
+			add(text, ", and %u %s %u", nr, nr > 1 ? "have" : "has", copies);
+		all &= !nr;
+	}
+	if (all)
+		add(text, "each of %u shards has %u cop%s", s->nr, s->copies, s->copies > 1 ? "ies" : "y");
+}
+
+static void add_survival(const struct shards *s, struct health *h)
+{
+	struct survival left = survival(s, h->verdict.sound);
+
+	if (left.spare > 0)
+		add(h->why, "; the volume survives any %d machine%s", left.spare, left.spare > 1 ? "s" : "");
+	else if (left.needed)
+		add(h->why, "; I/O stops if %s fails%s", names(s->v, left.needed, "or"),
+		    s->away ? " too" : "");
+	else
+		add(h->why, "; one more failure can stop the volume");
+	if (left.spare == 1 && left.survived)
+		add(h->why, ", and %u of the %u pairs", left.survived, left.sets);
+	else if (left.spare > 1 && left.survived)
+		add(h->why, ", and %u of the %u sets of %d", left.survived, left.sets, left.spare + 1);
+}
+
+/* ---- where copies belong ---- */
+
+static u32 copies_on(const struct shards *s, u32 i)
+{
+	u32 nr = 0;
+
+	for_each_group(g, s)
+		nr += (g->holders >> i) & 1;
+	return nr;
+}
+
+/* The machines that lack a shard with too few copies, or that have less than their share. */
+static u32 takers(const struct shards *s)
+{
+	u32 all = raftblk_facts_all(&s->v->facts), set = 0, most = 0;
+
+	for_each_in(i, all)
+		most = max(most, copies_on(s, i));
+	for_each_in(i, all)
+		if (copies_on(s, i) + 1 < most && copies_on(s, i) < s->nr * s->copies / hweight32(all))
+			set |= 1U << i;
+	for_each_group(g, s)
+		if (hweight32(g->holders) < s->copies)
+			set |= all & ~g->holders;
+	return set & ~s->away;
+}
+
+static void add_balance(const struct shards *s, char *next)
+{
+	const struct view *v = s->v;
+	u32 machines = v->facts.nr, take = takers(s);
+	bool untidy = false;
+	u64 removed = 0;
+
+	for_each_group(g, s) {
+		removed |= j_bool(local_copy(s, g), "removed") ? shard_bit(g->shard) : 0;
+		untidy |= g->strays || (hweight32(g->holders) > s->copies && !g->behind);
+	}
+	if (hweight32(s->away) == 1)
+		add(next, "; if it is gone for good, run 'raftblk member remove %s %" PRIu64 "', and then "
+		    "'raftblk balance %s' on the others", v->name,
+		    j_u64(member(v, first_of(s->away)), "id"), v->name);
+	if (take)
+		add(more(next, "; "), "run 'raftblk balance %s' on %s", v->name, names(v, take, "and"));
+	else if (untidy && !removed)
+		add(more(next, "; "), "run 'raftblk balance %s'", v->name);
+	if (machines < s->copies)
+		add(more(next, "; "), "add %s more machine%s with 'raftblk member add %s'",
+		    health_number(s->copies - machines), s->copies - machines > 1 ? "s" : "", v->name);
+	if (removed)
+		add(more(next, "; "), "run 'raftblk balance %s' here, to free the space of the old copy of %s",
+		    v->name, numbers(removed));
+}
+
+/* ---- the sentence ---- */
+
+static void add_waiting(const struct shards *s, struct health *h)
+{
+	bool unheard = true;
+	u64 set = 0;
+
+	for_each_group(g, s) {
+		if (g->cause != h->verdict.cause)
+			continue;
+		set |= shard_bit(g->shard);
+		unheard &= !g->holders && !g->strays;
+	}
+	if (unheard)
+		add(h->why, "no copy of %s has answered", numbers(set));
+	else if (h->verdict.cause == RAFTBLK_CAUSE_ELECTING)
+		add(h->why, "there is no leader yet in %s", numbers(set));
+	else if (h->verdict.cause == RAFTBLK_CAUSE_NO_LEADER)
+		add(h->why, "no leader gets elected in %s", numbers(set));
+	else
+		add(h->why, "there is no majority of good copies in %s", numbers(set));
+	add(h->why, ", and I/O waits");
+}
+
+void health_tell_shards(const struct view *v, struct health *h)
+{
+	bool waits = h->verdict.grade >= RAFTBLK_GRADE_ELECTING, client = member_is_client(v->vol);
+	char reasons[HEALTH_TEXT] = "";
+	struct shards s;
+
+	shards_read(v, &s);
+	if (waits)
+		add_waiting(&s, h);
+	else
+		add_copies(more(h->why, "; "), &s);
+	add_reasons(&s, reasons, h->next);
+	if (reasons[0])
+		add(h->why, ": %s", reasons);
+	if (!waits)
+		add_survival(&s, h);
+	if (!waits && !client)
+		add_balance(&s, h->next);
+	if (h->verdict.grade == RAFTBLK_GRADE_STOPPED && s.away && !client)
+		add(h->next, "; if %s gone for good, 'raftblk help rescue' says what to do",
+		    hweight32(s.away) > 1 ? "they are" : "it is");
+	if (h->next[0] || !(h->verdict.grade == RAFTBLK_GRADE_STOPPED ||
+			    h->verdict.cause == RAFTBLK_CAUSE_FEW_COPIES))
+		return;
+	add(h->next, "'raftblk status %s --shards' on %s says more", v->name,
+	    client ? "a member" : "the other machines");
+}
