@@ -11,9 +11,10 @@
 #   service  a service that follows a volume; /etc/fstab
 #   view     status, health, metrics, top
 #   cluster  bringing a member up, and requests to the leader
+#   shard    volumes with shards: logical volumes, and where the copies go
 #   cmd      the command line: each verb with its options and its help
 # dist has the other files that are installed, and gen the generator for netlink.
-FOLDERS := port lib module disk service view cluster cmd
+FOLDERS := port lib module disk service view cluster shard cmd
 
 O ?= $(abspath ../build)
 OUT := $(O)/userspace

@@ -24,6 +24,7 @@
  * @token: its secret part
  * @offers: the features that this machine has
  * @needs: set by ask_join(): the features of the volume
+ * @machine: for a shard: this machine's node id in the root
  */
 struct join {
 	struct raftblk_addr remote;
@@ -33,6 +34,7 @@ struct join {
 	u8 token[RAFTBLK_KEY_LEN];
 	u64 offers;
 	u64 needs;
+	u32 machine;
 };
 
 /*
@@ -45,6 +47,18 @@ struct join {
  */
 int ask_join(struct join *join, struct raftblk_super *s, bool look,
 	     struct raftblk_wire_join_resp *answer, struct raftblk_config *config);
+
+/*
+ * The same for shard @s->shard of volume @s->name, which is up on this machine.  That takes neither
+ * an address nor a token.  Return 0, or -errno with nl->error set.
+ */
+int ask_join_shard(struct nl *nl, struct join *join, struct raftblk_super *s, bool look,
+		   struct raftblk_wire_join_resp *answer, struct raftblk_config *config);
+
+/* What a new member needs room for, according to the answer. */
+struct layout_request;
+void ask_join_layout(const struct raftblk_wire_join_resp *answer,
+		     const struct raftblk_config *config, struct layout_request *req);
 
 /*
  * Is a member of this volume up at @addr?  If not, @why says what was found instead.

@@ -1,11 +1,14 @@
 // SPDX-License-Identifier: GPL-2.0
 /* Asking to join a volume. */
 #include <errno.h>
+#include <stdio.h>
 #include <string.h>
 
+#include "../disk/layout.h"
 #include "../lib/address.h"
 #include "../lib/clock.h"
 #include "../lib/error.h"
+#include "../module/shard.h"
 #include "ask.h"
 #include "ask_internal.h"
 
@@ -47,7 +50,8 @@ static int check_answer(const struct ask *q, const struct raftblk_wire_join_resp
 	    strnlen((const char *)r->name, sizeof(r->name)) == sizeof(r->name) ||
 	    (block_size != 512 && block_size != 4096) || !sectors || sectors > INT64_MAX >> 9 ||
 	    ring > INT64_MAX >> 9 || extent < RAFTBLK_BLOCK_SECTORS || extent & (extent - 1) ||
-	    extent > UINT32_MAX >> 9 || raftblk_config_decode(config, &r->config) ||
+	    extent > UINT32_MAX >> 9 || r->shards > RAFTBLK_MAX_SHARDS ||
+	    raftblk_config_decode(config, &r->config) ||
 	    le64_to_cpu(r->config_index) > RAFTBLK_INDEX_MAX)
 		return -EPROTO;
 	/* The log also has older configurations, which do not include this member. */
@@ -72,11 +76,23 @@ static int refuse_older(const struct ask *q, const struct join *join)
 static void take_secrets(const struct ask *q, struct raftblk_secrets *s)
 {
 	const struct raftblk_wire_joined *j = (const void *)q->line.frame.body;
-	bool has_keys = q->answer.body_bytes >= sizeof(*j);
+	bool has_keys = q->answer.body_bytes >= offsetof(struct raftblk_wire_joined, shard_sectors);
 
 	memcpy(s->first, has_keys ? j->first : q->secrets.first, sizeof(s->first));
 	if (has_keys)
 		s->keys = j->keys;
+}
+
+static void take_shards(const struct ask *q, struct raftblk_super *s)
+{
+	const struct raftblk_wire_joined *j = (const void *)q->line.frame.body;
+
+	if (!j->resp.shards)
+		return;
+	s->incompat |= RAFTBLK_SHARDED;
+	s->shards = j->resp.shards;
+	s->copies = j->resp.copies;
+	s->shard_sectors = q->answer.body_bytes >= sizeof(*j) ? le64_to_cpu(j->shard_sectors) : 0;
 }
 
 static int explain_join(const struct ask *q, const struct join *join, int err)
@@ -90,32 +106,42 @@ static int explain_join(const struct ask *q, const struct join *join, int err)
 		    common_reason(q, err) ?: reason(not_let_in, err));
 }
 
-int ask_join(struct join *join, struct raftblk_super *s, bool look,
-	     struct raftblk_wire_join_resp *answer, struct raftblk_config *config)
+/* Make the request.  @body has to last as long as @q. */
+static void prepare(struct ask *q, const struct join *join, const struct raftblk_super *s, bool look,
+		    struct raftblk_disk_member *body)
 {
 	struct raftblk_member wish = {
 		.addr = s->listen,
 		.flags = join->learner ? 0 : RAFTBLK_MEMBER_PROMOTE,
 		.replaces = join->replaces,
+		.machine = join->machine,
 	};
-	struct raftblk_disk_member body;
-	struct ask q = {
-		.request = {
-			.type = RAFTBLK_MSG_JOIN_REQ,
-			.join_req = { .features = join->offers, .look = look },
-			.body = &body,
-			.body_bytes = sizeof(body),
-		},
-		.by_token = true,
-		.local = s->listen,
-		.deadline = now_ms() + TOTAL_MS,
-	};
-	int err, ret = EXIT_OK;
 
 	if (join->witness)
 		wish.flags |= RAFTBLK_MEMBER_WITNESS;
 	memcpy(wish.incarnation, s->incarnation, sizeof(wish.incarnation));
-	raftblk_member_encode(&wish, &body);
+	raftblk_member_encode(&wish, body);
+	*q = (struct ask){
+		.request = {
+			.type = RAFTBLK_MSG_JOIN_REQ,
+			.join_req = { .features = join->offers, .look = look },
+			.body = body,
+			.body_bytes = sizeof(*body),
+		},
+		.local = s->listen,
+		.deadline = now_ms() + TOTAL_MS,
+	};
+}
+
+int ask_join(struct join *join, struct raftblk_super *s, bool look,
+	     struct raftblk_wire_join_resp *answer, struct raftblk_config *config)
+{
+	struct raftblk_disk_member body;
+	int err, ret = EXIT_OK;
+	struct ask q;
+
+	prepare(&q, join, s, look, &body);
+	q.by_token = true;
 	memcpy(q.uuid, s->uuid, sizeof(q.uuid));
 	memcpy(q.secrets.first, join->token, sizeof(join->token));
 	memcpy(q.secrets.private_key, s->secrets.private_key, sizeof(q.secrets.private_key));
@@ -130,9 +156,68 @@ int ask_join(struct join *join, struct raftblk_super *s, bool look,
 		ret = fail(EXIT_ERROR, "the leader's answer makes no sense. Install the same version of "
 			   "raftblk on all machines. %sThen try again", look ? "" : "If 'raftblk status' on "
 			   "a member shows a new learner, remove that learner with 'raftblk member remove'. ");
-	else
+	if (!ret) {
 		take_secrets(&q, &s->secrets);
+		take_shards(&q, s);
+	}
 	join->needs = ret ? 0 : q.answer.needs.features & join->offers;
 	explicit_bzero(&q, sizeof(q));
 	return ret;
+}
+
+static const struct reason no_copy_added[] = {
+	{ ETIMEDOUT, "the shard's leader has not confirmed this in time" },
+	{ ENOENT, "the copy that was to be replaced is gone" },
+	{ EALREADY, "another machine is replacing the same copy" },
+	{ EINPROGRESS, "another change of the shard's copies is in progress" },
+	{ EADDRINUSE, "the shard still lists a copy at the address of this machine" },
+	{ ENOSPC, "the shard already has as many copies as it can have" },
+	{ EIDRM, "the new copy was added, but somebody has removed it again" },
+	{ 0, "no machine with a copy of the shard has accepted the request" }
+};
+
+int ask_join_shard(struct nl *nl, struct join *join, struct raftblk_super *s, bool look,
+		   struct raftblk_wire_join_resp *answer, struct raftblk_config *config)
+{
+	struct raftblk_disk_member body;
+	char group[SHARD_NAME];
+	struct whom whom;
+	struct ask q;
+	u32 turn = 0;
+	int err;
+
+	prepare(&q, join, s, look, &body);
+	shard_name(s->name, s->shard, group);
+	do {
+		err = ask_as_member(&q, nl, group) ?: ask_whom(&q, nl, group, &whom);
+		if (err)
+			goto out;
+		err = ask_any(&q, &whom, turn++);
+		/* A copy that has stopped, or was removed, does not speak for the others. */
+	} while (err && (!q.answered || passes(&q, err) || err == -EPERM || err == -EIO) &&
+		 pause_ask(&q));
+	memcpy(answer, q.line.frame.body, sizeof(*answer));
+	err = err ?: check_answer(&q, answer, config, look);
+	join->needs = err ? 0 : q.answer.needs.features & join->offers;
+	if (err)
+		snprintf(nl->error, NL_ERROR_MAX, "%s", !q.answered ? "the shard's leader does not answer" :
+			 common_reason(&q, err) ?: reason(no_copy_added, err));
+	if (err && !q.answered)
+		err = -EHOSTUNREACH;
+out:
+	explicit_bzero(&q, sizeof(q));
+	return err;
+}
+
+void ask_join_layout(const struct raftblk_wire_join_resp *answer,
+		     const struct raftblk_config *config, struct layout_request *req)
+{
+	*req = (struct layout_request){
+		.volume = le64_to_cpu(answer->volume_sectors) * 512,
+		.ring = le64_to_cpu(answer->ring_sectors) * 512,
+		.ring_is_hint = true,
+		.ring_least = 1024ULL * config->open_sectors,
+		.block_size = le32_to_cpu(answer->block_size),
+		.extent = le32_to_cpu(answer->extent_sectors) * 512,
+	};
 }

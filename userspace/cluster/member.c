@@ -80,11 +80,10 @@ static void wait_for_udev(const char *name, u32 minor)
 		usleep(POLL_MS * 100);
 }
 
-int member_up(struct nl *nl, const char *path, char *name, u32 *minor)
+static int send_up(struct nl *nl, const char *path, struct nl_disks *disks,
+		   struct json_object **reply)
 {
 	char log[RAFTBLK_PATH_LEN] = "";
-	struct nl_disks disks = { 0 };
-	struct json_object *reply;
 	struct stat st;
 	int err, ret;
 
@@ -92,20 +91,41 @@ int member_up(struct nl *nl, const char *path, char *name, u32 *minor)
 	 * Store an absolute path, because status shows it later, and a relative one would
 	 * mean nothing then.
 	 */
-	if (!realpath(path, disks.path) || stat(disks.path, &st))
+	if (!realpath(path, disks->path) || stat(disks->path, &st))
 		return fail(EXIT_ERROR, "%s: %m", path);
 	if (!S_ISBLK(st.st_mode))
 		return fail(EXIT_ERROR, "%s is not a block device", path);
-	disks.rdev = st.st_rdev;
-	disks.thin = device_is_thin(disks.path);
-	ret = put_log_device(&disks, log);
+	disks->rdev = st.st_rdev;
+	disks->thin = device_is_thin(disks->path);
+	ret = put_log_device(disks, log);
 	if (ret)
 		return ret;
-	err = nl_up(nl, &disks, &reply);
+	err = nl_up(nl, disks, reply);
 	/* As a rule, a port is in use by a connection that ends soon, so the unit tries again. */
 	if (err)
 		return fail(err == -EADDRINUSE ? EXIT_NO_ADDRESS : code_of(-err), "%s%s%s: %s%s", path,
 			    log[0] ? " with its log on " : "", log, nl->error, advice(err));
+	return EXIT_OK;
+}
+
+int member_up_copy(struct nl *nl, const char *path, u32 shard)
+{
+	struct nl_disks disks = { .shard = shard };
+	struct json_object *reply = NULL;
+	int ret = send_up(nl, path, &disks, &reply);
+
+	json_object_put(reply);
+	return ret;
+}
+
+int member_up(struct nl *nl, const char *path, char *name, u32 *minor)
+{
+	struct nl_disks disks = { 0 };
+	struct json_object *reply = NULL;
+	int ret = send_up(nl, path, &disks, &reply);
+
+	if (ret)
+		return ret;
 	*minor = j_u64(reply, "minor");
 	if (name)
 		snprintf(name, 32, "%s", j_str(reply, "name"));

@@ -15,6 +15,9 @@ int member_up(struct nl *nl, const char *path, char *name, u32 *minor);
 /* The same on a connection of its own. */
 int member_bring_up(const char *path, u32 *minor);
 
+/* Bring up the copy of a shard, whose volume is up.  Return EXIT_OK or an exit code. */
+int member_up_copy(struct nl *nl, const char *path, u32 shard);
+
 /* @path has become the only member of a new volume.  Bring it up if @up, and say how it is. */
 int member_up_new(const char *path, const char *name, bool up);
 

@@ -52,6 +52,10 @@ enum opt_id {
 	OPT_STATUS,
 	OPT_ONCE,
 	OPT_EXPIRES,
+	OPT_VG,
+	OPT_SHARDS,
+	OPT_COPIES,
+	OPT_DRAIN,
 	OPT_MAX
 };
 

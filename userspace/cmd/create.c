@@ -1,6 +1,5 @@
 // SPDX-License-Identifier: GPL-2.0
 /* create: make a new volume, with this machine as its first member. */
-#include <errno.h>
 #include <stdio.h>
 #include <string.h>
 
@@ -19,9 +18,9 @@
 #include "../lib/text.h"
 #include "../module/features.h"
 #include "../module/nl.h"
-#include "../port/format_user.h"
 #include "args.h"
 #include "new_member.h"
+#include "new_shards.h"
 #include "parse.h"
 #include "verbs.h"
 
@@ -118,36 +117,6 @@ static void leave_to_module(struct raftblk_super *s)
 	s->incompat &= ~missing;
 }
 
-/* Names of volumes are unique on a machine. */
-static int check_name_free(struct nl *nl, const char *name)
-{
-	struct json_object *all;
-	int err = nl_get(nl, name, &all);
-
-	if (err == -ENODEV)
-		return EXIT_OK;
-	if (err)
-		return fail(code_of(-err), "%s", nl->error);
-	json_object_put(all);
-	return fail(EXIT_ERROR, "a volume '%s' is already up on this machine; choose another name",
-		    name);
-}
-
-/*
- * Uncommitted data may take up to a quarter of this log, so that a log of half its size is
- * enough for other members.  It is also limited to what is enough for any disk and network,
- * so that a large log does not demand more of them.
- */
-#define OPEN_MAX_SECTORS	((16U << 20) / 512)
-
-/* Make a configuration with this member only. */
-static void single_member(const struct raftblk_super *s, struct raftblk_config *config)
-{
-	memset(config, 0, sizeof(*config));
-	raftblk_config_alone(config, s);
-	config->open_sectors = min(s->ring_sectors / 4, (u64)OPEN_MAX_SECTORS);
-}
-
 static void erase_again(const char *path)
 {
 	struct device dev;
@@ -185,7 +154,7 @@ static int create_format(struct device *dev, const struct args *a, struct raftbl
 	random_uuid(s->uuid);
 	random_uuid(s->incarnation);
 	secrets_new(&s->secrets);
-	single_member(s, &config);
+	layout_first_config(s, &config);
 	ret = confirm_loss(dev, a);
 	if (!ret)
 		ret = format_device(dev, s, a->opt[OPT_ASSUME_ZERO]);
@@ -209,6 +178,20 @@ static int create_up(struct nl *nl, const struct args *a, const struct raftblk_s
 	return member_wait_leader(nl, a->pos[0]);
 }
 
+static int create_in_group(const struct args *a, struct raftblk_super *s,
+			   const struct layout_request *req)
+{
+	struct nl nl;
+	int ret = parse_shards(a, s) ?: member_check_local(&s->listen) ?: nl_open(&nl, false);
+
+	if (ret)
+		return ret;
+	ret = check_name_free(&nl, s->name, "choose another name") ?:
+	      create_shards(&nl, a, s, req);
+	nl_close(&nl);
+	return ret;
+}
+
 static int run_create(const struct args *a)
 {
 	bool up = !a->opt[OPT_NO_UP], paxos = false;
@@ -217,8 +200,10 @@ static int run_create(const struct args *a)
 	struct device dev;
 	struct nl nl;
 	const char *why = name_problem(a->pos[0]);
-	int ret;
+	int ret = check_device_or_group(a);
 
+	if (ret)
+		return ret;
 	if (why)
 		return fail(EXIT_USAGE, "'%s': %s", a->pos[0], why);
 	if (a->opt[OPT_ROLE] && strcmp(a->opt[OPT_ROLE], "voter"))
@@ -242,6 +227,8 @@ static int run_create(const struct args *a)
 	if (ret)
 		return ret;
 	snprintf(s.name, sizeof(s.name), "%s", a->pos[0]);
+	if (a->opt[OPT_VG])
+		return create_in_group(a, &s, &req);
 	ret = open_disks(&dev, a);
 	if (ret)
 		return ret;
@@ -251,7 +238,7 @@ static int run_create(const struct args *a)
 			ret = nl_open(&nl, false);
 		if (ret)
 			goto err_close;
-		ret = check_name_free(&nl, s.name);
+		ret = check_name_free(&nl, s.name, "choose another name");
 	}
 	if (!ret && paxos && !(features_of_module() & RAFTBLK_FEATURE_PAXOS))
 		ret = fail(EXIT_ERROR, "the loaded kernel module is older than this tool, and does not know "
@@ -281,6 +268,9 @@ static const struct opt create_opts[] = {
 	{ OPT_LOG_SIZE, "log-size", "SIZE",
 	  "size of the log; by default a sixteenth of DEV, 16 to 512 MiB, or what --size leaves", false },
 	OPT_DEF_LOG_DEVICE,
+	{ OPT_VG, "vg", "VG", "instead of DEV: make a volume with shards, in this LVM volume group", false },
+	{ OPT_SHARDS, "shards", "N", "with --vg: number of shards, 1 to 64; it cannot be changed", false },
+	{ OPT_COPIES, "copies", "N", "with --vg: copies of each shard; 3 by default", false },
 	{ OPT_BLOCK_SIZE, "block-size", "512|4096", "logical block size; 4096 by default", false },
 	{ OPT_EXTENT_SIZE, "extent-size", "SIZE",
 	  "size of the units in which members track changes; 4 MiB or more by default", false },
@@ -300,7 +290,7 @@ static const struct opt create_opts[] = {
 };
 
 const struct verb create_verb = {
-	.name = "create", .args = "NAME DEV", .min = 2, .max = 2,
+	.name = "create", .args = "NAME [DEV]", .min = 1, .max = 2,
 	.summary = "make a new volume, with this machine as its first member",
 	.opts = create_opts, .run = run_create,
 	.help =
@@ -309,6 +299,10 @@ const struct verb create_verb = {
 	"\n"
 	"A device that is in use, has data on it or is too small is refused, and nothing\n"
 	"on it changes. If the volume cannot come up, what was written is erased again.\n"
+	"\n"
+	"With --vg, --shards and --size, the volume is split into shards, each on a logical\n"
+	"volume. Machines that join take their share of them, so the volume can grow beyond\n"
+	"the disks of any one machine. --log-size is then that of each shard.\n"
 	"\n"
 	"Example: raftblk create vol0 /dev/vdb --addr 10.0.0.1",
 };

@@ -19,9 +19,12 @@
 #include "../lib/token.h"
 #include "../module/features.h"
 #include "../module/nl.h"
+#include "../shard/balance.h"
+#include "../shard/lvm_run.h"
 #include "args.h"
 #include "given_token.h"
 #include "new_member.h"
+#include "new_shards.h"
 #include "parse.h"
 #include "verbs.h"
 
@@ -83,40 +86,32 @@ static int take_answer(const struct raftblk_wire_join_resp *r, const struct devi
 		       struct join *join, struct raftblk_super *s,
 		       const struct raftblk_config *config)
 {
-	struct layout_request req = {
-		.volume = le64_to_cpu(r->volume_sectors) * 512,
-		.ring = le64_to_cpu(r->ring_sectors) * 512,
-		.ring_is_hint = true,
-		.block_size = le32_to_cpu(r->block_size),
-		.extent = le32_to_cpu(r->extent_sectors) * 512,
-	};
+	struct layout_request req;
 
+	ask_join_layout(r, config, &req);
 	take_kind(config, join);
 	req.witness = join->witness;
-	req.ring_least = 1024ULL * config->open_sectors;
 	memcpy(s->name, r->name, sizeof(s->name));
 	s->node_id = le32_to_cpu(r->node_id);
 	return format_layout(dev, &req, s);
 }
 
-static int join_up(struct nl *nl, const struct args *a, const struct raftblk_super *s)
+static int join_up(struct nl *nl, const char *path, const struct raftblk_super *s)
 {
 	u32 minor;
 	/*
 	 * Do not erase the device if this fails, because the cluster has already added this
 	 * member.
 	 */
-	int ret = member_up(nl, a->pos[1], NULL, &minor);
+	int ret = member_up(nl, path, NULL, &minor);
 
 	if (ret) {
 		fprintf(stderr, "The device is formatted and the cluster knows this member; "
-			"'raftblk up %s' tries again.\n", a->pos[1]);
+			"'raftblk up %s' tries again.\n", path);
 		return ret;
 	}
 	show_created(s->name, minor, s);
-	if (a->opt[OPT_NO_WAIT])
-		return EXIT_OK;
-	return member_wait_joined(nl, s->name);
+	return EXIT_OK;
 }
 
 static int join_ask(const struct device *dev, struct join *join, bool look,
@@ -159,6 +154,11 @@ static int check_place(const struct raftblk_config *config, const struct join *j
 				    m->replaces, m->id, s->name, m->id);
 		if (m->id == join->replaces || !raftblk_addr_same(&m->addr, &s->listen))
 			continue;
+		if (s->shards)
+			return fail(EXIT_ERROR, "node %u already has the address of this machine. If node %u "
+				    "was this machine and has no copies, run 'raftblk member remove %s %u' on "
+				    "a member. Otherwise choose another --addr; another port is enough", m->id,
+				    m->id, s->name, m->id);
 		if (!join->replaces && !m->replaces)
 			return fail(EXIT_ERROR, "node %u already has the address of this machine. "
 				    "If node %u was this machine, add --replace %u to take its "
@@ -187,6 +187,9 @@ static int join_device(struct device *dev, const struct args *a, struct join *jo
 	random_uuid(s->incarnation);
 	home_here(dev->path, &s->home);
 	ret = join_ask(dev, join, true, s, &config);
+	if (!ret && s->shards && !a->opt[OPT_VG])
+		ret = fail(EXIT_ERROR, "volume '%s' has shards, which are kept on logical volumes; give "
+			   "--vg VG instead of a device", s->name);
 	if (!ret)
 		ret = check_place(&config, join, s);
 	if (!ret)
@@ -207,6 +210,104 @@ static int join_device(struct device *dev, const struct args *a, struct join *jo
 		tell_left_behind(s);
 	return ret;
 }
+
+/* ---- a volume with shards ---- */
+
+/* Logical volumes of an earlier membership would be taken for copies of this one. */
+static int check_no_leftover(const struct lvm *lvm, const char *name)
+{
+	char uuid[37];
+
+	for (u32 shard = 0; shard <= RAFTBLK_MAX_SHARDS; shard++)
+		if (lvm_has(lvm, shard))
+			return fail(EXIT_ERROR, "%s already belongs to volume '%s'. If this machine is a "
+				    "member, run 'raftblk up %s'. If nobody needs what it has of the volume, "
+				    "run 'lvremove @raftblk_volume=%s'", lvm->lv[shard].path, name, name,
+				    format_uuid(lvm->uuid, uuid));
+	return EXIT_OK;
+}
+
+/* Ask what the volume is, and begin @site.  @bytes: what the root needs */
+static int look_at_root(struct site *site, const struct args *a, struct join *join,
+			struct raftblk_super *s, u64 *bytes)
+{
+	struct raftblk_wire_join_resp answer;
+	struct raftblk_config config;
+	struct layout_request req;
+	int ret;
+
+	join->offers = features_of_module();
+	random_uuid(s->incarnation);
+	ret = ask_join(join, s, true, &answer, &config);
+	if (ret)
+		return ret;
+	memcpy(s->name, answer.name, sizeof(s->name));
+	if (!s->shards)
+		return fail(EXIT_ERROR, "volume '%s' has no shards; give a device instead of --vg", s->name);
+	site_init(site, site->nl, s);
+	ask_join_layout(&answer, &config, &req);
+	*bytes = layout_bytes(&req);
+	return check_place(&config, join, s) ?:
+	       check_name_free(site->nl, s->name, "a machine cannot have two of the same name") ?:
+	       lvm_read(&site->lvm, s->uuid, a->opt[OPT_VG]) ?: check_no_leftover(&site->lvm, s->name) ?:
+	       lvm_check_room(&site->lvm, *bytes, "the root of the volume");
+}
+
+/* This takes seconds, and is not interrupted: it leaves a member, or no logical volume. */
+static int join_root(struct site *site, const struct args *a, struct join *join,
+		     struct raftblk_super *s, u64 bytes)
+{
+	struct device dev;
+	sigset_t before;
+	int ret;
+
+	signals_defer(&before);
+	ret = lvm_create(&site->lvm, s->name, 0, bytes) ?: device_open(&dev, site->lvm.lv[0].path, true);
+	if (!ret) {
+		ret = join_device(&dev, a, join, s);
+		device_close(&dev);
+	}
+	if (ret)
+		site_free_all(site);
+	site->root.node_id = s->node_id;
+	ret = ret ?: join_up(site->nl, site->lvm.lv[0].path, s);
+	sigprocmask(SIG_SETMASK, &before, NULL);
+	return ret;
+}
+
+static int take_share(struct site *site, const struct args *a)
+{
+	const char *name = site->root.name;
+
+	if (a->opt[OPT_NO_WAIT]) {
+		printf("It has no copies yet; 'raftblk balance %s' takes its share.\n", name);
+		return EXIT_OK;
+	}
+	printf("It now takes its share. If that is interrupted, run 'raftblk balance %s'.\n", name);
+	fflush(stdout);
+	return member_wait_joined(site->nl, name) ?: balance_run(site, 0);
+}
+
+static int join_with_group(const struct args *a, struct join *join, struct raftblk_super *s)
+{
+	struct nl nl;
+	struct site site = { .nl = &nl, .lock = -1 };
+	int ret = member_check_local(&s->listen) ?: nl_open(&nl, false);
+	u64 bytes = 0;
+
+	if (ret)
+		return ret;
+	ret = check_not_member(&nl, s->uuid) ?: look_at_root(&site, a, join, s, &bytes);
+	if (!ret) {
+		site_lock(&site, true);
+		ret = join_root(&site, a, join, s, bytes) ?: take_share(&site, a);
+	}
+	site_close(&site);
+	nl_close(&nl);
+	return ret;
+}
+
+/* ---- the command ---- */
 
 static int join_args(const struct args *a, const char *token, struct join *join,
 		     struct raftblk_super *s)
@@ -257,34 +358,43 @@ static int join_args_hidden(const struct args *a, struct join *join, struct raft
 	return ret;
 }
 
-static int run_join(const struct args *a)
+static int join_with_device(const struct args *a, struct join *join, struct raftblk_super *s)
 {
-	struct raftblk_super s = { 0 };
-	struct join join = { 0 };
 	struct device dev;
 	struct nl nl;
-	int ret = join_args_hidden(a, &join, &s);
+	int ret = open_disks(&dev, a);
 
-	if (!ret)
-		ret = open_disks(&dev, a);
 	if (ret)
 		return ret;
-	ret = format_check_least(&dev, join.witness || join.replaces);
+	ret = format_check_least(&dev, join->witness || join->replaces);
 	if (!ret)
-		ret = member_check_local(&s.listen);
+		ret = member_check_local(&s->listen);
 	if (!ret)
 		ret = nl_open(&nl, false);
 	if (ret) {
 		device_close(&dev);
 		return ret;
 	}
-	ret = check_not_member(&nl, s.uuid);
+	ret = check_not_member(&nl, s->uuid);
 	if (!ret)
-		ret = join_device(&dev, a, &join, &s);
+		ret = join_device(&dev, a, join, s);
 	device_close(&dev);
 	if (!ret)
-		ret = join_up(&nl, a, &s);
+		ret = join_up(&nl, a->pos[1], s);
+	if (!ret && !a->opt[OPT_NO_WAIT])
+		ret = member_wait_joined(&nl, s->name);
 	nl_close(&nl);
+	return ret;
+}
+
+static int run_join(const struct args *a)
+{
+	struct raftblk_super s = { 0 };
+	struct join join = { 0 };
+	int ret = check_device_or_group(a) ?: join_args_hidden(a, &join, &s);
+
+	if (!ret)
+		ret = (a->opt[OPT_VG] ? join_with_group : join_with_device)(a, &join, &s);
 	raftblk_secrets_forget(&s.secrets);
 	explicit_bzero(join.token, sizeof(join.token));
 	return ret;
@@ -300,6 +410,7 @@ static const struct opt join_opts[] = {
 	OPT_DEF_TOKEN,
 	OPT_DEF_TOKEN_FILE,
 	OPT_DEF_LOG_DEVICE,
+	{ OPT_VG, "vg", "VG", "instead of DEV, for a volume with shards: an LVM volume group", false },
 	OPT_DEF_FORCE_DATA,
 	OPT_DEF_YES,
 	OPT_DEF_ASSUME_ZERO,
@@ -308,7 +419,7 @@ static const struct opt join_opts[] = {
 };
 
 const struct verb join_verb = {
-	.name = "join", .args = "HOST[:PORT] DEV", .min = 2, .max = 2,
+	.name = "join", .args = "HOST[:PORT] [DEV]", .min = 1, .max = 2,
 	.summary = "make this machine a member of a volume",
 	.opts = join_opts, .run = run_join,
 	.help =
@@ -329,6 +440,9 @@ const struct verb join_verb = {
 	"\n"
 	"For a member with data, DEV needs room for the volume, for a log of 32 MiB (or half\n"
 	"of the first member's, if that is less), and for a little more.\n"
+	"\n"
+	"A volume with shards takes --vg instead of DEV. This machine then gets its share\n"
+	"of the shards, as with 'raftblk balance'. With --no-wait, it gets none yet.\n"
 	"\n"
 	"Example: raftblk join 10.0.0.1 /dev/vdb --addr 10.0.0.2",
 };

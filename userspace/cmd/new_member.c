@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: GPL-2.0
+#include <errno.h>
 #include <stdio.h>
 
 #include "../disk/first_tell.h"
@@ -8,6 +9,20 @@
 #include "../lib/size.h"
 #include "../module/volume.h"
 #include "new_member.h"
+
+int check_name_free(struct nl *nl, const char *name, const char *advice)
+{
+	struct json_object *all;
+	int err = nl_get(nl, name, &all);
+
+	if (err == -ENODEV)
+		return EXIT_OK;
+	if (err)
+		return fail(code_of(-err), "%s", nl->error);
+	json_object_put(all);
+	return fail(EXIT_ERROR, "a volume '%s' is already up on this machine; %s", name,
+		    advice);
+}
 
 int open_disks(struct device *dev, const struct args *a)
 {
@@ -41,7 +56,7 @@ void show_created(const char *name, u32 minor, const struct raftblk_super *s)
 {
 	char size[16], device[MEMBER_DEVICE];
 
-	format_size(s->volume_sectors * 512, size);
+	format_size((s->shards ? s->shards * s->shard_sectors : s->volume_sectors) * 512, size);
 	if (s->data_sectors)
 		printf("volume '%s' is up as %s: %s, node %u\n", name,
 		       member_device(name, minor, device), size, s->node_id);

@@ -5,7 +5,11 @@
 
 #include "../../kernel/core/format/meta.h"
 #include "../disk/device.h"
+#include "../module/nl.h"
 #include "args.h"
+
+/* Names of volumes are unique on a machine.  Return an exit code. */
+int check_name_free(struct nl *nl, const char *name, const char *advice);
 
 /* Open DEV and the log device, if they are blank or may be overwritten.  Return an exit code. */
 int open_disks(struct device *dev, const struct args *a);

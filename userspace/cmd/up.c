@@ -3,6 +3,7 @@
 #include <errno.h>
 #include <fcntl.h>
 #include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
 #include <sys/stat.h>
 #include <sys/sysmacros.h>
@@ -26,6 +27,7 @@
 #include "../module/nl.h"
 #include "../module/volume.h"
 #include "../service/service.h"
+#include "../shard/site.h"
 #include "args.h"
 #include "parse.h"
 #include "verbs.h"
@@ -236,14 +238,12 @@ static int prepare(struct nl *nl, char path[PATH_MAX], bool force)
 	return home_check(&d, force);
 }
 
-static int bring_up_locked(struct nl *nl, const char *device, const struct args *a)
+static int start_member(struct nl *nl, const char *device, const struct args *a)
 {
 	char name[32], path[PATH_MAX];
 	u32 minor;
 	int ret;
 
-	if (!a->opt[OPT_ADDR] && is_up(nl, device))
-		return EXIT_OK;
 	snprintf(path, sizeof(path), "%s", device);
 	ret = prepare(nl, path, a->opt[OPT_FORCE]);
 	if (!ret && a->opt[OPT_ADDR])
@@ -259,6 +259,69 @@ static int bring_up_locked(struct nl *nl, const char *device, const struct args 
 	else if (ret == EXIT_NO_ADDRESS)
 		tell_addresses(path);
 	return ret;
+}
+
+/*
+ * Bring up the copies of a volume with shards, whose root is up on @path.  A command that works on
+ * them has brought them up.  systemd has to take the volume down later even if a copy is missing,
+ * so its unit must not fail for that.
+ */
+static int start_copies(struct nl *nl, const char *path, bool wait, bool force)
+{
+	const char *unit = getenv("SYSTEMD_EXEC_PID");
+	struct home_disk root;
+	struct site site;
+	int ret = EXIT_OK;
+
+	if (!home_describe(path, &root))
+		return fail(EXIT_ERROR, "%s cannot be read; check the disk, dmesg may say more", path);
+	site_init(&site, nl, &root.super);
+	if (site_lock(&site, wait)) {
+		ret = lvm_read_root(&site.lvm, root.super.uuid, path);
+		if (!ret) {
+			lvm_activate(&site.lvm);
+			ret = site_up_copies(&site, force);
+		}
+	}
+	site_close(&site);
+	return unit && atoi(unit) == getpid() ? EXIT_OK : ret;
+}
+
+static bool is_root(struct nl *nl, const char *path)
+{
+	struct json_object *vol;
+	struct stat st;
+	bool root;
+
+	vol = stat(path, &st) ? NULL : device_volume(nl, st.st_rdev);
+	root = j_u64(vol, "shards") && !j_bool(vol, "fault");
+	json_object_put(vol);
+	return root;
+}
+
+static int check_shards(const char *path, const struct args *a)
+{
+	struct home_disk d;
+
+	if (!home_read(path, &d) || !d.super.shards)
+		return EXIT_OK;
+	if (d.super.shard)
+		return fail(EXIT_ERROR, "%s holds a copy of shard %u of volume '%s', which comes up only with "
+			    "the whole volume; run 'raftblk up %s'", path, d.super.shard, d.super.name,
+			    d.super.name);
+	if (a->opt[OPT_ADDR] && strchr(a->opt[OPT_ADDR], '='))
+		return fail(EXIT_ERROR, "volume '%s' has shards, so its machines get new addresses one at a "
+			    "time. Give them their old addresses as well ('ip addr add'). Then, for each "
+			    "machine, run 'raftblk member set' and 'raftblk up --addr ADDR'", d.super.name);
+	return EXIT_OK;
+}
+
+static int bring_up_locked(struct nl *nl, const char *path, const struct args *a)
+{
+	bool was_up = !a->opt[OPT_ADDR] && is_up(nl, path);
+	int ret = was_up ? EXIT_OK : check_shards(path, a) ?: start_member(nl, path, a);
+
+	return ret || !is_root(nl, path) ? ret : start_copies(nl, path, !was_up, a->opt[OPT_FORCE]);
 }
 
 static int bring_up(struct nl *nl, const char *path, const struct args *a)
@@ -349,6 +412,8 @@ static void why_spare(struct nl *nl, const struct home_disk *d, char *why, size_
 		why[0] = 0;
 	else if (d->self.log)
 		snprintf(why, size, "it has only the log");
+	else if (d->super.shard)
+		snprintf(why, size, "it has a shard, which comes up with the volume");
 	else if (vol && !j_bool(vol, "fault") && !same_device(j_str(vol, "path"), d->rdev))
 		snprintf(why, size, "the volume is up on %s", j_str(vol, "path"));
 	else if (d->self.replaced)
@@ -406,10 +471,12 @@ static int run_up(const struct args *a)
 		first_tell(which);
 	if (ret)
 		return ret;
-	if (which && is_device(which))
+	if (which && is_device(which)) {
 		ret = bring_up(&nl, which, a);
-	else
+	} else {
+		lvm_activate_roots();
 		ret = bring_up_found(&nl, which, a);
+	}
 	nl_close(&nl);
 	return ret;
 }
@@ -444,6 +511,9 @@ const struct verb up_verb = {
 	"A disk that belongs to another machine is refused. So is a disk if another\n"
 	"device here holds a newer copy of it. If two copies ran as the same member,\n"
 	"completed writes could be lost. 'raftblk clone' makes a copy a volume of its own.\n"
+	"\n"
+	"A volume with shards comes up with all copies on this machine. Its DEV is the\n"
+	"logical volume NAME-root.\n"
 	"\n"
 	"If a disk has failed and is back under another name, its member is started again.\n"
 	"\n"

@@ -17,6 +17,7 @@ const struct verb *const verbs[] = {
 	&events_verb,
 	&transfer_verb,
 	&member_verb,
+	&balance_verb,
 	&key_verb,
 	&resize_verb,
 	&set_verb,

@@ -31,6 +31,7 @@ extern const struct verb dump_verb;
 extern const struct verb upgrade_verb;
 extern const struct verb convert_verb;
 extern const struct verb rescue_verb;
+extern const struct verb balance_verb;
 extern const struct verb clone_verb;
 extern const struct verb wipe_verb;
 extern const struct verb hold_verb;

@@ -1,18 +1,29 @@
 // SPDX-License-Identifier: GPL-2.0
+#include <string.h>
+
 #include "../../kernel/core/format/vmap.h"
 #include "../lib/error.h"
 #include "../lib/random.h"
 #include "../lib/size.h"
+#include "../port/format_user.h"
 #include "layout.h"
 
 #define RING_DEFAULT_MIN	(16 * MIB)
 #define RING_DEFAULT_MAX	(512 * MIB)	/* so that 256 MiB are enough for a witness */
 #define RING_WITNESS_MAX	(1024 * MIB)	/* each start reads all of it */
+#define RING_SHARD_MIN	(64 * MIB)	/* unless the whole volume would get less */
 #define EXTENT_DEFAULT	(4 * MIB)
 #define EXTENTS_DEFAULT_MAX	(1U << 20)
 #define GROW_FACTOR	16	/* how many times its size a volume can grow, at least */
 #define HISTORY_SHARE	2048	/* of the volume */
 #define HISTORY_MAX	(64 * MIB)
+
+/*
+ * Uncommitted data may take up to a quarter of this log, so that a log of half its size is
+ * enough for other members.  It is also limited to what is enough for any disk and network,
+ * so that a large log does not demand more of them.
+ */
+#define OPEN_MAX_SECTORS	((16U << 20) / 512)
 
 /* A sixteenth of the device, within limits, and never more than half of it. */
 static u64 default_ring(u64 usable)
@@ -44,6 +55,36 @@ static u64 map_bytes(u64 volume, u32 extent, u32 times)
 	};
 
 	return round_up(raftblk_vmap_nr_blocks(&s) * 2 * RAFTBLK_META_BYTES, MIB);
+}
+
+/*
+ * The map cannot be moved, so it gets room for a volume that grows.  The history uses the same
+ * room, and gets some more.
+ */
+static u64 full_map_bytes(u64 volume, u32 extent)
+{
+	return map_bytes(volume, extent, GROW_FACTOR) +
+	       round_down(min(volume / HISTORY_SHARE, HISTORY_MAX), MIB);
+}
+
+u64 layout_bytes(const struct layout_request *req)
+{
+	return HEAD_BYTES + req->ring + req->volume + RAFTBLK_TAIL_SECTORS * 512 +
+	       full_map_bytes(req->volume, req->extent ?: default_extent(req->volume));
+}
+
+u64 layout_shard_ring(u64 volume, u32 shards)
+{
+	u64 whole = default_ring(volume);
+
+	return max(round_down(whole / shards, MIB), min(whole, RING_SHARD_MIN));
+}
+
+void layout_first_config(const struct raftblk_super *s, struct raftblk_config *config)
+{
+	memset(config, 0, sizeof(*config));
+	raftblk_config_alone(config, s);
+	config->open_sectors = min(s->ring_sectors / 4, (u64)OPEN_MAX_SECTORS);
 }
 
 static u32 entries_for(u64 ring_sectors)
@@ -162,13 +203,8 @@ static void choose_volume(const struct device *dev, const struct layout_request 
 
 	l->volume = req->volume ? req->volume : round_down(room, MIB);
 	l->extent = req->extent ? req->extent : default_extent(l->volume);
-	/*
-	 * The map cannot be moved, so it gets room for a volume that grows.  But a volume that has
-	 * grown must fit on a device that is just as large as that of the other members.  The
-	 * history uses the same room, and gets some more.
-	 */
-	l->map = map_bytes(l->volume, l->extent, GROW_FACTOR) +
-		 round_down(min(l->volume / HISTORY_SHARE, HISTORY_MAX), MIB);
+	l->map = full_map_bytes(l->volume, l->extent);
+	/* A volume that has grown must fit on a device that is just as large as that of the others. */
 	if (req->volume)
 		l->map = min(l->map, round_down(room - l->volume, MIB));
 	else

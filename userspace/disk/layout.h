@@ -50,6 +50,15 @@ struct layout_request {
 int format_layout(const struct device *dev, const struct layout_request *req,
 		  struct raftblk_super *s);
 
+/* How large a device has to be for @req, which names the sizes of volume and ring. */
+u64 layout_bytes(const struct layout_request *req);
+
+/* The size of each shard's ring: its part of what a volume of this size would get. */
+u64 layout_shard_ring(u64 volume, u32 shards);
+
+/* Make the configuration of a new group, with the member @s only. */
+void layout_first_config(const struct raftblk_super *s, struct raftblk_config *config);
+
 /*
  * Is the device large enough for the smallest volume, or for a witness of it?  Return
  * EXIT_OK or an exit code.

@@ -54,7 +54,7 @@ struct copy {
 
 /*
  * Find all members on this machine's disks; with @idle, only on those that are not in use.  Returns
- * how many there are.
+ * how many there are.  Copies of shards are left out, because they come up with their root.
  */
 int home_find(struct copy found[COPIES_MAX], bool idle);
 

@@ -1,0 +1,65 @@
+# SPDX-License-Identifier: GPL-2.0
+"""Volumes with shards.  Each machine's disks are one volume group."""
+
+import json
+
+from rblab.lab import Together
+
+from _common import VOLUME
+
+GROUP = 'vg'
+ROOT = f'/dev/{GROUP}/{VOLUME}-root'
+
+
+def make_groups(nodes, disks=()):
+    """Load the module, and make the volume group: of the first disk, or of those given."""
+    def make(node):
+        node.load()
+        node.run(['lvm', 'vgcreate', '--physicalextentsize', '1M', GROUP, *(disks or [node.device])],
+                 timeout=120)
+    Together([lambda node=node: make(node) for node in nodes]).join()
+
+
+def create(node, *options, shards=3, size='24M', copies=3, log='4M'):
+    """The root takes 11 MiB of the group, and each shard 3 MiB more than its data and its log."""
+    return node.raftblk('create', VOLUME, '--vg', GROUP, '--shards', str(shards), '--copies',
+                        str(copies), '--size', size, '--log-size', log, '--addr', node.address,
+                        *options, timeout=600)
+
+
+def join(node, member, *options):
+    """Join the volume of that member, and take a share."""
+    token = member.raftblk('token', VOLUME).out.strip()
+    return node.raftblk('join', member.name, '--vg', GROUP, '--addr', node.address, '--token', token,
+                        *options, timeout=900)
+
+
+def form(lab, *options, members=None, **sizes):
+    """Form a volume on all machines (or on those with these numbers); see create() for the sizes."""
+    first, *others = [lab.node(number) for number in members] if members else lab
+    make_groups([first, *others])
+    create(first, *options, **sizes)
+    for node in others:
+        join(node, first)
+    return first
+
+
+def balance(node, *options):
+    return node.raftblk('balance', VOLUME, *options, timeout=900).out
+
+
+def copy_path(shard):
+    return f'/dev/{GROUP}/{VOLUME}-shard-{shard}'
+
+
+def logical_volumes(node):
+    """{name: bytes}"""
+    said = node.run('lvm lvs --reportformat json --units b --nosuffix -o lv_name,lv_size '
+                    '--config \'devices{filter=["r|raftblk|"]}\'', timeout=120).out
+    return {lv['lv_name']: int(lv['lv_size']) for lv in json.loads(said)['report'][0]['lv']}
+
+
+def up(node):
+    """Bring the volume up on a machine that was just started."""
+    node.load()
+    node.raftblk('up', VOLUME, timeout=300)

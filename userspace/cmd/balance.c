@@ -1,0 +1,67 @@
+// SPDX-License-Identifier: GPL-2.0
+/* balance: give this machine its share of a volume's shards. */
+#include "../lib/error.h"
+#include "../lib/json.h"
+#include "../module/volume.h"
+#include "../shard/balance.h"
+#include "args.h"
+#include "parse.h"
+#include "verbs.h"
+
+static int balance_volume(struct nl *nl, struct json_object *vol, const struct args *a)
+{
+	bool dry = a->opt[OPT_DRY_RUN];
+	struct site site;
+	u32 drain = 0;
+	int ret;
+
+	if (!j_u64(vol, "shards"))
+		return fail(EXIT_ERROR, "%s has no shards: each member has all of its data. 'raftblk member' "
+			    "changes who they are", j_str(vol, "name"));
+	ret = a->opt[OPT_DRAIN] ? member_parse_node(a->pos[0], a->opt[OPT_DRAIN], &drain) : EXIT_OK;
+	if (ret)
+		return ret;
+	ret = site_open(&site, nl, vol, !dry) ?: (dry ? balance_show : balance_run)(&site, drain);
+	site_close(&site);
+	return ret;
+}
+
+static int run_balance(const struct args *a)
+{
+	struct json_object *vol = NULL;
+	struct nl nl;
+	int ret = nl_open(&nl, false);
+
+	if (ret)
+		return ret;
+	ret = member_volume(&nl, a->pos[0], &vol) ?: balance_volume(&nl, vol, a);
+	json_object_put(vol);
+	nl_close(&nl);
+	return ret;
+}
+
+static const struct opt balance_opts[] = {
+	{ OPT_DRAIN, "drain", "NODE", "also take copies from this machine, which is to leave", false },
+	{ OPT_DRY_RUN, "dry-run", NULL, "print what each machine would do, and do nothing", false },
+	OPT_END
+};
+
+const struct verb balance_verb = {
+	.name = "balance", .args = "[NAME]", .min = 0, .max = 1,
+	.summary = "give this machine its share of a volume's shards",
+	.opts = balance_opts, .run = run_balance, .unnamed = args_first_missing,
+	.help =
+	"Run it on the machine that is to receive copies, while the volume is in use.\n"
+	"\n"
+	"1. It frees the logical volumes of copies that have moved to other machines.\n"
+	"2. It takes its part of the shards that lack a copy. The copies of a machine that\n"
+	"   is away count as lost.\n"
+	"3. It takes copies from fuller machines, one at a time. An old copy goes only\n"
+	"   when the new one has caught up.\n"
+	"4. It spreads the leaders, and says on which machines it still has to be run.\n"
+	"\n"
+	"When it has run on those, in any order or at the same time, the shares differ by\n"
+	"one shard at most. You can interrupt the command and run it again.\n"
+	"\n"
+	"Example: raftblk balance vol0 --drain n4",
+};

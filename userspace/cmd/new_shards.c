@@ -1,0 +1,114 @@
+// SPDX-License-Identifier: GPL-2.0
+#include <ctype.h>
+#include <stdio.h>
+#include <stdlib.h>
+
+#include "../cluster/access.h"
+#include "../cluster/wait.h"
+#include "../lib/address.h"
+#include "../lib/error.h"
+#include "../lib/json.h"
+#include "../lib/size.h"
+#include "../module/features.h"
+#include "../module/volume.h"
+#include "../shard/census.h"
+#include "../shard/form.h"
+#include "new_shards.h"
+
+#define COPIES_DEFAULT	3
+
+static const char *const not_with_shards[OPT_MAX] = {
+	[OPT_LOG_DEVICE] = "each copy has its log on its own logical volume",
+	[OPT_FORCE] = "the logical volumes are new, so there is nothing to overwrite",
+	[OPT_ASSUME_ZERO] = "a new logical volume holds whatever was in its place before",
+	[OPT_NO_UP] = "the volume has to come up; 'raftblk down' takes it down again",
+	[OPT_COMPAT] = "shards need all features of this release",
+	[OPT_ELECTION] = "when the volume is up, run 'raftblk set NAME election=paxos'",
+	[OPT_ROLE] = "each machine votes, and has copies",
+	[OPT_REPLACE] = "join without it, and then run 'raftblk balance NAME --drain NODE' and 'raftblk "
+			"member remove NAME NODE'",
+};
+
+int check_device_or_group(const struct args *a)
+{
+	if (!a->opt[OPT_VG] && (a->opt[OPT_SHARDS] || a->opt[OPT_COPIES]))
+		return fail(EXIT_USAGE, "shards are kept on logical volumes; give --vg VG instead of a device");
+	if (!a->opt[OPT_VG] && a->nr_pos < 2) {
+		fail(0, "missing argument: expected DEV, or --vg for a volume with shards");
+		verb_usage(a->verb);
+		return EXIT_USAGE;
+	}
+	if (a->opt[OPT_VG] && a->nr_pos > 1)
+		return fail(EXIT_USAGE, "give a device or --vg, not both");
+	for (const struct opt *o = a->verb->opts; a->opt[OPT_VG] && o->name; o++)
+		if (a->opt[o->id] && not_with_shards[o->id])
+			return fail(EXIT_USAGE, "--%s does not go with --vg: %s", o->name,
+				    not_with_shards[o->id]);
+	return EXIT_OK;
+}
+
+static int parse_count(const char *option, const char *text, u32 most, u8 *count)
+{
+	char *end;
+	unsigned long n = strtoul(text, &end, 10);
+
+	if (!isdigit((unsigned char)text[0]) || *end || !n || n > most)
+		return fail(EXIT_USAGE, "%s is a number from 1 to %u, not '%s'", option, most, text);
+	*count = n;
+	return EXIT_OK;
+}
+
+int parse_shards(const struct args *a, struct raftblk_super *s)
+{
+	if (!a->opt[OPT_SHARDS] || !a->opt[OPT_SIZE])
+		return fail(EXIT_USAGE, "--vg needs --shards N and --size SIZE");
+	s->copies = COPIES_DEFAULT;
+	return parse_count("--shards", a->opt[OPT_SHARDS], RAFTBLK_MAX_SHARDS, &s->shards) ?:
+	       !a->opt[OPT_COPIES] ? EXIT_OK :
+	       parse_count("--copies", a->opt[OPT_COPIES], RAFTBLK_MEMBERS_LIMIT, &s->copies);
+}
+
+static int show_formed(struct nl *nl, const struct raftblk_super *s)
+{
+	char size[16], device[MEMBER_DEVICE];
+	struct json_object *vol;
+	int ret = member_volume(nl, s->name, &vol);
+
+	if (ret)
+		return ret;
+	printf("volume '%s' is up as %s: %s in %u shard%s, node 1\n", s->name,
+	       member_device(s->name, j_u64(vol, "minor"), device),
+	       format_size(j_u64(vol, "size"), size), s->shards, s->shards == 1 ? "" : "s");
+	if (address_is_loopback(&s->listen))
+		fprintf(stderr, "Only this machine can reach its address, so no other one can join.\n");
+	else if (s->copies > 1)
+		printf("Each shard has one copy so far, and gets %u when more machines join.\n", s->copies);
+	json_object_put(vol);
+	return EXIT_OK;
+}
+
+static int await_leaders(struct nl *nl, const char *name)
+{
+	struct placement p;
+	int ret = member_wait_leader(nl, name) ?: census_settled(nl, name, &p);
+
+	for (u32 shard = 1; !ret && shard <= p.shards; shard++)
+		if (!shard_leader(&p.shard[shard]))
+			ret = fail(EXIT_TIMEOUT, "%s is up, but shard %u has no leader yet; 'raftblk status "
+				   "%s' shows why", name, shard, name);
+	return ret;
+}
+
+int create_shards(struct nl *nl, const struct args *a, const struct raftblk_super *s,
+		  const struct layout_request *req)
+{
+	int ret;
+
+	if (features_of_module() != RAFTBLK_FEATURES)
+		return fail(EXIT_ERROR, "the loaded kernel module is older than this tool, and does not know "
+			    "shards; restart this machine");
+	ret = form_volume(a->opt[OPT_VG], s, req) ?: show_formed(nl, s);
+	if (!ret && (!a->opt[OPT_NO_WAIT] || a->opt[OPT_SHARED]))
+		ret = await_leaders(nl, s->name);
+	return ret || !a->opt[OPT_SHARED] ? ret : access_share(nl, s->name, true);
+}

@@ -1,0 +1,290 @@
+// SPDX-License-Identifier: GPL-2.0
+#include <stdio.h>
+#include <unistd.h>
+
+#include "../cluster/ask.h"
+#include "../cluster/wait.h"
+#include "../lib/clock.h"
+#include "../lib/error.h"
+#include "../lib/json.h"
+#include "../module/shard.h"
+#include "../module/volume.h"
+#include "balance.h"
+#include "census.h"
+#include "move.h"
+
+#define TOLD_MS		15000	/* until a copy hears that it was removed */
+#define POLL_MS		200
+#define STEPS_MAX	6	/* for one shard in one run; two or three may be needed */
+
+/* ---- copies that are no longer needed ---- */
+
+static bool was_told(struct site *site, u32 shard)
+{
+	struct json_object *copy = NULL;
+	bool removed = !shard_copy(site->nl, site->root.name, shard, &copy) && j_bool(copy, "removed");
+
+	json_object_put(copy);
+	return removed;
+}
+
+/* Does the shard work, and list no copy with a vote on this machine? */
+static bool does_without(const struct mover *m, u32 shard)
+{
+	const struct shard *s = &m->now.shard[shard];
+	const struct holder *own = shard_holder_on(s, m->site->root.node_id);
+
+	return shard_leader(s) && (!own || own->arrives);
+}
+
+/* Only the copy itself knows for certain that it was removed. */
+static bool may_be_freed(struct mover *m, u32 shard)
+{
+	return lvm_has(&m->site->lvm, shard) &&
+	       (was_told(m->site, shard) ||
+		(does_without(m, shard) && site_copy_is_blank(m->site, shard)));
+}
+
+/* Is there a copy that the shard does not list, and that has not heard so? */
+static bool is_unlisted(struct mover *m, u32 shard)
+{
+	return lvm_has(&m->site->lvm, shard) && does_without(m, shard) &&
+	       !shard_holder_on(&m->now.shard[shard], m->site->root.node_id) && !may_be_freed(m, shard);
+}
+
+static int free_copies(struct mover *m)
+{
+	u64 until = now_ms() + TOLD_MS;
+	struct site *site = m->site;
+	int ret = EXIT_OK;
+
+	for (u32 shard = 1; shard <= site->root.shards && !ret; shard++) {
+		while (is_unlisted(m, shard) && site_copy_is_up(site, shard) && now_ms() < until)
+			usleep(POLL_MS * 1000);
+		if (may_be_freed(m, shard)) {
+			printf("shard %u: freeing %s\n", shard, site->lvm.lv[shard].path);
+			ret = site_free_copy(site, shard);
+		} else if (is_unlisted(m, shard)) {
+			fprintf(stderr, "Shard %u no longer lists the copy on %s. That copy has not heard so, "
+				"and is kept. If it has failed, run 'raftblk down %s', 'lvremove %s' and "
+				"'raftblk up %s'.\n", shard, site->lvm.lv[shard].path, site->root.name,
+				site->lvm.lv[shard].path, site->root.name);
+		}
+	}
+	return ret;
+}
+
+/* ---- steps ---- */
+
+static void print_step(const struct placement *p, const struct step *step)
+{
+	const char *other = census_host(p, step->other.machine);
+
+	printf("shard %u: ", step->shard);
+	if (step->kind == STEP_RESUME)
+		printf("going on with an interrupted move");
+	else if (step->kind == STEP_DROP)
+		printf("removing the %s copy of %s", step->other.arrives ? "unfinished" : "spare", other);
+	else if (step->kind == STEP_MOVE)
+		printf("taking the copy of %s", other);
+	else if (step->other.id)
+		printf("replacing the lost copy of %s", other);
+	else
+		printf("adding a copy");
+}
+
+/* A shard that cannot be changed must not keep the others from getting their copies back. */
+static int take_share(struct mover *m)
+{
+	struct step steps[RAFTBLK_MAX_SHARDS];
+	u8 taken[RAFTBLK_MAX_SHARDS + 1] = { 0 };
+	int worst = EXIT_OK;
+
+	for (;;) {
+		u32 nr = plan_steps(&m->now, &m->plan, m->site->root.node_id, steps), left = 0;
+		const struct step *next = NULL;
+		int ret;
+
+		while (nr--) {
+			if (taken[steps[nr].shard] >= STEPS_MAX)
+				continue;
+			next = &steps[nr];
+			left++;
+		}
+		if (!next)
+			return worst;
+		print_step(&m->now, next);
+		printf(" (%u to do)\n", left);
+		fflush(stdout);
+		ret = was_told(m->site, next->shard) ? site_free_copy(m->site, next->shard) : EXIT_OK;
+		ret = ret ?: move_step(m, next);
+		taken[next->shard] += ret ? STEPS_MAX : 1;
+		worst = worst ?: ret;
+		ret = move_look(m, !worst);
+		if (ret)
+			return ret;
+	}
+}
+
+/* The leader does all reads of a shard.  If it stays where it is, nothing is lost. */
+static void spread_leaders(struct mover *m)
+{
+	const struct holder *leader[RAFTBLK_MAX_SHARDS + 1];
+	char name[SHARD_NAME];
+
+	plan_leaders(&m->now, leader);
+	for (u32 shard = 1; shard <= m->now.shards; shard++) {
+		struct raftblk_change c = { .kind = RAFTBLK_CHANGE_TRANSFER };
+
+		if (!leader[shard] || leader[shard]->leads)
+			continue;
+		c.to = leader[shard]->id;
+		if (ask_change(m->site->nl, shard_name(m->site->root.name, shard, name), &c))
+			fprintf(stderr, "Shard %u keeps its leader: %s\n", shard, m->site->nl->error);
+	}
+}
+
+/* ---- what is left ---- */
+
+static bool has_steps(const struct mover *m, u32 machine)
+{
+	struct step steps[RAFTBLK_MAX_SHARDS];
+
+	return plan_steps(&m->now, &m->plan, machine, steps);
+}
+
+static bool has_given(const struct mover *m, u32 machine)
+{
+	for (u32 i = 0; i < m->nr_gave; i++)
+		if (m->gave[i] == machine)
+			return true;
+	return false;
+}
+
+static void tell_too_few(const struct mover *m)
+{
+	u32 takers = placement_takers(&m->now);
+
+	if (takers < m->now.copies)
+		printf("Each shard should have %u copies, but only %u %s. 'raftblk member add %s' says how "
+		       "to add a machine.\n", m->now.copies, takers,
+		       takers == 1 ? "machine is up" : "machines are up", m->site->root.name);
+}
+
+static void tell_rest(const struct mover *m)
+{
+	char take[CENSUS_LIST] = "", give[CENSUS_LIST] = "", drain[32] = "";
+	const struct placement *p = &m->now;
+	const struct raftblk_super *root = &m->site->root;
+
+	for (const struct machine *o = p->machine; o < p->machine + p->nr; o++) {
+		if (has_steps(m, o->id))
+			census_list(take, o);
+		else if (o->id != root->node_id && !o->away && !o->drained && has_given(m, o->id))
+			census_list(give, o);
+	}
+	if (m->drain)
+		snprintf(drain, sizeof(drain), " --drain %u", m->drain);
+	printf("this machine has %u of the %u shards of %s\n", placement_count(p, root->node_id),
+	       p->shards, root->name);
+	tell_too_few(m);
+	if (take[0])
+		printf("Copies are still to be taken. Run 'raftblk balance %s%s' on: %s\n", root->name,
+		       drain, take);
+	if (give[0])
+		printf("To free the space of the copies that have moved, run 'raftblk balance %s%s' on: %s\n",
+		       root->name, drain, give);
+	for (const struct machine *o = p->machine; o < p->machine + p->nr; o++)
+		if ((o->away || o->drained) && !placement_count(p, o->id))
+			printf("%s has no copies any more. If it is to leave, run 'raftblk member remove %s "
+			       "%u'.\n", o->host, root->name, o->id);
+}
+
+/* ---- the whole ---- */
+
+/* Without a majority of the machines, this one cannot tell who is away. */
+static int check_quorum(struct site *site)
+{
+	struct json_object *vol;
+	int ret = member_wait_leader(site->nl, site->root.name) ?:
+		  member_volume(site->nl, site->root.name, &vol);
+
+	if (ret)
+		return ret;
+	if (!j_bool(vol, "quorum"))
+		ret = fail(EXIT_ERROR, "%s: this machine reaches no majority of the machines; 'raftblk "
+			   "status' says which are away", site->root.name);
+	json_object_put(vol);
+	return ret;
+}
+
+static int begin(struct mover *m)
+{
+	const struct placement *p = &m->now;
+	const char *name = m->site->root.name;
+	int ret = check_quorum(m->site) ?: move_look(m, true);
+
+	if (ret || !m->drain)
+		return ret;
+	if (!placement_machine(p, m->drain))
+		return fail(EXIT_ERROR, "%s: no member has the node id %u; 'raftblk status' lists them",
+			    name, m->drain);
+	if (placement_takers(p) < p->copies)
+		return fail(EXIT_ERROR, "%s: each shard needs %u machines, but without %s only %u would be "
+			    "up; first add one, see 'raftblk member add %s'", name, p->copies,
+			    census_host(p, m->drain), placement_takers(p), name);
+	return EXIT_OK;
+}
+
+int balance_run(struct site *site, u32 drain)
+{
+	struct mover m = { .site = site, .drain = drain };
+	int ret;
+
+	/* A copy that is only down must not be taken for lost.  If it cannot come up, it is. */
+	lvm_activate(&site->lvm);
+	for (u32 shard = 1; shard <= site->root.shards; shard++)
+		if (lvm_has(&site->lvm, shard) && !site_copy_is_up(site, shard) &&
+		    !site_copy_is_blank(site, shard))
+			site_up_copy(site, shard, false);
+	ret = begin(&m) ?: free_copies(&m);
+	if (ret)
+		return ret;
+	ret = take_share(&m);
+	spread_leaders(&m);
+	tell_rest(&m);
+	if (!ret && has_steps(&m, site->root.node_id))
+		ret = fail(EXIT_ERROR, "%s: the copies keep changing; run this command again when 'raftblk "
+			   "status' shows that all machines stay up", site->root.name);
+	return ret ?: census_check_whole(site->root.name, &m.now);
+}
+
+int balance_show(struct site *site, u32 drain)
+{
+	struct mover m = { .site = site, .drain = drain };
+	struct step steps[RAFTBLK_MAX_SHARDS];
+	const struct placement *p = &m.now;
+	int ret = begin(&m);
+
+	if (ret)
+		return ret;
+	for (u32 i = 0; i < p->nr; i++) {
+		const struct machine *o = &p->machine[i];
+		u32 nr = plan_steps(p, &m.plan, o->id, steps), then = 0;
+
+		for (u32 shard = 1; shard <= p->shards; shard++)
+			then += m.plan.on[shard] >> i & 1;
+		printf("%s%s has %u of %u shards, and should have %u\n", o->host, o->away ? " (away)" : "",
+		       placement_count(p, o->id), p->shards, then);
+		for (u32 shard = 1; shard <= p->shards && o->id == site->root.node_id; shard++)
+			if (may_be_freed(&m, shard))
+				printf("  shard %u: freeing %s\n", shard, site->lvm.lv[shard].path);
+		for (u32 step = 0; step < nr; step++) {
+			printf("  ");
+			print_step(p, &steps[step]);
+			putchar('\n');
+		}
+	}
+	tell_too_few(&m);
+	return census_check_whole(site->root.name, p);
+}

@@ -1,0 +1,227 @@
+// SPDX-License-Identifier: GPL-2.0
+#include <errno.h>
+#include <stdio.h>
+#include <string.h>
+#include <sys/prctl.h>
+#include <sys/wait.h>
+#include <unistd.h>
+
+#include "../cluster/member.h"
+#include "../disk/format.h"
+#include "../disk/identity.h"
+#include "../lib/error.h"
+#include "../lib/json.h"
+#include "../lib/random.h"
+#include "../lib/size.h"
+#include "../lib/systemd.h"
+#include "../lib/terminal.h"
+#include "../module/command.h"
+#include "form.h"
+#include "lvm_run.h"
+#include "site.h"
+
+/**
+ * struct form - a volume that is being made
+ * @root, @shard: the sizes of the root, and of each shard
+ */
+struct form {
+	struct site site;
+	struct layout_request root;
+	struct layout_request shard;
+};
+
+u64 form_shard_bytes(u64 bytes, u32 shards)
+{
+	return round_up((bytes + shards - 1) / shards, RAFTBLK_STRIPE_SECTORS * 512ULL);
+}
+
+/* Make @path the only member of a new group.  Forgets the secrets of @s. */
+static int format_first(const char *path, const struct layout_request *req, struct raftblk_super *s)
+{
+	struct raftblk_config config;
+	struct device dev;
+	int ret = device_open(&dev, path, true);
+
+	if (ret)
+		goto out;
+	s->node_id = 1;
+	home_here(path, &s->home);
+	ret = format_layout(&dev, req, s) ?: format_device(&dev, s, false);
+	layout_first_config(s, &config);
+	config.member[0].machine = s->shard ? 1 : 0;
+	ret = ret ?: format_finish(&dev, s, &config);
+	device_close(&dev);
+out:
+	raftblk_secrets_forget(&s->secrets);
+	return ret;
+}
+
+static int make_copy(struct form *f, u32 shard)
+{
+	struct site *site = &f->site;
+	const char *path = site->lvm.lv[shard].path;
+	struct raftblk_super s;
+	int ret;
+
+	if (on_terminal(STDERR_FILENO))
+		fprintf(stderr, "making shard %u of %u\n", shard, site->root.shards);
+	ret = lvm_create(&site->lvm, site->root.name, shard, layout_bytes(&f->shard));
+	if (ret)
+		return ret;
+	site_new_copy(site, shard, &s);
+	s.incompat |= RAFTBLK_SHARD_FEATURES;
+	return format_first(path, &f->shard, &s);
+}
+
+static int format_root(struct form *f)
+{
+	const char *path = f->site.lvm.lv[0].path;
+	struct raftblk_super s = f->site.root;
+
+	random_uuid(s.incarnation);
+	secrets_new(&s.secrets);
+	return format_first(path, &f->root, &s);
+}
+
+/* The root is formatted last, so that a crash leaves nothing that could come up. */
+static int make_all(struct form *f)
+{
+	struct site *site = &f->site;
+	int ret = lvm_create(&site->lvm, site->root.name, 0, layout_bytes(&f->root));
+	struct nl nl;
+	u32 minor;
+
+	for (u32 shard = 1; shard <= site->root.shards && !ret; shard++)
+		ret = make_copy(f, shard);
+	ret = ret ?: format_root(f) ?: nl_open(&nl, false);
+	if (ret)
+		return ret;
+	ret = member_up(&nl, site->lvm.lv[0].path, NULL, &minor);
+	for (u32 shard = 1; shard <= site->root.shards && !ret; shard++)
+		ret = member_up_copy(&nl, site->lvm.lv[shard].path, shard);
+	nl_close(&nl);
+	return ret;
+}
+
+/* Somebody else may have brought up a volume of the same name meanwhile. */
+static void take_down(const struct raftblk_super *root)
+{
+	struct json_object *all = NULL, *vol = NULL;
+	char uuid[37];
+	struct nl nl;
+
+	if (nl_open(&nl, true))
+		return;
+	if (!nl_get(&nl, root->name, &all))
+		vol = json_object_array_get_idx(all, 0);
+	if (!strcmp(j_str(vol, "uuid"), format_uuid(root->uuid, uuid)) &&
+	    !member_down(&nl, root->name, true))
+		systemd_follow(j_str(vol, "path"), false);
+	json_object_put(all);
+	nl_close(&nl);
+}
+
+static void undo(struct site *site, const char *group)
+{
+	char uuid[37];
+
+	take_down(&site->root);
+	if (!lvm_read(&site->lvm, site->root.uuid, group) && !site_free_all(site))
+		fputs("No volume was made, and no logical volume of it is left.\n", stderr);
+	else
+		fprintf(stderr, "No volume was made. To remove what is left of it, run 'lvremove "
+			"@raftblk_volume=%s'.\n", format_uuid(site->root.uuid, uuid));
+}
+
+/* Wait for the child, and pass on to it the signals that were put off.  Return its exit code. */
+static int await_child(pid_t child)
+{
+	sigset_t blocked;
+	int status;
+
+	sigprocmask(SIG_BLOCK, NULL, &blocked);
+	while (!waitpid(child, &status, WNOHANG)) {
+		int number = sigtimedwait(&blocked, NULL, &(struct timespec){ .tv_nsec = 50000000 });
+
+		if (number > 0)
+			kill(child, number);
+	}
+	if (WIFEXITED(status))
+		return WEXITSTATUS(status);
+	progress_end();
+	return fail(EXIT_ERROR, "interrupted");
+}
+
+/* A child does the work, so that it can be ended at any point, and this process cleans up. */
+static int make_or_undo(struct form *f, const char *group)
+{
+	sigset_t before;
+	pid_t child;
+	int ret;
+
+	signals_defer(&before);
+	child = fork();
+	if (!child) {
+		prctl(PR_SET_PDEATHSIG, SIGTERM);
+		sigprocmask(SIG_SETMASK, &before, NULL);
+		_exit(make_all(f));
+	}
+	ret = child < 0 ? fail(EXIT_ERROR, "cannot start a process: %m") : await_child(child);
+	if (ret)
+		undo(&f->site, group);
+	sigprocmask(SIG_SETMASK, &before, NULL);
+	return ret;
+}
+
+static int choose_sizes(struct form *f, const struct layout_request *req)
+{
+	struct raftblk_super *root = &f->site.root;
+	char least[16];
+
+	f->root = (struct layout_request){
+		.volume = FORMAT_DATA_MIN,
+		.ring = FORMAT_RING_MIN,
+		.block_size = req->block_size,
+	};
+	f->shard = *req;
+	f->shard.volume = form_shard_bytes(min(req->volume, 1ULL << 63), root->shards);
+	f->shard.ring = req->ring ?: layout_shard_ring(req->volume, root->shards);
+	root->shard_sectors = f->shard.volume / 512;
+	if (f->shard.volume < FORMAT_DATA_MIN)
+		return fail(EXIT_USAGE, "each shard needs 4 MiB or more; give a --size of at least %s, or "
+			    "fewer shards", format_size(root->shards * FORMAT_DATA_MIN, least));
+	if (!raftblk_shard_sectors_ok(root->shards, root->shard_sectors) || f->shard.ring > 1ULL << 56)
+		return fail(EXIT_USAGE, "no volume or log can be that large; give a smaller size");
+	if (f->shard.ring < FORMAT_RING_MIN || f->shard.ring % MIB)
+		return fail(EXIT_USAGE, "the log must have 4 MiB or more, in whole MiB");
+	return EXIT_OK;
+}
+
+static int check_room(const struct form *f)
+{
+	const struct lvm *lvm = &f->site.lvm;
+
+	return lvm_check_room(lvm, lvm_round(lvm, layout_bytes(&f->root)) +
+			      f->site.root.shards * lvm_round(lvm, layout_bytes(&f->shard)),
+			      "all shards and their logs (a volume begins on one machine, and can be "
+			      "resized when others have joined)");
+}
+
+int form_volume(const char *group, const struct raftblk_super *root,
+		const struct layout_request *req)
+{
+	struct form f;
+	int ret;
+
+	site_init(&f.site, NULL, root);
+	f.site.root.incompat = RAFTBLK_SHARDED | RAFTBLK_FEATURES;
+	random_uuid(f.site.root.uuid);
+	ret = choose_sizes(&f, req);
+	if (ret)
+		return ret;
+	site_lock(&f.site, true);
+	ret = lvm_read(&f.site.lvm, f.site.root.uuid, group) ?: check_room(&f) ?:
+	      make_or_undo(&f, group);
+	site_close(&f.site);
+	return ret;
+}

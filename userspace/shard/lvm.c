@@ -1,0 +1,277 @@
+// SPDX-License-Identifier: GPL-2.0
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/sysmacros.h>
+
+#include "../lib/error.h"
+#include "../lib/file.h"
+#include "../lib/json.h"
+#include "../lib/random.h"
+#include "../lib/size.h"
+#include "lvm.h"
+#include "lvm_run.h"
+
+#define TAG_VOLUME	"raftblk_volume="	/* the volume's UUID follows */
+#define TAG_SHARD	"raftblk_shard="	/* 0: the root */
+#define TAG_TEXT	64
+
+/* ---- reading ---- */
+
+/* Row @i of one of the tables that LVM reports for a group, or NULL. */
+static struct json_object *row_of(struct json_object *group, const char *table, size_t i)
+{
+	struct json_object *rows = j_get(group, table);
+
+	return json_object_is_type(rows, json_type_array) ? json_object_array_get_idx(rows, i) : NULL;
+}
+
+/* LVM reports numbers as strings. */
+static u64 number(struct json_object *row, const char *field)
+{
+	return strtoull(j_str(row, field), NULL, 10);
+}
+
+/* What follows after @key in one of the tags of this row, or NULL. */
+static const char *tag_value(struct json_object *row, const char *key)
+{
+	const char *tag = j_str(row, "lv_tags");
+
+	while (tag && strncmp(tag, key, strlen(key))) {
+		tag = strchr(tag, ',');
+		tag = tag ? tag + 1 : NULL;
+	}
+	return tag ? tag + strlen(key) : NULL;
+}
+
+/* The shard that the logical volume in this row is for, or -1 if it is not one of this volume. */
+static int shard_of(const struct lvm *lvm, struct json_object *row)
+{
+	const char *uuid = tag_value(row, TAG_VOLUME), *text = tag_value(row, TAG_SHARD);
+	unsigned int shard;
+	char own[37];
+
+	if (!uuid || !text || strncmp(uuid, format_uuid(lvm->uuid, own), sizeof(own) - 1))
+		return -1;
+	return sscanf(text, "%3u", &shard) == 1 && shard <= RAFTBLK_MAX_SHARDS ? (int)shard : -1;
+}
+
+static void take_disk(struct lvm *lvm, struct json_object *group, struct json_object *pv)
+{
+	struct lvm_disk *disk = &lvm->disk[lvm->nr_disks++];
+	struct json_object *seg;
+	size_t len;
+
+	snprintf(disk->name, sizeof(disk->name), "%s", j_str(pv, "pv_name"));
+	disk->free = number(pv, "pv_free");
+	len = strlen(disk->name);
+	for (size_t i = 0; (seg = row_of(group, "seg", i)); i++) {
+		const char *on = j_str(seg, "devices");
+
+		disk->copies += shard_of(lvm, seg) > 0 && !strncmp(on, disk->name, len) && on[len] == '(';
+	}
+}
+
+static int take_group(struct lvm *lvm, struct json_object *group)
+{
+	struct json_object *row = row_of(group, "vg", 0);
+
+	snprintf(lvm->group, sizeof(lvm->group), "%s", j_str(row, "vg_name"));
+	lvm->extent = max(number(row, "vg_extent_size"), 512ULL);
+	for (size_t i = 0; (row = row_of(group, "pv", i)) && lvm->nr_disks < LVM_DISKS; i++)
+		if (number(row, "pv_allocatable") && !number(row, "pv_missing"))
+			take_disk(lvm, group, row);
+	for (size_t i = 0; (row = row_of(group, "lv", i)); i++) {
+		int shard = shard_of(lvm, row);
+		struct lvm_volume *lv;
+
+		if (shard < 0)
+			continue;
+		lv = &lvm->lv[shard];
+		if (lvm_has(lvm, shard))
+			return fail(EXIT_ERROR, "%s and %s have the same tags. Take them off the one that "
+				    "raftblk has not made, with 'lvchange --deltag'", lv->path,
+				    j_str(row, "lv_path"));
+		snprintf(lv->path, sizeof(lv->path), "%s", j_str(row, "lv_path"));
+		lv->bytes = number(row, "lv_size");
+		lv->active = j_str(row, "lv_kernel_major")[0] != '-';
+	}
+	return EXIT_OK;
+}
+
+static bool has_name(struct json_object *group, const char *name)
+{
+	return name[0] && !strcmp(j_str(row_of(group, "vg", 0), "vg_name"), name);
+}
+
+static bool has_device(struct json_object *group, const char *path)
+{
+	struct json_object *lv;
+
+	for (size_t i = 0; (lv = row_of(group, "lv", i)); i++)
+		if (same_device(path, makedev(number(lv, "lv_kernel_major"),
+					      number(lv, "lv_kernel_minor"))))
+			return true;
+	return false;
+}
+
+/* Read the first group for which @is_it is true.  If there is none, @lvm->group stays empty. */
+static int read_group(struct lvm *lvm, const u8 *uuid,
+		      bool (*is_it)(struct json_object *group, const char *what), const char *what)
+{
+	static const char *const words[] = {
+		"fullreport", "--reportformat=json", "--units=b", "--nosuffix", "--binary",
+		"--configreport=vg", "--options=vg_name,vg_extent_size",
+		"--configreport=pv", "--options=pv_name,pv_free,pv_allocatable,pv_missing",
+		"--configreport=lv", "--options=lv_path,lv_size,lv_tags,lv_kernel_major,lv_kernel_minor",
+		"--configreport=seg", "--options=lv_tags,devices",
+		"--configreport=pvseg", "--options=pvseg_start", NULL
+	};
+	struct json_object *all, *group;
+	char *text;
+	int ret = lvm_run(words, &text);
+
+	memset(lvm, 0, sizeof(*lvm));
+	memcpy(lvm->uuid, uuid, sizeof(lvm->uuid));
+	if (ret)
+		return ret;
+	all = json_tokener_parse(text);
+	free(text);
+	if (!j_get(all, "report"))
+		ret = fail(EXIT_ERROR, "what 'lvm fullreport' has printed cannot be understood; check "
+			   "the section 'report' of /etc/lvm/lvm.conf");
+	for (size_t i = 0; !lvm->group[0] && (group = row_of(all, "report", i)); i++)
+		if (is_it(group, what))
+			ret = take_group(lvm, group);
+	json_object_put(all);
+	return ret;
+}
+
+int lvm_read(struct lvm *lvm, const u8 *uuid, const char *group)
+{
+	int ret = read_group(lvm, uuid, has_name, group);
+
+	return ret || lvm->group[0] ? ret :
+	       fail(EXIT_ERROR, "this machine has no volume group '%s'; 'vgs' lists them, and "
+		    "'vgcreate NAME DISK...' makes one", group);
+}
+
+int lvm_read_root(struct lvm *lvm, const u8 *uuid, const char *root)
+{
+	int ret = read_group(lvm, uuid, has_device, root);
+
+	return ret || lvm->group[0] ? ret :
+	       fail(EXIT_ERROR, "%s holds the root of a volume with shards, but LVM does not list it as "
+		    "a logical volume, so the copies of the shards cannot be found; see 'lvs'", root);
+}
+
+/* ---- space ---- */
+
+u64 lvm_round(const struct lvm *lvm, u64 bytes)
+{
+	return (bytes + lvm->extent - 1) / lvm->extent * lvm->extent;
+}
+
+int lvm_check_room(const struct lvm *lvm, u64 bytes, const char *what)
+{
+	char have[16], want[16];
+	u64 free = 0;
+
+	for (u32 i = 0; i < lvm->nr_disks; i++)
+		free += lvm->disk[i].free;
+	return bytes <= free ? EXIT_OK :
+	       fail(EXIT_ERROR, "volume group '%s' has %s free, but %s are needed for %s; 'vgextend %s "
+		    "DISK' adds a disk", lvm->group, format_size(free, have), format_size(bytes, want),
+		    what, lvm->group);
+}
+
+/* Of the disks with that much room, one with the fewest copies, or NULL. */
+static struct lvm_disk *choose_disk(struct lvm *lvm, u64 bytes)
+{
+	struct lvm_disk *best = NULL;
+
+	for (struct lvm_disk *d = lvm->disk; d < lvm->disk + lvm->nr_disks; d++)
+		if (d->free >= bytes && (!best || d->copies < best->copies ||
+					 (d->copies == best->copies && d->free > best->free)))
+			best = d;
+	return best;
+}
+
+/* ---- changes ---- */
+
+static int read_again(struct lvm *lvm)
+{
+	char group[LVM_NAME];
+	u8 uuid[16];
+
+	strcpy(group, lvm->group);
+	memcpy(uuid, lvm->uuid, sizeof(uuid));
+	return lvm_read(lvm, uuid, group);
+}
+
+int lvm_create(struct lvm *lvm, const char *name, u32 shard, u64 bytes)
+{
+	char lv_name[LVM_NAME], size[32], uuid[37], volume_tag[TAG_TEXT], shard_tag[TAG_TEXT];
+	struct lvm_disk *disk = choose_disk(lvm, bytes = lvm_round(lvm, bytes));
+	struct lvm_volume *lv = &lvm->lv[shard];
+	int ret;
+
+	snprintf(lv_name, sizeof(lv_name), shard ? "%s-shard-%u" : "%s-root", name, shard);
+	snprintf(size, sizeof(size), "%llub", (unsigned long long)bytes);
+	snprintf(volume_tag, sizeof(volume_tag), TAG_VOLUME "%s", format_uuid(lvm->uuid, uuid));
+	snprintf(shard_tag, sizeof(shard_tag), TAG_SHARD "%u", shard);
+	ret = lvm_run((const char *[]){ "lvcreate", "--yes", "--zero=y", "--wipesignatures=y",
+					"--name", lv_name, "--size", size, "--addtag", volume_tag,
+					"--addtag", shard_tag, lvm->group, disk ? disk->name : NULL,
+					NULL }, NULL);
+	/* Without a disk, only LVM knows where the space was taken. */
+	if (ret || !disk)
+		return ret ?: read_again(lvm);
+	snprintf(lv->path, sizeof(lv->path), "/dev/%s/%s", lvm->group, lv_name);
+	lv->bytes = bytes;
+	lv->active = true;
+	disk->free -= bytes;
+	disk->copies += shard > 0;
+	return EXIT_OK;
+}
+
+int lvm_extend(struct lvm *lvm, u32 shard, u64 bytes)
+{
+	char size[32];
+
+	snprintf(size, sizeof(size), "%llub", (unsigned long long)lvm_round(lvm, bytes));
+	return lvm_run((const char *[]){ "lvextend", "--size", size, lvm->lv[shard].path, NULL }, NULL);
+}
+
+int lvm_remove(struct lvm *lvm, u32 shard)
+{
+	return lvm_run((const char *[]){ "lvremove", "--yes", lvm->lv[shard].path, NULL }, NULL) ?:
+	       read_again(lvm);
+}
+
+/* Run a command once for all logical volumes, or for all that are not active.  The root is last. */
+static int run_for_all(struct lvm *lvm, const char *command, const char *option, bool inactive)
+{
+	const char *words[ARRAY_SIZE(lvm->lv) + 3] = { command, option };
+	int nr = 2;
+
+	for (int shard = RAFTBLK_MAX_SHARDS; shard >= 0; shard--)
+		if (lvm_has(lvm, shard) && !(inactive && lvm->lv[shard].active))
+			words[nr++] = lvm->lv[shard].path;
+	return nr > 2 ? lvm_run(words, NULL) : EXIT_OK;
+}
+
+int lvm_remove_all(struct lvm *lvm)
+{
+	return run_for_all(lvm, "lvremove", "--yes", false);
+}
+
+int lvm_activate(struct lvm *lvm)
+{
+	return run_for_all(lvm, "lvchange", "--activate=y", true);
+}
+
+void lvm_activate_roots(void)
+{
+	lvm_try((const char *[]){ "lvchange", "--activate=y", "@" TAG_SHARD "0", NULL });
+}

@@ -1,0 +1,80 @@
+/* SPDX-License-Identifier: GPL-2.0 */
+/*
+ * The logical volumes of a volume with shards: one for the root, and one for each copy on this
+ * machine.  They are in one volume group, and are known by their tags, not by their names.
+ *
+ * The functions return EXIT_OK, or an exit code after an error message.
+ */
+#ifndef RAFTBLK_TOOL_LVM_H
+#define RAFTBLK_TOOL_LVM_H
+
+#include "../../kernel/core/format/meta.h"
+
+#define LVM_NAME	128
+#define LVM_DISKS	256
+
+/**
+ * struct lvm_volume - a logical volume
+ * @path: /dev/VG/NAME; "" if there is none
+ */
+struct lvm_volume {
+	char path[2 * LVM_NAME + 8];
+	u64 bytes;
+	bool active;
+};
+
+/**
+ * struct lvm_disk - a physical volume on which new logical volumes may be made
+ * @copies: how many copies of this volume are on it
+ */
+struct lvm_disk {
+	char name[LVM_NAME];
+	u64 free;
+	u32 copies;
+};
+
+/**
+ * struct lvm - a volume group, and what one volume has in it
+ * @uuid: of the volume
+ * @extent: sizes are rounded up to this
+ * @lv: 0: the root; then the shards
+ */
+struct lvm {
+	u8 uuid[16];
+	char group[LVM_NAME];
+	u64 extent;
+	u32 nr_disks;
+	struct lvm_disk disk[LVM_DISKS];
+	struct lvm_volume lv[RAFTBLK_MAX_SHARDS + 1];
+};
+
+static inline bool lvm_has(const struct lvm *lvm, u32 shard)
+{
+	return lvm->lv[shard].path[0];
+}
+
+/* Read a group by its name, or the one that the device @root is in. */
+int lvm_read(struct lvm *lvm, const u8 *uuid, const char *group);
+int lvm_read_root(struct lvm *lvm, const u8 *uuid, const char *root);
+
+/* The space that a logical volume of this size takes. */
+u64 lvm_round(const struct lvm *lvm, u64 bytes);
+
+/* Refuse if the group has not @bytes free.  @what: what they are for */
+int lvm_check_room(const struct lvm *lvm, u64 bytes, const char *what);
+
+/* Make the logical volume for @shard of volume @name, on one physical volume if it fits. */
+int lvm_create(struct lvm *lvm, const char *name, u32 shard, u64 bytes);
+int lvm_extend(struct lvm *lvm, u32 shard, u64 bytes);
+
+/* Remove the logical volume of one shard, or all of this volume. */
+int lvm_remove(struct lvm *lvm, u32 shard);
+int lvm_remove_all(struct lvm *lvm);
+
+/* Activate those of this volume that are not active. */
+int lvm_activate(struct lvm *lvm);
+
+/* Activate the roots of all volumes, as far as that is possible.  Prints nothing. */
+void lvm_activate_roots(void);
+
+#endif /* RAFTBLK_TOOL_LVM_H */

@@ -1,0 +1,154 @@
+// SPDX-License-Identifier: GPL-2.0
+#include <errno.h>
+#include <fcntl.h>
+#include <spawn.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/mman.h>
+#include <sys/wait.h>
+#include <unistd.h>
+
+#include "../../kernel/uapi/raftblk_disk.h"
+#include "../lib/error.h"
+#include "../lib/text.h"
+#include "lvm_run.h"
+
+#define WORDS_MAX	(RAFTBLK_MAX_SHARDS + 16)
+
+/**
+ * struct said - what a command has printed
+ */
+struct said {
+	char *out;
+	char *err;
+};
+
+void signals_defer(sigset_t *before)
+{
+	sigset_t ends;
+
+	sigemptyset(&ends);
+	sigaddset(&ends, SIGHUP);
+	sigaddset(&ends, SIGINT);
+	sigaddset(&ends, SIGQUIT);
+	sigaddset(&ends, SIGTERM);
+	sigprocmask(SIG_BLOCK, &ends, before);
+}
+
+/* Close the file, and return its content. */
+static char *take_text(int fd)
+{
+	off_t size = max(lseek(fd, 0, SEEK_END), (off_t)0);
+	char *text = calloc(1, size + 1);
+
+	if (!text)
+		abort();
+	if (pread(fd, text, size, 0) < 0)
+		text[0] = 0;
+	close(fd);
+	return text;
+}
+
+static void said_free(struct said *said)
+{
+	free(said->out);
+	free(said->err);
+}
+
+/* It gets a process group of its own, so that Ctrl-C does not stop it halfway. */
+static int start(const char *const *argv, int out, int err, pid_t *pid)
+{
+	posix_spawn_file_actions_t files;
+	posix_spawnattr_t attr;
+	int error;
+
+	setenv("LVM_SUPPRESS_FD_WARNINGS", "1", 1);
+	posix_spawnattr_init(&attr);
+	posix_spawnattr_setflags(&attr, POSIX_SPAWN_SETPGROUP);
+	posix_spawn_file_actions_init(&files);
+	posix_spawn_file_actions_addopen(&files, STDIN_FILENO, "/dev/null", O_RDONLY, 0);
+	posix_spawn_file_actions_adddup2(&files, out, STDOUT_FILENO);
+	posix_spawn_file_actions_adddup2(&files, err, STDERR_FILENO);
+	error = posix_spawnp(pid, argv[0], &files, &attr, (char *const *)argv, environ);
+	posix_spawn_file_actions_destroy(&files);
+	posix_spawnattr_destroy(&attr);
+	return -error;
+}
+
+/* Return 0, -errno if the program could not be started, or a number above 0 if it has failed. */
+static int execute(const char *const *argv, struct said *said)
+{
+	int out = memfd_create("lvm", MFD_CLOEXEC), err = memfd_create("lvm", MFD_CLOEXEC);
+	sigset_t before;
+	int status;
+	pid_t pid;
+
+	signals_defer(&before);
+	status = start(argv, out, err, &pid);
+	if (!status && waitpid(pid, &status, 0) < 0)
+		status = -errno;
+	sigprocmask(SIG_SETMASK, &before, NULL);
+	said->out = take_text(out);
+	said->err = take_text(err);
+	return status;
+}
+
+/*
+ * LVM reads all devices, but a volume without a majority does not answer, and this may be the
+ * command that brings the majority back.  So add a rule to the administrator's filter.
+ */
+static const char *settings(void)
+{
+	static char *text;
+	struct said said;
+	const char *own;
+
+	if (text)
+		return text;
+	own = execute((const char *[]){ "lvm", "lvmconfig", "devices/filter", NULL }, &said) ? NULL :
+	      strchr(said.out, '"');
+	if (asprintf(&text, "devices { filter = [ \"r|^/dev/raftblk[0-9]|\"%s%.*s ] }", own ? ", " : "",
+		     own ? (int)(strrchr(own, '"') - own + 1) : 0, own ?: "") < 0)
+		abort();
+	said_free(&said);
+	return text;
+}
+
+static int call(const char *const *words, struct said *said)
+{
+	const char *argv[WORDS_MAX + 4] = { "lvm", words[0], "--config", settings() };
+
+	for (int i = 1; words[i] && i < WORDS_MAX; i++)
+		argv[3 + i] = words[i];
+	return execute(argv, said);
+}
+
+int lvm_run(const char *const *words, char **output)
+{
+	struct said said;
+	int status = call(words, &said), ret = EXIT_OK;
+
+	if (status == -ENOENT)
+		ret = fail(EXIT_ERROR, "shards are kept on logical volumes, but the program 'lvm' was not "
+			   "found; install the package lvm2");
+	else if (status < 0)
+		ret = fail(code_of(-status), "cannot run 'lvm': %s", strerror(-status));
+	else if (status)
+		ret = fail(geteuid() ? EXIT_PERM : EXIT_ERROR, "'lvm %s' has failed%s:\n  %s", words[0],
+			   geteuid() ? "; run this as root" : "", text_trim(said.err));
+	if (!ret && output) {
+		*output = said.out;
+		said.out = NULL;
+	}
+	said_free(&said);
+	return ret;
+}
+
+void lvm_try(const char *const *words)
+{
+	struct said said;
+
+	call(words, &said);
+	said_free(&said);
+}

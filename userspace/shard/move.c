@@ -1,0 +1,227 @@
+// SPDX-License-Identifier: GPL-2.0
+/*
+ * A new copy is made in this order: a logical volume, zeros, a learner in the shard, a superblock.
+ * From then on the shard does the rest: it gives the learner its data and its vote, and only then
+ * removes the old copy.  What an interrupt leaves before that holds no data, and is made anew.
+ */
+#include <errno.h>
+#include <stdio.h>
+#include <string.h>
+#include <unistd.h>
+
+#include "../cluster/ask.h"
+#include "../cluster/member.h"
+#include "../cluster/wait.h"
+#include "../disk/format.h"
+#include "../disk/identity.h"
+#include "../disk/layout.h"
+#include "../lib/clock.h"
+#include "../lib/error.h"
+#include "../lib/json.h"
+#include "../module/features.h"
+#include "../module/shard.h"
+#include "census.h"
+#include "move.h"
+
+#define POLL_MS		200
+#define PATIENCE_MS	60000	/* for another change of the shard, or for news of this one */
+#define NOT_NEEDED	(-1)	/* no exit code: another machine has made the step needless */
+
+int move_look(struct mover *m, bool settle)
+{
+	int ret = (settle ? census_settled : census_take)(m->site->nl, m->site->root.name, &m->now);
+
+	if (ret)
+		return ret;
+	for (u32 i = 0; i < m->now.nr; i++)
+		m->now.machine[i].drained = m->now.machine[i].id == m->drain;
+	plan_make(&m->now, &m->plan);
+	return EXIT_OK;
+}
+
+static int shard_failed(const struct mover *m, u32 shard, int err)
+{
+	return fail(code_of(-err), "%s, shard %u: %s", m->site->root.name, shard, m->site->nl->error);
+}
+
+/* Is this holder gone or, if it is to @stay, a voter whose change is complete? */
+static bool has_ended(const struct shard *s, u32 id, bool stay)
+{
+	for (const struct holder *h = s->holder; h < s->holder + s->nr; h++)
+		if (h->id == id)
+			return stay && !h->arrives && h->good;
+	return !stay && s->nr;
+}
+
+/* The next plan must not rest on old news. */
+static int await_news(struct mover *m, u32 shard, u32 id, bool stay)
+{
+	struct site *site = m->site;
+
+	for (u64 until = now_ms() + PATIENCE_MS; now_ms() < until; usleep(POLL_MS * 1000)) {
+		int ret = census_take(site->nl, site->root.name, &m->now);
+
+		if (ret || has_ended(&m->now.shard[shard], id, stay))
+			return ret;
+	}
+	return fail(EXIT_TIMEOUT, "%s, shard %u: the change of its copies has not ended in time; see "
+		    "'raftblk status'", site->root.name, shard);
+}
+
+static int drop(struct mover *m, u32 shard, u32 id)
+{
+	struct raftblk_change c = { .kind = RAFTBLK_CHANGE_REMOVE, .to = id };
+	char name[SHARD_NAME];
+	int err = ask_change(m->site->nl, shard_name(m->site->root.name, shard, name), &c);
+
+	/* Another machine may have been faster. */
+	if (err && err != -ENOENT && err != -EINPROGRESS)
+		return shard_failed(m, shard, err);
+	return await_news(m, shard, id, false);
+}
+
+static int await_copy(struct mover *m, u32 shard, u32 id)
+{
+	char name[SHARD_NAME];
+
+	return member_wait_joined(m->site->nl, shard_name(m->site->root.name, shard, name)) ?:
+	       await_news(m, shard, id, true);
+}
+
+/**
+ * struct newcomer - a copy that is being made
+ * @config, @req: from the leader's last answer
+ */
+struct newcomer {
+	struct join join;
+	struct raftblk_super s;
+	struct raftblk_config config;
+	struct layout_request req;
+};
+
+/* Return 0 or -errno. */
+static int ask_shard(struct mover *m, struct newcomer *n, bool look)
+{
+	struct raftblk_wire_join_resp answer;
+	int err = ask_join_shard(m->site->nl, &n->join, &n->s, look, &answer, &n->config);
+
+	if (err)
+		return err;
+	n->s.node_id = le32_to_cpu(answer.node_id);
+	n->s.incompat |= n->join.needs;
+	ask_join_layout(&answer, &n->config, &n->req);
+	return 0;
+}
+
+static void note_giver(struct mover *m, const struct step *step)
+{
+	if (step->other.id && m->nr_gave < ARRAY_SIZE(m->gave))
+		m->gave[m->nr_gave++] = step->other.machine;
+}
+
+/* Become a learner.  Zeroing may have taken hours, so look again whose place to take. */
+static int enter(struct mover *m, struct newcomer *n)
+{
+	u32 shard = n->s.shard;
+	struct step step;
+	int err, ret;
+
+	for (u64 until = now_ms() + PATIENCE_MS;; usleep(POLL_MS * 1000)) {
+		ret = move_look(m, false);
+		if (ret)
+			return ret;
+		if (!plan_step(&m->now, &m->plan, n->join.machine, shard, &step) ||
+		    step.kind < STEP_REPAIR)
+			return NOT_NEEDED;
+		n->join.replaces = step.other.id;
+		err = ask_shard(m, n, false);
+		if (!err)
+			note_giver(m, &step);
+		/* These say that another machine changes the same shard. */
+		if ((err != -EALREADY && err != -EINPROGRESS && err != -ENOENT) || now_ms() >= until)
+			return err ? shard_failed(m, shard, err) : EXIT_OK;
+	}
+}
+
+static int format_copy(struct mover *m, struct newcomer *n, const char *path)
+{
+	u64 bytes = n->req.volume;
+	struct device dev;
+	int ret = device_open(&dev, path, true);
+
+	if (ret)
+		return ret;
+	home_here(path, &n->s.home);
+	ret = format_layout(&dev, &n->req, &n->s) ?: format_device(&dev, &n->s, false) ?: enter(m, n);
+	if (!ret && n->req.volume != bytes)
+		ret = fail(EXIT_ERROR, "%s, shard %u: it was resized meanwhile", n->s.name, n->s.shard);
+	ret = ret ?: format_finish(&dev, &n->s, &n->config);
+	device_close(&dev);
+	return ret;
+}
+
+static int make_copy(struct mover *m, struct newcomer *n)
+{
+	struct lvm *lvm = &m->site->lvm;
+	u32 shard = n->s.shard;
+	int ret, err = ask_shard(m, n, true);
+	u64 bytes;
+
+	if (err)
+		return shard_failed(m, shard, err);
+	bytes = lvm_round(lvm, layout_bytes(&n->req));
+	ret = lvm_check_room(lvm, bytes, "the next shard") ?: lvm_create(lvm, n->s.name, shard, bytes);
+	if (ret)
+		return ret;
+	ret = format_copy(m, n, lvm->lv[shard].path);
+	if (ret)
+		site_free_copy(m->site, shard);
+	return ret ?: member_up_copy(m->site->nl, lvm->lv[shard].path, shard);
+}
+
+static int take(struct mover *m, u32 shard)
+{
+	struct site *site = m->site;
+	struct newcomer n = {
+		.join = { .machine = site->root.node_id, .offers = features_of_module() },
+	};
+	int ret;
+
+	if (lvm_has(&site->lvm, shard))
+		return fail(EXIT_ERROR, "%s, shard %u: the copy on %s does not work. If its disk works again, "
+			    "run 'raftblk down %s' and 'raftblk up %s'. If the copy is lost, run 'lvremove "
+			    "%s' between these two", site->root.name, shard, site->lvm.lv[shard].path,
+			    site->root.name, site->root.name, site->lvm.lv[shard].path);
+	site_new_copy(site, shard, &n.s);
+	ret = make_copy(m, &n);
+	raftblk_secrets_forget(&n.s.secrets);
+	return ret == NOT_NEEDED ? EXIT_OK : ret ?: await_copy(m, shard, n.s.node_id);
+}
+
+/* A learner without a logical volume can never come up.  It is dropped, and then made anew. */
+static int resume(struct mover *m, u32 shard)
+{
+	struct site *site = m->site;
+	u32 id = shard_holder_on(&m->now.shard[shard], site->root.node_id)->id;
+
+	if (!lvm_has(&site->lvm, shard))
+		return drop(m, shard, id);
+	return (site_copy_is_up(site, shard) ? EXIT_OK : site_up_copy(site, shard, false)) ?:
+	       await_copy(m, shard, id);
+}
+
+int move_step(struct mover *m, const struct step *step)
+{
+	if (!shard_leader(&m->now.shard[step->shard]))
+		return fail(EXIT_ERROR, "%s, shard %u: it has no leader, so its copies cannot be changed; "
+			    "start the machines that have them", m->site->root.name, step->shard);
+	switch (step->kind) {
+	case STEP_RESUME:
+		return resume(m, step->shard);
+	case STEP_DROP:
+		note_giver(m, step);
+		return drop(m, step->shard, step->other.id);
+	default:
+		return take(m, step->shard);
+	}
+}

@@ -1,0 +1,30 @@
+/* SPDX-License-Identifier: GPL-2.0 */
+/* Taking one step of the plan.  The functions return EXIT_OK or an exit code. */
+#ifndef RAFTBLK_TOOL_MOVE_H
+#define RAFTBLK_TOOL_MOVE_H
+
+#include "plan.h"
+#include "site.h"
+
+/**
+ * struct mover - this machine, while it takes its share
+ * @drain: the machine that is to give all its copies away, or 0
+ * @now, @plan: as of the last move_look()
+ * @gave: the machines whose copies this one has replaced
+ */
+struct mover {
+	struct site *site;
+	u32 drain;
+	struct placement now;
+	struct plan plan;
+	u32 nr_gave;
+	u32 gave[RAFTBLK_MAX_SHARDS];
+};
+
+/* Find out where the copies are, and make the plan.  @settle: see census_settled() */
+int move_look(struct mover *m, bool settle);
+
+/* Take the step, and wait until its effect can be seen.  This may be interrupted at any point. */
+int move_step(struct mover *m, const struct step *step);
+
+#endif /* RAFTBLK_TOOL_MOVE_H */

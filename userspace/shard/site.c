@@ -1,0 +1,198 @@
+// SPDX-License-Identifier: GPL-2.0
+#include <errno.h>
+#include <fcntl.h>
+#include <stdio.h>
+#include <string.h>
+#include <sys/file.h>
+#include <sys/stat.h>
+#include <unistd.h>
+
+#include "../cluster/member.h"
+#include "../disk/format.h"
+#include "../disk/home.h"
+#include "../disk/super.h"
+#include "../lib/error.h"
+#include "../lib/json.h"
+#include "../lib/random.h"
+#include "../module/command.h"
+#include "../module/shard.h"
+#include "../service/service.h"
+#include "site.h"
+
+void site_init(struct site *site, struct nl *nl, const struct raftblk_super *root)
+{
+	*site = (struct site){ .nl = nl, .root = *root, .lock = -1 };
+	raftblk_secrets_forget(&site->root.secrets);
+}
+
+bool site_lock(struct site *site, bool wait)
+{
+	char path[100];
+
+	mkdir(SERVICE_RUN, 0755);
+	snprintf(path, sizeof(path), SERVICE_RUN "/shards-%s", site->root.name);
+	site->lock = open(path, O_RDWR | O_CREAT | O_CLOEXEC, 0600);
+	/* Whoever cannot open it cannot change anything either. */
+	if (site->lock < 0 || !flock(site->lock, LOCK_EX | LOCK_NB))
+		return true;
+	if (wait)
+		fprintf(stderr, "%s: waiting for another raftblk command that works on the copies of this "
+			"machine\n", site->root.name);
+	return wait && !flock(site->lock, LOCK_EX);
+}
+
+int site_open(struct site *site, struct nl *nl, struct json_object *vol, bool lock)
+{
+	const char *name = j_str(vol, "name"), *path = j_str(vol, "path");
+	struct home_disk root;
+
+	site->lock = -1;
+	if (j_get(vol, "client_name"))
+		return fail(EXIT_ERROR, "this machine is a client of %s, and has no copies; run this command "
+			    "on a member", name);
+	if (j_bool(vol, "removed") || j_bool(vol, "fault"))
+		return fail(EXIT_ERROR, "%s: this member %s; 'raftblk status' says what to do", name,
+			    j_bool(vol, "removed") ? "was removed from the volume" : "has stopped");
+	if (!home_describe(path, &root))
+		return fail(geteuid() ? EXIT_PERM : EXIT_ERROR, "%s cannot be read; %s", path,
+			    geteuid() ? "run this as root" : "check the disk, dmesg may say more");
+	site_init(site, nl, &root.super);
+	if (lock)
+		site_lock(site, true);
+	return lvm_read_root(&site->lvm, site->root.uuid, path);
+}
+
+void site_close(struct site *site)
+{
+	if (site->lock >= 0)
+		close(site->lock);
+	site->lock = -1;
+}
+
+void site_new_copy(const struct site *site, u32 shard, struct raftblk_super *s)
+{
+	*s = (struct raftblk_super){
+		.incompat = RAFTBLK_SHARDED,
+		.listen = site->root.listen,
+		.shards = site->root.shards,
+		.copies = site->root.copies,
+		.shard = shard,
+	};
+	memcpy(s->name, site->root.name, sizeof(s->name));
+	memcpy(s->uuid, site->root.uuid, sizeof(s->uuid));
+	raftblk_uuid_shard(s->uuid, shard);
+	random_uuid(s->incarnation);
+	secrets_new(&s->secrets);
+}
+
+bool site_copy_is_up(struct site *site, u32 shard)
+{
+	struct json_object *copy = NULL;
+	int err = shard_copy(site->nl, site->root.name, shard, &copy);
+
+	json_object_put(copy);
+	return !err;
+}
+
+bool site_copy_is_blank(const struct site *site, u32 shard)
+{
+	struct raftblk_super s;
+	struct device dev;
+	const char *why;
+	int copy, err;
+
+	if (home_in_use(site->lvm.lv[shard].path) || device_open_shared(&dev, site->lvm.lv[shard].path))
+		return false;
+	err = device_super(&dev, &s, &copy, &why);
+	device_close(&dev);
+	raftblk_secrets_forget(&s.secrets);
+	return err == -ENODATA;
+}
+
+/* A copy listens where its root does, so it follows when that has got a new address. */
+static int follow_root(const struct site *site, const struct home_disk *d)
+{
+	struct device dev;
+	int ret;
+
+	if (raftblk_addr_same(&d->super.listen, &site->root.listen))
+		return EXIT_OK;
+	ret = device_open(&dev, d->path, true);
+	if (ret)
+		return ret;
+	ret = format_move(&dev, &site->root.listen);
+	device_close(&dev);
+	return ret;
+}
+
+static int prepare_copy(const struct site *site, u32 shard, struct home_disk *d, bool force)
+{
+	u8 uuid[16];
+
+	memcpy(uuid, site->root.uuid, sizeof(uuid));
+	raftblk_uuid_shard(uuid, shard);
+	if (d->super.shard != shard || memcmp(d->super.uuid, uuid, sizeof(uuid)))
+		return fail(EXIT_ERROR, "%s has the tags of shard %u of volume '%s', but holds something "
+			    "else; 'raftblk dump %s' shows what", d->path, shard, site->root.name, d->path);
+	return home_check(d, force) ?: follow_root(site, d);
+}
+
+int site_up_copy(struct site *site, u32 shard, bool force)
+{
+	const char *path = site->lvm.lv[shard].path;
+	struct home_disk d;
+	/* If it cannot be read, the module says why. */
+	int ret = home_read(path, &d) ? prepare_copy(site, shard, &d, force) : EXIT_OK;
+
+	return ret ?: member_up_copy(site->nl, path, shard);
+}
+
+int site_up_copies(struct site *site, bool force)
+{
+	u32 failed = 0;
+
+	for (u32 shard = 1; shard <= site->root.shards; shard++) {
+		if (!lvm_has(&site->lvm, shard) || site_copy_is_up(site, shard))
+			continue;
+		if (site_copy_is_blank(site, shard))
+			fprintf(stderr, "%s holds no copy, probably because a move was interrupted; run "
+				"'raftblk balance %s'\n", site->lvm.lv[shard].path, site->root.name);
+		else
+			failed += !!site_up_copy(site, shard, force);
+	}
+	return !failed ? EXIT_OK :
+	       fail(EXIT_ERROR, "volume '%s' is up, but without %u of this machine's copies. If they are "
+		    "lost, run 'raftblk balance %s' on the other machines", site->root.name, failed,
+		    site->root.name);
+}
+
+/* The next logical volume may begin at the same place.  If the disk has failed, it goes as it is. */
+static void erase(const char *path)
+{
+	struct device dev;
+
+	if (device_open(&dev, path, true))
+		return;
+	format_erase(&dev);
+	device_close(&dev);
+}
+
+int site_free_copy(struct site *site, u32 shard)
+{
+	const char *path = site->lvm.lv[shard].path;
+	char name[SHARD_NAME];
+	int err = member_down(site->nl, shard_name(site->root.name, shard, name), false);
+
+	if (err && err != -ENODEV)
+		return fail(code_of(-err), "%s: %s", path, site->nl->error);
+	erase(path);
+	return lvm_remove(&site->lvm, shard);
+}
+
+int site_free_all(struct site *site)
+{
+	for (int shard = RAFTBLK_MAX_SHARDS; shard >= 0; shard--)
+		if (site->lvm.lv[shard].active)
+			erase(site->lvm.lv[shard].path);
+	return lvm_remove_all(&site->lvm);
+}
