@@ -15,6 +15,7 @@ case $* in
 "unfence -- "*) rm -f "fenced-$3-$4" ;;
 "fence --status -- "*) if [ -e "fenced-$4-$5" ]; then echo fenced; else echo not fenced; fi ;;
 "member list --json -- "*) printf '[\n  {\n    "id":%s,\n    "host":"%s"\n  }\n]\n' 1 n1 2 "n-$5" ;;
+"client list --json -- "*) printf '[\n  {\n    "id":1000001,\n    "name":"web1"\n  }\n]\n' ;;
 *) exit 2 ;;
 esac
 END
@@ -46,7 +47,7 @@ check "but the other one is fenced" fences fenced-b-n2
 check "and the status is not known" gives 1 action=status volume=b,down plug=n2
 check "the last line needs no end" unfinished
 check "and counts" fences fenced-a-n3 fenced-b-n2
-check "each machine is listed once" test "$(agent action=list volume=a,b | xargs)" = "n-a, n-b, n1,"
+check "each machine is listed once" test "$(agent action=list volume=a,b | xargs)" = "n-a, n-b, n1, web1,"
 check "no list without a volume's members" gives 1 action=list volume=down,a
 check "monitored" gives 0 action=monitor volume=a,b
 check "the monitor fails without a leader" gives 1 action=monitor volume=a,down

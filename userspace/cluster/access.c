@@ -1,76 +1,110 @@
 // SPDX-License-Identifier: GPL-2.0
-/* Ask the leader to change who may write. */
+/*
+ * Ask the leader to change who may write.  For the order of root and shards, see "One owner" in
+ * Documentation/internals/shards.md.
+ */
 #include <errno.h>
 #include <stdio.h>
 #include <string.h>
-#include <unistd.h>
 
-#include "../lib/clock.h"
 #include "../lib/error.h"
 #include "../lib/json.h"
+#include "../lib/terminal.h"
 #include "../module/features.h"
+#include "../module/shard.h"
 #include "../module/volume.h"
 #include "../service/service.h"
 #include "access.h"
+#include "arrival.h"
 #include "ask.h"
+#include "clients.h"
 
-#define ARRIVAL_MS	2000	/* for the leader's word to reach this machine's member */
+/**
+ * struct access - the volume that is asked
+ * @known: the leader is not too old to understand the request
+ * @self: the node id of this machine
+ * @shards: 0 if it has none
+ */
+struct access {
+	struct nl *nl;
+	char name[RAFTBLK_NAME_LEN];
+	bool known;
+	bool client;
+	u32 self;
+	u32 shards;
+};
 
-/* Set @known to false if the leader may be too old to understand a request.  @self may be NULL. */
-static int look(struct nl *nl, const char *volume, bool *known, u32 *self)
+static int look(struct access *x, struct nl *nl, const char *volume)
 {
 	struct json_object *vol;
 	int ret = member_volume(nl, volume, &vol);
 
 	if (ret)
 		return ret;
-	*known = features_from_json(j_get(vol, "features")) & RAFTBLK_FEATURE_WRITERS ||
-		 (j_get(vol, "shared") && !features_lacking(vol, RAFTBLK_FEATURE_WRITERS));
-	if (self)
-		*self = j_u64(vol, "node_id");
+	x->nl = nl;
+	snprintf(x->name, sizeof(x->name), "%s", j_str(vol, "name"));
+	x->known = features_may_ask(vol, RAFTBLK_FEATURE_WRITERS);
+	x->client = member_is_client(vol);
+	x->self = j_u64(vol, "node_id");
+	x->shards = j_u64(vol, "shards");
 	json_object_put(vol);
 	return EXIT_OK;
 }
 
-static int refuse_not_upgraded(const char *volume)
+static int check_known(const struct access *x)
 {
-	return fail(EXIT_ERROR, "%s: " ASK_NOT_UPGRADED, volume);
+	return x->known ? EXIT_OK : fail(EXIT_ERROR, "%s: " ASK_NOT_UPGRADED, x->name);
 }
 
-static bool has_arrived(struct json_object *vol, const struct raftblk_change *c)
+/* Ask @shard, or the volume itself if that is 0.  @c names a machine by its id in the volume. */
+static int ask_group(const struct access *x, u32 shard, struct raftblk_change *c)
 {
-	if (j_bool(vol, "fault"))
-		return true;	/* it never may */
+	struct raftblk_change there = *c;
+	char group[SHARD_NAME];
+	int err;
+
+	if (shard) {
+		progress_show("asking the shards", shard - 1, x->shards, false);
+		/* The root has decided who may fence. */
+		there.by = 0;
+		if (c->to && !raftblk_is_client(c->to))
+			there.to += RAFTBLK_MACHINE_IDS;
+	}
+	err = ask_change(x->nl, shard_name(x->name, shard, group), &there);
+	c->room = there.room;
+	if (shard == x->shards)
+		progress_end();
+	return err;
+}
+
+static int explain(const struct access *x, u32 shard, int err)
+{
+	if (shard)
+		return fail(code_of(-err), "%s, shard %u: %s. The command is not finished; run it again",
+			    x->name, shard, x->nl->error);
+	return fail(code_of(-err), "%s: %s", x->name, x->nl->error);
+}
+
+static bool has_arrived(struct json_object *vol, const void *change)
+{
+	const struct raftblk_change *c = change;
+	struct json_object *who = member_find(vol, c->to) ?: clients_find(vol, c->to) ?: vol;
+
 	if (c->kind == RAFTBLK_CHANGE_SHARE)
 		return j_bool(vol, "shared") == c->shared;
-	return j_bool(member_find(vol, c->to), "fenced") == (c->kind == RAFTBLK_CHANGE_FENCE);
+	return j_bool(who, "fenced") == (c->kind == RAFTBLK_CHANGE_FENCE);
 }
 
-/* So that a mount or a 'raftblk status' right after the command finds the change. */
-static void await_arrival(struct nl *nl, const char *volume, const struct raftblk_change *c)
+/* Change the volume itself, and then its first @shards shards. */
+static int change(const struct access *x, u32 shards, struct raftblk_change *c)
 {
-	u64 deadline = now_ms() + ARRIVAL_MS;
-	struct json_object *all;
-	bool arrived = false;
+	for (u32 shard = 0; shard <= shards; shard++) {
+		int err = ask_group(x, shard, c);
 
-	while (!arrived && now_ms() < deadline && !nl_get(nl, volume, &all)) {
-		arrived = has_arrived(json_object_array_get_idx(all, 0), c);
-		json_object_put(all);
-		if (!arrived)
-			usleep(20000);
+		if (err)
+			return explain(x, shard, err);
 	}
-}
-
-static int change(struct nl *nl, const char *volume, struct raftblk_change *c)
-{
-	int err = ask_change(nl, volume, c);
-
-	if (err == -ESTALE)
-		return fail(EXIT_ERROR, "%s: node %u was fenced again just now, and stays fenced. If "
-			    "that is no longer needed, run this command again", volume, c->to);
-	if (err)
-		return fail(code_of(-err), "%s: %s", volume, nl->error);
-	await_arrival(nl, volume, c);
+	arrival_await(x->nl, x->name, ARRIVAL_MS, has_arrived, c);
 	return EXIT_OK;
 }
 
@@ -87,18 +121,19 @@ int access_parse_shared(const char *text, bool *shared)
 int access_share(struct nl *nl, const char *volume, bool shared)
 {
 	struct raftblk_change c = { .kind = RAFTBLK_CHANGE_SHARE, .shared = shared };
-	bool known;
-	int ret = look(nl, volume, &known, NULL);
+	struct access x;
+	int ret = look(&x, nl, volume);
 
 	if (ret)
 		return ret;
-	if (!known)
-		return shared ? refuse_not_upgraded(volume) : EXIT_OK;
+	if (!x.known)
+		return shared ? check_known(&x) : EXIT_OK;
 	/* The leader knows only of a service that runs. */
 	if (shared && service_state(volume))
 		return fail(EXIT_ERROR, "%s has a service, which relies on being its only writer; first run "
 			    "'raftblk service remove %s' on all machines", volume, volume);
-	ret = change(nl, volume, &c);
+	/* The next open tells the shards that the volume is shared. */
+	ret = change(&x, shared ? 0 : x.shards, &c);
 	if (!ret && shared)
 		fprintf(stderr, "%s is shared: all machines can write to it at the same time. Use it only with a "
 			"cluster filesystem such as OCFS2 or GFS2. ext4 or XFS that is mounted on two machines "
@@ -111,35 +146,95 @@ int access_share(struct nl *nl, const char *volume, bool shared)
 int access_fence(struct nl *nl, const char *volume, u32 id)
 {
 	struct raftblk_change c = { .kind = RAFTBLK_CHANGE_FENCE, .to = id };
-	bool known;
-	int ret = look(nl, volume, &known, &c.by);
+	struct access x;
+	int ret = look(&x, nl, volume) ?: check_known(&x);
 
 	if (ret)
 		return ret;
-	return known ? change(nl, volume, &c) : refuse_not_upgraded(volume);
+	/* A client may fence itself, but cannot ask a shard. */
+	if (x.client && (id != x.self || x.shards))
+		return fail(EXIT_ERROR, "%s: " ASK_NEEDS_MEMBER, x.name);
+	c.by = x.self;
+	return change(&x, x.shards, &c);
 }
 
-/* The table of this machine's member may be old.  An UNFENCE that names no fence lifts none. */
-int access_find_fence(struct nl *nl, const char *volume, u32 id, u64 *at)
+int access_shut_out(struct nl *nl, const char *volume, u32 id)
 {
-	struct raftblk_change c = { .kind = RAFTBLK_CHANGE_UNFENCE, .to = id };
-	bool known;
-	int err, ret = look(nl, volume, &known, NULL);
+	struct raftblk_change c = { .kind = RAFTBLK_CHANGE_FENCE, .to = id };
+	struct access x;
+	int ret = look(&x, nl, volume);
 
-	if (ret)
-		return ret;
-	if (!known)
-		return refuse_not_upgraded(volume);
-	err = ask_change(nl, volume, &c);
-	if (err && err != -ESTALE)
-		return fail(code_of(-err), "%s: %s", volume, nl->error);
-	*at = err ? c.room : 0;
+	for (u32 shard = 0; !ret && shard <= x.shards; shard++) {
+		int err = ask_group(&x, shard, &c);
+
+		/* ENOENT: that group knows that the client is gone. */
+		if (err && err != -ENOENT)
+			ret = explain(&x, shard, err);
+	}
+	return ret;
+}
+
+/*
+ * Ask the leaders for the entries that have fenced @id, because this machine's table may be old.
+ * An UNFENCE that names no fence lifts none.  The root comes last: if a shard has a new fence, the
+ * root has it too.
+ */
+static int find_fences(const struct access *x, u32 id, u64 *at)
+{
+	for (u32 i = 1; i <= x->shards + 1; i++) {
+		struct raftblk_change c = { .kind = RAFTBLK_CHANGE_UNFENCE, .to = id };
+		u32 shard = i % (x->shards + 1);
+		int err = ask_group(x, shard, &c);
+
+		if (err && err != -ESTALE)
+			return explain(x, shard, err);
+		at[shard] = err ? c.room : 0;
+	}
 	return EXIT_OK;
 }
 
-int access_unfence(struct nl *nl, const char *volume, u32 id, u64 at)
+int access_is_fenced(struct nl *nl, const char *volume, u32 id, bool *fenced)
 {
-	struct raftblk_change c = { .kind = RAFTBLK_CHANGE_UNFENCE, .to = id, .fenced_at = at };
+	u64 at[RAFTBLK_MAX_SHARDS + 1];
+	struct access x;
+	int ret = look(&x, nl, volume) ?: check_known(&x) ?: find_fences(&x, id, at);
+	u32 nr = 0;
 
-	return change(nl, volume, &c);
+	if (ret)
+		return ret;
+	for (u32 shard = 0; shard <= x.shards; shard++)
+		nr += !!at[shard];
+	*fenced = nr == x.shards + 1;
+	if (nr && !*fenced)
+		fprintf(stderr, "%s: node %u is only partly fenced, because 'raftblk fence' or 'raftblk unfence' "
+			"has not finished; run it again\n", x.name, id);
+	return EXIT_OK;
+}
+
+int access_unfence(struct nl *nl, const char *volume, u32 id, bool *was_fenced)
+{
+	struct raftblk_change c = { .kind = RAFTBLK_CHANGE_UNFENCE, .to = id };
+	u64 at[RAFTBLK_MAX_SHARDS + 1];
+	struct access x;
+	int ret = look(&x, nl, volume) ?: check_known(&x) ?: find_fences(&x, id, at);
+
+	if (ret)
+		return ret;
+	*was_fenced = false;
+	for (u32 i = 1; i <= x.shards + 1; i++) {
+		u32 shard = i % (x.shards + 1);
+		int err;
+
+		c.fenced_at = at[shard];
+		err = c.fenced_at ? ask_group(&x, shard, &c) : 0;
+		if (err == -ESTALE)
+			return fail(EXIT_ERROR, "%s: node %u was fenced again just now, and stays fenced. If "
+				    "that is no longer needed, run this command again", x.name, id);
+		if (err)
+			return explain(&x, shard, err);
+		*was_fenced |= !!c.fenced_at;
+	}
+	progress_end();
+	arrival_await(nl, x.name, ARRIVAL_MS, has_arrived, &c);
+	return EXIT_OK;
 }

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: GPL-2.0 */
-/* Ask the leader to share a volume, to fence a member, or to lift a fence. */
+/* Ask the leader to share a volume, to fence a machine, or to lift a fence. */
 #ifndef RAFTBLK_TOOL_ACCESS_H
 #define RAFTBLK_TOOL_ACCESS_H
 
@@ -10,12 +10,16 @@
 int access_parse_shared(const char *text, bool *shared);
 int access_share(struct nl *nl, const char *volume, bool shared);
 
+/* @id is that of a member or of a client.  After an error, each of these can be repeated. */
 int access_fence(struct nl *nl, const char *volume, u32 id);
 
-/* Ask the leader for the entry that has fenced member @id.  @at becomes 0 if it is not fenced. */
-int access_find_fence(struct nl *nl, const char *volume, u32 id, u64 *at);
+/* The same for a client that is being removed, or is gone already. */
+int access_shut_out(struct nl *nl, const char *volume, u32 id);
 
-/* Lift the fence of entry @at, but no later one. */
-int access_unfence(struct nl *nl, const char *volume, u32 id, u64 at);
+/* Ask the leaders.  With shards, a machine is fenced only if it is so in all of them. */
+int access_is_fenced(struct nl *nl, const char *volume, u32 id, bool *fenced);
+
+/* Lift the present fence, but none that is made meanwhile. */
+int access_unfence(struct nl *nl, const char *volume, u32 id, bool *was_fenced);
 
 #endif /* RAFTBLK_TOOL_ACCESS_H */

@@ -9,11 +9,13 @@
 
 #include "../../kernel/core/msg/wire.h"
 #include "../../kernel/core/replica/replica.h"
+#include "../lib/token.h"
 #include "../module/nl.h"
 
 #define ASK_NOT_UPGRADED \
 	"the volume is not upgraded; when all machines run this release, run 'raftblk upgrade', and then " \
 	"this command again"
+#define ASK_NEEDS_MEMBER	"this machine is only a client of the volume; run this command on a member"
 
 /**
  * struct join - request of a machine that wants to become a member
@@ -47,6 +49,20 @@ struct join {
  */
 int ask_join(struct join *join, struct raftblk_super *s, bool look,
 	     struct raftblk_wire_join_resp *answer, struct raftblk_config *config);
+
+/**
+ * struct attach - request of a machine that wants to become a client
+ * @remote: addresses of @nr members
+ */
+struct attach {
+	struct raftblk_addr remote[RAFTBLK_MAX_MEMBERS];
+	u32 nr;
+	struct token token;
+	u8 private_key[RAFTBLK_KEY_LEN];
+};
+
+/* Ask for the ticket; this can be repeated with the same key.  Return EXIT_OK or an exit code. */
+int ask_attach(const struct attach *a, struct raftblk_disk_ticket *t);
 
 /*
  * The same for shard @s->shard of volume @s->name, which is up on this machine.  That takes neither

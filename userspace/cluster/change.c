@@ -3,7 +3,6 @@
 #include <errno.h>
 #include <stdio.h>
 #include <string.h>
-#include <unistd.h>
 
 #include "../lib/address.h"
 #include "../lib/clock.h"
@@ -11,10 +10,9 @@
 #include "../module/nl.h"
 #include "../module/volume.h"
 #include "../port/format_user.h"
+#include "arrival.h"
 #include "ask.h"
 #include "ask_internal.h"
-
-#define ARRIVAL_MS	2000	/* for a new keyring to reach this machine's member */
 
 static const struct reason not_transferred[] = {
 	{ EALREADY, "that member is already the leader" },
@@ -64,7 +62,7 @@ static const struct reason not_upgraded[] = {
 };
 
 static const struct reason not_fenced[] = {
-	{ ENOENT, "no member has this node id; 'raftblk status' lists them" },
+	{ ENOENT, "no member has this node id, and no client; 'raftblk status' lists them" },
 	{ EOPNOTSUPP, ASK_NOT_UPGRADED },
 	{ EACCES, "this machine is fenced itself, so it cannot fence another one; run this command on "
 		  "another member" },
@@ -177,20 +175,9 @@ static void explain_change(const struct ask *q, const struct raftblk_change *c, 
 }
 
 /* So that the next command on this machine gets the new token, and shows the new setting. */
-static void await_keys(struct nl *nl, const char *volume, u64 version)
+static bool has_keys(struct json_object *vol, const void *version)
 {
-	u64 deadline = now_ms() + ARRIVAL_MS;
-	struct json_object *all, *vol;
-	bool waits = true;
-
-	while (waits && now_ms() < deadline && !nl_get(nl, volume, &all)) {
-		vol = json_object_array_get_idx(all, 0);
-		waits = j_u64(vol, "keys_version") < version && !j_bool(vol, "removed") &&
-			!j_bool(vol, "fault");
-		json_object_put(all);
-		if (waits)
-			usleep(20000);
-	}
+	return j_u64(vol, "keys_version") >= *(const u64 *)version;
 }
 
 /* The first answer was lost, so the request was sent again, but the member had been removed. */
@@ -217,6 +204,10 @@ static int ask_leader(struct nl *nl, const char *volume, struct ask *q, struct r
 		err = ask_as_member(q, nl, volume) ?: ask_whom(q, nl, volume, &whom);
 		if (err)
 			return err;
+		if (q->by_client && c->kind != RAFTBLK_CHANGE_FENCE) {
+			snprintf(nl->error, NL_ERROR_MAX, ASK_NEEDS_MEMBER);
+			return -EREMOTE;
+		}
 		err = ask_any(q, &whom, turn++);
 		/*
 		 * If there is a body, the answer is about another member, whatever the
@@ -236,7 +227,7 @@ static int ask_leader(struct nl *nl, const char *volume, struct ask *q, struct r
 	if (err)
 		explain_change(q, c, err, nl->error);
 	else if (!q->shard && !q->by_client && q->answer.ctx > raftblk_keys_version(&q->secrets.keys))
-		await_keys(nl, volume, q->answer.ctx);
+		arrival_await(nl, volume, ARRIVAL_MS, has_keys, &q->answer.ctx);
 	return no_copy_answers(q, err) ? -EHOSTUNREACH : err;
 }
 

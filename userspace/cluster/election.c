@@ -2,18 +2,15 @@
 /* Choose how a volume elects its leaders. */
 #include <errno.h>
 #include <string.h>
-#include <unistd.h>
 
-#include "../lib/clock.h"
 #include "../lib/error.h"
 #include "../lib/json.h"
 #include "../module/features.h"
 #include "../module/nl.h"
 #include "../module/volume.h"
+#include "arrival.h"
 #include "ask.h"
 #include "election.h"
-
-#define ARRIVAL_MS	2000	/* for the leader's word to reach this machine's member */
 
 const char *election_of(struct json_object *vol)
 {
@@ -35,19 +32,9 @@ static int refuse_not_upgraded(const char *volume)
 		    volume, volume);
 }
 
-/* So that a 'raftblk status' right after the command shows the new setting. */
-static void await_arrival(struct nl *nl, const char *volume, const char *election)
+static bool has_arrived(struct json_object *vol, const void *election)
 {
-	u64 deadline = now_ms() + ARRIVAL_MS;
-	struct json_object *all;
-	bool arrived = false;
-
-	while (!arrived && now_ms() < deadline && !nl_get(nl, volume, &all)) {
-		arrived = !strcmp(election_of(json_object_array_get_idx(all, 0)), election);
-		json_object_put(all);
-		if (!arrived)
-			usleep(20000);
-	}
+	return !strcmp(election_of(vol), election);
 }
 
 int election_set(struct nl *nl, const char *volume, bool paxos)
@@ -60,9 +47,7 @@ int election_set(struct nl *nl, const char *volume, bool paxos)
 
 	if (err)
 		return err;
-	/* An old leader would not understand the request. */
-	known = features_from_json(j_get(vol, "features")) & RAFTBLK_FEATURE_PAXOS ||
-		(j_get(vol, "election") && !features_lacking(vol, RAFTBLK_FEATURE_PAXOS));
+	known = features_may_ask(vol, RAFTBLK_FEATURE_PAXOS);
 	json_object_put(vol);
 	if (!known)
 		return paxos ? refuse_not_upgraded(volume) : EXIT_OK;
@@ -72,6 +57,6 @@ int election_set(struct nl *nl, const char *volume, bool paxos)
 	if (err)
 		return fail(code_of(-err), "%s: the election may not have been set: %s. Run 'raftblk set "
 			    "%s election=%s' again", volume, nl->error, volume, election);
-	await_arrival(nl, volume, election);
+	arrival_await(nl, volume, ARRIVAL_MS, has_arrived, election);
 	return EXIT_OK;
 }

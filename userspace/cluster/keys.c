@@ -2,9 +2,7 @@
 #include <inttypes.h>
 #include <stdio.h>
 #include <string.h>
-#include <unistd.h>
 
-#include "../lib/clock.h"
 #include "../lib/error.h"
 #include "../lib/json.h"
 #include "../lib/random.h"
@@ -12,23 +10,17 @@
 #include "../module/features.h"
 #include "../module/volume.h"
 #include "../view/status.h"
+#include "arrival.h"
 #include "ask.h"
+#include "attached.h"
 #include "keys.h"
 
 #define SETTLE_MS	5000	/* for a change of the key that is under way */
 
-/* Wait while the keyring is about to change.  Return the volume in @vol, also if that goes on. */
-static int await_settled(struct nl *nl, const char *volume, struct json_object **vol)
+static bool is_settled(struct json_object *vol, const void *unused)
 {
-	u64 deadline = now_ms() + SETTLE_MS;
-	int ret;
-
-	while (!(ret = member_volume(nl, volume, vol)) && j_bool(*vol, "keys_changing") &&
-	       now_ms() < deadline) {
-		json_object_put(*vol);
-		usleep(20000);
-	}
-	return ret;
+	(void)unused;
+	return !j_bool(vol, "keys_changing");
 }
 
 static int keys_change(struct nl *nl, const char *volume, struct raftblk_change *c)
@@ -39,9 +31,7 @@ static int keys_change(struct nl *nl, const char *volume, struct raftblk_change 
 
 	if (err)
 		return err;
-	/* An old leader would not understand the request. */
-	known = j_u64(vol, "keys_version") ||
-		(j_get(vol, "keys_version") && !features_lacking(vol, RAFTBLK_FEATURE_KEYS));
+	known = features_may_ask(vol, RAFTBLK_FEATURE_KEYS);
 	json_object_put(vol);
 	if (!known)
 		return fail(EXIT_ERROR, "%s: " ASK_NOT_UPGRADED, volume);
@@ -80,11 +70,15 @@ int keys_set_encrypt(struct nl *nl, const char *volume, bool encrypt)
 
 int keys_plain_token(struct nl *nl, const char *volume, struct token *t)
 {
-	struct json_object *vol;
-	int err = await_settled(nl, volume, &vol);
+	struct json_object *vol = NULL;
+	int err;
 
-	if (err)
+	arrival_await(nl, volume, SETTLE_MS, is_settled, NULL);
+	err = member_volume(nl, volume, &vol) ?: attached_refuse(vol);
+	if (err) {
+		json_object_put(vol);
 		return err;
+	}
 	if (j_bool(vol, "keys_changing"))
 		fprintf(stderr, "The key of %s changes as soon as there is a majority. This token ends then.\n",
 			volume);
@@ -115,11 +109,13 @@ int keys_new_token(struct nl *nl, const char *volume, u32 seconds, bool once, st
 
 int keys_list(struct nl *nl, const char *volume)
 {
-	struct json_object *vol, *members;
-	int ret = member_volume(nl, volume, &vol);
+	struct json_object *vol = NULL, *members;
+	int ret = member_volume(nl, volume, &vol) ?: attached_refuse(vol);
 
-	if (ret)
+	if (ret) {
+		json_object_put(vol);
 		return ret;
+	}
 	members = status_members(vol);
 	printf("%-5s %-39s  %s\n", "NODE", "KEY BEGINS WITH", "MACHINE");
 	for (size_t i = 0; i < json_object_array_length(members); i++) {

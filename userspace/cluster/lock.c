@@ -18,6 +18,7 @@
 
 #define NOT_UPGRADED	"the volume is not upgraded, and older releases have no locks. When all " \
 			"machines run this release, run 'raftblk upgrade'"
+#define NOT_UP		"the volume is no longer up on this machine"
 
 static const struct reason refused[] = {
 	{ EBUSY, "another process holds it" },
@@ -40,23 +41,19 @@ static const struct reason refused_here[] = {
 static int know_member(struct holder *h, const char *volume, struct json_object *vol)
 {
 	struct json_object *self = member_self(vol);
-	/*
-	 * An old leader would not understand the question.  But if none is known to be old, ask,
-	 * because a member that has just started may not know of the upgrade yet.
-	 */
-	bool known = features_from_json(j_get(vol, "features")) & RAFTBLK_FEATURE_LOCKS ||
-		     (features_of_module() & RAFTBLK_FEATURE_LOCKS &&
-		      !features_lacking(vol, RAFTBLK_FEATURE_LOCKS));
 
-	if (!known)
+	if (!features_may_ask(vol, RAFTBLK_FEATURE_LOCKS))
 		return fail(EXIT_ERROR, "%s: %s", volume, NOT_UPGRADED);
+	h->lock.node = j_u64(vol, "node_id");
+	h->ask.by_client = member_is_client(vol);
+	if (h->ask.by_client)
+		return EXIT_OK;
 	if (!self)
 		return fail(EXIT_ERROR, "%s: %s", volume, reason(refused_here, -EPERM));
-	if (address_from_json(j_get(self, "runs_at") ?: j_get(self, "address"), &h->member) ||
+	if (address_from_json(j_get(self, "runs_at") ?: j_get(self, "address"), &h->ask.local) ||
 	    member_parse_hex(j_str(self, "incarnation"), h->ask.incarnation, 16))
 		return fail(EXIT_ERROR, "%s: the module does not name its member's address", volume);
-	h->ask.local = h->member;
-	h->lock.node = j_u64(self, "id");
+	h->whom = (struct whom){ 1, { h->ask.local } };
 	return EXIT_OK;
 }
 
@@ -96,12 +93,15 @@ static int explain(struct holder *h, int err)
 {
 	const struct ask *q = &h->ask;
 	const char *why = q->answered ? reason(refused, err) : NULL;
+	bool here = !q->by_client && !q->redirected;
 	char addr[ADDRESS_TEXT];
 
-	if (!why && q->answered && !q->redirected)
+	if (!why && q->answered && here)
 		why = reason(refused_here, err);
-	if (!q->asked && !q->redirected && (err == -ECONNREFUSED || err == -ENOENT))
-		why = "the volume is no longer up on this machine";
+	if (!q->asked && here && (err == -ECONNREFUSED || err == -ENOENT))
+		why = NOT_UP;
+	if (q->by_client && err == -ENOKEY)
+		why = common_reason(q, err);
 	if (why) {
 		snprintf(h->why, sizeof(h->why), "%s", why);
 		return err;
@@ -126,7 +126,20 @@ static void renew_keys(struct holder *h)
 	nl_close(&nl);
 }
 
-/* Begin with this machine's member each time, because it is the first to know of a new leader. */
+/* A client's members and their keys may change at any time.  Return false if the volume is down. */
+static bool follow_members(struct holder *h)
+{
+	struct nl nl;
+	int err;
+
+	if (nl_open(&nl, true))
+		return false;
+	err = ask_as_member(&h->ask, &nl, h->volume) ?: ask_whom(&h->ask, &nl, h->volume, &h->whom);
+	nl_close(&nl);
+	return !err;
+}
+
+/* A member begins with itself each time, because it is the first to know of a new leader. */
 int holder_ask(struct holder *h, enum raftblk_lock_op op)
 {
 	struct raftblk_change c = { .kind = RAFTBLK_CHANGE_LOCK, .lock_op = op, .lock = h->lock };
@@ -136,6 +149,10 @@ int holder_ask(struct holder *h, enum raftblk_lock_op op)
 	u64 asked = boot_ms();
 	int err;
 
+	if (q->by_client && !follow_members(h)) {
+		snprintf(h->why, sizeof(h->why), NOT_UP);
+		return -ENODEV;
+	}
 	raftblk_lock_encode(&c, &body);
 	q->request = (struct raftblk_msg){
 		.type = RAFTBLK_MSG_CHANGE_REQ,
@@ -143,9 +160,10 @@ int holder_ask(struct holder *h, enum raftblk_lock_op op)
 		.body_bytes = sizeof(body),
 	};
 	q->deadline = now_ms() + QUESTION_MS;
-	err = ask(q, &h->member);
-	if (q->answered ? q->answer.ctx > raftblk_keys_version(&q->secrets.keys) :
-			  err == -EKEYREJECTED)
+	err = ask_any(q, &h->whom, h->turn);
+	h->turn = q->answered && err != -EAGAIN ? 0 : h->turn + 1;
+	if (!q->by_client && (q->answered ? q->answer.ctx > raftblk_keys_version(&q->secrets.keys) :
+					    err == -EKEYREJECTED))
 		renew_keys(h);
 	if (err == -EBUSY && q->answered && q->answer.body_bytes)
 		h->other = le32_to_cpu(r->who);

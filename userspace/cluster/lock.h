@@ -14,7 +14,8 @@
  * @other: after -EBUSY: node id of the holder
  * @why: after an error: the reason
  * @volume: as the user has named it
- * @member: address of this machine's member
+ * @whom: this machine's member; on a client, all members
+ * @turn: how many questions in a row have found no leader
  */
 struct holder {
 	struct raftblk_lock lock;
@@ -22,7 +23,8 @@ struct holder {
 	u32 other;
 	char why[NL_ERROR_MAX];
 	const char *volume;
-	struct raftblk_addr member;
+	struct whom whom;
+	u32 turn;
 	struct ask ask;
 };
 

@@ -70,7 +70,7 @@ static const char *advice(int err)
 }
 
 /* udev makes /dev/raftblk/NAME a moment after the volume is up. */
-static void wait_for_udev(const char *name, u32 minor)
+void member_await_device(const char *name, u32 minor)
 {
 	u64 until = now_ms() + UDEV_MS;
 	char path[MEMBER_DEVICE];
@@ -129,7 +129,7 @@ int member_up(struct nl *nl, const char *path, char *name, u32 *minor)
 	*minor = j_u64(reply, "minor");
 	if (name)
 		snprintf(name, 32, "%s", j_str(reply, "name"));
-	wait_for_udev(j_str(reply, "name"), *minor);
+	member_await_device(j_str(reply, "name"), *minor);
 	systemd_follow(disks.path, true);
 	service_restart(j_str(reply, "name"));
 	json_object_put(reply);

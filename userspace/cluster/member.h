@@ -18,6 +18,9 @@ int member_bring_up(const char *path, u32 *minor);
 /* Bring up the copy of a shard, whose volume is up.  Return EXIT_OK or an exit code. */
 int member_up_copy(struct nl *nl, const char *path, u32 shard);
 
+/* Wait a few seconds at most for /dev/raftblk/NAME. */
+void member_await_device(const char *name, u32 minor);
+
 /* @path has become the only member of a new volume.  Bring it up if @up, and say how it is. */
 int member_up_new(const char *path, const char *name, bool up);
 

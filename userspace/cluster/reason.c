@@ -59,6 +59,8 @@ const char *common_reason(const struct ask *q, int err)
 {
 	const char *why = q->asked ? NULL : reason(not_asked, err);
 
+	if (q->by_client && err == -ENOKEY)
+		return "this machine is no longer a client of the volume; 'raftblk detach' deletes its ticket";
 	/* After the question, the connection can be lost in many ways. */
 	if (q->asked && !q->answered && err != -ETIMEDOUT && err != -EPROTO)
 		err = -ECONNRESET;

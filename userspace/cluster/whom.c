@@ -52,28 +52,25 @@ static bool answers(struct json_object *member)
 /* Those that answer come first, because each of the others may take seconds. */
 static void add_others(struct whom *whom, struct json_object *vol)
 {
-	struct json_object *members = j_get(vol, "members");
+	struct json_object *m;
 
-	for (int all = 0; all <= 1; all++) {
-		for (size_t i = 0; members && i < json_object_array_length(members); i++) {
-			struct json_object *m = json_object_array_get_idx(members, i);
-
-			if (!j_bool(m, "self") && (all || answers(m)))
-				add(whom, m);
-		}
-	}
+	j_for_each(m, j_get(vol, "members"))
+		if (!j_bool(m, "self") && answers(m))
+			add(whom, m);
+	j_for_each(m, j_get(vol, "members"))
+		if (!j_bool(m, "self"))
+			add(whom, m);
 }
 
 /* What this machine has heard of the shard may be old, so all machines follow its holders. */
 static void choose_for_shard(struct whom *whom, struct nl *nl, struct json_object *vol, u32 shard)
 {
-	struct json_object *overview = NULL, *holders;
+	struct json_object *overview = NULL, *holders, *h;
 
 	shard_overview(nl, j_str(vol, "name"), shard, &overview);
 	holders = j_get(overview, "holders");
 	for (int pass = 0; pass <= 1; pass++) {
-		for (size_t i = 0; holders && i < json_object_array_length(holders); i++) {
-			struct json_object *h = json_object_array_get_idx(holders, i);
+		j_for_each(h, holders) {
 			struct json_object *m = member_find(vol, j_u64(h, "machine"));
 
 			if (j_bool(h, pass ? "connected" : "leads") && !j_get(m, "away"))
@@ -91,7 +88,7 @@ static void choose(struct whom *whom, struct json_object *vol)
 
 	add(whom, leader);
 	/* Only a member with a disk can say who leads. */
-	if (j_get(vol, "client_name") || (!leader && j_bool(vol, "diskless")))
+	if (member_is_client(vol) || (!leader && j_bool(vol, "diskless")))
 		add_others(whom, vol);
 	if (!whom->nr)
 		add(whom, member_self(vol));
@@ -101,7 +98,7 @@ static int introduce(struct ask *q, struct json_object *vol)
 {
 	struct json_object *self = member_self(vol);
 
-	q->by_client = j_get(vol, "client_name");
+	q->by_client = member_is_client(vol);
 	if (q->by_client)
 		return 0;
 	return member_address(self, &q->local) ?:

@@ -19,6 +19,7 @@
 #include <unistd.h>
 
 #include "../cluster/ask.h"
+#include "../cluster/attached.h"
 #include "../disk/mounts.h"
 #include "../disk/openers.h"
 #include "../lib/address.h"
@@ -165,7 +166,7 @@ static u64 find_needy(struct leave *l)
 	struct json_object *vol = get_volume(l);
 	struct raftblk_change c = { .kind = RAFTBLK_CHANGE_LEAVE, .to = j_u64(vol, "node_id") };
 	u64 owner = j_bool(vol, "quorum") && !j_bool(vol, "fault") ? member_writer(vol, c.to) : 0;
-	int err = owner ? ask_change(l->nl, l->name, &c) : 0;
+	int err = owner && !raftblk_is_client(c.to) ? ask_change(l->nl, l->name, &c) : 0;
 
 	if (err != -EHOSTDOWN && (!err || !health_needs_vote(vol)))
 		owner = 0;
@@ -359,6 +360,8 @@ static struct json_object *find_volume(struct nl *nl, const char *which, bool un
 			*ret = fail(EXIT_ERROR, "%s does not exist; name the volume", which);
 		else if (!vol)
 			printf("no volume is up on %s\n", which);
+	} else if (attached_is_down(nl, which)) {
+		printf("volume '%s' is not up\n", which);
 	} else {
 		*ret = member_volume(nl, which, &vol);
 	}
@@ -380,6 +383,8 @@ static int run_down(const struct args *a)
 	l.nl = &nl;
 	l.name = j_str(vol, "name");
 	snprintf(l.device, sizeof(l.device), "raftblk%" PRIu64, j_u64(vol, "minor"));
+	if (member_is_client(vol))
+		attached_renew(&nl, l.name);
 	err = a->opt[OPT_FORCE] ? member_down(&nl, l.name, true) : refuse_if_needed(&l);
 	if (!err && !a->opt[OPT_FORCE])
 		err = a->opt[OPT_UNMOUNT] ? leave_volume(&l) : leave_now(&l);
@@ -389,6 +394,7 @@ static int run_down(const struct args *a)
 		fprintf(stderr, "%s: %s\n", l.name, nl.error);
 	/* If it was refused, the unit must not count as stopped. */
 	systemd_follow(j_str(vol, "path"), ret);
+	attached_follow(l.name, ret);
 	/* The unit of a log device runs only if that has come back after a failure. */
 	if (!ret && j_get(vol, "log_path"))
 		systemd_follow(j_str(vol, "log_path"), false);

@@ -1,12 +1,16 @@
 // SPDX-License-Identifier: GPL-2.0
 /* fence, unfence: cut a machine off from a volume, and let it back in. */
 #include <stdio.h>
+#include <string.h>
 
 #include "../cluster/access.h"
+#include "../cluster/clients.h"
 #include "../lib/address.h"
 #include "../lib/error.h"
+#include "../lib/json.h"
 #include "../module/nl.h"
 #include "../module/volume.h"
+#include "../view/status.h"
 #include "args.h"
 #include "parse.h"
 #include "verbs.h"
@@ -17,7 +21,7 @@ static void tell(struct nl *nl, const char *name, u32 id, const char *what)
 	char host[ADDRESS_HOST];
 
 	vol = nl_get(nl, name, &all) ? NULL : json_object_array_get_idx(all, 0);
-	printf("%s: %s %s\n", name, member_host(member_find(vol, id), host), what);
+	printf("%s: %s %s\n", name, member_user(vol, id, host), what);
 	json_object_put(all);
 }
 
@@ -32,24 +36,54 @@ static int fence(struct nl *nl, const char *name, u32 id)
 
 static int show_fence(struct nl *nl, const char *name, u32 id)
 {
-	u64 at;
-	int ret = access_find_fence(nl, name, id, &at);
+	bool fenced;
+	int ret = access_is_fenced(nl, name, id, &fenced);
 
 	if (!ret)
-		puts(at ? "fenced" : "not fenced");
+		puts(fenced ? "fenced" : "not fenced");
 	return ret;
 }
 
 static int unfence(struct nl *nl, const char *name, u32 id)
 {
-	u64 at;
-	int ret = access_find_fence(nl, name, id, &at);
+	bool was_fenced;
+	int ret = access_unfence(nl, name, id, &was_fenced);
 
-	if (!ret && at)
-		ret = access_unfence(nl, name, id, at);
 	if (!ret)
-		tell(nl, name, id, at ? "is no longer fenced; if it has the volume mounted or open for "
-		     "writing, it has to close it first" : "is not fenced");
+		tell(nl, name, id, was_fenced ? "is no longer fenced; if it has the volume mounted or open "
+		     "for writing, it has to close it first" : "is not fenced");
+	return ret;
+}
+
+static bool names_member(struct json_object *vol, const char *text)
+{
+	struct json_object *members = status_members(vol), *m;
+
+	j_for_each(m, members)
+		if (!strcasecmp(j_str(m, "host"), text))
+			return true;
+	return false;
+}
+
+/* Set @id to the client called @text, or to 0.  To fence the wrong machine would protect nothing. */
+static int find_client(const char *volume, const char *text, u32 *id)
+{
+	struct json_object *all = NULL, *vol;
+	int ret = EXIT_OK;
+	struct nl nl;
+
+	*id = 0;
+	if (nl_open(&nl, true))
+		return EXIT_OK;
+	vol = nl_get(&nl, volume, &all) ? NULL : json_object_array_get_idx(all, 0);
+	*id = j_u64(clients_named(vol, text), "id");
+	if (text[0] && !strcmp(j_str(vol, "client_name"), text))
+		*id = j_u64(vol, "node_id");
+	if (*id && names_member(vol, text))
+		ret = fail(EXIT_ERROR, "%s has a member and a client called %s; name one by its node id, which "
+			   "'raftblk status' shows", volume, text);
+	json_object_put(all);
+	nl_close(&nl);
 	return ret;
 }
 
@@ -57,8 +91,12 @@ static int run_for_node(const struct args *a, int (*run)(struct nl *nl, const ch
 {
 	struct nl nl;
 	u32 id;
-	int ret = member_parse_node(a->pos[0], a->pos[1], &id) ?: nl_open(&nl, false);
+	int ret = find_client(a->pos[0], a->pos[1], &id);
 
+	if (!ret && !id)
+		ret = member_parse_node(a->pos[0], a->pos[1], &id);
+	if (!ret)
+		ret = nl_open(&nl, false);
 	if (ret)
 		return ret;
 	ret = run(&nl, a->pos[0], id);
@@ -86,13 +124,14 @@ const struct verb fence_verb = {
 	.summary = "cut a machine off from a volume",
 	.opts = fence_opts, .run = run_fence, .unnamed = args_first_missing,
 	.help =
-	"NODE is a machine, its address or its node id, as in 'raftblk status'. When the\n"
-	"command has succeeded, no write of that machine takes effect any more, even if the\n"
-	"machine does not answer or is paused. Its reads fail, too.\n"
+	"NODE is a machine, its address or its node id, as in 'raftblk status', or the name of\n"
+	"a client. When the command has succeeded, no write of that machine takes effect any\n"
+	"more, even if the machine does not answer or is paused. Its reads fail, too.\n"
 	"\n"
 	"Run the command on any member that is not fenced itself. It takes a majority. The\n"
 	"fence lasts until 'raftblk unfence', also across restarts. It stops no program, and\n"
-	"the member keeps its vote and its copy.\n"
+	"the member keeps its vote and its copy. With shards, it takes a majority of each\n"
+	"shard; if the command fails or is interrupted, run it again.\n"
 	"\n"
 	"fence_raftblk(8) does the same for Pacemaker and DLM.",
 };

@@ -6,6 +6,7 @@
 #include <unistd.h>
 
 #include "../cluster/ask.h"
+#include "../cluster/attached.h"
 #include "../cluster/member.h"
 #include "../cluster/wait.h"
 #include "../disk/device.h"
@@ -51,9 +52,11 @@ static int check_not_member(struct nl *nl, const u8 *uuid)
 {
 	struct json_object *all;
 	char text[37];
-	int ret = EXIT_OK;
-	int err = nl_get(nl, NULL, &all);
+	int err, ret = attached_refuse_join(uuid);
 
+	if (ret)
+		return ret;
+	err = nl_get(nl, NULL, &all);
 	if (err)
 		return fail(code_of(-err), "%s", nl->error);
 	format_uuid(uuid, text);

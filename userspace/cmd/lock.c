@@ -91,8 +91,7 @@ static void tell_holder(const struct holder *h, const struct wish *w, const char
 	if (!isatty(STDERR_FILENO) || nl_open(&nl, false))
 		return;
 	if (!member_volume(&nl, w->volume, &vol)) {
-		fail(0, "%s is held on %s%s", w->name, member_host(member_find(vol, h->other), host),
-		     then);
+		fail(0, "%s is held on %s%s", w->name, member_user(vol, h->other, host), then);
 		json_object_put(vol);
 	}
 	nl_close(&nl);
@@ -226,7 +225,7 @@ const struct verb lock_verb = {
 	.help =
 	"This is flock(1) across machines. LOCK is a name of your choice. The lock is held until\n"
 	"COMMAND and all processes that it has started have ended. The exit code is that of\n"
-	"COMMAND. This works on any member, and does not open the volume's device.\n"
+	"COMMAND. This works on any member or client, and does not open the volume's device.\n"
 	"\n"
 	"If the leader does not confirm the lock for 3 s, all these processes are killed, and the\n"
 	"exit code is 8. Another machine gets the lock 5 s after that, at the earliest.\n"

@@ -4,6 +4,7 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "../cluster/attached.h"
 #include "../disk/device.h"
 #include "../disk/first_tell.h"
 #include "../disk/super.h"
@@ -12,6 +13,17 @@
 #include "../service/fstab.h"
 #include "args.h"
 #include "verbs.h"
+
+/* The module sends an event when the members change, so a client finds them after a power cut. */
+static void renew_ticket(const char *device)
+{
+	struct nl nl;
+
+	if (nl_open(&nl, true))
+		return;
+	attached_renew(&nl, device);
+	nl_close(&nl);
+}
 
 static int run_probe(const struct args *a)
 {
@@ -25,6 +37,7 @@ static int run_probe(const struct args *a)
 		return fstab_print_late(a->pos[0]);
 	if (!strncmp(a->pos[0], "/dev/raftblk", 12)) {
 		fstab_volume_ready(a->pos[0]);
+		renew_ticket(a->pos[0]);
 		return EXIT_OK;
 	}
 	/* Do not open exclusively, because udev also asks about devices in use. */

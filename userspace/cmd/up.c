@@ -9,6 +9,7 @@
 #include <sys/sysmacros.h>
 #include <unistd.h>
 
+#include "../cluster/attached.h"
 #include "../cluster/comeback.h"
 #include "../cluster/member.h"
 #include "../disk/device.h"
@@ -19,6 +20,7 @@
 #include "../disk/log_device.h"
 #include "../disk/scan.h"
 #include "../disk/super.h"
+#include "../disk/ticket.h"
 #include "../lib/address.h"
 #include "../lib/error.h"
 #include "../lib/file.h"
@@ -380,6 +382,8 @@ static int bring_up_found(struct nl *nl, const char *name, const struct args *a)
 		tried++;
 		ups += !err;
 	}
+	if (!name)
+		ret = attached_up_all(nl, &tried) ?: ret;
 	/* A copy of its disk may have been refused. */
 	if (name && ups)
 		return EXIT_OK;
@@ -473,6 +477,8 @@ static int run_up(const struct args *a)
 		return ret;
 	if (which && is_device(which)) {
 		ret = bring_up(&nl, which, a);
+	} else if (which && ticket_exists(which) && !a->opt[OPT_ADDR] && !a->opt[OPT_FORCE]) {
+		ret = attached_up(&nl, which);
 	} else {
 		lvm_activate_roots();
 		ret = bring_up_found(&nl, which, a);
@@ -503,6 +509,8 @@ const struct verb up_verb = {
 	"up DEV     bring up the member on this device\n"
 	"up NAME    find this volume's member on the disks of this machine\n"
 	"up         bring up all members on the disks of this machine\n"
+	"\n"
+	"The last two also bring up volumes that this machine has attached as a client.\n"
 	"\n"
 	"If the machine has a new address, give that address here with --addr, and run\n"
 	"'raftblk member set NAME NODE --addr ADDR' on another member. If all machines have\n"

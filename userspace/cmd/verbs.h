@@ -9,6 +9,8 @@
 extern const struct verb create_verb;
 extern const struct verb token_verb;
 extern const struct verb join_verb;
+extern const struct verb attach_verb;
+extern const struct verb detach_verb;
 extern const struct verb up_verb;
 extern const struct verb down_verb;
 extern const struct verb status_verb;
@@ -19,6 +21,7 @@ extern const struct verb metrics_verb;
 extern const struct verb events_verb;
 extern const struct verb transfer_verb;
 extern const struct verb member_verb;
+extern const struct verb client_verb;
 extern const struct verb key_verb;
 extern const struct verb resize_verb;
 extern const struct verb set_verb;

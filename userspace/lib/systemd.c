@@ -13,7 +13,8 @@
 #include "error.h"
 #include "systemd.h"
 
-#define UNIT	"raftblk@"
+#define UNIT		"raftblk@"
+#define CLIENT_UNIT	"raftblk-client@"
 
 static bool is_running(void)
 {
@@ -44,6 +45,7 @@ unsigned int systemd_state(void)
 		/* Other members are waiting in the same way, so do not wait for them. */
 		if (!strcmp(type, "stop") && !strcmp(state, "running") &&
 		    strncmp(unit, UNIT, strlen(UNIT)) &&
+		    strncmp(unit, CLIENT_UNIT, strlen(CLIENT_UNIT)) &&
 		    (ends_with(unit, ".service") || ends_with(unit, ".scope") ||
 		     ends_with(unit, ".mount")))
 			found |= SYSTEMD_ENDS_OTHERS;
@@ -53,15 +55,12 @@ unsigned int systemd_state(void)
 	return found;
 }
 
-void systemd_follow(const char *path, bool up)
+static void follow(const char *unit, const char *instance, bool up)
 {
 	const char *asked = getenv("SYSTEMD_EXEC_PID");
-	char real[PATH_MAX], command[PATH_MAX + 100];
+	char command[PATH_MAX + 100];
 
-	/* The unit of a disk that is gone has to stop, or it could not start when that is back. */
-	if (!realpath(path, real))
-		snprintf(real, sizeof(real), "%s", path);
-	if (!is_running() || strncmp(real, "/dev/", 5) || strchr(real + 5, '/'))
+	if (!is_running())
 		return;
 	/* The unit itself is stopping the member. */
 	if (!up && asked && atoi(asked) == getpid())
@@ -70,10 +69,26 @@ void systemd_follow(const char *path, bool up)
 	 * Do not wait for a start, because it may wait for the network.  Wait for a stop,
 	 * or it could take down the volume that is brought up next.
 	 */
-	snprintf(command, sizeof(command), "systemctl %s '" UNIT "%s.service' 2>/dev/null",
-		 up ? "--no-block start" : "stop", real + 5);
+	snprintf(command, sizeof(command), "systemctl %s '%s%s.service' 2>/dev/null",
+		 up ? "--no-block start" : "stop", unit, instance);
 	if (system(command) == -1)
 		fprintf(stderr, "cannot run \"%s\": %m\n", command);
+}
+
+void systemd_follow(const char *path, bool up)
+{
+	char real[PATH_MAX];
+
+	/* The unit of a disk that is gone has to stop, or it could not start when that is back. */
+	if (!realpath(path, real))
+		snprintf(real, sizeof(real), "%s", path);
+	if (!strncmp(real, "/dev/", 5) && !strchr(real + 5, '/'))
+		follow(UNIT, real + 5, up);
+}
+
+void systemd_follow_client(const char *volume, bool up)
+{
+	follow(CLIENT_UNIT, volume, up);
 }
 
 int systemd_check(void)

@@ -22,6 +22,9 @@ unsigned int systemd_state(void);
  */
 void systemd_follow(const char *path, bool up);
 
+/* The same for a volume that this machine uses as a client. */
+void systemd_follow_client(const char *volume, bool up);
+
 /* Fail with an error message if systemd does not run here. */
 int systemd_check(void);
 

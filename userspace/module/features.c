@@ -88,6 +88,13 @@ struct json_object *features_lacking(struct json_object *vol, u64 features)
 	return NULL;
 }
 
+/* If no member is known to be old, ask: one that has just started may not know of an upgrade. */
+bool features_may_ask(struct json_object *vol, u64 feature)
+{
+	return features_from_json(j_get(vol, "features")) & feature ||
+	       (features_of_module() & feature && !features_lacking(vol, feature));
+}
+
 char *features_describe(u64 features, char *text)
 {
 	char names[RAFTBLK_FEATURES_TEXT];

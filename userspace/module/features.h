@@ -25,6 +25,9 @@ u64 features_to_gain(struct json_object *vol);
 /* Return a member that is known to lack some of @features, or NULL. */
 struct json_object *features_lacking(struct json_object *vol, u64 features);
 
+/* May the leader be asked for something that needs @feature?  An old one would not understand. */
+bool features_may_ask(struct json_object *vol, u64 feature);
+
 /* "sections, which needs raftblk 0.2 or newer".  @text: FEATURES_ADVICE bytes; returns it */
 char *features_describe(u64 features, char *text);
 

@@ -1,0 +1,99 @@
+// SPDX-License-Identifier: GPL-2.0
+/* Asking for a client's ticket. */
+#include <errno.h>
+#include <string.h>
+
+#include "../lib/address.h"
+#include "../lib/clock.h"
+#include "../lib/error.h"
+#include "../lib/text.h"
+#include "../port/format_user.h"
+#include "ask.h"
+#include "ask_internal.h"
+
+#define ADD_AGAIN	"on a member, run 'raftblk client add' with another name, or after 'raftblk " \
+			"client remove'"
+
+static const struct reason not_attached[] = {
+	{ ENOKEY, "that machine does not know this token. It is wrong, or its client was removed; "
+		  "'raftblk client list' on a member shows the clients" },
+	{ EUSERS, "the token was already used, by another machine or before a 'raftblk detach', and "
+		  "serves only once; " ADD_AGAIN },
+	{ 0, NULL }
+};
+
+static const struct reason not_answered[] = {
+	{ ETIMEDOUT, "the leader has not confirmed this in time; when 'raftblk status' on a member shows a "
+		     "majority, run this command again" },
+	{ ESHUTDOWN, "the volume is being taken down on that machine; give the address of another "
+		     "member" },
+	{ EPERM, "the member at that address was removed from the volume; give the address of another one" },
+	{ EIO, "the member at that address has stopped after an error; give the address of another one" },
+	{ 0, "the leader refused, and this version does not know the reason; install the same version "
+	     "of raftblk on all machines" }
+};
+
+static int explain(const struct ask *q, int err)
+{
+	char text[ADDRESS_TEXT];
+
+	return fail(code_of(-err), "%s%s: %s", address_format(&q->remote, text),
+		    q->redirected ? " (the leader)" : "",
+		    reason(not_attached, err) ?: common_reason(q, err) ?: reason(not_answered, err));
+}
+
+/* The name becomes part of a path and of a unit's name, so it has to be a usual one. */
+static int take_ticket(const struct ask *q, struct raftblk_disk_ticket *t)
+{
+	struct raftblk_config config;
+	struct raftblk_super s;
+	bool ok;
+
+	memcpy(t, q->line.frame.body, sizeof(*t));
+	memcpy(t->private_key, q->secrets.private_key, sizeof(t->private_key));
+	raftblk_ticket_seal(t);
+	ok = q->answer.body_bytes >= sizeof(*t) && !raftblk_ticket_decode(t, &s, &config) &&
+	     !name_problem(s.name) && !memcmp(t->uuid, q->uuid, sizeof(t->uuid)) &&
+	     raftblk_key_same(t->client.token, q->secrets.first);
+	explicit_bzero(&s, sizeof(s));
+	return ok ? EXIT_OK : fail(EXIT_ERROR, "the leader's answer makes no sense; install the same "
+				   "version of raftblk on all machines, and try again");
+}
+
+static int ask_one(struct ask *q, const struct raftblk_addr *remote)
+{
+	int err;
+
+	q->deadline = now_ms() + TOTAL_MS;
+	do {
+		err = ask(q, remote);
+	} while (err && passes(q, err) && pause_ask(q));
+	return err;
+}
+
+int ask_attach(const struct attach *a, struct raftblk_disk_ticket *t)
+{
+	struct raftblk_change c = { .client_op = RAFTBLK_CLIENT_ATTACH };
+	struct raftblk_wire_client body;
+	struct ask q = {
+		.request = {
+			.type = RAFTBLK_MSG_CHANGE_REQ,
+			.body = &body,
+			.body_bytes = sizeof(body),
+		},
+		.by_client = true,
+	};
+	int err = 0, ret = EXIT_ERROR;
+
+	raftblk_client_encode(&c, &body);
+	memcpy(q.uuid, a->token.uuid, sizeof(q.uuid));
+	memcpy(q.secrets.first, a->token.key, sizeof(q.secrets.first));
+	memcpy(q.secrets.private_key, a->private_key, sizeof(q.secrets.private_key));
+	/* Even a member that does not know the token may only be behind. */
+	for (u32 i = 0; i < a->nr && ret && err != -EUSERS; i++) {
+		err = ask_one(&q, &a->remote[i]);
+		ret = err ? explain(&q, err) : take_ticket(&q, t);
+	}
+	explicit_bzero(&q, sizeof(q));
+	return ret;
+}

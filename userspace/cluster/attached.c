@@ -1,0 +1,118 @@
+// SPDX-License-Identifier: GPL-2.0
+#include <errno.h>
+#include <stdio.h>
+#include <string.h>
+
+#include "../disk/ticket.h"
+#include "../lib/error.h"
+#include "../lib/json.h"
+#include "../lib/systemd.h"
+#include "../module/command.h"
+#include "../module/volume.h"
+#include "ask.h"
+#include "attached.h"
+#include "member.h"
+
+/* The volume, or NULL if it is not up. */
+static struct json_object *get_volume(struct nl *nl, const char *name)
+{
+	struct json_object *all, *vol;
+
+	if (nl_get(nl, name, &all))
+		return NULL;
+	vol = json_object_get(json_object_array_get_idx(all, 0));
+	json_object_put(all);
+	return vol;
+}
+
+bool attached_is_down(struct nl *nl, const char *name)
+{
+	struct json_object *all = NULL;
+	bool down = ticket_exists(name) && nl_get(nl, name, &all) == -ENODEV;
+
+	json_object_put(all);
+	return down;
+}
+
+void attached_follow(const char *name, bool up)
+{
+	if (ticket_exists(name))
+		systemd_follow_client(name, up);
+}
+
+static int start(struct nl *nl, const char *name, struct json_object **reply)
+{
+	struct raftblk_disk_ticket t;
+	int ret = ticket_load(name, &t), err = ret ? 0 : nl_attach(nl, &t, reply);
+	char why[NL_ERROR_MAX];
+
+	explicit_bzero(&t, sizeof(t));
+	if (!err)
+		return ret;
+	strcpy(why, nl->error);
+	/* It may be up already, or the unit has just brought it up. */
+	*reply = get_volume(nl, name);
+	if (member_is_client(*reply))
+		return EXIT_OK;
+	return fail(code_of(-err), "%s: %s", name, why);
+}
+
+int attached_up(struct nl *nl, const char *name)
+{
+	struct json_object *vol = NULL;
+	char device[MEMBER_DEVICE];
+	int ret = start(nl, name, &vol);
+
+	if (!ret) {
+		member_await_device(name, j_u64(vol, "minor"));
+		attached_follow(name, true);
+		printf("volume '%s' is up as %s\n", name, member_device(name, j_u64(vol, "minor"), device));
+	}
+	json_object_put(vol);
+	return ret;
+}
+
+struct all_up {
+	struct nl *nl;
+	int *tried;
+};
+
+static int up_one(const char *name, void *data)
+{
+	struct all_up *all = data;
+
+	++*all->tried;
+	return attached_up(all->nl, name);
+}
+
+int attached_up_all(struct nl *nl, int *tried)
+{
+	return ticket_each(up_one, &(struct all_up){ nl, tried });
+}
+
+int attached_renew(struct nl *nl, const char *volume)
+{
+	struct raftblk_disk_ticket t;
+	int ret = nl_ticket(nl, volume, &t) ? EXIT_OK : ticket_renew(&t);
+
+	explicit_bzero(&t, sizeof(t));
+	return ret;
+}
+
+int attached_refuse(struct json_object *vol)
+{
+	return member_is_client(vol) ? fail(EXIT_ERROR, "%s: " ASK_NEEDS_MEMBER, j_str(vol, "name")) :
+					   EXIT_OK;
+}
+
+int attached_refuse_join(const u8 *uuid)
+{
+	struct raftblk_disk_ticket t;
+	int ret = EXIT_OK;
+
+	if (ticket_find(uuid, &t))
+		ret = fail(EXIT_ERROR, "this machine is a client of volume '%s', and cannot be its member as "
+			   "well; first run 'raftblk detach %s'", t.name, t.name);
+	explicit_bzero(&t, sizeof(t));
+	return ret;
+}

@@ -1,0 +1,83 @@
+// SPDX-License-Identifier: GPL-2.0
+#include <errno.h>
+#include <stdio.h>
+#include <string.h>
+
+#include "../lib/error.h"
+#include "../lib/json.h"
+#include "../lib/random.h"
+#include "../module/command.h"
+#include "../module/features.h"
+#include "access.h"
+#include "arrival.h"
+#include "ask.h"
+#include "clients.h"
+
+struct json_object *clients_find(struct json_object *vol, u64 id)
+{
+	return j_find(j_get(vol, "clients"), "id", id);
+}
+
+struct json_object *clients_named(struct json_object *vol, const char *name)
+{
+	struct json_object *client;
+
+	j_for_each(client, j_get(vol, "clients"))
+		if (!strcmp(j_str(client, "name"), name))
+			return client;
+	return NULL;
+}
+
+static bool is_added(struct json_object *vol, const void *name)
+{
+	return clients_named(vol, name);
+}
+
+static bool is_gone(struct json_object *vol, const void *id)
+{
+	return !clients_find(vol, *(const u32 *)id);
+}
+
+int clients_add(struct nl *nl, struct json_object *vol, const char *name, struct token *t)
+{
+	struct raftblk_change c = { .kind = RAFTBLK_CHANGE_CLIENT, .client_op = RAFTBLK_CLIENT_ADD };
+	const char *volume = j_str(vol, "name");
+	int err;
+
+	if (!features_may_ask(vol, RAFTBLK_FEATURE_CLIENTS))
+		return fail(EXIT_ERROR, "%s: " ASK_NOT_UPGRADED, volume);
+	err = member_token(nl, volume, t, NULL);
+	get_random_bytes(t->key, sizeof(t->key));
+	memcpy(c.token, t->key, sizeof(c.token));
+	snprintf(c.name, sizeof(c.name), "%s", name);
+	err = err ?: ask_change(nl, volume, &c);
+	explicit_bzero(&c, sizeof(c));
+	if (err)
+		return fail(code_of(-err), "%s: %s", volume, nl->error);
+	arrival_await(nl, volume, ARRIVAL_MS, is_added, name);
+	return EXIT_OK;
+}
+
+/*
+ * A shard learns of the removal only when its leader's machine does, so the client is fenced
+ * there.  That comes first, so that the name is still there after an interruption.
+ */
+int clients_remove(struct nl *nl, struct json_object *vol, u32 id)
+{
+	struct raftblk_change c = {
+		.kind = RAFTBLK_CHANGE_CLIENT, .client_op = RAFTBLK_CLIENT_REMOVE, .to = id,
+	};
+	const char *volume = j_str(vol, "name");
+	int err, ret = j_get(vol, "shards") ? access_shut_out(nl, volume, id) : EXIT_OK;
+
+	/* A shard that is down must not keep the client's token valid. */
+	err = ask_change(nl, volume, &c);
+	if (err && err != -ENOENT)
+		return fail(code_of(-err), "%s: %s", volume, nl->error);
+	arrival_await(nl, volume, ARRIVAL_MS, is_gone, &id);
+	if (ret)
+		return fail(ret, "%s: the client is removed, but a write of it may still take effect in a shard. "
+			    "When all shards have a majority, run 'raftblk client remove %s %u'", volume,
+			    volume, id);
+	return EXIT_OK;
+}

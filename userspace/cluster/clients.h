@@ -1,0 +1,23 @@
+/* SPDX-License-Identifier: GPL-2.0 */
+/* A volume's list of clients: looking them up, and asking the leader to change it. */
+#ifndef RAFTBLK_TOOL_CLIENTS_H
+#define RAFTBLK_TOOL_CLIENTS_H
+
+#include <json-c/json.h>
+
+#include "../lib/token.h"
+#include "../module/nl.h"
+
+/* The client with this id or name, or NULL.  Only a member knows the clients. */
+struct json_object *clients_find(struct json_object *vol, u64 id);
+struct json_object *clients_named(struct json_object *vol, const char *name);
+
+/* These return EXIT_OK, or an exit code after an error message. */
+
+/* Add a client with a valid @name.  Erase its token @t. */
+int clients_add(struct nl *nl, struct json_object *vol, const char *name, struct token *t);
+
+/* After EXIT_OK, no write of the client takes effect.  With shards, it may be gone already. */
+int clients_remove(struct nl *nl, struct json_object *vol, u32 id);
+
+#endif /* RAFTBLK_TOOL_CLIENTS_H */

@@ -1,0 +1,229 @@
+// SPDX-License-Identifier: GPL-2.0
+/* attach, detach: make this machine a client of a volume, and end that. */
+#include <stdio.h>
+#include <string.h>
+
+#include "../cluster/ask.h"
+#include "../cluster/attached.h"
+#include "../cluster/wait.h"
+#include "../disk/scan.h"
+#include "../disk/ticket.h"
+#include "../lib/address.h"
+#include "../lib/error.h"
+#include "../lib/json.h"
+#include "../lib/random.h"
+#include "../lib/text.h"
+#include "../module/features.h"
+#include "../module/volume.h"
+#include "../service/fstab.h"
+#include "args.h"
+#include "given_token.h"
+#include "verbs.h"
+
+/* ---- attach ---- */
+
+static int parse_remotes(const char *text, struct attach *at)
+{
+	char copy[1024], *rest = copy, *part;
+
+	if (snprintf(copy, sizeof(copy), "%s", text) >= (int)sizeof(copy))
+		return fail(EXIT_USAGE, "the list of addresses is too long; one member is enough");
+	while ((part = strsep(&rest, ","))) {
+		struct raftblk_addr *addr = &at->remote[at->nr];
+		const char *why;
+
+		if (at->nr++ == ARRAY_SIZE(at->remote))
+			return fail(EXIT_USAGE, "there are too many addresses; one member is enough");
+		why = address_find(part, 4, addr);
+		if (why && address_find(part, 6, addr))
+			return fail(EXIT_USAGE, "address '%s': %s", part, why);
+	}
+	return EXIT_OK;
+}
+
+static int parse_attach(const struct args *a, struct attach *at)
+{
+	char given[TOKEN_GIVEN];
+	int ret = token_hide(a, given) ?: parse_remotes(a->pos[0], at) ?:
+		  token_take(a, given, TOKEN_CLIENT, &at->token);
+
+	explicit_bzero(given, sizeof(given));
+	return ret;
+}
+
+static int refuse_member(const char *name, const char *path)
+{
+	return fail(EXIT_ERROR, "this machine has a member of volume '%s' on %s, and cannot be its client as "
+		    "well. A member can use the volume itself. If it is no longer needed, remove it, and run "
+		    "'raftblk down' and 'raftblk wipe'", name, path);
+}
+
+/* A member that is down would come up at the next boot. */
+static int check_not_member(struct nl *nl, const u8 *uuid)
+{
+	static struct copy found[COPIES_MAX];
+	struct json_object *all;
+	char text[37];
+	int nr, ret = nl_show(nl, NULL, &all);
+
+	if (ret)
+		return ret;
+	format_uuid(uuid, text);
+	for (size_t i = 0; i < json_object_array_length(all) && !ret; i++) {
+		struct json_object *vol = json_object_array_get_idx(all, i);
+
+		if (!strcmp(j_str(vol, "uuid"), text) && !member_is_client(vol))
+			ret = refuse_member(j_str(vol, "name"), j_str(vol, "path"));
+	}
+	json_object_put(all);
+	nr = ret ? 0 : home_find(found, true);
+	for (int i = 0; i < nr && !ret; i++)
+		if (!strcmp(found[i].uuid, text) && !found[i].elsewhere && !found[i].log)
+			ret = refuse_member(found[i].name, found[i].path);
+	return ret;
+}
+
+static int check_name_is_free(struct nl *nl, const char *name)
+{
+	struct json_object *all = NULL;
+	bool taken = ticket_exists(name) || !nl_get(nl, name, &all);
+
+	json_object_put(all);
+	if (!taken)
+		return EXIT_OK;
+	return fail(EXIT_ERROR, "this machine already has a volume called '%s', or a damaged ticket of it. If "
+		    "'raftblk detach %s' or 'raftblk down %s' frees the name, run this command again",
+		    name, name, name);
+}
+
+static int attach_first(struct nl *nl, struct attach *at, struct raftblk_disk_ticket *t)
+{
+	return ticket_key(at->token.uuid, at->private_key) ?: ask_attach(at, t) ?:
+	       check_name_is_free(nl, (const char *)t->name) ?: ticket_store(t);
+}
+
+/* The members that the ticket @t names may all be gone, so ask for a new one. */
+static int attach_again(struct nl *nl, struct attach *at, struct raftblk_disk_ticket *t)
+{
+	if (!raftblk_key_same(t->client.token, at->token.key))
+		return fail(EXIT_ERROR, "this machine is already the client %s of volume '%s'; to use another "
+			    "token, first run 'raftblk detach %s'", t->client.name, t->name, t->name);
+	if (!attached_is_down(nl, (const char *)t->name))
+		return EXIT_OK;
+	memcpy(at->private_key, t->private_key, sizeof(at->private_key));
+	return ask_attach(at, t) ?: ticket_store(t);
+}
+
+static int attach(struct nl *nl, struct attach *at, struct raftblk_disk_ticket *t)
+{
+	const char *name = (const char *)t->name;
+	int ret;
+
+	if (!(features_of_module() & RAFTBLK_FEATURE_CLIENTS))
+		return fail(EXIT_ERROR, "the loaded kernel module is too old for clients; a restart of this "
+			    "machine loads the installed one");
+	ret = check_not_member(nl, at->token.uuid);
+	if (!ret)
+		ret = ticket_find(at->token.uuid, t) ? attach_again(nl, at, t) : attach_first(nl, at, t);
+	if (ret)
+		return ret;
+	ret = attached_up(nl, name);
+	if (ret)
+		fprintf(stderr, "The ticket is stored; 'raftblk up %s' tries again.\n", name);
+	return ret ?: member_wait_leader(nl, name);
+}
+
+static int run_attach(const struct args *a)
+{
+	struct raftblk_disk_ticket t;
+	struct attach at = { 0 };
+	struct nl nl;
+	int ret = parse_attach(a, &at) ?: nl_open(&nl, false);
+
+	if (!ret) {
+		ret = attach(&nl, &at, &t);
+		nl_close(&nl);
+	}
+	explicit_bzero(&at, sizeof(at));
+	explicit_bzero(&t, sizeof(t));
+	return ret;
+}
+
+static const struct opt attach_opts[] = {
+	OPT_DEF_TOKEN,
+	OPT_DEF_TOKEN_FILE,
+	OPT_END
+};
+
+const struct verb attach_verb = {
+	.name = "attach", .args = "HOST[:PORT][,HOST...]", .min = 1, .max = 1,
+	.summary = "use a volume on this machine without a disk",
+	.opts = attach_opts, .run = run_attach,
+	.help =
+	"HOST is the name or address of any member. The token is from 'raftblk client add'.\n"
+	"Without --token and --token-file, it is read from standard input.\n"
+	"\n"
+	"This stores a ticket in " TICKETS ", and brings up /dev/raftblk/NAME, now and at each\n"
+	"boot. 'raftblk down' and 'raftblk up' work as on a member. If the command was\n"
+	"interrupted, run it again with the same token.\n"
+	"\n"
+	"Example: raftblk attach 10.0.0.1,10.0.0.2",
+};
+
+/* ---- detach ---- */
+
+/* Return in @up whether the volume is up as a client. */
+static int check_attached(const char *name, bool *up)
+{
+	struct json_object *all = NULL;
+	struct nl nl;
+
+	if (!nl_open(&nl, true)) {
+		nl_get(&nl, name, &all);
+		nl_close(&nl);
+	}
+	*up = all && member_is_client(json_object_array_get_idx(all, 0));
+	json_object_put(all);
+	if (name_problem(name))
+		return fail(EXIT_USAGE, "'%s': %s", name, name_problem(name));
+	if (*up || ticket_exists(name))
+		return EXIT_OK;
+	return fail(EXIT_ERROR, "this machine is no client of a volume '%s'%s", name,
+		    all ? ", but a member; 'raftblk down' takes that down" : "");
+}
+
+static int run_detach(const struct args *a)
+{
+	const char *name = a->pos[0];
+	bool up;
+	int ret = check_attached(name, &up);
+
+	if (!ret && up)
+		ret = down_verb.run(a);
+	if (!ret)
+		ret = ticket_delete(name);
+	if (ret)
+		return ret;
+	fstab_forget(name);
+	printf("volume '%s' is detached; 'raftblk client remove' on a member frees this client's name\n",
+	       name);
+	return EXIT_OK;
+}
+
+static const struct opt detach_opts[] = {
+	{ OPT_UNMOUNT, "unmount", NULL,
+	  "unmount the volume first; programs that use it have 10 s to end", false },
+	{ OPT_FORCE, "force", NULL,
+	  "go on even if the volume is in use; unfinished I/O on this machine fails", false },
+	OPT_END
+};
+
+const struct verb detach_verb = {
+	.name = "detach", .args = "NAME", .min = 1, .max = 1,
+	.summary = "stop being a client of a volume",
+	.opts = detach_opts, .run = run_detach,
+	.help =
+	"Takes the volume down on this machine, and deletes its ticket. The data stays on the\n"
+	"members. To attach again, this machine needs a new token from 'raftblk client add'.\n"
+	"To stop using the volume only until the next boot, run 'raftblk down' instead.",
+};

@@ -1,0 +1,201 @@
+// SPDX-License-Identifier: GPL-2.0
+/* client: showing and changing the machines that may use a volume without a disk. */
+#include <ctype.h>
+#include <inttypes.h>
+#include <stdio.h>
+#include <string.h>
+#include <unistd.h>
+
+#include "../../kernel/core/format/clients.h"
+#include "../../kernel/uapi/raftblk.h"
+#include "../cluster/attached.h"
+#include "../cluster/clients.h"
+#include "../lib/address.h"
+#include "../lib/error.h"
+#include "../lib/json.h"
+#include "../module/volume.h"
+#include "args.h"
+#include "parse.h"
+#include "verbs.h"
+
+static const char *state_of(struct json_object *client)
+{
+	if (j_bool(client, "fenced"))
+		return "fenced";
+	if (!j_get(client, "public_key"))
+		return "has not attached yet";
+	if (!j_bool(client, "connected"))
+		return j_bool(client, "writes") ? "not connected here, may write" : "not connected here";
+	return j_bool(client, "writes") ? "connected, writes" : "connected";
+}
+
+static int client_list(struct nl *nl, struct json_object *vol, const struct args *a)
+{
+	struct json_object *clients = json_object_get(j_get(vol, "clients")) ?: json_object_new_array();
+	size_t nr = json_object_array_length(clients);
+
+	(void)nl;
+	if (a->opt[OPT_JSON])
+		j_print(clients);
+	else if (!nr)
+		printf("%s has no clients; 'raftblk client add' makes one\n", j_str(vol, "name"));
+	else
+		printf("%-8s %-19s %s\n", "NODE", "NAME", "STATE");
+	for (size_t i = 0; i < nr && !a->opt[OPT_JSON]; i++) {
+		struct json_object *c = json_object_array_get_idx(clients, i);
+
+		printf("%-8" PRIu64 " %-19s %s\n", j_u64(c, "id"), j_str(c, "name"), state_of(c));
+	}
+	json_object_put(clients);
+	return EXIT_OK;
+}
+
+/* This member comes first, because it is known to have the new token. */
+static void show_attach(struct json_object *vol)
+{
+	struct json_object *members = j_get(vol, "members"), *m;
+	const char *before = "raftblk attach ";
+	char text[ADDRESS_TEXT];
+	struct raftblk_addr addr;
+
+	for (int self = 1; self >= 0; self--) {
+		j_for_each(m, members) {
+			if (j_bool(m, "self") != self || address_from_json(j_get(m, "address"), &addr))
+				continue;
+			printf("%s%s", before, addr.port == RAFTBLK_DEFAULT_PORT ?
+			       j_str(j_get(m, "address"), "ip") : address_format(&addr, text));
+			before = ",";
+		}
+	}
+	putchar('\n');
+}
+
+static int client_add(struct nl *nl, struct json_object *vol, const struct args *a)
+{
+	char text[TOKEN_TEXT];
+	struct token t;
+	int ret = clients_add(nl, vol, a->pos[2], &t);
+
+	if (!ret) {
+		show_attach(vol);
+		/* Not as an option, because sudo and the shell note commands. */
+		puts(token_format(&t, TOKEN_CLIENT, text));
+	}
+	if (!ret && isatty(STDOUT_FILENO))
+		fprintf(stderr, "\nRun the first line on %s. It asks for the token, which is the second line.\n"
+			"Keep the token secret: the first machine that uses it can read and write the volume.\n",
+			a->pos[2]);
+	explicit_bzero(&t, sizeof(t));
+	explicit_bzero(text, sizeof(text));
+	return ret;
+}
+
+static int client_remove(struct nl *nl, struct json_object *vol, const struct args *a)
+{
+	const char *which = a->pos[2];
+	u32 id = j_u64(clients_named(vol, which), "id");
+	int ret = isdigit((unsigned char)which[0]) ? member_parse_id(which, &id) : EXIT_OK;
+
+	if (ret)
+		return ret;
+	/* With shards, the id of a client that is gone finishes its removal. */
+	if (!clients_find(vol, id) &&
+	    !(j_get(vol, "shards") && raftblk_is_client(id) && id < RAFTBLK_MACHINE_IDS))
+		return fail(EXIT_ERROR, "%s has no client %s; 'raftblk client list' shows them",
+			    j_str(vol, "name"), which);
+	ret = clients_remove(nl, vol, id);
+	if (!ret)
+		printf("%s: %s is removed, and can neither read nor write any more\n", j_str(vol, "name"),
+		       which);
+	return ret;
+}
+
+static const struct action {
+	const char *name;
+	int words;
+	int (*run)(struct nl *nl, struct json_object *vol, const struct args *a);
+} actions[] = {
+	{ "list", 2, client_list },
+	{ "add", 3, client_add },
+	{ "remove", 3, client_remove },
+};
+
+static const struct action *find_action(const struct args *a)
+{
+	for (size_t i = 0; i < ARRAY_SIZE(actions); i++)
+		if (!strcmp(actions[i].name, a->pos[0]))
+			return &actions[i];
+	return NULL;
+}
+
+static bool name_is_ok(const char *text)
+{
+	char name[RAFTBLK_NAME_LEN] = "";
+
+	return snprintf(name, sizeof(name), "%s", text) < (int)sizeof(name) &&
+	       raftblk_client_name_ok(name);
+}
+
+static int check_words(const struct args *a, const struct action *action)
+{
+	if (!action)
+		return fail(EXIT_USAGE, "unknown action '%s'; try list, add or remove", a->pos[0]);
+	if (a->nr_pos != action->words)
+		return fail(EXIT_USAGE, "usage: raftblk client %s [NAME]%s", action->name,
+			    action->run == client_list ? "" : " CLIENT");
+	if (a->opt[OPT_JSON] && action->run != client_list)
+		return fail(EXIT_USAGE, "--json is only for 'client list'");
+	if (action->run == client_add && !name_is_ok(a->pos[2]))
+		return fail(EXIT_USAGE, "a client's name begins with a letter, and has up to 31 letters, digits "
+			    "and . _ -, unlike '%s'", a->pos[2]);
+	return EXIT_OK;
+}
+
+static int run_client(const struct args *a)
+{
+	const struct action *action = find_action(a);
+	struct json_object *vol = NULL;
+	struct nl nl;
+	int ret = check_words(a, action) ?: nl_open(&nl, false);
+
+	if (ret)
+		return ret;
+	ret = member_volume(&nl, a->pos[1], &vol) ?: attached_refuse(vol);
+	/* 'raftblk client add vol0' lacks the client, not the volume. */
+	if (!ret && action->run == client_add && !strcmp(a->pos[2], j_str(vol, "name")))
+		ret = fail(EXIT_USAGE, "'%s' is the volume; add a name for the client, such as its host name",
+			   a->pos[2]);
+	if (!ret)
+		ret = action->run(&nl, vol, a);
+	json_object_put(vol);
+	nl_close(&nl);
+	return ret;
+}
+
+static int unnamed_client(const struct args *a)
+{
+	const struct action *action = find_action(a);
+
+	return action && a->nr_pos == action->words - 1 ? 1 : -1;
+}
+
+static const struct opt client_opts[] = {
+	OPT_DEF_JSON,
+	OPT_END
+};
+
+const struct verb client_verb = {
+	.name = "client", .args = "list|add|remove [NAME] [CLIENT]", .min = 1, .max = 3,
+	.summary = "show and change the machines that use a volume without a disk",
+	.opts = client_opts, .run = run_client, .unnamed = unnamed_client,
+	.help =
+	"list NAME            show the clients\n"
+	"add NAME CLIENT      print the command and the token for one new machine\n"
+	"remove NAME CLIENT   shut a client out for good, even if it is writing\n"
+	"\n"
+	"Run these on a member. CLIENT is a name of your choice; take the machine's host name.\n"
+	"A client can read and write the whole volume, but has no vote and no copy, and cannot\n"
+	"change the members. A volume has 24 clients at most.\n"
+	"\n"
+	"Example: raftblk client add vol0 web1",
+};

@@ -1,0 +1,234 @@
+// SPDX-License-Identifier: GPL-2.0
+#include <errno.h>
+#include <fcntl.h>
+#include <glob.h>
+#include <stdio.h>
+#include <string.h>
+#include <sys/file.h>
+#include <sys/stat.h>
+#include <unistd.h>
+
+#include "../lib/error.h"
+#include "../lib/random.h"
+#include "../lib/text.h"
+#include "ticket.h"
+
+#define SUFFIX		".ticket"
+#define PATH_TEXT	96
+
+static char *ticket_path(const char *name, char *path)
+{
+	snprintf(path, PATH_TEXT, TICKETS "/%.32s" SUFFIX, name);
+	return path;
+}
+
+static char *key_path(const u8 *uuid, char *path)
+{
+	char text[37];
+
+	snprintf(path, PATH_TEXT, TICKETS "/%s.key", format_uuid(uuid, text));
+	return path;
+}
+
+/* ---- reading ---- */
+
+/* Return 0 or -errno.  -EBADMSG: the file has another length. */
+static int read_whole(const char *path, void *buf, size_t bytes)
+{
+	int err, fd = open(path, O_RDONLY | O_CLOEXEC);
+	ssize_t n;
+	char more;
+
+	if (fd < 0)
+		return -errno;
+	n = read(fd, buf, bytes);
+	err = n < 0 ? -errno : (size_t)n != bytes || read(fd, &more, 1) ? -EBADMSG : 0;
+	close(fd);
+	return err;
+}
+
+static int read_ticket(const char *name, struct raftblk_disk_ticket *t)
+{
+	struct raftblk_config config;
+	struct raftblk_super s;
+	char path[PATH_TEXT];
+	int err = read_whole(ticket_path(name, path), t, sizeof(*t));
+
+	if (!err && (raftblk_ticket_decode(t, &s, &config) || strcmp(s.name, name)))
+		err = -EBADMSG;
+	explicit_bzero(&s, sizeof(s));
+	return err;
+}
+
+bool ticket_exists(const char *name)
+{
+	char path[PATH_TEXT];
+
+	return !name_problem(name) && !access(ticket_path(name, path), F_OK);
+}
+
+int ticket_load(const char *name, struct raftblk_disk_ticket *t)
+{
+	char path[PATH_TEXT];
+	int err = read_ticket(name, t);
+
+	ticket_path(name, path);
+	if (err == -EBADMSG)
+		return fail(EXIT_ERROR, "%s is damaged, or is no ticket of this volume. Run 'raftblk detach %s'. "
+			    "Then remove this client on a member, add it again, and attach it", path, name);
+	return err ? fail(code_of(-err), "%s: %s", path, strerror(-err)) : EXIT_OK;
+}
+
+int ticket_each(int (*each)(const char *name, void *data), void *data)
+{
+	glob_t files;
+	int ret = 0;
+
+	if (glob(TICKETS "/*" SUFFIX, 0, NULL, &files))
+		return 0;
+	for (size_t i = 0; i < files.gl_pathc; i++) {
+		char *name = files.gl_pathv[i] + strlen(TICKETS "/");
+
+		name[strlen(name) - strlen(SUFFIX)] = 0;
+		if (!name_problem(name))
+			ret = each(name, data) ?: ret;
+	}
+	globfree(&files);
+	return ret;
+}
+
+struct wanted {
+	const u8 *uuid;
+	struct raftblk_disk_ticket *found;
+};
+
+static int take_if_wanted(const char *name, void *data)
+{
+	struct raftblk_disk_ticket t;
+	struct wanted *w = data;
+	bool same = !read_ticket(name, &t) && !memcmp(t.uuid, w->uuid, sizeof(t.uuid));
+
+	if (same)
+		*w->found = t;
+	explicit_bzero(&t, sizeof(t));
+	return same;
+}
+
+bool ticket_find(const u8 *uuid, struct raftblk_disk_ticket *t)
+{
+	return ticket_each(take_if_wanted, &(struct wanted){ uuid, t });
+}
+
+/* ---- writing ---- */
+
+/* udev renews a ticket at any time, and must not bring a deleted one back.  Return a descriptor. */
+static int lock_folder(void)
+{
+	bool made = !mkdir(TICKETS, 0755);
+	int err, fd = made || errno == EEXIST ? open(TICKETS, O_RDONLY | O_CLOEXEC) : -1;
+
+	if (fd < 0)
+		return -errno;
+	if (!flock(fd, LOCK_EX) && !(made && syncfs(fd)))
+		return fd;
+	err = -errno;
+	close(fd);
+	return err;
+}
+
+/* Sync and unlock the folder.  @err: of the change of @path.  Return an exit code. */
+static int unlock_folder(int folder, const char *path, int err)
+{
+	if (folder >= 0) {
+		if (!err && fsync(folder))
+			err = -errno;
+		close(folder);
+	}
+	return err ? fail(code_of(-err), "cannot write %s: %s", path, strerror(-err)) : EXIT_OK;
+}
+
+static int write_all(int fd, const char *buf, size_t bytes)
+{
+	for (ssize_t n; bytes; buf += n, bytes -= n) {
+		n = write(fd, buf, bytes);
+		if (n < 0)
+			return -errno;
+	}
+	return fsync(fd) ? -errno : 0;
+}
+
+static int replace_file(const char *path, const void *buf, size_t bytes)
+{
+	char draft[PATH_TEXT + 4];
+	int err, fd;
+
+	snprintf(draft, sizeof(draft), "%s.new", path);
+	unlink(draft);
+	fd = open(draft, O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, 0600);
+	if (fd < 0)
+		return -errno;
+	err = write_all(fd, buf, bytes);
+	close(fd);
+	if (!err && rename(draft, path))
+		err = -errno;
+	if (err)
+		unlink(draft);
+	return err;
+}
+
+int ticket_key(const u8 *uuid, u8 *private_key)
+{
+	char path[PATH_TEXT];
+	int folder = lock_folder(), err = min(folder, 0);
+
+	key_path(uuid, path);
+	if (!err && read_whole(path, private_key, RAFTBLK_KEY_LEN)) {
+		get_random_bytes(private_key, RAFTBLK_KEY_LEN);
+		err = replace_file(path, private_key, RAFTBLK_KEY_LEN);
+	}
+	return unlock_folder(folder, path, err);
+}
+
+int ticket_store(const struct raftblk_disk_ticket *t)
+{
+	char path[PATH_TEXT];
+	int folder = lock_folder(), ret;
+
+	ticket_path((const char *)t->name, path);
+	ret = unlock_folder(folder, path, folder < 0 ? folder : replace_file(path, t, sizeof(*t)));
+	if (!ret)
+		unlink(key_path(t->uuid, path));
+	return ret;
+}
+
+static bool is_renewed_by(const struct raftblk_disk_ticket *old, const struct raftblk_disk_ticket *t)
+{
+	return !memcmp(old->uuid, t->uuid, sizeof(t->uuid)) && old->client.id == t->client.id &&
+	       le64_to_cpu(old->view.config_index) <= le64_to_cpu(t->view.config_index) &&
+	       memcmp(old, t, sizeof(*t));
+}
+
+int ticket_renew(const struct raftblk_disk_ticket *t)
+{
+	const char *name = (const char *)t->name;
+	struct raftblk_disk_ticket old;
+	char path[PATH_TEXT];
+	int folder = lock_folder(), err = min(folder, 0);
+
+	ticket_path(name, path);
+	if (!err && !read_ticket(name, &old) && is_renewed_by(&old, t))
+		err = replace_file(path, t, sizeof(*t));
+	explicit_bzero(&old, sizeof(old));
+	return unlock_folder(folder, path, err);
+}
+
+int ticket_delete(const char *name)
+{
+	char path[PATH_TEXT];
+	int folder = lock_folder(), err = min(folder, 0);
+
+	ticket_path(name, path);
+	if (!err && unlink(path) && errno != ENOENT)
+		err = -errno;
+	return unlock_folder(folder, path, err);
+}

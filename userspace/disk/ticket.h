@@ -1,0 +1,39 @@
+/* SPDX-License-Identifier: GPL-2.0 */
+/* The files of a client: its ticket, and its key until it has a ticket. */
+#ifndef RAFTBLK_TOOL_TICKET_H
+#define RAFTBLK_TOOL_TICKET_H
+
+#include "../../kernel/core/format/clients.h"
+
+/* On the root filesystem, because raftblk-generator looks for them. */
+#define TICKETS		"/etc/raftblk"
+
+/* Is there a file for the volume @name, even a damaged one? */
+bool ticket_exists(const char *name);
+
+/* Call @each with the name of each volume that has one.  Return its last result that is not 0. */
+int ticket_each(int (*each)(const char *name, void *data), void *data);
+
+/* Find the ticket of the volume with this UUID.  Erase @t. */
+bool ticket_find(const u8 *uuid, struct raftblk_disk_ticket *t);
+
+/* These return EXIT_OK, or an exit code after an error message.  What they write is durable. */
+
+/* Erase @t. */
+int ticket_load(const char *name, struct raftblk_disk_ticket *t);
+
+/*
+ * Get the private key with which this machine attaches to a volume.  The first call makes it.  A
+ * token serves only the first key that uses it, so the key has to outlast an interruption.
+ */
+int ticket_key(const u8 *uuid, u8 *private_key);
+
+/* Store the answer to ATTACH, which has the key from now on. */
+int ticket_store(const struct raftblk_disk_ticket *t);
+
+/* Store a newer view.  This does nothing if the file is gone, or is that of another client. */
+int ticket_renew(const struct raftblk_disk_ticket *t);
+
+int ticket_delete(const char *name);
+
+#endif /* RAFTBLK_TOOL_TICKET_H */
