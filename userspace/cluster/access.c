@@ -95,16 +95,24 @@ static bool has_arrived(struct json_object *vol, const void *change)
 	return j_bool(who, "fenced") == (c->kind == RAFTBLK_CHANGE_FENCE);
 }
 
-/* Change the volume itself, and then its first @shards shards. */
-static int change(const struct access *x, u32 shards, struct raftblk_change *c)
+static int change_root(const struct access *x, struct raftblk_change *c)
 {
-	for (u32 shard = 0; shard <= shards; shard++) {
+	int err = ask_group(x, 0, c);
+
+	if (err)
+		return explain(x, 0, err);
+	arrival_await(x->nl, x->name, ARRIVAL_MS, has_arrived, c);
+	return EXIT_OK;
+}
+
+static int change_shards(const struct access *x, struct raftblk_change *c)
+{
+	for (u32 shard = 1; shard <= x->shards; shard++) {
 		int err = ask_group(x, shard, c);
 
 		if (err)
 			return explain(x, shard, err);
 	}
-	arrival_await(x->nl, x->name, ARRIVAL_MS, has_arrived, c);
 	return EXIT_OK;
 }
 
@@ -116,6 +124,24 @@ int access_parse_shared(const char *text, bool *shared)
 	if (!*shared && strcmp(text, "no"))
 		return fail(EXIT_USAGE, "shared is yes or no, not '%s'", text);
 	return EXIT_OK;
+}
+
+/* The root has decided which writer stays, and the shards have to keep the same one. */
+static int unshare_shards(const struct access *x, struct raftblk_change *c)
+{
+	struct json_object *vol;
+	bool knows;
+	int ret = member_volume(x->nl, x->name, &vol);
+
+	if (ret)
+		return ret;
+	knows = j_bool(vol, "quorum") && !j_bool(vol, "fault") && !j_bool(vol, "shared");
+	c->to = j_u64(vol, "owner");
+	json_object_put(vol);
+	if (!knows)
+		return fail(EXIT_ERROR, "%s: this member does not know yet which machine may go on writing. The "
+			    "command is not finished; run it again, here or on another member", x->name);
+	return change_shards(x, c);
 }
 
 int access_share(struct nl *nl, const char *volume, bool shared)
@@ -132,8 +158,10 @@ int access_share(struct nl *nl, const char *volume, bool shared)
 	if (shared && service_state(volume))
 		return fail(EXIT_ERROR, "%s has a service, which relies on being its only writer; first run "
 			    "'raftblk service remove %s' on all machines", volume, volume);
-	/* The next open tells the shards that the volume is shared. */
-	ret = change(&x, shared ? 0 : x.shards, &c);
+	ret = change_root(&x, &c);
+	/* That the volume is shared, the shards learn from the next open. */
+	if (!ret && !shared && x.shards)
+		ret = unshare_shards(&x, &c);
 	if (!ret && shared)
 		fprintf(stderr, "%s is shared: all machines can write to it at the same time. Use it only with a "
 			"cluster filesystem such as OCFS2 or GFS2. ext4 or XFS that is mounted on two machines "
@@ -155,7 +183,7 @@ int access_fence(struct nl *nl, const char *volume, u32 id)
 	if (x.client && (id != x.self || x.shards))
 		return fail(EXIT_ERROR, "%s: " ASK_NEEDS_MEMBER, x.name);
 	c.by = x.self;
-	return change(&x, x.shards, &c);
+	return change_root(&x, &c) ?: change_shards(&x, &c);
 }
 
 int access_shut_out(struct nl *nl, const char *volume, u32 id)

@@ -17,6 +17,8 @@
 static const struct reason not_attached[] = {
 	{ ENOKEY, "that machine does not know this token. It is wrong, or its client was removed; "
 		  "'raftblk client list' on a member shows the clients" },
+	{ EKEYEXPIRED, "the token has ended, because a member was removed or the key was changed before it "
+		       "was used; 'raftblk client add' with the same name prints a new one" },
 	{ EUSERS, "the token was already used, by another machine or before a 'raftblk detach', and "
 		  "serves only once; " ADD_AGAIN },
 	{ 0, NULL }
@@ -35,11 +37,12 @@ static const struct reason not_answered[] = {
 
 static int explain(const struct ask *q, int err)
 {
+	const char *why = reason(not_attached, err) ?: common_reason(q, err);
 	char text[ADDRESS_TEXT];
 
 	return fail(code_of(-err), "%s%s: %s", address_format(&q->remote, text),
 		    q->redirected ? " (the leader)" : "",
-		    reason(not_attached, err) ?: common_reason(q, err) ?: reason(not_answered, err));
+		    why ?: reason(not_answered, err));
 }
 
 /* The name becomes part of a path and of a unit's name, so it has to be a usual one. */
@@ -90,7 +93,7 @@ int ask_attach(const struct attach *a, struct raftblk_disk_ticket *t)
 	memcpy(q.secrets.first, a->token.key, sizeof(q.secrets.first));
 	memcpy(q.secrets.private_key, a->private_key, sizeof(q.secrets.private_key));
 	/* Even a member that does not know the token may only be behind. */
-	for (u32 i = 0; i < a->nr && ret && err != -EUSERS; i++) {
+	for (u32 i = 0; i < a->nr && ret && err != -EUSERS && err != -EKEYEXPIRED; i++) {
 		err = ask_one(&q, &a->remote[i]);
 		ret = err ? explain(&q, err) : take_ticket(&q, t);
 	}

@@ -125,7 +125,7 @@ static bool leader_may_change(const struct ask *q, int err)
 {
 	if (!q->asked || passes(q, err))
 		return true;
-	/* An answer of this machine's member about itself does not change.  A copy is not needed. */
+	/* An answer of this machine's member about itself does not change, but a shard goes on. */
 	return q->answered && (err == -EPERM || err == -EIO) &&
 	       (q->shard || memcmp(q->remote.ip, q->local.ip, sizeof(q->local.ip)));
 }
@@ -226,7 +226,8 @@ static int ask_leader(struct nl *nl, const char *volume, struct ask *q, struct r
 		return 0;
 	if (err)
 		explain_change(q, c, err, nl->error);
-	else if (!q->shard && !q->by_client && q->answer.ctx > raftblk_keys_version(&q->secrets.keys))
+	else if (!q->shard && !q->by_client &&
+		 q->answer.ctx > raftblk_keys_version(&q->secrets.keys))
 		arrival_await(nl, volume, ARRIVAL_MS, has_keys, &q->answer.ctx);
 	return no_copy_answers(q, err) ? -EHOSTUNREACH : err;
 }

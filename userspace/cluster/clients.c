@@ -40,7 +40,9 @@ static bool is_gone(struct json_object *vol, const void *id)
 
 int clients_add(struct nl *nl, struct json_object *vol, const char *name, struct token *t)
 {
-	struct raftblk_change c = { .kind = RAFTBLK_CHANGE_CLIENT, .client_op = RAFTBLK_CLIENT_ADD };
+	struct raftblk_change c = {
+		.kind = RAFTBLK_CHANGE_CLIENT, .client_op = RAFTBLK_CLIENT_ADD,
+	};
 	const char *volume = j_str(vol, "name");
 	int err;
 

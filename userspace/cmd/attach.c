@@ -124,7 +124,8 @@ static int attach(struct nl *nl, struct attach *at, struct raftblk_disk_ticket *
 			    "machine loads the installed one");
 	ret = check_not_member(nl, at->token.uuid);
 	if (!ret)
-		ret = ticket_find(at->token.uuid, t) ? attach_again(nl, at, t) : attach_first(nl, at, t);
+		ret = ticket_find(at->token.uuid, t) ? attach_again(nl, at, t) :
+						       attach_first(nl, at, t);
 	if (ret)
 		return ret;
 	ret = attached_up(nl, name);

@@ -65,7 +65,7 @@ static bool names_member(struct json_object *vol, const char *text)
 	return false;
 }
 
-/* Set @id to the client called @text, or to 0.  To fence the wrong machine would protect nothing. */
+/* Set @id to the client called @text, or to 0.  Never guess which machine to fence. */
 static int find_client(const char *volume, const char *text, u32 *id)
 {
 	struct json_object *all = NULL, *vol;

@@ -201,7 +201,8 @@ int ticket_store(const struct raftblk_disk_ticket *t)
 	return ret;
 }
 
-static bool is_renewed_by(const struct raftblk_disk_ticket *old, const struct raftblk_disk_ticket *t)
+static bool is_renewed_by(const struct raftblk_disk_ticket *old,
+			  const struct raftblk_disk_ticket *t)
 {
 	return !memcmp(old->uuid, t->uuid, sizeof(t->uuid)) && old->client.id == t->client.id &&
 	       le64_to_cpu(old->view.config_index) <= le64_to_cpu(t->view.config_index) &&

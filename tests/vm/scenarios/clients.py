@@ -74,8 +74,8 @@ def locking(lab):
     for holds, wants in (n4, n1), (n1, n4):
         holder = holds.spawn(f'raftblk lock {VOLUME} job -- sh -c "echo held; cat"')
         expect('it holds the lock', next(holder.lines(60 * lab.patience())), 'held')
-        expect('a second holder', wants.raftblk('lock', VOLUME, 'job', '-n', '-E', '77', '--', 'true',
-                                                check=False).rc, 77)
+        second = wants.raftblk('lock', VOLUME, 'job', '-n', '-E', '77', '--', 'true', check=False)
+        expect('a second holder', second.rc, 77)
         holder.close_stdin()
         holder.wait(60 * lab.patience(), check=True)
 
@@ -113,6 +113,9 @@ def removing(lab):
     addresses, token = add(n1, 'n4')
     refuses(attach(n4, addresses, token, check=False), "first run 'raftblk detach")
     n4.raftblk('detach', VOLUME)
+    n1.raftblk('key', 'rotate', VOLUME)
+    refuses(attach(n4, addresses, token, check=False), 'the token has ended')
+    addresses, token = add(n1, 'n4')
     attach(n4, addresses, token)
     expect('what the new client reads', words_on(n4), ['four', 'three'])
     n4.raftblk('detach', VOLUME)

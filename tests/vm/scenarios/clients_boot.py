@@ -91,7 +91,8 @@ def outliving(lab, token):
 
 
 def run(lab):
-    lab.allow(*CUT_OFF_SAYS, *REMOVED_SAYS, r'^(EXT4-fs|JBD2)\b.*\b[Ee]rror', r'^EXT4-fs .*data loss')
+    lab.allow(*CUT_OFF_SAYS, *REMOVED_SAYS, r'^(EXT4-fs|JBD2)\b.*\b[Ee]rror',
+              r'^EXT4-fs .*data loss')
     form(lab, '16M', members=[1, 2, 3])
     token = type_in(lab, 'Attach a machine')
     type_in(lab, 'Use the volume')
