@@ -7,6 +7,7 @@
 #include "../lib/json.h"
 #include "../module/features.h"
 #include "../module/nl.h"
+#include "../module/shard.h"
 #include "../module/volume.h"
 #include "arrival.h"
 #include "ask.h"
@@ -42,16 +43,21 @@ int election_set(struct nl *nl, const char *volume, bool paxos)
 	struct raftblk_change c = { .kind = RAFTBLK_CHANGE_ELECTION, .paxos = paxos };
 	const char *election = paxos ? "paxos" : "raft";
 	struct json_object *vol;
+	char name[SHARD_NAME];
 	bool known;
+	u32 shards;
 	int err = member_volume(nl, volume, &vol);
 
 	if (err)
 		return err;
 	known = features_may_ask(vol, RAFTBLK_FEATURE_PAXOS);
+	shards = j_u64(vol, "shards");
 	json_object_put(vol);
 	if (!known)
 		return paxos ? refuse_not_upgraded(volume) : EXIT_OK;
-	err = ask_change(nl, volume, &c);
+	/* The root comes last, so that 'raftblk status' shows the setting only if all have it. */
+	for (u32 shard = shards + 1; shard-- && !err; )
+		err = ask_change(nl, shard_name(volume, shard, name), &c);
 	if (err == -EOPNOTSUPP)
 		return refuse_not_upgraded(volume);
 	if (err)

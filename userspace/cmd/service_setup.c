@@ -12,6 +12,7 @@
 #include "../lib/json.h"
 #include "../lib/text.h"
 #include "../module/nl.h"
+#include "../module/volume.h"
 #include "../service/service.h"
 #include "parse.h"
 #include "service_setup.h"
@@ -369,9 +370,8 @@ static int check_free(const struct service *s, const struct service_units *u)
 	return EXIT_OK;
 }
 
-/* Only the target may start them.  Some units cannot be disabled, and need not be. */
 /* A service relies on the volume to keep other machines out.  The volume need not be up yet. */
-static int check_not_shared(const struct service *s)
+static int check_volumes(const struct service *s)
 {
 	struct json_object *all;
 	int ret = EXIT_OK;
@@ -382,7 +382,10 @@ static int check_not_shared(const struct service *s)
 	for (unsigned int i = 0; i < s->nr_volumes && !ret; i++) {
 		if (nl_get(&nl, s->volume[i], &all))
 			continue;
-		if (j_bool(json_object_array_get_idx(all, 0), "shared"))
+		if (member_is_client(json_object_array_get_idx(all, 0)))
+			ret = fail(EXIT_ERROR, "this machine is only a client of %s, and a service needs a "
+				   "member; run this command on the members", s->volume[i]);
+		else if (j_bool(json_object_array_get_idx(all, 0), "shared"))
 			ret = fail(EXIT_ERROR, "%s is shared, so nothing would keep the service from running "
 				   "on two machines; first run 'raftblk set %s shared=no'", s->volume[i],
 				   s->volume[i]);
@@ -392,6 +395,7 @@ static int check_not_shared(const struct service *s)
 	return ret;
 }
 
+/* Only the target may start them.  Some units cannot be disabled, and need not be. */
 static void stop_units(const struct service *s, const struct service_parts *parts)
 {
 	char layer[SERVICE_WORDS];
@@ -420,7 +424,7 @@ int service_set_up(const char *name, const struct args *a)
 	int ret;
 
 	service_init(&s, name);
-	ret = parse_settings(&s, a) ?: parse_volumes(&s, a) ?: check_not_shared(&s) ?:
+	ret = parse_settings(&s, a) ?: parse_volumes(&s, a) ?: check_volumes(&s) ?:
 	      find_parts(&s, a, &parts) ?: parse_mounts(&s, a);
 	if (ret)
 		return ret;

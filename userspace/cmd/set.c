@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: GPL-2.0
 /* set: change settings of a volume or of this member. */
+#include <errno.h>
 #include <stdio.h>
 #include <string.h>
 
@@ -14,6 +15,7 @@
 #include "../lib/size.h"
 #include "../module/command.h"
 #include "../module/nl.h"
+#include "../module/shard.h"
 #include "../module/volume.h"
 #include "args.h"
 #include "verbs.h"
@@ -89,11 +91,11 @@ static int put_setting(struct nl_settings *s, const char *setting)
  * Keep the settings in the volume's configuration, which takes a majority.  They are taken from
  * the module, because one rate may have changed the other.
  */
-static int keep_settings(struct nl *nl, const struct args *a, const struct nl_settings *s)
+static int keep_settings(struct nl *nl, const char *name, const struct nl_settings *s)
 {
 	struct raftblk_change c = { .kind = RAFTBLK_CHANGE_TUNE };
 	struct json_object *vol;
-	int ret = member_volume(nl, a->pos[0], &vol);
+	int ret = member_volume(nl, name, &vol);
 
 	if (ret)
 		return ret;
@@ -106,12 +108,68 @@ static int keep_settings(struct nl *nl, const struct args *a, const struct nl_se
 	c.member.rate_min = j_u64(vol, "rate_min");
 	c.member.rate_max = j_u64(vol, "rate_max");
 	json_object_put(vol);
-	ret = ask_change(nl, a->pos[0], &c);
+	ret = ask_change(nl, name, &c);
 	if (ret)
 		return fail(code_of(-ret), "%s: the setting applies on this machine until the volume is "
 			    "taken down, but may not have been stored: %s. To store it, run this command "
-			    "again", a->pos[0], nl->error);
+			    "again", name, nl->error);
 	return EXIT_OK;
+}
+
+static int set_read_mode(struct nl *nl, const char *volume, u32 shard, bool quorum_reads)
+{
+	struct raftblk_change c = {
+		.kind = RAFTBLK_CHANGE_TUNE,
+		.tune = RAFTBLK_TUNE_READ_MODE,
+		.quorum_reads = quorum_reads,
+	};
+	struct json_object *overview, *holder;
+	char name[SHARD_NAME];
+	int err = shard_overview(nl, volume, shard, &overview);
+
+	if (err)
+		return fail(code_of(-err), "%s: %s", volume, nl->error);
+	/* The change has to name a member, whichever it is. */
+	j_for_each(holder, j_get(overview, "holders"))
+		c.to = j_u64(holder, "id");
+	json_object_put(overview);
+	err = c.to ? ask_change(nl, shard_name(volume, shard, name), &c) : -EHOSTUNREACH;
+	if (err)
+		return fail(code_of(-err), "%s: shard %u may not have the new read-mode: %s. Run this "
+			    "command again", volume, shard, !c.to ? "none of its copies answers" :
+			    err == -ENOENT ? "one of its copies has just moved" : nl->error);
+	return EXIT_OK;
+}
+
+/* Set the rates of this machine's copy, if it has one. */
+static int set_rates(struct nl *nl, const char *volume, u32 shard, struct nl_settings s)
+{
+	struct json_object *copy;
+	char name[SHARD_NAME];
+	bool works;
+
+	if (shard_copy(nl, volume, shard, &copy))
+		return EXIT_OK;
+	works = !j_bool(copy, "removed") && !j_bool(copy, "fault");
+	json_object_put(copy);
+	s.has_io_timeout = s.has_read_mode = false;
+	shard_name(volume, shard, name);
+	return works ? nl_set(nl, name, &s) ?: keep_settings(nl, name, &s) : EXIT_OK;
+}
+
+/* Shards need no timeout of their own, because all requests obey that of the root. */
+static int tune(struct nl *nl, struct json_object *vol, const struct nl_settings *s)
+{
+	const char *name = j_str(vol, "name");
+	int ret = nl_set(nl, name, s) ?: keep_settings(nl, name, s);
+
+	for (u32 shard = 1; shard <= j_u64(vol, "shards") && !ret; shard++) {
+		if (s->has_rate_min || s->has_rate_max)
+			ret = set_rates(nl, name, shard, *s);
+		if (s->has_read_mode && !ret)
+			ret = set_read_mode(nl, name, shard, s->quorum_reads);
+	}
+	return ret;
 }
 
 static int unnamed_set(const struct args *a)
@@ -124,6 +182,7 @@ static int run_set(const struct args *a)
 	struct nl_settings s = { 0 };
 	bool elects = false, tunes = false, paxos = false, shares = false, shared = false;
 	bool ciphers = false, encrypt = true;
+	struct json_object *vol = NULL;
 	struct nl nl;
 	int ret = EXIT_OK;
 
@@ -148,15 +207,17 @@ static int run_set(const struct args *a)
 	ret = nl_open(&nl, false);
 	if (ret)
 		return ret;
+	ret = member_own_volume(&nl, a->pos[0], &vol);
 	/* These come first, because they have an effect even without a majority. */
-	if (tunes)
-		ret = nl_set(&nl, a->pos[0], &s) ?: keep_settings(&nl, a, &s);
+	if (tunes && !ret)
+		ret = tune(&nl, vol, &s);
 	if (elects && !ret)
 		ret = election_set(&nl, a->pos[0], paxos);
 	if (shares && !ret)
 		ret = access_share(&nl, a->pos[0], shared);
 	if (ciphers && !ret)
 		ret = keys_set_encrypt(&nl, a->pos[0], encrypt);
+	json_object_put(vol);
 	nl_close(&nl);
 	return ret;
 }
@@ -198,6 +259,9 @@ const struct verb set_verb = {
 	"the command fails, and the settings apply only on this machine, until the volume\n"
 	"is taken down; election, shared and encrypt stay as they were. 'raftblk status\n"
 	"--settings' shows them.\n"
+	"\n"
+	"With shards, each copy on this machine gets the rates for itself. A copy that comes\n"
+	"here later has the defaults, until you set the rates again.\n"
 	"\n"
 	"io-timeout also applies to requests that are waiting already, but not to reads\n"
 	"that this machine's own disk does not answer.\n"

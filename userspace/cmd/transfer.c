@@ -39,6 +39,7 @@ static void tell_leader(struct nl *nl, const char *name, u32 id, bool already)
 static int run_transfer(const struct args *a)
 {
 	struct raftblk_change c = { .kind = RAFTBLK_CHANGE_TRANSFER };
+	struct json_object *vol = NULL;
 	struct nl nl;
 	int err, ret;
 
@@ -47,10 +48,12 @@ static int run_transfer(const struct args *a)
 		ret = nl_open(&nl, false);
 	if (ret)
 		return ret;
-	err = ask_change(&nl, a->pos[0], &c);
+	ret = member_own_volume(&nl, a->pos[0], &vol);
+	json_object_put(vol);
+	err = ret ? 0 : ask_change(&nl, a->pos[0], &c);
 	if (err && err != -EALREADY)
 		ret = fail(code_of(-err), "%s: %s", a->pos[0], nl.error);
-	else
+	else if (!ret)
 		tell_leader(&nl, a->pos[0], c.to, err);
 	nl_close(&nl);
 	return ret;
@@ -65,5 +68,7 @@ const struct verb transfer_verb = {
 	"the new leader, and none fails.\n"
 	"\n"
 	"If a voter has the volume open for writing, leadership returns to it by itself.\n"
-	"So use this for volumes that are shared, or that nobody has open.",
+	"So use this for volumes that are shared, or that nobody has open.\n"
+	"\n"
+	"With shards, this is about the root. The shards keep their leaders.",
 };

@@ -3,6 +3,7 @@
 #include <errno.h>
 #include <stdio.h>
 
+#include "../../kernel/core/format/feature.h"
 #include "../cluster/ask.h"
 #include "../cluster/keys.h"
 #include "../lib/confirm.h"
@@ -11,6 +12,7 @@
 #include "../lib/text.h"
 #include "../module/features.h"
 #include "../module/nl.h"
+#include "../module/shard.h"
 #include "../module/volume.h"
 #include "args.h"
 #include "verbs.h"
@@ -82,6 +84,28 @@ static int upgrade_volume(struct nl *nl, const struct args *a, struct json_objec
 	return keys_list(nl, name);
 }
 
+/* This is done even if the root has all features, because an earlier command may have ended here. */
+static int upgrade_shards(struct nl *nl, struct json_object *vol)
+{
+	const char *volume = j_str(vol, "name");
+	char name[SHARD_NAME];
+
+	for (u32 shard = 1; shard <= j_u64(vol, "shards"); shard++) {
+		struct raftblk_change c = {
+			.kind = RAFTBLK_CHANGE_UPGRADE,
+			.features = features_from_json(j_get(vol, "offered_features")) &
+				    RAFTBLK_SHARD_FEATURES,
+		};
+		int err = ask_change(nl, shard_name(volume, shard, name), &c);
+
+		if (err)
+			return fail(code_of(-err), "%s: shard %u may lack features: %s. When 'raftblk status' "
+				    "says OK, run this command again", volume, shard,
+				    c.who ? "one of its copies does not answer" : nl->error);
+	}
+	return EXIT_OK;
+}
+
 static int run_upgrade(const struct args *a)
 {
 	struct json_object *vol;
@@ -90,9 +114,9 @@ static int run_upgrade(const struct args *a)
 
 	if (ret)
 		return ret;
-	ret = member_volume(&nl, a->pos[0], &vol);
+	ret = member_own_volume(&nl, a->pos[0], &vol);
 	if (!ret) {
-		ret = upgrade_volume(&nl, a, vol);
+		ret = upgrade_volume(&nl, a, vol) ?: upgrade_shards(&nl, vol);
 		json_object_put(vol);
 	}
 	nl_close(&nl);

@@ -20,6 +20,7 @@
 #include "args.h"
 #include "parse.h"
 #include "verbs.h"
+#include "verify.h"
 
 #define LOOK_MS		300		/* time between looks at the progress */
 
@@ -124,55 +125,85 @@ static bool is_left(void)
 	return interrupted || (out.revents & (POLLERR | POLLHUP));
 }
 
-static int wait_end(struct nl *nl, const char *name, bool json)
+bool verify_is_interrupted(void)
+{
+	return interrupted;
+}
+
+struct json_object *verify_await(struct nl *nl, const char *name, u64 before, u64 after)
 {
 	struct json_object *vol, *v;
-	int ret;
 
 	for (;;) {
 		v = get_verify(nl, name, &vol);
 		if (!v)
-			return EXIT_ERROR;
-		progress_show("comparing", j_u64(v, "done"), j_u64(v, "total"), true);
+			return NULL;
+		progress_show("comparing", before + j_u64(v, "done"), before + j_u64(v, "total") + after,
+			      true);
 		if (!j_bool(v, "running"))
 			break;
 		json_object_put(vol);
 		if (is_left())
 			nl_verify_stop(nl, name);
 	}
+	json_object_get(v);
+	json_object_put(vol);
+	return v;
+}
+
+int verify_report(struct json_object *v, bool json)
+{
 	progress_end();
 	if (json)
 		j_print(v);
 	else
 		show_end(v);
-	ret = j_s64(v, "status") || j_u64(v, "differ") != j_u64(v, "mended") || j_u64(v, "skipped") ?
-	      EXIT_ERROR : EXIT_OK;
-	json_object_put(vol);
-	return ret;
+	return j_s64(v, "status") || j_u64(v, "differ") != j_u64(v, "mended") || j_u64(v, "skipped") ?
+	       EXIT_ERROR : EXIT_OK;
 }
 
-static int confirm_rewrite(struct nl *nl, const char *name, u32 node)
+static int confirm_rewrite(struct json_object *vol, u32 node)
 {
-	struct json_object *vol;
 	char warning[300] = "";
-	int ret = member_volume(nl, name, &vol);
 
-	if (ret)
-		return ret;
 	text_add(warning, sizeof(warning), "Blocks that differ on node %u get the data of this machine, "
 		 "node %" PRIu64 ".\nIf node %u has the right data, that data is lost.", node,
 		 j_u64(vol, "node_id"), node);
-	ret = confirm_name(warning, "volume", j_str(vol, "name"));
-	json_object_put(vol);
+	return confirm_name(warning, "volume", j_str(vol, "name"));
+}
+
+static bool waits(const struct args *a)
+{
+	return !a->opt[OPT_STOP] && !a->opt[OPT_NO_WAIT];
+}
+
+static int verify_members(struct nl *nl, const struct args *a, u32 rewrite)
+{
+	int ret, err = a->opt[OPT_STOP] ? nl_verify_stop(nl, a->pos[0]) :
+		       nl_verify(nl, a->pos[0], a->opt[OPT_REPAIR], rewrite);
+	struct json_object *v;
+
+	if (err && (err != -EREMOTE || !a->opt[OPT_IF_LEADER]))
+		return fail(code_of(-err), "%s: %s", a->pos[0], nl->error);
+	if (err && a->opt[OPT_JSON])
+		puts("null");
+	if (!err && rewrite && !a->opt[OPT_JSON])
+		printf("Blocks that differ on node %u are rewritten with this member's data.\n",
+		       rewrite);
+	if (err || !waits(a))
+		return EXIT_OK;
+	v = verify_await(nl, a->pos[0], 0, 0);
+	ret = v ? verify_report(v, a->opt[OPT_JSON]) : EXIT_ERROR;
+	json_object_put(v);
 	return ret;
 }
 
 static int run_verify(const struct args *a)
 {
-	bool wait = !a->opt[OPT_STOP] && !a->opt[OPT_NO_WAIT];
+	struct json_object *vol = NULL;
+	int ret = EXIT_OK;
 	u32 rewrite = 0;
 	struct nl nl;
-	int err, ret = EXIT_OK;
 
 	if (a->opt[OPT_REWRITE] && (a->opt[OPT_REPAIR] || a->opt[OPT_STOP]))
 		return fail(EXIT_USAGE, "--rewrite cannot be combined with --repair or --stop");
@@ -185,25 +216,15 @@ static int run_verify(const struct args *a)
 		ret = nl_open(&nl, false);
 	if (ret)
 		return ret;
-	if (rewrite && !a->opt[OPT_YES])
-		ret = confirm_rewrite(&nl, a->pos[0], rewrite);
-	if (ret) {
-		nl_close(&nl);
-		return ret;
-	}
-	if (wait)
+	ret = member_own_volume(&nl, a->pos[0], &vol);
+	if (!ret && rewrite && !a->opt[OPT_YES])
+		ret = confirm_rewrite(vol, rewrite);
+	if (!ret && waits(a))
 		catch_signals();
-	err = a->opt[OPT_STOP] ? nl_verify_stop(&nl, a->pos[0]) :
-	      nl_verify(&nl, a->pos[0], a->opt[OPT_REPAIR], rewrite);
-	if (err && (err != -EREMOTE || !a->opt[OPT_IF_LEADER]))
-		ret = fail(code_of(-err), "%s: %s", a->pos[0], nl.error);
-	else if (err && a->opt[OPT_JSON])
-		puts("null");
-	if (!err && rewrite && !a->opt[OPT_JSON])
-		printf("Blocks that differ on node %u are rewritten with this member's data.\n",
-		       rewrite);
-	if (!err && wait)
-		ret = wait_end(&nl, a->pos[0], a->opt[OPT_JSON]);
+	if (!ret)
+		ret = j_get(vol, "shards") ? verify_shards(&nl, a, vol, rewrite) :
+					     verify_members(&nl, a, rewrite);
+	json_object_put(vol);
 	nl_close(&nl);
 	return ret;
 }
@@ -243,6 +264,10 @@ const struct verb verify_verb = {
 	"the leader with 'raftblk transfer'. Then run this there, for each other member:\n"
 	"\n"
 	"    raftblk verify vol0 --rewrite 2\n"
+	"\n"
+	"With shards, run this on any machine. It leads and compares each shard of which it\n"
+	"has a copy, one after the other, and says where to run the command for the rest.\n"
+	"With --if-leader it takes only the shards that it leads already.\n"
 	"\n"
 	"To do this every month, run on every member:\n"
 	"\n"

@@ -4,6 +4,7 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "../../kernel/core/format/clients.h"
 #include "../../kernel/core/format/writers.h"
 #include "../lib/address.h"
 #include "../lib/clock.h"
@@ -70,6 +71,13 @@ static struct json_object *super_json(const struct raftblk_super *s, int copy)
 		add_str(j, raftblk_super_is_log(s) ? "member_path" : "log_path", s->other_path);
 		add_u64(j, "starts", s->starts);
 	}
+	if (s->shards) {
+		add_u64(j, "shards", s->shards);
+		add_u64(j, "copies", s->copies);
+		add_u64(j, "shard", s->shard);
+	}
+	if (s->shards && !s->shard)
+		add_u64(j, "shard_sectors", s->shard_sectors);
 	return j;
 }
 
@@ -107,6 +115,8 @@ static struct json_object *config_json(const struct raftblk_config *c)
 		json_object_object_add(jm, "flags", jf);
 		if (m->replaces)
 			add_u64(jm, "replaces", m->replaces);
+		if (m->machine)
+			add_u64(jm, "machine", m->machine);
 		add_addr(jm, "address", &m->addr);
 		add_uuid(jm, "incarnation", m->incarnation);
 		json_object_array_add(members, jm);
@@ -169,6 +179,7 @@ static void add_sections(struct json_object *ckpt, const struct raftblk_sections
 		[RAFTBLK_SECTION_NOTICE] = "notice", [RAFTBLK_SECTION_ELECTION] = "election",
 		[RAFTBLK_SECTION_WRITERS] = "writers",
 		[RAFTBLK_SECTION_LOCKS] = "locks", [RAFTBLK_SECTION_KEYS] = "keys",
+		[RAFTBLK_SECTION_CLIENTS] = "clients", [RAFTBLK_SECTION_SHARDS] = "shards",
 	};
 	struct json_object *list = json_object_new_array();
 	const struct raftblk_disk_section *d = NULL;
@@ -191,6 +202,25 @@ static void add_bool(struct json_object *j, const char *name, bool value)
 	json_object_object_add(j, name, json_object_new_boolean(value));
 }
 
+/* Never show a token. */
+static void add_clients(struct json_object *ckpt, const struct raftblk_sections *s)
+{
+	const struct raftblk_disk_clients *all = raftblk_sections_clients(s);
+
+	for (const struct raftblk_disk_client *c = all->client; c < all->client + RAFTBLK_MAX_CLIENTS; c++) {
+		struct json_object *j;
+
+		if (!c->id)
+			continue;
+		j = json_object_new_object();
+		add_u64(j, "id", le32_to_cpu(c->id));
+		json_object_object_add(j, "name", json_object_new_string_len(c->name,
+				       strnlen(c->name, sizeof(c->name))));
+		add_bool(j, "attached", raftblk_key_is_set(c->key));
+		json_object_array_add(j_array(ckpt, "clients"), j);
+	}
+}
+
 static void add_writers(struct json_object *ckpt, const struct raftblk_snapshot *s)
 {
 	struct json_object *list;
@@ -208,6 +238,7 @@ static void add_writers(struct json_object *ckpt, const struct raftblk_snapshot 
 		add_bool(j, "fenced", raftblk_writer_is_banned(w));
 		add_u64(j, "version", w->version);
 		add_u64(j, "token", w->token);
+		add_u64(j, "nonce", w->nonce);
 		add_u64(j, "count", w->count);
 		json_object_array_add(list, j);
 	}
@@ -217,6 +248,7 @@ static void add_writers(struct json_object *ckpt, const struct raftblk_snapshot 
 
 static struct json_object *ckpt_json(const struct raftblk_ckpt *c)
 {
+	const __le64 *used = raftblk_sections_content(&c->applied.sections, RAFTBLK_SECTION_SHARDS);
 	struct json_object *j = json_object_new_object();
 	char text[TIME_TEXT];
 
@@ -244,6 +276,9 @@ static struct json_object *ckpt_json(const struct raftblk_ckpt *c)
 	add_promises(j, c);
 	add_sections(j, &c->applied.sections);
 	add_writers(j, &c->applied);
+	add_clients(j, &c->applied.sections);
+	if (used)
+		add_u64(j, "shard_sectors", le64_to_cpu(*used));
 	return j;
 }
 

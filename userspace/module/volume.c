@@ -24,6 +24,17 @@ int member_volume(struct nl *nl, const char *name, struct json_object **vol)
 	return EXIT_OK;
 }
 
+int member_own_volume(struct nl *nl, const char *name, struct json_object **vol)
+{
+	int ret = member_volume(nl, name, vol);
+
+	if (ret || !member_is_client(*vol))
+		return ret;
+	json_object_put(*vol);
+	*vol = NULL;
+	return fail(EXIT_ERROR, "%s: this machine is only a client; run this command on a member", name);
+}
+
 char *member_device(const char *name, u32 minor, char *path)
 {
 	char number[32];

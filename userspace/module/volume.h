@@ -14,6 +14,9 @@
  */
 int member_volume(struct nl *nl, const char *name, struct json_object **vol);
 
+/* The same, but refuse on a client. */
+int member_own_volume(struct nl *nl, const char *name, struct json_object **vol);
+
 /*
  * Name the device of a volume: /dev/raftblk/NAME, or /dev/raftblkN where udev does not make that.
  * @path: MEMBER_DEVICE bytes; returns it
