@@ -20,6 +20,7 @@
 
 #include "../cluster/ask.h"
 #include "../cluster/attached.h"
+#include "../disk/home.h"
 #include "../disk/mounts.h"
 #include "../disk/openers.h"
 #include "../lib/address.h"
@@ -31,6 +32,7 @@
 #include "../module/nl.h"
 #include "../module/volume.h"
 #include "../service/service.h"
+#include "../shard/machine.h"
 #include "../view/health.h"
 #include "args.h"
 #include "verbs.h"
@@ -84,7 +86,7 @@ static char *name_host(struct leave *l, u64 id, char host[ADDRESS_HOST])
 {
 	struct json_object *vol = get_volume(l);
 
-	member_host(member_find(vol, id), host);
+	member_user(vol, id, host);
 	json_object_put(vol);
 	return host;
 }
@@ -99,10 +101,10 @@ static bool is_stuck(struct leave *l, bool writes)
 	u64 reads = j_u64(j_get(vol, "stats"), "reads");
 	bool quorum = j_bool(vol, "quorum");
 
-	/* Without its disk, a member has no log that could move on. */
-	if (j_bool(vol, "diskless")) {
+	/* Without its disk, a member has no log that could move on.  That of a root has no data. */
+	if (j_bool(vol, "diskless") || j_u64(vol, "shards")) {
 		commit = j_u64(j_get(vol, "stats"), "writes");
-		quorum = j_u64(vol, "leader");
+		quorum = j_bool(vol, "diskless") ? j_u64(vol, "leader") : quorum;
 	}
 	json_object_put(vol);
 	if (commit != l->commit || (l->swap && reads != l->reads) || (quorum && !writes))
@@ -168,7 +170,8 @@ static u64 find_needy(struct leave *l)
 	u64 owner = j_bool(vol, "quorum") && !j_bool(vol, "fault") ? member_writer(vol, c.to) : 0;
 	int err = owner && !raftblk_is_client(c.to) ? ask_change(l->nl, l->name, &c) : 0;
 
-	if (err != -EHOSTDOWN && (!err || !health_needs_vote(vol)))
+	if (owner && err != -EHOSTDOWN && (!err || !health_needs_vote(vol)) &&
+	    !machine_is_needed(l->nl, vol))
 		owner = 0;
 	json_object_put(vol);
 	return owner;
@@ -341,6 +344,13 @@ static struct json_object *find_lost(struct nl *nl, const char *path)
 	return found;
 }
 
+static bool is_copy(const char *path)
+{
+	struct home_disk d;
+
+	return home_describe(path, &d) && d.super.shard;
+}
+
 /*
  * Find the volume by a name that the module knows, or by its lower device.  @unit: systemd's unit
  * is stopped, which succeeds if the device is gone.
@@ -358,6 +368,9 @@ static struct json_object *find_volume(struct nl *nl, const char *which, bool un
 			*ret = fail(EXIT_ERROR, "%s: %s", which, nl->error);
 		else if (!vol && lost && !unit)
 			*ret = fail(EXIT_ERROR, "%s does not exist; name the volume", which);
+		else if (!vol && !lost && !unit && is_copy(which))
+			*ret = fail(EXIT_ERROR, "%s holds the copy of a shard, which goes down only with "
+				    "the whole volume; name the volume", which);
 		else if (!vol)
 			printf("no volume is up on %s\n", which);
 	} else if (attached_is_down(nl, which)) {
@@ -421,7 +434,7 @@ const struct verb down_verb = {
 	"If the other members have a majority, they go on, and one of them leads. DEV is\n"
 	"the member's own device. Without --force, the command refuses if the volume is\n"
 	"open here, or if another machine has the volume open and needs this member for a\n"
-	"majority.\n"
+	"majority. With shards, the majority of each shard counts, and all copies go down.\n"
 	"\n"
 	"systemd uses --unmount. With this option, nothing is refused while this machine\n"
 	"shuts down. But if another machine has the volume open and needs this member, the\n"

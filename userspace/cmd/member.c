@@ -13,6 +13,7 @@
 #include "../lib/token.h"
 #include "../module/nl.h"
 #include "../module/volume.h"
+#include "../shard/machine.h"
 #include "../view/health.h"
 #include "../view/status.h"
 #include "args.h"
@@ -62,7 +63,8 @@ static int show_join(struct nl *nl, const struct request *q, struct json_object 
 	ret = keys_plain_token(nl, q->name, &t);
 	if (ret)
 		return ret;
-	printf("raftblk join %s DEVICE --addr ADDRESS", address_format(&self, addr));
+	printf("raftblk join %s %s --addr ADDRESS", address_format(&self, addr),
+	       j_u64(vol, "shards") ? "--vg GROUP" : "DEVICE");
 	if (role && strcmp(role, "voter"))
 		printf(" --role %s", role);
 	if (j_get(vol, "log_path"))
@@ -72,14 +74,33 @@ static int show_join(struct nl *nl, const struct request *q, struct json_object 
 	/* Not as an option, because sudo and the shell note commands. */
 	printf("\n%s\n", token_format(&t, TOKEN_JOIN, token));
 	if (isatty(STDOUT_FILENO))
-		fprintf(stderr, "\nRun the first line on the new machine, with its device and its address in place "
+		fprintf(stderr, "\nRun the first line on the new machine, with its %s and its address in place "
 			"of the words in capitals.\nIt asks for the token, which is the second line.%s\n",
+			j_u64(vol, "shards") ? "volume group" : "device",
 			q->node ? "\nThe new member replaces the old one as soon as it has caught up. "
 				  "Until then the old one stays a\nmember. If the device holds the old "
 				  "member, add --force, which overwrites its data." : "");
 	token_warn();
 	explicit_bzero(&t, sizeof(t));
 	explicit_bzero(token, sizeof(token));
+	return EXIT_OK;
+}
+
+/* Refuse what a volume with shards does not have: roles, and one machine in another's place. */
+static int check_shards(const struct request *q, struct json_object *vol, bool replace)
+{
+	const char *role = q->a->opt[OPT_ROLE], *name = j_str(vol, "name");
+
+	if (!j_u64(vol, "shards"))
+		return EXIT_OK;
+	if (role && (q->node || strcmp(role, "voter")))
+		return fail(EXIT_ERROR, "%s has shards, so each machine votes, and there are no roles. For a "
+			    "machine without copies, see 'raftblk client add'", name);
+	if (replace)
+		return fail(EXIT_ERROR, "%s has shards, so a machine is replaced in three steps. Add the new "
+			    "one, see 'raftblk member add %s'. Run 'raftblk balance %s --drain %u' there, and on "
+			    "the machines that it names. Then run 'raftblk member remove %s %u'", name, name,
+			    name, q->node, name, q->node);
 	return EXIT_OK;
 }
 
@@ -94,6 +115,8 @@ static int member_invite(struct nl *nl, const struct request *q)
 	if (q->node && !member_find(vol, q->node))
 		ret = fail(EXIT_ERROR, "%s: no member has the node id %u; 'raftblk status' lists "
 			   "them", q->name, q->node);
+	if (!ret)
+		ret = check_shards(q, vol, q->node);
 	status_members(vol);
 	if (!ret && q->node && !q->a->opt[OPT_YES] && health_needs_copy(vol, q->node, why))
 		ret = confirm_if_terminal(why, "volume", j_str(vol, "name"));
@@ -144,7 +167,10 @@ static int member_remove(struct nl *nl, const struct request *q)
 
 	if (ret)
 		return ret;
-	ret = confirm_less(q, vol, true);
+	if (j_u64(vol, "shards"))
+		ret = machine_check_removal(nl, vol, q->node);
+	if (!ret)
+		ret = confirm_less(q, vol, true);
 	if (!ret)
 		ret = request_change(nl, q, &c);
 	if (!ret)
@@ -153,14 +179,18 @@ static int member_remove(struct nl *nl, const struct request *q)
 	return ret;
 }
 
-static int confirm_demotion(struct nl *nl, const struct request *q)
+/* The shards get a new address first, so that the root shows it only when all of them have it. */
+static int prepare_set(struct nl *nl, const struct request *q, const struct raftblk_change *c)
 {
 	struct json_object *vol;
 	int ret = member_volume(nl, q->name, &vol);
 
 	if (ret)
 		return ret;
-	ret = confirm_less(q, vol, false);
+	if (j_u64(vol, "shards"))
+		ret = check_shards(q, vol, false) ?: machine_move(nl, vol, q->node, &q->addr);
+	else if (c->role == RAFTBLK_SET_LEARNER)
+		ret = confirm_less(q, vol, false);
 	json_object_put(vol);
 	return ret;
 }
@@ -169,12 +199,11 @@ static int member_set(struct nl *nl, const struct request *q)
 {
 	struct raftblk_change c = { .kind = RAFTBLK_CHANGE_SET, .member.addr = q->addr };
 	const char *role = q->a->opt[OPT_ROLE];
-	int ret = EXIT_OK;
+	int ret;
 
 	if (role)
 		c.role = strcmp(role, "voter") ? RAFTBLK_SET_LEARNER : RAFTBLK_SET_VOTER;
-	if (c.role == RAFTBLK_SET_LEARNER)
-		ret = confirm_demotion(nl, q);
+	ret = prepare_set(nl, q, &c);
 	if (!ret)
 		ret = request_change(nl, q, &c);
 	if (ret)
@@ -315,5 +344,8 @@ const struct verb member_verb = {
 	"asks for confirmation if one more failure could stop the volume after the change,\n"
 	"if only one copy of the data would be left, or if blocks are missing on this\n"
 	"machine that the removed or replaced member may have. Without a terminal, it only\n"
-	"warns.",
+	"warns.\n"
+	"\n"
+	"With shards, there are no roles and no 'replace'. A machine is removed only when\n"
+	"'raftblk balance --drain' has moved its copies.",
 };

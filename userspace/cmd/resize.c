@@ -10,7 +10,11 @@
 #include "../lib/size.h"
 #include "../lib/terminal.h"
 #include "../module/nl.h"
+#include "../module/shard.h"
 #include "../module/volume.h"
+#include "../shard/census.h"
+#include "../shard/form.h"
+#include "../shard/room.h"
 #include "args.h"
 #include "verbs.h"
 
@@ -45,22 +49,26 @@ static int explain_refusal(const char *name, u64 size, int err, unsigned int nod
  * An answer comes within seconds, but members may take much longer to make room.  So ask
  * again; they continue where they are.
  */
-static int ask_until(struct nl *nl, const struct args *a, u64 size, struct raftblk_change *c)
+static int ask_until(struct nl *nl, const char *volume, u32 shard, u64 size, bool assume_zero,
+		     struct raftblk_change *c)
 {
-	char what[48];
+	char what[48], group[SHARD_NAME];
 	int err;
 
 	for (;;) {
 		*c = (struct raftblk_change){
 			.kind = RAFTBLK_CHANGE_RESIZE,
 			.size = size / 512,
-			.assume_zero = a->opt[OPT_ASSUME_ZERO],
+			.assume_zero = assume_zero,
 		};
-		err = ask_change(nl, a->pos[0], c);
+		err = ask_change(nl, shard ? shard_name(volume, shard, group) : volume, c);
 		if (err != -ETIMEDOUT || !c->who)
 			break;
-		snprintf(what, sizeof(what), c->room ? "node %u is making room" : "asking node %u",
-			 c->who);
+		if (shard)
+			snprintf(what, sizeof(what), "making room in shard %u", shard);
+		else
+			snprintf(what, sizeof(what), c->room ? "node %u is making room" : "asking node %u",
+				 c->who);
 		progress_show(what, c->room * 512, size, true);
 	}
 	progress_end();
@@ -82,49 +90,159 @@ static void show_json(u64 size, int err, const struct raftblk_change *c)
 	json_object_put(j);
 }
 
-static int resize_volume(struct nl *nl, const struct args *a, u64 size)
+static int show_done(const struct args *a, u64 size)
 {
-	struct raftblk_change c;
 	char text[16];
-	int err;
 
-	if (size % 4096)
-		return fail(EXIT_ERROR, "%llu bytes are not a multiple of 4 KiB; give a size such as 10G or "
-			    "+2T", (unsigned long long)size);
-	err = ask_until(nl, a, size, &c);
-	if (err && !c.who)
-		return fail(code_of(-err), "%s: %s", a->pos[0], nl->error);
 	if (a->opt[OPT_JSON])
-		show_json(size, err, &c);
-	if (err)
-		return explain_refusal(a->pos[0], size, err, c.who, c.room * 512);
-	if (!a->opt[OPT_JSON])
+		show_json(size, 0, NULL);
+	else
 		printf("%s now has a size of %s (%llu bytes)\n", a->pos[0], format_size(size, text),
 		       (unsigned long long)size);
 	return EXIT_OK;
 }
 
+static int resize_volume(struct nl *nl, const struct args *a, u64 size)
+{
+	struct raftblk_change c;
+	int err;
+
+	if (size % 4096)
+		return fail(EXIT_ERROR, "%llu bytes are not a multiple of 4 KiB; give a size such as 10G or "
+			    "+2T", (unsigned long long)size);
+	err = ask_until(nl, a->pos[0], 0, size, a->opt[OPT_ASSUME_ZERO], &c);
+	if (err && !c.who)
+		return fail(code_of(-err), "%s: %s", a->pos[0], nl->error);
+	if (!err)
+		return show_done(a, size);
+	if (a->opt[OPT_JSON])
+		show_json(size, err, &c);
+	return explain_refusal(a->pos[0], size, err, c.who, c.room * 512);
+}
+
+/* ---- a volume with shards ---- */
+
+/**
+ * struct growth - a resize of all shards
+ * @bytes: the new size of each
+ * @lacking: bit i: now.machine[i] has no room yet
+ * @last: the last refusal for that reason, with the machine's node id
+ */
+struct growth {
+	const struct args *a;
+	struct site site;
+	struct placement now;
+	u64 bytes;
+	u32 lacking;
+	struct raftblk_change last;
+};
+
+static const struct machine *machine_of(const struct placement *p, u32 shard, u32 id)
+{
+	const struct shard *s = &p->shard[shard];
+
+	for (const struct holder *h = s->holder; h < s->holder + s->nr; h++)
+		if (h->id == id)
+			return placement_machine(p, h->machine);
+	return NULL;
+}
+
+static int grow_shard(struct growth *g, u32 shard)
+{
+	const char *name = g->site.root.name;
+	const struct machine *m;
+	struct raftblk_change c;
+	int err = ask_until(g->site.nl, name, shard, g->bytes, false, &c);
+
+	/* An earlier resize to an even larger size may have been interrupted. */
+	if (!err || err == -ERANGE)
+		return EXIT_OK;
+	if (!c.who)
+		return fail(code_of(-err), "%s, shard %u: %s", name, shard, g->site.nl->error);
+	m = machine_of(&g->now, shard, c.who);
+	g->last = (struct raftblk_change){ .who = m ? m->id : 0, .room = c.room * g->now.shards };
+	if (m && err == -ENOSPC) {
+		g->lacking |= 1U << (m - g->now.machine);
+		return EXIT_OK;
+	}
+	if (g->a->opt[OPT_JSON])
+		show_json(0, err, &g->last);
+	if (!m || err == -EHOSTDOWN)
+		return fail(EXIT_ERROR, "%s, shard %u: the copy on %s does not answer. Start it, or run "
+			    "'raftblk balance %s' to replace it", name, shard,
+			    m ? m->host : "one machine", name);
+	return explain_refusal(name, 0, err, m->id, 0);
+}
+
+static int tell_lacking(const struct growth *g)
+{
+	char list[CENSUS_LIST] = "";
+
+	for (u32 i = 0; i < g->now.nr; i++)
+		if (g->lacking & 1U << i)
+			census_list(list, &g->now.machine[i]);
+	if (g->a->opt[OPT_JSON])
+		show_json(0, -ENOSPC, &g->last);
+	return fail(EXIT_ERROR, "%s keeps its size until all machines have made room. Now run 'raftblk "
+		    "resize %s %lluM' on: %s. It names any others, and the last one finishes",
+		    g->site.root.name, g->site.root.name,
+		    (unsigned long long)(g->bytes * g->now.shards >> 20), list);
+}
+
+/* The device grows last, so until then nothing uses the new space. */
+static int grow_all(struct growth *g)
+{
+	struct raftblk_change c = { .kind = RAFTBLK_CHANGE_SHARDS, .size = g->bytes / 512 };
+	const char *name = g->site.root.name;
+	struct nl *nl = g->site.nl;
+	int err, ret = census_settled(nl, name, &g->now) ?: census_check_whole(name, &g->now) ?:
+		       room_make(&g->site, &g->now, g->bytes);
+
+	for (u32 shard = 1; !ret && shard <= g->now.shards; shard++)
+		ret = grow_shard(g, shard);
+	if (ret || g->lacking)
+		return ret ?: tell_lacking(g);
+	err = ask_change(nl, name, &c);
+	return err ? fail(code_of(-err), "%s: %s", name, nl->error) :
+	       show_done(g->a, g->bytes * g->now.shards);
+}
+
+static int resize_shards(struct nl *nl, const struct args *a, struct json_object *vol, u64 size)
+{
+	u32 shards = j_u64(vol, "shards");
+	struct growth g = { .a = a, .bytes = form_shard_bytes(size, shards) };
+	int ret;
+
+	if (a->opt[OPT_ASSUME_ZERO])
+		return fail(EXIT_USAGE, "--assume-zero does not go with shards: the new part of a logical "
+			    "volume holds whatever was in its place before");
+	if (size > INT64_MAX || !raftblk_shard_sectors_ok(shards, g.bytes / 512))
+		return fail(EXIT_ERROR, "%s: no volume can be that large; give a smaller size", a->pos[0]);
+	if (g.bytes * shards < j_u64(vol, "size"))
+		return fail(EXIT_ERROR, "%s: the volume is larger than that and cannot shrink, because the "
+			    "data beyond the new end would be lost", a->pos[0]);
+	ret = site_open(&g.site, nl, vol, true) ?: grow_all(&g);
+	site_close(&g.site);
+	return ret;
+}
+
+/* ---- the command ---- */
+
 /*
  * With a plus sign, what was given is added to the size that the volume has.  Say what that makes,
  * because an interrupted command may have had its effect, and would then add twice.
  */
-static int add_present(struct nl *nl, const char *name, u64 *size)
+static void add_present(struct json_object *vol, const char *name, u64 *size)
 {
-	struct json_object *vol;
-	int ret = member_volume(nl, name, &vol);
-
-	if (ret)
-		return ret;
 	*size += j_u64(vol, "size");
-	json_object_put(vol);
 	fprintf(stderr, "If this command is interrupted, run 'raftblk resize %s %llu'.\n", name,
 		(unsigned long long)*size);
-	return EXIT_OK;
 }
 
 static int run_resize(const struct args *a)
 {
 	bool more = a->pos[1][0] == '+';
+	struct json_object *vol = NULL;
 	struct nl nl;
 	u64 size;
 	int ret;
@@ -135,10 +253,13 @@ static int run_resize(const struct args *a)
 	ret = nl_open(&nl, false);
 	if (ret)
 		return ret;
-	if (more)
-		ret = add_present(&nl, a->pos[0], &size);
+	ret = member_volume(&nl, a->pos[0], &vol);
+	if (!ret && more)
+		add_present(vol, a->pos[0], &size);
 	if (!ret)
-		ret = resize_volume(&nl, a, size);
+		ret = j_u64(vol, "shards") ? resize_shards(&nl, a, vol, size) :
+		      resize_volume(&nl, a, size);
+	json_object_put(vol);
 	nl_close(&nl);
 	return ret;
 }
@@ -164,6 +285,10 @@ const struct verb resize_verb = {
 	"and the volume keeps its size. You can interrupt the command and run it again. A\n"
 	"volume cannot shrink. SIZE is in bytes, or like 500M, 10G, 1.5T. With +10G, the\n"
 	"volume becomes 10 GiB larger.\n"
+	"\n"
+	"With shards, the command enlarges this machine's logical volumes itself. Run it\n"
+	"with the same SIZE on each machine that it names; the last one finishes. SIZE is\n"
+	"rounded up to whole MiB on each shard.\n"
 	"\n"
 	"Example: raftblk resize vol0 20G",
 };

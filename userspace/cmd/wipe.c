@@ -2,6 +2,7 @@
 /* wipe: make a member's device blank again. */
 #include <errno.h>
 #include <string.h>
+#include <sys/stat.h>
 
 #include "../disk/device.h"
 #include "../disk/first_tell.h"
@@ -11,7 +12,10 @@
 #include "../disk/super.h"
 #include "../lib/confirm.h"
 #include "../lib/error.h"
+#include "../lib/file.h"
+#include "../lib/text.h"
 #include "../service/fstab.h"
+#include "../shard/site.h"
 #include "args.h"
 #include "verbs.h"
 
@@ -37,6 +41,84 @@ static int erase(const struct device *dev, const struct raftblk_super *s)
 	return EXIT_OK;
 }
 
+static bool is_only_copy(const char *path)
+{
+	struct raftblk_super s;
+	struct device dev;
+	const char *why;
+	bool only;
+	int copy;
+
+	if (device_open_shared(&dev, path))
+		return false;
+	only = !device_super(&dev, &s, &copy, &why) && device_is_only_copy(&dev, &s);
+	raftblk_secrets_forget(&s.secrets);
+	device_close(&dev);
+	return only;
+}
+
+static int confirm_copies(const struct site *site)
+{
+	char warning[800] = "";
+	u32 copies = 0, only = 0;
+
+	for (u32 shard = 1; shard <= RAFTBLK_MAX_SHARDS; shard++) {
+		copies += lvm_has(&site->lvm, shard);
+		only += lvm_has(&site->lvm, shard) && is_only_copy(site->lvm.lv[shard].path);
+	}
+	text_add(warning, sizeof(warning), "This removes all logical volumes of volume '%s' from group '%s': "
+		 "the root, and the copies of %u of its %u shards.", site->root.name, site->lvm.group,
+		 copies, site->root.shards);
+	if (only)
+		text_add(warning, sizeof(warning), " %u of them are the ONLY COPY of their shard. All data of "
+			 "the volume will be lost.", only);
+	return confirm_name(warning, "volume", site->root.name);
+}
+
+/* A snapshot of the root has no tags.  It is wiped like any device, and the copies stay. */
+static bool owns_copies(const struct site *site, const struct device *dev)
+{
+	struct stat st;
+
+	return !fstat(dev->fd, &st) && same_device(site->lvm.lv[0].path, st.st_rdev);
+}
+
+/* The root stays open until the copies are gone, so that the volume cannot come up meanwhile. */
+static int wipe_site(struct site *site, struct device *dev, const struct args *a)
+{
+	int ret;
+
+	lvm_activate(&site->lvm);
+	ret = a->opt[OPT_YES] ? EXIT_OK : confirm_copies(site);
+	ret = ret ?: site_free_copies(site);
+	if (ret)
+		return ret;
+	fstab_forget(site->root.name);
+	ret = erase(dev, &site->root);
+	device_close(dev);
+	return ret ?: lvm_remove(&site->lvm, 0);
+}
+
+/* @s: NULL if the superblock cannot be read */
+static int wipe_device(struct device *dev, const struct raftblk_super *s, const struct args *a)
+{
+	struct site site;
+	int ret;
+
+	if (s && s->shards && !s->shard) {
+		site_init(&site, NULL, s);
+		ret = lvm_read_root(&site.lvm, s->uuid, dev->path);
+		if (ret || owns_copies(&site, dev))
+			return ret ?: wipe_site(&site, dev, a);
+	}
+	ret = a->opt[OPT_YES] ? EXIT_OK : device_confirm_loss(dev, confirm_name);
+	if (ret)
+		return ret;
+	if (s && !s->shards)
+		fstab_forget(s->name);
+	return erase(dev, s);
+}
+
 static int run_wipe(const struct args *a)
 {
 	struct raftblk_super s;
@@ -59,13 +141,8 @@ static int run_wipe(const struct args *a)
 		first_refuse(&dev);	/* only to say so, before the question */
 	if (!ret && !a->opt[OPT_FORCE])
 		ret = home_refuse_reused(&dev);
-	if (!ret && !a->opt[OPT_YES])
-		ret = device_confirm_loss(&dev, confirm_name);
-	if (!ret) {
-		if (!err)
-			fstab_forget(s.name);
-		ret = erase(&dev, err ? NULL : &s);
-	}
+	if (!ret)
+		ret = wipe_device(&dev, err ? NULL : &s, a);
 	device_close(&dev);
 	return ret;
 }
@@ -84,5 +161,8 @@ const struct verb wipe_verb = {
 	"Asks for the volume's name, or for that of DEV if this is the only copy. Then it\n"
 	"erases superblocks, votes, checkpoints and all keys, so that DEV is no longer a\n"
 	"member. The volume's data is not overwritten. The other members still count this one\n"
-	"until you remove it. Refuses a device that is in use.",
+	"until you remove it. Refuses a device that is in use.\n"
+	"\n"
+	"For a volume with shards, DEV is the logical volume NAME-root. All logical volumes\n"
+	"of that volume on this machine are removed.",
 };

@@ -23,6 +23,9 @@ int device_check_blank(const struct device *dev, bool force)
 		return fail(EXIT_ERROR, "%s is the log device of node %u of raftblk volume '%s'; "
 			    "if nobody needs that member, 'raftblk wipe %s' frees the device%s",
 			    dev->path, s.node_id, s.name, dev->path, or_force);
+	if (!err && s.shard)
+		return fail(EXIT_ERROR, "%s holds a copy of shard %u of raftblk volume '%s'; use another "
+			    "device", dev->path, s.shard, s.name);
 	if (!err)
 		return fail(EXIT_ERROR, "%s is a member of raftblk volume '%s' (node %u). 'raftblk "
 			    "up %s' brings the member up, or says why not. If nobody needs it, "
@@ -63,8 +66,7 @@ static int confirm_other_loss(const struct device *dev, int err, confirm_fn *con
 	return confirm(warning, "device", dev->path);
 }
 
-/* By the newest checkpoint: does no other member have data?  If that cannot be read: no. */
-static bool is_only_copy(const struct device *dev, const struct raftblk_super *s)
+bool device_is_only_copy(const struct device *dev, const struct raftblk_super *s)
 {
 	struct raftblk_ckpt newest = { 0 }, ckpt;
 	const struct raftblk_config *c = &newest.applied.config;
@@ -103,12 +105,15 @@ int device_confirm_loss(const struct device *dev, confirm_fn *confirm)
 			 "(%s). Its data on this device will be lost.", why);
 		return confirm(warning, "device", dev->path);
 	}
-	if (is_only_copy(dev, &s)) {
+	if (device_is_only_copy(dev, &s)) {
 		text_add(warning, sizeof(warning), "is the ONLY COPY of volume '%s'. All data of the volume will "
 			 "be lost.", s.name);
 		return confirm(warning, "device", dev->path);
 	}
-	if (raftblk_super_is_log(&s))
+	if (s.shard)
+		text_add(warning, sizeof(warning), "holds a copy of shard %u of volume '%s'. That copy will "
+			 "be lost.", s.shard, s.name);
+	else if (raftblk_super_is_log(&s))
 		text_add(warning, sizeof(warning), "holds the log of node %u of volume '%s'. Without it, that "
 			 "member and its data on %s are lost.", s.node_id, s.name, s.other_path);
 	else

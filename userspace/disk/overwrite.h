@@ -3,6 +3,7 @@
 #ifndef RAFTBLK_TOOL_OVERWRITE_H
 #define RAFTBLK_TOOL_OVERWRITE_H
 
+#include "../../kernel/core/format/meta.h"
 #include "../lib/confirm.h"
 #include "device.h"
 
@@ -18,5 +19,8 @@ int device_check_blank(const struct device *dev, bool force);
  * type the name of the volume or of the device.  Return EXIT_OK or an exit code.
  */
 int device_confirm_loss(const struct device *dev, confirm_fn *confirm);
+
+/* By the newest checkpoint: does no other member have data?  If that cannot be read: no. */
+bool device_is_only_copy(const struct device *dev, const struct raftblk_super *s);
 
 #endif /* RAFTBLK_TOOL_OVERWRITE_H */

@@ -197,9 +197,9 @@ static int choose_sizes(struct form *f, const struct layout_request *req)
 	return EXIT_OK;
 }
 
-static int check_room(const struct form *f)
+static int check_room(struct form *f)
 {
-	const struct lvm *lvm = &f->site.lvm;
+	struct lvm *lvm = &f->site.lvm;
 
 	return lvm_check_room(lvm, lvm_round(lvm, layout_bytes(&f->root)) +
 			      f->site.root.shards * lvm_round(lvm, layout_bytes(&f->shard)),

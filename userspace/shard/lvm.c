@@ -3,6 +3,7 @@
 #include <stdlib.h>
 #include <string.h>
 #include <sys/sysmacros.h>
+#include <unistd.h>
 
 #include "../lib/error.h"
 #include "../lib/file.h"
@@ -167,16 +168,31 @@ int lvm_read_root(struct lvm *lvm, const u8 *uuid, const char *root)
 
 /* ---- space ---- */
 
+static int refresh(struct lvm *lvm)
+{
+	char group[LVM_NAME];
+	u8 uuid[16];
+
+	if (!lvm->stale)
+		return EXIT_OK;
+	strcpy(group, lvm->group);
+	memcpy(uuid, lvm->uuid, sizeof(uuid));
+	return lvm_read(lvm, uuid, group);
+}
+
 u64 lvm_round(const struct lvm *lvm, u64 bytes)
 {
 	return (bytes + lvm->extent - 1) / lvm->extent * lvm->extent;
 }
 
-int lvm_check_room(const struct lvm *lvm, u64 bytes, const char *what)
+int lvm_check_room(struct lvm *lvm, u64 bytes, const char *what)
 {
 	char have[16], want[16];
+	int ret = refresh(lvm);
 	u64 free = 0;
 
+	if (ret)
+		return ret;
 	for (u32 i = 0; i < lvm->nr_disks; i++)
 		free += lvm->disk[i].free;
 	return bytes <= free ? EXIT_OK :
@@ -199,23 +215,17 @@ static struct lvm_disk *choose_disk(struct lvm *lvm, u64 bytes)
 
 /* ---- changes ---- */
 
-static int read_again(struct lvm *lvm)
-{
-	char group[LVM_NAME];
-	u8 uuid[16];
-
-	strcpy(group, lvm->group);
-	memcpy(uuid, lvm->uuid, sizeof(uuid));
-	return lvm_read(lvm, uuid, group);
-}
-
 int lvm_create(struct lvm *lvm, const char *name, u32 shard, u64 bytes)
 {
 	char lv_name[LVM_NAME], size[32], uuid[37], volume_tag[TAG_TEXT], shard_tag[TAG_TEXT];
-	struct lvm_disk *disk = choose_disk(lvm, bytes = lvm_round(lvm, bytes));
 	struct lvm_volume *lv = &lvm->lv[shard];
-	int ret;
+	struct lvm_disk *disk;
+	int ret = refresh(lvm);
 
+	if (ret)
+		return ret;
+	bytes = lvm_round(lvm, bytes);
+	disk = choose_disk(lvm, bytes);
 	snprintf(lv_name, sizeof(lv_name), shard ? "%s-shard-%u" : "%s-root", name, shard);
 	snprintf(size, sizeof(size), "%llub", (unsigned long long)bytes);
 	snprintf(volume_tag, sizeof(volume_tag), TAG_VOLUME "%s", format_uuid(lvm->uuid, uuid));
@@ -225,8 +235,9 @@ int lvm_create(struct lvm *lvm, const char *name, u32 shard, u64 bytes)
 					"--addtag", shard_tag, lvm->group, disk ? disk->name : NULL,
 					NULL }, NULL);
 	/* Without a disk, only LVM knows where the space was taken. */
-	if (ret || !disk)
-		return ret ?: read_again(lvm);
+	lvm->stale = ret || !disk;
+	if (lvm->stale)
+		return ret ?: refresh(lvm);
 	snprintf(lv->path, sizeof(lv->path), "/dev/%s/%s", lvm->group, lv_name);
 	lv->bytes = bytes;
 	lv->active = true;
@@ -240,35 +251,45 @@ int lvm_extend(struct lvm *lvm, u32 shard, u64 bytes)
 	char size[32];
 
 	snprintf(size, sizeof(size), "%llub", (unsigned long long)lvm_round(lvm, bytes));
+	lvm->stale = true;
 	return lvm_run((const char *[]){ "lvextend", "--size", size, lvm->lv[shard].path, NULL }, NULL);
 }
 
 int lvm_remove(struct lvm *lvm, u32 shard)
 {
-	return lvm_run((const char *[]){ "lvremove", "--yes", lvm->lv[shard].path, NULL }, NULL) ?:
-	       read_again(lvm);
+	int ret = lvm_run((const char *[]){ "lvremove", "--yes", lvm->lv[shard].path, NULL }, NULL);
+
+	if (!ret) {
+		lvm->lv[shard] = (struct lvm_volume){ 0 };
+		lvm->stale = true;
+	}
+	return ret;
 }
 
-/* Run a command once for all logical volumes, or for all that are not active.  The root is last. */
+/* Run a command once for all copies, or for all that are not active. */
 static int run_for_all(struct lvm *lvm, const char *command, const char *option, bool inactive)
 {
 	const char *words[ARRAY_SIZE(lvm->lv) + 3] = { command, option };
 	int nr = 2;
 
-	for (int shard = RAFTBLK_MAX_SHARDS; shard >= 0; shard--)
+	for (u32 shard = 1; shard <= RAFTBLK_MAX_SHARDS; shard++)
 		if (lvm_has(lvm, shard) && !(inactive && lvm->lv[shard].active))
 			words[nr++] = lvm->lv[shard].path;
 	return nr > 2 ? lvm_run(words, NULL) : EXIT_OK;
 }
 
-int lvm_remove_all(struct lvm *lvm)
+int lvm_remove_copies(struct lvm *lvm)
 {
 	return run_for_all(lvm, "lvremove", "--yes", false);
 }
 
 int lvm_activate(struct lvm *lvm)
 {
-	return run_for_all(lvm, "lvchange", "--activate=y", true);
+	int ret = run_for_all(lvm, "lvchange", "--activate=y", true);
+
+	for (u32 shard = 1; shard <= RAFTBLK_MAX_SHARDS; shard++)
+		lvm->lv[shard].active = lvm_has(lvm, shard) && !access(lvm->lv[shard].path, F_OK);
+	return ret;
 }
 
 void lvm_activate_roots(void)

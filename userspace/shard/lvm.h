@@ -37,12 +37,14 @@ struct lvm_disk {
  * struct lvm - a volume group, and what one volume has in it
  * @uuid: of the volume
  * @extent: sizes are rounded up to this
+ * @stale: @disk has to be read again before it is used
  * @lv: 0: the root; then the shards
  */
 struct lvm {
 	u8 uuid[16];
 	char group[LVM_NAME];
 	u64 extent;
+	bool stale;
 	u32 nr_disks;
 	struct lvm_disk disk[LVM_DISKS];
 	struct lvm_volume lv[RAFTBLK_MAX_SHARDS + 1];
@@ -61,17 +63,17 @@ int lvm_read_root(struct lvm *lvm, const u8 *uuid, const char *root);
 u64 lvm_round(const struct lvm *lvm, u64 bytes);
 
 /* Refuse if the group has not @bytes free.  @what: what they are for */
-int lvm_check_room(const struct lvm *lvm, u64 bytes, const char *what);
+int lvm_check_room(struct lvm *lvm, u64 bytes, const char *what);
 
 /* Make the logical volume for @shard of volume @name, on one physical volume if it fits. */
 int lvm_create(struct lvm *lvm, const char *name, u32 shard, u64 bytes);
 int lvm_extend(struct lvm *lvm, u32 shard, u64 bytes);
 
-/* Remove the logical volume of one shard, or all of this volume. */
+/* Remove the logical volume of one shard, or those of all copies. */
 int lvm_remove(struct lvm *lvm, u32 shard);
-int lvm_remove_all(struct lvm *lvm);
+int lvm_remove_copies(struct lvm *lvm);
 
-/* Activate those of this volume that are not active. */
+/* Activate the copies that are not active. */
 int lvm_activate(struct lvm *lvm);
 
 /* Activate the roots of all volumes, as far as that is possible.  Prints nothing. */

@@ -189,10 +189,20 @@ int site_free_copy(struct site *site, u32 shard)
 	return lvm_remove(&site->lvm, shard);
 }
 
-int site_free_all(struct site *site)
+int site_free_copies(struct site *site)
 {
-	for (int shard = RAFTBLK_MAX_SHARDS; shard >= 0; shard--)
+	for (u32 shard = 1; shard <= RAFTBLK_MAX_SHARDS; shard++)
 		if (site->lvm.lv[shard].active)
 			erase(site->lvm.lv[shard].path);
-	return lvm_remove_all(&site->lvm);
+	return lvm_remove_copies(&site->lvm);
+}
+
+int site_free_all(struct site *site)
+{
+	int ret = site_free_copies(site);
+
+	if (ret || !lvm_has(&site->lvm, 0))
+		return ret;
+	erase(site->lvm.lv[0].path);
+	return lvm_remove(&site->lvm, 0);
 }

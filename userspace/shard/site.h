@@ -48,7 +48,8 @@ int site_up_copies(struct site *site, bool force);
 /* Take a copy down if it is up, erase its superblocks, and remove its logical volume. */
 int site_free_copy(struct site *site, u32 shard);
 
-/* The same for all copies and the root, which are down. */
+/* The same for all copies, which are down; or for them and the root. */
+int site_free_copies(struct site *site);
 int site_free_all(struct site *site);
 
 #endif /* RAFTBLK_TOOL_SITE_H */

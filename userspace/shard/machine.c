@@ -1,0 +1,127 @@
+// SPDX-License-Identifier: GPL-2.0
+#include <errno.h>
+
+#include "../cluster/ask.h"
+#include "../lib/address.h"
+#include "../lib/error.h"
+#include "../lib/json.h"
+#include "../module/shard.h"
+#include "../module/volume.h"
+#include "census.h"
+#include "machine.h"
+
+int machine_check_removal(struct nl *nl, struct json_object *vol, u32 id)
+{
+	struct json_object *member = member_find(vol, id);
+	const char *name = j_str(vol, "name");
+	struct placement p;
+	int ret;
+
+	/* The leader says so. */
+	if (!member)
+		return EXIT_OK;
+	ret = census_settled(nl, name, &p);
+	if (ret)
+		return ret;
+	/* A join that was interrupted leaves a learner, which has added nothing. */
+	if (p.nr <= p.copies && member_has_flag(member, "old"))
+		return fail(EXIT_ERROR, "%s: each shard needs %u machines, but without %s there would be %u. "
+			    "First add a machine, see 'raftblk member add %s', and run 'raftblk balance %s "
+			    "--drain %u' there", name, p.copies, census_host(&p, id), p.nr - 1, name, name, id);
+	if (placement_count(&p, id))
+		return fail(EXIT_ERROR, "%s: %s still has copies of %u shards. First run 'raftblk balance %s "
+			    "--drain %u' on another machine, and then on those that it names", name,
+			    census_host(&p, id), placement_count(&p, id), name, id);
+	return census_check_whole(name, &p);
+}
+
+/* The root would refuse this too, but only after the shards have been changed. */
+static int check_address(struct json_object *vol, u32 id, const struct raftblk_addr *addr)
+{
+	struct raftblk_addr other;
+	struct json_object *m;
+
+	j_for_each(m, j_get(vol, "members"))
+		if (j_u64(m, "id") != id && !address_from_json(j_get(m, "address"), &other) &&
+		    raftblk_addr_same(&other, addr))
+			return fail(EXIT_ERROR, "%s: another member has that address; 'raftblk status' "
+				    "shows which", j_str(vol, "name"));
+	return EXIT_OK;
+}
+
+static int move_copy(struct nl *nl, const char *name, u32 shard, const struct shard *s, u32 id,
+		     const struct raftblk_addr *addr)
+{
+	const struct holder *h = shard_holder_on(s, id);
+	struct raftblk_change c = { .kind = RAFTBLK_CHANGE_SET, .member.addr = *addr };
+	char group[SHARD_NAME];
+	int err;
+
+	if (!h)
+		return EXIT_OK;
+	c.to = h->id;
+	err = ask_change(nl, shard_name(name, shard, group), &c);
+	return !err ? EXIT_OK :
+	       fail(code_of(-err), "%s, shard %u: %s. Not all shards have the new address yet, so run "
+		    "this command again", name, shard, nl->error);
+}
+
+int machine_move(struct nl *nl, struct json_object *vol, u32 id, const struct raftblk_addr *addr)
+{
+	const char *name = j_str(vol, "name");
+	struct placement p;
+	int ret = check_address(vol, id, addr) ?: census_settled(nl, name, &p) ?:
+		  census_check_whole(name, &p);
+
+	for (u32 shard = 1; !ret && shard <= p.shards; shard++)
+		if (shard_holder_on(&p.shard[shard], id) && !shard_leader(&p.shard[shard]))
+			ret = fail(EXIT_ERROR, "%s: shard %u has no leader, so it cannot take the new "
+				   "address; nothing was changed", name, shard);
+	for (u32 shard = 1; !ret && shard <= p.shards; shard++)
+		ret = move_copy(nl, name, shard, &p.shard[shard], id, addr);
+	return ret;
+}
+
+/* By what this machine has last heard: has the shard a majority, but only with this machine? */
+static bool seems_needed(const struct shard *s, u32 machine)
+{
+	u32 voters = 0, others = 0;
+
+	for (const struct holder *h = s->holder; h < s->holder + s->nr; h++) {
+		voters += !h->arrives;
+		others += !h->arrives && h->good && h->machine != machine;
+	}
+	return others == voters / 2;
+}
+
+/* The leader knows best, and sees to it that two machines do not go at the same time. */
+static bool copy_is_needed(struct nl *nl, struct json_object *vol, u32 shard,
+			   struct json_object *copy)
+{
+	struct raftblk_change c = { .kind = RAFTBLK_CHANGE_LEAVE, .to = j_u64(copy, "node_id") };
+	const char *name = j_str(vol, "name");
+	char group[SHARD_NAME];
+	struct placement p;
+	int err;
+
+	if (!j_bool(copy, "quorum") || j_bool(copy, "fault") || j_bool(copy, "removed"))
+		return false;
+	err = ask_change(nl, shard_name(name, shard, group), &c);
+	if (!err || err == -EHOSTDOWN)
+		return err;
+	return !census_take(nl, name, &p) && seems_needed(&p.shard[shard], j_u64(vol, "node_id"));
+}
+
+bool machine_is_needed(struct nl *nl, struct json_object *vol)
+{
+	bool needed = false;
+
+	for (u32 shard = 1; shard <= j_u64(vol, "shards") && !needed; shard++) {
+		struct json_object *copy = NULL;
+
+		needed = !shard_copy(nl, j_str(vol, "name"), shard, &copy) &&
+			 copy_is_needed(nl, vol, shard, copy);
+		json_object_put(copy);
+	}
+	return needed;
+}
