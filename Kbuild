@@ -21,13 +21,13 @@ core += device/device device/stripe
 
 # One statement for each folder, lowest first.  A folder uses only those before it.
 linux :=
-linux += $(addprefix base/,volume task state queue reserve payload)
-linux += $(addprefix net/,net conn link listen dial answer auth sock stream recv send)
+linux += $(addprefix base/,volume task state shards queue reserve payload)
+linux += $(addprefix net/,net conn link visitor trust listen dial answer auth sock stream recv send)
 linux += $(addprefix lower/,lower io bio sync log data remote thin slots history chunk grow mark \
 	load debugfs)
 linux += $(addprefix dev/,blk bio look open readers sysfs)
-linux += $(addprefix report/,publish netlink_event netlink_state)
-linux += $(addprefix run/,updown worker)
+linux += $(addprefix report/,publish netlink_client netlink_event netlink_state)
+linux += $(addprefix run/,client table updown worker)
 linux += $(addprefix control/,netlink netlink_gen)
 linux += main
 

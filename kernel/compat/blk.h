@@ -157,6 +157,7 @@ static inline struct gendisk *compat_alloc_disk(struct queue_limits *lim)
 	blk_queue_max_hw_sectors(q, lim->max_hw_sectors);
 	blk_queue_max_discard_sectors(q, lim->max_hw_discard_sectors);
 	blk_queue_max_write_zeroes_sectors(q, lim->max_write_zeroes_sectors);
+	q->limits.chunk_sectors = lim->chunk_sectors;
 	q->limits.discard_granularity = lim->discard_granularity;
 	q->limits.discard_alignment = lim->discard_alignment;
 	blk_queue_dma_alignment(q, lim->dma_alignment);

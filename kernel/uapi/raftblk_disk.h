@@ -440,7 +440,8 @@ struct raftblk_disk_writers {
 
 /**
  * struct raftblk_disk_client - a machine that may use the volume without a disk
- * @id: its node id, above RAFTBLK_CLIENT_IDS; 0: this place is free
+ * @id: its node id, above RAFTBLK_CLIENT_IDS; 0: this place is free.  It may still have the @token
+ *	of a client that was removed
  * @number: of the newest secret when it was added.  It can attach only until there is a newer one
  * @name: letters, digits and ".-_", with a letter first; NUL padded
  * @token: the secret of its handshakes
@@ -467,6 +468,7 @@ struct raftblk_disk_clients {
 };
 
 #define RAFTBLK_VIEW_PLAIN	0x01	/* encrypt=off */
+#define RAFTBLK_VIEW_DISCARDS	0x02	/* the sender's disk zeroes by itself */
 
 /**
  * struct raftblk_disk_view - what a member tells the machines that use its group without a disk

@@ -99,7 +99,7 @@ static void receive_view(struct raftblk_replica *rep, const struct raftblk_msg *
 	const struct raftblk_disk_view *v = m->body;
 	struct raftblk_outside *o = &rep->outside;
 	u64 index = o->config.index;
-	u32 leads = o->leads;
+	u32 leads = o->leads, good = le16_to_cpu(o->view.good);
 
 	if (raftblk_view_decode(v, &rep->scratch.config) ||
 	    !v->shard_sectors != (!rep->super.shards || rep->super.shard)) {
@@ -109,7 +109,7 @@ static void receive_view(struct raftblk_replica *rep, const struct raftblk_msg *
 	if (!view_take(rep, m, &rep->scratch.config))
 		return;
 	view_follow(rep);
-	if (o->config.index != index)
+	if (o->config.index != index || le16_to_cpu(o->view.good) & ~good)
 		o->searches++;
 	if (o->leads && o->leads != leads)
 		raftblk_replica_event(rep, RAFTBLK_EVENT_LEADER, o->leads, o->term);

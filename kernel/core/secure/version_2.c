@@ -180,7 +180,7 @@ static const u8 *proof_wanted(struct raftblk_handshake *h)
 	if (h->shard && h->role == RAFTBLK_CONN_JOIN && (h->by_token || h->by_client))
 		return NULL;
 	if (h->by_client)
-		return h->client.id ? h->client.token : NULL;
+		return raftblk_key_is_set(h->client.token) ? h->client.token : NULL;
 	if (h->by_token)
 		return token_by_number(&h->secrets, h->number);
 	h->number = raftblk_keys_common(&h->secrets.keys, h->number);

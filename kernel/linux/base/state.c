@@ -21,7 +21,7 @@ void raftblk_publish_state(struct raftblk_volume *vol)
 		.incomplete = rep->raft.incomplete,
 		.removed = rep->raft.removed,
 		.superseded = rep->raft.recall.superseded,
-		.fault = rep->fault,
+		.fault = raftblk_volume_is_client(vol) ? 0 : rep->fault,
 		.diskless = rep->diskless,
 		.shared = rep->stream.shared,
 	};
@@ -105,7 +105,7 @@ const char *raftblk_volume_silent_path(const struct raftblk_volume *vol)
 	       vol->log_path : vol->path;
 }
 
-int raftblk_report_alloc(struct raftblk_volume *vol)
+int raftblk_report_alloc(struct raftblk_volume *vol, u32 bytes)
 {
 	struct raftblk_report *r = kzalloc(sizeof(*r), GFP_KERNEL);
 
@@ -113,8 +113,8 @@ int raftblk_report_alloc(struct raftblk_volume *vol)
 		return -ENOMEM;
 	vol->report = r;
 	spin_lock_init(&r->lock);
-	r->shown = alloc_skb(RAFTBLK_NETLINK_STATE_MAX, GFP_KERNEL);
-	r->draft = alloc_skb(RAFTBLK_NETLINK_STATE_MAX, GFP_KERNEL);
+	r->shown = alloc_skb(bytes, GFP_KERNEL);
+	r->draft = alloc_skb(bytes, GFP_KERNEL);
 	return r->shown && r->draft ? 0 : -ENOMEM;
 }
 
@@ -131,9 +131,29 @@ void raftblk_report_free(struct raftblk_volume *vol)
 
 void raftblk_keys_publish(struct raftblk_volume *vol)
 {
+	const struct raftblk_replica *rep = &vol->replica;
+
 	spin_lock_bh(&vol->state_lock);
-	vol->keys = *raftblk_replica_keys(&vol->replica);
+	vol->keys = *raftblk_replica_keys(rep);
+	vol->clients = *raftblk_sections_clients(&rep->applied.sections);
+	vol->roster = rep->roster;
+	if (vol->ticket)
+		vol->ticket->view = rep->outside.view;
 	spin_unlock_bh(&vol->state_lock);
+}
+
+/* Only the low half of the version is read without the lock, because that is one word anywhere. */
+bool raftblk_roster_fetch(struct raftblk_volume *vol)
+{
+	struct raftblk_volume *root = vol->root;
+
+	if ((u32)data_race(root->roster.version) == (u32)vol->replica.roster.version)
+		return false;
+	spin_lock_bh(&root->state_lock);
+	vol->roster = root->roster;
+	spin_unlock_bh(&root->state_lock);
+	raftblk_replica_follow_root(&vol->replica, raftblk_now(), &vol->roster);
+	return true;
 }
 
 void raftblk_keys_get(struct raftblk_volume *vol, struct raftblk_secrets *s)

@@ -54,7 +54,8 @@ struct raftblk_published_gate {
 	struct raftblk_read_gate gate;
 } ____cacheline_aligned_in_smp;
 
-#define RAFTBLK_NETLINK_STATE_MAX	19200	/* maximum bytes of a volume's state in a message */
+#define RAFTBLK_NETLINK_STATE_MAX	22400	/* maximum bytes of a volume's state in a message */
+#define RAFTBLK_NETLINK_OVERVIEW_MAX	3584	/* the same for the client of a shard */
 
 /**
  * struct raftblk_report - the last published state
@@ -73,7 +74,7 @@ struct raftblk_report {
 };
 
 /* Set vol->report.  Return 0 or -ENOMEM; call raftblk_report_free() in any case. */
-int raftblk_report_alloc(struct raftblk_volume *vol);
+int raftblk_report_alloc(struct raftblk_volume *vol, u32 bytes);
 void raftblk_report_free(struct raftblk_volume *vol);
 
 /* Worker only: update the copy of the state that raftblk_volume_state() returns. */
@@ -97,8 +98,11 @@ u32 raftblk_volume_log_silent(const struct raftblk_volume *vol);
 /* Return the path of the lower or the log device, whichever has been silent for longer. */
 const char *raftblk_volume_silent_path(const struct raftblk_volume *vol);
 
-/* Worker, or before it starts: let other tasks see the replica's present keyring. */
+/* Worker, or before it starts: let other tasks see the replica's keyring, clients and roster. */
 void raftblk_keys_publish(struct raftblk_volume *vol);
+
+/* A shard's worker, or before it starts: take the root's roster.  Return true if it is new. */
+bool raftblk_roster_fetch(struct raftblk_volume *vol);
 
 /* Get this member's secrets, with that keyring.  The caller erases them. */
 void raftblk_keys_get(struct raftblk_volume *vol, struct raftblk_secrets *s);

@@ -16,6 +16,10 @@ static void volume_free_rcu(struct rcu_head *rcu)
 
 	if (vol->worker)
 		put_task_struct(vol->worker);
+	if (vol->root)
+		raftblk_volume_put(vol->root);
+	kvfree(vol->shards);
+	kfree_sensitive(vol->ticket);
 	kfree(vol->disk);
 	raftblk_report_free(vol);
 	kfree(vol->path);
@@ -51,12 +55,13 @@ struct raftblk_volume *raftblk_volume_alloc(const struct raftblk_where *where)
 {
 	/* kvzalloc() would round it up to a power of two. */
 	struct raftblk_volume *vol = vzalloc(sizeof(*vol));
+	u32 kind;
 
 	if (!vol)
 		return NULL;
 	atomic_inc(&raftblk_nr_objects);
 	kref_init(&vol->kref);
-	vol->path = kstrdup(where->path, GFP_KERNEL);
+	vol->path = kstrdup(where->path ?: "", GFP_KERNEL);
 	vol->log_path = kstrdup(where->log_path, GFP_KERNEL);
 	vol->dev = where->dev;
 	vol->log_dev = where->log_dev;
@@ -70,7 +75,11 @@ struct raftblk_volume *raftblk_volume_alloc(const struct raftblk_where *where)
 	spin_lock_init(&vol->inbox_lock);
 	spin_lock_init(&vol->state_lock);
 	seqcount_init(&vol->gate.seq);
-	if (raftblk_report_alloc(vol) || !vol->path || (where->log_path && !vol->log_path)) {
+	for (kind = 0; kind < RAFTBLK_ZERO_KINDS; kind++)
+		vol->zero_sectors[kind] = RAFTBLK_ZERO_SECTORS;
+	if (raftblk_report_alloc(vol, where->path || where->ticket ? RAFTBLK_NETLINK_STATE_MAX :
+								      RAFTBLK_NETLINK_OVERVIEW_MAX) ||
+	    !vol->path || (where->log_path && !vol->log_path)) {
 		raftblk_volume_put(vol);
 		return NULL;
 	}

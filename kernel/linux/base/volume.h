@@ -1,6 +1,8 @@
 /* SPDX-License-Identifier: GPL-2.0 */
 /*
- * A volume on this node: its replica, worker, lower device and connections, and /dev/raftblkN.
+ * A group on this node: its replica, worker, lower device and connections.  A volume is one group,
+ * which also has /dev/raftblkN.  With shards, further groups belong to that one, see shards.h.  A
+ * client has no lower device.
  *
  * Only the volume's worker, a kthread, uses the replica and all other state of kernel/core.  Other
  * threads put work for it on a list of the volume and call raftblk_volume_kick(), or they read the
@@ -8,10 +10,12 @@
  *
  * Lock order:
  *	disk->open_mutex		held by the block layer while it opens or closes a disk
+ *	  vol->shards->admin
+ *	  vol->shards->lock
  *	  raftblk_volumes_lock		table of volumes, generation
  *	  vol->inbox_lock		tasks for the worker
- *	  vol->state_lock		vol->state, vol->keys
- * While one of the last three is held, no other lock is taken.  The worker takes no lock that
+ *	  vol->state_lock		vol->state, vol->keys and so on
+ * While one of the last four is held, no other lock is taken.  The worker takes no lock that
  * somebody may hold while waiting for the worker.
  */
 #ifndef RAFTBLK_VOLUME_H
@@ -35,6 +39,7 @@ struct dentry;
 struct raftblk_gendisk;
 struct raftblk_lower;
 struct raftblk_net;
+struct raftblk_shards;
 struct task_struct;
 
 /* bits of struct raftblk_volume.flags */
@@ -58,6 +63,9 @@ struct task_struct;
  * @dev: the lower device
  * @flags: RAFTBLK_VOL_*
  * @minor: N of /dev/raftblkN
+ * @label: name of the volume and number of the shard, for messages
+ * @root: of a shard, with a reference; else NULL
+ * @shards: of a root; else NULL
  * @super: superblock as read at the start.  While the volume is up, only data_sectors changes, and
  *	only the worker changes it
  * @super_copy, @log_copy: which copy of the superblock was read, on the lower device and on the
@@ -73,8 +81,9 @@ struct task_struct;
  *	the map.  It has no arrays if the superblock has no place for a map
  * @net: connections, see net/net.h
  * @report: the state as reported to userspace, see report/netlink_state.c
- * @lower: I/O to the lower device, see lower/lower.h
- * @disk: the block device /dev/raftblkN, see dev/blk.h
+ * @lower: I/O to the lower device, see lower/lower.h; NULL on a client
+ * @disk: the block device /dev/raftblkN, see dev/blk.h; NULL in a shard
+ * @zero_sectors: copies of raftblk_replica_zero_sectors(), for those who submit bios
  * @idle_index, @idle_at: if this is still the last entry then, the volume is idle; for the worker
  * @count: statistics, indexed by RAFTBLK_A_STATS_*; only the worker uses them
  * @write_time, @log_time: how long writes to the volume took, and writes to the ring
@@ -100,8 +109,9 @@ struct task_struct;
  * @direct_begun: number of direct reads that are in flight or have succeeded
  * @direct_reads, @direct_read_bytes: number and size of direct reads that have succeeded
  * @state: copy of the replica's state for others, see raftblk_volume_state()
- * @state_lock: protects @state and @keys
- * @keys: copy of the keyring that the replica uses
+ * @state_lock: protects @state and the fields below
+ * @keys, @clients, @roster: copies of those that the replica uses.  A shard uses those of its root
+ * @ticket: NULL unless the machine is a client.  Only its view changes
  */
 struct raftblk_volume {
 	struct kref kref;
@@ -114,6 +124,9 @@ struct raftblk_volume {
 	dev_t log_dev;
 	unsigned long flags;
 	u32 minor;
+	char label[RAFTBLK_NAME_LEN + sizeof(", shard 64")];
+	struct raftblk_volume *root;
+	struct raftblk_shards *shards;
 	struct raftblk_super super;
 	u8 super_copy;
 	u8 log_copy;
@@ -129,6 +142,7 @@ struct raftblk_volume {
 	struct raftblk_report *report;
 	struct raftblk_lower *lower;
 	struct raftblk_gendisk *disk;
+	u32 zero_sectors[RAFTBLK_ZERO_KINDS];
 	struct raftblk_payload_pool pool;
 	u64 idle_index;
 	u64 idle_at;
@@ -159,12 +173,15 @@ struct raftblk_volume {
 	spinlock_t state_lock;
 	struct raftblk_state state;
 	struct raftblk_disk_keys keys;
+	struct raftblk_disk_clients clients;
+	struct raftblk_roster roster;
+	struct raftblk_disk_ticket *ticket;
 	struct dentry *debugfs;
 };
 
 /* Print a message about a volume.  @pr: pr_err and so on */
 #define vol_print(pr, vol, fmt, ...) \
-	pr("raftblk%u (%s): " fmt, (vol)->minor, (vol)->super.name, ##__VA_ARGS__)
+	pr("raftblk%u (%s): " fmt, (vol)->minor, (vol)->label, ##__VA_ARGS__)
 #define vol_err(vol, ...)	vol_print(pr_err, vol, __VA_ARGS__)
 #define vol_warn(vol, ...)	vol_print(pr_warn, vol, __VA_ARGS__)
 #define vol_info(vol, ...)	vol_print(pr_info, vol, __VA_ARGS__)
@@ -173,10 +190,21 @@ struct raftblk_volume {
 #define vol_warn_ratelimited(vol, ...)	vol_print(pr_warn_ratelimited, vol, __VA_ARGS__)
 #define vol_info_ratelimited(vol, ...)	vol_print(pr_info_ratelimited, vol, __VA_ARGS__)
 
+static inline bool raftblk_volume_is_client(const struct raftblk_volume *vol)
+{
+	return raftblk_is_client(vol->super.node_id);
+}
+
+/* Return the group that has the disk and the keys. */
+static inline struct raftblk_volume *raftblk_root_of(struct raftblk_volume *vol)
+{
+	return vol->root ?: vol;
+}
+
 /* A witness has no data area, so nobody can open the device here. */
 static inline bool raftblk_volume_is_witness(const struct raftblk_volume *vol)
 {
-	return !vol->super.data_sectors;
+	return !vol->super.data_sectors && !raftblk_volume_is_client(vol);
 }
 
 /* Was raftblk_replica_stop() called?  Then the worker must no longer touch the connections. */
@@ -191,13 +219,18 @@ static inline u64 raftblk_now(void)
 	return ktime_get_boottime_ns();
 }
 
-/* The devices of a member.  For the fields see struct raftblk_volume. */
+/*
+ * The devices of a member; for the fields see struct raftblk_volume.  @shard: the number that its
+ * superblock has to have.  A client has a @ticket instead, or nothing if it is that of a shard.
+ */
 struct raftblk_where {
 	dev_t dev;
 	const char *path;
 	dev_t log_dev;
 	const char *log_path;
 	bool thin;
+	u32 shard;
+	const void *ticket;
 };
 
 /* Return a volume with one reference, or NULL if memory is short.  Nothing is opened yet. */

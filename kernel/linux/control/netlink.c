@@ -12,6 +12,7 @@
 
 #include "../base/extack.h"
 #include "../base/queue.h"
+#include "../base/shards.h"
 #include "../base/task.h"
 #include "../base/volume.h"
 #include "../report/netlink_event.h"
@@ -33,6 +34,20 @@ int raftblk_nl_pre_doit(const struct compat_genl_ops *ops, struct sk_buff *req,
 	return -EPERM;
 }
 
+/* Return the group of the shard that a request names, as find_volume().  This puts @root. */
+static struct raftblk_volume *find_shard(struct genl_info *info, struct raftblk_volume *root)
+{
+	struct raftblk_volume *vol =
+		raftblk_shards_find(root, nla_get_u32(info->attrs[RAFTBLK_A_VOLUME_SHARD]),
+				    nla_get_flag(info->attrs[RAFTBLK_A_VOLUME_OVERVIEW]));
+
+	raftblk_volume_put(root);
+	if (vol)
+		return vol;
+	GENL_SET_ERR_MSG(info, "no copy of this shard is up on this machine; 'raftblk status --shards' says where they are");
+	return ERR_PTR(-ENODEV);
+}
+
 /* Return the volume that a request names, with a reference, or an ERR_PTR and an extack message. */
 static struct raftblk_volume *find_volume(struct genl_info *info)
 {
@@ -51,7 +66,7 @@ static struct raftblk_volume *find_volume(struct genl_info *info)
 		GENL_SET_ERR_MSG(info, "no such volume is up on this machine; 'raftblk status' lists those that are");
 		return ERR_PTR(-ENODEV);
 	}
-	return vol;
+	return info->attrs[RAFTBLK_A_VOLUME_SHARD] ? find_shard(info, vol) : vol;
 }
 
 /* Have the worker of the volume call @fn with @info, and return its result. */
@@ -224,29 +239,40 @@ err_put:
 
 /* Up and down */
 
-static int run_up(struct genl_info *info, struct sk_buff *reply)
+static int where_of(struct genl_info *info, struct raftblk_where *where)
 {
 	struct nlattr *number = info->attrs[RAFTBLK_A_VOLUME_DEVICE_NUMBER];
 	struct nlattr *log_number = info->attrs[RAFTBLK_A_VOLUME_LOG_DEVICE_NUMBER];
 	struct nlattr *path = info->attrs[RAFTBLK_A_VOLUME_PATH];
 	struct nlattr *log_path = info->attrs[RAFTBLK_A_VOLUME_LOG_PATH];
-	struct raftblk_where where = {
-		.thin = nla_get_flag(info->attrs[RAFTBLK_A_VOLUME_THIN]),
-	};
-	struct raftblk_volume *vol;
-	int err;
+	struct nlattr *ticket = info->attrs[RAFTBLK_A_VOLUME_TICKET];
+	struct nlattr *shard = info->attrs[RAFTBLK_A_VOLUME_SHARD];
 
-	if (!path || !number || !log_path != !log_number) {
+	if (ticket && !path && !log_path && !shard) {
+		where->ticket = nla_data(ticket);
+		return 0;
+	}
+	if (!path || !number || !log_path != !log_number || ticket) {
 		GENL_SET_ERR_MSG(info, "the path or the number of the device is missing");
 		return -EINVAL;
 	}
-	where.path = nla_data(path);
-	where.dev = new_decode_dev(nla_get_u32(number));
+	where->path = nla_data(path);
+	where->dev = new_decode_dev(nla_get_u32(number));
+	where->thin = nla_get_flag(info->attrs[RAFTBLK_A_VOLUME_THIN]);
+	where->shard = shard ? nla_get_u32(shard) : 0;
 	if (log_path) {
-		where.log_path = nla_data(log_path);
-		where.log_dev = new_decode_dev(nla_get_u32(log_number));
+		where->log_path = nla_data(log_path);
+		where->log_dev = new_decode_dev(nla_get_u32(log_number));
 	}
-	err = raftblk_volume_up(&where, info->extack, &vol);
+	return 0;
+}
+
+static int run_up(struct genl_info *info, struct sk_buff *reply)
+{
+	struct raftblk_where where = { };
+	struct raftblk_volume *vol;
+	int err = where_of(info, &where) ?: raftblk_volume_up(&where, info->extack, &vol);
+
 	if (err)
 		return err;
 	raftblk_netlink_event(vol, &(struct raftblk_event){ .type = RAFTBLK_EVENT_UP });
@@ -331,10 +357,27 @@ int raftblk_nl_get_dumpit(struct sk_buff *skb, struct netlink_callback *cb)
 
 /* The volume's token, and this member's secrets */
 
+static int put_ticket(struct raftblk_volume *vol, struct sk_buff *skb)
+{
+	struct raftblk_disk_ticket *t = kmalloc(sizeof(*t), GFP_KERNEL);
+	int err;
+
+	if (!t)
+		return -ENOMEM;
+	spin_lock_bh(&vol->state_lock);
+	*t = *vol->ticket;
+	spin_unlock_bh(&vol->state_lock);
+	raftblk_ticket_seal(t);
+	err = nla_put(skb, RAFTBLK_A_VOLUME_TICKET, sizeof(*t), t);
+	kfree_sensitive(t);
+	return err;
+}
+
 static int put_token(struct raftblk_volume *vol, struct sk_buff *skb)
 {
 	struct raftblk_secrets *secrets = kmalloc(sizeof(*secrets), GFP_KERNEL);
 	const struct raftblk_super *s = &vol->super;
+	static const u8 none[RAFTBLK_KEY_LEN];
 	int err;
 
 	if (!secrets)
@@ -342,15 +385,17 @@ static int put_token(struct raftblk_volume *vol, struct sk_buff *skb)
 	raftblk_keys_get(vol, secrets);
 	err = nla_put_string(skb, RAFTBLK_A_VOLUME_NAME, s->name) ?:
 	      nla_put(skb, RAFTBLK_A_VOLUME_UUID, sizeof(s->uuid), s->uuid) ?:
-	      nla_put(skb, RAFTBLK_A_VOLUME_KEY, RAFTBLK_KEY_LEN, raftblk_plain_token(secrets)) ?:
-	      nla_put(skb, RAFTBLK_A_VOLUME_SECRETS, sizeof(*secrets), secrets);
+	      nla_put(skb, RAFTBLK_A_VOLUME_KEY, RAFTBLK_KEY_LEN,
+		      vol->ticket ? none : raftblk_plain_token(secrets)) ?:
+	      nla_put(skb, RAFTBLK_A_VOLUME_SECRETS, sizeof(*secrets), secrets) ?:
+	      vol->ticket ? put_ticket(vol, skb) : 0;
 	kfree_sensitive(secrets);
 	return err;
 }
 
 int raftblk_nl_token_doit(struct sk_buff *req, struct genl_info *info)
 {
-	return reply(info, GENLMSG_DEFAULT_SIZE, put_token);
+	return reply(info, GENLMSG_DEFAULT_SIZE + sizeof(struct raftblk_disk_ticket), put_token);
 }
 
 /* Tuning */
@@ -452,7 +497,9 @@ static int verify_in_worker(struct raftblk_volume *vol, void *arg)
 	bool repair = nla_get_flag(info->attrs[RAFTBLK_A_VOLUME_REPAIR]);
 	int err;
 
-	if (nla_get_flag(info->attrs[RAFTBLK_A_VOLUME_STOP]))
+	if (!vol->lower)
+		err = -EREMOTE;
+	else if (nla_get_flag(info->attrs[RAFTBLK_A_VOLUME_STOP]))
 		err = raftblk_replica_verify_stop(&vol->replica, raftblk_now());
 	else
 		err = raftblk_replica_verify(&vol->replica, raftblk_now(), repair,

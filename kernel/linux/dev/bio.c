@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
- * Requests: how a bio gets from its submitter to the volume's worker, a kthread, and back.
+ * Requests: how a bio gets from its submitter to the worker of a group, a kthread, and back.  With
+ * shards, that group is this machine's client of the shard that has the sectors.
  *
  * The data of a write is copied here, in the submitter's context.
  *
@@ -44,8 +45,9 @@
 /**
  * struct raftblk_blk_req - a bio in progress
  * @node: in vol->submitted
- * @vol: the volume
+ * @vol: the group
  * @bio: the submitter's bio
+ * @first: this is the only request for @bio, or the first one
  * @start: start time, for the block layer's statistics
  * @since: when a write was submitted, in raftblk_now() time
  * @charged: bytes that the request counts for in the budget, see struct raftblk_gendisk
@@ -60,6 +62,7 @@ struct raftblk_blk_req {
 	struct llist_node node;
 	struct raftblk_volume *vol;
 	struct bio *bio;
+	bool first;
 	unsigned long start;
 	u64 since;
 	u32 charged;
@@ -77,12 +80,18 @@ void raftblk_blk_hurry(struct raftblk_volume *vol)
 
 /* Begin and end of a request */
 
+static struct raftblk_gendisk *disk_of(struct raftblk_volume *vol)
+{
+	return raftblk_root_of(vol)->disk;
+}
+
 /* Allocate a request for @bio.  Return NULL if memory is short and the bio has REQ_NOWAIT. */
-static struct raftblk_blk_req *blk_begin(struct raftblk_volume *vol, struct bio *bio)
+static struct raftblk_blk_req *blk_begin(struct raftblk_volume *vol, struct bio *bio, bool first)
 {
 	gfp_t gfp = bio->bi_opf & REQ_NOWAIT ? GFP_NOWAIT : GFP_NOIO;
-	struct bio *clone = bio_alloc_clone(raftblk_lower_bdev(vol), bio, gfp,
-					    &vol->disk->requests[op_is_write(bio_op(bio))]);
+	struct raftblk_gendisk *d = disk_of(vol);
+	struct bio *clone = bio_alloc_clone(vol->lower ? raftblk_lower_bdev(vol) : bio->bi_bdev, bio,
+					    gfp, &d->requests[op_is_write(bio_op(bio))]);
 	struct raftblk_blk_req *br;
 
 	if (!clone)
@@ -91,16 +100,18 @@ static struct raftblk_blk_req *blk_begin(struct raftblk_volume *vol, struct bio 
 	br->vol = vol;
 	br->bio = bio;
 	br->charged = 0;
-	br->start = bio_start_io_acct(bio);
+	br->first = first;
+	if (first)
+		br->start = bio_start_io_acct(bio);
 	/* ->live was not killed yet: raftblk_blk_drain() is called only after the last submit. */
-	percpu_ref_get(&vol->disk->live);
+	percpu_ref_get(&d->live);
 	return br;
 }
 
 /* End a request and its bio.  Any context.  The volume may be gone when this returns. */
 static void blk_end(struct raftblk_blk_req *br, blk_status_t status)
 {
-	struct raftblk_gendisk *d = br->vol->disk;
+	struct raftblk_gendisk *d = disk_of(br->vol);
 	struct bio *bio = br->bio;
 
 	if (br->charged) {
@@ -108,7 +119,8 @@ static void blk_end(struct raftblk_blk_req *br, blk_status_t status)
 		if (wq_has_sleeper(&d->room))
 			wake_up_all(&d->room);
 	}
-	bio_end_io_acct(bio, br->start);
+	if (br->first)
+		bio_end_io_acct(bio, br->start);
 	bio_put(&br->clone);
 	/* Do not overwrite an error with OK: a part that was split off the bio may have set it. */
 	if (status)
@@ -196,9 +208,9 @@ static bool blk_charge(struct raftblk_gendisk *d, u32 bytes)
 static bool blk_prepare(struct raftblk_blk_req *br)
 {
 	bool write = br->req.op == RAFTBLK_OP_WRITE;
-	struct raftblk_gendisk *d = br->vol->disk;
+	struct raftblk_gendisk *d = disk_of(br->vol);
 	u32 bytes = br->req.op == RAFTBLK_REQ_READ ? CHARGE_MIN :
-		    clamp_t(u32, PAGE_ALIGN(br->bio->bi_iter.bi_size), CHARGE_MIN, CHARGE_MAX);
+		    clamp_t(u32, PAGE_ALIGN(br->req.nsect << SECTOR_SHIFT), CHARGE_MIN, CHARGE_MAX);
 
 	if (!blk_charge(d, bytes)) {
 		if (br->bio->bi_opf & REQ_NOWAIT)
@@ -225,13 +237,25 @@ static u8 blk_op(const struct bio *bio)
 	}
 }
 
+/* The most that a request may discard or zero, so that no group gets more than its limit. */
+static u32 blk_zero_sectors(struct raftblk_volume *vol, u32 kind)
+{
+	u32 i, most = U32_MAX;
+
+	if (!vol->shards)
+		return READ_ONCE(vol->zero_sectors[kind]);
+	for (i = 0; i < vol->super.shards; i++)
+		most = min(most, READ_ONCE(vol->shards->client[i]->zero_sectors[kind]));
+	return most * vol->super.shards;
+}
+
 /*
  * Return the front of a request to discard or zero, and submit the rest again.  Split where a block
  * of a thin pool begins, because a pool frees only whole blocks.
  */
 static struct bio *blk_split_zeroes(struct raftblk_volume *vol, struct bio *bio)
 {
-	u32 most = READ_ONCE(vol->disk->zero_sectors[raftblk_zero_kind(blk_op(bio))]);
+	u32 most = blk_zero_sectors(vol, raftblk_zero_kind(blk_op(bio)));
 	u32 unit = bdev_discard_granularity(bio->bi_bdev) >> SECTOR_SHIFT, over = 0;
 	struct bio *front;
 
@@ -239,7 +263,7 @@ static struct bio *blk_split_zeroes(struct raftblk_volume *vol, struct bio *bio)
 		most = min_not_zero(most, bdev_max_discard_sectors(bio->bi_bdev));
 	if (bio_sectors(bio) <= most)
 		return bio;
-	if (unit && unit <= most)
+	if (unit && unit <= most && !vol->shards)
 		div_u64_rem(vol->super.data_start + bio->bi_iter.bi_sector + most, unit, &over);
 	front = bio_split(bio, most - over, GFP_NOIO, &vol->disk->gd->bio_split);
 	if (WARN_ON_ONCE(IS_ERR_OR_NULL(front)))
@@ -301,30 +325,19 @@ static void blk_hand_over(struct raftblk_blk_req *br)
 		blk_kick(vol);
 }
 
-/*
- * Bios never have REQ_PREFLUSH or REQ_FUA here.  The block layer removes these flags, because the
- * queue has no write cache: a completed write is durable.
- */
-void raftblk_blk_submit(struct bio *bio)
+/* Let the group @vol do @nsect sectors of @bio, from its @sector on.  That ends @bio once. */
+static void blk_request(struct raftblk_volume *vol, struct bio *bio, u64 sector, u32 nsect,
+			bool first)
 {
-	struct raftblk_volume *vol = bio->bi_bdev->bd_disk->private_data;
-	struct raftblk_blk_req *br;
+	struct raftblk_blk_req *br = blk_begin(vol, bio, first);
 
-	if (unlikely(bio_op(bio) == REQ_OP_DISCARD || bio_op(bio) == REQ_OP_WRITE_ZEROES))
-		bio = blk_split_zeroes(vol, bio);
-	else
-		bio = bio_split_to_limits(bio);
-	if (!bio)
-		return;
-	bio = raftblk_look(vol->disk, bio);
-	br = blk_begin(vol, bio);
 	if (!br) {
 		bio_wouldblock_error(bio);
 		return;
 	}
 	br->req.op = blk_op(bio);
-	br->req.sector = bio->bi_iter.bi_sector;
-	br->req.nsect = bio_sectors(bio);
+	br->req.sector = sector;
+	br->req.nsect = nsect;
 	br->req.crc = 0;
 	br->req.payload = NULL;
 	if (br->req.op == RAFTBLK_REQ_READ && direct_read(br))
@@ -337,14 +350,70 @@ void raftblk_blk_submit(struct bio *bio)
 	blk_hand_over(br);
 }
 
+/* A request to zero is one range on each shard, however many stripes it has. */
+static void blk_spread(struct raftblk_volume *root, struct bio *bio)
+{
+	struct raftblk_piece piece;
+	bool first = true;
+	u32 shard;
+
+	for (shard = 1; shard <= root->super.shards; shard++) {
+		piece = raftblk_stripe_share(root->super.shards, shard, bio->bi_iter.bi_sector,
+					     bio_sectors(bio));
+		if (!piece.nsect)
+			continue;
+		bio_inc_remaining(bio);
+		blk_request(root->shards->client[shard - 1], bio, piece.sector, piece.nsect, first);
+		first = false;
+	}
+	bio_endio(bio);
+}
+
+static void blk_to_shards(struct raftblk_volume *root, struct bio *bio)
+{
+	struct raftblk_piece at = raftblk_stripe_find(root->super.shards, bio->bi_iter.bi_sector);
+
+	if (READ_ONCE(root->shards->device.fenced))
+		bio_io_error(bio);
+	else if (bio_sectors(bio) <= at.nsect)
+		blk_request(root->shards->client[at.shard - 1], bio, at.sector, bio_sectors(bio),
+			    true);
+	else if (!WARN_ON_ONCE(bio_has_data(bio)))
+		blk_spread(root, bio);
+	else
+		bio_io_error(bio);
+}
+
+/*
+ * Bios never have REQ_PREFLUSH or REQ_FUA here.  The block layer removes these flags, because the
+ * queue has no write cache: a completed write is durable.
+ */
+void raftblk_blk_submit(struct bio *bio)
+{
+	struct raftblk_volume *vol = bio->bi_bdev->bd_disk->private_data;
+
+	if (unlikely(bio_op(bio) == REQ_OP_DISCARD || bio_op(bio) == REQ_OP_WRITE_ZEROES))
+		bio = blk_split_zeroes(vol, bio);
+	else
+		bio = bio_split_to_limits(bio);
+	if (!bio)
+		return;
+	bio = raftblk_look(vol->disk, bio);
+	if (vol->shards)
+		blk_to_shards(vol, bio);
+	else
+		blk_request(vol, bio, bio->bi_iter.bi_sector, bio_sectors(bio), true);
+}
+
 /* Worker's side */
 
-static void blk_note_zero_sectors(struct raftblk_gendisk *d, const struct raftblk_replica *rep)
+static void blk_note_zero_sectors(struct raftblk_volume *vol)
 {
 	u32 kind;
 
 	for (kind = 0; kind < RAFTBLK_ZERO_KINDS; kind++)
-		WRITE_ONCE(d->zero_sectors[kind], raftblk_replica_zero_sectors(rep, kind));
+		WRITE_ONCE(vol->zero_sectors[kind],
+			   raftblk_replica_zero_sectors(&vol->replica, kind));
 }
 
 static void blk_count(struct raftblk_volume *vol, const struct raftblk_req *req)
@@ -357,7 +426,7 @@ static void blk_count(struct raftblk_volume *vol, const struct raftblk_req *req)
 	} else if (req->op != RAFTBLK_REQ_READ) {
 		vol->count[RAFTBLK_A_STATS_DISCARDS]++;
 		vol->count[RAFTBLK_A_STATS_DISCARD_BYTES] += bytes;
-		blk_note_zero_sectors(vol->disk, &vol->replica);
+		blk_note_zero_sectors(vol);
 	}
 }
 
@@ -404,6 +473,9 @@ void raftblk_blk_done(struct raftblk_volume *vol, struct raftblk_req *req)
 		vol->count[RAFTBLK_A_STATS_READS]++;
 		vol->count[RAFTBLK_A_STATS_READ_BYTES] += (u64)req->nsect << SECTOR_SHIFT;
 	}
+	/* If this shard is fenced, the whole device is before anybody can notice. */
+	if (req->status && vol->root)
+		raftblk_shards_serve(vol);
 	if (req->status)
 		vol->count[RAFTBLK_A_STATS_ERRORS]++;
 	else if (req->op == RAFTBLK_OP_WRITE)
@@ -432,8 +504,6 @@ int raftblk_gendisk_requests_init(struct raftblk_gendisk *d)
 
 	init_waitqueue_head(&d->room);
 	init_completion(&d->idle);
-	for (i = 0; i < RAFTBLK_ZERO_KINDS; i++)
-		d->zero_sectors[i] = RAFTBLK_ZERO_SECTORS;
 	err = percpu_ref_init(&d->live, live_release, 0, GFP_KERNEL);
 	if (err)
 		return err;

@@ -40,12 +40,11 @@ static const struct block_device_operations blk_fops = {
 	.free_disk	= blk_free_disk,
 };
 
-static void blk_limits(struct raftblk_volume *vol, struct queue_limits *lim)
+/* The lower device reads right into the submitter's pages, so its limits apply. */
+static void blk_limits_of_lower(struct raftblk_volume *vol, struct queue_limits *lim)
 {
 	struct block_device *lower = raftblk_lower_bdev(vol);
-	u32 block = vol->super.block_size;
-	u32 physical = max(block, bdev_physical_block_size(lower));
-	bool discards = raftblk_lower_discards(vol);
+	u32 block = lim->logical_block_size;
 	/* A pool frees only whole blocks of its own, so split discards where these begin. */
 	u32 unit = !vol->thin ? block :
 		   clamp(bdev_discard_granularity(lower), block,
@@ -53,23 +52,41 @@ static void blk_limits(struct raftblk_volume *vol, struct queue_limits *lim)
 	u32 into_unit;
 
 	div_u64_rem(vol->super.data_start << SECTOR_SHIFT, unit, &into_unit);
+	lim->physical_block_size = max(block, bdev_physical_block_size(lower));
+	lim->io_min = lim->physical_block_size;
+	lim->io_opt = bdev_io_opt(lower);
+	lim->dma_alignment = max_t(u32, bdev_dma_alignment(lower), SECTOR_SIZE - 1);
+	lim->virt_boundary_mask = queue_virt_boundary(bdev_get_queue(lower));
+	lim->discard_granularity = unit;
+	lim->discard_alignment = unit - into_unit;
+}
+
+static void blk_limits(struct raftblk_volume *vol, struct queue_limits *lim)
+{
+	u32 block = vol->super.block_size;
+	bool discards = vol->lower ? raftblk_lower_discards(vol) :
+				     le32_to_cpu(vol->ticket->view.flags) & RAFTBLK_VIEW_DISCARDS;
+
 	*lim = (struct queue_limits){
 		.logical_block_size = block,
-		.physical_block_size = physical,
-		.io_min = physical,
-		.io_opt = bdev_io_opt(lower),
+		.physical_block_size = block,
+		.io_min = block,
 		.max_hw_sectors = RAFTBLK_PAYLOAD_MAX_BYTES >> SECTOR_SHIFT,
-		/* The lower device reads right into the submitter's pages, so its limits apply. */
-		.dma_alignment = max_t(u32, bdev_dma_alignment(lower), SECTOR_SIZE - 1),
-		.virt_boundary_mask = queue_virt_boundary(bdev_get_queue(lower)),
+		.chunk_sectors = vol->shards ? RAFTBLK_STRIPE_SECTORS : 0,
+		.dma_alignment = SECTOR_SIZE - 1,
 		.max_segments = MAX_SEGMENTS,
 		.max_segment_size = UINT_MAX,
 		.max_write_zeroes_sectors = MAX_ZERO_SECTORS,
-		/* If @discards is false, a discard would only write zeros. */
-		.max_hw_discard_sectors = discards ? MAX_ZERO_SECTORS : 0,
-		.discard_granularity = discards ? unit : 0,
-		.discard_alignment = unit - into_unit,
+		.max_hw_discard_sectors = MAX_ZERO_SECTORS,
+		.discard_granularity = block,
 	};
+	if (vol->lower && !vol->shards)
+		blk_limits_of_lower(vol, lim);
+	/* A discard would only write zeros. */
+	if (!discards) {
+		lim->max_hw_discard_sectors = 0;
+		lim->discard_granularity = 0;
+	}
 }
 
 static const char *set_up_error(int err)
@@ -110,7 +127,7 @@ int raftblk_blk_alloc(struct raftblk_volume *vol, struct netlink_ext_ack *extack
 	gd->private_data = vol;
 	snprintf(gd->disk_name, sizeof(gd->disk_name), "raftblk%u", vol->minor);
 	/* A witness has no data, so its disk is empty. */
-	set_capacity(gd, raftblk_volume_is_witness(vol) ? 0 : vol->replica.size);
+	set_capacity(gd, raftblk_volume_is_witness(vol) ? 0 : raftblk_replica_sectors(&vol->replica));
 	raftblk_gendisk_init(d);
 	vol->disk = d;
 	return 0;
@@ -142,13 +159,13 @@ int raftblk_blk_add(struct raftblk_volume *vol, struct netlink_ext_ack *extack)
  */
 void raftblk_blk_changed(struct raftblk_volume *vol)
 {
-	if (!test_bit(RAFTBLK_VOL_DYING, &vol->flags))
+	if (vol->disk && !test_bit(RAFTBLK_VOL_DYING, &vol->flags))
 		schedule_work(&vol->disk->changed);
 }
 
 void raftblk_blk_resized(struct raftblk_volume *vol, u64 sectors)
 {
-	if (raftblk_volume_is_witness(vol))
+	if (raftblk_volume_is_witness(vol) || !vol->disk)
 		return;
 	set_capacity(vol->disk->gd, sectors);
 	raftblk_blk_changed(vol);

@@ -10,6 +10,7 @@
 #include "../../compat/blk.h"
 #include "../../compat/open.h"
 #include "../../core/replica/io/openers.h"
+#include "../base/shards.h"
 #include "../base/task.h"
 #include "../base/volume.h"
 #include "../lower/lower.h"
@@ -24,7 +25,6 @@
  * @charged: total size in bytes of the requests in progress, as blk_charge() counts them
  * @budget: when @charged has reached this, new requests have to wait
  * @room: tasks that wait until @charged is below @budget
- * @zero_sectors: copies of raftblk_replica_zero_sectors()
  * @openers: how often the disk is open; negative: it can no longer be opened
  * @who: how many of the openers write; protected by gd->open_mutex
  * @closed: tasks that wait until nobody has the disk open
@@ -45,7 +45,6 @@ struct raftblk_gendisk {
 	atomic64_t charged;
 	s64 budget;
 	wait_queue_head_t room;
-	u32 zero_sectors[RAFTBLK_ZERO_KINDS];
 	atomic_t openers;
 	struct raftblk_openers who;
 	wait_queue_head_t closed;

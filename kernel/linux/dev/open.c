@@ -33,6 +33,8 @@ void raftblk_blk_opened(struct raftblk_volume *vol, struct raftblk_open *open)
 	struct ask *ask = container_of(open, struct ask, open);
 	bool granted = !open->status;
 
+	if (raftblk_shards_opened(vol, open))
+		return;
 	if (!raftblk_wait_answer(&ask->wait) && granted)
 		raftblk_replica_close(&vol->replica, raftblk_now());
 }
@@ -49,6 +51,20 @@ static void ask_task(struct raftblk_volume *vol, struct raftblk_task *task, bool
 	raftblk_replica_open(&vol->replica, raftblk_now(), &ask->open);
 }
 
+/* The root has granted @open.  If the shards do not follow, give it back. */
+static int ask_shards(struct raftblk_volume *vol, const struct raftblk_open *open)
+{
+	u32 shard;
+	int err = raftblk_shards_claim(vol, open, &shard);
+
+	if (err)
+		raftblk_volume_post(vol, &vol->disk->close_task);
+	if (err == -ETIMEDOUT && shard)
+		vol_warn_ratelimited(vol, "cannot be opened for writing, because shard %u does not answer; 'raftblk status %s --shards' says why\n",
+				     shard, vol->super.name);
+	return err;
+}
+
 /*
  * Get the right to write.  Return 0, or -errno as in struct raftblk_open; -EINTR if the task was
  * killed.
@@ -63,6 +79,8 @@ static int ask_ownership(struct raftblk_volume *vol, bool wary)
 	ask->wait.task.fn = ask_task;
 	ask->open.wary = wary;
 	ask->open.deadline = raftblk_now() + READ_ONCE(open_timeout_ms) * RAFTBLK_NSEC_PER_MSEC;
+	if (vol->shards)
+		raftblk_shards_stir(vol);
 	err = raftblk_wait_for(vol, &ask->wait) ?: ask->open.status;
 	/* Say which node has the device open, because mount only says that the device is busy. */
 	if (err == -EBUSY)
@@ -71,6 +89,8 @@ static int ask_ownership(struct raftblk_volume *vol, bool wary)
 	else if (err == -EPERM)
 		vol_warn_ratelimited(vol, "cannot be opened for writing here; 'raftblk status %s' says whether this member is fenced, and whether the volume is shared\n",
 				     vol->super.name);
+	else if (!err && vol->shards)
+		err = ask_shards(vol, &ask->open);
 	raftblk_wait_put(&ask->wait);
 	return err;
 }
@@ -79,6 +99,13 @@ static void close_task(struct raftblk_volume *vol, struct raftblk_task *task, bo
 {
 	if (!stopped)
 		raftblk_replica_close(&vol->replica, raftblk_now());
+}
+
+static void give_back(struct raftblk_volume *vol)
+{
+	if (vol->shards)
+		raftblk_shards_close(vol);
+	raftblk_volume_post(vol, &vol->disk->close_task);
 }
 
 /* Sessions, see blk.h */
@@ -123,7 +150,7 @@ static int session_begin(struct raftblk_volume *vol, bool wary)
 	 * bring back the old data in the rest of it.  No page is dirty: nobody could write.
 	 */
 	if (invalidate_inode_pages2(compat_bdev_mapping(d->gd->part0))) {
-		raftblk_volume_post(vol, &d->close_task);
+		give_back(vol);
 		return -EBUSY;
 	}
 	d->session = true;
@@ -146,7 +173,7 @@ static void session_end(struct raftblk_volume *vol)
 	sync_blockdev(d->gd->part0);
 	invalidate_bdev(d->gd->part0);
 	d->session = false;
-	raftblk_volume_post(vol, &d->close_task);
+	give_back(vol);
 }
 
 /* Opening and closing */

@@ -12,7 +12,7 @@ void raftblk_lower_debugfs(struct raftblk_volume *vol)
 	struct dentry *dir;
 	int i;
 
-	vol->debugfs = debugfs_create_dir(vol->super.name, raftblk_debugfs);
+	vol->debugfs = debugfs_create_dir(vol->label, raftblk_debugfs);
 	debugfs_create_u64("direct_reads", 0400, vol->debugfs, (u64 *)&vol->direct_reads.counter);
 	if (!RAFTBLK_INJECTS)
 		return;

@@ -8,6 +8,7 @@
 #include "../../core/secure/crypto.h"
 #include "../base/extack.h"
 #include "../base/volume.h"
+#include "../net/net.h"
 #include "load.h"
 #include "lower.h"
 
@@ -428,6 +429,10 @@ static int start_replica(struct raftblk_volume *vol, const struct raftblk_vote *
 	if (err)
 		goto err_free;
 	params.features = raftblk_super_offers(&vol->super);
+	params.reaches = raftblk_net_reaches;
+	/* The shards of a volume share what one group would take. */
+	if (vol->super.shard)
+		params.cache_bytes = max_t(u32, params.cache_bytes / vol->super.shards, SZ_4M);
 	params.slow_zeroes = vol->super.data_sectors &&
 			     !bdev_write_zeroes_sectors(raftblk_lower_bdev(vol));
 	raftblk_payload_fill_ops(&ops, vol);

@@ -44,7 +44,30 @@ static void put_secrets(struct answer *ans, struct raftblk_volume *vol)
 
 	memcpy(j->first, vol->super.secrets.first, sizeof(j->first));
 	j->keys = *raftblk_replica_keys(&vol->replica);
+	j->shard_sectors = cpu_to_le64(vol->replica.roster.shard_sectors);
 	ans->bytes = sizeof(*j);
+}
+
+static void put_ticket(struct answer *ans, struct raftblk_volume *vol)
+{
+	const struct raftblk_replica *rep = &vol->replica;
+	const struct raftblk_disk_client *client =
+		raftblk_client_by_id(raftblk_sections_clients(&rep->applied.sections), ans->change.to);
+	struct raftblk_disk_ticket *t = (void *)ans->body;
+
+	BUILD_BUG_ON(sizeof(*t) > sizeof(ans->body));
+	if (!client) {
+		ans->change.status = -ENOKEY;
+		return;
+	}
+	memcpy(t->uuid, vol->super.uuid, sizeof(t->uuid));
+	memcpy(t->name, vol->super.name, sizeof(t->name));
+	t->block_size = cpu_to_le32(vol->super.block_size);
+	t->shards = vol->super.shards;
+	t->copies = vol->super.copies;
+	t->client = *client;
+	raftblk_replica_view(rep, &t->view);
+	ans->bytes = sizeof(*t);
 }
 
 /* Does the keyring have the key of the one who asks?  Then that is a member, not just invited. */
@@ -75,6 +98,8 @@ static void put_volume(struct answer *ans, struct raftblk_volume *vol)
 	r->volume_sectors = cpu_to_le64(vol->replica.size);
 	r->ring_sectors = cpu_to_le64(vol->super.ring_sectors);
 	r->extent_sectors = cpu_to_le32(vol->super.extent_sectors);
+	r->shards = vol->super.shards;
+	r->copies = vol->super.copies;
 	r->config_index = cpu_to_le64(config->index);
 	raftblk_config_encode(config, &r->config);
 	ans->bytes = sizeof(*r);
@@ -125,6 +150,8 @@ void raftblk_answer_changed(struct raftblk_volume *vol, struct raftblk_change *c
 	ans->keys_version = vol->replica.keyring.version;
 	if (!c->status && ans->type == RAFTBLK_MSG_JOIN_REQ)
 		put_volume(ans, vol);
+	else if (!c->status && c->client_op == RAFTBLK_CLIENT_ATTACH)
+		put_ticket(ans, vol);
 	else if (c->status == -EREMOTE)
 		put_leader(ans, vol);
 	else if (c->status == -ETIMEDOUT && !c->leader && !c->index)
@@ -206,10 +233,11 @@ static int hear(struct answer *ans, struct raftblk_line *line)
 	else
 		err = -EPROTO;
 	ans->change.deadline = raftblk_now() + ANSWER_TIMEOUT_NS;
-	asker->kind = h->by_token ? RAFTBLK_ASKER_TOKEN : RAFTBLK_ASKER_MEMBER;
+	asker->kind = h->by_client ? RAFTBLK_ASKER_CLIENT :
+		      h->by_token ? RAFTBLK_ASKER_TOKEN : RAFTBLK_ASKER_MEMBER;
 	asker->clock = ktime_get_real_seconds();
 	memcpy(asker->public_key, h->theirs.public_key, sizeof(asker->public_key));
-	if (h->by_token)
+	if (h->by_token || h->by_client)
 		memcpy(asker->token, h->proof, sizeof(asker->token));
 	return err;
 }

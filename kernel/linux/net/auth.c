@@ -96,6 +96,9 @@ void raftblk_auth_tell(struct raftblk_volume *vol, const struct raftblk_auth *a,
 	else if (err == -ESTALE && h->peer_id)
 		vol_info_ratelimited(vol, "refused node %u: it came back with another disk, so it has to join as a new member; 'raftblk member replace %s %u' says how (the machine is %pISc)\n",
 				     h->peer_id, vol->super.name, h->peer_id, &a->from);
+	else if (h->by_client && (err == -EIDRM || err == -ENOKEY))
+		vol_info_ratelimited(vol, "refused a machine at %pISc, because it is no client of this volume, or was removed; 'raftblk client add' adds one\n",
+				     &a->from);
 	else if (err == -EIDRM && h->peer_id)
 		vol_info_ratelimited(vol, "refused node %u: it was removed from the volume; 'raftblk status' on that machine (%pISc) says what to do\n",
 				     h->peer_id, &a->from);

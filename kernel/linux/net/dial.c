@@ -13,6 +13,9 @@
 
 #define BACKOFF_MIN_MS	50
 #define BACKOFF_MAX_MS	2000
+/* The same for a machine that has no copy of the shard. */
+#define ABSENT_MIN_MS	4000
+#define ABSENT_MAX_MS	600000
 
 /*
  * A member that has just started waits up to RAFT_RECALL_NS (4 s) for its peers.  In this time,
@@ -40,7 +43,9 @@ static unsigned long dial_delay(struct raftblk_dial *dial)
 {
 	u32 ms;
 
-	dial->backoff_ms = clamp_t(u32, dial->backoff_ms * 2, BACKOFF_MIN_MS, BACKOFF_MAX_MS);
+	dial->backoff_ms = dial->absent ?
+			   clamp_t(u32, dial->backoff_ms * 4, ABSENT_MIN_MS, ABSENT_MAX_MS) :
+			   clamp_t(u32, dial->backoff_ms * 2, BACKOFF_MIN_MS, BACKOFF_MAX_MS);
 	ms = dial->backoff_ms / 2;
 	return msecs_to_jiffies(ms + get_random_u32() % (ms + 1));
 }
@@ -130,7 +135,8 @@ static int dial_greet(struct raftblk_dial *dial, struct raftblk_auth *a)
 	if (!err)
 		return raftblk_net_add(net, sock, h, dial);
 	raftblk_sock_abort(sock);
-	if (err == -ECONNRESET && !h->version && dial_finds_format0(net, a, &dial->addr))
+	if (err == -ECONNRESET && !h->version && !h->shard && !h->by_client &&
+	    dial_finds_format0(net, a, &dial->addr))
 		return -EPROTOTYPE;
 	return err;
 }
@@ -142,7 +148,8 @@ static void dial_tell(struct raftblk_link *link, int err)
 	char names[RAFTBLK_FEATURES_TEXT];
 	u64 needs = link->net->needs;
 
-	if (err == link->told)
+	/* The root says this once for all shards. */
+	if (err == link->told || vol->root)
 		return;
 	if (err == -EPROTOTYPE)
 		vol_warn(vol, "node %u runs the first release of raftblk, which cannot talk to later ones. On that machine, take the volume down, install this version, restart, and run 'raftblk convert DEV'\n",
@@ -180,7 +187,7 @@ static void dial_work(struct work_struct *work)
 	u8 incarnation[sizeof(link->incarnation)];
 	struct raftblk_auth *a = NULL;
 	u32 id, needs_release;
-	bool wanted;
+	bool wanted, met;
 	int err;
 
 	spin_lock(&net->lock);
@@ -207,6 +214,7 @@ static void dial_work(struct work_struct *work)
 		err = dial_greet(dial, a);
 	}
 	needs_release = a ? a->line.h.needs_release : 0;
+	met = a;
 	kfree_sensitive(a);
 	if (!err)
 		goto out;	/* raftblk_net_add() has cleared dial->busy */
@@ -215,6 +223,9 @@ static void dial_work(struct work_struct *work)
 	spin_lock(&net->lock);
 	/* Take turns between the configured address and the one where the peer was last met. */
 	dial->there = !raftblk_addr_same(&dial->addr, &link->place.addr);
+	/* A machine that is down has no copy either, if it had none. */
+	dial->absent = net->vol->root && raftblk_volume_is_client(net->vol) &&
+		       (err == -ENOENT || (dial->absent && !met));
 	link->needs_release = needs_release;
 	dial_tell(link, err);
 	if (err != -EINVAL)	/* then the peer connects, and may have done so already */
@@ -245,6 +256,16 @@ void raftblk_dial_stop(struct raftblk_dial *dial)
 	memalloc_noreclaim_restore(noreclaim);
 }
 
+void raftblk_dial_hurry(struct raftblk_dial *dial)
+{
+	struct raftblk_net *net = dial->link->net;
+
+	spin_lock(&net->lock);
+	if (!net->stopping && cancel_delayed_work(&dial->work))
+		queue_delayed_work(raftblk_wq[RAFTBLK_WQ_NET], &dial->work, 0);
+	spin_unlock(&net->lock);
+}
+
 void raftblk_dial_knock(struct raftblk_dial *dial)
 {
 	struct raftblk_link *link = dial->link;
@@ -267,6 +288,7 @@ static void dial_start(struct raftblk_dial *dial, bool afresh, bool pause)
 	spin_lock(&net->lock);
 	if (link->dials && !net->stopping && !dial->busy) {
 		dial->busy = true;
+		dial->absent = false;
 		if (afresh)
 			dial->backoff_ms = 0;
 		queue_delayed_work(raftblk_wq[RAFTBLK_WQ_NET], &dial->work,

@@ -54,7 +54,7 @@ void raftblk_link_drop(struct raftblk_link *link, u32 role, int err)
 	link_set_error(link, err);
 	link_report(link, err);
 	if (err == -ECONNRESET || err == -EPIPE)
-		raft_peer_reset(&link->net->vol->replica.raft, link->id);
+		raftblk_replica_reset(&link->net->vol->replica, raftblk_now(), link->id);
 	link->knock_at = jiffies + KNOCK_AFTER;
 	raftblk_dial_again(&link->dial[role], lived);
 }
@@ -193,25 +193,15 @@ bool raftblk_link_greeted(struct raftblk_link *link, const struct raftblk_greeti
 	return false;
 }
 
-static bool conn_is_trusted(const struct raftblk_conn *conn)
-{
-	return raftblk_replica_trusts(&conn->net->vol->replica, conn->peer,
-				      conn->greeting.public_key, conn->number);
-}
-
 bool raftblk_link_is_current(const struct raftblk_link *link, const struct raftblk_conn *conn)
 {
-	const struct raftblk_replica *rep = &link->net->vol->replica;
-
-	return conn->greeting.life == link->place.life && conn->life == link->net->here.life &&
-	       raftblk_replica_admits(rep, conn->greeting.features) && conn_is_trusted(conn) &&
-	       conn->wanted_plain == raftblk_keys_are_plain(raftblk_replica_keys(rep));
+	return conn->greeting.life == link->place.life && raftblk_conn_is_current(conn);
 }
 
 void raftblk_link_take(struct raftblk_net *net, struct raftblk_conn *conn)
 {
 	struct raftblk_link *link = raftblk_link_find(net, conn->peer);
-	bool trusted = conn_is_trusted(conn);
+	bool trusted = raftblk_conn_is_trusted(conn);
 	struct raftblk_conn *old;
 
 	if (!link && trusted)
@@ -250,6 +240,13 @@ void raftblk_link_take(struct raftblk_net *net, struct raftblk_conn *conn)
 	raftblk_replica_connected(&net->vol->replica, raftblk_now(), conn->peer);
 	link_set_error(link, 0);
 	link_report(link, 0);
+}
+
+bool raftblk_net_is_connected(struct raftblk_volume *vol, u32 id)
+{
+	const struct raftblk_link *link = raftblk_link_find(vol->net, id);
+
+	return link && link->conn[RAFTBLK_CONN_CONTROL] && link->conn[RAFTBLK_CONN_DATA];
 }
 
 /* Does a second machine run as this peer?  No, if its address now belongs to another member. */

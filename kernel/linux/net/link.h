@@ -21,6 +21,7 @@
 #include <linux/ratelimit.h>
 #include <linux/spinlock.h>
 
+#include "../base/task.h"
 #include "conn.h"
 #include "net.h"
 #include "sock.h"
@@ -43,6 +44,7 @@ struct raftblk_volume;
  * @addr, @since: where this attempt goes, and when it began, in jiffies
  * @busy: the work is queued or running; protected by net->lock, like the fields below
  * @backoff_ms: upper bound of the last delay, 0 if there was none
+ * @absent: this is the client of a shard, and the last answer was that the machine has no copy
  * @there: the next attempt goes to link->place, where the peer was last met, not to the address in
  *	the configuration
  */
@@ -55,6 +57,7 @@ struct raftblk_dial {
 	unsigned long since;
 	bool busy;
 	u32 backoff_ms;
+	bool absent;
 	bool there;
 };
 
@@ -107,6 +110,18 @@ struct raftblk_link {
 };
 
 /**
+ * struct raftblk_visitor - a client that is connected, or was
+ * @life: of the connections
+ * @addr: where it came from; protected by net->lock
+ */
+struct raftblk_visitor {
+	u32 id;
+	struct raftblk_addr addr;
+	u64 life;
+	struct raftblk_conn *conn[2];
+};
+
+/**
  * struct raftblk_net - a volume's part of the network code
  * @kref: held by the volume (from start to stop), and by each handshake that has found this struct
  * @vol: the volume.  The worker, callbacks, dials and handshakes may use it until
@@ -128,6 +143,10 @@ struct raftblk_link {
  *	else its family is 0
  * @link: peers; only the first @nr_links were ever used
  * @config_gen: raft.config_gen when each member got its link; 0: there was no free link for one
+ * @roster: version of the replica's roster when the connections were last checked
+ * @searches: see struct raftblk_outside
+ * @visitor: only the first @nr_visitors were ever used
+ * @visitor_turn: who is read first; @visitor_stat: counters of all
  * @vec: work space for sending and receiving
  *
  * Only the worker uses @moved and the fields after it, except for @link.
@@ -154,6 +173,12 @@ struct raftblk_net {
 	struct raftblk_link link[RAFTBLK_LINKS];
 	u32 nr_links;
 	u32 config_gen;
+	u64 roster;
+	u32 searches;
+	struct raftblk_visitor visitor[RAFTBLK_USER_ROWS];
+	u32 nr_visitors;
+	u32 visitor_turn;
+	struct raftblk_net_stat visitor_stat;
 	union {
 		struct bio_vec page[CONN_VECTOR];
 		struct kvec head[CONN_VECTOR];
@@ -195,8 +220,31 @@ void raftblk_net_greet(struct raftblk_net *net, struct raftblk_handshake *h);
 /* A handshake has led to no connection.  Pass the peer's greeting, if it came, to the worker. */
 void raftblk_net_knocked(struct raftblk_net *net, const struct raftblk_handshake *h);
 
+/* trust.c */
+
+/* Fill in this side's identity and secrets, for raftblk_net_greet(). */
+void raftblk_trust_prepare(struct raftblk_volume *vol, struct raftblk_handshake *h);
+
+/* As raftblk_net_admit(), for a client. */
+int raftblk_trust_admit_client(struct raftblk_volume *vol, const struct raftblk_handshake *h);
+
+/* Worker: would the peer be let in now?  And would the connection be made like this? */
+bool raftblk_conn_is_trusted(const struct raftblk_conn *conn);
+bool raftblk_conn_is_current(const struct raftblk_conn *conn);
+
 /* Worker: use the replica's keyring for handshakes, and notice if it trusts fewer peers. */
 void raftblk_net_follow_keys(struct raftblk_net *net);
+
+/* visitor.c; worker only */
+
+struct raftblk_visitor *raftblk_visitor_find(struct raftblk_net *net, u32 id);
+/* Take over a new connection of a client, or close it. */
+void raftblk_visitor_take(struct raftblk_net *net, struct raftblk_conn *conn);
+/* Drop the connections that are out of date, or @all. */
+void raftblk_visitors_tidy(struct raftblk_net *net, bool all);
+/* Return true if there may be more to read. */
+bool raftblk_visitors_receive(struct raftblk_net *net, u32 role, s64 *budget);
+void raftblk_visitors_flush(struct raftblk_net *net, u32 role);
 
 /* link.c; worker only */
 
@@ -242,6 +290,9 @@ void raftblk_dial_start(struct raftblk_dial *dial);
  * if it was not accepted.
  */
 void raftblk_dial_again(struct raftblk_dial *dial, unsigned long lived);
+
+/* Worker: end the pause before the next attempt. */
+void raftblk_dial_hurry(struct raftblk_dial *dial);
 
 /* Worker: connect once, although the peer should dial. */
 void raftblk_dial_knock(struct raftblk_dial *dial);

@@ -129,6 +129,8 @@ static int handshake_with(struct handshake *hs, struct raftblk_net *net)
 			WRITE_ONCE(hs->unproven, false);
 		if (h->role == RAFTBLK_CONN_JOIN)
 			err = h->peer_id ? -EPROTO : 0;
+		else if (h->by_client || raftblk_is_client(h->peer_id))
+			err = raftblk_trust_admit_client(net->vol, h);
 		else
 			err = raftblk_net_admit(net, h);
 		/* This side has to connect.  The greeting tells the worker where the peer is. */
@@ -192,7 +194,7 @@ static void handshake_work(struct work_struct *work)
 	memalloc_noreclaim_restore(noreclaim);
 }
 
-/* Does a member of the volume have this address, according to the configuration or its greeting? */
+/* Has a member this address, by the configuration or its greeting?  Or has a client come from it? */
 static bool net_knows(struct raftblk_net *net, const struct raftblk_addr *addr)
 {
 	bool known = false;
@@ -203,22 +205,19 @@ static bool net_knows(struct raftblk_net *net, const struct raftblk_addr *addr)
 		known |= raftblk_addr_same_ip(&net->config.member[i].addr, addr);
 	for (i = 0; i < RAFTBLK_LINKS; i++)
 		known |= raftblk_addr_same_ip(&net->link[i].place.addr, addr);
+	for (i = 0; i < ARRAY_SIZE(net->visitor); i++)
+		known |= raftblk_addr_same_ip(&net->visitor[i].addr, addr);
 	spin_unlock(&net->lock);
 	return known;
 }
 
 static bool listener_knows(struct raftblk_listener *l, const struct sockaddr_storage *peer)
 {
-	const struct sockaddr_in6 *in6 = (const void *)peer;
-	const struct sockaddr_in *in = (const void *)peer;
-	struct raftblk_addr addr = { .family = l->addr.family };
+	struct raftblk_addr addr;
 	struct raftblk_net *net;
 	bool known = false;
 
-	if (addr.family == 6)
-		memcpy(addr.ip, &in6->sin6_addr, sizeof(in6->sin6_addr));
-	else
-		memcpy(addr.ip, &in->sin_addr, sizeof(in->sin_addr));
+	raftblk_addr_from_sockaddr(peer, &addr);
 	spin_lock(&l->lock);
 	list_for_each_entry(net, &l->nets, in_listener)
 		known |= net_knows(net, &addr);

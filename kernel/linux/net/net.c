@@ -5,7 +5,6 @@
 #include <net/sock.h>
 
 #include "../base/extack.h"
-#include "../base/task.h"
 #include "../base/volume.h"
 #include "link.h"
 
@@ -76,9 +75,12 @@ int raftblk_net_start(struct raftblk_volume *vol, struct netlink_ext_ack *extack
 	net = net_alloc(vol);
 	if (!net)
 		return -ENOMEM;
-	raftblk_keys_publish(vol);
+	if (vol->root)
+		raftblk_roster_fetch(vol);
+	else
+		raftblk_keys_publish(vol);
 	/* A member without an address is the only one of its volume, so nobody connects. */
-	if (vol->super.listen.family) {
+	if (vol->super.listen.family && !raftblk_volume_is_client(vol)) {
 		err = raftblk_listen(net, &vol->super.listen);
 		if (err) {
 			raftblk_explain(extack, err, listen_error);
@@ -99,6 +101,7 @@ static void net_close_all(struct raftblk_net *net)
 		list_del_init(&conn->node);
 		raftblk_conn_close(conn);
 	}
+	raftblk_visitors_tidy(net, true);
 	for (i = 0; i < RAFTBLK_LINKS; i++) {
 		for (role = 0; role < 2; role++) {
 			conn = net->link[i].conn[role];
@@ -168,14 +171,10 @@ int raftblk_net_admit(struct raftblk_net *net, const struct raftblk_handshake *h
 
 void raftblk_net_greet(struct raftblk_net *net, struct raftblk_handshake *h)
 {
-	const struct raftblk_super *s = &net->vol->super;
 	struct raftblk_place peer = {};
 	u32 i;
 
-	raftblk_keys_get(net->vol, &h->secrets);
-	h->id = s->node_id;
-	memcpy(h->uuid, s->uuid, sizeof(h->uuid));
-	memcpy(h->incarnation, s->incarnation, sizeof(h->incarnation));
+	raftblk_trust_prepare(net->vol, h);
 	h->offers = net->vol->replica.params.features;	/* never changes */
 	spin_lock(&net->lock);
 	h->needs = net->needs;
@@ -206,7 +205,7 @@ void raftblk_net_knocked(struct raftblk_net *net, const struct raftblk_handshake
 	u32 i;
 
 	/* The keyring may have changed since the handshake began. */
-	if (!h->theirs.life || !keys_are_present(net->vol, h))
+	if (!h->theirs.life || !keys_are_present(raftblk_root_of(net->vol), h))
 		return;
 	spin_lock(&net->lock);
 	for (i = 0; i < RAFTBLK_LINKS && !net->stopping; i++) {
@@ -284,8 +283,10 @@ static void net_configure(struct raftblk_net *net)
 					  !raftblk_config_is_newcomer(config, id))))
 			raftblk_link_clear(&net->link[i]);
 	}
-	if (r->removed)
+	if (r->removed) {
+		raftblk_visitors_tidy(net, true);
 		return;
+	}
 	spin_lock(&net->lock);
 	net->config = *config;
 	net->settled = settled;
@@ -319,7 +320,10 @@ static void net_take_incoming(struct raftblk_net *net)
 	spin_unlock(&net->lock);
 	list_for_each_entry_safe(conn, next, &list, node) {
 		list_del_init(&conn->node);
-		raftblk_link_take(net, conn);
+		if (raftblk_is_client(conn->peer))
+			raftblk_visitor_take(net, conn);
+		else
+			raftblk_link_take(net, conn);
 	}
 }
 
@@ -369,24 +373,13 @@ static void net_raise_needs(struct raftblk_net *net)
 	net->moved = true;
 }
 
-void raftblk_net_follow_keys(struct raftblk_net *net)
-{
-	bool leads = net->vol->replica.raft.role == RAFT_LEADER;
-
-	net->moved |= leads && !net->led;
-	net->led = leads;
-	if (raftblk_keys_version(&net->vol->keys) == net->vol->replica.keyring.version)
-		return;
-	raftblk_keys_publish(net->vol);
-	net->moved = true;
-}
-
 /* Drop the connections that are out of date. */
 static void net_tidy(struct raftblk_net *net)
 {
 	u32 i, role;
 
 	net->moved = false;
+	raftblk_visitors_tidy(net, false);
 	for (i = 0; i < net->nr_links; i++)
 		for (role = 0; role < 2; role++)
 			if (net->link[i].conn[role] &&
@@ -412,7 +405,7 @@ static bool net_receive(struct raftblk_net *net, u32 role, s64 *budget)
 		else if (ret)
 			more = true;
 	}
-	return more;
+	return (net->nr_visitors && raftblk_visitors_receive(net, role, budget)) || more;
 }
 
 bool raftblk_net_has_leader(struct raftblk_volume *vol)
@@ -447,12 +440,41 @@ static void net_knock(struct raftblk_net *net)
 	}
 }
 
+/* Is machine @id known to have no copy?  Those that are connected would tell of a new one. */
+static bool net_rules_out(struct raftblk_net *net, u32 id)
+{
+	const struct raftblk_config *c = &net->vol->replica.outside.config;
+	bool told = false;
+	u32 i;
+
+	for (i = 0; i < c->nr; i++) {
+		if (c->member[i].machine == id)
+			return false;
+		told |= raftblk_net_is_connected(net->vol, c->member[i].machine);
+	}
+	return told;
+}
+
+/* A client looks for its leader, or for a new member. */
+static void net_search(struct raftblk_net *net)
+{
+	u32 i, role;
+
+	net->searches = net->vol->replica.outside.searches;
+	for (i = 0; i < net->nr_links; i++)
+		for (role = 0; role < 2; role++)
+			if (net->link[i].id && !net->link[i].conn[role] &&
+			    !net_rules_out(net, net->link[i].id))
+				raftblk_dial_hurry(&net->link[i].dial[role]);
+}
+
 void raftblk_net_resumed(struct raftblk_volume *vol)
 {
 	struct raftblk_net *net = vol->net;
 	u32 i, role;
 
 	net_take_incoming(net);
+	raftblk_visitors_tidy(net, true);
 	for (i = 0; i < net->nr_links; i++)
 		for (role = 0; role < 2; role++)
 			if (net->link[i].conn[role])
@@ -495,6 +517,8 @@ void raftblk_net_flush(struct raftblk_volume *vol)
 	raftblk_net_follow_keys(net);
 	if (net->moved)
 		net_tidy(net);
+	if (net->searches != vol->replica.outside.searches)
+		net_search(net);
 	for (role = 0; role < 2; role++) {
 		for (i = 0; i < net->nr_links; i++) {
 			struct raftblk_link *link = &net->link[i];
@@ -506,6 +530,8 @@ void raftblk_net_flush(struct raftblk_volume *vol)
 			if (err)
 				raftblk_link_drop(link, role, err);
 		}
+		if (net->nr_visitors)
+			raftblk_visitors_flush(net, role);
 	}
 }
 
@@ -542,9 +568,11 @@ void raftblk_net_send(struct raftblk_volume *vol, const struct raftblk_msg *m)
 {
 	u32 role = raftblk_msg_kind(m->type)->conn;
 	struct raftblk_link *link = raftblk_link_find(vol->net, m->to);
+	struct raftblk_visitor *v = link ? NULL : raftblk_visitor_find(vol->net, m->to);
+	struct raftblk_conn *conn = link ? link->conn[role] : v ? v->conn[role] : NULL;
 
-	if (link && link->conn[role])
-		raftblk_conn_send(link->conn[role], m);
+	if (conn)
+		raftblk_conn_send(conn, m);
 	else
 		raftblk_payload_put(m->payload);
 }

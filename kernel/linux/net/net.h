@@ -13,6 +13,7 @@
 #include "../../core/msg/wire.h"
 
 struct raftblk_change;
+struct raftblk_replica;
 struct raftblk_volume;
 struct netlink_ext_ack;
 
@@ -62,6 +63,12 @@ void raftblk_net_send(struct raftblk_volume *vol, const struct raftblk_msg *m);
  * also connects to the new ones, and drops the connections to those that have left.
  */
 void raftblk_net_flush(struct raftblk_volume *vol);
+
+/* Worker only: see "reaches" in struct raftblk_replica_params. */
+bool raftblk_net_reaches(const struct raftblk_replica *rep, u32 id, u32 role);
+
+/* Worker only: are there both connections to member @id? */
+bool raftblk_net_is_connected(struct raftblk_volume *vol, u32 id);
 
 /* Worker only: does this member lead, or is it connected to the leader? */
 bool raftblk_net_has_leader(struct raftblk_volume *vol);

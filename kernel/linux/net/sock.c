@@ -24,6 +24,7 @@
  * nothing.  TCP's own defaults are many minutes.
  */
 #define KEEPALIVE_IDLE_S	3
+#define KEEPALIVE_QUIET_S	30
 #define KEEPALIVE_INTERVAL_S	1
 #define KEEPALIVE_PROBES	3
 #define USER_TIMEOUT_MS		5000
@@ -75,6 +76,23 @@ void raftblk_sock_prepare(struct socket *sock)
 	tcp_sock_set_keepintvl(sk, KEEPALIVE_INTERVAL_S);
 	tcp_sock_set_keepcnt(sk, KEEPALIVE_PROBES);
 	tcp_sock_set_user_timeout(sk, USER_TIMEOUT_MS);
+}
+
+void raftblk_sock_may_idle(struct socket *sock)
+{
+	tcp_sock_set_keepidle(sock->sk, KEEPALIVE_QUIET_S);
+}
+
+void raftblk_addr_from_sockaddr(const struct sockaddr_storage *ss, struct raftblk_addr *addr)
+{
+	const struct sockaddr_in6 *in6 = (const void *)ss;
+	const struct sockaddr_in *in = (const void *)ss;
+
+	*addr = (struct raftblk_addr){ .family = ss->ss_family == AF_INET6 ? 6 : 4 };
+	if (addr->family == 6)
+		memcpy(addr->ip, &in6->sin6_addr, sizeof(in6->sin6_addr));
+	else
+		memcpy(addr->ip, &in->sin_addr, sizeof(in->sin_addr));
 }
 
 /* Return the jiffies until @deadline, but at least 1: with 0, a socket would not wait at all. */

@@ -21,6 +21,11 @@ struct socket;
 
 /* Convert an address.  Return the length of @ss, or 0 if the family is unknown. */
 int raftblk_addr_to_sockaddr(const struct raftblk_addr *addr, struct sockaddr_storage *ss);
+/* The other way, without the port. */
+void raftblk_addr_from_sockaddr(const struct sockaddr_storage *ss, struct raftblk_addr *addr);
+
+/* The connection may be idle for long, so TCP is to ask less often whether the peer is there. */
+void raftblk_sock_may_idle(struct socket *sock);
 
 /* Make a socket for a connection from @local to @remote.  Return 0 or -errno. */
 int raftblk_sock_for(const struct raftblk_addr *local, const struct raftblk_addr *remote,

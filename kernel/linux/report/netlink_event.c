@@ -119,7 +119,8 @@ void raftblk_netlink_event(struct raftblk_volume *vol, const struct raftblk_even
 
 	rcu_read_lock();
 	family = rcu_dereference(events_family);
-	if (family)
+	/* Listeners would take the event of a shard for one of the volume. */
+	if (family && !vol->root)
 		event_send(family, vol, ev);
 	rcu_read_unlock();
 }

@@ -255,6 +255,13 @@ static int put_member(struct sk_buff *skb, struct raftblk_volume *vol, u32 slot,
 	return 0;
 }
 
+static u64 size_of(const struct raftblk_replica *rep)
+{
+	if (!rep->super.shard)
+		return raftblk_replica_sectors(rep);
+	return raftblk_replica_is_client(rep) ? le64_to_cpu(rep->outside.view.sectors) : rep->size;
+}
+
 static int put_identity(struct sk_buff *skb, const struct raftblk_volume *vol)
 {
 	const struct raftblk_super *s = &vol->super;
@@ -264,11 +271,13 @@ static int put_identity(struct sk_buff *skb, const struct raftblk_volume *vol)
 	       nla_put_u32(skb, RAFTBLK_A_VOLUME_MINOR, vol->minor) ?:
 	       nla_put(skb, RAFTBLK_A_VOLUME_UUID, sizeof(s->uuid), s->uuid) ?:
 	       nla_put_string(skb, RAFTBLK_A_VOLUME_PATH, vol->path) ?:
-	       put_u64(skb, RAFTBLK_A_VOLUME_SIZE, rep->size << 9) ?:
+	       put_u64(skb, RAFTBLK_A_VOLUME_SIZE, size_of(rep) << 9) ?:
 	       nla_put_u32(skb, RAFTBLK_A_VOLUME_BLOCK_SIZE, s->block_size) ?:
 	       nla_put_u32(skb, RAFTBLK_A_VOLUME_NODE_ID, s->node_id) ?:
-	       put_u64(skb, RAFTBLK_A_VOLUME_LOG_SIZE, s->ring_sectors << 9) ?:
-	       put_u64(skb, RAFTBLK_A_VOLUME_FEATURES, rep->feature.on) ?:
+	       put_u64(skb, RAFTBLK_A_VOLUME_LOG_SIZE,
+		       vol->lower ? s->ring_sectors << 9 : 0) ?:
+	       put_u64(skb, RAFTBLK_A_VOLUME_FEATURES,
+		       rep->feature.on | le64_to_cpu(rep->outside.view.features)) ?:
 	       put_u64(skb, RAFTBLK_A_VOLUME_OFFERED_FEATURES, rep->params.features);
 }
 
@@ -346,7 +355,7 @@ static int put_consensus(struct sk_buff *skb, const struct raftblk_replica *rep,
 	       nla_put_u32(skb, RAFTBLK_A_VOLUME_OPENERS, rep->owner.openers) ?:
 	       nla_put_u8(skb, RAFTBLK_A_VOLUME_FENCED, rep->owner.fenced) ?:
 	       nla_put_u8(skb, RAFTBLK_A_VOLUME_REMOVED, facts->removed) ?:
-	       nla_put_s32(skb, RAFTBLK_A_VOLUME_FAULT, rep->fault);
+	       nla_put_s32(skb, RAFTBLK_A_VOLUME_FAULT, facts->fault);
 }
 
 static int put_log(struct sk_buff *skb, const struct raftblk_replica *rep)
@@ -360,14 +369,15 @@ static int put_log(struct sk_buff *skb, const struct raftblk_replica *rep)
 	       put_u64(skb, RAFTBLK_A_VOLUME_LAST, log->last) ?:
 	       put_u64(skb, RAFTBLK_A_VOLUME_DURABLE, log->durable) ?:
 	       put_u64(skb, RAFTBLK_A_VOLUME_CHECKPOINT, rep->ckpt.applied.index) ?:
-	       nla_put_u32(skb, RAFTBLK_A_VOLUME_LOG_USAGE, raftblk_log_usage(log)) ?:
+	       nla_put_u32(skb, RAFTBLK_A_VOLUME_LOG_USAGE, log->slot ? raftblk_log_usage(log) : 0) ?:
 	       nla_put_u32(skb, RAFTBLK_A_VOLUME_IO_TIMEOUT, min_t(u64, timeout_ms, U32_MAX)) ?:
 	       nla_put_u8(skb, RAFTBLK_A_VOLUME_QUORUM_READS, rep->raft.params.quorum_reads) ?:
 	       nla_put_u32(skb, RAFTBLK_A_VOLUME_ELECTION, rep->raft.params.paxos ?
 			   RAFTBLK_ELECTION_PAXOS : RAFTBLK_ELECTION_RAFT) ?:
 	       put_u64(skb, RAFTBLK_A_VOLUME_RATE_MIN, rep->params.rate_min) ?:
 	       put_u64(skb, RAFTBLK_A_VOLUME_RATE_MAX, rep->params.rate_max) ?:
-	       nla_put_u32(skb, RAFTBLK_A_VOLUME_EXTENT_SIZE, rep->vmap->extent_sectors << 9);
+	       nla_put_u32(skb, RAFTBLK_A_VOLUME_EXTENT_SIZE,
+			   rep->vmap ? rep->vmap->extent_sectors << 9 : 0);
 }
 
 static int put_finding(struct sk_buff *skb, const struct raftblk_verify_finding *f)
@@ -392,9 +402,9 @@ static int put_verify(struct sk_buff *skb, const struct raftblk_replica *rep)
 	u64 chunk;
 	u32 i;
 
-	raftblk_replica_verify_progress(rep, &p);
-	if (!p.running && !v->ctx)
+	if (!v->ctx)
 		return 0;
+	raftblk_replica_verify_progress(rep, &p);
 	chunk = (u64)p.chunk_sectors << 9;
 	nest = nla_nest_start(skb, RAFTBLK_A_VOLUME_VERIFY);
 	if (!nest || nla_put_u8(skb, RAFTBLK_A_VERIFY_RUNNING, p.running) ||
@@ -455,25 +465,32 @@ static int put_latency(struct sk_buff *skb, int attr, const struct raftblk_laten
 static int put_state(struct sk_buff *skb, struct raftblk_volume *vol, u64 now)
 {
 	const struct raftblk_replica *rep = &vol->replica;
-	struct raftblk_catchup_progress own;
+	struct raftblk_catchup_progress own = { };
 	struct raftblk_facts facts;
 	u32 i;
 
-	raftblk_replica_facts(rep, now, &facts);
-	raftblk_replica_progress(rep, now, &own);
+	if (vol->lower) {
+		raftblk_replica_facts(rep, now, &facts);
+		raftblk_replica_progress(rep, now, &own);
+	} else {
+		memset(&facts, 0, sizeof(facts));
+		facts.quorum = rep->raft.leader;
+		facts.removed = rep->raft.removed;
+	}
 	if (put_identity(skb, vol) || put_log_device(skb, vol) ||
 	    put_u64(skb, RAFTBLK_A_VOLUME_AS_OF, now) ||
 	    put_consensus(skb, rep, &facts) || put_log(skb, rep) ||
 	    put_u64(skb, RAFTBLK_A_VOLUME_LOST_BLOCKS, raftblk_lost_count(&rep->lost.list)) ||
 	    (own.incomplete && put_catchup(skb, RAFTBLK_A_VOLUME_CATCHUP, &own)) ||
 	    put_verify(skb, rep) || put_locks(skb, rep) || put_keys(skb, rep) ||
-	    put_stats(skb, vol) ||
+	    raftblk_netlink_put_clients(skb, vol) || put_stats(skb, vol) ||
 	    put_latency(skb, RAFTBLK_A_VOLUME_WRITE_LATENCY, &vol->write_time) ||
 	    put_latency(skb, RAFTBLK_A_VOLUME_LOG_LATENCY, &vol->log_time) ||
 	    (rep->raft.recall.superseded &&
 	     put_address(skb, RAFTBLK_A_VOLUME_ELSEWHERE, raftblk_net_elsewhere(vol))))
 		return -EMSGSIZE;
-	for (i = 0; i < rep->raft.config.nr; i++) {
+	/* The peers of a shard's client are the members of the root. */
+	for (i = 0; i < rep->raft.config.nr && (vol->lower || !vol->root); i++) {
 		if (put_member(skb, vol, i, &facts))
 			return -EMSGSIZE;
 	}

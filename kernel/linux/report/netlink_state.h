@@ -26,4 +26,7 @@ u64 raftblk_report_due(const struct raftblk_volume *vol);
  */
 int raftblk_netlink_put_state(struct raftblk_volume *vol, struct sk_buff *skb);
 
+/* Worker only: the attributes about clients and shards.  Return 0 or -EMSGSIZE. */
+int raftblk_netlink_put_clients(struct sk_buff *skb, struct raftblk_volume *vol);
+
 #endif /* RAFTBLK_NETLINK_STATE_H */

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: GPL-2.0
 /* Events: their texts in the kernel log, and which parts have to know of them. */
-#include "../base/volume.h"
+#include "../base/shards.h"
 #include "../dev/blk.h"
 #include "../net/net.h"
 #include "../net/sock.h"
@@ -104,10 +104,45 @@ static void tell_features(struct raftblk_volume *vol, u64 features)
 		 RAFTBLK_RELEASE_PARTS(raftblk_features_release(features)));
 }
 
+/* Return true if there is no more to say.  The root tells of machines that come and go. */
+static bool shard_has_dealt_with(struct raftblk_volume *vol, const struct raftblk_event *ev)
+{
+	switch (ev->type) {
+	case RAFTBLK_EVENT_LEADER:
+		if (!vol->lower && raftblk_shards_led(vol))
+			raftblk_blk_changed(vol->root);
+		return true;
+	case RAFTBLK_EVENT_REMOVED:
+		if (vol->lower)
+			vol_info(vol, "this copy is no longer needed; 'raftblk balance %s' frees %s\n",
+				 vol->super.name, vol->path);
+		return true;
+	case RAFTBLK_EVENT_FENCED:
+	case RAFTBLK_EVENT_MEMBER_AWAY:
+	case RAFTBLK_EVENT_MEMBER_BACK:
+	case RAFTBLK_EVENT_UPGRADED:
+		return true;
+	default:
+		return false;
+	}
+}
+
+static void tell_removed(struct raftblk_volume *vol)
+{
+	if (vol->lower)
+		vol_warn(vol, "this member was removed from the volume; if nobody needs the data on its device, run 'raftblk down %s' and 'raftblk wipe %s'\n",
+			 vol->super.name, vol->path);
+	else
+		vol_warn(vol, "this client was removed from the volume, so I/O fails here; run 'raftblk detach %s'\n",
+			 vol->super.name);
+}
+
 void raftblk_publish_event(struct raftblk_volume *vol, const struct raftblk_event *ev)
 {
 	/* Publish first, so that whoever reacts to the event sees the new state. */
 	raftblk_publish_state(vol);
+	if (vol->root && shard_has_dealt_with(vol, ev))
+		return;
 	switch (ev->type) {
 	case RAFTBLK_EVENT_LEADER:
 		if (ev->a) {
@@ -188,8 +223,14 @@ void raftblk_publish_event(struct raftblk_volume *vol, const struct raftblk_even
 				 ev->a);
 		break;
 	case RAFTBLK_EVENT_REMOVED:
-		vol_warn(vol, "this member was removed from the volume; if nobody needs the data on its device, run 'raftblk down %s' and 'raftblk wipe %s'\n",
-			 vol->super.name, vol->path);
+		tell_removed(vol);
+		break;
+	case RAFTBLK_EVENT_CONFIG:
+		/* Userspace stores the new ticket. */
+		if (vol->ticket) {
+			raftblk_keys_publish(vol);
+			raftblk_blk_changed(vol);
+		}
 		break;
 	case RAFTBLK_EVENT_COPY:
 	case RAFTBLK_EVENT_SUPERSEDED:

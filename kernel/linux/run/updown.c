@@ -1,247 +1,40 @@
 // SPDX-License-Identifier: GPL-2.0
-/* Volumes: bringing them up, taking them down, finding them. */
+/* Volumes: bringing them up, and taking them down. */
 #include <linux/blkdev.h>
 #include <linux/debugfs.h>
 #include <linux/delay.h>
-#include <linux/idr.h>
 #include <linux/module.h>
-#include <linux/random.h>
 #include <linux/sizes.h>
 #include <linux/slab.h>
-#include <linux/suspend.h>
 
 #include "../base/extack.h"
 #include "../base/queue.h"
+#include "../base/shards.h"
 #include "../base/task.h"
 #include "../base/volume.h"
 #include "../dev/blk.h"
 #include "../lower/load.h"
 #include "../lower/lower.h"
 #include "../net/net.h"
+#include "client.h"
 #include "updown.h"
 #include "worker.h"
 
-#define MAX_MINOR		4096
-
 /* What a volume takes to come up, with its shares of the reserves, but without its tables. */
 #define VOLUME_BYTES		SZ_8M
+#define CLIENT_BYTES		SZ_2M
 
 /* The command that takes a volume down waits for this long, and again unless a device is silent. */
 #define DOWN_PATIENCE_MS	5000
 #define DOWN_TRIES		6	/* maximum number of these waits */
 #define HAND_OVER_MS		2000	/* limit for handing over leadership */
 
-/* Protects the next four variables, and RAFTBLK_VOL_UP of each volume. */
-static DEFINE_MUTEX(raftblk_volumes_lock);
-static LIST_HEAD(raftblk_volumes);	/* sorted by minor number */
-static LIST_HEAD(raftblk_going);	/* taken down, but their lower devices are still in use */
-static u32 raftblk_generation = 1;
-static bool raftblk_hibernates;		/* while set, no volume comes up */
-
-static DEFINE_IDA(raftblk_minors);	/* those in use */
-
-/*
- * Refuse to hibernate while a volume is up.  A member that resumes from hibernation would forget
- * everything that it acknowledged after the memory image was made.  Suspend to RAM is harmless,
- * because nothing is forgotten and the clock runs on.
- */
-static int hibernate_check(void)
-{
-	struct raftblk_volume *vol;
-
-	mutex_lock(&raftblk_volumes_lock);
-	vol = list_first_entry_or_null(&raftblk_volumes, struct raftblk_volume, link);
-	if (vol)
-		vol_err(vol, "cannot hibernate while the volume is up, because this member would forget what it acknowledged; run 'raftblk down %s' first\n",
-			vol->super.name);
-	raftblk_hibernates = !vol;
-	mutex_unlock(&raftblk_volumes_lock);
-	return notifier_from_errno(vol ? -EBUSY : 0);
-}
-
-static int volume_pm_event(struct notifier_block *nb, unsigned long event, void *data)
-{
-	switch (event) {
-	case PM_HIBERNATION_PREPARE:
-	case PM_RESTORE_PREPARE:
-		return hibernate_check();
-	case PM_POST_HIBERNATION:
-	case PM_POST_RESTORE:
-		mutex_lock(&raftblk_volumes_lock);
-		raftblk_hibernates = false;
-		mutex_unlock(&raftblk_volumes_lock);
-		break;
-	}
-	return NOTIFY_DONE;
-}
-
-/* The hypervisor reports that the virtual machine continues from a snapshot. */
-static int volume_vm_resumed(struct notifier_block *nb, unsigned long event, void *data)
-{
-	struct raftblk_volume *vol;
-
-	mutex_lock(&raftblk_volumes_lock);
-	list_for_each_entry(vol, &raftblk_volumes, link) {
-		if (!test_bit(RAFTBLK_VOL_UP, &vol->flags))
-			continue;
-		set_bit(RAFTBLK_VOL_RESUMED, &vol->flags);
-		raftblk_volume_kick(vol);
-	}
-	mutex_unlock(&raftblk_volumes_lock);
-	return NOTIFY_DONE;
-}
-
-static struct notifier_block raftblk_pm_notifier = { .notifier_call = volume_pm_event };
-static struct notifier_block raftblk_vm_notifier = { .notifier_call = volume_vm_resumed };
-
-int raftblk_volume_init(void)
-{
-	int err;
-
-	err = register_pm_notifier(&raftblk_pm_notifier);
-	if (err)
-		return err;
-	err = register_random_vmfork_notifier(&raftblk_vm_notifier);
-	if (err)
-		unregister_pm_notifier(&raftblk_pm_notifier);
-	return err;
-}
-
-/*
- * When the last opener of a volume that is down closes the disk, the block layer first drops the
- * reference to the module, and then frees the disk, which frees the volume.  So this function may
- * be called in between, and has to wait.
- */
-void raftblk_volume_exit(void)
-{
-	unregister_random_vmfork_notifier(&raftblk_vm_notifier);
-	unregister_pm_notifier(&raftblk_pm_notifier);
-	raftblk_volume_wait_freed();
-}
-
-/* The table of volumes */
-
-static int table_conflict(const struct raftblk_super *s, struct netlink_ext_ack *extack)
-{
-	struct raftblk_volume *vol;
-
-	list_for_each_entry(vol, &raftblk_volumes, link) {
-		if (!memcmp(vol->super.uuid, s->uuid, sizeof(s->uuid))) {
-			NL_SET_ERR_MSG(extack, "a member of this volume is already up on this machine; 'raftblk status' shows it");
-			return -EEXIST;
-		}
-		if (!strcmp(vol->super.name, s->name)) {
-			NL_SET_ERR_MSG(extack, "another volume with this name is already up; take that one down first");
-			return -EEXIST;
-		}
-	}
-	return 0;
-}
-
-/* Return the place of @minor in the list: before the first higher one, or at the end. */
-static struct list_head *table_place(u32 minor)
-{
-	struct raftblk_volume *vol;
-
-	list_for_each_entry(vol, &raftblk_volumes, link)
-		if (vol->minor > minor)
-			return &vol->link;
-	return &raftblk_volumes;
-}
-
-/* Return @wanted if it is free, else another minor number, or -errno if there is none. */
-static int minor_alloc(u32 wanted)
-{
-	int minor = -ENOSPC;
-
-	if (wanted < MAX_MINOR)
-		minor = ida_alloc_range(&raftblk_minors, wanted, wanted, GFP_KERNEL);
-	return minor < 0 ? ida_alloc_max(&raftblk_minors, MAX_MINOR - 1, GFP_KERNEL) : minor;
-}
-
-/* Reserve name, uuid and a minor number.  The volume cannot be found yet. */
-static int table_insert(struct raftblk_volume *vol, struct netlink_ext_ack *extack)
-{
-	int minor = minor_alloc(vol->super.minor);
-	int err;
-
-	if (minor == -ENOSPC)
-		NL_SET_ERR_MSG(extack, "too many volumes are up on this machine; take one down first");
-	if (minor < 0)
-		return minor;
-	vol->minor = minor;
-	mutex_lock(&raftblk_volumes_lock);
-	if (raftblk_hibernates) {
-		NL_SET_ERR_MSG(extack, "the machine is about to hibernate or to resume; try again afterwards");
-		err = -EBUSY;
-	} else {
-		err = table_conflict(&vol->super, extack);
-	}
-	if (!err)
-		list_add_tail(&vol->link, table_place(minor));
-	mutex_unlock(&raftblk_volumes_lock);
-	if (err)
-		ida_free(&raftblk_minors, minor);
-	return err;
-}
-
-static void table_set_up(struct raftblk_volume *vol, bool up)
-{
-	mutex_lock(&raftblk_volumes_lock);
-	assign_bit(RAFTBLK_VOL_UP, &vol->flags, up);
-	WRITE_ONCE(raftblk_generation, raftblk_generation + 1 ?: 1);
-	mutex_unlock(&raftblk_volumes_lock);
-}
-
-/* Remove the volume from the table, so that its name and UUID can be used again. */
-static void table_remove(struct raftblk_volume *vol)
-{
-	mutex_lock(&raftblk_volumes_lock);
-	list_del_init(&vol->link);
-	mutex_unlock(&raftblk_volumes_lock);
-}
-
-/* Does a volume that was taken down still wait for this device? */
-static bool device_is_awaited(dev_t dev)
-{
-	struct raftblk_volume *vol;
-	bool found = false;
-
-	mutex_lock(&raftblk_volumes_lock);
-	list_for_each_entry(vol, &raftblk_going, going)
-		found |= vol->dev == dev || vol->log_dev == dev;
-	mutex_unlock(&raftblk_volumes_lock);
-	return found;
-}
-
-u32 raftblk_volume_generation(void)
-{
-	return READ_ONCE(raftblk_generation);
-}
-
-struct raftblk_volume *raftblk_volume_find(const char *name, u32 first, u32 last)
-{
-	struct raftblk_volume *vol, *found = NULL;
-
-	mutex_lock(&raftblk_volumes_lock);
-	list_for_each_entry(vol, &raftblk_volumes, link) {
-		if (!test_bit(RAFTBLK_VOL_UP, &vol->flags) || vol->minor < first ||
-		    vol->minor > last || (name && strcmp(vol->super.name, name)))
-			continue;
-		raftblk_volume_get(vol);
-		found = vol;
-		break;
-	}
-	mutex_unlock(&raftblk_volumes_lock);
-	return found;
-}
-
 /* Bringing a volume up */
 
 /* If @dev is busy because a volume that was taken down still waits for it, say so. */
 static void tell_awaited(dev_t dev, int err, struct netlink_ext_ack *extack)
 {
-	if (err == -EBUSY && device_is_awaited(dev))
+	if (err == -EBUSY && raftblk_table_awaits(dev))
 		NL_SET_ERR_MSG(extack, "the volume was taken down, but a disk of this member has not finished its last requests; try again later. If that does not help, check the disk");
 }
 
@@ -261,7 +54,32 @@ static int volume_fits(const struct raftblk_volume *vol)
 	return raftblk_memory_allows(bytes) ? 0 : -ENOMEM;
 }
 
-static int volume_start(struct raftblk_volume *vol, void *buf, struct netlink_ext_ack *extack)
+/* The copy of a shard uses the keys and the port of its root, so that has to be up. */
+static int volume_find_root(struct raftblk_volume *vol, u32 shard, struct netlink_ext_ack *extack)
+{
+	const struct raftblk_super *s = &vol->super;
+	u8 uuid[sizeof(s->uuid)];
+
+	if (s->shard != shard) {
+		NL_SET_ERR_MSG(extack, "this is the copy of one shard, which comes up with its volume; name the volume's root device instead");
+		return -EMEDIUMTYPE;
+	}
+	if (!shard)
+		return 0;
+	memcpy(uuid, s->uuid, sizeof(uuid));
+	raftblk_uuid_shard(uuid, shard);
+	vol->root = raftblk_volume_by_uuid(uuid);
+	if (!vol->root || !vol->root->lower || vol->root->super.shards != s->shards ||
+	    vol->root->super.block_size != s->block_size) {
+		NL_SET_ERR_MSG(extack, "the volume of this shard is not up on this machine; bring its root device up");
+		return -ENXIO;
+	}
+	vol->super.listen = vol->root->super.listen;
+	return 0;
+}
+
+static int load_member(struct raftblk_volume *vol, u32 shard, void *buf,
+		       struct netlink_ext_ack *extack)
 {
 	int err = volume_fits(vol) ?: raftblk_lower_open(vol, extack);
 
@@ -280,34 +98,112 @@ static int volume_start(struct raftblk_volume *vol, void *buf, struct netlink_ex
 	}
 	err = raftblk_load_super(vol, buf, extack);
 	tell_awaited(vol->log_dev, err, extack);
-	err = err ?: table_insert(vol, extack) ?:
-	      volume_fits(vol) ?: raftblk_payload_pool_init(&vol->pool, vol) ?:
-	      raftblk_load_replica(vol, buf, extack) ?:
-	      raftblk_load_restore_super(vol, buf, extack);
-	if (err)
-		return err;
-	/* Let others reach the volume: first peers, then users. */
-	err = raftblk_blk_alloc(vol, extack) ?: raftblk_net_start(vol, extack) ?:
-	      raftblk_worker_start(vol) ?: raftblk_blk_add(vol, extack);
-	if (err)
-		return err;
-	raftblk_lower_debugfs(vol);
-	/*
-	 * Keep the module loaded while the volume is up.  volume_down_work() drops this reference.
-	 * Until here, the reference of the command that brings the volume up was enough.
-	 */
-	__module_get(THIS_MODULE);
-	table_set_up(vol, true);
-	return 0;
+	return err ?: volume_find_root(vol, shard, extack) ?: raftblk_table_insert(vol, extack) ?:
+	       volume_fits(vol) ?: raftblk_payload_pool_init(&vol->pool, vol) ?:
+	       raftblk_load_replica(vol, buf, extack) ?:
+	       raftblk_load_restore_super(vol, buf, extack);
 }
 
-/* Undo what volume_start() has done before it failed. */
+static int load_client(struct raftblk_volume *vol, struct netlink_ext_ack *extack)
+{
+	if (!raftblk_memory_allows(CLIENT_BYTES))
+		return -ENOMEM;
+	return raftblk_table_insert(vol, extack) ?: raftblk_payload_pool_init(&vol->pool, vol) ?:
+	       raftblk_client_load(vol);
+}
+
+/* Start this machine's client of each shard.  volume_undo() of the root undoes all. */
+static int clients_start(struct raftblk_volume *root, struct netlink_ext_ack *extack)
+{
+	static const struct raftblk_where nowhere;
+	struct raftblk_volume *vol;
+	u32 shard;
+	int err = 0;
+
+	for (shard = 1; !err && shard <= root->super.shards; shard++) {
+		vol = raftblk_volume_alloc(&nowhere);
+		if (!vol)
+			return -ENOMEM;
+		raftblk_volume_get(root);
+		vol->root = root;
+		raftblk_client_of_shard(vol, shard);
+		raftblk_shards_list(vol, true);
+		err = load_client(vol, extack) ?: raftblk_net_start(vol, extack) ?:
+		      raftblk_worker_start(vol);
+		if (!err)
+			raftblk_table_set_up(vol, true);
+	}
+	return err;
+}
+
+/* Call @fn for the client of each shard, if @root has any. */
+static void clients_do(struct raftblk_volume *root, void (*fn)(struct raftblk_volume *vol))
+{
+	u32 i;
+
+	for (i = 0; root->shards && i < root->super.shards; i++)
+		if (root->shards->client[i])
+			fn(root->shards->client[i]);
+}
+
+/* Keep the module loaded until volume_down_work().  So far, the command's reference was enough. */
+static void volume_show(struct raftblk_volume *vol)
+{
+	if (vol->lower)
+		raftblk_lower_debugfs(vol);
+	__module_get(THIS_MODULE);
+	raftblk_table_set_up(vol, true);
+}
+
+static int copy_show(struct raftblk_volume *vol, struct netlink_ext_ack *extack)
+{
+	struct raftblk_volume *root = vol->root;
+	bool dying;
+
+	mutex_lock(&root->shards->admin);
+	dying = test_bit(RAFTBLK_VOL_DYING, &root->flags);
+	if (dying) {
+		NL_SET_ERR_MSG(extack, "the volume of this shard is being taken down");
+	} else {
+		volume_show(vol);
+		raftblk_shards_list(vol, true);
+	}
+	mutex_unlock(&root->shards->admin);
+	return dying ? -ENXIO : 0;
+}
+
+/* Let others reach the group: first peers, then users. */
+static int volume_start(struct raftblk_volume *vol, struct netlink_ext_ack *extack)
+{
+	int err;
+
+	if (vol->root)
+		return raftblk_net_start(vol, extack) ?: raftblk_worker_start(vol) ?:
+		       copy_show(vol, extack);
+	err = raftblk_shards_alloc(vol) ?: raftblk_blk_alloc(vol, extack) ?:
+	      raftblk_net_start(vol, extack) ?: raftblk_worker_start(vol) ?:
+	      clients_start(vol, extack) ?: raftblk_blk_add(vol, extack);
+	if (!err)
+		volume_show(vol);
+	return err;
+}
+
+static void client_put(struct raftblk_volume *vol)
+{
+	raftblk_shards_list(vol, false);
+	raftblk_volume_put(vol);
+}
+
+/* Undo what was done to bring the volume up, before that failed. */
 static void volume_undo(struct raftblk_volume *vol)
 {
+	set_bit(RAFTBLK_VOL_DYING, &vol->flags);
+	clients_do(vol, volume_undo);
+	clients_do(vol, client_put);
 	if (vol->worker) {
-		set_bit(RAFTBLK_VOL_DYING, &vol->flags);
 		raftblk_worker_quiesce(vol);
-		raftblk_lower_grow_stop(vol);
+		if (vol->lower)
+			raftblk_lower_grow_stop(vol);
 		raftblk_worker_stop(vol);
 	}
 	if (vol->net)
@@ -318,8 +214,8 @@ static void volume_undo(struct raftblk_volume *vol)
 		raftblk_unload_replica(vol);
 	raftblk_payload_pool_exit(&vol->pool);
 	if (!list_empty(&vol->link)) {
-		table_remove(vol);
-		ida_free(&raftblk_minors, vol->minor);
+		raftblk_table_remove(vol);
+		raftblk_table_free_minor(vol);
 	}
 	if (vol->lower)
 		raftblk_lower_close(vol);
@@ -338,7 +234,12 @@ int raftblk_volume_up(const struct raftblk_where *where, struct netlink_ext_ack 
 		 * for the caller before anybody can find the volume and take it down again.
 		 */
 		raftblk_volume_get(vol);
-		err = volume_start(vol, buf, extack);
+		if (where->ticket)
+			err = raftblk_client_take_ticket(vol, where->ticket, extack) ?:
+			      load_client(vol, extack);
+		else
+			err = load_member(vol, where->shard, buf, extack);
+		err = err ?: volume_start(vol, extack);
 		if (err) {
 			volume_undo(vol);
 			raftblk_volume_put(vol);
@@ -347,6 +248,9 @@ int raftblk_volume_up(const struct raftblk_where *where, struct netlink_ext_ack 
 	kfree_sensitive(buf);
 	if (err == -ENOMEM && !extack->_msg)
 		NL_SET_ERR_MSG(extack, "this machine has too little free memory for the volume; free some, or take another volume down, and try again");
+	/* This machine's client of the shard may have found no copy so far. */
+	if (!err && vol->root)
+		raftblk_shards_stir(vol->root);
 	if (!err)
 		*out = vol;
 	else if (vol)
@@ -391,12 +295,15 @@ static void volume_hand_over(struct raftblk_volume *vol)
 static void volume_leave(struct raftblk_volume *vol)
 {
 	debugfs_remove_recursive(vol->debugfs);
-	volume_hand_over(vol);
+	if (vol->lower || vol->disk)
+		volume_hand_over(vol);
+	clients_do(vol, volume_leave);
 	raftblk_worker_quiesce(vol);
 	raftblk_net_stop(vol);
-	table_remove(vol);
-	raftblk_blk_remove(vol);
-	ida_free(&raftblk_minors, vol->minor);
+	raftblk_table_remove(vol);
+	if (vol->disk)
+		raftblk_blk_remove(vol);
+	raftblk_table_free_minor(vol);
 }
 
 /*
@@ -412,13 +319,20 @@ static void volume_leave(struct raftblk_volume *vol)
  */
 static void volume_end(struct raftblk_volume *vol)
 {
-	raftblk_lower_grow_stop(vol);
-	raftblk_blk_drain(vol);
+	if (vol->lower)
+		raftblk_lower_grow_stop(vol);
+	if (vol->disk)
+		raftblk_blk_drain(vol);
+	clients_do(vol, volume_end);
+	clients_do(vol, client_put);
 	raftblk_worker_stop(vol);
-	raftblk_unload_replica(vol);
+	if (vol->lower)
+		raftblk_unload_replica(vol);
 	raftblk_payload_pool_exit(&vol->pool);
-	raftblk_lower_close(vol);
-	raftblk_blk_put(vol);
+	if (vol->lower)
+		raftblk_lower_close(vol);
+	if (vol->disk)
+		raftblk_blk_put(vol);
 }
 
 static void volume_down_work(struct work_struct *work)
@@ -427,26 +341,29 @@ static void volume_down_work(struct work_struct *work)
 
 	volume_leave(vol);
 	volume_end(vol);
-	mutex_lock(&raftblk_volumes_lock);
-	list_del(&vol->going);
-	mutex_unlock(&raftblk_volumes_lock);
+	raftblk_table_set_going(vol, false);
 	/* The module's code stays until raftblk_exit() has waited for this work. */
 	module_put(THIS_MODULE);
 	complete_all(&vol->gone);
 	raftblk_volume_put(vol);	/* the table's reference */
 }
 
-/* Take the volume down.  Return false if this takes long and goes on in the background. */
-static bool volume_stop(struct raftblk_volume *vol)
+/* Begin to take the volume down.  The caller has set RAFTBLK_VOL_DYING. */
+static void volume_stop(struct raftblk_volume *vol)
+{
+	if (vol->root)
+		raftblk_shards_list(vol, false);
+	raftblk_table_set_up(vol, false);
+	raftblk_table_set_going(vol, true);
+	INIT_WORK(&vol->down, volume_down_work);
+	queue_work(raftblk_wq[RAFTBLK_WQ_DOWN], &vol->down);
+}
+
+/* Wait until the volume is down.  Return false if this takes long and goes on in the background. */
+static bool volume_wait(struct raftblk_volume *vol)
 {
 	int i;
 
-	table_set_up(vol, false);
-	mutex_lock(&raftblk_volumes_lock);
-	list_add(&vol->going, &raftblk_going);
-	mutex_unlock(&raftblk_volumes_lock);
-	INIT_WORK(&vol->down, volume_down_work);
-	queue_work(raftblk_wq[RAFTBLK_WQ_DOWN], &vol->down);
 	for (i = 0; i < DOWN_TRIES; i++) {
 		if (wait_for_completion_timeout(&vol->gone, msecs_to_jiffies(DOWN_PATIENCE_MS)))
 			return true;
@@ -462,15 +379,43 @@ static bool volume_stop(struct raftblk_volume *vol)
 	return false;
 }
 
+/* Take the volume down, and its copies at the same time.  Return as volume_wait(). */
+static bool volume_stop_all(struct raftblk_volume *vol)
+{
+	struct raftblk_volume *copy[RAFTBLK_MAX_SHARDS];
+	u32 i, nr = vol->shards ? vol->super.shards : 0;
+	bool down;
+
+	if (vol->shards) {
+		mutex_lock(&vol->shards->admin);
+		for (i = 0; i < nr; i++)
+			copy[i] = raftblk_shards_find(vol, i + 1, false);
+		mutex_unlock(&vol->shards->admin);
+	}
+	for (i = 0; i < nr; i++)
+		if (copy[i] && !test_and_set_bit(RAFTBLK_VOL_DYING, &copy[i]->flags))
+			volume_stop(copy[i]);
+	volume_stop(vol);
+	down = volume_wait(vol);
+	for (i = 0; i < nr; i++) {
+		if (!copy[i])
+			continue;
+		down = down && volume_wait(copy[i]);
+		raftblk_volume_put(copy[i]);
+	}
+	return down;
+}
+
 int raftblk_volume_down(struct raftblk_volume *vol, bool force, struct netlink_ext_ack *extack)
 {
-	int err = raftblk_blk_close_gate(vol, force);
+	int err = vol->disk ? raftblk_blk_close_gate(vol, force) :
+		  test_and_set_bit(RAFTBLK_VOL_DYING, &vol->flags) ? -ENODEV : 0;
 
 	if (err == -EBUSY)
 		NL_SET_ERR_MSG(extack, "the device is open; close it first, or end its I/O with errors (--force)");
 	else if (err)
 		NL_SET_ERR_MSG(extack, "the volume is already being taken down; wait for that");
-	else if (!volume_stop(vol))
+	else if (!volume_stop_all(vol))
 		NL_SET_ERR_MSG(extack, "the volume is down, but its disk stays in use until the last requests have ended; if that takes long, check the disk");
 	return err;
 }

@@ -1,16 +1,16 @@
 /* SPDX-License-Identifier: GPL-2.0 */
-/* Bringing volumes up, taking them down, and finding them. */
+/* Bringing volumes up, and taking them down. */
 #ifndef RAFTBLK_UPDOWN_H
 #define RAFTBLK_UPDOWN_H
 
-#include <linux/types.h>
+#include "table.h"
 
 struct netlink_ext_ack;
 struct raftblk_volume;
 struct raftblk_where;
 
 /**
- * raftblk_volume_up() - bring a member up from its lower device
+ * raftblk_volume_up() - bring a member up from its lower device, or a client from its ticket
  * @out: the volume, with a reference for the caller
  *
  * Return: 0, or -errno with a message in @extack: -EBUSY (device in use), -ENODATA, -EBADMSG,
@@ -21,7 +21,7 @@ int raftblk_volume_up(const struct raftblk_where *where, struct netlink_ext_ack 
 		      struct raftblk_volume **out);
 
 /**
- * raftblk_volume_down() - take a member down
+ * raftblk_volume_down() - take a member or a client down; a root takes its shards with it
  * @force: take the member down even if /dev/raftblkN is open.  Then the device's I/O ends with EIO,
  *	the device disappears, and struct raftblk_volume is kept until the last opener has closed it
  *
@@ -33,19 +33,5 @@ int raftblk_volume_up(const struct raftblk_where *where, struct netlink_ext_ack 
  */
 int raftblk_volume_down(struct raftblk_volume *vol, bool force,
 			struct netlink_ext_ack *extack);
-
-/*
- * Find a volume that is up: the one with the lowest minor number from @first to @last.  If @name
- * is not NULL, look only for this name.  Return the volume with a reference, or NULL.
- */
-struct raftblk_volume *raftblk_volume_find(const char *name, u32 first, u32 last);
-
-/* Return a number that changes when a volume comes up or goes down.  It is never 0. */
-u32 raftblk_volume_generation(void);
-
-int raftblk_volume_init(void);
-
-/* Called when the module is unloaded.  Waits until the last struct raftblk_volume is freed. */
-void raftblk_volume_exit(void);
 
 #endif /* RAFTBLK_UPDOWN_H */

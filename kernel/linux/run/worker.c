@@ -13,6 +13,7 @@
 #include <linux/sched/mm.h>
 #include <linux/sched/task.h>
 
+#include "../base/shards.h"
 #include "../base/task.h"
 #include "../base/volume.h"
 #include "../dev/blk.h"
@@ -197,12 +198,17 @@ static bool worker_round(struct raftblk_volume *vol)
 			raftblk_net_resumed(vol);
 	}
 	run_tasks(vol, false);
-	take_ended(vol);
-	raftblk_lower_grow_look(vol);
-	watch_direct_reads(vol);
+	if (vol->super.shards)
+		raftblk_shards_serve(vol);
+	if (vol->lower) {
+		take_ended(vol);
+		raftblk_lower_grow_look(vol);
+		watch_direct_reads(vol);
+	}
 	if (!raftblk_volume_is_stopped(vol)) {
 		more = raftblk_net_work(vol);
-		raftblk_lower_retry(vol);
+		if (vol->lower)
+			raftblk_lower_retry(vol);
 	}
 	/*
 	 * Let small writes gather.  Each record of the log, each message and each answer costs
@@ -213,6 +219,8 @@ static bool worker_round(struct raftblk_volume *vol)
 		raftblk_blk_take(vol);
 	raftblk_replica_tick(&vol->replica, raftblk_now());
 	more |= carry_out_all(vol);
+	if (vol->super.shards)
+		more |= raftblk_shards_serve(vol);
 	/* If only requests wait for memory, they can wait until entries are applied. */
 	starved = atomic_read(&vol->pool.starved);
 	if (unlikely(cache_is_unwanted(vol) || starved || atomic_read(&vol->pool.waiting)))
@@ -236,7 +244,7 @@ static long worker_timeout(struct raftblk_volume *vol)
 		deadline = min(deadline, now + STARVED_RETRY_NS);
 	/* Without a connection to a leader, wake up once a second for net_knock(). */
 	if (!vol->replica.raft.removed && (!vol->replica.fault || vol->replica.diskless) &&
-	    !raftblk_net_has_leader(vol))
+	    vol->lower && !raftblk_net_has_leader(vol))
 		deadline = min(deadline, now + RAFTBLK_NSEC_PER_SEC);
 	if (deadline <= now)
 		return 1;
@@ -246,7 +254,8 @@ static long worker_timeout(struct raftblk_volume *vol)
 /* Was the worker told to stop, and is nothing in flight to the lower device? */
 static bool worker_finished(struct raftblk_volume *vol)
 {
-	return test_bit(RAFTBLK_VOL_ENDING, &vol->flags) && !raftblk_lower_inflight(vol);
+	return test_bit(RAFTBLK_VOL_ENDING, &vol->flags) &&
+	       (!vol->lower || !raftblk_lower_inflight(vol));
 }
 
 static void worker_sleep(struct raftblk_volume *vol)
@@ -300,7 +309,11 @@ int raftblk_worker_start(struct raftblk_volume *vol)
 	/* Publish first, because whoever finds the volume must find its state. */
 	set_bit(RAFTBLK_VOL_ASKED, &vol->flags);
 	raftblk_report_publish(vol);
-	task = kthread_create(worker_fn, vol, "raftblk%u", vol->minor);
+	if (vol->root)
+		task = kthread_create(worker_fn, vol, "raftblk%u%c%u", vol->minor,
+				      vol->lower ? 's' : 'c', vol->super.shard);
+	else
+		task = kthread_create(worker_fn, vol, "raftblk%u", vol->minor);
 	if (IS_ERR(task))
 		return PTR_ERR(task);
 	get_task_struct(task);
@@ -314,7 +327,8 @@ static int quiesce_in_worker(struct raftblk_volume *vol, void *arg)
 {
 	set_bit(RAFTBLK_VOL_STOPPED, &vol->flags);
 	raftblk_replica_stop(&vol->replica, raftblk_now());
-	raftblk_lower_give_up(vol);
+	if (vol->lower)
+		raftblk_lower_give_up(vol);
 	return 0;
 }
 

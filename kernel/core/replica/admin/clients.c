@@ -40,7 +40,7 @@ static bool has_expired(const struct raftblk_replica *rep, const struct raftblk_
 static int add(struct raftblk_replica *rep, struct raftblk_change *c)
 {
 	const struct raftblk_disk_clients *all = listed(rep);
-	const struct raftblk_disk_client *place = raftblk_client_by_name(all, c->name);
+	const struct raftblk_disk_client *it, *place = raftblk_client_by_name(all, c->name);
 	u32 id = RAFTBLK_CLIENT_IDS + le32_to_cpu(all->added) + 1;
 	struct raftblk_disk_client now = { .id = cpu_to_le32(id) };
 
@@ -53,20 +53,25 @@ static int add(struct raftblk_replica *rep, struct raftblk_change *c)
 		now.id = place->id;
 		return replace(rep, place, &now, c);
 	}
-	raftblk_for_each(place, all->client)
-		if (!place->id && id < RAFTBLK_MACHINE_IDS)
-			return replace(rep, place, &now, c);
-	return -ENOSPC;
+	raftblk_for_each(it, all->client)
+		if (!it->id && (!place || raftblk_key_is_set(place->token)))
+			place = it;
+	return place && id < RAFTBLK_MACHINE_IDS ? replace(rep, place, &now, c) : -ENOSPC;
 }
 
-/* When the client is off the list, forget_step() ends its right. */
+/*
+ * When the client is off the list, forget_step() ends its right.  Its token stays until the place
+ * is needed, so that a member can prove the removal to it.
+ */
 static int drop(struct raftblk_replica *rep, struct raftblk_change *c)
 {
 	const struct raftblk_disk_client *old = raftblk_client_by_id(listed(rep), c->to);
-	static const struct raftblk_disk_client none;
+	struct raftblk_disk_client gone = { };
 
-	if (old)
-		return replace(rep, old, &none, c);
+	if (old) {
+		memcpy(gone.token, old->token, sizeof(gone.token));
+		return replace(rep, old, &gone, c);
+	}
 	if (!raftblk_client_has_left(listed(rep), c->to))
 		return -ENOENT;
 	c->index = rep->log.last;

@@ -1,0 +1,121 @@
+// SPDX-License-Identifier: GPL-2.0
+/* Who may connect, and stay connected.  A shard goes by the keys and clients of its root. */
+#include "../base/shards.h"
+#include "link.h"
+
+/* The client of a shard knows its members by their machines, so they speak to it as the root does. */
+static const struct raftblk_super *identity_for(struct raftblk_volume *vol, u32 peer)
+{
+	return raftblk_is_client(peer) ? &raftblk_root_of(vol)->super : &vol->super;
+}
+
+/* A client that was removed is found as well, so that it can be told. */
+static void find_client(struct raftblk_volume *root, struct raftblk_handshake *h)
+{
+	const struct raftblk_disk_client *c;
+	struct raftblk_disk_client it;
+
+	raftblk_for_each(c, root->clients.client) {
+		spin_lock_bh(&root->state_lock);
+		it = *c;
+		spin_unlock_bh(&root->state_lock);
+		if (raftblk_key_is_set(it.token) &&
+		    raftblk_token_number(it.token) == le32_to_cpu(h->hello.number) && !h->client.id)
+			h->client = it;
+	}
+	memzero_explicit(&it, sizeof(it));
+}
+
+void raftblk_trust_prepare(struct raftblk_volume *vol, struct raftblk_handshake *h)
+{
+	const struct raftblk_super *s = identity_for(vol, h->peer_id);
+	struct raftblk_volume *root = raftblk_root_of(vol);
+
+	raftblk_keys_get(root, &h->secrets);
+	h->id = s->node_id;
+	memcpy(h->uuid, vol->super.uuid, sizeof(h->uuid));
+	memcpy(h->incarnation, s->incarnation, sizeof(h->incarnation));
+	h->shard = vol->root;
+	if (raftblk_volume_is_client(root))
+		h->by_client = true;
+	else if (h->by_client)
+		find_client(root, h);
+}
+
+int raftblk_trust_admit_client(struct raftblk_volume *vol, const struct raftblk_handshake *h)
+{
+	if (h->by_client && !h->client.id)
+		return -EIDRM;
+	if (le32_to_cpu(h->hello.to_id) != identity_for(vol, h->peer_id)->node_id)
+		return -EREMCHG;
+	return h->needs & ~h->theirs.features ? -EPROTONOSUPPORT : 0;
+}
+
+/* Under root->state_lock.  This is what the handshake has checked, but by the present keys. */
+static bool root_trusts(const struct raftblk_volume *root, const struct raftblk_conn *conn)
+{
+	const struct raftblk_volume *vol = conn->net->vol;
+	const u8 *key = conn->greeting.public_key;
+	const struct raftblk_disk_client *client;
+
+	if (raftblk_volume_is_client(root))
+		return raftblk_keys_owner(&root->keys, key) == conn->peer;
+	if (!raftblk_is_client(conn->peer) || conn->peer > RAFTBLK_MACHINE_IDS)
+		return raftblk_keys_trust(&root->keys,
+					  raftblk_keyring_id(true, vol->super.node_id, conn->peer),
+					  key, conn->number);
+	client = raftblk_client_by_id(&root->clients, conn->peer);
+	return client && raftblk_key_same(client->key, key);
+}
+
+bool raftblk_conn_is_trusted(const struct raftblk_conn *conn)
+{
+	struct raftblk_volume *vol = conn->net->vol, *root = raftblk_root_of(vol);
+	bool trusted;
+
+	if (!vol->root && !raftblk_volume_is_client(vol) && !raftblk_is_client(conn->peer))
+		return raftblk_replica_trusts(&vol->replica, conn->peer, conn->greeting.public_key,
+					      conn->number);
+	spin_lock_bh(&root->state_lock);
+	trusted = root_trusts(root, conn);
+	spin_unlock_bh(&root->state_lock);
+	return trusted;
+}
+
+static bool wants_plain(struct raftblk_volume *vol)
+{
+	bool plain;
+
+	if (!vol->root)
+		return raftblk_keys_are_plain(raftblk_replica_keys(&vol->replica));
+	spin_lock_bh(&vol->root->state_lock);
+	plain = raftblk_keys_are_plain(&vol->root->keys);
+	spin_unlock_bh(&vol->root->state_lock);
+	return plain;
+}
+
+bool raftblk_conn_is_current(const struct raftblk_conn *conn)
+{
+	struct raftblk_volume *vol = conn->net->vol;
+
+	return conn->life == conn->net->here.life && !vol->replica.raft.removed &&
+	       raftblk_replica_admits(&vol->replica, conn->greeting.features) &&
+	       raftblk_conn_is_trusted(conn) && conn->wanted_plain == wants_plain(vol);
+}
+
+void raftblk_net_follow_keys(struct raftblk_net *net)
+{
+	struct raftblk_volume *vol = net->vol;
+	bool leads = vol->replica.raft.role == RAFT_LEADER;
+
+	net->moved |= leads && !net->led;
+	net->led = leads;
+	if (net->roster == vol->replica.roster.version)
+		return;
+	net->roster = vol->replica.roster.version;
+	net->moved = true;
+	if (!vol->root)
+		raftblk_keys_publish(vol);
+	if (vol->shards)
+		raftblk_shards_kick(vol);
+}

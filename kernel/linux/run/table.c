@@ -1,0 +1,255 @@
+// SPDX-License-Identifier: GPL-2.0
+/* The table of the groups on this machine, and what concerns all of them. */
+#include <linux/idr.h>
+#include <linux/random.h>
+#include <linux/suspend.h>
+
+#include "../base/extack.h"
+#include "../base/task.h"
+#include "../base/volume.h"
+#include "table.h"
+
+#define MAX_MINOR		4096
+
+/* Protects the next four variables, and RAFTBLK_VOL_UP of each volume. */
+static DEFINE_MUTEX(raftblk_volumes_lock);
+static LIST_HEAD(raftblk_volumes);	/* sorted by minor number */
+static LIST_HEAD(raftblk_going);	/* taken down, but their lower devices are still in use */
+static u32 raftblk_generation = 1;
+static bool raftblk_hibernates;		/* while set, no volume comes up */
+
+static DEFINE_IDA(raftblk_minors);	/* those in use */
+
+/*
+ * Refuse to hibernate while a volume is up.  A member that resumes from hibernation would forget
+ * everything that it acknowledged after the memory image was made.  Suspend to RAM is harmless,
+ * because nothing is forgotten and the clock runs on.
+ */
+static int hibernate_check(void)
+{
+	struct raftblk_volume *vol;
+
+	mutex_lock(&raftblk_volumes_lock);
+	vol = list_first_entry_or_null(&raftblk_volumes, struct raftblk_volume, link);
+	if (vol)
+		vol_err(vol, "cannot hibernate while the volume is up, because this member would forget what it acknowledged; run 'raftblk down %s' first\n",
+			vol->super.name);
+	raftblk_hibernates = !vol;
+	mutex_unlock(&raftblk_volumes_lock);
+	return notifier_from_errno(vol ? -EBUSY : 0);
+}
+
+static int volume_pm_event(struct notifier_block *nb, unsigned long event, void *data)
+{
+	switch (event) {
+	case PM_HIBERNATION_PREPARE:
+	case PM_RESTORE_PREPARE:
+		return hibernate_check();
+	case PM_POST_HIBERNATION:
+	case PM_POST_RESTORE:
+		mutex_lock(&raftblk_volumes_lock);
+		raftblk_hibernates = false;
+		mutex_unlock(&raftblk_volumes_lock);
+		break;
+	}
+	return NOTIFY_DONE;
+}
+
+/* The hypervisor reports that the virtual machine continues from a snapshot. */
+static int volume_vm_resumed(struct notifier_block *nb, unsigned long event, void *data)
+{
+	struct raftblk_volume *vol;
+
+	mutex_lock(&raftblk_volumes_lock);
+	list_for_each_entry(vol, &raftblk_volumes, link) {
+		if (!test_bit(RAFTBLK_VOL_UP, &vol->flags))
+			continue;
+		set_bit(RAFTBLK_VOL_RESUMED, &vol->flags);
+		raftblk_volume_kick(vol);
+	}
+	mutex_unlock(&raftblk_volumes_lock);
+	return NOTIFY_DONE;
+}
+
+static struct notifier_block raftblk_pm_notifier = { .notifier_call = volume_pm_event };
+static struct notifier_block raftblk_vm_notifier = { .notifier_call = volume_vm_resumed };
+
+int raftblk_volume_init(void)
+{
+	int err;
+
+	err = register_pm_notifier(&raftblk_pm_notifier);
+	if (err)
+		return err;
+	err = register_random_vmfork_notifier(&raftblk_vm_notifier);
+	if (err)
+		unregister_pm_notifier(&raftblk_pm_notifier);
+	return err;
+}
+
+/*
+ * When the last opener of a volume that is down closes the disk, the block layer first drops the
+ * reference to the module, and then frees the disk, which frees the volume.  So this function may
+ * be called in between, and has to wait.
+ */
+void raftblk_volume_exit(void)
+{
+	unregister_random_vmfork_notifier(&raftblk_vm_notifier);
+	unregister_pm_notifier(&raftblk_pm_notifier);
+	raftblk_volume_wait_freed();
+}
+
+/* The table */
+
+/* A machine may have a copy of a shard beside its client. */
+static int table_conflict(const struct raftblk_volume *new, struct netlink_ext_ack *extack)
+{
+	const struct raftblk_super *s = &new->super;
+	struct raftblk_volume *vol;
+
+	list_for_each_entry(vol, &raftblk_volumes, link) {
+		if (!new->root != !vol->root || (new->root && (!new->lower || !vol->lower)))
+			continue;
+		if (!memcmp(vol->super.uuid, s->uuid, sizeof(s->uuid))) {
+			NL_SET_ERR_MSG(extack, "a member of this volume is already up on this machine; 'raftblk status' shows it");
+			return -EEXIST;
+		}
+		if (!new->root && !strcmp(vol->super.name, s->name)) {
+			NL_SET_ERR_MSG(extack, "another volume with this name is already up; take that one down first");
+			return -EEXIST;
+		}
+	}
+	return 0;
+}
+
+/* Return the place of @minor in the list: before the first higher one, or at the end. */
+static struct list_head *table_place(u32 minor)
+{
+	struct raftblk_volume *vol;
+
+	list_for_each_entry(vol, &raftblk_volumes, link)
+		if (vol->minor > minor)
+			return &vol->link;
+	return &raftblk_volumes;
+}
+
+/* Return @wanted if it is free, else another minor number, or -errno if there is none. */
+static int minor_alloc(u32 wanted)
+{
+	int minor = -ENOSPC;
+
+	if (wanted < MAX_MINOR)
+		minor = ida_alloc_range(&raftblk_minors, wanted, wanted, GFP_KERNEL);
+	return minor < 0 ? ida_alloc_max(&raftblk_minors, MAX_MINOR - 1, GFP_KERNEL) : minor;
+}
+
+int raftblk_table_insert(struct raftblk_volume *vol, struct netlink_ext_ack *extack)
+{
+	int minor = vol->root ? vol->root->minor : minor_alloc(vol->super.minor);
+	int err;
+
+	if (minor == -ENOSPC)
+		NL_SET_ERR_MSG(extack, "too many volumes are up on this machine; take one down first");
+	if (minor < 0)
+		return minor;
+	vol->minor = minor;
+	if (vol->root)
+		snprintf(vol->label, sizeof(vol->label), "%s, shard %u", vol->super.name,
+			 vol->super.shard);
+	else
+		strscpy(vol->label, vol->super.name, sizeof(vol->label));
+	mutex_lock(&raftblk_volumes_lock);
+	if (raftblk_hibernates) {
+		NL_SET_ERR_MSG(extack, "the machine is about to hibernate or to resume; try again afterwards");
+		err = -EBUSY;
+	} else {
+		err = table_conflict(vol, extack);
+	}
+	if (!err)
+		list_add_tail(&vol->link, table_place(minor));
+	mutex_unlock(&raftblk_volumes_lock);
+	if (err)
+		raftblk_table_free_minor(vol);
+	return err;
+}
+
+void raftblk_table_free_minor(struct raftblk_volume *vol)
+{
+	if (!vol->root)
+		ida_free(&raftblk_minors, vol->minor);
+}
+
+void raftblk_table_set_going(struct raftblk_volume *vol, bool going)
+{
+	mutex_lock(&raftblk_volumes_lock);
+	if (going)
+		list_add(&vol->going, &raftblk_going);
+	else
+		list_del(&vol->going);
+	mutex_unlock(&raftblk_volumes_lock);
+}
+
+void raftblk_table_set_up(struct raftblk_volume *vol, bool up)
+{
+	mutex_lock(&raftblk_volumes_lock);
+	assign_bit(RAFTBLK_VOL_UP, &vol->flags, up);
+	if (!vol->root)
+		WRITE_ONCE(raftblk_generation, raftblk_generation + 1 ?: 1);
+	mutex_unlock(&raftblk_volumes_lock);
+}
+
+void raftblk_table_remove(struct raftblk_volume *vol)
+{
+	mutex_lock(&raftblk_volumes_lock);
+	list_del_init(&vol->link);
+	mutex_unlock(&raftblk_volumes_lock);
+}
+
+bool raftblk_table_awaits(dev_t dev)
+{
+	struct raftblk_volume *vol;
+	bool found = false;
+
+	mutex_lock(&raftblk_volumes_lock);
+	list_for_each_entry(vol, &raftblk_going, going)
+		found |= vol->dev == dev || vol->log_dev == dev;
+	mutex_unlock(&raftblk_volumes_lock);
+	return found;
+}
+
+u32 raftblk_volume_generation(void)
+{
+	return READ_ONCE(raftblk_generation);
+}
+
+struct raftblk_volume *raftblk_volume_by_uuid(const u8 *uuid)
+{
+	struct raftblk_volume *vol, *found = NULL;
+
+	mutex_lock(&raftblk_volumes_lock);
+	list_for_each_entry(vol, &raftblk_volumes, link)
+		if (test_bit(RAFTBLK_VOL_UP, &vol->flags) && !vol->root &&
+		    !memcmp(vol->super.uuid, uuid, sizeof(vol->super.uuid)))
+			found = vol;
+	if (found)
+		raftblk_volume_get(found);
+	mutex_unlock(&raftblk_volumes_lock);
+	return found;
+}
+
+struct raftblk_volume *raftblk_volume_find(const char *name, u32 first, u32 last)
+{
+	struct raftblk_volume *vol, *found = NULL;
+
+	mutex_lock(&raftblk_volumes_lock);
+	list_for_each_entry(vol, &raftblk_volumes, link) {
+		if (!test_bit(RAFTBLK_VOL_UP, &vol->flags) || vol->root || vol->minor < first ||
+		    vol->minor > last || (name && strcmp(vol->super.name, name)))
+			continue;
+		raftblk_volume_get(vol);
+		found = vol;
+		break;
+	}
+	mutex_unlock(&raftblk_volumes_lock);
+	return found;
+}

@@ -1,0 +1,40 @@
+/* SPDX-License-Identifier: GPL-2.0 */
+/* The table of the groups on this machine.  Shards are in it, but are found through their root. */
+#ifndef RAFTBLK_TABLE_H
+#define RAFTBLK_TABLE_H
+
+#include <linux/types.h>
+
+struct netlink_ext_ack;
+struct raftblk_volume;
+
+/* Reserve name, UUID and a minor number, and set vol->label.  The volume cannot be found yet. */
+int raftblk_table_insert(struct raftblk_volume *vol, struct netlink_ext_ack *extack);
+void raftblk_table_set_up(struct raftblk_volume *vol, bool up);
+
+/* Let name and UUID be used again, and later the minor number. */
+void raftblk_table_remove(struct raftblk_volume *vol);
+void raftblk_table_free_minor(struct raftblk_volume *vol);
+
+/* Note whether a volume that is taken down still uses its devices, and ask for such a device. */
+void raftblk_table_set_going(struct raftblk_volume *vol, bool going);
+bool raftblk_table_awaits(dev_t dev);
+
+/* Return the volume with this UUID if it is up, with a reference, or NULL. */
+struct raftblk_volume *raftblk_volume_by_uuid(const u8 *uuid);
+
+/*
+ * Find a volume that is up: the one with the lowest minor number from @first to @last.  If @name
+ * is not NULL, look only for this name.  Return the volume with a reference, or NULL.
+ */
+struct raftblk_volume *raftblk_volume_find(const char *name, u32 first, u32 last);
+
+/* Return a number that changes when a volume comes up or goes down.  It is never 0. */
+u32 raftblk_volume_generation(void);
+
+int raftblk_volume_init(void);
+
+/* Called when the module is unloaded.  Waits until the last struct raftblk_volume is freed. */
+void raftblk_volume_exit(void);
+
+#endif /* RAFTBLK_TABLE_H */
