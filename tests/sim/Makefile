@@ -8,6 +8,10 @@
 #   make takeover [SEEDS=N]      how long the volume is away when the machine dies that has it
 #   make keys [SEEDS=N]          the same as run, with keyrings and tokens
 #   make lagging                 only the part of that which compares Raft and Paxos
+#   make shards [SEEDS=N] [SEED=n]  the second simulator: a root, shards and clients
+#   make shards-asan [SEEDS=N]   the same with address and undefined-behaviour checks
+#   make shards-measure          frames of idle shards, and take-over with shards
+#   make shards-planted          its planted faults
 #   make planted                 plant faults in the core, one at a time: each has to be found
 #   make planted REWRITE=1       and note in plants/seeds which seed finds each
 #   make planted RARE=1          the faults that take thousands of seeds
@@ -36,22 +40,28 @@ port_src := $(notdir $(basename $(wildcard $(port)/*.c)))
 ifeq ($(shell uname -m),x86_64)
 port_src := $(filter-out port_user,$(port_src))
 endif
-headers := $(wildcard $(here)/*.h $(here)/../shell/*.h $(core)/*/*.h $(core)/*/*/*.h $(port)/*.h $(core)/../uapi/*.h)
+shards_src := $(patsubst $(here)/%.c,%,$(wildcard $(here)/shards/*.c))
+core_headers := $(wildcard $(core)/*/*.h $(core)/*/*/*.h $(port)/*.h $(core)/../uapi/*.h)
+headers := $(wildcard $(here)/*.h $(here)/../shell/*.h) $(core_headers)
 
-objs := $(addsuffix .o,$(sim_src) shell $(addprefix core/,$(core_src)) $(addprefix port/,$(port_src)))
+common_src := shell $(addprefix core/,$(core_src)) $(addprefix port/,$(port_src))
+objs := $(addsuffix .o,$(sim_src) $(common_src))
+shards_objs := $(addsuffix .o,$(shards_src) rng names $(common_src))
 
 # A planted fault is a patch.  Only the files that it changes are compiled again.
 PLANTS := $(patsubst $(here)/plants/%.patch,%,$(wildcard $(here)/plants/$(if $(RARE),rare/)*.patch))
+SHARDS_PLANTS := $(patsubst $(here)/plants/%.patch,%,$(wildcard $(here)/plants/shards/*.patch))
 planted_src = $(shell sed -n 's,^+++ b/,,p' $<)
 planted_objs = $(patsubst kernel/%,%,$(patsubst userspace/%,%,$(patsubst tests/sim/%,%,$(planted_src:.c=.o))))
 
 .PHONY: all build run asan ambush takeover lagging keys planted clean
+.PHONY: shards shards-asan shards-measure shards-planted
 all: build
 
 build: $(out)/raftblk-sim $(out)/plants-fit
 
 # Whoever changes the core learns at once that a planted fault no longer fits.
-$(out)/plants-fit: $(wildcard $(here)/plants/*.patch $(here)/plants/rare/*.patch $(here)/*.c $(core)/*/*.c $(core)/*/*/*.c $(port)/*.c) $(headers)
+$(out)/plants-fit: $(wildcard $(here)/plants/*.patch $(here)/plants/*/*.patch $(here)/*.c $(core)/*/*.c $(core)/*/*/*.c $(port)/*.c) $(headers)
 	@mkdir -p $(@D)
 	@cd $(top) && for p in $(filter %.patch,$^); do \
 		patch --dry-run -s -f -p1 -F0 <$$p || { echo "$$p: no longer fits" >&2; exit 1; }; \
@@ -62,10 +72,13 @@ $(out)/plants-fit: $(wildcard $(here)/plants/*.patch $(here)/plants/rare/*.patch
 define variant
 $(out)/$(1)raftblk-sim: $(addprefix $(out)/$(1),$(objs))
 	$$(CC) $$(CFLAGS) $(2) -o $$@ $$^ -lm -lgcrypt
-$(out)/$(1)core/%.o: $(core)/%.c $(headers)
+$(out)/$(1)raftblk-shards: $(addprefix $(out)/$(1),$(shards_objs))
+	$$(CC) $$(CFLAGS) $(2) -o $$@ $$^ -lgcrypt
+$(addprefix $(out)/$(1),$(shards_src:=.o)): $(here)/shards/sim.h
+$(out)/$(1)core/%.o: $(core)/%.c $(core_headers)
 	@mkdir -p $$(@D)
 	$$(CC) $$(CFLAGS) $(WARN) $(2) -c -o $$@ $$<
-$(out)/$(1)port/%.o: $(port)/%.c $(headers)
+$(out)/$(1)port/%.o: $(port)/%.c $(core_headers)
 	@mkdir -p $$(@D)
 	$$(CC) $$(CFLAGS) $(WARN) $(2) -c -o $$@ $$<
 $(out)/$(1)shell.o: $(here)/../shell/shell.c $(headers)
@@ -79,12 +92,19 @@ endef
 $(eval $(call variant,,))
 $(eval $(call variant,asan/,$(ASAN)))
 
-$(out)/%/raftblk-sim: $(here)/plants/%.patch $(addprefix $(out)/,$(objs))
+define link_planted
 	@rm -rf $(@D) && mkdir -p $(@D)
 	@cd $(top) && cp --parents $(planted_src) $(@D)
 	@patch -s -p1 -F0 -d $(@D) <$< || { echo "$<: no longer fits the sources" >&2; exit 1; }
 	cd $(@D) && $(CC) $(CFLAGS) $(WARN) $(addprefix -iquote ,$(wildcard $(core)/*/ $(core)/*/*/) $(port) $(here)) -c $(planted_src)
 	$(CC) $(CFLAGS) -o $@ $(@D)/*.o $(filter-out $(addprefix $(out)/,$(planted_objs)),$(filter %.o,$^)) -lm -lgcrypt
+endef
+
+$(out)/%/raftblk-sim: $(here)/plants/%.patch $(addprefix $(out)/,$(objs))
+	$(link_planted)
+
+$(out)/%/raftblk-shards: $(here)/plants/%.patch $(addprefix $(out)/,$(shards_objs))
+	$(link_planted)
 
 run: build
 ifdef SEED
@@ -110,6 +130,18 @@ keys: build
 
 planted: build $(foreach p,$(PLANTS),$(out)/$(p)/raftblk-sim)
 	@$(here)/planted.sh $(out) $(PLANTED_SEEDS) $(JOBS) $(PLANTS)
+
+shards: $(out)/raftblk-shards $(out)/plants-fit
+	$< $(if $(SEED),--trace $(SEED),--seeds $(SEEDS))
+
+shards-asan: $(out)/asan/raftblk-shards
+	$< --seeds $(SEEDS)
+
+shards-measure: $(out)/raftblk-shards
+	$< --measure
+
+shards-planted: $(foreach p,$(SHARDS_PLANTS),$(out)/$(p)/raftblk-shards)
+	@$(here)/shards/planted.sh $(PLANTED_SEEDS) $^
 
 clean:
 	rm -rf $(out)

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0
 /* The only source of randomness of a run, and checksums. */
 #include "../../kernel/core/base/crc.h"
-#include "sim.h"
+#include "rng.h"
 
 static u64 state;
 

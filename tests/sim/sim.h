@@ -16,27 +16,17 @@
 
 #include "../shell/shell.h"
 #include "../../kernel/core/msg/wire.h"
+#include "rng.h"
 
-#define SIM_FEATURES	(RAFTBLK_FEATURES & ~(sim.keys ? 0 : RAFTBLK_FEATURE_KEYS))
+/* The simulator in shards/ has the feature "clients". */
+#define SIM_FEATURES	(RAFTBLK_FEATURES & ~RAFTBLK_FEATURE_CLIENTS & \
+			 ~(sim.keys ? 0 : RAFTBLK_FEATURE_KEYS))
 
 #define SIM_NODES	5
 #define SECTOR		512
-#define USEC		1000ULL
-#define MSEC		1000000ULL
-#define SEC		1000000000ULL
-#define NEVER		(~0ULL)
 
 struct node;
 struct disk_op;
-
-/* ---- rng.c: the one source of randomness, and CRC32C ---- */
-
-void rng_seed(u64 seed);
-u64 rng_next(void);
-u64 rnd(u64 below);			/* 0 ... below - 1 */
-u64 rnd_range(u64 lo, u64 hi);		/* lo ... hi */
-bool chance(u32 permille);
-u32 sim_crc(const void *data, u32 bytes);	/* of a payload */
 
 /* ---- event.c: the event queue ---- */
 
