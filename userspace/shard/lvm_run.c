@@ -64,6 +64,9 @@ static int start(const char *const *argv, int out, int err, pid_t *pid)
 	int error;
 
 	setenv("LVM_SUPPRESS_FD_WARNINGS", "1", 1);
+	/* Otherwise LVM leaves it to udev to make /dev/VG/NAME, even where no udev runs. */
+	if (access("/run/udev/control", F_OK))
+		setenv("DM_DISABLE_UDEV", "1", 0);
 	posix_spawnattr_init(&attr);
 	posix_spawnattr_setflags(&attr, POSIX_SPAWN_SETPGROUP);
 	posix_spawn_file_actions_init(&files);
