@@ -17,7 +17,7 @@ SUBMAKE = $(MAKE) --no-print-directory
 
 .PHONY: all deps build-deps check-deps test-deps module module-debug module-newer tool demo demo-shared check \
 	test test-all test-unit test-trace test-sim test-planted test-tool test-kselftest test-vm \
-	test-debug lint lab lab-shell lab-down bench bench-takeover profile bench-insn deb install \
+	test-debug lint lab lab-shell lab-down bench bench-takeover bench-shards profile bench-insn deb install \
 	install-files compile_commands.json tags clean help module-only
 .DEFAULT_GOAL := all
 # Targets depend on each other in their order.  What they call works in parallel.
@@ -123,6 +123,9 @@ lab-down:
 
 bench: deps all			## measure against DRBD and the bare disk in one run
 	@tests/bench/run
+
+bench-shards: deps all		## what shards gain where disks are the limit, and what they cost
+	@tests/bench/shards
 
 bench-takeover: deps all	## how long a volume is away when its machine dies; KILLS=20
 	@tests/bench/takeover --kills $(or $(KILLS),20)

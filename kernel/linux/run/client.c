@@ -3,7 +3,7 @@
 #include <linux/random.h>
 #include <linux/slab.h>
 
-#include "../../core/base/port_crypto.h"
+#include "../../core/secure/crypto.h"
 #include "../base/extack.h"
 #include "../base/volume.h"
 #include "client.h"

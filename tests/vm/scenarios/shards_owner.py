@@ -1,0 +1,103 @@
+# SPDX-License-Identifier: GPL-2.0
+"""A volume with shards has one owner, is fenced as a whole, and is quiet when it is idle.
+
+Three members and a client.  RACES in the environment says how often two machines race to mount;
+200 by default.
+"""
+
+import os
+
+from rblab.lab import Together
+from rblab.oracle import Oracle
+
+from _common import DEVICE, VOLUME, expect, opens
+from _shards import form, frames
+
+LAB = {'nodes': 4, 'disk': '96M', 'slow': 3, 'modules': ['dm_mod']}
+TIMEOUT = 3600
+LONG = True
+DEBUG = True
+
+MIB = 1 << 20
+
+
+def attach(client, member):
+    client.load()
+    token = member.raftblk('client', 'add', VOLUME, client.name).out.split()
+    client.raftblk('attach', member.address, '--token', next(w for w in token if len(w) > 60))
+
+
+def stripes(writer, reader):
+    """Requests across borders, and a discard that begins and ends inside stripes."""
+    writer.run(f'dd if=/dev/urandom of=/tmp/data bs=1M count=12 && '
+               f'dd if=/tmp/data of={DEVICE} bs=1500k oflag=direct && '
+               f'blkdiscard -z -o {MIB + 8192} -l {7 * MIB + 4096} {DEVICE} && '
+               f'dd if=/dev/zero of=/tmp/data bs=4k seek=258 count=1793 conv=notrunc', timeout=300)
+    read = reader.run(f'dd if={DEVICE} bs=3M count=4 iflag=direct | md5sum', timeout=300).out
+    expect(f'what {reader.name} reads', read, writer.run('md5sum </tmp/data').out)
+
+
+def race(lab, rivals, number):
+    lab.wait(lambda: not any(node.status(VOLUME)['owner'] for node in rivals), 60, 'no owner')
+    codes = {}
+
+    def mount(node):
+        codes[node] = node.run(f'mount -t ext4 {DEVICE} /mnt', check=False, timeout=120).rc
+    Together([lambda node=node: mount(node) for node in rivals]).join()
+    winners = [node for node in rivals if not codes[node]]
+    expect(f'winners of race {number}', len(winners), 1)
+    lines = winners[0].run('echo won >>/mnt/races && wc -l </mnt/races && umount /mnt').out
+    expect('races that the file knows of', int(lines), number)
+    return winners[0].name
+
+
+def races(lab):
+    n1, n2, n3, client = lab
+    n1.run(f'mkfs.ext4 -q {DEVICE}', timeout=300)
+    pairs = [(n1, n2), (n2, client), (n3, n1), (client, n3)]
+    count = int(os.environ.get('RACES', lab.times(200, 8)))
+    won = [race(lab, pairs[number % 4], number) for number in range(1, count + 1)]
+    lab.say(f'{count} races: ' + ', '.join(f'{node.name} won {won.count(node.name)}' for node in lab))
+
+
+def replaced(lab, old, new):
+    """An owner that was cut off fails on all shards, and nothing of it lands any more."""
+    oracle = Oracle(DEVICE, blocks=4096, qd=4)
+    writer = oracle.write(old)
+    writer.wait_acks(50, 300)
+    lab.partition([old.number], [node.number for node in lab if node is not old])
+    lab.wait(lambda: not opens(new).rc, 120, f'{new.name} to open')
+    after = oracle.write(new)
+    after.wait_acks(50, 300)
+    lab.heal()
+    lab.wait(lambda: old.status(VOLUME)['fenced'] or writer.errors, 120, f'{old.name} to be fenced')
+    writer.stop()
+    after.stop()
+    expect('errors of the new owner', after.errors, 0)
+    oracle.verify(old)
+
+
+def quiet(lab, members):
+    """A root beats twenty times a second and peer, so it serves as the clock."""
+    def ratio():
+        before = [frames(members, shard) for shard in (0, 1)]
+        lab.sleep(10)
+        root, shard = (frames(members, shard) - was for shard, was in zip((0, 1), before))
+        return shard / root
+    holder = members[0].raftblk('hold', DEVICE).out.strip()
+    lab.wait(lambda: ratio() <= 1 / 8, 120, 'a shard of an open device to go quiet')
+    members[0].run(f'dd if=/dev/zero of={DEVICE} bs=1M count=3 oflag=direct; kill {holder}')
+    expect('the device opens elsewhere', lab.wait(lambda: not opens(members[1]).rc, 60))
+
+
+def run(lab):
+    *members, client = lab
+    form(lab, members=(1, 2, 3), shards=3, size='24M')
+    attach(client, members[0])
+    stripes(members[1], client)
+    stripes(client, members[2])
+    races(lab)
+    replaced(lab, members[0], members[1])
+    replaced(lab, client, members[2])
+    quiet(lab, members)
+    lab.unload_all()
