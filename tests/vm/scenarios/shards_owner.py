@@ -10,8 +10,9 @@ import os
 from rblab.lab import Together
 from rblab.oracle import Oracle
 
+from _clients import add, attach
 from _common import DEVICE, VOLUME, expect, opens
-from _shards import form, frames
+from _shards import form
 
 LAB = {'nodes': 4, 'disk': '96M', 'slow': 3, 'modules': ['dm_mod']}
 TIMEOUT = 3600
@@ -19,12 +20,6 @@ LONG = True
 DEBUG = True
 
 MIB = 1 << 20
-
-
-def attach(client, member):
-    client.load()
-    token = member.raftblk('client', 'add', VOLUME, client.name).out.split()
-    client.raftblk('attach', member.address, '--token', next(w for w in token if len(w) > 60))
 
 
 def stripes(writer, reader):
@@ -77,12 +72,19 @@ def replaced(lab, old, new):
     oracle.verify(old)
 
 
+def wakes(nodes, worker):
+    """How often the workers with this name have slept."""
+    script = f'grep -l "^Name:.{worker}$" /proc/[0-9]*/status 2>/dev/null | xargs grep ^voluntary'
+    return sum(int(node.run(script).out.split()[-1]) for node in nodes)
+
+
 def quiet(lab, members):
-    """A root beats twenty times a second and peer, so it serves as the clock."""
+    """A root is never quiet, so it serves as the clock."""
     def ratio():
-        before = [frames(members, shard) for shard in (0, 1)]
+        workers = ('raftblk0', 'raftblk0s1')
+        before = [wakes(members, worker) for worker in workers]
         lab.sleep(10)
-        root, shard = (frames(members, shard) - was for shard, was in zip((0, 1), before))
+        root, shard = (wakes(members, worker) - was for worker, was in zip(workers, before))
         return shard / root
     holder = members[0].raftblk('hold', DEVICE).out.strip()
     lab.wait(lambda: ratio() <= 1 / 8, 120, 'a shard of an open device to go quiet')
@@ -93,7 +95,8 @@ def quiet(lab, members):
 def run(lab):
     *members, client = lab
     form(lab, members=(1, 2, 3), shards=3, size='24M')
-    attach(client, members[0])
+    client.load()
+    attach(client, *add(members[0], client.name))
     stripes(members[1], client)
     stripes(client, members[2])
     races(lab)
