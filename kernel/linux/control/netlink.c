@@ -34,20 +34,6 @@ int raftblk_nl_pre_doit(const struct compat_genl_ops *ops, struct sk_buff *req,
 	return -EPERM;
 }
 
-/* Return the group of the shard that a request names, as find_volume().  This puts @root. */
-static struct raftblk_volume *find_shard(struct genl_info *info, struct raftblk_volume *root)
-{
-	struct raftblk_volume *vol =
-		raftblk_shards_find(root, nla_get_u32(info->attrs[RAFTBLK_A_VOLUME_SHARD]),
-				    nla_get_flag(info->attrs[RAFTBLK_A_VOLUME_OVERVIEW]));
-
-	raftblk_volume_put(root);
-	if (vol)
-		return vol;
-	GENL_SET_ERR_MSG(info, "no copy of this shard is up on this machine; 'raftblk status --shards' says where they are");
-	return ERR_PTR(-ENODEV);
-}
-
 /* Return the volume that a request names, with a reference, or an ERR_PTR and an extack message. */
 static struct raftblk_volume *find_volume(struct genl_info *info)
 {
@@ -66,13 +52,33 @@ static struct raftblk_volume *find_volume(struct genl_info *info)
 		GENL_SET_ERR_MSG(info, "no such volume is up on this machine; 'raftblk status' lists those that are");
 		return ERR_PTR(-ENODEV);
 	}
-	return info->attrs[RAFTBLK_A_VOLUME_SHARD] ? find_shard(info, vol) : vol;
+	return vol;
+}
+
+/*
+ * The same, or the group of the shard that the request names.  In a doit, info->attrs ends with the
+ * last attribute of that command, so this is only for GET, and for commands that wait.
+ */
+static struct raftblk_volume *find_group(struct genl_info *info)
+{
+	struct nlattr *shard = info->attrs[RAFTBLK_A_VOLUME_SHARD];
+	struct raftblk_volume *vol, *root = find_volume(info);
+
+	if (IS_ERR(root) || !shard)
+		return root;
+	vol = raftblk_shards_find(root, nla_get_u32(shard),
+				  nla_get_flag(info->attrs[RAFTBLK_A_VOLUME_OVERVIEW]));
+	raftblk_volume_put(root);
+	if (vol)
+		return vol;
+	GENL_SET_ERR_MSG(info, "no copy of this shard is up on this machine; 'raftblk status --shards' says where they are");
+	return ERR_PTR(-ENODEV);
 }
 
 /* Have the worker of the volume call @fn with @info, and return its result. */
 static int call_volume(struct genl_info *info, int (*fn)(struct raftblk_volume *vol, void *info))
 {
-	struct raftblk_volume *vol = find_volume(info);
+	struct raftblk_volume *vol = find_group(info);
 	int err;
 
 	if (IS_ERR(vol))
@@ -85,11 +91,10 @@ static int call_volume(struct genl_info *info, int (*fn)(struct raftblk_volume *
 	return -ENODEV;
 }
 
-/* Answer at once, with the attributes that @put adds for the volume. */
-static int reply(struct genl_info *info, size_t size,
+/* Answer at once, with the attributes that @put adds.  @vol is from one of the functions above. */
+static int reply(struct genl_info *info, struct raftblk_volume *vol, size_t size,
 		 int (*put)(struct raftblk_volume *vol, struct sk_buff *skb))
 {
-	struct raftblk_volume *vol = find_volume(info);
 	struct sk_buff *skb;
 	void *hdr;
 	int err = -ENOMEM;
@@ -290,7 +295,7 @@ int raftblk_nl_up_doit(struct sk_buff *req, struct genl_info *info)
 static int run_down(struct genl_info *info, struct sk_buff *reply)
 {
 	bool force = nla_get_flag(info->attrs[RAFTBLK_A_VOLUME_FORCE]);
-	struct raftblk_volume *vol = find_volume(info);
+	struct raftblk_volume *vol = find_group(info);
 	int err;
 
 	if (IS_ERR(vol))
@@ -311,7 +316,7 @@ int raftblk_nl_down_doit(struct sk_buff *req, struct genl_info *info)
 
 int raftblk_nl_get_doit(struct sk_buff *req, struct genl_info *info)
 {
-	return reply(info, RAFTBLK_NETLINK_STATE_MAX, raftblk_netlink_put_state);
+	return reply(info, find_group(info), RAFTBLK_NETLINK_STATE_MAX, raftblk_netlink_put_state);
 }
 
 int raftblk_nl_get_start(struct netlink_callback *cb)
@@ -395,7 +400,8 @@ static int put_token(struct raftblk_volume *vol, struct sk_buff *skb)
 
 int raftblk_nl_token_doit(struct sk_buff *req, struct genl_info *info)
 {
-	return reply(info, GENLMSG_DEFAULT_SIZE + sizeof(struct raftblk_disk_ticket), put_token);
+	return reply(info, find_volume(info),
+		     GENLMSG_DEFAULT_SIZE + sizeof(struct raftblk_disk_ticket), put_token);
 }
 
 /* Tuning */
