@@ -7,7 +7,8 @@ TICKET = f'/etc/raftblk/{VOLUME}.ticket'
 
 # What the kernels say when a client is fenced or removed.
 CUT_OFF_SAYS = (r'may no longer write to the volume', r'I/O fails here until the device is closed',
-                r'cannot be opened for writing here', r'I/O error', r'\(vol0\S*\): refused ')
+                r'cannot be opened for writing here', r'I/O error', r'\(vol0\S*\): refused ',
+                r'this client was removed from the volume')
 
 
 def add(member, name):
