@@ -74,6 +74,22 @@ bad "no token on standard input" "no token was given" join $GOOD "$DEV" --addr 1
 refused "a token file that is not there" 1 "No such file" \
 	"$RAFTBLK" join $GOOD "$DEV" --addr 10.0.0.2 --token-file "$TMP/none"
 
+SHARDED=(create vol0 --addr "$GOOD" --vg vg --size 1G)
+bad "shards on a device" "give --vg VG instead" create vol0 "$DEV" --addr $GOOD --shards 4
+bad "a device and a group" "not both" "${SHARDED[@]}" --shards 4 "$DEV"
+bad "a group without shards" "needs --shards N and --size" "${SHARDED[@]}"
+for count in 0 65 -1 4x ""; do
+	bad "'$count' shards" "from 1 to 64" "${SHARDED[@]}" --shards "$count"
+done
+bad "16 copies" "from 1 to 15" "${SHARDED[@]}" --shards 4 --copies 16
+for option in --force --assume-zero --no-up --compat=0.1 --election=paxos --log-device=/dev/null; do
+	bad "shards and $option" "does not go with --vg" "${SHARDED[@]}" --shards 4 "$option"
+done
+for option in --role=witness --replace=2; do
+	bad "joining shards with $option" "does not go with --vg" \
+		join $GOOD --vg vg --addr 10.0.0.2 --token "$TOKEN" "$option"
+done
+
 bad "transfer to node 0" "not a node id" transfer vol0 0
 bad "an unknown thing to do about members" "unknown action 'kill'" member kill vol0
 bad "removing nobody" "which member" member remove

@@ -84,6 +84,7 @@ int main(int argc, char **argv)
 	test_service_once();
 	test_is_up();
 	test_news();
+	test_plan();
 	test_version();
 	test_first_module();
 	return failed;

@@ -44,6 +44,9 @@ int run_warden(const char *ms, char *const argv[]);
 /* news.c */
 void test_news(void);
 
+/* plan.c */
+void test_plan(void);
+
 /* show.c */
 int show_mount(const char *path);
 int show_mounts(const char *path);

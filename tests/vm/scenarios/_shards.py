@@ -2,6 +2,7 @@
 """Volumes with shards.  Each machine's disks are one volume group."""
 
 import json
+from collections import Counter
 
 from rblab.lab import Together
 
@@ -63,3 +64,28 @@ def up(node):
     """Bring the volume up on a machine that was just started."""
     node.load()
     node.raftblk('up', VOLUME, timeout=300)
+
+
+def refused(node, command, reason):
+    said = node.raftblk(*command.split(), check=False, timeout=300)
+    if not said.rc or reason not in said.err:
+        raise AssertionError(f'{node.name}: raftblk {command}: exit code {said.rc}, {said.err!r}; '
+                             f'expected {reason!r}')
+
+
+def places(node):
+    """{shard: the node ids of the machines with a copy}"""
+    return {group['shard']: {holder['machine'] for holder in group['holders']}
+            for group in node.status(VOLUME)['groups']}
+
+
+def shares(node):
+    """{node id: how many copies that machine has}"""
+    return Counter(machine for machines in places(node).values() for machine in machines)
+
+
+def await_copies(lab, node, copies=3):
+    """Wait until this machine knows that each shard has that many good copies, and no other."""
+    lab.wait(lambda: all(group['good_copies'] == len(group['holders']) == copies
+                         for group in node.status(VOLUME)['groups']),
+             120, f'{copies} good copies of each shard', every=0.5)
