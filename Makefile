@@ -15,7 +15,7 @@ JOBS ?= $(shell nproc)
 # Find out again after `make deps` may have installed headers.
 SUBMAKE = $(MAKE) --no-print-directory
 
-.PHONY: all deps build-deps check-deps test-deps module module-debug module-newer tool demo demo-shared check \
+.PHONY: all deps build-deps check-deps test-deps module module-debug module-newer tool demo demo-shared demo-shards check \
 	test test-all test-unit test-trace test-sim test-planted test-tool test-kselftest test-vm \
 	test-debug lint lab lab-shell lab-down bench bench-takeover bench-shards profile bench-insn deb install \
 	install-files compile_commands.json tags clean help module-only
@@ -75,6 +75,9 @@ demo: deps all			## the whole story on the terminal: form, write, kill the leade
 
 demo-shared: deps all		## three machines write into one directory, and one of them is killed
 	@tests/vm/demo-shared
+
+demo-shards: deps all		## five machines share one volume's shards; one is lost and replaced
+	@tests/vm/demo-shards
 
 check: check-deps		## unit tests, traces, the tool and 200 seeds; no VM; ends with a count
 	@tests/run --check

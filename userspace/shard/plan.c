@@ -72,11 +72,12 @@ bool holder_is_lost(const struct placement *p, const struct shard *s, const stru
 	return !m || m->away || (shard_leader(s) && !h->arrives && !h->good && !h->catching_up);
 }
 
-/* A move that is under way counts as done. */
-static bool is_going(const struct shard *s, const struct holder *h)
+/* A move that is under way counts as done, unless it is stuck. */
+static bool is_going(const struct placement *p, const struct shard *s, const struct holder *h)
 {
 	for (u32 i = 0; i < s->nr; i++)
-		if (s->holder[i].replaces == h->id)
+		if (s->holder[i].replaces == h->id &&
+		    takes(placement_machine(p, s->holder[i].machine)))
 			return true;
 	return h->leaves;
 }
@@ -107,7 +108,7 @@ static s64 cost_of(const struct placement *p, u32 shard, u32 machine)
 
 	if (h && holder_is_lost(p, s, h))
 		return cost + COST_FAILED;
-	return h && !is_going(s, h) ? cost : cost + COST_MOVE;
+	return h && !is_going(p, s, h) ? cost : cost + COST_MOVE;
 }
 
 /**
@@ -211,7 +212,7 @@ static const struct holder *find_spare(const struct placement *p, const struct s
 	const struct holder *spare = NULL;
 
 	for (const struct holder *h = s->holder; h < s->holder + s->nr; h++)
-		if (!is_planned(p, on, h->machine) && !is_going(s, h) &&
+		if (!is_planned(p, on, h->machine) && !is_going(p, s, h) &&
 		    (!spare || holder_is_lost(p, s, h)))
 			spare = h;
 	return spare;
@@ -249,8 +250,8 @@ bool plan_step(const struct placement *p, const struct plan *plan, u32 machine, 
 	if (stuck)
 		return set_step(step, STEP_DROP, stuck);
 	for (const struct holder *h = s->holder; h < s->holder + s->nr; h++) {
-		stay += !is_going(s, h);
-		ready += h->good && !h->arrives && !is_going(s, h) &&
+		stay += !is_going(p, s, h);
+		ready += h->good && !h->arrives && !is_going(p, s, h) &&
 			 is_planned(p, plan->on[shard], h->machine);
 	}
 	if (own && holder_is_lost(p, s, own))
@@ -295,7 +296,7 @@ static bool even_out(const struct placement *p, const struct holder **leader)
 		const struct shard *s = &p->shard[shard];
 
 		for (const struct holder *h = s->holder; leader[shard] && h < s->holder + s->nr; h++) {
-			if (!h->good || h->arrives || is_going(s, h) ||
+			if (!h->good || h->arrives || is_going(p, s, h) ||
 			    !takes(placement_machine(p, h->machine)) ||
 			    count_led(p, leader, h->machine) + 2 >
 			    count_led(p, leader, leader[shard]->machine))

@@ -88,7 +88,8 @@ struct plan {
  * failed there; as few copies as possible move; shards share their sets of machines.
  *
  * Any step towards the plan leaves the plan as it is.  So the machines need no agreement: each one
- * makes the plan for itself and takes its own steps, in any order or at the same time.
+ * makes the plan for itself and takes its own steps, in any order or at the same time.  There is
+ * one exception: a failure is forgotten when its copy is replaced, and then the plan may change.
  */
 void plan_make(const struct placement *p, struct plan *plan);
 

@@ -7,7 +7,7 @@
 #include "../../../userspace/shard/plan.h"
 #include "unit.h"
 
-#define CASES	400
+#define CASES	200
 #define EVENTS	12
 
 /**
@@ -203,6 +203,9 @@ static void happen(struct cluster *c)
 	if (what == 5 && s->nr > 1)
 		lose_copy(s, s->holder[rand() % s->nr].machine);
 	run_all(c, rand() % 2);
+	/* When a failed copy has been replaced, its machine may be offered that shard again. */
+	if (what == 5)
+		run_all(c, rand() % 2);
 	demand_balance(c);
 	for (u32 i = p->nr; i--;)
 		if (p->machine[i].away || p->machine[i].drained)

@@ -10,6 +10,9 @@ from _common import VOLUME
 
 GROUP = 'vg'
 ROOT = f'/dev/{GROUP}/{VOLUME}-root'
+# What the kernel says when a copy has moved, or a machine was removed.
+REMOVED_SAYS = (r'^raftblk.*: refused node \d+: it was removed from the volume; ',
+                r'^raftblk.*: this member was removed from the volume; ')
 
 
 def make_groups(nodes, disks=()):
@@ -89,3 +92,9 @@ def await_copies(lab, node, copies=3):
     lab.wait(lambda: all(group['good_copies'] == len(group['holders']) == copies
                          for group in node.status(VOLUME)['groups']),
              120, f'{copies} good copies of each shard', every=0.5)
+
+
+def await_away(lab, node, dead):
+    lab.wait(lambda: any(member['host'] == dead.name and 'away' in member
+                         for member in node.status(VOLUME)['members']),
+             60, f'{node.name} to miss {dead.name}', every=0.5)
