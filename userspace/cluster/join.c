@@ -192,6 +192,7 @@ int ask_join_shard(struct nl *nl, struct join *join, struct raftblk_super *s, bo
 		err = ask_as_member(&q, nl, group) ?: ask_whom(&q, nl, group, &whom);
 		if (err)
 			goto out;
+		memcpy(q.incarnation, s->incarnation, sizeof(q.incarnation));
 		err = ask_any(&q, &whom, turn++);
 		/* A copy that has stopped, or was removed, does not speak for the others. */
 	} while (err && (!q.answered || passes(&q, err) || err == -EPERM || err == -EIO) &&
