@@ -18,6 +18,8 @@ int raftblk_share_begin(struct raftblk_replica *rep, struct raftblk_change *c);
 
 /* clients.c */
 int raftblk_client_begin(struct raftblk_replica *rep, struct raftblk_change *c);
+/* Propose an empty list.  Return false if it is empty already. */
+bool raftblk_clients_drop_all(struct raftblk_replica *rep);
 /* As raftblk_replica_may_ask(), if a client asks. */
 int raftblk_client_may_ask(const struct raftblk_replica *rep, const struct raftblk_change *c);
 

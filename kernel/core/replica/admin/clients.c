@@ -78,6 +78,24 @@ static int drop(struct raftblk_replica *rep, struct raftblk_change *c)
 	return raftblk_writer_writes(raftblk_writers_find(&rep->track.writers, c->to)) ? -EAGAIN : 0;
 }
 
+bool raftblk_clients_drop_all(struct raftblk_replica *rep)
+{
+	const struct raftblk_disk_client *it;
+	struct raftblk_disk_clients *all;
+	bool any = false;
+	u64 index;
+
+	raftblk_for_each(it, listed(rep)->client)
+		any |= !!it->id;
+	if (!any)
+		return false;
+	all = draft(rep);
+	memset(all->client, 0, sizeof(all->client));
+	raftblk_sections_propose(rep, 0, rep->scratch.body.sections,
+				 raftblk_section_space(sizeof(*all)), &index);
+	return true;
+}
+
 static int attach(struct raftblk_replica *rep, struct raftblk_change *c)
 {
 	const struct raftblk_disk_client *old = raftblk_client_by_token(listed(rep), c->asker.token);

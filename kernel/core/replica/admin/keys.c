@@ -140,12 +140,23 @@ void raftblk_keys_config_moved(struct raftblk_replica *rep)
 	rep->keyring.check = true;
 }
 
+/* Only a rescue or a clone leaves a member alone with a keyring that does not have its key. */
+static bool was_rescued(const struct raftblk_replica *rep)
+{
+	const u8 *own = raftblk_keys_of(raftblk_replica_keys(rep), rep->raft.id);
+
+	return rep->raft.config.nr == 1 && (!own || !raftblk_key_same(own, rep->params.public_key));
+}
+
 void raftblk_keys_step(struct raftblk_replica *rep)
 {
 	u64 index;
 
 	rep->keyring.check = secret_is_due(rep);
 	if (!rep->keyring.check || !may_draft(rep))
+		return;
+	/* The clients are those of the old volume.  They go first, while that can still be told. */
+	if (was_rescued(rep) && raftblk_clients_drop_all(rep))
 		return;
 	rotate(rep, draft(rep));
 	draft_propose(rep, &index);
