@@ -99,7 +99,7 @@ judged "nothing is known of a shard" "overview[1] = None" \
 judged "a copy elsewhere is down" "on(4, 2).update(good=False, connected=False)" \
 	"11 DEGRADED: 1 of 6 shards has 2 of 3 copies: the copy of shard 2 on n4 does not work; I/O stops if n2 or n3 fails. Next: 'raftblk status vol0' on n4 says more."
 judged "a copy here is not up" "copy[4] = None" \
-	"11 DEGRADED: 1 of 6 shards has 2 of 3 copies: this machine's copy of shard 5 is not up; I/O stops if n5 or n6 fails. Next: run 'raftblk up vol0'; if the copy is lost, run 'raftblk balance vol0'."
+	"11 DEGRADED: 1 of 6 shards has 2 of 3 copies: this machine's copy of shard 5 is not up; I/O stops if n5 or n6 fails. Next: run 'raftblk up vol0'; if the copy is lost, run 'raftblk balance vol0' on the other machines."
 judged "copies here have stopped" "copy[4]['fault'] = copy[5]['fault'] = -5" \
 	"11 DEGRADED: 2 of 6 shards have 2 of 3 copies: this machine's copy of shards 5 and 6 has stopped (Input/output error); I/O stops if n2, n5 or n6 fails. Next: check /dev/vg/s5, then run 'raftblk down vol0' and 'raftblk up vol0'."
 judged "a copy here has lost blocks" "copy[0]['lost_blocks'] = 2; copy[4]['lost_blocks'] = 1" \

@@ -20,18 +20,11 @@
 #include "../lib/error.h"
 #include "../lib/size.h"
 #include "../module/volume.h"
+#include "../shard/rescue.h"
 #include "args.h"
 #include "parse.h"
 #include "rescue_look.h"
 #include "verbs.h"
-
-static bool needs_nobody(const struct find *f)
-{
-	int slot = raftblk_config_find(&f->ckpt.applied.config, f->super.node_id);
-
-	return slot >= 0 && !f->joined &&
-	       raftblk_config_quorum(&f->ckpt.applied.config, 1U << slot);
-}
 
 /* Which other member is known to have had the newest entry?  NULL: none had a newer one. */
 static const struct raftblk_promise *who_had_more(const struct find *f)
@@ -71,7 +64,7 @@ static void show_missing(const struct find *f)
 	u32 lost = raftblk_lost_count(&f->ckpt.lost);
 	char size[16];
 
-	if (needs_nobody(f) && !find_is_mixture(f) && !lost) {
+	if (find_needs_nobody(f) && !find_is_mixture(f) && !lost) {
 		puts("Missing:      nothing, because this member needs no other one");
 		return;
 	}
@@ -99,7 +92,7 @@ static void show_missing(const struct find *f)
 	if (lost)
 		printf("  - %u blocks of 4 KiB that this member could not read, or not get from the others\n",
 		       lost);
-	if (!needs_nobody(f))
+	if (!find_needs_nobody(f))
 		puts("  - whatever the other members wrote after their last contact with this one");
 }
 
@@ -168,26 +161,32 @@ static int check_data(const struct device *dev, const struct find *f)
 		    "another member", dev->path);
 }
 
+static int check_alone(const struct find *f)
+{
+	const char *name = f->super.name;
+
+	return !ask_others(f) ? EXIT_OK :
+	       fail(EXIT_ERROR, "nothing was done, because another member is up. See 'raftblk status %s' "
+		    "there. Only if the volume cannot go on, and this copy is the better one, run 'raftblk "
+		    "down %s' there, and then this command again", name, name);
+}
+
 /* Would a new volume be the wrong answer? */
 static int check_find(const struct device *dev, const struct find *f, bool force)
 {
-	const char *name = f->super.name;
 	int ret = check_data(dev, f);
 
 	if (ret)
 		return ret;
-	if (needs_nobody(f) && !find_is_mixture(f))
+	if (find_needs_nobody(f) && !find_is_mixture(f))
 		return fail(EXIT_ERROR, "nothing has to be rescued, because this member needs no other one; "
 			    "run 'raftblk up %s'", dev->path);
-	if (ask_others(f))
-		return fail(EXIT_ERROR, "nothing was done, because another member is up. See 'raftblk "
-			    "status %s' there. Only if the volume cannot go on, and this copy is the "
-			    "better one, run 'raftblk down %s' there, and then this command again", name, name);
-	if (find_is_mixture(f) && !force)
+	ret = check_alone(f);
+	if (!ret && find_is_mixture(f) && !force)
 		return fail(EXIT_ERROR, "nothing was done, because the data is a mixture of old and new: "
 			    "files and filesystem may be damaged. If there is no better copy and no "
 			    "backup, add --force");
-	return EXIT_OK;
+	return ret;
 }
 
 static int confirm(const struct find *f)
@@ -202,7 +201,8 @@ static int confirm(const struct find *f)
 			    "volume", f->super.name);
 }
 
-static int rescue_device(const struct device *dev, const struct args *a, struct find *f)
+/* Take the new address, and have the user agree. */
+static int prepare(const struct args *a, struct find *f)
 {
 	int ret;
 
@@ -214,7 +214,58 @@ static int rescue_device(const struct device *dev, const struct args *a, struct 
 		ret = member_check_local(&f->super.listen);
 	if (!ret && !a->opt[OPT_YES])
 		ret = confirm(f);
-	return ret ? ret : make_new(dev, f);
+	return ret;
+}
+
+static int rescue_member(const struct device *dev, const struct args *a, struct find *f, bool change)
+{
+	int ret;
+
+	show_find(dev, f);
+	show_missing(f);
+	ret = a->opt[OPT_LOOK] ? check_data(dev, f) : check_find(dev, f, a->opt[OPT_FORCE]);
+	return ret || !change ? ret : prepare(a, f) ?: make_new(dev, f);
+}
+
+static int check_salvage(const struct device *dev, const struct salvage *s, bool force)
+{
+	int ret;
+
+	if (salvage_needs_nobody(s))
+		return fail(EXIT_ERROR, "nothing has to be rescued, because this machine needs no other one; "
+			    "run 'raftblk up %s'", dev->path);
+	puts("May be missing:\n"
+	     "  - whatever was written to a shard after the last contact of its copy. That is another\n"
+	     "    moment for each shard, so a newer write may be there while an older one is missing");
+	ret = check_alone(s->root);
+	if (!ret && !force)
+		return fail(EXIT_ERROR, "nothing was done, because the copies of the shards are not from one "
+			    "moment: files and filesystem may be damaged. If there is no backup, add --force, "
+			    "and check the filesystem afterwards");
+	return ret;
+}
+
+static int rescue_shards(const struct device *dev, const struct args *a, struct find *f, bool change)
+{
+	struct salvage *s;
+	int ret;
+
+	if (f->super.shard)
+		return fail(EXIT_ERROR, "%s has only shard %u of the %u shards of volume '%s'. Give this command "
+			    "the root instead, which is the logical volume %s-root", dev->path, f->super.shard,
+			    f->super.shards, f->super.name, f->super.name);
+	if (a->opt[OPT_LOOK])
+		return fail(EXIT_ERROR, "--look is not possible, because volume '%s' has shards; --dry-run "
+			    "shows how new their copies are", f->super.name);
+	s = calloc(1, sizeof(*s));
+	if (!s)
+		return fail(EXIT_ERROR, "no memory");
+	ret = salvage_open(s, dev->path, f, change) ?: check_salvage(dev, s, a->opt[OPT_FORCE]);
+	if (!ret && change)
+		ret = prepare(a, f) ?: salvage_make_new(s, dev);
+	salvage_close(s);
+	free(s);
+	return ret;
 }
 
 /* Read the disk, say what is there, and do what was asked for.  Return EXIT_OK or an exit code. */
@@ -229,13 +280,8 @@ static int open_disk(const char *path, const struct args *a, struct find *f)
 	f->new_log = a->opt[OPT_LOG_DEVICE];
 	ret = change && !a->opt[OPT_FORCE] ? home_refuse_reused(&dev) : EXIT_OK;
 	ret = ret ?: read_disk(&dev, change, f);
-	if (!ret) {
-		show_find(&dev, f);
-		show_missing(f);
-		ret = look ? check_data(&dev, f) : check_find(&dev, f, a->opt[OPT_FORCE]);
-	}
-	if (!ret && change)
-		ret = rescue_device(&dev, a, f);
+	if (!ret)
+		ret = (f->super.shards ? rescue_shards : rescue_member)(&dev, a, f, change);
 	if (dev.log)
 		snprintf(f->log, sizeof(f->log), "%s", dev.log->path);
 	device_close(&dev);	/* module and device mapper need it exclusively */
@@ -247,6 +293,7 @@ static int run_rescue(const struct args *a)
 	struct find *f = calloc(1, sizeof(*f));
 	char name[RAFTBLK_NAME_LEN];
 	int ret = open_disk(a->pos[0], a, f);
+	bool shards = f->super.shards;
 
 	if (!ret && a->opt[OPT_LOOK])
 		ret = rescue_look(a->pos[0], f);
@@ -256,6 +303,10 @@ static int run_rescue(const struct args *a)
 	if (ret || a->opt[OPT_DRY_RUN] || a->opt[OPT_LOOK])
 		return ret;
 	ret = member_up_new(a->pos[0], name, !a->opt[OPT_NO_UP]);
+	if (!ret && shards && !a->opt[OPT_NO_UP])
+		ret = salvage_up_copies(name);
+	if (shards)
+		puts("Check the filesystem before you mount it, for example with 'fsck -f'.");
 	if (!ret && !a->opt[OPT_NO_UP])
 		printf("'raftblk member add %s' prints how another machine joins it.\n", name);
 	return ret;
@@ -288,6 +339,9 @@ const struct verb rescue_verb = {
 	"\n"
 	"The command refuses while any other member is up. It also refuses if the data is a\n"
 	"mixture of old and new blocks, unless you add --force.\n"
+	"\n"
+	"With shards, DEV is the root, and its volume group needs a copy of each shard. They\n"
+	"are not from one moment, so this needs --force, and then a check of the filesystem.\n"
 	"\n"
 	"With --look, the new volume is made from a snapshot without asking, also while others\n"
 	"are up, and DEV stays as it is. 'raftblk down NAME-look' removes the snapshot. This\n"

@@ -19,6 +19,14 @@
 
 #define NEWER	(1ULL << 32)	/* votes, more than a member ever writes; even, to keep the slot */
 
+bool find_needs_nobody(const struct find *f)
+{
+	int slot = raftblk_config_find(&f->ckpt.applied.config, f->super.node_id);
+
+	return slot >= 0 && !f->joined &&
+	       raftblk_config_quorum(&f->ckpt.applied.config, 1U << slot);
+}
+
 static int read_log(const struct device *dev, struct find *f)
 {
 	struct json_object *log = ring_recover(dev, &f->super, &f->ckpt, &f->vote, false,
@@ -28,6 +36,7 @@ static int read_log(const struct device *dev, struct find *f)
 
 	f->last = j_u64(log, "last_index");
 	f->term = j_u64(log, "last_term");
+	f->sectors = j_u64(log, "volume_sectors");
 	f->end = j_u64(log, "end_pos");
 	f->proof.index = j_u64(log, "proof_index");
 	f->proof.term = j_u64(log, "proof_term");
@@ -131,7 +140,7 @@ static int bury_lost(const struct device *dev, struct find *f)
 	return ret;
 }
 
-int make_new(const struct device *dev, struct find *f)
+int make_new_as(const struct device *dev, struct find *f, const u8 *uuid, u32 machine)
 {
 	int ret = f->proof.index ? bury_lost(dev, f) : EXIT_OK;
 
@@ -139,11 +148,20 @@ int make_new(const struct device *dev, struct find *f)
 		return ret;
 	/* No copy from before the rescue may count as newer, even if it has often started since. */
 	f->vote.generation += NEWER;
-	random_uuid(f->super.uuid);
+	memcpy(f->super.uuid, uuid, sizeof(f->super.uuid));
 	secrets_new(&f->super.secrets);
 	home_here(dev->path, &f->super.home);
 	raftblk_ckpt_alone(&f->ckpt, &f->super, f->last);
+	f->ckpt.applied.config.member[0].machine = machine;
 	if (f->new_log || f->log_snapshot)
 		ret = format_new_log(dev, &f->super);
 	return ret ? ret : format_identity(dev, &f->super, &f->vote, &f->ckpt);
+}
+
+int make_new(const struct device *dev, struct find *f)
+{
+	u8 uuid[16];
+
+	random_uuid(uuid);
+	return make_new_as(dev, f, uuid, 0);
 }

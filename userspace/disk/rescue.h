@@ -10,6 +10,7 @@
  * struct find - a member's disk, as it was found
  * @path: the disk that a snapshot was made of
  * @last, @term: the newest entry in its log
+ * @sectors: the size of its volume, or shard, after that entry
  * @end: position at which its log ends
  * @proof: 0, or entries up to this one were on this disk or were promised, and are lost
  * @new_log: the log device is lost, and the new volume gets this one; else NULL
@@ -25,6 +26,7 @@ struct find {
 	struct raftblk_ckpt ckpt;
 	u64 last;
 	u64 term;
+	u64 sectors;
 	u64 end;
 	struct raftblk_point proof;
 	const char *new_log;
@@ -40,10 +42,16 @@ static inline bool find_is_mixture(const struct find *f)
 	return f->proof.index || (f->ckpt.flags & RAFTBLK_CKPT_F_INCOMPLETE);
 }
 
+/* Is this member a majority by itself? */
+bool find_needs_nobody(const struct find *f);
+
 /* Fill in @f, and open the log device.  Return EXIT_OK or an exit code. */
 int read_disk(struct device *dev, bool write, struct find *f);
 
 /* Give the disk another UUID and key, and no other member.  Return EXIT_OK or an exit code. */
 int make_new(const struct device *dev, struct find *f);
+
+/* The same with a given @uuid.  @machine: for the copy of a shard, the node id of its root; else 0 */
+int make_new_as(const struct device *dev, struct find *f, const u8 *uuid, u32 machine);
 
 #endif /* RAFTBLK_TOOL_RESCUE_H */

@@ -2,12 +2,13 @@
 /*
  * The log of a member that is not up.  It is read by the same code with which the module
  * recovers, so dump always agrees with what 'up' would do; but nothing is cut on the
- * device.
+ * device.  Only a rescue appends to it.
  */
 #include <errno.h>
 #include <stdlib.h>
 #include <string.h>
 
+#include "../../kernel/core/format/writers.h"
 #include "../../kernel/core/log/log.h"
 #include "device.h"
 #include "dump.h"
@@ -202,38 +203,119 @@ static void describe(struct json_object *j, struct ring *r, const struct raftblk
 		json_object_object_add(j, "list", list_records(r, log->head_pos, log->tail_pos));
 }
 
+/* Read the log.  The caller frees @log->slot in any case.  Return 0 or -errno. */
+static int recover(struct ring *r, const struct raftblk_ckpt *ckpt, const struct raftblk_vote *vote,
+		   struct raftblk_log *log, struct configs *configs, struct raftblk_recovered *found)
+{
+	struct raftblk_entry *slot = calloc(r->super->max_entries, sizeof(*slot));
+	struct raftblk_reader reader = {
+		.read = ring_read, .ctx = r, .buf = malloc(READ_BYTES), .buf_bytes = READ_BYTES,
+	};
+	/* No payload is ever kept, so none of these functions is called. */
+	const struct raftblk_payload_ops ops = { 0 };
+	int err = -ENOMEM;
+
+	raftblk_log_init(log, r->super, &ops, slot);
+	if (slot && reader.buf)
+		err = raftblk_log_recover(log, ckpt, vote, &reader, note_config, configs, found);
+	free(reader.buf);
+	return err;
+}
+
+/* The size of the volume when the whole log is applied. */
+static u64 last_size(const struct raftblk_log *log, const struct raftblk_snapshot *applied)
+{
+	u64 sectors = applied->volume_sectors;
+
+	for (u64 i = max(applied->index + 1, log->first); i <= log->last; i++)
+		if (raftblk_log_look(log, i)->op == RAFTBLK_OP_RESIZE)
+			sectors = max(sectors, raftblk_log_look(log, i)->sector);
+	return sectors;
+}
+
 struct json_object *ring_recover(const struct device *dev, const struct raftblk_super *s,
 				 const struct raftblk_ckpt *ckpt,
 				 const struct raftblk_vote *vote, bool records,
 				 struct raftblk_config *newest)
 {
-	struct raftblk_entry *slot = calloc(s->max_entries, sizeof(*slot));
-	struct ring r = { .dev = dev, .super = s };
-	struct raftblk_reader reader = {
-		.read = ring_read, .ctx = &r, .buf = malloc(READ_BYTES), .buf_bytes = READ_BYTES,
-	};
 	struct json_object *j = json_object_new_object();
-	struct raftblk_payload_ops ops = { 0 };
+	struct ring r = { .dev = dev, .super = s };
+	struct configs configs = { 0 };
 	struct raftblk_recovered found;
 	struct raftblk_log log;
-	struct configs configs = { 0 };
-	int err = -ENOMEM;
+	int err = recover(&r, ckpt, vote, &log, &configs, &found);
 
-	if (slot && reader.buf) {
-		/* No payload is ever kept, so none of these functions is called. */
-		raftblk_log_init(&log, s, &ops, slot);
-		err = raftblk_log_recover(&log, ckpt, vote, &reader, note_config,
-					  &configs, &found);
-	}
-	if (!err)
+	if (!err) {
 		describe(j, &r, &log, &found, records);
-	else
+		add_u64(j, "volume_sectors", last_size(&log, &ckpt->applied));
+	} else {
 		add_str(j, "error", err == -EUCLEAN ? found.why : strerror(-err));
+	}
 	if (configs.first)
 		add_u64(j, "config_index", configs.first);
 	if (newest)
 		*newest = configs.newest;
-	free(reader.buf);
-	free(slot);
+	free(log.slot);
 	return j;
+}
+
+/* Write the entries that were appended.  They have no payloads.  Return 0 or -errno. */
+static int write_appended(struct ring *r, struct raftblk_log *log)
+{
+	const struct device *dev = device_log(r->dev);
+	u32 unit = r->super->log_align;
+	struct raftblk_log_write *w;
+	int err = 0;
+
+	while (!err && (w = raftblk_log_next_write(log))) {
+		memset(r->header, 0, sizeof(r->header));
+		raftblk_log_encode(log, w, r->header);
+		for (u32 at = 0; at < w->header_bytes && !err; at += unit) {
+			u64 sector = r->super->ring_start + raftblk_log_sector(log, w->pos + at / 512);
+
+			err = device_write(dev, sector * 512, r->header + at, unit);
+		}
+		err = err ?: device_sync(dev);
+		raftblk_log_written(log, w->id);
+	}
+	return err;
+}
+
+/* The highest epoch goes first, in case there is no room for all. */
+static void forget_writers(struct raftblk_log *log, struct raftblk_writers *t)
+{
+	while (t->nr) {
+		const struct raftblk_writer *w = t->row;
+		struct raftblk_entry e;
+
+		while (w->nonce != raftblk_writers_epoch(t))
+			w++;
+		e = raftblk_access_entry(RAFTBLK_ACCESS_FORGET, w->node, 0);
+		e.term = raftblk_log_term(log, log->last);
+		if (raftblk_log_append(log, &e))
+			return;
+		raftblk_writers_step(t, &e, log->last);
+	}
+}
+
+int ring_forget_writers(const struct device *dev, const struct raftblk_super *s,
+			const struct raftblk_ckpt *ckpt, const struct raftblk_vote *vote, u64 *epoch)
+{
+	struct ring r = { .dev = dev, .super = s };
+	struct configs configs = { 0 };
+	struct raftblk_recovered found;
+	struct raftblk_writers t;
+	struct raftblk_log log;
+	int err = recover(&r, ckpt, vote, &log, &configs, &found);
+
+	raftblk_writers_load(&t, &ckpt->applied);
+	for (u64 i = ckpt->applied.index + 1; !err && i <= log.last; i++)
+		raftblk_writers_step(&t, raftblk_log_look(&log, i), i);
+	if (!err && t.stored) {
+		forget_writers(&log, &t);
+		err = write_appended(&r, &log);
+	}
+	*epoch = raftblk_writers_epoch(&t);
+	free(log.slot);
+	return err;
 }

@@ -13,8 +13,6 @@
 #include "lvm.h"
 #include "lvm_run.h"
 
-#define TAG_VOLUME	"raftblk_volume="	/* the volume's UUID follows */
-#define TAG_SHARD	"raftblk_shard="	/* 0: the root */
 #define TAG_TEXT	64
 
 /* ---- reading ---- */
@@ -48,7 +46,7 @@ static const char *tag_value(struct json_object *row, const char *key)
 /* The shard that the logical volume in this row is for, or -1 if it is not one of this volume. */
 static int shard_of(const struct lvm *lvm, struct json_object *row)
 {
-	const char *uuid = tag_value(row, TAG_VOLUME), *text = tag_value(row, TAG_SHARD);
+	const char *uuid = tag_value(row, LVM_TAG_VOLUME), *text = tag_value(row, LVM_TAG_SHARD);
 	unsigned int shard;
 	char own[37];
 
@@ -228,8 +226,8 @@ int lvm_create(struct lvm *lvm, const char *name, u32 shard, u64 bytes)
 	disk = choose_disk(lvm, bytes);
 	snprintf(lv_name, sizeof(lv_name), shard ? "%s-shard-%u" : "%s-root", name, shard);
 	snprintf(size, sizeof(size), "%llub", (unsigned long long)bytes);
-	snprintf(volume_tag, sizeof(volume_tag), TAG_VOLUME "%s", format_uuid(lvm->uuid, uuid));
-	snprintf(shard_tag, sizeof(shard_tag), TAG_SHARD "%u", shard);
+	snprintf(volume_tag, sizeof(volume_tag), LVM_TAG_VOLUME "%s", format_uuid(lvm->uuid, uuid));
+	snprintf(shard_tag, sizeof(shard_tag), LVM_TAG_SHARD "%u", shard);
 	ret = lvm_run((const char *[]){ "lvcreate", "--yes", "--zero=y", "--wipesignatures=y",
 					"--name", lv_name, "--size", size, "--addtag", volume_tag,
 					"--addtag", shard_tag, lvm->group, disk ? disk->name : NULL,
@@ -283,6 +281,20 @@ int lvm_remove_copies(struct lvm *lvm)
 	return run_for_all(lvm, "lvremove", "--yes", false);
 }
 
+int lvm_retag(const struct lvm *lvm, const u8 *uuid)
+{
+	char old[TAG_TEXT], new[TAG_TEXT], text[37];
+	const char *words[ARRAY_SIZE(lvm->lv) + 6] = { "lvchange", "--deltag", old, "--addtag", new };
+	int nr = 5;
+
+	snprintf(old, sizeof(old), LVM_TAG_VOLUME "%s", format_uuid(lvm->uuid, text));
+	snprintf(new, sizeof(new), LVM_TAG_VOLUME "%s", format_uuid(uuid, text));
+	for (u32 shard = 0; shard <= RAFTBLK_MAX_SHARDS; shard++)
+		if (lvm_has(lvm, shard))
+			words[nr++] = lvm->lv[shard].path;
+	return nr > 5 ? lvm_run(words, NULL) : EXIT_OK;
+}
+
 int lvm_activate(struct lvm *lvm)
 {
 	int ret = run_for_all(lvm, "lvchange", "--activate=y", true);
@@ -294,5 +306,5 @@ int lvm_activate(struct lvm *lvm)
 
 void lvm_activate_roots(void)
 {
-	lvm_try((const char *[]){ "lvchange", "--activate=y", "@" TAG_SHARD "0", NULL });
+	lvm_try((const char *[]){ "lvchange", "--activate=y", "@" LVM_TAG_SHARD "0", NULL });
 }

@@ -10,6 +10,9 @@
 
 #include "../../kernel/core/format/meta.h"
 
+#define LVM_TAG_VOLUME	"raftblk_volume="	/* the volume's UUID follows */
+#define LVM_TAG_SHARD	"raftblk_shard="	/* 0: the root */
+
 #define LVM_NAME	128
 #define LVM_DISKS	256
 
@@ -72,6 +75,9 @@ int lvm_extend(struct lvm *lvm, u32 shard, u64 bytes);
 /* Remove the logical volume of one shard, or those of all copies. */
 int lvm_remove(struct lvm *lvm, u32 shard);
 int lvm_remove_copies(struct lvm *lvm);
+
+/* Give all logical volumes of this volume the tag of the one with @uuid instead. */
+int lvm_retag(const struct lvm *lvm, const u8 *uuid);
 
 /* Activate the copies that are not active. */
 int lvm_activate(struct lvm *lvm);

@@ -116,8 +116,8 @@ static u64 add_local(const struct shards *s, u64 failed, char *text, char *next)
 	add(more(text, ", "), "this machine's copy of %s ", numbers(same));
 	if (!first) {
 		add(text, "is not up");
-		add(more(next, "; "), "run 'raftblk up %s'; if the copy is lost, run 'raftblk balance %s'",
-		    name, name);
+		add(more(next, "; "), "run 'raftblk up %s'; if the copy is lost, run 'raftblk balance %s' "
+		    "on the other machines", name, name);
 	} else if (fault) {
 		add(text, "has stopped (%s)", fault == -EUCLEAN ? "it is inconsistent" : strerror(-fault));
 		add(more(next, "; "), "%s %s, then run 'raftblk down %s' and 'raftblk up %s'",

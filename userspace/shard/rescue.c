@@ -1,0 +1,260 @@
+// SPDX-License-Identifier: GPL-2.0
+#include <errno.h>
+#include <inttypes.h>
+#include <stdio.h>
+#include <string.h>
+
+#include "../disk/dump.h"
+#include "../disk/super.h"
+#include "../lib/clock.h"
+#include "../lib/error.h"
+#include "../lib/random.h"
+#include "../lib/size.h"
+#include "../lib/terminal.h"
+#include "../module/shard.h"
+#include "../module/volume.h"
+#include "rescue.h"
+#include "site.h"
+
+#define for_each_copy(c, s) \
+	for (typeof(&(s)->copy[0]) c = (s)->copy; c < (s)->copy + (s)->root->super.shards; c++)
+
+/* ---- finding the copies ---- */
+
+/* No two members have the same incarnation, so two machines never make the same volume. */
+static void derive_uuid(const struct raftblk_super *root, u8 *uuid)
+{
+	u8 both[32], hash[32];
+
+	memcpy(both, root->uuid, 16);
+	memcpy(both + 16, root->incarnation, 16);
+	sha256(both, sizeof(both), hash);
+	memcpy(uuid, hash, 16);
+	/* Keep the bits that say which kind of UUID this is. */
+	uuid[6] = (uuid[6] & 0x0f) | (root->uuid[6] & 0xf0);
+	uuid[8] = (uuid[8] & 0x3f) | (root->uuid[8] & 0xc0);
+}
+
+static bool is_shard_of(const struct raftblk_super *copy, const u8 *volume, u32 shard)
+{
+	u8 uuid[16];
+
+	memcpy(uuid, volume, sizeof(uuid));
+	raftblk_uuid_shard(uuid, shard);
+	return copy->shard == shard && !memcmp(copy->uuid, uuid, sizeof(uuid));
+}
+
+/* A logical volume without a superblock is what an interrupted move has left. */
+static bool is_blank(const struct device *dev, struct raftblk_super *super)
+{
+	const char *why;
+	int copy;
+
+	return device_super(dev, super, &copy, &why) == -ENODATA;
+}
+
+static int open_copy(struct salvage *s, u32 shard, bool write)
+{
+	const struct lvm *lvm = lvm_has(&s->new, shard) ? &s->new : &s->old;
+	struct salvage_copy *c = &s->copy[shard - 1];
+	const struct raftblk_super *super = &c->find.super;
+	int ret;
+
+	if (!lvm_has(lvm, shard))
+		return EXIT_OK;
+	ret = device_open(&c->dev, lvm->lv[shard].path, write);
+	if (ret)
+		return ret;
+	c->open = !is_blank(&c->dev, &c->find.super);
+	if (!c->open) {
+		device_close(&c->dev);
+		return EXIT_OK;
+	}
+	ret = read_disk(&c->dev, write, &c->find);
+	if (!ret && !is_shard_of(super, s->root->super.uuid, shard) && !is_shard_of(super, s->uuid, shard))
+		return fail(EXIT_ERROR, "%s has the tags of shard %u of volume '%s', but holds something "
+			    "else; 'raftblk dump %s' shows what", c->dev.path, shard, s->root->super.name,
+			    c->dev.path);
+	return ret;
+}
+
+/* The tags come last, so that a copy that was broken off is never taken for a whole one. */
+static int refuse_missing(const struct salvage *s, u64 missing)
+{
+	const char *name = s->root->super.name, *group = s->old.group;
+	u32 first = __builtin_ctzll(missing) + 1;
+	char list[SHARD_LIST], uuid[37];
+
+	return fail(EXIT_ERROR, "nothing was done, because this machine has no copy of %s.\n"
+		    "Bring the logical volume of each one into volume group '%s', from a machine where the "
+		    "volume is down, or from its disks. For example, with the SIZE that 'lvs' shows there:\n"
+		    "    lvcreate --name %s-shard-%u --size SIZE %s\n"
+		    "    ssh MACHINE cat /dev/GROUP/%s-shard-%u > /dev/%s/%s-shard-%u\n"
+		    "    lvchange --addtag " LVM_TAG_VOLUME "%s --addtag " LVM_TAG_SHARD "%u %s/%s-shard-%u\n"
+		    "Then run this command again. If a shard has no copy left, restore a backup",
+		    shard_list(missing, list), group, name, first, group, name, first, group, name, first,
+		    format_uuid(s->root->super.uuid, uuid), first, group, name, first);
+}
+
+/* ---- what they have ---- */
+
+static bool was_removed(const struct find *f)
+{
+	const struct raftblk_config *config = f->joined ? &f->newest : &f->ckpt.applied.config;
+
+	return raftblk_config_find(config, f->super.node_id) < 0;
+}
+
+static const char *describe_data(const struct salvage *s, const struct find *f)
+{
+	if (is_shard_of(&f->super, s->uuid, f->super.shard))
+		return "taken into the new volume already";
+	if (was_removed(f))
+		return "OLD, because this copy had moved away";
+	if (find_is_mixture(f))
+		return "A MIXTURE of old and new";
+	return raftblk_lost_count(&f->ckpt.lost) ? "complete except for missing blocks" : "complete";
+}
+
+static void show_copy(const struct salvage *s, const struct salvage_copy *c)
+{
+	const struct find *f = &c->find;
+	char time[TIME_TEXT];
+
+	printf("Shard %2u:     %s: %s; term %" PRIu64 ", entry %" PRIu64 "; last contact %s\n",
+	       f->super.shard, c->dev.path, describe_data(s, f), f->term, f->last,
+	       f->ckpt.heard_at ? format_time(f->ckpt.heard_at, time) : "unknown");
+}
+
+/* How much of each shard can the volume use?  The root may have missed a resize. */
+static u64 common_sectors(const struct salvage *s)
+{
+	u64 sectors = RAFTBLK_SECTOR_MAX;
+
+	for_each_copy(c, s)
+		sectors = min(sectors, c->find.sectors);
+	return sectors - sectors % RAFTBLK_STRIPE_SECTORS;
+}
+
+static void show_size(const struct salvage *s)
+{
+	const struct raftblk_super *root = &s->root->super;
+	const __le64 *said = raftblk_sections_content(&s->root->ckpt.applied.sections,
+						      RAFTBLK_SECTION_SHARDS);
+	u64 most = max(root->shard_sectors, said ? le64_to_cpu(*said) : 0);
+	char size[16];
+
+	for_each_copy(c, s)
+		most = max(most, c->find.sectors - c->find.sectors % RAFTBLK_STRIPE_SECTORS);
+	printf("Size:         %s\n", format_size(common_sectors(s) * root->shards * 512, size));
+	if (most > common_sectors(s))
+		printf("  Some copies are from before a resize. Before you use the new volume, run\n"
+		       "  'raftblk resize %s %" PRIu64 "M'.\n", root->name, most * root->shards / 2048);
+}
+
+int salvage_open(struct salvage *s, const char *path, struct find *root, bool write)
+{
+	u64 missing = 0;
+	int ret;
+
+	s->root = root;
+	derive_uuid(&root->super, s->uuid);
+	ret = lvm_read_root(&s->old, root->super.uuid, path) ?: lvm_read_root(&s->new, s->uuid, path) ?:
+	      lvm_activate(&s->old) ?: lvm_activate(&s->new);
+	if (ret)
+		return ret;
+	printf("%s is the root of node %u of volume '%s', which has %u shards.\n", path,
+	       root->super.node_id, root->super.name, root->super.shards);
+	for (u32 shard = 1; shard <= root->super.shards && !ret; shard++) {
+		ret = open_copy(s, shard, write);
+		if (!ret && s->copy[shard - 1].open)
+			show_copy(s, &s->copy[shard - 1]);
+		else
+			missing |= shard_bit(shard);
+	}
+	if (ret || missing)
+		return ret ?: refuse_missing(s, missing);
+	show_size(s);
+	return EXIT_OK;
+}
+
+void salvage_close(struct salvage *s)
+{
+	for (size_t i = 0; i < ARRAY_SIZE(s->copy); i++)
+		if (s->copy[i].open)
+			device_close(&s->copy[i].dev);
+	explicit_bzero(s, sizeof(*s));
+}
+
+bool salvage_needs_nobody(const struct salvage *s)
+{
+	for_each_copy(c, s)
+		if (!find_needs_nobody(&c->find) || find_is_mixture(&c->find) ||
+		    !is_shard_of(&c->find.super, s->root->super.uuid, c->find.super.shard) ||
+		    lvm_has(&s->new, c->find.super.shard))
+			return false;
+	return find_needs_nobody(s->root) && !find_is_mixture(s->root);
+}
+
+/* ---- the new volume ---- */
+
+/*
+ * The old writers have to go, because a claim needs an epoch above all of theirs, and this root may
+ * be behind the one that gave those out.  That comes after the new identity: the old group must
+ * never get the entries that do it.
+ */
+static int make_copy(struct salvage *s, struct salvage_copy *c)
+{
+	struct find *f = &c->find;
+	u8 uuid[16];
+	u64 epoch;
+	int ret, err;
+
+	memcpy(uuid, s->uuid, sizeof(uuid));
+	raftblk_uuid_shard(uuid, f->super.shard);
+	f->super.listen = s->root->super.listen;
+	ret = make_new_as(&c->dev, f, uuid, s->root->super.node_id);
+	if (ret)
+		return ret;
+	err = ring_forget_writers(&c->dev, &f->super, &f->ckpt, &f->vote, &epoch);
+	if (err)
+		return fail(EXIT_ERROR, "%s: its log cannot be continued: %s. Check the disk, and run this "
+			    "command again", c->dev.path, strerror(-err));
+	if (epoch > s->root->last)
+		return fail(EXIT_ERROR, "the log of %s is full, and this root is older than that copy. Run "
+			    "the rescue with the root of another machine", c->dev.path);
+	return EXIT_OK;
+}
+
+int salvage_make_new(struct salvage *s, const struct device *dev)
+{
+	struct raftblk_super *root = &s->root->super;
+	int ret = EXIT_OK;
+
+	for (u32 i = 0; i < root->shards && !ret; i++) {
+		progress_show("shards", i, root->shards, false);
+		ret = make_copy(s, &s->copy[i]);
+	}
+	progress_end();
+	root->shard_sectors = max(root->shard_sectors, common_sectors(s));
+	return ret ?: lvm_retag(&s->old, s->uuid) ?: make_new_as(dev, s->root, s->uuid, 0);
+}
+
+int salvage_up_copies(const char *name)
+{
+	struct json_object *vol;
+	struct site site;
+	struct nl nl;
+	int ret = nl_open(&nl, false);
+
+	if (ret)
+		return ret;
+	ret = member_volume(&nl, name, &vol);
+	if (!ret) {
+		ret = site_open(&site, &nl, vol, true) ?: site_up_copies(&site, false);
+		site_close(&site);
+		json_object_put(vol);
+	}
+	nl_close(&nl);
+	return ret;
+}
