@@ -83,7 +83,7 @@ judged "five copies" "v['copies'] = 5; place(7, [1, 2, 3, 4, 5], [3, 4, 5, 6, 7]
 judged "one copy" "v['copies'] = 1; place(3, [1], [2])" \
 	"0 OK: each of 2 shards has 1 copy; I/O stops if n1 or n2 fails. Next: ."
 judged "a machine is away, and the quiet shards have not noticed" "away(5)" \
-	"11 DEGRADED: 3 of 6 shards have 2 of 3 copies: n5 away since 12:29; I/O stops if n1, n3, n4 or n6 fails too. Next: start n5 (or repair its network); if it is gone for good, run 'raftblk member remove vol0 5', and then 'raftblk balance vol0' on the others."
+	"11 DEGRADED: 3 of 6 shards have 2 of 3 copies: n5 away since 12:29; I/O stops if n1, n3, n4 or n6 fails too. Next: start n5 (or repair its network); if it is gone for good, run 'raftblk balance vol0' on the other machines, and then run 'raftblk member remove vol0 5'."
 judged "two that share no shard" "away(2, 5)" \
 	"11 DEGRADED: 6 of 6 shards have 2 of 3 copies: n2 away since 12:29, n5 away since 12:29; I/O stops if n1, n3, n4 or n6 fails too. Next: start n2 and n5 (or repair their network)."
 judged "two that do" "away(4, 5)" \

@@ -247,6 +247,20 @@ static u32 takers(const struct shards *s)
 	return set & ~s->away;
 }
 
+/* A machine can be removed only when its copies have other places. */
+static void add_gone(const struct shards *s, char *next)
+{
+	const struct view *v = s->v;
+	u32 gone = first_of(s->away);
+
+	add(next, "; if it is gone for good, ");
+	if (copies_on(s, gone) && v->facts.nr <= s->copies)
+		add(next, "add a machine with 'raftblk member add %s', and then ", v->name);
+	else if (copies_on(s, gone))
+		add(next, "run 'raftblk balance %s' on the other machines, and then ", v->name);
+	add(next, "run 'raftblk member remove %s %" PRIu64 "'", v->name, j_u64(member(v, gone), "id"));
+}
+
 static void add_balance(const struct shards *s, char *next)
 {
 	const struct view *v = s->v;
@@ -259,9 +273,7 @@ static void add_balance(const struct shards *s, char *next)
 		untidy |= g->strays || (hweight32(g->holders) > s->copies && !g->behind);
 	}
 	if (hweight32(s->away) == 1)
-		add(next, "; if it is gone for good, run 'raftblk member remove %s %" PRIu64 "', and then "
-		    "'raftblk balance %s' on the others", v->name,
-		    j_u64(member(v, first_of(s->away)), "id"), v->name);
+		add_gone(s, next);
 	if (take)
 		add(more(next, "; "), "run 'raftblk balance %s' on %s", v->name, names(v, take, "and"));
 	else if (untidy && !removed)
