@@ -36,7 +36,7 @@ void disk_format(struct worker *w, u32 id, const struct raftblk_config *config, 
 		.data_sectors = sectors, .volume_sectors = sectors,
 		.log_align = 512, .max_entries = LOG_ENTRIES, .extent_sectors = EXTENT_SECTORS,
 		.shards = sim.shards, .copies = sim.copies, .shard = w->group,
-		.shard_sectors = sim.shards ? STRIPE : 0,
+		.shard_sectors = sim.shards && !w->group ? STRIPE : 0,
 	};
 	raftblk_uuid_shard(s->uuid, w->group);
 	memcpy(s->incarnation, self.incarnation, sizeof(s->incarnation));

@@ -61,6 +61,18 @@ static void stall(struct machine *m)
 	}
 }
 
+/* Return the time until the next fault.  It hits quiet shards, about when the users come back. */
+static u64 rest(void)
+{
+	u64 ns = REST_NS + rnd(8 * ELECTION);
+
+	trace("users and tool rest");
+	COUNT(rests);
+	sim.rest_until = sim.now + ns + rnd(chance(800) ? ELECTION : REST_NS);
+	sim.heal_at = max(sim.heal_at, sim.rest_until + 6 * ELECTION);
+	return ns;
+}
+
 static void strike(struct worker *none, void *data)
 {
 	struct machine *m = machine_any();
@@ -82,12 +94,8 @@ static void strike(struct worker *none, void *data)
 	} else if (what < 87) {
 		COUNT(resets);
 		net_close(worker_any(m), 500, false);
-	} else if (sim.shards) {
-		/* The next fault hits quiet shards, about when the users come back. */
-		trace("all users rest");
-		COUNT(rests);
-		pause = REST_NS + rnd(6 * ELECTION);
-		users_rest(sim.now + pause + rnd(chance(800) ? ELECTION : REST_NS));
+	} else if (sim.shards && !sim.rest_until) {
+		pause = rest();
 	}
 	event_post(pause, strike, NULL, 0);
 }

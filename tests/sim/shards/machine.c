@@ -119,6 +119,9 @@ void machine_spread(struct machine *m)
 {
 	if (m->roster.version != m->worker[0].rep.roster.version) {
 		m->roster = m->worker[0].rep.roster;
+		/* The tool stores a client's newest view, now and then. */
+		if (machine_is_client(m) && chance(300))
+			m->ticket = m->worker[0].rep.outside.view;
 		for_each_shard(g) {
 			event_post(worker_delay(), follow_root, &m->worker[g], 0);
 			event_post(worker_delay(), follow_root, &m->copy[g], 0);

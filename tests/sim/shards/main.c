@@ -83,17 +83,19 @@ static bool run(u64 seed)
 	sim_begin(seed);
 	choose();
 	tool_create();
-	sim.heal_at = sim.now + rnd_range(20, 50) * ELECTION;
+	sim.heal_at = sim.now + rnd_range(15, 40) * ELECTION;
 	users_start();
 	faults_start();
 	for (pass(rnd(6 * ELECTION)); sim.now < sim.heal_at; pass(rnd(6 * ELECTION)))
-		tool_act();
+		if (sim.now >= sim.rest_until)
+			tool_act();
+	net_look();
 	pass(ELECTION);
 	tool_unfence_all();
 	for_each_machine(m)
 		user_close(m);
 	for_each_machine(m)
-		if (m->id && !sim.removed[m->nr])
+		if (m->id && !sim.leaving[m->nr])
 			use_once(m);
 	return true;
 }

@@ -76,6 +76,21 @@ static u64 takeover_ms(u32 shards, u64 idle_ns)
 	return ms[TAKEOVERS * 9 / 10 - 1];
 }
 
+/* The owner reaches the root, but not one shard.  Return the time until another one may open. */
+static u64 yield_ms(void)
+{
+	u64 since;
+
+	begin(1, 3);
+	for_each_machine(m)
+		net_cut(&machine[0], m, 1U << 2);
+	user_write(&machine[0], STRIPE);
+	for (since = sim.now; user_open(&machine[1]); pass(100 * MSEC))
+		if (sim.now > since + 60 * SEC)
+			break;
+	return (sim.now - since) / MSEC;
+}
+
 static bool report(u32 nr, bool ok, const char *what)
 {
 	printf("%s %u - %s\n", ok ? "ok" : "not ok", nr, what);
@@ -85,12 +100,15 @@ static bool report(u32 nr, bool ok, const char *what)
 bool measure(void)
 {
 	unsigned long long quiet = idle_frames(true), awake = idle_frames(false);
-	u64 limit;
+	unsigned long long limit;
 	bool ok;
 
-	printf("1..3\n# frames of an idle shard in a minute: %llu quiet, %llu not\n", quiet, awake);
+	printf("1..4\n# frames of an idle shard in a minute: %llu quiet, %llu not\n", quiet, awake);
 	ok = report(1, quiet && quiet * 8 <= awake, "a quiet shard sends an eighth at most");
 	limit = takeover_ms(0, SEC) + 100;
 	ok &= report(2, takeover_ms(SHARDS, SEC) <= limit, "12 shards add 100 ms at most to a take-over");
-	return report(3, takeover_ms(SHARDS, 20 * SEC) <= limit, "also if they are quiet") && ok;
+	ok &= report(3, takeover_ms(SHARDS, 20 * SEC) <= limit, "also if they are quiet");
+	limit = yield_ms();
+	printf("# an owner that does not reach a shard keeps the volume for %llu ms\n", limit);
+	return report(4, limit >= 8000 && limit < 10000, "such an owner lets others open") && ok;
 }

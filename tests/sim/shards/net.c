@@ -299,21 +299,38 @@ static bool dials(struct worker *w, const struct worker *member)
 {
 	if (!raftblk_replica_is_client(&w->rep))
 		return member->up && is_listed(w, member);
-	return !w->group || client_dials(w, member);
+	return raftblk_config_find(&w->rep.raft.config, member->machine->id) >= 0 &&
+	       (!w->group || client_dials(w, member));
+}
+
+/* A member proves a removal to a member of its group, or to a client. */
+static bool has_left(const struct worker *member, u32 id)
+{
+	if (raftblk_is_client(id))
+		return id < RAFTBLK_MACHINE_IDS && raftblk_user_has_left(&member->rep, id);
+	return raft_has_left(&member->rep.raft, id);
+}
+
+static void removed(struct worker *w, void *data)
+{
+	raftblk_replica_removed(&w->rep, sim.now);
 }
 
 static void pair_look(struct worker *w, struct worker *member)
 {
-	bool lax = sim.lax && raftblk_replica_is_client(&w->rep);
+	bool lax = sim.lax && sim.now < sim.heal_at && raftblk_replica_is_client(&w->rep);
 
 	for (u32 role = 0; role < 2; role++) {
 		if (wire_of(w, member, role)->conn) {
 			if (!admits(member, w) && !member->stalled && !lax)
 				conn_close(member, w, role, false);
-		} else if (!is_cut(w, member) && dials(w, member) && member->up &&
-			   admits(member, w)) {
+		} else if (is_cut(w, member) || !dials(w, member) || !member->up) {
+			continue;
+		} else if (admits(member, w)) {
 			greet(w, member, role, ++conns);
 			greet(member, w, role, conns);
+		} else if (!w->rep.raft.removed && has_left(member, w->rep.raft.id)) {
+			event_post(0, removed, w, 0);
 		}
 	}
 }

@@ -145,7 +145,7 @@ const char *worker_name(const struct worker *w);
  * @worker: the root, and then the clients of the shards
  * @copy: by shard
  * @roster: the last one of the root
- * @ticket: what a client was given
+ * @ticket: the view with which a client starts
  * @news: those of the device, when the workers were last woken
  */
 struct machine {
@@ -182,6 +182,11 @@ static inline u32 machine_writer(const struct machine *m, u32 group)
 	return group && !machine_is_client(m) ? RAFTBLK_MACHINE_IDS + m->id : m->id;
 }
 
+static inline void machine_key(const struct machine *m, u8 *key)
+{
+	memset(key, 1 + m->nr, RAFTBLK_KEY_LEN);
+}
+
 void machines_make(void);
 void machines_free(void);
 void machine_boot(struct machine *m);
@@ -210,14 +215,13 @@ void net_heal(void);
 
 void users_reset(void);
 void users_start(void);
-/* The users rest until then, and then all begin at once. */
-void users_rest(u64 until);
 void user_gone(struct machine *m);
 void user_opened(struct machine *m, const struct raftblk_open *open);
 void user_hears_device(struct machine *m);
 void user_done(struct worker *w, struct raftblk_req *req);
 void user_fenced(const struct worker *w);
-/* These wait for the end.  They are for when the users no longer act by themselves. */
+/* These are for when the users do not act by themselves.  All but the first wait for the end. */
+void user_write(struct machine *m, u64 sector);
 int user_open(struct machine *m);
 void user_touch_all(struct machine *m, u8 op);
 void user_close(struct machine *m);
@@ -274,7 +278,8 @@ bool measure(void);
 	c(opens) c(opens_failed) c(claims_failed) c(confirms_failed) c(writes) c(reads) c(fenced) \
 	c(fenced_by_shard) c(timeouts) c(crashes) c(cuts) c(stalls) c(resets) c(rests) \
 	c(quiet_leaders_lost) c(shares) c(unshares) c(fences) c(clients_removed) c(moves) \
-	c(resizes) c(boundaries) c(yields) c(shard_frames) c(events)
+	c(members_removed) c(members_added) c(resizes) c(boundaries) \
+	c(yields) c(shard_frames) c(events)
 
 #define COUNTER_FIELD(name)	u64 name;
 #define COUNT(name)		(sim.count.name++)
@@ -284,10 +289,11 @@ bool measure(void);
  * @shards: 0 for a plain volume
  * @members, @clients: how many machines there are of each kind
  * @steady: no thread and no disk is ever late
- * @lax: members leave the connections of a removed client open
+ * @lax: members leave the connections of a removed client open, until @heal_at
  * @heal_at: when faults and users end
+ * @rest_until: users and tool do nothing until then, so that the shards go quiet
  * @may_share, @shares: the tool has begun to share the volume and not undone it, and how often
- * @leaving, @removed: the tool has begun to remove this client, and has ended
+ * @leaving, @removed: the tool has begun to remove this machine; it has removed this client
  */
 struct sim {
 	u64 seed, now;
@@ -295,7 +301,7 @@ struct sim {
 	u32 shards, copies, members, clients;
 	bool steady, lax;
 	struct raftblk_replica_params params;
-	u64 heal_at;
+	u64 heal_at, rest_until;
 	bool may_share;
 	u32 shares;
 	bool leaving[MACHINES], removed[MACHINES];

@@ -16,6 +16,7 @@ static struct question {
 } question;
 
 static bool fenced[MACHINES];
+static struct machine *gone;	/* a member that was removed */
 static u64 group_sectors;
 
 static void put(struct worker *w, void *data)
@@ -66,6 +67,9 @@ static int ask(u32 group, struct raftblk_change c, int or)
 		err = question.answered ? question.change.status : -ETIMEDOUT;
 		if (!err || err == or)
 			return err;
+		/* The answer to an earlier attempt was lost. */
+		if (err == -ENOENT && c.kind == RAFTBLK_CHANGE_REMOVE)
+			return 0;
 		if (!may_pass(err) && (err != -ESTALE || c.kind != RAFTBLK_CHANGE_RESIZE))
 			fail("change %u of group %u ends with %d", c.kind, group, err);
 	}
@@ -104,14 +108,14 @@ void tool_unfence_all(void)
 			unfence(m);
 }
 
+/* The shards learn of it from the next claim. */
 static void share(void)
 {
 	trace("tool: shared=yes");
 	COUNT(shares);
 	sim.may_share = true;
 	sim.shares++;
-	for_each_group(g)
-		ask(g, (struct raftblk_change){ .kind = RAFTBLK_CHANGE_SHARE, .shared = true }, 0);
+	ask(0, (struct raftblk_change){ .kind = RAFTBLK_CHANGE_SHARE, .shared = true }, 0);
 }
 
 static void unshare(void)
@@ -124,6 +128,7 @@ static void unshare(void)
 		return;
 	COUNT(unshares);
 	sim.may_share = false;
+	pass(rnd(chance(300) ? 4 * ELECTION : MSEC));
 	owner = oracle_root()->owner;
 	for_each_machine(m)
 		if (owner.node && m->id == owner.node)
@@ -147,7 +152,7 @@ static void client_add(struct machine *m)
 	ask(0, c, 0);
 	c.client_op = RAFTBLK_CLIENT_ATTACH;
 	memcpy(c.asker.token, &token, sizeof(token));
-	memset(c.asker.public_key, 1 + m->nr, sizeof(c.asker.public_key));
+	machine_key(m, c.asker.public_key);
 	ask(0, c, 0);
 	machine_crash(m);
 	m->id = question.change.to;
@@ -172,44 +177,55 @@ static void client_remove(struct machine *m)
 	sim.removed[m->nr] = true;
 }
 
-/* ---- copies and size ---- */
+/* ---- copies, machines and size ---- */
 
 static bool has_left(const struct worker *old)
 {
-	for_each_machine(m)
-		if (m->copy[old->group].up &&
-		    raft_has_left(&m->copy[old->group].rep.raft, old->disk.super.node_id))
+	for_each_machine(m) {
+		const struct worker *w = machine_member(m, old->group);
+
+		if (w->up && raft_has_left(&w->rep.raft, old->disk.super.node_id))
 			return true;
+	}
 	return false;
 }
 
+/* The copy of @shard on a machine of the root that has one, or that has none. */
 static struct worker *copy_any(u32 shard, bool exists)
 {
-	struct worker *w;
+	struct machine *m;
 
 	do
-		w = &machine[rnd(sim.members)].copy[shard];
-	while (w->disk.exists != exists);
-	return w;
+		m = &machine[rnd(sim.members)];
+	while (sim.leaving[m->nr] || m->copy[shard].disk.exists != exists);
+	return &m->copy[shard];
 }
 
-static void move(u32 shard)
+static void join(struct worker *new, u32 replaces)
 {
-	static u8 disks;
-	struct worker *old = copy_any(shard, true), *new = copy_any(shard, false);
 	struct raftblk_change c = {
 		.kind = RAFTBLK_CHANGE_JOIN, .features = RAFTBLK_FEATURES,
-		.member = machine_describe(new->machine, shard, 0),
+		.member = machine_describe(new->machine, new->group, 0),
 	};
 	struct raftblk_config config;
+	u64 unique = rng_next();
 
-	trace("tool: moves %s to %s", worker_name(old), worker_name(new));
-	c.member.replaces = old->disk.super.node_id;
-	c.member.incarnation[3] = ++disks;
-	ask(shard, c, 0);
+	c.member.replaces = replaces;
+	memcpy(c.member.incarnation + 8, &unique, sizeof(unique));
+	machine_key(new->machine, c.asker.public_key);
+	ask(new->group, c, 0);
 	raftblk_view_decode(&question.view, &config);
 	disk_format(new, question.change.member.id, &config, le64_to_cpu(question.view.sectors));
-	new->disk.super.incompat = RAFTBLK_SHARD_FEATURES;
+	new->disk.super.incompat = le64_to_cpu(question.view.features);
+	new->disk.super.shard_sectors = le64_to_cpu(question.view.shard_sectors);
+}
+
+static void move(struct worker *old)
+{
+	struct worker *new = copy_any(old->group, false);
+
+	trace("tool: moves %s to %s", worker_name(old), worker_name(new));
+	join(new, old->disk.super.node_id);
 	if (new->machine->up)
 		worker_start(new);
 	AWAIT(has_left(old), "the move of a copy");
@@ -217,6 +233,36 @@ static void move(u32 shard)
 	net_close(old, 1000, false);
 	worker_kill(old);
 	old->disk.exists = false;
+}
+
+/* Nothing fences the machine in the shards.  It goes on trying, until it joins again. */
+static void member_remove(struct machine *m)
+{
+	trace("tool: removes m%u", m->nr + 1);
+	for_each_shard(g)
+		if (m->copy[g].disk.exists)
+			move(&m->copy[g]);
+	sim.leaving[m->nr] = true;
+	if (ask(0, (struct raftblk_change){ .kind = RAFTBLK_CHANGE_REMOVE, .to = m->id }, -ETXTBSY) &&
+	    !has_left(&m->worker[0])) {
+		sim.leaving[m->nr] = false;
+		return;
+	}
+	COUNT(members_removed);
+	gone = m;
+}
+
+static void member_add(struct machine *m)
+{
+	trace("tool: lets m%u join", m->nr + 1);
+	COUNT(members_added);
+	machine_crash(m);
+	m->id = 0;
+	join(&m->worker[0], 0);
+	m->id = question.change.member.id;
+	sim.leaving[m->nr] = false;
+	gone = NULL;
+	machine_boot(m);
 }
 
 static void resize(void)
@@ -236,6 +282,7 @@ static void resize(void)
 void tool_create(void)
 {
 	memset(fenced, 0, sizeof(fenced));
+	gone = NULL;
 	group_sectors = STRIPE;
 	machines_make();
 	for_each_machine(m)
@@ -251,20 +298,24 @@ void tool_create(void)
 void tool_act(void)
 {
 	struct machine *m = machine_any();
-	u32 what = rnd(10);
+	u32 what = rnd(20), machines = sim.members - !!gone;
 
-	if (sim.removed[m->nr])
+	if (m == gone)
+		member_add(m);
+	else if (sim.removed[m->nr])
 		client_add(m);
 	else if (fenced[m->nr])
 		unfence(m);
-	else if (what < 1)
+	else if (what < 2)
 		fence(m);
-	else if (what < 4)
+	else if (what < 9)
 		sim.may_share ? unshare() : share();
-	else if (what < 7 && machine_is_client(m))
+	else if (what < 15 && machine_is_client(m))
 		client_remove(m);
-	else if (what < 9 && sim.shards && sim.copies < sim.members)
-		move(rnd_range(1, sim.shards));
-	else if (what == 9 && group_sectors < GROUP_SECTORS)
+	else if (what < 11 && machines == MEMBERS && m->id <= MEMBERS)
+		member_remove(m);
+	else if (what < 18 && sim.shards && sim.copies < machines)
+		move(copy_any(rnd_range(1, sim.shards), true));
+	else if (what >= 18 && group_sectors < GROUP_SECTORS)
 		resize();
 }

@@ -43,8 +43,6 @@ static struct user {
 	struct request request[DEPTH + SHARDS];
 } users[MACHINES];
 
-static u64 rest_until;
-
 static struct user *user_of(const struct machine *m)
 {
 	return &users[m->nr];
@@ -53,7 +51,6 @@ static struct user *user_of(const struct machine *m)
 void users_reset(void)
 {
 	memset(users, 0, sizeof(users));
-	rest_until = 0;
 }
 
 void user_gone(struct machine *m)
@@ -311,8 +308,8 @@ static void turn(struct worker *none, void *data)
 
 	if (sim.now >= sim.heal_at)
 		return;
-	if (sim.now < rest_until)
-		pause += rest_until - sim.now;
+	if (sim.now < sim.rest_until)
+		pause += sim.rest_until - sim.now;
 	else if (m->up)
 		act(m);
 	*(struct machine **)event_post(pause, turn, NULL, sizeof(m)) = m;
@@ -322,11 +319,6 @@ void users_start(void)
 {
 	for_each_machine(m)
 		*(struct machine **)event_post(rnd(ELECTION), turn, NULL, sizeof(m)) = m;
-}
-
-void users_rest(u64 until)
-{
-	rest_until = until;
 }
 
 /* ---- a program that is told what to do ---- */
@@ -342,6 +334,11 @@ int user_open(struct machine *m)
 	open_begin(m);
 	await_calm(user_of(m));
 	return user_of(m)->status;
+}
+
+void user_write(struct machine *m, u64 sector)
+{
+	request_begin(m, RAFTBLK_OP_WRITE, sector, 1);
 }
 
 void user_touch_all(struct machine *m, u8 op)

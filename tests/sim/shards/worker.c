@@ -64,7 +64,7 @@ void worker_start(struct worker *w)
 	trace("%s: starts", worker_name(w));
 	params.reaches = reaches;
 	params.random = random_bytes;
-	memset(params.public_key, 1 + w->machine->nr, sizeof(params.public_key));
+	machine_key(w->machine, params.public_key);
 	w->up = true;
 	w->tick_at = NEVER;
 	memset(w->refused, 0, sizeof(w->refused));
