@@ -5,6 +5,7 @@
  * reached.
  */
 #include "../../kernel/core/base/crc.h"
+#include "../../kernel/core/format/clients.h"
 #include "../../kernel/core/msg/wire.h"
 #include "fuzz.h"
 
@@ -73,6 +74,19 @@ static void check_again(const struct raftblk_msg *m, u32 len)
 	FUZZ_CHECK(!memcmp(m, &back, sizeof(back)));
 }
 
+/* A client keeps a slot free for a guest, and tells members from clients by their ids. */
+static void check_view(const struct raftblk_disk_view *v)
+{
+	static struct raftblk_config config;
+	u32 i;
+
+	if (raftblk_view_decode(v, &config))
+		return;
+	FUZZ_CHECK(config.nr && config.nr < RAFTBLK_MAX_MEMBERS);
+	for (i = 0; i < config.nr; i++)
+		FUZZ_CHECK(config.member[i].id && !raftblk_is_client(config.member[i].id));
+}
+
 int fuzz_wire(const u8 *data, size_t size)
 {
 	static struct raftblk_entry ent[RAFTBLK_MSG_MAX_ENTRIES];
@@ -98,6 +112,8 @@ int fuzz_wire(const u8 *data, size_t size)
 		FUZZ_CHECK(m.bytes == payload && m.body_bytes == body);
 	else
 		check_entries(&m, payload);
+	if (m.type == RAFTBLK_MSG_VIEW)
+		check_view(m.body);
 	check_again(&m, sizeof(frame.header) + body);
 	return 0;
 }

@@ -113,6 +113,24 @@ static void become_joiner(struct raftblk_handshake *c)
 	memset(c->secrets.private_key, 0x99, RAFTBLK_KEY_LEN);
 }
 
+/* It knows the members' keys, and none of their secrets. */
+static void become_diskless(struct pair *p)
+{
+	struct raftblk_handshake *c = &p->client.h;
+	struct raftblk_disk_client *listed = &p->server.h.client;
+
+	c->id = RAFTBLK_CLIENT_IDS + 1;
+	c->by_client = true;
+	memset(&c->secrets, 0, sizeof(c->secrets));
+	memset(c->secrets.first, 0xc1, RAFTBLK_KEY_LEN);
+	memset(c->secrets.private_key, 0xc2, RAFTBLK_KEY_LEN);
+	memcpy(c->secrets.keys.member, p->server.h.secrets.keys.member,
+	       sizeof(c->secrets.keys.member));
+	listed->id = cpu_to_le32(c->id);
+	memcpy(listed->token, c->secrets.first, RAFTBLK_KEY_LEN);
+	curve25519_generate_public(listed->key, c->secrets.private_key);
+}
+
 void pair_make(struct pair *p, enum pair_kind kind)
 {
 	struct raftblk_handshake *c = &p->client.h;
@@ -134,6 +152,13 @@ void pair_make(struct pair *p, enum pair_kind kind)
 		become_tool(c);
 	if (kind == PAIR_TOKEN || kind == PAIR_OLD_JOIN)
 		become_joiner(c);
+	if (kind == PAIR_NO_DISK)
+		become_diskless(p);
+	if (kind == PAIR_SHARD) {
+		c->id += RAFTBLK_MACHINE_IDS;
+		c->shard = true;
+		p->server.h.shard = true;
+	}
 }
 
 /* ---- steps ---- */

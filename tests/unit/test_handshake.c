@@ -244,6 +244,112 @@ TEST(handshake_unknown_key, "handshake: an unknown key needs the newest secret")
 	}
 }
 
+TEST(handshake_client_token, "handshake: a client needs its token, and no secret of the volume")
+{
+	pair_make(&pair, PAIR_NO_DISK);
+	pair_secrets(&server->secrets.keys, 40);
+	CHECK(connects() && server->by_client && !server->by_token);
+	pair_make(&pair, PAIR_NO_DISK);
+	client->secrets.first[0] ^= 1;
+	GIVES(-EACCES, -EACCES);
+	pair_make(&pair, PAIR_NO_DISK);
+	server->client = (struct raftblk_disk_client){ };
+	GIVES(-ENOKEY, -ENOKEY);
+	/* It is no token to join with. */
+	pair_make(&pair, PAIR_NO_DISK);
+	client->by_client = false;
+	client->by_token = true;
+	client->role = RAFTBLK_CONN_JOIN;
+	GIVES(-ENOKEY, -ENOKEY);
+}
+
+TEST(handshake_client_key, "handshake: a client and a member each need the key that the other knows")
+{
+	pair_make(&pair, PAIR_NO_DISK);
+	client->secrets.private_key[5] ^= 1;
+	GIVES(-EKEYREVOKED, -EKEYREVOKED);
+	pair_make(&pair, PAIR_NO_DISK);
+	server->secrets.private_key[5] ^= 1;
+	GIVES(-EKEYREJECTED, PAIR_WAITS);
+	/* The key of another member does not do. */
+	pair_make(&pair, PAIR_NO_DISK);
+	memset(server->secrets.private_key, 0x10 + PAIR_CLIENT_ID, KEY);
+	GIVES(-EKEYREJECTED, PAIR_WAITS);
+}
+
+TEST(handshake_client_attaches, "handshake: a client that has not attached may only ask")
+{
+	for (u32 role = 0; role <= RAFTBLK_CONN_JOIN; role++) {
+		pair_make(&pair, PAIR_NO_DISK);
+		memset(server->client.key, 0, KEY);
+		client->role = role;
+		CHECK_EQ(connects(), role == RAFTBLK_CONN_JOIN);
+		pair_make(&pair, PAIR_NO_DISK);
+		memset(&client->secrets.keys, 0, sizeof(client->secrets.keys));
+		client->role = role;
+		CHECK_EQ(connects(), role == RAFTBLK_CONN_JOIN);
+	}
+}
+
+TEST(handshake_client_removed, "handshake: a removed client gets nothing but the news of that")
+{
+	for (u32 told = 0; told < 2; told++) {
+		pair_make(&pair, PAIR_NO_DISK);
+		server->client.id = 0;
+		memset(server->client.key, 0, KEY);
+		pair.verdict = told ? -EIDRM : 0;
+		GIVES(told ? -EIDRM : -EKEYREVOKED, told ? -EIDRM : -EKEYREVOKED);
+		CHECK(!server->trusted && !client->theirs.life);
+	}
+}
+
+TEST(handshake_client_id, "handshake: a client cannot take the id of a member, machine or client")
+{
+	static const u32 other[] = {
+		0, PAIR_CLIENT_ID, 9, RAFTBLK_CLIENT_IDS + 2, RAFTBLK_MACHINE_IDS + PAIR_CLIENT_ID,
+	};
+
+	for (u32 i = 0; i < 2 * ARRAY_SIZE(other); i++) {
+		pair_make(&pair, PAIR_NO_DISK);
+		client->id = other[i / 2];
+		client->shard = i % 2;
+		server->shard = i % 2;
+		GIVES(-EKEYREVOKED, -EKEYREVOKED);
+	}
+}
+
+TEST(handshake_machine_id, "handshake: a member has its machine's id only in a shard, and no other")
+{
+	pair_make(&pair, PAIR_SHARD);
+	server->shard = false;
+	GIVES(-EKEYREVOKED, -EKEYREVOKED);
+	pair_make(&pair, PAIR_SHARD);
+	client->id = RAFTBLK_MACHINE_IDS + PAIR_SERVER_ID;
+	GIVES(-EKEYREVOKED, -EKEYREVOKED);
+	for (u32 kind = 0; kind < 2; kind++) {
+		pair_make(&pair, kind ? PAIR_SHARD : PAIR_MEMBERS);
+		client->id = RAFTBLK_CLIENT_IDS + 1;
+		GIVES(-EKEYREVOKED, -EKEYREVOKED);
+	}
+}
+
+TEST(handshake_shard, "handshake: a shard takes questions only from members of its root")
+{
+	static const enum pair_kind kinds[] = { PAIR_TOOL, PAIR_TOKEN, PAIR_NO_DISK };
+
+	for (u32 i = 0; i < ARRAY_SIZE(kinds); i++) {
+		pair_make(&pair, kinds[i]);
+		client->role = RAFTBLK_CONN_JOIN;
+		client->shard = true;
+		server->shard = true;
+		GIVES(i ? -ENOKEY : 0, i ? -ENOKEY : 0);
+	}
+	pair_make(&pair, PAIR_NO_DISK);
+	client->shard = true;
+	server->shard = true;
+	CHECK(connects());
+}
+
 TEST(handshake_other_member, "handshake: the client notices another id or disk at the address")
 {
 	for (u32 i = 0; i < 4; i++) {

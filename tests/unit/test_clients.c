@@ -1,0 +1,197 @@
+// SPDX-License-Identifier: GPL-2.0
+/* Clients: their tickets, how the leader lists them, and what they may ask for. */
+#include "../../kernel/core/replica/internal.h"
+#include "world.h"
+
+#define KEY	RAFTBLK_KEY_LEN
+#define FIRST	(RAFTBLK_CLIENT_IDS + 1)
+
+/* ---- tickets ---- */
+
+static struct raftblk_disk_ticket ticket;
+static struct raftblk_super super;
+static struct raftblk_config config;
+
+static void ticket_make(void)
+{
+	const struct raftblk_config one = {
+		.nr = 1, .next_id = 6,
+		.member = { { 5, RAFTBLK_MEMBER_OLD | RAFTBLK_MEMBER_NEW, { 5 }, { 4, 7789, { 10 } } } },
+	};
+
+	ticket = (struct raftblk_disk_ticket){
+		.uuid = { 7 }, .name = "vol0", .block_size = cpu_to_le32(4096), .shards = 3, .copies = 2,
+		.client = { .id = cpu_to_le32(FIRST), .name = "web1", .token = { 0xc1 } },
+		.private_key = { 0xc2 },
+		.view = {
+			.config_index = cpu_to_le64(17), .sectors = cpu_to_le64(2048),
+			.shard_sectors = cpu_to_le64(4096), .key = { { .id = cpu_to_le32(5), .key = { 9 } } },
+		},
+	};
+	raftblk_config_encode(&one, &ticket.view.config);
+	raftblk_ticket_seal(&ticket);
+}
+
+TEST(ticket_decodes, "ticket: it gives identity, geometry, members and keys, and no secret")
+{
+	ticket_make();
+	CHECK_EQ(raftblk_ticket_decode(&ticket, &super, &config), 0);
+	CHECK(super.node_id == FIRST && super.uuid[0] == 7 && !strcmp(super.name, "vol0"));
+	CHECK(super.block_size == 4096 && super.volume_sectors == 2048 && !super.data_sectors);
+	CHECK(super.shards == 3 && super.copies == 2 && !super.shard && super.shard_sectors == 4096);
+	CHECK(super.secrets.first[0] == 0xc1 && super.secrets.private_key[0] == 0xc2);
+	CHECK(raftblk_keys_of(&super.secrets.keys, 5)[0] == 9 && !super.secrets.keys.version);
+	CHECK(config.index == 17 && config.nr == 1 && config.member[0].id == 5);
+}
+
+TEST(ticket_damaged, "ticket: each changed byte is noticed")
+{
+	ticket_make();
+	for (u32 i = 0; i < sizeof(ticket); i++) {
+		((u8 *)&ticket)[i] ^= 1U << i % 8;
+		CHECK_EQ(-raftblk_ticket_decode(&ticket, &super, &config),
+			 i < sizeof(ticket.magic) ? ENODATA : EBADMSG);
+		((u8 *)&ticket)[i] ^= 1U << i % 8;
+	}
+}
+
+#define REFUSED_WITH(field, value) do { \
+	ticket_make(); \
+	ticket.field = value; \
+	raftblk_ticket_seal(&ticket); \
+	CHECK_EQ(-raftblk_ticket_decode(&ticket, &super, &config), EBADMSG); \
+} while (0)
+
+TEST(ticket_nonsense, "ticket: one that makes no sense is refused, whatever its CRC")
+{
+	REFUSED_WITH(name[0], '/');
+	REFUSED_WITH(client.name[0], '1');
+	REFUSED_WITH(client.name[RAFTBLK_NAME_LEN - 1], 'x');
+	REFUSED_WITH(client.id, cpu_to_le32(5));
+	REFUSED_WITH(client.id, cpu_to_le32(RAFTBLK_MACHINE_IDS + 5));
+	REFUSED_WITH(block_size, cpu_to_le32(1024));
+	REFUSED_WITH(shards, 0);
+	REFUSED_WITH(shards, RAFTBLK_MAX_SHARDS + 1);
+	REFUSED_WITH(view.sectors, 0);
+	REFUSED_WITH(view.sectors, cpu_to_le64(~0ULL));
+	REFUSED_WITH(view.shard_sectors, 0);
+	REFUSED_WITH(view.shard_sectors, cpu_to_le64(2049));
+	REFUSED_WITH(view.config_index, cpu_to_le64(~0ULL));
+	REFUSED_WITH(view.config, (struct raftblk_disk_config){ });
+}
+
+/* ---- the list ---- */
+
+static struct raftblk_change asked;
+
+static int ask(struct raftblk_change c)
+{
+	asked = c;
+	return change_now(W1, &asked);
+}
+
+static void with_features(u64 features)
+{
+	start_all(3);
+	lead(W1);
+	pass(100);
+	upgrade_all(features);
+}
+
+/* Client number @nr has the name "c@nr", and each byte of its token is @token. */
+static int add(u32 nr, u8 token)
+{
+	struct raftblk_change c = { .kind = RAFTBLK_CHANGE_CLIENT, .client_op = RAFTBLK_CLIENT_ADD };
+
+	snprintf(c.name, sizeof(c.name), "c%u", nr);
+	memset(c.token, token, KEY);
+	return ask(c);
+}
+
+static int drop(u32 id)
+{
+	return ask((struct raftblk_change){
+		.kind = RAFTBLK_CHANGE_CLIENT, .client_op = RAFTBLK_CLIENT_REMOVE, .to = id });
+}
+
+static struct raftblk_change from_client(struct raftblk_change c, u8 token, u8 key)
+{
+	c.asker.kind = RAFTBLK_ASKER_CLIENT;
+	memset(c.asker.token, token, KEY);
+	memset(c.asker.public_key, key, KEY);
+	return c;
+}
+
+static int attach(u8 token, u8 key)
+{
+	return ask(from_client((struct raftblk_change){
+		.kind = RAFTBLK_CHANGE_CLIENT, .client_op = RAFTBLK_CLIENT_ATTACH }, token, key));
+}
+
+REPLICA_TEST(clients_feature, "a volume without the feature has no clients")
+{
+	with_features(RAFTBLK_FEATURES & ~RAFTBLK_FEATURE_CLIENTS);
+	check(add(1, 1) == -EOPNOTSUPP);
+	upgrade_all(RAFTBLK_FEATURES);
+	check(!add(1, 1));
+}
+
+REPLICA_TEST(clients_attach, "a client's token serves one key, until the client is removed")
+{
+	with_features(RAFTBLK_FEATURES);
+	check(!add(1, 1) && !add(1, 1) && add(1, 2) == -EEXIST);
+	check(attach(2, 0xa) == -ENOKEY && attach(0, 0xa) == -ENOKEY);
+	check(!attach(1, 0xa) && asked.to == FIRST);
+	check(!attach(1, 0xa) && attach(1, 0xb) == -EUSERS);
+	check(!drop(FIRST) && !drop(FIRST) && drop(FIRST + 1) == -ENOENT);
+	check(attach(1, 0xa) == -ENOKEY);
+	pass(500);
+	check(!raftblk_is_user(&W2->rep, FIRST) && raftblk_user_has_left(&W2->rep, FIRST));
+}
+
+REPLICA_TEST(clients_secret, "a new secret ends the tokens of clients that have not attached")
+{
+	with_features(RAFTBLK_FEATURES);
+	check(!add(1, 1) && !add(2, 2) && !attach(1, 0xa));
+	check(!ask((struct raftblk_change){
+		.kind = RAFTBLK_CHANGE_KEYS, .keys_op = RAFTBLK_KEYS_ROTATE }));
+	check(!attach(1, 0xa) && attach(2, 0xb) == -EKEYEXPIRED);
+	check(!add(2, 3) && attach(2, 0xb) == -ENOKEY);
+	check(!attach(3, 0xb) && asked.to == FIRST + 1);
+}
+
+REPLICA_TEST(clients_full, "the place of a removed client is used again, but not its id")
+{
+	with_features(RAFTBLK_FEATURES);
+	for (u32 nr = 1; nr <= RAFTBLK_MAX_CLIENTS; nr++)
+		check(!add(nr, nr));
+	check(add(99, 99) == -ENOSPC);
+	check(!drop(FIRST + 4) && !add(99, 99));
+	check(!attach(99, 0xa) && asked.to == FIRST + RAFTBLK_MAX_CLIENTS);
+	check(attach(5, 0xb) == -ENOKEY);
+}
+
+REPLICA_TEST(clients_ask, "a client may fence itself, and change nothing else")
+{
+	static const struct raftblk_change others[] = {
+		{ .kind = RAFTBLK_CHANGE_FENCE, .to = 2 },
+		{ .kind = RAFTBLK_CHANGE_FENCE, .to = FIRST + 1 },
+		{ .kind = RAFTBLK_CHANGE_UNFENCE, .to = FIRST },
+		{ .kind = RAFTBLK_CHANGE_SHARE, .shared = true },
+		{ .kind = RAFTBLK_CHANGE_REMOVE, .to = 3 },
+		{ .kind = RAFTBLK_CHANGE_TRANSFER, .to = 2 },
+		{ .kind = RAFTBLK_CHANGE_KEYS, .keys_op = RAFTBLK_KEYS_ENCRYPT_OFF },
+		{ .kind = RAFTBLK_CHANGE_LOCK, .lock.node = FIRST + 1 },
+		{ .kind = RAFTBLK_CHANGE_CLIENT, .client_op = RAFTBLK_CLIENT_ADD, .name = "x" },
+		{ .kind = RAFTBLK_CHANGE_CLIENT, .client_op = RAFTBLK_CLIENT_REMOVE, .to = FIRST + 1 },
+	};
+	const struct raftblk_change fence = { .kind = RAFTBLK_CHANGE_FENCE, .to = FIRST };
+
+	with_features(RAFTBLK_FEATURES);
+	check(!add(1, 1) && !add(2, 2));
+	check(ask(from_client(fence, 1, 0xa)) == -EKEYREJECTED);
+	check(!attach(1, 0xa));
+	for (u32 i = 0; i < ARRAY_SIZE(others); i++)
+		check(ask(from_client(others[i], 1, 0xa)) == -EKEYREJECTED);
+	check(!ask(from_client(fence, 1, 0xa)));
+}
