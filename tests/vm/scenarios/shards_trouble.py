@@ -17,7 +17,7 @@ CREATE = f'create {VOLUME} --vg {GROUP} --shards {SHARDS} --size 16M --log-size 
 UNPLUG = 'basename $(readlink -f /sys/block/vdb/device) >/sys/bus/virtio/drivers/virtio_blk/unbind'
 DISK_SAYS = (r'on /dev/mapper/\S+ failed: error \d+', r'this member has stopped: error \d+',
              r'^(Buffer )?I/O error.* dev (vdb|dm-)', r'attempt to access beyond end of device$',
-             r'^vdb: rw=')
+             r'^vdb: rw=', r'go on without its disk, through the other members$')
 
 
 def interrupt(node, command, when, signal):
