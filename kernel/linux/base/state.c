@@ -12,7 +12,7 @@ void raftblk_publish_state(struct raftblk_volume *vol)
 	struct raftblk_state s = {
 		.role = rep->raft.role,
 		.term = rep->raft.term,
-		.leader = rep->raft.leader,
+		.leader = raftblk_volume_is_client(vol) ? rep->outside.leads : rep->raft.leader,
 		.owner = rep->owner.committed.node,
 		.fenced = rep->owner.fenced,
 		.banned = raftblk_writer_is_banned(&rep->stream.row),

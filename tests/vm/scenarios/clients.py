@@ -4,7 +4,7 @@
 from rblab.oracle import Oracle
 
 from _clients import CUT_OFF_SAYS, TICKET, add, attach, listed, refuses
-from _common import DEVICE, VOLUME, back, expect, finish, form, leader, opens, up
+from _common import DEVICE, VOLUME, back, expect, finish, form, leader, opens, sysfs_state, up
 from _keys import stored
 from fence import Writer, agent, refused, words_on
 
@@ -28,6 +28,7 @@ def attaching(lab):
     attach(n4, f'{n1.address}:7451,{addresses}', token)
     expect('its files', n4.run('stat -c "%a %n" /etc/raftblk/*').out, f'600 {TICKET}\n')
     attach(n4, addresses, token)
+    lab.wait(lambda: sysfs_state(n4) == 'ok', 30, 'the state that udev waits for')
 
     ticket = n4.run(f'cat {TICKET}').raw
     for node in n1, n2:

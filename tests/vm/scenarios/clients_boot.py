@@ -33,7 +33,7 @@ def mounted(node):
 
 
 def finds(node, word):
-    node.lab.wait(lambda: mounted(node), 120, 'the mount')
+    node.lab.wait(lambda: mounted(node), 20, 'the mount')
     expect('the file', node.run('cat /srv/data/file').out, f'{word}\n')
 
 
