@@ -141,7 +141,7 @@ shards-measure: $(out)/raftblk-shards
 	$< --measure
 
 shards-planted: $(foreach p,$(SHARDS_PLANTS),$(out)/$(p)/raftblk-shards)
-	@$(here)/shards/planted.sh $(PLANTED_SEEDS) $^
+	@$(here)/shards/planted.sh $(SEEDS) $^
 
 clean:
 	rm -rf $(out)

@@ -2,8 +2,6 @@
 /* What goes wrong, until sim.heal_at. */
 #include "sim.h"
 
-#define REST_NS	(14 * ELECTION)	/* enough for the shards to go quiet */
-
 static u64 every;
 
 static u64 before_healing(u64 ns)

@@ -46,12 +46,18 @@ void sim_begin(u64 seed)
 	sim.params.raft.align_sectors = 1;
 }
 
-static void choose(void)
+static void choose(bool ambushed)
 {
 	sim.members = chance(600) ? 4 : 3;
 	sim.shards = chance(200) ? 0 : rnd_range(2, 3);
 	sim.copies = !sim.shards ? 0 : chance(800) ? 3 : rnd_range(1, 2);
 	sim.clients = rnd_range(!sim.shards, 2);
+	if (ambushed) {
+		sim.members = MEMBERS;
+		sim.shards = 2;
+		sim.copies = 3;
+		sim.clients = 2;
+	}
 	sim.lax = chance(500);
 	sim.params.raft.heartbeat_ns = ELECTION / (chance(800) ? 6 : 10);
 	sim.params.raft.quorum_reads = chance(150);
@@ -60,17 +66,9 @@ static void choose(void)
 	      sim.shards, sim.copies);
 }
 
-/* An open may still meet the right of another machine that is just being given back. */
 static void use_once(struct machine *m)
 {
-	u32 tries = 0;
-	int err;
-
-	while ((err = user_open(m))) {
-		if (++tries == 3)
-			fail("m%u cannot open the device, and all is well: %d", m->nr + 1, err);
-		pass(ELECTION / 2);
-	}
+	user_insist(m);
 	user_touch_all(m, RAFTBLK_REQ_READ);
 	user_touch_all(m, RAFTBLK_OP_WRITE);
 	user_close(m);
@@ -78,12 +76,16 @@ static void use_once(struct machine *m)
 
 static bool run(u64 seed)
 {
+	const bool ambushed = !(seed % 4);
+
 	if (setjmp(failed))
 		return false;
 	sim_begin(seed);
-	choose();
+	choose(ambushed);
 	tool_create();
-	sim.heal_at = sim.now + rnd_range(15, 40) * ELECTION;
+	if (ambushed)
+		ambush();
+	sim.heal_at = sim.now + (ambushed ? 5 : rnd_range(15, 40)) * ELECTION;
 	users_start();
 	faults_start();
 	for (pass(rnd(6 * ELECTION)); sim.now < sim.heal_at; pass(rnd(6 * ELECTION)))

@@ -84,7 +84,7 @@ static u64 yield_ms(void)
 	begin(1, 3);
 	for_each_machine(m)
 		net_cut(&machine[0], m, 1U << 2);
-	user_write(&machine[0], STRIPE);
+	user_request(&machine[0], RAFTBLK_OP_WRITE, STRIPE);
 	for (since = sim.now; user_open(&machine[1]); pass(100 * MSEC))
 		if (sim.now > since + 60 * SEC)
 			break;

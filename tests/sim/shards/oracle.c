@@ -20,6 +20,7 @@ static struct write writes[1 << 14];
 static u32 nr_writes, landings;
 static u32 device[SHARDS * GROUP_SECTORS];	/* the write that each sector has */
 static u64 committed[1 + SHARDS];
+static u64 claimed[1 + SHARDS];			/* the highest epoch */
 static struct raftblk_writers root;
 static struct raftblk_owner unshared;	/* who has stayed, and the index of the entry */
 
@@ -36,6 +37,7 @@ void oracle_reset(void)
 	nr_writes = 0;
 	landings = 0;
 	memset(committed, 0, sizeof(committed));
+	memset(claimed, 0, sizeof(claimed));
 	memset(voided, 0, sizeof(voided));
 }
 
@@ -117,6 +119,23 @@ static void land(u32 group, const struct raftblk_entry *e)
 		device[sector + i] = id;
 }
 
+static bool is_access(const struct raftblk_entry *e, u32 what)
+{
+	return e->op == RAFTBLK_OP_ACCESS && e->sector >> 32 == what;
+}
+
+/* The root's confirmation hides most late claims from the users, so look at the log. */
+static void follow_claims(u32 shard, const struct raftblk_entry *e)
+{
+	bool alone = e->op == RAFTBLK_OP_OWNER && e->sector;
+
+	if (alone && e->token < claimed[shard])
+		fail("shard %u goes to epoch %llu after epoch %llu", shard,
+		     (unsigned long long)e->token, (unsigned long long)claimed[shard]);
+	if (alone || is_access(e, RAFTBLK_ACCESS_OPEN))
+		claimed[shard] = max(claimed[shard], e->token);
+}
+
 void oracle_follow(struct worker *w)
 {
 	struct raftblk_replica *rep = &w->rep;
@@ -129,7 +148,9 @@ void oracle_follow(struct worker *w)
 			fail("%s: is the first to commit an entry that it lacks", worker_name(w));
 		if (raftblk_entry_is_data(e))
 			land(w->group, e);
-		if (!w->group && e->op == RAFTBLK_OP_ACCESS && e->sector >> 32 == RAFTBLK_ACCESS_UNSHARE)
+		else if (w->group)
+			follow_claims(w->group, e);
+		else if (is_access(e, RAFTBLK_ACCESS_UNSHARE))
 			unshared = (struct raftblk_owner){ (u32)e->sector, *index };
 		if (!w->group)
 			root = rep->writers;

@@ -26,6 +26,7 @@
 #define EXTENT_SECTORS	64
 #define PEERS		(2 * MACHINES)	/* workers of one group */
 #define ELECTION	RAFT_ELECTION_NS
+#define REST_NS		(14 * ELECTION)	/* enough for the shards to go quiet */
 
 struct machine;
 struct worker;
@@ -220,9 +221,17 @@ void user_opened(struct machine *m, const struct raftblk_open *open);
 void user_hears_device(struct machine *m);
 void user_done(struct worker *w, struct raftblk_req *req);
 void user_fenced(const struct worker *w);
-/* These are for when the users do not act by themselves.  All but the first wait for the end. */
-void user_write(struct machine *m, u64 sector);
+
+/* For when the users do not act by themselves.  These two only begin something. */
+void user_request(struct machine *m, u8 op, u64 sector);
+void user_claim(struct machine *m);
+/* The others wait for the end. */
+void user_await(struct machine *m);
 int user_open(struct machine *m);
+/* Open, and try again while the right of another machine may be about to end. */
+void user_insist(struct machine *m);
+/* Only the first step of an open.  Return true if user_claim() may go on. */
+bool user_open_root(struct machine *m);
 void user_touch_all(struct machine *m, u8 op);
 void user_close(struct machine *m);
 
@@ -231,12 +240,16 @@ void user_close(struct machine *m);
 void tool_create(void);
 /* Make one change of the volume, as the tool would. */
 void tool_act(void);
+void tool_share(bool shared);
+void tool_remove(struct machine *m);
+void tool_transfer(const struct worker *to);
 void tool_unfence_all(void);
 void tool_answered(struct worker *w, const struct raftblk_change *c);
 
-/* ---- faults.c ---- */
+/* ---- faults.c, ambush.c ---- */
 
 void faults_start(void);
+void ambush(void);
 
 /* ---- oracle.c ---- */
 
@@ -279,7 +292,7 @@ bool measure(void);
 	c(fenced_by_shard) c(timeouts) c(crashes) c(cuts) c(stalls) c(resets) c(rests) \
 	c(quiet_leaders_lost) c(shares) c(unshares) c(fences) c(clients_removed) c(moves) \
 	c(members_removed) c(members_added) c(resizes) c(boundaries) \
-	c(yields) c(shard_frames) c(events)
+	c(ambushes) c(yields) c(shard_frames) c(events)
 
 #define COUNTER_FIELD(name)	u64 name;
 #define COUNT(name)		(sim.count.name++)

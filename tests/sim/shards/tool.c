@@ -138,6 +138,14 @@ static void unshare(void)
 	oracle_unshared();
 }
 
+void tool_share(bool shared)
+{
+	if (shared)
+		share();
+	else
+		unshare();
+}
+
 /* ---- clients ---- */
 
 static void client_add(struct machine *m)
@@ -277,6 +285,20 @@ static void resize(void)
 	ask(0, c, 0);
 }
 
+void tool_transfer(const struct worker *to)
+{
+	ask(to->group, (struct raftblk_change){
+		.kind = RAFTBLK_CHANGE_TRANSFER, .to = to->rep.raft.id }, 0);
+}
+
+void tool_remove(struct machine *m)
+{
+	if (machine_is_client(m))
+		client_remove(m);
+	else
+		member_remove(m);
+}
+
 /* ---- what is done when ---- */
 
 void tool_create(void)
@@ -309,7 +331,7 @@ void tool_act(void)
 	else if (what < 2)
 		fence(m);
 	else if (what < 9)
-		sim.may_share ? unshare() : share();
+		tool_share(!sim.may_share);
 	else if (what < 15 && machine_is_client(m))
 		client_remove(m);
 	else if (what < 11 && machines == MEMBERS && m->id <= MEMBERS)

@@ -27,6 +27,7 @@ struct request {
  * struct user - the program
  * @epoch: of its open, while the device is open for writing
  * @shares: sim.shares when the open began; ~0 if the volume may have been shared
+ * @sleeps: it does not go on by itself when it has got the root
  * @late: the right had ended before the claims began
  * @failed: a request of this open has ended with -EIO
  * @status: of the last open; @errors: how many requests have failed
@@ -37,7 +38,7 @@ static struct user {
 	struct raftblk_open open;
 	u64 epoch;
 	u32 shares;
-	bool late, failed;
+	bool sleeps, late, failed;
 	int status;
 	u32 errors, busy, life;
 	struct request request[DEPTH + SHARDS];
@@ -110,24 +111,28 @@ static void open_returns(struct machine *m)
 			oracle_void(other, u->epoch - 1);
 }
 
-struct opener {
-	struct machine *machine;
-	u32 life;
-};
-
-static void claim(struct worker *none, void *data)
+void user_claim(struct machine *m)
 {
-	const struct opener *o = data;
-	struct machine *m = o->machine;
 	struct user *u = user_of(m);
 
-	if (u->life != o->life)
-		return;
 	trace("m%u: claims, epoch %llu", m->nr + 1, (unsigned long long)u->open.granted);
 	u->state = CLAIMING;
 	u->late = oracle_is_void(m, u->open.granted);
 	raftblk_device_claim(&m->dev, &u->open);
 	machine_spread(m);
+}
+
+struct opener {
+	struct machine *machine;
+	u32 life;
+};
+
+static void opener_wakes(struct worker *none, void *data)
+{
+	const struct opener *o = data;
+
+	if (user_of(o->machine)->life == o->life)
+		user_claim(o->machine);
 }
 
 /* A claim is late if the opener sleeps, or a worker does, and the others take the root. */
@@ -151,12 +156,13 @@ void user_opened(struct machine *m, const struct raftblk_open *open)
 	if (open->status) {
 		COUNT(opens_failed);
 		u->state = CLOSED;
-	} else if (sim.shards) {
-		u->state = GRANTED;
-		*(struct opener *)event_post(claim_delay(m), claim, NULL, sizeof(struct opener)) =
-			(struct opener){ m, u->life };
-	} else {
+	} else if (!sim.shards) {
 		open_returns(m);
+	} else {
+		u->state = GRANTED;
+		if (!u->sleeps)
+			*(struct opener *)event_post(claim_delay(m), opener_wakes, NULL,
+						     sizeof(struct opener)) = (struct opener){ m, u->life };
 	}
 }
 
@@ -323,8 +329,10 @@ void users_start(void)
 
 /* ---- a program that is told what to do ---- */
 
-static void await_calm(const struct user *u)
+void user_await(struct machine *m)
 {
+	const struct user *u = user_of(m);
+
 	AWAIT(u->state == OPEN || u->state == CLOSED, "an open or a close");
 	AWAIT(!u->busy, "a request");
 }
@@ -332,13 +340,34 @@ static void await_calm(const struct user *u)
 int user_open(struct machine *m)
 {
 	open_begin(m);
-	await_calm(user_of(m));
+	user_await(m);
 	return user_of(m)->status;
 }
 
-void user_write(struct machine *m, u64 sector)
+void user_insist(struct machine *m)
 {
-	request_begin(m, RAFTBLK_OP_WRITE, sector, 1);
+	for (u32 tries = 1; user_open(m); tries++) {
+		if (tries == 5)
+			fail("m%u cannot open the device: %d", m->nr + 1, user_of(m)->status);
+		pass(ELECTION / 2);
+	}
+}
+
+bool user_open_root(struct machine *m)
+{
+	struct user *u = user_of(m);
+
+	u->sleeps = true;
+	open_begin(m);
+	AWAIT(u->state != ASKING, "an open");
+	u->sleeps = false;
+	u->open.deadline = 0;
+	return u->state == GRANTED;
+}
+
+void user_request(struct machine *m, u8 op, u64 sector)
+{
+	request_begin(m, op, sector, 1);
 }
 
 void user_touch_all(struct machine *m, u8 op)
@@ -351,15 +380,15 @@ void user_touch_all(struct machine *m, u8 op)
 		request_begin(m, op, stripe * STRIPE, 4);
 		request_begin(m, op, stripe * STRIPE + STRIPE - 4, 4);
 	}
-	await_calm(u);
+	user_await(m);
 	if (u->errors)
 		fail("m%u: a request fails, and all is well", m->nr + 1);
 }
 
 void user_close(struct machine *m)
 {
-	await_calm(user_of(m));
+	user_await(m);
 	if (user_of(m)->state == OPEN)
 		close_begin(m);
-	await_calm(user_of(m));
+	user_await(m);
 }
