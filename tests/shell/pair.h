@@ -18,7 +18,7 @@ enum pair_kind {
 	PAIR_TOOL,	/* the client is the tool on a member */
 	PAIR_TOKEN,	/* the client is a joiner */
 	PAIR_NO_DISK,	/* the client is an attached machine without a disk */
-	PAIR_SHARD,	/* the client is the machine with member 2 of the root, and the server a shard */
+	PAIR_SHARD,	/* the client is a member's machine, and the server a copy of a shard */
 	PAIR_KINDS,
 };
 

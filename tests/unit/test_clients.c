@@ -16,7 +16,8 @@ static void ticket_make(void)
 {
 	const struct raftblk_config one = {
 		.nr = 1, .next_id = 6,
-		.member = { { 5, RAFTBLK_MEMBER_OLD | RAFTBLK_MEMBER_NEW, { 5 }, { 4, 7789, { 10 } } } },
+		.member = { { 5, RAFTBLK_MEMBER_OLD | RAFTBLK_MEMBER_NEW, { 5 },
+			      { 4, 7789, { 10 } } } },
 	};
 
 	ticket = (struct raftblk_disk_ticket){
@@ -25,7 +26,8 @@ static void ticket_make(void)
 		.private_key = { 0xc2 },
 		.view = {
 			.config_index = cpu_to_le64(17), .sectors = cpu_to_le64(2048),
-			.shard_sectors = cpu_to_le64(4096), .key = { { .id = cpu_to_le32(5), .key = { 9 } } },
+			.shard_sectors = cpu_to_le64(4096),
+			.key = { { .id = cpu_to_le32(5), .key = { 9 } } },
 		},
 	};
 	raftblk_config_encode(&one, &ticket.view.config);
@@ -38,7 +40,8 @@ TEST(ticket_decodes, "ticket: it gives identity, geometry, members and keys, and
 	CHECK_EQ(raftblk_ticket_decode(&ticket, &super, &config), 0);
 	CHECK(super.node_id == FIRST && super.uuid[0] == 7 && !strcmp(super.name, "vol0"));
 	CHECK(super.block_size == 4096 && super.volume_sectors == 2048 && !super.data_sectors);
-	CHECK(super.shards == 3 && super.copies == 2 && !super.shard && super.shard_sectors == 4096);
+	CHECK(super.shards == 3 && super.copies == 2 && !super.shard);
+	CHECK(super.shard_sectors == 4096);
 	CHECK(super.secrets.first[0] == 0xc1 && super.secrets.private_key[0] == 0xc2);
 	CHECK(raftblk_keys_of(&super.secrets.keys, 5)[0] == 9 && !super.secrets.keys.version);
 	CHECK(config.index == 17 && config.nr == 1 && config.member[0].id == 5);
@@ -101,7 +104,9 @@ static void with_features(u64 features)
 /* Client number @nr has the name "c@nr", and each byte of its token is @token. */
 static int add(u32 nr, u8 token)
 {
-	struct raftblk_change c = { .kind = RAFTBLK_CHANGE_CLIENT, .client_op = RAFTBLK_CLIENT_ADD };
+	struct raftblk_change c = {
+		.kind = RAFTBLK_CHANGE_CLIENT, .client_op = RAFTBLK_CLIENT_ADD,
+	};
 
 	snprintf(c.name, sizeof(c.name), "c%u", nr);
 	memset(c.token, token, KEY);
@@ -183,7 +188,7 @@ REPLICA_TEST(clients_ask, "a client may fence itself, and change nothing else")
 		{ .kind = RAFTBLK_CHANGE_KEYS, .keys_op = RAFTBLK_KEYS_ENCRYPT_OFF },
 		{ .kind = RAFTBLK_CHANGE_LOCK, .lock.node = FIRST + 1 },
 		{ .kind = RAFTBLK_CHANGE_CLIENT, .client_op = RAFTBLK_CLIENT_ADD, .name = "x" },
-		{ .kind = RAFTBLK_CHANGE_CLIENT, .client_op = RAFTBLK_CLIENT_REMOVE, .to = FIRST + 1 },
+		{ .kind = RAFTBLK_CHANGE_CLIENT, .client_op = RAFTBLK_CLIENT_REMOVE, .to = FIRST },
 	};
 	const struct raftblk_change fence = { .kind = RAFTBLK_CHANGE_FENCE, .to = FIRST };
 

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
- * Orders of events that chance hardly ever gives.  Some runs begin with one of them, on four members
- * and two clients.  The usual checks judge it.
+ * Orders of events that chance hardly ever gives.  Some runs begin with one of them, on four
+ * members and two clients.  The usual checks judge it.
  */
 #include "sim.h"
 
@@ -139,7 +139,8 @@ static void old_roster(void)
 void ambush(void)
 {
 	static void (*const all[])(void) = {
-		late_claim, late_claim, late_claim, late_claim, ended_right, quiet_leader, old_roster,
+		late_claim, late_claim, late_claim, late_claim,
+		ended_right, quiet_leader, old_roster,
 	};
 
 	COUNT(ambushes);

@@ -43,10 +43,15 @@ void disk_format(struct worker *w, u32 id, const struct raftblk_config *config, 
 	raftblk_ckpt_first(&d->ckpt, s, config);
 }
 
+static u8 *ring_at(struct disk *d, u64 pos)
+{
+	return d->ring[pos % RING_SECTORS];
+}
+
 static int ring_read(void *disk, u64 sector, u32 nsect, void *buf)
 {
 	for (u32 i = 0; i < nsect; i++)
-		memcpy(buf + i * 512, ((struct disk *)disk)->ring[(sector + i) % RING_SECTORS], 512);
+		memcpy(buf + i * 512, ring_at(disk, sector + i), 512);
 	return 0;
 }
 
@@ -110,7 +115,8 @@ static void grow(struct worker *w, u64 sectors)
 	w->disk.super.data_sectors = sectors;
 	memset(w->version[spare], 0, sizeof(w->version[spare]));
 	memset(&w->map_block[spare], 0, sizeof(w->map_block[spare]));
-	raftblk_replica_grown(&w->rep, sim.now, 0, sectors, w->version[spare], &w->map_block[spare]);
+	raftblk_replica_grown(&w->rep, sim.now, 0, sectors, w->version[spare],
+			      &w->map_block[spare]);
 }
 
 /* ---- chunks ---- */
@@ -210,7 +216,7 @@ static void op_end(struct worker *w, void *data)
 	switch (a->type) {
 	case RAFTBLK_ACT_LOG_WRITE:
 		for (u32 i = 0; i < op->nsect; i++)
-			memcpy(d->ring[(op->write.pos + i) % RING_SECTORS], op->bytes + i * 512, 512);
+			memcpy(ring_at(d, op->write.pos + i), op->bytes + i * 512, 512);
 		return raftblk_replica_log_written(rep, sim.now, op->write.id, 0);
 	case RAFTBLK_ACT_LOG_READ:
 		return log_read(w, a->index, &a->entry);

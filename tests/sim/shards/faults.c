@@ -17,9 +17,10 @@ static void boot(struct worker *none, void *data)
 /* Two lives of a member differ only if they begin some time apart. */
 static void crash(struct machine *m)
 {
+	u64 down = ELECTION / 10 + before_healing(rnd(8 * ELECTION));
+
 	machine_crash(m);
-	*(struct machine **)event_post(ELECTION / 10 + before_healing(rnd(8 * ELECTION)), boot, NULL,
-				       sizeof(m)) = m;
+	*(struct machine **)event_post(down, boot, NULL, sizeof(m)) = m;
 }
 
 static void heal(struct worker *none, void *data)

@@ -15,7 +15,6 @@ static void worker_make(struct worker *w, struct machine *m, u32 group, u32 slot
 	INIT_LIST_HEAD(&w->payloads);
 }
 
-/* Addresses and incarnations are never used again in a group, because ids are not. */
 struct raftblk_member machine_describe(const struct machine *m, u32 group, u32 id)
 {
 	return (struct raftblk_member){
@@ -31,13 +30,15 @@ struct raftblk_member machine_describe(const struct machine *m, u32 group, u32 i
 static void group_format(u32 group)
 {
 	struct raftblk_config config = { .nr = group ? sim.copies : sim.members };
+	struct machine *on[MEMBERS];
 
 	config.next_id = config.nr + 1;
+	for (u32 i = 0; i < config.nr; i++) {
+		on[i] = &machine[(group + i) % sim.members];
+		config.member[i] = machine_describe(on[i], group, i + 1);
+	}
 	for (u32 i = 0; i < config.nr; i++)
-		config.member[i] = machine_describe(&machine[(group + i) % sim.members], group, i + 1);
-	for (u32 i = 0; i < config.nr; i++)
-		disk_format(machine_member(&machine[(group + i) % sim.members], group), i + 1, &config,
-			    STRIPE);
+		disk_format(machine_member(on[i], group), i + 1, &config, STRIPE);
 }
 
 void machines_make(void)

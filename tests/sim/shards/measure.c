@@ -39,8 +39,8 @@ static u64 idle_frames(bool quiet)
 }
 
 /*
- * The owner's machine loses its power, @idle_ns after its last write.  Return the time until another
- * one has opened the device, and has written to every shard.
+ * The owner's machine loses its power, @idle_ns after its last write.  Return the time until
+ * another one has opened the device, and has written to every shard.
  */
 static u64 takeover_ns(u64 seed, u32 shards, u64 idle_ns)
 {

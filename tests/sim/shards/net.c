@@ -40,7 +40,9 @@ static struct wire *wire_of(const struct worker *from, const struct worker *to, 
 
 static struct worker *peer_at(u32 group, u32 slot)
 {
-	return slot < MACHINES ? &machine[slot].worker[group] : &machine[slot - MACHINES].copy[group];
+	struct machine *m = &machine[slot % MACHINES];
+
+	return slot < MACHINES ? &m->worker[group] : &m->copy[group];
 }
 
 static bool is_cut(const struct worker *a, const struct worker *b)
@@ -89,7 +91,8 @@ static int slot_of(const struct worker *w, u32 id, u32 role)
 bool net_reaches(const struct worker *w, u32 id, u32 role)
 {
 	if (role == RAFTBLK_CONN_ANY)
-		return net_reaches(w, id, RAFTBLK_CONN_CONTROL) || net_reaches(w, id, RAFTBLK_CONN_DATA);
+		return net_reaches(w, id, RAFTBLK_CONN_CONTROL) ||
+		       net_reaches(w, id, RAFTBLK_CONN_DATA);
 	return slot_of(w, id, role) >= 0;
 }
 
@@ -128,7 +131,8 @@ static void receive(struct worker *w, void *data)
 
 	if (is_held(w, p) || end->conn != p->conn)
 		return;
-	if (raftblk_wire_check_header(h) || raftblk_wire_decode(h, h + 1, &m, ent, RAFTBLK_SECTOR_MAX))
+	if (raftblk_wire_check_header(h) ||
+	    raftblk_wire_decode(h, h + 1, &m, ent, RAFTBLK_SECTOR_MAX))
 		fail("%s: gets a %s that is not valid", worker_name(w), raftblk_msg_kind(h->type)->name);
 	m.from = end->id;
 	m.payload = payload_from(w, &rest, m.bytes);
@@ -146,7 +150,8 @@ static const struct raftblk_entry *entry_of(void *ctx, u32 i)
 {
 	const struct source *s = ctx;
 
-	return s->m->ent ? &s->m->ent[i] : raftblk_log_entry(&s->worker->rep.log, s->m->index + 1 + i);
+	return s->m->ent ? &s->m->ent[i] :
+	       raftblk_log_entry(&s->worker->rep.log, s->m->index + 1 + i);
 }
 
 static u32 encode(struct worker *w, const struct raftblk_msg *m, u8 *out, u32 room)
@@ -169,7 +174,8 @@ static u32 encode(struct worker *w, const struct raftblk_msg *m, u8 *out, u32 ro
 	return len;
 }
 
-static void trace_msg(const struct worker *from, const struct worker *to, const struct raftblk_msg *m)
+static void trace_msg(const struct worker *from, const struct worker *to,
+		      const struct raftblk_msg *m)
 {
 	const struct raftblk_msg_kind *kind = raftblk_msg_kind(m->type);
 	char text[512] = "";
@@ -186,6 +192,7 @@ void net_send(struct worker *w, const struct raftblk_msg *m)
 {
 	static u8 out[2 * RAFTBLK_MSG_MAX_BYTES] __attribute__((aligned(8)));
 	u32 role = raftblk_msg_kind(m->type)->conn, len;
+	u32 body = role == RAFTBLK_CONN_DATA ? RAFTBLK_WIRE_BODY_MAX : RAFTBLK_WIRE_CONTROL_MAX;
 	int slot = slot_of(w, m->to, role);
 	struct worker *to;
 
@@ -196,8 +203,7 @@ void net_send(struct worker *w, const struct raftblk_msg *m)
 	if (sim.trace)
 		trace_msg(w, to, m);
 	sim.count.shard_frames += !!w->group;
-	len = encode(w, m, out, sizeof(struct raftblk_wire_header) +
-		     (role == RAFTBLK_CONN_DATA ? RAFTBLK_WIRE_BODY_MAX : RAFTBLK_WIRE_CONTROL_MAX));
+	len = encode(w, m, out, sizeof(struct raftblk_wire_header) + body);
 	memcpy(post(w, to, role, w->end[slot][role].conn, receive, len)->bytes, out, len);
 }
 

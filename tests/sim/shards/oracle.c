@@ -32,8 +32,7 @@ static struct {
 
 void oracle_reset(void)
 {
-	while (nr_writes--)
-		memset(&device[writes[nr_writes].sector], 0, writes[nr_writes].nsect * sizeof(*device));
+	memset(device, 0, sizeof(device));
 	nr_writes = 0;
 	landings = 0;
 	memset(committed, 0, sizeof(committed));
@@ -93,7 +92,9 @@ u32 oracle_write(const struct machine *m, u64 epoch, u64 sector, struct raftblk_
 /* This is the rule of the stripes once more, from the shard's side. */
 static u64 device_sector(u32 group, u64 sector)
 {
-	return group ? (sector / STRIPE * sim.shards + group - 1) * STRIPE + sector % STRIPE : sector;
+	if (!group)
+		return sector;
+	return (sector / STRIPE * sim.shards + group - 1) * STRIPE + sector % STRIPE;
 }
 
 static void land(u32 group, const struct raftblk_entry *e)

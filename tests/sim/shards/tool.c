@@ -93,7 +93,9 @@ static void unfence(struct machine *m)
 {
 	trace("tool: unfences m%u", m->nr + 1);
 	for (int g = sim.shards; g >= 0; g--) {
-		struct raftblk_change c = { .kind = RAFTBLK_CHANGE_UNFENCE, .to = machine_writer(m, g) };
+		struct raftblk_change c = {
+			.kind = RAFTBLK_CHANGE_UNFENCE, .to = machine_writer(m, g),
+		};
 
 		while (ask(g, c, -ESTALE))
 			c.fenced_at = question.change.room;
@@ -150,7 +152,9 @@ void tool_share(bool shared)
 
 static void client_add(struct machine *m)
 {
-	struct raftblk_change c = { .kind = RAFTBLK_CHANGE_CLIENT, .client_op = RAFTBLK_CLIENT_ADD };
+	struct raftblk_change c = {
+		.kind = RAFTBLK_CHANGE_CLIENT, .client_op = RAFTBLK_CLIENT_ADD,
+	};
 	u64 token = rng_next();
 
 	trace("tool: adds m%u", m->nr + 1);
@@ -179,7 +183,8 @@ static void client_remove(struct machine *m)
 	if (sim.shards)
 		fence(m);
 	ask(0, (struct raftblk_change){
-		.kind = RAFTBLK_CHANGE_CLIENT, .client_op = RAFTBLK_CLIENT_REMOVE, .to = m->id }, 0);
+		.kind = RAFTBLK_CHANGE_CLIENT, .client_op = RAFTBLK_CLIENT_REMOVE, .to = m->id,
+	}, 0);
 	oracle_void(m, oracle_root_index());
 	fenced[m->nr] = false;
 	sim.removed[m->nr] = true;
@@ -246,13 +251,14 @@ static void move(struct worker *old)
 /* Nothing fences the machine in the shards.  It goes on trying, until it joins again. */
 static void member_remove(struct machine *m)
 {
+	const struct raftblk_change c = { .kind = RAFTBLK_CHANGE_REMOVE, .to = m->id };
+
 	trace("tool: removes m%u", m->nr + 1);
 	for_each_shard(g)
 		if (m->copy[g].disk.exists)
 			move(&m->copy[g]);
 	sim.leaving[m->nr] = true;
-	if (ask(0, (struct raftblk_change){ .kind = RAFTBLK_CHANGE_REMOVE, .to = m->id }, -ETXTBSY) &&
-	    !has_left(&m->worker[0])) {
+	if (ask(0, c, -ETXTBSY) && !has_left(&m->worker[0])) {
 		sim.leaving[m->nr] = false;
 		return;
 	}
@@ -275,10 +281,11 @@ static void member_add(struct machine *m)
 
 static void resize(void)
 {
-	struct raftblk_change c = { .kind = RAFTBLK_CHANGE_RESIZE, .size = group_sectors += STRIPE };
+	struct raftblk_change c = { .kind = RAFTBLK_CHANGE_RESIZE, .size = group_sectors + STRIPE };
 
 	trace("tool: resizes");
 	COUNT(resizes);
+	group_sectors = c.size;
 	for_each_shard(g)
 		ask(g, c, 0);
 	c.kind = sim.shards ? RAFTBLK_CHANGE_SHARDS : RAFTBLK_CHANGE_RESIZE;

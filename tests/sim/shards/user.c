@@ -135,6 +135,13 @@ static void opener_wakes(struct worker *none, void *data)
 		user_claim(o->machine);
 }
 
+static void opener_wake(struct machine *m, u64 delay)
+{
+	struct opener *o = event_post(delay, opener_wakes, NULL, sizeof(*o));
+
+	*o = (struct opener){ m, user_of(m)->life };
+}
+
 /* A claim is late if the opener sleeps, or a worker does, and the others take the root. */
 static u64 claim_delay(struct machine *m)
 {
@@ -161,8 +168,7 @@ void user_opened(struct machine *m, const struct raftblk_open *open)
 	} else {
 		u->state = GRANTED;
 		if (!u->sleeps)
-			*(struct opener *)event_post(claim_delay(m), opener_wakes, NULL,
-						     sizeof(struct opener)) = (struct opener){ m, u->life };
+			opener_wake(m, claim_delay(m));
 	}
 }
 
@@ -286,10 +292,10 @@ static void request_any(struct machine *m)
 {
 	u64 border = rnd(stripes(m) + 1) * STRIPE, end = min(border + 4, stripes(m) * STRIPE);
 	u64 sector = rnd_range(border ? border - 4 : 0, end - 1);
+	u8 op = user_of(m)->epoch && chance(600) ? RAFTBLK_OP_WRITE : RAFTBLK_REQ_READ;
 
 	if (user_of(m)->busy < DEPTH)
-		request_begin(m, user_of(m)->epoch && chance(600) ? RAFTBLK_OP_WRITE : RAFTBLK_REQ_READ,
-			      sector, rnd_range(1, end - sector));
+		request_begin(m, op, sector, rnd_range(1, end - sector));
 }
 
 /* ---- a program that acts by itself ---- */
