@@ -94,6 +94,8 @@ judged "a shard elects" "on(2, 2)['leads'] = False" \
 	"12 ELECTING: there is no leader yet in shard 2, and I/O waits. Next: ."
 judged "for too long" "on(2, 2)['leads'] = False; overview[1]['electing'] = MINUTE" \
 	"13 STOPPED: no leader gets elected in shard 2, and I/O waits. Next: 'raftblk status vol0 --shards' on the other machines says more."
+judged "its leader is silent, but still connected" "overview[1]['electing'] = 5000" \
+	"12 ELECTING: there is no leader yet in shard 2, and I/O waits. Next: ."
 judged "nothing is known of a shard" "overview[1] = None" \
 	"13 STOPPED: no copy of shard 2 has answered, and I/O waits. Next: 'raftblk status vol0 --shards' on the other machines says more."
 judged "a copy elsewhere is down" "on(4, 2).update(good=False, connected=False)" \

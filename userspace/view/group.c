@@ -4,8 +4,8 @@
 #include "facts.h"
 #include "group.h"
 
-/* After 'up', the first holder should have answered within this many ms. */
-#define FIRST_ANSWER_MS	3000
+/* Within this many ms a leader should answer, and after 'up' the first holder. */
+#define ANSWER_MS	3000
 
 static bool holder_answers(struct json_object *holder, bool led)
 {
@@ -55,7 +55,7 @@ static void read_state(struct json_object *holder, u32 bit, bool led, struct gro
 	if (!holder_answers(holder, led))
 		return;
 	g->answering |= bit;
-	if (j_bool(holder, "leads"))
+	if (led && j_bool(holder, "leads"))
 		g->leader = bit;
 	if (j_bool(holder, "catching_up"))
 		g->behind |= bit;
@@ -94,7 +94,7 @@ static enum raftblk_cause cause_of_waiting(const struct group *g, struct json_ob
 {
 	u64 electing = j_u64(j, "electing");
 
-	if (!g->holders && j_get(j, "electing") && electing < FIRST_ANSWER_MS)
+	if (!g->holders && j_get(j, "electing") && electing < ANSWER_MS)
 		return RAFTBLK_CAUSE_ELECTING;
 	if (!g->leader && !is_majority(g, g->answering))
 		return RAFTBLK_CAUSE_NO_MAJORITY;
@@ -130,8 +130,9 @@ void group_read(struct json_object *vol, struct json_object *j, struct group *g)
 	bool led = false;
 
 	*g = (struct group){ .shard = j_u64(j, "shard") };
+	/* The connection to a leader that has died stays for a while. */
 	j_for_each(holder, j_get(j, "holders"))
-		led |= j_bool(holder, "leads");
+		led |= j_bool(holder, "leads") && j_u64(j, "electing") < ANSWER_MS;
 	j_for_each(holder, j_get(j, "holders")) {
 		struct json_object *m = machine_of(vol, holder, &bit);
 

@@ -490,14 +490,14 @@ static void show_settings(struct json_object *vol)
 		     "requests that wait this long for a majority fail; 0 (default): they never fail");
 	show_setting("read-mode", j_bool(vol, "quorum_reads") ? "quorum" : "lease",
 		     "lease (default): the leader answers reads alone; quorum: it asks a majority first");
-	if (!member_is_client(vol) || j_get(vol, "election"))
+	/* A client is not told how members elect. */
+	if (!member_is_client(vol))
 		show_setting("election", election_of(vol),
 			     "raft (default): the newest log wins; paxos: a candidate fetches what it lacks");
 	show_setting("shared", j_bool(vol, "shared") ? "yes" : "no",
 		     "no (default): one machine writes at a time; yes: all can, for a cluster filesystem");
-	if (!member_is_client(vol) || j_get(vol, "encrypt"))
-		show_setting("encrypt", j_bool(vol, "encrypt") ? "on" : "off",
-			     "on (default): members encrypt what they send; off: only for links that you trust");
+	show_setting("encrypt", j_bool(vol, "encrypt") ? "on" : "off",
+		     "on (default): members encrypt what they send; off: only for links that you trust");
 	if (member_is_client(vol))
 		return;
 	printf("%s%s%s, settings that apply only to this machine\n", color("bold"), j_str(vol, "name"), color("off"));

@@ -64,6 +64,7 @@ struct raftblk_published_gate {
  * @draft: buffer for the next version; only the worker uses it and the fields below
  * @at: when @shown was written, in raftblk_now() time
  * @round: number of the worker's last round at that time
+ * @leaderless_at: client: since when no published state has had a leader; 0: the last one had
  */
 struct raftblk_report {
 	spinlock_t lock;
@@ -71,6 +72,7 @@ struct raftblk_report {
 	struct sk_buff *draft;
 	u64 at;
 	u64 round;
+	u64 leaderless_at;
 };
 
 /* Set vol->report.  Return 0 or -ENOMEM; call raftblk_report_free() in any case. */

@@ -51,6 +51,19 @@ static int put_holder(struct sk_buff *skb, struct raftblk_volume *vol, u32 slot)
 	return 0;
 }
 
+u64 raftblk_report_leaderless_ms(struct raftblk_volume *vol, u64 now)
+{
+	const struct raftblk_outside *o = &vol->replica.outside;
+	struct raftblk_report *r = vol->report;
+
+	if (o->leads && raftblk_net_is_connected(vol, o->leads) && !o->search_at) {
+		r->leaderless_at = 0;
+		return 0;
+	}
+	r->leaderless_at = r->leaderless_at ?: now;
+	return div_u64(now - r->leaderless_at, RAFTBLK_NSEC_PER_MSEC);
+}
+
 static int put_shards(struct sk_buff *skb, const struct raftblk_super *s)
 {
 	if (!s->shards)

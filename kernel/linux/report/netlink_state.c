@@ -475,6 +475,7 @@ static int put_state(struct sk_buff *skb, struct raftblk_volume *vol, u64 now)
 	} else {
 		memset(&facts, 0, sizeof(facts));
 		facts.quorum = rep->raft.leader;
+		facts.electing_ms = raftblk_report_leaderless_ms(vol, now);
 		facts.removed = rep->raft.removed;
 	}
 	if (put_identity(skb, vol) || put_log_device(skb, vol) ||

@@ -29,4 +29,7 @@ int raftblk_netlink_put_state(struct raftblk_volume *vol, struct sk_buff *skb);
 /* Worker only: the attributes about clients and shards.  Return 0 or -EMSGSIZE. */
 int raftblk_netlink_put_clients(struct sk_buff *skb, struct raftblk_volume *vol);
 
+/* Worker only, for a client: for how many ms has no leader answered?  0: one does, or need not. */
+u64 raftblk_report_leaderless_ms(struct raftblk_volume *vol, u64 now);
+
 #endif /* RAFTBLK_NETLINK_STATE_H */
