@@ -217,7 +217,8 @@ static int prepare(const struct args *a, struct find *f)
 	return ret;
 }
 
-static int rescue_member(const struct device *dev, const struct args *a, struct find *f, bool change)
+static int rescue_member(const struct device *dev, const struct args *a, struct find *f,
+			 bool change)
 {
 	int ret;
 
@@ -245,7 +246,8 @@ static int check_salvage(const struct device *dev, const struct salvage *s, bool
 	return ret;
 }
 
-static int rescue_shards(const struct device *dev, const struct args *a, struct find *f, bool change)
+static int rescue_shards(const struct device *dev, const struct args *a, struct find *f,
+			 bool change)
 {
 	struct salvage *s;
 	int ret;

@@ -84,7 +84,7 @@ static int upgrade_volume(struct nl *nl, const struct args *a, struct json_objec
 	return keys_list(nl, name);
 }
 
-/* This is done even if the root has all features, because an earlier command may have ended here. */
+/* Do this even if the root has all features, because an earlier command may have ended here. */
 static int upgrade_shards(struct nl *nl, struct json_object *vol)
 {
 	const char *volume = j_str(vol, "name");

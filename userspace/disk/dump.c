@@ -206,8 +206,9 @@ static void add_bool(struct json_object *j, const char *name, bool value)
 static void add_clients(struct json_object *ckpt, const struct raftblk_sections *s)
 {
 	const struct raftblk_disk_clients *all = raftblk_sections_clients(s);
+	const struct raftblk_disk_client *c;
 
-	for (const struct raftblk_disk_client *c = all->client; c < all->client + RAFTBLK_MAX_CLIENTS; c++) {
+	raftblk_for_each(c, all->client) {
 		struct json_object *j;
 
 		if (!c->id)

@@ -35,7 +35,8 @@ struct json_object *ring_recover(const struct device *dev, const struct raftblk_
  * far as there is room.  Set @epoch to the highest one that is left.  Return 0 or -errno.
  */
 int ring_forget_writers(const struct device *dev, const struct raftblk_super *s,
-			const struct raftblk_ckpt *ckpt, const struct raftblk_vote *vote, u64 *epoch);
+			const struct raftblk_ckpt *ckpt, const struct raftblk_vote *vote,
+			u64 *epoch);
 
 /*
  * map.c: a summary of the version map as a member that starts from @ckpt would load it,

@@ -51,7 +51,7 @@ int read_disk(struct device *dev, bool write, struct find *f);
 /* Give the disk another UUID and key, and no other member.  Return EXIT_OK or an exit code. */
 int make_new(const struct device *dev, struct find *f);
 
-/* The same with a given @uuid.  @machine: for the copy of a shard, the node id of its root; else 0 */
+/* The same with a given @uuid.  @machine: for a shard's copy, its root's node id; else 0 */
 int make_new_as(const struct device *dev, struct find *f, const u8 *uuid, u32 machine);
 
 #endif /* RAFTBLK_TOOL_RESCUE_H */

@@ -204,8 +204,9 @@ static void describe(struct json_object *j, struct ring *r, const struct raftblk
 }
 
 /* Read the log.  The caller frees @log->slot in any case.  Return 0 or -errno. */
-static int recover(struct ring *r, const struct raftblk_ckpt *ckpt, const struct raftblk_vote *vote,
-		   struct raftblk_log *log, struct configs *configs, struct raftblk_recovered *found)
+static int recover(struct ring *r, const struct raftblk_ckpt *ckpt,
+		   const struct raftblk_vote *vote, struct raftblk_log *log,
+		   struct configs *configs, struct raftblk_recovered *found)
 {
 	struct raftblk_entry *slot = calloc(r->super->max_entries, sizeof(*slot));
 	struct raftblk_reader reader = {
@@ -271,9 +272,10 @@ static int write_appended(struct ring *r, struct raftblk_log *log)
 		memset(r->header, 0, sizeof(r->header));
 		raftblk_log_encode(log, w, r->header);
 		for (u32 at = 0; at < w->header_bytes && !err; at += unit) {
-			u64 sector = r->super->ring_start + raftblk_log_sector(log, w->pos + at / 512);
+			u64 sector = raftblk_log_sector(log, w->pos + at / 512);
 
-			err = device_write(dev, sector * 512, r->header + at, unit);
+			err = device_write(dev, (r->super->ring_start + sector) * 512,
+					   r->header + at, unit);
 		}
 		err = err ?: device_sync(dev);
 		raftblk_log_written(log, w->id);
@@ -299,7 +301,8 @@ static void forget_writers(struct raftblk_log *log, struct raftblk_writers *t)
 }
 
 int ring_forget_writers(const struct device *dev, const struct raftblk_super *s,
-			const struct raftblk_ckpt *ckpt, const struct raftblk_vote *vote, u64 *epoch)
+			const struct raftblk_ckpt *ckpt, const struct raftblk_vote *vote,
+			u64 *epoch)
 {
 	struct ring r = { .dev = dev, .super = s };
 	struct configs configs = { 0 };

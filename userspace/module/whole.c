@@ -69,7 +69,8 @@ static void add_counters(struct json_object *vol, struct json_object *from, bool
 }
 
 /* A shard's node ids are its own, so the traffic is counted for the member's machine. */
-static void add_traffic(struct json_object *vol, struct json_object *group, struct json_object *from)
+static void add_traffic(struct json_object *vol, struct json_object *group,
+			struct json_object *from)
 {
 	static const char *const keys[] = { "tx_bytes", "rx_bytes", "tx_messages", "rx_messages" };
 	struct json_object *m;

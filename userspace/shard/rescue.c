@@ -71,7 +71,8 @@ static int open_copy(struct salvage *s, u32 shard, bool write)
 		return EXIT_OK;
 	}
 	ret = read_disk(&c->dev, write, &c->find);
-	if (!ret && !is_shard_of(super, s->root->super.uuid, shard) && !is_shard_of(super, s->uuid, shard))
+	if (!ret && !is_shard_of(super, s->root->super.uuid, shard) &&
+	    !is_shard_of(super, s->uuid, shard))
 		return fail(EXIT_ERROR, "%s has the tags of shard %u of volume '%s', but holds something "
 			    "else; 'raftblk dump %s' shows what", c->dev.path, shard, s->root->super.name,
 			    c->dev.path);
@@ -83,17 +84,18 @@ static int refuse_missing(const struct salvage *s, u64 missing)
 {
 	const char *name = s->root->super.name, *group = s->old.group;
 	u32 first = __builtin_ctzll(missing) + 1;
-	char list[SHARD_LIST], uuid[37];
+	char list[SHARD_LIST], uuid[37], lv[LVM_NAME];
 
+	snprintf(lv, sizeof(lv), "%s-shard-%u", name, first);
 	return fail(EXIT_ERROR, "nothing was done, because this machine has no copy of %s.\n"
 		    "Bring the logical volume of each one into volume group '%s', from a machine where the "
 		    "volume is down, or from its disks. For example, with the SIZE that 'lvs' shows there:\n"
-		    "    lvcreate --name %s-shard-%u --size SIZE %s\n"
-		    "    ssh MACHINE cat /dev/GROUP/%s-shard-%u > /dev/%s/%s-shard-%u\n"
-		    "    lvchange --addtag " LVM_TAG_VOLUME "%s --addtag " LVM_TAG_SHARD "%u %s/%s-shard-%u\n"
+		    "    lvcreate --name %s --size SIZE %s\n"
+		    "    ssh MACHINE cat /dev/GROUP/%s > /dev/%s/%s\n"
+		    "    lvchange --addtag " LVM_TAG_VOLUME "%s --addtag " LVM_TAG_SHARD "%u %s/%s\n"
 		    "Then run this command again. If a shard has no copy left, restore a backup",
-		    shard_list(missing, list), group, name, first, group, name, first, group, name, first,
-		    format_uuid(s->root->super.uuid, uuid), first, group, name, first);
+		    shard_list(missing, list), group, lv, group, lv, group, lv,
+		    format_uuid(s->root->super.uuid, uuid), first, group, lv);
 }
 
 /* ---- what they have ---- */
@@ -159,8 +161,8 @@ int salvage_open(struct salvage *s, const char *path, struct find *root, bool wr
 
 	s->root = root;
 	derive_uuid(&root->super, s->uuid);
-	ret = lvm_read_root(&s->old, root->super.uuid, path) ?: lvm_read_root(&s->new, s->uuid, path) ?:
-	      lvm_activate(&s->old) ?: lvm_activate(&s->new);
+	ret = lvm_read_root(&s->old, root->super.uuid, path) ?:
+	      lvm_read_root(&s->new, s->uuid, path) ?: lvm_activate(&s->old) ?: lvm_activate(&s->new);
 	if (ret)
 		return ret;
 	printf("%s is the root of node %u of volume '%s', which has %u shards.\n", path,

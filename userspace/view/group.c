@@ -42,7 +42,7 @@ static struct json_object *machine_of(struct json_object *vol, struct json_objec
 	return NULL;
 }
 
-/* A quiet shard is slow to notice a failure.  The root and this machine's own copy know it first. */
+/* A quiet shard is slow to notice a failure.  The root, or the copy here, knows it first. */
 static bool is_known_dead(struct json_object *vol, struct json_object *j, struct json_object *m)
 {
 	if (!m || group_machine_away(vol, m))
@@ -120,7 +120,8 @@ static enum raftblk_cause cause_of_risk(const struct group *g, u32 away, u32 cop
 		return g->shard ? RAFTBLK_CAUSE_FEW_COPIES : RAFTBLK_CAUSE_STALLED;
 	if (g->cut)
 		return RAFTBLK_CAUSE_CUT;
-	return g->behind || group_copies(g) < copies ? RAFTBLK_CAUSE_CATCHING_UP : RAFTBLK_CAUSE_NONE;
+	return g->behind || group_copies(g) < copies ? RAFTBLK_CAUSE_CATCHING_UP :
+						       RAFTBLK_CAUSE_NONE;
 }
 
 void group_read(struct json_object *vol, struct json_object *j, struct group *g)

@@ -25,7 +25,8 @@ struct shards {
 	u32 self, away;
 };
 
-#define for_each_group(g, s)	for (const struct group *g = (s)->group; g < (s)->group + (s)->nr; g++)
+#define for_each_group(g, s) \
+	for (const struct group *g = (s)->group; g < (s)->group + (s)->nr; g++)
 
 static void shards_read(const struct view *v, struct shards *s)
 {
@@ -235,11 +236,12 @@ static u32 copies_on(const struct shards *s, u32 i)
 static u32 takers(const struct shards *s)
 {
 	u32 all = raftblk_facts_all(&s->v->facts), set = 0, most = 0;
+	u32 share = s->nr * s->copies / max(s->v->facts.nr, 1U);
 
 	for_each_in(i, all)
 		most = max(most, copies_on(s, i));
 	for_each_in(i, all)
-		if (copies_on(s, i) + 1 < most && copies_on(s, i) < s->nr * s->copies / hweight32(all))
+		if (copies_on(s, i) + 1 < most && copies_on(s, i) < share)
 			set |= 1U << i;
 	for_each_group(g, s)
 		if (hweight32(g->holders) < s->copies)

@@ -26,7 +26,8 @@ SAYS = (r'verify has ended', r'differs in sectors', r'differed from another memb
 
 
 def await_state(node, state):
-    node.lab.wait(lambda: node.status(VOLUME)['state'] == state, 90, f'{state} on {node.name}', every=1)
+    node.lab.wait(lambda: node.status(VOLUME)['state'] == state, 90, f'{state} on {node.name}',
+                  every=1)
     said = node.raftblk('status', VOLUME, '--shards', check=False)
     node.lab.say(said.out)
     subprocess.run([os.path.join(paths.TOP, 'tests/tool/check-json'),
@@ -42,7 +43,8 @@ def held(node):
 
 
 def leaders(node):
-    return [[h['machine'] for h in g['holders'] if h['leads']] for g in node.status(VOLUME)['groups']]
+    return [[h['machine'] for h in g['holders'] if h['leads']]
+            for g in node.status(VOLUME)['groups']]
 
 
 def dump(node, path):
@@ -56,7 +58,7 @@ def showing(lab):
     expect('copies', [m['copies'] for m in n1.status(VOLUME)['members']], [3] * 4)
     client.run(f'dd if=/dev/urandom of={DEVICE} bs=1M count=8 oflag=direct', timeout=300)
     expect('bytes written', client.status(VOLUME)['stats']['write_bytes'], 8 * MIB)
-    lab.wait(lambda: n1.status(VOLUME)['stats']['apply_bytes'] >= 6 * MIB, 30, "the copies' counters")
+    lab.wait(lambda: n1.status(VOLUME)['stats']['apply_bytes'] >= 6 * MIB, 30, 'the counters')
     expect('a metric', 'raftblk_shard_good_copies{volume="vol0",shard="4"} 3\n'
            in n1.raftblk('metrics').out)
     refuses(n1.raftblk('status', f'{VOLUME}/1', check=False), 'handled as a whole')
@@ -104,7 +106,8 @@ def verifying(lab):
     said = n1.raftblk('verify', VOLUME, check=False, timeout=600)
     lab.say(said.out + said.err)
     at = (SHARDS + shard - 1) * MIB + 4096
-    expect('the finding', (said.rc, f'bytes {at} to {at + 4095}: node 2 differs' in said.out), (1, True))
+    expect('the exit code', said.rc, 1)
+    expect('the finding', f'bytes {at} to {at + 4095}: node 2 differs' in said.out)
     left, = set(range(1, SHARDS + 1)) - set(held(n1))
     expect('what is left', bool(re.search(rf'For shard {left}, run this command on n\d', said.out)))
     lab.wait(lambda: leaders(n1) == before, 30, 'the leaders to be back')
@@ -112,8 +115,8 @@ def verifying(lab):
     found = n1.raftblk('verify', VOLUME, '--repair', '--json', timeout=600)
     expect('the repair', (found['differ'], found['mended'], found['left']), (1, 1, [left]))
 
-    timers = [lab.node(number).raftblk('verify', VOLUME, '--repair', '--if-leader', '--json', timeout=600)
-              for number in MEMBERS]
+    timer = ['verify', VOLUME, '--repair', '--if-leader', '--json']
+    timers = [lab.node(number).raftblk(*timer, timeout=600) for number in MEMBERS]
     expect('what the timers compare', sorted(s for t in timers if t for s in t['shards']),
            list(range(1, SHARDS + 1)))
     expect('what they find', sum(t['differ'] for t in timers if t), 0)
@@ -157,8 +160,8 @@ PATH=${{PATH#*:}}
 lvm $(echo "$@" | sed 's, {copy_path(3)}.*,,')
 exit 5
 ''')
-    expect('it fails', bool(n1.run(f'PATH=/tmp:$PATH raftblk {" ".join(rescue)} --force', check=False,
-                                   timeout=600).rc))
+    said = n1.run(f'PATH=/tmp:$PATH raftblk {" ".join(rescue)} --force', check=False, timeout=600)
+    expect('it fails', said.rc, 1)
     said = n1.raftblk(*rescue, '--force', timeout=600).out
     lab.say(said)
     expect('copies that were done', said.count('taken into the new volume already'), SHARDS)
