@@ -356,11 +356,22 @@ static int check_forced(const struct copy *found, int nr, const char *name)
 	return EXIT_OK;
 }
 
+/* The root of a volume with shards may not be active.  Other volumes do without LVM. */
+static int find_members(struct copy found[COPIES_MAX], const char *name)
+{
+	int nr = home_find(found, false);
+
+	for (int i = 0; i < nr; i++)
+		if (!name || !strcmp(found[i].name, name))
+			return nr;
+	return lvm_activate_roots() ? home_find(found, false) : nr;
+}
+
 /* Bring up the members on this machine's disks; with @name, only those of one volume. */
 static int bring_up_found(struct nl *nl, const char *name, const struct args *a)
 {
 	struct copy found[COPIES_MAX];
-	int nr = home_find(found, false), tried = 0, ups = 0, others = 0;
+	int nr = find_members(found, name), tried = 0, ups = 0, others = 0;
 	int ret = a->opt[OPT_FORCE] ? check_forced(found, nr, name) : EXIT_OK;
 
 	if (ret)
@@ -480,7 +491,6 @@ static int run_up(const struct args *a)
 	} else if (which && ticket_exists(which) && !a->opt[OPT_ADDR] && !a->opt[OPT_FORCE]) {
 		ret = attached_up(&nl, which);
 	} else {
-		lvm_activate_roots();
 		ret = bring_up_found(&nl, which, a);
 	}
 	nl_close(&nl);

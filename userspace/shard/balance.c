@@ -120,7 +120,7 @@ static int take_share(struct mover *m)
 		ret = ret ?: move_step(m, next);
 		taken[next->shard] += ret ? STEPS_MAX : 1;
 		worst = worst ?: ret;
-		ret = move_look(m, !worst);
+		ret = move_look(m);
 		if (ret)
 			return ret;
 	}
@@ -222,7 +222,7 @@ static int begin(struct mover *m)
 {
 	const struct placement *p = &m->now;
 	const char *name = m->site->root.name;
-	int ret = check_quorum(m->site) ?: move_look(m, true);
+	int ret = check_quorum(m->site) ?: move_look(m);
 
 	if (ret || !m->drain)
 		return ret;

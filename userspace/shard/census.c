@@ -11,6 +11,7 @@
 #include "census.h"
 
 #define SETTLE_MS	20000
+#define GONE_MS		10000	/* a busy machine may be silent for less */
 #define POLL_MS		250
 
 /* Element @i of a list that may be missing, or NULL.  No group has more members than fit. */
@@ -30,6 +31,7 @@ static void take_machines(struct json_object *vol, struct placement *p)
 
 		m->id = j_u64(member, "id");
 		m->away = j_get(member, "away");
+		m->just_gone = m->away && j_u64(member, "away") < GONE_MS;
 		member_host(member, m->host);
 	}
 }
@@ -85,23 +87,40 @@ static bool is_settled(const struct placement *p, const struct shard *s)
 	for (const struct holder *h = s->holder; h < s->holder + s->nr; h++) {
 		const struct machine *m = placement_machine(p, h->machine);
 
-		if (m && !m->away && holder_is_lost(p, s, h))
+		if (m && (!m->away || m->just_gone) && holder_is_lost(p, s, h))
 			return false;
 	}
 	return shard_leader(s);
 }
 
-int census_settled(struct nl *nl, const char *volume, struct placement *p)
+static u64 unsettled_shards(const struct placement *p)
+{
+	u64 set = 0;
+
+	for (u32 shard = 1; shard <= p->shards; shard++)
+		set |= (u64)!is_settled(p, &p->shard[shard]) << (shard - 1);
+	return set;
+}
+
+/* Wait for all shards but those in @known. */
+static int settle(struct nl *nl, const char *volume, struct placement *p, u64 known)
 {
 	for (u64 until = now_ms() + SETTLE_MS;; usleep(POLL_MS * 1000)) {
 		int ret = census_take(nl, volume, p);
-		bool settled = true;
 
-		for (u32 shard = 1; !ret && shard <= p->shards; shard++)
-			settled &= is_settled(p, &p->shard[shard]);
-		if (ret || settled || now_ms() >= until)
+		if (ret || !(unsettled_shards(p) & ~known) || now_ms() >= until)
 			return ret;
 	}
+}
+
+int census_settled(struct nl *nl, const char *volume, struct placement *p)
+{
+	return settle(nl, volume, p, 0);
+}
+
+int census_again(struct nl *nl, const char *volume, struct placement *p)
+{
+	return settle(nl, volume, p, unsettled_shards(p));
 }
 
 int census_check_whole(const char *volume, const struct placement *p)

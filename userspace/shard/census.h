@@ -11,9 +11,12 @@ int census_take(struct nl *nl, const char *volume, struct placement *p);
 
 /*
  * The same, but first wait a while for shards without a leader, and for copies that do not work.
- * That is how it looks for a moment after an election, or when a machine has come up.
+ * That is how it looks for a moment after an election, or when a machine is busy or has come up.
  */
 int census_settled(struct nl *nl, const char *volume, struct placement *p);
+
+/* The same, but do not wait again for the shards that are in trouble in @p, which may be zeros. */
+int census_again(struct nl *nl, const char *volume, struct placement *p);
 
 /* Refuse if there is a shard of which nothing is known. */
 int census_check_whole(const char *volume, const struct placement *p);

@@ -304,7 +304,7 @@ int lvm_activate(struct lvm *lvm)
 	return ret;
 }
 
-void lvm_activate_roots(void)
+bool lvm_activate_roots(void)
 {
-	lvm_try((const char *[]){ "lvchange", "--activate=y", "@" LVM_TAG_SHARD "0", NULL });
+	return lvm_try((const char *[]){ "lvchange", "--activate=y", "@" LVM_TAG_SHARD "0", NULL });
 }

@@ -82,7 +82,7 @@ int lvm_retag(const struct lvm *lvm, const u8 *uuid);
 /* Activate the copies that are not active. */
 int lvm_activate(struct lvm *lvm);
 
-/* Activate the roots of all volumes, as far as that is possible.  Prints nothing. */
-void lvm_activate_roots(void);
+/* Activate the roots of all volumes, as far as possible.  Prints nothing.  False: no LVM. */
+bool lvm_activate_roots(void);
 
 #endif /* RAFTBLK_TOOL_LVM_H */

@@ -148,10 +148,11 @@ int lvm_run(const char *const *words, char **output)
 	return ret;
 }
 
-void lvm_try(const char *const *words)
+bool lvm_try(const char *const *words)
 {
 	struct said said;
+	int status = call(words, &said);
 
-	call(words, &said);
 	said_free(&said);
+	return status >= 0;
 }

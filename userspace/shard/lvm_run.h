@@ -4,6 +4,7 @@
 #define RAFTBLK_TOOL_LVM_RUN_H
 
 #include <signal.h>
+#include <stdbool.h>
 
 /**
  * lvm_run() - run 'lvm' with these words, without a shell
@@ -16,8 +17,8 @@
  */
 int lvm_run(const char *const *words, char **output);
 
-/* The same, but no failure is reported, not even that there is no LVM. */
-void lvm_try(const char *const *words);
+/* The same, but no failure is reported.  Return false if LVM could not be started. */
+bool lvm_try(const char *const *words);
 
 /* Put off the signals that ask a program to end, until the mask @before is set again. */
 void signals_defer(sigset_t *before);

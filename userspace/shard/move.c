@@ -27,9 +27,9 @@
 #define PATIENCE_MS	60000	/* for another change of the shard, or for news of this one */
 #define NOT_NEEDED	(-1)	/* no exit code: another machine has made the step needless */
 
-int move_look(struct mover *m, bool settle)
+int move_look(struct mover *m)
 {
-	int ret = (settle ? census_settled : census_take)(m->site->nl, m->site->root.name, &m->now);
+	int ret = census_again(m->site->nl, m->site->root.name, &m->now);
 
 	if (ret)
 		return ret;
@@ -57,11 +57,12 @@ static bool has_ended(const struct shard *s, u32 id, bool stay)
 static int await_news(struct mover *m, u32 shard, u32 id, bool stay)
 {
 	struct site *site = m->site;
+	struct placement news;
 
 	for (u64 until = now_ms() + PATIENCE_MS; now_ms() < until; usleep(POLL_MS * 1000)) {
-		int ret = census_take(site->nl, site->root.name, &m->now);
+		int ret = census_take(site->nl, site->root.name, &news);
 
-		if (ret || has_ended(&m->now.shard[shard], id, stay))
+		if (ret || has_ended(&news.shard[shard], id, stay))
 			return ret;
 	}
 	return fail(EXIT_TIMEOUT, "%s, shard %u: the change of its copies has not ended in time; see "
@@ -127,7 +128,7 @@ static int enter(struct mover *m, struct newcomer *n)
 	int err, ret;
 
 	for (u64 until = now_ms() + PATIENCE_MS;; usleep(POLL_MS * 1000)) {
-		ret = move_look(m, false);
+		ret = move_look(m);
 		if (ret)
 			return ret;
 		if (!plan_step(&m->now, &m->plan, n->join.machine, shard, &step) ||

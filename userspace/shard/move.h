@@ -21,8 +21,8 @@ struct mover {
 	u32 gave[RAFTBLK_MAX_SHARDS];
 };
 
-/* Find out where the copies are, and make the plan.  @settle: see census_settled() */
-int move_look(struct mover *m, bool settle);
+/* Find out where the copies are, and make the plan. */
+int move_look(struct mover *m);
 
 /* Take the step, and wait until its effect can be seen.  This may be interrupted at any point. */
 int move_step(struct mover *m, const struct step *step);

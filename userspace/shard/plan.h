@@ -8,11 +8,13 @@
 /**
  * struct machine - a member of the root
  * @away: it does not answer, so its copies count as lost
+ * @just_gone: it has not answered for a few seconds only
  * @drained: it is to give all its copies away
  */
 struct machine {
 	u32 id;
 	bool away;
+	bool just_gone;
 	bool drained;
 	char host[64];
 };

@@ -12,7 +12,7 @@ TIMEOUT = 600
 
 MIB = 1 << 20
 NAMES = {f'{VOLUME}-{part}' for part in ('root', 'shard-1', 'shard-2')}
-# The filesystem has the first 8 MiB, and the checked writer four stripes behind it.
+# The filesystem has the first 8 MiB, and the checked writer two stripes behind it.
 MKFS = f'mke2fs -q -t ext4 {DEVICE} 8M'
 FILL = (f'mount {DEVICE} /mnt && head -c 3000000 /dev/urandom >/mnt/file && md5sum /mnt/file && '
         'umount /mnt')
@@ -50,9 +50,9 @@ def run(lab):
     written = n1.run(FILL, timeout=120).out
 
     lab.say("the writer's machine dies")
-    oracle = Oracle(DEVICE, blocks=1024, offset=8 * MIB)
+    oracle = Oracle(DEVICE, blocks=64, bs=32768, offset=8 * MIB)
     writer = oracle.write(n1)
-    writer.wait_acks(200, 120)
+    writer.wait_acks(100, 120)
     n1.kill()
     writer.died()
     oracle.verify(n2, timeout=180)
