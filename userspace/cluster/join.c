@@ -107,8 +107,8 @@ static int explain_join(const struct ask *q, const struct join *join, int err)
 }
 
 /* Make the request.  @body has to last as long as @q. */
-static void prepare(struct ask *q, const struct join *join, const struct raftblk_super *s, bool look,
-		    struct raftblk_disk_member *body)
+static void prepare(struct ask *q, const struct join *join, const struct raftblk_super *s,
+		    bool look, struct raftblk_disk_member *body)
 {
 	struct raftblk_member wish = {
 		.addr = s->listen,

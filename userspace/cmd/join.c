@@ -252,7 +252,8 @@ static int look_at_root(struct site *site, const struct args *a, struct join *jo
 	*bytes = layout_bytes(&req);
 	return check_place(&config, join, s) ?:
 	       check_name_free(site->nl, s->name, "a machine cannot have two of the same name") ?:
-	       lvm_read(&site->lvm, s->uuid, a->opt[OPT_VG]) ?: check_no_leftover(&site->lvm, s->name) ?:
+	       lvm_read(&site->lvm, s->uuid, a->opt[OPT_VG]) ?:
+	       check_no_leftover(&site->lvm, s->name) ?:
 	       lvm_check_room(&site->lvm, *bytes, "the root of the volume");
 }
 
@@ -265,7 +266,8 @@ static int join_root(struct site *site, const struct args *a, struct join *join,
 	int ret;
 
 	signals_defer(&before);
-	ret = lvm_create(&site->lvm, s->name, 0, bytes) ?: device_open(&dev, site->lvm.lv[0].path, true);
+	ret = lvm_create(&site->lvm, s->name, 0, bytes) ?:
+	      device_open(&dev, site->lvm.lv[0].path, true);
 	if (!ret) {
 		ret = join_device(&dev, a, join, s);
 		device_close(&dev);

@@ -204,7 +204,7 @@ static void choose_volume(const struct device *dev, const struct layout_request 
 	l->volume = req->volume ? req->volume : round_down(room, MIB);
 	l->extent = req->extent ? req->extent : default_extent(l->volume);
 	l->map = full_map_bytes(l->volume, l->extent);
-	/* A volume that has grown must fit on a device that is just as large as that of the others. */
+	/* A volume that has grown must fit on a device that is as large as the others'. */
 	if (req->volume)
 		l->map = min(l->map, round_down(room - l->volume, MIB));
 	else

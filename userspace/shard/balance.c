@@ -49,7 +49,8 @@ static bool may_be_freed(struct mover *m, u32 shard)
 static bool is_unlisted(struct mover *m, u32 shard)
 {
 	return lvm_has(&m->site->lvm, shard) && does_without(m, shard) &&
-	       !shard_holder_on(&m->now.shard[shard], m->site->root.node_id) && !may_be_freed(m, shard);
+	       !shard_holder_on(&m->now.shard[shard], m->site->root.node_id) &&
+	       !may_be_freed(m, shard);
 }
 
 static int free_copies(struct mover *m)
@@ -93,6 +94,14 @@ static void print_step(const struct placement *p, const struct step *step)
 		printf("adding a copy");
 }
 
+/* Another machine may just have taken this one's copy of the same shard. */
+static int take_step(struct mover *m, const struct step *step)
+{
+	int ret = was_told(m->site, step->shard) ? site_free_copy(m->site, step->shard) : EXIT_OK;
+
+	return ret ?: move_step(m, step);
+}
+
 /* A shard that cannot be changed must not keep the others from getting their copies back. */
 static int take_share(struct mover *m)
 {
@@ -116,8 +125,7 @@ static int take_share(struct mover *m)
 		print_step(&m->now, next);
 		printf(" (%u to do)\n", left);
 		fflush(stdout);
-		ret = was_told(m->site, next->shard) ? site_free_copy(m->site, next->shard) : EXIT_OK;
-		ret = ret ?: move_step(m, next);
+		ret = take_step(m, next);
 		taken[next->shard] += ret ? STEPS_MAX : 1;
 		worst = worst ?: ret;
 		ret = move_look(m);

@@ -136,12 +136,13 @@ static void undo(struct site *site, const char *group)
 /* Wait for the child, and pass on to it the signals that were put off.  Return its exit code. */
 static int await_child(pid_t child)
 {
+	const struct timespec moment = { .tv_nsec = 50000000 };
 	sigset_t blocked;
 	int status;
 
 	sigprocmask(SIG_BLOCK, NULL, &blocked);
 	while (!waitpid(child, &status, WNOHANG)) {
-		int number = sigtimedwait(&blocked, NULL, &(struct timespec){ .tv_nsec = 50000000 });
+		int number = sigtimedwait(&blocked, NULL, &moment);
 
 		if (number > 0)
 			kill(child, number);
@@ -190,7 +191,8 @@ static int choose_sizes(struct form *f, const struct layout_request *req)
 	if (f->shard.volume < FORMAT_DATA_MIN)
 		return fail(EXIT_USAGE, "each shard needs 4 MiB or more; give a --size of at least %s, or "
 			    "fewer shards", format_size(root->shards * FORMAT_DATA_MIN, least));
-	if (!raftblk_shard_sectors_ok(root->shards, root->shard_sectors) || f->shard.ring > 1ULL << 56)
+	if (!raftblk_shard_sectors_ok(root->shards, root->shard_sectors) ||
+	    f->shard.ring > 1ULL << 56)
 		return fail(EXIT_USAGE, "no volume or log can be that large; give a smaller size");
 	if (f->shard.ring < FORMAT_RING_MIN || f->shard.ring % MIB)
 		return fail(EXIT_USAGE, "the log must have 4 MiB or more, in whole MiB");

@@ -22,7 +22,9 @@ static struct json_object *row_of(struct json_object *group, const char *table, 
 {
 	struct json_object *rows = j_get(group, table);
 
-	return json_object_is_type(rows, json_type_array) ? json_object_array_get_idx(rows, i) : NULL;
+	if (!json_object_is_type(rows, json_type_array))
+		return NULL;
+	return json_object_array_get_idx(rows, i);
 }
 
 /* LVM reports numbers as strings. */
@@ -67,7 +69,8 @@ static void take_disk(struct lvm *lvm, struct json_object *group, struct json_ob
 	for (size_t i = 0; (seg = row_of(group, "seg", i)); i++) {
 		const char *on = j_str(seg, "devices");
 
-		disk->copies += shard_of(lvm, seg) > 0 && !strncmp(on, disk->name, len) && on[len] == '(';
+		if (shard_of(lvm, seg) > 0 && !strncmp(on, disk->name, len) && on[len] == '(')
+			disk->copies++;
 	}
 }
 

@@ -120,6 +120,12 @@ static void note_giver(struct mover *m, const struct step *step)
 		m->gave[m->nr_gave++] = step->other.machine;
 }
 
+/* Does this refusal say that another machine changes the same shard? */
+static bool other_was_first(int err)
+{
+	return err == -EALREADY || err == -EINPROGRESS || err == -ENOENT;
+}
+
 /* Become a learner.  Zeroing may have taken hours, so look again whose place to take. */
 static int enter(struct mover *m, struct newcomer *n)
 {
@@ -138,8 +144,7 @@ static int enter(struct mover *m, struct newcomer *n)
 		err = ask_shard(m, n, false);
 		if (!err)
 			note_giver(m, &step);
-		/* These say that another machine changes the same shard. */
-		if ((err != -EALREADY && err != -EINPROGRESS && err != -ENOENT) || now_ms() >= until)
+		if (!other_was_first(err) || now_ms() >= until)
 			return err ? shard_failed(m, shard, err) : EXIT_OK;
 	}
 }
@@ -153,7 +158,8 @@ static int format_copy(struct mover *m, struct newcomer *n, const char *path)
 	if (ret)
 		return ret;
 	home_here(path, &n->s.home);
-	ret = format_layout(&dev, &n->req, &n->s) ?: format_device(&dev, &n->s, false) ?: enter(m, n);
+	ret = format_layout(&dev, &n->req, &n->s) ?: format_device(&dev, &n->s, false) ?:
+	      enter(m, n);
 	if (!ret && n->req.volume != bytes)
 		ret = fail(EXIT_ERROR, "%s, shard %u: it was resized meanwhile", n->s.name, n->s.shard);
 	ret = ret ?: format_finish(&dev, &n->s, &n->config);

@@ -135,7 +135,8 @@ static u32 offer(struct solver *s, u32 shard, int from, s64 price)
 	u32 cheaper = 0;
 
 	for (u32 m = 0; m < s->p->nr; m++) {
-		if (!(s->takers & ~s->on[shard] & 1U << m) || price + s->cost[shard][m] >= s->price[m])
+		if (!(s->takers & ~s->on[shard] & 1U << m) ||
+		    price + s->cost[shard][m] >= s->price[m])
 			continue;
 		s->price[m] = price + s->cost[shard][m];
 		s->gets[m] = shard;
@@ -295,7 +296,9 @@ static bool even_out(const struct placement *p, const struct holder **leader)
 	for (u32 shard = 1; shard <= p->shards; shard++) {
 		const struct shard *s = &p->shard[shard];
 
-		for (const struct holder *h = s->holder; leader[shard] && h < s->holder + s->nr; h++) {
+		if (!leader[shard])
+			continue;
+		for (const struct holder *h = s->holder; h < s->holder + s->nr; h++) {
 			if (!h->good || h->arrives || is_going(p, s, h) ||
 			    !takes(placement_machine(p, h->machine)) ||
 			    count_led(p, leader, h->machine) + 2 >

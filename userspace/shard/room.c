@@ -13,15 +13,16 @@ static int measure(const struct site *site, u32 shard, u64 bytes, u64 *need)
 {
 	const char *path = site->lvm.lv[shard].path;
 	struct home_disk d;
-	char most[16];
+	char text[16];
+	u64 most;
 
 	if (!home_describe(path, &d))
 		return fail(EXIT_ERROR, "%s cannot be read; run 'raftblk balance %s', which says what to do",
 			    path, site->root.name);
-	if (bytes / 512 > raftblk_vmap_reach(&d.super))
+	most = raftblk_vmap_reach(&d.super) * 512;
+	if (bytes > most)
 		return fail(EXIT_ERROR, "%s has room in its version map for a volume of %s at most; give a "
-			    "smaller size", path,
-			    format_size(raftblk_vmap_reach(&d.super) * 512 * site->root.shards, most));
+			    "smaller size", path, format_size(most * site->root.shards, text));
 	*need = lvm_round(&site->lvm, (d.super.data_start + RAFTBLK_TAIL_SECTORS) * 512 + bytes);
 	return EXIT_OK;
 }

@@ -96,12 +96,13 @@ bool site_copy_is_up(struct site *site, u32 shard)
 
 bool site_copy_is_blank(const struct site *site, u32 shard)
 {
+	const char *path = site->lvm.lv[shard].path;
 	struct raftblk_super s;
 	struct device dev;
 	const char *why;
 	int copy, err;
 
-	if (home_in_use(site->lvm.lv[shard].path) || device_open_shared(&dev, site->lvm.lv[shard].path))
+	if (home_in_use(path) || device_open_shared(&dev, path))
 		return false;
 	err = device_super(&dev, &s, &copy, &why);
 	device_close(&dev);
@@ -166,7 +167,7 @@ int site_up_copies(struct site *site, bool force)
 		    site->root.name);
 }
 
-/* The next logical volume may begin at the same place.  If the disk has failed, it goes as it is. */
+/* The next logical volume may begin at the same place.  One on a failed disk goes as it is. */
 static void erase(const char *path)
 {
 	struct device dev;
