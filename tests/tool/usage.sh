@@ -14,7 +14,7 @@ refused "no verb" 2 "usage:" "$RAFTBLK"
 refused "unknown verb" 2 "unknown verb 'mount'" "$RAFTBLK" mount
 refused "a volume called help" 2 "no name for a volume" "$RAFTBLK" create help /dev/null --addr 127.0.0.1
 refused "help for an unknown verb" 2 "unknown verb 'mount'" "$RAFTBLK" help mount
-bad "missing argument" "missing argument" create vol0
+bad "missing argument" "missing argument" create vol0 --addr $GOOD
 bad "one argument too many" "unexpected argument 'more'" create vol0 "$DEV" more --addr $GOOD
 bad "missing option" "--addr ADDR.* is needed" create vol0 "$DEV"
 bad "option without its value" "--addr needs a value" create vol0 "$DEV" --addr

@@ -20,8 +20,8 @@ def make_groups(nodes, disks=()):
     """Load the module, and make the volume group: of the first disk, or of those given."""
     def make(node):
         node.load()
-        node.run(['lvm', 'vgcreate', '--physicalextentsize', '1M', GROUP, *(disks or [node.device])],
-                 timeout=120)
+        node.run(['lvm', 'vgcreate', '--physicalextentsize', '1M', GROUP,
+                  *(disks or [node.device])], timeout=120)
     Together([lambda node=node: make(node) for node in nodes]).join()
 
 
@@ -35,12 +35,12 @@ def create(node, *options, shards=3, size='24M', copies=3, log='4M'):
 def join(node, member, *options):
     """Join the volume of that member, and take a share."""
     token = member.raftblk('token', VOLUME).out.strip()
-    return node.raftblk('join', member.name, '--vg', GROUP, '--addr', node.address, '--token', token,
-                        *options, timeout=900)
+    return node.raftblk('join', member.name, '--vg', GROUP, '--addr', node.address,
+                        '--token', token, *options, timeout=900)
 
 
 def form(lab, *options, members=None, **sizes):
-    """Form a volume on all machines (or on those with these numbers); see create() for the sizes."""
+    """Form a volume on all machines (or those with these numbers); create() has the sizes."""
     first, *others = [lab.node(number) for number in members] if members else lab
     make_groups([first, *others])
     create(first, *options, **sizes)
