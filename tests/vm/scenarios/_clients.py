@@ -5,10 +5,10 @@ from _common import VOLUME, expect
 
 TICKET = f'/etc/raftblk/{VOLUME}.ticket'
 
-# What the kernels say when a client is fenced or removed.
+# What the kernels say when a client is fenced or removed, or is newer than a member knows.
 CUT_OFF_SAYS = (r'may no longer write to the volume', r'I/O fails here until the device is closed',
-                r'cannot be opened for writing here', r'I/O error', r'\(vol0\S*\): refused ',
-                r'this client was removed from the volume')
+                r'cannot be opened for writing here', r'I/O error', r'\(vol0.*\): refused ',
+                r'this client was removed from the volume', r"does not know this member's key")
 
 
 def add(member, name):

@@ -91,7 +91,7 @@ def removing(lab):
 
 
 def run(lab):
-    lab.allow(*CUT_OFF_SAYS, r'because node \d+ has it open')
+    lab.allow(*CUT_OFF_SAYS, *_shards.REMOVED_SAYS, r'because node \d+ has it open')
     n1 = _shards.form(lab, members=[1, 2, 3], shards=SHARDS, copies=1)
     lab.load()
     attach(lab.node(4), *add(n1, 'n4'))
