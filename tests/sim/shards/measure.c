@@ -91,6 +91,24 @@ static u64 yield_ms(void)
 	return (sim.now - since) / MSEC;
 }
 
+/* More clients come and go than a table has rows.  Return the rows that a shard has in the end. */
+static u32 rows_left(void)
+{
+	struct machine *client = &machine[MEMBERS];
+
+	begin(1, 2);
+	user_close(&machine[0]);
+	for (u32 i = 0; i < 2 * RAFTBLK_USER_ROWS; i++) {
+		tool_add_client(client);
+		user_insist(client);
+		user_touch_all(client, RAFTBLK_OP_WRITE);
+		tool_remove(client);
+		pass(100 * MSEC);
+	}
+	pass(SEC);
+	return machine[0].copy[1].rep.writers.nr;
+}
+
 static bool report(u32 nr, bool ok, const char *what)
 {
 	printf("%s %u - %s\n", ok ? "ok" : "not ok", nr, what);
@@ -103,12 +121,14 @@ bool measure(void)
 	unsigned long long limit;
 	bool ok;
 
-	printf("1..4\n# frames of an idle shard in a minute: %llu quiet, %llu not\n", quiet, awake);
+	printf("1..5\n# frames of an idle shard in a minute: %llu quiet, %llu not\n", quiet, awake);
 	ok = report(1, quiet && quiet * 8 <= awake, "a quiet shard sends an eighth at most");
 	limit = takeover_ms(0, SEC) + 100;
 	ok &= report(2, takeover_ms(SHARDS, SEC) <= limit, "12 shards add 100 ms at most to a take-over");
 	ok &= report(3, takeover_ms(SHARDS, 20 * SEC) <= limit, "also if they are quiet");
 	limit = yield_ms();
 	printf("# an owner that does not reach a shard keeps the volume for %llu ms\n", limit);
-	return report(4, limit >= 8000 && limit < 10000, "such an owner lets others open") && ok;
+	ok &= report(4, limit >= 8000 && limit < 10000, "such an owner lets others open");
+	ok &= report(5, rows_left() == RAFTBLK_USER_ROWS - 1, "old bans leave one row free");
+	return ok;
 }

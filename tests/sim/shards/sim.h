@@ -241,6 +241,7 @@ void tool_create(void);
 /* Make one change of the volume, as the tool would. */
 void tool_act(void);
 void tool_share(bool shared);
+void tool_add_client(struct machine *m);
 void tool_remove(struct machine *m);
 void tool_transfer(const struct worker *to);
 void tool_unfence_all(void);

@@ -150,7 +150,7 @@ void tool_share(bool shared)
 
 /* ---- clients ---- */
 
-static void client_add(struct machine *m)
+void tool_add_client(struct machine *m)
 {
 	struct raftblk_change c = {
 		.kind = RAFTBLK_CHANGE_CLIENT, .client_op = RAFTBLK_CLIENT_ADD,
@@ -321,7 +321,7 @@ void tool_create(void)
 			.kind = RAFTBLK_CHANGE_UPGRADE,
 			.features = g ? RAFTBLK_SHARD_FEATURES : RAFTBLK_FEATURES }, 0);
 	for (u32 i = 0; i < sim.clients; i++)
-		client_add(&machine[MEMBERS + i]);
+		tool_add_client(&machine[MEMBERS + i]);
 }
 
 void tool_act(void)
@@ -332,7 +332,7 @@ void tool_act(void)
 	if (m == gone)
 		member_add(m);
 	else if (sim.removed[m->nr])
-		client_add(m);
+		tool_add_client(m);
 	else if (fenced[m->nr])
 		unfence(m);
 	else if (what < 2)
