@@ -365,7 +365,7 @@ struct raftblk_disk_lost {
 #define RAFTBLK_SECTION_LOCKS		6	/* an array of struct raftblk_disk_lock */
 #define RAFTBLK_SECTION_KEYS		7	/* struct raftblk_disk_keys */
 #define RAFTBLK_SECTION_CLIENTS		8	/* struct raftblk_disk_clients */
-#define RAFTBLK_SECTION_SHARDS		9	/* __le64: the sectors that are used of each shard */
+#define RAFTBLK_SECTION_SHARDS		9	/* __le64: sectors that are used of each shard */
 
 /**
  * struct raftblk_disk_section - a part of the state that follows from the log

@@ -104,7 +104,10 @@ static int client_remove(struct nl *nl, struct json_object *vol, const struct ar
 		return fail(EXIT_ERROR, "%s has no client %s; 'raftblk client list' shows them",
 			    j_str(vol, "name"), which);
 	ret = clients_remove(nl, vol, id);
-	if (!ret)
+	if (!ret && !clients_find(vol, id))
+		printf("%s has no client %s. If it had one, its removal is now complete\n",
+		       j_str(vol, "name"), which);
+	else if (!ret)
 		printf("%s: %s is removed, and can neither read nor write any more\n", j_str(vol, "name"),
 		       which);
 	return ret;

@@ -37,10 +37,13 @@ static bool does_without(const struct mover *m, u32 shard)
 	return shard_leader(s) && (!own || own->arrives);
 }
 
-/* Only the copy itself knows for certain that it was removed. */
+/*
+ * Only the copy itself knows for certain that it was removed.  While the shard has no leader, even
+ * an old copy may be the last one.
+ */
 static bool may_be_freed(struct mover *m, u32 shard)
 {
-	return lvm_has(&m->site->lvm, shard) &&
+	return lvm_has(&m->site->lvm, shard) && shard_leader(&m->now.shard[shard]) &&
 	       (was_told(m->site, shard) ||
 		(does_without(m, shard) && site_copy_is_blank(m->site, shard)));
 }
@@ -97,9 +100,9 @@ static void print_step(const struct placement *p, const struct step *step)
 /* Another machine may just have taken this one's copy of the same shard. */
 static int take_step(struct mover *m, const struct step *step)
 {
-	int ret = was_told(m->site, step->shard) ? site_free_copy(m->site, step->shard) : EXIT_OK;
+	bool frees = shard_leader(&m->now.shard[step->shard]) && was_told(m->site, step->shard);
 
-	return ret ?: move_step(m, step);
+	return (frees ? site_free_copy(m->site, step->shard) : EXIT_OK) ?: move_step(m, step);
 }
 
 /* A shard that cannot be changed must not keep the others from getting their copies back. */

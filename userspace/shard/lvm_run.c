@@ -98,6 +98,22 @@ static int execute(const char *const *argv, struct said *said)
 }
 
 /*
+ * How much of the list @own to keep.  A last rule that accepts everything is what LVM does anyway.
+ * But it would also accept a volume under one of its other names.
+ */
+static int rules_length(const char *own)
+{
+	const char *end = strrchr(own, '"') + 1;
+	const int all = strlen("\"a|.*|\"");
+
+	if (end - own < all || strncmp(end - all, "\"a", 2) || strncmp(end - all + 3, ".*", 2))
+		return end - own;
+	for (end -= all; end > own && end[-1] != '"'; end--)
+		;
+	return end - own;
+}
+
+/*
  * LVM reads all devices, but a volume without a majority does not answer, and this may be the
  * command that brings the majority back.  So add a rule to the administrator's filter.
  */
@@ -106,13 +122,15 @@ static const char *settings(void)
 	static char *text;
 	struct said said;
 	const char *own;
+	int len;
 
 	if (text)
 		return text;
 	own = execute((const char *[]){ "lvm", "lvmconfig", "devices/filter", NULL }, &said) ? NULL :
 	      strchr(said.out, '"');
-	if (asprintf(&text, "devices { filter = [ \"r|^/dev/raftblk[0-9]|\"%s%.*s ] }", own ? ", " : "",
-		     own ? (int)(strrchr(own, '"') - own + 1) : 0, own ?: "") < 0)
+	len = own ? rules_length(own) : 0;
+	if (asprintf(&text, "devices { filter = [ \"r|^/dev/raftblk[0-9]|\"%s%.*s ] }",
+		     len ? ", " : "", len, own ?: "") < 0)
 		abort();
 	said_free(&said);
 	return text;

@@ -32,7 +32,13 @@ int machine_check_removal(struct nl *nl, struct json_object *vol, u32 id)
 		return fail(EXIT_ERROR, "%s: %s still has copies of %u shards. First run 'raftblk balance %s "
 			    "--drain %u' on another machine, and then on those that it names", name,
 			    census_host(&p, id), placement_count(&p, id), name, id);
-	return census_check_whole(name, &p);
+	/* Only a leader's list is certain to be the newest. */
+	for (u32 shard = 1; shard <= p.shards; shard++)
+		if (!shard_leader(&p.shard[shard]))
+			return fail(EXIT_ERROR, "%s: shard %u has no leader, so it is not known whether %s "
+				    "has a copy of it; 'raftblk status %s --shards' says why", name, shard,
+				    census_host(&p, id), name);
+	return EXIT_OK;
 }
 
 /* The root would refuse this too, but only after the shards have been changed. */

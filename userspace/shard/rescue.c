@@ -60,11 +60,9 @@ static int open_copy(struct salvage *s, u32 shard, bool write)
 	const struct raftblk_super *super = &c->find.super;
 	int ret;
 
-	if (!lvm_has(lvm, shard))
+	/* One on a failed disk is missing. */
+	if (!lvm_has(lvm, shard) || device_open(&c->dev, lvm->lv[shard].path, write))
 		return EXIT_OK;
-	ret = device_open(&c->dev, lvm->lv[shard].path, write);
-	if (ret)
-		return ret;
 	c->open = !is_blank(&c->dev, &c->find.super);
 	if (!c->open) {
 		device_close(&c->dev);
@@ -76,6 +74,11 @@ static int open_copy(struct salvage *s, u32 shard, bool write)
 		return fail(EXIT_ERROR, "%s has the tags of shard %u of volume '%s', but holds something "
 			    "else; 'raftblk dump %s' shows what", c->dev.path, shard, s->root->super.name,
 			    c->dev.path);
+	/* A move has only just formatted it. */
+	if (!ret && !c->find.last) {
+		device_close(&c->dev);
+		c->open = false;
+	}
 	return ret;
 }
 
@@ -107,6 +110,14 @@ static bool was_removed(const struct find *f)
 	return raftblk_config_find(config, f->super.node_id) < 0;
 }
 
+/* A copy gets its vote when it has caught up. */
+static bool was_arriving(const struct find *f)
+{
+	const struct raftblk_config *config = f->joined ? &f->newest : &f->ckpt.applied.config;
+
+	return !raftblk_config_votes(config, f->super.node_id);
+}
+
 static const char *describe_data(const struct salvage *s, const struct find *f)
 {
 	if (is_shard_of(&f->super, s->uuid, f->super.shard))
@@ -115,6 +126,8 @@ static const char *describe_data(const struct salvage *s, const struct find *f)
 		return "OLD, because this copy had moved away";
 	if (find_is_mixture(f))
 		return "A MIXTURE of old and new";
+	if (was_arriving(f))
+		return "UNFINISHED, because this copy was still being filled";
 	return raftblk_lost_count(&f->ckpt.lost) ? "complete except for missing blocks" : "complete";
 }
 
@@ -154,6 +167,20 @@ static void show_size(const struct salvage *s)
 		       "  'raftblk resize %s %" PRIu64 "M'.\n", root->name, most * root->shards / 2048);
 }
 
+static void show_doubtful(const struct salvage *s)
+{
+	char list[SHARD_LIST];
+	u64 doubtful = 0;
+
+	for_each_copy(c, s)
+		if (was_arriving(&c->find) || find_is_mixture(&c->find))
+			doubtful |= shard_bit(c->find.super.shard);
+	if (doubtful)
+		printf("WARNING: much may be missing in %s. If any machine has another copy, bring that\n"
+		       "here instead, and wipe no machine before you have checked the data.\n",
+		       shard_list(doubtful, list));
+}
+
 int salvage_open(struct salvage *s, const char *path, struct find *root, bool write)
 {
 	u64 missing = 0;
@@ -162,9 +189,11 @@ int salvage_open(struct salvage *s, const char *path, struct find *root, bool wr
 	s->root = root;
 	derive_uuid(&root->super, s->uuid);
 	ret = lvm_read_root(&s->old, root->super.uuid, path) ?:
-	      lvm_read_root(&s->new, s->uuid, path) ?: lvm_activate(&s->old) ?: lvm_activate(&s->new);
+	      lvm_read_root(&s->new, s->uuid, path);
 	if (ret)
 		return ret;
+	lvm_activate(&s->old);
+	lvm_activate(&s->new);
 	printf("%s is the root of node %u of volume '%s', which has %u shards.\n", path,
 	       root->super.node_id, root->super.name, root->super.shards);
 	for (u32 shard = 1; shard <= root->super.shards && !ret; shard++) {
@@ -177,6 +206,7 @@ int salvage_open(struct salvage *s, const char *path, struct find *root, bool wr
 	if (ret || missing)
 		return ret ?: refuse_missing(s, missing);
 	show_size(s);
+	show_doubtful(s);
 	return EXIT_OK;
 }
 

@@ -135,6 +135,11 @@ static int prepare_copy(const struct site *site, u32 shard, struct home_disk *d,
 	if (d->super.shard != shard || memcmp(d->super.uuid, uuid, sizeof(uuid)))
 		return fail(EXIT_ERROR, "%s has the tags of shard %u of volume '%s', but holds something "
 			    "else; 'raftblk dump %s' shows what", d->path, shard, site->root.name, d->path);
+	if (d->self.elsewhere && !force)
+		return fail(EXIT_ERROR, "%s was last used by another machine or installation. If it was "
+			    "copied from another member, remove it with 'lvremove'. If it is this member's "
+			    "own, and runs nowhere else, run 'raftblk up %s --force'", d->path,
+			    site->root.name);
 	return home_check(d, force) ?: follow_root(site, d);
 }
 

@@ -395,7 +395,7 @@ static const struct raftblk_msg_kind msg_kind[] = {
 	[RAFTBLK_MSG_GOT] = {
 		"GOT", DATA, .from_guest = true, .bulk = true, .lengths_ok = got_lengths_ok,
 		.payload_crc = offsetof(struct raftblk_wire_got, crc),
-		FIELDS(CTX, STATUS),
+		FIELDS(CTX, STATUS, WORD(get.sector, chunk)),
 	},
 	[RAFTBLK_MSG_VIEW] = { "VIEW", DATA, .body = sizeof(struct raftblk_disk_view) },
 	[RAFTBLK_MSG_CATCHUP_REQ] = {

@@ -312,7 +312,7 @@ struct raftblk_msg_submit {
 };
 
 /**
- * struct raftblk_msg_get - GET
+ * struct raftblk_msg_get - GET; a GOT repeats @sector
  * @token: the sender's right to write, or 0 if it only reads
  */
 struct raftblk_msg_get {

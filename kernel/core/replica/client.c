@@ -142,6 +142,17 @@ void raftblk_client_step(struct raftblk_replica *rep)
 	}
 }
 
+/* Another copy of this machine may run, too.  Neither must take the other's answers for its own. */
+void raftblk_client_resumed(struct raftblk_replica *rep, u64 seed)
+{
+	struct raftblk_req *req;
+
+	raft_resumed(&rep->raft, rep->now, seed);
+	rep->ctx = seed >> 1;
+	list_for_each_entry(req, &rep->read.waiting, link)
+		raftblk_read_restart(rep, req);
+}
+
 /* The root's settings are not for the shard, except for the time-out, which may be a local one. */
 static void client_follow_root(struct raftblk_replica *rep, const struct raftblk_roster *root)
 {
@@ -157,7 +168,7 @@ void raftblk_replica_follow_root(struct raftblk_replica *rep, u64 now,
 	raftblk_replica_wake(rep, now);
 	if (raftblk_replica_is_client(rep))
 		client_follow_root(rep, root);
-	else if (root->away & ~rep->roster.away)
+	else if (root->away & ~rep->roster.away || root->stale)
 		raftblk_replica_stir(rep, now);
 	if (rep->roster.away & ~root->away)
 		rep->outside.searches++;

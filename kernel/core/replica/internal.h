@@ -16,7 +16,7 @@ void raftblk_replica_prepare(struct raftblk_replica *rep, const struct raftblk_s
 void raftblk_replica_end_all(struct raftblk_replica *rep);
 
 /* follow.c */
-/* A client has no log.  It takes the size from a view, and knows that there is a table of writers. */
+/* A client has no log.  It takes the size from a view, and assumes a table of writers. */
 void raftblk_replica_assume(struct raftblk_replica *rep, u64 sectors);
 /*
  * Set the applied state to @at, and go on with the entries after it.  This happens when the member
@@ -28,6 +28,7 @@ void raftblk_replica_track(struct raftblk_replica *rep);
 /* client.c */
 void raftblk_client_receive(struct raftblk_replica *rep, struct raftblk_msg *m);
 void raftblk_client_step(struct raftblk_replica *rep);
+void raftblk_client_resumed(struct raftblk_replica *rep, u64 seed);
 
 /* diskless.c */
 void raftblk_diskless_settle(struct raftblk_replica *rep);

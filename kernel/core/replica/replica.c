@@ -100,7 +100,9 @@ void raftblk_replica_relieve(struct raftblk_replica *rep, bool all)
 void raftblk_replica_resumed(struct raftblk_replica *rep, u64 now, u64 seed)
 {
 	raftblk_replica_stir(rep, now);
-	if (!raftblk_replica_halted(rep))
+	if (raftblk_replica_is_client(rep))
+		raftblk_client_resumed(rep, seed);
+	else if (!raftblk_replica_halted(rep))
 		raft_resumed(&rep->raft, now, seed);
 }
 
@@ -445,6 +447,8 @@ bool raftblk_replica_next(struct raftblk_replica *rep, u64 now, u32 ready,
 		}
 		if (rep->fault && raftblk_replica_is_diskless(rep))
 			return diskless_next(rep, ready, a);
+		if (rep->fault && raftblk_replica_is_root(rep))
+			raftblk_roster_step(rep);
 		if (rep->fault)
 			raftblk_replica_end_all(rep);
 		if (ended_next(rep, a))

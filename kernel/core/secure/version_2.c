@@ -61,7 +61,7 @@ static bool client_is_trusted(const struct raftblk_handshake *h)
 
 static bool key_is_trusted(const struct raftblk_handshake *h, bool server)
 {
-	/* With a token, nobody knows the other's key.  Then the psk proves all there is to prove. */
+	/* With a token, nobody knows the other's key.  So the psk has to do. */
 	if (h->by_token)
 		return true;
 	if (h->by_client)

@@ -148,7 +148,8 @@ bool raftblk_shards_serve(struct raftblk_volume *vol)
 	bool moved = vol->root && raftblk_roster_fetch(vol);
 	u32 news;
 
-	if (!has_part_in_device(vol) || !raftblk_device_is_due(dev, vol->super.shard, &vol->replica))
+	if (!has_part_in_device(vol) ||
+	    !raftblk_device_is_due(dev, vol->super.shard, &vol->replica))
 		return moved;
 	news = device_lock(root->shards);
 	raftblk_device_serve(dev, vol->super.shard, &vol->replica, raftblk_now());

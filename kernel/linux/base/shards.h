@@ -52,7 +52,8 @@ void raftblk_shards_close(struct raftblk_volume *root);
  * Claim the shards after @open of the root, and wait for that.  Return 0; -EINTR: the task was
  * killed; or -errno as in struct raftblk_open, with the group that has failed in @culprit.
  */
-int raftblk_shards_claim(struct raftblk_volume *root, const struct raftblk_open *open, u32 *culprit);
+int raftblk_shards_claim(struct raftblk_volume *root, const struct raftblk_open *open,
+			 u32 *culprit);
 
 /* Worker of any group.  Follow the root and the device.  Return true if that was necessary. */
 bool raftblk_shards_serve(struct raftblk_volume *vol);

@@ -55,7 +55,7 @@ struct raftblk_volume *raftblk_volume_alloc(const struct raftblk_where *where)
 {
 	/* kvzalloc() would round it up to a power of two. */
 	struct raftblk_volume *vol = vzalloc(sizeof(*vol));
-	u32 kind;
+	u32 kind, bytes;
 
 	if (!vol)
 		return NULL;
@@ -77,9 +77,9 @@ struct raftblk_volume *raftblk_volume_alloc(const struct raftblk_where *where)
 	seqcount_init(&vol->gate.seq);
 	for (kind = 0; kind < RAFTBLK_ZERO_KINDS; kind++)
 		vol->zero_sectors[kind] = RAFTBLK_ZERO_SECTORS;
-	if (raftblk_report_alloc(vol, where->path || where->ticket ? RAFTBLK_NETLINK_STATE_MAX :
-								      RAFTBLK_NETLINK_OVERVIEW_MAX) ||
-	    !vol->path || (where->log_path && !vol->log_path)) {
+	bytes = where->path || where->ticket ? RAFTBLK_NETLINK_STATE_MAX :
+					       RAFTBLK_NETLINK_OVERVIEW_MAX;
+	if (raftblk_report_alloc(vol, bytes) || !vol->path || (where->log_path && !vol->log_path)) {
 		raftblk_volume_put(vol);
 		return NULL;
 	}

@@ -90,8 +90,8 @@ static struct raftblk_blk_req *blk_begin(struct raftblk_volume *vol, struct bio 
 {
 	gfp_t gfp = bio->bi_opf & REQ_NOWAIT ? GFP_NOWAIT : GFP_NOIO;
 	struct raftblk_gendisk *d = disk_of(vol);
-	struct bio *clone = bio_alloc_clone(vol->lower ? raftblk_lower_bdev(vol) : bio->bi_bdev, bio,
-					    gfp, &d->requests[op_is_write(bio_op(bio))]);
+	struct block_device *bdev = vol->lower ? raftblk_lower_bdev(vol) : bio->bi_bdev;
+	struct bio *clone = bio_alloc_clone(bdev, bio, gfp, &d->requests[op_is_write(bio_op(bio))]);
 	struct raftblk_blk_req *br;
 
 	if (!clone)

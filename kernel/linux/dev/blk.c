@@ -127,7 +127,8 @@ int raftblk_blk_alloc(struct raftblk_volume *vol, struct netlink_ext_ack *extack
 	gd->private_data = vol;
 	snprintf(gd->disk_name, sizeof(gd->disk_name), "raftblk%u", vol->minor);
 	/* A witness has no data, so its disk is empty. */
-	set_capacity(gd, raftblk_volume_is_witness(vol) ? 0 : raftblk_replica_sectors(&vol->replica));
+	if (!raftblk_volume_is_witness(vol))
+		set_capacity(gd, raftblk_replica_sectors(&vol->replica));
 	raftblk_gendisk_init(d);
 	vol->disk = d;
 	return 0;

@@ -51,8 +51,8 @@ static void put_secrets(struct answer *ans, struct raftblk_volume *vol)
 static void put_ticket(struct answer *ans, struct raftblk_volume *vol)
 {
 	const struct raftblk_replica *rep = &vol->replica;
-	const struct raftblk_disk_client *client =
-		raftblk_client_by_id(raftblk_sections_clients(&rep->applied.sections), ans->change.to);
+	const struct raftblk_disk_clients *all = raftblk_sections_clients(&rep->applied.sections);
+	const struct raftblk_disk_client *client = raftblk_client_by_id(all, ans->change.to);
 	struct raftblk_disk_ticket *t = (void *)ans->body;
 
 	BUILD_BUG_ON(sizeof(*t) > sizeof(ans->body));

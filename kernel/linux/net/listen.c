@@ -194,7 +194,7 @@ static void handshake_work(struct work_struct *work)
 	memalloc_noreclaim_restore(noreclaim);
 }
 
-/* Has a member this address, by the configuration or its greeting?  Or has a client come from it? */
+/* Has a member this address, by the configuration or its greeting, or has a client had it? */
 static bool net_knows(struct raftblk_net *net, const struct raftblk_addr *addr)
 {
 	bool known = false;

@@ -3,7 +3,7 @@
 #include "../base/shards.h"
 #include "link.h"
 
-/* The client of a shard knows its members by their machines, so they speak to it as the root does. */
+/* A client knows the members of a shard by their machines, so they speak as their root does. */
 static const struct raftblk_super *identity_for(struct raftblk_volume *vol, u32 peer)
 {
 	return raftblk_is_client(peer) ? &raftblk_root_of(vol)->super : &vol->super;

@@ -362,6 +362,7 @@ static int put_log(struct sk_buff *skb, const struct raftblk_replica *rep)
 {
 	const struct raftblk_log *log = &rep->log;
 	u64 timeout_ms = div_u64(rep->params.io_timeout_ns, RAFTBLK_NSEC_PER_MSEC);
+	u32 usage = log->slot ? raftblk_log_usage(log) : 0;
 
 	return put_u64(skb, RAFTBLK_A_VOLUME_COMMIT, rep->raft.commit) ?:
 	       put_u64(skb, RAFTBLK_A_VOLUME_APPLIED, rep->applied.index) ?:
@@ -369,7 +370,7 @@ static int put_log(struct sk_buff *skb, const struct raftblk_replica *rep)
 	       put_u64(skb, RAFTBLK_A_VOLUME_LAST, log->last) ?:
 	       put_u64(skb, RAFTBLK_A_VOLUME_DURABLE, log->durable) ?:
 	       put_u64(skb, RAFTBLK_A_VOLUME_CHECKPOINT, rep->ckpt.applied.index) ?:
-	       nla_put_u32(skb, RAFTBLK_A_VOLUME_LOG_USAGE, log->slot ? raftblk_log_usage(log) : 0) ?:
+	       nla_put_u32(skb, RAFTBLK_A_VOLUME_LOG_USAGE, usage) ?:
 	       nla_put_u32(skb, RAFTBLK_A_VOLUME_IO_TIMEOUT, min_t(u64, timeout_ms, U32_MAX)) ?:
 	       nla_put_u8(skb, RAFTBLK_A_VOLUME_QUORUM_READS, rep->raft.params.quorum_reads) ?:
 	       nla_put_u32(skb, RAFTBLK_A_VOLUME_ELECTION, rep->raft.params.paxos ?

@@ -78,6 +78,18 @@ static int volume_find_root(struct raftblk_volume *vol, u32 shard, struct netlin
 	return 0;
 }
 
+/* Two machines must not run one copy, and a copy must not count for a machine where it is not. */
+static int volume_is_ours(struct raftblk_volume *vol, struct netlink_ext_ack *extack)
+{
+	const struct raftblk_config *config = &vol->replica.raft.config;
+	int slot = raftblk_config_find(config, vol->super.node_id);
+
+	if (!vol->root || slot < 0 || config->member[slot].machine == vol->root->super.node_id)
+		return 0;
+	NL_SET_ERR_MSG(extack, "this copy belongs to another machine of the volume; only 'raftblk rescue' can use it here");
+	return -EMEDIUMTYPE;
+}
+
 static int load_member(struct raftblk_volume *vol, u32 shard, void *buf,
 		       struct netlink_ext_ack *extack)
 {
@@ -100,7 +112,7 @@ static int load_member(struct raftblk_volume *vol, u32 shard, void *buf,
 	tell_awaited(vol->log_dev, err, extack);
 	return err ?: volume_find_root(vol, shard, extack) ?: raftblk_table_insert(vol, extack) ?:
 	       volume_fits(vol) ?: raftblk_payload_pool_init(&vol->pool, vol) ?:
-	       raftblk_load_replica(vol, buf, extack) ?:
+	       raftblk_load_replica(vol, buf, extack) ?: volume_is_ours(vol, extack) ?:
 	       raftblk_load_restore_super(vol, buf, extack);
 }
 

@@ -66,6 +66,7 @@ static int add(struct raftblk_replica *rep, struct raftblk_change *c)
 static int drop(struct raftblk_replica *rep, struct raftblk_change *c)
 {
 	const struct raftblk_disk_client *old = raftblk_client_by_id(listed(rep), c->to);
+	const struct raftblk_writer *row = raftblk_writers_find(&rep->track.writers, c->to);
 	struct raftblk_disk_client gone = { };
 
 	if (old) {
@@ -75,7 +76,7 @@ static int drop(struct raftblk_replica *rep, struct raftblk_change *c)
 	if (!raftblk_client_has_left(listed(rep), c->to))
 		return -ENOENT;
 	c->index = rep->log.last;
-	return raftblk_writer_writes(raftblk_writers_find(&rep->track.writers, c->to)) ? -EAGAIN : 0;
+	return raftblk_writer_writes(row) ? -EAGAIN : 0;
 }
 
 bool raftblk_clients_drop_all(struct raftblk_replica *rep)
@@ -98,7 +99,8 @@ bool raftblk_clients_drop_all(struct raftblk_replica *rep)
 
 static int attach(struct raftblk_replica *rep, struct raftblk_change *c)
 {
-	const struct raftblk_disk_client *old = raftblk_client_by_token(listed(rep), c->asker.token);
+	const struct raftblk_disk_client *old =
+		raftblk_client_by_token(listed(rep), c->asker.token);
 	struct raftblk_disk_client now;
 
 	if (!old)

@@ -50,19 +50,23 @@ struct raftblk_track {
 /**
  * struct raftblk_roster - who may use a volume.  A shard has a copy of that of its root
  * @version: grows with each change of these fields, or of the keyring
+ * @index: the root has committed this entry, and none of the rest comes from a later one
  * @client, @added: the ids in struct raftblk_disk_clients, and its count
  *
  * The rest is kept up to date only if the volume has shards:
  * @machines: the committed configuration of the root
  * @away: bit i: machines.member[i] does not answer
+ * @stale: the root has stopped or was removed here, so it hears of no more changes
  * @shard_sectors: what the device uses of each shard
  * @io_timeout_ns: the root's parameter
  */
 struct raftblk_roster {
 	u64 version;
+	u64 index;
 	u32 client[RAFTBLK_MAX_CLIENTS];
 	u32 added;
 	u32 away;
+	bool stale;
 	u64 shard_sectors;
 	u64 io_timeout_ns;
 	struct raftblk_config machines;

@@ -64,6 +64,7 @@ void raftblk_roster_follow(struct raftblk_replica *rep)
 		raftblk_replica_event(rep, RAFTBLK_EVENT_RESIZED, 0, sectors * rep->super.shards);
 	r->shard_sectors = max(r->shard_sectors, sectors);
 	r->machines = *raft_config_committed(&rep->raft);
+	r->index = max(rep->applied.index, r->machines.index);
 	r->version++;
 }
 
@@ -88,13 +89,15 @@ static u32 machines_away(const struct raftblk_replica *rep)
 void raftblk_roster_step(struct raftblk_replica *rep)
 {
 	struct raftblk_roster *r = &rep->roster;
+	bool stale = rep->raft.removed || (rep->fault && !raftblk_replica_is_client(rep));
 	u32 away;
 
 	if (raft_config_committed(&rep->raft)->index != r->machines.index)
 		raftblk_roster_follow(rep);
 	away = machines_away(rep);
-	if (away == r->away && rep->params.io_timeout_ns == r->io_timeout_ns)
+	if (away == r->away && stale == r->stale && rep->params.io_timeout_ns == r->io_timeout_ns)
 		return;
+	r->stale = stale;
 	r->away = away;
 	r->io_timeout_ns = rep->params.io_timeout_ns;
 	r->version++;

@@ -162,8 +162,8 @@ static int may_claim(struct raftblk_replica *rep, u32 node, const struct raftblk
 	if (!newest && !t->shared)
 		return -EBUSY;
 	if (newest && wish->shared != t->shared) {
-		e = raftblk_access_entry(wish->shared ? RAFTBLK_ACCESS_SHARE : RAFTBLK_ACCESS_UNSHARE,
-					 0, 0);
+		e = raftblk_access_entry(wish->shared ? RAFTBLK_ACCESS_SHARE :
+							RAFTBLK_ACCESS_UNSHARE, 0, 0);
 		if (raftblk_replica_propose(rep, &e, &index))
 			return -EAGAIN;
 	}
@@ -222,6 +222,9 @@ static u32 fate_of(const struct raftblk_replica *rep, const struct raftblk_write
 
 	if (!raftblk_user_has_left(rep, w->node))
 		return 0;
+	/* No root has given this epoch before the removal, and it would keep all others out. */
+	if (rep->super.shard && w->nonce > rep->roster.index)
+		return RAFTBLK_ACCESS_FORGET;
 	if (rep->super.shard && w->nonce && w->nonce == raftblk_writers_epoch(t))
 		return raftblk_writer_writes(w) ? RAFTBLK_ACCESS_CLOSE : 0;
 	if (rep->super.shard && raftblk_writer_is_banned(w) && t->nr < t->room)
@@ -344,4 +347,7 @@ void raftblk_grant_step(struct raftblk_replica *rep)
 	}
 	if (rep->pull.from)
 		pull_step(rep);
+	/* This leader would let in those who were removed, and keep new ones out. */
+	if (rep->super.shard && rep->roster.stale && raft_leads(&rep->raft))
+		raft_step_aside(&rep->raft, rep->now);
 }

@@ -425,7 +425,7 @@ static bool is_heir(const struct raftblk_replica *rep)
 	for (i = 0; i < r->config.nr; i++)
 		if (r->config.member[i].id != r->election.heard_leader &&
 		    raftblk_member_votes(&r->config.member[i]))
-			return r->config.member[i].id == r->id;
+			return r->config.member[i].id == r->id && !rep->roster.stale;
 	return false;
 }
 

@@ -64,6 +64,7 @@ void raftblk_receive_got(struct raftblk_replica *rep, u32 slot, struct raftblk_m
 		return;
 	list_for_each_entry(req, &rep->read.waiting, link) {
 		if (!req->round || req->round != m->ctx || req->term ||
+		    req->sector != m->get.sector ||
 		    (!m->status && m->bytes != req->nsect * 512))
 			continue;
 		raftblk_req_end(rep, req, m->status ? -EIO : 0);
@@ -139,6 +140,7 @@ static void got_fill(struct raftblk_replica *rep, struct raftblk_served *s, stru
 	u32 bytes = s->req.nsect * 512, crc = 0, at;
 
 	m->ctx = s->ctx;
+	m->get.sector = s->req.sector;
 	m->status = s->req.status ? EIO : 0;
 	if (m->status)
 		return;

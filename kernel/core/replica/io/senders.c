@@ -68,6 +68,16 @@ void raftblk_sender_echoes(struct raftblk_replica *rep, struct raftblk_sender *s
 		s->echo = max(s->echo, echo);
 }
 
+/* A client must not be able to unseat leaders while the volume is another machine's. */
+static bool may_complain(const struct raftblk_replica *rep, u32 node)
+{
+	const struct raftblk_writer *w = raftblk_writers_find(&rep->track.writers, node);
+
+	return !raftblk_is_client(node) || raftblk_writer_writes(w) ||
+	       (!raftblk_writer_is_banned(w) &&
+		(rep->super.shard || !rep->track.writers.owner.node));
+}
+
 /* Each member notes the wish, because it may be about to lead. */
 void raftblk_receive_wish(struct raftblk_replica *rep, u32 slot, struct raftblk_msg *m)
 {
@@ -88,7 +98,7 @@ void raftblk_receive_wish(struct raftblk_replica *rep, u32 slot, struct raftblk_
 	 * Perhaps only some of this leader's packets reach the sender.  So it makes way after a
 	 * while, unless it commits for others.  A repair would only begin again on the next leader.
 	 */
-	if (m->wish.stalled && list_empty(&rep->read.broken))
+	if (m->wish.stalled && list_empty(&rep->read.broken) && may_complain(rep, m->from))
 		raft_lead_wanted(&rep->raft, rep->now);
 }
 
