@@ -101,5 +101,6 @@ def run(lab):
     outliving(lab, token)
     type_in(lab, 'Cut a client off for a while')
     type_in(lab, 'Detach and remove')
-    expect('failed units', lab.node(4).run('systemctl --failed --no-legend "raftblk*"').out, '')
+    failed = lab.node(4).run('systemctl list-units --failed --no-legend "raftblk*"').out
+    expect('failed units', failed, '')
     finish(lab, members=[1, 2, 3])
