@@ -154,6 +154,21 @@ REPLICA_TEST(clients_attach, "a client's token serves one key, until the client 
 	check(!raftblk_is_user(&W2->rep, FIRST) && raftblk_user_has_left(&W2->rep, FIRST));
 }
 
+REPLICA_TEST(clients_old_leader, "a leader that may have been replaced says nothing about clients")
+{
+	with_features(RAFTBLK_FEATURES);
+	for (u32 i = 0; i < 2; i++) {
+		W1->cut = true;
+		pass(500);
+		check(raft_leads(&W1->rep.raft));
+		check((i ? drop(FIRST) : attach(1, 0xa)) == 1);
+		W1->cut = false;
+		lead(W1);
+		pass(5000);
+		lead(W1);
+	}
+}
+
 REPLICA_TEST(clients_secret, "a new secret ends the tokens of clients that have not attached")
 {
 	with_features(RAFTBLK_FEATURES);

@@ -53,7 +53,7 @@ struct raftblk_asker {
  * @to: TRANSFER, REMOVE, SET, TUNE, LEAVE, FENCE, UNFENCE, CLIENT: node id of the member or client
  * @role: SET: the new role of the member
  * @lock_op, @lock: LOCK: what to do, and for whom.  The replica sets lock.token if it is held
- * @lock_term: set by the replica: LOCK: the term in which the read with the number @ctx began
+ * @read_term: set by the replica: LOCK, CLIENT: the term in which the read with the number @ctx began
  * @keys_op: KEYS: what to do
  * @token, @seconds: KEYS: the new token, and how long it lasts
  * @client_op: CLIENT: what to do.  ADD has @name and @token.  The replica sets @to for ATTACH
@@ -141,7 +141,7 @@ struct raftblk_change {
 	enum raftblk_set_role role;
 	enum raftblk_lock_op lock_op;
 	struct raftblk_lock lock;
-	u64 lock_term;
+	u64 read_term;
 	enum raftblk_keys_op keys_op;
 	u8 token[RAFTBLK_KEY_LEN];
 	u32 seconds;

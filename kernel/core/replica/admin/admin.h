@@ -41,6 +41,9 @@ void raftblk_replica_changes_refer(struct raftblk_replica *rep);
  */
 int raftblk_replica_unreachable(const struct raftblk_replica *rep);
 
+/* Is it certain that this member still led when @c was asked?  If not, it begins to find out. */
+bool raftblk_change_may_read(struct raftblk_replica *rep, struct raftblk_change *c);
+
 /* resize.c */
 int raftblk_resize_begin(struct raftblk_replica *rep, struct raftblk_change *c);
 bool raftblk_resize_is_pending(struct raftblk_replica *rep);

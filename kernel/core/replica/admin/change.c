@@ -47,7 +47,7 @@ void raftblk_replica_change(struct raftblk_replica *rep, u64 now, struct raftblk
 	c->room = 0;
 	c->ctx = 0;
 	c->lock.token = 0;
-	c->lock_term = 0;
+	c->read_term = 0;
 	c->started = false;
 	list_add_tail(&c->link, &rep->change.waiting);
 	if (rep->fault && !rep->diskless)
@@ -91,6 +91,17 @@ int raftblk_replica_unreachable(const struct raftblk_replica *rep)
 	u64 since = max(rep->told.lead_since, rep->raft.quiet.ended_at);
 
 	return rep->now < since + rep->raft.params.election_ns ? -EAGAIN : -EHOSTDOWN;
+}
+
+bool raftblk_change_may_read(struct raftblk_replica *rep, struct raftblk_change *c)
+{
+	struct raft *r = &rep->raft;
+
+	if (c->read_term != r->term) {
+		c->read_term = r->term;
+		c->ctx = raft_read_begin(r, rep->now);
+	}
+	return raft_read_confirmed(r, rep->now, c->ctx);
 }
 
 static int propose_config(struct raftblk_replica *rep, struct raftblk_config *config,
@@ -486,9 +497,18 @@ static bool was_removed(const struct raftblk_replica *rep, const struct raftblk_
 	       raft_has_left(&rep->raft, c->to);
 }
 
+/* A leader that was replaced would say that a new client does not exist. */
+static int refusal_of(struct raftblk_replica *rep, struct raftblk_change *c)
+{
+	if ((c->kind == RAFTBLK_CHANGE_CLIENT || c->asker.kind == RAFTBLK_ASKER_CLIENT) &&
+	    !raftblk_change_may_read(rep, c))
+		return -EAGAIN;
+	return raftblk_replica_may_ask(rep, c);
+}
+
 static void change_step(struct raftblk_replica *rep, struct raftblk_change *c)
 {
-	int refusal = !c->started && raft_leads(&rep->raft) ? raftblk_replica_may_ask(rep, c) : 0;
+	int refusal = !c->started && raft_leads(&rep->raft) ? refusal_of(rep, c) : 0;
 
 	if (was_removed(rep, c))
 		change_end(rep, c, 0);

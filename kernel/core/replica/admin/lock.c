@@ -127,14 +127,8 @@ static int answer(struct raftblk_replica *rep, struct raftblk_change *c)
 /* Each answer is a linearizable read of the table, so it needs no entry of its own. */
 int raftblk_lock_begin(struct raftblk_replica *rep, struct raftblk_change *c)
 {
-	struct raft *r = &rep->raft;
-
-	if (c->lock_term != r->term) {
-		c->lock_term = r->term;
-		c->ctx = raft_read_begin(r, rep->now);
-	}
 	/* An entry that is not applied yet may be about to free any lock. */
-	if (!raft_read_confirmed(r, rep->now, c->ctx) || !raftblk_sections_are_newest(rep))
+	if (!raftblk_change_may_read(rep, c) || !raftblk_sections_are_newest(rep))
 		return -EAGAIN;
 	return rep->feature.on & RAFTBLK_FEATURE_LOCKS ? answer(rep, c) : -EOPNOTSUPP;
 }
