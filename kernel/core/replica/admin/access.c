@@ -16,10 +16,11 @@ static int member_check(struct raftblk_replica *rep, const struct raftblk_change
 
 	if (!rep->writers.stored)
 		return -EOPNOTSUPP;
-	/* The roster may not have a new client yet. */
-	if (!raftblk_is_user(rep, c->to))
-		return raftblk_user_has_left(rep, c->to) ||
-		       (!rep->super.shard && raftblk_sections_are_newest(rep)) ? -ENOENT : -EAGAIN;
+	if (raftblk_user_has_left(rep, c->to))
+		return -ENOENT;
+	/* The roster may not have a new client yet.  A shard is asked only after its root. */
+	if (!rep->super.shard && !raftblk_is_user(rep, c->to))
+		return raftblk_sections_are_newest(rep) ? -ENOENT : -EAGAIN;
 	return raftblk_writers_have_room(t, c->to) ? 0 : -EAGAIN;
 }
 
