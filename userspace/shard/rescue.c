@@ -86,18 +86,20 @@ static int open_copy(struct salvage *s, u32 shard, bool write)
 static int refuse_missing(const struct salvage *s, u64 missing)
 {
 	const char *name = s->root->super.name, *group = s->old.group;
+	char list[SHARD_LIST], uuid[37], lv[LVM_NAME], drop[sizeof(s->old.lv[0].path) + 16] = "";
 	u32 first = __builtin_ctzll(missing) + 1;
-	char list[SHARD_LIST], uuid[37], lv[LVM_NAME];
 
+	if (lvm_has(&s->old, first))
+		snprintf(drop, sizeof(drop), "    lvremove %s\n", s->old.lv[first].path);
 	snprintf(lv, sizeof(lv), "%s-shard-%u", name, first);
-	return fail(EXIT_ERROR, "nothing was done, because this machine has no copy of %s.\n"
+	return fail(EXIT_ERROR, "nothing was done, because this machine has no usable copy of %s.\n"
 		    "Bring the logical volume of each one into volume group '%s', from a machine where the "
 		    "volume is down, or from its disks. For example, with the SIZE that 'lvs' shows there:\n"
-		    "    lvcreate --name %s --size SIZE %s\n"
+		    "%s    lvcreate --name %s --size SIZE %s\n"
 		    "    ssh MACHINE cat /dev/GROUP/%s > /dev/%s/%s\n"
 		    "    lvchange --addtag " LVM_TAG_VOLUME "%s --addtag " LVM_TAG_SHARD "%u %s/%s\n"
 		    "Then run this command again. If a shard has no copy left, restore a backup",
-		    shard_list(missing, list), group, lv, group, lv, group, lv,
+		    shard_list(missing, list), group, drop, lv, group, lv, group, lv,
 		    format_uuid(s->root->super.uuid, uuid), first, group, lv);
 }
 
@@ -123,7 +125,7 @@ static const char *describe_data(const struct salvage *s, const struct find *f)
 	if (is_shard_of(&f->super, s->uuid, f->super.shard))
 		return "taken into the new volume already";
 	if (was_removed(f))
-		return "OLD, because this copy had moved away";
+		return "TOO OLD, because the shard has moved away";
 	if (find_is_mixture(f))
 		return "A MIXTURE of old and new";
 	if (was_arriving(f))
@@ -197,10 +199,12 @@ int salvage_open(struct salvage *s, const char *path, struct find *root, bool wr
 	printf("%s is the root of node %u of volume '%s', which has %u shards.\n", path,
 	       root->super.node_id, root->super.name, root->super.shards);
 	for (u32 shard = 1; shard <= root->super.shards && !ret; shard++) {
+		const struct salvage_copy *c = &s->copy[shard - 1];
+
 		ret = open_copy(s, shard, write);
-		if (!ret && s->copy[shard - 1].open)
-			show_copy(s, &s->copy[shard - 1]);
-		else
+		if (!ret && c->open)
+			show_copy(s, c);
+		if (!c->open || was_removed(&c->find))
 			missing |= shard_bit(shard);
 	}
 	if (ret || missing)

@@ -23,6 +23,17 @@ MIB = 1 << 20
 SUM = f'dd if={DEVICE} bs=1M count=8 iflag=direct 2>/dev/null | md5sum'
 SAYS = (r'verify has ended', r'differs in sectors', r'differed from another member',
         r'\(vol0\S*\): refused ')
+LVM = 'DM_DISABLE_UDEV=1 lvm'
+HALF_TAGS = '''#!/bin/sh
+PATH=${PATH#*:}
+case $* in *--deltag*) ;; *) exec lvm "$@" ;; esac
+for word; do
+    shift
+    case $word in *-shard-[34]) ;; *) set -- "$@" "$word" ;; esac
+done
+lvm "$@"
+exit 5
+'''
 
 
 def await_state(node, state):
@@ -126,10 +137,12 @@ def bring(source, target, shard, advice):
     """Follow the advice, without ssh."""
     path = copy_path(shard)
     size = _shards.logical_volumes(source)[os.path.basename(path)]
-    create, _, tag = re.findall(r'^    (.*)$', advice, re.M)
-    target.run('lvm ' + create.replace('SIZE', f'{size}b --yes'), timeout=120)
+    *remove, create, _, tag = re.findall(r'^    (.*)$', advice, re.M)
+    for command in remove:
+        target.run(f'{LVM} {command} --yes', timeout=120)
+    target.run(f'{LVM} ' + create.replace('SIZE', f'{size}b --yes'), timeout=120)
     target.run(f'cat >{path}', input=source.run(f'cat {path}', timeout=300).raw, timeout=300)
-    target.run('lvm ' + tag, timeout=120)
+    target.run(f'{LVM} {tag}', timeout=120)
 
 
 def rescuing(lab):
@@ -142,24 +155,19 @@ def rescuing(lab):
         n2.run(f'dd if=/dev/null of={DEVICE} conv=notrunc', timeout=120)
     n1.start()
     n1.load()
-    n1.run(f'lvm vgchange -ay {GROUP}', timeout=120)
+    n1.run(f'{LVM} vgchange -ay {GROUP}', timeout=120)
     for node in client, n3, n4:
         node.kill()
     n2.raftblk('down', VOLUME, '--force', timeout=300)
 
     rescue = ['rescue', ROOT, '--yes']
     said = n1.raftblk(*rescue, '--force', check=False, timeout=300)
-    refuses(said, f'has no copy of shard {left}')
+    refuses(said, f'has no usable copy of shard {left}')
     bring(n2, n1, left, said.err)
     refuses(n1.raftblk(*rescue, check=False, timeout=300), 'not from one moment')
 
     lab.say('the rescue ends when half of the tags are changed')
-    n1.run('cat >/tmp/lvm; chmod +x /tmp/lvm', input=f'''#!/bin/sh
-[ "$1" = lvchange ] || exec {n1.run('command -v lvm').out.strip()} "$@"
-PATH=${{PATH#*:}}
-lvm $(echo "$@" | sed 's, {copy_path(3)}.*,,')
-exit 5
-''')
+    n1.run('cat >/tmp/lvm; chmod +x /tmp/lvm', input=HALF_TAGS)
     said = n1.run(f'PATH=/tmp:$PATH raftblk {" ".join(rescue)} --force', check=False, timeout=600)
     expect('it fails', said.rc, 1)
     said = n1.raftblk(*rescue, '--force', timeout=600).out
