@@ -11,6 +11,7 @@
 #include "../lib/random.h"
 #include "../lib/size.h"
 #include "../lib/terminal.h"
+#include "../lib/text.h"
 #include "../module/shard.h"
 #include "../module/volume.h"
 #include "rescue.h"
@@ -86,11 +87,13 @@ static int open_copy(struct salvage *s, u32 shard, bool write)
 static int refuse_missing(const struct salvage *s, u64 missing)
 {
 	const char *name = s->root->super.name, *group = s->old.group;
-	char list[SHARD_LIST], uuid[37], lv[LVM_NAME], drop[sizeof(s->old.lv[0].path) + 16] = "";
+	char list[SHARD_LIST], uuid[37], lv[LVM_NAME], aside[800] = "";
 	u32 first = __builtin_ctzll(missing) + 1;
+	const char *old = s->old.lv[first].path;
 
-	if (lvm_has(&s->old, first))
-		snprintf(drop, sizeof(drop), "    lvremove %s\n", s->old.lv[first].path);
+	if (old[0])
+		text_add(aside, sizeof(aside), "    lvchange --deltag " LVM_TAG_SHARD "%u %s\n"
+			 "    lvrename %s %s-old\n", first, old, old, old);
 	snprintf(lv, sizeof(lv), "%s-shard-%u", name, first);
 	return fail(EXIT_ERROR, "nothing was done, because this machine has no usable copy of %s.\n"
 		    "Bring the logical volume of each one into volume group '%s', from a machine where the "
@@ -99,17 +102,19 @@ static int refuse_missing(const struct salvage *s, u64 missing)
 		    "    ssh MACHINE cat /dev/GROUP/%s > /dev/%s/%s\n"
 		    "    lvchange --addtag " LVM_TAG_VOLUME "%s --addtag " LVM_TAG_SHARD "%u %s/%s\n"
 		    "Then run this command again. If a shard has no copy left, restore a backup",
-		    shard_list(missing, list), group, drop, lv, group, lv, group, lv,
+		    shard_list(missing, list), group, aside, lv, group, lv, group, lv,
 		    format_uuid(s->root->super.uuid, uuid), first, group, lv);
 }
 
 /* ---- what they have ---- */
 
+/* As a rule, the last thing that a copy stores is the configuration in which it leaves. */
 static bool was_removed(const struct find *f)
 {
 	const struct raftblk_config *config = f->joined ? &f->newest : &f->ckpt.applied.config;
+	int slot = raftblk_config_find(config, f->super.node_id);
 
-	return raftblk_config_find(config, f->super.node_id) < 0;
+	return slot < 0 || config->member[slot].flags == RAFTBLK_MEMBER_OLD;
 }
 
 /* A copy gets its vote when it has caught up. */

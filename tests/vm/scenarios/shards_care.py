@@ -137,9 +137,9 @@ def bring(source, target, shard, advice):
     """Follow the advice, without ssh."""
     path = copy_path(shard)
     size = _shards.logical_volumes(source)[os.path.basename(path)]
-    *remove, create, _, tag = re.findall(r'^    (.*)$', advice, re.M)
-    for command in remove:
-        target.run(f'{LVM} {command} --yes', timeout=120)
+    *aside, create, _, tag = re.findall(r'^    (.*)$', advice, re.M)
+    for command in aside:
+        target.run(f'{LVM} {command}', timeout=120)
     target.run(f'{LVM} ' + create.replace('SIZE', f'{size}b --yes'), timeout=120)
     target.run(f'cat >{path}', input=source.run(f'cat {path}', timeout=300).raw, timeout=300)
     target.run(f'{LVM} {tag}', timeout=120)
