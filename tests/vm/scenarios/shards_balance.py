@@ -10,15 +10,15 @@ from rblab.lab import Together
 from rblab.oracle import Oracle
 
 import _shards
-from _common import DEVICE, VOLUME, expect
+from _common import DEVICE, VOLUME, expect, voters
 from _shards import await_copies, balance, places, shares
 
-LAB = {'nodes': 6, 'disk': '256M', 'mem': 256}
+LAB = {'nodes': 6, 'disk': '512M', 'mem': 256}
 TIMEOUT = 2400
 LONG = True
 
 MIB = 1 << 20
-DISK = 256 * MIB
+DISK = 512 * MIB
 COPIES = 3
 SHARDS = int(os.environ.get('SHARDS', '12'))
 MACHINES = int(os.environ.get('MACHINES', '6'))
@@ -36,8 +36,8 @@ def balance_all(machines):
 
 
 def grow(machines):
-    """As large as the fullest machine allows.  Only the last resize finishes."""
-    most = max(shares(machines[0]).values())
+    """As large as the fullest machine allows, with room for one more copy."""
+    most = max(shares(machines[0]).values()) + 1
     size = (((DISK - 16 * MIB) // most - 8 * MIB) // MIB - 1) * MIB * SHARDS
     codes = [node.raftblk('resize', VOLUME, str(size), check=False, timeout=900).rc
              for node in machines]
@@ -71,12 +71,18 @@ def lose(lab, dead, others):
 def run(lab):
     lab.allow(*_shards.REMOVED_SAYS)
     *machines, newcomer = list(lab)[:MACHINES]
-    first = _shards.form(lab, members=[node.number for node in machines], shards=SHARDS,
-                         size=f'{4 * SHARDS}M')
-    _shards.make_groups([newcomer])
+    first = machines[0]
+    _shards.make_groups([*machines, newcomer])
+    _shards.create(first, shards=SHARDS, size=f'{4 * SHARDS}M')
+    for node in machines[1:]:
+        _shards.join(node, first, '--no-wait')
+    lab.wait(lambda: len(voters(first)) == len(machines), 60, 'all machines to vote')
+    lab.say('all take their shares at the same time')
+    balance_all(machines)
     lab.say('space is freed, and the volume grows')
     balance_all(machines)
     await_copies(lab, first)
+    expect_even(first, machines)
     size = grow(machines)
     lab.wait(lambda: first.status(VOLUME)['size'] == size, 60, 'the new size')
     lab.say(f'the volume has {size // MIB} MiB, and each disk {DISK // MIB} MiB')
@@ -84,9 +90,9 @@ def run(lab):
         expect('it is larger than a disk', size > DISK)
 
     # The last stripes, which did not exist at first; one of each shard.
-    oracle = Oracle(DEVICE, blocks=SHARDS * MIB // 4096, offset=size - SHARDS * MIB, qd=1)
-    writer = oracle.write(first)
-    writer.wait_acks(500, 300)
+    oracle = Oracle(DEVICE, blocks=SHARDS * 16, bs=MIB // 16, offset=size - SHARDS * MIB, qd=1)
+    writer = oracle.write(first, pause=50000)
+    writer.wait_acks(100, 300)
     lab.say(f'{newcomer.name} joins')
     join(lab, newcomer, machines)
     machines.append(newcomer)
@@ -94,7 +100,7 @@ def run(lab):
     dead = machines.pop(1)
     lab.say(f'{dead.name} dies')
     lose(lab, dead, machines)
-    writer.wait_acks(writer.acks + 200, 300)
+    writer.wait_acks(writer.acks + 100, 300)
     expect('errors', writer.stop().errors, 0)
     seen = oracle.verify(newcomer, timeout=600)
     lab.say(f'{oracle.writes} writes, and {seen} blocks are right on {newcomer.name}')
