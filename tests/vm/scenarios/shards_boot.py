@@ -13,7 +13,8 @@ FSTAB = f'/dev/raftblk/{VOLUME} /srv ext4 _netdev,nofail 0 0'
 
 
 def check_units(node):
-    expect('units that have failed', node.run('systemctl --failed --no-legend "raftblk*"').out, '')
+    failed = node.run('systemctl list-units --failed --no-legend "raftblk*"').out
+    expect('units that have failed', failed, '')
     units = node.run('systemctl list-units --all --no-legend "raftblk@*"').out
     expect(f'one unit, for the root ({units})', len(units.splitlines()), 1)
     known = node.run(f'udevadm trigger --settle {copy_path(1)}; udevadm info {copy_path(1)}').out
