@@ -53,6 +53,8 @@ static const char *cause_of(const struct raftblk_handshake *h, int err)
 		return h->peer_id ? "it does not have the key of this volume; if the real member does not answer, 'raftblk member replace' replaces it" :
 				    "it does not have the key of this volume; if it wants to join, 'raftblk token' prints the right token";
 	case -EKEYREVOKED:
+		if (h->peer_id > RAFTBLK_MACHINE_IDS)
+			return "its key is not that of a machine of this volume; if it was removed, run 'raftblk down' there";
 		return h->peer_id ? "its key is not that of this member; if the real member does not answer, 'raftblk member replace' replaces it" :
 				    "its key is not that of a member";
 	case -EKEYREJECTED:
