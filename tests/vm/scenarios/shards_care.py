@@ -21,8 +21,7 @@ MEMBERS = [1, 2, 3, 4]
 SHARDS = 4
 MIB = 1 << 20
 SUM = f'dd if={DEVICE} bs=1M count=8 iflag=direct 2>/dev/null | md5sum'
-SAYS = (r'verify has ended', r'differs in sectors', r'differed from another member',
-        r'\(vol0\S*\): refused ')
+SAYS = (r'verify has ended', r'differs in sectors', r'differed from another member')
 LVM = 'DM_DISABLE_UDEV=1 lvm'
 HALF_TAGS = '''#!/bin/sh
 PATH=${PATH#*:}
@@ -190,7 +189,7 @@ def rescuing(lab):
 
 
 def run(lab):
-    lab.allow(*SAYS)
+    lab.allow(*SAYS, *_shards.REMOVED_SAYS)
     n1 = _shards.form(lab, members=MEMBERS, shards=SHARDS, size='16M')
     lab.load()
     attach(lab.node(5), *add(n1, 'n5'))

@@ -5,7 +5,8 @@ import _shards
 from _common import VOLUME, expect
 from _service import BEAT, LOST_SAYS, Beats, put_unit, runs_on, set_up
 
-LAB = {'nodes': 3, 'disk': '128M', 'systemd': [1, 2, 3]}
+LAB = {'nodes': 3, 'disk': '128M', 'systemd': [1, 2, 3], 'packages': ['lvm2'],
+       'modules': ['dm_mod']}
 TIMEOUT = 1800
 LONG = True
 
