@@ -142,11 +142,11 @@ void raftblk_keys_publish(struct raftblk_volume *vol)
 	spin_unlock_bh(&vol->state_lock);
 }
 
-/* Only the low half of the version is read without the lock, because that is one word anywhere. */
 bool raftblk_roster_fetch(struct raftblk_volume *vol)
 {
 	struct raftblk_volume *root = vol->root;
 
+	/* Only the low half is read without the lock, because that is one word anywhere. */
 	if ((u32)data_race(root->roster.version) == (u32)vol->replica.roster.version)
 		return false;
 	spin_lock_bh(&root->state_lock);

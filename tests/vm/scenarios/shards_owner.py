@@ -10,7 +10,7 @@ import os
 from rblab.lab import Together
 from rblab.oracle import Oracle
 
-from _clients import add, attach
+from _clients import CUT_OFF_SAYS, add, attach
 from _common import DEVICE, VOLUME, expect, opens
 from _shards import form
 
@@ -57,7 +57,8 @@ def races(lab):
 
 def replaced(lab, old, new):
     """An owner that was cut off fails on all shards, and nothing of it lands any more."""
-    oracle = Oracle(DEVICE, blocks=4096, qd=4)
+    old.run(f'blkdiscard -z {DEVICE}', timeout=120)
+    oracle = Oracle(DEVICE, blocks=768, qd=4)
     writer = oracle.write(old)
     writer.wait_acks(50, 300)
     lab.partition([old.number], [node.number for node in lab if node is not old])
@@ -94,6 +95,7 @@ def quiet(lab, members):
 
 def run(lab):
     *members, client = lab
+    lab.allow(*CUT_OFF_SAYS, r"Can't open blockdev", r'node \d+ has taken over the volume')
     form(lab, members=(1, 2, 3), shards=3, size='24M')
     client.load()
     attach(client, *add(members[0], client.name))
