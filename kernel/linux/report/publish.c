@@ -160,7 +160,8 @@ void raftblk_publish_event(struct raftblk_volume *vol, const struct raftblk_even
 			vol_warn(vol, "node %lld has taken over the volume; I/O fails here until the device is closed and opened again\n",
 				 ev->a);
 		else
-			vol_warn(vol, "this member may no longer write to the volume; I/O fails here until the device is closed\n");
+			vol_warn(vol, "this %s may no longer write to the volume; I/O fails here until the device is closed\n",
+				 vol->lower ? "member" : "client");
 		break;
 	case RAFTBLK_EVENT_CATCHUP_BEGIN:
 		vol_info(vol, "the leader's log does not reach back far enough for this member, so %s entry %llu\n",
