@@ -101,6 +101,11 @@ void raftblk_auth_tell(struct raftblk_volume *vol, const struct raftblk_auth *a,
 	else if (h->by_client && (err == -EIDRM || err == -ENOKEY))
 		vol_info_ratelimited(vol, "refused a machine at %pISc, because it is no client of this volume, or was removed; 'raftblk client add' adds one\n",
 				     &a->from);
+	else if (h->by_client && err == -EKEYREVOKED && !raftblk_key_is_set(h->client.key))
+		return;		/* it has just attached, and this member is about to hear of that */
+	else if (err == -EKEYREVOKED && raftblk_is_client(h->peer_id))
+		vol_info_ratelimited(vol, "refused a machine at %pISc that says it is client %u, because it does not have that client's key\n",
+				     &a->from, h->peer_id);
 	else if (err == -EIDRM && h->peer_id)
 		vol_info_ratelimited(vol, "refused node %u: it was removed from the volume; 'raftblk status' on that machine (%pISc) says what to do\n",
 				     h->peer_id, &a->from);

@@ -59,18 +59,21 @@ def replaced(lab, old, new):
     """An owner that was cut off fails on all shards, and nothing of it lands any more."""
     old.run(f'blkdiscard -z {DEVICE}', timeout=120)
     oracle = Oracle(DEVICE, blocks=768, qd=4)
-    writer = oracle.write(old)
+    writer = oracle.write(old, stop_on_error=True)
     writer.wait_acks(50, 300)
     lab.partition([old.number], [node.number for node in lab if node is not old])
     lab.wait(lambda: not opens(new).rc, 120, f'{new.name} to open')
-    after = oracle.write(new)
+    content = f'dd if={DEVICE} bs=1M count=3 iflag=direct | md5sum'
+    left = new.run(content).out
+    other = Oracle(DEVICE, blocks=768, qd=4, seed=7, offset=3 * MIB)
+    after = other.write(new)
     after.wait_acks(50, 300)
     lab.heal()
-    lab.wait(lambda: old.status(VOLUME)['fenced'] or writer.errors, 120, f'{old.name} to be fenced')
-    writer.stop()
-    after.stop()
-    expect('errors of the new owner', after.errors, 0)
-    oracle.verify(old)
+    expect('the old owner gets errors', writer.wait(120).errors > 0)
+    expect('what the old owner has left', new.run(content).out, left)
+    expect('errors of the new owner', after.stop().errors, 0)
+    oracle.verify(new)
+    other.verify(new)
 
 
 def wakes(nodes, worker):
