@@ -104,6 +104,19 @@ static void ended_right(void)
 	user_claim(late);
 }
 
+/* The old owner reaches all but the root, and the next one all but a shard. */
+static void missing_claim(void)
+{
+	struct machine *old = &machine[MEMBERS], *next = &machine[MEMBERS + 1];
+
+	user_insist(old);
+	cut_off(old, ROOT);
+	cut_off(next, 1U << 2);
+	pass(3 * ELECTION);
+	user_open(next);
+	user_request(old, RAFTBLK_OP_WRITE, STRIPE);
+}
+
 /* ---- old leaders and old rosters ---- */
 
 /* The leader of a quiet shard is replaced without a word, and then its machine reads. */
@@ -140,7 +153,7 @@ void ambush(void)
 {
 	static void (*const all[])(void) = {
 		late_claim, late_claim, late_claim, late_claim,
-		ended_right, quiet_leader, old_roster,
+		ended_right, missing_claim, quiet_leader, old_roster,
 	};
 
 	COUNT(ambushes);

@@ -21,6 +21,7 @@ static u32 nr_writes, landings;
 static u32 device[SHARDS * GROUP_SECTORS];	/* the write that each sector has */
 static u64 committed[1 + SHARDS];
 static u64 claimed[1 + SHARDS];			/* the highest epoch */
+static u32 alone_in[1 + SHARDS];		/* who made the last claim, if that was not shared */
 static struct raftblk_writers root;
 static struct raftblk_owner unshared;	/* who has stayed, and the index of the entry */
 
@@ -37,6 +38,7 @@ void oracle_reset(void)
 	landings = 0;
 	memset(committed, 0, sizeof(committed));
 	memset(claimed, 0, sizeof(claimed));
+	memset(alone_in, 0, sizeof(alone_in));
 	memset(voided, 0, sizeof(voided));
 }
 
@@ -60,10 +62,19 @@ void oracle_void(const struct machine *m, u64 epoch)
 	voided[m->nr].since = landings;
 }
 
+/* A shard that nobody has claimed as shared keeps its one writer until the next claim. */
+static bool is_alone_in_a_shard(const struct machine *m)
+{
+	for_each_shard(g)
+		if (alone_in[g] == machine_writer(m, g))
+			return true;
+	return false;
+}
+
 void oracle_unshared(void)
 {
 	for_each_machine(m)
-		if (m->id != unshared.node)
+		if (m->id != unshared.node && !is_alone_in_a_shard(m))
 			oracle_void(m, unshared.token);
 }
 
@@ -133,8 +144,10 @@ static void follow_claims(u32 shard, const struct raftblk_entry *e)
 	if (alone && e->token < claimed[shard])
 		fail("shard %u goes to epoch %llu after epoch %llu", shard,
 		     (unsigned long long)e->token, (unsigned long long)claimed[shard]);
-	if (alone || is_access(e, RAFTBLK_ACCESS_OPEN))
-		claimed[shard] = max(claimed[shard], e->token);
+	if (!alone && !is_access(e, RAFTBLK_ACCESS_OPEN))
+		return;
+	claimed[shard] = max(claimed[shard], e->token);
+	alone_in[shard] = alone ? e->sector : 0;
 }
 
 void oracle_follow(struct worker *w)
