@@ -4,6 +4,7 @@
 #include <string.h>
 #include <unistd.h>
 
+#include "../cluster/access.h"
 #include "../cluster/ask.h"
 #include "../cluster/keys.h"
 #include "../lib/address.h"
@@ -175,6 +176,9 @@ static int member_remove(struct nl *nl, const struct request *q)
 		ret = request_change(nl, q, &c);
 	if (!ret)
 		show_removed(q, vol);
+	/* A shard's leader may be on a machine whose root has not heard of the removal. */
+	if (!ret && j_u64(vol, "shards") && q->node != j_u64(vol, "node_id"))
+		ret = access_shut_out(nl, q->name, RAFTBLK_MACHINE_IDS + q->node);
 	json_object_put(vol);
 	return ret;
 }
