@@ -53,7 +53,7 @@ struct raftblk_asker {
  * @to: TRANSFER, REMOVE, SET, TUNE, LEAVE, FENCE, UNFENCE, CLIENT: node id of the member or client
  * @role: SET: the new role of the member
  * @lock_op, @lock: LOCK: what to do, and for whom.  The replica sets lock.token if it is held
- * @read_term: set by the replica: LOCK, CLIENT: the term in which the read with the number @ctx began
+ * @read_term: set by the replica: LOCK, CLIENT: the term in which read number @ctx began
  * @keys_op: KEYS: what to do
  * @token, @seconds: KEYS: the new token, and how long it lasts
  * @client_op: CLIENT: what to do.  ADD has @name and @token.  The replica sets @to for ATTACH

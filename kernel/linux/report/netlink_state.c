@@ -355,7 +355,7 @@ static int put_consensus(struct sk_buff *skb, const struct raftblk_replica *rep,
 	       nla_put_u32(skb, RAFTBLK_A_VOLUME_OPENERS, rep->owner.openers) ?:
 	       nla_put_u8(skb, RAFTBLK_A_VOLUME_FENCED, rep->owner.fenced) ?:
 	       nla_put_u8(skb, RAFTBLK_A_VOLUME_REMOVED, facts->removed) ?:
-	       nla_put_s32(skb, RAFTBLK_A_VOLUME_FAULT, facts->fault);
+	       nla_put_s32(skb, RAFTBLK_A_VOLUME_FAULT, facts->fault ? rep->fault : 0);
 }
 
 static int put_log(struct sk_buff *skb, const struct raftblk_replica *rep)

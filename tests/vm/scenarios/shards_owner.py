@@ -52,7 +52,7 @@ def races(lab):
     pairs = [(n1, n2), (n2, client), (n3, n1), (client, n3)]
     count = int(os.environ.get('RACES', lab.times(200, 8)))
     won = [race(lab, pairs[number % 4], number) for number in range(1, count + 1)]
-    lab.say(f'{count} races: ' + ', '.join(f'{node.name} won {won.count(node.name)}' for node in lab))
+    lab.say(', '.join(f'{node.name} won {won.count(node.name)} races' for node in lab))
 
 
 def replaced(lab, old, new):
