@@ -21,13 +21,16 @@ def message(kind: int, seq: int, payload: bytes) -> bytes:
 
 
 class FakeModule:
-    """It has one volume, vol0, with every attribute.  Change `volume` and `events` at will."""
+    """It has a member of vol0, with all its attributes.  Change `volume` and `events` at will."""
 
     def __init__(self, tree: Path, tmp: Path) -> None:
         self.spec = Spec(tree)
         self.tmp = tmp
         self.tool = tree / 'build/userspace/raftblk'
         self.volume = self.spec.example('volume', self.spec.ops['get']['do']['reply']['attributes'])
+        # These would make it a client, or a volume with shards.
+        for name in ('client-name', 'holder', 'shards', 'copies', 'shard'):
+            self.volume.pop(name, None)
         self.volume['as-of'] = 1 << 62      # the tool asks again if the state is old
         self.volume['verify']['running'] = 0
         self.events: list[Item] = [{**self.spec.example('event'), 'type': kind['value']}
