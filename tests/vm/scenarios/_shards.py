@@ -11,7 +11,7 @@ from _common import VOLUME
 GROUP = 'vg'
 ROOT = f'/dev/{GROUP}/{VOLUME}-root'
 # What the kernel says when a copy has moved, or a machine was removed.
-REMOVED_SAYS = (r'^raftblk.*: refused a machine at \S+ that says it is node 2\d{6}, because',
+REMOVED_SAYS = (r'^raftblk.*: refused a machine at \S+ that says it is (node|client) 2\d{6}, ',
                 r'^raftblk.*: this copy is no longer needed; ',
                 r'^raftblk.*: refused node \d+: it was removed from the volume; ',
                 r'^raftblk.*: this member was removed from the volume; ')
