@@ -39,24 +39,27 @@ HOG = 'while :; do for fd in $(seq 10 209); do eval "exec $fd<>/dev/tcp/{}/7450"
 
 
 def kept(server, client):
-    """Connections that the server has accepted from this client."""
+    """The inodes of the connections that the server has accepted from this client."""
     address = socket.inet_aton(client.address)[::-1].hex().upper()
     rows = [row.split() for row in server.run(['cat', '/proc/net/tcp']).out.splitlines()]
     # Before it is accepted, a connection has no inode.
-    return sum(row[2].startswith(f'{address}:') and row[3] == '01' and row[9] != '0'
-               for row in rows)
+    return {row[9] for row in rows if row[2].startswith(f'{address}:') and row[3] == '01'} - {'0'}
 
 
 def hold(lab, frm, claim):
     """Many silent connections: only a few are accepted at a time."""
-    most = 0
+    most, before = 0, set()
     with ThreadPoolExecutor() as pool:
         holding = pool.submit(attack, lab, frm, 'hold', claim)
         while not holding.done():
-            most = max(most, kept(lab.node(1), frm))
+            # A list is no snapshot: it can have a connection and the one that took its place.
+            # Those in two successive lists were open at the same time.
+            now = kept(lab.node(1), frm)
+            most, before = max(most, len(before & now)), now
         holding.result()
     lab.say(f'{most} silent connections at once')
-    expect(f'of {COUNT["hold"]} some, not more than {STRANGERS}', 0 < most <= STRANGERS)
+    expect(f'{most} of {COUNT["hold"]} at once: some, and at most {STRANGERS}',
+           0 < most <= STRANGERS)
 
 
 def attack(lab, frm, case, claim):
@@ -69,7 +72,7 @@ def attack(lab, frm, case, claim):
 def returns(lab, node, crowded, crowd):
     """A member that restarts gets through: all places are taken, and only two ports are left."""
     hog = crowd.spawn(['bash', '-c', HOG.format(crowded.address)])
-    lab.wait(lambda: kept(crowded, crowd) > 100, 30, 'the port to be crowded')
+    lab.wait(lambda: len(kept(crowded, crowd)) > 100, 30, 'the port to be crowded')
     node.raftblk('down', VOLUME, timeout=60)
     node.run('cd /proc/sys/net/ipv4; cat ip_local_port_range >/tmp/ports; '
              'echo 50000 50001 >ip_local_port_range')
