@@ -47,12 +47,17 @@ WORKLOADS = [
              usual=False),
     Workload('randwrite-qd256', '4 KiB random write, QD 256', 'rw=randwrite bs=4k iodepth=256',
              usual=False),
+    Workload('randread-qd1', '4 KiB random read, QD 1', 'rw=randread bs=4k iodepth=1', usual=False),
     Workload('seqwrite-1m', '1 MiB sequential write, QD 8', 'rw=write bs=1m iodepth=8', 'MB/s',
              usual=False),
     Workload('mixed-qd32', '4 KiB, 70 % reads, 30 % writes, QD 32',
              'rw=randrw rwmixread=70 bs=4k iodepth=32 unified_rw_reporting=1', usual=False),
 ]
 USUAL = [one.name for one in WORKLOADS if one.usual]
+
+
+def named(name):
+    return next(one for one in WORKLOADS if one.name == name)
 
 
 def run(node, device, workload, size, seconds):
