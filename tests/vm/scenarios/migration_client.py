@@ -1,0 +1,33 @@
+# SPDX-License-Identifier: GPL-2.0
+"""libvirt migrates a guest that writes all the time from a member to a client, and back."""
+
+import migration
+from _clients import add, attach
+from _common import finish, form
+
+LAB = migration.LAB
+TIMEOUT = 1800
+LONG = True
+
+MEMBERS = [1, 3]
+
+
+def run(lab):
+    hosts = source, target = lab.node(1), lab.node(2)
+    form(lab, '16M', create=['--block-size', '512'], members=MEMBERS)
+    attach(target, *add(source, target.name))
+    migration.install(lab, hosts)
+    guest = migration.Guest(lab)
+    for node in hosts:
+        guest.listen(node)
+    migration.type_chapter(hosts, 'Prepare the hosts')
+    migration.type_chapter(hosts, 'Make a guest')
+    guest.writes_on(source)
+    for _ in range(lab.times(6, 2)):
+        lab.say(f'migration to {target.name}')
+        migration.migrate(source, target)
+        guest.writes_on(target)
+        source, target = target, source
+    source.run('virsh destroy guest')
+    guest.check(target)
+    finish(lab, members=MEMBERS)
