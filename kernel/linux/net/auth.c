@@ -53,8 +53,6 @@ static const char *cause_of(const struct raftblk_handshake *h, int err)
 		return h->peer_id ? "it does not have the key of this volume; if the real member does not answer, 'raftblk member replace' replaces it" :
 				    "it does not have the key of this volume; if it wants to join, 'raftblk token' prints the right token";
 	case -EKEYREVOKED:
-		if (h->peer_id > RAFTBLK_MACHINE_IDS)
-			return "its key is not that of a machine of this volume; if it was removed, run 'raftblk down' there";
 		return h->peer_id ? "its key is not that of this member; if the real member does not answer, 'raftblk member replace' replaces it" :
 				    "its key is not that of a member";
 	case -EKEYREJECTED:
@@ -103,6 +101,9 @@ void raftblk_auth_tell(struct raftblk_volume *vol, const struct raftblk_auth *a,
 				     &a->from);
 	else if (h->by_client && err == -EKEYREVOKED && !raftblk_key_is_set(h->client.key))
 		return;		/* it has just attached, and this member is about to hear of that */
+	else if (err == -EKEYREVOKED && h->peer_id > RAFTBLK_MACHINE_IDS)
+		vol_info_ratelimited(vol, "refused a machine at %pISc that says it is node %u, because its key is not that of a machine of this volume; if it was removed, run 'raftblk down' there\n",
+				     &a->from, h->peer_id - RAFTBLK_MACHINE_IDS);
 	else if (err == -EKEYREVOKED && raftblk_is_client(h->peer_id))
 		vol_info_ratelimited(vol, "refused a machine at %pISc that says it is client %u, because it does not have that client's key\n",
 				     &a->from, h->peer_id);
