@@ -34,14 +34,19 @@ int nl_attach(struct nl *nl, const struct raftblk_disk_ticket *ticket, struct js
 	return nl_call(nl, nlh, &spec_set_volume, reply);
 }
 
-int nl_ticket(struct nl *nl, const char *name, struct raftblk_disk_ticket *ticket)
+static int ask_token(struct nl *nl, const char *name, struct json_object **reply)
 {
 	struct nlmsghdr *nlh = nl_request(nl, RAFTBLK_CMD_TOKEN);
-	struct json_object *reply;
-	int err;
 
 	nl_put_volume(nlh, name);
-	err = nl_call(nl, nlh, &spec_set_volume, &reply);
+	return nl_call(nl, nlh, &spec_set_volume, reply);
+}
+
+int nl_ticket(struct nl *nl, const char *name, struct raftblk_disk_ticket *ticket)
+{
+	struct json_object *reply;
+	int err = ask_token(nl, name, &reply);
+
 	if (err)
 		return err;
 	if (!j_get(reply, "ticket")) {
@@ -78,12 +83,9 @@ static int take_secrets(struct json_object *reply, const struct token *t, struct
 
 int member_token(struct nl *nl, const char *name, struct token *t, struct raftblk_secrets *s)
 {
-	struct nlmsghdr *nlh = nl_request(nl, RAFTBLK_CMD_TOKEN);
 	struct json_object *reply;
-	int err;
+	int err = ask_token(nl, name, &reply);
 
-	nl_put_volume(nlh, name);
-	err = nl_call(nl, nlh, &spec_set_volume, &reply);
 	if (err)
 		return err;
 	if (member_parse_hex(j_str(reply, "uuid"), t->uuid, sizeof(t->uuid)) ||

@@ -2,7 +2,7 @@
 /*
  * A new copy is made in this order: a logical volume, zeros, a learner in the shard, a superblock.
  * From then on the shard does the rest: it gives the learner its data and its vote, and only then
- * removes the old copy.  What an interrupt leaves before that holds no data, and is made anew.
+ * removes the old copy.  What an interrupt leaves before that holds no data, and is made again.
  */
 #include <errno.h>
 #include <stdio.h>
@@ -205,7 +205,7 @@ static int take(struct mover *m, u32 shard)
 	return ret == NOT_NEEDED ? EXIT_OK : ret ?: await_copy(m, shard, n.s.node_id);
 }
 
-/* A learner without a logical volume can never come up.  It is dropped, and then made anew. */
+/* A learner without a logical volume can never come up.  It is dropped, and added again. */
 static int resume(struct mover *m, u32 shard)
 {
 	struct site *site = m->site;

@@ -32,7 +32,7 @@ bool site_lock(struct site *site, bool wait)
 	mkdir(SERVICE_RUN, 0755);
 	snprintf(path, sizeof(path), SERVICE_RUN "/shards-%s", site->root.name);
 	site->lock = open(path, O_RDWR | O_CREAT | O_CLOEXEC, 0600);
-	/* Whoever cannot open it cannot change anything either. */
+	/* A user who cannot open it cannot change anything either. */
 	if (site->lock < 0 || !flock(site->lock, LOCK_EX | LOCK_NB))
 		return true;
 	if (wait)

@@ -9,8 +9,8 @@
 #include "raft_internal.h"
 
 #define BEAT_TIMES	5	/* between heartbeats, in election times */
-#define LEADER_BEATS	2	/* a leader wakes up if a member is silent for so many */
-#define FOLLOWER_BEATS	3	/* and a follower if the leader is */
+#define LEADER_BEATS	2	/* a leader wakes up when a member has missed this many */
+#define FOLLOWER_BEATS	3	/* a follower wakes up when it has missed this many */
 
 static u64 beats(const struct raft *r, u32 nr)
 {
