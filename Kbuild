@@ -3,8 +3,8 @@
 
 # The core is pure C and knows nothing of the kernel but types, lists, CRC32C and ciphers.
 core := base/rate
-core += $(addprefix format/,clients config entry feature history keys lock lost meta sections \
-	slots vmap writers)
+core += $(addprefix format/,clients config entry feature history keys lock lost meta places \
+	sections slots vmap writers)
 core += msg/kind msg/wire msg/wire_change log/log log/recover log/window
 core += $(addprefix secure/,crypto handshake line noise record version_1 version_2)
 core += $(addprefix raft/,raft raft_election raft_follow raft_lead raft_life raft_member \

@@ -903,6 +903,13 @@ attribute-sets:
         doc: >-
           On a client, and in the overview of a shard: a member, as the group has last described
           it.  There is none while no member has answered.
+      -
+        name: writes-once
+        value: 89
+        type: u8
+        doc: 1 if this member writes large sequential writes to its disk only once.
+        checks:
+          max: 1
   -
     name: client
     doc: A machine that may use the volume without a disk.
@@ -1783,6 +1790,7 @@ operations:
             - log-path
             - log-silent
             - log-failed
+            - writes-once
             - leads-until
             - owner-wait
             - owner-ready

@@ -11,6 +11,8 @@
  *   sector 32, 40  checkpoint slots A, B  (4 KiB each)
  *   sector 64, 128 sections A, B          (32 KiB each, with RAFTBLK_FEATURE_SECTIONS)
  *   ring_start     the log ring
+ *   places_start   the place map, copies A and B (with RAFTBLK_WRITES_ONCE)
+ *   spare_start    slots that were spare at first (with RAFTBLK_WRITES_ONCE)
  *   vmap_start     the version map, and the history (with RAFTBLK_FEATURE_HISTORY)
  *   data_start     the data area
  *
@@ -34,6 +36,7 @@
 #define RAFTBLK_RECORD_MAGIC	0x31434552		/* "REC1" */
 #define RAFTBLK_VMAP_MAGIC	0x31504d56		/* "VMP1" */
 #define RAFTBLK_HISTORY_MAGIC	0x31534948		/* "HIS1" */
+#define RAFTBLK_PLACES_MAGIC	0x31434c50		/* "PLC1" */
 #define RAFTBLK_FORMAT_VERSION	1
 
 #define RAFTBLK_META_BYTES	4096	/* superblock, checkpoint, block of the version map */
@@ -55,6 +58,7 @@
 #define RAFTBLK_LOG_DEVICE	0x2	/* this is the log device, not the member's device */
 #define RAFTBLK_CONVERTING	0x4	/* 'raftblk convert' has begun, and has not ended */
 #define RAFTBLK_SHARDED		0x8	/* this is the root or a shard of a volume with shards */
+#define RAFTBLK_WRITES_ONCE	0x10	/* the data area is mapped, see raftblk_disk_places */
 
 /*
  * Features of a volume.  A member sets a feature's bit in struct raftblk_disk_super.incompat before
@@ -143,7 +147,7 @@ struct raftblk_disk_keys {
  * @crc: CRC32C of the 4096 bytes
  * @version: RAFTBLK_FORMAT_VERSION; any other version is refused
  * @compat: features that a reader may ignore
- * @incompat: what a reader must know: RAFTBLK_LOG_*, RAFTBLK_CONVERTING and RAFTBLK_FEATURE_*
+ * @incompat: what a reader must know: properties of this disk, and RAFTBLK_FEATURE_*
  * @release: the first release that knows all features in @incompat, so that an older one can say
  *	what to install; 0 if there are none
  * @uuid: UUID of the volume
@@ -175,6 +179,13 @@ struct raftblk_disk_keys {
  * @shards, @copies: how many shards the volume has, and how many copies each of them should have
  * @shard: 0 for the root, else 1 to @shards.  The last byte of @uuid is that of the volume XOR this
  * @shard_sectors: the root only: what the volume used of each shard when the member was formatted
+ *
+ * The following fields are used only with RAFTBLK_WRITES_ONCE, and are 0 otherwise:
+ * @unit_sectors: size of a unit of the volume, and of a slot; a power of two
+ * @spare_slots: how many more slots there are than units
+ * @spare_start: first sector of slot 1
+ * @places_start: first sector of the place map
+ * @places_blocks: how many blocks each of its two copies has room for
  *
  * The following fields are used only if the member has two devices (RAFTBLK_LOG_APART), and are 0
  * otherwise:
@@ -230,7 +241,12 @@ struct raftblk_disk_super {
 	__u8 shard;
 	__u8 reserved2[5];
 	__le64 shard_sectors;
-	__u8 reserved[1696];
+	__le32 unit_sectors;
+	__le32 spare_slots;
+	__le64 spare_start;
+	__le64 places_start;
+	__le32 places_blocks;
+	__u8 reserved[1668];
 };
 
 /**
@@ -580,6 +596,8 @@ struct raftblk_disk_lock {
  *	of its machine; 0: unknown.  Only used to help people who have to choose between old disks
  * @sections_bytes, @sections_crc: length and CRC32C of the list of sections that belongs to this
  *	slot, at RAFTBLK_SECTIONS_SECTOR(@generation); 0: there is none
+ * @places_version: with RAFTBLK_WRITES_ONCE: how many checkpoints have changed the place map
+ * @places_sum: checksum of the place map as of @applied_index, see struct raftblk_disk_places
  *
  * Some versions do not store @durable_term and @proof_term, nor @durable_term in struct
  * raftblk_disk_vote.  Then the term is 0, although the index that belongs to it is not.  Use the
@@ -625,7 +643,9 @@ struct raftblk_disk_ckpt {
 	__le64 durable_term;
 	__le32 sections_bytes;
 	__le32 sections_crc;
-	__u8 reserved[112];
+	__le64 places_version;
+	__le64 places_sum;
+	__u8 reserved[96];
 };
 
 #define RAFTBLK_VMAP_VERSIONS	504	/* in a map block */
@@ -650,6 +670,30 @@ struct raftblk_disk_vmap {
 	__le32 reserved0;
 	__u8 reserved[24];
 	__le64 version[RAFTBLK_VMAP_VERSIONS];
+};
+
+#define RAFTBLK_PLACES_UNITS	1016	/* in a block of the place map */
+
+/**
+ * struct raftblk_disk_places - a block of the place map, which says in which slot each unit is
+ * @version: places_version of the checkpoint for which this was written.  A copy with a higher
+ *	version than the checkpoint in use does not count
+ * @block: number of the block.  Copy c (0 or 1) is at places_start + 8 * (c * places_blocks +
+ *	@block).  A copy that was never written is all zeros, and has version 0
+ * @slot: @slot[i] is the slot of unit u = @block * 1016 + i.  0: it is in its first slot, which has
+ *	the number spare_slots + 1 + u
+ *
+ * Slots 1 to spare_slots begin at spare_start, and the others at data_start.  The checksum of the
+ * map is the sum of h(u << 32 | slot) over all slots that are not 0, in 64 bits.  With
+ * y = x * 0x9e3779b97f4a7c15, h(x) is (y ^ y >> 32) * 0x9e3779b97f4a7c15.
+ */
+struct raftblk_disk_places {
+	__le32 magic;
+	__le32 crc;
+	__le64 version;
+	__le32 block;
+	__u8 reserved[12];
+	__le32 slot[RAFTBLK_PLACES_UNITS];
 };
 
 #define RAFTBLK_HISTORY_SPANS		60	/* in a sector of the history */
@@ -707,6 +751,9 @@ struct raftblk_disk_history {
  * @crc: CRC32C of the payload, 0 if there is none
  * @term: term of the leader that created the entry
  * @token: of a write: index of the entry that allowed it.  Of that entry: the opener's nonce
+ * @slot: zeros, except in a record of a disk with RAFTBLK_WRITES_ONCE.  If @slot[0] is not 0, the
+ *	payload of this write is not in the record.  It is in that slot, at the offset that @sector
+ *	has in its unit.  What goes beyond the end of the unit is at the start of @slot[1]
  */
 struct raftblk_disk_desc {
 	__u8 op;
@@ -718,7 +765,7 @@ struct raftblk_disk_desc {
 	__le32 crc;
 	__le64 term;
 	__le64 token;
-	__le64 reserved2;
+	__le32 slot[2];
 };
 
 /**
@@ -742,8 +789,8 @@ struct raftblk_disk_desc {
  *	shows that it does not continue the new one
  * @nr: number of descriptors
  * @header_sectors: length of the header
- * @payload_sectors: length of the payloads, which follow in order.  The record is padded with zeros
- *	to the log's alignment
+ * @payload_sectors: length of the payloads, which follow in order, without those that are in slots.
+ *	The record is padded with zeros to the log's alignment
  * @inflight_sectors: length of the records before this one that were not durable yet when it was
  *	written.  So the ring below @pos - @inflight_sectors was durable.  A record there that is
  *	damaged was not torn by a crash.  Indices cannot show this, because a record that replaces

@@ -356,7 +356,7 @@ void node_boot(struct node *n)
 {
 	static u8 buf[64 << 10];
 	const struct raftblk_payload_ops ops = PAYLOAD_OPS(&n->payloads);
-	const struct raftblk_reader reader = { ring_read, n, buf, sizeof(buf) };
+	const struct raftblk_reader reader = { ring_read, n, buf, sizeof(buf), NULL };
 	struct raftblk_recovered found = {};
 	struct raftblk_vote vote;
 	struct raftblk_ckpt ckpt;

@@ -285,7 +285,7 @@ TEST(wire_change, "wire: changes are decoded as they were encoded, and invalid o
 	REFUSED(d.family = 0);
 	REFUSED(d.port = 0);
 	REFUSED(d.reserved = 1);
-	REFUSED(d.reserved2 = 1);
+	REFUSED(d.slot[0] = 1);
 	REFUSED(d.io_timeout = 1);
 	REFUSED(d.kind = RAFTBLK_CHANGE_REMOVE);
 	raftblk_change_encode(&change[2], &good);
@@ -518,7 +518,7 @@ TEST(wire_refused, "wire: invalid messages are refused even if the CRC is right"
 	REFUSED(d[0].op = RAFTBLK_OP_MAX + 1);
 	REFUSED(d[0].flags = 1);
 	REFUSED(d[0].reserved = 1);
-	REFUSED(d[0].reserved2 = 1);
+	REFUSED(d[0].slot[1] = 1);
 	REFUSED(d[0].sector = 1);
 	REFUSED(d[0].nsect = 1);
 	REFUSED(d[0].crc = 1);

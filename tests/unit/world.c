@@ -129,7 +129,7 @@ void world_history_found(struct world *w)
 
 void world_start(struct world *w)
 {
-	struct raftblk_reader rd = { ring_read, w, w->work, sizeof(w->work) };
+	struct raftblk_reader rd = { ring_read, w, w->work, sizeof(w->work), NULL };
 	u32 v = w->vote[1].generation > w->vote[0].generation;
 	u32 c = w->ckpt[1].generation > w->ckpt[0].generation;
 	u32 i;

@@ -372,6 +372,9 @@ static const struct spec_attr spec_set_volume_attrs[] = {
 	[RAFTBLK_A_VOLUME_HOLDER] = {
 		.name = "holder", .type = SPEC_NEST, .nested = &spec_set_holder, .multi = true,
 	},
+	[RAFTBLK_A_VOLUME_WRITES_ONCE] = {
+		.name = "writes_once", .type = SPEC_BOOL,
+	},
 };
 
 const struct spec_set spec_set_volume = {

@@ -24,6 +24,11 @@ void raftblk_super_encode(const struct raftblk_super *s, void *buf)
 	d->ring_start = cpu_to_le64(s->ring_start);
 	d->ring_sectors = cpu_to_le64(s->ring_sectors);
 	d->data_start = cpu_to_le64(s->data_start);
+	d->unit_sectors = cpu_to_le32(s->once.unit_sectors);
+	d->spare_slots = cpu_to_le32(s->once.spare_slots);
+	d->spare_start = cpu_to_le64(s->once.spare_start);
+	d->places_start = cpu_to_le64(s->once.places_start);
+	d->places_blocks = cpu_to_le32(s->once.places_blocks);
 	d->data_sectors = cpu_to_le64(s->data_sectors);
 	d->volume_sectors = cpu_to_le64(s->volume_sectors);
 	d->log_align = cpu_to_le32(s->log_align);

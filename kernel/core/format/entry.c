@@ -65,7 +65,7 @@ static bool op_ok(const struct raftblk_entry *e, u64 max_sector)
 int raftblk_entry_decode(struct raftblk_entry *e, const struct raftblk_disk_desc *d,
 			 u64 max_sector)
 {
-	if (d->flags || d->reserved || d->reserved2)
+	if (d->flags || d->reserved || d->slot[0] || d->slot[1])
 		return -EPROTO;
 	memset(e, 0, sizeof(*e));
 	e->op = d->op;

@@ -53,10 +53,12 @@ struct raftblk_payload_ops {
  * @crc: CRC32C of the payload
  * @op: RAFTBLK_OP_*
  * @state: RAFTBLK_ENTRY_*
+ * @in_slots: the payload is not in the ring, so @slot counts instead of @pos
  * @at_ms: on the leader that created the entry: lower 32 bits of the time in ms when it did so
  * @rec_prev_crc: header CRC of the record before @rec_pos
  * @rec_pos: ring position of the record that holds the entry, or RAFTBLK_NO_POS
  * @pos: ring position of the payload, a multiple of the log's alignment, or RAFTBLK_NO_POS
+ * @slot: see struct raftblk_disk_desc
  * @payload: the payload, to which the log holds one reference; NULL if it is only on disk, or if
  *	the entry has none
  */
@@ -69,10 +71,14 @@ struct raftblk_entry {
 	u32 crc;
 	u8 op;
 	u8 state;
+	bool in_slots;
 	u32 rec_prev_crc;
 	u32 at_ms;
 	u64 rec_pos;
-	u64 pos;
+	union {
+		u64 pos;
+		u32 slot[2];
+	};
 	struct raftblk_payload *payload;
 };
 
@@ -127,6 +133,12 @@ static inline u32 raftblk_zero_kind(u8 op)
 static inline bool raftblk_entry_is_zeroes(const struct raftblk_entry *e)
 {
 	return e->op == RAFTBLK_OP_DISCARD || e->op == RAFTBLK_OP_ZERO;
+}
+
+/* How much of the ring the payload takes, once the entry is in a record. */
+static inline u32 raftblk_entry_ring_bytes(const struct raftblk_entry *e)
+{
+	return e->in_slots ? 0 : e->bytes;
 }
 
 /* How much memory the payload takes.  Even a small one takes a whole page. */

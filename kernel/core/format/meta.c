@@ -3,6 +3,7 @@
 #include "../base/crc.h"
 #include "entry.h"
 #include "meta.h"
+#include "places.h"
 #include "vmap.h"
 
 static_assert(sizeof(struct raftblk_disk_super) == RAFTBLK_META_BYTES, "superblock");
@@ -213,7 +214,7 @@ static const char *check_super(const struct raftblk_super *s)
 		return "the superblock is damaged: bad number or size of shards";
 	if (raftblk_super_features(s) & ~raftblk_super_offers(s))
 		return "the superblock is damaged: there is no room for the sections";
-	return check_ring(s) ?: check_data(s) ?: check_vmap(s);
+	return check_ring(s) ?: check_data(s) ?: check_vmap(s) ?: raftblk_places_check(s);
 }
 
 static void super_from_disk(struct raftblk_super *s, const struct raftblk_disk_super *d)
@@ -245,6 +246,13 @@ static void super_from_disk(struct raftblk_super *s, const struct raftblk_disk_s
 	memcpy(s->other, d->other, sizeof(s->other));
 	memcpy(s->other_path, d->other_path, sizeof(s->other_path));
 	s->starts = le64_to_cpu(d->starts);
+	if (raftblk_super_writes_once(s)) {
+		s->once.unit_sectors = le32_to_cpu(d->unit_sectors);
+		s->once.spare_slots = le32_to_cpu(d->spare_slots);
+		s->once.spare_start = le64_to_cpu(d->spare_start);
+		s->once.places_start = le64_to_cpu(d->places_start);
+		s->once.places_blocks = le32_to_cpu(d->places_blocks);
+	}
 	if (!(s->incompat & RAFTBLK_SHARDED))
 		return;
 	s->shards = d->shards;
@@ -447,6 +455,8 @@ void raftblk_ckpt_encode(const struct raftblk_ckpt *c, const u8 *uuid, void *buf
 	lost_encode(&c->lost, d->lost);
 	d->heard_at = cpu_to_le64(c->heard_at);
 	d->proof_term = cpu_to_le64(c->proof.term);
+	d->places_version = cpu_to_le64(c->places_version);
+	d->places_sum = cpu_to_le64(c->places_sum);
 	d->sections_bytes = cpu_to_le32(c->applied.sections.bytes);
 	d->sections_crc = cpu_to_le32(c->applied.sections.crc);
 	d->crc = cpu_to_le32(crc_of(d));
@@ -503,6 +513,8 @@ int raftblk_ckpt_decode(struct raftblk_ckpt *c, const u8 *uuid, const void *buf)
 	}
 	c->heard_at = le64_to_cpu(d->heard_at);
 	c->proof.term = le64_to_cpu(d->proof_term);
+	c->places_version = le64_to_cpu(d->places_version);
+	c->places_sum = le64_to_cpu(d->places_sum);
 	promises_decode(c->promise, d->promise);
 	if (!ckpt_catchup_ok(c) || !promises_ok(c->promise) || !lost_decode(&c->lost, d->lost) ||
 	    c->durable_pos > RAFTBLK_POS_MAX || !point_ok(c->durable) || !point_ok(c->proof))

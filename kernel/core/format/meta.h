@@ -17,7 +17,7 @@
 #define RAFTBLK_SECTOR_MAX	(1ULL << 54)	/* more than any device has */
 #define RAFTBLK_POS_MAX		(1ULL << 62)	/* maximum ring position; sums do not overflow */
 #define RAFTBLK_INCOMPAT_KNOWN	(RAFTBLK_LOG_APART | RAFTBLK_LOG_DEVICE | RAFTBLK_SHARDED | \
-				 RAFTBLK_FEATURES)
+				 RAFTBLK_WRITES_ONCE | RAFTBLK_FEATURES)
 
 /**
  * struct raftblk_home - where a member's disk belongs, see struct raftblk_disk_super
@@ -29,6 +29,19 @@ struct raftblk_home {
 };
 
 #define RAFTBLK_HOME_NOWHERE	(~0ULL)
+
+/**
+ * struct raftblk_slot_layout - where a member that writes once has its slots; zeros on the others
+ *
+ * See struct raftblk_disk_super.
+ */
+struct raftblk_slot_layout {
+	u32 unit_sectors;
+	u32 spare_slots;
+	u64 spare_start;
+	u64 places_start;
+	u32 places_blocks;
+};
 
 /**
  * struct raftblk_super - struct raftblk_disk_super in host byte order
@@ -61,6 +74,7 @@ struct raftblk_super {
 	u8 copies;
 	u8 shard;
 	u64 shard_sectors;
+	struct raftblk_slot_layout once;
 };
 
 /* Turn the UUID of a volume into that of its shard @shard, or back. */
@@ -83,6 +97,12 @@ bool raftblk_name_ok(const u8 *name);
 static inline bool raftblk_super_log_is_apart(const struct raftblk_super *s)
 {
 	return s->incompat & RAFTBLK_LOG_APART;
+}
+
+/* Does this member write large payloads only once?  Then it has a place map, see places.h. */
+static inline bool raftblk_super_writes_once(const struct raftblk_super *s)
+{
+	return s->incompat & RAFTBLK_WRITES_ONCE;
 }
 
 /* Is this the superblock of a log device, not that of a member? */
@@ -179,6 +199,8 @@ struct raftblk_ckpt {
 	struct raftblk_promise promise[RAFTBLK_MAX_MEMBERS];
 	struct raftblk_lost lost;
 	u64 heard_at;
+	u64 places_version;
+	u64 places_sum;
 };
 
 /*

@@ -44,6 +44,7 @@ void raftblk_log_init(struct raftblk_log *log, const struct raftblk_super *s,
 	log->ring_sectors = s->ring_sectors;
 	log->align_sectors = s->log_align / 512;
 	log->max_entries = s->max_entries;
+	raftblk_area_init(&log->area, s);
 	log->slot = slot;
 	log->first = 1;
 	log->trim_next = 1;
@@ -182,6 +183,7 @@ int raftblk_log_append(struct raftblk_log *log, const struct raftblk_entry *e)
 	to = slot_of(log, ++log->last);
 	*to = *e;
 	to->state = 0;
+	to->in_slots = false;
 	to->rec_prev_crc = 0;
 	to->rec_pos = RAFTBLK_NO_POS;
 	to->pos = RAFTBLK_NO_POS;
@@ -326,7 +328,7 @@ void raftblk_log_encode(struct raftblk_log *log, struct raftblk_log_write *w, vo
 	d->header_sectors = cpu_to_le16(w->header_bytes / 512);
 	d->inflight_sectors = cpu_to_le32(w->pos - raftblk_log_durable_pos(log));
 	for (i = 0; i < w->nr; i++)
-		raftblk_entry_encode(slot_of(log, w->first + i), &d->desc[i]);
+		raftblk_desc_encode(slot_of(log, w->first + i), &d->desc[i]);
 	log->tail_crc = raftblk_crc(d, w->header_bytes);
 	d->crc = cpu_to_le32(log->tail_crc);
 	w->encoded = true;

@@ -18,6 +18,7 @@
 
 #include "../format/entry.h"
 #include "../format/meta.h"
+#include "../format/places.h"
 
 #define RAFTBLK_LOG_WRITES	4	/* maximum number of records in flight to the disk */
 /* A record with more than one entry has at most this many bytes of payload. */
@@ -54,6 +55,7 @@ struct raftblk_log_write {
 /**
  * struct raftblk_log - the state of the log
  * @uuid: UUID of the member's disk, not of the volume; each record has it
+ * @area: where payloads are that are not in the ring
  * @slot: the table; slot[i & (max_entries - 1)] is entry i
  * @first: lowest index in the table; first == last + 1 when the table is empty
  * @last: highest index in the table
@@ -78,6 +80,7 @@ struct raftblk_log {
 	u64 ring_sectors;
 	u32 align_sectors;
 	u32 max_entries;
+	struct raftblk_area area;
 	struct raftblk_entry *slot;
 	u64 first;
 	u64 last;
@@ -293,6 +296,7 @@ u32 raftblk_log_usage(const struct raftblk_log *log);
  * @ctx: argument for @read
  * @buf: work space
  * @buf_bytes: size of @buf, at least 64 KiB and a multiple of 4096
+ * @read_slot: like @read, but @sector is one of the member's device.  Only for RAFTBLK_WRITES_ONCE
  *
  * The caller has flushed the device's write cache before, because everything that recovery reads
  * counts as durable from then on and may be acknowledged.
@@ -302,6 +306,7 @@ struct raftblk_reader {
 	void *ctx;
 	void *buf;
 	u32 buf_bytes;
+	int (*read_slot)(void *ctx, u64 sector, u32 nsect, void *buf);
 };
 
 /**
@@ -337,7 +342,8 @@ struct raftblk_recovered {
  * record, nothing is lost.  If the record was durable, this member may have acknowledged its
  * entries, and @out->proof says how far the loss may reach.  See explain_end() for the difference.
  *
- * Payloads are not kept in memory.  rec_pos and pos of each entry say where they are in the ring.
+ * Payloads are not kept in memory.  rec_pos and pos of each entry say where they are in the ring,
+ * unless it is in_slots.  The log begins after the last such entry that the checkpoint covers.
  *
  * Return: 0, or -errno if no log can be built: -EUCLEAN (the checkpoint does not match the ring, or
  * the log does not fit the table), -EINVAL (the buffer in @rd has a wrong size), or any other error

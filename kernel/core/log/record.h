@@ -38,9 +38,4 @@ static inline u64 rec_sectors(const struct raftblk_disk_record *d, u32 align)
 	       round_up((u64)le32_to_cpu(d->payload_sectors), align);
 }
 
-static inline int rec_entry(const struct raftblk_disk_record *d, u32 i, struct raftblk_entry *e)
-{
-	return raftblk_entry_decode(e, &d->desc[i], ~0ULL);
-}
-
 #endif /* RAFTBLK_RECORD_H */

@@ -49,6 +49,19 @@ struct walk {
 	struct raftblk_window window;
 };
 
+/* Decode entry @i of the record.  If its payload is in the ring, then at *@pos, which moves on. */
+static int rec_entry(const struct walk *w, const struct raftblk_disk_record *d, u32 i,
+		     struct raftblk_entry *e, u64 *pos)
+{
+	int err = raftblk_desc_decode(&w->log->area, e, &d->desc[i]);
+
+	if (!err && !e->in_slots) {
+		e->pos = *pos;
+		*pos += e->bytes / 512;
+	}
+	return err;
+}
+
 /* ---- is this record the next one? ---- */
 
 /*
@@ -65,13 +78,12 @@ static bool rec_entries_ok(const struct walk *w, const struct raftblk_disk_recor
 	u32 i;
 
 	for (i = 0; i < le16_to_cpu(d->nr); i++) {
-		if (rec_entry(d, i, &e) || e.term < term || e.term > RAFTBLK_INDEX_MAX)
+		if (rec_entry(w, d, i, &e, &sectors) || e.term < term || e.term > RAFTBLK_INDEX_MAX)
 			return false;
 		if (start == w->ckpt->replay_pos && rec_first(d) + i == applied &&
 		    e.term != w->ckpt->applied.term)
 			return false;
 		term = e.term;
-		sectors += e.bytes / 512;
 	}
 	return sectors == le32_to_cpu(d->payload_sectors);
 }
@@ -130,13 +142,12 @@ static int rec_check(struct walk *w, const struct raftblk_disk_record *d)
 	if (!rec_entries_ok(w, d))
 		return -EBADMSG;
 	for (i = 0; i < le16_to_cpu(d->nr); i++) {
-		rec_entry(d, i, &e);
+		rec_entry(w, d, i, &e, &pos);
 		if (start >= w->ckpt->replay_pos && rec_first(d) + i > w->ckpt->applied.index) {
-			err = raftblk_window_payload(&w->window, &e, pos);
+			err = raftblk_window_payload(&w->window, &e);
 			if (err)
 				return err;
 		}
-		pos += e.bytes / 512;
 	}
 	return 0;
 }
@@ -228,11 +239,9 @@ static int table_take(struct walk *w, const struct raftblk_disk_record *d)
 		table_reset(w, index, le64_to_cpu(d->prev_term));
 	table_cut(w, index);
 	for (i = 0; i < le16_to_cpu(d->nr); i++, index++) {
-		rec_entry(d, i, &e);
+		rec_entry(w, d, i, &e, &pos);
 		e.rec_pos = w->pos;
 		e.rec_prev_crc = le32_to_cpu(d->prev_crc);
-		e.pos = pos;
-		pos += e.bytes / 512;
 		if (index < w->log->first)
 			continue;
 		err = table_put(w, &e);
@@ -539,6 +548,18 @@ static int explain_end(struct walk *w)
 	return 0;
 }
 
+/* The slots of applied entries may have changed since, and a CRC is too weak to tell (L8). */
+static void drop_applied_slots(struct walk *w)
+{
+	struct raftblk_log *log = w->log;
+	u64 i = min(w->ckpt->applied.index, log->last);
+
+	while (i >= log->first && !raftblk_log_entry(log, i)->in_slots)
+		i--;
+	while (log->first <= i)
+		table_drop_oldest(log);
+}
+
 /*
  * Records in flight during the crash may have overwritten payloads of older records that are kept
  * for peers, without damaging their headers.  Drop the entries up to the last such payload.
@@ -555,7 +576,7 @@ static int check_overwritten(struct walk *w)
 
 		if (e->rec_pos + log->ring_sectors >= damage)
 			break;
-		err = raftblk_window_payload(&w->window, e, e->pos);
+		err = raftblk_window_payload(&w->window, e);
 		if (err == -EBADMSG)
 			bad = i;
 		else if (err)
@@ -611,8 +632,10 @@ static int recover(struct walk *w)
 	if (err)
 		return err;
 	err = explain_end(w);
-	if (!err)
-		err = check_overwritten(w);
+	if (err)
+		return err;
+	drop_applied_slots(w);
+	err = check_overwritten(w);
 	if (!err)
 		finish_log(w);
 	return err;

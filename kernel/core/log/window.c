@@ -87,14 +87,52 @@ int raftblk_window_header(struct raftblk_window *w, u64 pos)
 	return raftblk_record_check(w->header, log->uuid, log->align_sectors) ? 0 : -EBADMSG;
 }
 
-int raftblk_window_payload(struct raftblk_window *w, const struct raftblk_entry *e, u64 pos)
+/* Continue @crc with a piece of a slot.  The first half of the window stays as it is. */
+static int piece_crc(struct raftblk_window *w, struct raftblk_run piece, u32 *crc)
+{
+	u32 half = round_down(w->max / 2, RAFTBLK_META_BYTES / 512);
+	u8 *buf = w->buf + half * 512;
+	u32 n;
+	int err;
+
+	w->sectors = min(w->sectors, half);
+	for (; piece.nsect; piece.nsect -= n, piece.sector += n) {
+		n = min(piece.nsect, half);
+		err = w->rd->read_slot(w->rd->ctx, piece.sector, n, buf);
+		if (is_medium_error(err)) {
+			w->failed++;
+			return -EBADMSG;
+		}
+		if (err)
+			return err;
+		*crc = raftblk_crc_update(*crc, buf, n * 512);
+	}
+	return 0;
+}
+
+static int slots_payload(struct raftblk_window *w, const struct raftblk_entry *e)
+{
+	struct raftblk_run piece[2];
+	u32 nr = raftblk_entry_pieces(&w->log->area, e, piece);
+	u32 crc = 0, i;
+	int err = 0;
+
+	for (i = 0; i < nr && !err; i++)
+		err = piece_crc(w, piece[i], &crc);
+	return err ?: crc == e->crc ? 0 : -EBADMSG;
+}
+
+int raftblk_window_payload(struct raftblk_window *w, const struct raftblk_entry *e)
 {
 	u32 left = e->bytes / 512;
+	u64 pos = e->pos;
 	u32 crc = 0;
 	const void *p;
 	u32 n;
 	int err;
 
+	if (e->in_slots)
+		return slots_payload(w, e);
 	for (; left; left -= n, pos += n) {
 		n = min(left, w->max - w->log->align_sectors);
 		err = raftblk_window_read(w, pos, n, &p);

@@ -43,7 +43,7 @@ int raftblk_window_read(struct raftblk_window *w, u64 pos, u32 nsect, const void
  */
 int raftblk_window_header(struct raftblk_window *w, u64 pos);
 
-/* Return -EBADMSG if the payload at @pos is not that of the entry. */
-int raftblk_window_payload(struct raftblk_window *w, const struct raftblk_entry *e, u64 pos);
+/* Return -EBADMSG if the disk does not have the payload where the entry says. */
+int raftblk_window_payload(struct raftblk_window *w, const struct raftblk_entry *e);
 
 #endif /* RAFTBLK_WINDOW_H */

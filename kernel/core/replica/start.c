@@ -54,6 +54,8 @@ int raftblk_replica_init(struct raftblk_replica *rep, const struct raftblk_super
 {
 	int err;
 
+	if (raftblk_super_writes_once(super))
+		return -EOPNOTSUPP;
 	if (!kind_agrees(super, &ckpt->applied.config))
 		return -EUCLEAN;
 	if ((raftblk_super_features(super) | raftblk_sections_features(&ckpt->applied.sections)) &

@@ -480,6 +480,7 @@ static int put_state(struct sk_buff *skb, struct raftblk_volume *vol, u64 now)
 		facts.removed = rep->raft.removed;
 	}
 	if (put_identity(skb, vol) || put_log_device(skb, vol) ||
+	    nla_put_u8(skb, RAFTBLK_A_VOLUME_WRITES_ONCE, raftblk_super_writes_once(&vol->super)) ||
 	    put_u64(skb, RAFTBLK_A_VOLUME_AS_OF, now) ||
 	    put_consensus(skb, rep, &facts) || put_log(skb, rep) ||
 	    put_u64(skb, RAFTBLK_A_VOLUME_LOST_BLOCKS, raftblk_lost_count(&rep->lost.list)) ||

@@ -60,7 +60,7 @@ void disk_load(struct worker *w, const struct raftblk_replica_params *params, u6
 	static u8 buf[64 << 10];
 	struct disk *d = &w->disk;
 	const struct raftblk_payload_ops ops = PAYLOAD_OPS(&w->payloads);
-	const struct raftblk_reader reader = { ring_read, d, buf, sizeof(buf) };
+	const struct raftblk_reader reader = { ring_read, d, buf, sizeof(buf), NULL };
 	struct raftblk_recovered found;
 	int err;
 
