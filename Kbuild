@@ -10,7 +10,7 @@ core += $(addprefix secure/,crypto handshake line noise record version_1 version
 core += $(addprefix raft/,raft raft_election raft_follow raft_lead raft_life raft_member \
 	raft_paxos raft_quiet raft_read raft_recall raft_stuck)
 core += $(addprefix replica/common/,disk event feature msg quiet roster track wish)
-core += $(addprefix replica/apply/,apply batch cache zeroes)
+core += $(addprefix replica/apply/,apply batch cache due pending zeroes)
 core += $(addprefix replica/sync/,catchup chunk fetch history list listing lost pace serve survey)
 core += $(addprefix replica/io/,admit broken forward grant openers owner read remote repair \
 	request retry senders write)

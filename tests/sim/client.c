@@ -171,8 +171,11 @@ static bool read_direct(struct node *n, struct op *op)
 {
 	struct disk_op *dop;
 
-	if (!sim.set.direct || !raftblk_gate_is_open(&n->gate, node_now(n)))
+	if (!sim.set.direct || !raftblk_gate_is_open(&n->gate, node_now(n)) ||
+	    raftblk_replica_is_pending(&n->rep, op->req.sector, op->req.nsect))
 		return false;
+	if (n->rep.applied.index < n->rep.raft.commit)
+		COUNT(reads_beside);
 	op->gate_term = n->gate.term;
 	dop = io_new(n, DISK_READ, op->req.nsect * SECTOR, read_direct_done);
 	dop->ptr = op;

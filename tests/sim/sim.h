@@ -70,7 +70,7 @@ void sim_trace(const char *fmt, ...) __attribute__((format(printf, 1, 2)));
 	X(torn_tails) X(rotten_records) X(corruption_found) X(proven) \
 	X(writes) X(zeroes) X(zeroes_slow) X(reads) X(writes_maybe) X(writes_eio) X(io_timeouts) X(reproposed) \
 	X(reads_overlay) X(reads_lease) X(reads_quorum) X(reads_follower) X(reads_direct) \
-	X(reads_again) X(reads_failed) \
+	X(reads_beside) X(reads_again) X(reads_failed) \
 	X(majorities_well) X(lies) X(doubts) X(hang_seeds) X(hung_disks) X(cut_links) X(disks_stuck) \
 	X(checkpoints) X(map_writes) X(map_vague) X(log_reads) X(applies) X(applies_spared) X(recovered_entries) \
 	X(msg_sent) X(msg_dropped) X(msg_duplicated) X(msg_reordered) X(msg_corrupted) X(msg_stalled) \

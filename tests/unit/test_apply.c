@@ -147,15 +147,20 @@ REPLICA_TEST(batch_crash, "what a later entry covers stays in the log until that
 	check(read_byte(W1, 100) == 3 && read_byte(W1, 8) == 2);
 }
 
-REPLICA_TEST(batch_waits, "entries wait to be applied until no more come, or somebody reads")
+/* A member alone that applies entries when none has come for 50 ms. */
+static void waiting(void)
 {
 	world_make(1, 1);
 	W1->params.apply_wait_ns = 50 * RAFTBLK_NSEC_PER_MSEC;
-	W1->params.apply_hurry_ns = 100 * RAFTBLK_NSEC_PER_MSEC;
 	world_start(W1);
 	lead(W1);
 	check(open_now(W1, &(struct raftblk_open){}) == 0);
-	pass(1000);
+	pass(2000);
+}
+
+REPLICA_TEST(batch_waits, "entries wait to be applied until no more come, even if somebody reads")
+{
+	waiting();
 	write_ok(10, 1, 1);
 	pass(40);
 	write_ok(10, 1, 2);
@@ -164,18 +169,65 @@ REPLICA_TEST(batch_waits, "entries wait to be applied until no more come, or som
 	pass(20);
 	check(W1->count[RAFTBLK_ACT_APPLY] == 1 && W1->data[10 * 512] == 2);
 	write_ok(10, 1, 3);
-	check(W1->data[10 * 512] == 2);
-	check(read_byte(W1, 10) == 3);
-	check(W1->data[10 * 512] == 3);
+	check(read_byte(W1, 10) == 3 && read_byte(W1, 100) == 0);
 	write_ok(10, 1, 4);
-	check(W1->data[10 * 512] == 4);		/* there may be more reads */
-	pass(100);
-	write_ok(10, 1, 5);
-	check(W1->data[10 * 512] == 4);
+	check(W1->data[10 * 512] == 2);
 	/* When memory is short, what waits would be read back from the ring. */
 	raftblk_replica_relieve(&W1->rep, true);
 	write_ok(10, 1, 6);
 	check(W1->data[10 * 512] == 6);
+}
+
+REPLICA_TEST(read_needs_apply, "a read of more pieces than it has room for ends the gathering")
+{
+	struct raftblk_req *req;
+	u32 i;
+
+	waiting();
+	for (i = 0; i < RAFTBLK_READ_SEGMENTS; i++)
+		write_ok(2 * i, 1, 1);
+	check(!W1->count[RAFTBLK_ACT_APPLY]);
+	req = submit(W1, RAFTBLK_REQ_READ, 0, 2 * RAFTBLK_READ_SEGMENTS, 0);
+	ended(req, 0);
+}
+
+static bool goes_past(u64 sector, u32 nsect)
+{
+	struct raftblk_read_gate gate;
+
+	raftblk_replica_gate(&W1->rep, &gate);
+	return raftblk_gate_is_open(&gate, now) &&
+	       !raftblk_replica_is_pending(&W1->rep, sector, nsect);
+}
+
+REPLICA_TEST(read_beside, "only a read of blocks that are not applied needs the worker")
+{
+	waiting();
+	write_ok(15, 2, 1);
+	check(goes_past(0, 8) && goes_past(24, 400));
+	check(!goes_past(7, 2) && !goes_past(23, 1) && !goes_past(0, 400));
+	W1->hold = BIT_ACT(APPLY);
+	pass(60);
+	write_ok(100, 1, 2);
+	check(W1->nr_held == 1 && !goes_past(15, 1) && !goes_past(100, 1));
+	world_complete(W1, 0);
+	check(goes_past(0, 96) && !goes_past(100, 1));
+}
+
+REPLICA_TEST(batch_paced, "while writes come, a batch is written a little faster than they are")
+{
+	u32 i, before, most = 0;
+
+	waiting();
+	for (i = 0; i < 200; i++) {
+		before = W1->count[RAFTBLK_ACT_APPLY];
+		write_ok(i, 1, 1);
+		most = max(most, W1->count[RAFTBLK_ACT_APPLY] - before);
+	}
+	check(raftblk_batch_bytes(&W1->rep) >= 4 * 4096);
+	check(most == 2 && W1->count[RAFTBLK_ACT_APPLY] > 150);
+	pass(60);
+	check(W1->rep.applied.index == W1->rep.log.last);
 }
 
 REPLICA_TEST(relieve_requests, "when only requests wait for memory, entries are applied without a read")

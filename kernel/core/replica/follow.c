@@ -71,10 +71,8 @@ static void track_other(struct raftblk_replica *rep, const struct raftblk_entry 
 	raftblk_stream_shared(rep, rep->writers.shared, rep->followed);
 	if (e->op == RAFTBLK_OP_RESIZE)
 		track_resize(rep, e->sector);
-	if (e->op == RAFTBLK_OP_SECTIONS) {
+	if (e->op == RAFTBLK_OP_SECTIONS)
 		raftblk_feature_committed(rep, e);
-		raftblk_apply_hurry(rep);
-	}
 }
 
 static void track_commit(struct raftblk_replica *rep)
@@ -83,6 +81,8 @@ static void track_commit(struct raftblk_replica *rep)
 
 	while (rep->followed < rep->raft.commit) {
 		e = raftblk_log_entry(&rep->log, rep->followed + 1);
+		if (e)
+			raftblk_apply_committed(rep, e, rep->followed + 1);
 		if (!e)
 			rep->followed++;
 		else if (raftblk_entry_is_data(e))

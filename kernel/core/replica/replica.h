@@ -159,9 +159,9 @@ struct raftblk_action {
  * @slow_zeroes: the device cannot zero by itself, so zeros may have to be written
  * @apply_wait_ns: committed entries are applied when no more have come for this long.  They are
  *	applied at once if there are many, or if somebody waits until they are applied
- * @apply_hurry_ns: for this long after a read, entries are applied at once, because later reads can
- *	go straight to the disk only if everything is applied.  A lack of memory has the same
- *	effect, and so has a member that asks for a list of chunks to catch up
+ * @apply_hurry_ns: for this long, entries are applied at once when memory was short, or a member
+ *	has asked for a list of chunks to catch up
+ * @apply_bytes: no further entry is written to the data area while this many bytes are under way
  * @ckpt_percent: begin a checkpoint when this percentage of the log holds entries after the last
  *	checkpoint, because their space cannot be reused yet
  * @idle_ckpt_ns: also begin a checkpoint this long after the last apply.  Then a restart has little
@@ -189,6 +189,7 @@ struct raftblk_replica_params {
 	u32 backlog_bytes;
 	u64 apply_wait_ns;
 	u64 apply_hurry_ns;
+	u32 apply_bytes;
 	bool slow_zeroes;
 	u32 ckpt_percent;
 	u64 idle_ckpt_ns;
@@ -212,6 +213,7 @@ struct raftblk_replica_params {
 	.backlog_bytes = 16U << 20, \
 	.apply_wait_ns = 200 * RAFTBLK_NSEC_PER_MSEC, \
 	.apply_hurry_ns = RAFTBLK_NSEC_PER_SEC, \
+	.apply_bytes = 2U << 20, \
 	.ckpt_percent = 40, \
 	.idle_ckpt_ns = 500 * RAFTBLK_NSEC_PER_MSEC, \
 	.io_timeout_ns = 0, \
@@ -228,14 +230,14 @@ struct raftblk_replica_params {
  * struct raftblk_read_gate - may a read go to the data area without asking the replica?
  * @term: the term in which this member leads
  * @until: no other leader can have been elected before this time; 0: closed
- * @clean: the data area has exactly what is committed, and nothing runs here that has to know of
- *	each read, such as a repair
+ * @clean: the data area has exactly what is committed, except in the ranges that are pending.  And
+ *	nothing runs here that has to know of each read, such as a repair
  *
  * The worker gets the gate from raftblk_replica_gate(), and publishes a copy for readers.  A read
- * that begins while the gate is open sees every write that completed earlier.  There is no later
- * leader before @until, so this member knows which writes are committed.  It shuts the gate until
- * they are in the data area.  The worker publishes the shut gate before anybody can learn that such
- * a write is complete, see raftblk_action_shows().
+ * that begins while the gate is open, and is not pending, sees every write that completed earlier.
+ * There is no later leader before @until, so this member knows which writes are committed.  Their
+ * ranges are pending until they are in the data area.  The worker publishes that before anybody can
+ * learn that such a write is complete, see raftblk_action_shows().
  */
 struct raftblk_read_gate {
 	u64 term;
@@ -248,6 +250,9 @@ static inline bool raftblk_gate_is_open(const struct raftblk_read_gate *gate, u6
 {
 	return gate->clean && now < gate->until;
 }
+
+/* Might the data area lack a committed write here?  Any context, after a look at the gate. */
+bool raftblk_replica_is_pending(const struct raftblk_replica *rep, u64 sector, u32 nsect);
 
 /*
  * A read began while the gate was open in @term, and has ended.  Is its data valid (rule 5)?
@@ -610,8 +615,8 @@ bool raftblk_replica_next(struct raftblk_replica *rep, u64 now, u32 ready,
 /*
  * Must the worker publish the read gate again before it carries out this action?  Yes if the action
  * lets anybody notice a change.  Yes for APPLY, too: while an entry is being written, the disk may
- * return the new data to one read and the old data to a later one, so the gate must be shut first.
- * The gate may still be open if the write timed out, because then no DONE followed the commit.
+ * return the new data to one read and the old data to a later one, so it must show as pending first.
+ * It may not show yet if the write timed out, because then no DONE followed the commit.
  */
 static inline bool raftblk_action_shows(const struct raftblk_action *a)
 {

@@ -7,8 +7,8 @@
 
 static bool users_wait(const struct raftblk_replica *rep)
 {
-	return !list_empty(&rep->read.waiting) || !list_empty(&rep->write.waiting) ||
-	       rep->queue.nr || raftblk_ckpt_is_wanted(rep) || rep->serve.end ||
+	return rep->read.needs_apply || !list_empty(&rep->write.waiting) || rep->queue.nr ||
+	       raftblk_ckpt_is_wanted(rep) || raftblk_catchup_drains(rep) || rep->serve.end ||
 	       rep->verify.state != RAFTBLK_VERIFY_OFF || raftblk_repair_is_active(rep);
 }
 

@@ -6,10 +6,10 @@
  * The data of a write is copied here, in the submitter's context.
  *
  * A read goes past the worker, straight to the lower device, while it is certain that this member
- * leads and that the data area has everything that is committed.  This is much faster for small
- * reads, because it saves two context switches.  The worker publishes a gate that says whether
- * this is allowed; struct raftblk_read_gate explains why it is safe.  If the read fails, or if this
- * member may no longer lead when it ends, the worker reads again.
+ * leads and that the data area has all committed writes to its blocks.  This is much faster for
+ * small reads, because it saves two context switches.  The worker publishes a gate that says
+ * whether this is allowed; struct raftblk_read_gate explains why it is safe.  If the read fails, or
+ * if this member may no longer lead when it ends, the worker reads again.
  */
 #include <linux/bio.h>
 #include <linux/sched.h>
@@ -173,6 +173,7 @@ static bool direct_read(struct raftblk_blk_req *br)
 	br->unsettled = atomic_read_acquire(&vol->unsettled);
 	raftblk_volume_gate(vol, &gate);
 	if (!raftblk_gate_is_open(&gate, raftblk_now()) ||
+	    raftblk_replica_is_pending(&vol->replica, br->req.sector, br->req.nsect) ||
 	    !raftblk_lower_remap_read(vol, &br->clone))
 		return false;
 	br->gate_term = gate.term;

@@ -28,6 +28,8 @@ void raftblk_apply_restart(struct raftblk_replica *rep, const struct raftblk_sna
 	rep->apply.nr_batch = 0;
 	rep->apply.begun = 0;
 	rep->apply.settled_bytes = 0;
+	rep->apply.urgent = 0;
+	raftblk_pending_applied(&rep->apply.pending, ~0ULL);
 }
 
 /* This is done only when the snapshot is needed, because each write changes the table. */
@@ -54,6 +56,7 @@ static void applied_advance(struct raftblk_replica *rep)
 		e = raftblk_log_entry(&rep->log, rep->applied.index + 1);
 		err = applied_pass(rep, e);
 	}
+	raftblk_pending_applied(&rep->apply.pending, rep->applied.index);
 	rep->applied.owner = rep->apply.writers.owner;
 	if (err)
 		raftblk_replica_fault(rep, err);
@@ -133,55 +136,9 @@ static bool apply_own(struct raftblk_replica *rep, const struct raftblk_entry *e
 
 /* ---- batches ---- */
 
-/* Return how many bytes gather before a batch begins, if nobody waits for them to be applied. */
-static u64 batch_bytes(const struct raftblk_replica *rep)
-{
-	u64 memory = min(rep->params.cache_bytes, rep->params.backlog_bytes) / 2;
-
-	/* Fill only part of the ring, because entries cannot leave it before they are applied. */
-	return min(memory, rep->log.ring_sectors * 512 / 8);
-}
-
 static bool batch_is_under_way(const struct raftblk_apply *ap)
 {
 	return ap->begun < ap->nr_batch || ap->nr;
-}
-
-/*
- * Does somebody wait for entries to be applied, or will somebody do so soon?  For example, a read
- * can go straight to the disk only when everything is applied.
- */
-static bool apply_is_awaited(const struct raftblk_replica *rep)
-{
-	return raftblk_replica_is_witness(rep) || rep->raft.incomplete ||
-	       rep->apply.next <= rep->track.replay_end ||
-	       rep->now < rep->apply.hurry_until || rep->apply.users->wait(rep);
-}
-
-/*
- * Should a batch begin now?  Entries gather until there are many, until no more come, or until
- * somebody waits for them to be applied.  If a block is written several times meanwhile, only its
- * newest data goes to the data area.
- */
-static bool apply_is_due(struct raftblk_replica *rep)
-{
-	struct raftblk_apply *ap = &rep->apply;
-	u64 limit = raftblk_apply_limit(rep);
-
-	if (ap->limit != limit) {
-		ap->limit = limit;
-		ap->wait_until = rep->now + rep->params.apply_wait_ns;
-	}
-	if (ap->next > limit)
-		return false;
-	return rep->track.unapplied_bytes >= batch_bytes(rep) ||
-	       limit - ap->next >= min(RAFTBLK_APPLY_BATCH, rep->log.max_entries / 8) ||
-	       apply_is_awaited(rep) || raftblk_due(rep, ap->wait_until);
-}
-
-void raftblk_apply_hurry(struct raftblk_replica *rep)
-{
-	rep->apply.hurry_until = rep->now + rep->params.apply_hurry_ns;
 }
 
 u64 raftblk_apply_left(const struct raftblk_replica *rep)
@@ -236,7 +193,7 @@ static void batch_gather(struct raftblk_replica *rep)
 	struct raftblk_entry *e;
 
 	while (ap->next <= ap->limit && ap->nr_batch < RAFTBLK_APPLY_BATCH &&
-	       (!ap->nr_batch || ap->settled_bytes < batch_bytes(rep))) {
+	       (!ap->nr_batch || ap->settled_bytes < raftblk_batch_bytes(rep))) {
 		e = raftblk_log_entry(&rep->log, ap->next);
 		if (!e)
 			return;
@@ -266,6 +223,9 @@ static void batch_begin(struct raftblk_replica *rep)
 	struct raftblk_entry *e;
 	u32 i;
 
+	ap->credit = 0;
+	ap->slice = 0;
+	raftblk_pending_turn(&ap->pending);
 	batch_gather(rep);
 	ap->nr_batch = raftblk_batch_choose(ap->batch, ap->nr_batch, &ap->overlap);
 	for (i = 0; i < ap->nr_batch; i++) {
@@ -292,7 +252,7 @@ static void batch_end(struct raftblk_replica *rep)
 	ap->begun = 0;
 	ap->settled_bytes = 0;
 	applied_advance(rep);
-	raftblk_zeroes_ended(rep, batch_bytes(rep) / 2);
+	raftblk_zeroes_ended(rep, raftblk_batch_bytes(rep) / 2);
 }
 
 /*
@@ -319,13 +279,15 @@ bool raftblk_replica_apply_next(struct raftblk_replica *rep, struct raftblk_acti
 	struct raftblk_apply *ap = &rep->apply;
 	const struct raftblk_entry *e;
 
-	if (!batch_is_under_way(ap) && !raftblk_catchup_drains(rep) && apply_is_due(rep))
+	raftblk_due_follow(rep);
+	if (!batch_is_under_way(ap) && !raftblk_catchup_drains(rep) && raftblk_batch_is_due(rep))
 		batch_begin(rep);
 	if (ap->begun == ap->nr_batch || ap->nr == RAFTBLK_APPLY_DEPTH)
 		return false;
 	e = batch_entry(rep, ap->begun);
-	if (apply_waits(rep, e))
+	if (apply_waits(rep, e) || !raftblk_entry_has_turn(rep, e))
 		return false;
+	ap->writing_bytes += e->bytes;
 	a->type = RAFTBLK_ACT_APPLY;
 	a->index = ap->first + ap->batch[ap->begun++].nr;
 	a->entry = *e;
@@ -345,6 +307,7 @@ void raftblk_replica_applied(struct raftblk_replica *rep, u64 now, u64 index, in
 	if (i == ap->nr)
 		return;
 	ap->index[i] = ap->index[--ap->nr];
+	ap->writing_bytes -= e->bytes;
 	/*
 	 * This member is being stopped, so the write may have been aborted halfway.  Then the entry
 	 * does not count as applied, and is applied again after the next start.

@@ -10,12 +10,30 @@ void raftblk_apply_init(struct raftblk_replica *rep, const struct raftblk_apply_
 void raftblk_apply_restart(struct raftblk_replica *rep, const struct raftblk_snapshot *at);
 u64 raftblk_apply_limit(const struct raftblk_replica *rep);
 bool raftblk_replica_apply_next(struct raftblk_replica *rep, struct raftblk_action *a);
-/* For the next params.apply_hurry_ns, apply entries at once. */
 /* Bring the sections of rep->applied up to date. */
 void raftblk_apply_seal(struct raftblk_replica *rep);
-void raftblk_apply_hurry(struct raftblk_replica *rep);
 /* Bytes that must still be written to the data area to apply all entries of the log. */
 u64 raftblk_apply_left(const struct raftblk_replica *rep);
+
+/* due.c */
+/* Entry @e has just become committed. */
+void raftblk_apply_committed(struct raftblk_replica *rep, const struct raftblk_entry *e, u64 index);
+/* For the next params.apply_hurry_ns, apply entries at once. */
+void raftblk_apply_hurry(struct raftblk_replica *rep);
+/* How many bytes gather before a batch begins, if nobody waits for them to be applied. */
+u64 raftblk_batch_bytes(const struct raftblk_replica *rep);
+/* Note how far entries may be applied.  Call this before the next two. */
+void raftblk_due_follow(struct raftblk_replica *rep);
+bool raftblk_batch_is_due(struct raftblk_replica *rep);
+/* May @e, the next entry of the batch, be written now?  If so, it has to be. */
+bool raftblk_entry_has_turn(struct raftblk_replica *rep, const struct raftblk_entry *e);
+
+/* pending.c */
+void raftblk_pending_add(struct raftblk_pending *p, const struct raftblk_entry *e, u64 index);
+/* A batch begins.  Later entries go into the other half, if that is empty. */
+void raftblk_pending_turn(struct raftblk_pending *p);
+/* All entries up to @index are applied. */
+void raftblk_pending_applied(struct raftblk_pending *p, u64 index);
 
 /* batch.c */
 u32 raftblk_batch_choose(struct raftblk_batch_item *item, u32 nr, bool *overlap);

@@ -36,6 +36,21 @@ struct raftblk_batch_item {
 	u32 nr;
 };
 
+#define RAFTBLK_PENDING_WORDS	512
+
+/**
+ * struct raftblk_pending - the blocks of the committed entries that are not applied, and some more
+ * @bit: two halves, each with a bit for a block of 4 KiB.  Blocks share a bit if they are a
+ *	multiple of 128 MiB apart
+ * @last: the newest entry of each half; 0: it is empty.  When that is applied, the half is cleared
+ * @young: the half that gets new entries
+ */
+struct raftblk_pending {
+	u64 bit[2][RAFTBLK_PENDING_WORDS];
+	u64 last[2];
+	u32 young;
+};
+
 /**
  * struct raftblk_apply - entries on their way to the data area, batch by batch
  * @next: all entries before this one are applied, or in the batch
@@ -47,8 +62,12 @@ struct raftblk_batch_item {
  * @limit: entries up to here may be applied
  * @wait_until: at this time, apply entries even if there are only a few
  * @hurry_until: until this time, apply entries at once
- * @index: indices of the entries that are being written, @nr of them
+ * @urgent: the same until this entry is applied
+ * @credit: bytes that the batch may write, because new entries have been committed
+ * @slice: bytes that were taken from @credit, and are not spent yet
+ * @index: indices of the entries that are being written, @nr of them, with @writing_bytes
  * @ended_at: when entries last became applied
+ * @pending: may be read on any processor
  * @writers: the table of writers as of the last applied entry
  */
 struct raftblk_apply {
@@ -63,9 +82,14 @@ struct raftblk_apply {
 	u64 limit;
 	u64 wait_until;
 	u64 hurry_until;
+	u64 urgent;
+	u64 credit;
+	s64 slice;
 	u64 index[RAFTBLK_APPLY_DEPTH];
 	u32 nr;
+	u32 writing_bytes;
 	u64 ended_at;
+	struct raftblk_pending pending;
 	struct raftblk_writers writers;
 };
 

@@ -213,7 +213,6 @@ void raftblk_disk_ended(struct raftblk_replica *rep, u64 now, enum raftblk_actio
 /* Does one kind of write hang, although other operations may end? */
 bool raftblk_disk_part_hangs(const struct raftblk_replica *rep);
 void raftblk_disk_step(struct raftblk_replica *rep);
-bool raftblk_disk_direct(struct raftblk_replica *rep, u64 now, u32 busy, u64 ended);
 
 /* feature.c */
 void raftblk_feature_init(struct raftblk_replica *rep);

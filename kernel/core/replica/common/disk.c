@@ -101,11 +101,9 @@ bool raftblk_disk_part_hangs(const struct raftblk_replica *rep)
 	return rep->now >= due && rep->now - due >= RAFTBLK_DISK_PATIENCE(rep);
 }
 
-/* See raftblk_replica_direct_reads().  Return true if there were such reads since the last call. */
-bool raftblk_disk_direct(struct raftblk_replica *rep, u64 now, u32 busy, u64 ended)
+void raftblk_replica_direct_reads(struct raftblk_replica *rep, u64 now, u32 busy, u64 ended)
 {
 	struct raftblk_disk_watch *w = &rep->disk.direct;
-	bool used = busy || ended != rep->disk.direct_ended;
 
 	if (!w->busy || busy < w->busy || ended != rep->disk.direct_ended)
 		w->moved_at = now;
@@ -113,7 +111,6 @@ bool raftblk_disk_direct(struct raftblk_replica *rep, u64 now, u32 busy, u64 end
 		raftblk_replica_wake(rep, now);
 	w->busy = busy;
 	rep->disk.direct_ended = ended;
-	return used;
 }
 
 void raftblk_replica_disk_moves(struct raftblk_replica *rep, u64 now)

@@ -204,6 +204,7 @@ struct raftblk_writes {
  * @planned: reads that are ready to be handed to the worker
  * @reading: reads in state READING
  * @remote: the leader reads for this member
+ * @needs_apply: a read cannot get its data before more entries are applied
  * @room: how many more reads may go to @planned now
  * @blind_since: 0, or since when reads cannot be answered, because there is no leader or no
  *	copy
@@ -217,6 +218,7 @@ struct raftblk_reads {
 	struct list_head planned;
 	struct list_head reading;
 	bool remote;
+	bool needs_apply;
 	u32 room;
 	u64 blind_since;
 	u64 asked;

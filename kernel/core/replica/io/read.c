@@ -83,6 +83,9 @@ static bool read_overlay(struct raftblk_replica *rep, struct raftblk_req *req)
 	 */
 	if (!req->index)
 		req->index = rep->raft.commit;
+	if (rep->followed >= req->index &&
+	    !raftblk_replica_is_pending(rep, req->sector, req->nsect))
+		return true;
 	/*
 	 * Begin with the newest entry, because the read has to return the newest data.  Include
 	 * entries that are being applied, because the device may not have their data yet.
@@ -133,6 +136,7 @@ static void read_plan(struct raftblk_replica *rep, struct raftblk_req *req)
 	};
 	if (!read_overlay(rep, req)) {
 		req->nr_segments = 0;	/* no references were taken yet */
+		rep->read.needs_apply = true;
 		return;
 	}
 	for (i = 0; i < req->nr_segments; i++)
@@ -275,6 +279,7 @@ void raftblk_replica_reads_step(struct raftblk_replica *rep)
 	struct raftblk_req *req, *n;
 	u64 fresh = 0;
 
+	rep->read.needs_apply = false;
 	if (!leads && rep->served.nr)
 		raftblk_served_drop(rep);
 	if ((!leads || rep->read.remote) && reads_are_remote(rep))
@@ -402,14 +407,9 @@ void raftblk_replica_gate(const struct raftblk_replica *rep, struct raftblk_read
 	gate->until = raft_lease_until(r, rep->now);
 	if (rep->writers.shared && gate->until)
 		gate->until = min(gate->until, open_entries_ignored_until(rep));
-	gate->clean = gate->until && rep->applied.index >= r->commit && !gate_is_watched(rep) &&
+	gate->clean = gate->until && rep->followed >= r->commit &&
+		      rep->applied.volume_sectors == rep->size && !gate_is_watched(rep) &&
 		      !raftblk_lost_is_stale(rep);
-}
-
-void raftblk_replica_direct_reads(struct raftblk_replica *rep, u64 now, u32 busy, u64 ended)
-{
-	if (raftblk_disk_direct(rep, now, busy, ended))
-		raftblk_apply_hurry(rep);
 }
 
 /* ---- asking for the commit index ---- */

@@ -116,7 +116,6 @@ void raftblk_receive_get(struct raftblk_replica *rep, u32 slot, struct raftblk_m
 	};
 	rep->ops.get(place->data);
 	list_add_tail(&place->req.link, &rep->read.waiting);
-	raftblk_apply_hurry(rep);
 }
 
 /*

@@ -120,8 +120,6 @@ void raftblk_replica_submit(struct raftblk_replica *rep, u64 now, struct raftblk
 	req->tries = 0;
 	req->nr_segments = 0;
 	list_add_tail(&req->link, read ? &rep->read.waiting : &rep->write.waiting);
-	if (read)
-		raftblk_apply_hurry(rep);
 	err = req_check(rep, req);
 	if (err)
 		raftblk_req_end(rep, req, err);

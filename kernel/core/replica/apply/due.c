@@ -1,0 +1,99 @@
+// SPDX-License-Identifier: GPL-2.0
+/*
+ * When a batch begins, and how fast it is written.
+ *
+ * Entries gather, so that a block that is written several times goes to the data area once.  But
+ * if a whole batch went to the disk at once, the log and all reads would wait behind it.  So while
+ * new entries come, a batch is written only a quarter faster than the next one gathers.
+ */
+#include "apply.h"
+
+/* The credit is spent in slices of this part of a batch, so that neighbours still merge. */
+#define SLICES		128
+
+u64 raftblk_batch_bytes(const struct raftblk_replica *rep)
+{
+	u64 memory = min(rep->params.cache_bytes, rep->params.backlog_bytes) / 2;
+
+	/* Fill only part of the ring, because entries cannot leave it before they are applied. */
+	return min(memory, rep->log.ring_sectors * 512 / 8);
+}
+
+/* Have enough entries gathered for @nr batches, including the one that is under way? */
+static bool is_full(const struct raftblk_replica *rep, u32 nr)
+{
+	const struct raftblk_apply *ap = &rep->apply;
+
+	return rep->track.unapplied_bytes >= nr * raftblk_batch_bytes(rep) ||
+	       ap->limit >= ap->next + min(RAFTBLK_APPLY_BATCH, rep->log.max_entries / 8);
+}
+
+/* Does somebody wait for entries to be applied, or will somebody do so soon? */
+static bool is_awaited(const struct raftblk_replica *rep)
+{
+	return raftblk_replica_is_witness(rep) || rep->raft.incomplete ||
+	       rep->applied.index < max(rep->track.replay_end, rep->apply.urgent) ||
+	       rep->now < rep->apply.hurry_until || rep->apply.users->wait(rep);
+}
+
+void raftblk_apply_hurry(struct raftblk_replica *rep)
+{
+	rep->apply.hurry_until = rep->now + rep->params.apply_hurry_ns;
+}
+
+void raftblk_apply_committed(struct raftblk_replica *rep, const struct raftblk_entry *e, u64 index)
+{
+	struct raftblk_apply *ap = &rep->apply;
+
+	if (raftblk_replica_is_witness(rep))
+		return;
+	if (raftblk_entry_is_data(e)) {
+		raftblk_pending_add(&ap->pending, e, index);
+		ap->credit += raftblk_apply_bytes(rep, e) * 5 / 4;
+	} else if (e->op == RAFTBLK_OP_CONFIG || e->op == RAFTBLK_OP_RESIZE ||
+		   e->op == RAFTBLK_OP_SECTIONS) {
+		ap->urgent = index;
+	}
+}
+
+void raftblk_due_follow(struct raftblk_replica *rep)
+{
+	struct raftblk_apply *ap = &rep->apply;
+	u64 limit = raftblk_apply_limit(rep);
+
+	if (ap->limit == limit)
+		return;
+	ap->limit = limit;
+	ap->wait_until = rep->now + rep->params.apply_wait_ns;
+}
+
+bool raftblk_batch_is_due(struct raftblk_replica *rep)
+{
+	struct raftblk_apply *ap = &rep->apply;
+
+	return ap->next <= ap->limit &&
+	       (is_full(rep, 1) || is_awaited(rep) || raftblk_due(rep, ap->wait_until));
+}
+
+/* A batch that zeroes is not paced, because its time shows how fast the device is (zeroes.c). */
+static bool is_paced(struct raftblk_replica *rep)
+{
+	return !rep->zeroes.work[0] && !rep->zeroes.work[1] && !is_full(rep, 2) &&
+	       !is_awaited(rep) && !raftblk_due(rep, rep->apply.wait_until);
+}
+
+bool raftblk_entry_has_turn(struct raftblk_replica *rep, const struct raftblk_entry *e)
+{
+	struct raftblk_apply *ap = &rep->apply;
+
+	if (ap->writing_bytes >= rep->params.apply_bytes)
+		return false;
+	if (ap->slice <= 0 && ap->credit > raftblk_batch_bytes(rep) / SLICES) {
+		ap->slice += ap->credit;
+		ap->credit = 0;
+	}
+	if (ap->slice <= 0)
+		return !is_paced(rep);
+	ap->slice -= raftblk_apply_bytes(rep, e);
+	return true;
+}
