@@ -56,6 +56,7 @@ enum opt_id {
 	OPT_SHARDS,
 	OPT_COPIES,
 	OPT_DRAIN,
+	OPT_LARGE_WRITES,
 	OPT_MAX
 };
 
@@ -83,6 +84,9 @@ struct opt {
 #define OPT_DEF_LOG_DEVICE \
 	{ OPT_LOG_DEVICE, "log-device", "DEV", \
 	  "keep the log on this device, for example a fast small one", false }
+#define OPT_DEF_LARGE_WRITES \
+	{ OPT_LARGE_WRITES, "large-writes", "once|twice", \
+	  "how often large writes go to DEV; by default once on an SSD of 8 GiB or more", false }
 #define OPT_DEF_ASSUME_ZERO \
 	{ OPT_ASSUME_ZERO, "assume-zero", NULL, \
 	  "do not zero the data area; only for a device that already reads as zeros", false }

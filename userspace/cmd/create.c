@@ -19,6 +19,7 @@
 #include "../module/features.h"
 #include "../module/nl.h"
 #include "args.h"
+#include "large_writes.h"
 #include "new_member.h"
 #include "new_shards.h"
 #include "parse.h"
@@ -141,10 +142,10 @@ static int up_or_erase(struct nl *nl, const struct args *a, u32 *minor)
 }
 
 static int create_format(struct device *dev, const struct args *a, struct raftblk_super *s,
-			 const struct layout_request *req)
+			 struct layout_request *req)
 {
 	struct raftblk_config config;
-	int ret = format_layout(dev, req, s);
+	int ret = large_writes_choose(a, dev, s, req) ?: format_layout(dev, req, s);
 
 	if (ret)
 		return ret;
@@ -200,7 +201,7 @@ static int run_create(const struct args *a)
 	struct device dev;
 	struct nl nl;
 	const char *why = name_problem(a->pos[0]);
-	int ret = check_device_or_group(a);
+	int ret = check_device_or_group(a) ?: large_writes_check(a);
 
 	if (ret)
 		return ret;
@@ -268,6 +269,7 @@ static const struct opt create_opts[] = {
 	{ OPT_LOG_SIZE, "log-size", "SIZE",
 	  "size of the log; by default a sixteenth of DEV, 16 to 512 MiB, or what --size leaves", false },
 	OPT_DEF_LOG_DEVICE,
+	OPT_DEF_LARGE_WRITES,
 	{ OPT_VG, "vg", "VG", "instead of DEV: make a volume with shards, in this LVM volume group", false },
 	{ OPT_SHARDS, "shards", "N", "with --vg: number of shards, 1 to 64; it cannot be changed", false },
 	{ OPT_COPIES, "copies", "N", "with --vg: copies of each shard; 3 by default", false },

@@ -24,6 +24,7 @@
 #include "../shard/lvm_run.h"
 #include "args.h"
 #include "given_token.h"
+#include "large_writes.h"
 #include "new_member.h"
 #include "new_shards.h"
 #include "parse.h"
@@ -86,7 +87,7 @@ static void take_kind(const struct raftblk_config *config, struct join *join)
 
 /* Make a superblock from the cluster's answer, if the device is large enough. */
 static int take_answer(const struct raftblk_wire_join_resp *r, const struct device *dev,
-		       struct join *join, struct raftblk_super *s,
+		       const struct args *a, struct join *join, struct raftblk_super *s,
 		       const struct raftblk_config *config)
 {
 	struct layout_request req;
@@ -96,7 +97,7 @@ static int take_answer(const struct raftblk_wire_join_resp *r, const struct devi
 	req.witness = join->witness;
 	memcpy(s->name, r->name, sizeof(s->name));
 	s->node_id = le32_to_cpu(r->node_id);
-	return format_layout(dev, &req, s);
+	return large_writes_choose(a, dev, s, &req) ?: format_layout(dev, &req, s);
 }
 
 static int join_up(struct nl *nl, const char *path, const struct raftblk_super *s)
@@ -117,14 +118,14 @@ static int join_up(struct nl *nl, const char *path, const struct raftblk_super *
 	return EXIT_OK;
 }
 
-static int join_ask(const struct device *dev, struct join *join, bool look,
+static int join_ask(const struct device *dev, const struct args *a, struct join *join, bool look,
 		    struct raftblk_super *s, struct raftblk_config *config)
 {
 	struct raftblk_wire_join_resp answer;
 	int ret = ask_join(join, s, look, &answer, config);
 
 	s->incompat |= join->needs;
-	return ret ? ret : take_answer(&answer, dev, join, s, config);
+	return ret ? ret : take_answer(&answer, dev, a, join, s, config);
 }
 
 /* The cluster has added this member, but it could not be set up. */
@@ -189,7 +190,7 @@ static int join_device(struct device *dev, const struct args *a, struct join *jo
 	join->offers = features_of_module();
 	random_uuid(s->incarnation);
 	home_here(dev->path, &s->home);
-	ret = join_ask(dev, join, true, s, &config);
+	ret = join_ask(dev, a, join, true, s, &config);
 	if (!ret && s->shards && !a->opt[OPT_VG])
 		ret = fail(EXIT_ERROR, "volume '%s' has shards, which are kept on logical volumes; give "
 			   "--vg VG instead of a device", s->name);
@@ -203,7 +204,7 @@ static int join_device(struct device *dev, const struct args *a, struct join *jo
 		return ret;
 	start = s->data_start;
 	sectors = s->data_sectors;
-	ret = join_ask(dev, join, false, s, &config);
+	ret = join_ask(dev, a, join, false, s, &config);
 	/* The volume has grown meanwhile. */
 	if (!ret && (s->data_start != start || s->data_sectors != sectors))
 		ret = format_device(dev, s, a->opt[OPT_ASSUME_ZERO]);
@@ -396,7 +397,7 @@ static int run_join(const struct args *a)
 {
 	struct raftblk_super s = { 0 };
 	struct join join = { 0 };
-	int ret = check_device_or_group(a) ?: join_args_hidden(a, &join, &s);
+	int ret = check_device_or_group(a) ?: large_writes_check(a) ?: join_args_hidden(a, &join, &s);
 
 	if (!ret)
 		ret = (a->opt[OPT_VG] ? join_with_group : join_with_device)(a, &join, &s);
@@ -415,6 +416,7 @@ static const struct opt join_opts[] = {
 	OPT_DEF_TOKEN,
 	OPT_DEF_TOKEN_FILE,
 	OPT_DEF_LOG_DEVICE,
+	OPT_DEF_LARGE_WRITES,
 	{ OPT_VG, "vg", "VG", "instead of DEV, for a volume with shards: an LVM volume group", false },
 	OPT_DEF_FORCE_DATA,
 	OPT_DEF_YES,

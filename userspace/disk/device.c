@@ -46,6 +46,7 @@ static int open_error(const char *path, const struct stat *st)
 static int block_geometry(struct device *dev)
 {
 	unsigned int physical = 512;
+	unsigned short rotates;
 	int logical = 512;
 
 	if (ioctl(dev->fd, BLKGETSIZE64, &dev->bytes) ||
@@ -54,6 +55,7 @@ static int block_geometry(struct device *dev)
 			    "device", dev->path);
 	dev->physical = physical;
 	dev->logical = logical;
+	dev->rotates = ioctl(dev->fd, BLKROTATIONAL, &rotates) || rotates;
 	/* The cache may hold older data than the module has written to the device. */
 	ioctl(dev->fd, BLKFLSBUF, 0);
 	return EXIT_OK;

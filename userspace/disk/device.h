@@ -10,6 +10,7 @@
  * @bytes: its size
  * @physical: physical block size
  * @logical: size of a sector, the smallest unit to read or write
+ * @rotates: the kernel takes it for a disk that has to seek
  * @log: the device that the member's log is on; NULL: this one, or it was not opened
  */
 struct device {
@@ -18,6 +19,7 @@ struct device {
 	u64 bytes;
 	u32 physical;
 	u32 logical;
+	bool rotates;
 	struct device *log;
 };
 

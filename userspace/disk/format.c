@@ -49,9 +49,12 @@ int format_device(const struct device *dev, const struct raftblk_super *s, bool 
 		err = clear_ends(dev, tail);
 	/*
 	 * The ring needs no zeroing, because records from an earlier use have another UUID.
-	 * The same is true for blocks of the map, but there a block that is neither zero
-	 * nor valid would count as torn.
+	 * The same is true for blocks of the version map, but there a block that is neither zero
+	 * nor valid would count as torn.  A spare slot is only read where it was written.
 	 */
+	if (!err && raftblk_super_writes_once(s))
+		err = device_zero(dev, s->once.places_start * 512,
+				  (s->once.spare_start - s->once.places_start) * 512, NULL);
 	if (!err && s->vmap_start)
 		err = device_zero(dev, s->vmap_start * 512, (s->data_start - s->vmap_start) * 512,
 				  NULL);

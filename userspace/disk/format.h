@@ -11,7 +11,7 @@
  * @assume_zero: the data area already reads as zeros
  *
  * Afterwards there is no valid raftblk superblock and no other signature on the device, and
- * the version map is blank, even with @assume_zero.
+ * the version map and the place map are blank, even with @assume_zero.
  */
 int format_device(const struct device *dev, const struct raftblk_super *s, bool assume_zero);
 

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0
 #include <string.h>
 
+#include "../../kernel/core/format/places.h"
 #include "../../kernel/core/format/vmap.h"
 #include "../lib/error.h"
 #include "../lib/random.h"
@@ -17,6 +18,7 @@
 #define GROW_FACTOR	16	/* how many times its size a volume can grow, at least */
 #define HISTORY_SHARE	2048	/* of the volume */
 #define HISTORY_MAX	(64 * MIB)
+#define ONCE_DEVICE_MIN	(8192 * MIB)	/* the spare slots are a small part of this */
 
 /*
  * Uncommitted data may take up to a quarter of this log, so that a log of half its size is
@@ -65,6 +67,21 @@ static u64 full_map_bytes(u64 volume, u32 extent)
 {
 	return map_bytes(volume, extent, GROW_FACTOR) +
 	       round_down(min(volume / HISTORY_SHARE, HISTORY_MAX), MIB);
+}
+
+/* The place map cannot be moved either.  Return the first sector after the spare slots. */
+static u64 lay_out_slots(struct raftblk_super *s, u64 start, u64 volume)
+{
+	return raftblk_places_lay_out(s, start, volume / 512 * GROW_FACTOR, RAFTBLK_UNIT_SECTORS,
+				      RAFTBLK_SPARE_SLOTS);
+}
+
+/* Size of the place map and the spare slots, in whole MiB. */
+static u64 slots_bytes(u64 volume)
+{
+	struct raftblk_super s = { 0 };
+
+	return lay_out_slots(&s, 0, volume) * 512;
 }
 
 u64 layout_bytes(const struct layout_request *req)
@@ -116,9 +133,11 @@ int format_check_least(const struct device *dev, bool witness)
 
 /**
  * struct layout - sizes of the areas in bytes; 0: not decided yet
+ * @slots: place map and spare slots; 0 for a member that writes twice
  */
 struct layout {
 	u64 ring;
+	u64 slots;
 	u64 map;
 	u64 volume;
 	u32 extent;
@@ -164,6 +183,15 @@ static u64 tail_bytes(const struct layout_request *req)
 	return req->volume ? 0 : RAFTBLK_TAIL_SECTORS * 512;
 }
 
+static int refuse_slots(const struct device *dev, u64 slots, u64 need)
+{
+	char room[16], more[16];
+
+	return fail(EXIT_ERROR, "%s is too small for --large-writes once, which takes %s of it; leave "
+		    "that out, or use a device that is at least %s larger", dev->path,
+		    format_size(slots, room), format_size(round_up(need - dev->bytes, MIB), more));
+}
+
 static int choose_ring(const struct device *dev, const struct layout_request *req,
 		       struct layout *l)
 {
@@ -185,6 +213,9 @@ static int choose_ring(const struct device *dev, const struct layout_request *re
 	others = dev->log ? HEAD_BYTES : rest;
 	if (log->bytes < others + smallest)
 		return refuse_small(log, others + smallest);
+	others += l->slots;
+	if (log->bytes < others + smallest)
+		return refuse_slots(dev, l->slots, others + smallest);
 	l->ring = req->ring ? req->ring : default_ring(dev->bytes - HEAD_BYTES);
 	/* A requested volume size takes precedence over the log. */
 	l->ring = round_down(min(l->ring, log->bytes - others), MIB);
@@ -193,13 +224,13 @@ static int choose_ring(const struct device *dev, const struct layout_request *re
 }
 
 /*
- * Volume and map share the space that header and ring leave; use all of it unless a size
+ * Volume and map share the space that header, ring and slots leave; use all of it unless a size
  * was given.
  */
 static void choose_volume(const struct device *dev, const struct layout_request *req,
 			  struct layout *l)
 {
-	u64 room = dev->bytes - HEAD_BYTES - tail_bytes(req) - (dev->log ? 0 : l->ring);
+	u64 room = dev->bytes - HEAD_BYTES - tail_bytes(req) - (dev->log ? 0 : l->ring) - l->slots;
 
 	l->volume = req->volume ? req->volume : round_down(room, MIB);
 	l->extent = req->extent ? req->extent : default_extent(l->volume);
@@ -236,6 +267,26 @@ static int choose_witness(const struct device *dev, const struct layout_request 
 	return EXIT_OK;
 }
 
+static int choose_areas(const struct device *dev, const struct layout_request *req,
+			struct layout *l)
+{
+	int ret = choose_ring(dev, req, l);
+
+	if (!ret)
+		choose_volume(dev, req, l);
+	return ret;
+}
+
+/* @l: the layout without slots.  They come out of what it leaves, or of a volume of open size. */
+static bool slots_come_cheap(const struct device *dev, const struct layout_request *req,
+			     const struct layout *l)
+{
+	u64 left = dev->bytes - HEAD_BYTES - l->ring - l->map - req->volume;
+	u64 keep = req->volume ? RAFTBLK_TAIL_SECTORS * 512 : dev->bytes / 2;
+
+	return dev->bytes >= ONCE_DEVICE_MIN && left >= slots_bytes(l->volume) + keep;
+}
+
 static int choose_layout(const struct device *dev, const struct layout_request *req,
 			 struct layout *l)
 {
@@ -245,10 +296,14 @@ static int choose_layout(const struct device *dev, const struct layout_request *
 		return ret;
 	if (req->witness)
 		return choose_witness(dev, req, l);
-	ret = choose_ring(dev, req, l);
+	ret = choose_areas(dev, req, l);
+	if (!ret && (req->large == LARGE_ONCE ||
+		     (req->large == LARGE_ONCE_IF_ROOM && slots_come_cheap(dev, req, l)))) {
+		l->slots = slots_bytes(l->volume);
+		ret = choose_areas(dev, req, l);
+	}
 	if (ret)
 		return ret;
-	choose_volume(dev, req, l);
 	/* A volume that has grown may have more extents than a new one, and needs members, too. */
 	return req->ring_is_hint ? EXIT_OK : check_extent(l);
 }
@@ -276,6 +331,10 @@ int format_layout(const struct device *dev, const struct layout_request *req,
 	s->ring_start = RAFTBLK_RING_START;
 	s->ring_sectors = l.ring / 512;
 	after = RAFTBLK_RING_START + (dev->log ? 0 : s->ring_sectors);
+	s->incompat &= ~RAFTBLK_WRITES_ONCE;
+	s->once = (struct raftblk_slot_layout){ 0 };
+	if (l.slots)
+		after = lay_out_slots(s, after, l.volume);
 	s->vmap_start = req->witness ? 0 : after;
 	s->data_start = after + l.map / 512;
 	s->data_sectors = req->witness ? 0 : l.volume / 512;

@@ -15,6 +15,13 @@
 #define FORMAT_EXTENT_MAX	(1U << 30)
 #define FORMAT_EXTENTS_MAX	(8U << 20)	/* 64 MiB of memory for their versions */
 
+/* How often a member writes large payloads to its disk.  Only once takes room for spare slots. */
+enum large_writes {
+	LARGE_TWICE,
+	LARGE_ONCE,		/* the log shrinks if need be, unless its size was given */
+	LARGE_ONCE_IF_ROOM,	/* if the device is large, and no other area has to shrink */
+};
+
 /**
  * struct layout_request - requested sizes; 0: choose one that fits
  * @volume: size of the volume in bytes
@@ -24,6 +31,7 @@
  * @block_size: 512 or 4096
  * @extent: size of an extent in bytes
  * @witness: the member has no data area; the other sizes describe the volume
+ * @large: only LARGE_TWICE for a witness, a shard or a member with a log device
  */
 struct layout_request {
 	u64 volume;
@@ -33,12 +41,13 @@ struct layout_request {
 	u32 block_size;
 	u32 extent;
 	bool witness;
+	enum large_writes large;
 };
 
 /**
  * format_layout() - decide where everything goes on the device
  * @s: receives the geometry, and the name of the log device if there is one (@dev->log);
- *	nothing else is changed
+ *	nothing else is changed but RAFTBLK_WRITES_ONCE
  *
  * The data area is exactly as large as the volume.  Everything in it is zeroed, so no
  * member can ever show old data where nothing was written.  It begins at a whole MiB, after
