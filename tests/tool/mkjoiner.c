@@ -5,6 +5,7 @@
  *
  * usage: mkjoiner DEV LOG		a witness.  LOG: size of the volume's log, as in 64M
  *	  mkjoiner DEV LOG LEAST	a member with data.  LEAST: what its log has to have
+ *	  mkjoiner DEV LOG LEAST once|auto	the same with --large-writes once, or as on an SSD
  *
  * The volume, vol0, has 24 MiB; members 1 and 2 have data.  All listen on 127.0.0.0/8,
  * node 3 on 127.0.0.1.  Exit code: that of the tool.
@@ -58,6 +59,8 @@ int main(int argc, char **argv)
 	if (argc < 3 || parse_size(argv[2], &req.ring) ||
 	    (argc > 3 && parse_size(argv[3], &req.ring_least)))
 		return EXIT_USAGE;
+	if (argc > 4)
+		req.large = strcmp(argv[4], "once") ? LARGE_ONCE_IF_ROOM : LARGE_ONCE;
 	ret = device_open(&dev, argv[1], true);
 	if (ret)
 		return ret;

@@ -3,7 +3,8 @@
  * Writes a log onto a freshly created member, record by record, for ring.sh.
  *
  * usage: mkring DEV [--durable N] [--wrap] [--behind CHUNK] [--heard INDEX]
- *		[--map EXTENT:INDEX]... FIRST:NR:PAYLOAD_SECTORS:INFLIGHT...
+ *		[--map EXTENT:INDEX]... [--place UNIT:SLOT]...
+ *		FIRST:NR:PAYLOAD_SECTORS:INFLIGHT[:SLOT]...
  *
  * Payload goes to the last entry of a record; the others are no-ops.  INFLIGHT:
  * this many records before it were still being written when it was.  --durable:
@@ -11,7 +12,8 @@
  * shortly before the end of the ring.  --behind: the member is catching up, has fetched the
  * chunks below CHUNK, and its log begins after entry 1.  --heard: node 1 has said that it has
  * all entries up to INDEX.  --map notes a change in the version map, and writes
- * that block of the map.
+ * that block of the map.  --place puts a unit into a slot, in both copies of the place map.  With
+ * SLOT, the payload of a record goes to that slot instead of the ring.
  */
 #include <fcntl.h>
 #include <stdio.h>
@@ -32,6 +34,8 @@ static u64 lasts[64];		/* their last indices */
 static unsigned int written;
 static u32 prev_crc;
 static u64 behind, heard;
+static struct raftblk_places places;
+static u64 places_version;
 
 static void die(const char *what)
 {
@@ -49,7 +53,7 @@ static void ring_write(u64 at, const u8 *buf, u32 bytes)
 	}
 }
 
-static void add_record(u64 first, u32 nr, u32 payload_sectors, u32 inflight)
+static void add_record(u64 first, u32 nr, u32 payload_sectors, u32 inflight, u32 slot)
 {
 	static u8 header[RAFTBLK_RECORD_HEADER_MAX];
 	struct raftblk_disk_record *r = (void *)header;
@@ -66,8 +70,16 @@ static void add_record(u64 first, u32 nr, u32 payload_sectors, u32 inflight)
 			e.nsect = payload_sectors;
 			e.bytes = payload_sectors * 512;
 			e.crc = raftblk_crc(payload, e.bytes);
+			e.in_slots = slot;
+			e.slot[0] = slot;
 		}
-		raftblk_entry_encode(&e, &r->desc[i]);
+		raftblk_desc_encode(&e, &r->desc[i]);
+	}
+	if (slot) {
+		if (pwrite(fd, payload, payload_sectors * 512,
+			   raftblk_slot_sector(&places.area, slot) * 512) != payload_sectors * 512)
+			die("slot");
+		payload_sectors = 0;
 	}
 	r->magic = cpu_to_le32(RAFTBLK_RECORD_MAGIC);
 	memcpy(r->uuid, super.incarnation, sizeof(r->uuid));
@@ -107,6 +119,20 @@ static void note_change(u64 extent, u64 index)
 		die("version map");
 }
 
+static void place(u32 unit, u32 slot)
+{
+	u32 block = unit / RAFTBLK_PLACES_UNITS;
+	struct raftblk_disk_places d;
+
+	raftblk_places_set(&places, unit, slot);
+	raftblk_places_encode(&places, block, ++places_version, &d);
+	raftblk_places_seal(&d);
+	for (u32 copy = 0; copy < 2; copy++)
+		if (pwrite(fd, &d, sizeof(d), raftblk_places_sector(&places, block, copy) * 512) !=
+		    sizeof(d))
+			die("place map");
+}
+
 static void set_ckpt(unsigned int durable, u64 start)
 {
 	struct raftblk_ckpt c;
@@ -122,6 +148,8 @@ static void set_ckpt(unsigned int durable, u64 start)
 		c.durable.term = durable > 0;
 		c.replay_pos = start;
 		c.retain_pos = start;
+		c.places_version = places_version;
+		c.places_sum = places.sum;
 		if (heard)
 			c.promise[0] = (struct raftblk_promise){ .id = 1, .term = 1, .ack_term = 1,
 								 .index = heard, .log_term = 1 };
@@ -139,7 +167,7 @@ static void set_ckpt(unsigned int durable, u64 start)
 
 int main(int argc, char **argv)
 {
-	unsigned int nr, sectors, inflight, durable = 0;
+	unsigned int nr, sectors, inflight, unit, slot, durable = 0;
 	unsigned long long first, start;
 	u8 buf[RAFTBLK_META_BYTES];
 	const char *why;
@@ -173,11 +201,18 @@ int main(int argc, char **argv)
 			return 1;
 		note_change(first, start);
 	}
+	raftblk_places_init(&places, &super, calloc(1, raftblk_places_bytes(&super)));
+	for (; i + 1 < argc && !strcmp(argv[i], "--place"); i += 2) {
+		if (sscanf(argv[i + 1], "%u:%u", &unit, &slot) != 2)
+			return 1;
+		place(unit, slot);
+	}
 	start = pos;
 	for (; i < argc; i++) {
-		if (sscanf(argv[i], "%llu:%u:%u:%u", &first, &nr, &sectors, &inflight) != 4)
+		slot = 0;
+		if (sscanf(argv[i], "%llu:%u:%u:%u:%u", &first, &nr, &sectors, &inflight, &slot) < 4)
 			return 1;
-		add_record(first, nr, sectors, inflight);
+		add_record(first, nr, sectors, inflight, slot);
 	}
 	set_ckpt(durable, start);
 	return close(fd) ? 1 : 0;

@@ -68,6 +68,16 @@ static void land(u8 *disk, const struct write *w, u32 tear)
 		memcpy(disk + w->offset + at, w->data + at, sizeof(w->data) - at);
 }
 
+static bool knows_places(const struct device *dev, const struct raftblk_super *s,
+			 const struct raftblk_ckpt *ckpt)
+{
+	struct json_object *places = places_recover(dev, s, ckpt, false);
+	bool knows = !places || !json_object_object_get(places, "error");
+
+	json_object_put(places);
+	return knows;
+}
+
 /* Old and new members differ in the number of members, or in an address. */
 static bool is_whole(const struct device *dev, struct raftblk_super *s, struct raftblk_vote *vote,
 		     struct raftblk_ckpt *ckpt)
@@ -76,7 +86,8 @@ static bool is_whole(const struct device *dev, struct raftblk_super *s, struct r
 	const char *why;
 	int copy;
 
-	if (device_super(dev, s, &copy, &why) || format_slots(dev, s->uuid, vote, ckpt))
+	if (device_super(dev, s, &copy, &why) || format_slots(dev, s->uuid, vote, ckpt) ||
+	    !knows_places(dev, s, ckpt))
 		return false;
 	is_new = memcmp(s->uuid, old_uuid, 16);
 	if (memcmp(s->incarnation, incarnation, 16) || vote->term != 7 || c->nr != (is_new ? 1 : 3))

@@ -34,8 +34,7 @@ static int run_dump(const struct args *a)
 
 static const struct opt dump_opts[] = {
 	{ OPT_RECORDS, "records", NULL, "list every record of the log with its entries", false },
-	{ OPT_MAP, "map", NULL, "list the version map: the newest entry of each extent",
-	  false },
+	{ OPT_MAP, "map", NULL, "list the version map and the place map in full", false },
 	OPT_DEF_JSON,
 	OPT_END
 };

@@ -71,6 +71,13 @@ static struct json_object *super_json(const struct raftblk_super *s, int copy)
 		add_str(j, raftblk_super_is_log(s) ? "member_path" : "log_path", s->other_path);
 		add_u64(j, "starts", s->starts);
 	}
+	if (raftblk_super_writes_once(s)) {
+		add_u64(j, "unit_sectors", s->once.unit_sectors);
+		add_u64(j, "spare_slots", s->once.spare_slots);
+		add_u64(j, "spare_start", s->once.spare_start);
+		add_u64(j, "places_start", s->once.places_start);
+		add_u64(j, "places_blocks", s->once.places_blocks);
+	}
 	if (s->shards) {
 		add_u64(j, "shards", s->shards);
 		add_u64(j, "copies", s->copies);
@@ -267,6 +274,8 @@ static struct json_object *ckpt_json(const struct raftblk_ckpt *c)
 	add_u64(j, "owner_token", c->applied.owner.token);
 	add_u64(j, "volume_sectors", c->applied.volume_sectors);
 	add_u64(j, "lost_blocks", raftblk_lost_count(&c->lost));
+	if (c->places_version)
+		add_u64(j, "places_version", c->places_version);
 	if (c->heard_at)
 		add_str(j, "heard_at", format_time(c->heard_at, text));
 	json_object_object_add(j, "vmap",
@@ -389,7 +398,7 @@ static int tell_lost(const struct device *dev, const struct raftblk_super *s, co
 
 int dump_device(const struct device *dev, bool records, bool versions, struct json_object **out)
 {
-	struct json_object *top = json_object_new_object(), *log, *map;
+	struct json_object *top = json_object_new_object(), *log, *map, *places;
 	struct raftblk_vote vote = { 0 };
 	struct raftblk_ckpt ckpt;
 	struct raftblk_super s;
@@ -420,10 +429,17 @@ int dump_device(const struct device *dev, bool records, bool versions, struct js
 	map = map_recover(dev, &s, &ckpt, versions);
 	if (map)
 		json_object_object_add(top, "version_map", map);
+	places = places_recover(dev, &s, &ckpt, versions);
+	if (places)
+		json_object_object_add(top, "place_map", places);
 	if (raftblk_super_log_is_apart(&s) && !dev->log)
 		return EXIT_NO_LOG;	/* the caller has said why */
 	log = ring_recover(dev, &s, &ckpt, &vote, records, NULL);
 	json_object_object_add(top, "log", log);
+	if (j_get(places, "error"))
+		return fail(EXIT_ERROR, "%s: %s, so this member cannot come up. If the volume has other "
+			    "members, run 'raftblk member replace %s %u' on one of them", dev->path,
+			    j_str(places, "error"), s.name, s.node_id);
 	if (j_get(log, "error"))
 		return fail(EXIT_ERROR, "%s: its log cannot be read: %s. Check the disk. If the log stays "
 			    "unreadable, and the volume has other members, run 'raftblk member replace %s "
@@ -482,6 +498,10 @@ static void show_entry(struct json_object *e)
 		printf("%" PRIu64, j_u64(e, "sector"));
 	if (j_u64(e, "bytes"))
 		printf("  crc %08" PRIx64, j_u64(e, "crc"));
+	if (j_get(e, "slot"))
+		printf("  in slot %" PRIu64, j_u64(e, "slot"));
+	if (j_get(e, "second_slot"))
+		printf(" and %" PRIu64, j_u64(e, "second_slot"));
 	if (j_u64(e, "token") && j_u64(e, "nsect"))
 		printf("  writer since %" PRIu64, j_u64(e, "token"));
 	putchar('\n');
@@ -534,6 +554,31 @@ static void show_map(struct json_object *map)
 	show_versions(j_get(map, "versions"));
 }
 
+static void show_moved(struct json_object *list)
+{
+	for (size_t i = 0; list && i < json_object_array_length(list); i++) {
+		struct json_object *run = json_object_array_get_idx(list, i);
+		u64 first = json_object_get_uint64(json_object_array_get_idx(run, 0));
+		u64 count = json_object_get_uint64(json_object_array_get_idx(run, 1));
+		u64 sector = json_object_get_uint64(json_object_array_get_idx(run, 2));
+
+		printf("  units %" PRIu64 " to %" PRIu64 ": from sector %" PRIu64 " of the device on\n",
+		       first, first + count - 1, sector);
+	}
+}
+
+static void show_places(struct json_object *places)
+{
+	if (!places || j_get(places, "error"))
+		return;
+	printf("place map: %" PRIu64 " of %" PRIu64 " units have moved\n",
+	       j_u64(places, "moved_units"), j_u64(places, "units"));
+	if (j_u64(places, "stale_blocks"))
+		printf("  only one copy counts in %" PRIu64 " of its %" PRIu64 " blocks, as after a power "
+		       "cut; nothing is lost\n", j_u64(places, "stale_blocks"), j_u64(places, "blocks"));
+	show_moved(j_get(places, "moved"));
+}
+
 void dump_show(struct json_object *j)
 {
 	struct json_object *copies = j_get(j, "copies"), *log = j_get(j, "log");
@@ -546,6 +591,7 @@ void dump_show(struct json_object *j)
 	show_slots("vote", j_get(j, "votes"));
 	show_slots("checkpoint", j_get(j, "checkpoints"));
 	show_map(j_get(j, "version_map"));
+	show_places(j_get(j, "place_map"));
 	if (!log || j_get(log, "error"))
 		return;
 	printf("log: %" PRIu64 " records from position %" PRIu64 " to %" PRIu64 ", ",

@@ -11,7 +11,7 @@
 /**
  * dump_device() - describe the device as JSON
  * @records: include each record of the log
- * @versions: include the version of each extent that has one
+ * @versions: include the version of each extent that has one, and each unit that has moved
  * @out: the result, NULL if there is nothing to show
  *
  * Return: EXIT_OK; EXIT_ERROR if something is damaged or this is not a member.
@@ -44,5 +44,12 @@ int ring_forget_writers(const struct device *dev, const struct raftblk_super *s,
  */
 struct json_object *map_recover(const struct device *dev, const struct raftblk_super *s,
 				const struct raftblk_ckpt *ckpt, bool versions);
+
+/*
+ * places.c: a summary of the place map that belongs to @ckpt, with each unit that has moved if
+ * @moved; NULL if there is no map.  The result has "error" if nobody knows where the data is.
+ */
+struct json_object *places_recover(const struct device *dev, const struct raftblk_super *s,
+				   const struct raftblk_ckpt *ckpt, bool moved);
 
 #endif /* RAFTBLK_DUMP_H */

@@ -48,6 +48,19 @@ static int read_log(const struct device *dev, struct find *f)
 	return ret;
 }
 
+/* The new volume takes the map as it is.  Without it, the data is a heap of unnamed pieces. */
+static int check_places(const struct device *dev, const struct find *f)
+{
+	struct json_object *places = places_recover(dev, &f->super, &f->ckpt, false);
+	int ret = EXIT_OK;
+
+	if (j_get(places, "error"))
+		ret = fail(EXIT_ERROR, "%s: %s, so it is not known where its data is. Use the disk of "
+			   "another member, or a backup", dev->path, j_str(places, "error"));
+	json_object_put(places);
+	return ret;
+}
+
 /*
  * Is it blank?  --force is always needed with a new log, so it must not stand for this as well.  An
  * earlier attempt that was broken off may have made it the log of a volume that never was.
@@ -112,7 +125,7 @@ int read_disk(struct device *dev, bool write, struct find *f)
 	if (!ret)
 		ret = format_slots(dev, f->super.uuid, &f->vote, &f->ckpt);
 	if (!ret)
-		ret = read_log(dev, f);
+		ret = check_places(dev, f) ?: read_log(dev, f);
 	if (f->new_log && !f->proof.index)
 		f->proof = (struct raftblk_point){ f->last + 1, f->vote.term };
 	return ret;

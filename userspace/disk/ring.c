@@ -46,6 +46,13 @@ static int ring_read(void *ctx, u64 sector, u32 nsect, void *buf)
 			   nsect * 512);
 }
 
+static int slot_read(void *ctx, u64 sector, u32 nsect, void *buf)
+{
+	const struct ring *r = ctx;
+
+	return device_read(r->dev, sector * 512, buf, nsect * 512);
+}
+
 /* Read the header at a position; it may continue at the start of the ring. */
 static int read_header(struct ring *r, u64 pos)
 {
@@ -117,6 +124,10 @@ static struct json_object *entry_json(const struct raftblk_disk_desc *d, u64 ind
 	add_u64(j, "bytes", le32_to_cpu(d->bytes));
 	add_u64(j, "crc", le32_to_cpu(d->crc));
 	add_u64(j, "token", le64_to_cpu(d->token));
+	if (d->slot[0])
+		add_u64(j, "slot", le32_to_cpu(d->slot[0]));
+	if (d->slot[1])
+		add_u64(j, "second_slot", le32_to_cpu(d->slot[1]));
 	if (d->op == RAFTBLK_OP_ACCESS)
 		add_access(j, le64_to_cpu(d->sector));
 	return j;
@@ -210,7 +221,8 @@ static int recover(struct ring *r, const struct raftblk_ckpt *ckpt,
 {
 	struct raftblk_entry *slot = calloc(r->super->max_entries, sizeof(*slot));
 	struct raftblk_reader reader = {
-		.read = ring_read, .ctx = r, .buf = malloc(READ_BYTES), .buf_bytes = READ_BYTES,
+		.read = ring_read, .read_slot = slot_read, .ctx = r,
+		.buf = malloc(READ_BYTES), .buf_bytes = READ_BYTES,
 	};
 	/* No payload is ever kept, so none of these functions is called. */
 	const struct raftblk_payload_ops ops = { 0 };

@@ -352,6 +352,8 @@ static void show_device(struct json_object *vol)
 		       j_str(vol, "path"));
 	if (j_get(vol, "log_path"))
 		printf("log on %s, ", j_str(vol, "log_path"));
+	if (j_bool(vol, "writes_once"))
+		printf("large writes once, ");
 	show_writers(vol);
 	for (size_t i = 0; mounts && i < json_object_array_length(mounts); i++)
 		printf("%s%s", i ? " and " : ", mounted here on ",
