@@ -241,7 +241,7 @@ fresh 1G
 check "a device of 1 GiB" create --assume-zero
 check "a sixteenth is log" is 'j["super"]["ring_sectors"] // 2048' 63
 fresh 1T
-check "a large device" create --assume-zero
+check "a large device" create --assume-zero --large-writes twice
 check "the log has an upper limit" is 'j["super"]["ring_sectors"] // 2048' 512
 check "entries in memory have one, too" is 'j["super"]["max_entries"]' 65536
 check "most of it is data" is 'j["super"]["data_sectors"] * 512 > 1020 << 30' True
@@ -253,12 +253,13 @@ head -c 1M "$DEV" > "$TMP/head"
 refused "extents too small for it" 2 "take 127 MiB of memory; choose an --extent-size of 128 KiB or more" \
 	create --force --yes --assume-zero --extent-size 64K
 check "extents too small: nothing changed" unchanged_head
-check "the smallest that are not" create --force --yes --assume-zero --extent-size 128K
+check "the smallest that are not" create --force --yes --assume-zero --extent-size 128K \
+	--large-writes twice
 check "as asked for" is 'j["super"]["extent_sectors"]' 256
 check "a map of 2080 MiB" is '(j["super"]["data_start"] - j["super"]["vmap_start"]) // 2048' 2144
 check "it has its place, too" map_is_placed
 fresh 8T
-check "more than a million extents" create --assume-zero
+check "more than a million extents" create --assume-zero --large-writes twice
 check "are larger instead" is 'j["super"]["extent_sectors"]' 16384
 check "with their map" map_is_placed
 fresh 100M

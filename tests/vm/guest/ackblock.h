@@ -14,7 +14,7 @@
 
 #define ACK_MAGIC	0x6b636f6c626b6361ull	/* "ackblock" */
 #define ACK_SECTOR	512
-#define ACK_BLOCK_MAX	65536
+#define ACK_BLOCK_MAX	(1 << 20)
 
 struct ack_stamp {
 	uint64_t magic;

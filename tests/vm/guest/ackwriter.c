@@ -3,7 +3,8 @@
  * Writes random blocks of a device and tells which writes were acknowledged.
  *
  * Each of --qd threads owns every qd-th block and has one write at a time under
- * way, with O_DIRECT.  On stdout go, a line each,
+ * way, with O_DIRECT.  With --sequential, it takes its blocks in order.  On stdout
+ * go, a line each,
  *	i BLOCK SEQ		before a write is submitted
  *	a BLOCK SEQ		after it has completed
  *	e BLOCK SEQ ERRNO	after it has failed
@@ -32,7 +33,7 @@ static const char *device;
 static uint64_t seed = 1, blocks = 1024, block_size = 4096, offset, base;
 static uint64_t limit;			/* writes in all; 0: no limit */
 static unsigned int threads = 1, seconds, run = 1, pause_us;
-static bool stop_on_error;
+static bool stop_on_error, sequential;
 static int fd;
 static uint64_t *seqs;			/* per block; its thread's own */
 static volatile sig_atomic_t stopping;
@@ -147,11 +148,12 @@ static bool write_block(unsigned char *data, uint64_t block)
 static void *writer(void *arg)
 {
 	uint64_t number = (uintptr_t)arg, state = ack_mix(seed + number * 7919);
+	uint64_t turn = 0;
 	uint64_t mine = (blocks - number + threads - 1) / threads;
 	unsigned char *data = aligned_alloc(4096, ACK_BLOCK_MAX);
 
 	do {
-		state = ack_mix(state);
+		state = sequential ? turn++ : ack_mix(state);
 		if (pause_us)
 			usleep(pause_us);
 	} while (write_block(data, state % mine * threads + number));
@@ -200,7 +202,7 @@ static int usage(void)
 	fprintf(stderr,
 		"usage: ackwriter DEV [--seed N] [--qd N] [--blocks N] [--bs BYTES]\n"
 		"  [--offset BYTES] [--run N] [--base SEQ] [--seconds N] [--count N]\n"
-		"  [--pause US] [--stop-on-error] [--no-scan]\n");
+		"  [--pause US] [--stop-on-error] [--no-scan] [--sequential]\n");
 	return 2;
 }
 
@@ -211,7 +213,8 @@ static int parse(int argc, char **argv, bool *no_scan)
 		{ "bs", 1, 0, 'B' }, { "offset", 1, 0, 'o' }, { "run", 1, 0, 'r' },
 		{ "base", 1, 0, 'a' }, { "seconds", 1, 0, 't' },
 		{ "count", 1, 0, 'c' }, { "pause", 1, 0, 'p' },
-		{ "stop-on-error", 0, 0, 'e' }, { "no-scan", 0, 0, 'n' }, { 0 },
+		{ "stop-on-error", 0, 0, 'e' }, { "no-scan", 0, 0, 'n' },
+		{ "sequential", 0, 0, 'S' }, { 0 },
 	};
 	int c;
 
@@ -231,6 +234,7 @@ static int parse(int argc, char **argv, bool *no_scan)
 		case 'p': pause_us = value; break;
 		case 'e': stop_on_error = true; break;
 		case 'n': *no_scan = true; break;
+		case 'S': sequential = true; break;
 		default: return -1;
 		}
 	}

@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: GPL-2.0
 """Compare members that are powered off: data areas byte by byte, and version maps."""
 
+import bisect
 import json
 import os
 import subprocess
@@ -25,6 +26,45 @@ def dump(image, *options):
 def superblock(image):
     """What the superblock of an image says."""
     return dump(image)['super']
+
+
+class DataArea:
+    """Where an image has the bytes of the volume, as of its checkpoint."""
+
+    def __init__(self, image):
+        about = dump(image, '--map')
+        self.super = about['super']
+        unit = self.super.get('unit_sectors', 0) * 512
+        start = self.super['data_start'] * 512
+        # (byte of the volume, byte of the image) at which each piece begins
+        self._pieces = [(0, start)]
+        for first, count, sector in about.get('place_map', {}).get('moved', []):
+            end = (first + count) * unit
+            self._pieces += [(first * unit, sector * 512), (end, start + end)]
+        self._begins = [begin for begin, _ in self._pieces]
+
+    def pieces(self, begin, end):
+        """(byte of the volume, byte of the image, length) for the range of the volume."""
+        while begin < end:
+            following = bisect.bisect_right(self._begins, begin)
+            first, where = self._pieces[following - 1]
+            stop = min([end, *self._begins[following:following + 1]])
+            yield begin, where + begin - first, stop - begin
+            begin = stop
+
+    def read(self, file, at, size):
+        return b''.join(os.pread(file.fileno(), length, where)
+                        for _, where, length in self.pieces(at, at + size))
+
+    def data(self, file, size):
+        """(from, to) in the volume: where the image has no hole."""
+        return [(at + begin, at + end) for at, where, length in self.pieces(0, size)
+                for begin, end in _segments(file, where, length)]
+
+
+def place(image, at):
+    """The byte of an image that has this byte of the volume.  The rest of its MiB follows."""
+    return next(DataArea(image).pieces(at, at + 1))[1]
 
 
 def _segments(file, start, count):
@@ -55,18 +95,18 @@ def _united(segments):
         yield last
 
 
-def _ranges(first, second, starts, count):
+def _ranges(first, second, areas, count):
     """Offsets at which two open data areas differ, at most a few.
 
     Holes read as zeros in both, so only what is data in one of them is read.
     """
     found = []
-    data = [*_segments(first, starts[0], count), *_segments(second, starts[1], count)]
+    data = areas[0].data(first, count) + areas[1].data(second, count)
     for begin, end in _united(data):
         for at in range(begin, end, CHUNK):
             size = min(CHUNK, end - at)
-            a = os.pread(first.fileno(), size, starts[0] + at)
-            b = os.pread(second.fileno(), size, starts[1] + at)
+            a = areas[0].read(first, at, size)
+            b = areas[1].read(second, at, size)
             if a != b:
                 offset = next((i for i in range(min(len(a), len(b))) if a[i] != b[i]), 0)
                 found.append(at + offset)
@@ -78,14 +118,13 @@ def _ranges(first, second, starts, count):
 def compare_data_areas(lab, members=None):
     """Sentences about what differs; [] if all are the same."""
     nodes = [lab.node(n) for n in members] if members else list(lab)
-    supers = [superblock(node.disk_path) for node in nodes]
-    size = min(s['data_sectors'] or s['volume_sectors'] for s in supers) * 512
+    areas = [DataArea(node.disk_path) for node in nodes]
+    size = min(a.super['data_sectors'] or a.super['volume_sectors'] for a in areas) * 512
     problems = []
-    for node, about in list(zip(nodes, supers))[1:]:
+    for node, area in list(zip(nodes, areas))[1:]:
         with open(nodes[0].disk_path, 'rb') as first, open(node.disk_path, 'rb') as second:
-            starts = (supers[0]['data_start'] * 512, about['data_start'] * 512)
             problems += [f'{nodes[0].name} and {node.name} differ at byte {at}'
-                         for at in _ranges(first, second, starts, size)]
+                         for at in _ranges(first, second, (areas[0], area), size)]
     return problems
 
 

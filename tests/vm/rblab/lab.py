@@ -10,9 +10,10 @@ import sys
 import threading
 import time
 
-from . import console, host, lines, paths, qemu
+from . import console, host, lines, once, paths, qemu
 from .agent import NodeDown, TimedOut
 from .console import Findings
+from .disk import parse_size
 from .kernel import Kernel
 from .net import Net
 from .node import Node
@@ -196,7 +197,8 @@ class Lab:
         return ['disk', *self.about['extra_disks']]
 
     def _disk_sizes(self):
-        return [self.about['disk'], *self.about['extra_disks'].values()]
+        return [parse_size(self.about['disk']) + once.extra_bytes(),
+                *self.about['extra_disks'].values()]
 
     def boot_timeout(self):
         return (900 if self.kernel.debug else 600) * self.about['slow']

@@ -10,7 +10,7 @@ import shutil
 import signal
 import time
 
-from . import agent, paths, qemu
+from . import agent, once, paths, qemu
 from .agent import Agent, CommandFailed, NodeDown, TimedOut
 from .disk import Disk, SystemDisk
 from .process import Process
@@ -314,7 +314,8 @@ class Node:
 
     def raftblk(self, *words, check=True, timeout=60):
         """Run the tool; with --json among the words, return what it says."""
-        command = self.run(['raftblk', *words], check=False, timeout=timeout)
+        command = self.run(['raftblk', *words, *once.extra_words(words, self.device)], check=False,
+                           timeout=timeout)
         if check and command.rc:
             raise CommandFailed(command)
         if '--json' in words and command.rc == 0:

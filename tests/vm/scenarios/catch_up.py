@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: GPL-2.0
 """A member is away for four times the log, comes back under load, and is interrupted repeatedly."""
 
-from rblab.compare import superblock
+from rblab.compare import place
 from rblab.oracle import Oracle
 
 from _common import DEVICE, caught_up, expect, finish, form, pause, sysfs_state, up
@@ -80,7 +80,7 @@ def run(lab):
     narrow(lab)
     n3.start()
     lab.allow(*BAD_SECTOR)
-    n3.disks[0].lose(superblock(n3.disk_path)['data_start'] * 512 + 90 * MIB, 512)
+    n3.disks[0].lose(place(n3.disk_path, 90 * MIB), 512)
     up(n3)
     behind = Receiver(lab, n3)
     lab.wait(lambda: behind.look()[0], 60, 'n3 to begin catching up')

@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: GPL-2.0
 """The only member with data has lost a block: others join all the same, and nobody reads it."""
 
-from rblab.compare import superblock
+from rblab.compare import place
 
 from _common import DEVICE, VOLUME, caught_up, expect, finish, form, opens, voters, wait_gone
 
@@ -40,7 +40,7 @@ def run(lab):
     lab.allow(*SAYS)
     form(lab, f'{LOG}M', members=(1,))
     n1.run(f'dd if=/dev/urandom of={DEVICE} bs=1M count={3 * LOG} oflag=direct 2>/dev/null')
-    n1.disks[0].lose((superblock(n1.disk_path)['data_start'] + LOST * 8 + 3) * 512, 512)
+    n1.disks[0].lose(place(n1.disk_path, (LOST * 8 + 3) * 512), 512)
 
     lab.say('two join')
     join(n2, n1)

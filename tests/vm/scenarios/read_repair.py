@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: GPL-2.0
 """Sectors that a disk has lost are read from the other members and rewritten."""
 
-from rblab.compare import superblock
+from rblab.compare import DataArea
 from rblab.oracle import Oracle
 
 from _common import DEVICE, VOLUME, caught_up, expect, finish, form, up
@@ -26,10 +26,10 @@ class Medium:
 
     def __init__(self, node):
         self.node, self.disk = node, node.disks[0]
-        self.start = superblock(node.disk_path)['data_start'] * 512
 
     def lose(self, offset, length=512):
-        self.disk.lose(self.start + offset, length)
+        for _, where, size in DataArea(self.node.disk_path).pieces(offset, offset + length):
+            self.disk.lose(where, size)
 
     def stats(self):
         return self.node.status(VOLUME)['stats']

@@ -10,7 +10,7 @@ import struct
 import time
 from collections.abc import Callable
 
-from rblab.compare import superblock
+from rblab.compare import place
 from rblab.lab import Lab
 from rblab.oracle import Oracle, Round
 
@@ -224,7 +224,7 @@ def write_spare(wire: Wire, data: bytes) -> bytes:
     wire.n1.run(f'dd of={DEVICE} bs={BLOCK} seek={SPARE} count=1 iflag=fullblock oflag=direct',
                 input=data)
     caught_up(wire.lab)
-    at = superblock(wire.n2.disk_path)['data_start'] * 512 // BLOCK + SPARE
+    at = place(wire.n2.disk_path, SPARE * BLOCK) // BLOCK
     return bytes(wire.n2.run(f'dd if={wire.n2.device} bs={BLOCK} skip={at} count=1 '
                              'iflag=direct').raw)
 

@@ -5,7 +5,7 @@ import errno
 import json
 import re
 
-from rblab.compare import superblock
+from rblab.compare import place
 from rblab.oracle import Oracle
 
 from _common import DEVICE, VOLUME, caught_up, expect, finish, form, opens, up
@@ -54,7 +54,7 @@ def verify(node, *words, code=0):
 
 def flip(node, at):
     """Change the disk of a member while the member is down."""
-    where = superblock(node.disk_path)['data_start'] * 512 + at
+    where = place(node.disk_path, at)
     node.run(f'dd if=/dev/vda of=/tmp/byte bs=1 skip={where} count=1 2>/dev/null')
     old = node.run('od -An -tu1 /tmp/byte').out.strip()
     node.run(f"printf '\\{int(old) ^ 0x10:03o}' | dd of=/dev/vda bs=1 seek={where} count=1 "
@@ -63,9 +63,9 @@ def flip(node, at):
 
 def wipe(node):
     """Wipe a MiB of the volume on a member that is up."""
-    mib, rest = divmod(superblock(node.disk_path)['data_start'] * 512, 1 << 20)
+    mib, rest = divmod(place(node.disk_path, 8 << 20), 1 << 20)
     expect('the data area begins at a MiB', rest, 0)
-    node.run(f'dd if=/dev/zero of=/dev/vda bs=1M seek={mib + 8} count=1 oflag=direct 2>/dev/null')
+    node.run(f'dd if=/dev/zero of=/dev/vda bs=1M seek={mib} count=1 oflag=direct 2>/dev/null')
 
 
 def give_up(node):
