@@ -54,7 +54,7 @@ SHARDS_PLANTS := $(patsubst $(here)/plants/%.patch,%,$(wildcard $(here)/plants/s
 planted_src = $(shell sed -n 's,^+++ b/,,p' $<)
 planted_objs = $(patsubst kernel/%,%,$(patsubst userspace/%,%,$(patsubst tests/sim/%,%,$(planted_src:.c=.o))))
 
-.PHONY: all build run asan ambush takeover lagging keys planted clean
+.PHONY: all build run asan ambush takeover lagging keys once planted clean
 .PHONY: shards shards-asan shards-measure shards-planted
 all: build
 
@@ -127,6 +127,9 @@ lagging: build
 
 keys: build
 	$(out)/raftblk-sim --keys --seeds $(SEEDS) -j $(JOBS) --trace-dir $(out)
+
+once: build
+	$(out)/raftblk-sim --once --seeds $(SEEDS) -j $(JOBS) --trace-dir $(out)
 
 planted: build $(foreach p,$(PLANTS),$(out)/$(p)/raftblk-sim)
 	@$(here)/planted.sh $(out) $(PLANTED_SEEDS) $(JOBS) $(PLANTS)

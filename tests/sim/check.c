@@ -590,6 +590,7 @@ void check_node(struct node *n)
 		check_log(n, false);
 	check_commit(n);
 	grow_check(n);
+	once_check(n);
 	upgrade_check(n, &n->rep.applied);
 	check_role(n);
 	check_writer(n);
@@ -710,7 +711,6 @@ void check_vmap(const struct node *n, bool exact)
  */
 void check_caught_up(const struct node *n)
 {
-	const u8 *data = n->disk.data + n->super.data_start * SECTOR;
 	u64 *want = calloc(sim.set.volume_max, sizeof(*want));
 	u8 sector[SECTOR];
 	u64 i, s;
@@ -733,7 +733,7 @@ void check_caught_up(const struct node *n)
 		memset(sector, 0, sizeof(sector));
 		if (want[s])
 			oracle_fill(want[s], s, 1, sector);
-		if (memcmp(data + s * SECTOR, sector, SECTOR))
+		if (memcmp(node_data(n, s), sector, SECTOR))
 			LOST("node %u: has caught up, but sector %llu is not that of write %llu", n->id,
 			     (unsigned long long)s, (unsigned long long)want[s]);
 	}

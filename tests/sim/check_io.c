@@ -266,15 +266,14 @@ u64 check_flush(struct node *n)
 	return n->applied_to;
 }
 
-void check_applied(struct node *n, u64 index)
+void check_applied(struct node *n, u64 index, struct raftblk_run range)
 {
-	const struct raftblk_entry *e = raftblk_log_entry(&n->rep.log, index);
 	u64 i;
 
 	for (i = 0; i < ARRAY_SIZE(n->applying); i++)
 		if (n->applying[i] == index)
 			n->applying[i] = 0;
-	for (i = e->sector; i < e->sector + e->nsect; i++) {
+	for (i = range.sector; i < range.sector + range.nsect; i++) {
 		if (n->newest[i] > index)
 			LOST("node %u: applies %llu over %llu, which is newer", n->id,
 			     (unsigned long long)index, (unsigned long long)n->newest[i]);

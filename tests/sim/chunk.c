@@ -51,14 +51,14 @@ static void hash_blocks(const struct disk_op *op, u64 *hash)
 					   op->piece[i].nsect * SECTOR);
 }
 
-static void add_blocks(struct node *n, struct disk_op *op, const struct raftblk_chunk_io *io)
+static void add_blocks(struct disk_op *op, const struct raftblk_chunk_io *io)
 {
 	u32 i;
 
 	for (i = 0; i < nr_blocks(io->nsect); i++)
 		if (io->differ & (1ULL << i))
-			disk_add(op, n->super.data_start + io->sector + i * RAFTBLK_BLOCK_SECTORS,
-				 block_bytes(io->nsect, i) / SECTOR, i * BLOCK_BYTES);
+			disk_add_data(op, io->sector + i * RAFTBLK_BLOCK_SECTORS,
+				      block_bytes(io->nsect, i) / SECTOR, i * BLOCK_BYTES);
 }
 
 /* ---- the member that catches up ---- */
@@ -95,7 +95,7 @@ void chunk_hash(struct node *n, const struct raftblk_chunk_io *io)
 		LOST("node %u: compares chunks and is incomplete", n->id);
 	op->a = io->id;
 	op->ptr = io->hash;
-	add_blocks(n, op, io);
+	add_blocks(op, io);
 	disk_submit(op);
 }
 
@@ -106,7 +106,7 @@ void chunk_read(struct node *n, const struct raftblk_chunk_io *io)
 	COUNT(chunks_read);
 	op->a = io->id;
 	op->ptr = io->hash;
-	add_blocks(n, op, io);
+	add_blocks(op, io);
 	disk_submit(op);
 }
 
@@ -131,7 +131,7 @@ void chunk_write(struct node *n, const struct raftblk_chunk_io *io)
 		     n->id);
 	op->a = io->id;
 	chunk_fill(op->buf, io);
-	add_blocks(n, op, io);
+	add_blocks(op, io);
 	disk_submit(op);
 }
 
@@ -188,7 +188,7 @@ void repair_look(struct node *n, const struct raftblk_chunk_io *io)
 
 	COUNT(looks);
 	op->a = io->id;
-	add_blocks(n, op, io);
+	add_blocks(op, io);
 	op->b = bad_blocks(op);
 	disk_submit(op);
 }
@@ -221,7 +221,7 @@ void repair_write(struct node *n, const struct raftblk_chunk_io *io)
 	} else {
 		COUNT(repair_writes_failed);
 	}
-	add_blocks(n, op, io);
+	add_blocks(op, io);
 	disk_submit(op);
 }
 
@@ -298,7 +298,8 @@ void chunk_serve(struct node *n, const struct raftblk_chunk_io *io)
 	op = io_new(n, DISK_READ, io->nsect * SECTOR + sizeof(q), was_served);
 	op->a = io->nsect * SECTOR;
 	memcpy(op->buf + op->a, &q, sizeof(q));
-	add_blocks(n, op, io);
+	once_delay_read(op);
+	add_blocks(op, io);
 	disk_submit(op);
 }
 

@@ -16,6 +16,7 @@ struct op {
 	u64 floor;			/* order_floor() at the start of a read */
 	u64 token;			/* the machine's right to write at that time */
 	u64 gate_term;
+	u32 freed;
 	u8 *buf;
 	struct sight *sight;
 	bool lost;			/* no member had all of the data when the read began */
@@ -146,7 +147,8 @@ static void read_direct_done(struct disk_op *dop)
 {
 	struct node *n = dop->node;
 	struct op *op = dop->ptr;
-	bool counts = !dop->failed && raftblk_gate_confirms(&n->gate, op->gate_term, node_now(n));
+	bool counts = !dop->failed && op->freed == n->once.freed &&
+		      raftblk_gate_confirms(&n->gate, op->gate_term, node_now(n));
 
 	if (counts)
 		memcpy(op->buf, dop->buf, op->req.nsect * SECTOR);
@@ -177,10 +179,12 @@ static bool read_direct(struct node *n, struct op *op)
 	if (n->rep.applied.index < n->rep.raft.commit)
 		COUNT(reads_beside);
 	op->gate_term = n->gate.term;
+	op->freed = n->once.freed;
 	dop = io_new(n, DISK_READ, op->req.nsect * SECTOR, read_direct_done);
 	dop->ptr = op;
 	n->direct_busy++;
-	disk_add(dop, n->super.data_start + op->req.sector, op->req.nsect, 0);
+	disk_add_data(dop, op->req.sector, op->req.nsect, 0);
+	once_delay_read(dop);
 	disk_submit(dop);
 	return true;
 }
@@ -709,6 +713,13 @@ static void client_zero(struct node *n, u64 sector, u32 nsect)
 	client_write(n, chance(500) ? RAFTBLK_OP_DISCARD : RAFTBLK_OP_ZERO, sector, nsect);
 }
 
+static void some_write(struct node *n, u64 sector, u32 nsect)
+{
+	if (sim.once)
+		once_stream(n, &sector, &nsect);
+	client_write(n, RAFTBLK_OP_WRITE, sector, nsect);
+}
+
 static void some_request(struct node *n, bool may_write)
 {
 	u64 sector;
@@ -720,7 +731,7 @@ static void some_request(struct node *n, bool may_write)
 	else if (!may_write || must_wait(n))
 		return;
 	else if (chance(sim.set.slow_zeroes ? 500 : 900))
-		client_write(n, RAFTBLK_OP_WRITE, sector, nsect);
+		some_write(n, sector, nsect);
 	else
 		client_zero(n, sector, nsect);
 }

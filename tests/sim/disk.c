@@ -37,6 +37,7 @@ struct disk_op *disk_op_new(struct node *n, enum disk_kind kind, u32 bytes,
 	op->node = n;
 	op->kind = kind;
 	op->done = done;
+	op->piece = op->few;
 	op->life = n->life;
 	if (bytes) {
 		op->buf = calloc(1, bytes);
@@ -49,13 +50,19 @@ struct disk_op *disk_op_new(struct node *n, enum disk_kind kind, u32 bytes,
 void disk_free(struct disk_op *op)
 {
 	list_del(&op->link);
+	if (op->piece != op->few)
+		free(op->piece);
 	free(op->buf);
 	free(op);
 }
 
 void disk_add(struct disk_op *op, u64 sector, u32 nsect, u32 offset)
 {
-	assert(op->nr_pieces < ARRAY_SIZE(op->piece));
+	if (op->nr_pieces == ARRAY_SIZE(op->few)) {
+		op->piece = calloc(op->node->disk.sectors, sizeof(*op->piece));
+		assert(op->piece);
+		memcpy(op->piece, op->few, sizeof(op->few));
+	}
 	if (sector + nsect > op->node->disk.sectors)
 		sim_fail("node %u: I/O beyond the end of the disk: sector %llu + %u",
 			 op->node->id, (unsigned long long)sector, nsect);
@@ -253,6 +260,7 @@ void disk_submit(struct disk_op *op)
 		break;
 	case DISK_WRITE:
 		disk_check_overlap(d, op);
+		once_check_write(op);
 		break;
 	case DISK_FLUSH:
 		op->flush_seq = d->seq;

@@ -138,7 +138,7 @@ static bool has_twin(const struct node *n)
 
 void faults_rot(struct node *n)
 {
-	u64 i, pick = 0, found = 0;
+	u64 i, pick = 0, found = 0, in_slot;
 	struct node *m;
 	struct record *r;
 	u32 bad = 0, live = 0;
@@ -165,6 +165,11 @@ void faults_rot(struct node *n)
 	COUNT(rotten_records);
 	trace("node %u: record at %llu (entries %llu + %u) rots", n->id,
 	      (unsigned long long)r->pos, (unsigned long long)r->first, r->nr);
+	in_slot = once_payload_of(n, r->pos);
+	if (in_slot && chance(700)) {
+		disk_rot(&n->disk, in_slot, chance(300));
+		return;
+	}
 	disk_rot(&n->disk, sim.set.ring_start + (r->pos + rnd(r->sectors)) % n->super.ring_sectors,
 		 chance(300));
 }

@@ -305,7 +305,6 @@ static void write_and_read(void)
 
 static void compare(struct node *n)
 {
-	const u8 *data = n->disk.data + n->super.data_start * SECTOR;
 	u64 size = grow_size_at(check_committed());
 	u64 s;
 
@@ -315,9 +314,9 @@ static void compare(struct node *n)
 	for (s = 0; s < size && !node_is_witness(n); s++) {
 		u64 has, want;
 
-		if (!memcmp(data + s * SECTOR, oracle_model() + s * SECTOR, SECTOR))
+		if (!memcmp(node_data(n, s), oracle_model() + s * SECTOR, SECTOR))
 			continue;
-		memcpy(&has, data + s * SECTOR, 8);
+		memcpy(&has, node_data(n, s), 8);
 		memcpy(&want, oracle_model() + s * SECTOR, 8);
 		sim_fail("node %u: data area differs from the committed history at sector %llu: has write %llu, not %llu",
 			 n->id, (unsigned long long)s, (unsigned long long)has,

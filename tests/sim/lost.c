@@ -22,7 +22,7 @@ static bool has_block(const struct node *n, u64 block)
 	u32 nsect = min_t(u64, RAFTBLK_BLOCK_SECTORS, n->rep.applied.volume_sectors - sector);
 
 	return n->exists && !n->incomplete && !node_is_witness(n) && !is_listed(n, block) &&
-	       !disk_is_bad(&n->disk, n->super.data_start + sector, nsect);
+	       !node_data_is_bad(n, sector, nsect);
 }
 
 /* Is there a block in this range that no member has? */

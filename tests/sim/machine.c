@@ -39,7 +39,7 @@ u64 node_machine(const struct node *n)
 static u64 disk_sectors(void)
 {
 	return round_up(sim.set.ring_start + 2 * sim.set.ring_sectors + SIM_VMAP_SECTORS +
-			sim.set.volume_max + SIM_NODES * SIM_DATA_MORE, 8ULL);
+			sim.set.volume_max + SIM_NODES * SIM_DATA_MORE + once_room(), 8ULL);
 }
 
 /* Chosen without the generator: the history has no page, or so few that it may wrap around. */
@@ -91,6 +91,7 @@ void node_free(struct node *n)
 	client_node_down(n);
 	payloads_gone(&n->payloads);
 	disk_free_all(&n->disk);
+	once_free(n);
 	free(n->table);
 	free(n->newest);
 	free(n->versions);
@@ -158,6 +159,8 @@ void node_format(struct node *n, u32 id, const struct raftblk_config *config, u6
 	n->id = id;
 	n->told_size = sectors;
 	super_fill(n, sectors);
+	if (sim.once)
+		once_format(n);
 	leave_garbage(n);
 	node_format_features(n, sim.set.upgrades ? 0 : SIM_FEATURES);
 	raftblk_ckpt_first(&c, &n->super, config);
@@ -209,6 +212,13 @@ static int ring_read(void *ctx, u64 sector, u32 nsect, void *buf)
 	if (sector + nsect > n->super.ring_sectors)
 		sim_fail("node %u: recovery reads over the end of the ring", n->id);
 	return disk_read_now(&n->disk, n->super.ring_start + sector, nsect, buf);
+}
+
+static int slot_read(void *ctx, u64 sector, u32 nsect, void *buf)
+{
+	struct node *n = ctx;
+
+	return disk_read_now(&n->disk, sector, nsect, buf);
 }
 
 /* Read copy A, or B if A was torn.  Afterwards both copies are equal. */
@@ -356,7 +366,7 @@ void node_boot(struct node *n)
 {
 	static u8 buf[64 << 10];
 	const struct raftblk_payload_ops ops = PAYLOAD_OPS(&n->payloads);
-	const struct raftblk_reader reader = { ring_read, n, buf, sizeof(buf), NULL };
+	const struct raftblk_reader reader = { ring_read, n, buf, sizeof(buf), slot_read };
 	struct raftblk_recovered found = {};
 	struct raftblk_vote vote;
 	struct raftblk_ckpt ckpt;
@@ -381,12 +391,15 @@ void node_boot(struct node *n)
 	keys_public(n, params.public_key);
 	upgrade_check(n, &ckpt.applied);
 	vmap_read(n, ckpt.applied.index);
+	once_boot(n, &ckpt);
+	params.once = &n->once;
 	err = raftblk_replica_init(&n->rep, &n->super, &vote, &ckpt, &params, &ops,
 				   n->table, &reader, &n->vmap, node_now(n),
 				   next_life(n), &found);
 	if (err)
 		sim_fail("node %u: does not start: %d %s", n->id, err, found.why ? found.why : "");
 	history_boot(n);
+	once_booted(n);
 	if (n->resumes)
 		node_goes_on(n);
 	trace("node %u: up, life %u, term %llu log %llu..%llu commit %llu%s%s proof %llu", n->id,

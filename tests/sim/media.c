@@ -8,17 +8,13 @@ struct flip {
 	struct flip *next;
 	struct node *node;
 	u64 sector;
+	u64 at;		/* in bytes, on the disk */
 	u8 good[SECTOR];
 	u8 bad[SECTOR];
 };
 
 static struct flip *flips;
 static bool wiped;
-
-static u64 flip_at(const struct flip *f)
-{
-	return (f->node->super.data_start + f->sector) * SECTOR;
-}
 
 /* How many are left, or come back when a repair that is not flushed is lost. */
 static u32 flips_left(void)
@@ -27,8 +23,8 @@ static u32 flips_left(void)
 	u32 nr = 0;
 
 	for (f = flips; f; f = f->next)
-		nr += !memcmp(f->node->disk.data + flip_at(f), f->bad, SECTOR) ||
-		      !memcmp(f->node->disk.stable + flip_at(f), f->bad, SECTOR);
+		nr += !memcmp(f->node->disk.data + f->at, f->bad, SECTOR) ||
+		      !memcmp(f->node->disk.stable + f->at, f->bad, SECTOR);
 	return nr;
 }
 
@@ -59,32 +55,37 @@ static void flip_try(struct event *ev)
 		return;
 	sim_post(rnd_range(1, 2 * sim.set.params.raft.election_ns), flip_try, NULL, NULL);
 	if (s / RAFTBLK_BLOCK_SECTORS % sim.set.nodes != n->slot || somebody_catches_up() ||
-	    flips_left() == RAFTBLK_VERIFY_MEND_MAX)
+	    flips_left() == RAFTBLK_VERIFY_MEND_MAX || !once_may_damage(n, s))
 		return;
 	COUNT(flips);
 	trace("node %u: a bit of sector %llu flips", n->id, (unsigned long long)s);
 	f = calloc(1, sizeof(*f));
 	assert(f);
 	*f = (struct flip){ .next = flips, .node = n, .sector = s };
+	f->at = node_find(n, s, 1).sector * SECTOR;
 	flips = f;
-	memcpy(f->good, n->disk.data + flip_at(f), SECTOR);
+	memcpy(f->good, n->disk.data + f->at, SECTOR);
 	memcpy(f->bad, f->good, SECTOR);
 	byte = rnd(SECTOR);
 	f->bad[byte] ^= 1U << rnd(8);
-	memcpy(n->disk.data + flip_at(f), f->bad, SECTOR);
-	memcpy(n->disk.stable + flip_at(f), f->bad, SECTOR);
+	memcpy(n->disk.data + f->at, f->bad, SECTOR);
+	memcpy(n->disk.stable + f->at, f->bad, SECTOR);
 }
 
 /* Damage done on the disk itself, by a person, a bug or an attacker. */
 void faults_wipe(struct node *n, u64 sector, u64 nsect)
 {
-	u64 at = (n->super.data_start + sector) * SECTOR;
+	u64 at;
 
 	trace("node %u: sectors %llu + %llu are wiped", n->id, (unsigned long long)sector,
 	      (unsigned long long)nsect);
 	wiped = true;
-	memset(n->disk.data + at, 0xdb, nsect * SECTOR);
-	memset(n->disk.stable + at, 0xdb, nsect * SECTOR);
+	n->old_rot |= raftblk_super_writes_once(&n->super);
+	for (; nsect; nsect--, sector++) {
+		at = node_find(n, sector, 1).sector * SECTOR;
+		memset(n->disk.data + at, 0xdb, SECTOR);
+		memset(n->disk.stable + at, 0xdb, SECTOR);
+	}
 }
 
 bool faults_wiped(void)
@@ -116,8 +117,8 @@ void faults_unflip(void)
 	struct flip *f;
 
 	for (f = flips; f; f = f->next) {
-		u8 *data = f->node->disk.data + flip_at(f);
-		u8 *stable = f->node->disk.stable + flip_at(f);
+		u8 *data = f->node->disk.data + f->at;
+		u8 *stable = f->node->disk.stable + f->at;
 
 		if (!memcmp(data, f->bad, SECTOR))
 			memcpy(data, f->good, SECTOR);
@@ -259,7 +260,7 @@ static void old_rot_try(struct event *ev)
 	if (last < n->rep.log.first)
 		return;
 	e = raftblk_log_entry(&n->rep.log, rnd_range(n->rep.log.first, last));
-	if (!e || !e->bytes || e->pos + e->bytes / SECTOR > end)
+	if (!e || !e->bytes || e->in_slots || e->pos + e->bytes / SECTOR > end)
 		return;
 	COUNT(old_rotten);
 	trace("node %u: an old record at %llu rots", n->id, (unsigned long long)e->rec_pos);
@@ -294,8 +295,7 @@ static bool has_many_bad(const struct node *n)
 	u32 nr = 0;
 
 	for (s = 0; s < size; s += sim.set.extent_sectors)
-		nr += disk_is_bad(&n->disk, n->super.data_start + s,
-				  min_t(u64, sim.set.extent_sectors, size - s));
+		nr += node_data_is_bad(n, s, min_t(u64, sim.set.extent_sectors, size - s));
 	return nr >= BAD_CHUNKS_MAX;
 }
 
@@ -306,9 +306,11 @@ static void lose_block(struct node *n, u64 block)
 	if (has_many_bad(n))
 		return;
 	s += rnd(min(sim.set.volume_sectors - s, (u64)RAFTBLK_BLOCK_SECTORS));
+	if (!once_may_damage(n, s))
+		return;
 	COUNT(bad_blocks);
 	trace("node %u: sector %llu can no longer be read", n->id, (unsigned long long)s);
-	disk_rot(&n->disk, n->super.data_start + s, true);
+	disk_rot(&n->disk, node_find(n, s, 1).sector, true);
 }
 
 /*

@@ -108,8 +108,8 @@ static void log_written(struct disk_op *op)
 static void do_log_write(struct node *n, struct raftblk_log_write *w)
 {
 	u32 bytes = round_up(w->header_bytes + w->payload_bytes, n->super.log_align);
-	struct disk_op *op = io_new(n, DISK_WRITE, bytes, log_written);
-	u32 off = w->header_bytes;
+	struct disk_op *op = io_new(n, DISK_WRITE, bytes + w->slot_bytes, log_written);
+	u32 off = w->header_bytes, slots = bytes;
 	u32 i;
 
 	if (bytes / SECTOR > n->super.ring_sectors)
@@ -127,8 +127,10 @@ static void do_log_write(struct node *n, struct raftblk_log_write *w)
 		if (!e->payload)
 			sim_fail("node %u: entry %llu is written without its payload", n->id,
 				 (unsigned long long)(w->first + i));
-		memcpy(op->buf + off, e->payload->data, e->bytes);
-		off += e->bytes;
+		memcpy(op->buf + (e->in_slots ? slots : off), e->payload->data, e->bytes);
+		if (e->in_slots)
+			disk_add_slots(op, e, slots);
+		*(e->in_slots ? &slots : &off) += e->bytes;
 	}
 	if (off != w->header_bytes + w->payload_bytes)
 		sim_fail("node %u: record of %u bytes holds %u", n->id,
@@ -138,6 +140,7 @@ static void do_log_write(struct node *n, struct raftblk_log_write *w)
 		COUNT(wraps);
 	add_ring(op, w->pos, bytes / SECTOR);
 	disk_submit(op);
+	once_record_written(n, w);
 	faults_record_written(n);
 }
 
@@ -177,7 +180,10 @@ static void do_log_read(struct node *n, u64 index, const struct raftblk_entry *e
 	op->b = e->term;
 	op->ptr = (void *)(uintptr_t)e->crc;
 	op->payload = payload_new(&n->payloads, e->bytes);
-	add_ring(op, e->pos, e->bytes / SECTOR);
+	if (e->in_slots)
+		disk_add_slots(op, e, 0);
+	else
+		add_ring(op, e->pos, e->bytes / SECTOR);
 	disk_submit(op);
 }
 
@@ -221,6 +227,7 @@ static void ckpt_written(struct disk_op *op)
 		sim_fail("node %u: wrote a checkpoint that does not decode", n->id);
 	begins = check_ckpt_begins(n, &c);
 	check_ckpt_landed(n, &c);
+	once_ckpt_landed(n);
 	io_end(op);
 	raftblk_replica_ckpt_written(&n->rep, node_now(n), 0);
 	if (begins && n->rep.ckpt.generation == c.generation && !n->rep.fault && !n->stopping)
@@ -258,8 +265,8 @@ static void applied(struct disk_op *op)
 
 	if (op->payload)
 		payload_put(op->payload);
+	check_applied(n, index, op->range);
 	io_end(op);
-	check_applied(n, index);
 	raftblk_replica_applied(&n->rep, node_now(n), index, 0);
 	node_run(n);
 }
@@ -298,7 +305,7 @@ static void check_slow_zeroes(struct node *n, struct disk_op *op, const struct r
 }
 
 /* Discarded blocks read as zeros on every member, so write zeros. */
-static void do_apply(struct node *n, u64 index, const struct raftblk_entry *e)
+static void do_apply(struct node *n, u64 index, const struct raftblk_entry *e, u32 offset)
 {
 	bool data = raftblk_entry_is_data(e);
 	struct disk_op *op = io_new(n, DISK_WRITE, data ? e->nsect * SECTOR : 0, applied);
@@ -311,7 +318,8 @@ static void do_apply(struct node *n, u64 index, const struct raftblk_entry *e)
 		if (e->sector + e->nsect > n->super.data_sectors)
 			sim_fail("node %u: entry %llu lies beyond the volume", n->id,
 				 (unsigned long long)index);
-		disk_add(op, n->super.data_start + e->sector, e->nsect, 0);
+		disk_add_data(op, e->sector, e->nsect, 0);
+		op->range = (struct raftblk_run){ e->sector, e->nsect };
 	}
 	if (e->op == RAFTBLK_OP_WRITE) {
 		if (!e->payload)
@@ -319,7 +327,7 @@ static void do_apply(struct node *n, u64 index, const struct raftblk_entry *e)
 				 (unsigned long long)index);
 		payload_get(e->payload);
 		op->payload = e->payload;
-		memcpy(op->buf, e->payload->data, e->bytes);
+		memcpy(op->buf, e->payload->data + offset, e->nsect * SECTOR);
 	} else if (n->rep.params.slow_zeroes) {
 		check_slow_zeroes(n, op, e);
 	}
@@ -389,7 +397,7 @@ static void do_read(struct node *n, struct raftblk_req *req)
 		} else if (seg->zero) {
 			memset(to, 0, seg->nsect * SECTOR);
 		} else {
-			disk_add(op, n->super.data_start + at, seg->nsect, off);
+			disk_add_data(op, at, seg->nsect, off);
 		}
 		if (seg->payload || seg->zero)
 			COUNT(reads_overlay);
@@ -397,6 +405,7 @@ static void do_read(struct node *n, struct raftblk_req *req)
 	}
 	if (at != req->sector + req->nsect)
 		sim_fail("node %u: the segments of a read end early", n->id);
+	once_delay_read(op);
 	disk_submit(op);
 }
 
@@ -576,7 +585,7 @@ static void node_do(struct node *n, struct raftblk_action *a)
 		do_ckpt_write(n, a->ckpt);
 		break;
 	case RAFTBLK_ACT_APPLY:
-		do_apply(n, a->index, &a->entry);
+		do_apply(n, a->index, &a->entry, a->offset);
 		break;
 	case RAFTBLK_ACT_FLUSH:
 		do_flush(n);
@@ -602,6 +611,9 @@ static void node_do(struct node *n, struct raftblk_action *a)
 		break;
 	case RAFTBLK_ACT_VMAP_WRITE:
 		vmap_write(n, a->block);
+		break;
+	case RAFTBLK_ACT_PLACES_WRITE:
+		once_places_write(n, a);
 		break;
 	case RAFTBLK_ACT_CHUNK_READ:
 		has_data(n);

@@ -443,6 +443,8 @@ void setup_choose(struct setup *s)
 	s->full_logs = chance(200);
 	if (s->full_logs)
 		s->faults |= 1U << FAULT_ALL_CRASH;
+	if (sim.once)
+		once_setup(s);
 }
 
 void setup_print(const struct setup *s)

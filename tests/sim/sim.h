@@ -94,11 +94,13 @@ void sim_trace(const char *fmt, ...) __attribute__((format(printf, 1, 2)));
 	X(diskless) X(diskless_judged) X(writes_settled) X(ambushes) \
 	X(locks_taken) X(locks_busy) X(locks_lost) \
 	X(secrets_made) X(token_joins) X(distrusted) X(askers_refused) \
+	X(payloads_in_slots) X(payloads_in_two) X(switches) X(places_writes) X(places_lost) \
 	X(behind) X(lost_sectors) X(seeds) X(steps) X(virtual_seconds)
 
 /* Counters that may stay at 0 over any number of seeds. */
 #define SIM_COUNTERS_OPTIONAL \
-	"map_vague ambushes secrets_made token_joins distrusted askers_refused"
+	"map_vague ambushes secrets_made token_joins distrusted askers_refused " \
+	"payloads_in_slots payloads_in_two switches places_writes places_lost"
 
 struct counters {
 #define X(name) u64 name;
@@ -170,6 +172,8 @@ struct setup {
 	bool locks;		/* processes on the machines compete for locks */
 	enum election election;
 	bool slow_votes;	/* writes of term and vote are overtaken by later ones */
+	u32 unit_sectors;	/* of members that write once */
+	u32 streams;		/* permille: a write continues a stream */
 	u64 flip_from;		/* from then on bits flip, and nobody reads meanwhile */
 	struct raftblk_replica_params params;
 };
@@ -189,6 +193,7 @@ struct sim {
 	bool shared;		/* in every seed where that is possible, the volume is shared */
 	bool locks;		/* every seed has locks */
 	bool keys;		/* the volume gets the feature keys; never without this */
+	bool once;		/* most members write large payloads once; never without this */
 	bool ambush;		/* in every seed, writers are ambushed */
 	bool recall;		/* in every seed, starting members ask for their promises */
 	bool clone;		/* in every seed where that is possible, a machine is cloned */
@@ -240,7 +245,8 @@ struct disk_piece {
 /**
  * struct disk_op - one request to the lower device
  * @done: called on the node when it completes; frees @op with disk_free()
- * @a, @b, @ptr, @payload: for the caller
+ * @piece: points to @few while there is room
+ * @a, @b, @ptr, @payload, @range: for the caller
  */
 struct disk_op {
 	struct list_head link;
@@ -250,7 +256,8 @@ struct disk_op {
 	u64 stuck;		/* how much longer it takes than others */
 	bool hangs;		/* until the disk answers again */
 	u32 nr_pieces;
-	struct disk_piece piece[RAFTBLK_CHUNK_BLOCKS];
+	struct disk_piece *piece;
+	struct disk_piece few[RAFTBLK_CHUNK_BLOCKS];
 	bool failed;		/* READ: one of the pieces has failed */
 	u8 *buf;
 	u64 flush_seq;
@@ -260,6 +267,7 @@ struct disk_op {
 	u32 life;
 	void *ptr;
 	struct raftblk_payload *payload;
+	struct raftblk_run range;
 };
 
 /**
@@ -437,6 +445,13 @@ struct node {
 	u64 told_size;		/* size of the volume when its disk was formatted */
 	struct flood flood[RAFTBLK_MAX_MEMBERS];
 
+	/* once.c */
+	struct raftblk_places places;
+	void *places_memory;
+	struct raftblk_once once;
+	u64 switches;		/* that were checked */
+	struct promise *promised;
+
 	/* client.c */
 	struct list_head ops;
 	struct list_head waits;
@@ -494,6 +509,36 @@ void chunk_hash(struct node *n, const struct raftblk_chunk_io *io);
 void chunk_dropped(struct node *n, const struct raftblk_msg *m);
 void repair_look(struct node *n, const struct raftblk_chunk_io *io);
 void repair_write(struct node *n, const struct raftblk_chunk_io *io);
+
+/* ---- once.c: large writes once, and where the sectors of the volume are ---- */
+
+struct raftblk_run node_find(const struct node *n, u64 sector, u32 nsect);
+bool node_data_is_bad(const struct node *n, u64 sector, u32 nsect);
+/* Like disk_add(), for sectors of the volume, and for a payload that is in slots. */
+void disk_add_data(struct disk_op *op, u64 sector, u32 nsect, u32 offset);
+void disk_add_slots(struct disk_op *op, const struct raftblk_entry *e, u32 offset);
+
+static inline const u8 *node_data(const struct node *n, u64 sector)
+{
+	return n->disk.data + node_find(n, sector, 1).sector * SECTOR;
+}
+
+void once_setup(struct setup *s);
+/* How many sectors a disk needs for the map and the spare slots, at most. */
+u64 once_room(void);
+void once_format(struct node *n);
+void once_free(struct node *n);
+void once_boot(struct node *n, const struct raftblk_ckpt *ckpt);
+void once_booted(struct node *n);
+void once_places_write(struct node *n, const struct raftblk_action *a);
+void once_ckpt_landed(const struct node *n);
+void once_check_write(const struct disk_op *op);
+void once_record_written(struct node *n, const struct raftblk_log_write *w);
+u64 once_payload_of(const struct node *n, u64 pos);
+bool once_may_damage(struct node *n, u64 sector);
+void once_check(struct node *n);
+void once_stream(const struct node *n, u64 *sector, u32 *nsect);
+void once_delay_read(struct disk_op *op);
 
 /* ---- history.c: the history, and lists of blocks ---- */
 
@@ -772,7 +817,7 @@ const struct raftblk_entry *check_committed_entry(u64 index);
 bool check_has_left(u32 id);
 bool check_left_before(u32 id, u64 index);
 void check_apply(struct node *n, u64 index, const struct raftblk_entry *e);
-void check_applied(struct node *n, u64 index);
+void check_applied(struct node *n, u64 index, struct raftblk_run range);
 u64 check_flush(struct node *n);
 void check_done(struct node *n, const struct raftblk_req *req);
 void check_everything(void);

@@ -139,5 +139,6 @@ static inline void list_move_tail(struct list_head *item, struct list_head *list
 /* Outside the kernel, the core runs in one thread. */
 #define READ_ONCE(x)		(x)
 #define WRITE_ONCE(x, value)	((x) = (value))
+#define smp_wmb()		((void)0)
 
 #endif /* RAFTBLK_PORT_USER_H */

@@ -261,16 +261,21 @@ static bool block_read(struct raftblk_places *p, u32 block, u64 version,
 	const struct raftblk_disk_places *d = rd->buf;
 	u32 first = block * RAFTBLK_PLACES_UNITS, copy, i;
 	u64 rank[2] = { 0, 0 };		/* 0, or one more than the version of a copy that counts */
+	u64 sum[2] = { 0, 0 };
 
 	for (copy = 0; copy < 2; copy++) {
 		if (rd->read(rd->ctx, raftblk_places_sector(p, block, copy), rd->buf) ||
 		    !copy_is_whole(p, block, d) || le64_to_cpu(d->version) > version)
 			continue;
 		rank[copy] = le64_to_cpu(d->version) + 1;
-		for (i = 0; rank[copy] > rank[!copy] && i < block_units(p, block); i++)
-			raftblk_places_set(p, first + i, le32_to_cpu(d->slot[i]));
+		for (i = 0; i < block_units(p, block); i++) {
+			sum[copy] += place_hash(first + i, le32_to_cpu(d->slot[i]));
+			if (rank[copy] > rank[!copy])
+				raftblk_places_set(p, first + i, le32_to_cpu(d->slot[i]));
+		}
 	}
-	p->stale[block] = (rank[0] < rank[1]) | (rank[1] < rank[0]) << 1;
+	if (!rank[0] || !rank[1] || sum[0] != sum[1])
+		p->stale[block] = rank[0] < rank[1] ? 1 : 2;
 	return rank[0] || rank[1];
 }
 

@@ -209,6 +209,8 @@ void raftblk_log_cut(struct raftblk_log *log, u64 index)
 			log->pending_sectors -= entry_sectors(log, e->bytes);
 		drop_payload(log, e);
 	}
+	if (log->spares)
+		raftblk_spares_cut(log, index);
 	log->last = index - 1;
 	log->staged = min(log->staged, log->last);
 	log->durable = min(log->durable, log->last);
@@ -252,15 +254,23 @@ static bool batch_takes(const struct raftblk_log *log, const struct raftblk_log_
 	/* Payloads start aligned, so that disks with large blocks can read each one back alone. */
 	return w->nr < RAFTBLK_RECORD_MAX_ENTRIES &&
 	       !(w->payload_bytes & (log->align_sectors * 512 - 1)) &&
-	       w->payload_bytes + slot_of(log, index)->bytes <= RAFTBLK_LOG_BATCH_BYTES;
+	       w->payload_bytes + w->slot_bytes + slot_of(log, index)->bytes <=
+	       RAFTBLK_LOG_BATCH_BYTES;
 }
 
-static void batch_gather(const struct raftblk_log *log, struct raftblk_log_write *w)
+static void batch_gather(struct raftblk_log *log, struct raftblk_log_write *w)
 {
+	struct raftblk_entry *e;
 	u32 end;
 
 	while (batch_takes(log, w, w->first + w->nr)) {
-		w->payload_bytes += slot_of(log, w->first + w->nr)->bytes;
+		e = slot_of(log, w->first + w->nr);
+		if (log->spares)
+			raftblk_spares_assign(log, e, w->first + w->nr, w->pos);
+		if (e->in_slots)
+			w->slot_bytes += e->bytes;
+		else
+			w->payload_bytes += e->bytes;
 		w->nr++;
 	}
 	w->last = w->first + w->nr - 1;
@@ -280,8 +290,9 @@ static void batch_place(struct raftblk_log *log, const struct raftblk_log_write 
 
 		e->rec_pos = w->pos;
 		e->rec_prev_crc = w->prev_crc;
-		e->pos = pos;
-		pos += e->bytes / 512;
+		if (!e->in_slots)
+			e->pos = pos;
+		pos += raftblk_entry_ring_bytes(e) / 512;
 		log->pending_sectors -= entry_sectors(log, e->bytes);
 	}
 	log->tail_pos = pos + w->pad_bytes / 512;
@@ -465,6 +476,8 @@ void raftblk_log_ckpt_done(struct raftblk_log *log, const struct raftblk_ckpt *c
 {
 	log->ckpt_pos = max(log->ckpt_pos, ckpt->replay_pos);
 	log->ckpt_index = max(log->ckpt_index, ckpt->applied.index);
+	if (log->spares)
+		raftblk_spares_release(log, floor_pos(log));
 }
 
 u32 raftblk_log_usage(const struct raftblk_log *log)

@@ -18,7 +18,7 @@
 
 #include "../format/entry.h"
 #include "../format/meta.h"
-#include "../format/places.h"
+#include "spares.h"
 
 #define RAFTBLK_LOG_WRITES	4	/* maximum number of records in flight to the disk */
 /* A record with more than one entry has at most this many bytes of payload. */
@@ -33,7 +33,8 @@
  * @nr: number of entries in the record
  * @last: index of the record's last entry, or a lower one if entries were cut since
  * @header_bytes: length of the header, a multiple of the alignment
- * @payload_bytes: length of all payloads, which follow the header
+ * @payload_bytes: length of the payloads that follow the header
+ * @slot_bytes: length of the others, which go to slots; see raftblk_entry_pieces()
  * @pad_bytes: number of zeros to write after the payloads, up to the alignment
  * @encoded: raftblk_log_encode() was called
  * @done: this write has completed, but an earlier one has not
@@ -47,6 +48,7 @@ struct raftblk_log_write {
 	u64 last;
 	u32 header_bytes;
 	u32 payload_bytes;
+	u32 slot_bytes;
 	u32 pad_bytes;
 	bool encoded;
 	bool done;
@@ -56,6 +58,7 @@ struct raftblk_log_write {
  * struct raftblk_log - the state of the log
  * @uuid: UUID of the member's disk, not of the volume; each record has it
  * @area: where payloads are that are not in the ring
+ * @spares: NULL, or the slots that large payloads may go to
  * @slot: the table; slot[i & (max_entries - 1)] is entry i
  * @first: lowest index in the table; first == last + 1 when the table is empty
  * @last: highest index in the table
@@ -81,6 +84,7 @@ struct raftblk_log {
 	u32 align_sectors;
 	u32 max_entries;
 	struct raftblk_area area;
+	struct raftblk_spares *spares;
 	struct raftblk_entry *slot;
 	u64 first;
 	u64 last;

@@ -200,6 +200,16 @@ static int table_put(struct walk *w, const struct raftblk_entry *e)
 	return 0;
 }
 
+/* The next recovery will check this payload again, even if a later record cuts its entry (L6). */
+static int table_keep_slots(struct walk *w, const struct raftblk_entry *e, u64 index)
+{
+	if (!e->in_slots || !w->log->spares || w->pos < w->ckpt->replay_pos ||
+	    index <= w->ckpt->applied.index || raftblk_spares_recover(w->log, e, index))
+		return 0;
+	w->out->why = "the log does not match the place map";
+	return -EUCLEAN;
+}
+
 static int table_report_config(struct walk *w, const struct raftblk_entry *e, u64 index)
 {
 	const void *p;
@@ -244,7 +254,7 @@ static int table_take(struct walk *w, const struct raftblk_disk_record *d)
 		e.rec_prev_crc = le32_to_cpu(d->prev_crc);
 		if (index < w->log->first)
 			continue;
-		err = table_put(w, &e);
+		err = table_put(w, &e) ?: table_keep_slots(w, &e, index);
 		if (!err && e.op == RAFTBLK_OP_CONFIG)
 			err = table_report_config(w, &e, index);
 		/* -EBADMSG would mean a torn record, but rec_check() found this one whole. */

@@ -57,6 +57,8 @@ static bool ckpt_is_due(struct raftblk_replica *rep)
 		return false;
 	if (rep->save.urgent || (rep->ckpt.proof.index && !rep->raft.proof.index))
 		return true;
+	if (rep->once && rep->once->ckpt_is_due)
+		return true;
 	if (rep->raft.incomplete && raftblk_catchup_ckpt_is_due(rep))
 		return true;
 	/*
@@ -80,6 +82,8 @@ struct raftblk_ckpt *raftblk_ckpt_begin(struct raftblk_replica *rep)
 	rep->save.ckpt.applied = rep->applied;
 	rep->save.ckpt.flags = RAFTBLK_CKPT_F_VMAP;
 	rep->save.ckpt.lost = rep->lost.list;
+	if (rep->once)
+		raftblk_once_ckpt_begin(rep, &rep->save.ckpt);
 	raftblk_ckpt_grant(rep, RAFTBLK_WISH_NEWS | RAFTBLK_WISH_KEYS);
 	raftblk_catchup_ckpt_fill(rep, &rep->save.ckpt);
 	rep->save.map_next = 0;
@@ -115,6 +119,8 @@ static bool map_next(struct raftblk_replica *rep, struct raftblk_action *a)
 	if (rep->history.writing)
 		return false;
 	if (map_write_next(rep, a))
+		return true;
+	if (rep->once && raftblk_once_write_next(rep, a))
 		return true;
 	if (rep->save.map_writing)
 		return false;
@@ -154,6 +160,14 @@ static void ckpt_write(struct raftblk_replica *rep, struct raftblk_action *a)
 bool raftblk_replica_ckpt_next(struct raftblk_replica *rep, struct raftblk_action *a)
 {
 	switch (rep->save.state) {
+	case RAFTBLK_CKPT_COPYING:
+		if (raftblk_once_write_next(rep, a))
+			return true;
+		if (rep->save.map_writing)
+			return false;
+		rep->save.state = RAFTBLK_CKPT_IDLE;
+		rep->busy = true;	/* a catch-up may wait for this */
+		return false;
 	case RAFTBLK_CKPT_IDLE:
 		if (!ckpt_is_due(rep))
 			return false;
@@ -206,6 +220,10 @@ void raftblk_replica_ckpt_written(struct raftblk_replica *rep, u64 now, int stat
 	/* This member may have learnt meanwhile that it has lost more entries. */
 	rep->save.urgent = raftblk_loss_is_news(rep);
 	raftblk_log_ckpt_done(&rep->log, &rep->ckpt);
+	if (rep->once) {
+		raftblk_once_ckpt_done(rep);
+		rep->save.state = RAFTBLK_CKPT_COPYING;
+	}
 	if (proven)
 		raftblk_replica_event(rep, RAFTBLK_EVENT_PROVEN, 0, 0);
 	if (rep->catchup.state == RAFTBLK_CATCHUP_BEGIN)

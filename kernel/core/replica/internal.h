@@ -45,6 +45,15 @@ void raftblk_catchup_restart(struct raftblk_replica *rep);
 
 /* users.c */
 extern const struct raftblk_apply_users raftblk_apply_users;
+/* Is the worker reading or writing some of these sectors for anything else than apply? */
+bool raftblk_users_have_io(const struct raftblk_replica *rep, u64 sector, u32 nsect);
+
+/* once.c; all but the first only with rep->once */
+int raftblk_once_init(struct raftblk_replica *rep);
+void raftblk_once_ckpt_begin(struct raftblk_replica *rep, struct raftblk_ckpt *ckpt);
+/* Write the next stale copy of a block of the place map. */
+bool raftblk_once_write_next(struct raftblk_replica *rep, struct raftblk_action *a);
+void raftblk_once_ckpt_done(struct raftblk_replica *rep);
 
 /* ckpt.c */
 /* Is a checkpoint needed soon, for example because the log has no room for new entries? */

@@ -55,6 +55,7 @@ struct raftblk_save {
 		RAFTBLK_CKPT_FLUSHING,
 		RAFTBLK_CKPT_WANT_WRITE,
 		RAFTBLK_CKPT_WRITING,
+		RAFTBLK_CKPT_COPYING,	/* it has ended, but the place map lacks a copy */
 	} state;
 	u32 slots;
 	bool urgent;

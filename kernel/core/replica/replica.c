@@ -307,6 +307,8 @@ static bool log_write_next(struct raftblk_replica *rep, struct raftblk_action *a
 	if (raftblk_catchup_drains(rep) || !raftblk_feature_is_marked(rep) ||
 	    !raftblk_vote_covers_log(rep))
 		return false;
+	if (rep->once && rep->log.staged != rep->log.last)
+		rep->once->spares.needed = raftblk_switch_needed(rep);
 	w = raftblk_log_next_write(&rep->log);
 	if (!w)
 		return false;

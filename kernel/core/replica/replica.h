@@ -65,14 +65,15 @@ struct raftblk_open {
  *
  * @RAFTBLK_ACT_SEND: msg: send it.  It holds no references to the payloads of its entries,
  *	so take references at once, before the log drops the payloads
- * @RAFTBLK_ACT_LOG_WRITE: write: encode it at once, and write it with FUA; then _log_written()
- * @RAFTBLK_ACT_LOG_READ: index, entry: read entry.bytes at ring position entry.pos, check the CRC;
- *	then _log_read()
+ * @RAFTBLK_ACT_LOG_WRITE: write: encode it at once, and write it with FUA, also the payloads that
+ *	are in slots; then _log_written()
+ * @RAFTBLK_ACT_LOG_READ: index, entry: read entry.bytes at ring position entry.pos, or from its
+ *	slots, and check the CRC; then _log_read()
  * @RAFTBLK_ACT_VOTE_WRITE: vote: write it to the slot for its generation, FUA; then _vote_written()
  * @RAFTBLK_ACT_CKPT_WRITE: ckpt: write it and its sections to the slot for its generation, FUA;
  *	then _ckpt_written()
- * @RAFTBLK_ACT_APPLY: index, entry: write the entry to the data area, and hold a reference to its
- *	payload meanwhile; then _applied()
+ * @RAFTBLK_ACT_APPLY: index, entry, offset: write the entry's range to the data area, from this
+ *	offset of its payload on, and hold a reference to the payload meanwhile; then _applied()
  * @RAFTBLK_ACT_FLUSH: flush the data area; then _flushed()
  * @RAFTBLK_ACT_READ: req: get the data from where its segments say; then _read_done()
  * @RAFTBLK_ACT_DONE: req: it has ended, see req->status, and belongs to the worker again
@@ -93,6 +94,8 @@ struct raftblk_open {
  * @RAFTBLK_ACT_HISTORY_WRITE: run: get its pages from _history_encode() at once, and write them
  *	without FUA, because a flush follows; then _history_written()
  * @RAFTBLK_ACT_HISTORY_READ: run: read its pages; then _history_read()
+ * @RAFTBLK_ACT_PLACES_WRITE: places: get this block of the place map from _places_encode() at once,
+ *	and write it to this copy; then _vmap_written(), as for the version map
  * @RAFTBLK_ACT_GROW: grow: make room for a data area of grow.sectors: read the present size of the
  *	device, zero the new space and flush (unless it is assumed to be zeros), and update both
  *	copies of the superblock; then _grown()
@@ -120,6 +123,7 @@ enum raftblk_action_type {
 	RAFTBLK_ACT_MARK,
 	RAFTBLK_ACT_HISTORY_WRITE,
 	RAFTBLK_ACT_HISTORY_READ,
+	RAFTBLK_ACT_PLACES_WRITE,
 	RAFTBLK_ACT_GROW,
 };
 
@@ -133,6 +137,7 @@ struct raftblk_action {
 		struct {
 			u64 index;
 			struct raftblk_entry entry;	/* a copy */
+			u32 offset;
 		};
 		struct raftblk_vote vote;
 		const struct raftblk_ckpt *ckpt;	/* valid until _ckpt_written() */
@@ -140,6 +145,11 @@ struct raftblk_action {
 		struct raftblk_open *open;
 		struct raftblk_change *change;
 		u32 block;
+		struct {
+			u32 block;
+			u32 copy;
+			bool fua;
+		} places;
 		u64 features;
 		struct raftblk_chunk_io io;
 		struct raftblk_history_run run;
@@ -179,6 +189,8 @@ struct raftblk_action {
  * @features: the features that this member offers
  * @hash_key: key for comparing blocks, until the volume has one in its sections
  * @public_key: belongs to this member's private key
+ * @once: memory for a member with RAFTBLK_WRITES_ONCE.  The caller sets its places to the map that
+ *	raftblk_places_read() has read
  * @random: makes secrets and tokens
  * @reaches: can a message be queued now on the connection of client @id with @role?  With
  *	RAFTBLK_CONN_ANY: has it a connection at all?  NULL: no client connects
@@ -203,6 +215,7 @@ struct raftblk_replica_params {
 	u64 features;
 	struct raftblk_hash_key hash_key;
 	u8 public_key[RAFTBLK_KEY_LEN];
+	struct raftblk_once *once;
 	void (*random)(void *buf, size_t bytes);
 	bool (*reaches)(const struct raftblk_replica *rep, u32 id, u32 role);
 };
@@ -282,6 +295,7 @@ static inline bool raftblk_gate_confirms(const struct raftblk_read_gate *gate, u
  *	member catches up, changes by older entries may still be missing in the data area
  * @ckpt: the newest checkpoint that is in both slots on disk
  * @vmap: version map
+ * @once: NULL, unless this member writes large payloads once
  * @wishes: enum raftblk_wish
  * @done: requests that have ended, but are not handed out yet
  * @followed: entries up to here were processed as committed entries
@@ -319,6 +333,7 @@ struct raftblk_replica {
 
 	struct raftblk_snapshot applied;	/* apply/apply.c */
 	struct raftblk_apply apply;		/* apply/apply.c */
+	struct raftblk_once *once;		/* once.c, apply/switch.c */
 	struct raftblk_zeroes zeroes;		/* apply/zeroes.c */
 	struct raftblk_cache cache;		/* apply/cache.c */
 
@@ -529,6 +544,8 @@ void raftblk_replica_read_done(struct raftblk_replica *rep, u64 now,
  */
 void raftblk_replica_direct_reads(struct raftblk_replica *rep, u64 now, u32 busy, u64 ended);
 void raftblk_replica_vmap_written(struct raftblk_replica *rep, u64 now, int status);
+/* @buf has RAFTBLK_META_BYTES. */
+void raftblk_replica_places_encode(struct raftblk_replica *rep, u32 block, void *buf);
 
 /* @buf has the pages of the action, at most RAFTBLK_HISTORY_IO_PAGES.  It may be changed. */
 void raftblk_replica_history_encode(struct raftblk_replica *rep, void *buf);

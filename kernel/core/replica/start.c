@@ -54,8 +54,6 @@ int raftblk_replica_init(struct raftblk_replica *rep, const struct raftblk_super
 {
 	int err;
 
-	if (raftblk_super_writes_once(super))
-		return -EOPNOTSUPP;
 	if (!kind_agrees(super, &ckpt->applied.config))
 		return -EUCLEAN;
 	if ((raftblk_super_features(super) | raftblk_sections_features(&ckpt->applied.sections)) &
@@ -75,7 +73,9 @@ int raftblk_replica_init(struct raftblk_replica *rep, const struct raftblk_super
 	raft_init(&rep->raft, super->node_id, &params->raft, &rep->log, vote,
 		  &ckpt->applied.config);
 	memset(out, 0, sizeof(*out));
-	err = raftblk_log_recover(&rep->log, ckpt, vote, reader, config_found, rep, out);
+	err = raftblk_once_init(rep);
+	if (!err)
+		err = raftblk_log_recover(&rep->log, ckpt, vote, reader, config_found, rep, out);
 	if (!err)
 		err = rep->fault;
 	if (err) {

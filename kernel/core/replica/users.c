@@ -37,3 +37,26 @@ const struct raftblk_apply_users raftblk_apply_users = {
 	.applying = users_applying,
 	.applied = users_applied,
 };
+
+/* Catch-up is not among them, because it begins with a checkpoint, and then nothing is switched. */
+bool raftblk_users_have_io(const struct raftblk_replica *rep, u64 sector, u32 nsect)
+{
+	const struct raftblk_entry range = { .sector = sector, .nsect = nsect };
+	const struct raftblk_repair *r;
+	const struct raftblk_serve *s;
+	const struct raftblk_req *req;
+
+	list_for_each_entry(req, &rep->read.reading, link)
+		if (raftblk_entry_overlaps(&range, req->sector, req->nsect))
+			return true;
+	raftblk_for_each(r, rep->repair.slot)
+		if (raftblk_chunk_req_is_io(&r->req) &&
+		    raftblk_chunk_overlaps(rep, r->req.chunk, &range))
+			return true;
+	/* What a LATE one has read is not used. */
+	raftblk_for_each(s, rep->serve.slot)
+		if (s->state == RAFTBLK_SERVE_READING &&
+		    raftblk_chunk_overlaps(rep, s->chunk, &range))
+			return true;
+	return false;
+}

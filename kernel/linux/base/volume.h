@@ -79,6 +79,8 @@ struct task_struct;
  * @slot: memory for the table of the log's entries, see struct raftblk_log
  * @vmap: version map: which entry last changed each part of the data area.  Only the worker uses
  *	the map.  It has no arrays if the superblock has no place for a map
+ * @places: where the sectors of the volume are on the lower device; any thread may look them up
+ * @once: NULL, or the replica's memory for writing large payloads once, followed by the place map
  * @net: connections, see net/net.h
  * @report: the state as reported to userspace, see report/netlink_state.c
  * @lower: I/O to the lower device, see lower/lower.h; NULL on a client
@@ -105,7 +107,7 @@ struct task_struct;
  * @inbox_closed: the worker has ended, and nothing more is accepted
  * @gate: says whether direct reads are allowed, see raftblk_volume_gate()
  * @unsettled: counts how often the data area began to hold, for a moment, what no entry has put
- *	there.  A direct read during which this changes is done again
+ *	there, or a slot was freed.  A direct read during which this changes is done again
  * @direct_begun: number of direct reads that are in flight or have succeeded
  * @direct_reads, @direct_read_bytes: number and size of direct reads that have succeeded
  * @state: copy of the replica's state for others, see raftblk_volume_state()
@@ -138,6 +140,8 @@ struct raftblk_volume {
 	struct raftblk_replica replica;
 	struct raftblk_entry *slot;
 	struct raftblk_vmap vmap;
+	struct raftblk_places places;
+	struct raftblk_once *once;
 	struct raftblk_net *net;
 	struct raftblk_report *report;
 	struct raftblk_lower *lower;

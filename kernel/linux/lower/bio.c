@@ -255,6 +255,19 @@ added:
 	c->vecs -= !!c->vecs;
 }
 
+void raftblk_chain_add_run(struct raftblk_bio_chain *c, const struct raftblk_payload *p, u32 off,
+			   struct raftblk_run run)
+{
+	u32 end = off + (run.nsect << SECTOR_SHIFT), n;
+
+	if (c->sector != run.sector)
+		raftblk_chain_seek(c, run.sector);
+	for (; off < end; off += n) {
+		n = min(raftblk_payload_piece(p, off), end - off);
+		raftblk_chain_add(c, p->page[off >> PAGE_SHIFT], offset_in_page(off), n);
+	}
+}
+
 void raftblk_chain_add_vmalloc(struct raftblk_bio_chain *c, void *buf, u32 bytes)
 {
 	u32 at;

@@ -51,9 +51,12 @@ static bool has_block(u64 mask, u32 i)
 	return mask & BIT_ULL(i);
 }
 
+/* A block is within one unit. */
 static u64 block_sector(const struct raftblk_chunk_op *op, u32 i)
 {
-	return op->io.vol->super.data_start + op->what.sector + i * RAFTBLK_BLOCK_SECTORS;
+	u64 sector = op->what.sector + i * RAFTBLK_BLOCK_SECTORS;
+
+	return raftblk_places_find(&op->io.vol->places, sector, 1).sector;
 }
 
 /* ---- reading ---- */
@@ -314,7 +317,8 @@ static void write_zeros_by_device(struct raftblk_volume *vol, struct raftblk_chu
 		if (!nsect)
 			first = i;
 		nsect += block_bytes(op, i) >> SECTOR_SHIFT;
-		if (i + 1 < nr_blocks(op) && has_block(op->what.zero, i + 1))
+		if (i + 1 < nr_blocks(op) && has_block(op->what.zero, i + 1) &&
+		    block_sector(op, i + 1) == block_sector(op, first) + nsect)
 			continue;
 		raftblk_range_submit(&op->io, REQ_OP_WRITE_ZEROES, block_sector(op, first), nsect);
 		nsect = 0;

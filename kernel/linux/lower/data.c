@@ -7,20 +7,20 @@
 
 #include "lower_internal.h"
 
-static void apply_write(struct raftblk_volume *vol, struct raftblk_apply_io *aio)
+static void apply_write(struct raftblk_volume *vol, struct raftblk_apply_io *aio, u32 offset)
 {
-	const struct raftblk_payload *p = aio->entry.payload;
+	const struct raftblk_entry *e = &aio->entry;
 	struct raftblk_bio_chain c = {
 		.io = &aio->io,
 		.opf = REQ_OP_WRITE | RAFTBLK_BACKGROUND_OPF,
-		.sector = vol->super.data_start + aio->entry.sector,
-		.vecs = p->nr_pages,
+		.vecs = e->payload->nr_pages,
 	};
-	u32 off, n;
+	struct raftblk_run run;
+	u32 done;
 
-	for (off = 0; off < p->bytes; off += n) {
-		n = raftblk_payload_piece(p, off);
-		raftblk_chain_add(&c, p->page[off >> PAGE_SHIFT], 0, n);
+	for (done = 0; done < e->nsect; done += run.nsect) {
+		run = raftblk_places_find(&vol->places, e->sector + done, e->nsect - done);
+		raftblk_chain_add_run(&c, e->payload, offset + (done << SECTOR_SHIFT), run);
 	}
 	raftblk_chain_submit(&c);
 }
@@ -200,11 +200,16 @@ static void zero_step(struct raftblk_lower *lower, struct raftblk_apply_io *aio)
 	}
 }
 
-static void zero_begin(struct raftblk_volume *vol, struct raftblk_apply_io *aio,
+/* Begin to zero the last @nsect sectors of the entry, one run after the other. */
+static void zero_begin(struct raftblk_volume *vol, struct raftblk_apply_io *aio, u32 nsect,
 		       enum raftblk_zeroing how)
 {
-	aio->zero_sector = vol->super.data_start + aio->entry.sector;
-	aio->zero_left = aio->entry.nsect;
+	u64 sector = aio->entry.sector + aio->entry.nsect - nsect;
+	struct raftblk_run run = raftblk_places_find(&vol->places, sector, nsect);
+
+	aio->zero_sector = run.sector;
+	aio->zero_left = run.nsect;
+	aio->zero_later = nsect - run.nsect;
 	aio->looked = 0;
 	aio->piece.nsect = 0;
 	aio->zeroing = how;
@@ -231,7 +236,7 @@ static bool inside_data_area(const struct raftblk_volume *vol, u64 sector, u32 n
 	return nsect <= vol->super.data_sectors && sector <= vol->super.data_sectors - nsect;
 }
 
-static void apply_start(struct raftblk_volume *vol, struct raftblk_apply_io *aio)
+static void apply_start(struct raftblk_volume *vol, struct raftblk_apply_io *aio, u32 offset)
 {
 	struct raftblk_lower *lower = vol->lower;
 	const struct raftblk_entry *e = &aio->entry;
@@ -240,12 +245,12 @@ static void apply_start(struct raftblk_volume *vol, struct raftblk_apply_io *aio
 		return;
 	if (WARN_ON_ONCE(!inside_data_area(vol, e->sector, e->nsect) ||
 			 (e->op == RAFTBLK_OP_WRITE && (!e->payload ||
-			  e->payload->bytes != e->nsect << SECTOR_SHIFT))))
+			  e->payload->bytes < offset + (e->nsect << SECTOR_SHIFT)))))
 		raftblk_io_fail(&aio->io, -EIO);
 	else if (e->op == RAFTBLK_OP_WRITE)
-		apply_write(vol, aio);
+		apply_write(vol, aio, offset);
 	else
-		zero_begin(vol, aio, zero_how(lower, e->op));
+		zero_begin(vol, aio, e->nsect, zero_how(lower, e->op));
 }
 
 static void apply(struct raftblk_volume *vol, const struct raftblk_action *act)
@@ -260,13 +265,14 @@ static void apply(struct raftblk_volume *vol, const struct raftblk_action *act)
 	aio->index = act->index;
 	aio->entry = *e;
 	aio->zero_left = 0;
+	aio->zero_later = 0;
 	aio->looked = 0;
 	aio->zeroing = RAFTBLK_ZERO_BY_PAGES;
 	if (e->payload)
 		raftblk_payload_get(e->payload);
 	raftblk_io_begin(lower, &aio->io, RAFTBLK_ACT_APPLY);
 	if (raftblk_io_admit(lower, &aio->io))
-		apply_start(vol, aio);
+		apply_start(vol, aio, act->offset);
 	raftblk_io_end(&aio->io);
 }
 
@@ -298,7 +304,7 @@ static bool zero_falls_back(struct raftblk_volume *vol, struct raftblk_apply_io 
 static bool apply_goes_on(struct raftblk_volume *vol, struct raftblk_io *io)
 {
 	struct raftblk_apply_io *aio = container_of(io, struct raftblk_apply_io, io);
-	bool fall_back;
+	bool fall_back, run_is_done = !aio->zero_left && !aio->looked;
 
 	/* The mark or the discard has failed; the pool may be full.  So read the piece. */
 	if (aio->io.status && aio->zeroing > RAFTBLK_ZERO_LOOK) {
@@ -306,7 +312,7 @@ static bool apply_goes_on(struct raftblk_volume *vol, struct raftblk_io *io)
 		aio->piece.mark = 0;
 	}
 	fall_back = aio->io.status && zero_falls_back(vol, aio);
-	if (aio->io.status ? !fall_back : !aio->zero_left && !aio->looked)
+	if (aio->io.status ? !fall_back : run_is_done && !aio->zero_later)
 		return false;
 	/*
 	 * The volume is being taken down, so do not zero the rest.  The replica no longer counts
@@ -320,7 +326,9 @@ static bool apply_goes_on(struct raftblk_volume *vol, struct raftblk_io *io)
 	aio->io.status = 0;
 	atomic_set(&aio->io.bios, 1);
 	if (fall_back)
-		zero_begin(vol, aio, RAFTBLK_ZERO_BY_PAGES);
+		zero_begin(vol, aio, aio->entry.nsect, RAFTBLK_ZERO_BY_PAGES);
+	else if (run_is_done)
+		zero_begin(vol, aio, aio->zero_later, aio->zeroing);
 	else
 		zero_step(vol->lower, aio);
 	raftblk_io_end(&aio->io);
@@ -364,13 +372,19 @@ static void read_as_ours(struct bio *clone)
 static void read_data(struct raftblk_volume *vol, struct raftblk_io *io, struct bio *bio,
 		      const struct raftblk_segment *seg)
 {
-	struct bio *part = raftblk_bio_clone(io, bio);
+	struct raftblk_run run;
+	struct bio *part;
+	u32 done;
 
-	read_as_ours(part);
-	bio_trim(part, seg->sector - bio->bi_iter.bi_sector, seg->nsect);
-	part->bi_iter.bi_sector = vol->super.data_start + seg->sector;
-	part->bi_opf = REQ_OP_READ | (bio->bi_opf & (REQ_SYNC | REQ_META | REQ_PRIO));
-	raftblk_bio_submit(part);
+	for (done = 0; done < seg->nsect; done += run.nsect) {
+		run = raftblk_places_find(&vol->places, seg->sector + done, seg->nsect - done);
+		part = raftblk_bio_clone(io, bio);
+		read_as_ours(part);
+		bio_trim(part, seg->sector + done - bio->bi_iter.bi_sector, run.nsect);
+		part->bi_iter.bi_sector = run.sector;
+		part->bi_opf = REQ_OP_READ | (bio->bi_opf & (REQ_SYNC | REQ_META | REQ_PRIO));
+		raftblk_bio_submit(part);
+	}
 }
 
 static void read_segment(struct raftblk_volume *vol, struct raftblk_io *io, struct bio *bio,
@@ -426,12 +440,19 @@ struct block_device *raftblk_lower_bdev(struct raftblk_volume *vol)
 
 bool raftblk_lower_remap_read(struct raftblk_volume *vol, struct bio *bio)
 {
+	struct raftblk_run run;
+
 	/* Only the worker injects faults, so leave the read to it if there is one to inject. */
 	if ((RAFTBLK_INJECTS && atomic_read(&vol->lower->inject[RAFTBLK_ACT_READ])) ||
 	    !inside_data_area(vol, bio->bi_iter.bi_sector, bio_sectors(bio)))
 		return false;
+	/* The read is not pending, so the map has the switches of all entries that touch it. */
+	smp_rmb();			/* pairs with raftblk_switch_batch_end() */
+	run = raftblk_places_find(&vol->places, bio->bi_iter.bi_sector, bio_sectors(bio));
+	if (run.nsect != bio_sectors(bio))
+		return false;
 	read_as_ours(bio);
-	bio->bi_iter.bi_sector += vol->super.data_start;
+	bio->bi_iter.bi_sector = run.sector;
 	return true;
 }
 

@@ -112,6 +112,7 @@ const struct raftblk_io_type *const raftblk_io_type[RAFTBLK_ACTION_TYPES] = {
 	[RAFTBLK_ACT_MARK] = &raftblk_io_mark,
 	[RAFTBLK_ACT_HISTORY_WRITE] = &raftblk_io_history_write,
 	[RAFTBLK_ACT_HISTORY_READ] = &raftblk_io_history_read,
+	[RAFTBLK_ACT_PLACES_WRITE] = &raftblk_io_places,
 };
 
 void raftblk_lower_ended(struct raftblk_volume *vol, struct raftblk_io *io)

@@ -322,6 +322,9 @@ static void free_tables(struct raftblk_volume *vol)
 	kvfree(vol->vmap.version);
 	kvfree(vol->vmap.block);
 	memset(&vol->vmap, 0, sizeof(vol->vmap));
+	kvfree(vol->once);
+	vol->once = NULL;
+	memset(&vol->places, 0, sizeof(vol->places));
 }
 
 /* Read the version map.  @buf has RECOVERY_BUF_BYTES. */
@@ -353,6 +356,32 @@ static int load_vmap(struct raftblk_volume *vol, void *buf, u64 applied,
 	return 0;
 }
 
+/* Read the place map, if this member has one.  @buf has RAFTBLK_META_BYTES. */
+static int load_places(struct raftblk_volume *vol, void *buf, const struct raftblk_ckpt *ckpt,
+		       struct netlink_ext_ack *extack)
+{
+	const struct raftblk_meta_reader reader = { meta_read, raftblk_lower_bdev(vol), buf };
+	const char *why;
+	int err;
+
+	if (!raftblk_super_writes_once(&vol->super)) {
+		raftblk_places_init(&vol->places, &vol->super, NULL);
+		return 0;
+	}
+	vol->once = kvzalloc(sizeof(*vol->once) + raftblk_places_bytes(&vol->super),
+			     RAFTBLK_VMAP_GFP);
+	if (!vol->once) {
+		NL_SET_ERR_MSG(extack, "not enough memory for the place map; free some memory, and try again");
+		return -ENOMEM;
+	}
+	vol->once->places = &vol->places;
+	raftblk_places_init(&vol->places, &vol->super, vol->once + 1);
+	err = raftblk_places_read(&vol->places, ckpt, &reader, &why);
+	if (err)
+		raftblk_extack(extack, why);
+	return err;
+}
+
 /* If this page cannot be read, members that come back get whole chunks from here for a while. */
 static void load_history(struct raftblk_volume *vol, void *buf)
 {
@@ -368,6 +397,11 @@ static int ring_read(void *ctx, u64 sector, u32 nsect, void *buf)
 
 	return raftblk_lower_read_sync(raftblk_lower_log_bdev(vol), vol->super.ring_start + sector,
 				       buf, nsect << SECTOR_SHIFT);
+}
+
+static int slot_read(void *ctx, u64 sector, u32 nsect, void *buf)
+{
+	return raftblk_lower_read_sync(raftblk_lower_bdev(ctx), sector, buf, nsect << SECTOR_SHIFT);
 }
 
 static void tell_recovered(struct raftblk_volume *vol, const struct raftblk_recovered *found)
@@ -415,6 +449,7 @@ static int start_replica(struct raftblk_volume *vol, const struct raftblk_vote *
 		.read = ring_read,
 		.ctx = vol,
 		.buf_bytes = RECOVERY_BUF_BYTES,
+		.read_slot = slot_read,
 	};
 	struct raftblk_payload_ops ops;
 	int err;
@@ -425,9 +460,11 @@ static int start_replica(struct raftblk_volume *vol, const struct raftblk_vote *
 		err = -ENOMEM;
 		goto err_free;
 	}
-	err = take_keys(vol, &params) ?: load_vmap(vol, reader.buf, ckpt->applied.index, extack);
+	err = take_keys(vol, &params) ?: load_vmap(vol, reader.buf, ckpt->applied.index, extack) ?:
+	      load_places(vol, reader.buf, ckpt, extack);
 	if (err)
 		goto err_free;
+	params.once = vol->once;
 	params.features = raftblk_super_offers(&vol->super);
 	params.reaches = raftblk_net_reaches;
 	/* The shards of a volume share what one group would take. */
@@ -513,6 +550,9 @@ int raftblk_load_super(struct raftblk_volume *vol, void *buf, struct netlink_ext
 		raftblk_extack(extack, err == -ENODATA ? "it has no raftblk superblock: it belongs to no member, or was overwritten; check that this is the right device" : why);
 		return err;
 	}
+	/* The disk may have been copied to a thin volume.  Marks there do not follow the map. */
+	if (raftblk_super_writes_once(&vol->super))
+		vol->thin = false;
 	err = check_geometry(vol, extack) ?: find_log(vol, buf, extack);
 	if (err)
 		return err;

@@ -52,6 +52,7 @@ static u32 log_take_payloads(struct raftblk_volume *vol, struct raftblk_log_io *
 	u32 pages = 0, i;
 
 	lio->nr = 0;
+	lio->in_slots = 0;
 	for (i = 0; i < w->nr; i++) {
 		struct raftblk_entry *e = raftblk_log_entry(&vol->replica.log, w->first + i);
 
@@ -62,6 +63,7 @@ static u32 log_take_payloads(struct raftblk_volume *vol, struct raftblk_log_io *
 			continue;
 		}
 		raftblk_payload_get(e->payload);
+		lio->in_slots |= (u64)e->in_slots << lio->nr;
 		lio->payload[lio->nr++] = e->payload;
 		pages += e->payload->nr_pages;
 	}
@@ -83,24 +85,55 @@ static void ring_add_pad(struct ring_cursor *r, const struct raftblk_payload *p,
 	ring_add(r, page, tail, bytes);
 }
 
+static void add_pieces(struct raftblk_bio_chain *c, const struct raftblk_payload *p,
+		       const struct raftblk_run *piece, u32 nr)
+{
+	raftblk_chain_add_run(c, p, 0, piece[0]);
+	if (nr > 1)
+		raftblk_chain_add_run(c, p, piece[0].nsect << SECTOR_SHIFT, piece[1]);
+}
+
+/* Write the payloads of @w that go to slots. */
+static void slots_submit(struct raftblk_volume *vol, struct raftblk_bio_chain *c,
+			 const struct raftblk_log_write *w)
+{
+	const struct raftblk_entry *e;
+	struct raftblk_run piece[2];
+	u32 i, nr;
+
+	for (i = 0; i < w->nr; i++) {
+		e = raftblk_log_entry(&vol->replica.log, w->first + i);
+		if (!e->in_slots)
+			continue;
+		nr = raftblk_entry_pieces(&vol->places.area, e, piece);
+		add_pieces(c, e->payload, piece, nr);
+	}
+	raftblk_chain_submit(c);
+}
+
 static void log_submit(struct raftblk_volume *vol, struct raftblk_log_io *lio,
 		       const struct raftblk_log_write *w, void *header, u32 pages)
 {
 	u32 bytes = w->header_bytes + w->payload_bytes + w->pad_bytes;
 	struct ring_cursor r;
-	bool wraps;
+	bool scattered;
 	u32 i;
 
 	ring_begin(&r, vol, &lio->io, w->pos);
-	wraps = r.chain.sector + (bytes >> SECTOR_SHIFT) > r.end;
+	scattered = w->slot_bytes || r.chain.sector + (bytes >> SECTOR_SHIFT) > r.end;
 	r.chain.vecs = pages + 1;
-	r.chain.opf = raftblk_stable_opf(&lio->io, bytes, wraps ? U32_MAX : pages + 1);
+	r.chain.opf = raftblk_stable_opf(&lio->io, bytes, scattered ? U32_MAX : pages + 1);
 	ring_add(&r, virt_to_page(header), offset_in_page(header), w->header_bytes);
 	for (i = 0; i < lio->nr; i++)
-		ring_add_payload(&r, lio->payload[i]);
+		if (!(lio->in_slots & BIT_ULL(i)))
+			ring_add_payload(&r, lio->payload[i]);
 	if (w->pad_bytes)
 		ring_add_pad(&r, lio->payload[lio->nr - 1], w->pad_bytes);
 	raftblk_chain_submit(&r.chain);
+	if (!w->slot_bytes)
+		return;
+	r.chain.vecs = pages + w->nr;	/* a page may be in two pieces */
+	slots_submit(vol, &r.chain, w);
 }
 
 static void log_write(struct raftblk_volume *vol, const struct raftblk_action *act)
@@ -117,7 +150,7 @@ static void log_write(struct raftblk_volume *vol, const struct raftblk_action *a
 
 	vol->count[RAFTBLK_A_STATS_LOG_WRITES]++;
 	vol->count[RAFTBLK_A_STATS_LOG_WRITE_BYTES] += w->header_bytes + w->payload_bytes +
-						       w->pad_bytes;
+						       w->slot_bytes + w->pad_bytes;
 	lio->since = raftblk_now();
 	lio->id = w->id;
 	raftblk_io_begin(lower, &lio->io, RAFTBLK_ACT_LOG_WRITE);
@@ -152,23 +185,44 @@ static void ring_add_surplus(struct ring_cursor *r, const struct raftblk_payload
 		ring_add(r, p->page[p->nr_pages - 1], offset_in_page(p->bytes), bytes);
 }
 
+static void read_ring(struct raftblk_volume *vol, struct raftblk_load_io *lio)
+{
+	struct ring_cursor r;
+
+	ring_begin(&r, vol, &lio->io, lio->pos);
+	r.chain.opf = REQ_OP_READ | REQ_SYNC;
+	r.chain.vecs = lio->payload->nr_pages;
+	ring_add_payload(&r, lio->payload);
+	ring_add_surplus(&r, lio->payload, vol->super.log_align);
+	raftblk_chain_submit(&r.chain);
+}
+
+static void read_slots(struct raftblk_load_io *lio)
+{
+	struct raftblk_bio_chain c = {
+		.io = &lio->io,
+		.opf = REQ_OP_READ | REQ_SYNC,
+		.vecs = lio->payload->nr_pages + 1,
+	};
+
+	add_pieces(&c, lio->payload, lio->piece, lio->nr_pieces);
+	raftblk_chain_submit(&c);
+}
+
 static bool log_read_begin(struct raftblk_volume *vol, struct raftblk_io *io)
 {
 	struct raftblk_load_io *lio = container_of(io, struct raftblk_load_io, io);
 	struct raftblk_lower *lower = vol->lower;
-	struct ring_cursor r;
 
 	lio->payload = raftblk_payload_alloc(vol, lio->bytes, true);
 	if (!lio->payload)
 		return false;
 	raftblk_io_begin(lower, &lio->io, RAFTBLK_ACT_LOG_READ);
 	if (raftblk_io_admit(lower, &lio->io)) {
-		ring_begin(&r, vol, &lio->io, lio->pos);
-		r.chain.opf = REQ_OP_READ | REQ_SYNC;
-		r.chain.vecs = lio->payload->nr_pages;
-		ring_add_payload(&r, lio->payload);
-		ring_add_surplus(&r, lio->payload, vol->super.log_align);
-		raftblk_chain_submit(&r.chain);
+		if (lio->nr_pieces)
+			read_slots(lio);
+		else
+			read_ring(vol, lio);
 	}
 	raftblk_io_end(&lio->io);
 	return true;
@@ -185,6 +239,7 @@ static void log_read(struct raftblk_volume *vol, const struct raftblk_action *ac
 	lio->index = act->index;
 	lio->term = e->term;
 	lio->pos = e->pos;
+	lio->nr_pieces = e->in_slots ? raftblk_entry_pieces(&vol->places.area, e, lio->piece) : 0;
 	lio->bytes = e->bytes;
 	lio->crc = e->crc;
 	raftblk_io_try(vol, &lio->io, RAFTBLK_ACT_LOG_READ);

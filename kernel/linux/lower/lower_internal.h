@@ -18,6 +18,7 @@ struct raftblk_log_io {
 	u64 since;
 	void *header;			/* RAFTBLK_META_BYTES */
 	u32 nr;
+	u64 in_slots;			/* bit i: payload[i] does not go to the ring */
 	struct raftblk_payload *payload[RAFTBLK_RECORD_MAX_ENTRIES];
 };
 
@@ -29,6 +30,8 @@ struct raftblk_load_io {
 	u64 pos;
 	u32 bytes;
 	u32 crc;
+	u32 nr_pieces;			/* 0, or the payload is in slots, not at @pos */
+	struct raftblk_run piece[2];
 	struct raftblk_payload *payload;
 };
 
@@ -69,8 +72,9 @@ struct raftblk_apply_io {
 	struct raftblk_io io;
 	u64 index;
 	struct raftblk_entry entry;	/* with a reference to its payload */
-	u64 zero_sector;		/* next sector to be zeroed */
-	u64 zero_left;
+	u64 zero_sector;		/* next sector of the device to be zeroed */
+	u64 zero_left;			/* of its run */
+	u32 zero_later;			/* sectors of the entry after that run */
 	enum raftblk_zeroing zeroing;
 	u32 looked;			/* this many bytes before zero_sector are in lower->look */
 	struct raftblk_thin_piece piece;	/* what is left of it begins at zero_sector */
@@ -140,7 +144,7 @@ struct raftblk_mark_op {
 
 #define RAFTBLK_HISTORY_IO_BYTES	(RAFTBLK_HISTORY_IO_PAGES * RAFTBLK_META_BYTES)
 
-/* A slot being written (vote, checkpoint or version map), pages of the history, or a flush. */
+/* A slot being written (vote, checkpoint or a map), pages of the history, or a flush. */
 struct raftblk_meta_io {
 	struct raftblk_io io;
 	void *buf;			/* RAFTBLK_META_BYTES, or RAFTBLK_HISTORY_IO_BYTES */
@@ -197,6 +201,7 @@ enum raftblk_bio_kind {
  * @reads: the struct raftblk_read_io that are in flight
  * @unsettled: NULL, or the entry for which a thin volume has got a discard.  Until it is applied,
  *	the device may show what no reader may see in its range: a mark, or an origin's data
+ * @freed: vol->once->freed as of the last checkpoint
  * @inject, @inject_no_memory: see raftblk_lower_debugfs()
  */
 struct raftblk_lower {
@@ -210,6 +215,7 @@ struct raftblk_lower {
 	struct bio_vec look_vec[RAFTBLK_LOOK_PAGES];
 	struct list_head reads;
 	const struct raftblk_entry *unsettled;
+	u32 freed;
 
 	struct llist_head load_free;
 	struct llist_head apply_free;
@@ -258,7 +264,7 @@ extern const struct raftblk_io_type raftblk_io_log_write, raftblk_io_log_read, r
 	raftblk_io_read, raftblk_io_vote, raftblk_io_ckpt, raftblk_io_vmap, raftblk_io_chunk_read,
 	raftblk_io_chunk_write, raftblk_io_chunk_serve, raftblk_io_chunk_hash,
 	raftblk_io_repair_look, raftblk_io_repair_write, raftblk_io_mark, raftblk_io_history_write,
-	raftblk_io_history_read;
+	raftblk_io_history_read, raftblk_io_places;
 
 /* io.c */
 
@@ -297,6 +303,9 @@ void raftblk_bio_submit(struct bio *bio);
 void raftblk_chain_add(struct raftblk_bio_chain *c, struct page *page, u32 off, u32 len);
 /* The same for whole blocks of RAFTBLK_META_BYTES from vmalloc(). */
 void raftblk_chain_add_vmalloc(struct raftblk_bio_chain *c, void *buf, u32 bytes);
+/* Put the next @run.nsect sectors of a payload, from byte @off on, at @run. */
+void raftblk_chain_add_run(struct raftblk_bio_chain *c, const struct raftblk_payload *p, u32 off,
+			   struct raftblk_run run);
 /* Continue at another place on the device. */
 void raftblk_chain_seek(struct raftblk_bio_chain *c, u64 sector);
 void raftblk_chain_submit(struct raftblk_bio_chain *c);

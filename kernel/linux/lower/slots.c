@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: GPL-2.0
-/* Writing the slots of metadata: votes, checkpoints, and blocks of the version map. */
+/* Writing the slots of metadata: votes, checkpoints, and blocks of the two maps. */
 #include "lower_internal.h"
 
 /*
@@ -60,6 +60,12 @@ static void vote_ended(struct raftblk_volume *vol, struct raftblk_io *io)
 static void ckpt_ended(struct raftblk_volume *vol, struct raftblk_io *io)
 {
 	raftblk_replica_ckpt_written(&vol->replica, raftblk_now(), io->status);
+	if (!vol->once || vol->lower->freed == vol->once->freed)
+		return;
+	/* A read past the worker may be on its way to a slot that will now be written again. */
+	vol->lower->freed = vol->once->freed;
+	atomic_inc(&vol->unsettled);
+	smp_mb__after_atomic();		/* pairs with direct_read() */
 }
 
 const struct raftblk_io_type raftblk_io_vote = { "vote", vote_write, vote_ended };
@@ -86,3 +92,19 @@ static void map_ended(struct raftblk_volume *vol, struct raftblk_io *io)
 }
 
 const struct raftblk_io_type raftblk_io_vmap = { "vmap", map_write, map_ended };
+
+static void places_write(struct raftblk_volume *vol, const struct raftblk_action *act)
+{
+	struct raftblk_meta_io *mio = llist_entry(llist_del_first(&vol->lower->map_free),
+						  struct raftblk_meta_io, io.node);
+	u64 sector = raftblk_places_sector(&vol->places, act->places.block, act->places.copy);
+	blk_opf_t opf = REQ_OP_WRITE | RAFTBLK_BACKGROUND_OPF;
+
+	raftblk_replica_places_encode(&vol->replica, act->places.block, mio->buf);
+	raftblk_io_begin(vol->lower, &mio->io, act->type);
+	if (act->places.fua)
+		opf = raftblk_stable_opf(&mio->io, RAFTBLK_META_BYTES, 1);
+	raftblk_buf_submit(&mio->io, opf, sector, mio->buf, RAFTBLK_META_BYTES);
+}
+
+const struct raftblk_io_type raftblk_io_places = { "places", places_write, map_ended };

@@ -10,7 +10,7 @@
 /* Log a repair or its failure.  Convert the sectors of the volume in @ev to those of the disk. */
 static void tell_repair(struct raftblk_volume *vol, const struct raftblk_event *ev)
 {
-	u64 sector = vol->super.data_start + ev->b;
+	u64 sector = raftblk_places_find(&vol->places, ev->b, 1).sector;
 
 	if (ev->type == RAFTBLK_EVENT_READ_REPAIRED)
 		vol_warn_ratelimited(vol, "sectors %llu to %llu of %s were unreadable or out of date, and were rewritten with data from another member; if this repeats, check the disk\n",

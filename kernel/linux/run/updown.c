@@ -51,7 +51,7 @@ static int volume_fits(const struct raftblk_volume *vol)
 
 	if (extents <= RAFTBLK_VMAP_EXTENTS_MAX)	/* otherwise it is refused for that */
 		bytes += extents * sizeof(*vol->vmap.version);
-	return raftblk_memory_allows(bytes) ? 0 : -ENOMEM;
+	return raftblk_memory_allows(bytes + raftblk_places_bytes(s)) ? 0 : -ENOMEM;
 }
 
 /* The copy of a shard uses the keys and the port of its root, so that has to be up. */

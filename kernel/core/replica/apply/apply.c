@@ -160,7 +160,7 @@ static bool batch_may_take(struct raftblk_replica *rep, const struct raftblk_ent
 		raftblk_replica_fault(rep, -EUCLEAN);
 		return false;
 	}
-	return true;
+	return !rep->once || !raftblk_switch_holds(rep, e);
 }
 
 static void batch_take(struct raftblk_replica *rep, struct raftblk_entry *e)
@@ -181,6 +181,8 @@ static void batch_take(struct raftblk_replica *rep, struct raftblk_entry *e)
 	else
 		raftblk_vmap_discard(rep->vmap, e->sector, e->nsect, ap->next);
 	rep->apply.users->applying(rep, e, ap->next);
+	if (rep->once)
+		raftblk_switch_plan(rep, e, ap->next);
 }
 
 /*
@@ -251,8 +253,28 @@ static void batch_end(struct raftblk_replica *rep)
 	ap->nr_batch = 0;
 	ap->begun = 0;
 	ap->settled_bytes = 0;
+	if (rep->once)
+		raftblk_switch_batch_end(rep);
 	applied_advance(rep);
 	raftblk_zeroes_ended(rep, raftblk_batch_bytes(rep) / 2);
+}
+
+/* Pass over the entries that switches will put in place. */
+static void batch_skip(struct raftblk_replica *rep)
+{
+	struct raftblk_apply *ap = &rep->apply;
+	struct raftblk_entry part;
+
+	for (; ap->begun < ap->nr_batch; ap->begun++) {
+		part = *batch_entry(rep, ap->begun);
+		if (part.in_slots)
+			raftblk_switch_trim(rep, &part);
+		if (part.nsect)
+			return;
+		ap->settled_bytes += part.bytes;
+	}
+	if (!batch_is_under_way(ap))
+		batch_end(rep);
 }
 
 /*
@@ -282,6 +304,8 @@ bool raftblk_replica_apply_next(struct raftblk_replica *rep, struct raftblk_acti
 	raftblk_due_follow(rep);
 	if (!batch_is_under_way(ap) && !raftblk_catchup_drains(rep) && raftblk_batch_is_due(rep))
 		batch_begin(rep);
+	if (rep->once && rep->once->nr_planned)
+		batch_skip(rep);
 	if (ap->begun == ap->nr_batch || ap->nr == RAFTBLK_APPLY_DEPTH)
 		return false;
 	e = batch_entry(rep, ap->begun);
@@ -291,8 +315,22 @@ bool raftblk_replica_apply_next(struct raftblk_replica *rep, struct raftblk_acti
 	a->type = RAFTBLK_ACT_APPLY;
 	a->index = ap->first + ap->batch[ap->begun++].nr;
 	a->entry = *e;
+	a->offset = e->in_slots ? raftblk_switch_trim(rep, &a->entry) : 0;
 	ap->index[ap->nr++] = a->index;
 	return true;
+}
+
+/* Tell the other users of the data area which part of @e is there now. */
+static void entry_written(struct raftblk_replica *rep, const struct raftblk_entry *e, u64 index)
+{
+	struct raftblk_entry part;
+
+	if (e->in_slots) {
+		part = *e;
+		raftblk_switch_trim(rep, &part);
+		e = &part;
+	}
+	rep->apply.users->applied(rep, e, index);
 }
 
 void raftblk_replica_applied(struct raftblk_replica *rep, u64 now, u64 index, int status)
@@ -319,7 +357,7 @@ void raftblk_replica_applied(struct raftblk_replica *rep, u64 now, u64 index, in
 		return;
 	}
 	ap->settled_bytes += raftblk_apply_bytes(rep, e);
-	rep->apply.users->applied(rep, e, index);
+	entry_written(rep, e, index);
 	if (!batch_is_under_way(ap))
 		batch_end(rep);
 }

@@ -38,6 +38,21 @@ void raftblk_pending_applied(struct raftblk_pending *p, u64 index);
 /* batch.c */
 u32 raftblk_batch_choose(struct raftblk_batch_item *item, u32 nr, bool *overlap);
 
+/* switch.c; only with rep->once */
+/* May these sectors of the data area be written now?  If not, they may after a checkpoint. */
+bool raftblk_switch_lets_write(struct raftblk_replica *rep, u64 sector, u32 nsect);
+/* The oldest entry that this leader has yet to send to a peer that answers; ~0: none. */
+u64 raftblk_switch_needed(const struct raftblk_replica *rep);
+/* Should the batch end before @e?  If it takes @e, call the next function. */
+bool raftblk_switch_holds(struct raftblk_replica *rep, const struct raftblk_entry *e);
+void raftblk_switch_plan(struct raftblk_replica *rep, const struct raftblk_entry *e, u64 index);
+/*
+ * @e is a copy of an entry of the batch that is in slots.  Cut its range down to what has to be
+ * copied, which may be nothing.  Return how many bytes were cut from its start.
+ */
+u32 raftblk_switch_trim(const struct raftblk_replica *rep, struct raftblk_entry *e);
+void raftblk_switch_batch_end(struct raftblk_replica *rep);
+
 /* zeroes.c */
 void raftblk_zeroes_begin(struct raftblk_replica *rep, const struct raftblk_entry *e);
 void raftblk_zeroes_ended(struct raftblk_replica *rep, u64 enough);

@@ -4,6 +4,7 @@
 #define RAFTBLK_APPLY_PARTS_H
 
 #include "../../format/writers.h"
+#include "../../log/spares.h"
 
 #define RAFTBLK_APPLY_DEPTH	64	/* entries written to the data area at a time */
 #define RAFTBLK_APPLY_BATCH	2048	/* entries in a batch, which are applied together */
@@ -92,6 +93,54 @@ struct raftblk_apply {
 	struct raftblk_pending pending;
 	struct raftblk_writers writers;
 };
+
+/* A member remembers this many switches, and keeps no older entries.  More than its spare slots. */
+#define RAFTBLK_SWITCHES	512
+
+/**
+ * struct raftblk_switch - a unit has moved to another slot
+ * @was: what the map had for it before
+ * @last: the last entry whose payload is in the new slot.  0: the log has forgotten that entry.
+ *	Until then, the unit has RAFTBLK_PLACE_MARK
+ */
+struct raftblk_switch {
+	u32 unit;
+	u32 was;
+	u64 last;
+};
+
+/**
+ * struct raftblk_once - what only a member needs that writes large payloads once
+ * @places: the place map, as of the last applied entry
+ * @planned: the slots to which the batch will switch, @nr_planned of them
+ * @batch_has_slots: an entry of the batch is in slots
+ * @recent: the last switches, see raftblk_switch_at()
+ * @made: the number of switches since the start of this member
+ * @saving, @saved: that number for the last checkpoint that has begun, and that has ended
+ * @ckpt_is_due: a write waits for a checkpoint, or spare slots are getting scarce
+ * @next_block: the next block of the map to check for a stale copy
+ * @freed: counts the slots that have become free after their unit had left.  A read that goes past
+ *	the replica is void if this changes meanwhile: it may have got another unit's data (L6)
+ */
+struct raftblk_once {
+	struct raftblk_places *places;
+	struct raftblk_spares spares;
+	struct raftblk_spare *planned[RAFTBLK_SPARE_SLOTS];
+	u32 nr_planned;
+	bool batch_has_slots;
+	struct raftblk_switch recent[RAFTBLK_SWITCHES];
+	u64 made;
+	u64 saving;
+	u64 saved;
+	bool ckpt_is_due;
+	u32 next_block;
+	u32 freed;
+};
+
+static inline struct raftblk_switch *raftblk_switch_at(struct raftblk_once *o, u64 nr)
+{
+	return &o->recent[nr & (RAFTBLK_SWITCHES - 1)];
+}
 
 /**
  * struct raftblk_zeroes - how fast devices discard and zero; all arrays by raftblk_zero_kind()

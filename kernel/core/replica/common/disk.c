@@ -52,6 +52,7 @@ static struct raftblk_disk_watch *part_of(struct raftblk_replica *rep,
 		return &rep->disk.applies;
 	case RAFTBLK_ACT_HISTORY_WRITE:
 	case RAFTBLK_ACT_VMAP_WRITE:
+	case RAFTBLK_ACT_PLACES_WRITE:
 	case RAFTBLK_ACT_FLUSH:
 	case RAFTBLK_ACT_CKPT_WRITE:
 		return &rep->disk.checkpoint;

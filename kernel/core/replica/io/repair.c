@@ -461,6 +461,14 @@ static bool repair_is_due(struct raftblk_replica *rep, struct raftblk_repair *s)
 	return !raftblk_chunk_is_applying(rep, s->req.chunk);
 }
 
+static bool repair_may_write(struct raftblk_replica *rep, const struct raftblk_repair *s)
+{
+	u64 sector;
+	u32 nsect = raftblk_chunk_span(rep, s->req.chunk, s->bad, &sector);
+
+	return raftblk_switch_lets_write(rep, sector, nsect);
+}
+
 bool raftblk_repair_next(struct raftblk_replica *rep, struct raftblk_action *a)
 {
 	u32 i;
@@ -477,6 +485,8 @@ bool raftblk_repair_next(struct raftblk_replica *rep, struct raftblk_action *a)
 			return true;
 		}
 		if (s->req.state != RAFTBLK_CHUNK_HAVE || !repair_is_due(rep, s))
+			continue;
+		if (rep->once && !repair_may_write(rep, s))
 			continue;
 		a->type = RAFTBLK_ACT_REPAIR_WRITE;
 		raftblk_chunk_req_write(rep, &s->req, i, &a->io);
