@@ -7,6 +7,7 @@
 #   make ambush [SEEDS=N]        faults hit a writer in orders that chance hardly ever gives
 #   make takeover [SEEDS=N]      how long the volume is away when the machine dies that has it
 #   make keys [SEEDS=N]          the same as run, with keyrings and tokens
+#   make once [SEEDS=N]          the same as run, with members that write large payloads once
 #   make lagging                 only the part of that which compares Raft and Paxos
 #   make shards [SEEDS=N] [SEED=n]  the second simulator: a root, shards and clients
 #   make shards-asan [SEEDS=N]   the same with address and undefined-behaviour checks
