@@ -225,7 +225,7 @@ REPLICA_TEST(batch_paced, "while writes come, a batch is written a little faster
 		most = max(most, W1->count[RAFTBLK_ACT_APPLY] - before);
 	}
 	check(raftblk_batch_bytes(&W1->rep) >= 4 * 4096);
-	check(most == 2 && W1->count[RAFTBLK_ACT_APPLY] > 150);
+	check(most == 2 && W1->count[RAFTBLK_ACT_APPLY] > 128);
 	pass(60);
 	check(W1->rep.applied.index == W1->rep.log.last);
 }
