@@ -741,6 +741,22 @@ void check_caught_up(const struct node *n)
 	check_vmap(n, false);
 }
 
+/* A switch has put this sector in place.  Does it have what the applied entries have left there? */
+void check_switched(const struct node *n, u64 s)
+{
+	u64 i = n->rep.applied.index;
+	u8 sector[SECTOR] = {};
+
+	while (i && !(raftblk_entry_is_data(&committed[i].reg->e) &&
+		      raftblk_entry_overlaps(&committed[i].reg->e, s, 1)))
+		i--;
+	if (i && committed[i].reg->id)
+		oracle_fill(committed[i].reg->id, s, 1, sector);
+	if (memcmp(node_data(n, s), sector, SECTOR))
+		LOST("node %u: has switched sector %llu to a slot that lacks entry %llu", n->id,
+		     (unsigned long long)s, (unsigned long long)i);
+}
+
 /* Compare all logs entry by entry, to find errors that left no trace at the end of a log. */
 void check_everything(void)
 {

@@ -323,15 +323,29 @@ void once_check(struct node *n)
 		trace("node %u: switches unit %u with entry %llu", n->id, sw->unit,
 		      (unsigned long long)sw->last);
 		if (sw->last > check_committed() || sw->last > n->dur_last)
-			LOST("node %u: switches with entry %llu, which may not be applied", n->id,
-			     (unsigned long long)sw->last);
-		for (i = 0; i < nsect; i++)
-			n->newest[(u64)sw->unit * nsect + i] = sw->last;
+			sim_fail("node %u: switches with entry %llu, which may not be applied", n->id,
+				 (unsigned long long)sw->last);
+		for (i = sw->unit * nsect; i < (sw->unit + 1) * nsect; i++) {
+			check_switched(n, i);
+			n->newest[i] = sw->last;
+		}
 	}
 	check_slots(n);
 }
 
 /* ---- clients ---- */
+
+/* Let a stream go on where a slot of some member ends, even if that has not heard of a cut yet. */
+static void stream_resume(u64 *at)
+{
+	const struct node *m = &node[rnd(sim.set.nodes)];
+	const struct raftblk_spare *s;
+
+	if (!m->up || !m->once.spares.nr_open)
+		return;
+	s = m->once.spares.open[rnd(m->once.spares.nr_open)];
+	*at = (u64)s->unit * sim.set.unit_sectors + s->filled;
+}
 
 /* Turn a write into the next one of a stream, or leave it as it is. */
 void once_stream(const struct node *n, u64 *sector, u32 *nsect)
@@ -342,6 +356,8 @@ void once_stream(const struct node *n, u64 *sector, u32 *nsect)
 
 	if (!chance(sim.set.streams))
 		return;
+	if (chance(sim.now < sim.unrest_at + sim.set.params.raft.election_ns ? 700 : 50))
+		stream_resume(at);
 	*nsect = chance(500) ? sim.set.max_req_sectors : round_up(*nsect, b);
 	if (*at + *nsect > n->rep.size || chance(*at % b ? 500 : 80))
 		*at = round_down(min(*sector, n->rep.size - *nsect), sim.set.unit_sectors);

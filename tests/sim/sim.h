@@ -812,6 +812,7 @@ bool check_ckpt_begins(const struct node *n, const struct raftblk_ckpt *c);
 void check_log_reset(struct node *n, u64 index, u64 term);
 void shadow_grow(struct node *n, u64 want);
 void check_caught_up(const struct node *n);
+void check_switched(const struct node *n, u64 sector);
 u64 check_committed_term(u64 index);
 const struct raftblk_entry *check_committed_entry(u64 index);
 bool check_has_left(u32 id);

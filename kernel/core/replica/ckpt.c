@@ -111,6 +111,14 @@ static bool map_write_next(struct raftblk_replica *rep, struct raftblk_action *a
 	return true;
 }
 
+static bool places_write_next(struct raftblk_replica *rep, struct raftblk_action *a)
+{
+	if (rep->save.map_writing == RAFTBLK_VMAP_WRITES || !raftblk_once_write_next(rep, a))
+		return false;
+	rep->save.map_writing++;
+	return true;
+}
+
 /* The history comes first, because the map may have grown into the place where it is written. */
 static bool map_next(struct raftblk_replica *rep, struct raftblk_action *a)
 {
@@ -120,7 +128,7 @@ static bool map_next(struct raftblk_replica *rep, struct raftblk_action *a)
 		return false;
 	if (map_write_next(rep, a))
 		return true;
-	if (rep->once && raftblk_once_write_next(rep, a))
+	if (rep->once && places_write_next(rep, a))
 		return true;
 	if (rep->save.map_writing)
 		return false;
@@ -161,7 +169,7 @@ bool raftblk_replica_ckpt_next(struct raftblk_replica *rep, struct raftblk_actio
 {
 	switch (rep->save.state) {
 	case RAFTBLK_CKPT_COPYING:
-		if (raftblk_once_write_next(rep, a))
+		if (places_write_next(rep, a))
 			return true;
 		if (rep->save.map_writing)
 			return false;

@@ -48,14 +48,13 @@ bool raftblk_once_write_next(struct raftblk_replica *rep, struct raftblk_action 
 
 	while (o->next_block < o->places->blocks && !stale[o->next_block])
 		o->next_block++;
-	if (o->next_block == o->places->blocks || rep->save.map_writing == RAFTBLK_VMAP_WRITES)
+	if (o->next_block == o->places->blocks)
 		return false;
 	a->type = RAFTBLK_ACT_PLACES_WRITE;
 	a->places.block = o->next_block++;
 	a->places.copy = !(stale[a->places.block] & 1);
 	a->places.fua = after;
 	stale[a->places.block] &= ~(1U << a->places.copy);
-	rep->save.map_writing++;
 	return true;
 }
 

@@ -84,7 +84,7 @@ static bool is_worth_waiting(struct raftblk_replica *rep, const struct raftblk_e
 {
 	const struct raftblk_spare *s = raftblk_spares_find(&rep->log, e->slot[0]);
 	u32 left = unit_sectors(rep) - raftblk_unit_offset(&rep->log.area, e->sector);
-	struct raftblk_apply *ap = &rep->apply;
+	const struct raftblk_apply *ap = &rep->apply;
 
 	if (s->state == RAFTBLK_SPARE_CLOSED || rep->raft.incomplete)
 		return false;
