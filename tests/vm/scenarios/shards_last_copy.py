@@ -13,7 +13,7 @@ LONG = True
 def run(lab):
     n1, n2, n3 = lab
     lab.allow(*_shards.REMOVED_SAYS)
-    _shards.form(lab, shards=3, size='3M', copies=1)
+    _shards.form(lab, shards=3, size='12M', copies=1)
     await_copies(lab, n1, 1)
     shard, = (shard for shard, machines in places(n1).items() if machines == {n3.number})
     old = f'{VOLUME}-shard-{shard}'

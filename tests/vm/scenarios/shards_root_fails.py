@@ -23,7 +23,7 @@ def leading(node):
 def run(lab):
     n1, n2, n3 = lab
     lab.allow(*DISK_SAYS)
-    _shards.form(lab, shards=SHARDS, size='3M')
+    _shards.form(lab, shards=SHARDS, size='12M')
     lab.wait(lambda: n2.number in leading(n1), 60, 'n2 to lead a shard')
     oracle = Oracle(DEVICE, blocks=SHARDS * 256, qd=2)
     writer = oracle.write(n2, pause=5000)
