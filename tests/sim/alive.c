@@ -16,7 +16,7 @@ static bool must_catch_up(const struct node *n)
 	const struct node *m;
 
 	for_each_node(m)
-		if (m->sh_first > n->dur_last + 1)
+		if ((m->rep.once ? m->rep.log.first : m->sh_first) > n->dur_last + 1)
 			return true;
 	return n->incomplete;
 }

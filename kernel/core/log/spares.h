@@ -49,7 +49,7 @@ struct raftblk_spare {
  * @open: those that are OPEN, @nr_open of them, the oldest first
  * @next: where the search for a free one begins.  Going round keeps neighbours together
  * @stream_end: the sector after the last large write
- * @needed: the oldest entry that a peer still has to get.  The replica sets this
+ * @needed: the oldest entry that a lagging peer has to get.  The replica sets this
  */
 struct raftblk_spares {
 	struct raftblk_spare at[RAFTBLK_SPARE_SLOTS];

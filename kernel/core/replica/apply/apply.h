@@ -41,7 +41,7 @@ u32 raftblk_batch_choose(struct raftblk_batch_item *item, u32 nr, bool *overlap)
 /* switch.c; only with rep->once */
 /* May these sectors of the data area be written now?  If not, they may after a checkpoint. */
 bool raftblk_switch_lets_write(struct raftblk_replica *rep, u64 sector, u32 nsect);
-/* The oldest entry that this leader has yet to send to a peer that answers; ~0: none. */
+/* The oldest entry that this leader has yet to send to a peer that lags; ~0: none. */
 u64 raftblk_switch_needed(const struct raftblk_replica *rep);
 /* Should the batch end before @e?  If it takes @e, call the next function. */
 bool raftblk_switch_holds(struct raftblk_replica *rep, const struct raftblk_entry *e);

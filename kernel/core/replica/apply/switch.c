@@ -60,6 +60,11 @@ bool raftblk_switch_lets_write(struct raftblk_replica *rep, u64 sector, u32 nsec
 	return true;
 }
 
+/*
+ * A peer lags if it has not been sent what the checkpoint covers.  Later entries are not forgotten
+ * before the next checkpoint, and a peer that keeps up has them by then.  A peer that is away lags
+ * until the ring no longer reaches back to what it needs.
+ */
 u64 raftblk_switch_needed(const struct raftblk_replica *rep)
 {
 	const struct raft *r = &rep->raft;
@@ -67,8 +72,7 @@ u64 raftblk_switch_needed(const struct raftblk_replica *rep)
 	u64 needed = ~0ULL;
 
 	for (p = r->peer; r->role == RAFT_LEADER && p < r->peer + r->config.nr; p++)
-		if (p->id != r->id && p->next >= rep->log.first &&
-		    rep->now < p->heard_at + r->params.election_ns)
+		if (p->id != r->id && p->next >= rep->log.first && p->next <= rep->log.ckpt_index)
 			needed = min(needed, p->next);
 	return needed;
 }
@@ -101,14 +105,14 @@ bool raftblk_switch_holds(struct raftblk_replica *rep, const struct raftblk_entr
 	       !raftblk_switch_lets_write(rep, e->sector, e->nsect);
 }
 
-/* A leader copies what a peer still has to get, because the next write there would drop it (L8). */
+/* A leader copies while a peer lags, because a write to the unit would drop the entries (L8). */
 static void plan_if_full(struct raftblk_replica *rep, u32 slot, u64 index)
 {
 	struct raftblk_spare *s = raftblk_spares_find(&rep->log, slot);
 	struct raftblk_once *o = rep->once;
 
 	if (s->state == RAFTBLK_SPARE_FULL && s->last == index && !rep->raft.incomplete &&
-	    index < raftblk_switch_needed(rep))
+	    raftblk_switch_needed(rep) > index)
 		o->planned[o->nr_planned++] = s;
 }
 
