@@ -35,3 +35,5 @@ def run(lab):
     third.run(f'grep {second.name} /srv/db/log')
     expect('the machines that ran it', len(beats.order), 3)
     expect('the cause', third.status(VOLUME)['cause'], 'away')
+    for node in sorted(set(lab) - {second}, key=lambda node: node is third):
+        node.raftblk('service', 'remove', VOLUME, timeout=300)
