@@ -19,7 +19,8 @@ LOG = 8
 STREAM = 12
 MIXED_AT = 2 * STREAM
 SMALL_AT = MIXED_AT + 4
-SIZE = SMALL_AT + 1
+SCRATCH_AT = SMALL_AT + 1
+SIZE = SCRATCH_AT + 1
 GROWTH = 4
 
 # Small writes, a discard and reads hit units before, while and after their slots are filled.
@@ -56,30 +57,36 @@ class Content:
         self.large = stream(MIB, 0)
         self.medium = stream(128 << 10, STREAM)
         self.small = Oracle(DEVICE, blocks=256, qd=1, offset=SMALL_AT * MIB)
-        self.oracles = [self.large, self.medium, self.small]
+        self.added = stream(MIB, SIZE, GROWTH)
         self.mixed = ''
 
     def verify(self, node: Node) -> None:
-        for oracle in self.oracles:
+        for oracle in (self.large, self.medium, self.small, self.added):
             oracle.verify(node, timeout=180)
         found = node.run(f'dd if={DEVICE} bs=1M skip={MIXED_AT} count=4 iflag=direct | sha256sum')
         expect('the part with mixed writes', found.out, self.mixed)
 
 
-def form(lab: Lab) -> None:
-    n1, *others = lab
-    lab.load()
-    n1.raftblk('create', VOLUME, n1.device, '--addr', n1.address, '--size', f'{SIZE}M',
-               '--log-size', f'{LOG}M', '--large-writes', KINDS[1], timeout=300)
-    token = n1.raftblk('token', VOLUME).out.strip()
-    for node in others:
-        node.raftblk('join', n1.name, node.device, '--addr', node.address, '--token', token,
-                     '--large-writes', KINDS[node.number], timeout=300)
-    lab.wait(lambda: len(voters(n1)) == 3 and settled(n1), 60, 'all members to vote')
-    for node in lab:
-        once = KINDS[node.number] == 'once'
-        expect(f'{node.name} writes once', node.status(VOLUME)['writes_once'], once)
-        expect('status says so', 'large writes once' in node.raftblk('status').out, once)
+def check_kind(node: Node) -> None:
+    once = KINDS[node.number] == 'once'
+    expect(f'{node.name} writes once', node.status(VOLUME)['writes_once'], once)
+    expect('status says so', 'large writes once' in node.raftblk('status').out, once)
+
+
+def create(node: Node) -> None:
+    node.raftblk('create', VOLUME, node.device, '--addr', node.address, '--size', f'{SIZE}M',
+                 '--log-size', f'{LOG}M', '--large-writes', KINDS[node.number], timeout=300)
+    node.raftblk('set', VOLUME, 'encrypt=off')      # It takes an emulated machine too long.
+    check_kind(node)
+
+
+def join(lab: Lab, node: Node) -> None:
+    n1 = lab.node(1)
+    node.raftblk('join', n1.name, node.device, '--addr', node.address,
+                 '--token', n1.raftblk('token', VOLUME).out.strip(),
+                 '--large-writes', KINDS[node.number], timeout=300)
+    lab.wait(lambda: len(voters(n1)) == node.number and settled(n1), 60, f'{node.name} to vote')
+    check_kind(node)
 
 
 def written(node: Node) -> int:
@@ -88,15 +95,13 @@ def written(node: Node) -> int:
 
 
 def check_cost(lab: Lab, oracle: Oracle, most: float) -> None:
-    before = {node: written(node) for node in lab}
+    """With two members.  A third one may lag, and then the leader has to copy."""
+    before = {node: written(node) for node in (lab.node(1), lab.node(2))}
     write_through(lab.node(1), oracle)
-    caught_up(lab)
-    cost = {node.number: (written(node) - before[node]) / (STREAM * MIB) for node in lab}
-    lab.say('bytes to the disk for each byte: ' + ', '.join(
-        f'n{number} ({KINDS[number]}) {each:.3f}' for number, each in cost.items()))
-    expect(f'members that write once, and more than {most}',
-           [number for number, each in cost.items() if KINDS[number] == 'once' and each > most], [])
-    expect('the other member writes twice', cost[3] >= 2)
+    caught_up(lab, members=(1, 2))
+    costs = [round((written(node) - was) / (STREAM * MIB), 3) for node, was in before.items()]
+    lab.say(f'bytes to the disk for each byte, on n1 and n2: {costs}')
+    expect(f'costs that are not from 1 to {most}', [c for c in costs if not 1 <= c <= most], [])
 
 
 def cut_power(lab: Lab, content: Content, keep: int | None) -> None:
@@ -117,16 +122,12 @@ def catch_up(lab: Lab, content: Content) -> None:
     back(lab, n1)
     n2.raftblk('down', VOLUME)
     write_through(n1, content.large)
+    # These are just too small for slots, so they push the stream out of the log.
+    n1.run(f'for i in $(seq {LOG + 1}); do dd if=/dev/zero of={DEVICE} bs=60k count=17 '
+           f'seek={SCRATCH_AT}M oflag=direct,seek_bytes || exit; done', timeout=120)
     up(n2)
     caught_up(lab)
-
-
-def grow(lab: Lab, content: Content) -> None:
-    n1 = lab.node(1)
-    n1.raftblk('resize', VOLUME, f'{SIZE + GROWTH}M', timeout=180)
-    content.oracles.append(stream(MIB, SIZE, GROWTH))
-    write_through(n1, content.oracles[-1])
-    caught_up(lab)
+    expect('n2 has fetched blocks', n2.status(VOLUME)['stats']['fetch_bytes'] > 0)
 
 
 def compare_disks(lab: Lab) -> None:
@@ -153,22 +154,31 @@ def rescue(lab: Lab, content: Content) -> None:
 
 
 def run(lab: Lab) -> None:
-    n1 = lab.node(1)
+    n1, n2, n3 = lab
     content = Content()
-    form(lab)
+    lab.allow(r'^raftblk0 \(vol0\): verify has ended: 0 blocks differed, ')
+    lab.load()
+    create(n1)
+    join(lab, n2)
     lab.say('writes of 1 MiB')
     check_cost(lab, content.large, 1.05)
     lab.say('writes of 128 KiB')
     check_cost(lab, content.medium, 1.15)
+    lab.say('n3 joins')
+    join(lab, n3)
     lab.say('small writes and reads in between')
     content.mixed = n1.run(MIXED, timeout=120).out
+    lab.say('the volume grows')
+    n1.raftblk('resize', VOLUME, f'{SIZE + GROWTH}M', timeout=180)
+    write_through(n1, content.added)
     for keep in (7, None)[:lab.times(2, 1)]:
         lab.say('all machines lose power in a stream')
         cut_power(lab, content, keep)
     lab.say('n2 misses a stream')
     catch_up(lab, content)
-    lab.say('the volume grows')
-    grow(lab, content)
+    lab.say('since the restart, the units that were added can move as well')
+    write_through(n1, content.added)
+    caught_up(lab)
     lab.say('verify')
     n1.raftblk('verify', VOLUME, timeout=240)
     compare_disks(lab)
