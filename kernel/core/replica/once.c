@@ -86,6 +86,7 @@ void raftblk_once_ckpt_done(struct raftblk_replica *rep)
 	struct raftblk_spare *s;
 
 	o->saved = o->saving;
+	o->is_waiting = false;
 	o->next_block = 0;
 	raftblk_for_each_spare(s, &rep->log) {
 		if (s->state != RAFTBLK_SPARE_RETIRED || s->last > rep->ckpt.applied.index ||

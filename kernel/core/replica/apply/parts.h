@@ -117,7 +117,8 @@ struct raftblk_switch {
  * @recent: the last switches, see raftblk_switch_at()
  * @made: the number of switches since the start of this member
  * @saving, @saved: that number for the last checkpoint that has begun, and that has ended
- * @ckpt_is_due: a write waits for a checkpoint, or spare slots are getting scarce
+ * @is_waiting: a write to the data area has had to wait since the last checkpoint ended
+ * @ckpt_is_due: it waits for one that has not begun, or spare slots are getting scarce
  * @next_block: the next block of the map to check for a stale copy
  * @freed: counts the slots that have become free after their unit had left.  A read that goes past
  *	the replica is void if this changes meanwhile: it may have got another unit's data (L6)
@@ -132,6 +133,7 @@ struct raftblk_once {
 	u64 made;
 	u64 saving;
 	u64 saved;
+	bool is_waiting;
 	bool ckpt_is_due;
 	u32 next_block;
 	u32 freed;

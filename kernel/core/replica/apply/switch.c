@@ -7,6 +7,12 @@
  */
 #include "apply.h"
 
+/*
+ * Apply waits this many times as long for the rest of a slot as for a batch.  But not forever,
+ * because the rest may be committed only when apply has made room in the log.
+ */
+#define PATIENCE	8
+
 static u64 unit_start(const struct raftblk_replica *rep, u32 unit)
 {
 	return (u64)unit << rep->log.area.shift;
@@ -41,6 +47,7 @@ static bool unit_may_change(struct raftblk_replica *rep, u32 unit)
 		nr--;
 	/* Until a checkpoint has the switch, recovery checks the payloads in this slot (L5). */
 	if (nr >= o->saved) {
+		o->is_waiting = true;
 		o->ckpt_is_due |= nr >= o->saving;
 		return false;
 	}
@@ -89,10 +96,11 @@ static bool is_worth_waiting(struct raftblk_replica *rep, const struct raftblk_e
 	const struct raftblk_spare *s = raftblk_spares_find(&rep->log, e->slot[0]);
 	u32 left = unit_sectors(rep) - raftblk_unit_offset(&rep->log.area, e->sector);
 	const struct raftblk_apply *ap = &rep->apply;
+	u64 until = ap->wait_until + (PATIENCE - 1) * rep->params.apply_wait_ns;
 
 	if (s->state == RAFTBLK_SPARE_CLOSED || rep->raft.incomplete)
 		return false;
-	if (s->last > ap->limit && !raftblk_due(rep, ap->wait_until))
+	if (s->last > ap->limit && !raftblk_due(rep, until))
 		return true;
 	return rep->once->nr_planned &&
 	       (s->state == RAFTBLK_SPARE_OPEN ||

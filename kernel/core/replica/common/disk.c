@@ -120,10 +120,22 @@ void raftblk_replica_disk_moves(struct raftblk_replica *rep, u64 now)
 	rep->disk.applies.moved_at = now;
 }
 
+/*
+ * If apply waits for a checkpoint, new writes soon wait as well.  Then it is of no use that records
+ * still get through.  A flush may take long, so be twice as patient.
+ */
+static u64 checkpoint_due(const struct raftblk_replica *rep)
+{
+	if (!rep->once || !rep->once->is_waiting || !rep->disk.checkpoint.busy)
+		return RAFTBLK_NEVER;
+	return disk_due(rep, &rep->disk.checkpoint) + RAFTBLK_DISK_PATIENCE(rep);
+}
+
 void raftblk_disk_step(struct raftblk_replica *rep)
 {
 	u64 reads = min(disk_due(rep, &rep->disk.reads), disk_due(rep, &rep->disk.direct));
-	u64 due = min(min(reads, disk_due(rep, &rep->disk.others)), rep->cache.lost_at);
+	u64 awaited = min(rep->cache.lost_at, checkpoint_due(rep));
+	u64 due = min(min(reads, disk_due(rep, &rep->disk.others)), awaited);
 	bool stuck = raftblk_due(rep, due);
 
 	if (stuck == rep->raft.stuck.disk)
