@@ -34,6 +34,7 @@ def run(lab):
     lab.wait(lambda: n2.status(VOLUME)['fault'], 60, 'the root of n2 to stop')
     lab.wait(lambda: n2.number not in leading(n1), 60, 'n2 to hand its shards over')
     writer.wait_acks(writer.acks + 50, 120)
-    _shards.await_copies(lab, n1)
+    _shards.await_copies(lab, n2)
+    _shards.await_away(lab, n1, n2)
     expect('errors', writer.stop().errors, 0)
     oracle.verify(n3)
