@@ -397,7 +397,8 @@ static int run_join(const struct args *a)
 {
 	struct raftblk_super s = { 0 };
 	struct join join = { 0 };
-	int ret = check_device_or_group(a) ?: large_writes_check(a) ?: join_args_hidden(a, &join, &s);
+	int ret = check_device_or_group(a) ?: large_writes_check(a) ?:
+		  join_args_hidden(a, &join, &s);
 
 	if (!ret)
 		ret = (a->opt[OPT_VG] ? join_with_group : join_with_device)(a, &join, &s);

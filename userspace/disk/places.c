@@ -36,7 +36,8 @@ static struct json_object *moved_json(const struct raftblk_places *p)
 		next = unit + 1;
 		if (!has_moved(p, unit))
 			continue;
-		while (next < p->area.units && unit_sector(p, next) == unit_sector(p, next - 1) + size)
+		while (next < p->area.units &&
+		       unit_sector(p, next) == unit_sector(p, next - 1) + size)
 			next++;
 		run = json_object_new_array();
 		json_object_array_add(run, json_object_new_uint64(unit));
