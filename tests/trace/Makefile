@@ -2,7 +2,8 @@
 O ?= $(abspath ../../build)
 CORE := ../../kernel/core
 SRCS := trace.c ../shell/shell.c $(wildcard $(CORE)/raft/*.c) \
-	$(addprefix $(CORE)/,log/log.c format/config.c format/entry.c msg/kind.c) \
+	$(addprefix $(CORE)/,log/log.c log/spares.c format/config.c format/entry.c format/places.c \
+		msg/kind.c) \
 	../../userspace/port/port_user.c
 TRACES := $(sort $(wildcard *.txt))
 override CC := ../../userspace/cc $(CC)

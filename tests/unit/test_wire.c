@@ -285,7 +285,7 @@ TEST(wire_change, "wire: changes are decoded as they were encoded, and invalid o
 	REFUSED(d.family = 0);
 	REFUSED(d.port = 0);
 	REFUSED(d.reserved = 1);
-	REFUSED(d.slot[0] = 1);
+	REFUSED(d.reserved2 = 1);
 	REFUSED(d.io_timeout = 1);
 	REFUSED(d.kind = RAFTBLK_CHANGE_REMOVE);
 	raftblk_change_encode(&change[2], &good);
