@@ -38,7 +38,8 @@
 #define CLIENTS		16
 #define IN_SIZE		(256 * 1024)
 #define OUT_SIZE	(1024 * 1024)
-#define QUEUE_MAX	(1024 * 1024)	/* bytes a shaped link may hold */
+#define QUEUE_MAX	(1024 * 1024)	/* bytes a link with a rate may hold */
+#define FLIGHT_MAX	(64 * QUEUE_MAX)	/* and one that only delays */
 #define FRAME_MAX	65536
 #define HEADERS		(4 + 14)	/* length and Ethernet header */
 #define RUN_BYTE	0xee
@@ -164,7 +165,7 @@ static bool link_delay(struct link *l, const unsigned char *data, size_t len)
 	uint64_t at = now();
 	struct delayed *d;
 
-	if (l->queued + len > QUEUE_MAX)
+	if (l->queued + len > (l->rate_kbit ? QUEUE_MAX : FLIGHT_MAX))
 		return false;
 	d = malloc(sizeof(*d) + len);
 	if (!d)
