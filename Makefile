@@ -124,7 +124,7 @@ lab-shell:			## a shell in one of them: N=2
 lab-down:
 	@tests/vm/lab down || :
 
-bench: deps all			## measure against DRBD and the bare disk in one run
+bench: deps all			## measure against DRBD, md and the bare disk; HARDWARE=all
 	@tests/bench/run
 
 bench-shards: deps all		## what shards gain where disks are the limit, and what they cost

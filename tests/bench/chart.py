@@ -1,5 +1,9 @@
 # SPDX-License-Identifier: GPL-2.0
-"""Latency by percentile, as an SVG image: a panel for each workload, a line for each system."""
+"""A run as an SVG image.
+
+Latency by percentile: a panel for each workload, a line for each system.  On slow hardware it is
+the speed instead: a group of bars for each row.
+"""
 
 import math
 from xml.sax.saxutils import escape
@@ -11,6 +15,7 @@ PERCENTILES = {'50': 'p50_us', '90': 'p90_us', '95': 'p95_us', '99': 'p99_us', '
 LEFT, TOP, HEIGHT = 70, 96, 300
 STEP, GAP = 54, 24          # from one percentile to the next, and between two panels
 WIDTH = STEP * len(PERCENTILES)
+BARS_LEFT, BARS_WIDTH, BAR = 350, 330, 13      # where bars begin; the longest one; their height
 
 # Colours that can be told apart without seeing red or green; lighter ones on a dark page.
 STYLE = '''
@@ -22,7 +27,9 @@ text { font: 12px sans-serif; fill: #1f2328 }
 .dot { fill: currentColor }
 .raftblk3 { color: #0550ae }
 .raftblk2 { color: #1b9ad6 }
+.encrypted3 { color: #8250df }
 .drbd { color: #d15704 }
+.md { color: #bf8700 }
 .bare { color: #6e7781 }
 @media (prefers-color-scheme: dark) {
 text { fill: #f0f6fc }
@@ -30,7 +37,9 @@ text { fill: #f0f6fc }
 .grid { stroke: #3d444d }
 .raftblk3 { color: #4f8ff7 }
 .raftblk2 { color: #9be0ff }
+.encrypted3 { color: #c297ff }
 .drbd { color: #ff9d4d }
+.md { color: #f2e05a }
 .bare { color: #9198a1 }
 }
 '''
@@ -107,23 +116,58 @@ def measured(report):
     return found
 
 
-def chart(report):
-    """The image; '' if none of its workloads was measured."""
+def image(report, title, width, height, parts):
+    """The page, with what every chart has."""
+    about = report.data['conditions']
+    disks = 'throttled' if report.hardware else 'RAM' if about['lower'] == 'ram' else 'virtual'
+    width = max(width, 530, LEFT + 110 * len(report.systems))         # room for the words
+    return '\n'.join([
+        f'<svg xmlns="http://www.w3.org/2000/svg" viewBox="0 0 {width} {height}">',
+        f'<style>{STYLE}</style>', f'<rect class="page" width="{width}" height="{height}"/>',
+        text(LEFT, 24, title, 'start', 'title'), *legend(report.systems),
+        text(LEFT, height - 12, f'{about["date"][:10]}; raftblk at {about["commit"]}; '
+             f'{disks} disks; rounds: {about["rounds"]}, medians', 'start'),
+        *parts, '</svg>', ''])
+
+
+def bars(y, about, rates):
+    """All systems in one row; rates: {system: speed}.  The fastest has the full length."""
+    yield text(BARS_LEFT - 10, y + BAR * len(rates) / 2 + 4, about['title'], 'end')
+    for i, (system, rate) in enumerate(rates.items()):
+        top, length = y + BAR * i, BARS_WIDTH * rate / max(rates.values())
+        yield (f'<rect class="dot {system}" x="{BARS_LEFT}" y="{top}" width="{length:.1f}" '
+               f'height="{BAR - 2}"><title>{SHORT[system]}</title></rect>')
+        yield text(BARS_LEFT + length + 6, top + BAR - 3, f'{number(rate)} {about["unit"]}',
+                   'start')
+
+
+def speeds(report):
+    parts, y = [], 72
+    for workload, about in report.workloads.items():
+        rates = {system: rate for system in report.systems
+                 if (rate := report.median(system, workload))}
+        if rates:
+            parts += bars(y, about, rates)
+            y += BAR * (len(rates) + 1)
+    if not parts:
+        return ''
+    return image(report, 'Speed where disks and links are the limit; longer is faster',
+                 BARS_LEFT + BARS_WIDTH + 90, y + 24, parts)
+
+
+def latencies(report):
     found = measured(report)
     if not found:
         return ''
     scale = Scale([value for curves in found.values() for line in curves.values()
                    for value in line])
-    about = report.data['conditions']
-    width = max(LEFT + (WIDTH + GAP) * len(found), 530)         # room for the words
-    height = TOP + HEIGHT + 60
-    parts = [f'<svg xmlns="http://www.w3.org/2000/svg" viewBox="0 0 {width} {height}">',
-             f'<style>{STYLE}</style>', f'<rect class="page" width="{width}" height="{height}"/>',
-             text(LEFT, 24, 'Latency by percentile', 'start', 'title'), *legend(report.systems),
-             *scale.labels(),
-             text(LEFT, height - 12, f'{about["date"][:10]}; raftblk at {about["commit"]}; '
-                  f'{"RAM" if about["lower"] == "ram" else "virtual"} disks; '
-                  f'rounds: {about["rounds"]}, medians', 'start')]
+    parts = scale.labels()
     for i, (workload, curves) in enumerate(found.items()):
         parts += panel(LEFT + (WIDTH + GAP) * i, report.workloads[workload]['title'], curves, scale)
-    return '\n'.join([*parts, '</svg>', ''])
+    return image(report, 'Latency by percentile', LEFT + (WIDTH + GAP) * len(found),
+                 TOP + HEIGHT + 60, parts)
+
+
+def chart(report):
+    """The image; '' if none of its workloads was measured."""
+    return speeds(report) if report.hardware else latencies(report)

@@ -26,6 +26,7 @@ class Workload:
     def __init__(self, name, title, options, unit='IOPS', many=1, usual=True):
         self.name, self.title, self.unit, self.many, self.usual = name, title, unit, many, usual
         self.options = [f'--{option}' for option in options.split()]
+        self.values = dict(option.split('=') for option in options.split())
         self.side = ('read' if 'rw=randread' in options else
                      'mixed' if 'unified_rw_reporting' in options else 'write')
 
@@ -60,10 +61,14 @@ def named(name):
     return next(one for one in WORKLOADS if one.name == name)
 
 
-def run(node, device, workload, size, seconds):
-    """Run a workload; return {'rate', 'ops', 'p50_us', 'p99_us', ...}."""
-    return measure(node, device, workload, size, seconds + SLACK,
-                   ['--time_based', f'--runtime={seconds}'])
+def run(node, device, workload, size, seconds, ramp=0, offset=0):
+    """Run a workload; return {'rate', 'ops', 'p50_us', 'p99_us', ...}.
+
+    ramp: seconds that it runs before anything counts; offset: where the working area begins
+    """
+    return measure(node, device, workload, size, ramp + seconds + SLACK,
+                   ['--time_based', f'--runtime={seconds}', f'--ramp_time={ramp}',
+                    f'--offset={offset}'])
 
 
 def run_requests(node, device, workload, size, requests):
@@ -79,11 +84,11 @@ def measure(node, device, workload, size, timeout, until):
     return parse(node.run(['cat', '/tmp/fio.json']).out, workload)
 
 
-def fill(node, device, size):
+def fill(node, device, size, offset=0):
     """Write the whole working area, because reads of blank blocks would be too cheap."""
     node.run(['fio', '--name=fill', '--direct=1', '--ioengine=libaio', '--thread',
               '--rw=write', '--bs=128k', '--iodepth=8', f'--filename={device}',
-              f'--size={size}', '--output=/tmp/fio.fill'], timeout=600)
+              f'--size={size}', f'--offset={offset}', '--output=/tmp/fio.fill'], timeout=600)
 
 
 def parse(text, workload):
@@ -95,14 +100,24 @@ def parse(text, workload):
     if not side['total_ios']:
         raise FioError('fio finished no request')
     megabytes = side['bw_bytes'] / 1e6
+    parts = latency_parts(job, side)
     return {'rate': side['iops'] if workload.unit == 'IOPS' else megabytes,
             'iops': side['iops'], 'mb_s': megabytes, 'ops': side['total_ios'],
             'bytes': side['io_bytes'],
-            'max_us': side['clat_ns']['max'] / 1e3,
-            **{field: latency(job, side, name) / 1e3 for field, name in PERCENTILES.items()}}
+            'max_us': sum(part['max'] for part in parts) / 1e3,
+            **{field: sum(part['percentile'][name] for part in parts) / 1e3
+               for field, name in PERCENTILES.items()}}
 
 
-def latency(job, side, percentile):
-    """In ns.  fio reports a write and its fsync apart, so their percentiles are added."""
-    fsync = job.get('sync', {}).get('lat_ns', {}).get('percentile', {})
-    return side['clat_ns']['percentile'][percentile] + fsync.get(percentile, 0)
+def latency_parts(job, side):
+    """Those of fio's latencies that add up to a request, with its fsync if it has one.
+
+    With libaio, fio 3.33 times an fsync from the start of the write before it.  That shows:
+    together they would take longer than the time from one request to the next.
+    """
+    write, fsync = side['clat_ns'], job.get('sync', {}).get('lat_ns', {})
+    if not fsync.get('percentile'):
+        return [write]
+    if write['mean'] + fsync['mean'] > 1e9 / side['iops']:
+        return [fsync]
+    return [write, fsync]

@@ -3,15 +3,22 @@
 
 import statistics
 
-RATIOS = [('raftblk3', 'drbd'), ('raftblk2', 'drbd'), ('raftblk3', 'bare'), ('drbd', 'bare')]
-TABLES = [      # field, heading, and the systems that have it only with peers
-    ('rate', 'Speed (IOPS; the sequential write in MB/s)'),
-    ('p50_us', 'Latency, median, µs'),
-    ('p99_us', 'Latency, 99th percentile, µs'),
-    ('cpu_us', 'Processor time of the host per request, all machines together, µs'),
-    ('frames', 'Frames on the wire per request'),
-]
-SHORT = {'raftblk3': 'raftblk/3', 'raftblk2': 'raftblk/2', 'drbd': 'DRBD', 'bare': 'bare'}
+RATIOS = [('raftblk3', 'md'), ('encrypted3', 'md'), ('raftblk3', 'drbd'), ('raftblk2', 'drbd'),
+          ('raftblk3', 'bare'), ('drbd', 'bare')]
+HEADINGS = {
+    'rate': 'Speed (IOPS; sequential writes in MB/s; pgbench in transactions a second)',
+    'p50_us': 'Latency, median, µs',
+    'p99_us': 'Latency, 99th percentile, µs',
+    'tail': 'Latency, 99th percentile : median',
+    'disk_per_byte': 'Bytes written to the disk of n1 per byte',
+    'flushes': 'Flushes of the disk of n1 per request',
+    'cpu_us': 'Processor time of the host per request, all machines together, µs',
+    'frames': 'Frames on the wire per request',
+}
+ON_HARDWARE = ('disk_per_byte', 'flushes')      # measured only there; they need two decimals
+INSTRUCTIONS = 'Thousands of instructions per request, all machines together, on RAM disks'
+SHORT = {'raftblk3': 'raftblk/3', 'encrypted3': 'encrypted/3', 'raftblk2': 'raftblk/2',
+         'drbd': 'DRBD', 'md': 'md', 'bare': 'bare'}
 
 
 class Report:
@@ -21,14 +28,23 @@ class Report:
         self.data = data
         self.systems = data['conditions']['systems']
         self.workloads = data['conditions']['workloads']
+        self.hardware = data['conditions'].get('hardware', {})
+        self.fields = [field for field in HEADINGS if self.hardware or field not in ON_HARDWARE]
+
+    def runs(self, system, workload):
+        """Was this system to be measured in this row?"""
+        return system in self.workloads[workload].get('systems', self.systems)
 
     def values(self, system, workload, field):
         return [row[field] for row in self.data['results']
                 if (row['system'], row['workload']) == (system, workload)
-                and 'error' not in row]
+                and row.get(field) is not None]
 
     def median(self, system, workload, field='rate'):
         """Median over the rounds; None if nothing was measured."""
+        if field == 'tail':
+            high, middle = (self.median(system, workload, one) for one in ('p99_us', 'p50_us'))
+            return high / middle if middle else None
         values = self.values(system, workload, field)
         return statistics.median(values) if values else None
 
@@ -55,33 +71,63 @@ class Report:
         """(system, workload, rounds without a measurement), if there are any."""
         rounds = self.data['conditions']['rounds']
         counts = [(system, workload, rounds - len(self.values(system, workload, 'rate')))
-                  for system in self.systems for workload in self.workloads]
+                  for system in self.systems for workload in self.workloads
+                  if self.runs(system, workload)]
         return [one for one in counts if one[2]]
 
     def summary(self):
         """Medians and ratios as the JSON file has them."""
         return {workload: {
             'medians': {system: {field: self.median(system, workload, field)
-                                 for field, _ in TABLES} for system in self.systems},
+                                 for field in self.fields} for system in self.systems},
             'ratios': {f'{over}/{under}': self.ratio(over, under, workload)
                        for over, under in self.ratios()},
         } for workload in self.workloads}
 
+    def cell(self, system, workload, field):
+        if not self.runs(system, workload):
+            return '-'
+        if not self.values(system, workload, 'rate'):
+            return 'FAILED'
+        value = self.median(system, workload, field)
+        if value is None:
+            return '-'
+        return f'{value:.2f}' if field in ON_HARDWARE else number(value)
+
     def table(self, field):
         """Rows of the table, the heading first."""
-        heads = [''] + [SHORT[system] for system in self.systems]
         pairs = self.ratios() if field == 'rate' else []
-        rows = [heads + [f'{SHORT[a]} : {SHORT[b]}' for a, b in pairs]]
+        limits = ['limit'] if field == 'rate' and self.hardware else []
+        rows = [['', *(SHORT[system] for system in self.systems), *limits, *map(versus, pairs)]]
         for workload, about in self.workloads.items():
-            cells = [number(self.median(system, workload, field)) for system in self.systems]
-            shares = [share(self.ratio(a, b, workload, field)) for a, b in pairs]
-            rows.append([about['title'], *cells, *shares])
+            rows.append([about['title'],
+                         *(self.cell(system, workload, field) for system in self.systems),
+                         *(number(about[key]) if about[key] else '-' for key in limits),
+                         *(share(self.ratio(*pair, workload)) for pair in pairs)])
         return rows
 
+    def instructions(self):
+        """The same for the instructions, of those systems that have all of them."""
+        counted = self.data['instructions']
+        systems = [one for one in self.systems if all(one in row for row in counted.values())]
+        pairs = [pair for pair in RATIOS if set(pair) <= set(systems)]
+        return [['', *(SHORT[system] for system in systems), *map(versus, pairs)],
+                *([title, *(number(row[system] / 1e3) for system in systems),
+                   *(share(row[a] / row[b]) for a, b in pairs)] for title, row in counted.items())]
+
+    def tables(self):
+        """(heading, rows) of each."""
+        for field in self.fields:
+            yield HEADINGS[field], self.table(field)
+        if self.data.get('instructions'):
+            yield INSTRUCTIONS, self.instructions()
+
+    def hardware_lines(self):
+        return [f'- {name}: {words}' for name, words in self.hardware.items()]
+
     def text(self):
-        blocks = []
-        for field, heading in TABLES:
-            rows = self.table(field)
+        blocks = ['\n'.join(self.hardware_lines())] if self.hardware else []
+        for heading, rows in self.tables():
             widths = [max(len(row[i]) for row in rows) for i in range(len(rows[0]))]
             lines = ['  '.join([row[0].ljust(widths[0])] +
                                [cell.rjust(width) for cell, width in zip(row[1:], widths[1:])])
@@ -91,8 +137,7 @@ class Report:
 
     def markdown(self):
         blocks = [self.conditions()]
-        for field, heading in TABLES:
-            head, *rows = self.table(field)
+        for heading, (head, *rows) in self.tables():
             lines = [f'**{heading}**', '', markdown_row(head),
                      '|---|' + '---:|' * (len(head) - 1), *map(markdown_row, rows)]
             blocks.append('\n'.join(lines))
@@ -103,15 +148,22 @@ class Report:
         share_, where = self.spread()
         lower = ('a RAM disk in each machine (brd)' if about['lower'] == 'ram' else
                  'virtio-blk on a file of the host, cache=none')
+        if self.hardware:
+            lower = 'virtio-blk, throttled'
+        drbd = about['versions'].get('drbd')
         return '\n'.join([
-            f'- {about["date"][:10]}; raftblk at {about["commit"]}; '
-            f'DRBD {about["versions"].get("drbd") or "not measured"}',
+            f'- {about["date"][:10]}; raftblk at {about["commit"]}' + f'; DRBD {drbd}' * bool(drbd),
             f'- host: {about["cpu"]}, {about["cpus"]} CPUs, load {about["load_before"]:.1f} '
             f'before; {about["qemu"]}, {about["accel"]}',
             f'- guests: Linux {about["kernel"]}, one CPU, {about["mem"]} MB each',
             f'- lower device: {lower}; working area {about["size"]}, log {about["log"]}',
             f'- rounds: {about["rounds"]}, {about["runtime"]} s per measurement, medians; '
-            f'largest difference between rounds {share_:.0%} ({where})'])
+            f'largest difference between rounds {share_:.0%} ({where})',
+            *self.hardware_lines()])
+
+
+def versus(pair):
+    return ' : '.join(SHORT[system] for system in pair)
 
 
 def markdown_row(cells):

@@ -7,7 +7,11 @@ heartbeats of the others cost nobody anything.
 
 import time
 
+from rblab.disk import parse_size
 from rblab.lab import Together
+
+FORMATS = 16 << 20          # room for superblocks and the like
+SPARE_SLOTS = 144 << 20     # room for `--large-writes once`
 
 DRBD_CONF = '''global {{ usage-count no; }}
 resource bench {{
@@ -20,17 +24,39 @@ resource bench {{
 }}
 '''
 
+NVME_TARGET = '''set -e
+modprobe nvmet-tcp
+mount -t configfs none /sys/kernel/config
+cd /sys/kernel/config/nvmet
+mkdir -p subsystems/{name}/namespaces/1 ports/1
+cd subsystems/{name}
+echo 1 >attr_allow_any_host
+printf {lower} >namespaces/1/device_path
+echo 1 >namespaces/1/enable
+cd ../../ports/1
+echo tcp >addr_trtype
+echo ipv4 >addr_adrfam
+echo {address} >addr_traddr
+echo 4420 >addr_trsvcid
+ln -s /sys/kernel/config/nvmet/subsystems/{name} subsystems/{name}
+'''
+NVME_CONNECT = 'echo transport=tcp,traddr={address},trsvcid=4420,nqn={name} >/dev/nvme-fabrics'
+NVME_DISCONNECT = 'for one in /sys/class/nvme/nvme*; do echo 1 >$one/delete_controller; done'
+
 
 class System:
     """A block device on n1, under a name, made of the members' lower devices."""
 
     name = title = ''
     nodes = 1               # how many machines take part
-    log = False             # its lower device has room for a log
 
     def __init__(self, sizes):
         self.sizes = sizes
         self.lab = self.lower = self.holder = None
+
+    def lower_size(self):
+        """Bytes that its lower devices need."""
+        return parse_size(self.sizes['size']) + FORMATS
 
     def use(self, lab, lower):
         self.lab, self.lower = lab, lower
@@ -82,20 +108,23 @@ class System:
         self.holder = self.front.spawn(f'exec 9<>{device} && echo open && cat')
         if not self.holder.read(90):
             raise OSError(f'{device} cannot be opened: {self.holder.wait(5, False).err.strip()}')
-        self.settle()
+        self.wait_level()
         return device
 
     def settle(self):
         """Wait until no work from before is left."""
         time.sleep(1)
-        self.lab.wait(self.level, 120, f'{self.name}: all members to be level', 0.5)
+        self.wait_level()
+
+    def wait_level(self):
+        self.lab.wait(self.level, 120, f'{self.name}: all members to be level', 0.1)
 
     def stop(self):
         if self.holder:
             self.holder.close_stdin()
             self.holder.wait(60)
             self.holder = None
-        self.settle()
+        self.wait_level()
         self.down()
 
 
@@ -154,15 +183,80 @@ class Drbd(System):
         return line[1] if len(line) > 1 else ''
 
 
+class Md(System):
+    """md RAID 1 over the own disk and two NVMe/TCP targets, without a bitmap.
+
+    Reads go to the own disk, as they do with the others.
+    """
+
+    name, title, nodes = 'md', 'md over NVMe/TCP, 3 copies', 3
+
+    def mdadm(self, *words):
+        self.front.run(['env', 'MDADM_NO_UDEV=1', 'mdadm', *words])
+
+    def make(self):
+        self.everywhere(self.make_node)
+        self.mdadm('--create', self.device(), '--run', '--level=1', '--raid-devices=3',
+                   '--metadata=1.2', '--bitmap=none', '--assume-clean',
+                   self.lower, '--write-mostly', *self.connect())
+
+    def make_node(self, node):
+        if node is self.front:
+            node.run('modprobe raid1 && modprobe nvme-tcp')
+        else:
+            node.run(NVME_TARGET.format(name=node.name, address=node.address, lower=self.lower))
+
+    def connect(self):
+        """Return the devices of the targets."""
+        for node in self.members[1:]:
+            self.front.run(NVME_CONNECT.format(name=node.name, address=node.address))
+        self.lab.wait(lambda: len(self.targets()) == self.nodes - 1, 30, 'the NVMe targets')
+        return self.targets()
+
+    def targets(self):
+        return self.front.run('ls /dev/nvme*n1', check=False).out.split()
+
+    def up(self):
+        self.mdadm('--assemble', self.device(), self.lower, *self.connect())
+
+    def down(self):
+        self.mdadm('--stop', self.device())
+        self.front.run(NVME_DISCONNECT)
+
+    def device(self):
+        return '/dev/md0'
+
+    def level(self):
+        state = self.front.run('cd /sys/block/md0/md && cat degraded sync_action').out
+        return state.split() == ['0', 'idle']
+
+    def version(self):
+        return self.lab.kernel.release
+
+
 class Raftblk(System):
     """raftblk with default settings, but without encryption, as DRBD runs."""
 
-    log = True
     encrypt = False
 
+    def lower_size(self):
+        return super().lower_size() + parse_size(self.sizes['log']) + SPARE_SLOTS
+
+    def layout(self):
+        """What an SSD gets by default.  The lab's disks claim to rotate."""
+        known = '--large-writes' in self.front.raftblk('help', 'create').out
+        return ['--large-writes', 'once'] if known else []
+
     def make(self):
-        self.lab.form(self.name, range(1, self.nodes + 1), device=self.lower, create=[
-            '--size', self.sizes['size'], '--log-size', self.sizes['log'], '--assume-zero'])
+        self.lab.load()
+        first, layout = self.front, self.layout()
+        first.raftblk('create', self.name, self.lower, '--addr', first.address, *layout,
+                      '--size', self.sizes['size'], '--log-size', self.sizes['log'],
+                      '--assume-zero', timeout=300)
+        token = first.raftblk('token', self.name).out.strip()
+        for node in self.members[1:]:
+            node.raftblk('join', first.name, self.lower, '--addr', node.address, *layout,
+                         '--token', token, timeout=300)
         self.lab.wait(self.all_vote, 60, f'{self.name}: all members to vote')
         if not self.encrypt:
             self.front.raftblk('set', self.name, 'encrypt=off')
@@ -217,4 +311,4 @@ class Raftblk3Encrypted(Raftblk3):
     name, title, encrypt = 'encrypted3', 'raftblk, 3 members, encrypted', True
 
 
-SYSTEMS = [Raftblk3, Raftblk2, Drbd, Bare]
+SYSTEMS = [Raftblk3, Raftblk3Encrypted, Raftblk2, Drbd, Md, Bare]
