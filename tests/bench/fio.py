@@ -4,6 +4,7 @@
 import json
 
 from rblab import CommandFailed
+from rblab.disk import parse_size
 
 COMMON = ['--name=bench', '--direct=1', '--ioengine=libaio', '--thread',
           '--norandommap', '--output-format=json', '--output=/tmp/fio.json']
@@ -27,6 +28,7 @@ class Workload:
         self.name, self.title, self.unit, self.many, self.usual = name, title, unit, many, usual
         self.options = [f'--{option}' for option in options.split()]
         self.values = dict(option.split('=') for option in options.split())
+        self.bytes = parse_size(self.values.get('bs', 0))       # of a request
         self.side = ('read' if 'rw=randread' in options else
                      'mixed' if 'unified_rw_reporting' in options else 'write')
 
@@ -97,19 +99,20 @@ def parse(text, workload):
     if job['error']:
         raise FioError(f'fio: error {job["error"]}')
     side = job[workload.side]
-    if not side['total_ios']:
+    if not side['io_bytes']:
         raise FioError('fio finished no request')
-    megabytes = side['bw_bytes'] / 1e6
-    parts = latency_parts(job, side)
-    return {'rate': side['iops'] if workload.unit == 'IOPS' else megabytes,
-            'iops': side['iops'], 'mb_s': megabytes, 'ops': side['total_ios'],
+    # From the bytes, because fio's count of requests lacks those in flight at the end of a ramp.
+    megabytes, iops = side['bw_bytes'] / 1e6, side['bw_bytes'] / workload.bytes
+    parts = latency_parts(job, side, iops)
+    return {'rate': iops if workload.unit == 'IOPS' else megabytes,
+            'iops': iops, 'mb_s': megabytes, 'ops': side['io_bytes'] // workload.bytes,
             'bytes': side['io_bytes'],
             'max_us': sum(part['max'] for part in parts) / 1e3,
             **{field: sum(part['percentile'][name] for part in parts) / 1e3
                for field, name in PERCENTILES.items()}}
 
 
-def latency_parts(job, side):
+def latency_parts(job, side, iops):
     """Those of fio's latencies that add up to a request, with its fsync if it has one.
 
     With libaio, fio 3.33 times an fsync from the start of the write before it.  That shows:
@@ -118,6 +121,6 @@ def latency_parts(job, side):
     write, fsync = side['clat_ns'], job.get('sync', {}).get('lat_ns', {})
     if not fsync.get('percentile'):
         return [write]
-    if write['mean'] + fsync['mean'] > 1e9 / side['iops']:
+    if write['mean'] + fsync['mean'] > 1e9 / iops:
         return [fsync]
     return [write, fsync]

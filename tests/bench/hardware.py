@@ -10,8 +10,15 @@ import contextlib
 import dataclasses
 import itertools
 
-from rblab.disk import parse_size
 from rblab.lab import Together
+
+# TCP is not to remember earlier connections.  And it misreads the pauses of an emulated machine:
+# HyStart takes them for full queues, and a card that has to send two packets at a time stays idle.
+TCP = '''set -e
+echo 1 >/proc/sys/net/ipv4/tcp_no_metrics_save
+echo {hystart} >/sys/module/tcp_cubic/parameters/hystart
+echo {segments} >/proc/sys/net/ipv4/tcp_min_tso_segs
+'''
 
 
 def device(place):
@@ -32,11 +39,12 @@ def disk_work(node, place):
 
 
 def delay_links(lab, round_trip_ms):
-    """For connections that are made from now on.  TCP is not to remember the earlier ones."""
+    """For connections that are made from now on."""
     for a, b in itertools.combinations(lab, 2):
         lab.slow(a.number, b.number, delay=round_trip_ms / 2)
     for node in lab:
-        node.run('echo 1 >/proc/sys/net/ipv4/tcp_no_metrics_save')
+        node.run(TCP.format(hystart=0, segments=44) if round_trip_ms else
+                 TCP.format(hystart=1, segments=2))        # the defaults
 
 
 @dataclasses.dataclass
@@ -106,7 +114,7 @@ class Hardware:
         values = workload.values
         if not values:
             return None
-        size = parse_size(values['bs'])
+        size = workload.bytes
         reads = 1 if workload.side == 'read' else int(values.get('rwmixread', 0)) / 100
         ms = reads * self.disk_ms[0] + (1 - reads) * self.write_ms('fsync' in values)
         limits = [int(values['iodepth']) * 1e3 / ms]
