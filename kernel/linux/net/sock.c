@@ -6,6 +6,7 @@
 #include <linux/jiffies.h>
 #include <linux/net.h>
 #include <linux/pkt_sched.h>
+#include <linux/sizes.h>
 #include <linux/tcp.h>
 #include <net/ipv6.h>
 #include <net/net_namespace.h>
@@ -28,6 +29,13 @@
 #define KEEPALIVE_INTERVAL_S	1
 #define KEEPALIVE_PROBES	3
 #define USER_TIMEOUT_MS		5000
+
+/*
+ * A far link may have so much in flight for each millisecond of its round trip: 2 Gbit/s.  The
+ * bound is Raft's window, and also the most that TCP can announce with its usual window scale.
+ */
+#define FLIGHT_PER_MS		SZ_256K
+#define FLIGHT_MAX		SZ_8M
 
 int raftblk_addr_to_sockaddr(const struct raftblk_addr *addr, struct sockaddr_storage *ss)
 {
@@ -131,10 +139,33 @@ void raftblk_sock_wait_read(struct socket *sock)
 }
 
 /*
- * Buffer sizes are left to TCP's own tuning, within net.ipv4.tcp_wmem and tcp_rmem.  Fixed
- * sizes would be wrong either on a LAN or on a long-distance link, and Raft's window limits
- * unacknowledged data in any case.
+ * TCP tunes its buffers itself, up to net.ipv4.tcp_wmem and tcp_rmem.  Their defaults let about
+ * 3 MiB through in a round trip, which is plenty for a near link.  Give a far one more.
+ *
+ * The shortest round trip of the handshake tells the distance.  Later ones would also tell how full
+ * the queues are, and larger buffers would only fill these further.  A buffer is a limit, and takes
+ * no memory while it is empty.  TCP counts its own overhead against it, so it is twice the data.
  */
+static void sock_fit_distance(struct sock *sk)
+{
+	const struct netns_ipv4 *ipv4 = &sock_net(sk)->ipv4;
+	u32 us = tcp_min_rtt(tcp_sk(sk));
+	int buffer;
+
+	sock_owned_by_me(sk);
+	if (us == U32_MAX)	/* TCP has measured none */
+		return;
+	buffer = 2 * min_t(u64, (u64)(us / USEC_PER_MSEC) * FLIGHT_PER_MS, FLIGHT_MAX);
+	if (buffer > READ_ONCE(ipv4->sysctl_tcp_wmem[2])) {
+		sk->sk_userlocks |= SOCK_SNDBUF_LOCK;
+		WRITE_ONCE(sk->sk_sndbuf, buffer);
+	}
+	if (buffer > READ_ONCE(ipv4->sysctl_tcp_rmem[2])) {
+		sk->sk_userlocks |= SOCK_RCVBUF_LOCK;
+		WRITE_ONCE(sk->sk_rcvbuf, buffer);
+	}
+}
+
 void raftblk_sock_set_role(struct socket *sock, u8 role)
 {
 	struct sock *sk = sock->sk;
@@ -156,6 +187,8 @@ void raftblk_sock_set_role(struct socket *sock, u8 role)
 	lock_sock(sk);
 	sk->sk_userlocks &= ~SOCK_RCVBUF_LOCK;
 	WRITE_ONCE(sk->sk_rcvbuf, max(sk->sk_rcvbuf, sock_net(sk)->ipv4.sysctl_tcp_rmem[1]));
+	if (role == RAFTBLK_CONN_DATA)
+		sock_fit_distance(sk);
 	WRITE_ONCE(tcp_sk(sk)->window_clamp,
 		   max_t(u32, tcp_sk(sk)->window_clamp, tcp_full_space(sk)));
 	release_sock(sk);
