@@ -32,7 +32,7 @@ struct socket;
  * Limits for the messages that wait to be sent.  If a limit is reached, no new message is made
  * until there is room, see raftblk_net_ready().
  */
-#define CONN_CONTROL_MSGS	64
+#define CONN_CONTROL_MSGS	32
 #define CONN_DATA_MSGS		16
 #define CONN_DATA_BYTES		(2U << 20)	/* the last message may exceed this */
 

@@ -292,7 +292,7 @@ static int tx_send(struct raftblk_conn *conn)
  * done only if this loop has more data to send at once.  If the socket accepts no more before the
  * segment is full, TCP sends the segment as soon as acknowledgements arrive.
  */
-int raftblk_conn_flush(struct raftblk_conn *conn)
+static int tx_flush(struct raftblk_conn *conn)
 {
 	bool was_idle;
 	int ret;
@@ -314,4 +314,15 @@ int raftblk_conn_flush(struct raftblk_conn *conn)
 		set_bit(CONN_WRITABLE, &conn->flags);
 	}
 	return 0;
+}
+
+/* The replica makes no message for a full queue.  So ask it again when there is room. */
+int raftblk_conn_flush(struct raftblk_conn *conn)
+{
+	bool was_full = !raftblk_conn_may_send(conn);
+	int err = tx_flush(conn);
+
+	if (was_full && raftblk_conn_may_send(conn))
+		raftblk_volume_kick(conn->net->vol);
+	return err;
 }

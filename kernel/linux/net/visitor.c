@@ -116,21 +116,13 @@ bool raftblk_visitors_receive(struct raftblk_net *net, u32 role, s64 *budget)
 	return more;
 }
 
-/* The replica does not notice by itself that a client can take messages again. */
 void raftblk_visitors_flush(struct raftblk_net *net, u32 role)
 {
 	struct raftblk_visitor *v;
-	bool full;
 
-	for_each_visitor(v, net) {
-		if (!v->conn[role])
-			continue;
-		full = !raftblk_conn_may_send(v->conn[role]);
-		if (raftblk_conn_flush(v->conn[role]))
+	for_each_visitor(v, net)
+		if (v->conn[role] && raftblk_conn_flush(v->conn[role]))
 			visitor_drop(v);
-		else if (full && raftblk_conn_may_send(v->conn[role]))
-			raftblk_volume_kick(net->vol);
-	}
 }
 
 bool raftblk_net_reaches(const struct raftblk_replica *rep, u32 id, u32 role)
