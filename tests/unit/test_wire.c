@@ -518,7 +518,7 @@ TEST(wire_refused, "wire: invalid messages are refused even if the CRC is right"
 	REFUSED(d[0].op = RAFTBLK_OP_MAX + 1);
 	REFUSED(d[0].flags = 1);
 	REFUSED(d[0].reserved = 1);
-	REFUSED(d[0].reserved2 = 1);
+	REFUSED(d[0].slot[1] = 1);
 	REFUSED(d[0].sector = 1);
 	REFUSED(d[0].nsect = 1);
 	REFUSED(d[0].crc = 1);

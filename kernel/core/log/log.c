@@ -44,6 +44,7 @@ void raftblk_log_init(struct raftblk_log *log, const struct raftblk_super *s,
 	log->ring_sectors = s->ring_sectors;
 	log->align_sectors = s->log_align / 512;
 	log->max_entries = s->max_entries;
+	raftblk_area_init(&log->area, s);
 	log->slot = slot;
 	log->first = 1;
 	log->trim_next = 1;
@@ -182,6 +183,7 @@ int raftblk_log_append(struct raftblk_log *log, const struct raftblk_entry *e)
 	to = slot_of(log, ++log->last);
 	*to = *e;
 	to->state = 0;
+	to->in_slots = false;
 	to->rec_prev_crc = 0;
 	to->rec_pos = RAFTBLK_NO_POS;
 	to->pos = RAFTBLK_NO_POS;
@@ -207,6 +209,8 @@ void raftblk_log_cut(struct raftblk_log *log, u64 index)
 			log->pending_sectors -= entry_sectors(log, e->bytes);
 		drop_payload(log, e);
 	}
+	if (log->spares)
+		raftblk_spares_cut(log, index);
 	log->last = index - 1;
 	log->staged = min(log->staged, log->last);
 	log->durable = min(log->durable, log->last);
@@ -250,15 +254,23 @@ static bool batch_takes(const struct raftblk_log *log, const struct raftblk_log_
 	/* Payloads start aligned, so that disks with large blocks can read each one back alone. */
 	return w->nr < RAFTBLK_RECORD_MAX_ENTRIES &&
 	       !(w->payload_bytes & (log->align_sectors * 512 - 1)) &&
-	       w->payload_bytes + slot_of(log, index)->bytes <= RAFTBLK_LOG_BATCH_BYTES;
+	       w->payload_bytes + w->slot_bytes + slot_of(log, index)->bytes <=
+	       RAFTBLK_LOG_BATCH_BYTES;
 }
 
-static void batch_gather(const struct raftblk_log *log, struct raftblk_log_write *w)
+static void batch_gather(struct raftblk_log *log, struct raftblk_log_write *w)
 {
+	struct raftblk_entry *e;
 	u32 end;
 
 	while (batch_takes(log, w, w->first + w->nr)) {
-		w->payload_bytes += slot_of(log, w->first + w->nr)->bytes;
+		e = slot_of(log, w->first + w->nr);
+		if (log->spares)
+			raftblk_spares_assign(log, e, w->first + w->nr, w->pos);
+		if (e->in_slots)
+			w->slot_bytes += e->bytes;
+		else
+			w->payload_bytes += e->bytes;
 		w->nr++;
 	}
 	w->last = w->first + w->nr - 1;
@@ -278,8 +290,9 @@ static void batch_place(struct raftblk_log *log, const struct raftblk_log_write 
 
 		e->rec_pos = w->pos;
 		e->rec_prev_crc = w->prev_crc;
-		e->pos = pos;
-		pos += e->bytes / 512;
+		if (!e->in_slots)
+			e->pos = pos;
+		pos += raftblk_entry_ring_bytes(e) / 512;
 		log->pending_sectors -= entry_sectors(log, e->bytes);
 	}
 	log->tail_pos = pos + w->pad_bytes / 512;
@@ -326,7 +339,7 @@ void raftblk_log_encode(struct raftblk_log *log, struct raftblk_log_write *w, vo
 	d->header_sectors = cpu_to_le16(w->header_bytes / 512);
 	d->inflight_sectors = cpu_to_le32(w->pos - raftblk_log_durable_pos(log));
 	for (i = 0; i < w->nr; i++)
-		raftblk_entry_encode(slot_of(log, w->first + i), &d->desc[i]);
+		raftblk_desc_encode(slot_of(log, w->first + i), &d->desc[i]);
 	log->tail_crc = raftblk_crc(d, w->header_bytes);
 	d->crc = cpu_to_le32(log->tail_crc);
 	w->encoded = true;
@@ -463,6 +476,8 @@ void raftblk_log_ckpt_done(struct raftblk_log *log, const struct raftblk_ckpt *c
 {
 	log->ckpt_pos = max(log->ckpt_pos, ckpt->replay_pos);
 	log->ckpt_index = max(log->ckpt_index, ckpt->applied.index);
+	if (log->spares)
+		raftblk_spares_release(log, floor_pos(log));
 }
 
 u32 raftblk_log_usage(const struct raftblk_log *log)
