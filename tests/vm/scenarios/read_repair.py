@@ -26,9 +26,12 @@ class Medium:
 
     def __init__(self, node):
         self.node, self.disk = node, node.disks[0]
+        self.area = DataArea(node.disk_path)
 
     def lose(self, offset, length=512):
-        for _, where, size in DataArea(self.node.disk_path).pieces(offset, offset + length):
+        if 'spare_slots' in self.area.super:        # Then units may have moved.
+            self.area = DataArea(self.node.disk_path)
+        for _, where, size in self.area.pieces(offset, offset + length):
             self.disk.lose(where, size)
 
     def stats(self):
