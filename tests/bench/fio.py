@@ -4,6 +4,7 @@
 import json
 
 from rblab import CommandFailed
+from rblab.disk import parse_size
 
 COMMON = ['--name=bench', '--direct=1', '--ioengine=libaio', '--thread',
           '--norandommap', '--output-format=json', '--output=/tmp/fio.json']
@@ -26,6 +27,8 @@ class Workload:
     def __init__(self, name, title, options, unit='IOPS', many=1, usual=True):
         self.name, self.title, self.unit, self.many, self.usual = name, title, unit, many, usual
         self.options = [f'--{option}' for option in options.split()]
+        self.values = dict(option.split('=') for option in options.split())
+        self.bytes = parse_size(self.values.get('bs', 0))       # of a request
         self.side = ('read' if 'rw=randread' in options else
                      'mixed' if 'unified_rw_reporting' in options else 'write')
 
@@ -60,10 +63,14 @@ def named(name):
     return next(one for one in WORKLOADS if one.name == name)
 
 
-def run(node, device, workload, size, seconds):
-    """Run a workload; return {'rate', 'ops', 'p50_us', 'p99_us', ...}."""
-    return measure(node, device, workload, size, seconds + SLACK,
-                   ['--time_based', f'--runtime={seconds}'])
+def run(node, device, workload, size, seconds, ramp=0, offset=0):
+    """Run a workload; return {'rate', 'ops', 'p50_us', 'p99_us', ...}.
+
+    ramp: seconds that it runs before anything counts; offset: where the working area begins
+    """
+    return measure(node, device, workload, size, ramp + seconds + SLACK,
+                   ['--time_based', f'--runtime={seconds}', f'--ramp_time={ramp}',
+                    f'--offset={offset}'])
 
 
 def run_requests(node, device, workload, size, requests):
@@ -79,11 +86,11 @@ def measure(node, device, workload, size, timeout, until):
     return parse(node.run(['cat', '/tmp/fio.json']).out, workload)
 
 
-def fill(node, device, size):
+def fill(node, device, size, offset=0):
     """Write the whole working area, because reads of blank blocks would be too cheap."""
     node.run(['fio', '--name=fill', '--direct=1', '--ioengine=libaio', '--thread',
               '--rw=write', '--bs=128k', '--iodepth=8', f'--filename={device}',
-              f'--size={size}', '--output=/tmp/fio.fill'], timeout=600)
+              f'--size={size}', f'--offset={offset}', '--output=/tmp/fio.fill'], timeout=600)
 
 
 def parse(text, workload):
@@ -92,17 +99,28 @@ def parse(text, workload):
     if job['error']:
         raise FioError(f'fio: error {job["error"]}')
     side = job[workload.side]
-    if not side['total_ios']:
+    if not side['io_bytes']:
         raise FioError('fio finished no request')
-    megabytes = side['bw_bytes'] / 1e6
-    return {'rate': side['iops'] if workload.unit == 'IOPS' else megabytes,
-            'iops': side['iops'], 'mb_s': megabytes, 'ops': side['total_ios'],
+    # From the bytes, because fio's count of requests lacks those in flight at the end of a ramp.
+    megabytes, iops = side['bw_bytes'] / 1e6, side['bw_bytes'] / workload.bytes
+    parts = latency_parts(job, side, iops)
+    return {'rate': iops if workload.unit == 'IOPS' else megabytes,
+            'iops': iops, 'mb_s': megabytes, 'ops': side['io_bytes'] // workload.bytes,
             'bytes': side['io_bytes'],
-            'max_us': side['clat_ns']['max'] / 1e3,
-            **{field: latency(job, side, name) / 1e3 for field, name in PERCENTILES.items()}}
+            'max_us': sum(part['max'] for part in parts) / 1e3,
+            **{field: sum(part['percentile'][name] for part in parts) / 1e3
+               for field, name in PERCENTILES.items()}}
 
 
-def latency(job, side, percentile):
-    """In ns.  fio reports a write and its fsync apart, so their percentiles are added."""
-    fsync = job.get('sync', {}).get('lat_ns', {}).get('percentile', {})
-    return side['clat_ns']['percentile'][percentile] + fsync.get(percentile, 0)
+def latency_parts(job, side, iops):
+    """Those of fio's latencies that add up to a request, with its fsync if it has one.
+
+    With libaio, fio 3.33 times an fsync from the start of the write before it.  That shows:
+    together they would take longer than the time from one request to the next.
+    """
+    write, fsync = side['clat_ns'], job.get('sync', {}).get('lat_ns', {})
+    if not fsync.get('percentile'):
+        return [write]
+    if write['mean'] + fsync['mean'] > 1e9 / iops:
+        return [fsync]
+    return [write, fsync]
