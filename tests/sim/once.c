@@ -265,14 +265,21 @@ void once_record_written(struct node *n, const struct raftblk_log_write *w)
 	}
 }
 
-/* Return a sector of the disk with a payload of the record at @pos, or 0. */
-u64 once_payload_of(const struct node *n, u64 pos)
+/*
+ * Return a sector of the disk with a payload of the record at @pos, or 0.  The power cut may have
+ * left a checkpoint that nobody was told of.  The payloads that it covers may be data by now.
+ */
+u64 once_payload_of(struct node *n, u64 pos)
 {
-	u64 s, pick = 0, found = 0;
+	u64 s, pick = 0, found = 0, applied = n->disk_ckpt_index;
+	struct raftblk_ckpt c;
+	u32 slot;
 
+	for (slot = 0; n->promised && slot < 2; slot++)
+		if (!node_ckpt_read(n, slot, &c))
+			applied = max(applied, c.applied.index);
 	for (s = 0; n->promised && s < n->disk.sectors; s++)
-		if (n->promised[s].pos == pos && n->promised[s].index > n->disk_ckpt_index &&
-		    !rnd(++found))
+		if (n->promised[s].pos == pos && n->promised[s].index > applied && !rnd(++found))
 			pick = s;
 	return pick;
 }

@@ -534,7 +534,7 @@ void once_places_write(struct node *n, const struct raftblk_action *a);
 void once_ckpt_landed(const struct node *n);
 void once_check_write(const struct disk_op *op);
 void once_record_written(struct node *n, const struct raftblk_log_write *w);
-u64 once_payload_of(const struct node *n, u64 pos);
+u64 once_payload_of(struct node *n, u64 pos);
 bool once_may_damage(struct node *n, u64 sector);
 void once_check(struct node *n);
 void once_stream(const struct node *n, u64 *sector, u32 *nsect);
