@@ -332,7 +332,7 @@ struct raftblk_replica {
 	struct raftblk_owed owed[RAFTBLK_MAX_MEMBERS];
 
 	struct raftblk_snapshot applied;	/* apply/apply.c */
-	struct raftblk_apply apply;		/* apply/apply.c */
+	struct raftblk_apply apply;		/* apply/apply.c, due.c */
 	struct raftblk_once *once;		/* once.c, apply/switch.c */
 	struct raftblk_zeroes zeroes;		/* apply/zeroes.c */
 	struct raftblk_cache cache;		/* apply/cache.c */
@@ -632,8 +632,8 @@ bool raftblk_replica_next(struct raftblk_replica *rep, u64 now, u32 ready,
 /*
  * Must the worker publish the read gate again before it carries out this action?  Yes if the action
  * lets anybody notice a change.  Yes for APPLY, too: while an entry is being written, the disk may
- * return the new data to one read and the old data to a later one, so it must show as pending first.
- * It may not show yet if the write timed out, because then no DONE followed the commit.
+ * return the new data to one read and the old data to a later one, so it must be pending first.
+ * That may not be published yet if the write timed out, because then no DONE followed the commit.
  */
 static inline bool raftblk_action_shows(const struct raftblk_action *a)
 {
