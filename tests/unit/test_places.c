@@ -210,3 +210,12 @@ TEST(places_desc, "places: a descriptor names a slot of this disk for each piece
 	fresh();
 	CHECK(desc_decodes(RAFTBLK_OP_WRITE, 0, 1, 1, 0));
 }
+
+TEST(places_huge, "place map: however far a volume grows, the kernel can allocate its map")
+{
+	struct raftblk_super huge = { .data_sectors = 1ULL << 42 };
+
+	raftblk_places_lay_out(&huge, 2048, huge.data_sectors, RAFTBLK_UNIT_SECTORS,
+			       RAFTBLK_SPARE_SLOTS);
+	CHECK(raftblk_places_bytes(&huge) < (1U << 31) - (1U << 20));
+}

@@ -33,13 +33,16 @@ int large_writes_check(const struct args *a)
  * Return why the member cannot write once, or NULL.  Until a volume is upgraded, each of its
  * machines must be able to go back to the older release.
  */
-static const char *obstacle(const struct args *a, const struct raftblk_super *s,
-			    const struct layout_request *req)
+static const char *obstacle(const struct args *a, const struct device *dev,
+			    const struct raftblk_super *s, const struct layout_request *req)
 {
 	if (req->witness)
 		return "a witness has only a log; leave the option out";
 	if (s->shards)
 		return "the volume has shards; leave the option out";
+	if (device_is_thin(dev->path))
+		return "the device is thin, and the member could neither free its space nor grow "
+		       "without filling the pool; leave the option out";
 	if (raftblk_features_release(features_of_module()) < ONCE_RELEASE)
 		return "the loaded kernel module is older than this tool, and could not start the "
 		       "member; restart this machine, or leave the option out";
@@ -51,16 +54,16 @@ static const char *obstacle(const struct args *a, const struct raftblk_super *s,
 	       "member; run 'raftblk upgrade' on a member first, or leave the option out";
 }
 
-/* Slots scatter the volume, which makes a disk seek.  On a thin volume they take up the pool. */
+/* Slots scatter the volume, which makes a disk seek. */
 static bool suits(const struct device *dev)
 {
-	return !dev->rotates && !dev->log && !device_is_thin(dev->path);
+	return !dev->rotates && !dev->log;
 }
 
 int large_writes_choose(const struct args *a, const struct device *dev,
 			const struct raftblk_super *s, struct layout_request *req)
 {
-	const char *why = obstacle(a, s, req);
+	const char *why = obstacle(a, dev, s, req);
 
 	if (wants(a, "once") && why)
 		return fail(EXIT_ERROR, "--large-writes once: %s", why);

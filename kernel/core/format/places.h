@@ -13,7 +13,7 @@
 
 #define RAFTBLK_UNIT_SECTORS	2048		/* 1 MiB: what 'create' and 'join' choose */
 #define RAFTBLK_SPARE_SLOTS	128		/* the same; and no disk has more */
-#define RAFTBLK_PLACES_BLOCKS_MAX (1U << 20)	/* so that the number of a slot has 30 bits */
+#define RAFTBLK_PLACES_BLOCKS_MAX (1U << 19)	/* 508 TiB; kvmalloc() gives less than 2 GiB */
 
 /* The bits of raftblk_places.slot[] */
 #define RAFTBLK_PLACE_SLOT	0x3fffffffU	/* as in struct raftblk_disk_places */
