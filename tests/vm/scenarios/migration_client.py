@@ -5,7 +5,9 @@ import migration
 from _clients import add, attach
 from _common import finish, form
 
-LAB = migration.LAB
+LAB = {'nodes': 3, 'disk': '96M', 'systemd': [1, 2], 'slow': 2, 'mem': 640,
+       'packages': ['libvirt-daemon-system', 'qemu-system-x86', 'apparmor', 'dbus',
+                    'openssh-server']}
 TIMEOUT = 1800
 LONG = True
 
