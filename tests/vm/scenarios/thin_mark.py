@@ -25,7 +25,7 @@ def make_thin(node):
 def run(lab):
     n1, n2 = lab
     lab.allow(r'^device-mapper: ', r'apply on /dev/mapper/thin failed', r'this member has stopped',
-              r'starts on /dev/mapper/thin')
+              r'starts on /dev/mapper/thin', r'go on without its disk')
     lab.load()
     make_thin(n2)
     n1.raftblk('create', VOLUME, n1.device, '--addr', n1.address, '--size', '96M',
