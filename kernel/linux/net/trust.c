@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: GPL-2.0
-/* Who may connect, and stay connected.  A shard uses the keys and clients of its root. */
+/* These checks admit peers and keep them.  A shard uses the keys and clients of its root. */
 #include "../base/shards.h"
 #include "link.h"
 
