@@ -7,6 +7,10 @@ that the other side sees the machine's address.
 import socket
 import threading
 
+# The agent in a machine runs 64 commands at a time, and refuses further ones.
+AT_ONCE = 48
+NOT_STARTED = 126
+
 
 class Relay:
     """with Relay(node, address, port) as local_port: ..."""
@@ -16,18 +20,26 @@ class Relay:
         self.target = [address, str(port)]
         self.commands = []
         self.listener = socket.create_server(('127.0.0.1', 0), backlog=128)
+        self.room = threading.Semaphore(AT_ONCE)
+        self.acceptor = threading.Thread(target=self._accept, daemon=True)
 
     def __enter__(self):
-        threading.Thread(target=self._accept, daemon=True).start()
+        self.acceptor.start()
         return self.listener.getsockname()[1]
 
     def __exit__(self, *_):
+        """Wait until every nc has ended, so that the next relay finds room in the agent."""
+        self.listener.shutdown(socket.SHUT_RDWR)
+        self.room.release()
+        self.acceptor.join()
         self.listener.close()
         for command in self.commands:
             command.kill()
+        for command in self.commands:
+            assert command.wait(60).rc != NOT_STARTED, f'no connection was made: {command.err}'
 
     def _accept(self):
-        while True:
+        while self.room.acquire():
             try:
                 sock, _ = self.listener.accept()
             except OSError:
@@ -50,8 +62,7 @@ class Relay:
             command.write(data)
         command.close_stdin()
 
-    @staticmethod
-    def _in(sock, command):
+    def _in(self, sock, command):
         """What the other side says; when it closes, so do we."""
         try:
             while data := command.read():
@@ -64,3 +75,6 @@ class Relay:
             pass
         sock.close()
         command.kill()
+        while command.read():       # to its end
+            pass
+        self.room.release()
