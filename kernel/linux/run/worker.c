@@ -237,6 +237,9 @@ static long worker_timeout(struct raftblk_volume *vol)
 
 	if (raftblk_volume_is_stopped(vol))
 		return MAX_SCHEDULE_TIMEOUT;
+	/* Writes that gather do not wake the worker.  On a far link, the next answer is far off. */
+	if (vol->gather)
+		return 1;
 	deadline = min(deadline, raftblk_report_due(vol));
 	if (vol->replica.log.cached_bytes)
 		deadline = min(deadline, vol->idle_at);
@@ -260,9 +263,10 @@ static bool worker_finished(struct raftblk_volume *vol)
 
 static void worker_sleep(struct raftblk_volume *vol)
 {
-	long timeout = worker_timeout(vol);
+	long timeout;
 
 	WRITE_ONCE(vol->gather, raftblk_replica_gather(&vol->replica));
+	timeout = worker_timeout(vol);
 	/* The barrier in set_current_state() pairs with that in blk_hand_over(). */
 	set_current_state(TASK_IDLE);
 	if (!test_bit(RAFTBLK_VOL_KICKED, &vol->flags) && !worker_finished(vol) &&

@@ -213,8 +213,8 @@ void raftblk_stream_shared(struct raftblk_replica *rep, bool shared, u64 index)
  * Return how many new writes the worker may hold back, so that they go into one record and one
  * message.  This is a quarter of the usual number of uncommitted entries, so that most writes are
  * always under way.  No write is held back for long: the worker asks again after each event, and
- * gets 0 when this member's own writes are committed.  Without a majority, writes are held back
- * until the leader's next tick, but they could not be committed earlier anyway.
+ * gets 0 when this member's own writes are committed.  If no event comes, the worker takes the
+ * writes after a tick of the kernel's clock.
  */
 u32 raftblk_replica_gather(struct raftblk_replica *rep)
 {
