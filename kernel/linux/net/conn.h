@@ -166,6 +166,13 @@ void raftblk_conn_close(struct raftblk_conn *conn);
 int raftblk_rx_init(struct raftblk_rx *rx, u8 role);
 void raftblk_rx_exit(struct raftblk_rx *rx);	/* also if raftblk_rx_init() has failed */
 
+/* Worker: may raftblk_conn_receive() find something?  In most rounds, most connections are idle. */
+static inline bool raftblk_conn_has_input(const struct raftblk_conn *conn)
+{
+	return test_bit(CONN_READABLE, &conn->flags) || conn->rx.payloads ||
+	       conn->rx.head < conn->rx.tail;
+}
+
 /**
  * raftblk_conn_receive() - worker: read what has arrived, and pass messages to the replica
  * @budget: about how many bytes to read; reduced by what was read
@@ -185,6 +192,12 @@ bool raftblk_conn_may_send(const struct raftblk_conn *conn);
 
 /* Worker: queue a message, or drop it if there is no room.  Takes over m->payload. */
 void raftblk_conn_send(struct raftblk_conn *conn, const struct raftblk_msg *m);
+
+/* Worker: is there anything for raftblk_conn_flush()? */
+static inline bool raftblk_conn_has_output(const struct raftblk_conn *conn)
+{
+	return conn->tx.count || raftblk_bytes_are_due(&conn->stream);
+}
 
 /* Worker: push as much of the queue into the socket as it accepts.  Return 0 or -errno. */
 int raftblk_conn_flush(struct raftblk_conn *conn);

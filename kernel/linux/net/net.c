@@ -397,7 +397,7 @@ static bool net_receive(struct raftblk_net *net, u32 role, s64 *budget)
 		struct raftblk_link *link = &net->link[i];
 		int ret;
 
-		if (!link->conn[role])
+		if (!link->conn[role] || !raftblk_conn_has_input(link->conn[role]))
 			continue;
 		ret = raftblk_conn_receive(link->conn[role], budget);
 		if (ret < 0)
@@ -524,7 +524,7 @@ void raftblk_net_flush(struct raftblk_volume *vol)
 			struct raftblk_link *link = &net->link[i];
 			int err;
 
-			if (!link->conn[role])
+			if (!link->conn[role] || !raftblk_conn_has_output(link->conn[role]))
 				continue;
 			err = raftblk_conn_flush(link->conn[role]);
 			if (err)

@@ -297,8 +297,7 @@ static int tx_flush(struct raftblk_conn *conn)
 	bool was_idle;
 	int ret;
 
-	while ((conn->tx.count || raftblk_bytes_are_due(&conn->stream)) &&
-	       test_bit(CONN_WRITABLE, &conn->flags)) {
+	while (raftblk_conn_has_output(conn) && test_bit(CONN_WRITABLE, &conn->flags)) {
 		/* clear the bit first, so that room that appears from now on is noticed */
 		clear_bit(CONN_WRITABLE, &conn->flags);
 		/* pairs with the barrier in conn_signal() */
