@@ -356,11 +356,47 @@ static int load_vmap(struct raftblk_volume *vol, void *buf, u64 applied,
 	return 0;
 }
 
-/* Read the place map, if this member has one.  @buf has RAFTBLK_META_BYTES. */
+#define AHEAD_SECTORS	(RECOVERY_BUF_BYTES / 4 >> SECTOR_SHIFT)
+
+/* What was read ahead of each copy of the place map: AHEAD_SECTORS from @start on. */
+struct places_ahead {
+	struct raftblk_volume *vol;
+	struct copy_ahead {
+		void *buf;
+		u64 start;
+		bool whole;	/* otherwise that read has failed, and each block is read alone */
+	} copy[2];
+};
+
+/* The map of 100 TiB has 200,000 blocks, which would take too long one by one. */
+static int places_read(void *ctx, u64 sector, void *buf)
+{
+	struct places_ahead *ahead = ctx;
+	struct block_device *bdev = raftblk_lower_bdev(ahead->vol);
+	u64 second = raftblk_places_sector(&ahead->vol->places, 0, 1);
+	struct copy_ahead *c = &ahead->copy[sector >= second];
+
+	if (!c->start || sector - c->start >= AHEAD_SECTORS) {
+		c->start = sector;
+		c->whole = !raftblk_lower_read_sync(bdev, sector, c->buf,
+						    AHEAD_SECTORS << SECTOR_SHIFT);
+	}
+	if (!c->whole)
+		return read_slot(bdev, sector, buf);
+	memcpy(buf, c->buf + ((sector - c->start) << SECTOR_SHIFT), RAFTBLK_META_BYTES);
+	return 0;
+}
+
+/* Read the place map, if this member has one.  @buf has RECOVERY_BUF_BYTES. */
 static int load_places(struct raftblk_volume *vol, void *buf, const struct raftblk_ckpt *ckpt,
 		       struct netlink_ext_ack *extack)
 {
-	const struct raftblk_meta_reader reader = { meta_read, raftblk_lower_bdev(vol), buf };
+	struct places_ahead ahead = {
+		.vol = vol,
+		.copy[0].buf = buf + RECOVERY_BUF_BYTES / 4,
+		.copy[1].buf = buf + RECOVERY_BUF_BYTES / 2,
+	};
+	const struct raftblk_meta_reader reader = { places_read, &ahead, buf };
 	const char *why;
 	int err;
 
