@@ -45,7 +45,8 @@ class Profile:
                 node.run(f'modprobe brd rd_nr=1 rd_size={self.system.lower_size() >> 10}')
             self.system.use(lab, '/dev/ram0')
             device = self.system.start(make=True)
-            fio.fill(self.system.front, device, SIZES['size'])
+            # These writes pass through raftblk's log, so the RAM disk has its pages afterwards.
+            fio.fill(self.system.front, device, SIZES['size'], block='32k')
             self.system.settle()
             symbols = {node.name: Symbols(node) for node in lab}
             for workload in workloads:

@@ -86,10 +86,10 @@ def measure(node, device, workload, size, timeout, until):
     return parse(node.run(['cat', '/tmp/fio.json']).out, workload)
 
 
-def fill(node, device, size, offset=0):
+def fill(node, device, size, offset=0, block='128k'):
     """Write the whole working area, because reads of blank blocks would be too cheap."""
     node.run(['fio', '--name=fill', '--direct=1', '--ioengine=libaio', '--thread',
-              '--rw=write', '--bs=128k', '--iodepth=8', f'--filename={device}',
+              '--rw=write', f'--bs={block}', '--iodepth=8', f'--filename={device}',
               f'--size={size}', f'--offset={offset}', '--output=/tmp/fio.fill'], timeout=600)
 
 
