@@ -523,16 +523,19 @@ static void show_records(struct json_object *list)
 	}
 }
 
-static void show_versions(struct json_object *list)
+/* Show runs of [first, count, value] as "@what FIRST to LAST: @before VALUE@after". */
+static void show_runs(struct json_object *list, const char *what, const char *before,
+		      const char *after)
 {
-	for (size_t i = 0; list && i < json_object_array_length(list); i++) {
-		struct json_object *run = json_object_array_get_idx(list, i);
+	struct json_object *run;
+
+	j_for_each(run, list) {
 		u64 first = json_object_get_uint64(json_object_array_get_idx(run, 0));
 		u64 count = json_object_get_uint64(json_object_array_get_idx(run, 1));
-		u64 version = json_object_get_uint64(json_object_array_get_idx(run, 2));
+		u64 value = json_object_get_uint64(json_object_array_get_idx(run, 2));
 
-		printf("  extents %" PRIu64 " to %" PRIu64 ": last changed by entry %" PRIu64 "\n",
-		       first, first + count - 1, version);
+		printf("  %s %" PRIu64 " to %" PRIu64 ": %s %" PRIu64 "%s\n", what, first,
+		       first + count - 1, before, value, after);
 	}
 }
 
@@ -551,20 +554,7 @@ static void show_map(struct json_object *map)
 	if (j_u64(map, "vague_extents"))
 		printf("  %" PRIu64 " extents count as changed because their state is unknown, as "
 		       "after a power cut; nothing is lost\n", j_u64(map, "vague_extents"));
-	show_versions(j_get(map, "versions"));
-}
-
-static void show_moved(struct json_object *list)
-{
-	for (size_t i = 0; list && i < json_object_array_length(list); i++) {
-		struct json_object *run = json_object_array_get_idx(list, i);
-		u64 first = json_object_get_uint64(json_object_array_get_idx(run, 0));
-		u64 count = json_object_get_uint64(json_object_array_get_idx(run, 1));
-		u64 sector = json_object_get_uint64(json_object_array_get_idx(run, 2));
-
-		printf("  units %" PRIu64 " to %" PRIu64 ": from sector %" PRIu64 " of the device on\n",
-		       first, first + count - 1, sector);
-	}
+	show_runs(j_get(map, "versions"), "extents", "last changed by entry", "");
 }
 
 static void show_places(struct json_object *places)
@@ -576,7 +566,7 @@ static void show_places(struct json_object *places)
 	if (j_u64(places, "stale_blocks"))
 		printf("  only one copy counts in %" PRIu64 " of its %" PRIu64 " blocks, as after a power "
 		       "cut; nothing is lost\n", j_u64(places, "stale_blocks"), j_u64(places, "blocks"));
-	show_moved(j_get(places, "moved"));
+	show_runs(j_get(places, "moved"), "units", "from sector", " of the device on");
 }
 
 void dump_show(struct json_object *j)

@@ -3,17 +3,13 @@
 #include <stdlib.h>
 
 #include "../../kernel/core/format/places.h"
+#include "../lib/json.h"
 #include "device.h"
 #include "dump.h"
 
-static void add_u64(struct json_object *j, const char *name, u64 value)
-{
-	json_object_object_add(j, name, json_object_new_uint64(value));
-}
-
 static u64 unit_sector(const struct raftblk_places *p, u32 unit)
 {
-	return raftblk_slot_sector(&p->area, raftblk_places_slot(p, unit));
+	return raftblk_places_find(p, (u64)unit << p->area.shift, 1).sector;
 }
 
 static bool has_moved(const struct raftblk_places *p, u32 unit)
@@ -56,10 +52,10 @@ static void describe(struct json_object *j, const struct raftblk_places *p, bool
 		moved_units += has_moved(p, unit);
 	for (u32 block = 0; block < p->blocks; block++)
 		stale_blocks += !!p->stale[block];
-	add_u64(j, "blocks", p->blocks);
-	add_u64(j, "stale_blocks", stale_blocks);
-	add_u64(j, "units", p->area.units);
-	add_u64(j, "moved_units", moved_units);
+	j_set_u64(j, "blocks", p->blocks);
+	j_set_u64(j, "stale_blocks", stale_blocks);
+	j_set_u64(j, "units", p->area.units);
+	j_set_u64(j, "moved_units", moved_units);
 	if (moved)
 		json_object_object_add(j, "moved", moved_json(p));
 }
@@ -98,7 +94,7 @@ struct json_object *places_recover(const struct device *dev, const struct raftbl
 	j = json_object_new_object();
 	why = read_places(dev, s, ckpt, &p, &memory);
 	if (why)
-		json_object_object_add(j, "error", json_object_new_string(why));
+		j_set_str(j, "error", why);
 	else
 		describe(j, &p, moved);
 	free(memory);

@@ -81,11 +81,12 @@ static void track_commit(struct raftblk_replica *rep)
 
 	while (rep->followed < rep->raft.commit) {
 		e = raftblk_log_entry(&rep->log, rep->followed + 1);
-		if (e)
-			raftblk_apply_committed(rep, e, rep->followed + 1);
-		if (!e)
+		if (!e) {
 			rep->followed++;
-		else if (raftblk_entry_is_data(e))
+			continue;
+		}
+		raftblk_apply_committed(rep, e, rep->followed + 1);
+		if (raftblk_entry_is_data(e))
 			raftblk_writers_step(&rep->writers, e, ++rep->followed);
 		else
 			track_other(rep, e);
