@@ -16,6 +16,8 @@
  *   vmap_start     the version map, and the history (with RAFTBLK_FEATURE_HISTORY)
  *   data_start     the data area
  *
+ * With RAFTBLK_ADOPTED, the sectors of the data area are in another order, see @adopted_sectors.
+ *
  * The ring may be on a device of its own, the log device.  That device has superblocks as well.
  *
  * Vote and checkpoint have two slots each, written in turn: generation g is in slot g & 1.  So a
@@ -59,6 +61,8 @@
 #define RAFTBLK_CONVERTING	0x4	/* 'raftblk convert' has begun, and has not ended */
 #define RAFTBLK_SHARDED		0x8	/* this is the root or a shard of a volume with shards */
 #define RAFTBLK_WRITES_ONCE	0x10	/* the data area is mapped, see raftblk_disk_places */
+#define RAFTBLK_ADOPTED		0x20	/* the device had data before, see @adopted_sectors */
+#define RAFTBLK_RETIRED		0x40	/* the tool is taking the member apart; it must not start */
 
 /*
  * Features of a volume.  A member sets a feature's bit in struct raftblk_disk_super.incompat before
@@ -187,6 +191,11 @@ struct raftblk_disk_keys {
  * @places_start: first sector of the place map
  * @places_blocks: how many blocks each of its two copies has room for
  *
+ * The following field is used only with RAFTBLK_ADOPTED, and is 0 otherwise:
+ * @adopted_sectors: A, the size of the data that the device had; a multiple of 8.  Let H be
+ *	@data_start.  If A is above H, sector s of the volume is at A + s if it is below H, and at s
+ *	if it is from H to below A.  All others are at H + s, as on any member
+ *
  * The following fields are used only if the member has two devices (RAFTBLK_LOG_APART), and are 0
  * otherwise:
  * @other: @incarnation of the other device
@@ -246,7 +255,9 @@ struct raftblk_disk_super {
 	__le64 spare_start;
 	__le64 places_start;
 	__le32 places_blocks;
-	__u8 reserved[1668];
+	__le32 reserved3;
+	__le64 adopted_sectors;
+	__u8 reserved[1656];
 };
 
 /**
@@ -350,7 +361,8 @@ struct raftblk_disk_promise {
  *	smaller
  * @to: the chunk after the last one; all ones for the end of the volume
  * @above: changes by entries after this index may be missing.  Chunks outside of all ranges are
- *	complete
+ *	complete.  RAFTBLK_ABOVE_UNKNOWN, in the first range only: any block may be wrong, also one
+ *	that no entry has changed
  */
 struct raftblk_disk_range {
 	__le64 from;
@@ -562,6 +574,7 @@ struct raftblk_disk_lock {
 #define RAFTBLK_LOST_CHUNKS	60
 #define RAFTBLK_TODO_RANGES	3
 #define RAFTBLK_CHUNK_END	(~0ULL)
+#define RAFTBLK_ABOVE_UNKNOWN	(~0ULL)
 
 #define RAFTBLK_CKPT_F_VMAP	0x01	/* the version map covers changes up to applied_index */
 #define RAFTBLK_CKPT_F_INCOMPLETE 0x02	/* this member is catching up, see @todo */

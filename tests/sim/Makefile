@@ -8,6 +8,7 @@
 #   make takeover [SEEDS=N]      how long the volume is away when the machine dies that has it
 #   make keys [SEEDS=N]          the same as run, with keyrings and tokens
 #   make once [SEEDS=N]          the same as run, with members that write large payloads once
+#   make adopt [SEEDS=N]         the same as run, with disks that have data when they become members
 #   make lagging                 only the part of that which compares Raft and Paxos
 #   make shards [SEEDS=N] [SEED=n]  the second simulator: a root, shards and clients
 #   make shards-asan [SEEDS=N]   the same with address and undefined-behaviour checks
@@ -55,7 +56,7 @@ SHARDS_PLANTS := $(patsubst $(here)/plants/%.patch,%,$(wildcard $(here)/plants/s
 planted_src = $(shell sed -n 's,^+++ b/,,p' $<)
 planted_objs = $(patsubst kernel/%,%,$(patsubst userspace/%,%,$(patsubst tests/sim/%,%,$(planted_src:.c=.o))))
 
-.PHONY: all build run asan ambush takeover lagging keys once planted clean
+.PHONY: all build run asan ambush takeover lagging keys once adopt planted clean
 .PHONY: shards shards-asan shards-measure shards-planted
 all: build
 
@@ -131,6 +132,9 @@ keys: build
 
 once: build
 	$(out)/raftblk-sim --once --seeds $(SEEDS) -j $(JOBS) --trace-dir $(out)
+
+adopt: build
+	$(out)/raftblk-sim --adopt --seeds $(SEEDS) -j $(JOBS) --trace-dir $(out)
 
 planted: build $(foreach p,$(PLANTS),$(out)/$(p)/raftblk-sim)
 	@$(here)/planted.sh $(out) $(PLANTED_SEEDS) $(JOBS) $(PLANTS)

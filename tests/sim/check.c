@@ -420,6 +420,23 @@ static void commit_first(struct node *n, u64 index)
 	}
 }
 
+/* The volume begins after entry 1, which no log has.  It stands for write @id. */
+void check_adopted(const struct raftblk_entry *e, u64 id)
+{
+	struct reg *r = calloc(1, sizeof(*r));
+	u32 slot = reg_slot(1, e->term);
+
+	assert(r);
+	*r = (struct reg){ .index = 1, .id = id, .e = *e, .next = reg_hash[slot] };
+	reg_hash[slot] = r;
+	committed = grow(committed, &committed_room, 2, sizeof(*committed));
+	committed[1] = (struct committed){ r, e->term };
+	nr_committed = 1;
+	writers_commit(1, &(struct raftblk_entry){ .op = RAFTBLK_OP_NOOP, .term = e->term });
+	grow_commit(1, e);
+	upgrade_commit(1, e);
+}
+
 static void check_commit(struct node *n)
 {
 	u64 commit = n->rep.raft.commit;

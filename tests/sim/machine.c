@@ -161,9 +161,12 @@ void node_format(struct node *n, u32 id, const struct raftblk_config *config, u6
 	super_fill(n, sectors);
 	if (sim.once)
 		once_format(n);
+	raftblk_ckpt_first(&c, &n->super, config);
+	if (sim.adopt)
+		adopt_format(n, &c);
 	leave_garbage(n);
 	node_format_features(n, sim.set.upgrades ? 0 : SIM_FEATURES);
-	raftblk_ckpt_first(&c, &n->super, config);
+	v.term = c.applied.term;
 	for (; v.generation < 2; v.generation++, c.generation++) {
 		raftblk_vote_encode(&v, sim.uuid, buf);
 		disk_format(&n->disk, RAFTBLK_VOTE_SECTOR(v.generation), buf, RAFTBLK_VOTE_BYTES);

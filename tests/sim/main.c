@@ -68,6 +68,8 @@ static void cluster_make(void)
 		m->addr.port = 7789;
 		m->addr.ip[3] = i + 1;
 	}
+	if (sim.adopt)
+		adopt_start();
 	for (i = 0; i < sim.set.initial; i++) {
 		node_format(&node[i], i + 1, &c, sim.set.volume_sectors);
 		node_boot(&node[i]);
@@ -286,8 +288,8 @@ static void failure_print(u32 me, int status)
 		/* a sanitizer does this after printing the reason */
 		printf("# seed %llu: ended itself with %d\n", (unsigned long long)seed,
 		       WEXITSTATUS(status));
-	printf("# replay: %s%s%s%s%s%s%s%s%s%s%s%s%s%s%s%s%s%s --trace --seed %llu\n", program,
-	       sim.keys ? " --keys" : "", sim.once ? " --once" : "",
+	printf("# replay: %s%s%s%s%s%s%s%s%s%s%s%s%s%s%s%s%s%s%s --trace --seed %llu\n", program,
+	       sim.keys ? " --keys" : "", sim.once ? " --once" : "", sim.adopt ? " --adopt" : "",
 	       sim.takeover ? " --takeover" : "", sim.lagging ? " --lagging" : "",
 	       sim.election == ELECTION_RAFT ? " --raft" : sim.election ? " --paxos" : "",
 	       sim.blackbox ? " --blackbox" : "", sim.witness ? " --witness" : "",
@@ -341,7 +343,7 @@ static bool all_alike(void)
 {
 	return sim.witness || sim.resize || sim.recall || sim.lse || sim.clone || sim.upgrade ||
 	       sim.catchup || sim.verdict || sim.shared || sim.election || sim.locks ||
-	       sim.ambush || sim.keys || sim.once;
+	       sim.ambush || sim.keys || sim.once || sim.adopt;
 }
 
 static int run_many(u64 from, u64 to, u32 workers, bool expect_bad)
@@ -392,7 +394,7 @@ static int usage(void)
 		"                   [--trace] [--trace-dir DIR] [--steps N] [--blackbox] [--expect-bad]\n"
 		"                   [--catchup] [--witness] [--resize] [--recall] [--locks]\n"
 		"                   [--lse] [--clone] [--upgrade] [--verdict] [--shared] [--keys]\n"
-		"                   [--once] [--ambush] [--raft | --paxos]\n"
+		"                   [--once] [--adopt] [--ambush] [--raft | --paxos]\n"
 		"                   [--takeover | --lagging]\n"
 		"  --catchup     small logs in all seeds, not only in a share of them\n"
 		"  --witness     a witness in all seeds, not only in a share of them\n"
@@ -402,6 +404,7 @@ static int usage(void)
 		"  --locks       machines compete for locks in all seeds, not only in a share of them\n"
 		"  --keys        the volume gets the feature keys, which no seed has otherwise\n"
 		"  --once        most members write large payloads once, which none does otherwise\n"
+		"  --adopt       disks have data when they become members, which none has otherwise\n"
 		"  --lse         blocks become unreadable wherever a seed allows it\n"
 		"  --clone       a member's machine is cloned, in all seeds that have a place for it\n"
 		"  --shared      several machines write, wherever a seed allows that\n"
@@ -431,7 +434,8 @@ int main(int argc, char **argv)
 		{ "lse", 0, NULL, 'L' }, { "takeover", 0, NULL, 'O' },
 		{ "blackbox", 0, NULL, 'b' }, { "expect-bad", 0, NULL, 'e' },
 		{ "raft", 0, NULL, 'F' }, { "paxos", 0, NULL, 'P' }, { "lagging", 0, NULL, 'l' },
-		{ "keys", 0, NULL, 'k' }, { "once", 0, NULL, 'o' }, { "dies", 1, NULL, 'D' }, {},
+		{ "keys", 0, NULL, 'k' }, { "once", 0, NULL, 'o' }, { "dies", 1, NULL, 'D' },
+		{ "adopt", 0, NULL, 'a' }, {},
 	};
 	u64 from = 1, to = 200;
 	u32 workers = 1;
@@ -494,6 +498,9 @@ int main(int argc, char **argv)
 			break;
 		case 'K':
 			sim.locks = true;
+			break;
+		case 'a':
+			sim.adopt = true;
 			break;
 		case 'k':
 			sim.keys = true;

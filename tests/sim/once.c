@@ -71,7 +71,7 @@ void once_free(struct node *n)
 
 struct raftblk_run node_find(const struct node *n, u64 sector, u32 nsect)
 {
-	if (raftblk_super_writes_once(&n->super))
+	if (n->super.incompat & (RAFTBLK_WRITES_ONCE | RAFTBLK_ADOPTED))
 		return raftblk_places_find(&n->places, sector, nsect);
 	return (struct raftblk_run){ n->super.data_start + sector, nsect };
 }

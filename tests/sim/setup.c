@@ -196,7 +196,7 @@ static void setup_witness(struct setup *s)
 {
 	s->witness = true;
 	s->nodes = ONE_OF(3, 3, 3, 5);
-	s->initial = chance(200) ? 1 : s->nodes;
+	s->initial = chance(sim.adopt ? 600 : 200) ? 1 : s->nodes;
 	COUNT(witness_seeds);
 }
 

@@ -95,12 +95,14 @@ void sim_trace(const char *fmt, ...) __attribute__((format(printf, 1, 2)));
 	X(locks_taken) X(locks_busy) X(locks_lost) \
 	X(secrets_made) X(token_joins) X(distrusted) X(askers_refused) \
 	X(payloads_in_slots) X(payloads_in_two) X(switches) X(places_writes) X(places_lost) \
+	X(adopted_seeds) X(adopted_in_place) X(blind_joins) \
 	X(behind) X(lost_sectors) X(seeds) X(steps) X(virtual_seconds)
 
 /* Counters that may stay at 0 over any number of seeds. */
 #define SIM_COUNTERS_OPTIONAL \
 	"map_vague ambushes secrets_made token_joins distrusted askers_refused " \
-	"payloads_in_slots payloads_in_two switches places_writes places_lost"
+	"payloads_in_slots payloads_in_two switches places_writes places_lost " \
+	"adopted_seeds adopted_in_place blind_joins"
 
 struct counters {
 #define X(name) u64 name;
@@ -194,6 +196,7 @@ struct sim {
 	bool locks;		/* every seed has locks */
 	bool keys;		/* the volume gets the feature keys; never without this */
 	bool once;		/* most members write large payloads once; never without this */
+	bool adopt;		/* disks have data when they are formatted; never without this */
 	bool ambush;		/* in every seed, writers are ambushed */
 	bool recall;		/* in every seed, starting members ask for their promises */
 	bool clone;		/* in every seed where that is possible, a machine is cloned */
@@ -540,6 +543,12 @@ void once_check(struct node *n);
 void once_stream(const struct node *n, u64 *sector, u32 *nsect);
 void once_delay_read(struct disk_op *op);
 
+/* ---- adopt.c: disks that have data when they become members ---- */
+
+void adopt_start(void);
+/* Change the superblock and the first checkpoint of a disk that is being formatted, and fill it. */
+void adopt_format(struct node *n, struct raftblk_ckpt *c);
+
 /* ---- history.c: the history, and lists of blocks ---- */
 
 void history_write(struct node *n, struct raftblk_history_run run);
@@ -799,6 +808,7 @@ const u8 *oracle_model(void);
 #define LOST(...) do { if (!sim.blackbox) sim_fail(__VA_ARGS__); } while (0)
 
 void check_reset(void);
+void check_adopted(const struct raftblk_entry *e, u64 id);
 void check_node(struct node *n);
 void check_boot(struct node *n, const struct raftblk_recovered *found);
 void check_down(struct node *n);

@@ -147,6 +147,10 @@ TEST(super_refused, "super: every field is checked against the others")
 	REFUSED(-EBADMSG, s.data_start = 0);
 	REFUSED(-EBADMSG, s.data_start -= 8);		/* into the ring */
 	REFUSED(-EBADMSG, s.data_start += 1);
+	REFUSED(-EBADMSG, s.incompat = RAFTBLK_ADOPTED);
+	REFUSED(-EBADMSG, s.incompat = RAFTBLK_ADOPTED; s.adopted_sectors = 12);
+	REFUSED(-EBADMSG, s.incompat = RAFTBLK_ADOPTED; s.adopted_sectors = s.data_sectors + 8);
+	REFUSED(-EOPNOTSUPP, s.incompat = RAFTBLK_RETIRED);
 	REFUSED(-EBADMSG, s.data_start = ~0ULL - 7);
 	REFUSED(-EBADMSG, s.data_sectors = ~0ULL - 7);
 	REFUSED(-EBADMSG, s.volume_sectors += 8);

@@ -76,6 +76,22 @@ static void check_run(u64 sector, u32 nsect, u64 at, u32 length)
 	CHECK_EQ(run.nsect, length);
 }
 
+TEST(places_adopted, "places: of adopted data, only the front has moved")
+{
+	struct raftblk_super a = { .data_start = 800, .adopted_sectors = 4000 };
+
+	raftblk_places_init(&map, &a, NULL);
+	check_run(0, 9000, 4000, 800);
+	check_run(799, 2, 4799, 1);
+	check_run(800, 9000, 800, 3200);
+	check_run(3999, 2, 3999, 1);
+	check_run(4000, 9000, 4800, 9000);
+	/* All of it fits into the front. */
+	a.adopted_sectors = 800;
+	raftblk_places_init(&map, &a, NULL);
+	check_run(0, 9000, 800, 9000);
+}
+
 TEST(places_runs, "places: a run ends where the next unit is elsewhere")
 {
 	begin();

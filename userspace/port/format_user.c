@@ -29,6 +29,7 @@ void raftblk_super_encode(const struct raftblk_super *s, void *buf)
 	d->spare_start = cpu_to_le64(s->once.spare_start);
 	d->places_start = cpu_to_le64(s->once.places_start);
 	d->places_blocks = cpu_to_le32(s->once.places_blocks);
+	d->adopted_sectors = cpu_to_le64(s->adopted_sectors);
 	d->data_sectors = cpu_to_le64(s->data_sectors);
 	d->volume_sectors = cpu_to_le64(s->volume_sectors);
 	d->log_align = cpu_to_le32(s->log_align);
@@ -101,6 +102,21 @@ void raftblk_ckpt_first(struct raftblk_ckpt *c, const struct raftblk_super *s,
 	c->flags = RAFTBLK_CKPT_F_VMAP;	/* on a witness the map has no extents */
 	c->applied.volume_sectors = s->volume_sectors;
 	c->applied.config = *config;
+}
+
+void raftblk_ckpt_adopted(struct raftblk_ckpt *c)
+{
+	c->applied.index = 1;
+	c->applied.term = 1;
+	c->flags &= ~RAFTBLK_CKPT_F_VMAP;
+}
+
+void raftblk_ckpt_blind(struct raftblk_ckpt *c)
+{
+	c->flags |= RAFTBLK_CKPT_F_INCOMPLETE;
+	c->todo[0] = (struct raftblk_range){ 0, RAFTBLK_CHUNK_END, RAFTBLK_ABOVE_UNKNOWN };
+	/* A complete member that has applied nothing would take its data area for zeros. */
+	c->tag_index = 1;
 }
 
 void raftblk_config_alone(struct raftblk_config *config, const struct raftblk_super *s)

@@ -36,10 +36,19 @@ bool raftblk_home_is_other(const struct raftblk_home *disk, const struct raftblk
  *	of its entry.  The joiner's log begins long before that, and older configurations in
  *	it do not count
  *
- * The matching vote is all zeros.
+ * The matching vote has only a term, that of the last applied entry.
  */
 void raftblk_ckpt_first(struct raftblk_ckpt *c, const struct raftblk_super *s,
 			const struct raftblk_config *config);
+
+/*
+ * Change the first checkpoint of a new volume whose data area has data.  That data counts as
+ * written by entry 1, which no log has.  So every joiner has to catch up, and gets all extents.
+ */
+void raftblk_ckpt_adopted(struct raftblk_ckpt *c);
+
+/* Change the first checkpoint of a joiner whose data area has data, so that it compares all. */
+void raftblk_ckpt_blind(struct raftblk_ckpt *c);
 
 /* Make the member @s the only one.  The rest of the configuration stays as it is. */
 void raftblk_config_alone(struct raftblk_config *config, const struct raftblk_super *s);

@@ -202,6 +202,16 @@ static bool shards_ok(const struct raftblk_super *s)
 	       (s->shard || raftblk_shard_sectors_ok(s->shards, s->shard_sectors));
 }
 
+/* A block of 4 KiB must be in one piece on the device. */
+static bool adopted_ok(const struct raftblk_super *s)
+{
+	if (!(s->incompat & RAFTBLK_ADOPTED))
+		return true;
+	return s->adopted_sectors && s->adopted_sectors <= s->data_sectors &&
+	       !((s->adopted_sectors | s->data_start) & (RAFTBLK_META_BYTES / 512 - 1)) &&
+	       !(s->incompat & (RAFTBLK_WRITES_ONCE | RAFTBLK_SHARDED));
+}
+
 static const char *check_super(const struct raftblk_super *s)
 {
 	if (!s->node_id)
@@ -212,6 +222,8 @@ static const char *check_super(const struct raftblk_super *s)
 		return "the superblock is damaged: bad minor number";
 	if (!shards_ok(s))
 		return "the superblock is damaged: bad number or size of shards";
+	if (!adopted_ok(s))
+		return "the superblock is damaged: bad size of the adopted data";
 	if (raftblk_super_features(s) & ~raftblk_super_offers(s))
 		return "the superblock is damaged: there is no room for the sections";
 	return check_ring(s) ?: check_data(s) ?: check_vmap(s) ?: raftblk_places_check(s);
@@ -253,6 +265,8 @@ static void super_from_disk(struct raftblk_super *s, const struct raftblk_disk_s
 		s->once.places_start = le64_to_cpu(d->places_start);
 		s->once.places_blocks = le32_to_cpu(d->places_blocks);
 	}
+	if (s->incompat & RAFTBLK_ADOPTED)
+		s->adopted_sectors = le64_to_cpu(d->adopted_sectors);
 	if (!(s->incompat & RAFTBLK_SHARDED))
 		return;
 	s->shards = d->shards;
@@ -302,6 +316,8 @@ const char *raftblk_super_needs(const void *buf, char *text)
 			 version);
 	else if (unknown == RAFTBLK_CONVERTING)
 		snprintf(text, RAFTBLK_NEEDS_TEXT, "the conversion of this disk was interrupted; run 'raftblk convert' again");
+	else if (unknown == RAFTBLK_RETIRED)
+		snprintf(text, RAFTBLK_NEEDS_TEXT, "'raftblk release' or 'raftblk join --adopt' was interrupted on this disk; run that command again");
 	else if (release > raftblk_features_release(RAFTBLK_FEATURES))
 		snprintf(text, RAFTBLK_NEEDS_TEXT, "this disk needs a feature (0x%llx) of raftblk " RAFTBLK_RELEASE_FORMAT "; install that release or a newer one",
 			 (unsigned long long)unknown, RAFTBLK_RELEASE_PARTS(release));
@@ -464,7 +480,8 @@ void raftblk_ckpt_encode(const struct raftblk_ckpt *c, const u8 *uuid, void *buf
 
 /*
  * Are the fields for catch-up valid?  They must be 0 unless the member is catching up.  The log of
- * such a member begins after entry @boundary, and everything before counts as applied.
+ * such a member begins after entry @boundary, and everything before counts as applied.  A member
+ * that has joined with data of its own may have no boundary.
  */
 static bool ckpt_catchup_ok(const struct raftblk_ckpt *c)
 {
@@ -472,10 +489,16 @@ static bool ckpt_catchup_ok(const struct raftblk_ckpt *c)
 
 	if (!(c->flags & RAFTBLK_CKPT_F_INCOMPLETE))
 		return !c->boundary.index && !c->boundary.term && !c->tag_index && !c->todo[0].to;
-	for (i = 0; i < RAFTBLK_TODO_RANGES && c->todo[i].to; i++)
-		if (c->todo[i].from >= c->todo[i].to || c->todo[i].above >= c->boundary.index)
+	for (i = 0; i < RAFTBLK_TODO_RANGES && c->todo[i].to; i++) {
+		bool unknown = !i && c->todo[i].above == RAFTBLK_ABOVE_UNKNOWN;
+
+		if (c->todo[i].from >= c->todo[i].to ||
+		    (!unknown && c->todo[i].above >= c->boundary.index))
 			return false;
-	return c->boundary.index && c->boundary.term && c->boundary.index <= c->applied.index &&
+	}
+	if (!c->boundary.index)
+		return !c->boundary.term && c->tag_index;
+	return c->boundary.term && c->boundary.index <= c->applied.index &&
 	       c->boundary.term <= c->applied.term;
 }
 

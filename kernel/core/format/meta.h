@@ -17,7 +17,7 @@
 #define RAFTBLK_SECTOR_MAX	(1ULL << 54)	/* more than any device has */
 #define RAFTBLK_POS_MAX		(1ULL << 62)	/* maximum ring position; sums do not overflow */
 #define RAFTBLK_INCOMPAT_KNOWN	(RAFTBLK_LOG_APART | RAFTBLK_LOG_DEVICE | RAFTBLK_SHARDED | \
-				 RAFTBLK_WRITES_ONCE | RAFTBLK_FEATURES)
+				 RAFTBLK_WRITES_ONCE | RAFTBLK_ADOPTED | RAFTBLK_FEATURES)
 
 /**
  * struct raftblk_home - where a member's disk belongs, see struct raftblk_disk_super
@@ -75,6 +75,7 @@ struct raftblk_super {
 	u8 shard;
 	u64 shard_sectors;
 	struct raftblk_slot_layout once;
+	u64 adopted_sectors;
 };
 
 /* Turn the UUID of a volume into that of its shard @shard, or back. */
@@ -103,6 +104,18 @@ static inline bool raftblk_super_log_is_apart(const struct raftblk_super *s)
 static inline bool raftblk_super_writes_once(const struct raftblk_super *s)
 {
 	return s->incompat & RAFTBLK_WRITES_ONCE;
+}
+
+/* The end of the adopted data that has stayed where it was; 0 if none has. */
+static inline u64 raftblk_super_kept_end(const struct raftblk_super *s)
+{
+	return s->adopted_sectors > s->data_start ? s->adopted_sectors : 0;
+}
+
+/* How far most sectors of the device are from the same sectors of the volume. */
+static inline u64 raftblk_super_shift(const struct raftblk_super *s)
+{
+	return raftblk_super_kept_end(s) ? 0 : s->data_start;
 }
 
 /* Is this the superblock of a log device, not that of a member? */

@@ -13,7 +13,10 @@ static_assert(sizeof(struct raftblk_disk_places) == RAFTBLK_META_BYTES, "block o
 
 void raftblk_area_init(struct raftblk_area *a, const struct raftblk_super *s)
 {
-	*a = (struct raftblk_area){ .data_start = s->data_start };
+	*a = (struct raftblk_area){
+		.data_start = s->data_start,
+		.kept_end = raftblk_super_kept_end(s),
+	};
 	if (!raftblk_super_writes_once(s))
 		return;
 	a->spare_start = s->once.spare_start;

@@ -4,7 +4,8 @@
  *
  * Most members have them in one piece, from data_start on.  A member that writes large payloads
  * once divides the volume into units, and its disk into slots of the same size.  Its place map
- * names the slot of each unit.  See Documentation/internals/large-writes.md.
+ * names the slot of each unit.  See Documentation/internals/large-writes.md.  A member that has
+ * adopted a device has moved only the front of its data, see adoption.md there.
  */
 #ifndef RAFTBLK_PLACES_H
 #define RAFTBLK_PLACES_H
@@ -27,12 +28,14 @@ struct raftblk_run {
 
 /**
  * struct raftblk_area - the geometry of the data area
- * @spares: number of spare slots.  0: there are no slots, and only @data_start counts
+ * @kept_end: see raftblk_super_kept_end()
+ * @spares: number of spare slots.  0: there are no slots, and the other fields do not count
  * @shift: a unit has 2 ** @shift sectors
  * @units: how many units the map has.  The rest of the data area never moves
  */
 struct raftblk_area {
 	u64 data_start;
+	u64 kept_end;
 	u64 spare_start;
 	u32 spares;
 	u32 shift;
@@ -123,9 +126,16 @@ struct raftblk_run raftblk_places_walk(const struct raftblk_places *p, u64 secto
 static inline struct raftblk_run raftblk_places_find(const struct raftblk_places *p, u64 sector,
 						     u32 nsect)
 {
-	if (p->area.units)
+	const struct raftblk_area *a = &p->area;
+
+	if (a->units)
 		return raftblk_places_walk(p, sector, nsect);
-	return (struct raftblk_run){ p->area.data_start + sector, nsect };
+	if (sector >= a->kept_end)
+		return (struct raftblk_run){ a->data_start + sector, nsect };
+	if (sector >= a->data_start)
+		return (struct raftblk_run){ sector, min_t(u64, nsect, a->kept_end - sector) };
+	nsect = min_t(u64, nsect, a->data_start - sector);
+	return (struct raftblk_run){ a->kept_end + sector, nsect };
 }
 
 /* Put @unit into @slot, and keep its mark.  Return what the map had, as on disk. */

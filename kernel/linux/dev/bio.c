@@ -265,7 +265,8 @@ static struct bio *blk_split_zeroes(struct raftblk_volume *vol, struct bio *bio)
 	if (bio_sectors(bio) <= most)
 		return bio;
 	if (unit && unit <= most && !vol->shards)
-		div_u64_rem(vol->super.data_start + bio->bi_iter.bi_sector + most, unit, &over);
+		div_u64_rem(raftblk_super_shift(&vol->super) + bio->bi_iter.bi_sector + most, unit,
+			    &over);
 	front = bio_split(bio, most - over, GFP_NOIO, &vol->disk->gd->bio_split);
 	if (WARN_ON_ONCE(IS_ERR_OR_NULL(front)))
 		return bio;

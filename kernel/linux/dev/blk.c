@@ -51,7 +51,7 @@ static void blk_limits_of_lower(struct raftblk_volume *vol, struct queue_limits 
 			 RAFTBLK_ZERO_SECTORS << SECTOR_SHIFT);
 	u32 into_unit;
 
-	div_u64_rem(vol->super.data_start << SECTOR_SHIFT, unit, &into_unit);
+	div_u64_rem(raftblk_super_shift(&vol->super) << SECTOR_SHIFT, unit, &into_unit);
 	lim->physical_block_size = max(block, bdev_physical_block_size(lower));
 	lim->io_min = lim->physical_block_size;
 	lim->io_opt = bdev_io_opt(lower);

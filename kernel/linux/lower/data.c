@@ -87,13 +87,14 @@ static void zero_rest(struct raftblk_lower *lower, struct raftblk_apply_io *aio)
 	aio->looked = 0;
 }
 
-/* Is the worker reading any of these sectors of the device?  It has begun before the entry came. */
-static bool is_being_read(const struct raftblk_lower *lower, u64 sector, u32 nsect)
+/* Is the worker reading a part of the next piece?  It has begun before the entry came. */
+static bool is_being_read(const struct raftblk_lower *lower, const struct raftblk_apply_io *aio)
 {
+	u64 sector = aio->entry.sector + aio->entry.nsect - aio->zero_later - aio->zero_left;
 	const struct raftblk_segment *seg;
 	const struct raftblk_read_io *r;
+	u32 nsect = aio->piece.nsect;
 
-	sector -= lower->vol->super.data_start;
 	list_for_each_entry(r, &lower->reads, link)
 		for (seg = r->req->segment; seg < r->req->segment + r->req->nr_segments; seg++)
 			if (!seg->payload && !seg->zero && seg->sector < sector + nsect &&
@@ -111,7 +112,7 @@ static enum raftblk_zeroing piece_begin(struct raftblk_lower *lower, struct raft
 		raftblk_thin_piece(lower->main.bdev, aio->zero_sector, aio->zero_left, piece);
 	else
 		*piece = (struct raftblk_thin_piece){ .nsect = aio->zero_left };
-	if (!piece->discard || is_being_read(lower, aio->zero_sector, piece->nsect))
+	if (!piece->discard || is_being_read(lower, aio))
 		return RAFTBLK_ZERO_LOOK;
 	lower->unsettled = &aio->entry;
 	atomic_inc(&lower->vol->unsettled);

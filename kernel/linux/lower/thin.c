@@ -83,6 +83,7 @@ int raftblk_thin_unmark(struct raftblk_volume *vol, void *buf)
 	struct raftblk_replica *rep = &vol->replica;
 	const struct raftblk_entry *e;
 	struct raftblk_thin_piece piece;
+	struct raftblk_run run;
 	u64 index, done;
 	int err = 0;
 
@@ -92,9 +93,8 @@ int raftblk_thin_unmark(struct raftblk_volume *vol, void *buf)
 		e = raftblk_log_entry(&rep->log, index);
 		for (done = 0; e->op == RAFTBLK_OP_DISCARD && done < e->nsect && !err;
 		     done += piece.nsect) {
-			raftblk_thin_piece(vol->lower->main.bdev,
-					   vol->super.data_start + e->sector + done,
-					   e->nsect - done, &piece);
+			run = raftblk_places_find(&vol->places, e->sector + done, e->nsect - done);
+			raftblk_thin_piece(vol->lower->main.bdev, run.sector, run.nsect, &piece);
 			if (piece.mark)
 				err = mark_remove(vol, piece.mark, buf);
 		}

@@ -38,6 +38,9 @@ class DataArea:
         start = self.super['data_start'] * 512
         # (byte of the volume, byte of the image) at which each piece begins
         self._pieces = [(0, start)]
+        kept_end = self.super.get('adopted_sectors', 0) * 512
+        if kept_end > start:
+            self._pieces = [(0, kept_end), (start, start), (kept_end, start + kept_end)]
         for first, count, sector in about.get('place_map', {}).get('moved', []):
             end = (first + count) * unit
             self._pieces += [(first * unit, sector * 512), (end, start + end)]

@@ -257,6 +257,7 @@ void raftblk_fetch_step(struct raftblk_replica *rep)
 	if (!c->source || raftblk_config_find(&rep->raft.config, c->source) < 0)
 		source_change(rep);
 	questions_expire(rep);
+	raftblk_list_all(rep);
 	slots_fill(rep);
 	range_step(rep);
 	raftblk_list_await(rep);
@@ -307,6 +308,8 @@ static u64 data_lost(struct raftblk_replica *rep, const struct raftblk_fetch *f,
 	if (lost)
 		lost &= ~raftblk_chunk_rewritten(rep, f->req.chunk, rep->raft.boundary.index,
 						 rep->apply.next - 1);
+	if (raftblk_catchup_is_blind(rep))
+		return lost;
 	for (i = 0; i < RAFTBLK_CHUNK_BLOCKS; i++)
 		if (le64_to_cpu(d->lost_index) <= c->todo[0].above && (f->zeroed || f->hash[i]))
 			lost &= ~(1ULL << i);

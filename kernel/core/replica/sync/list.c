@@ -5,9 +5,37 @@
  */
 #include "sync.h"
 
-static bool needs_list(const struct raftblk_replica *rep)
+static bool list_is_used_up(const struct raftblk_replica *rep)
 {
 	return !rep->catchup.list.complete && !rep->catchup.list.nr;
+}
+
+static bool needs_list(const struct raftblk_replica *rep)
+{
+	return list_is_used_up(rep) && !raftblk_catchup_is_blind(rep);
+}
+
+/* The first range ends here, or with this member's volume. */
+static u64 range_end(const struct raftblk_replica *rep)
+{
+	const struct raftblk_catchup *c = &rep->catchup;
+
+	return max(c->list.next, min(c->todo[0].to, raftblk_chunk_count(rep)));
+}
+
+/* No source knows where the data of an adopted device differs, so list every chunk. */
+void raftblk_list_all(struct raftblk_replica *rep)
+{
+	struct raftblk_chunk_list *l = &rep->catchup.list;
+	u32 per = raftblk_chunk_nr_blocks(rep);
+	u64 end = range_end(rep), all = raftblk_blocks_below(per);
+
+	if (!list_is_used_up(rep) || !raftblk_catchup_is_blind(rep))
+		return;
+	while (l->next < end && l->nr < RAFTBLK_LIST_MAX)
+		l->item[l->nr++] = (struct raftblk_list_item){ l->next++, all };
+	l->complete = l->next == end;
+	l->left = (end - l->next) * per;
 }
 
 /*
@@ -31,8 +59,8 @@ void raftblk_list_await(struct raftblk_replica *rep)
 static void list_take(struct raftblk_replica *rep, const struct raftblk_msg *m)
 {
 	struct raftblk_catchup *c = &rep->catchup;
-	u64 end = max(c->list.next, min(c->todo[0].to, raftblk_chunk_count(rep)));
 	u32 per = raftblk_chunk_nr_blocks(rep);
+	u64 end = range_end(rep);
 	u32 i;
 
 	for (i = 0; i < m->nr && raftblk_listed_chunk(m, i) < end; i++) {

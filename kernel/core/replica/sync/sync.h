@@ -86,6 +86,13 @@ static inline u64 raftblk_catchup_patience(const struct raftblk_replica *rep)
 }
 
 /* list.c */
+/* Does this member know nothing about the blocks of the range that it is fetching? */
+static inline bool raftblk_catchup_is_blind(const struct raftblk_replica *rep)
+{
+	return rep->catchup.todo[0].above == RAFTBLK_ABOVE_UNKNOWN;
+}
+
+void raftblk_list_all(struct raftblk_replica *rep);
 void raftblk_list_await(struct raftblk_replica *rep);
 bool raftblk_list_expire(struct raftblk_replica *rep);
 bool raftblk_list_poll(struct raftblk_replica *rep, u32 slot, struct raftblk_msg *m);
