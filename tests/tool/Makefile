@@ -13,7 +13,7 @@ TOOL := $(filter-out $(OUT)/cmd/main.o,$(call objects,../../userspace,$(OUT),*/*
 	$(call objects,../../kernel/core,$(OUT)/core,*/*)
 
 all: $(OUT)/toolunit $(OUT)/mkring $(OUT)/mkjoiner $(OUT)/nlbad $(OUT)/invite $(OUT)/tear \
-     $(OUT)/cut $(OUT)/eio.so
+     $(OUT)/tear_moves $(OUT)/cut $(OUT)/eio.so
 
 $(OUT)/toolunit: $(wildcard unit/*) $(TOOL) $(wildcard ../../userspace/*/*.h)
 	$(CC) $(CFLAGS) -o $@ unit/*.c $(TOOL) $(LDLIBS)
@@ -34,9 +34,9 @@ $(OUT)/invite: invite.c $(TOOL) $(wildcard ../../userspace/*/*.h)
 $(OUT)/eio.so: eio.c
 	$(CC) $(CFLAGS) -shared -fPIC -o $@ eio.c
 
-$(OUT)/tear: tear.c $(TOOL) $(wildcard ../../userspace/*/*.h)
+$(OUT)/tear $(OUT)/tear_moves: $(OUT)/%: %.c $(TOOL) $(wildcard ../../userspace/*/*.h)
 	$(CC) $(CFLAGS) -Wl,--wrap=device_write,--wrap=device_sync,--wrap=device_zero \
-		-o $@ tear.c $(TOOL) $(LDLIBS)
+		-o $@ $< $(TOOL) $(LDLIBS)
 
 $(OUT)/cut: cut.c $(TOOL) $(wildcard ../../userspace/*/*.h)
 	$(CC) $(CFLAGS) -Wl,--wrap=device_write,--wrap=device_sync -o $@ cut.c $(TOOL) $(LDLIBS)

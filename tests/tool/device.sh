@@ -193,7 +193,7 @@ result $? "superblocks, slots and key are gone"
 if command -v mkfs.ext4 > /dev/null; then
 	fresh 64M
 	mkfs.ext4 -q -L precious "$DEV"
-	unchanged "create over a filesystem" "$DEV" 1 "data on it: ext4 'precious'; if nobody needs that, add --force" create
+	unchanged "create over a filesystem" "$DEV" 1 "data on it: ext4 'precious'; add --adopt to keep it. Or, if nobody needs that, add --force" create
 	check "create --force over a filesystem" create --force < /dev/null
 	grep -q "will be overwritten.*: ext4 'precious'" "$TMP/err"
 	result $? "says what is lost"

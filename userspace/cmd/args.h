@@ -57,6 +57,7 @@ enum opt_id {
 	OPT_COPIES,
 	OPT_DRAIN,
 	OPT_LARGE_WRITES,
+	OPT_ADOPT,
 	OPT_MAX
 };
 
@@ -90,6 +91,8 @@ struct opt {
 #define OPT_DEF_ASSUME_ZERO \
 	{ OPT_ASSUME_ZERO, "assume-zero", NULL, \
 	  "do not zero the data area; only for a device that already reads as zeros", false }
+#define OPT_DEF_DRY_ADOPT \
+	{ OPT_DRY_RUN, "dry-run", NULL, "with --adopt: show what would happen; DEV may be in use", false }
 #define OPT_DEF_YES \
 	{ OPT_YES, "yes", NULL, "do not ask for confirmation", false }
 #define OPT_DEF_JSON \

@@ -18,6 +18,7 @@
 #include "../lib/text.h"
 #include "../module/features.h"
 #include "../module/nl.h"
+#include "adopt.h"
 #include "args.h"
 #include "large_writes.h"
 #include "new_member.h"
@@ -129,16 +130,30 @@ static void erase_again(const char *path)
 	device_close(&dev);
 }
 
-/* Bring up a member that was just made.  If that fails, erase it again. */
-static int up_or_erase(struct nl *nl, const struct args *a, u32 *minor)
+/* Bring up a member that was just made.  If that fails, erase it again.  @ad: for --adopt */
+static int up_or_erase(struct nl *nl, const struct args *a, const struct adoption *ad, u32 *minor)
 {
 	int ret = member_up(nl, a->pos[1], NULL, minor);
 
-	if (ret)
+	if (ret && ad)
+		adopt_undo(a->pos[1], ad);
+	else if (ret)
 		erase_again(a->pos[1]);
-	if (ret && a->opt[OPT_LOG_DEVICE])
+	if (ret && a->opt[OPT_LOG_DEVICE] && !ad)
 		erase_again(a->opt[OPT_LOG_DEVICE]);
 	return ret;
+}
+
+static void make_first(const struct device *dev, struct raftblk_super *s,
+		       struct raftblk_config *config)
+{
+	leave_to_module(s);
+	s->node_id = 1;
+	home_here(dev->path, &s->home);
+	random_uuid(s->uuid);
+	random_uuid(s->incarnation);
+	secrets_new(&s->secrets);
+	layout_first_config(s, config);
 }
 
 static int create_format(struct device *dev, const struct args *a, struct raftblk_super *s,
@@ -149,27 +164,48 @@ static int create_format(struct device *dev, const struct args *a, struct raftbl
 
 	if (ret)
 		return ret;
-	leave_to_module(s);
-	s->node_id = 1;
-	home_here(dev->path, &s->home);
-	random_uuid(s->uuid);
-	random_uuid(s->incarnation);
-	secrets_new(&s->secrets);
-	layout_first_config(s, &config);
+	make_first(dev, s, &config);
 	ret = confirm_loss(dev, a);
 	if (!ret)
 		ret = format_device(dev, s, a->opt[OPT_ASSUME_ZERO]);
 	return ret ? ret : format_finish(dev, s, &config);
 }
 
-static int create_up(struct nl *nl, const struct args *a, const struct raftblk_super *s)
+static int create_adopt(struct device *dev, const struct args *a, struct adoption *ad,
+			struct raftblk_super *s, struct layout_request *req)
+{
+	struct raftblk_config config;
+	int ret = adopt_request(dev, a, ad, req) ?: adopt_layout(dev, ad, req, s);
+
+	if (ret)
+		return ret;
+	if (a->opt[OPT_DRY_RUN]) {
+		adopt_show(dev, ad, s, false);
+		return EXIT_OK;
+	}
+	make_first(dev, s, &config);
+	ret = adopt_confirm(dev, a, ad, s, false);
+	if (ret)
+		return ret;
+	ret = adoption_prepare(dev, ad, s) ?: adoption_finish(dev, ad, s, &config);
+	device_close(dev);
+	if (ret)
+		adopt_undo(a->pos[1], ad);
+	return ret;
+}
+
+static int create_up(struct nl *nl, const struct args *a, const struct adoption *ad,
+		     const struct raftblk_super *s)
 {
 	u32 minor;
-	int ret = up_or_erase(nl, a, &minor);
+	int ret = up_or_erase(nl, a, ad, &minor);
 
 	if (ret)
 		return ret;
 	show_created(a->pos[0], minor, s);
+	if (ad)
+		printf("From now on, mount and check only that device. fsck on %s would destroy the "
+		       "member.\n", a->pos[1]);
 	if (address_is_loopback(&s->listen))
 		fprintf(stderr, "Only this machine can reach %s, so no other one can join. To "
 			"change that, run 'raftblk down %s' and then 'raftblk up %s --addr "
@@ -195,13 +231,14 @@ static int create_in_group(const struct args *a, struct raftblk_super *s,
 
 static int run_create(const struct args *a)
 {
-	bool up = !a->opt[OPT_NO_UP], paxos = false;
+	bool up = !a->opt[OPT_NO_UP] && !a->opt[OPT_DRY_RUN], paxos = false;
+	struct adoption adoption = { 0 }, *ad = a->opt[OPT_ADOPT] ? &adoption : NULL;
 	struct raftblk_super s = { 0 };
 	struct layout_request req = { 0 };
 	struct device dev;
 	struct nl nl;
 	const char *why = name_problem(a->pos[0]);
-	int ret = check_device_or_group(a) ?: large_writes_check(a);
+	int ret = check_device_or_group(a) ?: adopt_check_options(a) ?: large_writes_check(a);
 
 	if (ret)
 		return ret;
@@ -230,7 +267,7 @@ static int run_create(const struct args *a)
 	snprintf(s.name, sizeof(s.name), "%s", a->pos[0]);
 	if (a->opt[OPT_VG])
 		return create_in_group(a, &s, &req);
-	ret = open_disks(&dev, a);
+	ret = ad ? adopt_open(&dev, a, ad) : open_disks(&dev, a, WAYS_CREATE);
 	if (ret)
 		return ret;
 	if (up) {
@@ -245,13 +282,13 @@ static int run_create(const struct args *a)
 		ret = fail(EXIT_ERROR, "the loaded kernel module is older than this tool, and does not know "
 			   "Paxos; restart this machine, or leave out --election");
 	if (!ret)
-		ret = create_format(&dev, a, &s, &req);
+		ret = ad ? create_adopt(&dev, a, ad, &s, &req) : create_format(&dev, a, &s, &req);
 	device_close(&dev);	/* the module needs it exclusively */
 	if (!ret && up)
-		ret = create_up(&nl, a, &s);
-	if (!ret && paxos)
+		ret = create_up(&nl, a, ad, &s);
+	if (!ret && up && paxos)
 		ret = election_set(&nl, s.name, true);
-	if (!ret && a->opt[OPT_SHARED])
+	if (!ret && up && a->opt[OPT_SHARED])
 		ret = access_share(&nl, s.name, true);
 	if (up)
 		nl_close(&nl);
@@ -265,7 +302,10 @@ err_close:
 
 static const struct opt create_opts[] = {
 	OPT_DEF_ADDR,
-	{ OPT_SIZE, "size", "SIZE", "size of the volume; by default all that fits", false },
+	{ OPT_ADOPT, "adopt", NULL, "keep the data on DEV, as the content of the volume", false },
+	OPT_DEF_DRY_ADOPT,
+	{ OPT_SIZE, "size", "SIZE",
+	  "size of the volume; by default all that fits, or with --adopt that of the data", false },
 	{ OPT_LOG_SIZE, "log-size", "SIZE",
 	  "size of the log; by default a sixteenth of DEV, 16 to 512 MiB, or what --size leaves", false },
 	OPT_DEF_LOG_DEVICE,
@@ -273,7 +313,8 @@ static const struct opt create_opts[] = {
 	{ OPT_VG, "vg", "VG", "instead of DEV: make a volume with shards, in this LVM volume group", false },
 	{ OPT_SHARDS, "shards", "N", "with --vg: number of shards, 1 to 64; it cannot be changed", false },
 	{ OPT_COPIES, "copies", "N", "with --vg: copies of each shard; 3 by default", false },
-	{ OPT_BLOCK_SIZE, "block-size", "512|4096", "logical block size; 4096 by default", false },
+	{ OPT_BLOCK_SIZE, "block-size", "512|4096",
+	  "logical block size; 4096 by default, or with --adopt that of DEV", false },
 	{ OPT_EXTENT_SIZE, "extent-size", "SIZE",
 	  "size of the units in which members track changes; 4 MiB or more by default", false },
 	{ OPT_COMPAT, "compat", "RELEASE",
@@ -301,6 +342,11 @@ const struct verb create_verb = {
 	"\n"
 	"A device that is in use, has data on it or is too small is refused, and nothing\n"
 	"on it changes. If the volume cannot come up, what was written is erased again.\n"
+	"\n"
+	"With --adopt, the data on DEV becomes the content of the volume. Only its front moves,\n"
+	"which takes seconds. DEV needs room behind the data; the command says how much. It\n"
+	"finds the size of ext4, XFS, btrfs, LVM and a disk with GPT. All other data needs\n"
+	"--size. If it is interrupted, run it again. 'raftblk release' is the way back.\n"
 	"\n"
 	"With --vg, --shards and --size, the volume is split into shards, each on a logical\n"
 	"volume. Machines that join take their share of them, so the volume can grow beyond\n"

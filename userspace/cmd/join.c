@@ -22,6 +22,7 @@
 #include "../module/nl.h"
 #include "../shard/balance.h"
 #include "../shard/lvm_run.h"
+#include "adopt.h"
 #include "args.h"
 #include "given_token.h"
 #include "large_writes.h"
@@ -85,11 +86,18 @@ static void take_kind(const struct raftblk_config *config, struct join *join)
 		join->witness = !raftblk_member_has_data(&config->member[old]);
 }
 
+/* The device of the new member.  @adoption is NULL without --adopt. */
+struct target {
+	struct device dev;
+	struct adoption *adoption;
+};
+
 /* Make a superblock from the cluster's answer, if the device is large enough. */
-static int take_answer(const struct raftblk_wire_join_resp *r, const struct device *dev,
+static int take_answer(const struct raftblk_wire_join_resp *r, const struct target *t,
 		       const struct args *a, struct join *join, struct raftblk_super *s,
 		       const struct raftblk_config *config)
 {
+	const struct device *dev = &t->dev;
 	struct layout_request req;
 
 	ask_join_layout(r, config, &req);
@@ -97,6 +105,8 @@ static int take_answer(const struct raftblk_wire_join_resp *r, const struct devi
 	req.witness = join->witness;
 	memcpy(s->name, r->name, sizeof(s->name));
 	s->node_id = le32_to_cpu(r->node_id);
+	if (t->adoption)
+		return adopt_layout(dev, t->adoption, &req, s);
 	return large_writes_choose(a, dev, s, &req) ?: format_layout(dev, &req, s);
 }
 
@@ -118,14 +128,14 @@ static int join_up(struct nl *nl, const char *path, const struct raftblk_super *
 	return EXIT_OK;
 }
 
-static int join_ask(const struct device *dev, const struct args *a, struct join *join, bool look,
+static int join_ask(const struct target *t, const struct args *a, struct join *join, bool look,
 		    struct raftblk_super *s, struct raftblk_config *config)
 {
 	struct raftblk_wire_join_resp answer;
 	int ret = ask_join(join, s, look, &answer, config);
 
 	s->incompat |= join->needs;
-	return ret ? ret : take_answer(&answer, dev, a, join, s, config);
+	return ret ? ret : take_answer(&answer, t, a, join, s, config);
 }
 
 /* The cluster has added this member, but it could not be set up. */
@@ -175,14 +185,23 @@ static int check_place(const struct raftblk_config *config, const struct join *j
 	return EXIT_OK;
 }
 
+static int target_prepare(const struct target *t, const struct args *a,
+			  const struct raftblk_super *s)
+{
+	return t->adoption ? adoption_prepare(&t->dev, t->adoption, s) :
+			     format_device(&t->dev, s, a->opt[OPT_ASSUME_ZERO]);
+}
+
 /*
  * Called with the device open and the module loaded.  The first request only asks for the volume's
  * properties.  The cluster adds the member when the device is ready: until then this can be
  * interrupted and repeated.
  */
-static int join_device(struct device *dev, const struct args *a, struct join *join,
+static int join_device(const struct target *t, const struct args *a, struct join *join,
 		       struct raftblk_super *s)
 {
+	const struct adoption *ad = t->adoption;
+	const struct device *dev = &t->dev;
 	struct raftblk_config config;
 	u64 start, sectors;
 	int ret;
@@ -190,26 +209,28 @@ static int join_device(struct device *dev, const struct args *a, struct join *jo
 	join->offers = features_of_module();
 	random_uuid(s->incarnation);
 	home_here(dev->path, &s->home);
-	ret = join_ask(dev, a, join, true, s, &config);
+	ret = join_ask(t, a, join, true, s, &config);
 	if (!ret && s->shards && !a->opt[OPT_VG])
 		ret = fail(EXIT_ERROR, "volume '%s' has shards, which are kept on logical volumes; give "
 			   "--vg VG instead of a device", s->name);
 	if (!ret)
 		ret = check_place(&config, join, s);
-	if (!ret)
-		ret = confirm_loss(dev, a);
-	if (!ret)
-		ret = format_device(dev, s, a->opt[OPT_ASSUME_ZERO]);
+	if (!ret && a->opt[OPT_DRY_RUN])
+		adopt_show(dev, ad, s, true);
+	if (ret || a->opt[OPT_DRY_RUN])
+		return ret;
+	ret = (ad ? adopt_confirm(dev, a, ad, s, true) : confirm_loss(dev, a)) ?:
+	      target_prepare(t, a, s);
 	if (ret)
 		return ret;
 	start = s->data_start;
 	sectors = s->data_sectors;
-	ret = join_ask(dev, a, join, false, s, &config);
+	ret = join_ask(t, a, join, false, s, &config);
 	/* The volume has grown meanwhile. */
 	if (!ret && (s->data_start != start || s->data_sectors != sectors))
-		ret = format_device(dev, s, a->opt[OPT_ASSUME_ZERO]);
+		ret = target_prepare(t, a, s);
 	if (!ret)
-		ret = format_finish(dev, s, &config);
+		ret = ad ? adoption_finish(dev, ad, s, &config) : format_finish(dev, s, &config);
 	if (ret && s->node_id)
 		tell_left_behind(s);
 	return ret;
@@ -262,16 +283,16 @@ static int look_at_root(struct site *site, const struct args *a, struct join *jo
 static int join_root(struct site *site, const struct args *a, struct join *join,
 		     struct raftblk_super *s, u64 bytes)
 {
-	struct device dev;
+	struct target t = { .adoption = NULL };
 	sigset_t before;
 	int ret;
 
 	signals_defer(&before);
 	ret = lvm_create(&site->lvm, s->name, 0, bytes) ?:
-	      device_open(&dev, site->lvm.lv[0].path, true);
+	      device_open(&t.dev, site->lvm.lv[0].path, true);
 	if (!ret) {
-		ret = join_device(&dev, a, join, s);
-		device_close(&dev);
+		ret = join_device(&t, a, join, s);
+		device_close(&t.dev);
 	}
 	if (ret)
 		site_free_all(site);
@@ -364,31 +385,44 @@ static int join_args_hidden(const struct args *a, struct join *join, struct raft
 	return ret;
 }
 
+static int join_start(struct nl *nl, const struct args *a, const struct raftblk_super *s)
+{
+	int ret = join_up(nl, a->pos[1], s);
+
+	if (!ret && a->opt[OPT_ADOPT])
+		printf("It now compares its data with the volume. While that is in use, 'raftblk set %s "
+		       "rate-min=RATE' on a member makes this faster.\n", s->name);
+	fflush(stdout);
+	return ret || a->opt[OPT_NO_WAIT] ? ret : member_wait_joined(nl, s->name);
+}
+
 static int join_with_device(const struct args *a, struct join *join, struct raftblk_super *s)
 {
-	struct device dev;
+	struct adoption adoption = { 0 };
+	struct target t = { .adoption = a->opt[OPT_ADOPT] ? &adoption : NULL };
 	struct nl nl;
-	int ret = open_disks(&dev, a);
+	int ret = t.adoption ? adopt_open(&t.dev, a, t.adoption) :
+		  open_disks(&t.dev, a, join->witness ? WAYS_FORCE : WAYS_JOIN);
 
 	if (ret)
 		return ret;
-	ret = format_check_least(&dev, join->witness || join->replaces);
+	ret = format_check_least(&t.dev, join->witness || join->replaces);
 	if (!ret)
 		ret = member_check_local(&s->listen);
 	if (!ret)
 		ret = nl_open(&nl, false);
 	if (ret) {
-		device_close(&dev);
+		device_close(&t.dev);
 		return ret;
 	}
 	ret = check_not_member(&nl, s->uuid);
 	if (!ret)
-		ret = join_device(&dev, a, join, s);
-	device_close(&dev);
-	if (!ret)
-		ret = join_up(&nl, a->pos[1], s);
-	if (!ret && !a->opt[OPT_NO_WAIT])
-		ret = member_wait_joined(&nl, s->name);
+		ret = join_device(&t, a, join, s);
+	device_close(&t.dev);
+	if (ret && t.adoption && !a->opt[OPT_DRY_RUN])
+		adopt_undo(a->pos[1], t.adoption);
+	if (!ret && !a->opt[OPT_DRY_RUN])
+		ret = join_start(&nl, a, s);
 	nl_close(&nl);
 	return ret;
 }
@@ -397,7 +431,7 @@ static int run_join(const struct args *a)
 {
 	struct raftblk_super s = { 0 };
 	struct join join = { 0 };
-	int ret = check_device_or_group(a) ?: large_writes_check(a) ?:
+	int ret = check_device_or_group(a) ?: adopt_check_options(a) ?: large_writes_check(a) ?:
 		  join_args_hidden(a, &join, &s);
 
 	if (!ret)
@@ -414,6 +448,9 @@ static const struct opt join_opts[] = {
 	  false },
 	{ OPT_REPLACE, "replace", "NODE",
 	  "take the place of the member with this node id", false },
+	{ OPT_ADOPT, "adopt", NULL,
+	  "DEV has nearly the same data as the volume; fetch only what differs", false },
+	OPT_DEF_DRY_ADOPT,
 	OPT_DEF_TOKEN,
 	OPT_DEF_TOKEN_FILE,
 	OPT_DEF_LOG_DEVICE,
@@ -448,6 +485,10 @@ const struct verb join_verb = {
 	"\n"
 	"For a member with data, DEV needs room for the volume, for a log of 32 MiB (or half\n"
 	"of the first member's, if that is less), and for a little more.\n"
+	"\n"
+	"With --adopt, DEV is a plain device with an older copy of the data, or the disk of a\n"
+	"former member. This machine and a member read all their data once, and only the\n"
+	"blocks that differ are sent. A plain device needs room behind the data.\n"
 	"\n"
 	"A volume with shards takes --vg instead of DEV. This machine then gets its share\n"
 	"of the shards, as with 'raftblk balance'. With --no-wait, it gets none yet.\n"

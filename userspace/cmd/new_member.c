@@ -3,7 +3,6 @@
 #include <stdio.h>
 
 #include "../disk/first_tell.h"
-#include "../disk/overwrite.h"
 #include "../lib/confirm.h"
 #include "../lib/error.h"
 #include "../lib/size.h"
@@ -24,7 +23,7 @@ int check_name_free(struct nl *nl, const char *name, const char *advice)
 		    advice);
 }
 
-int open_disks(struct device *dev, const struct args *a)
+int open_disks(struct device *dev, const struct args *a, enum ways ways)
 {
 	const char *log = a->opt[OPT_LOG_DEVICE];
 	int ret = device_open(dev, a->pos[1], true);
@@ -34,9 +33,9 @@ int open_disks(struct device *dev, const struct args *a)
 	if (!ret && (first_refuse(dev) || (log && first_refuse(dev->log))) && !a->opt[OPT_FORCE])
 		ret = EXIT_ERROR;
 	if (!ret && !a->opt[OPT_FORCE])
-		ret = device_check_blank(dev, true);
+		ret = device_check_blank(dev, ways);
 	if (!ret && !a->opt[OPT_FORCE] && log)
-		ret = device_check_blank(dev->log, true);
+		ret = device_check_blank(dev->log, WAYS_FORCE);
 	if (ret)
 		device_close(dev);
 	return ret;

@@ -4,7 +4,7 @@
 #define RAFTBLK_TOOL_NEW_MEMBER_H
 
 #include "../../kernel/core/format/meta.h"
-#include "../disk/device.h"
+#include "../disk/overwrite.h"
 #include "../module/nl.h"
 #include "args.h"
 
@@ -12,7 +12,7 @@
 int check_name_free(struct nl *nl, const char *name, const char *advice);
 
 /* Open DEV and the log device, if they are blank or may be overwritten.  Return an exit code. */
-int open_disks(struct device *dev, const struct args *a);
+int open_disks(struct device *dev, const struct args *a, enum ways ways);
 
 /* Everything was checked, and now the devices are overwritten. */
 int confirm_loss(const struct device *dev, const struct args *a);

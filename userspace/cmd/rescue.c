@@ -26,24 +26,6 @@
 #include "rescue_look.h"
 #include "verbs.h"
 
-/* Which other member is known to have had the newest entry?  NULL: none had a newer one. */
-static const struct raftblk_promise *who_had_more(const struct find *f)
-{
-	const struct raftblk_promise *best = NULL;
-	u64 term = f->term, index = f->last;
-
-	for (int i = 0; i < RAFTBLK_MAX_MEMBERS; i++) {
-		const struct raftblk_promise *p = &f->ckpt.promise[i];
-
-		if (!p->id || p->log_term < term || (p->log_term == term && p->index <= index))
-			continue;
-		best = p;
-		term = p->log_term;
-		index = p->index;
-	}
-	return best;
-}
-
 /* How much of the data was still to be copied from the others? */
 static u64 bytes_to_copy(const struct find *f)
 {
@@ -60,7 +42,7 @@ static u64 bytes_to_copy(const struct find *f)
 
 static void show_missing(const struct find *f)
 {
-	const struct raftblk_promise *p = who_had_more(f);
+	const struct raftblk_promise *p = find_who_had_more(f);
 	u32 lost = raftblk_lost_count(&f->ckpt.lost);
 	char size[16];
 

@@ -34,6 +34,7 @@ const struct verb *const verbs[] = {
 	&convert_verb,
 	&rescue_verb,
 	&clone_verb,
+	&release_verb,
 	&wipe_verb,
 	&hold_verb,
 	&probe_verb,

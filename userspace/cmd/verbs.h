@@ -36,6 +36,7 @@ extern const struct verb convert_verb;
 extern const struct verb rescue_verb;
 extern const struct verb balance_verb;
 extern const struct verb clone_verb;
+extern const struct verb release_verb;
 extern const struct verb wipe_verb;
 extern const struct verb hold_verb;
 extern const struct verb probe_verb;

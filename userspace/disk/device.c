@@ -19,6 +19,7 @@
 #include "zoned.h"
 
 #define ZERO_CHUNK	(64ULL << 20)
+#define THIN_BLOCK_MIN	(64ULL << 10)
 
 static int open_error(const char *path, const struct stat *st)
 {
@@ -61,7 +62,8 @@ static int block_geometry(struct device *dev)
 	return EXIT_OK;
 }
 
-int device_open(struct device *dev, const char *path, bool write)
+/* @exclusive: O_EXCL or 0 */
+static int open_as(struct device *dev, const char *path, bool write, int exclusive)
 {
 	int flags = (write ? O_RDWR : O_RDONLY) | O_CLOEXEC;
 	struct stat st;
@@ -71,7 +73,7 @@ int device_open(struct device *dev, const char *path, bool write)
 	if (stat(path, &st))
 		return fail(code_of(errno), "%s: %m", path);
 	if (S_ISBLK(st.st_mode))
-		flags |= O_EXCL;
+		flags |= exclusive;
 	else if (!S_ISREG(st.st_mode) || !getenv(ALLOW_FILE_ENV))
 		return fail(EXIT_ERROR, "%s is not a block device", path);
 	dev->fd = open(path, flags);
@@ -88,6 +90,16 @@ int device_open(struct device *dev, const char *path, bool write)
 	if (ret)
 		device_close(dev);
 	return ret;
+}
+
+int device_open(struct device *dev, const char *path, bool write)
+{
+	return open_as(dev, path, write, O_EXCL);
+}
+
+int device_open_in_use(struct device *dev, const char *path)
+{
+	return open_as(dev, path, false, 0);
 }
 
 int device_open_shared(struct device *dev, const char *path)
@@ -177,7 +189,7 @@ void device_lasting_name(const char *path, char *name)
 		closedir(d);
 }
 
-/* @look: write only over other data */
+/* @look: write only over other data, in pieces as small as the blocks of a thin pool can be */
 static int write_zeros(const struct device *dev, u64 offset, u64 len, bool look)
 {
 	static const u8 zeros[1 << 20];
@@ -186,9 +198,12 @@ static int write_zeros(const struct device *dev, u64 offset, u64 len, bool look)
 
 	while (len && !err) {
 		u64 n = min(len, (u64)sizeof(zeros));
+		bool seen = look && !device_read(dev, offset, buf, n);
+		u64 piece = seen ? THIN_BLOCK_MIN : n;
 
-		if (!look || device_read(dev, offset, buf, n) || memcmp(buf, zeros, n))
-			err = device_write(dev, offset, zeros, n);
+		for (u64 at = 0; at < n && !err; at += piece)
+			if (!seen || memcmp(buf + at, zeros, min(piece, n - at)))
+				err = device_write(dev, offset + at, zeros, min(piece, n - at));
 		offset += n;
 		len -= n;
 	}
@@ -254,7 +269,8 @@ int device_zero(const struct device *dev, u64 offset, u64 len, const char *what)
 		if (what)
 			progress_show(what, done, len, true);
 	}
-	progress_end();
+	if (what)
+		progress_end();
 	return err;
 }
 

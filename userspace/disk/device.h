@@ -42,7 +42,10 @@ static inline const struct device *device_log(const struct device *dev)
  */
 int device_open(struct device *dev, const char *path, bool write);
 
-/* The same for the device that the log of @dev is on, as @dev->log. */
+/* The same for reading, but the device may be in use. */
+int device_open_in_use(struct device *dev, const char *path);
+
+/* Like device_open(), for the device that the log of @dev is on, as @dev->log. */
 int device_open_log(struct device *dev, const char *path, bool write);
 
 /* Open for reading while others may use the device; prints nothing on error. */

@@ -78,6 +78,8 @@ static struct json_object *super_json(const struct raftblk_super *s, int copy)
 		add_u64(j, "places_start", s->once.places_start);
 		add_u64(j, "places_blocks", s->once.places_blocks);
 	}
+	if (s->adopted_sectors)
+		add_u64(j, "adopted_sectors", s->adopted_sectors);
 	if (s->shards) {
 		add_u64(j, "shards", s->shards);
 		add_u64(j, "copies", s->copies);

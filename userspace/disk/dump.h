@@ -5,7 +5,7 @@
 
 #include <json-c/json.h>
 
-#include "../../kernel/core/format/meta.h"
+#include "../../kernel/core/format/places.h"
 #include "device.h"
 
 /**
@@ -37,6 +37,13 @@ struct json_object *ring_recover(const struct device *dev, const struct raftblk_
 int ring_forget_writers(const struct device *dev, const struct raftblk_super *s,
 			const struct raftblk_ckpt *ckpt, const struct raftblk_vote *vote,
 			u64 *epoch);
+
+/*
+ * ring.c: write every entry of the log to the data area, committed or not, and flush.  Change @ckpt
+ * so that it says so.  Return 0 or -errno.
+ */
+int ring_apply(const struct device *dev, const struct raftblk_super *s, struct raftblk_ckpt *ckpt,
+	       const struct raftblk_vote *vote, const struct raftblk_places *places);
 
 /*
  * map.c: a summary of the version map as a member that starts from @ckpt would load it,

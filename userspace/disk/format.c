@@ -4,6 +4,7 @@
 #include "../lib/error.h"
 #include "../port/format_user.h"
 #include "format.h"
+#include "head.h"
 #include "identity.h"
 #include "layout.h"
 #include "super.h"
@@ -27,6 +28,32 @@ static int clear_ends(const struct device *dev, u64 tail)
 	return err;
 }
 
+int format_clear_log(const struct device *dev)
+{
+	int err = dev->log ? clear_ends(dev->log, MIB) : 0;
+
+	return err ? format_error(dev->log, err) : EXIT_OK;
+}
+
+/*
+ * The ring needs no zeroing, because records from an earlier use have another UUID.
+ * The same is true for blocks of the version map, but there a block that is neither zero
+ * nor valid would count as torn.  A spare slot is only read where it was written.
+ */
+int format_maps(const struct device *dev, const struct raftblk_super *s, bool places)
+{
+	int err = 0;
+
+	if (places && raftblk_super_writes_once(s))
+		err = device_zero(dev, s->once.places_start * 512,
+				  (s->once.spare_start - s->once.places_start) * 512, NULL);
+	if (!err && s->vmap_start)
+		err = device_zero(dev, s->vmap_start * 512, (s->data_start - s->vmap_start) * 512,
+				  NULL);
+	err = err ?: device_sync(dev);
+	return err ? format_error(dev, err) : EXIT_OK;
+}
+
 int format_device(const struct device *dev, const struct raftblk_super *s, bool assume_zero)
 {
 	u64 data_end = (s->data_start + s->data_sectors) * 512;
@@ -39,44 +66,25 @@ int format_device(const struct device *dev, const struct raftblk_super *s, bool 
 	 * describes.
 	 */
 	err = clear_ends(dev, tail);
-	if (!err && dev->log) {
-		err = clear_ends(dev->log, MIB);
-		if (err)
-			return format_error(dev->log, err);
-	}
 	/* Where a thin volume has an origin, its signatures show again afterwards. */
 	if (!err && !assume_zero && device_thin_free(dev))
 		err = clear_ends(dev, tail);
-	/*
-	 * The ring needs no zeroing, because records from an earlier use have another UUID.
-	 * The same is true for blocks of the version map, but there a block that is neither zero
-	 * nor valid would count as torn.  A spare slot is only read where it was written.
-	 */
-	if (!err && raftblk_super_writes_once(s))
-		err = device_zero(dev, s->once.places_start * 512,
-				  (s->once.spare_start - s->once.places_start) * 512, NULL);
-	if (!err && s->vmap_start)
-		err = device_zero(dev, s->vmap_start * 512, (s->data_start - s->vmap_start) * 512,
-				  NULL);
 	if (!err && s->data_sectors && !assume_zero)
 		err = device_zero(dev, s->data_start * 512, s->data_sectors * 512,
 				  "zeroing the data area");
-	if (!err)
-		err = device_sync(dev);
-	return err ? format_error(dev, err) : EXIT_OK;
+	return err ? format_error(dev, err) : format_clear_log(dev) ?: format_maps(dev, s, true);
+}
+
+static int write_super(const struct device *dev, int copy, const void *buf)
+{
+	return device_write(dev, RAFTBLK_SUPER_SECTOR(copy) * 512, buf, RAFTBLK_META_BYTES) ?:
+	       device_sync(dev);
 }
 
 /* Write both superblocks; at every moment one of them is valid. */
 static int write_supers(const struct device *dev, const void *buf)
 {
-	int err = 0;
-
-	for (int i = 0; i < 2 && !err; i++) {
-		err = device_write(dev, RAFTBLK_SUPER_SECTOR(i) * 512, buf, RAFTBLK_META_BYTES);
-		if (!err)
-			err = device_sync(dev);
-	}
-	return err;
+	return write_super(dev, 0, buf) ?: write_super(dev, 1, buf);
 }
 
 /* The member's own superblock comes later, so no member can lack its log device. */
@@ -125,25 +133,32 @@ int format_new_log(const struct device *dev, struct raftblk_super *s)
 	return finish_log(dev, s);
 }
 
-int format_finish(const struct device *dev, const struct raftblk_super *s,
-		  const struct raftblk_config *config)
+int format_finish_with(const struct device *dev, const struct raftblk_super *s,
+		       struct raftblk_ckpt *ckpt)
 {
-	struct raftblk_vote vote = { 0 };
-	struct raftblk_ckpt ckpt;
+	struct raftblk_vote vote = { .term = ckpt->applied.term };
 	u8 buf[RAFTBLK_META_BYTES];
 	int err = 0;
 
 	if (dev->log && finish_log(dev, s))
 		return EXIT_ERROR;
-	raftblk_ckpt_first(&ckpt, s, config);
 	/* Otherwise the superblock could reach the disk before the data that it relies on. */
-	for (; vote.generation < 2 && !err; vote.generation++, ckpt.generation++)
-		err = write_slots(dev, s->uuid, &vote, &ckpt);
+	for (; vote.generation < 2 && !err; vote.generation++, ckpt->generation++)
+		err = write_slots(dev, s->uuid, &vote, ckpt);
 	raftblk_super_encode(s, buf);
-	if (!err)
-		err = write_supers(dev, buf);
+	/* B comes first, because the module would not repair one that is still retired. */
+	err = err ?: write_super(dev, 1, buf) ?: write_super(dev, 0, buf);
 	explicit_bzero(buf, sizeof(buf));
 	return err ? format_error(dev, err) : EXIT_OK;
+}
+
+int format_finish(const struct device *dev, const struct raftblk_super *s,
+		  const struct raftblk_config *config)
+{
+	struct raftblk_ckpt ckpt;
+
+	raftblk_ckpt_first(&ckpt, s, config);
+	return format_finish_with(dev, s, &ckpt);
 }
 
 int format_slots(const struct device *dev, const u8 *uuid, struct raftblk_vote *vote,
@@ -242,6 +257,26 @@ int format_move(const struct device *dev, const struct raftblk_addr *listen)
 int format_settle(const struct device *dev, const struct raftblk_home *home)
 {
 	return change_super(dev, NULL, home);
+}
+
+int format_retire(const struct device *dev)
+{
+	u8 buf[RAFTBLK_META_BYTES];
+	struct raftblk_super s;
+	const char *why;
+	int copy, err = device_super(dev, &s, &copy, &why);
+
+	raftblk_secrets_forget(&s.secrets);
+	if (err)
+		return fail(EXIT_ERROR, "%s: %s", dev->path, why);
+	/* An adoption may have left its label, which would count again. */
+	err = head_labels_erase(dev) ?:
+	      device_read(dev, RAFTBLK_SUPER_SECTOR(copy) * 512, buf, sizeof(buf)) ?:
+	      raftblk_super_set(buf, offsetof(struct raftblk_disk_super, incompat),
+				s.incompat | RAFTBLK_RETIRED) ?:
+	      write_super(dev, !copy, buf) ?: write_super(dev, copy, buf);
+	explicit_bzero(buf, sizeof(buf));
+	return change_error(dev, err);
 }
 
 int format_erase_keys(const struct device *dev, const struct raftblk_super *s)

@@ -15,6 +15,10 @@
  */
 int format_device(const struct device *dev, const struct raftblk_super *s, bool assume_zero);
 
+/* Two parts of that, which return an exit code.  @places: blank the place map as well */
+int format_clear_log(const struct device *dev);
+int format_maps(const struct device *dev, const struct raftblk_super *s, bool places);
+
 /**
  * format_finish() - write vote, checkpoint and, last, the superblocks
  *
@@ -23,6 +27,10 @@ int format_device(const struct device *dev, const struct raftblk_super *s, bool 
  */
 int format_finish(const struct device *dev, const struct raftblk_super *s,
 		  const struct raftblk_config *config);
+
+/* The same with a first checkpoint of the caller's. */
+int format_finish_with(const struct device *dev, const struct raftblk_super *s,
+		       struct raftblk_ckpt *ckpt);
 
 /* Read the newest vote and checkpoint.  Return EXIT_OK or an exit code. */
 int format_slots(const struct device *dev, const u8 *uuid, struct raftblk_vote *vote,
@@ -65,6 +73,9 @@ int format_move(const struct device *dev, const struct raftblk_addr *listen);
 
 /* The same with another home. */
 int format_settle(const struct device *dev, const struct raftblk_home *home);
+
+/* Set RAFTBLK_RETIRED, so that the member never starts again.  Return EXIT_OK or an exit code. */
+int format_retire(const struct device *dev);
 
 /*
  * Erase votes, checkpoints and the log, which may hold a keyring.  The superblocks stay, so that

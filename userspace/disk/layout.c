@@ -13,6 +13,8 @@
 #define RING_DEFAULT_MAX	(512 * MIB)	/* so that 256 MiB are enough for a witness */
 #define RING_WITNESS_MAX	(1024 * MIB)	/* each start reads all of it */
 #define RING_SHARD_MIN	(64 * MIB)	/* unless the whole volume would get less */
+#define RING_ADOPT_MAX	(256 * MIB)	/* as much data has to move, while nobody can use it */
+#define RING_ADOPT_MIN	(64 * MIB)	/* unless the volume is small */
 #define EXTENT_DEFAULT	(4 * MIB)
 #define EXTENTS_DEFAULT_MAX	(1U << 20)
 #define GROW_FACTOR	16	/* how many times its size a volume can grow, at least */
@@ -347,6 +349,72 @@ int format_layout(const struct device *dev, const struct layout_request *req,
 	s->extent_sectors = l.extent / 512;
 	s->minor = 0xffffffff;
 	return EXIT_OK;
+}
+
+u64 layout_fit_behind(const struct device *dev, struct layout_request *req)
+{
+	struct layout_request bare = *req;
+	u64 need, usual, least;
+
+	bare.ring = 0;
+	need = layout_bytes(&bare);
+	if (dev->log)
+		return need - min(need, dev->bytes);
+	least = round_up(req->ring_least, MIB);
+	usual = max(min(req->ring ?: default_ring(req->volume), RING_ADOPT_MAX), least);
+	least = max(min(usual, RING_ADOPT_MIN), least);
+	if (req->ring && !req->ring_is_hint)
+		least = usual = req->ring;
+	req->ring = usual;
+	if (dev->bytes < need + least)
+		return need + usual - dev->bytes;
+	req->ring = min(usual, round_down(dev->bytes - need, MIB));
+	return 0;
+}
+
+/* Return why the layout of @old does not suit the volume, or NULL. */
+static const char *misfit_of(const struct device *dev, const struct layout_request *req,
+			     const struct raftblk_super *old)
+{
+	if (!old->data_sectors)
+		return "it was a witness, and has no data";
+	if (old->block_size != req->block_size || old->extent_sectors != req->extent / 512 ||
+	    old->data_sectors > req->volume / 512)
+		return "its data area is larger than the volume, or has other blocks or extents";
+	if (old->ring_sectors * 512 < req->ring_least)
+		return "its log is too small";
+	if (raftblk_super_room(old, dev->bytes / 512) < req->volume / 512)
+		return "the volume has grown beyond it";
+	return NULL;
+}
+
+int layout_keep(const struct device *dev, const struct layout_request *req,
+		const struct raftblk_super *old, struct raftblk_super *s)
+{
+	const char *why = misfit_of(dev, req, old);
+
+	if (why)
+		return fail(EXIT_ERROR, "%s cannot keep its layout: %s. Use --force instead of --adopt, to "
+			    "copy the whole volume", dev->path, why);
+	if (raftblk_super_log_is_apart(old) != !!dev->log)
+		return fail(EXIT_USAGE, "%s keeps its layout, which has %s --log-device", dev->path,
+			    dev->log ? "the log on it; leave out" : "no room for the log; add");
+	if (dev->log)
+		name_log(dev->log, s);
+	s->incompat |= old->incompat & (RAFTBLK_WRITES_ONCE | RAFTBLK_ADOPTED);
+	s->block_size = old->block_size;
+	s->log_align = old->log_align;
+	s->ring_start = old->ring_start;
+	s->ring_sectors = old->ring_sectors;
+	s->once = old->once;
+	s->vmap_start = old->vmap_start;
+	s->data_start = old->data_start;
+	s->adopted_sectors = old->adopted_sectors;
+	s->data_sectors = s->volume_sectors = req->volume / 512;
+	s->max_entries = entries_for(max(s->ring_sectors, 2 * req->ring_least / 512));
+	s->extent_sectors = old->extent_sectors;
+	s->minor = 0xffffffff;
+	return dev->log ? format_check_log(dev->log, s) : EXIT_OK;
 }
 
 int format_check_log(const struct device *log, const struct raftblk_super *s)

@@ -59,6 +59,16 @@ struct layout_request {
 int format_layout(const struct device *dev, const struct layout_request *req,
 		  struct raftblk_super *s);
 
+/*
+ * The device has @req->volume bytes of data, and the rest of a member has to fit behind them.
+ * Choose @req->ring, and return 0.  Or return how many bytes the device lacks for the usual ring.
+ */
+u64 layout_fit_behind(const struct device *dev, struct layout_request *req);
+
+/* Like format_layout(), but everything stays where the former member @old had it. */
+int layout_keep(const struct device *dev, const struct layout_request *req,
+		const struct raftblk_super *old, struct raftblk_super *s);
+
 /* How large a device has to be for @req, which names the sizes of volume and ring. */
 u64 layout_bytes(const struct layout_request *req);
 

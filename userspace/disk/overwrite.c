@@ -6,12 +6,20 @@
 #include "../lib/size.h"
 #include "../lib/text.h"
 #include "first.h"
+#include "move.h"
 #include "overwrite.h"
 #include "signature.h"
 #include "super.h"
 
-int device_check_blank(const struct device *dev, bool force)
+int device_check_blank(const struct device *dev, enum ways ways)
 {
+	static const char *const adopt[] = {
+		[WAYS_FORCE] = "",
+		[WAYS_CREATE] = "add --adopt to keep it. Or, ",
+		[WAYS_JOIN] = "if it is an older copy of this volume, --adopt overwrites only what "
+			      "differs. Or, ",
+	};
+	bool force = ways != WAYS_NONE;
 	const char *or_force = force ? ", or --force overwrites it" : "";
 	struct raftblk_super s;
 	const char *why;
@@ -31,6 +39,8 @@ int device_check_blank(const struct device *dev, bool force)
 			    "up %s' brings the member up, or says why not. If nobody needs it, "
 			    "'raftblk wipe %s' frees the device%s",
 			    dev->path, s.name, s.node_id, dev->path, dev->path, or_force);
+	if (move_is_pending(dev))
+		return fail(EXIT_ERROR, "%s: %s%s", dev->path, why, or_force);
 	if (err == -EOPNOTSUPP || err == -EBADMSG)
 		return fail(EXIT_ERROR, "%s seems to hold a raftblk member, but its superblock "
 			    "cannot be used (%s); 'raftblk dump %s' shows more. If nobody needs "
@@ -45,8 +55,8 @@ int device_check_blank(const struct device *dev, bool force)
 			    "and may have data on it. Use another device%s", dev->path,
 			    force ? ", or add --force if nobody needs the data" : "");
 	if (found && force)
-		return fail(EXIT_ERROR, "%s has data on it: %s; if nobody needs that, add --force to "
-			    "overwrite it", dev->path, list);
+		return fail(EXIT_ERROR, "%s has data on it: %s; %sif nobody needs that, add --force to "
+			    "overwrite it", dev->path, list, adopt[ways]);
 	return !found ? EXIT_OK : fail(EXIT_ERROR, "%s has data on it: %s; if nobody needs that, erase it "
 				       "with 'wipefs -a %s'", dev->path, list, dev->path);
 }

@@ -7,12 +7,19 @@
 #include "../lib/confirm.h"
 #include "device.h"
 
+/* The options that a command has for a device with data */
+enum ways {
+	WAYS_NONE,
+	WAYS_FORCE,
+	WAYS_CREATE,	/* --force, and --adopt, which keeps the data */
+	WAYS_JOIN,	/* --force, and --adopt, which does not */
+};
+
 /*
  * Refuse a device that has other data or a raftblk member on it, and list what is there.
- * @force: the command has --force for this
  * Return EXIT_OK or an exit code.
  */
-int device_check_blank(const struct device *dev, bool force);
+int device_check_blank(const struct device *dev, enum ways ways);
 
 /*
  * Before a device is overwritten: if it has data on it, say what would be lost, and have the user

@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: GPL-2.0
-/* The place map on a device, read by the same code as in the module. */
 #include <stdlib.h>
 
-#include "../../kernel/core/format/places.h"
+#include "../lib/error.h"
 #include "../lib/json.h"
-#include "device.h"
+#include "copy.h"
 #include "dump.h"
+#include "places.h"
 
 static u64 unit_sector(const struct raftblk_places *p, u32 unit)
 {
@@ -60,25 +60,43 @@ static void describe(struct json_object *j, const struct raftblk_places *p, bool
 		json_object_object_add(j, "moved", moved_json(p));
 }
 
-/* Return what is wrong, or NULL.  The caller frees *@memory in any case. */
-static const char *read_places(const struct device *dev, const struct raftblk_super *s,
-			       const struct raftblk_ckpt *ckpt, struct raftblk_places *p,
-			       void **memory)
+const char *places_load(const struct device *dev, const struct raftblk_super *s,
+			const struct raftblk_ckpt *ckpt, struct raftblk_places *p)
 {
+	size_t bytes = raftblk_places_bytes(s);
 	u8 buf[RAFTBLK_META_BYTES];
 	const struct raftblk_meta_reader reader = { device_read_meta, (void *)dev, buf };
 	u32 spare[RAFTBLK_SPARE_SLOTS];
 	const char *why;
+	void *memory;
 
+	p->slot = NULL;
 	if (s->once.spare_start * 512 > dev->bytes)
 		return "the place map is beyond the end of the device";
-	*memory = calloc(1, raftblk_places_bytes(s));
-	if (!*memory)
+	memory = bytes ? calloc(1, bytes) : NULL;
+	if (bytes && !memory)
 		return "there is no memory for the place map";
-	raftblk_places_init(p, s, *memory);
+	raftblk_places_init(p, s, memory);
 	if (raftblk_places_read(p, ckpt, &reader, &why))
 		return why;
 	return raftblk_places_spares(p, spare) ? NULL : "the place map has two units in one slot";
+}
+
+int places_store(const struct device *dev, struct raftblk_places *p, u64 version, u32 copy)
+{
+	struct raftblk_disk_places d;
+	int err = 0;
+
+	for (u32 block = 0; block < p->blocks && !err; block++) {
+		if (!(p->stale[block] & 1U << copy))
+			continue;
+		p->stale[block] &= ~(1U << copy);
+		raftblk_places_encode(p, block, version, &d);
+		raftblk_places_seal(&d);
+		err = device_write(dev, raftblk_places_sector(p, block, copy) * 512, &d, sizeof(d));
+	}
+	err = err ?: device_sync(dev);
+	return err ? copy_result(dev, err) : EXIT_OK;
 }
 
 struct json_object *places_recover(const struct device *dev, const struct raftblk_super *s,
@@ -86,17 +104,16 @@ struct json_object *places_recover(const struct device *dev, const struct raftbl
 {
 	struct raftblk_places p;
 	struct json_object *j;
-	void *memory = NULL;
 	const char *why;
 
 	if (!raftblk_super_writes_once(s))
 		return NULL;
 	j = json_object_new_object();
-	why = read_places(dev, s, ckpt, &p, &memory);
+	why = places_load(dev, s, ckpt, &p);
 	if (why)
 		j_set_str(j, "error", why);
 	else
 		describe(j, &p, moved);
-	free(memory);
+	free(p.slot);
 	return j;
 }

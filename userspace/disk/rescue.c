@@ -27,6 +27,23 @@ bool find_needs_nobody(const struct find *f)
 	       raftblk_config_quorum(&f->ckpt.applied.config, 1U << slot);
 }
 
+const struct raftblk_promise *find_who_had_more(const struct find *f)
+{
+	const struct raftblk_promise *best = NULL;
+	u64 term = f->term, index = f->last;
+
+	for (int i = 0; i < RAFTBLK_MAX_MEMBERS; i++) {
+		const struct raftblk_promise *p = &f->ckpt.promise[i];
+
+		if (!p->id || p->log_term < term || (p->log_term == term && p->index <= index))
+			continue;
+		best = p;
+		term = p->log_term;
+		index = p->index;
+	}
+	return best;
+}
+
 static int read_log(const struct device *dev, struct find *f)
 {
 	struct json_object *log = ring_recover(dev, &f->super, &f->ckpt, &f->vote, false,
@@ -74,7 +91,7 @@ static int check_new_log(const struct device *log, const struct raftblk_super *s
 	if (!err && raftblk_super_is_log(&old) && memcmp(old.uuid, s->uuid, sizeof(old.uuid)) &&
 	    !memcmp(old.other, s->incarnation, sizeof(old.other)))
 		return EXIT_OK;
-	return first_refuse(log) ?: device_check_blank(log, false);
+	return first_refuse(log) ?: device_check_blank(log, WAYS_NONE);
 }
 
 /* The log device is lost.  What was only there is lost, too, but the data area is not. */
@@ -104,8 +121,8 @@ static int open_log(struct device *dev, bool write, const struct find *f)
 		return open_new_log(dev, f);
 	ret = home_open_log(dev, write);
 	if (ret == EXIT_NO_LOG)
-		fprintf(stderr, "If %s is the only copy that is left, add --log-device with a blank device. "
-			"Writes that\nwere only in the lost log are missing then.\n", dev->path);
+		fprintf(stderr, "If %s is the only copy that is left, rescue it: add --log-device with a blank "
+			"device to 'raftblk rescue'.\nWrites that were only in the lost log are missing then.\n", dev->path);
 	return ret;
 }
 
@@ -155,8 +172,13 @@ static int bury_lost(const struct device *dev, struct find *f)
 
 int make_new_as(const struct device *dev, struct find *f, const u8 *uuid, u32 machine)
 {
-	int ret = f->proof.index ? bury_lost(dev, f) : EXIT_OK;
+	int ret;
 
+	/* Its log begins with entry 1, so a joiner would get that, and not the data area. */
+	if (f->ckpt.flags & RAFTBLK_CKPT_F_INCOMPLETE && !f->ckpt.boundary.index)
+		return fail(EXIT_ERROR, "%s was adopted, and has not caught up since. 'raftblk release "
+			    "--force' gives its data as it is", dev->path);
+	ret = f->proof.index ? bury_lost(dev, f) : EXIT_OK;
 	if (ret)
 		return ret;
 	/* No copy from before the rescue may count as newer, even if it has often started since. */

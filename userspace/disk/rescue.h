@@ -45,6 +45,9 @@ static inline bool find_is_mixture(const struct find *f)
 /* Is this member a majority by itself? */
 bool find_needs_nobody(const struct find *f);
 
+/* Which other member is known to have had the newest entry?  NULL: none had a newer one. */
+const struct raftblk_promise *find_who_had_more(const struct find *f);
+
 /* Fill in @f, and open the log device.  Return EXIT_OK or an exit code. */
 int read_disk(struct device *dev, bool write, struct find *f);
 

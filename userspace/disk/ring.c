@@ -2,7 +2,7 @@
 /*
  * The log of a member that is not up.  It is read by the same code with which the module
  * recovers, so dump always agrees with what 'up' would do; but nothing is cut on the
- * device.  Only a rescue appends to it.
+ * device.  Only a rescue appends to it, and only a release applies it.
  */
 #include <errno.h>
 #include <stdlib.h>
@@ -333,4 +333,63 @@ int ring_forget_writers(const struct device *dev, const struct raftblk_super *s,
 	*epoch = raftblk_writers_epoch(&t);
 	free(log.slot);
 	return err;
+}
+
+static int read_payload(struct ring *r, const struct raftblk_area *area,
+			const struct raftblk_entry *e, u8 *buf)
+{
+	u64 at = e->pos % r->super->ring_sectors;
+	struct raftblk_run piece[2];
+	u32 n;
+
+	if (e->in_slots) {
+		n = raftblk_entry_pieces(area, e, piece);
+		return slot_read(r, piece[0].sector, piece[0].nsect, buf) ?: n == 1 ? 0 :
+		       slot_read(r, piece[1].sector, piece[1].nsect, buf + piece[0].nsect * 512);
+	}
+	n = min_t(u64, e->nsect, r->super->ring_sectors - at);
+	return ring_read(r, at, n, buf) ?: ring_read(r, 0, e->nsect - n, buf + n * 512);
+}
+
+static int apply_entry(struct ring *r, const struct raftblk_places *places,
+		       const struct raftblk_entry *e)
+{
+	static u8 buf[RAFTBLK_ENTRY_MAX_BYTES];
+	int err = e->bytes ? read_payload(r, &places->area, e, buf) : 0;
+	struct raftblk_run run;
+
+	if (e->sector > r->super->data_sectors || e->nsect > r->super->data_sectors - e->sector)
+		return -EUCLEAN;
+	for (u32 done = 0; done < e->nsect && !err; done += run.nsect) {
+		run = raftblk_places_find(places, e->sector + done, e->nsect - done);
+		if (e->bytes)
+			err = device_write(r->dev, run.sector * 512, buf + done * 512,
+					   run.nsect * 512);
+		else
+			err = device_zero(r->dev, run.sector * 512, run.nsect * 512ULL, NULL);
+	}
+	return err;
+}
+
+int ring_apply(const struct device *dev, const struct raftblk_super *s, struct raftblk_ckpt *ckpt,
+	       const struct raftblk_vote *vote, const struct raftblk_places *places)
+{
+	struct ring r = { .dev = dev, .super = s };
+	struct configs configs = { 0 };
+	struct raftblk_recovered found;
+	struct raftblk_log log;
+	int err = recover(&r, ckpt, vote, &log, &configs, &found);
+
+	for (u64 i = ckpt->applied.index + 1; !err && i <= log.last; i++)
+		if (raftblk_entry_is_data(raftblk_log_look(&log, i)))
+			err = apply_entry(&r, places, raftblk_log_look(&log, i));
+	if (!err) {
+		ckpt->applied.volume_sectors = last_size(&log, &ckpt->applied);
+		ckpt->applied.term = raftblk_log_term(&log, log.last);
+		ckpt->applied.index = log.last;
+		ckpt->replay_pos = ckpt->retain_pos = log.tail_pos;
+		ckpt->replay_prev_crc = ckpt->retain_prev_crc = log.tail_crc;
+	}
+	free(log.slot);
+	return err ?: device_sync(dev);
 }

@@ -3,6 +3,7 @@
 #include <string.h>
 
 #include "first.h"
+#include "head.h"
 #include "super.h"
 
 #define CANNOT_READ	"the superblock cannot be read; check the disk, dmesg may say more"
@@ -23,12 +24,38 @@ static int super_rank(int err)
 	}
 }
 
+static bool accepts_retired;
+
+void super_accept_retired(void)
+{
+	accepts_retired = true;
+}
+
+/* Like first_super_decode().  This may change @buf. */
+static int decode(struct raftblk_super *s, void *buf, int copy, const char **why)
+{
+	u64 incompat = le64_to_cpu(((struct raftblk_disk_super *)buf)->incompat);
+	u64 retired = accepts_retired ? incompat & RAFTBLK_RETIRED : 0;
+	int err;
+
+	if (retired)
+		raftblk_super_set(buf, offsetof(struct raftblk_disk_super, incompat),
+				  incompat & ~retired);
+	err = first_super_decode(s, buf, why);
+	s->incompat |= retired;
+	if (err != -ENODATA || copy || head_block_marked(buf) == MARKED_NOT)
+		return err;
+	*why = "raftblk was interrupted while it moved the data on this device; 'raftblk release' puts "
+	       "it back";
+	return -EBADMSG;
+}
+
 int device_supers(const struct device *dev, struct raftblk_super *s, struct supers *f, bool both)
 {
 	static char needs[RAFTBLK_NEEDS_TEXT];
 	/* The device may be open with O_DIRECT. */
 	_Alignas(RAFTBLK_META_BYTES) u8 buf[RAFTBLK_META_BYTES];
-	struct raftblk_super one;
+	struct raftblk_super one = { 0 };
 	int best = -EIO;
 
 	*f = (struct supers){ .why = CANNOT_READ };
@@ -38,7 +65,7 @@ int device_supers(const struct device *dev, struct raftblk_super *s, struct supe
 		const char *why = CANNOT_READ;
 
 		if (!err)
-			err = first_super_decode(&one, buf, &why);
+			err = decode(&one, buf, i, &why);
 		f->whole += !err;
 		if (i && super_rank(err) >= super_rank(best))
 			continue;

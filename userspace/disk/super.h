@@ -19,6 +19,9 @@
 int device_super(const struct device *dev, struct raftblk_super *s, int *copy,
 		 const char **why);
 
+/* From now on, a superblock with RAFTBLK_RETIRED counts as a good one. */
+void super_accept_retired(void);
+
 /**
  * struct supers - what a device has in the places of its superblocks
  * @copy, @why: as for device_super()

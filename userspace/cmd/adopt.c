@@ -1,0 +1,301 @@
+// SPDX-License-Identifier: GPL-2.0
+#include <inttypes.h>
+#include <stdio.h>
+#include <string.h>
+#include <sys/stat.h>
+#include <sys/sysmacros.h>
+
+#include "../disk/busy.h"
+#include "../disk/first_tell.h"
+#include "../disk/move.h"
+#include "../disk/overwrite.h"
+#include "../disk/release.h"
+#include "../disk/super.h"
+#include "../disk/tabs.h"
+#include "../lib/confirm.h"
+#include "../lib/error.h"
+#include "../lib/file.h"
+#include "../lib/size.h"
+#include "../lib/text.h"
+#include "../module/features.h"
+#include "adopt.h"
+
+/* The first release that can start a member on an adopted device */
+#define ADOPT_RELEASE	RAFTBLK_RELEASE(0, 2)
+
+int adopt_check_options(const struct args *a)
+{
+	const char *large = a->opt[OPT_LARGE_WRITES], *role = a->opt[OPT_ROLE];
+
+	if (!a->opt[OPT_ADOPT])
+		return a->opt[OPT_DRY_RUN] ? fail(EXIT_USAGE, "--dry-run needs --adopt") : EXIT_OK;
+	if (a->opt[OPT_VG])
+		return fail(EXIT_USAGE, "--adopt does not go with --vg: shards spread the data over many "
+			    "devices, so it has to be copied");
+	if (a->opt[OPT_ASSUME_ZERO])
+		return fail(EXIT_USAGE, "--adopt keeps the data, and zeroes none of it; leave out "
+			    "--assume-zero");
+	if (large && !strcmp(large, "once"))
+		return fail(EXIT_USAGE, "--adopt does not go with --large-writes once: the data stays "
+			    "where it is");
+	if (role && !strcmp(role, "witness"))
+		return fail(EXIT_USAGE, "a witness has no data; leave out --adopt");
+	return EXIT_OK;
+}
+
+/* ---- the devices ---- */
+
+/* Is it the log of the former member, or has an interrupted attempt prepared it for this device? */
+static bool is_own_log(const struct device *dev, const struct adoption *ad)
+{
+	char name[RAFTBLK_PATH_LEN];
+	struct raftblk_super log;
+	const char *why;
+	int copy;
+
+	if (device_super(dev->log, &log, &copy, &why) || !raftblk_super_is_log(&log))
+		return false;
+	device_lasting_name(dev->path, name);
+	return (ad->was_member && raftblk_super_is_log_of(&log, &ad->old)) ||
+	       (!log.starts && !strcmp(log.other_path, name));
+}
+
+static int check_log(const struct device *dev, const struct args *a, const struct adoption *ad)
+{
+	if (!dev->log || a->opt[OPT_FORCE] || is_own_log(dev, ad))
+		return EXIT_OK;
+	return first_refuse(dev->log) ?: device_check_blank(dev->log, WAYS_FORCE);
+}
+
+static int undo_interrupted(const struct device *dev, bool write)
+{
+	if (!move_is_pending(dev))
+		return EXIT_OK;
+	if (!write)
+		return fail(EXIT_ERROR, "raftblk was interrupted while it moved the data on %s. Without "
+			    "--dry-run, this command first puts it back", dev->path);
+	fprintf(stderr, "raftblk was interrupted while it moved the data on %s, and first puts it back.\n",
+		dev->path);
+	return move_resume(dev, false);
+}
+
+int adopt_open(struct device *dev, const struct args *a, struct adoption *ad)
+{
+	const char *log = a->opt[OPT_LOG_DEVICE];
+	bool write = !a->opt[OPT_DRY_RUN];
+	int ret = write ? device_open(dev, a->pos[1], true) : device_open_in_use(dev, a->pos[1]);
+
+	super_accept_retired();
+	if (!ret && log)
+		ret = device_open_log(dev, log, write);
+	ret = ret ?: undo_interrupted(dev, write) ?: adoption_look(dev, ad) ?: tabs_refuse(dev) ?:
+	      check_log(dev, a, ad);
+	if (ret)
+		device_close(dev);
+	return ret;
+}
+
+/* ---- sizes ---- */
+
+static const char *type_of(const struct content *c)
+{
+	return c->type[0] ? c->type : "data of unknown kind";
+}
+
+static bool is_logical_volume(const struct device *dev)
+{
+	char path[64], uuid[8];
+	struct stat st;
+
+	if (fstat(dev->fd, &st))
+		return false;
+	snprintf(path, sizeof(path), "/sys/dev/block/%u:%u/dm/uuid", major(st.st_rdev),
+		 minor(st.st_rdev));
+	return read_first_line(path, uuid, sizeof(uuid)) && !strncmp(uuid, "LVM-", 4);
+}
+
+static void tell_enlarge(const struct device *dev, u64 mib)
+{
+	if (is_logical_volume(dev))
+		fprintf(stderr, "  Enlarge the device, but not what is on it:\n"
+			"      lvextend --size +%" PRIu64 "M %s\n", mib, dev->path);
+	else
+		fprintf(stderr, "  Enlarge the disk or partition by %" PRIu64 " MiB, but not what is on it.\n",
+			mib);
+}
+
+static void tell_shrink(const struct device *dev, const struct content *c, u64 bytes)
+{
+	u64 mib = bytes / MIB;
+
+	if (!strncmp(c->type, "ext", 3))
+		fprintf(stderr, "  Shrink the filesystem:\n"
+			"      e2fsck -f %s && resize2fs %s %" PRIu64 "M\n", dev->path, dev->path, mib);
+	else if (!strcmp(c->type, "btrfs"))
+		fprintf(stderr, "  Shrink the filesystem, while it is mounted:\n"
+			"      btrfs filesystem resize %" PRIu64 "M MOUNTPOINT\n", mib);
+	else if (!strcmp(c->type, "LVM2_member"))
+		fprintf(stderr, "  Shrink the physical volume, if its last extents are free:\n"
+			"      pvresize --setphysicalvolumesize %" PRIu64 "M %s\n", mib, dev->path);
+}
+
+static int refuse_full(const struct device *dev, const struct adoption *ad,
+		       const struct layout_request *req, u64 lacks)
+{
+	u64 mib = round_up(lacks, MIB) / MIB, need = dev->bytes + lacks - req->volume;
+	char data[16], room[16];
+
+	fail(EXIT_ERROR, "%s has %s of data, and raftblk needs %s behind that. %" PRIu64 " MiB are "
+	     "missing; nothing was changed. Each of these makes room:", dev->path,
+	     format_size(req->volume, data), format_size(need, room), mib);
+	tell_enlarge(dev, mib);
+	if (!req->ring_is_hint && ad->content.exact && !ad->content.below_drbd &&
+	    dev->bytes > need + FORMAT_DATA_MIN)
+		tell_shrink(dev, &ad->content, dev->bytes - need);
+	if (!dev->log)
+		fprintf(stderr, "With --log-device, only %s are needed.\n",
+			format_size(need - req->ring, room));
+	return EXIT_ERROR;
+}
+
+static int ask_for_size(const struct device *dev, const struct adoption *ad,
+			struct layout_request *req)
+{
+	req->volume = round_up(dev->bytes, 4096ULL);
+	return fail(EXIT_ERROR, "%s has %s on it, which does not say where it ends; --size has to. If "
+		    "it fills the device, note the size: --size %" PRIu64 ". Then enlarge the device by %"
+		    PRIu64 " MiB", dev->path, type_of(&ad->content), dev->bytes,
+		    (u64)(round_up(layout_fit_behind(dev, req), MIB) / MIB));
+}
+
+int adopt_request(const struct device *dev, const struct args *a, const struct adoption *ad,
+		  struct layout_request *req)
+{
+	if (ad->was_member)
+		return fail(EXIT_ERROR, "%s is a member of raftblk volume '%s' (node %u). 'raftblk up %s' "
+			    "brings the member up, or says why not. 'raftblk release %s' makes it a plain "
+			    "device", dev->path, ad->old.name, ad->old.node_id, dev->path, dev->path);
+	/* What was made for sectors of 512 bytes may not work with larger ones. */
+	if (!a->opt[OPT_BLOCK_SIZE])
+		req->block_size = dev->logical == 512 ? 512 : 4096;
+	if (!req->volume && !ad->content.exact)
+		return ask_for_size(dev, ad, req);
+	req->volume = req->volume ?: ad->content.bytes;
+	if (req->volume > dev->bytes)
+		return fail(EXIT_ERROR, "%s has only %" PRIu64 " bytes, so it cannot have data of %" PRIu64,
+			    dev->path, dev->bytes, req->volume);
+	req->volume = round_up(req->volume, 4096ULL);
+	return EXIT_OK;
+}
+
+static int check_release(const struct raftblk_super *s)
+{
+	if (raftblk_features_release(features_of_module()) < ADOPT_RELEASE)
+		return fail(EXIT_ERROR, "the loaded kernel module is older than this tool, and cannot adopt "
+			    "a device; restart this machine");
+	if (raftblk_features_release(s->incompat) < ADOPT_RELEASE)
+		return fail(EXIT_ERROR, "release 0.1 cannot start a member on an adopted device; leave out "
+			    "--compat, or run 'raftblk upgrade' on a member first");
+	return EXIT_OK;
+}
+
+int adopt_layout(const struct device *dev, const struct adoption *ad,
+		 const struct layout_request *req, struct raftblk_super *s)
+{
+	struct layout_request fitted = *req;
+	int ret = check_release(s);
+	char size[16];
+	u64 lacks;
+
+	if (ret)
+		return ret;
+	if (req->witness)
+		return fail(EXIT_ERROR, "a witness has no data; leave out --adopt");
+	if (s->shards)
+		return fail(EXIT_ERROR, "volume '%s' has shards, so it cannot adopt a device", s->name);
+	if (ad->was_member)
+		return layout_keep(dev, req, &ad->old, s);
+	if (ad->content.bytes > req->volume)
+		return fail(EXIT_ERROR, "the %s on %s has %" PRIu64 " bytes (%s), so it is larger than %s, "
+			    "which has %" PRIu64, ad->content.type, dev->path, ad->content.bytes,
+			    format_size(ad->content.bytes, size),
+			    req->ring_is_hint ? "the volume" : "--size", req->volume);
+	lacks = layout_fit_behind(dev, &fitted);
+	if (lacks)
+		return refuse_full(dev, ad, &fitted, lacks);
+	s->incompat |= RAFTBLK_ADOPTED;
+	s->adopted_sectors = req->volume / 512;
+	return format_layout(dev, &fitted, s);
+}
+
+/* ---- telling the user ---- */
+
+void adopt_show(const struct device *dev, const struct adoption *ad, const struct raftblk_super *s,
+		bool joins)
+{
+	char size[16], who[256] = "";
+	struct stat st;
+
+	if (ad->was_member)
+		printf("%s was node %u of volume '%s', and keeps its layout.\n", dev->path,
+		       ad->old.node_id, ad->old.name);
+	else
+		printf("%s has %s on it.\n", dev->path, type_of(&ad->content));
+	printf("It would become %s volume '%s', which has %s in blocks of %u bytes.\n",
+	       joins ? "a member of" : "the first member of", s->name,
+	       format_size(s->volume_sectors * 512, size), s->block_size);
+	if (!ad->was_member)
+		printf("Its first %s would move behind the data, over whatever is there.\n",
+		       format_size(min(s->data_start, s->data_sectors) * 512, size));
+	if (joins)
+		puts("Each block that differs from the volume would be overwritten.");
+	if (!fstat(dev->fd, &st) && S_ISBLK(st.st_mode))
+		device_user(st.st_rdev, who, sizeof(who));
+	if (who[0])
+		printf("It must not be in use then, but it is now: %s.\n", who);
+	puts("Nothing was changed.");
+}
+
+int adopt_confirm(const struct device *dev, const struct args *a, const struct adoption *ad,
+		  const struct raftblk_super *s, bool joins)
+{
+	char warning[800] = "", size[16];
+	int ret = EXIT_OK;
+
+	if (a->opt[OPT_YES])
+		return EXIT_OK;
+	if (dev->log && a->opt[OPT_FORCE])
+		ret = device_confirm_loss(dev->log, confirm_if_terminal);
+	if (ret || (!joins && ad->content.exact))
+		return ret;
+	if (ad->was_member && memcmp(ad->old.uuid, s->uuid, sizeof(s->uuid)))
+		return device_confirm_loss(dev, confirm_name);
+	if (joins)
+		text_add(warning, sizeof(warning), "%s gets the content of volume '%s'. Whatever differs "
+			 "on it now will be lost.", dev->path, s->name);
+	else
+		text_add(warning, sizeof(warning), "raftblk cannot check that the %s on %s ends after %s. If "
+			 "it reaches further, that part will be lost.", type_of(&ad->content), dev->path,
+			 format_size(s->volume_sectors * 512, size));
+	return confirm_name(warning, "device", dev->path);
+}
+
+void adopt_undo(const char *path, const struct adoption *ad)
+{
+	static struct find f;
+	struct device dev;
+	const char *why;
+	bool undone = false;
+	int copy;
+
+	if (ad->was_member || device_open(&dev, path, true))
+		return;
+	if (move_is_pending(&dev))
+		undone = !move_resume(&dev, false);
+	else if (!device_super(&dev, &f.super, &copy, &why))
+		undone = !read_disk(&dev, true, &f) && !release_member(&dev, &f, false);
+	raftblk_secrets_forget(&f.super.secrets);
+	device_close(&dev);
+	if (undone)
+		fprintf(stderr, "%s has its data back, as it was.\n", path);
+}
