@@ -163,7 +163,8 @@ def run(lab: Lab) -> None:
     lab.say('writes of 1 MiB')
     check_cost(lab, content.large, 1.05)
     lab.say('writes of 128 KiB')
-    check_cost(lab, content.medium, 1.15)
+    # On the debug kernel, these writes are so far apart that the stream counts as paused.
+    check_cost(lab, content.medium, 2.2 if lab.kernel.debug else 1.15)
     lab.say('n3 joins')
     join(lab, n3)
     lab.say('small writes and reads in between')
