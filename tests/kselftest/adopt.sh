@@ -79,4 +79,7 @@ check "the partition of an adopted disk is gone" test ! -e /sys/block/vda/vda1
 must raftblk down vol
 must raftblk release /dev/vda --yes
 is "and is back after release" "$(digest /dev/vda1)" "$before"
+# The next test gets a blank disk, but the kernel would still have the partition.
+must wipefs -a /dev/vda
+must test ! -e /sys/block/vda/vda1
 end
