@@ -223,18 +223,26 @@ int format_ckpt(const struct device *dev, const struct raftblk_super *s, struct 
 	return change_error(dev, err);
 }
 
+/* Reads the superblock that counts, without its secrets. Returns an exit code. */
+static int find_super(const struct device *dev, struct raftblk_super *s, int *copy)
+{
+	const char *why;
+	int err = device_super(dev, s, copy, &why);
+
+	raftblk_secrets_forget(&s->secrets);
+	return err ? fail(EXIT_ERROR, "%s: %s", dev->path, why) : EXIT_OK;
+}
+
 /* Either parameter may be NULL. */
 static int change_super(const struct device *dev, const struct raftblk_addr *listen,
 			const struct raftblk_home *home)
 {
 	u8 buf[RAFTBLK_META_BYTES];
 	struct raftblk_super s;
-	const char *why;
-	int copy, err = device_super(dev, &s, &copy, &why);
+	int copy, err = find_super(dev, &s, &copy);
 
-	raftblk_secrets_forget(&s.secrets);
 	if (err)
-		return fail(EXIT_ERROR, "%s: %s", dev->path, why);
+		return err;
 	/* The bytes from disk, because there may be features that this version does not know. */
 	err = device_read(dev, RAFTBLK_SUPER_SECTOR(copy) * 512, buf, sizeof(buf));
 	if (!err && listen)
@@ -263,12 +271,10 @@ int format_retire(const struct device *dev)
 {
 	u8 buf[RAFTBLK_META_BYTES];
 	struct raftblk_super s;
-	const char *why;
-	int copy, err = device_super(dev, &s, &copy, &why);
+	int copy, err = find_super(dev, &s, &copy);
 
-	raftblk_secrets_forget(&s.secrets);
 	if (err)
-		return fail(EXIT_ERROR, "%s: %s", dev->path, why);
+		return err;
 	/* An adoption may have left its label, which would count again. */
 	err = head_labels_erase(dev) ?:
 	      device_read(dev, RAFTBLK_SUPER_SECTOR(copy) * 512, buf, sizeof(buf)) ?:
