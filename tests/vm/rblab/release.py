@@ -1,20 +1,29 @@
 # SPDX-License-Identifier: GPL-2.0
 """Module and tool of a released commit, built from the history, and put on a machine.
 
-    old = Release(lab, 'af46e466')
+    old = Release(lab, releases.LAST.commit)
     old.install(node)                   # what raftblk and node.load() use from now on
     Release(lab).install_tool(node)     # today's tool, beside the old module
 """
 
+import contextlib
 import fcntl
 import os
 import shutil
 import subprocess
+import sys
+from collections.abc import Iterator
 
 from . import console, paths
 from .lab import Lab, LabError
 from .node import Node
 from .scenario import Skip
+
+sys.path.append(os.path.join(paths.TOP, 'tests', 'release'))
+
+import releases  # noqa: E402
+
+__all__ = ['Release', 'build', 'build_tool', 'releases']
 
 FOLDER = os.path.join(paths.BUILD, 'releases')
 SOURCES = ('Kbuild', 'kernel', 'userspace', 'tests/vm/console-allow.txt')
@@ -51,18 +60,32 @@ def _strip(source: str, target: str) -> None:
     os.rename(f'{target}.new', target)
 
 
-def build(commit: str, kernel: str, headers: str) -> tuple[str, str]:
-    """The paths of a release's tool and of its module for this kernel.  Each is built once."""
+@contextlib.contextmanager
+def _sources(commit: str) -> Iterator[str]:
+    """The folder of a release, with its sources.  Nobody else builds there meanwhile."""
     folder = f'{FOLDER}/{commit}'
-    tool, module = f'{folder}/raftblk', f'{folder}/raftblk-{kernel}.ko'
     os.makedirs(FOLDER, exist_ok=True)
     with open(f'{folder}.lock', 'w', encoding='ascii') as lock:
         fcntl.flock(lock, fcntl.LOCK_EX)
         if not os.path.isdir(folder):
             _unpack(commit, folder)
+        yield folder
+
+
+def build_tool(commit: str) -> str:
+    """The path of a release's tool, which is built once.  Its sources are in the same folder."""
+    with _sources(commit) as folder:
+        tool = f'{folder}/raftblk'
         if not os.path.exists(tool):
             _make(f'{folder}/userspace', f'O={folder}/build')
             _strip(f'{folder}/build/userspace/raftblk', tool)
+    return tool
+
+
+def build(commit: str, kernel: str, headers: str) -> tuple[str, str]:
+    """The paths of a release's tool and of its module for this kernel.  Each is built once."""
+    with _sources(commit) as folder:
+        module = f'{folder}/raftblk-{kernel}.ko'
         if not os.path.exists(module):
             if not os.path.isdir(headers):
                 raise Skip(f'the release {commit} cannot be built without {headers}')
@@ -71,7 +94,7 @@ def build(commit: str, kernel: str, headers: str) -> tuple[str, str]:
             shutil.copy(f'{folder}/Kbuild', work)
             _make(headers, f'M={work}', 'modules')
             _strip(f'{work}/raftblk.ko', module)
-    return tool, module
+    return build_tool(commit), module
 
 
 class Release:

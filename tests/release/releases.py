@@ -1,0 +1,22 @@
+# SPDX-License-Identifier: GPL-2.0
+"""The releases, oldest first.  Every test that is about releases takes them from here."""
+
+from typing import NamedTuple
+
+
+class Released(NamedTuple):
+    commit: str
+    version: str        # as its tool and its module say
+    format: int         # as NEWS counts the formats of the disks
+
+
+RELEASES = (
+    Released('60d684c', '0.1', 0),      # the only one that shares its version with another
+    Released('af46e466', '0.1', 1),
+    Released('aa9ce58d', '0.2', 2),
+)
+FIRST, LAST = RELEASES[0], RELEASES[-1]
+
+# These keep the promise to programs, and their clusters are upgraded one machine at a time.
+COMPATIBLE = RELEASES[1:]
+BY_VERSION = {release.version: release for release in COMPATIBLE}
