@@ -12,7 +12,7 @@ from tree import find, output
 FORMATS = ('raftblk_disk.h', 'wire*.h', 'msg.h', 'raftblk.h')
 # So do these macros, whose headers have other things as well.
 ELSEWHERE = ('RAFTBLK_TUNE_', 'RAFTBLK_CHUNK_')
-MAY_GROW = re.compile(r'RAFTBLK_(\w+_VERSION|(OP|WIRE_BODY|WIRE_CONTROL)_MAX|TUNE_ALL)')
+MAY_GROW = re.compile(r'RAFTBLK_([A-Z]+_VERSION|(ACCESS|OP|WIRE_BODY|WIRE_CONTROL)_MAX|TUNE_ALL)')
 # Something follows these directly, so they cannot grow at their end.
 NOT_BODIES = ('raftblk_wire_header', 'raftblk_wire_health')
 

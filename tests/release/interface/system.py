@@ -14,7 +14,8 @@ def module(tree: Path) -> Iterator[str]:
     for name in re.findall(r' dev_attr_(\w+)$', output('nm', '--defined-only', ko), re.M):
         yield f'system sysfs attribute {name}'
     for name, kind in re.findall(r'parmtype=(\w+):(\w+)', output('readelf', '-p', '.modinfo', ko)):
-        yield f'system module parameter {name} {kind}'
+        if not name.startswith('inject_'):      # only the module for tests has these
+            yield f'system module parameter {name} {kind}'
 
 
 def installed(tree: Path) -> Iterator[str]:
