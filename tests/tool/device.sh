@@ -242,7 +242,8 @@ check "a device of 1 GiB" create --assume-zero
 check "a sixteenth is log" is 'j["super"]["ring_sectors"] // 2048' 63
 fresh 1T
 check "a large device" create --assume-zero --large-writes twice
-check "the log has an upper limit" is 'j["super"]["ring_sectors"] // 2048' 512
+check "the log has an upper limit, and gives 64 MiB to the history" \
+	is 'j["super"]["ring_sectors"] // 2048' 448
 check "entries in memory have one, too" is 'j["super"]["max_entries"]' 65536
 check "most of it is data" is 'j["super"]["data_sectors"] * 512 > 1020 << 30' True
 check "extents of 4 MiB" is 'j["super"]["extent_sectors"]' 8192
@@ -258,6 +259,14 @@ check "the smallest that are not" create --force --yes --assume-zero --extent-si
 check "as asked for" is 'j["super"]["extent_sectors"]' 256
 check "a map of 2080 MiB" is '(j["super"]["data_start"] - j["super"]["vmap_start"]) // 2048' 2144
 check "it has its place, too" map_is_placed
+fresh $(((1 << 40) + (500 << 20)))
+create --assume-zero --size 1T 2> "$TMP/said"
+check "on a tight device the map keeps its room" map_is_placed
+check "and nothing is said" test ! -s "$TMP/said"
+fresh $(((1 << 40) + (100 << 20)))
+create --assume-zero --size 1T 2> "$TMP/said"
+check "a map that lacks room is named with its limit" \
+	grep -E "cannot grow beyond 8.4 TiB, even if .* needs 32 MiB more" "$TMP/said"
 fresh 8T
 check "more than a million extents" create --assume-zero --large-writes twice
 check "are larger instead" is 'j["super"]["extent_sectors"]' 16384

@@ -38,22 +38,28 @@ check "not for an older release" gets twice 8G --compat 0.1
 truncate -s 1G "$TMP/log"
 check "not with a log device" gets twice 8G --log-device "$TMP/log"
 check "with a size that leaves room" gets once 8G --size 7G
-check "not if the log would have to shrink" gets twice 8G --size 7600M
-check "unless it is asked for" gets once 8G --size 7600M --large-writes once
-check "then the log shrinks" is 's["ring_sectors"] // 2048' 461
+check "the room comes out of the log" is 's["ring_sectors"] // 2048' 379
+check "not if the log would lose half of its size" gets twice 8G --size 7850M
+check "unless it is asked for" gets once 8G --size 7850M --large-writes once
+check "then the log shrinks" is 's["ring_sectors"] // 2048' 207
+check "the log stays whole if there is room" gets once 8G --large-writes once
+check "and the volume is smaller" is 's["ring_sectors"] // 2048, s["data_sectors"] // 2048' "511 7546"
 check "not with a size that just fits" gets twice 8G --size 8186M
-check "not if the log takes most of the device" gets twice 8G --log-size 8100M
+check "not if the size of the log is given" gets twice 8G --log-size 512M
 gets once 8G
 check "a member on an equal device has room for it, too" \
 	gets once 8G --size "$(field 's["volume_sectors"] * 512')"
 gets twice 8G --large-writes twice
-check "or does without, as the first one" \
-	gets twice 8G --size "$(field 's["volume_sectors"] * 512')"
+check "even if the first one does without" \
+	gets once 8G --size "$(field 's["volume_sectors"] * 512')"
 
+fresh 8G
+"$O/userspace/mkjoiner" "$DEV" 512M 32M auto
+check "a joiner with room writes once" is 'bool(p), s["ring_sectors"] // 2048' "True 383"
 joins 8G auto
-check "a joiner with room writes once" is 'bool(p), s["ring_sectors"] // 2048' "True 16"
+check "not if the log has no room to give" is 'bool(p), s["ring_sectors"] // 2048' "False 16"
 joins 160M auto
-check "one without it writes twice" is 'bool(p), s["ring_sectors"] // 2048' "False 16"
+check "a small one writes twice" is 'bool(p), s["ring_sectors"] // 2048' "False 16"
 joins 160M once
 check "or takes the room from its log" is 'bool(p), s["ring_sectors"] // 2048' "True 5"
 refused "but not too much of it" 1 "too small for --large-writes once.* 1 MiB larger" joins 158M once
@@ -77,7 +83,10 @@ refused "a log whose size is given does not shrink" 1 "too small for --large-wri
 # ---- the layout ----
 
 gets once 1T
-check "the map has room for 16 times the volume" \
+check "by default the map has what the log can spare" \
+	is 's["ring_sectors"] // 2048, (s["spare_start"] - s["places_start"]) // 2048' "257 63"
+gets once 1T --large-writes once
+check "else the map has room for 16 times the volume" \
 	is 's["places_blocks"] * 1016 * s["unit_sectors"] >= 16 * s["data_sectors"]' True
 check "and takes 129 MiB for a TiB" is '(s["spare_start"] - s["places_start"]) // 2048' 129
 check "128 slots are before the version map" is '(s["vmap_start"] - s["spare_start"]) / 2048' 128.0

@@ -48,6 +48,8 @@ bad "a size that is no multiple of 4 KiB" "multiples of 4 KiB" \
 	create vol0 "$DEV" --no-up --addr $GOOD --size 10000001
 bad "a log that is too small" "4 MiB or more" create vol0 "$DEV" --no-up --addr $GOOD --log-size 1M
 bad "a log of odd size" "whole MiB" create vol0 "$DEV" --no-up --addr $GOOD --log-size 5000K
+bad "a log in powers of 1000" "between 15M and 16M.* MB and GB in powers of 1000" \
+	create vol0 "$DEV" --no-up --addr $GOOD --log-size 16MB
 for block in 0 1024 8192 x; do
 	bad "block size $block" "512 or 4096" create vol0 "$DEV" --no-up --addr $GOOD --block-size $block
 done

@@ -164,6 +164,7 @@ static int create_format(struct device *dev, const struct args *a, struct raftbl
 
 	if (ret)
 		return ret;
+	layout_tell_limit(dev, s);
 	make_first(dev, s, &config);
 	ret = confirm_loss(dev, a);
 	if (!ret)

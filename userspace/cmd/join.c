@@ -215,6 +215,8 @@ static int join_device(const struct target *t, const struct args *a, struct join
 			   "--vg VG instead of a device", s->name);
 	if (!ret)
 		ret = check_place(&config, join, s);
+	if (!ret)
+		layout_tell_limit(dev, s);
 	if (!ret && a->opt[OPT_DRY_RUN])
 		adopt_show(dev, ad, s, true);
 	if (ret || a->opt[OPT_DRY_RUN])

@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: GPL-2.0
+#include <stdio.h>
 #include <string.h>
 
 #include "../../kernel/core/format/places.h"
@@ -14,7 +15,9 @@
 #define RING_WITNESS_MAX	(1024 * MIB)	/* each start reads all of it */
 #define RING_SHARD_MIN	(64 * MIB)	/* unless the whole volume would get less */
 #define RING_ADOPT_MAX	(256 * MIB)	/* as much data has to move, while nobody can use it */
-#define RING_ADOPT_MIN	(64 * MIB)	/* unless the volume is small */
+#define RING_GOOD	(64 * MIB)	/* a log gives no room to other areas below this */
+#define RING_ONCE_MIN	(RING_DEFAULT_MAX / 2 + MIB)	/* nor to slots that nobody has asked for */
+#define TAIL_BYTES	(RAFTBLK_TAIL_SECTORS * 512ULL)
 #define EXTENT_DEFAULT	(4 * MIB)
 #define EXTENTS_DEFAULT_MAX	(1U << 20)
 #define GROW_FACTOR	16	/* how many times its size a volume can grow, at least */
@@ -61,35 +64,46 @@ static u64 map_bytes(u64 volume, u32 extent, u32 times)
 	return round_up(raftblk_vmap_nr_blocks(&s) * 2 * RAFTBLK_META_BYTES, MIB);
 }
 
-/*
- * The map cannot be moved, so it gets room for a volume that grows.  The history uses the same
- * room, and gets some more.
- */
-static u64 full_map_bytes(u64 volume, u32 extent)
+/* The history shares the room of the version map, and adds this much to it. */
+static u64 history_bytes(u64 volume)
 {
-	return map_bytes(volume, extent, GROW_FACTOR) +
-	       round_down(min(volume / HISTORY_SHARE, HISTORY_MAX), MIB);
+	return round_down(min(volume / HISTORY_SHARE, HISTORY_MAX), MIB);
 }
 
-/* The place map cannot be moved either.  Return the first sector after the spare slots. */
-static u64 lay_out_slots(struct raftblk_super *s, u64 start, u64 volume)
+/* Return the first sector after the spare slots.  @reach: the bytes that the place map covers */
+static u64 lay_out_slots(struct raftblk_super *s, u64 start, u64 reach)
 {
-	return raftblk_places_lay_out(s, start, volume / 512 * GROW_FACTOR, RAFTBLK_UNIT_SECTORS,
+	return raftblk_places_lay_out(s, start, reach / 512, RAFTBLK_UNIT_SECTORS,
 				      RAFTBLK_SPARE_SLOTS);
 }
 
 /* Size of the place map and the spare slots, in whole MiB. */
-static u64 slots_bytes(u64 volume)
+static u64 slots_bytes(u64 reach)
 {
 	struct raftblk_super s = { 0 };
 
-	return lay_out_slots(&s, 0, volume) * 512;
+	return lay_out_slots(&s, 0, reach) * 512;
+}
+
+/* The reverse of slots_bytes() */
+static u64 slots_reach(u64 bytes)
+{
+	u64 unit = RAFTBLK_UNIT_SECTORS * 512ULL;
+
+	return (bytes - RAFTBLK_SPARE_SLOTS * unit) / (2 * RAFTBLK_META_BYTES) *
+	       RAFTBLK_PLACES_UNITS * unit;
+}
+
+/* What is left of @have after @take, or 0 */
+static u64 less(u64 have, u64 take)
+{
+	return have - min(have, take);
 }
 
 u64 layout_bytes(const struct layout_request *req)
 {
-	return HEAD_BYTES + req->ring + req->volume + RAFTBLK_TAIL_SECTORS * 512 +
-	       full_map_bytes(req->volume, req->extent ?: default_extent(req->volume));
+	return HEAD_BYTES + req->ring + req->volume + TAIL_BYTES + history_bytes(req->volume) +
+	       map_bytes(req->volume, req->extent ?: default_extent(req->volume), GROW_FACTOR);
 }
 
 u64 layout_shard_ring(u64 volume, u32 shards)
@@ -136,14 +150,42 @@ int format_check_least(const struct device *dev, bool witness)
 /**
  * struct layout - sizes of the areas in bytes; 0: not decided yet
  * @slots: place map and spare slots; 0 for a member that writes twice
+ * @map: version map and history.  Neither map can be moved, so both get room for growth
+ * @on_top: slots and history get room of their own, not that of the log; see share_ring()
  */
 struct layout {
+	bool on_top;
 	u64 ring;
 	u64 slots;
 	u64 map;
 	u64 volume;
 	u32 extent;
 };
+
+static bool ring_is_given(const struct layout_request *req)
+{
+	return req->ring && !req->ring_is_hint;
+}
+
+static u64 smallest_ring(const struct layout_request *req)
+{
+	return ring_is_given(req) ? req->ring :
+	       round_up(max(req->ring_least, FORMAT_RING_MIN), MIB);
+}
+
+int layout_check_ring(u64 bytes)
+{
+	unsigned long long mib = bytes / MIB;
+
+	if (bytes < FORMAT_RING_MIN)
+		return fail(EXIT_USAGE, "the log must have 4 MiB or more, not %llu bytes; give a size "
+			    "with its unit, such as 64M", (unsigned long long)bytes);
+	if (bytes % MIB)
+		return fail(EXIT_USAGE, "the log must have whole MiB, but this size is between %lluM "
+			    "and %lluM; give one of these. M and G count in powers of 1024, MB and GB "
+			    "in powers of 1000", mib, mib + 1);
+	return EXIT_OK;
+}
 
 static int check_request(const struct device *dev, const struct layout_request *req)
 {
@@ -156,10 +198,15 @@ static int check_request(const struct device *dev, const struct layout_request *
 			    "the blocks of the volume, which have %u bytes. Use another device%s",
 			    dev->path, dev->logical, req->block_size,
 			    req->ring_is_hint || dev->logical > 4096 ? "" : ", or --block-size 4096");
-	if (req->ring && !req->ring_is_hint && (req->ring < FORMAT_RING_MIN || req->ring % MIB))
-		return fail(EXIT_USAGE, "the log must have 4 MiB or more, in whole MiB");
-	if (req->volume && (req->volume < FORMAT_DATA_MIN || req->volume % 4096))
-		return fail(EXIT_USAGE, "the volume must have 4 MiB or more, in multiples of 4 KiB");
+	if (ring_is_given(req) && layout_check_ring(req->ring))
+		return EXIT_USAGE;
+	if (req->volume && req->volume < FORMAT_DATA_MIN)
+		return fail(EXIT_USAGE, "the volume must have 4 MiB or more, not %llu bytes; give a size "
+			    "with its unit, such as 10G", (unsigned long long)req->volume);
+	if (req->volume % 4096)
+		return fail(EXIT_USAGE, "the volume must have whole multiples of 4 KiB, but %llu bytes "
+			    "are none; give %llu", (unsigned long long)req->volume,
+			    (unsigned long long)round_up(req->volume, 4096));
 	return EXIT_OK;
 }
 
@@ -182,7 +229,7 @@ static int check_extent(const struct layout *l)
 /* If the size is given, another member has room for it on a device that may be just as large. */
 static u64 tail_bytes(const struct layout_request *req)
 {
-	return req->volume ? 0 : RAFTBLK_TAIL_SECTORS * 512;
+	return req->volume ? 0 : TAIL_BYTES;
 }
 
 static int refuse_slots(const struct device *dev, u64 slots, u64 need)
@@ -194,14 +241,26 @@ static int refuse_slots(const struct device *dev, u64 slots, u64 need)
 		    format_size(slots, room), format_size(round_up(need - dev->bytes, MIB), more));
 }
 
+/*
+ * Do slots and history get a part of the log's room?  Not if the user has chosen its size.  A
+ * joiner has only the size of the leader's log, which may have given up such a part already.  So it
+ * takes each size that share_ring() can leave for the default, or each join would shrink the log.
+ */
+static bool ring_is_shared(const struct device *dev, const struct layout_request *req,
+			   const struct layout *l)
+{
+	if (l->on_top || dev->log || ring_is_given(req) || req->ring > RING_DEFAULT_MAX)
+		return false;
+	return !req->ring || (dev->bytes >= ONCE_DEVICE_MIN && req->ring >= RING_ONCE_MIN) ||
+	       req->ring + history_bytes(dev->bytes) >= default_ring(dev->bytes - HEAD_BYTES);
+}
+
 static int choose_ring(const struct device *dev, const struct layout_request *req,
 		       struct layout *l)
 {
 	const struct device *log = device_log(dev);
 	u64 data = req->volume ? req->volume : FORMAT_DATA_MIN;
-	u64 smallest = req->ring && !req->ring_is_hint ? req->ring :
-		       round_up(max(req->ring_least, FORMAT_RING_MIN), MIB);
-	u64 rest, others;
+	u64 smallest = smallest_ring(req), rest, others;
 
 	/* A size of more than 1 PiB could overflow the sum. */
 	if (data > max(dev->bytes, 1ULL << 50))
@@ -218,11 +277,46 @@ static int choose_ring(const struct device *dev, const struct layout_request *re
 	others += l->slots;
 	if (log->bytes < others + smallest)
 		return refuse_slots(dev, l->slots, others + smallest);
-	l->ring = req->ring ? req->ring : default_ring(dev->bytes - HEAD_BYTES);
+	l->ring = req->ring;
+	if (ring_is_shared(dev, req, l) || !l->ring)
+		l->ring = max(l->ring, default_ring(dev->bytes - HEAD_BYTES));
 	/* A requested volume size takes precedence over the log. */
 	l->ring = round_down(min(l->ring, log->bytes - others), MIB);
 	l->ring = max(l->ring, smallest);
 	return EXIT_OK;
+}
+
+/* How much the log can give to other areas, if it is to keep @keep. */
+static u64 ring_spare(const struct layout_request *req, const struct layout *l, u64 keep)
+{
+	return less(l->ring, max(keep, smallest_ring(req)));
+}
+
+/*
+ * The size of the volume is given, and leaves @room for log and map.  If that is too little, the
+ * log shrinks first, because the map limits for good how far the volume can grow.  A joiner's
+ * volume may have grown, so its log makes room only for as many extents as a new one has.
+ */
+static void fit_map(const struct device *dev, const struct layout_request *req, struct layout *l,
+		    u64 room)
+{
+	u64 need = l->map, cut = 0;
+
+	if (req->ring_is_hint)
+		need = min(need, map_bytes((u64)EXTENTS_DEFAULT_MAX * l->extent, l->extent,
+					   GROW_FACTOR) + (l->on_top ? HISTORY_MAX : 0));
+	if (!dev->log) {
+		cut = min(less(l->ring + need + TAIL_BYTES, room), ring_spare(req, l, RING_GOOD));
+		l->ring -= cut;
+		room -= l->ring;
+	}
+	/*
+	 * Growth leaves the tail free, so a joiner that used it would fall behind members on equal
+	 * devices.  The first member uses it if the log has nothing to give.
+	 */
+	if (req->ring_is_hint || cut)
+		room = max(less(room, TAIL_BYTES), map_bytes(l->volume, l->extent, 1));
+	l->map = min(l->map, room);
 }
 
 /*
@@ -232,16 +326,39 @@ static int choose_ring(const struct device *dev, const struct layout_request *re
 static void choose_volume(const struct device *dev, const struct layout_request *req,
 			  struct layout *l)
 {
-	u64 room = dev->bytes - HEAD_BYTES - tail_bytes(req) - (dev->log ? 0 : l->ring) - l->slots;
+	u64 room = dev->bytes - HEAD_BYTES - tail_bytes(req) - l->slots;
 
-	l->volume = req->volume ? req->volume : round_down(room, MIB);
+	l->volume = req->volume ?: round_down(room - (dev->log ? 0 : l->ring), MIB);
 	l->extent = req->extent ? req->extent : default_extent(l->volume);
-	l->map = full_map_bytes(l->volume, l->extent);
-	/* A volume that has grown must fit on a device that is as large as the others'. */
+	l->map = map_bytes(l->volume, l->extent, GROW_FACTOR) +
+		 (l->on_top ? history_bytes(l->volume) : 0);
 	if (req->volume)
-		l->map = min(l->map, round_down(room - l->volume, MIB));
+		fit_map(dev, req, l, round_down(room - l->volume, MIB));
 	else
 		l->volume -= l->map;
+}
+
+/*
+ * Scripts rely on how much of a device the volume gets, and on how far it can grow there.  So what
+ * comes unasked takes its room from the log, and the data area does not move.  If room is short, a
+ * place map for the present volume comes first, then the history, then a place map for growth.
+ */
+static void share_ring(const struct device *dev, const struct layout_request *req, struct layout *l)
+{
+	u64 history = history_bytes(l->volume + (req->volume ? 0 : l->map));
+	u64 spare = ring_spare(req, l, RING_ONCE_MIN);
+
+	if (req->large == LARGE_ONCE_IF_ROOM && dev->bytes >= ONCE_DEVICE_MIN &&
+	    spare >= slots_bytes(FORMAT_DATA_MIN) + history)
+		l->slots = min(max(spare - history, min(slots_bytes(l->volume), spare)),
+			       slots_bytes(l->volume * GROW_FACTOR));
+	else
+		spare = ring_spare(req, l, RING_GOOD);
+	history = min(history, spare - l->slots);
+	l->map += history;
+	l->ring -= l->slots + history;
+	if (req->ring)
+		l->ring = min(l->ring, max(round_down(req->ring, MIB), smallest_ring(req)));
 }
 
 /*
@@ -279,16 +396,6 @@ static int choose_areas(const struct device *dev, const struct layout_request *r
 	return ret;
 }
 
-/* @l: the layout without slots.  They come out of what it leaves, or of a volume of open size. */
-static bool slots_come_cheap(const struct device *dev, const struct layout_request *req,
-			     const struct layout *l)
-{
-	u64 left = dev->bytes - HEAD_BYTES - l->ring - l->map - req->volume;
-	u64 keep = req->volume ? RAFTBLK_TAIL_SECTORS * 512 : dev->bytes / 2;
-
-	return dev->bytes >= ONCE_DEVICE_MIN && left >= slots_bytes(l->volume) + keep;
-}
-
 static int choose_layout(const struct device *dev, const struct layout_request *req,
 			 struct layout *l)
 {
@@ -299,13 +406,14 @@ static int choose_layout(const struct device *dev, const struct layout_request *
 	if (req->witness)
 		return choose_witness(dev, req, l);
 	ret = choose_areas(dev, req, l);
-	if (!ret && (req->large == LARGE_ONCE ||
-		     (req->large == LARGE_ONCE_IF_ROOM && slots_come_cheap(dev, req, l)))) {
-		l->slots = slots_bytes(l->volume);
+	if (!ret && req->large == LARGE_ONCE) {
+		l->slots = slots_bytes(l->volume * GROW_FACTOR);
 		ret = choose_areas(dev, req, l);
 	}
 	if (ret)
 		return ret;
+	if (ring_is_shared(dev, req, l))
+		share_ring(dev, req, l);
 	/* A volume that has grown may have more extents than a new one, and needs members, too. */
 	return req->ring_is_hint ? EXIT_OK : check_extent(l);
 }
@@ -320,7 +428,9 @@ void name_log(const struct device *log, struct raftblk_super *s)
 int format_layout(const struct device *dev, const struct layout_request *req,
 		  struct raftblk_super *s)
 {
-	struct layout l = { 0 };
+	struct layout l = {
+		.on_top = req->large == LARGE_ONCE || s->shards || s->incompat & RAFTBLK_ADOPTED,
+	};
 	int ret = choose_layout(dev, req, &l);
 	u64 after;
 
@@ -336,7 +446,7 @@ int format_layout(const struct device *dev, const struct layout_request *req,
 	s->incompat &= ~RAFTBLK_WRITES_ONCE;
 	s->once = (struct raftblk_slot_layout){ 0 };
 	if (l.slots)
-		after = lay_out_slots(s, after, l.volume);
+		after = lay_out_slots(s, after, min(slots_reach(l.slots), GROW_FACTOR * l.volume));
 	s->vmap_start = req->witness ? 0 : after;
 	s->data_start = after + l.map / 512;
 	s->data_sectors = req->witness ? 0 : l.volume / 512;
@@ -351,6 +461,20 @@ int format_layout(const struct device *dev, const struct layout_request *req,
 	return EXIT_OK;
 }
 
+void layout_tell_limit(const struct device *dev, const struct raftblk_super *s)
+{
+	u64 volume = s->data_sectors * 512, map = raftblk_vmap_room(s) * 512;
+	u64 want = map_bytes(volume, s->extent_sectors * 512, GROW_FACTOR);
+	char limit[16], more[16];
+
+	if (!volume || map >= want)
+		return;
+	fprintf(stderr, "%s has little room beside the volume. While it is a member, the volume cannot "
+		"grow beyond %s, even if the device is enlarged. To grow %u times, the version map needs "
+		"%s more.\n", dev->path, format_size(raftblk_vmap_reach(s) * 512, limit), GROW_FACTOR,
+		format_size(want - map, more));
+}
+
 u64 layout_fit_behind(const struct device *dev, struct layout_request *req)
 {
 	struct layout_request bare = *req;
@@ -359,10 +483,10 @@ u64 layout_fit_behind(const struct device *dev, struct layout_request *req)
 	bare.ring = 0;
 	need = layout_bytes(&bare);
 	if (dev->log)
-		return need - min(need, dev->bytes);
+		return less(need, dev->bytes);
 	least = round_up(req->ring_least, MIB);
 	usual = max(min(req->ring ?: default_ring(req->volume), RING_ADOPT_MAX), least);
-	least = max(min(usual, RING_ADOPT_MIN), least);
+	least = max(min(usual, RING_GOOD), least);
 	if (req->ring && !req->ring_is_hint)
 		least = usual = req->ring;
 	req->ring = usual;

@@ -19,7 +19,7 @@
 enum large_writes {
 	LARGE_TWICE,
 	LARGE_ONCE,		/* the log shrinks if need be, unless its size was given */
-	LARGE_ONCE_IF_ROOM,	/* if the device is large, and no other area has to shrink */
+	LARGE_ONCE_IF_ROOM,	/* if the device is large, and the log can spare the room */
 };
 
 /**
@@ -58,6 +58,12 @@ struct layout_request {
  */
 int format_layout(const struct device *dev, const struct layout_request *req,
 		  struct raftblk_super *s);
+
+/* Can a log have this size, which the user has given?  Return EXIT_OK or an exit code. */
+int layout_check_ring(u64 bytes);
+
+/* Warn if the version map of the new member @s lacks the usual room for growth. */
+void layout_tell_limit(const struct device *dev, const struct raftblk_super *s);
 
 /*
  * The device has @req->volume bytes of data, and the rest of a member has to fit behind them.

@@ -194,9 +194,7 @@ static int choose_sizes(struct form *f, const struct layout_request *req)
 	if (!raftblk_shard_sectors_ok(root->shards, root->shard_sectors) ||
 	    f->shard.ring > 1ULL << 56)
 		return fail(EXIT_USAGE, "no volume or log can be that large; give a smaller size");
-	if (f->shard.ring < FORMAT_RING_MIN || f->shard.ring % MIB)
-		return fail(EXIT_USAGE, "the log must have 4 MiB or more, in whole MiB");
-	return EXIT_OK;
+	return layout_check_ring(f->shard.ring);
 }
 
 static int check_room(struct form *f)

@@ -70,6 +70,7 @@ int main(int argc, char **argv)
 		return 2;
 	test_raid(argv[1]);
 	test_grown();
+	test_layout();
 	test_token();
 	test_address();
 	test_size();

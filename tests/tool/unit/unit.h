@@ -12,6 +12,9 @@ void check(bool good, const char *what);
 void test_raid(const char *path);
 void test_grown(void);
 
+/* layout.c */
+void test_layout(void);
+
 /* lib.c */
 void test_token(void);
 void test_address(void);
