@@ -73,6 +73,17 @@ refused "but the tests notice a field that it does not name" 1 'new is not in th
 	"$TOP/tests/tool/check-json" "$TOP/userspace/dist/status.schema.json" \
 	<(echo '{"volumes": [], "new": 1}')
 check "the schema is JSON" python3 -m json.tool "$TOP/userspace/dist/status.schema.json" /dev/null
+references()
+{
+	python3 - "$TOP/userspace/dist/status.schema.json" <<'PY'
+import json, re, sys
+text = open(sys.argv[1]).read()
+used = set(re.findall(r'"\$ref": "(.*)"', text))
+odd = used ^ {f"#/$defs/{name}" for name in json.loads(text)["$defs"]}
+sys.exit(f"not defined, or not used: {odd}" if odd else 0)
+PY
+}
+check "every reference leads to a definition, and each of these is used" references
 documented()
 {
 	python3 - "$TOP" <<'PY'
