@@ -45,6 +45,9 @@ void status_describe(struct json_object *vol)
 
 	snprintf(device, sizeof(device), "/dev/raftblk%" PRIu64, j_u64(vol, "minor"));
 	j_set_str(vol, "device", device);
+	/* The schema promises it, but the module of release 0.1 does not send it. */
+	if (!j_get(vol, "writes_once"))
+		json_object_object_add(vol, "writes_once", json_object_new_boolean(false));
 	status_members(vol);
 	status_describe_shards(vol);
 }
