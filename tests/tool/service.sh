@@ -467,6 +467,10 @@ printf '%s\n' '/dev/raftblk99 none swap pri=5 0 0' '/dev/vdz none swap sw 0 0' >
 check "udev switches swap on" wants dev-raftblk99.swap
 check "the boot does not" test "$("$RAFTBLK" probe --fstab /etc/fstab)" = "/dev/raftblk99 none swap pri=5,noauto 0 0"
 check "a line with tabs, after one that is wrong" boots $'nonsense\n\t/dev/raftblk/vol0\t/srv\text4\tdefaults\t0\t0\r'
+check "a comment in the place of the numbers" boots "/dev/raftblk/vol0 /srv ext4 defaults # the archive"
+check "an overlay on a volume" boots "/dev/raftblk/vol0 /data ext4 defaults 0 0
+overlay /srv overlay lowerdir=/usr,upperdir=/data/upper,workdir=/data/work 0 0"
+check "it is mounted after the volume" grep -q '^RequiresMountsFor=.*/data/upper' "$TMP/early/srv.mount"
 check "a mount point that only begins like that of a volume" ignores "/dev/raftblk/vol0 /data ext4 _netdev 0 0
 /database /srv none bind 0 0"
 check "a line for another filesystem" ignores "LABEL=dat /srv ext4 defaults 0 0"

@@ -1,12 +1,11 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
- * The lines for volumes in /etc/fstab.  They are compared by what they mean to systemd, so they are
- * read with libmount.  One function tells the generator and udev which lines need a volume.
+ * The lines for volumes in /etc/fstab.  They are compared by what they mean to systemd.  One
+ * function tells the generator and udev which lines need a volume.
  */
 #include <argz.h>
 #include <blkid/blkid.h>
 #include <glob.h>
-#include <libmount/libmount.h>
 #include <limits.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -19,13 +18,14 @@
 #include "../lib/systemd.h"
 #include "../lib/text.h"
 #include "fstab.h"
+#include "fstab_file.h"
 
 /* On the root filesystem, because raftblk-generator runs before others are mounted. */
 #define TAGS	"/etc/raftblk"
 
 /*
- * How a line can name a filesystem by what udev has found on the device.  Only the links are
- * compared.  The generator of release 0.1 needs the other forms, and a machine may go back to it.
+ * How a line can name a filesystem by what udev has found on the device.  The links would be
+ * enough, but the generator of release 0.1 needs the other forms, and a machine may go back to it.
  */
 static const struct {
 	const char *format;
@@ -117,15 +117,17 @@ void fstab_forget(const char *name)
 /* ---- which lines need a volume ---- */
 
 /* Write the first field of a line to @out.  UUID= and LABEL= become the links that udev makes. */
-static char *source_path(struct libmnt_fs *fs, char out[PATH_MAX])
+static char *source_path(const struct mntent *line, char out[PATH_MAX])
 {
-	const char *source = mnt_fs_get_source(fs), *type, *value;
-	char encoded[1024];
+	char encoded[1024], *type = NULL, *value = NULL;
 
-	snprintf(out, PATH_MAX, "%s", source ? source : "");
-	if (!mnt_fs_get_tag(fs, &type, &value) && (!strcmp(type, "UUID") || !strcmp(type, "LABEL")) &&
+	snprintf(out, PATH_MAX, "%s", line->mnt_fsname);
+	if (!blkid_parse_tag_string(line->mnt_fsname, &type, &value) &&
+	    (!strcmp(type, "UUID") || !strcmp(type, "LABEL")) &&
 	    !blkid_encode_string(value, encoded, sizeof(encoded)))
 		snprintf(out, PATH_MAX, "/dev/disk/by-%s/%s", *type == 'U' ? "uuid" : "label", encoded);
+	free(type);
+	free(value);
 	return out;
 }
 
@@ -193,86 +195,133 @@ static bool is_below(const struct late *late, const char *path)
 	return false;
 }
 
-static const char *target_of(struct libmnt_fs *fs)
+static bool is_on_volume(const struct late *late, const char *what)
 {
-	return mnt_fs_get_target(fs) ? mnt_fs_get_target(fs) : "";
-}
-
-static bool has_option(struct libmnt_fs *fs, const char *name)
-{
-	return !mnt_fs_get_option(fs, name, NULL, NULL);
-}
-
-/* Does the line use a volume, or something from or below the mount point of one? */
-static bool needs_volume(const struct late *late, struct libmnt_fs *fs)
-{
-	char what[PATH_MAX];
-
-	if (!mnt_fs_is_swaparea(fs) && target_of(fs)[0] != '/')
-		return false;
-	source_path(fs, what);
 	return (late->device ? is_this_volume(what, late->device) : is_any_volume(what)) ||
-	       is_below(late, what) || is_below(late, target_of(fs));
+	       is_below(late, what);
+}
+
+static bool is_swap(const struct mntent *line)
+{
+	return !strcmp(line->mnt_type, "swap");
+}
+
+/*
+ * Options that name folders or devices which the mount needs.  Others may only look like that, as
+ * subvol=/data does.
+ */
+static const char *const naming[] = {
+	"lowerdir=", "lowerdir+=", "datadir+=", "upperdir=", "workdir=",
+	"device=", "journal_path=", "logdev=", "rtdev=",
+	"x-systemd.requires=", "x-systemd.requires-mounts-for=",
+};
+
+static bool names_paths(const char *option)
+{
+	for (size_t i = 0; i < ARRAY_SIZE(naming); i++)
+		if (!strncmp(option, naming[i], strlen(naming[i])))
+			return true;
+	return false;
+}
+
+/*
+ * Do the options name something on a volume?  @order, which has PATH_MAX bytes, receives more
+ * options that make the mount wait for it, where they are not systemd's own.
+ */
+static bool options_need(const struct late *late, const struct mntent *line, char *order)
+{
+	char options[PATH_MAX], *rest = options, *option, *path;
+	bool needs = false;
+
+	order[0] = 0;
+	snprintf(options, sizeof(options), "%s", line->mnt_opts);
+	while ((option = strsep(&rest, ","))) {
+		char *paths = names_paths(option) ? strchr(option, '=') + 1 : NULL;
+
+		while ((path = strsep(&paths, ":\""))) {
+			if (!is_on_volume(late, path))
+				continue;
+			needs = true;
+			if (strncmp(option, "x-systemd.", 10))
+				text_add(order, PATH_MAX, ",x-systemd.requires%s=%s",
+					 is_below(late, path) ? "-mounts-for" : "", path);
+		}
+	}
+	return needs;
+}
+
+/*
+ * Does the line use a volume, or something from or below the mount point of one?  The source also
+ * counts as it is written, because release 0.1 has stored a label such as /data only in that form.
+ */
+static bool needs_volume(const struct late *late, const struct mntent *line)
+{
+	char text[PATH_MAX];
+
+	if (!is_swap(line) && line->mnt_dir[0] != '/')
+		return false;
+	return is_on_volume(late, source_path(line, text)) || is_on_volume(late, line->mnt_fsname) ||
+	       is_below(late, line->mnt_dir) || options_need(late, line, text);
 }
 
 /* Return true if a mount point was added.  A line may stand above the one that it needs. */
-static bool late_grow(struct late *late, struct libmnt_table *table, struct libmnt_iter *iter)
+static bool late_grow(struct late *late, const struct fstab *table)
 {
-	struct libmnt_fs *fs;
 	char dir[PATH_MAX];
 	bool grown = false;
 
-	while (!mnt_table_next_fs(table, iter, &fs))
-		if (!mnt_fs_is_swaparea(fs) && needs_volume(late, fs) &&
-		    !is_below(late, target_of(fs)) && *resolve(target_of(fs), dir))
+	for (const struct fstab_line *l = table->line; l < table->line + table->nr; l++)
+		if (!is_swap(&l->meant) && needs_volume(late, &l->meant) &&
+		    !is_below(late, l->meant.mnt_dir) && *resolve(l->meant.mnt_dir, dir))
 			grown |= !argz_add(&late->dirs, &late->size, dir);
-	mnt_reset_iter(iter, MNT_ITER_FORWARD);
 	return grown;
-}
-
-/* libmount leaves out a line that is wrong, and systemd reports it. */
-static struct libmnt_table *read_table(const char *fstab)
-{
-	struct libmnt_table *table = mnt_new_table();
-
-	if (table && !mnt_table_parse_fstab(table, fstab))
-		return table;
-	mnt_unref_table(table);
-	return NULL;
 }
 
 /* Call a function for each line that needs @device, or any volume.  Return false and errno. */
 static bool each_late(const char *fstab, const char *device,
-		      void (*call)(struct libmnt_fs *fs, void *data), void *data)
+		      void (*call)(const struct late *late, const struct fstab_line *l, void *data),
+		      void *data)
 {
-	struct libmnt_iter *iter = mnt_new_iter(MNT_ITER_FORWARD);
-	struct libmnt_table *table = iter ? read_table(fstab) : NULL;
 	struct late late = { .device = device };
-	struct libmnt_fs *fs;
+	struct fstab table;
 
-	while (table && late_grow(&late, table, iter))
+	if (!fstab_read(&table, fstab))
+		return false;
+	while (late_grow(&late, &table))
 		;
-	while (table && !mnt_table_next_fs(table, iter, &fs))
-		if (needs_volume(&late, fs))
-			call(fs, data);
+	for (const struct fstab_line *l = table.line; l < table.line + table.nr; l++)
+		if (needs_volume(&late, &l->meant))
+			call(&late, l, data);
 	free(late.dirs);
-	mnt_free_iter(iter);
-	mnt_unref_table(table);
-	return table;
+	fstab_free(&table);
+	return true;
 }
 
 /* ---- for udev ---- */
 
-static void print_unit(struct libmnt_fs *fs, void *count)
+static void print_unit(const char *path, const char *kind, unsigned int *count)
 {
-	char path[PATH_MAX], unit[PATH_MAX];
-	bool swap = mnt_fs_is_swaparea(fs);
+	char unit[PATH_MAX];
 
-	if (has_option(fs, "noauto") || has_option(fs, "x-systemd.automount"))
+	printf("%s%s.%s", (*count)++ ? " " : "SYSTEMD_WANTS=", systemd_escape(path, unit, sizeof(unit)),
+	       kind);
+}
+
+static void print_units(const struct late *late, const struct fstab_line *l, void *count)
+{
+	char path[PATH_MAX];
+
+	(void)late;
+	if (hasmntopt(&l->meant, "noauto") || hasmntopt(&l->meant, "x-systemd.automount"))
 		return;
-	systemd_escape(swap ? source_path(fs, path) : resolve(target_of(fs), path), unit,
-		       sizeof(unit));
-	printf("%s%s.%s", (*(unsigned int *)count)++ ? " " : "SYSTEMD_WANTS=", unit, swap ? "swap" : "mount");
+	if (is_swap(&l->meant)) {
+		print_unit(source_path(&l->meant, path), "swap", count);
+		return;
+	}
+	print_unit(resolve(l->read.mnt_dir, path), "mount", count);
+	/* The name depends on the version of systemd, which passes over a unit that is not there. */
+	if (strcmp(l->read.mnt_dir, l->dir_libmount))
+		print_unit(resolve(l->dir_libmount, path), "mount", count);
 }
 
 void fstab_volume_ready(const char *path)
@@ -282,34 +331,25 @@ void fstab_volume_ready(const char *path)
 	remember_tags(path);
 	/* Only once, so that later events do not undo an umount. */
 	if (!getenv("RAFTBLK_READY"))
-		each_late("/etc/fstab", path, print_unit, &count);
+		each_late("/etc/fstab", path, print_units, &count);
 	if (count)
 		putchar('\n');
 }
 
 /* ---- for the generator ---- */
 
-static void print_field(const char *text, const char *otherwise, const char *after)
-{
-	char *escaped = mnt_mangle(text && text[0] ? text : otherwise);
-
-	printf("%s%s", escaped ? escaped : "", after);
-	free(escaped);
-}
-
 /* systemd switches swap on before the network, whatever its options say.  So leave that to udev. */
-static void print_line(struct libmnt_fs *fs, void *data)
+static void print_line(const struct late *late, const struct fstab_line *l, void *data)
 {
-	const char *option = mnt_fs_is_swaparea(fs) ? "noauto" : "_netdev";
+	const char *option = is_swap(&l->meant) ? "noauto" : "_netdev";
+	char more[PATH_MAX];
 
 	(void)data;
-	if (has_option(fs, option))
-		return;
-	print_field(mnt_fs_get_source(fs), "none", " ");
-	print_field(mnt_fs_get_target(fs), "none", " ");
-	print_field(mnt_fs_get_fstype(fs), "auto", " ");
-	print_field(mnt_fs_get_options(fs), "defaults", ",");
-	printf("%s %d %d\n", option, mnt_fs_get_freq(fs), mnt_fs_get_passno(fs));
+	options_need(late, &l->meant, more);
+	if (!hasmntopt(&l->read, option))
+		text_add(more, sizeof(more), ",%s", option);
+	if (more[0])
+		fstab_print_line(l, more);
 }
 
 int fstab_print_late(const char *fstab)
@@ -319,23 +359,18 @@ int fstab_print_late(const char *fstab)
 
 /* ---- advice ---- */
 
-static int has_source(struct libmnt_fs *fs, void *device)
-{
-	return mnt_fs_streq_srcpath(fs, device);
-}
-
 bool fstab_is_wrong(const char *name, const char *device, char *advice)
 {
-	struct libmnt_iter *iter = mnt_new_iter(MNT_ITER_FORWARD);
-	struct libmnt_table *table = read_table("/etc/fstab");
-	struct libmnt_fs *fs;
+	struct fstab table;
 
 	advice[0] = 0;
-	if (iter && table && !mnt_table_find_next_fs(table, iter, has_source, (void *)device, &fs))
-		snprintf(advice, FSTAB_ADVICE, "/etc/fstab has %s, which is volume '%s' now, and can "
-			 "be another one after the next boot of this machine. Write /dev/raftblk/NAME "
-			 "of the volume that you mean.", device, name);
-	mnt_free_iter(iter);
-	mnt_unref_table(table);
+	if (!fstab_read(&table, "/etc/fstab"))
+		return false;
+	for (const struct fstab_line *l = table.line; l < table.line + table.nr; l++)
+		if (!strcmp(l->meant.mnt_fsname, device))
+			snprintf(advice, FSTAB_ADVICE, "/etc/fstab has %s, which is volume '%s' now, and can "
+				 "be another one after the next boot of this machine. Write /dev/raftblk/NAME "
+				 "of the volume that you mean.", device, name);
+	fstab_free(&table);
 	return advice[0];
 }
