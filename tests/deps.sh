@@ -11,7 +11,8 @@ tool='git gcc make libc6-dev libmnl-dev libjson-c-dev libblkid-dev libgcrypt20-d
 	libmount-dev libsystemd-dev pkg-config'
 build="$tool linux-headers-amd64"
 # systemd is here for systemd-escape.
-check="$tool patch python3 python3-yaml e2fsprogs util-linux fdisk strace mandoc systemd"
+check="$tool patch python3 python3-yaml e2fsprogs util-linux fdisk strace mandoc systemd
+	xfsprogs btrfs-progs cryptsetup-bin"
 package='build-essential debhelper dh-dkms libmnl-dev libjson-c-dev libblkid-dev libgcrypt20-dev
 	libmount-dev libsystemd-dev pkg-config'
 test='qemu-system-x86 qemu-utils busybox-static nbdkit nbdkit-plugin-dev

@@ -102,6 +102,11 @@ static const char *type_of(const struct content *c)
 	return c->type[0] ? c->type : "data of unknown kind";
 }
 
+static bool size_is_proved(const struct content *c)
+{
+	return c->exact && !c->unclean;
+}
+
 static bool is_logical_volume(const struct device *dev)
 {
 	char path[64], uuid[8];
@@ -168,6 +173,17 @@ static int ask_for_size(const struct device *dev, const struct adoption *ad,
 		    (u64)(round_up(layout_fit_behind(dev, req), MIB) / MIB));
 }
 
+static int refuse_unclean(const struct device *dev, const struct content *c)
+{
+	fail(EXIT_ERROR, "the %s on %s was not unmounted cleanly, so it may be larger than its superblock "
+	     "says; nothing was changed. Run this first:", c->type, dev->path);
+	if (!strcmp(c->type, "xfs"))
+		fprintf(stderr, "      mount %s /mnt && umount /mnt\n", dev->path);
+	else
+		fprintf(stderr, "      e2fsck -f %s\n", dev->path);
+	return EXIT_ERROR;
+}
+
 int adopt_request(const struct device *dev, const struct args *a, const struct adoption *ad,
 		  struct layout_request *req)
 {
@@ -180,10 +196,17 @@ int adopt_request(const struct device *dev, const struct args *a, const struct a
 		req->block_size = dev->logical == 512 ? 512 : 4096;
 	if (!req->volume && !ad->content.exact)
 		return ask_for_size(dev, ad, req);
-	req->volume = req->volume ?: ad->content.bytes;
+	/* A dry run may look at a filesystem that is still mounted. */
+	if (!req->volume && ad->content.unclean && !a->opt[OPT_DRY_RUN])
+		return refuse_unclean(dev, &ad->content);
+	if (ad->content.bytes > dev->bytes)
+		return fail(EXIT_ERROR, "%s has only %" PRIu64 " bytes, but the %s on it has %" PRIu64 "; "
+			    "give the device its former size back", dev->path, dev->bytes,
+			    ad->content.type, ad->content.bytes);
 	if (req->volume > dev->bytes)
-		return fail(EXIT_ERROR, "%s has only %" PRIu64 " bytes, so it cannot have data of %" PRIu64,
-			    dev->path, dev->bytes, req->volume);
+		return fail(EXIT_ERROR, "%s has only %" PRIu64 " bytes, so it cannot have data of %" PRIu64
+			    "; check --size", dev->path, dev->bytes, req->volume);
+	req->volume = req->volume ?: ad->content.bytes;
 	req->volume = round_up(req->volume, 4096ULL);
 	return EXIT_OK;
 }
@@ -217,9 +240,11 @@ int adopt_layout(const struct device *dev, const struct adoption *ad,
 		return layout_keep(dev, req, &ad->old, s);
 	if (ad->content.bytes > req->volume)
 		return fail(EXIT_ERROR, "the %s on %s has %" PRIu64 " bytes (%s), so it is larger than %s, "
-			    "which has %" PRIu64, ad->content.type, dev->path, ad->content.bytes,
+			    "which has %" PRIu64 ". %s", ad->content.type, dev->path, ad->content.bytes,
 			    format_size(ad->content.bytes, size),
-			    req->ring_is_hint ? "the volume" : "--size", req->volume);
+			    req->ring_is_hint ? "the volume" : "--size", req->volume,
+			    req->ring_is_hint ? "If nobody needs it, use --force instead of --adopt" :
+						"Give at least its size");
 	lacks = layout_fit_behind(dev, &fitted);
 	if (lacks)
 		return refuse_full(dev, ad, &fitted, lacks);
@@ -230,10 +255,34 @@ int adopt_layout(const struct device *dev, const struct adoption *ad,
 
 /* ---- telling the user ---- */
 
+/*
+ * Put into @text what the user has to know before the data on a plain device moves.  The room
+ * behind the data is a last guard for what no superblock tells.  But a filesystem that has shrunk
+ * leaves data there too, and so does any earlier use of the disk.
+ */
+static void find_doubts(const struct device *dev, const struct content *c,
+			const struct raftblk_super *s, bool joins, char *text, size_t size)
+{
+	char end[16];
+
+	format_size(s->volume_sectors * 512, end);
+	if (c->part[0])
+		text_add(text, size, "%s What is on other devices stays on this machine. No other machine "
+			 "can use the data, unless those become volumes as well.\n", c->part);
+	if (!joins && !size_is_proved(c))
+		text_add(text, size, "raftblk cannot check that the %s on %s ends after %s%s. If it reaches "
+			 "further, that part will be lost.\n", type_of(c), dev->path, end,
+			 c->unclean ? ", until it is unmounted cleanly" : "");
+	if (!adoption_room_is_blank(dev, s))
+		text_add(text, size, "%s is not blank behind its first %s. What is there will be lost.%s\n",
+			 dev->path, end, !size_is_proved(c) ? "" :
+			 " It may be left over from an earlier use, or be DRBD's metadata.");
+}
+
 void adopt_show(const struct device *dev, const struct adoption *ad, const struct raftblk_super *s,
 		bool joins)
 {
-	char size[16], who[256] = "";
+	char size[16], who[256] = "", doubts[2048] = "";
 	struct stat st;
 
 	if (ad->was_member)
@@ -247,6 +296,9 @@ void adopt_show(const struct device *dev, const struct adoption *ad, const struc
 	if (!ad->was_member)
 		printf("Its first %s would move behind the data, over whatever is there.\n",
 		       format_size(min(s->data_start, s->data_sectors) * 512, size));
+	if (!ad->was_member)
+		find_doubts(dev, &ad->content, s, joins, doubts, sizeof(doubts));
+	fputs(doubts, stdout);
 	if (joins)
 		puts("Each block that differs from the volume would be overwritten.");
 	if (!fstat(dev->fd, &st) && S_ISBLK(st.st_mode))
@@ -259,25 +311,26 @@ void adopt_show(const struct device *dev, const struct adoption *ad, const struc
 int adopt_confirm(const struct device *dev, const struct args *a, const struct adoption *ad,
 		  const struct raftblk_super *s, bool joins)
 {
-	char warning[800] = "", size[16];
+	const struct content *c = &ad->content;
+	char warning[2048] = "";
 	int ret = EXIT_OK;
 
 	if (a->opt[OPT_YES])
 		return EXIT_OK;
 	if (dev->log && a->opt[OPT_FORCE])
 		ret = device_confirm_loss(dev->log, confirm_if_terminal);
-	if (ret || (!joins && ad->content.exact))
+	if (ret)
 		return ret;
-	if (ad->was_member && memcmp(ad->old.uuid, s->uuid, sizeof(s->uuid)))
+	if (!ad->was_member)
+		find_doubts(dev, c, s, joins, warning, sizeof(warning));
+	else if (memcmp(ad->old.uuid, s->uuid, sizeof(s->uuid)))
 		return device_confirm_loss(dev, confirm_name);
 	if (joins)
 		text_add(warning, sizeof(warning), "%s gets the content of volume '%s'. Whatever differs "
 			 "on it now will be lost.", dev->path, s->name);
-	else
-		text_add(warning, sizeof(warning), "raftblk cannot check that the %s on %s ends after %s. If "
-			 "it reaches further, that part will be lost.", type_of(&ad->content), dev->path,
-			 format_size(s->volume_sectors * 512, size));
-	return confirm_name(warning, "device", dev->path);
+	if (joins || c->part[0] || !size_is_proved(c))
+		return confirm_name(text_trim(warning), "device", dev->path);
+	return warning[0] ? confirm_if_terminal(text_trim(warning), "device", dev->path) : EXIT_OK;
 }
 
 void adopt_undo(const char *path, const struct adoption *ad)

@@ -1,8 +1,10 @@
 // SPDX-License-Identifier: GPL-2.0
 #include <errno.h>
 #include <stdlib.h>
+#include <string.h>
 
 #include "../lib/error.h"
+#include "../lib/terminal.h"
 #include "../port/format_user.h"
 #include "adoption.h"
 #include "copy.h"
@@ -29,6 +31,26 @@ int adoption_look(const struct device *dev, struct adoption *ad)
 	return first_refuse(dev);
 }
 
+static bool is_blank(const struct device *dev, u64 start, u64 end)
+{
+	static u8 buf[1 << 20];
+	bool blank = true;
+
+	for (u64 at = start, n; at < end && blank; at += n) {
+		n = min_t(u64, sizeof(buf), end - at);
+		blank = !device_read(dev, at, buf, n) && !buf[0] && !memcmp(buf, buf + 1, n - 1);
+		progress_show("looking behind the data", at + n - start, end - start, true);
+	}
+	progress_end();
+	return blank;
+}
+
+bool adoption_room_is_blank(const struct device *dev, const struct raftblk_super *s)
+{
+	return is_blank(dev, s->data_sectors * 512, (s->data_sectors + s->data_start) * 512) &&
+	       is_blank(dev, dev->bytes - RAFTBLK_TAIL_SECTORS * 512, dev->bytes);
+}
+
 /* udev brings up no member on a device that has another signature. */
 static int check_no_signature(const struct device *dev)
 {
@@ -36,8 +58,8 @@ static int check_no_signature(const struct device *dev)
 
 	if (list_signatures(dev, list, sizeof(list)) <= 0)
 		return EXIT_OK;
-	return fail(EXIT_ERROR, "%s cannot be adopted, because this would still show on it: %s. If that "
-		    "is left over from an earlier use, erase it with wipefs", dev->path, list);
+	return fail(EXIT_ERROR, "%s cannot be adopted, because this would still show on it: %s. Copy the "
+		    "data to a new volume instead", dev->path, list);
 }
 
 /*

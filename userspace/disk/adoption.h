@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: GPL-2.0 */
 /*
  * Making a member of a device, and keeping the data on it.  See
- * Documentation/internals/adoption.md.  All of these return EXIT_OK or an exit code.
+ * Documentation/internals/adoption.md.  Each int is EXIT_OK or an exit code.
  */
 #ifndef RAFTBLK_TOOL_ADOPTION_H
 #define RAFTBLK_TOOL_ADOPTION_H
@@ -24,6 +24,9 @@ struct adoption {
 
 /* Find out what is on the device.  No move may be pending. */
 int adoption_look(const struct device *dev, struct adoption *ad);
+
+/* Is there nothing but zeros in what adoption overwrites behind the data of a plain device? */
+bool adoption_room_is_blank(const struct device *dev, const struct raftblk_super *s);
 
 /*
  * Like format_device().  This may be repeated with another @s.  move_resume() undoes it, except on

@@ -1,140 +1,195 @@
 // SPDX-License-Identifier: GPL-2.0
-/* Debian 12's libblkid does not report sizes, so they are read from the superblocks here. */
 #include <blkid/blkid.h>
 #include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
 
 #include "../lib/error.h"
 #include "content.h"
+#include "piece.h"
 
-#define BTRFS_AT	(64U << 10)
+#define LVM		"LVM2_member"
+#define IS_A_PART	"is only a part of something on several devices"
 
-static u8 start[BTRFS_AT + 4096];
+/*
+ * A kind may call its size exact only if tests/tool/contents.sh or the scenario adopt_sizes has
+ * enlarged it, shrunk it and left it unclean, with its own tools.
+ */
+static const struct {
+	const char *type;
+	void (*read)(struct piece *p);
+	const char *part;
+} kinds[] = {
+	{ "ext2", piece_ext, NULL },
+	{ "ext3", piece_ext, NULL },
+	{ "ext4", piece_ext, NULL },
+	{ "xfs", piece_xfs, NULL },
+	{ "btrfs", piece_btrfs, NULL },
+	{ LVM, piece_lvm, NULL },
+	{ "gpt", piece_gpt, NULL },
+	{ "jbd", NULL, "is the journal of a filesystem on another device" },
+	{ "xfs_external_log", NULL, "is the log of a filesystem on another device" },
+	{ "zfs_member", NULL, "may be on several devices" },
+	{ "bcache", NULL, IS_A_PART },
+};
 
-static u64 little(u32 at, u32 bytes)
+/* A signature.  @partition is 0 for one of the device itself. */
+struct signature {
+	char type[32];
+	bool raid;
+	int partition;
+	struct piece piece;
+};
+
+struct signatures {
+	struct signature *all;
+	u32 nr;
+};
+
+static void signature_read(struct signature *s)
 {
-	u64 value = 0;
-
-	while (bytes--)
-		value = value << 8 | start[at + bytes];
-	return value;
-}
-
-static u64 big(u32 at, u32 bytes)
-{
-	u64 value = 0;
-
-	for (u32 i = 0; i < bytes; i++)
-		value = value << 8 | start[at + i];
-	return value;
-}
-
-static u64 ext_bytes(void)
-{
-	const u32 super = 1024, has_64_bits = 0x80;
-	u64 blocks = little(super + 0x4, 4);
-
-	if (little(super + 0x60, 4) & has_64_bits)
-		blocks |= little(super + 0x150, 4) << 32;
-	return blocks << (10 + (little(super + 0x18, 4) & 15));
-}
-
-/* The label is in one of the first four sectors, and points to the header of the volume. */
-static u64 lvm_bytes(void)
-{
-	for (u32 at = 0; at < 4 * 512; at += 512)
-		if (!memcmp(start + at, "LABELONE", 8))
-			return little(at + little(at + 20, 4) % 512 + 32, 8);
-	return 0;
-}
-
-/* The header is in the second sector, and names the last one, which has its copy. */
-static u64 gpt_bytes(void)
-{
-	for (u32 sector = 512; sector <= 4096; sector *= 8)
-		if (!memcmp(start + sector, "EFI PART", 8))
-			return (little(sector + 32, 8) + 1) * sector;
-	return 0;
-}
-
-/* Return 0 if data of this type does not say. */
-static u64 exact_bytes(const char *type)
-{
-	if (!strcmp(type, "ext2") || !strcmp(type, "ext3") || !strcmp(type, "ext4"))
-		return ext_bytes();
-	if (!strcmp(type, "xfs"))
-		return big(4, 4) * big(8, 8);
-	if (!strcmp(type, "btrfs"))
-		return little(BTRFS_AT + 0xd1, 8);
-	if (!strcmp(type, "LVM2_member"))
-		return lvm_bytes();
-	return strcmp(type, "gpt") ? 0 : gpt_bytes();
-}
-
-static u64 partitions_end(const struct device *dev)
-{
-	blkid_probe pr = blkid_new_probe();
-	blkid_partlist list = NULL;
-	u64 end = 0;
-
-	if (pr && !blkid_probe_set_device(pr, dev->fd, 0, 0))
-		list = blkid_probe_get_partitions(pr);
-	for (int i = 0; list && i < blkid_partlist_numof_partitions(list); i++) {
-		blkid_partition p = blkid_partlist_get_partition(list, i);
-
-		end = max_t(u64, end, blkid_partition_get_start(p) + blkid_partition_get_size(p));
+	for (size_t i = 0; i < ARRAY_SIZE(kinds); i++) {
+		if (strcmp(s->type, kinds[i].type))
+			continue;
+		s->piece.part = kinds[i].part;
+		if (kinds[i].read)
+			kinds[i].read(&s->piece);
 	}
-	blkid_free_probe(pr);
-	return end * 512;
+	if (s->raid)
+		s->piece.part = IS_A_PART;
 }
 
-static bool is_part(const char *type, const char *usage)
-{
-	if (!strcmp(type, "btrfs"))
-		return little(BTRFS_AT + 0x88, 8) != 1;
-	return !strcmp(type, "zfs_member") || !strcmp(type, "bcache") ||
-	       (!strcmp(usage, "raid") && strcmp(type, "LVM2_member"));
-}
-
-/* Add the signature that @pr has found.  DRBD's is behind the data, and is about to be erased. */
-static int content_add(const struct device *dev, blkid_probe pr, struct content *c)
+/* Add the signature that @pr has found.  Return false if that fails. */
+static bool signatures_add(struct signatures *found, blkid_probe pr, const struct signature *where)
 {
 	const char *type, *usage = "";
-	u64 bytes;
+	struct signature *s;
 
 	if (blkid_probe_lookup_value(pr, "TYPE", &type, NULL) &&
 	    blkid_probe_lookup_value(pr, "PTTYPE", &type, NULL))
-		return EXIT_OK;
-	c->below_drbd |= !strcmp(type, "drbd");
-	if (!strcmp(type, "drbd") || !strcmp(type, "PMBR"))
-		return EXIT_OK;
+		return true;
+	s = reallocarray(found->all, found->nr + 1, sizeof(*s));
+	if (!s)
+		return false;
+	found->all = s;
+	s += found->nr++;
+	*s = *where;
+	snprintf(s->type, sizeof(s->type), "%s", type);
 	blkid_probe_lookup_value(pr, "USAGE", &usage, NULL);
-	if (is_part(type, usage))
-		return fail(EXIT_ERROR, "%s is only a part of something on several devices (%s), so it "
-			    "cannot be adopted. For a RAID, name the device of the whole array", dev->path,
-			    type);
-	bytes = exact_bytes(type);
-	c->exact = bytes && (c->exact || !c->type[0]);
-	c->bytes = max(c->bytes, bytes);
-	if (!c->type[0])
-		snprintf(c->type, sizeof(c->type), "%s", type);
+	s->raid = !strcmp(usage, "raid") && strcmp(type, LVM) && strcmp(type, "drbd");
+	signature_read(s);
+	return !s->piece.unreadable;
+}
+
+/* Add all signatures in a range of the device.  Return false if that fails. */
+static bool signatures_probe(struct signatures *found, const struct device *dev, int partition,
+			     u64 start, u64 bytes)
+{
+	const struct signature where = { .partition = partition,
+					 .piece = { .dev = dev, .start = start } };
+	blkid_probe pr = blkid_new_probe();
+	int end = -1;
+
+	if (pr && !blkid_probe_set_device(pr, dev->fd, start, bytes)) {
+		blkid_probe_set_superblocks_flags(pr, BLKID_SUBLKS_TYPE | BLKID_SUBLKS_USAGE);
+		blkid_probe_enable_partitions(pr, !partition);
+		while (!(end = blkid_do_probe(pr)) && signatures_add(found, pr, &where))
+			;
+	}
+	blkid_free_probe(pr);
+	return end > 0;
+}
+
+/* The same for all partitions.  Raise @end to the end of the last one. */
+static bool signatures_probe_partitions(struct signatures *found, const struct device *dev,
+					u64 *end)
+{
+	blkid_probe pr = blkid_new_probe();
+	bool ok = pr && !blkid_probe_set_device(pr, dev->fd, 0, 0);
+	blkid_partlist list = ok ? blkid_probe_get_partitions(pr) : NULL;
+
+	for (int i = 0; ok && list && i < blkid_partlist_numof_partitions(list); i++) {
+		blkid_partition p = blkid_partlist_get_partition(list, i);
+		u64 start = blkid_partition_get_start(p) * 512ULL;
+		u64 bytes = blkid_partition_get_size(p) * 512ULL;
+
+		*end = max(*end, start + bytes);
+		if (!start || !bytes || start + bytes > dev->bytes)
+			continue;
+		ok = blkid_partition_is_extended(p) ||
+		     signatures_probe(found, dev, blkid_partition_get_partno(p), start, bytes);
+	}
+	blkid_free_probe(pr);
+	return ok;
+}
+
+/* The other parts may be in other partitions of this disk. */
+static bool lacks_parts(const struct signatures *found, const struct piece *p)
+{
+	u64 here = 0;
+
+	for (u32 i = 0; i < found->nr; i++)
+		here += !strcmp(found->all[i].piece.whole, p->whole);
+	return p->part && (!p->whole[0] || here < p->parts);
+}
+
+static int refuse_part(const char *path, const struct signature *s)
+{
+	if (s->raid)
+		return fail(EXIT_ERROR, "%s " IS_A_PART " (%s), so it cannot be adopted. For a RAID, "
+			    "name the device of the whole array", path, s->type);
+	fail(EXIT_ERROR, "the %s on %s %s, so it cannot be adopted: no other machine could use it. Copy "
+	     "the data to a new volume instead", s->type, path, s->piece.part);
+	if (!strncmp(s->type, "ext", 3))
+		fprintf(stderr, "  Or give the filesystem a journal of its own:\n"
+			"      tune2fs -O ^has_journal %s && tune2fs -j %s\n", path, path);
+	return EXIT_ERROR;
+}
+
+/* Each disk of a group or of a guest can become a volume, so these are left to the user. */
+static int content_add_part(struct content *c, const char *path, const struct signature *s)
+{
+	char where[32] = "on";
+
+	if (!s->partition && strcmp(s->type, LVM))
+		return refuse_part(path, s);
+	if (s->partition)
+		snprintf(where, sizeof(where), "in partition %d of", s->partition);
+	snprintf(c->part, sizeof(c->part), "The %s %s %s %s.", s->type, where, path, s->piece.part);
 	return EXIT_OK;
+}
+
+/* What is in a partition cannot grow beyond it.  DRBD's signature is behind the data. */
+static void content_add(struct content *c, const struct signature *s)
+{
+	if (s->partition || !strcmp(s->type, "PMBR"))
+		return;
+	if (!strcmp(s->type, "drbd")) {
+		c->below_drbd = true;
+		return;
+	}
+	c->bytes = max(c->bytes, s->piece.bytes);
+	c->exact = s->piece.exact && s->piece.bytes && (c->exact || !c->type[0]);
+	c->unclean |= s->piece.unclean;
+	if (!c->type[0])
+		memcpy(c->type, s->type, sizeof(c->type));
 }
 
 int content_find(const struct device *dev, struct content *c)
 {
-	blkid_probe pr = blkid_new_probe();
-	int ret = EXIT_OK, end = -1;
+	struct signatures found = { 0 };
+	int ret = EXIT_OK;
 
-	*c = (struct content){ .bytes = partitions_end(dev) };
-	if (pr && !device_read(dev, 0, start, min_t(u64, sizeof(start), dev->bytes)) &&
-	    !blkid_probe_set_device(pr, dev->fd, 0, 0)) {
-		blkid_probe_set_superblocks_flags(pr, BLKID_SUBLKS_TYPE | BLKID_SUBLKS_USAGE);
-		blkid_probe_enable_partitions(pr, 1);
-		while (!ret && !(end = blkid_do_probe(pr)))
-			ret = content_add(dev, pr, c);
+	*c = (struct content){ 0 };
+	if (!signatures_probe(&found, dev, 0, 0, 0) ||
+	    !signatures_probe_partitions(&found, dev, &c->bytes))
+		ret = fail(EXIT_ERROR, "a part of %s cannot be read; check the disk, dmesg may say more",
+			   dev->path);
+	for (u32 i = 0; i < found.nr && !ret; i++) {
+		content_add(c, &found.all[i]);
+		if (lacks_parts(&found, &found.all[i].piece))
+			ret = content_add_part(c, dev->path, &found.all[i]);
 	}
-	blkid_free_probe(pr);
-	return end >= 0 ? ret : fail(EXIT_ERROR, "a part of %s cannot be read; check the disk, dmesg "
-				     "may say more", dev->path);
+	free(found.all);
+	return ret;
 }
