@@ -260,8 +260,9 @@ static bool needs_volume(const struct late *late, const struct mntent *line)
 
 	if (!is_swap(line) && line->mnt_dir[0] != '/')
 		return false;
-	return is_on_volume(late, source_path(line, text)) || is_on_volume(late, line->mnt_fsname) ||
-	       is_below(late, line->mnt_dir) || options_need(late, line, text);
+	return is_on_volume(late, source_path(line, text)) ||
+	       is_on_volume(late, line->mnt_fsname) || is_below(late, line->mnt_dir) ||
+	       options_need(late, line, text);
 }
 
 /* Return true if a mount point was added.  A line may stand above the one that it needs. */
@@ -319,7 +320,7 @@ static void print_units(const struct late *late, const struct fstab_line *l, voi
 		return;
 	}
 	print_unit(resolve(l->read.mnt_dir, path), "mount", count);
-	/* The name depends on the version of systemd, which passes over a unit that is not there. */
+	/* The name depends on the version of systemd.  It passes over the other one. */
 	if (strcmp(l->read.mnt_dir, l->dir_libmount))
 		print_unit(resolve(l->dir_libmount, path), "mount", count);
 }
