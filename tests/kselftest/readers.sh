@@ -1,6 +1,7 @@
 #!/bin/sh
 # SPDX-License-Identifier: GPL-2.0
 # The right to write ends with the last writer, and what still has it is named.
+# Until a volume of release 0.1 is upgraded, a reader keeps it, too.
 . ./lib.sh
 
 owner() { [ "$(attr owner)" = "$1" ]; }
@@ -56,4 +57,39 @@ keeps "a loop device keeps it"
 check "and is named" names "loop0 is built on it"
 must losetup -d /dev/loop0
 soon "until it is detached" owner 0
+exec 7<&-
+must raftblk down vol
+
+hand_to_reader()	# as the resource agent of 0.1 does
+{
+	exec 8<> "$BD"
+	exec 7< "$BD"
+	must dd if=$TMP/data seek=1 bs=65536 status=none "of=$BD" conv=notrunc
+	exec 8>&-
+}
+create vol /dev/vdb --compat 0.1
+hand_to_reader
+keeps "before the upgrade, a reader keeps it"
+check "and is named" names "process $$ ("
+check "the last writer has written the page cache all the same" same $TMP/data 65536
+exec 7<&-
+soon "until it closes" owner 0
+exec 7< "$BD"
+is "a reader alone does not get it" "$(attr owner)" 0
+hand_to_reader
+keeps "a reader has it when the upgrade comes"
+must raftblk upgrade vol --yes
+soon "the upgrade ends it" owner 0
+hand_to_reader
+soon "from then on it ends with the last writer" owner 0
+exec 7<&-
+must raftblk down vol
+
+create vol /dev/vdc --compat 0.1
+exec 8<> "$BD"
+must raftblk upgrade vol --yes
+check "a writer writes after the upgrade" sh -c "dd if=$TMP/data conv=fsync >&8"
+keeps "and keeps it"
+exec 8>&-
+soon "until it closes" owner 0
 end

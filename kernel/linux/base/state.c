@@ -24,6 +24,8 @@ void raftblk_publish_state(struct raftblk_volume *vol)
 		.fault = raftblk_volume_is_client(vol) ? 0 : rep->fault,
 		.diskless = rep->diskless,
 		.shared = rep->stream.shared,
+		.readers_keep = !raftblk_volume_is_client(vol) &&
+				!(rep->feature.on & RAFTBLK_FEATURE_WRITERS),
 	};
 
 	spin_lock_bh(&vol->state_lock);

@@ -164,6 +164,13 @@ void raftblk_blk_changed(struct raftblk_volume *vol)
 		schedule_work(&vol->disk->changed);
 }
 
+/* The work waits for an open that is in progress, which may take open_timeout_ms. */
+void raftblk_blk_upgraded(struct raftblk_volume *vol)
+{
+	if (vol->disk && !test_bit(RAFTBLK_VOL_DYING, &vol->flags))
+		queue_work(system_long_wq, &vol->disk->upgraded);
+}
+
 void raftblk_blk_resized(struct raftblk_volume *vol, u64 sectors)
 {
 	if (raftblk_volume_is_witness(vol) || !vol->disk)
@@ -174,8 +181,9 @@ void raftblk_blk_resized(struct raftblk_volume *vol, u64 sectors)
 
 void raftblk_blk_remove(struct raftblk_volume *vol)
 {
-	/* The worker has seen RAFTBLK_VOL_DYING, so it does not queue this work again. */
+	/* The worker has seen RAFTBLK_VOL_DYING, so it does not queue these again. */
 	cancel_work_sync(&vol->disk->changed);
+	cancel_work_sync(&vol->disk->upgraded);
 	del_gendisk(vol->disk->gd);
 }
 
@@ -183,8 +191,9 @@ void raftblk_blk_put(struct raftblk_volume *vol)
 {
 	struct raftblk_gendisk *d = vol->disk;
 
-	/* If the disk was never added, raftblk_blk_remove() has not cancelled this. */
+	/* If the disk was never added, raftblk_blk_remove() has not cancelled these. */
 	cancel_work_sync(&d->changed);
+	cancel_work_sync(&d->upgraded);
 	cancel_delayed_work_sync(&d->looks_late);
 	raftblk_gendisk_requests_exit(d);
 	put_disk(d->gd);

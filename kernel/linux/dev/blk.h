@@ -4,6 +4,7 @@
  *
  * A session begins with the first open for writing.  This node then becomes the owner, which is the
  * only node that may write.  The session ends when the last writer closes the disk; see openers.h.
+ * Without the feature "writers", it ends only when the last opener of any kind does.
  *
  * A keeper opens the disk with access mode 3, which allows only ioctls.  It counts as a writer, but
  * does not keep any kernel from mounting the disk.  `raftblk serve` is one, so its open is wary;
@@ -68,6 +69,8 @@ void raftblk_blk_read(struct raftblk_volume *vol, struct raftblk_req *req);
 void raftblk_blk_done(struct raftblk_volume *vol, struct raftblk_req *req);
 /* Tell userspace that the volume can be read now, or that its content may have changed. */
 void raftblk_blk_changed(struct raftblk_volume *vol);
+/* The volume has gained features, so its readers may no longer keep the right to write. */
+void raftblk_blk_upgraded(struct raftblk_volume *vol);
 /* The volume now has this size: tell the block layer and userspace. */
 void raftblk_blk_resized(struct raftblk_volume *vol, u64 sectors);
 void raftblk_blk_opened(struct raftblk_volume *vol, struct raftblk_open *open);

@@ -33,6 +33,7 @@
  *	because the worker has run it before the next session begins
  * @changed: work that tells userspace to look at the disk again
  * @size: the size that userspace was last told; only the work @changed uses it
+ * @upgraded: work that ends a session which only readers have kept
  * @looks: reads into the page cache whose readers have no answer yet, see look.c
  * @looks_lock: protects @looks; taken from any context
  * @looks_late: work that ends those of @looks that have waited for too long
@@ -52,6 +53,7 @@ struct raftblk_gendisk {
 	struct raftblk_task close_task;
 	struct work_struct changed;
 	sector_t size;
+	struct work_struct upgraded;
 	struct list_head looks;
 	spinlock_t looks_lock;
 	struct delayed_work looks_late;

@@ -165,12 +165,21 @@ static int session_join(struct raftblk_volume *vol)
 	return raftblk_state_fails_io(&state) ? -EIO : 0;
 }
 
-static void session_end(struct raftblk_volume *vol)
+/* End the session unless an opener keeps it.  @held: there is an exclusive opener. */
+static void session_review(struct raftblk_volume *vol, bool held)
 {
 	struct raftblk_gendisk *d = vol->disk;
+	struct raftblk_state state;
 
+	if (raftblk_openers_in_doubt(&d->who, held))
+		raftblk_openers_found(&d->who, raftblk_readers_count(d));
+	if (!d->session || raftblk_openers_may_write(&d->who, held))
+		return;
 	/* The block layer does this only at the last close, but readers may remain. */
 	sync_blockdev(d->gd->part0);
+	raftblk_volume_state(vol, &state);
+	if (state.readers_keep && d->who.all)
+		return;
 	invalidate_bdev(d->gd->part0);
 	d->session = false;
 	give_back(vol);
@@ -262,10 +271,7 @@ void raftblk_disk_release(struct gendisk *gd, blk_mode_t mode)
 	lockdep_assert_held(&gd->open_mutex);
 	raftblk_openers_close(&d->who, !mode ? RAFTBLK_CLOSER_UNKNOWN :
 			      is_writer(mode) ? RAFTBLK_CLOSER_WRITER : RAFTBLK_CLOSER_OTHER);
-	if (raftblk_openers_in_doubt(&d->who, held))
-		raftblk_openers_found(&d->who, raftblk_readers_count(d));
-	if (d->session && !raftblk_openers_may_write(&d->who, held))
-		session_end(vol);
+	session_review(vol, held);
 	disk_protect(d, held);
 	disk_leave(d);
 }
@@ -310,11 +316,21 @@ static void disk_changed_work(struct work_struct *work)
 	kobject_uevent_env(&disk_to_dev(d->gd)->kobj, KOBJ_CHANGE, env);
 }
 
+static void disk_upgraded_work(struct work_struct *work)
+{
+	struct raftblk_gendisk *d = container_of(work, struct raftblk_gendisk, upgraded);
+
+	mutex_lock(&d->gd->open_mutex);
+	session_review(d->gd->private_data, is_held(d));
+	mutex_unlock(&d->gd->open_mutex);
+}
+
 void raftblk_gendisk_init(struct raftblk_gendisk *d)
 {
 	d->size = get_capacity(d->gd);
 	d->close_task.fn = close_task;
 	init_waitqueue_head(&d->closed);
 	INIT_WORK(&d->changed, disk_changed_work);
+	INIT_WORK(&d->upgraded, disk_upgraded_work);
 	raftblk_looks_init(d);
 }

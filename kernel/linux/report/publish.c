@@ -240,6 +240,7 @@ void raftblk_publish_event(struct raftblk_volume *vol, const struct raftblk_even
 		break;
 	case RAFTBLK_EVENT_UPGRADED:
 		tell_features(vol, ev->b);
+		raftblk_blk_upgraded(vol);
 		break;
 	case RAFTBLK_EVENT_RESIZED:
 		raftblk_blk_resized(vol, ev->b);
