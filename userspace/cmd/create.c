@@ -3,6 +3,7 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "../../kernel/version.h"
 #include "../cluster/access.h"
 #include "../cluster/election.h"
 #include "../cluster/member.h"
@@ -62,16 +63,19 @@ static int parse_extent(const char *text, u32 *extent)
 
 static int parse_compat(const char *text, u64 *features)
 {
-	u32 release;
+	u32 release, own;
 
 	*features = RAFTBLK_FEATURES;
 	if (!text)
 		return EXIT_OK;
 	if (features_parse_release(text, &release) || release < RAFTBLK_RELEASE(0, 1))
-		return fail(EXIT_USAGE, "--compat is a release such as 0.1 or " RAFTBLK_RELEASE_FORMAT ", not '%s'; "
-			    "'raftblk version' shows that of a machine",
-			    RAFTBLK_RELEASE_PARTS(raftblk_features_release(RAFTBLK_FEATURES)),
-			    text);
+		return fail(EXIT_USAGE, "--compat is a release such as 0.1 or 0.2, not '%s'; "
+			    "'raftblk version' shows that of a machine", text);
+	/* Another machine may well run a later release, and one script may serve both. */
+	if (!features_parse_release(RAFTBLK_VERSION, &own) && release > own)
+		fprintf(stderr, "--compat %s names no release up to this one (" RAFTBLK_VERSION "), so it "
+			"leaves out no feature. To let older machines join, name the release that "
+			"'raftblk version' shows there.\n", text);
 	*features = raftblk_features_of(release);
 	return EXIT_OK;
 }
