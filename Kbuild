@@ -5,7 +5,7 @@
 core := base/rate
 core += $(addprefix format/,clients config entry feature history keys lock lost meta places \
 	sections slots vmap writers)
-core += msg/kind msg/wire msg/wire_change log/log log/recover log/spares log/window
+core += msg/kind msg/wire msg/wire_change $(addprefix log/,hash log recover spares window)
 core += $(addprefix secure/,crypto handshake line noise record version_1 version_2)
 core += $(addprefix raft/,raft raft_election raft_follow raft_lead raft_life raft_member \
 	raft_paxos raft_quiet raft_read raft_recall raft_stuck)

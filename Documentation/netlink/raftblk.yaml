@@ -190,6 +190,10 @@ definitions:
         name: clients
         value: 14
         doc: Machines without a disk can use the volume.  Since release 0.2.
+      -
+        name: hashes
+        value: 15
+        doc: The log has keyed hashes, so a torn write never passes for whole.  Since release 0.3.
   -
     type: enum
     name: election

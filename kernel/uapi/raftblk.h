@@ -121,6 +121,8 @@ enum raftblk_trouble {
  *	end.  Since release 0.2.
  * @RAFTBLK_FEATURE_FLAG_CLIENTS: Machines without a disk can use the volume.  Since
  *	release 0.2.
+ * @RAFTBLK_FEATURE_FLAG_HASHES: The log has keyed hashes, so a torn write never passes for
+ *	whole.  Since release 0.3.
  */
 enum raftblk_feature {
 	RAFTBLK_FEATURE_FLAG_SECTIONS = 256,
@@ -130,6 +132,7 @@ enum raftblk_feature {
 	RAFTBLK_FEATURE_FLAG_LOCKS = 4096,
 	RAFTBLK_FEATURE_FLAG_KEYS = 8192,
 	RAFTBLK_FEATURE_FLAG_CLIENTS = 16384,
+	RAFTBLK_FEATURE_FLAG_HASHES = 32768,
 };
 
 /**

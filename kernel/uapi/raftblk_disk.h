@@ -36,6 +36,7 @@
 #define RAFTBLK_VOTE_MAGIC	0x31544f56		/* "VOT1" */
 #define RAFTBLK_CKPT_MAGIC	0x31504b43		/* "CKP1" */
 #define RAFTBLK_RECORD_MAGIC	0x31434552		/* "REC1" */
+#define RAFTBLK_HASHED_MAGIC	0x32434552		/* "REC2": a record with hashes */
 #define RAFTBLK_VMAP_MAGIC	0x31504d56		/* "VMP1" */
 #define RAFTBLK_HISTORY_MAGIC	0x31534948		/* "HIS1" */
 #define RAFTBLK_PLACES_MAGIC	0x31434c50		/* "PLC1" */
@@ -76,6 +77,7 @@
 #define RAFTBLK_FEATURE_LOCKS		0x1000ULL	/* see struct raftblk_disk_lock */
 #define RAFTBLK_FEATURE_KEYS		0x2000ULL	/* see struct raftblk_disk_keys */
 #define RAFTBLK_FEATURE_CLIENTS		0x4000ULL	/* see struct raftblk_disk_clients */
+#define RAFTBLK_FEATURE_HASHES		0x8000ULL	/* see struct raftblk_disk_hashes */
 
 /*
  * Node ids of machines that use a group without being its members.  Members have lower ones.
@@ -783,7 +785,9 @@ struct raftblk_disk_desc {
 
 /**
  * struct raftblk_disk_record - a batch of entries, written with one I/O
- * @crc: CRC32C of the header: this struct, the descriptors and the padding after them,
+ * @magic: RAFTBLK_RECORD_MAGIC.  Or RAFTBLK_HASHED_MAGIC: struct raftblk_disk_hashes follows the
+ *	descriptors
+ * @crc: CRC32C of the header: this struct, the descriptors, the hashes and the padding after them,
  *	@header_sectors * 512 bytes in total
  * @uuid: UUID of the member's disk, not of the volume.  If a disk has left and joined the same
  *	volume again, its old records in the ring must not be taken for new ones
@@ -824,6 +828,23 @@ struct raftblk_disk_record {
 	__le16 header_sectors;
 	__le32 inflight_sectors;
 	struct raftblk_disk_desc desc[];
+};
+
+#define RAFTBLK_HASH_KEY_BYTES	16
+#define RAFTBLK_HASH_BYTES	12
+
+/**
+ * struct raftblk_disk_hashes - shows whether the payloads of a record have reached the disk
+ * @key: random; a member chooses one at each start, and keeps it to itself
+ * @hash: for each descriptor, the first bytes of Poly1305 of its payload; zeros if it has none.
+ *	The key of Poly1305 is @key, followed by 16 zeros
+ *
+ * After a crash, a part of a payload may still be what the disk had there before.  Users choose
+ * both contents, and can give them the same CRC.  They cannot aim at a key that they do not know.
+ */
+struct raftblk_disk_hashes {
+	__u8 key[RAFTBLK_HASH_KEY_BYTES];
+	__u8 hash[][RAFTBLK_HASH_BYTES];
 };
 
 #define RAFTBLK_RECORD_HEADER_MAX	4096	/* bytes */

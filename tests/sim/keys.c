@@ -66,12 +66,6 @@ void keys_public(const struct node *n, u8 *key)
 	key_of_disk(n->super.incarnation, key);
 }
 
-void keys_random(void *buf, size_t bytes)
-{
-	while (bytes--)
-		((u8 *)buf)[bytes] = rng_next();
-}
-
 static const struct raftblk_disk_keys *ring_of(const struct node *n)
 {
 	return raftblk_replica_keys(&n->rep);
@@ -287,7 +281,7 @@ static void ask(struct node *at, const struct node *asker)
 
 	keys_public(asker, c.asker.public_key);
 	if (c.keys_op == RAFTBLK_KEYS_TOKEN_ONCE) {
-		keys_random(once, KEY);
+		rng_key(once, KEY);
 		memcpy(c.token, once, KEY);
 		c.seconds = 60;
 	}

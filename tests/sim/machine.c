@@ -390,7 +390,7 @@ void node_boot(struct node *n)
 	meta_read(n, &vote, &ckpt);
 	upgrade_boot(n);
 	params.features = node_features(n);
-	params.random = keys_random;
+	params.random = rng_key;
 	keys_public(n, params.public_key);
 	upgrade_check(n, &ckpt.applied);
 	vmap_read(n, ckpt.applied.index);

@@ -117,6 +117,8 @@ static void do_log_write(struct node *n, struct raftblk_log_write *w)
 	op->fua = true;
 	op->a = w->id;
 	raftblk_log_encode(&n->rep.log, w, op->buf);
+	if (raftblk_record_is_hashed((void *)op->buf))
+		upgrade_check_marked(n, RAFTBLK_FEATURE_HASHES);
 	for (i = 0; i < w->nr; i++) {
 		struct raftblk_entry *e = raftblk_log_entry(&n->rep.log, w->first + i);
 

@@ -11,6 +11,9 @@
  * A write that was seen in one sector must be there completely: from then on it counts as
  * complete in all its sectors.
  *
+ * In two thirds of the seeds, each sector ends with its own CRC.  Then all payloads of one length
+ * have the same CRC, and only the hashes in the log show that one is torn.
+ *
  * All blocks of zeros look the same, whoever wrote them: they have value 0.
  */
 #include "sim.h"
@@ -22,6 +25,7 @@ struct write {
 	u64 end;
 	u32 nsect;
 	bool zero;
+	bool own_crc;
 	bool proposed;
 	bool counted;		/* it is included in the floors of its sectors */
 };
@@ -90,6 +94,7 @@ u64 oracle_write(u64 session, u64 sector, u32 nsect, bool zero)
 	w = &writes[nr_writes++];
 	*w = (struct write){ .sector = sector, .session = session, .start = sim.now,
 			     .end = NEVER, .nsect = nsect, .zero = zero };
+	w->own_crc = sim.seed / 9 % 3 && upgrade_has_hashes();
 	for (s = sector; zero && s < sector + nsect; s++)
 		zeros[s].open++;
 	open_add(nr_writes);
@@ -99,6 +104,7 @@ u64 oracle_write(u64 session, u64 sector, u32 nsect, bool zero)
 void oracle_fill(u64 id, u64 sector, u32 nsect, u8 *buf)
 {
 	u64 word[SECTOR / 8];
+	__le32 crc;
 	u32 i, j;
 
 	for (i = 0; i < nsect; i++) {
@@ -107,6 +113,10 @@ void oracle_fill(u64 id, u64 sector, u32 nsect, u8 *buf)
 		for (j = 2; j < ARRAY_SIZE(word); j++)
 			word[j] = (id * 0x9e3779b97f4a7c15ULL) ^ ((sector + i) << 32) ^ j;
 		memcpy(buf + i * SECTOR, word, SECTOR);
+		if (!write_by_id(id)->own_crc)
+			continue;
+		crc = cpu_to_le32(sim_crc(word, SECTOR - sizeof(crc)));
+		memcpy(buf + (i + 1) * SECTOR - sizeof(crc), &crc, sizeof(crc));
 	}
 }
 

@@ -3,20 +3,32 @@
 #include "../../kernel/core/base/crc.h"
 #include "rng.h"
 
-static u64 state;
+static u64 state, key_state;
 
 void rng_seed(u64 seed)
 {
 	state = seed * 0x9e3779b97f4a7c15ULL + 0x1234567;
+	key_state = ~state;
 }
 
-u64 rng_next(void)
+static u64 splitmix(u64 *s)
 {
-	u64 z = (state += 0x9e3779b97f4a7c15ULL);
+	u64 z = (*s += 0x9e3779b97f4a7c15ULL);
 
 	z = (z ^ (z >> 30)) * 0xbf58476d1ce4e5b9ULL;
 	z = (z ^ (z >> 27)) * 0x94d049bb133111ebULL;
 	return z ^ (z >> 31);
+}
+
+u64 rng_next(void)
+{
+	return splitmix(&state);
+}
+
+void rng_key(void *buf, size_t bytes)
+{
+	while (bytes--)
+		((u8 *)buf)[bytes] = splitmix(&key_state);
 }
 
 u64 rnd(u64 below)

@@ -12,6 +12,8 @@
 
 void rng_seed(u64 seed);
 u64 rng_next(void);
+/* Keys have a generator of their own, so that one more key leaves the faults of a seed alone. */
+void rng_key(void *buf, size_t bytes);
 u64 rnd(u64 below);			/* 0 ... below - 1 */
 u64 rnd_range(u64 lo, u64 hi);		/* lo ... hi */
 bool chance(u32 permille);

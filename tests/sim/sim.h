@@ -705,6 +705,7 @@ void grow_check(const struct node *n);
 /* ---- upgrade.c: features, modules without them, and sections ---- */
 
 void upgrade_reset(void);
+bool upgrade_has_hashes(void);
 void upgrade_start(void);
 void upgrade_step(struct node *n);
 void upgrade_ended(const struct node *n, const struct raftblk_change *c);
@@ -728,7 +729,6 @@ static inline u64 node_features(const struct node *n)
 void keys_reset(void);
 void keys_start(void);
 void keys_public(const struct node *n, u8 *key);
-void keys_random(void *buf, size_t bytes);
 /* As the handshake decides on the side of @n. */
 bool keys_trust(const struct node *n, const struct node *peer);
 void keys_follow(struct node *n);

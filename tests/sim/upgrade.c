@@ -226,6 +226,12 @@ void upgrade_reset(void)
 	keys_reset();
 }
 
+/* Will each member hash a write that begins now? */
+bool upgrade_has_hashes(void)
+{
+	return !sim.set.upgrades || raftblk_sections_features(&model) & RAFTBLK_FEATURE_HASHES;
+}
+
 static const struct payload_copy *logged_find(u32 crc)
 {
 	u32 i;

@@ -2,9 +2,9 @@
 O ?= $(abspath ../../build)
 CORE := ../../kernel/core
 SRCS := trace.c ../shell/shell.c $(wildcard $(CORE)/raft/*.c) \
-	$(addprefix $(CORE)/,log/log.c log/spares.c format/config.c format/entry.c format/places.c \
-		msg/kind.c) \
-	../../userspace/port/port_user.c
+	$(addprefix $(CORE)/,log/hash.c log/log.c log/spares.c format/config.c format/entry.c \
+		format/places.c msg/kind.c) \
+	../../userspace/port/port_user.c ../../userspace/port/crypto_user.c
 TRACES := $(sort $(wildcard *.txt))
 override CC := ../../userspace/cc $(CC)
 CFLAGS := -std=gnu11 -O1 -g -Wall -Wextra -Werror -Wno-unused-parameter -fsanitize=address,undefined
@@ -15,7 +15,7 @@ PAXOS := $(CORE)/raft/raft_paxos.c
 .PHONY: run planted
 $(O)/trace/trace: $(SRCS) ../shell/shell.h $(wildcard $(CORE)/*/*.h)
 	@mkdir -p $(dir $@)
-	$(CC) $(CFLAGS) -o $@ $(SRCS)
+	$(CC) $(CFLAGS) -o $@ $(SRCS) -lgcrypt
 
 run: $(O)/trace/trace
 	@$< $(if $(REWRITE),--rewrite) $(TRACES)
@@ -23,7 +23,7 @@ run: $(O)/trace/trace
 # A plant changes raft_paxos.c.  The trace of the same name has to change then.
 $(O)/trace/planted-%: plants/%.patch $(O)/trace/trace
 	patch -s -F0 -o $@.c $(PAXOS) $<
-	$(CC) -std=gnu11 -iquote $(CORE)/raft -o $@ $@.c $(filter-out $(PAXOS),$(SRCS))
+	$(CC) -std=gnu11 -iquote $(CORE)/raft -o $@ $@.c $(filter-out $(PAXOS),$(SRCS)) -lgcrypt
 
 planted: $(PLANTS:%=$(O)/trace/planted-%)
 	@echo 1..$(words $(PLANTS))

@@ -329,7 +329,7 @@ static void check_table(struct world *w)
 		if (i <= log->staged)
 			continue;
 		CHECK(e->payload || !e->bytes);
-		pending += raftblk_record_header_sectors(1, align) +
+		pending += raftblk_record_header_sectors(1, false, align) +
 			   round_up(e->bytes / 512, align);
 	}
 	CHECK_EQ(cached, log->cached_bytes);

@@ -684,3 +684,79 @@ TEST(recover_refuses, "recover: a checkpoint that does not fit is refused")
 	restart_clean(f, 20);
 	fake_free(f);
 }
+
+/* Append a write whose sectors end with their own CRC.  All such payloads have the same CRC. */
+static void append_own_crc(struct fake *f, u32 sectors)
+{
+	struct raftblk_entry *e;
+	__le32 crc;
+
+	CHECK_EQ(fake_append(f, WRITE, 1, sectors), 0);
+	e = raftblk_log_entry(&f->log, f->log.last);
+	for (u8 *at = e->payload->data; at < e->payload->data + e->bytes; at += 512) {
+		crc = cpu_to_le32(raftblk_crc(at, 508));
+		memcpy(at + 508, &crc, sizeof(crc));
+	}
+	e->crc = raftblk_crc(e->payload->data, e->bytes);
+}
+
+/* Four records of 16 sectors fill the ring, so the fifth begins where the first did. */
+static struct fake *lap_of_own_crcs(bool hashes)
+{
+	struct fake *f = fake_new(64, 1, 64);
+
+	f->log.hashes = hashes;
+	memset(f->log.hash_key, 0x5a, sizeof(f->log.hash_key));
+	for (u32 i = 0; i < 4; i++) {
+		append_own_crc(f, 15);
+		fake_flush(f);
+	}
+	fake_ckpt(f, 4);
+	append_own_crc(f, 15);
+	return f;
+}
+
+TEST(recover_own_crc_torn, "recover: only a hash finds a torn payload with the right CRC")
+{
+	for (u32 hashes = 0; hashes < 2; hashes++) {
+		struct fake *f = lap_of_own_crcs(hashes);
+		struct rec r = stage(f);
+
+		fake_put(f, r.pos, r.buf, r.sectors - 1);
+		lose(&r);
+		CHECK_EQ(fake_restart(f), 0);
+		CHECK_EQ(f->log.last, hashes ? 4 : 5);
+		CHECK_EQ(f->found.corrupt_index, 0);
+		fake_free(f);
+	}
+}
+
+TEST(recover_own_crc_kept, "recover: only a hash finds that a kept payload was overwritten")
+{
+	for (u32 hashes = 0; hashes < 2; hashes++) {
+		struct fake *f = lap_of_own_crcs(hashes);
+		struct rec r = stage(f);
+
+		fake_put(f, r.pos + 3, r.buf + 3 * 512, 1);
+		lose(&r);
+		CHECK_EQ(fake_restart(f), 0);
+		CHECK_EQ(f->log.first, hashes ? 2 : 1);
+		CHECK_EQ(f->log.last, 4);
+		fake_free(f);
+	}
+}
+
+TEST(recover_hashes_mixed, "recover: records of any length, without hashes and with any key")
+{
+	struct fake *f = fake_new(FAKE_RING_MAX, 1, 4096);
+	u64 last = 0;
+
+	for (u32 nr = 1; nr <= RAFTBLK_RECORD_MAX_ENTRIES; nr++) {
+		f->log.hashes = nr % 3;
+		memset(f->log.hash_key, nr, sizeof(f->log.hash_key));
+		put(f, 1, nr, 1);
+		last += nr;
+	}
+	restart_clean(f, last);
+	fake_free(f);
+}

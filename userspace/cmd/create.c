@@ -224,10 +224,15 @@ static int create_in_group(const struct args *a, struct raftblk_super *s,
 			   const struct layout_request *req)
 {
 	struct nl nl;
-	int ret = parse_shards(a, s) ?: member_check_local(&s->listen) ?: nl_open(&nl, false);
+	int ret;
 
+	if (!(s->incompat & RAFTBLK_FEATURE_CLIENTS))
+		return fail(EXIT_USAGE, "--compat does not go with --vg: release %s has no shards",
+			    a->opt[OPT_COMPAT]);
+	ret = parse_shards(a, s) ?: member_check_local(&s->listen) ?: nl_open(&nl, false);
 	if (ret)
 		return ret;
+	leave_to_module(s);
 	ret = check_name_free(&nl, s->name, "choose another name") ?:
 	      create_shards(&nl, a, s, req);
 	nl_close(&nl);

@@ -22,7 +22,6 @@ static const char *const not_with_shards[OPT_MAX] = {
 	[OPT_FORCE] = "the logical volumes are new, so there is nothing to overwrite",
 	[OPT_ASSUME_ZERO] = "a new logical volume holds whatever was in its place before",
 	[OPT_NO_UP] = "the volume has to come up; 'raftblk down' takes it down again",
-	[OPT_COMPAT] = "shards need all features of this release",
 	[OPT_ELECTION] = "when the volume is up, run 'raftblk set NAME election=paxos'",
 	[OPT_ROLE] = "each machine votes, and has copies",
 	[OPT_REPLACE] = "join without it, and then run 'raftblk balance NAME --drain NODE' and 'raftblk "
@@ -104,7 +103,7 @@ int create_shards(struct nl *nl, const struct args *a, const struct raftblk_supe
 {
 	int ret;
 
-	if (features_of_module() != RAFTBLK_FEATURES)
+	if (!(features_of_module() & RAFTBLK_FEATURE_CLIENTS))
 		return fail(EXIT_ERROR, "the loaded kernel module is older than this tool, and does not know "
 			    "shards; restart this machine");
 	ret = form_volume(a->opt[OPT_VG], s, req) ?: show_formed(nl, s);

@@ -74,7 +74,7 @@ static const char *describe_end(struct ring *r, u64 pos)
 
 	if (read_header(r, pos))
 		return "the sectors after it cannot be read";
-	if (le32_to_cpu(d->magic) != RAFTBLK_RECORD_MAGIC)
+	if (!raftblk_record_has_magic(d))
 		return "no record follows";
 	if (memcmp(d->uuid, s->incarnation, sizeof(d->uuid)))
 		return "the next record is from an earlier use of this disk";

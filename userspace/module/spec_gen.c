@@ -64,11 +64,12 @@ static const char *const spec_feature_names[] = {
 	[12] = "locks",
 	[13] = "keys",
 	[14] = "clients",
+	[15] = "hashes",
 };
 
 const struct spec_enum spec_feature = {
 	.names = spec_feature_names,
-	.nr = 15,
+	.nr = 16,
 };
 
 static const char *const spec_election_names[] = {

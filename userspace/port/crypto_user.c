@@ -104,3 +104,26 @@ bool chacha20poly1305_decrypt(u8 *dst, const u8 *src, size_t src_len, const u8 *
 	gcry_cipher_close(cipher);
 	return ok;
 }
+
+void poly1305_init(struct poly1305_desc_ctx *ctx, const u8 *key)
+{
+	gcry_mac_hd_t mac;
+
+	start_library();
+	must(gcry_mac_open(&mac, GCRY_MAC_POLY1305, 0, NULL));
+	must(gcry_mac_setkey(mac, key, POLY1305_KEY_SIZE));
+	ctx->mac = mac;
+}
+
+void poly1305_update(struct poly1305_desc_ctx *ctx, const u8 *data, unsigned int len)
+{
+	must(gcry_mac_write(ctx->mac, data, len));
+}
+
+void poly1305_final(struct poly1305_desc_ctx *ctx, u8 *digest)
+{
+	size_t len = POLY1305_DIGEST_SIZE;
+
+	must(gcry_mac_read(ctx->mac, digest, &len));
+	gcry_mac_close(ctx->mac);
+}

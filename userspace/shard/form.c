@@ -69,7 +69,7 @@ static int make_copy(struct form *f, u32 shard)
 	if (ret)
 		return ret;
 	site_new_copy(site, shard, &s);
-	s.incompat |= RAFTBLK_SHARD_FEATURES;
+	s.incompat |= site->root.incompat & RAFTBLK_SHARD_FEATURES;
 	return format_first(path, &f->shard, &s);
 }
 
@@ -214,7 +214,7 @@ int form_volume(const char *group, const struct raftblk_super *root,
 	int ret;
 
 	site_init(&f.site, NULL, root);
-	f.site.root.incompat = RAFTBLK_SHARDED | RAFTBLK_FEATURES;
+	f.site.root.incompat |= RAFTBLK_SHARDED;
 	random_uuid(f.site.root.uuid);
 	ret = choose_sizes(&f, req);
 	if (ret)

@@ -12,6 +12,7 @@
 
 #include <crypto/chacha20poly1305.h>
 #include <crypto/curve25519.h>
+#include <crypto/poly1305.h>
 #include <crypto/sha2.h>
 #include <linux/random.h>
 
@@ -29,6 +30,18 @@ void chacha20poly1305_encrypt(u8 *dst, const u8 *src, size_t src_len, const u8 *
 			      u64 nonce, const u8 *key);
 bool chacha20poly1305_decrypt(u8 *dst, const u8 *src, size_t src_len, const u8 *ad, size_t ad_len,
 			      u64 nonce, const u8 *key);
+
+#define POLY1305_KEY_SIZE	32
+#define POLY1305_DIGEST_SIZE	16
+
+struct poly1305_desc_ctx {
+	void *mac;
+};
+
+/* Only poly1305_final() frees what poly1305_init() takes. */
+void poly1305_init(struct poly1305_desc_ctx *ctx, const u8 *key);
+void poly1305_update(struct poly1305_desc_ctx *ctx, const u8 *data, unsigned int len);
+void poly1305_final(struct poly1305_desc_ctx *ctx, u8 *digest);
 
 #endif
 

@@ -26,7 +26,7 @@ struct raftblk_payload;		/* opaque: the kernel module and the simulator each def
  *	multiple of that
  * @ctx: argument for @alloc and @alloc_spare
  *
- * The core looks into payloads only for configurations and sections, and uses some as memory.
+ * The core hashes payloads, reads those of configurations and sections, and uses some as memory.
  */
 struct raftblk_payload_ops {
 	void (*get)(struct raftblk_payload *p);

@@ -4,8 +4,9 @@
 #include "log.h"
 
 static_assert(sizeof(struct raftblk_disk_record) == 80, "struct raftblk_disk_record");
-static_assert(sizeof(struct raftblk_disk_record) + RAFTBLK_RECORD_MAX_ENTRIES *
-	      sizeof(struct raftblk_disk_desc) <= RAFTBLK_RECORD_HEADER_MAX, "record header");
+static_assert(sizeof(struct raftblk_disk_record) + sizeof(struct raftblk_disk_hashes) +
+	      RAFTBLK_RECORD_MAX_ENTRIES * (sizeof(struct raftblk_disk_desc) + RAFTBLK_HASH_BYTES)
+	      <= RAFTBLK_RECORD_HEADER_MAX, "record header");
 
 static struct raftblk_entry *slot_of(const struct raftblk_log *log, u64 index)
 {
@@ -274,7 +275,7 @@ static void batch_gather(struct raftblk_log *log, struct raftblk_log_write *w)
 		w->nr++;
 	}
 	w->last = w->first + w->nr - 1;
-	w->header_bytes = 512 * raftblk_record_header_sectors(w->nr, log->align_sectors);
+	w->header_bytes = 512 * raftblk_record_header_sectors(w->nr, log->hashes, log->align_sectors);
 	end = round_up(w->payload_bytes, log->align_sectors * 512);
 	w->pad_bytes = end - w->payload_bytes;
 }
@@ -321,12 +322,22 @@ struct raftblk_log_write *raftblk_log_next_write(struct raftblk_log *log)
 	return w;
 }
 
+static void encode_hashes(struct raftblk_log *log, const struct raftblk_log_write *w,
+			  struct raftblk_disk_record *d)
+{
+	u32 i;
+
+	raftblk_record_set_key(d, log->hash_key);
+	for (i = 0; i < w->nr; i++)
+		raftblk_record_set_hash(d, i, slot_of(log, w->first + i), &log->ops);
+}
+
 void raftblk_log_encode(struct raftblk_log *log, struct raftblk_log_write *w, void *buf)
 {
 	struct raftblk_disk_record *d = buf;
 	u32 i;
 
-	d->magic = cpu_to_le32(RAFTBLK_RECORD_MAGIC);
+	d->magic = cpu_to_le32(log->hashes ? RAFTBLK_HASHED_MAGIC : RAFTBLK_RECORD_MAGIC);
 	memcpy(d->uuid, log->uuid, sizeof(d->uuid));
 	d->pos = cpu_to_le64(w->pos);
 	d->first_index = cpu_to_le64(w->first);
@@ -340,6 +351,8 @@ void raftblk_log_encode(struct raftblk_log *log, struct raftblk_log_write *w, vo
 	d->inflight_sectors = cpu_to_le32(w->pos - raftblk_log_durable_pos(log));
 	for (i = 0; i < w->nr; i++)
 		raftblk_desc_encode(slot_of(log, w->first + i), &d->desc[i]);
+	if (log->hashes)
+		encode_hashes(log, w, d);
 	log->tail_crc = raftblk_crc(d, w->header_bytes);
 	d->crc = cpu_to_le32(log->tail_crc);
 	w->encoded = true;
@@ -350,11 +363,11 @@ bool raftblk_record_plausible(const struct raftblk_disk_record *d, const u8 *uui
 {
 	u32 nr = le16_to_cpu(d->nr);
 
-	return le32_to_cpu(d->magic) == RAFTBLK_RECORD_MAGIC &&
+	return raftblk_record_has_magic(d) &&
 	       !memcmp(d->uuid, uuid, sizeof(d->uuid)) &&
 	       nr && nr <= RAFTBLK_RECORD_MAX_ENTRIES &&
 	       le16_to_cpu(d->header_sectors) ==
-	       raftblk_record_header_sectors(nr, align_sectors);
+	       raftblk_record_header_sectors(nr, raftblk_record_is_hashed(d), align_sectors);
 }
 
 bool raftblk_record_check(const struct raftblk_disk_record *d, const u8 *uuid,

@@ -18,6 +18,7 @@
 
 #include "../format/entry.h"
 #include "../format/meta.h"
+#include "hash.h"
 #include "spares.h"
 
 #define RAFTBLK_LOG_WRITES	4	/* maximum number of records in flight to the disk */
@@ -59,6 +60,8 @@ struct raftblk_log_write {
  * @uuid: UUID of the member's disk, not of the volume; each record has it
  * @area: where payloads are that are not in the ring
  * @spares: NULL, or the slots that large payloads may go to
+ * @hashes: new records get hashes of their payloads.  The disk must have RAFTBLK_FEATURE_HASHES
+ * @hash_key: for those hashes
  * @slot: the table; slot[i & (max_entries - 1)] is entry i
  * @first: lowest index in the table; first == last + 1 when the table is empty
  * @last: highest index in the table
@@ -85,6 +88,8 @@ struct raftblk_log {
 	u32 max_entries;
 	struct raftblk_area area;
 	struct raftblk_spares *spares;
+	bool hashes;
+	u8 hash_key[RAFTBLK_HASH_KEY_BYTES];
 	struct raftblk_entry *slot;
 	u64 first;
 	u64 last;
@@ -129,15 +134,16 @@ static inline u64 raftblk_log_sector(const struct raftblk_log *log, u64 pos)
  */
 u64 raftblk_log_durable_pos(const struct raftblk_log *log);
 
-/* Length of a record's header with @nr descriptors, without the zeros that follow them. */
-static inline u32 raftblk_record_header_used(u32 nr)
+/* Length of a record's header with @nr descriptors, without the zeros that follow. */
+static inline u32 raftblk_record_header_used(u32 nr, bool hashed)
 {
-	return sizeof(struct raftblk_disk_record) + nr * sizeof(struct raftblk_disk_desc);
+	return sizeof(struct raftblk_disk_record) + nr * sizeof(struct raftblk_disk_desc) +
+	       (hashed ? sizeof(struct raftblk_disk_hashes) + nr * RAFTBLK_HASH_BYTES : 0);
 }
 
-static inline u32 raftblk_record_header_sectors(u32 nr, u32 align_sectors)
+static inline u32 raftblk_record_header_sectors(u32 nr, bool hashed, u32 align_sectors)
 {
-	return round_up(DIV_ROUND_UP(raftblk_record_header_used(nr), 512), align_sectors);
+	return round_up(DIV_ROUND_UP(raftblk_record_header_used(nr, hashed), 512), align_sectors);
 }
 
 /*
@@ -147,7 +153,7 @@ static inline u32 raftblk_record_header_sectors(u32 nr, u32 align_sectors)
  */
 static inline u64 raftblk_entry_sectors(u32 bytes, u32 align_sectors)
 {
-	return raftblk_record_header_sectors(1, align_sectors) +
+	return raftblk_record_header_sectors(1, true, align_sectors) +
 	       round_up(bytes / 512, align_sectors);
 }
 

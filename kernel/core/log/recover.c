@@ -144,7 +144,7 @@ static int rec_check(struct walk *w, const struct raftblk_disk_record *d)
 	for (i = 0; i < le16_to_cpu(d->nr); i++) {
 		rec_entry(w, d, i, &e, &pos);
 		if (start >= w->ckpt->replay_pos && rec_first(d) + i > w->ckpt->applied.index) {
-			err = raftblk_window_payload(&w->window, &e);
+			err = raftblk_window_payload(&w->window, &e, i);
 			if (err)
 				return err;
 		}
@@ -570,6 +570,20 @@ static void drop_applied_slots(struct walk *w)
 		table_drop_oldest(log);
 }
 
+/* Check the payload of an entry in the table.  Its record was read before. */
+static int entry_check(struct walk *w, u64 index)
+{
+	const struct raftblk_entry *e = raftblk_log_entry(w->log, index);
+	const struct raftblk_disk_record *d = w->window.header;
+	int err = raftblk_window_header(&w->window, e->rec_pos);
+
+	if (err)
+		return err;
+	if (!rec_is_at(d, e->rec_pos) || index < rec_first(d) || index > rec_end(d).index)
+		return -EBADMSG;
+	return raftblk_window_payload(&w->window, e, index - rec_first(d));
+}
+
 /*
  * Records in flight during the crash may have overwritten payloads of older records that are kept
  * for peers, without damaging their headers.  Drop the entries up to the last such payload.
@@ -582,11 +596,9 @@ static int check_overwritten(struct walk *w)
 	int err;
 
 	for (i = log->first; i <= w->ckpt->applied.index && i <= log->last; i++) {
-		const struct raftblk_entry *e = raftblk_log_entry(log, i);
-
-		if (e->rec_pos + log->ring_sectors >= damage)
+		if (raftblk_log_entry(log, i)->rec_pos + log->ring_sectors >= damage)
 			break;
-		err = raftblk_window_payload(&w->window, e);
+		err = entry_check(w, i);
 		if (err == -EBADMSG)
 			bad = i;
 		else if (err)

@@ -1,5 +1,4 @@
 // SPDX-License-Identifier: GPL-2.0
-#include "../base/crc.h"
 #include "window.h"
 
 /* Does @err mean that only the sectors of this read are bad?  Otherwise the disk may be gone. */
@@ -87,8 +86,9 @@ int raftblk_window_header(struct raftblk_window *w, u64 pos)
 	return raftblk_record_check(w->header, log->uuid, log->align_sectors) ? 0 : -EBADMSG;
 }
 
-/* Continue @crc with a piece of a slot.  The first half of the window stays as it is. */
-static int piece_crc(struct raftblk_window *w, struct raftblk_run piece, u32 *crc)
+/* Give @c a piece of a slot.  The first half of the window stays as it is. */
+static int piece_read(struct raftblk_window *w, struct raftblk_run piece,
+		      struct raftblk_payload_check *c)
 {
 	u32 half = round_down(w->max / 2, RAFTBLK_META_BYTES / 512);
 	u8 *buf = w->buf + half * 512;
@@ -105,40 +105,52 @@ static int piece_crc(struct raftblk_window *w, struct raftblk_run piece, u32 *cr
 		}
 		if (err)
 			return err;
-		*crc = raftblk_crc_update(*crc, buf, n * 512);
+		raftblk_payload_check_add(c, buf, n * 512);
 	}
 	return 0;
 }
 
-static int slots_payload(struct raftblk_window *w, const struct raftblk_entry *e)
+static int slots_read(struct raftblk_window *w, const struct raftblk_entry *e,
+		      struct raftblk_payload_check *c)
 {
 	struct raftblk_run piece[2];
-	u32 nr = raftblk_entry_pieces(&w->log->area, e, piece);
-	u32 crc = 0, i;
+	u32 i, nr = raftblk_entry_pieces(&w->log->area, e, piece);
 	int err = 0;
 
 	for (i = 0; i < nr && !err; i++)
-		err = piece_crc(w, piece[i], &crc);
-	return err ?: crc == e->crc ? 0 : -EBADMSG;
+		err = piece_read(w, piece[i], c);
+	return err;
 }
 
-int raftblk_window_payload(struct raftblk_window *w, const struct raftblk_entry *e)
+static int ring_read(struct raftblk_window *w, const struct raftblk_entry *e,
+		     struct raftblk_payload_check *c)
 {
 	u32 left = e->bytes / 512;
 	u64 pos = e->pos;
-	u32 crc = 0;
 	const void *p;
 	u32 n;
 	int err;
 
-	if (e->in_slots)
-		return slots_payload(w, e);
 	for (; left; left -= n, pos += n) {
 		n = min(left, w->max - w->log->align_sectors);
 		err = raftblk_window_read(w, pos, n, &p);
 		if (err)
 			return err;
-		crc = raftblk_crc_update(crc, p, n * 512);
+		raftblk_payload_check_add(c, p, n * 512);
 	}
-	return crc == e->crc ? 0 : -EBADMSG;
+	return 0;
+}
+
+int raftblk_window_payload(struct raftblk_window *w, const struct raftblk_entry *e, u32 i)
+{
+	struct raftblk_payload_check c;
+	bool whole;
+	int err;
+
+	if (!e->bytes)
+		return 0;
+	raftblk_payload_check_begin(&c, w->header, i);
+	err = e->in_slots ? slots_read(w, e, &c) : ring_read(w, e, &c);
+	whole = raftblk_payload_check_end(&c);
+	return err ?: whole ? 0 : -EBADMSG;
 }

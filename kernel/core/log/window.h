@@ -43,7 +43,7 @@ int raftblk_window_read(struct raftblk_window *w, u64 pos, u32 nsect, const void
  */
 int raftblk_window_header(struct raftblk_window *w, u64 pos);
 
-/* Return -EBADMSG if the disk does not have the payload where the entry says. */
-int raftblk_window_payload(struct raftblk_window *w, const struct raftblk_entry *e);
+/* Return -EBADMSG if the disk does not have the payload of @e, which is entry @i of w->header. */
+int raftblk_window_payload(struct raftblk_window *w, const struct raftblk_entry *e, u32 i);
 
 #endif /* RAFTBLK_WINDOW_H */

@@ -191,7 +191,7 @@ struct raftblk_action {
  * @public_key: belongs to this member's private key
  * @once: memory for a member with RAFTBLK_WRITES_ONCE.  The caller sets its places to the map that
  *	raftblk_places_read() has read
- * @random: makes secrets and tokens
+ * @random: makes secrets, tokens, and the key for the hashes in the log
  * @reaches: can a message be queued now on the connection of client @id with @role?  With
  *	RAFTBLK_CONN_ANY: has it a connection at all?  NULL: no client connects
  */

@@ -70,6 +70,7 @@ int raftblk_replica_init(struct raftblk_replica *rep, const struct raftblk_super
 	if (!(ckpt->flags & RAFTBLK_CKPT_F_VMAP))
 		raftblk_vmap_doubt(vmap, ckpt->applied.index);
 	raftblk_log_init(&rep->log, super, ops, slot);
+	params->random(rep->log.hash_key, sizeof(rep->log.hash_key));
 	raft_init(&rep->raft, super->node_id, &params->raft, &rep->log, vote,
 		  &ckpt->applied.config);
 	memset(out, 0, sizeof(*out));

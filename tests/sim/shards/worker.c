@@ -32,12 +32,6 @@ static bool reaches(const struct raftblk_replica *rep, u32 id, u32 role)
 	return net_reaches(container_of(rep, struct worker, rep), id, role);
 }
 
-static void random_bytes(void *buf, size_t bytes)
-{
-	while (bytes--)
-		((u8 *)buf)[bytes] = rng_next();
-}
-
 static void client_start(struct worker *w, const struct raftblk_replica_params *params, u64 life)
 {
 	const struct raftblk_payload_ops ops = PAYLOAD_OPS(&w->payloads);
@@ -63,7 +57,7 @@ void worker_start(struct worker *w)
 
 	trace("%s: starts", worker_name(w));
 	params.reaches = reaches;
-	params.random = random_bytes;
+	params.random = rng_key;
 	machine_key(w->machine, params.public_key);
 	w->up = true;
 	w->tick_at = NEVER;
