@@ -302,6 +302,16 @@ unchanged "a device in use: create" "$DEV" 1 "in use" create --force
 unchanged "a device in use: wipe" "$DEV" 1 "in use" "$RAFTBLK" wipe "$DEV" --yes
 refused "a device in use: dump" 1 "in use" "$RAFTBLK" dump "$DEV"
 exec 9<&-
+if command -v qemu-io > /dev/null; then
+	coproc qemu-io -f raw "$DEV"
+	echo length >&"${COPROC[1]}"
+	read -r _ <&"${COPROC[0]}"
+	unchanged "a device that QEMU has locked" "$DEV" 1 "in use: locked by" create --force
+	echo quit >&"${COPROC[1]}"
+	wait
+else
+	skip "a device that QEMU has locked" "no qemu-io"
+fi
 
 # If it is interrupted anywhere, the device has a complete member or none.
 state=0 whole=0 none=0

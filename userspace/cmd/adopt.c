@@ -5,7 +5,7 @@
 #include <sys/stat.h>
 #include <sys/sysmacros.h>
 
-#include "../disk/busy.h"
+#include "../disk/claim.h"
 #include "../disk/first_tell.h"
 #include "../disk/move.h"
 #include "../disk/overwrite.h"
@@ -83,7 +83,8 @@ int adopt_open(struct device *dev, const struct args *a, struct adoption *ad)
 {
 	const char *log = a->opt[OPT_LOG_DEVICE];
 	bool write = !a->opt[OPT_DRY_RUN];
-	int ret = write ? device_open(dev, a->pos[1], true) : device_open_in_use(dev, a->pos[1]);
+	int ret = write ? device_claim(dev, a->pos[1], a->opt[OPT_FORCE]) :
+			  device_open_in_use(dev, a->pos[1]);
 
 	super_accept_retired();
 	if (!ret && log)
@@ -282,8 +283,7 @@ static void find_doubts(const struct device *dev, const struct content *c,
 void adopt_show(const struct device *dev, const struct adoption *ad, const struct raftblk_super *s,
 		bool joins)
 {
-	char size[16], who[256] = "", doubts[2048] = "";
-	struct stat st;
+	char size[16], doubts[2048] = "";
 
 	if (ad->was_member)
 		printf("%s was node %u of volume '%s', and keeps its layout.\n", dev->path,
@@ -301,10 +301,7 @@ void adopt_show(const struct device *dev, const struct adoption *ad, const struc
 	fputs(doubts, stdout);
 	if (joins)
 		puts("Each block that differs from the volume would be overwritten.");
-	if (!fstat(dev->fd, &st) && S_ISBLK(st.st_mode))
-		device_user(st.st_rdev, who, sizeof(who));
-	if (who[0])
-		printf("It must not be in use then, but it is now: %s.\n", who);
+	claim_tell_users(dev);
 	puts("Nothing was changed.");
 }
 

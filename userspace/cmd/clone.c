@@ -86,7 +86,7 @@ static int run_clone(const struct args *a)
 	char name[RAFTBLK_NAME_LEN];
 	struct device dev;
 	struct find *f;
-	int ret = device_open(&dev, path, true);
+	int ret = device_claim(&dev, path, a->opt[OPT_FORCE]);
 
 	if (ret)
 		return ret;

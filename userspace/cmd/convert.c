@@ -53,7 +53,7 @@ static int run_convert(const struct args *a)
 	struct raftblk_super s;
 	struct device dev;
 	const char *why;
-	int copy, err, ret = device_open(&dev, a->pos[0], true);
+	int copy, err, ret = device_claim(&dev, a->pos[0], a->opt[OPT_FORCE]);
 
 	if (ret)
 		return ret;

@@ -26,7 +26,7 @@ int check_name_free(struct nl *nl, const char *name, const char *advice)
 int open_disks(struct device *dev, const struct args *a, enum ways ways)
 {
 	const char *log = a->opt[OPT_LOG_DEVICE];
-	int ret = device_open(dev, a->pos[1], true);
+	int ret = device_claim(dev, a->pos[1], a->opt[OPT_FORCE]);
 
 	if (!ret && log)
 		ret = device_open_log(dev, log, true);

@@ -91,7 +91,7 @@ static void tell_rest(const struct find *f)
 /* Return @ret. */
 static int tell_unfinished(const struct device *dev, int ret, bool force)
 {
-	if (ret)
+	if (ret && device_any_written())
 		fprintf(stderr, "%s cannot be used until this command has ended. Run it again%s.\n",
 			dev->path, force ? "" : "; with --force, blocks that cannot be read become zeros");
 	return ret;
@@ -100,8 +100,8 @@ static int tell_unfinished(const struct device *dev, int ret, bool force)
 static int release(struct device *dev, const struct args *a, struct find *f)
 {
 	bool force = a->opt[OPT_FORCE];
-	int ret = home_refuse_reused(dev) ?: read_disk(dev, true, f) ?: check_kind(dev, f) ?:
-		  check_whole(dev, f, force);
+	int ret = (force ? EXIT_OK : home_refuse_reused(dev)) ?: read_disk(dev, true, f) ?:
+		  check_kind(dev, f) ?: check_whole(dev, f, force);
 
 	/* A retired member was asked about before. */
 	if (!ret && !a->opt[OPT_YES] && !(f->super.incompat & RAFTBLK_RETIRED))
@@ -116,7 +116,7 @@ static int run_release(const struct args *a)
 {
 	static struct find f;
 	struct device dev;
-	int ret = device_open(&dev, a->pos[0], true);
+	int ret = device_claim(&dev, a->pos[0], a->opt[OPT_FORCE]);
 	bool force = a->opt[OPT_FORCE], resumes;
 
 	if (ret)
@@ -136,7 +136,7 @@ static int run_release(const struct args *a)
 
 static const struct opt release_opts[] = {
 	{ OPT_FORCE, "force", NULL,
-	  "go on even if the data is not whole; blocks that cannot be read become zeros", false },
+	  "go on even if the data is not whole, or another program has put a label on DEV", false },
 	OPT_DEF_YES,
 	OPT_END
 };
@@ -153,7 +153,8 @@ const struct verb release_verb = {
 	"\n"
 	"This takes seconds if DEV was adopted, and the volume has not grown since. All other\n"
 	"data has to move, which takes as long as a copy. If the command is interrupted, run\n"
-	"it again. It also undoes an --adopt that was interrupted.\n"
+	"it again. It also undoes an --adopt that was interrupted. With --force, blocks that\n"
+	"cannot be read become zeros.\n"
 	"\n"
 	"Example: raftblk down vol0 && raftblk release /dev/vdb",
 };

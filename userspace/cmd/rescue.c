@@ -12,6 +12,7 @@
 #include "../cluster/ask.h"
 #include "../cluster/member.h"
 #include "../disk/device.h"
+#include "../disk/claim.h"
 #include "../disk/home.h"
 #include "../disk/rescue.h"
 #include "../lib/address.h"
@@ -257,7 +258,8 @@ static int open_disk(const char *path, const struct args *a, struct find *f)
 {
 	bool look = a->opt[OPT_LOOK], change = !look && !a->opt[OPT_DRY_RUN];
 	struct device dev;
-	int ret = device_open(&dev, path, change);
+	int ret = change ? device_claim(&dev, path, a->opt[OPT_FORCE]) :
+			   device_open(&dev, path, false);
 
 	if (ret)
 		return ret;
@@ -266,6 +268,8 @@ static int open_disk(const char *path, const struct args *a, struct find *f)
 	ret = ret ?: read_disk(&dev, change, f);
 	if (!ret)
 		ret = (f->super.shards ? rescue_shards : rescue_member)(&dev, a, f, change);
+	if (a->opt[OPT_DRY_RUN])
+		claim_tell_users(&dev);
 	if (dev.log)
 		snprintf(f->log, sizeof(f->log), "%s", dev.log->path);
 	device_close(&dev);	/* module and device mapper need it exclusively */

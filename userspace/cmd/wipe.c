@@ -4,7 +4,7 @@
 #include <string.h>
 #include <sys/stat.h>
 
-#include "../disk/device.h"
+#include "../disk/claim.h"
 #include "../disk/first_tell.h"
 #include "../disk/format.h"
 #include "../disk/home.h"
@@ -83,13 +83,32 @@ static bool owns_copies(const struct site *site, const struct device *dev)
 	return !fstat(dev->fd, &st) && same_device(site->lvm.lv[0].path, st.st_rdev);
 }
 
+/* A copy that cannot be opened is left to LVM: its disk may have failed. */
+static int refuse_used_copies(const struct site *site, bool force)
+{
+	int ret = EXIT_OK;
+
+	for (u32 shard = 1; shard <= RAFTBLK_MAX_SHARDS && !ret; shard++) {
+		struct device dev;
+
+		if (!lvm_has(&site->lvm, shard) ||
+		    device_open_shared(&dev, site->lvm.lv[shard].path))
+			continue;
+		dev.forced = force;
+		ret = claim_refuse_users(&dev);
+		device_close(&dev);
+	}
+	return ret;
+}
+
 /* The root stays open until the copies are gone, so that the volume cannot come up meanwhile. */
 static int wipe_site(struct site *site, struct device *dev, const struct args *a)
 {
 	int ret;
 
 	lvm_activate(&site->lvm);
-	ret = a->opt[OPT_YES] ? EXIT_OK : confirm_copies(site);
+	ret = refuse_used_copies(site, dev->forced) ?:
+	      a->opt[OPT_YES] ? EXIT_OK : confirm_copies(site);
 	ret = ret ?: site_free_copies(site);
 	if (ret)
 		return ret;
@@ -126,7 +145,7 @@ static int run_wipe(const struct args *a)
 	const char *why;
 	int copy, err, ret;
 
-	ret = device_open(&dev, a->pos[0], true);
+	ret = device_claim(&dev, a->pos[0], a->opt[OPT_FORCE]);
 	if (ret)
 		return ret;
 	err = device_super(&dev, &s, &copy, &why);

@@ -14,20 +14,21 @@
 #include "../../kernel/uapi/raftblk_disk.h"
 #include "../lib/error.h"
 #include "../lib/terminal.h"
-#include "busy.h"
+#include "claim.h"
 #include "device.h"
+#include "openers.h"
 #include "zoned.h"
 
 #define ZERO_CHUNK	(64ULL << 20)
 #define THIN_BLOCK_MIN	(64ULL << 10)
 
-static int open_error(const char *path, const struct stat *st)
+static int open_error(const char *path)
 {
 	char who[256];
 
 	switch (errno) {
 	case EBUSY:
-		device_user(st->st_rdev, who, sizeof(who));
+		device_openers(path, who, sizeof(who));
 		return who[0] ? fail(EXIT_ERROR, "%s is in use: %s", path, who) :
 		       fail(EXIT_ERROR, "%s is in use; 'fuser -v %s' may show by what", path, path);
 	case EACCES:
@@ -78,7 +79,7 @@ static int open_as(struct device *dev, const char *path, bool write, int exclusi
 		return fail(EXIT_ERROR, "%s is not a block device", path);
 	dev->fd = open(path, flags);
 	if (dev->fd < 0)
-		return open_error(path, &st);
+		return open_error(path);
 	if (S_ISBLK(st.st_mode)) {
 		ret = (write ? refuse_zoned(path, st.st_rdev) : EXIT_OK) ?: block_geometry(dev);
 	} else if (flock(dev->fd, LOCK_EX | LOCK_NB)) {
@@ -97,6 +98,17 @@ int device_open(struct device *dev, const char *path, bool write)
 	return open_as(dev, path, write, O_EXCL);
 }
 
+int device_claim(struct device *dev, const char *path, bool force)
+{
+	int ret = device_open(dev, path, true);
+
+	dev->forced = force;
+	ret = ret ?: claim_refuse_users(dev);
+	if (ret)
+		device_close(dev);
+	return ret;
+}
+
 int device_open_in_use(struct device *dev, const char *path)
 {
 	return open_as(dev, path, false, 0);
@@ -112,7 +124,8 @@ int device_open_shared(struct device *dev, const char *path)
 int device_open_log(struct device *dev, const char *path, bool write)
 {
 	dev->log = calloc(1, sizeof(*dev->log));
-	return device_open(dev->log, path, write);
+	return write ? device_claim(dev->log, path, dev->forced) :
+		       device_open(dev->log, path, false);
 }
 
 void device_close(struct device *dev)
@@ -144,10 +157,18 @@ int device_read(const struct device *dev, u64 offset, void *buf, size_t len)
 	return 0;
 }
 
+static bool written;
+
+bool device_any_written(void)
+{
+	return written;
+}
+
 int device_write(const struct device *dev, u64 offset, const void *buf, size_t len)
 {
 	const u8 *p = buf;
 
+	written = true;
 	while (len) {
 		ssize_t n = pwrite(dev->fd, p, len, offset);
 
@@ -254,6 +275,7 @@ int device_zero(const struct device *dev, u64 offset, u64 len, const char *what)
 	u64 done = 0;
 	int err = 0;
 
+	written = true;
 	/* A pool may ignore a discard, and report success.  So ask it what is left. */
 	if (thin) {
 		thin_discard(dev, offset, len);

@@ -11,6 +11,7 @@
  * @physical: physical block size
  * @logical: size of a sector, the smallest unit to read or write
  * @rotates: the kernel takes it for a disk that has to seek
+ * @forced: see device_claim()
  * @log: the device that the member's log is on; NULL: this one, or it was not opened
  */
 struct device {
@@ -20,6 +21,7 @@ struct device {
 	u32 physical;
 	u32 logical;
 	bool rotates;
+	bool forced;
 	struct device *log;
 };
 
@@ -42,10 +44,16 @@ static inline const struct device *device_log(const struct device *dev)
  */
 int device_open(struct device *dev, const char *path, bool write);
 
-/* The same for reading, but the device may be in use. */
+/*
+ * The same for a command that changes what is on the device.  It also refuses while a loop device
+ * or a process uses the device, see claim.h.  @force: a process that only reads does not count
+ */
+int device_claim(struct device *dev, const char *path, bool force);
+
+/* Like device_open() for reading, but the device may be in use. */
 int device_open_in_use(struct device *dev, const char *path);
 
-/* Like device_open(), for the device that the log of @dev is on, as @dev->log. */
+/* Open the device that the log of @dev is on, as @dev->log.  @write: with device_claim() */
 int device_open_log(struct device *dev, const char *path, bool write);
 
 /* Open for reading while others may use the device; prints nothing on error. */
@@ -63,6 +71,9 @@ int device_read(const struct device *dev, u64 offset, void *buf, size_t len);
 int device_read_meta(void *dev, u64 sector, void *buf);
 int device_write(const struct device *dev, u64 offset, const void *buf, size_t len);
 int device_sync(const struct device *dev);
+
+/* Has this command tried to write to a device? */
+bool device_any_written(void);
 
 /*
  * Find a name for the device at @path that it keeps when the machine restarts, if there is one.

@@ -8,6 +8,24 @@
 #include "../lib/text.h"
 #include "partitions.h"
 
+static bool is_partition_of(dev_t part, dev_t disk)
+{
+	unsigned int maj, min_;
+	char path[64], line[32];
+
+	snprintf(path, sizeof(path), "/sys/dev/block/%u:%u/partition", major(part), minor(part));
+	if (!read_first_line(path, line, sizeof(line)))
+		return false;
+	strcpy(strrchr(path, '/'), "/../dev");
+	return read_first_line(path, line, sizeof(line)) &&
+	       sscanf(line, "%u:%u", &maj, &min_) == 2 && makedev(maj, min_) == disk;
+}
+
+bool devices_overlap(dev_t a, dev_t b)
+{
+	return a == b || is_partition_of(a, b) || is_partition_of(b, a);
+}
+
 DIR *open_partitions(dev_t rdev)
 {
 	char path[64];

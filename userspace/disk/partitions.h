@@ -4,11 +4,15 @@
 #define RAFTBLK_TOOL_PARTITIONS_H
 
 #include <dirent.h>
+#include <stdbool.h>
 #include <stddef.h>
 #include <sys/types.h>
 
 /* Append " (vda1, vda2)" to @text if the device has these partitions. */
 void device_add_partitions(dev_t rdev, char *text, size_t size);
+
+/* Are they the same device, or is one a partition of the other? */
+bool devices_overlap(dev_t a, dev_t b);
 
 /* The folder of a disk in sysfs, which has one for each partition */
 DIR *open_partitions(dev_t rdev);

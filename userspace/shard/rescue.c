@@ -4,6 +4,7 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "../disk/claim.h"
 #include "../disk/dump.h"
 #include "../disk/super.h"
 #include "../lib/clock.h"
@@ -69,7 +70,9 @@ static int open_copy(struct salvage *s, u32 shard, bool write)
 		device_close(&c->dev);
 		return EXIT_OK;
 	}
-	ret = read_disk(&c->dev, write, &c->find);
+	c->dev.forced = true;	/* a rescue with shards needs --force */
+	ret = (write ? claim_refuse_users(&c->dev) : EXIT_OK) ?:
+	      read_disk(&c->dev, write, &c->find);
 	if (!ret && !is_shard_of(super, s->root->super.uuid, shard) &&
 	    !is_shard_of(super, s->uuid, shard))
 		return fail(EXIT_ERROR, "%s has the tags of shard %u of volume '%s', but holds something "
