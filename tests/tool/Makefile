@@ -34,6 +34,7 @@ $(OUT)/invite: invite.c $(TOOL) $(wildcard ../../userspace/*/*.h)
 $(OUT)/eio.so: eio.c
 	$(CC) $(CFLAGS) -shared -fPIC -o $@ eio.c
 
+$(OUT)/tear_moves: private CFLAGS += -Wl,--wrap=device_read
 $(OUT)/tear $(OUT)/tear_moves: $(OUT)/%: %.c $(TOOL) $(wildcard ../../userspace/*/*.h)
 	$(CC) $(CFLAGS) -Wl,--wrap=device_write,--wrap=device_sync,--wrap=device_zero \
 		-o $@ $< $(TOOL) $(LDLIBS)

@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
  * For LD_PRELOAD: the 4 KiB at $BAD of each file of more than 1 MiB cannot be read, the filesystem
- * mounted on $DEAD has shut down, and it takes half a minute to open $HANGS.
+ * mounted on $DEAD has shut down, and it takes half a minute to open $HANGS.  After $CUT writes,
+ * the process ends with exit code 9.
  */
 #include <dlfcn.h>
 #include <errno.h>
@@ -52,6 +53,31 @@ ssize_t pread(int fd, void *buf, size_t len, off_t at)
 	ssize_t (*next)(int, void *, size_t, off_t) = dlsym(RTLD_NEXT, "pread");
 
 	return is_bad(fd, at, len) ? -1 : next(fd, buf, len, at);
+}
+
+static void count_write(void)
+{
+	const char *cut = getenv("CUT");
+	static int writes;
+
+	if (cut && writes++ == atoi(cut))
+		_exit(9);
+}
+
+ssize_t pwrite(int fd, const void *buf, size_t len, off_t at)
+{
+	ssize_t (*next)(int, const void *, size_t, off_t) = dlsym(RTLD_NEXT, "pwrite");
+
+	count_write();
+	return next(fd, buf, len, at);
+}
+
+int fallocate(int fd, int mode, off_t at, off_t len)
+{
+	int (*next)(int, int, off_t, off_t) = dlsym(RTLD_NEXT, "fallocate");
+
+	count_write();
+	return next(fd, mode, at, len);
 }
 
 int statx(int dir, const char *path, int flags, unsigned int mask, struct statx *st)

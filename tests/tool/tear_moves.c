@@ -12,7 +12,12 @@
  * Then other programs must not recognise data that is out of place.  Data that is in its place
  * gets used.  The command is typed again, loses power again, and is typed a third time.  For join,
  * this is what the command does to the device, without a cluster.
+ *
+ * After each cut, blocks of the move's own metadata also go bad, one at a time.  Each kind of block
+ * has its turn at each write, and the kinds of fault alternate.  With ALL_FAULTS in the
+ * environment, each block gets each fault after each cut.
  */
+#include <errno.h>
 #include <fcntl.h>
 #include <setjmp.h>
 #include <stdio.h>
@@ -28,14 +33,18 @@
 #include "../../userspace/disk/places.h"
 #include "../../userspace/disk/signature.h"
 #include "../../userspace/disk/super.h"
+#include "../../userspace/disk/way.h"
 #include "../../userspace/lib/address.h"
 #include "../../userspace/lib/random.h"
 #include "../../userspace/port/format_user.h"
 
 #define BLOCK		4096
+#define NOWHERE		(1ULL << 60)
 #define FIRST_FREE_FD	20	/* those below belong to this program */
 
 int __wrap_device_write(const struct device *dev, u64 offset, const void *buf, size_t len);
+int __real_device_read(const struct device *dev, u64 offset, void *buf, size_t len);
+int __wrap_device_read(const struct device *dev, u64 offset, void *buf, size_t len);
 int __wrap_device_sync(const struct device *dev);
 int __wrap_device_zero(const struct device *dev, u64 offset, u64 len, const char *what);
 
@@ -66,12 +75,23 @@ static const struct cut *cut;
 static jmp_buf power;
 static u8 *data, *found;
 static u64 size;
-static u32 states, bad;
+static u64 unreadable = NOWHERE;	/* a block, until it is written */
+static u32 states, faults, refusals, bad;
 
 static void must(bool ok)
 {
 	if (!ok)
 		abort();
+}
+
+static bool has_unreadable(u64 offset, u64 len)
+{
+	return offset < unreadable + BLOCK && offset + len > unreadable;
+}
+
+int __wrap_device_read(const struct device *dev, u64 offset, void *buf, size_t len)
+{
+	return has_unreadable(offset, len) ? -EIO : __real_device_read(dev, offset, buf, len);
 }
 
 static void undo_to(const struct undo *mark)
@@ -90,6 +110,8 @@ static void land(u64 offset, const u8 *buf, u64 len)
 {
 	struct undo *u = malloc(sizeof(*u) + len);
 
+	if (has_unreadable(offset, len))
+		unreadable = NOWHERE;
 	must(u && offset + len <= disk.bytes && !device_read(&disk, offset, u->data, len));
 	u->older = undos;
 	u->offset = offset;
@@ -175,6 +197,13 @@ static int join(void)
 static int release(void)
 {
 	struct args a = { .pos = { disk.path }, .nr_pos = 1, .opt = { [OPT_YES] = "" } };
+
+	return release_verb.run(&a);
+}
+
+static int release_forced(void)
+{
+	struct args a = { .pos = { disk.path }, .nr_pos = 1, .opt = { [OPT_FORCE] = "" } };
 
 	return release_verb.run(&a);
 }
@@ -275,6 +304,104 @@ static void type_again(int (*command)(void), u32 at)
 		judge(is_member(id, false) && !shows_signature(), "there is no whole member", at);
 }
 
+/* ---- bad blocks ---- */
+
+enum target { FIRST, SECOND, LABEL_A, LABEL_B, OTHER_MARKS, SAVED_HEAD, TARGETS };
+enum fault { WRONG_BYTE, NOISE, ZEROS, UNREADABLE, FAULTS };
+
+static bool is_marked(u64 offset)
+{
+	return head_marked(&disk, offset / BLOCK) != MARKED_NOT;
+}
+
+/* Return NOWHERE if that block is plain data now, or nothing else tells that it is not. */
+static u64 target_offset(enum target target)
+{
+	const u64 offsets[] = { 0, BLOCK, HEAD_LABELS, HEAD_LABELS + BLOCK,
+				(2 + faults % 22) * BLOCK };
+	struct head_label l;
+	bool labelled = head_label_read(&disk, &l);
+
+	if (target == SAVED_HEAD)
+		return (labelled ? way_at(&l, l.steps).head : size) + faults % 32 * BLOCK;
+	if (!is_marked(offsets[target]) || (target == FIRST && !labelled && !is_marked(BLOCK)))
+		return NOWHERE;
+	return offsets[target];
+}
+
+static void spoil(u64 offset, enum fault fault)
+{
+	u8 block[BLOCK];
+
+	must(!device_read(&disk, offset, block, BLOCK));
+	block[faults % 3 ? faults % 64 : faults * 61 % BLOCK] ^= 0x10;
+	if (fault != WRONG_BYTE)
+		memset(block, 0, BLOCK);
+	if (fault == NOISE)
+		get_random_bytes(block, BLOCK);
+	land(offset, block, BLOCK);
+	unreadable = fault == UNREADABLE ? offset : NOWHERE;
+}
+
+/* Is the move so far that no program can have used the data? */
+static bool is_all_marked(void)
+{
+	struct head_label l;
+	bool all = true;
+
+	for (u32 nr = 0; nr < HEAD_HELD / BLOCK; nr++)
+		all &= head_marked(&disk, nr) == MARKED_WHOLLY;
+	return all || head_label_read(&disk, &l);
+}
+
+/* The command gives the right data, or refuses and changes nothing.  Then --force goes on. */
+static void try_fault(int (*command)(void), u32 at, enum target target, enum fault fault)
+{
+	const struct undo *before = undos, *spoilt;
+	u64 offset = target_offset(target);
+	bool must_end = target != SAVED_HEAD && is_all_marked();
+	u32 bad_before = bad;
+	int ret;
+
+	if (offset == NOWHERE)
+		return;
+	faults++;
+	spoil(offset, fault);
+	spoilt = undos;
+	type(command, 0, &ret);
+	if (ret) {
+		refusals++;
+		judge(!must_end, "one bad block is in the way", at);
+		judge(undos == spoilt, "a refusal has written", at);
+		type(release_forced, 0, &ret);
+		/* The block of the saved head is lost, and only that one. */
+		if (target == SAVED_HEAD)
+			land((faults - 1) % 32 * BLOCK, data + (faults - 1) % 32 * BLOCK, BLOCK);
+		judge(!ret && is_plain_from(0), "--force does not give the data", at);
+	} else {
+		judge(command == release ? is_plain_from(0) : is_member(0, false),
+		      "wrong data, and exit code 0", at);
+	}
+	if (bad > bad_before)
+		printf("# that was with fault %d at byte %llu\n", fault, (unsigned long long)offset);
+	unreadable = NOWHERE;
+	undo_to(before);
+}
+
+static void try_faults(int (*command)(void), u32 at)
+{
+	static_assert(TARGETS == ARRAY_SIZE(cuts), "each block has its turn at each write");
+
+	if (!move_is_pending(&disk))
+		return;
+	if (!getenv("ALL_FAULTS"))
+		return try_fault(command, at, (cut - cuts + at) % TARGETS, (faults + at) % FAULTS);
+	for (u32 i = 0; i < TARGETS * FAULTS; i++)
+		try_fault(command, at, i / FAULTS, i % FAULTS);
+}
+
+/* ---- cuts ---- */
+
 /* Return false if the command has fewer writes. */
 static bool try(int (*command)(void), u32 at, bool was_plain)
 {
@@ -287,6 +414,7 @@ static bool try(int (*command)(void), u32 at, bool was_plain)
 	}
 	states++;
 	judge(!shows_signature() || is_plain_from(BLOCK), "data out of place shows", at);
+	try_faults(command, at);
 	used = is_plain_from(0);
 	if (used)
 		use(true);
@@ -311,7 +439,7 @@ static int tear(int (*command)(void))
 			more = try(command, at, was_plain);
 			undo_to(NULL);
 		}
-	printf("# %u states\n", states);
+	printf("# %u states, %u bad blocks, %u of them refused\n", states, faults, refusals);
 	return bad || states < 5 * ARRAY_SIZE(cuts);
 }
 

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: GPL-2.0
 #include <errno.h>
+#include <inttypes.h>
 #include <linux/fs.h>
+#include <stdio.h>
 #include <sys/ioctl.h>
 
 #include "../lib/error.h"
@@ -9,6 +11,7 @@
 #include "move.h"
 #include "signature.h"
 #include "super.h"
+#include "way.h"
 
 #define TAIL_BYTES	(RAFTBLK_TAIL_SECTORS * 512ULL)
 
@@ -39,9 +42,7 @@ static u64 head_place(const struct head_label *l)
  */
 static int erase_leftovers(const struct device *dev)
 {
-	struct head_label old;
-
-	return (head_label_read(dev, &old) ? 0 : head_labels_erase(dev)) ?:
+	return head_labels_forget(dev) ?:
 	       device_zero(dev, dev->bytes - TAIL_BYTES, TAIL_BYTES, NULL) ?: device_sync(dev);
 }
 
@@ -60,53 +61,23 @@ int move_in(const struct device *dev, const struct raftblk_super *s)
 	return ret;
 }
 
-/**
- * struct way_out - a move out of a member, as a series of steps
- * @step: number of the next one.  Those that the label counts are passed over
- */
-struct way_out {
-	struct head_label label;
-	struct copier copier;
-	u64 step;
-};
-
-/* A step leaves its source as it is, so it can be done again until the label counts it. */
-static int step(struct way_out *w, u64 from, u64 to, u64 len)
+static bool shows_signature(const struct device *dev)
 {
-	const struct device *dev = w->copier.dev;
-	int ret, err;
+	char list[512];
 
-	if (w->step++ < w->label.steps)
-		return EXIT_OK;
-	ret = copy_range(&w->copier, from, to, len);
-	if (ret)
-		return ret;
-	w->label.steps++;
-	err = device_sync(dev) ?: head_label_write(dev, &w->label);
-	return err ? copy_result(dev, err) : EXIT_OK;
+	return list_signatures(dev, list, sizeof(list)) > 0;
 }
 
-/*
- * The data from @placed on is one front too far up.  Move it down, piece by piece.  The head is at
- * the top of the gap, and climbs with it.  It ends right behind the data.
- */
-static int shift(struct way_out *w, u64 placed)
+/* @flaw: why the move may end with wrong data, or NULL */
+static int check_flaw(const struct device *dev, const char *flaw, bool force)
 {
-	const struct head_label *l = &w->label;
-	u64 first = placed, head = head_place(l), n;
-	int ret = EXIT_OK;
-
-	for (; placed < l->size && !ret; placed += n) {
-		u64 top = placed + l->front - HEAD_HELD;
-
-		n = min(l->size - placed, l->front - 2 * HEAD_HELD);
-		if (head != top)
-			ret = step(w, head, top, HEAD_HELD);
-		head = top;
-		w->copier.done = (l->kept_end ? l->front : 0) + placed - first;
-		ret = ret ?: step(w, placed + l->front, placed, n);
-	}
-	return ret || head == l->size ? ret : step(w, head, l->size, HEAD_HELD);
+	if (flaw && force)
+		fprintf(stderr, "The data on %s may be wrong: %s.\n", dev->path, flaw);
+	if (!flaw || force)
+		return EXIT_OK;
+	return fail(EXIT_ERROR, "raftblk was moving the data on %s, and cannot go on: %s. Restore a backup. "
+		    "If there is none, 'raftblk release --force %s' gives the data as it is", dev->path,
+		    flaw, dev->path);
 }
 
 /* The head is at @at.  Take it as it is, with zeros for what cannot be read if @skip_bad. */
@@ -119,47 +90,68 @@ static int head_accept(const struct device *dev, struct head_label *l, u64 at, b
 	return copy_in_place(&c, at, HEAD_HELD, &l->head_crc);
 }
 
-static int restore(const struct device *dev)
+static int restore(const struct device *dev, bool usable, bool force)
 {
-	int err = head_restore(dev);
+	static struct head_return r;
+	int ret = check_flaw(dev, head_prepare(dev, usable, &r), force) ?:
+		  copy_result(dev, head_restore(dev, &r));
 
-	if (err == -EBADMSG)
-		return fail(EXIT_ERROR, "%s: raftblk was moving the data on it, but the copy of its first "
-			    "128 KiB has been overwritten since; restore a backup", dev->path);
-	reread_partitions(dev);
-	return copy_result(dev, err);
+	if (!ret)
+		reread_partitions(dev);
+	return ret;
 }
 
-static int follow(const struct device *dev, const struct head_label *label, bool skip_bad)
+static int take_steps(const struct device *dev, struct head_label *l, bool skip_bad)
 {
-	struct way_out w = { *label, { dev, "moving the data", .skip_bad = skip_bad }, 0 };
-	const struct head_label *l = &w.label;
-	int ret;
+	struct way w = way_at(l, l->steps);
+	struct copier c = { dev, "moving the data", w.bytes, way_at(l, ~0ULL).bytes, skip_bad };
+	int ret = EXIT_OK, err = 0;
+	struct step s;
 
+	while (!ret && !err && way_next(&w, &s)) {
+		l->steps = w.steps;
+		ret = copy_range(&c, s.from, s.to, s.len);
+		if (!ret)
+			err = device_sync(dev) ?: head_label_write(dev, l);
+	}
+	return ret ?: copy_result(dev, err);
+}
+
+/* After an interruption, one block may lack the label, and marks may be missing or damaged. */
+static int follow(const struct device *dev, struct head_label *l, bool force)
+{
+	/* Behind the data are second copies of some of it, and perhaps the rest of the log. */
+	struct step rest = way_rest(l);
+
+	return copy_result(dev, head_label_write(dev, l) ?:
+				head_mark(dev, l->size, l->head_crc, false)) ?:
+	       take_steps(dev, l, force) ?:
+	       copy_result(dev, device_zero(dev, rest.to, rest.len, NULL) ?: device_sync(dev) ?:
+				head_labels_end(dev, l)) ?:
+	       restore(dev, false, force);
+}
+
+static int check_size(const struct device *dev, const struct head_label *l)
+{
 	if (l->front < 3 * HEAD_HELD || l->front > dev->bytes || l->size > dev->bytes - l->front)
 		return fail(EXIT_ERROR, "%s is smaller than when raftblk began to move the data on it; "
 			    "give it its former size back", dev->path);
-	w.copier.total = l->kept_end ? l->front + l->size - l->kept_end : l->size;
-	ret = copy_result(dev, head_mark(dev, l->size, l->head_crc, false));
-	if (!ret && l->kept_end)
-		ret = step(&w, l->kept_end + HEAD_HELD, HEAD_HELD, l->front - HEAD_HELD);
-	ret = ret ?: shift(&w, l->kept_end ?: HEAD_HELD);
-	if (!ret && skip_bad)
-		ret = head_accept(dev, &w.label, l->size, true) ?:
-		      copy_result(dev, head_mark(dev, l->size, l->head_crc, false));
-	/* Behind the data are second copies of some of it, and perhaps the rest of the log. */
-	return ret ?:
-	       copy_result(dev, device_zero(dev, l->size + HEAD_HELD, l->front - HEAD_HELD, NULL) ?:
-				device_sync(dev) ?: head_labels_end(dev, l)) ?:
-	       restore(dev);
+	return EXIT_OK;
 }
 
 int move_out(const struct device *dev, const struct raftblk_super *s, u64 sectors, bool skip_bad)
 {
 	struct head_label l = label_for(s, sectors);
 
-	return head_accept(dev, &l, head_place(&l), skip_bad) ?:
-	       copy_result(dev, head_label_write(dev, &l)) ?: follow(dev, &l, skip_bad);
+	return check_size(dev, &l) ?: head_accept(dev, &l, head_place(&l), skip_bad) ?:
+	       follow(dev, &l, skip_bad);
+}
+
+/* A program that has taken the device since may have left marks in the second block. */
+static bool is_marked(const struct device *dev)
+{
+	return head_marked(dev, 0) != MARKED_NOT ||
+	       (head_marked(dev, 1) != MARKED_NOT && !shows_signature(dev));
 }
 
 bool move_is_pending(const struct device *dev)
@@ -171,25 +163,47 @@ bool move_is_pending(const struct device *dev)
 
 	raftblk_secrets_forget(&s.secrets);
 	if (!err)
-		return s.incompat & RAFTBLK_RETIRED && !head_label_read(dev, &l);
-	return err != -EOPNOTSUPP && head_marked(dev) != MARKED_NOT;
+		return s.incompat & RAFTBLK_RETIRED && head_label_read(dev, &l);
+	return err != -EOPNOTSUPP && is_marked(dev);
+}
+
+static int refuse_taken(const struct device *dev)
+{
+	char list[512];
+
+	if (head_marked(dev, 0) == MARKED_WHOLLY || list_signatures(dev, list, sizeof(list)) <= 0)
+		return EXIT_OK;
+	return fail(EXIT_ERROR, "raftblk was interrupted while it moved the data on %s, and another "
+		    "program has put this on it since: %s. 'raftblk release --force' puts the old "
+		    "data back over that", dev->path, list);
+}
+
+static int check_steps(const struct device *dev, struct head_label *l, bool force)
+{
+	u64 doubts = l->may_be_behind ? way_catch_up(dev, l) : 0;
+	char flaw[200];
+
+	snprintf(flaw, sizeof(flaw), "a label of release 0.2 is damaged, so %" PRIu64 " bytes may not "
+		 "have been moved", doubts);
+	return check_flaw(dev, doubts ? flaw : NULL, force);
+}
+
+static int check_head(const struct device *dev, struct head_label *l, bool force)
+{
+	u64 at = way_at(l, l->steps).head;
+
+	return head_is_whole(dev, at, l->head_crc) ? EXIT_OK :
+	       check_flaw(dev, HEAD_DAMAGED, force) ?: head_accept(dev, l, at, true);
 }
 
 int move_resume(const struct device *dev, bool force)
 {
 	struct head_label l;
-	char list[512];
-	int err;
 
 	if (!move_is_pending(dev))
 		return EXIT_OK;
-	err = head_label_read(dev, &l);
-	if (err == -ENODATA)
-		return restore(dev);
-	if (!force && head_marked(dev) != MARKED_WHOLLY &&
-	    list_signatures(dev, list, sizeof(list)) > 0)
-		return fail(EXIT_ERROR, "raftblk was interrupted while it moved the data on %s, and another "
-			    "program has put this on it since: %s. 'raftblk release --force' puts the old "
-			    "data back over that", dev->path, list);
-	return copy_result(dev, err) ?: follow(dev, &l, force);
+	if (!head_label_read(dev, &l))
+		return restore(dev, shows_signature(dev), force);
+	return (force ? EXIT_OK : refuse_taken(dev)) ?: check_size(dev, &l) ?:
+	       check_steps(dev, &l, force) ?: check_head(dev, &l, force) ?: follow(dev, &l, force);
 }

@@ -24,8 +24,8 @@ int move_out(const struct device *dev, const struct raftblk_super *s, u64 sector
 bool move_is_pending(const struct device *dev);
 
 /*
- * If move_is_pending(), make the device a plain one.
- * @force: skip bad blocks, and overwrite what another program has put there since
+ * If move_is_pending(), make the device a plain one.  Refuse if its data might be wrong then.
+ * @force: only say so, skip bad blocks, and overwrite what another program has put there since
  */
 int move_resume(const struct device *dev, bool force);
 

@@ -6,6 +6,7 @@
 #include "../lib/size.h"
 #include "../lib/text.h"
 #include "first.h"
+#include "head.h"
 #include "move.h"
 #include "overwrite.h"
 #include "signature.h"
@@ -40,7 +41,7 @@ int device_check_blank(const struct device *dev, enum ways ways)
 			    "'raftblk wipe %s' frees the device%s",
 			    dev->path, s.name, s.node_id, dev->path, dev->path, or_force);
 	if (move_is_pending(dev))
-		return fail(EXIT_ERROR, "%s: %s%s", dev->path, why, or_force);
+		return fail(EXIT_ERROR, "%s: " HEAD_INTERRUPTED "%s", dev->path, or_force);
 	if (err == -EOPNOTSUPP || err == -EBADMSG)
 		return fail(EXIT_ERROR, "%s seems to hold a raftblk member, but its superblock "
 			    "cannot be used (%s); 'raftblk dump %s' shows more. If nobody needs "

@@ -45,8 +45,7 @@ static int decode(struct raftblk_super *s, void *buf, int copy, const char **why
 	s->incompat |= retired;
 	if (err != -ENODATA || copy || head_block_marked(buf) == MARKED_NOT)
 		return err;
-	*why = "raftblk was interrupted while it moved the data on this device; 'raftblk release' puts "
-	       "it back";
+	*why = HEAD_INTERRUPTED;
 	return -EBADMSG;
 }
 
