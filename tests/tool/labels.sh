@@ -147,7 +147,9 @@ if [ -z "$old" ]; then
 	end
 	exit
 fi
-member
+plain
+"$old" create vol0 "$DEV" --addr 127.0.0.1 --no-up --force --size 7M --log-size 4M
+moves fill
 old_check "a release" "${RELEASE[@]}"
 plain
 old_check "an adoption" "${ADOPT[@]}"
