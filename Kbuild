@@ -16,8 +16,8 @@ core += $(addprefix replica/io/,admit broken forward grant openers owner read re
 	request retry senders write)
 core += $(addprefix replica/admin/,access change clients health keys lock resize settings \
 	trouble upgrade verify view)
-core += $(addprefix replica/,ckpt client diskless doubt drain follow once replica start tell users \
-	vote)
+core += $(addprefix replica/,ckpt client diskless doubt drain follow once replica scrub start tell \
+	users vote)
 core += device/device device/stripe
 
 # One statement for each folder, lowest first.  A folder uses only those before it.
@@ -25,7 +25,7 @@ linux :=
 linux += $(addprefix base/,volume task state shards queue reserve payload)
 linux += $(addprefix net/,net conn link visitor trust listen dial answer auth sock stream recv send)
 linux += $(addprefix lower/,lower io bio sync log data remote thin slots history chunk grow mark \
-	load debugfs)
+	scrub load debugfs)
 linux += $(addprefix dev/,blk bio look open readers sysfs)
 linux += $(addprefix report/,publish netlink_client netlink_event netlink_state)
 linux += $(addprefix run/,client table updown worker)

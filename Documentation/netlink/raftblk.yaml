@@ -1113,6 +1113,16 @@ attribute-sets:
         value: 11
         type: u64
         doc: How long ago it ended, in milliseconds; only if it is not running.
+      -
+        name: metadata-damaged
+        value: 12
+        type: u64
+        doc: Number of bad 4 KiB blocks in the metadata of this member, not of the others.
+      -
+        name: metadata-mended
+        value: 13
+        type: u64
+        doc: How many of these blocks of metadata were written again.
   -
     name: finding
     doc: A range in which a member's data differs from that of the others.
@@ -1531,6 +1541,16 @@ attribute-sets:
         value: 24
         type: u64
         doc: Number of 4 KiB blocks that could not be read or repaired.
+      -
+        name: metadata-damaged
+        value: 25
+        type: u64
+        doc: Number of bad 4 KiB blocks that verify has found in this member's metadata.
+      -
+        name: metadata-mended
+        value: 26
+        type: u64
+        doc: How many of these blocks of metadata were written again.
   -
     name: latency
     doc: >-

@@ -344,6 +344,7 @@ static void lse_try(struct event *ev)
 void media_start(void)
 {
 	flips_forget();
+	scrub_start();
 	if (sim.set.verify) {
 		sim_post(rnd(sim.set.params.raft.election_ns), flip_try, NULL, NULL);
 		sim_post(rnd(4 * sim.set.params.raft.election_ns), verify_try, NULL, NULL);

@@ -647,6 +647,15 @@ static void node_do(struct node *n, struct raftblk_action *a)
 	case RAFTBLK_ACT_HISTORY_READ:
 		history_read(n, a->run);
 		break;
+	case RAFTBLK_ACT_SCRUB_READ:
+		scrub_read(n, a->scrub.sector, a->scrub.blocks);
+		break;
+	case RAFTBLK_ACT_SCRUB_WRITE:
+		scrub_write(n, a->scrub.sector);
+		break;
+	case RAFTBLK_ACT_SCRUB_SUPERS:
+		scrub_supers(n);
+		break;
 	case RAFTBLK_ACT_GROW:
 		has_data(n);
 		grow_step(n);
@@ -718,6 +727,7 @@ void node_run_at(struct node *n, u64 now)
 		check_node(n);
 		if (raftblk_action_shows(&a))
 			raftblk_replica_gate(&n->rep, &n->gate);
+		scrub_check_action(n, &a);
 		node_do(n, &a);
 		client_looks_in(n);
 	}

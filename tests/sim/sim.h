@@ -85,6 +85,7 @@ void sim_trace(const char *fmt, ...) __attribute__((format(printf, 1, 2)));
 	X(flushes_stuck) X(logs_full) X(rounds) X(old_rotten) X(slots_lost) X(supers_lost) X(bad_blocks) X(reads_broken) X(looks) X(repairs) X(repair_writes_failed) X(repairs_failed) \
 	X(last_copies_bad) X(blocks_lost) X(reads_lost) X(lost_rewritten) \
 	X(verify_seeds) X(verifies) X(verified) X(hashes) X(flips) X(flips_found) X(mended) \
+	X(scrubs) X(metadata_rotten) X(metadata_mended) \
 	X(majorities_wiped) X(verdicts) X(verdicts_tried) X(verdicts_tried_degraded) \
 	X(recall_seeds) X(set_backs) X(resumed) X(older_disks) X(copies) X(superseded) \
 	X(blank_disks) X(impostors) X(refused) X(blank_joins) X(blank_replaces) \
@@ -555,6 +556,14 @@ void history_write(struct node *n, struct raftblk_history_run run);
 void history_read(struct node *n, struct raftblk_history_run run);
 void history_boot(struct node *n);
 void history_check_list(const struct node *n, const struct raftblk_msg *m);
+
+/* ---- scrub.c: metadata that goes bad while the member runs ---- */
+
+void scrub_start(void);
+void scrub_read(struct node *n, u64 sector, u32 blocks);
+void scrub_write(struct node *n, u64 sector);
+void scrub_supers(struct node *n);
+void scrub_check_action(const struct node *n, const struct raftblk_action *a);
 
 /* ---- client.c: what uses the device ---- */
 

@@ -411,6 +411,16 @@ static void complete(struct world *w, struct raftblk_action *a)
 	case RAFTBLK_ACT_HISTORY_READ:
 		history_read(w, a->run, status);
 		break;
+	case RAFTBLK_ACT_SCRUB_READ:
+		memset(w->work, 0, a->scrub.blocks * RAFTBLK_META_BYTES);
+		raftblk_replica_scrub_read(&w->rep, now, w->work, status);
+		break;
+	case RAFTBLK_ACT_SCRUB_WRITE:
+		raftblk_replica_scrub_written(&w->rep, now, status);
+		break;
+	case RAFTBLK_ACT_SCRUB_SUPERS:
+		raftblk_replica_scrubbed_supers(&w->rep, now, (struct raftblk_scrub_count){ });
+		break;
 	case RAFTBLK_ACT_CHUNK_READ:
 		w->blocks_read += hweight64(a->io.differ);
 		chunk_hash(w, &a->io);

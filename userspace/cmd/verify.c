@@ -53,6 +53,19 @@ static void show_finding(struct json_object *f)
 		       offset, end, node, j_bool(f, "mended") ? "; repaired" : "");
 }
 
+static bool metadata_is_whole(struct json_object *v)
+{
+	return j_u64(v, "metadata_damaged") == j_u64(v, "metadata_mended");
+}
+
+static void show_metadata(struct json_object *v)
+{
+	if (j_u64(v, "metadata_damaged"))
+		printf("%" PRIu64 " blocks of this member's metadata were damaged, %" PRIu64 " of them were "
+		       "rewritten; %s its disk\n", j_u64(v, "metadata_damaged"),
+		       j_u64(v, "metadata_mended"), metadata_is_whole(v) ? "check" : "replace");
+}
+
 static void show_end(struct json_object *v)
 {
 	struct json_object *findings = j_get(v, "findings");
@@ -67,6 +80,7 @@ static void show_end(struct json_object *v)
 	if (nr == RAFTBLK_VERIFY_FINDINGS)
 		printf("more ranges may differ: only the first %d are listed\n",
 		       RAFTBLK_VERIFY_FINDINGS);
+	show_metadata(v);
 	if (in_part)
 		printf("%s were compared without a member that was away or catching up; run this "
 		       "again when 'raftblk status' shows that all members are there\n",
@@ -158,8 +172,8 @@ int verify_report(struct json_object *v, bool json)
 		j_print(v);
 	else
 		show_end(v);
-	return j_s64(v, "status") || j_u64(v, "differ") != j_u64(v, "mended") || j_u64(v, "skipped") ?
-	       EXIT_ERROR : EXIT_OK;
+	return j_s64(v, "status") || j_u64(v, "differ") != j_u64(v, "mended") || j_u64(v, "skipped") ||
+	       !metadata_is_whole(v) ? EXIT_ERROR : EXIT_OK;
 }
 
 static int confirm_rewrite(struct json_object *vol, u32 node)
@@ -254,6 +268,9 @@ const struct verb verify_verb = {
 	"and says which member differs where. It obeys rate-min and rate-max of 'raftblk\n"
 	"set', and ends early if another member becomes the leader. Ctrl-C stops it. Exit\n"
 	"code 1: something differs and was not repaired, or could not be compared.\n"
+	"\n"
+	"Each member also reads its own metadata, and rewrites bad blocks. 'raftblk status' on\n"
+	"that member shows them. A member that has nobody to compare with does only this.\n"
 	"\n"
 	"--repair rewrites up to 16 blocks of 4 KiB with the data of the majority. If more\n"
 	"blocks differ, it rewrites none, because the cause may be worse than a bad disk. It\n"

@@ -502,6 +502,12 @@ static const struct spec_attr spec_set_verify_attrs[] = {
 	[RAFTBLK_A_VERIFY_ENDED] = {
 		.name = "ended", .type = SPEC_U64,
 	},
+	[RAFTBLK_A_VERIFY_METADATA_DAMAGED] = {
+		.name = "metadata_damaged", .type = SPEC_U64,
+	},
+	[RAFTBLK_A_VERIFY_METADATA_MENDED] = {
+		.name = "metadata_mended", .type = SPEC_U64,
+	},
 };
 
 const struct spec_set spec_set_verify = {
@@ -761,6 +767,12 @@ static const struct spec_attr spec_set_stats_attrs[] = {
 	},
 	[RAFTBLK_A_STATS_REPAIR_FAILED] = {
 		.name = "repair_failed", .type = SPEC_U64,
+	},
+	[RAFTBLK_A_STATS_METADATA_DAMAGED] = {
+		.name = "metadata_damaged", .type = SPEC_U64,
+	},
+	[RAFTBLK_A_STATS_METADATA_MENDED] = {
+		.name = "metadata_mended", .type = SPEC_U64,
 	},
 };
 

@@ -113,7 +113,10 @@ static void add_finding(struct json_object *sum, struct json_object *vol, u32 sh
 void whole_add_verify(struct json_object *sum, struct json_object *vol, u32 shard,
 		      struct json_object *verify)
 {
-	static const char *const keys[] = { "done", "total", "differ", "mended", "skipped", "in_part" };
+	static const char *const keys[] = {
+		"done", "total", "differ", "mended", "skipped", "in_part", "metadata_damaged",
+		"metadata_mended",
+	};
 	struct json_object *f;
 
 	j_set_bool(sum, "running", j_bool(sum, "running") || j_bool(verify, "running"));

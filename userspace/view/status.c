@@ -156,6 +156,10 @@ static void show_repairs(struct json_object *vol)
 	const char *path = j_get(vol, "shards") ? "a shard's copy" : j_str(vol, "path");
 	u64 lost = j_u64(vol, "lost_blocks");
 
+	if (j_u64(stats, "metadata_damaged"))
+		hint("Since the volume came up, verify has found %" PRIu64 " bad blocks in the metadata of %s, "
+		     "and has rewritten %" PRIu64 " of them. Check the disk.",
+		     j_u64(stats, "metadata_damaged"), path, j_u64(stats, "metadata_mended"));
 	if (repaired)
 		hint("Since the volume came up, %" PRIu64 " blocks of 4 KiB of %s were unreadable or out of "
 		     "date, and were rewritten with data from other members.", repaired, path);

@@ -257,6 +257,12 @@ static bool copy_is_whole(const struct raftblk_places *p, u32 block,
 	return true;
 }
 
+bool raftblk_places_counts(const struct raftblk_places *p, u32 block, u64 version,
+			   const struct raftblk_disk_places *d)
+{
+	return copy_is_whole(p, block, d) && le64_to_cpu(d->version) <= version;
+}
+
 /* Return false if neither copy counts. */
 static bool block_read(struct raftblk_places *p, u32 block, u64 version,
 		       const struct raftblk_meta_reader *rd)

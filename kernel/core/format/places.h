@@ -168,6 +168,10 @@ void raftblk_places_encode(const struct raftblk_places *p, u32 block, u64 versio
 			   struct raftblk_disk_places *d);
 void raftblk_places_seal(struct raftblk_disk_places *d);
 
+/* Is @d a whole copy of @block, or zeros, and not newer than @version of the map? */
+bool raftblk_places_counts(const struct raftblk_places *p, u32 block, u64 version,
+			   const struct raftblk_disk_places *d);
+
 /**
  * raftblk_places_read() - read the map that belongs to @ckpt
  * @p: fresh from raftblk_places_init()

@@ -186,7 +186,7 @@ static bool sector_is_blank(const void *sector)
 	return true;
 }
 
-static bool slot_is_blank(const void *slot)
+bool raftblk_vmap_slot_is_blank(const void *slot)
 {
 	u32 at;
 
@@ -217,7 +217,7 @@ static int slot_check(const struct raftblk_vmap *v, u32 block, const void *slot,
 	*generation = 0;
 	if (!slot)
 		return -EBADMSG;
-	if (slot_is_blank(slot))
+	if (raftblk_vmap_slot_is_blank(slot))
 		return 0;
 	if (le32_to_cpu(d->magic) != RAFTBLK_VMAP_MAGIC || le32_to_cpu(d->crc) != crc_of(d) ||
 	    memcmp(d->uuid, v->uuid, sizeof(v->uuid)) || le32_to_cpu(d->block) != block ||
@@ -297,4 +297,27 @@ u64 raftblk_vmap_encode(struct raftblk_vmap *v, u32 block, void *buf)
 	v->nr_dirty -= v->block[block].dirty;
 	v->block[block].dirty = false;
 	return v->block[block].generation;
+}
+
+bool raftblk_vmap_slot_is_good(const struct raftblk_vmap *v, u32 block, bool odd, const void *slot)
+{
+	u64 newest = v->block[block].generation, generation;
+
+	return !slot_check(v, block, slot, odd, &generation) &&
+	       ((newest & 1) == odd ? generation == newest : generation <= newest);
+}
+
+/*
+ * The slot becomes the newer one, because the other may be older than what it had.  The map block
+ * stays dirty, because the write may fail without stopping the member.
+ */
+void raftblk_vmap_slot_mend(struct raftblk_vmap *v, u32 block, bool odd, void *buf)
+{
+	struct raftblk_vmap_block *b = &v->block[block];
+	bool dirty = b->dirty;
+
+	b->generation += (b->generation & 1) == odd;
+	raftblk_vmap_encode(v, block, buf);
+	b->dirty = dirty;
+	v->nr_dirty += dirty;
 }

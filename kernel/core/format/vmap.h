@@ -149,6 +149,15 @@ void raftblk_vmap_doubt(struct raftblk_vmap *v, u64 applied);
  */
 u64 raftblk_vmap_encode(struct raftblk_vmap *v, u32 block, void *buf);
 
+/* Has this block of the map's room only zeros, or whole sectors of the history? */
+bool raftblk_vmap_slot_is_blank(const void *slot);
+
+/* Is the even or @odd @slot of a map block what it should be?  No write may be in flight. */
+bool raftblk_vmap_slot_is_good(const struct raftblk_vmap *v, u32 block, bool odd, const void *slot);
+
+/* Encode a map block for that slot, which is bad.  Write it with FUA. */
+void raftblk_vmap_slot_mend(struct raftblk_vmap *v, u32 block, bool odd, void *buf);
+
 /* The entry at @index changes these sectors: raise the version of their extents to @index. */
 void raftblk_vmap_set(struct raftblk_vmap *v, u64 sector, u32 nsect, u64 index);
 

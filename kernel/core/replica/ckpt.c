@@ -73,6 +73,13 @@ static bool ckpt_is_due(struct raftblk_replica *rep)
 	       raftblk_log_usage(&rep->log) >= rep->params.ckpt_percent;
 }
 
+/* The last blocks were scrubbed at checkpoint @generation.  If both have work, they take turns. */
+bool raftblk_ckpt_lets_scrub(struct raftblk_replica *rep, u64 generation)
+{
+	return rep->save.state == RAFTBLK_CKPT_IDLE && !raftblk_catchup_drains(rep) &&
+	       (generation != rep->ckpt.generation || !ckpt_is_due(rep));
+}
+
 /* Copy the state before the flush, because the flush does not cover what is applied later. */
 struct raftblk_ckpt *raftblk_ckpt_begin(struct raftblk_replica *rep)
 {
@@ -177,7 +184,7 @@ bool raftblk_replica_ckpt_next(struct raftblk_replica *rep, struct raftblk_actio
 		rep->busy = true;	/* a catch-up may wait for this */
 		return false;
 	case RAFTBLK_CKPT_IDLE:
-		if (!ckpt_is_due(rep))
+		if (raftblk_scrub_has_disk(rep) || !ckpt_is_due(rep))
 			return false;
 		raftblk_ckpt_begin(rep);
 		fallthrough;

@@ -61,13 +61,28 @@ bool raftblk_ckpt_is_wanted(const struct raftblk_replica *rep);
 void raftblk_replica_ckpt_init(struct raftblk_replica *rep);
 bool raftblk_replica_ckpt_next(struct raftblk_replica *rep, struct raftblk_action *a);
 void raftblk_ckpt_check_loss(struct raftblk_replica *rep);
+bool raftblk_ckpt_lets_scrub(struct raftblk_replica *rep, u64 generation);
 /* Begin a checkpoint, and return it.  The caller may still change it. */
 struct raftblk_ckpt *raftblk_ckpt_begin(struct raftblk_replica *rep);
 
 /* vote.c */
 void raftblk_vote_init(struct raftblk_replica *rep, const struct raftblk_vote *vote);
 bool raftblk_vote_covers_log(struct raftblk_replica *rep);
+/* Do both slots have the present vote? */
+bool raftblk_vote_is_at_rest(const struct raftblk_replica *rep);
 bool raftblk_replica_vote_next(struct raftblk_replica *rep, struct raftblk_action *a);
+
+/* scrub.c */
+bool raftblk_scrub_next(struct raftblk_replica *rep, struct raftblk_action *a);
+
+/* While this is true, no checkpoint may begin. */
+static inline bool raftblk_scrub_has_disk(const struct raftblk_replica *rep)
+{
+	return rep->scrub.left;
+}
+
+/* While this is true, no vote may be written. */
+bool raftblk_scrub_has_votes(const struct raftblk_replica *rep);
 
 /* doubt.c */
 /* Does @m say something impossible?  Then an event reports that, and @m must be ignored. */

@@ -69,6 +69,7 @@ struct raftblk_save {
  * @written: number of the vote that was last written (raft.vote_wanted counts the votes)
  * @writing: number of the vote that is being written, 0: none; @writing_term: its term
  * @durable_term: a restart would find this term, or a later one
+ * @last: what the newest write had
  */
 struct raftblk_voting {
 	u64 generation;
@@ -76,6 +77,34 @@ struct raftblk_voting {
 	u64 writing;
 	u64 writing_term;
 	u64 durable_term;
+	struct raftblk_vote last;
+};
+
+#define RAFTBLK_SCRUB_BLOCKS	16	/* blocks that are read at a time */
+
+/**
+ * struct raftblk_scrub - checking the metadata on the disk, while RAFTBLK_WISH_SCRUB is set
+ * @part, @start: the area that is being checked, and the sector at which it begins
+ * @at: its next block
+ * @left: this many blocks from there on are checked before a checkpoint may begin
+ * @singly: they could not be read together
+ * @is_bad: block @at has to be written again
+ * @busy: an action is in progress
+ * @generation: that of the checkpoint when the last blocks were checked
+ * @count: since the start of this member
+ * @places: work space
+ */
+struct raftblk_scrub {
+	u32 part;
+	u64 start;
+	u64 at;
+	u32 left;
+	bool singly;
+	bool is_bad;
+	bool busy;
+	u64 generation;
+	struct raftblk_scrub_count count;
+	struct raftblk_disk_places places;
 };
 
 /**

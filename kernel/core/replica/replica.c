@@ -400,6 +400,7 @@ static bool (*const work[])(struct raftblk_replica *rep, struct raftblk_action *
 	raftblk_fetch_next,
 	raftblk_replica_load_next,
 	raftblk_grow_next,
+	raftblk_scrub_next,
 	raftblk_replica_ckpt_next,
 };
 
@@ -413,7 +414,8 @@ static bool work_next(struct raftblk_replica *rep, struct raftblk_action *a)
 
 	/* Nothing else may be written or sent before an urgent checkpoint is on disk. */
 	if (rep->save.urgent)
-		return raftblk_replica_ckpt_next(rep, a);
+		return raftblk_scrub_has_disk(rep) ? raftblk_scrub_next(rep, a) :
+						     raftblk_replica_ckpt_next(rep, a);
 	for (i = 0; i < ARRAY_SIZE(work); i++) {
 		if (rep->idle.work & (1U << i))
 			continue;

@@ -96,6 +96,11 @@ struct raftblk_open {
  * @RAFTBLK_ACT_HISTORY_READ: run: read its pages; then _history_read()
  * @RAFTBLK_ACT_PLACES_WRITE: places: get this block of the place map from _places_encode() at once,
  *	and write it to this copy; then _vmap_written(), as for the version map
+ * @RAFTBLK_ACT_SCRUB_READ: scrub: read these blocks of metadata; then _scrub_read()
+ * @RAFTBLK_ACT_SCRUB_WRITE: scrub: get the block from _scrub_encode() at once, and write it with
+ *	FUA; then _scrub_written()
+ * @RAFTBLK_ACT_SCRUB_SUPERS: read both copies of the superblock, also on the log device, and write
+ *	bad ones again; then _scrubbed_supers()
  * @RAFTBLK_ACT_GROW: grow: make room for a data area of grow.sectors: read the present size of the
  *	device, zero the new space and flush (unless it is assumed to be zeros), and update both
  *	copies of the superblock; then _grown()
@@ -124,6 +129,9 @@ enum raftblk_action_type {
 	RAFTBLK_ACT_HISTORY_WRITE,
 	RAFTBLK_ACT_HISTORY_READ,
 	RAFTBLK_ACT_PLACES_WRITE,
+	RAFTBLK_ACT_SCRUB_READ,
+	RAFTBLK_ACT_SCRUB_WRITE,
+	RAFTBLK_ACT_SCRUB_SUPERS,
 	RAFTBLK_ACT_GROW,
 };
 
@@ -150,6 +158,10 @@ struct raftblk_action {
 			u32 copy;
 			bool fua;
 		} places;
+		struct {
+			u64 sector;
+			u32 blocks;	/* of RAFTBLK_META_BYTES; RAFTBLK_SCRUB_BLOCKS at most */
+		} scrub;
 		u64 features;
 		struct raftblk_chunk_io io;
 		struct raftblk_history_run run;
@@ -372,6 +384,7 @@ struct raftblk_replica {
 	struct raftblk_ckpt ckpt;		/* start.c, ckpt.c */
 	struct raftblk_save save;		/* ckpt.c */
 	struct raftblk_voting vote;		/* vote.c */
+	struct raftblk_scrub scrub;		/* scrub.c */
 	struct raftblk_told told;		/* tell.c */
 	struct raftblk_outside outside;		/* client.c */
 	struct raftblk_idle idle;		/* replica.c */
@@ -552,6 +565,13 @@ void raftblk_replica_history_encode(struct raftblk_replica *rep, void *buf);
 void raftblk_replica_history_written(struct raftblk_replica *rep, u64 now, int status);
 void raftblk_replica_history_read(struct raftblk_replica *rep, u64 now, void *buf, int status);
 
+/* A failed read or write does not stop this member, as in a repair. */
+void raftblk_replica_scrub_read(struct raftblk_replica *rep, u64 now, const void *buf, int status);
+void raftblk_replica_scrub_encode(struct raftblk_replica *rep, void *buf);
+void raftblk_replica_scrub_written(struct raftblk_replica *rep, u64 now, int status);
+void raftblk_replica_scrubbed_supers(struct raftblk_replica *rep, u64 now,
+				     struct raftblk_scrub_count count);
+
 /*
  * Right after raftblk_replica_init(), read the page at the sector that the first function returns,
  * unless that is 0, and pass it to the second.  Without this, the history gets a gap.
@@ -599,7 +619,8 @@ void raftblk_replica_zeroes_slowly(struct raftblk_replica *rep);
  *
  * Return: 0; -EREMOTE: this member does not lead, or has no data; -EALREADY: verify is
  * running; -EBUSY: a member is catching up, or about to; -ENODEV: there is no other member
- * with data; -ESRCH: @rewrite is not another member with data.
+ * with data, so only the metadata here is scrubbed; -ESRCH: @rewrite is not another member with
+ * data.
  */
 int raftblk_replica_verify(struct raftblk_replica *rep, u64 now, bool repair, u32 rewrite);
 

@@ -33,7 +33,7 @@ bool raftblk_replica_vote_next(struct raftblk_replica *rep, struct raftblk_actio
 {
 	struct raft *r = &rep->raft;
 
-	if (rep->vote.writing || r->vote_wanted == r->vote_durable)
+	if (rep->vote.writing || r->vote_wanted == r->vote_durable || raftblk_scrub_has_votes(rep))
 		return false;
 	rep->vote.writing = r->vote_wanted;
 	rep->vote.writing_term = r->term;
@@ -45,7 +45,13 @@ bool raftblk_replica_vote_next(struct raftblk_replica *rep, struct raftblk_actio
 		.durable = raftblk_log_point(&rep->log, rep->log.durable),
 		.durable_pos = raftblk_log_durable_pos(&rep->log),
 	};
+	rep->vote.last = a->vote;
 	return true;
+}
+
+bool raftblk_vote_is_at_rest(const struct raftblk_replica *rep)
+{
+	return !rep->vote.writing && rep->raft.vote_wanted == rep->raft.vote_durable;
 }
 
 void raftblk_replica_vote_written(struct raftblk_replica *rep, u64 now, int status)

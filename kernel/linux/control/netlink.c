@@ -490,7 +490,7 @@ static const struct raftblk_reason verify_error[] = {
 	{ -EREMOTE, "this member does not lead, or is a witness; run this on the leader, which 'raftblk status' shows. If the leader is a witness, first run 'raftblk transfer'" },
 	{ -EALREADY, "the members are already being compared; 'raftblk status' shows the progress" },
 	{ -EBUSY, "a member is catching up; try again when it has finished" },
-	{ -ENODEV, "there is no other member with data to compare with" },
+	{ -ENODEV, "there is no other member with data to compare with; only this member's metadata is checked, and 'raftblk status' shows any damage" },
 	{ -ESRCH, "no other member with data has this node id; 'raftblk status' lists them" },
 	{ -ENOENT, "the members are not being compared, so there is nothing to stop" },
 	{ 0, NULL }

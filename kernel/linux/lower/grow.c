@@ -68,7 +68,7 @@ static int grow_write_super(struct raftblk_volume *vol, u64 sectors)
 	if (!buf)
 		return -ENOMEM;
 	mutex_lock(&vol->lower->super_lock);
-	err = raftblk_load_change_super(vol->lower->main.bdev, vol->super_copy, buf,
+	err = raftblk_load_change_super(&vol->lower->main, vol->super_copy, buf,
 					offsetof(struct raftblk_disk_super, data_sectors), sectors);
 	mutex_unlock(&vol->lower->super_lock);
 	kfree_sensitive(buf);

@@ -113,6 +113,9 @@ const struct raftblk_io_type *const raftblk_io_type[RAFTBLK_ACTION_TYPES] = {
 	[RAFTBLK_ACT_HISTORY_WRITE] = &raftblk_io_history_write,
 	[RAFTBLK_ACT_HISTORY_READ] = &raftblk_io_history_read,
 	[RAFTBLK_ACT_PLACES_WRITE] = &raftblk_io_places,
+	[RAFTBLK_ACT_SCRUB_READ] = &raftblk_io_scrub_read,
+	[RAFTBLK_ACT_SCRUB_WRITE] = &raftblk_io_scrub_write,
+	[RAFTBLK_ACT_SCRUB_SUPERS] = &raftblk_io_scrub_supers,
 };
 
 void raftblk_lower_ended(struct raftblk_volume *vol, struct raftblk_io *io)

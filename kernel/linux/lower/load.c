@@ -10,7 +10,7 @@
 #include "../base/volume.h"
 #include "../net/net.h"
 #include "load.h"
-#include "lower.h"
+#include "lower_internal.h"
 
 #define RECOVERY_BUF_BYTES	(1U << 20)
 
@@ -109,20 +109,60 @@ static void restore_super(struct block_device *bdev, const char *path, int good,
 			'B' - good, fault, 'A' + good);
 }
 
-int raftblk_load_write_super(struct block_device *bdev, void *buf)
+static int write_super_copy(struct raftblk_lower_dev *d, int copy, void *buf)
 {
-	return raftblk_lower_write_sync(bdev, RAFTBLK_SUPER_SECTOR(0), buf, RAFTBLK_META_BYTES) ?:
-	       raftblk_lower_write_sync(bdev, RAFTBLK_SUPER_SECTOR(1), buf, RAFTBLK_META_BYTES);
+	return raftblk_lower_write_sync(d->bdev, RAFTBLK_SUPER_SECTOR(copy), buf,
+					RAFTBLK_META_BYTES);
+}
+
+/* As at the start, a copy with a version or features that are not known here stays as it is. */
+static bool super_copy_is_bad(struct raftblk_lower_dev *d, int copy, void *buf)
+{
+	struct raftblk_super *s;
+	const char *why;
+	bool is_foreign;
+
+	if (read_slot(d->bdev, RAFTBLK_SUPER_SECTOR(copy), buf))
+		return true;
+	if (!memcmp(buf, d->super, sizeof(d->super)))
+		return false;
+	s = kmalloc(sizeof(*s), GFP_KERNEL);
+	is_foreign = !s || raftblk_super_decode(s, buf, &why) == -EOPNOTSUPP;
+	kfree_sensitive(s);
+	return !is_foreign;
+}
+
+void raftblk_load_scrub_super(struct raftblk_lower_dev *d, void *buf,
+			      struct raftblk_scrub_count *count)
+{
+	int copy, err;
+
+	for (copy = 0; copy < 2; copy++) {
+		if (!super_copy_is_bad(d, copy, buf))
+			continue;
+		memcpy(buf, d->super, sizeof(d->super));
+		err = write_super_copy(d, copy, buf);
+		count->damaged++;
+		count->mended += !err;
+		pr_warn("raftblk: %s: superblock %c is damaged and %s rewritten; check the disk\n",
+			d->path, 'A' + copy, err ? "could not be" : "was");
+	}
+}
+
+int raftblk_load_write_super(struct raftblk_lower_dev *d, void *buf)
+{
+	memcpy(d->super, buf, sizeof(d->super));
+	return write_super_copy(d, 0, buf) ?: write_super_copy(d, 1, buf);
 }
 
 /* Change the bytes as they are on disk: there may be fields that this version does not know. */
-int raftblk_load_change_super(struct block_device *bdev, int good, void *buf,
+int raftblk_load_change_super(struct raftblk_lower_dev *d, int good, void *buf,
 			      u32 field, u64 value)
 {
-	if (read_slot(bdev, RAFTBLK_SUPER_SECTOR(good), buf) ||
+	if (read_slot(d->bdev, RAFTBLK_SUPER_SECTOR(good), buf) ||
 	    raftblk_super_set(buf, field, value))
 		return -EBADMSG;
-	return raftblk_load_write_super(bdev, buf);
+	return raftblk_load_write_super(d, buf);
 }
 
 /*
@@ -133,9 +173,9 @@ int raftblk_load_change_super(struct block_device *bdev, int good, void *buf,
 static void count_start(struct raftblk_volume *vol, void *buf)
 {
 	const u32 field = offsetof(struct raftblk_disk_super, starts);
-	int err = raftblk_load_change_super(raftblk_lower_log_bdev(vol), vol->log_copy, buf,
+	int err = raftblk_load_change_super(vol->lower->log_dev, vol->log_copy, buf,
 					    field, vol->super.starts) ?:
-		  raftblk_load_change_super(raftblk_lower_bdev(vol), vol->super_copy, buf,
+		  raftblk_load_change_super(&vol->lower->main, vol->super_copy, buf,
 					    field, vol->super.starts);
 
 	if (err)
@@ -147,12 +187,12 @@ static void count_start(struct raftblk_volume *vol, void *buf)
 static int store_private_key(struct raftblk_volume *vol, void *buf)
 {
 	const u8 *key = vol->super.secrets.private_key;
-	struct block_device *bdev = raftblk_lower_bdev(vol);
+	struct raftblk_lower_dev *d = &vol->lower->main;
 
 	if (!vol->key_is_new)
 		return 0;
-	return read_slot(bdev, RAFTBLK_SUPER_SECTOR(vol->super_copy), buf) ?:
-	       raftblk_super_set_private_key(buf, key) ?: raftblk_load_write_super(bdev, buf);
+	return read_slot(d->bdev, RAFTBLK_SUPER_SECTOR(vol->super_copy), buf) ?:
+	       raftblk_super_set_private_key(buf, key) ?: raftblk_load_write_super(d, buf);
 }
 
 int raftblk_load_restore_super(struct raftblk_volume *vol, void *buf,
@@ -233,6 +273,7 @@ static int check_log_owner(struct raftblk_volume *vol, void *buf, struct netlink
 		err = -EMEDIUMTYPE;
 	} else {
 		vol->super.starts = log->starts + 1;	/* this start, see count_start() */
+		memcpy(vol->lower->apart.super, buf, RAFTBLK_META_BYTES);
 	}
 	kfree(log);
 	return err;
@@ -586,6 +627,7 @@ int raftblk_load_super(struct raftblk_volume *vol, void *buf, struct netlink_ext
 		raftblk_extack(extack, err == -ENODATA ? "it has no raftblk superblock: it belongs to no member, or was overwritten; check that this is the right device" : why);
 		return err;
 	}
+	memcpy(vol->lower->main.super, buf, RAFTBLK_META_BYTES);
 	/* The disk may have been copied to a thin volume.  Marks there do not follow the map. */
 	if (raftblk_super_writes_once(&vol->super))
 		vol->thin = false;

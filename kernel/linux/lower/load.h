@@ -1,9 +1,8 @@
 /* SPDX-License-Identifier: GPL-2.0 */
 /*
  * Reading a member from its lower device when it is brought up.  @buf is a buffer of
- * RAFTBLK_META_BYTES that these functions may overwrite.  All of them may sleep.  Only
- * raftblk_load_change_super() and raftblk_load_write_super() may be called while the worker runs,
- * under lower->super_lock.
+ * RAFTBLK_META_BYTES that these functions may overwrite.  All of them may sleep.  Only those that
+ * take a struct raftblk_lower_dev may be called while the worker runs, under lower->super_lock.
  */
 #ifndef RAFTBLK_LOAD_H
 #define RAFTBLK_LOAD_H
@@ -11,8 +10,9 @@
 #include <linux/gfp.h>
 #include <linux/types.h>
 
-struct block_device;
 struct netlink_ext_ack;
+struct raftblk_lower_dev;
+struct raftblk_scrub_count;
 struct raftblk_volume;
 
 /* The most extents in a version map.  A map with this many takes 1 GiB of memory. */
@@ -40,11 +40,15 @@ int raftblk_load_restore_super(struct raftblk_volume *vol, void *buf,
  * valid copy, 0 or 1.  @field, @value: see raftblk_super_set().  Return 0; -EBADMSG if that copy is
  * unreadable or damaged by now; or another -errno if a write has failed.
  */
-int raftblk_load_change_super(struct block_device *bdev, int good, void *buf,
+int raftblk_load_change_super(struct raftblk_lower_dev *d, int good, void *buf,
 			      u32 field, u64 value);
 
 /* Write @buf to both copies of the superblock, one after the other.  Return 0 or -errno. */
-int raftblk_load_write_super(struct block_device *bdev, void *buf);
+int raftblk_load_write_super(struct raftblk_lower_dev *d, void *buf);
+
+/* Write bad copies of the superblock again from memory, and count them. */
+void raftblk_load_scrub_super(struct raftblk_lower_dev *d, void *buf,
+			      struct raftblk_scrub_count *count);
 
 /* Start vol->replica.  Return 0, or -errno with a message in @extack. */
 int raftblk_load_replica(struct raftblk_volume *vol, void *buf, struct netlink_ext_ack *extack);

@@ -20,8 +20,9 @@ static int lower_alloc(struct raftblk_lower *lower)
 	lower->sections = vmalloc(RAFTBLK_SECTIONS_BYTES);
 	lower->meta[RAFTBLK_ACT_HISTORY_WRITE].buf = vmalloc(RAFTBLK_HISTORY_IO_BYTES);
 	lower->meta[RAFTBLK_ACT_HISTORY_READ].buf = vmalloc(RAFTBLK_HISTORY_IO_BYTES);
+	lower->scrub.buf = vmalloc(RAFTBLK_SCRUB_BYTES);
 	if (!lower->sections || !lower->meta[RAFTBLK_ACT_HISTORY_WRITE].buf ||
-	    !lower->meta[RAFTBLK_ACT_HISTORY_READ].buf)
+	    !lower->meta[RAFTBLK_ACT_HISTORY_READ].buf || !lower->scrub.buf)
 		return -ENOMEM;
 	for (i = 0; i < ARRAY_SIZE(lower->buf); i++) {
 		lower->buf[i] = kzalloc(RAFTBLK_META_BYTES, GFP_KERNEL);
@@ -69,13 +70,14 @@ static void lower_free(struct raftblk_lower *lower)
 
 	raftblk_bios_exit(lower);
 	vfree(lower->sections);
+	vfree(lower->scrub.buf);
 	vfree(lower->meta[RAFTBLK_ACT_HISTORY_WRITE].buf);
 	vfree(lower->meta[RAFTBLK_ACT_HISTORY_READ].buf);
 	for (i = 0; i < ARRAY_SIZE(lower->buf); i++)
 		kfree(lower->buf[i]);
 	for (i = 0; i < RAFTBLK_LOOK_PAGES && lower->look[i]; i++)
 		__free_page(lower->look[i]);
-	vfree(lower);
+	kvfree_sensitive(lower, sizeof(*lower));
 }
 
 static const char *open_error(int err)

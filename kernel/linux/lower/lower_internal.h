@@ -142,6 +142,17 @@ struct raftblk_mark_op {
 	void *buf;			/* RAFTBLK_META_BYTES */
 };
 
+#define RAFTBLK_SCRUB_BYTES	(RAFTBLK_SCRUB_BLOCKS * RAFTBLK_META_BYTES)
+
+/* Blocks of metadata at @sector being checked or rewritten.  The rest is for the superblocks. */
+struct raftblk_scrub_op {
+	struct raftblk_io io;
+	u64 sector;
+	void *buf;			/* RAFTBLK_SCRUB_BYTES */
+	struct work_struct work;
+	struct raftblk_scrub_count count;
+};
+
 #define RAFTBLK_HISTORY_IO_BYTES	(RAFTBLK_HISTORY_IO_PAGES * RAFTBLK_META_BYTES)
 
 /* A slot being written (vote, checkpoint or a map), pages of the history, or a flush. */
@@ -159,6 +170,7 @@ struct raftblk_meta_io {
  *	has its own, because the log must go on while the other device hangs
  * @inflight: number of operations in progress on this device; only the worker uses it
  * @waits: points to vol->disk_waits or vol->log_waits
+ * @super: the superblock as both copies should have it; under super_lock
  */
 struct raftblk_lower_dev {
 	struct compat_bdev handle;
@@ -169,6 +181,7 @@ struct raftblk_lower_dev {
 	struct workqueue_struct *submitter;
 	u32 inflight;
 	unsigned long *waits;
+	u8 super[RAFTBLK_META_BYTES] __aligned(8);
 };
 
 enum raftblk_bio_kind {
@@ -236,6 +249,7 @@ struct raftblk_lower {
 	struct raftblk_chunk_op repair[RAFTBLK_REPAIR_LOOKS];
 	struct raftblk_grow_op grow;
 	struct raftblk_mark_op mark;
+	struct raftblk_scrub_op scrub;
 	atomic_t inject[RAFTBLK_ACTION_TYPES];
 	atomic_t inject_no_memory;
 };
@@ -264,7 +278,8 @@ extern const struct raftblk_io_type raftblk_io_log_write, raftblk_io_log_read, r
 	raftblk_io_read, raftblk_io_vote, raftblk_io_ckpt, raftblk_io_vmap, raftblk_io_chunk_read,
 	raftblk_io_chunk_write, raftblk_io_chunk_serve, raftblk_io_chunk_hash,
 	raftblk_io_repair_look, raftblk_io_repair_write, raftblk_io_mark, raftblk_io_history_write,
-	raftblk_io_history_read, raftblk_io_places;
+	raftblk_io_history_read, raftblk_io_places, raftblk_io_scrub_read, raftblk_io_scrub_write,
+	raftblk_io_scrub_supers;
 
 /* io.c */
 

@@ -5,15 +5,15 @@
 #include "load.h"
 #include "lower_internal.h"
 
-static int mark_device(struct raftblk_mark_op *m, struct block_device *bdev)
+static int mark_device(struct raftblk_mark_op *m, struct raftblk_lower_dev *d)
 {
 	int copy;
 
 	for (copy = 0; copy < 2; copy++)
-		if (!raftblk_lower_read_sync(bdev, RAFTBLK_SUPER_SECTOR(copy), m->buf,
+		if (!raftblk_lower_read_sync(d->bdev, RAFTBLK_SUPER_SECTOR(copy), m->buf,
 					     RAFTBLK_META_BYTES) &&
 		    !raftblk_super_mark(m->buf, m->features))
-			return raftblk_load_write_super(bdev, m->buf);
+			return raftblk_load_write_super(d, m->buf);
 	return -EBADMSG;
 }
 
@@ -29,10 +29,10 @@ static void mark_work(struct work_struct *work)
 
 	mutex_lock(&lower->super_lock);
 	if (!m->io.status)
-		m->io.status = mark_device(m, lower->main.bdev);
+		m->io.status = mark_device(m, &lower->main);
 	if (!m->io.status && lower->log_dev == &lower->apart) {
 		m->io.failed = &lower->apart;
-		m->io.status = mark_device(m, lower->apart.bdev);
+		m->io.status = mark_device(m, &lower->apart);
 	}
 	mutex_unlock(&lower->super_lock);
 	memzero_explicit(m->buf, RAFTBLK_META_BYTES);

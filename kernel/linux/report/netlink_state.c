@@ -417,6 +417,10 @@ static int put_verify(struct sk_buff *skb, const struct raftblk_replica *rep)
 	    put_u64(skb, RAFTBLK_A_VERIFY_MENDED, v->mended) ||
 	    put_u64(skb, RAFTBLK_A_VERIFY_SKIPPED, v->skipped * chunk) ||
 	    put_u64(skb, RAFTBLK_A_VERIFY_IN_PART, v->left_out * chunk) ||
+	    put_u64(skb, RAFTBLK_A_VERIFY_METADATA_DAMAGED,
+		    rep->scrub.count.damaged - v->scrubbed.damaged) ||
+	    put_u64(skb, RAFTBLK_A_VERIFY_METADATA_MENDED,
+		    rep->scrub.count.mended - v->scrubbed.mended) ||
 	    (!p.running && put_u64(skb, RAFTBLK_A_VERIFY_ENDED,
 				   div_u64(raftblk_now() - v->ended_at, RAFTBLK_NSEC_PER_MSEC))))
 		return -EMSGSIZE;
@@ -436,6 +440,8 @@ static int put_stats(struct sk_buff *skb, const struct raftblk_volume *vol)
 		[RAFTBLK_A_STATS_READ_BYTES] = atomic64_read(&vol->direct_read_bytes),
 		[RAFTBLK_A_STATS_REPAIRED] = vol->replica.repair.blocks,
 		[RAFTBLK_A_STATS_REPAIR_FAILED] = vol->replica.repair.failed,
+		[RAFTBLK_A_STATS_METADATA_DAMAGED] = vol->replica.scrub.count.damaged,
+		[RAFTBLK_A_STATS_METADATA_MENDED] = vol->replica.scrub.count.mended,
 	};
 	u32 i;
 

@@ -19,6 +19,8 @@ SAYS = (r'^raftblk0 \(vol0\): verify has ended: \d+ blocks differed, \d+ were re
         r'^raftblk0 \(vol0\): node \d differs in sectors \d+ to \d+ of the volume; ',
         r'^raftblk0 \(vol0\): sectors \d+ to \d+ of /dev/vda differed from another member, and '
         r'were rewritten with the data of that member$',
+        r'^raftblk0 \(vol0\): the metadata at sector \d+ of /dev/vda is damaged and was rewritten',
+        r'^raftblk: /dev/vda: superblock A is damaged and was rewritten',
         # if another member takes over, or one is not heard for a moment; see verify()
         r'^raftblk0 \(vol0\): verify ended before everything was compared, because ',
         r'^raftblk0 \(vol0\): members differ in sectors \d+ to \d+ of the volume, and no majority '
@@ -79,6 +81,18 @@ def give_up(node):
     node.raftblk('set', VOLUME, 'rate-max=none', 'rate-min=64M')
 
 
+def scrub(lab):
+    """Each member finds its own bad metadata: superblock A and vote A."""
+    for node in lab:
+        for block in (0, 2):
+            node.run(f'dd if=/dev/zero of=/dev/vda bs=4096 seek={block} count=1 oflag=direct')
+    said = verify(lab.node(1))
+    expect(f'the leader says so, in {said!r}', "of this member's metadata were damaged" in said)
+    for node in lab:
+        lab.wait(lambda node=node: node.status(VOLUME)['stats']['metadata_mended'], 60,
+                 f'the metadata of {node.name}')
+
+
 def run(lab):
     n1, n2, n3 = lab
     form(lab, '16M')
@@ -94,6 +108,9 @@ def run(lab):
     expect('nothing to do', n2.run(f'raftblk verify {VOLUME} --if-leader --json').out,
            'null\n')
     give_up(n1)
+
+    lab.say('metadata goes bad on all members')
+    scrub(lab)
 
     lab.say('a byte changes on n2 and on n3')
     for node in (n2, n3):

@@ -93,6 +93,8 @@ int raftblk_replica_verify(struct raftblk_replica *rep, u64 now, bool repair, u3
 	if (v->state != RAFTBLK_VERIFY_OFF)
 		return -EALREADY;
 	all = members_with_data(rep, rewrite, &present);
+	if (hweight32(all) < 2 && !rewrite)
+		raftblk_ckpt_wish(rep, RAFTBLK_WISH_SCRUB);
 	if (hweight32(all) < 2)
 		return rewrite ? -ESRCH : -ENODEV;
 	for (i = 0; i < rep->raft.config.nr; i++)
@@ -101,8 +103,10 @@ int raftblk_replica_verify(struct raftblk_replica *rep, u64 now, bool repair, u3
 	memset(v, 0, sizeof(*v));
 	v->repair = repair;
 	v->rewrite = rewrite;
+	v->scrubbed = rep->scrub.count;
 	v->ctx = ++rep->ctx;
 	chunk_begin(v, 0, now);
+	raftblk_ckpt_wish(rep, RAFTBLK_WISH_SCRUB);
 	return 0;
 }
 
@@ -554,6 +558,13 @@ static void mending_step(struct raftblk_replica *rep)
 	v->tries = 0;
 }
 
+/* The last chunk waits, so that the result includes this member's metadata. */
+static bool waits_for_scrub(const struct raftblk_replica *rep)
+{
+	return rep->wishes & RAFTBLK_WISH_SCRUB &&
+	       rep->verify.chunk + 1 >= raftblk_chunk_count(rep);
+}
+
 void raftblk_verify_step(struct raftblk_replica *rep)
 {
 	struct raftblk_verify *v = &rep->verify;
@@ -573,7 +584,7 @@ void raftblk_verify_step(struct raftblk_replica *rep)
 	}
 	if (v->state == RAFTBLK_VERIFY_MENDING)
 		mending_step(rep);
-	if (v->state == RAFTBLK_VERIFY_NEXT && raftblk_due(rep, v->at) &&
+	if (v->state == RAFTBLK_VERIFY_NEXT && !waits_for_scrub(rep) && raftblk_due(rep, v->at) &&
 	    raftblk_due(rep, raftblk_serve_pace_at(rep)))
 		verify_ask(rep);
 }

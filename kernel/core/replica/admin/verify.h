@@ -39,6 +39,12 @@ struct raftblk_verify_finding {
 	bool mended;
 };
 
+/* Blocks of metadata that scrubbing has found bad, and how many of them it could write again. */
+struct raftblk_scrub_count {
+	u64 damaged;
+	u64 mended;
+};
+
 /**
  * struct raftblk_verify - a comparison of all members, on the leader
  * @state, @at, @until: what verify does now, and the times for it; see enum raftblk_verify_state
@@ -69,6 +75,7 @@ struct raftblk_verify_finding {
  * @differ, @mended: number of blocks that differed, and how many of them were equal after a repair
  * @skipped: chunks that were too busy or unreadable
  * @left_out: chunks that were compared without a member that was away or catching up
+ * @scrubbed: rep->scrub.count when it began
  * @finding: the first findings, @nr_findings of them
  */
 struct raftblk_verify {
@@ -100,6 +107,7 @@ struct raftblk_verify {
 	u64 mended;
 	u64 skipped;
 	u64 left_out;
+	struct raftblk_scrub_count scrubbed;
 	u32 nr_findings;
 	struct raftblk_verify_finding finding[RAFTBLK_VERIFY_FINDINGS];
 	struct raftblk_wire_mend body;

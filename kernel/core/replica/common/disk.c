@@ -35,6 +35,9 @@ static struct raftblk_disk_watch *watch_of(struct raftblk_replica *rep,
 	case RAFTBLK_ACT_CHUNK_HASH:
 		return NULL;
 	case RAFTBLK_ACT_READ:
+	case RAFTBLK_ACT_SCRUB_READ:
+	case RAFTBLK_ACT_SCRUB_WRITE:	/* is rare, and follows a read */
+	case RAFTBLK_ACT_SCRUB_SUPERS:
 		return &rep->disk.reads;
 	default:
 		return &rep->disk.others;
@@ -53,6 +56,8 @@ static struct raftblk_disk_watch *part_of(struct raftblk_replica *rep,
 	case RAFTBLK_ACT_HISTORY_WRITE:
 	case RAFTBLK_ACT_VMAP_WRITE:
 	case RAFTBLK_ACT_PLACES_WRITE:
+	case RAFTBLK_ACT_SCRUB_READ:
+	case RAFTBLK_ACT_SCRUB_WRITE:
 	case RAFTBLK_ACT_FLUSH:
 	case RAFTBLK_ACT_CKPT_WRITE:
 		return &rep->disk.checkpoint;

@@ -25,11 +25,13 @@ struct raftblk_events {
  * @RAFTBLK_WISH_NEWS: one is needed even if no entry was applied, for example because the list of
  *	lost blocks has changed
  * @RAFTBLK_WISH_KEYS: one is needed soon, and one that has already begun will not do
+ * @RAFTBLK_WISH_SCRUB: none is needed, but the metadata is to be checked in between, see scrub.c
  */
 enum raftblk_wish {
 	RAFTBLK_WISH_SOON = 1,
 	RAFTBLK_WISH_NEWS = 2,
 	RAFTBLK_WISH_KEYS = 4,
+	RAFTBLK_WISH_SCRUB = 8,
 };
 
 /**

@@ -9,10 +9,12 @@
 /**
  * struct raftblk_serving - requests from other members
  * @slot: all from @end on are free
+ * @compared: one more than the last chunk whose hashes a leader has asked for; 0: none has
  */
 struct raftblk_serving {
 	struct raftblk_serve slot[RAFTBLK_SERVE_SLOTS];
 	u32 end;
+	u64 compared;
 };
 
 #define RAFTBLK_HISTORY_IO_PAGES	8	/* pages that are read or written at a time */

@@ -156,8 +156,12 @@ void raftblk_receive_catchup_req(struct raftblk_replica *rep, u32 slot, struct r
 	rep->owed[slot].boundary = rep->raft.role == RAFT_LEADER ? m->ctx : 0;
 }
 
+/* A comparison goes forwards, and this member may have missed its beginning. */
 void raftblk_receive_verify_req(struct raftblk_replica *rep, u32 slot, struct raftblk_msg *m)
 {
+	if (!m->verify.chunk || !rep->serve.compared || m->verify.chunk + 1 < rep->serve.compared)
+		raftblk_ckpt_wish(rep, RAFTBLK_WISH_SCRUB);
+	rep->serve.compared = m->verify.chunk + 1;
 	raftblk_serve_hash(rep, m->from, m->ctx, m->verify.chunk, m->index);
 }
 
