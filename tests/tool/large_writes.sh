@@ -124,8 +124,6 @@ fails() { "$@" > /dev/null; }
 poke $((second + 100))
 refused "dump without a map" 1 "both copies of a block of the place map .*member replace vol0 3" \
 	fails "$RAFTBLK" dump "$DEV"
-unchanged "rescue without a map" "$DEV" 1 "not known where its data is" \
-	"$RAFTBLK" rescue "$DEV" --yes --no-up --force
 dd if=/dev/zero of="$DEV" bs=4096 seek=$((map / 4096)) count=1 conv=notrunc status=none
 refused "clone with a map that is too old" 1 "does not match the checkpoint" \
 	"$RAFTBLK" clone "$DEV" --addr 127.0.0.1 --yes --no-up --force

@@ -6,6 +6,7 @@
  * usage: mkjoiner DEV LOG		a witness.  LOG: size of the volume's log, as in 64M
  *	  mkjoiner DEV LOG LEAST	a member with data.  LEAST: what its log has to have
  *	  mkjoiner DEV LOG LEAST once|auto	the same with --large-writes once, or as on an SSD
+ *	  mkjoiner DEV LOG LEAST small	once, with units of 4 KiB, so that the map has 7 blocks
  *
  * The volume, vol0, has 24 MiB; members 1 and 2 have data.  All listen on 127.0.0.0/8,
  * node 3 on 127.0.0.1.  Exit code: that of the tool.
@@ -13,6 +14,7 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "../../kernel/core/format/places.h"
 #include "../../userspace/disk/device.h"
 #include "../../userspace/disk/format.h"
 #include "../../userspace/disk/identity.h"
@@ -44,6 +46,15 @@ static void config_fill(struct raftblk_config *c, const struct raftblk_super *s,
 	memcpy(c->member[JOINER - 1].incarnation, s->incarnation, sizeof(s->incarnation));
 }
 
+/* The device needs 1 MiB more for this. */
+static void add_small_units(struct raftblk_super *s)
+{
+	u64 end = raftblk_places_lay_out(s, s->vmap_start, s->data_sectors, 8, RAFTBLK_SPARE_SLOTS);
+
+	s->data_start += end - s->vmap_start;
+	s->vmap_start = end;
+}
+
 int main(int argc, char **argv)
 {
 	struct layout_request req = {
@@ -51,6 +62,7 @@ int main(int argc, char **argv)
 		.ring_is_hint = true, .witness = argc == 3,
 	};
 	struct raftblk_super s = { .name = "vol0", .node_id = JOINER };
+	bool small = argc > 4 && !strcmp(argv[4], "small");
 	struct raftblk_config config;
 	struct device dev;
 	int ret;
@@ -59,7 +71,7 @@ int main(int argc, char **argv)
 	if (argc < 3 || parse_size(argv[2], &req.ring) ||
 	    (argc > 3 && parse_size(argv[3], &req.ring_least)))
 		return EXIT_USAGE;
-	if (argc > 4)
+	if (argc > 4 && !small)
 		req.large = strcmp(argv[4], "once") ? LARGE_ONCE_IF_ROOM : LARGE_ONCE;
 	ret = device_open(&dev, argv[1], true);
 	if (ret)
@@ -71,6 +83,8 @@ int main(int argc, char **argv)
 	home_here(dev.path, &s.home);
 	config_fill(&config, &s, req.witness);
 	ret = format_layout(&dev, &req, &s);
+	if (!ret && small)
+		add_small_units(&s);
 	if (!ret)
 		ret = format_device(&dev, &s, false);
 	if (!ret)

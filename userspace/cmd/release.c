@@ -45,6 +45,10 @@ static int check_whole(const struct device *dev, const struct find *f, bool forc
 {
 	const char *flaw = flaw_of(f);
 
+	if (find_has_cost(f)) {
+		fprintf(stderr, "The metadata of %s is damaged. This may be missing:\n", dev->path);
+		find_list_damage(f, stderr);
+	}
 	if (flaw && force)
 		fprintf(stderr, "The data on %s may be wrong: %s.\n", dev->path, flaw);
 	if (!flaw || force)
@@ -122,6 +126,8 @@ static int run_release(const struct args *a)
 	if (ret)
 		return ret;
 	super_accept_retired();
+	f.in_part = force;
+	f.data_only = true;
 	resumes = move_is_pending(&dev);
 	ret = resumes ? tell_unfinished(&dev, move_resume(&dev, force), force) :
 			release(&dev, a, &f);

@@ -14,6 +14,7 @@
 #include "../disk/device.h"
 #include "../disk/claim.h"
 #include "../disk/home.h"
+#include "../disk/remains.h"
 #include "../disk/rescue.h"
 #include "../lib/address.h"
 #include "../lib/clock.h"
@@ -47,11 +48,12 @@ static void show_missing(const struct find *f)
 	u32 lost = raftblk_lost_count(&f->ckpt.lost);
 	char size[16];
 
-	if (find_needs_nobody(f) && !find_is_mixture(f) && !lost) {
+	if (find_needs_nobody(f) && !find_is_mixture(f) && !lost && !find_has_cost(f)) {
 		puts("Missing:      nothing, because this member needs no other one");
 		return;
 	}
 	puts("May be missing:");
+	find_list_damage(f, stdout);
 	if (f->ckpt.flags & RAFTBLK_CKPT_F_INCOMPLETE && bytes_to_copy(f))
 		printf("  - up to %s of data: this member was still copying it from the others, so its\n"
 		       "    data is a mixture of old and new blocks\n",
@@ -92,7 +94,11 @@ static void show_find(const struct device *dev, const struct find *f)
 	else
 		puts("Last contact: unknown");
 	printf("Data:         %s\n", find_is_mixture(f) ? "A MIXTURE of old and new" :
+	       remains_lack_data(f->remains) ? "ONLY A PART" :
 	       raftblk_lost_count(&f->ckpt.lost) ? "complete except for missing blocks" : "complete");
+	if (f->remains)
+		printf("Place map:    damaged%s\n",
+		       remains_lack_data(f->remains) ? "" : ", but the place of all data is known");
 }
 
 static bool ask_member(const struct find *f, const struct raftblk_member *m)
@@ -161,10 +167,10 @@ static int check_find(const struct device *dev, const struct find *f, bool force
 
 	if (ret)
 		return ret;
-	if (find_needs_nobody(f) && !find_is_mixture(f))
+	if (find_needs_nobody(f) && !find_is_mixture(f) && !find_is_damaged(f))
 		return fail(EXIT_ERROR, "nothing has to be rescued, because this member needs no other one; "
 			    "run 'raftblk up %s'", dev->path);
-	ret = check_alone(f);
+	ret = check_alone(f) ?: force ? EXIT_OK : find_refuse_damage(dev, f);
 	if (!ret && find_is_mixture(f) && !force)
 		return fail(EXIT_ERROR, "nothing was done, because the data is a mixture of old and new: "
 			    "files and filesystem may be damaged. If there is no better copy and no "
@@ -264,6 +270,7 @@ static int open_disk(const char *path, const struct args *a, struct find *f)
 	if (ret)
 		return ret;
 	f->new_log = a->opt[OPT_LOG_DEVICE];
+	f->in_part = true;	/* check_find() refuses, when all has been shown */
 	ret = change && !a->opt[OPT_FORCE] ? home_refuse_reused(&dev) : EXIT_OK;
 	ret = ret ?: read_disk(&dev, change, f);
 	if (!ret)
@@ -286,6 +293,7 @@ static int run_rescue(const struct args *a)
 	if (!ret && a->opt[OPT_LOOK])
 		ret = rescue_look(a->pos[0], f);
 	snprintf(name, sizeof(name), "%s", f->super.name);
+	remains_free(f->remains);
 	explicit_bzero(f, sizeof(*f));
 	free(f);
 	if (ret || a->opt[OPT_DRY_RUN] || a->opt[OPT_LOOK])
@@ -307,7 +315,7 @@ static const struct opt rescue_opts[] = {
 	{ OPT_ADDR, "addr", "ADDR[:PORT]", "address on which this member listens from now on", false },
 	{ OPT_LOG_DEVICE, "log-device", "DEV", "the member's log device is lost; use this blank one instead", false },
 	{ OPT_FORCE, "force", NULL,
-	  "go on even if the data is a mixture, or another program has put a label on DEV", false },
+	  "go on even if the data is not whole, or another program has put a label on DEV", false },
 	OPT_DEF_YES,
 	{ OPT_NO_UP, "no-up", NULL, "do not bring the new volume up", false },
 	OPT_END
@@ -326,7 +334,8 @@ const struct verb rescue_verb = {
 	"new volume with the same name and data. Old members cannot come back into it.\n"
 	"\n"
 	"The command refuses while any other member is up. It also refuses if the data is a\n"
-	"mixture of old and new blocks, unless you add --force.\n"
+	"mixture of old and new blocks, or if damaged metadata has cost a part of it, unless you\n"
+	"add --force. It lists that part, which then becomes zeros.\n"
 	"\n"
 	"With shards, DEV is the root, and its volume group needs a copy of each shard. They\n"
 	"are not from one moment, so this needs --force, and then a check of the filesystem.\n"

@@ -440,8 +440,8 @@ int dump_device(const struct device *dev, bool records, bool versions, struct js
 	json_object_object_add(top, "log", log);
 	if (j_get(places, "error"))
 		return fail(EXIT_ERROR, "%s: %s, so this member cannot come up. If the volume has other "
-			    "members, run 'raftblk member replace %s %u' on one of them", dev->path,
-			    j_str(places, "error"), s.name, s.node_id);
+			    "members, run 'raftblk member replace %s %u' on one of them. Otherwise see "
+			    "'raftblk help rescue'", dev->path, j_str(places, "error"), s.name, s.node_id);
 	if (j_get(log, "error"))
 		return fail(EXIT_ERROR, "%s: its log cannot be read: %s. Check the disk. If the log stays "
 			    "unreadable, and the volume has other members, run 'raftblk member replace %s "

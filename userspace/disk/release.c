@@ -9,6 +9,7 @@
 #include "move.h"
 #include "places.h"
 #include "release.h"
+#include "remains.h"
 
 /**
  * struct sorter - moves each unit of a member that writes once to its first slot
@@ -113,12 +114,22 @@ static int sort_units(const struct device *dev, struct find *f, struct raftblk_p
 	return ret ?: copy_result(dev, 0);
 }
 
+/* Retire the member first, so that it cannot start with the mended map. */
+static int mend_places(const struct device *dev, struct find *f)
+{
+	return format_retire(dev) ?: remains_mend(dev, f) ?: format_ckpt(dev, &f->super, &f->ckpt);
+}
+
 int release_member(const struct device *dev, struct find *f, bool skip_bad)
 {
+	int ret = f->remains ? mend_places(dev, f) : EXIT_OK;
 	struct raftblk_places p;
-	const char *why = places_load(dev, &f->super, &f->ckpt, &p);
-	int ret = why ? fail(EXIT_ERROR, "%s: %s", dev->path, why) : format_retire(dev);
+	const char *why;
 
+	if (ret)
+		return ret;
+	why = places_load(dev, &f->super, &f->ckpt, &p);
+	ret = why ? fail(EXIT_ERROR, "%s: %s", dev->path, why) : format_retire(dev);
 	/* Spare slots may hold payloads, until a checkpoint says that these are applied. */
 	ret = ret ?: copy_result(dev, ring_apply(dev, &f->super, &f->ckpt, &f->vote, &p)) ?:
 	      format_ckpt(dev, &f->super, &f->ckpt);

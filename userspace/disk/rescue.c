@@ -3,6 +3,7 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "../../kernel/core/base/crc.h"
 #include "../lib/error.h"
 #include "../lib/json.h"
 #include "../lib/random.h"
@@ -14,6 +15,7 @@
 #include "layout.h"
 #include "log_device.h"
 #include "overwrite.h"
+#include "remains.h"
 #include "rescue.h"
 #include "super.h"
 
@@ -65,17 +67,83 @@ static int read_log(const struct device *dev, struct find *f)
 	return ret;
 }
 
-/* The new volume takes the map as it is.  Without it, the data is a heap of unnamed pieces. */
-static int check_places(const struct device *dev, const struct find *f)
-{
-	struct json_object *places = places_recover(dev, &f->super, &f->ckpt, false);
-	int ret = EXIT_OK;
+/* Reads the slots as if slot A had a vote, or as if the checkpoints had no sections. */
+struct stand_in {
+	const struct device *dev;
+	const u8 *uuid;
+	bool vote;
+	bool sections;
+};
 
-	if (j_get(places, "error"))
-		ret = fail(EXIT_ERROR, "%s: %s, so it is not known where its data is. Use the disk of "
-			   "another member, or a backup", dev->path, j_str(places, "error"));
-	json_object_put(places);
-	return ret;
+static int stand_in_read(void *ctx, u64 sector, void *buf)
+{
+	const struct stand_in *in = ctx;
+	struct raftblk_disk_ckpt *d = buf;
+	int err;
+
+	if (in->vote && sector == RAFTBLK_VOTE_SECTOR(0)) {
+		raftblk_vote_encode(&(struct raftblk_vote){ .generation = NEWER }, in->uuid, buf);
+		return 0;
+	}
+	err = device_read_meta((void *)in->dev, sector, buf);
+	if (!err && in->sections && le32_to_cpu(d->magic) == RAFTBLK_CKPT_MAGIC &&
+	    le32_to_cpu(d->crc) == crc_of(d)) {
+		d->sections_bytes = 0;
+		d->sections_crc = 0;
+		d->crc = cpu_to_le32(crc_of(d));
+	}
+	return err;
+}
+
+static bool slots_read_with(const struct device *dev, struct find *f, bool vote, bool sections)
+{
+	u8 buf[RAFTBLK_META_BYTES];
+	struct stand_in in = { dev, f->super.uuid, vote, sections };
+	const struct raftblk_meta_reader reader = { stand_in_read, &in, buf };
+	const char *why;
+
+	f->lacks_vote = vote;
+	return !raftblk_slots_read(&f->vote, &f->ckpt, f->super.uuid, &reader, &why);
+}
+
+/* The data needs neither votes nor sections.  But only a checkpoint says whether it is whole. */
+static int read_slots(const struct device *dev, struct find *f)
+{
+	if (slots_read_with(dev, f, false, false) || slots_read_with(dev, f, true, false))
+		return EXIT_OK;
+	if (!slots_read_with(dev, f, false, true) && !slots_read_with(dev, f, true, true))
+		return format_slots(dev, f->super.uuid, &f->vote, &f->ckpt) ?: EXIT_ERROR;
+	return f->data_only ? EXIT_OK :
+	       fail(EXIT_ERROR, "%s: both copies of the checkpoint are damaged or cannot be read, in the "
+		    "part for the feature 'sections'. Use the disk of another member. If there is none, "
+		    "'raftblk release' gives the data on a plain device", dev->path);
+}
+
+bool find_has_cost(const struct find *f)
+{
+	return f->lacks_vote || remains_lack_data(f->remains);
+}
+
+void find_list_damage(const struct find *f, FILE *out)
+{
+	if (f->lacks_vote)
+		fputs("  - the last writes, if the end of the log is damaged: this member's vote is lost,\n"
+		      "    which could have shown that\n", out);
+	remains_list(f->remains, out);
+}
+
+int find_refuse_damage(const struct device *dev, const struct find *f)
+{
+	if (remains_lack_data(f->remains))
+		return fail(EXIT_ERROR, "%s: %s, so for a part of the volume it is not known where its data "
+			    "is. Use the disk of another member, or a backup. If there is none, 'raftblk "
+			    "rescue --dry-run' lists that part, and 'rescue --force' or 'release --force' gives "
+			    "the rest. These overwrite what is lost, so make an image of the disk first",
+			    dev->path, f->map_damage);
+	return !f->lacks_vote ? EXIT_OK :
+	       fail(EXIT_ERROR, "%s: both copies of this member's vote are damaged or cannot be read. Use "
+		    "the disk of another member. If there is none, 'raftblk rescue --force' or 'raftblk "
+		    "release --force' gives the data", dev->path);
 }
 
 /*
@@ -140,9 +208,15 @@ int read_disk(struct device *dev, bool write, struct find *f)
 	if (!ret)
 		ret = open_log(dev, write, f);
 	if (!ret)
-		ret = format_slots(dev, f->super.uuid, &f->vote, &f->ckpt);
+		ret = read_slots(dev, f) ?: read_log(dev, f);
+	if (f->lacks_vote)
+		f->vote.term = max(f->term, f->proof.term);
+	remains_free(f->remains);
+	f->remains = NULL;
 	if (!ret)
-		ret = check_places(dev, f) ?: read_log(dev, f);
+		ret = remains_read(dev, f);
+	if (!ret && !f->in_part)
+		ret = find_refuse_damage(dev, f);
 	if (f->new_log && !f->proof.index)
 		f->proof = (struct raftblk_point){ f->last + 1, f->vote.term };
 	return ret;
@@ -178,7 +252,8 @@ int make_new_as(const struct device *dev, struct find *f, const u8 *uuid, u32 ma
 	if (f->ckpt.flags & RAFTBLK_CKPT_F_INCOMPLETE && !f->ckpt.boundary.index)
 		return fail(EXIT_ERROR, "%s was adopted, and has not caught up since. 'raftblk release "
 			    "--force' gives its data as it is", dev->path);
-	ret = f->proof.index ? bury_lost(dev, f) : EXIT_OK;
+	/* The mended map counts only with the new identity. */
+	ret = (f->proof.index ? bury_lost(dev, f) : EXIT_OK) ?: remains_mend(dev, f);
 	if (ret)
 		return ret;
 	/* No copy from before the rescue may count as newer, even if it has often started since. */

@@ -3,6 +3,8 @@
 #ifndef RAFTBLK_TOOL_RESCUE_H
 #define RAFTBLK_TOOL_RESCUE_H
 
+#include <stdio.h>
+
 #include "../../kernel/core/format/meta.h"
 #include "device.h"
 
@@ -18,6 +20,10 @@
  * @log_snapshot: a snapshot of that, to be used instead; else NULL
  * @joined: the log has a configuration that the checkpoint does not have yet
  * @newest: the newest one of these
+ * @in_part: set by the caller: go on if the votes are lost, or the place map lacks data
+ * @data_only: set by the caller: the member will not start again, so it needs no sections
+ * @lacks_vote: both votes are lost, and @vote is made up
+ * @remains, @map_damage: NULL, or what remains of the place map, and what is wrong with it
  */
 struct find {
 	const char *path;
@@ -34,6 +40,11 @@ struct find {
 	const char *log_snapshot;
 	bool joined;
 	struct raftblk_config newest;
+	bool in_part;
+	bool data_only;
+	bool lacks_vote;
+	struct remains *remains;
+	const char *map_damage;
 };
 
 /* Is the data that of no single moment? */
@@ -41,6 +52,21 @@ static inline bool find_is_mixture(const struct find *f)
 {
 	return f->proof.index || (f->ckpt.flags & RAFTBLK_CKPT_F_INCOMPLETE);
 }
+
+/* Does damaged metadata keep this member from starting? */
+static inline bool find_is_damaged(const struct find *f)
+{
+	return f->lacks_vote || f->remains;
+}
+
+/* May that damage have cost data? */
+bool find_has_cost(const struct find *f);
+
+/* List what it has cost, as items under a heading. */
+void find_list_damage(const struct find *f, FILE *out);
+
+/* Refuse, and name --force, if it has cost anything.  Return EXIT_OK or an exit code. */
+int find_refuse_damage(const struct device *dev, const struct find *f);
 
 /* Is this member a majority by itself? */
 bool find_needs_nobody(const struct find *f);

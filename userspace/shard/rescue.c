@@ -70,6 +70,7 @@ static int open_copy(struct salvage *s, u32 shard, bool write)
 		device_close(&c->dev);
 		return EXIT_OK;
 	}
+	c->find.in_part = s->root->in_part;
 	c->dev.forced = true;	/* a rescue with shards needs --force */
 	ret = (write ? claim_refuse_users(&c->dev) : EXIT_OK) ?:
 	      read_disk(&c->dev, write, &c->find);
@@ -234,10 +235,11 @@ bool salvage_needs_nobody(const struct salvage *s)
 {
 	for_each_copy(c, s)
 		if (!find_needs_nobody(&c->find) || find_is_mixture(&c->find) ||
+		    find_is_damaged(&c->find) ||
 		    !is_shard_of(&c->find.super, s->root->super.uuid, c->find.super.shard) ||
 		    lvm_has(&s->new, c->find.super.shard))
 			return false;
-	return find_needs_nobody(s->root) && !find_is_mixture(s->root);
+	return find_needs_nobody(s->root) && !find_is_mixture(s->root) && !find_is_damaged(s->root);
 }
 
 /* ---- the new volume ---- */
