@@ -9,7 +9,7 @@ from _common import DEVICE, VOLUME, caught_up, expect, up
 from _release import (FORMAT_0, LAST, all_ok, convert, down_all, each, form, refuses_disk, switch,
                       up_all, write_disk)
 
-LAB = {'nodes': 3, 'disk': '24M', 'mem': 256}
+LAB = {'nodes': 3, 'disk': '24M'}
 TIMEOUT = 600
 LONG = True
 

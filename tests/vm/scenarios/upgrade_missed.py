@@ -12,7 +12,7 @@ from _common import DEVICE, VOLUME, caught_up, expect, up
 from _release import all_ok, each, switch, up_all
 from _upgrade import Cluster, has_feature, is_marked
 
-LAB = {'nodes': 3, 'disk': '24M', 'mem': 256}
+LAB = {'nodes': 3, 'disk': '24M'}
 TIMEOUT = 600
 LONG = True
 

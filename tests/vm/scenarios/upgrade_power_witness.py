@@ -3,7 +3,7 @@
 
 from _upgrade import with_power_cuts
 
-LAB = {'nodes': 3, 'disk': '24M', 'mem': 256}
+LAB = {'nodes': 3, 'disk': '24M'}
 TIMEOUT = 900
 LONG = True
 

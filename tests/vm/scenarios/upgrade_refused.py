@@ -10,7 +10,7 @@ from _release import (LAST, all_ok, down_all, each, form, join, read_disk, refus
                       write_disk)
 from _upgrade import FEATURE, features, has_feature, is_marked, refuses_upgrade
 
-LAB = {'nodes': 3, 'disk': '24M', 'mem': 256}
+LAB = {'nodes': 3, 'disk': '24M'}
 TIMEOUT = 400
 LONG = True
 

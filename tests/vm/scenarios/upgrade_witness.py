@@ -3,7 +3,7 @@
 
 from _upgrade import under_load
 
-LAB = {'nodes': 3, 'disk': '24M', 'mem': 256}
+LAB = {'nodes': 3, 'disk': '24M'}
 TIMEOUT = 400
 LONG = True
 
