@@ -1,6 +1,7 @@
 #!/bin/sh
 # SPDX-License-Identifier: GPL-2.0
 # No command changes a device that a loop device or a process uses.  Probes do not count.
+# klog: ^device-mapper: core: CONFIG_IMA
 # klog: ^loop\d+: detected capacity change
 . ./lib.sh
 
@@ -147,6 +148,21 @@ for name in systemd-udevd blkid multipathd raftblk; do
 	goes_on "$name, however long it reads" /dev/ram0
 	leave $USER
 done
+
+# ---- the copies of shards ----
+
+export DM_DISABLE_UDEV=1	# there is none here
+must modprobe dm_mod
+must lvm vgcreate --yes --physicalextentsize 1M group /dev/vdd
+must raftblk create parts --vg group --shards 1 --copies 1 --size 16M --log-size 4M --addr 127.0.0.1
+must raftblk down parts
+user "exec sleep 600 9<> /dev/group/parts-shard-1"
+for verb in wipe rescue; do
+	fails "$verb of a root whose shard is in use" "process $USER (" \
+		raftblk $verb /dev/group/parts-root --force --yes
+done
+leave $USER
+check "and when it is free" raftblk wipe /dev/group/parts-root --yes
 
 # ---- another program's label ----
 
