@@ -119,6 +119,11 @@ struct raftblk_log {
 void raftblk_log_init(struct raftblk_log *log, const struct raftblk_super *s,
 		      const struct raftblk_payload_ops *ops, struct raftblk_entry *slot);
 
+static inline void raftblk_log_set_hashes(struct raftblk_log *log, bool on)
+{
+	log->hashes = on;
+}
+
 /* The sector of the ring at position @pos. */
 static inline u64 raftblk_log_sector(const struct raftblk_log *log, u64 pos)
 {

@@ -309,7 +309,7 @@ static bool log_write_next(struct raftblk_replica *rep, struct raftblk_action *a
 		return false;
 	if (rep->once && rep->log.staged != rep->log.last)
 		rep->once->spares.needed = raftblk_switch_needed(rep);
-	rep->log.hashes = rep->feature.marked & RAFTBLK_FEATURE_HASHES;
+	raftblk_log_set_hashes(&rep->log, rep->feature.marked & RAFTBLK_FEATURE_HASHES);
 	w = raftblk_log_next_write(&rep->log);
 	if (!w)
 		return false;
