@@ -30,11 +30,11 @@ static int tell_unchanged(const struct device *dev, const struct raftblk_super *
 static int convert(const struct device *dev, const struct raftblk_super *s, int copy)
 {
 	struct raftblk_home home;
+	struct raid_label raid;
 	int err;
 
-	if (device_is_raid_part(dev->path, (s->data_start + s->data_sectors) * 512))
-		return fail(EXIT_ERROR, "%s is part of a RAID, which has the member of volume '%s'; assemble "
-			    "the RAID, and run 'raftblk convert' with the RAID's device", dev->path, s->name);
+	if (device_is_raid_part(dev->path, (s->data_start + s->data_sectors) * 512, &raid))
+		return refuse_raid_part(dev->path, s->name, &raid);
 	home_here(dev->path, &home);
 	err = first_convert(dev, s, copy, &home);
 	if (err == -EBADMSG)

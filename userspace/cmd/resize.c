@@ -4,7 +4,9 @@
 #include <stdint.h>
 #include <stdio.h>
 
+#include "../../kernel/core/format/vmap.h"
 #include "../cluster/ask.h"
+#include "../disk/layout.h"
 #include "../lib/error.h"
 #include "../lib/json.h"
 #include "../lib/size.h"
@@ -43,6 +45,29 @@ static int explain_refusal(const char *name, u64 size, int err, unsigned int nod
 		return fail(EXIT_ERROR, "%s: node %u has not made room for the new size (error %d); dmesg on "
 			    "that machine may say more", name, node, -err);
 	}
+}
+
+/*
+ * A refusal names only the size that fits.  A version map has whole MiB, so its limit is a multiple
+ * of some 250 GiB with the usual extents.  That of a device is one by rare chance only.
+ */
+static bool is_limit_of_map(u64 room, u64 extent)
+{
+	u64 step = MIB / (2 * RAFTBLK_META_BYTES) * RAFTBLK_VMAP_VERSIONS * extent;
+
+	return room && step && !(room % step);
+}
+
+static int explain_map(const char *name, u64 size, unsigned int node, u64 room)
+{
+	char want[16], have[16];
+
+	return fail(EXIT_ERROR, "%s: the version map of node %u has room for a volume of %s (%llu "
+		    "bytes), but not for %s. That was fixed when the member was made, so enlarging its "
+		    "device does not help. Give a smaller size. To go further, run 'raftblk member "
+		    "replace %s %u': a new member has room for 16 times the size that the volume has then",
+		    name, node, format_size(room, have), (unsigned long long)room,
+		    format_size(size, want), name, node);
 }
 
 /*
@@ -102,7 +127,7 @@ static int show_done(const struct args *a, u64 size)
 	return EXIT_OK;
 }
 
-static int resize_volume(struct nl *nl, const struct args *a, u64 size)
+static int resize_volume(struct nl *nl, const struct args *a, struct json_object *vol, u64 size)
 {
 	struct raftblk_change c;
 	int err;
@@ -117,6 +142,8 @@ static int resize_volume(struct nl *nl, const struct args *a, u64 size)
 		return show_done(a, size);
 	if (a->opt[OPT_JSON])
 		show_json(size, err, &c);
+	if (err == -ENOSPC && is_limit_of_map(c.room * 512, j_u64(vol, "extent_size")))
+		return explain_map(a->pos[0], size, c.who, c.room * 512);
 	return explain_refusal(a->pos[0], size, err, c.who, c.room * 512);
 }
 
@@ -258,7 +285,7 @@ static int run_resize(const struct args *a)
 		add_present(vol, a->pos[0], &size);
 	if (!ret)
 		ret = j_u64(vol, "shards") ? resize_shards(&nl, a, vol, size) :
-		      resize_volume(&nl, a, size);
+		      resize_volume(&nl, a, vol, size);
 	json_object_put(vol);
 	nl_close(&nl);
 	return ret;

@@ -367,6 +367,18 @@ static int find_members(struct copy found[COPIES_MAX], const char *name)
 	return lvm_activate_roots() ? home_find(found, false) : nr;
 }
 
+/* The search has left out what looks like a part of a RAID.  @found: room for that search */
+static int refuse_not_found(struct copy found[COPIES_MAX], const char *name)
+{
+	int nr = find_copies(&(struct search){ .in_raid = true }, found);
+
+	for (int i = 0; i < nr; i++)
+		if (!strcmp(found[i].name, name))
+			return refuse_raid_part(found[i].path, name, &found[i].raid);
+	return fail(EXIT_ERROR, "no member of volume '%s' was found on the disks of this machine; if "
+		    "you know its device, run 'raftblk up DEV'", name);
+}
+
 /* Bring up the members on this machine's disks; with @name, only those of one volume. */
 static int bring_up_found(struct nl *nl, const char *name, const struct args *a)
 {
@@ -399,8 +411,7 @@ static int bring_up_found(struct nl *nl, const char *name, const struct args *a)
 	if (name && ups)
 		return EXIT_OK;
 	if (!tried && name)
-		return fail(EXIT_ERROR, "no member of volume '%s' was found on the disks of this machine; if "
-			    "you know its device, run 'raftblk up DEV'", name);
+		return refuse_not_found(found, name);
 	if (!tried && others)
 		return EXIT_ERROR;
 	if (!tried)

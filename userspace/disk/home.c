@@ -111,7 +111,7 @@ int home_confirm(const char *path)
 	char warning[800] = "";
 	struct home_disk d;
 
-	if (!home_read(path, &d) || !d.self.elsewhere || d.self.in_raid || d.self.log)
+	if (!home_read(path, &d) || !d.self.elsewhere || d.self.log)
 		return EXIT_OK;
 	text_add(warning, sizeof(warning), "%s holds node %u of volume '%s'. It was last used by another "
 		 "machine or installation, or was replaced by a copy.\n" HOME_CLONE_HINT
@@ -162,9 +162,8 @@ static int check_disk(const struct home_disk *d, bool force)
 		return refuse_reused(d->path, &d->self);
 	if (d->self.first)
 		return fail(EXIT_ERROR, "%s", first_explain(d->path, d->self.name, d->self.node, text));
-	if (d->self.in_raid)
-		return fail(EXIT_ERROR, "%s is part of a RAID, which has the member of volume '%s'; assemble "
-			    "the RAID, and run 'raftblk up' with the RAID's device", d->path, d->self.name);
+	if (d->self.in_raid && !force)
+		return refuse_raid_part(d->path, d->self.name, &d->self.raid);
 	if (d->self.log)
 		return home_refuse_log(d->path, &d->super);
 	return d->self.elsewhere && !force ? refuse_machine(d->path, &d->super) : EXIT_OK;

@@ -77,7 +77,8 @@ static void describe(const struct device *dev, const struct raftblk_super *s, st
 	c->first = first_needs_convert(dev, s);
 	c->elsewhere = !c->first && raftblk_home_is_other(&s->home, &here);
 	c->replaced = s->home.system == RAFTBLK_HOME_NOWHERE;
-	c->in_raid = device_is_raid_part(dev->path, (s->data_start + s->data_sectors) * 512);
+	c->in_raid = device_is_raid_part(dev->path, (s->data_start + s->data_sectors) * 512,
+					 &c->raid);
 	format_uuid(s->uuid, c->uuid);
 }
 
@@ -183,8 +184,8 @@ static bool look_at(const char *name, const char *path, const void *search, void
 	if (q->idle && has_user(st.st_rdev))
 		return false;
 	if (read_member(path, &other, c))
-		return !q->s && c->newer;
-	return !c->in_raid && !c->reused[0] && is_wanted(q, &other, c);
+		return !q->s && !q->in_raid && c->newer;
+	return c->in_raid == q->in_raid && !c->reused[0] && is_wanted(q, &other, c);
 }
 
 int find_copies(const struct search *q, struct copy *copies)

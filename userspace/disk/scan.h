@@ -6,6 +6,7 @@
 #include <sys/types.h>
 
 #include "../../kernel/core/format/meta.h"
+#include "signature.h"
 
 /*
  * Is the device in use?  Then the module refuses it and says why.  So do not read it, because it
@@ -28,7 +29,7 @@ bool home_in_use(const char *path);
  * @first: it is from the first release, and has to be converted
  * @newer: it needs a newer release.  Only @path and @name are known
  * @reused: what another program has put on the device, over one of the superblocks; or ""
- * @in_raid: it is part of a RAID, which is the member's device
+ * @in_raid: it seems to be part of a RAID, which is the member's device.  @raid says why
  */
 struct copy {
 	char path[64];
@@ -48,6 +49,7 @@ struct copy {
 	bool newer;
 	bool in_raid;
 	char reused[64];
+	struct raid_label raid;
 };
 
 #define COPIES_MAX	1024	/* members on the disks of one machine */
@@ -69,12 +71,14 @@ int home_compare(const struct copy *a, const struct copy *b);
  * @s: NULL: all members
  * @self: NULL: the log device of @s; else copies of @s, which is there
  * @rdev: the device of @self
+ * @in_raid: find the parts of a RAID, instead of leaving them out
  * @idle: read no device that is in use; it may hang
  */
 struct search {
 	const struct raftblk_super *s;
 	const struct copy *self;
 	dev_t rdev;
+	bool in_raid;
 	bool idle;
 };
 

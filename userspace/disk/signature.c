@@ -4,6 +4,7 @@
 #include <stdlib.h>
 #include <sys/stat.h>
 
+#include "../lib/error.h"
 #include "partitions.h"
 #include "signature.h"
 
@@ -47,20 +48,35 @@ int list_data(const struct device *dev, char *list, size_t size)
 	return found;
 }
 
-bool device_is_raid_part(const char *path, u64 end)
+bool device_is_raid_part(const char *path, u64 end, struct raid_label *label)
 {
 	blkid_probe pr = blkid_new_probe_from_filename(path);
-	const char *at = NULL;
+	const char *at = NULL, *type = NULL;
 	bool part;
 
 	if (!pr)
 		return false;
 	blkid_probe_enable_superblocks(pr, 1);
-	blkid_probe_set_superblocks_flags(pr, BLKID_SUBLKS_MAGIC);
+	blkid_probe_set_superblocks_flags(pr, BLKID_SUBLKS_MAGIC | BLKID_SUBLKS_TYPE);
 	blkid_probe_filter_superblocks_usage(pr, BLKID_FLTR_ONLYIN, BLKID_USAGE_RAID);
 	part = !blkid_do_probe(pr) &&
 	       !blkid_probe_lookup_value(pr, "SBMAGIC_OFFSET", &at, NULL) &&
 	       strtoull(at, NULL, 10) >= end;
+	if (part) {
+		blkid_probe_lookup_value(pr, "TYPE", &type, NULL);
+		snprintf(label->type, sizeof(label->type), "%s", type ?: "unknown");
+		label->at = strtoull(at, NULL, 10);
+	}
 	blkid_free_probe(pr);
 	return part;
+}
+
+int refuse_raid_part(const char *path, const char *volume, const struct raid_label *label)
+{
+	return fail(EXIT_ERROR, "%s has a signature of the type %s at its end, so it may be part of a RAID "
+		    "which has the member of volume '%s'. If it is, assemble the RAID, and name the RAID's "
+		    "device instead.\n"
+		    "If the signature is left over from an earlier use, as can happen when a device is "
+		    "enlarged, erase it: wipefs --offset %llu %s", path, label->type, volume,
+		    (unsigned long long)label->at, path);
 }

@@ -14,13 +14,13 @@
 #define ZERO_STEP_BYTES		(64U << 20)	/* if the device can zero by itself */
 
 /*
- * Return the largest possible size of the data area, in sectors.  It is limited by the device, by
- * what else is on it, and by the memory for the version map.
+ * Return the largest possible size of the data area, in sectors.  It is limited by the device's
+ * @end, by what else is on it, and by the memory for the version map.
  */
-static u64 grow_room(struct raftblk_volume *vol)
+static u64 grow_room(struct raftblk_volume *vol, u64 end)
 {
 	const struct raftblk_super *s = &vol->super;
-	u64 room = raftblk_super_room(s, bdev_nr_sectors(vol->lower->main.bdev));
+	u64 room = raftblk_super_room(s, end);
 
 	return min(room, (u64)RAFTBLK_VMAP_EXTENTS_MAX * s->extent_sectors);
 }
@@ -32,6 +32,34 @@ static int grow_alloc_map(struct raftblk_volume *vol, struct raftblk_grow_op *g)
 	g->version = kvcalloc(extents, sizeof(*g->version), RAFTBLK_VMAP_GFP);
 	g->block = kvcalloc(raftblk_vmap_blocks_for(extents), sizeof(*g->block), RAFTBLK_VMAP_GFP);
 	return g->version && g->block ? 0 : -ENOMEM;
+}
+
+/* Zero up to *@n sectors of the device from @at on, and set @n to how many. */
+static int grow_zero_some(struct raftblk_volume *vol, u64 at, u32 *n)
+{
+	return vol->thin ? raftblk_thin_zero_sync(vol, at, n) :
+	       blkdev_issue_zeroout(vol->lower->main.bdev, at, *n, GFP_NOIO, 0);
+}
+
+/*
+ * The device may now end where an older one did.  A label that is left there, as of md or DRBD,
+ * would keep udev and the tool from bringing the member up.
+ */
+static int grow_zero_tail(struct raftblk_volume *vol, const struct raftblk_grow_op *g, u64 end)
+{
+	const struct raftblk_super *s = &vol->super;
+	u64 at = max(end - RAFTBLK_TAIL_SECTORS, s->data_start + max(g->sectors, s->data_sectors));
+	int err = 0;
+
+	if (!raftblk_super_log_is_apart(s))
+		at = max(at, s->ring_start + s->ring_sectors);
+	while (!err && at < end) {
+		u32 n = end - at;
+
+		err = grow_zero_some(vol, at, &n);
+		at += n;
+	}
+	return err;
 }
 
 /* Zero the new space, in steps: it takes long, and the volume may be taken down meanwhile. */
@@ -49,9 +77,7 @@ static int grow_zero(struct raftblk_volume *vol, struct raftblk_grow_op *g)
 
 		if (raftblk_volume_is_stopped(vol))
 			return -ESHUTDOWN;
-		err = vol->thin ? raftblk_thin_zero_sync(vol, vol->super.data_start + at, &n) :
-		      blkdev_issue_zeroout(vol->lower->main.bdev, vol->super.data_start + at, n,
-					   GFP_NOIO, 0);
+		err = grow_zero_some(vol, vol->super.data_start + at, &n);
 		at += n;
 		if (!err)
 			WRITE_ONCE(g->room, at);
@@ -77,21 +103,23 @@ static int grow_write_super(struct raftblk_volume *vol, u64 sectors)
 
 static int grow_prepare(struct raftblk_volume *vol, struct raftblk_grow_op *g)
 {
-	u64 room = grow_room(vol);
+	struct block_device *bdev = vol->lower->main.bdev;
+	u64 end = round_down(bdev_nr_sectors(bdev), bdev_logical_block_size(bdev) >> SECTOR_SHIFT);
+	u64 room = grow_room(vol, end);
 	int err;
 
 	if (g->sectors > room) {
 		g->room = room;
 		return -ENOSPC;
 	}
-	err = grow_alloc_map(vol, g);
+	err = grow_alloc_map(vol, g) ?: grow_zero_tail(vol, g, end);
 	if (!err && !g->assume_zero)
 		err = grow_zero(vol, g);
 	if (err)
 		return err;
 	g->flushing = true;
 	/* Flush the zeros first, or a power cut could leave old data in the volume's new part. */
-	return blkdev_issue_flush(vol->lower->main.bdev) ?: grow_write_super(vol, g->sectors);
+	return blkdev_issue_flush(bdev) ?: grow_write_super(vol, g->sectors);
 }
 
 static void grow_work(struct work_struct *work)

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0
 /* Labels of a RAID, and the layout of a volume that has grown. */
 #include <fcntl.h>
+#include <string.h>
 #include <unistd.h>
 
 #include "../../../userspace/disk/device.h"
@@ -13,12 +14,15 @@ void test_raid(const char *path)
 {
 	const u32 label[] = { 0xa92b4efc, 0, 90, 0, 0, 7, 1, 1, 8128, 2 };
 	struct device dev = { .path = path, .fd = open(path, O_RDWR | O_CREAT | O_TRUNC, 0600) };
+	struct raid_label raid;
 	u64 size = 8 << 20;
 
-	check(!ftruncate(dev.fd, size) && !device_is_raid_part(path, 0), "a blank device is in no RAID");
+	check(!ftruncate(dev.fd, size) && !device_is_raid_part(path, 0, &raid),
+	      "a blank device is in no RAID");
 	device_write(&dev, size - 65536, label, sizeof(label));
-	check(device_is_raid_part(path, 4 << 20), "a part of a RAID is told by its label");
-	check(!device_is_raid_part(path, size), "a label inside the volume says nothing");
+	check(device_is_raid_part(path, 4 << 20, &raid) && !strcmp(raid.type, "linux_raid_member") &&
+	      raid.at == size - 65536, "a part of a RAID is told by its label");
+	check(!device_is_raid_part(path, size, &raid), "a label inside the volume says nothing");
 	device_close(&dev);
 }
 
