@@ -8,6 +8,7 @@
 #include "../cluster/election.h"
 #include "../cluster/member.h"
 #include "../cluster/wait.h"
+#include "../disk/decoy.h"
 #include "../disk/device.h"
 #include "../disk/format.h"
 #include "../disk/identity.h"
@@ -184,6 +185,7 @@ static int create_adopt(struct device *dev, const struct args *a, struct adoptio
 
 	if (ret)
 		return ret;
+	decoy_tell_missing(dev, s);
 	if (a->opt[OPT_DRY_RUN]) {
 		adopt_show(dev, ad, s, false);
 		return EXIT_OK;
@@ -209,8 +211,7 @@ static int create_up(struct nl *nl, const struct args *a, const struct adoption 
 		return ret;
 	show_created(a->pos[0], minor, s);
 	if (ad)
-		printf("From now on, mount and check only that device. fsck on %s would destroy the "
-		       "member.\n", a->pos[1]);
+		decoy_tell_rest(a->pos[1], s);
 	if (address_is_loopback(&s->listen))
 		fprintf(stderr, "Only this machine can reach %s, so no other one can join. To "
 			"change that, run 'raftblk down %s' and then 'raftblk up %s --addr "

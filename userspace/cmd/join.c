@@ -9,6 +9,7 @@
 #include "../cluster/attached.h"
 #include "../cluster/member.h"
 #include "../cluster/wait.h"
+#include "../disk/decoy.h"
 #include "../disk/device.h"
 #include "../disk/format.h"
 #include "../disk/identity.h"
@@ -217,6 +218,8 @@ static int join_device(const struct target *t, const struct args *a, struct join
 		ret = check_place(&config, join, s);
 	if (!ret)
 		layout_tell_limit(dev, s);
+	if (!ret && ad && !ad->was_member)
+		decoy_tell_missing(dev, s);
 	if (!ret && a->opt[OPT_DRY_RUN])
 		adopt_show(dev, ad, s, true);
 	if (ret || a->opt[OPT_DRY_RUN])

@@ -5,6 +5,7 @@
 #include <sys/stat.h>
 
 #include "../disk/claim.h"
+#include "../disk/decoy.h"
 #include "../disk/first_tell.h"
 #include "../disk/format.h"
 #include "../disk/home.h"
@@ -27,6 +28,8 @@ static int erase(const struct device *dev, const struct raftblk_super *s)
 	bool finds_log = s && !home_is_reused(dev);
 	int err = has_keys && finds_log ? format_erase_keys(dev, s) : 0;
 
+	if (!err && finds_log)
+		err = decoy_erase(dev, s);
 	if (!err)
 		err = format_erase(dev);
 	if (err)

@@ -3,6 +3,7 @@
 
 #include "../lib/error.h"
 #include "../port/format_user.h"
+#include "decoy.h"
 #include "format.h"
 #include "head.h"
 #include "identity.h"
@@ -138,10 +139,11 @@ int format_finish_with(const struct device *dev, const struct raftblk_super *s,
 {
 	struct raftblk_vote vote = { .term = ckpt->applied.term };
 	u8 buf[RAFTBLK_META_BYTES];
-	int err = 0;
+	int err;
 
 	if (dev->log && finish_log(dev, s))
 		return EXIT_ERROR;
+	err = decoy_write(dev, s);
 	/* Otherwise the superblock could reach the disk before the data that it relies on. */
 	for (; vote.generation < 2 && !err; vote.generation++, ckpt->generation++)
 		err = write_slots(dev, s->uuid, &vote, ckpt);

@@ -8,6 +8,7 @@
 #include "../lib/random.h"
 #include "../lib/size.h"
 #include "../port/format_user.h"
+#include "decoy.h"
 #include "layout.h"
 
 #define RING_DEFAULT_MIN	(16 * MIB)
@@ -17,6 +18,7 @@
 #define RING_ADOPT_MAX	(256 * MIB)	/* as much data has to move, while nobody can use it */
 #define RING_GOOD	(64 * MIB)	/* a log gives no room to other areas below this */
 #define RING_ONCE_MIN	(RING_DEFAULT_MAX / 2 + MIB)	/* nor to slots that nobody has asked for */
+#define RING_CUT_MIN	(RING_ADOPT_MAX - DECOY_ROOM)	/* a large volume's default log has this */
 #define TAIL_BYTES	(RAFTBLK_TAIL_SECTORS * 512ULL)
 #define EXTENT_DEFAULT	(4 * MIB)
 #define EXTENTS_DEFAULT_MAX	(1U << 20)
@@ -100,9 +102,15 @@ static u64 less(u64 have, u64 take)
 	return have - min(have, take);
 }
 
+/* What is before the first area */
+static u64 head_bytes(const struct layout_request *req)
+{
+	return HEAD_BYTES + (req->decoy ? DECOY_ROOM : 0);
+}
+
 u64 layout_bytes(const struct layout_request *req)
 {
-	return HEAD_BYTES + req->ring + req->volume + TAIL_BYTES + history_bytes(req->volume) +
+	return head_bytes(req) + req->ring + req->volume + TAIL_BYTES + history_bytes(req->volume) +
 	       map_bytes(req->volume, req->extent ?: default_extent(req->volume), GROW_FACTOR);
 }
 
@@ -244,14 +252,14 @@ static int refuse_slots(const struct device *dev, u64 slots, u64 need)
 /*
  * Do slots and history get a part of the log's room?  Not if the user has chosen its size.  A
  * joiner has only the size of the leader's log, which may have given up such a part already.  So it
- * takes each size that share_ring() can leave for the default, or each join would shrink the log.
+ * takes each size that the tool can leave for the default, or each join would shrink the log.
  */
 static bool ring_is_shared(const struct device *dev, const struct layout_request *req,
 			   const struct layout *l)
 {
 	if (l->on_top || dev->log || ring_is_given(req) || req->ring > RING_DEFAULT_MAX)
 		return false;
-	return !req->ring || (dev->bytes >= ONCE_DEVICE_MIN && req->ring >= RING_ONCE_MIN) ||
+	return !req->ring || (dev->bytes >= ONCE_DEVICE_MIN && req->ring >= RING_CUT_MIN) ||
 	       req->ring + history_bytes(dev->bytes) >= default_ring(dev->bytes - HEAD_BYTES);
 }
 
@@ -267,7 +275,7 @@ static int choose_ring(const struct device *dev, const struct layout_request *re
 		return refuse_small(dev, data);
 	if (smallest > log->bytes)
 		return refuse_small(log, smallest);
-	rest = HEAD_BYTES + data + tail_bytes(req) +
+	rest = head_bytes(req) + data + tail_bytes(req) +
 	       map_bytes(data, req->extent ? req->extent : default_extent(data), 1);
 	if (dev->log && dev->bytes < rest)
 		return refuse_small(dev, rest);
@@ -326,7 +334,7 @@ static void fit_map(const struct device *dev, const struct layout_request *req, 
 static void choose_volume(const struct device *dev, const struct layout_request *req,
 			  struct layout *l)
 {
-	u64 room = dev->bytes - HEAD_BYTES - tail_bytes(req) - l->slots;
+	u64 room = dev->bytes - head_bytes(req) - tail_bytes(req) - l->slots;
 
 	l->volume = req->volume ?: round_down(room - (dev->log ? 0 : l->ring), MIB);
 	l->extent = req->extent ? req->extent : default_extent(l->volume);
@@ -440,9 +448,9 @@ int format_layout(const struct device *dev, const struct layout_request *req,
 		name_log(dev->log, s);
 	s->block_size = req->block_size;
 	s->log_align = min(max(device_log(dev)->physical, 512U), 4096U);
-	s->ring_start = RAFTBLK_RING_START;
+	s->ring_start = dev->log ? RAFTBLK_RING_START : head_bytes(req) / 512;
 	s->ring_sectors = l.ring / 512;
-	after = RAFTBLK_RING_START + (dev->log ? 0 : s->ring_sectors);
+	after = head_bytes(req) / 512 + (dev->log ? 0 : s->ring_sectors);
 	s->incompat &= ~RAFTBLK_WRITES_ONCE;
 	s->once = (struct raftblk_slot_layout){ 0 };
 	if (l.slots)
@@ -475,24 +483,44 @@ void layout_tell_limit(const struct device *dev, const struct raftblk_super *s)
 		format_size(want - map, more));
 }
 
+/*
+ * A log of the full default size gives the room, so the volume can grow as far as without a decoy.
+ * A small one gives it only if the device has none to @spare.  It keeps @smallest in any case.
+ */
+static void fit_decoy(struct layout_request *req, u64 smallest, u64 spare)
+{
+	u64 full = min(default_ring(req->volume), RING_ADOPT_MAX);
+	bool is_full = req->ring >= RING_GOOD && req->ring + DECOY_ROOM > full;
+	bool from_ring = req->ring >= smallest + DECOY_ROOM && (is_full || spare < DECOY_ROOM);
+
+	if (from_ring)
+		req->ring -= DECOY_ROOM;
+	req->decoy = from_ring || spare >= DECOY_ROOM;
+}
+
 u64 layout_fit_behind(const struct device *dev, struct layout_request *req)
 {
 	struct layout_request bare = *req;
-	u64 need, usual, least;
+	u64 need, usual, least, smallest = smallest_ring(req);
 
 	bare.ring = 0;
 	need = layout_bytes(&bare);
-	if (dev->log)
-		return less(need, dev->bytes);
+	if (dev->log && dev->bytes < need)
+		return need + DECOY_ROOM - dev->bytes;
+	if (dev->log) {
+		req->decoy = dev->bytes >= need + DECOY_ROOM;
+		return 0;
+	}
 	least = round_up(req->ring_least, MIB);
 	usual = max(min(req->ring ?: default_ring(req->volume), RING_ADOPT_MAX), least);
 	least = max(min(usual, RING_GOOD), least);
-	if (req->ring && !req->ring_is_hint)
+	if (ring_is_given(req))
 		least = usual = req->ring;
 	req->ring = usual;
 	if (dev->bytes < need + least)
-		return need + usual - dev->bytes;
+		return need + usual + (usual < smallest + DECOY_ROOM ? DECOY_ROOM : 0) - dev->bytes;
 	req->ring = min(usual, round_down(dev->bytes - need, MIB));
+	fit_decoy(req, smallest, dev->bytes - need - req->ring);
 	return 0;
 }
 

@@ -31,6 +31,7 @@ enum large_writes {
  * @block_size: 512 or 4096
  * @extent: size of an extent in bytes
  * @witness: the member has no data area; the other sizes describe the volume
+ * @decoy: leave room for it before the first area, see decoy.h
  * @large: only LARGE_TWICE for a witness, a shard or a member with a log device
  */
 struct layout_request {
@@ -41,6 +42,7 @@ struct layout_request {
 	u32 block_size;
 	u32 extent;
 	bool witness;
+	bool decoy;
 	enum large_writes large;
 };
 
@@ -67,7 +69,8 @@ void layout_tell_limit(const struct device *dev, const struct raftblk_super *s);
 
 /*
  * The device has @req->volume bytes of data, and the rest of a member has to fit behind them.
- * Choose @req->ring, and return 0.  Or return how many bytes the device lacks for the usual ring.
+ * Choose @req->ring and @req->decoy, and return 0.  Or return how many bytes the device lacks for
+ * the usual ring and the decoy.
  */
 u64 layout_fit_behind(const struct device *dev, struct layout_request *req);
 
