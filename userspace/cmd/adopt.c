@@ -149,6 +149,9 @@ static int refuse_full(const struct device *dev, const struct adoption *ad,
 		       const struct layout_request *req, u64 lacks)
 {
 	u64 mib = round_up(lacks, MIB) / MIB, need = dev->bytes + lacks - req->volume;
+	struct layout_request apart = {
+		.volume = req->volume, .extent = req->extent, .decoy = true,
+	};
 	char data[16], room[16];
 
 	fail(EXIT_ERROR, "%s has %s of data, and raftblk needs %s behind that. %" PRIu64 " MiB are "
@@ -160,7 +163,7 @@ static int refuse_full(const struct device *dev, const struct adoption *ad,
 		tell_shrink(dev, &ad->content, dev->bytes - need);
 	if (!dev->log)
 		fprintf(stderr, "With --log-device, only %s are needed.\n",
-			format_size(need - req->ring, room));
+			format_size(layout_bytes(&apart) - req->volume, room));
 	return EXIT_ERROR;
 }
 

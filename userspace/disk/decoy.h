@@ -4,8 +4,9 @@
  *
  * If e2fsck finds no superblock, it looks for a spare one, and rebuilds the filesystem from the
  * first that it finds.  The adopted data still has its spares in their places.  But e2fsck looks
- * first where a filesystem with blocks of 1 KiB has one.  There the member has a decoy: a superblock
- * with a feature that e2fsck does not know, so it gives up.  libblkid and mount do not look there.
+ * first where a filesystem with blocks of 1 KiB has one.  There the member has a decoy: a
+ * superblock with a feature that e2fsck does not know, so it gives up.  libblkid and mount do not
+ * look there.
  */
 #ifndef RAFTBLK_TOOL_DECOY_H
 #define RAFTBLK_TOOL_DECOY_H

@@ -13,8 +13,8 @@ struct raid_label {
 
 /*
  * Is the device part of a RAID whose label is behind @end bytes?  Then a member that is found on it
- * is really on the RAID, and writing to one part alone would damage that.  But the label may also be
- * left over from a device that ended where this one ends now.
+ * is really on the RAID, and writing to one part alone would damage that.  But the label may also
+ * be left over from a device that ended where this one ends now.
  */
 bool device_is_raid_part(const char *path, u64 end, struct raid_label *label);
 
