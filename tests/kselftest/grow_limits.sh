@@ -30,8 +30,8 @@ drbd_ended_at 24
 lower 24
 check "the larger device shows DRBD's signature" shows drbd
 check "the volume grows" raftblk resize vol 17M
+must raftblk down vol	# blkid reads through the cache, which lasts while the device is open
 check "which erases it" is_clean
-must raftblk down vol
 check "so the member is found" raftblk up vol
 must raftblk down vol
 

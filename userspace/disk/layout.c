@@ -485,12 +485,13 @@ void layout_tell_limit(const struct device *dev, const struct raftblk_super *s)
 
 /*
  * A log of the full default size gives the room, so the volume can grow as far as without a decoy.
- * A small one gives it only if the device has none to @spare.  It keeps @smallest in any case.
+ * A smaller one, such as the leader's, gives it only if the device has none to @spare.  It keeps
+ * @smallest in any case.
  */
 static void fit_decoy(struct layout_request *req, u64 smallest, u64 spare)
 {
 	u64 full = min(default_ring(req->volume), RING_ADOPT_MAX);
-	bool is_full = req->ring >= RING_GOOD && req->ring + DECOY_ROOM > full;
+	bool is_full = req->ring + DECOY_ROOM > full;
 	bool from_ring = req->ring >= smallest + DECOY_ROOM && (is_full || spare < DECOY_ROOM);
 
 	if (from_ring)
