@@ -9,9 +9,9 @@
 . ./lib.sh
 
 MIB=$((1 << 20))
-FRONT=$((6 * MIB))		# with a log of 4 MiB
-KEPT=$((10 * MIB + 4096))
-GROWN=$((18 * MIB))
+FRONT=$((14 * MIB))		# with a log of 4 MiB, and the decoy
+KEPT=$((18 * MIB + 4096))
+GROWN=$((26 * MIB))
 
 # The file /tmp/model always has what the volume should have.
 model() { must dd of=$TMP/model bs=4k seek=$(($1 / 4096)) count=$(($2 / 4096)) conv=notrunc "$3"; }
@@ -53,14 +53,14 @@ must modprobe dm_thin_pool
 must dmsetup create pool --table "0 $((192 * 2048)) thin-pool /dev/vdc /dev/vdd 128 0"
 must dmsetup mknodes
 must dmsetup message pool 0 "create_thin 0"
-must dmsetup create thin --table "0 $((32 * 2048)) thin /dev/mapper/pool 0"
+must dmsetup create thin --table "0 $((48 * 2048)) thin /dev/mapper/pool 0"
 must dmsetup mknodes
 story thin /dev/mapper/thin 512
-check "zeros take no space" test "$(dmsetup status thin | cut -d ' ' -f 4)" -lt $((13 * 2048))
+check "zeros take no space" test "$(dmsetup status thin | cut -d ' ' -f 4)" -lt $((21 * 2048))
 must dmsetup remove_all
 
 must modprobe loop
-must losetup --sector-size 4096 /dev/loop0 /dev/vdb
+must losetup --sector-size 4096 /dev/loop0 /dev/vdd
 story "large sectors" /dev/loop0 4096
 must losetup -d /dev/loop0
 

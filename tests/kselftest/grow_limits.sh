@@ -49,7 +49,8 @@ check "the data is whole" same $TMP/data $((7 * MIB))
 # One MiB of map has room for 4032 MiB in extents of 64 KiB.
 fails "a small device is the limit" "the device of node 1 has room for" raftblk resize vol 5G
 table "0 $((28 * 2048)) linear /dev/vda 0
-$((28 * 2048)) $((6144 * 2048)) zero"
+$((28 * 2048)) $((6144 * 2048)) error
+$((6172 * 2048)) 2048 linear /dev/vda $((28 * 2048))"
 fails "on a large one, the map is" "version map of node 1 .*4227858432 bytes.*member replace vol 1" \
 	raftblk resize vol 5G
 check "the volume grows up to that limit" raftblk resize vol 4227858432 --assume-zero
