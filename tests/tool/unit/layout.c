@@ -58,7 +58,8 @@ static void as_released(void)
 
 	for (size_t i = 0; i < ARRAY_SIZE(released); i++) {
 		u64 bytes = released[i].device * MIB, volume = released[i].volume * MIB;
-		struct raftblk_super first = create(bytes, 0, 0), half = create(bytes, bytes / 2, 0);
+		struct raftblk_super first = create(bytes, 0, 0);
+		struct raftblk_super half = create(bytes, bytes / 2, 0);
 		struct raftblk_super second = join(bytes, volume, &first);
 		struct raftblk_super of_half = join(bytes, bytes / 2, &half);
 
@@ -80,7 +81,7 @@ static void as_released(void)
 
 static void with_older_members(void)
 {
-	const struct raftblk_super old = { .ring_sectors = 512 * MIB / 512, .extent_sectors = 8192 };
+	struct raftblk_super old = { .ring_sectors = 512 * MIB / 512, .extent_sectors = 8192 };
 	struct raftblk_super s = join(10 * GIB, 9725 * MIB, &old);
 
 	check(room(&s, 11 * GIB) == 9725 * MIB + GIB, "a joiner grows with a volume of 0.1");
