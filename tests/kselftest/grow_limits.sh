@@ -51,7 +51,7 @@ fails "a small device is the limit" "the device of node 1 has room for" raftblk 
 table "0 $((28 * 2048)) linear /dev/vda 0
 $((28 * 2048)) $((6144 * 2048)) error
 $((6172 * 2048)) 2048 linear /dev/vda $((28 * 2048))"
-fails "on a large one, the map is" "version map of node 1 .*4227858432 bytes.*member replace vol 1" \
+fails "on a large one, the map is" "version map of node 1 has room for a volume of 3.9 GiB" \
 	raftblk resize vol 5G
 check "the volume grows up to that limit" raftblk resize vol 4227858432 --assume-zero
 must raftblk down vol
