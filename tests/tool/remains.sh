@@ -103,8 +103,23 @@ check "and the rest is there" gives 2 3
 
 member
 zero "$(a 2)" "$(b 2)"
-check "zeros are wrong if other units have those slots" lists "$(range 2)" "" release
+says "zeros are wrong if other units have those slots" 0 "$(range 2)" release
 check "and the rest is there" gives 2
+
+# listed: release gives wrong blocks, and each of them is in a range that it prints
+listed()
+{
+	release > "$TMP/said" 2>&1 && python3 -c "
+import re, sys
+got, volume = (open(path, 'rb').read() for path in sys.argv[1:3])
+ranges = re.findall(r'bytes (\d+) to (\d+)', open(sys.argv[3]).read())
+wrong = [at for at in range(0, len(volume), 4096) if got[at:at + 4096] != volume[at:at + 4096]]
+sys.exit(not wrong or any(all(not int(a) <= at <= int(b) for a, b in ranges) for at in wrong))
+" "$DEV" "$TMP/volume" "$TMP/said"
+}
+member
+zero "$(a 0)" "$(b 0)" "$(a 2)" "$(b 2)" "$(a 4)" "$(b 4)"
+check "all of the map is zeros: each wrong block is listed" listed
 
 # ---- an interrupted rescue ----
 

@@ -234,19 +234,28 @@ static bool guess(struct remains *r)
 	return fits(r);
 }
 
-/* Each block looks right, but one is not.  If none is suspect, any may be that one. */
-static void doubt(struct remains *r)
+/*
+ * The sum does not fit.  If no block is suspect, any may be the cause.  @zeroed: a block of zeros
+ * has turned out to be wrong, so the others may have been zeroed with it.
+ */
+static void doubt(struct remains *r, bool zeroed)
 {
-	bool all = blocks_with(r, SURE) == r->map.blocks;
+	bool lost = blocks_with(r, LOST);
 
-	for_each_block(block, r, all ? SURE : BLANK)
-		r->trust[block] = DOUBTFUL;
+	if (!lost && !blocks_with(r, DOUBTFUL))
+		memset(r->trust, DOUBTFUL, r->map.blocks);
+	if (!lost || zeroed)
+		for_each_block(block, r, BLANK)
+			r->trust[block] = DOUBTFUL;
 }
 
 static void judge(struct remains *r, const struct find *f)
 {
+	u32 blank;
+
 	for (u32 block = 0; block < r->map.blocks; block++)
 		r->trust[block] = block_read(r, block);
+	blank = blocks_with(r, BLANK);
 	log_claims(r, f);
 	for (u32 block = 0; block < r->map.blocks; block++)
 		if (r->trust[block] != LOST)
@@ -255,8 +264,8 @@ static void judge(struct remains *r, const struct find *f)
 		r->map.stale[block] = 3;
 	if (guess(r))
 		memset(r->trust, SURE, r->map.blocks);
-	else if (!blocks_with(r, LOST))
-		doubt(r);
+	else
+		doubt(r, blocks_with(r, BLANK) < blank);
 }
 
 int remains_read(const struct device *dev, struct find *f)

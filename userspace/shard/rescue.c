@@ -150,6 +150,7 @@ static void show_copy(const struct salvage *s, const struct salvage_copy *c)
 	printf("Shard %2u:     %s: %s; term %" PRIu64 ", entry %" PRIu64 "; last contact %s\n",
 	       f->super.shard, c->dev.path, describe_data(s, f), f->term, f->last,
 	       f->ckpt.heard_at ? format_time(f->ckpt.heard_at, time) : "unknown");
+	find_list_damage(f, stdout);
 }
 
 /* How much of each shard can the volume use?  The root may have missed a resize. */
