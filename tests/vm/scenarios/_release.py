@@ -4,11 +4,13 @@
 import os
 
 from rblab.lab import Together
+from rblab.release import releases
 
 from _common import VOLUME, expect, members, settled, up
 
-FORMAT_0 = '60d684c'        # its disks have to be converted
-LAST = 'af46e466'           # its clusters are upgraded one machine at a time
+FORMAT_0 = releases.FIRST.commit                # its disks have to be converted
+FORMAT_1 = releases.BY_VERSION['0.1'].commit    # it knows no features
+CHUNK = 1 << 16
 
 
 def each(nodes, act):
@@ -16,23 +18,37 @@ def each(nodes, act):
     Together([lambda node=node: act(node) for node in nodes]).join()
 
 
-def join(node, first, *words, check=True):
-    token = first.raftblk('token', VOLUME).out.strip()
-    return node.raftblk('join', first.address, node.device, '--addr', node.address,
+def device(node, disk):
+    """The name of the machine's disk with this index."""
+    return f'/dev/vd{"abc"[disk]}' if disk else node.device
+
+
+def join(node, first, *words, check=True, disk=0, token=None):
+    token = token or first.raftblk('token', VOLUME).out.strip()
+    return node.raftblk('join', first.address, device(node, disk), '--addr', node.address,
                         '--token', token, *words, check=check, timeout=120)
 
 
-def form(nodes, *create, witness=False):
-    """Form a volume with words that every release knows.  The last machine may be a witness."""
+def votes(first, node_id, part='voter'):
+    first.lab.wait(lambda: members(first).get(node_id) == part and settled(first), 60,
+                   f'node {node_id} to vote')
+
+
+def form(nodes, *create, witness=False, once=(), disk=0):
+    """Form a volume with words that every release knows.  The last machine may be a witness.
+
+    once: the machines that write large writes once, which takes release 0.2.
+    """
+    def own(node):
+        return ['--large-writes', 'once'] if node in once else []
     first, *others = nodes
     each(nodes, lambda node: node.load())
-    first.raftblk('create', VOLUME, first.device, '--addr', first.address, '--log-size', '8M',
-                  *create, timeout=120)
+    first.raftblk('create', VOLUME, device(first, disk), '--addr', first.address,
+                  '--log-size', '8M', *create, *own(first), timeout=120)
     for node in others:
         part = 'witness' if witness and node is others[-1] else 'voter'
-        join(node, first, '--role', part)
-        first.lab.wait(lambda: members(first).get(node.number) == part and settled(first), 60,
-                       f'{node.name} to vote')
+        join(node, first, '--role', part, *own(node), disk=disk)
+        votes(first, node.number, part)
 
 
 def switch(node, release):
@@ -57,20 +73,25 @@ def all_ok(nodes):
                       f'the status of {node.name} to be OK')
 
 
-def read_disk(node):
+def read_disk(node, disk=0):
     """All bytes of the disk of a member that is down."""
     if node.alive():
-        node.run(['sync', node.device])
-    with open(node.disk_path, 'rb') as image:
+        node.run(['sync', device(node, disk)])
+    with open(node.disks[disk].image, 'rb') as image:
         return image.read()
 
 
-def write_disk(node, data=b''):
-    """Replace the content of the disk of a running machine whose member is down."""
-    node.run(['sync', node.device])
-    with open(node.disk_path, 'r+b') as image:
-        image.write(data.ljust(os.path.getsize(node.disk_path), b'\0'))
-    node.run(['blockdev', '--flushbufs', node.device])
+def write_disk(node, data=b'', disk=0):
+    """Erase the disks of a running machine whose member is down, and put the data on one."""
+    devices = [device(node, index) for index in range(len(node.disks))]
+    node.run(['sync', *devices])
+    for one in node.disks:
+        one.create(os.path.getsize(one.image))
+    with open(node.disks[disk].image, 'r+b') as image:
+        for at in range(0, len(data), CHUNK):
+            if data[at:at + CHUNK] != bytes(CHUNK):
+                os.pwrite(image.fileno(), data[at:at + CHUNK], at)
+    node.run(['blockdev', '--flushbufs', *devices])
 
 
 def refuses_disk(node, *named):

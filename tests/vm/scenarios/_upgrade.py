@@ -1,17 +1,17 @@
 # SPDX-License-Identifier: GPL-2.0
-"""A cluster of the last release under load, and the steps of its upgrade."""
+"""A cluster of an earlier release under load, and the steps of its upgrade."""
 
 import copy
 import json
 
-from rblab.compare import superblock
+from rblab.compare import dump
 from rblab.oracle import Oracle
-from rblab.release import Release
+from rblab.release import Release, releases
 
 from _common import DEVICE, VOLUME, caught_up, expect, finish, undisturbed, up
-from _release import LAST, all_ok, down_all, each, form, read_disk, switch, up_all, write_disk
+from _release import all_ok, down_all, each, form, read_disk, switch, up_all, write_disk
 
-FEATURE = 'sections'
+FEATURE, FEATURE_BIT = 'hashes', 0x8000     # the newest, which no release has
 VERIFIED = r'^raftblk0 \(vol0\): verify has ended: 0 blocks differed, 0 were repaired$'
 HALF_MARKED = r'^raftblk: /dev/vda: superblock B is from before the last change and was rewritten'
 INCOMPAT = slice(24, 32)        # of the superblock
@@ -30,37 +30,61 @@ def has_feature(nodes):
 def is_marked(node):
     """Whether the stable part of a disk says that old modules must refuse it."""
     with open(node.disk_path, 'rb') as image:
-        return any(image.read(INCOMPAT.stop)[INCOMPAT])
+        return bool(int.from_bytes(image.read(INCOMPAT.stop)[INCOMPAT], 'little') & FEATURE_BIT)
+
+
+def runs(node, release):
+    """Whether the loaded module is that of the release."""
+    return node.run('cat /sys/module/raftblk/version').out.strip() == release.version
+
+
+def places(node):
+    """Where the units of a member that writes once are, as of its checkpoint."""
+    return dump(node.disk_path, '--map')['place_map']['moved']
 
 
 def refuses_upgrade(node, because):
     """`raftblk upgrade` names the member that holds it up, and switches nothing on."""
+    before = features(node)
     said = node.raftblk('upgrade', VOLUME, check=False)
     print(f'# {node.name}: {said.err.strip()}', flush=True)
     expect(f'exit code of upgrade, which says {said.err!r}', said.rc, 1)
     expect(f'{said.err!r} names node {because.number}', f'node {because.number}' in said.err)
-    expect('features', features(node), [])
+    expect('features', features(node), before)
 
 
 class Cluster:
-    """Three machines that begin with the last release.  One of them writes all the time."""
+    """Three machines that begin with a release.  One of them writes all the time.
 
-    def __init__(self, lab, witness=False):
+    once: the writes are large, and n1 and n2 write them once.  That takes disks of 160 MiB.
+    """
+
+    def __init__(self, lab, witness=False, release=releases.LAST, once=False):
         self.lab = lab
-        self.old, self.new = Release(lab, LAST), Release(lab)
+        self.release = release
+        self.old, self.new = Release(lab, release.commit), Release(lab)
         self.with_data = lab.nodes[:2 if witness else 3]
-        self.oracle = Oracle(DEVICE, blocks=256, qd=4)
+        self.once = lab.nodes[:2] if once else []
+        if once:        # Each write fills a unit, so the pauses keep none from switching.
+            self.oracle = Oracle(DEVICE, blocks=4, bs=1 << 20, qd=1)
+            self.pace, self.some = {'pause': 500000}, 2
+        else:
+            self.oracle = Oracle(DEVICE, blocks=256, qd=4)
+            self.pace, self.some = {'pause': 10000}, 20
         self.writer = None
         lab.allow(VERIFIED)
         each(lab, self.old.install)
-        form(lab.nodes, '--size', '4M', witness=witness)
+        form(lab.nodes, '--size', '4M', witness=witness, once=self.once)
+        self.features = features(lab.node(1)) or []
+        if once:        # It takes an emulated machine too long.
+            lab.node(1).raftblk('set', VOLUME, 'encrypt=off')
         self.write_on(lab.node(1))
 
     def write_on(self, node):
         """Move the load.  All that was acknowledged so far must be there."""
         self.stop_writer()
         self.oracle.verify(node)
-        self.writer = self.oracle.write(node, pause=10000)
+        self.writer = self.oracle.write(node, **self.pace)
         self.goes_on()
 
     def stop_writer(self):
@@ -71,14 +95,20 @@ class Cluster:
         expect('write errors', self.oracle.errors, 0)
 
     def goes_on(self):
-        self.writer.wait_acks(self.writer.acks + 20)
+        self.writer.wait_acks(self.writer.acks + self.some)
         expect('write errors', self.oracle.errors, 0)
+
+    def units_switch(self):
+        """The members that can write once do so."""
+        for node, before in {node: places(node) for node in self.once}.items():
+            self.lab.wait(lambda: places(node) != before, 60, f'{node.name} to switch units',
+                          every=0.5)
 
     def install_tool(self):
         self.lab.say('the new tool, beside the old module')
         each(self.lab, self.new.install_tool)
         all_ok(self.lab)
-        expect('features of old modules', [features(node) for node in self.lab], [None] * 3)
+        expect('old modules', [runs(node, self.release) for node in self.lab], [True] * 3)
 
     def restart(self, node):
         """Restart a machine in order.  It comes back with the new module."""
@@ -89,13 +119,13 @@ class Cluster:
         self.goes_on()
         node.start()
         self.comes_back(node)
-        expect(f'features of {node.name}', features(node), [])
+        expect(f'features of {node.name}', features(node), self.features)
 
     def switch(self, node, release):
         self.lab.say(f'{node.name} changes to the module and tool of {release.name}')
         switch(node, release)
         self.comes_back(node)
-        expect(f'{node.name} runs the old module', features(node) is None, release is self.old)
+        expect(f'{node.name} runs the old module', runs(node, self.release), release is self.old)
 
     def comes_back(self, node):
         up(node)
@@ -120,7 +150,7 @@ class Cluster:
             self.lab.wait(lambda: 'raftblk upgrade' in node.raftblk('status', check=False).out, 60,
                           f'the status of {node.name} to offer the upgrade')
         all_ok(self.lab)
-        expect('features', [features(node) for node in self.lab], [[]] * 3)
+        expect('features', [features(node) for node in self.lab], [self.features] * 3)
         expect('disks that are marked', any(is_marked(node) for node in self.lab), False)
 
     def upgrade(self, node):
@@ -168,8 +198,7 @@ class Cluster:
         for node in self.with_data:
             self.oracle.verify(node)
         finish(self.lab, members=[node.number for node in self.with_data])
-        expect('disks that old modules refuse',
-               [superblock(node.disk_path)['incompat'] != 0 for node in self.lab], [True] * 3)
+        expect('disks that old modules refuse', [is_marked(node) for node in self.lab], [True] * 3)
 
 
 def one_at_a_time(cluster, after_step=lambda: None):
@@ -195,10 +224,12 @@ def one_at_a_time(cluster, after_step=lambda: None):
     cluster.can_upgrade()
 
 
-def under_load(lab, witness):
-    cluster = Cluster(lab, witness)
+def under_load(cluster):
+    cluster.units_switch()
     one_at_a_time(cluster)
-    cluster.upgrade(lab.node(3))
+    cluster.units_switch()
+    cluster.upgrade(cluster.lab.node(3))
+    cluster.units_switch()
     cluster.verify()
     cluster.finish()
 
@@ -214,8 +245,8 @@ def cut_during_upgrade(cluster, slow, enough):
     cluster.power_cut()
 
 
-def with_power_cuts(lab, witness):
-    cluster = Cluster(lab, witness)
+def with_power_cuts(cluster):
+    lab = cluster.lab
     one_at_a_time(cluster, cluster.power_cut)
     saved = cluster.save()
     lab.allow(HALF_MARKED)

@@ -6,8 +6,8 @@ from rblab.oracle import Oracle
 from rblab.release import Release
 
 from _common import DEVICE, VOLUME, caught_up, expect, up
-from _release import (FORMAT_0, LAST, all_ok, convert, down_all, each, form, refuses_disk, switch,
-                      up_all, write_disk)
+from _release import (FORMAT_0, FORMAT_1, all_ok, convert, down_all, each, form, refuses_disk,
+                      switch, up_all, write_disk)
 
 LAB = {'nodes': 3, 'disk': '24M'}
 TIMEOUT = 600
@@ -58,7 +58,7 @@ def stopped(lab):
     writer.stop()
     convert_all(lab, lab.nodes)
     n1 = lab.node(1)
-    for commit in (FORMAT_0, LAST):
+    for commit in (FORMAT_0, FORMAT_1):
         switch(n1, Release(lab, commit))
         refuses_disk(n1)
     switch(n1, Release(lab))

@@ -1,13 +1,13 @@
 # SPDX-License-Identifier: GPL-2.0
 """A service survives without its network as --wait says, whatever the others were told.
 
-The other machine has the default, and the tool of the last release.  That is upgraded in the end.
+The other machine has the default, and the tool of release 0.1.  That is upgraded in the end.
 """
 
 from rblab.release import Release
 
 from _common import DEVICE, expect, finish, form
-from _release import LAST
+from _release import FORMAT_1
 from _service import BEAT, LOST_SAYS, Beats, process_of, put_unit, runs_on, says
 
 LAB = {'nodes': 3, 'systemd': [1, 2], 'slow': 2}
@@ -33,7 +33,7 @@ def run(lab):
     beats.listen(n2)
     n1.run('raftblk service vol0 --mount /srv/db --start beat --wait 40s', timeout=120)
     runs_on(n1)
-    n2.push(Release(lab, LAST).tool, '/root/raftblk')
+    n2.push(Release(lab, FORMAT_1).tool, '/root/raftblk')
     n2.run(OLD, timeout=120)
     lab.wait(lambda: 'waits, because n1' in says(n2), 30, 'the second daemon', every=2)
 

@@ -1,37 +1,31 @@
 # SPDX-License-Identifier: GPL-2.0
 """The stored disks of each release come up with today's code, and have all their data."""
 
-import json
-import lzma
-import os
-
 from rblab.compare import dump
+from rblab.release import releases
 
-from _common import DEVICE, VOLUME, caught_up, expect
-from _images import DISK_BYTES, FOLDER, STATES, check_state, facts, holds_content
-from _release import (FORMAT_0, LAST, all_ok, convert, down_all, each, read_disk, up_all,
-                      write_disk)
+from _common import VOLUME, caught_up, expect
+from _images import STATES, check_state, facts, holds_content, load, reads
+from _kinds import kinds_of
+from _release import FORMAT_0, all_ok, convert, down_all, each, read_disk, up_all, write_disk
 
-LAB = {'nodes': 3, 'disk': '16M', 'mem': 256}
+LAB = {'nodes': 3, 'disk': '16M', 'extra_disks': {'b': '32M', 'c': '160M'}}
 TIMEOUT = 400
 
 
-def reads(node, about):
-    got = node.run(f'dd if={DEVICE} bs=1M iflag=direct | sha256sum').out.split()[0]
-    expect(f'checksum of what {node.name} reads', got, about['sha256'])
+def put(lab, disks, disk=0):
+    data = dict(zip(lab, disks))
+    each(lab, lambda node: write_disk(node, data.get(node, b''), disk))
 
 
-def bring_up(lab, release, state):
-    with open(f'{FOLDER}/{release}/{state}.json', encoding='ascii') as source:
-        about = json.load(source)
-    with lzma.open(f'{FOLDER}/{release}/{state}.disks.xz') as packed:
-        disks = {node: packed.read(DISK_BYTES) for node in lab}
-    each(lab, lambda node: write_disk(node, disks[node]))
-    if release == FORMAT_0:
+def bring_up(lab, commit, state):
+    about, disks = load(commit, state)
+    put(lab, disks)
+    if commit == FORMAT_0:
         each(lab, convert)
     found = [facts(dump(node.disk_path)) for node in lab]
     expect('what the tool sees on the disks', found, about['members'])
-    check_state(state, about, found, disks.values())
+    check_state(state, about, found, disks)
 
     with_data = {node: member for node, member in zip(lab, found) if not member['witness']}
     up_all(lab)
@@ -45,11 +39,26 @@ def bring_up(lab, release, state):
                holds_content(about, member, read_disk(node)))
 
 
+def bring_up_kind(lab, commit, kind):
+    about, disks = load(commit, kind.name, kind.disk)
+    put(lab, disks, kind.disk)
+    expect('what the tool sees on the disks', kind.facts(lambda node: dump(kind.image(node))),
+           about['members'])
+    kind.check_disks(about)
+    kind.start(about)
+    all_ok(kind.readers)
+    each(kind.readers, lambda node: reads(node, about))
+    lab.node(1).raftblk('upgrade', VOLUME)
+    reads(kind.readers[-1], about)
+    kind.stop(about)
+
+
 def run(lab):
-    releases = sorted(os.listdir(FOLDER))
-    expect('releases without images', {FORMAT_0, LAST} - set(releases), set())
     lab.load()
-    for release in releases:
+    for release in releases.RELEASES:
         for state in STATES:
-            lab.say(f'{release}: {state}')
-            bring_up(lab, release, state)
+            lab.say(f'{release.commit}: {state}')
+            bring_up(lab, release.commit, state)
+        for name, kind in kinds_of(release.format, lab).items():
+            lab.say(f'{release.commit}: {name}')
+            bring_up_kind(lab, release.commit, kind)

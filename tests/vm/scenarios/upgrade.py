@@ -1,48 +1,16 @@
 # SPDX-License-Identifier: GPL-2.0
 """A cluster of the last release is upgraded under load, one machine after the other.
 
-Two members with the new module encrypt at once.  After `raftblk upgrade`, the old way is closed.
+The writes are large.  Two members write them once, and one twice.
 """
-
-import os
 
 from rblab.lab import Lab
 
-from _common import expect
-from _keys import REFUSED, encrypted, new_token, peer, secret_number, verdict, with_token
-from _upgrade import Cluster, features, one_at_a_time
+from _upgrade import Cluster, under_load
 
-LAB = {'nodes': 3, 'disk': '24M'}
+LAB = {'nodes': 3, 'disk': '160M'}
 TIMEOUT = 400
 
 
-def new_members_encrypt(lab: Lab) -> None:
-    new = [node for node in lab if features(node) is not None]
-    for node in new:
-        wanted = {other.number: other in new for other in lab if other is not node}
-        lab.wait(lambda: encrypted(node) == wanted, 60, f'{node.name} to encrypt: {wanted}')
-
-
-def old_token_gets(lab: Lab, token: str) -> list[list[str]]:
-    """What each member says to it: in version 1, as a token, and as secret 0 of a newcomer."""
-    claim = with_token(token)
-    newcomer = {**claim, 'passes': False, 'id': 1000, 'private': os.urandom(32)}
-    return [[verdict(lab.node(3), node, {**claim, 'version': 1}, peer.JOIN),
-             verdict(lab.node(3), node, claim, peer.JOIN),
-             verdict(lab.node(3), node, newcomer)] for node in lab]
-
-
 def run(lab: Lab) -> None:
-    cluster = Cluster(lab)
-    token = new_token(lab.node(1))
-    one_at_a_time(cluster, lambda: new_members_encrypt(lab))
-    new_members_encrypt(lab)
-    expect('the old token, before', old_token_gets(lab, token), [['accepted'] * 3] * 3)
-    cluster.upgrade(lab.node(3))
-    lab.wait(lambda: all(secret_number(node) for node in lab), 60, 'all to have a new secret')
-    lab.allow(REFUSED)
-    expect('the old token, after', old_token_gets(lab, token),
-           [['EPROTONOSUPPORT', 'ENOKEY', 'EKEYREVOKED']] * 3)
-    new_members_encrypt(lab)
-    cluster.verify()
-    cluster.finish()
+    under_load(Cluster(lab, once=True))

@@ -10,14 +10,14 @@ from rblab.compare import dump
 
 from _common import DEVICE, VOLUME, caught_up, expect, up
 from _release import all_ok, each, switch, up_all
-from _upgrade import Cluster, has_feature, is_marked
+from _upgrade import FEATURE, Cluster, has_feature, is_marked
 
 LAB = {'nodes': 3, 'disk': '24M'}
 TIMEOUT = 600
 LONG = True
 
-LACKS = r'node 3 is not connected, because its module lacks features of this volume \(sections, '
-OLD_SAYS = r'node [12] runs another version of raftblk, so it is not connected; '
+LACKS = rf'node 3 is not connected, because its module lacks features of this volume \(.*{FEATURE}'
+OLD_SAYS = r'node [12] refuses this member, because the volume needs raftblk [\d.]+ or newer; '
 
 
 def misses_upgrade(cluster, node):
@@ -43,6 +43,7 @@ def stays_out(cluster, node):
     up(node)
     cluster.lab.wait(lambda: re.search(LACKS, n1.console()[seen:]), 60,
                      'n1 to say what the member lacks')
+    cluster.lab.wait(lambda: re.search(OLD_SAYS, node.console()), 60, 'it to say what it needs')
     cluster.oracle.write(n1, count=100).wait()
     cluster.lab.wait(lambda: n1.status(VOLUME)['state'] == 'degraded', 60, 'n1 to say degraded')
     expect('the end of its log', node.status(VOLUME)['last'], before)

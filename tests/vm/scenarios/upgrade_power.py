@@ -1,12 +1,15 @@
 # SPDX-License-Identifier: GPL-2.0
-"""All machines lose power after each step of an upgrade, and during `raftblk upgrade`."""
+"""All machines lose power after each step of an upgrade, and during `raftblk upgrade`.
 
-from _upgrade import with_power_cuts
+Two members write once, so the records that they replay have payloads in slots.
+"""
 
-LAB = {'nodes': 3, 'disk': '24M'}
+from _upgrade import Cluster, with_power_cuts
+
+LAB = {'nodes': 3, 'disk': '160M'}
 TIMEOUT = 900
 LONG = True
 
 
 def run(lab):
-    with_power_cuts(lab, witness=False)
+    with_power_cuts(Cluster(lab, once=True))

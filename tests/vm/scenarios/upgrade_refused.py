@@ -1,20 +1,19 @@
 # SPDX-License-Identifier: GPL-2.0
-"""What the last release may do with a volume before and after its upgrade, and what is refused."""
+"""What each release may do with a volume before and after its upgrade, and what is refused."""
 
 from rblab.agent import TERMINAL
 from rblab.oracle import Oracle
-from rblab.release import Release
+from rblab.release import Release, releases
 
 from _common import DEVICE, REMOVED_SAYS, VOLUME, expect, finish, members, opens, up
-from _release import (LAST, all_ok, down_all, each, form, join, read_disk, refuses_disk, switch,
-                      write_disk)
+from _release import all_ok, down_all, each, form, join, read_disk, refuses_disk, switch, write_disk
 from _upgrade import FEATURE, features, has_feature, is_marked, refuses_upgrade
 
 LAB = {'nodes': 3, 'disk': '24M'}
-TIMEOUT = 400
+TIMEOUT = 800
 LONG = True
 
-TURNED_AWAY = r'refused a machine that wants to join, because it lacks features .*\(sections, '
+TURNED_AWAY = rf'refused a machine that wants to join, because it lacks features .*{FEATURE}'
 
 
 def written(node):
@@ -51,15 +50,22 @@ def start_over(lab):
 
 def new_tool_old_module(lab, old, new):
     n1, n2, n3 = lab
+    each(lab, new.install_tool)
     each(lab, old.install_module)
     form([n1, n2])
     oracle = written(n1)
     down_all([n2])
     up(n2)
     all_ok([n1, n2])
-    expect('features', features(n1), None)
-    expect('exit code of upgrade', n1.raftblk('upgrade', VOLUME, check=False).rc, 1)
+    before = features(n1)
+    expect('the newest feature is on', FEATURE in (before or []), False)
+    said = n1.raftblk('upgrade', VOLUME, check=False)
+    print(f'# {n1.name}: {(said.out + said.err).strip()}', flush=True)
+    # A module that knows of features has all of its own, so nothing is to be done.
+    expect('exit code of upgrade', said.rc, 1 if before is None else 0)
+    expect('features', features(n1), before)
     oracle.verify(n2)
+    return before
 
 
 def new_volume(lab, old, new):
@@ -73,11 +79,11 @@ def new_volume(lab, old, new):
     cannot_join(n3, n1)
 
 
-def compatible_volume(lab, old, new):
+def compatible_volume(lab, old, new, version, has):
     n1, n2, n3 = lab
     old.install(n3)
-    form(lab.nodes, '--compat', '0.1')
-    expect('features', [features(node) for node in lab], [[], [], None])
+    form(lab.nodes, '--compat', version)
+    expect('features', [features(node) for node in lab], [has or [], has or [], has])
     oracle = written(n3)
     oracle.verify(n1)
     for node in (n1, n2):
@@ -138,20 +144,41 @@ def old_tool_after(lab, old, new):
     expect('its disk is marked', is_marked(n3))
 
 
-def run(lab):
-    releases = Release(lab, LAST), Release(lab)
-    lab.allow(TURNED_AWAY, *REMOVED_SAYS)
+def token_lasts(lab):
+    """Without the feature "keys", a token outlives the removal of a member, as in release 0.1."""
+    n1, n2, _ = lab
+    each(lab, Release(lab).install)
+    form([n1, n2], '--compat', '0.1')
+    token = n1.raftblk('token', VOLUME).out.strip()
+    n1.raftblk('member', 'remove', VOLUME, '2')
+    lab.wait(lambda: set(members(n1)) == {1}, 60, 'n2 to be removed')
+    lab.node(3).load()
+    join(lab.node(3), n1, token=token)
+
+
+def meets_today(lab, release):
+    both = Release(lab, release.commit), Release(lab)
     lab.say('the new tool with the old module')
-    new_tool_old_module(lab, *releases)
+    has = new_tool_old_module(lab, *both)
     start_over(lab)
     lab.say('a new volume has all features')
-    new_volume(lab, *releases)
+    new_volume(lab, *both)
     start_over(lab)
     lab.say('create --compat')
-    oracle = compatible_volume(lab, *releases)
+    oracle = compatible_volume(lab, *both, release.version, has)
     lab.say('the old module after the upgrade')
-    old_module_after(lab, *releases)
+    old_module_after(lab, *both)
     lab.say('the old tool after the upgrade')
-    old_tool_after(lab, *releases)
+    old_tool_after(lab, *both)
     oracle.verify(lab.node(3))
+
+
+def run(lab):
+    lab.allow(TURNED_AWAY, *REMOVED_SAYS)
+    lab.say('a token of a volume for release 0.1')
+    token_lasts(lab)
+    for release in reversed(releases.COMPATIBLE):
+        start_over(lab)
+        lab.say(f'release {release.version}')
+        meets_today(lab, release)
     finish(lab)
