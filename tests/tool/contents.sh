@@ -112,10 +112,12 @@ truncate -s "+$(figure 'With --log-device, only')M" "$DEV"
 blank 32M "$OTHER"
 takes "and a log device" 48 --log-device "$OTHER"
 
-# typing WORD: with a terminal
+# typing WORD: with a terminal.  A progress bar leaves a line open, which awk ends.
 typing()
 {
-	echo "$1" | script -qec "$RAFTBLK create vol0 $DEV --addr 127.0.0.1 --no-up --adopt" /dev/null
+	echo "$1" | script -qec "$RAFTBLK create vol0 $DEV --addr 127.0.0.1 --no-up --adopt" /dev/null |
+		awk 1
+	return "${PIPESTATUS[1]}"
 }
 
 for at in 16 59; do
