@@ -40,3 +40,19 @@ def type_in(lab, page, heading):
             token = node.run('cat /root/token').out
             for other in lab:
                 other.run('mkdir -p /root && cat >/root/token', input=token)
+
+
+# Without udev, the tools make their device nodes themselves.
+SHELL = '''set -e; export DM_DISABLE_UDEV=1; mkdir -p /run/lock /run/cryptsetup
+for tool in pvcreate pvresize pvck vgcreate vgchange vgck vgs lvcreate lvextend; do
+    [ -e /sbin/$tool ] || ln -s lvm /sbin/$tool
+done
+'''
+
+
+def shell(node, script, check=True):
+    return node.run(SHELL + script, check=check, timeout=300)
+
+
+def device_of(node, volume):
+    return node.status(volume)['device']

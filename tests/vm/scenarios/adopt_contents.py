@@ -1,102 +1,190 @@
 # SPDX-License-Identifier: GPL-2.0
-"""XFS, btrfs, LUKS, LVM and a disk image are adopted, joined, grown, failed over and released."""
+"""Enlarged ext4, XFS, btrfs, LUKS, LVM and GPT are adopted, lose their power, and are released."""
 
 import collections
-import os
+import hashlib
 
-from _adopt import adopt, checksum, join
-from _common import DEVICE, VOLUME, caught_up, expect, settled, voters, wait_gone
+from rblab.compare import DataArea
+from rblab.lab import Together
 
-LAB = {'nodes': 3, 'disk': '400M', 'mem': 512, 'systemd': [1, 2], 'bench': True,
-       'packages': ['xfsprogs', 'btrfs-progs', 'cryptsetup-bin', 'lvm2', 'fdisk', 'kpartx'],
-       'modules': ['xfs', 'btrfs', 'loop', 'dm_crypt', 'xts', 'ecb', 'aesni_intel',
-                   'algif_skcipher']}
+from _adopt import device_of, shell
+from _common import expect
+
+# Commands for the device $D, which has `first` MiB and then `mib`.  `open` sets $F to the device of
+# the filesystem.  `enlarge` runs before that, and `grow` while it is mounted on $M.
+Kind = collections.namedtuple(
+    'Kind', 'first mib make check grow open close enlarge options',
+    defaults=('e2fsck -fn $F', 'resize2fs $F', 'F=$D', ':', ':', ()))
+LUKS = 'printf key | cryptsetup'
+KINDS = {
+    'ext4': Kind(8, 24, 'mkfs.ext4 -q $D'),
+    'xfs': Kind(300, 332, 'mkfs.xfs -q $D', 'xfs_repair -n $F', 'xfs_growfs $M'),
+    'btrfs': Kind(128, 256, 'mkfs.btrfs -q $D', 'btrfs check $F', 'btrfs filesystem resize max $M'),
+    'luks': Kind(
+        10, 26, f'{LUKS} luksFormat -q --pbkdf pbkdf2 --pbkdf-force-iterations 1000 --offset 4096 '
+        f'$D -; {LUKS} open -d - $D plain; mkfs.ext4 -q /dev/mapper/plain; cryptsetup close plain',
+        open=f'{LUKS} open -d - $D plain; F=/dev/mapper/plain', close='cryptsetup close plain',
+        options=('--size', '26M', '--yes')),
+    'lvm': Kind(
+        9, 25, 'vgcreate -q --devices $D vg $D; lvcreate -qy --devices $D -n lv -l 100%FREE vg; '
+        'mkfs.ext4 -q /dev/mapper/vg-lv; vgchange -qan --devices $D vg',
+        open='vgchange -qay --devices $D vg; F=/dev/mapper/vg-lv',
+        close='vgchange -qan --devices $D vg',
+        enlarge='pvresize -q --devices $D $D; lvextend -q --devices $D -l +100%FREE vg/lv'),
+    'gpt': Kind(
+        10, 26, 'printf "label: gpt\\n,8M\\n" | sfdisk -q --no-tell-kernel $D; '
+        'mkfs.ext4 -qF -E offset=1048576 $D 8M',
+        open='F=$(losetup --show -fP $D)p1', close='losetup -d ${F%p1}',
+        enlarge='echo ,+ | sfdisk -q --no-tell-kernel -N 1 $D'),
+}
+DISKS = {name: f'/dev/vd{letter}' for name, letter in zip(KINDS, 'bcdefg')}
+
+LAB = {'nodes': 3, 'disk': '8M', 'mem': 512, 'bench': True,
+       'extra_disks': {'ext4': '48M', 'xfs': '360M', 'btrfs': '280M', 'luks': '48M', 'lvm': '48M',
+                       'gpt': '48M'}}
 TIMEOUT = 2400
 LONG = True
 
-# Commands for the device $D.  `open` sets $F to that of the filesystem.
-Kind = collections.namedtuple('Kind', 'mib make check open close grow options',
-                              defaults=('F=$D', ':', ':', ()))
-EXT4 = 'e2fsck -fn $F'
-LUKS = 'printf key | cryptsetup'
-KINDS = {
-    'xfs': Kind(300, 'mkfs.xfs -qf $D', 'xfs_repair -n $F', grow='xfs_growfs /mnt'),
-    'btrfs': Kind(256, 'mkfs.btrfs -qf $D', 'btrfs check $F',
-                  grow='btrfs filesystem resize max /mnt'),
-    'luks': Kind(48, f'{LUKS} luksFormat -q --pbkdf pbkdf2 --pbkdf-force-iterations 1000 $D -; '
-                 f'{LUKS} open -d - $D plain; mkfs.ext4 -q /dev/mapper/plain; udevadm settle; '
-                 'cryptsetup close plain', EXT4, f'{LUKS} open -d - $D plain; F=/dev/mapper/plain',
-                 'cryptsetup close plain', 'resize2fs $F', ('--size', '48M', '--yes')),
-    'lvm': Kind(48, 'pvcreate -qy --setphysicalvolumesize 48M $D; vgcreate -q vg $D; '
-                'lvcreate -qy -n lv -L 24M vg; mkfs.ext4 -q /dev/vg/lv; udevadm settle; '
-                'vgchange -qan vg', f'pvck $D; {EXT4}',
-                'vgchange -qay vg; F=/dev/vg/lv', 'vgchange -qan vg',
-                'pvresize $D; lvextend -l +100%FREE $F; resize2fs $F'),
-    'image': Kind(48, 'printf "label: gpt\\n,\\n" | sfdisk -q $D; kpartx -as $D; '
-                  'mkfs.ext4 -q /dev/mapper/*p1; udevadm settle; kpartx -d $D', EXT4,
-                  'kpartx -as $D; F=$(echo /dev/mapper/*1)', 'kpartx -d $D'),
-}
-MORE = 16
+MODULES = 'modprobe -a loop xfs btrfs dm_crypt xts ecb aesni_intel algif_skcipher'
+READ = 'cd $M; md5sum -c *.sum; echo *.sum >&3; cd /'
+FILES = ['first.sum', 'grown.sum', 'on-n1.sum', 'on-n2.sum']
 
 
-def use(node, kind, device, name=None, more=':'):
-    """Check the filesystem and all its files.  Then add a file."""
-    add = f'head -c 2M /dev/urandom >{name}; md5sum {name} >{name}.sum' if name else ':'
-    return node.run(
-        f'set -e; exec 3>&1 >&2; D={device}; {kind.open}; {kind.check}; mount $F /mnt; {more}; '
-        f'cd /mnt; {add}; md5sum -c *.sum; echo *.sum >&3; cd /; umount /mnt; udevadm settle; '
-        f'{kind.close}', timeout=300).out.split()
+def write(name, files=1):
+    """Each file has 2 MiB, and a folder.  XFS puts each folder into another allocation group."""
+    return (f'cd $M; mkdir $(seq {files} | sed s/^/{name}/); for folder in {name}?; do '
+            'dd if=/dev/urandom of=$folder/data bs=2M count=1; done; '
+            f'md5sum {name}?/data >{name}.sum; cd /')
 
 
-def fill(node, kind):
-    """The content is made on the start of the disk, as if that had been enlarged since."""
-    device = '/dev/vda'
-    # LVM would see its label twice.
-    if kind is not KINDS['lvm']:
-        device = node.run(f'losetup --show -f --sizelimit {kind.mib}M {device}').out.strip()
-    node.run(f'set -e; D={device}; {kind.make}', timeout=300)
-    use(node, kind, device, 'before')
-    node.run('losetup -D; udevadm settle; sync')
+def use(node, name, device, *steps):
+    """Mount the data, and take these steps.  Return what READ lists."""
+    return shell(node, '\n'.join([f'exec 3>&1 >&2; D={device} M=/mnt/{name}; mkdir -p $M',
+                                  KINDS[name].open, 'mount $F $M', *steps])).out.split()
 
 
-def story(lab, kind):
+def verify(node, name, device, *steps):
+    kind = KINDS[name]
+    expect(f'the files of {name} on {node.name}',
+           use(node, name, device, *steps, READ, 'umount $M', kind.check, kind.close), FILES)
+
+
+def make_and_enlarge(node, name):
+    """A loop device stands for the disk at each size.  Small kinds outgrow their first size."""
+    kind, loop = KINDS[name], '/dev/loop7'
+    shell(node, f'D={loop}; losetup --sizelimit {kind.first}M $D {DISKS[name]}; {kind.make}')
+    use(node, name, loop, write('first'), 'umount $M', kind.close)
+    shell(node, f'D={loop}; losetup -d $D; losetup --sizelimit {kind.mib}M $D {DISKS[name]}; '
+          f'{kind.enlarge}')
+    use(node, name, loop, kind.grow, write('grown', 5), 'umount $M', kind.close)
+    node.run(f'losetup -d {loop}; sync {DISKS[name]}')
+
+
+def image_of(node, name):
+    return node.disks[node.lab.disk_names().index(name)].image
+
+
+def on_disk(node, name):
+    """The sum of the data on a plain device.  All has to be flushed."""
+    with open(image_of(node, name), 'rb') as image:
+        return hashlib.md5(image.read(KINDS[name].mib << 20)).hexdigest()
+
+
+def on_member(node, name):
+    """The same for a member that is down."""
+    with open(image_of(node, name), 'rb') as image:
+        return hashlib.md5(DataArea(image.name).read(image, 0, KINDS[name].mib << 20)).hexdigest()
+
+
+def blank_disk(node, join):
+    join(node)
+
+
+def unclean_disk(node, join):
+    """A joiner gets its size from the volume."""
+    node.run(f'mkfs.ext4 -q {DISKS["ext4"]} 8M && '
+             f'debugfs -w -R "feature needs_recovery" {DISKS["ext4"]}')
+    join(node, '--adopt', '--yes')
+
+
+def larger_disk(node, join):
+    """The label of the physical volume is smaller than the volume, but its extents are not."""
+    shell(node, f'D={DISKS["lvm"]}; pvcreate -qy --setphysicalvolumesize 9M $D; '
+          'vgcreate -q old $D; pvresize -qy --setphysicalvolumesize 29M $D; sync $D')
+    before = on_disk(node, 'lvm')
+    got = join(node, '--adopt', '--yes', check=False)
+    expect(got.err, got.rc == 1 and 'larger than the volume' in got.err and '--force' in got.err)
+    expect('the disk', on_disk(node, 'lvm'), before)
+    join(node, '--force', '--yes')
+
+
+OLD_DISKS = {'ext4': unclean_disk, 'lvm': larger_disk}
+
+
+def adopt(lab, name):
     n1, n2, n3 = lab
-    size, grown = kind.mib << 20, kind.mib + MORE << 20
-    fill(n1, kind)
-    n1.run('vgchange -qan; udevadm settle')
-    before = checksum(n1, '/dev/vda', size)
-    adopt(n1, '/dev/vda', '--log-size', '16M', *kind.options)
-    expect('size', n1.status(VOLUME)['size'], size)
-    expect('the volume', checksum(n1, DEVICE, size), before)
-    join(n2, n1, '/dev/vda')
-    join(n3, n1, '/dev/vda', '--role', 'witness')
-    lab.wait(lambda: len(voters(n1)) >= 2 and settled(n1), 60, 'n2 to vote')
-    use(n1, kind, DEVICE, 'adopted')
-    n1.raftblk('resize', VOLUME, str(grown), timeout=120)
-    use(n1, kind, DEVICE, 'grown', kind.grow)
-    caught_up(lab)
-    lab.partition([1], [2, 3])
-    wait_gone(lab, n1)
-    files = use(n2, kind, DEVICE, 'elsewhere')
-    expect('files', len(files), 4)
-    lab.heal()
-    caught_up(lab)
-    last = checksum(n2, DEVICE, grown)
-    for node in lab:
-        node.raftblk('down', VOLUME)
-    n3.raftblk('wipe', '/dev/vda', '--yes')
-    for node in n1, n2:
-        node.raftblk('release', '/dev/vda', '--yes', timeout=600)
-        expect(f'the plain device of {node.name}', checksum(node, '/dev/vda', grown), last)
-        expect(f'files on {node.name}', use(node, kind, '/dev/vda'), files)
-        node.run('udevadm settle; vgchange -qan; wipefs -a /dev/vda; '
-                 'dd if=/dev/zero of=/dev/vda bs=1M count=1 conv=fsync; udevadm settle')
+    kind = KINDS[name]
+    n1.raftblk('create', name, DISKS[name], '--addr', n1.address, '--adopt', *kind.options,
+               timeout=120)
+    expect(f'the size of {name}', n1.status(name)['size'], kind.mib << 20)
+    token = n1.raftblk('token', name).out.strip()
+
+    def join(node, *options, check=True):
+        return node.raftblk('join', n1.address, DISKS[name], '--addr', node.address, '--token',
+                            token, *options, check=check, timeout=600)
+    OLD_DISKS.get(name, blank_disk)(n2, join)
+    join(n3, '--role', 'witness')
+
+
+def bring_up(*nodes):
+    Together([lambda node=node: node.run(
+        f'set -e; {MODULES}; for disk in {" ".join(DISKS.values())}; do raftblk up $disk; done',
+        timeout=300) for node in nodes]).join()
+
+
+def is_level(lab, name):
+    states = [node.status(name) for node in (lab.node(1), lab.node(2))]
+    leads = [state for state in states if state['role'] == 'leader']
+    return (leads and not any('catchup' in state for state in states)
+            and {state['applied'] for state in states} == {leads[0]['last']})
+
+
+def all_level(lab):
+    for name in KINDS:
+        lab.wait(lambda: is_level(lab, name), 120, f'n1 and n2 to have all of {name}', every=1)
 
 
 def run(lab):
+    n1, n2, n3 = lab
     lab.allow(r'^GPT:', r'^Alternate GPT')
     lab.load()
-    for name in os.environ.get('KINDS', '').split() or KINDS:
-        lab.say(name)
-        story(lab, KINDS[name])
+    n1.run(MODULES)
+    for name in KINDS:
+        lab.say(f'{name} is made and enlarged')
+        make_and_enlarge(n1, name)
+    for name in KINDS:
+        lab.say(f'{name} is adopted')
+        adopt(lab, name)
+
+    lab.say('all are mounted and written on n1, and all machines lose their power')
+    for name in KINDS:
+        use(n1, name, device_of(n1, name), write('on-n1'), 'sync -f $M')
+    # A witness has no data, so n2 must have all of it to go on without n1.
+    all_level(lab)
     lab.kill()
+    lab.start()
+    lab.load()
+    bring_up(n2, n3)
+    for name in KINDS:
+        lab.say(f'n2 reads {name}')
+        verify(n2, name, device_of(n2, name), write('on-n2'))
+
+    lab.say('n1 is back')
+    bring_up(n1)
+    all_level(lab)
+    lab.unload_all()
+    for name, disk in DISKS.items():
+        lab.say(f'n1 releases {name}')
+        n1.raftblk('release', disk, '--yes', timeout=300)
+        expect(f'the plain device of {name}', on_disk(n1, name), on_member(n2, name))
+        verify(n1, name, disk)
