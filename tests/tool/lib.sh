@@ -45,7 +45,7 @@ check()		# check NAME COMMAND...: it succeeds
 	if "$@" > "$TMP/out" 2> "$TMP/err"; then
 		result 0 "$name"
 	else
-		sed 's/^/# /' "$TMP/out" "$TMP/err"
+		awk '{ print "# " $0 }' "$TMP/out" "$TMP/err"
 		result 1 "$name"
 	fi
 }
@@ -62,7 +62,7 @@ refused()
 		result 0 "$name"
 	else
 		echo "# exit code $rc, wanted $code and /$pattern/"
-		sed 's/^/# /' "$TMP/out" "$TMP/err"
+		awk '{ print "# " $0 }' "$TMP/out" "$TMP/err"
 		result 1 "$name"
 	fi
 }
