@@ -275,7 +275,8 @@ static void batch_gather(struct raftblk_log *log, struct raftblk_log_write *w)
 		w->nr++;
 	}
 	w->last = w->first + w->nr - 1;
-	w->header_bytes = 512 * raftblk_record_header_sectors(w->nr, log->hashes, log->align_sectors);
+	w->header_bytes = 512 * raftblk_record_header_sectors(w->nr, log->hashes,
+							      log->align_sectors);
 	end = round_up(w->payload_bytes, log->align_sectors * 512);
 	w->pad_bytes = end - w->payload_bytes;
 }
