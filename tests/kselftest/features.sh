@@ -15,7 +15,7 @@ marks()		# marks DEV: in how many superblocks the bits of the features are set
 	for _sector in 0 8; do
 		dd if="$1" bs=4096 skip=$((_sector / 8)) count=1 iflag=direct status=none |
 			od -An -tu1 -j25 -N1
-	done | grep -cw 127
+	done | grep -cw 255
 }
 stopped() { [ "$(status vol fault)" = -5 ]; }
 rot() { must put $TMP/noise $(($1 * 512)) 0 4096 /dev/vda; }

@@ -3,7 +3,7 @@ O ?= $(abspath ../../build)
 CORE := ../../kernel/core
 SRCS := trace.c ../shell/shell.c $(wildcard $(CORE)/raft/*.c) \
 	$(addprefix $(CORE)/,log/hash.c log/log.c log/spares.c format/config.c format/entry.c \
-		format/places.c msg/kind.c) \
+		format/keys.c format/places.c msg/kind.c) \
 	../../userspace/port/port_user.c ../../userspace/port/crypto_user.c
 TRACES := $(sort $(wildcard *.txt))
 override CC := ../../userspace/cc $(CC)
