@@ -103,7 +103,8 @@ check "and the rest is there" gives 2 3
 
 member
 zero "$(a 2)" "$(b 2)"
-says "zeros are wrong if other units have those slots" 0 "$(range 2)" release
+check "zeros are wrong if other units have those slots, and other zeros may be" lists "$(range 2)" \
+	"$(range 1) $(range 3) bytes $((5 * SPAN)) to $((24 * 1024 * 1024 - 1))" release
 check "and the rest is there" gives 2
 
 # listed: release gives wrong blocks, and each of them is in a range that it prints
