@@ -759,6 +759,8 @@ struct raftblk_disk_history {
 /**
  * struct raftblk_disk_desc - one entry, in a record and on the wire
  * @op: RAFTBLK_OP_*
+ * @stamp: 0, except in a write of a volume with RAFTBLK_FEATURE_HASHES: any number that the writer
+ *	has chosen.  It is part of the entry's mark
  * @bytes: length of the payload, a multiple of 512
  * @sector: first sector of the volume that the entry changes; some operations use this field for
  *	something else, see RAFTBLK_OP_*
@@ -773,7 +775,7 @@ struct raftblk_disk_history {
 struct raftblk_disk_desc {
 	__u8 op;
 	__u8 flags;
-	__le16 reserved;
+	__le16 stamp;
 	__le32 bytes;
 	__le64 sector;
 	__le32 nsect;

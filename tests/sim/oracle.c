@@ -12,9 +12,7 @@
  * complete in all its sectors.
  *
  * In two thirds of the seeds, each sector ends with its own CRC.  Then all payloads of one length
- * have the same CRC, and only the hashes in the log show that one is torn.  Ambushes do without
- * such data, because it hits a known limit: a writer whose memory is set back uses a number again,
- * and only the CRC tells the two writes apart (guarantees.md; seed 72 shows it).
+ * have the same CRC, and only the hashes in the log show that one is torn.
  *
  * All blocks of zeros look the same, whoever wrote them: they have value 0.
  */
@@ -96,7 +94,7 @@ u64 oracle_write(u64 session, u64 sector, u32 nsect, bool zero)
 	w = &writes[nr_writes++];
 	*w = (struct write){ .sector = sector, .session = session, .start = sim.now,
 			     .end = NEVER, .nsect = nsect, .zero = zero };
-	w->own_crc = sim.seed / 9 % 3 && !sim.ambush && upgrade_has_hashes();
+	w->own_crc = sim.seed / 9 % 3 && upgrade_has_hashes();
 	for (s = sector; zero && s < sector + nsect; s++)
 		zeros[s].open++;
 	open_add(nr_writes);

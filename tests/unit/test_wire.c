@@ -9,7 +9,7 @@
 static const struct raftblk_entry entries[] = {
 	{ .op = RAFTBLK_OP_NOOP, .term = 3 },
 	{ .op = RAFTBLK_OP_WRITE, .term = 3, .token = 9, .sector = 100, .nsect = 8,
-	  .bytes = 4096, .crc = 0xdeadbeef },
+	  .bytes = 4096, .crc = 0xdeadbeef, .stamp = 77 },
 	{ .op = RAFTBLK_OP_DISCARD, .term = 3, .sector = 0, .nsect = 1000 },
 	{ .op = RAFTBLK_OP_ZERO, .term = 4, .sector = 900, .nsect = 100 },
 	{ .op = RAFTBLK_OP_OWNER, .term = 4, .sector = 2 },
@@ -517,7 +517,7 @@ TEST(wire_refused, "wire: invalid messages are refused even if the CRC is right"
 	REFUSED(d[0].term = 0);
 	REFUSED(d[0].op = RAFTBLK_OP_MAX + 1);
 	REFUSED(d[0].flags = 1);
-	REFUSED(d[0].reserved = 1);
+	REFUSED(d[0].stamp = 1);
 	REFUSED(d[0].slot[1] = 1);
 	REFUSED(d[0].sector = 1);
 	REFUSED(d[0].nsect = 1);
@@ -554,6 +554,9 @@ TEST(entry_round_trip, "entry: encoding and decoding; if the size is unknown, an
 	CHECK_EQ(raftblk_entry_decode(&back, &d, ~0ULL), 0);
 	CHECK_EQ(back.sector, e.sector);
 	CHECK_EQ(back.token, 9);
+	CHECK_EQ(raftblk_entry_mark(&back), raftblk_entry_mark(&e));
+	back.stamp++;
+	CHECK(raftblk_entry_mark(&back) != raftblk_entry_mark(&e));
 	e.sector = ~0ULL - 7;
 	raftblk_entry_encode(&e, &d);
 	CHECK_EQ(raftblk_entry_decode(&back, &d, ~0ULL), (u64)-EPROTO);

@@ -10,6 +10,7 @@ u32 raftblk_entry_mark(const struct raftblk_entry *e)
 {
 	u64 all = e->sector ^ (u64)e->crc << 32 ^ (u64)e->nsect << 24 ^ (u64)e->op << 56;
 
+	all ^= (u64)e->stamp << 8;
 	/* multiplicative hashing with the golden ratio */
 	return all * 0x9e3779b97f4a7c15ULL >> 40 ?: 1;
 }
@@ -18,6 +19,7 @@ void raftblk_entry_encode(const struct raftblk_entry *e, struct raftblk_disk_des
 {
 	memset(d, 0, sizeof(*d));
 	d->op = e->op;
+	d->stamp = cpu_to_le16(e->stamp);
 	d->bytes = cpu_to_le32(e->bytes);
 	d->sector = cpu_to_le64(e->sector);
 	d->nsect = cpu_to_le32(e->nsect);
@@ -65,10 +67,11 @@ static bool op_ok(const struct raftblk_entry *e, u64 max_sector)
 int raftblk_entry_decode(struct raftblk_entry *e, const struct raftblk_disk_desc *d,
 			 u64 max_sector)
 {
-	if (d->flags || d->reserved || d->slot[0] || d->slot[1])
+	if (d->flags || d->slot[0] || d->slot[1] || (d->stamp && d->op != RAFTBLK_OP_WRITE))
 		return -EPROTO;
 	memset(e, 0, sizeof(*e));
 	e->op = d->op;
+	e->stamp = le16_to_cpu(d->stamp);
 	e->bytes = le32_to_cpu(d->bytes);
 	e->sector = le64_to_cpu(d->sector);
 	e->nsect = le32_to_cpu(d->nsect);

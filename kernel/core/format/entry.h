@@ -51,6 +51,7 @@ struct raftblk_payload_ops {
  * @nsect: number of sectors that the entry changes
  * @bytes: length of the payload
  * @crc: CRC32C of the payload
+ * @stamp: see raftblk_entry_mark()
  * @op: RAFTBLK_OP_*
  * @state: RAFTBLK_ENTRY_*
  * @in_slots: the payload is not in the ring, so @slot counts instead of @pos
@@ -69,9 +70,10 @@ struct raftblk_entry {
 	u32 nsect;
 	u32 bytes;
 	u32 crc;
+	u16 stamp;
 	u8 op;
-	u8 state;
-	bool in_slots;
+	u8 state:7;
+	bool in_slots:1;
 	u32 rec_prev_crc;
 	u32 at_ms;
 	u64 rec_pos;
@@ -98,6 +100,9 @@ static inline bool raftblk_reaches(struct raftblk_point end, struct raftblk_poin
  * Return 24 bits that depend on what the entry writes, but never 0.  If a machine is set back to a
  * snapshot with its memory while it leads, it uses the same indices in the same term again.  This
  * number tells such entries apart.
+ *
+ * The CRC is not enough for that: all blocks that end with their own CRC have the same one.  So a
+ * write also has a stamp, which comes from the nanosecond in which it got its number.
  */
 u32 raftblk_entry_mark(const struct raftblk_entry *e);
 

@@ -684,6 +684,12 @@ void raftblk_replica_removed(struct raftblk_replica *rep, u64 now);
 bool raftblk_replica_greeted(struct raftblk_replica *rep, u64 now, u32 id,
 			     const struct raftblk_greeting *g);
 
+/* The features that are switched on, as far as this member or client knows. */
+static inline u64 raftblk_features_known(const struct raftblk_replica *rep)
+{
+	return rep->feature.on | le64_to_cpu(rep->outside.view.features);
+}
+
 /*
  * May a peer that has only @features take part, or join?  When the answer changes, the worker
  * closes the connections to such peers.

@@ -278,7 +278,7 @@ static int put_identity(struct sk_buff *skb, const struct raftblk_volume *vol)
 	       put_u64(skb, RAFTBLK_A_VOLUME_LOG_SIZE,
 		       vol->lower ? s->ring_sectors << 9 : 0) ?:
 	       put_u64(skb, RAFTBLK_A_VOLUME_FEATURES,
-		       rep->feature.on | le64_to_cpu(rep->outside.view.features)) ?:
+		       raftblk_features_known(rep)) ?:
 	       put_u64(skb, RAFTBLK_A_VOLUME_OFFERED_FEATURES, rep->params.features);
 }
 

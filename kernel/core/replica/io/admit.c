@@ -61,7 +61,7 @@ static enum outcome append_own(struct raftblk_replica *rep)
 	req = raftblk_write_after(rep, w->count);
 	if (!req)
 		return NOTHING;
-	e = raftblk_write_entry(req, w->token);
+	e = raftblk_write_entry(rep, req, w->token);
 	if (!append(rep, &e))
 		return NO_ROOM;
 	raftblk_write_leaves(rep, req, &e);
@@ -79,6 +79,7 @@ static struct raftblk_entry entry_of(const struct raftblk_submitted *s, u64 toke
 		.nsect = s->nsect,
 		.bytes = s->payload ? s->nsect * 512 : 0,
 		.crc = s->crc,
+		.stamp = s->stamp,
 		.payload = s->payload,
 	};
 }
@@ -165,6 +166,7 @@ void raftblk_receive_submit(struct raftblk_replica *rep, u32 slot, struct raftbl
 			.sector = e->sector,
 			.nsect = e->nsect,
 			.crc = e->crc,
+			.stamp = e->stamp,
 			.payload = e->payload,
 		};
 		e->payload = NULL;

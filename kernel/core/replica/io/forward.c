@@ -213,7 +213,7 @@ static u32 writes_gather(struct raftblk_replica *rep)
 		req = raftblk_write_after(rep, f->sent);
 		if (!req)
 			break;
-		e[nr] = raftblk_write_entry(req, 0);
+		e[nr] = raftblk_write_entry(rep, req, 0);
 		if (nr && bytes + e[nr].bytes > rep->raft.params.batch_bytes)
 			break;
 		raftblk_write_leaves(rep, req, &e[nr]);

@@ -59,22 +59,12 @@ void raftblk_stream_recount(struct raftblk_replica *rep);
 void raftblk_numbered_expire(struct raftblk_replica *rep);
 /* Return the write that comes after @number, or NULL if none may go now. */
 struct raftblk_req *raftblk_write_after(struct raftblk_replica *rep, u64 number);
+/* Make the entry for that write. */
+struct raftblk_entry raftblk_write_entry(const struct raftblk_replica *rep,
+					 const struct raftblk_req *req, u64 token);
 /* That write is appended or sent as @e.  It gets its number, if it has none yet. */
 void raftblk_write_leaves(struct raftblk_replica *rep, struct raftblk_req *req,
 			  const struct raftblk_entry *e);
-
-static inline struct raftblk_entry raftblk_write_entry(const struct raftblk_req *req, u64 token)
-{
-	return (struct raftblk_entry){
-		.op = req->op,
-		.token = token,
-		.sector = req->sector,
-		.nsect = req->nsect,
-		.bytes = req->payload ? req->nsect * 512 : 0,
-		.crc = req->crc,
-		.payload = req->payload,
-	};
-}
 
 /* forward.c */
 void raftblk_forward_again(struct raftblk_replica *rep);

@@ -146,6 +146,7 @@ struct raftblk_submitted {
 	u32 crc;
 	u32 mark;
 	u32 attempt;
+	u16 stamp;
 	u8 op;
 };
 

@@ -50,6 +50,7 @@ struct raftblk_segment {
  *	first: does this member still lead (raft_read_begin())?  Or, if another member leads: what
  *	is the leader's commit index, or what is the data?
  * @mark: write: the running mark of the stream after it
+ * @stamp: write that has a number: the stamp of its entry
  * @ask_at, @asks: read at the leader: when to ask for it again, and how often that was done
  * @chunk: read in state BROKEN: the chunk that is being repaired.  The chunks before it are done
  * @tries: read: how often it has failed
@@ -90,6 +91,7 @@ struct raftblk_req {
 	u64 deadline;		/* 0: none */
 	u64 chunk;
 	u32 tries;
+	u16 stamp;
 	bool late;
 	u32 nr_segments;
 	struct raftblk_segment segment[RAFTBLK_READ_SEGMENTS];

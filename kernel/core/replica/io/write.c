@@ -69,6 +69,29 @@ struct raftblk_req *raftblk_write_after(struct raftblk_replica *rep, u64 number)
 	return NULL;
 }
 
+/* Return 0 while a member may run a release that knows no stamps. */
+static u16 new_stamp(const struct raftblk_replica *rep, const struct raftblk_req *req)
+{
+	if (req->op != RAFTBLK_OP_WRITE || !(raftblk_features_known(rep) & RAFTBLK_FEATURE_HASHES))
+		return 0;
+	return rep->now * 0x9e3779b97f4a7c15ULL >> 48;
+}
+
+struct raftblk_entry raftblk_write_entry(const struct raftblk_replica *rep,
+					 const struct raftblk_req *req, u64 token)
+{
+	return (struct raftblk_entry){
+		.op = req->op,
+		.token = token,
+		.sector = req->sector,
+		.nsect = req->nsect,
+		.bytes = req->payload ? req->nsect * 512 : 0,
+		.crc = req->crc,
+		.stamp = req->state == RAFTBLK_REQ_PROPOSED ? req->stamp : new_stamp(rep, req),
+		.payload = req->payload,
+	};
+}
+
 void raftblk_write_leaves(struct raftblk_replica *rep, struct raftblk_req *req,
 			  const struct raftblk_entry *e)
 {
@@ -78,6 +101,7 @@ void raftblk_write_leaves(struct raftblk_replica *rep, struct raftblk_req *req,
 		return;
 	s->mark = raftblk_writer_mark(s->mark, e);
 	req->mark = s->mark;
+	req->stamp = e->stamp;
 	req->round = ++s->number;
 	req->state = RAFTBLK_REQ_PROPOSED;
 	list_move_tail(&req->link, &rep->write.proposed);
