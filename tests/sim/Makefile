@@ -15,7 +15,8 @@
 #   make shards-measure          frames of idle shards, and take-over with shards
 #   make shards-planted          its planted faults
 #   make planted                 plant faults in the core, one at a time: each has to be found
-#   make planted REWRITE=1       and note in plants/seeds which seed finds each
+#   make planted PLANTS="a b"    only these
+#   make planted REWRITE=1       and note in planted.txt which seed finds each
 #   make planted RARE=1          the faults that take thousands of seeds
 #
 # O=DIR: it is built in DIR/sim.
@@ -50,24 +51,22 @@ common_src := shell $(addprefix core/,$(core_src)) $(addprefix port/,$(port_src)
 objs := $(addsuffix .o,$(sim_src) $(common_src))
 shards_objs := $(addsuffix .o,$(shards_src) rng names $(common_src))
 
-# A planted fault is a patch.  Only the files that it changes are compiled again.
-PLANTS := $(patsubst $(here)/plants/%.patch,%,$(wildcard $(here)/plants/$(if $(RARE),rare/)*.patch))
-SHARDS_PLANTS := $(patsubst $(here)/plants/%.patch,%,$(wildcard $(here)/plants/shards/*.patch))
-planted_src = $(shell sed -n 's,^+++ b/,,p' $<)
-planted_objs = $(patsubst kernel/%,%,$(patsubst userspace/%,%,$(patsubst tests/sim/%,%,$(planted_src:.c=.o))))
+PLANTS = $(shell $(here)/planted list $(if $(RARE),rare,sim))
+SHARDS_PLANTS = $(shell $(here)/planted list shards)
+# $(1): objects, $(2): seeds
+find_planted = $(here)/planted find --cc '$(CC) $(CFLAGS)' --built $(out) -j $(JOBS) \
+	--objects '$(addprefix $(out)/,$(1))' --seeds $(2)
 
 .PHONY: all build run asan ambush takeover lagging keys once adopt planted clean
 .PHONY: shards shards-asan shards-measure shards-planted
 all: build
 
-build: $(out)/raftblk-sim $(out)/plants-fit
+build: $(out)/raftblk-sim $(out)/raftblk-shards $(out)/plants-fit
 
 # Whoever changes the core learns at once that a planted fault no longer fits.
-$(out)/plants-fit: $(wildcard $(here)/plants/*.patch $(here)/plants/*/*.patch $(here)/*.c $(core)/*/*.c $(core)/*/*/*.c $(port)/*.c) $(headers)
+$(out)/plants-fit: $(wildcard $(here)/planted* $(here)/*.c $(core)/*/*.c $(core)/*/*/*.c $(port)/*.c)
 	@mkdir -p $(@D)
-	@cd $(top) && for p in $(filter %.patch,$^); do \
-		patch --dry-run -s -f -p1 -F0 <$$p || { echo "$$p: no longer fits" >&2; exit 1; }; \
-	done
+	@$(here)/planted fit
 	@touch $@
 
 # $(1): folder under O, $(2): more flags
@@ -93,20 +92,6 @@ endef
 
 $(eval $(call variant,,))
 $(eval $(call variant,asan/,$(ASAN)))
-
-define link_planted
-	@rm -rf $(@D) && mkdir -p $(@D)
-	@cd $(top) && cp --parents $(planted_src) $(@D)
-	@patch -s -p1 -F0 -d $(@D) <$< || { echo "$<: no longer fits the sources" >&2; exit 1; }
-	cd $(@D) && $(CC) $(CFLAGS) $(WARN) $(addprefix -iquote ,$(wildcard $(core)/*/ $(core)/*/*/) $(port) $(here)) -c $(planted_src)
-	$(CC) $(CFLAGS) -o $@ $(@D)/*.o $(filter-out $(addprefix $(out)/,$(planted_objs)),$(filter %.o,$^)) -lm -lgcrypt
-endef
-
-$(out)/%/raftblk-sim: $(here)/plants/%.patch $(addprefix $(out)/,$(objs))
-	$(link_planted)
-
-$(out)/%/raftblk-shards: $(here)/plants/%.patch $(addprefix $(out)/,$(shards_objs))
-	$(link_planted)
 
 run: build
 ifdef SEED
@@ -136,8 +121,11 @@ once: build
 adopt: build
 	$(out)/raftblk-sim --adopt --seeds $(SEEDS) -j $(JOBS) --trace-dir $(out)
 
-planted: build $(foreach p,$(PLANTS),$(out)/$(p)/raftblk-sim)
-	@$(here)/planted.sh $(out) $(PLANTED_SEEDS) $(JOBS) $(PLANTS)
+# A crash of the simulator itself has to count as a failure, and to name its seed.
+planted: build
+	@! $(out)/raftblk-sim --seeds 1000000 -j $(JOBS) --dies 2 > $(out)/dies
+	@grep -q '^# seed 2: killed by signal 6' $(out)/dies
+	@$(call find_planted,$(objs),$(PLANTED_SEEDS)) $(PLANTS)
 
 shards: $(out)/raftblk-shards $(out)/plants-fit
 	$< $(if $(SEED),--trace $(SEED),--seeds $(SEEDS))
@@ -148,8 +136,8 @@ shards-asan: $(out)/asan/raftblk-shards
 shards-measure: $(out)/raftblk-shards
 	$< --measure
 
-shards-planted: $(foreach p,$(SHARDS_PLANTS),$(out)/$(p)/raftblk-shards)
-	@$(here)/shards/planted.sh $(SEEDS) $^
+shards-planted: $(out)/raftblk-shards
+	@$(call find_planted,$(shards_objs),$(SEEDS)) $(SHARDS_PLANTS)
 
 clean:
 	rm -rf $(out)

@@ -9,7 +9,7 @@ TRACES := $(sort $(wildcard *.txt))
 override CC := ../../userspace/cc $(CC)
 CFLAGS := -std=gnu11 -O1 -g -Wall -Wextra -Werror -Wno-unused-parameter -fsanitize=address,undefined
 
-PLANTS := $(patsubst plants/%.patch,%,$(wildcard plants/*.patch))
+PLANTS := $(shell ../sim/planted list trace)
 PAXOS := $(CORE)/raft/raft_paxos.c
 
 .PHONY: run planted
@@ -21,8 +21,8 @@ run: $(O)/trace/trace
 	@$< $(if $(REWRITE),--rewrite) $(TRACES)
 
 # A plant changes raft_paxos.c.  The trace of the same name has to change then.
-$(O)/trace/planted-%: plants/%.patch $(O)/trace/trace
-	patch -s -F0 -o $@.c $(PAXOS) $<
+$(O)/trace/planted-%: ../sim/planted.txt $(O)/trace/trace
+	../sim/planted show $* > $@.c
 	$(CC) -std=gnu11 -iquote $(CORE)/raft -o $@ $@.c $(filter-out $(PAXOS),$(SRCS)) -lgcrypt
 
 planted: $(PLANTS:%=$(O)/trace/planted-%)

@@ -130,7 +130,9 @@ static bool run_all(u64 first, u64 last, u32 most)
 int main(int argc, char **argv)
 {
 	const char *verb = argc > 1 ? argv[1] : "";
-	u64 nr = argc == 3 ? strtoull(argv[2], NULL, 10) : 0;
+	const char *dots = argc == 3 ? strstr(argv[2], "..") : NULL;
+	u64 nr = argc == 3 ? strtoull(dots ? dots + 2 : argv[2], NULL, 10) : 0;
+	u64 first = dots ? strtoull(argv[2], NULL, 10) : 1;
 
 	setvbuf(stdout, NULL, _IOLBF, 0);
 	if (setjmp(failed))
@@ -141,10 +143,10 @@ int main(int argc, char **argv)
 	if (nr && sim.trace)
 		return !run_all(nr, nr, 1);
 	if (nr && !strcmp(verb, "--seeds"))
-		return !run_all(1, nr, 20);
+		return !run_all(first, nr, 20);
 	if (nr && !strcmp(verb, "--find"))
-		return !run_all(1, nr, 1);
-	fprintf(stderr, "usage: %s --seeds N | --find N | --trace SEED | --measure\n"
+		return !run_all(first, nr, 1);
+	fprintf(stderr, "usage: %s --seeds [FROM..]TO | --find [FROM..]TO | --trace SEED | --measure\n"
 		"--find stops at the first seed that fails, and --seeds at the twentieth.\n", argv[0]);
 	return 2;
 }
