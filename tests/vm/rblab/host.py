@@ -24,6 +24,12 @@ def measure_tsc():
     return int(got.stdout)
 
 
+def parallel_qemu():
+    """The path of a QEMU that can emulate several processors."""
+    return subprocess.run([f'{paths.VM}/fetch-qemu'], check=True, text=True,
+                          stdout=subprocess.PIPE).stdout.strip()
+
+
 def kvm_boots(command, timeout=8):
     """Whether a guest kernel comes up under KVM: opening it proves nothing."""
     if not os.access('/dev/kvm', os.R_OK | os.W_OK):

@@ -104,9 +104,13 @@ class Lab:
         self.initrd = self.kernel.initramfs(about['bench'])
         self.host = {'kvm': False} if self.kernel.arch else host.facts(self._trial)
         if about['counted']:
-            self.host['kvm'] = False
+            self.host.update(kvm=False, cpu='max')
         elif about['bench']:
             self.host['cpu'] = qemu.BENCH_CPU
+        elif about['kernel']:       # so the kernel's vector code runs in some tests
+            self.host['cpu'] = 'max'
+        if about['smp'] > 1 and not (self.kernel.arch or self.host['kvm'] or about['counted']):
+            self.host['qemu'] = host.parallel_qemu()
         about['slow'] = 1 if self.host['kvm'] else about['slow']
         self.host['slow'] = about['slow']
         self._fresh_state()

@@ -15,6 +15,10 @@ COMMAND_LINE = ('console=ttyS0 loglevel=5 panic=-1 no_timer_check tsc=reliable '
                 'nowatchdog mitigations=off norandmaps rcupdate.rcu_cpu_stall_timeout=300 '
                 'workqueue.watchdog_thresh=300 sysctl.kernel.hung_task_timeout_secs=600')
 
+# A processor without vector instructions for CRC32C and ciphers.  Their emulation is several times
+# slower than that of plain code.
+PLAIN_CPU = 'qemu64,+rdrand,+smep,+smap'
+
 # For measuring time.  The emulator computes the instruction for CRC32C bit by bit, 100 times slower
 # than a real processor, while copies are as fast as the host's.  Without it the kernel uses tables.
 BENCH_CPU = 'max,-sse4.2'
@@ -44,14 +48,16 @@ def command(node, sockets, kernel, initrd, host, mem, smp, console, more=(),
         speed = ['-accel', 'kvm', '-cpu', 'host']
         words = COMMAND_LINE
     else:
-        speed = ['-accel', 'tcg,thread=multi', '-cpu', host.get('cpu', 'max')]
+        speed = ['-accel', 'tcg,thread=multi', '-cpu', host.get('cpu', PLAIN_CPU)]
         words = f'{COMMAND_LINE} tsc_early_khz={host["tsc_khz"] * slow}'
+        if not kernel.debug:    # ACPI runs a long program to find the interrupt of each device
+            words += ' acpi=noirq'
     ports = []
     for port in range(PORTS):
         ports += ['-chardev', f'socket,id=lab{port},server=on,wait=off,'
                               f'path={sockets}/n{node}.lab{port}',
                   '-device', f'virtserialport,chardev=lab{port},name=lab{port}']
-    program = 'qemu-system-aarch64' if kernel.arch else 'qemu-system-x86_64'
+    program = 'qemu-system-aarch64' if kernel.arch else host.get('qemu', 'qemu-system-x86_64')
     return [*clock, program, '-nodefaults', '-no-user-config',
             '-display', 'none', '-no-reboot', '-name', f'n{node}',
             '-uuid', f'6c61622d-0000-4000-8000-{node:012x}',
