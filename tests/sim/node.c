@@ -504,6 +504,8 @@ static void do_event(struct node *n, const struct raftblk_action *a)
 		break;
 	case RAFTBLK_EVENT_CATCHUP_SOURCE:
 		COUNT(source_changes);
+		/* after a power cut, it goes on without a new beginning */
+		faults_unflip();
 		break;
 	case RAFTBLK_EVENT_CATCHUP_END:
 		COUNT(catchups_ended);
