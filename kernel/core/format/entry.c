@@ -10,9 +10,8 @@ u32 raftblk_entry_mark(const struct raftblk_entry *e)
 {
 	u64 all = e->sector ^ (u64)e->crc << 32 ^ (u64)e->nsect << 24 ^ (u64)e->op << 56;
 
-	all ^= (u64)e->stamp << 8;
 	/* multiplicative hashing with the golden ratio */
-	return all * 0x9e3779b97f4a7c15ULL >> 40 ?: 1;
+	return (all * 0x9e3779b97f4a7c15ULL >> 40 ^ e->stamp) ?: 1;
 }
 
 void raftblk_entry_encode(const struct raftblk_entry *e, struct raftblk_disk_desc *d)
