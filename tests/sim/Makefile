@@ -53,9 +53,9 @@ shards_objs := $(addsuffix .o,$(shards_src) rng names $(common_src))
 
 PLANTS = $(shell $(here)/planted list $(if $(RARE),rare,sim))
 SHARDS_PLANTS = $(shell $(here)/planted list shards)
-# $(1): objects, $(2): seeds
+# $(1): the simulator, $(2): its objects, $(3): seeds
 find_planted = $(here)/planted find --cc '$(CC) $(CFLAGS)' --built $(out) -j $(JOBS) \
-	--objects '$(addprefix $(out)/,$(1))' --seeds $(2)
+	--unchanged $(out)/$(1) --objects '$(addprefix $(out)/,$(2))' --seeds $(3)
 
 .PHONY: all build run asan ambush takeover lagging keys once adopt planted clean
 .PHONY: shards shards-asan shards-measure shards-planted
@@ -125,7 +125,7 @@ adopt: build
 planted: build
 	@! $(out)/raftblk-sim --seeds 1000000 -j $(JOBS) --dies 2 > $(out)/dies
 	@grep -q '^# seed 2: killed by signal 6' $(out)/dies
-	@$(call find_planted,$(objs),$(PLANTED_SEEDS)) $(PLANTS)
+	@$(call find_planted,raftblk-sim,$(objs),$(PLANTED_SEEDS)) $(PLANTS)
 
 shards: $(out)/raftblk-shards $(out)/plants-fit
 	$< $(if $(SEED),--trace $(SEED),--seeds $(SEEDS))
@@ -137,7 +137,7 @@ shards-measure: $(out)/raftblk-shards
 	$< --measure
 
 shards-planted: $(out)/raftblk-shards
-	@$(call find_planted,$(shards_objs),$(SEEDS)) $(SHARDS_PLANTS)
+	@$(call find_planted,raftblk-shards,$(shards_objs),$(SEEDS)) $(SHARDS_PLANTS)
 
 clean:
 	rm -rf $(out)
