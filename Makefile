@@ -36,7 +36,7 @@ check-deps:
 	@tests/deps.sh check
 
 test-deps:
-	@tests/deps.sh build package test lint
+	@tests/deps.sh build test
 
 # The kernel's build system writes beside the sources, so each kernel gets a copy.  A changed file is
 # copied without its time, because an object that was compiled just before may be younger than that.
@@ -82,11 +82,11 @@ demo-shards: deps all		## five machines share one volume's shards; one is lost a
 check: check-deps		## unit tests, traces, the tool and 200 seeds; no VM; ends with a count
 	@tests/run --check
 
-test: test-deps			## every kind of test but the debug kernel; ends with a count
+test: test-deps			## make check, the selftests, and some clusters of VMs; ends with a count
 	@tests/run
 
-test-all: deps			## everything in full, on all kernels; takes hours
-	@tests/run --all
+test-all: deps			## everything, for hours; goes on where it stopped; REST=1: only what failed or never ran
+	@tests/run --all $(if $(REST),--rest)
 
 test-unit: check-deps		## unit tests of the core
 	+@$(SUBMAKE) -C tests/unit O=$(BUILD) run

@@ -21,7 +21,7 @@ test='qemu-system-x86 qemu-utils busybox-static nbdkit nbdkit-plugin-dev
 	python3-dissononce python3-jsonschema'
 debug='linux-source-6.1 flex bison bc libelf-dev libssl-dev ccache rsync
 	xz-utils gcc make patch'
-lint='sparse shellcheck linux-source-6.1 clang libclang-rt-14-dev flake8 mypy'
+lint='rsync sparse shellcheck linux-source-6.1 clang libclang-rt-14-dev flake8 mypy'
 cross='gcc-aarch64-linux-gnu libc6-dev-arm64-cross qemu-system-arm'
 edit='bear universal-ctags'
 

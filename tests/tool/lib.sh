@@ -70,11 +70,12 @@ refused()
 # unchanged NAME FILE CODE PATTERN COMMAND...: refused, and FILE does not change
 unchanged()
 {
-	local name=$1 file=$2 before
+	local name=$1 file=$2
 	shift 2
-	before=$(sha256sum < "$file")
+	rm -f "$TMP/.before"
+	cp "$file" "$TMP/.before"
 	refused "$name" "$@"
-	[ "$before" = "$(sha256sum < "$file")" ]
+	cmp -s "$TMP/.before" "$file"
 	result $? "$name: nothing changed"
 }
 

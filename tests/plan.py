@@ -1,0 +1,158 @@
+# SPDX-License-Identifier: GPL-2.0
+"""Which tests belong to `make check`, `make test`, .ci/run and `make test-all`.  ./run runs them.
+
+A step's cost is the processor time that it took on the machine that testing.md names, in seconds,
+with nothing built before.  The costs of a suite must fit its budget.  So a test that is added to a
+full suite has to push another one out.
+"""
+
+import os
+import sys
+from dataclasses import dataclass, replace
+
+TOP = os.path.dirname(os.path.dirname(os.path.realpath(__file__)))
+BUILD = f'{TOP}/build'
+JOBS = os.cpu_count()
+MAKE = f'make --no-print-directory -s -j{JOBS}'
+
+sys.path.insert(0, f'{TOP}/tests/vm')
+
+from rblab.scenario import Scenario, all_names  # noqa: E402
+
+
+@dataclass(frozen=True)
+class Step:
+    name: str
+    command: str
+    cost: int = 0
+    after: str = ''         # a step that builds or fetches what this one needs
+    machines: bool = False  # it starts virtual machines
+
+
+@dataclass(frozen=True)
+class Suite:
+    """The first step runs alone.  The others begin in their order, so long ones come early."""
+
+    steps: list
+    leaves: str = ''
+    budget: int = 0
+
+    def cost(self):
+        return sum(step.cost for step in self.steps)
+
+
+def make(name, folder, targets, cost=0, after=''):
+    return Step(name, f'{MAKE} -C tests/{folder} O={BUILD} {targets}', cost, after)
+
+
+def sim(name, targets, cost=0):
+    return make(name, 'sim', f'JOBS={JOBS} {targets}', cost, 'sim-build')
+
+
+def selftests(name, words='', cost=0, after=''):
+    return Step(name, f'tests/kselftest/run {words}', cost, after, True)
+
+
+def scenario(group, name, words='', cost=0, after=''):
+    return Step(f'{group}/{name}', f'tests/vm/run {words} {name}', cost, after, True)
+
+
+def short(**costs):
+    return [scenario('vm', name, '--short', cost) for name, cost in costs.items()]
+
+
+HELPERS = f'{MAKE} -C tests/tool O={BUILD}'
+BUILD_ALL = Step('build', f'{MAKE} all && {HELPERS}', 0)
+SIM_BUILD = make('sim-build', 'sim', 'build', 0)
+TRACE = make('trace', 'trace', 'run', 0)
+DEBUG_KERNEL = Step('debug-kernel', f'{MAKE} module-debug', 0)
+
+WITHOUT_MACHINES = [
+    Step('tool', 'tests/tool/run', 0),
+    make('unit', 'unit', 'run', 0),
+    SIM_BUILD,
+    sim('sim', 'run SEEDS=200', 0),
+    sim('sim-shards', 'shards SEEDS=100', 0),
+    TRACE]
+
+GUARDS = [
+    Step('lint', 'tests/lint/run', 0),
+    Step('package', 'tests/package/run', 0),
+    Step('behaviour', 'tests/release/behaviour/run', 0),
+    Step('interface', 'tests/release/interface/run', 0),
+    Step('bench-figures', 'tests/bench/selftest', 0),
+    sim('planted', 'planted', 0),
+    sim('shards-faults', 'shards-planted', 0),
+    make('trace-planted', 'trace', 'planted', 0, 'trace')]
+
+CHECK = Suite([Step('build', f'{MAKE} tool && {HELPERS}', 0), *WITHOUT_MACHINES],
+              leaves='all that needs a virtual machine to `make test`')
+
+TEST = Suite(
+    [BUILD_ALL, selftests('kselftest', cost=0),
+     *short(failover=0, shards=0, ocfs2=0, lock=0, paxos=0),
+     *WITHOUT_MACHINES],
+    leaves='most scenarios, other kernels, the debug kernel, lint, packages, upgrades and long '
+           'simulations to `make test-all`',
+    budget=1200)
+
+# .ci/run runs this after TEST, so much is built already.
+CI = Suite(
+    [replace(BUILD_ALL, cost=0), DEBUG_KERNEL, replace(SIM_BUILD, cost=0), replace(TRACE, cost=0),
+     *short(upgrade=0, stored_images=0, write_cost=0),
+     scenario('debug', 'kill_leader', '--debug', 0, 'debug-kernel'),
+     *GUARDS,
+     sim('ambush', 'ambush SEEDS=100', 0),
+     sim('sim-keys', 'keys SEEDS=100', 0),
+     sim('sim-once', 'once SEEDS=100', 0),
+     sim('sim-adopt', 'adopt SEEDS=100', 0)],
+    leaves='most scenarios, other kernels and long simulations to `make test-all`',
+    budget=3000)
+
+ON_DEBIAN_13 = ('boot_again boot_order failover reboot service service_holders service_layers '
+                'service_raw service_restart service_return service_stuck service_wait '
+                'shutdown_needed').split()
+
+
+def scenarios(setting):
+    return [name for name in all_names() if Scenario(name).settings[setting]]
+
+
+def in_parts(name, target, seeds):
+    """A run that is stopped loses one part at most."""
+    return [sim(f'{name}/{first}', f'{target} SEEDS={first}..{first + 1999}')
+            for first in range(1, seeds, 2000)]
+
+
+ALL = Suite([
+    BUILD_ALL, SIM_BUILD, DEBUG_KERNEL,
+    Step('backports', 'tests/kernel/newer --image bookworm-backports'),
+    Step('sid', 'tests/kernel/newer --image sid'),
+    Step('cross', 'tests/kernel/cross --guest arm64'),
+    selftests('kselftest'),
+    *(scenario('vm', name) for name in scenarios('STOCK')),
+    selftests('kselftest-debug', '--debug', after='debug-kernel'),
+    *(scenario('debug', name, '--debug', after='debug-kernel') for name in scenarios('DEBUG')),
+    selftests('kselftest-6.12', '--kernel bookworm-backports', after='backports'),
+    scenario('vm-6.12', 'kill_leader', '--kernel bookworm-backports --short', after='backports'),
+    selftests('kselftest-7.2', '--kernel sid', after='sid'),
+    scenario('vm-7.2', 'kill_leader', '--kernel sid --short', after='sid'),
+    selftests('kselftest-arm64', '--kernel arm64', after='cross'),
+    *(scenario('debian-13', name, '--suite trixie') for name in ON_DEBIAN_13),
+    *(step for step in WITHOUT_MACHINES if not step.name.startswith('sim')),
+    *(step for step in GUARDS if step.name not in ('package', 'planted')),
+    Step('package', 'tests/package/run bookworm-backports', after='backports'),
+    sim('planted', 'planted ORACLE=1'),
+    Step('oldest', 'tests/kernel/oldest'),
+    Step('i386', 'tests/kernel/cross i386'),
+    make('fuzz', 'fuzz', 'run SECONDS=60'),
+    sim('ambush', 'ambush SEEDS=200'),
+    sim('lagging', 'lagging'),
+    sim('sim-keys', 'keys SEEDS=200'),
+    sim('sim-once', 'once SEEDS=200'),
+    sim('sim-adopt', 'adopt SEEDS=200'),
+    sim('shards-measure', 'shards-measure'),
+    sim('sim-asan', 'asan SEEDS=500'),
+    make('shards-asan', 'sim', 'shards-asan SEEDS=300', after='sim-asan'),
+    *in_parts('sim', 'run', 20000),
+    *in_parts('sim-shards', 'shards', 20000)])
