@@ -121,11 +121,14 @@ def old_module_after(lab, old, new):
     all_ok(lab)
 
 
-def old_tool_after(lab, old, new):
+def old_tool_after(lab, old, new, knows_keys):
     n1, n2, n3 = lab
     old.install_tool(n3)
     all_ok([n3])
-    n3.raftblk('set', VOLUME, 'io-timeout=90s')
+    said = n3.raftblk('set', VOLUME, 'io-timeout=90s', check=False)
+    # A volume with keys refuses the handshake of 0.1, so that tool cannot ask the leader.
+    expect(f'exit code of set, which says {said.err!r}', said.rc, 0 if knows_keys else 1)
+    expect('it says what to install', 'Install the same version' in said.err, not knows_keys)
     expect('io_timeout', n3.status(VOLUME)['io_timeout'], 90000)
     down_all([n3])
     expect('volumes that are up', n3.status(), [])
@@ -169,7 +172,7 @@ def meets_today(lab, release):
     lab.say('the old module after the upgrade')
     old_module_after(lab, *both)
     lab.say('the old tool after the upgrade')
-    old_tool_after(lab, *both)
+    old_tool_after(lab, *both, knows_keys='keys' in (has or []))
     oracle.verify(lab.node(3))
 
 
