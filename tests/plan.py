@@ -68,7 +68,7 @@ TRACE = make('trace', 'trace', 'run', 0)
 DEBUG_KERNEL = Step('debug-kernel', f'{MAKE} module-debug', 0)
 
 WITHOUT_MACHINES = [
-    Step('tool', 'tests/tool/run', 0),
+    Step('tool', 'tests/tool/run', 410),
     make('unit', 'unit', 'run', 0),
     SIM_BUILD,
     sim('sim', 'run SEEDS=200', 0),
@@ -76,7 +76,7 @@ WITHOUT_MACHINES = [
     TRACE]
 
 GUARDS = [
-    Step('lint', 'tests/lint/run', 0),
+    Step('lint', 'tests/lint/run', 520),
     Step('package', 'tests/package/run', 0),
     Step('behaviour', 'tests/release/behaviour/run', 0),
     Step('interface', 'tests/release/interface/run', 0),
@@ -89,25 +89,25 @@ CHECK = Suite([Step('build', f'{MAKE} tool && {HELPERS}', 0), *WITHOUT_MACHINES]
               leaves='all that needs a virtual machine to `make test`')
 
 TEST = Suite(
-    [BUILD_ALL, selftests('kselftest', cost=0),
-     *short(failover=0, shards=0, ocfs2=0, lock=0, paxos=0),
+    [BUILD_ALL, selftests('kselftest', cost=770),
+     *short(failover=230, shards=200, lock=140, ocfs2=120, paxos=80),
      *WITHOUT_MACHINES],
     leaves='most scenarios, other kernels, the debug kernel, lint, packages, upgrades and long '
            'simulations to `make test-all`',
-    budget=1200)
+    budget=3000)
 
 # .ci/run runs this after TEST, so much is built already.
 CI = Suite(
     [replace(BUILD_ALL, cost=0), DEBUG_KERNEL, replace(SIM_BUILD, cost=0), replace(TRACE, cost=0),
-     *short(upgrade=0, stored_images=0, write_cost=0),
+     *short(stored_images=300),
      scenario('debug', 'kill_leader', '--debug', 0, 'debug-kernel'),
      *GUARDS,
      sim('ambush', 'ambush SEEDS=100', 0),
      sim('sim-keys', 'keys SEEDS=100', 0),
      sim('sim-once', 'once SEEDS=100', 0),
      sim('sim-adopt', 'adopt SEEDS=100', 0)],
-    leaves='most scenarios, other kernels and long simulations to `make test-all`',
-    budget=3000)
+    leaves='most scenarios, upgrades, other kernels and long simulations to `make test-all`',
+    budget=4000)
 
 ON_DEBIAN_13 = ('boot_again boot_order failover reboot service service_holders service_layers '
                 'service_raw service_restart service_return service_stuck service_wait '

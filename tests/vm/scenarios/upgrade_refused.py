@@ -14,6 +14,7 @@ TIMEOUT = 800
 LONG = True
 
 TURNED_AWAY = rf'refused a machine that wants to join, because it lacks features .*{FEATURE}'
+TOO_NEW = r'^raftblk: /dev/vda: this disk needs a feature \(0x\w+\) of raftblk [\d.]+; install that'
 
 
 def written(node):
@@ -177,7 +178,7 @@ def meets_today(lab, release):
 
 
 def run(lab):
-    lab.allow(TURNED_AWAY, *REMOVED_SAYS)
+    lab.allow(TURNED_AWAY, TOO_NEW, *REMOVED_SAYS)
     lab.say('a token of a volume for release 0.1')
     token_lasts(lab)
     for release in reversed(releases.COMPATIBLE):
