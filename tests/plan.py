@@ -62,17 +62,17 @@ def short(**costs):
 
 
 HELPERS = f'{MAKE} -C tests/tool O={BUILD}'
-BUILD_ALL = Step('build', f'{MAKE} all && {HELPERS}', 0)
-SIM_BUILD = make('sim-build', 'sim', 'build', 0)
-TRACE = make('trace', 'trace', 'run', 0)
+BUILD_ALL = Step('build', f'{MAKE} all && {HELPERS}', 330)
+SIM_BUILD = make('sim-build', 'sim', 'build', 60)
+TRACE = make('trace', 'trace', 'run', 15)
 DEBUG_KERNEL = Step('debug-kernel', f'{MAKE} module-debug', 0)
 
 WITHOUT_MACHINES = [
     Step('tool', 'tests/tool/run', 410),
-    make('unit', 'unit', 'run', 0),
+    make('unit', 'unit', 'run', 150),
     SIM_BUILD,
-    sim('sim', 'run SEEDS=200', 0),
-    sim('sim-shards', 'shards SEEDS=100', 0),
+    sim('sim', 'run SEEDS=200', 40),
+    sim('sim-shards', 'shards SEEDS=100', 5),
     TRACE]
 
 GUARDS = [
@@ -85,7 +85,7 @@ GUARDS = [
     sim('shards-faults', 'shards-planted', 0),
     make('trace-planted', 'trace', 'planted', 0, 'trace')]
 
-CHECK = Suite([Step('build', f'{MAKE} tool && {HELPERS}', 0), *WITHOUT_MACHINES],
+CHECK = Suite([Step('build', f'{MAKE} tool && {HELPERS}', 90), *WITHOUT_MACHINES],
               leaves='all that needs a virtual machine to `make test`')
 
 TEST = Suite(
