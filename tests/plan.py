@@ -27,6 +27,7 @@ class Step:
     cost: int = 0
     after: str = ''         # a step that builds or fetches what this one needs
     machines: bool = False  # it starts virtual machines
+    alone: bool = False     # other load would falsify it, so it waits until the others have ended
 
 
 @dataclass(frozen=True)
@@ -54,7 +55,8 @@ def selftests(name, words='', cost=0, after=''):
 
 
 def scenario(group, name, words='', cost=0, after=''):
-    return Step(f'{group}/{name}', f'tests/vm/run {words} {name}', cost, after, True)
+    return Step(f'{group}/{name}', f'tests/vm/run {words} {name}', cost, after, True,
+                alone=name == 'write_cost')
 
 
 def short(**costs):
@@ -65,7 +67,7 @@ HELPERS = f'{MAKE} -C tests/tool O={BUILD}'
 BUILD_ALL = Step('build', f'{MAKE} all && {HELPERS}', 330)
 SIM_BUILD = make('sim-build', 'sim', 'build', 60)
 TRACE = make('trace', 'trace', 'run', 15)
-DEBUG_KERNEL = Step('debug-kernel', f'{MAKE} module-debug', 0)
+DEBUG_KERNEL = Step('debug-kernel', f'{MAKE} module-debug', 1650)
 
 WITHOUT_MACHINES = [
     Step('tool', 'tests/tool/run', 410),
@@ -77,13 +79,13 @@ WITHOUT_MACHINES = [
 
 GUARDS = [
     Step('lint', 'tests/lint/run', 520),
-    Step('package', 'tests/package/run', 0),
-    Step('behaviour', 'tests/release/behaviour/run', 0),
-    Step('interface', 'tests/release/interface/run', 0),
-    Step('bench-figures', 'tests/bench/selftest', 0),
-    sim('planted', 'planted', 0),
-    sim('shards-faults', 'shards-planted', 0),
-    make('trace-planted', 'trace', 'planted', 0, 'trace')]
+    Step('package', 'tests/package/run', 200),
+    Step('behaviour', 'tests/release/behaviour/run', 250),
+    Step('interface', 'tests/release/interface/run', 100),
+    Step('bench-figures', 'tests/bench/selftest', 1),
+    sim('planted', 'planted', 250),
+    sim('shards-faults', 'shards-planted', 15),
+    make('trace-planted', 'trace', 'planted', 25, 'trace')]
 
 CHECK = Suite([Step('build', f'{MAKE} tool && {HELPERS}', 90), *WITHOUT_MACHINES],
               leaves='all that needs a virtual machine to `make test`')
@@ -100,12 +102,12 @@ TEST = Suite(
 CI = Suite(
     [replace(BUILD_ALL, cost=0), DEBUG_KERNEL, replace(SIM_BUILD, cost=0), replace(TRACE, cost=0),
      *short(stored_images=300),
-     scenario('debug', 'kill_leader', '--debug', 0, 'debug-kernel'),
+     scenario('debug', 'kill_leader', '--debug', 400, 'debug-kernel'),
      *GUARDS,
-     sim('ambush', 'ambush SEEDS=100', 0),
-     sim('sim-keys', 'keys SEEDS=100', 0),
-     sim('sim-once', 'once SEEDS=100', 0),
-     sim('sim-adopt', 'adopt SEEDS=100', 0)],
+     sim('ambush', 'ambush SEEDS=100', 35),
+     sim('sim-keys', 'keys SEEDS=100', 20),
+     sim('sim-once', 'once SEEDS=100', 20),
+     sim('sim-adopt', 'adopt SEEDS=100', 20)],
     leaves='most scenarios, upgrades, other kernels and long simulations to `make test-all`',
     budget=4000)
 
