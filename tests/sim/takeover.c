@@ -65,6 +65,7 @@ void takeover_setup(struct setup *s)
 	s->params.raft.align_sectors = 1;
 	s->params.cache_bytes = 256 << 10;
 	s->params.backlog_bytes = 256 << 10;
+	s->params.apply_bytes = 2U << 20;
 	s->params.ckpt_percent = 50;
 	s->params.idle_ckpt_ns = 500 * MSEC;
 	s->params.repair_ns = 1000 * SEC;
