@@ -64,52 +64,53 @@ def short(**costs):
 
 
 HELPERS = f'{MAKE} -C tests/tool O={BUILD}'
-BUILD_ALL = Step('build', f'{MAKE} all && {HELPERS}', 330)
-SIM_BUILD = make('sim-build', 'sim', 'build', 60)
+BUILD_ALL = Step('build', f'{MAKE} all && {HELPERS}', 235)
+SIM_BUILD = make('sim-build', 'sim', 'build', 50)
 TRACE = make('trace', 'trace', 'run', 15)
-DEBUG_KERNEL = Step('debug-kernel', f'{MAKE} module-debug', 1650)
+# This cost is an estimate, for a machine whose ccache is empty.
+DEBUG_KERNEL = Step('debug-kernel', f'{MAKE} module-debug', 1400)
 
 WITHOUT_MACHINES = [
-    Step('tool', 'tests/tool/run', 410),
-    make('unit', 'unit', 'run', 150),
+    Step('tool', 'tests/tool/run', 330),
+    make('unit', 'unit', 'run', 140),
     SIM_BUILD,
-    sim('sim', 'run SEEDS=200', 40),
+    sim('sim', 'run SEEDS=200', 30),
     sim('sim-shards', 'shards SEEDS=100', 5),
     TRACE]
 
 GUARDS = [
-    Step('lint', 'tests/lint/run', 520),
-    Step('package', 'tests/package/run', 200),
-    Step('behaviour', 'tests/release/behaviour/run', 250),
-    Step('interface', 'tests/release/interface/run', 100),
+    Step('lint', 'tests/lint/run', 495),
+    Step('package', 'tests/package/run', 190),
+    Step('behaviour', 'tests/release/behaviour/run', 55),
+    Step('interface', 'tests/release/interface/run', 10),
     Step('bench-figures', 'tests/bench/selftest', 1),
-    sim('planted', 'planted', 250),
-    sim('shards-faults', 'shards-planted', 15),
-    make('trace-planted', 'trace', 'planted', 25, 'trace')]
+    sim('planted', 'planted', 125),
+    sim('shards-faults', 'shards-planted', 10),
+    make('trace-planted', 'trace', 'planted', 15, 'trace')]
 
 CHECK = Suite([Step('build', f'{MAKE} tool && {HELPERS}', 90), *WITHOUT_MACHINES],
               leaves='all that needs a virtual machine to `make test`')
 
 TEST = Suite(
-    [BUILD_ALL, selftests('kselftest', cost=770),
-     *short(failover=230, shards=200, lock=140, ocfs2=120, paxos=80),
+    [BUILD_ALL, selftests('kselftest', cost=605),
+     *short(failover=150, shards=135, lock=95, ocfs2=95, paxos=50),
      *WITHOUT_MACHINES],
     leaves='most scenarios, other kernels, the debug kernel, lint, packages, upgrades and long '
            'simulations to `make test-all`',
-    budget=3000)
+    budget=2000)
 
 # .ci/run runs this after TEST, so much is built already.
 CI = Suite(
     [replace(BUILD_ALL, cost=0), DEBUG_KERNEL, replace(SIM_BUILD, cost=0), replace(TRACE, cost=0),
-     *short(stored_images=300),
-     scenario('debug', 'kill_leader', '--debug', 400, 'debug-kernel'),
+     *short(stored_images=175),
+     scenario('debug', 'second_opener', '--debug', 375, 'debug-kernel'),
      *GUARDS,
-     sim('ambush', 'ambush SEEDS=100', 35),
+     sim('ambush', 'ambush SEEDS=100', 50),
      sim('sim-keys', 'keys SEEDS=100', 20),
      sim('sim-once', 'once SEEDS=100', 20),
      sim('sim-adopt', 'adopt SEEDS=100', 20)],
     leaves='most scenarios, upgrades, other kernels and long simulations to `make test-all`',
-    budget=4000)
+    budget=3000)
 
 ON_DEBIAN_13 = ('boot_again boot_order failover reboot service service_holders service_layers '
                 'service_raw service_restart service_return service_stuck service_wait '
