@@ -13,8 +13,6 @@ quiet() { "$@" > "$TMP/said" 2>&1 || { result 1 "$*"; sed 's/^/# /' "$TMP/said";
 blank() { rm -f "${2:-$DEV}"; truncate -s "$1" "${2:-$DEV}"; }
 put() { dd of="$DEV" bs=1M seek="$1" conv=notrunc,sparse status=none; }
 table() { printf '%s\n' "$@" | quiet sfdisk -q "$DEV"; }
-# Large files are mostly holes, and this sum is the fastest.
-sha256sum() { cksum; }
 
 # stops NAME PATTERN [OPTION...]
 stops() { unchanged "$1" "$DEV" 1 "$2" adopt "${@:3}"; }
