@@ -36,7 +36,7 @@ check-deps:
 	@tests/deps.sh check
 
 test-deps:
-	@tests/deps.sh build test
+	@tests/deps.sh build package test lint
 
 # The kernel's build system writes beside the sources, so each kernel gets a copy.  A changed file is
 # copied without its time, because an object that was compiled just before may be younger than that.
