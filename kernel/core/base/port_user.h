@@ -26,11 +26,15 @@ typedef int64_t s64;
 #define le32_to_cpu(x)	le32toh((uint32_t)(x))
 #define le64_to_cpu(x)	le64toh((uint64_t)(x))
 
-/* Unlike the kernel's, these evaluate one of their arguments twice. */
-#define min(a, b)	((a) < (b) ? (a) : (b))
-#define max(a, b)	((a) > (b) ? (a) : (b))
-#define min_t(t, a, b)	((t)(a) < (t)(b) ? (t)(a) : (t)(b))
-#define max_t(t, a, b)	((t)(a) > (t)(b) ? (t)(a) : (t)(b))
+/* Like the kernel's, these evaluate each argument once.  The names differ, so that they nest. */
+#define port_pick_as(x, y, a, op, b) \
+	({ __typeof__((a) + (b)) x = (a), y = (b); x op y ? x : y; })
+#define port_pick_nr(nr, a, op, b)	port_pick_as(first_##nr, second_##nr, a, op, b)
+#define port_pick(nr, a, op, b)	port_pick_nr(nr, a, op, b)
+#define min(a, b)	port_pick(__COUNTER__, a, <, b)
+#define max(a, b)	port_pick(__COUNTER__, a, >, b)
+#define min_t(t, a, b)	min((t)(a), (t)(b))
+#define max_t(t, a, b)	max((t)(a), (t)(b))
 #define ARRAY_SIZE(a)	(sizeof(a) / sizeof((a)[0]))
 #define DIV_ROUND_UP(n, d)	(((n) + (d) - 1) / (d))
 #define round_up(x, y)	((((x) - 1) | ((__typeof__(x))(y) - 1)) + 1)
