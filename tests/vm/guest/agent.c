@@ -534,11 +534,13 @@ static void loop(int signals)
 			session_flush(&sessions[i]);
 }
 
-int main(void)
+int main(int argc, char **argv)
 {
 	sigset_t mask;
 	int signals, i;
 
+	if (argc == 3 && !strcmp(argv[1], "wake"))
+		return init_wake(atof(argv[2]));
 	if (getpid() == 1)
 		init_boot();
 	for (i = 0; i < SESSIONS; i++)

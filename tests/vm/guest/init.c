@@ -8,6 +8,7 @@
 #include <errno.h>
 #include <fcntl.h>
 #include <linux/ipv6.h>
+#include <linux/random.h>
 #include <linux/sockios.h>
 #include <net/if.h>
 #include <stdio.h>
@@ -22,6 +23,7 @@
 #include <sys/syscall.h>
 #include <sys/sysmacros.h>
 #include <sys/wait.h>
+#include <time.h>
 #include <unistd.h>
 
 #include "agent.h"
@@ -210,6 +212,24 @@ void init_boot(void)
 	network(node_number());
 	put("/proc/sys/kernel/printk", "7 4 1 7");
 	kmsg("boot finished");
+}
+
+/*
+ * The machine was saved after its boot, and goes on now.  It has devices that it does not know yet,
+ * and it must not draw the same random numbers as the last time.
+ */
+int init_wake(double now)
+{
+	struct timespec ts = { now, (now - (time_t)now) * 1e9 };
+	int fd = open("/dev/urandom", O_RDONLY);
+
+	if (ioctl(fd, RNDRESEEDCRNG) || clock_settime(CLOCK_REALTIME, &ts)) {
+		perror("wake");
+		return 1;
+	}
+	put("/sys/bus/pci/rescan", "1");
+	network(node_number());
+	return 0;
 }
 
 /* Unmounts from the newest mount back; what is busy is left behind. */

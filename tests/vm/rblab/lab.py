@@ -50,6 +50,8 @@ class Lab:
     started it ends).
     """
 
+    slow_factor = 1     # `slow` of the lab that this process has brought up last
+
     def __init__(self, name='default', **options):
         unknown = set(options) - set(DEFAULTS)
         if unknown:
@@ -111,12 +113,13 @@ class Lab:
             self.host['cpu'] = 'max'
         if about['smp'] > 1 and not (self.kernel.arch or self.host['kvm'] or about['counted']):
             self.host['qemu'] = host.parallel_qemu()
-        about['slow'] = 1 if self.host['kvm'] else about['slow']
-        self.host['slow'] = about['slow']
+        about['slow'] = 1 if self.host['kvm'] else max(about['slow'], self._least_slow())
+        self.host['slow'] = Lab.slow_factor = about['slow']
         self._fresh_state()
         self.nodes = [Node(self, n + 1) for n in range(about['nodes'])]
         begun = time.monotonic()
         try:
+            Together([node.booted for node in self.nodes]).join()
             self.net.start(about['nodes'])
             for node in self.nodes:
                 os.makedirs(node.folder)
@@ -135,6 +138,10 @@ class Lab:
             self.stop_all()
             raise
         return self
+
+    def _least_slow(self):
+        """The module has its usual time-outs, also on a slow kernel, and beside other tests."""
+        return 4 if self.kernel.debug else 2 if self.about['short'] else 1
 
     def _claim(self, patience=10.0):
         """Two processes must not bring up the same lab: ours until we end.
@@ -380,17 +387,21 @@ class Lab:
 
     # -- waiting and judging --
 
-    def wait(self, condition, timeout=30, what='the condition', every=0.05):
-        """Call condition until it gives something true; return that."""
+    def wait(self, condition, timeout=30, what='the condition', every=None):
+        """Call condition until it gives something true; return that.
+
+        Questions keep an emulated machine busy, so by default they become rarer with time.
+        """
         timeout *= self.patience()
-        end = time.monotonic() + timeout
+        begun = time.monotonic()
         while True:
             got = condition()
             if got:
                 return got
-            if time.monotonic() > end:
+            waited = time.monotonic() - begun
+            if waited > timeout:
                 raise TimedOut(f'{what} did not come true in {timeout} s')
-            time.sleep(every)
+            time.sleep(min(0.05 + waited / 4, 1) if every is None else every)
 
     def say(self, text):
         """Tell what the test is about to do."""

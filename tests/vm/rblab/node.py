@@ -10,12 +10,10 @@ import shutil
 import signal
 import time
 
-from . import agent, once, paths, qemu
+from . import agent, once, paths, qemu, saved
 from .agent import Agent, CommandFailed, NodeDown, TimedOut
 from .disk import Disk, SystemDisk
 from .process import Process
-
-PATIENT = ('reader_timeout_ms=60000', 'open_timeout_ms=60000')
 
 
 class Node:
@@ -37,6 +35,7 @@ class Node:
                        if number in lab.about['systemd'] else None)
         self.device = '/dev/vda' if lab.about['bus'] == 'virtio' else '/dev/nvme0n1'
         self._agent = None
+        self._asleep = False    # it has the memory of a saved machine, and no devices yet
         self._replaced = {}     # path in the machine: file of the host
 
     # -- power --
@@ -69,20 +68,44 @@ class Node:
             more += self.system.options()
             append += ' rdinit=/sbin/system-start net.ifnames=0'
             append += f' lab.modules={",".join(about["modules"])}'
-        words = qemu.command(
-            self.number, self.lab.sockets, self.lab.kernel, self.lab.initrd,
-            self.lab.host, about['mem'], about['smp'], self.console_path, more,
-            append)
-        self.process = Process.start(self.process.record, words,
-                                     os.path.join(self.folder, 'qemu.log'))
+        self._asleep = not words and self._may_skip_boot()
+        if self._asleep:
+            state = self.booted()
+            more += ['-incoming', f'exec:cat {state}']
+            with open(f'{state}.log', 'rb') as boot, open(self.console_path, 'ab') as console:
+                shutil.copyfileobj(boot, console)
+        self.process = Process.start(
+            self.process.record, self._command(self.lab.sockets, self.console_path, more, append),
+            os.path.join(self.folder, 'qemu.log'))
+
+    def _command(self, sockets, console, more=(), append=None):
+        lab = self.lab
+        return qemu.command(self.number, sockets, lab.kernel, lab.initrd, lab.host,
+                            lab.about['mem'], lab.about['smp'], console, more,
+                            append or lab.about['append'])
+
+    def _may_skip_boot(self):
+        lab = self.lab
+        return not (self.system or lab.host['kvm'] or lab.kernel.arch or lab.about['counted'])
+
+    def booted(self):
+        """The file with the state of this machine after its boot, or None if it has to boot."""
+        if not self._may_skip_boot():
+            return None
+        return saved.booted(self._command, self.number, self.lab.boot_timeout())
 
     def wait_ready(self, timeout=None):
         """Wait until commands can be run, and the disk is there."""
+        if self._asleep:
+            self.lab.wait(self._goes_on, 60, f'{self.name} to go on', every=0.05)
         try:
             self.agent(timeout or self.lab.boot_timeout())
         except NodeDown as error:
             said = self.console().splitlines()[-15:] or ['nothing']
             raise NodeDown('\n'.join([f'{error}; its console ends with:', *said])) from error
+        if self._asleep:
+            self.run(['/init', 'wake', str(time.time())])
+            self._asleep = False
         if self.system:
             self.run('systemctl start network-online.target', timeout=240)
         if self.lab.about['bus'] == 'nvme':
@@ -160,12 +183,9 @@ class Node:
 
     def save(self):
         """Keep memory and disks as they are now, for set_back().  Not with volatile disks."""
-        self.monitor('stop')
+        saved.save(f'{self.lab.sockets}/{self.name}.qmp', f'{self.folder}/memory')
         for disk in self.disks:
             shutil.copyfile(disk.image, f'{disk.image}.saved')
-        self.monitor('migrate', uri=f'exec:cat >{self.folder}/memory')
-        self.lab.wait(lambda: self.monitor('query-migrate')['status'] == 'completed', 60,
-                      f'the memory of {self.name} to be saved')
         self.monitor('cont')
 
     def set_back(self):
@@ -290,12 +310,12 @@ class Node:
     # -- raftblk --
 
     def load(self, *parameters):
-        """Load raftblk.ko, unless it is.  Its users are patient: here an election may take long."""
-        if not os.path.exists(self.lab.initrd) or not self.has_module():
-            raise NodeDown(f'{self.name}: no raftblk.ko was built for '
-                           f'{self.lab.kernel.release}')
-        if not self.loaded():
-            self.run(['raftblk-load', *PATIENT, *parameters], timeout=120)
+        """Load raftblk.ko, unless it is."""
+        if self.loaded():
+            return
+        if not self.has_module():
+            raise NodeDown(f'{self.name}: no raftblk.ko was built for {self.lab.kernel.release}')
+        self.run(['raftblk-load', *parameters], timeout=120)
 
     def has_module(self):
         return self.run('test -e /lib/raftblk.ko', check=False).rc == 0

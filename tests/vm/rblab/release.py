@@ -115,8 +115,7 @@ class Release:
                    else f'/lib/modules/{kernel.release}/build')
         self.tool, self.module = build(commit, kernel.release, headers)
         says = console.allow_list(f'{FOLDER}/{commit}/tests/vm/console-allow.txt')
-        lab.allow(*(pattern for pattern in says if pattern.startswith('^raftblk')),
-                  r"^raftblk: unknown parameter 'reader_timeout_ms' ignored$")
+        lab.allow(*(pattern for pattern in says if pattern.startswith('^raftblk')))
 
     def install_tool(self, node: Node) -> None:
         node.replace('/sbin/raftblk', self.tool)

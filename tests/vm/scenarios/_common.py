@@ -5,6 +5,7 @@ import os
 import time
 
 from rblab.compare import compare_data_areas, compare_maps
+from rblab.lab import Lab
 
 VOLUME = 'vol0'
 DEVICE = '/dev/raftblk0'
@@ -149,7 +150,7 @@ def wait_gone(lab, node):
 
 
 def pause(seconds):
-    time.sleep(seconds)
+    time.sleep(seconds * Lab.slow_factor)
 
 
 def frozen(lab, node, writer):

@@ -5,7 +5,7 @@ from rblab.oracle import Oracle
 
 from _common import DEVICE, VOLUME, caught_up, expect, finish, members, settled, up
 
-LAB = {'nodes': 3, 'disk': '40M', 'mem': 256}
+LAB = {'nodes': 3, 'disk': '40M'}
 TIMEOUT = 400
 DEBUG = True
 ROUNDS = 5

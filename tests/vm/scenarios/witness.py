@@ -98,7 +98,7 @@ class Case:
         for name in {'A', 'B'} - {self.at, *self.off}:
             self.node[name].run(f'echo 2000 >{PATIENCE}')
             expect(f'{name} gets the device', opens(self.node[name]).rc != 0)
-            self.node[name].run(f'echo 60000 >{PATIENCE}')
+            self.node[name].run(f'echo 10000 >{PATIENCE}')
         if self.at not in self.off:
             frozen(self.lab, self.node[self.at], self.writer)
 
