@@ -86,7 +86,8 @@ class Node:
 
     def _may_skip_boot(self):
         lab = self.lab
-        return not (self.system or lab.host['kvm'] or lab.kernel.arch or lab.about['counted'])
+        return not (self.system or lab.host['kvm'] or lab.kernel.arch or lab.about['counted']
+                    or lab.about['bus'] == 'nvme')      # QEMU loads no state beside such a disk
 
     def booted(self):
         """The file with the state of this machine after its boot, or None if it has to boot."""
@@ -197,6 +198,8 @@ class Node:
         self.lab.wait(self._goes_on, 60, f'{self.name} to go on')
 
     def _goes_on(self):
+        if not self.alive():
+            raise NodeDown(f'{self.name} cannot load its state; see {self.folder}/qemu.log')
         try:
             self.monitor('cont')
             return self.monitor('query-status')['running']
