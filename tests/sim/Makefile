@@ -6,14 +6,14 @@
 #   make asan [SEEDS=N]          fewer seeds, with address and undefined-behaviour checks
 #   make ambush [SEEDS=N]        faults hit a writer in orders that chance hardly ever gives
 #   make takeover [SEEDS=N]      how long the volume is away when the machine dies that has it
-#   make keys [SEEDS=N]          the same as run, with keyrings and tokens
-#   make once [SEEDS=N]          the same as run, with members that write large payloads once
-#   make adopt [SEEDS=N]         the same as run, with disks that have data when they become members
+#   make keys [SEEDS=N]          the same as run, with a keyring that changes often
+#   make once [SEEDS=N]          the same as run, always with members that write large payloads once
+#   make adopt [SEEDS=N]         the same as run, always with disks that have data at first
 #   make lagging                 only the part of that which compares Raft and Paxos
-#   make shards [SEEDS=N] [SEED=n]  the second simulator: a root, shards and clients
+#   make shards [SEEDS=N] [SEED=n]  the same as run, always with shards
 #   make shards-asan [SEEDS=N]   the same with address and undefined-behaviour checks
 #   make shards-measure          frames of idle shards, and take-over with shards
-#   make shards-planted          its planted faults
+#   make shards-planted          only the planted faults that need shards
 #   make planted                 plant faults in the core, one at a time: each has to be found
 #   make planted PLANTS="a b"    only these
 #   make planted REWRITE=1       and note in planted.txt which seed finds each
@@ -34,6 +34,9 @@ PLANTED_SEEDS ?= $(if $(RARE),9000,3000)
 override CC := $(top)/userspace/cc $(CC)
 # -fno-tree-slp-vectorize: see Kbuild
 CFLAGS ?= -O2 -g -fno-tree-slp-vectorize
+ifeq ($(shell uname -m),x86_64)
+CFLAGS += -msse4.2 -mstringop-strategy=libcall
+endif
 WARN := -Wall -Wextra -Wno-unused-parameter -Wno-sign-compare
 ASAN := -O1 -g -fno-omit-frame-pointer -fsanitize=address,undefined -fno-sanitize-recover=all
 
@@ -43,25 +46,21 @@ port_src := $(notdir $(basename $(wildcard $(port)/*.c)))
 ifeq ($(shell uname -m),x86_64)
 port_src := $(filter-out port_user,$(port_src))
 endif
-shards_src := $(patsubst $(here)/%.c,%,$(wildcard $(here)/shards/*.c))
 core_headers := $(wildcard $(core)/*/*.h $(core)/*/*/*.h $(port)/*.h $(core)/../uapi/*.h)
 headers := $(wildcard $(here)/*.h $(here)/../shell/*.h) $(core_headers)
 
-common_src := shell $(addprefix core/,$(core_src)) $(addprefix port/,$(port_src))
-objs := $(addsuffix .o,$(sim_src) $(common_src))
-shards_objs := $(addsuffix .o,$(shards_src) rng names $(common_src))
+objs := $(addsuffix .o,$(sim_src) shell $(addprefix core/,$(core_src)) $(addprefix port/,$(port_src)))
 
 PLANTS = $(shell $(here)/planted list $(if $(RARE),rare,sim))
-SHARDS_PLANTS = $(shell $(here)/planted list shards)
-# $(1): the simulator, $(2): its objects, $(3): seeds
 find_planted = $(here)/planted find --cc '$(CC) $(CFLAGS)' --built $(out) -j $(JOBS) \
-	--unchanged $(out)/$(1) --objects '$(addprefix $(out)/,$(2))' --seeds $(3)
+	--unchanged $(out)/raftblk-sim --objects '$(addprefix $(out)/,$(objs))' --seeds $(PLANTED_SEEDS)
+many = --seeds $(SEEDS) -j $(JOBS) --trace-dir $(out)
 
 .PHONY: all build run asan ambush takeover lagging keys once adopt planted clean
 .PHONY: shards shards-asan shards-measure shards-planted
 all: build
 
-build: $(out)/raftblk-sim $(out)/raftblk-shards $(out)/plants-fit
+build: $(out)/raftblk-sim $(out)/plants-fit
 
 # Whoever changes the core learns at once that a planted fault no longer fits.
 $(out)/plants-fit: $(wildcard $(here)/planted* $(here)/*.c $(core)/*/*.c $(core)/*/*/*.c $(port)/*.c)
@@ -73,9 +72,6 @@ $(out)/plants-fit: $(wildcard $(here)/planted* $(here)/*.c $(core)/*/*.c $(core)
 define variant
 $(out)/$(1)raftblk-sim: $(addprefix $(out)/$(1),$(objs))
 	$$(CC) $$(CFLAGS) $(2) -o $$@ $$^ -lm -lgcrypt
-$(out)/$(1)raftblk-shards: $(addprefix $(out)/$(1),$(shards_objs))
-	$$(CC) $$(CFLAGS) $(2) -o $$@ $$^ -lgcrypt
-$(addprefix $(out)/$(1),$(shards_src:=.o)): $(here)/shards/sim.h
 $(out)/$(1)core/%.o: $(core)/%.c $(core_headers)
 	@mkdir -p $$(@D)
 	$$(CC) $$(CFLAGS) $(WARN) $(2) -c -o $$@ $$<
@@ -93,51 +89,33 @@ endef
 $(eval $(call variant,,))
 $(eval $(call variant,asan/,$(ASAN)))
 
-run: build
-ifdef SEED
-	$(out)/raftblk-sim --trace --seed $(SEED)
-else
-	$(out)/raftblk-sim --seeds $(SEEDS) -j $(JOBS) --trace-dir $(out)
-endif
+run shards: build
+	$(out)/raftblk-sim $(if $(filter shards,$@),--shards) $(if $(SEED),--trace --seed $(SEED),$(many))
 
-asan: $(out)/asan/raftblk-sim
-	$(out)/asan/raftblk-sim --seeds $(SEEDS) -j $(JOBS) --trace-dir $(out)
+asan shards-asan: $(out)/asan/raftblk-sim
+	$< $(if $(filter shards-asan,$@),--shards) $(many)
 
-ambush: build
-	$(out)/raftblk-sim --ambush --seeds $(SEEDS) -j $(JOBS) --trace-dir $(out)
+ambush keys once adopt takeover: build
+	$(out)/raftblk-sim --$@ $(many)
 
-takeover: build lagging
-	$(out)/raftblk-sim --takeover --seeds $(SEEDS) -j $(JOBS) --trace-dir $(out)
+takeover: lagging
 
+lagging: override SEEDS = 2400
 lagging: build
-	$(out)/raftblk-sim --lagging --seeds 2400 -j $(JOBS) --trace-dir $(out)
+	$(out)/raftblk-sim --lagging $(many)
 
-keys: build
-	$(out)/raftblk-sim --keys --seeds $(SEEDS) -j $(JOBS) --trace-dir $(out)
-
-once: build
-	$(out)/raftblk-sim --once --seeds $(SEEDS) -j $(JOBS) --trace-dir $(out)
-
-adopt: build
-	$(out)/raftblk-sim --adopt --seeds $(SEEDS) -j $(JOBS) --trace-dir $(out)
+shards-measure: override SEEDS = 303
+shards-measure: build
+	$(out)/raftblk-sim --measure $(many)
 
 # A crash of the simulator itself has to count as a failure, and to name its seed.
 planted: build
 	@! $(out)/raftblk-sim --seeds 1000000 -j $(JOBS) --dies 2 > $(out)/dies
 	@grep -q '^# seed 2: killed by signal 6' $(out)/dies
-	@$(call find_planted,raftblk-sim,$(objs),$(PLANTED_SEEDS)) $(PLANTS)
+	@$(find_planted) $(PLANTS)
 
-shards: $(out)/raftblk-shards $(out)/plants-fit
-	$< $(if $(SEED),--trace $(SEED),--seeds $(SEEDS))
-
-shards-asan: $(out)/asan/raftblk-shards
-	$< --seeds $(SEEDS)
-
-shards-measure: $(out)/raftblk-shards
-	$< --measure
-
-shards-planted: $(out)/raftblk-shards
-	@$(call find_planted,raftblk-shards,$(shards_objs),$(SEEDS)) $(SHARDS_PLANTS)
+shards-planted: build
+	@$(find_planted) $(shell $(here)/planted list sim --shards)
 
 clean:
 	rm -rf $(out)

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
- * Disks that have data when they become members, with --adopt.  In most seeds the first members
+ * Disks that have data when they become members.  In most seeds the first members
  * have it, and the oracle takes it for a write of the whole volume.  Most joiners bring nearly the
  * same data: some of their sectors are zeros, and some are those of no write.
  */
@@ -25,10 +25,10 @@ void adopt_start(void)
 	/* A data area may be larger than the volume, and all of its extents get version 1. */
 	sim.vague = true;
 	raftblk_ckpt_adopted(&c);
-	first_write = oracle_write(0, 0, e.nsect, false);
-	order_write(first_write);
-	oracle_commit(&e, first_write, c.applied.index);
-	order_commit(&e, first_write, c.applied.index);
+	first_write = oracle_write(node, 0, 0, e.nsect, false);
+	order_write(0, first_write);
+	oracle_commit(0, &e, first_write, c.applied.index);
+	order_commit(0, &e, first_write, c.applied.index);
 	oracle_write_done(first_write, 0);
 	if (c.applied.index)
 		check_adopted(&e, first_write);
@@ -53,7 +53,7 @@ static void fill(struct node *n, u32 wrong)
 	u64 s;
 
 	for (s = 0; s < n->super.volume_sectors; s++) {
-		memcpy(sector, oracle_model() + s * SECTOR, SECTOR);
+		memcpy(sector, oracle_model(0) + s * SECTOR, SECTOR);
 		if (chance(wrong))
 			memset(sector, chance(300) ? 0 : 0xad, SECTOR);
 		disk_format(&n->disk, node_find(n, s, 1).sector, sector, SECTOR);

@@ -6,9 +6,7 @@
  */
 #include "sim.h"
 
-#define BOUND	(60 * SEC)
-
-static bool is_well[SIM_NODES];
+static bool is_well[SIM_MACHINES];
 
 /* Will this member have to catch up, because others no longer have the entries it needs? */
 static bool must_catch_up(const struct node *n)
@@ -31,7 +29,7 @@ static bool may_judge(void)
 	const struct node *n;
 
 	if (s->params.io_timeout_ns || s->nodes < 3 || s->initial != s->nodes || s->members ||
-	    s->roles || s->blank || s->witness || s->set_back || s->lse || s->twin)
+	    s->roles || s->blank || s->witness || s->set_back || s->lse || s->twin || s->shards)
 		return false;
 	for_each_node(n)
 		if (n->scarred || must_catch_up(n))
@@ -58,7 +56,7 @@ static void pick_majority(void)
  */
 static u64 disk_lag(void)
 {
-	return sim.seed % 3 ? 0 : sim.set.params.raft.election_ns * (1 + sim.seed / 3 % 5) / 5;
+	return sim.seed % 3 ? 0 : ELECTION * (1 + sim.seed / 3 % 5) / 5;
 }
 
 static void heal(struct node *n)
@@ -123,18 +121,18 @@ static bool does_io(struct node *n, u64 until)
 {
 	if (!n->opens || n->fenced || !step_while(n, until, has_requests) || !n->opens)
 		return false;
-	client_write(n, RAFTBLK_OP_WRITE, 0, sim.set.block_sectors);
-	client_read(n, 0, sim.set.block_sectors);
+	user_write(n, RAFTBLK_OP_WRITE, 0, sim.set.block_sectors);
+	user_read(n, 0, sim.set.block_sectors);
 	node_run(n);
 	return step_while(n, until, has_requests) && n->opens && !n->fenced;
 }
 
 static bool serves(struct node *n, u64 until)
 {
-	u64 next = sim.now + sim.set.params.raft.election_ns;
+	u64 next = sim.now + ELECTION;
 
 	if (n->up && !n->stopping && !n->opening && !n->opens) {
-		client_open(n);
+		user_open(n);
 		node_run(n);
 	}
 	if (!step_while(n, until, is_opening))
@@ -151,13 +149,13 @@ bool alive_serves(const bool *well, u64 until)
 {
 	struct node *n;
 
-	for_each_node(n)
+	for_each_machine(n)
 		/*
 		 * The node that has the device open may work after all; then nobody
 		 * else gets it.  It may wait for slow disks.
 		 */
 		if (well[n->slot] ? serves(n, until) :
-		    does_io(n, sim.now + sim.set.params.raft.election_ns + 2 * disk_lag()))
+		    does_io(n, sim.now + ELECTION + 2 * disk_lag()))
 			return true;
 	return false;
 }

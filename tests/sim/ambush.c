@@ -7,8 +7,6 @@
 #include "../../kernel/core/replica/internal.h"
 #include "sim.h"
 
-#define ELECTION	(sim.set.params.raft.election_ns)
-
 /* Both are up when the ambush begins.  The writer has the device open, and does not lead. */
 static struct node *writer, *leader;
 static u32 writer_life;
@@ -40,21 +38,16 @@ static void ambush_end(void)
 	then(rnd_range(4 * ELECTION, 8 * ELECTION), ambush_try);
 }
 
-static bool is_at_work(const struct node *n)
-{
-	return n->up && !n->paused && !n->stopping;
-}
-
 static bool writer_goes_on(void)
 {
-	return is_at_work(writer) && writer->life == writer_life && writer->opens &&
+	return node_is_at_work(writer) && writer->life == writer_life && writer->opens &&
 	       !writer->fenced;
 }
 
 static void writes(u32 nr)
 {
 	while (nr--)
-		client_write(writer, RAFTBLK_OP_WRITE, rnd(16) * sim.set.block_sectors,
+		user_write(writer, RAFTBLK_OP_WRITE, rnd(16) * sim.set.block_sectors,
 			     sim.set.block_sectors);
 	node_run(writer);
 }
@@ -110,13 +103,9 @@ static void disk_mended(struct event *ev)
  */
 static void replaced_reader(void)
 {
-	struct node *n;
-
-	for_each_node(n)
-		if (n != writer)
-			cut_both_ways(n, writer);
-	client_favour(leader);
-	client_read(writer, 0, sim.set.max_req_sectors);
+	net_cut_off(writer, ~0U, true);
+	user_favour(leader);
+	user_read(writer, 0, sim.set.max_req_sectors);
 	node_run(writer);
 	then(5 * ELECTION, only_reads_return);
 	sim_post(10 * ELECTION, disk_mended, NULL, NULL);
@@ -132,7 +121,7 @@ static void timed_out(void)
 	if (chance(300)) {
 		net_cut(leader, writer, true);
 		net_cut(writer, leader, true);
-		client_fence(leader, writer->id, 0);
+		ask_change(leader, CHANGE(FENCE, .to = writer->id));
 		node_run(leader);
 	}
 	then(sim.set.params.io_timeout_ns + 4 * ELECTION, ambush_end);
@@ -158,10 +147,10 @@ static void writer_returns(void)
 {
 	struct node *heir = random_node(true);
 
-	if (heir && heir != leader && is_at_work(leader)) {
+	if (heir && heir != leader && node_is_at_work(leader)) {
 		node_pause(heir);
 		sim_post(3 * ELECTION, heir_resumes, NULL, heir);
-		client_transfer(leader, heir->id);
+		ask_transfer(leader, heir->id);
 		node_run(leader);
 	}
 	sim_post(0, boot_again, NULL, writer);
@@ -245,11 +234,11 @@ static const struct ambush *kind(void)
 static void ambush_try(void)
 {
 	leader = the_leader();
-	writer = random_node(true);
+	writer = random_machine();
 	writer_life = writer ? writer->life : 0;
-	if (!leader || !writer || !is_at_work(leader) || !writer_goes_on()) {
+	if (!leader || !writer || !node_is_at_work(leader) || !writer_goes_on()) {
 		then(ELECTION / 10, ambush_try);
-	} else if (kind()->diskless && !writer->rep.fault) {
+	} else if (kind()->diskless && !writer->rep.fault && !writer->is_client) {
 		writers_fail_disk(writer);
 		then(3 * ELECTION, ambush_try);
 	} else if (writer == leader) {

@@ -94,7 +94,7 @@ static bool may_wipe(const struct node *n)
 	u32 i;
 
 	if (!n->exists || n->impostor || raftblk_config_is_joint(c) ||
-	    c->index > check_committed())
+	    c->index > check_committed(0))
 		return false;
 	slot = raftblk_config_find(c, n->id);
 	if (slot < 0 || !raftblk_member_votes(&c->member[slot]))
@@ -144,8 +144,8 @@ static void remove_ghost(void)
 	if (!leader || leader->paused)
 		return;
 	for (g = ghosts; g; g = g->next)
-		if (!check_has_left(g->id) && chance(100)) {
-			client_remove(leader, g->id);
+		if (!check_has_left(0, g->id) && chance(100)) {
+			ask_remove(leader, g->id);
 			node_run(leader);
 			return;
 		}
@@ -159,7 +159,7 @@ static void try(struct event *ev)
 	(void)ev;
 	if (sim.healing)
 		return;
-	sim_post(rnd_range(1, 6 * sim.set.params.raft.election_ns), try, NULL, NULL);
+	sim_post(rnd_range(1, 6 * ELECTION), try, NULL, NULL);
 	blank_end(false);
 	remove_ghost();
 	if (!may_wipe(n) || chance(300))
@@ -174,5 +174,5 @@ static void try(struct event *ev)
 
 void blank_start(void)
 {
-	sim_post(rnd(6 * sim.set.params.raft.election_ns), try, NULL, NULL);
+	sim_post(rnd(6 * ELECTION), try, NULL, NULL);
 }

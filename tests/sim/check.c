@@ -22,7 +22,7 @@ struct reg {
 };
 
 #define REG_HASH	4096
-static struct reg *reg_hash[REG_HASH];
+#define IDS		1024
 
 /* committed[i]: the entry at index i, and the term of the leader that committed it */
 struct committed {
@@ -30,13 +30,24 @@ struct committed {
 	u64 by_term;
 };
 
-static struct committed *committed;
-static u64 nr_committed, committed_room;
-static u64 left_in[1024]; /* by id: 0, or term in which a configuration without it was committed */
-static u64 left_at[1024];	/* how many entries were committed then */
-static u32 replaced[1024];	/* by id: the member that replaces it */
-static u32 *leader_of;		/* by term: slot + 1 */
-static u64 leader_room;
+/**
+ * struct ledger - what is known of one group
+ * @left_in: by id: 0, or the term in which a configuration without it was committed
+ * @left_at: how many entries were committed then
+ * @replaced: by id: the member that replaces it
+ * @leader_of: by term: slot + 1
+ */
+static struct ledger {
+	struct reg *reg_hash[REG_HASH];
+	struct committed *committed;
+	u64 nr, room;
+	u64 left_in[IDS], left_at[IDS];
+	u32 replaced[IDS];
+	u32 *leader_of;
+	u64 leader_room;
+} ledger[SIM_GROUPS];
+
+#define of(n)	(&ledger[(n)->group])
 
 static void *grow(void *p, u64 *room, u64 want, size_t size)
 {
@@ -57,11 +68,11 @@ static u32 reg_slot(u64 index, u64 term)
 	return ((index * 0x9e3779b1) ^ (term * 0x85ebca6b)) % REG_HASH;
 }
 
-static struct reg *reg_find(u64 index, u64 term)
+static struct reg *reg_find(const struct node *n, u64 index, u64 term)
 {
 	struct reg *r;
 
-	for (r = reg_hash[reg_slot(index, term)]; r; r = r->next)
+	for (r = of(n)->reg_hash[reg_slot(index, term)]; r; r = r->next)
 		if (r->index == index && r->e.term == term)
 			return r;
 	return NULL;
@@ -69,68 +80,66 @@ static struct reg *reg_find(u64 index, u64 term)
 
 void check_free(void)
 {
-	u32 i;
+	struct reg **head, *r;
 
-	for (i = 0; i < REG_HASH; i++) {
-		while (reg_hash[i]) {
-			struct reg *r = reg_hash[i];
-
-			reg_hash[i] = r->next;
-			free(r);
-		}
-	}
+	for_each_group(g)
+		raftblk_for_each(head, ledger[g].reg_hash)
+			while ((r = *head)) {
+				*head = r->next;
+				free(r);
+			}
 }
 
 void check_reset(void)
 {
-	check_free();
-	nr_committed = 0;
+	for_each_group(g) {
+		free(ledger[g].committed);
+		free(ledger[g].leader_of);
+		memset(&ledger[g], 0, sizeof(ledger[g]));
+	}
 	writers_reset();
 	grow_reset();
 	upgrade_reset();
-	memset(left_in, 0, sizeof(left_in));
-	memset(replaced, 0, sizeof(replaced));
-	if (leader_of)
-		memset(leader_of, 0, leader_room * sizeof(*leader_of));
+	rights_reset();
 }
 
-bool check_has_left(u32 id)
+bool check_has_left(u32 group, u32 id)
 {
-	return id < ARRAY_SIZE(left_in) && left_in[id];
+	return id < IDS && ledger[group].left_in[id];
 }
 
-bool check_left_before(u32 id, u64 index)
+bool check_left_before(u32 group, u32 id, u64 index)
 {
-	return check_has_left(id) && left_at[id] < index;
+	return check_has_left(group, id) && ledger[group].left_at[id] < index;
 }
 
-u64 check_committed(void)
+u64 check_committed(u32 group)
 {
-	return nr_committed;
+	return ledger[group].nr;
 }
 
-const struct raftblk_entry *check_committed_entry(u64 index)
+const struct raftblk_entry *check_committed_entry(u32 group, u64 index)
 {
-	assert(index && index <= nr_committed);
-	return &committed[index].reg->e;
+	assert(index && index <= ledger[group].nr);
+	return &ledger[group].committed[index].reg->e;
 }
 
 /* Term of the committed entry at @index, 0 if there is none. */
-u64 check_committed_term(u64 index)
+u64 check_committed_term(u32 group, u64 index)
 {
-	return index && index <= nr_committed ? committed[index].reg->e.term : 0;
+	return index && index <= ledger[group].nr ? check_committed_entry(group, index)->term : 0;
 }
 
-/* Is there a committed entry that let @id write under @token? */
-bool check_was_owner(u32 id, u64 token)
+/* Is there a committed entry that let @n write under @token? */
+bool check_was_owner(const struct node *n, u64 token)
 {
 	const struct raftblk_entry *e;
 
-	if (!token || token > nr_committed)
+	if (!token || token > of(n)->nr)
 		return false;
-	e = &committed[token].reg->e;
-	return e->op == RAFTBLK_OP_OWNER ? e->sector == id :
-	       e->op == RAFTBLK_OP_ACCESS && e->sector == ((u64)RAFTBLK_ACCESS_OPEN << 32 | id);
+	e = check_committed_entry(n->group, token);
+	return e->op == RAFTBLK_OP_OWNER ? e->sector == n->id :
+	       e->op == RAFTBLK_OP_ACCESS && e->sector == ((u64)RAFTBLK_ACCESS_OPEN << 32 | n->id);
 }
 
 /* ---- logs ---- */
@@ -148,8 +157,8 @@ static void reg_add(struct node *n, u64 index, const struct raftblk_entry *e, u6
 		memcpy(&r->id, e->payload->data, sizeof(r->id));
 	if (r->id && oracle_proposed(r->id))
 		COUNT(reproposed);
-	r->next = reg_hash[slot];
-	reg_hash[slot] = r;
+	r->next = of(n)->reg_hash[slot];
+	of(n)->reg_hash[slot] = r;
 	if (n->rep.raft.role != RAFT_LEADER || n->rep.raft.term != e->term)
 		LOST("node %u: has entry %llu of term %llu, which no leader made", n->id,
 		     (unsigned long long)index, (unsigned long long)e->term);
@@ -165,7 +174,7 @@ static void check_entry(struct node *n, u64 index)
 {
 	struct raftblk_entry *e = raftblk_log_entry(&n->rep.log, index);
 	u64 prev = raftblk_log_term(&n->rep.log, index - 1);
-	struct reg *r = reg_find(index, e->term);
+	struct reg *r = reg_find(n, index, e->term);
 
 	if (!r) {
 		reg_add(n, index, e, prev);
@@ -262,25 +271,25 @@ static bool durable_at(const struct node *n, u64 index, u64 term)
  * Does the member have this entry?  If it runs on two machines, one of them is enough, because the
  * earlier one counted until the later one came.
  */
-static bool member_has(u32 id, u64 index, u64 term)
+static bool member_has(u32 group, u32 id, u64 index, u64 term)
 {
 	const struct node *n;
 
 	if (blank_is_ghost(id))
 		return blank_had(id, index, term);
-	for_each_node(n)
+	for_each_member(n, group)
 		if (n->id == id && !n->incomplete && durable_at(n, index, term))
 			return true;
 	return false;
 }
 
-static bool durable_on_majority(const struct raftblk_config *c, u64 index, u64 term)
+static bool durable_on_majority(u32 group, const struct raftblk_config *c, u64 index, u64 term)
 {
 	u32 old = 0, new = 0, in_old = 0, in_new = 0;
 	u32 i;
 
 	for (i = 0; i < c->nr; i++) {
-		bool has = member_has(c->member[i].id, index, term);
+		bool has = member_has(group, c->member[i].id, index, term);
 		u8 flags = c->member[i].flags;
 
 		in_old += !!(flags & RAFTBLK_MEMBER_OLD);
@@ -358,19 +367,19 @@ static const struct raftblk_config *config_at(const struct node *n, u64 index)
 }
 
 /* Ids are not reused, so a member that is missing has left for good. */
-static void commit_left(const struct raftblk_config *c, u64 term)
+static void commit_left(const struct node *n, const struct raftblk_config *c)
 {
 	u32 i, id;
 
 	for (i = 0; i < c->nr; i++)
-		if (c->member[i].replaces < ARRAY_SIZE(replaced))
-			replaced[c->member[i].replaces] = c->member[i].id;
-	for (id = 1; id < c->next_id && id < ARRAY_SIZE(left_in); id++) {
-		if (left_in[id] || raftblk_config_find(c, id) >= 0)
+		if (c->member[i].replaces < IDS)
+			of(n)->replaced[c->member[i].replaces] = c->member[i].id;
+	for (id = 1; id < c->next_id && id < IDS; id++) {
+		if (of(n)->left_in[id] || raftblk_config_find(c, id) >= 0)
 			continue;
-		left_in[id] = term;
-		left_at[id] = nr_committed;
-		if (raftblk_config_find(c, replaced[id]) >= 0)
+		of(n)->left_in[id] = n->rep.raft.term;
+		of(n)->left_at[id] = of(n)->nr;
+		if (raftblk_config_find(c, of(n)->replaced[id]) >= 0)
 			COUNT(replacements);
 		trace("node %u has left", id);
 	}
@@ -381,7 +390,7 @@ static void commit_config(struct node *n, u64 index)
 	const struct raftblk_config *c = config_at(n, index);
 
 	if (c)
-		commit_left(c, n->rep.raft.term);
+		commit_left(n, c);
 	if ((n->rep.raft.config.index == index && raftblk_config_is_joint(&n->rep.raft.config)) ||
 	    (n->config.index == index && raftblk_config_is_joint(&n->config)))
 		COUNT(joint_configs);
@@ -389,34 +398,35 @@ static void commit_config(struct node *n, u64 index)
 
 static void commit_first(struct node *n, u64 index)
 {
-	struct reg *r = reg_find(index, n->sh_term[index]);
+	struct reg *r = reg_find(n, index, n->sh_term[index]);
 
 	if (!r)
 		sim_fail("node %u: commits entry %llu, which never was", n->id,
 			 (unsigned long long)index);
-	if (index != nr_committed + 1)
+	if (index != of(n)->nr + 1)
 		LOST("node %u: commits %llu, but nobody has committed what is before it", n->id,
 		     (unsigned long long)index);
-	if (check_has_left(n->id))
+	if (check_has_left(n->group, n->id))
 		LOST("node %u: commits %llu after it has left", n->id, (unsigned long long)index);
 	if (n->rep.raft.role != RAFT_LEADER && n->role != RAFT_LEADER)
 		LOST("node %u: commits %llu before any leader did", n->id,
 		     (unsigned long long)index);
-	if (!durable_on_majority(&n->config, index, r->e.term) &&
-	    !durable_on_majority(&n->rep.raft.config, index, r->e.term))
+	if (!durable_on_majority(n->group, &n->config, index, r->e.term) &&
+	    !durable_on_majority(n->group, &n->rep.raft.config, index, r->e.term))
 		LOST("node %u: commits entry %llu of term %llu, which is not durable on a majority",
 		     n->id, (unsigned long long)index, (unsigned long long)r->e.term);
-	committed = grow(committed, &committed_room, index + 1, sizeof(*committed));
-	committed[index] = (struct committed){ r, n->rep.raft.term };
-	nr_committed = index;
-	writers_commit(index, &r->e);
-	grow_commit(index, &r->e);
-	upgrade_commit(index, &r->e);
+	of(n)->committed = grow(of(n)->committed, &of(n)->room, index + 1, sizeof(struct committed));
+	of(n)->committed[index] = (struct committed){ r, n->rep.raft.term };
+	of(n)->nr = index;
+	writers_commit(n->group, index, &r->e);
+	rights_commit(n->group, index, &r->e);
+	grow_commit(n->group, index, &r->e);
+	upgrade_commit(n->group, index, &r->e);
 	if (r->e.op == RAFTBLK_OP_CONFIG)
 		commit_config(n, index);
 	if (raftblk_entry_is_data(&r->e)) {
-		oracle_commit(&r->e, r->id, index);
-		order_commit(&r->e, r->id, index);
+		oracle_commit(n->group, &r->e, r->id, index);
+		order_commit(n->group, &r->e, r->id, index);
 	}
 }
 
@@ -425,22 +435,23 @@ void check_adopted(const struct raftblk_entry *e, u64 id)
 {
 	struct reg *r = calloc(1, sizeof(*r));
 	u32 slot = reg_slot(1, e->term);
+	const struct node *n = node;
 
 	assert(r);
-	*r = (struct reg){ .index = 1, .id = id, .e = *e, .next = reg_hash[slot] };
-	reg_hash[slot] = r;
-	committed = grow(committed, &committed_room, 2, sizeof(*committed));
-	committed[1] = (struct committed){ r, e->term };
-	nr_committed = 1;
-	writers_commit(1, &(struct raftblk_entry){ .op = RAFTBLK_OP_NOOP, .term = e->term });
-	grow_commit(1, e);
-	upgrade_commit(1, e);
+	*r = (struct reg){ .index = 1, .id = id, .e = *e, .next = of(n)->reg_hash[slot] };
+	of(n)->reg_hash[slot] = r;
+	of(n)->committed = grow(of(n)->committed, &of(n)->room, 2, sizeof(struct committed));
+	of(n)->committed[1] = (struct committed){ r, e->term };
+	of(n)->nr = 1;
+	writers_commit(0, 1, &(struct raftblk_entry){ .op = RAFTBLK_OP_NOOP, .term = e->term });
+	grow_commit(0, 1, e);
+	upgrade_commit(0, 1, e);
 }
 
 static void check_commit(struct node *n)
 {
 	u64 commit = n->rep.raft.commit;
-	bool first = commit > nr_committed;
+	bool first = commit > of(n)->nr;
 	u64 i;
 
 	if (commit == n->commit)
@@ -458,12 +469,12 @@ static void check_commit(struct node *n)
 		     (unsigned long long)commit, (unsigned long long)n->rep.raft.term,
 		     (unsigned long long)n->stable_term);
 	for (i = n->commit + 1; i <= commit; i++) {
-		if (i > nr_committed)
+		if (i > of(n)->nr)
 			commit_first(n, i);
-		else if (i >= n->rep.log.first && committed[i].reg->e.term != n->sh_term[i])
+		else if (i >= n->rep.log.first && of(n)->committed[i].reg->e.term != n->sh_term[i])
 			LOST("State Machine Safety: node %u commits term %llu at %llu, another term %llu",
 			     n->id, (unsigned long long)n->sh_term[i], (unsigned long long)i,
-			     (unsigned long long)committed[i].reg->e.term);
+			     (unsigned long long)of(n)->committed[i].reg->e.term);
 	}
 	if (first && n->rep.raft.role == RAFT_LEADER && n->sh_term[commit] != n->rep.raft.term)
 		LOST("node %u: leader of term %llu commits entry %llu of term %llu by counting",
@@ -479,7 +490,7 @@ static void check_leases(struct node *n)
 {
 	struct node *m;
 
-	for_each_node(m)
+	for_each_member(m, n->group)
 		if (m->up && m->rep.raft.term < n->rep.raft.term &&
 		    raft_lease_valid(&m->rep.raft, node_now(m)))
 			LOST("Lease: node %u leads term %llu while the lease of node %u holds", n->id,
@@ -494,7 +505,7 @@ static void check_replaced(struct node *n)
 {
 	struct node *m;
 
-	for_each_node(m) {
+	for_each_member(m, n->group) {
 		const struct raft *r = &m->rep.raft;
 		u64 lease = r->params.withhold_ns / 100 * r->params.lease_percent;
 
@@ -515,25 +526,26 @@ static void check_leader(struct node *n)
 	sim.count->logs_adopted += !!n->rep.raft.paxos.need.index;
 	if (node_is_witness(n))
 		COUNT(witness_leads);
-	leader_of = grow(leader_of, &leader_room, term + 1, sizeof(*leader_of));
-	if (leader_of[term])
+	of(n)->leader_of = grow(of(n)->leader_of, &of(n)->leader_room, term + 1, sizeof(*of(n)->leader_of));
+	if (of(n)->leader_of[term])
 		LOST("Election Safety: nodes %u and %u both lead term %llu",
-		     node[leader_of[term] - 1].id, n->id, (unsigned long long)term);
-	leader_of[term] = n->slot + 1;
+		     member_at(n->group, of(n)->leader_of[term] - 1)->id, n->id, (unsigned long long)term);
+	of(n)->leader_of[term] = n->slot + 1;
 	/* with votes of a later term; it may have had those of an earlier term before it left */
-	if (check_has_left(n->id) && left_in[n->id] < term)
+	if (check_has_left(n->group, n->id) && of(n)->left_in[n->id] < term)
 		LOST("node %u: leads term %llu after it has left", n->id, (unsigned long long)term);
 	if (n->stable_term < term || n->stable_voted_for != n->id)
 		LOST("node %u: leads term %llu before its own vote is on disk", n->id,
 		     (unsigned long long)term);
 	check_leases(n);
-	check_replaced(n);
-	for (i = max(n->rep.log.first, 1ULL); i <= nr_committed; i++)
-		if (committed[i].by_term < term &&
-		    (i > n->sh_last || n->sh_term[i] != committed[i].reg->e.term))
+	if (!n->group)
+		check_replaced(n);
+	for (i = max(n->rep.log.first, 1ULL); i <= of(n)->nr; i++)
+		if (of(n)->committed[i].by_term < term &&
+		    (i > n->sh_last || n->sh_term[i] != of(n)->committed[i].reg->e.term))
 			LOST("Leader Completeness: node %u leads term %llu without entry %llu of term %llu",
 			     n->id, (unsigned long long)term, (unsigned long long)i,
-			     (unsigned long long)committed[i].reg->e.term);
+			     (unsigned long long)of(n)->committed[i].reg->e.term);
 }
 
 static void check_role(struct node *n)
@@ -555,7 +567,7 @@ static void check_role(struct node *n)
 	if (r->role == RAFT_CANDIDATE && (n->role != RAFT_CANDIDATE || n->term != r->term))
 		COUNT(elections);
 	/* a vote that was granted or requested earlier may arrive late, but not again and again */
-	if (r->role == RAFT_CANDIDATE && check_has_left(n->id) && ++n->stood > 3)
+	if (r->role == RAFT_CANDIDATE && check_has_left(n->group, n->id) && ++n->stood > 3)
 		LOST("node %u: has left and raises the term again and again", n->id);
 	if (r->role == RAFT_LEADER)
 		check_leader(n);
@@ -567,10 +579,11 @@ static void check_writer(struct node *n)
 {
 	const struct raftblk_replica *rep = &n->rep;
 
-	if (rep->owner.token && !check_was_owner(n->id, rep->owner.token))
+	if (rep->owner.token && !check_was_owner(n, rep->owner.token))
 		LOST("node %u: writes under token %llu, which is not its own, or not committed",
 		     n->id, (unsigned long long)rep->owner.token);
-	writers_check(n, &rep->writers, rep->followed);
+	if (!n->is_client)
+		writers_check(n, &rep->writers, rep->followed);
 }
 
 #define PROMOTE_LAG	64
@@ -585,7 +598,7 @@ static void check_promotion(struct node *n)
 	u32 i;
 
 	for (i = 0; i < now->nr; i++) {
-		const struct node *m = node_by_id(now->member[i].id);
+		const struct node *m = node_in(n->group, now->member[i].id);
 		int was = raftblk_config_find(&n->config, now->member[i].id);
 
 		if (!has_made_config(n) || was < 0 ||
@@ -603,6 +616,10 @@ void check_node(struct node *n)
 {
 	struct raftblk_log *log = &n->rep.log;
 
+	if (n->is_client)
+		return check_writer(n);
+	if (!n->group && n->rep.raft.quiet.on)
+		sim_fail("node %u: is a root, and quiet", n->id);
 	if (log->last != n->sh_last || n->sh_term[log->last] != raftblk_log_term(log, log->last))
 		check_log(n, false);
 	check_commit(n);
@@ -675,9 +692,9 @@ void check_boot(struct node *n, const struct raftblk_recovered *found)
 	n->rec_tail = 0;
 	n->flushed = n->rep.applied.index;
 	n->applied_to = n->rep.applied.index;
-	if (n->commit > nr_committed)
+	if (n->commit > of(n)->nr)
 		LOST("node %u: starts with %llu committed, but only %llu are", n->id,
-		     (unsigned long long)n->commit, (unsigned long long)nr_committed);
+		     (unsigned long long)n->commit, (unsigned long long)of(n)->nr);
 	if (!n->incomplete)
 		check_vmap(n, false);
 	memset(n->newest, 0, sim.set.volume_max * sizeof(*n->newest));
@@ -702,8 +719,8 @@ void check_vmap(const struct node *n, bool exact)
 	u64 i, x;
 
 	assert((want && most) || !extents);
-	for (i = 1; extents && i <= n->rep.applied.index && i <= nr_committed; i++) {
-		const struct raftblk_entry *e = &committed[i].reg->e;
+	for (i = 1; extents && i <= n->rep.applied.index && i <= of(n)->nr; i++) {
+		const struct raftblk_entry *e = &of(n)->committed[i].reg->e;
 
 		for (x = e->sector / n->vmap.extent_sectors; raftblk_entry_is_data(e) &&
 		     x <= (e->sector + e->nsect - 1) / n->vmap.extent_sectors; x++) {
@@ -737,8 +754,8 @@ void check_caught_up(const struct node *n)
 		free(want);
 		return;
 	}
-	for (i = 1; i <= nr_committed; i++) {
-		const struct reg *r = committed[i].reg;
+	for (i = 1; i <= of(n)->nr; i++) {
+		const struct reg *r = of(n)->committed[i].reg;
 
 		for (s = r->e.sector; raftblk_entry_is_data(&r->e) &&
 		     s < r->e.sector + r->e.nsect; s++)
@@ -764,11 +781,11 @@ void check_switched(const struct node *n, u64 s)
 	u64 i = n->rep.applied.index;
 	u8 sector[SECTOR] = {};
 
-	while (i && !(raftblk_entry_is_data(&committed[i].reg->e) &&
-		      raftblk_entry_overlaps(&committed[i].reg->e, s, 1)))
+	while (i && !(raftblk_entry_is_data(&of(n)->committed[i].reg->e) &&
+		      raftblk_entry_overlaps(&of(n)->committed[i].reg->e, s, 1)))
 		i--;
-	if (i && committed[i].reg->id)
-		oracle_fill(committed[i].reg->id, s, 1, sector);
+	if (i && of(n)->committed[i].reg->id)
+		oracle_fill(of(n)->committed[i].reg->id, s, 1, sector);
 	if (memcmp(node_data(n, s), sector, SECTOR))
 		LOST("node %u: has switched sector %llu to a slot that lacks entry %llu", n->id,
 		     (unsigned long long)s, (unsigned long long)i);
@@ -779,7 +796,7 @@ void check_everything(void)
 {
 	struct node *n;
 
-	for_each_node(n)
-		if (n->up)
+	for_all_nodes(n)
+		if (n->up && !n->is_client)
 			check_log(n, true);
 }

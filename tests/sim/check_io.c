@@ -49,7 +49,7 @@ static void check_ack(struct node *n, const struct raftblk_msg *m)
 /* An acknowledgement says "equal to your log", so compare with the leader that receives it. */
 static void check_matched(struct node *n, const struct raftblk_msg *m)
 {
-	struct node *to = node_by_id(m->to);
+	struct node *to = node_in(n->group, m->to);
 
 	if (!to || !to->up || to->rep.raft.role != RAFT_LEADER || to->rep.raft.term != m->term ||
 	    m->index < to->rep.log.first || m->index < n->rep.log.first)
@@ -69,7 +69,7 @@ static void check_flood(struct node *n, const struct raftblk_msg *m)
 	struct flood *f = &n->flood[max(slot, 0)];
 	u64 match = slot < 0 ? 0 : n->rep.raft.peer[slot].match;
 
-	if (f->match != match || sim.now > f->since + sim.set.params.raft.election_ns)
+	if (f->match != match || sim.now > f->since + ELECTION)
 		*f = (struct flood){ .match = match, .since = sim.now };
 	if (m->nr && ++f->nr > SENT_IN_VAIN)
 		sim_fail("node %u: sends the same entries behind %llu to node %u over and over",
@@ -212,7 +212,7 @@ void check_apply(struct node *n, u64 index, const struct raftblk_entry *e)
 {
 	u32 i;
 
-	if (index > n->rep.raft.commit || index > check_committed())
+	if (index > n->rep.raft.commit || index > check_committed(n->group))
 		LOST("node %u: applies %llu, which is not committed", n->id,
 		     (unsigned long long)index);
 	if (index > n->sh_last || n->sh_term[index] != e->term || !holds(n, index))
@@ -301,7 +301,7 @@ void check_ckpt_write(struct node *n, const struct raftblk_ckpt *c)
 	raftblk_writers_load(&writers, &c->applied);
 	writers_check(n, &writers, c->applied.index);
 	if (check_ckpt_begins(n, c)) {
-		if (check_committed_term(c->boundary.index) != c->boundary.term)
+		if (check_committed_term(n->group, c->boundary.index) != c->boundary.term)
 			LOST("node %u: begins to catch up behind (%llu, %llu), which is not committed",
 			     n->id, (unsigned long long)c->boundary.index,
 			     (unsigned long long)c->boundary.term);
@@ -368,7 +368,7 @@ void check_done(struct node *n, const struct raftblk_req *req)
 {
 	if (req->op == RAFTBLK_REQ_READ || req->status)
 		return;
-	if (!req->index || req->index > check_committed())
+	if (!req->index || req->index > check_committed(n->group))
 		LOST("node %u: a write is done that is not committed (index %llu)", n->id,
 		     (unsigned long long)req->index);
 }

@@ -225,7 +225,7 @@ static void op_complete(struct event *ev)
 	struct disk *d = &op->node->disk;
 
 	if (d->hangs == DISK_HANGS || (op->hangs && d->hangs == DISK_HANGS_ONCE)) {
-		op->ev = sim_post(sim.set.params.raft.election_ns / 4, op_complete, NULL, op);
+		op->ev = sim_post(ELECTION / 4, op_complete, NULL, op);
 		return;
 	}
 	switch (op->kind) {
@@ -270,8 +270,7 @@ void disk_submit(struct disk_op *op)
 	}
 	if (chance(20))
 		latency *= 8;
-	if (op->kind == DISK_WRITE)
-		latency += d->lag;
+	latency += op->kind == DISK_WRITE ? d->lag : op->kind == DISK_READ ? d->read_lag : 0;
 	op->hangs = d->hangs == DISK_HANGS_ONCE && !d->hung;
 	d->hung = op->hangs || (d->hung && d->hangs == DISK_HANGS_ONCE);
 	list_add_tail(&op->link, &d->inflight);

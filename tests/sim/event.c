@@ -98,6 +98,19 @@ void sim_step(void)
 		check_everything();
 }
 
+static void ring(struct event *ev)
+{
+}
+
+void sim_pass(u64 ns)
+{
+	u64 until = sim.now + ns;
+
+	sim_post(ns, ring, NULL, NULL);
+	while (sim.now < until)
+		sim_step();
+}
+
 void sim_drop_events(void)
 {
 	while (heap_nr)

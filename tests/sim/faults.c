@@ -6,23 +6,36 @@
  */
 #include "sim.h"
 
-struct node *random_node(bool up)
+static struct node *random_among(struct node *first, u32 nr, bool up)
 {
-	struct node *n;
-	u32 tries;
+	for (u32 tries = 0; tries < 20; tries++) {
+		struct node *n = first + rnd(nr);
 
-	for (tries = 0; tries < 20; tries++) {
-		n = &node[rnd(sim.set.nodes)];
 		if (n->exists && n->up == up && !n->stopping)
 			return n;
 	}
 	return NULL;
 }
 
+struct node *random_node(bool up)
+{
+	return random_among(node, sim.set.nodes, up);
+}
+
+struct node *random_machine(void)
+{
+	return random_among(node, sim.set.nodes + sim.set.clients, true);
+}
+
+struct node *random_member(u32 group)
+{
+	return random_among(member_at(group, 0), sim.set.nodes, true);
+}
+
 /* Duration of a fault: usually about an election timeout, sometimes much shorter or longer. */
 static u64 some_while(void)
 {
-	u64 e = sim.set.params.raft.election_ns;
+	u64 e = ELECTION;
 
 	switch (rnd(4)) {
 	case 0:
@@ -37,13 +50,12 @@ static u64 some_while(void)
 /* Duration of a fault that only matters if the others have had time to elect a leader. */
 static u64 long_while(void)
 {
-	u64 e = sim.set.params.raft.election_ns;
+	u64 e = ELECTION;
 
 	return chance(300) ? some_while() : rnd_range(2 * e, 8 * e);
 }
 
 /* ---- ends of faults ---- */
-
 
 void boot_again(struct event *ev)
 {
@@ -67,15 +79,9 @@ static void resume(struct event *ev)
 static void join_links(struct event *ev)
 {
 	struct node *n = ev->arg;
-	struct node *m;
 
 	trace("links of machine %u are whole again", n->slot);
-	for_each_node(m) {
-		if (m == n)
-			continue;
-		net_cut(n, m, false);
-		net_cut(m, n, false);
-	}
+	net_cut_off(n, ~0U, false);
 }
 
 static void heal_all(struct event *ev)
@@ -187,7 +193,7 @@ static void crash(struct node *n, bool with_rot)
 static void trap_springs(struct event *ev)
 {
 	if (!sim.healing)
-		crash(ev->node, false);
+		crash(chance(500) ? root_of(ev->node) : ev->node, false);
 }
 
 /* The machine was to lose its power while it writes a record, and this is one. */
@@ -201,9 +207,9 @@ void faults_record_written(struct node *n)
 
 static void fault_crash(void)
 {
-	struct node *n = random_node(true);
+	struct node *n = random_machine();
 
-	if (n && chance(500))
+	if (n && !n->is_client && chance(500))
 		n->trapped = true;
 	else if (n)
 		crash(n, false);
@@ -217,10 +223,10 @@ static void fault_all_crash(void)
 	if (set_back_spares(NULL))
 		return;
 	COUNT(all_crashes);
-	for_each_node(n) {
+	for_each_machine(n) {
 		if (!n->up)
 			continue;
-		if (raftblk_log_usage(&n->rep.log) >= 90)
+		if (!n->is_client && raftblk_log_usage(&n->rep.log) >= 90)
 			COUNT(logs_full);
 		node_power_cut(n);
 		at += rnd(50 * MSEC);
@@ -230,7 +236,7 @@ static void fault_all_crash(void)
 
 static void fault_clean_restart(void)
 {
-	struct node *n = random_node(true);
+	struct node *n = random_machine();
 
 	if (!n || set_back_spares(n))
 		return;
@@ -240,17 +246,17 @@ static void fault_clean_restart(void)
 
 static void fault_partition(void)
 {
-	u32 side = rnd(1U << sim.set.nodes);
+	u32 side = rnd(1U << (sim.set.nodes + sim.set.clients));
 	struct node *a, *b;
 
 	COUNT(partitions);
 	/* often it is the leader, which matters most */
-	for_each_node(a)
+	for_each_machine(a)
 		if (a->up && a->rep.raft.role == RAFT_LEADER && chance(500))
 			side = 1U << a->slot;
 	trace("partition, sides %x", side);
-	for_each_node(a)
-		for_each_node(b)
+	for_each_machine(a)
+		for_each_machine(b)
 			if (((side >> a->slot) & 1) != ((side >> b->slot) & 1))
 				net_cut(a, b, true);
 	sim_post(long_while(), heal_all, NULL, NULL);
@@ -258,8 +264,8 @@ static void fault_partition(void)
 
 static void fault_oneway(void)
 {
-	struct node *a = random_node(true);
-	struct node *b = random_node(true);
+	struct node *a = random_machine();
+	struct node *b = random_machine();
 	bool all = chance(300);
 	struct node *m;
 
@@ -267,7 +273,7 @@ static void fault_oneway(void)
 		return;
 	COUNT(oneway_cuts);
 	trace("machine %u is not heard by %u%s", a->slot, b->slot, all ? " and others" : "");
-	for_each_node(m)
+	for_each_machine(m)
 		if (m != a && (m == b || all))
 			net_cut(a, m, true);
 	sim_post(long_while(), join_links, NULL, a);
@@ -275,15 +281,15 @@ static void fault_oneway(void)
 
 static void fault_owner(void)
 {
-	struct node *n = random_node(true);
+	struct node *n = random_machine();
 
 	if (n)
-		client_favour(n);
+		user_favour(n);
 }
 
 static void fault_pause(void)
 {
-	struct node *n = random_node(true);
+	struct node *n = random_machine();
 
 	if (!n || n->paused)
 		return;
@@ -298,7 +304,7 @@ static void fault_pause(void)
 
 static void fault_slow_disk(void)
 {
-	struct node *n = random_node(true);
+	struct node *n = random_member(rnd(1 + sim.set.shards));
 
 	if (!n)
 		return;
@@ -309,19 +315,19 @@ static void fault_slow_disk(void)
 
 static void fault_transfer(void)
 {
-	struct node *n = random_node(true);
-	struct node *to = random_node(true);
+	u32 group = rnd(1 + sim.set.shards);
+	struct node *n = random_member(group), *to = random_member(group);
 
 	if (!n || !to || n->paused)
 		return;
-	client_transfer(n, to->id);
+	ask_transfer(n, to->id);
 	node_run(n);
 }
 
 static void fault_drift(void)
 {
 	COUNT(clock_drifts);
-	node_drift(&node[rnd(sim.set.nodes)]);
+	node_drift(&node[rnd(sim.set.nodes + sim.set.clients)]);
 }
 
 static void fault_rot(void)
@@ -334,15 +340,8 @@ static void fault_rot(void)
 
 void faults_alone(struct node *n, u64 gone)
 {
-	struct node *m;
-
 	trace("machine %u is alone for a long time", n->slot);
-	for_each_node(m) {
-		if (m == n)
-			continue;
-		net_cut(n, m, true);
-		net_cut(m, n, true);
-	}
+	net_cut_off(n, ~0U, true);
 	sim_post(gone, join_links, NULL, n);
 }
 
@@ -353,7 +352,7 @@ void faults_alone(struct node *n, u64 gone)
 static void fault_away(void)
 {
 	struct node *n = random_node(true);
-	u64 gone = sim.set.params.raft.election_ns * rnd_range(4, 20);
+	u64 gone = ELECTION * rnd_range(4, 20);
 
 	if (!n || set_back_spares(n))
 		return;
@@ -366,11 +365,11 @@ static void fault_away(void)
 	}
 }
 
-struct node *the_leader(void)
+struct node *leader_of(u32 group)
 {
 	struct node *m;
 
-	for_each_node(m)
+	for_each_member(m, group)
 		if (m->up && m->rep.raft.role == RAFT_LEADER && !m->stopping)
 			return m;
 	return NULL;
@@ -396,7 +395,7 @@ void fault_strike(struct event *ev)
 		fault_transfer();
 		break;
 	case 3:
-		n = the_leader() ? the_leader() : n;
+		n = leader_of(n->group) ?: n;
 		/* fall through */
 	default:
 		crash(n, false);
@@ -432,7 +431,7 @@ static void last_words(struct event *ev)
 	u32 i;
 
 	for (i = 0; i < 3 && n->opens && !n->fenced && !n->stopping && !sim.healing; i++)
-		client_write(n, RAFTBLK_OP_WRITE, i * sim.set.block_sectors,
+		user_write(n, RAFTBLK_OP_WRITE, i * sim.set.block_sectors,
 			     sim.set.block_sectors);
 	node_run(n);
 }
@@ -449,7 +448,7 @@ static void end_now(struct node *n)
 	sim.set.end_early = false;
 	if (!leader)
 		return;
-	sim.set.run_ns = min(sim.set.run_ns, sim.now + sim.set.params.raft.election_ns / 2);
+	sim.set.run_ns = min(sim.set.run_ns, sim.now + ELECTION / 2);
 	for_each_node(m) {
 		if (m == leader || m == n)
 			continue;
@@ -482,7 +481,7 @@ static void relay_change(struct event *ev)
 	boot_again(ev);
 	if (leader && leader != n && !set_back_spares(leader)) {
 		node_power_cut(leader);
-		sim_post(sim.set.params.raft.election_ns * rnd_range(2, 12), boot_again, NULL,
+		sim_post(ELECTION * rnd_range(2, 12), boot_again, NULL,
 			 leader);
 	}
 }
@@ -496,7 +495,7 @@ static void fault_relay(void)
 		return;
 	COUNT(relays);
 	node_power_cut(n);
-	sim_post(sim.set.params.raft.election_ns * rnd_range(1, 12), relay_change, NULL, n);
+	sim_post(ELECTION * rnd_range(1, 12), relay_change, NULL, n);
 }
 
 static void (*const fault_kind[])(void) = {
@@ -521,7 +520,7 @@ static void fault(struct event *ev)
 	if (sim.healing)
 		return;
 	sim_post(rnd(2 * sim.set.fault_every), fault, NULL, NULL);
-	if (twin_settles())
+	if (twin_settles() || sim.now + ELECTION < sim.rest_until)
 		return;
 	if (sim.set.witness && chance(150)) {
 		fault_relay();
@@ -539,24 +538,22 @@ static void fault(struct event *ev)
 
 void faults_start(void)
 {
-	sim_post(rnd(4 * sim.set.params.raft.election_ns), fault, NULL, NULL);
+	sim_post(rnd(4 * ELECTION), fault, NULL, NULL);
 	if (sim.set.twin)
 		twin_start();
 	members_start();
-	if (sim.keys)
-		keys_start();
+	keys_start();
 	media_start();
-	if (sim.set.resizes)
+	if (sim.set.shards)
+		shards_start();
+	else if (sim.set.resizes)
 		grow_start();
 	upgrade_start();
 	writers_start();
-	if (sim.ambush)
+	if (sim.ambush && !sim.set.shards)
 		ambush_start();
 	if (sim.set.locks)
 		lock_start();
-	set_back_reset();
-	twin_reset();
-	blank_reset();
 	if (sim.set.blank)
 		blank_start();
 	if (sim.set.set_back)
@@ -574,19 +571,22 @@ void faults_heal(void)
 
 	trace("end of the faults");
 	sim.healing = true;
+	dial_soon();
 	sim.set.drop = 0;
 	sim.set.duplicate = 0;
 	sim.set.reorder = 0;
 	sim.set.corrupt = 0;
 	net_heal();
 	blank_end(true);
-	for_each_node(n) {
+	for_all_nodes(n) {
+		if (!n->exists)
+			continue;
 		n->disk.slow = 1;
 		n->disk.lag = 0;
 		n->disk.hangs = DISK_ANSWERS;
 		disk_unstick(&n->disk);
 		node_resume(n);
-		if (n->exists && !n->up && !n->left_out)
+		if (!n->up && !n->left_out)
 			sim_post(rnd(100 * MSEC), boot_again, NULL, n);
 	}
 }

@@ -7,8 +7,6 @@
  */
 #include "sim.h"
 
-#define BOUND	(60 * SEC)
-
 static struct node *owner;
 static u64 until;
 
@@ -22,31 +20,40 @@ static bool sim_step_until(bool (*done)(void))
 	return true;
 }
 
-/* Is it part of the volume: it has a disk, has not left, and does not run on another machine too? */
-static bool counts(const struct node *n)
+/* A client that knows none of today's members cannot find them. */
+static bool is_stranded(const struct node *n)
 {
-	return n->exists && !check_has_left(n->id) && !n->rep.raft.recall.superseded;
+	const struct node *m;
+
+	for_each_node(m)
+		if (node_counts(m) && raftblk_config_find(&n->rep.raft.config, m->id) >= 0)
+			return false;
+	return true;
 }
 
-static bool of_one_mind(void)
+bool node_counts(const struct node *n)
 {
-	u64 last = check_committed();
+	if (n->is_client)
+		return n->exists && !machine_of(n)->leaving && !is_stranded(root_of(n));
+	return n->exists && !n->impostor && !check_has_left(n->group, n->id) &&
+	       !n->rep.raft.recall.superseded;
+}
+
+static bool is_idle(const struct node *n)
+{
+	return !n->nr_ops && !n->opens && list_empty(&n->waits);
+}
+
+static bool group_agrees(u32 group)
+{
+	u64 last = check_committed(group);
 	struct node *n;
 	bool led = false;
 
-	for_each_node(n) {
-		/* a program that gets the device later would keep it */
-		if (n->up && n->opening)
-			return false;
-		/* it was told that it was removed, so nothing may wait there forever */
-		if (n->up && n->rep.raft.removed &&
-		    (n->nr_ops || n->opens || !list_empty(&n->waits)))
-			return false;
-		if (!counts(n) || n->left_out)
+	for_each_member(n, group) {
+		if (!node_counts(n) || n->left_out)
 			continue;
-		if (!n->up || n->stopping || n->nr_ops || n->opens || !list_empty(&n->waits))
-			return false;
-		if (n->rep.raft.incomplete)
+		if (!n->up || n->stopping || !is_idle(n) || n->rep.raft.incomplete)
 			return false;
 		if (n->rep.log.last != last || n->rep.raft.commit != last ||
 		    n->rep.applied.index != last || n->rep.apply.nr)
@@ -56,12 +63,32 @@ static bool of_one_mind(void)
 	return led;
 }
 
+static bool of_one_mind(void)
+{
+	struct node *n;
+
+	for_each_group(g)
+		if (!group_agrees(g))
+			return false;
+	for_each_machine(n) {
+		/* a program that gets the device later would keep it */
+		if (n->up && n->opening)
+			return false;
+		/* it was told that it was removed, so nothing may wait there forever */
+		if (n->up && n->rep.raft.removed && !sim.set.shards && !is_idle(n))
+			return false;
+		if (n->is_client && node_counts(n) && (!n->up || n->stopping || !is_idle(n)))
+			return false;
+	}
+	return true;
+}
+
 static bool no_requests(void)
 {
 	struct node *n;
 
-	for_each_node(n)
-		if (counts(n) && n->nr_ops)
+	for_each_machine(n)
+		if (node_counts(n) && n->nr_ops)
 			return false;
 	return true;
 }
@@ -75,7 +102,7 @@ static bool all_down(void)
 {
 	struct node *n;
 
-	for_each_node(n)
+	for_each_machine(n)
 		if (n->up)
 			return false;
 	return true;
@@ -85,13 +112,13 @@ static void state_print(void)
 {
 	struct node *n;
 
-	for_each_node(n) {
+	for_all_nodes(n) {
 		if (!n->exists)
 			continue;
-		fprintf(stderr,
-			"# node %u: %s%s%s%s %s term %llu leader %u log %llu..%llu durable %llu "
+		printf(
+			"# node %u/%u: %s%s%s%s %s term %llu leader %u log %llu..%llu durable %llu "
 			"commit %llu applied %llu ops %u opens %u%s\n",
-			n->id, n->up ? "up" : "down", n->rep.raft.removed ? " out" : "",
+			n->group, n->id, n->up ? "up" : "down", n->rep.raft.removed ? " out" : "",
 			n->rotten ? " rotten" : "",
 			n->rep.raft.incomplete ? " incomplete" : "",
 			raft_role_name(n->rep.raft.role), (unsigned long long)n->rep.raft.term,
@@ -103,12 +130,31 @@ static void state_print(void)
 	}
 }
 
+/* Does a client lack the key of a member that it has heard of? */
+static bool client_lacks_key(void)
+{
+	const struct node *n, *m;
+
+	for_each_machine(n)
+		for_each_node(m)
+			if (n->is_client && node_counts(n) && node_counts(m) && !keys_trust(n, m))
+				return true;
+	return false;
+}
+
 static void must(bool ok, const char *what)
 {
 	if (ok)
 		return;
-	state_print();
-	sim_fail("60 s after the last fault: %s", what);
+	if (sim.tracing)
+		state_print();
+	sim_fail_as(client_lacks_key() ? KNOWN_VIEW : KNOWN_NONE, "60 s after the last fault: %s", what);
+}
+
+void final_converge(const char *what)
+{
+	until = sim.now + BOUND;
+	must(sim_step_until(of_one_mind), what);
 }
 
 static u64 next_try;
@@ -125,11 +171,11 @@ static bool may_try(void)
 static bool open_somewhere(void)
 {
 	do {
-		next_try = sim.now + sim.set.params.raft.election_ns;
+		next_try = sim.now + ELECTION;
 		do {
-			owner = &node[rnd(sim.set.nodes)];
-		} while (!counts(owner) || node_is_witness(owner));
-		client_open(owner);
+			owner = &node[rnd(sim.set.nodes + sim.set.clients)];
+		} while (!node_counts(owner) || node_is_witness(owner));
+		user_open(owner);
 		node_run(owner);
 		if (!sim_step_until(open_ended))
 			return false;
@@ -143,8 +189,10 @@ static void read_all(struct node *n)
 {
 	u64 at;
 
+	if (sim.set.shards)
+		return user_touch_all(n, RAFTBLK_REQ_READ);
 	for (at = 0; at < n->rep.size; at += sim.set.max_req_sectors)
-		client_read(n, at, min_t(u64, sim.set.max_req_sectors, n->rep.size - at));
+		user_read(n, at, min_t(u64, sim.set.max_req_sectors, n->rep.size - at));
 	node_run(n);
 }
 
@@ -177,7 +225,7 @@ static const struct raftblk_verify *verify_whole(u32 rewrite)
 	next_try = sim.now;
 	do {
 		must(tries-- && sim_step_until(may_try), "verify does not get to see all members");
-		next_try = sim.now + sim.set.params.raft.election_ns;
+		next_try = sim.now + ELECTION;
 		/* an election that began earlier may still be running */
 		must(sim_step_until(somebody_leads), "nobody leads");
 		raftblk_replica_verify_stop(&verifier->rep, node_now(verifier));
@@ -206,9 +254,9 @@ static void let_lead(struct node *n)
 	chosen = n;
 	while (!raft_leads(&n->rep.raft)) {
 		must(tries-- && sim_step_until(somebody_leads), "leadership is not handed over");
-		client_transfer(verifier, n->id);
+		ask_transfer(verifier, n->id);
 		node_run(verifier);
-		next_try = sim.now + 8 * sim.set.params.raft.election_ns;
+		next_try = sim.now + 8 * ELECTION;
 		sim_step_until(chosen_leads);
 	}
 }
@@ -239,8 +287,8 @@ static void read_everywhere(void)
 	u32 nr;
 
 	do {
-		for_each_node(n)
-			if (counts(n) && !node_is_witness(n))
+		for_each_machine(n)
+			if (node_counts(n) && !node_is_witness(n))
 				read_all(n);
 		must(sim_step_until(no_requests), "reads do not end");
 		nr = lost_overwrite(owner);
@@ -256,10 +304,10 @@ static void go_on_without_disk(void)
 
 	if (!sim.set.disks_fail)
 		return;
-	client_write(owner, RAFTBLK_OP_WRITE, 0, sim.set.block_sectors);
+	user_write(owner, RAFTBLK_OP_WRITE, 0, sim.set.block_sectors);
 	read_all(owner);
 	writers_fail_disk(owner);
-	client_write(owner, RAFTBLK_OP_WRITE, 0, sim.set.block_sectors);
+	user_write(owner, RAFTBLK_OP_WRITE, 0, sim.set.block_sectors);
 	read_all(owner);
 	/* Over a long link, a thousand reads take more than a minute. */
 	for (open = owner->nr_ops; !sim_step_until(no_requests); open = owner->nr_ops) {
@@ -274,7 +322,7 @@ static bool may_lose_disk(void)
 	const struct raftblk_config *c = &owner->rep.raft.config;
 
 	/* The pause may be longer than a time-out. */
-	return owner->rep.writers.stored && !sim.set.members && !sim.set.roles &&
+	return owner->rep.writers.stored && !owner->is_client && !sim.set.members && !sim.set.roles &&
 	       !sim.set.params.io_timeout_ns &&
 	       raftblk_config_data_voters(c) >= 2 &&
 	       raftblk_config_quorum(c, ~(1U << raftblk_config_find(c, owner->id)));
@@ -282,8 +330,9 @@ static bool may_lose_disk(void)
 
 static void unfence_all(void)
 {
-	while (somebody_leads() && writers_unfence(verifier))
-		must(sim_step_until(of_one_mind) && sim.now < until, "a member stays fenced");
+	for_each_group(g)
+		while (leader_of(sim.set.shards - g) && writers_unfence(leader_of(sim.set.shards - g)))
+			must(sim_step_until(of_one_mind) && sim.now < until, "a member stays fenced");
 }
 
 static void write_and_read(void)
@@ -291,21 +340,21 @@ static void write_and_read(void)
 	sim.final = true;
 	must(open_somewhere(), "nobody can open");
 	read_everywhere();
-	client_write(owner, RAFTBLK_OP_WRITE, 0, sim.set.block_sectors);
+	user_write(owner, RAFTBLK_OP_WRITE, 0, sim.set.block_sectors);
 	node_run(owner);
 	must(sim_step_until(no_requests), "a write does not end");
 	read_all(owner);
 	must(sim_step_until(no_requests), "reads after it do not end");
 	if (may_lose_disk())
 		go_on_without_disk();
-	client_close(owner);
+	user_close(owner);
 	node_run(owner);
 	writers_mend_disks();
 }
 
 static void compare(struct node *n)
 {
-	u64 size = grow_size_at(check_committed());
+	u64 size = grow_size_at(n->group, NEVER);
 	u64 s;
 
 	if (n->rep.size != size || n->rep.applied.volume_sectors != size)
@@ -314,10 +363,10 @@ static void compare(struct node *n)
 	for (s = 0; s < size && !node_is_witness(n); s++) {
 		u64 has, want;
 
-		if (!memcmp(node_data(n, s), oracle_model() + s * SECTOR, SECTOR))
+		if (!memcmp(node_data(n, s), oracle_model(n->group) + s * SECTOR, SECTOR))
 			continue;
 		memcpy(&has, node_data(n, s), 8);
-		memcpy(&want, oracle_model() + s * SECTOR, 8);
+		memcpy(&want, oracle_model(n->group) + s * SECTOR, 8);
 		sim_fail("node %u: data area differs from the committed history at sector %llu: has write %llu, not %llu",
 			 n->id, (unsigned long long)s, (unsigned long long)has,
 			 (unsigned long long)want);
@@ -364,7 +413,7 @@ static bool all_up(void)
 /* What is below the log was committed. */
 static u64 term_at(const struct node *n, u64 index)
 {
-	return index >= n->sh_first ? n->sh_term[index] : check_committed_term(index);
+	return index >= n->sh_first ? n->sh_term[index] : check_committed_term(0, index);
 }
 
 /* Its log has to begin where the two logs differ, or earlier. */
@@ -386,11 +435,11 @@ static bool data_is_there(void)
 	struct node *n, *w = &node[sim.set.nodes - 1];
 
 	for_each_node(n) {
-		u64 last = check_committed();
+		u64 last = check_committed(0);
 
 		if (n->left_out || node_is_witness(n) || n->rep.raft.incomplete)
 			continue;
-		if (n->dur_last >= last && n->dur_term[last] == check_committed_term(last))
+		if (n->dur_last >= last && n->dur_term[last] == check_committed_term(0, last))
 			return true;
 		if (!w->left_out && witness_can_help(w, n)) {
 			COUNT(helped);
@@ -407,16 +456,16 @@ static bool data_is_there(void)
  */
 static void nothing_happens(void)
 {
-	u64 end = sim.now + 20 * sim.set.params.raft.election_ns;
-	u64 committed = check_committed();
+	u64 end = sim.now + 20 * ELECTION;
+	u64 committed = check_committed(0);
 
 	COUNT(stranded);
 	trace("stranded at %llu", (unsigned long long)committed);
 	while (sim.now < end)
 		sim_step();
-	if (check_committed() != committed && !data_is_there())
+	if (check_committed(0) != committed && !data_is_there())
 		sim_fail("%llu were committed, and without who has that %llu",
-			 (unsigned long long)committed, (unsigned long long)check_committed());
+			 (unsigned long long)committed, (unsigned long long)check_committed(0));
 }
 
 /*
@@ -531,7 +580,7 @@ static void majority_alone(void)
 
 	if (sim.set.initial != sim.set.nodes || sim.set.nodes < 3 ||
 	    sim.set.roles || sim.set.members || sim.set.blank || sim.set.lse || sim.set.verify ||
-	    sim.set.set_back || sim.set.twin)
+	    sim.set.set_back || sim.set.twin || sim.set.shards)
 		return;
 	if (!sim.set.witness && chance(500))
 		lose_record();
@@ -570,10 +619,30 @@ static bool nothing_is_lost(void)
 {
 	struct node *n;
 
-	for_each_node(n)
-		if (counts(n) && n->rep.lost.list.nr)
+	for_all_nodes(n)
+		if (!n->is_client && node_counts(n) && n->rep.lost.list.nr)
 			return false;
 	return of_one_mind();
+}
+
+/* Each client can open, write and read, and so can each machine of a volume with shards. */
+static void use_everywhere(void)
+{
+	struct node *n;
+
+	sim.excuse = client_lacks_key() ? KNOWN_VIEW : KNOWN_NONE;
+	for_each_machine(n) {
+		if (!node_counts(n) || !(n->is_client || sim.set.shards))
+			continue;
+		user_insist(n);
+		user_touch_all(n, RAFTBLK_OP_WRITE);
+		user_touch_all(n, RAFTBLK_REQ_READ);
+		user_await(n);
+		user_close(n);
+		node_run(n);
+	}
+	sim.excuse = KNOWN_NONE;
+	final_converge("the members do not converge after all have written");
 }
 
 void final_run(void)
@@ -599,14 +668,18 @@ void final_run(void)
 	write_and_read();
 	must(sim_step_until(of_one_mind), "the members do not converge after the last write");
 	must(sim_step_until(nothing_is_lost), "a block that was written is lost");
+	sim.rest_until = NEVER;
+	use_everywhere();
+	progress_run();
+	until = sim.now + BOUND;
 	check_everything();
 	keys_check_end();
-	for_each_node(n)
-		if (counts(n)) {
+	for_all_nodes(n)
+		if (!n->is_client && node_counts(n)) {
 			compare(n);
 			check_vmap(n, !sim.vague);
 		}
-	for_each_node(n)
+	for_each_machine(n)
 		if (n->up)
 			node_stop(n);
 	must(sim_step_until(all_down), "a member does not stop");

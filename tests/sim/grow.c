@@ -119,13 +119,13 @@ static void resize_try(struct event *ev)
 	(void)ev;
 	if (sim.healing)
 		return;
-	sim_post(rnd_range(1, 6 * sim.set.params.raft.election_ns), resize_try, NULL, NULL);
+	sim_post(rnd_range(1, 6 * ELECTION), resize_try, NULL, NULL);
 	if (!at || !at->up || at->paused || at->stopping)
 		return;
-	client_resize(at, some_size(at));
+	ask_change(at, CHANGE(RESIZE, .size = some_size(at)));
 	/* another request at the same time, or the same one again */
 	if (chance(150))
-		client_resize(at, some_size(at));
+		ask_change(at, CHANGE(RESIZE, .size = some_size(at)));
 	node_run(at);
 	if (chance(200))
 		sim_post(rnd(6 * sim.set.disk_max), fault_strike, NULL, at);
@@ -141,39 +141,39 @@ void grow_step(struct node *n)
 
 void grow_start(void)
 {
-	sim_post(rnd(4 * sim.set.params.raft.election_ns), resize_try, NULL, NULL);
+	sim_post(rnd(4 * ELECTION), resize_try, NULL, NULL);
 }
 
 /* ---- invariants ---- */
 
-/* Sizes of the volume, each valid from an index on. */
-static struct {
-	u64 index;
-	u64 sectors;
-} sizes[256];
-static u32 nr_sizes;
+/* Sizes of a group, each valid from an index on. */
+static struct sizes {
+	u32 nr;
+	u64 index[256];
+	u64 sectors[256];
+} sizes[SIM_GROUPS];
 
 void grow_reset(void)
 {
-	sizes[0].index = 0;
-	sizes[0].sectors = sim.set.volume_sectors;
-	nr_sizes = 1;
+	for_each_group(g)
+		sizes[g] = (struct sizes){ .nr = 1, .sectors = { sim.set.volume_sectors } };
 }
 
-/* Size of the volume according to what is committed up to @index. */
-u64 grow_size_at(u64 index)
+/* Size of the group according to what is committed up to @index. */
+u64 grow_size_at(u32 group, u64 index)
 {
-	u32 i = nr_sizes - 1;
+	u32 i = sizes[group].nr - 1;
 
-	while (sizes[i].index > index)
+	while (sizes[group].index[i] > index)
 		i--;
-	return sizes[i].sectors;
+	return sizes[group].sectors[i];
 }
 
 /* The volume only grows, and nothing is written beyond its end. */
-void grow_commit(u64 index, const struct raftblk_entry *e)
+void grow_commit(u32 group, u64 index, const struct raftblk_entry *e)
 {
-	u64 size = sizes[nr_sizes - 1].sectors;
+	struct sizes *s = &sizes[group];
+	u64 size = s->sectors[s->nr - 1];
 
 	if (raftblk_entry_is_data(e) && e->sector + e->nsect > size)
 		LOST("entry %llu lies behind the end of the volume, which has %llu sectors",
@@ -183,9 +183,9 @@ void grow_commit(u64 index, const struct raftblk_entry *e)
 	if (e->sector <= size)
 		LOST("entry %llu makes %llu sectors of %llu", (unsigned long long)index,
 		     (unsigned long long)e->sector, (unsigned long long)size);
-	assert(nr_sizes < ARRAY_SIZE(sizes));
-	sizes[nr_sizes].index = index;
-	sizes[nr_sizes++].sectors = e->sector;
+	assert(s->nr < ARRAY_SIZE(s->index));
+	s->index[s->nr] = index;
+	s->sectors[s->nr++] = e->sector;
 }
 
 /*
@@ -196,8 +196,8 @@ void grow_commit(u64 index, const struct raftblk_entry *e)
 void grow_check(const struct node *n)
 {
 	const struct raftblk_replica *rep = &n->rep;
-	u64 size = max(n->told_size, grow_size_at(rep->raft.commit));
-	u64 applied = max(n->told_size, grow_size_at(rep->applied.index));
+	u64 size = max(n->told_size, grow_size_at(n->group, rep->raft.commit));
+	u64 applied = max(n->told_size, grow_size_at(n->group, rep->applied.index));
 
 	if (rep->fault)
 		return;

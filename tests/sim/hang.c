@@ -7,7 +7,7 @@
 
 static u64 for_a_while(void)
 {
-	return sim.set.params.raft.election_ns * rnd_range(1, 30);
+	return ELECTION * rnd_range(1, 30);
 }
 
 static void disk_answers(struct event *ev)
@@ -38,22 +38,14 @@ void hang_link(struct node *from, struct node *to)
 
 static void links_join(struct event *ev)
 {
-	struct node *n = ev->arg;
-	struct node *m;
-
-	for_each_node(m) {
-		if (m == n)
-			continue;
-		net_cut(n, m, false);
-		net_cut(m, n, false);
-	}
+	net_cut_off(ev->arg, ~0U, false);
 }
 
 static void some_links(struct node *n)
 {
 	struct node *m;
 
-	for_each_node(m) {
+	for_each_machine(m) {
 		if (m != n && chance(700))
 			hang_link(n, m);
 		if (m != n && chance(200))
@@ -64,16 +56,17 @@ static void some_links(struct node *n)
 
 static void try(struct event *ev)
 {
-	struct node *n = chance(600) ? the_leader() : random_node(true);
+	u32 group = rnd(1 + sim.set.shards);
+	struct node *n = chance(600) ? leader_of(group) : random_member(group);
 
 	(void)ev;
 	if (sim.healing)
 		return;
-	sim_post(rnd_range(1, 20 * sim.set.params.raft.election_ns), try, NULL, NULL);
+	sim_post(rnd_range(1, 20 * ELECTION), try, NULL, NULL);
 	if (!n)
 		return;
 	if (chance(500)) {
-		some_links(n);
+		some_links(root_of(n));
 	} else if (n->disk.hangs == DISK_ANSWERS) {
 		hang_disk(n);
 		sim_post(for_a_while(), disk_answers, NULL, n);
@@ -82,5 +75,5 @@ static void try(struct event *ev)
 
 void hang_start(void)
 {
-	sim_post(rnd_range(1, 10 * sim.set.params.raft.election_ns), try, NULL, NULL);
+	sim_post(rnd_range(1, 10 * ELECTION), try, NULL, NULL);
 }

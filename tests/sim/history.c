@@ -72,7 +72,7 @@ static u64 changed(const struct node *n, u64 chunk, u64 above, u64 upto, bool di
 	const struct raftblk_entry *e;
 
 	for (i = above + 1; i <= upto; i++) {
-		e = check_committed_entry(i);
+		e = check_committed_entry(n->group, i);
 		if (!raftblk_entry_is_data(e) || (e->op == RAFTBLK_OP_DISCARD && !discards))
 			continue;
 		for (at = max(e->sector, start);

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
- * The feature keys, with --keys: members listen only to those whom their keyrings trust, joiners
+ * The feature keys: members listen only to those whom their keyrings trust, joiners
  * need tokens, and nobody who has left learns a later secret.  Nothing is encrypted here.  A
  * machine's public key follows from its disk's incarnation.
  */
@@ -36,7 +36,7 @@ static struct view {
 	u64 config_gen;
 	bool leads;
 	bool refused;
-} view[SIM_NODES];
+} view[SIM_MACHINES];
 
 /* By id: 0, or the configuration with which that member got its first keyring. */
 static u64 joined_at[IDS];
@@ -63,26 +63,39 @@ static void key_of_disk(const u8 *incarnation, u8 *key)
 
 void keys_public(const struct node *n, u8 *key)
 {
-	key_of_disk(n->super.incarnation, key);
+	key_of_disk(root_of(n)->super.incarnation, key);
 }
 
+/* A shard has the keyring of its root. */
 static const struct raftblk_disk_keys *ring_of(const struct node *n)
 {
-	return raftblk_replica_keys(&n->rep);
+	return raftblk_replica_keys(&root_of(n)->rep);
 }
 
 static bool trusts(const struct node *n, const struct node *peer)
 {
-	u32 number = raftblk_keys_common(ring_of(n), raftblk_keys_number(ring_of(peer)));
+	const struct raftblk_disk_keys *ring = ring_of(n);
+	u32 number = raftblk_keys_common(ring, raftblk_keys_number(ring_of(peer)));
+	const struct raftblk_disk_client *client;
 	u8 key[KEY];
 
 	keys_public(peer, key);
+	if (root_of(n)->is_client)
+		return raftblk_keys_owner(ring, key) == root_of(peer)->id;
+	if (root_of(peer)->is_client) {
+		client = raftblk_client_by_id(raftblk_sections_clients(&root_of(n)->rep.applied.sections),
+					      peer->id);
+		return client && raftblk_key_same(client->key, key);
+	}
+	if (n->group)
+		return raftblk_keys_trust(ring, raftblk_keyring_id(true, n->id, node_id_for(peer, n)),
+					  key, number);
 	return raftblk_replica_trusts(&n->rep, peer->id, key, number);
 }
 
 bool keys_trust(const struct node *n, const struct node *peer)
 {
-	if (!sim.keys || !n->up || !peer->up || trusts(n, peer))
+	if (!n->up || !peer->up || trusts(n, peer))
 		return true;
 	COUNT(distrusted);
 	view[n->slot].refused = true;
@@ -96,7 +109,7 @@ static void check_joiner(const struct node *n)
 	const struct node *m;
 
 	for_each_node(m)
-		if (m->up && check_left_before(m->id, joined_at[n->id]) && trusts(n, m))
+		if (m->up && check_left_before(0, m->id, joined_at[n->id]) && trusts(n, m))
 			LOST("node %u: trusts %u, which had left before it joined", n->id, m->id);
 }
 
@@ -109,9 +122,9 @@ void keys_follow(struct node *n)
 		.leads = n->rep.raft.role == RAFT_LEADER,
 	};
 
-	if (!sim.keys)
+	if (n->group || n->is_client)
 		return;
-	if (!n->impostor)
+	if (!n->impostor && joined_at[n->id])
 		check_joiner(n);
 	if (is.version == was.version && is.config_gen == was.config_gen && is.leads == was.leads)
 		return;
@@ -119,8 +132,9 @@ void keys_follow(struct node *n)
 		trace("node %u: has keyring %llu with secret %u", n->id,
 		      (unsigned long long)is.version, raftblk_keys_number(ring_of(n)));
 	view[n->slot] = is;
-	if (was.refused)
-		net_node_up(n);
+	for_each_with(w, n)
+		if (was.refused && w->up)
+			net_node_up(w);
 }
 
 /* ---- who knows which secret ---- */
@@ -141,7 +155,7 @@ static struct secret *secret_at(const struct raftblk_disk_keys *k, u32 place)
 
 static void check_known(const struct secret *s, u32 id)
 {
-	if (s->known[id] && check_left_before(id, s->since))
+	if (s->known[id] && check_left_before(0, id, s->since))
 		LOST("node %u: knows the secret of entry %llu, and had left before", id,
 		     (unsigned long long)s->since);
 }
@@ -178,7 +192,7 @@ static const struct raftblk_disk_keys *ring_in(const u8 *list, u32 bytes)
 
 void keys_in_entry(const struct node *n, const struct raftblk_entry *e)
 {
-	if (sim.keys && e->op == RAFTBLK_OP_SECTIONS && e->payload)
+	if (!n->group && e->op == RAFTBLK_OP_SECTIONS && e->payload)
 		learn(n->id, ring_in(e->payload->data, e->bytes));
 }
 
@@ -186,9 +200,9 @@ void keys_in_message(const struct node *n, const struct raftblk_msg *m)
 {
 	u32 i;
 
-	for (i = 0; sim.keys && m->ent && i < m->nr; i++)
+	for (i = 0; m->ent && i < m->nr; i++)
 		keys_in_entry(n, &m->ent[i]);
-	if (sim.keys && m->type == RAFTBLK_MSG_BOUNDARY && m->payload)
+	if (!n->group && m->type == RAFTBLK_MSG_BOUNDARY && m->payload)
 		learn(n->id, ring_in(m->payload->data, m->bytes));
 }
 
@@ -257,10 +271,10 @@ static bool may_rotate(void)
 {
 	const struct node *n;
 
-	if (sim.set.initial == sim.set.nodes && !sim.set.members && !sim.set.blank)
+	if (sim.set.initial == sim.set.nodes && !sim.set.members && !sim.set.blank && !sim.set.shards)
 		return true;
 	for_each_node(n)
-		if (n->exists && !n->impostor && !check_has_left(n->id) &&
+		if (n->exists && !n->impostor && !check_has_left(0, n->id) &&
 		    raftblk_keys_number(ring_of(n)) + RAFTBLK_SECRETS / 2 <
 		    raftblk_keys_number(&newest))
 			return false;
@@ -285,7 +299,7 @@ static void ask(struct node *at, const struct node *asker)
 		memcpy(c.token, once, KEY);
 		c.seconds = 60;
 	}
-	client_keys(at, &c, check_has_left(asker->id) || asker->impostor);
+	ask_keys(at, &c, check_has_left(0, asker->id) || asker->impostor);
 	node_run(at);
 	if (sim.set.faults && chance(50))
 		sim_post(rnd(4 * sim.set.disk_max), fault_strike, NULL, at);
@@ -294,7 +308,7 @@ static void ask(struct node *at, const struct node *asker)
 /* In some seeds, a member misses more secrets than a keyring holds. */
 static void keys_try(struct event *ev)
 {
-	u64 every = sim.set.params.raft.election_ns * (sim.seed % 5 ? 12 : 1);
+	u64 every = ELECTION * (sim.set.rotates ? 1 : 24);
 	struct node *at = chance(800) ? the_leader() : random_node(true);
 	const struct node *asker = &node[rnd(sim.set.nodes)];
 
@@ -307,7 +321,7 @@ static void keys_try(struct event *ev)
 
 void keys_start(void)
 {
-	sim_post(rnd(4 * sim.set.params.raft.election_ns), keys_try, NULL, NULL);
+	sim_post(rnd(4 * ELECTION), keys_try, NULL, NULL);
 }
 
 /* ---- the end ---- */
@@ -322,13 +336,13 @@ void keys_check_end(void)
 	if (!newest.version)
 		return;
 	raftblk_for_each(row, newest.member)
-		if (check_has_left(le32_to_cpu(row->id)))
+		if (check_has_left(0, le32_to_cpu(row->id)))
 			LOST("node %u: has left, and its key is still there", le32_to_cpu(row->id));
 	for (id = 1; id < IDS; id++)
-		if (check_has_left(id) && newest_secret()->known[id])
+		if (check_has_left(0, id) && newest_secret()->known[id])
 			LOST("node %u: has left, and knows the newest secret", id);
 	for_each_node(n) {
-		if (!n->up || check_has_left(n->id) || n->rep.raft.recall.superseded)
+		if (!n->up || check_has_left(0, n->id) || n->rep.raft.recall.superseded)
 			continue;
 		keys_public(n, key);
 		if (memcmp(ring_of(n), &newest, sizeof(newest)) ||

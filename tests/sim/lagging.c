@@ -66,14 +66,14 @@ bool lagging_print(void)
 	printf("# %-30s %9s %9s %9s %9s\n", "the opener lacks", "nothing", "an entry", "nothing",
 	       "an entry");
 	for (row = 0; row < CASES; row += CASE_WITNESS) {
-		u64 has = takeover_median(row | CASE_PAXOS);
-		u64 lacks = takeover_median(row | CASE_PAXOS | CASE_LAGS);
+		u64 has = takeover_percentile(row | CASE_PAXOS, 50);
+		u64 lacks = takeover_percentile(row | CASE_PAXOS | CASE_LAGS, 50);
 		bool slow = lacks > has + has * SLOWER_PERCENT / 100;
 
 		printf("# round trip %4.1f ms, %-10s", round_trip[row / CASES_PER_TRIP] / 1e6,
 		       row & CASE_WITNESS ? "witness" : "no witness");
 		for (column = 0; column < CASE_WITNESS; column++)
-			printf(" %9.0f", takeover_median(row | column) / 1e6);
+			printf(" %9.0f", takeover_percentile(row | column, 50) / 1e6);
 		printf("%s\n", slow ? "  too slow" : "");
 		ok &= !slow;
 	}

@@ -8,7 +8,6 @@
 
 #define NAMES		2
 #define QUESTIONS	256
-#define ELECTION	(sim.set.params.raft.election_ns)
 
 /**
  * struct process - one run of 'raftblk lock'
@@ -22,7 +21,7 @@ static struct process {
 	enum raftblk_lock_op op;
 	u64 until;
 	u64 ends;
-} process[SIM_NODES];
+} process[SIM_MACHINES];
 
 /**
  * struct question - on its way to @to, waiting there, or on its way back
@@ -71,7 +70,7 @@ static void command_start(struct node *n, u64 token)
 
 	trace("node %u: runs under lock %s, token %llu", n->id, p->lock.name,
 	      (unsigned long long)token);
-	for_each_node(other)
+	for_each_machine(other)
 		if (command_runs(other) && process[other->slot].lock.name[0] == p->lock.name[0])
 			sim_fail("nodes %u and %u run under lock %s at once", other->id, n->id,
 				 p->lock.name);
@@ -120,10 +119,45 @@ static void answer_arrives(struct event *ev)
 	}
 }
 
+/* ---- scripts that take and release locks all the time ---- */
+
+static struct raftblk_change script[4];
+static bool storms;
+
+static void script_asks(struct event *ev)
+{
+	struct raftblk_change *c = ev->arg;
+	struct node *at = the_leader();
+
+	if (!at || (!storms && c->lock_op == RAFTBLK_LOCK_TAKE))
+		return;
+	c->deadline = node_now(at) + 5 * ELECTION;
+	raftblk_replica_change(&at->rep, node_now(at), c);
+	node_run(at);
+}
+
+void lock_storm(bool on)
+{
+	storms = on;
+	for (u32 i = 0; on && i < ARRAY_SIZE(script); i++) {
+		script[i] = CHANGE(LOCK, .lock_op = RAFTBLK_LOCK_TAKE,
+				   .lock = { .name = { 's', 'a' + i }, .node = the_leader()->id,
+					     .nonce = 1 + i });
+		sim_post(0, script_asks, NULL, &script[i]);
+	}
+}
+
+/* ---- asking ---- */
+
 void lock_answered(struct raftblk_change *c)
 {
 	struct question *q = container_of(c, struct question, change);
 
+	if (c->lock.name[0] == 's') {
+		c->lock_op = c->lock_op == RAFTBLK_LOCK_TAKE ? RAFTBLK_LOCK_RELEASE : RAFTBLK_LOCK_TAKE;
+		sim_post(rnd(ELECTION / 30), script_asks, NULL, c);
+		return;
+	}
 	q->life = 0;
 	sim_post(delay(), answer_arrives, q->from, q);
 }
@@ -133,7 +167,7 @@ static void question_arrives(struct event *ev)
 	struct question *q = ev->arg;
 	struct node *at = q->to;
 
-	if (sim.healing || !at->up || at->old || net_is_cut(q->from, at)) {
+	if (sim.healing || !at->up || !node_features(at) || net_is_cut(q->from, at)) {
 		q->used = false;
 		return;
 	}
@@ -146,13 +180,14 @@ static void question_arrives(struct event *ev)
 static void ask(struct node *n)
 {
 	const struct process *p = &process[n->slot];
-	struct node *to = n->rep.raft.leader ? node_reached(n, n->rep.raft.leader) : NULL;
+	u32 leader = n->is_client ? n->rep.outside.leads : n->rep.raft.leader;
+	struct node *to = leader ? node_reached(n, leader) : NULL;
 	struct question *q = question;
 
 	/* A question has died with the machine at which it waited. */
 	while (q < question + QUESTIONS && q->used && (!q->life || q->life == q->to->life))
 		q++;
-	if (q == question + QUESTIONS)
+	if (q == question + QUESTIONS || (!to && n->is_client))
 		return;
 	*q = (struct question){
 		.change = { .kind = RAFTBLK_CHANGE_LOCK, .lock_op = p->op, .lock = p->lock },
@@ -188,6 +223,6 @@ void lock_start(void)
 	memset(question, 0, sizeof(question));
 	memset(newest_token, 0, sizeof(newest_token));
 	state = sim.seed;
-	for_each_node(n)
+	for_each_machine(n)
 		sim_post(own_rnd(ELECTION), process_step, n, NULL);
 }

@@ -26,16 +26,16 @@ static bool has_block(const struct node *n, u64 block)
 }
 
 /* Is there a block in this range that no member has? */
-bool lost_is_any(u64 sector, u32 nsect)
+bool lost_is_any(u32 group, u64 sector, u32 nsect)
 {
 	u64 block = sector / RAFTBLK_BLOCK_SECTORS;
 	const struct node *n;
 
 	for (; block * RAFTBLK_BLOCK_SECTORS < sector + nsect; block++) {
-		for_each_node(n)
+		for_each_member(n, group)
 			if (has_block(n, block))
 				break;
-		if (n == node + sim.set.nodes)
+		if (n == member_at(group, sim.set.nodes))
 			return true;
 	}
 	return false;
@@ -46,23 +46,28 @@ bool lost_here(const struct node *n, u64 sector)
 	return is_listed(n, sector / RAFTBLK_BLOCK_SECTORS);
 }
 
+static bool anybody_lists(u32 group, u64 block)
+{
+	const struct node *n;
+
+	for_each_member(n, group)
+		if (n->up && is_listed(n, block))
+			return true;
+	return false;
+}
+
 /* Write all lost blocks again, as a user with a backup would do.  Returns how many there were. */
 u32 lost_overwrite(struct node *owner)
 {
-	u64 blocks = owner->rep.size / RAFTBLK_BLOCK_SECTORS, block;
-	const struct node *n;
 	u32 nr = 0;
 
-	for (block = 0; block < blocks; block++) {
-		for_each_node(n)
-			if (n->up && is_listed(n, block))
-				break;
-		if (n == node + sim.set.nodes)
-			continue;
-		client_write(owner, RAFTBLK_OP_WRITE, block * RAFTBLK_BLOCK_SECTORS,
-			     RAFTBLK_BLOCK_SECTORS);
-		nr++;
-	}
+	for_each_group(g)
+		for (u64 s = 0; s < grow_size_at(g, NEVER); s += RAFTBLK_BLOCK_SECTORS) {
+			if (!anybody_lists(g, s / RAFTBLK_BLOCK_SECTORS))
+				continue;
+			user_write(owner, RAFTBLK_OP_WRITE, device_sector(g, s), RAFTBLK_BLOCK_SECTORS);
+			nr++;
+		}
 	node_run(owner);
 	return nr;
 }

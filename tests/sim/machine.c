@@ -3,18 +3,25 @@
 #include "../../userspace/port/format_user.h"
 #include "sim.h"
 
-struct node *node_by_id(u32 id)
-{
-	struct node *n;
+struct machine machine[SIM_MACHINES];
 
-	for_each_node(n)
+struct node *node_in(u32 group, u32 id)
+{
+	struct node *first = raftblk_is_client(id) ? initiator_at(group, 0) : member_at(group, 0);
+
+	for (struct node *n = first; n < first + sim.set.nodes + sim.set.clients; n++)
 		if (n->exists && n->id == id && !n->rep.raft.recall.superseded)
 			return n;
 	return NULL;
 }
 
+u32 node_id_for(const struct node *n, const struct node *peer)
+{
+	return peer->is_client && !n->is_client ? root_of(n)->id : n->id;
+}
+
 /* If two machines run as the same member, others reach the one that they accept. */
-struct node *node_reached(const struct node *from, u32 id)
+static struct node *twin_reached(const struct node *from, u32 id)
 {
 	const struct raft *r = &from->rep.raft;
 	int slot = raftblk_config_find(&r->config, id);
@@ -23,11 +30,22 @@ struct node *node_reached(const struct node *from, u32 id)
 	for_each_node(n)
 		if (n->up && n->id == id && slot >= 0 && n->rep.raft.recall.life == r->peer[slot].recall.life)
 			return n;
-
 	for_each_node(n)
 		if (n->up && n->id == id && !net_is_cut(from, n))
 			return n;
 	return node_by_id(id);
+}
+
+struct node *node_reached(const struct node *from, u32 id)
+{
+	struct node *root;
+
+	if (sim.set.twin)
+		return twin_reached(from, id);
+	if (!from->is_client || !from->group)
+		return node_in(from->group, id);
+	root = node_by_id(id);
+	return root ? member_at(from->group, root->slot) : NULL;
 }
 
 /* Identifies the machine. */
@@ -50,26 +68,87 @@ static u64 map_room(const struct node *n)
 	return node_is_witness(n) ? 0 : room[(sim.seed / 5 + n->slot) % ARRAY_SIZE(room)];
 }
 
-void node_make(struct node *n, u32 slot)
+static void node_make(struct node *n, u32 group, u32 slot, bool is_client)
 {
 	struct setup *s = &sim.set;
 
 	memset(n, 0, sizeof(*n));
 	n->slot = slot;
+	n->group = group;
+	n->is_client = is_client;
 	n->life = 1;
-	disk_make(&n->disk, disk_sectors());
 	INIT_LIST_HEAD(&n->payloads);
 	INIT_LIST_HEAD(&n->ops);
 	INIT_LIST_HEAD(&n->waits);
+	INIT_LIST_HEAD(&n->disk.inflight);
+	n->deferred_tail = &n->deferred;
+	if (!group) {
+		n->base_local = rnd(1000 * SEC);
+		n->ppm = 1000000;
+		node_drift(n);
+	}
+	if (is_client)
+		return;
+	disk_make(&n->disk, disk_sectors());
 	n->versions = calloc(SIM_EXTENTS, sizeof(*n->versions));
 	n->vmap_blocks = calloc(SIM_VMAP_BLOCKS, sizeof(*n->vmap_blocks));
 	n->table = calloc(s->max_entries, sizeof(*n->table));
 	n->newest = calloc(s->volume_max, sizeof(*n->newest));
 	assert(n->table && n->newest && n->versions && n->vmap_blocks);
-	n->deferred_tail = &n->deferred;
-	n->base_local = rnd(1000 * SEC);
-	n->ppm = 1000000;
-	node_drift(n);
+}
+
+struct raftblk_member node_describe(const struct node *n, u32 id)
+{
+	struct raftblk_member m = {
+		.id = id,
+		.flags = RAFTBLK_MEMBER_OLD | RAFTBLK_MEMBER_NEW |
+			 (node_is_witness(n) ? RAFTBLK_MEMBER_WITNESS : 0),
+		.addr = { .family = 4, .port = 7789, .ip[3] = n->slot + 1 },
+		.machine = n->group ? root_of(n)->id : 0,
+	};
+
+	node_incarnation(n, m.incarnation);
+	return m;
+}
+
+/* The copies of each shard begin one machine further on. */
+static void group_format(u32 group)
+{
+	u32 nr = group ? sim.set.copies : sim.set.initial;
+	struct raftblk_config c = {
+		.nr = nr,
+		.next_id = nr + 1,
+		.open_sectors = sim.set.ring_sectors / 4,
+	};
+
+	for (u32 i = 0; i < nr; i++)
+		c.member[i] = node_describe(member_at(group, (group + i) % sim.set.initial), i + 1);
+	for (u32 i = 0; i < nr; i++)
+		node_format(member_at(group, (group + i) % sim.set.initial), i + 1, &c,
+			    sim.set.volume_sectors);
+}
+
+void machines_make(void)
+{
+	struct node *n;
+
+	memset(machine, 0, sizeof(machine));
+	for_each_group(g) {
+		memset(sim.uuid[g], sim.seed & 0xff, sizeof(sim.uuid[g]));
+		raftblk_uuid_shard(sim.uuid[g], g);
+		for (u32 slot = 0; slot < sim.set.nodes + sim.set.clients; slot++) {
+			if (slot < sim.set.nodes)
+				node_make(member_at(g, slot), g, slot, false);
+			if (g || slot >= sim.set.nodes)
+				node_make(initiator_at(g, slot), g, slot, true);
+		}
+	}
+	if (sim.set.adopt)
+		adopt_start();
+	for_each_group(g)
+		group_format(g);
+	for_each_node(n)
+		node_boot(n);
 }
 
 static void deferred_drop(struct node *n)
@@ -85,10 +164,11 @@ static void deferred_drop(struct node *n)
 	n->deferred_tail = &n->deferred;
 }
 
-void node_free(struct node *n)
+static void node_free(struct node *n)
 {
 	deferred_drop(n);
-	client_node_down(n);
+	n->stopping = false;
+	user_node_down(n);
 	payloads_gone(&n->payloads);
 	disk_free_all(&n->disk);
 	once_free(n);
@@ -99,12 +179,23 @@ void node_free(struct node *n)
 	free(n->sh_term);
 	free(n->dur_term);
 	free(n->voted);
+	memset(n, 0, offsetof(struct node, rep));
+}
+
+void machines_free(void)
+{
+	struct node *n;
+
+	for_all_nodes(n)
+		if (n->life)
+			node_free(n);
 }
 
 /* Incarnation of the machine's present disk. */
 void node_incarnation(const struct node *n, u8 *to)
 {
 	memset(to, 0xa0 + n->slot, 16);
+	to[14] = n->group;
 	to[15] += n->disks;
 }
 
@@ -113,7 +204,7 @@ static void super_fill(struct node *n, u64 sectors)
 	struct raftblk_super *s = &n->super;
 
 	memset(s, 0, sizeof(*s));
-	memcpy(s->uuid, sim.uuid, 16);
+	memcpy(s->uuid, sim.uuid[n->group], 16);
 	node_incarnation(n, s->incarnation);
 	memset(s->secrets.first, 0x5e, sizeof(s->secrets.first));
 	strcpy(s->name, "sim");
@@ -136,6 +227,13 @@ static void super_fill(struct node *n, u64 sectors)
 	s->listen.port = 7789;
 	s->listen.ip[3] = n->slot + 1;
 	s->home.board = node_machine(n);
+	if (!sim.set.shards)
+		return;
+	s->incompat = RAFTBLK_SHARDED;
+	s->shards = sim.set.shards;
+	s->copies = sim.set.copies;
+	s->shard = n->group;
+	s->shard_sectors = n->group ? 0 : sim.set.volume_sectors;
 }
 
 /* Whatever is behind the data area is not zeros. */
@@ -159,18 +257,18 @@ void node_format(struct node *n, u32 id, const struct raftblk_config *config, u6
 	n->id = id;
 	n->told_size = sectors;
 	super_fill(n, sectors);
-	if (sim.once)
+	if (sim.set.once)
 		once_format(n);
 	raftblk_ckpt_first(&c, &n->super, config);
-	if (sim.adopt)
+	if (sim.set.adopt)
 		adopt_format(n, &c);
 	leave_garbage(n);
-	node_format_features(n, sim.set.upgrades ? 0 : SIM_FEATURES);
+	node_format_features(n, group_features(n->group, sim.set.features));
 	v.term = c.applied.term;
 	for (; v.generation < 2; v.generation++, c.generation++) {
-		raftblk_vote_encode(&v, sim.uuid, buf);
+		raftblk_vote_encode(&v, sim.uuid[n->group], buf);
 		disk_format(&n->disk, RAFTBLK_VOTE_SECTOR(v.generation), buf, RAFTBLK_VOTE_BYTES);
-		raftblk_ckpt_encode(&c, sim.uuid, buf);
+		raftblk_ckpt_encode(&c, sim.uuid[n->group], buf);
 		disk_format(&n->disk, RAFTBLK_CKPT_SECTOR(c.generation), buf, sizeof(buf));
 	}
 	n->exists = true;
@@ -254,7 +352,7 @@ int node_ckpt_read(struct node *n, u32 slot, struct raftblk_ckpt *c)
 	u8 buf[RAFTBLK_META_BYTES];
 	const struct raftblk_meta_reader reader = { block_read, &n->disk, buf };
 
-	return raftblk_ckpt_read(c, sim.uuid, slot, &reader);
+	return raftblk_ckpt_read(c, sim.uuid[n->group], slot, &reader);
 }
 
 /* Read both slots of each kind.  A bad slot is treated as if it had never been written. */
@@ -268,7 +366,7 @@ static void slots_read(struct node *n, bool *have_vote, bool *have_ckpt)
 	*have_ckpt = false;
 	for (i = 0; i < 2; i++) {
 		vote = !disk_read_now(&n->disk, RAFTBLK_VOTE_SECTOR(i), 1, buf) &&
-		       !raftblk_vote_decode(&n->vote_slot[i], sim.uuid, buf);
+		       !raftblk_vote_decode(&n->vote_slot[i], sim.uuid[n->group], buf);
 		ckpt = !node_ckpt_read(n, i, &n->ckpt_slot[i]);
 		if (!vote)
 			memset(&n->vote_slot[i], 0, sizeof(n->vote_slot[i]));
@@ -335,7 +433,6 @@ static void boot_state(struct node *n)
 	n->gate = (struct raftblk_read_gate){};
 	n->direct_busy = 0;
 	n->direct_ended = 0;
-	memset(n->table, 0, sim.set.max_entries * sizeof(*n->table));
 }
 
 /* A machine that was set back while it ran knows nothing of that until its hypervisor tells it. */
@@ -365,7 +462,29 @@ static u64 next_life(const struct node *n)
 	return n->ran - life < 1 << 24 ? raft_life_after(n->ran, life) : life;
 }
 
-void node_boot(struct node *n)
+static void client_boot(struct node *n, const struct raftblk_replica_params *params)
+{
+	const struct raftblk_payload_ops ops = PAYLOAD_OPS(&n->payloads);
+	const struct machine *m = machine_of(n);
+	struct raftblk_config config = m->roster.machines;
+
+	n->super = (struct raftblk_super){
+		.node_id = n->id, .block_size = sim.set.block_sectors * SECTOR,
+		.volume_sectors = le64_to_cpu(m->ticket.sectors),
+		.shards = sim.set.shards, .copies = sim.set.copies, .shard = n->group,
+		.shard_sectors = le64_to_cpu(m->ticket.shard_sectors),
+	};
+	node_incarnation(n, n->super.incarnation);
+	if (!n->group && raftblk_view_decode(&m->ticket, &config))
+		sim_fail("node %u: the view in its ticket is not valid", n->id);
+	if (!n->group)
+		raftblk_view_keys(&m->ticket, &n->super.secrets.keys);
+	raftblk_client_init(&n->rep, &n->super, &config, n->group ? NULL : &m->ticket, params, &ops,
+			    node_now(n), next_life(n));
+	trace("node %u/%u: up, life %u", n->group, n->id, n->life);
+}
+
+static void member_boot(struct node *n, struct raftblk_replica_params params)
 {
 	static u8 buf[64 << 10];
 	const struct raftblk_payload_ops ops = PAYLOAD_OPS(&n->payloads);
@@ -373,24 +492,17 @@ void node_boot(struct node *n)
 	struct raftblk_recovered found = {};
 	struct raftblk_vote vote;
 	struct raftblk_ckpt ckpt;
-	struct raftblk_replica_params params = sim.set.params;
 	int err;
 
-	if (n->up || !n->exists)
-		return;
 	params.slow_zeroes = sim.set.slow_zeroes & (1U << n->slot);
-	/* Until a section says otherwise.  Old modules would not understand a candidate. */
-	params.raft.paxos = !sim.set.upgrades && (sim.set.election == ELECTION_PAXOS ||
-						  (sim.set.election == ELECTION_MIXED && chance(500)));
-	boot_state(n);
-	n->ran = n->rep.raft.recall.life;
+	/* Until a section says otherwise.  The module of 0.1 would not understand a candidate. */
+	params.raft.paxos = sim.set.features && (sim.set.election == ELECTION_PAXOS ||
+						 (sim.set.election == ELECTION_MIXED && chance(500)));
+	memset(n->table, 0, sim.set.max_entries * sizeof(*n->table));
 	/* everything that is read from here on counts as durable */
 	disk_flush_now(&n->disk);
 	faults_boot(n);
 	meta_read(n, &vote, &ckpt);
-	upgrade_boot(n);
-	params.features = node_features(n);
-	params.random = rng_key;
 	keys_public(n, params.public_key);
 	upgrade_check(n, &ckpt.applied);
 	vmap_read(n, ckpt.applied.index);
@@ -405,15 +517,59 @@ void node_boot(struct node *n)
 	once_booted(n);
 	if (n->resumes)
 		node_goes_on(n);
-	trace("node %u: up, life %u, term %llu log %llu..%llu commit %llu%s%s proof %llu", n->id,
-	      n->life, (unsigned long long)n->rep.raft.term,
+	trace("node %u/%u: up, life %u, term %llu log %llu..%llu commit %llu%s%s proof %llu",
+	      n->group, n->id, n->life, (unsigned long long)n->rep.raft.term,
 	      (unsigned long long)n->rep.log.first, (unsigned long long)n->rep.log.last,
 	      (unsigned long long)n->rep.raft.commit, found.torn ? ", torn tail" : "",
 	      found.corrupt_index ? ", corruption" : "", (unsigned long long)found.proof.index);
 	check_boot(n, &found);
-	client_start(n);
+}
+
+static void boot_one(struct node *n)
+{
+	struct raftblk_replica_params params = sim.set.params;
+
+	boot_state(n);
+	n->ran = n->rep.raft.recall.life;
+	params.features = node_features(n);
+	params.random = rng_key;
+	params.reaches = dial_reaches;
+	if (n->is_client)
+		client_boot(n, &params);
+	else
+		member_boot(n, params);
+	if (n->group)
+		raftblk_replica_follow_root(&n->rep, node_now(n), &machine_of(n)->roster);
+	else
+		user_start(n);
 	net_node_up(n);
-	node_run(n);
+	node_run_at(n, node_now(n));
+}
+
+void node_boot(struct node *n)
+{
+	struct machine *m = machine_of(n);
+
+	if (n->up || !n->exists || (n->group && (!root_of(n)->up || root_of(n)->stopping)))
+		return;
+	if (!n->group) {
+		upgrade_boot(n);
+		m->dev = (struct raftblk_device){ .shards = sim.set.shards };
+		m->news = 0;
+		m->roster.version = 0;
+		for_each_shard(g) {
+			initiator_at(g, n->slot)->exists = true;
+			initiator_at(g, n->slot)->id = n->id + (n->is_client ? 0 : RAFTBLK_MACHINE_IDS);
+		}
+	}
+	for_each_with(w, n)
+		if (w->exists)
+			boot_one(w);
+}
+
+static void root_goes_on(struct event *ev)
+{
+	node_run(ev->node);
 }
 
 /*
@@ -422,74 +578,99 @@ void node_boot(struct node *n)
  */
 void node_is_down(struct node *n)
 {
+	user_node_down(n);
+	n->up = false;
+	n->stopping = false;
+	n->life++;
+	net_node_down(n);
+	check_down(n);
 	if (n->rep.raft.recall.superseded)
 		n->exists = false;
+	if (root_of(n)->stopping)
+		sim_post(0, root_goes_on, root_of(n), NULL)->life = root_of(n)->life;
 }
 
-static void node_gone(struct node *n)
+static void power_cut_one(struct node *n, bool only_reset)
 {
-	n->up = false;
+	if (raft_leads(&n->rep.raft) && n->rep.raft.quiet.on)
+		COUNT(quiet_leaders_lost);
+	if (n->is_client)
+		;
+	else if (only_reset)
+		disk_reset(&n->disk);
+	else
+		disk_power_cut(&n->disk);
 	n->stopping = false;
 	n->paused = false;
 	n->pause_in_run = false;
 	n->late_now = 0;
 	n->trapped = false;
-	n->life++;
 	deferred_drop(n);
-	net_node_down(n);
-	client_node_down(n);
-	payloads_gone(&n->payloads);
-	check_down(n);
 	node_is_down(n);
+	payloads_gone(&n->payloads);
 }
 
 void node_power_cut(struct node *n)
 {
+	bool only_reset = n->up && !sim.healing && chance(200);
+
 	if (!n->up)
 		return;
+	trace("node %u/%u: %s", n->group, n->id, only_reset ? "reset" : "power cut");
 	COUNT(crashes);
-	if (!sim.healing && chance(200)) {
-		trace("node %u: reset", n->id);
-		COUNT(resets);
-		disk_reset(&n->disk);
-	} else {
-		trace("node %u: power cut", n->id);
-		disk_power_cut(&n->disk);
-	}
-	node_gone(n);
+	sim.count->resets += only_reset;
+	for_each_with(w, n)
+		if (w->up)
+			power_cut_one(w, only_reset);
 }
 
+/* An open that claims shards holds the device, so nobody can bring it down. */
 void node_stop(struct node *n)
 {
-	if (!n->up || n->stopping || n->paused)
+	for_each_with(w, n)
+		if (w->paused)
+			return;
+	if (!n->up || n->stopping || (sim.set.shards && n->opening))
 		return;
-	trace("node %u: clean stop", n->id);
+	trace("node %u/%u: clean stop", n->group, n->id);
 	COUNT(clean_restarts);
-	raftblk_replica_leave(&n->rep, node_now(n));
-	node_run(n);
-	n->stopping = true;
-	raftblk_replica_stop(&n->rep, node_now(n));
-	node_run(n);
+	for_each_with(w, n) {
+		if (!w->up || w->stopping)
+			continue;
+		raftblk_replica_leave(&w->rep, node_now(w));
+		node_run_at(w, node_now(w));
+		w->stopping = true;
+		w->pause_in_run = false;
+		raftblk_replica_stop(&w->rep, node_now(w));
+		node_run(w);
+	}
 }
 
-void node_pause(struct node *n)
+void node_stall(struct node *n)
 {
-	if (!n->up || n->paused || n->stopping)
+	if (!node_is_at_work(n))
 		return;
-	trace("node %u: paused", n->id);
+	trace("node %u/%u: paused", n->group, n->id);
 	COUNT(pauses);
 	n->paused = true;
 }
 
+void node_pause(struct node *n)
+{
+	for_each_with(w, n)
+		node_stall(w);
+}
+
 /* Everything that waited arrives at once: packets in order, the rest in any order. */
-void node_resume(struct node *n)
+static void resume_one(struct node *n)
 {
 	struct event *ev = n->deferred;
 
 	n->pause_in_run = false;
 	if (!n->paused)
 		return;
-	trace("node %u: resumed", n->id);
+	trace("node %u/%u: resumed", n->group, n->id);
+	dial_soon();
 	n->paused = false;
 	n->resumed_at = sim.now;
 	n->deferred = NULL;
@@ -513,4 +694,10 @@ void node_resume(struct node *n)
 		free(ev);
 		ev = next;
 	}
+}
+
+void node_resume(struct node *n)
+{
+	for_each_with(w, n)
+		resume_one(w);
 }

@@ -45,52 +45,17 @@ void sim_fail(const char *fmt, ...)
 
 /* ---- one run ---- */
 
-static void cluster_make(void)
-{
-	struct raftblk_config c = {
-		.nr = sim.set.initial,
-		.next_id = sim.set.initial + 1,
-		.open_sectors = sim.set.ring_sectors / 4,
-	};
-	u32 i;
-
-	for (i = 0; i < sim.set.nodes; i++)
-		node_make(&node[i], i);
-	for (i = 0; i < sim.set.initial; i++) {
-		struct raftblk_member *m = &c.member[i];
-
-		m->id = i + 1;
-		m->flags = RAFTBLK_MEMBER_OLD | RAFTBLK_MEMBER_NEW;
-		if (node_is_witness(&node[i]))
-			m->flags |= RAFTBLK_MEMBER_WITNESS;
-		memset(m->incarnation, 0xa0 + i, 16);
-		m->addr.family = 4;
-		m->addr.port = 7789;
-		m->addr.ip[3] = i + 1;
-	}
-	if (sim.adopt)
-		adopt_start();
-	for (i = 0; i < sim.set.initial; i++) {
-		node_format(&node[i], i + 1, &c, sim.set.volume_sectors);
-		node_boot(&node[i]);
-	}
-}
-
 static void run_free(void)
 {
-	u32 i;
-
 	sim_drop_events();
 	net_free();
-	for (i = 0; i < sim.set.nodes; i++)
-		if (node[i].disk.data)
-			node_free(&node[i]);
+	machines_free();
 	check_free();
 	oracle_free();
 	order_free();
 }
 
-static bool run(u64 seed)
+static void run_reset(u64 seed)
 {
 	sim.seed = seed;
 	sim.now = 0;
@@ -103,39 +68,52 @@ static bool run(u64 seed)
 	sim.redone = false;
 	sim.forgetful = false;
 	sim.failed = NULL;
-	memset(node, 0, sizeof(node));
+	sim.excuse = KNOWN_NONE;
+	sim.failed_as = KNOWN_NONE;
 	rng_seed(seed);
-	memset(sim.uuid, seed & 0xff, sizeof(sim.uuid));
-	if (sim.lagging)
-		lagging_setup(&sim.set);
-	else if (sim.takeover)
-		takeover_setup(&sim.set);
-	else
-		setup_choose(&sim.set);
+	(sim.measure ? measure_setup : sim.lagging ? lagging_setup :
+	 sim.takeover ? takeover_setup : setup_choose)(&sim.set);
 	setup_print(&sim.set);
 	oracle_reset();
 	order_reset();
 	check_reset();
 	net_reset();
-	client_reset();
+	user_reset();
+	set_back_reset();
+	twin_reset();
+	blank_reset();
+	media_reset();
+}
+
+static void story(void)
+{
+	if (sim.set.ambushed)
+		shards_ambush();
+	sim.rest_until = 0;
+	sim.set.run_ns += sim.now;
+	faults_start();
+	tool_run();
+	final_run();
+}
+
+static bool run(u64 seed)
+{
+	const struct counters before = *sim.count;
+
+	run_reset(seed);
 	if (!setjmp(failed)) {
-		cluster_make();
-		if (sim.lagging) {
-			lagging_run();
-		} else if (sim.takeover) {
-			takeover_run();
-		} else {
-			faults_start();
-			while (sim.now < sim.set.run_ns)
-				sim_step();
-			final_run();
-		}
+		tool_create();
+		(sim.measure ? measure_run : sim.lagging ? lagging_run :
+		 sim.takeover ? takeover_run : story)();
 	}
 	COUNT(seeds);
 	sim.count->steps += sim.steps;
 	sim.count->virtual_seconds += sim.now / SEC;
+	sim.count->known[sim.failed_as]++;
+	if (!sim.failed)
+		pairs_count(&before);
 	run_free();
-	return !sim.failed;
+	return !sim.failed || (sim.failed_as && !sim.strict);
 }
 
 /* ---- many runs ---- */
@@ -158,6 +136,42 @@ static const char *program;
 static const char *trace_dir;
 static u32 seconds_per_seed = 60;
 static u64 dies;		/* 0, or the seed at which a worker crashes */
+static bool expect_bad;
+
+/* The options without an argument.  @narrows: things that do not go with it are never chosen. */
+static const struct flag {
+	const char *name;
+	bool *on;
+	bool narrows;
+	const char *help;
+} flags[] = {
+	{ "shards", &sim.shards, true, "the volume has shards" },
+	{ "clients", &sim.clients, true, "some machines are clients" },
+	{ "witness", &sim.witness, true, "one member is a witness" },
+	{ "shared", &sim.shared, true, "several machines write" },
+	{ "locks", &sim.locks, true, "machines compete for locks" },
+	{ "keys", &sim.keys, true, "the keyring changes often" },
+	{ "once", &sim.once, true, "most members write large payloads once" },
+	{ "adopt", &sim.adopt, true, "disks have data when they become members" },
+	{ "upgrade", &sim.upgrade, true, "the volume is of an older release, and is upgraded" },
+	{ "raft", &sim.raft, true, "elections are those of Raft" },
+	{ "paxos", &sim.paxos, true, "elections are those of Paxos" },
+	{ "catchup", &sim.catchup, true, "logs are small" },
+	{ "resize", &sim.resize, true, "the volume grows" },
+	{ "recall", &sim.recall, true, "members that start ask the others" },
+	{ "lse", &sim.lse, true, "blocks become unreadable" },
+	{ "clone", &sim.clone, true, "a member's machine is cloned" },
+	{ "ambush", &sim.ambush, true, "faults hit a writer in orders that chance hardly ever gives" },
+	{ "verdict", &sim.verdict, true, "members die if the verdict allows it" },
+	{ "progress", &sim.progress, true, "one machine has to get on while faults last" },
+	{ "takeover", &sim.takeover, false, "measure how long the volume is away when its owner dies" },
+	{ "lagging", &sim.lagging, false, "the same for both elections, when the heir lacks an entry" },
+	{ "measure", &sim.measure, false, "measure what shards cost" },
+	{ "strict", &sim.strict, false, "known faults count as failures" },
+	{ "blackbox", &sim.blackbox, false, "only what programs see counts, no look inside" },
+	{ "expect-bad", &expect_bad, false, "succeed if a seed fails" },
+	{ "trace", &sim.tracing, false, "print every step (with --seed)" },
+};
 
 /* Kill a run that loops forever.  This counts CPU time, because the machine may have other work. */
 static void time_limit(u32 seconds)
@@ -197,6 +211,7 @@ static void worker(u32 me, u32 workers, u64 from, u64 to)
 			snprintf(shared->why[me], sizeof(shared->why[me]), "%s", sim.failed);
 			_exit(1);
 		}
+		fflush(stdout);
 		if (shared->died)
 			_exit(0);
 	}
@@ -209,16 +224,11 @@ static const char *const counter_name[] = {
 #undef X
 };
 
-static u64 counter(u32 i, u32 workers)
+static void counters_add(struct counters *sum, const struct counters *more)
 {
-	u64 sum = 0;
-	u32 w;
-
-	for (w = 0; w < workers; w++)
-		sum += ((const u64 *)&shared->count[w])[i];
-	return sum;
+	for (u32 i = 0; i < sizeof(*sum) / sizeof(u64); i++)
+		((u64 *)sum)[i] += ((const u64 *)more)[i];
 }
-#define SUM(name)	counter(offsetof(struct counters, name) / sizeof(u64), workers)
 
 static bool optional(const char *name)
 {
@@ -230,13 +240,14 @@ static bool optional(const char *name)
 }
 
 /* Return the number of counters that are 0, because what never happened was not tested. */
-static u32 counters_print(u32 workers)
+static u32 counters_print(const struct counters *sum)
 {
+	const u64 *value = (const u64 *)sum;
 	u32 zero = 0;
 	u32 i;
 
 	for (i = 0; i < ARRAY_SIZE(counter_name); i++) {
-		u64 v = counter(i, workers);
+		u64 v = value[i];
 
 		printf("%s%s %llu%s", i % 6 ? "  " : "# ", counter_name[i], (unsigned long long)v,
 		       i % 6 == 5 ? "\n" : "");
@@ -244,9 +255,9 @@ static u32 counters_print(u32 workers)
 	}
 	printf("\n");
 	for (i = 0; i < ARRAY_SIZE(counter_name); i++)
-		if (!counter(i, workers) && !optional(counter_name[i]))
+		if (!value[i] && !optional(counter_name[i]))
 			printf("# never happened: %s\n", counter_name[i]);
-	return zero;
+	return zero + pairs_print(sum);
 }
 
 /* Repeat the failed seed with a trace. */
@@ -278,6 +289,7 @@ static void trace_write(u64 seed)
 static void failure_print(u32 me, int status)
 {
 	u64 seed = shared->current[me];
+	const struct flag *f;
 
 	if (shared->bad[me])
 		printf("# seed %llu: %s\n", (unsigned long long)seed, shared->why[me]);
@@ -288,17 +300,11 @@ static void failure_print(u32 me, int status)
 		/* a sanitizer does this after printing the reason */
 		printf("# seed %llu: ended itself with %d\n", (unsigned long long)seed,
 		       WEXITSTATUS(status));
-	printf("# replay: %s%s%s%s%s%s%s%s%s%s%s%s%s%s%s%s%s%s%s --trace --seed %llu\n", program,
-	       sim.keys ? " --keys" : "", sim.once ? " --once" : "", sim.adopt ? " --adopt" : "",
-	       sim.takeover ? " --takeover" : "", sim.lagging ? " --lagging" : "",
-	       sim.election == ELECTION_RAFT ? " --raft" : sim.election ? " --paxos" : "",
-	       sim.blackbox ? " --blackbox" : "", sim.witness ? " --witness" : "",
-	       sim.lse ? " --lse" : "", sim.resize ? " --resize" : "",
-	       sim.recall ? " --recall" : "", sim.clone ? " --clone" : "",
-	       sim.upgrade ? " --upgrade" : "", sim.verdict ? " --verdict" : "",
-	       sim.catchup ? " --catchup" : "", sim.shared ? " --shared" : "",
-	       sim.locks ? " --locks" : "", sim.ambush ? " --ambush" : "",
-	       (unsigned long long)seed);
+	printf("# replay: %s", program);
+	raftblk_for_each(f, flags)
+		if (*f->on && f->on != &sim.tracing)
+			printf(" --%s", f->name);
+	printf(" --trace --seed %llu\n", (unsigned long long)seed);
 	trace_write(seed);
 }
 
@@ -338,38 +344,55 @@ static u32 run_workers(u64 from, u64 to, u32 workers)
 	return bad;
 }
 
-/* If an option applies to every seed, things that do not go with it are never chosen. */
-static bool all_alike(void)
+/* Are there enough seeds of all kinds that everything must have happened? */
+static bool is_broad(u64 seeds)
 {
-	return sim.witness || sim.resize || sim.recall || sim.lse || sim.clone || sim.upgrade ||
-	       sim.catchup || sim.verdict || sim.shared || sim.election || sim.locks ||
-	       sim.ambush || sim.keys || sim.once || sim.adopt;
+	const struct flag *f;
+
+	raftblk_for_each(f, flags)
+		if (*f->on && f->narrows)
+			return false;
+	return seeds >= 2000;
 }
 
-static int run_many(u64 from, u64 to, u32 workers, bool expect_bad)
+/* Return false if the seeds have passed, but their sum does not. */
+static bool sum_print(const struct counters *sum)
 {
+	u32 missing;
+
+	if (sim.measure)
+		return measure_print();
+	if (sim.lagging)
+		return lagging_print();
+	if (sim.takeover) {
+		takeover_print();
+		return true;
+	}
+	missing = counters_print(sum);
+	missing += known_print(sum);
+	return !missing || !is_broad(sum->seeds);
+}
+
+static int run_many(u64 from, u64 to, u32 workers)
+{
+	struct counters sum = {};
 	struct timespec t0, t1;
-	u32 bad, zero = 0;
 	double took;
-	u64 seeds;
+	bool ok;
 
 	clock_gettime(CLOCK_MONOTONIC, &t0);
-	bad = run_workers(from, to, workers);
+	ok = !run_workers(from, to, workers);
 	clock_gettime(CLOCK_MONOTONIC, &t1);
 	took = (t1.tv_sec - t0.tv_sec) + (t1.tv_nsec - t0.tv_nsec) / 1e9;
-	seeds = SUM(seeds);
-	if (sim.lagging)
-		zero += !bad && !lagging_print();
-	else if (sim.takeover)
-		takeover_print();
-	else if (!expect_bad && !bad && counters_print(workers) && seeds >= 1000 && !all_alike())
-		zero++;
+	for (u32 i = 0; i < workers; i++)
+		counters_add(&sum, &shared->count[i]);
+	ok = ok && (expect_bad || sum_print(&sum));
 	printf("# %llu seeds in %.1f s (%.0f per second), %.0f virtual hours, %.1f million steps\n",
-	       (unsigned long long)seeds, took, seeds / took,
-	       SUM(virtual_seconds) / 3600.0, SUM(steps) / 1e6);
-	printf("%sok 1 - simulator, seeds %llu to %llu\n", bad || zero ? "not " : "",
+	       (unsigned long long)sum.seeds, took, sum.seeds / took, sum.virtual_seconds / 3600.0,
+	       sum.steps / 1e6);
+	printf("%sok 1 - simulator, seeds %llu to %llu\n", ok ? "" : "not ",
 	       (unsigned long long)from, (unsigned long long)to);
-	return expect_bad ? !bad : bad || zero;
+	return ok == expect_bad;
 }
 
 static int run_one(u64 seed)
@@ -379,8 +402,9 @@ static int run_one(u64 seed)
 	sim.count = &shared->count[0];
 	time_limit(seconds_per_seed * 10);
 	ok = run(seed);
-	if (!ok)
-		printf("# seed %llu: %s\n", (unsigned long long)seed, sim.failed);
+	if (sim.failed)
+		printf("# %sseed %llu: %s\n", ok ? "known fault in " : "", (unsigned long long)seed,
+		       sim.failed);
 	else if (sim.takeover)
 		takeover_print();
 	printf("%sok 1 - simulator, seed %llu\n", ok ? "" : "not ", (unsigned long long)seed);
@@ -389,63 +413,39 @@ static int run_one(u64 seed)
 
 static int usage(void)
 {
+	const struct flag *f;
+
 	fprintf(stderr,
-		"usage: raftblk-sim [--seed N | --seeds N | --seeds FROM..TO] [-j WORKERS]\n"
-		"                   [--trace] [--trace-dir DIR] [--steps N] [--blackbox] [--expect-bad]\n"
-		"                   [--catchup] [--witness] [--resize] [--recall] [--locks]\n"
-		"                   [--lse] [--clone] [--upgrade] [--verdict] [--shared] [--keys]\n"
-		"                   [--once] [--adopt] [--ambush] [--raft | --paxos]\n"
-		"                   [--takeover | --lagging]\n"
-		"  --catchup     small logs in all seeds, not only in a share of them\n"
-		"  --witness     a witness in all seeds, not only in a share of them\n"
-		"  --resize      the volume grows in all seeds, not only in a share of them\n"
-		"  --upgrade     machines begin with the old module wherever a seed allows it\n"
-		"  --recall      members that start ask the others, in all seeds\n"
-		"  --locks       machines compete for locks in all seeds, not only in a share of them\n"
-		"  --keys        the volume gets the feature keys, which no seed has otherwise\n"
-		"  --once        most members write large payloads once, which none does otherwise\n"
-		"  --adopt       disks have data when they become members, which none has otherwise\n"
-		"  --lse         blocks become unreadable wherever a seed allows it\n"
-		"  --clone       a member's machine is cloned, in all seeds that have a place for it\n"
-		"  --shared      several machines write, wherever a seed allows that\n"
-		"  --ambush      faults hit a writer in orders that chance hardly ever gives\n"
-		"  --verdict     members die if the verdict allows it, wherever a seed allows that\n"
-		"  --takeover    measure how long the volume is away when its owner dies\n"
-		"  --lagging     the same for both elections, when the next owner lacks an entry\n"
-		"  --raft, --paxos   that election in all seeds, not only in a share of them\n"
-		"  --blackbox    only what clients see counts, no look inside\n"
-		"  --expect-bad  succeed if a seed fails\n"
-		"  --dies N      crash at that seed, to see that it is reported\n"
-		"  --trace       print every step (with --seed)\n"
-		"  --trace-dir   where the trace of a failing seed goes\n");
+		"usage: raftblk-sim [--seed N | --seeds N | --seeds FROM..TO] [-j WORKERS] [OPTION...]\n"
+		"Without options, the seed chooses.  These make it so in all seeds that allow it:\n");
+	raftblk_for_each(f, flags)
+		fprintf(stderr, "%s  --%-12s%s\n", f->on == &sim.takeover ? "Other options:\n" : "",
+			f->name, f->help);
+	fprintf(stderr, "  --trace-dir D where the trace of a failing seed goes\n"
+			"  --steps N     stop after so many steps\n"
+			"  --dies N      crash at that seed, to see that it is reported\n");
 	return 2;
 }
 
 int main(int argc, char **argv)
 {
-	static const struct option opts[] = {
-		{ "seed", 1, NULL, 's' }, { "seeds", 1, NULL, 'n' }, { "trace", 0, NULL, 't' },
-		{ "trace-dir", 1, NULL, 'd' }, { "steps", 1, NULL, 'x' },
-		{ "witness", 0, NULL, 'w' }, { "catchup", 0, NULL, 'c' },
-		{ "resize", 0, NULL, 'r' }, { "recall", 0, NULL, 'R' },
-		{ "clone", 0, NULL, 'T' }, { "upgrade", 0, NULL, 'U' },
-		{ "verdict", 0, NULL, 'V' }, { "locks", 0, NULL, 'K' },
-		{ "shared", 0, NULL, 'H' }, { "ambush", 0, NULL, 'A' },
-		{ "lse", 0, NULL, 'L' }, { "takeover", 0, NULL, 'O' },
-		{ "blackbox", 0, NULL, 'b' }, { "expect-bad", 0, NULL, 'e' },
-		{ "raft", 0, NULL, 'F' }, { "paxos", 0, NULL, 'P' }, { "lagging", 0, NULL, 'l' },
-		{ "keys", 0, NULL, 'k' }, { "once", 0, NULL, 'o' }, { "dies", 1, NULL, 'D' },
-		{ "adopt", 0, NULL, 'a' }, {},
+	struct option opts[ARRAY_SIZE(flags) + 6] = {
+		[ARRAY_SIZE(flags)] = { "seed", 1, NULL, 's' }, { "seeds", 1, NULL, 'n' },
+		{ "trace-dir", 1, NULL, 'd' }, { "steps", 1, NULL, 'x' }, { "dies", 1, NULL, 'D' },
 	};
 	u64 from = 1, to = 200;
 	u32 workers = 1;
-	bool expect_bad = false;
+	int c, which;
 	char *end;
-	int c;
 
 	program = argv[0];
-	while ((c = getopt_long(argc, argv, "j:", opts, NULL)) != -1) {
+	for (u32 i = 0; i < ARRAY_SIZE(flags); i++)
+		opts[i] = (struct option){ flags[i].name, 0, NULL, 'f' };
+	while ((c = getopt_long(argc, argv, "j:", opts, &which)) != -1) {
 		switch (c) {
+		case 'f':
+			*flags[which].on = true;
+			break;
 		case 's':
 			from = strtoull(optarg, NULL, 0);
 			to = from;
@@ -457,74 +457,11 @@ int main(int argc, char **argv)
 				to = strtoull(end + 2, NULL, 0);
 			}
 			break;
-		case 't':
-			sim.tracing = true;
-			break;
 		case 'd':
 			trace_dir = optarg;
 			break;
 		case 'x':
 			sim.max_steps = strtoull(optarg, NULL, 0);
-			break;
-		case 'b':
-			sim.blackbox = true;
-			break;
-		case 'c':
-			sim.catchup = true;
-			break;
-		case 'w':
-			sim.witness = true;
-			break;
-		case 'r':
-			sim.resize = true;
-			break;
-		case 'U':
-			sim.upgrade = true;
-			break;
-		case 'R':
-			sim.recall = true;
-			break;
-		case 'T':
-			sim.clone = true;
-			break;
-		case 'V':
-			sim.verdict = true;
-			break;
-		case 'H':
-			sim.shared = true;
-			break;
-		case 'A':
-			sim.ambush = true;
-			break;
-		case 'K':
-			sim.locks = true;
-			break;
-		case 'a':
-			sim.adopt = true;
-			break;
-		case 'k':
-			sim.keys = true;
-			break;
-		case 'o':
-			sim.once = true;
-			break;
-		case 'L':
-			sim.lse = true;
-			break;
-		case 'O':
-			sim.takeover = true;
-			break;
-		case 'l':
-			sim.lagging = true;
-			break;
-		case 'F':
-			sim.election = ELECTION_RAFT;
-			break;
-		case 'P':
-			sim.election = ELECTION_PAXOS;
-			break;
-		case 'e':
-			expect_bad = true;
 			break;
 		case 'D':
 			dies = strtoull(optarg, NULL, 0);
@@ -536,7 +473,7 @@ int main(int argc, char **argv)
 			return usage();
 		}
 	}
-	if (optind < argc || from > to || !workers || workers > 15)
+	if (optind < argc || from > to || (sim.shards && sim.witness) || !workers || workers > 15)
 		return usage();
 	shared = mmap(NULL, sizeof(*shared), PROT_READ | PROT_WRITE, MAP_SHARED | MAP_ANONYMOUS,
 		      -1, 0);
@@ -545,5 +482,5 @@ int main(int argc, char **argv)
 	memory_limit();
 	if (from == to)
 		return run_one(from);
-	return run_many(from, to, workers, expect_bad);
+	return run_many(from, to, workers);
 }

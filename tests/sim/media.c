@@ -53,7 +53,7 @@ static void flip_try(struct event *ev)
 	(void)ev;
 	if (sim.healing)
 		return;
-	sim_post(rnd_range(1, 2 * sim.set.params.raft.election_ns), flip_try, NULL, NULL);
+	sim_post(rnd_range(1, 2 * ELECTION), flip_try, NULL, NULL);
 	if (s / RAFTBLK_BLOCK_SECTORS % sim.set.nodes != n->slot || somebody_catches_up() ||
 	    flips_left() == RAFTBLK_VERIFY_MEND_MAX || !once_may_damage(n, s))
 		return;
@@ -127,7 +127,7 @@ void faults_unflip(void)
 	}
 }
 
-static void flips_forget(void)
+void media_reset(void)
 {
 	wiped = false;
 	while (flips) {
@@ -155,7 +155,7 @@ static void verify_try(struct event *ev)
 	(void)ev;
 	if (sim.healing)
 		return;
-	sim_post(rnd_range(1, 4 * sim.set.params.raft.election_ns), verify_try, NULL, NULL);
+	sim_post(rnd_range(1, 4 * ELECTION), verify_try, NULL, NULL);
 	if (!at || at->paused || at->stopping)
 		return;
 	if (chance(50))
@@ -186,7 +186,7 @@ static bool slot_is_good(const struct node *n, u32 slot, bool vote)
 	if (!vote)
 		return !node_ckpt_read((struct node *)n, slot, &c);
 	return !disk_read_now((struct disk *)&n->disk, RAFTBLK_VOTE_SECTOR(slot), 1, buf) &&
-	       !raftblk_vote_decode(&v, sim.uuid, buf);
+	       !raftblk_vote_decode(&v, sim.uuid[n->group], buf);
 }
 
 /*
@@ -245,14 +245,15 @@ void faults_boot(struct node *n)
  */
 static void old_rot_try(struct event *ev)
 {
-	struct node *n = chance(700) ? the_leader() : random_node(true);
+	u32 group = rnd(1 + sim.set.shards);
+	struct node *n = chance(700) ? leader_of(group) : random_member(group);
 	const struct raftblk_entry *e;
 	u64 last, end;
 
 	(void)ev;
 	if (sim.healing)
 		return;
-	sim_post(rnd_range(1, 3 * sim.set.params.raft.election_ns), old_rot_try, NULL, NULL);
+	sim_post(rnd_range(1, 3 * ELECTION), old_rot_try, NULL, NULL);
 	if (!n)
 		return;
 	last = min(n->ckpt_slot[0].applied.index, n->ckpt_slot[1].applied.index);
@@ -272,11 +273,11 @@ static void old_rot_try(struct event *ev)
 /* ---- blocks that become unreadable ---- */
 
 /* Return the only complete member while others catch up, or NULL. */
-static struct node *last_complete(void)
+static struct node *last_complete(u32 group)
 {
 	struct node *n, *last = NULL;
 
-	for_each_node(n) {
+	for_each_member(n, group) {
 		if (!n->exists || n->incomplete)
 			continue;
 		if (last)
@@ -319,20 +320,21 @@ static void lose_block(struct node *n, u64 block)
  */
 static void lse_try(struct event *ev)
 {
-	struct node *n = &node[rnd(sim.set.nodes)];
+	u32 group = sim.set.shards ? rnd_range(1, sim.set.shards) : 0;
+	struct node *n = member_at(group, rnd(sim.set.nodes));
 	u64 blocks = DIV_ROUND_UP(sim.set.volume_sectors, RAFTBLK_BLOCK_SECTORS);
 	u64 block = rnd(chance(500) ? min(blocks, 3ULL) : blocks);
 
 	(void)ev;
 	if (sim.healing)
 		return;
-	sim_post(rnd_range(1, sim.set.params.raft.election_ns / 2), lse_try, NULL, NULL);
-	if (last_complete()) {
+	sim_post(rnd_range(1, ELECTION / 2), lse_try, NULL, NULL);
+	if (last_complete(n->group)) {
 		COUNT(last_copies_bad);
-		lose_block(last_complete(), block);
+		lose_block(last_complete(n->group), block);
 	}
 	for (; block < blocks; block++) {
-		if (block % sim.set.nodes == n->slot)
+		if (n->exists && block % sim.set.nodes == n->slot)
 			lose_block(n, block);
 		if (chance(700))
 			return;
@@ -343,14 +345,12 @@ static void lse_try(struct event *ev)
 
 void media_start(void)
 {
-	flips_forget();
-	scrub_start();
 	if (sim.set.verify) {
-		sim_post(rnd(sim.set.params.raft.election_ns), flip_try, NULL, NULL);
-		sim_post(rnd(4 * sim.set.params.raft.election_ns), verify_try, NULL, NULL);
+		sim_post(rnd(ELECTION), flip_try, NULL, NULL);
+		sim_post(rnd(4 * ELECTION), verify_try, NULL, NULL);
 	}
 	if (sim.set.lse)
-		sim_post(rnd(sim.set.params.raft.election_ns), lse_try, NULL, NULL);
+		sim_post(rnd(ELECTION), lse_try, NULL, NULL);
 	if (sim.set.old_rot)
-		sim_post(rnd(sim.set.params.raft.election_ns), old_rot_try, NULL, NULL);
+		sim_post(rnd(ELECTION), old_rot_try, NULL, NULL);
 }

@@ -42,7 +42,7 @@ static u32 some_member(void)
 static u32 some_replaced(const struct node *n)
 {
 	if (n->was)
-		return !check_has_left(n->was) && chance(600) ? n->was : 0;
+		return !check_has_left(0, n->was) && chance(600) ? n->was : 0;
 	return sim.set.members && chance(500) ? some_member() : 0;
 }
 
@@ -53,7 +53,7 @@ static void join_try(struct event *ev)
 	(void)ev;
 	if (sim.healing)
 		return;
-	sim_post(rnd_range(1, 2 * sim.set.params.raft.election_ns), join_try, NULL, NULL);
+	sim_post(rnd_range(1, 2 * ELECTION), join_try, NULL, NULL);
 	if (joiner)
 		return;
 	for_each_node(n) {
@@ -70,7 +70,7 @@ static void join_try(struct event *ev)
 		if (!at || at->paused)
 			return;
 		joiner = n;
-		client_join(at, n, some_replaced(n), sim.set.members && chance(200));
+		ask_join(at, n, some_replaced(n), sim.set.members && chance(200));
 		node_run(at);
 		return;
 	}
@@ -89,7 +89,7 @@ void faults_joined(void)
  */
 static void vote_taken(struct event *ev)
 {
-	u64 e = sim.set.params.raft.election_ns;
+	u64 e = ELECTION;
 	struct node *n = ev->arg;
 	struct node *m;
 
@@ -99,7 +99,7 @@ static void vote_taken(struct event *ev)
 		if (m == n || !m->up || m->paused || m->stopping ||
 		    m->rep.raft.role != RAFT_LEADER)
 			continue;
-		client_set(m, n->id, false);
+		ask_set(m, n->id, false);
 		node_run(m);
 		if (chance(500))
 			sim.set.run_ns = min(sim.set.run_ns, sim.now + rnd(2 * e));
@@ -109,7 +109,7 @@ static void vote_taken(struct event *ev)
 /* The node that has the device open for writing is cut off, and loses its vote meanwhile. */
 static void strip_owner(void)
 {
-	u64 e = sim.set.params.raft.election_ns;
+	u64 e = ELECTION;
 	struct node *n;
 
 	for_each_node(n) {
@@ -130,15 +130,15 @@ static void role_try(struct event *ev)
 	(void)ev;
 	if (sim.healing)
 		return;
-	sim_post(rnd_range(1, 3 * sim.set.params.raft.election_ns), role_try, NULL, NULL);
+	sim_post(rnd_range(1, 3 * ELECTION), role_try, NULL, NULL);
 	if (chance(60))
 		strip_owner();
 	if (!at || at->paused || at->stopping)
 		return;
-	client_set(at, n->id, chance(500));
+	ask_set(at, n->id, chance(500));
 	/* another change at the same time, and a member in the middle of one may die of it */
 	if (chance(200))
-		client_set(at, node[rnd(sim.set.nodes)].id, chance(500));
+		ask_set(at, node[rnd(sim.set.nodes)].id, chance(500));
 	node_run(at);
 	if (chance(150))
 		sim_post(rnd(4 * sim.set.disk_max), fault_strike, NULL, chance(500) ? at : n);
@@ -152,7 +152,7 @@ static u32 nr_members(void)
 	u32 nr = 0;
 
 	for_each_node(n)
-		nr += n->exists && !check_has_left(n->id);
+		nr += n->exists && !check_has_left(0, n->id);
 	return nr;
 }
 
@@ -161,7 +161,7 @@ static void wipe_some(void)
 {
 	struct node *n = &node[rnd(sim.set.nodes)];
 
-	if (n->exists && check_has_left(n->id) && !n->stopping && !n->paused && chance(300))
+	if (n->exists && check_has_left(0, n->id) && !n->stopping && !n->paused && chance(300))
 		node_wipe(n);
 }
 
@@ -173,17 +173,17 @@ static void member_try(struct event *ev)
 	(void)ev;
 	if (sim.healing)
 		return;
-	sim_post(rnd_range(1, 4 * sim.set.params.raft.election_ns), member_try, NULL, NULL);
+	sim_post(rnd_range(1, 4 * ELECTION), member_try, NULL, NULL);
 	wipe_some();
 	if (!at || !at->up || at->paused || at->stopping)
 		return;
 	if (chance(350))
-		client_set(at, id, chance(600));
+		ask_set(at, id, chance(600));
 	else if (nr_members() > 2 || chance(200))
-		client_remove(at, id);
+		ask_remove(at, id);
 	/* another change at the same time, and a member in the middle of one may die of it */
 	if (chance(150))
-		client_remove(at, some_member());
+		ask_remove(at, some_member());
 	node_run(at);
 	if (chance(250))
 		sim_post(rnd(4 * sim.set.disk_max), fault_strike, NULL,
@@ -197,12 +197,12 @@ void members_start(void)
 	joiner = NULL;
 	if (!sim.set.twin &&
 	    (sim.set.initial < sim.set.nodes || sim.set.members || sim.set.blank))
-		sim_post(rnd(2 * sim.set.params.raft.election_ns), join_try, NULL, NULL);
+		sim_post(rnd(2 * ELECTION), join_try, NULL, NULL);
 	if (sim.set.members)
-		sim_post(rnd(4 * sim.set.params.raft.election_ns), member_try, NULL, NULL);
+		sim_post(rnd(4 * ELECTION), member_try, NULL, NULL);
 }
 
 void roles_start(void)
 {
-	sim_post(rnd(2 * sim.set.params.raft.election_ns), role_try, NULL, NULL);
+	sim_post(rnd(2 * ELECTION), role_try, NULL, NULL);
 }

@@ -8,8 +8,11 @@
  * dropped, duplicated, late and out of order, even across restarts of either end.  The core
  * must work with both.
  *
+ * The links of clients are always connections, and dial.c makes them.
+ *
  * Every message goes through the wire encoding, byte for byte.
  */
+#include "../../kernel/core/replica/internal.h"
 #include "sim.h"
 
 #define LINK_LIMIT	64		/* packets in flight before a sender has to wait */
@@ -47,13 +50,28 @@ struct link {
 	struct packet *stalled, **stalled_tail;
 };
 
-static struct link links[SIM_NODES][SIM_NODES][2];
+static struct link links[SIM_GROUPS * SIM_PEERS][SIM_PEERS][2];
 static const struct node *sieved;
 static u32 sieved_leader;
 
 static struct link *link_of(const struct node *from, const struct node *to, bool data)
 {
-	return &links[from->slot][to->slot][data];
+	return &links[from - node][(to - node) % SIM_PEERS][data];
+}
+
+#define for_each_link(l) \
+	for (struct link *l = links[0][0]; l < links[(sim.set.shards + 1) * SIM_PEERS][0]; l++)
+#define for_each_peer(m, n) \
+	for (struct node *m = member_at((n)->group, 0); m < member_at((n)->group + 1, 0); m++)
+
+static bool is_dialled(const struct link *l)
+{
+	return l->from->is_client || l->to->is_client;
+}
+
+static bool is_tcp(const struct link *l)
+{
+	return sim.set.tcp || is_dialled(l);
 }
 
 static void packet_free(struct packet *p)
@@ -75,27 +93,23 @@ static void stalled_free(struct link *l)
 
 void net_reset(void)
 {
-	u32 i, j, k;
+	struct node *n;
 
-	memset(links, 0, sizeof(links));
 	sieved = NULL;
-	for (i = 0; i < SIM_NODES; i++)
-		for (j = 0; j < SIM_NODES; j++)
-			for (k = 0; k < 2; k++) {
-				struct link *l = &links[i][j][k];
+	for_all_nodes(n)
+		for (u32 i = 0; i < 2 * SIM_PEERS; i++) {
+			struct link *l = &links[n - node][i / 2][i % 2];
 
-				l->from = &node[i];
-				l->to = &node[j];
-				l->stalled_tail = &l->stalled;
-			}
+			*l = (struct link){ .from = n, .to = member_at((n - node) / SIM_PEERS, i / 2) };
+			l->stalled_tail = &l->stalled;
+		}
+	dial_reset();
 }
 
 void net_free(void)
 {
-	u32 i;
-
-	for (i = 0; i < SIM_NODES * SIM_NODES * 2; i++)
-		stalled_free(&links[0][0][0] + i);
+	for_each_link(l)
+		stalled_free(l);
 }
 
 /* As raftblk_net_admit() does: the id is the same, but the disk is another one. */
@@ -118,6 +132,8 @@ bool net_ready(const struct node *from, const struct node *to, bool data)
 {
 	const struct link *l = link_of(from, to, data);
 
+	if (is_dialled(l))
+		return dial_is_open(from, to) && l->queued < LINK_LIMIT;
 	return to->exists && !l->refused && l->queued < LINK_LIMIT && admitted(from, to) &&
 	       upgrade_admits(from, to);
 }
@@ -130,8 +146,9 @@ void net_packet_drop(struct event *ev)
 /* The sender may have waited for room. */
 static void wake_sender(struct event *ev)
 {
-	if (ev->node->up)
-		node_run(ev->node);
+	if (sim.set.clients || sim.set.shards)
+		raftblk_replica_wake(&ev->node->rep, node_now(ev->node));
+	node_run(ev->node);
 }
 
 static void link_has_room(struct link *l)
@@ -192,12 +209,12 @@ static void packet_arrive(struct event *ev)
 	struct packet *p = ev->arg;
 	struct link *l = p->link;
 
-	if (sim.set.tcp && p->epoch != l->epoch) {
+	if (is_tcp(l) && p->epoch != l->epoch) {
 		packet_free(p);
 		return;
 	}
 	if (l->cut || l->stalled) {
-		if (sim.set.tcp && p->epoch == l->epoch) {
+		if (is_tcp(l) && p->epoch == l->epoch) {
 			COUNT(msg_stalled);
 			p->next = NULL;
 			*l->stalled_tail = p;
@@ -208,10 +225,14 @@ static void packet_arrive(struct event *ev)
 		packet_free(p);
 		return;
 	}
+	if (is_dialled(l)) {
+		if (l->to->up && dial_is_open(l->to, l->from))
+			node_receive(l->to, p->from_id, p->bytes, p->len);
 	/* a handshake would have shown that it is another member now */
-	if (l->to->up && l->to->id == p->to_id && (!sim.set.tcp || p->to_life == l->to->life) &&
-	    packet_is_for(p, l->to) && upgrade_admits(l->from, l->to))
+	} else if (l->to->up && l->to->id == p->to_id && (!sim.set.tcp || p->to_life == l->to->life) &&
+		   packet_is_for(p, l->to) && upgrade_admits(l->from, l->to)) {
 		packet_deliver(p);
+	}
 	packet_free(p);
 	link_has_room(l);
 }
@@ -222,7 +243,7 @@ static void packet_post(struct packet *p)
 	u64 at = sim.now + rnd_range(sim.set.net_min, sim.set.net_max);
 	struct event *ev;
 
-	if (sim.set.tcp) {
+	if (is_tcp(l)) {
 		at = max(at, l->last_at);
 		l->last_at = at;
 	} else if (chance(sim.set.reorder)) {
@@ -239,7 +260,7 @@ static struct packet *packet_new(struct link *l, const u8 *bytes, u32 len)
 
 	assert(p);
 	p->link = l;
-	p->from_id = l->from->id;
+	p->from_id = node_id_for(l->from, l->to);
 	p->to_id = l->to->id;
 	memcpy(p->from_disk, l->from->super.incarnation, 16);
 	memcpy(p->to_disk, l->to->super.incarnation, 16);
@@ -321,18 +342,19 @@ void net_send(struct node *from, struct node *to, const struct raftblk_msg *m)
 	u32 len = encode(from, m);
 
 	COUNT(msg_sent);
-	lie_maybe(out);
-	if (!sim.set.tcp && (l->cut || sieve_holds(l, m) || chance(sim.set.drop))) {
+	if (!is_dialled(l))
+		lie_maybe(out);
+	if (!is_tcp(l) && (l->cut || sieve_holds(l, m) || chance(sim.set.drop))) {
 		COUNT(msg_dropped);
 		return;
 	}
-	if (chance(sim.set.corrupt)) {
+	if (!is_dialled(l) && chance(sim.set.corrupt)) {
 		/* an error that TCP's checksum did not detect; the receiver must refuse it */
 		out[rnd(len)] ^= 1U << rnd(8);
 		COUNT(msg_corrupted);
 	}
 	packet_post(packet_new(l, out, len));
-	if (!sim.set.tcp && chance(sim.set.duplicate)) {
+	if (!is_tcp(l) && chance(sim.set.duplicate)) {
 		COUNT(msg_duplicated);
 		packet_post(packet_new(l, out, len));
 	}
@@ -369,20 +391,31 @@ static void connected(struct event *ev)
 /* There is a new connection, and the sending side learns of it. */
 static void link_connected(struct link *l)
 {
-	if (l->from->up && l->to->up)
+	if (l->from->up && l->to->up && !is_dialled(l))
 		sim_post(rnd(5 * sim.set.net_max), connected, l->from, l->to)->life = l->from->life;
 }
 
 void net_node_up(struct node *n)
 {
-	u32 i;
-
-	for (i = 0; i < SIM_NODES; i++) {
-		if (i == n->slot)
+	for_each_peer(m, n) {
+		if (m == n)
 			continue;
-		link_connected(&links[i][n->slot][1]);
-		link_connected(&links[n->slot][i][1]);
+		link_connected(link_of(m, n, true));
+		link_connected(link_of(n, m, true));
 	}
+	dial_soon();
+}
+
+void net_break(struct node *a, struct node *b)
+{
+	for (u32 data = 0; data < 2; data++) {
+		link_reset(link_of(a, b, data));
+		link_reset(link_of(b, a, data));
+	}
+	dial_closed(a, b);
+	dial_closed(b, a);
+	link_connected(link_of(a, b, true));
+	link_connected(link_of(b, a, true));
 }
 
 static void link_join(struct link *l)
@@ -391,7 +424,13 @@ static void link_join(struct link *l)
 
 	l->cut = false;
 	l->refused = false;
-	if (chance(500)) {
+	dial_soon();
+	if (!l->from->exists || !l->to->exists) {
+		link_reset(l);
+	} else if (is_dialled(l)) {
+		if (chance(200))
+			net_break(l->from, l->to);
+	} else if (chance(500)) {
 		link_reset(l);
 		if (l == link_of(l->from, l->to, true))
 			link_connected(l);
@@ -413,35 +452,65 @@ static void reset_seen(struct event *ev)
 		return;
 	trace("node %u: its connection to node %u was reset", n->id, to->id);
 	COUNT(resets_seen);
-	raft_peer_reset(&n->rep.raft, to->id);
+	dial_closed(n, to);
+	if (!to->is_client)
+		raftblk_replica_reset(&n->rep, node_now(n), to->id);
 	node_run(n);
 }
 
 /* @to has died and its machine answers, or a firewall does. */
 static void tell_reset(struct node *n, struct node *to)
 {
-	if (n->up)
+	if (n->up && to->exists && n != to && !(n->is_client && to->is_client))
 		sim_post(rnd(2 * sim.set.net_max), reset_seen, n, to)->life = n->life;
 }
 
-void net_cut_link(struct node *from, struct node *to, bool data, bool cut)
+static void link_cut(struct link *l, bool cut)
 {
-	struct link *l = link_of(from, to, data);
-
 	if (cut && !l->cut) {
 		l->cut = true;
 		l->refused = chance(300);
 		if (l->refused)
-			tell_reset(from, to);
+			tell_reset(l->from, l->to);
 	} else if (!cut && l->cut) {
 		link_join(l);
 	}
 }
 
+/* Nothing comes between the nodes of one machine. */
+static void links_cut(struct node *from, struct node *to, u32 groups, bool data, bool cut)
+{
+	for_each_group(g)
+		for (u32 i = 0; from != to && groups & 1U << g && i < (g ? 3 : 1); i++)
+			link_cut(link_of(i & 1 ? initiator_at(g, from->slot) : member_at(g, from->slot),
+					 i & 2 ? initiator_at(g, to->slot) : member_at(g, to->slot),
+					 data), cut);
+}
+
+void net_cut_link(struct node *from, struct node *to, bool data, bool cut)
+{
+	links_cut(from, to, ~0U, data, cut);
+}
+
+void net_cut_groups(struct node *from, struct node *to, u32 groups, bool cut)
+{
+	links_cut(from, to, groups, false, cut);
+	links_cut(from, to, groups, true, cut);
+}
+
 void net_cut(struct node *from, struct node *to, bool cut)
 {
-	net_cut_link(from, to, false, cut);
-	net_cut_link(from, to, true, cut);
+	net_cut_groups(from, to, ~0U, cut);
+}
+
+void net_cut_off(struct node *n, u32 groups, bool cut)
+{
+	struct node *m;
+
+	for_each_machine(m) {
+		net_cut_groups(root_of(n), m, groups, cut);
+		net_cut_groups(m, root_of(n), groups, cut);
+	}
 }
 
 bool net_is_cut(const struct node *from, const struct node *to)
@@ -451,23 +520,20 @@ bool net_is_cut(const struct node *from, const struct node *to)
 
 void net_heal(void)
 {
-	u32 i, j;
-
-	for (i = 0; i < SIM_NODES; i++)
-		for (j = 0; j < SIM_NODES; j++)
-			if (i != j)
-				net_cut(&node[i], &node[j], false);
+	for_each_link(l)
+		link_cut(l, false);
 }
 
-/* The machine lost its power, so its connections and everything it had not received are gone. */
+/* The node is gone, and so are its connections and everything it had not received. */
 void net_node_down(struct node *n)
 {
-	u32 i, k;
-
-	for (i = 0; i < SIM_NODES; i++) {
-		for (k = 0; k < 2; k++)
-			link_reset(&links[i][n->slot][k]);
-		if (chance(sim.set.resets))
-			tell_reset(&node[i], n);
+	for_each_peer(m, n) {
+		if (!m->exists)
+			continue;
+		link_reset(link_of(m, n, false));
+		link_reset(link_of(m, n, true));
+		dial_closed(n, m);
+		if (chance(sim.set.resets) || root_of(n)->up)
+			tell_reset(m, n);
 	}
 }

@@ -1,22 +1,24 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
- * One machine: a disk, a clock, memory, and the replica between them.  It plays the part of
+ * One node: a disk, a clock, memory, and the replica between them.  It plays the part of
  * kernel/linux: it starts the actions of raftblk_replica_next() and reports how they ended.
  */
 #include "sim.h"
 #include "../../userspace/module/spec_gen.h"
 
-struct node node[SIM_NODES];
+struct node node[SIM_GROUPS * SIM_PEERS];
 
 /* ---- clock ---- */
 
 u64 node_now(const struct node *n)
 {
+	n = root_of(n);
 	return n->base_local + (sim.now - n->base_real) * n->ppm / 1000000;
 }
 
 static u64 node_real(const struct node *n, u64 local)
 {
+	n = root_of(n);
 	if (local <= n->base_local)
 		return sim.now;
 	return n->base_real + (local - n->base_local) * 1000000 / n->ppm + 2;
@@ -211,7 +213,7 @@ static void do_vote_write(struct node *n, const struct raftblk_vote *v)
 	op->fua = true;
 	if (sim.set.slow_votes && !sim.healing && chance(300)) {
 		COUNT(votes_stuck);
-		op->stuck = rnd(2 * sim.set.params.raft.election_ns);
+		op->stuck = rnd(2 * ELECTION);
 	}
 	raftblk_vote_encode(v, n->super.uuid, op->buf);
 	disk_add(op, RAFTBLK_VOTE_SECTOR(v->generation), RAFTBLK_VOTE_BYTES / SECTOR, 0);
@@ -352,7 +354,7 @@ static void do_flush(struct node *n)
 
 	if (sim.set.full_logs && !sim.healing && chance(300)) {
 		COUNT(flushes_stuck);
-		op->stuck = rnd(20 * sim.set.params.raft.election_ns);
+		op->stuck = rnd(20 * ELECTION);
 	}
 	op->a = check_flush(n);
 	disk_submit(op);
@@ -368,7 +370,7 @@ static void read_done(struct disk_op *op)
 	if (op->failed)
 		COUNT(reads_broken);
 	for (i = 0; i < op->nr_pieces; i++)
-		memcpy(client_read_buf(req) + op->piece[i].offset,
+		memcpy(user_read_buf(req) + op->piece[i].offset,
 		       op->buf + op->piece[i].offset, op->piece[i].nsect * SECTOR);
 	io_end(op);
 	raftblk_replica_read_done(&n->rep, node_now(n), req, status);
@@ -386,7 +388,7 @@ static void do_read(struct node *n, struct raftblk_req *req)
 	for (i = 0; i < req->nr_segments; i++) {
 		struct raftblk_segment *seg = &req->segment[i];
 		u32 off = (at - req->sector) * SECTOR;
-		u8 *to = client_read_buf(req) + off;
+		u8 *to = user_read_buf(req) + off;
 
 		if (seg->sector != at || !seg->nsect ||
 		    at + seg->nsect > req->sector + req->nsect)
@@ -441,8 +443,9 @@ static void do_send(struct node *n, struct raftblk_msg *m)
 			payload_put(m->payload);
 		return;
 	}
-	trace("%u -> %u %s term %llu nr %u%s", n->id, m->to, raftblk_msg_kind(m->type)->name,
+	trace("%u/%u -> %u %s term %llu nr %u%s", n->group, n->id, m->to, raftblk_msg_kind(m->type)->name,
 	      (unsigned long long)m->term, m->nr, fields_text(m));
+	sim.count->shard_frames += !!n->group;
 	check_send(n, m);
 	if (m->type == RAFTBLK_MSG_LIST_RESP || m->type == RAFTBLK_MSG_BLOCKS)
 		history_check_list(n, m);
@@ -460,7 +463,7 @@ static bool another_catches_up(const struct node *n)
 {
 	const struct node *m;
 
-	for_each_node(m)
+	for_each_member(m, n->group)
 		if (m != n && m->up && m->rep.raft.incomplete)
 			return true;
 	return false;
@@ -468,14 +471,14 @@ static bool another_catches_up(const struct node *n)
 
 static void do_event(struct node *n, const struct raftblk_action *a)
 {
-	trace("node %u: event %s a %lld b %llu", n->id, spec_event_kind.names[a->event.type],
+	trace("node %u/%u: event %s a %lld b %llu", n->group, n->id, spec_event_kind.names[a->event.type],
 	      (long long)a->event.a, (unsigned long long)a->event.b);
 	if (a->event.type == RAFTBLK_EVENT_LEADER || a->event.type == RAFTBLK_EVENT_MEMBER_BACK)
 		sim.unrest_at = sim.now;
 	switch (a->event.type) {
 	case RAFTBLK_EVENT_FENCED:
 		COUNT(fenced);
-		client_fenced(n);
+		user_fenced(n);
 		break;
 	case RAFTBLK_EVENT_BEHIND:
 		COUNT(behind);
@@ -553,7 +556,7 @@ static void do_event(struct node *n, const struct raftblk_action *a)
 			     (unsigned long long)a->event.b);
 		break;
 	case RAFTBLK_EVENT_REMOVED:
-		if (!check_has_left(n->id))
+		if (n->is_client ? !machine_of(n)->leaving : !check_has_left(n->group, n->id))
 			LOST("node %u: believes that it has left", n->id);
 		break;
 	case RAFTBLK_EVENT_COPY:
@@ -599,16 +602,21 @@ static void node_do(struct node *n, struct raftblk_action *a)
 		break;
 	case RAFTBLK_ACT_DONE:
 		check_done(n, a->req);
-		client_done(n, a->req);
+		if (a->req->status)
+			device_serve(n);
+		user_done(n, a->req);
 		break;
 	case RAFTBLK_ACT_OPENED:
-		client_opened(n, a->open);
+		if (raftblk_device_has_asked(&machine_of(n)->dev, n->group, a->open))
+			raftblk_device_opened(&machine_of(n)->dev, n->group, &n->rep, node_now(n));
+		else
+			user_opened(n, a->open);
 		break;
 	case RAFTBLK_ACT_CHANGED:
 		if (a->change->kind == RAFTBLK_CHANGE_LOCK)
 			lock_answered(a->change);
 		else
-			client_changed(n, a->change);
+			ask_answered(n, a->change);
 		break;
 	case RAFTBLK_ACT_EVENT:
 		do_event(n, a);
@@ -666,49 +674,69 @@ static void node_do(struct node *n, struct raftblk_action *a)
 	}
 }
 
-static u32 node_ready(const struct node *n)
+/* Whom a node reaches, and trusts, changes only with its configuration or between its rounds. */
+struct peers {
+	u64 config_gen;
+	u32 guest, nr;
+	const struct node *at[RAFTBLK_MAX_MEMBERS + 1];
+};
+
+static void peers_find(const struct node *n, struct peers *p)
 {
-	const struct raftblk_config *c = &n->rep.raft.config;
+	const struct raft *r = &n->rep.raft;
+
+	*p = (struct peers){ r->config_gen, r->guest, r->config.nr + !!r->guest, {} };
+	for (u32 i = 0; i < p->nr; i++) {
+		const struct node *to = node_reached(n, i < r->config.nr ? r->config.member[i].id :
+									   r->guest);
+
+		if (to && to != n && (n->is_client || keys_trust(n, to)))
+			p->at[i] = to;
+	}
+}
+
+static u32 node_ready(const struct node *n, struct peers *p)
+{
 	u32 ready = 0;
-	u32 i;
 
-	for (i = 0; i < c->nr; i++) {
-		const struct node *to = node_reached(n, c->member[i].id);
-
-		if (!to || to == n || !keys_trust(n, to))
-			continue;
-		if (net_ready(n, to, false))
-			ready |= 1U << i;
-		if (net_ready(n, to, true))
-			ready |= 1U << (16 + i);
-	}
-	if (n->rep.raft.guest) {
-		const struct node *to = node_reached(n, n->rep.raft.guest);
-
-		if (!to || !keys_trust(n, to))
-			return ready;
-		if (net_ready(n, to, false))
-			ready |= 1U << c->nr;
-		if (net_ready(n, to, true))
-			ready |= 1U << (16 + c->nr);
-	}
+	if (!p->nr || p->config_gen != n->rep.raft.config_gen || p->guest != n->rep.raft.guest)
+		peers_find(n, p);
+	for (u32 i = 0; i < p->nr; i++)
+		if (p->at[i])
+			ready |= net_ready(n, p->at[i], false) << i | net_ready(n, p->at[i], true) << (16 + i);
 	return ready;
 }
 
+/* The root is the last one of its machine to go. */
 static void node_exit(struct node *n)
 {
+	for_each_with(w, n)
+		if (w != n && w->up)
+			return;
 	raftblk_replica_exit(&n->rep);
 	if (!list_empty(&n->payloads))
 		sim_fail("node %u: payload of %u bytes leaked with %u references", n->id,
 			 list_first_entry(&n->payloads, struct raftblk_payload, link)->bytes,
 			 list_first_entry(&n->payloads, struct raftblk_payload, link)->refs);
-	client_node_down(n);
-	check_down(n);
-	n->up = false;
-	n->stopping = false;
-	n->life++;
-	net_node_down(n);
 	node_is_down(n);
+}
+
+static void node_act(struct node *n, u64 now)
+{
+	struct raftblk_action a;
+	struct peers peers = {};
+	u32 loops = 0;
+
+	while (raftblk_replica_next(&n->rep, now, node_ready(n, &peers), &a)) {
+		if (++loops > 100000)
+			sim_fail("node %u: hands out actions without end (type %d)", n->id, a.type);
+		check_node(n);
+		if (raftblk_action_shows(&a))
+			raftblk_replica_gate(&n->rep, &n->gate);
+		scrub_check_action(n, &a);
+		node_do(n, &a);
+		user_looks_in(n);
+	}
 }
 
 /*
@@ -718,24 +746,22 @@ static void node_exit(struct node *n)
  */
 void node_run_at(struct node *n, u64 now)
 {
-	struct raftblk_action a;
-	u32 loops = 0;
+	const struct raftblk_replica *rep = &n->rep;
+	u64 seen;
 
 	check_node(n);
 	raftblk_replica_direct_reads(&n->rep, now, n->direct_busy, n->direct_ended);
-	while (raftblk_replica_next(&n->rep, now, node_ready(n), &a)) {
-		if (++loops > 100000)
-			sim_fail("node %u: hands out actions without end (type %d)", n->id, a.type);
-		check_node(n);
-		if (raftblk_action_shows(&a))
-			raftblk_replica_gate(&n->rep, &n->gate);
-		scrub_check_action(n, &a);
-		node_do(n, &a);
-		client_looks_in(n);
-	}
+	for (node_act(n, now); device_serve(n); node_act(n, node_now(n)))
+		;
 	check_node(n);
 	raftblk_replica_gate(&n->rep, &n->gate);
 	keys_follow(n);
+	seen = rep->raft.config_gen + rep->roster.version + rep->outside.searches +
+	       rep->keyring.version;
+	if (seen != n->seen)
+		dial_soon();
+	n->seen = seen;
+	device_spread(root_of(n));
 	if (!n->stopping)
 		node_arm(n);
 	else if (!n->nr_io)
@@ -821,9 +847,10 @@ static void told(struct event *ev)
 /* Tell it as the shell does when a removed member connects, but here not always, and late. */
 void node_tell_left(const struct node *n, u32 from)
 {
-	struct node *m = node_by_id(from);
+	struct node *m = node_in(n->group, from);
 
-	if (m && m->up && !m->rep.raft.removed && raft_has_left(&n->rep.raft, from) &&
+	if (m && m->up && !m->is_client && !n->is_client && !m->rep.raft.removed &&
+	    raft_has_left(&n->rep.raft, from) &&
 	    net_ready(n, m, false) && chance(sim.healing ? 500 : 10))
 		sim_post(rnd(5 * sim.set.net_max), told, m, NULL)->life = m->life;
 }
@@ -841,9 +868,9 @@ void node_receive(struct node *n, u32 from, const u8 *bytes, u32 len)
 	if (n->stopping)
 		return;
 	memset(&m, 0, sizeof(m));
-	memset(ent, 0, sizeof(ent));
 	if (raftblk_wire_check_header(h) || head + le32_to_cpu(h->payload_bytes) != len)
 		return;
+	memset(ent, 0, raftblk_msg_kind(h->type)->entries ? sizeof(ent) : 0);
 	err = raftblk_wire_decode(h, h + 1, &m, ent, RAFTBLK_SECTOR_MAX);
 	/* If it was damaged on the way, it was not read at all. */
 	if (err && m.type && !sim.set.lies)

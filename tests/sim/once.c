@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
- * Large writes once, with --once: most members have a place map, with units of a few sectors, and
+ * Large writes once: most members have a place map, with units of a few sectors, and
  * clients write in streams.  The checks here go by what is on the disk, not by what the core thinks.
  */
 #include "sim.h"
@@ -31,7 +31,7 @@ void once_setup(struct setup *s)
 
 u64 once_room(void)
 {
-	return sim.once ? MAP_SECTORS + (SPARES_MAX + 1) * UNIT_MAX : 0;
+	return sim.set.once ? MAP_SECTORS + (SPARES_MAX + 1) * UNIT_MAX : 0;
 }
 
 static void places_init(struct node *n)
@@ -329,7 +329,7 @@ void once_check(struct node *n)
 		COUNT(switches);
 		trace("node %u: switches unit %u with entry %llu", n->id, sw->unit,
 		      (unsigned long long)sw->last);
-		if (sw->last > check_committed() || sw->last > n->dur_last)
+		if (sw->last > check_committed(0) || sw->last > n->dur_last)
 			sim_fail("node %u: switches with entry %llu, which may not be applied", n->id,
 				 (unsigned long long)sw->last);
 		for (i = sw->unit * nsect; i < (sw->unit + 1) * nsect; i++) {
@@ -359,15 +359,15 @@ void once_stream(const struct node *n, u64 *sector, u32 *nsect)
 {
 	u32 b = chance(900) ? max(sim.set.block_sectors, sim.set.log_align / SECTOR) :
 			      sim.set.block_sectors;
-	u64 *at = &stream[chance(200)];
+	u64 *at = &stream[chance(200)], size = raftblk_replica_sectors(&n->rep);
 
 	if (!chance(sim.set.streams))
 		return;
-	if (chance(sim.now < sim.unrest_at + sim.set.params.raft.election_ns ? 700 : 50))
+	if (chance(sim.now < sim.unrest_at + ELECTION ? 700 : 50))
 		stream_resume(at);
 	*nsect = chance(500) ? sim.set.max_req_sectors : round_up(*nsect, b);
-	if (*at + *nsect > n->rep.size || chance(*at % b ? 500 : 80))
-		*at = round_down(min(*sector, n->rep.size - *nsect), sim.set.unit_sectors);
+	if (*at + *nsect > size || chance(*at % b ? 500 : 80))
+		*at = round_down(min(*sector, size - *nsect), sim.set.unit_sectors);
 	*sector = *at;
 	*at += *nsect;
 }
@@ -376,5 +376,5 @@ void once_stream(const struct node *n, u64 *sector, u32 *nsect)
 void once_delay_read(struct disk_op *op)
 {
 	if (op->node->rep.once && !sim.healing && chance(100))
-		op->stuck = rnd(sim.set.params.raft.election_ns);
+		op->stuck = rnd(ELECTION);
 }

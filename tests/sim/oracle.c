@@ -19,6 +19,7 @@
 #include "sim.h"
 
 struct write {
+	const struct node *via;
 	u64 sector;
 	u64 session;
 	u64 start;
@@ -43,13 +44,19 @@ static struct sight *sights;
 static struct zeros *zeros;
 static u8 *model;
 
+/* The three arrays have the sectors of one group after the other. */
+static u64 place(u32 group, u64 sector)
+{
+	return group * sim.set.volume_max + sector;
+}
+
 void oracle_reset(void)
 {
 	nr_writes = 0;
 	nr_open = 0;
-	sights = calloc(sim.set.volume_max, sizeof(*sights));
-	zeros = calloc(sim.set.volume_max, sizeof(*zeros));
-	model = calloc(sim.set.volume_max, SECTOR);
+	sights = calloc(place(sim.set.shards + 1, 0), sizeof(*sights));
+	zeros = calloc(place(sim.set.shards + 1, 0), sizeof(*zeros));
+	model = calloc(place(sim.set.shards + 1, 0), SECTOR);
 	assert(sights && zeros && model);
 }
 
@@ -60,9 +67,9 @@ void oracle_free(void)
 	free(model);
 }
 
-const u8 *oracle_model(void)
+const u8 *oracle_model(u32 group)
 {
-	return model;
+	return model + place(group, 0) * SECTOR;
 }
 
 static struct write *write_by_id(u64 id)
@@ -81,7 +88,7 @@ static void open_add(u64 id)
 	open_ids[nr_open++] = id;
 }
 
-u64 oracle_write(u64 session, u64 sector, u32 nsect, bool zero)
+u64 oracle_write(const struct node *via, u64 session, u64 sector, u32 nsect, bool zero)
 {
 	struct write *w;
 	u64 s;
@@ -92,11 +99,11 @@ u64 oracle_write(u64 session, u64 sector, u32 nsect, bool zero)
 		assert(writes);
 	}
 	w = &writes[nr_writes++];
-	*w = (struct write){ .sector = sector, .session = session, .start = sim.now,
+	*w = (struct write){ .via = via, .sector = sector, .session = session, .start = sim.now,
 			     .end = NEVER, .nsect = nsect, .zero = zero };
-	w->own_crc = sim.seed / 9 % 3 && upgrade_has_hashes();
+	w->own_crc = sim.seed / 9 % 3 && upgrade_has_hashes(via->group);
 	for (s = sector; zero && s < sector + nsect; s++)
-		zeros[s].open++;
+		zeros[place(via->group, s)].open++;
 	open_add(nr_writes);
 	return nr_writes;
 }
@@ -143,7 +150,7 @@ static void write_count(u64 id)
 		return;
 	w->counted = true;
 	for (s = w->sector; s < w->sector + w->nsect; s++)
-		sight_add(&sights[s], w->zero ? 0 : id, w->start);
+		sight_add(&sights[place(w->via->group, s)], w->zero ? 0 : id, w->start);
 }
 
 static void write_end(struct write *w)
@@ -154,8 +161,10 @@ static void write_end(struct write *w)
 		return;
 	w->end = sim.now;
 	for (s = w->sector; w->zero && s < w->sector + w->nsect; s++) {
-		zeros[s].open--;
-		zeros[s].end = max(zeros[s].end, sim.now);
+		struct zeros *z = &zeros[place(w->via->group, s)];
+
+		z->open--;
+		z->end = max(z->end, sim.now);
 	}
 }
 
@@ -183,13 +192,13 @@ void oracle_new_owner(u64 session)
 	nr_open = keep;
 }
 
-void oracle_read_begin(u64 sector, u32 nsect, struct sight *sight)
+void oracle_read_begin(u32 group, u64 sector, u32 nsect, struct sight *sight)
 {
-	memcpy(sight, sights + sector, nsect * sizeof(*sight));
+	memcpy(sight, sights + place(group, sector), nsect * sizeof(*sight));
 }
 
 /* Return the id in a sector, whose content must be exactly what was written. */
-static u64 sector_value(u64 sector, const u8 *buf)
+static u64 sector_value(u32 group, u64 sector, const u8 *buf)
 {
 	static const u8 none[SECTOR];
 	u8 want[SECTOR];
@@ -203,17 +212,17 @@ static u64 sector_value(u64 sector, const u8 *buf)
 		sim_fail("read of sector %llu returns garbage", (unsigned long long)sector);
 	w = write_by_id(id);
 	oracle_fill(id, sector, 1, want);
-	if (w->zero || sector < w->sector || sector >= w->sector + w->nsect ||
+	if (w->zero || w->via->group != group || sector < w->sector || sector >= w->sector + w->nsect ||
 	    memcmp(buf, want, SECTOR))
 		sim_fail("read of sector %llu returns something that resembles write %llu",
 			 (unsigned long long)sector, (unsigned long long)id);
 	return id;
 }
 
-static void read_check(u64 s, u64 value, const struct sight *g)
+static void read_check(u64 s, const struct zeros *z, u64 value, const struct sight *g)
 {
 	u64 floor = g->value == value ? g->floor2 : g->floor;
-	u64 end = zeros[s].open ? NEVER : zeros[s].end;
+	u64 end = z->open ? NEVER : z->end;
 
 	if (value)
 		end = write_by_id(value)->end;
@@ -224,20 +233,20 @@ static void read_check(u64 s, u64 value, const struct sight *g)
 			 (unsigned long long)g->value);
 }
 
-void oracle_read_done(u64 invoked, u64 sector, u32 nsect, const struct sight *sight,
+void oracle_read_done(u32 group, u64 invoked, u64 sector, u32 nsect, const struct sight *sight,
 		      const u8 *buf)
 {
 	u32 i;
 
 	for (i = 0; i < nsect; i++) {
-		u64 value = sector_value(sector + i, buf + i * SECTOR);
+		u64 value = sector_value(group, sector + i, buf + i * SECTOR);
 
-		read_check(sector + i, value, &sight[i]);
+		read_check(sector + i, &zeros[place(group, sector + i)], value, &sight[i]);
 		if (value) {
 			write_end(write_by_id(value));
 			write_count(value);
 		}
-		sight_add(&sights[sector + i], value, invoked);
+		sight_add(&sights[place(group, sector + i)], value, invoked);
 	}
 }
 
@@ -251,17 +260,19 @@ bool oracle_proposed(u64 id)
 }
 
 /* Record the committed history, which every data area must match in the end. */
-void oracle_commit(const struct raftblk_entry *e, u64 id, u64 index)
+void oracle_commit(u32 group, const struct raftblk_entry *e, u64 id, u64 index)
 {
+	u8 *data = model + place(group, e->sector) * SECTOR;
 	struct write *w;
 
 	if (e->op == RAFTBLK_OP_DISCARD || e->op == RAFTBLK_OP_ZERO) {
-		memset(model + e->sector * SECTOR, 0, (size_t)e->nsect * SECTOR);
+		memset(data, 0, (size_t)e->nsect * SECTOR);
 		return;
 	}
 	w = write_by_id(id);
-	if (w->sector != e->sector || w->nsect != e->nsect)
+	if (w->via->group != group || w->sector != e->sector || w->nsect != e->nsect)
 		sim_fail("entry %llu does not match write %llu",
 			 (unsigned long long)index, (unsigned long long)id);
-	oracle_fill(id, e->sector, e->nsect, model + e->sector * SECTOR);
+	rights_check_write(w->via, w->session, id);
+	oracle_fill(id, e->sector, e->nsect, data);
 }

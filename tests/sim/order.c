@@ -15,6 +15,7 @@
  * @shared: writers_shared_since() when that time was set
  */
 struct placed {
+	u32 group;
 	u64 start;
 	u64 floor;
 	u64 index;
@@ -31,62 +32,72 @@ struct version {
 
 static struct placed *placed;
 static u64 room;
-static struct version **newest;
-static u64 floor_index;
-static u64 overtaker;	/* the latest start of a request that has its place in the order */
+
+/**
+ * struct order - that of one group
+ * @overtaker: the latest start of a request that has its place in it
+ */
+static struct order {
+	struct version **newest;
+	u64 floor;
+	u64 overtaker;
+} order[SIM_GROUPS];
 
 void order_reset(void)
 {
-	newest = calloc(sim.set.volume_max, sizeof(*newest));
-	assert(newest);
-	floor_index = 0;
-	overtaker = 0;
+	for_each_group(g) {
+		order[g] = (struct order){ .newest = calloc(sim.set.volume_max, sizeof(void *)) };
+		assert(order[g].newest);
+	}
 }
 
 void order_free(void)
 {
 	struct version *v;
-	u64 s;
 
-	for (s = 0; s < sim.set.volume_max; s++)
-		while ((v = newest[s])) {
-			newest[s] = v->older;
-			free(v);
-		}
-	free(newest);
+	for_each_group(g) {
+		for (u64 s = 0; s < sim.set.volume_max; s++)
+			while ((v = order[g].newest[s])) {
+				order[g].newest[s] = v->older;
+				free(v);
+			}
+		free(order[g].newest);
+	}
 }
 
-u64 order_floor(void)
+u64 order_floor(u32 group)
 {
-	return floor_index;
+	return order[group].floor;
 }
 
-void order_write(u64 id)
+void order_write(u32 group, u64 id)
 {
 	if (id >= room) {
 		room = 2 * id + 1024;
 		placed = realloc(placed, room * sizeof(*placed));
 		assert(placed);
 	}
-	placed[id] = (struct placed){ .start = sim.now, .floor = floor_index };
+	placed[id] = (struct placed){ .group = group, .start = sim.now, .floor = order[group].floor };
 }
 
 static void write_commit(struct placed *w, u64 id, u64 index)
 {
+	struct order *o = &order[w->group];
+
 	if (w->index && !sim.redone)
 		LOST("write %llu is committed twice, at %llu and %llu", (unsigned long long)id,
 		     (unsigned long long)w->index, (unsigned long long)index);
-	if (w->settled && w->shared == writers_shared_since() && overtaker > w->settled)
+	if (w->settled && w->shared == writers_shared_since(w->group) && o->overtaker > w->settled)
 		LOST("write %llu takes effect at %llu, after requests that took it for settled",
 		     (unsigned long long)id, (unsigned long long)index);
 	w->index = index;
-	overtaker = max(overtaker, w->start);
+	o->overtaker = max(o->overtaker, w->start);
 }
 
 /* @id: 0 for zeros, because their entries do not say which request they are. */
-void order_commit(const struct raftblk_entry *e, u64 id, u64 index)
+void order_commit(u32 group, const struct raftblk_entry *e, u64 id, u64 index)
 {
-	struct version *v;
+	struct version *v, **newest = order[group].newest;
 	u64 s;
 
 	if (id)
@@ -103,30 +114,33 @@ void order_commit(const struct raftblk_entry *e, u64 id, u64 index)
 
 void order_write_done(u64 id, bool zeros)
 {
+	struct order *o = &order[placed[id].group];
+
 	if (!zeros && placed[id].index <= placed[id].floor)
 		LOST("write %llu has succeeded, and is not in the log after its start",
 		     (unsigned long long)id);
-	floor_index = max(floor_index, placed[id].index);
+	o->floor = max(o->floor, placed[id].index);
 }
 
 void order_write_settles(u64 id, u64 ns)
 {
-	placed[id].shared = writers_shared_since();
+	placed[id].shared = writers_shared_since(placed[id].group);
 	if (!placed[id].shared)
 		return;
 	COUNT(writes_settled);
 	placed[id].settled = sim.now + ns;
 }
 
-u64 order_read_done(u64 invoked, u64 floor, u64 sector, u32 nsect, const u8 *buf)
+u64 order_read_done(u32 group, u64 invoked, u64 floor, u64 sector, u32 nsect, const u8 *buf)
 {
+	struct order *o = &order[group];
 	const struct version *v;
 	u64 id, seen = 0;
 	u32 i;
 
 	for (i = 0; i < nsect; i++) {
 		memcpy(&id, buf + i * SECTOR, sizeof(id));
-		for (v = newest[sector + i]; v && v->id != id && v->index > floor; v = v->older)
+		for (v = o->newest[sector + i]; v && v->id != id && v->index > floor; v = v->older)
 			;
 		if ((v ? v->id : 0) != id)
 			LOST("read of sector %llu returns write %llu, which it has not had since entry %llu",
@@ -136,7 +150,7 @@ u64 order_read_done(u64 invoked, u64 floor, u64 sector, u32 nsect, const u8 *buf
 		if (v && id && !sim.redone)
 			seen = max(seen, v->index);
 	}
-	floor_index = max(floor_index, seen);
-	overtaker = max(overtaker, invoked);
+	o->floor = max(o->floor, seen);
+	o->overtaker = max(o->overtaker, invoked);
 	return seen;
 }

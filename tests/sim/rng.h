@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: GPL-2.0 */
-/* What both simulators use: units of time, the one source of randomness, and CRC32C. */
+/* Units of time, the one source of randomness, and CRC32C. */
 #ifndef SIM_RNG_H
 #define SIM_RNG_H
 

@@ -7,20 +7,9 @@
 
 #define BLOCK_SECTORS	(RAFTBLK_META_BYTES / SECTOR)
 
-/* The block at @sector has gone bad in this @life of a node; 0: none has. */
-static struct damage {
-	u64 sector;
-	u64 life;
-} damage[SIM_NODES];
-
-void scrub_start(void)
-{
-	memset(damage, 0, sizeof(damage));
-}
-
 static u64 damaged(const struct node *n)
 {
-	return damage[n->slot].life == n->life ? damage[n->slot].sector : 0;
+	return n->damage_life == n->life ? n->damage : 0;
 }
 
 /* A start mends the other areas, but a power cut may have left a torn block in these. */
@@ -53,7 +42,8 @@ static void spoil(struct node *n, u64 block)
 		return;
 	COUNT(metadata_rotten);
 	trace("node %u: the metadata at %llu goes bad", n->id, (unsigned long long)block);
-	damage[n->slot] = (struct damage){ block, n->life };
+	n->damage = block;
+	n->damage_life = n->life;
 	if (le32_to_cpu(d->magic) == RAFTBLK_PLACES_MAGIC && chance(300) &&
 	    memcmp(d->slot, zeros, sizeof(d->slot)))
 		disk_format(&n->disk, block, zeros, sizeof(zeros));
@@ -97,7 +87,7 @@ static void was_written(struct disk_op *op)
 	struct node *n = op->node;
 
 	if (op->a == damaged(n) && !n->disk.dirty_seq[op->a])
-		damage[n->slot].sector = 0;
+		n->damage = 0;
 	once_ckpt_landed(n);
 	io_end(op);
 	raftblk_replica_scrub_written(&n->rep, node_now(n), 0);

@@ -99,7 +99,7 @@ static void leader_goes(struct event *ev)
 	if (!n->up || !n->rep.raft.recall.sure)
 		later(leader_goes, n);
 	else if (the_leader() && the_leader() != n)
-		faults_alone(the_leader(), sim.set.params.raft.election_ns * rnd_range(4, 12));
+		faults_alone(the_leader(), ELECTION * rnd_range(4, 12));
 }
 
 static void boot(struct event *ev)
@@ -146,13 +146,13 @@ static void set_back(struct event *ev)
 		COUNT(resumed);
 		n->resumes = life;
 	}
-	sim_post(n->resumes ? 0 : rnd(sim.set.params.raft.election_ns), boot, NULL, n);
+	sim_post(n->resumes ? 0 : rnd(ELECTION), boot, NULL, n);
 }
 
 /* Often another member is left behind meanwhile, so that this one is needed. */
 static void keep(struct node *n)
 {
-	u64 e = sim.set.params.raft.election_ns;
+	u64 e = ELECTION;
 	struct node *m;
 
 	free(kept.stable);
@@ -184,7 +184,7 @@ static void try(struct event *ev)
 	(void)ev;
 	if (sim.healing)
 		return;
-	sim_post(rnd_range(1, 10 * sim.set.params.raft.election_ns), try, NULL, NULL);
+	sim_post(rnd_range(1, 10 * ELECTION), try, NULL, NULL);
 	/* only one in a run, because there are fewer copies of that disk's data afterwards */
 	if (n && !n->incomplete && !n->paused && !kept.pending && !somebody_was_set_back())
 		keep(n);
@@ -192,5 +192,5 @@ static void try(struct event *ev)
 
 void set_back_start(void)
 {
-	sim_post(rnd(6 * sim.set.params.raft.election_ns), try, NULL, NULL);
+	sim_post(rnd(6 * ELECTION), try, NULL, NULL);
 }

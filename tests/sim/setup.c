@@ -91,10 +91,16 @@ static void setup_net(struct setup *s)
 
 static bool with_witness(void);
 
-/* Choose one of @of seeds.  Most things do not go together with a clone or an ambush. */
+/* Does an option ask for something that a volume with shards cannot have, or is not tried with? */
+static bool wants_plain(void)
+{
+	return sim.witness || sim.adopt || sim.once || sim.clone || sim.ambush || sim.verdict;
+}
+
+/* Choose one of @of seeds.  Most things do not go together with a clone, an ambush or shards. */
 static bool share(u32 of, u32 which)
 {
-	return !sim.clone && !sim.ambush && sim.seed % of == which;
+	return !sim.clone && !sim.ambush && !sim.set.shards && sim.seed % of == which;
 }
 
 /*
@@ -104,7 +110,7 @@ static bool share(u32 of, u32 which)
  */
 static bool with_early_end(void)
 {
-	return sim.seed % 10 == 7;
+	return sim.seed % 10 == 7 && !sim.set.shards;
 }
 
 static void setup_early_end(struct setup *s)
@@ -140,7 +146,7 @@ static bool with_clone(void)
 static bool with_catchup(void)
 {
 	return sim.catchup || sim.seed % 5 < 2 || with_clone() || with_early_end() || with_blank() ||
-	       (with_witness() && sim.seed % 5 < 4);
+	       (with_witness() && sim.seed % 5 < 4) || sim.set.shards;
 }
 
 static void setup_catchup(struct setup *s)
@@ -174,7 +180,7 @@ static void setup_catchup(struct setup *s)
 /* Chosen without the generator. */
 static bool with_resizes(void)
 {
-	return sim.resize || share(6, 1);
+	return sim.resize || share(6, 1) || (sim.set.shards && chance(300));
 }
 
 /*
@@ -196,7 +202,7 @@ static void setup_witness(struct setup *s)
 {
 	s->witness = true;
 	s->nodes = ONE_OF(3, 3, 3, 5);
-	s->initial = chance(sim.adopt ? 600 : 200) ? 1 : s->nodes;
+	s->initial = chance(s->adopt ? 600 : 200) ? 1 : s->nodes;
 	COUNT(witness_seeds);
 }
 
@@ -230,7 +236,7 @@ static bool with_members(void)
  */
 static bool with_lse(const struct setup *s)
 {
-	return (sim.lse || share(5, 1)) && s->lags && s->nodes > 1 &&
+	return (sim.lse || share(5, 1) || (s->copies > 1 && chance(150))) && s->lags && s->nodes > 1 &&
 	       !s->members && !s->roles && !s->witness && !s->blank;
 }
 
@@ -317,12 +323,13 @@ static void setup_twin(struct setup *s)
 {
 	struct raft_params *p = &s->params.raft;
 
-	s->twin = (with_clone() || sim.seed % 12 == 2) && s->initial == s->nodes && s->nodes == 3 &&
+	s->twin = (with_clone() || share(12, 2)) && s->initial == s->nodes && s->nodes == 3 &&
 		  !s->witness && !s->members && !s->roles && !s->blank && !s->lse && !s->verify &&
 		  !s->resizes && !s->set_back;
 	if (!s->twin)
 		return;
 	s->nodes++;
+	s->clients = 0;
 	s->cloned = with_clone() && s->lags;
 	if (!s->cloned)
 		return;
@@ -331,10 +338,15 @@ static void setup_twin(struct setup *s)
 	s->tcp = true;
 }
 
-/* Chosen without the generator.  The other volumes have their features from the start. */
-static bool with_upgrades(const struct setup *s)
+/* Most volumes are new.  Release 0.1 had no shards, and 0.2 has a hole that an ambush aims at. */
+static void setup_release(struct setup *s)
 {
-	return (sim.upgrade || sim.seed % 9 < 3) && !s->twin && !s->set_back;
+	s->upgrades = (sim.upgrade || chance(300)) && !s->twin && !s->set_back && !s->ambushed;
+	s->features = RAFTBLK_FEATURES;
+	if (s->upgrades)
+		s->features = s->shards || (!sim.ambush && chance(400)) ?
+			      raftblk_features_of(RAFTBLK_RELEASE(0, 2)) : 0;
+	s->hasty = !s->upgrades && !s->shards && chance(150);
 }
 
 /* Chosen without the generator, and without regard to what else the seed decides. */
@@ -342,8 +354,8 @@ static void setup_election(struct setup *s)
 {
 	u32 eighth = sim.seed * 0x9e3779b97f4a7c15ULL >> 61;
 
-	s->election = sim.election ?: eighth < 4 ? ELECTION_PAXOS :
-				      eighth == 4 ? ELECTION_MIXED : ELECTION_RAFT;
+	s->election = sim.raft ? ELECTION_RAFT : sim.paxos || eighth < 3 ? ELECTION_PAXOS :
+		      eighth == 3 ? ELECTION_MIXED : ELECTION_RAFT;
 	sim.count->paxos_seeds += s->election == ELECTION_PAXOS;
 	sim.count->mixed_seeds += s->election == ELECTION_MIXED;
 }
@@ -353,15 +365,14 @@ static void setup_writers(struct setup *s)
 {
 	u32 bits = sim.seed * 0xc2b2ae3d27d4eb4fULL >> 58;
 
-	s->shares = sim.shared || bits % 4 == 0;
+	s->shares = sim.shared || bits % (s->shards ? 2 : 4) == 0;
 	s->fences = s->shares ? bits & 4 : bits / 4 % 4 == 1 && bits % 2;
 	s->disks_fail = bits / 16 == 0 && !s->set_back && !s->twin && !s->blank;
 }
 
-/* Chosen without the generator. */
 static void setup_locks(struct setup *s)
 {
-	s->locks = sim.locks || sim.seed % 17 < 2;
+	s->locks = sim.locks || chance(150);
 	s->params.lock_ns = 8 * s->params.raft.election_ns;
 }
 
@@ -375,9 +386,37 @@ static void setup_members(struct setup *s)
 		s->initial = s->nodes - 1;
 }
 
+/* Shards have the machines for themselves, and the tool changes them. */
+static void setup_shards(struct setup *s)
+{
+	s->ambushed = chance(250);
+	s->nodes = s->initial = s->ambushed ? 4 : ONE_OF(3, 3, 4, 4, 4, 5);
+	s->copies = s->ambushed || chance(800) ? 3 : rnd_range(1, 2);
+	if (s->ambushed)
+		s->shards = s->clients = 2;
+}
+
+static void setup_stripes(struct setup *s)
+{
+	s->volume_sectors = STRIPE;
+	s->volume_max = s->resizes ? 3 * STRIPE : STRIPE;
+	s->extent_sectors = 64;
+	s->throttle = false;
+	s->end_early = false;
+	s->run_ns /= s->ambushed ? 6 : 2;
+	if (s->ambushed)
+		s->params.io_timeout_ns = 0;
+}
+
 void setup_choose(struct setup *s)
 {
 	memset(s, 0, sizeof(*s));
+	s->shards = sim.shards || (!wants_plain() && chance(150)) ? rnd_range(2, 3) : 0;
+	s->clients = sim.clients || chance(s->shards ? 600 : 300) ? rnd_range(1, 2) : 0;
+	s->adopt = !s->shards && (sim.adopt || chance(200));
+	s->once = !s->shards && (sim.once || chance(600));
+	s->rotates = sim.keys || chance(150);
+	s->lax = chance(500);
 	s->nodes = ONE_OF(1, 2, 2, 3, 3, 3, 3, 3, 3, 3, 3, 5, 5, 5);
 	s->initial = s->nodes;
 	if (chance(150)) {
@@ -388,6 +427,8 @@ void setup_choose(struct setup *s)
 		s->nodes = s->initial = 3;
 	if (sim.ambush)
 		s->nodes = s->initial = 5;
+	if (s->shards)
+		setup_shards(s);
 	if (with_witness())
 		setup_witness(s);
 	if (with_members())
@@ -423,9 +464,11 @@ void setup_choose(struct setup *s)
 	s->params.repair_ns = s->initial < s->nodes ? 5 * SEC : 1000 * SEC;
 	s->resizes = with_resizes();
 	s->volume_max = s->resizes ? 2 * s->volume_sectors : s->volume_sectors;
+	if (s->shards)
+		setup_stripes(s);
 	setup_recall(s);
 	setup_twin(s);
-	s->upgrades = with_upgrades(s);
+	setup_release(s);
 	setup_election(s);
 	setup_writers(s);
 	if (sim.ambush)
@@ -443,7 +486,7 @@ void setup_choose(struct setup *s)
 	s->full_logs = chance(200);
 	if (s->full_logs)
 		s->faults |= 1U << FAULT_ALL_CRASH;
-	if (sim.once)
+	if (s->once)
 		once_setup(s);
 }
 
@@ -455,4 +498,7 @@ void setup_print(const struct setup *s)
 	      (unsigned long long)(s->params.raft.election_ns / MSEC),
 	      (unsigned long long)s->ring_sectors, (unsigned long long)s->volume_sectors,
 	      s->block_sectors, s->faults, (unsigned long long)(s->fault_every / MSEC));
+	trace("%u clients, %u shards with %u copies; features %llx at first%s%s", s->clients, s->shards,
+	      s->copies, (unsigned long long)s->features, s->once ? "; once" : "",
+	      s->adopt ? "; adopted" : "");
 }

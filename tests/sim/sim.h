@@ -6,6 +6,9 @@
  *
  * All randomness comes from one generator, and everything that happens is an event in one
  * queue, so a seed always gives exactly the same run.
+ *
+ * A node is one replica with its thread.  Each machine has a node in group 0, the root, which is
+ * all of a plain volume.  In each shard it has a client, and perhaps a copy.
  */
 #ifndef SIM_H
 #define SIM_H
@@ -15,15 +18,19 @@
 #include <stdlib.h>
 
 #include "../shell/shell.h"
+#include "../../kernel/core/device/device.h"
 #include "../../kernel/core/msg/wire.h"
 #include "rng.h"
 
-/* The simulator in shards/ has the feature "clients". */
-#define SIM_FEATURES	(RAFTBLK_FEATURES & ~RAFTBLK_FEATURE_CLIENTS & \
-			 ~(sim.keys ? 0 : RAFTBLK_FEATURE_KEYS))
-
-#define SIM_NODES	5
+#define SIM_NODES	5	/* machines with disks */
+#define SIM_MACHINES	(SIM_NODES + 2)	/* and clients */
+#define SIM_GROUPS	13	/* the root, and shards */
+#define SIM_PEERS	(2 * SIM_MACHINES)	/* nodes of one group */
 #define SECTOR		512
+#define STRIPE		RAFTBLK_STRIPE_SECTORS
+#define ELECTION	(sim.set.params.raft.election_ns)
+#define QUIET_NS	(14 * ELECTION)	/* enough for idle shards to go quiet */
+#define BOUND		(60 * SEC)	/* for what has to happen at all */
 
 struct node;
 struct disk_op;
@@ -52,12 +59,34 @@ struct event {
 
 struct event *sim_post(u64 delay, void (*fire)(struct event *ev), struct node *node, void *arg);
 void sim_step(void);
+void sim_pass(u64 ns);
 void sim_drop_events(void);
 
 /* ---- main.c ---- */
 
 void sim_fail(const char *fmt, ...) __attribute__((noreturn, format(printf, 1, 2)));
 void sim_trace(const char *fmt, ...) __attribute__((format(printf, 1, 2)));
+
+/* ---- known.c: faults of today's code ---- */
+
+enum known { KNOWN_NONE, KNOWN_LINK, KNOWN_QUEUE, KNOWN_LOCKS, KNOWN_YIELD, KNOWN_VIEW,
+	     KNOWN_UNSHARE, KNOWN_CASES };
+
+/* Fail, but count that as the known fault @which, unless that is KNOWN_NONE. */
+#define sim_fail_as(which, ...)	do { sim.failed_as = (which); sim_fail(__VA_ARGS__); } while (0)
+
+struct counters;
+/* Return how many of the cases never happened. */
+u32 known_print(const struct counters *sum);
+
+/* ---- pairs.c: which features have met ---- */
+
+#define SIM_TRAITS	10
+
+/* A run has ended.  The counters had the values @before when it began. */
+void pairs_count(const struct counters *before);
+/* Return how many pairs are missing that a user can have. */
+u32 pairs_print(const struct counters *sum);
 
 /* ---- counters: what has happened in a run ---- */
 
@@ -97,30 +126,35 @@ void sim_trace(const char *fmt, ...) __attribute__((format(printf, 1, 2)));
 	X(secrets_made) X(token_joins) X(distrusted) X(askers_refused) \
 	X(payloads_in_slots) X(payloads_in_two) X(switches) X(places_writes) X(places_lost) \
 	X(adopted_seeds) X(adopted_in_place) X(blind_joins) \
+	X(requests_of_clients) X(requests_to_shards) X(clients_removed) X(dials) X(upgrades_from_0_1) \
+	X(upgrades_from_0_2) X(claims_failed) X(confirms_failed) X(fenced_by_shard) X(yields) X(stalls) \
+	X(rests) X(quiet_leaders_lost) X(copies_moved) X(machines_removed) X(shard_frames) \
+	X(lasting_cuts) X(deep_queues) X(lock_storms) X(vain_opens) \
 	X(behind) X(lost_sectors) X(seeds) X(steps) X(virtual_seconds)
 
 /* Counters that may stay at 0 over any number of seeds. */
-#define SIM_COUNTERS_OPTIONAL \
-	"map_vague ambushes secrets_made token_joins distrusted askers_refused " \
-	"payloads_in_slots payloads_in_two switches places_writes places_lost " \
-	"adopted_seeds adopted_in_place blind_joins"
+#define SIM_COUNTERS_OPTIONAL	"map_vague"
 
 struct counters {
 #define X(name) u64 name;
 	SIM_COUNTERS(X)
 #undef X
+	u64 known[KNOWN_CASES];
+	u64 pair[SIM_TRAITS][SIM_TRAITS];
 };
 
 /* ---- the run ---- */
 
-enum election { ELECTION_ANY, ELECTION_RAFT, ELECTION_PAXOS, ELECTION_MIXED };
+enum election { ELECTION_RAFT, ELECTION_PAXOS, ELECTION_MIXED };
 
 /**
  * struct setup - what the seed has decided about this run
  */
 struct setup {
-	u32 nodes;		/* machines in the end */
+	u32 nodes;		/* machines with disks in the end */
 	u32 initial;		/* members at the start */
+	u32 clients;		/* machines without disks */
+	u32 shards, copies;	/* 0: a plain volume */
 	u64 run_ns;		/* length of the phase with faults */
 	u32 block_sectors;	/* 1 or 8 */
 	u32 log_align;
@@ -168,7 +202,15 @@ struct setup {
 	bool lies;		/* some messages cannot be true */
 	bool twin;		/* another machine is started with a copy of a member's disk */
 	bool cloned;		/* that machine looks like the original, so it comes up */
-	bool upgrades;		/* the volume begins without features, on old modules and new ones */
+	bool upgrades;		/* the volume is of an older release, on old modules and new ones */
+	u64 features;		/* that the volume has at first, and that old modules know */
+	bool hasty;		/* faults begin before a new volume has switched its features on */
+	bool rotates;		/* the keyring changes often */
+	bool once;		/* most members write large payloads once */
+	bool adopt;		/* disks have data when they are formatted */
+	bool lax;		/* members leave the connections of a removed client open */
+	bool ambushed;		/* the run begins with an ambush between the groups */
+	bool steady;		/* no thread is ever late */
 	bool shares;		/* the volume is shared most of the time */
 	bool fences;		/* machines are fenced */
 	bool disks_fail;	/* a disk fails, and its machine goes on */
@@ -195,24 +237,32 @@ struct sim {
 	bool upgrade;		/* every seed upgrades the volume */
 	bool shared;		/* in every seed where that is possible, the volume is shared */
 	bool locks;		/* every seed has locks */
-	bool keys;		/* the volume gets the feature keys; never without this */
-	bool once;		/* most members write large payloads once; never without this */
-	bool adopt;		/* disks have data when they are formatted; never without this */
+	bool keys;		/* the keyring changes often in every seed */
+	bool once;		/* in every seed, most members write large payloads once */
+	bool adopt;		/* in every seed, disks have data when they are formatted */
+	bool shards;		/* every seed has shards */
+	bool clients;		/* every seed has clients */
+	bool progress;		/* in every seed where that is possible, progress is judged */
+	bool strict;		/* known faults count as failures */
 	bool ambush;		/* in every seed, writers are ambushed */
 	bool recall;		/* in every seed, starting members ask for their promises */
 	bool clone;		/* in every seed where that is possible, a machine is cloned */
 	bool lse;		/* in every seed where that is possible, blocks become unreadable */
 	u64 unrest_at;		/* when a member last saw a new leader, or another member come back */
 	bool verdict;		/* in every seed where that is possible, the verdict is tried */
-	enum election election;	/* of every seed */
+	bool raft, paxos;	/* the election of every seed */
+	bool measure;		/* measure what shards cost, and nothing else */
 	bool lagging;		/* compare take-overs by both elections, and nothing else */
 	bool takeover;		/* measure take-overs, and nothing else */
 	bool redone;		/* writes were proposed again although they may have been kept */
 	bool forgetful;		/* a writer has used its numbers twice */
 	bool vague;		/* a version map could not be read completely */
 	bool healing;		/* the end phase: no more faults */
-	bool final;		/* clients no longer do anything on their own */
-	u8 uuid[16];
+	bool final;		/* programs do nothing on their own, and no request may fail */
+	u64 rest_until;		/* programs and the tool do nothing until then */
+	enum known excuse;	/* why a request may fail or wait for ever just now */
+	enum known failed_as;
+	u8 uuid[SIM_GROUPS][16];
 	struct setup set;
 	struct counters *count;
 	const char *failed;
@@ -294,6 +344,7 @@ struct disk {
 	u64 flush_seq;
 	u32 slow;		/* latency times this */
 	u64 lag;		/* each write takes this much longer */
+	u64 read_lag;		/* and each read */
 	enum { DISK_ANSWERS, DISK_HANGS_ONCE, DISK_HANGS } hangs;
 	bool hung;		/* the operation that is to hang has begun */
 	struct list_head inflight;
@@ -323,17 +374,33 @@ void net_reset(void);
 void net_free(void);
 bool net_ready(const struct node *from, const struct node *to, bool data);
 void net_send(struct node *from, struct node *to, const struct raftblk_msg *m);
+/* These take the roots of two machines.  @groups is a set of bits; the others cut all groups. */
+void net_cut_groups(struct node *from, struct node *to, u32 groups, bool cut);
 void net_cut(struct node *from, struct node *to, bool cut);
 void net_cut_link(struct node *from, struct node *to, bool data, bool cut);
+/* Cut both directions between the machine of @n and all others. */
+void net_cut_off(struct node *n, u32 groups, bool cut);
 bool net_is_cut(const struct node *from, const struct node *to);
 /* NULL, or the machine that exchanges messages of consensus only with its present leader. */
 void net_sieve(const struct node *n);
 void net_heal(void);
 void net_node_up(struct node *n);
 void net_node_down(struct node *n);
+/* The connections of two nodes are lost, with all that was in flight. */
+void net_break(struct node *a, struct node *b);
 void net_packet_drop(struct event *ev);
 
-/* ---- node.c: one machine ---- */
+/* ---- dial.c: the connections of clients ---- */
+
+void dial_reset(void);
+/* Soon make the connections that are missing, and close those that are no longer allowed. */
+void dial_soon(void);
+/* Does @n have a connection to @peer, as far as it knows?  One of the two is a client. */
+bool dial_is_open(const struct node *n, const struct node *peer);
+void dial_closed(const struct node *n, const struct node *peer);
+bool dial_reaches(const struct raftblk_replica *rep, u32 id, u32 role);
+
+/* ---- node.c: one replica and its thread; machine.c: their lives ---- */
 
 /* Appends with entries to one member since its log last grew, or since an election time. */
 struct flood {
@@ -358,9 +425,10 @@ struct record {
 #define NODE_RECORDS	256
 
 /**
- * struct node - one machine
+ * struct node - a member or a client of one group
+ * @slot: the number of its machine
  * @life: incremented with every boot; anything from an earlier life is void
- * @exists: has a formatted disk
+ * @exists: has a formatted disk, or is a client that was added
  * @up: the replica runs
  * @stopping: a clean stop is in progress
  * @sh_term, @sh_last: check.c's copy of the log's terms
@@ -368,6 +436,8 @@ struct record {
  */
 struct node {
 	u32 slot;
+	u32 group;
+	bool is_client;
 	u32 id;
 	u32 life;
 	u64 ran;		/* raft.recall.life at its last start */
@@ -412,6 +482,7 @@ struct node {
 	u64 tick_at;
 	u64 tick_gen;
 	u32 spins;
+	u64 seen;		/* what connections depend on, when they were last looked at */
 	struct event *deferred, **deferred_tail;
 
 	/* check.c */
@@ -456,7 +527,10 @@ struct node {
 	u64 switches;		/* that were checked */
 	struct promise *promised;
 
-	/* client.c */
+	/* scrub.c: the block that has gone bad, and in which life */
+	u64 damage, damage_life;
+
+	/* user.c, in the root; ask.c */
 	struct list_head ops;
 	struct list_head waits;
 	u32 nr_ops;
@@ -466,9 +540,57 @@ struct node {
 	u64 session;
 };
 
-extern struct node node[SIM_NODES];
+/**
+ * struct machine - what the nodes of one machine share
+ * @news: those of the device, when the nodes were last woken
+ * @roster: the last one of the root
+ * @ticket: the view with which a client starts
+ * @leaving, @removed: the tool has begun to remove the machine; it has removed this client
+ * @fenced: the tool has fenced it
+ * @open: the last one of the root
+ * @claiming: its claims have begun; @late: the right had ended by then
+ * @sleeps: the open does not go on by itself when it has got the root
+ * @status: of the last open; @errors: how many requests have failed
+ * @refused: a write of this open has ended with -EIO
+ */
+struct machine {
+	struct raftblk_device dev;
+	u32 news;
+	struct raftblk_roster roster;
+	struct raftblk_disk_view ticket;
+	bool leaving, removed, fenced;
+	struct raftblk_open open;
+	bool claiming, late, sleeps, refused;
+	int status;
+	u32 errors;
+};
 
-#define for_each_node(n) for ((n) = node; (n) < node + sim.set.nodes; (n)++)
+/* The roots come first: members, then clients.  Each shard has its copies, then its clients. */
+extern struct node node[SIM_GROUPS * SIM_PEERS];
+extern struct machine machine[SIM_MACHINES];
+
+#define machine_of(n)		(&machine[(n)->slot])
+#define root_of(n)		(&node[(n)->slot])
+#define member_at(g, slot)	(&node[(g) * SIM_PEERS + (slot)])
+/* The node to which the device of a machine gives its requests for a group. */
+#define initiator_at(g, slot)	member_at(g, (slot) + ((g) ? SIM_MACHINES : 0))
+
+#define for_each_group(g)	for (u32 g = 0; g <= sim.set.shards; g++)
+#define for_each_shard(g)	for (u32 g = 1; g <= sim.set.shards; g++)
+#define for_each_member(n, g) \
+	for ((n) = member_at(g, 0); (n) < member_at(g, sim.set.nodes); (n)++)
+#define for_each_node(n)	for_each_member(n, 0)
+#define for_each_machine(n)	for ((n) = node; (n) < node + sim.set.nodes + sim.set.clients; (n)++)
+#define for_all_nodes(n)	for ((n) = node; (n) < member_at(sim.set.shards + 1, 0); (n)++)
+/* @n and, if that is a root, all other nodes of its machine. */
+#define for_each_with(w, n) \
+	for (struct node *w = (n); w < ((n)->group ? (n) + 1 : member_at(sim.set.shards + 1, 0)); \
+	     w += SIM_MACHINES)
+
+static inline bool node_is_at_work(const struct node *n)
+{
+	return n && n->up && !n->paused && !n->stopping;
+}
 
 /* A witness votes and has no data area. */
 static inline bool node_is_witness(const struct node *n)
@@ -476,11 +598,14 @@ static inline bool node_is_witness(const struct node *n)
 	return sim.set.witness && n->slot == sim.set.nodes - 1;
 }
 
-void node_make(struct node *n, u32 slot);
-void node_free(struct node *n);
+void machines_make(void);
+void machines_free(void);
+/* The member that @n would be on its present disk. */
+struct raftblk_member node_describe(const struct node *n, u32 id);
 void node_format(struct node *n, u32 id, const struct raftblk_config *config, u64 sectors);
 /* Add features to the superblocks of a disk that was just formatted. */
 void node_format_features(struct node *n, u64 features);
+/* A root takes its machine with it when it starts, stops, loses its power or pauses. */
 void node_boot(struct node *n);
 int node_ckpt_read(struct node *n, u32 slot, struct raftblk_ckpt *c);
 void node_wipe(struct node *n);
@@ -492,6 +617,7 @@ struct disk_op *io_new(struct node *n, enum disk_kind kind, u32 bytes,
 		       void (*done)(struct disk_op *op));
 void io_end(struct disk_op *op);
 void node_pause(struct node *n);
+void node_stall(struct node *n);	/* pause only this one */
 void node_resume(struct node *n);
 void node_drift(struct node *n);
 u64 node_now(const struct node *n);
@@ -499,9 +625,24 @@ void node_run(struct node *n);
 void node_run_at(struct node *n, u64 now);
 void node_receive(struct node *n, u32 from, const u8 *bytes, u32 len);
 void node_tell_left(const struct node *n, u32 from);
-struct node *node_by_id(u32 id);
+/* @id: of a member or a client */
+struct node *node_in(u32 group, u32 id);
+#define node_by_id(id)	node_in(0, id)
+/* The clients of a shard know its members by their machines. */
+u32 node_id_for(const struct node *n, const struct node *peer);
 struct node *node_reached(const struct node *from, u32 id);
 u64 node_machine(const struct node *n);
+
+/* ---- device.c: what the nodes of a machine with shards tell each other ---- */
+
+/* How long a thread takes to wake up. */
+u64 device_delay(void);
+/* Let the device and this node act on what the other has done.  Return true if they did. */
+bool device_serve(struct node *n);
+/* Pass on what is new in the root's roster, and in the device. */
+void device_spread(struct node *root);
+/* Where on the device is this sector of a group? */
+u64 device_sector(u32 group, u64 sector);
 
 /* ---- chunk.c: version map and chunks ---- */
 
@@ -559,44 +700,111 @@ void history_check_list(const struct node *n, const struct raftblk_msg *m);
 
 /* ---- scrub.c: metadata that goes bad while the member runs ---- */
 
-void scrub_start(void);
 void scrub_read(struct node *n, u64 sector, u32 blocks);
 void scrub_write(struct node *n, u64 sector);
 void scrub_supers(struct node *n);
 void scrub_check_action(const struct node *n, const struct raftblk_action *a);
 
-/* ---- client.c: what uses the device ---- */
+/* ---- user.c: what uses the device.  Sectors are those of the device, and @n is a root ---- */
 
-void client_reset(void);
-void client_start(struct node *n);
-void client_node_down(struct node *n);
-void client_done(struct node *n, struct raftblk_req *req);
-void client_looks_in(struct node *n);
-void client_opened(struct node *n, struct raftblk_open *open);
-void client_changed(struct node *n, struct raftblk_change *c);
-void client_fenced(struct node *n);
-void client_favour(struct node *n);
-void client_open(struct node *n);
-void client_close(struct node *n);
-void client_write(struct node *n, u8 op, u64 sector, u32 nsect);
-void client_read(struct node *n, u64 sector, u32 nsect);
-void client_join(struct node *at, struct node *joiner, u32 replaces, bool learner);
-void client_transfer(struct node *at, u32 to);
-void client_set(struct node *at, u32 to, bool voter);
-void client_remove(struct node *at, u32 id);
-void client_upgrade(struct node *at);
-void client_election(struct node *at, bool paxos);
-void client_share(struct node *at, bool shared);
-void client_fence(struct node *at, u32 id, u32 by);
-void client_unfence(struct node *at, u32 id, u64 fenced_at);
+void user_reset(void);
+void user_start(struct node *n);
+void user_node_down(struct node *n);
+void user_favour(struct node *n);
+void user_open(struct node *n);
+void user_claim(struct node *n);
+void user_close(struct node *n);
+void user_opened(struct node *n, struct raftblk_open *open);
+void user_hears_device(struct node *n);
+/* @via: the node that has got the request, or is fenced */
+void user_fenced(struct node *via);
+void user_looks_in(struct node *n);
+
+/* ---- request.c: reads and writes ---- */
+
+void user_write(struct node *n, u8 op, u64 sector, u32 nsect);
+void user_read(struct node *n, u64 sector, u32 nsect);
+/* Read or write the first and last blocks of each stripe; all of a plain volume is one. */
+void user_touch_all(struct node *n, u8 op);
+void user_done(struct node *via, struct raftblk_req *req);
+u8 *user_read_buf(struct raftblk_req *req);
+void requests_gone(struct node *n);
+void requests_check_time(const struct node *n);
+
+/* ---- ask.c: changes of the volume, and their answers ---- */
+
+void ask_change(struct node *at, struct raftblk_change c);
+/* The answer goes to tool_answered(). */
+void ask_for_tool(struct node *at, struct raftblk_change c, struct node *joiner);
+struct raftblk_change ask_to_join(const struct node *joiner, u32 replaces, bool learner);
+void ask_join(struct node *at, struct node *joiner, u32 replaces, bool learner);
 /* @former: the one who asks has left the volume. */
-void client_keys(struct node *at, const struct raftblk_change *c, bool former);
-void client_resize(struct node *at, u64 sectors);
-u8 *client_read_buf(struct raftblk_req *req);
+void ask_keys(struct node *at, const struct raftblk_change *c, bool former);
+void ask_answered(struct node *n, struct raftblk_change *c);
+void asks_gone(struct node *n);
+
+#define CHANGE(what, ...)	((struct raftblk_change){ .kind = RAFTBLK_CHANGE_##what, __VA_ARGS__ })
+#define ask_transfer(at, id)	ask_change(at, CHANGE(TRANSFER, .to = (id)))
+#define ask_remove(at, id)	ask_change(at, CHANGE(REMOVE, .to = (id)))
+#define ask_set(at, id, voter) \
+	ask_change(at, CHANGE(SET, .to = (id), .role = (voter) ? RAFTBLK_SET_VOTER : RAFTBLK_SET_LEARNER))
+
+/* ---- tool.c: an administrator who waits for each answer ---- */
+
+/* Let time pass until @cond holds. */
+#define AWAIT(cond, what) do { \
+	u64 since_ = sim.now; \
+	while (!(cond)) \
+		tool_step(since_, what); \
+} while (0)
+
+void tool_step(u64 since, const char *what);
+void tool_create(void);
+/* Make one change after the other, until the faults end. */
+void tool_run(void);
+void tool_share(bool shared);
+void tool_add_client(struct node *n);
+void tool_remove(struct node *n);
+void tool_transfer(const struct node *to);
+void tool_answered(struct node *n, const struct raftblk_change *c);
+
+/* A program that does what it is told, and waits for the end. */
+void user_await(struct node *n);
+int user_open_now(struct node *n);
+/* Open, and try again while the right of another machine may be about to end. */
+void user_insist(struct node *n);
+
+/* ---- shards.c: faults that hit a part of a machine; shards_ambush.c ---- */
+
+void shards_start(void);
+/* How long an opener takes from the root's answer to its claims. */
+u64 shards_claim_delay(struct node *n);
+void shards_ambush(void);
+
+/* ---- rights.c: whose writes may land, in all groups of a device ---- */
+
+void rights_reset(void);
+/* No write of machine @n lands any more whose open had an epoch up to @epoch. */
+void rights_end(const struct node *n, u64 epoch);
+bool rights_have_ended(const struct node *n, u64 epoch);
+void rights_opened(const struct node *n);
+/* `shared=no` has returned. */
+void rights_unshared(void);
+void rights_commit(u32 group, u64 index, const struct raftblk_entry *e);
+void rights_check_write(const struct node *via, u64 epoch, u64 id);
+void rights_check_read(const struct node *via, u64 epoch, u64 seen);
+
+/* ---- progress.c: who reaches a majority gets on, while faults last ---- */
+
+void progress_run(void);
 
 /* ---- final.c: the end phase ---- */
 
 void final_run(void);
+/* Is it part of the volume? */
+bool node_counts(const struct node *n);
+/* Let time pass until all members agree, and no program does anything. */
+void final_converge(const char *what);
 /* Does the witness @w have every entry that @n lacks? */
 bool witness_can_help(const struct node *w, const struct node *n);
 
@@ -616,7 +824,10 @@ void faults_catchup(struct node *n);
 void faults_alone(struct node *n, u64 gone);
 
 struct node *random_node(bool up);
-struct node *the_leader(void);
+struct node *random_machine(void);	/* one that is up, also a client */
+struct node *random_member(u32 group);	/* one that is up */
+struct node *leader_of(u32 group);
+#define the_leader()	leader_of(0)
 void boot_again(struct event *ev);
 void fault_strike(struct event *ev);
 
@@ -628,6 +839,7 @@ void faults_joined(void);
 
 /* ---- media.c: disks lose or change what is on them ---- */
 
+void media_reset(void);
 void media_start(void);
 bool faults_wiped(void);
 bool faults_flipped(u32 id, u64 sector, u64 nsect);
@@ -665,7 +877,7 @@ void hang_link(struct node *from, struct node *to);
 
 /* ---- lost.c: blocks that no member still has ---- */
 
-bool lost_is_any(u64 sector, u32 nsect);
+bool lost_is_any(u32 group, u64 sector, u32 nsect);
 bool lost_here(const struct node *n, u64 sector);
 u32 lost_overwrite(struct node *owner);
 
@@ -688,7 +900,7 @@ void takeover_own(struct node *owner);
 void takeover_write(struct node *n);
 /* The owner has just died.  Open the device on @n and write.  Note the time under @kind. */
 void takeover_time(struct node *n, u32 kind);
-u64 takeover_median(u32 kind);
+u64 takeover_percentile(u32 kind, u32 percent);
 void takeover_print(void);
 
 /* lagging.c */
@@ -696,6 +908,12 @@ void lagging_setup(struct setup *s);
 void lagging_run(void);
 /* Return false if Paxos does not keep what it promises. */
 bool lagging_print(void);
+
+/* measure.c */
+void measure_setup(struct setup *s);
+void measure_run(void);
+/* Return false if shards cost more than they may. */
+bool measure_print(void);
 
 /* ---- lie.c: messages that cannot be true ---- */
 
@@ -707,14 +925,14 @@ void node_grow(struct node *n, u64 sectors);
 void grow_start(void);
 void grow_step(struct node *n);
 void grow_reset(void);
-u64 grow_size_at(u64 index);
-void grow_commit(u64 index, const struct raftblk_entry *e);
+u64 grow_size_at(u32 group, u64 index);
+void grow_commit(u32 group, u64 index, const struct raftblk_entry *e);
 void grow_check(const struct node *n);
 
 /* ---- upgrade.c: features, modules without them, and sections ---- */
 
 void upgrade_reset(void);
-bool upgrade_has_hashes(void);
+bool upgrade_has_hashes(u32 group);
 void upgrade_start(void);
 void upgrade_step(struct node *n);
 void upgrade_ended(const struct node *n, const struct raftblk_change *c);
@@ -724,13 +942,18 @@ bool upgrade_admits(const struct node *a, const struct node *b);
 bool upgrade_is_understood(const struct node *n, const struct raftblk_msg *m);
 void upgrade_mark(struct node *n, u64 features);
 void upgrade_logged(const struct node *n, const struct raftblk_entry *e);
-void upgrade_commit(u64 index, const struct raftblk_entry *e);
+void upgrade_commit(u32 group, u64 index, const struct raftblk_entry *e);
 void upgrade_check_marked(const struct node *n, u64 features);
 void upgrade_check(const struct node *n, const struct raftblk_snapshot *s);
 
 static inline u64 node_features(const struct node *n)
 {
-	return n->old ? 0 : SIM_FEATURES;
+	return root_of(n)->old ? sim.set.features : RAFTBLK_FEATURES;
+}
+
+static inline u64 group_features(u32 group, u64 features)
+{
+	return group ? features & RAFTBLK_SHARD_FEATURES : features;
 }
 
 /* ---- keys.c: keyrings, tokens, and who knows which secret ---- */
@@ -752,11 +975,14 @@ void keys_check_end(void);
 
 void writers_reset(void);
 void writers_start(void);
-void writers_commit(u64 index, const struct raftblk_entry *e);
+void writers_commit(u32 group, u64 index, const struct raftblk_entry *e);
 void writers_check(const struct node *n, const struct raftblk_writers *t, u64 index);
 void writers_check_read(const struct node *n, u64 token, u64 seen);
-/* Return the committed entry since which the volume is shared, or 0. */
-u64 writers_shared_since(void);
+/* Return the committed entry since which the group is shared, or 0. */
+u64 writers_shared_since(u32 group);
+/* The table of writers, by what is committed. */
+const struct raftblk_writers *writers_table(u32 group);
+void writers_unfence_asked(u32 group, const struct raftblk_change *c);
 bool writers_unfence(struct node *at);
 void writers_fail_disk(struct node *n);
 void writers_mend_disks(void);
@@ -771,17 +997,20 @@ void ambush_start(void);
 void order_reset(void);
 void order_free(void);
 /* Return the newest entry that a request which has ended has shown. */
-u64 order_floor(void);
-void order_write(u64 id);
-void order_commit(const struct raftblk_entry *e, u64 id, u64 index);
+u64 order_floor(u32 group);
+void order_write(u32 group, u64 id);
+void order_commit(u32 group, const struct raftblk_entry *e, u64 id, u64 index);
 void order_write_done(u64 id, bool zeros);
 /* The write takes effect within @ns or never, if the volume is shared. */
 void order_write_settles(u64 id, u64 ns);
 /* Return the newest write that the read has seen. */
-u64 order_read_done(u64 invoked, u64 floor, u64 sector, u32 nsect, const u8 *buf);
+u64 order_read_done(u32 group, u64 invoked, u64 floor, u64 sector, u32 nsect, const u8 *buf);
+
 /* ---- lock.c: processes that compete for locks ---- */
 
 void lock_start(void);
+/* Scripts take and release locks at the leader as fast as they can, or cease to. */
+void lock_storm(bool on);
 void lock_answered(struct raftblk_change *c);
 
 /* ---- oracle.c: what clients may see ---- */
@@ -800,16 +1029,17 @@ struct sight {
 
 void oracle_reset(void);
 void oracle_free(void);
-u64 oracle_write(u64 session, u64 sector, u32 nsect, bool zero);	/* returns an id */
+/* Return an id.  Sectors are those of the group. */
+u64 oracle_write(const struct node *via, u64 session, u64 sector, u32 nsect, bool zero);
 void oracle_fill(u64 id, u64 sector, u32 nsect, u8 *buf);
 void oracle_write_done(u64 id, int status);
 void oracle_new_owner(u64 session);
-void oracle_read_begin(u64 sector, u32 nsect, struct sight *sight);
-void oracle_read_done(u64 invoked, u64 sector, u32 nsect, const struct sight *sight,
+void oracle_read_begin(u32 group, u64 sector, u32 nsect, struct sight *sight);
+void oracle_read_done(u32 group, u64 invoked, u64 sector, u32 nsect, const struct sight *sight,
 		      const u8 *buf);
 bool oracle_proposed(u64 id);		/* true if it was before */
-void oracle_commit(const struct raftblk_entry *e, u64 id, u64 index);
-const u8 *oracle_model(void);
+void oracle_commit(u32 group, const struct raftblk_entry *e, u64 id, u64 index);
+const u8 *oracle_model(u32 group);
 
 /* ---- check.c: internal invariants ---- */
 
@@ -832,18 +1062,18 @@ void check_log_reset(struct node *n, u64 index, u64 term);
 void shadow_grow(struct node *n, u64 want);
 void check_caught_up(const struct node *n);
 void check_switched(const struct node *n, u64 sector);
-u64 check_committed_term(u64 index);
-const struct raftblk_entry *check_committed_entry(u64 index);
-bool check_has_left(u32 id);
-bool check_left_before(u32 id, u64 index);
+u64 check_committed_term(u32 group, u64 index);
+const struct raftblk_entry *check_committed_entry(u32 group, u64 index);
+bool check_has_left(u32 group, u32 id);
+bool check_left_before(u32 group, u32 id, u64 index);
 void check_apply(struct node *n, u64 index, const struct raftblk_entry *e);
 void check_applied(struct node *n, u64 index, struct raftblk_run range);
 u64 check_flush(struct node *n);
 void check_done(struct node *n, const struct raftblk_req *req);
 void check_everything(void);
-u64 check_committed(void);
+u64 check_committed(u32 group);
 void check_vmap(const struct node *n, bool exact);
-bool check_was_owner(u32 id, u64 token);
+bool check_was_owner(const struct node *n, u64 token);
 void check_free(void);
 
 #endif /* SIM_H */

@@ -61,14 +61,13 @@ void takeover_setup(struct setup *s)
 	memset(s, 0, sizeof(*s));
 	s->nodes = 3;
 	s->initial = 3;
-	s->params.raft = (struct raft_params)RAFT_PARAMS_DEFAULT;
+	s->features = RAFTBLK_FEATURES;
+	s->steady = true;
+	s->sound = true;
+	s->params = (struct raftblk_replica_params)RAFTBLK_REPLICA_PARAMS_DEFAULT;
 	s->params.raft.align_sectors = 1;
 	s->params.cache_bytes = 256 << 10;
 	s->params.backlog_bytes = 256 << 10;
-	s->params.apply_bytes = 2U << 20;
-	s->params.ckpt_percent = 50;
-	s->params.idle_ckpt_ns = 500 * MSEC;
-	s->params.repair_ns = 1000 * SEC;
 	s->block_sectors = 1;
 	s->log_align = SECTOR;
 	s->ring_start = RAFTBLK_SECTIONS_END;
@@ -94,7 +93,10 @@ void takeover_setup(struct setup *s)
 
 void takeover_write(struct node *n)
 {
-	client_write(n, RAFTBLK_OP_WRITE, rnd(sim.set.volume_sectors), sim.set.block_sectors);
+	if (sim.set.shards)
+		user_touch_all(n, RAFTBLK_OP_WRITE);
+	else
+		user_write(n, RAFTBLK_OP_WRITE, rnd(sim.set.volume_sectors), sim.set.block_sectors);
 	node_run(n);
 }
 
@@ -127,7 +129,7 @@ static void stall(struct event *ev)
 static void open_on(struct node *n)
 {
 	if (!n->opening && !n->opens && !n->paused) {
-		client_open(n);
+		user_open(n);
 		node_run(n);
 	}
 }
@@ -210,7 +212,7 @@ void takeover_run(void)
 {
 	struct outage *o = &outages[sim.seed - first_seed];
 	struct node *owner = &node[rnd(3)], *n;
-	u64 until = 10 * SEC + rnd(SEC), elections;
+	u64 until = sim.now + 10 * SEC + rnd(SEC), elections;
 
 	takeover_own(owner);
 	sim_post(0, program, owner, NULL)->life = owner->life;
@@ -256,14 +258,14 @@ static u64 sorted_times(u64 *took, u32 kind, u32 part)
 	return nr;
 }
 
-u64 takeover_median(u32 kind)
+u64 takeover_percentile(u32 kind, u32 percent)
 {
-	u64 *took = calloc(nr_seeds, sizeof(*took)), median;
+	u64 *took = calloc(nr_seeds, sizeof(*took)), ns;
 
 	assert(took);
-	median = took[sorted_times(took, kind, PART_ALL) / 2];
+	ns = took[sorted_times(took, kind, PART_ALL) * percent / 100];
 	free(took);
-	return median;
+	return ns;
 }
 
 static void print_table(u32 kind)

@@ -97,7 +97,7 @@ static void look(struct event *ev)
 	      twin.of->rep.raft.recall.superseded ? twin.n->slot : twin.of->slot);
 	twin.settles = false;
 	if (!sim.healing && leader && chance(700))
-		faults_alone(leader, sim.set.params.raft.election_ns * rnd_range(4, 12));
+		faults_alone(leader, ELECTION * rnd_range(4, 12));
 }
 
 static void settle(void)
@@ -122,7 +122,7 @@ static void know_past(struct node *n)
 	u64 i;
 
 	for (i = 1; i < n->rep.log.first; i++) {
-		n->sh_term[i] = check_committed_term(i);
+		n->sh_term[i] = check_committed_term(0, i);
 		n->dur_term[i] = n->sh_term[i];
 	}
 }
@@ -164,7 +164,7 @@ static void copy(struct node *n, struct node *of)
 	if (sim.set.cloned)
 		return;
 	split(n, of);
-	sim_post(20 * sim.set.params.raft.election_ns, mend, NULL, NULL);
+	sim_post(20 * ELECTION, mend, NULL, NULL);
 }
 
 /*
@@ -178,7 +178,7 @@ static bool has_heard(const struct node *m, const struct node *of)
 
 	return r->recall.led_term != r->term ||
 	       (slot >= 0 && node_now(m) - m->rep.raft.peer[slot].recall.spoke_at <
-				     sim.set.params.raft.election_ns / 2);
+				     ELECTION / 2);
 }
 
 /* Are the others up, complete, and do they remember all promises since the copy was made? */
@@ -208,7 +208,7 @@ static void start(struct event *ev)
 /* Copy a disk as it is now, or as it was a while ago. */
 static void try(struct event *ev)
 {
-	u64 e = sim.set.params.raft.election_ns;
+	u64 e = ELECTION;
 	struct node *of = random_node(true);
 	struct node *m;
 	u64 later = 0;
@@ -231,5 +231,5 @@ static void try(struct event *ev)
 
 void twin_start(void)
 {
-	sim_post(rnd(20 * sim.set.params.raft.election_ns), try, NULL, NULL);
+	sim_post(rnd(20 * ELECTION), try, NULL, NULL);
 }

@@ -9,48 +9,65 @@
 
 /* ---- old modules ---- */
 
-/* An old module refuses a disk with a feature.  Otherwise any restart may change the module. */
-void upgrade_boot(struct node *n)
+/* Would an old module refuse the disk of @n? */
+static bool is_too_new(struct node *n)
 {
 	u8 buf[RAFTBLK_META_BYTES];
 	struct raftblk_super s;
-	bool was_old = n->old;
 	const char *why;
 
-	n->old = sim.set.upgrades && !sim.healing && chance(n->old ? 400 : 200);
-	/* super_read() has made copy A the one that counts */
-	if (n->old && !disk_read_now(&n->disk, RAFTBLK_SUPER_SECTOR(0), 8, buf) &&
-	    !raftblk_super_decode(&s, buf, &why) && raftblk_super_features(&s)) {
-		COUNT(disks_too_new);
-		n->old = false;
-	}
+	for (u32 copy = 0; n->exists && !n->is_client && copy < 2; copy++)
+		if (!disk_read_now(&n->disk, RAFTBLK_SUPER_SECTOR(copy), 8, buf) &&
+		    !raftblk_super_decode(&s, buf, &why) &&
+		    raftblk_super_features(&s) & ~sim.set.features)
+			return true;
+	return false;
+}
+
+/* Any start of a machine may change its module.  Release 0.1 had no clients. */
+void upgrade_boot(struct node *n)
+{
+	bool was_old = n->old;
+
+	n->old = sim.set.upgrades && !sim.healing && (sim.set.features || !n->is_client) &&
+		 chance(n->old ? 400 : 200);
+	for_each_with(w, n)
+		if (n->old && is_too_new(w)) {
+			COUNT(disks_too_new);
+			n->old = false;
+		}
 	if (n->old && !was_old)
 		COUNT(modules_back);
 	if (n->old)
 		trace("node %u: has the old module", n->id);
 }
 
+static bool admits(const struct node *n, const struct node *peer)
+{
+	return !n->up || n->is_client ||
+	       raftblk_replica_admits(&n->rep, node_features(peer) |
+					       (peer->is_client ? RAFTBLK_DISK_FEATURES : 0));
+}
+
 /* As the handshake decides. */
 bool upgrade_admits(const struct node *a, const struct node *b)
 {
-	if ((!a->up || raftblk_replica_admits(&a->rep, node_features(b))) &&
-	    (!b->up || raftblk_replica_admits(&b->rep, node_features(a))))
+	if (!sim.set.upgrades || (admits(a, b) && admits(b, a)))
 		return true;
 	COUNT(peers_too_old);
 	return false;
 }
 
-/* An old module ends the connection if it does not know a message or an entry. */
+/* The module of 0.1 ends the connection if it does not know a message or an entry. */
 bool upgrade_is_understood(const struct node *n, const struct raftblk_msg *m)
 {
-	u32 i;
-
-	for (i = 0; n->old && m->ent && i < m->nr; i++)
+	if (node_features(n))
+		return true;
+	for (u32 i = 0; m->ent && i < m->nr; i++)
 		if (m->ent[i].op == RAFTBLK_OP_SECTIONS)
 			return false;
-	if (n->old && m->type >= RAFTBLK_MSG_WISH && m->type <= RAFTBLK_MSG_GOT)
-		return false;
-	return !n->old || (m->type != RAFTBLK_MSG_BOUNDARY && m->type != RAFTBLK_MSG_BLOCKS);
+	return (m->type < RAFTBLK_MSG_WISH || m->type > RAFTBLK_MSG_GOT) &&
+	       m->type != RAFTBLK_MSG_BOUNDARY && m->type != RAFTBLK_MSG_BLOCKS;
 }
 
 /* The end phase expects no restarts, so the last old modules become new ones while they run. */
@@ -58,12 +75,15 @@ void upgrade_heal(void)
 {
 	struct node *n;
 
-	for_each_node(n) {
+	for_each_machine(n) {
 		if (!n->old)
 			continue;
 		n->old = false;
-		n->rep.params.features = SIM_FEATURES;
-		net_node_up(n);
+		for_each_with(w, n) {
+			w->rep.params.features = RAFTBLK_FEATURES;
+			if (w->up)
+				net_node_up(w);
+		}
 	}
 }
 
@@ -136,20 +156,15 @@ void upgrade_step(struct node *n)
 			 chance(700) ? n : &node[rnd(sim.set.nodes)]);
 }
 
-static bool is_at_work(const struct node *n)
-{
-	return n && n->up && !n->paused && !n->stopping;
-}
-
 /* Restart a machine with the old module or, more rarely, any, so that it may get another module. */
 static void change_module(void)
 {
 	struct node *n = &node[rnd(sim.set.nodes)];
 
-	if (!is_at_work(n) || !chance(n->old ? 800 : n->rep.feature.on ? 20 : 100))
+	if (!node_is_at_work(n) || !chance(n->old ? 800 : n->rep.feature.on & ~sim.set.features ? 20 : 100))
 		return;
 	node_stop(n);
-	sim_post(rnd(sim.set.params.raft.election_ns), boot_again, NULL, n);
+	sim_post(rnd(ELECTION), boot_again, NULL, n);
 }
 
 /* Mostly small sections, sometimes so many large ones that the list is full. */
@@ -172,24 +187,26 @@ static void set_section(struct node *n)
 
 static void upgrade_try(struct event *ev)
 {
-	struct node *at = chance(800) ? the_leader() : random_node(true);
+	u32 group = rnd(1 + sim.set.shards);
+	struct node *at = chance(800) ? leader_of(group) : random_member(group);
+	u64 all = group_features(group, RAFTBLK_FEATURES);
 
 	if (sim.healing)
 		return;
-	sim_post(rnd_range(1, 4 * sim.set.params.raft.election_ns), upgrade_try, NULL, NULL);
+	sim_post(rnd_range(1, 4 * ELECTION), upgrade_try, NULL, NULL);
 	if (sim.set.upgrades)
 		change_module();
-	if (!is_at_work(at))
+	if (!node_is_at_work(at) || sim.now < sim.rest_until)
 		return;
 	if (at->rep.feature.on && sim.set.election == ELECTION_MIXED && chance(300))
-		client_election(at, chance(500));
+		ask_change(at, CHANGE(ELECTION, .paxos = chance(500)));
 	else if (at->rep.feature.on && sim.set.election == ELECTION_PAXOS &&
 		 !at->rep.raft.params.paxos)
-		client_election(at, true);
-	else if (at->rep.feature.on && chance(900))
+		ask_change(at, CHANGE(ELECTION, .paxos = true));
+	else if (at->rep.feature.on && chance(at->rep.feature.on == all ? 900 : 300))
 		set_section(at);
-	else if (!at->old && (!sim.set.upgrades || chance(300)))
-		client_upgrade(at);
+	else if (!root_of(at)->old && (!sim.set.upgrades || chance(300)))
+		ask_change(at, CHANGE(UPGRADE, .features = all));
 	node_run(at);
 }
 
@@ -197,46 +214,51 @@ void upgrade_start(void)
 {
 	if (sim.set.upgrades)
 		COUNT(upgrade_seeds);
-	sim_post(rnd(4 * sim.set.params.raft.election_ns), upgrade_try, NULL, NULL);
+	sim_post(rnd(4 * ELECTION), upgrade_try, NULL, NULL);
 }
 
 /* ---- invariants ---- */
 
-/* The payloads of SECTIONS entries that were written to any log. */
+/* The payloads of the last SECTIONS entries that were written to any log. */
 static struct payload_copy {
 	u32 crc;
 	u8 data[RAFTBLK_SECTIONS_ENTRY_BYTES] __attribute__((aligned(8)));
 } logged[512];
 static u32 nr_logged;
 
-/* The sections by what is committed, and what they were from each index on. */
-static struct raftblk_sections model;
-static struct {
-	u64 index;
-	u32 bytes;
-	u32 crc;
-} history[ARRAY_SIZE(logged) + 1];
-static u32 nr_history;
+/* The sections of a group by what is committed, and what they were from each index on. */
+static struct history {
+	struct raftblk_sections now;
+	u32 nr;
+	struct {
+		u64 index;
+		u32 bytes;
+		u32 crc;
+	} was[1 << 16];
+} history[SIM_GROUPS];
 
 void upgrade_reset(void)
 {
-	memset(&model, 0, sizeof(model));
+	for_each_group(g) {
+		memset(&history[g].now, 0, sizeof(history[g].now));
+		history[g].nr = 1;
+	}
 	nr_logged = 0;
-	nr_history = 1;
 	keys_reset();
 }
 
 /* Will each member hash a write that begins now? */
-bool upgrade_has_hashes(void)
+bool upgrade_has_hashes(u32 group)
 {
-	return !sim.set.upgrades || raftblk_sections_features(&model) & RAFTBLK_FEATURE_HASHES;
+	return !sim.set.upgrades ||
+	       raftblk_sections_features(&history[group].now) & RAFTBLK_FEATURE_HASHES;
 }
 
 static const struct payload_copy *logged_find(u32 crc)
 {
 	u32 i;
 
-	for (i = 0; i < nr_logged; i++)
+	for (i = 0; i < min(nr_logged, ARRAY_SIZE(logged)); i++)
 		if (logged[i].crc == crc)
 			return &logged[i];
 	return NULL;
@@ -258,32 +280,35 @@ void upgrade_check_marked(const struct node *n, u64 features)
 
 void upgrade_logged(const struct node *n, const struct raftblk_entry *e)
 {
+	struct payload_copy *p = &logged[nr_logged % ARRAY_SIZE(logged)];
+
 	upgrade_check_marked(n, e->sector);
 	keys_in_entry(n, e);
 	if (logged_find(e->crc))
 		return;
-	assert(nr_logged < ARRAY_SIZE(logged));
-	logged[nr_logged].crc = e->crc;
-	memcpy(logged[nr_logged++].data, e->payload->data, e->bytes);
+	nr_logged++;
+	p->crc = e->crc;
+	memcpy(p->data, e->payload->data, e->bytes);
 }
 
-void upgrade_commit(u64 index, const struct raftblk_entry *e)
+void upgrade_commit(u32 group, u64 index, const struct raftblk_entry *e)
 {
+	struct history *h = &history[group];
 	const struct payload_copy *p;
 
 	if (e->op != RAFTBLK_OP_SECTIONS)
 		return;
 	p = logged_find(e->crc);
-	if (!p || !raftblk_sections_apply(&model, e->sector, p->data, e->bytes)) {
+	if (!p || !raftblk_sections_apply(&h->now, e->sector, p->data, e->bytes)) {
 		LOST("entry %llu has sections that nobody has written, or that do not fit",
 		     (unsigned long long)index);
 		return;
 	}
-	keys_commit(index, &model);
-	assert(nr_history < ARRAY_SIZE(history));
-	history[nr_history].index = index;
-	history[nr_history].bytes = model.bytes;
-	history[nr_history++].crc = model.crc;
+	keys_commit(index, &h->now);
+	assert(h->nr < ARRAY_SIZE(h->was));
+	h->was[h->nr].index = index;
+	h->was[h->nr].bytes = h->now.bytes;
+	h->was[h->nr++].crc = h->now.crc;
 }
 
 void upgrade_ended(const struct node *n, const struct raftblk_change *c)
@@ -293,7 +318,9 @@ void upgrade_ended(const struct node *n, const struct raftblk_change *c)
 	if (c->status)
 		return;
 	COUNT(upgrades);
-	if (c->features & ~raftblk_sections_features(&model))
+	if (sim.set.upgrades && c->features & ~sim.set.features)
+		sim.set.features ? COUNT(upgrades_from_0_2) : COUNT(upgrades_from_0_1);
+	if (c->features & ~raftblk_sections_features(&history[n->group].now))
 		LOST("node %u: says that the volume is upgraded, and no such entry is committed", n->id);
 }
 
@@ -301,8 +328,8 @@ void upgrade_ended(const struct node *n, const struct raftblk_change *c)
 static u32 crc_of(const struct node *n, const struct raftblk_sections *s)
 {
 	static struct raftblk_sections copy;
-	static u32 last[SIM_NODES][2];
-	u32 *known = last[n->slot];
+	static u32 last[ARRAY_SIZE(node)][2];
+	u32 *known = last[n - node];
 
 	if (!raftblk_sections_content(s, RAFTBLK_SECTION_WRITERS))
 		return s->crc;
@@ -310,23 +337,26 @@ static u32 crc_of(const struct node *n, const struct raftblk_sections *s)
 		memcpy(copy.list, s->list, s->bytes);
 		copy.bytes = s->bytes;
 		memset(raftblk_sections_edit(&copy, RAFTBLK_SECTION_WRITERS), 0,
-		       sizeof(struct raftblk_disk_writers));
+		       raftblk_writers_bytes(raftblk_sections_features(s)));
 		known[0] = s->crc;
 		known[1] = sim_crc(copy.list, copy.bytes);
 	}
 	return known[1];
 }
 
-/* The sections follow from the log, and an old module never gets to see any. */
+/* The sections follow from the log, and an old module never gets to see a new feature. */
 void upgrade_check(const struct node *n, const struct raftblk_snapshot *s)
 {
-	u32 i = nr_history - 1;
+	const struct history *h = &history[n->group];
+	u32 i = h->nr - 1;
 
-	while (history[i].index > s->index)
+	while (h->was[i].index > s->index)
 		i--;
-	if (s->sections.bytes != history[i].bytes || crc_of(n, &s->sections) != history[i].crc)
+	if (s->sections.bytes != h->was[i].bytes || crc_of(n, &s->sections) != h->was[i].crc)
 		LOST("node %u: its sections are not those of entry %llu", n->id,
 		     (unsigned long long)s->index);
-	if (n->old && (s->sections.bytes || (s == &n->rep.applied && n->rep.feature.needed)))
+	if (root_of(n)->old &&
+	    (raftblk_sections_features(&s->sections) |
+	     (s == &n->rep.applied ? n->rep.feature.needed : 0)) & ~sim.set.features)
 		LOST("node %u: has the old module, and something that needs a feature", n->id);
 }

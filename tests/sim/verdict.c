@@ -8,9 +8,6 @@
  */
 #include "sim.h"
 
-#define BOUND		(60 * SEC)
-#define ELECTION	(sim.set.params.raft.election_ns)
-
 /*
  * With a time limit every request ends, whether the volume serves or not.  The other seeds that are
  * left out have a second machine for a member, or a time in which nobody may read.
@@ -20,7 +17,7 @@ static bool may_judge(void)
 	const struct setup *s = &sim.set;
 
 	return (sim.verdict || sim.seed % 7 < 2) && s->nodes >= 3 && !s->params.io_timeout_ns &&
-	       !s->blank && !s->twin && !s->verify;
+	       !s->blank && !s->twin && !s->verify && !s->shards;
 }
 
 static void add_fault(void)
@@ -47,14 +44,6 @@ static void add_fault(void)
 	}
 }
 
-static void pass(u64 ns)
-{
-	u64 until = sim.now + ns;
-
-	while (sim.now < until)
-		sim_step();
-}
-
 /* A stall shows only when something is to be stored. */
 static void write_for(u64 ns)
 {
@@ -62,16 +51,16 @@ static void write_for(u64 ns)
 	struct node *n;
 
 	while (sim.now < until) {
-		for_each_node(n) {
+		for_each_machine(n) {
 			if (!n->up || n->stopping || n->paused || n->opening || n->fenced || n->nr_ops)
 				continue;
 			if (n->opens)
-				client_write(n, RAFTBLK_OP_WRITE, 0, sim.set.block_sectors);
+				user_write(n, RAFTBLK_OP_WRITE, 0, sim.set.block_sectors);
 			else if (n == the_leader())
-				client_open(n);
+				user_open(n);
 			node_run(n);
 		}
-		pass(ELECTION / 2);
+		sim_pass(ELECTION / 2);
 	}
 }
 
@@ -122,7 +111,7 @@ static void must_go_on(const struct node *judge, const struct raftblk_verdict *v
 {
 	const struct raftblk_config config = judge->rep.raft.config;
 	u64 until = sim.now + BOUND;
-	bool well[SIM_NODES];
+	bool well[SIM_MACHINES] = {};
 	struct node *n;
 
 	kill_some(v->spare);
@@ -135,7 +124,7 @@ static void must_go_on(const struct node *judge, const struct raftblk_verdict *v
 		if (sim.now > until)
 			sim_fail("node %u says that %u may fail, but then the volume does not serve within %llu s",
 				 judge->id, v->spare, (unsigned long long)(BOUND / SEC));
-		pass(ELECTION);
+		sim_pass(ELECTION);
 	} while (!alive_serves(well, until));
 	for_each_node(n)
 		n->left_out = false;
@@ -155,7 +144,7 @@ bool verdict_run(void)
 	for (nr = rnd(3); nr; nr--)
 		add_fault();
 	write_for(rnd_range(3, 5) * RAFTBLK_STALL_TIMES * ELECTION);
-	pass(2 * ELECTION);
+	sim_pass(2 * ELECTION);
 	/* Members need time to find broken connections after a new leader or a return. */
 	if (sim.now < sim.unrest_at + 8 * ELECTION)
 		write_for(8 * ELECTION);

@@ -8,34 +8,57 @@
 #include "../../kernel/core/replica/internal.h"
 #include "sim.h"
 
-#define ELECTION	(sim.set.params.raft.election_ns)
-#define IDS		1024
+#define IDS	256
 
 /* ---- the model ---- */
 
-static u64 token_of[IDS];	/* by id: 0, or the token with which it may write */
-static u64 fenced_at[IDS];
-static u64 unfence_of[IDS];	/* the newest fence that somebody wants lifted */
-static bool shared;
-static u64 shared_at;
+/**
+ * struct right - that of one member or client
+ * @token: 0, or the token with which it may write
+ * @unfence_of: the newest fence that somebody wants lifted
+ */
+struct right {
+	u64 token;
+	u64 fenced_at;
+	u64 unfence_of;
+};
 
-/* The core's table after each committed entry, as a digest; 0 before the table is stored. */
-static struct raftblk_writers table;
-static u64 *digests, digests_room;
+/**
+ * struct model - that of one group
+ * @right: of members, of clients, and of the machines in a shard
+ * @digests: of the core's @table after each committed entry; 0 before the table is stored
+ */
+static struct model {
+	struct right right[3][IDS];
+	bool shared;
+	u64 shared_at;
+	struct raftblk_writers table;
+	u64 *digests, digests_room;
+} model[SIM_GROUPS];
+
+static struct right *right_of(u32 group, u32 id)
+{
+	assert(id % RAFTBLK_CLIENT_IDS < IDS);
+	return &model[group].right[id / RAFTBLK_CLIENT_IDS][id % RAFTBLK_CLIENT_IDS];
+}
 
 void writers_reset(void)
 {
-	memset(token_of, 0, sizeof(token_of));
-	memset(fenced_at, 0, sizeof(fenced_at));
-	memset(unfence_of, 0, sizeof(unfence_of));
-	memset(&table, 0, sizeof(table));
-	shared = false;
-	shared_at = 0;
+	for_each_group(g) {
+		free(model[g].digests);
+		memset(&model[g], 0, sizeof(model[g]));
+		model[g].table.room = RAFTBLK_WRITER_ROWS;
+	}
 }
 
-u64 writers_shared_since(void)
+u64 writers_shared_since(u32 group)
 {
-	return shared ? shared_at : 0;
+	return model[group].shared ? model[group].shared_at : 0;
+}
+
+const struct raftblk_writers *writers_table(u32 group)
+{
+	return &model[group].table;
 }
 
 static u64 digest(const struct raftblk_writers *t)
@@ -49,87 +72,98 @@ static u64 digest(const struct raftblk_writers *t)
 	return t->stored ? sum : 0;
 }
 
-static void only(u32 id)
+static void only(u32 group, u32 id)
 {
-	u64 token = token_of[id];
+	const struct right *stays = right_of(group, id);
 
-	memset(token_of, 0, sizeof(token_of));
-	token_of[id] = token;
+	for (u32 kind = 0; kind < 3; kind++)
+		for (struct right *r = model[group].right[kind]; r < model[group].right[kind] + IDS; r++)
+			if (r != stays)
+				r->token = 0;
 }
 
-static void commit_open(u64 index, u32 id, bool alone)
+static void commit_open(u32 group, u64 index, u32 id, bool alone)
 {
-	if (id && (fenced_at[id] || alone == shared))
+	const struct node *n = id ? node_in(group, id) : NULL;
+	struct right *r = right_of(group, id);
+
+	if (id && (r->fenced_at || alone == model[group].shared))
 		LOST("entry %llu lets node %u write, which it must not", (unsigned long long)index, id);
-	if (id && node_by_id(id) && node_is_witness(node_by_id(id)))
+	if (n && node_is_witness(n))
 		LOST("node %u: may write, and is a witness", id);
-	if (token_of[id] && !sim.set.twin && node_by_id(id) && node_by_id(id)->up &&
-	    node_by_id(id)->rep.owner.token == token_of[id])
+	if (r->token && !sim.set.twin && n && n->up && n->rep.owner.token == r->token)
 		LOST("entry %llu takes from node %u the right that it uses, for an old wish",
 		     (unsigned long long)index, id);
-	token_of[id] = id ? index : 0;
+	r->token = id ? index : 0;
 	if (alone)
-		only(id);
+		only(group, id);
 }
 
-static void commit_access(u64 index, u32 what, u32 id)
+static void commit_access(u32 group, u64 index, u32 what, u32 id)
 {
+	struct right *r = right_of(group, id);
+
 	if (what == RAFTBLK_ACCESS_OPEN)
-		commit_open(index, id, false);
+		commit_open(group, index, id, false);
 	if (what == RAFTBLK_ACCESS_CLOSE || what == RAFTBLK_ACCESS_FENCE ||
 	    what == RAFTBLK_ACCESS_FORGET)
-		token_of[id] = 0;
-	if (what == RAFTBLK_ACCESS_UNFENCE && unfence_of[id] != fenced_at[id])
+		r->token = 0;
+	if (what == RAFTBLK_ACCESS_UNFENCE && r->unfence_of != r->fenced_at)
 		LOST("entry %llu lifts a fence of node %u that nobody wants lifted",
 		     (unsigned long long)index, id);
 	if (what == RAFTBLK_ACCESS_FENCE || what == RAFTBLK_ACCESS_UNFENCE)
-		fenced_at[id] = what == RAFTBLK_ACCESS_FENCE ? index : 0;
+		r->fenced_at = what == RAFTBLK_ACCESS_FENCE ? index : 0;
 	if (what == RAFTBLK_ACCESS_SHARE || what == RAFTBLK_ACCESS_UNSHARE) {
-		shared = what == RAFTBLK_ACCESS_SHARE;
-		shared_at = index;
+		model[group].shared = what == RAFTBLK_ACCESS_SHARE;
+		model[group].shared_at = index;
 	}
 	if (what == RAFTBLK_ACCESS_UNSHARE)
-		only(id);
+		only(group, id);
 	sim.count->renewals += what == RAFTBLK_ACCESS_RENEW;
 	sim.count->rows_forgotten += what == RAFTBLK_ACCESS_FORGET;
 }
 
-static void commit_write(u64 index, const struct raftblk_entry *e)
+static void commit_write(u32 group, u64 index, const struct raftblk_entry *e)
 {
-	u32 id = e->token && e->token < index ? (u32)check_committed_entry(e->token)->sector : 0;
+	const struct raftblk_entry *grant = e->token && e->token < index ?
+					    check_committed_entry(group, e->token) : NULL;
 
-	if (id >= IDS || !e->token || token_of[id] != e->token)
+	if (!grant || raftblk_entry_is_data(grant) ||
+	    right_of(group, (u32)grant->sector)->token != e->token)
 		LOST("entry %llu is committed with token %llu, with which nobody may write",
 		     (unsigned long long)index, (unsigned long long)e->token);
-	sim.count->writes_shared += shared;
+	sim.count->writes_shared += model[group].shared;
 }
 
-static void check_rights(u64 index)
+static void check_rights(u32 group, u64 index)
 {
+	const struct raftblk_writers *t = &model[group].table;
 	const struct raftblk_writer *w;
 
-	for (w = table.row; table.stored && w < table.row + table.nr; w++)
-		if (token_of[w->node] != (raftblk_writer_writes(w) ? w->token : 0))
+	for (w = t->row; t->stored && w < t->row + t->nr; w++)
+		if (right_of(group, w->node)->token != (raftblk_writer_writes(w) ? w->token : 0))
 			LOST("after entry %llu, the table is wrong about the right of node %u",
 			     (unsigned long long)index, w->node);
 }
 
-void writers_commit(u64 index, const struct raftblk_entry *e)
+void writers_commit(u32 group, u64 index, const struct raftblk_entry *e)
 {
+	struct model *m = &model[group];
+
 	if (e->op == RAFTBLK_OP_OWNER)
-		commit_open(index, e->sector, true);
+		commit_open(group, index, e->sector, true);
 	else if (e->op == RAFTBLK_OP_ACCESS)
-		commit_access(index, e->sector >> 32, (u32)e->sector);
+		commit_access(group, index, e->sector >> 32, (u32)e->sector);
 	else if (raftblk_entry_is_data(e))
-		commit_write(index, e);
-	raftblk_writers_step(&table, e, index);
-	check_rights(index);
-	if (index >= digests_room) {
-		digests_room = 2 * index + 1024;
-		digests = realloc(digests, digests_room * sizeof(*digests));
-		assert(digests);
+		commit_write(group, index, e);
+	raftblk_writers_step(&m->table, e, index);
+	check_rights(group, index);
+	if (index >= m->digests_room) {
+		m->digests_room = 2 * index + 1024;
+		m->digests = realloc(m->digests, m->digests_room * sizeof(*m->digests));
+		assert(m->digests);
 	}
-	digests[index] = digest(&table);
+	m->digests[index] = digest(&m->table);
 }
 
 /* A writer whose right has ended must not see what was written afterwards. */
@@ -137,10 +171,10 @@ void writers_check_read(const struct node *n, u64 token, u64 seen)
 {
 	u64 i;
 
-	if (!token || token_of[n->id] == token)
+	if (!token || right_of(n->group, n->id)->token == token)
 		return;
 	for (i = token + 1; i < seen; i++) {
-		const struct raftblk_entry *e = check_committed_entry(i);
+		const struct raftblk_entry *e = check_committed_entry(n->group, i);
 
 		if (e->op == RAFTBLK_OP_OWNER ||
 		    (e->op == RAFTBLK_OP_ACCESS && e->sector == ((u64)RAFTBLK_ACCESS_FENCE << 32 | n->id)))
@@ -152,38 +186,40 @@ void writers_check_read(const struct node *n, u64 token, u64 seen)
 /* All members have the same table at the same index, however they got there. */
 void writers_check(const struct node *n, const struct raftblk_writers *t, u64 index)
 {
-	if (index && index <= check_committed() && digest(t) != digests[index])
+	if (index && index <= check_committed(n->group) &&
+	    digest(t) != model[n->group].digests[index])
 		LOST("node %u: its table of writers is not that of entry %llu", n->id,
 		     (unsigned long long)index);
 }
 
-/* ---- an administrator ---- */
-
-static bool is_at_work(const struct node *n)
+void writers_unfence_asked(u32 group, const struct raftblk_change *c)
 {
-	return n && n->up && !n->paused && !n->stopping;
+	struct right *r = right_of(group, c->to);
+
+	r->unfence_of = max(r->unfence_of, c->fenced_at);
 }
+
+/* ---- an administrator of a plain volume, who does not wait for answers ---- */
 
 static void unfence(struct node *at, u32 id)
 {
-	unfence_of[id] = fenced_at[id];
-	client_unfence(at, id, fenced_at[id]);
+	ask_change(at, CHANGE(UNFENCE, .to = id, .fenced_at = right_of(at->group, id)->fenced_at));
 }
 
 static void fence_or_unfence(struct node *at)
 {
-	const struct node *n, *victim = &node[rnd(sim.set.nodes)];
+	const struct node *n, *victim = &node[rnd(sim.set.nodes + sim.set.clients)];
 
-	for_each_node(n)
-		if (n->id && fenced_at[n->id] && chance(800)) {
+	for_each_machine(n)
+		if (n->id && right_of(0, n->id)->fenced_at && chance(800)) {
 			/* Somebody else may just be fencing it again. */
 			if (chance(200))
-				client_fence(at, n->id, 0);
+				ask_change(at, CHANGE(FENCE, .to = n->id));
 			unfence(at, n->id);
 			return;
 		}
 	if (victim->id && chance(300))
-		client_fence(at, victim->id, node[rnd(sim.set.nodes)].id);
+		ask_change(at, CHANGE(FENCE, .to = victim->id, .by = node[rnd(sim.set.nodes)].id));
 }
 
 static void admin_try(struct event *ev)
@@ -193,10 +229,10 @@ static void admin_try(struct event *ev)
 	if (sim.healing)
 		return;
 	sim_post(rnd_range(1, 4 * ELECTION), admin_try, NULL, NULL);
-	if (!is_at_work(at))
+	if (!node_is_at_work(at))
 		return;
-	if (sim.set.shares && (!shared || chance(100)))
-		client_share(at, !shared);
+	if (sim.set.shares && (!model[0].shared || chance(100)))
+		ask_change(at, CHANGE(SHARE, .shared = !model[0].shared));
 	else if (sim.set.fences)
 		fence_or_unfence(at);
 	/* Memory is short. */
@@ -207,17 +243,20 @@ static void admin_try(struct event *ev)
 	node_run(at);
 }
 
-/* Return false if no member is fenced any more. */
+/* Return false if no machine is fenced any more in the group that @at leads. */
 bool writers_unfence(struct node *at)
 {
 	bool any = false;
 	struct node *n;
 
-	for_each_node(n)
-		if (n->id && fenced_at[n->id] && !check_has_left(n->id)) {
-			unfence(at, n->id);
+	for_each_machine(n) {
+		u32 id = initiator_at(at->group, n->slot)->id;
+
+		if (node_counts(n) && right_of(at->group, id)->fenced_at) {
+			unfence(at, id);
 			any = true;
 		}
+	}
 	node_run(at);
 	return any;
 }
@@ -253,19 +292,20 @@ void writers_mend_disks(void)
 {
 	struct node *n;
 
-	for_each_node(n)
+	for_all_nodes(n)
 		disk_mend(n);
 }
 
 static void disk_try(struct event *ev)
 {
-	struct node *n = chance(600) ? the_leader() : random_node(true);
+	u32 group = rnd(1 + sim.set.shards);
+	struct node *n = chance(600) ? leader_of(group) : random_member(group);
 	u64 away = rnd_range(1, 20) * ELECTION;
 
 	if (sim.healing)
 		return;
 	sim_post(away + rnd(20 * ELECTION), disk_try, NULL, NULL);
-	if (!is_at_work(n) || n->rep.fault)
+	if (!node_is_at_work(n) || n->rep.fault)
 		return;
 	writers_fail_disk(n);
 	sim_post(away, disk_mended, NULL, n);
@@ -273,7 +313,7 @@ static void disk_try(struct event *ev)
 
 void writers_start(void)
 {
-	if (sim.set.shares || sim.set.fences)
+	if (!sim.set.shards && (sim.set.shares || sim.set.fences))
 		sim_post(rnd(4 * ELECTION), admin_try, NULL, NULL);
 	if (sim.set.disks_fail)
 		sim_post(rnd(20 * ELECTION), disk_try, NULL, NULL);

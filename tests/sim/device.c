@@ -1,0 +1,57 @@
+// SPDX-License-Identifier: GPL-2.0
+/* The nodes of one machine with shards tell each other what is new, as kernel/linux/run does. */
+#include "sim.h"
+
+u64 device_delay(void)
+{
+	return rnd(!sim.set.steady && !sim.healing && chance(20) ? ELECTION / 2 : 100 * USEC);
+}
+
+/* This is the rule of the stripes once more, from the shard's side. */
+u64 device_sector(u32 group, u64 sector)
+{
+	if (!group)
+		return sector;
+	return (sector / STRIPE * sim.set.shards + group - 1) * STRIPE + sector % STRIPE;
+}
+
+bool device_serve(struct node *n)
+{
+	struct raftblk_device *dev = &machine_of(n)->dev;
+
+	if (!sim.set.shards || n != initiator_at(n->group, n->slot) ||
+	    !raftblk_device_is_due(dev, n->group, &n->rep))
+		return false;
+	raftblk_device_serve(dev, n->group, &n->rep, node_now(n));
+	sim.count->yields += n->rep.owner.yields;
+	return true;
+}
+
+static void wakes(struct event *ev)
+{
+	struct node *n = ev->node;
+	const struct raftblk_roster *roster = &machine_of(n)->roster;
+
+	if (n->group && n->rep.roster.version != roster->version)
+		raftblk_replica_follow_root(&n->rep, node_now(n), roster);
+	node_run(n);
+}
+
+void device_spread(struct node *root)
+{
+	struct machine *m = machine_of(root);
+	bool roster = m->roster.version != root->rep.roster.version, news = m->news != m->dev.news;
+
+	if (roster)
+		m->roster = root->rep.roster;
+	/* The tool stores a client's newest view, now and then. */
+	if (roster && root->is_client && chance(300))
+		m->ticket = root->rep.outside.view;
+	if (!sim.set.shards || (!roster && !news))
+		return;
+	m->news = m->dev.news;
+	for_each_with(w, root)
+		if (w->up)
+			sim_post(device_delay(), wakes, w, NULL)->life = w->life;
+	user_hears_device(root);
+}

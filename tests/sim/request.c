@@ -1,0 +1,358 @@
+// SPDX-License-Identifier: GPL-2.0
+/* Reads and writes: how the device hands them to a group, and what must hold when they end. */
+#include "sim.h"
+
+/**
+ * struct op - a request to one group, with what the oracle has to know about it
+ * @via: the node that gets it
+ * @floor: order_floor() at the start of a read
+ * @token, @session: the machine's right to write at that time, in the group and in the root
+ * @lost: no member had all of the data when the read began
+ * @doomed: why it must not succeed, or NULL
+ */
+struct op {
+	struct raftblk_req req;		/* first */
+	struct list_head link;
+	struct node *via;
+	u64 id;
+	u64 invoked;
+	u64 floor;
+	u64 token, session;
+	u64 gate_term;
+	u32 freed;
+	u8 *buf;
+	struct sight *sight;
+	bool lost;
+	const char *doomed;
+};
+
+static void op_free(struct op *op)
+{
+	root_of(op->via)->nr_ops--;
+	list_del(&op->link);
+	free(op->buf);
+	free(op->sight);
+	free(op);
+}
+
+/* The machine died or was stopped, so nobody will know how its requests ended. */
+void requests_gone(struct node *n)
+{
+	struct op *op, *next;
+
+	list_for_each_entry_safe(op, next, &n->ops, link) {
+		if (n->stopping)
+			sim_fail("node %u: stopped without ending a request", n->id);
+		if (op->id) {
+			COUNT(writes_maybe);
+			order_write_settles(op->id, 2 * ELECTION);
+		}
+		op_free(op);
+	}
+}
+
+/* ---- a request begins ---- */
+
+static struct op *op_new(struct node *via, u8 kind, u64 sector, u32 nsect)
+{
+	struct op *op = calloc(1, sizeof(*op));
+	struct node *n = root_of(via);
+
+	assert(op);
+	op->req = (struct raftblk_req){ .op = kind, .sector = sector, .nsect = nsect };
+	op->via = via;
+	op->invoked = sim.now;
+	op->session = n->opens ? n->session : 0;
+	op->doomed = machine_of(n)->removed ? "the client was removed" :
+		     n->opens && machine_of(n)->refused ? "an earlier one was fenced" : NULL;
+	list_add_tail(&op->link, &n->ops);
+	n->nr_ops++;
+	return op;
+}
+
+static void worker_takes(struct event *ev)
+{
+	struct op *op = ev->arg;
+
+	op->via->nr_io--;
+	raftblk_replica_submit(&op->via->rep, node_now(op->via), &op->req);
+	node_run(ev->node);
+}
+
+/* The caller runs the root afterwards. */
+static void submit(struct op *op)
+{
+	struct node *via = op->via;
+
+	if (!via->group) {
+		raftblk_replica_submit(&via->rep, node_now(via), &op->req);
+	} else if (machine_of(via)->dev.fenced || !via->up) {
+		payload_put(op->req.payload);
+		op->req.payload = NULL;
+		op->req.status = via->up ? -EIO : -ESHUTDOWN;
+		user_done(via, &op->req);
+	} else {
+		via->nr_io++;
+		sim_post(device_delay(), worker_takes, via, op)->life = via->life;
+	}
+}
+
+static void write_begin(struct node *via, u8 kind, u64 sector, u32 nsect)
+{
+	struct op *op = op_new(via, kind, sector, nsect);
+
+	op->id = oracle_write(via, root_of(via)->session, sector, nsect, kind != RAFTBLK_OP_WRITE);
+	order_write(via->group, op->id);
+	if (kind == RAFTBLK_OP_WRITE) {
+		op->req.payload = payload_new(&via->payloads, nsect * SECTOR);
+		oracle_fill(op->id, sector, nsect, op->req.payload->data);
+		op->req.crc = sim_crc(op->req.payload->data, nsect * SECTOR);
+		COUNT(writes);
+	} else {
+		COUNT(zeroes);
+	}
+	trace("node %u/%u: write %llu op %u sector %llu + %u", via->group, via->id,
+	      (unsigned long long)op->id, kind, (unsigned long long)sector, nsect);
+	submit(op);
+}
+
+static void read_direct_done(struct disk_op *dop)
+{
+	struct node *n = dop->node;
+	struct op *op = dop->ptr;
+	bool counts = !dop->failed && op->freed == n->once.freed &&
+		      raftblk_gate_confirms(&n->gate, op->gate_term, node_now(n));
+
+	if (counts)
+		memcpy(op->buf, dop->buf, op->req.nsect * SECTOR);
+	io_end(dop);
+	n->direct_busy--;
+	n->direct_ended += counts;
+	if (counts) {
+		COUNT(reads_direct);
+		user_done(n, &op->req);
+	} else if (n->stopping) {
+		op->req.status = -ESHUTDOWN;
+		user_done(n, &op->req);
+	} else {
+		COUNT(reads_again);
+		raftblk_replica_submit(&n->rep, node_now(n), &op->req);
+	}
+	node_run(n);
+}
+
+/* As in the shell: the read goes past the replica if the gate is open. */
+static bool read_direct(struct node *n, struct op *op)
+{
+	struct disk_op *dop;
+
+	if (!sim.set.direct || !raftblk_gate_is_open(&n->gate, node_now(n)) ||
+	    raftblk_replica_is_pending(&n->rep, op->req.sector, op->req.nsect))
+		return false;
+	if (n->rep.applied.index < n->rep.raft.commit)
+		COUNT(reads_beside);
+	op->gate_term = n->gate.term;
+	op->freed = n->once.freed;
+	dop = io_new(n, DISK_READ, op->req.nsect * SECTOR, read_direct_done);
+	dop->ptr = op;
+	n->direct_busy++;
+	disk_add_data(dop, op->req.sector, op->req.nsect, 0);
+	once_delay_read(dop);
+	disk_submit(dop);
+	return true;
+}
+
+static void read_begin(struct node *via, u64 sector, u32 nsect)
+{
+	struct op *op = op_new(via, RAFTBLK_REQ_READ, sector, nsect);
+
+	COUNT(reads);
+	trace("node %u/%u: reads sector %llu + %u", via->group, via->id, (unsigned long long)sector,
+	      nsect);
+	op->buf = malloc(nsect * SECTOR);
+	op->sight = malloc(nsect * sizeof(*op->sight));
+	assert(op->buf && op->sight);
+	memset(op->buf, 0xdb, nsect * SECTOR);
+	op->lost = sim.set.lse && lost_is_any(via->group, sector, nsect);
+	oracle_read_begin(via->group, sector, nsect, op->sight);
+	op->floor = order_floor(via->group);
+	op->token = op->session ? via->rep.owner.token : 0;
+	if (!read_direct(via, op))
+		submit(op);
+}
+
+static void request_begin(struct node *n, u8 kind, u64 sector, u32 nsect)
+{
+	struct raftblk_piece p = { 0, sector, nsect };
+
+	for (; nsect; sector += p.nsect, nsect -= p.nsect) {
+		if (sim.set.shards)
+			p = raftblk_stripe_find(sim.set.shards, sector);
+		p.nsect = min(p.nsect, nsect);
+		if (device_sector(p.shard, p.sector + p.nsect - 1) != sector + p.nsect - 1)
+			sim_fail("sector %llu is looked for in the wrong place", (unsigned long long)sector);
+		if (kind == RAFTBLK_REQ_READ)
+			read_begin(initiator_at(p.shard, n->slot), p.sector, p.nsect);
+		else
+			write_begin(initiator_at(p.shard, n->slot), kind, p.sector, p.nsect);
+	}
+}
+
+void user_write(struct node *n, u8 kind, u64 sector, u32 nsect)
+{
+	request_begin(n, kind, sector, nsect);
+}
+
+void user_read(struct node *n, u64 sector, u32 nsect)
+{
+	request_begin(n, RAFTBLK_REQ_READ, sector, nsect);
+}
+
+void user_touch_all(struct node *n, u8 kind)
+{
+	u64 size = raftblk_replica_sectors(&n->rep), stripe = sim.set.shards ? STRIPE : size;
+
+	for (u64 at = 0; at < size; at += stripe) {
+		request_begin(n, kind, at, 8);
+		request_begin(n, kind, at + stripe - 8, 8);
+	}
+	node_run(n);
+}
+
+u8 *user_read_buf(struct raftblk_req *req)
+{
+	return req->peer ? req->payload->data : ((struct op *)req)->buf;
+}
+
+/* ---- a request ends ---- */
+
+static void count_read(struct node *n)
+{
+	if (n->rep.raft.role != RAFT_LEADER)
+		COUNT(reads_follower);
+	else if (sim.set.params.raft.quorum_reads || !raft_lease_valid(&n->rep.raft, node_now(n)))
+		COUNT(reads_quorum);
+	else
+		COUNT(reads_lease);
+}
+
+/*
+ * May this read fail because no member has the data, or had it when the read began?  If repairs have
+ * a time limit, the member that has it may also be down for longer.
+ */
+static bool read_is_lost(const struct op *op)
+{
+	return !op->id && op->req.status == -EIO && sim.set.lse &&
+	       (op->lost || lost_is_any(op->via->group, op->req.sector, op->req.nsect) ||
+		(!sim.final && sim.set.initial < sim.set.nodes));
+}
+
+/* Is there a reason for EIO that has nothing to do with the data? */
+static bool is_cut_off(const struct node *n)
+{
+	return (n->rep.fault && (!n->rep.diskless || n->stopping)) || n->rep.owner.fenced ||
+	       n->rep.raft.removed || raftblk_writer_is_banned(&n->rep.stream.row) ||
+	       machine_of(n)->dev.fenced;
+}
+
+static void check_error(const struct op *op)
+{
+	const struct node *n = op->via;
+	int status = op->req.status;
+
+	if (status != -EIO && status != -ETIMEDOUT && status != -ESHUTDOWN)
+		sim_fail("node %u: a request ended with status %d", n->id, status);
+	if (read_is_lost(op))
+		COUNT(reads_lost);
+	/* A read may have begun as the member was stopped. */
+	else if (sim.final && node_counts(root_of(n)) && !(n->stopping && status == -ESHUTDOWN))
+		sim_fail_as(sim.excuse, "node %u: a request ended with %d, and the volume is there for it",
+			    n->id, status);
+	/* a read may fail if the member was fenced or stopped */
+	else if ((sim.set.lse || n->rep.diskless) && !op->id && status == -EIO && !is_cut_off(n))
+		LOST("node %u: a read fails, and others have what it wants", n->id);
+	sim.count->io_timeouts += status == -ETIMEDOUT;
+	machine_of(n)->errors++;
+}
+
+static void write_done(const struct op *op)
+{
+	int status = op->req.status;
+
+	oracle_write_done(op->id, status);
+	if (status)
+		COUNT(writes_maybe);
+	else
+		order_write_done(op->id, op->req.op != RAFTBLK_OP_WRITE);
+	if (status == -ETIMEDOUT && op->via->rep.stream.shared)
+		order_write_settles(op->id, 0);
+	if (status == -EIO) {
+		COUNT(writes_eio);
+		machine_of(op->via)->refused |= !sim.set.lse && op->session == root_of(op->via)->session;
+	}
+}
+
+static void read_done(const struct op *op, bool remote)
+{
+	const struct raftblk_req *req = &op->req;
+	struct node *n = op->via;
+	u64 seen;
+
+	if (n->incomplete && !remote)
+		LOST("node %u: answers a read and is incomplete", n->id);
+	count_read(n);
+	/* A read that waited while its disk was wiped shows the disk's present content. */
+	if (faults_wiped())
+		return;
+	oracle_read_done(n->group, op->invoked, req->sector, req->nsect, op->sight, op->buf);
+	seen = order_read_done(n->group, op->invoked, op->floor, req->sector, req->nsect, op->buf);
+	writers_check_read(n, op->token, seen);
+	rights_check_read(n, op->session, seen);
+}
+
+void user_done(struct node *n, struct raftblk_req *req)
+{
+	struct op *op = (struct op *)req;
+	bool remote = req->payload;
+
+	trace("node %u/%u: %s %llu sector %llu + %u done, status %d index %llu", n->group, n->id,
+	      op->id ? "write" : "read", (unsigned long long)op->id,
+	      (unsigned long long)req->sector, req->nsect, req->status,
+	      (unsigned long long)req->index);
+	if (remote) {
+		COUNT(reads_remote);
+		memcpy(op->buf, req->payload->data, req->nsect * SECTOR);
+		payload_put(req->payload);
+	}
+	if (req->status)
+		check_error(op);
+	else if (op->doomed)
+		sim_fail("node %u: a request succeeds, although %s", n->id, op->doomed);
+	else if (node_is_witness(n))
+		LOST("node %u: a request is done, and it is a witness", n->id);
+	sim.count->requests_of_clients += !req->status && root_of(n)->is_client;
+	sim.count->requests_to_shards += !req->status && n->group;
+	if (op->id)
+		write_done(op);
+	else if (req->status)
+		COUNT(reads_failed);
+	else
+		read_done(op, remote);
+	op_free(op);
+}
+
+/*
+ * A write ends at its time-out.  On a shared volume it takes two election times more, in which it
+ * settles.  The rest of the limit is for clocks that drift.
+ */
+void requests_check_time(const struct node *n)
+{
+	u64 timeout = sim.set.params.io_timeout_ns;
+	const struct op *op;
+
+	list_for_each_entry(op, &n->ops, link)
+		if (timeout && op->id && !op->via->paused &&
+		    sim.now > max(op->invoked, op->via->resumed_at) + 2 * (timeout + 2 * ELECTION))
+			sim_fail("node %u: write %llu does not time out", n->id,
+				 (unsigned long long)op->id);
+}

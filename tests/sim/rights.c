@@ -1,0 +1,118 @@
+// SPDX-License-Identifier: GPL-2.0
+/*
+ * The right to write to the whole device.  writers.c judges each group by its own log.  This judges
+ * by what has returned: after a new open, a fence, `shared=no` or the removal of a client, nothing
+ * of an old writer lands in any group, and it reads nothing newer.
+ */
+#include "sim.h"
+
+/**
+ * struct ended - the rights of one machine that have ended
+ * @epoch: the newest of them
+ * @at: how many entries each group had committed then
+ * @unshared: `shared=no` has ended it, and it was the only writer of a shard
+ */
+static struct ended {
+	u64 epoch;
+	u64 at[SIM_GROUPS];
+	bool unshared;
+} ended[SIM_MACHINES];
+
+static u64 claimed[SIM_GROUPS];		/* the highest epoch */
+static u64 shared_at;			/* the root's last entry that shared the volume */
+static struct raftblk_owner unshared;	/* who has stayed, and the index of the entry */
+
+void rights_reset(void)
+{
+	memset(ended, 0, sizeof(ended));
+	memset(claimed, 0, sizeof(claimed));
+	shared_at = 0;
+}
+
+bool rights_have_ended(const struct node *n, u64 epoch)
+{
+	return epoch && epoch <= ended[n->slot].epoch;
+}
+
+void rights_end(const struct node *n, u64 epoch)
+{
+	if (!epoch || rights_have_ended(n, epoch))
+		return;
+	ended[n->slot] = (struct ended){ .epoch = epoch };
+	for_each_group(g)
+		ended[n->slot].at[g] = check_committed(g);
+}
+
+/* A claim ends no other right in a shard that a later one has made shared. */
+void rights_opened(const struct node *n)
+{
+	const struct node *m;
+
+	if (check_committed_entry(0, n->session)->op != RAFTBLK_OP_OWNER ||
+	    (sim.set.shards && shared_at > n->session))
+		return;
+	oracle_new_owner(n->session);
+	for_each_machine(m)
+		if (sim.set.shards)
+			rights_end(m, n->session - 1);
+}
+
+static bool is_alone_in_a_shard(const struct node *n)
+{
+	for_each_shard(g)
+		if (writers_table(g)->owner.node == initiator_at(g, n->slot)->id)
+			return true;
+	return false;
+}
+
+void rights_unshared(void)
+{
+	const struct node *n;
+
+	for_each_machine(n) {
+		if (n->id == unshared.node || rights_have_ended(n, unshared.token))
+			continue;
+		rights_end(n, unshared.token);
+		ended[n->slot].unshared = is_alone_in_a_shard(n);
+	}
+}
+
+static bool is_access(const struct raftblk_entry *e, u32 what)
+{
+	return e->op == RAFTBLK_OP_ACCESS && e->sector >> 32 == what;
+}
+
+/* The root's confirmation hides most late claims from the users, so look at the log. */
+void rights_commit(u32 group, u64 index, const struct raftblk_entry *e)
+{
+	bool alone = e->op == RAFTBLK_OP_OWNER && e->sector;
+
+	if (!group && is_access(e, RAFTBLK_ACCESS_SHARE))
+		shared_at = index;
+	if (!group && is_access(e, RAFTBLK_ACCESS_UNSHARE))
+		unshared = (struct raftblk_owner){ (u32)e->sector, index };
+	if (group && alone && e->token < claimed[group])
+		LOST("shard %u goes to epoch %llu after epoch %llu", group,
+		     (unsigned long long)e->token, (unsigned long long)claimed[group]);
+	if (group && (alone || is_access(e, RAFTBLK_ACCESS_OPEN)))
+		claimed[group] = max(claimed[group], e->token);
+}
+
+static enum known excuse(const struct node *n)
+{
+	return ended[n->slot].unshared ? KNOWN_UNSHARE : KNOWN_NONE;
+}
+
+void rights_check_write(const struct node *via, u64 epoch, u64 id)
+{
+	if (rights_have_ended(via, epoch))
+		sim_fail_as(excuse(via), "write %llu of node %u lands in group %u after its right has ended",
+			    (unsigned long long)id, via->id, via->group);
+}
+
+void rights_check_read(const struct node *via, u64 epoch, u64 seen)
+{
+	if (rights_have_ended(via, epoch) && seen > ended[via->slot].at[via->group])
+		sim_fail_as(excuse(via), "node %u/%u: reads entry %llu, which came after its right had ended",
+			    via->group, via->id, (unsigned long long)seen);
+}

@@ -1,0 +1,336 @@
+// SPDX-License-Identifier: GPL-2.0
+/*
+ * The administrator of clients and shards.  Each function asks the groups in the order in which the
+ * tool does, and lets time pass until they have answered.  The tool reaches every machine that is
+ * up.  When the faults end it is killed, wherever it is.
+ */
+#include <setjmp.h>
+
+#include "sim.h"
+
+/* The last answer, and what the member knew then. */
+static struct {
+	bool given;
+	struct raftblk_change change;
+	struct raftblk_disk_view view;
+} answer;
+
+static jmp_buf killed;
+static bool may_be_killed;
+
+/* ---- waiting ---- */
+
+void tool_step(u64 since, const char *what)
+{
+	if (may_be_killed && sim.now >= sim.set.run_ns)
+		longjmp(killed, 1);
+	if (!may_be_killed && sim.now > since + BOUND)
+		sim_fail_as(sim.excuse, "%s does not end within %llu s", what, BOUND / SEC);
+	sim_step();
+}
+
+static void tool_pass(u64 ns)
+{
+	u64 until = sim.now + ns;
+
+	while (sim.now < until)
+		tool_step(sim.now, "a pause");
+}
+
+void user_await(struct node *n)
+{
+	AWAIT(!n->opening, "an open");
+	AWAIT(!n->nr_ops, "a request");
+}
+
+int user_open_now(struct node *n)
+{
+	user_open(n);
+	node_run(n);
+	user_await(n);
+	return machine_of(n)->status;
+}
+
+void user_insist(struct node *n)
+{
+	for (u64 since = sim.now; user_open_now(n); sim_pass(ELECTION / 2))
+		tool_step(since, "opening the device");
+}
+
+/* ---- asking ---- */
+
+void tool_answered(struct node *n, const struct raftblk_change *c)
+{
+	answer.given = true;
+	answer.change = *c;
+	raftblk_replica_view(&n->rep, &answer.view);
+}
+
+static bool may_pass(const struct raftblk_change *c, int err)
+{
+	if (c->kind == RAFTBLK_CHANGE_RESIZE && (err == -ESTALE || err == -ENOSPC))
+		return true;
+	if (c->kind == RAFTBLK_CHANGE_JOIN)
+		return true;
+	return err == -EREMOTE || err == -ETIMEDOUT || err == -EHOSTDOWN || err == -EPERM ||
+	       err == -EINPROGRESS || err == -EIO || err == -ESHUTDOWN;
+}
+
+/* Ask a member that says that it leads, or any.  Return as the change does. */
+static int ask_once(u32 group, const struct raftblk_change *c, struct node *joiner)
+{
+	struct node *n = (chance(900) ? leader_of(group) : NULL) ?: random_member(group);
+	u32 life = n ? n->life : 0;
+
+	if (!node_is_at_work(n) || n->impostor)
+		return -EHOSTDOWN;
+	answer.given = false;
+	ask_for_tool(n, *c, joiner);
+	node_run(n);
+	AWAIT(answer.given || n->life != life, "a change");
+	return answer.given ? answer.change.status : -ETIMEDOUT;
+}
+
+/* Ask until there is an answer that stays.  It has to be 0 or @or. */
+static int ask(u32 group, struct raftblk_change c, int or)
+{
+	for (u64 since = sim.now; ; tool_pass(ELECTION / 4)) {
+		int err = ask_once(group, &c, NULL);
+
+		if (!err || err == or)
+			return err;
+		/* The answer to an earlier attempt was lost. */
+		if (err == -ENOENT && c.kind == RAFTBLK_CHANGE_REMOVE)
+			return 0;
+		if (!may_pass(&c, err))
+			sim_fail("change %u of group %u ends with %d", c.kind, group, err);
+		tool_step(since, "asking for a change");
+	}
+}
+
+void tool_transfer(const struct node *to)
+{
+	ask(to->group, CHANGE(TRANSFER, .to = to->id), 0);
+}
+
+/* ---- who may write ---- */
+
+static void fence(struct node *n)
+{
+	trace("tool: fences node %u", n->id);
+	for_each_group(g)
+		ask(g, CHANGE(FENCE, .to = initiator_at(g, n->slot)->id), 0);
+	machine_of(n)->fenced = true;
+	rights_end(n, check_committed(0));
+}
+
+static void unfence(struct node *n)
+{
+	trace("tool: unfences node %u", n->id);
+	for (int g = sim.set.shards; g >= 0; g--) {
+		struct raftblk_change c = CHANGE(UNFENCE, .to = initiator_at(g, n->slot)->id);
+
+		while (ask(g, c, -ESTALE))
+			c.fenced_at = answer.change.room;
+	}
+	machine_of(n)->fenced = false;
+}
+
+/* The shards learn that they are shared from the next claim. */
+void tool_share(bool shared)
+{
+	struct raftblk_change c = CHANGE(SHARE, .shared = shared);
+	const struct node *owner;
+
+	trace("tool: shared=%s", shared ? "yes" : "no");
+	if (ask(0, c, shared ? -EBUSY : -ETXTBSY) || shared)
+		return;
+	tool_pass(rnd(chance(300) ? 4 * ELECTION : MSEC));
+	owner = writers_table(0)->owner.node ? node_by_id(writers_table(0)->owner.node) : NULL;
+	c.to = owner ? initiator_at(1, owner->slot)->id : 0;
+	for_each_shard(g)
+		ask(g, c, 0);
+	rights_unshared();
+}
+
+/* ---- clients ---- */
+
+void tool_add_client(struct node *n)
+{
+	struct raftblk_change c = CHANGE(CLIENT, .client_op = RAFTBLK_CLIENT_ADD);
+	struct machine *m = machine_of(n);
+
+	trace("tool: adds machine %u", n->slot);
+	node_power_cut(n);
+	for_each_with(w, n)
+		w->exists = false;
+	n->disks++;
+	node_incarnation(n, n->super.incarnation);
+	snprintf(c.name, sizeof(c.name), "m%u-%u", n->slot, n->disks);
+	rng_key(c.token, sizeof(c.token));
+	if (ask(0, c, -E2BIG))
+		return;
+	c.client_op = RAFTBLK_CLIENT_ATTACH;
+	memcpy(c.asker.token, c.token, sizeof(c.token));
+	keys_public(n, c.asker.public_key);
+	if (ask(0, c, -ENOKEY))
+		return;
+	*m = (struct machine){ .ticket = answer.view };
+	n->id = answer.change.to;
+	n->exists = true;
+	node_boot(n);
+}
+
+/* The machine goes on trying, until it is added again. */
+static void client_remove(struct node *n)
+{
+	trace("tool: removes node %u", n->id);
+	COUNT(clients_removed);
+	machine_of(n)->leaving = true;
+	if (sim.set.shards)
+		fence(n);
+	ask(0, CHANGE(CLIENT, .client_op = RAFTBLK_CLIENT_REMOVE, .to = n->id), 0);
+	rights_end(n, check_committed(0));
+	machine_of(n)->removed = true;
+}
+
+/* ---- copies, machines and size ---- */
+
+/* The copy of @shard on a machine of the root that has one, or that has none. */
+static struct node *copy_any(u32 shard, bool exists)
+{
+	struct node *n;
+
+	do
+		n = member_at(shard, rnd(sim.set.nodes));
+	while (machine_of(n)->leaving || n->exists != exists);
+	return n;
+}
+
+static void join(struct node *n, u32 replaces)
+{
+	for (u64 since = sim.now; !n->exists; tool_pass(ELECTION / 4)) {
+		struct raftblk_change c = ask_to_join(n, replaces, false);
+
+		ask_once(n->group, &c, n);
+		tool_step(since, "a join");
+	}
+}
+
+static void move(struct node *old)
+{
+	struct node *new = copy_any(old->group, false);
+
+	trace("tool: moves shard %u from machine %u to %u", old->group, old->slot, new->slot);
+	join(new, old->id);
+	AWAIT(check_has_left(old->group, old->id), "the move of a copy");
+	COUNT(copies_moved);
+	node_wipe(old);
+}
+
+/* Nothing fences the machine in the shards.  It goes on trying, until it joins again. */
+static void member_remove(struct node *n)
+{
+	trace("tool: removes node %u", n->id);
+	for_each_shard(g)
+		if (member_at(g, n->slot)->exists)
+			move(member_at(g, n->slot));
+	machine_of(n)->leaving = true;
+	if (ask(0, CHANGE(REMOVE, .to = n->id), -ETXTBSY) && !check_has_left(0, n->id))
+		machine_of(n)->leaving = false;
+	else
+		COUNT(machines_removed);
+}
+
+static void member_add(struct node *n)
+{
+	trace("tool: lets machine %u join", n->slot);
+	node_wipe(n);
+	for_each_with(w, n)
+		w->exists = false;
+	*machine_of(n) = (struct machine){};
+	join(n, 0);
+}
+
+static void resize(u64 sectors)
+{
+	trace("tool: resizes");
+	for_each_shard(g)
+		ask(g, CHANGE(RESIZE, .size = sectors), 0);
+	ask(0, CHANGE(SHARDS, .size = sectors), -E2BIG);
+}
+
+void tool_remove(struct node *n)
+{
+	if (n->is_client)
+		client_remove(n);
+	else
+		member_remove(n);
+}
+
+/* ---- what is done when ---- */
+
+void tool_create(void)
+{
+	struct node *n;
+
+	may_be_killed = false;
+	sim.rest_until = NEVER;
+	machines_make();
+	for_each_group(g)
+		if (sim.set.features && !sim.set.hasty)
+			ask(g, CHANGE(UPGRADE, .features = group_features(g, sim.set.features)), 0);
+	for_each_machine(n)
+		if (n->is_client && sim.set.features && !sim.set.hasty)
+			tool_add_client(n);
+}
+
+static void act_on_shards(struct node *n)
+{
+	u64 size = grow_size_at(sim.set.shards, NEVER);
+	u32 what = rnd(20), machines = 0;
+	const struct node *m;
+
+	for_each_node(m)
+		machines += node_counts(m);
+	if (!node_counts(n))
+		member_add(n);
+	else if (machine_of(n)->fenced)
+		unfence(n);
+	else if (what < 3 && sim.set.fences)
+		fence(n);
+	else if (what < 10 && sim.set.shares)
+		tool_share(!writers_shared_since(0));
+	else if (what >= 18 && size < sim.set.volume_max)
+		resize(size + STRIPE);
+	else if (sim.set.lse || sim.set.copies == machines)
+		;	/* a new copy may get its data from the only one that has it */
+	else if (what < 12 && !n->is_client && machines == sim.set.nodes && n->id <= SIM_NODES)
+		member_remove(n);
+	else if (what < 18)
+		move(copy_any(rnd_range(1, sim.set.shards), true));
+}
+
+static void act(struct node *n)
+{
+	const struct node *leader = the_leader();
+
+	if (sim.now < sim.rest_until || !leader || !(leader->rep.feature.on & RAFTBLK_FEATURE_CLIENTS))
+		return;
+	if (n->is_client && (!n->exists || machine_of(n)->leaving))
+		tool_add_client(n);
+	else if (n->is_client && chance(200))
+		client_remove(n);
+	else if (sim.set.shards && (!n->is_client || node_counts(n)))
+		act_on_shards(n);
+}
+
+void tool_run(void)
+{
+	may_be_killed = true;
+	while (!setjmp(killed)) {
+		tool_pass(rnd(4 * ELECTION));
+		act(&node[rnd(sim.set.nodes + sim.set.clients)]);
+	}
+	may_be_killed = false;
+}
