@@ -145,9 +145,12 @@ check "every byte is back" is_back
 ext4 7172K
 plain 7M
 tears "create --adopt" create
-tears "join --adopt" join
 adopt
 tears "release" release
+end_if_short
+plain 7M
+tears "join --adopt" join
+adopt
 
 truncate -s +6500K "$DEV"
 head -c 6500K /dev/urandom >> "$DATA"

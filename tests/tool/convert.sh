@@ -64,9 +64,9 @@ sys.exit(not ($2))" "$TMP/json"
 needs_nothing()	# needs_nothing NAME
 {
 	local before
-	before=$(sha256sum < "$DEV")
+	before=$(cksum < "$DEV")
 	"$RAFTBLK" convert "$DEV" > "$TMP/out" && grep -q 'needs no conversion' "$TMP/out" &&
-		[ "$before" = "$(sha256sum < "$DEV")" ]
+		[ "$before" = "$(cksum < "$DEV")" ]
 	result $? "$1: nothing to convert"
 }
 
@@ -81,12 +81,12 @@ for name in alone1 voter1 voter2 voter3 proof2 catchup3 witness3; do
 	right="$KEPT and ${MORE[$name]:-"'catchup' not in c"}"
 	disk $name
 	holds "$name: dump reads it" "$right and j['needs_convert']"
-	rest=$(tail -c +24577 "$DEV" | sha256sum)
+	rest=$(tail -c +24577 "$DEV" | cksum)
 	check "$name: convert" "$RAFTBLK" convert "$DEV"
 	holds "$name: it is the same member" "$right and 'needs_convert' not in j and
 		j['super']['incompat'] == 0x100 and j['checkpoints'][0]['applied_index'] ==
 		j['checkpoints'][1]['applied_index']"
-	[ "$rest" = "$(tail -c +24577 "$DEV" | sha256sum)" ]
+	[ "$rest" = "$(tail -c +24577 "$DEV" | cksum)" ]
 	result $? "$name: log and data stay"
 	needs_nothing "$name, again"
 done
@@ -96,15 +96,6 @@ truncate -s 64M "$TMP/new"
 [ "$home" = "$(DEV=$TMP/new word 224)" ]
 result $? "a converted disk belongs to this machine"
 
-for name in alone1 voter2 catchup3; do
-	disk $name
-	check "$name: power cuts at each write" "$O/userspace/cut" "$DEV"
-done
-for block in 0 1 4 5; do
-	disk voter3
-	rot $block
-	check "power cuts at each write, with block $block damaged" "$O/userspace/cut" "$DEV"
-done
 disk voter3
 supers 24 4
 rot 4 && rot 5
@@ -183,4 +174,17 @@ disk voter2
 mkswap -q "$DEV" 2> /dev/null
 unchanged "a disk that another program has taken" "$DEV" 1 "something else now: swap" "$RAFTBLK" convert "$DEV"
 check "is converted only by force" "$RAFTBLK" convert "$DEV" --force
+
+disk voter2
+check "voter2: power cuts at each write" "$O/userspace/cut" "$DEV"
+end_if_short
+for name in alone1 catchup3; do
+	disk $name
+	check "$name: power cuts at each write" "$O/userspace/cut" "$DEV"
+done
+for block in 0 1 4 5; do
+	disk voter3
+	rot $block
+	check "power cuts at each write, with block $block damaged" "$O/userspace/cut" "$DEV"
+done
 end

@@ -36,9 +36,9 @@ for bad in 8192 65536 $(((64 << 20) - 4096)); do
 		env LD_PRELOAD="$O/userspace/eio.so" BAD=$bad "$RAFTBLK" create vol0 "$DEV" --addr $ADDR --no-up
 done
 # Otherwise the device would be stderr, and get the message.
-before=$(sha256sum < "$DEV")
+before=$(cksum < "$DEV")
 create 2>&- > /dev/null
-[ $? -eq 1 ] && [ "$before" = "$(sha256sum < "$DEV")" ]
+[ $? -eq 1 ] && [ "$before" = "$(cksum < "$DEV")" ]
 result $? "refused without stderr: nothing changed"
 
 # Old data in the data area must be gone, because a block that was never written reads as

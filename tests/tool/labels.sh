@@ -96,6 +96,7 @@ check "what was written to the filesystem since stays" gives_back release
 
 # ---- release 0.2 ----
 
+end_if_short
 old=$(cd "$TOP/tests/vm" && python3 -c '
 from rblab.release import build_tool, releases, Skip
 try:

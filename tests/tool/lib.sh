@@ -20,6 +20,8 @@ chmod +x "$TMP/bin/modprobe"
 ln -s /usr/bin/python3 "$TMP/bin/python3"
 export PATH=$TMP/bin:$PATH
 export RAFTBLK_ALLOW_FILE=1
+# The rest of a script is for long runs.
+end_if_short() { [ -z "${SHORT:-}" ] || { end; exit; }; }
 module_loaded() { [ -d /sys/module/raftblk ]; }
 
 result()	# result STATUS NAME

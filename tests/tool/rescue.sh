@@ -30,10 +30,10 @@ says()
 	result $code "$name"
 	[ $code -eq 0 ] || sed 's/^/# /' "$TMP/out"
 }
-same() { [ "$(sha256sum < "$DEV")" = "$before" ]; }
+same() { [ "$(cksum < "$DEV")" = "$before" ]; }
 
 member 1:1:0:0 2:3:8:0
-before=$(sha256sum < "$DEV")
+before=$(cksum < "$DEV")
 says "wipe of one of three copies" 1 "is node 3 of volume 'vol0'. Its data" "$RAFTBLK" wipe "$DEV"
 says "a look" 0 "node 3 of volume 'vol0'" "$RAFTBLK" rescue "$DEV" --dry-run
 grep -qx "Newest entry: term 1, entry 4" "$TMP/out" && grep -qx "Data:         complete" "$TMP/out" &&
@@ -69,7 +69,7 @@ says "once is enough" 1 "needs no other one" "$RAFTBLK" rescue "$DEV" --yes --no
 # Entry 2 was durable and is lost, and entry 3 is behind it.
 member 1:1:8:0 2:1:8:0 3:1:8:0
 poke $((2048 * 512 + 9 * 512 + 40))
-before=$(sha256sum < "$DEV")
+before=$(cksum < "$DEV")
 says "a damaged log" 1 "the data is a mixture" "$RAFTBLK" rescue "$DEV" --yes --no-up
 check "is left alone" same
 check "unless told otherwise" "$RAFTBLK" rescue "$DEV" --yes --no-up --force
@@ -79,7 +79,7 @@ check "with the log up to there" \
 
 # The volume has 24 MiB, and 32 chunks of 256 KiB were fetched.
 member --behind 32 --heard 14 2:3:0:0
-before=$(sha256sum < "$DEV")
+before=$(cksum < "$DEV")
 says "a member that was catching up" 1 "up to 16 MiB of data" "$RAFTBLK" rescue "$DEV" --yes --no-up
 grep -q "at least 10 log entries: node 1 had entry 14 of term 1" "$TMP/out"
 result $? "tells what another member had"

@@ -98,8 +98,8 @@ check "which is no damage" "$RAFTBLK" dump "$DEV"
 poke $((MAP + 4096 + 100))
 check "without that one all may have changed" map_is "[2, 1, 736, 1, 504, 6]"
 
-before=$(sha256sum < "$DEV")
+before=$(cksum < "$DEV")
 "$RAFTBLK" dump "$DEV" --records > /dev/null
-[ "$before" = "$(sha256sum < "$DEV")" ]
+[ "$before" = "$(cksum < "$DEV")" ]
 result $? "dump changes nothing"
 end

@@ -45,7 +45,8 @@ class Lab:
     benchmark, and a processor for measuring time), counted (the machines are
     emulated, and Node.instructions() works), slow (10: time passes ten times slower
     in the machines, so that an emulated processor seems as fast as a real one; without
-    effect under KVM), append (more for the kernel's command line), short (repeat less),
+    effect under KVM; at least 2 in a short run and 4 on the debug kernel, unless it is given
+    as 1), append (more for the kernel's command line), short (repeat less),
     lifetime (seconds after which it is ended), daemon (lives on when the process that
     started it ends).
     """
@@ -141,6 +142,8 @@ class Lab:
 
     def _least_slow(self):
         """The module has its usual time-outs, also on a slow kernel, and beside other tests."""
+        if self.options.get('slow') == 1:
+            return 1
         return 4 if self.kernel.debug else 2 if self.about['short'] else 1
 
     def _claim(self, patience=10.0):

@@ -1,22 +1,23 @@
 # SPDX-License-Identifier: GPL-2.0
-"""The machine with a service dies: another one runs it, with all that was acknowledged."""
+"""The machine with a database dies: another one runs it, with all that was committed."""
 
 from _common import expect, finish, form
-from _service import Beats, says, set_up
+from _service import LOST_SAYS, Beats, says, set_up
 
 # On a busy host, time has to pass slower, or the service also moves for no other reason.
-LAB = {'nodes': 3, 'disk': '64M', 'systemd': [1, 2], 'slow': 5}
+LAB = {'nodes': 3, 'disk': '64M', 'systemd': [1, 2], 'packages': ['sqlite3'], 'slow': 5}
 TIMEOUT = 600
 
-# A note is heard once it is stored.
+# A note is heard once it is committed.
 NOTES = r'''[Service]
-ExecStart=/bin/sh -ec 'while sleep 0.2; do \
-    read note </proc/sys/kernel/random/uuid; \
-    echo $note >>/srv/db/notes; \
-    sync /srv/db/notes; \
-    echo $note >>/run/beats; \
-done'
+ExecStart=/bin/sh -ec '{ \
+    echo "PRAGMA synchronous = EXTRA; CREATE TABLE IF NOT EXISTS notes (note);"; \
+    while sleep 0.2; do \
+        read note </proc/sys/kernel/random/uuid; \
+        echo "INSERT INTO notes VALUES (\'$note\'); SELECT \'$note\';"; \
+    done; } | sqlite3 -bail -cmd ".timeout 60000" /srv/db/notes >>/run/beats'
 '''
+QUERY = ['sqlite3', '-cmd', '.timeout 60000', '/srv/db/notes']
 
 
 def is_settled(pair):
@@ -28,8 +29,7 @@ def is_settled(pair):
 def run(lab):
     # If it moves once more, the old machine reports errors.  And udev looks at the volume when it is
     # unmounted, while the others are going.
-    lab.allow(r'(Buffer )?I/O error', r'^(EXT4-fs|JBD2)\b.*\b[Ee]rror', r'^EXT4-fs .*data loss',
-              r'^Aborting journal', r'I/O fails here until the device is closed')
+    lab.allow(*LOST_SAYS)
     form(lab, '8M')
     beats = Beats(lab)
     pair = [lab.node(1), lab.node(2)]
@@ -46,7 +46,9 @@ def run(lab):
     first.kill()
     second = beats.next(moves + 1)
     heard = set(beats.said)
-    expect('notes that are lost', heard - set(second.run('cat /srv/db/notes').out.split()), set())
+    expect('notes that are lost', heard - set(second.run([*QUERY, 'SELECT * FROM notes']).out.split()),
+           set())
+    expect('the database', second.run([*QUERY, 'PRAGMA integrity_check']).out, 'ok\n')
     expect('mounts', second.status('vol0')['mounts'], ['/srv/db'])
 
     lab.say('it comes back')

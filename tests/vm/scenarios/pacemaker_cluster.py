@@ -1,7 +1,8 @@
 # SPDX-License-Identifier: GPL-2.0
-"""Pacemaker moves a filesystem after a power cut, and when only the volume's link is cut."""
+"""Pacemaker moves a filesystem after a power cut and a cut link, and fences with fence_raftblk."""
 
 from _common import DEVICE, VOLUME, expect, finish, form
+from _service import LOST_SAYS
 
 LAB = {'nodes': 3, 'disk': '96M', 'systemd': [1, 2, 3], 'slow': 2, 'mem': 512,
        'packages': ['pacemaker', 'corosync', 'pacemaker-cli-utils', 'resource-agents', 'psmisc']}
@@ -66,6 +67,15 @@ CONSTRAINTS = '''<constraints>
              then-action="start"/>
 </constraints>'''
 
+# What the command in fence_raftblk(8) makes.
+STONITH = f'''<primitive id="raftblk" class="stonith" type="fence_raftblk">
+  <instance_attributes id="fence-set"><nvpair id="fenced" name="volume" value="{VOLUME}"/>
+  </instance_attributes>
+  <meta_attributes id="fence-meta"><nvpair id="provides" name="provides" value="unfencing"/>
+  </meta_attributes>
+  <operations><op id="fence-monitor" name="monitor" interval="60s"/></operations>
+</primitive>'''
+
 # Prints each number when it is on the volume.
 WRITER = ('cd /srv/db && i=0 && while i=$((i + 1)) && echo $i >>{name} && sync {name} .; do '
           'echo $i; sleep 0.5; done 2>/dev/null')
@@ -113,9 +123,34 @@ def cut_tcp(lab, node):
             lab.net.drop(other.number, node.number, 'tcp')
 
 
+def is_fenced(node, other):
+    return node.raftblk('fence', '--status', VOLUME, other.name).out.strip() == 'fenced'
+
+
+def fences(lab):
+    """The owner is cut off from all.  It is fenced, and unfenced when it takes part again."""
+    n1, n2, n3 = lab
+    n3.run('cibadmin --create --scope resources --xml-pipe', input=STONITH)
+    n3.run('crm_attribute --name stonith-enabled --update true')
+    n3.run('crm_resource --wait', timeout=180)
+    owner = mounted_on(lab, [n1, n2])
+    expect('fenced at first', is_fenced(n3, owner), False)
+    other = moves(lab, owner, 'fenced', lambda node: lab.partition(
+        [each.number for each in lab if each is not node], [node.number]))
+    expect('fenced before the next mount', is_fenced(other, owner))
+    expect('Pacemaker knows it', 'successful' in other.run(f'stonith_admin -H {owner.name}').out)
+    owner.kill()
+    lab.heal()
+    owner.start()
+    lab.wait(owner.status, 60, 'its member')
+    expect('fenced after its start', is_fenced(other, owner))
+    owner.run(START, timeout=120)
+    lab.wait(lambda: not is_fenced(other, owner), 180, 'Pacemaker to unfence it', every=2)
+    all_there(lab, owner)
+
+
 def fail_over(lab):
-    lab.allow(r'(Buffer )?I/O error', r'^(EXT4-fs|JBD2)\b.*\b[Ee]rror', r'^EXT4-fs .*data loss',
-              r'^Aborting journal', r'I/O fails here until the device is closed')
+    lab.allow(*LOST_SAYS, r'this member may no longer write to the volume')
     n1, n2, n3 = lab
     form(lab, '16M', members=[1, 2])
     n3.raftblk('join', n1.name, n3.device, '--addr', n3.address, '--role', 'witness', '--token',
@@ -147,6 +182,7 @@ def fail_over(lab):
     expect('the witness has failed', ' on n3 ' in failures.partition('Failed Resource')[2], False)
     lab.heal()
     all_there(lab, second)
+    fences(lab)
 
     for stop in [node.spawn('systemctl stop pacemaker') for node in lab]:
         stop.wait(180 * lab.patience())
