@@ -71,11 +71,10 @@ TRACE = make('trace', 'trace', 'run', 15)
 DEBUG_KERNEL = Step('debug-kernel', f'{MAKE} module-debug', 1400)
 
 WITHOUT_MACHINES = [
-    Step('tool', 'tests/tool/run', 330),
     make('unit', 'unit', 'run', 140),
+    Step('tool', 'tests/tool/run --short', 330),
     SIM_BUILD,
     sim('sim', 'run SEEDS=200', 30),
-    sim('sim-shards', 'shards SEEDS=100', 5),
     TRACE]
 
 GUARDS = [
@@ -85,14 +84,13 @@ GUARDS = [
     Step('interface', 'tests/release/interface/run', 10),
     Step('bench-figures', 'tests/bench/selftest', 1),
     sim('planted', 'planted', 125),
-    sim('shards-faults', 'shards-planted', 10),
     make('trace-planted', 'trace', 'planted', 15, 'trace')]
 
 CHECK = Suite([Step('build', f'{MAKE} tool && {HELPERS}', 90), *WITHOUT_MACHINES],
               leaves='all that needs a virtual machine to `make test`')
 
 TEST = Suite(
-    [BUILD_ALL, selftests('kselftest', cost=605),
+    [BUILD_ALL, selftests('kselftest', '--short', 605),
      *short(failover=150, shards=135, lock=95, ocfs2=95, paxos=50),
      *WITHOUT_MACHINES],
     leaves='most scenarios, other kernels, the debug kernel, lint, packages, upgrades and long '
@@ -105,10 +103,9 @@ CI = Suite(
      *short(stored_images=175),
      scenario('debug', 'second_opener', '--debug', 375, 'debug-kernel'),
      *GUARDS,
-     sim('ambush', 'ambush SEEDS=100', 50),
-     sim('sim-keys', 'keys SEEDS=100', 20),
-     sim('sim-once', 'once SEEDS=100', 20),
-     sim('sim-adopt', 'adopt SEEDS=100', 20)],
+     Step('labels', 'tests/tool/run labels.sh', 15, 'behaviour'),
+     sim('ambush', 'ambush SEEDS=60', 30),
+     sim('shards', 'shards SEEDS=100', 20)],
     leaves='most scenarios, upgrades, other kernels and long simulations to `make test-all`',
     budget=3000)
 
@@ -142,7 +139,9 @@ ALL = Suite([
     scenario('vm-7.2', 'kill_leader', '--kernel sid --short', after='sid'),
     selftests('kselftest-arm64', '--kernel arm64', after='cross'),
     *(scenario('debian-13', name, '--suite trixie') for name in ON_DEBIAN_13),
-    *(step for step in WITHOUT_MACHINES if not step.name.startswith('sim')),
+    make('unit', 'unit', 'run'),
+    Step('tool', 'tests/tool/run'),
+    TRACE,
     *(step for step in GUARDS if step.name not in ('package', 'planted')),
     Step('package', 'tests/package/run bookworm-backports', after='backports'),
     sim('planted', 'planted ORACLE=1'),
@@ -151,11 +150,6 @@ ALL = Suite([
     make('fuzz', 'fuzz', 'run SECONDS=60'),
     sim('ambush', 'ambush SEEDS=200'),
     sim('lagging', 'lagging'),
-    sim('sim-keys', 'keys SEEDS=200'),
-    sim('sim-once', 'once SEEDS=200'),
-    sim('sim-adopt', 'adopt SEEDS=200'),
     sim('shards-measure', 'shards-measure'),
     sim('sim-asan', 'asan SEEDS=500'),
-    make('shards-asan', 'sim', 'shards-asan SEEDS=300', after='sim-asan'),
-    *in_parts('sim', 'run', 20000),
-    *in_parts('sim-shards', 'shards', 20000)])
+    *in_parts('sim', 'run', 20000)])

@@ -6,6 +6,8 @@
  * opens the device on another one, and measures the time until a write has completed there.
  * Disks, network and times are those of sound machines with the default settings.
  *
+ * With --upgrade as well, the volume is one of release 0.1.
+ *
  * In every second seed the machines are busy: now and then, each of them does nothing for a
  * while.  Before its owner dies, such a volume runs for a minute in which no election is needed.
  * In half of the seeds of either kind, the dead machine's connections are reset.
@@ -61,7 +63,7 @@ void takeover_setup(struct setup *s)
 	memset(s, 0, sizeof(*s));
 	s->nodes = 3;
 	s->initial = 3;
-	s->features = RAFTBLK_FEATURES;
+	s->features = sim.upgrade ? 0 : RAFTBLK_FEATURES;
 	s->steady = true;
 	s->sound = true;
 	s->params = (struct raftblk_replica_params)RAFTBLK_REPLICA_PARAMS_DEFAULT;

@@ -10,7 +10,7 @@ CORE := ../../kernel/core
 
 override CC := ../../userspace/cc $(CC)
 CFLAGS := -std=gnu11 -Wall -Wextra -Werror -Wno-unused-parameter -fsanitize=address,undefined \
-	-fno-sanitize-recover=undefined -g1 -O1 -MMD -MP
+	-fno-sanitize-recover=undefined -g1 -Og -MMD -MP
 
 SRC := $(wildcard *.c)
 CORE_SRC := $(patsubst $(CORE)/%,%,$(wildcard $(CORE)/*/*.c $(CORE)/*/*/*.c))
