@@ -44,6 +44,13 @@ static bool is_idle(const struct node *n)
 	return !n->nr_ops && !n->opens && list_empty(&n->waits);
 }
 
+/* Has a client found the leader, and learnt from it whether it is fenced? */
+static bool is_informed(const struct node *n)
+{
+	return !n->rep.read.blind_since &&
+	       n->rep.stream.row.version == raftblk_writers_find(writers_table(0), n->id)->version;
+}
+
 static bool group_agrees(u32 group)
 {
 	u64 last = check_committed(group);
@@ -77,7 +84,8 @@ static bool of_one_mind(void)
 		/* it was told that it was removed, so nothing may wait there forever */
 		if (n->up && n->rep.raft.removed && !sim.set.shards && !is_idle(n))
 			return false;
-		if (n->is_client && node_counts(n) && (!n->up || n->stopping || !is_idle(n)))
+		if (n->is_client && node_counts(n) &&
+		    (!n->up || n->stopping || !is_idle(n) || !is_informed(n)))
 			return false;
 	}
 	return true;

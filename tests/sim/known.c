@@ -12,7 +12,11 @@ static const char *const text[KNOWN_CASES] = {
 	[KNOWN_YIELD] = "with shards, an open that fails fences the owner",
 	[KNOWN_VIEW] = "a client never learns the key of a member that joined while it was away",
 	[KNOWN_UNSHARE] = "shared=no leaves an old writer in a shard that was never shared",
+	[KNOWN_HUNG_READ] = "the verdict misses a single read of the log that hangs",
 };
+
+/* Thousands of seeds may pass without these. */
+#define RARE	(1U << KNOWN_VIEW | 1U << KNOWN_HUNG_READ)
 
 u32 known_print(const struct counters *sum)
 {
@@ -20,7 +24,7 @@ u32 known_print(const struct counters *sum)
 
 	for (u32 i = KNOWN_NONE + 1; i < KNOWN_CASES; i++) {
 		printf("# known fault in %llu seeds: %s\n", (unsigned long long)sum->known[i], text[i]);
-		never += !sum->known[i];
+		never += !sum->known[i] && !(RARE & 1U << i);
 	}
 	return never;
 }

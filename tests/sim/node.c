@@ -602,6 +602,8 @@ static void node_do(struct node *n, struct raftblk_action *a)
 		break;
 	case RAFTBLK_ACT_DONE:
 		check_done(n, a->req);
+		if (n->rep.owner.fenced)
+			n->fenced_at = sim.now;
 		if (a->req->status)
 			device_serve(n);
 		user_done(n, a->req);

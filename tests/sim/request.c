@@ -250,7 +250,7 @@ static bool read_is_lost(const struct op *op)
 /* Is there a reason for EIO that has nothing to do with the data? */
 static bool is_cut_off(const struct node *n)
 {
-	return (n->rep.fault && (!n->rep.diskless || n->stopping)) || n->rep.owner.fenced ||
+	return (n->rep.fault && (!n->rep.diskless || n->stopping)) || n->fenced_at == sim.now ||
 	       n->rep.raft.removed || raftblk_writer_is_banned(&n->rep.stream.row) ||
 	       machine_of(n)->dev.fenced;
 }

@@ -70,7 +70,7 @@ void sim_trace(const char *fmt, ...) __attribute__((format(printf, 1, 2)));
 /* ---- known.c: faults of today's code ---- */
 
 enum known { KNOWN_NONE, KNOWN_LINK, KNOWN_QUEUE, KNOWN_LOCKS, KNOWN_YIELD, KNOWN_VIEW,
-	     KNOWN_UNSHARE, KNOWN_CASES };
+	     KNOWN_UNSHARE, KNOWN_HUNG_READ, KNOWN_CASES };
 
 /* Fail, but count that as the known fault @which, unless that is KNOWN_NONE. */
 #define sim_fail_as(which, ...)	do { sim.failed_as = (which); sim_fail(__VA_ARGS__); } while (0)
@@ -451,6 +451,7 @@ struct node {
 	bool paused;
 	bool pause_in_run;	/* will be paused right after it has read the clock */
 	u64 late_now;		/* 0, or the time that it read then */
+	u64 fenced_at;		/* when a request last ended while it was fenced */
 	u64 resumed_at;		/* when its last pause ended */
 	bool run_due;		/* the worker will run soon */
 	bool trapped;		/* loses its power when it next writes a record */
