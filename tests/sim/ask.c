@@ -140,6 +140,9 @@ static void joined(struct node *at, struct wait *w)
 	/* it was added, and removed again before it learnt of that */
 	if (check_has_left(at->group, w->change.member.id))
 		return;
+	/* Its machine has been started with an old module since. */
+	if (at->group && at->rep.feature.needed & ~node_features(w->joiner))
+		return;
 	COUNT(joins);
 	if (w->joiner->was) {
 		COUNT(blank_joins);

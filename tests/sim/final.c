@@ -156,7 +156,7 @@ static void must(bool ok, const char *what)
 		return;
 	if (sim.tracing)
 		state_print();
-	sim_fail_as(client_lacks_key() ? KNOWN_VIEW : KNOWN_NONE, "60 s after the last fault: %s", what);
+	sim_fail_as(client_lacks_key() ? KNOWN_VIEW : sim.excuse, "60 s after the last fault: %s", what);
 }
 
 void final_converge(const char *what)
@@ -346,13 +346,18 @@ static void unfence_all(void)
 static void write_and_read(void)
 {
 	sim.final = true;
+	sim.final_from = check_committed(0);
 	must(open_somewhere(), "nobody can open");
+	/* A client gets eight reads in a round trip. */
+	if (sim.set.clients && sim.set.net_min > 10 * MSEC && owner->rep.size > 1000)
+		sim.excuse = KNOWN_QUEUE;
 	read_everywhere();
 	user_write(owner, RAFTBLK_OP_WRITE, 0, sim.set.block_sectors);
 	node_run(owner);
 	must(sim_step_until(no_requests), "a write does not end");
 	read_all(owner);
 	must(sim_step_until(no_requests), "reads after it do not end");
+	sim.excuse = KNOWN_NONE;
 	if (may_lose_disk())
 		go_on_without_disk();
 	user_close(owner);

@@ -7,7 +7,7 @@
 
 static const char *const text[KNOWN_CASES] = {
 	[KNOWN_LINK] = "a machine that opens, or forwards its requests, waits while its link to a leader is cut",
-	[KNOWN_QUEUE] = "reads in a deep queue time out on a client, and with shards",
+	[KNOWN_QUEUE] = "reads in a deep queue are slow and time out on a client, and with shards",
 	[KNOWN_LOCKS] = "locks that are taken all the time starve a client",
 	[KNOWN_YIELD] = "with shards, an open that fails fences the owner",
 	[KNOWN_VIEW] = "a client never learns the key of a member that joined while it was away",

@@ -64,6 +64,7 @@ static void run_reset(u64 seed)
 	sim.unrest_at = 0;
 	sim.healing = false;
 	sim.final = false;
+	sim.final_from = 0;
 	sim.vague = false;
 	sim.redone = false;
 	sim.forgetful = false;

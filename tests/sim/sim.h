@@ -259,6 +259,7 @@ struct sim {
 	bool vague;		/* a version map could not be read completely */
 	bool healing;		/* the end phase: no more faults */
 	bool final;		/* programs do nothing on their own, and no request may fail */
+	u64 final_from;		/* how many entries the root had committed then */
 	u64 rest_until;		/* programs and the tool do nothing until then */
 	enum known excuse;	/* why a request may fail or wait for ever just now */
 	enum known failed_as;

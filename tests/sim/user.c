@@ -352,8 +352,8 @@ static void user_tick(struct event *ev)
 	requests_check_time(n);
 	readers_come_and_go(n);
 	if (sim.final) {
-		/* A member that was cut off learns only now that another one has the device. */
-		if (n->fenced && n->opens && !n->nr_ops) {
+		/* A machine that was cut off learns only now that it is fenced, or finds the others. */
+		if (n->opens && !n->nr_ops && (n->fenced || n->session <= sim.final_from)) {
 			user_close(n);
 			node_run(n);
 		}
