@@ -185,6 +185,12 @@ static void set_section(struct node *n)
 		COUNT(sections_set);
 }
 
+/* On a volume of 0.1, a writer needs its vote.  That shows only if nobody upgrades the volume. */
+static bool stays_old(void)
+{
+	return !sim.set.features && sim.set.roles;
+}
+
 static void upgrade_try(struct event *ev)
 {
 	u32 group = rnd(1 + sim.set.shards);
@@ -205,7 +211,7 @@ static void upgrade_try(struct event *ev)
 		ask_change(at, CHANGE(ELECTION, .paxos = true));
 	else if (at->rep.feature.on && chance(at->rep.feature.on == all ? 900 : 300))
 		set_section(at);
-	else if (!root_of(at)->old && (!sim.set.upgrades || chance(300)))
+	else if (!stays_old() && !root_of(at)->old && (!sim.set.upgrades || chance(300)))
 		ask_change(at, CHANGE(UPGRADE, .features = all));
 	node_run(at);
 }
