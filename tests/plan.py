@@ -64,17 +64,17 @@ def short(**costs):
 
 
 HELPERS = f'{MAKE} -C tests/tool O={BUILD}'
-BUILD_ALL = Step('build', f'{MAKE} all && {HELPERS}', 235)
-SIM_BUILD = make('sim-build', 'sim', 'build', 50)
-TRACE = make('trace', 'trace', 'run', 15)
+BUILD_ALL = Step('build', f'{MAKE} all && {HELPERS}', 175)
+SIM_BUILD = make('sim-build', 'sim', 'build', 36)
+TRACE = make('trace', 'trace', 'run', 10)
 # This cost is an estimate, for a machine whose ccache is empty.
 DEBUG_KERNEL = Step('debug-kernel', f'{MAKE} module-debug', 1400)
 
 WITHOUT_MACHINES = [
-    make('unit', 'unit', 'run', 140),
-    Step('tool', 'tests/tool/run --short', 330),
+    make('unit', 'unit', 'run', 86),
+    Step('tool', 'tests/tool/run --short', 146),
     SIM_BUILD,
-    sim('sim', 'run SEEDS=200', 30),
+    sim('sim', 'run SEEDS=200', 20),
     TRACE]
 
 GUARDS = [
@@ -90,12 +90,12 @@ CHECK = Suite([Step('build', f'{MAKE} tool && {HELPERS}', 90), *WITHOUT_MACHINES
               leaves='all that needs a virtual machine to `make test`')
 
 TEST = Suite(
-    [BUILD_ALL, selftests('kselftest', '--short', 605),
-     *short(failover=150, shards=135, lock=95, ocfs2=95, paxos=50),
+    [BUILD_ALL, selftests('kselftest', '--short', 338),
+     *short(failover=118, shards=96, lock=60, ocfs2=69, paxos=17),
      *WITHOUT_MACHINES],
     leaves='most scenarios, other kernels, the debug kernel, lint, packages, upgrades and long '
            'simulations to `make test-all`',
-    budget=2000)
+    budget=1200)
 
 # .ci/run runs this after TEST, so much is built already.
 CI = Suite(
@@ -152,4 +152,5 @@ ALL = Suite([
     sim('lagging', 'lagging'),
     sim('shards-measure', 'shards-measure'),
     sim('sim-asan', 'asan SEEDS=500'),
-    *in_parts('sim', 'run', 20000)])
+    *in_parts('sim', 'run', 20000),
+    *in_parts('sim-shards', 'shards', 10000)])
