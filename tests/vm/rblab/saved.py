@@ -71,6 +71,9 @@ def save(monitor: str, path: str) -> None:
 
 
 def _forget_old() -> None:
-    for state in sorted(glob.glob(f'{FOLDER}/*.state'), key=os.path.getmtime)[:-KEEP]:
-        for path in state, f'{state}.log':
-            os.unlink(path)
+    """Machines boot side by side, so take turns."""
+    with open(f'{FOLDER}/forget.lock', 'w', encoding='ascii') as lock:
+        fcntl.flock(lock, fcntl.LOCK_EX)
+        for state in sorted(glob.glob(f'{FOLDER}/*.state'), key=os.path.getmtime)[:-KEEP]:
+            for path in state, f'{state}.log':
+                os.unlink(path)
