@@ -105,7 +105,7 @@ bad "adding a role that is none" "voter, learner or witness" member add vol0 --r
 bad "making a witness of a member" "member add --role witness" member set vol0 2 --role witness
 bad "creating a witness" "first member is always a voter with data" \
 	create vol0 "$DEV" --addr $GOOD --no-up --role witness
-bad "replacing nobody" "not a node id" join $GOOD "$DEV" --addr 10.0.0.2 --replace x --token "$TOKEN"
+bad "replacing nobody" "not a node id" join $GOOD "$DEV" --addr 10.0.0.2 --replace 0 --token "$TOKEN"
 bad "replacing and a role" "not both" \
 	join $GOOD "$DEV" --addr 10.0.0.2 --replace 2 --role learner --token "$TOKEN"
 bad "resizing to no size" "is not a size" resize vol0 big

@@ -18,19 +18,14 @@ struct json_object *clients_find(struct json_object *vol, u64 id)
 	return j_find(j_get(vol, "clients"), "id", id);
 }
 
-struct json_object *clients_named(struct json_object *vol, const char *name)
+static bool is_added(struct json_object *vol, const void *name)
 {
 	struct json_object *client;
 
 	j_for_each(client, j_get(vol, "clients"))
 		if (!strcmp(j_str(client, "name"), name))
-			return client;
-	return NULL;
-}
-
-static bool is_added(struct json_object *vol, const void *name)
-{
-	return clients_named(vol, name);
+			return true;
+	return false;
 }
 
 static bool is_gone(struct json_object *vol, const void *id)

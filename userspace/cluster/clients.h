@@ -8,9 +8,8 @@
 #include "../lib/token.h"
 #include "../module/nl.h"
 
-/* The client with this id or name, or NULL.  Only a member knows the clients. */
+/* The client with this id, or NULL.  Only a member knows the clients. */
 struct json_object *clients_find(struct json_object *vol, u64 id);
-struct json_object *clients_named(struct json_object *vol, const char *name);
 
 /* These return EXIT_OK, or an exit code after an error message. */
 

@@ -18,7 +18,8 @@ static int balance_volume(struct nl *nl, struct json_object *vol, const struct a
 	if (!j_u64(vol, "shards"))
 		return fail(EXIT_ERROR, "%s has no shards: each member has all of its data. 'raftblk member' "
 			    "changes who they are", j_str(vol, "name"));
-	ret = a->opt[OPT_DRAIN] ? member_parse_node(a->pos[0], a->opt[OPT_DRAIN], &drain) : EXIT_OK;
+	ret = !a->opt[OPT_DRAIN] ? EXIT_OK :
+	      member_parse_node(a->pos[0], NODE_MEMBER, a->opt[OPT_DRAIN], &drain);
 	if (ret)
 		return ret;
 	ret = site_open(&site, nl, vol, !dry) ?: (dry ? balance_show : balance_run)(&site, drain);

@@ -1,6 +1,5 @@
 // SPDX-License-Identifier: GPL-2.0
 /* client: showing and changing the machines that may use a volume without a disk. */
-#include <ctype.h>
 #include <inttypes.h>
 #include <stdio.h>
 #include <string.h>
@@ -93,8 +92,8 @@ static int client_add(struct nl *nl, struct json_object *vol, const struct args 
 static int client_remove(struct nl *nl, struct json_object *vol, const struct args *a)
 {
 	const char *which = a->pos[2];
-	u32 id = j_u64(clients_named(vol, which), "id");
-	int ret = isdigit((unsigned char)which[0]) ? member_parse_id(which, &id) : EXIT_OK;
+	u32 id;
+	int ret = node_find(vol, NODE_CLIENT, which, &id);
 
 	if (ret)
 		return ret;

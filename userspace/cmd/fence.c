@@ -1,16 +1,13 @@
 // SPDX-License-Identifier: GPL-2.0
 /* fence, unfence: cut a machine off from a volume, and let it back in. */
 #include <stdio.h>
-#include <string.h>
 
 #include "../cluster/access.h"
-#include "../cluster/clients.h"
 #include "../lib/address.h"
 #include "../lib/error.h"
 #include "../lib/json.h"
 #include "../module/nl.h"
 #include "../module/volume.h"
-#include "../view/status.h"
 #include "args.h"
 #include "parse.h"
 #include "verbs.h"
@@ -55,48 +52,12 @@ static int unfence(struct nl *nl, const char *name, u32 id)
 	return ret;
 }
 
-static bool names_member(struct json_object *vol, const char *text)
-{
-	struct json_object *members = status_members(vol), *m;
-
-	j_for_each(m, members)
-		if (!strcasecmp(j_str(m, "host"), text))
-			return true;
-	return false;
-}
-
-/* Set @id to the client called @text, or to 0.  Never guess which machine to fence. */
-static int find_client(const char *volume, const char *text, u32 *id)
-{
-	struct json_object *all = NULL, *vol;
-	int ret = EXIT_OK;
-	struct nl nl;
-
-	*id = 0;
-	if (nl_open(&nl, true))
-		return EXIT_OK;
-	vol = nl_get(&nl, volume, &all) ? NULL : json_object_array_get_idx(all, 0);
-	*id = j_u64(clients_named(vol, text), "id");
-	if (text[0] && !strcmp(j_str(vol, "client_name"), text))
-		*id = j_u64(vol, "node_id");
-	if (*id && names_member(vol, text))
-		ret = fail(EXIT_ERROR, "%s has a member and a client called %s; name one by its node id, which "
-			   "'raftblk status' shows", volume, text);
-	json_object_put(all);
-	nl_close(&nl);
-	return ret;
-}
-
 static int run_for_node(const struct args *a, int (*run)(struct nl *nl, const char *name, u32 id))
 {
 	struct nl nl;
 	u32 id;
-	int ret = find_client(a->pos[0], a->pos[1], &id);
+	int ret = member_parse_node(a->pos[0], NODE_ANY, a->pos[1], &id) ?: nl_open(&nl, false);
 
-	if (!ret && !id)
-		ret = member_parse_node(a->pos[0], a->pos[1], &id);
-	if (!ret)
-		ret = nl_open(&nl, false);
 	if (ret)
 		return ret;
 	ret = run(&nl, a->pos[0], id);

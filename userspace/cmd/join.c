@@ -101,10 +101,13 @@ static int take_answer(const struct raftblk_wire_join_resp *r, const struct targ
 	const struct device *dev = &t->dev;
 	struct layout_request req;
 
+	memcpy(s->name, r->name, sizeof(s->name));
+	if (a->opt[OPT_REPLACE] && !join->replaces &&
+	    node_find_listed(config, s->name, a->opt[OPT_REPLACE], &join->replaces))
+		return EXIT_USAGE;
 	ask_join_layout(r, config, &req);
 	take_kind(config, join);
 	req.witness = join->witness;
-	memcpy(s->name, r->name, sizeof(s->name));
 	s->node_id = le32_to_cpu(r->node_id);
 	if (t->adoption)
 		return adopt_layout(dev, t->adoption, &req, s);
@@ -344,7 +347,7 @@ static int join_with_group(const struct args *a, struct join *join, struct raftb
 static int join_args(const struct args *a, const char *token, struct join *join,
 		     struct raftblk_super *s)
 {
-	const char *why;
+	const char *replaced = a->opt[OPT_REPLACE], *why;
 	struct token t;
 	int ret;
 
@@ -353,10 +356,11 @@ static int join_args(const struct args *a, const char *token, struct join *join,
 	if (a->opt[OPT_ROLE] && !wants_role(a, "voter") && !join->learner && !join->witness)
 		return fail(EXIT_USAGE, "--role is voter, learner or witness, not '%s'",
 			    a->opt[OPT_ROLE]);
-	if (a->opt[OPT_REPLACE] && a->opt[OPT_ROLE])
+	if (replaced && a->opt[OPT_ROLE])
 		return fail(EXIT_USAGE, "use --role or --replace, not both: a new member gets the role of "
 			    "the one it replaces");
-	if (a->opt[OPT_REPLACE] && member_parse_id(a->opt[OPT_REPLACE], &join->replaces))
+	/* A name is looked up when the leader has listed the members. */
+	if (replaced && node_is_id(replaced) && node_parse_id(replaced, &join->replaces))
 		return EXIT_USAGE;
 	ret = member_parse_addr("--addr", a->opt[OPT_ADDR], &s->listen);
 	if (ret)
@@ -411,7 +415,7 @@ static int join_with_device(const struct args *a, struct join *join, struct raft
 
 	if (ret)
 		return ret;
-	ret = format_check_least(&t.dev, join->witness || join->replaces);
+	ret = format_check_least(&t.dev, join->witness || a->opt[OPT_REPLACE]);
 	if (!ret)
 		ret = member_check_local(&s->listen);
 	if (!ret)
@@ -452,7 +456,7 @@ static const struct opt join_opts[] = {
 	  "role of this member; voter by default",
 	  false },
 	{ OPT_REPLACE, "replace", "NODE",
-	  "take the place of the member with this node id", false },
+	  "take the place of this member", false },
 	{ OPT_ADOPT, "adopt", NULL,
 	  "DEV has nearly the same data as the volume; fetch only what differs", false },
 	OPT_DEF_DRY_ADOPT,

@@ -284,7 +284,7 @@ static int parse_request(const struct args *a, const struct action *act, struct 
 		return EXIT_USAGE;
 	if (a->opt[OPT_ADDR] && member_parse_addr("--addr", a->opt[OPT_ADDR], &q->addr))
 		return EXIT_USAGE;
-	return act->node ? member_parse_node(q->name, a->pos[2], &q->node) : EXIT_OK;
+	return act->node ? member_parse_node(q->name, NODE_MEMBER, a->pos[2], &q->node) : EXIT_OK;
 }
 
 static int unnamed_member(const struct args *a)

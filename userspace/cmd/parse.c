@@ -1,7 +1,5 @@
 // SPDX-License-Identifier: GPL-2.0
-#include <ctype.h>
 #include <stdio.h>
-#include <stdlib.h>
 #include <string.h>
 #include <unistd.h>
 
@@ -12,7 +10,6 @@
 #include "../module/nl.h"
 #include "../module/shard.h"
 #include "../module/volume.h"
-#include "../view/status.h"
 #include "parse.h"
 
 int member_parse_addr(const char *what, const char *text, struct raftblk_addr *addr)
@@ -24,54 +21,20 @@ int member_parse_addr(const char *what, const char *text, struct raftblk_addr *a
 	return EXIT_OK;
 }
 
-int member_parse_id(const char *text, u32 *id)
-{
-	unsigned long n;
-	char *end;
-
-	n = strtoul(text, &end, 10);
-	if (!isdigit((unsigned char)text[0]) || *end || !n || n > 0xffffffffUL)
-		return fail(EXIT_USAGE, "'%s' is not a node id; 'raftblk status' lists them", text);
-	*id = n;
-	return EXIT_OK;
-}
-
-/* Return EXIT_OK, or an exit code if not exactly one member is on this machine. */
-static int find_machine(struct json_object *vol, const char *machine, u32 *id)
-{
-	struct json_object *members = status_members(vol);
-	const char *volume = j_str(vol, "name");
-
-	*id = 0;
-	for (size_t i = 0; members && i < json_object_array_length(members); i++) {
-		struct json_object *m = json_object_array_get_idx(members, i);
-
-		if (strcasecmp(j_str(m, "host"), machine) &&
-		    strcasecmp(j_str(j_get(m, "address"), "ip"), machine))
-			continue;
-		if (*id)
-			return fail(EXIT_ERROR, "%s has several members called %s; name one by its node id, which "
-				    "'raftblk status' shows", volume, machine);
-		*id = j_u64(m, "id");
-	}
-	return *id ? EXIT_OK : fail(EXIT_ERROR, "%s: no member is called %s; 'raftblk status' lists the members",
-				    volume, machine);
-}
-
-int member_parse_node(const char *volume, const char *text, u32 *id)
+int member_parse_node(const char *volume, enum node_kinds kinds, const char *text, u32 *id)
 {
 	struct json_object *vol;
 	struct nl nl;
 	int ret;
 
-	if (!text[strspn(text, "0123456789")])
-		return member_parse_id(text, id);
+	if (node_is_id(text))
+		return node_parse_id(text, id);
 	ret = nl_open(&nl, false);
 	if (ret)
 		return ret;
 	ret = member_volume(&nl, volume, &vol);
 	if (!ret) {
-		ret = find_machine(vol, text, id);
+		ret = node_find(vol, kinds, text, id);
 		json_object_put(vol);
 	}
 	nl_close(&nl);

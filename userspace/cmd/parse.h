@@ -3,21 +3,14 @@
 #ifndef RAFTBLK_TOOL_PARSE_H
 #define RAFTBLK_TOOL_PARSE_H
 
-#include "../../kernel/core/format/config.h"
+#include "../module/node.h"
 #include "args.h"
 
-/*
- * Parse an argument: an address, called @what in the error message, or a node id.  Return
- * EXIT_OK or EXIT_USAGE.
- */
+/* Parse an address, called @what in the error message.  Return EXIT_OK or EXIT_USAGE. */
 int member_parse_addr(const char *what, const char *text, struct raftblk_addr *addr);
-int member_parse_id(const char *text, u32 *id);
 
-/*
- * Find the member that an argument means: a node id, or a machine as 'raftblk status' calls it.
- * An id is not looked up.  Return EXIT_OK or an exit code.
- */
-int member_parse_node(const char *volume, const char *text, u32 *id);
+/* node_find() for a volume that is up on this machine.  A node id needs no module. */
+int member_parse_node(const char *volume, enum node_kinds kinds, const char *text, u32 *id);
 
 /*
  * If the user left out the volume's name, put that of the only volume on this machine into its

@@ -41,7 +41,7 @@ static int parse_settings(struct service *s, const struct args *a)
 	s->reboot = !stuck || !strcmp(stuck, "reboot");
 	if (!a->opt[OPT_PREFER])
 		return EXIT_OK;
-	return member_parse_node(s->name, a->opt[OPT_PREFER], &s->prefer);
+	return member_parse_node(s->name, NODE_MEMBER, a->opt[OPT_PREFER], &s->prefer);
 }
 
 /* ---- volumes ---- */

@@ -43,7 +43,7 @@ static int run_transfer(const struct args *a)
 	struct nl nl;
 	int err, ret;
 
-	ret = member_parse_node(a->pos[0], a->pos[1], &c.to);
+	ret = member_parse_node(a->pos[0], NODE_MEMBER, a->pos[1], &c.to);
 	if (!ret)
 		ret = nl_open(&nl, false);
 	if (ret)

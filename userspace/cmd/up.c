@@ -49,7 +49,7 @@ static int check_places(const struct raftblk_config *c)
 }
 
 /* Take "NODE=ADDR,..." into the configuration. */
-static int parse_places(const char *text, struct raftblk_config *config)
+static int parse_places(const char *text, const char *volume, struct raftblk_config *config)
 {
 	char copy[RAFTBLK_MAX_MEMBERS * ADDRESS_TEXT], *rest = copy, *part;
 
@@ -64,9 +64,8 @@ static int parse_places(const char *text, struct raftblk_config *config)
 		if (!addr)
 			return fail(EXIT_USAGE, "--addr: '%s' is not of the form NODE=ADDR", part);
 		*addr++ = 0;
-		ret = member_parse_id(text_trim(part), &id);
-		if (ret)
-			return ret;
+		if (node_find_listed(config, volume, text_trim(part), &id))
+			return EXIT_USAGE;
 		slot = raftblk_config_find(config, id);
 		if (slot < 0)
 			return fail(EXIT_USAGE, "--addr: the volume has no node %u; 'raftblk dump "
@@ -106,7 +105,7 @@ static int move_all(struct device *dev, const struct raftblk_super *s, const cha
 			    "as well ('ip addr add'). When the volume has a leader, set the new ones with "
 			    "'raftblk member set'", dev->path);
 	config = &ckpt.applied.config;
-	ret = parse_places(text, config);
+	ret = parse_places(text, s->name, config);
 	if (ret)
 		return ret;
 	slot = raftblk_config_find(config, s->node_id);

@@ -225,7 +225,7 @@ static int run_verify(const struct args *a)
 		return fail(EXIT_USAGE, "--json needs a result, so it cannot be combined with --no-wait or "
 			    "--stop");
 	if (a->opt[OPT_REWRITE])
-		ret = member_parse_node(a->pos[0], a->opt[OPT_REWRITE], &rewrite);
+		ret = member_parse_node(a->pos[0], NODE_MEMBER, a->opt[OPT_REWRITE], &rewrite);
 	if (!ret)
 		ret = nl_open(&nl, false);
 	if (ret)

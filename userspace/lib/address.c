@@ -53,10 +53,9 @@ static const char *check_ip(const struct raftblk_addr *addr)
 	return NULL;
 }
 
-/* Split @text into host and port; @port stays NULL if there is none. */
-static const char *split_port(const char *text, char *host, size_t size, const char **port)
+const char *address_split(const char *text, char *host, size_t size, u16 *port)
 {
-	const char *end;
+	const char *end, *number;
 	size_t len;
 
 	if (text[0] == '[') {
@@ -64,12 +63,12 @@ static const char *split_port(const char *text, char *host, size_t size, const c
 		end = strchr(text, ']');
 		if (!end || (end[1] && end[1] != ':'))
 			return "an IPv6 address with a port is written [ADDR]:PORT";
-		*port = end[1] ? end + 2 : NULL;
+		number = end[1] ? end + 2 : NULL;
 	} else {
 		end = strchr(text, ':');
 		if (end && strchr(end + 1, ':'))	/* several colons: IPv6 without a port */
 			end = NULL;
-		*port = end ? end + 1 : NULL;
+		number = end ? end + 1 : NULL;
 		if (!end)
 			end = text + strlen(text);
 	}
@@ -78,7 +77,7 @@ static const char *split_port(const char *text, char *host, size_t size, const c
 		return "the address is missing or too long";
 	memcpy(host, text, len);
 	host[len] = 0;
-	return NULL;
+	return number ? parse_port(number, port) : NULL;
 }
 
 static const char *look_up(const char *host, u8 family, struct raftblk_addr *addr)
@@ -142,8 +141,8 @@ static bool parse_ip6(const char *host, struct raftblk_addr *addr)
 
 static const char *find_trimmed(const char *text, u8 family, struct raftblk_addr *addr)
 {
-	const char *port = NULL, *why;
 	char host[NI_MAXHOST];
+	const char *why;
 
 	memset(addr, 0, sizeof(*addr));
 	addr->port = RAFTBLK_DEFAULT_PORT;
@@ -151,7 +150,7 @@ static const char *find_trimmed(const char *text, u8 family, struct raftblk_addr
 		return "give only the address, without the part up to '://'";
 	if (strchr(text, '/'))
 		return "give only the address, without the '/' and the length of the network's prefix";
-	why = split_port(text, host, sizeof(host), &port);
+	why = address_split(text, host, sizeof(host), &addr->port);
 	if (why)
 		return why;
 	if (parse_ip4(host, addr->ip))
@@ -164,11 +163,7 @@ static const char *find_trimmed(const char *text, u8 family, struct raftblk_addr
 		why = look_up(host, family, addr);
 	else
 		why = strchr(host, '%') ? LINK_LOCAL : "not an IP address; a name cannot be used here";
-	if (!why)
-		why = check_ip(addr);
-	if (why || !port)
-		return why;
-	return parse_port(port, &addr->port);
+	return why ?: check_ip(addr);
 }
 
 const char *address_find(const char *text, u8 family, struct raftblk_addr *addr)
@@ -184,12 +179,18 @@ const char *address_parse(const char *text, struct raftblk_addr *addr)
 	return address_find(text, 0, addr);
 }
 
+char *address_format_ip(const struct raftblk_addr *addr, char *buf)
+{
+	inet_ntop(addr->family == 4 ? AF_INET : AF_INET6, addr->ip, buf, INET6_ADDRSTRLEN);
+	return buf;
+}
+
 char *address_format(const struct raftblk_addr *addr, char *buf)
 {
-	char host[INET6_ADDRSTRLEN] = "?";
+	char ip[INET6_ADDRSTRLEN];
 
-	inet_ntop(addr->family == 4 ? AF_INET : AF_INET6, addr->ip, host, sizeof(host));
-	snprintf(buf, ADDRESS_TEXT, addr->family == 4 ? "%s:%u" : "[%s]:%u", host, addr->port);
+	address_format_ip(addr, ip);
+	snprintf(buf, ADDRESS_TEXT, addr->family == 4 ? "%s:%u" : "[%s]:%u", ip, addr->port);
 	return buf;
 }
 
@@ -300,41 +301,76 @@ int address_from_json(struct json_object *j, struct raftblk_addr *addr)
 	return inet_pton(addr->family == 4 ? AF_INET : AF_INET6, ip, addr->ip) == 1 ? 0 : -1;
 }
 
-/* If @line of a hosts file is about this address, write the name of the machine to @buf. */
-static bool host_matches(char *line, const struct raftblk_addr *addr, char *buf)
-{
-	int af = addr->family == 4 ? AF_INET : AF_INET6;
-	char *save, *word;
-	u8 ip[16];
+/* ---- /etc/hosts ---- */
 
-	line += strspn(line, "\ufeff");		/* editors of Windows begin a file with this */
-	line[strcspn(line, "#\r\n")] = 0;
-	word = strtok_r(line, " \t", &save);
-	if (!word || inet_pton(af, word, ip) != 1 ||
-	    memcmp(ip, addr->ip, addr->family == 4 ? 4 : 16))
-		return false;
-	buf[0] = 0;
-	while ((word = strtok_r(NULL, " \t", &save))) {
-		/* Prefer a name without a domain. */
-		if (!buf[0] || (strchr(buf, '.') && !strchr(word, '.')))
-			snprintf(buf, ADDRESS_HOST, "%s", word);
-	}
-	return buf[0];
+#define HOSTS_WORDS	256	/* on one line */
+
+bool host_same(const char *a, const char *b)
+{
+	struct raftblk_addr x, y;
+
+	return !strcasecmp(a, b) ||
+	       (!address_parse(a, &x) && !address_parse(b, &y) && raftblk_addr_same(&x, &y));
 }
 
-bool address_host(const struct raftblk_addr *addr, const char *hosts, char *buf)
+/* Give @take the words of each line that has a name, until it returns true.  NULL ends them. */
+static bool hosts_search(bool (*take)(char **words, void *data), void *data)
 {
-	FILE *f = fopen(hosts, "re");
+	FILE *f = fopen("/etc/hosts", "re");
+	char *line = NULL, *words[HOSTS_WORDS + 1];
 	bool found = false;
-	char *line = NULL;
 	size_t size = 0;
 
-	while (f && !found && getline(&line, &size, f) > 0)
-		found = host_matches(line, addr, buf);
+	while (f && !found && getline(&line, &size, f) > 0) {
+		/* Editors of Windows begin a file with a byte order mark. */
+		char *rest = line + strspn(line, "\ufeff");
+		int nr = 0;
+
+		rest[strcspn(rest, "#\r\n")] = 0;
+		while (nr < HOSTS_WORDS && (words[nr] = strtok_r(rest, " \t", &rest)))
+			nr++;
+		words[nr] = NULL;
+		found = nr > 1 && take(words, data);
+	}
 	if (f)
 		fclose(f);
 	free(line);
-	if (!found)
-		inet_ntop(addr->family == 4 ? AF_INET : AF_INET6, addr->ip, buf, ADDRESS_HOST);
 	return found;
+}
+
+/* If the line is about the address in @host, put a name in its place; one without a domain. */
+static bool take_name(char **words, void *host)
+{
+	char **name = words + 1;
+
+	if (!host_same(words[0], host))
+		return false;
+	while (*name && strchr(*name, '.'))
+		name++;
+	snprintf(host, ADDRESS_HOST, "%s", *name ?: words[1]);
+	return true;
+}
+
+bool address_host(const struct raftblk_addr *addr, char *buf)
+{
+	return hosts_search(take_name, address_format_ip(addr, buf));
+}
+
+static bool has_host(char **words, const char *host)
+{
+	while (*words && !host_same(*words, host))
+		words++;
+	return *words;
+}
+
+static bool has_both(char **words, void *data)
+{
+	const char **hosts = data;
+
+	return has_host(words, hosts[0]) && has_host(words, hosts[1]);
+}
+
+bool host_is_alias(const char *a, const char *b)
+{
+	return host_same(a, b) || hosts_search(has_both, (const char *[]){ a, b });
 }

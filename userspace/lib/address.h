@@ -13,9 +13,13 @@ const char *address_parse(const char *text, struct raftblk_addr *addr);
 /* The same, but names are allowed as well; takes their address of @family (4 or 6). */
 const char *address_find(const char *text, u8 family, struct raftblk_addr *addr);
 
-/* @buf: ADDRESS_TEXT bytes; returns it */
+/* Split HOST, HOST:PORT or [HOST]:PORT.  Without a port, @port stays as it is. */
+const char *address_split(const char *text, char *host, size_t size, u16 *port);
+
+/* With the port, and without it.  @buf: ADDRESS_TEXT bytes; returns it */
 #define ADDRESS_TEXT	64
 char *address_format(const struct raftblk_addr *addr, char *buf);
+char *address_format_ip(const struct raftblk_addr *addr, char *buf);
 
 /*
  * Can this machine listen on the address?  Return 0 or -errno.  -EADDRNOTAVAIL: it is not its
@@ -26,10 +30,16 @@ int address_is_local(const struct raftblk_addr *addr);
 #define ADDRESS_HOST	64
 
 /*
- * Write the name of the machine with this address, according to @hosts, a file like /etc/hosts;
- * if it is not there, the address without the port.  Return false in that case.
+ * Write the name that /etc/hosts has for this address.  If it has none, write the address without
+ * the port, and return false.
  */
-bool address_host(const struct raftblk_addr *addr, const char *hosts, char *buf);
+bool address_host(const struct raftblk_addr *addr, char *buf);
+
+/* Are these the same name or the same address, however they are written? */
+bool host_same(const char *a, const char *b);
+
+/* That, or a line of /etc/hosts has both. */
+bool host_is_alias(const char *a, const char *b);
 
 /* Read a member's "address" in JSON.  Return 0 or -1. */
 int address_from_json(struct json_object *j, struct raftblk_addr *addr);

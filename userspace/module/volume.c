@@ -96,7 +96,7 @@ char *member_host(struct json_object *member, char *buf)
 
 	snprintf(buf, ADDRESS_HOST, "another machine");
 	if (!address_from_json(j_get(member, "address"), &addr) &&
-	    !address_host(&addr, "/etc/hosts", buf) && j_bool(member, "self"))
+	    !address_host(&addr, buf) && j_bool(member, "self"))
 		gethostname(buf, ADDRESS_HOST - 1);
 	return buf;
 }

@@ -1,9 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0
 /* Tokens, addresses and sizes. */
 #include <stdio.h>
-#include <stdlib.h>
 #include <string.h>
-#include <unistd.h>
 
 #include "../../../kernel/uapi/raftblk.h"
 #include "../../../userspace/lib/address.h"
@@ -63,31 +61,6 @@ void test_token(void)
 	test_token_files();
 }
 
-static bool has_host(const char *addr, const char *want)
-{
-	static const char hosts[] = "\ufeff10.0.0.2 n2\n# 10.0.0.3 wrong\n127.0.0.1 localhost\n"
-		"10.0.0.3\tn3.example.com n3 db # the third\nfd00::4 n4\r\n10.0.0.5\n";
-	char path[] = "/tmp/hosts.XXXXXX", name[ADDRESS_HOST];
-	int fd = mkstemp(path);
-	struct raftblk_addr a;
-	bool same;
-
-	same = fd >= 0 && write(fd, hosts, strlen(hosts)) > 0 && !address_parse(addr, &a);
-	address_host(&a, path, name);
-	close(fd);
-	unlink(path);
-	return same && !strcmp(name, want);
-}
-
-static void test_host(void)
-{
-	check(has_host("10.0.0.3:99", "n3") && has_host("[fd00::4]:1", "n4"),
-	      "a machine's name comes from the hosts file, without a domain if possible");
-	check(has_host("10.0.0.2", "n2"), "a hosts file may begin with a byte order mark");
-	check(has_host("10.0.0.5", "10.0.0.5") && has_host("[fd00::6]:1", "fd00::6"),
-	      "a machine without a name is called by its address");
-}
-
 void test_address(void)
 {
 	static const char *const same[] = {
@@ -115,7 +88,6 @@ void test_address(void)
 	check(strstr(address_parse("10.0.0.1/24", &a), "prefix"), "a prefix is named as the cause");
 	address_parse("127.0.0.1", &a);
 	check(!address_is_local(&a), "127.0.0.1 is this machine's");
-	test_host();
 	address_parse("192.0.2.1", &a);
 	check(address_is_local(&a), "a documentation address is not");
 }

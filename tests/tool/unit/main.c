@@ -10,6 +10,7 @@
  *	  toolunit --mounts DEV	all of these places, as the status has them in JSON
  *	  toolunit --boot DEV	what is wrong in /etc/fstab for the next boot
  *	  toolunit --fails VOLUME UNIT	does its service fail if this unit does?
+ *	  toolunit --node FILE KINDS NAME	which node of this volume is called so?
  *	  toolunit --jobs	gives jobs to a systemd that never answers
  *	  toolunit --strays DIR	kills what was started through su and uses the filesystem there
  *	  toolunit --up VOLUME	does for its service what 'up' does
@@ -47,6 +48,8 @@ int main(int argc, char **argv)
 		return show_boot(argv[2]);
 	if (argc == 4 && !strcmp(argv[1], "--fails"))
 		return show_fails(argv[2], argv[3]);
+	if (argc == 5 && !strcmp(argv[1], "--node"))
+		return show_node(argv[2], argv[3], argv[4]);
 	if (argc == 2 && !strcmp(argv[1], "--jobs"))
 		return !jobs_never_wait();
 	/* No device has this number, so only the mount tells who uses it. */

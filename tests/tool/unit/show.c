@@ -7,7 +7,10 @@
 #include <time.h>
 
 #include "../../../userspace/disk/mounts.h"
+#include "../../../userspace/lib/address.h"
 #include "../../../userspace/lib/json.h"
+#include "../../../userspace/module/node.h"
+#include "../../../userspace/module/volume.h"
 #include "../../../userspace/module/whole.h"
 #include "../../../userspace/service/fstab.h"
 #include "../../../userspace/service/service.h"
@@ -101,6 +104,20 @@ int show(const char *how, const char *path)
 		status_show(j_get(j, "volumes"), true);
 	json_object_put(j);
 	return 0;
+}
+
+/* Print the id and the name of the node that @text means in the volume in this file. */
+int show_node(const char *path, const char *kinds, const char *text)
+{
+	struct json_object *vol = json_object_from_file(path);
+	char name[ADDRESS_HOST];
+	u32 id;
+	int ret = node_find(vol, atoi(kinds), text, &id);
+
+	if (!ret)
+		printf("%u %s\n", id, member_user(vol, id, name));
+	json_object_put(vol);
+	return ret;
 }
 
 /*
