@@ -10,7 +10,7 @@ if [ "${1:-}" != inside ] && "${OWN[@]}" true 2> /dev/null; then
 	exec "${OWN[@]}" bash "$0" inside
 fi
 printf '%b\n' '\xef\xbb\xbf10.0.0.2 n2 db' '# 10.0.0.3 wrong' '127.0.1.1 n1.example.org n1' \
-	'10.0.0.3\tn3.example.org n3 db n2 # third' '10.0.0.3 second' '192.168.0.3 n3 front' \
+	'10.0.0.3\tn3.example.org n3 db # third' '10.0.0.3 second' '10.0.0.3 n2' '192.168.0.3 n3 front' \
 	'fd00:0::4 n4\r' 10.0.0.5 '10.0.0.1 n1-san' '10.0.1.1 web1.example.org web1 ' \
 	'10.0.0.7 n7.example.org app' > "$TMP/hosts"
 if [ "${1:-}" != inside ] || ! mount --bind "$TMP/hosts" /etc/hosts || ! hostname n1; then
