@@ -43,7 +43,7 @@ static int parse_remotes(const char *text, struct attach *at)
 
 static int parse_attach(const struct args *a, struct attach *at)
 {
-	char given[TOKEN_GIVEN];
+	char given[TOKEN_INPUT];
 	int ret = token_hide(a, given) ?: parse_remotes(a->pos[0], at) ?:
 		  token_take(a, given, TOKEN_CLIENT, &at->token);
 

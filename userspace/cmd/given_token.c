@@ -13,7 +13,7 @@ int token_hide(const struct args *a, char *given)
 	given[0] = 0;
 	if (!a->opt[OPT_TOKEN])
 		return EXIT_OK;
-	snprintf(given, TOKEN_GIVEN, "%s", a->opt[OPT_TOKEN]);
+	snprintf(given, TOKEN_INPUT, "%s", a->opt[OPT_TOKEN]);
 	memset((char *)a->opt[OPT_TOKEN], 'x', strlen(a->opt[OPT_TOKEN]));
 	return a->opt[OPT_TOKEN_FILE] ? fail(EXIT_USAGE, "use --token or --token-file, not both") :
 					EXIT_OK;

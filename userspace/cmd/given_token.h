@@ -12,10 +12,8 @@
 #define OPT_DEF_TOKEN_FILE \
 	{ OPT_TOKEN_FILE, "token-file", "FILE", "read the token from FILE; - is standard input", false }
 
-#define TOKEN_GIVEN	(4 * TOKEN_TEXT)
-
 /*
- * Move the value of --token to @given, which has TOKEN_GIVEN bytes.  Do this first, because all
+ * Move the value of --token to @given, which has TOKEN_INPUT bytes.  Do this first, because all
  * users can read the arguments of a process.  Erase @given.  Return EXIT_OK or an exit code.
  */
 int token_hide(const struct args *a, char *given);

@@ -387,7 +387,7 @@ static int join_args(const struct args *a, const char *token, struct join *join,
 
 static int join_args_hidden(const struct args *a, struct join *join, struct raftblk_super *s)
 {
-	char token[TOKEN_GIVEN];
+	char token[TOKEN_INPUT];
 	int ret = token_hide(a, token) ?: join_args(a, token, join, s);
 
 	explicit_bzero(token, sizeof(token));

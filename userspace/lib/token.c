@@ -5,11 +5,11 @@
 #include <unistd.h>
 
 #include "../../kernel/core/base/crc.h"
+#include "text.h"
 #include "token.h"
 
 #define PREFIX_LEN	3
 #define TOKEN_BYTES	(16 + RAFTBLK_KEY_LEN + 4)
-#define TOKEN_FILE_MAX	4096
 
 /* The prefix says what a token is for, so that the wrong verb can refuse it and name the cause. */
 static const struct {
@@ -19,8 +19,8 @@ static const struct {
 	[TOKEN_JOIN] = {
 		"rb1",
 		"no token was given; add --token and what 'raftblk token' prints on a member",
-		"this is not a token; a token has 87 characters and begins with 'rb1'. 'raftblk token' "
-		"on a member prints the right one",
+		"this is not a token; a token has 87 characters and begins with 'rb1', with no other "
+		"text before it on its line. 'raftblk token' on a member prints the right one",
 		"the token was changed when it was copied; 'raftblk token' on a member prints one again",
 		"this token is for 'raftblk join', which makes a member with a disk. For a client, run "
 		"'raftblk client add' on a member",
@@ -28,8 +28,8 @@ static const struct {
 	[TOKEN_CLIENT] = {
 		"rc1",
 		"no token was given; 'raftblk client add' on a member prints one",
-		"this is not a client's token; that has 87 characters and begins with 'rc1'. 'raftblk "
-		"client add' on a member prints one",
+		"this is not a client's token; that has 87 characters and begins with 'rc1', with no "
+		"other text before it on its line. 'raftblk client add' on a member prints one",
 		"the token was changed when it was copied; copy it again from what 'raftblk client add' "
 		"has printed",
 		"this is a client's token, which is for 'raftblk attach'. For a member, run 'raftblk "
@@ -70,17 +70,19 @@ void token_warn(void)
 }
 
 /*
- * Add @c to the text in @clean, which has TOKEN_TEXT + 1 bytes.  Leave out what mail programs and
- * editors add: line ends, marks of quoting and of byte order, the zeros of UTF-16.
+ * Read a line, and return false if there is none.  Leave out what mail programs and editors add:
+ * marks of quoting and of byte order, the zeros of UTF-16.  @left: how many bytes may still be read
  */
-static void token_add(char *clean, unsigned char c)
+static bool read_line(FILE *f, char line[TOKEN_TEXT], int *left)
 {
-	size_t len = strlen(clean);
+	size_t len = 0;
+	int c = EOF;
 
-	if (c < 128 && isalnum(c) && len < TOKEN_TEXT) {
-		clean[len] = tolower(c);
-		clean[len + 1] = 0;
-	}
+	while ((*left)-- > 0 && (c = getc(f)) != EOF && c != '\n')
+		if (c < 128 && isalnum(c) && len < TOKEN_TEXT - 1)
+			line[len++] = tolower(c);
+	line[len] = 0;
+	return len || c == '\n';
 }
 
 static bool begins_as(const char *clean, enum token_kind kind)
@@ -100,7 +102,7 @@ static const char *token_decode(const char *text, enum token_kind kind, struct t
 	u32 acc = 0;
 	int bits = 0, n = 0;
 
-	if (len != TOKEN_TEXT - 1 || !is_begun(text))
+	if (len != TOKEN_TEXT - 1)
 		return kinds[kind].not_one;
 	if (!begins_as(text, kind))
 		return kinds[!kind].misused;
@@ -124,38 +126,41 @@ static const char *token_decode(const char *text, enum token_kind kind, struct t
 	return NULL;
 }
 
-const char *token_parse(const char *text, enum token_kind kind, struct token *t)
-{
-	char clean[TOKEN_TEXT + 1] = "";
-	const char *why;
-
-	while (*text)
-		token_add(clean, *text++);
-	why = token_decode(clean, kind, t);
-	explicit_bzero(clean, sizeof(clean));
-	return why;
-}
-
+/* Base 32 has no 1, so the rest of a token that was wrapped never looks like its beginning. */
 const char *token_read(FILE *f, bool typed, enum token_kind kind, struct token *t)
 {
-	char clean[TOKEN_TEXT + 1] = "";
-	size_t before = 0;
+	char clean[TOKEN_TEXT] = "", line[TOKEN_TEXT];
+	int left = TOKEN_INPUT;
+	bool empty = true;
 	const char *why;
-	int c;
 
-	for (int left = TOKEN_FILE_MAX; left && (c = getc(f)) != EOF; left--) {
-		size_t len = strlen(clean);
-
-		token_add(clean, c);
-		if (c != '\n')
-			continue;
-		if (len >= TOKEN_TEXT - 1 || (len && !is_begun(clean)) || (typed && len == before))
+	while (read_line(f, line, &left)) {
+		empty &= !line[0];
+		if (is_begun(line))
+			strcpy(clean, line);
+		else if (clean[0])
+			text_add(clean, sizeof(clean), "%s", line);
+		if (strlen(clean) == TOKEN_TEXT - 1 || (typed && (!line[0] || !clean[0])))
 			break;
 		if (typed)
 			fputs("\nthe rest of the token: ", stderr);
-		before = len;
 	}
-	why = clean[0] ? token_decode(clean, kind, t) : kinds[kind].missing;
+	why = empty ? kinds[kind].missing : token_decode(clean, kind, t);
 	explicit_bzero(clean, sizeof(clean));
+	explicit_bzero(line, sizeof(line));
+	return why;
+}
+
+const char *token_parse(const char *text, enum token_kind kind, struct token *t)
+{
+	FILE *f = fmemopen((char *)text, strlen(text), "r");
+	const char *why;
+
+	if (!f)
+		return kinds[kind].missing;
+	/* A buffer would keep a copy of the secret. */
+	setbuf(f, NULL);
+	why = token_read(f, false, kind, t);
+	fclose(f);
 	return why;
 }

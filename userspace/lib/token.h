@@ -30,13 +30,16 @@ char *token_format(const struct token *t, enum token_kind kind, char *buf);
 /* A token was printed.  On a terminal, say that it is a secret. */
 void token_warn(void);
 
-/* Parse a token; white space around it is skipped.  Return NULL, or what is wrong. */
-const char *token_parse(const char *text, enum token_kind kind, struct token *t);
+#define TOKEN_INPUT	4096	/* bytes that are searched for a token */
 
 /*
- * The same from @f, where the token may take several lines.  Nothing after its last line is read.
+ * Take the first token that begins a line of @f.  It may take several lines, and nothing after the
+ * last one is read.  Return NULL, or what is wrong.
  * @typed: ask for each further line, and end at an empty one.
  */
 const char *token_read(FILE *f, bool typed, enum token_kind kind, struct token *t);
+
+/* The same from a string. */
+const char *token_parse(const char *text, enum token_kind kind, struct token *t);
 
 #endif /* RAFTBLK_TOOL_TOKEN_H */

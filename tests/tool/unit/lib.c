@@ -32,6 +32,12 @@ static void test_token_files(void)
 	sprintf(file, "\n> %.70s\r\n> %s\r\n", text, text + 70);
 	check(!token_parse(file, TOKEN_JOIN, &back) && file_has(file, strlen(strcat(file, "next\n")), &t),
 	      "a token that a mail program has wrapped and quoted");
+	sprintf(file, "raftblk join 10.0.0.1\n# rb1 is for n2\n%s # until May\nnext\n", text);
+	check(!token_parse(file, TOKEN_JOIN, &back) && file_has(file, strlen(file), &t),
+	      "a token among other text");
+	sprintf(file, "# old: %s\n", text);
+	check(strstr(token_parse(file, TOKEN_JOIN, &back) ?: "", "text before it"),
+	      "a token in a comment does not count");
 	sprintf(file, "\xef\xbb\xbf%s\r\nnext\r\n", text);
 	check(file_has(file, strlen(file), &t), "a token after a byte order mark");
 	for (size_t i = 3; file[i]; i++)
