@@ -17,7 +17,8 @@ refused "half a token" 2 "begins with 'rc1'" attach 127.0.0.1 --token rc1aaaa
 refused "no token" 2 "'raftblk client add' on a member" attach 127.0.0.1
 refused "two tokens" 2 "not both" attach 127.0.0.1 --token x --token-file -
 refused "a bad address in the list" 2 "address '127.0.1'" attach 127.0.0.1,127.0.1
-refused "an empty address in the list" 2 "address ''" attach 127.0.0.1,,127.0.0.2
+refused "spaces part addresses, as commas do" 2 "no token" attach "127.0.0.1 127.0.0.2, 127.0.0.3"
+refused "an empty list" 2 "address of a member is missing" attach ,
 refused "too many addresses" 2 "too many" attach "$(echo 127.0.0.{1..17} | tr ' ' ,)"
 refused "an unknown action" 2 "try list, add or remove" client delete vol0 web1
 refused "a name like a node id" 2 "begins with a letter" client add vol0 7

@@ -35,6 +35,7 @@ bad "an address with a scheme" "without the part up to" create vol0 "$DEV" --no-
 for addr in 10.0.1 10.1 167772161 0x0a.0.0.1 10.0.0.0010 10,0,0,1; do
 	bad "joining '$addr'" "four numbers from 0 to 255" join $addr "$DEV" --addr 10.0.0.2
 done
+bad "joining two addresses" "give one address" join "$GOOD 10.0.0.3" "$DEV" --addr 10.0.0.2
 bad "a dash from a web page" "Word 5 .* typographic dash" create vol0 "$DEV" --no-up $'\xe2\x80\x93addr' $GOOD
 bad "its quotation marks" "quotation mark" create $'\xe2\x80\x9cvol0\xe2\x80\x9d' "$DEV" --no-up --addr $GOOD
 bad "its spaces" "no-break space" create vol0 "$DEV" --no-up $'--addr\xc2\xa0'$GOOD

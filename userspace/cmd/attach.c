@@ -28,7 +28,7 @@ static int parse_remotes(const char *text, struct attach *at)
 
 	if (snprintf(copy, sizeof(copy), "%s", text) >= (int)sizeof(copy))
 		return fail(EXIT_USAGE, "the list of addresses is too long; one member is enough");
-	while ((part = strsep(&rest, ","))) {
+	while ((part = strtok_r(rest, ", \t\n", &rest))) {
 		struct raftblk_addr *addr = &at->remote[at->nr];
 		const char *why;
 
@@ -38,7 +38,7 @@ static int parse_remotes(const char *text, struct attach *at)
 		if (why && address_find(part, 6, addr))
 			return fail(EXIT_USAGE, "address '%s': %s", part, why);
 	}
-	return EXIT_OK;
+	return at->nr ? EXIT_OK : fail(EXIT_USAGE, "the address of a member is missing");
 }
 
 static int parse_attach(const struct args *a, struct attach *at)

@@ -313,11 +313,16 @@ static int resolve_dir(const struct service *s, struct service_mount *m)
 static int parse_mount(struct service *s, const char *text)
 {
 	struct service_mount *m = service_add_mount(s, text);
+	char digit[2];
 
+	if (sscanf(text, "%*s %*s %*s %*s %1[0-9]", digit) == 1)
+		return fail(EXIT_USAGE, "--mount '%s': leave out the numbers at the end; a service runs "
+			    "neither dump nor fsck", text);
 	if (!m || !is_plain_path(m->where) || !is_plain(m->what) || !is_plain(m->type) ||
 	    !is_plain(m->options))
 		return fail(EXIT_USAGE, "--mount '%s': give a full path other than '/', in UTF-8, without "
-			    "spaces, quotes, %% and \\; or 'DEVICE DIR TYPE OPTIONS', as in /etc/fstab", text);
+			    "spaces, quotes, %% and \\; or 'DEVICE DIR TYPE OPTIONS', where DEVICE is a "
+			    "path in /dev", text);
 	if (strpbrk(m->type, ",="))
 		return fail(EXIT_USAGE, "--mount '%s': the type comes before the options; it may be auto", text);
 	return (strpbrk(text, " \t") ? EXIT_OK : choose_device(s, m)) ?: check_device(s, m) ?:

@@ -150,6 +150,8 @@ static const char *find_trimmed(const char *text, u8 family, struct raftblk_addr
 		return "give only the address, without the part up to '://'";
 	if (strchr(text, '/'))
 		return "give only the address, without the '/' and the length of the network's prefix";
+	if (strpbrk(text, ", \t") && strpbrk(text, ".:"))
+		return "give one address, without a space or a comma in it";
 	why = address_split(text, host, sizeof(host), &addr->port);
 	if (why)
 		return why;

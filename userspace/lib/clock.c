@@ -20,6 +20,7 @@ static u32 duration_unit(const char *text, size_t len)
 		{ " m min minute minutes ", 60000 },
 		{ " h hr hour hours ", 3600000 },
 		{ " d day days ", 86400000 },
+		{ " w week weeks ", 604800000 },
 	};
 	char word[16];
 

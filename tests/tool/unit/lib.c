@@ -117,7 +117,8 @@ static void test_duration(void)
 	check(lasts("0", 0) && lasts("30000", 30000) && lasts("500ms", 500) && lasts("5m", 300000),
 	      "times of the releases");
 	check(lasts("5min", 300000) && lasts("2.5s", 2500) && lasts("0.1 sec", 100) &&
-	      lasts("1h", 3600000) && lasts("1min 30s", 90000) && lasts("2 days", 172800000),
+	      lasts("1h", 3600000) && lasts("1min 30s", 90000) && lasts("2 days", 172800000) &&
+	      lasts("1w", 604800000),
 	      "times as systemd takes them");
 	for (size_t i = 0; i < ARRAY_SIZE(bad); i++)
 		refused = refused && parse_duration(bad[i], &ms);
