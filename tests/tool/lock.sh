@@ -20,20 +20,23 @@ done
 for code in "" x -1 256 4294967297; do
 	bad "exit code '$code'" "from 0 to 255" vol0 job -E "$code" -- true
 done
-bad "waiting and not waiting" "not both" -n -w 1 vol0 job -- true
+bad "two commands" "not both" vol0 job -c true -- true
 bad "both forms of an option" "given twice" -n --nonblock vol0 job -- true
-bad "a value for -n" "takes no value" -n1 vol0 job -- true
+bad "a value for --nonblock" "takes no value" --nonblock=1 vol0 job -- true
+bad "a value for -n" "unknown option -n1" -n1 vol0 job -- true
+bad "the last of several letters takes the value" "exit-code 'x'" -nE x vol0 job -- true
 bad "an unknown letter" "unknown option -s" -s vol0 job -- true
 refused "other verbs have no letters" 2 "unknown option -n" "$RAFTBLK" verify -n vol0
 
 if module_loaded; then
 	skip "without the module" "it is loaded"
 else
-	for options in "" -n "-w 0.5" -w5 "--wait=2m -E 0" "-E75"; do
+	for options in "" -n "-w 0.5" -w5 "--wait=2m -E 0" "-E75" "-xnE0 -w 1" "--nb --timeout 1"; do
 		# shellcheck disable=SC2086
 		refused "without the module, nothing runs: '$options'" 5 "is not loaded" "$RAFTBLK" lock \
 			$options vol0 "$(printf 'x%.0s' {1..32})" -- echo --help 1 2 3 4 5 6 7 8 9
 	done
+	refused "nor does a line for the shell" 5 "is not loaded" "$RAFTBLK" lock vol0 job -c 'echo a b'
 fi
 
 # toolunit ends with 201 if the deadline has passed, and with 202 if the warden was killed.

@@ -49,24 +49,6 @@ void verb_help(const struct verb *v)
 	}
 }
 
-/* Find the option in @word, as in -w5 or --wait=5.  Set @value to its value there, or to NULL. */
-static const struct opt *find_opt(const struct verb *v, const char *word, const char **value)
-{
-	const char *name = word + 2, *letter = v->letters ? strchr(v->letters, word[1]) : NULL;
-	size_t len = strcspn(name, "=");
-
-	if (word[1] != '-') {
-		*value = *name ? name : NULL;
-		return letter ? &v->opts[letter - v->letters] : NULL;
-	}
-	*value = name[len] ? name + len + 1 : NULL;
-	for (const struct opt *o = v->opts; o && o->name; o++) {
-		if (strlen(o->name) == len && !strncmp(o->name, name, len))
-			return o;
-	}
-	return NULL;
-}
-
 static int set_option(struct args *a, const struct opt *o, const char *value)
 {
 	int given = 0;
@@ -85,35 +67,49 @@ static int set_option(struct args *a, const struct opt *o, const char *value)
 	return 0;
 }
 
-/* Parse the option in argv[i].  Return how many words it takes, or 0 after an error. */
-static int parse_option(struct args *a, int argc, char **argv, int i)
+/*
+ * Take an option with the @value in its own word, or else with the @next word; each may be NULL.
+ * Return how many words that takes, or 0 after an error.  So do the two functions below.
+ */
+static int take_option(struct args *a, const struct opt *o, const char *value, const char *next)
 {
-	const char *value;
-	const struct opt *o = find_opt(a->verb, argv[i], &value);
+	if (a->opt[o->id] && !repeats(o))
+		return fail(0, "--%s is given twice", o->name);
+	if (!o->arg && value)
+		return fail(0, "--%s takes no value", o->name);
+	if (!o->arg || value)
+		return set_option(a, o, value ?: "") ? 0 : 1;
+	if (!next)
+		return fail(0, "--%s needs a value: %s", o->name, o->arg);
+	return set_option(a, o, next) ? 0 : 2;
+}
 
-	if (!o) {
-		fail(0, "unknown option %s", argv[i]);
-		return 0;
-	}
-	if (a->opt[o->id] && !repeats(o)) {
-		fail(0, "--%s is given twice", o->name);
-		return 0;
-	}
-	if (!o->arg) {
-		if (value) {
-			fail(0, "--%s takes no value", o->name);
+/* As in --wait=5 */
+static int parse_long(struct args *a, const char *word, const char *next)
+{
+	const char *name = word + 2;
+	size_t len = strcspn(name, "=");
+
+	for (const struct opt *o = a->verb->opts; o && o->name; o++)
+		if (strlen(o->name) == len && !strncmp(o->name, name, len))
+			return take_option(a, o, name[len] ? name + len + 1 : NULL, next);
+	return fail(0, "unknown option %s", word);
+}
+
+/* As in -w5 or -nE */
+static int parse_letters(struct args *a, const char *word, const char *next)
+{
+	const char *letters = a->verb->letters ?: "", *letter;
+
+	for (const char *p = word + 1; (letter = strchr(letters, *p)); p++) {
+		const struct opt *o = &a->verb->opts[letter - letters];
+
+		if (o->arg || !p[1])
+			return take_option(a, o, p[1] ? p + 1 : NULL, next);
+		if (!take_option(a, o, NULL, NULL))
 			return 0;
-		}
-		a->opt[o->id] = "";
-		return 1;
 	}
-	if (value)
-		return set_option(a, o, value) ? 0 : 1;
-	if (i + 1 >= argc) {
-		fail(0, "--%s needs a value: %s", o->name, o->arg);
-		return 0;
-	}
-	return set_option(a, o, argv[i + 1]) ? 0 : 2;
+	return fail(0, "unknown option %s", word);
 }
 
 static int check_required(const struct args *a)
@@ -124,7 +120,7 @@ static int check_required(const struct args *a)
 		fail(0, "missing argument: expected %s", v->args);
 		return -1;
 	}
-	if (v->has_command && (!a->command || !a->command[0]))
+	if (v->has_command && !a->opt[OPT_COMMAND] && (!a->command || !a->command[0]))
 		return fail(-1, "the command is missing; it follows after --");
 	for (const struct opt *o = v->opts; o && o->name; o++) {
 		if (o->required && !a->opt[o->id]) {
@@ -161,7 +157,8 @@ int args_parse(struct args *a, const struct verb *v, int argc, char **argv)
 			verb_help(v);
 			return EXIT_OK + 1;
 		} else if (!only_pos && argv[i][0] == '-' && argv[i][1]) {
-			int n = parse_option(a, argc, argv, i);
+			const char *next = i + 1 < argc ? argv[i + 1] : NULL;
+			int n = (argv[i][1] == '-' ? parse_long : parse_letters)(a, argv[i], next);
 
 			if (!n)
 				goto usage;

@@ -25,12 +25,15 @@
  * struct wish - the command line
  * @wait_ms: how long to wait for the lock
  * @conflict: exit code if it is still held then
+ * @argv: the command; it may point to @shell
  */
 struct wish {
 	const char *volume;
 	const char *name;
 	u64 wait_ms;
 	int conflict;
+	char *const *argv;
+	char *shell[4];
 };
 
 static int parse_name(const char *text)
@@ -67,15 +70,31 @@ static int parse_code(const char *text, int *code)
 	return EXIT_OK;
 }
 
+static int parse_command(const struct args *a, struct wish *w)
+{
+	char *shell = getenv("SHELL");
+
+	if (a->command && a->opt[OPT_COMMAND])
+		return fail(EXIT_USAGE, "give the command with --command or after --, not both");
+	w->shell[0] = shell && shell[0] ? shell : "/bin/sh";
+	w->shell[1] = "-c";
+	w->shell[2] = (char *)a->opt[OPT_COMMAND];
+	w->argv = a->command ?: w->shell;
+	return EXIT_OK;
+}
+
 static int parse_wish(const struct args *a, struct wish *w)
 {
-	int ret = parse_name(a->pos[1]);
+	int ret;
 
-	*w = (struct wish){ a->pos[0], a->pos[1], a->opt[OPT_NONBLOCK] ? 0 : FOREVER, EXIT_ERROR };
-	if (!ret && a->opt[OPT_NONBLOCK] && a->opt[OPT_WAIT])
-		ret = fail(EXIT_USAGE, "give --nonblock or --wait, not both");
+	*w = (struct wish){
+		.volume = a->pos[0], .name = a->pos[1], .wait_ms = FOREVER, .conflict = EXIT_ERROR,
+	};
+	ret = parse_name(w->name) ?: parse_command(a, w);
 	if (!ret && a->opt[OPT_WAIT])
 		ret = parse_wait(a->opt[OPT_WAIT], &w->wait_ms);
+	if (a->opt[OPT_NONBLOCK])
+		w->wait_ms = 0;
 	if (!ret && a->opt[OPT_CONFLICT_EXIT_CODE])
 		ret = parse_code(a->opt[OPT_CONFLICT_EXIT_CODE], &w->conflict);
 	return ret;
@@ -158,8 +177,9 @@ static void keep(struct holder *h)
 	}
 }
 
-static int run_command(struct holder *h, const struct wish *w, char *const argv[])
+static int run_command(struct holder *h, const struct wish *w)
 {
+	char *const *argv = w->argv;
 	char token[24];
 	int code, err;
 
@@ -193,7 +213,7 @@ static int run_lock(const struct args *a)
 		return ret;
 	err = take(&h, &w);
 	if (!err) {
-		ret = run_command(&h, &w, a->command);
+		ret = run_command(&h, &w);
 		release(&h);
 		return ret;
 	}
@@ -215,13 +235,17 @@ static const struct opt lock_opts[] = {
 	{ OPT_WAIT, "wait", "SECONDS", "give up if it is still held after this time", false },
 	{ OPT_CONFLICT_EXIT_CODE, "conflict-exit-code", "N",
 	  "exit code after giving up; 1 by default", false },
+	{ OPT_COMMAND, "command", "LINE", "instead of -- COMMAND: run this line in the shell", false },
+	{ OPT_EXCLUSIVE, "exclusive", NULL, "no effect, because all locks are exclusive", false },
+	{ OPT_NONBLOCK, "nb", NULL, "the same as --nonblock", false },
+	{ OPT_WAIT, "timeout", "SECONDS", "the same as --wait", false },
 	OPT_END
 };
 
 const struct verb lock_verb = {
 	.name = "lock", .args = "[NAME] LOCK", .min = 1, .max = 2, .has_command = true,
 	.summary = "run a command under a lock that all members share",
-	.opts = lock_opts, .letters = "nwE", .run = run_lock, .unnamed = args_first_missing,
+	.opts = lock_opts, .letters = "nwEcx", .run = run_lock, .unnamed = args_first_missing,
 	.help =
 	"This is flock(1) across machines. LOCK is a name of your choice. The lock is held until\n"
 	"COMMAND and all processes that it has started have ended. The exit code is that of\n"
