@@ -120,7 +120,7 @@ static void look_at_owner(struct daemon *d, struct json_object *vol, u64 now)
 		v->changed_at = now;
 	v->self = j_u64(vol, "node_id");
 	v->leader = leader;
-	v->owner = owner;
+	service_see_owner(v, owner);
 	v->granted = j_u64(vol, "owner_wait");
 	d->term = term;
 	d->may_notice = features_from_json(j_get(vol, "features")) & RAFTBLK_FEATURE_SECTIONS;

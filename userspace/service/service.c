@@ -40,6 +40,7 @@ static enum service_act decide_idle(const struct service_view *v, u64 now, u64 *
 		when += max(v->wait, v->granted);
 	if (v->first_since)
 		when += OTHER_FIRST_MS;
+	when = max(when, v->left_until);
 	return at(max(when, v->retry_at), SERVICE_CLAIM, now, wake);
 }
 
@@ -112,6 +113,13 @@ enum service_act service_decide(const struct service_view *v, u64 now, u64 *wake
 		return SERVICE_RETURN;
 	return v->first_since && v->back ?
 	       at(v->first_since + v->back, SERVICE_RETURN, now, wake) : SERVICE_WAIT;
+}
+
+void service_see_owner(struct service_view *v, u32 owner)
+{
+	v->owner = owner;
+	if (owner && owner != v->self)
+		v->left_until = 0;
 }
 
 u64 service_pause(u64 granted)

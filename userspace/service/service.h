@@ -54,6 +54,7 @@ enum service_act {
  * @stuck_at: since when the filesystem could not be unmounted because it is in use; 0: it could
  * @evicted: how often those who use it were killed for that
  * @retry_at: do not repeat what has failed before this time
+ * @left_until: after a move, leave the service to the others until then, or until one takes it
  * @wait: how long another machine that has fallen silent has to stop the service
  * @granted: how long the owner has for that according to the log, whoever it is; 0: nothing special
  * @reboot: restart the machine if the service cannot be stopped
@@ -65,7 +66,7 @@ struct service_view {
 	u64 first_since, back;
 	bool ends, broken, moves, unmounted, busy, unheard;
 	unsigned int kills;
-	u64 killed_at, changed_at, stray_at, lost_at, gone_at, stuck_at, retry_at;
+	u64 killed_at, changed_at, stray_at, lost_at, gone_at, stuck_at, retry_at, left_until;
 	bool taken;
 	unsigned int evicted;
 	u64 wait, granted;
@@ -77,6 +78,9 @@ struct service_view {
  * @wake: with SERVICE_WAIT: when to ask again if nothing has happened until then
  */
 enum service_act service_decide(const struct service_view *v, u64 now, u64 *wake);
+
+/* Set @v->owner. */
+void service_see_owner(struct service_view *v, u32 owner);
 
 /* For how many ms a service survives the loss of its volume.  @granted: as in the view */
 u64 service_pause(u64 granted);

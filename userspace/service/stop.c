@@ -119,7 +119,8 @@ static void stopped(struct daemon *d)
 	d->v.stuck_at = 0;
 	d->v.evicted = 0;
 	d->v.state = SERVICE_IDLE;
-	d->v.retry_at = d->v.moves ? now_ms() + SERVICE_TAKEN_MS : 0;
+	d->v.retry_at = 0;
+	d->v.left_until = d->v.moves ? now_ms() + SERVICE_TAKEN_MS : 0;
 	if (d->v.broken)
 		rest(d);
 	d->v.moves = false;

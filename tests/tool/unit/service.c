@@ -59,6 +59,13 @@ void test_service_idle(void)
 	v.ends = true;
 	check(decides("exit", &v, 9999), "service: what does not run here ends at once");
 	v = (struct service_view){ .self = 1, .leader = 2, .able = true, .wait = WAIT,
+				   .left_until = SERVICE_TAKEN_MS };
+	service_see_owner(&v, 1);
+	service_see_owner(&v, 0);
+	check(decides("wait 30000", &v, 100), "service: after a move it is left to the others");
+	service_see_owner(&v, 3);
+	check(decides("wait 2000", &v, 100), "service: until one of them has taken it");
+	v = (struct service_view){ .self = 1, .leader = 2, .able = true, .wait = WAIT,
 				   .retry_at = service_rest(0, 1000) };
 	check(decides("wait 300000", &v, 100) && decides("claim", &v, 300000),
 	      "service: after a failure it waits, then claims");
