@@ -12,6 +12,9 @@ while IFS= read -r line; do
 	esac
 done < <("$O/userspace/toolunit" "$TMP/status.json" 2>&1; echo "exit $?")
 
+refused "FIPS mode is named as the cause" 1 "does not work in FIPS mode" \
+	env LIBGCRYPT_FORCE_FIPS_MODE=1 "$O/userspace/toolunit" --key
+
 check "a decoded status fits the schema" "$TOP/tests/tool/check-json" \
 	"$TOP/userspace/dist/status.schema.json" "$TMP/status.json"
 for change in 's/"role":"leader"/"role":"king"/' 's/"term"/"trem"/' 's/"minor":7/"minor":"7"/'; do

@@ -49,6 +49,9 @@ bool curve25519(u8 *shared, const u8 *private_key, const u8 *public_key)
 	u8 scalar[RAFTBLK_KEY_LEN];
 
 	start_library();
+	/* Below, a refusal would look like a bad key of the other side. */
+	if (gcry_fips_mode_active())
+		must(gcry_error(GPG_ERR_NOT_SUPPORTED));
 	/* RFC 7748, section 5 */
 	memcpy(scalar, private_key, sizeof(scalar));
 	scalar[0] &= 248;

@@ -11,6 +11,7 @@
  *	  toolunit --boot DEV	what is wrong in /etc/fstab for the next boot
  *	  toolunit --fails VOLUME UNIT	does its service fail if this unit does?
  *	  toolunit --node FILE KINDS NAME	which node of this volume is called so?
+ *	  toolunit --key	makes a public key
  *	  toolunit --jobs	gives jobs to a systemd that never answers
  *	  toolunit --strays DIR	kills what was started through su and uses the filesystem there
  *	  toolunit --up VOLUME	does for its service what 'up' does
@@ -21,6 +22,7 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "../../../kernel/core/secure/crypto.h"
 #include "../../../userspace/disk/users.h"
 #include "../../../userspace/lib/systemd.h"
 #include "../../../userspace/service/service.h"
@@ -50,6 +52,8 @@ int main(int argc, char **argv)
 		return show_fails(argv[2], argv[3]);
 	if (argc == 5 && !strcmp(argv[1], "--node"))
 		return show_node(argv[2], argv[3], argv[4]);
+	if (argc == 2 && !strcmp(argv[1], "--key"))
+		return !curve25519_generate_public((u8[32]){ 0 }, (u8[32]){ 1 });
 	if (argc == 2 && !strcmp(argv[1], "--jobs"))
 		return !jobs_never_wait();
 	/* No device has this number, so only the mount tells who uses it. */
