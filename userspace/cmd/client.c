@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: GPL-2.0
 /* client: showing and changing the machines that may use a volume without a disk. */
+#include <ctype.h>
 #include <inttypes.h>
 #include <stdio.h>
 #include <string.h>
@@ -93,7 +94,8 @@ static int client_remove(struct nl *nl, struct json_object *vol, const struct ar
 {
 	const char *which = a->pos[2];
 	u32 id;
-	int ret = node_find(vol, NODE_CLIENT, which, &id);
+	int ret = isdigit((unsigned char)which[0]) ? node_parse_id(which, &id) :
+						     node_find(vol, NODE_CLIENT, which, &id);
 
 	if (ret)
 		return ret;
