@@ -15,7 +15,7 @@ def client(n1, n3):
     n1.raftblk('fence', VOLUME, 'WEB')
     expect('it asks for itself', n3.raftblk('fence', VOLUME, 'Web', '--status').out, 'fenced\n')
     n3.raftblk('detach', VOLUME)
-    expect('a bad id', n1.raftblk('client', 'remove', VOLUME, '7x', check=False).code, 2)
+    expect('a bad id', n1.raftblk('client', 'remove', VOLUME, '7x', check=False).rc, 2)
     n1.raftblk('client', 'remove', VOLUME, 'Web')
 
 
