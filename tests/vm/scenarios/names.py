@@ -12,8 +12,8 @@ HOSTS = ''.join(f'10.0.0.{n} n{n}.example.org n{n} db{n}\n' for n in (1, 2, 3))
 def client(n1, n3):
     printed = n1.raftblk('client', 'add', VOLUME, 'web').out
     n3.run('raftblk attach "db1 db2"', input=printed, timeout=120)
-    n1.raftblk('fence', VOLUME, 'WEB')
-    expect('it asks for itself', n3.raftblk('fence', VOLUME, 'Web', '--status').out, 'fenced\n')
+    n3.raftblk('fence', VOLUME, 'WEB')
+    expect('the fence', n1.raftblk('fence', VOLUME, 'Web', '--status').out, 'fenced\n')
     n3.raftblk('detach', VOLUME)
     expect('a bad id', n1.raftblk('client', 'remove', VOLUME, '7x', check=False).rc, 2)
     n1.raftblk('client', 'remove', VOLUME, 'Web')
