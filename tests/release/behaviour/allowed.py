@@ -16,4 +16,6 @@ ALLOWED = (
     Allowed('0.2', '^sizes: (the size of the log is given|the log has its own device): .* any dev',
             '0.2 took room from the volume for a larger map, so no layout has both that map and '
             'the size of 0.1.  Growth to 16 times the size is promised, and is still compared.'),
+    Allowed('0.2', ': raftblk-lvm@.service Exec(Start|Stop)=vgchange --activate . %i$',
+            'NEWS: the same commands have --nohints, so that they find the group.'),
 )
