@@ -12,8 +12,8 @@ core += $(addprefix raft/,raft raft_election raft_follow raft_lead raft_life raf
 core += $(addprefix replica/common/,disk event feature msg quiet roster track wish)
 core += $(addprefix replica/apply/,apply batch cache due pending switch zeroes)
 core += $(addprefix replica/sync/,catchup chunk fetch history list listing lost pace serve survey)
-core += $(addprefix replica/io/,admit broken forward grant openers owner read remote repair \
-	request retry senders write)
+core += $(addprefix replica/io/,admit broken detour forward grant openers owner read remote \
+	repair request retry senders write)
 core += $(addprefix replica/admin/,access change clients health keys lock resize settings \
 	trouble upgrade verify view)
 core += $(addprefix replica/,ckpt client diskless doubt drain follow once replica scrub start tell \

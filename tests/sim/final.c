@@ -138,25 +138,13 @@ static void state_print(void)
 	}
 }
 
-/* Does a client lack the key of a member that it has heard of? */
-static bool client_lacks_key(void)
-{
-	const struct node *n, *m;
-
-	for_each_machine(n)
-		for_each_node(m)
-			if (n->is_client && node_counts(n) && node_counts(m) && !keys_trust(n, m))
-				return true;
-	return false;
-}
-
 static void must(bool ok, const char *what)
 {
 	if (ok)
 		return;
 	if (sim.tracing)
 		state_print();
-	sim_fail_as(client_lacks_key() ? KNOWN_VIEW : sim.excuse, "60 s after the last fault: %s", what);
+	sim_fail("60 s after the last fault: %s", what);
 }
 
 void final_converge(const char *what)
@@ -348,16 +336,12 @@ static void write_and_read(void)
 	sim.final = true;
 	sim.final_from = check_committed(0);
 	must(open_somewhere(), "nobody can open");
-	/* A client gets eight reads in a round trip. */
-	if (sim.set.clients && sim.set.net_min > 10 * MSEC && owner->rep.size > 1000)
-		sim.excuse = KNOWN_QUEUE;
 	read_everywhere();
 	user_write(owner, RAFTBLK_OP_WRITE, 0, sim.set.block_sectors);
 	node_run(owner);
 	must(sim_step_until(no_requests), "a write does not end");
 	read_all(owner);
 	must(sim_step_until(no_requests), "reads after it do not end");
-	sim.excuse = KNOWN_NONE;
 	if (may_lose_disk())
 		go_on_without_disk();
 	user_close(owner);
@@ -643,7 +627,6 @@ static void use_everywhere(void)
 {
 	struct node *n;
 
-	sim.excuse = client_lacks_key() ? KNOWN_VIEW : KNOWN_NONE;
 	for_each_machine(n) {
 		if (!node_counts(n) || !(n->is_client || sim.set.shards))
 			continue;
@@ -654,7 +637,6 @@ static void use_everywhere(void)
 		user_close(n);
 		node_run(n);
 	}
-	sim.excuse = KNOWN_NONE;
 	final_converge("the members do not converge after all have written");
 }
 

@@ -69,8 +69,6 @@ static void run_reset(u64 seed)
 	sim.redone = false;
 	sim.forgetful = false;
 	sim.failed = NULL;
-	sim.excuse = KNOWN_NONE;
-	sim.failed_as = KNOWN_NONE;
 	rng_seed(seed);
 	(sim.measure ? measure_setup : sim.lagging ? lagging_setup :
 	 sim.takeover ? takeover_setup : setup_choose)(&sim.set);
@@ -110,11 +108,10 @@ static bool run(u64 seed)
 	COUNT(seeds);
 	sim.count->steps += sim.steps;
 	sim.count->virtual_seconds += sim.now / SEC;
-	sim.count->known[sim.failed_as]++;
 	if (!sim.failed)
 		pairs_count(&before);
 	run_free();
-	return !sim.failed || (sim.failed_as && !sim.strict);
+	return !sim.failed;
 }
 
 /* ---- many runs ---- */
@@ -168,7 +165,6 @@ static const struct flag {
 	{ "takeover", &sim.takeover, false, "measure how long the volume is away when its owner dies" },
 	{ "lagging", &sim.lagging, false, "the same for both elections, when the heir lacks an entry" },
 	{ "measure", &sim.measure, false, "measure what shards cost" },
-	{ "strict", &sim.strict, false, "known faults count as failures" },
 	{ "blackbox", &sim.blackbox, false, "only what programs see counts, no look inside" },
 	{ "expect-bad", &expect_bad, false, "succeed if a seed fails" },
 	{ "trace", &sim.tracing, false, "print every step (with --seed)" },
@@ -359,8 +355,6 @@ static bool is_broad(u64 seeds)
 /* Return false if the seeds have passed, but their sum does not. */
 static bool sum_print(const struct counters *sum)
 {
-	u32 missing;
-
 	if (sim.measure)
 		return measure_print();
 	if (sim.lagging)
@@ -369,9 +363,7 @@ static bool sum_print(const struct counters *sum)
 		takeover_print();
 		return true;
 	}
-	missing = counters_print(sum);
-	missing += known_print(sum);
-	return !missing || !is_broad(sum->seeds);
+	return !counters_print(sum) || !is_broad(sum->seeds);
 }
 
 static int run_many(u64 from, u64 to, u32 workers)

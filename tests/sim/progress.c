@@ -67,18 +67,15 @@ static void try_apart(u32 a, u32 b)
 	apart[a][b] = apart[b][a] = served || was;
 }
 
-/* Will the user send its requests to a leader, whatever happens? */
-static bool forwards(void)
-{
-	return sim.set.shards || writers_shared_since(0) || user->is_client;
-}
-
 static void lasting_cuts(void)
 {
 	u32 machines = sim.set.nodes + sim.set.clients, leader = leader_of(sim.set.shards)->slot;
 	struct node *a, *b;
 
 	COUNT(lasting_cuts);
+	/* Members of 0.1 know no wishes, so nobody would hear of an open that is cut off. */
+	if (!user->rep.writers.stored && !user->opens)
+		user_insist(user);
 	memset(apart, 0, sizeof(apart));
 	if (chance(600))
 		try_apart(user->slot, leader);
@@ -90,9 +87,12 @@ static void lasting_cuts(void)
 				continue;
 			trace("machine %u does not reach machine %u from now on", a->slot, b->slot);
 			a == b ? node_power_cut(a) : net_cut(a, b, true);
-			if (a == user && (forwards() || !user->opens))
-				sim.excuse = KNOWN_LINK;
 		}
+	/* A witness cannot read for others, and a reader does not move leadership. */
+	if (!user->opens && !sim.set.witness && chance(500)) {
+		user_touch_all(user, RAFTBLK_REQ_READ);
+		user_await(user);
+	}
 	if (!user->opens)
 		user_insist(user);
 	write_and_read();
@@ -120,7 +120,6 @@ static void deep_queue(void)
 		if (w->up)
 			raftblk_replica_set_look(&w->rep, 5 * ELECTION);
 	disks_lag(ELECTION / 10, 0);
-	sim.excuse = user->is_client || sim.set.shards ? KNOWN_QUEUE : KNOWN_NONE;
 	for (u32 i = 0; i < 1024; i++)
 		user_read(user, i % 4 * 8, sim.set.block_sectors);
 	node_run(user);
@@ -136,7 +135,6 @@ static void beside_locks(void)
 	disks_lag(0, ELECTION / 50);
 	lock_storm(true);
 	sim_pass(ELECTION);
-	sim.excuse = user->is_client ? KNOWN_LOCKS : KNOWN_NONE;
 	if (!user->opens && user_open_now(user))
 		user_insist(user);
 	write_and_read();
@@ -161,7 +159,6 @@ static void vain_open(void)
 			node_power_cut(n);
 	user_touch_all(user, RAFTBLK_OP_WRITE);
 	sim_pass(12 * ELECTION);
-	sim.excuse = sim.set.shards ? KNOWN_YIELD : KNOWN_NONE;
 	user_open(other);
 	node_run(other);
 	AWAIT(!other->opening, "an open");
@@ -196,7 +193,6 @@ void progress_run(void)
 		vain_open();
 	else
 		lasting_cuts();
-	sim.excuse = KNOWN_NONE;
 	user_close(user);
 	node_run(user);
 	final_converge("the members do not converge after lasting faults");

@@ -266,8 +266,8 @@ static void check_error(const struct op *op)
 		COUNT(reads_lost);
 	/* A read may have begun as the member was stopped. */
 	else if (sim.final && node_counts(root_of(n)) && !(n->stopping && status == -ESHUTDOWN))
-		sim_fail_as(sim.excuse, "node %u: a request ended with %d, and the volume is there for it",
-			    n->id, status);
+		sim_fail("node %u: a request ended with %d, and the volume is there for it",
+			 n->id, status);
 	/* a read may fail if the member was fenced or stopped */
 	else if ((sim.set.lse || n->rep.diskless) && !op->id && status == -EIO && !is_cut_off(n))
 		LOST("node %u: a read fails, and others have what it wants", n->id);

@@ -10,12 +10,10 @@
  * struct ended - the rights of one machine that have ended
  * @epoch: the newest of them
  * @at: how many entries each group had committed then
- * @unshared: `shared=no` has ended it, and it was the only writer of a shard
  */
 static struct ended {
 	u64 epoch;
 	u64 at[SIM_GROUPS];
-	bool unshared;
 } ended[SIM_MACHINES];
 
 static u64 claimed[SIM_GROUPS];		/* the highest epoch */
@@ -57,24 +55,13 @@ void rights_opened(const struct node *n)
 			rights_end(m, n->session - 1);
 }
 
-static bool is_alone_in_a_shard(const struct node *n)
-{
-	for_each_shard(g)
-		if (writers_table(g)->owner.node == initiator_at(g, n->slot)->id)
-			return true;
-	return false;
-}
-
 void rights_unshared(void)
 {
 	const struct node *n;
 
-	for_each_machine(n) {
-		if (n->id == unshared.node || rights_have_ended(n, unshared.token))
-			continue;
-		rights_end(n, unshared.token);
-		ended[n->slot].unshared = is_alone_in_a_shard(n);
-	}
+	for_each_machine(n)
+		if (n->id != unshared.node)
+			rights_end(n, unshared.token);
 }
 
 static bool is_access(const struct raftblk_entry *e, u32 what)
@@ -98,21 +85,16 @@ void rights_commit(u32 group, u64 index, const struct raftblk_entry *e)
 		claimed[group] = max(claimed[group], e->token);
 }
 
-static enum known excuse(const struct node *n)
-{
-	return ended[n->slot].unshared ? KNOWN_UNSHARE : KNOWN_NONE;
-}
-
 void rights_check_write(const struct node *via, u64 epoch, u64 id)
 {
 	if (rights_have_ended(via, epoch))
-		sim_fail_as(excuse(via), "write %llu of node %u lands in group %u after its right has ended",
-			    (unsigned long long)id, via->id, via->group);
+		sim_fail("write %llu of node %u lands in group %u after its right has ended",
+			 (unsigned long long)id, via->id, via->group);
 }
 
 void rights_check_read(const struct node *via, u64 epoch, u64 seen)
 {
 	if (rights_have_ended(via, epoch) && seen > ended[via->slot].at[via->group])
-		sim_fail_as(excuse(via), "node %u/%u: reads entry %llu, which came after its right had ended",
-			    via->group, via->id, (unsigned long long)seen);
+		sim_fail("node %u/%u: reads entry %llu, which came after its right had ended",
+			 via->group, via->id, (unsigned long long)seen);
 }

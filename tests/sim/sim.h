@@ -67,23 +67,12 @@ void sim_drop_events(void);
 void sim_fail(const char *fmt, ...) __attribute__((noreturn, format(printf, 1, 2)));
 void sim_trace(const char *fmt, ...) __attribute__((format(printf, 1, 2)));
 
-/* ---- known.c: faults of today's code ---- */
-
-enum known { KNOWN_NONE, KNOWN_LINK, KNOWN_QUEUE, KNOWN_LOCKS, KNOWN_YIELD, KNOWN_VIEW,
-	     KNOWN_UNSHARE, KNOWN_HUNG_READ, KNOWN_CASES };
-
-/* Fail, but count that as the known fault @which, unless that is KNOWN_NONE. */
-#define sim_fail_as(which, ...)	do { sim.failed_as = (which); sim_fail(__VA_ARGS__); } while (0)
-
-struct counters;
-/* Return how many of the cases never happened. */
-u32 known_print(const struct counters *sum);
-
 /* ---- pairs.c: which features have met ---- */
 
 #define SIM_TRAITS	10
 
 /* A run has ended.  The counters had the values @before when it began. */
+struct counters;
 void pairs_count(const struct counters *before);
 /* Return how many pairs are missing that a user can have. */
 u32 pairs_print(const struct counters *sum);
@@ -139,7 +128,6 @@ struct counters {
 #define X(name) u64 name;
 	SIM_COUNTERS(X)
 #undef X
-	u64 known[KNOWN_CASES];
 	u64 pair[SIM_TRAITS][SIM_TRAITS];
 };
 
@@ -243,7 +231,6 @@ struct sim {
 	bool shards;		/* every seed has shards */
 	bool clients;		/* every seed has clients */
 	bool progress;		/* in every seed where that is possible, progress is judged */
-	bool strict;		/* known faults count as failures */
 	bool ambush;		/* in every seed, writers are ambushed */
 	bool recall;		/* in every seed, starting members ask for their promises */
 	bool clone;		/* in every seed where that is possible, a machine is cloned */
@@ -261,8 +248,6 @@ struct sim {
 	bool final;		/* programs do nothing on their own, and no request may fail */
 	u64 final_from;		/* how many entries the root had committed then */
 	u64 rest_until;		/* programs and the tool do nothing until then */
-	enum known excuse;	/* why a request may fail or wait for ever just now */
-	enum known failed_as;
 	u8 uuid[SIM_GROUPS][16];
 	struct setup set;
 	struct counters *count;
@@ -510,7 +495,6 @@ struct node {
 	u32 stable_voted_for;
 	u64 disk_ckpt_index;	/* applied_index of the newest checkpoint on disk */
 	u64 disk_evidence;	/* this disk proves that the ring was durable up to here */
-	u64 flush_from;
 	u64 flushed;		/* up to here, the data area is durable */
 	u64 applied_to;		/* everything up to here is applied */
 	u64 *newest;		/* of each sector: the newest entry that was applied to it */

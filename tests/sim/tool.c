@@ -25,7 +25,7 @@ void tool_step(u64 since, const char *what)
 	if (may_be_killed && sim.now >= sim.set.run_ns)
 		longjmp(killed, 1);
 	if (!may_be_killed && sim.now > since + BOUND)
-		sim_fail_as(sim.excuse, "%s does not end within %llu s", what, BOUND / SEC);
+		sim_fail("%s does not end within %llu s", what, BOUND / SEC);
 	sim_step();
 }
 
@@ -69,8 +69,6 @@ void tool_answered(struct node *n, const struct raftblk_change *c)
 static bool may_pass(const struct raftblk_change *c, int err)
 {
 	if (c->kind == RAFTBLK_CHANGE_RESIZE && (err == -ESTALE || err == -ENOSPC))
-		return true;
-	if (c->kind == RAFTBLK_CHANGE_JOIN)
 		return true;
 	return err == -EREMOTE || err == -ETIMEDOUT || err == -EHOSTDOWN || err == -EPERM ||
 	       err == -EINPROGRESS || err == -EIO || err == -ESHUTDOWN;
@@ -148,6 +146,7 @@ void tool_share(bool shared)
 	tool_pass(rnd(chance(300) ? 4 * ELECTION : MSEC));
 	owner = writers_table(0)->owner.node ? node_by_id(writers_table(0)->owner.node) : NULL;
 	c.to = owner ? initiator_at(1, owner->slot)->id : 0;
+	c.epoch = writers_table(0)->owner.token;
 	for_each_shard(g)
 		ask(g, c, 0);
 	rights_unshared();
@@ -228,7 +227,7 @@ static void move(struct node *old)
 	node_wipe(old);
 }
 
-/* Nothing fences the machine in the shards.  It goes on trying, until it joins again. */
+/* The machine goes on trying, until it joins again. */
 static void member_remove(struct node *n)
 {
 	trace("tool: removes node %u", n->id);
@@ -236,10 +235,14 @@ static void member_remove(struct node *n)
 		if (member_at(g, n->slot)->exists)
 			move(member_at(g, n->slot));
 	machine_of(n)->leaving = true;
-	if (ask(0, CHANGE(REMOVE, .to = n->id), -ETXTBSY) && !check_has_left(0, n->id))
+	if (ask(0, CHANGE(REMOVE, .to = n->id), -ETXTBSY) && !check_has_left(0, n->id)) {
 		machine_of(n)->leaving = false;
-	else
-		COUNT(machines_removed);
+		return;
+	}
+	COUNT(machines_removed);
+	for_each_shard(g)
+		ask(g, CHANGE(FENCE, .to = RAFTBLK_MACHINE_IDS + n->id), 0);
+	rights_end(n, check_committed(0));
 }
 
 static void member_add(struct node *n)

@@ -73,8 +73,6 @@ void user_open(struct node *n)
 		.deadline = node_now(n) + (patient ? 10 * ELECTION : rnd_range(ELECTION, 6 * ELECTION)),
 	};
 	raftblk_replica_open(&n->rep, node_now(n), &m->open);
-	if (sim.set.shards)
-		raftblk_device_stir(&m->dev);
 }
 
 static void open_returns(struct node *n, int status)

@@ -107,18 +107,6 @@ static void kill_some(u32 nr)
 	}
 }
 
-static enum known excuse(void)
-{
-	const struct disk_op *op;
-	const struct node *n;
-
-	for_each_node(n)
-		list_for_each_entry(op, &n->disk.inflight, link)
-			if (op->hangs && op->kind == DISK_READ && op->payload)
-				return KNOWN_HUNG_READ;
-	return KNOWN_NONE;
-}
-
 static void must_go_on(const struct node *judge, const struct raftblk_verdict *v)
 {
 	const struct raftblk_config config = judge->rep.raft.config;
@@ -134,7 +122,7 @@ static void must_go_on(const struct node *judge, const struct raftblk_verdict *v
 	}
 	do {
 		if (sim.now > until)
-			sim_fail_as(excuse(), "node %u says that %u may fail, but then the volume does not serve within %llu s",
+			sim_fail("node %u says that %u may fail, but then the volume does not serve within %llu s",
 				 judge->id, v->spare, (unsigned long long)(BOUND / SEC));
 		sim_pass(ELECTION);
 	} while (!alive_serves(well, until));

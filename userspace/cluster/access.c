@@ -137,6 +137,7 @@ static int unshare_shards(const struct access *x, struct raftblk_change *c)
 		return ret;
 	knows = j_bool(vol, "quorum") && !j_bool(vol, "fault") && !j_bool(vol, "shared");
 	c->to = j_u64(vol, "owner");
+	c->epoch = j_u64(vol, "owner_token");
 	json_object_put(vol);
 	if (!knows)
 		return fail(EXIT_ERROR, "%s: this member does not know yet which machine may go on writing. The "

@@ -234,6 +234,7 @@ static int ask_leader(struct nl *nl, const char *volume, struct ask *q, struct r
 
 union body {
 	struct raftblk_wire_change change;
+	struct raftblk_wire_share share;
 	struct raftblk_wire_keys keys;
 	struct raftblk_wire_client client;
 };
@@ -242,6 +243,9 @@ union body {
 static u32 encode(const struct raftblk_change *c, union body *body)
 {
 	switch (c->kind) {
+	case RAFTBLK_CHANGE_SHARE:
+		raftblk_share_encode(c, &body->share);
+		return sizeof(body->share);
 	case RAFTBLK_CHANGE_KEYS:
 		raftblk_keys_encode(c, &body->keys);
 		return sizeof(body->keys);

@@ -188,6 +188,12 @@ void raftblk_lock_encode(const struct raftblk_change *c, struct raftblk_wire_loc
 	memcpy(d->name, c->lock.name, sizeof(d->name));
 }
 
+void raftblk_share_encode(const struct raftblk_change *c, struct raftblk_wire_share *d)
+{
+	raftblk_change_encode(c, &d->change);
+	d->epoch = cpu_to_le64(c->epoch);
+}
+
 void raftblk_keys_encode(const struct raftblk_change *c, struct raftblk_wire_keys *d)
 {
 	memset(d, 0, sizeof(*d));

@@ -66,6 +66,7 @@ void raftblk_ckpt_alone(struct raftblk_ckpt *c, const struct raftblk_super *s, u
 /* Encode @c, which is not a JOIN. */
 void raftblk_change_encode(const struct raftblk_change *c, struct raftblk_wire_change *d);
 void raftblk_lock_encode(const struct raftblk_change *c, struct raftblk_wire_lock *d);
+void raftblk_share_encode(const struct raftblk_change *c, struct raftblk_wire_share *d);
 void raftblk_keys_encode(const struct raftblk_change *c, struct raftblk_wire_keys *d);
 void raftblk_client_encode(const struct raftblk_change *c, struct raftblk_wire_client *d);
 

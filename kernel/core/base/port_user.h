@@ -134,6 +134,10 @@ static inline void list_move_tail(struct list_head *item, struct list_head *list
 	for (pos = list_first_entry(list, __typeof__(*pos), member); \
 	     &pos->member != (list); \
 	     pos = list_next_entry(pos, member))
+#define list_for_each_entry_continue(pos, list, member) \
+	for (pos = list_next_entry(pos, member); \
+	     &pos->member != (list); \
+	     pos = list_next_entry(pos, member))
 #define list_for_each_entry_safe(pos, n, list, member) \
 	for (pos = list_first_entry(list, __typeof__(*pos), member), \
 	     n = list_next_entry(pos, member); \

@@ -77,6 +77,51 @@ static void hear_group(struct raftblk_device *dev, u32 group, const struct raftb
 	announce(dev);
 }
 
+u32 raftblk_device_unheard(const struct raftblk_device *dev)
+{
+	u32 i;
+
+	for (i = 0; i < dev->shards; i++)
+		if (!(dev->heard & 1ULL << i))
+			return i + 1;
+	return 0;
+}
+
+static bool root_opens(const struct raftblk_replica *rep)
+{
+	return !list_empty(&rep->owner.opens);
+}
+
+static bool shard_hears(const struct raftblk_replica *rep)
+{
+	return rep->owner.seeks && raftblk_forward_hears(rep);
+}
+
+/* While the root opens, the shards look for their leaders.  The root's leader is told of that. */
+static void root_looks(struct raftblk_device *dev, struct raftblk_replica *rep, u64 now)
+{
+	dev->group[0].opens = root_opens(rep);
+	if (dev->wanted != root_opens(rep)) {
+		dev->wanted = root_opens(rep);
+		dev->heard = dev->wanted ? 0 : dev->heard;
+		announce(dev);
+	}
+	raftblk_replica_sees(rep, now, dev->wanted && !raftblk_device_unheard(dev));
+}
+
+static void shard_looks(struct raftblk_device *dev, u32 shard, struct raftblk_replica *rep, u64 now)
+{
+	bool all = !raftblk_device_unheard(dev);
+	u64 bit = 1ULL << (shard - 1);
+
+	raftblk_replica_seek(rep, now, dev->wanted);
+	dev->group[shard].hears = shard_hears(rep);
+	if (dev->wanted)
+		dev->heard = shard_hears(rep) ? dev->heard | bit : dev->heard & ~bit;
+	if (all != !raftblk_device_unheard(dev))
+		announce(dev);
+}
+
 static void ask(struct raftblk_device *dev, u32 group, struct raftblk_replica *rep, u64 now)
 {
 	struct raftblk_device_group *g = &dev->group[group];
@@ -98,6 +143,7 @@ static void ask(struct raftblk_device *dev, u32 group, struct raftblk_replica *r
 
 static void serve_root(struct raftblk_device *dev, struct raftblk_replica *rep, u64 now)
 {
+	root_looks(dev, rep, now);
 	raftblk_replica_yield(rep, now, dev->state == RAFTBLK_DEVICE_OPEN && dev->stalled);
 	if (dev->state == RAFTBLK_DEVICE_CONFIRMING)
 		ask(dev, 0, rep, now);
@@ -110,6 +156,7 @@ static void serve_shard(struct raftblk_device *dev, u32 shard, struct raftblk_re
 	if (g->stirs != dev->stirs)
 		raftblk_replica_stir(rep, now);
 	g->stirs = dev->stirs;
+	shard_looks(dev, shard, rep, now);
 	if (g->holds && !is_current(dev, g)) {
 		g->holds = false;
 		raftblk_replica_close(rep, now);
@@ -123,8 +170,11 @@ bool raftblk_device_is_due(const struct raftblk_device *dev, u32 group,
 {
 	const struct raftblk_device_group *g = &dev->group[group];
 
-	return g->news != READ_ONCE(dev->news) || g->fenced != rep->owner.fenced ||
-	       (group && g->stalled != raftblk_replica_is_stalled(rep));
+	if (g->news != READ_ONCE(dev->news) || g->fenced != rep->owner.fenced)
+		return true;
+	if (!group)
+		return g->opens != root_opens(rep);
+	return g->stalled != raftblk_replica_is_stalled(rep) || g->hears != shard_hears(rep);
 }
 
 void raftblk_device_serve(struct raftblk_device *dev, u32 group, struct raftblk_replica *rep,

@@ -25,7 +25,7 @@ enum raftblk_device_state {
  * @epoch: of the last one that was asked for
  * @holds: the claim has succeeded, and is not given back yet
  * @news, @stirs: those of the device when the worker last looked
- * @fenced, @stalled: the group's state at that time
+ * @fenced, @stalled, @opens, @hears: the group's state at that time
  */
 struct raftblk_device_group {
 	struct raftblk_open open;
@@ -36,12 +36,16 @@ struct raftblk_device_group {
 	u32 stirs;
 	bool fenced;
 	bool stalled;
+	bool opens;
+	bool hears;
 };
 
 /**
  * struct raftblk_device - the right to write to all shards
  * @epoch, @shared, @deadline: from the open of the root
  * @claimed, @stalled: how many shards are
+ * @wanted: an open of the root waits
+ * @heard: bit i: the leader of shard i + 1 answers that open, or has answered the last one
  * @status: why the last open has failed, as in struct raftblk_open; @culprit: in which group
  * @fenced: all requests have to fail until the device is closed
  * @news: counts the changes that concern other groups
@@ -55,6 +59,8 @@ struct raftblk_device {
 	u64 deadline;
 	u32 claimed;
 	u32 stalled;
+	bool wanted;
+	u64 heard;
 	int status;
 	u32 culprit;
 	bool fenced;
@@ -76,8 +82,11 @@ struct raftblk_piece raftblk_stripe_find(u32 shards, u64 sector);
 /* What @shard has of a range of the device.  That is one range there, or none if nsect is 0. */
 struct raftblk_piece raftblk_stripe_share(u32 shards, u32 shard, u64 sector, u32 nsect);
 
-/* An open of the root begins.  Wake the shards, so that they look for their leaders meanwhile. */
+/* Wake the shards, so that they look for their leaders. */
 void raftblk_device_stir(struct raftblk_device *dev);
+
+/* Return a shard whose leader the last open of the root has not heard, or 0. */
+u32 raftblk_device_unheard(const struct raftblk_device *dev);
 
 /*
  * @root has succeeded, so claim the shards.  That has ended when the state is OPEN, or CLOSED

@@ -77,6 +77,13 @@ bool raftblk_sections_entry_ok(const void *list, u32 room)
 	       (bytes > 0 && le32_to_cpu(section_at(list, 0)->type) != RAFTBLK_SECTION_FEATURES);
 }
 
+bool raftblk_sections_entry_is(const void *list, u32 room, u32 type)
+{
+	const struct raftblk_disk_section *d = list;
+
+	return le32_to_cpu(d->type) == type && list_length(list, room) == (int)space_of(d);
+}
+
 /* Return where the section of @type is or belongs.  Set @space to its space, 0 if there is none. */
 static u32 place_of(const struct raftblk_sections *s, u32 type, u32 *space)
 {

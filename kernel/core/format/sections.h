@@ -46,6 +46,9 @@ const struct raftblk_disk_section *raftblk_sections_next(const struct raftblk_se
 /* Are the @room bytes at @list, a multiple of 8, a valid payload for a SECTIONS entry? */
 bool raftblk_sections_entry_ok(const void *list, u32 room);
 
+/* Has that payload one section, and of @type? */
+bool raftblk_sections_entry_is(const void *list, u32 room, u32 type);
+
 /*
  * The first @room bytes of @s->list were read from a disk or a peer.  Check them, and set the other
  * fields.  Return 0, or -EPROTO if they are not the complete state of a volume with features.

@@ -46,6 +46,7 @@ struct raftblk_asker {
  * @paxos: ELECTION: elect leaders by Paxos, not by Raft
  * @shared: SHARE: several machines may write.  If not, a shard needs the root's owner in @to, with
  *	the id under which it writes there, or 0
+ * @epoch: SHARE, for a shard: the root's newest token.  An owner with a lower epoch loses its right
  * @by: FENCE: node id of the member that asks, or 0
  * @fenced_at: UNFENCE: index of the entry that has fenced the member: the version of its row
  * @learner: JOIN: the joiner stays a learner.  Ignored with @witness or @member.replaces
@@ -133,6 +134,7 @@ struct raftblk_change {
 	bool quorum_reads;
 	bool paxos;
 	bool shared;
+	u64 epoch;
 	u32 by;
 	u64 fenced_at;
 	bool learner;

@@ -269,7 +269,8 @@ static const struct raftblk_msg_kind msg_kind[] = {
 		       BITS(ack.holding, flags, RAFTBLK_MSG_F_HOLDING),
 		       BITS(ack.wake, flags, RAFTBLK_MSG_F_WAKE),
 		       BITS(ack.zero_shift[0], chunk, 0xff),
-		       BITS(ack.zero_shift[1], chunk, 0xff00)),
+		       BITS(ack.zero_shift[1], chunk, 0xff00),
+		       BITS(ack.caller, chunk, 0xffffffff00000000ULL)),
 	},
 	[RAFTBLK_MSG_APPEND] = {
 		"APPEND", DATA, .consensus = true, .promises_term = true, .says = RAFTBLK_SAYS_OWN,
@@ -288,7 +289,10 @@ static const struct raftblk_msg_kind msg_kind[] = {
 		"TIMEOUT_NOW", CONTROL, .consensus = true,
 		FIELDS(ENTRY),		/* the newest OWNER entry if that owner is gone, else 0 */
 	},
-	[RAFTBLK_MSG_PULL_REQ] = { "PULL_REQ", CONTROL, FIELDS(CTX) },
+	[RAFTBLK_MSG_PULL_REQ] = {
+		"PULL_REQ", CONTROL,
+		FIELDS(CTX, BITS(pull_req.sight, chunk, 3)),
+	},
 	[RAFTBLK_MSG_PULL_RESP] = {
 		"PULL_RESP", CONTROL,
 		FIELDS(CTX, STATUS, WORD(pull_resp.owner, index)),
@@ -361,6 +365,7 @@ static const struct raftblk_msg_kind msg_kind[] = {
 		       INDEX(wish.version, index),
 		       WORD(wish.nonce, ctx),
 		       WORD(wish.echo, sent_at),
+		       BITS(wish.sight, chunk, 3),
 		       BITS(wish.holding, flags, RAFTBLK_MSG_F_HOLDING),
 		       BITS(wish.stalled, flags, RAFTBLK_MSG_F_STUCK),
 		       BITS(wish.shared, flags, RAFTBLK_MSG_F_SHARED)),

@@ -39,8 +39,8 @@
  * @RAFTBLK_MSG_WISH: what the sender wants its row in the table of writers to be
  * @RAFTBLK_MSG_PROGRESS: the committed row, and how far the leader has got with the writes
  * @RAFTBLK_MSG_SUBMIT: writes for the leader's log
- * @RAFTBLK_MSG_GET: the sender asks the leader to read for it
- * @RAFTBLK_MSG_GOT: the data
+ * @RAFTBLK_MSG_GET: the sender asks the receiver to read for it
+ * @RAFTBLK_MSG_GOT: the data; or with a ctx of 0: the sender follows, and offers to read
  * @RAFTBLK_MSG_VIEW: to a client: the members, the size, and how the group is
  *
  * Questions to the leader from the tool, each on its own connection:
@@ -185,6 +185,7 @@ struct raftblk_msg_append {
  * @reject, @rejected: APPEND_RESP: the sender lacks the entry that an APPEND named, and its index
  * @round, @sent_at: HEARTBEAT_RESP: as in the heartbeat
  * @askers: HEARTBEAT_RESP: who has asked for votes lately, see raft_askers()
+ * @caller: HEARTBEAT_RESP: 0, or a machine that needs a leader and reaches the sender, see detour.c
  * @holding: HEARTBEAT_RESP: the sender has the device open for writing
  * @wake: HEARTBEAT_RESP: the group has to stop being quiet
  * @zero_shift: HEARTBEAT_RESP: how fast the sender discards and zeroes, see struct raftblk_zeroes
@@ -195,6 +196,7 @@ struct raftblk_msg_ack {
 	u64 round;
 	u64 sent_at;
 	u32 askers;
+	u32 caller;
 	bool incomplete;
 	bool stuck;
 	bool reject;
@@ -238,6 +240,21 @@ struct raftblk_msg_recall_resp {
 	u8 flags;
 };
 
+/* Which leaders of the shards an opener hears, with the numbers on the wire. */
+enum raftblk_sight {
+	RAFTBLK_SIGHT_ALL,	/* all, or the volume has no shards */
+	RAFTBLK_SIGHT_NEW,	/* all, but not for long */
+	RAFTBLK_SIGHT_PART,	/* not all */
+};
+
+/**
+ * struct raftblk_msg_pull_req - PULL_REQ
+ * @sight: enum raftblk_sight
+ */
+struct raftblk_msg_pull_req {
+	u8 sight;
+};
+
 /**
  * struct raftblk_msg_pull_resp - PULL_RESP
  * @owner: node id of the owner, or 0
@@ -261,6 +278,7 @@ enum raftblk_wish_kind {
  * @version: the wish counts only while the sender's row has this version
  * @nonce: of the open that waits, or else of the row
  * @echo: the clock in the newest PROGRESS
+ * @sight: of an open: enum raftblk_sight
  * @holding: an open on another machine has to fail
  * @stalled: the sender's requests have not got on for a while
  * @shared: in a shard: the volume is shared, according to its root
@@ -270,6 +288,7 @@ struct raftblk_msg_wish {
 	u64 nonce;
 	u64 echo;
 	u8 kind;
+	u8 sight;
 	bool holding;
 	bool stalled;
 	bool shared;
@@ -447,6 +466,7 @@ struct raftblk_msg {
 		struct raftblk_msg_ack ack;
 		struct raftblk_msg_recall_req recall_req;
 		struct raftblk_msg_recall_resp recall_resp;
+		struct raftblk_msg_pull_req pull_req;
 		struct raftblk_msg_pull_resp pull_resp;
 		struct raftblk_msg_wish wish;
 		struct raftblk_msg_progress progress;

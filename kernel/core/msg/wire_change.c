@@ -4,6 +4,7 @@
 
 static_assert(sizeof(struct raftblk_wire_change) == 32, "struct raftblk_wire_change");
 static_assert(sizeof(struct raftblk_wire_lock) == 72, "struct raftblk_wire_lock");
+static_assert(sizeof(struct raftblk_wire_share) == 40, "struct raftblk_wire_share");
 static_assert(sizeof(struct raftblk_wire_keys) == 72, "struct raftblk_wire_keys");
 static_assert(sizeof(struct raftblk_wire_client) == 96, "struct raftblk_wire_client");
 static_assert(sizeof(struct raftblk_wire_resize_resp) == 16, "struct raftblk_wire_resize_resp");
@@ -49,8 +50,11 @@ static int decode_election(struct raftblk_change *c, const struct raftblk_wire_c
 	return names_member(d) || d->part > 1 || d->size ? -EPROTO : 0;
 }
 
-static int decode_share(struct raftblk_change *c, const struct raftblk_wire_change *d)
+static int decode_share(struct raftblk_change *c, const struct raftblk_wire_share *s, u32 bytes)
 {
+	const struct raftblk_wire_change *d = &s->change;
+
+	c->epoch = bytes < sizeof(*s) ? 0 : le64_to_cpu(s->epoch);
 	c->shared = d->part;
 	c->to = le32_to_cpu(d->to);
 	return (d->to && (d->part || !raftblk_is_client(c->to))) || d->family || d->port ||
@@ -151,7 +155,7 @@ int raftblk_change_decode(struct raftblk_change *c, const struct raftblk_wire_ch
 	if (c->kind == RAFTBLK_CHANGE_KEYS)
 		return decode_keys(c, (const void *)d, bytes);
 	if (c->kind == RAFTBLK_CHANGE_SHARE)
-		return decode_share(c, d);
+		return decode_share(c, (const void *)d, bytes);
 	if (c->kind == RAFTBLK_CHANGE_FENCE || c->kind == RAFTBLK_CHANGE_UNFENCE)
 		return decode_fence(c, d);
 	if (!d->to || (!d->family && (d->port || memcmp(d->addr, zero, sizeof(d->addr)))))

@@ -108,6 +108,15 @@ struct raftblk_wire_lock {
 };
 
 /**
+ * struct raftblk_wire_share - body of CHANGE_REQ for SHARE.  Release 0.2 knows only @change
+ * @epoch: see change.h
+ */
+struct raftblk_wire_share {
+	struct raftblk_wire_change change;
+	__le64 epoch;
+};
+
+/**
  * struct raftblk_wire_keys - body of CHANGE_REQ for KEYS
  * @change: part is an enum raftblk_keys_op.  The rest is 0
  * @token, @seconds: the new token and how long it lasts; else 0

@@ -65,6 +65,9 @@ void raft_commit_raise(struct raft *r, u64 commit)
 {
 	bool known = raft_vote_is_durable(r);
 
+	/* raft_reset() is about to drop the entries after the boundary. */
+	if (r->incomplete && r->log->first <= r->boundary.index)
+		commit = min(commit, r->boundary.index);
 	if (known && commit > r->commit) {
 		r->commit = commit;
 		r->log->commit = commit;

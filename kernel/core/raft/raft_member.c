@@ -255,8 +255,7 @@ void raft_step_aside(struct raft *r, u64 now)
 
 /*
  * May learner @m take the place of the member that it replaces?  Return false while the old member
- * is reachable and has the device open, or if the reachable members would not be a majority after
- * the change.
+ * has the device open, or if the reachable members would not be a majority after the change.
  */
 static bool raft_may_replace(struct raft *r, u64 now, const struct raftblk_member *m)
 {
@@ -265,7 +264,7 @@ static bool raft_may_replace(struct raft *r, u64 now, const struct raftblk_membe
 
 	if (old < 0)
 		return true;
-	if (m->replaces == r->id ? r->device.holding : (mask & (1U << old)) && r->peer[old].holding)
+	if (r->device.waiting & (1U << (m - r->config.member)))
 		return false;
 	r->incoming = r->config;
 	if (raftblk_member_votes(&r->incoming.member[old]))

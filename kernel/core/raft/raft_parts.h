@@ -291,12 +291,14 @@ struct raft_paxos {
  * @gone: during a transfer of leadership: token of the newest ownership if this leader knows that
  *	the owner is gone, else 0.  The next leader is told
  * @unsure: this witness leads, and is about to know whether the owner is gone
+ * @waiting: bit i: config.member[i] is to replace a member that may have the device open
  */
 struct raft_device {
 	bool holding;
 	struct raftblk_owner owner;
 	u64 gone;
 	bool unsure;
+	u32 waiting;
 };
 
 /**

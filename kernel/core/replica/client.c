@@ -50,6 +50,19 @@ static __le16 set_moved(__le16 set, const struct raftblk_config *from,
 	return cpu_to_le16(moved);
 }
 
+/* A member may have committed a configuration before it applies the keyring that goes with it. */
+static bool has_new_key(const struct raftblk_replica *rep, const struct raftblk_disk_view *v,
+			const struct raftblk_config *config)
+{
+	const struct raftblk_disk_key *row;
+
+	raftblk_for_each(row, v->key)
+		if (raftblk_config_find(config, le32_to_cpu(row->id)) >= 0 &&
+		    !raftblk_keys_of(&rep->super.secrets.keys, le32_to_cpu(row->id)))
+			return true;
+	return false;
+}
+
 /* Only a leader knows how the members are.  But any member may know of a new one, who leads. */
 static bool view_take(struct raftblk_replica *rep, const struct raftblk_msg *m,
 		      const struct raftblk_config *config)
@@ -67,7 +80,7 @@ static bool view_take(struct raftblk_replica *rep, const struct raftblk_msg *m,
 		o->view = *v;
 		o->leads = m->from;
 		o->term = m->term;
-	} else if (config->index > o->config.index || !o->config.nr) {
+	} else if (config->index > o->config.index || !o->config.nr || has_new_key(rep, v, config)) {
 		o->view = *v;
 		o->view.leader = leader;
 		o->view.good = set_moved(good, &o->config, config);

@@ -133,12 +133,6 @@ static enum raftblk_doubt doubt_append(struct raftblk_replica *rep, const struct
 	return RAFTBLK_DOUBT_NONE;
 }
 
-static bool range_fits(const struct raftblk_replica *rep, u64 sector, u32 nsect)
-{
-	return nsect && nsect <= rep->size && sector <= rep->size - nsect &&
-	       !((sector | nsect) & (rep->super.block_size / 512 - 1));
-}
-
 /*
  * Check a GET or a SUBMIT.  Its sender knows only what is committed, so the leader has a volume of
  * that size, and the entry of that version.  Each write that it has counted is an entry, too.
@@ -151,11 +145,11 @@ static enum raftblk_doubt doubt_request(struct raftblk_replica *rep, const struc
 	    !raftblk_is_user(rep, m->from))
 		return RAFTBLK_DOUBT_NONE;
 	if (m->type == RAFTBLK_MSG_GET)
-		return range_fits(rep, m->get.sector, m->get.nsect) ? RAFTBLK_DOUBT_NONE :
-								      RAFTBLK_DOUBT_REQUEST;
+		return raftblk_range_fits(rep, m->get.sector, m->get.nsect) ?
+		       RAFTBLK_DOUBT_NONE : RAFTBLK_DOUBT_REQUEST;
 	for (i = 0; i < m->nr; i++)
 		if (!raftblk_entry_is_data(&m->ent[i]) ||
-		    !range_fits(rep, m->ent[i].sector, m->ent[i].nsect))
+		    !raftblk_range_fits(rep, m->ent[i].sector, m->ent[i].nsect))
 			return RAFTBLK_DOUBT_REQUEST;
 	if (m->submit.version > rep->log.last ||
 	    !raftblk_writers_find(&rep->track.writers, m->from)->token)

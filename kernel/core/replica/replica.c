@@ -141,8 +141,11 @@ static void receive_consensus(struct raftblk_replica *rep, u64 now, const struct
 	raftblk_replica_track(rep);
 	if (m->type == RAFTBLK_MSG_HEARTBEAT)
 		raftblk_replica_owner_told(rep, m->heartbeat.owner_node, m->heartbeat.owner_token);
-	else if (m->type == RAFTBLK_MSG_HEARTBEAT_RESP)
-		raftblk_zeroes_told(rep, m);
+	if (m->type != RAFTBLK_MSG_HEARTBEAT_RESP)
+		return;
+	raftblk_zeroes_told(rep, m);
+	if (m->ack.caller)
+		raftblk_caller_told(rep, m);
 }
 
 #define RECEIVER_ROW(type, function) \
@@ -335,7 +338,9 @@ static bool seldom_poll(struct raftblk_replica *rep, u32 slot, struct raftblk_ms
 /* Make the next message about reads and writes of machines that do not lead. */
 static bool users_poll(struct raftblk_replica *rep, u32 ready, struct raftblk_msg *m)
 {
-	if (rep->now < rep->senders.until && raftblk_progress_poll(rep, ready, m))
+	if (rep->now < rep->senders.until &&
+	    (rep->raft.role == RAFT_LEADER ? raftblk_progress_poll(rep, ready, m) :
+					     raftblk_offer_poll(rep, ready, m)))
 		return true;
 	if (rep->served.nr && raftblk_got_poll(rep, ready, m))
 		return true;
@@ -350,8 +355,11 @@ static bool owed_poll(struct raftblk_replica *rep, u32 ready, struct raftblk_msg
 	u32 i;
 
 	if (raft_poll(&rep->raft, rep->now, ready, m)) {
-		if (m->type == RAFTBLK_MSG_HEARTBEAT_RESP)
-			raftblk_zeroes_tell(rep, m);
+		if (m->type != RAFTBLK_MSG_HEARTBEAT_RESP)
+			return true;
+		raftblk_zeroes_tell(rep, m);
+		if (rep->now < rep->senders.until)
+			m->ack.caller = raftblk_caller(rep, ready);
 		return true;
 	}
 	for (i = 0; i < rep->raft.config.nr; i++)

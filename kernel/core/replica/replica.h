@@ -357,13 +357,13 @@ struct raftblk_replica {
 	struct raftblk_losses lost;		/* sync/lost.c */
 
 	struct raftblk_writes write;		/* io/request.c, write.c */
-	struct raftblk_reads read;		/* io/request.c, read.c, broken.c, remote.c */
+	struct raftblk_reads read;	/* io/request.c, read.c, broken.c, remote.c, detour.c */
 	struct list_head done;			/* io/request.c */
 	struct raftblk_ownership owner;		/* io/owner.c */
 	struct raftblk_stream stream;		/* io/write.c */
 	struct raftblk_forward forward;		/* io/forward.c */
 	struct raftblk_pull pull;		/* io/grant.c */
-	struct raftblk_senders senders;		/* io/senders.c, admit.c */
+	struct raftblk_senders senders;		/* io/senders.c, admit.c, detour.c */
 	struct raftblk_queue queue;		/* io/admit.c */
 	struct raftblk_reads_served served;	/* io/request.c, remote.c */
 	struct raftblk_repairs repair;		/* io/repair.c */
@@ -518,6 +518,15 @@ void raftblk_replica_lose(struct raftblk_replica *rep, u64 now);
 
 /* While @on, this owner lets other nodes open. */
 void raftblk_replica_yield(struct raftblk_replica *rep, u64 now, bool on);
+
+/* The client of a shard: while @on, an open of the root waits, so a leader is needed. */
+void raftblk_replica_seek(struct raftblk_replica *rep, u64 now, bool on);
+
+/* Has a leader answered the wishes of this machine lately? */
+bool raftblk_forward_hears(const struct raftblk_replica *rep);
+
+/* A root: does this machine hear the leaders of @all shards? */
+void raftblk_replica_sees(struct raftblk_replica *rep, u64 now, bool all);
 
 /* Have the requests of a writer that does not lead stood still for a long time? */
 bool raftblk_replica_is_stalled(const struct raftblk_replica *rep);

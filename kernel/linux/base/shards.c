@@ -96,6 +96,14 @@ void raftblk_shards_stir(struct raftblk_volume *root)
 	device_unlock(root, news);
 }
 
+u32 raftblk_shards_unheard(struct raftblk_volume *root)
+{
+	u32 news = device_lock(root->shards), shard = raftblk_device_unheard(&root->shards->device);
+
+	device_unlock(root, news);
+	return shard;
+}
+
 void raftblk_shards_close(struct raftblk_volume *root)
 {
 	u32 news = device_lock(root->shards);

@@ -44,8 +44,9 @@ struct raftblk_volume *raftblk_shards_find(struct raftblk_volume *root, u32 shar
 /* Wake the workers of all groups. */
 void raftblk_shards_kick(struct raftblk_volume *root);
 
-/* See raftblk_device_stir() and raftblk_device_close(). */
+/* See the functions of device.h with the same endings. */
 void raftblk_shards_stir(struct raftblk_volume *root);
+u32 raftblk_shards_unheard(struct raftblk_volume *root);
 void raftblk_shards_close(struct raftblk_volume *root);
 
 /*

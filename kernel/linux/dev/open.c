@@ -51,13 +51,13 @@ static void ask_task(struct raftblk_volume *vol, struct raftblk_task *task, bool
 	raftblk_replica_open(&vol->replica, raftblk_now(), &ask->open);
 }
 
-/* The root has granted @open.  If the shards do not follow, give it back. */
+/* @open of the root has succeeded or timed out.  If the shards do not follow, give it back. */
 static int ask_shards(struct raftblk_volume *vol, const struct raftblk_open *open)
 {
-	u32 shard;
-	int err = raftblk_shards_claim(vol, open, &shard);
+	u32 shard = raftblk_shards_unheard(vol);
+	int err = open->status ?: raftblk_shards_claim(vol, open, &shard);
 
-	if (err)
+	if (err && !open->status)
 		raftblk_volume_post(vol, &vol->disk->close_task);
 	if (err == -ETIMEDOUT && shard)
 		vol_warn_ratelimited(vol, "cannot be opened for writing, because shard %u does not answer; 'raftblk status %s --shards' says why\n",
@@ -79,8 +79,6 @@ static int ask_ownership(struct raftblk_volume *vol, bool wary)
 	ask->wait.task.fn = ask_task;
 	ask->open.wary = wary;
 	ask->open.deadline = raftblk_now() + READ_ONCE(open_timeout_ms) * RAFTBLK_NSEC_PER_MSEC;
-	if (vol->shards)
-		raftblk_shards_stir(vol);
 	err = raftblk_wait_for(vol, &ask->wait) ?: ask->open.status;
 	/* Say which node has the device open, because mount only says that the device is busy. */
 	if (err == -EBUSY)
@@ -89,7 +87,7 @@ static int ask_ownership(struct raftblk_volume *vol, bool wary)
 	else if (err == -EPERM)
 		vol_warn_ratelimited(vol, "cannot be opened for writing here; 'raftblk status %s' says whether this member is fenced, and whether the volume is shared\n",
 				     vol->super.name);
-	else if (!err && vol->shards)
+	else if ((!err || err == -ETIMEDOUT) && vol->shards)
 		err = ask_shards(vol, &ask->open);
 	raftblk_wait_put(&ask->wait);
 	return err;

@@ -71,7 +71,6 @@ class Lab:
         self.initrd = None
         self.host = None
         self._claimed = None
-        self._boot_seconds = {}
         self._begun = time.monotonic()
 
     # -- life --
@@ -133,7 +132,6 @@ class Lab:
             self._watch()
             for node in self.nodes:
                 node.wait_ready()
-                self._boot_seconds[node.number] = time.monotonic() - begun
                 say(f'{node.name} is up after {time.monotonic() - begun:.1f} s')
         except BaseException:
             self.stop_all()
@@ -232,10 +230,6 @@ class Lab:
     def times(self, many, few):
         """How often to repeat: few times on the debug kernel and in a short run."""
         return few if self.kernel.debug or self.about['short'] else many
-
-    def boot_seconds(self):
-        """Seconds from the start of `up` until each node answered."""
-        return dict(self._boot_seconds)
 
     def processes(self):
         """All that was started and may live still."""

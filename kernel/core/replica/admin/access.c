@@ -16,7 +16,9 @@ static int member_check(struct raftblk_replica *rep, const struct raftblk_change
 
 	if (!rep->writers.stored)
 		return -EOPNOTSUPP;
-	if (raftblk_user_has_left(rep, c->to))
+	/* The next leader of a shard may not have heard of the removal, so it needs the ban. */
+	if (raftblk_user_has_left(rep, c->to) &&
+	    !(rep->super.shard && c->kind == RAFTBLK_CHANGE_FENCE && raftblk_is_client(c->to)))
 		return -ENOENT;
 	/* The roster may not have a new client yet.  A shard is asked only after its root. */
 	if (!rep->super.shard && !raftblk_is_user(rep, c->to))
@@ -104,7 +106,13 @@ static int unshare_begin(struct raftblk_replica *rep, struct raftblk_change *c)
 
 int raftblk_share_begin(struct raftblk_replica *rep, struct raftblk_change *c)
 {
-	if (c->shared == rep->track.writers.shared) {
+	const struct raftblk_writers *t = &rep->track.writers;
+
+	/* No claim has made this shard shared, so its owner may be one whose right has ended. */
+	if (rep->super.shard && !c->shared && t->owner.node &&
+	    raftblk_writers_find(t, t->owner.node)->nonce < c->epoch)
+		return access_propose(rep, RAFTBLK_ACCESS_CLOSE, t->owner.node, c);
+	if (c->shared == t->shared) {
 		c->index = rep->log.last;
 		return 0;
 	}

@@ -60,7 +60,7 @@ void raftblk_locks_step(struct raftblk_replica *rep)
 	if (rep->locks.term != rep->raft.term)
 		count_from_now(rep);
 	if (raftblk_due(rep, rep->locks.look_at) && raft_leads(&rep->raft) &&
-	    raftblk_sections_are_newest(rep))
+	    raftblk_locks_are_newest(rep))
 		free_silent(rep);
 }
 
@@ -128,7 +128,7 @@ static int answer(struct raftblk_replica *rep, struct raftblk_change *c)
 int raftblk_lock_begin(struct raftblk_replica *rep, struct raftblk_change *c)
 {
 	/* An entry that is not applied yet may be about to free any lock. */
-	if (!raftblk_change_may_read(rep, c) || !raftblk_sections_are_newest(rep))
+	if (!raftblk_change_may_read(rep, c) || !raftblk_locks_are_newest(rep))
 		return -EAGAIN;
 	return rep->feature.on & RAFTBLK_FEATURE_LOCKS ? answer(rep, c) : -EOPNOTSUPP;
 }

@@ -3,6 +3,13 @@
 #include "../../base/crc.h"
 #include "admin.h"
 
+/* Would @bytes more fit, even if an entry that is not applied yet fills the table of locks? */
+static bool has_room_for_locks(const struct raftblk_replica *rep, u32 bytes)
+{
+	return rep->applied.sections.bytes + bytes + sizeof(struct raftblk_lock_list) <=
+	       RAFTBLK_SECTIONS_BYTES;
+}
+
 int raftblk_sections_propose(struct raftblk_replica *rep, u64 features, const void *list,
 			     u32 bytes, u64 *index)
 {
@@ -13,7 +20,8 @@ int raftblk_sections_propose(struct raftblk_replica *rep, u64 features, const vo
 	};
 
 	/* An entry that does not fit would stop every member, so judge by the newest list. */
-	if (!raftblk_sections_are_newest(rep)) {
+	if (!(has_room_for_locks(rep, bytes) ? raftblk_sections_are_newest(rep) :
+					       raftblk_locks_are_newest(rep))) {
 		raftblk_apply_hurry(rep);
 		return -EAGAIN;
 	}

@@ -210,7 +210,7 @@ void raftblk_track_applied(struct raftblk_replica *rep, const struct raftblk_ent
 void raftblk_disk_began(struct raftblk_replica *rep, enum raftblk_action_type type);
 /* When a disk operation has ended, call this first, because it sets rep->now. */
 void raftblk_disk_ended(struct raftblk_replica *rep, u64 now, enum raftblk_action_type type);
-/* Does one kind of write hang, although other operations may end? */
+/* Does one kind of operation hang, although others may end? */
 bool raftblk_disk_part_hangs(const struct raftblk_replica *rep);
 void raftblk_disk_step(struct raftblk_replica *rep);
 
@@ -239,6 +239,12 @@ static inline bool raftblk_feature_is_marked(const struct raftblk_replica *rep)
 }
 
 /* Are all SECTIONS entries of the log applied? */
+static inline bool raftblk_locks_are_newest(const struct raftblk_replica *rep)
+{
+	return rep->feature.locked_at <= rep->applied.index;
+}
+
+/* The same, but for those of locks, which may come without a pause. */
 static inline bool raftblk_sections_are_newest(const struct raftblk_replica *rep)
 {
 	return rep->feature.logged_at <= rep->applied.index;

@@ -29,11 +29,12 @@ static struct raftblk_disk_watch *watch_of(struct raftblk_replica *rep,
 	case RAFTBLK_ACT_CHANGED:
 	case RAFTBLK_ACT_EVENT:
 	case RAFTBLK_ACT_GROW:		/* may take hours, and no I/O waits for it */
-	case RAFTBLK_ACT_LOG_READ:	/* most are for other members, like the next three */
-	case RAFTBLK_ACT_HISTORY_READ:
+	case RAFTBLK_ACT_HISTORY_READ:	/* is for other members, like the next two */
 	case RAFTBLK_ACT_CHUNK_SERVE:
 	case RAFTBLK_ACT_CHUNK_HASH:
 		return NULL;
+	case RAFTBLK_ACT_LOG_READ:
+		return &rep->disk.loads;
 	case RAFTBLK_ACT_READ:
 	case RAFTBLK_ACT_SCRUB_READ:
 	case RAFTBLK_ACT_SCRUB_WRITE:	/* is rare, and follows a read */
@@ -102,7 +103,7 @@ bool raftblk_disk_part_hangs(const struct raftblk_replica *rep)
 {
 	u64 due = min(disk_due(rep, &rep->disk.applies), disk_due(rep, &rep->disk.checkpoint));
 
-	due = min(due, disk_due(rep, &rep->disk.log));
+	due = min(due, min(disk_due(rep, &rep->disk.log), disk_due(rep, &rep->disk.loads)));
 	/* A flush may take long, so be twice as patient. */
 	return rep->now >= due && rep->now - due >= RAFTBLK_DISK_PATIENCE(rep);
 }

@@ -123,18 +123,23 @@ void raftblk_feature_restart(struct raftblk_replica *rep)
 {
 	switch_on(rep, raftblk_sections_features(&rep->applied.sections));
 	rep->feature.logged_at = 0;
+	rep->feature.locked_at = 0;
 	raftblk_sections_follow(rep);
 }
 
 void raftblk_feature_logged(struct raftblk_replica *rep, const struct raftblk_entry *e, u64 index)
 {
 	raftblk_feature_need(rep, e->sector);
-	rep->feature.logged_at = index;
+	rep->feature.locked_at = index;
+	if (!e->payload ||
+	    !raftblk_sections_entry_is(rep->ops.map(e->payload, 0), e->bytes, RAFTBLK_SECTION_LOCKS))
+		rep->feature.logged_at = index;
 }
 
 void raftblk_feature_cut(struct raftblk_replica *rep, u64 from)
 {
 	rep->feature.logged_at = min(rep->feature.logged_at, from - 1);
+	rep->feature.locked_at = min(rep->feature.locked_at, from - 1);
 }
 
 void raftblk_feature_committed(struct raftblk_replica *rep, const struct raftblk_entry *e)

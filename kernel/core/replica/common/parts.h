@@ -110,7 +110,8 @@ struct raftblk_keyring {
  * @needed: features of all that this member has stored or is about to store, even if it was cut
  * @marked: features that all superblocks have
  * @marking: features that are being written to the superblocks; 0: none
- * @logged_at: the log has no SECTIONS entry after this index
+ * @logged_at: the log has no SECTIONS entry after this index, except those that only set the locks
+ * @locked_at: the same, without the exception
  * @offer: what members offer, and peers that are about to become members
  */
 struct raftblk_features {
@@ -119,6 +120,7 @@ struct raftblk_features {
 	u64 marked;
 	u64 marking;
 	u64 logged_at;
+	u64 locked_at;
 	struct raftblk_offer offer[2 * RAFTBLK_MAX_MEMBERS];
 };
 
@@ -138,6 +140,7 @@ struct raftblk_disk_watch {
  * @direct: users' reads that went straight to the disk; @direct_ended of them have ended
  * @others: everything else that I/O waits for
  * @log, @applies, @checkpoint: parts of @others, each of which can hang while the rest goes on
+ * @loads: reads of the log.  Most are for other members, so they do not count among @others
  * @stuck_since: when the device last stopped answering
  */
 struct raftblk_disk {
@@ -146,6 +149,7 @@ struct raftblk_disk {
 	struct raftblk_disk_watch log;
 	struct raftblk_disk_watch applies;
 	struct raftblk_disk_watch checkpoint;
+	struct raftblk_disk_watch loads;
 	struct raftblk_disk_watch direct;
 	u64 direct_ended;
 	u64 stuck_since;

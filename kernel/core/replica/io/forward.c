@@ -12,7 +12,7 @@
 #define WINDOW_WRITES	64		/* sent, and not known to be committed */
 #define WINDOW_BYTES	(4U << 20)
 #define PATIENCE_MAX	8		/* in election times */
-#define STALL_TIMES	8		/* the same */
+#define STALL_TIMES	6		/* the same */
 #define AWAKE_TIMES	2		/* the same */
 
 /* Send all writes again that the leader has not appended. */
@@ -43,6 +43,11 @@ void raftblk_forward_again(struct raftblk_replica *rep)
 	rep->forward.leader = 0;
 	rep->forward.wish_at = 0;
 	rep->forward.owed = 0;
+}
+
+void raftblk_wish_now(struct raftblk_replica *rep)
+{
+	rep->forward.wish_at = 0;
 }
 
 bool raftblk_forward_hears(const struct raftblk_replica *rep)
@@ -88,16 +93,23 @@ static bool requests_wait(const struct raftblk_replica *rep)
 	       !list_empty(&rep->read.waiting);
 }
 
-/* An open that the leader answers may have to wait for long, so that is no stall. */
+static bool opens_wait(const struct raftblk_replica *rep)
+{
+	return rep->owner.seeks || !list_empty(&rep->owner.opens);
+}
+
+/*
+ * An open that the leader answers may have to wait for long, so that is no stall.  Reads that a
+ * follower answers do not show that writes could get on.
+ */
 static void requests_watch(struct raftblk_replica *rep)
 {
 	u64 done = rep->write.completed + rep->read.completed;
 	struct raftblk_forward *f = &rep->forward;
-	bool waits = requests_wait(rep);
+	bool hears = raftblk_forward_hears(rep);
+	bool waits = rep->owner.token ? requests_wait(rep) : opens_wait(rep) && !hears;
 
-	if (!rep->owner.token)
-		waits = !list_empty(&rep->owner.opens) && !raftblk_forward_hears(rep);
-	if (!waits || !f->wish || done != f->done)
+	if (!waits || (done != f->done && hears))
 		f->fine_at = rep->now;
 	f->done = done;
 }
@@ -113,9 +125,8 @@ static bool is_asleep(struct raftblk_replica *rep, enum raftblk_wish_kind wish)
 {
 	struct raftblk_forward *f = &rep->forward;
 
-	if (f->asleep)
-		f->fine_at = rep->now;
-	if (requests_wait(rep) || (wish != RAFTBLK_WISH_NONE && wish != RAFTBLK_WISH_WRITE))
+	if (requests_wait(rep) || rep->owner.seeks ||
+	    (wish != RAFTBLK_WISH_NONE && wish != RAFTBLK_WISH_WRITE))
 		f->used_at = rep->now;
 	f->asleep = rep->super.shard &&
 		    raftblk_due(rep, max(f->used_at, rep->quiet.stirred_at) +
@@ -130,6 +141,9 @@ static bool needs_leader(struct raftblk_replica *rep, enum raftblk_wish_kind wis
 	/* No machine uses a shard through its member. */
 	if (rep->super.shard && list_empty(&rep->change.waiting))
 		return false;
+	/* The followers have to know who is cut off from their leader. */
+	if (!rep->raft.leader && (opens_wait(rep) || !list_empty(&rep->read.waiting)))
+		return true;
 	/* Without a disk, only PROGRESS says who leads, and a change has to know that. */
 	return wish || rep->read.remote || (rep->diskless && !list_empty(&rep->change.waiting));
 }
@@ -143,8 +157,10 @@ void raftblk_forward_step(struct raftblk_replica *rep)
 	if (!needs_leader(rep, wish)) {
 		raftblk_forward_again(rep);
 		f->wish = wish;
+		f->fine_at = 0;
 		return;
 	}
+	f->fine_at = f->fine_at ?: rep->now;
 	follow_stream(rep);
 	writes_watch(rep);
 	requests_watch(rep);
@@ -175,6 +191,7 @@ static bool wish_poll(struct raftblk_replica *rep, u32 ready, struct raftblk_msg
 			.version = rep->stream.row.version,
 			.nonce = rep->owner.nonce ?: rep->stream.row.nonce,
 			.echo = f->clock,
+			.sight = rep->owner.sight,
 			.holding = raftblk_owner_insists(rep),
 			.stalled = rep->now > f->fine_at + r->params.election_ns,
 			.shared = raftblk_owner_shares(rep),

@@ -128,7 +128,27 @@ int raftblk_owner_blocks(struct raftblk_replica *rep)
 
 /* ---- wishes ---- */
 
-int raftblk_may_open(struct raftblk_replica *rep, u32 node)
+static bool owner_answers(struct raftblk_replica *rep, u32 owner)
+{
+	const struct raft *r = &rep->raft;
+	int slot = raftblk_config_find(&r->config, owner);
+
+	return owner == r->id || raftblk_sender_is_heard(rep, owner) ||
+	       (slot >= 0 && r->peer[slot].lease_at &&
+		rep->now < r->peer[slot].heard_at + r->params.election_ns);
+}
+
+/*
+ * An open fences the owner, so it must be one that can succeed.  If a shard has only just come back,
+ * an owner that answers gets some time to go on.
+ */
+static bool may_displace(struct raftblk_replica *rep, u32 owner, enum raftblk_sight sight)
+{
+	return sight == RAFTBLK_SIGHT_ALL ||
+	       (sight == RAFTBLK_SIGHT_NEW && !owner_answers(rep, owner));
+}
+
+int raftblk_may_open(struct raftblk_replica *rep, u32 node, enum raftblk_sight sight)
 {
 	const struct raftblk_writers *t = &rep->track.writers;
 	int err = t->owner.node == node ? 0 : raftblk_owner_blocks(rep);
@@ -137,6 +157,8 @@ int raftblk_may_open(struct raftblk_replica *rep, u32 node)
 		return -EPERM;
 	if (err)
 		return err < 0 ? err : -EBUSY;
+	if (t->owner.node && t->owner.node != node && !may_displace(rep, t->owner.node, sight))
+		return -EAGAIN;
 	return raftblk_writers_have_room(t, node) ? 0 : -EAGAIN;
 }
 
@@ -182,7 +204,8 @@ int raftblk_wish_grant(struct raftblk_replica *rep, u32 node, const struct raftb
 	if (wish->version != w->version)
 		return -EAGAIN;
 	if (wish->kind == RAFTBLK_WISH_OPEN) {
-		err = rep->super.shard ? may_claim(rep, node, wish) : raftblk_may_open(rep, node);
+		err = rep->super.shard ? may_claim(rep, node, wish) :
+					 raftblk_may_open(rep, node, wish->sight);
 		if (err)
 			return err;
 		e = t->shared ? raftblk_access_entry(RAFTBLK_ACCESS_OPEN, node, wish->nonce) :
@@ -252,7 +275,18 @@ static void forget_step(struct raftblk_replica *rep)
 	}
 }
 
-/* ---- handing leadership to the owner ---- */
+/* ---- handing leadership over ---- */
+
+void raftblk_hand_over(struct raftblk_replica *rep, u32 slot)
+{
+	struct raft *r = &rep->raft;
+
+	if (!raft_transfer_due(r, rep->now))
+		return;
+	raft_lead_wanted(r, rep->now);
+	if (r->peer[slot].counted + RAFT_HAND_OVER_LAG >= rep->log.last)
+		raft_transfer(r, rep->now, r->peer[slot].id);
+}
 
 /*
  * Hand leadership to the owner, because its requests take one round trip more otherwise.  Without
@@ -264,15 +298,13 @@ static void hand_over_step(struct raftblk_replica *rep)
 	u32 owner = rep->track.writers.owner.node;
 	int slot;
 
-	if (!owner || owner == r->id || !raft_transfer_due(r, rep->now))
+	if (!owner || owner == r->id)
 		return;
 	slot = raftblk_config_find(&r->config, owner);
 	if (slot < 0 || !raftblk_member_votes(&r->config.member[slot]) || !peer_holds(rep, slot) ||
 	    (rep->writers.stored && r->peer[slot].incomplete))
 		return;
-	raft_lead_wanted(r, rep->now);
-	if (r->peer[slot].counted + RAFT_HAND_OVER_LAG >= rep->log.last)
-		raft_transfer(r, rep->now, owner);
+	raftblk_hand_over(rep, slot);
 }
 
 /*
@@ -281,7 +313,7 @@ static void hand_over_step(struct raftblk_replica *rep)
  */
 static int pull_status(struct raftblk_replica *rep, u32 from)
 {
-	int err = raftblk_may_open(rep, from);
+	int err = raftblk_may_open(rep, from, rep->pull.sight);
 
 	if (err)
 		return err;
@@ -320,7 +352,8 @@ static void pull_step(struct raftblk_replica *rep)
 void raftblk_receive_pull_req(struct raftblk_replica *rep, u32 slot, struct raftblk_msg *m)
 {
 	/* After RAFTBLK_ASK_NS, the sender asks again. */
-	rep->pull = (struct raftblk_pull){ m->from, m->ctx, rep->now + RAFTBLK_ASK_NS };
+	rep->pull = (struct raftblk_pull){ m->from, m->ctx, rep->now + RAFTBLK_ASK_NS,
+					   m->pull_req.sight };
 	pull_step(rep);
 }
 

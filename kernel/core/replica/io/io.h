@@ -17,11 +17,18 @@ static inline bool raftblk_replica_admits_others(const struct raftblk_replica *r
 	return rep->writers.stored && raft_leads(&rep->raft) && !raftblk_replica_is_witness(rep);
 }
 
-/* Leader: may @id get a right, or data?  An entry that is not applied yet may remove a client. */
+/* May @id get a right, or data?  An entry that is not applied yet may remove a client. */
 static inline bool raftblk_may_use(const struct raftblk_replica *rep, u32 id)
 {
 	return raftblk_is_user(rep, id) &&
 	       (!raftblk_is_client(id) || raftblk_sections_are_newest(rep));
+}
+
+/* Is this a range that a machine may read or write? */
+static inline bool raftblk_range_fits(const struct raftblk_replica *rep, u64 sector, u32 nsect)
+{
+	return nsect && nsect <= rep->size && sector <= rep->size - nsect &&
+	       !((sector | nsect) & (rep->super.block_size / 512 - 1));
 }
 
 /*
@@ -68,8 +75,7 @@ void raftblk_write_leaves(struct raftblk_replica *rep, struct raftblk_req *req,
 
 /* forward.c */
 void raftblk_forward_again(struct raftblk_replica *rep);
-/* Has a leader answered lately? */
-bool raftblk_forward_hears(const struct raftblk_replica *rep);
+void raftblk_wish_now(struct raftblk_replica *rep);
 /* Return the place in raft.peer of the leader that answered last, or -1. */
 int raftblk_forward_slot(const struct raftblk_replica *rep);
 void raftblk_forward_step(struct raftblk_replica *rep);
@@ -88,11 +94,28 @@ void raftblk_sender_turn_away(struct raftblk_replica *rep, u32 node);
 bool raftblk_sender_holds(struct raftblk_replica *rep, const struct raftblk_writer *w);
 void raftblk_sender_echoes(struct raftblk_replica *rep, struct raftblk_sender *s, u64 version,
 			   u64 echo);
+bool raftblk_may_complain(const struct raftblk_replica *rep, u32 node);
+/* Has @node sent a wish lately? */
+bool raftblk_sender_is_heard(struct raftblk_replica *rep, u32 node);
 void raftblk_senders_step(struct raftblk_replica *rep);
 bool raftblk_progress_poll(struct raftblk_replica *rep, u32 ready, struct raftblk_msg *m);
 
+/* detour.c */
+/* Could this follower read for others? */
+bool raftblk_follower_serves(const struct raftblk_replica *rep);
+/* Another wish of @s is about to be noted. */
+void raftblk_caller_heard(struct raftblk_replica *rep, struct raftblk_sender *s);
+bool raftblk_offer_poll(struct raftblk_replica *rep, u32 ready, struct raftblk_msg *m);
+/* Return a machine for which this follower asks for leadership, or 0. */
+u32 raftblk_caller(const struct raftblk_replica *rep, u32 ready);
+/* The HEARTBEAT_RESP @m names a caller. */
+void raftblk_caller_told(struct raftblk_replica *rep, const struct raftblk_msg *m);
+/* Return the place in raft.peer of the follower that reads for this machine, or -1. */
+int raftblk_helper_slot(const struct raftblk_replica *rep);
+void raftblk_offer_heard(struct raftblk_replica *rep, u32 from);
+
 /* remote.c */
-/* Does the leader have to read for this member? */
+/* Does another member have to read for this one? */
 bool raftblk_copy_is_unfit(const struct raftblk_replica *rep);
 void raftblk_gets_again(struct raftblk_replica *rep);
 bool raftblk_get_poll(struct raftblk_replica *rep, u32 ready, struct raftblk_msg *m);
@@ -141,9 +164,11 @@ int raftblk_writers_held(struct raftblk_replica *rep, u32 but, u32 *one);
 /* Does the owner keep the volume from other nodes?  Return 1, 0, or -EAGAIN for a while. */
 int raftblk_owner_blocks(struct raftblk_replica *rep);
 /* May @node get the right to write?  Return 0, -EBUSY, -EPERM, or -EAGAIN for a while. */
-int raftblk_may_open(struct raftblk_replica *rep, u32 node);
+int raftblk_may_open(struct raftblk_replica *rep, u32 node, enum raftblk_sight sight);
 /* Propose the entry that @node wishes for, if any.  Return as raftblk_may_open(). */
 int raftblk_wish_grant(struct raftblk_replica *rep, u32 node, const struct raftblk_msg_wish *wish);
+/* The member in @slot is to lead, as soon as it is up to date. */
+void raftblk_hand_over(struct raftblk_replica *rep, u32 slot);
 void raftblk_grant_step(struct raftblk_replica *rep);
 bool raftblk_pull_answer(struct raftblk_replica *rep, u32 slot, struct raftblk_msg *m);
 

@@ -8,6 +8,8 @@
  */
 #include "io.h"
 
+#define SIGHT_TIMES	3	/* for so many election times, sight is new */
+
 /* Could this node ever lead?  It must have a vote and the data. */
 static bool may_lead(const struct raftblk_replica *rep)
 {
@@ -138,6 +140,18 @@ void raftblk_replica_yield(struct raftblk_replica *rep, u64 now, bool on)
 	rep->owner.yields = on;
 }
 
+void raftblk_replica_seek(struct raftblk_replica *rep, u64 now, bool on)
+{
+	raftblk_replica_wake(rep, now);
+	rep->owner.seeks = on;
+}
+
+void raftblk_replica_sees(struct raftblk_replica *rep, u64 now, bool all)
+{
+	raftblk_replica_wake(rep, now);
+	rep->owner.sees_at = all ? rep->owner.sees_at ?: now : 0;
+}
+
 static void owner_is(struct raftblk_replica *rep, struct raftblk_owner owner)
 {
 	if (rep->owner.committed.token == owner.token && rep->owner.committed.node == owner.node)
@@ -232,6 +246,7 @@ static int wish_here(struct raftblk_replica *rep, enum raftblk_wish_kind kind)
 		.kind = kind,
 		.version = rep->stream.row.version,
 		.nonce = rep->owner.nonce,
+		.sight = rep->owner.sight,
 	};
 
 	return raftblk_wish_grant(rep, rep->raft.id, &wish);
@@ -300,7 +315,7 @@ static void opens_end_earlier(struct raftblk_replica *rep, u32 owner)
 static void opens_step_lead(struct raftblk_replica *rep)
 {
 	u32 owner = rep->track.writers.owner.node;
-	int err = raftblk_may_open(rep, rep->raft.id);
+	int err = raftblk_may_open(rep, rep->raft.id, rep->owner.sight);
 
 	if (err && err != -EAGAIN)
 		raftblk_replica_opens_end(rep, err, owner);
@@ -312,6 +327,28 @@ static void opens_step_lead(struct raftblk_replica *rep)
 		wish_here(rep, RAFTBLK_WISH_OPEN);
 }
 
+static enum raftblk_sight sight_now(struct raftblk_replica *rep)
+{
+	if (!raftblk_replica_is_root(rep))
+		return RAFTBLK_SIGHT_ALL;
+	if (!rep->owner.sees_at)
+		return RAFTBLK_SIGHT_PART;
+	return raftblk_due(rep, rep->owner.sees_at + SIGHT_TIMES * rep->raft.params.election_ns) ?
+	       RAFTBLK_SIGHT_ALL : RAFTBLK_SIGHT_NEW;
+}
+
+/* The leader may be waiting for a better sight, so tell it at once. */
+static void sight_step(struct raftblk_replica *rep)
+{
+	enum raftblk_sight sight = sight_now(rep);
+
+	if (sight < rep->owner.sight) {
+		rep->owner.pull_at = 0;
+		raftblk_wish_now(rep);
+	}
+	rep->owner.sight = sight;
+}
+
 void raftblk_opens_step(struct raftblk_replica *rep)
 {
 	const struct raftblk_writer *row = &rep->stream.row;
@@ -321,6 +358,7 @@ void raftblk_opens_step(struct raftblk_replica *rep)
 	opens_expire(rep);
 	if (list_empty(&rep->owner.opens))
 		return;
+	sight_step(rep);
 	rep->owner.nonce = rep->owner.nonce ?: first_open(rep)->epoch ?: nonce_new(rep);
 	if (rep->fault || !may_lead_soon(rep))
 		return;
@@ -429,6 +467,18 @@ static bool is_heir(const struct raftblk_replica *rep)
 	return false;
 }
 
+/* Leader: which members are to replace one that may have the device open? */
+static u32 replacers_waiting(struct raftblk_replica *rep)
+{
+	const struct raftblk_config *c = &rep->raft.config;
+	u32 i, mask = 0;
+
+	for (i = 0; i < c->nr; i++)
+		if (c->member[i].replaces && raftblk_replica_owner_holds(rep, c->member[i].replaces))
+			mask |= 1U << i;
+	return mask;
+}
+
 static void tell_consensus(struct raftblk_replica *rep)
 {
 	/* On a shared volume, no writer needs leadership more than the others. */
@@ -439,6 +489,8 @@ static void tell_consensus(struct raftblk_replica *rep)
 		.owner = rep->owner.committed,
 	};
 
+	if (rep->raft.role == RAFT_LEADER)
+		device.waiting = replacers_waiting(rep);
 	if (rep->raft.lead.transfer_to && !raftblk_owner_blocks(rep))
 		device.gone = rep->track.writers.owner.token;
 	if (rep->raft.role == RAFT_LEADER && raftblk_replica_is_witness(rep))
@@ -488,6 +540,7 @@ bool raftblk_replica_owner_poll(struct raftblk_replica *rep, u32 slot, struct ra
 		rep->owner.pull_at = raftblk_remind(rep, rep->now + RAFTBLK_ASK_NS);
 		raftblk_replica_msg(rep, m, RAFTBLK_MSG_PULL_REQ, slot);
 		m->ctx = ++rep->ctx;
+		m->pull_req.sight = rep->owner.sight;
 		return true;
 	}
 	if (leads && rep->owner.owe_release) {

@@ -9,6 +9,7 @@
 #include "request.h"
 
 #define RAFTBLK_READ_DEPTH	64	/* users' reads in flight to the disk at a time */
+#define RAFTBLK_SERVED_BYTES	(16U << 20)	/* of all reads for other machines */
 #define RAFTBLK_SUBMIT_MAX	16	/* writes in one SUBMIT */
 
 /**
@@ -21,6 +22,8 @@
  * @nonce: the entry for the opens that wait has this nonce; 0: none waits
  * @wary: an opener needs leadership
  * @yields: see raftblk_replica_yield()
+ * @seeks, @sees_at: see raftblk_replica_seek() and raftblk_replica_sees(); since when, or 0
+ * @sight: of the opens that wait
  * @confirms: what waits for raftblk_replica_confirm()
  * @owe_pull: the leader has to be asked for leadership (PULL_REQ); @pull_at: when that is due
  * @owe_release: the leader has to be told that nobody here has the device open; @release_at: when
@@ -36,6 +39,9 @@ struct raftblk_ownership {
 	u64 nonce;
 	bool wary;
 	bool yields;
+	bool seeks;
+	u64 sees_at;
+	enum raftblk_sight sight;
 	struct list_head confirms;
 	bool owe_pull;
 	u64 pull_at;
@@ -48,6 +54,7 @@ struct raftblk_pull {
 	u32 from;
 	u64 ctx;
 	u64 until;
+	enum raftblk_sight sight;
 };
 
 /**
@@ -79,7 +86,8 @@ struct raftblk_stream {
  * @sent, @taken: number of the last write that was sent, and of the last one in the leader's log
  * @moved_at: when the leader was last known to get on; @patience: election times to wait after that
  * @attempt: see struct raftblk_msg_submit
- * @fine_at: when nothing waited here, or the number of requests that are done became @done
+ * @fine_at: when nothing waited here, or the number of requests that are done became @done;
+ *	0: no leader is needed
  * @used_at, @asleep: the client of a shard sends no wishes if it has not been used for a while
  */
 struct raftblk_forward {
@@ -113,6 +121,8 @@ struct raftblk_forward {
  * @queued: how many of its writes are in the queue
  * @dropped: the last attempt of which a write was dropped
  * @turned_away: there was no room for one of its reads, and it has not been told to ask again
+ * @calls_since, @calls_term: since when its wishes have come to this follower, and in which term
+ * @offer: it has to be told that this follower would read for it
  */
 struct raftblk_sender {
 	u32 node;
@@ -127,6 +137,9 @@ struct raftblk_sender {
 	u32 queued;
 	u32 dropped;
 	bool turned_away;
+	u64 calls_since;
+	u64 calls_term;
+	bool offer;
 };
 
 /* @until: all senders count as silent from then on */
@@ -164,7 +177,7 @@ struct raftblk_queue {
 };
 
 /**
- * struct raftblk_served - leader: a read for another member
+ * struct raftblk_served - a read for another machine
  * @data: its buffer; NULL: the place is free
  * @ctx, @token: from the GET
  * @until: the read has ended, and is dropped if it cannot be sent before this time
@@ -177,11 +190,12 @@ struct raftblk_served {
 	u64 until;
 };
 
-/* @nr of @read are in use.  @ended: those that wait to be sent */
+/* @nr of @read are in use, with @bytes.  @ended: those that wait to be sent */
 struct raftblk_reads_served {
 	u32 nr;
+	u32 bytes;
 	struct list_head ended;
-	struct raftblk_served read[16];
+	struct raftblk_served read[128];
 };
 
 /**
@@ -204,7 +218,8 @@ struct raftblk_writes {
  * @broken: reads in state BROKEN
  * @planned: reads that are ready to be handed to the worker
  * @reading: reads in state READING
- * @remote: the leader reads for this member
+ * @remote: another member reads for this machine
+ * @helper: the follower that has offered to, at @helper_at
  * @needs_apply: a read cannot get its data before more entries are applied
  * @room: how many more reads may go to @planned now
  * @blind_since: 0, or since when reads cannot be answered, because there is no leader or no
@@ -219,6 +234,8 @@ struct raftblk_reads {
 	struct list_head planned;
 	struct list_head reading;
 	bool remote;
+	u32 helper;
+	u64 helper_at;
 	bool needs_apply;
 	u32 room;
 	u64 blind_since;

@@ -6,7 +6,7 @@
  * while it leads.  Any other member asks the leader for the leader's commit index, and waits until
  * its own commit index is as high (ReadIndex, section 6.4 of the Raft thesis).  Then the read gets
  * data from the data area, and from memory where committed entries are not applied yet.  If this
- * member's copy is of no use, the leader reads for it (remote.c).
+ * member's copy is of no use, or it has no leader, another member reads for it (remote.c).
  */
 #include "io.h"
 
@@ -253,10 +253,11 @@ static bool remote_wanted(const struct raftblk_replica *rep)
 	return false;
 }
 
-/* Decide whether the leader reads for this member.  If that changes, all reads begin again. */
+/* Decide whether another member reads for this one.  If that changes, all reads begin again. */
 static bool reads_are_remote(struct raftblk_replica *rep)
 {
-	bool remote = raftblk_copy_is_unfit(rep);
+	bool remote = raftblk_copy_is_unfit(rep) ||
+		      (!rep->raft.leader && raftblk_helper_slot(rep) >= 0);
 	struct raftblk_req *req, *n;
 
 	if (likely(!remote && !rep->read.remote))
@@ -280,7 +281,7 @@ void raftblk_replica_reads_step(struct raftblk_replica *rep)
 	u64 fresh = 0;
 
 	rep->read.needs_apply = false;
-	if (!leads && rep->served.nr)
+	if (!leads && rep->served.nr && !raftblk_follower_serves(rep))
 		raftblk_served_drop(rep);
 	if ((!leads || rep->read.remote) && reads_are_remote(rep))
 		return;

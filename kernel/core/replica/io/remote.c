@@ -1,14 +1,16 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
- * Reads at the leader, for a client, or a member whose own copy is of no use now.
+ * Reads at another member, for a client, or a member whose own copy is of no use now.
  *
- * The member sends a GET.  The leader reads as for itself (read.c), and answers with a GOT.  If it
- * cannot, for example for lack of memory, it says nothing, and the member asks again.
+ * The machine sends a GET to the leader, or to a follower that has offered its help (detour.c).
+ * That member reads as for itself (read.c), and answers with a GOT.  If it cannot, for example for
+ * lack of memory, it says nothing, and the machine asks again.
  */
 #include "../../base/crc.h"
 #include "io.h"
 
-#define GETS_MAX	8	/* unanswered at a time */
+#define GETS_MAX	64		/* unanswered at a time */
+#define GETS_BYTES	(8U << 20)
 
 /* ---- asking ---- */
 
@@ -32,15 +34,21 @@ void raftblk_gets_again(struct raftblk_replica *rep)
 
 bool raftblk_get_poll(struct raftblk_replica *rep, u32 ready, struct raftblk_msg *m)
 {
-	int slot = raftblk_forward_slot(rep);
 	struct raftblk_req *req;
-	u32 nr = 0;
+	u32 nr = 0, bytes = 0;
+	int slot;
 
-	if (!rep->read.remote || slot < 0 || !(ready & (1U << slot)))
+	if (!rep->read.remote)
+		return false;
+	slot = raftblk_helper_slot(rep);
+	if (slot < 0)
+		slot = raftblk_forward_slot(rep);
+	if (slot < 0 || !(ready & (1U << slot)))
 		return false;
 	list_for_each_entry(req, &rep->read.waiting, link) {
-		if (++nr > GETS_MAX)
+		if (++nr > GETS_MAX || bytes >= GETS_BYTES)
 			break;
+		bytes += req->nsect * 512;
 		if (!raftblk_due(rep, req->ask_at))
 			continue;
 		/* The number stays, so that a late answer counts.  Wait longer, too. */
@@ -56,10 +64,24 @@ bool raftblk_get_poll(struct raftblk_replica *rep, u32 ready, struct raftblk_msg
 	return false;
 }
 
+/* The reads after @req have waited for it, and not for a majority.  So that time does not count. */
+static void queue_moves(struct raftblk_replica *rep, struct raftblk_req *req)
+{
+	u64 deadline = raftblk_req_deadline(rep, req);
+
+	list_for_each_entry_continue(req, &rep->read.waiting, link) {
+		req->deadline = deadline;
+		if (req->ask_at)
+			req->ask_at = max(req->ask_at, rep->now + rep->raft.params.election_ns);
+	}
+}
+
 void raftblk_receive_got(struct raftblk_replica *rep, u32 slot, struct raftblk_msg *m)
 {
 	struct raftblk_req *req;
 
+	if (!m->ctx)
+		raftblk_offer_heard(rep, m->from);
 	if (!rep->read.remote)
 		return;
 	list_for_each_entry(req, &rep->read.waiting, link) {
@@ -67,6 +89,7 @@ void raftblk_receive_got(struct raftblk_replica *rep, u32 slot, struct raftblk_m
 		    req->sector != m->get.sector ||
 		    (!m->status && m->bytes != req->nsect * 512))
 			continue;
+		queue_moves(rep, req);
 		raftblk_req_end(rep, req, m->status ? -EIO : 0);
 		req->payload = m->payload;
 		m->payload = NULL;
@@ -82,13 +105,22 @@ static void served_free(struct raftblk_replica *rep, struct raftblk_served *s)
 	rep->ops.put(s->data);
 	s->data = NULL;
 	rep->served.nr--;
+	rep->served.bytes -= s->req.nsect * 512;
+}
+
+/* A follower may not know the present size yet. */
+static bool may_serve(const struct raftblk_replica *rep, const struct raftblk_msg *m)
+{
+	if (raftblk_replica_admits_others(rep))
+		return m->term == rep->raft.term;
+	return raftblk_follower_serves(rep) && raftblk_range_fits(rep, m->get.sector, m->get.nsect);
 }
 
 void raftblk_receive_get(struct raftblk_replica *rep, u32 slot, struct raftblk_msg *m)
 {
 	struct raftblk_served *s, *place = NULL;
 
-	if (!raftblk_replica_admits_others(rep) || m->term != rep->raft.term)
+	if (!may_serve(rep, m))
 		return;
 	raftblk_for_each(s, rep->served.read) {
 		if (!s->data)
@@ -96,13 +128,14 @@ void raftblk_receive_get(struct raftblk_replica *rep, u32 slot, struct raftblk_m
 		else if (s->req.peer == m->from && s->ctx == m->ctx)
 			return;
 	}
-	if (place)
+	if (place && rep->served.bytes < RAFTBLK_SERVED_BYTES)
 		place->data = rep->ops.alloc_spare(rep->ops.ctx, m->get.nsect * 512);
 	else
 		raftblk_sender_turn_away(rep, m->from);
 	if (!place || !place->data)
 		return;
 	rep->served.nr++;
+	rep->served.bytes += m->get.nsect * 512;
 	place->ctx = m->ctx;
 	place->token = m->get.token;
 	place->until = 0;
@@ -154,6 +187,16 @@ static void got_fill(struct raftblk_replica *rep, struct raftblk_served *s, stru
 	rep->ops.get(s->data);
 }
 
+/* The link to @peer may be slow, but it moves.  So its other answers may wait on. */
+static void link_moves(struct raftblk_replica *rep, u32 peer)
+{
+	struct raftblk_served *s;
+
+	list_for_each_entry(s, &rep->served.ended, req.link)
+		if (s->req.peer == peer)
+			s->until = 0;
+}
+
 bool raftblk_got_poll(struct raftblk_replica *rep, u32 ready, struct raftblk_msg *m)
 {
 	struct raftblk_served *s, *n;
@@ -166,6 +209,7 @@ bool raftblk_got_poll(struct raftblk_replica *rep, u32 ready, struct raftblk_msg
 			raftblk_replica_msg_to(rep, m, RAFTBLK_MSG_GOT, s->req.peer);
 			got_fill(rep, s, m);
 			served_free(rep, s);
+			link_moves(rep, m->to);
 			return true;
 		}
 	}

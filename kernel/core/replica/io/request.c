@@ -2,6 +2,12 @@
 /* What reads and writes have in common: how they begin, how long they wait, how they end. */
 #include "io.h"
 
+/*
+ * A read at another member may wait behind those of other machines, or on a slow link.  While that
+ * member answers wishes, the read gets this many times params.look_ns more.
+ */
+#define REMOTE_LOOKS	11
+
 void raftblk_requests_init(struct raftblk_replica *rep)
 {
 	INIT_LIST_HEAD(&rep->write.waiting);
@@ -139,10 +145,12 @@ static void writes_expire(struct raftblk_replica *rep, struct list_head *list)
 
 static void reads_expire(struct raftblk_replica *rep, struct list_head *list)
 {
+	u64 more = rep->read.remote && !rep->params.io_timeout_ns ?
+		   REMOTE_LOOKS * rep->params.look_ns : 0;
 	struct raftblk_req *req, *n;
 
 	list_for_each_entry_safe(req, n, list, link)
-		if (raftblk_deadline_passed(rep, req->deadline))
+		if (req->deadline && raftblk_due(rep, req->deadline + more))
 			raftblk_req_end(rep, req, -ETIMEDOUT);
 }
 
@@ -180,11 +188,17 @@ void raftblk_replica_set_look(struct raftblk_replica *rep, u64 look_ns)
 	rep->params.look_ns = look_ns;
 }
 
+static bool reads_are_answered(const struct raftblk_replica *rep)
+{
+	if (!rep->read.remote)
+		return rep->raft.leader && !rep->raft.incomplete && !raftblk_catchup_drains(rep);
+	return rep->forward.asleep || raftblk_forward_hears(rep) || raftblk_helper_slot(rep) >= 0;
+}
+
 void raftblk_replica_requests_expire(struct raftblk_replica *rep)
 {
 	/* Note since when reads cannot be answered: without a leader, or without a copy. */
-	if (rep->read.remote ? rep->forward.asleep || raftblk_forward_hears(rep) :
-	    rep->raft.leader && !rep->raft.incomplete && !raftblk_catchup_drains(rep))
+	if (reads_are_answered(rep))
 		rep->read.blind_since = 0;
 	else if (!rep->read.blind_since)
 		rep->read.blind_since = rep->now;

@@ -33,6 +33,13 @@ static bool is_heard(const struct raftblk_replica *rep, const struct raftblk_sen
 	return s->node && rep->now < s->heard_at + rep->raft.params.election_ns;
 }
 
+bool raftblk_sender_is_heard(struct raftblk_replica *rep, u32 node)
+{
+	const struct raftblk_sender *s = raftblk_sender_find(rep, node);
+
+	return s && is_heard(rep, s);
+}
+
 void raftblk_sender_turn_away(struct raftblk_replica *rep, u32 node)
 {
 	struct raftblk_sender *s = raftblk_sender_find(rep, node);
@@ -43,7 +50,8 @@ void raftblk_sender_turn_away(struct raftblk_replica *rep, u32 node)
 
 static bool may_ask_again(const struct raftblk_replica *rep, const struct raftblk_sender *s)
 {
-	return s->turned_away && rep->served.nr <= ARRAY_SIZE(rep->served.read) / 2;
+	return s->turned_away && rep->served.nr <= ARRAY_SIZE(rep->served.read) / 2 &&
+	       rep->served.bytes <= RAFTBLK_SERVED_BYTES / 2;
 }
 
 bool raftblk_sender_holds(struct raftblk_replica *rep, const struct raftblk_writer *w)
@@ -69,7 +77,7 @@ void raftblk_sender_echoes(struct raftblk_replica *rep, struct raftblk_sender *s
 }
 
 /* A client must not be able to unseat leaders while the volume is another machine's. */
-static bool may_complain(const struct raftblk_replica *rep, u32 node)
+bool raftblk_may_complain(const struct raftblk_replica *rep, u32 node)
 {
 	const struct raftblk_writer *w = raftblk_writers_find(&rep->track.writers, node);
 
@@ -85,6 +93,7 @@ void raftblk_receive_wish(struct raftblk_replica *rep, u32 slot, struct raftblk_
 
 	if (!s)
 		return;
+	raftblk_caller_heard(rep, s);
 	s->wish = m->wish;
 	s->heard_at = rep->now;
 	s->refusal = 0;
@@ -98,7 +107,7 @@ void raftblk_receive_wish(struct raftblk_replica *rep, u32 slot, struct raftblk_
 	 * Perhaps only some of this leader's packets reach the sender.  So it makes way after a
 	 * while, unless it commits for others.  A repair would only begin again on the next leader.
 	 */
-	if (m->wish.stalled && list_empty(&rep->read.broken) && may_complain(rep, m->from))
+	if (m->wish.stalled && list_empty(&rep->read.broken) && raftblk_may_complain(rep, m->from))
 		raft_lead_wanted(&rep->raft, rep->now);
 }
 

@@ -1,0 +1,136 @@
+// SPDX-License-Identifier: GPL-2.0
+/*
+ * A machine reaches a majority, but not the leader.  It then sends its wishes to all members, so a
+ * follower knows of it.  The follower reads for it, and asks for leadership if it has to write.  See
+ * "Around a cut link" in Documentation/internals/writers.md.
+ */
+#include "io.h"
+
+#define OFFER_BEATS	3	/* for so many heartbeats, the caller may just be looking for the leader */
+#define TURN_BEATS	2	/* between the followers that ask for leadership */
+
+/* ---- the follower ---- */
+
+static bool follows(const struct raftblk_replica *rep)
+{
+	const struct raft *r = &rep->raft;
+
+	return rep->writers.stored && r->role == RAFT_FOLLOWER && r->leader && !rep->roster.stale &&
+	       !raftblk_copy_is_unfit(rep);
+}
+
+bool raftblk_follower_serves(const struct raftblk_replica *rep)
+{
+	return follows(rep) && !raftblk_replica_is_witness(rep);
+}
+
+static bool calls_lately(const struct raftblk_replica *rep, const struct raftblk_sender *s)
+{
+	return s->calls_since && s->calls_term == rep->raft.term &&
+	       rep->now < s->heard_at + OFFER_BEATS * rep->raft.params.heartbeat_ns;
+}
+
+void raftblk_caller_heard(struct raftblk_replica *rep, struct raftblk_sender *s)
+{
+	if (!follows(rep))
+		s->calls_since = 0;
+	else if (!calls_lately(rep, s))
+		s->calls_since = rep->now;
+	s->calls_term = rep->raft.term;
+	s->offer = raftblk_follower_serves(rep) &&
+		   rep->now >= s->calls_since + OFFER_BEATS * rep->raft.params.heartbeat_ns &&
+		   !raftblk_writer_is_banned(raftblk_writers_find(&rep->writers, s->node));
+}
+
+/* The offer is a GOT that answers no GET.  Release 0.2 ignores it. */
+bool raftblk_offer_poll(struct raftblk_replica *rep, u32 ready, struct raftblk_msg *m)
+{
+	struct raftblk_sender *s;
+
+	raftblk_for_each(s, rep->senders.sender) {
+		if (!s->offer || !raftblk_user_is_ready(rep, ready, s->node, RAFTBLK_CONN_DATA))
+			continue;
+		s->offer = false;
+		raftblk_replica_msg_to(rep, m, RAFTBLK_MSG_GOT, s->node);
+		m->status = EAGAIN;
+		return true;
+	}
+	return false;
+}
+
+/* An owner needs the leader even while it is idle, or another machine could take the volume. */
+static bool needs_leader(const struct raftblk_replica *rep, const struct raftblk_sender *s)
+{
+	return (s->wish.stalled && raftblk_may_complain(rep, s->node)) ||
+	       (s->wish.holding && s->node == rep->writers.owner.node && !rep->super.shard);
+}
+
+/*
+ * The member after the leader asks first.  So leadership goes round, until it is at a member that
+ * all writers reach.
+ */
+static u64 turn_ns(const struct raft *r)
+{
+	int self = raftblk_config_find(&r->config, r->id);
+	int leader = max(raftblk_config_find(&r->config, r->leader), 0);
+	u32 after = (self + r->config.nr - leader - 1) % r->config.nr;
+
+	return r->params.election_ns + after * TURN_BEATS * r->params.heartbeat_ns;
+}
+
+u32 raftblk_caller(const struct raftblk_replica *rep, u32 ready)
+{
+	const struct raft *r = &rep->raft;
+	int self = raftblk_config_find(&r->config, r->id);
+	const struct raftblk_sender *s;
+
+	if (!follows(rep) || !raftblk_config_votes(&r->config, r->id) || raft_is_aside(r, rep->now) ||
+	    !raftblk_config_quorum(&r->config, (ready & 0xffff) | 1U << self))
+		return 0;
+	raftblk_for_each(s, rep->senders.sender)
+		if (calls_lately(rep, s) && s->heard_at >= s->calls_since + turn_ns(r) &&
+		    needs_leader(rep, s))
+			return s->node;
+	return 0;
+}
+
+/* ---- the leader ---- */
+
+/* A witness cannot take over.  But a leader that is wanted and idle makes way after a while. */
+void raftblk_caller_told(struct raftblk_replica *rep, const struct raftblk_msg *m)
+{
+	struct raft *r = &rep->raft;
+	int slot = raftblk_config_find(&r->config, m->from);
+
+	if (!raft_leads(r) || m->term != r->term || slot < 0 || !raftblk_is_user(rep, m->ack.caller))
+		return;
+	/* An open that would be refused must not take leadership from the owner. */
+	if (!rep->super.shard && m->ack.caller != rep->track.writers.owner.node &&
+	    raftblk_owner_blocks(rep) > 0)
+		return;
+	raftblk_hand_over(rep, slot);
+}
+
+/* ---- the caller ---- */
+
+int raftblk_helper_slot(const struct raftblk_replica *rep)
+{
+	const struct raftblk_reads *read = &rep->read;
+
+	if (!read->helper || raftblk_forward_hears(rep) ||
+	    rep->now >= read->helper_at + rep->raft.params.election_ns)
+		return -1;
+	return raftblk_config_find(&rep->raft.config, read->helper);
+}
+
+void raftblk_offer_heard(struct raftblk_replica *rep, u32 from)
+{
+	if (raftblk_forward_hears(rep))
+		return;
+	if (raftblk_helper_slot(rep) < 0) {
+		rep->read.helper = from;
+		raftblk_gets_again(rep);
+	}
+	if (from == rep->read.helper)
+		rep->read.helper_at = rep->now;
+}
