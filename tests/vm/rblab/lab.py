@@ -110,7 +110,7 @@ class Lab:
         elif about['bench']:
             self.host['cpu'] = qemu.BENCH_CPU
         elif about['kernel']:       # so the kernel's vector code runs in some tests
-            self.host['cpu'] = 'max'
+            self.host['cpu'] = qemu.VECTOR_CPU
         if about['smp'] > 1 and not (self.kernel.arch or self.host['kvm'] or about['counted']):
             self.host['qemu'] = host.parallel_qemu()
         about['slow'] = 1 if self.host['kvm'] else max(about['slow'], self._least_slow())

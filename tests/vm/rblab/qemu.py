@@ -18,6 +18,9 @@ COMMAND_LINE = ('console=ttyS0 loglevel=5 panic=-1 no_timer_check tsc=reliable '
 # A processor without vector instructions for CRC32C and ciphers.  Their emulation is several times
 # slower than that of plain code.
 PLAIN_CPU = 'qemu64,+rdrand,+smep,+smap'
+# One with them, but without AVX2.  QEMU 7.2 and 10.0 read 32 bytes for vinserti128, which has an
+# operand of 16.  So the kernel's Poly1305 crashes at the end of a buffer.
+VECTOR_CPU = 'max,-avx2'
 
 # For measuring time.  The emulator computes the instruction for CRC32C bit by bit, 100 times slower
 # than a real processor, while copies are as fast as the host's.  Without it the kernel uses tables.
