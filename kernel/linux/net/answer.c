@@ -19,6 +19,7 @@
  * @change: the requested change and its result
  * @type: type of the question; the answer's type is the next number
  * @look: the asking machine does not join yet, and only wants to know the volume's properties
+ * @may_wait: there is room for the question to wait for a leader
  * @needs: the features that a joiner must have, filled in by the worker
  * @keys_version: that of the keyring, filled in by the worker
  * @bytes: length of @body
@@ -29,6 +30,7 @@ struct answer {
 	struct raftblk_change change;
 	u8 type;
 	bool look;
+	bool may_wait;
 	u64 needs;
 	u64 keys_version;
 	u16 bytes;
@@ -179,7 +181,7 @@ static void answer_task(struct raftblk_volume *vol, struct raftblk_task *task, b
 {
 	struct answer *ans = container_of(task, struct answer, wait.task);
 
-	if (!stopped && !ans->look) {
+	if (!stopped && !ans->look && (ans->may_wait || check_leads(&vol->replica) != -EAGAIN)) {
 		raftblk_replica_change(&vol->replica, raftblk_now(), &ans->change);
 		return;
 	}
@@ -283,7 +285,7 @@ static bool refuses_asker(const struct answer *ans)
 	       (status == -EPROTONOSUPPORT && ans->type == RAFTBLK_MSG_JOIN_REQ);
 }
 
-void raftblk_answer(struct raftblk_net *net, struct raftblk_auth *a)
+void raftblk_answer(struct raftblk_net *net, struct raftblk_auth *a, bool may_wait)
 {
 	struct answer *ans = kzalloc(sizeof(*ans), GFP_NOIO);
 	int err;
@@ -292,13 +294,14 @@ void raftblk_answer(struct raftblk_net *net, struct raftblk_auth *a)
 		return;
 	err = hear(ans, &a->line);
 	if (err) {
-		raftblk_auth_tell(net->vol, a, err);
+		raftblk_auth_tell(net, a, err);
 		kfree_sensitive(ans);
 		return;
 	}
+	ans->may_wait = may_wait;
 	if (!ask_volume(net, ans)) {
 		if (refuses_asker(ans))
-			raftblk_auth_tell(net->vol, a, ans->change.status);
+			raftblk_auth_tell(net, a, ans->change.status);
 		answer_send(ans, a);
 	}
 	raftblk_wait_put(&ans->wait);

@@ -1,9 +1,13 @@
 // SPDX-License-Identifier: GPL-2.0
 /* A line on a kernel socket, and what the kernel log says about those who are refused. */
+#include <linux/jhash.h>
 #include <linux/net.h>
 
 #include "../base/volume.h"
 #include "auth.h"
+#include "link.h"
+
+#define REPEAT_AFTER	(3600 * HZ)
 
 static int auth_write(struct raftblk_line *line, const void *buf, u32 bytes)
 {
@@ -86,11 +90,48 @@ static void tell_lacks(struct raftblk_volume *vol, const struct raftblk_auth *a)
 				     &a->from);
 }
 
-void raftblk_auth_tell(struct raftblk_volume *vol, const struct raftblk_auth *a, int err)
+static bool misleads(struct raftblk_volume *vol, const struct raftblk_handshake *h, int err)
 {
+	struct raftblk_state state;
+
+	/* The root speaks for its shards, whose ids are not the machines', and whose copies move. */
+	if (vol->root)
+		return true;
+	/* A follower may be about to hear of the client, and any member that it has attached. */
+	raftblk_volume_state(vol, &state);
+	return h->by_client && ((err == -ENOKEY && state.role != RAFT_LEADER) ||
+				(err == -EKEYREVOKED && !raftblk_key_is_set(h->client.key)));
+}
+
+/* A machine that is refused dials on, so say the same thing only now and then. */
+static bool repeats(struct raftblk_net *net, const struct raftblk_auth *a, int err)
+{
+	struct raftblk_refusal *r, *oldest = net->refusal;
+	struct raftblk_addr from;
+	bool told = false;
+	u32 what;
+
+	raftblk_addr_from_sockaddr(&a->from, &from);
+	what = jhash(from.ip, sizeof(from.ip), a->line.h.peer_id ^ (u32)err << 24);
+	spin_lock(&net->lock);
+	raftblk_for_each(r, net->refusal) {
+		told |= r->what == what && time_before64(get_jiffies_64(), r->until);
+		oldest = r->until < oldest->until ? r : oldest;
+	}
+	if (!told)
+		*oldest = (struct raftblk_refusal){ what, get_jiffies_64() + REPEAT_AFTER };
+	spin_unlock(&net->lock);
+	return told;
+}
+
+void raftblk_auth_tell(struct raftblk_net *net, const struct raftblk_auth *a, int err)
+{
+	struct raftblk_volume *vol = net->vol;
 	const struct raftblk_handshake *h = &a->line.h;
 	const char *cause = cause_of(h, err);
 
+	if (misleads(vol, h, err) || (h->role != RAFTBLK_CONN_JOIN && repeats(net, a, err)))
+		return;
 	if (err == -EPROTONOSUPPORT)
 		tell_lacks(vol, a);
 	else if (err == -ESTALE && h->peer_id)
@@ -99,11 +140,6 @@ void raftblk_auth_tell(struct raftblk_volume *vol, const struct raftblk_auth *a,
 	else if (h->by_client && (err == -EIDRM || err == -ENOKEY))
 		vol_info_ratelimited(vol, "refused a machine at %pISc, because it is no client of this volume, or was removed; 'raftblk client add' adds one\n",
 				     &a->from);
-	else if (h->by_client && err == -EKEYREVOKED && !raftblk_key_is_set(h->client.key))
-		return;		/* it has just attached, and this member is about to hear of that */
-	else if (err == -EKEYREVOKED && h->peer_id > RAFTBLK_MACHINE_IDS)
-		vol_info_ratelimited(vol, "refused a machine at %pISc that says it is node %u, because its key is not that of a machine of this volume; if it was removed, run 'raftblk down' there\n",
-				     &a->from, h->peer_id - RAFTBLK_MACHINE_IDS);
 	else if (err == -EKEYREVOKED && raftblk_is_client(h->peer_id))
 		vol_info_ratelimited(vol, "refused a machine at %pISc that says it is client %u, because it does not have that client's key\n",
 				     &a->from, h->peer_id);

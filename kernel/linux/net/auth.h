@@ -6,7 +6,7 @@
 #include "../../core/secure/line.h"
 #include "sock.h"
 
-struct raftblk_volume;
+struct raftblk_net;
 
 #define RAFTBLK_AUTH_TIMEOUT	(5 * HZ)	/* for the whole handshake */
 
@@ -32,6 +32,6 @@ void raftblk_auth_begin(struct raftblk_auth *a, struct socket *sock);
 bool raftblk_auth_is_format0(struct raftblk_auth *a, struct socket *sock);
 
 /* Server: the other side is refused with @err.  Log the cause, if it is worth a line. */
-void raftblk_auth_tell(struct raftblk_volume *vol, const struct raftblk_auth *a, int err);
+void raftblk_auth_tell(struct raftblk_net *net, const struct raftblk_auth *a, int err);
 
 #endif /* RAFTBLK_AUTH_H */

@@ -7,6 +7,7 @@
 
 /* How long a peer may take to connect to us before we connect to it, see net_knock(). */
 #define KNOCK_AFTER	(3 * HZ)
+#define YOUNG		(2 * HZ)	/* see raftblk_link_fail() */
 
 struct raftblk_link *raftblk_link_find(struct raftblk_net *net, u32 id)
 {
@@ -57,6 +58,19 @@ void raftblk_link_drop(struct raftblk_link *link, u32 role, int err)
 		raftblk_replica_reset(&link->net->vol->replica, raftblk_now(), link->id);
 	link->knock_at = jiffies + KNOCK_AFTER;
 	raftblk_dial_again(&link->dial[role], lived);
+}
+
+/*
+ * The reset of the other connection may be lost in the same cut, and an idle one would then stay for
+ * long.  One that is younger than the failure may be good.
+ */
+void raftblk_link_fail(struct raftblk_link *link, u32 role, int err)
+{
+	struct raftblk_conn *other = link->conn[!role];
+
+	if (other && time_after(jiffies, other->since + YOUNG))
+		raftblk_link_drop(link, !role, -ENOTCONN);
+	raftblk_link_drop(link, role, err);
 }
 
 void raftblk_link_clear(struct raftblk_link *link)

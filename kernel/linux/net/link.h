@@ -121,6 +121,12 @@ struct raftblk_visitor {
 	struct raftblk_conn *conn[2];
 };
 
+/* The kernel log has a line about the refusal with this hash, which holds for a while. */
+struct raftblk_refusal {
+	u32 what;
+	u64 until;
+};
+
 /**
  * struct raftblk_net - a volume's part of the network code
  * @kref: held by the volume (from start to stop), and by each handshake that has found this struct
@@ -136,6 +142,7 @@ struct raftblk_visitor {
  * @settled: @config is committed, so a former member that is not in @config has left for good
  * @needs: copy of the features that a peer must have, for handshakes
  * @here: this member's address and life (a number that changes with each start), for greetings
+ * @refusal: the last ones
  * @knocked: the worker has not yet read the @knock of some link
  * @moved: some connections may be out of date, see raftblk_link_is_current()
  * @led: this member was the leader when the worker last looked
@@ -165,6 +172,7 @@ struct raftblk_net {
 	bool settled;
 	u64 needs;
 	struct raftblk_place here;
+	struct raftblk_refusal refusal[16];
 	bool knocked;
 
 	bool moved;
@@ -272,6 +280,9 @@ void raftblk_link_knock(struct raftblk_link *link);
 /* Drop a connection because of @err.  The side that dials tries again. */
 void raftblk_link_drop(struct raftblk_link *link, u32 role, int err);
 
+/* A connection has failed.  Drop it, and the other one to that peer. */
+void raftblk_link_fail(struct raftblk_link *link, u32 role, int err);
+
 /* Take over a new connection, replacing an older one, or close it if it is not accepted. */
 void raftblk_link_take(struct raftblk_net *net, struct raftblk_conn *conn);
 
@@ -300,7 +311,7 @@ void raftblk_dial_knock(struct raftblk_dial *dial);
 /* answer.c */
 
 /* Receive one question after the handshake, and answer it.  Blocks for at most a few seconds. */
-void raftblk_answer(struct raftblk_net *net, struct raftblk_auth *a);
+void raftblk_answer(struct raftblk_net *net, struct raftblk_auth *a, bool may_wait);
 
 /* listen.c */
 

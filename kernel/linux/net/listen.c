@@ -20,6 +20,8 @@
 /* Limits for simultaneous handshakes, without those that listener_evict() has dropped. */
 #define MAX_MEMBERS	128	/* from addresses of members of any volume here */
 #define MAX_STRANGERS	16	/* from other addresses */
+/* Questions that wait for a leader cannot be dropped, so they may take only some places. */
+#define MAX_QUESTIONS	(MAX_MEMBERS / 4)
 
 /* Bytes of receive buffer: little, as strangers may use the emergency reserve, see sock_open(). */
 #define HANDSHAKE_BUFFER	(8 << 10)
@@ -42,6 +44,7 @@
  * @nets: list of struct raftblk_net, one for each volume that uses it
  * @pending: sockets in a handshake
  * @count: number of handshakes: [0] with strangers, [1] with addresses of members
+ * @questions: number of those that have become a question of the tool
  */
 struct raftblk_listener {
 	struct list_head link;
@@ -55,6 +58,7 @@ struct raftblk_listener {
 	struct list_head nets;
 	struct raftblk_sockset pending;
 	atomic_t count[2];
+	atomic_t questions;
 };
 
 /**
@@ -139,11 +143,13 @@ static int handshake_with(struct handshake *hs, struct raftblk_net *net)
 		err = raftblk_line_verdict(line, err);
 	}
 	if (err) {
-		raftblk_auth_tell(net->vol, &hs->auth, err);
+		raftblk_auth_tell(net, &hs->auth, err);
 		return err;
 	}
 	if (h->role == RAFTBLK_CONN_JOIN) {
-		raftblk_answer(net, &hs->auth);
+		raftblk_answer(net, &hs->auth,
+			       atomic_inc_return(&hs->listener->questions) <= MAX_QUESTIONS);
+		atomic_dec(&hs->listener->questions);
 		return -ESHUTDOWN;	/* handshake_work() waits until the answer has arrived */
 	}
 	/* From now on the socket belongs to the worker, so nobody else may shut it down. */

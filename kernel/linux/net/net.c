@@ -401,7 +401,7 @@ static bool net_receive(struct raftblk_net *net, u32 role, s64 *budget)
 			continue;
 		ret = raftblk_conn_receive(link->conn[role], budget);
 		if (ret < 0)
-			raftblk_link_drop(link, role, ret);
+			raftblk_link_fail(link, role, ret);
 		else if (ret)
 			more = true;
 	}
@@ -528,7 +528,7 @@ void raftblk_net_flush(struct raftblk_volume *vol)
 				continue;
 			err = raftblk_conn_flush(link->conn[role]);
 			if (err)
-				raftblk_link_drop(link, role, err);
+				raftblk_link_fail(link, role, err);
 		}
 		if (net->nr_visitors)
 			raftblk_visitors_flush(net, role);

@@ -11,10 +11,8 @@ from _common import VOLUME
 GROUP = 'vg'
 ROOT = f'/dev/{GROUP}/{VOLUME}-root'
 # What the kernel says when a copy has moved, or a machine was removed.
-REMOVED_SAYS = (r'^raftblk.*: refused a machine at \S+ that says it is node \d+, because its key '
-                r'is not that of a machine of this volume; ',
-                r'^raftblk.*: this copy is no longer needed; ',
-                r'^raftblk.*: refused node \d+: it was removed from the volume; ',
+REMOVED_SAYS = (r'^raftblk.*: this copy is no longer needed; ',
+                r'^raftblk\d+ \(\w+\): refused node \d+: it was removed from the volume; ',
                 r'^raftblk.*: this member was removed from the volume; ')
 
 
