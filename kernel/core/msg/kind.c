@@ -291,7 +291,7 @@ static const struct raftblk_msg_kind msg_kind[] = {
 	},
 	[RAFTBLK_MSG_PULL_REQ] = {
 		"PULL_REQ", CONTROL,
-		FIELDS(CTX, BITS(pull_req.sight, chunk, 3)),
+		FIELDS(CTX, BITS(pull_req.blind, flags, RAFTBLK_MSG_F_BLIND)),
 	},
 	[RAFTBLK_MSG_PULL_RESP] = {
 		"PULL_RESP", CONTROL,
@@ -365,7 +365,7 @@ static const struct raftblk_msg_kind msg_kind[] = {
 		       INDEX(wish.version, index),
 		       WORD(wish.nonce, ctx),
 		       WORD(wish.echo, sent_at),
-		       BITS(wish.sight, chunk, 3),
+		       BITS(wish.blind, flags, RAFTBLK_MSG_F_BLIND),
 		       BITS(wish.holding, flags, RAFTBLK_MSG_F_HOLDING),
 		       BITS(wish.stalled, flags, RAFTBLK_MSG_F_STUCK),
 		       BITS(wish.shared, flags, RAFTBLK_MSG_F_SHARED)),

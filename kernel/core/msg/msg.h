@@ -240,19 +240,12 @@ struct raftblk_msg_recall_resp {
 	u8 flags;
 };
 
-/* Which leaders of the shards an opener hears, with the numbers on the wire. */
-enum raftblk_sight {
-	RAFTBLK_SIGHT_ALL,	/* all, or the volume has no shards */
-	RAFTBLK_SIGHT_NEW,	/* all, but not for long */
-	RAFTBLK_SIGHT_PART,	/* not all */
-};
-
 /**
  * struct raftblk_msg_pull_req - PULL_REQ
- * @sight: enum raftblk_sight
+ * @blind: as in a WISH
  */
 struct raftblk_msg_pull_req {
-	u8 sight;
+	bool blind;
 };
 
 /**
@@ -278,7 +271,7 @@ enum raftblk_wish_kind {
  * @version: the wish counts only while the sender's row has this version
  * @nonce: of the open that waits, or else of the row
  * @echo: the clock in the newest PROGRESS
- * @sight: of an open: enum raftblk_sight
+ * @blind: the sender opens a root, and has not heard the leaders of all shards for a while
  * @holding: an open on another machine has to fail
  * @stalled: the sender's requests have not got on for a while
  * @shared: in a shard: the volume is shared, according to its root
@@ -288,7 +281,7 @@ struct raftblk_msg_wish {
 	u64 nonce;
 	u64 echo;
 	u8 kind;
-	u8 sight;
+	bool blind;
 	bool holding;
 	bool stalled;
 	bool shared;

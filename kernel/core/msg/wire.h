@@ -60,6 +60,7 @@
 #define RAFTBLK_MSG_F_NEEDED_NEW	0x40	/* in vote requests */
 #define RAFTBLK_MSG_F_STUCK		0x80
 #define RAFTBLK_MSG_F_SHARED		0x01	/* in WISH and PROGRESS */
+#define RAFTBLK_MSG_F_BLIND		0x02	/* in WISH and PULL_REQ */
 #define RAFTBLK_MSG_F_WAITS		0x02	/* in PROGRESS */
 #define RAFTBLK_MSG_F_AGAIN		0x04	/* in PROGRESS */
 #define RAFTBLK_MSG_F_QUIET		0x01	/* in HEARTBEAT */

@@ -455,6 +455,12 @@ void raft_receive_vote_resp(struct raft *r, u64 now, const struct raftblk_msg *m
 	}
 	if (slot < 0 || r->peer[slot].vote.granted)
 		return;
+	/*
+	 * This member has given up before a slow voter could answer.  Its rival has, too, and both
+	 * would stand again at the moment when the voters are ready.  So pause for longer.
+	 */
+	if (!pre && r->role == RAFT_PRECANDIDATE && asked_term == r->term && !m->status)
+		r->election.vote_ns = max(r->election.vote_ns, r->params.election_ns);
 	/* Ignore answers to an earlier election. */
 	if (pre ? r->role != RAFT_PRECANDIDATE || asked_term != r->term + 1 :
 		  r->role != RAFT_CANDIDATE || asked_term != r->term || m->term != r->term)

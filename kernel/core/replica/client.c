@@ -169,7 +169,9 @@ void raftblk_client_resumed(struct raftblk_replica *rep, u64 seed)
 /* The root's settings are not for the shard, except for the time-out, which may be a local one. */
 static void client_follow_root(struct raftblk_replica *rep, const struct raftblk_roster *root)
 {
-	if (root->machines.index != rep->raft.config.index)
+	if (root->removed)
+		raftblk_replica_removed(rep, rep->now);
+	if (root->machines.index != rep->raft.config.index && !rep->raft.removed)
 		raft_adopt(&rep->raft, &root->machines);
 	if (root->io_timeout_ns != rep->params.io_timeout_ns)
 		raftblk_replica_set_io_timeout(rep, rep->now, root->io_timeout_ns);

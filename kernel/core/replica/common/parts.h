@@ -59,6 +59,7 @@ struct raftblk_track {
  * @machines: the committed configuration of the root
  * @away: bit i: machines.member[i] does not answer
  * @stale: the root has stopped or was removed here, so it hears of no more changes
+ * @removed: the second of these
  * @shard_sectors: what the device uses of each shard
  * @io_timeout_ns: the root's parameter
  */
@@ -69,6 +70,7 @@ struct raftblk_roster {
 	u32 added;
 	u32 away;
 	bool stale;
+	bool removed;
 	u64 shard_sectors;
 	u64 io_timeout_ns;
 	struct raftblk_config machines;

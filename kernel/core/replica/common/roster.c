@@ -95,9 +95,11 @@ void raftblk_roster_step(struct raftblk_replica *rep)
 	if (raft_config_committed(&rep->raft)->index != r->machines.index)
 		raftblk_roster_follow(rep);
 	away = machines_away(rep);
-	if (away == r->away && stale == r->stale && rep->params.io_timeout_ns == r->io_timeout_ns)
+	if (away == r->away && stale == r->stale && rep->raft.removed == r->removed &&
+	    rep->params.io_timeout_ns == r->io_timeout_ns)
 		return;
 	r->stale = stale;
+	r->removed = rep->raft.removed;
 	r->away = away;
 	r->io_timeout_ns = rep->params.io_timeout_ns;
 	r->version++;

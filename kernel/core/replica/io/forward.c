@@ -45,11 +45,6 @@ void raftblk_forward_again(struct raftblk_replica *rep)
 	rep->forward.owed = 0;
 }
 
-void raftblk_wish_now(struct raftblk_replica *rep)
-{
-	rep->forward.wish_at = 0;
-}
-
 bool raftblk_forward_hears(const struct raftblk_replica *rep)
 {
 	const struct raftblk_forward *f = &rep->forward;
@@ -191,7 +186,7 @@ static bool wish_poll(struct raftblk_replica *rep, u32 ready, struct raftblk_msg
 			.version = rep->stream.row.version,
 			.nonce = rep->owner.nonce ?: rep->stream.row.nonce,
 			.echo = f->clock,
-			.sight = rep->owner.sight,
+			.blind = rep->owner.blind,
 			.holding = raftblk_owner_insists(rep),
 			.stalled = rep->now > f->fine_at + r->params.election_ns,
 			.shared = raftblk_owner_shares(rep),

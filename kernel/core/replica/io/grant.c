@@ -138,17 +138,7 @@ static bool owner_answers(struct raftblk_replica *rep, u32 owner)
 		rep->now < r->peer[slot].heard_at + r->params.election_ns);
 }
 
-/*
- * An open fences the owner, so it must be one that can succeed.  If a shard has only just come back,
- * an owner that answers gets some time to go on.
- */
-static bool may_displace(struct raftblk_replica *rep, u32 owner, enum raftblk_sight sight)
-{
-	return sight == RAFTBLK_SIGHT_ALL ||
-	       (sight == RAFTBLK_SIGHT_NEW && !owner_answers(rep, owner));
-}
-
-int raftblk_may_open(struct raftblk_replica *rep, u32 node, enum raftblk_sight sight)
+int raftblk_may_open(struct raftblk_replica *rep, u32 node, bool blind)
 {
 	const struct raftblk_writers *t = &rep->track.writers;
 	int err = t->owner.node == node ? 0 : raftblk_owner_blocks(rep);
@@ -157,7 +147,8 @@ int raftblk_may_open(struct raftblk_replica *rep, u32 node, enum raftblk_sight s
 		return -EPERM;
 	if (err)
 		return err < 0 ? err : -EBUSY;
-	if (t->owner.node && t->owner.node != node && !may_displace(rep, t->owner.node, sight))
+	/* This open would fence an owner that lets it, and then fail at a shard. */
+	if (blind && t->owner.node && t->owner.node != node && owner_answers(rep, t->owner.node))
 		return -EAGAIN;
 	return raftblk_writers_have_room(t, node) ? 0 : -EAGAIN;
 }
@@ -205,7 +196,7 @@ int raftblk_wish_grant(struct raftblk_replica *rep, u32 node, const struct raftb
 		return -EAGAIN;
 	if (wish->kind == RAFTBLK_WISH_OPEN) {
 		err = rep->super.shard ? may_claim(rep, node, wish) :
-					 raftblk_may_open(rep, node, wish->sight);
+					 raftblk_may_open(rep, node, wish->blind);
 		if (err)
 			return err;
 		e = t->shared ? raftblk_access_entry(RAFTBLK_ACCESS_OPEN, node, wish->nonce) :
@@ -313,7 +304,7 @@ static void hand_over_step(struct raftblk_replica *rep)
  */
 static int pull_status(struct raftblk_replica *rep, u32 from)
 {
-	int err = raftblk_may_open(rep, from, rep->pull.sight);
+	int err = raftblk_may_open(rep, from, rep->pull.blind);
 
 	if (err)
 		return err;
@@ -353,7 +344,7 @@ void raftblk_receive_pull_req(struct raftblk_replica *rep, u32 slot, struct raft
 {
 	/* After RAFTBLK_ASK_NS, the sender asks again. */
 	rep->pull = (struct raftblk_pull){ m->from, m->ctx, rep->now + RAFTBLK_ASK_NS,
-					   m->pull_req.sight };
+					   m->pull_req.blind };
 	pull_step(rep);
 }
 

@@ -75,7 +75,6 @@ void raftblk_write_leaves(struct raftblk_replica *rep, struct raftblk_req *req,
 
 /* forward.c */
 void raftblk_forward_again(struct raftblk_replica *rep);
-void raftblk_wish_now(struct raftblk_replica *rep);
 /* Return the place in raft.peer of the leader that answered last, or -1. */
 int raftblk_forward_slot(const struct raftblk_replica *rep);
 void raftblk_forward_step(struct raftblk_replica *rep);
@@ -164,7 +163,7 @@ int raftblk_writers_held(struct raftblk_replica *rep, u32 but, u32 *one);
 /* Does the owner keep the volume from other nodes?  Return 1, 0, or -EAGAIN for a while. */
 int raftblk_owner_blocks(struct raftblk_replica *rep);
 /* May @node get the right to write?  Return 0, -EBUSY, -EPERM, or -EAGAIN for a while. */
-int raftblk_may_open(struct raftblk_replica *rep, u32 node, enum raftblk_sight sight);
+int raftblk_may_open(struct raftblk_replica *rep, u32 node, bool blind);
 /* Propose the entry that @node wishes for, if any.  Return as raftblk_may_open(). */
 int raftblk_wish_grant(struct raftblk_replica *rep, u32 node, const struct raftblk_msg_wish *wish);
 /* The member in @slot is to lead, as soon as it is up to date. */

@@ -8,7 +8,7 @@
  */
 #include "io.h"
 
-#define SIGHT_TIMES	3	/* for so many election times, sight is new */
+#define BLIND_TIMES	3	/* in election times */
 
 /* Could this node ever lead?  It must have a vote and the data. */
 static bool may_lead(const struct raftblk_replica *rep)
@@ -246,7 +246,7 @@ static int wish_here(struct raftblk_replica *rep, enum raftblk_wish_kind kind)
 		.kind = kind,
 		.version = rep->stream.row.version,
 		.nonce = rep->owner.nonce,
-		.sight = rep->owner.sight,
+		.blind = rep->owner.blind,
 	};
 
 	return raftblk_wish_grant(rep, rep->raft.id, &wish);
@@ -315,7 +315,7 @@ static void opens_end_earlier(struct raftblk_replica *rep, u32 owner)
 static void opens_step_lead(struct raftblk_replica *rep)
 {
 	u32 owner = rep->track.writers.owner.node;
-	int err = raftblk_may_open(rep, rep->raft.id, rep->owner.sight);
+	int err = raftblk_may_open(rep, rep->raft.id, rep->owner.blind);
 
 	if (err && err != -EAGAIN)
 		raftblk_replica_opens_end(rep, err, owner);
@@ -327,26 +327,12 @@ static void opens_step_lead(struct raftblk_replica *rep)
 		wish_here(rep, RAFTBLK_WISH_OPEN);
 }
 
-static enum raftblk_sight sight_now(struct raftblk_replica *rep)
+/* If a shard has only just come back, its owner gets some time to go on. */
+static bool is_blind(struct raftblk_replica *rep)
 {
-	if (!raftblk_replica_is_root(rep))
-		return RAFTBLK_SIGHT_ALL;
-	if (!rep->owner.sees_at)
-		return RAFTBLK_SIGHT_PART;
-	return raftblk_due(rep, rep->owner.sees_at + SIGHT_TIMES * rep->raft.params.election_ns) ?
-	       RAFTBLK_SIGHT_ALL : RAFTBLK_SIGHT_NEW;
-}
-
-/* The leader may be waiting for a better sight, so tell it at once. */
-static void sight_step(struct raftblk_replica *rep)
-{
-	enum raftblk_sight sight = sight_now(rep);
-
-	if (sight < rep->owner.sight) {
-		rep->owner.pull_at = 0;
-		raftblk_wish_now(rep);
-	}
-	rep->owner.sight = sight;
+	return raftblk_replica_is_root(rep) &&
+	       (!rep->owner.sees_at ||
+		!raftblk_due(rep, rep->owner.sees_at + BLIND_TIMES * rep->raft.params.election_ns));
 }
 
 void raftblk_opens_step(struct raftblk_replica *rep)
@@ -358,7 +344,7 @@ void raftblk_opens_step(struct raftblk_replica *rep)
 	opens_expire(rep);
 	if (list_empty(&rep->owner.opens))
 		return;
-	sight_step(rep);
+	rep->owner.blind = is_blind(rep);
 	rep->owner.nonce = rep->owner.nonce ?: first_open(rep)->epoch ?: nonce_new(rep);
 	if (rep->fault || !may_lead_soon(rep))
 		return;
@@ -540,7 +526,7 @@ bool raftblk_replica_owner_poll(struct raftblk_replica *rep, u32 slot, struct ra
 		rep->owner.pull_at = raftblk_remind(rep, rep->now + RAFTBLK_ASK_NS);
 		raftblk_replica_msg(rep, m, RAFTBLK_MSG_PULL_REQ, slot);
 		m->ctx = ++rep->ctx;
-		m->pull_req.sight = rep->owner.sight;
+		m->pull_req.blind = rep->owner.blind;
 		return true;
 	}
 	if (leads && rep->owner.owe_release) {

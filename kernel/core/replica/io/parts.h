@@ -23,7 +23,7 @@
  * @wary: an opener needs leadership
  * @yields: see raftblk_replica_yield()
  * @seeks, @sees_at: see raftblk_replica_seek() and raftblk_replica_sees(); since when, or 0
- * @sight: of the opens that wait
+ * @blind: for the opens that wait, see struct raftblk_msg_wish
  * @confirms: what waits for raftblk_replica_confirm()
  * @owe_pull: the leader has to be asked for leadership (PULL_REQ); @pull_at: when that is due
  * @owe_release: the leader has to be told that nobody here has the device open; @release_at: when
@@ -41,7 +41,7 @@ struct raftblk_ownership {
 	bool yields;
 	bool seeks;
 	u64 sees_at;
-	enum raftblk_sight sight;
+	bool blind;
 	struct list_head confirms;
 	bool owe_pull;
 	u64 pull_at;
@@ -54,7 +54,7 @@ struct raftblk_pull {
 	u32 from;
 	u64 ctx;
 	u64 until;
-	enum raftblk_sight sight;
+	bool blind;
 };
 
 /**
