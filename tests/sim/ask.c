@@ -190,7 +190,7 @@ void ask_answered(struct node *n, struct raftblk_change *c)
 		COUNT(askers_refused);
 	if (w->joiner && c->status == -EPROTONOSUPPORT) {
 		COUNT(joiners_too_old);
-		root_of(w->joiner)->old = false;
+		upgrade_install(root_of(w->joiner));
 	}
 	if (c->kind == RAFTBLK_CHANGE_SET && !c->status) {
 		if (c->role == RAFTBLK_SET_VOTER)

@@ -67,6 +67,9 @@ static void measure_yield(void)
 	       (sim.now - since) / MSEC);
 	if (sim.now < since + 8 * SEC || sim.now >= since + 10 * SEC)
 		sim_fail("such an owner does not let others open after 8 to 10 s");
+	user_await(node);
+	if (!machine_of(node)->errors)
+		sim_fail("its write does not fail");
 }
 
 /* More clients come and go than a table has rows. */
@@ -80,6 +83,8 @@ static void measure_rows(void)
 		user_insist(client);
 		user_touch_all(client, RAFTBLK_OP_WRITE);
 		user_await(client);
+		if (machine_of(client)->errors)
+			sim_fail("a write of a new client fails");
 		tool_remove(client);
 		sim_pass(100 * MSEC);
 		tool_add_client(client);

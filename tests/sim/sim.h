@@ -924,6 +924,8 @@ void upgrade_step(struct node *n);
 void upgrade_ended(const struct node *n, const struct raftblk_change *c);
 void upgrade_boot(struct node *n);
 void upgrade_heal(void);
+/* The machine of the root @n gets the new module, without a restart. */
+void upgrade_install(struct node *n);
 bool upgrade_admits(const struct node *a, const struct node *b);
 bool upgrade_is_understood(const struct node *n, const struct raftblk_msg *m);
 void upgrade_mark(struct node *n, u64 features);

@@ -71,20 +71,24 @@ bool upgrade_is_understood(const struct node *n, const struct raftblk_msg *m)
 }
 
 /* The end phase expects no restarts, so the last old modules become new ones while they run. */
+void upgrade_install(struct node *n)
+{
+	if (!n->old)
+		return;
+	n->old = false;
+	for_each_with(w, n) {
+		w->rep.params.features = RAFTBLK_FEATURES;
+		if (w->up)
+			net_node_up(w);
+	}
+}
+
 void upgrade_heal(void)
 {
 	struct node *n;
 
-	for_each_machine(n) {
-		if (!n->old)
-			continue;
-		n->old = false;
-		for_each_with(w, n) {
-			w->rep.params.features = RAFTBLK_FEATURES;
-			if (w->up)
-				net_node_up(w);
-		}
-	}
+	for_each_machine(n)
+		upgrade_install(n);
 }
 
 /* ---- the mark on the disk ---- */

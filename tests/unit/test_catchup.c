@@ -180,6 +180,21 @@ REPLICA_TEST(catchup_begins, "nothing is given up before the checkpoint says so"
 	check(!sent(RAFTBLK_MSG_PREVOTE_REQ).type);
 }
 
+REPLICA_TEST(catchup_commit_stays, "entries that come while the checkpoint is written are not committed")
+{
+	struct raftblk_entry e = { .op = RAFTBLK_OP_NOOP, .term = 1 };
+
+	follow(3);
+	behind();
+	W1->hold = BIT_ACT(CKPT_WRITE);
+	boundary(5);
+	for (u64 index = 3; index < 8; index++)
+		append_after(index, &e);
+	check(W1->rep.log.last == 8 && W1->rep.raft.commit == 5);
+	world_release(W1);
+	check(W1->rep.log.last == 5 && W1->rep.raft.commit == 5);
+}
+
 static struct raftblk_catchup_progress progress(void)
 {
 	struct raftblk_catchup_progress p;

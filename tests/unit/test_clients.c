@@ -83,6 +83,45 @@ TEST(ticket_nonsense, "ticket: one that makes no sense is refused, whatever its 
 	REFUSED_WITH(view.config, (struct raftblk_disk_config){ });
 }
 
+/* ---- a client's replica ---- */
+
+static struct raftblk_replica client;
+
+static void client_start(u32 shard)
+{
+	static const struct raftblk_replica_params params = RAFTBLK_REPLICA_PARAMS_DEFAULT;
+	static const struct raftblk_payload_ops no_payloads = PAYLOAD_OPS(NULL);
+
+	CHECK_EQ(raftblk_ticket_decode(&ticket, &super, &config), 0);
+	super.shard = shard;
+	memset(&client, 0, sizeof(client));
+	raftblk_client_init(&client, &super, &config, shard ? NULL : &ticket.view, &params,
+			    &no_payloads, 1, 1);
+}
+
+TEST(client_late_key, "client: it takes a key that comes after the configuration")
+{
+	struct raftblk_disk_view view;
+
+	ticket_make();
+	view = ticket.view;
+	ticket.view.key[0].id = 0;
+	raftblk_ticket_seal(&ticket);
+	client_start(0);
+	raftblk_replica_receive(&client, 2, &(struct raftblk_msg){
+		.type = RAFTBLK_MSG_VIEW, .from = 5, .body = &view, .body_bytes = sizeof(view) });
+	CHECK(raftblk_keys_of(&client.super.secrets.keys, 5));
+}
+
+TEST(client_root_removed, "client: that of a shard leaves when its root is removed")
+{
+	ticket_make();
+	client_start(1);
+	raftblk_replica_follow_root(&client, 2, &(struct raftblk_roster){
+		.version = 9, .machines = config, .stale = true, .removed = true });
+	CHECK(client.raft.removed);
+}
+
 /* ---- the list ---- */
 
 static struct raftblk_change asked;

@@ -25,6 +25,24 @@ static void lead_by_hand(void)
 	check(r->role == RAFT_LEADER);
 }
 
+REPLICA_TEST(late_vote, "a candidate that gets a vote too late tries again at less regular times")
+{
+	struct raft *r = &W1->rep.raft;
+
+	world_make(1, 3);
+	world_start(W1);
+	while (r->role == RAFT_FOLLOWER)
+		pass(1);
+	tell((struct raftblk_msg){ .type = RAFTBLK_MSG_PREVOTE_RESP, .vote_resp.asked_term = 1 }, 2);
+	tell((struct raftblk_msg){ .type = RAFTBLK_MSG_VOTE_RESP, .term = 1, .status = EPERM,
+				   .vote_resp.asked_term = 1 }, 3);
+	pass(2000);
+	check(r->role == RAFT_PRECANDIDATE && r->term == 1);
+	tell((struct raftblk_msg){ .type = RAFTBLK_MSG_VOTE_RESP, .term = 1,
+				   .vote_resp.asked_term = 1 }, 2);
+	check(r->election.vote_ns >= r->params.election_ns);
+}
+
 static void ack_all(u32 from)
 {
 	tell((struct raftblk_msg){ .type = RAFTBLK_MSG_APPEND_RESP, .term = W1->rep.raft.term,

@@ -31,6 +31,32 @@ static void join_start(struct world *w, const struct world *from)
 	world_start(w);
 }
 
+REPLICA_TEST(replace_shared_writer, "a member that writes to a shared volume is replaced when it has closed")
+{
+	struct raftblk_change c = { .kind = RAFTBLK_CHANGE_SHARE, .shared = true };
+	struct raftblk_open open;
+
+	start_all(2);
+	lead(W1);
+	pass(200);
+	upgrade_all(RAFTBLK_FEATURE_SECTIONS | RAFTBLK_FEATURE_WRITERS);
+	check(!change_now(W1, &c));
+	open_now(W2, &open);
+	pass(500);
+	check(W2->rep.owner.token);
+	c = join_of(3, 2);
+	c.features = RAFTBLK_FEATURES;
+	check(!change_now(W1, &c));
+	join_start(W3, W1);
+	pass(10000);
+	check(W3->rep.raft.commit == W1->rep.raft.commit);
+	ended(submit(W2, RAFTBLK_OP_WRITE, 0, 8, 1), 0);
+	check(raftblk_config_votes(&W1->rep.raft.config, 2));
+	raftblk_replica_close(&W2->rep, now);
+	pass(5000);
+	check(raftblk_config_has_left(&W1->rep.raft.config, 2));
+}
+
 REPLICA_TEST(alone_uncommitted, "the last voter waits until it is committed that it is the last")
 {
 	start_all(2);

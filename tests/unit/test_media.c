@@ -351,6 +351,7 @@ REPLICA_TEST(media_load_lost, "if a read of the log for a member is never answer
 	world_start(W3);
 	pass(20000);
 	check(W1->nr_held && W3->rep.applied.index < W1->rep.applied.index);
+	check(raftblk_disk_part_hangs(&W1->rep));
 	W1->hold = 0;
 	pass(20000);
 	check(events(W3, RAFTBLK_EVENT_CATCHUP_END) == 1 && !events(W1, RAFTBLK_EVENT_DISK_STUCK));

@@ -101,7 +101,7 @@ class Lab:
         about = self.about
         self.kernel = (Kernel.debugging() if about['debug']
                        else Kernel.stock(about['kernel']))
-        about['mem'] = about['mem'] or (768 if self.kernel.debug else 384)
+        about['mem'] = about['mem'] or (768 if self.kernel.debug or self.kernel.arch else 384)
         about['smp'] = about['smp'] or (2 if self.kernel.debug else 1)
         self.initrd = self.kernel.initramfs(about['bench'])
         self.host = {'kvm': False} if self.kernel.arch else host.facts(self._trial)
