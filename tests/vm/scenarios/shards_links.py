@@ -18,8 +18,7 @@ SHARDS = 3
 READ_ALL = f'dd if={DEVICE} of=/dev/null bs=1M count={SHARDS} iflag=direct'
 
 
-def writes_through_cuts(lab, node, links):
-    oracle = Oracle(DEVICE, blocks=1024, qd=4)
+def writes_through_cuts(lab, oracle, node, links):
     writer = oracle.write(node, pause=20000)
     writer.wait_acks(20, 120)
     for a, b in links:
@@ -58,7 +57,7 @@ def reads_after_a_cut(lab, client):
 def reads_a_deep_queue(lab, client):
     """The queue takes longer than a read may wait for a majority."""
     for other in 1, 2, 3:
-        lab.slow(client.number, other, delay=30, rate=lab.times(40, 5))
+        lab.slow(client.number, other, delay=30, rate=lab.times(30, 15))
     client.run(f'fio --name=backup --filename={DEVICE} --readonly --rw=read --bs=64k --direct=1 '
                f'--iodepth=1024 --ioengine=libaio --io_size={lab.times(1024, 64)}M', timeout=1500)
     lab.heal()
@@ -69,8 +68,9 @@ def run(lab):
     client = lab.node(4)
     lab.load()
     attach(client, *add(n1, 'n4'))
-    writes_through_cuts(lab, lab.node(3), ((1, 2), (2, 3), (3, 1)))
-    writes_through_cuts(lab, client, ((4, 1), (4, 2), (4, 3)))
+    oracle = Oracle(DEVICE, blocks=1024, qd=4)
+    writes_through_cuts(lab, oracle, lab.node(3), ((1, 2), (2, 3), (3, 1)))
+    writes_through_cuts(lab, oracle, client, ((4, 1), (4, 2), (4, 3)))
     reads_through_cuts(lab, client)
     reads_through_cuts(lab, n1)
     reads_after_a_cut(lab, client)
