@@ -13,9 +13,9 @@ static void enter(struct raftblk_device *dev, enum raftblk_device_state state)
 	announce(dev);
 }
 
-void raftblk_device_stir(struct raftblk_device *dev)
+void raftblk_device_stir(struct raftblk_device *dev, u32 shard)
 {
-	dev->stirs++;
+	dev->stirred |= 1ULL << (shard - 1);
 	announce(dev);
 }
 
@@ -153,9 +153,9 @@ static void serve_shard(struct raftblk_device *dev, u32 shard, struct raftblk_re
 {
 	struct raftblk_device_group *g = &dev->group[shard];
 
-	if (g->stirs != dev->stirs)
+	if (dev->stirred & 1ULL << (shard - 1))
 		raftblk_replica_stir(rep, now);
-	g->stirs = dev->stirs;
+	dev->stirred &= ~(1ULL << (shard - 1));
 	shard_looks(dev, shard, rep, now);
 	if (g->holds && !is_current(dev, g)) {
 		g->holds = false;

@@ -24,7 +24,7 @@ enum raftblk_device_state {
  * @open: the claim or, in the root, the confirmation.  The replica has it while @asking
  * @epoch: of the last one that was asked for
  * @holds: the claim has succeeded, and is not given back yet
- * @news, @stirs: those of the device when the worker last looked
+ * @news: that of the device when the worker last looked
  * @fenced, @stalled, @opens, @hears: the group's state at that time
  */
 struct raftblk_device_group {
@@ -33,7 +33,6 @@ struct raftblk_device_group {
 	bool asking;
 	bool holds;
 	u32 news;
-	u32 stirs;
 	bool fenced;
 	bool stalled;
 	bool opens;
@@ -49,7 +48,7 @@ struct raftblk_device_group {
  * @status: why the last open has failed, as in struct raftblk_open; @culprit: in which group
  * @fenced: all requests have to fail until the device is closed
  * @news: counts the changes that concern other groups
- * @stirs: counts the calls of raftblk_device_stir()
+ * @stirred: bit i: shard i + 1 is still to be woken
  */
 struct raftblk_device {
 	u32 shards;
@@ -65,7 +64,7 @@ struct raftblk_device {
 	u32 culprit;
 	bool fenced;
 	u32 news;
-	u32 stirs;
+	u64 stirred;
 	struct raftblk_device_group group[1 + RAFTBLK_MAX_SHARDS];
 };
 
@@ -82,8 +81,8 @@ struct raftblk_piece raftblk_stripe_find(u32 shards, u64 sector);
 /* What @shard has of a range of the device.  That is one range there, or none if nsect is 0. */
 struct raftblk_piece raftblk_stripe_share(u32 shards, u32 shard, u64 sector, u32 nsect);
 
-/* Wake the shards, so that they look for their leaders. */
-void raftblk_device_stir(struct raftblk_device *dev);
+/* Wake the client of @shard, so that it looks for the leader. */
+void raftblk_device_stir(struct raftblk_device *dev, u32 shard);
 
 /* Return a shard whose leader the last open of the root has not heard, or 0. */
 u32 raftblk_device_unheard(const struct raftblk_device *dev);

@@ -88,11 +88,11 @@ static void device_unlock(struct raftblk_volume *root, u32 news)
 	wake_up(&s->opener);
 }
 
-void raftblk_shards_stir(struct raftblk_volume *root)
+void raftblk_shards_stir(struct raftblk_volume *root, u32 shard)
 {
 	u32 news = device_lock(root->shards);
 
-	raftblk_device_stir(&root->shards->device);
+	raftblk_device_stir(&root->shards->device, shard);
 	device_unlock(root, news);
 }
 

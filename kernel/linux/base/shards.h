@@ -45,7 +45,7 @@ struct raftblk_volume *raftblk_shards_find(struct raftblk_volume *root, u32 shar
 void raftblk_shards_kick(struct raftblk_volume *root);
 
 /* See the functions of device.h with the same endings. */
-void raftblk_shards_stir(struct raftblk_volume *root);
+void raftblk_shards_stir(struct raftblk_volume *root, u32 shard);
 u32 raftblk_shards_unheard(struct raftblk_volume *root);
 void raftblk_shards_close(struct raftblk_volume *root);
 

@@ -262,7 +262,7 @@ int raftblk_volume_up(const struct raftblk_where *where, struct netlink_ext_ack 
 		NL_SET_ERR_MSG(extack, "this machine has too little free memory for the volume; free some, or take another volume down, and try again");
 	/* This machine's client of the shard may have found no copy so far. */
 	if (!err && vol->root)
-		raftblk_shards_stir(vol->root);
+		raftblk_shards_stir(vol->root, vol->super.shard);
 	if (!err)
 		*out = vol;
 	else if (vol)
