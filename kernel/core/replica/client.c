@@ -80,7 +80,8 @@ static bool view_take(struct raftblk_replica *rep, const struct raftblk_msg *m,
 		o->view = *v;
 		o->leads = m->from;
 		o->term = m->term;
-	} else if (config->index > o->config.index || !o->config.nr || has_new_key(rep, v, config)) {
+	} else if (config->index > o->config.index || !o->config.nr ||
+		   has_new_key(rep, v, config)) {
 		o->view = *v;
 		o->view.leader = leader;
 		o->view.good = set_moved(good, &o->config, config);

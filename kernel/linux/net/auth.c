@@ -94,7 +94,7 @@ static bool misleads(struct raftblk_volume *vol, const struct raftblk_handshake 
 {
 	struct raftblk_state state;
 
-	/* The root speaks for its shards, whose ids are not the machines', and whose copies move. */
+	/* The root speaks for its shards.  They have ids of their own, and their copies move. */
 	if (vol->root)
 		return true;
 	/* A follower may be about to hear of the client, and any member that it has attached. */

@@ -61,8 +61,8 @@ void raftblk_link_drop(struct raftblk_link *link, u32 role, int err)
 }
 
 /*
- * The reset of the other connection may be lost in the same cut, and an idle one would then stay for
- * long.  One that is younger than the failure may be good.
+ * The reset of the other connection may be lost in the same cut, and an idle one would then stay
+ * for long.  One that is younger than the failure may be good.
  */
 void raftblk_link_fail(struct raftblk_link *link, u32 role, int err)
 {

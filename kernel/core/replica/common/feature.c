@@ -131,8 +131,8 @@ void raftblk_feature_logged(struct raftblk_replica *rep, const struct raftblk_en
 {
 	raftblk_feature_need(rep, e->sector);
 	rep->feature.locked_at = index;
-	if (!e->payload ||
-	    !raftblk_sections_entry_is(rep->ops.map(e->payload, 0), e->bytes, RAFTBLK_SECTION_LOCKS))
+	if (!e->payload || !raftblk_sections_entry_is(rep->ops.map(e->payload, 0), e->bytes,
+						      RAFTBLK_SECTION_LOCKS))
 		rep->feature.logged_at = index;
 }
 

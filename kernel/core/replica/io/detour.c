@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
  * A machine reaches a majority, but not the leader.  It then sends its wishes to all members, so a
- * follower knows of it.  The follower reads for it, and asks for leadership if it has to write.  See
- * "Around a cut link" in Documentation/internals/writers.md.
+ * follower knows of it.  The follower reads for it, and asks for leadership if it has to write.
+ * See "Around a cut link" in Documentation/internals/writers.md.
  */
 #include "io.h"
 
-#define OFFER_BEATS	3	/* for so many heartbeats, the caller may just be looking for the leader */
+#define OFFER_BEATS	3	/* for so many heartbeats, a caller may only look for the leader */
 #define TURN_BEATS	2	/* between the followers that ask for leadership */
 
 /* ---- the follower ---- */
@@ -84,7 +84,8 @@ u32 raftblk_caller(const struct raftblk_replica *rep, u32 ready)
 	int self = raftblk_config_find(&r->config, r->id);
 	const struct raftblk_sender *s;
 
-	if (!follows(rep) || !raftblk_config_votes(&r->config, r->id) || raft_is_aside(r, rep->now) ||
+	if (!follows(rep) || !raftblk_config_votes(&r->config, r->id) ||
+	    raft_is_aside(r, rep->now) ||
 	    !raftblk_config_quorum(&r->config, (ready & 0xffff) | 1U << self))
 		return 0;
 	raftblk_for_each(s, rep->senders.sender)
@@ -102,7 +103,8 @@ void raftblk_caller_told(struct raftblk_replica *rep, const struct raftblk_msg *
 	struct raft *r = &rep->raft;
 	int slot = raftblk_config_find(&r->config, m->from);
 
-	if (!raft_leads(r) || m->term != r->term || slot < 0 || !raftblk_is_user(rep, m->ack.caller))
+	if (!raft_leads(r) || m->term != r->term || slot < 0 ||
+	    !raftblk_is_user(rep, m->ack.caller))
 		return;
 	/* An open that would be refused must not take leadership from the owner. */
 	if (!rep->super.shard && m->ack.caller != rep->track.writers.owner.node &&

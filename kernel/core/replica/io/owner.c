@@ -460,7 +460,8 @@ static u32 replacers_waiting(struct raftblk_replica *rep)
 	u32 i, mask = 0;
 
 	for (i = 0; i < c->nr; i++)
-		if (c->member[i].replaces && raftblk_replica_owner_holds(rep, c->member[i].replaces))
+		if (c->member[i].replaces &&
+		    raftblk_replica_owner_holds(rep, c->member[i].replaces))
 			mask |= 1U << i;
 	return mask;
 }
