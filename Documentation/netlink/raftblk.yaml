@@ -194,6 +194,10 @@ definitions:
         name: hashes
         value: 15
         doc: The log has keyed hashes, so a torn write never passes for whole.  Since release 0.3.
+      -
+        name: grace
+        value: 16
+        doc: The holder of a lock chooses how long it may be cut off.  Since release 0.3.
   -
     type: enum
     name: election

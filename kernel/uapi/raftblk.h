@@ -123,6 +123,8 @@ enum raftblk_trouble {
  *	release 0.2.
  * @RAFTBLK_FEATURE_FLAG_HASHES: The log has keyed hashes, so a torn write never passes for
  *	whole.  Since release 0.3.
+ * @RAFTBLK_FEATURE_FLAG_GRACE: The holder of a lock chooses how long it may be cut off.
+ *	Since release 0.3.
  */
 enum raftblk_feature {
 	RAFTBLK_FEATURE_FLAG_SECTIONS = 256,
@@ -133,6 +135,7 @@ enum raftblk_feature {
 	RAFTBLK_FEATURE_FLAG_KEYS = 8192,
 	RAFTBLK_FEATURE_FLAG_CLIENTS = 16384,
 	RAFTBLK_FEATURE_FLAG_HASHES = 32768,
+	RAFTBLK_FEATURE_FLAG_GRACE = 65536,
 };
 
 /**

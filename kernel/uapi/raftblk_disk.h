@@ -78,6 +78,7 @@
 #define RAFTBLK_FEATURE_KEYS		0x2000ULL	/* see struct raftblk_disk_keys */
 #define RAFTBLK_FEATURE_CLIENTS		0x4000ULL	/* see struct raftblk_disk_clients */
 #define RAFTBLK_FEATURE_HASHES		0x8000ULL	/* see struct raftblk_disk_hashes */
+#define RAFTBLK_FEATURE_GRACE		0x10000ULL	/* see struct raftblk_disk_lock */
 
 /*
  * Node ids of machines that use a group without being its members.  Members have lower ones.
@@ -561,6 +562,8 @@ struct raftblk_disk_ticket {
  * @token: index of the entry that granted the lock; 0: this place is free
  * @nonce: a random number by which the holder is known
  * @node: node id of the holder's machine
+ * @extra_ms: how much longer than usual the holder may run without a confirmation; 0 unless the
+ *	volume has RAFTBLK_FEATURE_GRACE
  * @reserved: zeros
  *
  * A lock keeps its place while it is held.  The table has RAFTBLK_MAX_LOCKS places at most.
@@ -570,7 +573,8 @@ struct raftblk_disk_lock {
 	__le64 token;
 	__le64 nonce;
 	__le32 node;
-	__le32 reserved[3];
+	__le32 extra_ms;
+	__le32 reserved[2];
 };
 
 #define RAFTBLK_LOST_CHUNKS	60

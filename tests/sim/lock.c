@@ -81,7 +81,16 @@ static void command_start(struct node *n, u64 token)
 	newest_token[name] = token;
 	p->lock.token = token;
 	p->op = RAFTBLK_LOCK_CONFIRM;
-	p->ends = node_now(n) + ELECTION + own_rnd(own_rnd(2) ? 4 * ELECTION : 30 * ELECTION);
+	p->ends = node_now(n) + ELECTION + own_rnd(own_rnd(2) ? 4 * ELECTION : 30 * ELECTION) +
+		  (u64)p->lock.extra_ms * RAFTBLK_NSEC_PER_MSEC;
+}
+
+/* In half of the seeds, every other holder asks for extra time. */
+static u32 extra_ms(void)
+{
+	if (sim.seed * 0xd6e8feb86659fd93ULL >> 63 || own_rnd(2))
+		return 0;
+	return own_rnd(20 * ELECTION) / RAFTBLK_NSEC_PER_MSEC;
 }
 
 static void process_start(struct node *n)
@@ -91,6 +100,7 @@ static void process_start(struct node *n)
 		.life = n->life,
 		.op = RAFTBLK_LOCK_TAKE,
 	};
+	process[n->slot].lock.extra_ms = extra_ms();
 }
 
 static void answer_arrives(struct event *ev)
@@ -107,6 +117,8 @@ static void answer_arrives(struct event *ev)
 		return;
 	if (c->status == -EBUSY)
 		COUNT(locks_busy);
+	if (c->status == -EOPNOTSUPP && p->lock.extra_ms)
+		process_start(n);
 	if (c->status)
 		return;
 	if (p->op == RAFTBLK_LOCK_RELEASE) {
@@ -115,7 +127,7 @@ static void answer_arrives(struct event *ev)
 		command_start(n, c->lock.token);
 		p->until = until;
 	} else if (command_runs(n) && c->lock.token == p->lock.token) {
-		p->until = max(p->until, until);
+		p->until = max(p->until, until + (u64)p->lock.extra_ms * RAFTBLK_NSEC_PER_MSEC);
 	}
 }
 

@@ -46,7 +46,7 @@ static bool admits(const struct node *n, const struct node *peer)
 {
 	return !n->up || n->is_client ||
 	       raftblk_replica_admits(&n->rep, node_features(peer) |
-					       (peer->is_client ? RAFTBLK_DISK_FEATURES : 0));
+					       (peer->is_client ? RAFTBLK_INNER_FEATURES : 0));
 }
 
 /* As the handshake decides. */

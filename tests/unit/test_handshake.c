@@ -266,16 +266,16 @@ TEST(handshake_client_token, "handshake: a client needs its token, and no secret
 TEST(handshake_client_older, "handshake: a client needs no feature that concerns only disks")
 {
 	pair_make(&pair, PAIR_NO_DISK);
-	client->offers &= ~RAFTBLK_DISK_FEATURES;
+	client->offers &= ~RAFTBLK_INNER_FEATURES;
 	client->needs = 0;
 	GIVES(0, 0);
 	CHECK_EQ(server->needs & ~server->theirs.features, 0);
 
 	pair_make(&pair, PAIR_MEMBERS);
-	client->offers &= ~RAFTBLK_DISK_FEATURES;
+	client->offers &= ~RAFTBLK_INNER_FEATURES;
 	client->needs = 0;
 	GIVES(0, 0);
-	CHECK_EQ(server->needs & ~server->theirs.features, RAFTBLK_DISK_FEATURES);
+	CHECK_EQ(server->needs & ~server->theirs.features, RAFTBLK_INNER_FEATURES);
 }
 
 TEST(handshake_client_key, "handshake: a client and a member each need the key that the other knows")

@@ -10,8 +10,13 @@
 #define FREE_MS		RAFTBLK_LOCK_FREE_MS
 
 /* Two processes on different members, and another one beside the first. */
-static const struct raftblk_lock first = { "job", 2, 21, 0 }, second = { "job", 3, 31, 0 },
-				 beside = { "job", 2, 22, 0 };
+static const struct raftblk_lock first = { "job", 2, 21, 0, 0 }, second = { "job", 3, 31, 0, 0 },
+				 beside = { "job", 2, 22, 0, 0 };
+
+/* One with extra time, and how long the leader waits for it. */
+static const struct raftblk_lock patient = { "long", 2, 23, 0, 8000 };
+#define PATIENT_MS	(FREE_MS + 9000)
+
 static struct raftblk_change last;
 
 /* This takes 200 ms.  Return 1 if the question still waits. */
@@ -76,7 +81,7 @@ REPLICA_TEST(lock_again, "a lock that is taken again or confirmed keeps its toke
 
 REPLICA_TEST(lock_silent, "the leader frees a lock after the full time of silence, and no other")
 {
-	const struct raftblk_lock other = { "other", 3, 32, 0 };
+	const struct raftblk_lock other = { "other", 3, 32, 0, 0 };
 
 	start_held();
 	check(ask(W1, TAKE, other) == 0);
@@ -114,6 +119,61 @@ REPLICA_TEST(lock_leads_again, "a leader that returns does not go by the times o
 	lead(W1);
 	pass(FREE_MS - 300);
 	check(nr_held(W1) == 1);
+}
+
+static void start_patient(void)
+{
+	start_all(3);
+	lead(W1);
+	upgrade_all(FEATURES | RAFTBLK_FEATURE_GRACE);
+	check(ask(W1, TAKE, patient) == 0);
+}
+
+REPLICA_TEST(lock_extra, "a confirmed lock has its extra time, and a late take does not end that")
+{
+	start_patient();
+	check(ask(W1, CONFIRM, patient) == 0 && ask(W1, TAKE, patient) == 0);
+	check(ask(W1, TAKE, second) == 0);
+	pass(PATIENT_MS - 500);
+	check(nr_held(W1) == 1);
+	pass(200);
+	check(nr_held(W1) == 0);
+}
+
+REPLICA_TEST(lock_extra_unused, "a lock that was only taken has no extra time")
+{
+	start_patient();
+	pass(FREE_MS);
+	check(nr_held(W1) == 0);
+}
+
+REPLICA_TEST(lock_extra_leaders, "each new leader waits for the extra time, also the one that granted it")
+{
+	start_patient();
+	lead(W2);
+	check(ask(W2, CONFIRM, patient) == 0);
+	lead(W1);
+	pass(PATIENT_MS - 1000);
+	check(nr_held(W1) == 1);
+	pass(1100);
+	check(nr_held(W1) == 0);
+}
+
+REPLICA_TEST(lock_extra_refused, "a volume with the features of 0.2 gives no extra time")
+{
+	start_held();
+	check(ask(W1, TAKE, patient) == -EOPNOTSUPP && nr_held(W1) == 1);
+}
+
+REPLICA_TEST(lock_leave, "a member may not go down if a holder on another one needs its vote")
+{
+	struct raftblk_change leave = { .kind = RAFTBLK_CHANGE_LEAVE, .to = 1 }, again = leave;
+
+	start_held();
+	world_crash(W3);
+	pass(FREE_MS - 2000);
+	check(ask(W1, CONFIRM, first) == 0 && change_now(W1, &leave) == -EHOSTDOWN);
+	check(ask(W1, RELEASE, first) == 0 && change_now(W1, &again) == 0);
 }
 
 REPLICA_TEST(lock_cut_off, "a leader without a majority confirms no lock")
@@ -218,7 +278,7 @@ REPLICA_TEST(lock_not_upgraded, "a volume that is not upgraded has no locks")
 TEST(lock_wire, "wire: a question about a lock is decoded, and an invalid one is refused")
 {
 	struct raftblk_change back, c = {
-		.lock_op = RELEASE, .lock = { "12345678901234567890123456789012", 7, ~0ULL, 0 },
+		.lock_op = RELEASE, .lock = { "12345678901234567890123456789012", 7, ~0ULL, 0, ~0U },
 	};
 	struct raftblk_wire_lock d;
 
@@ -226,6 +286,7 @@ TEST(lock_wire, "wire: a question about a lock is decoded, and an invalid one is
 	CHECK_EQ(raftblk_change_decode(&back, &d.change, sizeof(d)), 0);
 	CHECK(back.kind == RAFTBLK_CHANGE_LOCK && back.lock_op == RELEASE && back.lock.node == 7);
 	CHECK(back.lock.nonce == ~0ULL && !strcmp(back.lock.name, c.lock.name));
+	CHECK(back.lock.extra_ms == ~0U);
 	CHECK(raftblk_change_decode(&back, &d.change, sizeof(d) - 1));
 #define REFUSED(how) do { \
 	raftblk_lock_encode(&c, &d); \
@@ -237,6 +298,7 @@ TEST(lock_wire, "wire: a question about a lock is decoded, and an invalid one is
 	REFUSED(d.change.to = 0);
 	REFUSED(d.change.family = 4);
 	REFUSED(d.change.port = 1);
+	REFUSED(d.change.addr[4] = 1);
 	REFUSED(d.change.addr[15] = 1);
 	REFUSED(memset(d.name, 0, sizeof(d.name)));
 	REFUSED(d.name[5] = 0);

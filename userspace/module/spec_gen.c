@@ -65,11 +65,12 @@ static const char *const spec_feature_names[] = {
 	[13] = "keys",
 	[14] = "clients",
 	[15] = "hashes",
+	[16] = "grace",
 };
 
 const struct spec_enum spec_feature = {
 	.names = spec_feature_names,
-	.nr = 16,
+	.nr = 17,
 };
 
 static const char *const spec_election_names[] = {

@@ -184,6 +184,7 @@ void raftblk_lock_encode(const struct raftblk_change *c, struct raftblk_wire_loc
 	d->change.kind = RAFTBLK_CHANGE_LOCK;
 	d->change.part = c->lock_op;
 	d->change.to = cpu_to_le32(c->lock.node);
+	d->change.extra_ms = cpu_to_le64(c->lock.extra_ms);
 	d->nonce = cpu_to_le64(c->lock.nonce);
 	memcpy(d->name, c->lock.name, sizeof(d->name));
 }

@@ -19,7 +19,8 @@
 	row("locks", RAFTBLK_FEATURE_LOCKS, RAFTBLK_FEATURE_SECTIONS, RAFTBLK_RELEASE(0, 2)) \
 	row("keys", RAFTBLK_FEATURE_KEYS, RAFTBLK_FEATURE_SECTIONS, RAFTBLK_RELEASE(0, 2)) \
 	row("clients", RAFTBLK_FEATURE_CLIENTS, RAFTBLK_FEATURE_WRITERS, RAFTBLK_RELEASE(0, 2)) \
-	row("hashes", RAFTBLK_FEATURE_HASHES, RAFTBLK_FEATURE_SECTIONS, RAFTBLK_RELEASE(0, 3))
+	row("hashes", RAFTBLK_FEATURE_HASHES, RAFTBLK_FEATURE_SECTIONS, RAFTBLK_RELEASE(0, 3)) \
+	row("grace", RAFTBLK_FEATURE_GRACE, RAFTBLK_FEATURE_LOCKS, RAFTBLK_RELEASE(0, 3))
 
 #define RAFTBLK_FEATURE_BIT(name, bit, needs, release)	| (bit)
 
@@ -27,10 +28,11 @@
 #define RAFTBLK_FEATURES	(0 RAFTBLK_FEATURE_TABLE(RAFTBLK_FEATURE_BIT))
 
 /* Those of a shard.  Keys and locks belong to its root. */
-#define RAFTBLK_SHARD_FEATURES	(RAFTBLK_FEATURES & ~(RAFTBLK_FEATURE_KEYS | RAFTBLK_FEATURE_LOCKS))
+#define RAFTBLK_SHARD_FEATURES \
+	(RAFTBLK_FEATURES & ~(RAFTBLK_FEATURE_KEYS | RAFTBLK_FEATURE_LOCKS | RAFTBLK_FEATURE_GRACE))
 
-/* Those that concern only a member's own disk, so that a client can do without them. */
-#define RAFTBLK_DISK_FEATURES	RAFTBLK_FEATURE_HASHES
+/* Those that concern only members, so that a client can do without them. */
+#define RAFTBLK_INNER_FEATURES	(RAFTBLK_FEATURE_HASHES | RAFTBLK_FEATURE_GRACE)
 
 /* Does this code know all of @features, and does each of them come with those that it needs? */
 bool raftblk_features_ok(u64 features);

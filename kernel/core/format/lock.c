@@ -40,6 +40,7 @@ bool raftblk_lock_at(const struct raftblk_sections *s, u32 place, struct raftblk
 		.node = le32_to_cpu(table[place].node),
 		.nonce = le64_to_cpu(table[place].nonce),
 		.token = le64_to_cpu(table[place].token),
+		.extra_ms = le32_to_cpu(table[place].extra_ms),
 	};
 	memcpy(l->name, table[place].name, RAFTBLK_LOCK_NAME_LEN);
 	return true;
@@ -66,6 +67,7 @@ void raftblk_lock_list_set(struct raftblk_lock_list *list, u32 place, const stru
 	d->token = cpu_to_le64(l->token);
 	d->nonce = cpu_to_le64(l->nonce);
 	d->node = cpu_to_le32(l->node);
+	d->extra_ms = cpu_to_le32(l->extra_ms);
 }
 
 u32 raftblk_lock_list_end(struct raftblk_lock_list *list)

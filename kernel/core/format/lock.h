@@ -8,7 +8,7 @@
 /* A holder may run for this long after it has asked a question that the leader confirms. */
 #define RAFTBLK_LOCK_HOLD_MS	3000
 
-/* The leader frees a lock that it has not confirmed for this long. */
+/* The leader frees a lock that it has not confirmed for this long.  Both without extra time. */
 #define RAFTBLK_LOCK_FREE_MS	8000
 
 /* See struct raftblk_disk_lock.  @name has zeros from its end on. */
@@ -17,6 +17,7 @@ struct raftblk_lock {
 	u32 node;
 	u64 nonce;
 	u64 token;
+	u32 extra_ms;
 };
 
 /* The payload of a SECTIONS entry that sets the table. */

@@ -80,7 +80,8 @@ struct raftblk_asker {
  * - SHARDS is for a root.  The one who asks has made all shards large enough.
  * - A client may only ask for its own ATTACH and LOCK, and to FENCE itself.
  * - LOCK may be repeated.  If a take or a confirmation ends with 0, the lock is not freed before
- *   params.lock_ns have passed since it was asked for, except by a release.
+ *   params.lock_ns have passed since it was asked for, except by a release.  A confirmation adds
+ *   the holder's extra time.
  *
  * If REMOVE or SET takes away the leader's own vote, the leader hands leadership over.  Then the
  * change ends with -EREMOTE, and has to be repeated on the new leader.
@@ -105,7 +106,7 @@ struct raftblk_asker {
  *   about member @who: -ENOSPC: its device has room for only @room sectors; -EHOSTDOWN: it is away;
  *   -ESTALE: it is catching up; -ETIMEDOUT: it has not answered, or has made room for only @room
  *   sectors so far; or another -errno: its device failed
- * - LEAVE: -EHOSTDOWN: another node has the device open for writing and would lose its majority
+ * - LEAVE: -EHOSTDOWN: another node writes or holds a lock, and would lose its majority
  * - UPGRADE: -EPROTONOSUPPORT: member @who lacks one of the features; -EHOSTDOWN: member @who is
  *   away; -EINVAL: one of the features needs another one; -E2BIG: the sections are full
  * - ELECTION, FENCE, UNFENCE, SHARE, KEYS: -EOPNOTSUPP: the volume lacks the feature

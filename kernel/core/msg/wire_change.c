@@ -92,12 +92,13 @@ static int decode_lock(struct raftblk_change *c, const struct raftblk_wire_lock 
 	const struct raftblk_wire_change *d = &l->change;
 
 	if (bytes < sizeof(*l) || d->part < RAFTBLK_LOCK_TAKE || d->part > RAFTBLK_LOCK_RELEASE ||
-	    !d->to || d->family || d->port || d->rate_min || d->rate_max ||
+	    !d->to || d->family || d->port || le64_to_cpu(d->extra_ms) >> 32 || d->rate_max ||
 	    !raftblk_lock_name_ok(l->name))
 		return -EPROTO;
 	c->lock_op = d->part;
 	c->lock.node = le32_to_cpu(d->to);
 	c->lock.nonce = le64_to_cpu(l->nonce);
+	c->lock.extra_ms = le64_to_cpu(d->extra_ms);
 	memcpy(c->lock.name, l->name, sizeof(l->name));
 	return 0;
 }

@@ -72,6 +72,7 @@ enum raftblk_client_op {
  * @features: for UPGRADE: the features to switch on
  * @by: for FENCE: node id of the member that asks, or 0
  * @fenced_at: for UNFENCE: index of the entry that has fenced the member
+ * @extra_ms: for LOCK: see struct raftblk_disk_lock.  Release 0.2 refuses any but 0
  * @rate_min, @rate_max: for TUNE: new limits of member @to, see struct raftblk_disk_member
  */
 struct raftblk_wire_change {
@@ -89,6 +90,7 @@ struct raftblk_wire_change {
 		__le64 features;
 		__le64 by;
 		__le64 fenced_at;
+		__le64 extra_ms;
 		struct {
 			__le64 rate_min;
 			__le64 rate_max;
@@ -98,7 +100,8 @@ struct raftblk_wire_change {
 
 /**
  * struct raftblk_wire_lock - body of CHANGE_REQ for LOCK
- * @change: part is an enum raftblk_lock_op, and to is the node id of the holder.  The rest is 0
+ * @change: part is an enum raftblk_lock_op, to is the node id of the holder, and extra_ms is its
+ *	extra time.  The rest is 0
  * @nonce, @name: see struct raftblk_disk_lock
  */
 struct raftblk_wire_lock {

@@ -33,7 +33,7 @@ static void take_features(struct raftblk_handshake *h, __le64 compat)
 		h->theirs.features &= ~RAFTBLK_FEATURE_KEYS;
 	/* An upgrade does not wait for clients, so it must not shut an older one out. */
 	if (h->by_client || raftblk_is_client(h->peer_id))
-		h->theirs.features |= RAFTBLK_DISK_FEATURES;
+		h->theirs.features |= RAFTBLK_INNER_FEATURES;
 }
 
 /* ---- client ---- */

@@ -33,7 +33,7 @@ CHALLENGE_BYTES = 64 + GREETING.size + 32
 OFFER = struct.Struct("<16sIB3xQI4x32s")
 INTRODUCTION = struct.Struct(f"<{GREETING.size}sB7x")
 PLAIN = 1               # its flag: the sender has encrypt=off
-FEATURES = 0xff00       # sections, history, paxos, writers, locks, keys, clients, hashes
+FEATURES = 0x1ff00      # sections, history, paxos, writers, locks, keys, clients, hashes, grace
 PROVEN = CHALLENGE_BYTES - 32       # bytes that the server's proof covers
 HELLO_T, CHALLENGE_T, RESPONSE_T, WELCOME_T, REFUSED_T = 64, 65, 66, 67, 68
 OFFER_T, NOISE_1_T, NOISE_2_T, NOISE_3_T, VERDICT_T = 70, 71, 72, 73, 74

@@ -11,7 +11,7 @@ from rblab.release import Release, releases
 from _common import DEVICE, VOLUME, caught_up, expect, finish, undisturbed, up
 from _release import all_ok, down_all, each, form, read_disk, switch, up_all, write_disk
 
-FEATURE, FEATURE_BIT = 'hashes', 0x8000     # the newest, which no release has
+FEATURE, FEATURE_BIT = 'hashes', 0x8000     # one that no release has
 VERIFIED = r'^raftblk0 \(vol0\): verify has ended: 0 blocks differed, 0 were repaired$'
 HALF_MARKED = r'^raftblk: /dev/vda: superblock B is from before the last change and was rewritten'
 INCOMPAT = slice(24, 32)        # of the superblock

@@ -74,6 +74,7 @@ bool raftblk_keys_have_followed(const struct raftblk_replica *rep, const struct 
 /* lock.c */
 /* This has to run before raftblk_replica_changes_step(). */
 void raftblk_locks_step(struct raftblk_replica *rep);
+bool raftblk_locks_held(const struct raftblk_replica *rep, u32 but);
 int raftblk_lock_begin(struct raftblk_replica *rep, struct raftblk_change *c);
 
 /* verify.c */

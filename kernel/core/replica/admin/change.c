@@ -394,9 +394,9 @@ static int edit_begin(struct raftblk_replica *rep, struct raftblk_change *c)
 /* ---- leave ---- */
 
 /*
- * May member @c->to go down?  Not if another node has the device open for writing, and would lose
- * its majority.  After a yes, the member counts as unreachable for LEAVE_TIMES election times.  So
- * if several members ask at the same time, a majority stays.
+ * May member @c->to go down?  Not if another node has the device open for writing or holds a lock,
+ * and would lose its majority.  After a yes, the member counts as unreachable for LEAVE_TIMES
+ * election times.  So if several members ask at the same time, a majority stays.
  */
 static int leave_begin(struct raftblk_replica *rep, struct raftblk_change *c)
 {
@@ -409,7 +409,8 @@ static int leave_begin(struct raftblk_replica *rep, struct raftblk_change *c)
 		return -ENOENT;
 	if (holds < 0)
 		return holds;
-	if (holds && !raftblk_config_quorum(&r->config, mask & ~(1U << slot))) {
+	if ((holds || raftblk_locks_held(rep, c->to)) &&
+	    !raftblk_config_quorum(&r->config, mask & ~(1U << slot))) {
 		int err = raftblk_replica_unreachable(rep);
 
 		/*

@@ -12,6 +12,19 @@ static bool may_hold(const struct raftblk_replica *rep, u32 node)
 	       !raftblk_writer_is_banned(raftblk_writers_find(&rep->track.writers, node));
 }
 
+/* Does a node other than @but hold a lock that it could have confirmed? */
+bool raftblk_locks_held(const struct raftblk_replica *rep, u32 but)
+{
+	struct raftblk_lock held;
+	u32 i;
+
+	for (i = 0; i < RAFTBLK_MAX_LOCKS; i++)
+		if (raftblk_lock_at(&rep->applied.sections, i, &held) && held.node != but &&
+		    may_hold(rep, held.node))
+			return true;
+	return false;
+}
+
 static int table_propose(struct raftblk_replica *rep)
 {
 	struct raftblk_lock_list *list = &rep->locks.draft;
@@ -29,8 +42,20 @@ static void count_from_now(struct raftblk_replica *rep)
 
 	for (i = 0; i < RAFTBLK_MAX_LOCKS; i++)
 		rep->locks.free_at[i] = rep->now + rep->params.lock_ns;
+	memset(rep->locks.only_taken, 0, sizeof(rep->locks.only_taken));
 	rep->locks.term = rep->raft.term;
 	rep->locks.look_at = 0;
+}
+
+/*
+ * The sender of a take may be gone, so only a confirmation earns the extra time.  An eighth more is
+ * for clocks that run at different speeds.
+ */
+static u64 free_time(const struct raftblk_locks *t, u32 place, const struct raftblk_lock *held)
+{
+	u64 extra = t->only_taken[place] ? 0 : (u64)held->extra_ms * RAFTBLK_NSEC_PER_MSEC;
+
+	return t->free_at[place] + extra + extra / 8;
 }
 
 static void free_silent(struct raftblk_replica *rep)
@@ -44,8 +69,8 @@ static void free_silent(struct raftblk_replica *rep)
 	for (i = 0; i < RAFTBLK_MAX_LOCKS; i++) {
 		if (!raftblk_lock_at(&rep->applied.sections, i, &held))
 			continue;
-		t->look_at = min(t->look_at, t->free_at[i]);
-		if (raftblk_due(rep, t->free_at[i]))
+		t->look_at = min(t->look_at, free_time(t, i, &held));
+		if (raftblk_due(rep, free_time(t, i, &held)))
 			raftblk_lock_list_set(&t->draft, i, NULL);
 	}
 	/* If this fails, look_at has passed, so it is tried again after the next event. */
@@ -96,6 +121,7 @@ static int grant(struct raftblk_replica *rep, struct raftblk_lock l)
 	if (place == RAFTBLK_MAX_LOCKS)
 		return -ENOSPC;
 	l.token = rep->log.last + 1;
+	rep->locks.only_taken[place] = true;
 	rep->locks.free_at[place] = rep->now + rep->params.lock_ns;
 	rep->locks.look_at = min(rep->locks.look_at, rep->locks.free_at[place]);
 	return place_propose(rep, place, &l);
@@ -113,6 +139,8 @@ static int answer(struct raftblk_replica *rep, struct raftblk_change *c)
 		return -ENOENT;
 	if (holds) {
 		rep->locks.free_at[place] = rep->now + rep->params.lock_ns;
+		if (c->lock_op == RAFTBLK_LOCK_CONFIRM)
+			rep->locks.only_taken[place] = false;
 		c->lock.token = held.token;
 		return 0;
 	}
@@ -127,8 +155,11 @@ static int answer(struct raftblk_replica *rep, struct raftblk_change *c)
 /* Each answer is a linearizable read of the table, so it needs no entry of its own. */
 int raftblk_lock_begin(struct raftblk_replica *rep, struct raftblk_change *c)
 {
+	/* A leader without that feature would not wait for the extra time. */
+	u64 needs = c->lock.extra_ms ? RAFTBLK_FEATURE_GRACE : RAFTBLK_FEATURE_LOCKS;
+
 	/* An entry that is not applied yet may be about to free any lock. */
 	if (!raftblk_change_may_read(rep, c) || !raftblk_locks_are_newest(rep))
 		return -EAGAIN;
-	return rep->feature.on & RAFTBLK_FEATURE_LOCKS ? answer(rep, c) : -EOPNOTSUPP;
+	return rep->feature.on & needs ? answer(rep, c) : -EOPNOTSUPP;
 }

@@ -62,13 +62,16 @@ struct raftblk_configured {
 /**
  * struct raftblk_locks - what only the leader knows about locks
  * @term: the term to which the times belong
- * @free_at: when to free the lock in each place of the table, unless it is confirmed before
+ * @free_at: when to free the lock in each place of the table, unless it is confirmed before.
+ *	The holder's extra time is added to this
+ * @only_taken: this leader has granted the lock in this place, and has answered no CONFIRM for it
  * @look_at: no lock has to be freed before this time
  * @draft: the table that will be proposed
  */
 struct raftblk_locks {
 	u64 term;
 	u64 free_at[RAFTBLK_MAX_LOCKS];
+	bool only_taken[RAFTBLK_MAX_LOCKS];
 	u64 look_at;
 	struct raftblk_lock_list draft;
 };
