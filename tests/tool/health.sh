@@ -217,6 +217,8 @@ judged "going down, and one is away" "m[2]['away'] = MINUTE" needed down
 judged "going down, and one catches up" "m[2]['incomplete'] = True" needed down
 judged "one of two going down" "del m[2]" needed down
 judged "going down, and nobody has the volume open" "del m[2]; v['owner'] = 0" "not needed" down
+judged "going down, and a lock is held" \
+	"del m[2]; v['owner'] = 0; v['locks'] = [{'name': 'job', 'node_id': 2, 'token': 9}]" needed down
 judged "a learner going down" "m[0]['flags'] = []; del m[2]" "not needed" down
 
 # What the volume loses without n3, and without its vote.

@@ -11,12 +11,16 @@ bad "no lock" "missing argument" -- true
 bad "no command" "command is missing" vol0 job
 bad "nothing after --" "command is missing" vol0 job --
 bad "a command without --" "follows after --" vol0 job true
-for name in "" "a b" $'a\tb' "ä" "$(printf 'x%.0s' {1..33})"; do
-	bad "the name '$name'" "1 to 32 ASCII" vol0 "$name" -- true
+for name in "" "a b" $'a\tb' "ä" "$(printf 'x%.0s' {1..256})"; do
+	bad "the name '$name'" "1 to 255 ASCII" vol0 "$name" -- true
 done
 for time in "" soon -1 5x 1e3 99999999999; do
 	bad "waiting for '$time'" "give seconds" vol0 job -w "$time" -- true
 done
+for time in 0 2.9 61m; do
+	bad "a grace of '$time'" "from 3s to 1h" vol0 job --grace "$time" -- true
+done
+bad "a least time that is none" "give seconds" vol0 job --at-least soon -- true
 for code in "" x -1 256 4294967297; do
 	bad "exit code '$code'" "from 0 to 255" vol0 job -E "$code" -- true
 done
@@ -31,10 +35,11 @@ refused "other verbs have no letters" 2 "unknown option -n" "$RAFTBLK" verify -n
 if module_loaded; then
 	skip "without the module" "it is loaded"
 else
-	for options in "" -n "-w 0.5" -w5 "--wait=2m -E 0" "-E75" "-xnE0 -w 1" "--nb --timeout 1"; do
+	for options in "" -n "-w 0.5" -w5 "--wait=2m -E 0" "-E75" "-xnE0 -w 1" "--nb --timeout 1" \
+		"--grace 1h --at-least 5m"; do
 		# shellcheck disable=SC2086
 		refused "without the module, nothing runs: '$options'" 5 "is not loaded" "$RAFTBLK" lock \
-			$options vol0 "$(printf 'x%.0s' {1..32})" -- echo --help 1 2 3 4 5 6 7 8 9
+			$options vol0 "$(printf 'x%.0s' {1..255})" -- echo --help 1 2 3 4 5 6 7 8 9
 	done
 	refused "nor does a line for the shell" 5 "is not loaded" "$RAFTBLK" lock vol0 job -c 'echo a b'
 fi

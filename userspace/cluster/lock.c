@@ -3,6 +3,7 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "../../kernel/core/base/port_crypto.h"
 #include "../lib/address.h"
 #include "../lib/clock.h"
 #include "../lib/error.h"
@@ -18,6 +19,8 @@
 
 #define NOT_UPGRADED	"the volume is not upgraded, and older releases have no locks. When all " \
 			"machines run this release, run 'raftblk upgrade'"
+#define NO_GRACE	"--grace needs the feature 'grace' of release 0.3. When all members run " \
+			"this release, run 'raftblk upgrade' on one of them"
 #define NOT_UP		"the volume is no longer up on this machine"
 
 static const struct reason refused[] = {
@@ -25,7 +28,6 @@ static const struct reason refused[] = {
 	{ ENOLCK, "the leader has freed it, because it had not heard from this process in time" },
 	{ ENOENT, "this machine is fenced, or no longer a member; 'raftblk status' on another member says why" },
 	{ ENOSPC, "the volume has no room for another lock; try again when fewer are held" },
-	{ E2BIG, "the volume has no room for another lock; try again when fewer are held" },
 	{ EKEYREVOKED, "this machine was removed from the volume; run this command on a member" },
 	{ EOPNOTSUPP, NOT_UPGRADED },
 	{ 0, NULL }
@@ -44,6 +46,9 @@ static int know_member(struct holder *h, const char *volume, struct json_object 
 
 	if (!features_may_ask(vol, RAFTBLK_FEATURE_LOCKS))
 		return fail(EXIT_ERROR, "%s: %s", volume, NOT_UPGRADED);
+	if (h->lock.extra_ms && !features_may_ask(vol, RAFTBLK_FEATURE_GRACE))
+		return fail(EXIT_ERROR, "%s: %s", volume, NO_GRACE);
+	snprintf(h->volume, sizeof(h->volume), "%s", j_str(vol, "name"));
 	h->lock.node = j_u64(vol, "node_id");
 	h->ask.by_client = member_is_client(vol);
 	if (h->ask.by_client)
@@ -53,7 +58,6 @@ static int know_member(struct holder *h, const char *volume, struct json_object 
 	if (address_from_json(j_get(self, "runs_at") ?: j_get(self, "address"), &h->ask.local) ||
 	    member_parse_hex(j_str(self, "incarnation"), h->ask.incarnation, 16))
 		return fail(EXIT_ERROR, "%s: the module does not name its member's address", volume);
-	h->whom = (struct whom){ 1, { h->ask.local } };
 	return EXIT_OK;
 }
 
@@ -72,7 +76,21 @@ static int know_volume(struct holder *h, struct nl *nl, const char *volume)
 	return err ? fail(code_of(-err), "%s: %s", volume, nl->error) : EXIT_OK;
 }
 
-int holder_init(struct holder *h, const char *volume, const char *name)
+/* All releases must fold alike.  Two names with the same result would only share a lock. */
+static void fold_name(struct raftblk_lock *l, const char *name)
+{
+	u8 hash[32];
+
+	snprintf(l->name, sizeof(l->name), "%s", name);
+	if (strlen(name) <= RAFTBLK_LOCK_NAME_LEN)
+		return;
+	sha256((const u8 *)name, strlen(name), hash);
+	l->name[15] = '~';
+	for (int i = 0; i < 8; i++)
+		snprintf(l->name + 16 + 2 * i, 3, "%02x", hash[i]);
+}
+
+int holder_init(struct holder *h, const char *volume, const char *name, u32 extra_ms)
 {
 	struct nl nl;
 	int ret = nl_open(&nl, false);
@@ -80,8 +98,8 @@ int holder_init(struct holder *h, const char *volume, const char *name)
 	if (ret)
 		return ret;
 	memset(h, 0, sizeof(*h));
-	h->volume = volume;
-	snprintf(h->lock.name, sizeof(h->lock.name), "%s", name);
+	fold_name(&h->lock, name);
+	h->lock.extra_ms = extra_ms;
 	get_random_bytes(&h->lock.nonce, sizeof(h->lock.nonce));
 	ret = know_volume(h, &nl, volume);
 	nl_close(&nl);
@@ -93,7 +111,7 @@ static int explain(struct holder *h, int err)
 {
 	const struct ask *q = &h->ask;
 	const char *why = q->answered ? reason(refused, err) : NULL;
-	bool here = !q->by_client && !q->redirected;
+	bool here = !q->by_client && !q->redirected && raftblk_addr_same(&q->remote, &q->local);
 	char addr[ADDRESS_TEXT];
 
 	if (!why && q->answered && here)
@@ -102,6 +120,12 @@ static int explain(struct holder *h, int err)
 		why = NOT_UP;
 	if (q->by_client && err == -ENOKEY)
 		why = common_reason(q, err);
+	/* A member of 0.2 hangs up on a question with extra time. */
+	if (h->lock.extra_ms && q->asked &&
+	    (err == -EOPNOTSUPP || !(q->line.h.theirs.features & RAFTBLK_FEATURE_GRACE))) {
+		why = NO_GRACE;
+		err = -EOPNOTSUPP;
+	}
 	if (why) {
 		snprintf(h->why, sizeof(h->why), "%s", why);
 		return err;
@@ -139,7 +163,24 @@ static bool follow_members(struct holder *h)
 	return !err;
 }
 
-/* A member begins with itself each time, because it is the first to know of a new leader. */
+/*
+ * A member begins with itself each time, because it is the first to know of a new leader.  But
+ * without its disk, it has no address for a leader that has joined since.
+ */
+static int ask_members(struct holder *h)
+{
+	struct ask *q = &h->ask;
+	int err;
+
+	if (!q->by_client) {
+		err = ask(q, &q->local);
+		if (err != -EAGAIN || !q->answered || q->redirected || !follow_members(h) ||
+		    raftblk_addr_same(&h->whom.addr[0], &q->local))
+			return err;
+	}
+	return ask_any(q, &h->whom, h->turn);
+}
+
 int holder_ask(struct holder *h, enum raftblk_lock_op op)
 {
 	struct raftblk_change c = { .kind = RAFTBLK_CHANGE_LOCK, .lock_op = op, .lock = h->lock };
@@ -160,7 +201,7 @@ int holder_ask(struct holder *h, enum raftblk_lock_op op)
 		.body_bytes = sizeof(body),
 	};
 	q->deadline = now_ms() + QUESTION_MS;
-	err = ask_any(q, &h->whom, h->turn);
+	err = ask_members(h);
 	h->turn = q->answered && err != -EAGAIN ? 0 : h->turn + 1;
 	if (!q->by_client && (q->answered ? q->answer.ctx > raftblk_keys_version(&q->secrets.keys) :
 					    err == -EKEYREJECTED))
@@ -168,8 +209,8 @@ int holder_ask(struct holder *h, enum raftblk_lock_op op)
 	if (err == -EBUSY && q->answered && q->answer.body_bytes)
 		h->other = le32_to_cpu(r->who);
 	if (err)
-		return explain(h, err);
+		return explain(h, err == -E2BIG ? -ENOSPC : err);
 	h->lock.token = q->answer.index;
-	h->until = asked + RAFTBLK_LOCK_HOLD_MS;
+	h->until = asked + RAFTBLK_LOCK_HOLD_MS + (op == RAFTBLK_LOCK_CONFIRM ? h->lock.extra_ms : 0);
 	return 0;
 }

@@ -13,8 +13,8 @@
  * @until: the command may run until this boot_ms() time, by the last answer 0
  * @other: after -EBUSY: node id of the holder
  * @why: after an error: the reason
- * @volume: as the user has named it
- * @whom: this machine's member; on a client, all members
+ * @volume: its name
+ * @whom: the members to ask if this machine has none that knows the leader
  * @turn: how many questions in a row have found no leader
  */
 struct holder {
@@ -22,20 +22,21 @@ struct holder {
 	u64 until;
 	u32 other;
 	char why[NL_ERROR_MAX];
-	const char *volume;
+	char volume[RAFTBLK_NAME_LEN + 1];
 	struct whom whom;
 	u32 turn;
 	struct ask ask;
 };
 
-/* Prepare @h for the lock @name, which is valid.  Return EXIT_OK or an exit code. */
-int holder_init(struct holder *h, const char *volume, const char *name);
+/* Prepare @h for the lock @name, which is valid but may be long.  Return an exit code. */
+int holder_init(struct holder *h, const char *volume, const char *name, u32 extra_ms);
 
 /*
  * Ask once, for about a second at most.
  *
  * Return: 0; -EBUSY: another process holds the lock; -EAGAIN: there was no answer from a leader, so
- * the request may still be carried out; or another -errno: asking again is of no use.
+ * the request may still be carried out; -ENOSPC: too many locks are held; or another -errno: asking
+ * again is of no use.
  */
 int holder_ask(struct holder *h, enum raftblk_lock_op op);
 

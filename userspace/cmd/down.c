@@ -31,6 +31,7 @@
 #include "../module/command.h"
 #include "../module/nl.h"
 #include "../module/volume.h"
+#include "../service/holders.h"
 #include "../service/service.h"
 #include "../shard/machine.h"
 #include "../view/health.h"
@@ -52,6 +53,7 @@
  * @name: name of the volume
  * @device: raftblkN
  * @swap: it is used for swapping; swapoff only reads, so a read is progress as well
+ * @for_lock: the node that needs this member holds a lock, and does not write
  * @commit: its newest commit index
  * @reads: how many reads it has done
  * @moved_at: when there was progress, or none was needed
@@ -61,6 +63,7 @@ struct leave {
 	const char *name;
 	char device[32];
 	bool swap;
+	bool for_lock;
 	u64 commit;
 	u64 reads;
 	u64 moved_at;
@@ -160,19 +163,23 @@ static bool unmount(struct leave *l, const char *name)
 /* ---- users on other nodes ---- */
 
 /*
- * Would the volume stop for another node, which has it open?  Return its id, or 0.  The leader
- * knows best, but perhaps cannot be asked, for example because its module is older than this tool.
+ * Would the volume stop for another node, which has it open or holds a lock?  Return its id, or 0.
+ * The leader knows best, but perhaps cannot be asked, for example because its module is older than
+ * this tool.
  */
 static u64 find_needy(struct leave *l)
 {
 	struct json_object *vol = get_volume(l);
 	struct raftblk_change c = { .kind = RAFTBLK_CHANGE_LEAVE, .to = j_u64(vol, "node_id") };
-	u64 owner = j_bool(vol, "quorum") && !j_bool(vol, "fault") ? member_writer(vol, c.to) : 0;
+	u64 writer = member_writer(vol, c.to);
+	u64 owner = j_bool(vol, "quorum") && !j_bool(vol, "fault") ?
+		    writer ?: member_holder(vol, c.to) : 0;
 	int err = owner && !raftblk_is_client(c.to) ? ask_change(l->nl, l->name, &c) : 0;
 
 	if (owner && err != -EHOSTDOWN && (!err || !health_needs_vote(vol)) &&
-	    !machine_is_needed(l->nl, vol))
+	    (!writer || !machine_is_needed(l->nl, vol)))
 		owner = 0;
+	l->for_lock = !writer;
 	json_object_put(vol);
 	return owner;
 }
@@ -199,6 +206,12 @@ static int refuse_if_needed(struct leave *l)
 
 	if (!owner)
 		return 0;
+	if (l->for_lock) {
+		snprintf(l->nl->error, NL_ERROR_MAX, "without this member there is no majority, and a "
+			 "command would be killed on %s, which holds a lock; wait until 'raftblk status' "
+			 "shows no lock, or use --force", name_host(l, owner, host));
+		return -EBUSY;
+	}
 	snprintf(l->nl->error, NL_ERROR_MAX, "without this member there is no majority, and I/O "
 		 "would stop on %s, which has the volume open; close the volume there first, or use "
 		 "--force", name_host(l, owner, host));
@@ -212,9 +225,10 @@ static void wait_for_owner(struct leave *l)
 
 	if (!owner)
 		return;
-	fprintf(stderr, "%s: %s has the volume open, and has no majority without this member. Waiting "
-		"up to %d s until the volume is closed there.\n",
-		l->name, name_host(l, owner, host), NEEDED_MS / 1000);
+	fprintf(stderr, "%s: %s %s, and has no majority without this member. Waiting up to %d s "
+		"until the %s there.\n", l->name, name_host(l, owner, host),
+		l->for_lock ? "holds a lock" : "has the volume open", NEEDED_MS / 1000,
+		l->for_lock ? "lock is released" : "volume is closed");
 	wait_while_needed(l, NEEDED_MS);
 }
 
@@ -232,6 +246,11 @@ static int name_user(struct leave *l, const char *why, const char *advice)
 		return -EBUSY;
 	}
 
+	if (holders_exist(l->name)) {
+		snprintf(l->nl->error, NL_ERROR_MAX, "a command runs under a lock on this machine, and "
+			 "would be killed; end it first. 'raftblk status %s' names the lock", l->name);
+		return -EBUSY;
+	}
 	snprintf(path, sizeof(path), "/dev/%s", l->device);
 	device_openers(path, who, sizeof(who));
 	if (!who[0])
@@ -246,12 +265,18 @@ static bool udev_is_busy(void)
 	return !access("/run/udev/queue", F_OK);
 }
 
+/* A command under a lock uses the volume, too. */
+static int down_if_unused(struct leave *l)
+{
+	return holders_exist(l->name) ? -EBUSY : member_down(l->nl, l->name, false);
+}
+
 static int leave_now(struct leave *l)
 {
 	u64 until = now_ms() + UDEV_MS;
 	int err;
 
-	while ((err = member_down(l->nl, l->name, false)) == -EBUSY &&
+	while ((err = down_if_unused(l)) == -EBUSY &&
 	       udev_is_busy() && now_ms() < until)
 		pause_ms(POLL_MS);
 	return err != -EBUSY ? err :
@@ -266,7 +291,7 @@ static int leave_now(struct leave *l)
 static int give_up(struct leave *l, bool goes_down, bool stuck)
 {
 	/* Perhaps nobody has it open, as when all members shut down. */
-	int err = stuck ? member_down(l->nl, l->name, false) : -EBUSY;
+	int err = stuck ? down_if_unused(l) : -EBUSY;
 
 	if (err != -EBUSY)
 		return err;
@@ -318,7 +343,7 @@ static int leave_volume(struct leave *l)
 			return give_up(l, goes_down, true);
 		if (goes_down)
 			wait_for_owner(l);
-		err = member_down(l->nl, l->name, false);
+		err = down_if_unused(l);
 		if (err != -EBUSY)
 			return err;
 		since = since ? since : now_ms();
@@ -435,6 +460,7 @@ const struct verb down_verb = {
 	"the member's own device. Without --force, the command refuses if the volume is\n"
 	"open here, or if another machine has the volume open and needs this member for a\n"
 	"majority. With shards, the majority of each shard counts, and all copies go down.\n"
+	"A command under 'raftblk lock' counts like one that has the volume open.\n"
 	"\n"
 	"systemd uses --unmount. With this option, nothing is refused while this machine\n"
 	"shuts down. But if another machine has the volume open and needs this member, the\n"

@@ -14,16 +14,21 @@
 #include "../lib/random.h"
 #include "../lib/warden.h"
 #include "../module/volume.h"
+#include "../service/holders.h"
 #include "args.h"
 #include "verbs.h"
 
 #define CONFIRM_MS	500
 #define AGAIN_MS	100	/* after a question that had no answer */
 #define FOREVER		UINT64_MAX
+#define LONGEST_NAME	255
+#define LONGEST_GRACE_MS 3600000
 
 /**
  * struct wish - the command line
  * @wait_ms: how long to wait for the lock
+ * @grace_ms: how long the command may run without a confirmation
+ * @least_ms: how long to keep the lock, even if the command ends earlier
  * @conflict: exit code if it is still held then
  * @argv: the command; it may point to @shell
  */
@@ -31,6 +36,8 @@ struct wish {
 	const char *volume;
 	const char *name;
 	u64 wait_ms;
+	u64 grace_ms;
+	u64 least_ms;
 	int conflict;
 	char *const *argv;
 	char *shell[4];
@@ -38,26 +45,40 @@ struct wish {
 
 static int parse_name(const char *text)
 {
-	char name[RAFTBLK_LOCK_NAME_LEN + 1] = "";
+	size_t len = 0;
 
-	if (snprintf(name, sizeof(name), "%s", text) < (int)sizeof(name) &&
-	    raftblk_lock_name_ok(name))
+	while (text[len] > ' ' && text[len] <= '~')
+		len++;
+	if (len && len <= LONGEST_NAME && !text[len])
 		return EXIT_OK;
 	return fail(EXIT_USAGE, "a lock's name has 1 to %d ASCII characters and no spaces, unlike '%s'",
-		    RAFTBLK_LOCK_NAME_LEN, text);
+		    LONGEST_NAME, text);
 }
 
-/* A number alone is in seconds, as for flock(1). */
-static int parse_wait(const char *text, u64 *wait_ms)
+/* A number alone is in seconds, as for flock(1).  Without @text, @time_ms stays as it is. */
+static int parse_time(const char *option, const char *text, u64 *time_ms)
 {
 	char with_unit[64];
 	u32 ms;
 
+	if (!text)
+		return EXIT_OK;
 	if (snprintf(with_unit, sizeof(with_unit), "%s%s", text, duration_has_unit(text) ? "" : "s") >=
 	    (int)sizeof(with_unit) || parse_duration(with_unit, &ms))
-		return fail(EXIT_USAGE, "--wait '%s': give seconds, or a time such as 500ms or 5m", text);
-	*wait_ms = ms;
+		return fail(EXIT_USAGE, "%s '%s': give seconds, or a time such as 500ms or 5m", option,
+			    text);
+	*time_ms = ms;
 	return EXIT_OK;
+}
+
+/* It has a limit because nobody can free the lock of a dead holder earlier. */
+static int parse_grace(const char *text, u64 *ms)
+{
+	int ret = parse_time("--grace", text, ms);
+
+	if (!ret && (*ms < RAFTBLK_LOCK_HOLD_MS || *ms > LONGEST_GRACE_MS))
+		return fail(EXIT_USAGE, "--grace '%s': give a time from 3s to 1h", text);
+	return ret;
 }
 
 static int parse_code(const char *text, int *code)
@@ -89,10 +110,12 @@ static int parse_wish(const struct args *a, struct wish *w)
 
 	*w = (struct wish){
 		.volume = a->pos[0], .name = a->pos[1], .wait_ms = FOREVER, .conflict = EXIT_ERROR,
+		.grace_ms = RAFTBLK_LOCK_HOLD_MS,
 	};
-	ret = parse_name(w->name) ?: parse_command(a, w);
-	if (!ret && a->opt[OPT_WAIT])
-		ret = parse_wait(a->opt[OPT_WAIT], &w->wait_ms);
+	ret = parse_name(w->name) ?: parse_command(a, w) ?:
+	      parse_time("--wait", a->opt[OPT_WAIT], &w->wait_ms) ?:
+	      parse_time("--at-least", a->opt[OPT_AT_LEAST], &w->least_ms) ?:
+	      parse_grace(a->opt[OPT_GRACE], &w->grace_ms);
 	if (a->opt[OPT_NONBLOCK])
 		w->wait_ms = 0;
 	if (!ret && a->opt[OPT_CONFLICT_EXIT_CODE])
@@ -125,6 +148,16 @@ static void pause_waiter(void)
 	usleep((AGAIN_MS + more_ms) * 1000);
 }
 
+/* Only a confirmation gives the extra time, and the command has to have it from its start. */
+static int take_once(struct holder *h)
+{
+	int err = holder_ask(h, RAFTBLK_LOCK_TAKE);
+
+	if (!err && h->lock.extra_ms)
+		err = holder_ask(h, RAFTBLK_LOCK_CONFIRM);
+	return err == -ENOLCK ? -EAGAIN : err;
+}
+
 /* Return 0 with enough time left for the first confirmation, or the last error. */
 static int take(struct holder *h, const struct wish *w)
 {
@@ -132,21 +165,23 @@ static int take(struct holder *h, const struct wish *w)
 	bool told = false;
 
 	for (;;) {
-		int err = holder_ask(h, RAFTBLK_LOCK_TAKE);
+		int err = take_once(h);
 		u64 now = boot_ms();
 
 		if (!err && now + RAFTBLK_LOCK_HOLD_MS / 2 > h->until) {
 			snprintf(h->why, sizeof(h->why), "the leader answers too slowly");
 			err = -EAGAIN;
 		}
-		if (err != -EBUSY && err != -EAGAIN)
+		if (err != -EBUSY && err != -ENOSPC && err != -EAGAIN)
 			return err;
 		/* Even --nonblock waits for an election. */
-		if (now - start >= w->wait_ms && (err == -EBUSY || now - start >= LEADER_MS))
+		if (now - start >= w->wait_ms && (err != -EAGAIN || now - start >= LEADER_MS))
 			return err;
 		if (err == -EBUSY && !told)
 			tell_holder(h, w, "; waiting");
-		told |= err == -EBUSY;
+		if (err == -ENOSPC && !told && isatty(STDERR_FILENO))
+			fail(0, "%s has no room for another lock; waiting", w->volume);
+		told |= err != -EAGAIN;
 		pause_waiter();
 	}
 }
@@ -154,10 +189,30 @@ static int take(struct holder *h, const struct wish *w)
 /* If this fails, the next holder only has to wait longer. */
 static void release(struct holder *h)
 {
-	u64 give_up = boot_ms() + RAFTBLK_LOCK_HOLD_MS;
+	u64 soon = boot_ms() + RAFTBLK_LOCK_HOLD_MS;
+	u64 late = max(soon, h->until);
 
-	while (holder_ask(h, RAFTBLK_LOCK_RELEASE) == -EAGAIN && boot_ms() < give_up)
+	while (holder_ask(h, RAFTBLK_LOCK_RELEASE) == -EAGAIN &&
+	       boot_ms() < (warden_was_signalled() ? soon : late))
 		usleep(AGAIN_MS * 1000);
+}
+
+/* Has the leader said that it will never confirm the lock again? */
+static bool is_lost(const struct holder *h, int err)
+{
+	return h->ask.answered && (err == -ENOLCK || err == -ENOENT || err == -EKEYREVOKED);
+}
+
+/* The command has ended.  Keep the lock until @end. */
+static void linger(struct holder *h, u64 end)
+{
+	u64 now;
+
+	while ((now = boot_ms()) < end && !warden_was_signalled()) {
+		usleep(min_t(u64, end - now, CONFIRM_MS) * 1000);
+		if (is_lost(h, holder_ask(h, RAFTBLK_LOCK_CONFIRM)))
+			return;
+	}
 }
 
 /* Have the lock confirmed until the command has ended. */
@@ -169,7 +224,7 @@ static void keep(struct holder *h)
 		int err = holder_ask(h, RAFTBLK_LOCK_CONFIRM);
 
 		/* Another token: it was freed, and a late request has taken it again. */
-		if (err == -ENOLCK || (!err && h->lock.token != token))
+		if (is_lost(h, err) || (!err && h->lock.token != token))
 			warden_allow(0);
 		else if (!err)
 			warden_allow(h->until);
@@ -208,12 +263,19 @@ static int run_lock(const struct args *a)
 	struct wish w;
 	int err, ret = parse_wish(a, &w);
 
-	ret = ret ?: holder_init(&h, w.volume, w.name);
+	ret = ret ?: holder_init(&h, w.volume, w.name, w.grace_ms - RAFTBLK_LOCK_HOLD_MS);
 	if (ret)
 		return ret;
 	err = take(&h, &w);
 	if (!err) {
+		u64 end = boot_ms() + w.least_ms;
+		int joined = holders_join(h.volume);
+
 		ret = run_command(&h, &w);
+		if (joined >= 0)
+			close(joined);
+		if (boot_ms() < h.until)
+			linger(&h, end);
 		release(&h);
 		return ret;
 	}
@@ -221,8 +283,8 @@ static int run_lock(const struct args *a)
 		tell_holder(&h, &w, "");
 		ret = w.conflict;
 	} else {
-		ret = fail(err == -EAGAIN ? EXIT_TIMEOUT : EXIT_ERROR, "%s: cannot take the lock %s: %s",
-			   w.volume, w.name, h.why);
+		ret = fail(err == -EAGAIN ? EXIT_TIMEOUT : err == -ENOSPC ? EXIT_LOCKS_FULL : EXIT_ERROR,
+			   "%s: cannot take the lock %s: %s", w.volume, w.name, h.why);
 	}
 	/* A question without an answer may have taken the lock. */
 	if (h.ask.lost || h.lock.token)
@@ -237,6 +299,8 @@ static const struct opt lock_opts[] = {
 	  "exit code after giving up; 1 by default", false },
 	{ OPT_COMMAND, "command", "LINE", "instead of -- COMMAND: run this line in the shell", false },
 	{ OPT_EXCLUSIVE, "exclusive", NULL, "no effect, because all locks are exclusive", false },
+	{ OPT_GRACE, "grace", "SECONDS", "how long COMMAND may go on while cut off; 3 by default", false },
+	{ OPT_AT_LEAST, "at-least", "SECONDS", "keep the lock this long, even if COMMAND ends", false },
 	{ OPT_NONBLOCK, "nb", NULL, "the same as --nonblock", false },
 	{ OPT_WAIT, "timeout", "SECONDS", "the same as --wait", false },
 	OPT_END
@@ -253,6 +317,7 @@ const struct verb lock_verb = {
 	"\n"
 	"If the leader does not confirm the lock for 3 s, all these processes are killed, and the\n"
 	"exit code is 8. Another machine gets the lock 5 s after that, at the earliest.\n"
+	"--grace sets a longer time. The lock of a machine that dies is then held longer, too.\n"
 	"\n"
 	"COMMAND finds a number in RAFTBLK_TOKEN that is higher for each new holder. Only this\n"
 	"number protects you from a holder whose machine was paused.",

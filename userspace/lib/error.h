@@ -19,6 +19,7 @@ enum exit_code {
 	EXIT_NO_ADDRESS = 6,	/* this machine lacks the member's address, or it is in use */
 	EXIT_NO_LOG = 7,	/* the member's log device is missing, or not there yet */
 	EXIT_LOCK_LOST = 8,	/* lock: the command was killed, because the lock was lost */
+	EXIT_LOCKS_FULL = 9,	/* lock: the volume has no room for another lock */
 	/* status: how the worst volume is, see health.h */
 	EXIT_CATCHING_UP = 10,
 	EXIT_DEGRADED = 11,

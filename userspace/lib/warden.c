@@ -28,6 +28,7 @@ static const int passed_on[] = { SIGHUP, SIGINT, SIGQUIT, SIGTERM };
 /* In the caller: the warden, and a socket to it.  Deadlines go there; how it ended comes back. */
 static volatile pid_t warden;
 static int channel;
+static volatile sig_atomic_t signalled;
 
 /* ---- descendants ---- */
 
@@ -170,6 +171,8 @@ static void on_signal(int sig, siginfo_t *info, void *context)
 	int saved = errno;
 
 	(void)context;
+	if (sig != SIGCHLD)
+		signalled = 1;
 	if (warden && sig != SIGCHLD && (info->si_code != SI_KERNEL || sig == SIGHUP))
 		kill(warden, sig);
 	errno = saved;
@@ -218,6 +221,11 @@ int warden_start(char *const argv[], u64 deadline)
 void warden_allow(u64 deadline)
 {
 	send(channel, &deadline, sizeof(deadline), MSG_NOSIGNAL | MSG_DONTWAIT);
+}
+
+bool warden_was_signalled(void)
+{
+	return signalled;
 }
 
 bool warden_wait(u64 until)

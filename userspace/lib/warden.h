@@ -26,6 +26,9 @@ int warden_start(char *const argv[], u64 deadline);
 /* Set another deadline.  That does nothing if the warden has begun to kill. */
 void warden_allow(u64 deadline);
 
+/* Has the caller got one of these signals since warden_start()? */
+bool warden_was_signalled(void);
+
 /* Wait until @until at most.  Return true if warden_finish() should be called now. */
 bool warden_wait(u64 until);
 

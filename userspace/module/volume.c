@@ -90,6 +90,16 @@ u64 member_writer(struct json_object *vol, u64 but)
 	return id;
 }
 
+u64 member_holder(struct json_object *vol, u64 but)
+{
+	struct json_object *l;
+
+	j_for_each(l, j_get(vol, "locks"))
+		if (j_u64(l, "node_id") != but)
+			return j_u64(l, "node_id");
+	return 0;
+}
+
 char *member_host(struct json_object *member, char *buf)
 {
 	struct raftblk_addr addr;

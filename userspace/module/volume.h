@@ -39,6 +39,9 @@ bool member_writes(struct json_object *vol, struct json_object *member);
 /* The node id of a member or client other than @but that has the right to write, or 0. */
 u64 member_writer(struct json_object *vol, u64 but);
 
+/* The same for one that holds a lock. */
+u64 member_holder(struct json_object *vol, u64 but);
+
 /*
  * What to call the machine of a member, or of nobody, in a message.  This machine knows its own
  * name even if /etc/hosts does not.  @buf: ADDRESS_HOST bytes; returns it

@@ -263,9 +263,11 @@ bool health_needs_vote(struct json_object *vol)
 	struct view v;
 
 	view_init(&v, vol, 0);
-	if (j_get(vol, "groups"))
-		return member_writer(vol, 0) && those(&v, is_self) & health_shards_need(&v);
-	return member_writer(vol, 0) &&
+	if (j_get(vol, "groups") && member_writer(vol, 0) &&
+	    those(&v, is_self) & health_shards_need(&v))
+		return true;
+	/* Locks need only the root. */
+	return (member_holder(vol, 0) || (!j_get(vol, "groups") && member_writer(vol, 0))) &&
 	       (those(&v, is_self) & voters(&v) & raftblk_facts_fit(&v.facts)) &&
 	       !spare_without(&v, 0);
 }
