@@ -52,6 +52,7 @@ def run(lab):
     lab.say('down')
     stays_up(n2, 'runs under a lock')
     n3.raftblk('down', VOLUME, timeout=120)
+    lab.wait(lambda: 'away' in n1.status(VOLUME)['members'][2], 60, 'n3 to be away')
     stays_up(n1, 'holds a lock')
     n2.run('touch /tmp/stop')
     expect('the holder ends', holder.wait(60).rc, 0)
