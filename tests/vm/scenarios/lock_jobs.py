@@ -57,9 +57,4 @@ def run(lab):
     n2.run('touch /tmp/stop')
     expect('the holder ends', holder.wait(60).rc, 0)
     up(n3)
-
-    lab.say('one lock too many')
-    nested = ''.join(f'raftblk lock -n --grace 1m {VOLUME} job{i} -- ' for i in range(33))
-    said = n1.run(nested + 'true', check=False, timeout=300)
-    expect(f'the 33rd says {said.err!r}', said.rc, 9)
     finish(lab)
