@@ -54,9 +54,13 @@ static void ask_task(struct raftblk_volume *vol, struct raftblk_task *task, bool
 /* @open of the root has succeeded or timed out.  If the shards do not follow, give it back. */
 static int ask_shards(struct raftblk_volume *vol, const struct raftblk_open *open)
 {
-	u32 shard = raftblk_shards_unheard(vol);
-	int err = open->status ?: raftblk_shards_claim(vol, open, &shard);
+	struct raftblk_state state;
+	u32 shard;
+	int err;
 
+	raftblk_volume_state(vol, &state);
+	shard = state.leader ? raftblk_shards_unheard(vol) : 0;
+	err = open->status ?: raftblk_shards_claim(vol, open, &shard);
 	if (err && !open->status)
 		raftblk_volume_post(vol, &vol->disk->close_task);
 	if (err == -ETIMEDOUT && shard)
