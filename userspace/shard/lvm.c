@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: GPL-2.0
+#include <fcntl.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -151,8 +152,14 @@ static int read_group(struct lvm *lvm, const u8 *uuid,
 
 int lvm_read(struct lvm *lvm, const u8 *uuid, const char *group)
 {
-	int ret = read_group(lvm, uuid, has_name, group);
+	char name[LVM_NAME];
+	int ret;
 
+	/* LVM also takes /dev/NAME and /dev/NAME/. */
+	snprintf(name, sizeof(name), "%s", group + (strncmp(group, "/dev/", 5) ? 0 : 5));
+	if (name[0] && strchr(name, '/') == name + strlen(name) - 1)
+		name[strlen(name) - 1] = 0;
+	ret = read_group(lvm, uuid, has_name, name);
 	return ret || lvm->group[0] ? ret :
 	       fail(EXIT_ERROR, "this machine has no volume group '%s'; 'vgs' lists them, and "
 		    "'vgcreate NAME DISK...' makes one", group);
@@ -298,16 +305,36 @@ int lvm_retag(const struct lvm *lvm, const u8 *uuid)
 	return nr > 5 ? lvm_run(words, NULL) : EXIT_OK;
 }
 
+static bool can_read(const char *path)
+{
+	static char block[4096] __attribute__((aligned(4096)));
+	int fd = open(path, O_RDONLY | O_DIRECT | O_CLOEXEC);
+	bool can = fd >= 0 && read(fd, block, sizeof(block)) > 0;
+
+	if (fd >= 0)
+		close(fd);
+	return can;
+}
+
+/* A disk that was put back has another name, but an active logical volume uses the old one. */
 int lvm_activate(struct lvm *lvm)
 {
 	int ret = run_for_all(lvm, "lvchange", "--activate=y", true);
 
-	for (u32 shard = 1; shard <= RAFTBLK_MAX_SHARDS; shard++)
-		lvm->lv[shard].active = lvm_has(lvm, shard) && !access(lvm->lv[shard].path, F_OK);
+	for (u32 shard = 1; shard <= RAFTBLK_MAX_SHARDS; shard++) {
+		struct lvm_volume *lv = &lvm->lv[shard];
+
+		lv->active = lvm_has(lvm, shard) && !access(lv->path, F_OK);
+		if (lv->active && !can_read(lv->path))
+			lvm_try((const char *[]){ "lvchange", "--refresh", lv->path, NULL });
+	}
 	return ret;
 }
 
 bool lvm_activate_roots(void)
 {
-	return lvm_try((const char *[]){ "lvchange", "--activate=y", "@" LVM_TAG_SHARD "0", NULL });
+	const char *roots = "@" LVM_TAG_SHARD "0";
+
+	return lvm_try((const char *[]){ "lvchange", "--activate=y", roots, NULL }) &&
+	       lvm_try((const char *[]){ "lvchange", "--refresh", roots, NULL });
 }

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: GPL-2.0
 #include <errno.h>
 #include <fcntl.h>
+#include <glob.h>
+#include <limits.h>
 #include <spawn.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -10,11 +12,16 @@
 #include <unistd.h>
 
 #include "../../kernel/uapi/raftblk_disk.h"
+#include "../lib/clock.h"
 #include "../lib/error.h"
 #include "../lib/text.h"
 #include "lvm_run.h"
 
 #define WORDS_MAX	(RAFTBLK_MAX_SHARDS + 16)
+#define LIMIT_S		120
+#define INTERRUPTED_MS	3000	/* in which a command may still end by itself */
+
+static const int ending[] = { SIGHUP, SIGINT, SIGQUIT, SIGTERM };
 
 /**
  * struct said - what a command has printed
@@ -29,10 +36,8 @@ void signals_defer(sigset_t *before)
 	sigset_t ends;
 
 	sigemptyset(&ends);
-	sigaddset(&ends, SIGHUP);
-	sigaddset(&ends, SIGINT);
-	sigaddset(&ends, SIGQUIT);
-	sigaddset(&ends, SIGTERM);
+	for (size_t i = 0; i < ARRAY_SIZE(ending); i++)
+		sigaddset(&ends, ending[i]);
 	sigprocmask(SIG_BLOCK, &ends, before);
 }
 
@@ -79,18 +84,53 @@ static int start(const char *const *argv, int out, int err, pid_t *pid)
 	return -error;
 }
 
-/* Return 0, -errno if the program could not be started, or a number above 0 if it has failed. */
+/* Has a signal come that will end this program when the mask @before is set again? */
+static bool is_interrupted(const sigset_t *before)
+{
+	sigset_t pending;
+
+	sigpending(&pending);
+	for (size_t i = 0; i < ARRAY_SIZE(ending); i++)
+		if (sigismember(&pending, ending[i]) && !sigismember(before, ending[i]))
+			return true;
+	return false;
+}
+
+/* A command that takes too long is left to itself, because a change must not stop halfway. */
+static int await(pid_t pid, u64 until, const sigset_t *before)
+{
+	const struct timespec pause = { .tv_nsec = 200000000 };
+	sigset_t child;
+	int status;
+	pid_t ended;
+
+	sigemptyset(&child);
+	sigaddset(&child, SIGCHLD);
+	sigprocmask(SIG_BLOCK, &child, NULL);
+	while (!(ended = waitpid(pid, &status, WNOHANG))) {
+		if (is_interrupted(before))
+			until = min(until, now_ms() + INTERRUPTED_MS);
+		if (now_ms() >= until)
+			return -ETIMEDOUT;
+		sigtimedwait(&child, NULL, &pause);
+	}
+	return ended < 0 ? -errno : status;
+}
+
+/* Return 0, -errno if the program does not start or end, or a number above 0 if it has failed. */
 static int execute(const char *const *argv, struct said *said)
 {
 	int out = memfd_create("lvm", MFD_CLOEXEC), err = memfd_create("lvm", MFD_CLOEXEC);
+	/* lvremove may discard terabytes. */
+	u64 until = strcmp(argv[1], "lvremove") ? now_ms() + LIMIT_S * 1000 : ~0ULL;
 	sigset_t before;
 	int status;
 	pid_t pid;
 
 	signals_defer(&before);
 	status = start(argv, out, err, &pid);
-	if (!status && waitpid(pid, &status, 0) < 0)
-		status = -errno;
+	if (!status)
+		status = await(pid, until, &before);
 	sigprocmask(SIG_SETMASK, &before, NULL);
 	said->out = take_text(out);
 	said->err = take_text(err);
@@ -113,15 +153,35 @@ static int rules_length(const char *own)
 	return end - own;
 }
 
+/* Add a rule for each device that matches @pattern in /sys, and for all that is built on it. */
+static void reject(FILE *rules, const char *pattern)
+{
+	char above[PATH_MAX];
+	glob_t found;
+
+	if (glob(pattern, 0, NULL, &found))
+		return;
+	for (size_t i = 0; i < found.gl_pathc; i++) {
+		const char *name = strrchr(found.gl_pathv[i], '/') + 1;
+
+		fprintf(rules, ", \"r|^/dev/%s(p[0-9]+)?$|\"", name);
+		snprintf(above, sizeof(above), "/sys/class/block/%s/holders/*", name);
+		reject(rules, above);
+	}
+	globfree(&found);
+}
+
 /*
  * LVM reads all devices, but a volume without a majority does not answer, and this may be the
- * command that brings the majority back.  So add a rule to the administrator's filter.
+ * command that brings the majority back.  So add rules to the administrator's filter.
  */
 static const char *settings(void)
 {
 	static char *text;
 	struct said said;
 	const char *own;
+	FILE *rules;
+	size_t size;
 	int len;
 
 	if (text)
@@ -129,9 +189,13 @@ static const char *settings(void)
 	own = execute((const char *[]){ "lvm", "lvmconfig", "devices/filter", NULL }, &said) ? NULL :
 	      strchr(said.out, '"');
 	len = own ? rules_length(own) : 0;
-	if (asprintf(&text, "devices { filter = [ \"r|^/dev/raftblk[0-9]|\"%s%.*s ] }",
-		     len ? ", " : "", len, own ?: "") < 0)
+	rules = open_memstream(&text, &size);
+	if (!rules)
 		abort();
+	fputs("devices { filter = [ \"r|^/dev/raftblk[0-9]|\"", rules);
+	reject(rules, "/sys/class/block/raftblk*/holders/*");
+	fprintf(rules, "%s%.*s ] }", len ? ", " : "", len, own ?: "");
+	fclose(rules);
 	said_free(&said);
 	return text;
 }
@@ -153,6 +217,10 @@ int lvm_run(const char *const *words, char **output)
 	if (status == -ENOENT)
 		ret = fail(EXIT_ERROR, "shards are kept on logical volumes, but the program 'lvm' was not "
 			   "found; install the package lvm2");
+	else if (status == -ETIMEDOUT)
+		ret = fail(code_of(-status), "'lvm %s' has not ended in %d s, and still runs. Perhaps a disk "
+			   "does not answer; 'devices/filter' in /etc/lvm/lvm.conf can hide it", words[0],
+			   LIMIT_S);
 	else if (status < 0)
 		ret = fail(code_of(-status), "cannot run 'lvm': %s", strerror(-status));
 	else if (status)

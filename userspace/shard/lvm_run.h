@@ -11,7 +11,7 @@
  * @words: the last one is NULL
  * @output: NULL, or gets what the command has printed; the caller frees it
  *
- * An interrupt takes effect only when the command has ended.
+ * After an interrupt, the command gets a few seconds to end.  Then it is left running.
  *
  * Return: EXIT_OK, or an exit code after a message with LVM's own words.
  */
