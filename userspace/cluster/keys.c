@@ -2,7 +2,9 @@
 #include <inttypes.h>
 #include <stdio.h>
 #include <string.h>
+#include <time.h>
 
+#include "../lib/clock.h"
 #include "../lib/error.h"
 #include "../lib/json.h"
 #include "../lib/random.h"
@@ -107,6 +109,39 @@ int keys_new_token(struct nl *nl, const char *volume, u32 seconds, bool once, st
 	return ret;
 }
 
+static void show_token(const struct raftblk_disk_token *t, u64 now)
+{
+	u64 end = le64_to_cpu(t->expires);
+	char when[TIME_TEXT];
+
+	printf("a token for %s %s at %s\n",
+	       le32_to_cpu(t->flags) & RAFTBLK_TOKEN_ONCE ? "one join" : "any number of joins",
+	       end > now ? "is open, and ends" : "has expired", format_time(end * 1000000000, when));
+}
+
+/* Those that were made with an end, and are not used up.  Only root learns of them. */
+static void show_tokens(struct nl *nl, const char *volume)
+{
+	struct raftblk_secrets s = { 0 };
+	u64 now = time(NULL);
+	char when[TIME_TEXT];
+	struct token plain;
+	u32 shown = 0, places = member_token(nl, volume, &plain, &s) ? 0 : RAFTBLK_TOKENS;
+
+	for (const struct raftblk_disk_token *t = s.keys.token; t < s.keys.token + places; t++) {
+		if (!t->expires || t->used_by)
+			continue;
+		if (!shown++)
+			putchar('\n');
+		show_token(t, now);
+	}
+	if (shown)
+		printf("This machine's clock says %s, but the leader's counts. 'raftblk key rotate %s' ends "
+		       "all tokens.\n", format_time(now * 1000000000, when), volume);
+	explicit_bzero(&plain, sizeof(plain));
+	raftblk_secrets_forget(&s);
+}
+
 int keys_list(struct nl *nl, const char *volume)
 {
 	struct json_object *vol = NULL, *members;
@@ -128,6 +163,7 @@ int keys_list(struct nl *nl, const char *volume)
 		printf("%-*s  %s%s\n", key[0] ? 0 : 40, key[0] ? "" : " unknown", j_str(m, "host"),
 		       j_bool(m, "self") ? " (this machine)" : "");
 	}
+	show_tokens(nl, volume);
 	json_object_put(vol);
 	return EXIT_OK;
 }

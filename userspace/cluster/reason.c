@@ -33,7 +33,8 @@ static const struct reason any_question[] = {
 	{ EACCES, OTHER_KEY },
 	{ ENOKEY, "that machine does not know this token. It is wrong, or it has ended because a member was "
 		  "removed or the key was changed; " NEW_TOKEN },
-	{ EKEYEXPIRED, "the token has expired; " NEW_TOKEN },
+	{ EKEYEXPIRED, "the token has expired, by the leader's clock. 'raftblk key list' on the leader shows its "
+		       "end and that clock; " NEW_TOKEN },
 	{ EUSERS, "the token was already used, and serves only one join; " NEW_TOKEN },
 	{ EKEYREVOKED, "this machine's key is not that of a member, probably because it was removed; run "
 		       "this command on a member" },

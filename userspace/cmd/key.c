@@ -101,7 +101,7 @@ const struct verb key_verb = {
 	.summary = "show the members' keys, or change the volume's secret",
 	.run = run_key, .unnamed = unnamed_key,
 	.help =
-	"list NAME      show how the public key of each member begins\n"
+	"list NAME      show how the public key of each member begins, and when tokens end\n"
 	"rotate NAME    make a new secret, and end all tokens\n"
 	"\n"
 	"Rotate if a token has got into the wrong hands. I/O goes on, and members may be\n"
