@@ -147,7 +147,7 @@ judged "another machine is fenced" "m[2]['fenced'] = True" \
 judged "this machine is fenced, and has nothing open" "v['node_id'] = 1; m[0]['fenced'] = True" \
 	"14 FAULT: this machine is fenced, so it can neither read nor write the volume. Next: end the programs that use the volume here, and unmount it; then run 'raftblk unfence vol0 1'."
 DISKLESS="v.update(node_id=1, fault=-5, diskless=True, openers=1)"
-IF_LOST="if the disk is lost, run 'raftblk down vol0', and 'raftblk member replace vol0 1' on another member, or 'raftblk help rescue' if the others have no majority"
+IF_LOST="if the disk is lost, run 'raftblk down vol0', and 'raftblk member replace vol0 1' on another member"
 judged "programs go on without the disk" "$DISKLESS" \
 	"14 FAULT: this member has stopped: Input/output error; reads and writes here go on without its disk, through the other members. Next: check /dev/vdb, then unmount the volume here, and run 'raftblk down vol0' and 'raftblk up vol0'; $IF_LOST."
 judged "but not if they are fenced" "$DISKLESS; v['fenced'] = True" \

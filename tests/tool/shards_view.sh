@@ -141,6 +141,29 @@ judged "a client has taken over" "$WEB; v['fenced'] = True" \
 judged "a client is fenced" "$WEB; v['clients'][0]['fenced'] = True" \
 	"0 OK: $ALL; the volume survives any 1 machine, and 3 of the 15 pairs; client web is fenced. Next: ."
 
+advised()	# advised NAME STATEMENTS WANTED NEVER
+{
+	answers "$2"
+	"$O/userspace/toolunit" --judge "$TMP/answers" > "$TMP/said"
+	has "$3" && ! grep -E -e "$4" "$TMP/said"
+	result $? "$1"
+}
+
+advised "the root's disk fails" "v.update(fault=-5, diskless=True)" "--drain 1" "replace|rescue"
+advised "the root is inconsistent" "v['fault'] = -117" "--drain 1" "member replace"
+advised "a member has stopped, and its machine runs" \
+	"away(5); m[4].update(connected_control=True, connected_data=True)" "on n5 says more" "start "
+advised "the volume is down on a machine that runs" "away(5); m[4]['last_error'] = -111" \
+	"up vol0' on n5" "start "
+advised "the link to a shard's leader is cut" \
+	"m[1]['away'] = overview[1]['electing'] = MINUTE; on(2, 2).update(leads=False, connected=False)" \
+	"routes from here to n2" "start |rescue|elected"
+advised "the link from a client to the leader is cut" \
+	"client(False)[0].update(leads=False, connected=False); v.update(quorum=False, electing=MINUTE)" \
+	"routes from here to n1" "start "
+advised "the leader has lost a client that writes" "$WEB; v['clients'][0]['connected'] = False" \
+	"client web has the right to write, but is not connected" "start "
+
 shown "a member names its clients" --show "$WEB; v['locks'] = [{'name': 'db', 'node_id': WEB}]" \
 	"open for writing on client web" "^  web +1000001 owner +connected$" "lock db is held on client web"
 shown "the tables" --show "away(5)" "in 6 shards, root on /dev/vg/root" "^  5 .*does not answer +3$" \

@@ -8,6 +8,7 @@
 
 #include "../../kernel/version.h"
 #include "../disk/device.h"
+#include "../disk/home.h"
 #include "../disk/log_device.h"
 #include "../disk/scan.h"
 #include "../lib/address.h"
@@ -58,13 +59,18 @@ static int put_log_device(struct nl_disks *disks, char log[RAFTBLK_PATH_LEN])
 }
 
 /* If the disk has lost what only it had, say how this machine becomes a new member. */
-static const char *advice(int err)
+static const char *advice(const char *path, int err)
 {
+	struct home_disk d;
+
 	if (err == -EOPNOTSUPP && features_of_module() != RAFTBLK_FEATURES)
 		return ". The loaded kernel module is older than this tool (raftblk " RAFTBLK_VERSION "); "
 		       "a restart of this machine loads the installed one";
-	return err != -EBADMSG && err != -EUCLEAN ? "" :
-	       ". If the volume has other members, run 'raftblk member replace' on one of them. It "
+	if (err != -EBADMSG && err != -EUCLEAN)
+		return "";
+	if (home_describe(path, &d) && d.super.shards)
+		return ". \"Failures\" in shards.md says how the other machines replace what is on it";
+	return ". If the volume has other members, run 'raftblk member replace' on one of them. It "
 	       "prints the command for this machine; add --force to that command. If the volume has "
 	       "no other members, 'raftblk help rescue' says what to do";
 }
@@ -104,7 +110,7 @@ static int send_up(struct nl *nl, const char *path, struct nl_disks *disks,
 	/* As a rule, a port is in use by a connection that ends soon, so the unit tries again. */
 	if (err)
 		return fail(err == -EADDRINUSE ? EXIT_NO_ADDRESS : code_of(-err), "%s%s%s: %s%s", path,
-			    log[0] ? " with its log on " : "", log, nl->error, advice(err));
+			    log[0] ? " with its log on " : "", log, nl->error, advice(path, err));
 	return EXIT_OK;
 }
 

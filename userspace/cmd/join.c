@@ -9,6 +9,7 @@
 #include "../cluster/attached.h"
 #include "../cluster/member.h"
 #include "../cluster/wait.h"
+#include "../disk/advice.h"
 #include "../disk/decoy.h"
 #include "../disk/device.h"
 #include "../disk/format.h"
@@ -41,6 +42,11 @@ static int refuse_second(struct json_object *vol)
 		return fail(EXIT_ERROR, "this machine was removed from volume '%s', but its old member is still up "
 			    "on %s. First run 'raftblk down %s' and, if nobody needs the data on that disk, "
 			    "'raftblk wipe %s'", name, path, name, path);
+	if (j_u64(vol, "shards"))
+		return fail(EXIT_ERROR, "this machine is already node %llu of volume '%s', on %s. 'raftblk balance "
+			    "%s' takes its share of the copies. To begin anew on other disks, %s. Then run 'raftblk "
+			    "down %s' and 'raftblk wipe %s' here", id, name, path, name, advice_drain(name, id),
+			    name, path);
 	return fail(EXIT_ERROR, "this machine is already node %llu of volume '%s', on %s. To use another disk, run "
 		    "'raftblk down %s' here, and then 'raftblk member replace %s %llu' on another member. It prints "
 		    "the command for the new disk. When that has caught up, run 'raftblk wipe %s'",

@@ -12,6 +12,7 @@
 #include "../cluster/attached.h"
 #include "../cluster/comeback.h"
 #include "../cluster/member.h"
+#include "../disk/advice.h"
 #include "../disk/device.h"
 #include "../disk/dump.h"
 #include "../disk/first_tell.h"
@@ -170,11 +171,13 @@ static void tell_addresses(const char *path)
 	struct raftblk_super s;
 	struct raftblk_vote vote;
 	struct raftblk_ckpt ckpt;
+	struct home_disk d;
 	struct device dev;
 	int copy;
 
-	fprintf(stderr, HOME_CLONE_HINT
-		"If the address of this machine has changed, run 'raftblk up %s --addr ADDR'.\n", path, path);
+	if (home_describe(path, &d))
+		fputs(advice_clone(path, &d.super), stderr);
+	fprintf(stderr, "If the address of this machine has changed, run 'raftblk up %s --addr ADDR'.\n", path);
 	if (device_open(&dev, path, false))
 		return;
 	if (!device_super(&dev, &s, &copy, &why) && !format_slots(&dev, s.uuid, &vote, &ckpt) &&

@@ -63,7 +63,8 @@ int device_open_shared(struct device *dev, const char *path);
 void device_close(struct device *dev);
 
 /* If what only this disk had is lost */
-#define REPLACE_ADVICE	"If the volume has other members, run 'raftblk member replace' on one of them"
+#define REPLACE_ADVICE	"If the volume has other members, run 'raftblk member replace' on one of them " \
+			"(with shards, follow \"Failures\" in shards.md instead)"
 
 /* Return 0 or -errno. */
 int device_read(const struct device *dev, u64 offset, void *buf, size_t len);

@@ -12,6 +12,7 @@
 #include "../lib/json.h"
 #include "../lib/random.h"
 #include "../module/features.h"
+#include "advice.h"
 #include "dump.h"
 #include "first.h"
 #include "super.h"
@@ -394,8 +395,7 @@ static int tell_damage(const struct device *dev, bool damaged)
 static int tell_lost(const struct device *dev, const struct raftblk_super *s, const char *what)
 {
 	return fail(EXIT_ERROR, "%s: both copies of the %s are damaged, so this member cannot come up. "
-		    "If the volume has other members, run 'raftblk member replace %s %u' on one of them",
-		    dev->path, what, s->name, s->node_id);
+		    "If the volume has other members, %s", dev->path, what, advice_replace(s));
 }
 
 int dump_device(const struct device *dev, bool records, bool versions, struct json_object **out)
@@ -440,12 +440,12 @@ int dump_device(const struct device *dev, bool records, bool versions, struct js
 	json_object_object_add(top, "log", log);
 	if (j_get(places, "error"))
 		return fail(EXIT_ERROR, "%s: %s, so this member cannot come up. If the volume has other "
-			    "members, run 'raftblk member replace %s %u' on one of them. Otherwise see "
-			    "'raftblk help rescue'", dev->path, j_str(places, "error"), s.name, s.node_id);
+			    "members, %s. Otherwise see 'raftblk help rescue'", dev->path,
+			    j_str(places, "error"), advice_replace(&s));
 	if (j_get(log, "error"))
 		return fail(EXIT_ERROR, "%s: its log cannot be read: %s. Check the disk. If the log stays "
-			    "unreadable, and the volume has other members, run 'raftblk member replace %s "
-			    "%u' on one of them", dev->path, j_str(log, "error"), s.name, s.node_id);
+			    "unreadable, and the volume has other members, %s", dev->path,
+			    j_str(log, "error"), advice_replace(&s));
 	if (!voted)
 		return tell_lost(dev, &s, "vote");
 	if (j_u64(log, "corrupt_index"))

@@ -10,6 +10,7 @@
 #include "../lib/confirm.h"
 #include "../lib/error.h"
 #include "../lib/text.h"
+#include "advice.h"
 #include "device.h"
 #include "first_tell.h"
 #include "format.h"
@@ -22,14 +23,14 @@ static int refuse_machine(const char *path, const struct raftblk_super *s)
 {
 	return fail(EXIT_ERROR, "%s holds node %u of volume '%s', but it was last used by another "
 		    "machine or installation, or was replaced by a copy. If two copies ran, acknowledged "
-		    "writes could be lost.\n" HOME_CLONE_HINT
-		    "Only if this machine is to take the place of node %u in the original volume, run "
-		    "'raftblk member replace %s %u' on another member. It prints the command for this "
-		    "machine; add --force to it.\n"
+		    "writes could be lost.\n%s"
+		    "Only if this machine is to take the place of node %u in the original volume, %s. %s.\n"
 		    "Only if the disk was moved here, and no other copy will ever run again, run 'raftblk up "
 		    "%s --force'. Add --addr ADDR if this machine has another address.\n"
 		    "If no other member is left, run 'raftblk rescue %s'.", path, s->node_id, s->name,
-		    path, s->node_id, s->name, s->node_id, path, path);
+		    advice_clone(path, s), s->node_id, advice_replace(s),
+		    s->shards ? "Then wipe this device, and join again" :
+				"It prints the command for this machine; add --force to it", path, path);
 }
 
 static int refuse_reused(const char *path, const struct copy *self)
@@ -114,9 +115,10 @@ int home_confirm(const char *path)
 	if (!home_read(path, &d) || !d.self.elsewhere || d.self.log)
 		return EXIT_OK;
 	text_add(warning, sizeof(warning), "%s holds node %u of volume '%s'. It was last used by another "
-		 "machine or installation, or was replaced by a copy.\n" HOME_CLONE_HINT
+		 "machine or installation, or was replaced by a copy.\n%s"
 		 "If you go on, that member is here from now on. If it is ever started anywhere else, "
-		 "ACKNOWLEDGED WRITES CAN BE LOST.", path, d.self.node, d.self.name, path);
+		 "ACKNOWLEDGED WRITES CAN BE LOST.", path, d.self.node, d.self.name,
+		 advice_clone(path, &d.super));
 	return confirm_name(warning, "volume", d.self.name);
 }
 

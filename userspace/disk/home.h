@@ -6,10 +6,6 @@
 #include "device.h"
 #include "scan.h"
 
-/* The first hint wherever a disk may be a copy, because the others change the original volume. */
-#define HOME_CLONE_HINT	"If this is a copy, as for a test system, run 'raftblk clone %s --addr ADDR'. " \
-			"That leaves the original volume alone.\n"
-
 /* A member's device.  @super is without the key. */
 struct home_disk {
 	const char *path;

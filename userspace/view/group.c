@@ -80,6 +80,11 @@ static bool is_majority(const struct group *g, u32 set)
 	       hweight32(g->new.machines & set) >= g->new.needed;
 }
 
+bool group_lacks_majority(const struct group *g, u32 away)
+{
+	return g->holders && !is_majority(g, ~away);
+}
+
 static u32 voters(const struct group *g)
 {
 	return g->old.machines | g->new.machines;
@@ -148,6 +153,8 @@ void group_read(struct json_object *vol, struct json_object *j, struct group *g)
 	}
 	g->old.needed = g->old.needed / 2 + 1;
 	g->new.needed = g->new.needed / 2 + 1;
+	if (!led && is_majority(g, g->answering))
+		g->unreached = g->holders & ~g->answering;
 	g->cause = min(cause_of_waiting(g, j),
 		       cause_of_risk(g, away, g->shard ? j_u64(vol, "copies") : 0));
 }

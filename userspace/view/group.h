@@ -18,6 +18,8 @@
  * @good: those of them that have all data, and store what they get
  * @behind: those that are catching up
  * @cut: those that are good, but that this machine does not reach
+ * @unreached: those that this machine does not reach, while it reaches a majority but no leader.
+ *	One of them probably leads
  * @leader: the one that leads
  * @strays: how many holders are on machines that were removed
  * @cause: how the group is
@@ -31,6 +33,7 @@ struct group {
 	u32 good;
 	u32 behind;
 	u32 cut;
+	u32 unreached;
 	u32 leader;
 	u32 strays;
 	enum raftblk_cause cause;
@@ -45,6 +48,9 @@ u32 group_copies(const struct group *g);
 /* Write what @g needs to @q, which has room for GROUP_QUORUMS.  Return how many these are. */
 #define GROUP_QUORUMS	3
 u32 group_quorums(const struct group *g, struct quorum *q);
+
+/* Are the voters that are not in @away too few? */
+bool group_lacks_majority(const struct group *g, u32 away);
 
 /* Has this machine's copy, from "copy" of a group, stopped working? */
 bool group_copy_failed(struct json_object *copy);

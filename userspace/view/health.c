@@ -92,6 +92,18 @@ static bool distrusts_us(struct json_object *m)
 	return is_away(m) && j_s64(m, "last_error") == -EKEYREVOKED;
 }
 
+/* Its member has stopped, but its module keeps the connections. */
+static bool is_connected(struct json_object *m)
+{
+	return j_bool(m, "connected_control") && j_bool(m, "connected_data");
+}
+
+/* Its machine answers that nothing listens at the port, or only other volumes. */
+static bool is_down(struct json_object *m)
+{
+	return j_s64(m, "last_error") == -ECONNREFUSED || j_s64(m, "last_error") == -ENOENT;
+}
+
 static void view_init(struct view *v, struct json_object *vol, time_t now)
 {
 	*v = (struct view){ .vol = vol, .name = j_str(vol, "name"), .now = now };
@@ -369,6 +381,34 @@ static void add_distrust(char *text, const struct view *v, u32 set)
 		    host(v, first_of(set)));
 }
 
+void health_add_ask(char *text, const struct view *v, u32 i)
+{
+	char ask[HEALTH_TEXT] = "";
+
+	add(ask, "'raftblk status %s' on %s says more", v->name, host(v, i));
+	if (!strstr(text, ask))
+		add(more(text, "; "), "%s", ask);
+}
+
+void health_add_cut(char *text, const struct view *v, u32 set)
+{
+	if (set && !strstr(text, "routes from here"))
+		add(more(text, "; "), "check the firewall and the routes from here to %s",
+		    names(v, set, "and"));
+}
+
+u32 health_add_running(char *text, const struct view *v, u32 away)
+{
+	u32 connected = away & those(v, is_connected), down = away & ~connected & those(v, is_down);
+
+	for_each_in(i, connected)
+		health_add_ask(text, v, i);
+	if (down)
+		add(more(text, "; "), "run 'raftblk up %s' on %s (or open the port in the firewall)", v->name,
+		    names(v, down, "and"));
+	return connected | down;
+}
+
 void health_add_start(char *text, const struct view *v, u32 away, const char *word)
 {
 	u32 other = away & those(v, health_other_version), strangers = away & those(v, is_stranger);
@@ -382,6 +422,7 @@ void health_add_start(char *text, const struct view *v, u32 away, const char *wo
 		add_distrust(more(text, "; "), v, away & those(v, distrusts_us));
 		return;
 	}
+	off &= ~health_add_running(text, v, off);
 	if (off)
 		add(more(text, "; "), "start %s (or repair %s network)", names(v, off, word),
 		    hweight32(off) > 1 ? "their" : "its");
@@ -449,7 +490,8 @@ void health_add_checks(char *text, const struct view *v)
 static void add_way_out(char *text, const struct view *v)
 {
 	add(text, "this does not end by itself: make a new volume from the best copy. Run 'raftblk down %s "
-	    "--force' on all machines, and follow \"Which copy is newer\" in recovery.md", v->name);
+	    "--force' on all machines, and follow %s", v->name,
+	    j_get(v->vol, "shards") ? "recovery-shards.md" : "\"Which copy is newer\" in recovery.md");
 }
 
 static void judge_without_leader(const struct view *v, struct health *h)
@@ -469,12 +511,18 @@ static void judge_without_leader(const struct view *v, struct health *h)
 			add_start_or_rescue(h->next, v, away & voters(v), "and");
 		else
 			add_way_out(h->next, v);
+	} else if (h->verdict.cause == RAFTBLK_CAUSE_NO_LEADER && away) {
+		/* The others do not vote while they hear a leader, so that is probably who is missing. */
+		add(h->why, "a majority answers, but this machine has heard no leader for %" PRIu64 " s, and "
+		    "I/O may wait", v->facts.electing_ms / 1000);
+		health_add_members(h->why, v, ": ");
+		health_add_cut(h->next, v, away & ~health_add_running(h->next, v, away));
+		add(more(h->next, "; "), "if the others have no leader either, check their disks and links");
 	} else if (h->verdict.cause == RAFTBLK_CAUSE_NO_LEADER) {
 		add(h->why, "a majority answers, but has elected no leader for %" PRIu64 " s, and I/O waits",
 		    v->facts.electing_ms / 1000);
 		health_add_members(h->why, v, ": ");
-		health_add_start(h->next, v, away, "and");
-		add(more(h->next, "; "), "check the disks, and whether each member can reach every other one");
+		add(h->next, "check the disks, and whether each member can reach every other one");
 	} else {
 		add(h->why, "there is no leader yet, and I/O waits");
 		health_add_start(h->next, v, away, "or");
@@ -577,6 +625,23 @@ static void add_fenced(char *text, const struct view *v)
 			add(text, "; client %s is fenced", j_str(client, "name"));
 }
 
+/* A client may be switched off at any time, so this does not change the grade. */
+static void add_lost_writers(const struct view *v, struct health *h)
+{
+	struct json_object *client;
+
+	if (j_u64(v->vol, "leader") != j_u64(v->vol, "node_id"))
+		return;
+	j_for_each(client, j_get(v->vol, "clients")) {
+		if (!member_writes(v->vol, client) || j_bool(client, "connected"))
+			continue;
+		add(h->why, "; client %s has the right to write, but is not connected to the leader",
+		    j_str(client, "name"));
+		add(more(h->next, "; "), "if %s is to use the volume, 'raftblk status %s' there says more",
+		    j_str(client, "name"), v->name);
+	}
+}
+
 /* I/O goes on. */
 static void judge_working(const struct view *v, struct health *h)
 {
@@ -593,6 +658,7 @@ static void judge_working(const struct view *v, struct health *h)
 	else
 		judge_members(v, h);
 	add_fenced(h->why, v);
+	add_lost_writers(v, h);
 	if (v->facts.leaders_lost >= RAFTBLK_RESTLESS) {
 		add(h->why, "; leaders keep changing, and I/O pauses each time");
 		add(more(h->next, "; "), "check whether the network loses packets, or machines or disks "

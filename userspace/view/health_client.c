@@ -27,11 +27,12 @@ static void tell_fenced(const struct view *v, struct health *h)
 
 void health_add_holders(const struct view *v, char *text, char *next)
 {
-	u32 all = raftblk_facts_all(&v->facts), silent, ill;
+	u32 all = raftblk_facts_all(&v->facts), silent, cut, ill;
 	struct group g;
 
 	group_read(v->vol, v->vol, &g);
-	silent = all & ~g.answering;
+	silent = all & ~g.answering & ~g.unreached;
+	cut = g.cut | g.unreached;
 	ill = g.leader ? g.answering & ~g.good & ~g.behind : 0;
 	if (silent)
 		add(more(text, ", "), "%s %s not answer", names(v, silent, "and"),
@@ -40,16 +41,14 @@ void health_add_holders(const struct view *v, char *text, char *next)
 		add(more(text, ", "), "%s answers but is not up to date", host(v, i));
 	for_each_in(i, g.behind)
 		add(more(text, ", "), "%s catching up", host(v, i));
-	if (g.cut)
-		add(more(text, ", "), "this machine does not reach %s", names(v, g.cut, "or"));
+	if (cut)
+		add(more(text, ", "), "this machine does not reach %s", names(v, cut, "or"));
+	silent &= ~health_add_running(next, v, silent);
 	if (silent)
 		add(more(next, "; "), "start %s (or repair the network)", names(v, silent, "and"));
-	if (g.cut)
-		add(more(next, "; "), "check the firewall and the routes from here to %s",
-		    names(v, g.cut, "and"));
-	if (ill)
-		add(more(next, "; "), "'raftblk status %s' on %s says more", v->name,
-		    host(v, first_of(ill)));
+	health_add_cut(next, v, cut);
+	if (ill || g.unreached)
+		health_add_ask(next, v, first_of(ill ?: g.answering));
 }
 
 static void tell_waiting(const struct view *v, const struct group *g, struct health *h)
@@ -60,7 +59,9 @@ static void tell_waiting(const struct view *v, const struct group *g, struct hea
 		add(h->why, "no member has answered yet, and I/O waits");
 		return;
 	}
-	if (h->verdict.cause == RAFTBLK_CAUSE_ELECTING)
+	if (g->unreached)
+		add(h->why, "this machine reaches a majority, but no leader, and I/O may wait");
+	else if (h->verdict.cause == RAFTBLK_CAUSE_ELECTING)
 		add(h->why, "there is no leader yet, and I/O waits");
 	else if (h->verdict.cause == RAFTBLK_CAUSE_NO_MAJORITY)
 		add(h->why, "this machine reaches no majority, and I/O waits");

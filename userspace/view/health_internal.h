@@ -58,6 +58,15 @@ const char *health_number(int n);
 /* "n3 away since 12:03, n4 catching up 25%, 3 min left", after @before; or nothing. */
 void health_add_members(char *text, const struct view *v, const char *before);
 
+/* Refer to the status on member @i, unless @text does so already. */
+void health_add_ask(char *text, const struct view *v, u32 i);
+
+/* Advise the checks for links that are cut, unless @text does so already. */
+void health_add_cut(char *text, const struct view *v, u32 set);
+
+/* Those of the members in @away whose machines show that they run.  Add what to do about them. */
+u32 health_add_running(char *text, const struct view *v, u32 away);
+
 /* How to get the members in @away back.  @word: "and" if all of them are needed, else "or". */
 void health_add_start(char *text, const struct view *v, u32 away, const char *word);
 

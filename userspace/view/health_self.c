@@ -4,6 +4,7 @@
 #include <inttypes.h>
 #include <string.h>
 
+#include "../disk/advice.h"
 #include "../lib/address.h"
 #include "../lib/json.h"
 #include "../module/volume.h"
@@ -33,11 +34,29 @@ static void judge_inconsistent(struct json_object *vol, bool alone, struct healt
 		add(h->next, "run 'raftblk down %s', then copy all of %s%s%s to a safe place; after that, run "
 		    "'raftblk up %s'; if the member stops again, restore a backup", name, path,
 		    log[0] ? " and " : "", log, path);
+	else if (j_u64(vol, "shards"))
+		add(h->next, "stop the programs that use the volume here, and keep a copy of %s; then %s", path,
+		    advice_drain(name, j_u64(vol, "node_id")));
 	else
 		add(h->next, "run 'raftblk down %s', then disconnect %s%s%s and keep what is on it, because "
 		    "that may be the only copy of some writes; after that, run 'raftblk member replace %s %" PRIu64
 		    "' on another member, and use other disks in the command that it prints", name, path,
 		    log[0] ? " and " : "", log, name, j_u64(vol, "node_id"));
+}
+
+static void add_disk_lost(struct json_object *vol, char *next)
+{
+	const char *name = j_str(vol, "name");
+	u64 id = j_u64(vol, "node_id");
+
+	if (j_u64(vol, "shards"))
+		add(next, "; if the disk is lost, %s", advice_drain(name, id));
+	else
+		add(next, "; if the disk is lost, run 'raftblk down %s', and 'raftblk member replace %s %" PRIu64
+		    "' on another member", name, name, id);
+	/* Only a member that goes on without its disk still hears of a leader. */
+	if (!j_bool(vol, "diskless") || !j_u64(vol, "leader"))
+		add(next, ", or 'raftblk help rescue' if the others have no majority");
 }
 
 /* Not every error is that of a disk, and a good one may have the only copy of some writes. */
@@ -64,9 +83,7 @@ static void judge_fault(struct json_object *vol, s64 fault, struct health *h)
 	else if (fault != -ENOSPC && alone)
 		add(h->next, "; if the disk is lost, restore a backup");
 	else if (fault != -ENOSPC)
-		add(h->next, "; if the disk is lost, run 'raftblk down %s', and 'raftblk member replace %s %" PRIu64
-		    "' on another member, or 'raftblk help rescue' if the others have no majority", name, name,
-		    j_u64(vol, "node_id"));
+		add_disk_lost(vol, h->next);
 }
 
 void health_judge_self(struct json_object *vol, struct health *h)

@@ -16,17 +16,30 @@
  * @group: @nr of them; shard n is element n - 1
  * @copies: how many each should have
  * @self, @away: sets of machines
+ * @cut: those in @away that probably run, so that only the link from here is cut
  */
 struct shards {
 	const struct view *v;
 	struct group group[RAFTBLK_MAX_SHARDS];
 	u32 nr;
 	u32 copies;
-	u32 self, away;
+	u32 self, away, cut;
 };
 
 #define for_each_group(g, s) \
 	for (const struct group *g = (s)->group; g < (s)->group + (s)->nr; g++)
+
+/* After this many ms, each shard has noticed that a machine is dead. */
+#define NOTICE_MS	10000
+
+/* Does a leader that is heard here count on machine @m, which is not? */
+static bool serves_others(struct json_object *j, struct json_object *m, const struct group *g)
+{
+	struct json_object *holder = whole_holder(j, j_u64(m, "id"));
+
+	return j_u64(m, "away") > NOTICE_MS && g->leader && j_bool(holder, "good") &&
+	       !j_bool(holder, "connected");
+}
 
 static void shards_read(const struct view *v, struct shards *s)
 {
@@ -39,7 +52,13 @@ static void shards_read(const struct view *v, struct shards *s)
 	for_each_in(i, raftblk_facts_all(&v->facts)) {
 		s->self |= (u32)j_bool(member(v, i), "self") << i;
 		s->away |= (u32)group_machine_away(v->vol, member(v, i)) << i;
+		for_each_group(g, s)
+			s->cut |= (u32)serves_others(whole_group(v->vol, g->shard), member(v, i), g) << i;
 	}
+	/* A majority that runs elects a leader, unless it has one. */
+	for_each_group(g, s)
+		if (g->cause == RAFTBLK_CAUSE_NO_LEADER)
+			s->cut |= g->unreached & s->away;
 }
 
 static struct json_object *local_copy(const struct shards *s, const struct group *g)
@@ -98,7 +117,8 @@ static u64 failed_on(const struct shards *s, u32 i)
 	u64 set = 0;
 
 	for_each_group(g, s)
-		if (g->holders & ~(g->leader ? g->good | g->behind : g->answering) & (1U << i))
+		if (g->holders & ~(g->leader ? g->good | g->behind : g->answering) &
+		    ~(g->unreached & ~s->self) & (1U << i))
 			set |= shard_bit(g->shard);
 	return set;
 }
@@ -139,20 +159,20 @@ static void add_machine(const struct shards *s, u32 i, char *text, char *next)
 
 	for_each_group(g, s) {
 		behind |= g->behind & (1U << i) ? shard_bit(g->shard) : 0;
-		cut |= g->cut & (1U << i) ? shard_bit(g->shard) : 0;
+		cut |= (g->cut | (g->unreached & ~s->self)) & (1U << i) ? shard_bit(g->shard) : 0;
 	}
 	while (failed && s->self & (1U << i))
 		failed &= ~add_local(s, failed, text, next);
 	if (failed) {
 		add(more(text, ", "), "the copy of %s on %s does not work", numbers(failed), name);
-		add(more(next, "; "), "'raftblk status %s' on %s says more", s->v->name, name);
+		health_add_ask(next, s->v, i);
 	}
 	if (behind)
 		add(more(text, ", "), "%s catching up on %s", name, numbers(behind));
 	if (cut)
 		add(more(text, ", "), "this machine does not reach %s on %s", numbers(cut), name);
 	if (cut && !strstr(next, "firewall"))
-		add(more(next, "; "), "check the firewall and the routes from here to %s", name);
+		health_add_cut(next, s->v, 1U << i);
 }
 
 static void add_reasons(const struct shards *s, char *text, char *next)
@@ -164,7 +184,8 @@ static void add_reasons(const struct shards *s, char *text, char *next)
 		health_add_holders(v, text, next);
 	} else {
 		health_add_members(text, v, ", ");
-		health_add_start(next, v, s->away, "and");
+		health_add_start(next, v, s->away & ~s->cut, "and");
+		health_add_cut(next, v, s->cut);
 		health_add_checks(next, v);
 	}
 	for_each_in(i, raftblk_facts_all(&v->facts) & ~s->away)
@@ -274,7 +295,7 @@ static void add_balance(const struct shards *s, char *next)
 		removed |= j_bool(local_copy(s, g), "removed") ? shard_bit(g->shard) : 0;
 		untidy |= g->strays || (hweight32(g->holders) > s->copies && !g->behind);
 	}
-	if (hweight32(s->away) == 1)
+	if (hweight32(s->away) == 1 && !s->cut)
 		add_gone(s, next);
 	if (take)
 		add(more(next, "; "), "run 'raftblk balance %s' on %s", v->name, names(v, take, "and"));
@@ -292,7 +313,7 @@ static void add_balance(const struct shards *s, char *next)
 
 static void add_waiting(const struct shards *s, struct health *h)
 {
-	bool unheard = true;
+	bool unheard = true, unreached = true;
 	u64 set = 0;
 
 	for_each_group(g, s) {
@@ -300,6 +321,12 @@ static void add_waiting(const struct shards *s, struct health *h)
 			continue;
 		set |= shard_bit(g->shard);
 		unheard &= !g->holders && !g->strays;
+		unreached &= !!(g->unreached & ~s->self);
+	}
+	if (unreached) {
+		add(h->why, "this machine reaches a majority, but no leader in %s, and I/O may wait",
+		    numbers(set));
+		return;
 	}
 	if (unheard)
 		add(h->why, "no copy of %s has answered", numbers(set));
@@ -310,6 +337,17 @@ static void add_waiting(const struct shards *s, struct health *h)
 	else
 		add(h->why, "there is no majority of good copies in %s", numbers(set));
 	add(h->why, ", and I/O waits");
+}
+
+/* The shards that have no majority without the machines that are really away. */
+static u64 without_majority(const struct shards *s)
+{
+	u64 set = 0;
+
+	for_each_group(g, s)
+		if (group_lacks_majority(g, s->away & ~s->cut))
+			set |= shard_bit(g->shard);
+	return set;
 }
 
 void health_tell_shards(const struct view *v, struct health *h)
@@ -330,7 +368,7 @@ void health_tell_shards(const struct view *v, struct health *h)
 		add_survival(&s, h);
 	if (!waits && !client)
 		add_balance(&s, h->next);
-	if (h->verdict.grade == RAFTBLK_GRADE_STOPPED && s.away && !client)
+	if (h->verdict.grade == RAFTBLK_GRADE_STOPPED && s.away && without_majority(&s) && !client)
 		add(h->next, "; if %s gone for good, 'raftblk help rescue' says what to do",
 		    hweight32(s.away) > 1 ? "they are" : "it is");
 	if (h->next[0] || !(h->verdict.grade == RAFTBLK_GRADE_STOPPED ||
