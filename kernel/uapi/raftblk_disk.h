@@ -538,6 +538,9 @@ struct raftblk_disk_view {
  * @client: as in the volume's list
  * @private_key: the client's own key, for X25519
  * @view: the newest one that the client has got
+ *
+ * In the file, the field reserved of @view.key[0] is a hash of the machine's /etc/machine-id, and
+ * that of @view.key[1] a hash of its firmware's UUID; 0: not known.  Release 0.2 ignores them.
  */
 struct raftblk_disk_ticket {
 	__le32 magic;

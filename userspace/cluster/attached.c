@@ -2,8 +2,10 @@
 #include <errno.h>
 #include <stdio.h>
 #include <string.h>
+#include <syslog.h>
 
 #include "../disk/ticket.h"
+#include "../lib/confirm.h"
 #include "../lib/error.h"
 #include "../lib/json.h"
 #include "../lib/systemd.h"
@@ -12,6 +14,11 @@
 #include "ask.h"
 #include "attached.h"
 #include "member.h"
+
+#define FOREIGN		"the ticket of volume '%s' was last used by another machine or installation"
+#define NOT_STORED	"the ticket of volume '%s' is not up to date, so after a restart this client may " \
+			"not find the members; make " TICKETS " writable, or make room there, and run " \
+			"'raftblk up %s'"
 
 /* The volume, or NULL if it is not up. */
 static struct json_object *get_volume(struct nl *nl, const char *name)
@@ -40,6 +47,32 @@ void attached_follow(const char *name, bool up)
 		systemd_follow_client(name, up);
 }
 
+int attached_refuse_copy(const char *name)
+{
+	if (!ticket_is_foreign(name))
+		return EXIT_OK;
+	return fail(EXIT_ERROR, FOREIGN ". If two machines ran as one client, both could mount the volume.\n"
+		    "If this machine is a copy, run 'raftblk detach %s' here. That leaves the original alone. "
+		    "'raftblk client add %s NAME' on a member then gives this machine a token of its own.\n"
+		    "Only if the ticket was moved here, and no other machine will ever use it again, run "
+		    "'raftblk up %s --force'.", name, name, name, name);
+}
+
+int attached_take_over(const char *name, bool yes)
+{
+	struct raftblk_disk_ticket t;
+	char warning[256];
+	int ret;
+
+	snprintf(warning, sizeof(warning), "If you go on, this machine is that client of '%s'. If the "
+		 "machine that had its ticket ever uses it again, FILESYSTEMS CAN BE DAMAGED.", name);
+	ret = yes ? EXIT_OK : confirm_name(warning, "volume", name);
+	if (!ret)
+		ret = ticket_load(name, &t) ?: ticket_store(&t);
+	explicit_bzero(&t, sizeof(t));
+	return ret;
+}
+
 static int start(struct nl *nl, const char *name, struct json_object **reply)
 {
 	struct raftblk_disk_ticket t;
@@ -61,9 +94,10 @@ int attached_up(struct nl *nl, const char *name)
 {
 	struct json_object *vol = NULL;
 	char device[MEMBER_DEVICE];
-	int ret = start(nl, name, &vol);
+	int ret = attached_refuse_copy(name) ?: start(nl, name, &vol);
 
 	if (!ret) {
+		attached_renew(nl, name);
 		member_await_device(name, j_u64(vol, "minor"));
 		attached_follow(name, true);
 		printf("volume '%s' is up as %s\n", name, member_device(name, j_u64(vol, "minor"), device));
@@ -95,8 +129,40 @@ int attached_renew(struct nl *nl, const char *volume)
 	struct raftblk_disk_ticket t;
 	int ret = nl_ticket(nl, volume, &t) ? EXIT_OK : ticket_renew(&t);
 
+	/* Nobody reads what udev's helpers print. */
+	if (ret) {
+		fail(ret, NOT_STORED, t.name, t.name);
+		syslog(LOG_DAEMON | LOG_WARNING, NOT_STORED, t.name, t.name);
+	}
 	explicit_bzero(&t, sizeof(t));
 	return ret;
+}
+
+struct telling {
+	struct nl *nl;
+	const char *only;
+};
+
+static int tell_one(const char *name, void *data)
+{
+	struct telling *q = data;
+	struct raftblk_disk_ticket t;
+
+	if (q->only && strcmp(q->only, name))
+		return EXIT_OK;
+	if (attached_is_down(q->nl, name) && ticket_is_foreign(name)) {
+		printf(FOREIGN "; 'raftblk up %s' says what to do\n", name, name);
+		return EXIT_FAULT;
+	}
+	if (!nl_ticket(q->nl, name, &t) && ticket_is_behind(&t))
+		printf(NOT_STORED "\n", name, name);
+	explicit_bzero(&t, sizeof(t));
+	return EXIT_OK;
+}
+
+int attached_tell(struct nl *nl, const char *only)
+{
+	return ticket_each(tell_one, &(struct telling){ nl, only });
 }
 
 int attached_refuse(struct json_object *vol)

@@ -13,7 +13,19 @@ bool attached_is_down(struct nl *nl, const char *name);
 /* Start or stop the unit of the volume; see systemd_follow(). */
 void attached_follow(const char *name, bool up);
 
+/*
+ * Print what is wrong with the tickets, or with that of the volume @only.  Return EXIT_FAULT if one
+ * is of another machine.
+ */
+int attached_tell(struct nl *nl, const char *only);
+
 /* The others return EXIT_OK, or an exit code after an error message. */
+
+/* Refuse a ticket of another machine. */
+int attached_refuse_copy(const char *name);
+
+/* Make such a ticket this machine's.  Ask first, unless @yes. */
+int attached_take_over(const char *name, bool yes);
 
 /* Bring the volume up from its ticket, unless it is up, and say so. */
 int attached_up(struct nl *nl, const char *name);

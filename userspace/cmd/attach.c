@@ -105,6 +105,10 @@ static int attach_first(struct nl *nl, struct attach *at, struct raftblk_disk_ti
 /* The members that the ticket @t names may all be gone, so ask for a new one. */
 static int attach_again(struct nl *nl, struct attach *at, struct raftblk_disk_ticket *t)
 {
+	int ret = attached_refuse_copy((const char *)t->name);
+
+	if (ret)
+		return ret;
 	if (!raftblk_key_same(t->client.token, at->token.key))
 		return fail(EXIT_ERROR, "this machine is already the client %s of volume '%s'; to use another "
 			    "token, first run 'raftblk detach %s'", t->client.name, t->name, t->name);
@@ -196,7 +200,7 @@ static int check_attached(const char *name, bool *up)
 static int run_detach(const struct args *a)
 {
 	const char *name = a->pos[0];
-	bool up;
+	bool up, copy = ticket_is_foreign(name);
 	int ret = check_attached(name, &up);
 
 	if (!ret && up)
@@ -206,8 +210,9 @@ static int run_detach(const struct args *a)
 	if (ret)
 		return ret;
 	fstab_forget(name);
-	printf("volume '%s' is detached; 'raftblk client remove' on a member frees this client's name\n",
-	       name);
+	printf("volume '%s' is detached; %s\n", name,
+	       copy ? "the machine that this ticket came from is still a client" :
+		      "'raftblk client remove' on a member frees this client's name");
 	return EXIT_OK;
 }
 

@@ -3,6 +3,7 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "../cluster/attached.h"
 #include "../disk/first_tell.h"
 #include "../disk/scan.h"
 #include "../lib/error.h"
@@ -68,6 +69,7 @@ static int run_status(const struct args *a)
 		ret = status_show(volumes, a->opt[OPT_EACH_SHARD]);
 		if (!a->nr_pos)
 			down = show_down(volumes);
+		down = attached_tell(&nl, name) ?: down;
 		ret = max(ret, down);
 	}
 	json_object_put(volumes);

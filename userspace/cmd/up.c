@@ -501,6 +501,8 @@ static int run_up(const struct args *a)
 		return ret;
 	if (which && is_device(which)) {
 		ret = bring_up(&nl, which, a);
+	} else if (which && a->opt[OPT_FORCE] && !a->opt[OPT_ADDR] && ticket_is_foreign(which)) {
+		ret = attached_take_over(which, a->opt[OPT_YES]) ?: attached_up(&nl, which);
 	} else if (which && ticket_exists(which) && !a->opt[OPT_ADDR] && !a->opt[OPT_FORCE]) {
 		ret = attached_up(&nl, which);
 	} else {
@@ -534,6 +536,7 @@ const struct verb up_verb = {
 	"up         bring up all members on the disks of this machine\n"
 	"\n"
 	"The last two also bring up volumes that this machine has attached as a client.\n"
+	"The ticket of another machine is refused, unless you give --force.\n"
 	"\n"
 	"If the machine has a new address, give that address here with --addr, and run\n"
 	"'raftblk member set NAME NODE --addr ADDR' on another member. If all machines have\n"

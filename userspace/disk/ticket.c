@@ -11,6 +11,7 @@
 #include "../lib/error.h"
 #include "../lib/random.h"
 #include "../lib/text.h"
+#include "identity.h"
 #include "ticket.h"
 
 #define SUFFIX		".ticket"
@@ -28,6 +29,41 @@ static char *key_path(const u8 *uuid, char *path)
 
 	snprintf(path, PATH_TEXT, TICKETS "/%s.key", format_uuid(uuid, text));
 	return path;
+}
+
+/* ---- the machine that a ticket belongs to; see struct raftblk_disk_ticket ---- */
+
+#define IDENTITIES	2
+
+static void identify(__le32 id[IDENTITIES])
+{
+	struct raftblk_home here;
+
+	home_here("", &here);
+	id[0] = cpu_to_le32(here.system);
+	id[1] = cpu_to_le32(here.board);
+}
+
+static bool is_foreign(const struct raftblk_disk_ticket *t)
+{
+	__le32 id[IDENTITIES];
+
+	identify(id);
+	for (int i = 0; i < IDENTITIES; i++)
+		if (id[i] && t->view.key[i].reserved && id[i] != t->view.key[i].reserved)
+			return true;
+	return false;
+}
+
+/* An identity may be unknown now, for example in an initramfs.  Keep that of @old, if given. */
+static void tie(struct raftblk_disk_ticket *t, const struct raftblk_disk_ticket *old)
+{
+	__le32 id[IDENTITIES];
+
+	identify(id);
+	for (int i = 0; i < IDENTITIES; i++)
+		t->view.key[i].reserved = id[i] ?: old ? old->view.key[i].reserved : 0;
+	raftblk_ticket_seal(t);
 }
 
 /* ---- reading ---- */
@@ -65,6 +101,25 @@ bool ticket_exists(const char *name)
 	char path[PATH_TEXT];
 
 	return !name_problem(name) && !access(ticket_path(name, path), F_OK);
+}
+
+bool ticket_is_foreign(const char *name)
+{
+	struct raftblk_disk_ticket t;
+	bool foreign = !name_problem(name) && !read_ticket(name, &t) && is_foreign(&t);
+
+	explicit_bzero(&t, sizeof(t));
+	return foreign;
+}
+
+bool ticket_is_behind(const struct raftblk_disk_ticket *t)
+{
+	struct raftblk_disk_ticket old;
+	bool behind = !read_ticket((const char *)t->name, &old) && old.client.id == t->client.id &&
+		      le64_to_cpu(old.view.config_index) < le64_to_cpu(t->view.config_index);
+
+	explicit_bzero(&old, sizeof(old));
+	return behind;
 }
 
 int ticket_load(const char *name, struct raftblk_disk_ticket *t)
@@ -189,11 +244,12 @@ int ticket_key(const u8 *uuid, u8 *private_key)
 	return unlock_folder(folder, path, err);
 }
 
-int ticket_store(const struct raftblk_disk_ticket *t)
+int ticket_store(struct raftblk_disk_ticket *t)
 {
 	char path[PATH_TEXT];
 	int folder = lock_folder(), ret;
 
+	tie(t, NULL);
 	ticket_path((const char *)t->name, path);
 	ret = unlock_folder(folder, path, folder < 0 ? folder : replace_file(path, t, sizeof(*t)));
 	if (!ret)
@@ -209,7 +265,7 @@ static bool is_renewed_by(const struct raftblk_disk_ticket *old,
 	       memcmp(old, t, sizeof(*t));
 }
 
-int ticket_renew(const struct raftblk_disk_ticket *t)
+int ticket_renew(struct raftblk_disk_ticket *t)
 {
 	const char *name = (const char *)t->name;
 	struct raftblk_disk_ticket old;
@@ -217,8 +273,11 @@ int ticket_renew(const struct raftblk_disk_ticket *t)
 	int folder = lock_folder(), err = min(folder, 0);
 
 	ticket_path(name, path);
-	if (!err && !read_ticket(name, &old) && is_renewed_by(&old, t))
-		err = replace_file(path, t, sizeof(*t));
+	if (!err && !read_ticket(name, &old)) {
+		tie(t, &old);
+		if (is_renewed_by(&old, t))
+			err = replace_file(path, t, sizeof(*t));
+	}
 	explicit_bzero(&old, sizeof(old));
 	return unlock_folder(folder, path, err);
 }

@@ -11,6 +11,12 @@
 /* Is there a file for the volume @name, even a damaged one? */
 bool ticket_exists(const char *name);
 
+/* Was it last used by another machine or installation?  One of release 0.2 does not say. */
+bool ticket_is_foreign(const char *name);
+
+/* Does the file lack a change of the members that @t has? */
+bool ticket_is_behind(const struct raftblk_disk_ticket *t);
+
 /* Call @each with the name of each volume that has one.  Return its last result that is not 0. */
 int ticket_each(int (*each)(const char *name, void *data), void *data);
 
@@ -28,11 +34,14 @@ int ticket_load(const char *name, struct raftblk_disk_ticket *t);
  */
 int ticket_key(const u8 *uuid, u8 *private_key);
 
-/* Store the answer to ATTACH, which has the key from now on. */
-int ticket_store(const struct raftblk_disk_ticket *t);
+/* Store the answer to ATTACH, which has the key from now on.  It belongs to this machine. */
+int ticket_store(struct raftblk_disk_ticket *t);
 
-/* Store a newer view.  This does nothing if the file is gone, or is that of another client. */
-int ticket_renew(const struct raftblk_disk_ticket *t);
+/*
+ * Store a newer view, and that the ticket belongs to this machine.  This does nothing if the file
+ * is gone, or is that of another client.
+ */
+int ticket_renew(struct raftblk_disk_ticket *t);
 
 int ticket_delete(const char *name);
 
