@@ -33,7 +33,8 @@ def run(lab):
     expect('another long name', lock(n1, f'{LONG_NAME}b -n -- true').rc, 0)
 
     lab.say('a short job keeps its lock')
-    short = n1.spawn(f'echo $$; exec raftblk lock {VOLUME} report --at-least 1h -c "echo ran; exit 7"')
+    short = n1.spawn(f'echo $$; exec raftblk lock {VOLUME} report --at-least 1h '
+                     '-c "echo ran; exit 7"')
     lab.wait(lambda: 'ran' in short.out, 60, 'the job to run')
     lab.sleep(1)
     expect('a second run', lock(n3, 'report -nE 75 -- true').rc, 75)

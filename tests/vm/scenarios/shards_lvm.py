@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-2.0
-"""LVM does not hold up a volume with shards: a disk is put back, LVM hangs, another volume waits."""
+"""With shards, a disk is put back, LVM hangs, and another volume has no majority."""
 
 import _shards
 from _common import DEVICE, VOLUME, expect
@@ -41,6 +41,7 @@ def other_volume_waits(lab, n1, n2):
     n2.kill()
     lab.wait(lambda: not n1.status('vol1')['quorum'], 60, 'vol1 to lose the majority')
     n1.raftblk('up', VOLUME, timeout=45)
+    n1.run('DM_DISABLE_UDEV=1 dmsetup remove vol1p1')
 
 
 def run(lab):

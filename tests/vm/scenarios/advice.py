@@ -1,0 +1,143 @@
+# SPDX-License-Identifier: GPL-2.0
+"""Faults of a plain volume with a client, and of one with shards.  The printed advice is typed."""
+
+import re
+
+import _shards
+from _clients import TICKET, add, attach, refuses
+from _common import DEVICE, VOLUME, expect, form, leader
+
+LAB = {'nodes': 4, 'disk': '64M', 'mem': 256, 'slow': 2}
+TIMEOUT = 900
+LONG = True
+
+MEMBERS = [1, 2, 3]
+WRITE = f'dd if=/dev/zero of={DEVICE} bs=4k count=1 oflag=direct status=none'
+
+
+def advice(lab, node, words, never=('start ', 'rescue')):
+    """Wait until the verdict has these words.  Return its advice."""
+    said = []
+
+    def has_them():
+        state = node.status(VOLUME)
+        line = f'{state["why"]}. Next: {state["next"]}'
+        if re.sub(r'\d+ s', '', line) not in said:
+            said.append(re.sub(r'\d+ s', '', line))
+            lab.say(f'{node.name}: {state["state"]}: {line}')
+        return words in line and not any(word in line for word in never) and line
+    return lab.wait(has_them, 60, f'{node.name} to say {words!r}', every=1)
+
+
+def type_in(node, text, verb, *more):
+    """Type the first command with this verb that the text names."""
+    command = re.search(f"'raftblk ({verb} [^']*)'", text).group(1)
+    node.lab.say(f'{node.name}# raftblk {command}')
+    return node.raftblk(*command.split(), *more, timeout=300).out
+
+
+def well(lab, node):
+    lab.wait(lambda: node.status(VOLUME)['state'] == 'ok', 90, f'{node.name} to be well', every=1)
+
+
+def copied_client(lab, addresses, token):
+    n4 = lab.node(4)
+    n4.raftblk('down', VOLUME)
+    n4.run('printf "%032x\\n" 44 >/etc/machine-id')
+    said = n4.raftblk('up', VOLUME, check=False)
+    refuses(said, 'another machine')
+    refuses(attach(n4, addresses, token, check=False), 'another machine')
+    expect('status', 'another machine' in n4.raftblk('status', check=False).out)
+    n4.run(f'cp {TICKET} /tmp/ticket')
+    expect('detach', 'still a client' in type_in(n4, said.err, 'detach'))
+    n4.run(f'cp /tmp/ticket {TICKET}')
+    type_in(n4, said.err, 'up', '--yes')
+    n4.raftblk('down', VOLUME)
+    n4.raftblk('up', VOLUME)
+    n4.run(WRITE)
+
+
+def member_is_down(lab):
+    n3, n4 = lab.node(3), lab.node(4)
+    n3.raftblk('down', VOLUME, '--force')
+    type_in(n3, advice(lab, n4, f"up {VOLUME}' on n3"), 'up')
+    well(lab, n4)
+
+
+def client_is_cut(lab):
+    n4, leads = lab.node(4), leader(lab)
+    lab.cut(4, leads.number)
+    advice(lab, n4, f'routes from here to {leads.name}')
+    lab.heal()
+    well(lab, n4)
+
+
+def ticket_is_read_only(lab):
+    n1, n3, n4 = lab.node(1), lab.node(3), lab.node(4)
+    n4.run(f'mkdir {TICKET}.new')
+    n1.raftblk('member', 'set', VOLUME, n3.name, '--role', 'learner', '--yes')
+    lab.wait(lambda: 'not up to date, so' in n4.raftblk('status', check=False).out, 60,
+             'the client to speak of its ticket', every=1)
+    said = n4.raftblk('up', VOLUME).err
+    n4.run(f'rmdir {TICKET}.new')
+    type_in(n4, said, 'up')
+    expect('afterwards', 'ticket' in n4.raftblk('status', check=False).out, False)
+
+
+def wrong_clock(lab):
+    n1, n4, day = lab.node(1), lab.node(4), 24 * 3600
+    leads = leader(lab)
+    leads.run(f'date -s @$(($(date +%s) - {2 * day}))')
+    token = n1.raftblk('token', VOLUME, '--once').out.strip()
+    leads.run(f'date -s @$(($(date +%s) + {2 * day}))')
+    n1.raftblk('token', VOLUME, '--expires', '2h')
+    n4.raftblk('detach', VOLUME)
+    refuses(n4.raftblk('join', n1.name, n4.device, '--addr', n4.address, '--token', token,
+                       check=False, timeout=120), "leader's clock")
+    listed = leads.raftblk('key', 'list', VOLUME).out
+    expect(listed, 'one join has expired at' in listed and 'is open, and ends at' in listed)
+
+
+def with_shards(lab):
+    n1, n2, n3, _ = lab
+    for node in n1, n2, n3:
+        node.raftblk('down', VOLUME, '--force')
+        node.raftblk('wipe', node.device, '--yes')
+    _shards.form(lab, members=MEMBERS, shards=2, size='8M')
+    well(lab, n1)
+
+    lab.say('the disk with the root of n2 fails')
+    table = f'{_shards.GROUP}-{VOLUME}--root'
+    n2.run(f'export DM_DISABLE_UDEV=1; dmsetup table {table} >/tmp/table; '
+           f'dmsetup wipe_table --force {table}')
+    n1.raftblk('set', VOLUME, 'rate-min=8M', timeout=120)      # a write to the root
+    advice(lab, n1, 'on n2 says more')
+    said = advice(lab, n2, '--drain 2', never=('member replace', 'rescue'))
+    type_in(n2, said, 'down')
+    n2.run(f'export DM_DISABLE_UDEV=1; ! dmsetup info {table} || '
+           f'{{ dmsetup load {table} /tmp/table && dmsetup resume {table}; }}')
+    type_in(n2, said, 'up')
+    well(lab, n1)
+
+    lab.say('one link is cut')
+    leads = leader(lab)
+    other = lab.node(leads.number % 3 + 1)
+    lab.cut(leads.number, other.number)
+    advice(lab, other, f'routes from here to {leads.name}')
+    lab.heal()
+    well(lab, other)
+
+
+def run(lab):
+    # The faults leave lines in the kernel log, which other scenarios check.
+    lab.allow(r'^raftblk', r'I/O error')
+    lab.node(4).run('printf "%032x\\n" 4 >/etc/machine-id')
+    addresses, token = add(form(lab, '8M', ['--size', '8M'], members=MEMBERS), 'n4')
+    lab.node(4).load()
+    attach(lab.node(4), addresses, token)
+    copied_client(lab, addresses, token)
+    member_is_down(lab)
+    client_is_cut(lab)
+    ticket_is_read_only(lab)
+    wrong_clock(lab)
+    with_shards(lab)
