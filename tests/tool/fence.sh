@@ -11,6 +11,9 @@ cat > "$TMP/bin/raftblk" <<'END'
 cd "$TMP" || exit
 case $* in
 *" down"*) echo "down: no leader" >&2; exit 4 ;;
+"member list --json -- late") [ -e up ] || { touch up; exit 1; } ;;
+"unfence -- late "*) [ -e up ] || exit 1; [ -e leader ] || { touch leader; exit 4; } ;;
+"unfence -- a nobody") exit 1 ;;
 "fence -- "*) touch "fenced-$3-$4" ;;
 "unfence -- "*) rm -f "fenced-$3-$4" ;;
 "fence --status -- "*) if [ -e "fenced-$4-$5" ]; then echo fenced; else echo not fenced; fi ;;
@@ -42,6 +45,8 @@ check "Pacemaker asks for a reboot" agent "# a comment" action=reboot volume=a,b
 check "then it is off" gives 2 action=status volume=a,b nodename=n2
 check "unfenced with arguments" "$AGENT" -o on --volume a,b --plug=n2
 check "no fence is left" fences
+check "unfencing waits for the member and a leader" gives 0 action=on volume=late plug=n2
+check "but not after another error" gives 1 action=on volume=a plug=nobody
 check "a volume that fails makes the fence fail" gives 1 action=off volume=down,b plug=n2
 check "but the other one is fenced" fences fenced-b-n2
 check "and the status is not known" gives 1 action=status volume=b,down plug=n2
