@@ -11,6 +11,7 @@
 #include "../lib/error.h"
 #include "../lib/random.h"
 #include "../service/fstab.h"
+#include "../shard/lvm.h"
 #include "args.h"
 #include "verbs.h"
 
@@ -25,7 +26,7 @@ static void renew_ticket(const char *device)
 	nl_close(&nl);
 }
 
-static int run_probe(const struct args *a)
+static int probe(const struct args *a)
 {
 	struct device dev = { .path = a->pos[0], .fd = -1 };
 	struct raftblk_super s;
@@ -67,14 +68,26 @@ static int run_probe(const struct args *a)
 	return ret;
 }
 
+static int run_probe(const struct args *a)
+{
+	if (!a->nr_pos == !a->opt[OPT_ROOTS])
+		return fail(EXIT_USAGE, "name a device, or give --roots; see 'raftblk probe --help'");
+	if (a->nr_pos)
+		return probe(a);
+	lvm_activate_roots();
+	return EXIT_OK;
+}
+
 static const struct opt probe_opts[] = {
 	{ OPT_FSTAB, "fstab", NULL, "DEV is a file like /etc/fstab; print its lines that need a volume",
+	  false },
+	{ OPT_ROOTS, "roots", NULL, "activate the roots of volumes with shards, so that udev sees them",
 	  false },
 	OPT_END
 };
 
 const struct verb probe_verb = {
-	.name = "probe", .args = "DEV", .min = 1, .max = 1,
+	.name = "probe", .args = "[DEV]", .min = 0, .max = 1,
 	.summary = "is this a member's device? (for udev)",
 	.opts = probe_opts, .run = run_probe,
 	.help =

@@ -373,10 +373,15 @@ static int find_members(struct copy found[COPIES_MAX], const char *name)
 static int refuse_not_found(struct copy found[COPIES_MAX], const char *name)
 {
 	int nr = find_copies(&(struct search){ .in_raid = true }, found);
+	struct lvm_volume root;
 
 	for (int i = 0; i < nr; i++)
 		if (!strcmp(found[i].name, name))
 			return refuse_raid_part(found[i].path, name, &found[i].raid);
+	if (lvm_find_root(name, &root))
+		return fail(EXIT_ERROR, "LVM has the root of volume '%s' as %s, but no member can be read "
+			    "there. 'pvs' shows whether a disk is missing. If one was put back, run "
+			    "'raftblk down %s' and 'raftblk up %s'", name, root.path, name, name);
 	return fail(EXIT_ERROR, "no member of volume '%s' was found on the disks of this machine; if "
 		    "you know its device, run 'raftblk up DEV'", name);
 }

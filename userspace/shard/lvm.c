@@ -12,6 +12,7 @@
 #include "../lib/random.h"
 #include "../lib/size.h"
 #include "lvm.h"
+#include "lvm_filter.h"
 #include "lvm_run.h"
 
 #define TAG_TEXT	64
@@ -75,11 +76,52 @@ static void take_disk(struct lvm *lvm, struct json_object *group, struct json_ob
 	}
 }
 
+/* Rules that do not fit are dropped, and then LVM searches. */
+static FILE *filter_begin(struct lvm *lvm)
+{
+	FILE *rules = fmemopen(lvm->filter, sizeof(lvm->filter), "w");
+
+	if (!rules)
+		abort();
+	lvm->filter[0] = 0;
+	return rules;
+}
+
+static void filter_end(struct lvm *lvm, FILE *rules)
+{
+	bool full = ftell(rules) >= (long)sizeof(lvm->filter) - 1 || ferror(rules);
+
+	if (fclose(rules) || full)
+		lvm->filter[0] = 0;
+}
+
+static bool is_complete(struct json_object *group)
+{
+	struct json_object *pv;
+
+	for (size_t i = 0; (pv = row_of(group, "pv", i)); i++)
+		if (number(pv, "pv_missing"))
+			return false;
+	return true;
+}
+
+static void take_filter(struct lvm *lvm, struct json_object *group)
+{
+	FILE *rules = filter_begin(lvm);
+	struct json_object *pv;
+
+	for (size_t i = 0; (pv = row_of(group, "pv", i)); i++)
+		if (!number(pv, "pv_missing"))
+			filter_accept(rules, j_str(pv, "pv_name"));
+	filter_end(lvm, rules);
+}
+
 static int take_group(struct lvm *lvm, struct json_object *group)
 {
 	struct json_object *row = row_of(group, "vg", 0);
 
 	snprintf(lvm->group, sizeof(lvm->group), "%s", j_str(row, "vg_name"));
+	take_filter(lvm, group);
 	lvm->extent = max(number(row, "vg_extent_size"), 512ULL);
 	for (size_t i = 0; (row = row_of(group, "pv", i)) && lvm->nr_disks < LVM_DISKS; i++)
 		if (number(row, "pv_allocatable") && !number(row, "pv_missing"))
@@ -118,7 +160,10 @@ static bool has_device(struct json_object *group, const char *path)
 	return false;
 }
 
-/* Read the first group for which @is_it is true.  If there is none, @lvm->group stays empty. */
+/*
+ * Read the first group for which @is_it is true.  If there is none, @lvm->group stays empty.
+ * Other disks are searched only if those of @lvm->filter are not the whole group.
+ */
 static int read_group(struct lvm *lvm, const u8 *uuid,
 		      bool (*is_it)(struct json_object *group, const char *what), const char *what)
 {
@@ -131,8 +176,9 @@ static int read_group(struct lvm *lvm, const u8 *uuid,
 		"--configreport=pvseg", "--options=pvseg_start", NULL
 	};
 	struct json_object *all, *group;
-	char *text;
-	int ret = lvm_run(words, &text);
+	bool search = !lvm->filter[0];
+	char *text = NULL;
+	int ret = lvm_run(lvm->filter, words, &text);
 
 	memset(lvm, 0, sizeof(*lvm));
 	memcpy(lvm->uuid, uuid, sizeof(lvm->uuid));
@@ -144,31 +190,43 @@ static int read_group(struct lvm *lvm, const u8 *uuid,
 		ret = fail(EXIT_ERROR, "what 'lvm fullreport' has printed cannot be understood; check "
 			   "the section 'report' of /etc/lvm/lvm.conf");
 	for (size_t i = 0; !lvm->group[0] && (group = row_of(all, "report", i)); i++)
-		if (is_it(group, what))
+		if (is_it(group, what) && (search || is_complete(group)))
 			ret = take_group(lvm, group);
 	json_object_put(all);
-	return ret;
+	return ret || search || lvm->group[0] ? ret : read_group(lvm, uuid, is_it, what);
 }
 
-int lvm_read(struct lvm *lvm, const u8 *uuid, const char *group)
+static int read_named(struct lvm *lvm, const u8 *uuid, const char *group)
 {
-	char name[LVM_NAME];
-	int ret;
+	int ret = read_group(lvm, uuid, has_name, group);
 
-	/* LVM also takes /dev/NAME and /dev/NAME/. */
-	snprintf(name, sizeof(name), "%s", group + (strncmp(group, "/dev/", 5) ? 0 : 5));
-	if (name[0] && strchr(name, '/') == name + strlen(name) - 1)
-		name[strlen(name) - 1] = 0;
-	ret = read_group(lvm, uuid, has_name, name);
 	return ret || lvm->group[0] ? ret :
 	       fail(EXIT_ERROR, "this machine has no volume group '%s'; 'vgs' lists them, and "
 		    "'vgcreate NAME DISK...' makes one", group);
 }
 
+int lvm_read(struct lvm *lvm, const u8 *uuid, const char *group)
+{
+	char name[LVM_NAME];
+
+	/* As LVM does, take /dev/NAME and /dev/NAME/ too. */
+	if (!strncmp(group, "/dev/", 5))
+		group += 5;
+	snprintf(name, sizeof(name), "%s", group);
+	for (size_t len = strlen(name); len && name[len - 1] == '/'; len--)
+		name[len - 1] = 0;
+	lvm->filter[0] = 0;
+	return read_named(lvm, uuid, name);
+}
+
 int lvm_read_root(struct lvm *lvm, const u8 *uuid, const char *root)
 {
-	int ret = read_group(lvm, uuid, has_device, root);
+	FILE *rules = filter_begin(lvm);
+	int ret;
 
+	filter_accept_below(rules, root);
+	filter_end(lvm, rules);
+	ret = read_group(lvm, uuid, has_device, root);
 	return ret || lvm->group[0] ? ret :
 	       fail(EXIT_ERROR, "%s holds the root of a volume with shards, but LVM does not list it as "
 		    "a logical volume, so the copies of the shards cannot be found; see 'lvs'", root);
@@ -185,7 +243,7 @@ static int refresh(struct lvm *lvm)
 		return EXIT_OK;
 	strcpy(group, lvm->group);
 	memcpy(uuid, lvm->uuid, sizeof(uuid));
-	return lvm_read(lvm, uuid, group);
+	return read_named(lvm, uuid, group);
 }
 
 u64 lvm_round(const struct lvm *lvm, u64 bytes)
@@ -223,6 +281,23 @@ static struct lvm_disk *choose_disk(struct lvm *lvm, u64 bytes)
 
 /* ---- changes ---- */
 
+/* LVM keeps some names for itself.  A '+', which no volume has in its name, gets around that. */
+static void make_name(char lv_name[LVM_NAME], const char *name, u32 shard)
+{
+	static const char *const reserved[] = {
+		"_cdata", "_cmeta", "_corig", "_cpool", "_cvol", "_imeta", "_iorig", "_mimage", "_mlog",
+		"_pmspare", "_rimage", "_rmeta", "_tdata", "_tmeta", "_vdata", "_vorigin", "_wcorig"
+	};
+	bool begins = !strncmp(name, "snapshot", 8) || !strncmp(name, "pvmove", 6);
+	char *at;
+
+	snprintf(lv_name, LVM_NAME, shard ? "%s%s-shard-%u" : "%s%s-root", begins ? "+" : "", name,
+		 shard);
+	for (size_t i = 0; i < ARRAY_SIZE(reserved); i++)
+		while ((at = strstr(lv_name, reserved[i])))
+			*at = '+';
+}
+
 int lvm_create(struct lvm *lvm, const char *name, u32 shard, u64 bytes)
 {
 	char lv_name[LVM_NAME], size[32], uuid[37], volume_tag[TAG_TEXT], shard_tag[TAG_TEXT];
@@ -234,11 +309,12 @@ int lvm_create(struct lvm *lvm, const char *name, u32 shard, u64 bytes)
 		return ret;
 	bytes = lvm_round(lvm, bytes);
 	disk = choose_disk(lvm, bytes);
-	snprintf(lv_name, sizeof(lv_name), shard ? "%s-shard-%u" : "%s-root", name, shard);
+	make_name(lv_name, name, shard);
 	snprintf(size, sizeof(size), "%llub", (unsigned long long)bytes);
 	snprintf(volume_tag, sizeof(volume_tag), LVM_TAG_VOLUME "%s", format_uuid(lvm->uuid, uuid));
 	snprintf(shard_tag, sizeof(shard_tag), LVM_TAG_SHARD "%u", shard);
-	ret = lvm_run((const char *[]){ "lvcreate", "--yes", "--zero=y", "--wipesignatures=y",
+	ret = lvm_run(lvm->filter,
+		      (const char *[]){ "lvcreate", "--yes", "--zero=y", "--wipesignatures=y",
 					"--name", lv_name, "--size", size, "--addtag", volume_tag,
 					"--addtag", shard_tag, lvm->group, disk ? disk->name : NULL,
 					NULL }, NULL);
@@ -260,12 +336,14 @@ int lvm_extend(struct lvm *lvm, u32 shard, u64 bytes)
 
 	snprintf(size, sizeof(size), "%llub", (unsigned long long)lvm_round(lvm, bytes));
 	lvm->stale = true;
-	return lvm_run((const char *[]){ "lvextend", "--size", size, lvm->lv[shard].path, NULL }, NULL);
+	return lvm_run(lvm->filter,
+		       (const char *[]){ "lvextend", "--size", size, lvm->lv[shard].path, NULL }, NULL);
 }
 
 int lvm_remove(struct lvm *lvm, u32 shard)
 {
-	int ret = lvm_run((const char *[]){ "lvremove", "--yes", lvm->lv[shard].path, NULL }, NULL);
+	int ret = lvm_run(lvm->filter,
+			  (const char *[]){ "lvremove", "--yes", lvm->lv[shard].path, NULL }, NULL);
 
 	if (!ret) {
 		lvm->lv[shard] = (struct lvm_volume){ 0 };
@@ -283,7 +361,7 @@ static int run_for_all(struct lvm *lvm, const char *command, const char *option,
 	for (u32 shard = 1; shard <= RAFTBLK_MAX_SHARDS; shard++)
 		if (lvm_has(lvm, shard) && !(inactive && lvm->lv[shard].active))
 			words[nr++] = lvm->lv[shard].path;
-	return nr > 2 ? lvm_run(words, NULL) : EXIT_OK;
+	return nr > 2 ? lvm_run(lvm->filter, words, NULL) : EXIT_OK;
 }
 
 int lvm_remove_copies(struct lvm *lvm)
@@ -302,21 +380,23 @@ int lvm_retag(const struct lvm *lvm, const u8 *uuid)
 	for (u32 shard = 0; shard <= RAFTBLK_MAX_SHARDS; shard++)
 		if (lvm_has(lvm, shard))
 			words[nr++] = lvm->lv[shard].path;
-	return nr > 5 ? lvm_run(words, NULL) : EXIT_OK;
+	return nr > 5 ? lvm_run(lvm->filter, words, NULL) : EXIT_OK;
 }
 
-static bool can_read(const char *path)
+/*
+ * A logical volume stays mapped to a disk that was pulled, also when that is back.  One that is in
+ * use is left alone: its user has to learn that the disk may have lost its cache.
+ */
+static void map_anew(const char *disks, const char *path)
 {
-	static char block[4096] __attribute__((aligned(4096)));
-	int fd = open(path, O_RDONLY | O_DIRECT | O_CLOEXEC);
-	bool can = fd >= 0 && read(fd, block, sizeof(block)) > 0;
+	int fd = mapping_is_stale(path) ? open(path, O_RDONLY | O_EXCL | O_CLOEXEC) : -1;
 
-	if (fd >= 0)
-		close(fd);
-	return can;
+	if (fd < 0)
+		return;
+	close(fd);
+	lvm_try(disks, (const char *[]){ "lvchange", "--refresh", path, NULL }, NULL);
 }
 
-/* A disk that was put back has another name, but an active logical volume uses the old one. */
 int lvm_activate(struct lvm *lvm)
 {
 	int ret = run_for_all(lvm, "lvchange", "--activate=y", true);
@@ -325,16 +405,47 @@ int lvm_activate(struct lvm *lvm)
 		struct lvm_volume *lv = &lvm->lv[shard];
 
 		lv->active = lvm_has(lvm, shard) && !access(lv->path, F_OK);
-		if (lv->active && !can_read(lv->path))
-			lvm_try((const char *[]){ "lvchange", "--refresh", lv->path, NULL });
+		if (lv->active)
+			map_anew(lvm->filter, lv->path);
 	}
 	return ret;
 }
 
+/* The paths of all roots, with white space between them, or NULL.  The caller frees them. */
+static char *list_roots(void)
+{
+	char *text = NULL;
+
+	lvm_try("", (const char *[]){ "lvs", "--reportformat=basic", "--noheadings", "--options=lv_path",
+				      "@" LVM_TAG_SHARD "0", NULL }, &text);
+	return text;
+}
+
 bool lvm_activate_roots(void)
 {
-	const char *roots = "@" LVM_TAG_SHARD "0";
+	char *roots = list_roots(), *rest = roots, *path;
+	bool any = false;
 
-	return lvm_try((const char *[]){ "lvchange", "--activate=y", roots, NULL }) &&
-	       lvm_try((const char *[]){ "lvchange", "--refresh", roots, NULL });
+	while (rest && (path = strtok_r(NULL, " \n", &rest))) {
+		any = true;
+		if (access(path, F_OK))
+			lvm_try("", (const char *[]){ "lvchange", "--activate=y", path, NULL }, NULL);
+		else
+			map_anew("", path);
+	}
+	free(roots);
+	return any;
+}
+
+bool lvm_find_root(const char *name, struct lvm_volume *root)
+{
+	char *roots = list_roots(), *rest = roots, *path, lv_name[LVM_NAME];
+
+	*root = (struct lvm_volume){ 0 };
+	make_name(lv_name, name, 0);
+	while (rest && (path = strtok_r(NULL, " \n", &rest)))
+		if (!strcmp(basename(path), lv_name))
+			snprintf(root->path, sizeof(root->path), "%s", path);
+	free(roots);
+	return root->path[0];
 }

@@ -40,6 +40,7 @@ struct lvm_disk {
  * struct lvm - a volume group, and what one volume has in it
  * @uuid: of the volume
  * @extent: sizes are rounded up to this
+ * @filter: rules that let LVM read the disks of this group only; "": it has to search
  * @stale: @disk has to be read again before it is used
  * @lv: 0: the root; then the shards
  */
@@ -47,6 +48,7 @@ struct lvm {
 	u8 uuid[16];
 	char group[LVM_NAME];
 	u64 extent;
+	char filter[4096];
 	bool stale;
 	u32 nr_disks;
 	struct lvm_disk disk[LVM_DISKS];
@@ -79,10 +81,13 @@ int lvm_remove_copies(struct lvm *lvm);
 /* Give all logical volumes of this volume the tag of the one with @uuid instead. */
 int lvm_retag(const struct lvm *lvm, const u8 *uuid);
 
-/* Activate the copies that are not active. */
+/* Activate the copies, and map those anew whose disk was put back. */
 int lvm_activate(struct lvm *lvm);
 
-/* Activate the roots of all volumes, as far as possible.  Prints nothing.  False: no LVM. */
+/* The same for the roots of all volumes, as far as possible.  False: there is none, or no LVM. */
 bool lvm_activate_roots(void);
+
+/* Does LVM know a root of the volume @name?  Then @root is filled in. */
+bool lvm_find_root(const char *name, struct lvm_volume *root);
 
 #endif /* RAFTBLK_TOOL_LVM_H */

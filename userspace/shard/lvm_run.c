@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: GPL-2.0
 #include <errno.h>
 #include <fcntl.h>
-#include <glob.h>
 #include <limits.h>
 #include <spawn.h>
 #include <stdio.h>
@@ -9,19 +8,23 @@
 #include <string.h>
 #include <sys/mman.h>
 #include <sys/wait.h>
+#include <time.h>
 #include <unistd.h>
 
 #include "../../kernel/uapi/raftblk_disk.h"
-#include "../lib/clock.h"
 #include "../lib/error.h"
 #include "../lib/text.h"
+#include "lvm_filter.h"
 #include "lvm_run.h"
 
 #define WORDS_MAX	(RAFTBLK_MAX_SHARDS + 16)
-#define LIMIT_S		120
-#define INTERRUPTED_MS	3000	/* in which a command may still end by itself */
 
-static const int ending[] = { SIGHUP, SIGINT, SIGQUIT, SIGTERM };
+/* In seconds */
+#define TELL_AFTER	15
+#define LIMIT		120
+#define GRACE		5	/* after an interrupt */
+
+static const int end_signals[] = { SIGHUP, SIGINT, SIGQUIT, SIGTERM };
 
 /**
  * struct said - what a command has printed
@@ -36,8 +39,8 @@ void signals_defer(sigset_t *before)
 	sigset_t ends;
 
 	sigemptyset(&ends);
-	for (size_t i = 0; i < ARRAY_SIZE(ending); i++)
-		sigaddset(&ends, ending[i]);
+	for (size_t i = 0; i < ARRAY_SIZE(end_signals); i++)
+		sigaddset(&ends, end_signals[i]);
 	sigprocmask(SIG_BLOCK, &ends, before);
 }
 
@@ -66,6 +69,7 @@ static int start(const char *const *argv, int out, int err, pid_t *pid)
 {
 	posix_spawn_file_actions_t files;
 	posix_spawnattr_t attr;
+	sigset_t none;
 	int error;
 
 	setenv("LVM_SUPPRESS_FD_WARNINGS", "1", 1);
@@ -73,7 +77,9 @@ static int start(const char *const *argv, int out, int err, pid_t *pid)
 	if (access("/run/udev/control", F_OK))
 		setenv("DM_DISABLE_UDEV", "1", 0);
 	posix_spawnattr_init(&attr);
-	posix_spawnattr_setflags(&attr, POSIX_SPAWN_SETPGROUP);
+	sigemptyset(&none);
+	posix_spawnattr_setsigmask(&attr, &none);
+	posix_spawnattr_setflags(&attr, POSIX_SPAWN_SETPGROUP | POSIX_SPAWN_SETSIGMASK);
 	posix_spawn_file_actions_init(&files);
 	posix_spawn_file_actions_addopen(&files, STDIN_FILENO, "/dev/null", O_RDONLY, 0);
 	posix_spawn_file_actions_adddup2(&files, out, STDOUT_FILENO);
@@ -84,53 +90,71 @@ static int start(const char *const *argv, int out, int err, pid_t *pid)
 	return -error;
 }
 
-/* Has a signal come that will end this program when the mask @before is set again? */
+/* A signal does not count if it is ignored, or if the caller has put it off with the mask @before. */
 static bool is_interrupted(const sigset_t *before)
 {
+	struct sigaction action;
 	sigset_t pending;
 
 	sigpending(&pending);
-	for (size_t i = 0; i < ARRAY_SIZE(ending); i++)
-		if (sigismember(&pending, ending[i]) && !sigismember(before, ending[i]))
+	for (size_t i = 0; i < ARRAY_SIZE(end_signals); i++)
+		if (sigismember(&pending, end_signals[i]) && !sigismember(before, end_signals[i]) &&
+		    !sigaction(end_signals[i], NULL, &action) && action.sa_handler != SIG_IGN)
 			return true;
 	return false;
 }
 
-/* A command that takes too long is left to itself, because a change must not stop halfway. */
-static int await(pid_t pid, u64 until, const sigset_t *before)
+static time_t seconds(void)
 {
-	const struct timespec pause = { .tv_nsec = 200000000 };
-	sigset_t child;
-	int status;
-	pid_t ended;
+	struct timespec now;
 
-	sigemptyset(&child);
-	sigaddset(&child, SIGCHLD);
-	sigprocmask(SIG_BLOCK, &child, NULL);
-	while (!(ended = waitpid(pid, &status, WNOHANG))) {
-		if (is_interrupted(before))
-			until = min(until, now_ms() + INTERRUPTED_MS);
-		if (now_ms() >= until)
-			return -ETIMEDOUT;
-		sigtimedwait(&child, NULL, &pause);
-	}
-	return ended < 0 ? -errno : status;
+	clock_gettime(CLOCK_MONOTONIC, &now);
+	return now.tv_sec;
 }
 
-/* Return 0, -errno if the program does not start or end, or a number above 0 if it has failed. */
+/*
+ * A command that takes too long gets SIGTERM, which LVM puts off while it changes something.
+ * SIGKILL could leave a device suspended.  Nobody waits for its end: a disk may hold it for ever.
+ */
+static int await(const char *const *argv, pid_t pid, const sigset_t *before)
+{
+	time_t begin = seconds(), limit = LIMIT;
+	bool told = false, interrupted = false;
+	int status;
+
+	/* It may discard terabytes. */
+	if (!strcmp(argv[1], "lvremove"))
+		limit = INT_MAX;
+	for (time_t spent = 0; spent < limit; spent = seconds() - begin) {
+		pid_t ended = waitpid(pid, &status, WNOHANG);
+
+		if (ended)
+			return ended < 0 ? -errno : status;
+		if (!interrupted && is_interrupted(before)) {
+			interrupted = true;
+			limit = spent + GRACE;
+		}
+		if (!told && spent >= TELL_AFTER) {
+			told = true;
+			fprintf(stderr, "waiting for 'lvm %s'\n", argv[1]);
+		}
+		usleep(20000);
+	}
+	kill(pid, SIGTERM);
+	return interrupted ? -EINTR : -ETIMEDOUT;
+}
+
+/* Return 0, -errno if the program has not run to its end, or a number above 0 if it has failed. */
 static int execute(const char *const *argv, struct said *said)
 {
 	int out = memfd_create("lvm", MFD_CLOEXEC), err = memfd_create("lvm", MFD_CLOEXEC);
-	/* lvremove may discard terabytes. */
-	u64 until = strcmp(argv[1], "lvremove") ? now_ms() + LIMIT_S * 1000 : ~0ULL;
 	sigset_t before;
 	int status;
 	pid_t pid;
 
 	signals_defer(&before);
 	status = start(argv, out, err, &pid);
-	if (!status)
-		status = await(pid, until, &before);
+	status = status ?: await(argv, pid, &before);
 	sigprocmask(SIG_SETMASK, &before, NULL);
 	said->out = take_text(out);
 	said->err = take_text(err);
@@ -153,92 +177,87 @@ static int rules_length(const char *own)
 	return end - own;
 }
 
-/* Add a rule for each device that matches @pattern in /sys, and for all that is built on it. */
-static void reject(FILE *rules, const char *pattern)
-{
-	char above[PATH_MAX];
-	glob_t found;
-
-	if (glob(pattern, 0, NULL, &found))
-		return;
-	for (size_t i = 0; i < found.gl_pathc; i++) {
-		const char *name = strrchr(found.gl_pathv[i], '/') + 1;
-
-		fprintf(rules, ", \"r|^/dev/%s(p[0-9]+)?$|\"", name);
-		snprintf(above, sizeof(above), "/sys/class/block/%s/holders/*", name);
-		reject(rules, above);
-	}
-	globfree(&found);
-}
-
-/*
- * LVM reads all devices, but a volume without a majority does not answer, and this may be the
- * command that brings the majority back.  So add rules to the administrator's filter.
- */
-static const char *settings(void)
+/* The rules of the administrator's filter, or "". */
+static const char *own_rules(void)
 {
 	static char *text;
 	struct said said;
 	const char *own;
-	FILE *rules;
-	size_t size;
-	int len;
 
 	if (text)
 		return text;
 	own = execute((const char *[]){ "lvm", "lvmconfig", "devices/filter", NULL }, &said) ? NULL :
 	      strchr(said.out, '"');
-	len = own ? rules_length(own) : 0;
-	rules = open_memstream(&text, &size);
-	if (!rules)
+	text = own ? strndup(own, rules_length(own)) : strdup("");
+	if (!text)
 		abort();
-	fputs("devices { filter = [ \"r|^/dev/raftblk[0-9]|\"", rules);
-	reject(rules, "/sys/class/block/raftblk*/holders/*");
-	fprintf(rules, "%s%.*s ] }", len ? ", " : "", len, own ?: "");
-	fclose(rules);
 	said_free(&said);
 	return text;
 }
 
-static int call(const char *const *words, struct said *said)
+/* Without report_command_log=0, LVM 2.03.26 and later put their errors into a JSON report. */
+static char *settings(const char *disks)
 {
-	const char *argv[WORDS_MAX + 4] = { "lvm", words[0], "--config", settings() };
+	char *text;
+	size_t size;
+	FILE *out = open_memstream(&text, &size);
+
+	if (!out)
+		abort();
+	fprintf(out, "log { report_command_log = 0 } devices { hints = \"none\" filter = [ %s", disks);
+	if (!disks[0])
+		filter_reject_volumes(out);
+	/* The list must not end with a comma, so the last resort is a rule that matches nothing. */
+	fprintf(out, "%s ] }", disks[0] ? "\"r|.*|\"" : own_rules()[0] ? own_rules() : "\"r|^-|\"");
+	if (fclose(out))
+		abort();
+	return text;
+}
+
+static int call(const char *disks, const char *const *words, struct said *said, char **output)
+{
+	char *config = settings(disks);
+	const char *argv[WORDS_MAX + 4] = { "lvm", words[0], "--config", config };
+	int status;
 
 	for (int i = 1; words[i] && i < WORDS_MAX; i++)
 		argv[3 + i] = words[i];
-	return execute(argv, said);
+	status = execute(argv, said);
+	free(config);
+	if (status == -ETIMEDOUT)
+		fail(EXIT_ERROR, "'lvm %s' did not end in time. A disk may hang, or another command of "
+		     "LVM; see 'dmesg' and 'ps -C lvm'", words[0]);
+	if (!status && output) {
+		*output = said->out;
+		said->out = NULL;
+	}
+	return status;
 }
 
-int lvm_run(const char *const *words, char **output)
+int lvm_run(const char *disks, const char *const *words, char **output)
 {
 	struct said said;
-	int status = call(words, &said), ret = EXIT_OK;
+	int status = call(disks, words, &said, output), ret = EXIT_OK;
 
-	if (status == -ENOENT)
+	if (status == -ETIMEDOUT)
+		ret = EXIT_ERROR;
+	else if (status == -ENOENT)
 		ret = fail(EXIT_ERROR, "shards are kept on logical volumes, but the program 'lvm' was not "
 			   "found; install the package lvm2");
-	else if (status == -ETIMEDOUT)
-		ret = fail(code_of(-status), "'lvm %s' has not ended in %d s, and still runs. Perhaps a disk "
-			   "does not answer; 'devices/filter' in /etc/lvm/lvm.conf can hide it", words[0],
-			   LIMIT_S);
 	else if (status < 0)
 		ret = fail(code_of(-status), "cannot run 'lvm': %s", strerror(-status));
 	else if (status)
 		ret = fail(geteuid() ? EXIT_PERM : EXIT_ERROR, "'lvm %s' has failed%s:\n  %s", words[0],
 			   geteuid() ? "; run this as root" : "", text_trim(said.err));
-	if (!ret && output) {
-		*output = said.out;
-		said.out = NULL;
-	}
 	said_free(&said);
 	return ret;
 }
 
-bool lvm_try(const char *const *words)
+bool lvm_try(const char *disks, const char *const *words, char **output)
 {
 	struct said said;
-	int status = call(words, &said);
+	int status = call(disks, words, &said, output);
 
 	said_free(&said);
-	return status >= 0;
+	return !status;
 }

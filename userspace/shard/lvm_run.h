@@ -8,17 +8,19 @@
 
 /**
  * lvm_run() - run 'lvm' with these words, without a shell
+ * @disks: filter rules that accept the only devices to be read.  "": all that the administrator
+ *	allows, except raftblk volumes and what is built on them
  * @words: the last one is NULL
  * @output: NULL, or gets what the command has printed; the caller frees it
  *
- * After an interrupt, the command gets a few seconds to end.  Then it is left running.
+ * The command has a time limit.  After an interrupt, it gets a few seconds to finish.
  *
  * Return: EXIT_OK, or an exit code after a message with LVM's own words.
  */
-int lvm_run(const char *const *words, char **output);
+int lvm_run(const char *disks, const char *const *words, char **output);
 
-/* The same, but no failure is reported.  Return false if LVM could not be started. */
-bool lvm_try(const char *const *words);
+/* The same, but only a time-out is reported.  Return whether it has succeeded. */
+bool lvm_try(const char *disks, const char *const *words, char **output);
 
 /* Put off the signals that ask a program to end, until the mask @before is set again. */
 void signals_defer(sigset_t *before);
