@@ -1,55 +1,60 @@
 # SPDX-License-Identifier: GPL-2.0
-"""With shards, a disk is put back, LVM hangs, and another volume has no majority."""
+"""Shards and LVM: a disk that is put back or dead, a volume that hangs, and an LVM that hangs."""
 
 import _shards
-from _common import DEVICE, VOLUME, expect
+from _common import DEVICE, VOLUME
 
-LAB = {'nodes': 2, 'extra_disks': {'b': '32M'}}
+LAB = {'nodes': 1, 'extra_disks': {'b': '32M', 'c': '32M'}, 'mem': 256, 'slow': 2}
 TIMEOUT = 600
-LONG = True
 
 DRIVER = '/sys/bus/virtio/drivers/virtio_blk'
-READ = f'dd if={DEVICE} bs=1M count=2 iflag=direct | md5sum'
+DM = 'DM_DISABLE_UDEV=1'
 
 
-def disk_is_put_back(node):
-    node.run(f'dd if=/dev/urandom of={DEVICE} bs=1M count=2 oflag=direct', timeout=120)
-    before = node.run(READ).out
-    node.raftblk('down', VOLUME)
-    slot = node.run('basename $(readlink -f /sys/block/vda/device)').out.strip()
-    node.run(f'echo {slot} >{DRIVER}/unbind; echo {slot} >{DRIVER}/bind; '
-             'until [ -b /dev/vdc ]; do sleep 0.1; done')
-    node.raftblk('up', VOLUME, timeout=120)
-    expect('the data', node.run(READ, timeout=120).out, before)
-
-
-def lvm_hangs(lab, node):
-    node.run("mkdir /tmp/slow; printf '#!/bin/sh\\ntouch /tmp/began; sleep 100\\n' >/tmp/slow/lvm; "
-             'chmod +x /tmp/slow/lvm')
-    balance = node.spawn(f'PATH=/tmp/slow:$PATH raftblk balance {VOLUME} & echo $! >/tmp/pid; '
-                         'wait $!; echo $? >/tmp/code')
-    lab.wait(lambda: not node.run('test -e /tmp/began', check=False).rc, 60, 'LVM to begin')
-    node.run('kill $(cat /tmp/pid)')
-    balance.wait(30)
-    expect('the exit code', node.run('cat /tmp/code').out.strip(), '143')
-
-
-def other_volume_waits(lab, n1, n2):
-    lab.form('vol1', create=['--log-size', '8M', '--size', '8M'], device='/dev/vdb')
-    n1.run('DM_DISABLE_UDEV=1 dmsetup create vol1p1 --table "0 8192 linear /dev/raftblk1 2048"')
-    n1.raftblk('down', VOLUME)
-    n2.kill()
-    lab.wait(lambda: not n1.status('vol1')['quorum'], 60, 'vol1 to lose the majority')
-    n1.raftblk('up', VOLUME, timeout=45)
-    n1.run('DM_DISABLE_UDEV=1 dmsetup remove vol1p1')
+def pull(node, disk):
+    slot = node.run(f'basename $(readlink -f /sys/block/{disk}/device)').out.strip()
+    node.run(f'echo {slot} >{DRIVER}/unbind')
+    return slot
 
 
 def run(lab):
-    lab.allow(r'attempt to access beyond end of device$', r'^vd\w: rw=', r'I/O error')
-    n1, n2 = lab
+    lab.allow(r'^raftblk', r'I/O error', r'beyond end of device', r'^vd\w: rw=')
+    n1, = lab
     _shards.make_groups([n1])
-    n1.raftblk('create', VOLUME, '--vg', f'/dev/{_shards.GROUP}/', '--shards', '2', '--copies', '1',
-               '--size', '8M', '--log-size', '4M', '--addr', n1.address, timeout=300)
-    disk_is_put_back(n1)
-    lvm_hangs(lab, n1)
-    other_volume_waits(lab, n1, n2)
+    n1.raftblk('create', VOLUME, '--vg', '/dev/vg', '--shards', '1', '--copies', '1', '--size',
+               '4M', '--log-size', '4M', '--addr', n1.address, timeout=300)
+    n1.run(f'head -c 64k /dev/urandom >/tmp/data; dd if=/tmp/data of={DEVICE} conv=fsync')
+
+    def comes_up():
+        n1.raftblk('up', VOLUME, timeout=100)
+        n1.run(f'cmp -n 65536 /tmp/data {DEVICE}', timeout=60)
+        n1.raftblk('down', VOLUME)
+
+    lab.say('the disk is pulled, and comes back under another name')
+    slot = pull(n1, 'vda')
+    n1.run(f'echo {slot} >{DRIVER}/bind; until [ -b /dev/vdd ]; do sleep 0.1; done')
+    n1.raftblk('down', VOLUME, '--force')
+    comes_up()
+
+    lab.say('a mapping on a volume that does not answer, and a group that lacks a disk')
+    n1.run(f'{DM} lvm vgextend vg /dev/vdc && {DM} lvm vgchange -an vg', timeout=100)
+    pull(n1, 'vdc')
+    n1.raftblk('create', 'vol1', '/dev/vdb', '--log-size', '8M', '--size', '8M', '--addr',
+               n1.address)
+    n1.run(f'{DM} dmsetup create low --table "0 8192 linear /dev/raftblk0 2048" && '
+           f'{DM} dmsetup create high --table "0 8192 linear /dev/mapper/low 0"')
+    # LVM passes over a suspended mapping only if it is told so, and never over one above it.
+    n1.run(f'{DM} dmsetup suspend low')
+    n1.raftblk('probe', '--roots', timeout=100)
+    n1.run(f'test -b {_shards.ROOT}')
+    n1.raftblk('up', VOLUME, timeout=100)
+    n1.run('cmp -n 65536 /tmp/data /dev/raftblk1', timeout=60)
+    n1.run(f'{DM} dmsetup resume low')
+
+    lab.say('an interrupt ends the wait for LVM')
+    n1.run('mkdir /tmp/bin && cat >/tmp/bin/lvm && chmod +x /tmp/bin/lvm',
+           input='#!/bin/sh\ntouch /tmp/hangs\nexec sleep 600\n')
+    n1.run(f'PATH=/tmp/bin:$PATH raftblk balance {VOLUME} & '
+           'until [ -e /tmp/hangs ]; do sleep 0.1; done; kill $!; wait $!; [ $? = 143 ]',
+           timeout=40)
+    lab.kill()
