@@ -82,6 +82,9 @@ static int show_formed(struct nl *nl, const struct raftblk_super *s)
 		fprintf(stderr, "Only this machine can reach its address, so no other one can join.\n");
 	else if (s->copies > 1)
 		printf("Each shard has one copy so far, and gets %u when more machines join.\n", s->copies);
+	if (s->copies == 2)
+		fprintf(stderr, "With 2 copies, a shard needs both. While one machine is away, the volume "
+			"stands still, and if it is lost, its shards have to be rescued. 3 copies avoid that.\n");
 	json_object_put(vol);
 	return EXIT_OK;
 }

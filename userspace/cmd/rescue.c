@@ -20,9 +20,11 @@
 #include "../lib/clock.h"
 #include "../lib/confirm.h"
 #include "../lib/error.h"
+#include "../lib/json.h"
 #include "../lib/size.h"
 #include "../module/volume.h"
 #include "../shard/rescue.h"
+#include "../shard/rescue_one.h"
 #include "args.h"
 #include "parse.h"
 #include "rescue_look.h"
@@ -242,9 +244,10 @@ static int rescue_shards(const struct device *dev, const struct args *a, struct 
 	int ret;
 
 	if (f->super.shard)
-		return fail(EXIT_ERROR, "%s has only shard %u of the %u shards of volume '%s'. Give this command "
-			    "the root instead, which is the logical volume %s-root", dev->path, f->super.shard,
-			    f->super.shards, f->super.name, f->super.name);
+		return fail(EXIT_ERROR, "%s has only shard %u of the %u shards of volume '%s'. To rescue that "
+			    "shard, bring the volume up, and give no option but --dry-run, --force and --yes. "
+			    "To rescue the whole volume, give the root, which is the logical volume %s-root",
+			    dev->path, f->super.shard, f->super.shards, f->super.name, f->super.name);
 	if (a->opt[OPT_LOOK])
 		return fail(EXIT_ERROR, "--look is not possible, because volume '%s' has shards; --dry-run "
 			    "shows how new their copies are", f->super.name);
@@ -283,7 +286,7 @@ static int open_disk(const char *path, const struct args *a, struct find *f)
 	return ret;
 }
 
-static int run_rescue(const struct args *a)
+static int rescue_volume(const struct args *a)
 {
 	struct find *f = calloc(1, sizeof(*f));
 	char name[RAFTBLK_NAME_LEN];
@@ -305,6 +308,38 @@ static int run_rescue(const struct args *a)
 		puts("Check the filesystem before you mount it, for example with 'fsck -f'.");
 	if (!ret && !a->opt[OPT_NO_UP])
 		printf("'raftblk member add %s' prints how another machine joins it.\n", name);
+	return ret;
+}
+
+static int rescue_shard(struct nl *nl, struct json_object *vol, u32 shard, const struct args *a)
+{
+	struct rescue_wish wish = { a->opt[OPT_DRY_RUN], a->opt[OPT_FORCE], a->opt[OPT_YES] };
+	struct site site;
+	int ret = site_open(&site, nl, vol, !wish.dry_run) ?:
+		  rescue_one(&site, shard, a->pos[0], &wish);
+
+	site_close(&site);
+	return ret;
+}
+
+/* A copy of a shard whose volume is up is rescued in place. */
+static int run_rescue(const struct args *a)
+{
+	struct json_object *all = NULL;
+	struct home_disk d;
+	struct nl nl;
+	int ret;
+
+	if (a->opt[OPT_LOOK] || a->opt[OPT_ADDR] || a->opt[OPT_LOG_DEVICE] || a->opt[OPT_NO_UP] ||
+	    !home_describe(a->pos[0], &d) || !d.super.shard)
+		return rescue_volume(a);
+	ret = nl_open(&nl, false);
+	if (ret)
+		return ret;
+	ret = nl_get(&nl, d.super.name, &all) ? rescue_volume(a) :
+	      rescue_shard(&nl, json_object_array_get_idx(all, 0), d.super.shard, a);
+	json_object_put(all);
+	nl_close(&nl);
 	return ret;
 }
 
@@ -337,8 +372,10 @@ const struct verb rescue_verb = {
 	"mixture of old and new blocks, or if damaged metadata has cost a part of it, unless you\n"
 	"add --force. It lists that part, which then becomes zeros.\n"
 	"\n"
-	"With shards, DEV is the root, and its volume group needs a copy of each shard. They\n"
-	"are not from one moment, so this needs --force, and then a check of the filesystem.\n"
+	"If DEV is the last copy of a shard, and the volume is up, that shard goes on in place.\n"
+	"The machines with its other copies are removed from the volume. If DEV is the root,\n"
+	"its volume group needs a copy of each shard. Either way the shards are not from one\n"
+	"moment, so this needs --force, and then a check of the filesystem.\n"
 	"\n"
 	"With --look, the new volume is made from a snapshot without asking, also while others\n"
 	"are up, and DEV stays as it is. 'raftblk down NAME-look' removes the snapshot. This\n"

@@ -78,6 +78,72 @@ static int parse_places(const char *text, const char *volume, struct raftblk_con
 	return check_places(config);
 }
 
+/* Read a checkpoint whose list of members is the newest one on the disk. */
+static int read_members(struct device *dev, const struct raftblk_super *s,
+			struct raftblk_ckpt *ckpt)
+{
+	struct raftblk_vote vote;
+	struct json_object *log;
+	bool changing;
+	int ret = home_open_log(dev, false);
+
+	if (!ret)
+		ret = format_slots(dev, s->uuid, &vote, ckpt);
+	if (ret)
+		return ret;
+	log = ring_recover(dev, s, ckpt, &vote, false, NULL);
+	changing = j_u64(log, "config_index");
+	json_object_put(log);
+	if (changing)
+		return fail(EXIT_ERROR, "%s: the last change of the list of members may be incomplete on this "
+			    "disk, so the addresses cannot be set here. Give the machines their old addresses "
+			    "as well ('ip addr add'). When the volume has a leader, set the new ones with "
+			    "'raftblk member set'", dev->path);
+	return EXIT_OK;
+}
+
+/* Give each member of a shard the address that its machine has in @root. */
+static int move_copy(const char *path, const struct raftblk_config *root)
+{
+	struct raftblk_config *config;
+	struct raftblk_ckpt ckpt;
+	struct home_disk d;
+	struct device dev;
+	int ret;
+
+	/* A copy that cannot be read is named when it is to come up. */
+	if (!home_read(path, &d))
+		return EXIT_OK;
+	ret = device_open(&dev, path, true);
+	if (ret)
+		return ret;
+	ret = read_members(&dev, &d.super, &ckpt);
+	config = &ckpt.applied.config;
+	for (u32 i = 0; !ret && i < config->nr; i++) {
+		int slot = raftblk_config_find(root, config->member[i].machine);
+
+		if (slot >= 0)
+			config->member[i].addr = root->member[slot].addr;
+	}
+	ret = ret ?: format_ckpt(&dev, &d.super, &ckpt);
+	device_close(&dev);
+	return ret;
+}
+
+static int move_copies(const char *path, const struct raftblk_super *s,
+		       const struct raftblk_config *root)
+{
+	struct lvm lvm;
+	int ret = lvm_read_root(&lvm, s->uuid, path);
+
+	if (!ret)
+		lvm_activate(&lvm);
+	for (u32 shard = 1; !ret && shard <= s->shards; shard++)
+		if (lvm_has(&lvm, shard))
+			ret = move_copy(lvm.lv[shard].path, root);
+	return ret;
+}
+
 /*
  * All members have new addresses, so there is no majority that could change them.  Addresses only
  * say where to look: who a member is, it has to prove.  So they may differ between the members'
@@ -86,33 +152,18 @@ static int parse_places(const char *text, const char *volume, struct raftblk_con
 static int move_all(struct device *dev, const struct raftblk_super *s, const char *text,
 		    struct raftblk_addr *to)
 {
-	struct raftblk_config *config;
 	struct raftblk_ckpt ckpt;
-	struct raftblk_vote vote;
-	struct json_object *log;
-	bool changing;
-	int slot, ret = home_open_log(dev, false);
+	struct raftblk_config *config = &ckpt.applied.config;
+	int slot, ret = read_members(dev, s, &ckpt) ?: parse_places(text, s->name, config);
 
-	if (!ret)
-		ret = format_slots(dev, s->uuid, &vote, &ckpt);
-	if (ret)
-		return ret;
-	log = ring_recover(dev, s, &ckpt, &vote, false, NULL);
-	changing = j_u64(log, "config_index");
-	json_object_put(log);
-	if (changing)
-		return fail(EXIT_ERROR, "%s: the last change of the list of members may be incomplete on this "
-			    "disk, so the addresses cannot be set here. Give the machines their old addresses "
-			    "as well ('ip addr add'). When the volume has a leader, set the new ones with "
-			    "'raftblk member set'", dev->path);
-	config = &ckpt.applied.config;
-	ret = parse_places(text, s->name, config);
 	if (ret)
 		return ret;
 	slot = raftblk_config_find(config, s->node_id);
 	if (slot >= 0)
 		*to = config->member[slot].addr;
 	ret = member_check_local(to);
+	if (!ret && s->shards)
+		ret = move_copies(dev->path, s, config);
 	return ret ? ret : format_ckpt(dev, s, &ckpt);
 }
 
@@ -303,7 +354,7 @@ static bool is_root(struct nl *nl, const char *path)
 	return root;
 }
 
-static int check_shards(const char *path, const struct args *a)
+static int check_shards(const char *path)
 {
 	struct home_disk d;
 
@@ -313,17 +364,13 @@ static int check_shards(const char *path, const struct args *a)
 		return fail(EXIT_ERROR, "%s holds a copy of shard %u of volume '%s', which comes up only with "
 			    "the whole volume; run 'raftblk up %s'", path, d.super.shard, d.super.name,
 			    d.super.name);
-	if (a->opt[OPT_ADDR] && strchr(a->opt[OPT_ADDR], '='))
-		return fail(EXIT_ERROR, "volume '%s' has shards, so its machines get new addresses one at a "
-			    "time. Give them their old addresses as well ('ip addr add'). Then, for each "
-			    "machine, run 'raftblk member set' and 'raftblk up --addr ADDR'", d.super.name);
 	return EXIT_OK;
 }
 
 static int bring_up_locked(struct nl *nl, const char *path, const struct args *a)
 {
 	bool was_up = !a->opt[OPT_ADDR] && is_up(nl, path);
-	int ret = was_up ? EXIT_OK : check_shards(path, a) ?: start_member(nl, path, a);
+	int ret = was_up ? EXIT_OK : check_shards(path) ?: start_member(nl, path, a);
 
 	return ret || !is_root(nl, path) ? ret : start_copies(nl, path, !was_up, a->opt[OPT_FORCE]);
 }

@@ -129,10 +129,13 @@ static bool was_arriving(const struct find *f)
 	return !raftblk_config_votes(config, f->super.node_id);
 }
 
-static const char *describe_data(const struct salvage *s, const struct find *f)
+bool salvage_copy_votes(const struct find *f)
 {
-	if (is_shard_of(&f->super, s->uuid, f->super.shard))
-		return "taken into the new volume already";
+	return !was_removed(f) && !was_arriving(f);
+}
+
+static const char *describe_data(const struct find *f)
+{
 	if (was_removed(f))
 		return "TOO OLD, because the shard has moved away";
 	if (find_is_mixture(f))
@@ -142,15 +145,27 @@ static const char *describe_data(const struct salvage *s, const struct find *f)
 	return raftblk_lost_count(&f->ckpt.lost) ? "complete except for missing blocks" : "complete";
 }
 
-static void show_copy(const struct salvage *s, const struct salvage_copy *c)
+static void show_as(const char *path, const struct find *f, const char *data)
 {
-	const struct find *f = &c->find;
 	char time[TIME_TEXT];
 
 	printf("Shard %2u:     %s: %s; term %" PRIu64 ", entry %" PRIu64 "; last contact %s\n",
-	       f->super.shard, c->dev.path, describe_data(s, f), f->term, f->last,
+	       f->super.shard, path, data, f->term, f->last,
 	       f->ckpt.heard_at ? format_time(f->ckpt.heard_at, time) : "unknown");
 	find_list_damage(f, stdout);
+}
+
+void salvage_show_copy(const char *path, const struct find *f)
+{
+	show_as(path, f, describe_data(f));
+}
+
+static void show_copy(const struct salvage *s, const struct salvage_copy *c)
+{
+	const struct find *f = &c->find;
+
+	show_as(c->dev.path, f, is_shard_of(&f->super, s->uuid, f->super.shard) ?
+		"taken into the new volume already" : describe_data(f));
 }
 
 /* How much of each shard can the volume use?  The root may have missed a resize. */

@@ -38,6 +38,12 @@ struct salvage {
 int salvage_open(struct salvage *s, const char *path, struct find *root, bool write);
 void salvage_close(struct salvage *s);
 
+/* Print a line on how new and how whole a copy is. */
+void salvage_show_copy(const char *path, const struct find *f);
+
+/* As far as the copy knows: has it caught up once, and not been removed since? */
+bool salvage_copy_votes(const struct find *f);
+
 /* Can the volume come up as it is, without another machine? */
 bool salvage_needs_nobody(const struct salvage *s);
 

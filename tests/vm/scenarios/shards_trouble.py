@@ -87,7 +87,6 @@ def joining(lab):
 def moving(lab):
     n1, _, n3, _ = lab
     n3.raftblk('down', VOLUME)
-    refused(n3, f'up {VOLUME} --addr 1=10.0.0.1,3=10.0.0.33', 'one at a time')
     refused(n1, f'member set {VOLUME} 3 --addr 10.0.0.2', 'another member has that address')
     n1.raftblk('member', 'set', VOLUME, '3', '--addr', f'{n3.address}:7451', timeout=120)
     n3.raftblk('up', ROOT, '--addr', f'{n3.address}:7451', timeout=120)

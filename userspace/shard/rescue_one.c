@@ -1,0 +1,216 @@
+// SPDX-License-Identifier: GPL-2.0
+/*
+ * The shard keeps its UUID, so its lost copies would still be a majority of it.  That is why their
+ * machines leave the root first: from then on no machine dials them or lets them in.  Only then
+ * does this copy become the shard's only member.  After an interrupt, the same command goes on.
+ */
+#include <errno.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/stat.h>
+
+#include "../cluster/ask.h"
+#include "../cluster/wait.h"
+#include "../disk/dump.h"
+#include "../disk/remains.h"
+#include "../lib/confirm.h"
+#include "../lib/error.h"
+#include "../module/command.h"
+#include "../module/shard.h"
+#include "census.h"
+#include "rescue.h"
+#include "rescue_one.h"
+
+/* A device believes no leader with a lower term than it has seen, and this copy may be behind. */
+#define TERMS_AHEAD	65536
+
+/**
+ * struct patient - the shard that is rescued
+ * @lost: bit i: now.machine[i] has another copy of it
+ */
+struct patient {
+	struct site *site;
+	const char *name, *path;
+	u32 shard;
+	u32 lost;
+	struct placement now;
+	struct find find;
+};
+
+static bool is_same_device(const char *a, const char *b)
+{
+	struct stat x, y;
+
+	return !stat(a, &x) && !stat(b, &y) && x.st_rdev == y.st_rdev;
+}
+
+static void note_machine(struct patient *p, u32 id)
+{
+	const struct machine *m = placement_machine(&p->now, id);
+
+	if (m && id != p->site->root.node_id)
+		p->lost |= 1U << (m - p->now.machine);
+}
+
+/* The copy and the device may each know of a member that the other has missed. */
+static void find_lost(struct patient *p)
+{
+	const struct raftblk_config *old = &p->find.ckpt.applied.config, *new = &p->find.newest;
+	const struct shard *s = &p->now.shard[p->shard];
+
+	for (u32 i = 0; i < old->nr; i++)
+		note_machine(p, old->member[i].machine);
+	for (u32 i = 0; i < new->nr; i++)
+		note_machine(p, new->member[i].machine);
+	for (u32 i = 0; i < s->nr; i++)
+		note_machine(p, s->holder[i].machine);
+}
+
+static int check_lost(struct patient *p)
+{
+	int ret = census_settled(p->site->nl, p->name, &p->now);
+
+	if (ret)
+		return ret;
+	if (shard_leader(&p->now.shard[p->shard]))
+		return fail(EXIT_ERROR, "nothing has to be rescued: %s has only shard %u of volume '%s', "
+			    "and that shard has a leader", p->path, p->shard, p->name);
+	find_lost(p);
+	for (u32 i = 0; i < p->now.nr; i++) {
+		const struct machine *m = &p->now.machine[i];
+
+		if (!(p->lost & 1U << i))
+			continue;
+		if (!m->away || m->just_gone)
+			return fail(EXIT_ERROR, "nothing was done, because %s has a copy of shard %u too, and "
+				    "is up, or was a moment ago. If that copy is lost or older, run 'raftblk "
+				    "down %s --force' there, and then this command again", m->host, p->shard,
+				    p->name);
+		printf("Lost:         %s (node %u), which has to leave the volume\n", m->host, m->id);
+	}
+	return EXIT_OK;
+}
+
+static int examine(struct patient *p)
+{
+	struct device dev;
+	int ret = device_open_shared(&dev, p->path);
+
+	if (ret)
+		return ret;
+	p->find.in_part = true;
+	ret = read_disk(&dev, false, &p->find);
+	if (!ret)
+		salvage_show_copy(p->path, &p->find);
+	device_close(&dev);
+	if (!ret && (!salvage_copy_votes(&p->find) || find_is_damaged(&p->find)))
+		return fail(EXIT_ERROR, "nothing was done, because this copy is unfinished, too old or "
+			    "damaged. Use another one. If there is none, rescue the whole volume; see "
+			    "'raftblk rescue --help'");
+	return ret;
+}
+
+static int remove_lost(struct patient *p)
+{
+	struct nl *nl = p->site->nl;
+
+	for (u32 i = 0; i < p->now.nr; i++) {
+		const struct machine *m = &p->now.machine[i];
+		struct raftblk_change c = { .kind = RAFTBLK_CHANGE_REMOVE, .to = m->id };
+		int err;
+
+		if (!(p->lost & 1U << i))
+			continue;
+		err = ask_change(nl, p->name, &c);
+		if (err && err != -ENOENT)
+			return fail(code_of(-err), "%s: %s cannot be removed: %s. The copy is as it was",
+				    p->name, m->host, nl->error);
+		printf("%s is no longer a member of %s\n", m->host, p->name);
+	}
+	return EXIT_OK;
+}
+
+/* The writers lose their rights, because they may rely on writes that this copy has missed. */
+static int make_alone(struct patient *p)
+{
+	struct find *f = &p->find;
+	struct device dev;
+	u8 uuid[16];
+	u64 epoch;
+	int err, ret = device_open(&dev, p->path, true);
+
+	if (ret)
+		return ret;
+	f->in_part = false;
+	ret = read_disk(&dev, true, f);
+	memcpy(uuid, f->super.uuid, sizeof(uuid));
+	f->vote.term += TERMS_AHEAD;
+	ret = ret ?: make_new_as(&dev, f, uuid, p->site->root.node_id);
+	err = ret ? 0 : ring_forget_writers(&dev, &f->super, &f->ckpt, &f->vote, &epoch);
+	if (err)
+		ret = fail(EXIT_ERROR, "%s: its log cannot be continued: %s. Check the disk, and run this "
+			   "command again", p->path, strerror(-err));
+	device_close(&dev);
+	return ret;
+}
+
+static int restart_alone(struct patient *p)
+{
+	struct nl *nl = p->site->nl;
+	char group[SHARD_NAME];
+	int err = member_down(nl, shard_name(p->name, p->shard, group), true);
+
+	if (err && err != -ENODEV)
+		return fail(code_of(-err), "%s: %s", p->path, nl->error);
+	return make_alone(p) ?: site_up_copy(p->site, p->shard, false);
+}
+
+static int treat(struct patient *p, const struct rescue_wish *wish)
+{
+	int ret = member_wait_leader(p->site->nl, p->name) ?: examine(p) ?: check_lost(p);
+
+	if (ret)
+		return ret;
+	puts("May be missing:\n"
+	     "  - whatever was written to this shard after the last contact of this copy, while the\n"
+	     "    other shards have newer writes");
+	if (wish->dry_run)
+		return EXIT_OK;
+	if (!wish->force)
+		return fail(EXIT_ERROR, "nothing was done, because files and filesystem may be damaged. If "
+			    "the other copies are lost for good, add --force, and check the filesystem "
+			    "afterwards");
+	if (!wish->yes)
+		ret = confirm_name("\nThe shard goes on with this copy alone. The lost machines can never "
+				   "come back with\ntheir copies, of any shard. If one of them still works, "
+				   "start it instead.", "volume", p->name);
+	ret = ret ?: remove_lost(p) ?: restart_alone(p);
+	if (!ret)
+		printf("Shard %u goes on with this copy. When each shard has a leader, run 'raftblk balance "
+		       "%s' on each machine.\nCheck the filesystem before you mount it, for example with "
+		       "'fsck -f'.\n", p->shard, p->name);
+	return ret;
+}
+
+int rescue_one(struct site *site, u32 shard, const char *path, const struct rescue_wish *wish)
+{
+	struct patient *p;
+	int ret;
+
+	if (!lvm_has(&site->lvm, shard) || !is_same_device(path, site->lvm.lv[shard].path))
+		return fail(EXIT_ERROR, "%s is not the copy of shard %u that volume '%s' uses on this "
+			    "machine; 'lvs -o +tags' shows that one", path, shard, site->root.name);
+	p = calloc(1, sizeof(*p));
+	if (!p)
+		return fail(EXIT_ERROR, "no memory");
+	p->site = site;
+	p->name = site->root.name;
+	p->path = path;
+	p->shard = shard;
+	ret = treat(p, wish);
+	remains_free(p->find.remains);
+	explicit_bzero(p, sizeof(*p));
+	free(p);
+	return ret;
+}

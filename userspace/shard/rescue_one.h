@@ -1,0 +1,17 @@
+/* SPDX-License-Identifier: GPL-2.0 */
+/* Letting one shard go on with the only copy that is left, while the volume stays up. */
+#ifndef RAFTBLK_TOOL_SHARD_RESCUE_ONE_H
+#define RAFTBLK_TOOL_SHARD_RESCUE_ONE_H
+
+#include "site.h"
+
+struct rescue_wish {
+	bool dry_run;
+	bool force;
+	bool yes;
+};
+
+/* Rescue this machine's copy of @shard, which is on @path.  Return EXIT_OK or an exit code. */
+int rescue_one(struct site *site, u32 shard, const char *path, const struct rescue_wish *wish);
+
+#endif /* RAFTBLK_TOOL_SHARD_RESCUE_ONE_H */
