@@ -160,6 +160,16 @@ static void show_removed(const struct request *q, struct json_object *vol)
 		printf("on %s, not here\n", m ? j_str(m, "host") : "its machine");
 }
 
+/* An earlier run, or the rescue of a shard, has removed the machine, and may not have fenced it. */
+static int finish_removal(struct nl *nl, const struct request *q)
+{
+	int ret = access_shut_out(nl, q->name, RAFTBLK_MACHINE_IDS + q->node);
+
+	if (!ret)
+		printf("node %u has left %s already, and is now fenced in each shard\n", q->node, q->name);
+	return ret;
+}
+
 static int member_remove(struct nl *nl, const struct request *q)
 {
 	struct raftblk_change c = { .kind = RAFTBLK_CHANGE_REMOVE };
@@ -168,6 +178,10 @@ static int member_remove(struct nl *nl, const struct request *q)
 
 	if (ret)
 		return ret;
+	if (j_u64(vol, "shards") && machine_has_left(vol, q->node)) {
+		json_object_put(vol);
+		return finish_removal(nl, q);
+	}
 	if (j_u64(vol, "shards"))
 		ret = machine_check_removal(nl, vol, q->node);
 	if (!ret)

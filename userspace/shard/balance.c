@@ -258,7 +258,8 @@ int balance_run(struct site *site, u32 drain)
 		if (lvm_has(&site->lvm, shard) && !site_copy_is_up(site, shard) &&
 		    !site_copy_is_blank(site, shard))
 			site_up_copy(site, shard, false);
-	ret = begin(&m) ?: free_copies(&m);
+	/* Freeing may wait, and meanwhile an unfinished copy may get its vote. */
+	ret = begin(&m) ?: free_copies(&m) ?: move_look(&m);
 	if (ret)
 		return ret;
 	ret = take_share(&m);

@@ -2,6 +2,8 @@
 #include <errno.h>
 
 #include "../cluster/ask.h"
+#include "../disk/format.h"
+#include "../disk/home.h"
 #include "../lib/address.h"
 #include "../lib/error.h"
 #include "../lib/json.h"
@@ -39,6 +41,22 @@ int machine_check_removal(struct nl *nl, struct json_object *vol, u32 id)
 				    "has a copy of it; 'raftblk status %s --shards' says why", name, shard,
 				    census_host(&p, id), name);
 	return EXIT_OK;
+}
+
+bool machine_has_left(struct json_object *vol, u32 id)
+{
+	struct raftblk_vote vote;
+	struct raftblk_ckpt ckpt;
+	struct home_disk root;
+	struct device dev;
+	bool left;
+
+	if (member_find(vol, id) || !home_describe(j_str(vol, "path"), &root) ||
+	    device_open_shared(&dev, root.path))
+		return false;
+	left = !format_slots(&dev, root.super.uuid, &vote, &ckpt) && id < ckpt.applied.config.next_id;
+	device_close(&dev);
+	return left;
 }
 
 /* The root would refuse this too, but only after the shards have been changed. */

@@ -15,4 +15,7 @@ int machine_move(struct nl *nl, struct json_object *vol, u32 id, const struct ra
 /* Would a shard that somebody writes to lose its majority without this machine's copy? */
 bool machine_is_needed(struct nl *nl, struct json_object *vol);
 
+/* Was this node id once a member?  One that is still to be given out must not be fenced. */
+bool machine_has_left(struct json_object *vol, u32 id);
+
 #endif /* RAFTBLK_TOOL_MACHINE_H */

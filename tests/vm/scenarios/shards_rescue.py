@@ -38,6 +38,8 @@ def run(lab):
         if not more:
             lab.say(lab.node(last).raftblk('rescue', copy_path(shard), '--force', '--yes',
                                            timeout=300).out)
+    keeper.raftblk('member', 'remove', VOLUME, str(lost[0].number), timeout=120)
+    refused(keeper, f'member remove {VOLUME} 9 --yes', '')
     expect('the data', left[-1].run(READ, timeout=120).out, data)
     keeper.run(WRITE, timeout=120)
     data = keeper.run(READ, timeout=120).out
