@@ -19,7 +19,7 @@ WRITE = f'dd if=/dev/urandom of={DEVICE} bs=1M count=4 oflag=direct'
 
 def run(lab):
     lab.allow(*_shards.REMOVED_SAYS)
-    n1 = _shards.form(lab, shards=2, size='4M')
+    n1 = _shards.form(lab, shards=2, size='8M')
     await_copies(lab, n1)
     n1.run(WRITE, timeout=120)
     data = n1.run(READ, timeout=120).out
