@@ -211,6 +211,7 @@ int holder_ask(struct holder *h, enum raftblk_lock_op op)
 	if (err)
 		return explain(h, err == -E2BIG ? -ENOSPC : err);
 	h->lock.token = q->answer.index;
-	h->until = asked + RAFTBLK_LOCK_HOLD_MS + (op == RAFTBLK_LOCK_CONFIRM ? h->lock.extra_ms : 0);
+	h->until = asked + RAFTBLK_LOCK_HOLD_MS +
+		   (op == RAFTBLK_LOCK_CONFIRM ? h->lock.extra_ms : 0);
 	return 0;
 }

@@ -283,7 +283,8 @@ static int run_lock(const struct args *a)
 		tell_holder(&h, &w, "");
 		ret = w.conflict;
 	} else {
-		ret = fail(err == -EAGAIN ? EXIT_TIMEOUT : err == -ENOSPC ? EXIT_LOCKS_FULL : EXIT_ERROR,
+		ret = fail(err == -EAGAIN ? EXIT_TIMEOUT :
+			   err == -ENOSPC ? EXIT_LOCKS_FULL : EXIT_ERROR,
 			   "%s: cannot take the lock %s: %s", w.volume, w.name, h.why);
 	}
 	/* A question without an answer may have taken the lock. */

@@ -247,7 +247,8 @@ static int rescue_shards(const struct device *dev, const struct args *a, struct 
 		return fail(EXIT_ERROR, "%s has only shard %u of the %u shards of volume '%s'. To rescue that "
 			    "shard, bring the volume up, and give no option but --dry-run, --force and --yes. "
 			    "To rescue the whole volume, give the root, which is the logical volume %s-root",
-			    dev->path, f->super.shard, f->super.shards, f->super.name, f->super.name);
+			    dev->path, f->super.shard, f->super.shards, f->super.name,
+			    f->super.name);
 	if (a->opt[OPT_LOOK])
 		return fail(EXIT_ERROR, "--look is not possible, because volume '%s' has shards; --dry-run "
 			    "shows how new their copies are", f->super.name);

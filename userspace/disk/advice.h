@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: GPL-2.0 */
-/* Advice that depends on the kind of volume: one with shards refuses 'clone' and 'member replace'. */
+/* Advice by the kind of volume: one with shards refuses 'clone' and 'member replace'. */
 #ifndef RAFTBLK_TOOL_ADVICE_H
 #define RAFTBLK_TOOL_ADVICE_H
 

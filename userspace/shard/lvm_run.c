@@ -90,7 +90,7 @@ static int start(const char *const *argv, int out, int err, pid_t *pid)
 	return -error;
 }
 
-/* A signal does not count if it is ignored, or if the caller has put it off with the mask @before. */
+/* A signal does not count if it is ignored, or if the caller's mask @before puts it off. */
 static bool is_interrupted(const sigset_t *before)
 {
 	struct sigaction action;

@@ -54,7 +54,8 @@ bool machine_has_left(struct json_object *vol, u32 id)
 	if (member_find(vol, id) || !home_describe(j_str(vol, "path"), &root) ||
 	    device_open_shared(&dev, root.path))
 		return false;
-	left = !format_slots(&dev, root.super.uuid, &vote, &ckpt) && id < ckpt.applied.config.next_id;
+	left = !format_slots(&dev, root.super.uuid, &vote, &ckpt) &&
+	       id < ckpt.applied.config.next_id;
 	device_close(&dev);
 	return left;
 }

@@ -512,7 +512,7 @@ static void judge_without_leader(const struct view *v, struct health *h)
 		else
 			add_way_out(h->next, v);
 	} else if (h->verdict.cause == RAFTBLK_CAUSE_NO_LEADER && away) {
-		/* The others do not vote while they hear a leader, so that is probably who is missing. */
+		/* The others do not vote while they hear a leader, so that one may be missing. */
 		add(h->why, "a majority answers, but this machine has heard no leader for %" PRIu64 " s, and "
 		    "I/O may wait", v->facts.electing_ms / 1000);
 		health_add_members(h->why, v, ": ");

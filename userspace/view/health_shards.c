@@ -53,7 +53,8 @@ static void shards_read(const struct view *v, struct shards *s)
 		s->self |= (u32)j_bool(member(v, i), "self") << i;
 		s->away |= (u32)group_machine_away(v->vol, member(v, i)) << i;
 		for_each_group(g, s)
-			s->cut |= (u32)serves_others(whole_group(v->vol, g->shard), member(v, i), g) << i;
+			s->cut |= (u32)serves_others(whole_group(v->vol, g->shard), member(v, i),
+						     g) << i;
 	}
 	/* A majority that runs elects a leader, unless it has one. */
 	for_each_group(g, s)
