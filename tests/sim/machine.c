@@ -453,13 +453,13 @@ static void node_goes_on(struct node *n)
 
 /*
  * The number of a life is exact to 17 ms.  Between two starts of a real machine there is more time,
- * but not here.
+ * but here a machine may start 16 times in one instant.
  */
 static u64 next_life(const struct node *n)
 {
 	u64 life = raft_life(node_now(n), rng_next());
 
-	return n->ran - life < 1 << 24 ? raft_life_after(n->ran, life) : life;
+	return n->ran - life < 16 << 24 ? raft_life_after(n->ran, life) : life;
 }
 
 static void client_boot(struct node *n, const struct raftblk_replica_params *params)

@@ -198,6 +198,18 @@ REPLICA_TEST(copy_or_restart, "a leader that has restarted did not count entries
 	check(asks(W1, twin_starts(W1)).index == last);
 }
 
+REPLICA_TEST(restart_twice, "a life that has not led is not taken for a leader that still runs")
+{
+	u64 last = w3_leads();
+	struct raftblk_greeting third = {};
+
+	ended(submit(W3, RAFTBLK_OP_WRITE, 0, 8, 1), 0);
+	raft_peer_gone(&W1->rep.raft, 3);
+	third.life = raft_life_after(twin_starts(W1), 1);
+	check(raftblk_replica_greeted(&W1->rep, now, 3, &third));
+	check(asks(W1, third.life).index == last);
+}
+
 REPLICA_TEST(copy_lease, "a member does not vote while leases may rely on its former life")
 {
 	const struct raft *r = &W3->rep.raft;

@@ -44,8 +44,11 @@ bool raft_accepts_life(struct raft *r, u64 now, u32 id, u64 life)
 		return false;
 	if (life != p->recall.life) {
 		/* If the earlier life still runs elsewhere, note what it may have promised. */
-		if (!p->recall.gone && now < p->recall.spoke_at + r->params.election_ns)
+		if (!p->recall.gone && now < p->recall.spoke_at + r->params.election_ns &&
+		    p->recall.led_before != r->term)
 			raft_promise_made(r, p);
+		if (p->recall.life && r->leader == id)
+			p->recall.led_before = r->term;
 		p->recall.life = life;
 		p->recall.life_at = now;
 		p->recall.copy = 0;

@@ -25,6 +25,7 @@ enum raft_progress {
  * @life_at: when this member first met that life
  * @spoke_at: when the last message of the peer came
  * @gone: all connections to the peer have ended since @spoke_at
+ * @led_before: a term that an earlier life than @life has led, or 0
  * @copy: an earlier life of the peer that still runs on another machine, or 0
  * @told: the peer has said what this member had promised to it in this member's earlier lives
  * @ask_at: when to ask the peer for this member's promises again
@@ -46,6 +47,7 @@ struct raft_peer_recall {
 	u64 life_at;
 	u64 spoke_at;
 	bool gone;
+	u64 led_before;
 	u64 copy;
 	bool told;
 	u64 ask_at;
