@@ -155,8 +155,8 @@ static void quiet_leader(void)
 	user_read(old, 0, 8);
 }
 
-/* A client is removed.  It reaches only one machine, which has not heard of that, and leads. */
-static void old_roster(void)
+/* The client reaches only one machine, whose root hears of nothing.  Return the follower there. */
+static struct node *hide_client(void)
 {
 	struct node *copy = copy_that(1, false), *n;
 
@@ -166,10 +166,29 @@ static void old_roster(void)
 			net_cut(CLIENT, n, true);
 			net_cut(n, CLIENT, true);
 		}
+	return copy;
+}
+
+/* The client is removed, and that follower leads. */
+static void old_roster(void)
+{
+	struct node *copy = hide_client();
+
 	tool_remove(CLIENT);
 	sim_pass(ELECTION);
 	tool_transfer(copy);
 	user_read(CLIENT, 0, 8);
+}
+
+/* The client is removed, and the shards have no fence for it yet. */
+static void old_follower(void)
+{
+	hide_client();
+	tool_remove_unfenced(CLIENT);
+	sim_pass(ELECTION);
+	user_read(CLIENT, 0, 8);
+	sim_pass(2 * ELECTION);
+	tool_fence_removed(CLIENT);
 }
 
 void shards_ambush(void)
@@ -177,6 +196,7 @@ void shards_ambush(void)
 	static void (*const all[])(void) = {
 		late_claim, late_claim, late_claim, late_claim,
 		ended_right, missing_claim, unshared_meanwhile, quiet_leader, old_roster,
+		old_follower,
 	};
 
 	COUNT(ambushes);

@@ -751,6 +751,9 @@ void tool_run(void);
 void tool_share(bool shared);
 void tool_add_client(struct node *n);
 void tool_remove(struct node *n);
+/* The same for a client, in two steps; the tool fences first. */
+void tool_remove_unfenced(struct node *n);
+void tool_fence_removed(struct node *n);
 void tool_transfer(const struct node *to);
 void tool_answered(struct node *n, const struct raftblk_change *c);
 

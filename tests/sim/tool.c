@@ -181,16 +181,28 @@ void tool_add_client(struct node *n)
 }
 
 /* The machine goes on trying, until it is added again. */
-static void client_remove(struct node *n)
+void tool_remove_unfenced(struct node *n)
 {
 	trace("tool: removes node %u", n->id);
 	COUNT(clients_removed);
 	machine_of(n)->leaving = true;
-	if (sim.set.shards)
-		fence(n);
 	ask(0, CHANGE(CLIENT, .client_op = RAFTBLK_CLIENT_REMOVE, .to = n->id), 0);
 	rights_end(n, check_committed(0));
 	machine_of(n)->removed = true;
+}
+
+void tool_fence_removed(struct node *n)
+{
+	for_each_shard(g)
+		ask(g, CHANGE(FENCE, .to = initiator_at(g, n->slot)->id), 0);
+}
+
+static void client_remove(struct node *n)
+{
+	machine_of(n)->leaving = true;
+	if (sim.set.shards)
+		fence(n);
+	tool_remove_unfenced(n);
 }
 
 /* ---- copies, machines and size ---- */
@@ -240,8 +252,7 @@ static void member_remove(struct node *n)
 		return;
 	}
 	COUNT(machines_removed);
-	for_each_shard(g)
-		ask(g, CHANGE(FENCE, .to = RAFTBLK_MACHINE_IDS + n->id), 0);
+	tool_fence_removed(n);
 	rights_end(n, check_committed(0));
 }
 

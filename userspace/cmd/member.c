@@ -193,6 +193,10 @@ static int member_remove(struct nl *nl, const struct request *q)
 	/* A shard's leader may be on a machine whose root has not heard of the removal. */
 	if (!ret && j_u64(vol, "shards") && q->node != j_u64(vol, "node_id"))
 		ret = access_shut_out(nl, q->name, RAFTBLK_MACHINE_IDS + q->node);
+	else if (!ret && j_u64(vol, "shards"))
+		printf("A machine that is away may not hear of this. To fence node %u in each shard, "
+		       "run 'raftblk member remove %s %u' on another machine too\n", q->node,
+		       q->name, q->node);
 	json_object_put(vol);
 	return ret;
 }

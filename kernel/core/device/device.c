@@ -100,7 +100,6 @@ static bool shard_hears(const struct raftblk_replica *rep)
 /* While the root opens, the shards look for their leaders.  The root's leader is told of that. */
 static void root_looks(struct raftblk_device *dev, struct raftblk_replica *rep, u64 now)
 {
-	dev->group[0].opens = root_opens(rep);
 	if (dev->wanted != root_opens(rep)) {
 		dev->wanted = root_opens(rep);
 		dev->heard = dev->wanted ? 0 : dev->heard;
@@ -173,7 +172,7 @@ bool raftblk_device_is_due(const struct raftblk_device *dev, u32 group,
 	if (g->news != READ_ONCE(dev->news) || g->fenced != rep->owner.fenced)
 		return true;
 	if (!group)
-		return g->opens != root_opens(rep);
+		return dev->wanted != root_opens(rep);
 	return g->stalled != raftblk_replica_is_stalled(rep) || g->hears != shard_hears(rep);
 }
 

@@ -25,7 +25,7 @@ enum raftblk_device_state {
  * @epoch: of the last one that was asked for
  * @holds: the claim has succeeded, and is not given back yet
  * @news: that of the device when the worker last looked
- * @fenced, @stalled, @opens, @hears: the group's state at that time
+ * @fenced, @stalled, @hears: the group's state at that time
  */
 struct raftblk_device_group {
 	struct raftblk_open open;
@@ -35,7 +35,6 @@ struct raftblk_device_group {
 	u32 news;
 	bool fenced;
 	bool stalled;
-	bool opens;
 	bool hears;
 };
 

@@ -300,7 +300,9 @@ static const struct raftblk_msg_kind msg_kind[] = {
 	[RAFTBLK_MSG_READ_REQ] = { "READ_REQ", CONTROL, FIELDS(CTX) },
 	[RAFTBLK_MSG_READ_RESP] = {
 		"READ_RESP", CONTROL, .says = RAFTBLK_SAYS_COMMITTED,
-		FIELDS(CTX, ENTRY),	/* the one that the read has to wait for */
+		FIELDS(CTX, ENTRY,	/* the one that the read has to wait for */
+		       WORD(read_resp.machines, chunk),
+		       WORD(read_resp.clients_left, status)),
 	},
 	[RAFTBLK_MSG_RELEASE] = {
 		"RELEASE", CONTROL,

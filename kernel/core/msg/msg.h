@@ -241,6 +241,16 @@ struct raftblk_msg_recall_resp {
 };
 
 /**
+ * struct raftblk_msg_read_resp - READ_RESP: how new the roster of a shard's leader is
+ * @machines: 1 + the index of the root's configuration; 0 from release 0.2
+ * @clients_left: how many clients have been removed
+ */
+struct raftblk_msg_read_resp {
+	u64 machines;
+	u32 clients_left;
+};
+
+/**
  * struct raftblk_msg_pull_req - PULL_REQ
  * @blind: as in a WISH
  */
@@ -459,6 +469,7 @@ struct raftblk_msg {
 		struct raftblk_msg_ack ack;
 		struct raftblk_msg_recall_req recall_req;
 		struct raftblk_msg_recall_resp recall_resp;
+		struct raftblk_msg_read_resp read_resp;
 		struct raftblk_msg_pull_req pull_req;
 		struct raftblk_msg_pull_resp pull_resp;
 		struct raftblk_msg_wish wish;

@@ -180,6 +180,10 @@ raftblk_receiver RAFTBLK_RECEIVERS(RAFTBLK_RECEIVER_NAME);
 bool raftblk_is_user(const struct raftblk_replica *rep, u32 id);
 /* The opposite, but only if it is certain.  The roster may not have a new client yet. */
 bool raftblk_user_has_left(const struct raftblk_replica *rep, u32 id);
+/* How new is the roster of this shard's member?  Is it as new as that of the leader? */
+struct raftblk_msg_read_resp raftblk_roster_age(const struct raftblk_replica *rep);
+bool raftblk_roster_lags(const struct raftblk_replica *rep,
+			 const struct raftblk_msg_read_resp *leader);
 /* The applied sections or the view may have changed. */
 void raftblk_roster_follow(struct raftblk_replica *rep);
 /* For a root, and for a shard */

@@ -31,6 +31,25 @@ bool raftblk_user_has_left(const struct raftblk_replica *rep, u32 id)
 	return raftblk_config_has_left(&rep->roster.machines, id - RAFTBLK_MACHINE_IDS);
 }
 
+struct raftblk_msg_read_resp raftblk_roster_age(const struct raftblk_replica *rep)
+{
+	struct raftblk_msg_read_resp age = { rep->roster.machines.index + 1, rep->roster.added };
+	const u32 *client;
+
+	raftblk_for_each(client, rep->roster.client)
+		age.clients_left -= !!*client;
+	return age;
+}
+
+bool raftblk_roster_lags(const struct raftblk_replica *rep,
+			 const struct raftblk_msg_read_resp *leader)
+{
+	struct raftblk_msg_read_resp own = raftblk_roster_age(rep);
+
+	return !leader->machines || own.machines < leader->machines ||
+	       own.clients_left < leader->clients_left;
+}
+
 void raftblk_roster_take(struct raftblk_replica *rep, const struct raftblk_roster *root)
 {
 	rep->roster = *root;

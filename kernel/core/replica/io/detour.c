@@ -6,7 +6,9 @@
  */
 #include "io.h"
 
-#define OFFER_BEATS	3	/* for so many heartbeats, a caller may only look for the leader */
+/* In heartbeats */
+#define OFFER_BEATS	3	/* before the offer; until then, a caller may find the leader */
+#define GAP_BEATS	3	/* without a wish; then a machine no longer counts as a caller */
 #define TURN_BEATS	2	/* between the followers that ask for leadership */
 
 /* ---- the follower ---- */
@@ -21,13 +23,21 @@ static bool follows(const struct raftblk_replica *rep)
 
 bool raftblk_follower_serves(const struct raftblk_replica *rep)
 {
-	return follows(rep) && !raftblk_replica_is_witness(rep);
+	return follows(rep) && !raftblk_replica_is_witness(rep) &&
+	       rep->now >= rep->read.withdrawn_until;
+}
+
+/* The pause is long enough for a caller to take the offer of another follower. */
+void raftblk_follower_withdraws(struct raftblk_replica *rep)
+{
+	rep->read.withdrawn_until = rep->now + 2 * rep->raft.params.election_ns;
+	raftblk_served_drop(rep);
 }
 
 static bool calls_lately(const struct raftblk_replica *rep, const struct raftblk_sender *s)
 {
 	return s->calls_since && s->calls_term == rep->raft.term &&
-	       rep->now < s->heard_at + OFFER_BEATS * rep->raft.params.heartbeat_ns;
+	       rep->now < s->heard_at + GAP_BEATS * rep->raft.params.heartbeat_ns;
 }
 
 void raftblk_caller_heard(struct raftblk_replica *rep, struct raftblk_sender *s)
@@ -59,7 +69,7 @@ bool raftblk_offer_poll(struct raftblk_replica *rep, u32 ready, struct raftblk_m
 }
 
 /* An owner needs the leader even while it is idle, or another machine could take the volume. */
-static bool needs_leader(const struct raftblk_replica *rep, const struct raftblk_sender *s)
+static bool wants_leader(const struct raftblk_replica *rep, const struct raftblk_sender *s)
 {
 	return (s->wish.stalled && raftblk_may_complain(rep, s->node)) ||
 	       (s->wish.holding && s->node == rep->writers.owner.node && !rep->super.shard);
@@ -90,7 +100,7 @@ u32 raftblk_caller(const struct raftblk_replica *rep, u32 ready)
 		return 0;
 	raftblk_for_each(s, rep->senders.sender)
 		if (calls_lately(rep, s) && s->heard_at >= s->calls_since + turn_ns(r) &&
-		    needs_leader(rep, s))
+		    wants_leader(rep, s))
 			return s->node;
 	return 0;
 }

@@ -23,12 +23,17 @@ static u64 owner_grace(const struct raftblk_replica *rep, u32 node)
 	       (raft_replaced(&rep->raft, node) ? heartbeat / 2 : 2 * heartbeat);
 }
 
+static bool heard_lately(const struct raftblk_replica *rep, const struct raft_peer *p)
+{
+	return rep->now < p->heard_at + rep->raft.params.election_ns;
+}
+
 /* Do the answers to heartbeats say that the member in @slot has the device open? */
 static bool peer_holds(const struct raftblk_replica *rep, u32 slot)
 {
 	const struct raft_peer *p = &rep->raft.peer[slot];
 
-	return p->holding && rep->now < p->heard_at + rep->raft.params.election_ns;
+	return p->holding && heard_lately(rep, p);
 }
 
 /*
@@ -134,8 +139,7 @@ static bool owner_answers(struct raftblk_replica *rep, u32 owner)
 	int slot = raftblk_config_find(&r->config, owner);
 
 	return owner == r->id || raftblk_sender_is_heard(rep, owner) ||
-	       (slot >= 0 && r->peer[slot].lease_at &&
-		rep->now < r->peer[slot].heard_at + r->params.election_ns);
+	       (slot >= 0 && r->peer[slot].lease_at && heard_lately(rep, &r->peer[slot]));
 }
 
 int raftblk_may_open(struct raftblk_replica *rep, u32 node, bool blind)

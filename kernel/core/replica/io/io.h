@@ -102,6 +102,8 @@ bool raftblk_progress_poll(struct raftblk_replica *rep, u32 ready, struct raftbl
 /* detour.c */
 /* Could this follower read for others? */
 bool raftblk_follower_serves(const struct raftblk_replica *rep);
+/* The leader may know of a removal that this follower has missed.  Stop reading for others. */
+void raftblk_follower_withdraws(struct raftblk_replica *rep);
 /* Another wish of @s is about to be noted. */
 void raftblk_caller_heard(struct raftblk_replica *rep, struct raftblk_sender *s);
 bool raftblk_offer_poll(struct raftblk_replica *rep, u32 ready, struct raftblk_msg *m);

@@ -220,6 +220,7 @@ struct raftblk_writes {
  * @reading: reads in state READING
  * @remote: another member reads for this machine
  * @helper: the follower that has offered to, at @helper_at
+ * @withdrawn_until: before that time, this follower does not read for others
  * @needs_apply: a read cannot get its data before more entries are applied
  * @room: how many more reads may go to @planned now
  * @blind_since: 0, or since when reads cannot be answered, because there is no leader or no
@@ -236,6 +237,7 @@ struct raftblk_reads {
 	bool remote;
 	u32 helper;
 	u64 helper_at;
+	u64 withdrawn_until;
 	bool needs_apply;
 	u32 room;
 	u64 blind_since;

@@ -440,6 +440,8 @@ bool raftblk_replica_read_poll(struct raftblk_replica *rep, u32 slot, struct raf
 	rep->owed[slot].read.ctx = 0;
 	/* The commit index covers all writes that had completed when the READ_REQ arrived. */
 	m->index = r->commit;
+	if (rep->super.shard)
+		m->read_resp = raftblk_roster_age(rep);
 	return true;
 }
 
@@ -471,6 +473,8 @@ void raftblk_receive_read_resp(struct raftblk_replica *rep, u32 slot, struct raf
 		return;
 	raft_commit_told(&rep->raft, m);
 	rep->read.asked = 0;
+	if (rep->super.shard && raftblk_roster_lags(rep, &m->read_resp))
+		raftblk_follower_withdraws(rep);
 	list_for_each_entry(req, &rep->read.waiting, link)
 		if (!req->term && req->round == m->ctx)
 			req->index = max_t(u64, m->index, 1);
