@@ -308,6 +308,18 @@ REPLICA_TEST(config_invalid, "an impossible configuration does not get into the 
 	check(W1->rep.log.last == last && W1->rep.raft.config.index == 0);
 }
 
+REPLICA_TEST(remove_copy, "a shard gives up only a copy that is one too many")
+{
+	start_all(3);
+	lead(W1);
+	pass(1000);
+	W1->rep.super.shard = 1;
+	W1->rep.super.copies = 3;
+	check(remove_now(W1, 3) == -ESTALE);
+	W1->rep.super.copies = 2;
+	check(remove_now(W1, 3) == 0);
+}
+
 REPLICA_TEST(remove_twice, "while a removal is not committed, it is open who the members are")
 {
 	struct raftblk_change set = { .kind = RAFTBLK_CHANGE_SET, .to = 3,
@@ -439,6 +451,29 @@ static int may_go(u32 id)
 	struct raftblk_change c = { .kind = RAFTBLK_CHANGE_LEAVE, .to = id };
 
 	return change_now(W1, &c);
+}
+
+REPLICA_TEST(down_with_leader, "nobody relies on a leader that goes down")
+{
+	struct raftblk_change c = { .kind = RAFTBLK_CHANGE_LEAVE, .to = 3 };
+
+	start_all(3);
+	lead(W1);
+	pass(1000);
+	upgrade_all(RAFTBLK_FEATURES);
+	check(change_now(W1, &(struct raftblk_change){
+		.kind = RAFTBLK_CHANGE_SHARE, .shared = true }) == 0);
+	check(open_now(W2, &(struct raftblk_open){}) == 0);
+	pass(3000);
+	check(may_go(1) == 0);
+	check(may_go(3) == -EHOSTDOWN);
+	check(change_now(W1, &(struct raftblk_change){
+		.kind = RAFTBLK_CHANGE_TRANSFER, .to = 2 }) == 0);
+	pass(200);
+	world_crash(W1);
+	check(change_now(W2, &c) == 1);
+	pass(3000);
+	check(W2->changed == &c && c.status == -EHOSTDOWN);
 }
 
 REPLICA_TEST(down_together, "members that go down do not rely on each other while another one writes")

@@ -96,6 +96,7 @@ struct raftblk_asker {
  *   replaced, or replaces another one; -EADDRINUSE: another member has that address; -EINVAL: bad
  *   address; -EBUSY: the member is the last voter with data; -ETXTBSY: the member has the device
  *   open for writing; -EHOSTDOWN: the other voters that can be reached are no majority
+ * - REMOVE: -ESTALE: a shard would lack a copy
  * - JOIN: -ENOENT: there is no member to replace; -ENOSPC: too many members;
  *   -EOPNOTSUPP: a member with data cannot replace a witness, nor the reverse, and a volume with
  *   shards has neither witnesses nor learners; -EIDRM: the joiner

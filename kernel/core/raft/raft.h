@@ -423,6 +423,8 @@ void raft_remove(struct raft *r, u64 now);
 
 /* Members that this leader can count on now, itself included; bit i: member[i]. */
 u32 raft_reachable(const struct raft *r, u64 now);
+/* The same, but without this leader if it was allowed to go down. */
+u32 raft_staying(const struct raft *r, u64 now);
 
 /*
  * Node id of the best successor: the complete voter with data whose log reaches furthest.  0 if

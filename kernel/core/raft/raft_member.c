@@ -220,6 +220,14 @@ u32 raft_reachable(const struct raft *r, u64 now)
 	return mask;
 }
 
+u32 raft_staying(const struct raft *r, u64 now)
+{
+	int self = raftblk_config_find(&r->config, r->id);
+	u32 mask = raft_reachable(r, now);
+
+	return self >= 0 && now < r->peer[self].leaves_until ? mask & ~(1U << self) : mask;
+}
+
 u32 raft_successor(const struct raft *r, u64 now)
 {
 	u32 mask = raft_reachable(r, now);

@@ -20,6 +20,11 @@ def hold(lab, node, words):
     return holder
 
 
+def lock_and_die(node, name):
+    node.run(f'exec raftblk lock --grace 1h {VOLUME} {name} -c "kill -9 $$"', check=False,
+             timeout=120)
+
+
 def stays_up(node, why):
     said = node.raftblk('down', VOLUME, check=False, timeout=120)
     expect(f'down says {said.err!r}', (said.rc, why in said.err), (1, True))
@@ -58,4 +63,9 @@ def run(lab):
     n2.run('touch /tmp/stop')
     expect('the holder ends', holder.wait(60).rc, 0)
     up(n3)
+
+    lab.say('one lock too many')
+    for i in range(32):     # Living holders would ask more often than this machine can answer.
+        lock_and_die(n1, f'job{i}')
+    expect('the 33rd', lock(n3, 'job32 -n -- true').rc, 9)
     finish(lab)

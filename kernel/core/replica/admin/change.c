@@ -310,6 +310,9 @@ static int remove_build(struct raftblk_replica *rep, struct raftblk_config *conf
 		return -EALREADY;
 	if (is_last_voter(config, m))
 		return -EBUSY;
+	/* Whoever asks has missed that an unfinished copy has got its vote, or another has gone. */
+	if (votes && rep->super.shard && raftblk_config_data_voters(config) <= rep->super.copies)
+		return -ESTALE;
 	raftblk_config_remove(config, id);
 	return votes ? vote_may_go(rep, config, id) : check_closed(rep, id);
 }
@@ -402,15 +405,18 @@ static int leave_begin(struct raftblk_replica *rep, struct raftblk_change *c)
 {
 	struct raft *r = &rep->raft;
 	int slot = raftblk_config_find(&r->config, c->to);
-	u32 writer, mask = raft_reachable(r, rep->now);
+	u32 writer, mask = raft_staying(r, rep->now);
 	int holds = raftblk_writers_held(rep, c->to, &writer);
 
 	if (slot < 0)
 		return -ENOENT;
 	if (holds < 0)
 		return holds;
-	if ((holds || raftblk_locks_held(rep, c->to)) &&
-	    !raftblk_config_quorum(&r->config, mask & ~(1U << slot))) {
+	holds = holds || raftblk_locks_held(rep, c->to);
+	/* The last leader may have let members go.  Wait until their silence shows. */
+	if (holds && !raftblk_due(rep, rep->told.lead_since + 2 * r->params.election_ns))
+		return -EAGAIN;
+	if (holds && !raftblk_config_quorum(&r->config, mask & ~(1U << slot))) {
 		int err = raftblk_replica_unreachable(rep);
 
 		/*
