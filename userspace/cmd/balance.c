@@ -59,10 +59,11 @@ const struct verb balance_verb = {
 	"   is away count as lost.\n"
 	"3. It takes copies from fuller machines, one at a time. An old copy goes only\n"
 	"   when the new one has caught up.\n"
-	"4. It spreads the leaders, and says on which machines it still has to be run.\n"
+	"4. If it has room, it makes the missing copies that no other machine has begun.\n"
+	"5. It spreads the leaders, and says on which machines it still has to be run.\n"
 	"\n"
-	"When it has run on those, in any order or at the same time, the shares differ by\n"
-	"one shard at most. You can interrupt the command and run it again.\n"
+	"Run it on those, in any order or at the same time, until it names none. Then the\n"
+	"shares differ by one shard at most. You can interrupt it and run it again.\n"
 	"\n"
 	"Example: raftblk balance vol0 --drain n4",
 };

@@ -43,9 +43,9 @@ static int refuse_second(struct json_object *vol)
 			    "on %s. First run 'raftblk down %s' and, if nobody needs the data on that disk, "
 			    "'raftblk wipe %s'", name, path, name, path);
 	if (j_u64(vol, "shards"))
-		return fail(EXIT_ERROR, "this machine is already node %llu of volume '%s', on %s. 'raftblk balance "
-			    "%s' takes its share of the copies. To begin anew on other disks, %s. Then run 'raftblk "
-			    "down %s' and 'raftblk wipe %s' here", id, name, path, name, advice_drain(name, id),
+		return fail(EXIT_ERROR, "this machine is already node %llu of volume '%s', on %s. To give it its "
+			    "share of the copies, run 'raftblk balance %s'. To use other disks, %s. Then run "
+			    "'raftblk down %s' and 'raftblk wipe %s' here, and join again", id, name, path, name, advice_drain(name, id),
 			    name, path);
 	return fail(EXIT_ERROR, "this machine is already node %llu of volume '%s', on %s. To use another disk, run "
 		    "'raftblk down %s' here, and then 'raftblk member replace %s %llu' on another member. It prints "

@@ -137,6 +137,28 @@ static int take_share(struct mover *m)
 	}
 }
 
+/* Safety comes before even shares.  A machine with room evens them out later. */
+static int stand_in(struct mover *m)
+{
+	struct step step;
+	int worst = EXIT_OK, ret;
+
+	m->stands_in = true;
+	for (u32 shard = 1; shard <= m->now.shards; shard++) {
+		if (!plan_stand_in(&m->now, m->site->root.node_id, shard, &step))
+			continue;
+		print_step(&m->now, &step);
+		puts(", because no other machine has begun to");
+		fflush(stdout);
+		ret = take_step(m, &step);
+		worst = worst ?: ret;
+		ret = move_look(m);
+		if (ret)
+			return ret;
+	}
+	return worst;
+}
+
 /* The leader does all reads of a shard.  If it stays where it is, nothing is lost. */
 static void spread_leaders(struct mover *m)
 {
@@ -164,6 +186,17 @@ static bool has_steps(const struct mover *m, u32 machine)
 	return plan_steps(&m->now, &m->plan, machine, steps);
 }
 
+/* How many missing copies could @machine make, by the plan or not? */
+static u32 count_missing(const struct mover *m, u32 machine)
+{
+	struct step step;
+	u32 nr = 0;
+
+	for (u32 shard = 1; shard <= m->now.shards; shard++)
+		nr += plan_stand_in(&m->now, machine, shard, &step);
+	return nr;
+}
+
 static bool has_given(const struct mover *m, u32 machine)
 {
 	for (u32 i = 0; i < m->nr_gave; i++)
@@ -189,7 +222,7 @@ static void tell_rest(const struct mover *m)
 	const struct raftblk_super *root = &m->site->root;
 
 	for (const struct machine *o = p->machine; o < p->machine + p->nr; o++) {
-		if (has_steps(m, o->id))
+		if (has_steps(m, o->id) || (o->id != root->node_id && count_missing(m, o->id)))
 			census_list(take, o);
 		else if (o->id != root->node_id && !o->away && !o->drained && has_given(m, o->id))
 			census_list(give, o);
@@ -262,7 +295,7 @@ int balance_run(struct site *site, u32 drain)
 	ret = begin(&m) ?: free_copies(&m) ?: move_look(&m);
 	if (ret)
 		return ret;
-	ret = take_share(&m);
+	ret = take_share(&m) ?: stand_in(&m);
 	spread_leaders(&m);
 	tell_rest(&m);
 	if (!ret && has_steps(&m, site->root.node_id))
@@ -297,6 +330,9 @@ int balance_show(struct site *site, u32 drain)
 			putchar('\n');
 		}
 	}
+	if (count_missing(&m, site->root.node_id))
+		puts("If it has room, this machine also makes the missing copies that others have not "
+		     "begun by then.");
 	tell_too_few(&m);
 	return census_check_whole(site->root.name, p);
 }

@@ -234,7 +234,7 @@ int lvm_read_root(struct lvm *lvm, const u8 *uuid, const char *root)
 
 /* ---- space ---- */
 
-static int refresh(struct lvm *lvm)
+int lvm_refresh(struct lvm *lvm)
 {
 	char group[LVM_NAME];
 	u8 uuid[16];
@@ -251,16 +251,23 @@ u64 lvm_round(const struct lvm *lvm, u64 bytes)
 	return (bytes + lvm->extent - 1) / lvm->extent * lvm->extent;
 }
 
+u64 lvm_free(const struct lvm *lvm)
+{
+	u64 free = 0;
+
+	for (u32 i = 0; i < lvm->nr_disks; i++)
+		free += lvm->disk[i].free;
+	return free;
+}
+
 int lvm_check_room(struct lvm *lvm, u64 bytes, const char *what)
 {
 	char have[16], want[16];
-	int ret = refresh(lvm);
-	u64 free = 0;
+	int ret = lvm_refresh(lvm);
+	u64 free = lvm_free(lvm);
 
 	if (ret)
 		return ret;
-	for (u32 i = 0; i < lvm->nr_disks; i++)
-		free += lvm->disk[i].free;
 	return bytes <= free ? EXIT_OK :
 	       fail(EXIT_ERROR, "volume group '%s' has %s free, but %s are needed for %s; 'vgextend %s "
 		    "DISK' adds a disk", lvm->group, format_size(free, have), format_size(bytes, want),
@@ -303,7 +310,7 @@ int lvm_create(struct lvm *lvm, const char *name, u32 shard, u64 bytes)
 	char lv_name[LVM_NAME], size[32], uuid[37], volume_tag[TAG_TEXT], shard_tag[TAG_TEXT];
 	struct lvm_volume *lv = &lvm->lv[shard];
 	struct lvm_disk *disk;
-	int ret = refresh(lvm);
+	int ret = lvm_refresh(lvm);
 
 	if (ret)
 		return ret;
@@ -321,7 +328,7 @@ int lvm_create(struct lvm *lvm, const char *name, u32 shard, u64 bytes)
 	/* Without a disk, only LVM knows where the space was taken. */
 	lvm->stale = ret || !disk;
 	if (lvm->stale)
-		return ret ?: refresh(lvm);
+		return ret ?: lvm_refresh(lvm);
 	snprintf(lv->path, sizeof(lv->path), "/dev/%s/%s", lvm->group, lv_name);
 	lv->bytes = bytes;
 	lv->active = true;

@@ -67,6 +67,10 @@ int lvm_read_root(struct lvm *lvm, const u8 *uuid, const char *root);
 /* The space that a logical volume of this size takes. */
 u64 lvm_round(const struct lvm *lvm, u64 bytes);
 
+/* Read the group again if it has changed.  Then lvm_free() says how many bytes it has left. */
+int lvm_refresh(struct lvm *lvm);
+u64 lvm_free(const struct lvm *lvm);
+
 /* Refuse if the group has not @bytes free.  @what: what they are for */
 int lvm_check_room(struct lvm *lvm, u64 bytes, const char *what);
 
@@ -84,7 +88,7 @@ int lvm_retag(const struct lvm *lvm, const u8 *uuid);
 /* Activate the copies, and map those anew whose disk was put back. */
 int lvm_activate(struct lvm *lvm);
 
-/* The same for the roots of all volumes, as far as possible.  False: there is none, or no LVM. */
+/* Activate the roots of all volumes.  Return false if LVM is missing, or knows no root. */
 bool lvm_activate_roots(void);
 
 /* Does LVM know a root of the volume @name?  Then @root is filled in. */

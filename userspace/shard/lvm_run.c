@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: GPL-2.0
 #include <errno.h>
 #include <fcntl.h>
-#include <limits.h>
 #include <spawn.h>
+#include <stdint.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -12,6 +12,7 @@
 #include <unistd.h>
 
 #include "../../kernel/uapi/raftblk_disk.h"
+#include "../lib/clock.h"
 #include "../lib/error.h"
 #include "../lib/text.h"
 #include "lvm_filter.h"
@@ -19,10 +20,10 @@
 
 #define WORDS_MAX	(RAFTBLK_MAX_SHARDS + 16)
 
-/* In seconds */
-#define TELL_AFTER	15
-#define LIMIT		120
-#define GRACE		5	/* after an interrupt */
+#define TELL_MS		15000
+#define LIMIT_MS	120000
+#define GRACE_MS	5000	/* after an interrupt */
+#define LOOK_MS		100	/* for an interrupt */
 
 static const int end_signals[] = { SIGHUP, SIGINT, SIGQUIT, SIGTERM };
 
@@ -104,41 +105,36 @@ static bool is_interrupted(const sigset_t *before)
 	return false;
 }
 
-static time_t seconds(void)
-{
-	struct timespec now;
-
-	clock_gettime(CLOCK_MONOTONIC, &now);
-	return now.tv_sec;
-}
-
 /*
  * A command that takes too long gets SIGTERM, which LVM puts off while it changes something.
  * SIGKILL could leave a device suspended.  Nobody waits for its end: a disk may hold it for ever.
  */
 static int await(const char *const *argv, pid_t pid, const sigset_t *before)
 {
-	time_t begin = seconds(), limit = LIMIT;
+	static const struct timespec look = { .tv_nsec = LOOK_MS * 1000000L };
+	/* lvremove may discard terabytes. */
+	u64 begin = now_ms(), limit = strcmp(argv[1], "lvremove") ? LIMIT_MS : UINT64_MAX;
 	bool told = false, interrupted = false;
+	sigset_t child;
 	int status;
 
-	/* It may discard terabytes. */
-	if (!strcmp(argv[1], "lvremove"))
-		limit = INT_MAX;
-	for (time_t spent = 0; spent < limit; spent = seconds() - begin) {
+	sigemptyset(&child);
+	sigaddset(&child, SIGCHLD);
+	sigprocmask(SIG_BLOCK, &child, NULL);
+	for (u64 spent = 0; spent < limit; spent = now_ms() - begin) {
 		pid_t ended = waitpid(pid, &status, WNOHANG);
 
 		if (ended)
 			return ended < 0 ? -errno : status;
 		if (!interrupted && is_interrupted(before)) {
 			interrupted = true;
-			limit = spent + GRACE;
+			limit = spent + GRACE_MS;
 		}
-		if (!told && spent >= TELL_AFTER) {
+		if (!told && spent >= TELL_MS) {
 			told = true;
 			fprintf(stderr, "waiting for 'lvm %s'\n", argv[1]);
 		}
-		usleep(20000);
+		sigtimedwait(&child, NULL, &look);
 	}
 	kill(pid, SIGTERM);
 	return interrupted ? -EINTR : -ETIMEDOUT;

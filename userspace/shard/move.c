@@ -75,6 +75,9 @@ static int drop(struct mover *m, u32 shard, u32 id)
 	char name[SHARD_NAME];
 	int err = ask_change(m->site->nl, shard_name(m->site->root.name, shard, name), &c);
 
+	/* The shard needs that copy by now. */
+	if (err == -ESTALE)
+		return EXIT_OK;
 	/* Another machine may have been faster. */
 	if (err && err != -ENOENT && err != -EINPROGRESS)
 		return shard_failed(m, shard, err);
@@ -137,7 +140,8 @@ static int enter(struct mover *m, struct newcomer *n)
 		ret = move_look(m);
 		if (ret)
 			return ret;
-		if (!plan_step(&m->now, &m->plan, n->join.machine, shard, &step) ||
+		if (m->stands_in ? !plan_stand_in(&m->now, n->join.machine, shard, &step) :
+		    !plan_step(&m->now, &m->plan, n->join.machine, shard, &step) ||
 		    step.kind < STEP_REPAIR)
 			return NOT_NEEDED;
 		n->join.replaces = step.other.id;
@@ -177,7 +181,13 @@ static int make_copy(struct mover *m, struct newcomer *n)
 	if (err)
 		return shard_failed(m, shard, err);
 	bytes = lvm_round(lvm, layout_bytes(&n->req));
-	ret = lvm_check_room(lvm, bytes, "the next shard") ?: lvm_create(lvm, n->s.name, shard, bytes);
+	ret = lvm_refresh(lvm);
+	if (!ret && m->stands_in && bytes > lvm_free(lvm)) {
+		printf("shard %u: this machine has no room for it\n", shard);
+		return NOT_NEEDED;
+	}
+	ret = ret ?: lvm_check_room(lvm, bytes, "the next shard") ?:
+	      lvm_create(lvm, n->s.name, shard, bytes);
 	if (ret)
 		return ret;
 	ret = format_copy(m, n, lvm->lv[shard].path);

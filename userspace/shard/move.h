@@ -9,12 +9,14 @@
 /**
  * struct mover - this machine, while it takes its share
  * @drain: the machine that is to give all its copies away, or 0
+ * @stands_in: it has its share, and makes missing copies that the plan gives to others
  * @now, @plan: as of the last move_look()
  * @gave: the machines whose copies this one has replaced
  */
 struct mover {
 	struct site *site;
 	u32 drain;
+	bool stands_in;
 	struct placement now;
 	struct plan plan;
 	u32 nr_gave;

@@ -279,6 +279,27 @@ u32 plan_steps(const struct placement *p, const struct plan *plan, u32 machine, 
 	return nr;
 }
 
+bool plan_stand_in(const struct placement *p, u32 machine, u32 shard, struct step *step)
+{
+	const struct shard *s = &p->shard[shard];
+	const struct holder *lost = NULL;
+	u32 alive = 0;
+
+	if (!takes(placement_machine(p, machine)) || !shard_leader(s) ||
+	    shard_holder_on(s, machine) || find_stuck(p, s))
+		return false;
+	for (const struct holder *h = s->holder; h < s->holder + s->nr; h++) {
+		if (is_going(p, s, h))
+			continue;
+		if (holder_is_lost(p, s, h))
+			lost = h;
+		else
+			alive++;
+	}
+	step->shard = shard;
+	return alive < p->copies && set_step(step, STEP_REPAIR, lost);
+}
+
 /* ---- leaders ---- */
 
 static u32 count_led(const struct placement *p, const struct holder *const *leader, u32 machine)

@@ -121,6 +121,12 @@ bool plan_step(const struct placement *p, const struct plan *plan, u32 machine, 
 /* The same for all shards, the most urgent first.  @steps: one for each shard.  Return how many. */
 u32 plan_steps(const struct placement *p, const struct plan *plan, u32 machine, struct step *steps);
 
+/*
+ * Could @machine make a copy that @shard lacks, and that nobody has begun?  Then describe that in
+ * @step.  The machine that the plan names may lack room, which no other machine can see.
+ */
+bool plan_stand_in(const struct placement *p, u32 machine, u32 shard, struct step *step);
+
 /* Choose the holder that should lead each shard, so that all machines lead about as many. */
 void plan_leaders(const struct placement *p, const struct holder *leader[RAFTBLK_MAX_SHARDS + 1]);
 

@@ -16,6 +16,7 @@
 #include "../disk/remains.h"
 #include "../lib/confirm.h"
 #include "../lib/error.h"
+#include "../lib/file.h"
 #include "../module/command.h"
 #include "../module/shard.h"
 #include "census.h"
@@ -38,13 +39,6 @@ struct patient {
 	struct find find;
 };
 
-static bool is_same_device(const char *a, const char *b)
-{
-	struct stat x, y;
-
-	return !stat(a, &x) && !stat(b, &y) && x.st_rdev == y.st_rdev;
-}
-
 static void note_machine(struct patient *p, u32 id)
 {
 	const struct machine *m = placement_machine(&p->now, id);
@@ -65,6 +59,29 @@ static void find_lost(struct patient *p)
 		note_machine(p, new->member[i].machine);
 	for (u32 i = 0; i < s->nr; i++)
 		note_machine(p, s->holder[i].machine);
+}
+
+static bool has_copy_up(const struct placement *p, const struct shard *s)
+{
+	for (const struct holder *h = s->holder; h < s->holder + s->nr; h++) {
+		const struct machine *m = placement_machine(p, h->machine);
+
+		if (m && !m->away && !h->arrives)
+			return true;
+	}
+	return false;
+}
+
+/* The lost machines leave with all their copies, and those may be the last of another shard. */
+static int check_other_shards(const struct patient *p)
+{
+	for (u32 shard = 1; shard <= p->now.shards; shard++)
+		if (shard != p->shard && !has_copy_up(&p->now, &p->now.shard[shard]))
+			return fail(EXIT_ERROR, "nothing was done, because no copy of shard %u is up. This "
+				    "rescue would remove machines that may have the last one. First start "
+				    "a machine that has one; 'raftblk status %s --shards' lists them", shard,
+				    p->name);
+	return EXIT_OK;
 }
 
 static int check_lost(struct patient *p)
@@ -168,7 +185,8 @@ static int restart_alone(struct patient *p)
 
 static int treat(struct patient *p, const struct rescue_wish *wish)
 {
-	int ret = member_wait_leader(p->site->nl, p->name) ?: examine(p) ?: check_lost(p);
+	int ret = member_wait_leader(p->site->nl, p->name) ?: examine(p) ?: check_lost(p) ?:
+		  check_other_shards(p);
 
 	if (ret)
 		return ret;
@@ -196,9 +214,10 @@ static int treat(struct patient *p, const struct rescue_wish *wish)
 int rescue_one(struct site *site, u32 shard, const char *path, const struct rescue_wish *wish)
 {
 	struct patient *p;
+	struct stat st;
 	int ret;
 
-	if (!lvm_has(&site->lvm, shard) || !is_same_device(path, site->lvm.lv[shard].path))
+	if (stat(path, &st) || !same_device(site->lvm.lv[shard].path, st.st_rdev))
 		return fail(EXIT_ERROR, "%s is not the copy of shard %u that volume '%s' uses on this "
 			    "machine; 'lvs -o +tags' shows that one", path, shard, site->root.name);
 	p = calloc(1, sizeof(*p));

@@ -268,6 +268,33 @@ static void test_surplus(void)
 	check(!c.wrong, "plan: a copy that is one too many is removed");
 }
 
+/* Each machine in turn is the one without room. */
+static void test_full(void)
+{
+	static struct cluster c;
+	struct step step;
+	bool whole = true;
+
+	for (u32 full = 1; full <= 4; full++) {
+		grow_to(&c, 10, 5);
+		c.p.machine[4].away = true;
+		for (u32 shard = 1; shard <= 10; shard++)
+			lose_copy(&c.p.shard[shard], 5);
+		for (u32 machine = 1; machine <= 4; machine++)
+			for (u32 shard = 1; shard <= 10 && machine != full; shard++)
+				if (plan_stand_in(&c.p, machine, shard, &step))
+					take_step(&c, machine, &step);
+		for (const struct shard *s = c.p.shard + 1; s <= c.p.shard + 10; s++) {
+			u32 alive = 0;
+
+			for (u32 i = 0; i < s->nr; i++)
+				alive += !holder_is_lost(&c.p, s, &s->holder[i]);
+			whole &= alive == 3;
+		}
+	}
+	check(whole && !c.wrong, "plan: other machines make the missing copies of a full one");
+}
+
 static void test_leaders(void)
 {
 	const struct holder *leader[RAFTBLK_MAX_SHARDS + 1];
@@ -286,5 +313,6 @@ void test_plan(void)
 	test_random();
 	test_sets();
 	test_surplus();
+	test_full();
 	test_leaders();
 }

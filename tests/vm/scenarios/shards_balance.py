@@ -64,6 +64,8 @@ def lose(lab, dead, others):
     _shards.refused(others[0], f'member remove {VOLUME} {dead.name}', 'still has copies')
     balance_all(others)
     await_copies(lab, others[0])
+    balance_all(others)         # a fast machine may have made more than its part
+    await_copies(lab, others[0])
     expect_even(others[0], others)
     others[0].raftblk('member', 'remove', VOLUME, dead.name, '--yes')
 
