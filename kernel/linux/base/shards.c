@@ -180,15 +180,32 @@ bool raftblk_shards_opened(struct raftblk_volume *vol, struct raftblk_open *open
 	return true;
 }
 
+static bool all_led(const struct raftblk_volume *root)
+{
+	return root->shards->led == GENMASK_ULL(root->super.shards - 1, 0);
+}
+
+bool raftblk_shards_are_led(const struct raftblk_volume *root)
+{
+	bool led;
+
+	if (!root->shards)
+		return true;
+	spin_lock(&root->shards->lock);
+	led = all_led(root);
+	spin_unlock(&root->shards->lock);
+	return led;
+}
+
 bool raftblk_shards_led(struct raftblk_volume *vol)
 {
 	struct raftblk_shards *s = vol->root->shards;
-	u64 all = GENMASK_ULL(vol->super.shards - 1, 0);
 	bool last;
 
 	spin_lock(&s->lock);
-	last = s->led != all && (s->led | BIT_ULL(vol->super.shard - 1)) == all;
+	last = !all_led(vol->root);
 	s->led |= BIT_ULL(vol->super.shard - 1);
+	last = last && all_led(vol->root);
 	spin_unlock(&s->lock);
 	return last;
 }

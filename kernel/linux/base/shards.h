@@ -64,5 +64,7 @@ bool raftblk_shards_opened(struct raftblk_volume *vol, struct raftblk_open *open
 
 /* Worker of a shard's client: it has a leader.  Return true if it is the last one to get one. */
 bool raftblk_shards_led(struct raftblk_volume *vol);
+/* Has each shard of this device had a leader?  Also true if it has no shards. */
+bool raftblk_shards_are_led(const struct raftblk_volume *root);
 
 #endif /* RAFTBLK_SHARDS_H */

@@ -2,6 +2,7 @@
 /* Attributes of the disk.  They show the state that the worker last published, and never wait. */
 #include <linux/sysfs.h>
 
+#include "../base/shards.h"
 #include "blk_internal.h"
 
 /* Return the member's state in one word.  If several apply, return the most important one. */
@@ -19,6 +20,8 @@ static const char *state_word(const struct raftblk_volume *vol, const struct raf
 		return "catching-up";
 	if (s->behind)
 		return "behind";
+	if (!raftblk_shards_are_led(vol))
+		return "no-leader";
 	if (s->proving)
 		return "proving";
 	return s->leader ? "ok" : "no-leader";
