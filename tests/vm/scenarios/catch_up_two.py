@@ -18,17 +18,14 @@ def progress(node):
     return node.status(VOLUME).get('catchup')
 
 
-def done(*nodes):
-    """Bytes that they have compared and copied so far; all of them have more to do."""
-    seen = [progress(node) for node in nodes]
-    expect('they still catch up', all(seen))
-    return sum(one['done'] for one in seen)
-
-
 def rate(nodes, seconds):
-    begin, start = done(*nodes), time.monotonic()
+    """Bytes that they compare and copy in a second.  All have more to do at the start."""
+    before, start = [progress(node) for node in nodes], time.monotonic()
+    expect('they still catch up', all(before))
     pause(seconds)
-    return (done(*nodes) - begin) / (time.monotonic() - start)
+    done = sum((progress(node) or {'done': was['total']})['done'] - was['done']
+               for node, was in zip(nodes, before))
+    return done / (time.monotonic() - start)
 
 
 def set_rates(nodes, *settings):
@@ -78,8 +75,7 @@ def run(lab):
     expect('I/O of users goes on', not users.ended())
     users.kill()
     users.wait(60)
-    pause(1)
-    idle = rate(behind, 2)
+    idle = rate(behind, 3)
     lab.say(f'{busy / MIB:.2f} MiB/s with users, {idle / MIB:.2f} without')
     expect('it goes on with users', busy > 0)
     expect('but lets them go first', idle > 3 * busy)
