@@ -87,7 +87,9 @@ judged "a machine is away, and the quiet shards have not noticed" "away(5)" \
 judged "two that share no shard" "away(2, 5)" \
 	"11 DEGRADED: 6 of 6 shards have 2 of 3 copies: n2 away since 12:29, n5 away since 12:29; I/O stops if n1, n3, n4 or n6 fails too. Next: start n2 and n5 (or repair their network)."
 judged "two that do" "away(4, 5)" \
-	"13 STOPPED: there is no majority of good copies in shards 3 and 4, and I/O waits: n4 away since 12:29, n5 away since 12:29. Next: start n4 and n5 (or repair their network); if they are gone for good, 'raftblk help rescue' says what to do."
+	"13 STOPPED: there is no majority of good copies in shards 3 and 4, and I/O waits: n4 away since 12:29, n5 away since 12:29. Next: start n4 and n5 (or repair their network); if they are gone for good, 'raftblk status vol0' on n3 says how to rescue the shard."
+judged "this machine has the last copy" "away(2, 3)" \
+	"13 STOPPED: there is no majority of good copies in shards 1 and 2, and I/O waits: n2 away since 12:29, n3 away since 12:29. Next: start n2 and n3 (or repair their network); if they are gone for good, run 'raftblk rescue /dev/vg/s1'."
 judged "the root has no majority" "away(2, 4, 6); v['quorum'] = False" \
 	"13 STOPPED: no majority answers, and I/O waits: n2 away since 12:29, n4 away since 12:29, n6 away since 12:29. Next: start n2, n4 or n6 (or repair their network); if they are gone for good, 'raftblk help rescue' says what to do."
 judged "a shard elects" "on(2, 2)['leads'] = False" \

@@ -351,6 +351,28 @@ static u64 without_majority(const struct shards *s)
 	return set;
 }
 
+/* The root has a majority, so the shards in @stopped can be rescued in place, one by one. */
+static void add_rescue(const struct shards *s, u64 stopped, char *next)
+{
+	u32 keepers = 0;
+
+	add(next, "; if %s gone for good, ", hweight32(s->away) > 1 ? "they are" : "it is");
+	for_each_group(g, s) {
+		if (!(stopped & shard_bit(g->shard)))
+			continue;
+		if (g->holders & s->self && local_copy(s, g)) {
+			add(next, "run 'raftblk rescue %s'", j_str(local_copy(s, g), "path"));
+			return;
+		}
+		keepers |= g->holders & ~s->away & ~s->self;
+	}
+	if (keepers)
+		add(next, "'raftblk status %s' on %s says how to rescue the shard", s->v->name,
+		    host(s->v, first_of(keepers)));
+	else
+		add(next, "'raftblk help rescue' says what to do");
+}
+
 void health_tell_shards(const struct view *v, struct health *h)
 {
 	bool waits = h->verdict.grade >= RAFTBLK_GRADE_ELECTING, client = member_is_client(v->vol);
@@ -370,8 +392,7 @@ void health_tell_shards(const struct view *v, struct health *h)
 	if (!waits && !client)
 		add_balance(&s, h->next);
 	if (h->verdict.grade == RAFTBLK_GRADE_STOPPED && s.away && without_majority(&s) && !client)
-		add(h->next, "; if %s gone for good, 'raftblk help rescue' says what to do",
-		    hweight32(s.away) > 1 ? "they are" : "it is");
+		add_rescue(&s, without_majority(&s), h->next);
 	if (h->next[0] || !(h->verdict.grade == RAFTBLK_GRADE_STOPPED ||
 			    h->verdict.cause == RAFTBLK_CAUSE_FEW_COPIES))
 		return;

@@ -7,6 +7,7 @@
 
 /* How long a peer may take to connect to us before we connect to it, see net_knock(). */
 #define KNOCK_AFTER	(3 * HZ)
+#define KNOCK_SOON	(HZ / 2)
 #define YOUNG		(2 * HZ)	/* see raftblk_link_fail() */
 
 struct raftblk_link *raftblk_link_find(struct raftblk_net *net, u32 id)
@@ -49,14 +50,16 @@ void raftblk_link_drop(struct raftblk_link *link, u32 role, int err)
 {
 	struct raftblk_conn *conn = link->conn[role];
 	unsigned long lived = jiffies - conn->since;
+	bool reset = err == -ECONNRESET || err == -EPIPE;
 
 	link->conn[role] = NULL;
 	raftblk_conn_close(conn);
 	link_set_error(link, err);
 	link_report(link, err);
-	if (err == -ECONNRESET || err == -EPIPE)
+	if (reset)
 		raftblk_replica_reset(&link->net->vol->replica, raftblk_now(), link->id);
-	link->knock_at = jiffies + KNOCK_AFTER;
+	/* Status has to know whether the machine runs and only its volume is down. */
+	link->knock_at = jiffies + (reset && !link->net->vol->root ? KNOCK_SOON : KNOCK_AFTER);
 	raftblk_dial_again(&link->dial[role], lived);
 }
 

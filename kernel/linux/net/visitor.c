@@ -62,6 +62,17 @@ static void visitor_set(struct raftblk_net *net, struct raftblk_visitor *v,
 	spin_unlock(&net->lock);
 }
 
+static void tell_copy(struct raftblk_net *net, const struct raftblk_visitor *v,
+		      const struct raftblk_conn *conn)
+{
+	struct sockaddr_storage refused = { }, later;
+
+	kernel_getpeername(conn->sock, (struct sockaddr *)&refused);
+	raftblk_addr_to_sockaddr(&v->addr, &later);
+	vol_warn_ratelimited(net->vol, "refused a machine that says it is client %u, at %pISc, because another one that was started later is connected as that client, from %pISc; if one is a copy, run 'raftblk detach %s' there\n",
+			     conn->peer, &refused, &later, net->vol->super.name);
+}
+
 /* Of two machines that run as one client, the one that was started later keeps its connections. */
 void raftblk_visitor_take(struct raftblk_net *net, struct raftblk_conn *conn)
 {
@@ -69,8 +80,7 @@ void raftblk_visitor_take(struct raftblk_net *net, struct raftblk_conn *conn)
 	s64 later = v && is_connected(v) ? conn->greeting.life - v->life : 0;
 
 	if (later < 0)
-		vol_warn_ratelimited(net->vol, "refused a machine that says it is client %u, because another one that was started later is connected as that client; if one is a copy, run 'raftblk detach %s' there\n",
-				     conn->peer, net->vol->super.name);
+		tell_copy(net, v, conn);
 	if (!v || later < 0 || !raftblk_conn_is_current(conn)) {
 		raftblk_conn_close(conn);
 		return;

@@ -81,7 +81,7 @@ static void tell_health(struct raftblk_volume *vol, const struct raftblk_event *
 	struct sockaddr_storage addr;
 
 	if (ev->type == RAFTBLK_EVENT_MAJORITY_LOST) {
-		vol_err(vol, "no majority answers, and no I/O can succeed here until one does; 'raftblk status %s' shows which members are away\n",
+		vol_err(vol, "no majority answers, or no leader does, so I/O may wait here; 'raftblk status %s' shows which members are away\n",
 			vol->super.name);
 	} else if (ev->type == RAFTBLK_EVENT_MAJORITY_BACK) {
 		vol_info(vol, "a majority answers again after %llu s\n", seconds);

@@ -16,10 +16,16 @@ REMOVED_SAYS = (r'^raftblk.*: this copy is no longer needed; ',
                 r'^raftblk.*: this member was removed from the volume; ')
 
 
-def make_groups(nodes, disks=()):
-    """Load the module, and make the volume group: of the first disk, or of those given."""
+def make_groups(nodes, disks=(), size=None):
+    """Load the module, and make the volume group: of the first disk, or of those given.
+
+    size: use only so much of the first disk
+    """
     def make(node):
         node.load()
+        if size:
+            node.run(['lvm', 'pvcreate', '--yes', '--setphysicalvolumesize', size, node.device],
+                     timeout=120)
         node.run(['lvm', 'vgcreate', '--physicalextentsize', '1M', GROUP,
                   *(disks or [node.device])], timeout=120)
     Together([lambda node=node: make(node) for node in nodes]).join()

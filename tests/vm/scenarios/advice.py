@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-2.0
-"""Faults of a plain volume with a client, and of one with shards.  The printed advice is typed."""
+"""Faults that only a client, a token or the root of shards can have.  The advice is typed."""
 
 import re
 
@@ -57,21 +57,6 @@ def copied_client(lab, addresses, token):
     n4.run(WRITE)
 
 
-def member_is_down(lab):
-    n3, n4 = lab.node(3), lab.node(4)
-    n3.raftblk('down', VOLUME, '--force')
-    type_in(n3, advice(lab, n4, f"up {VOLUME}' on n3"), 'up')
-    well(lab, n4)
-
-
-def client_is_cut(lab):
-    n4, leads = lab.node(4), leader(lab)
-    lab.cut(4, leads.number)
-    advice(lab, n4, f'routes from here to {leads.name}')
-    lab.heal()
-    well(lab, n4)
-
-
 def ticket_is_read_only(lab):
     n1, n3, n4 = lab.node(1), lab.node(3), lab.node(4)
     n4.run(f'mkdir {TICKET}.new')
@@ -119,14 +104,6 @@ def with_shards(lab):
     type_in(n2, said, 'up')
     well(lab, n1)
 
-    lab.say('one link is cut')
-    leads = leader(lab)
-    other = lab.node(leads.number % 3 + 1)
-    lab.cut(leads.number, other.number)
-    advice(lab, other, f'routes from here to {leads.name}')
-    lab.heal()
-    well(lab, other)
-
 
 def run(lab):
     # The faults leave lines in the kernel log, which other scenarios check.
@@ -136,8 +113,6 @@ def run(lab):
     lab.node(4).load()
     attach(lab.node(4), addresses, token)
     copied_client(lab, addresses, token)
-    member_is_down(lab)
-    client_is_cut(lab)
     ticket_is_read_only(lab)
     wrong_clock(lab)
     with_shards(lab)

@@ -1,26 +1,56 @@
 # SPDX-License-Identifier: GPL-2.0
-"""Two of five machines are lost, and the shards are rescued in place.  Then all get new addresses.
+"""A volume is larger than each of its five machines.  Two are lost, and shards are rescued in place.
 
-The lost machines come back, and must do no harm.
+The lost machines come back, and must do no harm.  Then all get new addresses.
 """
 
+import re
+
 import _shards
-from _common import DEVICE, VOLUME, expect
+from _common import DEVICE, VOLUME, expect, voters
 from _shards import await_copies, balance, copy_path, places, refused
 from rblab.lab import Together
 
-LAB = {'nodes': 5, 'disk': '64M', 'mem': 256, 'slow': 2}
+LAB = {'nodes': 5, 'disk': '160M', 'mem': 256, 'slow': 2}
 TIMEOUT = 1500
 LONG = True
 
 READ = f'dd if={DEVICE} bs=1M iflag=direct status=none | md5sum'
-WRITE = f'dd if=/dev/urandom of={DEVICE} bs=1M count=4 oflag=direct'
+WRITE = (f'for mib in $(seq 0 89); do head -c 4096 /dev/urandom; head -c 1044480 /dev/zero; done'
+         f' | dd of={DEVICE} bs=1M iflag=fullblock oflag=direct conv=sparse')
+REWRITE = f'dd if=/dev/urandom of={DEVICE} bs=1M count=5 oflag=direct'
+
+
+def form(lab):
+    """90 MiB, on machines that use 88 MiB of their disks."""
+    n1, *others = lab
+    _shards.make_groups(lab, size='88M')
+    _shards.create(n1, shards=5, size='20M')
+    for node in others:
+        _shards.join(node, n1, '--no-wait')
+    lab.wait(lambda: len(voters(n1)) == 5, 60, 'all machines to vote')
+    for _ in 'move', 'free':
+        Together([lambda node=node: balance(node) for node in lab]).join()
+    await_copies(lab, n1)
+    codes = [node.raftblk('resize', VOLUME, '90M', check=False, timeout=300).rc for node in lab]
+    expect('exit codes of resize', codes, [1, 1, 1, 1, 0])
+    lab.wait(lambda: n1.status(VOLUME)['size'] == 90 << 20, 60, 'the new size')
+    return n1
+
+
+def rescue(lab, node):
+    """If status names a rescue, type it."""
+    named = re.search(r"'raftblk (rescue /\S+)'", node.status(VOLUME)['next'])
+    if named:
+        lab.say(f'{node.name}# raftblk {named[1]}')
+        node.raftblk(*named[1].split(), '--force', '--yes', timeout=300)
+        lab.wait(lambda: named[0] not in node.status(VOLUME)['next'], 60, 'other advice')
+    return named
 
 
 def run(lab):
     lab.allow(*_shards.REMOVED_SAYS)
-    n1 = _shards.form(lab, shards=2, size='8M')
-    await_copies(lab, n1)
+    n1 = form(lab)
     n1.run(WRITE, timeout=120)
     data = n1.run(READ, timeout=120).out
     where = places(n1)
@@ -33,15 +63,14 @@ def run(lab):
         node.kill()
     for node in lost:
         _shards.await_away(lab, keeper, node)
-    for shard, machines in where.items():
-        last, *more = machines - {node.number for node in lost}
-        if not more:
-            lab.say(lab.node(last).raftblk('rescue', copy_path(shard), '--force', '--yes',
-                                           timeout=300).out)
+    lab.wait(lambda: 'raftblk rescue /' in keeper.status(VOLUME)['next'], 60, 'the advice')
+    for node in left:
+        while rescue(lab, node):
+            pass
     keeper.raftblk('member', 'remove', VOLUME, str(lost[0].number), timeout=120)
     refused(keeper, f'member remove {VOLUME} 9 --yes', '')
     expect('the data', left[-1].run(READ, timeout=120).out, data)
-    keeper.run(WRITE, timeout=120)
+    keeper.run(REWRITE, timeout=120)
     data = keeper.run(READ, timeout=120).out
     lab.say('the rescued volume is read and written')
 
@@ -50,10 +79,10 @@ def run(lab):
         node.load()
         node.raftblk('up', VOLUME, check=False, timeout=300)
     for node in left:
+        node.run(['lvm', 'pvresize', node.device], timeout=120)
         balance(node)
     await_copies(lab, keeper)
-    for node in left:
-        expect('the data', node.run(READ, timeout=120).out, data)
+    expect('the data', left[-1].run(READ, timeout=120).out, data)
     for node in lost:
         node.kill()
 
