@@ -918,6 +918,11 @@ attribute-sets:
         doc: 1 if this member writes large sequential writes to its disk only once.
         checks:
           max: 1
+      -
+        name: far-leader
+        value: 90
+        type: u32
+        doc: Node id of the leader, only if this member does not hear it, and another voter does.
   -
     name: client
     doc: A machine that may use the volume without a disk.
@@ -1827,6 +1832,7 @@ operations:
             - offered-features
             - electing
             - leaders-lost
+            - far-leader
             - waiting
             - lock
             - shared

@@ -73,6 +73,8 @@ judged "this one catches up" "v['catchup'] = catchup" \
 judged "a learner catches up" "m.append(learner(4, incomplete=True))" \
 	"10 CATCHING UP: n4 catching up; until this is done, one more machine may fail. Next: ."
 
+judged "only the link to the leader is cut" "v.update(quorum=False, leader=0, far_leader=2, electing=MINUTE); m[1]['away'] = MINUTE" \
+	"11 DEGRADED: this machine does not hear the leader n2; one more failure can stop the volume. Next: check the firewall and the routes from here to n2."
 judged "two of three are away" "v['quorum'] = False; m[1]['away'] = MINUTE; m[2]['away'] = 27 * MINUTE" \
 	"13 STOPPED: no majority answers, and I/O waits: n2 away since 12:29, n3 away since 12:03. Next: start n2 or n3 (or repair their network); if they are gone for good, 'raftblk help rescue' says what to do."
 judged "one of two is away" "del m[2]; v['quorum'] = False; m[1]['away'] = MINUTE" \

@@ -70,6 +70,27 @@ REPLICA_TEST(health_leader, "when the leader dies, only that is reported, and it
 	check(!raftblk_health_find(&W3->rep, 1)->lag_known);
 }
 
+REPLICA_TEST(health_far_leader, "a member knows that others hear the leader, but not for a dead one")
+{
+	struct raftblk_verdict v;
+	struct raftblk_facts f;
+
+	three();
+	upgrade_all(RAFTBLK_FEATURES);
+	W1->lost_to = 1U << 3;
+	W3->lost_to = 1U << 1;
+	pass(20000);
+	raftblk_replica_facts(&W3->rep, now, &f);
+	raftblk_judge(&f, &v);
+	check(!f.quorum && f.far_leader == 1 && v.grade == RAFTBLK_GRADE_DEGRADED && !v.spare);
+	W2->lost_to = 1U << 3;
+	world_crash(W1);
+	pass(4000);
+	raftblk_replica_facts(&W3->rep, now, &f);
+	raftblk_judge(&f, &v);
+	check(!f.far_leader && v.grade == RAFTBLK_GRADE_STOPPED);
+}
+
 REPLICA_TEST(health_majority, "that no majority answers is reported once, and when one does again")
 {
 	u64 died, heard;

@@ -377,6 +377,9 @@ static const struct spec_attr spec_set_volume_attrs[] = {
 	[RAFTBLK_A_VOLUME_WRITES_ONCE] = {
 		.name = "writes_once", .type = SPEC_BOOL,
 	},
+	[RAFTBLK_A_VOLUME_FAR_LEADER] = {
+		.name = "far_leader", .type = SPEC_U32,
+	},
 };
 
 const struct spec_set spec_set_volume = {

@@ -127,6 +127,11 @@ static u32 with_id(const struct view *v, u64 id)
 	return 0;
 }
 
+u32 health_far_leader(const struct view *v)
+{
+	return v->facts.far_leader ? with_id(v, v->facts.far_leader) : 0;
+}
+
 static u32 with_data(const struct view *v)
 {
 	return raftblk_facts_all(&v->facts) &
@@ -229,6 +234,8 @@ static void add_member(char *text, const struct view *v, u32 i)
 		    j_u64(m, "id"));
 	} else if (distrusts_us(m)) {
 		add(more(text, ", "), "%s does not know this member's key", host(v, i));
+	} else if (health_far_leader(v) & (1U << i)) {
+		add(more(text, ", "), "this machine does not hear the leader %s", host(v, i));
 	} else if (is_away(m)) {
 		add(more(text, ", "), "%s away", host(v, i));
 		add_since(text, v->now, j_u64(m, "away"));
@@ -412,7 +419,7 @@ u32 health_add_running(char *text, const struct view *v, u32 away)
 void health_add_start(char *text, const struct view *v, u32 away, const char *word)
 {
 	u32 other = away & those(v, health_other_version), strangers = away & those(v, is_stranger);
-	u32 off = away & ~strangers;
+	u32 off = away & ~strangers & ~health_far_leader(v);
 
 	if (other) {
 		add_install(more(text, "; "), v->vol, member(v, first_of(other)));
@@ -422,6 +429,7 @@ void health_add_start(char *text, const struct view *v, u32 away, const char *wo
 		add_distrust(more(text, "; "), v, away & those(v, distrusts_us));
 		return;
 	}
+	health_add_cut(text, v, health_far_leader(v) & ~strangers);
 	off &= ~health_add_running(text, v, off);
 	if (off)
 		add(more(text, "; "), "start %s (or repair %s network)", names(v, off, word),
@@ -434,7 +442,7 @@ void health_add_start(char *text, const struct view *v, u32 away, const char *wo
 static void add_start_or_rescue(char *text, const struct view *v, u32 away, const char *word)
 {
 	health_add_start(text, v, away, word);
-	if (away && !(away & (those(v, health_other_version) | those(v, distrusts_us))))
+	if (away && !health_far_leader(v) && !(away & (those(v, health_other_version) | those(v, distrusts_us))))
 		add(text, "; if %s gone for good, 'raftblk help rescue' says what to do",
 		    hweight32(away) > 1 ? "they are" : "it is");
 }
@@ -601,10 +609,9 @@ static void judge_members(const struct view *v, struct health *h)
 	else
 		add_good(list, v, h->verdict.spare);
 	add(more(h->why, "; "), "%s", list);
-	if (away) {
-		health_add_start(h->next, v, away, "and");
+	health_add_start(h->next, v, away, "and");
+	if (away && !health_far_leader(v))
 		add_replace(h->next, v, away);
-	}
 	health_add_checks(h->next, v);
 }
 

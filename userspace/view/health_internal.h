@@ -52,6 +52,9 @@ static inline char *more(char *text, const char *separator)
 #define names(v, set, word)	health_add_names((char[HEALTH_TEXT]){ }, v, set, word)
 const char *health_add_names(char *text, const struct view *v, u32 set, const char *word);
 
+/* The set with the leader that only other members hear; or an empty one. */
+u32 health_far_leader(const struct view *v);
+
 /* "no", "one", "two", ... */
 const char *health_number(int n);
 

@@ -56,6 +56,7 @@ static void shards_read(const struct view *v, struct shards *s)
 			s->cut |= (u32)serves_others(whole_group(v->vol, g->shard), member(v, i),
 						     g) << i;
 	}
+	s->cut |= health_far_leader(v);
 	/* A majority that runs elects a leader, unless it has one. */
 	for_each_group(g, s)
 		if (g->cause == RAFTBLK_CAUSE_NO_LEADER)

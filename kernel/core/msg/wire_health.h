@@ -12,6 +12,7 @@
 #define RAFTBLK_HEALTH_REPORTS		0x10	/* reports about itself to all members */
 #define RAFTBLK_HEALTH_UNHEARD		0x20	/* in a report: the sender does not hear it */
 #define RAFTBLK_HEALTH_ELECTED		0x40	/* the leader: has just replaced a lost one */
+#define RAFTBLK_HEALTH_FOLLOWED		0x80	/* in a report: the sender follows it */
 #define RAFTBLK_HEALTH_TROUBLE_SHIFT	16	/* enum raftblk_trouble begins at this bit */
 
 /**

@@ -227,7 +227,7 @@ static enum raftblk_cause cause_of_risk(const struct raftblk_facts *f)
 		return RAFTBLK_CAUSE_STALLED;
 	if (raftblk_facts_troubled(f, RAFTBLK_TROUBLE_CATCHUP_STALLED))
 		return RAFTBLK_CAUSE_CATCHUP_STALLED;
-	if (connected(f, all) != all)
+	if (connected(f, all) != all || f->far_leader)
 		return RAFTBLK_CAUSE_CUT;
 	if (raftblk_facts_troubled(f, RAFTBLK_TROUBLE_LOST_LOG))
 		return RAFTBLK_CAUSE_LOST_LOG;
@@ -245,11 +245,12 @@ static enum raftblk_cause cause_of_risk(const struct raftblk_facts *f)
 void raftblk_judge(const struct raftblk_facts *f, struct raftblk_verdict *v)
 {
 	static const enum raftblk_grade grade[] = { RAFTBLK_CAUSES(GRADE_ROW) };
+	bool led = f->quorum || (f->far_leader && is_majority(f, raftblk_facts_answering(f)));
 
 	v->cause = min(min(cause_here(f), cause_of_data(f)), cause_of_risk(f));
-	v->cause = min(v->cause, f->quorum ? cause_with_leader(f) : cause_without_leader(f));
+	v->cause = min(v->cause, led ? cause_with_leader(f) : cause_without_leader(f));
 	v->grade = grade[v->cause];
 	v->sound = connected(f, raftblk_facts_fit(f) & ~unknown(f));
-	v->spare = v->grade > RAFTBLK_GRADE_DEGRADED ? 0 :
+	v->spare = v->grade > RAFTBLK_GRADE_DEGRADED || !f->quorum ? 0 :
 		   max(raftblk_facts_spare(f, v->sound, 0), 0);
 }

@@ -47,6 +47,7 @@ struct raftblk_member_facts {
  * @election_ms: the election time
  * @fault, @removed, @superseded, @fenced, @disk_hangs: what is wrong with this member
  * @quorum: there is a leader, and a majority answers it
+ * @far_leader: without @quorum: the leader that another voter hears, or 0.  I/O goes around the cut
  * @waits_for_data: see raft_waits_for_data()
  * @electing_ms: without @quorum: for how long, but at most since a member came back
  * @leaders_lost: how many leaders were replaced lately without having handed over
@@ -58,6 +59,7 @@ struct raftblk_facts {
 	u32 election_ms;
 	bool fault, removed, superseded, fenced, disk_hangs;
 	bool quorum;
+	u32 far_leader;
 	bool waits_for_data;
 	u64 electing_ms;
 	u32 leaders_lost;

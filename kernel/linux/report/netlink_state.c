@@ -341,6 +341,8 @@ static int put_consensus(struct sk_buff *skb, const struct raftblk_replica *rep,
 	       put_u64(skb, RAFTBLK_A_VOLUME_TERM, r->term) ?:
 	       nla_put_u32(skb, RAFTBLK_A_VOLUME_LEADER, r->leader) ?:
 	       nla_put_u8(skb, RAFTBLK_A_VOLUME_QUORUM, facts->quorum) ?:
+	       (facts->far_leader ?
+		nla_put_u32(skb, RAFTBLK_A_VOLUME_FAR_LEADER, facts->far_leader) : 0) ?:
 	       put_u64(skb, RAFTBLK_A_VOLUME_ELECTING, facts->electing_ms) ?:
 	       nla_put_u32(skb, RAFTBLK_A_VOLUME_LEADERS_LOST, facts->leaders_lost) ?:
 	       put_u64(skb, RAFTBLK_A_VOLUME_WAITING, raftblk_replica_waiting_ms(rep)) ?:

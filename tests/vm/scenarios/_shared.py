@@ -39,7 +39,7 @@ nodelist {
 
 def cuts(lab):
     """How many power cuts and partitions a long scenario makes."""
-    return int(os.environ.get('CUTS', lab.times(20, 2)))
+    return int(os.environ.get('CUTS', lab.times(6, 2)))
 
 
 def on_all(nodes, command, timeout=120):

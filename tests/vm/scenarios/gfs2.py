@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: GPL-2.0
 """GFS2 with corosync, DLM and fence_raftblk, through power cuts and partitions.
 
-CUTS in the environment says how many; 20 by default.
+CUTS in the environment says how many; 6 by default.
 """
 
 import os

@@ -2,7 +2,7 @@
 """lvmlockd with sanlock gives a logical volume to one machine at a time.
 
 Three machines compete for it, and raise a counter on it.  The holder loses its power or its
-network.  CUTS in the environment says how often; 20 by default.
+network.  CUTS in the environment says how often; 6 by default.
 """
 
 from _common import DEVICE, back, expect, finish, form

@@ -181,6 +181,7 @@ static void forget_report(const struct raftblk_replica *rep, struct raftblk_memb
 	h->said_at = 0;
 	h->said = 0;
 	h->unheard = 0;
+	h->follows = 0;
 }
 
 /* Return true if there is news for the others. */
@@ -353,7 +354,7 @@ static void health_decode(struct raftblk_replica *rep, const struct raftblk_wire
 		raftblk_trouble_leader_lost(rep);
 }
 
-/* A report begins with the sender.  The members that it does not hear follow. */
+/* A report begins with the sender.  Then come the members that it does not hear, and its leader. */
 static void report_decode(struct raftblk_replica *rep, const struct raftblk_msg *m)
 {
 	struct raftblk_member_health *h = health_get(rep, m->from);
@@ -364,12 +365,15 @@ static void report_decode(struct raftblk_replica *rep, const struct raftblk_msg 
 	h->said = troubles_decode(w);
 	h->first = le64_to_cpu(w->lag);
 	h->unheard = 0;
+	h->follows = 0;
 	for (i = 1; i < m->nr; i++) {
 		const struct raftblk_member_health *other =
 			raftblk_health_find(rep, le32_to_cpu(w[i].id));
 
 		if (other && (le32_to_cpu(w[i].flags) & RAFTBLK_HEALTH_UNHEARD))
 			h->unheard |= raftblk_health_bit(rep, other);
+		if (other && (le32_to_cpu(w[i].flags) & RAFTBLK_HEALTH_FOLLOWED))
+			h->follows = other->id;
 	}
 	if (!raftblk_replica_has_majority(rep, rep->now)) {
 		set_incomplete(rep, h, le32_to_cpu(w->flags) & RAFTBLK_HEALTH_INCOMPLETE);
@@ -415,6 +419,15 @@ static u32 members_encode(struct raftblk_replica *rep, struct raftblk_wire_healt
 	return i;
 }
 
+/* Return the leader if this follower could help a machine that does not reach it, or else 0. */
+static u32 followed(const struct raftblk_replica *rep)
+{
+	const struct raft *r = &rep->raft;
+
+	return raftblk_follower_serves(rep) && raftblk_config_votes(&r->config, r->id) &&
+	       rep->now < r->election.heard_leader_at + r->params.election_ns / 2 ? r->leader : 0;
+}
+
 static u32 report_encode(struct raftblk_replica *rep, struct raftblk_wire_health *w)
 {
 	const struct raftblk_member_health *h = raftblk_health_find(rep, rep->raft.id);
@@ -425,17 +438,21 @@ static u32 report_encode(struct raftblk_replica *rep, struct raftblk_wire_health
 		.lag = rep->log.first,
 		.said = h ? h->said : 0,
 	};
-	u32 unheard = h ? h->unheard : 0, nr = 1;
+	u32 unheard = h ? h->unheard : 0, leader = followed(rep), nr = 1;
 
 	if (self.incomplete)
 		raftblk_replica_progress(rep, rep->now, &self.progress);
 	health_encode(rep, &self, w);
-	raftblk_for_each(h, rep->health.member)
-		if (unheard & raftblk_health_bit(rep, h))
+	raftblk_for_each(h, rep->health.member) {
+		u32 flags = unheard & raftblk_health_bit(rep, h) ? RAFTBLK_HEALTH_UNHEARD :
+			    leader && h->id == leader ? RAFTBLK_HEALTH_FOLLOWED : 0;
+
+		if (flags)
 			w[nr++] = (struct raftblk_wire_health){
 				.id = cpu_to_le32(h->id),
-				.flags = cpu_to_le32(RAFTBLK_HEALTH_UNHEARD),
+				.flags = cpu_to_le32(flags),
 			};
+	}
 	return nr;
 }
 

@@ -35,6 +35,7 @@ struct raftblk_watch {
  * @report: whether they reach this member
  * @first: the first entry of its log, by its last report
  * @unheard: the members that it does not hear, see raftblk_health_bit()
+ * @follows: by its last report, it hears this leader, and could read for others; or 0
  * @match: leader: how far it had stored the log at the last look; 0: not known
  * @stored_at: when it last stored an entry, or lacked none
  */
@@ -57,6 +58,7 @@ struct raftblk_member_health {
 	struct raftblk_watch report;
 	u64 first;
 	u32 unheard;
+	u32 follows;
 	u64 match;
 	u64 stored_at;
 };

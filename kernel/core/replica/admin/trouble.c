@@ -228,6 +228,19 @@ static void member_facts(const struct raftblk_replica *rep, const struct raftblk
 	}
 }
 
+/* Return the leader that others hear, or 0.  Reports name a dead one for less than two times. */
+static u32 far_leader(const struct raftblk_replica *rep)
+{
+	const struct raftblk_member_health *h;
+
+	if (!has_passed(rep, rep->raft.election.heard_leader_at, 2))
+		return 0;
+	raftblk_for_each(h, rep->health.member)
+		if (h->follows && h->follows != rep->raft.id && !h->away)
+			return h->follows;
+	return 0;
+}
+
 void raftblk_replica_facts(const struct raftblk_replica *rep, u64 now, struct raftblk_facts *f)
 {
 	const struct raft *r = &rep->raft;
@@ -242,6 +255,7 @@ void raftblk_replica_facts(const struct raftblk_replica *rep, u64 now, struct ra
 	f->fenced = rep->owner.fenced;
 	f->disk_hangs = r->stuck.disk;
 	f->quorum = raftblk_replica_has_majority(rep, now);
+	f->far_leader = f->quorum ? 0 : far_leader(rep);
 	f->waits_for_data = raft_waits_for_data(r, now);
 	f->leaders_lost = leaders_lost(rep);
 	f->lost_blocks = rep->lost.list.nr;
