@@ -466,7 +466,12 @@ REPLICA_TEST(down_with_leader, "nobody relies on a leader that goes down")
 	check(open_now(W2, &(struct raftblk_open){}) == 0);
 	pass(3000);
 	check(may_go(1) == 0);
-	check(may_go(3) == -EHOSTDOWN);
+	check(may_go(3) == -EHOSTDOWN && remove_now(W1, 3) == -EHOSTDOWN);
+	W3->cut = true;
+	pass(1500);
+	check(may_go(1) == -EHOSTDOWN);
+	W3->cut = false;
+	pass(1000);
 	check(change_now(W1, &(struct raftblk_change){
 		.kind = RAFTBLK_CHANGE_TRANSFER, .to = 2 }) == 0);
 	pass(200);

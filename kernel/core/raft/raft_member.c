@@ -268,7 +268,7 @@ void raft_step_aside(struct raft *r, u64 now)
 static bool raft_may_replace(struct raft *r, u64 now, const struct raftblk_member *m)
 {
 	int old = raftblk_config_find(&r->config, m->replaces);
-	u32 mask = raft_reachable(r, now);
+	u32 mask = raft_staying(r, now);
 
 	if (old < 0)
 		return true;

@@ -283,8 +283,8 @@ static int vote_may_go(struct raftblk_replica *rep, const struct raftblk_config 
 
 	if (err)
 		return err;
-	/* The bits of raft_reachable() fit @config, which has the same order of members. */
-	if (!raftblk_config_quorum_new(config, raft_reachable(r, rep->now)))
+	/* The bits of raft_staying() fit @config, which has the same order of members. */
+	if (!raftblk_config_quorum_new(config, raft_staying(r, rep->now)))
 		return raftblk_replica_unreachable(rep);
 	if (id != r->id)
 		return 0;
@@ -423,7 +423,8 @@ static int leave_begin(struct raftblk_replica *rep, struct raftblk_change *c)
 		 * If it is certain that there is no majority even with this member, let it go,
 		 * because that changes nothing.  Otherwise refuse, or try again later.
 		 */
-		if (err == -EAGAIN || raftblk_config_quorum(&r->config, mask))
+		if (err == -EAGAIN ||
+		    raftblk_config_quorum(&r->config, raft_reachable(r, rep->now)))
 			return err;
 	}
 	raft_peer_leaves(r, slot, rep->now + LEAVE_TIMES * r->params.election_ns);
