@@ -74,7 +74,7 @@ static int run_probe(const struct args *a)
 		return fail(EXIT_USAGE, "name a device, or give --roots; see 'raftblk probe --help'");
 	if (a->nr_pos)
 		return probe(a);
-	lvm_activate_roots();
+	lvm_activate_roots(true);
 	return EXIT_OK;
 }
 

@@ -103,7 +103,7 @@ static int read_members(struct device *dev, const struct raftblk_super *s,
 }
 
 /* Give each member of a shard the address that its machine has in @root. */
-static int move_copy(const char *path, const struct raftblk_config *root)
+static int move_copy(const char *path, const u8 *uuid, const struct raftblk_config *root)
 {
 	struct raftblk_config *config;
 	struct raftblk_ckpt ckpt;
@@ -111,8 +111,8 @@ static int move_copy(const char *path, const struct raftblk_config *root)
 	struct device dev;
 	int ret;
 
-	/* A copy that cannot be read is named when it is to come up. */
-	if (!home_read(path, &d))
+	/* A copy that cannot be read, or is foreign, is named when it is to come up. */
+	if (!home_read(path, &d) || memcmp(d.super.uuid, uuid, sizeof(d.super.uuid)))
 		return EXIT_OK;
 	ret = device_open(&dev, path, true);
 	if (ret)
@@ -138,9 +138,15 @@ static int move_copies(const char *path, const struct raftblk_super *s,
 
 	if (!ret)
 		lvm_activate(&lvm);
-	for (u32 shard = 1; !ret && shard <= s->shards; shard++)
-		if (lvm_has(&lvm, shard))
-			ret = move_copy(lvm.lv[shard].path, root);
+	for (u32 shard = 1; !ret && shard <= s->shards; shard++) {
+		u8 uuid[16];
+
+		memcpy(uuid, s->uuid, sizeof(uuid));
+		raftblk_uuid_shard(uuid, shard);
+		if (lvm_has(&lvm, shard) && move_copy(lvm.lv[shard].path, uuid, root))
+			fprintf(stderr, "This machine's copy of shard %u keeps the old addresses of the "
+				"others. The rest gets the new ones.\n", shard);
+	}
 	return ret;
 }
 
@@ -413,7 +419,7 @@ static int find_members(struct copy found[COPIES_MAX], const char *name)
 	for (int i = 0; i < nr; i++)
 		if (!name || !strcmp(found[i].name, name))
 			return nr;
-	return lvm_activate_roots() ? home_find(found, false) : nr;
+	return lvm_activate_roots(false) ? home_find(found, false) : nr;
 }
 
 /* The search has left out what looks like a part of a RAID.  @found: room for that search */

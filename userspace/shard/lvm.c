@@ -428,15 +428,16 @@ static char *list_roots(void)
 	return text;
 }
 
-bool lvm_activate_roots(void)
+bool lvm_activate_roots(bool at_boot)
 {
+	const char *how = at_boot ? "--activate=ay" : "--activate=y";
 	char *roots = list_roots(), *rest = roots, *path;
 	bool any = false;
 
 	while (rest && (path = strtok_r(NULL, " \n", &rest))) {
 		any = true;
 		if (access(path, F_OK))
-			lvm_try("", (const char *[]){ "lvchange", "--activate=y", path, NULL }, NULL);
+			lvm_try("", (const char *[]){ "lvchange", how, path, NULL }, NULL);
 		else
 			map_anew("", path);
 	}

@@ -88,8 +88,11 @@ int lvm_retag(const struct lvm *lvm, const u8 *uuid);
 /* Activate the copies, and map those anew whose disk was put back. */
 int lvm_activate(struct lvm *lvm);
 
-/* Activate the roots of all volumes.  Return false if LVM is missing, or knows no root. */
-bool lvm_activate_roots(void);
+/*
+ * Activate the roots of all volumes; @at_boot only those that LVM may activate by itself.  Return
+ * false if LVM is missing, or knows no root.
+ */
+bool lvm_activate_roots(bool at_boot);
 
 /* Does LVM know a root of the volume @name?  Then @root is filled in. */
 bool lvm_find_root(const char *name, struct lvm_volume *root);

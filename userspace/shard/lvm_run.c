@@ -223,7 +223,7 @@ static int call(const char *disks, const char *const *words, struct said *said, 
 	if (status == -ETIMEDOUT)
 		fail(EXIT_ERROR, "'lvm %s' did not end in time. A disk may hang, or another command of "
 		     "LVM; see 'dmesg' and 'ps -C lvm'", words[0]);
-	if (!status && output) {
+	if (status >= 0 && output) {
 		*output = said->out;
 		said->out = NULL;
 	}
@@ -246,6 +246,10 @@ int lvm_run(const char *disks, const char *const *words, char **output)
 		ret = fail(geteuid() ? EXIT_PERM : EXIT_ERROR, "'lvm %s' has failed%s:\n  %s", words[0],
 			   geteuid() ? "; run this as root" : "", text_trim(said.err));
 	said_free(&said);
+	if (status > 0 && output) {
+		free(*output);
+		*output = NULL;
+	}
 	return ret;
 }
 

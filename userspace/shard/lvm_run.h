@@ -19,7 +19,10 @@
  */
 int lvm_run(const char *disks, const char *const *words, char **output);
 
-/* The same, but only a time-out is reported.  Return whether it has succeeded. */
+/*
+ * The same, but only a time-out is reported.  Return whether it has succeeded.  A command that
+ * fails for one volume group still has @output about the others.
+ */
 bool lvm_try(const char *disks, const char *const *words, char **output);
 
 /* Put off the signals that ask a program to end, until the mask @before is set again. */
