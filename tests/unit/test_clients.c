@@ -113,6 +113,36 @@ TEST(client_late_key, "client: it takes a key that comes after the configuration
 	CHECK(raftblk_keys_of(&client.super.secrets.keys, 5));
 }
 
+TEST(client_shard_rescued, "client: it follows a shard that was rescued from an older copy")
+{
+	struct raftblk_disk_view view, newer;
+	struct raftblk_disk_writer row = {};
+	struct raftblk_msg m = { .type = RAFTBLK_MSG_VIEW, .from = 5, .body_bytes = sizeof(view) };
+	struct raftblk_msg progress = { .type = RAFTBLK_MSG_PROGRESS, .from = 5, .body = &row };
+
+	ticket_make();
+	view = ticket.view;
+	view.shard_sectors = 0;
+	view.leader = cpu_to_le32(5);
+	newer = view;
+	newer.config_index = cpu_to_le64(le64_to_cpu(view.config_index) + 100);
+	client_start(1);
+	for (u32 rescued = 0; rescued < 2; rescued++) {
+		m.term = progress.term = rescued ? 2 + RAFTBLK_RESCUE_TERMS : 7;
+		m.body = rescued ? &view : &newer;
+		progress.index = rescued ? 500 : 900;
+		raftblk_replica_receive(&client, 2, &m);
+		raftblk_replica_receive(&client, 2, &progress);
+		CHECK(client.outside.term == m.term && client.stream.index == progress.index);
+	}
+	/* From a copy that knows nothing of the rescue */
+	m.term = 7;
+	m.body = &newer;
+	newer.leader = 0;
+	raftblk_replica_receive(&client, 2, &m);
+	CHECK_EQ(client.outside.config.index, le64_to_cpu(view.config_index));
+}
+
 TEST(client_root_removed, "client: that of a shard leaves when its root is removed")
 {
 	ticket_make();

@@ -110,7 +110,7 @@ static const struct pinned pinned[] = {
 		 .get = { .sector = CHUNK, .token = INDEX, .nsect = STATUS } } },
 	{ 27, .status = STATUS, .ctx = CTX, .chunk = CHUNK,
 	  .m = { RAFTBLK_MSG_GOT, .status = STATUS, .ctx = CTX, .get.sector = CHUNK } },
-	{ 28, .m = { .type = RAFTBLK_MSG_VIEW } },
+	{ 28, .status = STATUS, .m = { RAFTBLK_MSG_VIEW, .view.follows = STATUS } },
 	{ 32, .index = INDEX, .ctx = CTX,
 	  .m = { RAFTBLK_MSG_CATCHUP_REQ, .index = INDEX, .ctx = CTX } },
 	{ 33, .status = STATUS, ENTRY_AND_TERM, .ctx = CTX,

@@ -145,7 +145,8 @@ static int stand_in(struct mover *m)
 
 	m->stands_in = true;
 	for (u32 shard = 1; shard <= m->now.shards; shard++) {
-		if (!plan_stand_in(&m->now, m->site->root.node_id, shard, &step))
+		if (!plan_stand_in(&m->now, m->site->root.node_id, shard, &step) ||
+		    is_unlisted(m, shard))
 			continue;
 		print_step(&m->now, &step);
 		puts(", because no other machine has begun to");

@@ -52,6 +52,7 @@ static void take_holders(struct json_object *overview, const struct placement *p
 			.replaces = j_u64(j, "replaces"),
 			.arrives = !old,
 			.leaves = old && !new,
+			.connected = here && j_bool(j, "connected"),
 			.good = here && j_bool(j, "good"),
 			.catching_up = here && j_bool(j, "catching_up"),
 			.leads = here && j_bool(j, "leads"),

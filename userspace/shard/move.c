@@ -75,9 +75,11 @@ static int drop(struct mover *m, u32 shard, u32 id)
 	char name[SHARD_NAME];
 	int err = ask_change(m->site->nl, shard_name(m->site->root.name, shard, name), &c);
 
-	/* The shard needs that copy by now. */
-	if (err == -ESTALE)
+	if (err == -ESTALE) {
+		printf("shard %u: that copy stays, because it is needed by now\n", shard);
+		sleep(1);	/* until the next census knows that, too */
 		return EXIT_OK;
+	}
 	/* Another machine may have been faster. */
 	if (err && err != -ENOENT && err != -EINPROGRESS)
 		return shard_failed(m, shard, err);
@@ -229,6 +231,8 @@ static int resume(struct mover *m, u32 shard)
 
 int move_step(struct mover *m, const struct step *step)
 {
+	int ret;
+
 	if (!shard_leader(&m->now.shard[step->shard]))
 		return fail(EXIT_ERROR, "%s, shard %u: it has no leader, so its copies cannot be changed; "
 			    "start the machines that have them", m->site->root.name, step->shard);
@@ -236,8 +240,10 @@ int move_step(struct mover *m, const struct step *step)
 	case STEP_RESUME:
 		return resume(m, step->shard);
 	case STEP_DROP:
-		note_giver(m, step);
-		return drop(m, step->shard, step->other.id);
+		ret = drop(m, step->shard, step->other.id) ?: move_look(m);
+		if (!ret && !shard_holder_on(&m->now.shard[step->shard], step->other.machine))
+			note_giver(m, step);
+		return ret;
 	default:
 		return take(m, step->shard);
 	}

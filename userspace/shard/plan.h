@@ -26,6 +26,7 @@ struct machine {
  * @replaces: the @id of the holder whose place it is about to take, or 0
  * @arrives: it has no vote yet
  * @leaves: it has a vote, which a change that is under way takes from it
+ * @connected: this machine reaches it
  * @good, @catching_up, @leads: as the shard's leader has said
  */
 struct holder {
@@ -34,6 +35,7 @@ struct holder {
 	u32 replaces;
 	bool arrives;
 	bool leaves;
+	bool connected;
 	bool good;
 	bool catching_up;
 	bool leads;

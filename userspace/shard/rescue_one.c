@@ -5,6 +5,7 @@
  * does this copy become the shard's only member.  After an interrupt, the same command goes on.
  */
 #include <errno.h>
+#include <inttypes.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -17,14 +18,16 @@
 #include "../lib/confirm.h"
 #include "../lib/error.h"
 #include "../lib/file.h"
+#include "../lib/json.h"
 #include "../module/command.h"
 #include "../module/shard.h"
+#include "../module/volume.h"
 #include "census.h"
 #include "rescue.h"
 #include "rescue_one.h"
 
-/* A device believes no leader with a lower term than it has seen, and this copy may be behind. */
-#define TERMS_AHEAD	65536
+/* The shard may have given out node ids that this copy has not heard of. */
+#define IDS_AHEAD	1024
 
 /**
  * struct patient - the shard that is rescued
@@ -39,11 +42,12 @@ struct patient {
 	struct find find;
 };
 
-static void note_machine(struct patient *p, u32 id)
+/* A machine that is up may stay if its copy has no vote.  That copy will be told to leave. */
+static void note_machine(struct patient *p, u32 id, bool votes)
 {
 	const struct machine *m = placement_machine(&p->now, id);
 
-	if (m && id != p->site->root.node_id)
+	if (m && id != p->site->root.node_id && (votes || m->away))
 		p->lost |= 1U << (m - p->now.machine);
 }
 
@@ -54,34 +58,62 @@ static void find_lost(struct patient *p)
 	const struct shard *s = &p->now.shard[p->shard];
 
 	for (u32 i = 0; i < old->nr; i++)
-		note_machine(p, old->member[i].machine);
+		note_machine(p, old->member[i].machine, old->member[i].flags & RAFTBLK_MEMBER_OLD);
 	for (u32 i = 0; i < new->nr; i++)
-		note_machine(p, new->member[i].machine);
+		note_machine(p, new->member[i].machine, new->member[i].flags & RAFTBLK_MEMBER_OLD);
 	for (u32 i = 0; i < s->nr; i++)
-		note_machine(p, s->holder[i].machine);
+		note_machine(p, s->holder[i].machine, !s->holder[i].arrives);
 }
 
-static bool has_copy_up(const struct placement *p, const struct shard *s)
+/* Return the machine of a copy that has a vote and answers, or NULL. */
+static const struct machine *copy_up(const struct placement *p, const struct shard *s)
 {
-	for (const struct holder *h = s->holder; h < s->holder + s->nr; h++) {
-		const struct machine *m = placement_machine(p, h->machine);
-
-		if (m && !m->away && !h->arrives)
-			return true;
-	}
-	return false;
+	for (const struct holder *h = s->holder; h < s->holder + s->nr; h++)
+		if (!h->arrives && (shard_leader(s) ? h->good : h->connected))
+			return placement_machine(p, h->machine);
+	return NULL;
 }
 
 /* The lost machines leave with all their copies, and those may be the last of another shard. */
 static int check_other_shards(const struct patient *p)
 {
-	for (u32 shard = 1; shard <= p->now.shards; shard++)
-		if (shard != p->shard && !has_copy_up(&p->now, &p->now.shard[shard]))
+	for (u32 shard = 1; shard <= p->now.shards; shard++) {
+		const struct shard *s = &p->now.shard[shard];
+		const struct machine *m = copy_up(&p->now, s);
+
+		if (shard == p->shard)
+			continue;
+		if (!m)
 			return fail(EXIT_ERROR, "nothing was done, because no copy of shard %u is up. This "
 				    "rescue would remove machines that may have the last one. First start "
 				    "a machine that has one; 'raftblk status %s --shards' lists them", shard,
 				    p->name);
+		if (!shard_leader(s) && p->lost)
+			printf("Check first:  shard %u has no leader either. Its copy on %s has to work; "
+			       "'raftblk status' there says if it does not\n", shard, m->host);
+	}
 	return EXIT_OK;
+}
+
+/* The device stays as large as it is. */
+static int show_size(const struct patient *p)
+{
+	struct json_object *vol;
+	int ret = member_volume(p->site->nl, p->name, &vol);
+
+	if (ret)
+		return ret;
+	if (p->find.sectors * 512 * p->now.shards < j_u64(vol, "size"))
+		printf("This copy is from before a resize. Before you use the volume again, run\n"
+		       "'raftblk resize %s %" PRIu64 "M' here.\n", p->name, j_u64(vol, "size") >> 20);
+	json_object_put(vol);
+	return EXIT_OK;
+}
+
+/* Would the root keep its majority if one more machine went down? */
+static bool root_can_spare(const struct placement *p)
+{
+	return placement_takers(p) - 1 > p->nr / 2;
 }
 
 static int check_lost(struct patient *p)
@@ -99,6 +131,10 @@ static int check_lost(struct patient *p)
 
 		if (!(p->lost & 1U << i))
 			continue;
+		if (!m->away && !root_can_spare(&p->now))
+			return fail(EXIT_ERROR, "nothing was done, because %s has a copy of shard %u too, and "
+				    "is up. The volume has no majority without that machine, so first add "
+				    "one; see 'raftblk member add %s'", m->host, p->shard, p->name);
 		if (!m->away || m->just_gone)
 			return fail(EXIT_ERROR, "nothing was done, because %s has a copy of shard %u too, and "
 				    "is up, or was a moment ago. If that copy is lost or older, run 'raftblk "
@@ -162,7 +198,8 @@ static int make_alone(struct patient *p)
 	f->in_part = false;
 	ret = read_disk(&dev, true, f);
 	memcpy(uuid, f->super.uuid, sizeof(uuid));
-	f->vote.term += TERMS_AHEAD;
+	f->vote.term += RAFTBLK_RESCUE_TERMS;
+	f->ckpt.applied.config.next_id += IDS_AHEAD;
 	ret = ret ?: make_new_as(&dev, f, uuid, p->site->root.node_id);
 	err = ret ? 0 : ring_forget_writers(&dev, &f->super, &f->ckpt, &f->vote, &epoch);
 	if (err)
@@ -186,7 +223,7 @@ static int restart_alone(struct patient *p)
 static int treat(struct patient *p, const struct rescue_wish *wish)
 {
 	int ret = member_wait_leader(p->site->nl, p->name) ?: examine(p) ?: check_lost(p) ?:
-		  check_other_shards(p);
+		  check_other_shards(p) ?: show_size(p);
 
 	if (ret)
 		return ret;

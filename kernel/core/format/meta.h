@@ -15,6 +15,7 @@
 #define RAFTBLK_ENTRIES_MIN	16	/* limits of raftblk_super.max_entries */
 #define RAFTBLK_ENTRIES_MAX	(1U << 20)
 #define RAFTBLK_SECTOR_MAX	(1ULL << 54)	/* more than any device has */
+#define RAFTBLK_RESCUE_TERMS	65536	/* the rescue of a shard raises its term by so much */
 #define RAFTBLK_POS_MAX		(1ULL << 62)	/* maximum ring position; sums do not overflow */
 #define RAFTBLK_INCOMPAT_KNOWN	(RAFTBLK_LOG_APART | RAFTBLK_LOG_DEVICE | RAFTBLK_SHARDED | \
 				 RAFTBLK_WRITES_ONCE | RAFTBLK_ADOPTED | RAFTBLK_FEATURES)

@@ -404,7 +404,10 @@ static const struct raftblk_msg_kind msg_kind[] = {
 		.payload_crc = offsetof(struct raftblk_wire_got, crc),
 		FIELDS(CTX, STATUS, WORD(get.sector, chunk)),
 	},
-	[RAFTBLK_MSG_VIEW] = { "VIEW", DATA, .body = sizeof(struct raftblk_disk_view) },
+	[RAFTBLK_MSG_VIEW] = {
+		"VIEW", DATA, .body = sizeof(struct raftblk_disk_view),
+		FIELDS(WORD(view.follows, status)),
+	},
 	[RAFTBLK_MSG_CATCHUP_REQ] = {
 		"CATCHUP_REQ", CONTROL,
 		FIELDS(CTX, ENTRY),	/* the last applied one in the sender's checkpoint */

@@ -251,6 +251,14 @@ struct raftblk_msg_read_resp {
 };
 
 /**
+ * struct raftblk_msg_view - VIEW
+ * @follows: the sender follows this leader, and could read for the client; or 0
+ */
+struct raftblk_msg_view {
+	u32 follows;
+};
+
+/**
  * struct raftblk_msg_pull_req - PULL_REQ
  * @blind: as in a WISH
  */
@@ -470,6 +478,7 @@ struct raftblk_msg {
 		struct raftblk_msg_recall_req recall_req;
 		struct raftblk_msg_recall_resp recall_resp;
 		struct raftblk_msg_read_resp read_resp;
+		struct raftblk_msg_view view;
 		struct raftblk_msg_pull_req pull_req;
 		struct raftblk_msg_pull_resp pull_resp;
 		struct raftblk_msg_wish wish;

@@ -74,7 +74,9 @@ static bool view_take(struct raftblk_replica *rep, const struct raftblk_msg *m,
 
 	if (!v->leader && m->from == o->leads)
 		o->leads = 0;
-	if (config->index < o->config.index)
+	if (v->leader && raftblk_was_rescued(rep, o->term, m->term))
+		o->config.index = 0;
+	if (config->index < o->config.index || raftblk_was_rescued(rep, m->term, o->term))
 		return false;
 	if (v->leader && m->term >= o->term) {
 		o->view = *v;
@@ -120,6 +122,9 @@ static void receive_view(struct raftblk_replica *rep, const struct raftblk_msg *
 		raftblk_replica_event(rep, RAFTBLK_EVENT_REFUSED, m->from, RAFTBLK_DOUBT_CONFIG);
 		return;
 	}
+	/* The device can be read although the link to a shard's leader is cut. */
+	if (rep->super.shard && m->view.follows && !leads)
+		raftblk_replica_event(rep, RAFTBLK_EVENT_LEADER, m->view.follows, m->term);
 	if (!view_take(rep, m, &rep->scratch.config))
 		return;
 	view_follow(rep);

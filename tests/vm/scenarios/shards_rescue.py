@@ -59,8 +59,13 @@ def run(lab):
     keeper = lab.node(min(where[1]))
     refused(keeper, f'rescue {copy_path(1)} --force --yes', 'has a leader')
 
+    lab.say(f'{keeper.name} misses some writes, which change nothing')
+    writer = next(node for node in left if node is not keeper)
+    keeper.raftblk('down', VOLUME, '--force', timeout=120)
+    writer.run(f'dd if={DEVICE} of={DEVICE} bs=64k count=80 iflag=direct oflag=direct', timeout=120)
     for node in lost:
         node.kill()
+    keeper.raftblk('up', VOLUME, timeout=300)
     for node in lost:
         _shards.await_away(lab, keeper, node)
     lab.wait(lambda: 'raftblk rescue /' in keeper.status(VOLUME)['next'], 60, 'the advice')
@@ -70,7 +75,7 @@ def run(lab):
     keeper.raftblk('member', 'remove', VOLUME, str(lost[0].number), timeout=120)
     refused(keeper, f'member remove {VOLUME} 9 --yes', '')
     expect('the data', left[-1].run(READ, timeout=120).out, data)
-    keeper.run(REWRITE, timeout=120)
+    writer.run(REWRITE, timeout=120)
     data = keeper.run(READ, timeout=120).out
     lab.say('the rescued volume is read and written')
 

@@ -70,6 +70,11 @@ void raftblk_viewer_connected(struct raftblk_replica *rep, u32 id)
 	all->owed |= 1ULL << place;
 }
 
+static u32 leader_followed(const struct raftblk_replica *rep)
+{
+	return raftblk_follower_serves(rep) ? rep->raft.leader : 0;
+}
+
 /* The view changes with health, which is looked at a few times a second, and with the roster. */
 void raftblk_view_step(struct raftblk_replica *rep)
 {
@@ -82,7 +87,7 @@ void raftblk_view_step(struct raftblk_replica *rep)
 	all->looked_at = rep->health.looked_at;
 	all->roster = rep->roster.version;
 	raftblk_replica_view(rep, v);
-	crc = raftblk_crc(v, sizeof(*v));
+	crc = raftblk_crc(v, sizeof(*v)) + leader_followed(rep);
 	if (crc != all->crc || rep->raft.term != all->term)
 		all->owed = (1ULL << all->nr) - 1;
 	all->crc = crc;
@@ -104,6 +109,7 @@ bool raftblk_view_poll(struct raftblk_replica *rep, struct raftblk_msg *m)
 		all->owed &= ~(1ULL << i);
 		raftblk_replica_msg_to(rep, m, RAFTBLK_MSG_VIEW, all->id[i]);
 		raftblk_replica_view(rep, &rep->scratch.body.view);
+		m->view.follows = leader_followed(rep);
 		m->body = &rep->scratch.body.view;
 		m->body_bytes = sizeof(rep->scratch.body.view);
 		return true;

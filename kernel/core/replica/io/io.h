@@ -24,6 +24,12 @@ static inline bool raftblk_may_use(const struct raftblk_replica *rep, u32 id)
 	       (!raftblk_is_client(id) || raftblk_sections_are_newest(rep));
 }
 
+/* Has a rescue come between these terms?  Then the shard has gone on from an older entry. */
+static inline bool raftblk_was_rescued(const struct raftblk_replica *rep, u64 before, u64 after)
+{
+	return rep->super.shard && after > before && after - before > RAFTBLK_RESCUE_TERMS / 2;
+}
+
 /* Is this a range that a machine may read or write? */
 static inline bool raftblk_range_fits(const struct raftblk_replica *rep, u64 sector, u32 nsect)
 {
