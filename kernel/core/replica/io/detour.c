@@ -93,16 +93,23 @@ u32 raftblk_caller(const struct raftblk_replica *rep, u32 ready)
 	const struct raft *r = &rep->raft;
 	int self = raftblk_config_find(&r->config, r->id);
 	const struct raftblk_sender *s;
+	u32 opener = 0;
 
 	if (!follows(rep) || !raftblk_config_votes(&r->config, r->id) ||
 	    raft_is_aside(r, rep->now) ||
 	    !raftblk_config_quorum(&r->config, (ready & 0xffff) | 1U << self))
 		return 0;
-	raftblk_for_each(s, rep->senders.sender)
-		if (calls_lately(rep, s) && s->heard_at >= s->calls_since + turn_ns(r) &&
-		    wants_leader(rep, s))
+	raftblk_for_each(s, rep->senders.sender) {
+		if (!calls_lately(rep, s) || s->heard_at < s->calls_since + turn_ns(r))
+			continue;
+		if (wants_leader(rep, s))
 			return s->node;
-	return 0;
+		/* The volume is another machine's.  Only the leader knows if that one is gone. */
+		if (s->wish.stalled &&
+		    !raftblk_writer_is_banned(raftblk_writers_find(&rep->writers, s->node)))
+			opener = s->node;
+	}
+	return opener;
 }
 
 /* ---- the leader ---- */
