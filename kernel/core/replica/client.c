@@ -123,8 +123,10 @@ static void receive_view(struct raftblk_replica *rep, const struct raftblk_msg *
 		return;
 	}
 	/* The device can be read although the link to a shard's leader is cut. */
-	if (rep->super.shard && m->view.follows && !leads)
+	if (rep->super.shard && m->view.follows && !leads) {
 		raftblk_replica_event(rep, RAFTBLK_EVENT_LEADER, m->view.follows, m->term);
+		o->searches++;
+	}
 	if (!view_take(rep, m, &rep->scratch.config))
 		return;
 	view_follow(rep);
@@ -177,8 +179,10 @@ static void client_follow_root(struct raftblk_replica *rep, const struct raftblk
 {
 	if (root->removed)
 		raftblk_replica_removed(rep, rep->now);
-	if (root->machines.index != rep->raft.config.index && !rep->raft.removed)
+	if (root->machines.index != rep->raft.config.index && !rep->raft.removed) {
 		raft_adopt(&rep->raft, &root->machines);
+		rep->outside.searches++;
+	}
 	if (root->io_timeout_ns != rep->params.io_timeout_ns)
 		raftblk_replica_set_io_timeout(rep, rep->now, root->io_timeout_ns);
 }

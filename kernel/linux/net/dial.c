@@ -13,9 +13,10 @@
 
 #define BACKOFF_MIN_MS	50
 #define BACKOFF_MAX_MS	2000
-/* The same for a machine that has no copy of the shard. */
+/* The same for a machine on which no copy of the shard is up.  It may be about to come up. */
 #define ABSENT_MIN_MS	4000
-#define ABSENT_MAX_MS	600000
+#define ABSENT_MAX_MS	8000
+#define UNLISTED_MAX_MS	600000	/* the shard says that the machine has none */
 
 /*
  * A member that has just started waits up to RAFT_RECALL_NS (4 s) for its peers.  In this time,
@@ -41,10 +42,10 @@ static_assert(RAFT_LATE_TIMES * RAFT_ELECTION_NS >
 /* Half of the delay is random, so that members do not try at the same time again and again. */
 static unsigned long dial_delay(struct raftblk_dial *dial)
 {
-	u32 ms;
+	u32 ms, longest = READ_ONCE(dial->link->unlisted) ? UNLISTED_MAX_MS : ABSENT_MAX_MS;
 
 	dial->backoff_ms = dial->absent ?
-			   clamp_t(u32, dial->backoff_ms * 4, ABSENT_MIN_MS, ABSENT_MAX_MS) :
+			   clamp_t(u32, dial->backoff_ms * 4, ABSENT_MIN_MS, longest) :
 			   clamp_t(u32, dial->backoff_ms * 2, BACKOFF_MIN_MS, BACKOFF_MAX_MS);
 	ms = dial->backoff_ms / 2;
 	return msecs_to_jiffies(ms + get_random_u32() % (ms + 1));

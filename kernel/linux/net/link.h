@@ -66,6 +66,7 @@ struct raftblk_dial {
  * @id: node id of the peer; 0: this link is free
  * @dials: this member has the higher id, so it connects to the peer, and tries until it succeeds
  * @knocks: this member has the lower id, but tries to connect once, see raftblk_dial_knock()
+ * @unlisted: this is the client of a shard that lists no copy on the peer.  Needs no lock
  * @incarnation, @addr: the peer's incarnation and configured address.  The address of a peer that
  *	has just joined may be unknown, see raftblk_net_admit()
  * @place: where the peer runs, according to the newest greeting that was accepted
@@ -93,6 +94,7 @@ struct raftblk_link {
 	u32 id;
 	bool dials;
 	bool knocks;
+	bool unlisted;
 	u8 incarnation[16];
 	struct raftblk_addr addr;
 	struct raftblk_place place;

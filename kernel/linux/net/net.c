@@ -440,32 +440,45 @@ static void net_knock(struct raftblk_net *net)
 	}
 }
 
-/* Is machine @id known to have no copy?  Those that are connected would tell of a new one. */
-static bool net_rules_out(struct raftblk_net *net, u32 id)
+/* Does the last view lack a copy on machine @id? */
+static bool net_lacks_copy(struct raftblk_net *net, u32 id)
 {
 	const struct raftblk_config *c = &net->vol->replica.outside.config;
-	bool told = false;
 	u32 i;
 
-	for (i = 0; i < c->nr; i++) {
+	for (i = 0; i < c->nr; i++)
 		if (c->member[i].machine == id)
 			return false;
-		told |= raftblk_net_is_connected(net->vol, c->member[i].machine);
-	}
-	return told;
+	return c->nr;
+}
+
+/* Is a machine with a copy connected?  It would tell of a new one. */
+static bool net_gets_views(struct raftblk_net *net)
+{
+	const struct raftblk_config *c = &net->vol->replica.outside.config;
+	u32 i;
+
+	for (i = 0; i < c->nr; i++)
+		if (raftblk_net_is_connected(net->vol, c->member[i].machine))
+			return true;
+	return false;
 }
 
 /* A client looks for its leader, or for a new member. */
 static void net_search(struct raftblk_net *net)
 {
+	bool told = net_gets_views(net);
 	u32 i, role;
 
 	net->searches = net->vol->replica.outside.searches;
-	for (i = 0; i < net->nr_links; i++)
+	for (i = 0; i < net->nr_links; i++) {
+		struct raftblk_link *link = &net->link[i];
+
+		WRITE_ONCE(link->unlisted, link->id && net_lacks_copy(net, link->id));
 		for (role = 0; role < 2; role++)
-			if (net->link[i].id && !net->link[i].conn[role] &&
-			    !net_rules_out(net, net->link[i].id))
-				raftblk_dial_hurry(&net->link[i].dial[role]);
+			if (link->id && !link->conn[role] && !(link->unlisted && told))
+				raftblk_dial_hurry(&link->dial[role]);
+	}
 }
 
 void raftblk_net_resumed(struct raftblk_volume *vol)

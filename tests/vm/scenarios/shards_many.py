@@ -14,7 +14,8 @@ LONG = True
 SHARDS = int(os.environ.get('SHARDS', '64'))
 # A block in each shard
 EACH = f'for mib in $(seq 0 {SHARDS - 1}); do %s || exit; done'
-WRITE = EACH % f'echo $mib | dd of={DEVICE} bs=4k seek=$((mib * 256)) conv=sync,fsync status=none'
+WRITE = f'exec 3<>{DEVICE}; ' + EACH % (
+    f'echo $mib | dd of={DEVICE} bs=4k seek=$((mib * 256)) conv=sync,fsync status=none')
 READ = EACH % f'dd if={DEVICE} bs=4k skip=$((mib * 256)) count=1 iflag=direct status=none | head -1'
 # Real time leaves a twentieth of the processor to all else.
 BURN = 'chrt -f 2 timeout 30 chrt -f 1 sh -c "while :; do :; done"; true'
@@ -39,7 +40,9 @@ def run(lab):
     n1.run(WRITE, timeout=600)
 
     lab.say('n2 is overloaded')
-    n2.run(BURN, timeout=300)
+    burning = n2.spawn(BURN)
+    n1.run(READ, check=False, timeout=600)      # all shards wake up
+    burning.wait(300)
     well(lab)
     lab.say('all are well again')
     expect('the blocks', n2.run(READ, timeout=600).out.split(), [str(i) for i in range(SHARDS)])
