@@ -28,6 +28,7 @@ def run(lab):
     leads, follows = (n2, n3) if n2.status(VOLUME)['role'] == 'leader' else (n3, n2)
     leads.raftblk('transfer', VOLUME, follows.name, timeout=60)
     writer.wait_acks(writer.acks + 50, 60)
+    n1.raftblk('lock', VOLUME, 'job', '-w', '60', '--', 'true', timeout=120)
     n1.run('dd if=/dev/urandom of=/tmp/large bs=1M count=6 && '
            f'dd if=/tmp/large of={DEVICE} bs=1M seek=8 oflag=direct conv=notrunc')
     wanted = n1.run('md5sum </tmp/large').out

@@ -5,7 +5,8 @@ import _shards
 from _common import DEVICE, VOLUME, expect
 from _shards import await_copies, copy_path
 
-LAB = {'nodes': 1, 'disk': '64M', 'systemd': [1], 'packages': ['lvm2'], 'modules': ['dm_mod']}
+LAB = {'nodes': 1, 'disk': '64M', 'extra_disks': {'b': '16M'}, 'systemd': [1],
+       'packages': ['lvm2'], 'modules': ['dm_mod']}
 TIMEOUT = 900
 LONG = True
 
@@ -34,6 +35,13 @@ def run(lab):
     expect('the filesystem was unmounted', 'recovery complete' not in n1.run('dmesg').out)
     await_copies(lab, n1, 1)
     check_units(n1)
+
+    lab.say('it reboots, and a disk of the group is dead')
+    n1.run(f'lvm vgextend {_shards.GROUP} /dev/vdb && blkdiscard --force --zeroout /dev/vdb',
+           timeout=120)
+    n1.reboot(120)
+    lab.wait(lambda: ' /srv ' in n1.run('cat /proc/mounts').out, 120, 'the mount', every=2)
+    n1.run(f'lvm vgreduce --removemissing {_shards.GROUP}', timeout=120)
 
     lab.say('down, and up without a name')
     n1.raftblk('down', VOLUME, '--unmount', timeout=120)

@@ -1,5 +1,8 @@
 # SPDX-License-Identifier: GPL-2.0
-"""A shard loses its second copy while the first one is being replaced, and is rescued in place."""
+"""A shard loses its second copy while the first one is being replaced, and is rescued in place.
+
+The rescue is interrupted three times.
+"""
 
 import _shards
 from _common import DEVICE, VOLUME, expect
@@ -33,7 +36,13 @@ def run(lab):
     await_away(lab, keeper, second)
     expect('the new copy is unfinished', len(places(keeper)[1]), 4)
 
-    lab.say(keeper.raftblk('rescue', copy_path(1), '--force', '--yes', timeout=300).out)
+    rescue = ['rescue', copy_path(1), '--force', '--yes']
+    for write in 1, 2, 3:
+        cut = keeper.run(['strace', '-qq', '-o/dev/null',
+                          f'-einject=pwrite64:signal=KILL:when={write}', 'raftblk', *rescue],
+                         check=False, timeout=300)
+        expect(f'the rescue is killed at write {write} ({cut.err.strip()})', cut.rc, 137)
+    keeper.raftblk(*rescue, timeout=300)
     for node in taker, other:
         balance(node)
     await_copies(lab, keeper)

@@ -1,6 +1,8 @@
 # SPDX-License-Identifier: GPL-2.0
 """A shutdown that would stop the volume for all is announced, and a wrong line in /etc/fstab."""
 
+import signal
+
 from _common import DEVICE, expect, finish, form, up
 
 LAB = {'nodes': 3, 'disk': '64M', 'systemd': [1], 'packages': ['dbus']}
@@ -39,9 +41,15 @@ def run(lab):
     n3.kill()
     lab.wait(lambda: 'raftblk' in locks(n1), 60, 'the lock')
     lab.say(locks(n1).strip())
+
+    lab.say('a job under a lock counts like a writer')
+    user.kill()
+    lab.wait(lambda: 'raftblk' not in locks(n1), 60, 'the lock to go')
+    user = n2.spawn('exec raftblk lock vol0 job --grace 1m -- sleep 1000')
+    lab.wait(lambda: 'raftblk' in locks(n1), 60, 'the lock')
     n1.detach('systemctl reboot')
     lab.wait(lambda: 'because n3 is away' in n1.console(), 30, 'the announcement')
-    user.kill()
+    user.kill(signal.SIGTERM)
     lab.wait(lambda: not n1.alive(), 90, 'the machine to restart')
     n1.start()
     n3.start()

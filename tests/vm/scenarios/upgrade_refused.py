@@ -13,6 +13,7 @@ LAB = {'nodes': 3, 'disk': '24M'}
 TIMEOUT = 800
 LONG = True
 
+LONG_JOB = 'lock', VOLUME, 'job', '--grace', '1m', '--', 'true'
 TURNED_AWAY = rf'refused a machine that wants to join, because it lacks features .*{FEATURE}'
 TOO_NEW = r'^raftblk: /dev/vda: this disk needs a feature \(0x\w+\) of raftblk [\d.]+; install that'
 
@@ -89,6 +90,8 @@ def compatible_volume(lab, old, new, version, has):
     oracle.verify(n1)
     for node in (n1, n2):
         refuses_upgrade(node, because=n3)
+    said = n1.raftblk(*LONG_JOB, check=False)
+    expect(f'a long job gets {said.err!r}', (said.rc, 'raftblk upgrade' in said.err), (1, True))
     switch(n3, new)
     up(n3)
     all_ok(lab)
@@ -108,6 +111,7 @@ def compatible_volume(lab, old, new, version, has):
     said = on_terminal(n1, 'upgrade', VOLUME, '--yes')
     expect(f'exit code of upgrade, which says {said.out!r}', said.rc, 0)
     has_feature(lab)
+    n1.raftblk(*LONG_JOB)
     return oracle
 
 
