@@ -45,8 +45,8 @@ static int refuse_second(struct json_object *vol)
 	if (j_u64(vol, "shards"))
 		return fail(EXIT_ERROR, "this machine is already node %llu of volume '%s', on %s. To give it its "
 			    "share of the copies, run 'raftblk balance %s'. To use other disks, %s. Then run "
-			    "'raftblk down %s' and 'raftblk wipe %s' here, and join again", id, name, path, name, advice_drain(name, id),
-			    name, path);
+			    "'raftblk down %s' and 'raftblk wipe %s' here, and join again",
+			    id, name, path, name, advice_drain(name, id), name, path);
 	return fail(EXIT_ERROR, "this machine is already node %llu of volume '%s', on %s. To use another disk, run "
 		    "'raftblk down %s' here, and then 'raftblk member replace %s %llu' on another member. It prints "
 		    "the command for the new disk. When that has caught up, run 'raftblk wipe %s'",

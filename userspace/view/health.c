@@ -442,7 +442,8 @@ void health_add_start(char *text, const struct view *v, u32 away, const char *wo
 static void add_start_or_rescue(char *text, const struct view *v, u32 away, const char *word)
 {
 	health_add_start(text, v, away, word);
-	if (away && !health_far_leader(v) && !(away & (those(v, health_other_version) | those(v, distrusts_us))))
+	if (away && !health_far_leader(v) &&
+	    !(away & (those(v, health_other_version) | those(v, distrusts_us))))
 		add(text, "; if %s gone for good, 'raftblk help rescue' says what to do",
 		    hweight32(away) > 1 ? "they are" : "it is");
 }

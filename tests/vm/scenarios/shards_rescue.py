@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-2.0
-"""A volume is larger than each of its five machines.  Two are lost, and shards are rescued in place.
+"""A volume is larger than each of five machines.  Two are lost, and shards are rescued in place.
 
 The lost machines come back, and must do no harm.  Then all get new addresses.
 """
