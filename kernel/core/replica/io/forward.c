@@ -292,7 +292,7 @@ void raftblk_receive_progress(struct raftblk_replica *rep, u32 slot, struct raft
 	if (!raftblk_replica_forwards(rep))
 		return;
 	if (raftblk_was_rescued(rep, f->term, m->term))
-		rep->stream.index = 0;
+		raftblk_stream_rewind(rep);
 	/* The row is committed, so it counts no matter who leads now. */
 	raftblk_writer_decode(&row, m->body);
 	raftblk_stream_shared(rep, m->progress.shared, m->index);

@@ -63,6 +63,8 @@ void raftblk_stream_begin(struct raftblk_replica *rep);
 void raftblk_stream_learn(struct raftblk_replica *rep, const struct raftblk_writer *row, u64 index,
 			  u32 owner);
 void raftblk_stream_shared(struct raftblk_replica *rep, bool shared, u64 index);
+/* The log has gone back, so the next row counts whatever its index is. */
+void raftblk_stream_rewind(struct raftblk_replica *rep);
 /* Learn from this member's own table. */
 void raftblk_stream_follow(struct raftblk_replica *rep);
 void raftblk_stream_restart(struct raftblk_replica *rep, bool was_stored);

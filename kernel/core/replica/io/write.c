@@ -158,6 +158,11 @@ void raftblk_stream_learn(struct raftblk_replica *rep, const struct raftblk_writ
 		raftblk_stream_begin(rep);
 }
 
+void raftblk_stream_rewind(struct raftblk_replica *rep)
+{
+	rep->stream.index = 0;
+}
+
 void raftblk_stream_follow(struct raftblk_replica *rep)
 {
 	raftblk_stream_learn(rep, raftblk_writers_find(&rep->writers, rep->raft.id), rep->followed,
