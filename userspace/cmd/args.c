@@ -16,10 +16,13 @@ static void synopsis(FILE *f, const struct verb *v)
 	if (v->args[0])
 		fprintf(f, " %s", v->args);
 	for (const struct opt *o = v->opts; o && o->name; o++) {
+		if (v->headings && !o->required)
+			continue;
 		fprintf(f, " %s--%s%s%s%s%s", o->required ? "" : "[", o->name,
 			o->arg ? " " : "", o->arg ? o->arg : "", o->required ? "" : "]",
 			repeats(o) ? "..." : "");
 	}
+	fputs(v->headings ? " [OPTIONS]" : "", f);
 	fputs(v->has_command ? " -- COMMAND...\n" : "\n", f);
 }
 
@@ -37,10 +40,13 @@ void verb_help(const struct verb *v)
 	printf("\n%s\n", v->help);
 	if (!v->opts || !v->opts->name)
 		return;
-	puts("\nOptions:");
+	if (!v->headings)
+		puts("\nOptions:");
 	for (const struct opt *o = v->opts; o->name; o++) {
 		char left[64], letter[8] = "";
 
+		if (v->headings && v->headings[o->id])
+			printf("\n%s:\n", v->headings[o->id]);
 		if (v->letters && (size_t)(o - v->opts) < strlen(v->letters))
 			snprintf(letter, sizeof(letter), "-%c, ", v->letters[o - v->opts]);
 		snprintf(left, sizeof(left), "%s--%s%s%s", letter, o->name, o->arg ? " " : "",

@@ -135,6 +135,7 @@ struct args {
  * @args: its arguments as shown in the help
  * @min, @max: allowed number of arguments
  * @opts: its options; the last one has no name
+ * @headings: NULL, or for each option the job whose options begin with it
  * @letters: NULL, or the short forms of the first options, in their order
  * @has_command: a command to run follows after "--"
  * @help: text below the synopsis
@@ -148,6 +149,7 @@ struct verb {
 	int min, max;
 	const char *summary;
 	const struct opt *opts;
+	const char *const *headings;
 	const char *letters;
 	bool has_command;
 	const char *help;

@@ -313,40 +313,49 @@ err_close:
 
 static const struct opt create_opts[] = {
 	OPT_DEF_ADDR,
-	{ OPT_ADOPT, "adopt", NULL, "keep the data on DEV, as the content of the volume", false },
-	OPT_DEF_DRY_ADOPT,
 	{ OPT_SIZE, "size", "SIZE",
 	  "size of the volume; by default all that fits, or with --adopt that of the data", false },
+	{ OPT_BLOCK_SIZE, "block-size", "512|4096",
+	  "logical block size; 4096 by default, or with --adopt that of DEV", false },
+	{ OPT_SHARED, "shared", NULL,
+	  "let all machines write at once; ext4 or XFS mounted twice will be destroyed", false },
+	OPT_DEF_FORCE_DATA,
+	OPT_DEF_YES,
+	{ OPT_ADOPT, "adopt", NULL, "keep the data on DEV, as the content of the volume", false },
+	OPT_DEF_DRY_ADOPT,
+	{ OPT_VG, "vg", "VG", "instead of DEV: make a volume with shards, in this LVM volume group", false },
+	{ OPT_SHARDS, "shards", "N", "with --vg: number of shards, 1 to 64; it cannot be changed", false },
+	{ OPT_COPIES, "copies", "N", "with --vg: copies of each shard; 3 by default", false },
 	{ OPT_LOG_SIZE, "log-size", "SIZE",
 	  "size of the log; by default a sixteenth of DEV, 16 to 512 MiB, or what --size leaves", false },
 	OPT_DEF_LOG_DEVICE,
 	OPT_DEF_LARGE_WRITES,
-	{ OPT_VG, "vg", "VG", "instead of DEV: make a volume with shards, in this LVM volume group", false },
-	{ OPT_SHARDS, "shards", "N", "with --vg: number of shards, 1 to 64; it cannot be changed", false },
-	{ OPT_COPIES, "copies", "N", "with --vg: copies of each shard; 3 by default", false },
-	{ OPT_BLOCK_SIZE, "block-size", "512|4096",
-	  "logical block size; 4096 by default, or with --adopt that of DEV", false },
 	{ OPT_EXTENT_SIZE, "extent-size", "SIZE",
 	  "size of the units in which members track changes; 4 MiB or more by default", false },
-	{ OPT_COMPAT, "compat", "RELEASE",
-	  "use only the features of this release, such as 0.1, so that its machines can join", false },
 	{ OPT_ELECTION, "election", "raft|paxos",
 	  "how leaders are elected; raft by default, see 'raftblk help set'", false },
-	{ OPT_SHARED, "shared", NULL,
-	  "let all machines write at once; ext4 or XFS mounted twice will be destroyed", false },
-	{ OPT_ROLE, "role", "voter", "the first member of a volume is always a voter", false },
-	OPT_DEF_FORCE_DATA,
-	OPT_DEF_YES,
+	{ OPT_COMPAT, "compat", "RELEASE",
+	  "use only the features of this release, such as 0.1, so that its machines can join", false },
 	OPT_DEF_ASSUME_ZERO,
 	{ OPT_NO_UP, "no-up", NULL, "format DEV, but do not bring the volume up", false },
 	{ OPT_NO_WAIT, "no-wait", NULL, "do not wait until the volume has a leader", false },
+	{ OPT_ROLE, "role", "voter", "the first member of a volume is always a voter", false },
 	OPT_END
+};
+
+static const char *const create_headings[OPT_MAX] = {
+	[OPT_ADDR] = "Options for any volume",
+	[OPT_ADOPT] = "To keep the data on DEV",
+	[OPT_VG] = "For a volume with shards",
+	[OPT_LOG_SIZE] = "For speed",
+	[OPT_COMPAT] = "For old releases and for scripts",
 };
 
 const struct verb create_verb = {
 	.name = "create", .args = "NAME [DEV]", .min = 1, .max = 2,
 	.summary = "make a new volume, with this machine as its first member",
-	.opts = create_opts, .run = run_create,
+	.opts = create_opts, .headings = create_headings,
+	.run = run_create,
 	.help =
 	"Formats DEV and brings up volume NAME, with this machine as its only member. The\n"
 	"volume can be used at once as /dev/raftblk/NAME. Other machines join with the token.\n"

@@ -48,6 +48,9 @@ extern const struct verb help_verb;
 /* In the order of the help; the last one is NULL. */
 extern const struct verb *const verbs[];
 
+/* The task whose verbs begin with @v, or NULL. */
+const char *verb_heading(const struct verb *v);
+
 const struct verb *verb_find(const char *name);
 
 #endif /* RAFTBLK_TOOL_VERBS_H */
