@@ -91,7 +91,6 @@ import json, re, sys
 top = sys.argv[1]
 schema = json.load(open(f"{top}/userspace/dist/status.schema.json"))
 text = open(f"{top}/Documentation/status-json.md").read()
-text += open(f"{top}/Documentation/monitoring.md").read().split("| field of ")[1].split("\n## ")[0]
 words = set(re.findall(r"`([a-z_]+)`", text))
 counters = ("stats", "latency")     # described as a whole
 missing = [f"{name}.{key}" for name, part in schema["$defs"].items()

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-2.0
-"""An XFS from a disk with small sectors is copied to a volume, as devices.md says."""
+"""An XFS from a disk with small sectors is copied to a volume, as adopt.md says."""
 
 from _common import DEVICE, VOLUME, expect
 

@@ -31,8 +31,9 @@ def type_in(lab, heading):
         if where == 'all':
             on_all(lab, command)
             continue
-        said = lab.node(int(where[1])).run(f'{{ {command}; }} 2>&1', timeout=600).out
-        print(re.sub(r'(?m)^(?=.)', '#         ', said), end='', flush=True)
+        said = lab.node(int(where[1])).run(f'{{ {command}\n}} 2>&1', check=False, timeout=600)
+        print(re.sub(r'(?m)^(?=.)', '#         ', said.out), end='', flush=True)
+        expect('its exit code', said.rc, int('# fails' in command))
         if command.startswith('raftblk token'):
             copy_token(lab)
 
