@@ -577,6 +577,8 @@ static void node_do(struct node *n, struct raftblk_action *a)
 {
 	switch (a->type) {
 	case RAFTBLK_ACT_SEND:
+		if (a->msg.type == RAFTBLK_MSG_GOT && a->msg.status == EIO)
+			request_refused(node_in(n->group, a->msg.to), a->msg.ctx);
 		do_send(n, &a->msg);
 		break;
 	case RAFTBLK_ACT_LOG_WRITE:

@@ -7,7 +7,7 @@
  * @via: the node that gets it
  * @floor: order_floor() at the start of a read
  * @token, @session: the machine's right to write at that time, in the group and in the root
- * @lost: no member had all of the data when the read began
+ * @lost: no member had all of the data when the read began, or when another member failed it
  * @doomed: why it must not succeed, or NULL
  */
 struct op {
@@ -68,6 +68,18 @@ static struct op *op_new(struct node *via, u8 kind, u64 sector, u32 nsect)
 	list_add_tail(&op->link, &n->ops);
 	n->nr_ops++;
 	return op;
+}
+
+/* The data may be back when that answer arrives. */
+void request_refused(struct node *via, u64 ctx)
+{
+	struct op *op;
+
+	if (!via || !sim.set.lse)
+		return;
+	list_for_each_entry(op, &root_of(via)->ops, link)
+		if (op->via == via && !op->id && op->req.round == ctx)
+			op->lost |= lost_is_any(via->group, op->req.sector, op->req.nsect);
 }
 
 static void worker_takes(struct event *ev)

@@ -715,6 +715,8 @@ void user_touch_all(struct node *n, u8 op);
 void user_done(struct node *via, struct raftblk_req *req);
 u8 *user_read_buf(struct raftblk_req *req);
 void requests_gone(struct node *n);
+/* Another member answers the read number @ctx of @via, which may be NULL, with an error. */
+void request_refused(struct node *via, u64 ctx);
 void requests_check_time(const struct node *n);
 
 /* ---- ask.c: changes of the volume, and their answers ---- */

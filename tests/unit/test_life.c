@@ -210,6 +210,18 @@ REPLICA_TEST(restart_twice, "a life that has not led is not taken for a leader t
 	check(asks(W1, third.life).index == last);
 }
 
+REPLICA_TEST(resumed_writing, "a leader that is resumed has not lost what it still writes")
+{
+	w3_leads();
+	W3->hold = BIT_ACT(LOG_WRITE);
+	ended(submit(W3, RAFTBLK_OP_WRITE, 0, 8, 1), 0);
+	raftblk_replica_resumed(&W3->rep, now, 7);
+	pass(300);
+	world_release(W3);
+	pass(5000);
+	check(W3->rep.raft.recall.sure && !events(W3, RAFTBLK_EVENT_OLDER_DISK));
+}
+
 REPLICA_TEST(copy_lease, "a member does not vote while leases may rely on its former life")
 {
 	const struct raft *r = &W3->rep.raft;

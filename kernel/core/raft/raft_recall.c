@@ -380,6 +380,12 @@ void raft_resumed(struct raft *r, u64 now, u64 seed)
 		raft_begin_anew(r, now, raft_life_after(r->recall.life, seed));
 }
 
+/* Has this member made the entry that @m names, and is still writing it?  Then ask again later. */
+static bool raft_still_writes(const struct raft *r, const struct raftblk_msg *m)
+{
+	return r->recall.own_term == r->term && m->index > r->log->durable && raft_knows(r, m);
+}
+
 void raft_receive_recall(struct raft *r, u64 now, const struct raftblk_msg *m)
 {
 	struct raft_peer *p = raft_peer(r, m->from);
@@ -417,7 +423,7 @@ void raft_receive_recall(struct raft *r, u64 now, const struct raftblk_msg *m)
 		}
 		return;
 	}
-	if (p->recall.told)
+	if (p->recall.told || raft_still_writes(r, m))
 		return;
 	p->recall.told = true;
 	p->owe.recall_req = p->recall.unchecked;
