@@ -92,7 +92,7 @@ void facts_read(struct json_object *vol, struct raftblk_facts *f)
 		.fenced = j_bool(vol, "fenced") || j_bool(member_self(vol), "fenced"),
 		.disk_hangs = max(j_u64(vol, "disk_silent"), j_u64(vol, "log_silent")) > DISK_SILENT_MS,
 		.quorum = j_bool(vol, "quorum"),
-		.far_leader = j_u64(vol, "far_leader"),
+		.far_leader = j_bool(vol, "quorum") ? 0 : j_u64(vol, "far_leader"),
 		.waits_for_data = j_bool(vol, "waits_for_data"),
 		.electing_ms = j_u64(vol, "electing"),
 		.leaders_lost = j_u64(vol, "leaders_lost"),
