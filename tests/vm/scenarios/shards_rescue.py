@@ -87,7 +87,8 @@ def run(lab):
         node.run(['lvm', 'pvresize', node.device], timeout=120)
         balance(node)
     await_copies(lab, keeper)
-    expect('the data', left[-1].run(READ, timeout=120).out, data)
+    for node in left:
+        expect('the data', node.run(READ, timeout=120).out, data)
     for node in lost:
         node.kill()
 
