@@ -187,15 +187,15 @@ static bool has_steps(const struct mover *m, u32 machine)
 	return plan_steps(&m->now, &m->plan, machine, steps);
 }
 
-/* How many missing copies could @machine make, by the plan or not? */
-static u32 count_missing(const struct mover *m, u32 machine)
+/* Could @machine make a missing copy, by the plan or not? */
+static bool can_stand_in(const struct mover *m, u32 machine)
 {
 	struct step step;
-	u32 nr = 0;
 
 	for (u32 shard = 1; shard <= m->now.shards; shard++)
-		nr += plan_stand_in(&m->now, machine, shard, &step);
-	return nr;
+		if (plan_stand_in(&m->now, machine, shard, &step))
+			return true;
+	return false;
 }
 
 static bool has_given(const struct mover *m, u32 machine)
@@ -223,7 +223,7 @@ static void tell_rest(const struct mover *m)
 	const struct raftblk_super *root = &m->site->root;
 
 	for (const struct machine *o = p->machine; o < p->machine + p->nr; o++) {
-		if (has_steps(m, o->id) || (o->id != root->node_id && count_missing(m, o->id)))
+		if (has_steps(m, o->id) || (o->id != root->node_id && can_stand_in(m, o->id)))
 			census_list(take, o);
 		else if (o->id != root->node_id && !o->away && !o->drained && has_given(m, o->id))
 			census_list(give, o);
@@ -331,7 +331,7 @@ int balance_show(struct site *site, u32 drain)
 			putchar('\n');
 		}
 	}
-	if (count_missing(&m, site->root.node_id))
+	if (can_stand_in(&m, site->root.node_id))
 		puts("If it has room, this machine also makes the missing copies that others have not "
 		     "begun by then.");
 	tell_too_few(&m);

@@ -59,9 +59,13 @@ static char *take_text(int fd)
 	return text;
 }
 
-static void said_free(struct said *said)
+/* Free it, but give the standard output to @output if that is not NULL. */
+static void said_end(struct said *said, char **output)
 {
-	free(said->out);
+	if (output)
+		*output = said->out;
+	else
+		free(said->out);
 	free(said->err);
 }
 
@@ -187,7 +191,7 @@ static const char *own_rules(void)
 	text = own ? strndup(own, rules_length(own)) : strdup("");
 	if (!text)
 		abort();
-	said_free(&said);
+	said_end(&said, NULL);
 	return text;
 }
 
@@ -210,7 +214,7 @@ static char *settings(const char *disks)
 	return text;
 }
 
-static int call(const char *disks, const char *const *words, struct said *said, char **output)
+static int call(const char *disks, const char *const *words, struct said *said)
 {
 	char *config = settings(disks);
 	const char *argv[WORDS_MAX + 4] = { "lvm", words[0], "--config", config };
@@ -223,17 +227,13 @@ static int call(const char *disks, const char *const *words, struct said *said, 
 	if (status == -ETIMEDOUT)
 		fail(EXIT_ERROR, "'lvm %s' did not end in time. A disk may hang, or another command of "
 		     "LVM; see 'dmesg' and 'ps -C lvm'", words[0]);
-	if (status >= 0 && output) {
-		*output = said->out;
-		said->out = NULL;
-	}
 	return status;
 }
 
 int lvm_run(const char *disks, const char *const *words, char **output)
 {
 	struct said said;
-	int status = call(disks, words, &said, output), ret = EXIT_OK;
+	int status = call(disks, words, &said), ret = EXIT_OK;
 
 	if (status == -ETIMEDOUT)
 		ret = EXIT_ERROR;
@@ -245,19 +245,15 @@ int lvm_run(const char *disks, const char *const *words, char **output)
 	else if (status)
 		ret = fail(geteuid() ? EXIT_PERM : EXIT_ERROR, "'lvm %s' has failed%s:\n  %s", words[0],
 			   geteuid() ? "; run this as root" : "", text_trim(said.err));
-	said_free(&said);
-	if (status > 0 && output) {
-		free(*output);
-		*output = NULL;
-	}
+	said_end(&said, status ? NULL : output);
 	return ret;
 }
 
 bool lvm_try(const char *disks, const char *const *words, char **output)
 {
 	struct said said;
-	int status = call(disks, words, &said, output);
+	int status = call(disks, words, &said);
 
-	said_free(&said);
+	said_end(&said, status < 0 ? NULL : output);
 	return !status;
 }

@@ -310,7 +310,7 @@ static int remove_build(struct raftblk_replica *rep, struct raftblk_config *conf
 		return -EALREADY;
 	if (is_last_voter(config, m))
 		return -EBUSY;
-	/* Whoever asks has missed that an unfinished copy has got its vote, or another has gone. */
+	/* The shard needs this copy.  The tool's census was out of date. */
 	if (votes && rep->super.shard && raftblk_config_data_voters(config) <= rep->super.copies)
 		return -ESTALE;
 	raftblk_config_remove(config, id);

@@ -228,7 +228,7 @@ static void member_facts(const struct raftblk_replica *rep, const struct raftblk
 	}
 }
 
-/* Return the leader that others hear, or 0.  Reports name a dead one for less than two times. */
+/* Return the leader that others hear, or 0.  They forget a dead one within two election times. */
 static u32 far_leader(const struct raftblk_replica *rep)
 {
 	const struct raftblk_member_health *h;
