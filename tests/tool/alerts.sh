@@ -4,14 +4,16 @@
 # shellcheck source=tests/tool/lib.sh
 . "$(dirname "$0")/lib.sh"
 
+# To install the package would start a server.
+PATH=$PATH:$O/prometheus/usr/bin
+command -v promtool > /dev/null ||
+	(cd "$TMP" && apt-get download prometheus && dpkg-deb -x ./*.deb "$O/prometheus") &> /dev/null
+
 # fires NAME ALERT LABELS SERIES=VALUES...: after six minutes ALERT fires with these labels, and
 # only with them.  There is a value every 15 seconds.
 fires()
 {
-	if ! command -v promtool > /dev/null; then
-		skip "$1" "promtool is missing; it is in the package prometheus"
-		return
-	fi
+	command -v promtool > /dev/null || { skip "$1" "no promtool, of the package prometheus"; return; }
 	python3 - "$TOP/Documentation/monitoring/alerts.yml" "${@:2}" > "$TMP/test.yml" <<'PY'
 import json, sys
 rules, alert, labels, *series = sys.argv[1:]
