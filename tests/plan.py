@@ -28,6 +28,7 @@ class Step:
     after: str = ''         # a step that builds or fetches what this one needs
     machines: bool = False  # it starts virtual machines
     alone: bool = False     # other load would falsify it, so it waits until the others have ended
+    skips: int = 0          # so many of its tests never apply
 
 
 @dataclass(frozen=True)
@@ -64,50 +65,49 @@ def short(**costs):
 
 
 HELPERS = f'{MAKE} -C tests/tool O={BUILD}'
-BUILD_ALL = Step('build', f'{MAKE} all && {HELPERS}', 175)
-SIM_BUILD = make('sim-build', 'sim', 'build', 36)
-TRACE = make('trace', 'trace', 'run', 10)
-# This cost is an estimate, for a machine whose ccache is empty.
-DEBUG_KERNEL = Step('debug-kernel', f'{MAKE} module-debug', 1400)
+BUILD_ALL = Step('build', f'{MAKE} all && {HELPERS}', 153)
+SIM_BUILD = make('sim-build', 'sim', 'build', 28)
+TRACE = make('trace', 'trace', 'run', 7)
+DEBUG_KERNEL = Step('debug-kernel', f'{MAKE} module-debug', 1036)
 
 WITHOUT_MACHINES = [
-    make('unit', 'unit', 'run', 86),
-    Step('tool', 'tests/tool/run --short', 146),
+    make('unit', 'unit', 'run', 70),
+    Step('tool', 'tests/tool/run --short', 114),
     SIM_BUILD,
-    sim('sim', 'run SEEDS=200', 20),
+    sim('sim', 'run SEEDS=200', 15),
     TRACE]
 
 GUARDS = [
-    Step('lint', 'tests/lint/run', 495),
-    Step('package', 'tests/package/run', 190),
-    Step('behaviour', 'tests/release/behaviour/run', 55),
-    Step('interface', 'tests/release/interface/run', 10),
+    Step('lint', 'tests/lint/run', 262, skips=1),
+    Step('package', 'tests/package/run', 107),
+    Step('behaviour', 'tests/release/behaviour/run', 62),
+    Step('interface', 'tests/release/interface/run', 6),
     Step('bench-figures', 'tests/bench/selftest', 1),
-    sim('planted', 'planted', 125),
-    make('trace-planted', 'trace', 'planted', 15, 'trace')]
+    sim('planted', 'planted', 143),
+    make('trace-planted', 'trace', 'planted', 9, 'trace')]
 
 CHECK = Suite([Step('build', f'{MAKE} tool && {HELPERS}', 90), *WITHOUT_MACHINES],
               leaves='all that needs a virtual machine to `make test`')
 
 TEST = Suite(
-    [BUILD_ALL, selftests('kselftest', '--short', 338),
-     *short(failover=118, shards=96, lock=60, ocfs2=69, paxos=17),
+    [BUILD_ALL, selftests('kselftest', '--short', 244),
+     *short(failover=92, ocfs2=49, lock=40, shards=63, paxos=15),
      *WITHOUT_MACHINES],
     leaves='most scenarios, other kernels, the debug kernel, lint, packages, upgrades and long '
            'simulations to `make test-all`',
-    budget=1200)
+    budget=960)
 
 # .ci/run runs this after TEST, so much is built already.
 CI = Suite(
     [replace(BUILD_ALL, cost=0), DEBUG_KERNEL, replace(SIM_BUILD, cost=0), replace(TRACE, cost=0),
-     *short(stored_images=175),
-     scenario('debug', 'second_opener', '--debug', 375, 'debug-kernel'),
+     *short(stored_images=102),
+     scenario('debug', 'second_opener', '--debug', 160, 'debug-kernel'),
      *GUARDS,
-     Step('labels', 'tests/tool/run labels.sh', 15, 'behaviour'),
-     sim('ambush', 'ambush SEEDS=60', 30),
-     sim('shards', 'shards SEEDS=100', 20)],
+     Step('labels', 'tests/tool/run labels.sh', 11, 'behaviour'),
+     sim('ambush', 'ambush SEEDS=60', 17),
+     sim('shards', 'shards SEEDS=100', 12)],
     leaves='most scenarios, upgrades, other kernels and long simulations to `make test-all`',
-    budget=3000)
+    budget=2400)
 
 ON_DEBIAN_13 = ('boot_again boot_order failover reboot service service_holders service_layers '
                 'service_raw service_restart service_return service_stuck service_wait '
@@ -131,7 +131,7 @@ ALL = Suite([
     Step('cross', 'tests/kernel/cross --guest arm64'),
     selftests('kselftest'),
     *(scenario('vm', name) for name in scenarios('STOCK')),
-    selftests('kselftest-debug', '--debug', after='debug-kernel'),
+    replace(selftests('kselftest-debug', '--debug', after='debug-kernel'), skips=2),
     *(scenario('debug', name, '--debug', after='debug-kernel') for name in scenarios('DEBUG')),
     selftests('kselftest-6.12', '--kernel bookworm-backports', after='backports'),
     scenario('vm-6.12', 'kill_leader', '--kernel bookworm-backports --short', after='backports'),

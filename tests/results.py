@@ -45,7 +45,8 @@ class Results:
         """If the sources have changed since the suite began, the result belongs to no commit."""
         self.steps[run.name] = {
             'commit': self.version if version(self.top) == self.version else None,
-            'passed': run.passed, 'failed': len(run.failures), 'skipped': run.skipped,
+            'passed': run.passed, 'failed': len(run.failures),
+            'skipped': max(run.skipped - run.step.skips, 0),
             'seconds': round(run.seconds), 'at': time.strftime('%F %T')}
         with open(f'{self.path}.new', 'w', encoding='utf-8') as out:
             json.dump(self.steps, out, indent=1, sort_keys=True)
