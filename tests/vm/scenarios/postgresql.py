@@ -100,12 +100,12 @@ class Outages:
         times = node.run(f'''systemctl start {UNIT}     # wait until it has started
             cat /proc/uptime
             systemctl show --value -p InactiveExitTimestampMonotonic var-lib-postgresql.mount
-            systemctl show --value -p ActiveEnterTimestampMonotonic var-lib-postgresql.mount {UNIT}''').out
+            systemctl show --value -p ActiveEnterTimestampMonotonic var-lib-postgresql.mount''').out
         uptime, *marks = times.split()[:1] + times.split()[2:]
         boot = self.lab.clock() - float(uptime)
         marks = [begun, *(boot + int(mark) / 1e6 for mark in marks), ended]
         parts = [f'{name} {after - before:.1f}' for name, before, after in
-                 zip(('claim', 'mount', 'start', 'first commit'), marks, marks[1:])]
+                 zip(('claim', 'mount', 'first commit'), marks, marks[1:])]
         self.seconds.setdefault(what, []).append(ended - begun)
         self.lab.say(f'{what}: {ended - begun:.1f} s ({", ".join(parts)})')
 
