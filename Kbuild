@@ -5,18 +5,20 @@
 core := base/rate
 core += $(addprefix format/,clients config entry feature history keys lock lost meta places \
 	sections slots vmap writers)
-core += msg/kind msg/wire msg/wire_change $(addprefix log/,hash log recover spares window)
+core += msg/kind msg/wire msg/wire_change
+core += $(addprefix initiator/,client forward initiator open openers read request write)
+core += $(addprefix log/,hash log recover spares window)
 core += $(addprefix secure/,crypto handshake line noise record version_1 version_2)
 core += $(addprefix raft/,raft raft_election raft_follow raft_lead raft_life raft_member \
 	raft_paxos raft_quiet raft_read raft_recall raft_stuck)
-core += $(addprefix replica/common/,disk event feature msg quiet roster track wish)
+core += $(addprefix replica/common/,disk fault feature legacy msg quiet roster track wish)
 core += $(addprefix replica/apply/,apply batch cache due pending switch zeroes)
 core += $(addprefix replica/sync/,catchup chunk fetch history list listing lost pace serve survey)
-core += $(addprefix replica/io/,admit broken detour forward grant openers owner read remote \
-	repair request retry senders write)
+core += $(addprefix replica/io/,admit broken detour grant local owner read remote repair retry \
+	senders)
 core += $(addprefix replica/admin/,access change clients health keys lock resize settings \
 	trouble upgrade verify view)
-core += $(addprefix replica/,ckpt client diskless doubt drain follow once replica scrub start tell \
+core += $(addprefix replica/,ckpt diskless doubt drain follow once replica scrub start tell \
 	users vote)
 core += device/device device/stripe
 

@@ -172,17 +172,18 @@ static struct raftblk_forward old_forward;
 
 static bool has_no_writes(void)
 {
-	return list_empty(&writer->rep.write.proposed) && list_empty(&writer->rep.write.waiting);
+	return list_empty(&ini_of(writer)->write.proposed) &&
+	       list_empty(&ini_of(writer)->write.waiting);
 }
 
 /* It gives the numbers of committed writes to other writes. */
 static void memory_goes_back(void)
 {
-	struct raftblk_replica *rep = &writer->rep;
-	u64 forgotten = rep->stream.number - old_stream.number;
+	struct raftblk_initiator *ini = ini_of(writer);
+	u64 forgotten = ini->stream.number - old_stream.number;
 
-	if (!writer_goes_on() || rep->stream.version != old_stream.version ||
-	    rep->stream.unsure || sim.now > began + 4 * ELECTION) {
+	if (!writer_goes_on() || ini->stream.version != old_stream.version ||
+	    ini->stream.unsure || sim.now > began + 4 * ELECTION) {
 		ambush_end();
 	} else if (!forgotten || !has_no_writes()) {
 		then(MSEC, memory_goes_back);
@@ -190,8 +191,8 @@ static void memory_goes_back(void)
 		trace("node %u: forgets its last %llu writes", writer->id,
 		      (unsigned long long)forgotten);
 		sim.forgetful = true;
-		rep->stream = old_stream;
-		rep->forward = old_forward;
+		ini->stream = old_stream;
+		ini->forward = old_forward;
 		writes(forgotten);
 		then(ELECTION, ambush_end);
 	}
@@ -199,8 +200,8 @@ static void memory_goes_back(void)
 
 static void set_back(void)
 {
-	old_stream = writer->rep.stream;
-	old_forward = writer->rep.forward;
+	old_stream = ini_of(writer)->stream;
+	old_forward = ini_of(writer)->forward;
 	then(0, has_no_writes() ? memory_goes_back : ambush_end);
 }
 

@@ -111,9 +111,9 @@ static void resized(struct node *n, const struct raftblk_change *c)
 	switch (c->status) {
 	case 0:
 		COUNT(resizes);
-		if (n->rep.size < c->size)
+		if (ini_of(n)->size < c->size)
 			LOST("node %u: says that the volume has %llu sectors, it has %llu", n->id,
-			     (unsigned long long)c->size, (unsigned long long)n->rep.size);
+			     (unsigned long long)c->size, (unsigned long long)ini_of(n)->size);
 		break;
 	case -ENOSPC:
 		COUNT(resize_small);
@@ -156,10 +156,10 @@ static void joined(struct node *at, struct wait *w)
 		sim_fail("node %u: let %u join, but is not in the configuration",
 			 at->id, w->change.member.id);
 	config.index = known->index;
-	node_format(w->joiner, w->change.member.id, &config, at->rep.size);
+	node_format(w->joiner, w->change.member.id, &config, ini_of(at)->size);
 	if (!at->group) {
 		keys_joined(at, w->joiner, &w->change);
-		w->joiner->super.shard_sectors = at->rep.roster.shard_sectors;
+		w->joiner->super.shard_sectors = ini_of(at)->roster.shard_sectors;
 	}
 	if (node_features(w->joiner))
 		node_format_features(w->joiner, at->rep.feature.needed);

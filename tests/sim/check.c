@@ -577,13 +577,13 @@ static void check_role(struct node *n)
 
 static void check_writer(struct node *n)
 {
-	const struct raftblk_replica *rep = &n->rep;
+	unsigned long long token = ini_of(n)->owner.token;
 
-	if (rep->owner.token && !check_was_owner(n, rep->owner.token))
+	if (token && !check_was_owner(n, token))
 		LOST("node %u: writes under token %llu, which is not its own, or not committed",
-		     n->id, (unsigned long long)rep->owner.token);
+		     n->id, token);
 	if (!n->is_client)
-		writers_check(n, &rep->writers, rep->followed);
+		writers_check(n, &n->rep.writers, n->rep.followed);
 }
 
 #define PROMOTE_LAG	64

@@ -342,7 +342,7 @@ void check_log_reset(struct node *n, u64 index, u64 term)
 	if (n->rep.catchup.nr_todo > 1)
 		COUNT(catchups_again);
 	/* Only a volume without the table of writers may carry out a write twice. */
-	if (!n->rep.writers.stored && !list_empty(&n->rep.write.waiting))
+	if (!n->rep.writers.stored && !list_empty(&ini_of(n)->write.waiting))
 		sim.redone = true;
 	shadow_grow(n, index + 1);
 	n->boundary = index;

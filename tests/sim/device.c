@@ -20,10 +20,10 @@ bool device_serve(struct node *n)
 	struct raftblk_device *dev = &machine_of(n)->dev;
 
 	if (!sim.set.shards || n != initiator_at(n->group, n->slot) ||
-	    !raftblk_device_is_due(dev, n->group, &n->rep))
+	    !raftblk_device_is_due(dev, n->group, ini_of(n)))
 		return false;
-	raftblk_device_serve(dev, n->group, &n->rep, node_now(n));
-	sim.count->yields += n->rep.owner.yields;
+	raftblk_device_serve(dev, n->group, ini_of(n), node_now(n));
+	sim.count->yields += ini_of(n)->owner.yields;
 	return true;
 }
 
@@ -32,21 +32,22 @@ static void wakes(struct event *ev)
 	struct node *n = ev->node;
 	const struct raftblk_roster *roster = &machine_of(n)->roster;
 
-	if (n->group && n->rep.roster.version != roster->version)
-		raftblk_replica_follow_root(&n->rep, node_now(n), roster);
+	if (n->group && ini_of(n)->roster.version != roster->version)
+		raftblk_node_call(ini_of(n), follow_root, node_now(n), roster);
 	node_run(n);
 }
 
 void device_spread(struct node *root)
 {
 	struct machine *m = machine_of(root);
-	bool roster = m->roster.version != root->rep.roster.version, news = m->news != m->dev.news;
+	bool roster = m->roster.version != ini_of(root)->roster.version;
+	bool news = m->news != m->dev.news;
 
 	if (roster)
-		m->roster = root->rep.roster;
+		m->roster = ini_of(root)->roster;
 	/* The tool stores a client's newest view, now and then. */
 	if (roster && root->is_client && chance(300))
-		m->ticket = root->rep.outside.view;
+		m->ticket = root->client.view;
 	if (!sim.set.shards || (!roster && !news))
 		return;
 	m->news = m->dev.news;

@@ -7,7 +7,7 @@
 
 /**
  * struct end - one side of a connection
- * @searches, @until: outside.searches when the other machine had no copy, and the end of the pause
+ * @searches, @until: ini.searches when the other machine had no copy, and the end of the pause
  */
 static struct end {
 	bool open;
@@ -55,9 +55,9 @@ static void pause_ends(struct event *ev)
 static bool dials(const struct node *client, const struct node *member)
 {
 	struct end *end = end_of(client, member);
-	u64 searches = client->rep.outside.searches;
+	u64 searches = ini_of(client)->searches;
 
-	if (raftblk_config_find(&client->rep.raft.config, root_of(member)->id) < 0 ||
+	if (raftblk_config_find(&client->client.peers, root_of(member)->id) < 0 ||
 	    net_is_cut(client, member) || net_is_cut(member, client) || !root_of(member)->up ||
 	    root_of(member)->impostor || (sim.now < end->until && searches == end->searches))
 		return false;
@@ -70,14 +70,14 @@ static bool dials(const struct node *client, const struct node *member)
 
 static bool admits(const struct node *member, const struct node *client)
 {
-	return raftblk_is_user(&member->rep, client->id) && !member->rep.raft.removed &&
+	return raftblk_is_user(&member->rep, client->id) && !ini_of(member)->removed &&
 	       upgrade_admits(member, client) && keys_trust(member, client);
 }
 
 static void side_opens(struct node *n, const struct node *peer)
 {
 	end_of(n, peer)->open = true;
-	raftblk_replica_connected(&n->rep, node_now(n), node_id_for(peer, n));
+	raftblk_node_call(ini_of(n), connected, node_now(n), node_id_for(peer, n));
 }
 
 static void look_at(struct node *client, struct node *member)
@@ -87,7 +87,7 @@ static void look_at(struct node *client, struct node *member)
 	if (dial_is_open(client, member) && dial_is_open(member, client)) {
 		if (!member->paused && !lax && !admits(member, client))
 			net_break(member, client);
-	} else if (client->paused || client->rep.raft.removed || !dials(client, member)) {
+	} else if (client->paused || ini_of(client)->removed || !dials(client, member)) {
 		;
 	} else if (admits(member, client)) {
 		COUNT(dials);
@@ -98,7 +98,7 @@ static void look_at(struct node *client, struct node *member)
 		node_run(client);
 		node_run(member);
 	} else if (root_of(client)->is_client && raftblk_user_has_left(&member->rep, client->id)) {
-		raftblk_replica_removed(&client->rep, node_now(client));
+		raftblk_node_call(ini_of(client), removed, node_now(client));
 		node_run(client);
 	}
 }

@@ -26,7 +26,7 @@ static bool is_stranded(const struct node *n)
 	const struct node *m;
 
 	for_each_node(m)
-		if (node_counts(m) && raftblk_config_find(&n->rep.raft.config, m->id) >= 0)
+		if (node_counts(m) && raftblk_config_find(&n->client.peers, m->id) >= 0)
 			return false;
 	return true;
 }
@@ -47,8 +47,8 @@ static bool is_idle(const struct node *n)
 /* Has a client found the leader, and learnt from it whether it is fenced? */
 static bool is_informed(const struct node *n)
 {
-	return !n->rep.read.blind_since &&
-	       n->rep.stream.row.version == raftblk_writers_find(writers_table(0), n->id)->version;
+	return !ini_of(n)->read.blind_since && ini_of(n)->stream.row.version ==
+	       raftblk_writers_find(writers_table(0), n->id)->version;
 }
 
 static bool group_agrees(u32 group)
@@ -82,7 +82,7 @@ static bool of_one_mind(void)
 		if (n->up && n->opening)
 			return false;
 		/* it was told that it was removed, so nothing may wait there forever */
-		if (n->up && n->rep.raft.removed && !sim.set.shards && !is_idle(n))
+		if (n->up && ini_of(n)->removed && !sim.set.shards && !is_idle(n))
 			return false;
 		if (n->is_client && node_counts(n) &&
 		    (!n->up || n->stopping || !is_idle(n) || !is_informed(n)))
@@ -126,7 +126,7 @@ static void state_print(void)
 		printf(
 			"# node %u/%u: %s%s%s%s %s term %llu leader %u log %llu..%llu durable %llu "
 			"commit %llu applied %llu ops %u opens %u%s\n",
-			n->group, n->id, n->up ? "up" : "down", n->rep.raft.removed ? " out" : "",
+			n->group, n->id, n->up ? "up" : "down", ini_of(n)->removed ? " out" : "",
 			n->rotten ? " rotten" : "",
 			n->rep.raft.incomplete ? " incomplete" : "",
 			raft_role_name(n->rep.raft.role), (unsigned long long)n->rep.raft.term,
@@ -187,8 +187,8 @@ static void read_all(struct node *n)
 
 	if (sim.set.shards)
 		return user_touch_all(n, RAFTBLK_REQ_READ);
-	for (at = 0; at < n->rep.size; at += sim.set.max_req_sectors)
-		user_read(n, at, min_t(u64, sim.set.max_req_sectors, n->rep.size - at));
+	for (at = 0; at < ini_of(n)->size; at += sim.set.max_req_sectors)
+		user_read(n, at, min_t(u64, sim.set.max_req_sectors, ini_of(n)->size - at));
 	node_run(n);
 }
 
@@ -354,9 +354,9 @@ static void compare(struct node *n)
 	u64 size = grow_size_at(n->group, NEVER);
 	u64 s;
 
-	if (n->rep.size != size || n->rep.applied.volume_sectors != size)
+	if (ini_of(n)->size != size || n->rep.applied.volume_sectors != size)
 		sim_fail("node %u: the volume has %llu sectors, here %llu", n->id,
-			 (unsigned long long)size, (unsigned long long)n->rep.size);
+			 (unsigned long long)size, (unsigned long long)ini_of(n)->size);
 	for (s = 0; s < size && !node_is_witness(n); s++) {
 		u64 has, want;
 

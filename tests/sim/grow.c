@@ -97,18 +97,18 @@ void node_grow(struct node *n, u64 sectors)
 static u64 some_size(const struct node *n)
 {
 	u32 b = RAFTBLK_BLOCK_SECTORS;
-	u64 room = (sim.set.volume_max - n->rep.size) / b;
+	u64 room = (sim.set.volume_max - ini_of(n)->size) / b;
 	u64 few = rnd_range(1, 3);
 
 	switch (rnd(10)) {
 	case 0:
-		return n->rep.size - b * rnd(2);
+		return ini_of(n)->size - b * rnd(2);
 	case 1:
-		return room ? n->rep.size + b * rnd(room) + b : RAFTBLK_SECTOR_MAX + b;
+		return room ? ini_of(n)->size + b * rnd(room) + b : RAFTBLK_SECTOR_MAX + b;
 	case 2:
-		return n->rep.size + 1;
+		return ini_of(n)->size + 1;
 	default:
-		return n->rep.size + b * min(room, few);
+		return ini_of(n)->size + b * min(room, few);
 	}
 }
 
@@ -201,13 +201,13 @@ void grow_check(const struct node *n)
 
 	if (rep->fault)
 		return;
-	if (rep->size != size)
+	if (rep->ini.size != size)
 		LOST("node %u: the volume has %llu sectors, by what is committed %llu", n->id,
-		     (unsigned long long)rep->size, (unsigned long long)size);
+		     (unsigned long long)rep->ini.size, (unsigned long long)size);
 	if (rep->applied.volume_sectors != applied)
 		LOST("node %u: the volume has %llu sectors, by what is applied %llu", n->id,
 		     (unsigned long long)rep->applied.volume_sectors, (unsigned long long)applied);
-	if (!node_is_witness(n) && rep->size > n->super.data_sectors)
+	if (!node_is_witness(n) && rep->ini.size > n->super.data_sectors)
 		LOST("node %u: the volume has %llu sectors, and there is room for %llu", n->id,
-		     (unsigned long long)rep->size, (unsigned long long)n->super.data_sectors);
+		     (unsigned long long)rep->ini.size, (unsigned long long)n->super.data_sectors);
 }

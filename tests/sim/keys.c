@@ -69,7 +69,7 @@ void keys_public(const struct node *n, u8 *key)
 /* A shard has the keyring of its root. */
 static const struct raftblk_disk_keys *ring_of(const struct node *n)
 {
-	return raftblk_replica_keys(&root_of(n)->rep);
+	return raftblk_node_keys(ini_of(root_of(n)));
 }
 
 static bool trusts(const struct node *n, const struct node *peer)

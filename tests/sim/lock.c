@@ -192,7 +192,7 @@ static void question_arrives(struct event *ev)
 static void ask(struct node *n)
 {
 	const struct process *p = &process[n->slot];
-	u32 leader = n->is_client ? n->rep.outside.leads : n->rep.raft.leader;
+	u32 leader = n->is_client ? n->client.leads : n->rep.raft.leader;
 	struct node *to = leader ? node_reached(n, leader) : NULL;
 	struct question *q = question;
 

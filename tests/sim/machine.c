@@ -447,7 +447,7 @@ static void node_goes_on(struct node *n)
 		r->peer[i].recall.told = true;
 		r->peer[i].owe.recall_req = false;
 	}
-	raftblk_replica_resumed(&n->rep, node_now(n), rng_next());
+	raftblk_node_call(ini_of(n), resumed, node_now(n), rng_next());
 	n->resumes = 0;
 }
 
@@ -457,9 +457,9 @@ static void node_goes_on(struct node *n)
  */
 static u64 next_life(const struct node *n)
 {
-	u64 life = raft_life(node_now(n), rng_next());
+	u64 life = raftblk_life(node_now(n), rng_next());
 
-	return n->ran - life < 16 << 24 ? raft_life_after(n->ran, life) : life;
+	return n->ran - life < 16 << 24 ? raftblk_life_after(n->ran, life) : life;
 }
 
 static void client_boot(struct node *n, const struct raftblk_replica_params *params)
@@ -479,8 +479,8 @@ static void client_boot(struct node *n, const struct raftblk_replica_params *par
 		sim_fail("node %u: the view in its ticket is not valid", n->id);
 	if (!n->group)
 		raftblk_view_keys(&m->ticket, &n->super.secrets.keys);
-	raftblk_client_init(&n->rep, &n->super, &config, n->group ? NULL : &m->ticket, params, &ops,
-			    node_now(n), next_life(n));
+	raftblk_client_init(&n->client, &n->super, &config, n->group ? NULL : &m->ticket,
+			    &raftblk_ini_params_of(params), &ops, node_now(n), next_life(n));
 	trace("node %u/%u: up, life %u", n->group, n->id, n->life);
 }
 
@@ -530,7 +530,7 @@ static void boot_one(struct node *n)
 	struct raftblk_replica_params params = sim.set.params;
 
 	boot_state(n);
-	n->ran = n->rep.raft.recall.life;
+	n->ran = raftblk_node_contact(ini_of(n)).life;
 	params.features = node_features(n);
 	params.random = rng_key;
 	params.reaches = dial_reaches;
@@ -539,7 +539,7 @@ static void boot_one(struct node *n)
 	else
 		member_boot(n, params);
 	if (n->group)
-		raftblk_replica_follow_root(&n->rep, node_now(n), &machine_of(n)->roster);
+		raftblk_node_call(ini_of(n), follow_root, node_now(n), &machine_of(n)->roster);
 	else
 		user_start(n);
 	net_node_up(n);
@@ -637,11 +637,11 @@ void node_stop(struct node *n)
 	for_each_with(w, n) {
 		if (!w->up || w->stopping)
 			continue;
-		raftblk_replica_leave(&w->rep, node_now(w));
+		raftblk_node_call(ini_of(w), leave, node_now(w));
 		node_run_at(w, node_now(w));
 		w->stopping = true;
 		w->pause_in_run = false;
-		raftblk_replica_stop(&w->rep, node_now(w));
+		raftblk_node_call(ini_of(w), stop, node_now(w));
 		node_run(w);
 	}
 }

@@ -113,7 +113,7 @@ static void strip_owner(void)
 	struct node *n;
 
 	for_each_node(n) {
-		if (!n->up || n->stopping || !n->rep.owner.token)
+		if (!n->up || n->stopping || !ini_of(n)->owner.token)
 			continue;
 		COUNT(owners_stripped);
 		faults_alone(n, e * rnd_range(8, 16));

@@ -115,7 +115,7 @@ void net_free(void)
 /* As raftblk_net_admit() does: the id is the same, but the disk is another one. */
 static bool refuses(const struct node *n, u32 id, const u8 *incarnation)
 {
-	const struct raftblk_config *c = &n->rep.raft.config;
+	const struct raftblk_config *c = n->is_client ? &n->client.peers : &n->rep.raft.config;
 	int slot = raftblk_config_find(c, id);
 
 	return slot >= 0 && memcmp(c->member[slot].incarnation, incarnation, 16);
@@ -147,7 +147,7 @@ void net_packet_drop(struct event *ev)
 static void wake_sender(struct event *ev)
 {
 	if (sim.set.clients || sim.set.shards)
-		raftblk_replica_wake(&ev->node->rep, node_now(ev->node));
+		raftblk_ini_wake(ini_of(ev->node), node_now(ev->node));
 	node_run(ev->node);
 }
 
@@ -163,7 +163,7 @@ static bool packet_is_for(const struct packet *p, const struct node *to)
 		return false;
 	/* a member that does not know the id counts nothing from it */
 	if (blank_is_ghost(p->from_id) && p->link->from->impostor &&
-	    raftblk_config_find(&to->rep.raft.config, p->from_id) >= 0 &&
+	    raftblk_config_find(ini_of(to)->config, p->from_id) >= 0 &&
 	    !memcmp(p->from_disk, p->link->from->super.incarnation, 16))
 		LOST("node %u: listens to node %u, whose disk is a blank one", to->id, p->from_id);
 	return true;
@@ -174,7 +174,7 @@ static bool is_superseded(const struct node *n, const struct node *to)
 {
 	struct raftblk_greeting g = greeting_for(&to->rep.raft, node_now(to), n->id);
 
-	return n->up && g.known && g.known != n->rep.raft.recall.life && !n->rep.raft.removed;
+	return n->up && g.known && g.known != n->rep.raft.recall.life && !ini_of(n)->removed;
 }
 
 /* A machine that has restarted resets the connections of its former life. */
@@ -327,7 +327,7 @@ static u32 encode(struct node *from, const struct raftblk_msg *m)
 void net_sieve(const struct node *n)
 {
 	sieved = n;
-	sieved_leader = n ? n->rep.raft.leader : 0;
+	sieved_leader = n ? raftblk_node_contact(ini_of(n)).leader : 0;
 }
 
 static bool sieve_holds(const struct link *l, const struct raftblk_msg *m)
@@ -384,7 +384,7 @@ static void connected(struct event *ev)
 	/* Some machines were cloned with their address. */
 	g.known_here = !sim.set.cloned || sim.seed % 2;
 	if (raftblk_replica_greeted(&n->rep, node_now(n), to->id, &g))
-		raftblk_replica_connected(&n->rep, node_now(n), to->id);
+		raftblk_node_call(ini_of(n), connected, node_now(n), to->id);
 	node_run(n);
 }
 
@@ -453,7 +453,7 @@ static void reset_seen(struct event *ev)
 	trace("node %u: its connection to node %u was reset", n->id, to->id);
 	COUNT(resets_seen);
 	dial_closed(n, to);
-	if (!to->is_client)
+	if (!to->is_client && !n->is_client)
 		raftblk_replica_reset(&n->rep, node_now(n), to->id);
 	node_run(n);
 }

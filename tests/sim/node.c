@@ -43,9 +43,9 @@ static void node_tick(struct event *ev)
 	n->tick_at = NEVER;
 	if (n->stopping)
 		return;
-	if (node_now(n) >= raftblk_replica_deadline(&n->rep)) {
-		raftblk_replica_tick(&n->rep, node_now(n));
-		if (raftblk_replica_deadline(&n->rep) > node_now(n))
+	if (node_now(n) >= raftblk_node_call(ini_of(n), deadline)) {
+		raftblk_node_call(ini_of(n), tick, node_now(n));
+		if (raftblk_node_call(ini_of(n), deadline) > node_now(n))
 			n->spins = 0;
 		else if (++n->spins > 2000)
 			sim_fail("node %u: its deadline stays in the past", n->id);
@@ -55,7 +55,7 @@ static void node_tick(struct event *ev)
 
 static void node_arm(struct node *n)
 {
-	u64 local = raftblk_replica_deadline(&n->rep);
+	u64 local = raftblk_node_call(ini_of(n), deadline);
 	u64 at;
 
 	if (local == NEVER || n->stopping)
@@ -604,7 +604,7 @@ static void node_do(struct node *n, struct raftblk_action *a)
 		break;
 	case RAFTBLK_ACT_DONE:
 		check_done(n, a->req);
-		if (n->rep.owner.fenced)
+		if (ini_of(n)->owner.fenced)
 			n->fenced_at = sim.now;
 		if (a->req->status)
 			device_serve(n);
@@ -612,7 +612,8 @@ static void node_do(struct node *n, struct raftblk_action *a)
 		break;
 	case RAFTBLK_ACT_OPENED:
 		if (raftblk_device_has_asked(&machine_of(n)->dev, n->group, a->open))
-			raftblk_device_opened(&machine_of(n)->dev, n->group, &n->rep, node_now(n));
+			raftblk_device_opened(&machine_of(n)->dev, n->group, ini_of(n),
+					      node_now(n));
 		else
 			user_opened(n, a->open);
 		break;
@@ -687,12 +688,12 @@ struct peers {
 
 static void peers_find(const struct node *n, struct peers *p)
 {
-	const struct raft *r = &n->rep.raft;
+	const struct raftblk_contact c = raftblk_node_contact(ini_of(n));
+	const struct raftblk_config *config = ini_of(n)->config;
 
-	*p = (struct peers){ r->config_gen, r->guest, r->config.nr + !!r->guest, {} };
+	*p = (struct peers){ c.config_gen, c.guest, config->nr + !!c.guest, {} };
 	for (u32 i = 0; i < p->nr; i++) {
-		const struct node *to = node_reached(n, i < r->config.nr ? r->config.member[i].id :
-									   r->guest);
+		const struct node *to = node_reached(n, i < config->nr ? config->member[i].id : c.guest);
 
 		if (to && to != n && (n->is_client || keys_trust(n, to)))
 			p->at[i] = to;
@@ -703,7 +704,8 @@ static u32 node_ready(const struct node *n, struct peers *p)
 {
 	u32 ready = 0;
 
-	if (!p->nr || p->config_gen != n->rep.raft.config_gen || p->guest != n->rep.raft.guest)
+	if (!p->nr || p->config_gen != raftblk_node_contact(ini_of(n)).config_gen ||
+	    p->guest != n->rep.raft.guest)
 		peers_find(n, p);
 	for (u32 i = 0; i < p->nr; i++)
 		if (p->at[i])
@@ -717,7 +719,8 @@ static void node_exit(struct node *n)
 	for_each_with(w, n)
 		if (w != n && w->up)
 			return;
-	raftblk_replica_exit(&n->rep);
+	if (!n->is_client)
+		raftblk_replica_exit(&n->rep);
 	if (!list_empty(&n->payloads))
 		sim_fail("node %u: payload of %u bytes leaked with %u references", n->id,
 			 list_first_entry(&n->payloads, struct raftblk_payload, link)->bytes,
@@ -731,7 +734,7 @@ static void node_act(struct node *n, u64 now)
 	struct peers peers = {};
 	u32 loops = 0;
 
-	while (raftblk_replica_next(&n->rep, now, node_ready(n, &peers), &a)) {
+	while (raftblk_node_call(ini_of(n), next, now, node_ready(n, &peers), &a)) {
 		if (++loops > 100000)
 			sim_fail("node %u: hands out actions without end (type %d)", n->id, a.type);
 		check_node(n);
@@ -750,7 +753,7 @@ static void node_act(struct node *n, u64 now)
  */
 void node_run_at(struct node *n, u64 now)
 {
-	const struct raftblk_replica *rep = &n->rep;
+	const struct raftblk_initiator *ini = ini_of(n);
 	u64 seen;
 
 	check_node(n);
@@ -760,8 +763,8 @@ void node_run_at(struct node *n, u64 now)
 	check_node(n);
 	raftblk_replica_gate(&n->rep, &n->gate);
 	keys_follow(n);
-	seen = rep->raft.config_gen + rep->roster.version + rep->outside.searches +
-	       rep->keyring.version;
+	seen = raftblk_node_contact(ini).config_gen + ini->roster.version + ini->searches +
+	       n->rep.keyring.version;
 	if (seen != n->seen)
 		dial_soon();
 	n->seen = seen;
@@ -844,7 +847,7 @@ static void told(struct event *ev)
 		return;
 	trace("node %u: is told that it has left", n->id);
 	COUNT(told);
-	raftblk_replica_removed(&n->rep, node_now(n));
+	raftblk_node_call(ini_of(n), removed, node_now(n));
 	node_run(n);
 }
 
@@ -853,7 +856,7 @@ void node_tell_left(const struct node *n, u32 from)
 {
 	struct node *m = node_in(n->group, from);
 
-	if (m && m->up && !m->is_client && !n->is_client && !m->rep.raft.removed &&
+	if (m && m->up && !m->is_client && !n->is_client && !ini_of(m)->removed &&
 	    raft_has_left(&n->rep.raft, from) &&
 	    net_ready(n, m, false) && chance(sim.healing ? 500 : 10))
 		sim_post(rnd(5 * sim.set.net_max), told, m, NULL)->life = m->life;
@@ -888,7 +891,7 @@ void node_receive(struct node *n, u32 from, const u8 *bytes, u32 len)
 		return;
 	}
 	keys_in_message(n, &m);
-	raftblk_replica_receive(&n->rep, node_now(n), &m);
+	raftblk_node_call(ini_of(n), receive, node_now(n), &m);
 	if (n->rep.catchup.dropped != dropped)
 		chunk_dropped(n, &m);
 	node_tell_left(n, from);

@@ -359,7 +359,7 @@ void once_stream(const struct node *n, u64 *sector, u32 *nsect)
 {
 	u32 b = chance(900) ? max(sim.set.block_sectors, sim.set.log_align / SECTOR) :
 			      sim.set.block_sectors;
-	u64 *at = &stream[chance(200)], size = raftblk_replica_sectors(&n->rep);
+	u64 *at = &stream[chance(200)], size = raftblk_ini_sectors(ini_of(n));
 
 	if (!chance(sim.set.streams))
 		return;

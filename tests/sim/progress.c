@@ -47,7 +47,7 @@ static bool may_lead(const struct node *n)
 /* Does the user reach a majority of the group, and in it a member that could lead? */
 static bool is_served(u32 group)
 {
-	bool must_lead = !group && (machine_of(user)->open.wary || !user->rep.writers.stored);
+	bool must_lead = !group && (machine_of(user)->open.wary || node_is_legacy(user));
 	const struct node *n;
 
 	for_each_member(n, group)
@@ -74,7 +74,7 @@ static void lasting_cuts(void)
 
 	COUNT(lasting_cuts);
 	/* Members of 0.1 know no wishes, so nobody would hear of an open that is cut off. */
-	if (!user->rep.writers.stored && !user->opens)
+	if (node_is_legacy(user) && !user->opens)
 		user_insist(user);
 	memset(apart, 0, sizeof(apart));
 	if (chance(600))
@@ -118,7 +118,7 @@ static void deep_queue(void)
 	COUNT(deep_queues);
 	for_each_with(w, user)
 		if (w->up)
-			raftblk_replica_set_look(&w->rep, 5 * ELECTION);
+			raftblk_ini_set_look(ini_of(w), 5 * ELECTION);
 	disks_lag(ELECTION / 10, 0);
 	for (u32 i = 0; i < 1024; i++)
 		user_read(user, i % 4 * 8, sim.set.block_sectors);
@@ -187,7 +187,7 @@ void progress_run(void)
 	AWAIT(leader_of(0) && leader_of(sim.set.shards), "an election");
 	if (what < 10)
 		deep_queue();
-	else if (what < 20 && user->rep.writers.stored)
+	else if (what < 20 && !node_is_legacy(user))
 		beside_locks();
 	else if (what < 35)
 		vain_open();

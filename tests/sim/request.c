@@ -87,7 +87,7 @@ static void worker_takes(struct event *ev)
 	struct op *op = ev->arg;
 
 	op->via->nr_io--;
-	raftblk_replica_submit(&op->via->rep, node_now(op->via), &op->req);
+	raftblk_ini_submit(ini_of(op->via), node_now(op->via), &op->req);
 	node_run(ev->node);
 }
 
@@ -97,7 +97,7 @@ static void submit(struct op *op)
 	struct node *via = op->via;
 
 	if (!via->group) {
-		raftblk_replica_submit(&via->rep, node_now(via), &op->req);
+		raftblk_ini_submit(ini_of(via), node_now(via), &op->req);
 	} else if (machine_of(via)->dev.fenced || !via->up) {
 		payload_put(op->req.payload);
 		op->req.payload = NULL;
@@ -148,7 +148,7 @@ static void read_direct_done(struct disk_op *dop)
 		user_done(n, &op->req);
 	} else {
 		COUNT(reads_again);
-		raftblk_replica_submit(&n->rep, node_now(n), &op->req);
+		raftblk_ini_submit(ini_of(n), node_now(n), &op->req);
 	}
 	node_run(n);
 }
@@ -188,7 +188,7 @@ static void read_begin(struct node *via, u64 sector, u32 nsect)
 	op->lost = sim.set.lse && lost_is_any(via->group, sector, nsect);
 	oracle_read_begin(via->group, sector, nsect, op->sight);
 	op->floor = order_floor(via->group);
-	op->token = op->session ? via->rep.owner.token : 0;
+	op->token = op->session ? ini_of(via)->owner.token : 0;
 	if (!read_direct(via, op))
 		submit(op);
 }
@@ -222,7 +222,7 @@ void user_read(struct node *n, u64 sector, u32 nsect)
 
 void user_touch_all(struct node *n, u8 kind)
 {
-	u64 size = raftblk_replica_sectors(&n->rep), stripe = sim.set.shards ? STRIPE : size;
+	u64 size = raftblk_ini_sectors(ini_of(n)), stripe = sim.set.shards ? STRIPE : size;
 
 	for (u64 at = 0; at < size; at += stripe) {
 		request_begin(n, kind, at, 8);
@@ -262,9 +262,9 @@ static bool read_is_lost(const struct op *op)
 /* Is there a reason for EIO that has nothing to do with the data? */
 static bool is_cut_off(const struct node *n)
 {
-	return (n->rep.fault && (!n->rep.diskless || n->stopping)) || n->fenced_at == sim.now ||
-	       n->rep.raft.removed || raftblk_writer_is_banned(&n->rep.stream.row) ||
-	       machine_of(n)->dev.fenced;
+	return (n->is_client || n->rep.diskless ? n->stopping : n->rep.fault) ||
+	       n->fenced_at == sim.now || ini_of(n)->removed ||
+	       raftblk_writer_is_banned(&ini_of(n)->stream.row) || machine_of(n)->dev.fenced;
 }
 
 static void check_error(const struct op *op)
@@ -281,7 +281,8 @@ static void check_error(const struct op *op)
 		sim_fail("node %u: a request ended with %d, and the volume is there for it",
 			 n->id, status);
 	/* a read may fail if the member was fenced or stopped */
-	else if ((sim.set.lse || n->rep.diskless) && !op->id && status == -EIO && !is_cut_off(n))
+	else if ((sim.set.lse || n->rep.diskless || n->is_client) && !op->id && status == -EIO &&
+		 !is_cut_off(n))
 		LOST("node %u: a read fails, and others have what it wants", n->id);
 	sim.count->io_timeouts += status == -ETIMEDOUT;
 	machine_of(n)->errors++;
@@ -296,7 +297,7 @@ static void write_done(const struct op *op)
 		COUNT(writes_maybe);
 	else
 		order_write_done(op->id, op->req.op != RAFTBLK_OP_WRITE);
-	if (status == -ETIMEDOUT && op->via->rep.stream.shared)
+	if (status == -ETIMEDOUT && ini_of(op->via)->stream.shared)
 		order_write_settles(op->id, 0);
 	if (status == -EIO) {
 		COUNT(writes_eio);

@@ -19,6 +19,7 @@
 
 #include "../shell/shell.h"
 #include "../../kernel/core/device/device.h"
+#include "../../kernel/core/device/node.h"
 #include "../../kernel/core/msg/wire.h"
 #include "rng.h"
 
@@ -261,7 +262,6 @@ extern struct sim sim;
 void setup_choose(struct setup *s);
 void setup_print(const struct setup *s);
 
-
 #define trace(...) do { if (__builtin_expect(sim.tracing, 0)) sim_trace(__VA_ARGS__); } while (0)
 #define COUNT(name) (sim.count->name++)
 
@@ -453,7 +453,8 @@ struct node {
 	bool scarred;		/* has lost records, and has not got all of them back */
 	struct disk disk;
 	struct raftblk_super super;
-	struct raftblk_replica rep;
+	struct raftblk_replica rep;	/* all zeros in a client */
+	struct raftblk_client client;
 	struct raftblk_entry *table;
 	struct raftblk_vmap vmap;
 	u64 *versions;
@@ -561,6 +562,8 @@ extern struct machine machine[SIM_MACHINES];
 /* The node to which the device of a machine gives its requests for a group. */
 #define initiator_at(g, slot)	member_at(g, (slot) + ((g) ? SIM_MACHINES : 0))
 
+#define ini_of(n)		((n)->is_client ? &(n)->client.ini : &(n)->rep.ini)
+#define node_is_legacy(n)	(!(n)->is_client && !(n)->rep.writers.stored)
 #define for_each_group(g)	for (u32 g = 0; g <= sim.set.shards; g++)
 #define for_each_shard(g)	for (u32 g = 1; g <= sim.set.shards; g++)
 #define for_each_member(n, g) \

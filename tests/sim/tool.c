@@ -329,7 +329,8 @@ static void act(struct node *n)
 {
 	const struct node *leader = the_leader();
 
-	if (sim.now < sim.rest_until || !leader || !(leader->rep.feature.on & RAFTBLK_FEATURE_CLIENTS))
+	if (sim.now < sim.rest_until || !leader ||
+	    !(ini_of(leader)->features & RAFTBLK_FEATURE_CLIENTS))
 		return;
 	if (n->is_client && (!n->exists || machine_of(n)->leaving))
 		tool_add_client(n);

@@ -165,7 +165,8 @@ static void change_module(void)
 {
 	struct node *n = &node[rnd(sim.set.nodes)];
 
-	if (!node_is_at_work(n) || !chance(n->old ? 800 : n->rep.feature.on & ~sim.set.features ? 20 : 100))
+	if (!node_is_at_work(n) ||
+	    !chance(n->old ? 800 : ini_of(n)->features & ~sim.set.features ? 20 : 100))
 		return;
 	node_stop(n);
 	sim_post(rnd(ELECTION), boot_again, NULL, n);
@@ -208,12 +209,12 @@ static void upgrade_try(struct event *ev)
 		change_module();
 	if (!node_is_at_work(at) || sim.now < sim.rest_until)
 		return;
-	if (at->rep.feature.on && sim.set.election == ELECTION_MIXED && chance(300))
+	if (ini_of(at)->features && sim.set.election == ELECTION_MIXED && chance(300))
 		ask_change(at, CHANGE(ELECTION, .paxos = chance(500)));
-	else if (at->rep.feature.on && sim.set.election == ELECTION_PAXOS &&
+	else if (ini_of(at)->features && sim.set.election == ELECTION_PAXOS &&
 		 !at->rep.raft.params.paxos)
 		ask_change(at, CHANGE(ELECTION, .paxos = true));
-	else if (at->rep.feature.on && chance(at->rep.feature.on == all ? 900 : 300))
+	else if (ini_of(at)->features && chance(ini_of(at)->features == all ? 900 : 300))
 		set_section(at);
 	else if (!stays_old() && !root_of(at)->old && (!sim.set.upgrades || chance(300)))
 		ask_change(at, CHANGE(UPGRADE, .features = all));

@@ -4,7 +4,7 @@
  * favourite, which opens the device for writing and works.  The others read now and then,
  * and sometimes try to open it as well.  If the volume is shared, all are favourites.
  */
-#include "../../kernel/core/replica/io/openers.h"
+#include "../../kernel/core/initiator/openers.h"
 #include "sim.h"
 
 static struct node *favourite;
@@ -72,7 +72,7 @@ void user_open(struct node *n)
 		.wary = sim.seed % 3 == 0 && !sim.set.shares && !sim.set.ambushed && !n->is_client,
 		.deadline = node_now(n) + (patient ? 10 * ELECTION : rnd_range(ELECTION, 6 * ELECTION)),
 	};
-	raftblk_replica_open(&n->rep, node_now(n), &m->open);
+	raftblk_node_call(ini_of(n), open, node_now(n), &m->open);
 }
 
 static void open_returns(struct node *n, int status)
@@ -100,7 +100,7 @@ static void open_returns(struct node *n, int status)
 	n->session = m->open.granted;
 	m->refused = false;
 	/* A member that does not lead may learn of its right only after it has left. */
-	if (check_left_before(0, n->id, n->rep.writers.stored ? n->session : ~0ULL))
+	if (check_left_before(0, n->id, !node_is_legacy(n) ? n->session : ~0ULL))
 		LOST("node %u: was let in and has left", n->id);
 	if (!check_was_owner(n, n->session))
 		sim_fail("node %u: opened with token %llu, which was never its own",
@@ -141,7 +141,7 @@ static void root_is_given_back(struct event *ev)
 {
 	struct node *n = ev->node;
 
-	raftblk_replica_close(&n->rep, node_now(n));
+	raftblk_ini_close(ini_of(n), node_now(n));
 	open_returns(n, machine_of(n)->dev.status);
 	node_run(n);
 }
@@ -216,7 +216,7 @@ void user_close(struct node *n)
 		raftblk_device_close(&machine_of(n)->dev);
 	for (; n->opens; n->opens--) {
 		opener_leaves(n, RAFTBLK_CLOSER_WRITER, n->opens - 1);
-		raftblk_replica_close(&n->rep, node_now(n));
+		raftblk_ini_close(ini_of(n), node_now(n));
 	}
 	n->fenced = false;
 }
@@ -252,7 +252,7 @@ static bool must_wait(struct node *n)
 static void some_range(const struct node *n, u64 *sector, u32 *nsect)
 {
 	u32 b = sim.set.block_sectors;
-	u64 blocks = raftblk_replica_sectors(&n->rep) / b;
+	u64 blocks = raftblk_ini_sectors(ini_of(n)) / b;
 	u64 most = sim.set.max_req_sectors / b;
 	u64 len = chance(600) ? rnd_range(1, min(most, 3ULL)) : rnd_range(1, most);
 	u64 at = chance(500) ? rnd(min(blocks, 16ULL)) : rnd(blocks);
@@ -281,7 +281,8 @@ static bool may_read(u64 sector, u32 nsect)
 static void user_zero(struct node *n, u64 sector, u32 nsect)
 {
 	if (sim.set.slow_zeroes && !sim.set.shards && chance(700))
-		nsect = round_down(rnd(raftblk_replica_sectors(&n->rep) - sector), sim.set.block_sectors) ?: nsect;
+		nsect = round_down(rnd(raftblk_ini_sectors(ini_of(n)) - sector),
+				   sim.set.block_sectors) ?: nsect;
 	user_write(n, chance(500) ? RAFTBLK_OP_DISCARD : RAFTBLK_OP_ZERO, sector, nsect);
 }
 

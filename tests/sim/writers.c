@@ -91,7 +91,7 @@ static void commit_open(u32 group, u64 index, u32 id, bool alone)
 		LOST("entry %llu lets node %u write, which it must not", (unsigned long long)index, id);
 	if (n && node_is_witness(n))
 		LOST("node %u: may write, and is a witness", id);
-	if (r->token && !sim.set.twin && n && n->up && n->rep.owner.token == r->token)
+	if (r->token && !sim.set.twin && n && n->up && ini_of(n)->owner.token == r->token)
 		LOST("entry %llu takes from node %u the right that it uses, for an old wish",
 		     (unsigned long long)index, id);
 	r->token = id ? index : 0;

@@ -82,7 +82,7 @@ REPLICA_TEST(boundary_grown, "if the volume has grown in the meantime, the bound
 	behind();
 	W1->rep.super.data_sectors = W_VOLUME + 64;
 	boundary_of(50, W_VOLUME + 64);
-	check(W1->rep.raft.incomplete && W1->rep.size == W_VOLUME + 64);
+	check(W1->rep.raft.incomplete && W1->rep.ini.size == W_VOLUME + 64);
 	check(W1->rep.ckpt.applied.volume_sectors == W_VOLUME + 64);
 	check(events(W1, RAFTBLK_EVENT_RESIZED) == 1);
 }
@@ -93,7 +93,7 @@ REPLICA_TEST(boundary_too_large, "a member stops if the volume has grown and the
 	behind();
 	boundary_of(50, W_VOLUME + 64);
 	check(W1->rep.fault == -ENOSPC && !W1->rep.raft.incomplete);
-	check(W1->rep.log.last == 3 && W1->rep.size == W_VOLUME);
+	check(W1->rep.log.last == 3 && W1->rep.ini.size == W_VOLUME);
 }
 
 REPLICA_TEST(boundary_smaller, "a joiner was told a size that is newer than the boundary")
@@ -101,7 +101,7 @@ REPLICA_TEST(boundary_smaller, "a joiner was told a size that is newer than the 
 	follow(3);
 	behind();
 	boundary_of(50, W_VOLUME - 64);
-	check(W1->rep.raft.incomplete && W1->rep.size == W_VOLUME);
+	check(W1->rep.raft.incomplete && W1->rep.ini.size == W_VOLUME);
 	check(W1->rep.ckpt.applied.volume_sectors == W_VOLUME);
 }
 
@@ -639,7 +639,7 @@ REPLICA_TEST(catchup_discard, "to discard what was never written does not count 
 	pass(100);
 	ended(req, 0);
 	check(raftblk_vmap_count_above(&W1->vmap, 0, W_CHUNKS, 0) == 1);
-	raftblk_replica_close(&W1->rep, now);
+	raftblk_ini_close(&W1->rep.ini, now);
 }
 
 REPLICA_TEST(learner_busy, "a learner with a slow disk becomes a voter under load, because it keeps up")

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: GPL-2.0
 /* Clients: their tickets, how the leader lists them, and what they may ask for. */
+#include "../../kernel/core/initiator/client.h"
 #include "../../kernel/core/replica/internal.h"
 #include "world.h"
 
@@ -83,9 +84,9 @@ TEST(ticket_nonsense, "ticket: one that makes no sense is refused, whatever its 
 	REFUSED_WITH(view.config, (struct raftblk_disk_config){ });
 }
 
-/* ---- a client's replica ---- */
+/* ---- a client ---- */
 
-static struct raftblk_replica client;
+static struct raftblk_client client;
 
 static void client_start(u32 shard)
 {
@@ -94,9 +95,8 @@ static void client_start(u32 shard)
 
 	CHECK_EQ(raftblk_ticket_decode(&ticket, &super, &config), 0);
 	super.shard = shard;
-	memset(&client, 0, sizeof(client));
-	raftblk_client_init(&client, &super, &config, shard ? NULL : &ticket.view, &params,
-			    &no_payloads, 1, 1);
+	raftblk_client_init(&client, &super, &config, shard ? NULL : &ticket.view,
+			    &raftblk_ini_params_of(&params), &no_payloads, 1, 1);
 }
 
 TEST(client_late_key, "client: it takes a key that comes after the configuration")
@@ -108,9 +108,9 @@ TEST(client_late_key, "client: it takes a key that comes after the configuration
 	ticket.view.key[0].id = 0;
 	raftblk_ticket_seal(&ticket);
 	client_start(0);
-	raftblk_replica_receive(&client, 2, &(struct raftblk_msg){
+	raftblk_client_receive(&client, 2, &(struct raftblk_msg){
 		.type = RAFTBLK_MSG_VIEW, .from = 5, .body = &view, .body_bytes = sizeof(view) });
-	CHECK(raftblk_keys_of(&client.super.secrets.keys, 5));
+	CHECK(raftblk_keys_of(&client.keys, 5));
 }
 
 TEST(client_shard_rescued, "client: it follows a shard that was rescued from an older copy")
@@ -131,25 +131,25 @@ TEST(client_shard_rescued, "client: it follows a shard that was rescued from an 
 		m.term = progress.term = rescued ? 2 + RAFTBLK_RESCUE_TERMS : 7;
 		m.body = rescued ? &view : &newer;
 		progress.index = rescued ? 500 : 900;
-		raftblk_replica_receive(&client, 2, &m);
-		raftblk_replica_receive(&client, 2, &progress);
-		CHECK(client.outside.term == m.term && client.stream.index == progress.index);
+		raftblk_client_receive(&client, 2, &m);
+		raftblk_client_receive(&client, 2, &progress);
+		CHECK(client.term == m.term && client.ini.stream.index == progress.index);
 	}
 	/* From a copy that knows nothing of the rescue */
 	m.term = 7;
 	m.body = &newer;
 	newer.leader = 0;
-	raftblk_replica_receive(&client, 2, &m);
-	CHECK_EQ(client.outside.config.index, le64_to_cpu(view.config_index));
+	raftblk_client_receive(&client, 2, &m);
+	CHECK_EQ(client.config.index, le64_to_cpu(view.config_index));
 }
 
 TEST(client_root_removed, "client: that of a shard leaves when its root is removed")
 {
 	ticket_make();
 	client_start(1);
-	raftblk_replica_follow_root(&client, 2, &(struct raftblk_roster){
+	raftblk_client_follow_root(&client, 2, &(struct raftblk_roster){
 		.version = 9, .machines = config, .stale = true, .removed = true });
-	CHECK(client.raft.removed);
+	CHECK(client.ini.removed);
 }
 
 /* ---- the list ---- */

@@ -62,7 +62,7 @@ static struct raftblk_req *lonely_write(void)
 	check(raft_leads(&W1->rep.raft));
 	check(open_now(W1, &open) == 1);
 	ack_all(2);
-	check(open.status == 0 && W1->rep.owner.token);
+	check(open.status == 0 && W1->rep.ini.owner.token);
 	req = submit(W1, RAFTBLK_OP_WRITE, 3, 1, 0x33);
 	check(req->state == RAFTBLK_REQ_PROPOSED);
 	return req;
@@ -102,7 +102,7 @@ REPLICA_TEST(cut_entry_returns, "a cut entry that comes back is not proposed aga
 	lead_by_hand();
 	ack_all(2);
 	check(entries_at(W1, 3) == 1);
-	check(W1->rep.owner.token && is_writer(W1));
+	check(W1->rep.ini.owner.token && is_writer(W1));
 }
 
 REPLICA_TEST(cut_entry_proposed_once, "a cut entry is proposed again only once, and in order")
@@ -123,7 +123,7 @@ REPLICA_TEST(cut_entry_proposed_once, "a cut entry is proposed again only once, 
 REPLICA_TEST(cut_owner, "an owner entry that was cut changed nothing")
 {
 	struct raftblk_req *req = lonely_write();
-	u64 term = W1->rep.raft.term, token = W1->rep.owner.token;
+	u64 term = W1->rep.raft.term, token = W1->rep.ini.owner.token;
 	struct raftblk_entry ent[2] = {
 		{ .op = RAFTBLK_OP_NOOP, .term = term + 1 },
 		{ .op = RAFTBLK_OP_OWNER, .sector = 3, .term = term + 1 },
@@ -139,7 +139,7 @@ REPLICA_TEST(cut_owner, "an owner entry that was cut changed nothing")
 	 * nothing is proposed.
 	 */
 	check(W1->rep.track.writers.owner.node == 3 && W1->rep.track.writers.owner.token == index + 1);
-	check(W1->rep.owner.token == token && !W1->rep.owner.fenced);
+	check(W1->rep.ini.owner.token == token && !W1->rep.ini.owner.fenced);
 	check(!entries_at(W1, 3));
 	/* The entry is replaced, so the right was never lost. */
 	tell((struct raftblk_msg){ .type = RAFTBLK_MSG_APPEND, .term = term + 2, .index = index - 1,
@@ -253,7 +253,7 @@ REPLICA_TEST(foreign_owner_uncommitted,
 	check(next->state == RAFTBLK_REQ_WAITING);
 	check(W1->rep.log.last == last);
 	ack_all(2);	/* now W1 commits the other leader's entry */
-	check(W1->rep.owner.fenced && W1->rep.owner.committed.node == 3);
+	check(W1->rep.ini.owner.fenced && W1->rep.ini.owner.committed.node == 3);
 	ended(next, -EIO);
 	check(entries_at(W1, 4) == 0);
 }
@@ -265,7 +265,7 @@ REPLICA_TEST(close_ends_writes,
 	u64 last;
 
 	cut_by_3(req);
-	raftblk_replica_close(&W1->rep, now);
+	raftblk_ini_close(&W1->rep.ini, now);
 	world_run(W1);
 	ended(req, -EIO);
 	lead_by_hand();
@@ -291,8 +291,8 @@ static u64 lead_over_owner_2(u32 led)
 		tell((struct raftblk_msg){ .type = RAFTBLK_MSG_HEARTBEAT, .term = 2 }, led);
 	lead_by_hand();
 	ack_all(3);
-	check(raft_leads(&W1->rep.raft) && W1->rep.owner.committed.node == 2);
-	return W1->rep.owner.committed.token;
+	check(raft_leads(&W1->rep.raft) && W1->rep.ini.owner.committed.node == 2);
+	return W1->rep.ini.owner.committed.token;
 }
 
 REPLICA_TEST(release_token, "a release ends only the ownership that it names")
@@ -322,7 +322,7 @@ REPLICA_TEST(new_leader_waits,
 	tell((struct raftblk_msg){ .type = RAFTBLK_MSG_HEARTBEAT_RESP, .term = W1->rep.raft.term,
 				   .ack.sent_at = now, .ack.holding = true }, 2);
 	check(W1->opened == &open && open.status == -EBUSY && open.owner == 2);
-	check(W1->rep.owner.committed.token == token);
+	check(W1->rep.ini.owner.committed.token == token);
 }
 
 /* Is the dead owner 2 replaced after @ms, and not before? */
@@ -337,7 +337,7 @@ static void replaced_after(u32 led, u32 ms)
 	pass(20);
 	check(W1->rep.track.writers.owner.token > token);
 	ack_all(3);
-	check(W1->opened == &open && open.status == 0 && W1->rep.owner.token > token);
+	check(W1->opened == &open && open.status == 0 && W1->rep.ini.owner.token > token);
 }
 
 REPLICA_TEST(dead_owner, "an owner that does not answer is replaced")
@@ -517,7 +517,7 @@ REPLICA_TEST(timeout_set_late,
 	before = submit(W1, RAFTBLK_OP_WRITE, 0, 1, 1);
 	pass(3000);
 	check(before->state != RAFTBLK_REQ_ENDED);
-	raftblk_replica_set_io_timeout(&W1->rep, now, 1000 * MS);
+	raftblk_ini_set_io_timeout(&W1->rep.ini, now, 1000 * MS);
 	after = submit(W1, RAFTBLK_OP_WRITE, 8, 1, 1);
 	pass(1500);
 	ended(before, -ETIMEDOUT);
@@ -531,12 +531,12 @@ REPLICA_TEST(timeout_set_again, "io-timeout counts from when it was set last")
 	three_with_writer();
 	W1->cut = true;
 	req = submit(W1, RAFTBLK_OP_WRITE, 0, 1, 1);
-	raftblk_replica_set_io_timeout(&W1->rep, now, 1000 * MS);
+	raftblk_ini_set_io_timeout(&W1->rep.ini, now, 1000 * MS);
 	pass(500);
-	raftblk_replica_set_io_timeout(&W1->rep, now, 0);
+	raftblk_ini_set_io_timeout(&W1->rep.ini, now, 0);
 	pass(3000);
 	check(req->state != RAFTBLK_REQ_ENDED);
-	raftblk_replica_set_io_timeout(&W1->rep, now, 1000 * MS);
+	raftblk_ini_set_io_timeout(&W1->rep.ini, now, 1000 * MS);
 	pass(900);
 	check(req->state != RAFTBLK_REQ_ENDED);
 	pass(200);
@@ -625,7 +625,7 @@ REPLICA_TEST(leave, "a member that leaves releases the device and hands over lea
 	ended(req, 0);
 	tell((struct raftblk_msg){ .type = RAFTBLK_MSG_HEARTBEAT_RESP, .term = W1->rep.raft.term,
 				   .index = W1->rep.log.last, .ack.sent_at = now }, 2);
-	raftblk_replica_close(&W1->rep, now);
+	raftblk_ini_close(&W1->rep.ini, now);
 	/* The release is not in the log yet, and nothing can be proposed during a transfer. */
 	check(raftblk_replica_leave(&W1->rep, now));
 	check(W1->rep.track.writers.owner.node == 1 && !W1->rep.raft.lead.transfer_to);

@@ -43,7 +43,7 @@ REPLICA_TEST(replace_shared_writer, "a member that writes to a shared volume is 
 	check(!change_now(W1, &c));
 	open_now(W2, &open);
 	pass(500);
-	check(W2->rep.owner.token);
+	check(W2->rep.ini.owner.token);
 	c = join_of(3, 2);
 	c.features = RAFTBLK_FEATURES;
 	check(!change_now(W1, &c));
@@ -52,7 +52,7 @@ REPLICA_TEST(replace_shared_writer, "a member that writes to a shared volume is 
 	check(W3->rep.raft.commit == W1->rep.raft.commit);
 	ended(submit(W2, RAFTBLK_OP_WRITE, 0, 8, 1), 0);
 	check(raftblk_config_votes(&W1->rep.raft.config, 2));
-	raftblk_replica_close(&W2->rep, now);
+	raftblk_ini_close(&W2->rep.ini, now);
 	pass(5000);
 	check(raftblk_config_has_left(&W1->rep.raft.config, 2));
 }
@@ -113,7 +113,7 @@ REPLICA_TEST(replace_only, "the only voter is replaced, and delays nobody in the
 	check(change_now(W1, &c) == 0);
 	world_crash(W3);
 
-	raftblk_replica_close(&W1->rep, now);
+	raftblk_ini_close(&W1->rep.ini, now);
 	world_run(W1);
 	pass(3000);
 	check(raft_leads(&W2->rep.raft));
@@ -218,17 +218,18 @@ REPLICA_TEST(owner_without_vote, "a writer that has lost its vote is fenced")
 	struct world *leader = vote_taken(false);
 	struct raftblk_req *req = submit(W1, RAFTBLK_OP_WRITE, 0, 1, 1);
 
-	check(req->state == RAFTBLK_REQ_WAITING && W1->rep.owner.token);
+	check(req->state == RAFTBLK_REQ_WAITING && W1->rep.ini.owner.token);
 	W1->cut = false;
 	pass(1000);
 	check(W1->rep.raft.config.member[0].flags == 0);
 	ended(req, -EIO);
-	check(events(W1, RAFTBLK_EVENT_FENCED) == 1 && W1->rep.owner.fenced && !W1->rep.owner.token);
+	check(events(W1, RAFTBLK_EVENT_FENCED) == 1 && W1->rep.ini.owner.fenced &&
+	      !W1->rep.ini.owner.token);
 	ended(submit(W1, RAFTBLK_OP_WRITE, 0, 1, 1), -EIO);
 	check(open_now(leader, &(struct raftblk_open){}) == 0);
-	raftblk_replica_close(&W1->rep, now);
+	raftblk_ini_close(&W1->rep.ini, now);
 	world_run(W1);
-	check(!W1->rep.owner.fenced && open_now(W1, &(struct raftblk_open){}) == -EPERM);
+	check(!W1->rep.ini.owner.fenced && open_now(W1, &(struct raftblk_open){}) == -EPERM);
 }
 
 REPLICA_TEST(owner_removed, "a writer that was removed is fenced when it is told so")
@@ -242,7 +243,7 @@ REPLICA_TEST(owner_removed, "a writer that was removed is fenced when it is told
 	world_run(W1);
 	ended(req, -EIO);
 	check(events(W1, RAFTBLK_EVENT_FENCED) == 1);
-	raftblk_replica_close(&W1->rep, now);
+	raftblk_ini_close(&W1->rep.ini, now);
 	world_run(W1);
 	pass(3000);
 	check(W1->rep.raft.role == RAFT_FOLLOWER);
@@ -255,7 +256,7 @@ static void propose_zeroes(struct world *w, u32 n)
 
 	while (n--)
 		check(!raft_propose(&w->rep.raft, now, &e, &index));
-	w->rep.busy = true;
+	w->rep.ini.busy = true;
 }
 
 REPLICA_TEST(leave_lag, "a leader that leaves hands over to a member with little lag, and tries only now and then")
@@ -501,6 +502,6 @@ REPLICA_TEST(down_together, "members that go down do not rely on each other whil
 	pass(1000);
 	check(may_go(2) == 0);
 	check(may_go(1) == 0);
-	raftblk_replica_close(&W1->rep, now);
+	raftblk_ini_close(&W1->rep.ini, now);
 	check(may_go(3) == 0);
 }

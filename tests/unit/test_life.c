@@ -33,7 +33,7 @@ static bool connect(struct world *w)
 /* Another machine has been started as node 3, and connects to @w. */
 static u64 twin_starts(struct world *w)
 {
-	struct raftblk_greeting g = { .life = raft_life_after(W3->rep.raft.recall.life, 1) };
+	struct raftblk_greeting g = { .life = raftblk_life_after(W3->rep.raft.recall.life, 1) };
 
 	check(raftblk_replica_greeted(&w->rep, now, 3, &g));
 	return g.life;
@@ -76,7 +76,7 @@ REPLICA_TEST(copy_writer, "a program that has the device open on the earlier mac
 	struct raftblk_open open = {};
 
 	make();
-	raftblk_replica_close(&W1->rep, now);
+	raftblk_ini_close(&W1->rep.ini, now);
 	lead(W3);
 	check(open_now(W3, &open) != 1);
 	pass(2000);
@@ -172,7 +172,7 @@ static u64 w3_leads(void)
 	struct raftblk_open open = {};
 
 	make();
-	raftblk_replica_close(&W1->rep, now);
+	raftblk_ini_close(&W1->rep.ini, now);
 	lead(W3);
 	open_now(W3, &open);
 	pass(2000);
@@ -205,7 +205,7 @@ REPLICA_TEST(restart_twice, "a life that has not led is not taken for a leader t
 
 	ended(submit(W3, RAFTBLK_OP_WRITE, 0, 8, 1), 0);
 	raft_peer_gone(&W1->rep.raft, 3);
-	third.life = raft_life_after(twin_starts(W1), 1);
+	third.life = raftblk_life_after(twin_starts(W1), 1);
 	check(raftblk_replica_greeted(&W1->rep, now, 3, &third));
 	check(asks(W1, third.life).index == last);
 }

@@ -18,7 +18,7 @@ static struct raftblk_notice seen(const struct world *w)
 {
 	struct raftblk_notice n;
 
-	raftblk_sections_notice(&w->rep.applied.sections, w->rep.owner.committed.token, &n);
+	raftblk_sections_notice(&w->rep.applied.sections, w->rep.ini.owner.committed.token, &n);
 	return n;
 }
 
@@ -104,7 +104,7 @@ REPLICA_TEST(notice_ends, "a notice ends with the ownership, and does not shrink
 	check(!give(W1, 5, true));
 	pass(500);
 	check(seen(W2).wait_ms == WAIT && seen(W2).ready);
-	raftblk_replica_close(&W1->rep, now);
+	raftblk_ini_close(&W1->rep.ini, now);
 	world_run(W1);
 	open_now(W2, &open);
 	pass(500);

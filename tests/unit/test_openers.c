@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0
 /* When the last writer has closed the device. */
 #include "unit.h"
-#include "../../kernel/core/replica/io/openers.h"
+#include "../../kernel/core/initiator/openers.h"
 
 TEST(openers_told, "openers: if the kernel says who closes, the right ends with the last writer")
 {

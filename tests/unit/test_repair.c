@@ -111,8 +111,8 @@ REPLICA_TEST(repair_no_timeout, "without an I/O timeout, only the repair limits 
 {
 	struct raftblk_req *req = broken_read();
 
-	W1->rep.params.look_ns = 5000 * MS;
-	raftblk_replica_set_io_timeout(&W1->rep, now, 0);
+	W1->rep.ini.params.look_ns = 5000 * MS;
+	raftblk_ini_set_io_timeout(&W1->rep.ini, now, 0);
 	pass(6000);
 	data_from(asked(), 1, 5, 0x77);
 	ended(req, 0);
@@ -124,7 +124,7 @@ REPLICA_TEST(repair_slow_error, "the I/O timeout starts again when the disk repo
 
 	disk_fails();
 	W1->hold = BIT_ACT(READ);
-	raftblk_replica_set_io_timeout(&W1->rep, now, 10000 * MS);
+	raftblk_ini_set_io_timeout(&W1->rep.ini, now, 10000 * MS);
 	req = read_at(FIRST, 1);
 	pass(11000);
 	W1->hold = 0;
@@ -349,7 +349,7 @@ REPLICA_TEST(repair_grown, "a block of the new part is not lost before the disk 
 	append_after(5, &e);
 	append_after(6, &(struct raftblk_entry){ .op = RAFTBLK_OP_RESIZE, .sector = size, .term = 1 });
 	append_after(7, &e);
-	check(W1->rep.size == size && W1->rep.applied.volume_sectors == W_VOLUME);
+	check(W1->rep.ini.size == size && W1->rep.applied.volume_sectors == W_VOLUME);
 	req = read_at(W_VOLUME, 1);
 	check(req->state == RAFTBLK_REQ_WAITING && !W1->rep.lost.list.nr);
 	W1->hold = 0;

@@ -14,8 +14,8 @@ static bool alone(void)
 	start_all(1);
 	lead(W1);
 	check(open_now(W1, &open) == 0);
-	check(W1->rep.owner.token == W1->rep.owner.committed.token &&
-	      W1->rep.owner.committed.node == 1);
+	check(W1->rep.ini.owner.token == W1->rep.ini.owner.committed.token &&
+	      W1->rep.ini.owner.committed.node == 1);
 	return is_writer(W1);
 }
 
@@ -28,7 +28,7 @@ REPLICA_TEST(write_read, "a write is done at commit, and can be read before it i
 
 	check(alone());
 	check(open_now(W1, &second) == 0);
-	check(W1->rep.owner.openers == 2);
+	check(W1->rep.ini.owner.openers == 2);
 	W1->hold = BIT_ACT(APPLY);
 	write_ok(W1, 10, 4, 1);
 	check(W1->data[10 * 512] == 0);		/* complete at commit, not at apply */
@@ -128,8 +128,8 @@ REPLICA_TEST(checkpoint, "a checkpoint covers what was applied before the flush"
 	world_complete(W1, 0);
 	check(W1->rep.ckpt.generation == generation + 2);
 	check(W1->rep.ckpt.applied.index == applied);
-	check(W1->ckpt[0].applied.owner.token == W1->rep.owner.token &&
-	      W1->ckpt[1].applied.owner.token == W1->rep.owner.token);
+	check(W1->ckpt[0].applied.owner.token == W1->rep.ini.owner.token &&
+	      W1->ckpt[1].applied.owner.token == W1->rep.ini.owner.token);
 	pass(600);
 	check(W1->rep.ckpt.applied.index == applied + 1);
 	generation = W1->rep.ckpt.generation;
@@ -156,7 +156,7 @@ REPLICA_TEST(restart, "after a crash, committed data is there, and the owner is 
 	while (W1->nr_held)
 		world_complete(W1, 0);
 	check(W1->data[4 * 512] == 2 && W1->data[11 * 512] == 2 && W1->data[0] == 0);
-	check(W1->rep.owner.committed.node == 0); /* nobody here still has the device open */
+	check(W1->rep.ini.owner.committed.node == 0); /* nobody here still has the device open */
 }
 
 REPLICA_TEST(full_restart, "after a crash with a full log there is room to lead")
@@ -345,32 +345,32 @@ REPLICA_TEST(fenced, "a node that lost the ownership gets EIO until it has close
 	check(read->state == RAFTBLK_REQ_WAITING);
 	if (open_now(W2, &open))
 		pass(2000);
-	check(W2->opened && !W2->opened->status && W2->rep.owner.token);
+	check(W2->opened && !W2->opened->status && W2->rep.ini.owner.token);
 	write_ok(W2, 0, 1, 7);
 	W1->cut = false;
 	pass(1000);
 	ended(req, -EIO);
 	ended(read, -EIO);
-	check(W1->rep.owner.fenced && events(W1, RAFTBLK_EVENT_FENCED) == 1);
+	check(W1->rep.ini.owner.fenced && events(W1, RAFTBLK_EVENT_FENCED) == 1);
 	ended(submit(W1, RAFTBLK_OP_WRITE, 0, 1, 9), -EIO);
 	ended(submit(W1, RAFTBLK_REQ_READ, 0, 1, 0), -EIO);
 	check(open_now(W1, &open) == -EIO);
 	check(entries_at(W2, 50) == 0);
-	raftblk_replica_close(&W1->rep, now);
+	raftblk_ini_close(&W1->rep.ini, now);
 	world_run(W1);
 	check(read_byte(W1, 0) == 7);
 	/* The leader is asked, and it can reach the owner, which is the leader itself. */
 	if (open_now(W1, &open) == 1)
 		pass(500);
 	check(open.status == -EBUSY && open.owner == 2);
-	token = W2->rep.owner.token;
-	raftblk_replica_close(&W2->rep, now);
+	token = W2->rep.ini.owner.token;
+	raftblk_ini_close(&W2->rep.ini, now);
 	world_run(W2);
 	pass(500);
-	check(W1->rep.owner.committed.node == 0 && W1->rep.owner.committed.token > token);
+	check(W1->rep.ini.owner.committed.node == 0 && W1->rep.ini.owner.committed.token > token);
 	if (open_now(W1, &open) == 1)
 		pass(1000);
-	check(W1->opened == &open && open.status == 0 && W1->rep.owner.token > token);
+	check(W1->opened == &open && open.status == 0 && W1->rep.ini.owner.token > token);
 	check(is_writer(W1));
 	write_ok(W1, 0, 1, 8);
 }
@@ -943,7 +943,7 @@ REPLICA_TEST(remove_voter, "a voter leaves and is told so; a member that must no
 
 	check(change_now(W1, &two) == 0);
 	two.to = 1;
-	raftblk_replica_close(&W1->rep, now);
+	raftblk_ini_close(&W1->rep.ini, now);
 	world_run(W1);
 	pass(100);
 	check(change_now(W1, &two) == -EBUSY);
@@ -1055,7 +1055,7 @@ REPLICA_TEST(tune, "settings hold where they belong, and after a restart without
 	check(change_now(W1, &c) == 0);
 	pass(200);
 	for (i = 1; i <= 3; i++) {
-		check(world[i].rep.params.io_timeout_ns == 700 * MS);
+		check(world[i].rep.ini.params.io_timeout_ns == 700 * MS);
 		check(!world[i].rep.raft.params.quorum_reads && world[i].rep.params.rate_min != 5);
 	}
 	c.tune = RAFTBLK_TUNE_READ_MODE | RAFTBLK_TUNE_RATES;
@@ -1070,19 +1070,19 @@ REPLICA_TEST(tune, "settings hold where they belong, and after a restart without
 	}
 
 	/* What is set on one member alone holds until it restarts, whoever joins or leaves. */
-	raftblk_replica_set_io_timeout(&W3->rep, now, 0);
+	raftblk_ini_set_io_timeout(&W3->rep.ini, now, 0);
 	c = (struct raftblk_change){ .kind = RAFTBLK_CHANGE_SET, .to = 1, .member.addr = {
 		.family = 4, .port = 7450, .ip = { 10, 0, 0, 9 } } };
 	check(change_now(W1, &c) == 0);
 	pass(200);
-	check(!W3->rep.params.io_timeout_ns && W2->rep.params.io_timeout_ns);
+	check(!W3->rep.ini.params.io_timeout_ns && W2->rep.ini.params.io_timeout_ns);
 	for (i = 1; i <= 3; i++)
 		world_crash(&world[i]);
 	world_start(W2);
-	check(W2->rep.params.io_timeout_ns == 700 * MS && W2->rep.raft.params.quorum_reads);
+	check(W2->rep.ini.params.io_timeout_ns == 700 * MS && W2->rep.raft.params.quorum_reads);
 	check(W2->rep.params.rate_min == 5 && W2->rep.params.rate_max == 9);
 	world_start(W3);
-	check(W3->rep.params.io_timeout_ns == 700 * MS && W3->rep.params.rate_min != 5);
+	check(W3->rep.ini.params.io_timeout_ns == 700 * MS && W3->rep.params.rate_min != 5);
 }
 
 REPLICA_TEST(join_again, "a machine that was set up again replaces its former member at the same address")

@@ -39,7 +39,7 @@ static bool all_have(u64 sectors)
 	u32 i;
 
 	for (i = 1; i <= 3; i++)
-		if (world[i].rep.size != sectors ||
+		if (world[i].rep.ini.size != sectors ||
 		    world[i].rep.applied.volume_sectors != sectors ||
 		    world[i].rep.super.data_sectors < sectors)
 			return false;
@@ -74,7 +74,7 @@ REPLICA_TEST(resize, "the volume grows when the entry is committed, and the new 
 	/* A repetition changes nothing, so somebody who lost the answer can ask again. */
 	check(resize_now(W1, LARGER) == 0);
 	check(events(W1, RAFTBLK_EVENT_RESIZED) == 1);
-	raftblk_replica_close(&W1->rep, now);
+	raftblk_ini_close(&W1->rep.ini, now);
 }
 
 REPLICA_TEST(resize_bad, "the volume does not shrink, nor accept an invalid size")
@@ -97,7 +97,7 @@ REPLICA_TEST(resize_small, "a member whose device is too small is named, and ask
 	lead(W1);
 	W3->room = LARGER - 1;
 	check(change_now(W1, &c) == -ENOSPC && c.who == 3 && c.room == LARGER - 1);
-	check(W1->rep.size == W_VOLUME && W1->rep.super.data_sectors == LARGER);
+	check(W1->rep.ini.size == W_VOLUME && W1->rep.super.data_sectors == LARGER);
 	W3->room = W_VOLUME_MAX;
 	check(resize_now(W1, LARGER) == 0);
 	pass(100);
@@ -138,7 +138,7 @@ REPLICA_TEST(resize_lost, "a member that goes away while it makes room is waited
 
 	resize_hangs(W3, &c);
 	pass(3000);
-	check(W1->changed != &c && W1->rep.size == W_VOLUME);
+	check(W1->changed != &c && W1->rep.ini.size == W_VOLUME);
 	raftblk_replica_grow_moved(&W3->rep, now, W_VOLUME + 5);
 	pass(500);
 	world_crash(W3);
@@ -214,7 +214,7 @@ REPLICA_TEST(resize_cut, "a resize entry that was cut changes nothing, and one t
 	W3->hold = BIT_ACT(LOG_WRITE);
 	resize_begin(W1, &c);
 	pass(300);
-	check(c.started && W1->rep.size == W_VOLUME);
+	check(c.started && W1->rep.ini.size == W_VOLUME);
 	world_crash(W2);
 	world_crash(W3);
 	W1->cut = true;
@@ -224,10 +224,10 @@ REPLICA_TEST(resize_cut, "a resize entry that was cut changes nothing, and one t
 	world_start(W2);
 	world_start(W3);
 	pass(4000);
-	check(W2->rep.size == W_VOLUME && W3->rep.size == W_VOLUME);
+	check(W2->rep.ini.size == W_VOLUME && W3->rep.ini.size == W_VOLUME);
 	W1->cut = false;
 	pass(2000);
-	check(W1->rep.size == W_VOLUME && W1->rep.applied.volume_sectors == W_VOLUME);
+	check(W1->rep.ini.size == W_VOLUME && W1->rep.applied.volume_sectors == W_VOLUME);
 	check(W1->changed == &c && c.status);
 	check(resize_now(raft_leads(&W2->rep.raft) ? W2 : W3, LARGER) == 0);
 	pass(500);
@@ -243,7 +243,7 @@ REPLICA_TEST(resize_restart, "after a restart, the checkpoint and then the log d
 	check(resize_now(W1, LARGER) == 0);
 	world_crash(W1);
 	world_start(W1);
-	check(W1->rep.size == W_VOLUME && W1->rep.super.data_sectors == LARGER);
+	check(W1->rep.ini.size == W_VOLUME && W1->rep.super.data_sectors == LARGER);
 	W1->hold = 0;
 	world_complete(W1, 0);
 	pass(2000);
@@ -262,7 +262,7 @@ REPLICA_TEST(resize_no_room, "a member that has the entry but no room for it sto
 	W3->hold = 0;
 	world_start(W3);
 	pass(1000);
-	check(W3->rep.fault == -ENOSPC && W3->rep.size == W_VOLUME);
+	check(W3->rep.fault == -ENOSPC && W3->rep.ini.size == W_VOLUME);
 	check(events(W3, RAFTBLK_EVENT_RESIZED) == 1);	/* from earlier */
 }
 
@@ -276,7 +276,7 @@ REPLICA_TEST(resize_join, "nobody joins while a resize is not decided")
 	W2->hold = BIT_ACT(LOG_WRITE);
 	resize_begin(W1, &r);
 	pass(300);
-	check(r.started && W1->rep.size == W_VOLUME);
+	check(r.started && W1->rep.ini.size == W_VOLUME);
 	memset(j.member.incarnation, 3, 16);
 	j.member.addr.family = 4;
 	resize_begin(W1, &j);
@@ -284,7 +284,7 @@ REPLICA_TEST(resize_join, "nobody joins while a resize is not decided")
 	check(W1->rep.raft.config.nr == 2);
 	world_release(W2);
 	pass(300);
-	check(!r.status && W1->rep.size == LARGER && W1->rep.raft.config.nr == 3);
+	check(!r.status && W1->rep.ini.size == LARGER && W1->rep.raft.config.nr == 3);
 	/* It has not said that it has room, so it counts as having none. */
 	check(resize_now(W1, LARGER + 8) == -EHOSTDOWN);
 }

@@ -127,7 +127,7 @@ REPLICA_TEST(disk_hangs_taken, "if the owner's disk hangs, another member takes 
 	ended(read, -EIO);
 	check(read_byte(W2, 0) == 0xbb);
 	ended(submit(W1, RAFTBLK_REQ_READ, 0, 8, 0), -EIO);
-	raftblk_replica_close(&W1->rep, now);
+	raftblk_ini_close(&W1->rep.ini, now);
 	pass(1000);
 	check(read_byte(W1, 0) == 0xbb);
 }
@@ -181,14 +181,14 @@ REPLICA_TEST(hand_over_fails, "a leader that cannot hand over leadership makes w
 	three();
 	W1->unready = 1 << 17;		/* appends do not get to W2 */
 	ended(submit(W1, RAFTBLK_OP_WRITE, 0, 8, 0xaa), 0);
-	raftblk_replica_close(&W1->rep, now);
+	raftblk_ini_close(&W1->rep.ini, now);
 	pass(500);
 	check(leader() == W1 && W1->rep.raft.commit == W1->rep.log.last);
 	open_now(W2, &open);
 	pass(20000);
 	check(W2->opened == &open && !open.status);
 	check(leader() == W2 && read_byte(W2, 0) == 0xaa);
-	raftblk_replica_close(&W2->rep, now);
+	raftblk_ini_close(&W2->rep.ini, now);
 }
 
 REPLICA_TEST(owner_unheard, "a leader that the owner does not hear makes way for it")
@@ -215,7 +215,7 @@ static u64 pause_after_failure(bool writes)
 	lead(W1);
 	if (writes) {
 		check(open_now(W1, &open) == 0);
-		raftblk_replica_close(&W1->rep, now);
+		raftblk_ini_close(&W1->rep.ini, now);
 	}
 	pass(500);
 	for (i = 0; i < 40000 && r->role == RAFT_LEADER; i++) {
@@ -243,7 +243,7 @@ REPLICA_TEST(read_times_out, "a disk that hangs gets no more reads, so that thes
 	lead(W1);
 	check(open_now(W1, &(struct raftblk_open){ }) == 0);
 	pass(1000);
-	raftblk_replica_set_io_timeout(&W1->rep, now, 3000 * MS);
+	raftblk_ini_set_io_timeout(&W1->rep.ini, now, 3000 * MS);
 	first = hang(W1);
 	pass(10000);
 	check(events(W1, RAFTBLK_EVENT_DISK_STUCK) == 1);

@@ -52,12 +52,12 @@ REPLICA_TEST(upgrade, "an upgrade marks each disk, keeps the key of the hashes, 
 
 	three_that_have_met();
 	W1->rep.params.hash_key = (struct raftblk_hash_key){ { 77, ~77ULL } };
-	check(!W1->rep.feature.on && !W1->count[RAFTBLK_ACT_MARK]);
+	check(!W1->rep.ini.features && !W1->count[RAFTBLK_ACT_MARK]);
 	check(upgrade_now(W1, &who) == 0);
 	pass(1000);
 	for (i = 1; i <= 3; i++) {
 		check(world[i].super.incompat == ON && world[i].count[RAFTBLK_ACT_MARK] == 1);
-		check(world[i].rep.feature.on == ON && has_hash_key(&world[i], 77));
+		check(world[i].rep.ini.features == ON && has_hash_key(&world[i], 77));
 		check(events(&world[i], RAFTBLK_EVENT_UPGRADED) == 1);
 	}
 	last = W1->rep.log.last;
@@ -65,7 +65,7 @@ REPLICA_TEST(upgrade, "an upgrade marks each disk, keeps the key of the hashes, 
 	/* The key no longer depends on what a member derives from the volume's key. */
 	W2->params.hash_key.word[0] = 1;
 	restart_with(W2, ON);
-	check(W2->rep.feature.on == ON && has_hash_key(W2, 77));
+	check(W2->rep.ini.features == ON && has_hash_key(W2, 77));
 }
 
 REPLICA_TEST(upgrade_refused, "an upgrade names the member that lacks the feature, or is away")
@@ -142,11 +142,11 @@ REPLICA_TEST(upgrade_alone, "the only member switches on what its disk is marked
 	world_make(1, 1);
 	world_start(W1);
 	pass(2000);
-	check(W1->rep.raft.role == RAFT_LEADER && !W1->rep.feature.on);
+	check(W1->rep.raft.role == RAFT_LEADER && !W1->rep.ini.features);
 	W1->super.incompat = ON;
 	restart_with(W1, ON);
 	pass(2000);
-	check(W1->rep.feature.on == ON && W1->rep.applied.sections.bytes);
+	check(W1->rep.ini.features == ON && W1->rep.applied.sections.bytes);
 }
 
 REPLICA_TEST(upgrade_boundary, "a member that fell behind gets long sections with its boundary")
@@ -180,7 +180,7 @@ REPLICA_TEST(upgrade_boundary, "a member that fell behind gets long sections wit
 	world_release(W3);
 	pass(3000);
 	check(events(W3, RAFTBLK_EVENT_CATCHUP_END) == 1 && W3->super.incompat == ON);
-	check(W3->rep.applied.sections.bytes > 32000 && W3->rep.feature.on == ON);
+	check(W3->rep.applied.sections.bytes > 32000 && W3->rep.ini.features == ON);
 	check(!memcmp(&W3->rep.applied.sections, &W1->rep.applied.sections,
 		      sizeof(W1->rep.applied.sections)));
 }

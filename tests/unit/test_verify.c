@@ -107,7 +107,7 @@ REPLICA_TEST(verify_mend_leader, "the leader is not repaired while it leads, bec
 	check(v->finding[0].node == 1 && !v->finding[0].mended);
 	check(v->finding[1].node == 2 && v->finding[1].mended);
 	check(!same(W1, W3) && same(W2, W3));
-	raftblk_replica_close(&W1->rep, now);
+	raftblk_ini_close(&W1->rep.ini, now);
 	raftblk_replica_change(&W1->rep, now, &c);
 	pass(1000);
 	check(raft_leads(&W2->rep.raft));

@@ -45,7 +45,7 @@ static int opens(struct world *w)
 
 static void closes(struct world *w)
 {
-	raftblk_replica_close(&w->rep, now);
+	raftblk_ini_close(&w->rep.ini, now);
 	world_run(w);
 }
 
@@ -113,7 +113,7 @@ REPLICA_TEST(all_write, "on a shared volume all write, each sees the others' wri
 	ended(writes(W1, 0, 0xcc), 0);
 	check(read_byte(W2, 0) == 0xcc);
 	pass(5000);
-	check(W1->rep.raft.term == term && !W1->rep.owner.committed.node);
+	check(W1->rep.raft.term == term && !W1->rep.ini.owner.committed.node);
 }
 
 REPLICA_TEST(forwarded_messages, "a follower's write costs one message to the leader, and one back")
@@ -228,7 +228,7 @@ REPLICA_TEST(timed_out_settled, "on a shared volume a write times out only when 
 	struct raftblk_req *req;
 
 	shared();
-	raftblk_replica_set_io_timeout(&W2->rep, now, 2000 * MS);
+	raftblk_ini_set_io_timeout(&W2->rep.ini, now, 2000 * MS);
 	req = queued();
 	W2->cut = true;
 	pass(3900);
@@ -259,11 +259,11 @@ REPLICA_TEST(set_back_writer, "a machine whose memory was set back is fenced, an
 	struct raftblk_req *other;
 
 	shared();
-	before = W2->rep.stream;
+	before = W2->rep.ini.stream;
 	ended(writes(W2, 0, 0xaa), 0);
-	W2->rep.stream = before;
-	W2->rep.forward.sent = 0;
-	W2->rep.forward.taken = 0;
+	W2->rep.ini.stream = before;
+	W2->rep.ini.forward.sent = 0;
+	W2->rep.ini.forward.taken = 0;
 	other = writes(W2, 8, 0xbb);
 	pass(300);
 	ended(other, -EIO);
@@ -369,7 +369,7 @@ REPLICA_TEST(unshare, "shared=no is refused while two write; then the one that i
 	closes(W1);
 	W3->cut = true;
 	pass(1500);
-	check(!share(false) && W1->rep.owner.committed.node == 2);
+	check(!share(false) && W1->rep.ini.owner.committed.node == 2);
 	ended(writes(W2, 0, 0xaa), 0);
 	check(opens(W1) == -EBUSY);
 	W3->cut = false;
@@ -477,7 +477,7 @@ REPLICA_TEST(get_needs_right, "the leader does not read for a writer whose right
 
 	upgraded(3);
 	check(!opens(W2));
-	get.get.token = W2->rep.owner.token;
+	get.get.token = W2->rep.ini.owner.token;
 	world_crash(W2);
 	pass(1500);
 	check(!opens(W1));

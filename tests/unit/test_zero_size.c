@@ -23,7 +23,7 @@ static void discard(u32 times, u32 slow)
 
 static u32 size(u32 kind)
 {
-	return raftblk_replica_zero_sectors(&W1->rep, kind) / RAFTBLK_ZERO_SECTORS;
+	return raftblk_ini_zero_sectors(&W1->rep.ini, kind) / RAFTBLK_ZERO_SECTORS;
 }
 
 REPLICA_TEST(zero_size_grows, "requests to discard become larger on fast devices, and smaller again")

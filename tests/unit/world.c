@@ -699,7 +699,7 @@ struct raftblk_req *submit(struct world *w, u8 op, u64 sector, u32 nsect, u8 fil
 		req->payload = world_payload(nsect * 512, fill);
 		req->crc = raftblk_crc(req->payload->data, nsect * 512);
 	}
-	raftblk_replica_submit(&w->rep, now, req);
+	raftblk_ini_submit(&w->rep.ini, now, req);
 	world_run(w);
 	return req;
 }
@@ -730,8 +730,9 @@ bool is_writer(const struct world *w)
 {
 	const struct raftblk_replica *rep = &w->rep;
 
-	return raft_leads(&rep->raft) && rep->owner.token &&
-	       rep->track.writers.owner.token == rep->owner.token && !rep->fault && !rep->stopping;
+	return raft_leads(&rep->raft) && rep->ini.owner.token &&
+	       rep->track.writers.owner.token == rep->ini.owner.token && !rep->fault &&
+	       !rep->ini.stopping;
 }
 
 u32 events(const struct world *w, enum raftblk_event_kind type)

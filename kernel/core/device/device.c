@@ -56,17 +56,17 @@ static bool takes_part(const struct raftblk_device *dev, u32 group)
 	return group ? g->holds && is_current(dev, g) : dev->state != RAFTBLK_DEVICE_CLOSED;
 }
 
-static void hear_group(struct raftblk_device *dev, u32 group, const struct raftblk_replica *rep)
+static void hear_group(struct raftblk_device *dev, u32 group, const struct raftblk_initiator *ini)
 {
 	struct raftblk_device_group *g = &dev->group[group];
-	bool stalled = group && raftblk_replica_is_stalled(rep);
+	bool stalled = group && raftblk_ini_is_stalled(ini);
 
 	if (stalled != g->stalled) {
 		dev->stalled += stalled - g->stalled;
 		announce(dev);
 	}
 	g->stalled = stalled;
-	g->fenced = rep->owner.fenced;
+	g->fenced = ini->owner.fenced;
 	if (!g->fenced || dev->fenced || !takes_part(dev, group))
 		return;
 	if (dev->state != RAFTBLK_DEVICE_OPEN) {
@@ -87,41 +87,42 @@ u32 raftblk_device_unheard(const struct raftblk_device *dev)
 	return 0;
 }
 
-static bool root_opens(const struct raftblk_replica *rep)
+static bool root_opens(const struct raftblk_initiator *ini)
 {
-	return !list_empty(&rep->owner.opens);
+	return !list_empty(&ini->owner.opens);
 }
 
-static bool shard_hears(const struct raftblk_replica *rep)
+static bool shard_hears(const struct raftblk_initiator *ini)
 {
-	return rep->owner.seeks && raftblk_forward_hears(rep);
+	return ini->owner.seeks && raftblk_forward_hears(ini);
 }
 
 /* While the root opens, the shards look for their leaders.  The root's leader is told of that. */
-static void root_looks(struct raftblk_device *dev, struct raftblk_replica *rep, u64 now)
+static void root_looks(struct raftblk_device *dev, struct raftblk_initiator *ini, u64 now)
 {
-	if (dev->wanted != root_opens(rep)) {
-		dev->wanted = root_opens(rep);
+	if (dev->wanted != root_opens(ini)) {
+		dev->wanted = root_opens(ini);
 		dev->heard = dev->wanted ? 0 : dev->heard;
 		announce(dev);
 	}
-	raftblk_replica_sees(rep, now, dev->wanted && !raftblk_device_unheard(dev));
+	raftblk_ini_sees(ini, now, dev->wanted && !raftblk_device_unheard(dev));
 }
 
-static void shard_looks(struct raftblk_device *dev, u32 shard, struct raftblk_replica *rep, u64 now)
+static void shard_looks(struct raftblk_device *dev, u32 shard, struct raftblk_initiator *ini,
+			u64 now)
 {
 	bool all = !raftblk_device_unheard(dev);
 	u64 bit = 1ULL << (shard - 1);
 
-	raftblk_replica_seek(rep, now, dev->wanted);
-	dev->group[shard].hears = shard_hears(rep);
+	raftblk_ini_seek(ini, now, dev->wanted);
+	dev->group[shard].hears = shard_hears(ini);
 	if (dev->wanted)
-		dev->heard = shard_hears(rep) ? dev->heard | bit : dev->heard & ~bit;
+		dev->heard = shard_hears(ini) ? dev->heard | bit : dev->heard & ~bit;
 	if (all != !raftblk_device_unheard(dev))
 		announce(dev);
 }
 
-static void ask(struct raftblk_device *dev, u32 group, struct raftblk_replica *rep, u64 now)
+static void ask(struct raftblk_device *dev, u32 group, struct raftblk_initiator *ini, u64 now)
 {
 	struct raftblk_device_group *g = &dev->group[group];
 
@@ -135,61 +136,62 @@ static void ask(struct raftblk_device *dev, u32 group, struct raftblk_replica *r
 		.shared = dev->shared,
 	};
 	if (group)
-		raftblk_replica_open(rep, now, &g->open);
+		raftblk_client_open(raftblk_client_of(ini), now, &g->open);
 	else
-		raftblk_replica_confirm(rep, now, &g->open);
+		raftblk_ini_confirm(ini, now, &g->open);
 }
 
-static void serve_root(struct raftblk_device *dev, struct raftblk_replica *rep, u64 now)
+static void serve_root(struct raftblk_device *dev, struct raftblk_initiator *ini, u64 now)
 {
-	root_looks(dev, rep, now);
-	raftblk_replica_yield(rep, now, dev->state == RAFTBLK_DEVICE_OPEN && dev->stalled);
+	root_looks(dev, ini, now);
+	raftblk_ini_yield(ini, now, dev->state == RAFTBLK_DEVICE_OPEN && dev->stalled);
 	if (dev->state == RAFTBLK_DEVICE_CONFIRMING)
-		ask(dev, 0, rep, now);
+		ask(dev, 0, ini, now);
 }
 
-static void serve_shard(struct raftblk_device *dev, u32 shard, struct raftblk_replica *rep, u64 now)
+static void serve_shard(struct raftblk_device *dev, u32 shard, struct raftblk_initiator *ini,
+			u64 now)
 {
 	struct raftblk_device_group *g = &dev->group[shard];
 
 	if (dev->stirred & 1ULL << (shard - 1))
-		raftblk_replica_stir(rep, now);
+		raftblk_ini_stir(ini, now);
 	dev->stirred &= ~(1ULL << (shard - 1));
-	shard_looks(dev, shard, rep, now);
+	shard_looks(dev, shard, ini, now);
 	if (g->holds && !is_current(dev, g)) {
 		g->holds = false;
-		raftblk_replica_close(rep, now);
+		raftblk_ini_close(ini, now);
 	}
 	if (dev->state == RAFTBLK_DEVICE_CLAIMING)
-		ask(dev, shard, rep, now);
+		ask(dev, shard, ini, now);
 }
 
 bool raftblk_device_is_due(const struct raftblk_device *dev, u32 group,
-			   const struct raftblk_replica *rep)
+			   const struct raftblk_initiator *ini)
 {
 	const struct raftblk_device_group *g = &dev->group[group];
 
-	if (g->news != READ_ONCE(dev->news) || g->fenced != rep->owner.fenced)
+	if (g->news != READ_ONCE(dev->news) || g->fenced != ini->owner.fenced)
 		return true;
 	if (!group)
-		return dev->wanted != root_opens(rep);
-	return g->stalled != raftblk_replica_is_stalled(rep) || g->hears != shard_hears(rep);
+		return dev->wanted != root_opens(ini);
+	return g->stalled != raftblk_ini_is_stalled(ini) || g->hears != shard_hears(ini);
 }
 
-void raftblk_device_serve(struct raftblk_device *dev, u32 group, struct raftblk_replica *rep,
+void raftblk_device_serve(struct raftblk_device *dev, u32 group, struct raftblk_initiator *ini,
 			  u64 now)
 {
-	hear_group(dev, group, rep);
+	hear_group(dev, group, ini);
 	if (dev->fenced && takes_part(dev, group))
-		raftblk_replica_lose(rep, now);
+		raftblk_ini_lose(ini, now);
 	if (group)
-		serve_shard(dev, group, rep, now);
+		serve_shard(dev, group, ini, now);
 	else
-		serve_root(dev, rep, now);
+		serve_root(dev, ini, now);
 	dev->group[group].news = dev->news;
 }
 
-void raftblk_device_opened(struct raftblk_device *dev, u32 group, struct raftblk_replica *rep,
+void raftblk_device_opened(struct raftblk_device *dev, u32 group, struct raftblk_initiator *ini,
 			   u64 now)
 {
 	struct raftblk_device_group *g = &dev->group[group];
@@ -204,5 +206,5 @@ void raftblk_device_opened(struct raftblk_device *dev, u32 group, struct raftblk
 		enter(dev, RAFTBLK_DEVICE_OPEN);
 	else if (++dev->claimed == dev->shards)
 		enter(dev, RAFTBLK_DEVICE_CONFIRMING);
-	raftblk_device_serve(dev, group, rep, now);
+	raftblk_device_serve(dev, group, ini, now);
 }

@@ -10,7 +10,7 @@
 #ifndef RAFTBLK_DEVICE_H
 #define RAFTBLK_DEVICE_H
 
-#include "../replica/replica.h"
+#include "../initiator/client.h"
 
 enum raftblk_device_state {
 	RAFTBLK_DEVICE_CLOSED,
@@ -21,7 +21,7 @@ enum raftblk_device_state {
 
 /**
  * struct raftblk_device_group - what the device has asked of one group; only its worker uses this
- * @open: the claim or, in the root, the confirmation.  The replica has it while @asking
+ * @open: the claim or, in the root, the confirmation.  The initiator has it while @asking
  * @epoch: of the last one that was asked for
  * @holds: the claim has succeeded, and is not given back yet
  * @news: that of the device when the worker last looked
@@ -107,10 +107,10 @@ static inline bool raftblk_device_is_opening(const struct raftblk_device *dev)
  * before it ends a request with an error.  This needs no lock.
  */
 bool raftblk_device_is_due(const struct raftblk_device *dev, u32 group,
-			   const struct raftblk_replica *rep);
+			   const struct raftblk_initiator *ini);
 
 /* Let device and group act on what the other has done. */
-void raftblk_device_serve(struct raftblk_device *dev, u32 group, struct raftblk_replica *rep,
+void raftblk_device_serve(struct raftblk_device *dev, u32 group, struct raftblk_initiator *ini,
 			  u64 now);
 
 /* Is @open, from a RAFTBLK_ACT_OPENED of @group, that of the device? */
@@ -121,7 +121,7 @@ static inline bool raftblk_device_has_asked(const struct raftblk_device *dev, u3
 }
 
 /* That open has ended. */
-void raftblk_device_opened(struct raftblk_device *dev, u32 group, struct raftblk_replica *rep,
+void raftblk_device_opened(struct raftblk_device *dev, u32 group, struct raftblk_initiator *ini,
 			   u64 now);
 
 #endif /* RAFTBLK_DEVICE_H */

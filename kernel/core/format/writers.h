@@ -82,6 +82,12 @@ static inline u32 raftblk_writer_mark(u32 before, const struct raftblk_entry *e)
 	return before * 31 + raftblk_entry_mark(e);
 }
 
+/* An OWNER entry makes @node the only writer, or nobody if it is 0. */
+static inline struct raftblk_entry raftblk_owner_entry(u32 node, u64 nonce)
+{
+	return (struct raftblk_entry){ .op = RAFTBLK_OP_OWNER, .sector = node, .token = nonce };
+}
+
 /* Make an ACCESS entry.  @what: RAFTBLK_ACCESS_* */
 static inline struct raftblk_entry raftblk_access_entry(u32 what, u32 node, u64 nonce)
 {

@@ -35,7 +35,7 @@
  * @RAFTBLK_MSG_READ_REQ: the sender asks the leader which entries must be committed before a read
  * @RAFTBLK_MSG_READ_RESP: the index of the last one
  *
- * Using the volume through the leader, see forward.c and remote.c:
+ * Using the volume through the leader, see initiator/forward.c and read.c:
  * @RAFTBLK_MSG_WISH: what the sender wants its row in the table of writers to be
  * @RAFTBLK_MSG_PROGRESS: the committed row, and how far the leader has got with the writes
  * @RAFTBLK_MSG_SUBMIT: writes for the leader's log
@@ -501,9 +501,39 @@ struct raftblk_msg {
 	struct raftblk_payload *payload;
 };
 
+/* Drop the references to payloads that a received message still has. */
+static inline void raftblk_msg_release(struct raftblk_msg *m, void (*put)(struct raftblk_payload *))
+{
+	u32 i;
+
+	for (i = 0; m->ent && i < m->nr; i++) {
+		put(m->ent[i].payload);
+		m->ent[i].payload = NULL;
+	}
+	put(m->payload);
+	m->payload = NULL;
+}
+
+/* These bits of the number are random, so that two lives never have the same number. */
+#define RAFTBLK_LIFE_RANDOM	((1ULL << 24) - 1)
+
+/*
+ * A life is the time from one start of a node to the next.  Make the number of one that begins at
+ * @since, in ns by the machine's clock.  A later life has a higher number.
+ */
+static inline u64 raftblk_life(u64 since, u64 seed)
+{
+	return (since & ~RAFTBLK_LIFE_RANDOM) | (seed & RAFTBLK_LIFE_RANDOM) ?: 1;
+}
+
+static inline u64 raftblk_life_after(u64 life, u64 seed)
+{
+	return raftblk_life(life + RAFTBLK_LIFE_RANDOM + 1, seed);
+}
+
 /**
  * struct raftblk_place - a member's latest life, and where the member runs
- * @life: number of the life, see raft_life(); 0: unknown
+ * @life: number of the life, see raftblk_life(); 0: unknown
  * @at: when this life began or, if it is that of a peer, when this member first heard of it; by
  *	this machine's clock
  * @addr: address on which the member listens

@@ -172,18 +172,6 @@ struct raft {
 };
 
 /**
- * raft_life() - make the number of a new life
- * @since: start of this life in ns, by the machine's clock
- * @seed: random bits
- *
- * A life is the time from one start of a member to the next.  A later life has a higher number.
- */
-u64 raft_life(u64 since, u64 seed);
-
-/* Make the number of a life that is later than @life. */
-u64 raft_life_after(u64 life, u64 seed);
-
-/**
  * raft_init() - set up the state, before the log is recovered
  * @vote: newest durable vote
  * @config: configuration in the checkpoint
@@ -201,7 +189,7 @@ void raft_config_cut(struct raft *r, u64 index);
 /**
  * raft_start() - the log is recovered: start as a follower
  * @proof: see struct raft
- * @life: number of this life, see raft_life(); also the seed for election times
+ * @life: number of this life, see raftblk_life(); also the seed for election times
  */
 void raft_start(struct raft *r, struct raftblk_point proof, u64 now, u64 life);
 
@@ -283,9 +271,6 @@ void raft_commit_told(struct raft *r, const struct raftblk_msg *m);
 
 /* This member has stopped for good.  Only note who leads: @leader, or 0 if that is not known. */
 void raft_resign(struct raft *r, u64 now, u32 leader);
-
-/* This is no member, and has no log.  Take @config as the list of peers. */
-void raft_adopt(struct raft *r, const struct raftblk_config *config);
 
 /* Make @id the guest, and return its state.  Return NULL if it is no newcomer. */
 struct raft_peer *raft_guest(struct raft *r, u64 now, u32 id);

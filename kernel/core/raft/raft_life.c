@@ -6,25 +6,10 @@
  */
 #include "raft_internal.h"
 
-/* These bits of the number are random, so that two lives never have the same number. */
-#define LIFE_RANDOM	((1ULL << 24) - 1)
-
 /* The numbers may overflow if a clock was once far in the future, so use the signed difference. */
 static bool life_is_later(u64 a, u64 b)
 {
 	return (s64)(a - b) > 0;
-}
-
-u64 raft_life(u64 since, u64 seed)
-{
-	u64 life = (since & ~LIFE_RANDOM) | (seed & LIFE_RANDOM);
-
-	return life ? life : 1;
-}
-
-u64 raft_life_after(u64 life, u64 seed)
-{
-	return raft_life(life + LIFE_RANDOM + 1, seed);
 }
 
 bool raft_knows_life(struct raft *r, u32 id, u64 life)
@@ -107,7 +92,7 @@ bool raft_is_superseded(struct raft *r, u64 now, u32 id, const struct raftblk_gr
 	 * machine's clock is behind, or because the machine was restored from a snapshot.  So
 	 * choose a number above that.
 	 */
-	raft_begin_anew(r, now, raft_life_after(g->known, r->recall.life));
+	raft_begin_anew(r, now, raftblk_life_after(g->known, r->recall.life));
 	return false;
 }
 

@@ -61,11 +61,6 @@ void raft_peers_rebuild(struct raft *r, const struct raftblk_config *config)
 		raft_election_reset(r, r->election.heard_leader_at);
 }
 
-void raft_adopt(struct raft *r, const struct raftblk_config *config)
-{
-	raft_peers_rebuild(r, config);
-}
-
 /*
  * Only a committed configuration proves that a member has left.  One with index 0 was not set by an
  * entry of the log, so it proves nothing.

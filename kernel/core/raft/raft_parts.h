@@ -17,7 +17,7 @@ enum raft_progress {
 };
 
 /**
- * struct raft_peer_recall - raft_recall.c, raft_life.c: a peer's lives, see raft_life(), and its
+ * struct raft_peer_recall - raft_recall.c, raft_life.c: a peer's lives, see raftblk_life(), and its
  * promises: its term, its votes and its acknowledgements
  * @promise: its newest known promises
  * @past: its newest known promises from before life promise.life; past.id = 0: unknown
@@ -305,7 +305,7 @@ struct raft_device {
 
 /**
  * struct raft_recall - raft_recall.c: what this member has promised, but may have forgotten
- * @life: number of this life, see raft_life(); it began at @began_at
+ * @life: number of this life, see raftblk_life(); it began at @began_at
  * @sure: all others have said what this member had promised, or the time @until has come.  Before
  *	that, it sends and accepts only messages about promises
  * @term: the newest term that this member knew when this life began, or that others remember

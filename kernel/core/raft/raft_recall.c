@@ -377,7 +377,7 @@ void raft_begin_anew(struct raft *r, u64 now, u64 life)
 void raft_resumed(struct raft *r, u64 now, u64 seed)
 {
 	if (r->params.recall_ns)
-		raft_begin_anew(r, now, raft_life_after(r->recall.life, seed));
+		raft_begin_anew(r, now, raftblk_life_after(r->recall.life, seed));
 }
 
 /* Has this member made the entry that @m names, and is still writing it?  Then ask again later. */
@@ -419,7 +419,7 @@ void raft_receive_recall(struct raft *r, u64 now, const struct raftblk_msg *m)
 			raft_resumed(r, now, now);
 			raft_recall_judge(r, now, m);
 		} else if (m->recall_resp.flags & RAFTBLK_RECALL_PASSED) {
-			raft_begin_anew(r, now, raft_life_after(r->recall.life, now));
+			raft_begin_anew(r, now, raftblk_life_after(r->recall.life, now));
 		}
 		return;
 	}

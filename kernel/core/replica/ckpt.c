@@ -181,7 +181,7 @@ bool raftblk_replica_ckpt_next(struct raftblk_replica *rep, struct raftblk_actio
 		if (rep->save.map_writing)
 			return false;
 		rep->save.state = RAFTBLK_CKPT_IDLE;
-		rep->busy = true;	/* a catch-up may wait for this */
+		rep->ini.busy = true;	/* a catch-up may wait for this */
 		return false;
 	case RAFTBLK_CKPT_IDLE:
 		if (raftblk_scrub_has_disk(rep) || !ckpt_is_due(rep))

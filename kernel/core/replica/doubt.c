@@ -110,7 +110,7 @@ static enum raftblk_doubt doubt_append(struct raftblk_replica *rep, const struct
 {
 	/* The writers before these entries are known only if they begin where this log ends. */
 	const struct raftblk_writers *t = &rep->track.writers;
-	bool known = m->index == rep->track.last && (t->stored || t->owner.token) &&
+	bool known = m->index == rep->track.last && raftblk_log_knows_writers(rep) &&
 		     raftblk_log_term(&rep->log, m->index) == m->log_term;
 	const struct raftblk_entry *e;
 	enum raftblk_doubt doubt;

@@ -10,8 +10,8 @@ static bool is_drained(struct raftblk_replica *rep)
 {
 	return rep->applied.index + 1 == rep->apply.next && !rep->cache.loading &&
 	       !rep->save.map_writing && !rep->log.nr_writes && !raftblk_scrub_has_disk(rep) &&
-	       rep->save.state == RAFTBLK_CKPT_IDLE && list_empty(&rep->read.reading) &&
-	       list_empty(&rep->read.planned) && raftblk_fetch_stop(rep) &&
+	       rep->save.state == RAFTBLK_CKPT_IDLE && list_empty(&rep->ini.read.reading) &&
+	       list_empty(&rep->ini.read.planned) && raftblk_fetch_stop(rep) &&
 	       raftblk_serve_is_idle(rep) && !raftblk_repair_is_writing(rep);
 }
 

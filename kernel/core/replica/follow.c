@@ -11,25 +11,20 @@
 
 void raftblk_replica_restart(struct raftblk_replica *rep, const struct raftblk_snapshot *at)
 {
-	bool was_stored = rep->writers.stored;
+	bool was_legacy = raftblk_only_leader_writes(rep);
 
-	rep->size = max(rep->size, at->volume_sectors);
+	rep->ini.size = max(rep->ini.size, at->volume_sectors);
 	rep->followed = at->index;
 	raftblk_writers_load(&rep->writers, at);
 	raftblk_apply_restart(rep, at);
 	raftblk_cache_restart(rep);
 	raftblk_history_restart(rep, at->index);
 	raftblk_track_restart(rep);
-	raftblk_owner_follow(rep);
-	raftblk_stream_shared(rep, rep->writers.shared, at->index);
-	raftblk_stream_restart(rep, was_stored);
+	raftblk_owner_is(&rep->ini, rep->writers.owner);
+	raftblk_stream_shared(&rep->ini, rep->writers.shared, at->index);
+	raftblk_legacy_restart(rep, was_legacy);
+	raftblk_stream_follow(rep);
 	raftblk_feature_restart(rep);
-}
-
-void raftblk_replica_assume(struct raftblk_replica *rep, u64 sectors)
-{
-	rep->size = max(rep->size, sectors);
-	rep->writers.stored = true;
 }
 
 static void track_cut(struct raftblk_replica *rep, u64 from)
@@ -46,7 +41,7 @@ static void track_cut(struct raftblk_replica *rep, u64 from)
 static void track_resize(struct raftblk_replica *rep, u64 sectors)
 {
 	if (raftblk_has_room(rep, sectors))
-		rep->size = max(rep->size, sectors);
+		rep->ini.size = max(rep->ini.size, sectors);
 	else
 		raftblk_replica_fault(rep, -ENOSPC);
 }
@@ -65,10 +60,10 @@ static void track_other(struct raftblk_replica *rep, const struct raftblk_entry 
 	/* End the committed writes first, because this entry may begin the count again. */
 	raftblk_stream_follow(rep);
 	raftblk_writers_step(&rep->writers, e, ++rep->followed);
-	raftblk_owner_follow(rep);
+	raftblk_owner_is(&rep->ini, rep->writers.owner);
 	if (ends_shared_writing(rep, e))
 		raftblk_replica_event(rep, RAFTBLK_EVENT_OWNER, 0, rep->followed);
-	raftblk_stream_shared(rep, rep->writers.shared, rep->followed);
+	raftblk_stream_shared(&rep->ini, rep->writers.shared, rep->followed);
 	if (e->op == RAFTBLK_OP_RESIZE)
 		track_resize(rep, e->sector);
 	if (e->op == RAFTBLK_OP_SECTIONS)

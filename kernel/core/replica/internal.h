@@ -9,15 +9,9 @@
 #include "admin/admin.h"
 
 /* start.c */
-/* Set up what members and clients have alike. */
-void raftblk_replica_prepare(struct raftblk_replica *rep, const struct raftblk_super *super,
-			     const struct raftblk_replica_params *params,
-			     const struct raftblk_payload_ops *ops, u64 now, u64 life);
 void raftblk_replica_end_all(struct raftblk_replica *rep);
 
 /* follow.c */
-/* A client has no log.  It takes the size from a view, and assumes a table of writers. */
-void raftblk_replica_assume(struct raftblk_replica *rep, u64 sectors);
 /*
  * Set the applied state to @at, and go on with the entries after it.  This happens when the member
  * is started, and when it begins to catch up.
@@ -25,19 +19,12 @@ void raftblk_replica_assume(struct raftblk_replica *rep, u64 sectors);
 void raftblk_replica_restart(struct raftblk_replica *rep, const struct raftblk_snapshot *at);
 void raftblk_replica_track(struct raftblk_replica *rep);
 
-/* client.c */
-void raftblk_client_receive(struct raftblk_replica *rep, struct raftblk_msg *m);
-void raftblk_client_step(struct raftblk_replica *rep);
-void raftblk_client_resumed(struct raftblk_replica *rep, u64 seed);
-
 /* diskless.c */
 void raftblk_diskless_settle(struct raftblk_replica *rep);
-void raftblk_diskless_receive(struct raftblk_replica *rep, struct raftblk_msg *m);
 
 /* tell.c */
 void raftblk_tell_init(struct raftblk_replica *rep);
 void raftblk_tell_changes(struct raftblk_replica *rep);
-bool raftblk_size_next(struct raftblk_replica *rep, struct raftblk_action *a);
 
 /* drain.c */
 void raftblk_catchup_step(struct raftblk_replica *rep);

@@ -23,22 +23,6 @@ struct raftblk_idle {
 };
 
 /**
- * struct raftblk_outside - client: what it knows of its group
- * @view, @config: the newest view, and its configuration.  Both are zeros if there was none
- * @leads: the peer that has sent that view as the leader of @term; 0: it has stopped leading
- * @searches: is raised when the caller should dial at once those who have refused it
- * @search_at: when to raise it, if no leader answers until then; 0: one answers
- */
-struct raftblk_outside {
-	struct raftblk_disk_view view;
-	struct raftblk_config config;
-	u32 leads;
-	u64 term;
-	u32 searches;
-	u64 search_at;
-};
-
-/**
  * struct raftblk_save - checkpoints on their way to disk
  * @ckpt: the checkpoint that is being written
  * @slots: how many of the two checkpoint slots on disk have @ckpt already
@@ -115,7 +99,6 @@ struct raftblk_scrub {
  */
 struct raftblk_told {
 	u64 lead_since;
-	u64 size;
 	enum raft_role role;
 	u32 leader;
 	u64 term;
@@ -128,7 +111,7 @@ struct raftblk_told {
 /**
  * struct raftblk_scratch - work space for all parts, too large for the stack
  * @config: a configuration that is received, or that will be proposed
- * @body: body or entries of the last message that was made, or sections that will be proposed
+ * @body: body of the last message that was made, or sections that will be proposed
  */
 struct raftblk_scratch {
 	struct raftblk_config config;
@@ -142,7 +125,6 @@ struct raftblk_scratch {
 		__le64 sections[RAFTBLK_SECTIONS_ENTRY_BYTES / sizeof(__le64)];
 		struct raftblk_disk_view view;
 		struct raftblk_disk_writer writer;
-		struct raftblk_entry submit[RAFTBLK_SUBMIT_MAX];
 	} body;
 };
 

@@ -20,13 +20,8 @@ void raftblk_replica_tick(struct raftblk_replica *rep, u64 now)
 static void replica_leave(struct raftblk_replica *rep, enum raftblk_event_kind why)
 {
 	raft_remove(&rep->raft, rep->now);
-	raftblk_replica_event(rep, why, 0, rep->raft.config.index);
-	/* Requests that wait here could never complete. */
-	raftblk_replica_requests_end(rep, -EIO);
-	raftblk_replica_opens_end(rep, -EPERM, 0);
+	raftblk_ini_remove(&rep->ini, why, rep->raft.config.index);
 	raftblk_replica_changes_end(rep, -EPERM);
-	if (rep->owner.token)
-		raftblk_replica_fence(rep, 0);
 }
 
 /* Does this member still talk to the others? */
@@ -49,9 +44,6 @@ bool raftblk_replica_greeted(struct raftblk_replica *rep, u64 now, u32 id,
 	raftblk_replica_wake(rep, now);
 	if (!is_in_touch(rep))
 		return false;
-	/* Members find out among themselves which of two machines is the right one. */
-	if (raftblk_replica_is_client(rep))
-		return true;
 	if (raft_is_superseded(&rep->raft, now, id, g)) {
 		raft_supersede(&rep->raft);
 		replica_leave(rep, RAFTBLK_EVENT_SUPERSEDED);
@@ -73,18 +65,15 @@ void raftblk_replica_connected(struct raftblk_replica *rep, u64 now, u32 id)
 		raftblk_viewer_connected(rep, id);
 		return;
 	}
-	if (!raftblk_replica_is_client(rep))
-		raftblk_replica_stir(rep, now);
+	raftblk_replica_stir(rep, now);
 	raft_peer_connected(&rep->raft, now, id);
 	raftblk_lost_retry(rep);
-	if (id == rep->forward.leader)
-		raftblk_forward_again(rep);
+	if (id == rep->ini.forward.leader)
+		raftblk_forward_again(&rep->ini);
 }
 
 void raftblk_replica_reset(struct raftblk_replica *rep, u64 now, u32 id)
 {
-	if (raftblk_replica_is_client(rep))
-		return;
 	raftblk_replica_stir(rep, now);
 	raft_peer_reset(&rep->raft, id);
 }
@@ -100,9 +89,7 @@ void raftblk_replica_relieve(struct raftblk_replica *rep, bool all)
 void raftblk_replica_resumed(struct raftblk_replica *rep, u64 now, u64 seed)
 {
 	raftblk_replica_stir(rep, now);
-	if (raftblk_replica_is_client(rep))
-		raftblk_client_resumed(rep, seed);
-	else if (!raftblk_replica_halted(rep))
+	if (!raftblk_replica_halted(rep))
 		raft_resumed(&rep->raft, now, seed);
 }
 
@@ -153,22 +140,34 @@ static void receive_consensus(struct raftblk_replica *rep, u64 now, const struct
 
 static raftblk_receiver *const receiver[] = { RAFTBLK_RECEIVERS(RECEIVER_ROW) };
 
+/*
+ * Does this member take such a message from the sender in @slot?  Consensus checks its senders
+ * itself.  Other messages count only from members and clients.  The exceptions are answers of the
+ * leader, because it may have joined after this member's configuration was made.  Without a disk,
+ * this member does not know who leads, and takes only what is for its initiator.
+ */
+static bool is_expected(struct raftblk_replica *rep, int slot, const struct raftblk_msg *m)
+{
+	struct raft *r = &rep->raft;
+
+	if (m->from == r->id || m->type >= ARRAY_SIZE(receiver) || !receiver[m->type])
+		return false;
+	if (rep->fault)
+		return receiver[m->type] == raftblk_receive_answer &&
+		       (slot >= 0 || m->from == r->guest || raft_guest(r, rep->now, m->from));
+	return slot >= 0 || raftblk_is_client(m->from) ||
+	       (raftblk_msg_kind(m->type)->from_guest && m->from == r->leader);
+}
+
 static void receive_own(struct raftblk_replica *rep, struct raftblk_msg *m)
 {
 	int slot = raftblk_config_find(&rep->raft.config, m->from);
 
-	if (m->from == rep->raft.id || m->type >= ARRAY_SIZE(receiver) || !receiver[m->type])
-		return;
-	/*
-	 * Ignore messages from nodes that are not members.  The exceptions are answers of the
-	 * leader, because it may have joined after this member's configuration was made, and
-	 * requests of clients.
-	 */
-	if (slot < 0 && !raftblk_is_client(m->from) &&
-	    (!raftblk_msg_kind(m->type)->from_guest || m->from != rep->raft.leader))
+	if (!is_expected(rep, slot, m))
 		return;
 	receiver[m->type](rep, slot, m);
-	raftblk_replica_track(rep);
+	if (!rep->diskless)
+		raftblk_replica_track(rep);
 }
 
 static bool is_of_latest_life(struct raftblk_replica *rep, const struct raftblk_msg_kind *kind,
@@ -192,28 +191,17 @@ static bool is_heeded(struct raftblk_replica *rep, const struct raftblk_msg_kind
 void raftblk_replica_receive(struct raftblk_replica *rep, u64 now, struct raftblk_msg *m)
 {
 	const struct raftblk_msg_kind *kind = raftblk_msg_kind(m->type);
-	u32 i;
 
 	raftblk_replica_wake(rep, now);
-	if (raftblk_replica_is_client(rep)) {
-		if (!rep->stopping)
-			raftblk_client_receive(rep, m);
-	} else if (is_heeded(rep, kind, m)) {
+	if (is_heeded(rep, kind, m)) {
 		if (rep->super.shard)
 			raftblk_quiet_hears(rep, m);
-		if (rep->fault)
-			raftblk_diskless_receive(rep, m);
-		else if (kind->consensus)
+		if (kind->consensus && !rep->fault)
 			receive_consensus(rep, now, m);
 		else
 			receive_own(rep, m);
 	}
-	for (i = 0; m->ent && i < m->nr; i++) {
-		rep->ops.put(m->ent[i].payload);
-		m->ent[i].payload = NULL;
-	}
-	rep->ops.put(m->payload);
-	m->payload = NULL;
+	raftblk_msg_release(m, rep->ops.put);
 }
 
 void raftblk_replica_log_written(struct raftblk_replica *rep, u64 now, u64 id, int status)
@@ -253,22 +241,22 @@ static void replica_settle(struct raftblk_replica *rep)
 	raftblk_disk_step(rep);
 	raftblk_tell_changes(rep);
 	raftblk_replica_owner_step(rep);
-	if (rep->feature.marked & ~rep->feature.on)
+	if (rep->feature.marked & ~rep->ini.features)
 		raftblk_feature_step(rep);
 	if (rep->keyring.check)
 		raftblk_keys_step(rep);
 	raftblk_locks_step(rep);
 	if (!list_empty(&rep->change.waiting))
 		raftblk_replica_changes_step(rep);
-	raftblk_replica_requests_expire(rep);
+	raftblk_requests_expire(&rep->ini, raftblk_copy_answers(rep));
 	if (rep->now < rep->senders.until)
 		raftblk_senders_step(rep);
-	if (rep->owner.token || rep->queue.nr)
+	if (rep->ini.owner.token || rep->queue.nr)
 		raftblk_admit_step(rep);
 	raftblk_repair_step(rep);
 	raftblk_replica_reads_step(rep);
 	if (raftblk_replica_forwards(rep))
-		raftblk_forward_step(rep);
+		raftblk_local_step(rep);
 	raftblk_replica_trim(rep);
 	if (rep->cache.unreadable)
 		raftblk_replica_forget(rep);
@@ -283,24 +271,20 @@ static void replica_settle(struct raftblk_replica *rep)
 	if (rep->super.shard)
 		raftblk_quiet_step(rep, is_busy(rep));
 	raftblk_health_step(rep);
-	if (raftblk_replica_is_root(rep))
+	if (raftblk_ini_is_root(&rep->ini))
 		raftblk_roster_step(rep);
 	if (rep->viewers.nr)
 		raftblk_view_step(rep);
 }
 
 /* This runs before each action, so it calls only the part that has something. */
-static bool ended_next(struct raftblk_replica *rep, struct raftblk_action *a)
+static inline bool ended_next(struct raftblk_replica *rep, struct raftblk_action *a)
 {
-	if (rep->told.size != rep->size)
-		return raftblk_size_next(rep, a);
-	if (!list_empty(&rep->done))
-		return raftblk_done_next(rep, a);
-	if (!list_empty(&rep->owner.opened))
-		return raftblk_opened_next(rep, a);
+	if (raftblk_ini_next(&rep->ini, a))
+		return true;
 	if (!list_empty(&rep->change.ended))
 		return raftblk_changed_next(rep, a);
-	return rep->events.nr && raftblk_event_next(rep, a);
+	return rep->ini.events.nr && raftblk_event_next(&rep->ini, a);
 }
 
 static bool log_write_next(struct raftblk_replica *rep, struct raftblk_action *a)
@@ -346,12 +330,13 @@ static bool users_poll(struct raftblk_replica *rep, u32 ready, struct raftblk_ms
 		return true;
 	if (rep->viewers.owed && raftblk_view_poll(rep, m))
 		return true;
-	return rep->forward.wish_at && raftblk_forward_poll(rep, ready, m);
+	return rep->ini.forward.wish_at && raftblk_local_poll(rep, ready, m);
 }
 
 /* Make the next message of consensus or, if there is none, another short question or answer. */
 static bool owed_poll(struct raftblk_replica *rep, u32 ready, struct raftblk_msg *m)
 {
+	bool asks = rep->local.owe_pull || rep->local.owe_release;
 	u32 i;
 
 	if (raft_poll(&rep->raft, rep->now, ready, m)) {
@@ -364,7 +349,7 @@ static bool owed_poll(struct raftblk_replica *rep, u32 ready, struct raftblk_msg
 	}
 	for (i = 0; i < rep->raft.config.nr; i++)
 		if ((ready & (1U << i)) &&
-		    (raftblk_replica_owner_poll(rep, i, m) ||
+		    ((asks && raftblk_replica_owner_poll(rep, i, m)) ||
 		     raftblk_replica_read_poll(rep, i, m) || seldom_poll(rep, i, m)))
 			return true;
 	return users_poll(rep, ready, m);
@@ -436,31 +421,32 @@ static bool work_next(struct raftblk_replica *rep, struct raftblk_action *a)
 
 static bool diskless_next(struct raftblk_replica *rep, u32 ready, struct raftblk_action *a)
 {
-	if (rep->busy) {
-		rep->busy = false;
+	if (rep->ini.busy) {
+		rep->ini.busy = false;
 		raftblk_diskless_settle(rep);
 	}
 	if (ended_next(rep, a))
 		return true;
 	a->type = RAFTBLK_ACT_SEND;
-	return raftblk_forward_poll(rep, ready, &a->msg);
+	return raftblk_local_poll(rep, ready, &a->msg);
 }
 
 bool raftblk_replica_next(struct raftblk_replica *rep, u64 now, u32 ready,
 			  struct raftblk_action *a)
 {
 	rep->now = now;
+	rep->ini.now = now;
 	if (ready != rep->idle.ready)
 		rep->idle = (struct raftblk_idle){ .ready = ready };
 	for (;;) {
-		if (rep->busy && !raftblk_replica_halted(rep)) {
-			rep->busy = false;
+		if (rep->ini.busy && !raftblk_replica_halted(rep)) {
+			rep->ini.busy = false;
 			replica_settle(rep);
 			rep->idle = (struct raftblk_idle){ .ready = ready };
 		}
 		if (rep->fault && raftblk_replica_is_diskless(rep))
 			return diskless_next(rep, ready, a);
-		if (rep->fault && raftblk_replica_is_root(rep))
+		if (rep->fault && raftblk_ini_is_root(&rep->ini))
 			raftblk_roster_step(rep);
 		if (rep->fault)
 			raftblk_replica_end_all(rep);
@@ -472,7 +458,7 @@ bool raftblk_replica_next(struct raftblk_replica *rep, u64 now, u32 ready,
 			raftblk_disk_began(rep, a->type);
 			return true;
 		}
-		if (!rep->busy && !rep->events.nr)
+		if (!rep->ini.busy && !rep->ini.events.nr)
 			return false;
 	}
 }
@@ -480,6 +466,6 @@ bool raftblk_replica_next(struct raftblk_replica *rep, u64 now, u32 ready,
 u64 raftblk_replica_deadline(const struct raftblk_replica *rep)
 {
 	if (raftblk_replica_halted(rep))
-		return raftblk_replica_is_diskless(rep) ? rep->wake_at : RAFTBLK_NEVER;
-	return min(rep->wake_at, raft_deadline(&rep->raft));
+		return raftblk_replica_is_diskless(rep) ? rep->ini.wake_at : RAFTBLK_NEVER;
+	return min(rep->ini.wake_at, raft_deadline(&rep->raft));
 }

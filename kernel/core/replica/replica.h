@@ -28,152 +28,6 @@
 struct raftblk_replica;
 
 /**
- * struct raftblk_open - a request to open the device for writing; ends with RAFTBLK_ACT_OPENED
- * @deadline: when to give up, 0: never
- * @wary: the opener needs leadership, as a service does.  Also end with -EBUSY if a node becomes
- *	the owner meanwhile, and then falls silent
- * @status: the result: 0; -EBUSY: another node, @owner, has the device open and can be reached;
- *	-ETIMEDOUT: @deadline has passed; -EPERM: this member is a witness, is banned or has left
- *	the volume; the opener needs leadership, but this member has no vote or the volume is
- *	shared; -EIO: this node was fenced and the device is still open here, or this member has
- *	stopped after a fault; -ESHUTDOWN: see raftblk_replica_stop()
- * @token: set by the replica: token of the newest owner when the open began; ~0: it was not known
- * @ctx: set by the replica: an answer of the leader with a lower ctx does not count, because it
- *	answers a question that was asked before this open
- * @epoch: 0, or this is the claim of a shard.  It also ends with -EBUSY if there was a later one
- * @shared: of a claim: the volume is shared.  The replica sets that, too, if the open succeeds
- * @granted: set by the replica: the token, if the open succeeds
- */
-struct raftblk_open {
-	u64 deadline;
-	bool wary;
-	int status;
-	u32 owner;
-	struct list_head link;
-	u64 token;
-	u64 ctx;
-	u64 epoch;
-	bool shared;
-	u64 granted;
-};
-
-/**
- * enum raftblk_action_type - what the worker has to do
- *
- * Each description begins with the fields of struct raftblk_action that the action uses.  "Then
- * _x()" means: when the action has ended, the worker calls raftblk_replica_x().
- *
- * @RAFTBLK_ACT_SEND: msg: send it.  It holds no references to the payloads of its entries,
- *	so take references at once, before the log drops the payloads
- * @RAFTBLK_ACT_LOG_WRITE: write: encode it at once, and write it with FUA, also the payloads that
- *	are in slots; then _log_written()
- * @RAFTBLK_ACT_LOG_READ: index, entry: read entry.bytes at ring position entry.pos, or from its
- *	slots, and check the CRC; then _log_read()
- * @RAFTBLK_ACT_VOTE_WRITE: vote: write it to the slot for its generation, FUA; then _vote_written()
- * @RAFTBLK_ACT_CKPT_WRITE: ckpt: write it and its sections to the slot for its generation, FUA;
- *	then _ckpt_written()
- * @RAFTBLK_ACT_APPLY: index, entry, offset: write the entry's range to the data area, from this
- *	offset of its payload on, and hold a reference to the payload meanwhile; then _applied()
- * @RAFTBLK_ACT_FLUSH: flush the data area; then _flushed()
- * @RAFTBLK_ACT_READ: req: get the data from where its segments say; then _read_done()
- * @RAFTBLK_ACT_DONE: req: it has ended, see req->status, and belongs to the worker again
- * @RAFTBLK_ACT_OPENED: open: it has ended
- * @RAFTBLK_ACT_CHANGED: change: it has ended
- * @RAFTBLK_ACT_EVENT: event: tell userspace
- * @RAFTBLK_ACT_VMAP_WRITE: block: encode this block of the version map at once, and write it
- *	without FUA, because a flush follows; then _vmap_written()
- * @RAFTBLK_ACT_CHUNK_READ: io: read the chunk, fill io.hash; then _chunk_read()
- * @RAFTBLK_ACT_CHUNK_WRITE: io: write the blocks that differ; then _chunk_written()
- * @RAFTBLK_ACT_CHUNK_SERVE: io: read the chunk and compare it with io.hash; then _chunk_served()
- * @RAFTBLK_ACT_CHUNK_HASH: io: read the chunk, fill io.hash; then _chunk_served()
- * @RAFTBLK_ACT_REPAIR_LOOK: io: read each block alone, to find the unreadable ones; then
- *	_repair_looked()
- * @RAFTBLK_ACT_REPAIR_WRITE: io: write the blocks so that they are durable; then _repair_written()
- * @RAFTBLK_ACT_MARK: features: add them to both copies of the superblock, one after the other, with
- *	FUA, also on the log device; then _marked()
- * @RAFTBLK_ACT_HISTORY_WRITE: run: get its pages from _history_encode() at once, and write them
- *	without FUA, because a flush follows; then _history_written()
- * @RAFTBLK_ACT_HISTORY_READ: run: read its pages; then _history_read()
- * @RAFTBLK_ACT_PLACES_WRITE: places: get this block of the place map from _places_encode() at once,
- *	and write it to this copy; then _vmap_written(), as for the version map
- * @RAFTBLK_ACT_SCRUB_READ: scrub: read these blocks of metadata; then _scrub_read()
- * @RAFTBLK_ACT_SCRUB_WRITE: scrub: get the block from _scrub_encode() at once, and write it with
- *	FUA; then _scrub_written()
- * @RAFTBLK_ACT_SCRUB_SUPERS: read both copies of the superblock, also on the log device, and write
- *	bad ones again; then _scrubbed_supers()
- * @RAFTBLK_ACT_GROW: grow: make room for a data area of grow.sectors: read the present size of the
- *	device, zero the new space and flush (unless it is assumed to be zeros), and update both
- *	copies of the superblock; then _grown()
- */
-enum raftblk_action_type {
-	RAFTBLK_ACT_SEND,
-	RAFTBLK_ACT_LOG_WRITE,
-	RAFTBLK_ACT_LOG_READ,
-	RAFTBLK_ACT_VOTE_WRITE,
-	RAFTBLK_ACT_CKPT_WRITE,
-	RAFTBLK_ACT_APPLY,
-	RAFTBLK_ACT_FLUSH,
-	RAFTBLK_ACT_READ,
-	RAFTBLK_ACT_DONE,
-	RAFTBLK_ACT_OPENED,
-	RAFTBLK_ACT_CHANGED,
-	RAFTBLK_ACT_EVENT,
-	RAFTBLK_ACT_VMAP_WRITE,
-	RAFTBLK_ACT_CHUNK_READ,
-	RAFTBLK_ACT_CHUNK_WRITE,
-	RAFTBLK_ACT_CHUNK_SERVE,
-	RAFTBLK_ACT_CHUNK_HASH,
-	RAFTBLK_ACT_REPAIR_LOOK,
-	RAFTBLK_ACT_REPAIR_WRITE,
-	RAFTBLK_ACT_MARK,
-	RAFTBLK_ACT_HISTORY_WRITE,
-	RAFTBLK_ACT_HISTORY_READ,
-	RAFTBLK_ACT_PLACES_WRITE,
-	RAFTBLK_ACT_SCRUB_READ,
-	RAFTBLK_ACT_SCRUB_WRITE,
-	RAFTBLK_ACT_SCRUB_SUPERS,
-	RAFTBLK_ACT_GROW,
-};
-
-#define RAFTBLK_ACTION_TYPES	(RAFTBLK_ACT_GROW + 1)
-
-struct raftblk_action {
-	enum raftblk_action_type type;
-	union {
-		struct raftblk_msg msg;
-		struct raftblk_log_write *write;
-		struct {
-			u64 index;
-			struct raftblk_entry entry;	/* a copy */
-			u32 offset;
-		};
-		struct raftblk_vote vote;
-		const struct raftblk_ckpt *ckpt;	/* valid until _ckpt_written() */
-		struct raftblk_req *req;
-		struct raftblk_open *open;
-		struct raftblk_change *change;
-		u32 block;
-		struct {
-			u32 block;
-			u32 copy;
-			bool fua;
-		} places;
-		struct {
-			u64 sector;
-			u32 blocks;	/* of RAFTBLK_META_BYTES; RAFTBLK_SCRUB_BLOCKS at most */
-		} scrub;
-		u64 features;
-		struct raftblk_chunk_io io;
-		struct raftblk_history_run run;
-		struct {
-			u64 sectors;
-			bool assume_zero;
-		} grow;
-		struct raftblk_event event;
-	};
-};
-
-/**
  * struct raftblk_replica_params - parameters that can be tuned
  * @cache_bytes: drop payloads of durable entries from memory when all payloads take more than this
  * @backlog_bytes: at most this many bytes wait to be applied, unless a single write is larger.
@@ -251,6 +105,10 @@ struct raftblk_replica_params {
 	.features = RAFTBLK_FEATURES, \
 }
 
+/* The initiator starts with these.  It changes only its own copy of the two time-outs. */
+#define raftblk_ini_params_of(p) ((struct raftblk_ini_params){ (p)->raft.election_ns, \
+	(p)->raft.heartbeat_ns, (p)->raft.batch_bytes, (p)->io_timeout_ns, (p)->look_ns })
+
 /**
  * struct raftblk_read_gate - may a read go to the data area without asking the replica?
  * @term: the term in which this member leads
@@ -292,24 +150,19 @@ static inline bool raftblk_gate_confirms(const struct raftblk_read_gate *gate, u
 /**
  * struct raftblk_replica - one member
  * @super: identity and geometry
+ * @ini: this machine's own I/O.  Its size is never above super.data_sectors, except on a witness
  * @raft, @log: see raft.h and log.h
  * @now: time of the newest event
- * @busy: there was an event that raftblk_replica_next() has not followed up yet
- * @wake_at: the earliest time for which any part of the replica waits, see raftblk_due()
  * @idle: what need not be checked again before the next event
- * @ctx: number of the newest request to another member.  The answer has the same number
  * @fault: -errno of the fault that stopped this member
  * @diskless: after that fault, this machine's reads and writes go on through the leader
  *
- * @size: size of the volume according to the committed entries.  Users see this size, and requests
- *	are checked against it.  It is never above super.data_sectors, except on a witness
  * @applied: entries up to applied.index are applied, perhaps only in the disk's cache.  While this
  *	member catches up, changes by older entries may still be missing in the data area
  * @ckpt: the newest checkpoint that is in both slots on disk
  * @vmap: version map
  * @once: NULL, unless this member writes large payloads once
  * @wishes: enum raftblk_wish
- * @done: requests that have ended, but are not handed out yet
  * @followed: entries up to here were processed as committed entries
  * @writers: the table of writers as of @followed
  * @owed: owed[i]: messages to be sent to raft.config.member[i]; cleared when raft.config changes
@@ -318,7 +171,8 @@ static inline bool raftblk_gate_confirms(const struct raftblk_read_gate *gate, u
  * are named beside it, only those may write it.  @raft and @log are changed by their functions.
  */
 struct raftblk_replica {
-	struct raftblk_super super;		/* start.c, client.c, admin/resize.c */
+	struct raftblk_initiator ini;
+	struct raftblk_super super;		/* start.c, admin/resize.c */
 	struct raftblk_replica_params params;
 	struct raftblk_payload_ops ops;		/* start.c */
 	struct raft raft;
@@ -326,19 +180,14 @@ struct raftblk_replica {
 	struct raftblk_vmap *vmap;		/* start.c */
 
 	u64 now;
-	bool busy;
-	u64 wake_at;
-	u64 ctx;
 	struct raftblk_scratch scratch;
 
-	int fault;				/* common/event.c */
-	bool diskless;				/* common/event.c */
-	struct raftblk_events events;		/* common/event.c */
+	int fault;				/* common/fault.c */
+	bool diskless;				/* common/fault.c */
 	u32 wishes;				/* common/wish.c */
 	struct raftblk_track track;		/* common/track.c */
 	struct raftblk_features feature;	/* common/feature.c */
 	struct raftblk_keyring keyring;		/* common/feature.c, admin/keys.c */
-	struct raftblk_roster roster;		/* common/roster.c */
 	struct raftblk_quiet quiet;		/* common/quiet.c */
 	struct raftblk_disk disk;		/* common/disk.c */
 	struct raftblk_owed owed[RAFTBLK_MAX_MEMBERS];
@@ -356,16 +205,12 @@ struct raftblk_replica {
 	struct raftblk_pace pace;		/* sync/pace.c */
 	struct raftblk_losses lost;		/* sync/lost.c */
 
-	struct raftblk_writes write;		/* io/request.c, write.c */
-	struct raftblk_reads read;	/* io/request.c, read.c, broken.c, remote.c, detour.c */
-	struct list_head done;			/* io/request.c */
-	struct raftblk_ownership owner;		/* io/owner.c */
-	struct raftblk_stream stream;		/* io/write.c */
-	struct raftblk_forward forward;		/* io/forward.c */
+	struct raftblk_local local;		/* io/local.c, owner.c, common/legacy.c */
+	struct raftblk_local_reads read;	/* io/read.c, detour.c */
 	struct raftblk_pull pull;		/* io/grant.c */
 	struct raftblk_senders senders;		/* io/senders.c, admit.c, detour.c */
 	struct raftblk_queue queue;		/* io/admit.c */
-	struct raftblk_reads_served served;	/* io/request.c, remote.c */
+	struct raftblk_reads_served served;	/* io/remote.c */
 	struct raftblk_repairs repair;		/* io/repair.c */
 	struct raftblk_retry retry;		/* io/retry.c */
 
@@ -377,8 +222,6 @@ struct raftblk_replica {
 	struct raftblk_locks locks;		/* admin/lock.c */
 	struct raftblk_viewers viewers;		/* admin/view.c */
 
-	bool stopping;				/* start.c */
-	u64 size;				/* follow.c */
 	u64 followed;				/* follow.c */
 	struct raftblk_writers writers;		/* follow.c */
 	struct raftblk_ckpt ckpt;		/* start.c, ckpt.c */
@@ -386,16 +229,17 @@ struct raftblk_replica {
 	struct raftblk_voting vote;		/* vote.c */
 	struct raftblk_scrub scrub;		/* scrub.c */
 	struct raftblk_told told;		/* tell.c */
-	struct raftblk_outside outside;		/* client.c */
 	struct raftblk_idle idle;		/* replica.c */
 };
+
+#define raftblk_replica_of(i)	container_of(i, struct raftblk_replica, ini)
 
 /**
  * raftblk_replica_init() - start a member from what is on its disk
  * @slot: zeroed array of @super->max_entries elements
  * @reader: reads the ring; used only during this call
  * @vmap: the loaded version map
- * @life: a number that is higher at each start of this member, see raft_life()
+ * @life: a number that is higher at each start of this member, see raftblk_life()
  *
  * This function may sleep in @reader->read.  It stores in @found what recovery has found.
  *
@@ -413,48 +257,14 @@ int raftblk_replica_init(struct raftblk_replica *rep, const struct raftblk_super
 			 struct raftblk_vmap *vmap, u64 now, u64 life,
 			 struct raftblk_recovered *found);
 
-/**
- * raftblk_client_init() - start a client, which has no disk
- * @super: identity, geometry and secrets.  The node id is that of a client
- * @config: the members to dial.  For a shard: those of the root
- * @view: the one from the ticket; NULL for a shard
- *
- * The other functions are the same as for a member.  Its only actions are SEND, DONE, OPENED and
- * EVENT.  The caller dials each member of raft.config, and says when a connection is made.
- */
-void raftblk_client_init(struct raftblk_replica *rep, const struct raftblk_super *super,
-			 const struct raftblk_config *config, const struct raftblk_disk_view *view,
-			 const struct raftblk_replica_params *params,
-			 const struct raftblk_payload_ops *ops, u64 now, u64 life);
-
-static inline bool raftblk_replica_is_client(const struct raftblk_replica *rep)
-{
-	return raftblk_is_client(rep->super.node_id);
-}
-
-/* Is this group the root of a volume with shards? */
-static inline bool raftblk_replica_is_root(const struct raftblk_replica *rep)
-{
-	return rep->super.shards && !rep->super.shard;
-}
-
-/* The size of the device.  Not for a shard. */
-static inline u64 raftblk_replica_sectors(const struct raftblk_replica *rep)
-{
-	return rep->super.shards ? rep->super.shards * rep->roster.shard_sectors : rep->size;
-}
-
-/*
- * A shard, member or client: call this at its start, and when the roster of the root on this
- * machine has a new version.
- */
+/* A shard: call this at its start, and when the root's roster here has a new version. */
 void raftblk_replica_follow_root(struct raftblk_replica *rep, u64 now,
 				 const struct raftblk_roster *root);
 
-/* Member: describe the group for a client. */
+/* Describe the group for a client. */
 void raftblk_replica_view(const struct raftblk_replica *rep, struct raftblk_disk_view *v);
 
-/* Something is about to happen.  A quiet shard wakes up, and its client looks for the leader. */
+/* Something is about to happen.  A quiet shard wakes up. */
 void raftblk_replica_stir(struct raftblk_replica *rep, u64 now);
 
 /*
@@ -494,50 +304,13 @@ void raftblk_replica_reset(struct raftblk_replica *rep, u64 now, u32 id);
 /* The machine may have been restored from a VM snapshot with its memory, see raft_resumed(). */
 void raftblk_replica_resumed(struct raftblk_replica *rep, u64 now, u64 seed);
 
-void raftblk_replica_submit(struct raftblk_replica *rep, u64 now, struct raftblk_req *req);
-
 #define RAFTBLK_GATHER_MAX	16
 
 /* Return how many new writes may be held back, to be proposed together.  Ask after each event. */
 u32 raftblk_replica_gather(struct raftblk_replica *rep);
 void raftblk_replica_open(struct raftblk_replica *rep, u64 now, struct raftblk_open *open);
-/*
- * A writer whose open had succeeded has closed the device.  If it was the last one, this node gives
- * up its right, and writes that have not ended end with -EIO.
- */
-void raftblk_replica_close(struct raftblk_replica *rep, u64 now);
-
-/*
- * Have the log confirm that this node still has its right.  That ends like an open: with 0; -EBUSY:
- * it has not; -ETIMEDOUT; or as the replica ends.  One at a time, and not while writes wait.
- */
-void raftblk_replica_confirm(struct raftblk_replica *rep, u64 now, struct raftblk_open *open);
-
-/* Fence this node, if it has the right to write, because it is fenced in another group. */
-void raftblk_replica_lose(struct raftblk_replica *rep, u64 now);
-
-/* While @on, this owner lets other nodes open. */
-void raftblk_replica_yield(struct raftblk_replica *rep, u64 now, bool on);
-
-/* The client of a shard: while @on, an open of the root waits, so a leader is needed. */
-void raftblk_replica_seek(struct raftblk_replica *rep, u64 now, bool on);
-
-/* Has a leader answered the wishes of this machine lately? */
-bool raftblk_forward_hears(const struct raftblk_replica *rep);
-
-/* A root: does this machine hear the leaders of @all shards? */
-void raftblk_replica_sees(struct raftblk_replica *rep, u64 now, bool all);
-
-/* Have the requests of a writer that does not lead stood still for a long time? */
-bool raftblk_replica_is_stalled(const struct raftblk_replica *rep);
 
 void raftblk_replica_change(struct raftblk_replica *rep, u64 now, struct raftblk_change *c);
-
-/* Set params.io_timeout_ns.  For requests that wait already, the time counts from @now. */
-void raftblk_replica_set_io_timeout(struct raftblk_replica *rep, u64 now, u64 timeout_ns);
-
-/* Set params.look_ns. */
-void raftblk_replica_set_look(struct raftblk_replica *rep, u64 look_ns);
 
 /* Change these two parameters; see struct raftblk_replica_params. */
 void raftblk_replica_set_rates(struct raftblk_replica *rep, u64 now, u64 rate_min, u64 rate_max);
@@ -598,15 +371,6 @@ void raftblk_replica_chunk_written(struct raftblk_replica *rep, u64 now, u32 id,
 void raftblk_replica_chunk_served(struct raftblk_replica *rep, u64 now, u32 id,
 				  const struct raftblk_chunk_diff *diff, int status);
 
-#define RAFTBLK_ZERO_SECTORS	16384U	/* 8 MiB: any device zeroes that in a moment */
-#define RAFTBLK_ZERO_SHIFT_MAX	7	/* 1 GiB */
-
-/* The most that a request to discard or zero should have, so that other writes do not wait long. */
-static inline u32 raftblk_replica_zero_sectors(const struct raftblk_replica *rep, u32 kind)
-{
-	return RAFTBLK_ZERO_SECTORS << rep->zeroes.agreed[kind];
-}
-
 /*
  * The most that this member's device should get at a time, so that it does not seem to hang.  It is
  * 128 MiB at most, because a device that was fast on unused space may be slow on the next range.
@@ -659,19 +423,6 @@ void raftblk_replica_grown(struct raftblk_replica *rep, u64 now, int status, u64
 bool raftblk_replica_next(struct raftblk_replica *rep, u64 now, u32 ready,
 			  struct raftblk_action *a);
 
-/*
- * Must the worker publish the read gate again before it carries out this action?  Yes if the action
- * lets anybody notice a change.  Yes for APPLY, too: while an entry is being written, the disk may
- * return the new data to one read and the old data to a later one, so it must be pending first.
- * That may not be published yet if the write timed out, because then no DONE followed the commit.
- */
-static inline bool raftblk_action_shows(const struct raftblk_action *a)
-{
-	return a->type == RAFTBLK_ACT_SEND || a->type == RAFTBLK_ACT_DONE ||
-	       a->type == RAFTBLK_ACT_OPENED || a->type == RAFTBLK_ACT_CHANGED ||
-	       a->type == RAFTBLK_ACT_EVENT || a->type == RAFTBLK_ACT_APPLY;
-}
-
 /* The present state of the gate, for reads that go past the replica. */
 void raftblk_replica_gate(const struct raftblk_replica *rep, struct raftblk_read_gate *gate);
 
@@ -692,12 +443,6 @@ void raftblk_replica_removed(struct raftblk_replica *rep, u64 now);
  */
 bool raftblk_replica_greeted(struct raftblk_replica *rep, u64 now, u32 id,
 			     const struct raftblk_greeting *g);
-
-/* The features that are switched on, as far as this member or client knows. */
-static inline u64 raftblk_features_known(const struct raftblk_replica *rep)
-{
-	return rep->feature.on | le64_to_cpu(rep->outside.view.features);
-}
 
 /*
  * May a peer that has only @features take part, or join?  When the answer changes, the worker

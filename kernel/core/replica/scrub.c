@@ -157,7 +157,7 @@ static bool places_are_good(struct raftblk_replica *rep, u64 at, const void *buf
 static u64 history_blocks(const struct raftblk_replica *rep, u64 *sector)
 {
 	*sector = raftblk_history_run(&rep->super, 0, 1).sector;
-	return rep->feature.on & RAFTBLK_FEATURE_HISTORY ? raftblk_history_room(&rep->super) : 0;
+	return rep->ini.features & RAFTBLK_FEATURE_HISTORY ? raftblk_history_room(&rep->super) : 0;
 }
 
 /* The history has one copy.  A bad page becomes zeros: its entries are unknown, as they were. */

@@ -24,24 +24,22 @@ static bool kind_agrees(const struct raftblk_super *super, const struct raftblk_
 	return slot < 0 || raftblk_member_has_data(&config->member[slot]) == !!super->data_sectors;
 }
 
-void raftblk_replica_prepare(struct raftblk_replica *rep, const struct raftblk_super *super,
-			     const struct raftblk_replica_params *params,
-			     const struct raftblk_payload_ops *ops, u64 now, u64 life)
+static void prepare(struct raftblk_replica *rep, const struct raftblk_super *super,
+		    const struct raftblk_replica_params *params,
+		    const struct raftblk_payload_ops *ops, u64 now, u64 life)
 {
+	const struct raftblk_ini_params ini_params = raftblk_ini_params_of(params);
+
 	memset(rep, 0, sizeof(*rep));
 	rep->super = *super;
 	rep->params = *params;
 	rep->ops = *ops;
 	raftblk_replica_wake(rep, now);
-	raftblk_requests_init(rep);
-	raftblk_owner_init(rep);
+	raftblk_ini_init(&rep->ini, super, &rep->raft.config, &ini_params, ops, life);
+	raftblk_replica_set_refusal(rep);
+	raftblk_served_init(rep);
 	raftblk_changes_init(rep);
 	raftblk_health_init(rep, life);
-	/*
-	 * Start request numbers above all that were used before this restart.  Otherwise a late
-	 * answer to an old request could be taken for the answer to a new one.
-	 */
-	rep->ctx = life;
 }
 
 int raftblk_replica_init(struct raftblk_replica *rep, const struct raftblk_super *super,
@@ -59,12 +57,12 @@ int raftblk_replica_init(struct raftblk_replica *rep, const struct raftblk_super
 	if ((raftblk_super_features(super) | raftblk_sections_features(&ckpt->applied.sections)) &
 	    ~params->features)
 		return -EOPNOTSUPP;
-	raftblk_replica_prepare(rep, super, params, ops, now, life);
+	prepare(rep, super, params, ops, now, life);
 	rep->ckpt = *ckpt;
 	raftblk_feature_init(rep);
 	raftblk_apply_init(rep, &raftblk_apply_users);
 	raftblk_lost_init(rep);
-	raftblk_owner_load(rep);
+	raftblk_owner_load(&rep->ini, ckpt->applied.owner);
 	rep->vmap = vmap;
 	/* After a rescue, the data area may have changes that the map does not know of. */
 	if (!(ckpt->flags & RAFTBLK_CKPT_F_VMAP))
@@ -111,19 +109,18 @@ void raftblk_replica_end_all(struct raftblk_replica *rep)
 {
 	int status = rep->fault ? -EIO : -ESHUTDOWN;
 
-	raftblk_replica_requests_end(rep, status);
-	raftblk_replica_opens_end(rep, status, 0);
-	raftblk_confirm_end(rep, status);
+	raftblk_ini_end_all(&rep->ini, status);
 	raftblk_replica_changes_end(rep, status);
 	raftblk_verify_end(rep, status);
 	raftblk_queue_drop(rep);
 	raftblk_served_drop(rep);
-	rep->busy = true;
+	rep->ini.busy = true;
 }
 
 void raftblk_replica_stop(struct raftblk_replica *rep, u64 now)
 {
-	rep->now = now;
-	rep->stopping = true;
+	raftblk_replica_wake(rep, now);
+	rep->ini.stopping = true;
+	raftblk_replica_set_refusal(rep);
 	raftblk_replica_end_all(rep);
 }

@@ -5,7 +5,7 @@
 void raftblk_tell_init(struct raftblk_replica *rep)
 {
 	rep->told.term = rep->raft.term;
-	rep->told.size = rep->size;
+	rep->ini.told_size = rep->ini.size;
 }
 
 static void tell_role(struct raftblk_replica *rep)
@@ -19,8 +19,8 @@ static void tell_role(struct raftblk_replica *rep)
 		/* Ask the new leader at once. */
 		raftblk_owner_ask_now(rep);
 		raftblk_read_ask_now(rep);
-		if (r->leader != rep->forward.leader)
-			raftblk_forward_again(rep);
+		if (r->leader != rep->ini.forward.leader)
+			raftblk_forward_again(&rep->ini);
 	}
 	rep->told.role = r->role;
 	rep->told.term = r->term;
@@ -46,8 +46,8 @@ void raftblk_tell_changes(struct raftblk_replica *rep)
 		 * open already must be fenced.  It can be open after a restore from a VM snapshot
 		 * with memory, or if the other member was away when this one started.
 		 */
-		if (rep->owner.token)
-			raftblk_replica_fence(rep, 0);
+		if (rep->ini.owner.token)
+			raftblk_ini_fence(&rep->ini, 0);
 	}
 	rep->told.olders = r->recall.olders;
 	if (!r->removed && raft_has_left(r, r->id))
@@ -59,20 +59,4 @@ void raftblk_tell_changes(struct raftblk_replica *rep)
 	if (waits && !rep->told.waits)
 		raftblk_replica_event(rep, RAFTBLK_EVENT_WAITS_FOR_DATA, r->leader, 0);
 	rep->told.waits = waits;
-}
-
-/*
- * Hand out an event if the size has changed.  It comes before all other actions, so that a program
- * whose open or RESIZE has just succeeded finds the device with its new size.
- */
-bool raftblk_size_next(struct raftblk_replica *rep, struct raftblk_action *a)
-{
-	if (rep->told.size == rep->size)
-		return false;
-	rep->told.size = rep->size;
-	a->type = RAFTBLK_ACT_EVENT;
-	a->event.type = RAFTBLK_EVENT_RESIZED;
-	a->event.a = 0;
-	a->event.b = raftblk_replica_sectors(rep);
-	return true;
 }

@@ -7,7 +7,7 @@
 
 static bool users_wait(const struct raftblk_replica *rep)
 {
-	return rep->read.needs_apply || !list_empty(&rep->write.waiting) || rep->queue.nr ||
+	return rep->read.needs_apply || !list_empty(&rep->ini.write.waiting) || rep->queue.nr ||
 	       raftblk_ckpt_is_wanted(rep) || raftblk_catchup_drains(rep) || rep->serve.end ||
 	       rep->verify.state != RAFTBLK_VERIFY_OFF || raftblk_repair_is_active(rep);
 }
@@ -46,7 +46,7 @@ bool raftblk_users_have_io(const struct raftblk_replica *rep, u64 sector, u32 ns
 	const struct raftblk_serve *s;
 	const struct raftblk_req *req;
 
-	list_for_each_entry(req, &rep->read.reading, link)
+	list_for_each_entry(req, &rep->ini.read.reading, link)
 		if (raftblk_entry_overlaps(&range, req->sector, req->nsect))
 			return true;
 	raftblk_for_each(r, rep->repair.slot)

@@ -25,7 +25,7 @@ int raftblk_shards_alloc(struct raftblk_volume *root)
 void raftblk_shards_list(struct raftblk_volume *vol, bool listed)
 {
 	struct raftblk_shards *s = vol->root->shards;
-	struct raftblk_volume **all = raftblk_volume_is_client(vol) ? s->client : s->copy;
+	struct raftblk_volume **all = vol->client ? s->client : s->copy;
 
 	spin_lock(&s->lock);
 	if (listed || all[vol->super.shard - 1] == vol)
@@ -146,7 +146,7 @@ int raftblk_shards_claim(struct raftblk_volume *root, const struct raftblk_open 
 
 static bool has_part_in_device(const struct raftblk_volume *vol)
 {
-	return vol->shards || (vol->root && raftblk_volume_is_client(vol));
+	return vol->shards || (vol->root && vol->client);
 }
 
 bool raftblk_shards_serve(struct raftblk_volume *vol)
@@ -156,11 +156,10 @@ bool raftblk_shards_serve(struct raftblk_volume *vol)
 	bool moved = vol->root && raftblk_roster_fetch(vol);
 	u32 news;
 
-	if (!has_part_in_device(vol) ||
-	    !raftblk_device_is_due(dev, vol->super.shard, &vol->replica))
+	if (!has_part_in_device(vol) || !raftblk_device_is_due(dev, vol->super.shard, vol->ini))
 		return moved;
 	news = device_lock(root->shards);
-	raftblk_device_serve(dev, vol->super.shard, &vol->replica, raftblk_now());
+	raftblk_device_serve(dev, vol->super.shard, vol->ini, raftblk_now());
 	device_unlock(root, news);
 	return true;
 }
@@ -174,8 +173,7 @@ bool raftblk_shards_opened(struct raftblk_volume *vol, struct raftblk_open *open
 	    !raftblk_device_has_asked(&root->shards->device, vol->super.shard, open))
 		return false;
 	news = device_lock(root->shards);
-	raftblk_device_opened(&root->shards->device, vol->super.shard, &vol->replica,
-			      raftblk_now());
+	raftblk_device_opened(&root->shards->device, vol->super.shard, vol->ini, raftblk_now());
 	device_unlock(root, news);
 	return true;
 }

@@ -8,26 +8,28 @@
 
 void raftblk_publish_state(struct raftblk_volume *vol)
 {
-	const struct raftblk_replica *rep = &vol->replica;
+	const struct raftblk_replica *rep = vol->replica;
+	const struct raftblk_initiator *ini = vol->ini;
 	struct raftblk_state s = {
-		.role = rep->raft.role,
-		.term = rep->raft.term,
-		.leader = raftblk_volume_is_client(vol) ? rep->outside.leads : rep->raft.leader,
-		.owner = rep->owner.committed.node,
-		.fenced = rep->owner.fenced,
-		.banned = raftblk_writer_is_banned(&rep->stream.row),
-		.proving = rep->raft.proof.index != 0,
-		.behind = rep->raft.follow.behind,
-		.incomplete = rep->raft.incomplete,
-		.removed = rep->raft.removed,
-		.superseded = rep->raft.recall.superseded,
-		.fault = raftblk_volume_is_client(vol) ? 0 : rep->fault,
-		.diskless = rep->diskless,
-		.shared = rep->stream.shared,
-		.readers_keep = !raftblk_volume_is_client(vol) &&
-				!(rep->feature.on & RAFTBLK_FEATURE_WRITERS),
+		.role = rep ? rep->raft.role : RAFT_FOLLOWER,
+		.leader = rep ? rep->raft.leader : vol->client->leads,
+		.owner = ini->owner.committed.node,
+		.fenced = ini->owner.fenced,
+		.banned = raftblk_writer_is_banned(&ini->stream.row),
+		.removed = ini->removed,
+		.diskless = !rep || rep->diskless,
+		.shared = ini->stream.shared,
 	};
 
+	if (rep) {
+		s.term = rep->raft.term;
+		s.proving = rep->raft.proof.index;
+		s.behind = rep->raft.follow.behind;
+		s.incomplete = rep->raft.incomplete;
+		s.superseded = rep->raft.recall.superseded;
+		s.fault = rep->fault;
+		s.readers_keep = !(ini->features & RAFTBLK_FEATURE_WRITERS);
+	}
 	spin_lock_bh(&vol->state_lock);
 	vol->state = s;
 	spin_unlock_bh(&vol->state_lock);
@@ -38,7 +40,9 @@ void raftblk_publish_gate(struct raftblk_volume *vol)
 	struct raftblk_published_gate *p = &vol->gate;
 	struct raftblk_read_gate gate;
 
-	raftblk_replica_gate(&vol->replica, &gate);
+	if (!vol->replica)
+		return;
+	raftblk_replica_gate(vol->replica, &gate);
 	if (p->gate.term != gate.term || p->gate.until != gate.until ||
 	    p->gate.clean != gate.clean) {
 		raw_write_seqcount_begin(&p->seq);
@@ -133,14 +137,13 @@ void raftblk_report_free(struct raftblk_volume *vol)
 
 void raftblk_keys_publish(struct raftblk_volume *vol)
 {
-	const struct raftblk_replica *rep = &vol->replica;
-
 	spin_lock_bh(&vol->state_lock);
-	vol->keys = *raftblk_replica_keys(rep);
-	vol->clients = *raftblk_sections_clients(&rep->applied.sections);
-	vol->roster = rep->roster;
+	vol->keys = *raftblk_node_keys(vol->ini);
+	if (vol->replica)
+		vol->clients = *raftblk_sections_clients(&vol->replica->applied.sections);
+	vol->roster = vol->ini->roster;
 	if (vol->ticket)
-		vol->ticket->view = rep->outside.view;
+		vol->ticket->view = vol->client->view;
 	spin_unlock_bh(&vol->state_lock);
 }
 
@@ -149,12 +152,12 @@ bool raftblk_roster_fetch(struct raftblk_volume *vol)
 	struct raftblk_volume *root = vol->root;
 
 	/* Only the low half is read without the lock, because that is one word anywhere. */
-	if ((u32)data_race(root->roster.version) == (u32)vol->replica.roster.version)
+	if ((u32)data_race(root->roster.version) == (u32)vol->ini->roster.version)
 		return false;
 	spin_lock_bh(&root->state_lock);
 	vol->roster = root->roster;
 	spin_unlock_bh(&root->state_lock);
-	raftblk_replica_follow_root(&vol->replica, raftblk_now(), &vol->roster);
+	raftblk_node_call(vol->ini, follow_root, raftblk_now(), &vol->roster);
 	return true;
 }
 

@@ -10,6 +10,12 @@
 /* Number of struct raftblk_volume, including those that are down but still open. */
 static atomic_t raftblk_nr_objects;
 
+static size_t volume_bytes(bool member)
+{
+	return sizeof(struct raftblk_volume) +
+	       (member ? sizeof(struct raftblk_replica) : sizeof(struct raftblk_client));
+}
+
 static void volume_free_rcu(struct rcu_head *rcu)
 {
 	struct raftblk_volume *vol = container_of(rcu, struct raftblk_volume, rcu);
@@ -24,7 +30,7 @@ static void volume_free_rcu(struct rcu_head *rcu)
 	raftblk_report_free(vol);
 	kfree(vol->path);
 	kfree(vol->log_path);
-	kvfree_sensitive(vol, sizeof(*vol));
+	kvfree_sensitive(vol, volume_bytes(vol->replica));
 	if (atomic_dec_and_test(&raftblk_nr_objects))
 		wake_up_var(&raftblk_nr_objects);
 }
@@ -54,11 +60,16 @@ void raftblk_volume_put(struct raftblk_volume *vol)
 struct raftblk_volume *raftblk_volume_alloc(const struct raftblk_where *where)
 {
 	/* kvzalloc() would round it up to a power of two. */
-	struct raftblk_volume *vol = vzalloc(sizeof(*vol));
+	struct raftblk_volume *vol = vzalloc(volume_bytes(where->path));
 	u32 kind, bytes;
 
 	if (!vol)
 		return NULL;
+	if (where->path)
+		vol->replica = (void *)(vol + 1);
+	else
+		vol->client = (void *)(vol + 1);
+	vol->ini = vol->replica ? &vol->replica->ini : &vol->client->ini;
 	atomic_inc(&raftblk_nr_objects);
 	kref_init(&vol->kref);
 	vol->path = kstrdup(where->path ?: "", GFP_KERNEL);

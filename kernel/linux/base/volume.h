@@ -2,7 +2,7 @@
 /*
  * A group on this node: its replica, worker, lower device and connections.  A volume is one group,
  * which also has /dev/raftblkN.  With shards, further groups belong to that one, see shards.h.  A
- * client has no lower device.
+ * client has neither replica nor lower device.
  *
  * Only the volume's worker, a kthread, uses the replica and all other state of kernel/core.  Other
  * threads put work for it on a list of the volume and call raftblk_volume_kick(), or they read the
@@ -30,7 +30,7 @@
 #include <linux/spinlock.h>
 #include <linux/workqueue.h>
 
-#include "../../core/replica/replica.h"
+#include "../../core/device/node.h"
 #include "latency.h"
 #include "payload.h"
 #include "state.h"
@@ -75,7 +75,8 @@ struct task_struct;
  * @log_dev, @log_path: the log device and its path; 0 and NULL if the log is on @dev
  * @thin: the lower device allocates space only for blocks that are written.  Blocks that were never
  *	written, or were discarded, read as zeros
- * @replica: this member's state in the core; only the worker uses it
+ * @replica, @client: the state in the core.  One of them follows this struct, and the other is NULL
+ * @ini: the initiator of that one.  The pointers never change; only the worker follows them
  * @slot: memory for the table of the log's entries, see struct raftblk_log
  * @vmap: version map: which entry last changed each part of the data area.  Only the worker uses
  *	the map.  It has no arrays if the superblock has no place for a map
@@ -85,7 +86,7 @@ struct task_struct;
  * @report: the state as reported to userspace, see report/netlink_state.c
  * @lower: I/O to the lower device, see lower/lower.h; NULL on a client
  * @disk: the block device /dev/raftblkN, see dev/blk.h; NULL in a shard
- * @zero_sectors: copies of raftblk_replica_zero_sectors(), for those who submit bios
+ * @zero_sectors: copies of raftblk_ini_zero_sectors(), for those who submit bios
  * @idle_index, @idle_at: if this is still the last entry then, the volume is idle; for the worker
  * @count: statistics, indexed by RAFTBLK_A_STATS_*; only the worker uses them
  * @write_time, @log_time: how long writes to the volume took, and writes to the ring
@@ -137,7 +138,9 @@ struct raftblk_volume {
 	char *log_path;
 	bool thin;
 
-	struct raftblk_replica replica;
+	struct raftblk_replica *replica;
+	struct raftblk_client *client;
+	struct raftblk_initiator *ini;
 	struct raftblk_entry *slot;
 	struct raftblk_vmap vmap;
 	struct raftblk_places places;
@@ -194,11 +197,6 @@ struct raftblk_volume {
 #define vol_warn_ratelimited(vol, ...)	vol_print(pr_warn_ratelimited, vol, __VA_ARGS__)
 #define vol_info_ratelimited(vol, ...)	vol_print(pr_info_ratelimited, vol, __VA_ARGS__)
 
-static inline bool raftblk_volume_is_client(const struct raftblk_volume *vol)
-{
-	return raftblk_is_client(vol->super.node_id);
-}
-
 /* Return the group that has the disk and the keys. */
 static inline struct raftblk_volume *raftblk_root_of(struct raftblk_volume *vol)
 {
@@ -208,7 +206,7 @@ static inline struct raftblk_volume *raftblk_root_of(struct raftblk_volume *vol)
 /* A witness has no data area, so nobody can open the device here. */
 static inline bool raftblk_volume_is_witness(const struct raftblk_volume *vol)
 {
-	return !vol->super.data_sectors && !raftblk_volume_is_client(vol);
+	return !vol->super.data_sectors && !vol->client;
 }
 
 /* Was raftblk_replica_stop() called?  Then the worker must no longer touch the connections. */

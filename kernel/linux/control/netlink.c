@@ -412,11 +412,14 @@ static u64 set_rate(struct nlattr *attr, u64 now)
 }
 
 /* Change the limits for catching up.  Return 0, or -errno without having changed anything. */
-static int set_rates(struct raftblk_replica *rep, struct genl_info *info)
+static int set_rates(struct raftblk_volume *vol, struct genl_info *info)
 {
 	struct nlattr **attrs = info->attrs;
-	u64 low = set_rate(attrs[RAFTBLK_A_VOLUME_RATE_MIN], rep->params.rate_min);
-	u64 high = set_rate(attrs[RAFTBLK_A_VOLUME_RATE_MAX], rep->params.rate_max);
+	struct raftblk_replica *rep = vol->replica;
+	u64 low = set_rate(attrs[RAFTBLK_A_VOLUME_RATE_MIN],
+			   rep ? rep->params.rate_min : vol->client->rate_min);
+	u64 high = set_rate(attrs[RAFTBLK_A_VOLUME_RATE_MAX],
+			    rep ? rep->params.rate_max : vol->client->rate_max);
 
 	if (!attrs[RAFTBLK_A_VOLUME_RATE_MIN] && !attrs[RAFTBLK_A_VOLUME_RATE_MAX])
 		return 0;
@@ -426,7 +429,12 @@ static int set_rates(struct raftblk_replica *rep, struct genl_info *info)
 		GENL_SET_ERR_MSG(info, "rate-min must not be above rate-max; raise rate-max as well");
 		return -ERANGE;
 	}
-	raftblk_replica_set_rates(rep, raftblk_now(), low, high);
+	if (rep) {
+		raftblk_replica_set_rates(rep, raftblk_now(), low, high);
+	} else {
+		vol->client->rate_min = low;
+		vol->client->rate_max = high;
+	}
 	return 0;
 }
 
@@ -442,27 +450,31 @@ static int set_notice(struct raftblk_replica *rep, struct genl_info *info)
 	struct nlattr *wait = info->attrs[RAFTBLK_A_VOLUME_OWNER_WAIT];
 	struct nlattr *ready = info->attrs[RAFTBLK_A_VOLUME_OWNER_READY];
 	struct raftblk_notice n = { wait ? nla_get_u32(wait) : 0, ready && nla_get_u8(ready) };
-	int err = wait || ready ? raftblk_replica_give_notice(rep, raftblk_now(), &n) : 0;
+	int err = 0;
 
+	if (wait || ready)
+		err = rep ? raftblk_replica_give_notice(rep, raftblk_now(), &n) : -EOPNOTSUPP;
 	raftblk_explain(info->extack, err, notice_error);
 	return err;
 }
 
 static int set_in_worker(struct raftblk_volume *vol, void *arg)
 {
-	struct raftblk_replica *rep = &vol->replica;
+	struct raftblk_replica *rep = vol->replica;
 	struct genl_info *info = arg;
 	struct nlattr *timeout = info->attrs[RAFTBLK_A_VOLUME_IO_TIMEOUT];
 	struct nlattr *reads = info->attrs[RAFTBLK_A_VOLUME_QUORUM_READS];
-	int err = set_notice(rep, info) ?: set_rates(rep, info);
+	int err = set_notice(rep, info) ?: set_rates(vol, info);
 
 	if (err)
 		return err;
 	if (timeout)
-		raftblk_replica_set_io_timeout(rep, raftblk_now(),
-					       nla_get_u32(timeout) * RAFTBLK_NSEC_PER_MSEC);
-	if (reads)
+		raftblk_ini_set_io_timeout(vol->ini, raftblk_now(),
+					   nla_get_u32(timeout) * RAFTBLK_NSEC_PER_MSEC);
+	if (reads && rep)
 		raft_set_quorum_reads(&rep->raft, nla_get_u8(reads));
+	else if (reads)
+		vol->client->quorum_reads = nla_get_u8(reads);
 	return 0;
 }
 
@@ -506,9 +518,9 @@ static int verify_in_worker(struct raftblk_volume *vol, void *arg)
 	if (!vol->lower)
 		err = -EREMOTE;
 	else if (nla_get_flag(info->attrs[RAFTBLK_A_VOLUME_STOP]))
-		err = raftblk_replica_verify_stop(&vol->replica, raftblk_now());
+		err = raftblk_replica_verify_stop(vol->replica, raftblk_now());
 	else
-		err = raftblk_replica_verify(&vol->replica, raftblk_now(), repair,
+		err = raftblk_replica_verify(vol->replica, raftblk_now(), repair,
 					     rewrite ? nla_get_u32(rewrite) : 0);
 	raftblk_explain(info->extack, err, verify_error);
 	return err;

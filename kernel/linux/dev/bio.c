@@ -173,7 +173,7 @@ static bool direct_read(struct raftblk_blk_req *br)
 	br->unsettled = atomic_read_acquire(&vol->unsettled);
 	raftblk_volume_gate(vol, &gate);
 	if (!raftblk_gate_is_open(&gate, raftblk_now()) ||
-	    raftblk_replica_is_pending(&vol->replica, br->req.sector, br->req.nsect) ||
+	    raftblk_replica_is_pending(vol->replica, br->req.sector, br->req.nsect) ||
 	    !raftblk_lower_remap_read(vol, &br->clone))
 		return false;
 	br->gate_term = gate.term;
@@ -414,8 +414,7 @@ static void blk_note_zero_sectors(struct raftblk_volume *vol)
 	u32 kind;
 
 	for (kind = 0; kind < RAFTBLK_ZERO_KINDS; kind++)
-		WRITE_ONCE(vol->zero_sectors[kind],
-			   raftblk_replica_zero_sectors(&vol->replica, kind));
+		WRITE_ONCE(vol->zero_sectors[kind], raftblk_ini_zero_sectors(vol->ini, kind));
 }
 
 static void blk_count(struct raftblk_volume *vol, const struct raftblk_req *req)
@@ -444,8 +443,8 @@ void raftblk_blk_take(struct raftblk_volume *vol)
 	 */
 	atomic_set(&vol->gathered, 0);
 	first = llist_reverse_order(llist_del_all(&vol->submitted));
-	raftblk_replica_set_look(&vol->replica,
-				 READ_ONCE(raftblk_reader_timeout_ms) * RAFTBLK_NSEC_PER_MSEC);
+	raftblk_ini_set_look(vol->ini,
+			     READ_ONCE(raftblk_reader_timeout_ms) * RAFTBLK_NSEC_PER_MSEC);
 	llist_for_each_entry_safe(br, next, first, node) {
 		if (stopped) {
 			raftblk_payload_put(br->req.payload);
@@ -453,7 +452,7 @@ void raftblk_blk_take(struct raftblk_volume *vol)
 			continue;
 		}
 		blk_count(vol, &br->req);
-		raftblk_replica_submit(&vol->replica, raftblk_now(), &br->req);
+		raftblk_ini_submit(vol->ini, raftblk_now(), &br->req);
 	}
 }
 

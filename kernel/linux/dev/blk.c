@@ -128,7 +128,7 @@ int raftblk_blk_alloc(struct raftblk_volume *vol, struct netlink_ext_ack *extack
 	snprintf(gd->disk_name, sizeof(gd->disk_name), "raftblk%u", vol->minor);
 	/* A witness has no data, so its disk is empty. */
 	if (!raftblk_volume_is_witness(vol))
-		set_capacity(gd, raftblk_replica_sectors(&vol->replica));
+		set_capacity(gd, raftblk_ini_sectors(vol->ini));
 	raftblk_gendisk_init(d);
 	vol->disk = d;
 	return 0;

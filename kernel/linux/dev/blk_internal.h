@@ -9,7 +9,7 @@
 
 #include "../../compat/blk.h"
 #include "../../compat/open.h"
-#include "../../core/replica/io/openers.h"
+#include "../../core/initiator/openers.h"
 #include "../base/shards.h"
 #include "../base/task.h"
 #include "../base/volume.h"

@@ -36,7 +36,7 @@ void raftblk_blk_opened(struct raftblk_volume *vol, struct raftblk_open *open)
 	if (raftblk_shards_opened(vol, open))
 		return;
 	if (!raftblk_wait_answer(&ask->wait) && granted)
-		raftblk_replica_close(&vol->replica, raftblk_now());
+		raftblk_ini_close(vol->ini, raftblk_now());
 }
 
 static void ask_task(struct raftblk_volume *vol, struct raftblk_task *task, bool stopped)
@@ -48,7 +48,7 @@ static void ask_task(struct raftblk_volume *vol, struct raftblk_task *task, bool
 		raftblk_blk_opened(vol, &ask->open);
 		return;
 	}
-	raftblk_replica_open(&vol->replica, raftblk_now(), &ask->open);
+	raftblk_node_call(vol->ini, open, raftblk_now(), &ask->open);
 }
 
 /* @open of the root has succeeded or timed out.  If the shards do not follow, give it back. */
@@ -100,7 +100,7 @@ static int ask_ownership(struct raftblk_volume *vol, bool wary)
 static void close_task(struct raftblk_volume *vol, struct raftblk_task *task, bool stopped)
 {
 	if (!stopped)
-		raftblk_replica_close(&vol->replica, raftblk_now());
+		raftblk_ini_close(vol->ini, raftblk_now());
 }
 
 static void give_back(struct raftblk_volume *vol)

@@ -204,7 +204,7 @@ static void chunk_read_ended(struct raftblk_volume *vol, struct raftblk_io *io)
 
 	vol->lower->chunk_reads -= !!op->payload;
 	give_hashes(op);
-	raftblk_replica_chunk_read(&vol->replica, raftblk_now(), op->what.id);
+	raftblk_replica_chunk_read(vol->replica, raftblk_now(), op->what.id);
 }
 
 const struct raftblk_io_type raftblk_io_chunk_read = {
@@ -280,7 +280,7 @@ static void chunk_serve(struct raftblk_volume *vol, const struct raftblk_action 
 	if (op->payload)
 		read_submit(vol, op, act->type);
 	else
-		raftblk_replica_chunk_served(&vol->replica, raftblk_now(), what->id, NULL, -ENOMEM);
+		raftblk_replica_chunk_served(vol->replica, raftblk_now(), what->id, NULL, -ENOMEM);
 }
 
 static void chunk_serve_ended(struct raftblk_volume *vol, struct raftblk_io *io)
@@ -292,7 +292,7 @@ static void chunk_serve_ended(struct raftblk_volume *vol, struct raftblk_io *io)
 	else
 		vol->count[RAFTBLK_A_STATS_SERVES] += !op->io.status;
 	vol->count[RAFTBLK_A_STATS_SERVE_BYTES] += op->diff.bytes;
-	raftblk_replica_chunk_served(&vol->replica, raftblk_now(), op->what.id, &op->diff,
+	raftblk_replica_chunk_served(vol->replica, raftblk_now(), op->what.id, &op->diff,
 				     op->io.status);
 }
 
@@ -382,7 +382,7 @@ static void chunk_write_ended(struct raftblk_volume *vol, struct raftblk_io *io)
 {
 	struct raftblk_chunk_op *op = container_of(io, struct raftblk_chunk_op, io);
 
-	raftblk_replica_chunk_written(&vol->replica, raftblk_now(), op->what.id, io->status);
+	raftblk_replica_chunk_written(vol->replica, raftblk_now(), op->what.id, io->status);
 }
 
 /*
@@ -412,9 +412,9 @@ static void repair_write_ended(struct raftblk_volume *vol, struct raftblk_io *io
 	struct raftblk_chunk_op *op = container_of(io, struct raftblk_chunk_op, io);
 
 	if (io->status && io->flushing)
-		raftblk_replica_flushed(&vol->replica, raftblk_now(), io->status);
+		raftblk_replica_flushed(vol->replica, raftblk_now(), io->status);
 	else
-		raftblk_replica_repair_written(&vol->replica, raftblk_now(), op->what.id,
+		raftblk_replica_repair_written(vol->replica, raftblk_now(), op->what.id,
 					       io->status);
 }
 
@@ -462,7 +462,7 @@ static void repair_look_ended(struct raftblk_volume *vol, struct raftblk_io *io)
 {
 	struct raftblk_chunk_op *op = container_of(io, struct raftblk_chunk_op, io);
 
-	raftblk_replica_repair_looked(&vol->replica, raftblk_now(), op->what.id, op->bad);
+	raftblk_replica_repair_looked(vol->replica, raftblk_now(), op->what.id, op->bad);
 }
 
 const struct raftblk_io_type raftblk_io_repair_look = {

@@ -29,7 +29,7 @@ static void apply_write(struct raftblk_volume *vol, struct raftblk_apply_io *aio
 static void zero_by_device(struct raftblk_lower *lower, struct raftblk_apply_io *aio)
 {
 	u32 kind = raftblk_zero_kind(aio->entry.op);
-	u32 step = raftblk_replica_zero_step(&lower->vol->replica, kind);
+	u32 step = raftblk_replica_zero_step(lower->vol->replica, kind);
 	u32 nsect = min_t(u64, aio->zero_left, step);
 
 	raftblk_range_submit(&aio->io, REQ_OP_WRITE_ZEROES |
@@ -282,7 +282,7 @@ void raftblk_zero_failed(struct raftblk_volume *vol, const struct raftblk_io *io
 	if (io->status != -EOPNOTSUPP && io->status != -EREMOTEIO)
 		return;
 	vol->lower->no_write_zeroes = true;
-	raftblk_replica_zeroes_slowly(&vol->replica);
+	raftblk_replica_zeroes_slowly(vol->replica);
 }
 
 /*
@@ -344,7 +344,7 @@ static void apply_ended(struct raftblk_volume *vol, struct raftblk_io *io)
 		vol->lower->unsettled = NULL;
 	raftblk_payload_put(aio->entry.payload);
 	llist_add(&io->node, &vol->lower->apply_free);
-	raftblk_replica_applied(&vol->replica, raftblk_now(), aio->index, aio->io.status);
+	raftblk_replica_applied(vol->replica, raftblk_now(), aio->index, aio->io.status);
 }
 
 const struct raftblk_io_type raftblk_io_apply = { "apply", apply, apply_ended, apply_goes_on };
@@ -480,7 +480,7 @@ static void read_ended(struct raftblk_volume *vol, struct raftblk_io *io)
 	struct raftblk_read_io *read = container_of(io, struct raftblk_read_io, io);
 
 	list_del(&read->link);
-	raftblk_replica_read_done(&vol->replica, raftblk_now(), read->req, io->status);
+	raftblk_replica_read_done(vol->replica, raftblk_now(), read->req, io->status);
 	if (read->free)
 		read->free(read);
 }

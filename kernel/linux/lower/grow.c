@@ -153,8 +153,8 @@ static void grow_ended(struct raftblk_volume *vol, struct raftblk_task *task, bo
 	}
 	/* A flush or write has failed, so the disk may have lost data, see repair_write_ended(). */
 	if (g->flushing && g->status && g->status != -ENOMEM && g->status != -EBADMSG)
-		raftblk_replica_flushed(&vol->replica, raftblk_now(), g->status);
-	raftblk_replica_grown(&vol->replica, raftblk_now(), g->status, g->room, g->version,
+		raftblk_replica_flushed(vol->replica, raftblk_now(), g->status);
+	raftblk_replica_grown(vol->replica, raftblk_now(), g->status, g->room, g->version,
 			      g->block);
 	if (!g->status) {
 		g->version = old_version;
@@ -183,7 +183,7 @@ void raftblk_lower_grow_look(struct raftblk_volume *vol)
 	const struct raftblk_grow_op *g = &vol->lower->grow;
 
 	if (g->busy)
-		raftblk_replica_grow_moved(&vol->replica, raftblk_now(), READ_ONCE(g->room));
+		raftblk_replica_grow_moved(vol->replica, raftblk_now(), READ_ONCE(g->room));
 }
 
 void raftblk_lower_grow_stop(struct raftblk_volume *vol)

@@ -24,13 +24,13 @@ static void history_submit(struct raftblk_volume *vol, const struct raftblk_acti
 
 static void history_write(struct raftblk_volume *vol, const struct raftblk_action *act)
 {
-	raftblk_replica_history_encode(&vol->replica, vol->lower->meta[act->type].buf);
+	raftblk_replica_history_encode(vol->replica, vol->lower->meta[act->type].buf);
 	history_submit(vol, act, REQ_OP_WRITE | RAFTBLK_BACKGROUND_OPF);
 }
 
 static void history_written(struct raftblk_volume *vol, struct raftblk_io *io)
 {
-	raftblk_replica_history_written(&vol->replica, raftblk_now(), io->status);
+	raftblk_replica_history_written(vol->replica, raftblk_now(), io->status);
 }
 
 static void history_read(struct raftblk_volume *vol, const struct raftblk_action *act)
@@ -43,7 +43,7 @@ static void history_was_read(struct raftblk_volume *vol, struct raftblk_io *io)
 	void *buf = vol->lower->meta[io->kind].buf;
 
 	invalidate_kernel_vmap_range(buf, RAFTBLK_HISTORY_IO_BYTES);
-	raftblk_replica_history_read(&vol->replica, raftblk_now(), buf, io->status);
+	raftblk_replica_history_read(vol->replica, raftblk_now(), buf, io->status);
 }
 
 const struct raftblk_io_type raftblk_io_history_write = {

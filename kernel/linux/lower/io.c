@@ -89,7 +89,7 @@ static void flush(struct raftblk_volume *vol, const struct raftblk_action *act)
 
 static void flush_ended(struct raftblk_volume *vol, struct raftblk_io *io)
 {
-	raftblk_replica_flushed(&vol->replica, raftblk_now(), io->status);
+	raftblk_replica_flushed(vol->replica, raftblk_now(), io->status);
 }
 
 static const struct raftblk_io_type io_flush = { "flush", flush, flush_ended };
@@ -133,7 +133,7 @@ void raftblk_lower_ended(struct raftblk_volume *vol, struct raftblk_io *io)
 		return;
 	}
 	if (type->goes_on && type->goes_on(vol, io)) {
-		raftblk_replica_disk_moves(&vol->replica, raftblk_now());
+		raftblk_replica_disk_moves(vol->replica, raftblk_now());
 		return;
 	}
 	if (!--io->dev->inflight)

@@ -462,10 +462,10 @@ static int load_places(struct raftblk_volume *vol, void *buf, const struct raftb
 /* If this page cannot be read, members that come back get whole chunks from here for a while. */
 static void load_history(struct raftblk_volume *vol, void *buf)
 {
-	u64 sector = raftblk_replica_history_tail(&vol->replica);
+	u64 sector = raftblk_replica_history_tail(vol->replica);
 
 	if (sector && !read_slot(raftblk_lower_bdev(vol), sector, buf))
-		raftblk_replica_history_found(&vol->replica, buf);
+		raftblk_replica_history_found(vol->replica, buf);
 }
 
 static int ring_read(void *ctx, u64 sector, u32 nsect, void *buf)
@@ -483,7 +483,7 @@ static int slot_read(void *ctx, u64 sector, u32 nsect, void *buf)
 
 static void tell_recovered(struct raftblk_volume *vol, const struct raftblk_recovered *found)
 {
-	const struct raftblk_replica *rep = &vol->replica;
+	const struct raftblk_replica *rep = vol->replica;
 
 	vol_info(vol, "node %u starts on %s: newest log entry %llu, applied to %llu, term %llu\n",
 		 vol->super.node_id, vol->path, rep->log.last, rep->applied.index, rep->raft.term);
@@ -550,9 +550,9 @@ static int start_replica(struct raftblk_volume *vol, const struct raftblk_vote *
 	params.slow_zeroes = vol->super.data_sectors &&
 			     !bdev_write_zeroes_sectors(raftblk_lower_bdev(vol));
 	raftblk_payload_fill_ops(&ops, vol);
-	err = raftblk_replica_init(&vol->replica, &vol->super, vote, ckpt, &params, &ops,
+	err = raftblk_replica_init(vol->replica, &vol->super, vote, ckpt, &params, &ops,
 				   vol->slot, &reader, &vol->vmap, raftblk_now(),
-				   raft_life(ktime_get_real_ns(), get_random_u64()),
+				   raftblk_life(ktime_get_real_ns(), get_random_u64()),
 				   &found);
 	if (err) {
 		raftblk_extack(extack, found.why ?: "the log is damaged or cannot be read; check the disk, dmesg may say more");
@@ -561,7 +561,7 @@ static int start_replica(struct raftblk_volume *vol, const struct raftblk_vote *
 	err = raftblk_thin_unmark(vol, reader.buf);
 	if (err) {
 		NL_SET_ERR_MSG(extack, "the thin volume cannot be written; check its pool");
-		raftblk_replica_exit(&vol->replica);
+		raftblk_replica_exit(vol->replica);
 		goto err_free;
 	}
 	load_history(vol, reader.buf);
@@ -577,7 +577,7 @@ err_free:
 
 void raftblk_unload_replica(struct raftblk_volume *vol)
 {
-	raftblk_replica_exit(&vol->replica);
+	raftblk_replica_exit(vol->replica);
 	free_tables(vol);
 }
 

@@ -18,7 +18,7 @@ static void ring_begin(struct ring_cursor *r, struct raftblk_volume *vol,
 	r->end = s->ring_start + s->ring_sectors;
 	r->chain = (struct raftblk_bio_chain){
 		.io = io,
-		.sector = s->ring_start + raftblk_log_sector(&vol->replica.log, pos),
+		.sector = s->ring_start + raftblk_log_sector(&vol->replica->log, pos),
 	};
 }
 
@@ -54,7 +54,7 @@ static u32 log_take_payloads(struct raftblk_volume *vol, struct raftblk_log_io *
 	lio->nr = 0;
 	lio->in_slots = 0;
 	for (i = 0; i < w->nr; i++) {
-		struct raftblk_entry *e = raftblk_log_entry(&vol->replica.log, w->first + i);
+		struct raftblk_entry *e = raftblk_log_entry(&vol->replica->log, w->first + i);
 
 		if (!e || !e->bytes)
 			continue;
@@ -102,7 +102,7 @@ static void slots_submit(struct raftblk_volume *vol, struct raftblk_bio_chain *c
 	u32 i, nr;
 
 	for (i = 0; i < w->nr; i++) {
-		e = raftblk_log_entry(&vol->replica.log, w->first + i);
+		e = raftblk_log_entry(&vol->replica->log, w->first + i);
 		if (!e->in_slots)
 			continue;
 		nr = raftblk_entry_pieces(&vol->places.area, e, piece);
@@ -155,7 +155,7 @@ static void log_write(struct raftblk_volume *vol, const struct raftblk_action *a
 	lio->id = w->id;
 	raftblk_io_begin(lower, &lio->io, RAFTBLK_ACT_LOG_WRITE);
 	memset(header, 0, w->header_bytes);
-	raftblk_log_encode(&vol->replica.log, w, header);
+	raftblk_log_encode(&vol->replica->log, w, header);
 	pages = log_take_payloads(vol, lio, w);
 	if (raftblk_io_admit(lower, &lio->io) && !lio->io.status)
 		log_submit(vol, lio, w, header, pages);
@@ -171,7 +171,7 @@ static void log_write_ended(struct raftblk_volume *vol, struct raftblk_io *io)
 	for (i = 0; i < lio->nr; i++)
 		raftblk_payload_put(lio->payload[i]);
 	raftblk_latency_note(&vol->log_time, lio->since, now);
-	raftblk_replica_log_written(&vol->replica, now, lio->id, lio->io.status);
+	raftblk_replica_log_written(vol->replica, now, lio->id, lio->io.status);
 }
 
 const struct raftblk_io_type raftblk_io_log_write = { "log_write", log_write, log_write_ended };
@@ -253,7 +253,7 @@ static void log_read_ended(struct raftblk_volume *vol, struct raftblk_io *io)
 
 	if (!status && raftblk_payload_crc(p) != lio->crc) {
 		/* If the entry has left the log, its place in the ring may have been reused. */
-		if (raftblk_log_term(&vol->replica.log, lio->index) == lio->term)
+		if (raftblk_log_term(&vol->replica->log, lio->index) == lio->term)
 			vol_err(vol, "entry %llu in the log on %s is damaged: its checksum is wrong; check the disk\n",
 				lio->index, lio->io.dev->path);
 		status = -EBADMSG;
@@ -263,7 +263,7 @@ static void log_read_ended(struct raftblk_volume *vol, struct raftblk_io *io)
 		p = NULL;
 	}
 	llist_add(&io->node, &vol->lower->load_free);
-	raftblk_replica_log_read(&vol->replica, raftblk_now(), lio->index, lio->term, p, status);
+	raftblk_replica_log_read(vol->replica, raftblk_now(), lio->index, lio->term, p, status);
 }
 
 const struct raftblk_io_type raftblk_io_log_read = {

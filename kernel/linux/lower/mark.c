@@ -54,7 +54,7 @@ static void mark_start(struct raftblk_volume *vol, const struct raftblk_action *
 
 static void mark_ended(struct raftblk_volume *vol, struct raftblk_io *io)
 {
-	raftblk_replica_marked(&vol->replica, raftblk_now(), io->status);
+	raftblk_replica_marked(vol->replica, raftblk_now(), io->status);
 }
 
 const struct raftblk_io_type raftblk_io_mark = { "mark", mark_start, mark_ended };

@@ -27,7 +27,7 @@ void raftblk_lower_read_for(struct raftblk_volume *vol, struct raftblk_req *req)
 	u32 i;
 
 	if (!r) {
-		raftblk_replica_read_done(&vol->replica, raftblk_now(), req, -ENOMEM);
+		raftblk_replica_read_done(vol->replica, raftblk_now(), req, -ENOMEM);
 		return;
 	}
 	bio_init(&r->bio, raftblk_lower_bdev(vol), r->vec, p->nr_pages, REQ_OP_READ);

@@ -36,12 +36,12 @@ static void scrub_was_read(struct raftblk_volume *vol, struct raftblk_io *io)
 	void *buf = vol->lower->scrub.buf;
 
 	invalidate_kernel_vmap_range(buf, RAFTBLK_SCRUB_BYTES);
-	raftblk_replica_scrub_read(&vol->replica, raftblk_now(), buf, io->status);
+	raftblk_replica_scrub_read(vol->replica, raftblk_now(), buf, io->status);
 }
 
 static void scrub_write(struct raftblk_volume *vol, const struct raftblk_action *act)
 {
-	raftblk_replica_scrub_encode(&vol->replica, vol->lower->scrub.buf);
+	raftblk_replica_scrub_encode(vol->replica, vol->lower->scrub.buf);
 	scrub_submit(vol->lower, act);
 }
 
@@ -50,7 +50,7 @@ static void scrub_written(struct raftblk_volume *vol, struct raftblk_io *io)
 	vol_warn_ratelimited(vol, "the metadata at sector %llu of %s is damaged and %s rewritten; check the disk\n",
 			     vol->lower->scrub.sector, vol->path,
 			     io->status ? "could not be" : "was");
-	raftblk_replica_scrub_written(&vol->replica, raftblk_now(), io->status);
+	raftblk_replica_scrub_written(vol->replica, raftblk_now(), io->status);
 }
 
 /* ---- the superblocks ---- */
@@ -84,7 +84,7 @@ static void supers_start(struct raftblk_volume *vol, const struct raftblk_action
 
 static void supers_ended(struct raftblk_volume *vol, struct raftblk_io *io)
 {
-	raftblk_replica_scrubbed_supers(&vol->replica, raftblk_now(), vol->lower->scrub.count);
+	raftblk_replica_scrubbed_supers(vol->replica, raftblk_now(), vol->lower->scrub.count);
 }
 
 const struct raftblk_io_type raftblk_io_scrub_read = { "scrub_read", scrub_read, scrub_was_read };

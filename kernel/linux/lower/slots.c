@@ -54,12 +54,12 @@ static void ckpt_write(struct raftblk_volume *vol, const struct raftblk_action *
 
 static void vote_ended(struct raftblk_volume *vol, struct raftblk_io *io)
 {
-	raftblk_replica_vote_written(&vol->replica, raftblk_now(), io->status);
+	raftblk_replica_vote_written(vol->replica, raftblk_now(), io->status);
 }
 
 static void ckpt_ended(struct raftblk_volume *vol, struct raftblk_io *io)
 {
-	raftblk_replica_ckpt_written(&vol->replica, raftblk_now(), io->status);
+	raftblk_replica_ckpt_written(vol->replica, raftblk_now(), io->status);
 	if (!vol->once || vol->lower->freed == vol->once->freed)
 		return;
 	/* A read past the worker may be on its way to a slot that will now be written again. */
@@ -88,7 +88,7 @@ static void map_write(struct raftblk_volume *vol, const struct raftblk_action *a
 static void map_ended(struct raftblk_volume *vol, struct raftblk_io *io)
 {
 	llist_add(&io->node, &vol->lower->map_free);
-	raftblk_replica_vmap_written(&vol->replica, raftblk_now(), io->status);
+	raftblk_replica_vmap_written(vol->replica, raftblk_now(), io->status);
 }
 
 const struct raftblk_io_type raftblk_io_vmap = { "vmap", map_write, map_ended };
@@ -100,7 +100,7 @@ static void places_write(struct raftblk_volume *vol, const struct raftblk_action
 	u64 sector = raftblk_places_sector(&vol->places, act->places.block, act->places.copy);
 	blk_opf_t opf = REQ_OP_WRITE | RAFTBLK_BACKGROUND_OPF;
 
-	raftblk_replica_places_encode(&vol->replica, act->places.block, mio->buf);
+	raftblk_replica_places_encode(vol->replica, act->places.block, mio->buf);
 	raftblk_io_begin(vol->lower, &mio->io, act->type);
 	if (act->places.fua)
 		opf = raftblk_stable_opf(&mio->io, RAFTBLK_META_BYTES, 1);

@@ -80,7 +80,7 @@ static int mark_remove(struct raftblk_volume *vol, u64 sector, void *buf)
  */
 int raftblk_thin_unmark(struct raftblk_volume *vol, void *buf)
 {
-	struct raftblk_replica *rep = &vol->replica;
+	struct raftblk_replica *rep = vol->replica;
 	const struct raftblk_entry *e;
 	struct raftblk_thin_piece piece;
 	struct raftblk_run run;

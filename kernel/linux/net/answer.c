@@ -45,14 +45,14 @@ static void put_secrets(struct answer *ans, struct raftblk_volume *vol)
 	struct raftblk_wire_joined *j = (void *)ans->body;
 
 	memcpy(j->first, vol->super.secrets.first, sizeof(j->first));
-	j->keys = *raftblk_replica_keys(&vol->replica);
-	j->shard_sectors = cpu_to_le64(vol->replica.roster.shard_sectors);
+	j->keys = *raftblk_replica_keys(vol->replica);
+	j->shard_sectors = cpu_to_le64(vol->ini->roster.shard_sectors);
 	ans->bytes = sizeof(*j);
 }
 
 static void put_ticket(struct answer *ans, struct raftblk_volume *vol)
 {
-	const struct raftblk_replica *rep = &vol->replica;
+	const struct raftblk_replica *rep = vol->replica;
 	const struct raftblk_disk_clients *all = raftblk_sections_clients(&rep->applied.sections);
 	const struct raftblk_disk_client *client = raftblk_client_by_id(all, ans->change.to);
 	struct raftblk_disk_ticket *t = (void *)ans->body;
@@ -86,7 +86,7 @@ static bool has_joined(const struct answer *ans, const struct raftblk_replica *r
  */
 static void put_volume(struct answer *ans, struct raftblk_volume *vol)
 {
-	const struct raftblk_config *config = raft_config_committed(&vol->replica.raft);
+	const struct raftblk_config *config = raft_config_committed(&vol->replica->raft);
 	struct raftblk_wire_join_resp *r = (void *)ans->body;
 
 	if (raftblk_volume_is_witness(vol)) {
@@ -97,7 +97,7 @@ static void put_volume(struct answer *ans, struct raftblk_volume *vol)
 	memcpy(r->name, vol->super.name, sizeof(r->name));
 	r->node_id = cpu_to_le32(ans->change.member.id);
 	r->block_size = cpu_to_le32(vol->super.block_size);
-	r->volume_sectors = cpu_to_le64(vol->replica.size);
+	r->volume_sectors = cpu_to_le64(vol->ini->size);
 	r->ring_sectors = cpu_to_le64(vol->super.ring_sectors);
 	r->extent_sectors = cpu_to_le32(vol->super.extent_sectors);
 	r->shards = vol->super.shards;
@@ -105,14 +105,14 @@ static void put_volume(struct answer *ans, struct raftblk_volume *vol)
 	r->config_index = cpu_to_le64(config->index);
 	raftblk_config_encode(config, &r->config);
 	ans->bytes = sizeof(*r);
-	if (has_joined(ans, &vol->replica))
+	if (has_joined(ans, vol->replica))
 		put_secrets(ans, vol);
 }
 
 /* Add the leader's address.  If it is unknown, answer as if there were no leader. */
 static void put_leader(struct answer *ans, struct raftblk_volume *vol)
 {
-	const struct raftblk_config *config = &vol->replica.raft.config;
+	const struct raftblk_config *config = vol->ini->config;
 	int slot = raftblk_config_find(config, ans->change.leader);
 	u32 at = 0;
 
@@ -145,11 +145,11 @@ void raftblk_answer_changed(struct raftblk_volume *vol, struct raftblk_change *c
 	struct answer *ans = container_of(c, struct answer, change);
 
 	if (ans->type == RAFTBLK_MSG_JOIN_REQ)
-		ans->needs = vol->replica.feature.needed;
+		ans->needs = vol->replica->feature.needed;
 	/* The client's next handshake may depend on the new keyring, so publish it first. */
 	if (!raftblk_volume_is_stopped(vol))
 		raftblk_net_follow_keys(vol->net);
-	ans->keys_version = vol->replica.keyring.version;
+	ans->keys_version = vol->replica->keyring.version;
 	if (!c->status && ans->type == RAFTBLK_MSG_JOIN_REQ)
 		put_volume(ans, vol);
 	else if (!c->status && c->client_op == RAFTBLK_CLIENT_ATTACH)
@@ -181,16 +181,16 @@ static void answer_task(struct raftblk_volume *vol, struct raftblk_task *task, b
 {
 	struct answer *ans = container_of(task, struct answer, wait.task);
 
-	if (!stopped && !ans->look && (ans->may_wait || check_leads(&vol->replica) != -EAGAIN)) {
-		raftblk_replica_change(&vol->replica, raftblk_now(), &ans->change);
+	if (!stopped && !ans->look && (ans->may_wait || check_leads(vol->replica) != -EAGAIN)) {
+		raftblk_replica_change(vol->replica, raftblk_now(), &ans->change);
 		return;
 	}
-	ans->change.leader = vol->replica.raft.leader;
-	ans->change.status = stopped ? -ESHUTDOWN : check_leads(&vol->replica);
-	if (!ans->change.status && !raftblk_replica_admits(&vol->replica, ans->change.features))
+	ans->change.leader = vol->replica->raft.leader;
+	ans->change.status = stopped ? -ESHUTDOWN : check_leads(vol->replica);
+	if (!ans->change.status && !raftblk_replica_admits(vol->replica, ans->change.features))
 		ans->change.status = -EPROTONOSUPPORT;
 	if (!ans->change.status)
-		ans->change.status = raftblk_replica_may_ask(&vol->replica, &ans->change);
+		ans->change.status = raftblk_replica_may_ask(vol->replica, &ans->change);
 	raftblk_answer_changed(vol, &ans->change);
 }
 

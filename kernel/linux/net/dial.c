@@ -225,7 +225,7 @@ static void dial_work(struct work_struct *work)
 	/* Take turns between the configured address and the one where the peer was last met. */
 	dial->there = !raftblk_addr_same(&dial->addr, &link->place.addr);
 	/* A machine that is down has no copy either, if it had none. */
-	dial->absent = net->vol->root && raftblk_volume_is_client(net->vol) &&
+	dial->absent = net->vol->root && net->vol->client &&
 		       (err == -ENOENT || (dial->absent && !met));
 	link->needs_release = needs_release;
 	dial_tell(link, err);

@@ -56,8 +56,8 @@ void raftblk_link_drop(struct raftblk_link *link, u32 role, int err)
 	raftblk_conn_close(conn);
 	link_set_error(link, err);
 	link_report(link, err);
-	if (reset)
-		raftblk_replica_reset(&link->net->vol->replica, raftblk_now(), link->id);
+	if (reset && link->net->vol->replica)
+		raftblk_replica_reset(link->net->vol->replica, raftblk_now(), link->id);
 	/* Status has to know whether the machine runs and only its volume is down. */
 	link->knock_at = jiffies + (reset && !link->net->vol->root ? KNOCK_SOON : KNOCK_AFTER);
 	raftblk_dial_again(&link->dial[role], lived);
@@ -153,7 +153,7 @@ static struct raftblk_link *link_for_newcomer(struct raftblk_net *net,
 	struct raftblk_member m = { .id = conn->peer };
 	struct raftblk_link *link;
 
-	if (!raftblk_config_is_newcomer(&net->vol->replica.raft.config, m.id))
+	if (!raftblk_config_is_newcomer(net->vol->ini->config, m.id))
 		return NULL;
 	link = raftblk_link_unused(net);
 	if (!link)
@@ -192,19 +192,21 @@ static void link_move(struct raftblk_link *link, const struct raftblk_greeting *
 bool raftblk_link_greeted(struct raftblk_link *link, const struct raftblk_greeting *g)
 {
 	struct raftblk_net *net = link->net;
-	struct raftblk_replica *rep = &net->vol->replica;
+	struct raftblk_replica *rep = net->vol->replica;
 	struct raftblk_greeting said = *g;
 
 	/* If the peer was started again and has no open connection, its earlier life has ended. */
-	if (g->life != link->place.life && !link_is_open(link))
+	if (rep && g->life != link->place.life && !link_is_open(link))
 		raft_peer_gone(&rep->raft, link->id);
 	said.known_here = raftblk_addr_same(&g->known_addr, &net->vol->super.listen);
-	if (raftblk_replica_greeted(rep, raftblk_now(), link->id, &said)) {
+	/* A client leaves it to the members which of two machines is the right one. */
+	if (rep ? raftblk_replica_greeted(rep, raftblk_now(), link->id, &said) :
+		  !net->vol->ini->refusal) {
 		if (g->life != link->place.life)
 			link_move(link, g);
 		return true;
 	}
-	if (rep->raft.recall.superseded && !net->elsewhere.family)
+	if (rep && rep->raft.recall.superseded && !net->elsewhere.family)
 		net->elsewhere = g->known_addr;
 	else
 		link->refused = (struct raftblk_place){ g->life, raftblk_now(), g->addr };
@@ -255,7 +257,7 @@ void raftblk_link_take(struct raftblk_net *net, struct raftblk_conn *conn)
 		raftblk_conn_close(old);
 	conn->stat = &link->stat;
 	raftblk_conn_attach(conn);
-	raftblk_replica_connected(&net->vol->replica, raftblk_now(), conn->peer);
+	raftblk_node_call(net->vol->ini, connected, raftblk_now(), conn->peer);
 	link_set_error(link, 0);
 	link_report(link, 0);
 }
@@ -270,7 +272,7 @@ bool raftblk_net_is_connected(struct raftblk_volume *vol, u32 id)
 /* Does a second machine run as this peer?  No, if its address now belongs to another member. */
 static bool link_has_copy(const struct raftblk_link *link)
 {
-	const struct raft *r = &link->net->vol->replica.raft;
+	const struct raft *r = &link->net->vol->replica->raft;
 	int slot = raftblk_config_find(&r->config, link->id);
 	u32 i;
 
@@ -284,7 +286,7 @@ static bool link_has_copy(const struct raftblk_link *link)
 
 void raftblk_net_stat(struct raftblk_volume *vol, u32 slot, struct raftblk_net_stat *st)
 {
-	const struct raftblk_config *config = &vol->replica.raft.config;
+	const struct raftblk_config *config = vol->ini->config;
 	struct raftblk_net *net = vol->net;
 	struct raftblk_link *link = raftblk_link_find(net, config->member[slot].id);
 	u32 role;
@@ -301,7 +303,7 @@ void raftblk_net_stat(struct raftblk_volume *vol, u32 slot, struct raftblk_net_s
 	}
 	if (link->place.life && !raftblk_addr_same(&link->place.addr, &link->addr))
 		st->runs_at = link->place.addr;
-	if (link_has_copy(link))
+	if (vol->replica && link_has_copy(link))
 		st->copy_at = link->refused.addr;
 	spin_lock(&net->lock);
 	st->last_error = link->last_error;

@@ -25,10 +25,9 @@ void raftblk_net_put(struct raftblk_net *net)
 
 static void net_here(struct raftblk_net *net)
 {
-	const struct raft *r = &net->vol->replica.raft;
+	struct raftblk_contact c = raftblk_node_contact(net->vol->ini);
 
-	net->here = (struct raftblk_place){ r->recall.life, r->recall.began_at,
-					    net->vol->super.listen };
+	net->here = (struct raftblk_place){ c.life, c.began_at, net->vol->super.listen };
 }
 
 static struct raftblk_net *net_alloc(struct raftblk_volume *vol)
@@ -40,7 +39,7 @@ static struct raftblk_net *net_alloc(struct raftblk_volume *vol)
 		return NULL;
 	kref_init(&net->kref);
 	net->vol = vol;
-	net->needs = vol->replica.feature.needed;
+	net->needs = vol->replica ? vol->replica->feature.needed : 0;
 	net_here(net);
 	INIT_LIST_HEAD(&net->in_listener);
 	raftblk_sockset_init(&net->guests);
@@ -80,7 +79,7 @@ int raftblk_net_start(struct raftblk_volume *vol, struct netlink_ext_ack *extack
 	else
 		raftblk_keys_publish(vol);
 	/* A member without an address is the only one of its volume, so nobody connects. */
-	if (vol->super.listen.family && !raftblk_volume_is_client(vol)) {
+	if (vol->super.listen.family && !vol->client) {
 		err = raftblk_listen(net, &vol->super.listen);
 		if (err) {
 			raftblk_explain(extack, err, listen_error);
@@ -175,7 +174,8 @@ void raftblk_net_greet(struct raftblk_net *net, struct raftblk_handshake *h)
 	u32 i;
 
 	raftblk_trust_prepare(net->vol, h);
-	h->offers = net->vol->replica.params.features;	/* never changes */
+	/* These never change. */
+	h->offers = net->vol->replica ? net->vol->replica->params.features : RAFTBLK_FEATURES;
 	spin_lock(&net->lock);
 	h->needs = net->needs;
 	/*
@@ -269,21 +269,22 @@ int raftblk_net_add(struct raftblk_net *net, struct socket *sock,
  */
 static void net_configure(struct raftblk_net *net)
 {
-	const struct raft *r = &net->vol->replica.raft;
-	const struct raftblk_config *config = &r->config;
-	bool settled = config->index && config->index <= r->commit;
-	u32 i;
+	const struct raftblk_replica *rep = net->vol->replica;
+	const struct raftblk_initiator *ini = net->vol->ini;
+	const struct raftblk_config *config = ini->config;
+	bool settled = rep && config->index && config->index <= rep->raft.commit;
+	u32 i, config_gen = raftblk_node_contact(ini).config_gen;
 
-	if (net->config_gen == r->config_gen && net->settled == settled && !r->removed)
+	if (net->config_gen == config_gen && net->settled == settled && !ini->removed)
 		return;
 	for (i = 0; i < net->nr_links; i++) {
 		u32 id = net->link[i].id;
 
-		if (id && (r->removed || (raftblk_config_find(config, id) < 0 &&
-					  !raftblk_config_is_newcomer(config, id))))
+		if (id && (ini->removed || (raftblk_config_find(config, id) < 0 &&
+					    !raftblk_config_is_newcomer(config, id))))
 			raftblk_link_clear(&net->link[i]);
 	}
-	if (r->removed) {
+	if (ini->removed) {
 		raftblk_visitors_tidy(net, true);
 		return;
 	}
@@ -291,13 +292,13 @@ static void net_configure(struct raftblk_net *net)
 	net->config = *config;
 	net->settled = settled;
 	spin_unlock(&net->lock);
-	net->config_gen = r->config_gen;
+	net->config_gen = config_gen;
 	net->moved = true;
 	for (i = 0; i < config->nr; i++) {
 		const struct raftblk_member *m = &config->member[i];
 		struct raftblk_link *link;
 
-		if (m->id == r->id)
+		if (m->id == ini->id)
 			continue;
 		link = raftblk_link_find(net, m->id) ?: raftblk_link_unused(net);
 		if (link)
@@ -368,7 +369,7 @@ static void net_renew(struct raftblk_net *net)
 static void net_raise_needs(struct raftblk_net *net)
 {
 	spin_lock(&net->lock);
-	net->needs = net->vol->replica.feature.needed;
+	net->needs = net->vol->replica->feature.needed;
 	spin_unlock(&net->lock);
 	net->moved = true;
 }
@@ -410,7 +411,7 @@ static bool net_receive(struct raftblk_net *net, u32 role, s64 *budget)
 
 bool raftblk_net_has_leader(struct raftblk_volume *vol)
 {
-	const struct raft *r = &vol->replica.raft;
+	const struct raft *r = &vol->replica->raft;
 	const struct raftblk_link *link;
 
 	if (!r->leader || r->leader == r->id)
@@ -429,7 +430,7 @@ static void net_knock(struct raftblk_net *net)
 {
 	u32 i;
 
-	if (net->vol->replica.raft.removed)
+	if (net->vol->ini->removed)
 		return;
 	for (i = 0; i < net->nr_links; i++) {
 		struct raftblk_link *link = &net->link[i];
@@ -443,7 +444,7 @@ static void net_knock(struct raftblk_net *net)
 /* Does the last view lack a copy on machine @id? */
 static bool net_lacks_copy(struct raftblk_net *net, u32 id)
 {
-	const struct raftblk_config *c = &net->vol->replica.outside.config;
+	const struct raftblk_config *c = &net->vol->client->config;
 	u32 i;
 
 	for (i = 0; i < c->nr; i++)
@@ -455,7 +456,7 @@ static bool net_lacks_copy(struct raftblk_net *net, u32 id)
 /* Is a machine with a copy connected?  It would tell of a new one. */
 static bool net_gets_views(struct raftblk_net *net)
 {
-	const struct raftblk_config *c = &net->vol->replica.outside.config;
+	const struct raftblk_config *c = &net->vol->client->config;
 	u32 i;
 
 	for (i = 0; i < c->nr; i++)
@@ -467,14 +468,15 @@ static bool net_gets_views(struct raftblk_net *net)
 /* A client looks for its leader, or for a new member. */
 static void net_search(struct raftblk_net *net)
 {
-	bool told = net_gets_views(net);
+	bool told = net->vol->client && net_gets_views(net);
 	u32 i, role;
 
-	net->searches = net->vol->replica.outside.searches;
+	net->searches = net->vol->ini->searches;
 	for (i = 0; i < net->nr_links; i++) {
 		struct raftblk_link *link = &net->link[i];
 
-		WRITE_ONCE(link->unlisted, link->id && net_lacks_copy(net, link->id));
+		WRITE_ONCE(link->unlisted,
+			   link->id && net->vol->client && net_lacks_copy(net, link->id));
 		for (role = 0; role < 2; role++)
 			if (link->id && !link->conn[role] && !(link->unlisted && told))
 				raftblk_dial_hurry(&link->dial[role]);
@@ -501,9 +503,9 @@ bool raftblk_net_work(struct raftblk_volume *vol)
 	bool more;
 
 	net_configure(net);
-	if (net->here.life != vol->replica.raft.recall.life)
+	if (net->here.life != raftblk_node_contact(vol->ini).life)
 		net_renew(net);
-	if (net->needs != vol->replica.feature.needed)
+	if (vol->replica && net->needs != vol->replica->feature.needed)
 		net_raise_needs(net);
 	net_knock(net);
 	net_take_knocks(net);
@@ -530,7 +532,7 @@ void raftblk_net_flush(struct raftblk_volume *vol)
 	raftblk_net_follow_keys(net);
 	if (net->moved)
 		net_tidy(net);
-	if (net->searches != vol->replica.outside.searches)
+	if (net->searches != vol->ini->searches)
 		net_search(net);
 	for (role = 0; role < 2; role++) {
 		for (i = 0; i < net->nr_links; i++) {
@@ -566,14 +568,15 @@ static u32 net_ready_to(struct raftblk_net *net, u32 id)
  */
 u32 raftblk_net_ready(struct raftblk_volume *vol)
 {
-	const struct raft *r = &vol->replica.raft;
+	const struct raftblk_config *config = vol->ini->config;
+	u32 guest = raftblk_node_contact(vol->ini).guest;
 	struct raftblk_net *net = vol->net;
 	u32 i, ready = 0;
 
-	for (i = 0; i < r->config.nr; i++)
-		ready |= net_ready_to(net, r->config.member[i].id) << i;
-	if (r->guest)
-		ready |= net_ready_to(net, r->guest) << r->config.nr;
+	for (i = 0; i < config->nr; i++)
+		ready |= net_ready_to(net, config->member[i].id) << i;
+	if (guest)
+		ready |= net_ready_to(net, guest) << config->nr;
 	return ready;
 }
 

@@ -109,7 +109,7 @@ static void rx_deliver(struct raftblk_conn *conn)
 	rx->msg.from = conn->peer;
 	rx->msg.life = conn->greeting.life;
 	rx->msg.to = vol->super.node_id;
-	raftblk_replica_receive(&vol->replica, raftblk_now(), &rx->msg);
+	raftblk_node_call(vol->ini, receive, raftblk_now(), &rx->msg);
 }
 
 static void rx_skip_empty(struct raftblk_rx *rx)

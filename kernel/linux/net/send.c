@@ -89,7 +89,7 @@ bool raftblk_conn_may_send(const struct raftblk_conn *conn)
 /* The entries of a message are taken from the log, unless it has its @own. */
 struct tx_entries {
 	const struct raftblk_entry *own;
-	struct raftblk_log *log;
+	struct raftblk_replica *rep;
 	u64 first;
 };
 
@@ -97,7 +97,7 @@ static const struct raftblk_entry *tx_entry(void *ctx, u32 i)
 {
 	struct tx_entries *te = ctx;
 
-	return te->own ? &te->own[i] : raftblk_log_entry(te->log, te->first + i);
+	return te->own ? &te->own[i] : raftblk_log_entry(&te->rep->log, te->first + i);
 }
 
 static void tx_put_payloads(struct raftblk_out *out, struct raftblk_payload **p)
@@ -137,7 +137,7 @@ err_put:
 void raftblk_conn_send(struct raftblk_conn *conn, const struct raftblk_msg *m)
 {
 	struct raftblk_volume *vol = conn->net->vol;
-	struct tx_entries te = { .own = m->ent, .log = &vol->replica.log, .first = m->index + 1 };
+	struct tx_entries te = { .own = m->ent, .rep = vol->replica, .first = m->index + 1 };
 	struct raftblk_tx *tx = &conn->tx;
 	u32 slot = tx_slot(tx, tx->count);
 	struct raftblk_out *out = &tx->out[slot];

@@ -36,7 +36,7 @@ void raftblk_trust_prepare(struct raftblk_volume *vol, struct raftblk_handshake 
 	memcpy(h->uuid, vol->super.uuid, sizeof(h->uuid));
 	memcpy(h->incarnation, s->incarnation, sizeof(h->incarnation));
 	h->shard = vol->root;
-	if (raftblk_volume_is_client(root))
+	if (root->client)
 		h->by_client = true;
 	else if (h->by_client)
 		find_client(root, h);
@@ -58,7 +58,7 @@ static bool root_trusts(const struct raftblk_volume *root, const struct raftblk_
 	const u8 *key = conn->greeting.public_key;
 	const struct raftblk_disk_client *client;
 
-	if (raftblk_volume_is_client(root))
+	if (root->client)
 		return raftblk_keys_owner(&root->keys, key) == conn->peer;
 	if (!raftblk_is_client(conn->peer) || conn->peer > RAFTBLK_MACHINE_IDS)
 		return raftblk_keys_trust(&root->keys,
@@ -73,8 +73,8 @@ bool raftblk_conn_is_trusted(const struct raftblk_conn *conn)
 	struct raftblk_volume *vol = conn->net->vol, *root = raftblk_root_of(vol);
 	bool trusted;
 
-	if (!vol->root && !raftblk_volume_is_client(vol) && !raftblk_is_client(conn->peer))
-		return raftblk_replica_trusts(&vol->replica, conn->peer, conn->greeting.public_key,
+	if (!vol->root && !vol->client && !raftblk_is_client(conn->peer))
+		return raftblk_replica_trusts(vol->replica, conn->peer, conn->greeting.public_key,
 					      conn->number);
 	spin_lock_bh(&root->state_lock);
 	trusted = root_trusts(root, conn);
@@ -87,7 +87,7 @@ static bool wants_plain(struct raftblk_volume *vol)
 	bool plain;
 
 	if (!vol->root)
-		return raftblk_keys_are_plain(raftblk_replica_keys(&vol->replica));
+		return raftblk_keys_are_plain(raftblk_node_keys(vol->ini));
 	spin_lock_bh(&vol->root->state_lock);
 	plain = raftblk_keys_are_plain(&vol->root->keys);
 	spin_unlock_bh(&vol->root->state_lock);
@@ -98,21 +98,21 @@ bool raftblk_conn_is_current(const struct raftblk_conn *conn)
 {
 	struct raftblk_volume *vol = conn->net->vol;
 
-	return conn->life == conn->net->here.life && !vol->replica.raft.removed &&
-	       raftblk_replica_admits(&vol->replica, conn->greeting.features) &&
+	return conn->life == conn->net->here.life && !vol->ini->removed &&
+	       (vol->client || raftblk_replica_admits(vol->replica, conn->greeting.features)) &&
 	       raftblk_conn_is_trusted(conn) && conn->wanted_plain == wants_plain(vol);
 }
 
 void raftblk_net_follow_keys(struct raftblk_net *net)
 {
 	struct raftblk_volume *vol = net->vol;
-	bool leads = vol->replica.raft.role == RAFT_LEADER;
+	bool leads = vol->replica && vol->replica->raft.role == RAFT_LEADER;
 
 	net->moved |= leads && !net->led;
 	net->led = leads;
-	if (net->roster == vol->replica.roster.version)
+	if (net->roster == vol->ini->roster.version)
 		return;
-	net->roster = vol->replica.roster.version;
+	net->roster = vol->ini->roster.version;
 	net->moved = true;
 	if (!vol->root)
 		raftblk_keys_publish(vol);

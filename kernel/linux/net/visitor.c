@@ -93,7 +93,7 @@ void raftblk_visitor_take(struct raftblk_net *net, struct raftblk_conn *conn)
 	v->conn[conn->role] = conn;
 	conn->stat = &net->visitor_stat;
 	raftblk_conn_attach(conn);
-	raftblk_replica_connected(&net->vol->replica, raftblk_now(), conn->peer);
+	raftblk_node_call(net->vol->ini, connected, raftblk_now(), conn->peer);
 }
 
 void raftblk_visitors_tidy(struct raftblk_net *net, bool all)
@@ -137,7 +137,7 @@ void raftblk_visitors_flush(struct raftblk_net *net, u32 role)
 
 bool raftblk_net_reaches(const struct raftblk_replica *rep, u32 id, u32 role)
 {
-	const struct raftblk_volume *vol = container_of(rep, struct raftblk_volume, replica);
+	const struct raftblk_volume *vol = rep->ops.ctx;
 	const struct raftblk_visitor *v;
 
 	if (raftblk_volume_is_stopped(vol) || !vol->net)

@@ -31,8 +31,8 @@ static int put_client(struct sk_buff *skb, const struct raftblk_replica *rep,
 
 static int put_holder(struct sk_buff *skb, struct raftblk_volume *vol, u32 slot)
 {
-	const struct raftblk_outside *o = &vol->replica.outside;
-	const struct raftblk_member *m = &o->config.member[slot];
+	const struct raftblk_client *c = vol->client;
+	const struct raftblk_member *m = &c->config.member[slot];
 	struct nlattr *nest = nla_nest_start(skb, RAFTBLK_A_VOLUME_HOLDER);
 	u32 machine = m->machine ?: m->id;
 	bool connected = raftblk_net_is_connected(vol, machine);
@@ -42,10 +42,10 @@ static int put_holder(struct sk_buff *skb, struct raftblk_volume *vol, u32 slot)
 	    nla_put_u32(skb, RAFTBLK_A_HOLDER_FLAGS, m->flags) ||
 	    (m->replaces && nla_put_u32(skb, RAFTBLK_A_HOLDER_REPLACES, m->replaces)) ||
 	    nla_put_u8(skb, RAFTBLK_A_HOLDER_CONNECTED, connected) ||
-	    nla_put_u8(skb, RAFTBLK_A_HOLDER_LEADS, connected && o->leads == machine &&
-		       le32_to_cpu(o->view.leader) == m->id) ||
-	    nla_put_u8(skb, RAFTBLK_A_HOLDER_GOOD, le16_to_cpu(o->view.good) >> slot & 1) ||
-	    nla_put_u8(skb, RAFTBLK_A_HOLDER_CATCHING_UP, le16_to_cpu(o->view.behind) >> slot & 1))
+	    nla_put_u8(skb, RAFTBLK_A_HOLDER_LEADS, connected && c->leads == machine &&
+		       le32_to_cpu(c->view.leader) == m->id) ||
+	    nla_put_u8(skb, RAFTBLK_A_HOLDER_GOOD, le16_to_cpu(c->view.good) >> slot & 1) ||
+	    nla_put_u8(skb, RAFTBLK_A_HOLDER_CATCHING_UP, le16_to_cpu(c->view.behind) >> slot & 1))
 		return -EMSGSIZE;
 	nla_nest_end(skb, nest);
 	return 0;
@@ -53,10 +53,10 @@ static int put_holder(struct sk_buff *skb, struct raftblk_volume *vol, u32 slot)
 
 u64 raftblk_report_leaderless_ms(struct raftblk_volume *vol, u64 now)
 {
-	const struct raftblk_outside *o = &vol->replica.outside;
+	const struct raftblk_client *c = vol->client;
 	struct raftblk_report *r = vol->report;
 
-	if (o->leads && raftblk_net_is_connected(vol, o->leads) && !o->search_at) {
+	if (c->leads && raftblk_net_is_connected(vol, c->leads) && !c->search_at) {
 		r->leaderless_at = 0;
 		return 0;
 	}
@@ -75,17 +75,19 @@ static int put_shards(struct sk_buff *skb, const struct raftblk_super *s)
 
 int raftblk_netlink_put_clients(struct sk_buff *skb, struct raftblk_volume *vol)
 {
-	const struct raftblk_replica *rep = &vol->replica;
+	const struct raftblk_replica *rep = vol->replica;
 	const struct raftblk_disk_client *c;
 	int err = put_shards(skb, &vol->super);
 	u32 i;
 
 	if (!err && vol->ticket)
 		err = nla_put_string(skb, RAFTBLK_A_VOLUME_CLIENT_NAME, vol->ticket->client.name);
+	for (i = 0; !err && !rep && i < vol->client->config.nr; i++)
+		err = put_holder(skb, vol, i);
+	if (!rep)
+		return err;
 	raftblk_for_each(c, raftblk_sections_clients(&rep->applied.sections)->client)
 		if (!err && c->id)
 			err = put_client(skb, rep, c);
-	for (i = 0; !err && i < rep->outside.config.nr; i++)
-		err = put_holder(skb, vol, i);
 	return err;
 }

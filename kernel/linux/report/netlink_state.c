@@ -166,12 +166,13 @@ static int put_offer(struct sk_buff *skb, const struct raftblk_replica *rep, u32
 }
 
 /* Before there is a keyring, show the key with which the member has connected. */
-static int put_public_key(struct sk_buff *skb, const struct raftblk_replica *rep, u32 id)
+static int put_public_key(struct sk_buff *skb, const struct raftblk_volume *vol, u32 id)
 {
-	const struct raftblk_offer *o = raftblk_feature_offer(rep, id);
-	const u8 *key = raftblk_keys_of(raftblk_replica_keys(rep), id);
+	const struct raftblk_replica *rep = vol->replica;
+	const struct raftblk_offer *o = rep ? raftblk_feature_offer(rep, id) : NULL;
+	const u8 *key = raftblk_keys_of(raftblk_node_keys(vol->ini), id);
 
-	if (id == rep->raft.id)
+	if (rep && id == rep->raft.id)
 		key = rep->params.public_key;
 	else if (!key && o && raftblk_key_is_set(o->public_key))
 		key = o->public_key;
@@ -180,7 +181,7 @@ static int put_public_key(struct sk_buff *skb, const struct raftblk_replica *rep
 
 static int put_connection(struct sk_buff *skb, struct raftblk_volume *vol, u32 slot)
 {
-	u64 heard_at = vol->replica.raft.peer[slot].recall.spoke_at;
+	u64 heard_at = vol->replica ? vol->replica->raft.peer[slot].recall.spoke_at : 0;
 	struct raftblk_net_stat st = {};
 	u64 now = raftblk_now();
 
@@ -224,7 +225,7 @@ static int put_rights(struct sk_buff *skb, const struct raftblk_replica *rep, u3
 	const struct raftblk_writer *w = raftblk_writers_find(&rep->writers, id);
 
 	if (id == rep->raft.id)
-		w = &rep->stream.row;
+		w = &rep->ini.stream.row;
 	else if (rep->fault)
 		return 0;
 	return nla_put_u8(skb, RAFTBLK_A_MEMBER_WRITES, raftblk_writer_writes(w)) ?:
@@ -234,21 +235,21 @@ static int put_rights(struct sk_buff *skb, const struct raftblk_replica *rep, u3
 static int put_member(struct sk_buff *skb, struct raftblk_volume *vol, u32 slot,
 		      const struct raftblk_facts *facts)
 {
-	struct raftblk_replica *rep = &vol->replica;
-	const struct raftblk_member *m = &rep->raft.config.member[slot];
-	const struct raftblk_member_health *h = raftblk_health_find(rep, m->id);
+	struct raftblk_replica *rep = vol->replica;
+	const struct raftblk_member *m = &vol->ini->config->member[slot];
+	const struct raftblk_member_health *h = rep ? raftblk_health_find(rep, m->id) : NULL;
 	const struct raftblk_addr *listen = &vol->super.listen;
 	struct nlattr *nest = nla_nest_start(skb, RAFTBLK_A_VOLUME_MEMBER);
-	bool leads = rep->raft.role == RAFT_LEADER;
-	bool self = m->id == rep->raft.id;
+	bool leads = rep && rep->raft.role == RAFT_LEADER;
+	bool self = m->id == vol->ini->id;
 
-	if (!nest || put_known(skb, m) ||
-	    nla_put_u8(skb, RAFTBLK_A_MEMBER_SELF, self) || put_offer(skb, rep, m->id) ||
-	    put_rights(skb, rep, m->id) || put_public_key(skb, rep, m->id) ||
+	if (!nest || put_known(skb, m) || nla_put_u8(skb, RAFTBLK_A_MEMBER_SELF, self) ||
+	    (rep && (put_offer(skb, rep, m->id) || put_rights(skb, rep, m->id))) ||
+	    put_public_key(skb, vol, m->id) ||
 	    (leads && put_progress(skb, rep, slot)) ||
 	    (h && !leads && put_told(skb, h, self)) ||
 	    (h && !self && put_health(skb, h)) ||
-	    put_troubles(skb, &rep->raft.config, &facts->member[slot]) ||
+	    put_troubles(skb, vol->ini->config, &facts->member[slot]) ||
 	    (self && !raftblk_addr_same(listen, &m->addr) &&
 	     put_address(skb, RAFTBLK_A_MEMBER_RUNS_AT, listen)) ||
 	    (!self && put_connection(skb, vol, slot)))
@@ -257,30 +258,30 @@ static int put_member(struct sk_buff *skb, struct raftblk_volume *vol, u32 slot,
 	return 0;
 }
 
-static u64 size_of(const struct raftblk_replica *rep)
+static u64 size_of(const struct raftblk_volume *vol)
 {
-	if (!rep->super.shard)
-		return raftblk_replica_sectors(rep);
-	return raftblk_replica_is_client(rep) ? le64_to_cpu(rep->outside.view.sectors) : rep->size;
+	if (!vol->super.shard)
+		return raftblk_ini_sectors(vol->ini);
+	return vol->client ? le64_to_cpu(vol->client->view.sectors) : vol->ini->size;
 }
 
 static int put_identity(struct sk_buff *skb, const struct raftblk_volume *vol)
 {
 	const struct raftblk_super *s = &vol->super;
-	const struct raftblk_replica *rep = &vol->replica;
+	const struct raftblk_replica *rep = vol->replica;
 
 	return nla_put_string(skb, RAFTBLK_A_VOLUME_NAME, s->name) ?:
 	       nla_put_u32(skb, RAFTBLK_A_VOLUME_MINOR, vol->minor) ?:
 	       nla_put(skb, RAFTBLK_A_VOLUME_UUID, sizeof(s->uuid), s->uuid) ?:
 	       nla_put_string(skb, RAFTBLK_A_VOLUME_PATH, vol->path) ?:
-	       put_u64(skb, RAFTBLK_A_VOLUME_SIZE, size_of(rep) << 9) ?:
+	       put_u64(skb, RAFTBLK_A_VOLUME_SIZE, size_of(vol) << 9) ?:
 	       nla_put_u32(skb, RAFTBLK_A_VOLUME_BLOCK_SIZE, s->block_size) ?:
 	       nla_put_u32(skb, RAFTBLK_A_VOLUME_NODE_ID, s->node_id) ?:
 	       put_u64(skb, RAFTBLK_A_VOLUME_LOG_SIZE,
 		       vol->lower ? s->ring_sectors << 9 : 0) ?:
-	       put_u64(skb, RAFTBLK_A_VOLUME_FEATURES,
-		       raftblk_features_known(rep)) ?:
-	       put_u64(skb, RAFTBLK_A_VOLUME_OFFERED_FEATURES, rep->params.features);
+	       put_u64(skb, RAFTBLK_A_VOLUME_FEATURES, vol->ini->features) ?:
+	       put_u64(skb, RAFTBLK_A_VOLUME_OFFERED_FEATURES,
+		       rep ? rep->params.features : RAFTBLK_FEATURES);
 }
 
 static int put_log_device(struct sk_buff *skb, const struct raftblk_volume *vol)
@@ -289,27 +290,29 @@ static int put_log_device(struct sk_buff *skb, const struct raftblk_volume *vol)
 		return 0;
 	return nla_put_string(skb, RAFTBLK_A_VOLUME_LOG_PATH, vol->log_path) ?:
 	       nla_put_u8(skb, RAFTBLK_A_VOLUME_LOG_FAILED,
-			  vol->replica.fault && vol->log_failed);
+			  vol->replica->fault && vol->log_failed);
 }
 
 static int put_notice(struct sk_buff *skb, const struct raftblk_replica *rep)
 {
 	struct raftblk_notice n;
 
-	if (!raftblk_sections_notice(&rep->applied.sections, rep->owner.committed.token, &n))
+	if (!raftblk_sections_notice(&rep->applied.sections, rep->ini.owner.committed.token, &n))
 		return 0;
 	return nla_put_u32(skb, RAFTBLK_A_VOLUME_OWNER_WAIT, n.wait_ms) ?:
 	       nla_put_u8(skb, RAFTBLK_A_VOLUME_OWNER_READY, n.ready);
 }
 
-static int put_keys(struct sk_buff *skb, const struct raftblk_replica *rep)
+static int put_keys(struct sk_buff *skb, const struct raftblk_volume *vol)
 {
-	const struct raftblk_disk_keys *k = raftblk_replica_keys(rep);
+	const struct raftblk_replica *rep = vol->replica;
+	const struct raftblk_disk_keys *k = raftblk_node_keys(vol->ini);
 
 	return nla_put_u8(skb, RAFTBLK_A_VOLUME_ENCRYPT, !raftblk_keys_are_plain(k)) ?:
 	       nla_put_u32(skb, RAFTBLK_A_VOLUME_SECRET_NUMBER, raftblk_keys_number(k)) ?:
 	       put_u64(skb, RAFTBLK_A_VOLUME_KEYS_VERSION, raftblk_keys_version(k)) ?:
-	       nla_put_u8(skb, RAFTBLK_A_VOLUME_KEYS_CHANGING, raftblk_replica_keys_change(rep));
+	       nla_put_u8(skb, RAFTBLK_A_VOLUME_KEYS_CHANGING,
+			  rep && raftblk_replica_keys_change(rep));
 }
 
 static int put_locks(struct sk_buff *skb, const struct raftblk_replica *rep)
@@ -331,58 +334,63 @@ static int put_locks(struct sk_buff *skb, const struct raftblk_replica *rep)
 	return 0;
 }
 
-static int put_consensus(struct sk_buff *skb, const struct raftblk_replica *rep,
+/* A client has no consensus and no log, but the same attributes. */
+static int put_consensus(struct sk_buff *skb, const struct raftblk_volume *vol,
 			 const struct raftblk_facts *facts)
 {
-	const struct raft *r = &rep->raft;
+	const struct raftblk_replica *rep = vol->replica;
+	const struct raft *r = rep ? &rep->raft : NULL;
 	u64 now = raftblk_now();
 
-	return nla_put_u32(skb, RAFTBLK_A_VOLUME_ROLE, r->role) ?:
-	       put_u64(skb, RAFTBLK_A_VOLUME_TERM, r->term) ?:
-	       nla_put_u32(skb, RAFTBLK_A_VOLUME_LEADER, r->leader) ?:
+	return nla_put_u32(skb, RAFTBLK_A_VOLUME_ROLE, r ? r->role : RAFT_FOLLOWER) ?:
+	       put_u64(skb, RAFTBLK_A_VOLUME_TERM, r ? r->term : 0) ?:
+	       nla_put_u32(skb, RAFTBLK_A_VOLUME_LEADER, raftblk_node_contact(vol->ini).leader) ?:
 	       nla_put_u8(skb, RAFTBLK_A_VOLUME_QUORUM, facts->quorum) ?:
 	       (facts->far_leader ?
 		nla_put_u32(skb, RAFTBLK_A_VOLUME_FAR_LEADER, facts->far_leader) : 0) ?:
 	       put_u64(skb, RAFTBLK_A_VOLUME_ELECTING, facts->electing_ms) ?:
 	       nla_put_u32(skb, RAFTBLK_A_VOLUME_LEADERS_LOST, facts->leaders_lost) ?:
-	       put_u64(skb, RAFTBLK_A_VOLUME_WAITING, raftblk_replica_waiting_ms(rep)) ?:
-	       put_u64(skb, RAFTBLK_A_VOLUME_LEADS_UNTIL, raft_leads_until(r, now)) ?:
-	       put_u64(skb, RAFTBLK_A_VOLUME_PROOF, r->proof.index) ?:
-	       nla_put_u8(skb, RAFTBLK_A_VOLUME_BEHIND, r->follow.behind) ?:
+	       put_u64(skb, RAFTBLK_A_VOLUME_WAITING, r ? raftblk_replica_waiting_ms(rep) : 0) ?:
+	       put_u64(skb, RAFTBLK_A_VOLUME_LEADS_UNTIL, r ? raft_leads_until(r, now) : 0) ?:
+	       put_u64(skb, RAFTBLK_A_VOLUME_PROOF, r ? r->proof.index : 0) ?:
+	       nla_put_u8(skb, RAFTBLK_A_VOLUME_BEHIND, r && r->follow.behind) ?:
 	       nla_put_u8(skb, RAFTBLK_A_VOLUME_WAITS_FOR_DATA, facts->waits_for_data) ?:
-	       put_u64(skb, RAFTBLK_A_VOLUME_CONFIG_INDEX, r->config.index) ?:
-	       nla_put_u32(skb, RAFTBLK_A_VOLUME_OWNER, rep->owner.committed.node) ?:
-	       put_u64(skb, RAFTBLK_A_VOLUME_OWNER_TOKEN, rep->owner.committed.token) ?:
-	       put_notice(skb, rep) ?:
-	       nla_put_u8(skb, RAFTBLK_A_VOLUME_SHARED, rep->stream.shared) ?:
-	       nla_put_u8(skb, RAFTBLK_A_VOLUME_DISKLESS, rep->diskless && !rep->raft.removed) ?:
-	       nla_put_u32(skb, RAFTBLK_A_VOLUME_OPENERS, rep->owner.openers) ?:
-	       nla_put_u8(skb, RAFTBLK_A_VOLUME_FENCED, rep->owner.fenced) ?:
+	       put_u64(skb, RAFTBLK_A_VOLUME_CONFIG_INDEX, vol->ini->config->index) ?:
+	       nla_put_u32(skb, RAFTBLK_A_VOLUME_OWNER, vol->ini->owner.committed.node) ?:
+	       put_u64(skb, RAFTBLK_A_VOLUME_OWNER_TOKEN, vol->ini->owner.committed.token) ?:
+	       (rep ? put_notice(skb, rep) : 0) ?:
+	       nla_put_u8(skb, RAFTBLK_A_VOLUME_SHARED, vol->ini->stream.shared) ?:
+	       nla_put_u8(skb, RAFTBLK_A_VOLUME_DISKLESS,
+			  (!rep || rep->diskless) && !vol->ini->removed) ?:
+	       nla_put_u32(skb, RAFTBLK_A_VOLUME_OPENERS, vol->ini->owner.openers) ?:
+	       nla_put_u8(skb, RAFTBLK_A_VOLUME_FENCED, vol->ini->owner.fenced) ?:
 	       nla_put_u8(skb, RAFTBLK_A_VOLUME_REMOVED, facts->removed) ?:
 	       nla_put_s32(skb, RAFTBLK_A_VOLUME_FAULT, facts->fault ? rep->fault : 0);
 }
 
-static int put_log(struct sk_buff *skb, const struct raftblk_replica *rep)
+static int put_log(struct sk_buff *skb, const struct raftblk_volume *vol)
 {
-	const struct raftblk_log *log = &rep->log;
-	u64 timeout_ms = div_u64(rep->params.io_timeout_ns, RAFTBLK_NSEC_PER_MSEC);
-	u32 usage = log->slot ? raftblk_log_usage(log) : 0;
+	const struct raftblk_replica *rep = vol->replica;
+	const struct raftblk_client *c = vol->client;
+	u64 timeout_ms = div_u64(vol->ini->params.io_timeout_ns, RAFTBLK_NSEC_PER_MSEC);
+	u32 usage = rep ? raftblk_log_usage(&rep->log) : 0;
 
-	return put_u64(skb, RAFTBLK_A_VOLUME_COMMIT, rep->raft.commit) ?:
-	       put_u64(skb, RAFTBLK_A_VOLUME_APPLIED, rep->applied.index) ?:
-	       put_u64(skb, RAFTBLK_A_VOLUME_FIRST, log->first) ?:
-	       put_u64(skb, RAFTBLK_A_VOLUME_LAST, log->last) ?:
-	       put_u64(skb, RAFTBLK_A_VOLUME_DURABLE, log->durable) ?:
-	       put_u64(skb, RAFTBLK_A_VOLUME_CHECKPOINT, rep->ckpt.applied.index) ?:
+	return put_u64(skb, RAFTBLK_A_VOLUME_COMMIT, rep ? rep->raft.commit : 0) ?:
+	       put_u64(skb, RAFTBLK_A_VOLUME_APPLIED, rep ? rep->applied.index : 0) ?:
+	       put_u64(skb, RAFTBLK_A_VOLUME_FIRST, rep ? rep->log.first : 1) ?:
+	       put_u64(skb, RAFTBLK_A_VOLUME_LAST, rep ? rep->log.last : 0) ?:
+	       put_u64(skb, RAFTBLK_A_VOLUME_DURABLE, rep ? rep->log.durable : 0) ?:
+	       put_u64(skb, RAFTBLK_A_VOLUME_CHECKPOINT, rep ? rep->ckpt.applied.index : 0) ?:
 	       nla_put_u32(skb, RAFTBLK_A_VOLUME_LOG_USAGE, usage) ?:
 	       nla_put_u32(skb, RAFTBLK_A_VOLUME_IO_TIMEOUT, min_t(u64, timeout_ms, U32_MAX)) ?:
-	       nla_put_u8(skb, RAFTBLK_A_VOLUME_QUORUM_READS, rep->raft.params.quorum_reads) ?:
-	       nla_put_u32(skb, RAFTBLK_A_VOLUME_ELECTION, rep->raft.params.paxos ?
+	       nla_put_u8(skb, RAFTBLK_A_VOLUME_QUORUM_READS,
+			  rep ? rep->raft.params.quorum_reads : c->quorum_reads) ?:
+	       nla_put_u32(skb, RAFTBLK_A_VOLUME_ELECTION, rep && rep->raft.params.paxos ?
 			   RAFTBLK_ELECTION_PAXOS : RAFTBLK_ELECTION_RAFT) ?:
-	       put_u64(skb, RAFTBLK_A_VOLUME_RATE_MIN, rep->params.rate_min) ?:
-	       put_u64(skb, RAFTBLK_A_VOLUME_RATE_MAX, rep->params.rate_max) ?:
+	       put_u64(skb, RAFTBLK_A_VOLUME_RATE_MIN, rep ? rep->params.rate_min : c->rate_min) ?:
+	       put_u64(skb, RAFTBLK_A_VOLUME_RATE_MAX, rep ? rep->params.rate_max : c->rate_max) ?:
 	       nla_put_u32(skb, RAFTBLK_A_VOLUME_EXTENT_SIZE,
-			   rep->vmap ? rep->vmap->extent_sectors << 9 : 0);
+			   rep ? rep->vmap->extent_sectors << 9 : 0);
 }
 
 static int put_finding(struct sk_buff *skb, const struct raftblk_verify_finding *f)
@@ -436,15 +444,16 @@ static int put_verify(struct sk_buff *skb, const struct raftblk_replica *rep)
 
 static int put_stats(struct sk_buff *skb, const struct raftblk_volume *vol)
 {
+	const struct raftblk_replica *rep = vol->replica;
 	struct nlattr *nest = nla_nest_start(skb, RAFTBLK_A_VOLUME_STATS);
 	/* What others count: reads past the worker, and repairs by the core. */
 	const u64 more[RAFTBLK_A_STATS_MAX + 1] = {
 		[RAFTBLK_A_STATS_READS] = atomic64_read(&vol->direct_reads),
 		[RAFTBLK_A_STATS_READ_BYTES] = atomic64_read(&vol->direct_read_bytes),
-		[RAFTBLK_A_STATS_REPAIRED] = vol->replica.repair.blocks,
-		[RAFTBLK_A_STATS_REPAIR_FAILED] = vol->replica.repair.failed,
-		[RAFTBLK_A_STATS_METADATA_DAMAGED] = vol->replica.scrub.count.damaged,
-		[RAFTBLK_A_STATS_METADATA_MENDED] = vol->replica.scrub.count.mended,
+		[RAFTBLK_A_STATS_REPAIRED] = rep ? rep->repair.blocks : 0,
+		[RAFTBLK_A_STATS_REPAIR_FAILED] = rep ? rep->repair.failed : 0,
+		[RAFTBLK_A_STATS_METADATA_DAMAGED] = rep ? rep->scrub.count.damaged : 0,
+		[RAFTBLK_A_STATS_METADATA_MENDED] = rep ? rep->scrub.count.mended : 0,
 	};
 	u32 i;
 
@@ -475,35 +484,36 @@ static int put_latency(struct sk_buff *skb, int attr, const struct raftblk_laten
 
 static int put_state(struct sk_buff *skb, struct raftblk_volume *vol, u64 now)
 {
-	const struct raftblk_replica *rep = &vol->replica;
+	const struct raftblk_replica *rep = vol->replica;
 	struct raftblk_catchup_progress own = { };
 	struct raftblk_facts facts;
 	u32 i;
 
-	if (vol->lower) {
+	if (rep) {
 		raftblk_replica_facts(rep, now, &facts);
 		raftblk_replica_progress(rep, now, &own);
 	} else {
 		memset(&facts, 0, sizeof(facts));
-		facts.quorum = rep->raft.leader;
+		facts.quorum = vol->client->leader;
 		facts.electing_ms = raftblk_report_leaderless_ms(vol, now);
-		facts.removed = rep->raft.removed;
+		facts.removed = vol->ini->removed;
 	}
 	if (put_identity(skb, vol) || put_log_device(skb, vol) ||
 	    nla_put_u8(skb, RAFTBLK_A_VOLUME_WRITES_ONCE, raftblk_super_writes_once(&vol->super)) ||
 	    put_u64(skb, RAFTBLK_A_VOLUME_AS_OF, now) ||
-	    put_consensus(skb, rep, &facts) || put_log(skb, rep) ||
-	    put_u64(skb, RAFTBLK_A_VOLUME_LOST_BLOCKS, raftblk_lost_count(&rep->lost.list)) ||
+	    put_consensus(skb, vol, &facts) || put_log(skb, vol) ||
+	    put_u64(skb, RAFTBLK_A_VOLUME_LOST_BLOCKS,
+		    rep ? raftblk_lost_count(&rep->lost.list) : 0) ||
 	    (own.incomplete && put_catchup(skb, RAFTBLK_A_VOLUME_CATCHUP, &own)) ||
-	    put_verify(skb, rep) || put_locks(skb, rep) || put_keys(skb, rep) ||
+	    (rep && (put_verify(skb, rep) || put_locks(skb, rep))) || put_keys(skb, vol) ||
 	    raftblk_netlink_put_clients(skb, vol) || put_stats(skb, vol) ||
 	    put_latency(skb, RAFTBLK_A_VOLUME_WRITE_LATENCY, &vol->write_time) ||
 	    put_latency(skb, RAFTBLK_A_VOLUME_LOG_LATENCY, &vol->log_time) ||
-	    (rep->raft.recall.superseded &&
+	    (rep && rep->raft.recall.superseded &&
 	     put_address(skb, RAFTBLK_A_VOLUME_ELSEWHERE, raftblk_net_elsewhere(vol))))
 		return -EMSGSIZE;
 	/* The peers of a shard's client are the members of the root. */
-	for (i = 0; i < rep->raft.config.nr && (vol->lower || !vol->root); i++) {
+	for (i = 0; i < vol->ini->config->nr && (vol->lower || !vol->root); i++) {
 		if (put_member(skb, vol, i, &facts))
 			return -EMSGSIZE;
 	}

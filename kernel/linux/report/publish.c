@@ -60,7 +60,7 @@ static void tell_fault(struct raftblk_volume *vol, s64 err)
 {
 	const char *name = vol->super.name, *disk = vol->log_failed ? vol->log_path : vol->path;
 
-	if (vol->replica.diskless)
+	if (vol->replica->diskless)
 		vol_warn(vol, "reads and writes on this machine go on without its disk, through the other members\n");
 	if (err == -ENOSPC)
 		vol_err(vol, "this member has stopped, because %s has too little space; enlarge this device or, if it is thin, its pool; then run 'raftblk down %s' and 'raftblk up %s'\n",
@@ -75,7 +75,7 @@ static void tell_fault(struct raftblk_volume *vol, s64 err)
 
 static void tell_health(struct raftblk_volume *vol, const struct raftblk_event *ev)
 {
-	const struct raftblk_config *config = &vol->replica.raft.config;
+	const struct raftblk_config *config = vol->ini->config;
 	int slot = raftblk_config_find(config, ev->a);
 	u64 seconds = div_u64(ev->b, 1000);
 	struct sockaddr_storage addr;

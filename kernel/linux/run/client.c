@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: GPL-2.0
-/* The replica of a client comes from a ticket or from the root, not from a disk. */
+/* A client starts from a ticket or from the root, not from a disk. */
 #include <linux/random.h>
 #include <linux/slab.h>
 
@@ -29,7 +29,7 @@ void raftblk_client_of_shard(struct raftblk_volume *vol, unsigned int shard)
 	raftblk_secrets_forget(&s->secrets);
 	raftblk_uuid_shard(s->uuid, shard);
 	s->shard = shard;
-	if (!raftblk_volume_is_client(root))
+	if (!root->client)
 		s->node_id += RAFTBLK_MACHINE_IDS;
 	spin_lock_bh(&root->state_lock);
 	vol->roster.machines = root->roster.machines;
@@ -38,14 +38,17 @@ void raftblk_client_of_shard(struct raftblk_volume *vol, unsigned int shard)
 
 int raftblk_client_load(struct raftblk_volume *vol)
 {
-	struct raftblk_replica_params params = RAFTBLK_REPLICA_PARAMS_DEFAULT;
+	static const struct raftblk_replica_params params = RAFTBLK_REPLICA_PARAMS_DEFAULT;
 	struct raftblk_payload_ops ops;
+	u8 public_key[RAFTBLK_KEY_LEN];
 
-	if (vol->ticket && !curve25519_generate_public(params.public_key, vol->ticket->private_key))
+	if (vol->ticket && !curve25519_generate_public(public_key, vol->ticket->private_key))
 		return -EINVAL;
 	raftblk_payload_fill_ops(&ops, vol);
-	raftblk_client_init(&vol->replica, &vol->super, &vol->roster.machines,
-			    vol->ticket ? &vol->ticket->view : NULL, &params, &ops, raftblk_now(),
-			    raft_life(ktime_get_real_ns(), get_random_u64()));
+	raftblk_client_init(vol->client, &vol->super, &vol->roster.machines,
+			    vol->ticket ? &vol->ticket->view : NULL,
+			    &raftblk_ini_params_of(&params), &ops, raftblk_now(),
+			    raftblk_life(ktime_get_real_ns(), get_random_u64()));
+	vol->client->rate_min = params.rate_min;
 	return 0;
 }

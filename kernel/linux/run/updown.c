@@ -81,7 +81,7 @@ static int volume_find_root(struct raftblk_volume *vol, u32 shard, struct netlin
 /* Two machines must not run one copy, and a copy must not count for a machine where it is not. */
 static int volume_is_ours(struct raftblk_volume *vol, struct netlink_ext_ack *extack)
 {
-	const struct raftblk_config *config = &vol->replica.raft.config;
+	const struct raftblk_config *config = vol->ini->config;
 	int slot = raftblk_config_find(config, vol->super.node_id);
 
 	if (!vol->root || slot < 0 || config->member[slot].machine == vol->root->super.node_id)
@@ -274,7 +274,7 @@ int raftblk_volume_up(const struct raftblk_where *where, struct netlink_ext_ack 
 
 static int hand_over_in_worker(struct raftblk_volume *vol, void *arg)
 {
-	return raftblk_replica_leave(&vol->replica, raftblk_now());
+	return raftblk_node_call(vol->ini, leave, raftblk_now());
 }
 
 /* Release ownership and hand leadership over.  Wait for this, but at most for HAND_OVER_MS. */

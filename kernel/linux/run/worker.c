@@ -83,7 +83,7 @@ static void take_ended(struct raftblk_volume *vol)
 /* Carry out the replica's actions.  Return true if a limit was reached before all were done. */
 static bool carry_out_all(struct raftblk_volume *vol)
 {
-	struct raftblk_replica *rep = &vol->replica;
+	struct raftblk_initiator *ini = vol->ini;
 	u64 now = raftblk_now(), until = now + ROUND_NS;
 	bool stopped = raftblk_volume_is_stopped(vol);
 	u32 n, ready = 0, config_gen = 0;
@@ -99,12 +99,12 @@ static bool carry_out_all(struct raftblk_volume *vol)
 		 * the configuration has changed, because the old ones may belong to other members.
 		 * When a connection has room again, it kicks the worker.
 		 */
-		if (!stopped && (!asked || config_gen != rep->raft.config_gen)) {
-			config_gen = rep->raft.config_gen;
+		if (!stopped && (!asked || config_gen != raftblk_node_contact(ini).config_gen)) {
+			config_gen = raftblk_node_contact(ini).config_gen;
 			ready = raftblk_net_ready(vol);
 			asked = true;
 		}
-		if (!raftblk_replica_next(rep, now, ready, &act)) {
+		if (!raftblk_node_call(ini, next, now, ready, &act)) {
 			more = !llist_empty(&vol->ended);
 			if (!more)
 				break;
@@ -152,22 +152,22 @@ static void run_tasks(struct raftblk_volume *vol, bool last)
 
 static void watch_direct_reads(struct raftblk_volume *vol)
 {
-	const struct raftblk_disk_watch *w = &vol->replica.disk.direct;
+	const struct raftblk_disk_watch *w = &vol->replica->disk.direct;
 	u64 ended = atomic64_read(&vol->direct_reads);
 	u64 begun;
 
 	/* Read the number of ended reads first, so that it never exceeds that of begun ones. */
 	smp_rmb();
 	begun = atomic64_read(&vol->direct_begun);
-	raftblk_replica_direct_reads(&vol->replica, raftblk_now(), begun - ended, ended);
+	raftblk_replica_direct_reads(vol->replica, raftblk_now(), begun - ended, ended);
 	WRITE_ONCE(vol->reads_wait, w->busy ? w->moved_at : 0);
 }
 
 /* Should the volume give up the payloads that it only keeps in case a peer needs them? */
 static bool cache_is_unwanted(struct raftblk_volume *vol)
 {
-	const struct raftblk_log *log = &vol->replica.log;
-	u64 now = vol->replica.now;
+	const struct raftblk_log *log = &vol->replica->log;
+	u64 now = vol->replica->now;
 	bool grown = vol->idle_index != log->last;
 	bool idle = !grown && now >= vol->idle_at;
 
@@ -191,9 +191,9 @@ static bool worker_round(struct raftblk_volume *vol)
 
 	vol->count[RAFTBLK_A_STATS_ROUNDS]++;
 	if (test_and_clear_bit(RAFTBLK_VOL_REMOVED, &vol->flags))
-		raftblk_replica_removed(&vol->replica, raftblk_now());
+		raftblk_node_call(vol->ini, removed, raftblk_now());
 	if (test_and_clear_bit(RAFTBLK_VOL_RESUMED, &vol->flags)) {
-		raftblk_replica_resumed(&vol->replica, raftblk_now(), get_random_u64());
+		raftblk_node_call(vol->ini, resumed, raftblk_now(), get_random_u64());
 		if (!raftblk_volume_is_stopped(vol))
 			raftblk_net_resumed(vol);
 	}
@@ -214,17 +214,19 @@ static bool worker_round(struct raftblk_volume *vol)
 	 * Let small writes gather.  Each record of the log, each message and each answer costs
 	 * about the same, whether it is for one write or for many.
 	 */
-	WRITE_ONCE(vol->gather, raftblk_replica_gather(&vol->replica));
+	if (vol->replica)
+		WRITE_ONCE(vol->gather, raftblk_replica_gather(vol->replica));
 	if (raftblk_blk_is_due(vol))
 		raftblk_blk_take(vol);
-	raftblk_replica_tick(&vol->replica, raftblk_now());
+	raftblk_node_call(vol->ini, tick, raftblk_now());
 	more |= carry_out_all(vol);
 	if (vol->super.shards)
 		more |= raftblk_shards_serve(vol);
 	/* If only requests wait for memory, they can wait until entries are applied. */
 	starved = atomic_read(&vol->pool.starved);
-	if (unlikely(cache_is_unwanted(vol) || starved || atomic_read(&vol->pool.waiting)))
-		raftblk_replica_relieve(&vol->replica, starved);
+	if (vol->replica &&
+	    unlikely(cache_is_unwanted(vol) || starved || atomic_read(&vol->pool.waiting)))
+		raftblk_replica_relieve(vol->replica, starved);
 	raftblk_publish_state(vol);
 	raftblk_report_publish(vol);
 	return more;
@@ -233,7 +235,7 @@ static bool worker_round(struct raftblk_volume *vol)
 static long worker_timeout(struct raftblk_volume *vol)
 {
 	u64 now = raftblk_now();
-	u64 deadline = raftblk_replica_deadline(&vol->replica);
+	u64 deadline = raftblk_node_call(vol->ini, deadline);
 
 	if (raftblk_volume_is_stopped(vol))
 		return MAX_SCHEDULE_TIMEOUT;
@@ -241,13 +243,13 @@ static long worker_timeout(struct raftblk_volume *vol)
 	if (vol->gather)
 		return 1;
 	deadline = min(deadline, raftblk_report_due(vol));
-	if (vol->replica.log.cached_bytes)
+	if (vol->replica && vol->replica->log.cached_bytes)
 		deadline = min(deadline, vol->idle_at);
 	if (atomic_read(&vol->pool.starved))
 		deadline = min(deadline, now + STARVED_RETRY_NS);
 	/* Without a connection to a leader, wake up once a second for net_knock(). */
-	if (!vol->replica.raft.removed && (!vol->replica.fault || vol->replica.diskless) &&
-	    vol->lower && !raftblk_net_has_leader(vol))
+	if (vol->replica && !vol->ini->removed &&
+	    (!vol->replica->fault || vol->replica->diskless) && !raftblk_net_has_leader(vol))
 		deadline = min(deadline, now + RAFTBLK_NSEC_PER_SEC);
 	if (deadline <= now)
 		return 1;
@@ -265,7 +267,8 @@ static void worker_sleep(struct raftblk_volume *vol)
 {
 	long timeout;
 
-	WRITE_ONCE(vol->gather, raftblk_replica_gather(&vol->replica));
+	if (vol->replica)
+		WRITE_ONCE(vol->gather, raftblk_replica_gather(vol->replica));
 	timeout = worker_timeout(vol);
 	/* The barrier in set_current_state() pairs with that in blk_hand_over(). */
 	set_current_state(TASK_IDLE);
@@ -330,7 +333,7 @@ int raftblk_worker_start(struct raftblk_volume *vol)
 static int quiesce_in_worker(struct raftblk_volume *vol, void *arg)
 {
 	set_bit(RAFTBLK_VOL_STOPPED, &vol->flags);
-	raftblk_replica_stop(&vol->replica, raftblk_now());
+	raftblk_node_call(vol->ini, stop, raftblk_now());
 	if (vol->lower)
 		raftblk_lower_give_up(vol);
 	return 0;

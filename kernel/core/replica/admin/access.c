@@ -14,7 +14,7 @@ static int member_check(struct raftblk_replica *rep, const struct raftblk_change
 {
 	const struct raftblk_writers *t = &rep->track.writers;
 
-	if (!rep->writers.stored)
+	if (raftblk_only_leader_writes(rep))
 		return -EOPNOTSUPP;
 	/* The next leader of a shard may not have heard of the removal, so it needs the ban. */
 	if (raftblk_user_has_left(rep, c->to) &&
@@ -88,7 +88,7 @@ static int share_begin(struct raftblk_replica *rep, struct raftblk_change *c)
 
 	if (serves < 0)
 		return serves;
-	if (serves || (rep->track.writers.owner.node == rep->raft.id && rep->owner.wary))
+	if (serves || (rep->track.writers.owner.node == rep->raft.id && rep->ini.owner.wary))
 		return -EBUSY;
 	return access_propose(rep, RAFTBLK_ACCESS_SHARE, 0, c);
 }
@@ -116,7 +116,7 @@ int raftblk_share_begin(struct raftblk_replica *rep, struct raftblk_change *c)
 		c->index = rep->log.last;
 		return 0;
 	}
-	if (rep->writers.stored)
+	if (!raftblk_only_leader_writes(rep))
 		return c->shared ? share_begin(rep, c) : unshare_begin(rep, c);
 	/* A new volume is about to switch its features on. */
 	return rep->feature.marked & RAFTBLK_FEATURE_WRITERS && rep->raft.config.nr == 1 ?

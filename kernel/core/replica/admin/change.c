@@ -52,7 +52,7 @@ void raftblk_replica_change(struct raftblk_replica *rep, u64 now, struct raftblk
 	list_add_tail(&c->link, &rep->change.waiting);
 	if (rep->fault && !rep->diskless)
 		change_end(rep, c, -EIO);
-	else if (rep->stopping)
+	else if (rep->ini.stopping)
 		change_end(rep, c, -ESHUTDOWN);
 	else if (rep->raft.removed)
 		change_end(rep, c, -EPERM);
@@ -112,7 +112,7 @@ static int propose_config(struct raftblk_replica *rep, struct raftblk_config *co
 	if (!err) {
 		raftblk_track_new(rep);
 		raftblk_replica_config_moved(rep);
-		rep->busy = true;
+		rep->ini.busy = true;
 	}
 	if (err == -EINVAL)
 		return err;

@@ -115,7 +115,7 @@ static int attach(struct raftblk_replica *rep, struct raftblk_change *c)
 
 int raftblk_client_begin(struct raftblk_replica *rep, struct raftblk_change *c)
 {
-	if (!(rep->feature.on & RAFTBLK_FEATURE_CLIENTS) || !rep->keyring.version)
+	if (!(rep->ini.features & RAFTBLK_FEATURE_CLIENTS) || !rep->keyring.version)
 		return -EOPNOTSUPP;
 	if (!raftblk_sections_are_newest(rep) || raftblk_replica_keys_change(rep))
 		return -EAGAIN;

@@ -164,7 +164,7 @@ void raftblk_keys_step(struct raftblk_replica *rep)
 
 bool raftblk_keys_have_followed(const struct raftblk_replica *rep, const struct raftblk_change *c)
 {
-	if (!(rep->feature.on & RAFTBLK_FEATURE_KEYS) ||
+	if (!(rep->ini.features & RAFTBLK_FEATURE_KEYS) ||
 	    (c->kind != RAFTBLK_CHANGE_KEYS && c->kind != RAFTBLK_CHANGE_UPGRADE &&
 	     c->kind != RAFTBLK_CHANGE_REMOVE))
 		return true;

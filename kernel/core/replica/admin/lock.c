@@ -161,5 +161,5 @@ int raftblk_lock_begin(struct raftblk_replica *rep, struct raftblk_change *c)
 	/* An entry that is not applied yet may be about to free any lock. */
 	if (!raftblk_change_may_read(rep, c) || !raftblk_locks_are_newest(rep))
 		return -EAGAIN;
-	return rep->feature.on & needs ? answer(rep, c) : -EOPNOTSUPP;
+	return rep->ini.features & needs ? answer(rep, c) : -EOPNOTSUPP;
 }

@@ -36,7 +36,7 @@ static int grow_answer(struct raftblk_replica *rep, u64 ctx, u64 sectors, bool a
 		.assume_zero = assume_zero,
 		.room = rep->super.data_sectors,
 	};
-	rep->busy = true;
+	rep->ini.busy = true;
 	return -EINPROGRESS;
 }
 
@@ -177,7 +177,7 @@ static int resize_check(const struct raftblk_replica *rep, const struct raftblk_
 		return -EFBIG;
 	if (!c->size || c->size % RAFTBLK_BLOCK_SECTORS)
 		return -EINVAL;
-	return c->size < rep->size ? -ERANGE : 0;
+	return c->size < rep->ini.size ? -ERANGE : 0;
 }
 
 /*
@@ -191,7 +191,7 @@ int raftblk_resize_begin(struct raftblk_replica *rep, struct raftblk_change *c)
 	const struct raft *r = &rep->raft;
 	int err;
 
-	if (raftblk_replica_is_root(rep))
+	if (raftblk_ini_is_root(&rep->ini))
 		return -EOPNOTSUPP;
 	/*
 	 * If the log has an uncommitted RESIZE entry, wait, because it may be for the same size,
@@ -203,7 +203,7 @@ int raftblk_resize_begin(struct raftblk_replica *rep, struct raftblk_change *c)
 	err = resize_check(rep, c);
 	if (err)
 		return err;
-	if (c->size == rep->size) {
+	if (c->size == rep->ini.size) {
 		c->index = r->commit;
 		return 0;
 	}
@@ -216,7 +216,7 @@ int raftblk_resize_begin(struct raftblk_replica *rep, struct raftblk_change *c)
 	if (r->config.index > r->commit || raftblk_config_is_joint(&r->config))
 		return -EAGAIN;
 	if (!c->ctx)
-		c->ctx = ++rep->ctx;
+		c->ctx = ++rep->ini.ctx;
 	c->who = 0;
 	err = members_have_room(rep, c);
 	if (err)

@@ -20,8 +20,8 @@ static void raftblk_replica_follow_settings(struct raftblk_replica *rep)
 
 	rep->settings.last = new;
 	if (new.io_timeout_ms != old.io_timeout_ms)
-		raftblk_replica_set_io_timeout(rep, rep->now,
-					       new.io_timeout_ms * RAFTBLK_NSEC_PER_MSEC);
+		raftblk_ini_set_io_timeout(&rep->ini, rep->now,
+					   new.io_timeout_ms * RAFTBLK_NSEC_PER_MSEC);
 	if (new.quorum_reads != old.quorum_reads)
 		raft_set_quorum_reads(&rep->raft, new.quorum_reads);
 	if (new.rate_min && (new.rate_min != old.rate_min || new.rate_max != old.rate_max))
@@ -52,7 +52,7 @@ int raftblk_election_begin(struct raftblk_replica *rep, struct raftblk_change *c
 	u32 bytes = raftblk_section_encode(list, RAFTBLK_SECTION_ELECTION, &election,
 					   sizeof(election));
 
-	if (rep->feature.on & RAFTBLK_FEATURE_PAXOS)
+	if (rep->ini.features & RAFTBLK_FEATURE_PAXOS)
 		return raftblk_sections_propose(rep, 0, list, bytes, &c->index);
 	/* A new volume is about to switch its features on. */
 	if (rep->feature.marked & RAFTBLK_FEATURE_PAXOS && rep->raft.config.nr == 1)
@@ -67,14 +67,14 @@ int raftblk_shards_begin(struct raftblk_replica *rep, struct raftblk_change *c)
 	__le64 list[2] = { };
 	u32 bytes = raftblk_section_encode(list, RAFTBLK_SECTION_SHARDS, &sectors, sizeof(sectors));
 
-	if (!raftblk_replica_is_root(rep))
+	if (!raftblk_ini_is_root(&rep->ini))
 		return -EOPNOTSUPP;
 	if (!raftblk_shard_sectors_ok(rep->super.shards, c->size))
 		return -EINVAL;
-	if (!rep->feature.on || !raftblk_sections_are_newest(rep))
+	if (!rep->ini.features || !raftblk_sections_are_newest(rep))
 		return -EAGAIN;
-	if (c->size <= rep->roster.shard_sectors)
-		return c->size == rep->roster.shard_sectors ? 0 : -ERANGE;
+	if (c->size <= rep->ini.roster.shard_sectors)
+		return c->size == rep->ini.roster.shard_sectors ? 0 : -ERANGE;
 	/* The change ends above, when the device has its new size here. */
 	return raftblk_sections_propose(rep, 0, list, bytes, &c->index) ?: -EAGAIN;
 }
@@ -83,7 +83,7 @@ int raftblk_replica_give_notice(struct raftblk_replica *rep, u64 now,
 				const struct raftblk_notice *n)
 {
 	struct raftblk_disk_notice d = {
-		.token = cpu_to_le64(rep->owner.token),
+		.token = cpu_to_le64(rep->ini.owner.token),
 		.flags = cpu_to_le32(n->ready ? RAFTBLK_NOTICE_F_READY : 0),
 	};
 	__le64 list[1 + sizeof(d) / sizeof(__le64)] = { };
@@ -92,14 +92,14 @@ int raftblk_replica_give_notice(struct raftblk_replica *rep, u64 now,
 	u32 bytes;
 
 	raftblk_replica_wake(rep, now);
-	if (!(rep->feature.on & RAFTBLK_FEATURE_SECTIONS))
+	if (!(rep->ini.features & RAFTBLK_FEATURE_SECTIONS))
 		return -EOPNOTSUPP;
-	if (!rep->owner.token || rep->owner.token != rep->track.writers.owner.token)
+	if (!rep->ini.owner.token || rep->ini.owner.token != rep->track.writers.owner.token)
 		return -EPERM;
 	if (!raft_leads(&rep->raft) || raftblk_replica_halted(rep))
 		return -EAGAIN;
 	/* The owner may rely on the old time until it has applied the new one, so it only grows. */
-	raftblk_sections_notice(&rep->applied.sections, rep->owner.token, &old);
+	raftblk_sections_notice(&rep->applied.sections, rep->ini.owner.token, &old);
 	d.wait_ms = cpu_to_le32(max(n->wait_ms, old.wait_ms));
 	bytes = raftblk_section_encode(list, RAFTBLK_SECTION_NOTICE, &d, sizeof(d));
 	raftblk_apply_hurry(rep);

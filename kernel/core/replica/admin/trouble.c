@@ -46,13 +46,14 @@ static u64 waits_since(const struct raftblk_replica *rep)
 static void watch_requests(struct raftblk_replica *rep)
 {
 	struct raftblk_health *all = &rep->health;
-	bool owns = rep->owner.token;
-	bool writes = !list_empty(&rep->write.waiting) || !list_empty(&rep->write.proposed);
+	bool owns = rep->ini.owner.token;
+	bool writes = !list_empty(&rep->ini.write.waiting) || !list_empty(&rep->ini.write.proposed);
 
 	watch(rep, &all->lead, owns && !raft_leads(&rep->raft) &&
-	      (rep->owner.wary || !raftblk_forward_hears(rep)), 0);
-	watch(rep, &all->writes, owns && writes, rep->write.completed);
-	watch(rep, &all->reads, owns && !list_empty(&rep->read.waiting), rep->read.completed);
+	      (rep->ini.owner.wary || !raftblk_forward_hears(&rep->ini)), 0);
+	watch(rep, &all->writes, owns && writes, rep->ini.write.completed);
+	watch(rep, &all->reads, owns && !list_empty(&rep->ini.read.waiting),
+	      rep->ini.read.completed);
 }
 
 static void watch_catchup(struct raftblk_replica *rep)
@@ -252,7 +253,7 @@ void raftblk_replica_facts(const struct raftblk_replica *rep, u64 now, struct ra
 	f->fault = rep->fault;
 	f->removed = r->removed && !r->recall.superseded;
 	f->superseded = r->recall.superseded;
-	f->fenced = rep->owner.fenced;
+	f->fenced = rep->ini.owner.fenced;
 	f->disk_hangs = r->stuck.disk;
 	f->quorum = raftblk_replica_has_majority(rep, now);
 	f->far_leader = f->quorum ? 0 : far_leader(rep);

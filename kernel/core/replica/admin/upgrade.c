@@ -15,7 +15,7 @@ int raftblk_sections_propose(struct raftblk_replica *rep, u64 features, const vo
 {
 	struct raftblk_entry e = {
 		.op = RAFTBLK_OP_SECTIONS,
-		.sector = features | rep->feature.on,
+		.sector = features | rep->ini.features,
 		.bytes = round_up(max(bytes, 1U), 512),
 	};
 
@@ -52,10 +52,10 @@ static int upgrade_propose(struct raftblk_replica *rep, u64 features, u64 *index
 
 	memset(list, 0, sizeof(rep->scratch.body.sections));
 	bytes = raftblk_section_encode(list, RAFTBLK_SECTION_HASH_KEY, word, sizeof(word));
-	if (features & ~rep->feature.on & (RAFTBLK_FEATURE_WRITERS | RAFTBLK_FEATURE_CLIENTS))
+	if (features & ~rep->ini.features & (RAFTBLK_FEATURE_WRITERS | RAFTBLK_FEATURE_CLIENTS))
 		bytes += raftblk_section_encode((u8 *)list + bytes, RAFTBLK_SECTION_WRITERS, NULL,
 						raftblk_writers_bytes(features));
-	if (features & ~rep->feature.on & RAFTBLK_FEATURE_KEYS)
+	if (features & ~rep->ini.features & RAFTBLK_FEATURE_KEYS)
 		bytes += raftblk_keys_first(rep, (u8 *)list + bytes);
 	return raftblk_sections_propose(rep, features, list, bytes, index);
 }
@@ -83,7 +83,7 @@ int raftblk_upgrade_begin(struct raftblk_replica *rep, struct raftblk_change *c)
 	u32 i;
 
 	c->who = 0;
-	if (!(c->features & ~rep->feature.on)) {
+	if (!(c->features & ~rep->ini.features)) {
 		c->index = r->commit;
 		return 0;
 	}
@@ -97,7 +97,7 @@ int raftblk_upgrade_begin(struct raftblk_replica *rep, struct raftblk_change *c)
 			return err;
 		}
 	}
-	if (!raftblk_features_ok(c->features | rep->feature.on))
+	if (!raftblk_features_ok(c->features | rep->ini.features))
 		return -EINVAL;
 	return upgrade_propose(rep, c->features, &c->index);
 }
@@ -111,7 +111,7 @@ void raftblk_feature_step(struct raftblk_replica *rep)
 	const struct raft *r = &rep->raft;
 	u64 index;
 
-	if (rep->feature.marked & ~rep->feature.on && r->config.nr == 1 && raft_leads(r) &&
+	if (rep->feature.marked & ~rep->ini.features && r->config.nr == 1 && raft_leads(r) &&
 	    r->config.index <= r->commit)
 		upgrade_propose(rep, rep->feature.marked, &index);
 }

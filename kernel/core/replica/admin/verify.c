@@ -104,7 +104,7 @@ int raftblk_replica_verify(struct raftblk_replica *rep, u64 now, bool repair, u3
 	v->repair = repair;
 	v->rewrite = rewrite;
 	v->scrubbed = rep->scrub.count;
-	v->ctx = ++rep->ctx;
+	v->ctx = ++rep->ini.ctx;
 	chunk_begin(v, 0, now);
 	raftblk_ckpt_wish(rep, RAFTBLK_WISH_SCRUB);
 	return 0;
@@ -260,14 +260,14 @@ static void verify_ask(struct raftblk_replica *rep)
 		return;
 	}
 	v->left_out += v->round == RAFTBLK_VERIFY_FIRST && v->members != all;
-	v->ctx = ++rep->ctx;
+	v->ctx = ++rep->ini.ctx;
 	v->index = rep->apply.next - 1;
 	v->nsect = raftblk_chunk_nsect(rep, v->chunk);
 	v->asked = 1U << own_slot(rep);
 	v->answered = 0;
 	v->state = RAFTBLK_VERIFY_ASKED;
 	v->until = rep->now + raftblk_catchup_patience(rep);
-	rep->busy = true;
+	rep->ini.busy = true;
 	raftblk_serve_pace(rep, v->chunk, 0);
 	if (!raftblk_serve_hash(rep, rep->raft.id, v->ctx, v->chunk, v->index))
 		verify_retry(rep);
@@ -420,7 +420,7 @@ static void mend_begin(struct raftblk_replica *rep)
 	v->state = RAFTBLK_VERIFY_MENDING;
 	v->mends++;
 	v->tries = 0;
-	v->ctx = ++rep->ctx;
+	v->ctx = ++rep->ini.ctx;
 	v->asked = 0;
 	v->until = rep->now + 8 * raftblk_catchup_patience(rep);
 	v->unsaved = 0;
@@ -515,7 +515,7 @@ static void raftblk_verify_take(struct raftblk_replica *rep, u32 slot, u64 ctx, 
 	if (v->state != RAFTBLK_VERIFY_ASKED || ctx != v->ctx || chunk != v->chunk ||
 	    v->config_gen != rep->raft.config_gen || !(v->asked & v->members & (1U << slot)))
 		return;
-	rep->busy = true;
+	rep->ini.busy = true;
 	if (status) {
 		verify_retry(rep);
 		return;
@@ -542,7 +542,7 @@ void raftblk_receive_mended(struct raftblk_replica *rep, u32 slot, struct raftbl
 	v->answered |= 1U << slot;
 	if (!m->status)
 		v->unsaved &= ~(1U << slot);
-	rep->busy = true;
+	rep->ini.busy = true;
 }
 
 static void mending_step(struct raftblk_replica *rep)

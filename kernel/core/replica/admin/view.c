@@ -37,14 +37,14 @@ void raftblk_replica_view(const struct raftblk_replica *rep, struct raftblk_disk
 	memset(v, 0, sizeof(*v));
 	v->config_index = cpu_to_le64(config->index);
 	raftblk_config_encode(config, &v->config);
-	v->sectors = cpu_to_le64(rep->size);
-	v->features = cpu_to_le64(rep->feature.on);
-	memcpy(v->zero_shift, rep->zeroes.agreed, sizeof(v->zero_shift));
+	v->sectors = cpu_to_le64(rep->ini.size);
+	v->features = cpu_to_le64(rep->ini.features);
+	memcpy(v->zero_shift, rep->ini.zero_shift, sizeof(v->zero_shift));
 	if (raft_leads(&rep->raft))
 		put_health(rep, config, v);
 	if (rep->super.shard)
 		return;
-	v->shard_sectors = cpu_to_le64(rep->roster.shard_sectors);
+	v->shard_sectors = cpu_to_le64(rep->ini.roster.shard_sectors);
 	v->flags = cpu_to_le32((raftblk_keys_are_plain(k) ? RAFTBLK_VIEW_PLAIN : 0) |
 			       (rep->params.slow_zeroes ? 0 : RAFTBLK_VIEW_DISCARDS));
 	memcpy(v->key, k->member, sizeof(v->key));
@@ -82,10 +82,10 @@ void raftblk_view_step(struct raftblk_replica *rep)
 	struct raftblk_viewers *all = &rep->viewers;
 	u32 crc;
 
-	if (all->looked_at == rep->health.looked_at && all->roster == rep->roster.version)
+	if (all->looked_at == rep->health.looked_at && all->roster == rep->ini.roster.version)
 		return;
 	all->looked_at = rep->health.looked_at;
-	all->roster = rep->roster.version;
+	all->roster = rep->ini.roster.version;
 	raftblk_replica_view(rep, v);
 	crc = raftblk_crc(v, sizeof(*v)) + leader_followed(rep);
 	if (crc != all->crc || rep->raft.term != all->term)

@@ -61,7 +61,7 @@ static void applied_advance(struct raftblk_replica *rep)
 	if (err)
 		raftblk_replica_fault(rep, err);
 	rep->apply.ended_at = rep->now;
-	rep->busy = true;
+	rep->ini.busy = true;
 }
 
 /* Wait for the payload and for earlier entries: a checkpoint stores sections as of rep->applied. */
@@ -350,7 +350,7 @@ void raftblk_replica_applied(struct raftblk_replica *rep, u64 now, u64 index, in
 	 * This member is being stopped, so the write may have been aborted halfway.  Then the entry
 	 * does not count as applied, and is applied again after the next start.
 	 */
-	if (rep->stopping)
+	if (rep->ini.stopping)
 		return;
 	if (status) {
 		raftblk_replica_fault(rep, status);

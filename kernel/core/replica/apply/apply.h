@@ -56,8 +56,6 @@ void raftblk_switch_batch_end(struct raftblk_replica *rep);
 /* zeroes.c */
 void raftblk_zeroes_begin(struct raftblk_replica *rep, const struct raftblk_entry *e);
 void raftblk_zeroes_ended(struct raftblk_replica *rep, u64 enough);
-/* A client goes by what the leader has found. */
-void raftblk_zeroes_agreed(struct raftblk_replica *rep, const u8 *shift);
 /* Members tell their leader how fast they zero, in each HEARTBEAT_RESP. */
 void raftblk_zeroes_tell(const struct raftblk_replica *rep, struct raftblk_msg *m);
 void raftblk_zeroes_told(struct raftblk_replica *rep, const struct raftblk_msg *m);

@@ -147,13 +147,11 @@ static inline struct raftblk_switch *raftblk_switch_at(struct raftblk_once *o, u
 /**
  * struct raftblk_zeroes - how fast devices discard and zero; all arrays by raftblk_zero_kind()
  * @shift: on this member's device, 2 ** @shift bytes take as long as the write of one byte
- * @agreed: the same for a majority, as far as this leader knows
  * @work: bytes that the present batch zeroes, divided by 2 ** @shift
  * @began_at: when that batch began
  */
 struct raftblk_zeroes {
 	u8 shift[RAFTBLK_ZERO_KINDS];
-	u8 agreed[RAFTBLK_ZERO_KINDS];
 	u64 work[RAFTBLK_ZERO_KINDS];
 	u64 began_at;
 };

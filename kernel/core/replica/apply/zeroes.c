@@ -38,15 +38,7 @@ static void zeroes_agree(struct raftblk_replica *rep)
 	u32 kind;
 
 	for (kind = 0; kind < RAFTBLK_ZERO_KINDS; kind++)
-		rep->zeroes.agreed[kind] = shift_agreed(rep, kind);
-}
-
-void raftblk_zeroes_agreed(struct raftblk_replica *rep, const u8 *shift)
-{
-	u32 kind;
-
-	for (kind = 0; kind < RAFTBLK_ZERO_KINDS; kind++)
-		rep->zeroes.agreed[kind] = min_t(u8, shift[kind], RAFTBLK_ZERO_SHIFT_MAX);
+		rep->ini.zero_shift[kind] = shift_agreed(rep, kind);
 }
 
 void raftblk_zeroes_tell(const struct raftblk_replica *rep, struct raftblk_msg *m)

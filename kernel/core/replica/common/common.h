@@ -3,9 +3,7 @@
 #ifndef RAFTBLK_REPLICA_COMMON_H
 #define RAFTBLK_REPLICA_COMMON_H
 
-#include "../replica.h"
-
-#define RAFTBLK_NEVER		(~0ULL)
+#include "legacy.h"
 
 /* Repeat a question after this time, because the question or its answer may be lost. */
 #define RAFTBLK_ASK_NS		(150 * RAFTBLK_NSEC_PER_MSEC)
@@ -39,13 +37,13 @@ static inline u64 raftblk_apply_bytes(const struct raftblk_replica *rep,
 /* Has this member stopped, for whatever reason?  Then it begins no new operation. */
 static inline bool raftblk_replica_halted(const struct raftblk_replica *rep)
 {
-	return rep->fault || rep->stopping;
+	return rep->fault || rep->ini.stopping;
 }
 
 /* Has this member's disk failed, while its programs go on through the leader? */
 static inline bool raftblk_replica_is_diskless(const struct raftblk_replica *rep)
 {
-	return rep->diskless && !rep->stopping && !rep->raft.removed;
+	return rep->diskless && !rep->ini.stopping && !rep->raft.removed;
 }
 
 /* A witness has a log, but no data area.  So applying an entry writes nothing. */
@@ -54,37 +52,17 @@ static inline bool raftblk_replica_is_witness(const struct raftblk_replica *rep)
 	return !rep->super.data_sectors;
 }
 
-/* There was an event at @now.  raftblk_replica_next() will follow it up. */
+/* All parts of a member use the timer and the event queue of its initiator, see initiator.h. */
+#define raftblk_remind(rep, at)			raftblk_ini_remind(&(rep)->ini, at)
+#define raftblk_due(rep, at)			raftblk_ini_due(&(rep)->ini, at)
+#define raftblk_deadline_passed(rep, at)	raftblk_ini_expired(&(rep)->ini, at)
+#define raftblk_replica_event(rep, ...)		raftblk_ini_event(&(rep)->ini, __VA_ARGS__)
+#define raftblk_replica_event3(rep, ...)	raftblk_ini_event3(&(rep)->ini, __VA_ARGS__)
+
 static inline void raftblk_replica_wake(struct raftblk_replica *rep, u64 now)
 {
 	rep->now = now;
-	rep->busy = true;
-	rep->wake_at = RAFTBLK_NEVER;
-}
-
-/* Have raftblk_replica_tick() called at @at or earlier.  Return @at. */
-static inline u64 raftblk_remind(struct raftblk_replica *rep, u64 at)
-{
-	rep->wake_at = min(rep->wake_at, at);
-	return at;
-}
-
-/*
- * Has the time @at come?  If not, raftblk_replica_tick() will be called at that time.
- *
- * Each event makes the replica forget these times (rep->wake_at).  So after each event, every part
- * of the replica calls raftblk_due() again for each time that it waits for, or raftblk_remind() for
- * a time that it has just set.
- */
-static inline bool raftblk_due(struct raftblk_replica *rep, u64 at)
-{
-	return rep->now >= at || (raftblk_remind(rep, at), false);
-}
-
-/* A @deadline of 0 never passes. */
-static inline bool raftblk_deadline_passed(struct raftblk_replica *rep, u64 deadline)
-{
-	return deadline && raftblk_due(rep, deadline);
+	raftblk_ini_wake(&rep->ini, now);
 }
 
 /* Entries up to here may be in the data area already, even those that the log has lost. */
@@ -109,14 +87,10 @@ static inline bool raftblk_catchup_drains(const struct raftblk_replica *rep)
 	       rep->catchup.state == RAFTBLK_CATCHUP_BEGIN;
 }
 
-/* event.c */
+/* fault.c */
 void raftblk_replica_fault(struct raftblk_replica *rep, int err);
-/* A client runs like a member whose disk has failed. */
-void raftblk_replica_do_without_disk(struct raftblk_replica *rep);
-void raftblk_replica_event(struct raftblk_replica *rep, enum raftblk_event_kind type, s64 a, u64 b);
-void raftblk_replica_event3(struct raftblk_replica *rep, enum raftblk_event_kind type, s64 a, u64 b,
-			    u64 c);
-bool raftblk_event_next(struct raftblk_replica *rep, struct raftblk_action *a);
+/* Tell the initiator whether it may take requests.  Call this when the answer may change. */
+void raftblk_replica_set_refusal(struct raftblk_replica *rep);
 
 /* msg.c */
 int raftblk_replica_leader_slot(const struct raftblk_replica *rep);
@@ -151,10 +125,10 @@ typedef void raftblk_receiver(struct raftblk_replica *rep, u32 slot, struct raft
 	row(RAFTBLK_MSG_READ_REQ, raftblk_receive_read_req), \
 	row(RAFTBLK_MSG_READ_RESP, raftblk_receive_read_resp), \
 	row(RAFTBLK_MSG_WISH, raftblk_receive_wish), \
-	row(RAFTBLK_MSG_PROGRESS, raftblk_receive_progress), \
+	row(RAFTBLK_MSG_PROGRESS, raftblk_receive_answer), \
 	row(RAFTBLK_MSG_SUBMIT, raftblk_receive_submit), \
 	row(RAFTBLK_MSG_GET, raftblk_receive_get), \
-	row(RAFTBLK_MSG_GOT, raftblk_receive_got), \
+	row(RAFTBLK_MSG_GOT, raftblk_receive_answer), \
 	row(RAFTBLK_MSG_CATCHUP_REQ, raftblk_receive_catchup_req), \
 	row(RAFTBLK_MSG_CATCHUP_RESP, raftblk_receive_boundary), \
 	row(RAFTBLK_MSG_BOUNDARY, raftblk_receive_boundary), \
@@ -184,11 +158,10 @@ bool raftblk_user_has_left(const struct raftblk_replica *rep, u32 id);
 struct raftblk_msg_read_resp raftblk_roster_age(const struct raftblk_replica *rep);
 bool raftblk_roster_lags(const struct raftblk_replica *rep,
 			 const struct raftblk_msg_read_resp *leader);
-/* The applied sections or the view may have changed. */
+/* The applied sections may have changed. */
 void raftblk_roster_follow(struct raftblk_replica *rep);
-/* For a root, and for a shard */
+/* For a root */
 void raftblk_roster_step(struct raftblk_replica *rep);
-void raftblk_roster_take(struct raftblk_replica *rep, const struct raftblk_roster *root);
 
 /* quiet.c; for a shard */
 void raftblk_quiet_hears(struct raftblk_replica *rep, const struct raftblk_msg *m);

@@ -76,14 +76,14 @@ void raftblk_feature_init(struct raftblk_replica *rep)
 {
 	rep->feature.marked = raftblk_super_features(&rep->super);
 	rep->feature.needed = rep->feature.marked;
-	rep->feature.on = raftblk_sections_features(&rep->ckpt.applied.sections);
+	rep->ini.features = raftblk_sections_features(&rep->ckpt.applied.sections);
 }
 
 static void switch_on(struct raftblk_replica *rep, u64 features)
 {
-	if (features & ~rep->feature.on)
-		raftblk_replica_event(rep, RAFTBLK_EVENT_UPGRADED, 0, features | rep->feature.on);
-	rep->feature.on |= features;
+	if (features & ~rep->ini.features)
+		raftblk_replica_event(rep, RAFTBLK_EVENT_UPGRADED, 0, features | rep->ini.features);
+	rep->ini.features |= features;
 	raftblk_feature_need(rep, features);
 }
 

@@ -3,21 +3,9 @@
 #ifndef RAFTBLK_COMMON_PARTS_H
 #define RAFTBLK_COMMON_PARTS_H
 
-#include "event.h"
 #include "../../format/clients.h"
 #include "../../format/writers.h"
 #include "../../raft/raft.h"
-
-#define RAFTBLK_PENDING_EVENTS	16	/* events in the queue, see raftblk_replica_event3() */
-
-/**
- * struct raftblk_events - events that are not handed out yet
- * @queue: @nr of them, oldest first
- */
-struct raftblk_events {
-	struct raftblk_event queue[RAFTBLK_PENDING_EVENTS];
-	u32 nr;
-};
 
 /**
  * enum raftblk_wish - why a part asks for a checkpoint
@@ -47,33 +35,6 @@ struct raftblk_track {
 	u64 unapplied_bytes;
 	u64 replay_end;
 	struct raftblk_writers writers;
-};
-
-/**
- * struct raftblk_roster - who may use a volume.  A shard has a copy of that of its root
- * @version: grows with each change of these fields, or of the keyring
- * @index: the root has committed this entry, and none of the rest comes from a later one
- * @client, @added: the ids in struct raftblk_disk_clients, and its count
- *
- * The rest is kept up to date only if the volume has shards:
- * @machines: the committed configuration of the root
- * @away: bit i: machines.member[i] does not answer
- * @stale: the root has stopped or was removed here, so it hears of no more changes
- * @removed: the second of these
- * @shard_sectors: what the device uses of each shard
- * @io_timeout_ns: the root's parameter
- */
-struct raftblk_roster {
-	u64 version;
-	u64 index;
-	u32 client[RAFTBLK_MAX_CLIENTS];
-	u32 added;
-	u32 away;
-	bool stale;
-	bool removed;
-	u64 shard_sectors;
-	u64 io_timeout_ns;
-	struct raftblk_config machines;
 };
 
 /**
@@ -108,7 +69,6 @@ struct raftblk_keyring {
 
 /**
  * struct raftblk_features - the features of the volume, and of its members
- * @on: features according to the committed entries
  * @needed: features of all that this member has stored or is about to store, even if it was cut
  * @marked: features that all superblocks have
  * @marking: features that are being written to the superblocks; 0: none
@@ -117,7 +77,6 @@ struct raftblk_keyring {
  * @offer: what members offer, and peers that are about to become members
  */
 struct raftblk_features {
-	u64 on;
 	u64 needed;
 	u64 marked;
 	u64 marking;

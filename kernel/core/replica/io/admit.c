@@ -56,15 +56,16 @@ static enum outcome append_own(struct raftblk_replica *rep)
 	struct raftblk_req *req;
 
 	/* The entry that ends this node's right may be in the log, and not committed yet. */
-	if (!raftblk_writer_writes(w) || w->version != rep->stream.version)
+	if (!raftblk_writer_writes(w) || w->version != rep->ini.stream.version)
 		return NOTHING;
-	req = raftblk_write_after(rep, w->count);
+	req = raftblk_write_after(&rep->ini, w->count,
+				  rep->lost.list.nr ? raftblk_local_check : NULL);
 	if (!req)
 		return NOTHING;
-	e = raftblk_write_entry(rep, req, w->token);
+	e = raftblk_write_entry(&rep->ini, req, w->token);
 	if (!append(rep, &e))
 		return NO_ROOM;
-	raftblk_write_leaves(rep, req, &e);
+	raftblk_write_leaves(&rep->ini, req, &e);
 	return MOVED;
 }
 

@@ -41,10 +41,11 @@ bool raftblk_broken_add(struct raftblk_replica *rep, struct raftblk_req *req)
 		return false;
 	req->tries++;
 	/* Restart the I/O timeout, because the disk may have taken long to report the error. */
-	req->deadline = rep->params.io_timeout_ns ? rep->now + rep->params.io_timeout_ns : 0;
+	req->deadline = rep->ini.params.io_timeout_ns ?
+			rep->now + rep->ini.params.io_timeout_ns : 0;
 	req->state = RAFTBLK_REQ_BROKEN;
 	wait_for(rep, req, chunk_of(rep, req->sector));
-	list_move_tail(&req->link, &rep->read.broken);
+	list_move_tail(&req->link, &rep->ini.read.broken);
 	return true;
 }
 
@@ -90,14 +91,14 @@ void raftblk_broken_settled(struct raftblk_replica *rep, const struct raftblk_re
 {
 	struct raftblk_req *req, *n;
 
-	list_for_each_entry_safe(req, n, &rep->read.broken, link) {
+	list_for_each_entry_safe(req, n, &rep->ini.read.broken, link) {
 		u64 blocks;
 
 		if (req->chunk != s->req.chunk)
 			continue;
 		blocks = blocks_of(rep, req, req->chunk);
 		if (blocks & s->gone) {
-			raftblk_req_end(rep, req, -EIO);
+			raftblk_req_end(&rep->ini, req, -EIO);
 			continue;
 		}
 		if (req->late)
@@ -114,7 +115,7 @@ void raftblk_broken_ended(struct raftblk_replica *rep, u64 chunk)
 {
 	struct raftblk_req *req;
 
-	list_for_each_entry(req, &rep->read.broken, link)
+	list_for_each_entry(req, &rep->ini.read.broken, link)
 		req->late &= req->chunk != chunk;
 }
 
@@ -122,9 +123,9 @@ void raftblk_broken_step(struct raftblk_replica *rep)
 {
 	struct raftblk_req *req, *n;
 
-	list_for_each_entry_safe(req, n, &rep->read.broken, link) {
+	list_for_each_entry_safe(req, n, &rep->ini.read.broken, link) {
 		if (req->chunk > chunk_of(rep, req->sector + req->nsect - 1))
-			list_move_tail(&req->link, &rep->read.planned);
+			list_move_tail(&req->link, &rep->ini.read.planned);
 		else
 			raftblk_repair_blocks(rep, req->chunk, blocks_of(rep, req, req->chunk),
 					      false);
@@ -135,9 +136,9 @@ void raftblk_broken_restart(struct raftblk_replica *rep)
 {
 	struct raftblk_req *req;
 
-	while (!list_empty(&rep->read.broken)) {
-		req = list_first_entry(&rep->read.broken, struct raftblk_req, link);
-		list_move_tail(&req->link, &rep->read.waiting);
-		raftblk_read_restart(rep, req);
+	while (!list_empty(&rep->ini.read.broken)) {
+		req = list_first_entry(&rep->ini.read.broken, struct raftblk_req, link);
+		list_move_tail(&req->link, &rep->ini.read.waiting);
+		raftblk_read_restart(&rep->ini, req);
 	}
 }

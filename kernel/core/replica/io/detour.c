@@ -17,8 +17,8 @@ static bool follows(const struct raftblk_replica *rep)
 {
 	const struct raft *r = &rep->raft;
 
-	return rep->writers.stored && r->role == RAFT_FOLLOWER && r->leader && !rep->roster.stale &&
-	       !raftblk_copy_is_unfit(rep);
+	return raftblk_replica_forwards(rep) && r->role == RAFT_FOLLOWER && r->leader &&
+	       !rep->ini.roster.stale && !raftblk_copy_is_unfit(rep);
 }
 
 bool raftblk_follower_serves(const struct raftblk_replica *rep)
@@ -128,28 +128,4 @@ void raftblk_caller_told(struct raftblk_replica *rep, const struct raftblk_msg *
 	    raftblk_owner_blocks(rep) > 0)
 		return;
 	raftblk_hand_over(rep, slot);
-}
-
-/* ---- the caller ---- */
-
-int raftblk_helper_slot(const struct raftblk_replica *rep)
-{
-	const struct raftblk_reads *read = &rep->read;
-
-	if (!read->helper || raftblk_forward_hears(rep) ||
-	    rep->now >= read->helper_at + rep->raft.params.election_ns)
-		return -1;
-	return raftblk_config_find(&rep->raft.config, read->helper);
-}
-
-void raftblk_offer_heard(struct raftblk_replica *rep, u32 from)
-{
-	if (raftblk_forward_hears(rep))
-		return;
-	if (raftblk_helper_slot(rep) < 0) {
-		rep->read.helper = from;
-		raftblk_gets_again(rep);
-	}
-	if (from == rep->read.helper)
-		rep->read.helper_at = rep->now;
 }

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: GPL-2.0
-/* The leader decides who gets the right to write.  The other side is in owner.c. */
+/* The leader decides who gets the right to write.  The other side is in initiator/open.c. */
 #include "io.h"
 
 /* ---- what the leader knows about the writers ---- */
@@ -62,13 +62,14 @@ int raftblk_replica_owner_holds(struct raftblk_replica *rep, u32 node)
 	if (!raftblk_writer_writes(w))
 		return 0;
 	if (node == r->id)
-		return rep->owner.token ? !rep->owner.yields || t->shared :
-		       rep->owner.nonce && rep->owner.nonce == w->nonce;
+		return rep->ini.owner.token ? !rep->ini.owner.yields || t->shared :
+		       rep->ini.owner.nonce && rep->ini.owner.nonce == w->nonce;
 	if (raftblk_is_client(node))
 		return client_holds(rep, w);
 	slot = raftblk_config_find(&r->config, node);
-	/* Without the feature, a member without a vote cannot write, whatever it has open. */
-	if (slot < 0 || (!t->stored && !raftblk_member_votes(&r->config.member[slot])))
+	/* On a volume of 0.1, a member without a vote cannot write, whatever it has open. */
+	if (slot < 0 ||
+	    (!raftblk_log_takes_access(rep) && !raftblk_member_votes(&r->config.member[slot])))
 		return 0;
 	if (raftblk_sender_holds(rep, w))
 		return 1;
@@ -157,12 +158,6 @@ int raftblk_may_open(struct raftblk_replica *rep, u32 node, bool blind)
 	return raftblk_writers_have_room(t, node) ? 0 : -EAGAIN;
 }
 
-/* An OWNER entry makes @node the only writer, or nobody if it is 0. */
-static struct raftblk_entry owner_entry(u32 node, u64 nonce)
-{
-	return (struct raftblk_entry){ .op = RAFTBLK_OP_OWNER, .sector = node, .token = nonce };
-}
-
 /*
  * The root has decided who may write, so a shard only keeps late claims out.  It becomes shared, or
  * ceases to be, with the newest claim.  Return as raftblk_may_open().
@@ -204,27 +199,17 @@ int raftblk_wish_grant(struct raftblk_replica *rep, u32 node, const struct raftb
 		if (err)
 			return err;
 		e = t->shared ? raftblk_access_entry(RAFTBLK_ACCESS_OPEN, node, wish->nonce) :
-				owner_entry(node, wish->nonce);
-	} else if (wish->kind == RAFTBLK_WISH_RENEW && raftblk_writer_writes(w) && t->stored) {
+				raftblk_owner_entry(node, wish->nonce);
+	} else if (wish->kind == RAFTBLK_WISH_RENEW && raftblk_writer_writes(w) &&
+		   raftblk_log_takes_access(rep)) {
 		e = raftblk_access_entry(RAFTBLK_ACCESS_RENEW, node, 0);
 	} else if (wish->kind == RAFTBLK_WISH_CLOSE && raftblk_writer_writes(w)) {
 		e = t->shared ? raftblk_access_entry(RAFTBLK_ACCESS_CLOSE, node, 0) :
-				owner_entry(0, 0);
+				raftblk_owner_entry(0, 0);
 	} else {
 		return 0;
 	}
 	return raftblk_replica_propose(rep, &e, &index) ? -EAGAIN : 0;
-}
-
-void raftblk_receive_release(struct raftblk_replica *rep, u32 slot, struct raftblk_msg *m)
-{
-	const struct raftblk_owner *owner = &rep->track.writers.owner;
-	struct raftblk_entry e = owner_entry(0, 0);
-	u64 index;
-
-	/* Compare the token, so that a late message does not release a newer ownership. */
-	if (raft_leads(&rep->raft) && owner->node == m->from && owner->token == m->index)
-		raftblk_replica_propose(rep, &e, &index);
 }
 
 /*
@@ -241,7 +226,7 @@ static u32 fate_of(const struct raftblk_replica *rep, const struct raftblk_write
 	if (!raftblk_user_has_left(rep, w->node))
 		return 0;
 	/* No root has given this epoch before the removal, and it would keep all others out. */
-	if (rep->super.shard && w->nonce > rep->roster.index)
+	if (rep->super.shard && w->nonce > rep->ini.roster.index)
 		return RAFTBLK_ACCESS_FORGET;
 	if (rep->super.shard && w->nonce && w->nonce == raftblk_writers_epoch(t))
 		return raftblk_writer_writes(w) ? RAFTBLK_ACCESS_CLOSE : 0;
@@ -257,7 +242,7 @@ static void forget_step(struct raftblk_replica *rep)
 	u32 i, what;
 	u64 index;
 
-	if (!t->stored || rep->raft.config.index > rep->raft.commit)
+	if (!raftblk_log_takes_access(rep) || rep->raft.config.index > rep->raft.commit)
 		return;
 	for (i = 0; i < t->nr; i++) {
 		what = fate_of(rep, &t->row[i]);
@@ -265,7 +250,7 @@ static void forget_step(struct raftblk_replica *rep)
 			continue;
 		e = raftblk_access_entry(what, t->row[i].node, 0);
 		if (!raftblk_replica_propose(rep, &e, &index))
-			rep->busy = true;
+			rep->ini.busy = true;
 		return;
 	}
 }
@@ -284,8 +269,8 @@ void raftblk_hand_over(struct raftblk_replica *rep, u32 slot)
 }
 
 /*
- * Hand leadership to the owner, because its requests take one round trip more otherwise.  Without
- * the feature, or with a service, it even has to lead.
+ * Hand leadership to the owner, because its requests take one round trip more otherwise.  On a
+ * volume of 0.1, or with a service, it even has to lead.
  */
 static void hand_over_step(struct raftblk_replica *rep)
 {
@@ -297,7 +282,7 @@ static void hand_over_step(struct raftblk_replica *rep)
 		return;
 	slot = raftblk_config_find(&r->config, owner);
 	if (slot < 0 || !raftblk_member_votes(&r->config.member[slot]) || !peer_holds(rep, slot) ||
-	    (rep->writers.stored && r->peer[slot].incomplete))
+	    (!raftblk_only_leader_writes(rep) && r->peer[slot].incomplete))
 		return;
 	raftblk_hand_over(rep, slot);
 }
@@ -313,13 +298,13 @@ static int pull_status(struct raftblk_replica *rep, u32 from)
 	if (err)
 		return err;
 	/* An open on this node comes first. */
-	if (!list_empty(&rep->owner.opens))
+	if (!list_empty(&rep->ini.owner.opens))
 		return -EAGAIN;
 	if (rep->raft.lead.transfer_to == from)
 		return 0;
 	err = raft_transfer(&rep->raft, rep->now, from);
-	/* A learner or a witness.  With the feature, a learner that knows its role wishes. */
-	if (err == -EOPNOTSUPP || (err == -ENOENT && !rep->writers.stored))
+	/* A learner or a witness.  A learner that knows its role sends a wish, if it can. */
+	if (err == -EOPNOTSUPP || (err == -ENOENT && raftblk_only_leader_writes(rep)))
 		return -EPERM;
 	return err ? -EAGAIN : 0;
 }
@@ -376,6 +361,6 @@ void raftblk_grant_step(struct raftblk_replica *rep)
 	if (rep->pull.from)
 		pull_step(rep);
 	/* This leader would let in those who were removed, and keep new ones out. */
-	if (rep->super.shard && rep->roster.stale && raft_leads(&rep->raft))
+	if (rep->super.shard && rep->ini.roster.stale && raft_leads(&rep->raft))
 		raft_step_aside(&rep->raft, rep->now);
 }

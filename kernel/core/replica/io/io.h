@@ -8,13 +8,14 @@
 /* Do this machine's requests go to another member, which leads? */
 static inline bool raftblk_replica_forwards(const struct raftblk_replica *rep)
 {
-	return rep->writers.stored && rep->raft.role != RAFT_LEADER;
+	return !raftblk_only_leader_writes(rep) && rep->raft.role != RAFT_LEADER;
 }
 
 /* Does this member take requests from others?  A witness hands leadership over first. */
 static inline bool raftblk_replica_admits_others(const struct raftblk_replica *rep)
 {
-	return rep->writers.stored && raft_leads(&rep->raft) && !raftblk_replica_is_witness(rep);
+	return !raftblk_only_leader_writes(rep) && raft_leads(&rep->raft) &&
+	       !raftblk_replica_is_witness(rep);
 }
 
 /* May @id get a right, or data?  An entry that is not applied yet may remove a client. */
@@ -24,16 +25,16 @@ static inline bool raftblk_may_use(const struct raftblk_replica *rep, u32 id)
 	       (!raftblk_is_client(id) || raftblk_sections_are_newest(rep));
 }
 
-/* Has a rescue come between these terms?  Then the shard has gone on from an older entry. */
-static inline bool raftblk_was_rescued(const struct raftblk_replica *rep, u64 before, u64 after)
+/* Can this member's own copy answer reads? */
+static inline bool raftblk_copy_answers(const struct raftblk_replica *rep)
 {
-	return rep->super.shard && after > before && after - before > RAFTBLK_RESCUE_TERMS / 2;
+	return rep->raft.leader && !rep->raft.incomplete && !raftblk_catchup_drains(rep);
 }
 
 /* Is this a range that a machine may read or write? */
 static inline bool raftblk_range_fits(const struct raftblk_replica *rep, u64 sector, u32 nsect)
 {
-	return nsect && nsect <= rep->size && sector <= rep->size - nsect &&
+	return nsect && nsect <= rep->ini.size && sector <= rep->ini.size - nsect &&
 	       !((sector | nsect) & (rep->super.block_size / 512 - 1));
 }
 
@@ -46,47 +47,13 @@ static inline u64 raftblk_late_ns(const struct raftblk_replica *rep)
 	return div64_u64(rep->raft.params.election_ns, 100) * rep->raft.params.lease_percent;
 }
 
-/* request.c */
-void raftblk_requests_init(struct raftblk_replica *rep);
-u64 raftblk_req_deadline(const struct raftblk_replica *rep, const struct raftblk_req *req);
-void raftblk_req_end(struct raftblk_replica *rep, struct raftblk_req *req, int status);
-/* End all requests except reads that the worker has begun. */
-void raftblk_replica_requests_end(struct raftblk_replica *rep, int status);
-void raftblk_replica_requests_expire(struct raftblk_replica *rep);
-void raftblk_writes_end(struct raftblk_replica *rep, int status);
-bool raftblk_done_next(struct raftblk_replica *rep, struct raftblk_action *a);
-
-/* write.c */
-/* Number the writes that have not ended, from the committed row on. */
-void raftblk_stream_begin(struct raftblk_replica *rep);
-/* As of the committed entry @index, @row is this machine's, and @owner is the owner. */
-void raftblk_stream_learn(struct raftblk_replica *rep, const struct raftblk_writer *row, u64 index,
-			  u32 owner);
-void raftblk_stream_shared(struct raftblk_replica *rep, bool shared, u64 index);
-/* The log has gone back, so the next row counts whatever its index is. */
-void raftblk_stream_rewind(struct raftblk_replica *rep);
+/* local.c */
+raftblk_write_check raftblk_local_check;
+/* For a member that does not lead: let the initiator talk to the leader. */
+void raftblk_local_step(struct raftblk_replica *rep);
+bool raftblk_local_poll(struct raftblk_replica *rep, u32 ready, struct raftblk_msg *m);
 /* Learn from this member's own table. */
 void raftblk_stream_follow(struct raftblk_replica *rep);
-void raftblk_stream_restart(struct raftblk_replica *rep, bool was_stored);
-/* Send no more writes until the row has a new version. */
-void raftblk_stream_renew(struct raftblk_replica *rep);
-void raftblk_stream_recount(struct raftblk_replica *rep);
-void raftblk_numbered_expire(struct raftblk_replica *rep);
-/* Return the write that comes after @number, or NULL if none may go now. */
-struct raftblk_req *raftblk_write_after(struct raftblk_replica *rep, u64 number);
-/* Make the entry for that write. */
-struct raftblk_entry raftblk_write_entry(const struct raftblk_replica *rep,
-					 const struct raftblk_req *req, u64 token);
-/* That write is appended or sent as @e.  It gets its number, if it has none yet. */
-void raftblk_write_leaves(struct raftblk_replica *rep, struct raftblk_req *req,
-			  const struct raftblk_entry *e);
-
-/* forward.c */
-void raftblk_forward_again(struct raftblk_replica *rep);
-/* Return the place in raft.peer of the leader that answered last, or -1. */
-int raftblk_forward_slot(const struct raftblk_replica *rep);
-void raftblk_forward_step(struct raftblk_replica *rep);
-bool raftblk_forward_poll(struct raftblk_replica *rep, u32 ready, struct raftblk_msg *m);
 
 /* admit.c */
 void raftblk_admit_step(struct raftblk_replica *rep);
@@ -119,15 +86,11 @@ bool raftblk_offer_poll(struct raftblk_replica *rep, u32 ready, struct raftblk_m
 u32 raftblk_caller(const struct raftblk_replica *rep, u32 ready);
 /* The HEARTBEAT_RESP @m names a caller. */
 void raftblk_caller_told(struct raftblk_replica *rep, const struct raftblk_msg *m);
-/* Return the place in raft.peer of the follower that reads for this machine, or -1. */
-int raftblk_helper_slot(const struct raftblk_replica *rep);
-void raftblk_offer_heard(struct raftblk_replica *rep, u32 from);
 
 /* remote.c */
+void raftblk_served_init(struct raftblk_replica *rep);
 /* Does another member have to read for this one? */
 bool raftblk_copy_is_unfit(const struct raftblk_replica *rep);
-void raftblk_gets_again(struct raftblk_replica *rep);
-bool raftblk_get_poll(struct raftblk_replica *rep, u32 ready, struct raftblk_msg *m);
 bool raftblk_got_poll(struct raftblk_replica *rep, u32 ready, struct raftblk_msg *m);
 /* Drop the reads for others that wait or have ended. */
 void raftblk_served_drop(struct raftblk_replica *rep);
@@ -135,8 +98,6 @@ void raftblk_served_drop(struct raftblk_replica *rep);
 /* read.c */
 /* Let all reads begin again that the disk has not got. */
 void raftblk_reads_take_back(struct raftblk_replica *rep);
-void raftblk_read_release(struct raftblk_replica *rep, struct raftblk_req *req);
-void raftblk_read_restart(struct raftblk_replica *rep, struct raftblk_req *req);
 bool raftblk_read_lay(struct raftblk_req *req, const struct raftblk_segment *piece);
 void raftblk_replica_reads_step(struct raftblk_replica *rep);
 bool raftblk_replica_read_next(struct raftblk_replica *rep, struct raftblk_action *a);
@@ -144,25 +105,12 @@ bool raftblk_replica_read_poll(struct raftblk_replica *rep, u32 slot, struct raf
 void raftblk_read_ask_now(struct raftblk_replica *rep);
 
 /* owner.c */
-void raftblk_owner_init(struct raftblk_replica *rep);
-void raftblk_owner_load(struct raftblk_replica *rep);
-void raftblk_owner_heard(struct raftblk_replica *rep, u32 owner);
-void raftblk_confirm_step(struct raftblk_replica *rep);
-void raftblk_confirm_end(struct raftblk_replica *rep, int status);
-/* Does the open that waits say that the volume is shared?  Only a claim does. */
-bool raftblk_owner_shares(const struct raftblk_replica *rep);
+/* As raftblk_owner_wish() and raftblk_owner_insists(), with what only a member knows. */
+enum raftblk_wish_kind raftblk_member_wish(const struct raftblk_replica *rep);
+bool raftblk_member_insists(const struct raftblk_replica *rep);
 void raftblk_owner_ask_now(struct raftblk_replica *rep);
-bool raftblk_opened_next(struct raftblk_replica *rep, struct raftblk_action *a);
-/* The committed table may name another owner. */
-void raftblk_owner_follow(struct raftblk_replica *rep);
-void raftblk_replica_fence(struct raftblk_replica *rep, u32 owner);
 void raftblk_replica_owner_told(struct raftblk_replica *rep, u32 owner, u64 token);
-enum raftblk_wish_kind raftblk_owner_wish(const struct raftblk_replica *rep);
-/* Does this machine keep the volume from others? */
-bool raftblk_owner_insists(const struct raftblk_replica *rep);
-void raftblk_opens_step(struct raftblk_replica *rep);
 void raftblk_replica_owner_step(struct raftblk_replica *rep);
-void raftblk_replica_opens_end(struct raftblk_replica *rep, int status, u32 owner);
 bool raftblk_replica_owner_poll(struct raftblk_replica *rep, u32 slot, struct raftblk_msg *m);
 
 /* grant.c; all for the leader */

@@ -6,22 +6,11 @@
  * while it leads.  Any other member asks the leader for the leader's commit index, and waits until
  * its own commit index is as high (ReadIndex, section 6.4 of the Raft thesis).  Then the read gets
  * data from the data area, and from memory where committed entries are not applied yet.  If this
- * member's copy is of no use, or it has no leader, another member reads for it (remote.c).
+ * member's copy is of no use, or it has no leader, another member reads for it.
  */
 #include "io.h"
 
 /* ---- the pieces of a read ---- */
-
-void raftblk_read_release(struct raftblk_replica *rep, struct raftblk_req *req)
-{
-	u32 i;
-
-	for (i = 0; i < req->nr_segments; i++) {
-		rep->ops.put(req->segment[i].payload);
-		req->segment[i].payload = NULL;
-	}
-	req->nr_segments = 0;
-}
 
 /* Cut segment @i in two at sector @at, which is inside it.  Return false if there is no room. */
 static bool segment_split(struct raftblk_req *req, u32 i, u64 at)
@@ -109,8 +98,8 @@ static void read_plan(struct raftblk_replica *rep, struct raftblk_req *req)
 {
 	u32 i;
 
-	if (!req->peer && raftblk_writer_is_banned(&rep->stream.row)) {
-		raftblk_req_end(rep, req, -EIO);
+	if (!req->peer && raftblk_writer_is_banned(&rep->ini.stream.row)) {
+		raftblk_req_end(&rep->ini, req, -EIO);
 		return;
 	}
 	/*
@@ -126,7 +115,7 @@ static void read_plan(struct raftblk_replica *rep, struct raftblk_req *req)
 	 */
 	if (!rep->read.room || req->sector + req->nsect > rep->applied.volume_sectors) {
 		/* Time that is spent waiting for the disk does not count, so set a new deadline. */
-		req->deadline = raftblk_req_deadline(rep, req);
+		req->deadline = raftblk_req_deadline(&rep->ini, req);
 		return;
 	}
 	req->nr_segments = 1;
@@ -142,30 +131,20 @@ static void read_plan(struct raftblk_replica *rep, struct raftblk_req *req)
 	for (i = 0; i < req->nr_segments; i++)
 		if (req->segment[i].payload)
 			rep->ops.get(req->segment[i].payload);
-	list_move_tail(&req->link, &rep->read.planned);
+	list_move_tail(&req->link, &rep->ini.read.planned);
 	rep->read.room--;
 }
 
 /* ---- when a read may be served ---- */
-
-void raftblk_read_restart(struct raftblk_replica *rep, struct raftblk_req *req)
-{
-	raftblk_read_release(rep, req);
-	req->state = RAFTBLK_REQ_WAITING;
-	req->term = 0;
-	req->round = 0;
-	req->index = 0;
-	req->ask_at = 0;
-}
 
 void raftblk_reads_take_back(struct raftblk_replica *rep)
 {
 	struct raftblk_req *req, *n;
 
 	raftblk_broken_restart(rep);
-	list_for_each_entry_safe(req, n, &rep->read.planned, link) {
-		list_move_tail(&req->link, &rep->read.waiting);
-		raftblk_read_restart(rep, req);
+	list_for_each_entry_safe(req, n, &rep->ini.read.planned, link) {
+		list_move_tail(&req->link, &rep->ini.read.waiting);
+		raftblk_read_restart(&rep->ini, req);
 	}
 }
 
@@ -203,7 +182,7 @@ static void read_step_lead(struct raftblk_replica *rep, struct raftblk_req *req,
 	struct raft *r = &rep->raft;
 
 	if (req->term != r->term) {
-		raftblk_read_restart(rep, req);
+		raftblk_read_restart(&rep->ini, req);
 		req->term = r->term;
 		req->index = read_floor(rep);
 	}
@@ -215,7 +194,7 @@ static void read_step_lead(struct raftblk_replica *rep, struct raftblk_req *req,
 	if (!raft_read_confirmed(r, rep->now, req->round) || r->commit < req->index)
 		return;
 	if (req->state == RAFTBLK_REQ_RECHECK)
-		raftblk_req_end(rep, req, 0);
+		raftblk_req_end(&rep->ini, req, 0);
 	else
 		read_plan(rep, req);
 }
@@ -228,11 +207,11 @@ static void read_step_follow(struct raftblk_replica *rep, struct raftblk_req *re
 {
 	/* Start again if this member led before, or if the READ_REQ is no longer valid. */
 	if (req->term || (!req->index && req->round != rep->read.asked))
-		raftblk_read_restart(rep, req);
+		raftblk_read_restart(&rep->ini, req);
 	if (!req->round && (*ctx || !rep->read.asked)) {
 		/* The answer to an older READ_REQ may lack later writes, so send a new one. */
 		if (!*ctx) {
-			*ctx = ++rep->ctx;
+			*ctx = ++rep->ini.ctx;
 			rep->read.asked = *ctx;
 			rep->read.ask_at = rep->now;
 		}
@@ -247,29 +226,21 @@ static bool remote_wanted(const struct raftblk_replica *rep)
 {
 	const struct raftblk_req *req;
 
-	list_for_each_entry(req, &rep->read.waiting, link)
+	list_for_each_entry(req, &rep->ini.read.waiting, link)
 		if (!req->term && req->round == rep->read.asked)
 			return true;
 	return false;
 }
 
-/* Decide whether another member reads for this one.  If that changes, all reads begin again. */
+/* Decide whether another member reads for this one. */
 static bool reads_are_remote(struct raftblk_replica *rep)
 {
 	bool remote = raftblk_copy_is_unfit(rep) ||
-		      (!rep->raft.leader && raftblk_helper_slot(rep) >= 0);
-	struct raftblk_req *req, *n;
+		      (!rep->raft.leader && raftblk_helper_slot(&rep->ini) >= 0);
 
-	if (likely(!remote && !rep->read.remote))
+	if (likely(!remote && !rep->ini.read.remote))
 		return false;
-	list_for_each_entry_safe(req, n, &rep->read.waiting, link) {
-		if (remote != rep->read.remote || req->term)
-			raftblk_read_restart(rep, req);
-		if (remote && raftblk_forward_hears(rep) &&
-		    raftblk_writer_is_banned(&rep->stream.row))
-			raftblk_req_end(rep, req, -EIO);
-	}
-	rep->read.remote = remote;
+	raftblk_reads_set_remote(&rep->ini, remote);
 	rep->read.asked = 0;
 	return remote;
 }
@@ -283,11 +254,11 @@ void raftblk_replica_reads_step(struct raftblk_replica *rep)
 	rep->read.needs_apply = false;
 	if (!leads && rep->served.nr && !raftblk_follower_serves(rep))
 		raftblk_served_drop(rep);
-	if ((!leads || rep->read.remote) && reads_are_remote(rep))
+	if ((!leads || rep->ini.read.remote) && reads_are_remote(rep))
 		return;
 	/* Limit how many reads are in flight.  This function runs again when one ends. */
 	rep->read.room = 0;
-	if (list_empty(&rep->read.planned) && rep->disk.reads.busy < RAFTBLK_READ_DEPTH)
+	if (list_empty(&rep->ini.read.planned) && rep->disk.reads.busy < RAFTBLK_READ_DEPTH)
 		rep->read.room = RAFTBLK_READ_DEPTH - rep->disk.reads.busy;
 	/*
 	 * Reads wait while this member catches up, because some parts of its data area are older
@@ -299,17 +270,17 @@ void raftblk_replica_reads_step(struct raftblk_replica *rep)
 	}
 	/*
 	 * Reads wait if this leader has not committed an entry of its term yet, because it is not
-	 * known yet which earlier writes are committed.  Without the feature, an owner's reads wait
-	 * for leadership as its writes do.
+	 * known yet which earlier writes are committed.  If only the leader writes, an owner's
+	 * reads wait for leadership as its writes do.
 	 */
-	if (!leads &&
-	    (rep->raft.role == RAFT_LEADER || (rep->owner.token && !rep->writers.stored))) {
+	if (!leads && (rep->raft.role == RAFT_LEADER ||
+		       (rep->ini.owner.token && raftblk_only_leader_writes(rep)))) {
 		rep->read.asked = 0;
 		return;
 	}
 	if (leads || !remote_wanted(rep))
 		rep->read.asked = 0;
-	list_for_each_entry_safe(req, n, &rep->read.waiting, link) {
+	list_for_each_entry_safe(req, n, &rep->ini.read.waiting, link) {
 		if (leads)
 			read_step_lead(rep, req, &fresh);
 		else
@@ -321,16 +292,16 @@ bool raftblk_replica_read_next(struct raftblk_replica *rep, struct raftblk_actio
 {
 	struct raftblk_req *req, *n;
 
-	list_for_each_entry_safe(req, n, &rep->read.planned, link) {
+	list_for_each_entry_safe(req, n, &rep->ini.read.planned, link) {
 		/* If the disk would return old data, treat that like a read error. */
 		if (raftblk_lost_hides(rep, req)) {
-			rep->busy = true;
+			rep->ini.busy = true;
 			if (!raftblk_broken_add(rep, req))
-				raftblk_req_end(rep, req, -EIO);
+				raftblk_req_end(&rep->ini, req, -EIO);
 			continue;
 		}
 		req->state = RAFTBLK_REQ_READING;
-		list_move_tail(&req->link, &rep->read.reading);
+		list_move_tail(&req->link, &rep->ini.read.reading);
 		a->type = RAFTBLK_ACT_READ;
 		a->req = req;
 		return true;
@@ -347,11 +318,11 @@ static void read_recheck(struct raftblk_replica *rep, struct raftblk_req *req)
 {
 	struct raft *r = &rep->raft;
 
-	list_move_tail(&req->link, &rep->read.waiting);
+	list_move_tail(&req->link, &rep->ini.read.waiting);
 	if (req->term != r->term || !raft_leads(r)) {
-		raftblk_read_restart(rep, req);
+		raftblk_read_restart(&rep->ini, req);
 	} else if (raft_lease_valid(r, rep->now)) {
-		raftblk_req_end(rep, req, 0);
+		raftblk_req_end(&rep->ini, req, 0);
 	} else {
 		req->state = RAFTBLK_REQ_RECHECK;
 		req->round = 0;
@@ -364,22 +335,22 @@ void raftblk_replica_read_done(struct raftblk_replica *rep, u64 now, struct raft
 	raftblk_disk_ended(rep, now, RAFTBLK_ACT_READ);
 	raftblk_serve_io_ended(rep);
 	if (req->peer && (raftblk_replica_halted(rep) || rep->raft.removed || status == -ENOMEM)) {
-		raftblk_req_end(rep, req, -EAGAIN);
-	} else if ((rep->owner.fenced && !req->peer) || rep->raft.removed ||
+		raftblk_req_end(&rep->ini, req, -EAGAIN);
+	} else if ((rep->ini.owner.fenced && !req->peer) || rep->raft.removed ||
 		   (rep->fault && !raftblk_replica_is_diskless(rep))) {
-		raftblk_req_end(rep, req, -EIO);
-	} else if (rep->stopping) {
-		raftblk_req_end(rep, req, -ESHUTDOWN);
+		raftblk_req_end(&rep->ini, req, -EIO);
+	} else if (rep->ini.stopping) {
+		raftblk_req_end(&rep->ini, req, -ESHUTDOWN);
 	} else if (rep->fault) {
-		list_move_tail(&req->link, &rep->read.waiting);
-		raftblk_read_restart(rep, req);
+		list_move_tail(&req->link, &rep->ini.read.waiting);
+		raftblk_read_restart(&rep->ini, req);
 	} else if (status) {
 		if (!raftblk_broken_add(rep, req))
-			raftblk_req_end(rep, req, status);
+			raftblk_req_end(&rep->ini, req, status);
 	} else if (req->term) {
 		read_recheck(rep, req);
 	} else {
-		raftblk_req_end(rep, req, 0);
+		raftblk_req_end(&rep->ini, req, 0);
 	}
 }
 
@@ -401,15 +372,15 @@ void raftblk_replica_gate(const struct raftblk_replica *rep, struct raftblk_read
 	const struct raft *r = &rep->raft;
 
 	*gate = (struct raftblk_read_gate){ .term = r->term };
-	if (raftblk_replica_halted(rep) || rep->owner.fenced || r->removed || r->incomplete ||
+	if (raftblk_replica_halted(rep) || rep->ini.owner.fenced || r->removed || r->incomplete ||
 	    r->stuck.disk || raftblk_replica_is_witness(rep) || raftblk_catchup_drains(rep) ||
-	    raftblk_writer_is_banned(&rep->stream.row))
+	    raftblk_writer_is_banned(&rep->ini.stream.row))
 		return;
 	gate->until = raft_lease_until(r, rep->now);
 	if (rep->writers.shared && gate->until)
 		gate->until = min(gate->until, open_entries_ignored_until(rep));
 	gate->clean = gate->until && rep->followed >= r->commit &&
-		      rep->applied.volume_sectors == rep->size && !gate_is_watched(rep) &&
+		      rep->applied.volume_sectors == rep->ini.size && !gate_is_watched(rep) &&
 		      !raftblk_lost_is_stale(rep);
 }
 
@@ -475,7 +446,7 @@ void raftblk_receive_read_resp(struct raftblk_replica *rep, u32 slot, struct raf
 	rep->read.asked = 0;
 	if (rep->super.shard && raftblk_roster_lags(rep, &m->read_resp))
 		raftblk_follower_withdraws(rep);
-	list_for_each_entry(req, &rep->read.waiting, link)
+	list_for_each_entry(req, &rep->ini.read.waiting, link)
 		if (!req->term && req->round == m->ctx)
 			req->index = max_t(u64, m->index, 1);
 }

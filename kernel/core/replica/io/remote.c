@@ -1,18 +1,10 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
- * Reads at another member, for a client, or a member whose own copy is of no use now.
- *
- * The machine sends a GET to the leader, or to a follower that has offered its help (detour.c).
- * That member reads as for itself (read.c), and answers with a GOT.  If it cannot, for example for
- * lack of memory, it says nothing, and the machine asks again.
+ * Reads for other machines.  This member reads as for itself (read.c), and answers the GET with a
+ * GOT.  If it cannot, for example for lack of memory, it says nothing, and the machine asks again.
  */
 #include "../../base/crc.h"
 #include "io.h"
-
-#define GETS_MAX	64		/* unanswered at a time */
-#define GETS_BYTES	(8U << 20)
-
-/* ---- asking ---- */
 
 bool raftblk_copy_is_unfit(const struct raftblk_replica *rep)
 {
@@ -24,80 +16,10 @@ bool raftblk_copy_is_unfit(const struct raftblk_replica *rep)
 	       raftblk_catchup_drains(rep) || r->follow.told > r->commit + r->params.window_entries;
 }
 
-void raftblk_gets_again(struct raftblk_replica *rep)
+void raftblk_served_init(struct raftblk_replica *rep)
 {
-	struct raftblk_req *req;
-
-	list_for_each_entry(req, &rep->read.waiting, link)
-		req->ask_at = 0;
+	INIT_LIST_HEAD(&rep->served.ended);
 }
-
-bool raftblk_get_poll(struct raftblk_replica *rep, u32 ready, struct raftblk_msg *m)
-{
-	struct raftblk_req *req;
-	u32 nr = 0, bytes = 0;
-	int slot;
-
-	if (!rep->read.remote)
-		return false;
-	slot = raftblk_helper_slot(rep);
-	if (slot < 0)
-		slot = raftblk_forward_slot(rep);
-	if (slot < 0 || !(ready & (1U << slot)))
-		return false;
-	list_for_each_entry(req, &rep->read.waiting, link) {
-		if (++nr > GETS_MAX || bytes >= GETS_BYTES)
-			break;
-		bytes += req->nsect * 512;
-		if (!raftblk_due(rep, req->ask_at))
-			continue;
-		/* The number stays, so that a late answer counts.  Wait longer, too. */
-		req->round = req->round ?: ++rep->ctx;
-		req->ask_at = rep->now + (rep->raft.params.election_ns << min(req->asks++, 3U));
-		raftblk_remind(rep, req->ask_at);
-		raftblk_replica_msg(rep, m, RAFTBLK_MSG_GET, slot);
-		m->term = rep->forward.term;
-		m->ctx = req->round;
-		m->get = (struct raftblk_msg_get){ req->sector, rep->owner.token, req->nsect };
-		return true;
-	}
-	return false;
-}
-
-/* The reads after @req have waited for it, and not for a majority.  So that time does not count. */
-static void queue_moves(struct raftblk_replica *rep, struct raftblk_req *req)
-{
-	u64 deadline = raftblk_req_deadline(rep, req);
-
-	list_for_each_entry_continue(req, &rep->read.waiting, link) {
-		req->deadline = deadline;
-		if (req->ask_at)
-			req->ask_at = max(req->ask_at, rep->now + rep->raft.params.election_ns);
-	}
-}
-
-void raftblk_receive_got(struct raftblk_replica *rep, u32 slot, struct raftblk_msg *m)
-{
-	struct raftblk_req *req;
-
-	if (!m->ctx)
-		raftblk_offer_heard(rep, m->from);
-	if (!rep->read.remote)
-		return;
-	list_for_each_entry(req, &rep->read.waiting, link) {
-		if (!req->round || req->round != m->ctx || req->term ||
-		    req->sector != m->get.sector ||
-		    (!m->status && m->bytes != req->nsect * 512))
-			continue;
-		queue_moves(rep, req);
-		raftblk_req_end(rep, req, m->status ? -EIO : 0);
-		req->payload = m->payload;
-		m->payload = NULL;
-		return;
-	}
-}
-
-/* ---- answering ---- */
 
 static void served_free(struct raftblk_replica *rep, struct raftblk_served *s)
 {
@@ -145,10 +67,11 @@ void raftblk_receive_get(struct raftblk_replica *rep, u32 slot, struct raftblk_m
 		.nsect = m->get.nsect,
 		.payload = place->data,
 		.peer = m->from,
+		.ended = &rep->served.ended,
 		.state = RAFTBLK_REQ_WAITING,
 	};
 	rep->ops.get(place->data);
-	list_add_tail(&place->req.link, &rep->read.waiting);
+	list_add_tail(&place->req.link, &rep->ini.read.waiting);
 }
 
 /*
@@ -223,7 +146,7 @@ void raftblk_served_drop(struct raftblk_replica *rep)
 	raftblk_for_each(s, rep->served.read) {
 		if (s->data && (s->req.state == RAFTBLK_REQ_RECHECK ||
 				(s->req.state == RAFTBLK_REQ_WAITING && !s->req.nr_segments)))
-			raftblk_req_end(rep, &s->req, -EAGAIN);
+			raftblk_req_end(&rep->ini, &s->req, -EAGAIN);
 		if (s->data && s->req.state == RAFTBLK_REQ_ENDED)
 			served_free(rep, s);
 	}

@@ -106,7 +106,7 @@ static void repair_done(struct raftblk_replica *rep, struct raftblk_repair *s, i
 {
 	s->req.state = RAFTBLK_CHUNK_DONE;
 	s->status = status;
-	rep->busy = true;
+	rep->ini.busy = true;
 }
 
 /* ---- whom to ask ---- */
@@ -153,7 +153,7 @@ static void repair_ask_for(struct raftblk_replica *rep, struct raftblk_repair *s
 	s->refused = s->silent;
 	s->deadline = rep->now + s->patience;
 	repair_ask(rep, s);
-	rep->busy = true;	/* check whether anybody is left to ask */
+	rep->ini.busy = true;	/* check whether anybody is left to ask */
 }
 
 /* ---- end of a repair ---- */
@@ -315,9 +315,9 @@ void raftblk_repair_step(struct raftblk_replica *rep)
 		rep->repair.failed += raftblk_lost_tell(rep, s->req.chunk, s->gone);
 		mend_answer(rep, s->mend_for, s->mend_ctx, s->req.chunk, s->status);
 		repair_free(rep, s);
-		rep->busy = true;	/* a write or another chunk may wait for the slot */
+		rep->ini.busy = true;	/* a write or another chunk may wait for the slot */
 	}
-	if (!list_empty(&rep->read.broken))
+	if (!list_empty(&rep->ini.read.broken))
 		raftblk_broken_step(rep);
 	if (rep->lost.list.nr)
 		raftblk_lost_step(rep);
@@ -455,7 +455,7 @@ static bool repair_is_due(struct raftblk_replica *rep, struct raftblk_repair *s)
 	if (s->req.after < s->req.need) {
 		s->req.drops++;
 		repair_ask(rep, s);
-		rep->busy = true;
+		rep->ini.busy = true;
 		return false;
 	}
 	return !raftblk_chunk_is_applying(rep, s->req.chunk);

@@ -107,7 +107,8 @@ void raftblk_receive_wish(struct raftblk_replica *rep, u32 slot, struct raftblk_
 	 * Perhaps only some of this leader's packets reach the sender.  So it makes way after a
 	 * while, unless it commits for others.  A repair would only begin again on the next leader.
 	 */
-	if (m->wish.stalled && list_empty(&rep->read.broken) && raftblk_may_complain(rep, m->from))
+	if (m->wish.stalled && list_empty(&rep->ini.read.broken) &&
+	    raftblk_may_complain(rep, m->from))
 		raft_lead_wanted(&rep->raft, rep->now);
 }
 
@@ -163,7 +164,7 @@ bool raftblk_progress_poll(struct raftblk_replica *rep, u32 ready, struct raftbl
 	const struct raftblk_writer *w;
 	struct raftblk_sender *s;
 
-	if (!raft_leads(&rep->raft) || !rep->writers.stored)
+	if (!raft_leads(&rep->raft) || raftblk_only_leader_writes(rep))
 		return false;
 	raftblk_for_each(s, rep->senders.sender) {
 		if (!is_heard(rep, s))

@@ -368,7 +368,7 @@ bool raftblk_catchup_poll(struct raftblk_replica *rep, u32 ready, struct raftblk
 		return false;
 	/* Repeat a request with the same ctx, because an answer may be on its way. */
 	if (!c->ask_ctx)
-		c->ask_ctx = ++rep->ctx;
+		c->ask_ctx = ++rep->ini.ctx;
 	c->ask_at = raftblk_remind(rep, rep->now + RAFTBLK_ASK_NS);
 	raftblk_replica_msg(rep, m, RAFTBLK_MSG_CATCHUP_REQ, leader);
 	m->ctx = c->ask_ctx;

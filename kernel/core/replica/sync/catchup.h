@@ -25,34 +25,6 @@
 #define RAFTBLK_SERVE_READS	4	/* chunks read at a time; entries that change them wait */
 
 /**
- * struct raftblk_chunk_io - a disk operation on a chunk, see RAFTBLK_ACT_CHUNK_* in replica.h
- * @id: identifies the operation when its end is reported
- * @chunk: number of the chunk
- * @sector: first sector, counted from the start of the volume
- * @nsect: length.  Only the last block may be shorter than RAFTBLK_BLOCK_SECTORS
- * @differ: bit i: read or write block i; the others are left alone
- * @zero: for writes: which of these blocks are zeros; the others are in @payload, in order
- * @payload: for writes; valid until the end is reported, may be NULL
- * @zeroed: for RAFTBLK_ACT_CHUNK_SERVE: all blocks of the requester are zeros; @hash is not used
- * @key: key of the hashes
- * @hash: one hash for each block, valid until the end is reported.  RAFTBLK_ACT_CHUNK_SERVE
- *	compares the blocks with these hashes from the requester; 0 differs from every block.
- *	RAFTBLK_ACT_CHUNK_READ and _HASH store hashes here, with 0 for an unread or unreadable block
- */
-struct raftblk_chunk_io {
-	u32 id;
-	u64 chunk;
-	u64 sector;
-	u32 nsect;
-	u64 differ;
-	u64 zero;
-	struct raftblk_payload *payload;
-	bool zeroed;
-	struct raftblk_hash_key key;
-	u64 *hash;
-};
-
-/**
  * struct raftblk_chunk_diff - how a chunk differs from what the requester has
  * @differ: bit i: block i differs
  * @zero: which of these blocks are all zeros

@@ -150,7 +150,7 @@ void raftblk_chunk_req_drop(struct raftblk_replica *rep, struct raftblk_chunk_re
  */
 void raftblk_chunk_req_begin(struct raftblk_replica *rep, struct raftblk_chunk_req *q)
 {
-	q->ctx = ++rep->ctx;
+	q->ctx = ++rep->ini.ctx;
 	q->need = raftblk_vmap_chunk_version(rep->vmap, q->chunk);
 }
 

@@ -226,7 +226,7 @@ static void range_step(struct raftblk_replica *rep)
 	c->nr_todo--;
 	memmove(c->todo, c->todo + 1, c->nr_todo * sizeof(c->todo[0]));
 	raftblk_fetch_start(rep);
-	rep->busy = true;
+	rep->ini.busy = true;
 }
 
 static void questions_expire(struct raftblk_replica *rep)
@@ -459,7 +459,7 @@ static void fetch_done(struct raftblk_replica *rep, struct raftblk_fetch *f)
 	rep->catchup.done += hweight64(f->blocks);
 	raftblk_rate_note(&rep->catchup.rate, rep->now,
 			  hweight64(f->blocks) * RAFTBLK_BLOCK_SECTORS * 512);
-	rep->busy = true;
+	rep->ini.busy = true;
 }
 
 bool raftblk_fetch_next(struct raftblk_replica *rep, struct raftblk_action *a)

@@ -62,7 +62,7 @@ bool raftblk_history_next(struct raftblk_replica *rep, u64 index, struct raftblk
 		return false;
 	pages = min_t(u64, raftblk_history_page_of(index) + 1 - first, RAFTBLK_HISTORY_IO_PAGES);
 	a->run = raftblk_history_run(&rep->super, first, pages);
-	if (!a->run.pages || !(rep->feature.on & rep->feature.marked & RAFTBLK_FEATURE_HISTORY)) {
+	if (!a->run.pages || !(rep->ini.features & rep->feature.marked & RAFTBLK_FEATURE_HISTORY)) {
 		raftblk_history_restart(rep, index);
 		return false;
 	}

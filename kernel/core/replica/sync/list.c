@@ -80,7 +80,7 @@ static void list_take(struct raftblk_replica *rep, const struct raftblk_msg *m)
 /* A member that has never applied an entry needs all that was ever written, and no history. */
 static bool wants_blocks(const struct raftblk_replica *rep)
 {
-	return rep->feature.on & RAFTBLK_FEATURE_HISTORY && rep->catchup.todo[0].above;
+	return rep->ini.features & RAFTBLK_FEATURE_HISTORY && rep->catchup.todo[0].above;
 }
 
 /*
@@ -135,7 +135,7 @@ bool raftblk_list_poll(struct raftblk_replica *rep, u32 slot, struct raftblk_msg
 	if (!needs_list(rep) || c->list.asked || !raftblk_due(rep, c->list.ask_at))
 		return false;
 	if (!c->list.ctx)
-		c->list.ctx = ++rep->ctx;
+		c->list.ctx = ++rep->ini.ctx;
 	c->list.asked = true;
 	c->list.until = raftblk_remind(rep, rep->now + raftblk_catchup_patience(rep));
 	raftblk_replica_msg(rep, m, RAFTBLK_MSG_LIST_REQ, slot);

@@ -50,7 +50,7 @@ u64 raftblk_serve_pace_at(const struct raftblk_replica *rep)
 	const struct raftblk_pace *p = &rep->pace;
 	u64 at = p->min_at;
 
-	if (!rep->log.nr_writes && !rep->apply.nr && list_empty(&rep->read.reading))
+	if (!rep->log.nr_writes && !rep->apply.nr && list_empty(&rep->ini.read.reading))
 		at = min(at, p->quiet_at);
 	return max(at, p->max_at);
 }

@@ -288,7 +288,7 @@ bool raftblk_serve_next(struct raftblk_replica *rep, struct raftblk_action *a)
 		    raftblk_lost_at(&rep->lost.list, s->chunk).stale & blocks_to_mend(rep, s)) {
 			s->until = rep->now + raftblk_catchup_patience(rep);
 			serve_refuse(s, -EIO);
-			rep->busy = true;
+			rep->ini.busy = true;
 			continue;
 		}
 		s->state = RAFTBLK_SERVE_READING;
@@ -484,7 +484,7 @@ bool raftblk_serve_poll(struct raftblk_replica *rep, u32 ready, struct raftblk_m
 			put_data(rep, s, m);
 		serve_free(rep, s);
 		/* Another request may wait for this slot. */
-		rep->busy = true;
+		rep->ini.busy = true;
 		return true;
 	}
 	return false;

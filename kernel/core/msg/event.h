@@ -3,8 +3,8 @@
 #ifndef RAFTBLK_EVENT_H
 #define RAFTBLK_EVENT_H
 
-#include "../../base/port.h"
-#include "../../../uapi/raftblk.h"
+#include "../base/port.h"
+#include "../../uapi/raftblk.h"
 
 /* Why a message cannot be true; see doubt.c. */
 enum raftblk_doubt {

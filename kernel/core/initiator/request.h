@@ -1,9 +1,9 @@
 /* SPDX-License-Identifier: GPL-2.0 */
-/* A read or a write of the volume. */
+/* A read, a write or an open of the volume. */
 #ifndef RAFTBLK_REQUEST_H
 #define RAFTBLK_REQUEST_H
 
-#include "../../format/entry.h"
+#include "../format/entry.h"
 
 #define RAFTBLK_READ_SEGMENTS	16	/* a read that needs more pieces waits for apply */
 
@@ -35,14 +35,15 @@ struct raftblk_segment {
  * @op: RAFTBLK_OP_WRITE, _DISCARD, _ZERO, or RAFTBLK_REQ_READ
  * @sector: first sector
  * @nsect: number of sectors
- * @payload: write: the copied data.  The replica takes over one reference, and keeps it until the
+ * @payload: write: the copied data.  The core takes over one reference, and keeps it until the
  *	request ends, because it may have to propose the write again.  Read: NULL at submit.  If it
  *	is set at RAFTBLK_ACT_DONE, it has the data, and the worker copies it and drops the
  *	reference.  With @peer: where to read to
  *
- * The other fields belong to the replica between submit and RAFTBLK_ACT_DONE.
+ * The other fields belong to the core between submit and RAFTBLK_ACT_DONE.
  *
  * @peer: 0, or the member for which the replica has made this read
+ * @ended: the list to which it goes when it has ended
  * @index: write that is done: its entry is not above this one.  Read: it must see all entries up to
  *	here; 0: not known yet
  * @term: read: the present term if this member leads, else 0
@@ -79,6 +80,7 @@ struct raftblk_req {
 	struct raftblk_payload *payload;
 
 	struct list_head link;
+	struct list_head *ended;
 	enum raftblk_req_state state;
 	int status;
 	u64 index;
@@ -98,5 +100,35 @@ struct raftblk_req {
 };
 
 #define RAFTBLK_REQ_READ	0xff
+
+/**
+ * struct raftblk_open - a request to open the device for writing; ends with RAFTBLK_ACT_OPENED
+ * @deadline: when to give up, 0: never
+ * @wary: the opener needs leadership, as a service does.  Also end with -EBUSY if a node becomes
+ *	the owner meanwhile, and then falls silent
+ * @status: the result: 0; -EBUSY: another node, @owner, has the device open and can be reached;
+ *	-ETIMEDOUT: @deadline has passed; -EPERM: this member is a witness, is banned or has left
+ *	the volume; the opener needs leadership, but this member has no vote or the volume is
+ *	shared; -EIO: this node was fenced and the device is still open here, or this member has
+ *	stopped after a fault; -ESHUTDOWN: see raftblk_replica_stop()
+ * @token: set by the core: token of the newest owner when the open began; ~0: it was not known
+ * @ctx: set by the core: an answer of the leader with a lower ctx does not count, because it
+ *	answers a question that was asked before this open
+ * @epoch: 0, or this is the claim of a shard.  It also ends with -EBUSY if there was a later one
+ * @shared: of a claim: the volume is shared.  The core sets that, too, if the open succeeds
+ * @granted: set by the core: the token, if the open succeeds
+ */
+struct raftblk_open {
+	u64 deadline;
+	bool wary;
+	int status;
+	u32 owner;
+	struct list_head link;
+	u64 token;
+	u64 ctx;
+	u64 epoch;
+	bool shared;
+	u64 granted;
+};
 
 #endif /* RAFTBLK_REQUEST_H */

@@ -13,7 +13,7 @@
 #ifndef RAFTBLK_OPENERS_H
 #define RAFTBLK_OPENERS_H
 
-#include "../../base/port.h"
+#include "../base/port.h"
 
 enum raftblk_closer {
 	RAFTBLK_CLOSER_UNKNOWN,

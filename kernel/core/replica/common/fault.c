@@ -1,0 +1,41 @@
+// SPDX-License-Identifier: GPL-2.0
+/* The fault that stops a member. */
+#include "common.h"
+
+void raftblk_replica_set_refusal(struct raftblk_replica *rep)
+{
+	if ((rep->fault && !raftblk_replica_is_diskless(rep)) || rep->raft.removed)
+		rep->ini.refusal = -EIO;
+	else if (rep->ini.stopping)
+		rep->ini.refusal = -ESHUTDOWN;
+	else if (raftblk_replica_is_witness(rep))
+		rep->ini.refusal = -EIO;
+}
+
+/* Could the other members do without this one?  They need a majority, and a voter with data. */
+static bool others_suffice(const struct raft *r)
+{
+	int slot = raftblk_config_find(&r->config, r->id);
+
+	return slot >= 0 && raftblk_config_quorum(&r->config, ~(1U << slot)) &&
+	       raftblk_config_data_voters(&r->config) >
+	       raftblk_member_votes(&r->config.member[slot]);
+}
+
+/*
+ * Stop this member, because storage has failed or an invariant is broken.  Nothing that it says is
+ * reliable any more.  So it sends no vote and no acknowledgement until it has been restarted and
+ * has read what is really on disk.  raftblk_replica_next() ends everything that waits.  But if only
+ * the disk is to blame, reads and writes go on through the leader (diskless.c).
+ */
+void raftblk_replica_fault(struct raftblk_replica *rep, int err)
+{
+	if (rep->fault)
+		return;
+	rep->fault = err;
+	rep->diskless = err != -EUCLEAN && err != -EOPNOTSUPP && !raftblk_only_leader_writes(rep) &&
+			!raftblk_replica_is_witness(rep) && others_suffice(&rep->raft);
+	raftblk_replica_set_refusal(rep);
+	raftblk_replica_event(rep, RAFTBLK_EVENT_FAULT, err, 0);
+	rep->ini.busy = true;
+}
