@@ -24,7 +24,7 @@ core += device/device device/stripe
 
 # One statement for each folder, lowest first.  A folder uses only those before it.
 linux :=
-linux += $(addprefix base/,volume task state shards queue reserve payload)
+linux += $(addprefix base/,volume cluster task state shards queue reserve payload)
 linux += $(addprefix net/,net conn link visitor trust listen dial answer auth sock stream recv send)
 linux += $(addprefix lower/,lower io bio sync log data remote thin slots history chunk grow mark \
 	scrub load debugfs)

@@ -134,37 +134,3 @@ void raftblk_report_free(struct raftblk_volume *vol)
 	kfree_skb(r->draft);
 	kfree(r);
 }
-
-void raftblk_keys_publish(struct raftblk_volume *vol)
-{
-	spin_lock_bh(&vol->state_lock);
-	vol->keys = *raftblk_node_keys(vol->ini);
-	if (vol->replica)
-		vol->clients = *raftblk_sections_clients(&vol->replica->applied.sections);
-	vol->roster = vol->ini->roster;
-	if (vol->ticket)
-		vol->ticket->view = vol->client->view;
-	spin_unlock_bh(&vol->state_lock);
-}
-
-bool raftblk_roster_fetch(struct raftblk_volume *vol)
-{
-	struct raftblk_volume *root = vol->root;
-
-	/* Only the low half is read without the lock, because that is one word anywhere. */
-	if ((u32)data_race(root->roster.version) == (u32)vol->ini->roster.version)
-		return false;
-	spin_lock_bh(&root->state_lock);
-	vol->roster = root->roster;
-	spin_unlock_bh(&root->state_lock);
-	raftblk_node_call(vol->ini, follow_root, raftblk_now(), &vol->roster);
-	return true;
-}
-
-void raftblk_keys_get(struct raftblk_volume *vol, struct raftblk_secrets *s)
-{
-	*s = vol->super.secrets;
-	spin_lock_bh(&vol->state_lock);
-	s->keys = vol->keys;
-	spin_unlock_bh(&vol->state_lock);
-}

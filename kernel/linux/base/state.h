@@ -101,13 +101,4 @@ u32 raftblk_volume_log_silent(const struct raftblk_volume *vol);
 /* Return the path of the lower or the log device, whichever has been silent for longer. */
 const char *raftblk_volume_silent_path(const struct raftblk_volume *vol);
 
-/* Worker, or before it starts: let other tasks see the replica's keyring, clients and roster. */
-void raftblk_keys_publish(struct raftblk_volume *vol);
-
-/* A shard's worker, or before it starts: take the root's roster.  Return true if it is new. */
-bool raftblk_roster_fetch(struct raftblk_volume *vol);
-
-/* Get this member's secrets, with that keyring.  The caller erases them. */
-void raftblk_keys_get(struct raftblk_volume *vol, struct raftblk_secrets *s);
-
 #endif /* RAFTBLK_STATE_H */

@@ -24,8 +24,9 @@ static void volume_free_rcu(struct rcu_head *rcu)
 		put_task_struct(vol->worker);
 	if (vol->root)
 		raftblk_volume_put(vol->root);
+	else if (vol->cluster)
+		raftblk_cluster_free(vol->cluster);
 	kvfree(vol->shards);
-	kfree_sensitive(vol->ticket);
 	kfree(vol->disk);
 	raftblk_report_free(vol);
 	kfree(vol->path);
@@ -90,7 +91,10 @@ struct raftblk_volume *raftblk_volume_alloc(const struct raftblk_where *where)
 		vol->zero_sectors[kind] = RAFTBLK_ZERO_SECTORS;
 	bytes = where->path || where->ticket ? RAFTBLK_NETLINK_STATE_MAX :
 					       RAFTBLK_NETLINK_OVERVIEW_MAX;
-	if (raftblk_report_alloc(vol, bytes) || !vol->path || (where->log_path && !vol->log_path)) {
+	if (!where->shard)
+		vol->cluster = raftblk_cluster_alloc(&vol->super);
+	if (raftblk_report_alloc(vol, bytes) || !vol->path || (where->log_path && !vol->log_path) ||
+	    (!where->shard && !vol->cluster)) {
 		raftblk_volume_put(vol);
 		return NULL;
 	}

@@ -14,8 +14,9 @@
  *	  vol->shards->lock
  *	  raftblk_volumes_lock		table of volumes, generation
  *	  vol->inbox_lock		tasks for the worker
- *	  vol->state_lock		vol->state, vol->keys and so on
- * While one of the last four is held, no other lock is taken.  The worker takes no lock that
+ *	  vol->state_lock		vol->state
+ *	  vol->cluster->lock		machines and keys
+ * While one of the last five is held, no other lock is taken.  The worker takes no lock that
  * somebody may hold while waiting for the worker.
  */
 #ifndef RAFTBLK_VOLUME_H
@@ -31,6 +32,7 @@
 #include <linux/workqueue.h>
 
 #include "../../core/device/node.h"
+#include "cluster.h"
 #include "latency.h"
 #include "payload.h"
 #include "state.h"
@@ -65,6 +67,7 @@ struct task_struct;
  * @minor: N of /dev/raftblkN
  * @label: name of the volume and number of the shard, for messages
  * @root: of a shard, with a reference; else NULL
+ * @cluster: machines and keys.  A shard gets it together with @root
  * @shards: of a root; else NULL
  * @super: superblock as read at the start.  While the volume is up, only data_sectors changes, and
  *	only the worker changes it
@@ -112,9 +115,8 @@ struct task_struct;
  * @direct_begun: number of direct reads that are in flight or have succeeded
  * @direct_reads, @direct_read_bytes: number and size of direct reads that have succeeded
  * @state: copy of the replica's state for others, see raftblk_volume_state()
- * @state_lock: protects @state and the fields below
- * @keys, @clients, @roster: copies of those that the replica uses.  A shard uses those of its root
- * @ticket: NULL unless the machine is a client.  Only its view changes
+ * @state_lock: protects @state
+ * @roster: work space, to pass a roster or its machines to the core
  */
 struct raftblk_volume {
 	struct kref kref;
@@ -129,6 +131,7 @@ struct raftblk_volume {
 	u32 minor;
 	char label[RAFTBLK_NAME_LEN + sizeof(", shard 64")];
 	struct raftblk_volume *root;
+	struct raftblk_cluster *cluster;
 	struct raftblk_shards *shards;
 	struct raftblk_super super;
 	u8 super_copy;
@@ -179,10 +182,7 @@ struct raftblk_volume {
 
 	spinlock_t state_lock;
 	struct raftblk_state state;
-	struct raftblk_disk_keys keys;
-	struct raftblk_disk_clients clients;
 	struct raftblk_roster roster;
-	struct raftblk_disk_ticket *ticket;
 	struct dentry *debugfs;
 };
 
@@ -197,7 +197,7 @@ struct raftblk_volume {
 #define vol_warn_ratelimited(vol, ...)	vol_print(pr_warn_ratelimited, vol, __VA_ARGS__)
 #define vol_info_ratelimited(vol, ...)	vol_print(pr_info_ratelimited, vol, __VA_ARGS__)
 
-/* Return the group that has the disk and the keys. */
+/* Return the group that has the disk. */
 static inline struct raftblk_volume *raftblk_root_of(struct raftblk_volume *vol)
 {
 	return vol->root ?: vol;
@@ -223,7 +223,7 @@ static inline u64 raftblk_now(void)
 
 /*
  * The devices of a member; for the fields see struct raftblk_volume.  @shard: the number that its
- * superblock has to have.  A client has a @ticket instead, or nothing if it is that of a shard.
+ * superblock has to have.  A client has a @ticket instead, or only the number of its shard.
  */
 struct raftblk_where {
 	dev_t dev;

@@ -369,9 +369,9 @@ static int put_ticket(struct raftblk_volume *vol, struct sk_buff *skb)
 
 	if (!t)
 		return -ENOMEM;
-	spin_lock_bh(&vol->state_lock);
-	*t = *vol->ticket;
-	spin_unlock_bh(&vol->state_lock);
+	spin_lock_bh(&vol->cluster->lock);
+	*t = *vol->cluster->ticket;
+	spin_unlock_bh(&vol->cluster->lock);
 	raftblk_ticket_seal(t);
 	err = nla_put(skb, RAFTBLK_A_VOLUME_TICKET, sizeof(*t), t);
 	kfree_sensitive(t);
@@ -387,13 +387,13 @@ static int put_token(struct raftblk_volume *vol, struct sk_buff *skb)
 
 	if (!secrets)
 		return -ENOMEM;
-	raftblk_keys_get(vol, secrets);
+	raftblk_keys_get(vol->cluster, secrets);
 	err = nla_put_string(skb, RAFTBLK_A_VOLUME_NAME, s->name) ?:
 	      nla_put(skb, RAFTBLK_A_VOLUME_UUID, sizeof(s->uuid), s->uuid) ?:
 	      nla_put(skb, RAFTBLK_A_VOLUME_KEY, RAFTBLK_KEY_LEN,
-		      vol->ticket ? none : raftblk_plain_token(secrets)) ?:
+		      vol->client ? none : raftblk_plain_token(secrets)) ?:
 	      nla_put(skb, RAFTBLK_A_VOLUME_SECRETS, sizeof(*secrets), secrets) ?:
-	      vol->ticket ? put_ticket(vol, skb) : 0;
+	      vol->client ? put_ticket(vol, skb) : 0;
 	kfree_sensitive(secrets);
 	return err;
 }

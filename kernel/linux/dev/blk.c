@@ -65,7 +65,7 @@ static void blk_limits(struct raftblk_volume *vol, struct queue_limits *lim)
 {
 	u32 block = vol->super.block_size;
 	bool discards = vol->lower ? raftblk_lower_discards(vol) :
-				     le32_to_cpu(vol->ticket->view.flags) & RAFTBLK_VIEW_DISCARDS;
+			le32_to_cpu(vol->cluster->ticket->view.flags) & RAFTBLK_VIEW_DISCARDS;
 
 	*lim = (struct queue_limits){
 		.logical_block_size = block,

@@ -150,7 +150,7 @@ static void dial_tell(struct raftblk_link *link, int err)
 	u64 needs = link->net->needs;
 
 	/* The root speaks for its shards.  A member learns a new client's key a moment late. */
-	if (err == link->told || vol->root || (vol->ticket && err == -EKEYREVOKED))
+	if (err == link->told || vol->root || (vol->client && err == -EKEYREVOKED))
 		return;
 	if (err == -EPROTOTYPE)
 		vol_warn(vol, "node %u runs the first release of raftblk, which cannot talk to later ones. On that machine, take the volume down, install this version, restart, and run 'raftblk convert DEV'\n",

@@ -190,13 +190,13 @@ void raftblk_net_greet(struct raftblk_net *net, struct raftblk_handshake *h)
 	spin_unlock(&net->lock);
 }
 
-static bool keys_are_present(struct raftblk_volume *vol, const struct raftblk_handshake *h)
+static bool keys_are_present(struct raftblk_cluster *c, const struct raftblk_handshake *h)
 {
 	bool same;
 
-	spin_lock_bh(&vol->state_lock);
-	same = vol->keys.version == h->secrets.keys.version;
-	spin_unlock_bh(&vol->state_lock);
+	spin_lock_bh(&c->lock);
+	same = c->keys.version == h->secrets.keys.version;
+	spin_unlock_bh(&c->lock);
 	return same;
 }
 
@@ -205,7 +205,7 @@ void raftblk_net_knocked(struct raftblk_net *net, const struct raftblk_handshake
 	u32 i;
 
 	/* The keyring may have changed since the handshake began. */
-	if (!h->theirs.life || !keys_are_present(raftblk_root_of(net->vol), h))
+	if (!h->theirs.life || !keys_are_present(net->vol->cluster, h))
 		return;
 	spin_lock(&net->lock);
 	for (i = 0; i < RAFTBLK_LINKS && !net->stopping; i++) {

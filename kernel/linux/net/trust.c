@@ -1,24 +1,24 @@
 // SPDX-License-Identifier: GPL-2.0
-/* These checks admit peers and keep them.  A shard uses the keys and clients of its root. */
+/* These checks admit peers and keep them. */
 #include "../base/shards.h"
 #include "link.h"
 
 /* A client knows the members of a shard by their machines, so they speak as their root does. */
 static const struct raftblk_super *identity_for(struct raftblk_volume *vol, u32 peer)
 {
-	return raftblk_is_client(peer) ? &raftblk_root_of(vol)->super : &vol->super;
+	return raftblk_is_client(peer) ? vol->cluster->self : &vol->super;
 }
 
 /* A client that was removed is found as well, so that it can be told. */
-static void find_client(struct raftblk_volume *root, struct raftblk_handshake *h)
+static void find_client(struct raftblk_cluster *cluster, struct raftblk_handshake *h)
 {
 	const struct raftblk_disk_client *c;
 	struct raftblk_disk_client it;
 
-	raftblk_for_each(c, root->clients.client) {
-		spin_lock_bh(&root->state_lock);
+	raftblk_for_each(c, cluster->clients.client) {
+		spin_lock_bh(&cluster->lock);
 		it = *c;
-		spin_unlock_bh(&root->state_lock);
+		spin_unlock_bh(&cluster->lock);
 		if (raftblk_key_is_set(it.token) &&
 		    raftblk_token_number(it.token) == le32_to_cpu(h->hello.number) && !h->client.id)
 			h->client = it;
@@ -29,17 +29,17 @@ static void find_client(struct raftblk_volume *root, struct raftblk_handshake *h
 void raftblk_trust_prepare(struct raftblk_volume *vol, struct raftblk_handshake *h)
 {
 	const struct raftblk_super *s = identity_for(vol, h->peer_id);
-	struct raftblk_volume *root = raftblk_root_of(vol);
+	struct raftblk_cluster *cluster = vol->cluster;
 
-	raftblk_keys_get(root, &h->secrets);
+	raftblk_keys_get(cluster, &h->secrets);
 	h->id = s->node_id;
 	memcpy(h->uuid, vol->super.uuid, sizeof(h->uuid));
 	memcpy(h->incarnation, s->incarnation, sizeof(h->incarnation));
 	h->shard = vol->root;
-	if (root->client)
+	if (cluster->ticket)
 		h->by_client = true;
 	else if (h->by_client)
-		find_client(root, h);
+		find_client(cluster, h);
 }
 
 int raftblk_trust_admit_client(struct raftblk_volume *vol, const struct raftblk_handshake *h)
@@ -51,34 +51,35 @@ int raftblk_trust_admit_client(struct raftblk_volume *vol, const struct raftblk_
 	return h->needs & ~h->theirs.features ? -EPROTONOSUPPORT : 0;
 }
 
-/* Under root->state_lock.  This is what the handshake has checked, but by the present keys. */
-static bool root_trusts(const struct raftblk_volume *root, const struct raftblk_conn *conn)
+/* Under cluster->lock.  This is what the handshake has checked, but by the present keys. */
+static bool cluster_trusts(const struct raftblk_cluster *cluster, const struct raftblk_conn *conn)
 {
 	const struct raftblk_volume *vol = conn->net->vol;
 	const u8 *key = conn->greeting.public_key;
 	const struct raftblk_disk_client *client;
 
-	if (root->client)
-		return raftblk_keys_owner(&root->keys, key) == conn->peer;
+	if (cluster->ticket)
+		return raftblk_keys_owner(&cluster->keys, key) == conn->peer;
 	if (!raftblk_is_client(conn->peer) || conn->peer > RAFTBLK_MACHINE_IDS)
-		return raftblk_keys_trust(&root->keys,
+		return raftblk_keys_trust(&cluster->keys,
 					  raftblk_keyring_id(true, vol->super.node_id, conn->peer),
 					  key, conn->number);
-	client = raftblk_client_by_id(&root->clients, conn->peer);
+	client = raftblk_client_by_id(&cluster->clients, conn->peer);
 	return client && raftblk_key_same(client->key, key);
 }
 
 bool raftblk_conn_is_trusted(const struct raftblk_conn *conn)
 {
-	struct raftblk_volume *vol = conn->net->vol, *root = raftblk_root_of(vol);
+	struct raftblk_volume *vol = conn->net->vol;
+	struct raftblk_cluster *cluster = vol->cluster;
 	bool trusted;
 
 	if (!vol->root && !vol->client && !raftblk_is_client(conn->peer))
 		return raftblk_replica_trusts(vol->replica, conn->peer, conn->greeting.public_key,
 					      conn->number);
-	spin_lock_bh(&root->state_lock);
-	trusted = root_trusts(root, conn);
-	spin_unlock_bh(&root->state_lock);
+	spin_lock_bh(&cluster->lock);
+	trusted = cluster_trusts(cluster, conn);
+	spin_unlock_bh(&cluster->lock);
 	return trusted;
 }
 
@@ -88,9 +89,9 @@ static bool wants_plain(struct raftblk_volume *vol)
 
 	if (!vol->root)
 		return raftblk_keys_are_plain(raftblk_node_keys(vol->ini));
-	spin_lock_bh(&vol->root->state_lock);
-	plain = raftblk_keys_are_plain(&vol->root->keys);
-	spin_unlock_bh(&vol->root->state_lock);
+	spin_lock_bh(&vol->cluster->lock);
+	plain = raftblk_keys_are_plain(&vol->cluster->keys);
+	spin_unlock_bh(&vol->cluster->lock);
 	return plain;
 }
 

@@ -80,8 +80,9 @@ int raftblk_netlink_put_clients(struct sk_buff *skb, struct raftblk_volume *vol)
 	int err = put_shards(skb, &vol->super);
 	u32 i;
 
-	if (!err && vol->ticket)
-		err = nla_put_string(skb, RAFTBLK_A_VOLUME_CLIENT_NAME, vol->ticket->client.name);
+	if (!err && vol->client && !vol->root)
+		err = nla_put_string(skb, RAFTBLK_A_VOLUME_CLIENT_NAME,
+				     vol->cluster->ticket->client.name);
 	for (i = 0; !err && !rep && i < vol->client->config.nr; i++)
 		err = put_holder(skb, vol, i);
 	if (!rep)

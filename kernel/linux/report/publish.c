@@ -228,7 +228,7 @@ void raftblk_publish_event(struct raftblk_volume *vol, const struct raftblk_even
 		break;
 	case RAFTBLK_EVENT_CONFIG:
 		/* Userspace stores the new ticket. */
-		if (vol->ticket) {
+		if (vol->client && !vol->root) {
 			raftblk_keys_publish(vol);
 			raftblk_blk_changed(vol);
 		}

@@ -7,14 +7,14 @@ struct netlink_ext_ack;
 struct raftblk_disk_ticket;
 struct raftblk_volume;
 
-/* Set vol->ticket and vol->super.  Return 0, or -errno with a message in @extack. */
+/* Set the cluster's ticket and vol->super.  Return 0, or -errno with a message in @extack. */
 int raftblk_client_take_ticket(struct raftblk_volume *vol, const void *ticket,
 			       struct netlink_ext_ack *extack);
 
-/* Set vol->super for the client of @shard.  vol->root is set. */
+/* Set vol->super for the client of @shard.  vol->cluster is set. */
 void raftblk_client_of_shard(struct raftblk_volume *vol, unsigned int shard);
 
-/* Set up vol->replica after one of the above.  Return 0 or -errno. */
+/* Set up vol->client after one of the above.  Return 0 or -errno. */
 int raftblk_client_load(struct raftblk_volume *vol);
 
 #endif /* RAFTBLK_RUN_CLIENT_H */

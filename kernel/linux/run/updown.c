@@ -74,7 +74,8 @@ static int volume_find_root(struct raftblk_volume *vol, u32 shard, struct netlin
 		NL_SET_ERR_MSG(extack, "the volume of this shard is not up on this machine; bring its root device up");
 		return -ENXIO;
 	}
-	vol->super.listen = vol->root->super.listen;
+	vol->cluster = vol->root->cluster;
+	vol->super.listen = vol->cluster->self->listen;
 	return 0;
 }
 
@@ -127,17 +128,17 @@ static int load_client(struct raftblk_volume *vol, struct netlink_ext_ack *extac
 /* Start this machine's client of each shard.  volume_undo() of the root undoes all. */
 static int clients_start(struct raftblk_volume *root, struct netlink_ext_ack *extack)
 {
-	static const struct raftblk_where nowhere;
 	struct raftblk_volume *vol;
 	u32 shard;
 	int err = 0;
 
 	for (shard = 1; !err && shard <= root->super.shards; shard++) {
-		vol = raftblk_volume_alloc(&nowhere);
+		vol = raftblk_volume_alloc(&(struct raftblk_where){ .shard = shard });
 		if (!vol)
 			return -ENOMEM;
 		raftblk_volume_get(root);
 		vol->root = root;
+		vol->cluster = root->cluster;
 		raftblk_client_of_shard(vol, shard);
 		raftblk_shards_list(vol, true);
 		err = load_client(vol, extack) ?: raftblk_net_start(vol, extack) ?:
