@@ -13,7 +13,7 @@
 #   cluster  bringing a member up, and requests to the leader
 #   shard    volumes with shards: logical volumes, and where the copies go
 #   cmd      the command line: each verb with its options and its help
-# dist has the other files that are installed, and gen the generator for netlink.
+# dist has the other files that are installed, and gen the generators.
 FOLDERS := port lib module disk service view cluster shard cmd
 
 O ?= $(abspath ../build)

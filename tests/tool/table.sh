@@ -10,36 +10,8 @@ COMPLETION=$TOP/userspace/dist/raftblk.bash-completion
 check "the table can be had as JSON" "$RAFTBLK" help --json
 "$RAFTBLK" help --json > "$TMP/table"
 
-in_man()
-{
-	python3 - "$TMP/table" "$MAN" "$RAFTBLK" <<'PY'
-import json, re, subprocess, sys
-tool = sys.argv[3]
-verbs = json.load(open(sys.argv[1]))
-text = open(sys.argv[2]).read().replace("\\-", "-")
-sections = dict(re.findall(r"^\.SS raftblk (\S+)(.*?)(?=^\.S[SH])", text, re.M | re.S))
-bad = []
-for v in verbs:
-    body = sections.pop(v["name"], None)
-    if body is None:
-        bad.append(f"no section for {v['name']}")
-        continue
-    head = body.split("\n")[0].strip()
-    if not head.startswith(v["args"]):
-        bad.append(f"{v['name']}: arguments are {v['args']}, not {head}")
-    said = set(re.findall(r"^\.BI? (--[a-z-]+)", body, re.M))
-    want = {"--" + o["name"] for o in v["options"]}
-    if said != want:
-        bad.append(f"{v['name']}: options differ: {sorted(said ^ want)}")
-    settings = set(re.findall(r"\b([a-z]+-[a-z]+)=", body))
-    said = subprocess.run([tool, "help", v["name"]], capture_output=True, text=True, check=True)
-    if settings != set(re.findall(r"^ *([a-z]+-[a-z]+)=", said.stdout, re.M)):
-        bad.append(f"{v['name']}: settings differ: {sorted(settings)}")
-bad += [f"{name} is no verb" for name in sections]
-sys.exit("\n".join(bad) if bad else 0)
-PY
-}
-check "the man page has every verb, option and setting, and no other" in_man
+check "man page and completion are what userspace/gen/verbgen makes" \
+	"$TOP/userspace/gen/verbgen" --check "$RAFTBLK"
 if command -v mandoc > /dev/null; then
 	check "the man page is well-formed" mandoc -T lint -W error "$MAN"
 else
@@ -82,6 +54,10 @@ for verb in $(verbs); do
 	fi
 done
 result $same "completion knows every option of every verb"
+offers() { [ "$(complete_words raftblk "${@:2}" | xargs)" = "$1" ]; }
+check "completion offers the values of an option" offers "512 4096" create --block-size ""
+check "and of an argument" offers "replace remove" member re
+check "and any number of settings" offers "rate-min= rate-max=" set vol0 shared=no rat
 
 for verb in $(verbs); do
 	"$RAFTBLK" help "$verb" > "$TMP/help" 2>&1

@@ -103,7 +103,7 @@ struct opt {
 #define OPT_DEF_JSON \
 	{ OPT_JSON, "json", NULL, "print everything as JSON", false }
 #define OPT_DEF_SHOW_SHARDS \
-	{ OPT_EACH_SHARD, "shards", NULL, "show a line for each shard", false }
+	{ OPT_EACH_SHARD, "shards", NULL, "show the state, leader and copies of each shard", false }
 #define OPT_END	{ .name = NULL }
 
 #define ARGS_MAX	8

@@ -170,7 +170,11 @@ const struct verb attach_verb = {
 	"\n"
 	"This stores a ticket in " TICKETS ", and brings up /dev/raftblk/NAME, now and at each\n"
 	"boot. 'raftblk down' and 'raftblk up' work as on a member. If the command was\n"
-	"interrupted, run it again with the same token.\n"
+	"interrupted, run it again with the same token. That also fetches a new ticket, if\n"
+	"all members were replaced while the volume was down here.\n"
+	"\n"
+	"The unit that runs at boot is raftblk-client@NAME.service. A machine cannot be a\n"
+	"member and a client of the same volume.\n"
 	"\n"
 	"Example: raftblk attach 10.0.0.1,10.0.0.2",
 };

@@ -193,13 +193,17 @@ const struct verb client_verb = {
 	.summary = "show and change the machines that use a volume without a disk",
 	.opts = client_opts, .run = run_client, .unnamed = unnamed_client,
 	.help =
-	"list NAME            show the clients\n"
+	"list NAME            show the clients, and whether they are connected here\n"
 	"add NAME CLIENT      print the command and the token for one new machine\n"
 	"remove NAME CLIENT   shut a client out for good, even if it is writing\n"
 	"\n"
 	"Run these on a member. CLIENT is a name of your choice; take the machine's host name.\n"
 	"A client can read and write the whole volume, but has no vote and no copy, and cannot\n"
 	"change the members. A volume has 24 clients at most.\n"
+	"\n"
+	"The name has to begin with a letter; 'remove' also takes the node id. A token serves\n"
+	"only the first machine that uses it. When 'remove' has succeeded, no write of that\n"
+	"machine takes effect any more.\n"
 	"\n"
 	"Example: raftblk client add vol0 web1",
 };

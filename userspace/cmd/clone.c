@@ -126,5 +126,8 @@ const struct verb clone_verb = {
 	"If all machines were copied, run this on one of the copies. The others then join the\n"
 	"new volume, with --force.\n"
 	"\n"
+	"The command asks for the volume's name. It refuses if the original disk is in this\n"
+	"machine too, and it refuses a volume with shards. The new volume has no clients.\n"
+	"\n"
 	"Example: raftblk clone /dev/vdb --addr 10.9.0.1",
 };

@@ -91,6 +91,10 @@ const struct verb convert_verb = {
 	"   raftblk' and 'raftblk up'.\n"
 	"\n"
 	"Only superblocks and checkpoints are written, so it takes a moment. After a power\n"
-	"cut or an error, run it again. A device that needs nothing is left as it is. There\n"
-	"is no way back: releases before 0.2 refuse a converted device.",
+	"cut or an error, run it again. A device that needs nothing is left as it is, with\n"
+	"exit code 0. There is no way back: releases before 0.2 refuse a converted device.\n"
+	"\n"
+	"Until a device is converted, it cannot be brought up or rescued. While the module of\n"
+	"the first release is loaded, 'down' works, and the other verbs that need the module\n"
+	"end with exit code 5.",
 };

@@ -325,7 +325,7 @@ static const struct opt create_opts[] = {
 	OPT_DEF_DRY_ADOPT,
 	{ OPT_VG, "vg", "VG", "instead of DEV: make a volume with shards, in this LVM volume group", false },
 	{ OPT_SHARDS, "shards", "N", "with --vg: number of shards, 1 to 64; it cannot be changed", false },
-	{ OPT_COPIES, "copies", "N", "with --vg: copies of each shard; 3 by default", false },
+	{ OPT_COPIES, "copies", "N", "with --vg: copies of each shard, 1 to 15; 3 by default", false },
 	{ OPT_LOG_SIZE, "log-size", "SIZE",
 	  "size of the log; by default a sixteenth of DEV, 16 to 512 MiB, or what --size leaves", false },
 	OPT_DEF_LOG_DEVICE,
@@ -360,7 +360,7 @@ const struct verb create_verb = {
 	"Formats DEV and brings up volume NAME, with this machine as its only member. The\n"
 	"volume can be used at once as /dev/raftblk/NAME. Other machines join with the token.\n"
 	"\n"
-	"A device that is in use, has data on it or is too small is refused, and nothing\n"
+	"A device that is in use, has data on it or is below 11 MiB is refused, and nothing\n"
 	"on it changes. If the volume cannot come up, what was written is erased again.\n"
 	"\n"
 	"With --adopt, the data on DEV becomes the content of the volume. Only its front moves,\n"
@@ -371,6 +371,9 @@ const struct verb create_verb = {
 	"With --vg, --shards and --size, the volume is split into shards, each on a logical\n"
 	"volume. Machines that join take their share of them, so the volume can grow beyond\n"
 	"the disks of any one machine. --log-size is then that of each shard.\n"
+	"\n"
+	"The others must be able to reach --addr, so it cannot begin with 127. raftblk(8) says\n"
+	"more under FORMATTING, A LOG DEVICE, LARGE WRITES, ADOPTING and SHARDS.\n"
 	"\n"
 	"Example: raftblk create vol0 /dev/vdb --addr 10.0.0.1",
 };

@@ -467,5 +467,8 @@ const struct verb down_verb = {
 	"command first waits up to 30 seconds until the volume is closed there.\n"
 	"\n"
 	"The command does not wait for a disk that does not answer. Such a disk stays in\n"
-	"use until it answers.",
+	"use until it answers, and so does the module. Even with --force, a read from that\n"
+	"disk goes on waiting, because the disk may still write to the reader's memory.\n"
+	"\n"
+	"A member that leads hands leadership over first.",
 };

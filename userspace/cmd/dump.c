@@ -46,6 +46,11 @@ const struct verb dump_verb = {
 	.help =
 	"Prints the superblock, the votes, the checkpoints, a summary of which parts of the\n"
 	"volume have changed, and where the log ends and why. It changes nothing, and does\n"
-	"not show the volume's key. The device must not be in use. Exit code 1: something\n"
-	"on the device is damaged.",
+	"not show a key or a token. The device must not be in use. Exit code 1: something\n"
+	"on the device is damaged.\n"
+	"\n"
+	"The version map has, for each run of extents, the newest entry that was applied to\n"
+	"them. Members that have applied the same entries have the same map. After a power\n"
+	"cut, some extents may be unknown, and the map may show later entries for them. The\n"
+	"place map says where units have moved, on a member that writes large writes once.",
 };

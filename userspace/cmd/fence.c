@@ -92,7 +92,8 @@ const struct verb fence_verb = {
 	"Run the command on any member that is not fenced itself. It takes a majority. The\n"
 	"fence lasts until 'raftblk unfence', also across restarts. It stops no program, and\n"
 	"the member keeps its vote and its copy. With shards, it takes a majority of each\n"
-	"shard; if the command fails or is interrupted, run it again.\n"
+	"shard; if the command fails or is interrupted, run it again. The machine on which\n"
+	"the volume's service runs cannot be fenced; move the service first.\n"
 	"\n"
 	"fence_raftblk(8) does the same for Pacemaker and DLM.",
 };
@@ -104,5 +105,6 @@ const struct verb unfence_verb = {
 	.help =
 	"Run the command on any member, also on the fenced one. Programs that had the volume\n"
 	"open for writing there may work with old data. So they get errors until all of them\n"
-	"have closed it, and a filesystem has to be unmounted.",
+	"have closed it, and a filesystem has to be unmounted. If the machine is fenced again\n"
+	"while the command runs, it stays fenced, and the command fails.",
 };

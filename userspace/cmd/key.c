@@ -76,7 +76,8 @@ static int unnamed_key(const struct args *a)
 
 static const struct opt token_opts[] = {
 	{ OPT_ONCE, "once", NULL, "make a token for one join; it lasts 24 hours by default", false },
-	{ OPT_EXPIRES, "expires", "TIME", "make a token that lasts this long, as in 10m or 2h", false },
+	{ OPT_EXPIRES, "expires", "TIME", "make a token that lasts this long, as in 10m or 2h; 49 days at most",
+	  false },
 	OPT_END
 };
 
@@ -90,7 +91,8 @@ const struct verb token_verb = {
 	"\n"
 	"Without options, the token serves any number of joins and does not expire. The\n"
 	"options make a new token each time, which takes a majority. All tokens end when a\n"
-	"member is removed or replaced, and with 'raftblk key rotate'.\n"
+	"member is removed or replaced, and with 'raftblk key rotate'. A TIME without a unit\n"
+	"is in seconds.\n"
 	"\n"
 	"Example: raftblk token vol0 --once | ssh n2 raftblk join 10.0.0.1 /dev/vdb \\\n"
 	"             --addr 10.0.0.2 --token-file -",

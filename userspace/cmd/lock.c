@@ -298,7 +298,7 @@ static const struct opt lock_opts[] = {
 	{ OPT_WAIT, "wait", "SECONDS", "give up if it is still held after this time", false },
 	{ OPT_CONFLICT_EXIT_CODE, "conflict-exit-code", "N",
 	  "exit code after giving up; 1 by default", false },
-	{ OPT_COMMAND, "command", "LINE", "instead of -- COMMAND: run this line in the shell", false },
+	{ OPT_COMMAND, "command", "LINE", "instead of -- COMMAND: run this line with $SHELL or /bin/sh", false },
 	{ OPT_EXCLUSIVE, "exclusive", NULL, "no effect, because all locks are exclusive", false },
 	{ OPT_GRACE, "grace", "SECONDS", "how long COMMAND may go on while cut off; 3 by default", false },
 	{ OPT_AT_LEAST, "at-least", "SECONDS", "keep the lock this long, even if COMMAND ends", false },
@@ -321,5 +321,8 @@ const struct verb lock_verb = {
 	"--grace sets a longer time. The lock of a machine that dies is then held longer, too.\n"
 	"\n"
 	"COMMAND finds a number in RAFTBLK_TOKEN that is higher for each new holder. Only this\n"
-	"number protects you from a holder whose machine was paused.",
+	"number protects you from a holder whose machine was paused.\n"
+	"\n"
+	"LOCK has 1 to 255 ASCII characters without spaces. The volume has to be upgraded, and\n"
+	"--grace needs the feature grace. raftblk(8) says more under LOCKS.",
 };

@@ -347,7 +347,7 @@ const struct verb member_verb = {
 	.opts = member_opts, .run = run_member, .unnamed = unnamed_member,
 	.help =
 	"list NAME              show the members\n"
-	"add NAME [--role ROLE] print the command that makes another machine a member\n"
+	"add NAME               print the command that makes another machine a member\n"
 	"replace NAME NODE      the same, for a machine that takes NODE's place in one\n"
 	"                       step; the number of voters never changes\n"
 	"remove NAME NODE       remove NODE for good; its id is not used again, its key no\n"
@@ -359,7 +359,9 @@ const struct verb member_verb = {
 	"                       tell the others where to reach NODE\n"
 	"\n"
 	"NODE is a machine or a node id, as in the list. Run the command on any member. If\n"
-	"you remove the leader, it first hands leadership to another member.\n"
+	"you remove the leader, it first hands leadership to another member. A member that is\n"
+	"away learns of its removal when it comes back, and stops. A member with data cannot\n"
+	"become a witness, nor a witness a member with data.\n"
 	"\n"
 	"A change is refused if no majority could be reached after it, if the member has\n"
 	"the volume open for writing, or while another change is under way. The command\n"

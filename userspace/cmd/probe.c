@@ -92,5 +92,9 @@ const struct verb probe_verb = {
 	.opts = probe_opts, .run = run_probe,
 	.help =
 	"Prints properties for udev if DEV is the device of a member. Otherwise exit code\n"
-	"1.",
+	"1.\n"
+	"\n"
+	"systemd runs both options at boot. --fstab prints only the lines that lack the option\n"
+	"_netdev, and adds it. --roots is needed because LVM does not activate a group by\n"
+	"itself if that lacks a disk.",
 };

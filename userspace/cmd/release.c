@@ -160,7 +160,12 @@ const struct verb release_verb = {
 	"This takes seconds if DEV was adopted, and the volume has not grown since. All other\n"
 	"data has to move, which takes as long as a copy. If the command is interrupted, run\n"
 	"it again. It also undoes an --adopt that was interrupted. With --force, blocks that\n"
-	"cannot be read become zeros.\n"
+	"cannot be read become zeros, and so do those that damaged metadata has cost. --force\n"
+	"also takes a member that is incomplete, has lost data or is known to lag, and an\n"
+	"interrupted move whose labels are damaged.\n"
+	"\n"
+	"All entries of the member's log count. The other members still count this one until\n"
+	"you remove it.\n"
 	"\n"
 	"Example: raftblk down vol0 && raftblk release /dev/vdb",
 };

@@ -294,7 +294,7 @@ static int run_resize(const struct args *a)
 static const struct opt resize_opts[] = {
 	{ OPT_ASSUME_ZERO, "assume-zero", NULL,
 	  "do not zero the added space; use this only if it already reads as zeros on every member", false },
-	{ OPT_JSON, "json", NULL, "print the result as JSON", false },
+	{ OPT_JSON, "json", NULL, "print as JSON the size, or which member holds it up", false },
 	OPT_END
 };
 
@@ -311,7 +311,9 @@ const struct verb resize_verb = {
 	"If a member has no room, is away or is catching up, the command names that member,\n"
 	"and the volume keeps its size. You can interrupt the command and run it again. A\n"
 	"volume cannot shrink. SIZE is in bytes, or like 500M, 10G, 1.5T. With +10G, the\n"
-	"volume becomes 10 GiB larger.\n"
+	"volume becomes 10 GiB larger, and the command first prints the size to run it again\n"
+	"with. The version map has room for 16 times the first size. With extents of 4 MiB,\n"
+	"the volume can grow to about 250 GiB if that is more.\n"
 	"\n"
 	"With shards, the command enlarges this machine's logical volumes itself. Run it\n"
 	"with the same SIZE on each machine that it names; the last one finishes. SIZE is\n"

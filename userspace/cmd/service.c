@@ -380,14 +380,17 @@ const struct verb service_verb = {
 	"and the units use the device itself.\n"
 	"\n"
 	"service NAME           show where the service runs\n"
-	"service pause NAME     keep the service away from this machine\n"
+	"service pause NAME     hand the service over, and keep it away from this machine,\n"
+	"                       also after a reboot\n"
 	"service resume NAME    end the pause; after a failed unit, try again at once\n"
-	"service move NAME      hand the service over to another machine\n"
+	"service move NAME      hand the service over from this machine to another one, and\n"
+	"                       wait until it runs there\n"
 	"service remove NAME    stop the service here, and undo its setup;\n"
 	"                       its units stay disabled\n"
 	"\n"
 	"Example: raftblk service vol0 --mount /var/lib/postgresql --start postgresql\n"
 	"First copy the data to the volume; see\n"
 	DOCUMENTS "/failover.md\n"
-	"For LUKS, LVM, mount options and several volumes, see service-shapes.md there.",
+	"For LUKS, LVM, mount options and several volumes, see service-shapes.md there.\n"
+	"raftblk(8) says more about the options under SERVICES.",
 };

@@ -97,7 +97,7 @@ static int run_metrics(const struct args *a)
 }
 
 static const struct opt status_opts[] = {
-	{ OPT_SETTINGS, "settings", NULL, "show what 'raftblk set' can change", false },
+	{ OPT_SETTINGS, "settings", NULL, "show what 'raftblk set' can change, with the defaults", false },
 	OPT_DEF_SHOW_SHARDS,
 	OPT_DEF_JSON,
 	OPT_END
@@ -125,6 +125,19 @@ const struct verb status_verb = {
 	"\n"
 	"A volume with shards is as well as the worst of them. The line says which machines\n"
 	"may fail, and the list how many copies each machine has.\n"
+	"\n"
+	"The second line says which machine has the device open, and where it is mounted on\n"
+	"this one. It does not list mounted partitions, or LVM or LUKS on the volume. Other\n"
+	"lines show the progress of a member that copies changed blocks, when members were\n"
+	"last compared here, and how many bad blocks were rewritten. Members also list the\n"
+	"clients. A client shows what the leader has told it.\n"
+	"\n"
+	"BEHIND says how much a member lacks: in log entries (writes), in time, and on the\n"
+	"leader in bytes. The time is the age of the oldest entry that it lacks, so that much\n"
+	"would be lost if only this member was left.\n"
+	"\n"
+	"Without NAME, members on this machine's disks that are not up are listed too, and the\n"
+	"exit code is that of the worst volume. With --json, it does not tell the state.\n"
 	"\n"
 	DOCUMENTS "/verdict.md\n"
 	"lists all causes, and status-json.md beside it explains the fields of --json.",

@@ -587,7 +587,8 @@ const struct verb up_verb = {
 	.summary = "bring up the member on a device, or all members of this machine",
 	.opts = up_opts, .run = run_up,
 	.help =
-	"This needs no configuration file. After a reboot, udev brings the member up.\n"
+	"This needs no configuration file. After a reboot, udev brings the member up. A\n"
+	"member that is already up stays up.\n"
 	"\n"
 	"up DEV     bring up the member on this device\n"
 	"up NAME    find this volume's member on the disks of this machine\n"
@@ -602,12 +603,20 @@ const struct verb up_verb = {
 	"\n"
 	"A disk that belongs to another machine is refused. So is a disk if another\n"
 	"device here holds a newer copy of it. If two copies ran as the same member,\n"
-	"completed writes could be lost. 'raftblk clone' makes a copy a volume of its own.\n"
+	"completed writes could be lost. 'raftblk clone' makes a copy a volume of its own,\n"
+	"and 'raftblk join --replace NODE --force' makes it a new member.\n"
+	"\n"
+	"A disk belongs to the machine that brought it up last. Use --force only if no other\n"
+	"copy is running, or ever will again. Other copies in this machine then no longer come\n"
+	"up. For the disk of another machine, the command asks for the volume's name.\n"
 	"\n"
 	"A volume with shards comes up with all copies on this machine. Its DEV is the\n"
 	"logical volume NAME-root.\n"
 	"\n"
 	"If a disk has failed and is back under another name, its member is started again.\n"
+	"udev and systemd do this at most three times within a day. But the member stays\n"
+	"stopped if programs here use the volume and go on without the disk. Then unmount the\n"
+	"volume here, and run this command.\n"
 	"\n"
 	"Example: raftblk up vol0 --addr 1=10.1.0.1,2=10.1.0.2,3=10.1.0.3",
 };

@@ -141,5 +141,10 @@ const struct verb upgrade_verb = {
 	"If a member is away or still runs the old kernel module, the command names that\n"
 	"member, and nothing changes. You can interrupt the command and run it again.\n"
 	"\n"
+	"'raftblk status' says when the volume can be upgraded, and which member holds that\n"
+	"up. At a terminal, the command asks for the volume's name. If the volume gains the\n"
+	"feature keys, its token ends, and the command prints the members' keys. Afterwards\n"
+	"older releases refuse the disks without changing them, and cannot connect or join.\n"
+	"\n"
 	"Example: raftblk upgrade vol0",
 };

@@ -247,7 +247,7 @@ static const struct opt verify_opts[] = {
 	{ OPT_REPAIR, "repair", NULL,
 	  "rewrite blocks that differ from the majority, if there are 16 at most", false },
 	{ OPT_REWRITE, "rewrite", "NODE",
-	  "where NODE differs from this member, overwrite the data of NODE", false },
+	  "where NODE differs from this member, overwrite the data of NODE; asks first", false },
 	OPT_DEF_YES,
 	{ OPT_STOP, "stop", NULL, "stop the comparison that is under way", false },
 	{ OPT_NO_WAIT, "no-wait", NULL, "return at once; 'raftblk status --json' shows the progress",
@@ -255,7 +255,7 @@ static const struct opt verify_opts[] = {
 	{ OPT_IF_LEADER, "if-leader", NULL,
 	  "do nothing if another member leads; this is not an error", false },
 	{ OPT_JSON, "json", NULL,
-	  "print the result as JSON; with --if-leader, null if this member does not lead", false },
+	  "print 'verify' of 'status --json'; with --if-leader, null if another member leads", false },
 	OPT_END
 };
 
@@ -267,14 +267,17 @@ const struct verb verify_verb = {
 	"Run this on the leader. It reads the volume on every member while I/O goes on,\n"
 	"and says which member differs where. It obeys rate-min and rate-max of 'raftblk\n"
 	"set', and ends early if another member becomes the leader. Ctrl-C stops it. Exit\n"
-	"code 1: something differs and was not repaired, or could not be compared.\n"
+	"code 1: something differs and was not repaired, or could not be compared, or the\n"
+	"leader cannot rewrite a bad block of its metadata. A member that cannot be reached\n"
+	"is left out. While a member catches up, the command is refused.\n"
 	"\n"
 	"Each member also reads its own metadata, and rewrites bad blocks. 'raftblk status' on\n"
 	"that member shows them. A member that has nobody to compare with does only this.\n"
 	"\n"
 	"--repair rewrites up to 16 blocks of 4 KiB with the data of the majority. If more\n"
 	"blocks differ, it rewrites none, because the cause may be worse than a bad disk. It\n"
-	"never changes the leader's data, because programs have already read that data.\n"
+	"never changes the leader's data, because programs have already read that data. It\n"
+	"repairs only when everything was compared, and counts all members with data.\n"
 	"\n"
 	"A majority can be wrong: two of three disks may have been wiped. So in all other\n"
 	"cases you have to decide. Find out which member has the right data, and make it\n"
@@ -284,9 +287,11 @@ const struct verb verify_verb = {
 	"\n"
 	"With shards, run this on any machine. It leads and compares each shard of which it\n"
 	"has a copy, one after the other, and says where to run the command for the rest.\n"
+	"Those do not count for the exit code. It hands leadership back afterwards. Offsets\n"
+	"and node ids are those of the volume.\n"
 	"With --if-leader it takes only the shards that it leads already.\n"
 	"\n"
-	"To do this every month, run on every member:\n"
+	"To run --repair --if-leader every month, run this on every member:\n"
 	"\n"
 	"    systemctl enable --now raftblk-verify@NAME.timer",
 };

@@ -181,9 +181,9 @@ const struct verb wipe_verb = {
 	.opts = wipe_opts, .run = run_wipe,
 	.help =
 	"Asks for the volume's name, or for that of DEV if this is the only copy. Then it\n"
-	"erases superblocks, votes, checkpoints and all keys, so that DEV is no longer a\n"
-	"member. The volume's data is not overwritten. The other members still count this one\n"
-	"until you remove it. Refuses a device that is in use.\n"
+	"erases superblocks, votes, checkpoints and all keys, also in the log, so that DEV is\n"
+	"no longer a member. The volume's data is not overwritten. The other members still\n"
+	"count this one until you remove it. Refuses a device that is in use.\n"
 	"\n"
 	"For a volume with shards, DEV is the logical volume NAME-root. All logical volumes\n"
 	"of that volume on this machine are removed.",
