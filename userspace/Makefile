@@ -34,7 +34,7 @@ UNITDIR ?= $(if $(filter /usr,$(PREFIX)),/usr/lib,/etc)/systemd/system
 GENDIR ?= $(UNITDIR)-generators
 
 override CC := ./cc $(CC)
-PKGS := libmnl json-c blkid libgcrypt libsystemd mount
+PKGS := libmnl json-c blkid libgcrypt libsystemd
 CFLAGS ?= -O2 -g
 # -fno-tree-slp-vectorize: see Kbuild; the core is compiled here as well.
 override CFLAGS += -std=gnu11 -fno-tree-slp-vectorize -Wall -Wextra -Werror -Wno-error=deprecated-declarations \

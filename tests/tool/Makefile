@@ -3,7 +3,7 @@
 
 O ?= $(abspath ../../build)
 OUT := $(O)/userspace
-PKGS := libmnl json-c blkid libgcrypt libsystemd mount
+PKGS := libmnl json-c blkid libgcrypt libsystemd
 override CC := ../../userspace/cc $(CC)
 CFLAGS := -O2 -g -std=gnu11 -Wall -Wextra -Werror -D_GNU_SOURCE $(shell pkg-config --cflags $(PKGS))
 LDLIBS := $(shell pkg-config --libs $(PKGS))

@@ -353,13 +353,12 @@ if [ -n "$dev" ]; then
 	check "a place that is not UTF-8" mounts "$TMP/"$'caf?-\xc3\xa9-???-\xf0\x9f\x98\x80-??'
 	umount "$odd"
 
-	# The 1023 bytes that fit end within the first escape.
 	long=$TMP
 	while [ ${#long} -lt 800 ]; do long+=/$(printf %0100d 0); done
 	long+=/$(printf "%0$((1019 - ${#long}))d" 0)
 	mkdir -p "$long  "
 	mount -t tmpfs "$dev" "$long  "
-	check "a place whose name is too long" mounts "$long\\04"
+	check "a place whose name is long" mounts "$long  "
 	umount "$long  "
 
 	# The volume is mounted where its service has it, and somebody works there.

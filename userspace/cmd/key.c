@@ -76,8 +76,8 @@ static int unnamed_key(const struct args *a)
 
 static const struct opt token_opts[] = {
 	{ OPT_ONCE, "once", NULL, "make a token for one join; it lasts 24 hours by default", false },
-	{ OPT_EXPIRES, "expires", "TIME", "make a token that lasts this long, as in 10m or 2h; 49 days at most",
-	  false },
+	{ OPT_EXPIRES, "expires", "TIME",
+	  "make a token that lasts this long, as in 10m or 2h; 49 days at most", false },
 	OPT_END
 };
 

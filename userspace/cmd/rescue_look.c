@@ -13,7 +13,7 @@
 #include "../lib/address.h"
 #include "../lib/clock.h"
 #include "../lib/error.h"
-#include "../lib/systemd.h"
+#include "../lib/process.h"
 #include "../module/command.h"
 #include "../module/nl.h"
 #include "../module/volume.h"
@@ -67,13 +67,13 @@ static int make_snapshot(const char *disk, const char *what, char snapshot[64])
 	if (!realpath(disk, real))
 		return fail(EXIT_ERROR, "%s: %m", disk);
 	snprintf(name, sizeof(name), "raftblk" LOOK "%s.%d", what, getpid());	/* udev's rules know it */
-	if (systemd_run("set -e; disk='%s' name=%s; changes=$(mktemp \"/var/tmp/$name.XXXXXX\")\n"
-			"trap 'rm \"$changes\"' EXIT\n"
-			"truncate -s 1T \"$changes\"\n"
-			"loop=$(losetup --find --show \"$changes\"); ret=0\n"
-			"dmsetup create \"$name\" --table "
-			"\"0 $(blockdev --getsz \"$disk\") snapshot $disk $loop N 8\" || ret=$?\n"
-			"losetup --detach \"$loop\"; exit $ret", real, name))
+	if (shell_run("set -e; disk='%s' name=%s; changes=$(mktemp \"/var/tmp/$name.XXXXXX\")\n"
+		      "trap 'rm \"$changes\"' EXIT\n"
+		      "truncate -s 1T \"$changes\"\n"
+		      "loop=$(losetup --find --show \"$changes\"); ret=0\n"
+		      "dmsetup create \"$name\" --table "
+		      "\"0 $(blockdev --getsz \"$disk\") snapshot $disk $loop N 8\" || ret=$?\n"
+		      "losetup --detach \"$loop\"; exit $ret", real, name))
 		return fail(EXIT_ERROR, "%s: no snapshot could be made; this needs 'dmsetup' and 'losetup', "
 			    "and room in /var/tmp", disk);
 	snprintf(snapshot, 64, "/dev/mapper/%s", name);
@@ -83,7 +83,7 @@ static int make_snapshot(const char *disk, const char *what, char snapshot[64])
 static void forget_snapshot(const char *snapshot)
 {
 	if (snapshot[0])
-		systemd_run("dmsetup remove --deferred '%s'", snapshot);
+		shell_run("dmsetup remove --deferred '%s'", snapshot);
 }
 
 /* Ctrl-C would leave a snapshot behind, and the disk in use.  So only a child ends at once. */
@@ -111,7 +111,7 @@ static void end_look(const char *path, const struct find *f)
 		return;
 	name_look(f, name);
 	if (member_down(&nl, name, true))
-		systemd_run("dmsetup wipe_table '%s'", path);
+		shell_run("dmsetup wipe_table '%s'", path);
 	for (; home_in_use(path) && now_ms() < until; usleep(100000))
 		member_down(&nl, name, true);
 	nl_close(&nl);

@@ -102,13 +102,13 @@ struct guests {
 };
 
 /* All processes of the service are in its two slices.  One that has just ended counts, too. */
-static bool is_of_service(const char *pid, const struct service_units *u)
+static bool is_of_service(pid_t pid, const struct service_units *u)
 {
 	char path[64], line[PATH_MAX], slice[160];
 	bool is = true;
 	FILE *f;
 
-	snprintf(path, sizeof(path), "/proc/%s/cgroup", pid);
+	snprintf(path, sizeof(path), "/proc/%d/cgroup", pid);
 	f = fopen(path, "re");
 	while (f && fgets(line, sizeof(line), f))
 		if (!strncmp(line, "0::", 3))
@@ -119,12 +119,13 @@ static bool is_of_service(const char *pid, const struct service_units *u)
 	return is;
 }
 
-static void add_guest(const char *pid, const char *name, void *data)
+static void add_guest(pid_t pid, const char *name, void *data)
 {
 	struct guests *g = data;
 
 	if (!is_of_service(pid, g->u))
-		text_add(g->names, sizeof(g->names), "%s%s (%s)", g->names[0] ? ", " : "", pid, name);
+		text_add(g->names, sizeof(g->names), "%s%d (%s)", g->names[0] ? ", " : "", pid,
+			 name);
 }
 
 /* They would keep the filesystem from being unmounted, so find them before anything is stopped. */
@@ -149,8 +150,8 @@ static int refuse_guests(const struct service *s, const struct service_units *u)
 static int resume_here(const struct service *s, const struct service_units *u)
 {
 	(void)s;
-	return systemd_run("systemctl enable --quiet '%s' && systemctl restart --no-block '%s'", u->daemon,
-			   u->daemon) ? EXIT_ERROR : EXIT_OK;
+	return systemctl("enable --quiet", u->daemon) ||
+	       systemctl("restart --no-block", u->daemon) ? EXIT_ERROR : EXIT_OK;
 }
 
 static int check_unused(const char *volume)
@@ -178,7 +179,7 @@ static int pause_here(const struct service *s, const struct service_units *u)
 	const char *state = service_state(s->name);
 	int ret = EXIT_OK;
 
-	if (systemd_run("systemctl disable --quiet --now '%s'", u->daemon))
+	if (systemctl("disable --quiet --now", u->daemon))
 		return EXIT_ERROR;
 	for (unsigned int i = 0; i < s->nr_volumes && !ret; i++)
 		ret = check_unused(s->volume[i]);
@@ -244,7 +245,7 @@ static int hand_over(struct nl *nl, struct nl *events, const struct service *s,
 {
 	char text[300], host[ADDRESS_HOST];
 
-	if (systemd_run("systemctl kill --kill-who=main --signal=USR2 '%s'", u->daemon))
+	if (systemctl("kill --kill-who=main --signal=USR2", u->daemon))
 		return EXIT_ERROR;
 	if (!wait_taken(nl, events, s->name, host))
 		return fail(EXIT_TIMEOUT, "no other machine has taken %s within %d s. On the "
@@ -298,7 +299,7 @@ static int forget(const struct service *s, const struct service_units *u)
 	if (ret)
 		return ret;
 	service_remove(s);
-	return systemd_run("systemctl daemon-reload") ? EXIT_ERROR : EXIT_OK;
+	return systemctl("daemon-reload", NULL) ? EXIT_ERROR : EXIT_OK;
 }
 
 /* @stops: the service is stopped here, if it runs */

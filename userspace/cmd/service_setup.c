@@ -10,6 +10,7 @@
 #include "../lib/clock.h"
 #include "../lib/error.h"
 #include "../lib/json.h"
+#include "../lib/process.h"
 #include "../lib/text.h"
 #include "../module/nl.h"
 #include "../module/volume.h"
@@ -298,7 +299,7 @@ static int resolve_dir(const struct service *s, struct service_mount *m)
 {
 	char real[PATH_MAX] = "";
 
-	if (systemd_run("mkdir -p '%s'", m->where))
+	if (shell_run("mkdir -p '%s'", m->where))
 		return EXIT_ERROR;
 	if (!realpath(m->where, real) || !is_plain_path(real))
 		return fail(EXIT_ERROR, "--mount '%s' leads to '%s'; give a full path other than "
@@ -346,7 +347,7 @@ static int check_mount_is_free(const struct service *s, const char *where, const
 	snprintf(path, sizeof(path), "/run/systemd/generator/%s", unit);
 	/* The line may be gone, but systemd has not read the file again. */
 	if (!access(path, F_OK))
-		systemd_run("systemctl daemon-reload");
+		systemctl("daemon-reload", NULL);
 	if (!access(path, F_OK))
 		return fail(EXIT_ERROR, "/etc/fstab has a line for %s, too; remove that line, then run this "
 			    "command again", where);
@@ -369,7 +370,7 @@ static int check_free(const struct service *s, const struct service_units *u)
 		return fail(EXIT_ERROR, "this machine does not use version 2 of cgroups; set "
 			    "systemd.unified_cgroup_hierarchy=1 on the kernel's command line, and restart "
 			    "this machine");
-	if (!systemd_run("systemctl is-active --quiet '%s'", u->target))
+	if (!systemctl("is-active --quiet", u->target))
 		return fail(EXIT_ERROR, "the service of %s runs here; first run 'raftblk service pause %s'",
 			    s->name, s->name);
 	return EXIT_OK;
@@ -406,10 +407,10 @@ static void stop_units(const struct service *s, const struct service_parts *part
 	char layer[SERVICE_WORDS];
 
 	for (const char *p = s->layers; service_next_word(&p, layer); )
-		systemd_run("systemctl disable --quiet --no-reload '%s' 2>/dev/null", layer);
+		systemctl_try("disable --quiet --no-reload", layer);
 	for (unsigned int i = 0; i < parts->list.count; i++)
-		systemd_run("systemctl %s '%s' 2>/dev/null", i < parts->given ?
-			    "disable --quiet --no-reload --now" : "stop", parts->list.name[i]);
+		systemctl_try(i < parts->given ? "disable --quiet --no-reload --now" : "stop",
+			      parts->list.name[i]);
 }
 
 static void tell_done(const struct service *s)
@@ -441,9 +442,8 @@ int service_set_up(const char *name, const struct args *a)
 		return ret;
 	stop_units(&s, &parts);
 	/* One reload is enough, and may take long.  A restart would not stop what runs. */
-	if (systemd_run("systemctl enable --quiet --no-reload '%s' && systemctl daemon-reload && "
-			"systemctl stop '%s' && systemctl start --no-block '%s'", u.daemon, u.daemon,
-			u.daemon))
+	if (systemctl("enable --quiet --no-reload", u.daemon) || systemctl("daemon-reload", NULL) ||
+	    systemctl("stop", u.daemon) || systemctl("start --no-block", u.daemon))
 		return fail(EXIT_ERROR, "systemd did not start %s; 'journalctl -u \"%s\"' may say why",
 			    u.daemon, u.daemon);
 	sync();

@@ -97,7 +97,8 @@ static int run_metrics(const struct args *a)
 }
 
 static const struct opt status_opts[] = {
-	{ OPT_SETTINGS, "settings", NULL, "show what 'raftblk set' can change, with the defaults", false },
+	{ OPT_SETTINGS, "settings", NULL,
+	  "show what 'raftblk set' can change, with the defaults", false },
 	OPT_DEF_SHOW_SHARDS,
 	OPT_DEF_JSON,
 	OPT_END

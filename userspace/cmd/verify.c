@@ -255,7 +255,8 @@ static const struct opt verify_opts[] = {
 	{ OPT_IF_LEADER, "if-leader", NULL,
 	  "do nothing if another member leads; this is not an error", false },
 	{ OPT_JSON, "json", NULL,
-	  "print 'verify' of 'status --json'; with --if-leader, null if another member leads", false },
+	  "print 'verify' of 'status --json'; with --if-leader, null if another member leads",
+	  false },
 	OPT_END
 };
 

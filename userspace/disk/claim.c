@@ -8,7 +8,7 @@
 
 #include "../lib/clock.h"
 #include "../lib/error.h"
-#include "../lib/file.h"
+#include "../lib/process.h"
 #include "busy.h"
 #include "claim.h"
 #include "openers.h"
@@ -19,13 +19,6 @@
 #define PAUSE_US	100000
 
 #define WHO_TEXT	300
-
-/* @started: in boot_ms() time */
-struct process {
-	char name[32];
-	int pid, parent;
-	u64 started;
-};
 
 /**
  * struct claim - a search for the users of a device
@@ -39,27 +32,6 @@ struct claim {
 	u64 began;
 	bool locked;
 };
-
-/* @pid: 0 for this process, whose number in /proc may differ from getpid() */
-static bool process_read(int pid, struct process *p)
-{
-	char path[32] = "/proc/self/stat", line[1024], *rest;
-	unsigned long long ticks;
-
-	if (pid)
-		snprintf(path, sizeof(path), "/proc/%d/stat", pid);
-	read_first_line(path, line, sizeof(line));
-	rest = strrchr(line, ')');
-	if (!rest)
-		return false;
-	*rest++ = 0;
-	if (sscanf(line, "%d (%31[^\n]", &p->pid, p->name) != 2 ||
-	    sscanf(rest, "%*s %d %*s %*s %*s %*s %*s %*s %*s %*s %*s %*s %*s %*s %*s %*s %*s %*s %*s %llu",
-		   &p->parent, &ticks) != 2)
-		return false;
-	p->started = ticks * 1000 / sysconf(_SC_CLK_TCK);
-	return true;
-}
 
 static bool is_udev(const struct process *p)
 {

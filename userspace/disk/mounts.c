@@ -1,8 +1,10 @@
 // SPDX-License-Identifier: GPL-2.0
 #include <errno.h>
 #include <fcntl.h>
+#include <limits.h>
 #include <poll.h>
 #include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
 #include <sys/stat.h>
 #include <sys/sysmacros.h>
@@ -15,73 +17,98 @@
 
 #define MOUNTS_MS	1000
 
-/*
- * To look at a path outside of /dev may take forever, for example if it is on NFS and the server
- * does not answer.
- */
-static bool is_dev_of(const char *path, dev_t rdev)
-{
-	return !strncmp(path, "/dev/", 5) && same_device(path, rdev);
-}
-
-/*
- * Does this line of mountinfo show the device?  btrfs uses device numbers of its own, so
- * there the source is compared.
- */
-static bool is_mount_of(const char *line, dev_t rdev)
-{
-	const char *rest = strstr(line, " - ");
-	unsigned int maj, min_;
-	char source[1024];
-
-	return (sscanf(line, "%*u %*u %u:%u", &maj, &min_) == 2 && makedev(maj, min_) == rdev) ||
-	       (rest && sscanf(rest, " - %*s %1023s", source) == 1 && is_dev_of(source, rdev));
-}
-
 /* The kernel writes a space as "\040", and so on. */
-static void unescape(char *path)
+static char *unescape(char *path)
 {
-	const char *in = path;
+	char *in = path, *out = path;
 	unsigned int c;
 	int n;
 
 	while (*in) {
-		/* The end may have been cut off. */
 		bool escaped = sscanf(in, "\\%3o%n", &c, &n) == 1 && n == 4;
 
-		*path++ = escaped ? (char)c : *in;
+		*out++ = escaped ? (char)c : *in;
 		in += escaped ? 4 : 1;
 	}
-	*path = 0;
+	*out = 0;
+	return path;
 }
 
-/* Find the next mount of the device in an open mountinfo.  Return its id, or 0. */
-static u64 next_mount(FILE *f, dev_t rdev, char where[MOUNT_POINT])
+/* @pick: returns the path in a line, allocated, or NULL to skip the line */
+static struct paths read_table(const char *file, char *(*pick)(const char *line, dev_t rdev),
+			       dev_t rdev, unsigned int most)
 {
-	unsigned long long id;
-	char line[4096];
+	char *line = NULL, *path, **more;
+	FILE *f = fopen(file, "re");
+	struct paths all = { };
+	size_t size = 0;
 
-	while (f && fgets(line, sizeof(line), f)) {
-		if (!is_mount_of(line, rdev) || sscanf(line, "%llu %*u %*s %*s %1023s", &id, where) != 2)
+	while (f && all.count < most && getline(&line, &size, f) > 0) {
+		path = pick(line, rdev);
+		more = path ? reallocarray(all.path, all.count + 1, sizeof(*more)) : NULL;
+		if (!more) {
+			free(path);
 			continue;
-		unescape(where);
-		return id;
+		}
+		memmove(more + 1, more, all.count++ * sizeof(*more));
+		more[0] = unescape(path);
+		all.path = more;
 	}
-	return 0;
-}
-
-u64 find_mount(const char *pid, dev_t rdev, char where[MOUNT_POINT])
-{
-	char path[300];
-	FILE *f;
-	u64 id;
-
-	snprintf(path, sizeof(path), "/proc/%s/mountinfo", pid);
-	f = fopen(path, "re");
-	id = next_mount(f, rdev, where);
+	free(line);
 	if (f)
 		fclose(f);
-	return id;
+	return all;
+}
+
+void paths_free(struct paths *all)
+{
+	while (all->count)
+		free(all->path[--all->count]);
+	free(all->path);
+}
+
+/* btrfs uses device numbers of its own, so the source is compared, too. */
+static char *pick_mount(const char *line, dev_t rdev)
+{
+	const char *rest = strstr(line, " - ");
+	char source[1024], *where = NULL;
+	unsigned int maj, min_;
+
+	if ((sscanf(line, "%*u %*u %u:%u", &maj, &min_) == 2 && makedev(maj, min_) == rdev) ||
+	    (rest && sscanf(rest, " - %*s %1023s", source) == 1 &&
+	     same_device_in_dev(unescape(source), rdev)))
+		sscanf(line, "%*u %*u %*s %*[^ ] %m[^ ]", &where);
+	return where;
+}
+
+static char *pick_swap(const char *line, dev_t unused)
+{
+	(void)unused;
+	return line[0] == '/' ? strndup(line, strcspn(line, " \t")) : NULL;
+}
+
+struct paths mount_points(dev_t rdev)
+{
+	return read_table("/proc/self/mountinfo", pick_mount, rdev, UINT_MAX);
+}
+
+struct paths swap_areas(void)
+{
+	return read_table("/proc/swaps", pick_swap, 0, UINT_MAX);
+}
+
+bool sees_mount(pid_t pid, dev_t rdev)
+{
+	char file[32] = "/proc/self/mountinfo";
+	struct paths first;
+	bool sees;
+
+	if (pid)
+		snprintf(file, sizeof(file), "/proc/%d/mountinfo", pid);
+	first = read_table(file, pick_mount, rdev, 1);
+	sees = first.count;
+	paths_free(&first);
+	return sees;
 }
 
 /* JSON has to be UTF-8, but a path can be anything. */
@@ -100,13 +127,11 @@ static struct json_object *json_path(char *path)
 static struct json_object *read_mounts(dev_t rdev)
 {
 	struct json_object *all = json_object_new_array();
-	FILE *f = fopen("/proc/self/mountinfo", "re");
-	char where[MOUNT_POINT];
+	struct paths dirs = mount_points(rdev);
 
-	while (f && next_mount(f, rdev, where))
-		json_object_array_add(all, json_path(where));
-	if (f)
-		fclose(f);
+	for (unsigned int i = dirs.count; i--; )
+		json_object_array_add(all, json_path(dirs.path[i]));
+	paths_free(&dirs);
 	return all;
 }
 
@@ -188,7 +213,7 @@ u64 mount_of(const char *path)
  */
 static u64 dead_mount_on(const char *where)
 {
-	char above[MOUNT_POINT + 4];
+	char above[PATH_MAX];
 	u64 mount = mount_of(where);
 
 	snprintf(above, sizeof(above), "%s/..", where);
@@ -216,14 +241,11 @@ bool device_is_mounted_on(dev_t rdev, const char *where)
 
 bool device_is_swap(dev_t rdev)
 {
-	char line[1024], path[1024];
+	struct paths areas = swap_areas();
 	bool found = false;
-	FILE *f = fopen("/proc/swaps", "re");
 
-	while (f && !found && fgets(line, sizeof(line), f)) {
-		found = sscanf(line, "%1023s", path) == 1 && is_dev_of(path, rdev);
-	}
-	if (f)
-		fclose(f);
+	for (unsigned int i = 0; i < areas.count && !found; i++)
+		found = same_device_in_dev(areas.path[i], rdev);
+	paths_free(&areas);
 	return found;
 }

@@ -8,7 +8,16 @@
 
 #include "../../kernel/core/base/port.h"
 
-#define MOUNT_POINT	1024
+/* Paths from a table of the kernel, the newest first */
+struct paths {
+	char **path;
+	unsigned int count;
+};
+
+/* This may wait for a device that does not answer. */
+struct paths mount_points(dev_t rdev);
+struct paths swap_areas(void);
+void paths_free(struct paths *all);
 
 /* All directories where this machine has it mounted, or NULL if the kernel does not say */
 struct json_object *device_mounts(const char *device);
@@ -18,8 +27,8 @@ bool device_is_mounted(dev_t rdev, char *where, size_t size);
 bool device_is_mounted_on(dev_t rdev, const char *where);
 bool device_is_swap(dev_t rdev);
 
-/* Find a mount of the device that process @pid sees.  Return its id, or 0. */
-u64 find_mount(const char *pid, dev_t rdev, char where[MOUNT_POINT]);
+/* Does process @pid see a mount of the device?  0 is this process. */
+bool sees_mount(pid_t pid, dev_t rdev);
 
 /* Return the id of the mount that has this file, or 0.  This does not ask the filesystem. */
 u64 mount_of(const char *path);

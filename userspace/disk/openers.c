@@ -1,18 +1,16 @@
 // SPDX-License-Identifier: GPL-2.0
-#include <dirent.h>
 #include <fcntl.h>
 #include <glob.h>
 #include <limits.h>
 #include <linux/loop.h>
 #include <stdio.h>
-#include <stdlib.h>
 #include <string.h>
 #include <sys/ioctl.h>
 #include <sys/stat.h>
-#include <sys/sysmacros.h>
 #include <unistd.h>
 
 #include "../lib/file.h"
+#include "../lib/process.h"
 #include "../lib/text.h"
 #include "busy.h"
 #include "mounts.h"
@@ -30,60 +28,47 @@ static const char *const use_text[USES] = {
 	[USE_MOUNTS] = "mounted in the namespace of",
 };
 
-/* A device node may be anywhere.  Take only what is cached, because a filesystem may hang. */
-static enum use link_use(int folder, const char *name, dev_t rdev)
-{
-	struct stat link;
-	struct statx st;
+/* @use: what matters most of that which one process does with @rdev */
+struct opener {
+	dev_t rdev;
+	enum use use;
+};
 
-	if (statx(folder, name, AT_NO_AUTOMOUNT | AT_STATX_DONT_SYNC, STATX_TYPE, &st) ||
-	    !S_ISBLK(st.stx_mode) ||
-	    !devices_overlap(makedev(st.stx_rdev_major, st.stx_rdev_minor), rdev) ||
-	    fstatat(folder, name, &link, AT_SYMLINK_NOFOLLOW))
-		return USE_NONE;
-	return link.st_mode & S_IWUSR ? USE_WRITES : link.st_mode & S_IRUSR ? USE_READS : USE_KEEPS;
+/* The mode of a link tells how the file was opened. */
+static bool note_link(const char *link, void *data)
+{
+	dev_t rdev = process_link_device(link);
+	struct opener *o = data;
+	struct stat st;
+	enum use use;
+
+	if (!rdev || !devices_overlap(rdev, o->rdev) || lstat(link, &st))
+		return false;
+	use = st.st_mode & S_IWUSR ? USE_WRITES : st.st_mode & S_IRUSR ? USE_READS : USE_KEEPS;
+	o->use = max(o->use, use);
+	return use == USE_WRITES;
 }
 
-static enum use folder_use(const char *pid, const char *folder, dev_t rdev)
+static enum use process_use(pid_t pid, const struct opener_search *s)
 {
-	enum use use = USE_NONE;
-	char path[300];
-	struct dirent *e;
-	DIR *d;
+	struct opener o = { s->rdev, USE_NONE };
 
-	snprintf(path, sizeof(path), "/proc/%s/%s", pid, folder);
-	d = opendir(path);
-	while (d && (e = readdir(d))) {
-		enum use one = link_use(dirfd(d), e->d_name, rdev);
-
-		use = max(use, one);
-	}
-	if (d)
-		closedir(d);
-	return use;
-}
-
-static enum use process_use(const char *pid, const struct opener_search *s)
-{
-	enum use open = folder_use(pid, "fd", s->rdev);
-	enum use mapped = folder_use(pid, "map_files", s->rdev);
-	char where[MOUNT_POINT];
-	enum use use = s->mounts && find_mount(pid, s->rdev, where) ? USE_MOUNTS :
-								      max(open, mapped);
-
-	return use && s->counts && !s->counts(s, atoi(pid), use) ? USE_NONE : use;
+	if (s->mounts && sees_mount(pid, s->rdev))
+		o.use = USE_MOUNTS;
+	else if (!process_has_link(pid, "fd", note_link, &o))
+		process_has_link(pid, "map_files", note_link, &o);
+	return o.use && s->counts && !s->counts(s, pid, o.use) ? USE_NONE : o.use;
 }
 
 enum use name_processes(const struct opener_search *s, char *who, size_t size)
 {
 	enum use most = USE_NONE;
-	DIR *d = opendir("/proc");
-	struct dirent *e;
 	int nr = 0;
+	pid_t pid;
 
-	while (d && (e = readdir(d))) {
-		enum use use = atoi(e->d_name) ? process_use(e->d_name, s) : USE_NONE;
-		char path[300], name[32];
+	for (DIR *all = NULL; (pid = process_next(&all)); ) {
+		enum use use = process_use(pid, s);
+		char name[PROCESS_NAME];
 
 		if (!use || use < most)
 			continue;
@@ -92,15 +77,12 @@ enum use name_processes(const struct opener_search *s, char *who, size_t size)
 			most = use;
 			nr = 0;
 		}
-		snprintf(path, sizeof(path), "/proc/%s/comm", e->d_name);
-		read_first_line(path, name, sizeof(name));
 		if (nr++ < NAMED_MAX)
-			text_add(who, size, "%s process %s (%s)", nr > 1 ? "," : "", e->d_name, name);
+			text_add(who, size, "%s process %d (%s)", nr > 1 ? "," : "", pid,
+				 process_name(pid, name));
 	}
 	if (nr > NAMED_MAX)
 		text_add(who, size, " and %d more", nr - NAMED_MAX);
-	if (d)
-		closedir(d);
 	return most;
 }
 

@@ -12,7 +12,7 @@
  * @call: gets the id and the name of each process, and @data
  */
 void device_each_user(dev_t rdev, const char *where,
-		      void (*call)(const char *pid, const char *name, void *data), void *data);
+		      void (*call)(pid_t pid, const char *name, void *data), void *data);
 
 /* Kill these processes, and name them.  @strays: only those that a unit has started through su */
 void device_kill_users(dev_t rdev, const char *where, bool strays);

@@ -22,3 +22,8 @@ bool same_device(const char *path, dev_t rdev)
 
 	return !stat(path, &st) && S_ISBLK(st.st_mode) && st.st_rdev == rdev;
 }
+
+bool same_device_in_dev(const char *path, dev_t rdev)
+{
+	return !strncmp(path, "/dev/", 5) && same_device(path, rdev);
+}

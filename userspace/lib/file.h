@@ -11,5 +11,7 @@ bool read_first_line(const char *path, char *line, int size);
 
 /* Does @path lead to this block device? */
 bool same_device(const char *path, dev_t rdev);
+/* The same, but only in /dev.  Any other path may be on a server that does not answer. */
+bool same_device_in_dev(const char *path, dev_t rdev);
 
 #endif /* RAFTBLK_TOOL_FILE_H */

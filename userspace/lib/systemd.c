@@ -1,8 +1,10 @@
 // SPDX-License-Identifier: GPL-2.0
-/* This uses systemctl, because it works as long as systemd runs, even if D-Bus has ended. */
+/*
+ * Only this file runs systemctl.  That works as long as systemd runs, even if D-Bus has ended.
+ * Unlike the socket of jobs.c, it also serves users other than root, and disables init scripts.
+ */
 #include <ctype.h>
 #include <limits.h>
-#include <stdarg.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -21,6 +23,27 @@ static bool is_running(void)
 	return !access("/run/systemd/system", F_OK);
 }
 
+/* The result lasts until the next call. */
+static const char *command(const char *words, const char *unit, bool silent)
+{
+	static char line[2 * PATH_MAX];
+	const char *quote = unit ? "'" : "";
+
+	snprintf(line, sizeof(line), "systemctl %s %s%s%s%s", words, quote, unit ?: "", quote,
+		 silent ? " 2>/dev/null" : "");
+	return line;
+}
+
+int systemctl(const char *words, const char *unit)
+{
+	return system(command(words, unit, false));
+}
+
+int systemctl_try(const char *words, const char *unit)
+{
+	return system(command(words, unit, true));
+}
+
 static bool ends_with(const char *text, const char *end)
 {
 	size_t n = strlen(text), m = strlen(end);
@@ -36,7 +59,7 @@ unsigned int systemd_state(void)
 
 	if (!is_running())
 		return 0;
-	f = popen("systemctl list-jobs --full --plain --no-legend 2>/dev/null", "re");
+	f = popen(command("list-jobs --full --plain --no-legend", NULL, true), "re");
 	while (f && fgets(line, sizeof(line), f)) {
 		if (sscanf(line, "%*s %511s %31s %31s", unit, type, state) != 3)
 			continue;
@@ -58,7 +81,7 @@ unsigned int systemd_state(void)
 static void follow(const char *unit, const char *instance, bool up)
 {
 	const char *asked = getenv("SYSTEMD_EXEC_PID");
-	char command[PATH_MAX + 100];
+	char name[PATH_MAX + 100];
 
 	if (!is_running())
 		return;
@@ -69,10 +92,9 @@ static void follow(const char *unit, const char *instance, bool up)
 	 * Do not wait for a start, because it may wait for the network.  Wait for a stop,
 	 * or it could take down the volume that is brought up next.
 	 */
-	snprintf(command, sizeof(command), "systemctl %s '%s%s.service' 2>/dev/null",
-		 up ? "--no-block start" : "stop", unit, instance);
-	if (system(command) == -1)
-		fprintf(stderr, "cannot run \"%s\": %m\n", command);
+	snprintf(name, sizeof(name), "%s%s.service", unit, instance);
+	if (systemctl_try(up ? "--no-block start" : "stop", name) == -1)
+		fprintf(stderr, "cannot run systemctl for %s: %m\n", name);
 }
 
 void systemd_follow(const char *path, bool up)
@@ -115,26 +137,12 @@ char *systemd_escape(const char *text, char *out, size_t size)
 	return out;
 }
 
-#define COMMAND_MAX	(2 * PATH_MAX)
-
-int systemd_run(const char *fmt, ...)
-{
-	char command[COMMAND_MAX];
-	va_list ap;
-
-	va_start(ap, fmt);
-	vsnprintf(command, sizeof(command), fmt, ap);
-	va_end(ap);
-	return system(command);
-}
-
 static FILE *open_property(const char *unit, const char *name)
 {
-	char command[1024];
+	char words[128];
 
-	snprintf(command, sizeof(command), "systemctl show --value -p %s -- '%s' 2>/dev/null", name,
-		 unit);
-	return popen(command, "re");
+	snprintf(words, sizeof(words), "show --value -p %s --", name);
+	return popen(command(words, unit, true), "re");
 }
 
 char *systemd_property(const char *unit, const char *name, char *value, size_t size)

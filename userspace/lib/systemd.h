@@ -31,8 +31,10 @@ int systemd_check(void);
 /* Escape a name or an absolute path like systemd-escape.  Return @out. */
 char *systemd_escape(const char *text, char *out, size_t size);
 
-/* Run a shell command, such as systemctl, and return 0 if it succeeds. */
-int systemd_run(const char *fmt, ...) __attribute__((format(printf, 1, 2)));
+/* Run 'systemctl WORDS UNIT', and return 0 if it succeeds.  @unit may be NULL. */
+int systemctl(const char *words, const char *unit);
+/* The same, without its error messages. */
+int systemctl_try(const char *words, const char *unit);
 
 /* Get a property of a unit; "" if there is none.  Return @value. */
 char *systemd_property(const char *unit, const char *name, char *value, size_t size);

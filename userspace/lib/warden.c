@@ -3,7 +3,6 @@
  * The caller and the warden are both subreapers, so no process of the command can leave their
  * descendants.  If one of the two is killed, the other one kills the command.
  */
-#include <dirent.h>
 #include <errno.h>
 #include <poll.h>
 #include <signal.h>
@@ -19,6 +18,7 @@
 
 #include "clock.h"
 #include "error.h"
+#include "process.h"
 #include "warden.h"
 
 #define SWEEP_MS	20
@@ -35,35 +35,23 @@ static volatile sig_atomic_t signalled;
 /* Return 0 if there is no such process. */
 static pid_t parent_of(pid_t pid)
 {
-	char path[32], text[256] = "", *name_end;
-	FILE *f;
+	struct process p;
 
-	snprintf(path, sizeof(path), "/proc/%d/stat", pid);
-	f = fopen(path, "re");
-	if (!f)
-		return 0;
-	/* The name may have any character.  It is followed by the state and the parent. */
-	name_end = fread(text, 1, sizeof(text) - 1, f) ? strrchr(text, ')') : NULL;
-	fclose(f);
-	return name_end ? atoi(name_end + strlen(") S ")) : 0;
+	return process_read(pid, &p) ? p.parent : 0;
 }
 
 static void signal_descendants(int sig, bool only_children)
 {
-	DIR *proc = opendir("/proc");
-	pid_t self = getpid();
-	struct dirent *e;
+	pid_t self = getpid(), pid;
 
-	while (proc && (e = readdir(proc))) {
-		pid_t pid = atoi(e->d_name), above = pid > 0 ? parent_of(pid) : 0;
+	for (DIR *all = NULL; (pid = process_next(&all)); ) {
+		pid_t above = parent_of(pid);
 
 		while (above && above != self && !only_children)
 			above = parent_of(above);
 		if (above == self)
 			kill(pid, sig);
 	}
-	if (proc)
-		closedir(proc);
 }
 
 /* Collect the children that have ended, and note the code of @command.  Are any left? */

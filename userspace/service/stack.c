@@ -1,14 +1,12 @@
 // SPDX-License-Identifier: GPL-2.0
 #include <fcntl.h>
 #include <glob.h>
-#include <libmount/libmount.h>
 #include <limits.h>
 #include <linux/dm-ioctl.h>
 #include <linux/fs.h>
 #include <linux/loop.h>
 #include <signal.h>
 #include <stdio.h>
-#include <stdlib.h>
 #include <string.h>
 #include <sys/ioctl.h>
 #include <sys/mount.h>
@@ -20,6 +18,7 @@
 #include "../disk/mounts.h"
 #include "../disk/users.h"
 #include "../lib/file.h"
+#include "../lib/process.h"
 #include "stack.h"
 
 /**
@@ -32,46 +31,15 @@ struct level {
 	dev_t rdev;
 	const char *name;
 	bool on_file;
-	char *dirs[64];
-	unsigned int nr_dirs;
+	struct paths dirs;
 };
-
-/* Anything outside of /dev may be on a server that does not answer. */
-static bool is_device(const char *path, dev_t rdev)
-{
-	return path && !strncmp(path, "/dev/", 5) && same_device(path, rdev);
-}
-
-/* Call a function for each line of a table such as /proc/swaps, the last one first. */
-static void each_line(const char *file, struct level *l,
-		      void (*call)(struct level *l, struct libmnt_fs *fs))
-{
-	struct libmnt_table *table = mnt_new_table_from_file(file);
-	struct libmnt_iter *iter = mnt_new_iter(MNT_ITER_BACKWARD);
-	struct libmnt_fs *fs;
-
-	while (table && iter && !mnt_table_next_fs(table, iter, &fs))
-		call(l, fs);
-	mnt_free_iter(iter);
-	mnt_unref_table(table);
-}
-
-/* btrfs uses device numbers of its own. */
-static void note_mount(struct level *l, struct libmnt_fs *fs)
-{
-	if (l->nr_dirs == ARRAY_SIZE(l->dirs) ||
-	    (mnt_fs_get_devno(fs) != l->rdev && !is_device(mnt_fs_get_srcpath(fs), l->rdev)))
-		return;
-	l->dirs[l->nr_dirs] = strdup(mnt_fs_get_target(fs));
-	l->nr_dirs += !!l->dirs[l->nr_dirs];
-}
 
 /* This goes by the name, because the filesystem may not answer. */
 static bool has_file(const struct level *l, const char *path)
 {
-	for (unsigned int i = 0; path && i < l->nr_dirs; i++)
-		if (!strncmp(path, l->dirs[i], strlen(l->dirs[i])) &&
-		    path[strlen(l->dirs[i])] == '/')
+	for (unsigned int i = 0; i < l->dirs.count; i++)
+		if (!strncmp(path, l->dirs.path[i], strlen(l->dirs.path[i])) &&
+		    path[strlen(l->dirs.path[i])] == '/')
 			return true;
 	return false;
 }
@@ -116,7 +84,7 @@ static void walk_loops(const struct level *l, void (*work)(struct level *l))
 		if (!read_first_line(found.gl_pathv[i], file, sizeof(file)) ||
 		    sscanf(found.gl_pathv[i], "/sys/block/%31[^/]", name) != 1 || !strcmp(name, l->name))
 			continue;
-		if (is_device(file, l->rdev))
+		if (same_device_in_dev(file, l->rdev))
 			walk_to(name, l->on_file, work);
 		else if (!l->on_file && has_file(l, file))
 			walk_to(name, true, work);
@@ -126,13 +94,12 @@ static void walk_loops(const struct level *l, void (*work)(struct level *l))
 
 static void walk(struct level *l, void (*work)(struct level *l))
 {
-	each_line("/proc/self/mountinfo", l, note_mount);
+	l->dirs = mount_points(l->rdev);
 	walk_folder(l, "holders/*", work);
 	walk_folder(l, "loop*p*", work);
 	walk_loops(l, work);
 	work(l);
-	while (l->nr_dirs)
-		free(l->dirs[--l->nr_dirs]);
+	paths_free(&l->dirs);
 }
 
 static void walk_from(dev_t rdev, void (*work)(struct level *l))
@@ -155,9 +122,10 @@ static bool ask(const char *path, unsigned long request, void *arg)
 
 static void thaw(struct level *l)
 {
-	for (unsigned int i = 0; i < l->nr_dirs; i++)
-		if (ask(l->dirs[i], FITHAW, NULL))
-			printf("%s was frozen; it is thawed, because it has to be unmounted\n", l->dirs[i]);
+	for (unsigned int i = 0; i < l->dirs.count; i++)
+		if (ask(l->dirs.path[i], FITHAW, NULL))
+			printf("%s was frozen; it is thawed, because it has to be unmounted\n",
+			       l->dirs.path[i]);
 }
 
 void stack_thaw(dev_t rdev)
@@ -167,12 +135,17 @@ void stack_thaw(dev_t rdev)
 
 /* ---- taking it apart ---- */
 
-static void end_swap(struct level *l, struct libmnt_fs *fs)
+static void end_swap(const struct level *l)
 {
-	const char *path = mnt_fs_get_srcpath(fs);
+	struct paths areas = swap_areas();
 
-	if ((is_device(path, l->rdev) || has_file(l, path)) && !swapoff(path))
-		printf("%s is no longer used for swapping\n", path);
+	for (unsigned int i = 0; i < areas.count; i++) {
+		const char *path = areas.path[i];
+
+		if ((same_device_in_dev(path, l->rdev) || has_file(l, path)) && !swapoff(path))
+			printf("%s is no longer used for swapping\n", path);
+	}
+	paths_free(&areas);
 }
 
 static void remove_device(const struct level *l)
@@ -190,11 +163,11 @@ static void remove_device(const struct level *l)
 
 static void unmount(struct level *l)
 {
-	each_line("/proc/swaps", l, end_swap);
-	for (unsigned int i = 0; i < l->nr_dirs; i++)
-		if (device_is_mounted_on(l->rdev, l->dirs[i]) &&
-		    !umount2(l->dirs[i], UMOUNT_NOFOLLOW))
-			printf("%s is unmounted\n", l->dirs[i]);
+	end_swap(l);
+	for (unsigned int i = 0; i < l->dirs.count; i++)
+		if (device_is_mounted_on(l->rdev, l->dirs.path[i]) &&
+		    !umount2(l->dirs.path[i], UMOUNT_NOFOLLOW))
+			printf("%s is unmounted\n", l->dirs.path[i]);
 	if (l->on_file)
 		remove_device(l);
 }
@@ -218,32 +191,32 @@ void stack_remove(dev_t rdev)
 
 /* ---- killing ---- */
 
+static bool leads_to(const char *link, void *rdev)
+{
+	dev_t found = process_link_device(link);
+
+	return found && found == *(dev_t *)rdev;
+}
+
 static void kill_openers(dev_t rdev)
 {
-	struct statx st;
-	glob_t found;
+	pid_t pid;
 
-	if (glob("/proc/[0-9]*/fd/*", GLOB_NOSORT, NULL, &found))
-		return;
-	for (size_t i = 0; i < found.gl_pathc; i++) {
-		pid_t pid = atoi(found.gl_pathv[i] + strlen("/proc/"));
-
-		if (pid > 1 && pid != getppid() &&
-		    !statx(AT_FDCWD, found.gl_pathv[i], AT_STATX_DONT_SYNC, STATX_TYPE, &st) &&
-		    S_ISBLK(st.stx_mode) && makedev(st.stx_rdev_major, st.stx_rdev_minor) == rdev &&
+	for (DIR *all = NULL; (pid = process_next(&all)); )
+		if (pid > 1 && pid != getppid() && process_has_link(pid, "fd", leads_to, &rdev) &&
 		    !kill(pid, SIGKILL))
 			printf("process %d is killed, because it has a device of the service open\n", pid);
-	}
-	globfree(&found);
 }
 
 /* Without a mount here, those are found that have one in a container. */
 static void kill_users(struct level *l)
 {
-	for (unsigned int i = 0; i < max(l->nr_dirs, 1U); i++)
-		device_kill_users(l->rdev, l->nr_dirs ? l->dirs[i] : "a filesystem of the service", false);
-	if (!l->nr_dirs)
+	for (unsigned int i = 0; i < l->dirs.count; i++)
+		device_kill_users(l->rdev, l->dirs.path[i], false);
+	if (!l->dirs.count) {
+		device_kill_users(l->rdev, "a filesystem of the service", false);
 		kill_openers(l->rdev);
+	}
 }
 
 void stack_kill_users(dev_t rdev)
@@ -253,8 +226,8 @@ void stack_kill_users(dev_t rdev)
 
 static void kill_strays(struct level *l)
 {
-	for (unsigned int i = 0; i < l->nr_dirs; i++)
-		device_kill_users(l->rdev, l->dirs[i], true);
+	for (unsigned int i = 0; i < l->dirs.count; i++)
+		device_kill_users(l->rdev, l->dirs.path[i], true);
 }
 
 void stack_kill_strays(dev_t rdev)

@@ -71,5 +71,6 @@ void service_restart(const char *name)
 	if (service_find(&s, name))
 		return;
 	service_name_units(&s, &u);
-	systemd_run("systemctl is-enabled --quiet '%s' && systemctl start --no-block '%s'", u.daemon, u.daemon);
+	if (!systemctl("is-enabled --quiet", u.daemon))
+		systemctl("start --no-block", u.daemon);
 }
