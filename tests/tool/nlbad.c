@@ -8,13 +8,13 @@
  * usage: nlbad NAME DEV	TAP; exit 0 or 1
  */
 #include <errno.h>
+#include <inttypes.h>
 #include <linux/genetlink.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <unistd.h>
 
-#include "../../userspace/lib/json.h"
 #include "../../userspace/module/message.h"
 #include "../../userspace/module/nl.h"
 
@@ -175,7 +175,7 @@ static void test_random(void)
 
 static void test_unprivileged(const char *name, const char *dev)
 {
-	struct json_object *all;
+	struct nl_volume *all __put = NULL;
 	struct nlmsghdr *nlh;
 	struct nl other;
 
@@ -206,31 +206,19 @@ static void test_unprivileged(const char *name, const char *dev)
 		result(false, "unprivileged status");
 		return;
 	}
-	result(!j_get(json_object_array_get_idx(all, 0), "key"),
-	       "unprivileged status, without the key");
-	json_object_put(all);
+	result(!all->has.key, "unprivileged status, without the key");
 }
 
 /* Name, minor, uuid, settings: what no refused request may have changed. */
 static char *state_of(const char *name)
 {
-	static const char *const fields[] = {
-		"name", "minor", "uuid", "config_index", "io_timeout", "quorum_reads", "openers",
-	};
-	struct json_object *all, *vol;
-	char *text = NULL;
-	size_t len;
-	FILE *f;
+	struct nl_volume *v __put = NULL;
+	char *text;
 
-	if (nl_get(&nl, name, &all))
+	if (nl_get(&nl, name, &v) ||
+	    asprintf(&text, "%s %" PRIu64 " %s %" PRIu64 " %" PRIu64 " %d %" PRIu64, v->name, v->minor,
+		     v->uuid, v->config_index, v->io_timeout, v->quorum_reads, v->openers) < 0)
 		return NULL;
-	vol = json_object_array_get_idx(all, 0);
-	f = open_memstream(&text, &len);
-	for (size_t i = 0; f && i < ARRAY_SIZE(fields); i++)
-		fprintf(f, "%s ", j_str(vol, fields[i]));
-	if (f)
-		fclose(f);
-	json_object_put(all);
 	return text;
 }
 

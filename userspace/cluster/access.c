@@ -8,7 +8,6 @@
 #include <string.h>
 
 #include "../lib/error.h"
-#include "../lib/json.h"
 #include "../lib/terminal.h"
 #include "../module/features.h"
 #include "../module/shard.h"
@@ -36,18 +35,17 @@ struct access {
 
 static int look(struct access *x, struct nl *nl, const char *volume)
 {
-	struct json_object *vol;
-	int ret = member_volume(nl, volume, &vol);
+	struct nl_volume *vol __put = NULL;
+	int ret = nl_show(nl, volume, &vol);
 
 	if (ret)
 		return ret;
 	x->nl = nl;
-	snprintf(x->name, sizeof(x->name), "%s", j_str(vol, "name"));
+	snprintf(x->name, sizeof(x->name), "%s", vol->name);
 	x->known = features_may_ask(vol, RAFTBLK_FEATURE_WRITERS);
 	x->client = member_is_client(vol);
-	x->self = j_u64(vol, "node_id");
-	x->shards = j_u64(vol, "shards");
-	json_object_put(vol);
+	x->self = vol->node_id;
+	x->shards = vol->shards;
 	return EXIT_OK;
 }
 
@@ -85,14 +83,16 @@ static int explain(const struct access *x, u32 shard, int err)
 	return fail(code_of(-err), "%s: %s", x->name, x->nl->error);
 }
 
-static bool has_arrived(struct json_object *vol, const void *change)
+static bool has_arrived(struct nl_volume *vol, const void *change)
 {
 	const struct raftblk_change *c = change;
-	struct json_object *who = member_find(vol, c->to) ?: clients_find(vol, c->to) ?: vol;
+	struct nl_client *client = clients_find(vol, c->to);
+	struct nl_member *m = member_find(vol, c->to);
+	bool fenced = m ? m->fenced : client ? client->fenced : vol->fenced;
 
 	if (c->kind == RAFTBLK_CHANGE_SHARE)
-		return j_bool(vol, "shared") == c->shared;
-	return j_bool(who, "fenced") == (c->kind == RAFTBLK_CHANGE_FENCE);
+		return vol->shared == c->shared;
+	return fenced == (c->kind == RAFTBLK_CHANGE_FENCE);
 }
 
 static int change_root(const struct access *x, struct raftblk_change *c)
@@ -129,16 +129,15 @@ int access_parse_shared(const char *text, bool *shared)
 /* The root has decided which writer stays, and the shards have to keep the same one. */
 static int unshare_shards(const struct access *x, struct raftblk_change *c)
 {
-	struct json_object *vol;
+	struct nl_volume *vol __put = NULL;
 	bool knows;
-	int ret = member_volume(x->nl, x->name, &vol);
+	int ret = nl_show(x->nl, x->name, &vol);
 
 	if (ret)
 		return ret;
-	knows = j_bool(vol, "quorum") && !j_bool(vol, "fault") && !j_bool(vol, "shared");
-	c->to = j_u64(vol, "owner");
-	c->epoch = j_u64(vol, "owner_token");
-	json_object_put(vol);
+	knows = vol->quorum && !vol->fault && !vol->shared;
+	c->to = vol->owner;
+	c->epoch = vol->owner_token;
 	if (!knows)
 		return fail(EXIT_ERROR, "%s: this member does not know yet which machine may go on writing. The "
 			    "command is not finished; run it again, here or on another member", x->name);

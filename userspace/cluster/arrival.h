@@ -3,15 +3,12 @@
 #ifndef RAFTBLK_TOOL_ARRIVAL_H
 #define RAFTBLK_TOOL_ARRIVAL_H
 
-#include <json-c/json.h>
-
 #include "../module/nl.h"
 
 #define ARRIVAL_MS	2000	/* for the leader's word to reach this machine */
 
 /* Wait until @has_arrived, for @ms at most.  A member that has stopped is not waited for. */
 void arrival_await(struct nl *nl, const char *volume, u32 ms,
-		   bool (*has_arrived)(struct json_object *vol, const void *what),
-		   const void *what);
+		   bool (*has_arrived)(struct nl_volume *vol, const void *what), const void *what);
 
 #endif /* RAFTBLK_TOOL_ARRIVAL_H */

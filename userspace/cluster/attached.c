@@ -7,7 +7,6 @@
 #include "../disk/ticket.h"
 #include "../lib/confirm.h"
 #include "../lib/error.h"
-#include "../lib/json.h"
 #include "../lib/systemd.h"
 #include "../module/command.h"
 #include "../module/volume.h"
@@ -20,25 +19,11 @@
 			"not find the members; make " TICKETS " writable, or make room there, and run " \
 			"'raftblk up %s'"
 
-/* The volume, or NULL if it is not up. */
-static struct json_object *get_volume(struct nl *nl, const char *name)
-{
-	struct json_object *all, *vol;
-
-	if (nl_get(nl, name, &all))
-		return NULL;
-	vol = json_object_get(json_object_array_get_idx(all, 0));
-	json_object_put(all);
-	return vol;
-}
-
 bool attached_is_down(struct nl *nl, const char *name)
 {
-	struct json_object *all = NULL;
-	bool down = ticket_exists(name) && nl_get(nl, name, &all) == -ENODEV;
+	struct nl_volume *vol __put = NULL;
 
-	json_object_put(all);
-	return down;
+	return ticket_exists(name) && nl_get(nl, name, &vol) == -ENODEV;
 }
 
 void attached_follow(const char *name, bool up)
@@ -73,7 +58,7 @@ int attached_take_over(const char *name, bool yes)
 	return ret;
 }
 
-static int start(struct nl *nl, const char *name, struct json_object **reply)
+static int start(struct nl *nl, const char *name, struct nl_volume **reply)
 {
 	struct raftblk_disk_ticket t;
 	int ret = ticket_load(name, &t), err = ret ? 0 : nl_attach(nl, &t, reply);
@@ -84,25 +69,23 @@ static int start(struct nl *nl, const char *name, struct json_object **reply)
 		return ret;
 	strcpy(why, nl->error);
 	/* It may be up already, or the unit has just brought it up. */
-	*reply = get_volume(nl, name);
-	if (member_is_client(*reply))
+	if (!nl_get(nl, name, reply) && member_is_client(*reply))
 		return EXIT_OK;
 	return fail(code_of(-err), "%s: %s", name, why);
 }
 
 int attached_up(struct nl *nl, const char *name)
 {
-	struct json_object *vol = NULL;
+	struct nl_volume *vol __put = NULL;
 	char device[MEMBER_DEVICE];
 	int ret = attached_refuse_copy(name) ?: start(nl, name, &vol);
 
 	if (!ret) {
 		attached_renew(nl, name);
-		member_await_device(name, j_u64(vol, "minor"));
+		member_await_device(name, vol->minor);
 		attached_follow(name, true);
-		printf("volume '%s' is up as %s\n", name, member_device(name, j_u64(vol, "minor"), device));
+		printf("volume '%s' is up as %s\n", name, member_device(name, vol->minor, device));
 	}
-	json_object_put(vol);
 	return ret;
 }
 
@@ -165,9 +148,9 @@ int attached_tell(struct nl *nl, const char *only)
 	return ticket_each(tell_one, &(struct telling){ nl, only });
 }
 
-int attached_refuse(struct json_object *vol)
+int attached_refuse(struct nl_volume *vol)
 {
-	return member_is_client(vol) ? fail(EXIT_ERROR, "%s: " ASK_NEEDS_MEMBER, j_str(vol, "name")) :
+	return member_is_client(vol) ? fail(EXIT_ERROR, "%s: " ASK_NEEDS_MEMBER, vol->name) :
 					   EXIT_OK;
 }
 

@@ -3,8 +3,6 @@
 #ifndef RAFTBLK_TOOL_ATTACHED_H
 #define RAFTBLK_TOOL_ATTACHED_H
 
-#include <json-c/json.h>
-
 #include "../module/nl.h"
 
 /* Has this machine a ticket for the volume @name, which is not up? */
@@ -37,7 +35,7 @@ int attached_up_all(struct nl *nl, int *tried);
 int attached_renew(struct nl *nl, const char *volume);
 
 /* Refuse if this machine is a client of @vol, because what follows needs a member. */
-int attached_refuse(struct json_object *vol);
+int attached_refuse(struct nl_volume *vol);
 
 /* Refuse to become a member of the volume with this UUID if this machine is its client. */
 int attached_refuse_join(const u8 *uuid);

@@ -6,7 +6,6 @@
 
 #include "../lib/address.h"
 #include "../lib/clock.h"
-#include "../lib/json.h"
 #include "../module/nl.h"
 #include "../module/volume.h"
 #include "../port/format_user.h"
@@ -175,9 +174,9 @@ static void explain_change(const struct ask *q, const struct raftblk_change *c, 
 }
 
 /* So that the next command on this machine gets the new token, and shows the new setting. */
-static bool has_keys(struct json_object *vol, const void *version)
+static bool has_keys(struct nl_volume *vol, const void *version)
 {
-	return j_u64(vol, "keys_version") >= *(const u64 *)version;
+	return vol->keys_version >= *(const u64 *)version;
 }
 
 /* The first answer was lost, so the request was sent again, but the member had been removed. */

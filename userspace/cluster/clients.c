@@ -4,7 +4,6 @@
 #include <string.h>
 
 #include "../lib/error.h"
-#include "../lib/json.h"
 #include "../lib/random.h"
 #include "../module/command.h"
 #include "../module/features.h"
@@ -13,32 +12,30 @@
 #include "ask.h"
 #include "clients.h"
 
-struct json_object *clients_find(struct json_object *vol, u64 id)
+struct nl_client *clients_find(struct nl_volume *vol, u64 id)
 {
-	return j_find(j_get(vol, "clients"), "id", id);
+	return list_find(vol->clients, id, id);
 }
 
-static bool is_added(struct json_object *vol, const void *name)
+static bool is_added(struct nl_volume *vol, const void *name)
 {
-	struct json_object *client;
-
-	j_for_each(client, j_get(vol, "clients"))
-		if (!strcmp(j_str(client, "name"), name))
+	list_for_each(client, vol->clients)
+		if (!strcmp(client->name, name))
 			return true;
 	return false;
 }
 
-static bool is_gone(struct json_object *vol, const void *id)
+static bool is_gone(struct nl_volume *vol, const void *id)
 {
 	return !clients_find(vol, *(const u32 *)id);
 }
 
-int clients_add(struct nl *nl, struct json_object *vol, const char *name, struct token *t)
+int clients_add(struct nl *nl, struct nl_volume *vol, const char *name, struct token *t)
 {
 	struct raftblk_change c = {
 		.kind = RAFTBLK_CHANGE_CLIENT, .client_op = RAFTBLK_CLIENT_ADD,
 	};
-	const char *volume = j_str(vol, "name");
+	const char *volume = vol->name;
 	int err;
 
 	if (!features_may_ask(vol, RAFTBLK_FEATURE_CLIENTS))
@@ -59,13 +56,13 @@ int clients_add(struct nl *nl, struct json_object *vol, const char *name, struct
  * A shard learns of the removal only when its leader's machine does, so the client is fenced
  * there.  That comes first, so that the name is still there after an interruption.
  */
-int clients_remove(struct nl *nl, struct json_object *vol, u32 id)
+int clients_remove(struct nl *nl, struct nl_volume *vol, u32 id)
 {
 	struct raftblk_change c = {
 		.kind = RAFTBLK_CHANGE_CLIENT, .client_op = RAFTBLK_CLIENT_REMOVE, .to = id,
 	};
-	const char *volume = j_str(vol, "name");
-	int err, ret = j_get(vol, "shards") ? access_shut_out(nl, volume, id) : EXIT_OK;
+	const char *volume = vol->name;
+	int err, ret = vol->has.shards ? access_shut_out(nl, volume, id) : EXIT_OK;
 
 	/* A shard that is down must not keep the client's token valid. */
 	err = ask_change(nl, volume, &c);

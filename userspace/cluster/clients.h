@@ -3,20 +3,18 @@
 #ifndef RAFTBLK_TOOL_CLIENTS_H
 #define RAFTBLK_TOOL_CLIENTS_H
 
-#include <json-c/json.h>
-
 #include "../lib/token.h"
 #include "../module/nl.h"
 
 /* The client with this id, or NULL.  Only a member knows the clients. */
-struct json_object *clients_find(struct json_object *vol, u64 id);
+struct nl_client *clients_find(struct nl_volume *vol, u64 id);
 
 /* These return EXIT_OK, or an exit code after an error message. */
 
 /* Add a client with a valid @name.  Erase its token @t. */
-int clients_add(struct nl *nl, struct json_object *vol, const char *name, struct token *t);
+int clients_add(struct nl *nl, struct nl_volume *vol, const char *name, struct token *t);
 
 /* After EXIT_OK, no write of the client takes effect.  With shards, it may be gone already. */
-int clients_remove(struct nl *nl, struct json_object *vol, u32 id);
+int clients_remove(struct nl *nl, struct nl_volume *vol, u32 id);
 
 #endif /* RAFTBLK_TOOL_CLIENTS_H */

@@ -9,7 +9,6 @@
 #include "../lib/clock.h"
 #include "../lib/error.h"
 #include "../lib/file.h"
-#include "../lib/json.h"
 #include "../lib/systemd.h"
 #include "../module/command.h"
 #include "../module/features.h"
@@ -20,17 +19,14 @@
 #define RETURNS_MAX	3
 #define RETURNS_MS	(24 * 3600 * 1000ULL)
 
-struct json_object *comeback_volume(struct nl *nl, const struct copy *disk)
+struct nl_volume *comeback_volume(struct nl *nl, const struct copy *disk)
 {
-	struct json_object *all, *vol;
+	struct nl_volume *vol __put = NULL;
 
-	if (nl_get(nl, disk->name, &all))
+	if (nl_get(nl, disk->name, &vol))
 		return NULL;
-	vol = json_object_array_get_idx(all, 0);
 	/* A log device has the UUID from before a rescue. */
-	vol = disk->log || !strcmp(j_str(vol, "uuid"), disk->uuid) ? json_object_get(vol) : NULL;
-	json_object_put(all);
-	return vol;
+	return disk->log || !strcmp(vol->uuid, disk->uuid) ? spec_get(vol) : NULL;
 }
 
 static bool is_gone(const char *path)
@@ -39,19 +35,19 @@ static bool is_gone(const char *path)
 }
 
 /* A member that has nothing to write does not notice that its disk is gone. */
-bool comeback_is_due(struct json_object *vol, const struct copy *disk)
+bool comeback_is_due(struct nl_volume *vol, const struct copy *disk)
 {
-	const char *old = j_str(vol, disk->log ? "log_path" : "path");
+	const char *old = disk->log ? vol->log_path : vol->path;
 
-	if (!old[0] || j_u64(vol, "node_id") != disk->node || disk->moved)
+	if (!old[0] || vol->node_id != disk->node || disk->moved)
 		return false;
 	/* A disk without a serial number may be a snapshot.  That lacks the last checkpoint. */
-	if (disk->ckpt && disk->applied < j_u64(vol, "checkpoint"))
+	if (disk->ckpt && disk->applied < vol->checkpoint)
 		return false;
 	/* If both disks are gone, the member comes back with the one that has the data. */
-	if (disk->log ? is_gone(j_str(vol, "path")) : disk->elsewhere)
+	if (disk->log ? is_gone(vol->path) : disk->elsewhere)
 		return false;
-	return is_gone(old) || j_bool(vol, "fault");
+	return is_gone(old) || vol->fault;
 }
 
 /* Count a return.  Return false if there were too many.  One that was typed clears the count. */
@@ -80,17 +76,16 @@ static bool count_return(const char *name, bool by_itself)
 }
 
 /* Would I/O on this machine go on, although the disk is gone?  A service moves away by itself. */
-static bool goes_on(struct json_object *vol)
+static bool goes_on(struct nl_volume *vol)
 {
 	struct raftblk_facts facts;
 
-	if (j_bool(vol, "fenced") || service_state(j_str(vol, "name")))
+	if (vol->fenced || service_state(vol->name))
 		return false;
-	if (j_bool(vol, "fault"))
-		return j_bool(vol, "diskless");
+	if (vol->fault)
+		return vol->diskless;
 	facts_read(vol, &facts);
-	return features_from_json(j_get(vol, "features")) & RAFTBLK_FEATURE_WRITERS &&
-	       raftblk_facts_spare(&facts, ~0U, 0) > 0;
+	return vol->features & RAFTBLK_FEATURE_WRITERS && raftblk_facts_spare(&facts, ~0U, 0) > 0;
 }
 
 static int refuse_in_use(const char *old, const struct copy *disk)
@@ -102,14 +97,14 @@ static int refuse_in_use(const char *old, const struct copy *disk)
 }
 
 /* If all I/O on this machine fails already, to force it loses nothing. */
-static int take_down(struct nl *nl, struct json_object *vol, const struct copy *disk)
+static int take_down(struct nl *nl, struct nl_volume *vol, const struct copy *disk)
 {
 	const char *unit = getenv("SYSTEMD_EXEC_PID");
-	const char *old = j_str(vol, disk->log ? "log_path" : "path");
+	const char *old = disk->log ? vol->log_path : vol->path;
 	bool force = !goes_on(vol);
 	int err;
 
-	if (!force && j_u64(vol, "openers"))
+	if (!force && vol->openers)
 		return refuse_in_use(old, disk);
 	if (!count_return(disk->name, unit && atoi(unit) == getpid()))
 		return fail(EXIT_ERROR, "%s of volume '%s' has failed, and is back as %s. That has happened "
@@ -132,14 +127,13 @@ static int take_down(struct nl *nl, struct json_object *vol, const struct copy *
 
 int comeback_prepare(struct nl *nl, const struct copy *disk, char path[PATH_MAX])
 {
-	struct json_object *vol = comeback_volume(nl, disk);
+	struct nl_volume *vol __put = comeback_volume(nl, disk);
 	int ret = EXIT_OK;
 
 	if (vol && comeback_is_due(vol, disk)) {
 		ret = take_down(nl, vol, disk);
 		if (disk->log)
-			snprintf(path, PATH_MAX, "%s", j_str(vol, "path"));
+			snprintf(path, PATH_MAX, "%s", vol->path);
 	}
-	json_object_put(vol);
 	return ret;
 }

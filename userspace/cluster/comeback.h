@@ -3,17 +3,16 @@
 #ifndef RAFTBLK_COMEBACK_H
 #define RAFTBLK_COMEBACK_H
 
-#include <json-c/json.h>
 #include <limits.h>
 
 #include "../disk/scan.h"
 #include "../module/nl.h"
 
 /* Return the volume of @disk if it is up on this machine, else NULL.  The caller frees it. */
-struct json_object *comeback_volume(struct nl *nl, const struct copy *disk);
+struct nl_volume *comeback_volume(struct nl *nl, const struct copy *disk);
 
 /* Has the member that is up for @vol lost a disk, and is @disk that one? */
-bool comeback_is_due(struct json_object *vol, const struct copy *disk);
+bool comeback_is_due(struct nl_volume *vol, const struct copy *disk);
 
 /**
  * comeback_prepare() - if @disk has come back, take its member down

@@ -4,7 +4,6 @@
 #include <string.h>
 
 #include "../lib/error.h"
-#include "../lib/json.h"
 #include "../module/features.h"
 #include "../module/nl.h"
 #include "../module/shard.h"
@@ -12,11 +11,6 @@
 #include "arrival.h"
 #include "ask.h"
 #include "election.h"
-
-const char *election_of(struct json_object *vol)
-{
-	return j_get(vol, "election") ? j_str(vol, "election") : "raft";
-}
 
 int election_parse(const char *text, bool *paxos)
 {
@@ -33,30 +27,25 @@ static int refuse_not_upgraded(const char *volume)
 		    volume, volume);
 }
 
-static bool has_arrived(struct json_object *vol, const void *election)
+static bool has_arrived(struct nl_volume *vol, const void *election)
 {
-	return !strcmp(election_of(vol), election);
+	return !strcmp(spec_word(&spec_election, vol->election), election);
 }
 
 int election_set(struct nl *nl, const char *volume, bool paxos)
 {
 	struct raftblk_change c = { .kind = RAFTBLK_CHANGE_ELECTION, .paxos = paxos };
 	const char *election = paxos ? "paxos" : "raft";
-	struct json_object *vol;
+	struct nl_volume *vol __put = NULL;
 	char name[SHARD_NAME];
-	bool known;
-	u32 shards;
-	int err = member_volume(nl, volume, &vol);
+	int err = nl_show(nl, volume, &vol);
 
 	if (err)
 		return err;
-	known = features_may_ask(vol, RAFTBLK_FEATURE_PAXOS);
-	shards = j_u64(vol, "shards");
-	json_object_put(vol);
-	if (!known)
+	if (!features_may_ask(vol, RAFTBLK_FEATURE_PAXOS))
 		return paxos ? refuse_not_upgraded(volume) : EXIT_OK;
 	/* The root comes last, so that 'raftblk status' shows the setting only if all have it. */
-	for (u32 shard = shards + 1; shard-- && !err; )
+	for (u32 shard = vol->shards + 1; shard-- && !err; )
 		err = ask_change(nl, shard_name(volume, shard, name), &c);
 	if (err == -EOPNOTSUPP)
 		return refuse_not_upgraded(volume);

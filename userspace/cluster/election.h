@@ -5,9 +5,6 @@
 
 #include "../module/nl.h"
 
-/* "raft" or "paxos".  An older module says nothing, and knows only Raft. */
-const char *election_of(struct json_object *vol);
-
 /* Both return an exit code, and have reported an error. */
 int election_parse(const char *text, bool *paxos);
 int election_set(struct nl *nl, const char *volume, bool paxos);

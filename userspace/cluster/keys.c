@@ -6,7 +6,6 @@
 
 #include "../lib/clock.h"
 #include "../lib/error.h"
-#include "../lib/json.h"
 #include "../lib/random.h"
 #include "../module/command.h"
 #include "../module/features.h"
@@ -19,23 +18,20 @@
 
 #define SETTLE_MS	5000	/* for a change of the key that is under way */
 
-static bool is_settled(struct json_object *vol, const void *unused)
+static bool is_settled(struct nl_volume *vol, const void *unused)
 {
 	(void)unused;
-	return !j_bool(vol, "keys_changing");
+	return !vol->keys_changing;
 }
 
 static int keys_change(struct nl *nl, const char *volume, struct raftblk_change *c)
 {
-	struct json_object *vol;
-	bool known;
-	int err = member_volume(nl, volume, &vol);
+	struct nl_volume *vol __put = NULL;
+	int err = nl_show(nl, volume, &vol);
 
 	if (err)
 		return err;
-	known = features_may_ask(vol, RAFTBLK_FEATURE_KEYS);
-	json_object_put(vol);
-	if (!known)
+	if (!features_may_ask(vol, RAFTBLK_FEATURE_KEYS))
 		return fail(EXIT_ERROR, "%s: " ASK_NOT_UPGRADED, volume);
 	c->kind = RAFTBLK_CHANGE_KEYS;
 	err = ask_change(nl, volume, c);
@@ -72,22 +68,19 @@ int keys_set_encrypt(struct nl *nl, const char *volume, bool encrypt)
 
 int keys_plain_token(struct nl *nl, const char *volume, struct token *t)
 {
-	struct json_object *vol = NULL;
+	struct nl_volume *vol __put = NULL;
 	int err;
 
 	arrival_await(nl, volume, SETTLE_MS, is_settled, NULL);
-	err = member_volume(nl, volume, &vol) ?: attached_refuse(vol);
-	if (err) {
-		json_object_put(vol);
+	err = nl_show(nl, volume, &vol) ?: attached_refuse(vol);
+	if (err)
 		return err;
-	}
-	if (j_bool(vol, "keys_changing"))
+	if (vol->keys_changing)
 		fprintf(stderr, "The key of %s changes as soon as there is a majority. This token ends then.\n",
 			volume);
-	else if (j_u64(vol, "keys_version") && (j_bool(vol, "fault") || j_bool(vol, "removed")))
+	else if (vol->keys_version && (vol->fault || vol->removed))
 		fprintf(stderr, "This member no longer follows %s, so this token may have ended. Another "
 			"member prints the present one.\n", volume);
-	json_object_put(vol);
 	err = member_token(nl, volume, t, NULL);
 	return err ? fail(code_of(-err), "%s: %s", volume, nl->error) : EXIT_OK;
 }
@@ -144,26 +137,21 @@ static void show_tokens(struct nl *nl, const char *volume)
 
 int keys_list(struct nl *nl, const char *volume)
 {
-	struct json_object *vol = NULL, *members;
-	int ret = member_volume(nl, volume, &vol) ?: attached_refuse(vol);
+	struct nl_volume *vol __put = NULL;
+	int ret = nl_show(nl, volume, &vol) ?: attached_refuse(vol);
 
-	if (ret) {
-		json_object_put(vol);
+	if (ret)
 		return ret;
-	}
-	members = status_members(vol);
 	printf("%-5s %-39s  %s\n", "NODE", "KEY BEGINS WITH", "MACHINE");
-	for (size_t i = 0; i < json_object_array_length(members); i++) {
-		struct json_object *m = json_object_array_get_idx(members, i);
-		const char *key = j_get(m, "public_key") ? j_str(m, "public_key") : "";
+	list_for_each(m, status_members(vol)) {
+		const char *key = m->public_key;
 
-		printf("%-5" PRIu64, j_u64(m, "id"));
+		printf("%-5" PRIu64, m->id);
 		for (int at = 0; key[0] && at < 32; at += 4)
 			printf(" %.4s", key + at);
-		printf("%-*s  %s%s\n", key[0] ? 0 : 40, key[0] ? "" : " unknown", j_str(m, "host"),
-		       j_bool(m, "self") ? " (this machine)" : "");
+		printf("%-*s  %s%s\n", key[0] ? 0 : 40, key[0] ? "" : " unknown", m->host,
+		       m->self ? " (this machine)" : "");
 	}
 	show_tokens(nl, volume);
-	json_object_put(vol);
 	return EXIT_OK;
 }

@@ -3,8 +3,6 @@
 #ifndef RAFTBLK_TOOL_KEYS_H
 #define RAFTBLK_TOOL_KEYS_H
 
-#include <json-c/json.h>
-
 #include "../lib/token.h"
 #include "../module/nl.h"
 

@@ -7,7 +7,6 @@
 #include "../lib/address.h"
 #include "../lib/clock.h"
 #include "../lib/error.h"
-#include "../lib/json.h"
 #include "../lib/random.h"
 #include "../module/features.h"
 #include "../module/volume.h"
@@ -40,36 +39,35 @@ static const struct reason refused_here[] = {
 	{ 0, NULL }
 };
 
-static int know_member(struct holder *h, const char *volume, struct json_object *vol)
+static int know_member(struct holder *h, const char *volume, struct nl_volume *vol)
 {
-	struct json_object *self = member_self(vol);
+	struct nl_member *self = member_self(vol);
 
 	if (!features_may_ask(vol, RAFTBLK_FEATURE_LOCKS))
 		return fail(EXIT_ERROR, "%s: %s", volume, NOT_UPGRADED);
 	if (h->lock.extra_ms && !features_may_ask(vol, RAFTBLK_FEATURE_GRACE))
 		return fail(EXIT_ERROR, "%s: %s", volume, NO_GRACE);
-	snprintf(h->volume, sizeof(h->volume), "%s", j_str(vol, "name"));
-	h->lock.node = j_u64(vol, "node_id");
+	snprintf(h->volume, sizeof(h->volume), "%s", vol->name);
+	h->lock.node = vol->node_id;
 	h->ask.by_client = member_is_client(vol);
 	if (h->ask.by_client)
 		return EXIT_OK;
 	if (!self)
 		return fail(EXIT_ERROR, "%s: %s", volume, reason(refused_here, -EPERM));
-	if (address_from_json(j_get(self, "runs_at") ?: j_get(self, "address"), &h->ask.local) ||
-	    member_parse_hex(j_str(self, "incarnation"), h->ask.incarnation, 16))
+	if (address_from_module(member_address(self), &h->ask.local) ||
+	    member_parse_hex(self->incarnation, h->ask.incarnation, 16))
 		return fail(EXIT_ERROR, "%s: the module does not name its member's address", volume);
 	return EXIT_OK;
 }
 
 static int know_volume(struct holder *h, struct nl *nl, const char *volume)
 {
-	struct json_object *vol;
-	int err, ret = member_volume(nl, volume, &vol);
+	struct nl_volume *vol __put = NULL;
+	int err, ret = nl_show(nl, volume, &vol);
 
 	if (ret)
 		return ret;
 	ret = know_member(h, volume, vol);
-	json_object_put(vol);
 	if (ret)
 		return ret;
 	err = ask_as_member(&h->ask, nl, volume);

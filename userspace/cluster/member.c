@@ -14,7 +14,6 @@
 #include "../lib/address.h"
 #include "../lib/clock.h"
 #include "../lib/error.h"
-#include "../lib/json.h"
 #include "../lib/systemd.h"
 #include "../module/command.h"
 #include "../module/features.h"
@@ -87,7 +86,7 @@ void member_await_device(const char *name, u32 minor)
 }
 
 static int send_up(struct nl *nl, const char *path, struct nl_disks *disks,
-		   struct json_object **reply)
+		   struct nl_volume **reply)
 {
 	char log[RAFTBLK_PATH_LEN] = "";
 	struct stat st;
@@ -117,28 +116,25 @@ static int send_up(struct nl *nl, const char *path, struct nl_disks *disks,
 int member_up_copy(struct nl *nl, const char *path, u32 shard)
 {
 	struct nl_disks disks = { .shard = shard };
-	struct json_object *reply = NULL;
-	int ret = send_up(nl, path, &disks, &reply);
+	struct nl_volume *reply __put = NULL;
 
-	json_object_put(reply);
-	return ret;
+	return send_up(nl, path, &disks, &reply);
 }
 
 int member_up(struct nl *nl, const char *path, char *name, u32 *minor)
 {
 	struct nl_disks disks = { 0 };
-	struct json_object *reply = NULL;
+	struct nl_volume *reply __put = NULL;
 	int ret = send_up(nl, path, &disks, &reply);
 
 	if (ret)
 		return ret;
-	*minor = j_u64(reply, "minor");
+	*minor = reply->minor;
 	if (name)
-		snprintf(name, 32, "%s", j_str(reply, "name"));
-	member_await_device(j_str(reply, "name"), *minor);
+		snprintf(name, 32, "%s", reply->name);
+	member_await_device(reply->name, *minor);
 	systemd_follow(disks.path, true);
-	service_restart(j_str(reply, "name"));
-	json_object_put(reply);
+	service_restart(reply->name);
 	return EXIT_OK;
 }
 

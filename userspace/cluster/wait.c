@@ -3,7 +3,6 @@
 
 #include "../lib/clock.h"
 #include "../lib/error.h"
-#include "../lib/json.h"
 #include "../lib/terminal.h"
 #include "../module/volume.h"
 #include "wait.h"
@@ -13,30 +12,27 @@
 #define POLL_MS		100
 
 /* Return the volume if its member still works; else NULL, and set *ret. */
-static struct json_object *get_working(struct nl *nl, const char *name, int *ret)
+static struct nl_volume *get_working(struct nl *nl, const char *name, int *ret)
 {
-	struct json_object *vol;
+	struct nl_volume *vol __put = NULL;
 
-	*ret = member_volume(nl, name, &vol);
+	*ret = nl_show(nl, name, &vol);
 	if (*ret)
 		return NULL;
-	if (j_bool(vol, "removed")) {
+	if (vol->removed) {
 		*ret = fail(EXIT_ERROR, "%s: this member was removed from the volume; 'raftblk status' "
 			    "says what to do", name);
-		json_object_put(vol);
 		return NULL;
 	}
-	if (j_get(vol, "elsewhere")) {
+	if (vol->has.elsewhere) {
 		*ret = fail(EXIT_ERROR, "%s: this member was also started on another machine; 'raftblk "
 			    "status' says what to do", name);
-		json_object_put(vol);
 		return NULL;
 	}
-	if (!j_s64(vol, "fault"))
-		return vol;
+	if (!vol->fault)
+		return spec_get(vol);
 	*ret = fail(EXIT_ERROR, "%s: this member has stopped; 'raftblk status' says why, and what to do",
 		    name);
-	json_object_put(vol);
 	return NULL;
 }
 
@@ -46,10 +42,9 @@ int member_wait_leader(struct nl *nl, const char *name)
 	int ret = EXIT_OK;
 
 	while (now_ms() < until) {
-		struct json_object *vol = get_working(nl, name, &ret);
-		bool led = vol && j_u64(vol, "leader");
+		struct nl_volume *vol __put = get_working(nl, name, &ret);
+		bool led = vol && vol->leader;
 
-		json_object_put(vol);
 		if (!vol || led)
 			return ret;
 		usleep(POLL_MS * 1000);
@@ -58,34 +53,31 @@ int member_wait_leader(struct nl *nl, const char *name)
 		    name, name);
 }
 
-u64 member_seen(struct json_object *vol)
+u64 member_seen(struct nl_volume *vol)
 {
-	struct json_object *catchup = j_get(vol, "catchup");
+	struct nl_catchup *catchup = &vol->catchup;
 
-	return j_u64(vol, "last") + j_u64(vol, "applied") + j_u64(catchup, "done") +
-	       j_u64(catchup, "received");
+	return vol->last + vol->applied + catchup->done + catchup->received;
 }
 
 /*
  * Show the progress of the data area first, if the member is that far behind, and then of
  * the log.
  */
-static void show_progress(struct json_object *vol)
+static void show_progress(struct nl_volume *vol)
 {
-	struct json_object *catchup = j_get(vol, "catchup");
+	struct nl_catchup *catchup = &vol->catchup;
 
-	if (j_u64(catchup, "done") < j_u64(catchup, "total"))
-		progress_show("catching up, data", j_u64(catchup, "done"),
-			      j_u64(catchup, "total"), true);
+	if (catchup->done < catchup->total)
+		progress_show("catching up, data", catchup->done, catchup->total, true);
 	else
-		progress_show("catching up, entries", j_u64(vol, "applied"),
-			      max(j_u64(vol, "commit"), j_u64(vol, "last")), false);
+		progress_show("catching up, entries", vol->applied,
+			      max(vol->commit, vol->last), false);
 }
 
-static bool is_voter(struct json_object *vol)
+static bool is_voter(struct nl_volume *vol)
 {
-	return member_has_flag(member_self(vol), "new") && j_u64(vol, "leader") &&
-	       j_u64(vol, "commit");
+	return member_has_flag(member_self(vol), RAFTBLK_MEMBER_NEW) && vol->leader && vol->commit;
 }
 
 /*
@@ -95,12 +87,12 @@ static bool is_voter(struct json_object *vol)
 #define LEVEL_MS	1000
 #define LEVEL_LOOKS	(3 * LEVEL_MS / POLL_MS)
 
-static bool is_level(struct json_object *vol)
+static bool is_level(struct nl_volume *vol)
 {
-	struct json_object *self = member_self(vol);
+	struct nl_member *self = member_self(vol);
 
-	return !member_has_flag(self, "promote") && !j_get(self, "replaces") &&
-	       !j_get(vol, "catchup") && j_get(self, "lag") && j_u64(self, "lag_time") < LEVEL_MS;
+	return self && !member_has_flag(self, RAFTBLK_MEMBER_PROMOTE) && !self->has.replaces &&
+	       !vol->has.catchup && self->has.lag && self->lag_time < LEVEL_MS;
 }
 
 int member_wait_joined(struct nl *nl, const char *name)
@@ -110,15 +102,14 @@ int member_wait_joined(struct nl *nl, const char *name)
 	int ret = EXIT_OK;
 
 	while (now_ms() - moved_at < STALL_MS) {
-		struct json_object *vol = get_working(nl, name, &ret);
-		u64 seen = member_seen(vol);
+		struct nl_volume *vol __put = get_working(nl, name, &ret);
+		u64 seen = vol ? member_seen(vol) : 0;
 		bool joined;
 
 		level = vol && is_level(vol) ? level + 1 : 0;
 		joined = vol && (level == LEVEL_LOOKS || is_voter(vol));
 		if (vol)
 			show_progress(vol);
-		json_object_put(vol);
 		if (!vol || joined) {
 			progress_end();
 			return ret;

@@ -3,8 +3,6 @@
 #ifndef RAFTBLK_TOOL_WAIT_H
 #define RAFTBLK_TOOL_WAIT_H
 
-#include <json-c/json.h>
-
 #include "../module/nl.h"
 
 /* Wait a few seconds at most until the volume has a leader. */
@@ -17,6 +15,6 @@ int member_wait_leader(struct nl *nl, const char *name);
 int member_wait_joined(struct nl *nl, const char *name);
 
 /* A number that changes as long as this member makes progress with entries or extents. */
-u64 member_seen(struct json_object *vol);
+u64 member_seen(struct nl_volume *vol);
 
 #endif /* RAFTBLK_TOOL_WAIT_H */

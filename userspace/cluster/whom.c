@@ -4,7 +4,6 @@
 #include <string.h>
 
 #include "../lib/address.h"
-#include "../lib/json.h"
 #include "../module/command.h"
 #include "../module/shard.h"
 #include "../module/volume.h"
@@ -26,17 +25,12 @@ int ask_as_member(struct ask *q, struct nl *nl, const char *group)
 	return err;
 }
 
-/* Where does a member listen?  The others may not have been told of a new address yet. */
-static int member_address(struct json_object *member, struct raftblk_addr *addr)
-{
-	return address_from_json(j_get(member, "runs_at") ?: j_get(member, "address"), addr);
-}
-
-static void add(struct whom *whom, struct json_object *member)
+static void add(struct whom *whom, struct nl_member *member)
 {
 	struct raftblk_addr addr;
 
-	if (!member || whom->nr == ARRAY_SIZE(whom->addr) || member_address(member, &addr))
+	if (!member || whom->nr == ARRAY_SIZE(whom->addr) ||
+	    address_from_module(member_address(member), &addr))
 		return;
 	for (u32 i = 0; i < whom->nr; i++)
 		if (raftblk_addr_same(&whom->addr[i], &addr))
@@ -44,77 +38,74 @@ static void add(struct whom *whom, struct json_object *member)
 	whom->addr[whom->nr++] = addr;
 }
 
-static bool answers(struct json_object *member)
+static bool answers(struct nl_member *member)
 {
-	return j_bool(member, "connected_control") && !j_get(member, "away");
+	return member->connected_control && !member->has.away;
 }
 
 /* Those that answer come first, because each of the others may take seconds. */
-static void add_others(struct whom *whom, struct json_object *vol)
+static void add_others(struct whom *whom, struct nl_volume *vol)
 {
-	struct json_object *m;
-
-	j_for_each(m, j_get(vol, "members"))
-		if (!j_bool(m, "self") && answers(m))
+	list_for_each(m, vol->members)
+		if (!m->self && answers(m))
 			add(whom, m);
-	j_for_each(m, j_get(vol, "members"))
-		if (!j_bool(m, "self"))
+	list_for_each(m, vol->members)
+		if (!m->self)
 			add(whom, m);
 }
 
 /* What this machine has heard of the shard may be old, so all machines follow its holders. */
-static void choose_for_shard(struct whom *whom, struct nl *nl, struct json_object *vol, u32 shard)
+static void choose_for_shard(struct whom *whom, struct nl *nl, struct nl_volume *vol, u32 shard)
 {
-	struct json_object *overview = NULL, *holders, *h;
+	struct nl_volume *overview __put = NULL;
 
-	shard_overview(nl, j_str(vol, "name"), shard, &overview);
-	holders = j_get(overview, "holders");
-	for (int pass = 0; pass <= 1; pass++) {
-		j_for_each(h, holders) {
-			struct json_object *m = member_find(vol, j_u64(h, "machine"));
+	shard_overview(nl, vol->name, shard, &overview);
+	for (int pass = 0; overview && pass <= 1; pass++) {
+		list_for_each(h, overview->holders) {
+			struct nl_member *m = member_find(vol, h->machine);
 
-			if (j_bool(h, pass ? "connected" : "leads") && !j_get(m, "away"))
+			if ((pass ? h->connected : h->leads) && m && !m->has.away)
 				add(whom, m);
 		}
 	}
-	json_object_put(overview);
 	add(whom, member_self(vol));
 	add_others(whom, vol);
 }
 
-static void choose(struct whom *whom, struct json_object *vol)
+static void choose(struct whom *whom, struct nl_volume *vol)
 {
-	struct json_object *leader = member_find(vol, j_u64(vol, "leader"));
+	struct nl_member *leader = member_find(vol, vol->leader);
 
 	add(whom, leader);
 	/* Only a member with a disk can say who leads. */
-	if (member_is_client(vol) || (!leader && j_bool(vol, "diskless")))
+	if (member_is_client(vol) || (!leader && vol->diskless))
 		add_others(whom, vol);
 	if (!whom->nr)
 		add(whom, member_self(vol));
 }
 
-static int introduce(struct ask *q, struct json_object *vol)
+static int introduce(struct ask *q, struct nl_volume *vol)
 {
-	struct json_object *self = member_self(vol);
+	struct nl_member *self = member_self(vol);
 
 	q->by_client = member_is_client(vol);
 	if (q->by_client)
 		return 0;
-	return member_address(self, &q->local) ?:
-	       member_parse_hex(j_str(self, "incarnation"), q->incarnation, sizeof(q->incarnation));
+	if (!self)
+		return -1;
+	return address_from_module(member_address(self), &q->local) ?:
+	       member_parse_hex(self->incarnation, q->incarnation, sizeof(q->incarnation));
 }
 
 int ask_whom(struct ask *q, struct nl *nl, const char *group, struct whom *whom)
 {
 	char volume[RAFTBLK_NAME_LEN];
 	u32 shard = shard_parse(group, volume);
-	struct json_object *all, *vol;
-	int err = nl_get(nl, shard ? volume : group, &all);
+	struct nl_volume *vol __put = NULL;
+	int err = nl_get(nl, shard ? volume : group, &vol);
 
 	if (err)
 		return err;
-	vol = json_object_array_get_idx(all, 0);
 	whom->nr = 0;
 	if (shard)
 		choose_for_shard(whom, nl, vol, shard);
@@ -122,6 +113,5 @@ int ask_whom(struct ask *q, struct nl *nl, const char *group, struct whom *whom)
 		choose(whom, vol);
 	if (introduce(q, vol) || !whom->nr)
 		err = -EBADMSG;
-	json_object_put(all);
 	return err;
 }

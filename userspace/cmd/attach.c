@@ -10,7 +10,6 @@
 #include "../disk/ticket.h"
 #include "../lib/address.h"
 #include "../lib/error.h"
-#include "../lib/json.h"
 #include "../lib/random.h"
 #include "../lib/text.h"
 #include "../module/features.h"
@@ -62,21 +61,17 @@ static int refuse_member(const char *name, const char *path)
 static int check_not_member(struct nl *nl, const u8 *uuid)
 {
 	static struct copy found[COPIES_MAX];
-	struct json_object *all;
+	struct nl_volume *all __put = NULL;
 	char text[37];
 	int nr, ret = nl_show(nl, NULL, &all);
 
 	if (ret)
 		return ret;
 	format_uuid(uuid, text);
-	for (size_t i = 0; i < json_object_array_length(all) && !ret; i++) {
-		struct json_object *vol = json_object_array_get_idx(all, i);
-
-		if (!strcmp(j_str(vol, "uuid"), text) && !member_is_client(vol))
-			ret = refuse_member(j_str(vol, "name"), j_str(vol, "path"));
-	}
-	json_object_put(all);
-	nr = ret ? 0 : home_find(found, true);
+	list_for_each(vol, all)
+		if (!strcmp(vol->uuid, text) && !member_is_client(vol))
+			return refuse_member(vol->name, vol->path);
+	nr = home_find(found, true);
 	for (int i = 0; i < nr && !ret; i++)
 		if (!strcmp(found[i].uuid, text) && !found[i].elsewhere && !found[i].log)
 			ret = refuse_member(found[i].name, found[i].path);
@@ -85,10 +80,9 @@ static int check_not_member(struct nl *nl, const u8 *uuid)
 
 static int check_name_is_free(struct nl *nl, const char *name)
 {
-	struct json_object *all = NULL;
-	bool taken = ticket_exists(name) || !nl_get(nl, name, &all);
+	struct nl_volume *vol __put = NULL;
+	bool taken = ticket_exists(name) || !nl_get(nl, name, &vol);
 
-	json_object_put(all);
 	if (!taken)
 		return EXIT_OK;
 	return fail(EXIT_ERROR, "this machine already has a volume called '%s', or a damaged ticket of it. If "
@@ -184,21 +178,20 @@ const struct verb attach_verb = {
 /* Return in @up whether the volume is up as a client. */
 static int check_attached(const char *name, bool *up)
 {
-	struct json_object *all = NULL;
+	struct nl_volume *vol __put = NULL;
 	struct nl nl;
 
 	if (!nl_open(&nl, true)) {
-		nl_get(&nl, name, &all);
+		nl_get(&nl, name, &vol);
 		nl_close(&nl);
 	}
-	*up = all && member_is_client(json_object_array_get_idx(all, 0));
-	json_object_put(all);
+	*up = vol && member_is_client(vol);
 	if (name_problem(name))
 		return fail(EXIT_USAGE, "'%s': %s", name, name_problem(name));
 	if (*up || ticket_exists(name))
 		return EXIT_OK;
 	return fail(EXIT_ERROR, "this machine is no client of a volume '%s'%s", name,
-		    all ? ", but a member; 'raftblk down' takes that down" : "");
+		    vol ? ", but a member; 'raftblk down' takes that down" : "");
 }
 
 static int run_detach(const struct args *a)

@@ -1,23 +1,22 @@
 // SPDX-License-Identifier: GPL-2.0
 /* balance: give this machine its share of a volume's shards. */
 #include "../lib/error.h"
-#include "../lib/json.h"
 #include "../module/volume.h"
 #include "../shard/balance.h"
 #include "args.h"
 #include "parse.h"
 #include "verbs.h"
 
-static int balance_volume(struct nl *nl, struct json_object *vol, const struct args *a)
+static int balance_volume(struct nl *nl, struct nl_volume *vol, const struct args *a)
 {
 	bool dry = a->opt[OPT_DRY_RUN];
 	struct site site;
 	u32 drain = 0;
 	int ret;
 
-	if (!j_u64(vol, "shards"))
+	if (!vol->shards)
 		return fail(EXIT_ERROR, "%s has no shards: each member has all of its data. 'raftblk member' "
-			    "changes who they are", j_str(vol, "name"));
+			    "changes who they are", vol->name);
 	ret = !a->opt[OPT_DRAIN] ? EXIT_OK :
 	      member_parse_node(a->pos[0], NODE_MEMBER, a->opt[OPT_DRAIN], &drain);
 	if (ret)
@@ -29,14 +28,13 @@ static int balance_volume(struct nl *nl, struct json_object *vol, const struct a
 
 static int run_balance(const struct args *a)
 {
-	struct json_object *vol = NULL;
+	struct nl_volume *vol __put = NULL;
 	struct nl nl;
 	int ret = nl_open(&nl, false);
 
 	if (ret)
 		return ret;
-	ret = member_volume(&nl, a->pos[0], &vol) ?: balance_volume(&nl, vol, a);
-	json_object_put(vol);
+	ret = nl_show(&nl, a->pos[0], &vol) ?: balance_volume(&nl, vol, a);
 	nl_close(&nl);
 	return ret;
 }

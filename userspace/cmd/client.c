@@ -18,59 +18,52 @@
 #include "parse.h"
 #include "verbs.h"
 
-static const char *state_of(struct json_object *client)
+static const char *state_of(struct nl_client *client)
 {
-	if (j_bool(client, "fenced"))
+	if (client->fenced)
 		return "fenced";
-	if (!j_get(client, "public_key"))
+	if (!client->has.public_key)
 		return "has not attached yet";
-	if (!j_bool(client, "connected"))
-		return j_bool(client, "writes") ? "not connected here, may write" : "not connected here";
-	return j_bool(client, "writes") ? "connected, writes" : "connected";
+	if (!client->connected)
+		return client->writes ? "not connected here, may write" : "not connected here";
+	return client->writes ? "connected, writes" : "connected";
 }
 
-static int client_list(struct nl *nl, struct json_object *vol, const struct args *a)
+static int client_list(struct nl *nl, struct nl_volume *vol, const struct args *a)
 {
-	struct json_object *clients = json_object_get(j_get(vol, "clients")) ?: json_object_new_array();
-	size_t nr = json_object_array_length(clients);
-
 	(void)nl;
-	if (a->opt[OPT_JSON])
-		j_print(clients);
-	else if (!nr)
-		printf("%s has no clients; 'raftblk client add' makes one\n", j_str(vol, "name"));
-	else
+	if (a->opt[OPT_JSON]) {
+		j_print(spec_json_list(vol->clients));
+	} else if (!vol->clients) {
+		printf("%s has no clients; 'raftblk client add' makes one\n", vol->name);
+	} else {
 		printf("%-8s %-19s %s\n", "NODE", "NAME", "STATE");
-	for (size_t i = 0; i < nr && !a->opt[OPT_JSON]; i++) {
-		struct json_object *c = json_object_array_get_idx(clients, i);
-
-		printf("%-8" PRIu64 " %-19s %s\n", j_u64(c, "id"), j_str(c, "name"), state_of(c));
+		list_for_each(c, vol->clients)
+			printf("%-8" PRIu64 " %-19s %s\n", c->id, c->name, state_of(c));
 	}
-	json_object_put(clients);
 	return EXIT_OK;
 }
 
 /* This member comes first, because it is known to have the new token. */
-static void show_attach(struct json_object *vol)
+static void show_attach(struct nl_volume *vol)
 {
-	struct json_object *members = j_get(vol, "members"), *m;
 	const char *before = "raftblk attach ";
 	char text[ADDRESS_TEXT];
 	struct raftblk_addr addr;
 
 	for (int self = 1; self >= 0; self--) {
-		j_for_each(m, members) {
-			if (j_bool(m, "self") != self || address_from_json(j_get(m, "address"), &addr))
+		list_for_each(m, vol->members) {
+			if (m->self != self || address_from_module(&m->address, &addr))
 				continue;
 			printf("%s%s", before, addr.port == RAFTBLK_DEFAULT_PORT ?
-			       j_str(j_get(m, "address"), "ip") : address_format(&addr, text));
+			       m->address.ip : address_format(&addr, text));
 			before = ",";
 		}
 	}
 	putchar('\n');
 }
 
-static int client_add(struct nl *nl, struct json_object *vol, const struct args *a)
+static int client_add(struct nl *nl, struct nl_volume *vol, const struct args *a)
 {
 	char text[TOKEN_TEXT];
 	struct token t;
@@ -90,7 +83,7 @@ static int client_add(struct nl *nl, struct json_object *vol, const struct args 
 	return ret;
 }
 
-static int client_remove(struct nl *nl, struct json_object *vol, const struct args *a)
+static int client_remove(struct nl *nl, struct nl_volume *vol, const struct args *a)
 {
 	const char *which = a->pos[2];
 	u32 id;
@@ -101,15 +94,15 @@ static int client_remove(struct nl *nl, struct json_object *vol, const struct ar
 		return ret;
 	/* With shards, the id of a client that is gone finishes its removal. */
 	if (!clients_find(vol, id) &&
-	    !(j_get(vol, "shards") && raftblk_is_client(id) && id < RAFTBLK_MACHINE_IDS))
+	    !(vol->has.shards && raftblk_is_client(id) && id < RAFTBLK_MACHINE_IDS))
 		return fail(EXIT_ERROR, "%s has no client %s; 'raftblk client list' shows them",
-			    j_str(vol, "name"), which);
+			    vol->name, which);
 	ret = clients_remove(nl, vol, id);
 	if (!ret && !clients_find(vol, id))
 		printf("%s has no client %s. If it had one, its removal is now complete\n",
-		       j_str(vol, "name"), which);
+		       vol->name, which);
 	else if (!ret)
-		printf("%s: %s is removed, and can neither read nor write any more\n", j_str(vol, "name"),
+		printf("%s: %s is removed, and can neither read nor write any more\n", vol->name,
 		       which);
 	return ret;
 }
@@ -117,7 +110,7 @@ static int client_remove(struct nl *nl, struct json_object *vol, const struct ar
 static const struct action {
 	const char *name;
 	int words;
-	int (*run)(struct nl *nl, struct json_object *vol, const struct args *a);
+	int (*run)(struct nl *nl, struct nl_volume *vol, const struct args *a);
 } actions[] = {
 	{ "list", 2, client_list },
 	{ "add", 3, client_add },
@@ -158,20 +151,19 @@ static int check_words(const struct args *a, const struct action *action)
 static int run_client(const struct args *a)
 {
 	const struct action *action = find_action(a);
-	struct json_object *vol = NULL;
+	struct nl_volume *vol __put = NULL;
 	struct nl nl;
 	int ret = check_words(a, action) ?: nl_open(&nl, false);
 
 	if (ret)
 		return ret;
-	ret = member_volume(&nl, a->pos[1], &vol) ?: attached_refuse(vol);
+	ret = nl_show(&nl, a->pos[1], &vol) ?: attached_refuse(vol);
 	/* 'raftblk client add vol0' lacks the client, not the volume. */
-	if (!ret && action->run == client_add && !strcmp(a->pos[2], j_str(vol, "name")))
+	if (!ret && action->run == client_add && !strcmp(a->pos[2], vol->name))
 		ret = fail(EXIT_USAGE, "'%s' is the volume; add a name for the client, such as its host name",
 			   a->pos[2]);
 	if (!ret)
 		ret = action->run(&nl, vol, a);
-	json_object_put(vol);
 	nl_close(&nl);
 	return ret;
 }

@@ -26,7 +26,6 @@
 #include "../lib/address.h"
 #include "../lib/clock.h"
 #include "../lib/error.h"
-#include "../lib/json.h"
 #include "../lib/systemd.h"
 #include "../module/command.h"
 #include "../module/nl.h"
@@ -69,17 +68,6 @@ struct leave {
 	u64 moved_at;
 };
 
-static struct json_object *get_volume(struct leave *l)
-{
-	struct json_object *all, *vol;
-
-	if (nl_get(l->nl, l->name, &all))
-		return NULL;
-	vol = json_object_get(json_object_array_get_idx(all, 0));
-	json_object_put(all);
-	return vol;
-}
-
 static void pause_ms(unsigned int ms)
 {
 	usleep(ms * 1000);
@@ -87,11 +75,9 @@ static void pause_ms(unsigned int ms)
 
 static char *name_host(struct leave *l, u64 id, char host[ADDRESS_HOST])
 {
-	struct json_object *vol = get_volume(l);
+	struct nl_volume *vol __put = volume_or_empty(l->nl, l->name);
 
-	member_user(vol, id, host);
-	json_object_put(vol);
-	return host;
+	return member_user(vol, id, host);
 }
 
 /* ---- users on this machine ---- */
@@ -99,17 +85,16 @@ static char *name_host(struct leave *l, u64 id, char host[ADDRESS_HOST])
 /* Is there no more progress?  @writes: it is certain that some are waiting. */
 static bool is_stuck(struct leave *l, bool writes)
 {
-	struct json_object *vol = get_volume(l);
-	u64 now = now_ms(), commit = j_u64(vol, "commit");
-	u64 reads = j_u64(j_get(vol, "stats"), "reads");
-	bool quorum = j_bool(vol, "quorum");
+	struct nl_volume *vol __put = volume_or_empty(l->nl, l->name);
+	u64 now = now_ms(), commit = vol->commit;
+	u64 reads = vol->stats.reads;
+	bool quorum = vol->quorum;
 
 	/* Without its disk, a member has no log that could move on.  That of a root has no data. */
-	if (j_bool(vol, "diskless") || j_u64(vol, "shards")) {
-		commit = j_u64(j_get(vol, "stats"), "writes");
-		quorum = j_bool(vol, "diskless") ? j_u64(vol, "leader") : quorum;
+	if (vol->diskless || vol->shards) {
+		commit = vol->stats.writes;
+		quorum = vol->diskless ? vol->leader : quorum;
 	}
-	json_object_put(vol);
 	if (commit != l->commit || (l->swap && reads != l->reads) || (quorum && !writes))
 		l->moved_at = now;
 	l->commit = commit;
@@ -169,18 +154,16 @@ static bool unmount(struct leave *l, const char *name)
  */
 static u64 find_needy(struct leave *l)
 {
-	struct json_object *vol = get_volume(l);
-	struct raftblk_change c = { .kind = RAFTBLK_CHANGE_LEAVE, .to = j_u64(vol, "node_id") };
+	struct nl_volume *vol __put = volume_or_empty(l->nl, l->name);
+	struct raftblk_change c = { .kind = RAFTBLK_CHANGE_LEAVE, .to = vol->node_id };
 	u64 writer = member_writer(vol, c.to);
-	u64 owner = j_bool(vol, "quorum") && !j_bool(vol, "fault") ?
-		    writer ?: member_holder(vol, c.to) : 0;
+	u64 owner = vol->quorum && !vol->fault ? writer ?: member_holder(vol, c.to) : 0;
 	int err = owner && !raftblk_is_client(c.to) ? ask_change(l->nl, l->name, &c) : 0;
 
 	if (owner && err != -EHOSTDOWN && (!err || !health_needs_vote(vol)) &&
 	    (!writer || !machine_is_needed(l->nl, vol)))
 		owner = 0;
 	l->for_lock = !writer;
-	json_object_put(vol);
 	return owner;
 }
 
@@ -353,20 +336,15 @@ static int leave_volume(struct leave *l)
 }
 
 /* The volume whose member was brought up on a disk that is gone, or NULL. */
-static struct json_object *find_lost(struct nl *nl, const char *path)
+static struct nl_volume *find_lost(struct nl *nl, const char *path)
 {
-	struct json_object *all, *found = NULL;
+	struct nl_volume *all __put = NULL;
 
-	if (nl_get(nl, NULL, &all))
-		return NULL;
-	for (size_t i = 0; i < json_object_array_length(all) && !found; i++) {
-		struct json_object *vol = json_object_array_get_idx(all, i);
-
-		if (!strcmp(j_str(vol, "path"), path))
-			found = json_object_get(vol);
-	}
-	json_object_put(all);
-	return found;
+	nl_get(nl, NULL, &all);
+	list_for_each(vol, all)
+		if (!strcmp(vol->path, path))
+			return spec_get(vol);
+	return NULL;
 }
 
 static bool is_copy(const char *path)
@@ -380,9 +358,9 @@ static bool is_copy(const char *path)
  * Find the volume by a name that the module knows, or by its lower device.  @unit: systemd's unit
  * is stopped, which succeeds if the device is gone.
  */
-static struct json_object *find_volume(struct nl *nl, const char *which, bool unit, int *ret)
+static struct nl_volume *find_volume(struct nl *nl, const char *which, bool unit, int *ret)
 {
-	struct json_object *vol = NULL;
+	struct nl_volume *vol = NULL;
 	bool lost = !strncmp(which, "/dev/", 5) && access(which, F_OK);
 	struct stat st;
 
@@ -401,7 +379,7 @@ static struct json_object *find_volume(struct nl *nl, const char *which, bool un
 	} else if (attached_is_down(nl, which)) {
 		printf("volume '%s' is not up\n", which);
 	} else {
-		*ret = member_volume(nl, which, &vol);
+		*ret = nl_show(nl, which, &vol);
 	}
 	return vol;
 }
@@ -409,7 +387,7 @@ static struct json_object *find_volume(struct nl *nl, const char *which, bool un
 static int run_down(const struct args *a)
 {
 	struct leave l = { 0 };
-	struct json_object *vol;
+	struct nl_volume *vol __put = NULL;
 	struct nl nl;
 	int err, ret = nl_open_any(&nl, false);
 
@@ -419,8 +397,8 @@ static int run_down(const struct args *a)
 	if (!vol)
 		goto out;
 	l.nl = &nl;
-	l.name = j_str(vol, "name");
-	snprintf(l.device, sizeof(l.device), "raftblk%" PRIu64, j_u64(vol, "minor"));
+	l.name = vol->name;
+	snprintf(l.device, sizeof(l.device), "raftblk%" PRIu64, vol->minor);
 	if (member_is_client(vol))
 		attached_renew(&nl, l.name);
 	err = a->opt[OPT_FORCE] ? member_down(&nl, l.name, true) : refuse_if_needed(&l);
@@ -431,12 +409,11 @@ static int run_down(const struct args *a)
 	else if (nl.error[0])
 		fprintf(stderr, "%s: %s\n", l.name, nl.error);
 	/* If it was refused, the unit must not count as stopped. */
-	systemd_follow(j_str(vol, "path"), ret);
+	systemd_follow(vol->path, ret);
 	attached_follow(l.name, ret);
 	/* The unit of a log device runs only if that has come back after a failure. */
-	if (!ret && j_get(vol, "log_path"))
-		systemd_follow(j_str(vol, "log_path"), false);
-	json_object_put(vol);
+	if (!ret && vol->has.log_path)
+		systemd_follow(vol->log_path, false);
 out:
 	nl_close(&nl);
 	return ret;

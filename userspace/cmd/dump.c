@@ -25,7 +25,7 @@ static int run_dump(const struct args *a)
 	if (!j)
 		return ret;
 	if (a->opt[OPT_JSON])
-		j_print(j);
+		j_print(json_object_get(j));
 	else
 		dump_show(j);
 	json_object_put(j);

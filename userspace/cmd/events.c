@@ -9,6 +9,7 @@
 #include "../lib/error.h"
 #include "../lib/json.h"
 #include "../module/nl.h"
+#include "../module/volume.h"
 #include "args.h"
 #include "verbs.h"
 
@@ -33,56 +34,42 @@ static struct json_object *with_time(struct json_object *event)
 }
 
 /* If the event is about a client, add its name.  A connection for events takes no requests. */
-static void name_client(struct json_object *event)
+static void name_client(struct json_object *j, const struct nl_event *event)
 {
-	u64 id = j_u64(event, "node_id");
-	struct json_object *all, *vol, *client;
+	struct nl_volume *vol __put = NULL;
+	struct nl_client *client;
 	struct nl nl;
 
-	if (id <= RAFTBLK_CLIENT_IDS || nl_open(&nl, true))
+	if (event->node_id <= RAFTBLK_CLIENT_IDS || nl_open(&nl, true))
 		return;
-	if (!nl_get(&nl, j_str(event, "name"), &all)) {
-		vol = json_object_array_get_idx(all, 0);
-		client = j_find(j_get(vol, "clients"), "id", id);
-		if (client)
-			j_set_str(event, "client", j_str(client, "name"));
-		else if (id == j_u64(vol, "node_id"))
-			j_set_str(event, "client", j_str(vol, "client_name"));
-		json_object_put(all);
-	}
+	vol = volume_or_empty(&nl, event->name);
+	client = list_find(vol->clients, id, event->node_id);
+	if (client || event->node_id == vol->node_id)
+		j_set_str(j, "client", client ? client->name : vol->client_name);
 	nl_close(&nl);
-}
-
-/* Does the event belong to another volume than the requested one? */
-static bool is_other(struct json_object *event, const char *name)
-{
-	return name && strcmp(j_str(event, "name"), name);
 }
 
 static int follow(struct nl *nl, const char *name)
 {
-	struct json_object *event;
-	int ret;
-
 	for (;;) {
-		ret = nl_event(nl, -1, &event);
+		struct nl_event *event __put = NULL;
+		int ret = nl_event(nl, -1, &event);
+		struct json_object *j;
+
 		if (ret == -ENOBUFS) {
 			/* Report it, because silence would look as if nothing had happened. */
-			event = json_object_new_object();
-			json_object_object_add(event, "type", json_object_new_string("lost"));
-			ret = 1;
-		} else if (ret == 1 && is_other(event, name)) {
-			json_object_put(event);
-			continue;
-		}
-		if (ret < 0 && ret != -EINTR)
+			j = with_time(json_object_new_object());
+			j_set_str(j, "type", "lost");
+		} else if (ret < 0 && ret != -EINTR) {
 			return fail(EXIT_ERROR, NL_NO_EVENTS, strerror(-ret));
-		if (ret <= 0)
+		} else if (!event || (name && strcmp(event->name, name))) {
 			continue;
-		event = with_time(event);
-		name_client(event);
-		puts(json_object_to_json_string_ext(event, JSON_C_TO_STRING_NOSLASHESCAPE));
-		json_object_put(event);
+		} else {
+			j = with_time(spec_json(event));
+			name_client(j, event);
+		}
+		puts(json_object_to_json_string_ext(j, JSON_C_TO_STRING_NOSLASHESCAPE));
+		json_object_put(j);
 		if (fflush(stdout))
 			return EXIT_OK;		/* the reader has gone */
 	}

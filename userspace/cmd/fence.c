@@ -5,7 +5,6 @@
 #include "../cluster/access.h"
 #include "../lib/address.h"
 #include "../lib/error.h"
-#include "../lib/json.h"
 #include "../module/nl.h"
 #include "../module/volume.h"
 #include "args.h"
@@ -14,12 +13,10 @@
 
 static void tell(struct nl *nl, const char *name, u32 id, const char *what)
 {
-	struct json_object *all = NULL, *vol;
+	struct nl_volume *vol __put = volume_or_empty(nl, name);
 	char host[ADDRESS_HOST];
 
-	vol = nl_get(nl, name, &all) ? NULL : json_object_array_get_idx(all, 0);
 	printf("%s: %s %s\n", name, member_user(vol, id, host), what);
-	json_object_put(all);
 }
 
 static int fence(struct nl *nl, const char *name, u32 id)

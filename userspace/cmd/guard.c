@@ -11,7 +11,6 @@
 #include <unistd.h>
 
 #include "../lib/error.h"
-#include "../lib/json.h"
 #include "../lib/kernels.h"
 #include "../lib/text.h"
 #include "../service/fstab.h"
@@ -64,12 +63,12 @@ static pid_t inhibit(char *why)
 }
 
 /* At the next boot it is too late: then the volume does not come up, so nothing looks at it. */
-static void warn_of_boot(struct json_object *vol)
+static void warn_of_boot(struct nl_volume *vol)
 {
-	struct watched *w = watched_find(j_str(vol, "name"));
+	struct watched *w = watched_find(vol->name);
 	char advice[FSTAB_ADVICE];
 
-	if (fstab_is_wrong(w->name, j_str(vol, "device"), advice) && strcmp(advice, w->advice))
+	if (fstab_is_wrong(w->name, vol->device, advice) && strcmp(advice, w->advice))
 		printf("<4>%s: %s\n", w->name, advice);
 	strcpy(w->advice, advice);
 	fflush(stdout);
@@ -87,23 +86,21 @@ static void warn_of_kernel(void)
 }
 
 /* Hold the lock while a volume would stop for its owner without this machine. */
-static int guard_look(const struct args *a, struct json_object *volumes)
+static int guard_look(const struct args *a, struct nl_volume *volumes)
 {
 	static char told[1024];
 	static pid_t holder;
 	char why[sizeof(told)] = "", missing[HEALTH_TEXT];
 
 	(void)a;
-	for (size_t i = 0; i < json_object_array_length(volumes); i++) {
-		struct json_object *vol = json_object_array_get_idx(volumes, i);
-
+	list_for_each(vol, volumes) {
 		status_describe(vol);
 		warn_of_boot(vol);
 		if (health_needs_self(vol, missing))
 			text_add(why, sizeof(why), "%s%s would stop without this machine, because %s",
-				 why[0] ? "; " : "", j_str(vol, "name"), missing);
+				 why[0] ? "; " : "", vol->name, missing);
 	}
-	if (!json_object_array_length(volumes))
+	if (!volumes)
 		exit(EXIT_OK);		/* the next 'up' starts it again */
 	warn_of_kernel();
 	if (!strcmp(why, told))

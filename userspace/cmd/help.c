@@ -35,7 +35,6 @@ static int help_json(void)
 	for (size_t i = 0; verbs[i]; i++)
 		json_object_array_add(all, verb_json(verbs[i]));
 	j_print(all);
-	json_object_put(all);
 	return EXIT_OK;
 }
 

@@ -7,7 +7,6 @@
 
 #include "../disk/keep.h"
 #include "../lib/error.h"
-#include "../lib/json.h"
 #include "../module/nl.h"
 #include "../module/volume.h"
 #include "args.h"
@@ -34,23 +33,21 @@ static void hold_forever(void)
 /* Why could this machine not stay the only writer?  NULL if nothing is known against it. */
 static const char *find_obstacle(const char *path)
 {
-	struct json_object *all, *vol;
+	struct nl_volume *vol __put = NULL;
 	const char *why = NULL;
 	struct nl nl;
 
 	if (nl_open(&nl, true))
 		return NULL;
-	if (!nl_get(&nl, path, &all)) {
-		vol = json_object_array_get_idx(all, 0);
-		if (j_bool(vol, "shared"))
+	if (!nl_get(&nl, path, &vol)) {
+		if (vol->shared)
 			why = "the volume is shared, so other machines could write all the same; "
 			      "'raftblk set shared=no' changes that";
-		else if (j_bool(vol, "fault"))
+		else if (vol->fault)
 			why = "the member on this machine has stopped; 'raftblk status' says why";
-		else if (!member_has_flag(member_self(vol), "new"))
+		else if (!member_has_flag(member_self(vol), RAFTBLK_MEMBER_NEW))
 			why = "the member on this machine has no vote; 'raftblk help member' says how a "
 			      "learner becomes a voter";
-		json_object_put(all);
 	}
 	nl_close(&nl);
 	return why;

@@ -17,7 +17,6 @@
 #include "../disk/layout.h"
 #include "../lib/address.h"
 #include "../lib/error.h"
-#include "../lib/json.h"
 #include "../lib/random.h"
 #include "../lib/token.h"
 #include "../module/features.h"
@@ -33,16 +32,16 @@
 #include "parse.h"
 #include "verbs.h"
 
-static int refuse_second(struct json_object *vol)
+static int refuse_second(struct nl_volume *vol)
 {
-	const char *name = j_str(vol, "name"), *path = j_str(vol, "path");
-	unsigned long long id = j_u64(vol, "node_id");
+	const char *name = vol->name, *path = vol->path;
+	unsigned long long id = vol->node_id;
 
-	if (j_bool(vol, "removed"))
+	if (vol->removed)
 		return fail(EXIT_ERROR, "this machine was removed from volume '%s', but its old member is still up "
 			    "on %s. First run 'raftblk down %s' and, if nobody needs the data on that disk, "
 			    "'raftblk wipe %s'", name, path, name, path);
-	if (j_u64(vol, "shards"))
+	if (vol->shards)
 		return fail(EXIT_ERROR, "this machine is already node %llu of volume '%s', on %s. To give it its "
 			    "share of the copies, run 'raftblk balance %s'. To use other disks, %s. Then run "
 			    "'raftblk down %s' and 'raftblk wipe %s' here, and join again",
@@ -59,7 +58,7 @@ static int refuse_second(struct json_object *vol)
  */
 static int check_not_member(struct nl *nl, const u8 *uuid)
 {
-	struct json_object *all;
+	struct nl_volume *all __put = NULL;
 	char text[37];
 	int err, ret = attached_refuse_join(uuid);
 
@@ -69,14 +68,10 @@ static int check_not_member(struct nl *nl, const u8 *uuid)
 	if (err)
 		return fail(code_of(-err), "%s", nl->error);
 	format_uuid(uuid, text);
-	for (size_t i = 0; i < json_object_array_length(all) && !ret; i++) {
-		struct json_object *vol = json_object_array_get_idx(all, i);
-
-		if (!strcmp(j_str(vol, "uuid"), text))
-			ret = refuse_second(vol);
-	}
-	json_object_put(all);
-	return ret;
+	list_for_each(vol, all)
+		if (!strcmp(vol->uuid, text))
+			return refuse_second(vol);
+	return EXIT_OK;
 }
 
 static bool wants_role(const struct args *a, const char *role)

@@ -126,16 +126,14 @@ static int parse_wish(const struct args *a, struct wish *w)
 /* Like flock(1), say nothing to a script, so that cron sends no mail. */
 static void tell_holder(const struct holder *h, const struct wish *w, const char *then)
 {
-	struct json_object *vol;
+	struct nl_volume *vol __put = NULL;
 	char host[ADDRESS_HOST];
 	struct nl nl;
 
 	if (!isatty(STDERR_FILENO) || nl_open(&nl, false))
 		return;
-	if (!member_volume(&nl, w->volume, &vol)) {
+	if (!nl_show(&nl, w->volume, &vol))
 		fail(0, "%s is held on %s%s", w->name, member_user(vol, h->other, host), then);
-		json_object_put(vol);
-	}
 	nl_close(&nl);
 }
 

@@ -35,22 +35,21 @@ struct request {
 
 static int member_list(struct nl *nl, const struct request *q)
 {
-	struct json_object *vol, *members;
-	int ret = member_volume(nl, q->name, &vol);
+	struct nl_volume *vol __put = NULL;
+	int ret = nl_show(nl, q->name, &vol);
 
 	if (ret)
 		return ret;
-	members = status_members(vol);
+	status_members(vol);
 	if (q->a->opt[OPT_JSON])
-		j_print(members);
+		j_print(spec_json_list(vol->members));
 	else
 		status_show_members(vol);
-	json_object_put(vol);
 	return EXIT_OK;
 }
 
 /* Print the command for the new machine; only its device and address have to be filled in. */
-static int show_join(struct nl *nl, const struct request *q, struct json_object *vol)
+static int show_join(struct nl *nl, const struct request *q, struct nl_volume *vol)
 {
 	const char *role = q->a->opt[OPT_ROLE];
 	char token[TOKEN_TEXT], addr[ADDRESS_TEXT];
@@ -58,17 +57,17 @@ static int show_join(struct nl *nl, const struct request *q, struct json_object 
 	struct token t;
 	int ret;
 
-	if (address_from_json(j_get(member_self(vol), "address"), &self))
+	if (!member_self(vol) || address_from_module(&member_self(vol)->address, &self))
 		return fail(EXIT_ERROR, "%s: this machine is no longer a member of the volume; run "
 			    "this command on one that is", q->name);
 	ret = keys_plain_token(nl, q->name, &t);
 	if (ret)
 		return ret;
 	printf("raftblk join %s %s --addr ADDRESS", address_format(&self, addr),
-	       j_u64(vol, "shards") ? "--vg GROUP" : "DEVICE");
+	       vol->shards ? "--vg GROUP" : "DEVICE");
 	if (role && strcmp(role, "voter"))
 		printf(" --role %s", role);
-	if (j_get(vol, "log_path"))
+	if (vol->has.log_path)
 		printf(" --log-device LOG-DEVICE");
 	if (q->node)
 		printf(" --replace %u", q->node);
@@ -77,7 +76,7 @@ static int show_join(struct nl *nl, const struct request *q, struct json_object 
 	if (isatty(STDOUT_FILENO))
 		fprintf(stderr, "\nRun the first line on the new machine, with its %s and its address in place "
 			"of the words in capitals.\nIt asks for the token, which is the second line.%s\n",
-			j_u64(vol, "shards") ? "volume group" : "device",
+			vol->shards ? "volume group" : "device",
 			q->node ? "\nThe new member replaces the old one as soon as it has caught up. "
 				  "Until then the old one stays a\nmember. If the device holds the old "
 				  "member, add --force, which overwrites its data." : "");
@@ -88,11 +87,11 @@ static int show_join(struct nl *nl, const struct request *q, struct json_object 
 }
 
 /* Refuse what a volume with shards does not have: roles, and one machine in another's place. */
-static int check_shards(const struct request *q, struct json_object *vol, bool replace)
+static int check_shards(const struct request *q, struct nl_volume *vol, bool replace)
 {
-	const char *role = q->a->opt[OPT_ROLE], *name = j_str(vol, "name");
+	const char *role = q->a->opt[OPT_ROLE], *name = vol->name;
 
-	if (!j_u64(vol, "shards"))
+	if (!vol->shards)
 		return EXIT_OK;
 	if (role && (q->node || strcmp(role, "voter")))
 		return fail(EXIT_ERROR, "%s has shards, so each machine votes, and there are no roles. For a "
@@ -107,9 +106,9 @@ static int check_shards(const struct request *q, struct json_object *vol, bool r
 
 static int member_invite(struct nl *nl, const struct request *q)
 {
-	struct json_object *vol;
+	struct nl_volume *vol __put = NULL;
 	char why[HEALTH_TEXT];
-	int ret = member_volume(nl, q->name, &vol);
+	int ret = nl_show(nl, q->name, &vol);
 
 	if (ret)
 		return ret;
@@ -120,10 +119,9 @@ static int member_invite(struct nl *nl, const struct request *q)
 		ret = check_shards(q, vol, q->node);
 	status_members(vol);
 	if (!ret && q->node && !q->a->opt[OPT_YES] && health_needs_copy(vol, q->node, why))
-		ret = confirm_if_terminal(why, "volume", j_str(vol, "name"));
+		ret = confirm_if_terminal(why, "volume", vol->name);
 	if (!ret)
 		ret = show_join(nl, q, vol);
-	json_object_put(vol);
 	return ret;
 }
 
@@ -137,27 +135,27 @@ static int request_change(struct nl *nl, const struct request *q, struct raftblk
 }
 
 /* If the volume would bear less without the member's vote, or its copy, say so and ask. */
-static int confirm_less(const struct request *q, struct json_object *vol, bool copy)
+static int confirm_less(const struct request *q, struct nl_volume *vol, bool copy)
 {
 	char why[HEALTH_TEXT];
 
 	status_members(vol);
 	return q->a->opt[OPT_YES] || !health_needs(vol, q->node, copy, why) ? EXIT_OK :
-	       confirm_if_terminal(why, "volume", j_str(vol, "name"));
+	       confirm_if_terminal(why, "volume", vol->name);
 }
 
 /* The disk has a good copy, and so has the one of the machine where this is typed. */
-static void show_removed(const struct request *q, struct json_object *vol)
+static void show_removed(const struct request *q, struct nl_volume *vol)
 {
-	struct json_object *m = member_find(vol, q->node);
-	const char *name = j_str(vol, "name");
+	struct nl_member *m = member_find(vol, q->node);
+	const char *name = vol->name;
 
 	printf("node %u is no longer a member of %s. To free its device, run 'raftblk down %s' and "
 	       "'raftblk wipe DEV' ", q->node, name, name);
-	if (j_bool(m, "self"))
+	if (m && m->self)
 		puts("on this machine");
 	else
-		printf("on %s, not here\n", m ? j_str(m, "host") : "its machine");
+		printf("on %s, not here\n", m ? m->host : "its machine");
 }
 
 /* An earlier run, or the rescue of a shard, has removed the machine, and may not have fenced it. */
@@ -173,16 +171,14 @@ static int finish_removal(struct nl *nl, const struct request *q)
 static int member_remove(struct nl *nl, const struct request *q)
 {
 	struct raftblk_change c = { .kind = RAFTBLK_CHANGE_REMOVE };
-	struct json_object *vol;
-	int ret = member_volume(nl, q->name, &vol);
+	struct nl_volume *vol __put = NULL;
+	int ret = nl_show(nl, q->name, &vol);
 
 	if (ret)
 		return ret;
-	if (j_u64(vol, "shards") && machine_has_left(vol, q->node)) {
-		json_object_put(vol);
+	if (vol->shards && machine_has_left(vol, q->node))
 		return finish_removal(nl, q);
-	}
-	if (j_u64(vol, "shards"))
+	if (vol->shards)
 		ret = machine_check_removal(nl, vol, q->node);
 	if (!ret)
 		ret = confirm_less(q, vol, true);
@@ -191,29 +187,27 @@ static int member_remove(struct nl *nl, const struct request *q)
 	if (!ret)
 		show_removed(q, vol);
 	/* A shard's leader may be on a machine whose root has not heard of the removal. */
-	if (!ret && j_u64(vol, "shards") && q->node != j_u64(vol, "node_id"))
+	if (!ret && vol->shards && q->node != vol->node_id)
 		ret = access_shut_out(nl, q->name, RAFTBLK_MACHINE_IDS + q->node);
-	else if (!ret && j_u64(vol, "shards"))
+	else if (!ret && vol->shards)
 		printf("A machine that is away may not hear of this. To fence node %u in each shard, "
 		       "run 'raftblk member remove %s %u' on another machine too\n", q->node,
 		       q->name, q->node);
-	json_object_put(vol);
 	return ret;
 }
 
 /* The shards get a new address first, so that the root shows it only when all of them have it. */
 static int prepare_set(struct nl *nl, const struct request *q, const struct raftblk_change *c)
 {
-	struct json_object *vol;
-	int ret = member_volume(nl, q->name, &vol);
+	struct nl_volume *vol __put = NULL;
+	int ret = nl_show(nl, q->name, &vol);
 
 	if (ret)
 		return ret;
-	if (j_u64(vol, "shards"))
+	if (vol->shards)
 		ret = check_shards(q, vol, false) ?: machine_move(nl, vol, q->node, &q->addr);
 	else if (c->role == RAFTBLK_SET_LEARNER)
 		ret = confirm_less(q, vol, false);
-	json_object_put(vol);
 	return ret;
 }
 

@@ -5,40 +5,38 @@
 
 #include "../lib/clock.h"
 #include "../lib/error.h"
-#include "../lib/json.h"
 #include "../view/health.h"
 #include "../view/status.h"
 #include "args.h"
 #include "verbs.h"
 #include "watcher.h"
 
-static void tell(struct json_object *vol, enum raftblk_grade state, enum raftblk_grade before,
+static void tell(struct nl_volume *vol, enum raftblk_grade state, enum raftblk_grade before,
 		 const char *command)
 {
 	status_show_verdict(vol, state);
 	fflush(stdout);
 	if (!command)
 		return;
-	setenv("RAFTBLK_VOLUME", j_str(vol, "name"), true);
+	setenv("RAFTBLK_VOLUME", vol->name, true);
 	setenv("RAFTBLK_STATE", health_name(state), true);
-	setenv("RAFTBLK_CAUSE", j_str(vol, "cause"), true);
+	setenv("RAFTBLK_CAUSE", vol->cause, true);
 	setenv("RAFTBLK_BEFORE", health_name(before), true);
-	setenv("RAFTBLK_WHY", j_str(vol, "why"), true);
-	setenv("RAFTBLK_NEXT", j_str(vol, "next"), true);
+	setenv("RAFTBLK_WHY", vol->why, true);
+	setenv("RAFTBLK_NEXT", vol->next, true);
 	if (system(command))
 		fail(EXIT_ERROR, "the command of --run failed: %s", command);
 }
 
-static int monitor_look(const struct args *a, struct json_object *volumes)
+static int monitor_look(const struct args *a, struct nl_volume *volumes)
 {
 	u64 now = now_ms();
 
-	for (size_t i = 0; i < json_object_array_length(volumes); i++) {
-		struct json_object *vol = json_object_array_get_idx(volumes, i);
-		struct watched *w = watched_find(j_str(vol, "name"));
+	list_for_each(vol, volumes) {
+		struct watched *w = watched_find(vol->name);
 		enum raftblk_grade state = status_complete(vol), before = w->told.state;
 
-		if (news_is_due(&w->told, state, j_str(vol, "cause"), now))
+		if (news_is_due(&w->told, state, vol->cause, now))
 			tell(vol, state, before, a->opt[OPT_RUN]);
 	}
 	return EXIT_OK;

@@ -11,14 +11,13 @@
 
 int check_name_free(struct nl *nl, const char *name, const char *advice)
 {
-	struct json_object *all;
-	int err = nl_get(nl, name, &all);
+	struct nl_volume *vol __put = NULL;
+	int err = nl_get(nl, name, &vol);
 
 	if (err == -ENODEV)
 		return EXIT_OK;
 	if (err)
 		return fail(code_of(-err), "%s", nl->error);
-	json_object_put(all);
 	return fail(EXIT_ERROR, "a volume '%s' is already up on this machine; %s", name,
 		    advice);
 }

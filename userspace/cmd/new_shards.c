@@ -7,7 +7,6 @@
 #include "../cluster/wait.h"
 #include "../lib/address.h"
 #include "../lib/error.h"
-#include "../lib/json.h"
 #include "../lib/size.h"
 #include "../module/features.h"
 #include "../module/volume.h"
@@ -70,14 +69,14 @@ int parse_shards(const struct args *a, struct raftblk_super *s)
 static int show_formed(struct nl *nl, const struct raftblk_super *s)
 {
 	char size[16], device[MEMBER_DEVICE];
-	struct json_object *vol;
-	int ret = member_volume(nl, s->name, &vol);
+	struct nl_volume *vol __put = NULL;
+	int ret = nl_show(nl, s->name, &vol);
 
 	if (ret)
 		return ret;
 	printf("volume '%s' is up as %s: %s in %u shard%s, node 1\n", s->name,
-	       member_device(s->name, j_u64(vol, "minor"), device),
-	       format_size(j_u64(vol, "size"), size), s->shards, s->shards == 1 ? "" : "s");
+	       member_device(s->name, vol->minor, device),
+	       format_size(vol->size, size), s->shards, s->shards == 1 ? "" : "s");
 	if (address_is_loopback(&s->listen))
 		fprintf(stderr, "Only this machine can reach its address, so no other one can join.\n");
 	else if (s->copies > 1)
@@ -85,7 +84,6 @@ static int show_formed(struct nl *nl, const struct raftblk_super *s)
 	if (s->copies == 2)
 		fprintf(stderr, "With 2 copies, a shard needs both. While one machine is away, the volume "
 			"stands still, and if it is lost, its shards have to be rescued. 3 copies avoid that.\n");
-	json_object_put(vol);
 	return EXIT_OK;
 }
 

@@ -5,7 +5,6 @@
 
 #include "../lib/address.h"
 #include "../lib/error.h"
-#include "../lib/json.h"
 #include "../lib/text.h"
 #include "../module/nl.h"
 #include "../module/shard.h"
@@ -23,7 +22,7 @@ int member_parse_addr(const char *what, const char *text, struct raftblk_addr *a
 
 int member_parse_node(const char *volume, enum node_kinds kinds, const char *text, u32 *id)
 {
-	struct json_object *vol;
+	struct nl_volume *vol __put = NULL;
 	struct nl nl;
 	int ret;
 
@@ -32,25 +31,23 @@ int member_parse_node(const char *volume, enum node_kinds kinds, const char *tex
 	ret = nl_open(&nl, false);
 	if (ret)
 		return ret;
-	ret = member_volume(&nl, volume, &vol);
-	if (!ret) {
+	ret = nl_show(&nl, volume, &vol);
+	if (!ret)
 		ret = node_find(vol, kinds, text, id);
-		json_object_put(vol);
-	}
 	nl_close(&nl);
 	return ret;
 }
 
 /* Write the name of the only volume in @all to @name. */
-static int only_name(struct json_object *all, char *name, size_t size)
+static int only_name(struct nl_volume *all, char *name, size_t size)
 {
 	char names[256] = "";
 
-	for (size_t i = 0; i < json_object_array_length(all); i++) {
-		snprintf(name, size, "%s", j_str(json_object_array_get_idx(all, i), "name"));
-		text_add(names, sizeof(names), "%s%s", i ? ", " : "", name);
+	list_for_each(vol, all) {
+		snprintf(name, size, "%s", vol->name);
+		text_add(names, sizeof(names), "%s%s", vol != all ? ", " : "", name);
 	}
-	if (json_object_array_length(all) == 1)
+	if (list_count(all) == 1)
 		return EXIT_OK;
 	return names[0] ? fail(EXIT_USAGE, "name the volume; these are up: %s", names) :
 	       fail(EXIT_ERROR, "no volume is up on this machine; 'raftblk up' starts those on its "
@@ -73,7 +70,7 @@ int member_add_name(struct args *a)
 {
 	int at = a->verb->unnamed ? a->verb->unnamed(a) : -1;
 	static char name[RAFTBLK_NAME_LEN];
-	struct json_object *all;
+	struct nl_volume *all __put = NULL;
 	struct nl nl;
 	int ret;
 
@@ -83,10 +80,8 @@ int member_add_name(struct args *a)
 	if (ret)
 		return ret;
 	ret = nl_show(&nl, NULL, &all);
-	if (!ret) {
+	if (!ret)
 		ret = only_name(all, name, sizeof(name));
-		json_object_put(all);
-	}
 	nl_close(&nl);
 	memmove(&a->pos[at + 1], &a->pos[at], (a->nr_pos - at) * sizeof(a->pos[0]));
 	a->pos[at] = name;

@@ -20,7 +20,6 @@
 #include "../lib/clock.h"
 #include "../lib/confirm.h"
 #include "../lib/error.h"
-#include "../lib/json.h"
 #include "../lib/size.h"
 #include "../module/volume.h"
 #include "../shard/rescue.h"
@@ -312,7 +311,7 @@ static int rescue_volume(const struct args *a)
 	return ret;
 }
 
-static int rescue_shard(struct nl *nl, struct json_object *vol, u32 shard, const struct args *a)
+static int rescue_shard(struct nl *nl, struct nl_volume *vol, u32 shard, const struct args *a)
 {
 	struct rescue_wish wish = { a->opt[OPT_DRY_RUN], a->opt[OPT_FORCE], a->opt[OPT_YES] };
 	struct site site;
@@ -326,7 +325,7 @@ static int rescue_shard(struct nl *nl, struct json_object *vol, u32 shard, const
 /* A copy of a shard whose volume is up is rescued in place. */
 static int run_rescue(const struct args *a)
 {
-	struct json_object *all = NULL;
+	struct nl_volume *vol __put = NULL;
 	struct home_disk d;
 	struct nl nl;
 	int ret;
@@ -337,9 +336,8 @@ static int run_rescue(const struct args *a)
 	ret = nl_open(&nl, false);
 	if (ret)
 		return ret;
-	ret = nl_get(&nl, d.super.name, &all) ? rescue_volume(a) :
-	      rescue_shard(&nl, json_object_array_get_idx(all, 0), d.super.shard, a);
-	json_object_put(all);
+	ret = nl_get(&nl, d.super.name, &vol) ? rescue_volume(a) :
+	      rescue_shard(&nl, vol, d.super.shard, a);
 	nl_close(&nl);
 	return ret;
 }

@@ -112,7 +112,6 @@ static void show_json(u64 size, int err, const struct raftblk_change *c)
 		json_object_object_add(j, "size", json_object_new_int64(size));
 	}
 	j_print(j);
-	json_object_put(j);
 }
 
 static int show_done(const struct args *a, u64 size)
@@ -127,7 +126,7 @@ static int show_done(const struct args *a, u64 size)
 	return EXIT_OK;
 }
 
-static int resize_volume(struct nl *nl, const struct args *a, struct json_object *vol, u64 size)
+static int resize_volume(struct nl *nl, const struct args *a, struct nl_volume *vol, u64 size)
 {
 	struct raftblk_change c;
 	int err;
@@ -142,7 +141,7 @@ static int resize_volume(struct nl *nl, const struct args *a, struct json_object
 		return show_done(a, size);
 	if (a->opt[OPT_JSON])
 		show_json(size, err, &c);
-	if (err == -ENOSPC && is_limit_of_map(c.room * 512, j_u64(vol, "extent_size")))
+	if (err == -ENOSPC && is_limit_of_map(c.room * 512, vol->extent_size))
 		return explain_map(a->pos[0], size, c.who, c.room * 512);
 	return explain_refusal(a->pos[0], size, err, c.who, c.room * 512);
 }
@@ -234,9 +233,9 @@ static int grow_all(struct growth *g)
 	       show_done(g->a, g->bytes * g->now.shards);
 }
 
-static int resize_shards(struct nl *nl, const struct args *a, struct json_object *vol, u64 size)
+static int resize_shards(struct nl *nl, const struct args *a, struct nl_volume *vol, u64 size)
 {
-	u32 shards = j_u64(vol, "shards");
+	u32 shards = vol->shards;
 	struct growth g = { .a = a, .bytes = form_shard_bytes(size, shards) };
 	int ret;
 
@@ -245,7 +244,7 @@ static int resize_shards(struct nl *nl, const struct args *a, struct json_object
 			    "volume holds whatever was in its place before");
 	if (size > INT64_MAX || !raftblk_shard_sectors_ok(shards, g.bytes / 512))
 		return fail(EXIT_ERROR, "%s: no volume can be that large; give a smaller size", a->pos[0]);
-	if (g.bytes * shards < j_u64(vol, "size"))
+	if (g.bytes * shards < vol->size)
 		return fail(EXIT_ERROR, "%s: the volume is larger than that and cannot shrink, because the "
 			    "data beyond the new end would be lost", a->pos[0]);
 	ret = site_open(&g.site, nl, vol, true) ?: grow_all(&g);
@@ -259,9 +258,9 @@ static int resize_shards(struct nl *nl, const struct args *a, struct json_object
  * With a plus sign, what was given is added to the size that the volume has.  Say what that makes,
  * because an interrupted command may have had its effect, and would then add twice.
  */
-static void add_present(struct json_object *vol, const char *name, u64 *size)
+static void add_present(struct nl_volume *vol, const char *name, u64 *size)
 {
-	*size += j_u64(vol, "size");
+	*size += vol->size;
 	fprintf(stderr, "If this command is interrupted, run 'raftblk resize %s %llu'.\n", name,
 		(unsigned long long)*size);
 }
@@ -269,7 +268,7 @@ static void add_present(struct json_object *vol, const char *name, u64 *size)
 static int run_resize(const struct args *a)
 {
 	bool more = a->pos[1][0] == '+';
-	struct json_object *vol = NULL;
+	struct nl_volume *vol __put = NULL;
 	struct nl nl;
 	u64 size;
 	int ret;
@@ -280,13 +279,12 @@ static int run_resize(const struct args *a)
 	ret = nl_open(&nl, false);
 	if (ret)
 		return ret;
-	ret = member_volume(&nl, a->pos[0], &vol);
+	ret = nl_show(&nl, a->pos[0], &vol);
 	if (!ret && more)
 		add_present(vol, a->pos[0], &size);
 	if (!ret)
-		ret = j_u64(vol, "shards") ? resize_shards(&nl, a, vol, size) :
+		ret = vol->shards ? resize_shards(&nl, a, vol, size) :
 		      resize_volume(&nl, a, vol, size);
-	json_object_put(vol);
 	nl_close(&nl);
 	return ret;
 }

@@ -14,7 +14,6 @@
 #include "../lib/address.h"
 #include "../lib/clock.h"
 #include "../lib/error.h"
-#include "../lib/json.h"
 #include "../lib/systemd.h"
 #include "../lib/text.h"
 #include "../module/nl.h"
@@ -62,18 +61,18 @@ static void show_here(const struct service *s, const struct service_units *u)
 static int show(const struct service *s, const struct service_units *u)
 {
 	char host[ADDRESS_HOST];
-	struct json_object *vol;
+	struct nl_volume *vol __put = NULL;
 	struct nl nl;
 	u64 owner;
 	int ret = nl_open(&nl, false);
 
 	if (!ret)
-		ret = member_volume(&nl, s->name, &vol);
+		ret = nl_show(&nl, s->name, &vol);
 	if (ret) {
 		nl_close(&nl);
 		return ret;
 	}
-	owner = j_u64(vol, "owner");
+	owner = vol->owner;
 	for (unsigned int i = 0; i < s->nr_volumes; i++)
 		printf("%s%s", i ? " " : "", s->volume[i]);
 	printf("%s%s", s->layers[0] ? "  " : "", s->layers);
@@ -85,7 +84,6 @@ static int show(const struct service *s, const struct service_units *u)
 	else
 		puts("  the volume is not open for writing on any machine");
 	show_here(s, u);
-	json_object_put(vol);
 	nl_close(&nl);
 	return EXIT_OK;
 }
@@ -193,16 +191,16 @@ static int pause_here(const struct service *s, const struct service_units *u)
 static bool wait_taken(struct nl *nl, struct nl *events, const char *name, char host[ADDRESS_HOST])
 {
 	u64 until = now_ms() + SERVICE_TAKEN_MS, owner = 0;
-	struct json_object *vol, *event;
+	struct nl_volume *vol;
 	u64 now;
 
-	while (!owner && (now = now_ms()) < until && !member_volume(nl, name, &vol)) {
-		owner = j_u64(vol, "owner");
-		owner = owner == j_u64(vol, "node_id") ? 0 : owner;
+	while (!owner && (now = now_ms()) < until && !nl_show(nl, name, &vol)) {
+		owner = vol->owner;
+		owner = owner == vol->node_id ? 0 : owner;
 		member_user(vol, owner, host);
-		json_object_put(vol);
-		if (!owner && nl_event(events, until - now, &event) == 1)
-			json_object_put(event);
+		spec_put(vol);
+		if (!owner)
+			nl_event(events, until - now, NULL);
 	}
 	return owner;
 }
@@ -215,16 +213,16 @@ static int wait_started(struct nl *nl, const struct service *s, const char *host
 {
 	u64 until = now_ms() + NOTICE_MS, token = 0;
 	bool same, ready, starts;
-	struct json_object *vol;
+	struct nl_volume *vol;
 
 	do {
-		if (member_volume(nl, s->name, &vol))
+		if (nl_show(nl, s->name, &vol))
 			return EXIT_ERROR;
-		token = token ? token : j_u64(vol, "owner_token");
-		same = j_u64(vol, "owner") && j_u64(vol, "owner_token") == token;
-		ready = j_bool(vol, "owner_ready");
-		starts = j_get(vol, "owner_wait") || now_ms() < until;
-		json_object_put(vol);
+		token = token ? token : vol->owner_token;
+		same = vol->owner && vol->owner_token == token;
+		ready = vol->owner_ready;
+		starts = vol->has.owner_wait || now_ms() < until;
+		spec_put(vol);
 	} while (same && starts && !ready && !usleep(LOOK_MS * 1000));
 	if (!same)
 		return fail(EXIT_ERROR, "%s has given %s up before the service ran; 'raftblk service %s' there "
@@ -257,9 +255,9 @@ static int hand_over(struct nl *nl, struct nl *events, const struct service *s,
 	return wait_started(nl, s, host);
 }
 
-static int refuse_elsewhere(const struct service *s, struct json_object *vol)
+static int refuse_elsewhere(const struct service *s, struct nl_volume *vol)
 {
-	u64 owner = j_u64(vol, "owner");
+	u64 owner = vol->owner;
 	char host[ADDRESS_HOST];
 
 	if (!owner)
@@ -271,16 +269,15 @@ static int refuse_elsewhere(const struct service *s, struct json_object *vol)
 
 static int move(const struct service *s, const struct service_units *u)
 {
-	struct json_object *vol = NULL;
+	struct nl_volume *vol __put = NULL;
 	struct nl nl, events;
 	int ret = nl_open(&nl, false);
 
 	if (ret)
 		return ret;
-	ret = member_volume(&nl, s->name, &vol);
-	if (!ret && j_u64(vol, "owner") != j_u64(vol, "node_id"))
+	ret = nl_show(&nl, s->name, &vol);
+	if (!ret && vol->owner != vol->node_id)
 		ret = refuse_elsewhere(s, vol);
-	json_object_put(vol);
 	if (!ret)
 		ret = nl_open(&events, false);
 	if (!ret) {

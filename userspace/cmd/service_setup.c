@@ -9,7 +9,6 @@
 
 #include "../lib/clock.h"
 #include "../lib/error.h"
-#include "../lib/json.h"
 #include "../lib/process.h"
 #include "../lib/text.h"
 #include "../module/nl.h"
@@ -379,23 +378,23 @@ static int check_free(const struct service *s, const struct service_units *u)
 /* A service relies on the volume to keep other machines out.  The volume need not be up yet. */
 static int check_volumes(const struct service *s)
 {
-	struct json_object *all;
+	struct nl_volume *vol;
 	int ret = EXIT_OK;
 	struct nl nl;
 
 	if (nl_open(&nl, true))
 		return EXIT_OK;
 	for (unsigned int i = 0; i < s->nr_volumes && !ret; i++) {
-		if (nl_get(&nl, s->volume[i], &all))
+		if (nl_get(&nl, s->volume[i], &vol))
 			continue;
-		if (member_is_client(json_object_array_get_idx(all, 0)))
+		if (member_is_client(vol))
 			ret = fail(EXIT_ERROR, "this machine is only a client of %s, and a service needs a "
 				   "member; run this command on the members", s->volume[i]);
-		else if (j_bool(json_object_array_get_idx(all, 0), "shared"))
+		else if (vol->shared)
 			ret = fail(EXIT_ERROR, "%s is shared, so nothing would keep the service from running "
 				   "on two machines; first run 'raftblk set %s shared=no'", s->volume[i],
 				   s->volume[i]);
-		json_object_put(all);
+		spec_put(vol);
 	}
 	nl_close(&nl);
 	return ret;

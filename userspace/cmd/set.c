@@ -11,7 +11,6 @@
 #include "../cluster/keys.h"
 #include "../lib/clock.h"
 #include "../lib/error.h"
-#include "../lib/json.h"
 #include "../lib/size.h"
 #include "../module/command.h"
 #include "../module/nl.h"
@@ -94,20 +93,19 @@ static int put_setting(struct nl_settings *s, const char *setting)
 static int keep_settings(struct nl *nl, const char *name, const struct nl_settings *s)
 {
 	struct raftblk_change c = { .kind = RAFTBLK_CHANGE_TUNE };
-	struct json_object *vol;
-	int ret = member_volume(nl, name, &vol);
+	struct nl_volume *vol __put = NULL;
+	int ret = nl_show(nl, name, &vol);
 
 	if (ret)
 		return ret;
-	c.to = j_u64(vol, "node_id");
+	c.to = vol->node_id;
 	c.tune = (s->has_io_timeout ? RAFTBLK_TUNE_IO_TIMEOUT : 0) |
 		 (s->has_read_mode ? RAFTBLK_TUNE_READ_MODE : 0) |
 		 (s->has_rate_min || s->has_rate_max ? RAFTBLK_TUNE_RATES : 0);
-	c.io_timeout_ms = j_u64(vol, "io_timeout");
-	c.quorum_reads = j_bool(vol, "quorum_reads");
-	c.member.rate_min = j_u64(vol, "rate_min");
-	c.member.rate_max = j_u64(vol, "rate_max");
-	json_object_put(vol);
+	c.io_timeout_ms = vol->io_timeout;
+	c.quorum_reads = vol->quorum_reads;
+	c.member.rate_min = vol->rate_min;
+	c.member.rate_max = vol->rate_max;
 	ret = ask_change(nl, name, &c);
 	if (ret)
 		return fail(code_of(-ret), "%s: the setting applies on this machine until the volume is "
@@ -123,16 +121,15 @@ static int set_read_mode(struct nl *nl, const char *volume, u32 shard, bool quor
 		.tune = RAFTBLK_TUNE_READ_MODE,
 		.quorum_reads = quorum_reads,
 	};
-	struct json_object *overview, *holder;
+	struct nl_volume *overview __put = NULL;
 	char name[SHARD_NAME];
 	int err = shard_overview(nl, volume, shard, &overview);
 
 	if (err)
 		return fail(code_of(-err), "%s: %s", volume, nl->error);
 	/* The change has to name a member, whichever it is. */
-	j_for_each(holder, j_get(overview, "holders"))
-		c.to = j_u64(holder, "id");
-	json_object_put(overview);
+	list_for_each(holder, overview->holders)
+		c.to = holder->id;
 	err = c.to ? ask_change(nl, shard_name(volume, shard, name), &c) : -EHOSTUNREACH;
 	if (err)
 		return fail(code_of(-err), "%s: shard %u may not have the new read-mode: %s. Run this "
@@ -144,26 +141,25 @@ static int set_read_mode(struct nl *nl, const char *volume, u32 shard, bool quor
 /* Set the rates of this machine's copy, if it has one. */
 static int set_rates(struct nl *nl, const char *volume, u32 shard, struct nl_settings s)
 {
-	struct json_object *copy;
+	struct nl_volume *copy __put = NULL;
 	char name[SHARD_NAME];
 	bool works;
 
 	if (shard_copy(nl, volume, shard, &copy))
 		return EXIT_OK;
-	works = !j_bool(copy, "removed") && !j_bool(copy, "fault");
-	json_object_put(copy);
+	works = !copy->removed && !copy->fault;
 	s.has_io_timeout = s.has_read_mode = false;
 	shard_name(volume, shard, name);
 	return works ? nl_set(nl, name, &s) ?: keep_settings(nl, name, &s) : EXIT_OK;
 }
 
 /* Shards need no timeout of their own, because all requests obey that of the root. */
-static int tune(struct nl *nl, struct json_object *vol, const struct nl_settings *s)
+static int tune(struct nl *nl, struct nl_volume *vol, const struct nl_settings *s)
 {
-	const char *name = j_str(vol, "name");
+	const char *name = vol->name;
 	int ret = nl_set(nl, name, s) ?: keep_settings(nl, name, s);
 
-	for (u32 shard = 1; shard <= j_u64(vol, "shards") && !ret; shard++) {
+	for (u32 shard = 1; shard <= vol->shards && !ret; shard++) {
 		if (s->has_rate_min || s->has_rate_max)
 			ret = set_rates(nl, name, shard, *s);
 		if (s->has_read_mode && !ret)
@@ -182,7 +178,7 @@ static int run_set(const struct args *a)
 	struct nl_settings s = { 0 };
 	bool elects = false, tunes = false, paxos = false, shares = false, shared = false;
 	bool ciphers = false, encrypt = true;
-	struct json_object *vol = NULL;
+	struct nl_volume *vol __put = NULL;
 	struct nl nl;
 	int ret = EXIT_OK;
 
@@ -217,7 +213,6 @@ static int run_set(const struct args *a)
 		ret = access_share(&nl, a->pos[0], shared);
 	if (ciphers && !ret)
 		ret = keys_set_encrypt(&nl, a->pos[0], encrypt);
-	json_object_put(vol);
 	nl_close(&nl);
 	return ret;
 }

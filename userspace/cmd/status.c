@@ -14,16 +14,16 @@
 #include "args.h"
 #include "verbs.h"
 
-static bool has_volume(struct json_object *volumes, const char *uuid)
+static bool has_volume(struct nl_volume *volumes, const char *uuid)
 {
-	for (size_t i = 0; i < json_object_array_length(volumes); i++)
-		if (!strcmp(j_str(json_object_array_get_idx(volumes, i), "uuid"), uuid))
+	list_for_each(vol, volumes)
+		if (!strcmp(vol->uuid, uuid))
 			return true;
 	return false;
 }
 
 /* Show the members on this machine's disks that take no part.  Return EXIT_OK if there are none. */
-static int show_down(struct json_object *volumes)
+static int show_down(struct nl_volume *volumes)
 {
 	struct copy found[COPIES_MAX];
 	int nr = home_find(found, true), ret = EXIT_OK;
@@ -50,7 +50,7 @@ static int show_down(struct json_object *volumes)
 static int run_status(const struct args *a)
 {
 	const char *name = a->nr_pos ? a->pos[0] : NULL;
-	struct json_object *volumes = NULL;
+	struct nl_volume *volumes __put = NULL;
 	struct nl nl;
 	int ret = nl_open(&nl, false);
 
@@ -59,8 +59,7 @@ static int run_status(const struct args *a)
 	if (ret) {
 		first_tell(name);
 	} else if (a->opt[OPT_JSON]) {
-		volumes = status_json(volumes);
-		j_print(volumes);
+		j_print(status_json(volumes));
 	} else if (a->opt[OPT_SETTINGS]) {
 		status_show_settings(volumes);
 	} else {
@@ -72,14 +71,13 @@ static int run_status(const struct args *a)
 		down = attached_tell(&nl, name) ?: down;
 		ret = max(ret, down);
 	}
-	json_object_put(volumes);
 	nl_close(&nl);
 	return ret;
 }
 
 static int run_metrics(const struct args *a)
 {
-	struct json_object *volumes;
+	struct nl_volume *volumes __put = NULL;
 	struct nl nl;
 	int ret = nl_open(&nl, false);
 
@@ -87,10 +85,9 @@ static int run_metrics(const struct args *a)
 		return ret;
 	ret = whole_show(&nl, a->nr_pos ? a->pos[0] : NULL, &volumes);
 	if (!ret) {
-		for (size_t i = 0; i < json_object_array_length(volumes); i++)
-			status_complete(json_object_array_get_idx(volumes, i));
+		list_for_each(vol, volumes)
+			status_complete(vol);
 		metrics_print(volumes);
-		json_object_put(volumes);
 	}
 	nl_close(&nl);
 	return ret;

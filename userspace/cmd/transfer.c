@@ -6,7 +6,6 @@
 #include "../cluster/ask.h"
 #include "../lib/address.h"
 #include "../lib/error.h"
-#include "../lib/json.h"
 #include "../module/nl.h"
 #include "../module/volume.h"
 #include "args.h"
@@ -17,18 +16,18 @@
 static void tell_leader(struct nl *nl, const char *name, u32 id, bool already)
 {
 	char leader[ADDRESS_HOST], other[ADDRESS_HOST];
-	struct json_object *vol = NULL, *owner;
+	struct nl_volume *vol __put = NULL;
+	struct nl_member *owner;
 	bool returns;
 
-	if (member_volume(nl, name, &vol))
+	if (nl_show(nl, name, &vol))
 		return;
-	owner = member_find(vol, j_u64(vol, "owner"));
+	owner = member_find(vol, vol->owner);
 	/* A machine that has died stays the owner until another one opens the device. */
-	returns = owner && j_u64(owner, "id") != id && !j_get(owner, "away") &&
-		  member_has_flag(owner, "new");
+	returns = owner && owner->id != id && !owner->has.away &&
+		  member_has_flag(owner, RAFTBLK_MEMBER_NEW);
 	member_host(member_find(vol, id), leader);
 	member_host(owner, other);
-	json_object_put(vol);
 	if (returns)
 		printf("%s leads %s for a moment only, because %s has the volume open. To change that, "
 		       "unmount or close the volume there.\n", leader, name, other);
@@ -39,7 +38,7 @@ static void tell_leader(struct nl *nl, const char *name, u32 id, bool already)
 static int run_transfer(const struct args *a)
 {
 	struct raftblk_change c = { .kind = RAFTBLK_CHANGE_TRANSFER };
-	struct json_object *vol = NULL;
+	struct nl_volume *vol __put = NULL;
 	struct nl nl;
 	int err, ret;
 
@@ -49,7 +48,6 @@ static int run_transfer(const struct args *a)
 	if (ret)
 		return ret;
 	ret = member_own_volume(&nl, a->pos[0], &vol);
-	json_object_put(vol);
 	err = ret ? 0 : ask_change(&nl, a->pos[0], &c);
 	if (err && err != -EALREADY)
 		ret = fail(code_of(-err), "%s: %s", a->pos[0], nl.error);

@@ -209,16 +209,14 @@ static int move_member(const char *path, const char *text)
 
 static void show_up(struct nl *nl, const char *name, u32 minor)
 {
-	struct json_object *all = NULL;
+	struct nl_volume *vol __put = NULL;
 	char device[MEMBER_DEVICE];
 
-	if (!nl_get(nl, name, &all) &&
-	    member_has_flag(member_self(json_object_array_get_idx(all, 0)), "witness"))
+	if (!nl_get(nl, name, &vol) && member_has_flag(member_self(vol), RAFTBLK_MEMBER_WITNESS))
 		printf("the witness of volume '%s' is up on this machine. It has no data, so the volume can "
 		       "only be used on members with data\n", name);
 	else
 		printf("volume '%s' is up as %s\n", name, member_device(name, minor, device));
-	json_object_put(all);
 }
 
 /* This machine does not have the member's address.  Perhaps none has, after a move. */
@@ -252,13 +250,12 @@ static void tell_addresses(const char *path)
 /* Is it up already?  Then say so. */
 static bool is_up(struct nl *nl, const char *path)
 {
-	struct json_object *vol;
+	struct nl_volume *vol __put = NULL;
 	struct stat st;
 
 	vol = stat(path, &st) ? NULL : device_volume(nl, st.st_rdev);
 	if (vol)
-		show_up(nl, j_str(vol, "name"), j_u64(vol, "minor"));
-	json_object_put(vol);
+		show_up(nl, vol->name, vol->minor);
 	return vol;
 }
 
@@ -350,14 +347,11 @@ static int start_copies(struct nl *nl, const char *path, bool wait, bool force)
 
 static bool is_root(struct nl *nl, const char *path)
 {
-	struct json_object *vol;
+	struct nl_volume *vol __put = NULL;
 	struct stat st;
-	bool root;
 
 	vol = stat(path, &st) ? NULL : device_volume(nl, st.st_rdev);
-	root = j_u64(vol, "shards") && !j_bool(vol, "fault");
-	json_object_put(vol);
-	return root;
+	return vol && vol->shards && !vol->fault;
 }
 
 static int check_shards(const char *path)
@@ -491,7 +485,7 @@ static bool is_device(const char *which)
 /* If this machine has the member without this device, write why to @why.  @nl may be NULL. */
 static void why_spare(struct nl *nl, const struct home_disk *d, char *why, size_t size)
 {
-	struct json_object *vol = nl ? comeback_volume(nl, &d->self) : NULL;
+	struct nl_volume *vol __put = nl ? comeback_volume(nl, &d->self) : NULL;
 	struct copy better;
 
 	if (vol && comeback_is_due(vol, &d->self))
@@ -500,13 +494,12 @@ static void why_spare(struct nl *nl, const struct home_disk *d, char *why, size_
 		snprintf(why, size, "it has only the log");
 	else if (d->super.shard)
 		snprintf(why, size, "it has a shard, which comes up with the volume");
-	else if (vol && !j_bool(vol, "fault") && !same_device(j_str(vol, "path"), d->rdev))
-		snprintf(why, size, "the volume is up on %s", j_str(vol, "path"));
+	else if (vol && !vol->fault && !same_device(vol->path, d->rdev))
+		snprintf(why, size, "the volume is up on %s", vol->path);
 	else if (d->self.replaced)
 		snprintf(why, size, "it was replaced by a copy");
 	else if (home_has_better(d, &better))
 		snprintf(why, size, "it is a copy of %s", better.path);
-	json_object_put(vol);
 }
 
 /*
@@ -516,7 +509,7 @@ static void why_spare(struct nl *nl, const struct home_disk *d, char *why, size_
  */
 static int tell_needed(const char *path)
 {
-	struct json_object *vol = NULL;
+	struct nl_volume *vol __put = NULL;
 	char why[PATH_MAX] = "";
 	struct home_disk d;
 	struct stat st;
@@ -525,14 +518,13 @@ static int tell_needed(const char *path)
 
 	if (loaded && !stat(path, &st))
 		vol = device_volume(&nl, st.st_rdev);
-	if (vol && !same_device(j_str(vol, "path"), st.st_rdev))
+	if (vol && !same_device(vol->path, st.st_rdev))
 		snprintf(why, sizeof(why), "it has only the log");
 	else if (!vol && home_describe(path, &d))
 		why_spare(loaded ? &nl : NULL, &d, why, sizeof(why));
 	if (why[0])
 		printf("%s belongs to volume '%s', but is not needed: %s\n", path,
-		       vol ? j_str(vol, "name") : d.self.name, why);
-	json_object_put(vol);
+		       vol ? vol->name : d.self.name, why);
 	if (loaded)
 		nl_close(&nl);
 	return why[0] ? EXIT_ERROR : EXIT_OK;

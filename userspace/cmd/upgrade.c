@@ -8,7 +8,6 @@
 #include "../cluster/keys.h"
 #include "../lib/confirm.h"
 #include "../lib/error.h"
-#include "../lib/json.h"
 #include "../lib/text.h"
 #include "../module/features.h"
 #include "../module/nl.h"
@@ -45,19 +44,19 @@ static int confirm_upgrade(const char *name, u64 features)
 	return confirm_if_terminal(warning, "volume", name);
 }
 
-static int upgrade_volume(struct nl *nl, const struct args *a, struct json_object *vol)
+static int upgrade_volume(struct nl *nl, const struct args *a, struct nl_volume *vol)
 {
 	struct raftblk_change c = {
 		.kind = RAFTBLK_CHANGE_UPGRADE,
 		.features = features_to_gain(vol),
 	};
-	struct json_object *old = features_lacking(vol, c.features);
-	const char *name = j_str(vol, "name");
+	struct nl_member *old = features_lacking(vol, c.features);
+	const char *name = vol->name;
 	char what[FEATURES_ADVICE];
 	int err;
 
-	if (!j_get(vol, "features"))
-		return refuse_old(name, j_u64(vol, "node_id"), RAFTBLK_FEATURES);
+	if (!vol->has.features)
+		return refuse_old(name, vol->node_id, RAFTBLK_FEATURES);
 	if (!c.features) {
 		printf("%s has all features of this machine's kernel module; nothing was done\n", name);
 		return EXIT_OK;
@@ -67,7 +66,7 @@ static int upgrade_volume(struct nl *nl, const struct args *a, struct json_objec
 	 * request.
 	 */
 	if (old)
-		return refuse_old(name, j_u64(old, "id"), c.features);
+		return refuse_old(name, old->id, c.features);
 	if (!a->opt[OPT_YES] && confirm_upgrade(name, c.features))
 		return EXIT_ERROR;
 	err = ask_change(nl, name, &c);
@@ -85,16 +84,15 @@ static int upgrade_volume(struct nl *nl, const struct args *a, struct json_objec
 }
 
 /* Do this even if the root has all features, because an earlier command may have ended here. */
-static int upgrade_shards(struct nl *nl, struct json_object *vol)
+static int upgrade_shards(struct nl *nl, struct nl_volume *vol)
 {
-	const char *volume = j_str(vol, "name");
+	const char *volume = vol->name;
 	char name[SHARD_NAME];
 
-	for (u32 shard = 1; shard <= j_u64(vol, "shards"); shard++) {
+	for (u32 shard = 1; shard <= vol->shards; shard++) {
 		struct raftblk_change c = {
 			.kind = RAFTBLK_CHANGE_UPGRADE,
-			.features = features_from_json(j_get(vol, "offered_features")) &
-				    RAFTBLK_SHARD_FEATURES,
+			.features = vol->offered_features & RAFTBLK_SHARD_FEATURES,
 		};
 		int err = ask_change(nl, shard_name(volume, shard, name), &c);
 
@@ -108,17 +106,15 @@ static int upgrade_shards(struct nl *nl, struct json_object *vol)
 
 static int run_upgrade(const struct args *a)
 {
-	struct json_object *vol;
+	struct nl_volume *vol __put = NULL;
 	struct nl nl;
 	int ret = nl_open(&nl, false);
 
 	if (ret)
 		return ret;
 	ret = member_own_volume(&nl, a->pos[0], &vol);
-	if (!ret) {
+	if (!ret)
 		ret = upgrade_volume(&nl, a, vol) ?: upgrade_shards(&nl, vol);
-		json_object_put(vol);
-	}
 	nl_close(&nl);
 	return ret;
 }

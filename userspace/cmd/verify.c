@@ -24,60 +24,42 @@
 
 #define LOOK_MS		300		/* time between looks at the progress */
 
-/* Get the state of verify from @vol, which the caller frees; or show an error and return NULL. */
-static struct json_object *get_verify(struct nl *nl, const char *name, struct json_object **vol)
+static void show_finding(struct nl_finding *f)
 {
-	struct json_object *verify;
-
-	if (member_volume(nl, name, vol))
-		return NULL;
-	verify = j_get(*vol, "verify");
-	if (!verify) {
-		fail(EXIT_ERROR, "%s: the result is lost, probably because the volume was taken down "
-		     "meanwhile; run this command again", name);
-		json_object_put(*vol);
-	}
-	return verify;
-}
-
-static void show_finding(struct json_object *f)
-{
-	u64 offset = j_u64(f, "offset"), end = offset + j_u64(f, "bytes") - 1;
-	u64 node = j_u64(f, "node_id");
+	u64 offset = f->offset, end = offset + f->bytes - 1;
+	u64 node = f->node_id;
 
 	if (!node)
 		printf("bytes %" PRIu64 " to %" PRIu64 ": members differ and no majority "
 		       "agrees; not repaired\n", offset, end);
 	else
 		printf("bytes %" PRIu64 " to %" PRIu64 ": node %" PRIu64 " differs%s\n",
-		       offset, end, node, j_bool(f, "mended") ? "; repaired" : "");
+		       offset, end, node, f->mended ? "; repaired" : "");
 }
 
-static bool metadata_is_whole(struct json_object *v)
+static bool metadata_is_whole(struct nl_verify *v)
 {
-	return j_u64(v, "metadata_damaged") == j_u64(v, "metadata_mended");
+	return v->metadata_damaged == v->metadata_mended;
 }
 
-static void show_metadata(struct json_object *v)
+static void show_metadata(struct nl_verify *v)
 {
-	if (j_u64(v, "metadata_damaged"))
+	if (v->metadata_damaged)
 		printf("%" PRIu64 " blocks of this member's metadata were damaged, %" PRIu64 " of them were "
-		       "rewritten; %s its disk\n", j_u64(v, "metadata_damaged"),
-		       j_u64(v, "metadata_mended"), metadata_is_whole(v) ? "check" : "replace");
+		       "rewritten; %s its disk\n", v->metadata_damaged,
+		       v->metadata_mended, metadata_is_whole(v) ? "check" : "replace");
 }
 
-static void show_end(struct json_object *v)
+static void show_end(struct nl_verify *v)
 {
-	struct json_object *findings = j_get(v, "findings");
-	u64 differ = j_u64(v, "differ"), mended = j_u64(v, "mended");
-	u64 skipped = j_u64(v, "skipped"), in_part = j_u64(v, "in_part");
-	size_t nr = findings ? json_object_array_length(findings) : 0;
-	int status = j_s64(v, "status");
+	u64 differ = v->differ, mended = v->mended;
+	u64 skipped = v->skipped, in_part = v->in_part;
+	int status = v->status;
 	char size[16];
 
-	for (size_t i = 0; i < nr; i++)
-		show_finding(json_object_array_get_idx(findings, i));
-	if (nr == RAFTBLK_VERIFY_FINDINGS)
+	list_for_each(f, v->findings)
+		show_finding(f);
+	if (list_count(v->findings) == RAFTBLK_VERIFY_FINDINGS)
 		printf("more ranges may differ: only the first %d are listed\n",
 		       RAFTBLK_VERIFY_FINDINGS);
 	show_metadata(v);
@@ -144,46 +126,46 @@ bool verify_is_interrupted(void)
 	return interrupted;
 }
 
-struct json_object *verify_await(struct nl *nl, const char *name, u64 before, u64 after)
+struct nl_volume *verify_await(struct nl *nl, const char *name, u64 before, u64 after)
 {
-	struct json_object *vol, *v;
-
 	for (;;) {
-		v = get_verify(nl, name, &vol);
-		if (!v)
+		struct nl_volume *vol __put = NULL;
+
+		if (nl_show(nl, name, &vol))
 			return NULL;
-		progress_show("comparing", before + j_u64(v, "done"), before + j_u64(v, "total") + after,
-			      true);
-		if (!j_bool(v, "running"))
-			break;
-		json_object_put(vol);
+		if (!vol->has.verify) {
+			fail(EXIT_ERROR, "%s: the result is lost, probably because the volume was taken "
+			     "down meanwhile; run this command again", name);
+			return NULL;
+		}
+		progress_show("comparing", before + vol->verify.done,
+			      before + vol->verify.total + after, true);
+		if (!vol->verify.running)
+			return spec_get(vol);
 		if (is_left())
 			nl_verify_stop(nl, name);
 	}
-	json_object_get(v);
-	json_object_put(vol);
-	return v;
 }
 
-int verify_report(struct json_object *v, bool json)
+int verify_report(struct nl_verify *v, struct json_object *json)
 {
 	progress_end();
 	if (json)
-		j_print(v);
+		j_print(json);
 	else
 		show_end(v);
-	return j_s64(v, "status") || j_u64(v, "differ") != j_u64(v, "mended") || j_u64(v, "skipped") ||
+	return v->status || v->differ != v->mended || v->skipped ||
 	       !metadata_is_whole(v) ? EXIT_ERROR : EXIT_OK;
 }
 
-static int confirm_rewrite(struct json_object *vol, u32 node)
+static int confirm_rewrite(struct nl_volume *vol, u32 node)
 {
 	char warning[300] = "";
 
 	text_add(warning, sizeof(warning), "Blocks that differ on node %u get the data of this machine, "
 		 "node %" PRIu64 ".\nIf node %u has the right data, that data is lost.", node,
-		 j_u64(vol, "node_id"), node);
-	return confirm_name(warning, "volume", j_str(vol, "name"));
+		 vol->node_id, node);
+	return confirm_name(warning, "volume", vol->name);
 }
 
 static bool waits(const struct args *a)
@@ -193,9 +175,9 @@ static bool waits(const struct args *a)
 
 static int verify_members(struct nl *nl, const struct args *a, u32 rewrite)
 {
-	int ret, err = a->opt[OPT_STOP] ? nl_verify_stop(nl, a->pos[0]) :
-		       nl_verify(nl, a->pos[0], a->opt[OPT_REPAIR], rewrite);
-	struct json_object *v;
+	int err = a->opt[OPT_STOP] ? nl_verify_stop(nl, a->pos[0]) :
+		  nl_verify(nl, a->pos[0], a->opt[OPT_REPAIR], rewrite);
+	struct nl_volume *vol __put = NULL;
 
 	if (err && (err != -EREMOTE || !a->opt[OPT_IF_LEADER]))
 		return fail(code_of(-err), "%s: %s", a->pos[0], nl->error);
@@ -206,15 +188,15 @@ static int verify_members(struct nl *nl, const struct args *a, u32 rewrite)
 		       rewrite);
 	if (err || !waits(a))
 		return EXIT_OK;
-	v = verify_await(nl, a->pos[0], 0, 0);
-	ret = v ? verify_report(v, a->opt[OPT_JSON]) : EXIT_ERROR;
-	json_object_put(v);
-	return ret;
+	vol = verify_await(nl, a->pos[0], 0, 0);
+	if (!vol)
+		return EXIT_ERROR;
+	return verify_report(&vol->verify, a->opt[OPT_JSON] ? spec_json(&vol->verify) : NULL);
 }
 
 static int run_verify(const struct args *a)
 {
-	struct json_object *vol = NULL;
+	struct nl_volume *vol __put = NULL;
 	int ret = EXIT_OK;
 	u32 rewrite = 0;
 	struct nl nl;
@@ -236,9 +218,8 @@ static int run_verify(const struct args *a)
 	if (!ret && waits(a))
 		catch_signals();
 	if (!ret)
-		ret = j_get(vol, "shards") ? verify_shards(&nl, a, vol, rewrite) :
-					     verify_members(&nl, a, rewrite);
-	json_object_put(vol);
+		ret = vol->has.shards ? verify_shards(&nl, a, vol, rewrite) :
+					verify_members(&nl, a, rewrite);
 	nl_close(&nl);
 	return ret;
 }

@@ -8,18 +8,18 @@
 
 /*
  * Wait until the comparison of a volume or of a copy has ended, and stop it if the user gives up.
- * Return its "verify", which the caller frees; or NULL after an error message.
+ * Return its state, which the caller frees; or NULL after an error message.
  * @before, @after: for the progress: the bytes that other shards have had, and will have
  */
-struct json_object *verify_await(struct nl *nl, const char *name, u64 before, u64 after);
+struct nl_volume *verify_await(struct nl *nl, const char *name, u64 before, u64 after);
 
 /* Has the user given up? */
 bool verify_is_interrupted(void);
 
-/* Print the result.  Return the exit code. */
-int verify_report(struct json_object *verify, bool json);
+/* Print the result; or print and free @json, unless that is NULL.  Return the exit code. */
+int verify_report(struct nl_verify *verify, struct json_object *json);
 
 /* Do what @a asks for with a volume that has shards.  @rewrite: the machine of --rewrite, or 0 */
-int verify_shards(struct nl *nl, const struct args *a, struct json_object *vol, u32 rewrite);
+int verify_shards(struct nl *nl, const struct args *a, struct nl_volume *vol, u32 rewrite);
 
 #endif /* RAFTBLK_TOOL_VERIFY_H */

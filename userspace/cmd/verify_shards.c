@@ -33,35 +33,32 @@
 struct run {
 	struct nl *nl;
 	const struct args *a;
-	struct json_object *vol;
+	struct nl_volume *vol;
 	const char *name;
 	u32 rewrite;
 	u64 wanted, planned, begun;
-	struct json_object *sum;
+	struct nl_verify *sum;
 };
 
 #define for_each_shard(shard, set) \
 	for (u32 shard = 1; shard <= RAFTBLK_MAX_SHARDS; shard++) if ((set) & shard_bit(shard))
 
 /* Could the copy on @machine lead the group? */
-static bool can_lead(struct json_object *group, u64 machine)
+static bool can_lead(struct nl_group *group, u64 machine)
 {
-	return member_has_flag(whole_holder(group, machine), "new");
+	return member_has_flag(whole_holder(group, machine), RAFTBLK_MEMBER_NEW);
 }
 
 static void plan(struct run *r)
 {
-	struct json_object *group;
-
-	j_for_each(group, j_get(r->vol, "groups")) {
-		struct json_object *copy = j_get(group, "copy");
-		u64 bit = shard_bit(j_u64(group, "shard"));
+	list_for_each(group, r->vol->groups) {
+		u64 bit = shard_bit(group->shard);
 
 		if (r->rewrite && !whole_holder(group, r->rewrite))
 			continue;
 		r->wanted |= bit;
-		if (r->a->opt[OPT_IF_LEADER] ? !strcmp(j_str(copy, "role"), "leader") :
-		    copy && can_lead(group, j_u64(r->vol, "node_id")))
+		if (r->a->opt[OPT_IF_LEADER] ? group->copy.role == RAFTBLK_ROLE_LEADER :
+		    group->has.copy && can_lead(group, r->vol->node_id))
 			r->planned |= bit;
 	}
 }
@@ -71,7 +68,7 @@ static u64 bytes_of(const struct run *r, u64 set)
 	u64 bytes = 0;
 
 	for_each_shard(shard, set)
-		bytes += j_u64(whole_group(r->vol, shard), "size");
+		bytes += whole_group(r->vol, shard)->size;
 	return bytes;
 }
 
@@ -86,8 +83,9 @@ static int transfer(struct run *r, const char *name, u32 to)
 /* Begin to compare a shard.  Set @leader to the member that has led it, if that is another one. */
 static int begin(struct run *r, u32 shard, const char *name, u32 *leader)
 {
-	struct json_object *group = whole_group(r->vol, shard), *copy;
-	u32 rewrite = j_u64(whole_holder(group, r->rewrite), "id"), self;
+	struct nl_group *group = whole_group(r->vol, shard);
+	struct nl_volume *copy __put = NULL;
+	u32 rewrite = or_zero(whole_holder(group, r->rewrite), id), self;
 	bool repair = r->a->opt[OPT_REPAIR];
 	int err = nl_verify(r->nl, name, repair, rewrite);
 	u64 until;
@@ -97,9 +95,8 @@ static int begin(struct run *r, u32 shard, const char *name, u32 *leader)
 	err = shard_copy(r->nl, r->name, shard, &copy);
 	if (err)
 		return err;
-	*leader = j_u64(copy, "leader");
-	self = j_u64(copy, "node_id");
-	json_object_put(copy);
+	*leader = copy->leader;
+	self = copy->node_id;
 	err = transfer(r, name, self);
 	if (err) {
 		*leader = 0;
@@ -114,7 +111,7 @@ static int begin(struct run *r, u32 shard, const char *name, u32 *leader)
 static int compare(struct run *r, u32 shard)
 {
 	u64 before = r->planned & (shard_bit(shard) - 1);
-	struct json_object *verify = NULL;
+	struct nl_volume *copy __put = NULL;
 	char name[SHARD_NAME];
 	u32 leader = 0;
 	int err = begin(r, shard, shard_name(r->name, shard, name), &leader), ret = EXIT_OK;
@@ -126,13 +123,12 @@ static int compare(struct run *r, u32 shard)
 	if (!err && r->a->opt[OPT_NO_WAIT])
 		return EXIT_OK;
 	if (!err)
-		verify = verify_await(r->nl, name, bytes_of(r, before),
-				      bytes_of(r, r->planned & ~before & ~shard_bit(shard)));
-	if (verify)
-		whole_add_verify(r->sum, r->vol, shard, verify);
+		copy = verify_await(r->nl, name, bytes_of(r, before),
+				    bytes_of(r, r->planned & ~before & ~shard_bit(shard)));
+	if (copy)
+		whole_add_verify(r->sum, r->vol, shard, &copy->verify);
 	else if (!err)
 		ret = EXIT_ERROR;
-	json_object_put(verify);
 	/* A leader does all reads of its shard, so they should stay spread over the machines. */
 	if (leader && transfer(r, name, leader))
 		fprintf(stderr, "This machine may go on leading shard %u: %s\n", shard, r->nl->error);
@@ -140,17 +136,17 @@ static int compare(struct run *r, u32 shard)
 }
 
 /* The other machine that can compare the most of @left.  Set @set to those shards. */
-static struct json_object *best_machine(const struct run *r, u64 left, u64 *set)
+static struct nl_member *best_machine(const struct run *r, u64 left, u64 *set)
 {
-	struct json_object *m, *best = NULL;
+	struct nl_member *best = NULL;
 
 	*set = 0;
-	j_for_each(m, j_get(r->vol, "members")) {
-		u64 id = j_u64(m, "id"), has = 0;
+	list_for_each(m, r->vol->members) {
+		u64 id = m->id, has = 0;
 
 		for_each_shard(shard, left)
 			has |= can_lead(whole_group(r->vol, shard), id) ? shard_bit(shard) : 0;
-		if (j_bool(m, "self") || j_get(m, "away") || id == r->rewrite ||
+		if (m->self || m->has.away || id == r->rewrite ||
 		    __builtin_popcountll(has) <= __builtin_popcountll(*set))
 			continue;
 		best = m;
@@ -163,7 +159,7 @@ static void tell_left(const struct run *r)
 {
 	char list[SHARD_LIST], host[ADDRESS_HOST];
 	u64 left = r->wanted & ~r->planned, set;
-	struct json_object *m;
+	struct nl_member *m;
 
 	if (left)
 		printf("Not compared, because this machine has no copy that votes: %s.\n",
@@ -179,12 +175,11 @@ static void tell_left(const struct run *r)
 static void tell_own(const struct run *r)
 {
 	char list[SHARD_LIST];
-	struct json_object *f;
 	u64 own = 0;
 
-	j_for_each(f, j_get(r->sum, "findings"))
-		if (j_u64(f, "node_id") == j_u64(r->vol, "node_id"))
-			own |= shard_bit(j_u64(f, "shard"));
+	list_for_each(f, r->sum->findings)
+		if (f->node_id == r->vol->node_id)
+			own |= shard_bit(f->shard);
 	if (own)
 		printf("This machine's own copy of %s differs. To repair it, run 'raftblk verify %s --repair' "
 		       "on another machine with a copy.\n", shard_list(own, list), r->name);
@@ -193,21 +188,23 @@ static void tell_own(const struct run *r)
 static int report(struct run *r)
 {
 	bool json = r->a->opt[OPT_JSON], all = !r->a->opt[OPT_IF_LEADER];
+	struct json_object *j = NULL, *left;
 	char list[SHARD_LIST];
 	int ret = EXIT_OK;
 
-	if (json && !j_get(r->sum, "shards")) {
+	if (json && !r->sum->has.shards) {
 		puts("null");
 	} else if (json) {
-		j_array(r->sum, "left");
+		j = spec_json(r->sum);
+		left = j_array(j, "left");
 		for_each_shard(shard, r->wanted & ~r->begun)
-			json_object_array_add(j_get(r->sum, "left"), json_object_new_uint64(shard));
+			json_object_array_add(left, json_object_new_uint64(shard));
 	} else if (r->begun) {
 		printf("%s %s of %s.\n", r->a->opt[OPT_NO_WAIT] ? "Comparing" : "Compared",
 		       shard_list(r->begun, list), r->name);
 	}
-	if (j_get(r->sum, "shards"))
-		ret = verify_report(r->sum, json);
+	if (r->sum->has.shards)
+		ret = verify_report(r->sum, j);
 	if (!json)
 		tell_own(r);
 	if (!json && all)
@@ -223,34 +220,34 @@ static int stop(struct run *r)
 	char name[SHARD_NAME];
 	bool any = false;
 
-	for (u32 shard = 1; shard <= j_u64(r->vol, "shards"); shard++)
+	for (u32 shard = 1; shard <= r->vol->shards; shard++)
 		any |= !nl_verify_stop(r->nl, shard_name(r->name, shard, name));
 	return any ? EXIT_OK : fail(EXIT_ERROR, "%s: this machine compares no shard, so there is nothing to "
 				    "stop", r->name);
 }
 
-int verify_shards(struct nl *nl, const struct args *a, struct json_object *vol, u32 rewrite)
+int verify_shards(struct nl *nl, const struct args *a, struct nl_volume *vol, u32 rewrite)
 {
-	struct run r = { .nl = nl, .a = a, .vol = vol, .name = j_str(vol, "name"), .rewrite = rewrite };
+	struct run r = { .nl = nl, .a = a, .vol = vol, .name = vol->name, .rewrite = rewrite };
 	int ret = EXIT_OK, last;
 
 	if (a->opt[OPT_STOP])
 		return stop(&r);
-	if (rewrite && (!member_find(vol, rewrite) || rewrite == j_u64(vol, "node_id")))
+	if (rewrite && (!member_find(vol, rewrite) || rewrite == vol->node_id))
 		return fail(EXIT_ERROR, "%s: no other member has this node id; 'raftblk status' lists them",
 			    r.name);
 	whole_gather(nl, vol);
 	plan(&r);
-	r.sum = json_object_new_object();
+	r.sum = spec_new(&spec_set_verify);
 	for_each_shard(shard, r.planned) {
 		if (verify_is_interrupted())
-			json_object_object_add(r.sum, "status", json_object_new_int(-ECANCELED));
-		if (j_s64(r.sum, "status") == -ECANCELED)
+			field_set(r.sum, status, -ECANCELED);
+		if (r.sum->status == -ECANCELED)
 			break;
 		ret = compare(&r, shard) ?: ret;
 	}
 	last = report(&r);
-	ret = j_s64(r.sum, "status") ? EXIT_ERROR : ret;
-	json_object_put(r.sum);
+	ret = r.sum->status ? EXIT_ERROR : ret;
+	spec_put(r.sum);
 	return ret ?: last;
 }

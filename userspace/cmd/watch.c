@@ -31,7 +31,7 @@ static int paint_end(void)
 	return fflush(stdout) ? EXIT_ERROR : EXIT_OK;
 }
 
-static int watch_look(const struct args *a, struct json_object *volumes)
+static int watch_look(const struct args *a, struct nl_volume *volumes)
 {
 	paint_begin();
 	status_show(volumes, a->opt[OPT_EACH_SHARD]);
@@ -44,19 +44,19 @@ static int run_watch(const struct args *a)
 }
 
 /* Events come at any time, so the rates are those since the last look that was a second ago. */
-static int top_look(const struct args *a, struct json_object *volumes)
+static int top_look(const struct args *a, struct nl_volume *volumes)
 {
-	static struct json_object *before;
+	static struct nl_volume *before;
 	static u64 before_at;
 	u64 now = now_ms();
 
 	(void)a;
-	if (before && now - before_at < LOOK_MS * 9 / 10)
+	if (before_at && now - before_at < LOOK_MS * 9 / 10)
 		return EXIT_OK;
 	paint_begin();
 	top_show(volumes, before, now - before_at);
-	json_object_put(before);
-	before = json_object_get(volumes);
+	spec_put(before);
+	before = spec_get(volumes);
 	before_at = now;
 	return paint_end();
 }

@@ -9,9 +9,9 @@
 #include "watcher.h"
 
 int watch(const struct args *a, unsigned int ms,
-	  int (*look)(const struct args *a, struct json_object *volumes))
+	  int (*look)(const struct args *a, struct nl_volume *volumes))
 {
-	struct json_object *event = NULL, *volumes;
+	struct nl_volume *volumes;
 	struct nl nl, events;
 	int ret = nl_open(&nl, false);
 
@@ -25,9 +25,9 @@ int watch(const struct args *a, unsigned int ms,
 		if (ret)
 			break;
 		ret = look(a, volumes);
-		json_object_put(volumes);
-		if (!ret && nl_event(&events, ms, &event) == 1)
-			json_object_put(event);
+		spec_put(volumes);
+		if (!ret)
+			nl_event(&events, ms, NULL);
 	}
 	nl_close(&events);
 	nl_close(&nl);

@@ -3,8 +3,6 @@
 #ifndef RAFTBLK_TOOL_WATCHER_H
 #define RAFTBLK_TOOL_WATCHER_H
 
-#include <json-c/json.h>
-
 #include "../service/fstab.h"
 #include "../view/health.h"
 #include "../view/news.h"
@@ -17,7 +15,7 @@
  * than EXIT_OK.
  */
 int watch(const struct args *a, unsigned int ms,
-	  int (*look)(const struct args *a, struct json_object *volumes));
+	  int (*look)(const struct args *a, struct nl_volume *volumes));
 
 /**
  * struct watched - a volume that monitor or guard has seen

@@ -7,7 +7,6 @@
 #include <stdio.h>
 #include <sys/sysmacros.h>
 
-#include "../lib/json.h"
 #include "../module/nl.h"
 #include "../module/volume.h"
 #include "busy.h"
@@ -36,17 +35,15 @@ static bool find_holder(dev_t rdev, char *who, size_t size)
 
 static void find_volume(dev_t rdev, char *who, size_t size)
 {
-	struct json_object *vol;
-	const char *name;
+	struct nl_volume *vol __put = NULL;
 	struct nl nl;
 
 	if (nl_open_any(&nl, true))
 		return;
 	vol = device_volume(&nl, rdev);
-	name = j_str(vol, "name");
 	if (vol)
-		snprintf(who, size, "volume '%s' is up on it ('raftblk down %s' takes it down)", name, name);
-	json_object_put(vol);
+		snprintf(who, size, "volume '%s' is up on it ('raftblk down %s' takes it down)",
+			 vol->name, vol->name);
 	nl_close(&nl);
 }
 

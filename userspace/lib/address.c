@@ -19,7 +19,6 @@
 #include "../../kernel/uapi/raftblk.h"
 #include "address.h"
 #include "file.h"
-#include "json.h"
 #include "text.h"
 
 static const char *parse_port(const char *text, u16 *port)
@@ -291,16 +290,6 @@ int address_is_local(const struct raftblk_addr *addr)
 	if (!err && binds_to_any(addr) && !address_is_loopback(addr))
 		return find_interface(addr);
 	return err;
-}
-
-int address_from_json(struct json_object *j, struct raftblk_addr *addr)
-{
-	const char *ip = j_str(j, "ip");
-
-	memset(addr, 0, sizeof(*addr));
-	addr->port = j_u64(j, "port");
-	addr->family = strchr(ip, ':') ? 6 : 4;
-	return inet_pton(addr->family == 4 ? AF_INET : AF_INET6, ip, addr->ip) == 1 ? 0 : -1;
 }
 
 /* ---- /etc/hosts ---- */

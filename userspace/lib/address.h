@@ -3,8 +3,6 @@
 #ifndef RAFTBLK_ADDRESS_H
 #define RAFTBLK_ADDRESS_H
 
-#include <json-c/json.h>
-
 #include "../../kernel/core/format/config.h"
 
 /* Parse ADDR, ADDR:PORT or [ADDR6]:PORT; numbers only, no names.  Return NULL, or what is wrong. */
@@ -40,9 +38,6 @@ bool host_same(const char *a, const char *b);
 
 /* That, or a line of /etc/hosts has both. */
 bool host_is_alias(const char *a, const char *b);
-
-/* Read a member's "address" in JSON.  Return 0 or -1. */
-int address_from_json(struct json_object *j, struct raftblk_addr *addr);
 
 /* Can only this machine reach it? */
 bool address_is_loopback(const struct raftblk_addr *addr);

@@ -17,11 +17,6 @@ u64 j_u64(struct json_object *j, const char *name)
 	return json_object_get_uint64(j_get(j, name));
 }
 
-s64 j_s64(struct json_object *j, const char *name)
-{
-	return json_object_get_int64(j_get(j, name));
-}
-
 const char *j_str(struct json_object *j, const char *name)
 {
 	const char *s = json_object_get_string(j_get(j, name));
@@ -44,11 +39,6 @@ void j_set_str(struct json_object *j, const char *name, const char *value)
 	json_object_object_add(j, name, json_object_new_string(value));
 }
 
-void j_set_bool(struct json_object *j, const char *name, bool value)
-{
-	json_object_object_add(j, name, json_object_new_boolean(value));
-}
-
 struct json_object *j_array(struct json_object *j, const char *name)
 {
 	if (!j_get(j, name))
@@ -56,18 +46,9 @@ struct json_object *j_array(struct json_object *j, const char *name)
 	return j_get(j, name);
 }
 
-struct json_object *j_find(struct json_object *array, const char *name, u64 value)
-{
-	struct json_object *item;
-
-	j_for_each(item, array)
-		if (j_u64(item, name) == value)
-			return item;
-	return NULL;
-}
-
 void j_print(struct json_object *j)
 {
 	puts(json_object_to_json_string_ext(j, JSON_C_TO_STRING_PRETTY |
 					    JSON_C_TO_STRING_NOSLASHESCAPE));
+	json_object_put(j);
 }

@@ -9,7 +9,6 @@
 
 /* fields of an object; 0, "" or false if missing */
 u64 j_u64(struct json_object *j, const char *name);
-s64 j_s64(struct json_object *j, const char *name);
 const char *j_str(struct json_object *j, const char *name);
 bool j_bool(struct json_object *j, const char *name);
 struct json_object *j_get(struct json_object *j, const char *name);
@@ -17,7 +16,6 @@ struct json_object *j_get(struct json_object *j, const char *name);
 /* Set a field, or replace it. */
 void j_set_u64(struct json_object *j, const char *name, u64 value);
 void j_set_str(struct json_object *j, const char *name, const char *value);
-void j_set_bool(struct json_object *j, const char *name, bool value);
 
 /* Return a field that is an array.  If it is missing, add an empty one. */
 struct json_object *j_array(struct json_object *j, const char *name);
@@ -27,10 +25,7 @@ struct json_object *j_array(struct json_object *j, const char *name);
 	for (size_t item##_i = 0; (array) && item##_i < json_object_array_length(array) && \
 	     ((item) = json_object_array_get_idx(array, item##_i)); item##_i++)
 
-/* The first element of @array whose field @name has @value, or NULL. */
-struct json_object *j_find(struct json_object *array, const char *name, u64 value);
-
-/* Print it for --json. */
+/* Print it for --json, and free it. */
 void j_print(struct json_object *j);
 
 #endif /* RAFTBLK_TOOL_JSON_H */

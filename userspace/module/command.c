@@ -2,14 +2,13 @@
 #include <errno.h>
 #include <stdio.h>
 
-#include "../lib/json.h"
 #include "../lib/random.h"
 #include "command.h"
 #include "message.h"
 #include "spec_gen.h"
 #include "volume.h"
 
-int nl_up(struct nl *nl, const struct nl_disks *disks, struct json_object **reply)
+int nl_up(struct nl *nl, const struct nl_disks *disks, struct nl_volume **reply)
 {
 	struct nlmsghdr *nlh = nl_request(nl, RAFTBLK_CMD_UP);
 
@@ -26,7 +25,7 @@ int nl_up(struct nl *nl, const struct nl_disks *disks, struct json_object **repl
 	return nl_call(nl, nlh, &spec_set_volume, reply);
 }
 
-int nl_attach(struct nl *nl, const struct raftblk_disk_ticket *ticket, struct json_object **reply)
+int nl_attach(struct nl *nl, const struct raftblk_disk_ticket *ticket, struct nl_volume **reply)
 {
 	struct nlmsghdr *nlh = nl_request(nl, RAFTBLK_CMD_UP);
 
@@ -34,7 +33,7 @@ int nl_attach(struct nl *nl, const struct raftblk_disk_ticket *ticket, struct js
 	return nl_call(nl, nlh, &spec_set_volume, reply);
 }
 
-static int ask_token(struct nl *nl, const char *name, struct json_object **reply)
+static int ask_token(struct nl *nl, const char *name, struct nl_volume **reply)
 {
 	struct nlmsghdr *nlh = nl_request(nl, RAFTBLK_CMD_TOKEN);
 
@@ -44,18 +43,17 @@ static int ask_token(struct nl *nl, const char *name, struct json_object **reply
 
 int nl_ticket(struct nl *nl, const char *name, struct raftblk_disk_ticket *ticket)
 {
-	struct json_object *reply;
+	struct nl_volume *reply __put = NULL;
 	int err = ask_token(nl, name, &reply);
 
 	if (err)
 		return err;
-	if (!j_get(reply, "ticket")) {
+	if (!reply->has.ticket) {
 		snprintf(nl->error, sizeof(nl->error), "this machine is a member, not a client");
 		err = -EINVAL;
-	} else if (member_parse_hex(j_str(reply, "ticket"), (u8 *)ticket, sizeof(*ticket))) {
+	} else if (member_parse_hex(reply->ticket, (u8 *)ticket, sizeof(*ticket))) {
 		err = nl_misread(nl);
 	}
-	json_object_put(reply);
 	return err;
 }
 
@@ -72,10 +70,10 @@ int member_down(struct nl *nl, const char *name, bool force)
 }
 
 /* An older module has only the key.  It does not know who asks, so any private key will do. */
-static int take_secrets(struct json_object *reply, const struct token *t, struct raftblk_secrets *s)
+static int take_secrets(struct nl_volume *reply, const struct token *t, struct raftblk_secrets *s)
 {
-	if (j_get(reply, "secrets"))
-		return member_parse_hex(j_str(reply, "secrets"), (u8 *)s, sizeof(*s));
+	if (reply->has.secrets)
+		return member_parse_hex(reply->secrets, (u8 *)s, sizeof(*s));
 	secrets_new(s);
 	memcpy(s->first, t->key, sizeof(s->first));
 	return 0;
@@ -83,16 +81,15 @@ static int take_secrets(struct json_object *reply, const struct token *t, struct
 
 int member_token(struct nl *nl, const char *name, struct token *t, struct raftblk_secrets *s)
 {
-	struct json_object *reply;
+	struct nl_volume *reply __put = NULL;
 	int err = ask_token(nl, name, &reply);
 
 	if (err)
 		return err;
-	if (member_parse_hex(j_str(reply, "uuid"), t->uuid, sizeof(t->uuid)) ||
-	    member_parse_hex(j_str(reply, "key"), t->key, sizeof(t->key)) ||
+	if (member_parse_hex(reply->uuid, t->uuid, sizeof(t->uuid)) ||
+	    member_parse_hex(reply->key, t->key, sizeof(t->key)) ||
 	    (s && take_secrets(reply, t, s)))
 		err = nl_misread(nl);
-	json_object_put(reply);
 	return err;
 }
 

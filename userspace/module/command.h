@@ -3,7 +3,6 @@
 #ifndef RAFTBLK_TOOL_COMMAND_H
 #define RAFTBLK_TOOL_COMMAND_H
 
-#include <json-c/json.h>
 #include <limits.h>
 #include <sys/types.h>
 
@@ -28,10 +27,10 @@ struct nl_disks {
 };
 
 /* Bring a member up.  @reply: name and minor of its volume; the caller frees it */
-int nl_up(struct nl *nl, const struct nl_disks *disks, struct json_object **reply);
+int nl_up(struct nl *nl, const struct nl_disks *disks, struct nl_volume **reply);
 
 /* The same for a client, which has a ticket instead of a disk. */
-int nl_attach(struct nl *nl, const struct raftblk_disk_ticket *ticket, struct json_object **reply);
+int nl_attach(struct nl *nl, const struct raftblk_disk_ticket *ticket, struct nl_volume **reply);
 
 /* Get a client's ticket, with the newest members.  Erase it.  -EINVAL: this machine is a member. */
 int nl_ticket(struct nl *nl, const char *name, struct raftblk_disk_ticket *ticket);

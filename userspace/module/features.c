@@ -52,46 +52,28 @@ struct json_object *features_to_json(u64 features)
 	return names;
 }
 
-u64 features_from_json(struct json_object *names)
+u64 features_to_gain(struct nl_volume *vol)
 {
-	char name[RAFTBLK_FEATURES_TEXT];
-	u64 features = 0;
-
-	for (size_t i = 0; names && i < json_object_array_length(names); i++)
-		for (u64 bit = 1; bit; bit <<= 1)
-			if (!strcmp(json_object_get_string(json_object_array_get_idx(names, i)),
-				    raftblk_features_text(bit, name)))
-				features |= bit;
-	return features;
+	return vol->offered_features & ~vol->features;
 }
 
-u64 features_to_gain(struct json_object *vol)
+static bool lacks(struct nl_member *m, u64 features)
 {
-	return features_from_json(j_get(vol, "offered_features")) &
-	       ~features_from_json(j_get(vol, "features"));
+	return m->has.offered_features && features & ~m->offered_features;
 }
 
-static bool lacks(struct json_object *m, u64 features)
+struct nl_member *features_lacking(struct nl_volume *vol, u64 features)
 {
-	struct json_object *offered = j_get(m, "offered_features");
-
-	return offered && features & ~features_from_json(offered);
-}
-
-struct json_object *features_lacking(struct json_object *vol, u64 features)
-{
-	struct json_object *members = j_get(vol, "members");
-
-	for (size_t i = 0; members && i < json_object_array_length(members); i++)
-		if (lacks(json_object_array_get_idx(members, i), features))
-			return json_object_array_get_idx(members, i);
+	list_for_each(m, vol->members)
+		if (lacks(m, features))
+			return m;
 	return NULL;
 }
 
 /* If no member is known to be old, ask: one that has just started may not know of an upgrade. */
-bool features_may_ask(struct json_object *vol, u64 feature)
+bool features_may_ask(struct nl_volume *vol, u64 feature)
 {
-	return features_from_json(j_get(vol, "features")) & feature ||
+	return vol->features & feature ||
 	       (features_of_module() & feature && !features_lacking(vol, feature));
 }
 
@@ -106,31 +88,29 @@ char *features_describe(u64 features, char *text)
 	return text;
 }
 
-bool features_advise(struct json_object *vol, char *text)
+bool features_advise(struct nl_volume *vol, char *text)
 {
-	struct json_object *members = j_get(vol, "members");
 	char names[RAFTBLK_FEATURES_TEXT], who[FEATURES_ADVICE] = "";
 	u64 gain = features_to_gain(vol);
 
 	text[0] = 0;
-	if (!j_get(vol, "features"))
+	if (!vol->has.features)
 		add(text, "this machine still runs an older kernel module; a restart loads the installed one");
 	if (!gain)
 		return text[0];
-	for (size_t i = 0; members && i < json_object_array_length(members); i++) {
-		struct json_object *m = json_object_array_get_idx(members, i);
-		const char *why = j_get(m, "away") || !j_get(m, "offered_features") ? "is away" :
+	list_for_each(m, vol->members) {
+		const char *why = m->has.away || !m->has.offered_features ? "is away" :
 				  lacks(m, gain) ? "runs an older kernel module" : NULL;
 
 		if (why)
-			add(who, "%snode %" PRIu64 " (%s) %s", who[0] ? ", and " : "", j_u64(m, "id"),
-			    j_str(m, "host"), why);
+			add(who, "%snode %" PRIu64 " (%s) %s", who[0] ? ", and " : "", m->id,
+			    m->host, why);
 	}
 	raftblk_features_text(gain, names);
 	if (who[0])
 		add(text, "new features (%s) have to wait, because %s", names, who);
 	else
 		add(text, "all members have new features (%s); 'raftblk upgrade %s' switches them on", names,
-		    j_str(vol, "name"));
+		    vol->name);
 	return true;
 }

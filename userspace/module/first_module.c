@@ -7,26 +7,27 @@
 
 #include "../lib/error.h"
 #include "first_module.h"
+#include "spec_gen.h"
 
 static const struct spec_attr stats_attrs[] = {
-	[2] = { .name = "reads", .type = SPEC_U64 },
+	{ SPEC_FIELD(nl_stats, reads, 2, SPEC_U64) },
 };
 
-static const struct spec_set stats = { .attrs = stats_attrs, .max = ARRAY_SIZE(stats_attrs) - 1 };
+static const struct spec_set stats = { .attrs = stats_attrs, .nr = ARRAY_SIZE(stats_attrs) };
 
 /* Without the owner: such a leader cannot be asked whether that one needs this member. */
 static const struct spec_attr volume_attrs[] = {
-	[2] = { .name = "path", .type = SPEC_STRING },
-	[3] = { .name = "name", .type = SPEC_STRING },
-	[4] = { .name = "minor", .type = SPEC_U32 },
-	[21] = { .name = "quorum", .type = SPEC_BOOL },
-	[22] = { .name = "commit", .type = SPEC_U64 },
-	[34] = { .name = "stats", .type = SPEC_NEST, .nested = &stats },
+	{ SPEC_FIELD(nl_volume, path, 2, SPEC_STRING) },
+	{ SPEC_FIELD(nl_volume, name, 3, SPEC_STRING) },
+	{ SPEC_FIELD(nl_volume, minor, 4, SPEC_U32) },
+	{ SPEC_FIELD(nl_volume, quorum, 21, SPEC_BOOL) },
+	{ SPEC_FIELD(nl_volume, commit, 22, SPEC_U64) },
+	{ SPEC_FIELD(nl_volume, stats, 34, SPEC_NEST), .nested = &stats },
 };
 
 const struct spec_set first_module_volume = {
 	.attrs = volume_attrs,
-	.max = ARRAY_SIZE(volume_attrs) - 1,
+	.nr = ARRAY_SIZE(volume_attrs),
 };
 
 static u32 op_field(const struct nlattr *op, u16 type)

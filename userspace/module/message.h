@@ -3,11 +3,9 @@
 #ifndef RAFTBLK_TOOL_MESSAGE_H
 #define RAFTBLK_TOOL_MESSAGE_H
 
-#include <json-c/json.h>
 #include <libmnl/libmnl.h>
 
 #include "nl.h"
-#include "spec.h"
 
 /* The module's answer cannot be decoded: set @nl->error.  Returns -EPROTO. */
 int nl_misread(struct nl *nl);
@@ -23,7 +21,7 @@ void nl_put_volume(struct nlmsghdr *nlh, const char *which);
  * @set, @reply: how to decode the answer, and the result; NULL if no answer is expected
  */
 int nl_call(struct nl *nl, struct nlmsghdr *nlh, const struct spec_set *set,
-	    struct json_object **reply);
+	    struct nl_volume **reply);
 
 /*
  * Send a request about one volume that has no answer except success or failure.  Success
@@ -33,9 +31,9 @@ int nl_order(struct nl *nl, struct nlmsghdr *nlh, const char *which);
 
 /* nl_get(), for a state that is not older than @since.  @overview: see shard_overview() */
 int nl_get_since(struct nl *nl, const char *which, bool overview, u64 since,
-		 struct json_object **volumes);
+		 struct nl_volume **volumes);
 
-/* Attributes as a JSON object, NULL if they are malformed. */
-struct json_object *nl_to_json(const struct spec_set *set, const void *attrs, size_t len);
+/* Fill in a struct from spec_new().  Return false if the attributes are malformed. */
+bool nl_decode(void *obj, const struct spec_set *set, const void *attrs, size_t len);
 
 #endif /* RAFTBLK_TOOL_MESSAGE_H */

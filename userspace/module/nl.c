@@ -14,14 +14,11 @@
 #include "../../kernel/version.h"
 #include "../lib/error.h"
 #include "../lib/file.h"
-#include "../lib/json.h"
 #include "../lib/text.h"
 #include "first_module.h"
 #include "message.h"
 #include "nl.h"
 #include "shard.h"
-#include "spec.h"
-#include "spec_gen.h"
 
 #define NL_BUF_BYTES	65536
 #define DUMP_TRIES	10
@@ -30,27 +27,26 @@
 /**
  * struct answer - answer to a request
  * @set: how to read it
- * @all: array of the decoded objects
+ * @all: list of the decoded volumes
  * @malformed: a part could not be decoded
  */
 struct answer {
 	const struct spec_set *set;
-	struct json_object *all;
+	struct nl_volume *all;
 	bool malformed;
 };
+
+static bool decode(void *obj, const struct spec_set *set, const struct nlmsghdr *nlh)
+{
+	return nl_decode(obj, set, mnl_nlmsg_get_payload_offset(nlh, sizeof(struct genlmsghdr)),
+			 mnl_nlmsg_get_payload_len(nlh) - sizeof(struct genlmsghdr));
+}
 
 static int on_data(const struct nlmsghdr *nlh, void *arg)
 {
 	struct answer *ans = arg;
-	struct json_object *j;
 
-	if (!ans->set)
-		return MNL_CB_OK;
-	j = nl_to_json(ans->set, mnl_nlmsg_get_payload_offset(nlh, sizeof(struct genlmsghdr)),
-		       mnl_nlmsg_get_payload_len(nlh) - sizeof(struct genlmsghdr));
-	if (j)
-		json_object_array_add(ans->all, j);
-	else
+	if (ans->set && !decode(spec_append(&ans->all, &spec_set_volume), ans->set, nlh))
 		ans->malformed = true;
 	return MNL_CB_OK;
 }
@@ -214,16 +210,16 @@ void nl_put_volume(struct nlmsghdr *nlh, const char *which)
 }
 
 int nl_call(struct nl *nl, struct nlmsghdr *nlh, const struct spec_set *set,
-	    struct json_object **reply)
+	    struct nl_volume **reply)
 {
-	struct answer ans = { .set = set, .all = json_object_new_array() };
+	struct answer ans = { .set = set };
 	int err = transact(nl, nlh, on_data, &ans);
 
-	if (!err && set && (ans.malformed || json_object_array_length(ans.all) != 1))
+	if (!err && set && (ans.malformed || list_count(ans.all) != 1))
 		err = nl_misread(nl);
 	if (!err && set)
-		*reply = json_object_get(json_object_array_get_idx(ans.all, 0));
-	json_object_put(ans.all);
+		*reply = spec_get(ans.all);
+	spec_put(ans.all);
 	return err;
 }
 
@@ -232,13 +228,13 @@ static const struct spec_set *volume_set(const struct nl *nl)
 	return nl->first ? &first_module_volume : &spec_set_volume;
 }
 
-static int get_all(struct nl *nl, struct json_object **volumes)
+static int get_all(struct nl *nl, struct nl_volume **volumes)
 {
 	int err;
 
 	/* EINTR: volumes came up or went down during the dump, so it is not consistent. */
 	for (int i = 0; i < DUMP_TRIES; i++) {
-		struct answer ans = { .set = volume_set(nl), .all = json_object_new_array() };
+		struct answer ans = { .set = volume_set(nl) };
 		struct nlmsghdr *nlh = request(nl, nl->family, RAFTBLK_CMD_GET, NLM_F_DUMP);
 
 		err = transact(nl, nlh, on_data, &ans);
@@ -246,7 +242,7 @@ static int get_all(struct nl *nl, struct json_object **volumes)
 			*volumes = ans.all;
 			return 0;
 		}
-		json_object_put(ans.all);
+		spec_put(ans.all);
 		if (err != -EINTR)
 			return err ? err : nl_misread(nl);
 		/* Discard the rest of that dump, so that it is not taken for the next one. */
@@ -256,30 +252,24 @@ static int get_all(struct nl *nl, struct json_object **volumes)
 	return err;
 }
 
-static int get_state(struct nl *nl, const char *which, bool overview, struct json_object **volumes)
+static int get_state(struct nl *nl, const char *which, bool overview, struct nl_volume **volumes)
 {
-	struct json_object *one;
 	struct nlmsghdr *nlh;
-	int err;
 
+	*volumes = NULL;
 	if (!which)
 		return get_all(nl, volumes);
 	nlh = nl_request(nl, RAFTBLK_CMD_GET);
 	nl_put_volume(nlh, which);
 	if (overview)
 		mnl_attr_put(nlh, RAFTBLK_A_VOLUME_OVERVIEW, 0, NULL);
-	err = nl_call(nl, nlh, volume_set(nl), &one);
-	if (err)
-		return err;
-	*volumes = json_object_new_array();
-	json_object_array_add(*volumes, one);
-	return 0;
+	return nl_call(nl, nlh, volume_set(nl), volumes);
 }
 
-static bool is_newer(struct json_object *volumes, u64 than)
+static bool is_newer(struct nl_volume *volumes, u64 than)
 {
-	for (size_t i = 0; i < json_object_array_length(volumes); i++)
-		if (j_u64(json_object_array_get_idx(volumes, i), "as_of") < than)
+	list_for_each(vol, volumes)
+		if (vol->as_of < than)
 			return false;
 	return true;
 }
@@ -297,7 +287,7 @@ u64 nl_now(void)
  * makes sure that the next answer is newer.  Only a member that hangs does not renew it.
  */
 int nl_get_since(struct nl *nl, const char *which, bool overview, u64 since,
-		 struct json_object **volumes)
+		 struct nl_volume **volumes)
 {
 	struct timespec pause = {};
 	int err;
@@ -306,18 +296,18 @@ int nl_get_since(struct nl *nl, const char *which, bool overview, u64 since,
 		err = get_state(nl, which, overview, volumes);
 		if (err || nl->first || ms > PATIENCE_MS || is_newer(*volumes, since))
 			return err;
-		json_object_put(*volumes);
+		spec_put(*volumes);
 		pause.tv_nsec = ms * 1000000;
 		nanosleep(&pause, NULL);
 	}
 }
 
-int nl_get(struct nl *nl, const char *which, struct json_object **volumes)
+int nl_get(struct nl *nl, const char *which, struct nl_volume **volumes)
 {
 	return nl_get_since(nl, which, false, nl_now(), volumes);
 }
 
-int nl_show(struct nl *nl, const char *which, struct json_object **volumes)
+int nl_show(struct nl *nl, const char *which, struct nl_volume **volumes)
 {
 	int err = nl_get(nl, which, volumes);
 
@@ -466,10 +456,11 @@ int nl_fd(const struct nl *nl)
 	return mnl_socket_get_fd(nl->sock);
 }
 
-int nl_event(struct nl *nl, int timeout_ms, struct json_object **event)
+int nl_event(struct nl *nl, int timeout_ms, struct nl_event **event)
 {
 	struct pollfd p = { .fd = nl_fd(nl), .events = POLLIN };
 	const struct nlmsghdr *nlh = (void *)nl->buf;
+	struct nl_event *got __put = NULL;
 	ssize_t n;
 	int ret = poll(&p, 1, timeout_ms);
 
@@ -482,8 +473,10 @@ int nl_event(struct nl *nl, int timeout_ms, struct json_object **event)
 	if (!mnl_nlmsg_ok(nlh, n) || nlh->nlmsg_type != nl->family ||
 	    mnl_nlmsg_get_payload_len(nlh) < sizeof(struct genlmsghdr))
 		return 0;
-	*event = nl_to_json(&spec_set_event,
-			    mnl_nlmsg_get_payload_offset(nlh, sizeof(struct genlmsghdr)),
-			    mnl_nlmsg_get_payload_len(nlh) - sizeof(struct genlmsghdr));
-	return *event ? 1 : -EBADMSG;
+	got = spec_new(&spec_set_event);
+	if (!decode(got, &spec_set_event, nlh))
+		return -EBADMSG;
+	if (event)
+		*event = spec_get(got);
+	return 1;
 }

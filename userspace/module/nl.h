@@ -3,9 +3,7 @@
 #ifndef RAFTBLK_NL_H
 #define RAFTBLK_NL_H
 
-#include <json-c/json.h>
-
-#include "../../kernel/core/base/port.h"
+#include "spec_gen.h"
 
 #define NL_ERROR_MAX	512
 
@@ -53,11 +51,11 @@ void nl_explain_version(char *error, int err, const char *loaded);
 /* The present time by the clock of "as_of", in ns. */
 u64 nl_now(void);
 
-/* Get the state of one volume, or of all if @which is NULL, as an array.  Return 0 or -errno. */
-int nl_get(struct nl *nl, const char *which, struct json_object **volumes);
+/* Get one volume, or the list of all if @which is NULL.  Return 0, or -errno and a NULL. */
+int nl_get(struct nl *nl, const char *which, struct nl_volume **volumes);
 
 /* The same, but errors are printed.  Return EXIT_OK or an exit code. */
-int nl_show(struct nl *nl, const char *which, struct json_object **volumes);
+int nl_show(struct nl *nl, const char *which, struct nl_volume **volumes);
 
 #define NL_CHECK_VERSION \
 	"'raftblk version' shows whether module and tool have the same version; if not, install the " \
@@ -72,8 +70,8 @@ int nl_fd(const struct nl *nl);
 
 /*
  * Wait up to @timeout_ms (-1: forever) for events.
- * Return: 1 with @event set; 0: none in time; -ENOBUFS: some were lost; -errno.
+ * Return: 1 with @event set, unless that is NULL; 0: none in time; -ENOBUFS: some were lost; -errno.
  */
-int nl_event(struct nl *nl, int timeout_ms, struct json_object **event);
+int nl_event(struct nl *nl, int timeout_ms, struct nl_event **event);
 
 #endif /* RAFTBLK_NL_H */

@@ -7,7 +7,6 @@
 
 #include "../lib/address.h"
 #include "../lib/error.h"
-#include "../lib/json.h"
 #include "../lib/text.h"
 #include "node.h"
 #include "volume.h"
@@ -120,29 +119,28 @@ static int hunt_end(const struct hunt *h, const char *volume, u32 *id)
 		    "name or the node id of one of these: %s", volume, h->text, h->wanted.seen);
 }
 
-int node_find(struct json_object *vol, enum node_kinds kinds, const char *text, u32 *id)
+int node_find(struct nl_volume *vol, enum node_kinds kinds, const char *text, u32 *id)
 {
 	char shown[ADDRESS_HOST];
 	struct raftblk_addr addr;
-	struct json_object *node;
 	struct hunt h;
 
 	if (node_is_id(text))
 		return node_parse_id(text, id);
 	hunt_begin(&h, kinds, text);
-	j_for_each(node, j_get(vol, "members")) {
-		if (address_from_json(j_get(node, "address"), &addr))
+	list_for_each(node, vol->members) {
+		if (address_from_module(&node->address, &addr))
 			continue;
 		member_host(node, shown);
-		hunt_note(&h, NODE_MEMBER, j_u64(node, "id"), shown,
-			  member_fit(&h, &addr, shown, j_bool(node, "self")));
+		hunt_note(&h, NODE_MEMBER, node->id, shown,
+			  member_fit(&h, &addr, shown, node->self));
 	}
 	if (member_is_client(vol))
-		hunt_client(&h, j_u64(vol, "node_id"), j_str(vol, "client_name"));
-	j_for_each(node, j_get(vol, "clients"))
-		if (j_u64(node, "id") != j_u64(vol, "node_id"))
-			hunt_client(&h, j_u64(node, "id"), j_str(node, "name"));
-	return hunt_end(&h, j_str(vol, "name"), id);
+		hunt_client(&h, vol->node_id, vol->client_name);
+	list_for_each(node, vol->clients)
+		if (node->id != vol->node_id)
+			hunt_client(&h, node->id, node->name);
+	return hunt_end(&h, vol->name, id);
 }
 
 int node_find_listed(const struct raftblk_config *config, const char *volume, const char *text,

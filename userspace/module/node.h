@@ -10,9 +10,8 @@
 #ifndef RAFTBLK_TOOL_NODE_H
 #define RAFTBLK_TOOL_NODE_H
 
-#include <json-c/json.h>
-
 #include "../../kernel/core/format/config.h"
+#include "spec_gen.h"
 
 enum node_kinds {
 	NODE_MEMBER = 1,
@@ -25,7 +24,7 @@ bool node_is_id(const char *text);
 int node_parse_id(const char *text, u32 *id);
 
 /* Look in what the module says of a volume, or in the members that a disk or a leader lists. */
-int node_find(struct json_object *vol, enum node_kinds kinds, const char *text, u32 *id);
+int node_find(struct nl_volume *vol, enum node_kinds kinds, const char *text, u32 *id);
 int node_find_listed(const struct raftblk_config *config, const char *volume, const char *text,
 		     u32 *id);
 

@@ -50,26 +50,16 @@ char *shard_list(u64 set, char *text)
 	return text;
 }
 
-static int get(struct nl *nl, const char *volume, u32 shard, bool overview,
-	       struct json_object **state)
+int shard_overview(struct nl *nl, const char *volume, u32 shard, struct nl_volume **overview)
 {
-	struct json_object *all;
 	char name[SHARD_NAME];
-	int err = nl_get_since(nl, shard_name(volume, shard, name), overview, nl_now(), &all);
 
-	if (err)
-		return err;
-	*state = json_object_get(json_object_array_get_idx(all, 0));
-	json_object_put(all);
-	return 0;
+	return nl_get_since(nl, shard_name(volume, shard, name), true, nl_now(), overview);
 }
 
-int shard_overview(struct nl *nl, const char *volume, u32 shard, struct json_object **overview)
+int shard_copy(struct nl *nl, const char *volume, u32 shard, struct nl_volume **copy)
 {
-	return get(nl, volume, shard, true, overview);
-}
+	char name[SHARD_NAME];
 
-int shard_copy(struct nl *nl, const char *volume, u32 shard, struct json_object **copy)
-{
-	return get(nl, volume, shard, false, copy);
+	return nl_get_since(nl, shard_name(volume, shard, name), false, nl_now(), copy);
 }

@@ -6,8 +6,6 @@
 #ifndef RAFTBLK_TOOL_SHARD_H
 #define RAFTBLK_TOOL_SHARD_H
 
-#include <json-c/json.h>
-
 #include "../../kernel/uapi/raftblk_disk.h"
 #include "nl.h"
 
@@ -36,9 +34,9 @@ char *shard_list(u64 set, char *text);
  * Get a shard as this machine uses it, with its "holders"; that needs no copy here.  The caller
  * frees it.  Return 0, or -errno with nl->error set.
  */
-int shard_overview(struct nl *nl, const char *volume, u32 shard, struct json_object **overview);
+int shard_overview(struct nl *nl, const char *volume, u32 shard, struct nl_volume **overview);
 
 /* The same for the state of this machine's copy.  -ENODEV: none is up. */
-int shard_copy(struct nl *nl, const char *volume, u32 shard, struct json_object **copy);
+int shard_copy(struct nl *nl, const char *volume, u32 shard, struct nl_volume **copy);
 
 #endif /* RAFTBLK_TOOL_SHARD_H */

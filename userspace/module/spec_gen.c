@@ -125,795 +125,431 @@ const struct spec_enum spec_event_kind = {
 	.nr = 34,
 };
 
-static const struct spec_attr spec_set_volume_attrs[] = {
-	[RAFTBLK_A_VOLUME_PAD] = {
-		.name = "pad", .type = SPEC_PAD,
-	},
-	[RAFTBLK_A_VOLUME_PATH] = {
-		.name = "path", .type = SPEC_STRING, .max_len = 4095,
-	},
-	[RAFTBLK_A_VOLUME_NAME] = {
-		.name = "name", .type = SPEC_STRING, .max_len = 31,
-	},
-	[RAFTBLK_A_VOLUME_MINOR] = {
-		.name = "minor", .type = SPEC_U32,
-	},
-	[RAFTBLK_A_VOLUME_FORCE] = {
-		.name = "force", .type = SPEC_FLAG,
-	},
-	[RAFTBLK_A_VOLUME_UUID] = {
-		.name = "uuid", .type = SPEC_BINARY, .hint = SPEC_HINT_UUID, .min_len = 16,
-		.max_len = 16,
-	},
-	[RAFTBLK_A_VOLUME_KEY] = {
-		.name = "key", .type = SPEC_BINARY, .hint = SPEC_HINT_HEX, .min_len = 32,
-		.max_len = 32,
-	},
-	[RAFTBLK_A_VOLUME_IO_TIMEOUT] = {
-		.name = "io_timeout", .type = SPEC_U32,
-	},
-	[RAFTBLK_A_VOLUME_QUORUM_READS] = {
-		.name = "quorum_reads", .type = SPEC_BOOL,
-	},
-	[RAFTBLK_A_VOLUME_SIZE] = {
-		.name = "size", .type = SPEC_U64,
-	},
-	[RAFTBLK_A_VOLUME_BLOCK_SIZE] = {
-		.name = "block_size", .type = SPEC_U32,
-	},
-	[RAFTBLK_A_VOLUME_NODE_ID] = {
-		.name = "node_id", .type = SPEC_U32,
-	},
-	[RAFTBLK_A_VOLUME_ROLE] = {
-		.name = "role", .type = SPEC_U32, .values = &spec_role,
-	},
-	[RAFTBLK_A_VOLUME_TERM] = {
-		.name = "term", .type = SPEC_U64,
-	},
-	[RAFTBLK_A_VOLUME_LEADER] = {
-		.name = "leader", .type = SPEC_U32,
-	},
-	[RAFTBLK_A_VOLUME_OWNER] = {
-		.name = "owner", .type = SPEC_U32,
-	},
-	[RAFTBLK_A_VOLUME_OWNER_TOKEN] = {
-		.name = "owner_token", .type = SPEC_U64,
-	},
-	[RAFTBLK_A_VOLUME_OPENERS] = {
-		.name = "openers", .type = SPEC_U32,
-	},
-	[RAFTBLK_A_VOLUME_FENCED] = {
-		.name = "fenced", .type = SPEC_BOOL,
-	},
-	[RAFTBLK_A_VOLUME_QUORUM] = {
-		.name = "quorum", .type = SPEC_BOOL,
-	},
-	[RAFTBLK_A_VOLUME_COMMIT] = {
-		.name = "commit", .type = SPEC_U64,
-	},
-	[RAFTBLK_A_VOLUME_APPLIED] = {
-		.name = "applied", .type = SPEC_U64,
-	},
-	[RAFTBLK_A_VOLUME_FIRST] = {
-		.name = "first", .type = SPEC_U64,
-	},
-	[RAFTBLK_A_VOLUME_LAST] = {
-		.name = "last", .type = SPEC_U64,
-	},
-	[RAFTBLK_A_VOLUME_DURABLE] = {
-		.name = "durable", .type = SPEC_U64,
-	},
-	[RAFTBLK_A_VOLUME_CHECKPOINT] = {
-		.name = "checkpoint", .type = SPEC_U64,
-	},
-	[RAFTBLK_A_VOLUME_LOG_SIZE] = {
-		.name = "log_size", .type = SPEC_U64,
-	},
-	[RAFTBLK_A_VOLUME_LOG_USAGE] = {
-		.name = "log_usage", .type = SPEC_U32,
-	},
-	[RAFTBLK_A_VOLUME_PROOF] = {
-		.name = "proof", .type = SPEC_U64,
-	},
-	[RAFTBLK_A_VOLUME_FAULT] = {
-		.name = "fault", .type = SPEC_S32,
-	},
-	[RAFTBLK_A_VOLUME_BEHIND] = {
-		.name = "behind", .type = SPEC_BOOL,
-	},
-	[RAFTBLK_A_VOLUME_CONFIG_INDEX] = {
-		.name = "config_index", .type = SPEC_U64,
-	},
-	[RAFTBLK_A_VOLUME_STATS] = {
-		.name = "stats", .type = SPEC_NEST, .nested = &spec_set_stats,
-	},
-	[RAFTBLK_A_VOLUME_MEMBER] = {
-		.name = "member", .type = SPEC_NEST, .nested = &spec_set_member, .multi = true,
-	},
-	[RAFTBLK_A_VOLUME_EXTENT_SIZE] = {
-		.name = "extent_size", .type = SPEC_U32,
-	},
-	[RAFTBLK_A_VOLUME_CATCHUP] = {
-		.name = "catchup", .type = SPEC_NEST, .nested = &spec_set_catchup,
-	},
-	[RAFTBLK_A_VOLUME_RATE_MIN] = {
-		.name = "rate_min", .type = SPEC_U64,
-	},
-	[RAFTBLK_A_VOLUME_RATE_MAX] = {
-		.name = "rate_max", .type = SPEC_U64,
-	},
-	[RAFTBLK_A_VOLUME_REMOVED] = {
-		.name = "removed", .type = SPEC_BOOL,
-	},
-	[RAFTBLK_A_VOLUME_WAITS_FOR_DATA] = {
-		.name = "waits_for_data", .type = SPEC_BOOL,
-	},
-	[RAFTBLK_A_VOLUME_REPAIR] = {
-		.name = "repair", .type = SPEC_FLAG,
-	},
-	[RAFTBLK_A_VOLUME_STOP] = {
-		.name = "stop", .type = SPEC_FLAG,
-	},
-	[RAFTBLK_A_VOLUME_VERIFY] = {
-		.name = "verify", .type = SPEC_NEST, .nested = &spec_set_verify,
-	},
-	[RAFTBLK_A_VOLUME_DEVICE_NUMBER] = {
-		.name = "device_number", .type = SPEC_U32,
-	},
-	[RAFTBLK_A_VOLUME_AS_OF] = {
-		.name = "as_of", .type = SPEC_U64,
-	},
-	[RAFTBLK_A_VOLUME_DISK_SILENT] = {
-		.name = "disk_silent", .type = SPEC_U32,
-	},
-	[RAFTBLK_A_VOLUME_REWRITE] = {
-		.name = "rewrite", .type = SPEC_U32,
-	},
-	[RAFTBLK_A_VOLUME_THIN] = {
-		.name = "thin", .type = SPEC_FLAG,
-	},
-	[RAFTBLK_A_VOLUME_LOST_BLOCKS] = {
-		.name = "lost_blocks", .type = SPEC_U64,
-	},
-	[RAFTBLK_A_VOLUME_ELSEWHERE] = {
-		.name = "elsewhere", .type = SPEC_NEST, .nested = &spec_set_address,
-	},
-	[RAFTBLK_A_VOLUME_WRITE_LATENCY] = {
-		.name = "write_latency", .type = SPEC_NEST, .nested = &spec_set_latency,
-	},
-	[RAFTBLK_A_VOLUME_LOG_LATENCY] = {
-		.name = "log_latency", .type = SPEC_NEST, .nested = &spec_set_latency,
-	},
-	[RAFTBLK_A_VOLUME_LOG_PATH] = {
-		.name = "log_path", .type = SPEC_STRING, .max_len = 255,
-	},
-	[RAFTBLK_A_VOLUME_LOG_DEVICE_NUMBER] = {
-		.name = "log_device_number", .type = SPEC_U32,
-	},
-	[RAFTBLK_A_VOLUME_LOG_SILENT] = {
-		.name = "log_silent", .type = SPEC_U32,
-	},
-	[RAFTBLK_A_VOLUME_LOG_FAILED] = {
-		.name = "log_failed", .type = SPEC_BOOL,
-	},
-	[RAFTBLK_A_VOLUME_LEADS_UNTIL] = {
-		.name = "leads_until", .type = SPEC_U64,
-	},
-	[RAFTBLK_A_VOLUME_FEATURES] = {
-		.name = "features", .type = SPEC_U64, .values = &spec_feature, .flags = true,
-	},
-	[RAFTBLK_A_VOLUME_OFFERED_FEATURES] = {
-		.name = "offered_features", .type = SPEC_U64, .values = &spec_feature,
-		.flags = true,
-	},
-	[RAFTBLK_A_VOLUME_OWNER_WAIT] = {
-		.name = "owner_wait", .type = SPEC_U32,
-	},
-	[RAFTBLK_A_VOLUME_OWNER_READY] = {
-		.name = "owner_ready", .type = SPEC_BOOL,
-	},
-	[RAFTBLK_A_VOLUME_ELECTING] = {
-		.name = "electing", .type = SPEC_U64,
-	},
-	[RAFTBLK_A_VOLUME_LEADERS_LOST] = {
-		.name = "leaders_lost", .type = SPEC_U32,
-	},
-	[RAFTBLK_A_VOLUME_WAITING] = {
-		.name = "waiting", .type = SPEC_U64,
-	},
-	[RAFTBLK_A_VOLUME_ELECTION] = {
-		.name = "election", .type = SPEC_U32, .values = &spec_election,
-	},
-	[RAFTBLK_A_VOLUME_LOCK] = {
-		.name = "lock", .type = SPEC_NEST, .nested = &spec_set_lock, .multi = true,
-	},
-	[RAFTBLK_A_VOLUME_SHARED] = {
-		.name = "shared", .type = SPEC_BOOL,
-	},
-	[RAFTBLK_A_VOLUME_DISKLESS] = {
-		.name = "diskless", .type = SPEC_BOOL,
-	},
-	[RAFTBLK_A_VOLUME_ENCRYPT] = {
-		.name = "encrypt", .type = SPEC_BOOL,
-	},
-	[RAFTBLK_A_VOLUME_SECRET_NUMBER] = {
-		.name = "secret_number", .type = SPEC_U32,
-	},
-	[RAFTBLK_A_VOLUME_KEYS_VERSION] = {
-		.name = "keys_version", .type = SPEC_U64,
-	},
-	[RAFTBLK_A_VOLUME_KEYS_CHANGING] = {
-		.name = "keys_changing", .type = SPEC_BOOL,
-	},
-	[RAFTBLK_A_VOLUME_SECRETS] = {
-		.name = "secrets", .type = SPEC_BINARY, .hint = SPEC_HINT_HEX, .min_len = 0,
-		.max_len = 65535,
-	},
-	[RAFTBLK_A_VOLUME_TICKET] = {
-		.name = "ticket", .type = SPEC_BINARY, .hint = SPEC_HINT_HEX, .min_len = 1928,
-		.max_len = 1928,
-	},
-	[RAFTBLK_A_VOLUME_CLIENT_NAME] = {
-		.name = "client_name", .type = SPEC_STRING, .max_len = 31,
-	},
-	[RAFTBLK_A_VOLUME_CLIENT] = {
-		.name = "client", .type = SPEC_NEST, .nested = &spec_set_client, .multi = true,
-	},
-	[RAFTBLK_A_VOLUME_SHARDS] = {
-		.name = "shards", .type = SPEC_U32,
-	},
-	[RAFTBLK_A_VOLUME_COPIES] = {
-		.name = "copies", .type = SPEC_U32,
-	},
-	[RAFTBLK_A_VOLUME_SHARD] = {
-		.name = "shard", .type = SPEC_U32,
-	},
-	[RAFTBLK_A_VOLUME_OVERVIEW] = {
-		.name = "overview", .type = SPEC_FLAG,
-	},
-	[RAFTBLK_A_VOLUME_HOLDER] = {
-		.name = "holder", .type = SPEC_NEST, .nested = &spec_set_holder, .multi = true,
-	},
-	[RAFTBLK_A_VOLUME_WRITES_ONCE] = {
-		.name = "writes_once", .type = SPEC_BOOL,
-	},
-	[RAFTBLK_A_VOLUME_FAR_LEADER] = {
-		.name = "far_leader", .type = SPEC_U32,
-	},
-};
-
-const struct spec_set spec_set_volume = {
-	.attrs = spec_set_volume_attrs,
-	.max = RAFTBLK_A_VOLUME_MAX,
-};
-
-static const struct spec_attr spec_set_client_attrs[] = {
-	[RAFTBLK_A_CLIENT_PAD] = {
-		.name = "pad", .type = SPEC_PAD,
-	},
-	[RAFTBLK_A_CLIENT_ID] = {
-		.name = "id", .type = SPEC_U32,
-	},
-	[RAFTBLK_A_CLIENT_NAME] = {
-		.name = "name", .type = SPEC_STRING, .max_len = 31,
-	},
-	[RAFTBLK_A_CLIENT_PUBLIC_KEY] = {
-		.name = "public_key", .type = SPEC_BINARY, .hint = SPEC_HINT_HEX, .min_len = 32,
-		.max_len = 32,
-	},
-	[RAFTBLK_A_CLIENT_CONNECTED] = {
-		.name = "connected", .type = SPEC_BOOL,
-	},
-	[RAFTBLK_A_CLIENT_WRITES] = {
-		.name = "writes", .type = SPEC_BOOL,
-	},
-	[RAFTBLK_A_CLIENT_FENCED] = {
-		.name = "fenced", .type = SPEC_BOOL,
-	},
-};
-
-const struct spec_set spec_set_client = {
-	.attrs = spec_set_client_attrs,
-	.max = RAFTBLK_A_CLIENT_MAX,
-};
-
-static const struct spec_attr spec_set_holder_attrs[] = {
-	[RAFTBLK_A_HOLDER_PAD] = {
-		.name = "pad", .type = SPEC_PAD,
-	},
-	[RAFTBLK_A_HOLDER_ID] = {
-		.name = "id", .type = SPEC_U32,
-	},
-	[RAFTBLK_A_HOLDER_MACHINE] = {
-		.name = "machine", .type = SPEC_U32,
-	},
-	[RAFTBLK_A_HOLDER_FLAGS] = {
-		.name = "flags", .type = SPEC_U32, .values = &spec_member_flag, .flags = true,
-	},
-	[RAFTBLK_A_HOLDER_REPLACES] = {
-		.name = "replaces", .type = SPEC_U32,
-	},
-	[RAFTBLK_A_HOLDER_CONNECTED] = {
-		.name = "connected", .type = SPEC_BOOL,
-	},
-	[RAFTBLK_A_HOLDER_LEADS] = {
-		.name = "leads", .type = SPEC_BOOL,
-	},
-	[RAFTBLK_A_HOLDER_GOOD] = {
-		.name = "good", .type = SPEC_BOOL,
-	},
-	[RAFTBLK_A_HOLDER_CATCHING_UP] = {
-		.name = "catching_up", .type = SPEC_BOOL,
-	},
-};
-
-const struct spec_set spec_set_holder = {
-	.attrs = spec_set_holder_attrs,
-	.max = RAFTBLK_A_HOLDER_MAX,
-};
-
-static const struct spec_attr spec_set_lock_attrs[] = {
-	[RAFTBLK_A_LOCK_PAD] = {
-		.name = "pad", .type = SPEC_PAD,
-	},
-	[RAFTBLK_A_LOCK_NAME] = {
-		.name = "name", .type = SPEC_STRING, .max_len = 32,
-	},
-	[RAFTBLK_A_LOCK_NODE_ID] = {
-		.name = "node_id", .type = SPEC_U32,
-	},
-	[RAFTBLK_A_LOCK_TOKEN] = {
-		.name = "token", .type = SPEC_U64,
-	},
-};
-
-const struct spec_set spec_set_lock = {
-	.attrs = spec_set_lock_attrs,
-	.max = RAFTBLK_A_LOCK_MAX,
-};
-
-static const struct spec_attr spec_set_verify_attrs[] = {
-	[RAFTBLK_A_VERIFY_PAD] = {
-		.name = "pad", .type = SPEC_PAD,
-	},
-	[RAFTBLK_A_VERIFY_RUNNING] = {
-		.name = "running", .type = SPEC_BOOL,
-	},
-	[RAFTBLK_A_VERIFY_STATUS] = {
-		.name = "status", .type = SPEC_S32,
-	},
-	[RAFTBLK_A_VERIFY_DONE] = {
-		.name = "done", .type = SPEC_U64,
-	},
-	[RAFTBLK_A_VERIFY_TOTAL] = {
-		.name = "total", .type = SPEC_U64,
-	},
-	[RAFTBLK_A_VERIFY_DIFFER] = {
-		.name = "differ", .type = SPEC_U64,
-	},
-	[RAFTBLK_A_VERIFY_MENDED] = {
-		.name = "mended", .type = SPEC_U64,
-	},
-	[RAFTBLK_A_VERIFY_SKIPPED] = {
-		.name = "skipped", .type = SPEC_U64,
-	},
-	[RAFTBLK_A_VERIFY_IN_PART] = {
-		.name = "in_part", .type = SPEC_U64,
-	},
-	[RAFTBLK_A_VERIFY_FINDING] = {
-		.name = "finding", .type = SPEC_NEST, .nested = &spec_set_finding, .multi = true,
-	},
-	[RAFTBLK_A_VERIFY_ENDED] = {
-		.name = "ended", .type = SPEC_U64,
-	},
-	[RAFTBLK_A_VERIFY_METADATA_DAMAGED] = {
-		.name = "metadata_damaged", .type = SPEC_U64,
-	},
-	[RAFTBLK_A_VERIFY_METADATA_MENDED] = {
-		.name = "metadata_mended", .type = SPEC_U64,
-	},
-};
-
-const struct spec_set spec_set_verify = {
-	.attrs = spec_set_verify_attrs,
-	.max = RAFTBLK_A_VERIFY_MAX,
-};
-
-static const struct spec_attr spec_set_finding_attrs[] = {
-	[RAFTBLK_A_FINDING_PAD] = {
-		.name = "pad", .type = SPEC_PAD,
-	},
-	[RAFTBLK_A_FINDING_NODE_ID] = {
-		.name = "node_id", .type = SPEC_U32,
-	},
-	[RAFTBLK_A_FINDING_OFFSET] = {
-		.name = "offset", .type = SPEC_U64,
-	},
-	[RAFTBLK_A_FINDING_BYTES] = {
-		.name = "bytes", .type = SPEC_U64,
-	},
-	[RAFTBLK_A_FINDING_MENDED] = {
-		.name = "mended", .type = SPEC_BOOL,
-	},
-};
-
-const struct spec_set spec_set_finding = {
-	.attrs = spec_set_finding_attrs,
-	.max = RAFTBLK_A_FINDING_MAX,
-};
-
-static const struct spec_attr spec_set_catchup_attrs[] = {
-	[RAFTBLK_A_CATCHUP_PAD] = {
-		.name = "pad", .type = SPEC_PAD,
-	},
-	[RAFTBLK_A_CATCHUP_SOURCE] = {
-		.name = "source", .type = SPEC_U32,
-	},
-	[RAFTBLK_A_CATCHUP_DONE] = {
-		.name = "done", .type = SPEC_U64,
-	},
-	[RAFTBLK_A_CATCHUP_TOTAL] = {
-		.name = "total", .type = SPEC_U64,
-	},
-	[RAFTBLK_A_CATCHUP_RECEIVED] = {
-		.name = "received", .type = SPEC_U64,
-	},
-	[RAFTBLK_A_CATCHUP_RATE] = {
-		.name = "rate", .type = SPEC_U64,
-	},
-	[RAFTBLK_A_CATCHUP_LEFT_MS] = {
-		.name = "left_ms", .type = SPEC_U64,
-	},
-};
-
-const struct spec_set spec_set_catchup = {
-	.attrs = spec_set_catchup_attrs,
-	.max = RAFTBLK_A_CATCHUP_MAX,
-};
-
-static const struct spec_attr spec_set_address_attrs[] = {
-	[RAFTBLK_A_ADDRESS_IP] = {
-		.name = "ip", .type = SPEC_BINARY, .hint = SPEC_HINT_IPV6, .min_len = 4,
-		.max_len = 16,
-	},
-	[RAFTBLK_A_ADDRESS_PORT] = {
-		.name = "port", .type = SPEC_U16,
-	},
-};
-
-const struct spec_set spec_set_address = {
-	.attrs = spec_set_address_attrs,
-	.max = RAFTBLK_A_ADDRESS_MAX,
-};
-
-static const struct spec_attr spec_set_member_attrs[] = {
-	[RAFTBLK_A_MEMBER_PAD] = {
-		.name = "pad", .type = SPEC_PAD,
-	},
-	[RAFTBLK_A_MEMBER_ID] = {
-		.name = "id", .type = SPEC_U32,
-	},
-	[RAFTBLK_A_MEMBER_FLAGS] = {
-		.name = "flags", .type = SPEC_U32, .values = &spec_member_flag, .flags = true,
-	},
-	[RAFTBLK_A_MEMBER_ADDRESS] = {
-		.name = "address", .type = SPEC_NEST, .nested = &spec_set_address,
-	},
-	[RAFTBLK_A_MEMBER_INCARNATION] = {
-		.name = "incarnation", .type = SPEC_BINARY, .hint = SPEC_HINT_UUID, .min_len = 16,
-		.max_len = 16,
-	},
-	[RAFTBLK_A_MEMBER_SELF] = {
-		.name = "self", .type = SPEC_BOOL,
-	},
-	[RAFTBLK_A_MEMBER_PROGRESS] = {
-		.name = "progress", .type = SPEC_U32, .values = &spec_progress,
-	},
-	[RAFTBLK_A_MEMBER_MATCH] = {
-		.name = "match", .type = SPEC_U64,
-	},
-	[RAFTBLK_A_MEMBER_LAG] = {
-		.name = "lag", .type = SPEC_U64,
-	},
-	[RAFTBLK_A_MEMBER_LAG_BYTES] = {
-		.name = "lag_bytes", .type = SPEC_U64,
-	},
-	[RAFTBLK_A_MEMBER_HEARD] = {
-		.name = "heard", .type = SPEC_U64,
-	},
-	[RAFTBLK_A_MEMBER_CONNECTED_CONTROL] = {
-		.name = "connected_control", .type = SPEC_BOOL,
-	},
-	[RAFTBLK_A_MEMBER_CONNECTED_DATA] = {
-		.name = "connected_data", .type = SPEC_BOOL,
-	},
-	[RAFTBLK_A_MEMBER_TX_BYTES] = {
-		.name = "tx_bytes", .type = SPEC_U64,
-	},
-	[RAFTBLK_A_MEMBER_RX_BYTES] = {
-		.name = "rx_bytes", .type = SPEC_U64,
-	},
-	[RAFTBLK_A_MEMBER_TX_MESSAGES] = {
-		.name = "tx_messages", .type = SPEC_U64,
-	},
-	[RAFTBLK_A_MEMBER_RX_MESSAGES] = {
-		.name = "rx_messages", .type = SPEC_U64,
-	},
-	[RAFTBLK_A_MEMBER_RECONNECTS] = {
-		.name = "reconnects", .type = SPEC_U64,
-	},
-	[RAFTBLK_A_MEMBER_LAST_ERROR] = {
-		.name = "last_error", .type = SPEC_S32,
-	},
-	[RAFTBLK_A_MEMBER_INCOMPLETE] = {
-		.name = "incomplete", .type = SPEC_BOOL,
-	},
-	[RAFTBLK_A_MEMBER_REPLACES] = {
-		.name = "replaces", .type = SPEC_U32,
-	},
-	[RAFTBLK_A_MEMBER_LAG_TIME] = {
-		.name = "lag_time", .type = SPEC_U64,
-	},
-	[RAFTBLK_A_MEMBER_RUNS_AT] = {
-		.name = "runs_at", .type = SPEC_NEST, .nested = &spec_set_address,
-	},
-	[RAFTBLK_A_MEMBER_COPY_AT] = {
-		.name = "copy_at", .type = SPEC_NEST, .nested = &spec_set_address,
-	},
-	[RAFTBLK_A_MEMBER_AWAY] = {
-		.name = "away", .type = SPEC_U64,
-	},
-	[RAFTBLK_A_MEMBER_CATCHUP] = {
-		.name = "catchup", .type = SPEC_NEST, .nested = &spec_set_catchup,
-	},
-	[RAFTBLK_A_MEMBER_OFFERED_FEATURES] = {
-		.name = "offered_features", .type = SPEC_U64, .values = &spec_feature,
-		.flags = true,
-	},
-	[RAFTBLK_A_MEMBER_NEEDS_RELEASE] = {
-		.name = "needs_release", .type = SPEC_STRING, .max_len = 65535,
-	},
-	[RAFTBLK_A_MEMBER_TROUBLES] = {
-		.name = "troubles", .type = SPEC_U32, .values = &spec_trouble, .flags = true,
-	},
-	[RAFTBLK_A_MEMBER_UNHEARD_ID] = {
-		.name = "unheard_id", .type = SPEC_U32, .multi = true,
-	},
-	[RAFTBLK_A_MEMBER_WRITES] = {
-		.name = "writes", .type = SPEC_BOOL,
-	},
-	[RAFTBLK_A_MEMBER_FENCED] = {
-		.name = "fenced", .type = SPEC_BOOL,
-	},
-	[RAFTBLK_A_MEMBER_PUBLIC_KEY] = {
-		.name = "public_key", .type = SPEC_BINARY, .hint = SPEC_HINT_HEX, .min_len = 32,
-		.max_len = 32,
-	},
-	[RAFTBLK_A_MEMBER_ENCRYPTED] = {
-		.name = "encrypted", .type = SPEC_BOOL,
-	},
-};
-
-const struct spec_set spec_set_member = {
-	.attrs = spec_set_member_attrs,
-	.max = RAFTBLK_A_MEMBER_MAX,
-};
-
 static const struct spec_attr spec_set_stats_attrs[] = {
-	[RAFTBLK_A_STATS_PAD] = {
-		.name = "pad", .type = SPEC_PAD,
-	},
-	[RAFTBLK_A_STATS_READS] = {
-		.name = "reads", .type = SPEC_U64,
-	},
-	[RAFTBLK_A_STATS_READ_BYTES] = {
-		.name = "read_bytes", .type = SPEC_U64,
-	},
-	[RAFTBLK_A_STATS_WRITES] = {
-		.name = "writes", .type = SPEC_U64,
-	},
-	[RAFTBLK_A_STATS_WRITE_BYTES] = {
-		.name = "write_bytes", .type = SPEC_U64,
-	},
-	[RAFTBLK_A_STATS_DISCARDS] = {
-		.name = "discards", .type = SPEC_U64,
-	},
-	[RAFTBLK_A_STATS_DISCARD_BYTES] = {
-		.name = "discard_bytes", .type = SPEC_U64,
-	},
-	[RAFTBLK_A_STATS_ERRORS] = {
-		.name = "errors", .type = SPEC_U64,
-	},
-	[RAFTBLK_A_STATS_LOG_WRITES] = {
-		.name = "log_writes", .type = SPEC_U64,
-	},
-	[RAFTBLK_A_STATS_LOG_WRITE_BYTES] = {
-		.name = "log_write_bytes", .type = SPEC_U64,
-	},
-	[RAFTBLK_A_STATS_LOG_READS] = {
-		.name = "log_reads", .type = SPEC_U64,
-	},
-	[RAFTBLK_A_STATS_LOG_READ_BYTES] = {
-		.name = "log_read_bytes", .type = SPEC_U64,
-	},
-	[RAFTBLK_A_STATS_APPLIES] = {
-		.name = "applies", .type = SPEC_U64,
-	},
-	[RAFTBLK_A_STATS_APPLY_BYTES] = {
-		.name = "apply_bytes", .type = SPEC_U64,
-	},
-	[RAFTBLK_A_STATS_FLUSHES] = {
-		.name = "flushes", .type = SPEC_U64,
-	},
-	[RAFTBLK_A_STATS_VOTES] = {
-		.name = "votes", .type = SPEC_U64,
-	},
-	[RAFTBLK_A_STATS_CHECKPOINTS] = {
-		.name = "checkpoints", .type = SPEC_U64,
-	},
-	[RAFTBLK_A_STATS_ROUNDS] = {
-		.name = "rounds", .type = SPEC_U64,
-	},
-	[RAFTBLK_A_STATS_FETCHES] = {
-		.name = "fetches", .type = SPEC_U64,
-	},
-	[RAFTBLK_A_STATS_FETCH_BYTES] = {
-		.name = "fetch_bytes", .type = SPEC_U64,
-	},
-	[RAFTBLK_A_STATS_SERVES] = {
-		.name = "serves", .type = SPEC_U64,
-	},
-	[RAFTBLK_A_STATS_SERVE_BYTES] = {
-		.name = "serve_bytes", .type = SPEC_U64,
-	},
-	[RAFTBLK_A_STATS_REPAIRED] = {
-		.name = "repaired", .type = SPEC_U64,
-	},
-	[RAFTBLK_A_STATS_REPAIR_FAILED] = {
-		.name = "repair_failed", .type = SPEC_U64,
-	},
-	[RAFTBLK_A_STATS_METADATA_DAMAGED] = {
-		.name = "metadata_damaged", .type = SPEC_U64,
-	},
-	[RAFTBLK_A_STATS_METADATA_MENDED] = {
-		.name = "metadata_mended", .type = SPEC_U64,
-	},
+	{ SPEC_FIELD(nl_stats, reads, 2, SPEC_U64) },
+	{ SPEC_FIELD(nl_stats, read_bytes, 3, SPEC_U64) },
+	{ SPEC_FIELD(nl_stats, writes, 4, SPEC_U64) },
+	{ SPEC_FIELD(nl_stats, write_bytes, 5, SPEC_U64) },
+	{ SPEC_FIELD(nl_stats, discards, 6, SPEC_U64) },
+	{ SPEC_FIELD(nl_stats, discard_bytes, 7, SPEC_U64) },
+	{ SPEC_FIELD(nl_stats, errors, 8, SPEC_U64) },
+	{ SPEC_FIELD(nl_stats, log_writes, 9, SPEC_U64) },
+	{ SPEC_FIELD(nl_stats, log_write_bytes, 10, SPEC_U64) },
+	{ SPEC_FIELD(nl_stats, log_reads, 11, SPEC_U64) },
+	{ SPEC_FIELD(nl_stats, log_read_bytes, 12, SPEC_U64) },
+	{ SPEC_FIELD(nl_stats, applies, 13, SPEC_U64) },
+	{ SPEC_FIELD(nl_stats, apply_bytes, 14, SPEC_U64) },
+	{ SPEC_FIELD(nl_stats, flushes, 15, SPEC_U64) },
+	{ SPEC_FIELD(nl_stats, votes, 16, SPEC_U64) },
+	{ SPEC_FIELD(nl_stats, checkpoints, 17, SPEC_U64) },
+	{ SPEC_FIELD(nl_stats, rounds, 18, SPEC_U64) },
+	{ SPEC_FIELD(nl_stats, fetches, 19, SPEC_U64) },
+	{ SPEC_FIELD(nl_stats, fetch_bytes, 20, SPEC_U64) },
+	{ SPEC_FIELD(nl_stats, serves, 21, SPEC_U64) },
+	{ SPEC_FIELD(nl_stats, serve_bytes, 22, SPEC_U64) },
+	{ SPEC_FIELD(nl_stats, repaired, 23, SPEC_U64) },
+	{ SPEC_FIELD(nl_stats, repair_failed, 24, SPEC_U64) },
+	{ SPEC_FIELD(nl_stats, metadata_damaged, 25, SPEC_U64) },
+	{ SPEC_FIELD(nl_stats, metadata_mended, 26, SPEC_U64) },
 };
 
 const struct spec_set spec_set_stats = {
 	.attrs = spec_set_stats_attrs,
-	.max = RAFTBLK_A_STATS_MAX,
+	.nr = 25,
+	.size = sizeof(struct nl_stats),
+};
+
+static const struct spec_attr spec_set_catchup_attrs[] = {
+	{ SPEC_FIELD(nl_catchup, source, 2, SPEC_U32) },
+	{ SPEC_FIELD(nl_catchup, done, 3, SPEC_U64) },
+	{ SPEC_FIELD(nl_catchup, total, 4, SPEC_U64) },
+	{ SPEC_FIELD(nl_catchup, received, 5, SPEC_U64) },
+	{ SPEC_FIELD(nl_catchup, rate, 6, SPEC_U64) },
+	{ SPEC_FIELD(nl_catchup, left_ms, 7, SPEC_U64) },
+};
+
+const struct spec_set spec_set_catchup = {
+	.attrs = spec_set_catchup_attrs,
+	.nr = 6,
+	.size = sizeof(struct nl_catchup),
+};
+
+static const struct spec_attr spec_set_address_attrs[] = {
+	{ SPEC_FIELD(nl_address, ip, 1, SPEC_BINARY),
+	  .hint = SPEC_HINT_IPV6, .min_len = 4, .max_len = 16 },
+	{ SPEC_FIELD(nl_address, port, 2, SPEC_U16) },
+};
+
+const struct spec_set spec_set_address = {
+	.attrs = spec_set_address_attrs,
+	.nr = 2,
+	.size = sizeof(struct nl_address),
 };
 
 static const struct spec_attr spec_set_latency_attrs[] = {
-	[RAFTBLK_A_LATENCY_PAD] = {
-		.name = "pad", .type = SPEC_PAD,
-	},
-	[RAFTBLK_A_LATENCY_SUM_US] = {
-		.name = "sum_us", .type = SPEC_U64,
-	},
-	[RAFTBLK_A_LATENCY_LE_64] = {
-		.name = "le_64", .type = SPEC_U64,
-	},
-	[RAFTBLK_A_LATENCY_LE_128] = {
-		.name = "le_128", .type = SPEC_U64,
-	},
-	[RAFTBLK_A_LATENCY_LE_256] = {
-		.name = "le_256", .type = SPEC_U64,
-	},
-	[RAFTBLK_A_LATENCY_LE_512] = {
-		.name = "le_512", .type = SPEC_U64,
-	},
-	[RAFTBLK_A_LATENCY_LE_1024] = {
-		.name = "le_1024", .type = SPEC_U64,
-	},
-	[RAFTBLK_A_LATENCY_LE_2048] = {
-		.name = "le_2048", .type = SPEC_U64,
-	},
-	[RAFTBLK_A_LATENCY_LE_4096] = {
-		.name = "le_4096", .type = SPEC_U64,
-	},
-	[RAFTBLK_A_LATENCY_LE_8192] = {
-		.name = "le_8192", .type = SPEC_U64,
-	},
-	[RAFTBLK_A_LATENCY_LE_16384] = {
-		.name = "le_16384", .type = SPEC_U64,
-	},
-	[RAFTBLK_A_LATENCY_LE_32768] = {
-		.name = "le_32768", .type = SPEC_U64,
-	},
-	[RAFTBLK_A_LATENCY_LE_65536] = {
-		.name = "le_65536", .type = SPEC_U64,
-	},
-	[RAFTBLK_A_LATENCY_LE_131072] = {
-		.name = "le_131072", .type = SPEC_U64,
-	},
-	[RAFTBLK_A_LATENCY_LE_262144] = {
-		.name = "le_262144", .type = SPEC_U64,
-	},
-	[RAFTBLK_A_LATENCY_LE_524288] = {
-		.name = "le_524288", .type = SPEC_U64,
-	},
-	[RAFTBLK_A_LATENCY_LE_1048576] = {
-		.name = "le_1048576", .type = SPEC_U64,
-	},
-	[RAFTBLK_A_LATENCY_LE_2097152] = {
-		.name = "le_2097152", .type = SPEC_U64,
-	},
-	[RAFTBLK_A_LATENCY_LE_4194304] = {
-		.name = "le_4194304", .type = SPEC_U64,
-	},
-	[RAFTBLK_A_LATENCY_LE_8388608] = {
-		.name = "le_8388608", .type = SPEC_U64,
-	},
-	[RAFTBLK_A_LATENCY_MORE] = {
-		.name = "more", .type = SPEC_U64,
-	},
+	{ SPEC_FIELD(nl_latency, sum_us, 2, SPEC_U64) },
+	{ SPEC_FIELD(nl_latency, le_64, 3, SPEC_U64) },
+	{ SPEC_FIELD(nl_latency, le_128, 4, SPEC_U64) },
+	{ SPEC_FIELD(nl_latency, le_256, 5, SPEC_U64) },
+	{ SPEC_FIELD(nl_latency, le_512, 6, SPEC_U64) },
+	{ SPEC_FIELD(nl_latency, le_1024, 7, SPEC_U64) },
+	{ SPEC_FIELD(nl_latency, le_2048, 8, SPEC_U64) },
+	{ SPEC_FIELD(nl_latency, le_4096, 9, SPEC_U64) },
+	{ SPEC_FIELD(nl_latency, le_8192, 10, SPEC_U64) },
+	{ SPEC_FIELD(nl_latency, le_16384, 11, SPEC_U64) },
+	{ SPEC_FIELD(nl_latency, le_32768, 12, SPEC_U64) },
+	{ SPEC_FIELD(nl_latency, le_65536, 13, SPEC_U64) },
+	{ SPEC_FIELD(nl_latency, le_131072, 14, SPEC_U64) },
+	{ SPEC_FIELD(nl_latency, le_262144, 15, SPEC_U64) },
+	{ SPEC_FIELD(nl_latency, le_524288, 16, SPEC_U64) },
+	{ SPEC_FIELD(nl_latency, le_1048576, 17, SPEC_U64) },
+	{ SPEC_FIELD(nl_latency, le_2097152, 18, SPEC_U64) },
+	{ SPEC_FIELD(nl_latency, le_4194304, 19, SPEC_U64) },
+	{ SPEC_FIELD(nl_latency, le_8388608, 20, SPEC_U64) },
+	{ SPEC_FIELD(nl_latency, more, 21, SPEC_U64) },
 };
 
 const struct spec_set spec_set_latency = {
 	.attrs = spec_set_latency_attrs,
-	.max = RAFTBLK_A_LATENCY_MAX,
+	.nr = 20,
+	.size = sizeof(struct nl_latency),
+};
+
+static const struct spec_attr spec_set_lock_attrs[] = {
+	{ SPEC_FIELD(nl_lock, name, 2, SPEC_STRING) },
+	{ SPEC_FIELD(nl_lock, node_id, 3, SPEC_U32) },
+	{ SPEC_FIELD(nl_lock, token, 4, SPEC_U64) },
+};
+
+const struct spec_set spec_set_lock = {
+	.attrs = spec_set_lock_attrs,
+	.nr = 3,
+	.size = sizeof(struct nl_lock),
+};
+
+static const struct spec_attr spec_set_client_attrs[] = {
+	{ SPEC_FIELD(nl_client, id, 2, SPEC_U32) },
+	{ SPEC_FIELD(nl_client, name, 3, SPEC_STRING) },
+	{ SPEC_FIELD(nl_client, public_key, 4, SPEC_BINARY),
+	  .hint = SPEC_HINT_HEX, .min_len = 32, .max_len = 32 },
+	{ SPEC_FIELD(nl_client, connected, 5, SPEC_BOOL) },
+	{ SPEC_FIELD(nl_client, writes, 6, SPEC_BOOL) },
+	{ SPEC_FIELD(nl_client, fenced, 7, SPEC_BOOL) },
+};
+
+const struct spec_set spec_set_client = {
+	.attrs = spec_set_client_attrs,
+	.nr = 6,
+	.size = sizeof(struct nl_client),
+};
+
+static const struct spec_attr spec_set_holder_attrs[] = {
+	{ SPEC_FIELD(nl_holder, id, 2, SPEC_U32) },
+	{ SPEC_FIELD(nl_holder, machine, 3, SPEC_U32) },
+	{ SPEC_FIELD(nl_holder, flags, 4, SPEC_U32),
+	  .values = &spec_member_flag, .flags = true },
+	{ SPEC_FIELD(nl_holder, replaces, 5, SPEC_U32) },
+	{ SPEC_FIELD(nl_holder, connected, 6, SPEC_BOOL) },
+	{ SPEC_FIELD(nl_holder, leads, 7, SPEC_BOOL) },
+	{ SPEC_FIELD(nl_holder, good, 8, SPEC_BOOL) },
+	{ SPEC_FIELD(nl_holder, catching_up, 9, SPEC_BOOL) },
+};
+
+const struct spec_set spec_set_holder = {
+	.attrs = spec_set_holder_attrs,
+	.nr = 8,
+	.size = sizeof(struct nl_holder),
+};
+
+static const struct spec_attr spec_set_finding_attrs[] = {
+	{ SPEC_FIELD(nl_finding, node_id, 2, SPEC_U32) },
+	{ SPEC_FIELD(nl_finding, offset, 3, SPEC_U64) },
+	{ SPEC_FIELD(nl_finding, bytes, 4, SPEC_U64) },
+	{ SPEC_FIELD(nl_finding, mended, 5, SPEC_BOOL) },
+	{ SPEC_FIELD(nl_finding, shard, 0, SPEC_U64) },
+};
+
+const struct spec_set spec_set_finding = {
+	.attrs = spec_set_finding_attrs,
+	.nr = 5,
+	.size = sizeof(struct nl_finding),
 };
 
 static const struct spec_attr spec_set_event_attrs[] = {
-	[RAFTBLK_A_EVENT_PAD] = {
-		.name = "pad", .type = SPEC_PAD,
-	},
-	[RAFTBLK_A_EVENT_TYPE] = {
-		.name = "type", .type = SPEC_U32, .values = &spec_event_kind,
-	},
-	[RAFTBLK_A_EVENT_NAME] = {
-		.name = "name", .type = SPEC_STRING, .max_len = 65535,
-	},
-	[RAFTBLK_A_EVENT_MINOR] = {
-		.name = "minor", .type = SPEC_U32,
-	},
-	[RAFTBLK_A_EVENT_NODE_ID] = {
-		.name = "node_id", .type = SPEC_U32,
-	},
-	[RAFTBLK_A_EVENT_ROLE] = {
-		.name = "role", .type = SPEC_U32, .values = &spec_role,
-	},
-	[RAFTBLK_A_EVENT_TERM] = {
-		.name = "term", .type = SPEC_U64,
-	},
-	[RAFTBLK_A_EVENT_TOKEN] = {
-		.name = "token", .type = SPEC_U64,
-	},
-	[RAFTBLK_A_EVENT_INDEX] = {
-		.name = "index", .type = SPEC_U64,
-	},
-	[RAFTBLK_A_EVENT_ERROR] = {
-		.name = "error", .type = SPEC_S32,
-	},
-	[RAFTBLK_A_EVENT_OFFSET] = {
-		.name = "offset", .type = SPEC_U64,
-	},
-	[RAFTBLK_A_EVENT_BYTES] = {
-		.name = "bytes", .type = SPEC_U64,
-	},
-	[RAFTBLK_A_EVENT_DIFFER] = {
-		.name = "differ", .type = SPEC_U64,
-	},
-	[RAFTBLK_A_EVENT_MENDED] = {
-		.name = "mended", .type = SPEC_U64,
-	},
-	[RAFTBLK_A_EVENT_SIZE] = {
-		.name = "size", .type = SPEC_U64,
-	},
-	[RAFTBLK_A_EVENT_MILLISECONDS] = {
-		.name = "milliseconds", .type = SPEC_U64,
-	},
-	[RAFTBLK_A_EVENT_REASON] = {
-		.name = "reason", .type = SPEC_STRING, .max_len = 65535,
-	},
-	[RAFTBLK_A_EVENT_FEATURES] = {
-		.name = "features", .type = SPEC_U64, .values = &spec_feature, .flags = true,
-	},
+	{ SPEC_FIELD(nl_event, type, 2, SPEC_U32),
+	  .values = &spec_event_kind },
+	{ SPEC_FIELD(nl_event, name, 3, SPEC_STRING) },
+	{ SPEC_FIELD(nl_event, minor, 4, SPEC_U32) },
+	{ SPEC_FIELD(nl_event, node_id, 5, SPEC_U32) },
+	{ SPEC_FIELD(nl_event, role, 6, SPEC_U32),
+	  .values = &spec_role },
+	{ SPEC_FIELD(nl_event, term, 7, SPEC_U64) },
+	{ SPEC_FIELD(nl_event, token, 8, SPEC_U64) },
+	{ SPEC_FIELD(nl_event, index, 9, SPEC_U64) },
+	{ SPEC_FIELD(nl_event, error, 10, SPEC_S32) },
+	{ SPEC_FIELD(nl_event, offset, 11, SPEC_U64) },
+	{ SPEC_FIELD(nl_event, bytes, 12, SPEC_U64) },
+	{ SPEC_FIELD(nl_event, differ, 13, SPEC_U64) },
+	{ SPEC_FIELD(nl_event, mended, 14, SPEC_U64) },
+	{ SPEC_FIELD(nl_event, size, 15, SPEC_U64) },
+	{ SPEC_FIELD(nl_event, milliseconds, 16, SPEC_U64) },
+	{ SPEC_FIELD(nl_event, reason, 17, SPEC_STRING) },
+	{ SPEC_FIELD(nl_event, features, 18, SPEC_U64),
+	  .values = &spec_feature, .flags = true },
 };
 
 const struct spec_set spec_set_event = {
 	.attrs = spec_set_event_attrs,
-	.max = RAFTBLK_A_EVENT_MAX,
+	.nr = 17,
+	.size = sizeof(struct nl_event),
+};
+
+static const struct spec_attr spec_set_number_attrs[] = {
+	{ SPEC_FIELD(nl_number, value, 0, SPEC_U64) },
+};
+
+const struct spec_set spec_set_number = {
+	.attrs = spec_set_number_attrs,
+	.nr = 1,
+	.size = sizeof(struct nl_number),
+};
+
+static const struct spec_attr spec_set_member_attrs[] = {
+	{ SPEC_FIELD(nl_member, id, 2, SPEC_U32) },
+	{ SPEC_FIELD(nl_member, flags, 3, SPEC_U32),
+	  .values = &spec_member_flag, .flags = true },
+	{ SPEC_FIELD(nl_member, address, 4, SPEC_NEST),
+	  .nested = &spec_set_address },
+	{ SPEC_FIELD(nl_member, incarnation, 5, SPEC_BINARY),
+	  .hint = SPEC_HINT_UUID, .min_len = 16, .max_len = 16 },
+	{ SPEC_FIELD(nl_member, self, 6, SPEC_BOOL) },
+	{ SPEC_FIELD(nl_member, progress, 7, SPEC_U32),
+	  .values = &spec_progress },
+	{ SPEC_FIELD(nl_member, match, 8, SPEC_U64) },
+	{ SPEC_FIELD(nl_member, lag, 9, SPEC_U64) },
+	{ SPEC_FIELD(nl_member, lag_bytes, 10, SPEC_U64) },
+	{ SPEC_FIELD(nl_member, heard, 11, SPEC_U64) },
+	{ SPEC_FIELD(nl_member, connected_control, 12, SPEC_BOOL) },
+	{ SPEC_FIELD(nl_member, connected_data, 13, SPEC_BOOL) },
+	{ SPEC_FIELD(nl_member, tx_bytes, 14, SPEC_U64) },
+	{ SPEC_FIELD(nl_member, rx_bytes, 15, SPEC_U64) },
+	{ SPEC_FIELD(nl_member, tx_messages, 16, SPEC_U64) },
+	{ SPEC_FIELD(nl_member, rx_messages, 17, SPEC_U64) },
+	{ SPEC_FIELD(nl_member, reconnects, 18, SPEC_U64) },
+	{ SPEC_FIELD(nl_member, last_error, 19, SPEC_S32) },
+	{ SPEC_FIELD(nl_member, incomplete, 20, SPEC_BOOL) },
+	{ SPEC_FIELD(nl_member, replaces, 21, SPEC_U32) },
+	{ SPEC_FIELD(nl_member, lag_time, 22, SPEC_U64) },
+	{ SPEC_FIELD(nl_member, runs_at, 23, SPEC_NEST),
+	  .nested = &spec_set_address },
+	{ SPEC_FIELD(nl_member, copy_at, 24, SPEC_NEST),
+	  .nested = &spec_set_address },
+	{ SPEC_FIELD(nl_member, away, 25, SPEC_U64) },
+	{ SPEC_FIELD(nl_member, catchup, 26, SPEC_NEST),
+	  .nested = &spec_set_catchup },
+	{ SPEC_FIELD(nl_member, offered_features, 27, SPEC_U64),
+	  .values = &spec_feature, .flags = true },
+	{ SPEC_FIELD(nl_member, needs_release, 28, SPEC_STRING) },
+	{ SPEC_FIELD(nl_member, troubles, 29, SPEC_U32),
+	  .values = &spec_trouble, .flags = true },
+	{ SPEC_FIELD(nl_member, unheard_ids, 30, SPEC_U32),
+	  .nested = &spec_set_number, .multi = true },
+	{ SPEC_FIELD(nl_member, writes, 39, SPEC_BOOL) },
+	{ SPEC_FIELD(nl_member, fenced, 40, SPEC_BOOL) },
+	{ SPEC_FIELD(nl_member, public_key, 41, SPEC_BINARY),
+	  .hint = SPEC_HINT_HEX, .min_len = 32, .max_len = 32 },
+	{ SPEC_FIELD(nl_member, encrypted, 42, SPEC_BOOL) },
+	{ SPEC_FIELD(nl_member, part, 0, SPEC_STRING) },
+	{ SPEC_FIELD(nl_member, host, 0, SPEC_STRING) },
+	{ SPEC_FIELD(nl_member, copies, 0, SPEC_U64) },
+};
+
+const struct spec_set spec_set_member = {
+	.attrs = spec_set_member_attrs,
+	.nr = 36,
+	.size = sizeof(struct nl_member),
+};
+
+static const struct spec_attr spec_set_copy_attrs[] = {
+	{ SPEC_FIELD(nl_copy, path, 2, SPEC_STRING) },
+	{ SPEC_FIELD(nl_copy, node_id, 12, SPEC_U32) },
+	{ SPEC_FIELD(nl_copy, role, 13, SPEC_U32),
+	  .values = &spec_role },
+	{ SPEC_FIELD(nl_copy, term, 14, SPEC_U64) },
+	{ SPEC_FIELD(nl_copy, fault, 30, SPEC_S32) },
+	{ SPEC_FIELD(nl_copy, removed, 39, SPEC_BOOL) },
+	{ SPEC_FIELD(nl_copy, elsewhere, 50, SPEC_NEST),
+	  .nested = &spec_set_address },
+	{ SPEC_FIELD(nl_copy, disk_silent, 46, SPEC_U32) },
+	{ SPEC_FIELD(nl_copy, lost_blocks, 49, SPEC_U64) },
+	{ SPEC_FIELD(nl_copy, log_usage, 28, SPEC_U32) },
+	{ SPEC_FIELD(nl_copy, catchup, 36, SPEC_NEST),
+	  .nested = &spec_set_catchup },
+};
+
+const struct spec_set spec_set_copy = {
+	.attrs = spec_set_copy_attrs,
+	.nr = 11,
+	.size = sizeof(struct nl_copy),
+};
+
+static const struct spec_attr spec_set_verify_attrs[] = {
+	{ SPEC_FIELD(nl_verify, running, 2, SPEC_BOOL) },
+	{ SPEC_FIELD(nl_verify, status, 3, SPEC_S32) },
+	{ SPEC_FIELD(nl_verify, done, 4, SPEC_U64) },
+	{ SPEC_FIELD(nl_verify, total, 5, SPEC_U64) },
+	{ SPEC_FIELD(nl_verify, differ, 6, SPEC_U64) },
+	{ SPEC_FIELD(nl_verify, mended, 7, SPEC_U64) },
+	{ SPEC_FIELD(nl_verify, skipped, 8, SPEC_U64) },
+	{ SPEC_FIELD(nl_verify, in_part, 9, SPEC_U64) },
+	{ SPEC_FIELD(nl_verify, findings, 10, SPEC_NEST),
+	  .nested = &spec_set_finding, .multi = true },
+	{ SPEC_FIELD(nl_verify, ended, 11, SPEC_U64) },
+	{ SPEC_FIELD(nl_verify, metadata_damaged, 12, SPEC_U64) },
+	{ SPEC_FIELD(nl_verify, metadata_mended, 13, SPEC_U64) },
+	{ SPEC_FIELD(nl_verify, shards, 0, SPEC_U64),
+	  .nested = &spec_set_number, .multi = true },
+};
+
+const struct spec_set spec_set_verify = {
+	.attrs = spec_set_verify_attrs,
+	.nr = 13,
+	.size = sizeof(struct nl_verify),
+};
+
+static const struct spec_attr spec_set_group_attrs[] = {
+	{ SPEC_FIELD(nl_group, shard, 86, SPEC_U32) },
+	{ SPEC_FIELD(nl_group, size, 10, SPEC_U64) },
+	{ SPEC_FIELD(nl_group, electing, 62, SPEC_U64) },
+	{ SPEC_FIELD(nl_group, holders, 88, SPEC_NEST),
+	  .nested = &spec_set_holder, .multi = true },
+	{ SPEC_FIELD(nl_group, state, 0, SPEC_STRING) },
+	{ SPEC_FIELD(nl_group, cause, 0, SPEC_STRING) },
+	{ SPEC_FIELD(nl_group, good_copies, 0, SPEC_U64) },
+	{ SPEC_FIELD(nl_group, copy, 0, SPEC_NEST),
+	  .nested = &spec_set_copy },
+};
+
+const struct spec_set spec_set_group = {
+	.attrs = spec_set_group_attrs,
+	.nr = 8,
+	.size = sizeof(struct nl_group),
+};
+
+static const struct spec_attr spec_set_volume_attrs[] = {
+	{ SPEC_FIELD(nl_volume, path, 2, SPEC_STRING) },
+	{ SPEC_FIELD(nl_volume, name, 3, SPEC_STRING) },
+	{ SPEC_FIELD(nl_volume, minor, 4, SPEC_U32) },
+	{ SPEC_FIELD(nl_volume, force, 5, SPEC_FLAG) },
+	{ SPEC_FIELD(nl_volume, uuid, 6, SPEC_BINARY),
+	  .hint = SPEC_HINT_UUID, .min_len = 16, .max_len = 16 },
+	{ SPEC_FIELD(nl_volume, key, 7, SPEC_BINARY),
+	  .hint = SPEC_HINT_HEX, .min_len = 32, .max_len = 32 },
+	{ SPEC_FIELD(nl_volume, io_timeout, 8, SPEC_U32) },
+	{ SPEC_FIELD(nl_volume, quorum_reads, 9, SPEC_BOOL) },
+	{ SPEC_FIELD(nl_volume, size, 10, SPEC_U64) },
+	{ SPEC_FIELD(nl_volume, block_size, 11, SPEC_U32) },
+	{ SPEC_FIELD(nl_volume, node_id, 12, SPEC_U32) },
+	{ SPEC_FIELD(nl_volume, role, 13, SPEC_U32),
+	  .values = &spec_role },
+	{ SPEC_FIELD(nl_volume, term, 14, SPEC_U64) },
+	{ SPEC_FIELD(nl_volume, leader, 15, SPEC_U32) },
+	{ SPEC_FIELD(nl_volume, owner, 16, SPEC_U32) },
+	{ SPEC_FIELD(nl_volume, owner_token, 17, SPEC_U64) },
+	{ SPEC_FIELD(nl_volume, openers, 18, SPEC_U32) },
+	{ SPEC_FIELD(nl_volume, fenced, 19, SPEC_BOOL) },
+	{ SPEC_FIELD(nl_volume, quorum, 20, SPEC_BOOL) },
+	{ SPEC_FIELD(nl_volume, commit, 21, SPEC_U64) },
+	{ SPEC_FIELD(nl_volume, applied, 22, SPEC_U64) },
+	{ SPEC_FIELD(nl_volume, first, 23, SPEC_U64) },
+	{ SPEC_FIELD(nl_volume, last, 24, SPEC_U64) },
+	{ SPEC_FIELD(nl_volume, durable, 25, SPEC_U64) },
+	{ SPEC_FIELD(nl_volume, checkpoint, 26, SPEC_U64) },
+	{ SPEC_FIELD(nl_volume, log_size, 27, SPEC_U64) },
+	{ SPEC_FIELD(nl_volume, log_usage, 28, SPEC_U32) },
+	{ SPEC_FIELD(nl_volume, proof, 29, SPEC_U64) },
+	{ SPEC_FIELD(nl_volume, fault, 30, SPEC_S32) },
+	{ SPEC_FIELD(nl_volume, behind, 31, SPEC_BOOL) },
+	{ SPEC_FIELD(nl_volume, config_index, 32, SPEC_U64) },
+	{ SPEC_FIELD(nl_volume, stats, 33, SPEC_NEST),
+	  .nested = &spec_set_stats },
+	{ SPEC_FIELD(nl_volume, members, 34, SPEC_NEST),
+	  .nested = &spec_set_member, .multi = true },
+	{ SPEC_FIELD(nl_volume, extent_size, 35, SPEC_U32) },
+	{ SPEC_FIELD(nl_volume, catchup, 36, SPEC_NEST),
+	  .nested = &spec_set_catchup },
+	{ SPEC_FIELD(nl_volume, rate_min, 37, SPEC_U64) },
+	{ SPEC_FIELD(nl_volume, rate_max, 38, SPEC_U64) },
+	{ SPEC_FIELD(nl_volume, removed, 39, SPEC_BOOL) },
+	{ SPEC_FIELD(nl_volume, waits_for_data, 40, SPEC_BOOL) },
+	{ SPEC_FIELD(nl_volume, repair, 41, SPEC_FLAG) },
+	{ SPEC_FIELD(nl_volume, stop, 42, SPEC_FLAG) },
+	{ SPEC_FIELD(nl_volume, verify, 43, SPEC_NEST),
+	  .nested = &spec_set_verify },
+	{ SPEC_FIELD(nl_volume, device_number, 44, SPEC_U32) },
+	{ SPEC_FIELD(nl_volume, as_of, 45, SPEC_U64) },
+	{ SPEC_FIELD(nl_volume, disk_silent, 46, SPEC_U32) },
+	{ SPEC_FIELD(nl_volume, rewrite, 47, SPEC_U32) },
+	{ SPEC_FIELD(nl_volume, thin, 48, SPEC_FLAG) },
+	{ SPEC_FIELD(nl_volume, lost_blocks, 49, SPEC_U64) },
+	{ SPEC_FIELD(nl_volume, elsewhere, 50, SPEC_NEST),
+	  .nested = &spec_set_address },
+	{ SPEC_FIELD(nl_volume, write_latency, 51, SPEC_NEST),
+	  .nested = &spec_set_latency },
+	{ SPEC_FIELD(nl_volume, log_latency, 52, SPEC_NEST),
+	  .nested = &spec_set_latency },
+	{ SPEC_FIELD(nl_volume, log_path, 53, SPEC_STRING) },
+	{ SPEC_FIELD(nl_volume, log_device_number, 54, SPEC_U32) },
+	{ SPEC_FIELD(nl_volume, log_silent, 55, SPEC_U32) },
+	{ SPEC_FIELD(nl_volume, log_failed, 56, SPEC_BOOL) },
+	{ SPEC_FIELD(nl_volume, leads_until, 57, SPEC_U64) },
+	{ SPEC_FIELD(nl_volume, features, 58, SPEC_U64),
+	  .values = &spec_feature, .flags = true },
+	{ SPEC_FIELD(nl_volume, offered_features, 59, SPEC_U64),
+	  .values = &spec_feature, .flags = true },
+	{ SPEC_FIELD(nl_volume, owner_wait, 60, SPEC_U32) },
+	{ SPEC_FIELD(nl_volume, owner_ready, 61, SPEC_BOOL) },
+	{ SPEC_FIELD(nl_volume, electing, 62, SPEC_U64) },
+	{ SPEC_FIELD(nl_volume, leaders_lost, 63, SPEC_U32) },
+	{ SPEC_FIELD(nl_volume, waiting, 64, SPEC_U64) },
+	{ SPEC_FIELD(nl_volume, election, 65, SPEC_U32),
+	  .values = &spec_election },
+	{ SPEC_FIELD(nl_volume, locks, 66, SPEC_NEST),
+	  .nested = &spec_set_lock, .multi = true },
+	{ SPEC_FIELD(nl_volume, shared, 74, SPEC_BOOL) },
+	{ SPEC_FIELD(nl_volume, diskless, 75, SPEC_BOOL) },
+	{ SPEC_FIELD(nl_volume, encrypt, 76, SPEC_BOOL) },
+	{ SPEC_FIELD(nl_volume, secret_number, 77, SPEC_U32) },
+	{ SPEC_FIELD(nl_volume, keys_version, 78, SPEC_U64) },
+	{ SPEC_FIELD(nl_volume, keys_changing, 79, SPEC_BOOL) },
+	{ SPEC_FIELD(nl_volume, secrets, 80, SPEC_BINARY),
+	  .hint = SPEC_HINT_HEX, .min_len = 0, .max_len = 65535 },
+	{ SPEC_FIELD(nl_volume, ticket, 81, SPEC_BINARY),
+	  .hint = SPEC_HINT_HEX, .min_len = 1928, .max_len = 1928 },
+	{ SPEC_FIELD(nl_volume, client_name, 82, SPEC_STRING) },
+	{ SPEC_FIELD(nl_volume, clients, 83, SPEC_NEST),
+	  .nested = &spec_set_client, .multi = true },
+	{ SPEC_FIELD(nl_volume, shards, 84, SPEC_U32) },
+	{ SPEC_FIELD(nl_volume, copies, 85, SPEC_U32) },
+	{ SPEC_FIELD(nl_volume, shard, 86, SPEC_U32) },
+	{ SPEC_FIELD(nl_volume, overview, 87, SPEC_FLAG) },
+	{ SPEC_FIELD(nl_volume, holders, 88, SPEC_NEST),
+	  .nested = &spec_set_holder, .multi = true },
+	{ SPEC_FIELD(nl_volume, writes_once, 89, SPEC_BOOL) },
+	{ SPEC_FIELD(nl_volume, far_leader, 90, SPEC_U32) },
+	{ SPEC_FIELD(nl_volume, groups, 0, SPEC_NEST),
+	  .nested = &spec_set_group, .multi = true },
+	{ SPEC_FIELD(nl_volume, device, 0, SPEC_STRING) },
+	{ SPEC_FIELD(nl_volume, state, 0, SPEC_STRING) },
+	{ SPEC_FIELD(nl_volume, cause, 0, SPEC_STRING) },
+	{ SPEC_FIELD(nl_volume, spare, 0, SPEC_U64) },
+	{ SPEC_FIELD(nl_volume, service, 0, SPEC_STRING) },
+	{ SPEC_FIELD(nl_volume, why, 0, SPEC_STRING) },
+	{ SPEC_FIELD(nl_volume, next, 0, SPEC_STRING) },
+};
+
+const struct spec_set spec_set_volume = {
+	.attrs = spec_set_volume_attrs,
+	.nr = 90,
+	.size = sizeof(struct nl_volume),
 };

@@ -10,8 +10,6 @@
 #include "../../kernel/uapi/raftblk_disk.h"
 #include "../disk/mounts.h"
 #include "../lib/clock.h"
-#include "../lib/json.h"
-#include "../module/features.h"
 #include "../module/volume.h"
 #include "daemon.h"
 
@@ -64,11 +62,10 @@ static void since(u64 *when, bool is_so, u64 now)
 }
 
 /* Could the preferred machine, if it is another one, take the service? */
-static void look_at_first(struct daemon *d, struct json_object *vol, u64 now)
+static void look_at_first(struct daemon *d, struct nl_volume *vol, u64 now)
 {
-	struct json_object *first = member_find(vol, d->s.prefer);
-	bool able = first && !j_bool(first, "self") && j_bool(first, "connected_control") &&
-		    !j_bool(first, "incomplete");
+	struct nl_member *first = member_find(vol, d->s.prefer);
+	bool able = first && !first->self && first->connected_control && !first->incomplete;
 
 	d->declined &= able;
 	/* A machine that loses it again and again would interrupt the service each time. */
@@ -77,25 +74,26 @@ static void look_at_first(struct daemon *d, struct json_object *vol, u64 now)
 }
 
 /* Why can this member not take the service?  @gone: it has lost the volume, or is not up */
-static const char *find_unable(struct json_object *vol, bool gone)
+static const char *find_unable(struct nl_volume *vol, bool gone)
 {
-	struct json_object *self = member_self(vol);
+	struct nl_member *self = member_self(vol);
 
-	if (!vol)
+	if (!vol->has.name)
 		return "the volume is not up on this machine; 'raftblk up' starts it";
 	if (member_is_client(vol))
 		return "this machine is a client, and only a member can run a service";
 	if (gone)
 		return "this machine cannot use the volume; 'raftblk status' says why";
-	if (j_bool(vol, "shared"))
+	if (vol->shared)
 		return "the volume is shared, so nothing would keep the service from running on two machines; "
 		       "'raftblk set shared=no' changes that";
-	if (j_get(vol, "catchup") || j_bool(vol, "behind"))
+	if (vol->has.catchup || vol->behind)
 		return "this member has not caught up; 'raftblk status' says more";
-	if (member_has_flag(self, "witness"))
+	if (member_has_flag(self, RAFTBLK_MEMBER_WITNESS))
 		return "this member is a witness, which has no data";
-	return member_has_flag(self, "new") ? NULL : "this member is a learner, and only a voter can run "
-	       "a service; 'raftblk help member' says how a learner becomes a voter";
+	return member_has_flag(self, RAFTBLK_MEMBER_NEW) ? NULL :
+	       "this member is a learner, and only a voter can run a service; 'raftblk help member' "
+	       "says how a learner becomes a voter";
 }
 
 /**
@@ -110,21 +108,21 @@ struct sight {
 };
 
 /* The owner of the first volume runs the service.  So that volume decides who may claim it. */
-static void look_at_owner(struct daemon *d, struct json_object *vol, u64 now)
+static void look_at_owner(struct daemon *d, struct nl_volume *vol, u64 now)
 {
-	u64 leader = j_u64(vol, "leader"), owner = j_u64(vol, "owner"), term = j_u64(vol, "term");
+	u64 leader = vol->leader, owner = vol->owner, term = vol->term;
 	u64 wait = min(d->s.wait, (u64)RAFTBLK_NOTICE_WAIT_MAX);
 	struct service_view *v = &d->v;
 
 	if (leader != v->leader || owner != v->owner || term != d->term)
 		v->changed_at = now;
-	v->self = j_u64(vol, "node_id");
+	v->self = vol->node_id;
 	v->leader = leader;
 	service_see_owner(v, owner);
-	v->granted = j_u64(vol, "owner_wait");
+	v->granted = vol->owner_wait;
 	d->term = term;
-	d->may_notice = features_from_json(j_get(vol, "features")) & RAFTBLK_FEATURE_SECTIONS;
-	d->owes_notice = !j_get(vol, "owner_wait") || j_bool(vol, "owner_ready") != d->started ||
+	d->may_notice = vol->features & RAFTBLK_FEATURE_SECTIONS;
+	d->owes_notice = !vol->has.owner_wait || vol->owner_ready != d->started ||
 			 service_pause(v->granted) < service_pause(wait);
 	/* While the service runs, nothing may wait for a disk. */
 	if (v->state == SERVICE_IDLE)
@@ -132,12 +130,11 @@ static void look_at_owner(struct daemon *d, struct json_object *vol, u64 now)
 	look_at_first(d, vol, now);
 }
 
-static void look_at(struct daemon *d, unsigned int i, struct json_object *vol, struct sight *all)
+static void look_at(struct daemon *d, unsigned int i, struct nl_volume *vol, struct sight *all)
 {
-	u64 leader = j_u64(vol, "leader"), owner = j_u64(vol, "owner"), self = j_u64(vol, "node_id");
-	bool taken = j_bool(vol, "fenced") || j_bool(member_self(vol), "fenced") ||
-		     j_get(vol, "elsewhere");
-	bool gone = !vol || taken || j_s64(vol, "fault") || j_bool(vol, "removed");
+	u64 leader = vol->leader, owner = vol->owner, self = vol->node_id;
+	bool taken = vol->fenced || or_zero(member_self(vol), fenced) || vol->has.elsewhere;
+	bool gone = !vol->has.name || taken || vol->fault || vol->removed;
 	const char *unable = find_unable(vol, gone);
 
 	if (unable && !d->unable[0])
@@ -147,9 +144,9 @@ static void look_at(struct daemon *d, unsigned int i, struct json_object *vol, s
 		d->busy_volume = d->s.volume[i];
 	else if (i && owner && !unable)
 		d->stray = &d->held[i];
-	d->held[i].open = j_u64(vol, "openers");
-	d->v.taken |= taken || (owner && owner != self) || j_bool(vol, "shared");
-	all->until = min(all->until, j_u64(vol, "leads_until"));
+	d->held[i].open = vol->openers;
+	d->v.taken |= taken || (owner && owner != self) || vol->shared;
+	all->until = min(all->until, vol->leads_until);
 	all->gone |= gone;
 }
 
@@ -179,16 +176,15 @@ void daemon_look(struct daemon *d)
 	d->stray = NULL;
 	d->v.taken = false;
 	for (unsigned int i = 0; i < d->s.nr_volumes; i++) {
-		struct json_object *list, *vol;
-		int err = nl_get(&d->nl, d->s.volume[i], &list);
+		struct nl_volume *vol __put = NULL;
+		int err = nl_get(&d->nl, d->s.volume[i], &vol);
 
-		vol = err ? NULL : json_object_array_get_idx(list, 0);
+		if (err)
+			vol = spec_new(&spec_set_volume);
 		if (!i)
 			look_at_owner(d, vol, now_ms());
 		look_at(d, i, vol, &all);
 		all.unsure |= err && err != -ENODEV;
-		if (!err)
-			json_object_put(list);
 	}
 	d->v.able = !d->unable[0] && !d->busy_volume;
 	since(&d->v.stray_at, d->stray, now_ms());

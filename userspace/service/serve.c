@@ -74,7 +74,6 @@ static void wait_until(struct daemon *d, u64 wake)
 		jobs_poll(&d->jobs),
 	};
 	u64 now = now_ms(), most = SERVICE_KILL_MS;
-	struct json_object *event;
 
 	/* No event says that a majority no longer answers, and none comes if the module hangs. */
 	if (d->v.state == SERVICE_IDLE)
@@ -86,8 +85,8 @@ static void wait_until(struct daemon *d, u64 wake)
 		most = min(most, (u64)PUBLISH_MS);
 	poll(p, ARRAY_SIZE(p), min(wake - min(wake, now), most));
 	/* What has happened does not matter, because everything is read again. */
-	while (nl_event(&d->events, 0, &event) == 1)
-		json_object_put(event);
+	while (nl_event(&d->events, 0, NULL) == 1)
+		;
 	read_signals(d);
 	end_children(d);
 }

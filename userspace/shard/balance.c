@@ -6,7 +6,6 @@
 #include "../cluster/wait.h"
 #include "../lib/clock.h"
 #include "../lib/error.h"
-#include "../lib/json.h"
 #include "../module/shard.h"
 #include "../module/volume.h"
 #include "balance.h"
@@ -21,11 +20,9 @@
 
 static bool was_told(struct site *site, u32 shard)
 {
-	struct json_object *copy = NULL;
-	bool removed = !shard_copy(site->nl, site->root.name, shard, &copy) && j_bool(copy, "removed");
+	struct nl_volume *copy __put = NULL;
 
-	json_object_put(copy);
-	return removed;
+	return !shard_copy(site->nl, site->root.name, shard, &copy) && copy->removed;
 }
 
 /* Does the shard work, and list no copy with a vote on this machine? */
@@ -250,16 +247,15 @@ static void tell_rest(const struct mover *m)
 /* Without a majority of the machines, this one cannot tell who is away. */
 static int check_quorum(struct site *site)
 {
-	struct json_object *vol;
+	struct nl_volume *vol __put = NULL;
 	int ret = member_wait_leader(site->nl, site->root.name) ?:
-		  member_volume(site->nl, site->root.name, &vol);
+		  nl_show(site->nl, site->root.name, &vol);
 
 	if (ret)
 		return ret;
-	if (!j_bool(vol, "quorum"))
+	if (!vol->quorum)
 		ret = fail(EXIT_ERROR, "%s: this machine reaches no majority of the machines; 'raftblk "
 			   "status' says which are away", site->root.name);
-	json_object_put(vol);
 	return ret;
 }
 

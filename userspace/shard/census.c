@@ -4,7 +4,6 @@
 
 #include "../lib/clock.h"
 #include "../lib/error.h"
-#include "../lib/json.h"
 #include "../lib/text.h"
 #include "../module/shard.h"
 #include "../module/volume.h"
@@ -14,71 +13,63 @@
 #define GONE_MS		10000	/* a busy machine may be silent for less */
 #define POLL_MS		250
 
-/* Element @i of a list that may be missing, or NULL.  No group has more members than fit. */
-static struct json_object *element(struct json_object *j, const char *name, u32 i)
+static void take_machines(struct nl_volume *vol, struct placement *p)
 {
-	struct json_object *list = j_get(j, name);
-
-	return list && i < RAFTBLK_MAX_MEMBERS ? json_object_array_get_idx(list, i) : NULL;
-}
-
-static void take_machines(struct json_object *vol, struct placement *p)
-{
-	struct json_object *member;
-
-	for (; (member = element(vol, "members", p->nr)); p->nr++) {
+	list_for_each(member, vol->members) {
 		struct machine *m = &p->machine[p->nr];
 
-		m->id = j_u64(member, "id");
-		m->away = j_get(member, "away");
-		m->just_gone = m->away && j_u64(member, "away") < GONE_MS;
+		m->id = member->id;
+		m->away = member->has.away;
+		m->just_gone = m->away && member->away < GONE_MS;
 		member_host(member, m->host);
+		if (++p->nr == RAFTBLK_MAX_MEMBERS)
+			break;
 	}
 }
 
-static void take_holders(struct json_object *overview, const struct placement *p, struct shard *s)
+static void take_holders(struct nl_volume *overview, const struct placement *p, struct shard *s)
 {
-	struct json_object *j;
-
-	s->bytes = j_u64(overview, "size");
-	for (; (j = element(overview, "holders", s->nr)); s->nr++) {
-		const struct machine *m = placement_machine(p, j_u64(j, "machine"));
-		bool old = member_has_flag(j, "old"), new = member_has_flag(j, "new");
+	s->bytes = overview->size;
+	list_for_each(h, overview->holders) {
+		const struct machine *m = placement_machine(p, h->machine);
+		bool old = h->flags & RAFTBLK_MEMBER_OLD, new = h->flags & RAFTBLK_MEMBER_NEW;
 		bool here = m && !m->away;
 
 		s->holder[s->nr] = (struct holder){
-			.id = j_u64(j, "id"),
-			.machine = j_u64(j, "machine"),
-			.replaces = j_u64(j, "replaces"),
+			.id = h->id,
+			.machine = h->machine,
+			.replaces = h->replaces,
 			.arrives = !old,
 			.leaves = old && !new,
-			.connected = here && j_bool(j, "connected"),
-			.good = here && j_bool(j, "good"),
-			.catching_up = here && j_bool(j, "catching_up"),
-			.leads = here && j_bool(j, "leads"),
+			.connected = here && h->connected,
+			.good = here && h->good,
+			.catching_up = here && h->catching_up,
+			.leads = here && h->leads,
 		};
+		if (++s->nr == RAFTBLK_MAX_MEMBERS)
+			break;
 	}
 }
 
 int census_take(struct nl *nl, const char *volume, struct placement *p)
 {
-	struct json_object *j;
-	int ret = member_volume(nl, volume, &j);
+	struct nl_volume *vol;
+	int ret = nl_show(nl, volume, &vol);
 
 	if (ret)
 		return ret;
 	memset(p, 0, sizeof(*p));
-	p->shards = min(j_u64(j, "shards"), (u64)RAFTBLK_MAX_SHARDS);
-	p->copies = j_u64(j, "copies");
-	take_machines(j, p);
-	json_object_put(j);
+	p->shards = min(vol->shards, (u64)RAFTBLK_MAX_SHARDS);
+	p->copies = vol->copies;
+	take_machines(vol, p);
+	spec_put(vol);
 	for (u32 shard = 1; shard <= p->shards; shard++) {
-		int err = shard_overview(nl, volume, shard, &j);
+		int err = shard_overview(nl, volume, shard, &vol);
 
 		if (err)
 			return fail(code_of(-err), "%s: %s", volume, nl->error);
-		take_holders(j, p, &p->shard[shard]);
-		json_object_put(j);
+		take_holders(vol, p, &p->shard[shard]);
+		spec_put(vol);
 	}
 	return EXIT_OK;
 }

@@ -10,7 +10,6 @@
 #include "../disk/format.h"
 #include "../disk/identity.h"
 #include "../lib/error.h"
-#include "../lib/json.h"
 #include "../lib/random.h"
 #include "../lib/size.h"
 #include "../lib/systemd.h"
@@ -106,18 +105,16 @@ static int make_all(struct form *f)
 /* Somebody else may have brought up a volume of the same name meanwhile. */
 static void take_down(const struct raftblk_super *root)
 {
-	struct json_object *all = NULL, *vol = NULL;
+	struct nl_volume *vol __put = NULL;
 	char uuid[37];
 	struct nl nl;
 
 	if (nl_open(&nl, true))
 		return;
-	if (!nl_get(&nl, root->name, &all))
-		vol = json_object_array_get_idx(all, 0);
-	if (!strcmp(j_str(vol, "uuid"), format_uuid(root->uuid, uuid)) &&
+	if (!nl_get(&nl, root->name, &vol) &&
+	    !strcmp(vol->uuid, format_uuid(root->uuid, uuid)) &&
 	    !member_down(&nl, root->name, true))
-		systemd_follow(j_str(vol, "path"), false);
-	json_object_put(all);
+		systemd_follow(vol->path, false);
 	nl_close(&nl);
 }
 

@@ -6,16 +6,15 @@
 #include "../disk/home.h"
 #include "../lib/address.h"
 #include "../lib/error.h"
-#include "../lib/json.h"
 #include "../module/shard.h"
 #include "../module/volume.h"
 #include "census.h"
 #include "machine.h"
 
-int machine_check_removal(struct nl *nl, struct json_object *vol, u32 id)
+int machine_check_removal(struct nl *nl, struct nl_volume *vol, u32 id)
 {
-	struct json_object *member = member_find(vol, id);
-	const char *name = j_str(vol, "name");
+	struct nl_member *member = member_find(vol, id);
+	const char *name = vol->name;
 	struct placement p;
 	int ret;
 
@@ -26,7 +25,7 @@ int machine_check_removal(struct nl *nl, struct json_object *vol, u32 id)
 	if (ret)
 		return ret;
 	/* A join that was interrupted leaves a learner, which has added nothing. */
-	if (p.nr <= p.copies && member_has_flag(member, "old"))
+	if (p.nr <= p.copies && member_has_flag(member, RAFTBLK_MEMBER_OLD))
 		return fail(EXIT_ERROR, "%s: each shard needs %u machines, but without %s there would be %u. "
 			    "First add a machine, see 'raftblk member add %s', and run 'raftblk balance %s "
 			    "--drain %u' there", name, p.copies, census_host(&p, id), p.nr - 1, name, name, id);
@@ -43,7 +42,7 @@ int machine_check_removal(struct nl *nl, struct json_object *vol, u32 id)
 	return EXIT_OK;
 }
 
-bool machine_has_left(struct json_object *vol, u32 id)
+bool machine_has_left(struct nl_volume *vol, u32 id)
 {
 	struct raftblk_vote vote;
 	struct raftblk_ckpt ckpt;
@@ -51,7 +50,7 @@ bool machine_has_left(struct json_object *vol, u32 id)
 	struct device dev;
 	bool left;
 
-	if (member_find(vol, id) || !home_describe(j_str(vol, "path"), &root) ||
+	if (member_find(vol, id) || !home_describe(vol->path, &root) ||
 	    device_open_shared(&dev, root.path))
 		return false;
 	left = !format_slots(&dev, root.super.uuid, &vote, &ckpt) &&
@@ -61,16 +60,15 @@ bool machine_has_left(struct json_object *vol, u32 id)
 }
 
 /* The root would refuse this too, but only after the shards have been changed. */
-static int check_address(struct json_object *vol, u32 id, const struct raftblk_addr *addr)
+static int check_address(struct nl_volume *vol, u32 id, const struct raftblk_addr *addr)
 {
 	struct raftblk_addr other;
-	struct json_object *m;
 
-	j_for_each(m, j_get(vol, "members"))
-		if (j_u64(m, "id") != id && !address_from_json(j_get(m, "address"), &other) &&
+	list_for_each(m, vol->members)
+		if (m->id != id && !address_from_module(&m->address, &other) &&
 		    raftblk_addr_same(&other, addr))
 			return fail(EXIT_ERROR, "%s: another member has that address; 'raftblk status' "
-				    "shows which", j_str(vol, "name"));
+				    "shows which", vol->name);
 	return EXIT_OK;
 }
 
@@ -91,9 +89,9 @@ static int move_copy(struct nl *nl, const char *name, u32 shard, const struct sh
 		    "this command again", name, shard, nl->error);
 }
 
-int machine_move(struct nl *nl, struct json_object *vol, u32 id, const struct raftblk_addr *addr)
+int machine_move(struct nl *nl, struct nl_volume *vol, u32 id, const struct raftblk_addr *addr)
 {
-	const char *name = j_str(vol, "name");
+	const char *name = vol->name;
 	struct placement p;
 	int ret = check_address(vol, id, addr) ?: census_settled(nl, name, &p) ?:
 		  census_check_whole(name, &p);
@@ -120,33 +118,31 @@ static bool seems_needed(const struct shard *s, u32 machine)
 }
 
 /* The leader knows best, and sees to it that two machines do not go at the same time. */
-static bool copy_is_needed(struct nl *nl, struct json_object *vol, u32 shard,
-			   struct json_object *copy)
+static bool copy_is_needed(struct nl *nl, struct nl_volume *vol, u32 shard, struct nl_volume *copy)
 {
-	struct raftblk_change c = { .kind = RAFTBLK_CHANGE_LEAVE, .to = j_u64(copy, "node_id") };
-	const char *name = j_str(vol, "name");
+	struct raftblk_change c = { .kind = RAFTBLK_CHANGE_LEAVE, .to = copy->node_id };
+	const char *name = vol->name;
 	char group[SHARD_NAME];
 	struct placement p;
 	int err;
 
-	if (!j_bool(copy, "quorum") || j_bool(copy, "fault") || j_bool(copy, "removed"))
+	if (!copy->quorum || copy->fault || copy->removed)
 		return false;
 	err = ask_change(nl, shard_name(name, shard, group), &c);
 	if (!err || err == -EHOSTDOWN)
 		return err;
-	return !census_take(nl, name, &p) && seems_needed(&p.shard[shard], j_u64(vol, "node_id"));
+	return !census_take(nl, name, &p) && seems_needed(&p.shard[shard], vol->node_id);
 }
 
-bool machine_is_needed(struct nl *nl, struct json_object *vol)
+bool machine_is_needed(struct nl *nl, struct nl_volume *vol)
 {
 	bool needed = false;
 
-	for (u32 shard = 1; shard <= j_u64(vol, "shards") && !needed; shard++) {
-		struct json_object *copy = NULL;
+	for (u32 shard = 1; shard <= vol->shards && !needed; shard++) {
+		struct nl_volume *copy __put = NULL;
 
-		needed = !shard_copy(nl, j_str(vol, "name"), shard, &copy) &&
+		needed = !shard_copy(nl, vol->name, shard, &copy) &&
 			 copy_is_needed(nl, vol, shard, copy);
-		json_object_put(copy);
 	}
 	return needed;
 }

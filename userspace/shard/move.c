@@ -17,7 +17,6 @@
 #include "../disk/layout.h"
 #include "../lib/clock.h"
 #include "../lib/error.h"
-#include "../lib/json.h"
 #include "../module/features.h"
 #include "../module/shard.h"
 #include "census.h"

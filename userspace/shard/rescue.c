@@ -304,18 +304,17 @@ int salvage_make_new(struct salvage *s, const struct device *dev)
 
 int salvage_up_copies(const char *name)
 {
-	struct json_object *vol;
+	struct nl_volume *vol __put = NULL;
 	struct site site;
 	struct nl nl;
 	int ret = nl_open(&nl, false);
 
 	if (ret)
 		return ret;
-	ret = member_volume(&nl, name, &vol);
+	ret = nl_show(&nl, name, &vol);
 	if (!ret) {
 		ret = site_open(&site, &nl, vol, true) ?: site_up_copies(&site, false);
 		site_close(&site);
-		json_object_put(vol);
 	}
 	nl_close(&nl);
 	return ret;

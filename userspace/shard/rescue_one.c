@@ -18,7 +18,6 @@
 #include "../lib/confirm.h"
 #include "../lib/error.h"
 #include "../lib/file.h"
-#include "../lib/json.h"
 #include "../module/command.h"
 #include "../module/shard.h"
 #include "../module/volume.h"
@@ -98,15 +97,14 @@ static int check_other_shards(const struct patient *p)
 /* The device stays as large as it is. */
 static int show_size(const struct patient *p)
 {
-	struct json_object *vol;
-	int ret = member_volume(p->site->nl, p->name, &vol);
+	struct nl_volume *vol __put = NULL;
+	int ret = nl_show(p->site->nl, p->name, &vol);
 
 	if (ret)
 		return ret;
-	if (p->find.sectors * 512 * p->now.shards < j_u64(vol, "size"))
+	if (p->find.sectors * 512 * p->now.shards < vol->size)
 		printf("This copy is from before a resize. Before you use the volume again, run\n"
-		       "'raftblk resize %s %" PRIu64 "M' here.\n", p->name, j_u64(vol, "size") >> 20);
-	json_object_put(vol);
+		       "'raftblk resize %s %" PRIu64 "M' here.\n", p->name, vol->size >> 20);
 	return EXIT_OK;
 }
 

@@ -12,7 +12,6 @@
 #include "../disk/home.h"
 #include "../disk/super.h"
 #include "../lib/error.h"
-#include "../lib/json.h"
 #include "../lib/random.h"
 #include "../module/command.h"
 #include "../module/shard.h"
@@ -41,18 +40,18 @@ bool site_lock(struct site *site, bool wait)
 	return wait && !flock(site->lock, LOCK_EX);
 }
 
-int site_open(struct site *site, struct nl *nl, struct json_object *vol, bool lock)
+int site_open(struct site *site, struct nl *nl, struct nl_volume *vol, bool lock)
 {
-	const char *name = j_str(vol, "name"), *path = j_str(vol, "path");
+	const char *name = vol->name, *path = vol->path;
 	struct home_disk root;
 
 	site->lock = -1;
-	if (j_get(vol, "client_name"))
+	if (vol->has.client_name)
 		return fail(EXIT_ERROR, "this machine is a client of %s, and has no copies; run this command "
 			    "on a member", name);
-	if (j_bool(vol, "removed") || j_bool(vol, "fault"))
+	if (vol->removed || vol->fault)
 		return fail(EXIT_ERROR, "%s: this member %s; 'raftblk status' says what to do", name,
-			    j_bool(vol, "removed") ? "was removed from the volume" : "has stopped");
+			    vol->removed ? "was removed from the volume" : "has stopped");
 	if (!home_describe(path, &root))
 		return fail(geteuid() ? EXIT_PERM : EXIT_ERROR, "%s cannot be read; %s", path,
 			    geteuid() ? "run this as root" : "check the disk, dmesg may say more");
@@ -87,11 +86,9 @@ void site_new_copy(const struct site *site, u32 shard, struct raftblk_super *s)
 
 bool site_copy_is_up(struct site *site, u32 shard)
 {
-	struct json_object *copy = NULL;
-	int err = shard_copy(site->nl, site->root.name, shard, &copy);
+	struct nl_volume *copy __put = NULL;
 
-	json_object_put(copy);
-	return !err;
+	return !shard_copy(site->nl, site->root.name, shard, &copy);
 }
 
 bool site_copy_is_blank(const struct site *site, u32 shard)

@@ -29,7 +29,7 @@ void site_init(struct site *site, struct nl *nl, const struct raftblk_super *roo
 bool site_lock(struct site *site, bool wait);
 
 /* Begin for a volume that is up, and read its volume group.  Call site_close() in any case. */
-int site_open(struct site *site, struct nl *nl, struct json_object *vol, bool lock);
+int site_open(struct site *site, struct nl *nl, struct nl_volume *vol, bool lock);
 void site_close(struct site *site);
 
 /* Begin the superblock of a new copy. */

@@ -3,7 +3,6 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "../lib/json.h"
 #include "../lib/size.h"
 #include "../lib/terminal.h"
 #include "../lib/text.h"
@@ -25,20 +24,20 @@ void catchup_add_left(char *text, size_t size, u64 ms)
 		text_add(text, size, ", %" PRIu64 " days left", m / 60 / 24 + 1);
 }
 
-char *catchup_text(struct json_object *catchup, char *text)
+char *catchup_text(struct nl_catchup *catchup, char *text)
 {
-	u64 done = j_u64(catchup, "done"), total = j_u64(catchup, "total");
-	u64 source = j_u64(catchup, "source");
+	u64 done = catchup->done, total = catchup->total;
+	u64 source = catchup->source;
 	bool over = total && done >= total;
 	char bar[PROGRESS_BAR], a[16], b[16];
 
 	snprintf(text, CATCHUP_TEXT, "[%s] %3u%%  %s of %s", progress_bar(done, total, bar),
 		 percent_of(done, total), format_size(done, a), format_size(total, b));
-	if (!over && j_get(catchup, "rate"))
-		add(text, ", %s/s", format_size(j_u64(catchup, "rate"), a));
-	if (!over && j_get(catchup, "left_ms"))
-		catchup_add_left(text, CATCHUP_TEXT, j_u64(catchup, "left_ms"));
-	add(text, ", %s received", format_size(j_u64(catchup, "received"), a));
+	if (!over && catchup->has.rate)
+		add(text, ", %s/s", format_size(catchup->rate, a));
+	if (!over && catchup->has.left_ms)
+		catchup_add_left(text, CATCHUP_TEXT, catchup->left_ms);
+	add(text, ", %s received", format_size(catchup->received, a));
 	if (source && !over)
 		add(text, ", now from node %" PRIu64, source);
 	if (over)

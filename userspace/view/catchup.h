@@ -3,14 +3,12 @@
 #ifndef RAFTBLK_TOOL_CATCHUP_H
 #define RAFTBLK_TOOL_CATCHUP_H
 
-#include <json-c/json.h>
-
-#include "../../kernel/core/base/port.h"
+#include "../module/spec_gen.h"
 
 #define CATCHUP_TEXT	256
 
 /* Describe a volume's "catchup" in one line.  @text: CATCHUP_TEXT bytes. */
-char *catchup_text(struct json_object *catchup, char *text);
+char *catchup_text(struct nl_catchup *catchup, char *text);
 
 /* Append how long the rest takes: ", 3 min left".  @size: room in @text */
 void catchup_add_left(char *text, size_t size, u64 ms);

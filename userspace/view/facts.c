@@ -1,106 +1,80 @@
 // SPDX-License-Identifier: GPL-2.0
 #include <string.h>
 
-#include "../lib/json.h"
-#include "../module/spec_gen.h"
 #include "../module/volume.h"
 #include "facts.h"
 
-/* Turn an array of names back into flags. */
-static u32 flags_of(struct json_object *names, const struct spec_enum *flags)
-{
-	u32 set = 0;
-
-	for (size_t i = 0; names && i < json_object_array_length(names); i++) {
-		const char *name = json_object_get_string(json_object_array_get_idx(names, i));
-
-		for (u32 bit = 0; bit < flags->nr; bit++)
-			if (flags->names[bit] && !strcmp(flags->names[bit], name))
-				set |= 1U << bit;
-	}
-	return set;
-}
-
 /* A module of release 0.1 names no troubles, but other fields show some of them. */
-u32 facts_troubles(struct json_object *m)
+u32 facts_troubles(struct nl_member *m)
 {
-	u32 troubles = flags_of(j_get(m, "troubles"), &spec_trouble);
+	u32 troubles = m->troubles;
 
-	if (!strcmp(j_str(m, "progress"), "behind"))
+	if (m->progress == RAFTBLK_PROGRESS_BEHIND)
 		troubles |= RAFTBLK_TROUBLE_BEHIND;
-	if (j_u64(m, "lag_time") > RAFTBLK_LATE_TIMES * ELECTION_MS)
+	if (m->lag_time > RAFTBLK_LATE_TIMES * ELECTION_MS)
 		troubles |= RAFTBLK_TROUBLE_LATE;
 	return troubles;
 }
 
-static u32 unheard_of(struct json_object *members, u32 nr, struct json_object *ids)
+u32 facts_bit(struct nl_volume *vol, u64 id)
 {
-	u32 set = 0;
+	u32 bit = 1;
 
-	for (size_t k = 0; ids && k < json_object_array_length(ids); k++) {
-		u64 id = json_object_get_uint64(json_object_array_get_idx(ids, k));
-
-		for (u32 i = 0; i < nr; i++)
-			if (j_u64(json_object_array_get_idx(members, i), "id") == id)
-				set |= 1U << i;
+	list_for_each(m, vol->members) {
+		if (m->id == id)
+			return bit & ((1U << RAFTBLK_MAX_MEMBERS) - 1);
+		bit <<= 1;
 	}
-	return set;
+	return 0;
 }
 
-static void member_read(struct json_object *vol, struct raftblk_facts *facts, u32 i)
+static void member_read(struct nl_volume *vol, struct nl_member *m, struct raftblk_member_facts *f)
 {
-	struct json_object *members = j_get(vol, "members");
-	struct json_object *m = json_object_array_get_idx(members, i);
-	struct raftblk_member_facts *f = &facts->member[i];
-	bool self = j_bool(m, "self");
-
-	f->flags = flags_of(j_get(m, "flags"), &spec_member_flag);
-	f->self = self;
-	f->away = j_get(m, "away");
-	f->incomplete = self ? !!j_get(vol, "catchup") : j_bool(m, "incomplete");
+	f->flags = m->flags;
+	f->self = m->self;
+	f->away = m->has.away;
+	f->incomplete = m->self ? vol->has.catchup : m->incomplete;
 	f->troubles = facts_troubles(m);
-	f->unheard = unheard_of(members, facts->nr, j_get(m, "unheard_ids"));
-	if (self && j_bool(vol, "behind"))
+	list_for_each(id, m->unheard_ids)
+		f->unheard |= facts_bit(vol, id->value);
+	if (m->self && vol->behind)
 		f->troubles |= RAFTBLK_TROUBLE_BEHIND;
-	if (self && j_u64(vol, "proof"))
+	if (m->self && vol->proof)
 		f->troubles |= RAFTBLK_TROUBLE_LOST_LOG;
 }
 
 /* The service runs where the volume is open.  Others know more only if the owner gives a notice. */
-static bool service_is_missing(struct json_object *vol)
+static bool service_is_missing(struct nl_volume *vol)
 {
-	struct json_object *owner = member_find(vol, j_u64(vol, "owner"));
+	struct nl_member *owner = member_find(vol, vol->owner);
 
-	if (!j_get(vol, "service"))
+	if (!vol->has.service)
 		return false;
 	/* "runs" includes a start that hangs. */
-	if (j_get(vol, "owner_ready") && !j_bool(vol, "owner_ready"))
+	if (vol->has.owner_ready && !vol->owner_ready)
 		return true;
-	return strcmp(j_str(vol, "service"), "runs") &&
-	       (!owner || j_get(owner, "away") || j_bool(owner, "self"));
+	return strcmp(vol->service, "runs") && (!owner || owner->has.away || owner->self);
 }
 
-void facts_read(struct json_object *vol, struct raftblk_facts *f)
+void facts_read(struct nl_volume *vol, struct raftblk_facts *f)
 {
-	struct json_object *members = j_get(vol, "members"), *verify = j_get(vol, "verify");
-
 	*f = (struct raftblk_facts){
 		.election_ms = ELECTION_MS,
-		.fault = j_s64(vol, "fault"),
-		.removed = j_bool(vol, "removed"),
-		.superseded = j_get(vol, "elsewhere"),
-		.fenced = j_bool(vol, "fenced") || j_bool(member_self(vol), "fenced"),
-		.disk_hangs = max(j_u64(vol, "disk_silent"), j_u64(vol, "log_silent")) > DISK_SILENT_MS,
-		.quorum = j_bool(vol, "quorum"),
-		.far_leader = j_bool(vol, "quorum") ? 0 : j_u64(vol, "far_leader"),
-		.waits_for_data = j_bool(vol, "waits_for_data"),
-		.electing_ms = j_u64(vol, "electing"),
-		.leaders_lost = j_u64(vol, "leaders_lost"),
-		.lost_blocks = j_u64(vol, "lost_blocks"),
-		.differ = !j_bool(verify, "running") && j_u64(verify, "differ") != j_u64(verify, "mended"),
+		.fault = vol->fault,
+		.removed = vol->removed,
+		.superseded = vol->has.elsewhere,
+		.fenced = vol->fenced || or_zero(member_self(vol), fenced),
+		.disk_hangs = max(vol->disk_silent, vol->log_silent) > DISK_SILENT_MS,
+		.quorum = vol->quorum,
+		.far_leader = vol->quorum ? 0 : vol->far_leader,
+		.waits_for_data = vol->waits_for_data,
+		.electing_ms = vol->electing,
+		.leaders_lost = vol->leaders_lost,
+		.lost_blocks = vol->lost_blocks,
+		.differ = !vol->verify.running && vol->verify.differ != vol->verify.mended,
 		.no_service = service_is_missing(vol),
-		.nr = members ? min(json_object_array_length(members), RAFTBLK_MAX_MEMBERS) : 0,
 	};
-	for (u32 i = 0; i < f->nr; i++)
-		member_read(vol, f, i);
+	list_for_each(m, vol->members)
+		if (f->nr < RAFTBLK_MAX_MEMBERS)
+			member_read(vol, m, &f->member[f->nr++]);
 }

@@ -1,5 +1,4 @@
 // SPDX-License-Identifier: GPL-2.0
-#include "../lib/json.h"
 #include "../module/volume.h"
 #include "facts.h"
 #include "group.h"
@@ -7,66 +6,49 @@
 /* Within this many ms a leader should answer, and after 'up' the first holder. */
 #define ANSWER_MS	3000
 
-static bool holder_answers(struct json_object *holder, bool led)
+static bool holder_answers(struct nl_holder *holder, bool led)
 {
-	return j_bool(holder, "connected") ||
-	       (led && (j_bool(holder, "good") || j_bool(holder, "catching_up")));
+	return holder && (holder->connected || (led && (holder->good || holder->catching_up)));
 }
 
-bool group_machine_away(struct json_object *vol, struct json_object *m)
+bool group_machine_away(struct nl_volume *vol, struct nl_member *m)
 {
 	if (!member_is_client(vol))
-		return j_get(m, "away");
-	return !holder_answers(j_find(j_get(vol, "holders"), "id", j_u64(m, "id")),
-			       j_bool(vol, "quorum"));
+		return m->has.away;
+	return !holder_answers(list_find(vol->holders, id, m->id), vol->quorum);
 }
 
-bool group_copy_failed(struct json_object *copy)
+bool group_copy_failed(struct nl_copy *copy)
 {
-	return j_s64(copy, "fault") || j_bool(copy, "removed") || j_get(copy, "elsewhere") ||
-	       j_u64(copy, "disk_silent") > DISK_SILENT_MS;
-}
-
-/* Return the member on which a holder is, and set @bit; or NULL and 0. */
-static struct json_object *machine_of(struct json_object *vol, struct json_object *holder, u32 *bit)
-{
-	struct json_object *m;
-
-	*bit = 1;
-	j_for_each(m, j_get(vol, "members")) {
-		if (j_u64(m, "id") == j_u64(holder, "machine"))
-			return m;
-		*bit <<= 1;
-	}
-	*bit = 0;
-	return NULL;
+	return copy->fault || copy->removed || copy->has.elsewhere ||
+	       copy->disk_silent > DISK_SILENT_MS;
 }
 
 /* A quiet shard is slow to notice a failure.  The root, or the copy here, knows it first. */
-static bool is_known_dead(struct json_object *vol, struct json_object *j, struct json_object *m)
+static bool is_known_dead(struct nl_volume *vol, struct nl_group *j, struct nl_member *m)
 {
 	if (!m || group_machine_away(vol, m))
 		return true;
-	return j_bool(m, "self") && (!j_get(j, "copy") || group_copy_failed(j_get(j, "copy")));
+	return m->self && (!j || !j->has.copy || group_copy_failed(&j->copy));
 }
 
-static void read_state(struct json_object *holder, u32 bit, bool led, struct group *g)
+static void read_state(struct nl_holder *holder, u32 bit, bool led, struct group *g)
 {
 	if (!holder_answers(holder, led))
 		return;
 	g->answering |= bit;
-	if (led && j_bool(holder, "leads"))
+	if (led && holder->leads)
 		g->leader = bit;
-	if (j_bool(holder, "catching_up"))
+	if (holder->catching_up)
 		g->behind |= bit;
-	else if (j_bool(holder, "good"))
+	else if (holder->good)
 		g->good |= bit;
-	if (j_bool(holder, "good") && !j_bool(holder, "connected"))
+	if (holder->good && !holder->connected)
 		g->cut |= bit;
 }
 
 /* This counts the voters in @needed; group_read() turns that into their majority. */
-static void read_vote(struct json_object *holder, const char *flag, u32 bit, struct quorum *q)
+static void read_vote(struct nl_holder *holder, u32 flag, u32 bit, struct quorum *q)
 {
 	if (!member_has_flag(holder, flag))
 		return;
@@ -95,11 +77,9 @@ u32 group_copies(const struct group *g)
 	return hweight32(g->good & voters(g) & ~g->witnesses);
 }
 
-static enum raftblk_cause cause_of_waiting(const struct group *g, struct json_object *j)
+static enum raftblk_cause cause_of_waiting(const struct group *g, bool elects, u64 electing)
 {
-	u64 electing = j_u64(j, "electing");
-
-	if (!g->holders && j_get(j, "electing") && electing < ANSWER_MS)
+	if (!g->holders && elects && electing < ANSWER_MS)
 		return RAFTBLK_CAUSE_ELECTING;
 	if (!g->leader && !is_majority(g, g->answering))
 		return RAFTBLK_CAUSE_NO_MAJORITY;
@@ -129,25 +109,27 @@ static enum raftblk_cause cause_of_risk(const struct group *g, u32 away, u32 cop
 						       RAFTBLK_CAUSE_NONE;
 }
 
-void group_read(struct json_object *vol, struct json_object *j, struct group *g)
+void group_read(struct nl_volume *vol, struct nl_group *j, struct group *g)
 {
-	struct json_object *holder;
-	u32 bit, away = 0;
+	struct nl_holder *holders = j ? j->holders : vol->holders;
+	u64 electing = j ? j->electing : vol->electing;
+	u32 away = 0;
 	bool led = false;
 
-	*g = (struct group){ .shard = j_u64(j, "shard") };
+	*g = (struct group){ .shard = or_zero(j, shard) };
 	/* The connection to a leader that has died stays for a while. */
-	j_for_each(holder, j_get(j, "holders"))
-		led |= j_bool(holder, "leads") && j_u64(j, "electing") < ANSWER_MS;
-	j_for_each(holder, j_get(j, "holders")) {
-		struct json_object *m = machine_of(vol, holder, &bit);
+	list_for_each(holder, holders)
+		led |= holder->leads && electing < ANSWER_MS;
+	list_for_each(holder, holders) {
+		struct nl_member *m = member_find(vol, holder->machine);
+		u32 bit = facts_bit(vol, holder->machine);
 
 		g->holders |= bit;
 		g->strays += !m;
-		g->witnesses |= member_has_flag(holder, "witness") ? bit : 0;
+		g->witnesses |= member_has_flag(holder, RAFTBLK_MEMBER_WITNESS) ? bit : 0;
 		away |= m && group_machine_away(vol, m) ? bit : 0;
-		read_vote(holder, "old", bit, &g->old);
-		read_vote(holder, "new", bit, &g->new);
+		read_vote(holder, RAFTBLK_MEMBER_OLD, bit, &g->old);
+		read_vote(holder, RAFTBLK_MEMBER_NEW, bit, &g->new);
 		if (!is_known_dead(vol, j, m))
 			read_state(holder, bit, led, g);
 	}
@@ -155,8 +137,8 @@ void group_read(struct json_object *vol, struct json_object *j, struct group *g)
 	g->new.needed = g->new.needed / 2 + 1;
 	if (!led && is_majority(g, g->answering))
 		g->unreached = g->holders & ~g->answering;
-	g->cause = min(cause_of_waiting(g, j),
-		       cause_of_risk(g, away, g->shard ? j_u64(vol, "copies") : 0));
+	g->cause = min(cause_of_waiting(g, j ? j->has.electing : vol->has.electing, electing),
+		       cause_of_risk(g, away, g->shard ? vol->copies : 0));
 }
 
 u32 group_quorums(const struct group *g, struct quorum *q)

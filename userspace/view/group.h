@@ -3,9 +3,8 @@
 #ifndef RAFTBLK_TOOL_GROUP_H
 #define RAFTBLK_TOOL_GROUP_H
 
-#include <json-c/json.h>
-
 #include "../../kernel/core/verdict/verdict.h"
+#include "../module/spec_gen.h"
 #include "survival.h"
 
 /**
@@ -39,8 +38,8 @@ struct group {
 	enum raftblk_cause cause;
 };
 
-/* @j: an element of "groups" of @vol, or @vol itself on a client */
-void group_read(struct json_object *vol, struct json_object *j, struct group *g);
+/* @j: an element of "groups" of @vol, or NULL for the root on a client */
+void group_read(struct nl_volume *vol, struct nl_group *j, struct group *g);
 
 /* How many copies are good?  A new one counts only when it votes. */
 u32 group_copies(const struct group *g);
@@ -53,9 +52,9 @@ u32 group_quorums(const struct group *g, struct quorum *q);
 bool group_lacks_majority(const struct group *g, u32 away);
 
 /* Has this machine's copy, from "copy" of a group, stopped working? */
-bool group_copy_failed(struct json_object *copy);
+bool group_copy_failed(struct nl_copy *copy);
 
 /* Does a member not answer?  A client goes by its own connections, and by the leader's word. */
-bool group_machine_away(struct json_object *vol, struct json_object *member);
+bool group_machine_away(struct nl_volume *vol, struct nl_member *member);
 
 #endif /* RAFTBLK_TOOL_GROUP_H */

@@ -6,7 +6,6 @@
 #include <string.h>
 
 #include "../lib/error.h"
-#include "../lib/json.h"
 #include "../lib/terminal.h"
 #include "../module/features.h"
 #include "../module/volume.h"
@@ -66,51 +65,51 @@ enum raftblk_grade health_grade(enum raftblk_cause cause)
 
 /* ---- members ---- */
 
-static bool is_away(struct json_object *m)
+static bool is_away(struct nl_member *m)
 {
-	return j_get(m, "away");
+	return m->has.away;
 }
 
-bool health_other_version(struct json_object *m)
+bool health_other_version(struct nl_member *m)
 {
-	s64 err = j_s64(m, "last_error");
+	s64 err = m->last_error;
 
 	return is_away(m) && (err == -EPROTONOSUPPORT || err == -ENOPKG || err == -EPROTOTYPE);
 }
 
 /* Does another member answer at its address, or its machine with a blank disk? */
-static bool is_stranger(struct json_object *m)
+static bool is_stranger(struct nl_member *m)
 {
-	s64 err = j_s64(m, "last_error");
+	s64 err = m->last_error;
 
 	return is_away(m) && (err == -EREMCHG || err == -EKEYREJECTED);
 }
 
 /* Has it refused this member's key?  Either that is wrong, or it has missed too many secrets. */
-static bool distrusts_us(struct json_object *m)
+static bool distrusts_us(struct nl_member *m)
 {
-	return is_away(m) && j_s64(m, "last_error") == -EKEYREVOKED;
+	return is_away(m) && m->last_error == -EKEYREVOKED;
 }
 
 /* Its member has stopped, but its module keeps the connections. */
-static bool is_connected(struct json_object *m)
+static bool is_connected(struct nl_member *m)
 {
-	return j_bool(m, "connected_control") && j_bool(m, "connected_data");
+	return m->connected_control && m->connected_data;
 }
 
 /* Its machine answers that nothing listens at the port, or only other volumes. */
-static bool is_down(struct json_object *m)
+static bool is_down(struct nl_member *m)
 {
-	return j_s64(m, "last_error") == -ECONNREFUSED || j_s64(m, "last_error") == -ENOENT;
+	return m->last_error == -ECONNREFUSED || m->last_error == -ENOENT;
 }
 
-static void view_init(struct view *v, struct json_object *vol, time_t now)
+static void view_init(struct view *v, struct nl_volume *vol, time_t now)
 {
-	*v = (struct view){ .vol = vol, .name = j_str(vol, "name"), .now = now };
+	*v = (struct view){ .vol = vol, .name = vol->name, .now = now };
 	facts_read(vol, &v->facts);
 }
 
-static u32 those(const struct view *v, bool (*belongs)(struct json_object *m))
+static u32 those(const struct view *v, bool (*belongs)(struct nl_member *m))
 {
 	u32 set = 0;
 
@@ -119,17 +118,9 @@ static u32 those(const struct view *v, bool (*belongs)(struct json_object *m))
 	return set;
 }
 
-static u32 with_id(const struct view *v, u64 id)
-{
-	for_each_in(i, raftblk_facts_all(&v->facts))
-		if (j_u64(member(v, i), "id") == id)
-			return 1U << i;
-	return 0;
-}
-
 u32 health_far_leader(const struct view *v)
 {
-	return v->facts.far_leader ? with_id(v, v->facts.far_leader) : 0;
+	return v->facts.far_leader ? facts_bit(v->vol, v->facts.far_leader) : 0;
 }
 
 static u32 with_data(const struct view *v)
@@ -176,14 +167,14 @@ static void add_since(char *text, time_t now, u64 ms)
 	add(text, " since %s", when);
 }
 
-static void add_progress(char *text, struct json_object *catchup)
+static void add_progress(char *text, struct nl_catchup *catchup)
 {
-	u64 done = j_u64(catchup, "done"), total = j_u64(catchup, "total");
+	u64 done = catchup->done, total = catchup->total;
 
 	if (total)
 		add(text, " %u%%", percent_of(done, total));
-	if (j_get(catchup, "left_ms"))
-		catchup_add_left(text, HEALTH_TEXT, j_u64(catchup, "left_ms"));
+	if (catchup->has.left_ms)
+		catchup_add_left(text, HEALTH_TEXT, catchup->left_ms);
 }
 
 const char *health_add_names(char *text, const struct view *v, u32 set, const char *word)
@@ -218,32 +209,32 @@ static void add_trouble(char *text, const struct view *v, u32 i)
 		return;
 	else if (troubles & RAFTBLK_TROUBLE_LATE)
 		add(more(text, ", "), "%s is %" PRIu64 " s behind", name,
-		    max(j_u64(member(v, i), "lag_time") / 1000, RAFTBLK_LATE_TIMES));
+		    max(member(v, i)->lag_time / 1000, RAFTBLK_LATE_TIMES));
 	else
 		add(more(text, ", "), "%s lacks writes that the witness no longer has", name);
 }
 
 static void add_member(char *text, const struct view *v, u32 i)
 {
-	struct json_object *m = member(v, i);
+	struct nl_member *m = member(v, i);
 
 	if (health_other_version(m)) {
 		add(more(text, ", "), "%s runs another version of raftblk", host(v, i));
 	} else if (is_stranger(m)) {
 		add(more(text, ", "), "%s answers, but not with the disk of node %" PRIu64, host(v, i),
-		    j_u64(m, "id"));
+		    m->id);
 	} else if (distrusts_us(m)) {
 		add(more(text, ", "), "%s does not know this member's key", host(v, i));
 	} else if (health_far_leader(v) & (1U << i)) {
 		add(more(text, ", "), "this machine does not hear the leader %s", host(v, i));
 	} else if (is_away(m)) {
 		add(more(text, ", "), "%s away", host(v, i));
-		add_since(text, v->now, j_u64(m, "away"));
+		add_since(text, v->now, m->away);
 	} else if (troubled(v, RAFTBLK_TROUBLE_CATCHUP_STALLED) & (1U << i)) {
 		add(more(text, ", "), "%s has to catch up but gets no further", host(v, i));
 	} else if (!(raftblk_facts_complete(&v->facts) & (1U << i))) {
 		add(more(text, ", "), "%s catching up", host(v, i));
-		add_progress(text, j_get(j_bool(m, "self") ? v->vol : m, "catchup"));
+		add_progress(text, m->self ? &v->vol->catchup : &m->catchup);
 	} else {
 		add_trouble(text, v, i);
 	}
@@ -272,26 +263,25 @@ static void add_spare(char *text, int spare, bool until)
 		add(text, " %s more machine%s may fail", health_number(spare), spare > 1 ? "s" : "");
 }
 
-static bool is_self(struct json_object *m)
+static bool is_self(struct nl_member *m)
 {
-	return j_bool(m, "self");
+	return m->self;
 }
 
-bool health_needs_vote(struct json_object *vol)
+bool health_needs_vote(struct nl_volume *vol)
 {
 	struct view v;
 
 	view_init(&v, vol, 0);
-	if (j_get(vol, "groups") && member_writer(vol, 0) &&
-	    those(&v, is_self) & health_shards_need(&v))
+	if (vol->groups && member_writer(vol, 0) && those(&v, is_self) & health_shards_need(&v))
 		return true;
 	/* Locks need only the root. */
-	return (member_holder(vol, 0) || (!j_get(vol, "groups") && member_writer(vol, 0))) &&
+	return (member_holder(vol, 0) || (!vol->groups && member_writer(vol, 0))) &&
 	       (those(&v, is_self) & voters(&v) & raftblk_facts_fit(&v.facts)) &&
 	       !spare_without(&v, 0);
 }
 
-bool health_needs_self(struct json_object *vol, char why[HEALTH_TEXT])
+bool health_needs_self(struct nl_volume *vol, char why[HEALTH_TEXT])
 {
 	struct view v;
 
@@ -299,7 +289,7 @@ bool health_needs_self(struct json_object *vol, char why[HEALTH_TEXT])
 	if (!health_needs_vote(vol))
 		return false;
 	view_init(&v, vol, time(NULL));
-	if (j_get(vol, "groups")) {
+	if (vol->groups) {
 		health_add_reasons(why, &v);
 		return why[0];
 	}
@@ -314,23 +304,23 @@ bool health_needs_self(struct json_object *vol, char why[HEALTH_TEXT])
 }
 
 /* What this machine could not read, or not get from the others, may be on a disk that was away. */
-static void add_lost(char *text, struct json_object *vol, struct json_object *m)
+static void add_lost(char *text, struct nl_volume *vol, struct nl_member *m)
 {
-	u64 lost = j_u64(vol, "lost_blocks");
+	u64 lost = vol->lost_blocks;
 
-	if (lost && m && !j_bool(m, "self") && !member_has_flag(m, "witness"))
+	if (lost && m && !m->self && !member_has_flag(m, RAFTBLK_MEMBER_WITNESS))
 		add(text, "%s%" PRIu64 " blocks are missing on this machine, and %s may have the only copy of "
-		    "them.", text[0] ? " " : "", lost, j_str(m, "host"));
+		    "them.", text[0] ? " " : "", lost, m->host);
 }
 
-bool health_needs(struct json_object *vol, u64 id, bool copy, char why[HEALTH_TEXT])
+bool health_needs(struct nl_volume *vol, u64 id, bool copy, char why[HEALTH_TEXT])
 {
 	struct view v;
 	u32 it, copies;
 	int spare;
 
 	view_init(&v, vol, 0);
-	it = with_id(&v, id);
+	it = facts_bit(vol, id);
 	copies = raftblk_facts_complete(&v.facts) & with_data(&v);
 	spare = spare_without(&v, it);
 	why[0] = 0;
@@ -346,7 +336,7 @@ bool health_needs(struct json_object *vol, u64 id, bool copy, char why[HEALTH_TE
 	return why[0];
 }
 
-bool health_needs_copy(struct json_object *vol, u64 id, char why[HEALTH_TEXT])
+bool health_needs_copy(struct nl_volume *vol, u64 id, char why[HEALTH_TEXT])
 {
 	why[0] = 0;
 	add_lost(why, vol, member_find(vol, id));
@@ -356,21 +346,19 @@ bool health_needs_copy(struct json_object *vol, u64 id, char why[HEALTH_TEXT])
 /* ---- judgement ---- */
 
 /* What to do about member @m, which runs another version. */
-static void add_install(char *text, struct json_object *vol, struct json_object *m)
+static void add_install(char *text, struct nl_volume *vol, struct nl_member *m)
 {
 	char what[FEATURES_ADVICE];
 
-	if (j_s64(m, "last_error") == -EPROTOTYPE)
+	if (m->last_error == -EPROTOTYPE)
 		add(text, "%s has the first release, which cannot talk to later ones; take the volume down "
-		    "there, install this version, restart, and run 'raftblk convert DEV'", j_str(m, "host"));
-	else if (j_s64(m, "last_error") == -ENOPKG)
+		    "there, install this version, restart, and run 'raftblk convert DEV'", m->host);
+	else if (m->last_error == -ENOPKG)
 		add(text, "the volume has the feature %s; install that on %s, and restart it",
-		    features_describe(features_from_json(j_get(vol, "offered_features")) &
-				      ~features_from_json(j_get(m, "offered_features")), what),
-		    j_str(m, "host"));
-	else if (j_get(m, "needs_release"))
+		    features_describe(vol->offered_features & ~m->offered_features, what), m->host);
+	else if (m->has.needs_release)
 		add(text, "the volume needs raftblk %s or newer; install that on this machine, and restart it",
-		    j_str(m, "needs_release"));
+		    m->needs_release);
 	else
 		add(text, "install the same version of raftblk on all machines, and restart those where "
 		    "'raftblk version' still shows an old kernel module");
@@ -379,7 +367,7 @@ static void add_install(char *text, struct json_object *vol, struct json_object 
 /* What to do about the members in @set, which do not know this member's key. */
 static void add_distrust(char *text, const struct view *v, u32 set)
 {
-	if (j_u64(v->vol, "leader"))
+	if (v->vol->leader)
 		add(text, "%s has missed too many changes of the key; 'raftblk transfer' to a member that "
 		    "is older than its absence, or else replace it", host(v, first_of(set)));
 	else
@@ -452,18 +440,18 @@ static void add_start_or_rescue(char *text, const struct view *v, u32 away, cons
 static void add_replace(char *text, const struct view *v, u32 away)
 {
 	for_each_in(i, raftblk_facts_all(&v->facts)) {
-		struct json_object *m = member(v, i);
+		struct nl_member *m = member(v, i);
 
-		if (!j_get(m, "replaces"))
+		if (!m->has.replaces)
 			continue;
 		if (is_away(m))
 			add(text, "; if %s is gone for good, run 'raftblk member remove %s %" PRIu64 "'",
-			    host(v, i), v->name, j_u64(m, "id"));
+			    host(v, i), v->name, m->id);
 		return;
 	}
 	if (hweight32(away) == 1 && !those(v, health_other_version))
 		add(text, "; if it is gone for good, run 'raftblk member replace %s %" PRIu64 "'", v->name,
-		    j_u64(member(v, first_of(away)), "id"));
+		    member(v, first_of(away))->id);
 }
 
 #define LARGE_PACKETS	"whether the network passes large packets (MTU)"
@@ -500,7 +488,7 @@ static void add_way_out(char *text, const struct view *v)
 {
 	add(text, "this does not end by itself: make a new volume from the best copy. Run 'raftblk down %s "
 	    "--force' on all machines, and follow %s", v->name,
-	    j_get(v->vol, "shards") ? "recovery-shards.md" : "\"Which copy is newer\" in recovery.md");
+	    v->vol->has.shards ? "recovery-shards.md" : "\"Which copy is newer\" in recovery.md");
 }
 
 static void judge_without_leader(const struct view *v, struct health *h)
@@ -616,50 +604,47 @@ static void judge_members(const struct view *v, struct health *h)
 	health_add_checks(h->next, v);
 }
 
-static bool is_fenced(struct json_object *m)
+static bool is_fenced(struct nl_member *m)
 {
-	return j_bool(m, "fenced");
+	return m->fenced;
 }
 
 static void add_fenced(char *text, const struct view *v)
 {
 	u32 fenced = those(v, is_fenced);
-	struct json_object *client;
 
 	if (fenced)
 		add(text, "; %s %s fenced", names(v, fenced, "and"), hweight32(fenced) > 1 ? "are" : "is");
-	j_for_each(client, j_get(v->vol, "clients"))
-		if (is_fenced(client))
-			add(text, "; client %s is fenced", j_str(client, "name"));
+	list_for_each(client, v->vol->clients)
+		if (client->fenced)
+			add(text, "; client %s is fenced", client->name);
 }
 
 /* A client may be switched off at any time, so this does not change the grade. */
 static void add_lost_writers(const struct view *v, struct health *h)
 {
-	struct json_object *client;
-
-	if (j_u64(v->vol, "leader") != j_u64(v->vol, "node_id"))
+	if (v->vol->leader != v->vol->node_id)
 		return;
-	j_for_each(client, j_get(v->vol, "clients")) {
-		if (!member_writes(v->vol, client) || j_bool(client, "connected"))
+	list_for_each(client, v->vol->clients) {
+		if (!client->writes || client->connected)
 			continue;
 		add(h->why, "; client %s has the right to write, but is not connected to the leader",
-		    j_str(client, "name"));
+		    client->name);
 		add(more(h->next, "; "), "if %s is to use the volume, 'raftblk status %s' there says more",
-		    j_str(client, "name"), v->name);
+		    client->name, v->name);
 	}
 }
 
 /* I/O goes on. */
 static void judge_working(const struct view *v, struct health *h)
 {
-	struct json_object *verify = j_get(v->vol, "verify");
+	struct nl_verify *verify = &v->vol->verify;
 
 	if (v->facts.no_service) {
 		add(h->why, "the service runs nowhere");
 		add(h->next, "'raftblk service %s' on each machine says why", v->name);
 	}
-	if (j_get(v->vol, "groups"))
+	if (v->vol->groups)
 		health_tell_shards(v, h);
 	else if (member_is_client(v->vol))
 		health_tell_client(v, h);
@@ -674,11 +659,11 @@ static void judge_working(const struct view *v, struct health *h)
 	}
 	if (v->facts.differ) {
 		add(h->why, "; %" PRIu64 " blocks differ between the members",
-		    j_u64(verify, "differ") - j_u64(verify, "mended"));
+		    verify->differ - verify->mended);
 		add(more(h->next, "; "), "'raftblk help verify' says how to repair them");
 	}
 	if (v->facts.lost_blocks) {
-		add(h->why, "; %" PRIu64 " blocks are missing on this machine", j_u64(v->vol, "lost_blocks"));
+		add(h->why, "; %" PRIu64 " blocks are missing on this machine", v->vol->lost_blocks);
 		add(more(h->next, "; "), "dmesg says which blocks are missing, and what to do");
 	}
 }
@@ -698,7 +683,7 @@ static void judge_root(const struct view *v, struct health *h)
 		judge_waiting(v, h);
 }
 
-enum raftblk_grade health_root(struct json_object *vol)
+enum raftblk_grade health_root(struct nl_volume *vol)
 {
 	struct health h;
 	struct view v;
@@ -710,14 +695,14 @@ enum raftblk_grade health_root(struct json_object *vol)
 	return h.verdict.grade;
 }
 
-void health_judge(struct json_object *vol, time_t now, struct health *h)
+void health_judge(struct nl_volume *vol, time_t now, struct health *h)
 {
 	struct view v;
 	bool by_shards;
 
 	view_init(&v, vol, now);
 	judge_root(&v, h);
-	by_shards = j_get(vol, "groups") && health_judge_shards(&v, h);
+	by_shards = vol->groups && health_judge_shards(&v, h);
 	if (h->verdict.grade < RAFTBLK_GRADE_ELECTING) {
 		judge_working(&v, h);
 	} else if (by_shards) {

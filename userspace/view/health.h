@@ -3,10 +3,10 @@
 #ifndef RAFTBLK_TOOL_HEALTH_H
 #define RAFTBLK_TOOL_HEALTH_H
 
-#include <json-c/json.h>
 #include <time.h>
 
 #include "../../kernel/core/verdict/verdict.h"
+#include "../module/spec_gen.h"
 
 #define HEALTH_TEXT	768
 
@@ -25,34 +25,34 @@ struct health {
  * Judge a volume from what status --json says of it, with the hosts of its members.  @now: the
  * time of day, for "away since".
  */
-void health_judge(struct json_object *vol, time_t now, struct health *h);
+void health_judge(struct nl_volume *vol, time_t now, struct health *h);
 
 /* The state of the root alone, without the shards. */
-enum raftblk_grade health_root(struct json_object *vol);
+enum raftblk_grade health_root(struct nl_volume *vol);
 
 /* Does a member not answer because it runs a version of raftblk that does not fit this one? */
-bool health_other_version(struct json_object *member);
+bool health_other_version(struct nl_member *member);
 
 /* Would the volume stop for a writer if this machine went down? */
-bool health_needs_vote(struct json_object *vol);
+bool health_needs_vote(struct nl_volume *vol);
 
 /* The same, but only if that is because others are missing.  Then say which ones. */
-bool health_needs_self(struct json_object *vol, char why[HEALTH_TEXT]);
+bool health_needs_self(struct nl_volume *vol, char why[HEALTH_TEXT]);
 
 /*
  * A member is about to lose its vote, and with @copy its data too.  If one more failure would then
  * stop the volume, if a single copy would be left, or if it may have blocks that are missing here,
  * say so.
  */
-bool health_needs(struct json_object *vol, u64 id, bool copy, char why[HEALTH_TEXT]);
+bool health_needs(struct nl_volume *vol, u64 id, bool copy, char why[HEALTH_TEXT]);
 
 /* May a member that is about to be replaced have the only copy of blocks?  Then say so. */
-bool health_needs_copy(struct json_object *vol, u64 id, char why[HEALTH_TEXT]);
+bool health_needs_copy(struct nl_volume *vol, u64 id, char why[HEALTH_TEXT]);
 
 /* Which disk of this member has returned the error in "fault"? */
-const char *health_failed_disk(struct json_object *vol);
+const char *health_failed_disk(struct nl_volume *vol);
 /* Which one has not answered for too long, and for how long in ms?  NULL if they answer. */
-const char *health_silent_disk(struct json_object *vol, u64 *ms);
+const char *health_silent_disk(struct nl_volume *vol, u64 *ms);
 
 enum raftblk_grade health_grade(enum raftblk_cause cause);
 

@@ -15,10 +15,10 @@ static void tell_removed(const struct view *v, struct health *h)
 
 static void tell_fenced(const struct view *v, struct health *h)
 {
-	u64 owner = j_u64(v->vol, "owner");
+	u64 owner = v->vol->owner;
 	char name[ADDRESS_HOST];
 
-	if (owner && owner != j_u64(v->vol, "node_id"))
+	if (owner && owner != v->vol->node_id)
 		add(h->why, "%s has the volume, and ", member_user(v->vol, owner, name));
 	add(h->why, "programs that use the volume here get errors");
 	add(h->next, "end these programs, and unmount the volume here; if this client is fenced, 'raftblk "
@@ -30,7 +30,7 @@ void health_add_holders(const struct view *v, char *text, char *next)
 	u32 all = raftblk_facts_all(&v->facts), silent, cut, ill;
 	struct group g;
 
-	group_read(v->vol, v->vol, &g);
+	group_read(v->vol, NULL, &g);
 	silent = all & ~g.answering & ~g.unreached;
 	cut = g.cut | g.unreached;
 	ill = g.leader ? g.answering & ~g.good & ~g.behind : 0;
@@ -88,7 +88,7 @@ void health_judge_client(const struct view *v, struct health *h)
 {
 	struct group g;
 
-	group_read(v->vol, v->vol, &g);
+	group_read(v->vol, NULL, &g);
 	h->verdict.cause = v->facts.removed ? RAFTBLK_CAUSE_REMOVED :
 			   v->facts.fenced ? RAFTBLK_CAUSE_FENCED : g.cause;
 	h->verdict.grade = health_grade(h->verdict.cause);
@@ -108,7 +108,7 @@ void health_tell_client(const struct view *v, struct health *h)
 	struct survival s;
 	struct group g;
 
-	group_read(v->vol, v->vol, &g);
+	group_read(v->vol, NULL, &g);
 	s = survival(&g);
 	health_add_holders(v, h->why, h->next);
 	if (s.spare > 0)

@@ -3,7 +3,6 @@
 #ifndef RAFTBLK_TOOL_HEALTH_INTERNAL_H
 #define RAFTBLK_TOOL_HEALTH_INTERNAL_H
 
-#include "../lib/json.h"
 #include "../lib/text.h"
 #include "health.h"
 
@@ -14,7 +13,7 @@
  * @now: the time of day
  */
 struct view {
-	struct json_object *vol;
+	struct nl_volume *vol;
 	const char *name;
 	struct raftblk_facts facts;
 	time_t now;
@@ -23,14 +22,18 @@ struct view {
 /* Sets of members are as in verdict.h. */
 #define for_each_in(i, set)	for (u32 i = 0; i < RAFTBLK_MAX_MEMBERS; i++) if ((set) & (1U << i))
 
-static inline struct json_object *member(const struct view *v, u32 i)
+static inline struct nl_member *member(const struct view *v, u32 i)
 {
-	return json_object_array_get_idx(j_get(v->vol, "members"), i);
+	struct nl_member *m = v->vol->members;
+
+	while (i--)
+		m = m->head.next;
+	return m;
 }
 
 static inline const char *host(const struct view *v, u32 i)
 {
-	return j_str(member(v, i), "host");
+	return member(v, i)->host;
 }
 
 static inline u32 first_of(u32 set)
@@ -77,7 +80,7 @@ void health_add_start(char *text, const struct view *v, u32 away, const char *wo
 void health_add_checks(char *text, const struct view *v);
 
 /* health_self.c: fill in @h->why and @h->next for a verdict with RAFTBLK_GRADE_FAULT. */
-void health_judge_self(struct json_object *vol, struct health *h);
+void health_judge_self(struct nl_volume *vol, struct health *h);
 
 /* health_client.c: judge the root, or the only group, on a client; with words if I/O waits. */
 void health_judge_client(const struct view *v, struct health *h);

@@ -6,66 +6,64 @@
 
 #include "../disk/advice.h"
 #include "../lib/address.h"
-#include "../lib/json.h"
 #include "../module/volume.h"
 #include "facts.h"
 #include "health_internal.h"
 
-const char *health_failed_disk(struct json_object *vol)
+const char *health_failed_disk(struct nl_volume *vol)
 {
-	return j_str(vol, j_bool(vol, "log_failed") ? "log_path" : "path");
+	return vol->log_failed ? vol->log_path : vol->path;
 }
 
-const char *health_silent_disk(struct json_object *vol, u64 *ms)
+const char *health_silent_disk(struct nl_volume *vol, u64 *ms)
 {
-	bool log = j_u64(vol, "log_silent") > j_u64(vol, "disk_silent");
+	bool log = vol->log_silent > vol->disk_silent;
 
-	*ms = j_u64(vol, log ? "log_silent" : "disk_silent");
-	return *ms > DISK_SILENT_MS ? j_str(vol, log ? "log_path" : "path") : NULL;
+	*ms = log ? vol->log_silent : vol->disk_silent;
+	return *ms <= DISK_SILENT_MS ? NULL : log ? vol->log_path : vol->path;
 }
 
 /* The disk may have the only copy of some writes. */
-static void judge_inconsistent(struct json_object *vol, bool alone, struct health *h)
+static void judge_inconsistent(struct nl_volume *vol, bool alone, struct health *h)
 {
-	const char *name = j_str(vol, "name"), *path = j_str(vol, "path"), *log = j_str(vol, "log_path");
+	const char *name = vol->name, *path = vol->path, *log = vol->log_path;
 
 	add(h->why, "this member has stopped, because its data or its log is inconsistent");
 	if (alone)
 		add(h->next, "run 'raftblk down %s', then copy all of %s%s%s to a safe place; after that, run "
 		    "'raftblk up %s'; if the member stops again, restore a backup", name, path,
 		    log[0] ? " and " : "", log, path);
-	else if (j_u64(vol, "shards"))
+	else if (vol->shards)
 		add(h->next, "stop the programs that use the volume here, and keep a copy of %s; then %s", path,
-		    advice_drain(name, j_u64(vol, "node_id")));
+		    advice_drain(name, vol->node_id));
 	else
 		add(h->next, "run 'raftblk down %s', then disconnect %s%s%s and keep what is on it, because "
 		    "that may be the only copy of some writes; after that, run 'raftblk member replace %s %" PRIu64
 		    "' on another member, and use other disks in the command that it prints", name, path,
-		    log[0] ? " and " : "", log, name, j_u64(vol, "node_id"));
+		    log[0] ? " and " : "", log, name, vol->node_id);
 }
 
-static void add_disk_lost(struct json_object *vol, char *next)
+static void add_disk_lost(struct nl_volume *vol, char *next)
 {
-	const char *name = j_str(vol, "name");
-	u64 id = j_u64(vol, "node_id");
+	const char *name = vol->name;
+	u64 id = vol->node_id;
 
-	if (j_u64(vol, "shards"))
+	if (vol->shards)
 		add(next, "; if the disk is lost, %s", advice_drain(name, id));
 	else
 		add(next, "; if the disk is lost, run 'raftblk down %s', and 'raftblk member replace %s %" PRIu64
 		    "' on another member", name, name, id);
 	/* Only a member that goes on without its disk still hears of a leader. */
-	if (!j_bool(vol, "diskless") || !j_u64(vol, "leader"))
+	if (!vol->diskless || !vol->leader)
 		add(next, ", or 'raftblk help rescue' if the others have no majority");
 }
 
 /* Not every error is that of a disk, and a good one may have the only copy of some writes. */
-static void judge_fault(struct json_object *vol, s64 fault, struct health *h)
+static void judge_fault(struct nl_volume *vol, s64 fault, struct health *h)
 {
-	const char *name = j_str(vol, "name"), *path = j_str(vol, "path");
-	bool alone = json_object_array_length(j_get(vol, "members")) == 1;
-	bool goes_on = j_bool(vol, "diskless") && !j_bool(vol, "fenced") &&
-		       !j_bool(member_self(vol), "fenced");
+	const char *name = vol->name, *path = vol->path;
+	bool alone = list_count(vol->members) == 1;
+	bool goes_on = vol->diskless && !vol->fenced && !or_zero(member_self(vol), fenced);
 
 	if (fault == -EUCLEAN) {
 		judge_inconsistent(vol, alone, h);
@@ -77,8 +75,8 @@ static void judge_fault(struct json_object *vol, s64 fault, struct health *h)
 	add(h->next, "%s %s%s, then %srun 'raftblk down %s' and 'raftblk up %s'",
 	    fault == -ENOSPC ? "enlarge" : "check", health_failed_disk(vol),
 	    fault == -ENOSPC ? " (if it is a thin volume, its pool)" : "",
-	    goes_on && j_u64(vol, "openers") ? "unmount the volume here, and " : "", name, name);
-	if (fault != -ENOSPC && alone && j_bool(vol, "log_failed"))
+	    goes_on && vol->openers ? "unmount the volume here, and " : "", name, name);
+	if (fault != -ENOSPC && alone && vol->log_failed)
 		add(h->next, "; if that device is lost, 'raftblk help rescue' says how to go on with %s", path);
 	else if (fault != -ENOSPC && alone)
 		add(h->next, "; if the disk is lost, restore a backup");
@@ -86,15 +84,15 @@ static void judge_fault(struct json_object *vol, s64 fault, struct health *h)
 		add_disk_lost(vol, h->next);
 }
 
-void health_judge_self(struct json_object *vol, struct health *h)
+void health_judge_self(struct nl_volume *vol, struct health *h)
 {
-	const char *name = j_str(vol, "name"), *path = j_str(vol, "path");
-	u64 owner = j_u64(vol, "owner"), silent;
+	const char *name = vol->name, *path = vol->path;
+	u64 owner = vol->owner, silent;
 	char other[ADDRESS_HOST];
 	const char *hangs = health_silent_disk(vol, &silent);
 
 	if (h->verdict.cause == RAFTBLK_CAUSE_FAILED) {
-		judge_fault(vol, j_s64(vol, "fault"), h);
+		judge_fault(vol, vol->fault, h);
 	} else if (h->verdict.cause == RAFTBLK_CAUSE_REMOVED) {
 		add(h->why, "this machine was removed from the volume");
 		add(h->next, "if nobody needs the data on its disk, run 'raftblk down %s' and 'raftblk wipe "
@@ -104,12 +102,12 @@ void health_judge_self(struct json_object *vol, struct health *h)
 		add(h->next, "if the copy is right, run 'raftblk down %s' and 'raftblk wipe %s' here; if this "
 		    "one is right, first run 'raftblk down %s' and 'raftblk wipe DEV' on the other machine, "
 		    "then 'raftblk down %s' and 'raftblk up %s' here", name, path, name, name, path);
-	} else if (h->verdict.cause == RAFTBLK_CAUSE_FENCED && j_bool(member_self(vol), "fenced")) {
+	} else if (h->verdict.cause == RAFTBLK_CAUSE_FENCED && or_zero(member_self(vol), fenced)) {
 		add(h->why, "this machine is fenced, so it can neither read nor write the volume");
 		add(h->next, "end the programs that use the volume here, and unmount it; then run 'raftblk "
-		    "unfence %s %" PRIu64 "'", name, j_u64(vol, "node_id"));
+		    "unfence %s %" PRIu64 "'", name, vol->node_id);
 	} else if (h->verdict.cause == RAFTBLK_CAUSE_FENCED) {
-		if (owner && owner != j_u64(member_self(vol), "id"))
+		if (owner && owner != or_zero(member_self(vol), id))
 			add(h->why, "%s has taken over the volume, and ", member_user(vol, owner, other));
 		add(h->why, "programs that use the volume here get errors");
 		add(h->next, "end these programs, and unmount the volume here");

@@ -33,24 +33,21 @@ struct shards {
 #define NOTICE_MS	10000
 
 /* Does a leader that is heard here count on machine @m, which is not? */
-static bool serves_others(struct json_object *j, struct json_object *m, const struct group *g)
+static bool serves_others(struct nl_group *j, struct nl_member *m, const struct group *g)
 {
-	struct json_object *holder = whole_holder(j, j_u64(m, "id"));
+	struct nl_holder *holder = whole_holder(j, m->id);
 
-	return j_u64(m, "away") > NOTICE_MS && g->leader && j_bool(holder, "good") &&
-	       !j_bool(holder, "connected");
+	return m->away > NOTICE_MS && g->leader && holder && holder->good && !holder->connected;
 }
 
 static void shards_read(const struct view *v, struct shards *s)
 {
-	struct json_object *j;
-
-	*s = (struct shards){ .v = v, .copies = j_u64(v->vol, "copies") };
-	j_for_each(j, j_get(v->vol, "groups"))
+	*s = (struct shards){ .v = v, .copies = v->vol->copies };
+	list_for_each(j, v->vol->groups)
 		if (s->nr < RAFTBLK_MAX_SHARDS)
 			group_read(v->vol, j, &s->group[s->nr++]);
 	for_each_in(i, raftblk_facts_all(&v->facts)) {
-		s->self |= (u32)j_bool(member(v, i), "self") << i;
+		s->self |= (u32)member(v, i)->self << i;
 		s->away |= (u32)group_machine_away(v->vol, member(v, i)) << i;
 		for_each_group(g, s)
 			s->cut |= (u32)serves_others(whole_group(v->vol, g->shard), member(v, i),
@@ -63,9 +60,11 @@ static void shards_read(const struct view *v, struct shards *s)
 			s->cut |= g->unreached & s->away;
 }
 
-static struct json_object *local_copy(const struct shards *s, const struct group *g)
+static struct nl_copy *local_copy(const struct shards *s, const struct group *g)
 {
-	return j_get(whole_group(s->v->vol, g->shard), "copy");
+	struct nl_group *group = whole_group(s->v->vol, g->shard);
+
+	return group->has.copy ? &group->copy : NULL;
 }
 
 /* @sound: the machines on which the root can rely */
@@ -128,13 +127,13 @@ static u64 failed_on(const struct shards *s, u32 i)
 /* Say what is wrong with the first copy here that fails.  Return the shards that have the same. */
 static u64 add_local(const struct shards *s, u64 failed, char *text, char *next)
 {
-	struct json_object *first = local_copy(s, &s->group[__builtin_ctzll(failed)]);
-	const char *name = s->v->name, *path = j_str(first, "path");
-	s64 fault = j_s64(first, "fault");
+	struct nl_copy *first = local_copy(s, &s->group[__builtin_ctzll(failed)]);
+	const char *name = s->v->name;
+	s64 fault = or_zero(first, fault);
 	u64 same = 0;
 
 	for_each_group(g, s)
-		if (!local_copy(s, g) == !first && j_s64(local_copy(s, g), "fault") == fault)
+		if (!local_copy(s, g) == !first && or_zero(local_copy(s, g), fault) == fault)
 			same |= failed & shard_bit(g->shard);
 	add(more(text, ", "), "this machine's copy of %s ", numbers(same));
 	if (!first) {
@@ -145,10 +144,10 @@ static u64 add_local(const struct shards *s, u64 failed, char *text, char *next)
 		add(text, "has stopped (%s)", fault == -EUCLEAN ? "it is inconsistent" : strerror(-fault));
 		add(more(next, "; "), "%s %s, then run 'raftblk down %s' and 'raftblk up %s'",
 		    fault == -ENOSPC ? "make room for" : fault == -EUCLEAN ? "keep a copy of" : "check",
-		    path, name, name);
+		    first->path, name, name);
 	} else {
 		add(text, "does not keep up");
-		add(more(next, "; "), "check the disk of %s; dmesg may say more", path);
+		add(more(next, "; "), "check the disk of %s; dmesg may say more", first->path);
 	}
 	return same;
 }
@@ -283,7 +282,7 @@ static void add_gone(const struct shards *s, char *next)
 		add(next, "add a machine with 'raftblk member add %s', and then ", v->name);
 	else if (copies_on(s, gone))
 		add(next, "run 'raftblk balance %s' on the other machines, and then ", v->name);
-	add(next, "run 'raftblk member remove %s %" PRIu64 "'", v->name, j_u64(member(v, gone), "id"));
+	add(next, "run 'raftblk member remove %s %" PRIu64 "'", v->name, member(v, gone)->id);
 }
 
 static void add_balance(const struct shards *s, char *next)
@@ -294,7 +293,7 @@ static void add_balance(const struct shards *s, char *next)
 	u64 removed = 0;
 
 	for_each_group(g, s) {
-		removed |= j_bool(local_copy(s, g), "removed") ? shard_bit(g->shard) : 0;
+		removed |= or_zero(local_copy(s, g), removed) ? shard_bit(g->shard) : 0;
 		untidy |= g->strays || (hweight32(g->holders) > s->copies && !g->behind);
 	}
 	if (hweight32(s->away) == 1 && !s->cut)
@@ -362,7 +361,7 @@ static void add_rescue(const struct shards *s, u64 stopped, char *next)
 		if (!(stopped & shard_bit(g->shard)))
 			continue;
 		if (g->holders & s->self && local_copy(s, g)) {
-			add(next, "run 'raftblk rescue %s'", j_str(local_copy(s, g), "path"));
+			add(next, "run 'raftblk rescue %s'", local_copy(s, g)->path);
 			return;
 		}
 		keepers |= g->holders & ~s->away & ~s->self;

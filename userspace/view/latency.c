@@ -2,21 +2,18 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "../lib/json.h"
 #include "latency.h"
 
 /* The buckets are fields named after their limits: le_64, le_128 ... and "more". */
-void latency_read(struct json_object *j, struct latency *l)
+void latency_read(struct nl_latency *from, struct latency *l)
 {
-	memset(l, 0, sizeof(*l));
-	if (!j)
-		return;
-	l->sum_us = j_u64(j, "sum_us");
-	json_object_object_foreach(j, name, value) {
-		if ((strncmp(name, "le_", 3) && strcmp(name, "more")) || l->nr == LATENCY_BUCKETS)
+	*l = (struct latency){ .sum_us = from->sum_us };
+	spec_for_each(a, from) {
+		if (a->number == RAFTBLK_A_LATENCY_SUM_US || l->nr == LATENCY_BUCKETS)
 			continue;
-		l->le_us[l->nr] = name[0] == 'l' ? strtoull(name + 3, NULL, 10) : 0;
-		l->bucket[l->nr] = json_object_get_uint64(value);
+		if (a->number != RAFTBLK_A_LATENCY_MORE)
+			l->le_us[l->nr] = strtoull(a->name + strlen("le_"), NULL, 10);
+		l->bucket[l->nr] = spec_value(u64, from, a);
 		l->count += l->bucket[l->nr++];
 	}
 }

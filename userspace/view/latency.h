@@ -3,9 +3,7 @@
 #ifndef RAFTBLK_LATENCY_H
 #define RAFTBLK_LATENCY_H
 
-#include <json-c/json.h>
-
-#include "../../kernel/core/base/port.h"
+#include "../module/spec_gen.h"
 
 #define LATENCY_BUCKETS	20
 
@@ -26,7 +24,7 @@ struct latency {
 };
 
 /* Read "write_latency" or "log_latency" of a volume; all zeros if it is not there. */
-void latency_read(struct json_object *j, struct latency *l);
+void latency_read(struct nl_latency *from, struct latency *l);
 
 /* What has been counted since @before. */
 void latency_since(struct latency *l, const struct latency *before);

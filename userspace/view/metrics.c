@@ -4,7 +4,6 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "../lib/json.h"
 #include "group.h"
 #include "health.h"
 #include "latency.h"
@@ -13,52 +12,75 @@
 /**
  * struct metric - a field of a volume or of a member
  * @name: without "raftblk_"
- * @key: the field's name in JSON; left out where there is none
+ * @offset: of the field; there is no sample where that is absent
  * @scale: the value is multiplied by this
  */
 struct metric {
-	const char *name, *key;
+	const char *name;
+	size_t offset;
 	double scale;
 	const char *help;
 };
 
+#define FIELD(set, field)	offsetof(struct nl_##set, field)
+
 static const struct metric volume_metrics[] = {
-	{ "majority", "quorum", 1, "1 if a majority of the voters is up, as far as this machine knows" },
-	{ "spare_members", "spare", 1, "How many more members may fail, whichever they are" },
-	{ "waiting_seconds", "waiting", 0.001, "For how long no I/O has succeeded on this machine, although it waits" },
-	{ "term", "term", 1, "Number of the newest election" },
-	{ "openers", "openers", 1, "1 if the device is open for writing on this machine" },
-	{ "shared", "shared", 1, "1 if several machines may write at the same time" },
-	{ "diskless", "diskless", 1, "1 if I/O on this machine goes on without its failed disk" },
-	{ "size_bytes", "size", 1, "Size of the volume" },
-	{ "log_used_ratio", "log_usage", 0.01, "Share of the log that is in use, from 0 to 1" },
-	{ "committed_index", "commit", 1, "Newest log entry that is known to be on a majority of the voters" },
-	{ "applied_index", "applied", 1, "Newest log entry that this member has written from its log to its data" },
-	{ "lost_blocks", "lost_blocks", 1, "Blocks of 4 KiB that are missing on this member" },
-	{ "shards", "shards", 1, "Number of shards" },
-	{ "shard_wanted_copies", "copies", 1, "How many copies each shard should have" },
+	{ "majority", FIELD(volume, quorum), 1,
+	  "1 if a majority of the voters is up, as far as this machine knows" },
+	{ "spare_members", FIELD(volume, spare), 1,
+	  "How many more members may fail, whichever they are" },
+	{ "waiting_seconds", FIELD(volume, waiting), 0.001,
+	  "For how long no I/O has succeeded on this machine, although it waits" },
+	{ "term", FIELD(volume, term), 1, "Number of the newest election" },
+	{ "openers", FIELD(volume, openers), 1,
+	  "1 if the device is open for writing on this machine" },
+	{ "shared", FIELD(volume, shared), 1, "1 if several machines may write at the same time" },
+	{ "diskless", FIELD(volume, diskless), 1,
+	  "1 if I/O on this machine goes on without its failed disk" },
+	{ "size_bytes", FIELD(volume, size), 1, "Size of the volume" },
+	{ "log_used_ratio", FIELD(volume, log_usage), 0.01,
+	  "Share of the log that is in use, from 0 to 1" },
+	{ "committed_index", FIELD(volume, commit), 1,
+	  "Newest log entry that is known to be on a majority of the voters" },
+	{ "applied_index", FIELD(volume, applied), 1,
+	  "Newest log entry that this member has written from its log to its data" },
+	{ "lost_blocks", FIELD(volume, lost_blocks), 1,
+	  "Blocks of 4 KiB that are missing on this member" },
+	{ "shards", FIELD(volume, shards), 1, "Number of shards" },
+	{ "shard_wanted_copies", FIELD(volume, copies), 1,
+	  "How many copies each shard should have" },
 };
 
 static const struct metric member_metrics[] = {
-	{ "member_away_seconds", "away", 0.001, "For how long a member has not answered" },
-	{ "member_writes", "writes", 1, "1 if a member has the right to write" },
-	{ "member_fenced", "fenced", 1, "1 if a member is fenced, so that it can neither read nor write" },
-	{ "member_lag_entries", "lag", 1, "Log entries that a member has still to confirm" },
-	{ "member_lag_seconds", "lag_time", 0.001, "Age of the oldest entry that a member has still to confirm" },
-	{ "member_sent_bytes_total", "tx_bytes", 1, "Bytes sent to a member by this machine" },
-	{ "member_received_bytes_total", "rx_bytes", 1, "Bytes received from a member by this machine" },
-	{ "member_reconnects_total", "reconnects", 1, "How often a connection to a member was made again" },
-	{ "member_copies", "copies", 1, "Of how many shards a member has a copy" },
+	{ "member_away_seconds", FIELD(member, away), 0.001,
+	  "For how long a member has not answered" },
+	{ "member_writes", FIELD(member, writes), 1, "1 if a member has the right to write" },
+	{ "member_fenced", FIELD(member, fenced), 1,
+	  "1 if a member is fenced, so that it can neither read nor write" },
+	{ "member_lag_entries", FIELD(member, lag), 1,
+	  "Log entries that a member has still to confirm" },
+	{ "member_lag_seconds", FIELD(member, lag_time), 0.001,
+	  "Age of the oldest entry that a member has still to confirm" },
+	{ "member_sent_bytes_total", FIELD(member, tx_bytes), 1,
+	  "Bytes sent to a member by this machine" },
+	{ "member_received_bytes_total", FIELD(member, rx_bytes), 1,
+	  "Bytes received from a member by this machine" },
+	{ "member_reconnects_total", FIELD(member, reconnects), 1,
+	  "How often a connection to a member was made again" },
+	{ "member_copies", FIELD(member, copies), 1, "Of how many shards a member has a copy" },
 };
 
 static const struct metric client_metrics[] = {
-	{ "client_connected", "connected", 1, "1 if a client is connected to this member" },
-	{ "client_writes", "writes", 1, "1 if a client has the right to write" },
-	{ "client_fenced", "fenced", 1, "1 if a client is fenced, so that it can neither read nor write" },
+	{ "client_connected", FIELD(client, connected), 1,
+	  "1 if a client is connected to this member" },
+	{ "client_writes", FIELD(client, writes), 1, "1 if a client has the right to write" },
+	{ "client_fenced", FIELD(client, fenced), 1,
+	  "1 if a client is fenced, so that it can neither read nor write" },
 };
 
 static const struct metric shard_metric = {
-	"shard_good_copies", "good_copies", 1, "Copies of a shard that vote, answer and have all data",
+	"shard_good_copies", FIELD(group, good_copies), 1,
+	"Copies of a shard that vote, answer and have all data",
 };
 
 static void describe(const char *name, const char *help)
@@ -70,25 +92,24 @@ static void describe(const char *name, const char *help)
 	       counts ? "counter" : "gauge");
 }
 
-static void sample(const struct metric *metric, struct json_object *j, const char *labels)
+static void sample(const struct metric *metric, const void *obj, const char *labels)
 {
-	struct json_object *value = j_get(j, metric->key);
-
-	/* A boolean counts as 0 or 1. */
-	if (value)
-		printf("raftblk_%s{%s} %.15g\n", metric->name, labels,
-		       json_object_get_double(value) * metric->scale);
+	spec_for_each(a, obj)
+		if (a->offset == metric->offset)
+			printf("raftblk_%s{%s} %.15g\n", metric->name, labels,
+			       metric->scale * (a->type == SPEC_BOOL ? spec_value(bool, obj, a) :
+								       spec_value(u64, obj, a)));
 }
 
 #define LABELS	768
 #define VALUE	300
 
-/* Write the field as the value of a label to @value, which has VALUE bytes. */
-static char *escaped(struct json_object *j, const char *key, char *value)
+/* Write @text as the value of a label to @value, which has VALUE bytes. */
+static char *escaped(const char *text, char *value)
 {
 	char *p = value;
 
-	for (const char *c = j_str(j, key); *c && p < value + VALUE - 2; c++) {
+	for (const char *c = text; *c && p < value + VALUE - 2; c++) {
 		if (strchr("\\\"\n", *c))
 			*p++ = '\\';
 		*p++ = *c == '\n' ? 'n' : *c;
@@ -97,138 +118,130 @@ static char *escaped(struct json_object *j, const char *key, char *value)
 	return value;
 }
 
-#define label(j, key)	escaped(j, key, (char[VALUE]){ })
+#define label(text)	escaped(text, (char[VALUE]){ })
 
-static char *volume_label(struct json_object *vol, char *labels)
+static char *volume_label(struct nl_volume *vol, char *labels)
 {
-	snprintf(labels, LABELS, "volume=\"%s\"", label(vol, "name"));
+	snprintf(labels, LABELS, "volume=\"%s\"", label(vol->name));
 	return labels;
 }
 
-static char *member_label(struct json_object *vol, struct json_object *m, char *labels)
+static char *member_label(struct nl_volume *vol, struct nl_member *m, char *labels)
 {
 	snprintf(labels, LABELS, "volume=\"%s\",member=\"%s\",id=\"%" PRIu64 "\"",
-		 label(vol, "name"), label(m, "host"), j_u64(m, "id"));
+		 label(vol->name), label(m->host), m->id);
 	return labels;
 }
 
-static void print_states(struct json_object *volumes)
+static void print_states(struct nl_volume *volumes)
 {
-	struct json_object *vol;
-
 	describe("state", "State of the volume: 1 for the present one, 0 for the others");
-	j_for_each(vol, volumes) {
+	list_for_each(vol, volumes) {
 		for (enum raftblk_grade s = RAFTBLK_GRADE_OK; s <= RAFTBLK_GRADE_FAULT; s++)
-			printf("raftblk_state{volume=\"%s\",state=\"%s\"} %d\n", label(vol, "name"),
-			       health_name(s), !strcmp(health_name(s), j_str(vol, "state")));
+			printf("raftblk_state{volume=\"%s\",state=\"%s\"} %d\n", label(vol->name),
+			       health_name(s), !strcmp(health_name(s), vol->state));
 	}
 	describe("cause", "The most urgent reason for the state; always 1");
-	j_for_each(vol, volumes)
-		printf("raftblk_cause{volume=\"%s\",cause=\"%s\"} 1\n", label(vol, "name"),
-		       label(vol, "cause"));
+	list_for_each(vol, volumes)
+		printf("raftblk_cause{volume=\"%s\",cause=\"%s\"} 1\n", label(vol->name),
+		       label(vol->cause));
 	describe("volume_info", "Tells volumes of the same name apart; always 1");
-	j_for_each(vol, volumes)
-		printf("raftblk_volume_info{volume=\"%s\",uuid=\"%s\"} 1\n", label(vol, "name"),
-		       label(vol, "uuid"));
+	list_for_each(vol, volumes)
+		printf("raftblk_volume_info{volume=\"%s\",uuid=\"%s\"} 1\n", label(vol->name),
+		       label(vol->uuid));
 	describe("leader", "1 if this machine leads");
-	j_for_each(vol, volumes)
-		printf("raftblk_leader{volume=\"%s\"} %d\n", label(vol, "name"),
-		       !strcmp(j_str(vol, "role"), "leader"));
+	list_for_each(vol, volumes)
+		printf("raftblk_leader{volume=\"%s\"} %d\n", label(vol->name),
+		       vol->role == RAFTBLK_ROLE_LEADER);
 }
 
 /* Of the service that follows the volume, if there is one */
-static void print_services(struct json_object *volumes)
+static void print_services(struct nl_volume *volumes)
 {
 	static const char *const states[] = { "runs", "waits", "failed", "paused" };
-	struct json_object *vol;
 
 	describe("service", "State of the service on this machine: 1 for the present one, 0 for the others");
-	j_for_each(vol, volumes)
-		for (size_t i = 0; j_get(vol, "service") && i < ARRAY_SIZE(states); i++)
-			printf("raftblk_service{volume=\"%s\",state=\"%s\"} %d\n", label(vol, "name"),
-			       states[i], !strcmp(states[i], j_str(vol, "service")));
+	list_for_each(vol, volumes)
+		for (size_t i = 0; vol->has.service && i < ARRAY_SIZE(states); i++)
+			printf("raftblk_service{volume=\"%s\",state=\"%s\"} %d\n", label(vol->name),
+			       states[i], !strcmp(states[i], vol->service));
 }
 
-static void print_members(struct json_object *volumes)
+static void print_members(struct nl_volume *volumes)
 {
-	struct json_object *vol, *m;
 	char labels[LABELS];
 
 	describe("member_up", "1 if the member answers");
-	j_for_each(vol, volumes)
-		j_for_each(m, j_get(vol, "members"))
+	list_for_each(vol, volumes)
+		list_for_each(m, vol->members)
 			printf("raftblk_member_up{%s} %d\n", member_label(vol, m, labels),
 			       !group_machine_away(vol, m));
 	for (size_t i = 0; i < ARRAY_SIZE(member_metrics); i++) {
 		describe(member_metrics[i].name, member_metrics[i].help);
-		j_for_each(vol, volumes)
-			j_for_each(m, j_get(vol, "members"))
+		list_for_each(vol, volumes)
+			list_for_each(m, vol->members)
 				sample(&member_metrics[i], m, member_label(vol, m, labels));
 	}
 }
 
-static void print_clients(struct json_object *volumes)
+static void print_clients(struct nl_volume *volumes)
 {
-	struct json_object *vol, *client;
 	char labels[LABELS];
 
 	for (size_t i = 0; i < ARRAY_SIZE(client_metrics); i++) {
 		describe(client_metrics[i].name, client_metrics[i].help);
-		j_for_each(vol, volumes) {
-			j_for_each(client, j_get(vol, "clients")) {
-				snprintf(labels, LABELS, "volume=\"%s\",client=\"%s\"", label(vol, "name"),
-					 label(client, "name"));
+		list_for_each(vol, volumes) {
+			list_for_each(client, vol->clients) {
+				snprintf(labels, LABELS, "volume=\"%s\",client=\"%s\"", label(vol->name),
+					 label(client->name));
 				sample(&client_metrics[i], client, labels);
 			}
 		}
 	}
 }
 
-static void print_shards(struct json_object *volumes)
+static void print_shards(struct nl_volume *volumes)
 {
-	struct json_object *vol, *group;
 	char labels[LABELS];
 
 	describe(shard_metric.name, shard_metric.help);
-	j_for_each(vol, volumes) {
-		j_for_each(group, j_get(vol, "groups")) {
-			snprintf(labels, LABELS, "volume=\"%s\",shard=\"%s\"", label(vol, "name"),
-				 label(group, "shard"));
+	list_for_each(vol, volumes) {
+		list_for_each(group, vol->groups) {
+			snprintf(labels, LABELS, "volume=\"%s\",shard=\"%" PRIu64 "\"", label(vol->name),
+				 group->shard);
 			sample(&shard_metric, group, labels);
 		}
 	}
 }
 
 /* All counters have the same names everywhere, so a new one appears here by itself. */
-static void print_stats(struct json_object *volumes)
+static void print_stats(struct nl_volume *volumes)
 {
-	struct json_object *first = j_get(json_object_array_get_idx(volumes, 0), "stats"), *vol;
 	char labels[LABELS], full[64];
 
-	if (!first)
+	if (!volumes)
 		return;
-	json_object_object_foreach(first, name, unused) {
-		struct metric metric = { .name = full, .key = name, .scale = 1 };
+	spec_for_each(a, &volumes->stats) {
+		struct metric metric = { .name = full, .offset = a->offset, .scale = 1 };
 
-		(void)unused;
-		snprintf(full, sizeof(full), "%s_total", name);
+		snprintf(full, sizeof(full), "%s_total", a->name);
 		describe(full, "Counted since the volume came up on this machine");
-		j_for_each(vol, volumes)
-			sample(&metric, j_get(vol, "stats"), volume_label(vol, labels));
+		list_for_each(vol, volumes)
+			sample(&metric, &vol->stats, volume_label(vol, labels));
 	}
 }
 
-static void print_latency(struct json_object *volumes, const char *key, const char *help)
+static void print_latency(struct nl_volume *volumes, bool log, const char *help)
 {
-	struct json_object *vol;
+	const char *key = log ? "log_latency" : "write_latency";
 	struct latency l;
 
 	printf("# HELP raftblk_%s_seconds %s\n# TYPE raftblk_%s_seconds histogram\n", key, help, key);
-	j_for_each(vol, volumes) {
-		const char *name = label(vol, "name");
+	list_for_each(vol, volumes) {
+		const char *name = label(vol->name);
 		u64 sum = 0;
 
-		latency_read(j_get(vol, key), &l);
+		latency_read(log ? &vol->log_latency : &vol->write_latency, &l);
 		for (int i = 0; i < l.nr; i++) {
 			sum += l.bucket[i];
 			if (l.le_us[i])
@@ -242,22 +255,21 @@ static void print_latency(struct json_object *volumes, const char *key, const ch
 	}
 }
 
-void metrics_print(struct json_object *volumes)
+void metrics_print(struct nl_volume *volumes)
 {
-	struct json_object *vol;
 	char labels[LABELS];
 
 	print_states(volumes);
 	print_services(volumes);
 	for (size_t i = 0; i < ARRAY_SIZE(volume_metrics); i++) {
 		describe(volume_metrics[i].name, volume_metrics[i].help);
-		j_for_each(vol, volumes)
+		list_for_each(vol, volumes)
 			sample(&volume_metrics[i], vol, volume_label(vol, labels));
 	}
 	print_members(volumes);
 	print_clients(volumes);
 	print_shards(volumes);
 	print_stats(volumes);
-	print_latency(volumes, "write_latency", "How long writes of this machine take until a majority has them");
-	print_latency(volumes, "log_latency", "How long this machine's disk takes to store a record of the log");
+	print_latency(volumes, false, "How long writes of this machine take until a majority has them");
+	print_latency(volumes, true, "How long this machine's disk takes to store a record of the log");
 }

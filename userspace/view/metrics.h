@@ -2,9 +2,9 @@
 #ifndef RAFTBLK_METRICS_H
 #define RAFTBLK_METRICS_H
 
-#include <json-c/json.h>
+#include "../module/spec_gen.h"
 
 /* Print volumes that went through status_complete() in the text format of Prometheus. */
-void metrics_print(struct json_object *volumes);
+void metrics_print(struct nl_volume *volumes);
 
 #endif /* RAFTBLK_METRICS_H */

@@ -6,7 +6,6 @@
 #include <string.h>
 #include <time.h>
 
-#include "../cluster/election.h"
 #include "../../kernel/core/format/entry.h"
 #include "../disk/mounts.h"
 #include "../disk/openers.h"
@@ -25,63 +24,60 @@
 #include "status.h"
 #include "status_shards.h"
 
-struct json_object *status_members(struct json_object *vol)
+struct nl_member *status_members(struct nl_volume *vol)
 {
-	struct json_object *members = j_get(vol, "members");
 	char host[ADDRESS_HOST];
 
-	for (size_t k = 0; members && k < json_object_array_length(members); k++) {
-		struct json_object *m = json_object_array_get_idx(members, k);
-
-		j_set_str(m, "part", member_part(m));
-		j_set_str(m, "host", member_host(m, host));
+	list_for_each(m, vol->members) {
+		field_set_text(m, part, member_part(m));
+		field_set_text(m, host, member_host(m, host));
 	}
-	return members;
+	return vol->members;
 }
 
-void status_describe(struct json_object *vol)
+void status_describe(struct nl_volume *vol)
 {
 	char device[32];
 
-	snprintf(device, sizeof(device), "/dev/raftblk%" PRIu64, j_u64(vol, "minor"));
-	j_set_str(vol, "device", device);
+	snprintf(device, sizeof(device), "/dev/raftblk%" PRIu64, vol->minor);
+	field_set_text(vol, device, device);
 	/* The schema promises it, but the module of release 0.1 does not send it. */
-	if (!j_get(vol, "writes_once"))
-		json_object_object_add(vol, "writes_once", json_object_new_boolean(false));
+	field_add(vol, writes_once);
 	status_members(vol);
 	status_describe_shards(vol);
 }
 
-enum raftblk_grade status_complete(struct json_object *vol)
+enum raftblk_grade status_complete(struct nl_volume *vol)
 {
-	const char *service = service_state(j_str(vol, "name"));
+	const char *service = service_state(vol->name);
 	struct health health;
 
 	status_describe(vol);
 	if (service)
-		j_set_str(vol, "service", service);
+		field_set_text(vol, service, service);
 	health_judge(vol, time(NULL), &health);
-	j_set_str(vol, "state", health_name(health.verdict.grade));
-	j_set_str(vol, "cause", health_cause(health.verdict.cause));
-	json_object_object_add(vol, "spare", json_object_new_int(health.verdict.spare));
-	j_set_str(vol, "why", health.why);
-	j_set_str(vol, "next", health.next);
+	field_set_text(vol, state, health_name(health.verdict.grade));
+	field_set_text(vol, cause, health_cause(health.verdict.cause));
+	field_set(vol, spare, health.verdict.spare);
+	field_set_text(vol, why, health.why);
+	field_set_text(vol, next, health.next);
 	return health.verdict.grade;
 }
 
-struct json_object *status_json(struct json_object *volumes)
+struct json_object *status_json(struct nl_volume *volumes)
 {
-	struct json_object *top = json_object_new_object();
+	struct json_object *top = json_object_new_object(), *all = j_array(top, "volumes");
 
-	for (size_t i = 0; i < json_object_array_length(volumes); i++) {
-		struct json_object *vol = json_object_array_get_idx(volumes, i), *mounts;
+	list_for_each(vol, volumes) {
+		struct json_object *j, *mounts;
 
 		status_complete(vol);
-		mounts = device_mounts(j_str(vol, "device"));
+		j = spec_json(vol);
+		mounts = device_mounts(vol->device);
 		if (mounts)
-			json_object_object_add(vol, "mounts", mounts);
+			json_object_object_add(j, "mounts", mounts);
+		json_object_array_add(all, j);
 	}
-	json_object_object_add(top, "volumes", volumes);
 	return top;
 }
 
@@ -105,61 +101,56 @@ static void hint(const char *fmt, ...)
 	printf("%s\n", color("off"));
 }
 
-static const char *format_place(struct json_object *addr, char *text)
+static const char *format_place(const struct nl_address *addr, char *text)
 {
 	struct raftblk_addr a;
 
-	return address_from_json(addr, &a) ? "?" : address_format(&a, text);
+	return address_from_module(addr, &a) ? "?" : address_format(&a, text);
 }
 
 /* This member was also started on another machine. */
-static void show_elsewhere(struct json_object *vol)
+static void show_elsewhere(struct nl_volume *vol)
 {
 	char text[ADDRESS_TEXT];
-	const char *at = format_place(j_get(vol, "elsewhere"), text);
+	const char *at = format_place(&vol->elsewhere, text);
 
 	hint("The machine at %s runs a copy of this member. The copy was started later, so the volume "
 	     "uses the copy, and not this one. If the copy is right, run 'raftblk down %s' and then "
 	     "'raftblk wipe %s' here. If you do not, this one starts again at the next boot, and replaces "
 	     "the copy. If this one is right, run 'raftblk down %s' and then 'raftblk wipe DEV' on the "
 	     "other machine. After that, run 'raftblk down %s' and 'raftblk up %s' here.", at,
-	     j_str(vol, "name"), j_str(vol, "path"), j_str(vol, "name"), j_str(vol, "name"),
-	     j_str(vol, "path"));
+	     vol->name, vol->path, vol->name, vol->name, vol->path);
 }
 
 /* Members that run on two machines. */
-static void show_copies(struct json_object *vol)
+static void show_copies(struct nl_volume *vol)
 {
-	struct json_object *members = j_get(vol, "members");
 	char one[ADDRESS_TEXT], other[ADDRESS_TEXT];
 
-	for (size_t i = 0; members && i < json_object_array_length(members); i++) {
-		struct json_object *m = json_object_array_get_idx(members, i);
-		struct json_object *at = j_get(m, "runs_at");
+	list_for_each(m, vol->members) {
 		const char *used;
 
-		if (!j_get(m, "copy_at"))
+		if (!m->has.copy_at)
 			continue;
-		used = format_place(at ? at : j_get(m, "address"), one);
+		used = format_place(member_address(m), one);
 		hint("Node %" PRIu64 " runs on two machines, at %s and at %s. The volume uses the one that "
 		     "was started later, at %s. On the wrong machine, run 'raftblk down %s' and then "
 		     "'raftblk wipe DEV'; otherwise node %" PRIu64 " starts there again at the next boot.",
-		     j_u64(m, "id"), used, format_place(j_get(m, "copy_at"), other), used,
-		     j_str(vol, "name"), j_u64(m, "id"));
+		     m->id, used, format_place(&m->copy_at, other), used, vol->name, m->id);
 	}
 }
 
-static void show_repairs(struct json_object *vol)
+static void show_repairs(struct nl_volume *vol)
 {
-	struct json_object *stats = j_get(vol, "stats");
-	u64 repaired = j_u64(stats, "repaired"), failed = j_u64(stats, "repair_failed");
-	const char *path = j_get(vol, "shards") ? "a shard's copy" : j_str(vol, "path");
-	u64 lost = j_u64(vol, "lost_blocks");
+	struct nl_stats *stats = &vol->stats;
+	u64 repaired = stats->repaired, failed = stats->repair_failed;
+	const char *path = vol->has.shards ? "a shard's copy" : vol->path;
+	u64 lost = vol->lost_blocks;
 
-	if (j_u64(stats, "metadata_damaged"))
+	if (stats->metadata_damaged)
 		hint("Since the volume came up, verify has found %" PRIu64 " bad blocks in the metadata of %s, "
 		     "and has rewritten %" PRIu64 " of them. Check the disk.",
-		     j_u64(stats, "metadata_damaged"), path, j_u64(stats, "metadata_mended"));
+		     stats->metadata_damaged, path, stats->metadata_mended);
 	if (repaired)
 		hint("Since the volume came up, %" PRIu64 " blocks of 4 KiB of %s were unreadable or out of "
 		     "date, and were rewritten with data from other members.", repaired, path);
@@ -175,48 +166,49 @@ static void show_repairs(struct json_object *vol)
 		     path);
 }
 
-static void show_boot(struct json_object *vol)
+static void show_boot(struct nl_volume *vol)
 {
 	char advice[FSTAB_ADVICE];
 
-	if (fstab_is_wrong(j_str(vol, "name"), j_str(vol, "device"), advice))
+	if (fstab_is_wrong(vol->name, vol->device, advice))
 		hint("%s", advice);
 }
 
 /* Somebody lacks entries that the leader's log no longer has. */
-static void show_behind(struct json_object *vol)
+static void show_behind(struct nl_volume *vol)
 {
-	u64 leader = j_u64(vol, "leader"), self = j_u64(vol, "node_id");
+	u64 leader = vol->leader, self = vol->node_id;
 
-	if (j_bool(vol, "waits_for_data") && leader == self)
+	if (vol->waits_for_data && leader == self)
 		hint("No running voter with data has all of the newest writes, or can get them from this "
 		     "witness, which leads. I/O waits until another voter with data is back, so start one.");
-	else if (j_bool(vol, "waits_for_data"))
+	else if (vol->waits_for_data)
 		hint("This member cannot catch up while node %" PRIu64 " leads, because that is a witness, and "
 		     "its log no longer has all the entries that are needed here. I/O waits until a voter "
 		     "with data leads, so start the members that are away.", leader);
-	if (j_bool(vol, "behind") && !j_get(vol, "catchup") && !j_bool(vol, "waits_for_data"))
+	if (vol->behind && !vol->has.catchup && !vol->waits_for_data)
 		hint("The leader's log does not reach back far enough for this member. So %s.",
-		     member_has_flag(member_self(vol), "witness") ? "the log here will begin again at a newer entry" :
+		     member_has_flag(member_self(vol), RAFTBLK_MEMBER_WITNESS) ?
+		     "the log here will begin again at a newer entry" :
 		     "this member will copy the changed blocks from other members");
 }
 
-static void show_hints(struct json_object *vol)
+static void show_hints(struct nl_volume *vol)
 {
 	u64 silent;
 	const char *hangs = health_silent_disk(vol, &silent);
 
-	if (j_s64(vol, "fault") == -ENOSPC)
+	if (vol->fault == -ENOSPC)
 		hint("This member has stopped, because %s has too little space. Enlarge this device or, if "
 		     "it is a thin volume, its pool. Then run 'raftblk down %s' and 'raftblk up %s'.",
-		     health_failed_disk(vol), j_str(vol, "name"), j_str(vol, "name"));
-	if (j_bool(vol, "removed")) {
+		     health_failed_disk(vol), vol->name, vol->name);
+	if (vol->removed) {
 		hint("This member was removed from the volume. "
 		     "If nobody needs the data on its disk, run 'raftblk down %s' and 'raftblk wipe %s'.",
-		     j_str(vol, "name"), j_str(vol, "path"));
+		     vol->name, vol->path);
 		return;
 	}
-	if (j_get(vol, "elsewhere")) {
+	if (vol->has.elsewhere) {
 		show_elsewhere(vol);
 		return;
 	}
@@ -224,78 +216,76 @@ static void show_hints(struct json_object *vol)
 	if (hangs)
 		hint("The disk %s has not answered for %" PRIu64 " s. What is shown here may be just as "
 		     "old.", hangs, silent / 1000);
-	if (strcmp(j_str(vol, "cause"), health_cause(RAFTBLK_CAUSE_NO_COPY)))
+	if (strcmp(vol->cause, health_cause(RAFTBLK_CAUSE_NO_COPY)))
 		show_behind(vol);
 	/* Without a leader, nobody sends the entries.  The first line says what to do. */
-	if (j_bool(vol, "quorum") && j_u64(vol, "proof") >= RAFTBLK_INDEX_MAX)
+	if (vol->quorum && vol->proof >= RAFTBLK_INDEX_MAX)
 		hint("This member's disk is an older copy, or has lost writes: it lacks log entries that "
 		     "it had before. This member gets them from the other members by itself. Until then it "
 		     "cannot become the leader, and votes only for a member that surely has them.");
-	else if (j_bool(vol, "quorum") && j_u64(vol, "proof"))
+	else if (vol->quorum && vol->proof)
 		hint("This member has lost log entries (up to entry %" PRIu64 "). This member gets them "
 		     "from the other members by itself. Until then it cannot become the leader, and votes only for "
-		     "a member that surely has them.", j_u64(vol, "proof"));
-	else if (j_u64(vol, "proof"))
+		     "a member that surely has them.", vol->proof);
+	else if (vol->proof)
 		hint("This member has lost log entries, so it cannot become the leader.");
-	if (j_bool(vol, "fenced"))
+	if (vol->fenced)
 		hint("Programs that have %s open here may work with old data, so they get errors until "
-		     "they close the device. End them, and unmount the volume here.", j_str(vol, "device"));
+		     "they close the device. End them, and unmount the volume here.", vol->device);
 	show_repairs(vol);
 	show_boot(vol);
 }
 
 /* Each member that is catching up, with a bar. */
-void status_show_catchup(struct json_object *vol)
+void status_show_catchup(struct nl_volume *vol)
 {
-	struct json_object *members = j_get(vol, "members");
 	char text[CATCHUP_TEXT];
 
-	for (size_t i = 0; members && i < json_object_array_length(members); i++) {
-		struct json_object *m = json_object_array_get_idx(members, i);
-		struct json_object *catchup = j_get(j_bool(m, "self") ? vol : m, "catchup");
+	list_for_each(m, vol->members) {
+		struct nl_catchup *catchup = m->self ? &vol->catchup : &m->catchup;
 
-		if (catchup)
-			printf("  %s [%s\n", j_str(m, "host"), catchup_text(catchup, text) + 1);
+		if (m->self ? vol->has.catchup : m->has.catchup)
+			printf("  %s [%s\n", m->host, catchup_text(catchup, text) + 1);
 	}
 	status_show_copies(vol);
 }
 
-static void show_verified(struct json_object *v)
+static void show_verified(struct nl_verify *v)
 {
-	u64 at = time(NULL) - j_u64(v, "ended") / 1000;
+	u64 at = time(NULL) - v->ended / 1000;
 	char when[TIME_TEXT];
 
-	if (j_get(v, "shards"))
-		printf("  copies of %zu shards", json_object_array_length(j_get(v, "shards")));
+	if (v->shards)
+		printf("  copies of %zu shards", list_count(v->shards));
 	else
 		printf("  members");
 	printf(" last compared by this machine at %s: %" PRIu64 " blocks differed, %" PRIu64
-	       " were repaired%s\n", format_time(at * 1000000000, when), j_u64(v, "differ"),
-	       j_u64(v, "mended"), j_u64(v, "in_part") || j_u64(v, "skipped") ?
+	       " were repaired%s\n", format_time(at * 1000000000, when), v->differ,
+	       v->mended, v->in_part || v->skipped ?
 	       "; not all data of all members was compared" : "");
 }
 
-static void show_verify(struct json_object *vol)
+static void show_verify(struct nl_volume *vol)
 {
-	struct json_object *v = j_get(vol, "verify");
-	u64 done = j_u64(v, "done"), total = j_u64(v, "total");
+	struct nl_verify *v = &vol->verify;
+	u64 done = v->done, total = v->total;
 	char bar[PROGRESS_BAR], a[16], b[16];
 
-	if (v && !j_bool(v, "running") && !j_s64(v, "status"))
+	if (vol->has.verify && !v->running && !v->status)
 		show_verified(v);
-	else if (j_bool(v, "running"))
+	else if (v->running)
 		printf("  comparing members [%s] %3u%%  %s of %s, %" PRIu64 " blocks differ\n",
 		       progress_bar(done, total, bar), percent_of(done, total),
-		       format_size(done, a), format_size(total, b), j_u64(v, "differ"));
+		       format_size(done, a), format_size(total, b), v->differ);
 }
 
 /* The first line has to tell the whole truth. */
-void status_show_verdict(struct json_object *vol, enum raftblk_grade state)
+void status_show_verdict(struct nl_volume *vol, enum raftblk_grade state)
 {
-	const char *next = j_str(vol, "next");
+	const char *next = vol->next;
 
-	printf("%s%s%s %s%s%s: %s%s%s\n", color("bold"), j_str(vol, "name"), color("off"),
-	       color(health_color(state)), health_label(state), color("off"), j_str(vol, "why"),
+	printf("%s%s%s %s%s%s: %s%s%s\n", color("bold"), vol->name, color("off"),
+	       color(health_color(state)), health_label(state), color("off"), vol->why,
 	       next[0] ? ". Next: " : "", next);
 }
 
@@ -309,63 +299,62 @@ static void show_openers(const char *device)
 }
 
 /* Store the nodes that have the right to write in @id.  Return how many they are. */
-static size_t find_writers(struct json_object *vol, u64 id[RAFTBLK_USER_ROWS])
+static size_t find_writers(struct nl_volume *vol, u64 id[RAFTBLK_USER_ROWS])
 {
-	struct json_object *m;
 	size_t nr = 0;
 
 	/* A client knows only the owner, and itself. */
 	if (member_is_client(vol)) {
-		id[0] = j_u64(vol, "owner") ?: j_u64(vol, "openers") ? j_u64(vol, "node_id") : 0;
+		id[0] = vol->owner ?: vol->openers ? vol->node_id : 0;
 		return !!id[0];
 	}
-	j_for_each(m, j_get(vol, "members"))
+	list_for_each(m, vol->members)
 		if (member_writes(vol, m) && nr < RAFTBLK_USER_ROWS)
-			id[nr++] = j_u64(m, "id");
-	j_for_each(m, j_get(vol, "clients"))
-		if (member_writes(vol, m) && nr < RAFTBLK_USER_ROWS)
-			id[nr++] = j_u64(m, "id");
+			id[nr++] = m->id;
+	list_for_each(client, vol->clients)
+		if (client->writes && nr < RAFTBLK_USER_ROWS)
+			id[nr++] = client->id;
 	return nr;
 }
 
-static void show_writers(struct json_object *vol)
+static void show_writers(struct nl_volume *vol)
 {
 	u64 id[RAFTBLK_USER_ROWS];
 	size_t nr = find_writers(vol, id);
 	char name[ADDRESS_HOST];
 
-	printf("%s%sopen for writing", j_bool(vol, "shared") ? "shared, " : "", nr ? "" : "not ");
+	printf("%s%sopen for writing", vol->shared ? "shared, " : "", nr ? "" : "not ");
 	for (size_t i = 0; i < nr; i++)
 		printf("%s%s", !i ? " on " : i + 1 < nr ? ", " : " and ", member_user(vol, id[i], name));
 	/* It does not know what the others do. */
-	if (!nr && j_bool(vol, "shared") && (j_bool(vol, "fault") || member_is_client(vol)))
+	if (!nr && vol->shared && (vol->fault || member_is_client(vol)))
 		printf(" here");
 }
 
-static void show_device(struct json_object *vol)
+static void show_device(struct nl_volume *vol)
 {
-	struct json_object *mounts = device_mounts(j_str(vol, "device"));
-	bool witness = member_has_flag(member_self(vol), "witness");
+	struct json_object *mounts = device_mounts(vol->device);
+	bool witness = member_has_flag(member_self(vol), RAFTBLK_MEMBER_WITNESS);
 	char size[16], device[MEMBER_DEVICE];
 
-	member_device(j_str(vol, "name"), j_u64(vol, "minor"), device);
-	printf("  %s, %s", device, format_size(j_u64(vol, "size"), size));
-	if (j_get(vol, "shards"))
-		printf(" in %" PRIu64 " shards", j_u64(vol, "shards"));
+	member_device(vol->name, vol->minor, device);
+	printf("  %s, %s", device, format_size(vol->size, size));
+	if (vol->has.shards)
+		printf(" in %" PRIu64 " shards", vol->shards);
 	if (member_is_client(vol))
-		printf(", as client %s, ", j_str(vol, "client_name"));
+		printf(", as client %s, ", vol->client_name);
 	else
-		printf("%s on %s, ", witness ? ", witness" : j_get(vol, "shards") ? ", root" : "",
-		       j_str(vol, "path"));
-	if (j_get(vol, "log_path"))
-		printf("log on %s, ", j_str(vol, "log_path"));
-	if (j_bool(vol, "writes_once"))
+		printf("%s on %s, ", witness ? ", witness" : vol->has.shards ? ", root" : "",
+		       vol->path);
+	if (vol->has.log_path)
+		printf("log on %s, ", vol->log_path);
+	if (vol->writes_once)
 		printf("large writes once, ");
 	show_writers(vol);
 	for (size_t i = 0; mounts && i < json_object_array_length(mounts); i++)
 		printf("%s%s", i ? " and " : ", mounted here on ",
 		       json_object_get_string(json_object_array_get_idx(mounts, i)));
-	if (j_u64(vol, "openers") && !(mounts && json_object_array_length(mounts)))
+	if (vol->openers && !(mounts && json_object_array_length(mounts)))
 		show_openers(device);
 	json_object_put(mounts);
 	putchar('\n');
@@ -374,49 +363,46 @@ static void show_device(struct json_object *vol)
 		     "only be used on members with data");
 }
 
-static void show_log(struct json_object *vol)
+static void show_log(struct nl_volume *vol)
 {
-	u64 first = j_u64(vol, "first"), last = j_u64(vol, "last");
+	u64 first = vol->first, last = vol->last;
 	char size[16], entries[64] = "no entries";
 
 	if (first <= last)
 		snprintf(entries, sizeof(entries), "entries %" PRIu64 " to %" PRIu64, first, last);
 	printf("  %s%s in term %" PRIu64 "; log: %" PRIu64 "%% of %s in use, %s; newest "
 	       "entry on this disk: %" PRIu64 ", on a majority: %" PRIu64,
-	       color("dim"), j_str(vol, "role"), j_u64(vol, "term"), j_u64(vol, "log_usage"),
-	       format_size(j_u64(vol, "log_size"), size), entries, j_u64(vol, "durable"),
-	       j_u64(vol, "commit"));
-	if (!member_has_flag(member_self(vol), "witness"))
-		printf(", in the data area: %" PRIu64, j_u64(vol, "applied"));
+	       color("dim"), spec_word(&spec_role, vol->role), vol->term, vol->log_usage,
+	       format_size(vol->log_size, size), entries, vol->durable, vol->commit);
+	if (!member_has_flag(member_self(vol), RAFTBLK_MEMBER_WITNESS))
+		printf(", in the data area: %" PRIu64, vol->applied);
 	puts(color("off"));
 }
 
-static void show_locks(struct json_object *vol)
+static void show_locks(struct nl_volume *vol)
 {
 	char name[ADDRESS_HOST];
-	struct json_object *l;
 
-	j_for_each(l, j_get(vol, "locks")) {
-		u64 id = j_u64(l, "node_id");
+	list_for_each(l, vol->locks) {
+		u64 id = l->node_id;
 		bool known = member_find(vol, id) || id > RAFTBLK_CLIENT_IDS;
 
-		printf("  lock %s is held on %s, with token %" PRIu64 "\n", j_str(l, "name"),
-		       known ? member_user(vol, id, name) : "a machine that was removed",
-		       j_u64(l, "token"));
+		printf("  lock %s is held on %s, with token %" PRIu64 "\n", l->name,
+		       known ? member_user(vol, id, name) : "a machine that was removed", l->token);
 	}
 }
 
 /* Say nothing if all is as it is by default. */
-static void show_exposure(struct json_object *vol)
+static void show_exposure(struct nl_volume *vol)
 {
-	if (j_get(vol, "encrypt") && !j_bool(vol, "encrypt"))
-		printf("  not encrypted; 'raftblk set %s encrypt=on' changes that\n", j_str(vol, "name"));
+	if (vol->has.encrypt && !vol->encrypt)
+		printf("  not encrypted; 'raftblk set %s encrypt=on' changes that\n", vol->name);
 	else if (features_to_gain(vol) & RAFTBLK_FEATURE_KEYS)
 		puts("  until it is upgraded, it also takes connections that are not encrypted, and its "
 		     "token cannot end");
 }
 
-static void show_upgrade(struct json_object *vol)
+static void show_upgrade(struct nl_volume *vol)
 {
 	char advice[FEATURES_ADVICE];
 
@@ -424,7 +410,7 @@ static void show_upgrade(struct json_object *vol)
 		printf("  %s\n", advice);
 }
 
-static enum raftblk_grade show_volume(struct json_object *vol, bool shards)
+static enum raftblk_grade show_volume(struct nl_volume *vol, bool shards)
 {
 	enum raftblk_grade state = status_complete(vol);
 
@@ -442,7 +428,7 @@ static enum raftblk_grade show_volume(struct json_object *vol, bool shards)
 		return state;
 	}
 	/* The log of a root says little about the volume. */
-	if (!j_get(vol, "shards"))
+	if (!vol->has.shards)
 		show_log(vol);
 	show_upgrade(vol);
 	show_exposure(vol);
@@ -450,21 +436,20 @@ static enum raftblk_grade show_volume(struct json_object *vol, bool shards)
 	return state;
 }
 
-int status_show(struct json_object *volumes, bool shards)
+int status_show(struct nl_volume *volumes, bool shards)
 {
-	size_t n = json_object_array_length(volumes);
 	enum raftblk_grade state, worst = RAFTBLK_GRADE_OK;
 	char advice[KERNELS_ADVICE];
 
-	if (!n)
+	if (!volumes)
 		puts("no volume is up on this machine");
-	for (size_t i = 0; i < n; i++) {
-		if (i)
+	list_for_each(vol, volumes) {
+		if (vol != volumes)
 			putchar('\n');
-		state = show_volume(json_object_array_get_idx(volumes, i), shards);
+		state = show_volume(vol, shards);
 		worst = max(worst, state);
 	}
-	if (n && kernels_lack_module(advice))
+	if (volumes && kernels_lack_module(advice))
 		hint("%s", advice);
 	return health_exit(worst);
 }
@@ -485,7 +470,7 @@ static void show_setting(const char *setting, const char *value, const char *mea
 	printf("  %-18s  %s\n", text, meaning);
 }
 
-static void show_settings(struct json_object *vol)
+static void show_settings(struct nl_volume *vol)
 {
 	static const struct unit time[] = { { 60000, "m" }, { 1000, "s" }, { 1, "ms" } };
 	static const struct unit size[] = {
@@ -493,33 +478,33 @@ static void show_settings(struct json_object *vol)
 	};
 	char value[32];
 
-	printf("%s%s%s, settings that apply to all members\n", color("bold"), j_str(vol, "name"), color("off"));
-	format_exact(j_u64(vol, "io_timeout"), time, value, sizeof(value));
+	printf("%s%s%s, settings that apply to all members\n", color("bold"), vol->name, color("off"));
+	format_exact(vol->io_timeout, time, value, sizeof(value));
 	show_setting("io-timeout", value,
 		     "requests that wait this long for a majority fail; 0 (default): they never fail");
-	show_setting("read-mode", j_bool(vol, "quorum_reads") ? "quorum" : "lease",
+	show_setting("read-mode", vol->quorum_reads ? "quorum" : "lease",
 		     "lease (default): the leader answers reads alone; quorum: it asks a majority first");
 	/* A client is not told how members elect. */
 	if (!member_is_client(vol))
-		show_setting("election", election_of(vol),
+		show_setting("election", spec_word(&spec_election, vol->election),
 			     "raft (default): the newest log wins; paxos: a candidate fetches what it lacks");
-	show_setting("shared", j_bool(vol, "shared") ? "yes" : "no",
+	show_setting("shared", vol->shared ? "yes" : "no",
 		     "no (default): one machine writes at a time; yes: all can, for a cluster filesystem");
-	show_setting("encrypt", j_bool(vol, "encrypt") ? "on" : "off",
+	show_setting("encrypt", vol->encrypt ? "on" : "off",
 		     "on (default): members encrypt what they send; off: only for links that you trust");
 	if (member_is_client(vol))
 		return;
-	printf("%s%s%s, settings that apply only to this machine\n", color("bold"), j_str(vol, "name"), color("off"));
-	format_exact(j_u64(vol, "rate_min"), size, value, sizeof(value));
+	printf("%s%s%s, settings that apply only to this machine\n", color("bold"), vol->name, color("off"));
+	format_exact(vol->rate_min, size, value, sizeof(value));
 	show_setting("rate-min", value,
 		     "members that catch up may always read this much per second here (default: 4M)");
-	format_exact(j_u64(vol, "rate_max"), size, value, sizeof(value));
-	show_setting("rate-max", j_u64(vol, "rate_max") ? value : "none",
+	format_exact(vol->rate_max, size, value, sizeof(value));
+	show_setting("rate-max", vol->rate_max ? value : "none",
 		     "members that catch up may never read more than this per second here (default: none)");
 }
 
-void status_show_settings(struct json_object *volumes)
+void status_show_settings(struct nl_volume *volumes)
 {
-	for (size_t i = 0; i < json_object_array_length(volumes); i++)
-		show_settings(json_object_array_get_idx(volumes, i));
+	list_for_each(vol, volumes)
+		show_settings(vol);
 }

@@ -3,43 +3,41 @@
 #ifndef RAFTBLK_STATUS_H
 #define RAFTBLK_STATUS_H
 
-#include <json-c/json.h>
-
 #include "health.h"
 
 /* Show their settings, in the form that 'raftblk set' takes. */
-void status_show_settings(struct json_object *volumes);
+void status_show_settings(struct nl_volume *volumes);
 
 /*
- * Show all of @volumes (an array), with hints if something is wrong.  Return the exit code that
+ * Show all of @volumes (a list), with hints if something is wrong.  Return the exit code that
  * says how the worst of them is.  @shards: with a line for each shard
  */
-int status_show(struct json_object *volumes, bool shards);
+int status_show(struct nl_volume *volumes, bool shards);
 
 /*
  * The output of status --json: {"volumes": [...]}, with "mounts", and the fields that
- * status_complete() adds.  Takes over @volumes.
+ * status_complete() adds.
  */
-struct json_object *status_json(struct json_object *volumes);
+struct json_object *status_json(struct nl_volume *volumes);
 
 /* Add to a volume what follows from other fields: "device", and "part" and "host" of members. */
-void status_describe(struct json_object *vol);
+void status_describe(struct nl_volume *vol);
 
 /*
  * The same, and judge the volume: add "service", "state", "cause", "spare", "why" and "next".
  * Return its state.
  */
-enum raftblk_grade status_complete(struct json_object *vol);
+enum raftblk_grade status_complete(struct nl_volume *vol);
 
 /* Show parts of the status: the first line, and members that are catching up. */
-void status_show_verdict(struct json_object *vol, enum raftblk_grade state);
-void status_show_catchup(struct json_object *vol);
+void status_show_verdict(struct nl_volume *vol, enum raftblk_grade state);
+void status_show_catchup(struct nl_volume *vol);
 
 /* Show the members of a volume as a table, or return them as in status --json. */
-void status_show_members(struct json_object *vol);
-struct json_object *status_members(struct json_object *vol);
+void status_show_members(struct nl_volume *vol);
+struct nl_member *status_members(struct nl_volume *vol);
 
 /* Show its clients as a table, if it has any. */
-void status_show_clients(struct json_object *vol);
+void status_show_clients(struct nl_volume *vol);
 
 #endif /* RAFTBLK_STATUS_H */

@@ -4,7 +4,6 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "../lib/json.h"
 #include "../lib/size.h"
 #include "../module/volume.h"
 #include "facts.h"
@@ -14,71 +13,71 @@
 
 enum { NODE, HOST, ADDRESS, ROLE, STATE, LAST };
 
-static bool is_connected(struct json_object *m)
+static bool is_connected(struct nl_member *m)
 {
-	return j_bool(m, "connected_control") && j_bool(m, "connected_data");
+	return m->connected_control && m->connected_data;
 }
 
 /* A client knows only what the leader has told it. */
-static const char *holder_state(struct json_object *vol, struct json_object *m)
+static const char *holder_state(struct nl_volume *vol, struct nl_member *m)
 {
-	struct json_object *holder = j_find(j_get(vol, "holders"), "id", j_u64(m, "id"));
+	struct nl_holder *holder = list_find(vol->holders, id, m->id);
 
 	if (group_machine_away(vol, m))
 		return "does not answer";
-	if (!j_bool(holder, "connected"))
+	if (!holder->connected)
 		return "not connected here";
-	if (j_bool(holder, "catching_up"))
+	if (holder->catching_up)
 		return "catching up";
-	return j_bool(holder, "good") || !j_bool(vol, "quorum") ? "connected" : "not up to date";
+	return holder->good || !vol->quorum ? "connected" : "not up to date";
 }
 
-static const char *member_state(struct json_object *vol, struct json_object *m)
+static const char *member_state(struct nl_volume *vol, struct nl_member *m)
 {
 	if (member_is_client(vol))
 		return holder_state(vol, m);
-	if (j_bool(m, "self") && j_s64(vol, "fault"))
-		return j_bool(vol, "diskless") ? "this machine, without a disk" : "stopped";
-	if (j_bool(m, "self") && j_bool(vol, "removed"))
+	if (m->self && vol->fault)
+		return vol->diskless ? "this machine, without a disk" : "stopped";
+	if (m->self && vol->removed)
 		return "removed";
-	if (j_bool(m, "self") && j_get(vol, "elsewhere"))
+	if (m->self && vol->has.elsewhere)
 		return "runs elsewhere";
-	if (j_bool(m, "self"))
-		return j_get(vol, "catchup") ? "this machine, catching up" : "this machine";
+	if (m->self)
+		return vol->has.catchup ? "this machine, catching up" : "this machine";
 	if (health_other_version(m))
 		return "another version";
-	if (j_get(m, "away"))
+	if (m->has.away)
 		return "does not answer";
 	if (facts_troubles(m) & RAFTBLK_TROUBLE_DISK_HANGS)
 		return "disk does not answer";
 	if (facts_troubles(m) & (RAFTBLK_TROUBLE_STALLED | RAFTBLK_TROUBLE_DEAF))
 		return "stores nothing";
 	if (is_connected(m))
-		return j_bool(m, "incomplete") ? "catching up" : "connected";
+		return m->incomplete ? "catching up" : "connected";
 	return "not connected here";
 }
 
 /* Show entries, bytes and seconds, as far as they are known. */
-static void add_behind(struct table *t, struct json_object *m)
+static void add_behind(struct table *t, struct nl_member *m)
 {
-	u64 ms = j_u64(m, "lag_time");
+	u64 ms = m->lag_time;
 	char size[16];
 
 	/* Whatever its log has, this must not look like a copy to rely on. */
-	if (j_bool(m, "incomplete")) {
+	if (m->incomplete) {
 		table_add(t, LAST, "not complete");
 		return;
 	}
-	if (!j_u64(m, "lag")) {
-		table_add(t, LAST, j_get(m, "lag") ? "up to date" : "-");
+	if (!m->lag) {
+		table_add(t, LAST, m->has.lag ? "up to date" : "-");
 		return;
 	}
 	if (facts_troubles(m) & RAFTBLK_TROUBLE_BEHIND)
 		table_add(t, LAST, "more than the log has");
 	else
-		table_add(t, LAST, "%" PRIu64 " entries", j_u64(m, "lag"));
-	if (j_get(m, "lag_bytes"))
-		table_add(t, LAST, ", %s", format_size(j_u64(m, "lag_bytes"), size));
+		table_add(t, LAST, "%" PRIu64 " entries", m->lag);
+	if (m->has.lag_bytes)
+		table_add(t, LAST, ", %s", format_size(m->lag_bytes, size));
 	if (ms < 10000)
 		table_add(t, LAST, ", %" PRIu64 ".%" PRIu64 " s", ms / 1000, ms / 100 % 10);
 	else
@@ -86,73 +85,71 @@ static void add_behind(struct table *t, struct json_object *m)
 }
 
 /* Also mention that it is a witness while it does not vote yet, or will soon no longer vote. */
-static void add_part(struct table *t, struct json_object *m)
+static void add_part(struct table *t, struct nl_member *m)
 {
 	const char *part = member_part(m);
-	bool other = member_has_flag(m, "witness") && strcmp(part, "witness");
+	bool other = member_has_flag(m, RAFTBLK_MEMBER_WITNESS) && strcmp(part, "witness");
 
 	table_add(t, ROLE, "%s%s", part, other ? " (witness)" : "");
-	if (j_u64(m, "replaces"))
-		table_add(t, ROLE, ", will replace node %" PRIu64, j_u64(m, "replaces"));
+	if (m->replaces)
+		table_add(t, ROLE, ", will replace node %" PRIu64, m->replaces);
 }
 
-static const char *member_right(struct json_object *vol, struct json_object *m)
+static const char *node_right(struct nl_volume *vol, u64 id, bool fenced, bool writes)
 {
-	if (j_bool(m, "fenced"))
+	if (fenced)
 		return " fenced";
-	if (member_is_client(vol) ? j_u64(m, "id") != j_u64(vol, "owner") : !member_writes(vol, m))
+	if (member_is_client(vol) ? id != vol->owner : !writes)
 		return "";
-	return j_bool(vol, "shared") ? " writer" : " owner";
+	return vol->shared ? " writer" : " owner";
 }
 
-static void member_row(struct table *t, struct json_object *vol, struct json_object *m)
+static void member_row(struct table *t, struct nl_volume *vol, struct nl_member *m)
 {
-	struct json_object *addr = j_get(m, "address");
-	const char *ip = j_str(addr, "ip");
-	u64 id = j_u64(m, "id");
+	struct nl_address *addr = &m->address;
+	const char *ip = addr->ip;
+	u64 id = m->id;
 
-	table_row(t, group_machine_away(vol, m) ? "red" : j_bool(m, "self") ? "bold" : NULL);
-	table_add(t, NODE, "%" PRIu64 "%s%s", id, id == j_u64(vol, "leader") ? " leader" : "",
-		  member_right(vol, m));
-	table_add(t, HOST, "%s", j_str(m, "host"));
-	table_add(t, ADDRESS, strchr(ip, ':') ? "[%s]:%" PRIu64 : "%s:%" PRIu64, ip,
-		  j_u64(addr, "port"));
+	table_row(t, group_machine_away(vol, m) ? "red" : m->self ? "bold" : NULL);
+	table_add(t, NODE, "%" PRIu64 "%s%s", id, id == vol->leader ? " leader" : "",
+		  node_right(vol, id, m->fenced, member_writes(vol, m)));
+	table_add(t, HOST, "%s", m->host);
+	table_add(t, ADDRESS, strchr(ip, ':') ? "[%s]:%" PRIu64 : "%s:%" PRIu64, ip, addr->port);
 	add_part(t, m);
 	table_add(t, STATE, "%s", member_state(vol, m));
-	if (j_get(vol, "groups"))
-		table_add(t, LAST, "%" PRIu64, j_u64(m, "copies"));
+	if (vol->groups)
+		table_add(t, LAST, "%" PRIu64, m->copies);
 	else
 		add_behind(t, m);
 }
 
-void status_show_members(struct json_object *vol)
+void status_show_members(struct nl_volume *vol)
 {
-	const char *last = j_get(vol, "groups") ? "COPIES" : member_is_client(vol) ? NULL : "BEHIND";
+	const char *last = vol->groups ? "COPIES" : member_is_client(vol) ? NULL : "BEHIND";
 	const char *const head[] = { "NODE", "HOST", "ADDRESS", "ROLE", "STATE", last, NULL };
-	struct json_object *m;
 	struct table t;
 
 	table_init(&t, head);
-	j_for_each(m, j_get(vol, "members"))
+	list_for_each(m, vol->members)
 		member_row(&t, vol, m);
 	table_print(&t);
 }
 
-void status_show_clients(struct json_object *vol)
+void status_show_clients(struct nl_volume *vol)
 {
 	static const char *const head[] = { "CLIENT", "NODE", "STATE", NULL };
-	struct json_object *client;
 	struct table t;
 
-	if (!j_get(vol, "clients"))
+	if (!vol->clients)
 		return;
 	table_init(&t, head);
-	j_for_each(client, j_get(vol, "clients")) {
+	list_for_each(client, vol->clients) {
 		table_row(&t, NULL);
-		table_add(&t, 0, "%s", j_str(client, "name"));
-		table_add(&t, 1, "%" PRIu64 "%s", j_u64(client, "id"), member_right(vol, client));
-		table_add(&t, 2, j_bool(client, "connected") ? "connected" :
-			  j_get(client, "public_key") ? "not connected here" : "has not attached yet");
+		table_add(&t, 0, "%s", client->name);
+		table_add(&t, 1, "%" PRIu64 "%s", client->id,
+			  node_right(vol, client->id, client->fenced, client->writes));
+		table_add(&t, 2, client->connected ? "connected" :
+			  client->has.public_key ? "not connected here" : "has not attached yet");
 	}
 	table_print(&t);
 }

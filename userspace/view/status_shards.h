@@ -3,15 +3,15 @@
 #ifndef RAFTBLK_STATUS_SHARDS_H
 #define RAFTBLK_STATUS_SHARDS_H
 
-#include <json-c/json.h>
+#include "../module/spec_gen.h"
 
 /* Add "state", "cause" and "good_copies" to each group, and "copies" to each member. */
-void status_describe_shards(struct json_object *vol);
+void status_describe_shards(struct nl_volume *vol);
 
 /* Show a line for each group. */
-void status_show_shards(struct json_object *vol);
+void status_show_shards(struct nl_volume *vol);
 
 /* Show each copy on this machine that is catching up, with a bar. */
-void status_show_copies(struct json_object *vol);
+void status_show_copies(struct nl_volume *vol);
 
 #endif /* RAFTBLK_STATUS_SHARDS_H */

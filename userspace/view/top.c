@@ -3,34 +3,24 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "../lib/json.h"
 #include "../lib/size.h"
 #include "../module/volume.h"
 #include "latency.h"
 #include "status.h"
 #include "top.h"
 
-/**
- * struct span - a volume or member, now and before
- * @old: NULL: it was not there
- */
-struct span {
-	struct json_object *now, *old;
-	u64 ms;
-};
+/* How fast has a counter of a volume or member grown in @ms?  @old: NULL if that was not there */
+#define rate(now, old, field, ms)	((old) ? per_second((now)->field, (old)->field, ms) : 0)
 
-static u64 per_second(const struct span *s, const char *key)
+static u64 per_second(u64 now, u64 old, u64 ms)
 {
-	u64 now = j_u64(s->now, key), old = j_u64(s->old, key);
-
-	return s->old && s->ms && now > old ? (now - old) * 1000 / s->ms : 0;
+	return ms && now > old ? (now - old) * 1000 / ms : 0;
 }
 
 /* "12.3 MiB/s" */
-static char *byte_rate(const struct span *s, const char *key, char *text)
+static char *byte_rate(u64 bytes, char *text)
 {
-	format_size(per_second(s, key), text);
-	return strcat(text, "/s");
+	return strcat(format_size(bytes, text), "/s");
 }
 
 static char *format_us(u64 us, char *text)
@@ -45,17 +35,17 @@ static char *format_us(u64 us, char *text)
 }
 
 /* One kind of operations; @latency: NULL if their time is not counted */
-static void show_work(const struct span *vol, const char *title, const char *nr, const char *bytes,
-		      const char *latency)
+static void show_work(const char *title, u64 nr, u64 bytes, struct nl_latency *latency,
+		      struct nl_latency *before)
 {
-	struct span stats = { j_get(vol->now, "stats"), j_get(vol->old, "stats"), vol->ms };
 	char size[24], mean[24], half[24], most[24];
-	struct latency l, old;
+	struct latency l = { }, old = { };
 
-	printf("  %-10s  %8" PRIu64 "/s  %12s", title, per_second(&stats, nr),
-	       byte_rate(&stats, bytes, size));
-	latency_read(latency ? j_get(vol->now, latency) : NULL, &l);
-	latency_read(latency ? j_get(vol->old, latency) : NULL, &old);
+	printf("  %-10s  %8" PRIu64 "/s  %12s", title, nr, byte_rate(bytes, size));
+	if (latency)
+		latency_read(latency, &l);
+	if (before)
+		latency_read(before, &old);
 	latency_since(&l, &old);
 	if (l.count)
 		printf("  %9s mean, 50%% within %s, 99%% within %s",
@@ -65,35 +55,38 @@ static void show_work(const struct span *vol, const char *title, const char *nr,
 	putchar('\n');
 }
 
-static void show_traffic(const struct span *vol)
+static void show_traffic(struct nl_volume *vol, struct nl_volume *before, u64 ms)
 {
-	struct json_object *members = j_get(vol->now, "members"), *old = j_get(vol->old, "members");
 	char sent[24], received[24];
 
-	for (size_t i = 0; members && i < json_object_array_length(members); i++) {
-		struct json_object *m = json_object_array_get_idx(members, i);
-		struct span s = { m, j_find(old, "id", j_u64(m, "id")), vol->ms };
+	list_for_each(m, vol->members) {
+		struct nl_member *old = before ? member_find(before, m->id) : NULL;
 
-		if (!j_bool(m, "self"))
-			printf("  %-10s  sent %s, received %s\n", j_str(m, "host"),
-			       byte_rate(&s, "tx_bytes", sent), byte_rate(&s, "rx_bytes", received));
+		if (!m->self)
+			printf("  %-10s  sent %s, received %s\n", m->host,
+			       byte_rate(rate(m, old, tx_bytes, ms), sent),
+			       byte_rate(rate(m, old, rx_bytes, ms), received));
 	}
 }
 
-void top_show(struct json_object *volumes, struct json_object *before, u64 ms)
+void top_show(struct nl_volume *volumes, struct nl_volume *before, u64 ms)
 {
-	for (size_t i = 0; i < json_object_array_length(volumes); i++) {
-		struct json_object *vol = json_object_array_get_idx(volumes, i);
-		struct span s = { vol, j_find(before, "minor", j_u64(vol, "minor")), ms };
+	list_for_each(vol, volumes) {
+		struct nl_volume *old = list_find(before, minor, vol->minor);
 
-		if (i)
+		if (vol != volumes)
 			putchar('\n');
 		status_show_verdict(vol, status_complete(vol));
-		show_work(&s, "reads", "reads", "read_bytes", NULL);
-		show_work(&s, "writes", "writes", "write_bytes", "write_latency");
+		show_work("reads", rate(vol, old, stats.reads, ms),
+			  rate(vol, old, stats.read_bytes, ms), NULL, NULL);
+		show_work("writes", rate(vol, old, stats.writes, ms),
+			  rate(vol, old, stats.write_bytes, ms), &vol->write_latency,
+			  old ? &old->write_latency : NULL);
 		if (!member_is_client(vol))
-			show_work(&s, "log", "log_writes", "log_write_bytes", "log_latency");
-		show_traffic(&s);
+			show_work("log", rate(vol, old, stats.log_writes, ms),
+				  rate(vol, old, stats.log_write_bytes, ms), &vol->log_latency,
+				  old ? &old->log_latency : NULL);
+		show_traffic(vol, old, ms);
 		status_show_catchup(vol);
 		status_show_members(vol);
 		status_show_clients(vol);

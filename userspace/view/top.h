@@ -2,14 +2,12 @@
 #ifndef RAFTBLK_TOP_H
 #define RAFTBLK_TOP_H
 
-#include <json-c/json.h>
-
-#include "../../kernel/core/base/port.h"
+#include "../module/spec_gen.h"
 
 /*
  * Show how much the volumes do: what was counted since @before (NULL: nothing yet), which was
  * seen @ms earlier.
  */
-void top_show(struct json_object *volumes, struct json_object *before, u64 ms);
+void top_show(struct nl_volume *volumes, struct nl_volume *before, u64 ms);
 
 #endif /* RAFTBLK_TOP_H */

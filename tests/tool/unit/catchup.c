@@ -4,33 +4,12 @@
 #include <string.h>
 
 #include "../../../userspace/cluster/wait.h"
-#include "../../../userspace/lib/json.h"
 #include "../../../userspace/view/catchup.h"
 #include "unit.h"
 
-/* A volume that is catching up */
-static struct json_object *volume(u64 done, u64 received)
-{
-	struct json_object *vol = json_object_new_object(), *c;
-
-	json_object_object_add(vol, "last", json_object_new_uint64(5));
-	json_object_object_add(vol, "applied", json_object_new_uint64(5));
-	c = json_object_new_object();
-	json_object_object_add(c, "source", json_object_new_uint64(2));
-	json_object_object_add(c, "done", json_object_new_uint64(done));
-	json_object_object_add(c, "total", json_object_new_uint64(1 << 30));
-	json_object_object_add(c, "received", json_object_new_uint64(received));
-	json_object_object_add(vol, "catchup", c);
-	return vol;
-}
-
 static u64 seen_of(u64 done, u64 received)
 {
-	struct json_object *vol = volume(done, received);
-	u64 seen = member_seen(vol);
-
-	json_object_put(vol);
-	return seen;
+	return member_seen(&(struct nl_volume){ .catchup = { .done = done, .received = received } });
 }
 
 void test_waiting(void)
@@ -42,16 +21,13 @@ void test_waiting(void)
 /* The line of a member that has so many MiB of 1024; @rate in MiB/s, @left in s: 0 is not known. */
 static bool shows(const char *want, u64 done, u64 rate, u64 left)
 {
-	struct json_object *vol = volume(done << 20, done << 19);
-	struct json_object *c = j_get(vol, "catchup");
+	struct nl_catchup c = {
+		.source = 2, .done = done << 20, .total = 1 << 30, .received = done << 19,
+		.rate = rate << 20, .has.rate = !!rate, .left_ms = left * 1000, .has.left_ms = !!left,
+	};
 	char text[CATCHUP_TEXT];
 
-	if (rate)
-		json_object_object_add(c, "rate", json_object_new_uint64(rate << 20));
-	if (left)
-		json_object_object_add(c, "left_ms", json_object_new_uint64(left * 1000));
-	catchup_text(c, text);
-	json_object_put(vol);
+	catchup_text(&c, text);
 	if (!strcmp(text, want))
 		return true;
 	printf("# %s\n", text);

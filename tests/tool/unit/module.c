@@ -11,9 +11,6 @@
 #include "../../../userspace/lib/json.h"
 #include "../../../userspace/module/first_module.h"
 #include "../../../userspace/module/message.h"
-#include "../../../userspace/module/nl.h"
-#include "../../../userspace/module/spec.h"
-#include "../../../userspace/module/spec_gen.h"
 #include "../../../userspace/module/volume.h"
 #include "../../../userspace/view/status.h"
 #include "unit.h"
@@ -49,8 +46,8 @@ static void put_any(struct nlmsghdr *nlh, const struct spec_set *set)
 {
 	static const u8 bytes[64] = { 0xab };
 
-	for (u16 i = 1; i <= set->max; i++) {
-		const struct spec_attr *a = &set->attrs[i];
+	for (const struct spec_attr *a = set->attrs; a < set->attrs + set->nr; a++) {
+		u16 i = a->number;
 
 		switch (a->type) {
 		case SPEC_BOOL:
@@ -94,53 +91,46 @@ void test_decode(const char *path)
 	static char buf[65536];
 	struct nlmsghdr *nlh = mnl_nlmsg_put_header(buf);
 	const void *attrs = mnl_nlmsg_get_payload(nlh);
-	struct json_object *j, *all = json_object_new_array(), *members;
+	struct nl_volume *vol __put = spec_new(&spec_set_volume);
 	struct raftblk_addr addr;
-	FILE *f;
+	struct json_object *all;
+	struct nl_member *m;
 
 	put_any(nlh, &spec_set_volume);
 	put_member(nlh, 1, true);
 	put_member(nlh, 2, false);
 	mnl_attr_put_u32(nlh, 4000, 1);		/* of a newer module */
-	j = nl_to_json(&spec_set_volume, attrs, mnl_nlmsg_get_payload_len(nlh));
-	check(j, "a state is decoded");
+	check(nl_decode(vol, &spec_set_volume, attrs, mnl_nlmsg_get_payload_len(nlh)),
+	      "a state is decoded");
 	/* asked, never answered */
-	json_object_object_del(j, "device_number");
-	json_object_object_del(j, "log_device_number");
-	json_object_object_del(j, "rewrite");
-	members = j_get(j, "members");
-	check(json_object_array_length(members) == 2, "with both members");
-	check(!strcmp(j_str(j, "role"), "leader") && j_u64(j, "term") == 1ULL << 53,
-	      "with names and large numbers");
-	check(member_find(j, 2) == json_object_array_get_idx(members, 1) &&
-	      member_has_flag(member_find(j, 2), "promote") &&
-	      !address_from_json(j_get(member_find(j, 2), "address"), &addr) &&
-	      addr.family == 6 && addr.port == 99, "a member comes back as it was");
-	check(member_self(j) == json_object_array_get_idx(members, 0), "this machine's is found");
-	check(j_s64(json_object_array_get_idx(members, 1), "last_error") == -111,
-	      "errors are negative");
-	check(j_u64(j_get(j, "catchup"), "source") == 7 &&
-	      j_u64(j_get(j, "catchup"), "total") == 1ULL << 53, "with what is inside a nest");
-	check(j_bool(json_object_array_get_idx(members, 1), "incomplete"),
-	      "and who is catching up");
-	json_object_array_add(all, j);
-	all = status_json(all);
-	f = fopen(path, "w");
-	if (f) {
-		fputs(json_object_to_json_string_ext(all, JSON_C_TO_STRING_PRETTY), f);
-		fclose(f);
-	}
+	vol->has.device_number = vol->has.log_device_number = vol->has.rewrite = 0;
+	check(list_count(vol->members) == 2, "with both members");
+	check(vol->role == RAFTBLK_ROLE_LEADER && vol->term == 1ULL << 53,
+	      "with enums and large numbers");
+	m = member_find(vol, 2);
+	check(m == vol->members->head.next && m->flags == RAFTBLK_MEMBER_PROMOTE &&
+	      !address_from_module(&m->address, &addr) && addr.family == 6 && addr.port == 99,
+	      "a member comes back as it was");
+	check(member_self(vol) == vol->members, "this machine's is found");
+	check(m->last_error == -111, "errors are negative");
+	check(vol->catchup.source == 7 && vol->catchup.total == 1ULL << 53,
+	      "with what is inside a nest");
+	check(m->incomplete, "and who is catching up");
+	check(!m->has.runs_at && !m->runs_at.ip[0], "an absent nest is empty");
+	check(vol->has.features && !vol->features, "flags of a newer module are left out");
+	all = status_json(vol);
+	json_object_to_file_ext(path, all, JSON_C_TO_STRING_PRETTY);
 	json_object_put(all);
 }
 
-static struct json_object *one_attr(const struct spec_set *set, u16 type, const void *data,
-				    u16 len)
+static bool one_attr(const struct spec_set *set, u16 type, const void *data, u16 len)
 {
+	void *obj __put = spec_new(set);
 	char buf[256];
 	struct nlmsghdr *nlh = mnl_nlmsg_put_header(buf);
 
 	mnl_attr_put(nlh, type, len, data);
-	return nl_to_json(set, mnl_nlmsg_get_payload(nlh), mnl_nlmsg_get_payload_len(nlh));
+	return nl_decode(obj, set, mnl_nlmsg_get_payload(nlh), mnl_nlmsg_get_payload_len(nlh));
 }
 
 void test_malformed(void)
@@ -160,11 +150,12 @@ void test_malformed(void)
 			u8 b[128];
 			u64 align;
 		} u;
+		struct nl_volume *vol __put = spec_new(&spec_set_volume);
 		size_t len = rand() % sizeof(u.b);
 
 		for (size_t k = 0; k < len; k++)
 			u.b[k] = rand() % 4 ? rand() % 40 : rand();
-		json_object_put(nl_to_json(&spec_set_volume, u.b, len));
+		nl_decode(vol, &spec_set_volume, u.b, len);
 	}
 	check(true, "200000 rubbish messages do no harm");
 }

@@ -21,16 +21,11 @@
 #include "unit.h"
 
 /* The second of two looks, a second after the first */
-static void show_top(struct json_object *volumes)
+static void show_top(struct nl_volume *volumes, struct nl_volume *before)
 {
-	struct json_object *before = NULL;
-
-	json_object_deep_copy(volumes, &before, NULL);
-	json_object_object_add(j_get(json_object_array_get_idx(before, 0), "stats"), "writes",
-			       json_object_new_int(0));
-	json_object_object_del(json_object_array_get_idx(before, 0), "write_latency");
+	before->stats.writes = 0;
+	before->write_latency = (struct nl_latency){ .head.set = &spec_set_latency };
 	top_show(volumes, before, 1000);
-	json_object_put(before);
 }
 
 int show_mount(const char *path)
@@ -73,50 +68,100 @@ int show_fails(const char *volume, const char *unit)
 	return service_load(&s, volume) ? 2 : !service_fails_with(&s, unit);
 }
 
-/* A volume's "overviews" and "local" are what the module would say of its shards. */
-static struct json_object *load(const char *path)
+/* Element @i of an array that may be missing, or NULL */
+static struct json_object *element(struct json_object *j, size_t i)
 {
-	struct json_object *j = json_object_from_file(path), *vol;
+	return j ? json_object_array_get_idx(j, i) : NULL;
+}
 
-	j_for_each(vol, j_get(j, "volumes"))
-		for (u64 i = 0; j_get(vol, "overviews") && i < j_u64(vol, "shards"); i++)
-			whole_add(vol, json_object_array_get_idx(j_get(vol, "overviews"), i),
-				  json_object_array_get_idx(j_get(vol, "local"), i));
-	return j;
+static u64 number(const struct spec_attr *a, struct json_object *j)
+{
+	for (u32 i = 0; a->values && i < a->values->nr; i++)
+		if (!strcmp(spec_word(a->values, i), json_object_get_string(j)))
+			return i;
+	return a->type == SPEC_S32 ? (u64)json_object_get_int64(j) : json_object_get_uint64(j);
+}
+
+/* The reverse of spec_json() */
+static void *fill(struct spec_head *obj, struct json_object *from)
+{
+	const struct spec_set *set = obj->set;
+
+	for (const struct spec_attr *a = set->attrs; a < set->attrs + set->nr; a++) {
+		struct json_object *j = set == &spec_set_number ? from :
+					json_object_object_get(from, a->name);
+		void *field = &spec_value(char, obj, a);
+
+		if (!j)
+			continue;
+		spec_mark(obj, &spec_has(obj, a));
+		if (a->multi)
+			for (size_t i = 0; element(j, i); i++)
+				fill(spec_append(field, a->nested), element(j, i));
+		else if (a->flags)
+			for (size_t i = 0; element(j, i); i++)
+				*(u64 *)field |= 1ULL << number(a, element(j, i));
+		else if (a->type == SPEC_NEST)
+			fill(field, j);
+		else if (a->type == SPEC_STRING || a->type == SPEC_BINARY)
+			spec_copy_text(field, json_object_get_string(j), UINT16_MAX);
+		else if (a->type == SPEC_BOOL || a->type == SPEC_FLAG)
+			*(bool *)field = json_object_get_boolean(j);
+		else
+			*(u64 *)field = number(a, j);
+	}
+	return obj;
+}
+
+static struct nl_volume *volume(struct json_object *j)
+{
+	return j ? fill(spec_new(&spec_set_volume), j) : NULL;
+}
+
+/* A volume's "overviews" and "local" are what the module would say of its shards. */
+static struct nl_volume *load(const char *path, bool complete)
+{
+	struct json_object *list = json_object_object_get(json_object_from_file(path), "volumes"), *j;
+	struct nl_volume *all = NULL;
+
+	for (size_t k = 0; (j = element(list, k)); k++) {
+		struct json_object *overviews = json_object_object_get(j, "overviews");
+		struct nl_volume *vol = fill(spec_append(&all, &spec_set_volume), j);
+
+		for (u64 i = 0; overviews && i < vol->shards; i++)
+			whole_add(vol, volume(element(overviews, i)),
+				  volume(element(json_object_object_get(j, "local"), i)));
+		if (overviews && complete)
+			status_complete(vol);
+	}
+	return all;
 }
 
 int show(const char *how, const char *path)
 {
-	struct json_object *j = load(path), *vol;
+	struct nl_volume *all = load(path, true);
 
-	if (!j)
-		return 1;
-	j_for_each(vol, j_get(j, "volumes"))
-		if (j_get(vol, "overviews"))
-			status_complete(vol);
 	if (!strcmp(how, "--json"))
-		puts(json_object_to_json_string_ext(j, JSON_C_TO_STRING_PLAIN));
+		puts(json_object_to_json_string_ext(status_json(all), JSON_C_TO_STRING_PLAIN));
 	else if (!strcmp(how, "--metrics"))
-		metrics_print(j_get(j, "volumes"));
+		metrics_print(all);
 	else if (!strcmp(how, "--top"))
-		show_top(j_get(j, "volumes"));
+		show_top(all, load(path, true));
 	else
-		status_show(j_get(j, "volumes"), true);
-	json_object_put(j);
-	return 0;
+		status_show(all, true);
+	return !all;
 }
 
 /* Print the id and the name of the node that @text means in the volume in this file. */
 int show_node(const char *path, const char *kinds, const char *text)
 {
-	struct json_object *vol = json_object_from_file(path);
+	struct nl_volume *vol = volume(json_object_from_file(path));
 	char name[ADDRESS_HOST];
 	u32 id;
 	int ret = node_find(vol, atoi(kinds), text, &id);
 
 	if (!ret)
 		printf("%u %s\n", id, member_user(vol, id, name));
-	json_object_put(vol);
 	return ret;
 }
 
@@ -127,28 +172,26 @@ int show_node(const char *path, const char *kinds, const char *text)
 int judge(const char *path, const char *without, bool replaced)
 {
 	const time_t now = 1767270600;		/* 2026-01-01 12:30 UTC */
-	struct json_object *j = load(path), *all = j_get(j, "volumes");
 	struct health h;
 
-	for (size_t i = 0; all && i < json_object_array_length(all); i++) {
+	list_for_each(vol, load(path, false)) {
 		if (without && !strcmp(without, "down")) {
-			puts(health_needs_vote(json_object_array_get_idx(all, i)) ? "needed" : "not needed");
+			puts(health_needs_vote(vol) ? "needed" : "not needed");
 			continue;
 		}
 		if (replaced) {
-			health_needs_copy(json_object_array_get_idx(all, i), atoi(without), h.why);
+			health_needs_copy(vol, atoi(without), h.why);
 			puts(h.why);
 			continue;
 		}
 		if (without) {
-			health_needs(json_object_array_get_idx(all, i), atoi(without), true, h.why);
+			health_needs(vol, atoi(without), true, h.why);
 			puts(h.why);
 			continue;
 		}
-		health_judge(json_object_array_get_idx(all, i), now, &h);
+		health_judge(vol, now, &h);
 		printf("%d %s: %s. Next: %s.\n", health_exit(h.verdict.grade),
 		       health_label(h.verdict.grade), h.why, h.next);
 	}
-	json_object_put(j);
 	return 0;
 }
