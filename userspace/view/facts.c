@@ -78,3 +78,51 @@ void facts_read(struct nl_volume *vol, struct raftblk_facts *f)
 		if (f->nr < RAFTBLK_MAX_MEMBERS)
 			member_read(vol, m, &f->member[f->nr++]);
 }
+
+static void holders_read(struct nl_volume *vol, struct nl_holder *holders,
+			 struct raftblk_group_facts *f)
+{
+	list_for_each(h, holders)
+		if (f->nr < RAFTBLK_MAX_MEMBERS)
+			f->holder[f->nr++] = (struct raftblk_holder_facts){
+				.machine = facts_bit(vol, h->machine), .flags = h->flags,
+				.connected = h->connected, .leads = h->leads,
+				.good = h->good, .catching_up = h->catching_up,
+			};
+}
+
+static void shard_read(struct nl_volume *vol, struct nl_group *group, struct raftblk_group_facts *f)
+{
+	f->shard = group->shard;
+	f->copies = vol->copies;
+	f->up = group->has.electing;
+	f->electing_ms = group->electing;
+	f->copy_works = group->has.copy && !group->copy.fault && !group->copy.removed &&
+			!group->copy.has.elsewhere && group->copy.disk_silent <= DISK_SILENT_MS;
+	holders_read(vol, group->holders, f);
+}
+
+void facts_judge(struct nl_volume *vol, const struct raftblk_facts *f,
+		 struct raftblk_volume_verdict *v)
+{
+	struct raftblk_outside_facts o = {
+		.client = member_is_client(vol),
+		.group[0] = { .up = vol->has.electing, .electing_ms = vol->electing },
+	};
+
+	holders_read(vol, vol->holders, &o.group[0]);
+	list_for_each(group, vol->groups)
+		if (o.shards < RAFTBLK_MAX_SHARDS)
+			shard_read(vol, group, &o.group[++o.shards]);
+	raftblk_judge_volume(f, &o, v);
+}
+
+bool facts_away(struct nl_volume *vol, struct nl_member *m)
+{
+	struct raftblk_group_facts root = { };
+
+	if (!member_is_client(vol))
+		return m->has.away;
+	holders_read(vol, vol->holders, &root);
+	return !(raftblk_holders_answering(&root, vol->quorum) & facts_bit(vol, m->id));
+}

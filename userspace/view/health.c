@@ -54,15 +54,6 @@ const char *health_cause(enum raftblk_cause cause)
 	return words[cause];
 }
 
-#define GRADE_ROW(name, word, grade)	RAFTBLK_GRADE_##grade,
-
-enum raftblk_grade health_grade(enum raftblk_cause cause)
-{
-	static const enum raftblk_grade grades[] = { RAFTBLK_CAUSES(GRADE_ROW) };
-
-	return grades[cause];
-}
-
 /* ---- members ---- */
 
 static bool is_away(struct nl_member *m)
@@ -107,6 +98,7 @@ static void view_init(struct view *v, struct nl_volume *vol, time_t now)
 {
 	*v = (struct view){ .vol = vol, .name = vol->name, .now = now };
 	facts_read(vol, &v->facts);
+	facts_judge(vol, &v->facts, &v->verdict);
 }
 
 static u32 those(const struct view *v, bool (*belongs)(struct nl_member *m))
@@ -263,22 +255,13 @@ static void add_spare(char *text, int spare, bool until)
 		add(text, " %s more machine%s may fail", health_number(spare), spare > 1 ? "s" : "");
 }
 
-static bool is_self(struct nl_member *m)
-{
-	return m->self;
-}
-
 bool health_needs_vote(struct nl_volume *vol)
 {
 	struct view v;
 
 	view_init(&v, vol, 0);
-	if (vol->groups && member_writer(vol, 0) && those(&v, is_self) & health_shards_need(&v))
-		return true;
-	/* Locks need only the root. */
-	return (member_holder(vol, 0) || (!vol->groups && member_writer(vol, 0))) &&
-	       (those(&v, is_self) & voters(&v) & raftblk_facts_fit(&v.facts)) &&
-	       !spare_without(&v, 0);
+	return raftblk_verdict_needs_self(&v.facts, &v.verdict, member_writer(vol, 0),
+					  member_holder(vol, 0));
 }
 
 bool health_needs_self(struct nl_volume *vol, char why[HEALTH_TEXT])
@@ -668,45 +651,20 @@ static void judge_working(const struct view *v, struct health *h)
 	}
 }
 
-/* Judge the root, or the only group.  Unless I/O goes on, say so in words. */
-static void judge_root(const struct view *v, struct health *h)
-{
-	memset(h, 0, sizeof(*h));
-	if (member_is_client(v->vol)) {
-		health_judge_client(v, h);
-		return;
-	}
-	raftblk_judge(&v->facts, &h->verdict);
-	if (h->verdict.grade == RAFTBLK_GRADE_FAULT)
-		health_judge_self(v->vol, h);
-	else if (h->verdict.grade >= RAFTBLK_GRADE_ELECTING)
-		judge_waiting(v, h);
-}
-
-enum raftblk_grade health_root(struct nl_volume *vol)
-{
-	struct health h;
-	struct view v;
-
-	view_init(&v, vol, 0);
-	/* These are sums over the shards. */
-	v.facts.lost_blocks = v.facts.differ = false;
-	judge_root(&v, &h);
-	return h.verdict.grade;
-}
-
 void health_judge(struct nl_volume *vol, time_t now, struct health *h)
 {
 	struct view v;
-	bool by_shards;
 
 	view_init(&v, vol, now);
-	judge_root(&v, h);
-	by_shards = vol->groups && health_judge_shards(&v, h);
-	if (h->verdict.grade < RAFTBLK_GRADE_ELECTING) {
+	*h = (struct health){ .verdict = v.verdict.whole };
+	if (h->verdict.grade < RAFTBLK_GRADE_ELECTING)
 		judge_working(&v, h);
-	} else if (by_shards) {
-		h->why[0] = h->next[0] = 0;
+	else if (h->verdict.cause != v.verdict.root.cause)
 		health_tell_shards(&v, h);
-	}
+	else if (member_is_client(vol))
+		health_tell_client_stop(&v, h);
+	else if (h->verdict.grade == RAFTBLK_GRADE_FAULT)
+		health_judge_self(vol, h);
+	else
+		judge_waiting(&v, h);
 }

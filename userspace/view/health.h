@@ -22,13 +22,10 @@ struct health {
 };
 
 /*
- * Judge a volume from what status --json says of it, with the hosts of its members.  @now: the
+ * Judge a volume from what the module says of it, with the hosts of its members.  @now: the
  * time of day, for "away since".
  */
 void health_judge(struct nl_volume *vol, time_t now, struct health *h);
-
-/* The state of the root alone, without the shards. */
-enum raftblk_grade health_root(struct nl_volume *vol);
 
 /* Does a member not answer because it runs a version of raftblk that does not fit this one? */
 bool health_other_version(struct nl_member *member);
@@ -53,8 +50,6 @@ bool health_needs_copy(struct nl_volume *vol, u64 id, char why[HEALTH_TEXT]);
 const char *health_failed_disk(struct nl_volume *vol);
 /* Which one has not answered for too long, and for how long in ms?  NULL if they answer. */
 const char *health_silent_disk(struct nl_volume *vol, u64 *ms);
-
-enum raftblk_grade health_grade(enum raftblk_cause cause);
 
 /* As in JSON: "ok", "catching-up", ... */
 const char *health_name(enum raftblk_grade state);

@@ -1,10 +1,9 @@
 // SPDX-License-Identifier: GPL-2.0
-/* The verdict on a client.  It knows less than a member, and can change nothing. */
+/* The verdict in words, on a client.  It knows less than a member, and can change nothing. */
 #include <inttypes.h>
 
 #include "../lib/address.h"
 #include "../module/volume.h"
-#include "group.h"
 #include "health_internal.h"
 
 static void tell_removed(const struct view *v, struct health *h)
@@ -27,19 +26,17 @@ static void tell_fenced(const struct view *v, struct health *h)
 
 void health_add_holders(const struct view *v, char *text, char *next)
 {
-	u32 all = raftblk_facts_all(&v->facts), silent, cut, ill;
-	struct group g;
+	const struct raftblk_group_verdict *g = &v->verdict.group[0];
+	u32 silent = raftblk_facts_all(&v->facts) & ~g->answering & ~g->unreached;
+	u32 ill = g->leader ? g->answering & ~g->good & ~g->behind : 0;
+	u32 cut = g->cut | g->unreached;
 
-	group_read(v->vol, NULL, &g);
-	silent = all & ~g.answering & ~g.unreached;
-	cut = g.cut | g.unreached;
-	ill = g.leader ? g.answering & ~g.good & ~g.behind : 0;
 	if (silent)
 		add(more(text, ", "), "%s %s not answer", names(v, silent, "and"),
 		    hweight32(silent) > 1 ? "do" : "does");
 	for_each_in(i, ill)
 		add(more(text, ", "), "%s answers but is not up to date", host(v, i));
-	for_each_in(i, g.behind)
+	for_each_in(i, g->behind)
 		add(more(text, ", "), "%s catching up", host(v, i));
 	if (cut)
 		add(more(text, ", "), "this machine does not reach %s", names(v, cut, "or"));
@@ -47,12 +44,13 @@ void health_add_holders(const struct view *v, char *text, char *next)
 	if (silent)
 		add(more(next, "; "), "start %s (or repair the network)", names(v, silent, "and"));
 	health_add_cut(next, v, cut);
-	if (ill || g.unreached)
-		health_add_ask(next, v, first_of(ill ?: g.answering));
+	if (ill || g->unreached)
+		health_add_ask(next, v, first_of(ill ?: g->answering));
 }
 
-static void tell_waiting(const struct view *v, const struct group *g, struct health *h)
+static void tell_waiting(const struct view *v, struct health *h)
 {
+	const struct raftblk_group_verdict *g = &v->verdict.group[0];
 	char list[HEALTH_TEXT] = "";
 
 	if (h->verdict.cause == RAFTBLK_CAUSE_ELECTING && !g->holders) {
@@ -77,43 +75,25 @@ static void tell_waiting(const struct view *v, const struct group *g, struct hea
 		add(h->next, "'raftblk status %s' on a member says more", v->name);
 }
 
-static struct survival survival(const struct group *g)
+void health_tell_client_stop(const struct view *v, struct health *h)
 {
-	struct quorum q[GROUP_QUORUMS];
-
-	return survival_of(q, group_quorums(g, q), g->answering);
-}
-
-void health_judge_client(const struct view *v, struct health *h)
-{
-	struct group g;
-
-	group_read(v->vol, NULL, &g);
-	h->verdict.cause = v->facts.removed ? RAFTBLK_CAUSE_REMOVED :
-			   v->facts.fenced ? RAFTBLK_CAUSE_FENCED : g.cause;
-	h->verdict.grade = health_grade(h->verdict.cause);
-	h->verdict.sound = g.good & ~g.cut;
-	if (v->facts.removed)
+	if (h->verdict.cause == RAFTBLK_CAUSE_REMOVED)
 		tell_removed(v, h);
-	else if (v->facts.fenced)
+	else if (h->verdict.cause == RAFTBLK_CAUSE_FENCED)
 		tell_fenced(v, h);
-	else if (h->verdict.grade >= RAFTBLK_GRADE_ELECTING)
-		tell_waiting(v, &g, h);
 	else
-		h->verdict.spare = max(survival(&g).spare, 0);
+		tell_waiting(v, h);
 }
 
 void health_tell_client(const struct view *v, struct health *h)
 {
-	struct survival s;
-	struct group g;
+	const struct raftblk_group_verdict *g = &v->verdict.group[0];
+	struct raftblk_survival s = v->verdict.survival;
 
-	group_read(v->vol, NULL, &g);
-	s = survival(&g);
 	health_add_holders(v, h->why, h->next);
 	if (s.spare > 0)
 		add(more(h->why, "; "), "any %s of %s may fail", health_number(s.spare),
-		    names(v, h->verdict.sound & (g.old.machines | g.new.machines), "and"));
+		    names(v, h->verdict.sound & (g->old.machines | g->new.machines), "and"));
 	else if (s.needed)
 		add(more(h->why, "; "), "I/O stops if %s fails", names(v, s.needed, "or"));
 	else

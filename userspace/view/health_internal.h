@@ -4,18 +4,20 @@
 #define RAFTBLK_TOOL_HEALTH_INTERNAL_H
 
 #include "../lib/text.h"
+#include "facts.h"
 #include "health.h"
 
 #define add(text, ...)	text_add(text, HEALTH_TEXT, __VA_ARGS__)
 
 /**
- * struct view - a volume, and the facts that follow from it
+ * struct view - a volume, with its facts and its verdict
  * @now: the time of day
  */
 struct view {
 	struct nl_volume *vol;
 	const char *name;
 	struct raftblk_facts facts;
+	struct raftblk_volume_verdict verdict;
 	time_t now;
 };
 
@@ -82,19 +84,15 @@ void health_add_checks(char *text, const struct view *v);
 /* health_self.c: fill in @h->why and @h->next for a verdict with RAFTBLK_GRADE_FAULT. */
 void health_judge_self(struct nl_volume *vol, struct health *h);
 
-/* health_client.c: judge the root, or the only group, on a client; with words if I/O waits. */
-void health_judge_client(const struct view *v, struct health *h);
+/* health_client.c: the words on a client if the root has a fault, or makes I/O wait. */
+void health_tell_client_stop(const struct view *v, struct health *h);
 /* The words if I/O goes on, without shards. */
 void health_tell_client(const struct view *v, struct health *h);
 /* What a client knows of members that are not well, and what to do about them. */
 void health_add_holders(const struct view *v, char *text, char *next);
 
-/* health_shards.c: make the verdict that of root and shards.  Return true if the shards decide. */
-bool health_judge_shards(const struct view *v, struct health *h);
-/* The words for that verdict, unless the root has a fault or makes I/O wait. */
+/* health_shards.c: the words for a volume with shards, unless its root makes I/O stop. */
 void health_tell_shards(const struct view *v, struct health *h);
-/* The machines of which each one alone would stop a volume with shards. */
-u32 health_shards_need(const struct view *v);
 /* Why shards have too few copies. */
 void health_add_reasons(char *text, const struct view *v);
 

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: GPL-2.0
-/* The verdict on a volume with shards.  It is only as well as the worst of its groups. */
+/* The verdict in words, for a volume with shards. */
 #include <errno.h>
 #include <inttypes.h>
 #include <string.h>
@@ -8,7 +8,6 @@
 #include "../module/volume.h"
 #include "../module/whole.h"
 #include "facts.h"
-#include "group.h"
 #include "health_internal.h"
 
 /**
@@ -20,92 +19,48 @@
  */
 struct shards {
 	const struct view *v;
-	struct group group[RAFTBLK_MAX_SHARDS];
+	const struct raftblk_group_verdict *group;
 	u32 nr;
 	u32 copies;
 	u32 self, away, cut;
 };
 
 #define for_each_group(g, s) \
-	for (const struct group *g = (s)->group; g < (s)->group + (s)->nr; g++)
+	for (const struct raftblk_group_verdict *g = (s)->group; g < (s)->group + (s)->nr; g++)
 
 /* After this many ms, each shard has noticed that a machine is dead. */
 #define NOTICE_MS	10000
 
 /* Does a leader that is heard here count on machine @m, which is not? */
-static bool serves_others(struct nl_group *j, struct nl_member *m, const struct group *g)
+static bool serves_others(struct nl_volume *vol, struct nl_member *m,
+			  const struct raftblk_group_verdict *g)
 {
-	struct nl_holder *holder = whole_holder(j, m->id);
+	struct nl_holder *holder = whole_holder(whole_group(vol, g->shard), m->id);
 
 	return m->away > NOTICE_MS && g->leader && holder && holder->good && !holder->connected;
 }
 
 static void shards_read(const struct view *v, struct shards *s)
 {
-	*s = (struct shards){ .v = v, .copies = v->vol->copies };
-	list_for_each(j, v->vol->groups)
-		if (s->nr < RAFTBLK_MAX_SHARDS)
-			group_read(v->vol, j, &s->group[s->nr++]);
-	for_each_in(i, raftblk_facts_all(&v->facts)) {
-		s->self |= (u32)member(v, i)->self << i;
-		s->away |= (u32)group_machine_away(v->vol, member(v, i)) << i;
+	*s = (struct shards){
+		.v = v, .group = &v->verdict.group[1], .nr = v->verdict.shards,
+		.copies = v->vol->copies, .self = raftblk_facts_self(&v->facts),
+		.away = v->verdict.away, .cut = health_far_leader(v),
+	};
+	for_each_in(i, raftblk_facts_all(&v->facts))
 		for_each_group(g, s)
-			s->cut |= (u32)serves_others(whole_group(v->vol, g->shard), member(v, i),
-						     g) << i;
-	}
-	s->cut |= health_far_leader(v);
+			s->cut |= (u32)serves_others(v->vol, member(v, i), g) << i;
 	/* A majority that runs elects a leader, unless it has one. */
 	for_each_group(g, s)
 		if (g->cause == RAFTBLK_CAUSE_NO_LEADER)
 			s->cut |= g->unreached & s->away;
 }
 
-static struct nl_copy *local_copy(const struct shards *s, const struct group *g)
+static struct nl_copy *local_copy(const struct shards *s, const struct raftblk_group_verdict *g)
 {
 	struct nl_group *group = whole_group(s->v->vol, g->shard);
 
 	return group->has.copy ? &group->copy : NULL;
-}
-
-/* @sound: the machines on which the root can rely */
-static struct survival survival(const struct shards *s, u32 sound)
-{
-	struct quorum q[2 + RAFTBLK_MAX_SHARDS * GROUP_QUORUMS];
-	u32 nr = 0;
-
-	for (u32 flag = RAFTBLK_MEMBER_OLD; flag <= RAFTBLK_MEMBER_NEW; flag <<= 1) {
-		u32 voters = raftblk_facts_flagged(&s->v->facts, flag);
-
-		q[nr++] = (struct quorum){ voters & sound, hweight32(voters) / 2 + 1 };
-	}
-	for_each_group(g, s)
-		nr += group_quorums(g, q + nr);
-	return survival_of(q, nr, raftblk_facts_all(&s->v->facts) & ~s->away);
-}
-
-u32 health_shards_need(const struct view *v)
-{
-	struct shards s;
-
-	shards_read(v, &s);
-	return survival(&s, raftblk_facts_fit(&v->facts)).needed;
-}
-
-bool health_judge_shards(const struct view *v, struct health *h)
-{
-	enum raftblk_cause root = h->verdict.cause;
-	struct shards s;
-
-	shards_read(v, &s);
-	for_each_group(g, &s)
-		h->verdict.cause = min(h->verdict.cause, g->cause);
-	/* The shards of a root that waits are a small matter, and little is known of them. */
-	if (health_grade(root) >= RAFTBLK_GRADE_STOPPED)
-		h->verdict.cause = root;
-	h->verdict.grade = health_grade(h->verdict.cause);
-	h->verdict.spare = h->verdict.grade > RAFTBLK_GRADE_DEGRADED ? 0 :
-			   max(survival(&s, h->verdict.sound).spare, 0);
-	return h->verdict.cause != root;
 }
 
 /* ---- what is wrong ---- */
@@ -214,7 +169,7 @@ static void add_copies(char *text, const struct shards *s)
 		u32 nr = 0;
 
 		for_each_group(g, s)
-			nr += group_copies(g) == copies;
+			nr += g->copies == copies;
 		if (nr && all)
 			add(text, "%u of %u shards %s %u of %u copies", nr, s->nr, nr > 1 ? "have" : "has",
 			    copies, s->copies);
@@ -228,7 +183,7 @@ static void add_copies(char *text, const struct shards *s)
 
 static void add_survival(const struct shards *s, struct health *h)
 {
-	struct survival left = survival(s, h->verdict.sound);
+	struct raftblk_survival left = s->v->verdict.survival;
 
 	if (left.spare > 0)
 		add(h->why, "; the volume survives any %d machine%s", left.spare, left.spare > 1 ? "s" : "");
@@ -346,7 +301,7 @@ static u64 without_majority(const struct shards *s)
 	u64 set = 0;
 
 	for_each_group(g, s)
-		if (group_lacks_majority(g, s->away & ~s->cut))
+		if (g->holders && raftblk_holders_margin(g, ~s->away | s->cut) < 0)
 			set |= shard_bit(g->shard);
 	return set;
 }

@@ -4,7 +4,7 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "group.h"
+#include "facts.h"
 #include "health.h"
 #include "latency.h"
 #include "metrics.h"
@@ -175,7 +175,7 @@ static void print_members(struct nl_volume *volumes)
 	list_for_each(vol, volumes)
 		list_for_each(m, vol->members)
 			printf("raftblk_member_up{%s} %d\n", member_label(vol, m, labels),
-			       !group_machine_away(vol, m));
+			       !facts_away(vol, m));
 	for (size_t i = 0; i < ARRAY_SIZE(member_metrics); i++) {
 		describe(member_metrics[i].name, member_metrics[i].help);
 		list_for_each(vol, volumes)

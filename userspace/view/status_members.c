@@ -7,7 +7,6 @@
 #include "../lib/size.h"
 #include "../module/volume.h"
 #include "facts.h"
-#include "group.h"
 #include "status.h"
 #include "table.h"
 
@@ -23,7 +22,7 @@ static const char *holder_state(struct nl_volume *vol, struct nl_member *m)
 {
 	struct nl_holder *holder = list_find(vol->holders, id, m->id);
 
-	if (group_machine_away(vol, m))
+	if (!holder || facts_away(vol, m))
 		return "does not answer";
 	if (!holder->connected)
 		return "not connected here";
@@ -110,7 +109,7 @@ static void member_row(struct table *t, struct nl_volume *vol, struct nl_member 
 	const char *ip = addr->ip;
 	u64 id = m->id;
 
-	table_row(t, group_machine_away(vol, m) ? "red" : m->self ? "bold" : NULL);
+	table_row(t, facts_away(vol, m) ? "red" : m->self ? "bold" : NULL);
 	table_add(t, NODE, "%" PRIu64 "%s%s", id, id == vol->leader ? " leader" : "",
 		  node_right(vol, id, m->fenced, member_writes(vol, m)));
 	table_add(t, HOST, "%s", m->host);

@@ -5,24 +5,36 @@
 #include "../module/volume.h"
 #include "../module/whole.h"
 #include "catchup.h"
-#include "group.h"
+#include "facts.h"
 #include "health.h"
 #include "status_shards.h"
 #include "table.h"
 
 enum { SHARD, STATE, GOOD, LEADER, COPIES, HERE };
 
+/* Lost and differing blocks are sums over the shards, so they do not count against the root. */
+static void judge_groups(struct nl_volume *vol, struct raftblk_volume_verdict *v)
+{
+	struct raftblk_facts facts;
+
+	facts_read(vol, &facts);
+	facts.lost_blocks = facts.differ = false;
+	facts_judge(vol, &facts, v);
+}
+
 void status_describe_shards(struct nl_volume *vol)
 {
-	struct group g;
+	struct raftblk_volume_verdict v;
 
 	if (!vol->groups)
 		return;
-	list_for_each(group, vol->groups) {
-		group_read(vol, group, &g);
-		field_set_text(group, state, health_name(health_grade(g.cause)));
-		field_set_text(group, cause, health_cause(g.cause));
-		field_set(group, good_copies, group_copies(&g));
+	judge_groups(vol, &v);
+	for (const struct raftblk_group_verdict *g = &v.group[1]; g <= &v.group[v.shards]; g++) {
+		struct nl_group *group = whole_group(vol, g->shard);
+
+		field_set_text(group, state, health_name(raftblk_cause_grade(g->cause)));
+		field_set_text(group, cause, health_cause(g->cause));
+		field_set(group, good_copies, g->copies);
 	}
 	list_for_each(m, vol->members) {
 		u32 copies = 0;
@@ -33,11 +45,11 @@ void status_describe_shards(struct nl_volume *vol)
 	}
 }
 
-/* What to say after the name of machine @m, which has this @bit in @g. */
-static const char *remark(struct nl_volume *vol, const struct group *g, struct nl_member *m,
-			  u32 bit)
+/* What to say after the name of machine @m, which has this @bit in @g-> */
+static const char *remark(struct nl_volume *vol, const struct raftblk_group_verdict *g,
+			  struct nl_member *m, u32 bit)
 {
-	if (group_machine_away(vol, m))
+	if (facts_away(vol, m))
 		return " (away)";
 	if (g->behind & bit)
 		return " (catching up)";
@@ -50,50 +62,48 @@ static const char *remark(struct nl_volume *vol, const struct group *g, struct n
 	return "";
 }
 
-static void shard_row(struct table *t, struct nl_volume *vol, struct nl_group *group)
+static void shard_row(struct table *t, struct nl_volume *vol, const struct raftblk_group_verdict *g)
 {
+	enum raftblk_grade grade = raftblk_cause_grade(g->cause);
+	struct nl_group *group = whole_group(vol, g->shard);
 	struct nl_copy *copy = &group->copy;
 	const char *separator = "";
-	enum raftblk_grade grade;
-	struct group g;
 	u32 bit = 1;
 
-	group_read(vol, group, &g);
-	grade = health_grade(g.cause);
 	table_row(t, grade == RAFTBLK_GRADE_OK ? NULL : health_color(grade));
-	table_add(t, SHARD, "%u", g.shard);
+	table_add(t, SHARD, "%u", g->shard);
 	table_add(t, STATE, "%s", health_name(grade));
-	table_add(t, GOOD, "%u of %" PRIu64, group_copies(&g), vol->copies);
-	table_add(t, LEADER, "%s", g.leader ? "" : "-");
+	table_add(t, GOOD, "%u of %" PRIu64, g->copies, vol->copies);
+	table_add(t, LEADER, "%s", g->leader ? "" : "-");
 	list_for_each(m, vol->members) {
-		if (g.leader == bit)
+		if (g->leader == bit)
 			table_add(t, LEADER, "%s", m->host);
-		if (g.holders & bit) {
-			table_add(t, COPIES, "%s%s%s", separator, m->host, remark(vol, &g, m, bit));
+		if (g->holders & bit) {
+			table_add(t, COPIES, "%s%s%s", separator, m->host, remark(vol, g, m, bit));
 			separator = ", ";
 		}
 		bit <<= 1;
 	}
-	if (g.strays)
-		table_add(t, COPIES, "%s%u on removed machines", separator, g.strays);
-	else if (!g.holders)
+	if (g->strays)
+		table_add(t, COPIES, "%s%u on removed machines", separator, g->strays);
+	else if (!g->holders)
 		table_add(t, COPIES, "not known");
 	table_add(t, HERE, "%s%s", group->has.copy ? copy->path : "-", copy->removed ?
 		  " (removed)" : copy->fault ? " (stopped)" : "");
 }
 
-static void root_row(struct table *t, struct nl_volume *vol)
+static void root_row(struct table *t, struct nl_volume *vol, enum raftblk_grade grade)
 {
 	struct nl_member *leader = member_find(vol, vol->leader);
 	u32 all = 0, up = 0;
 
 	list_for_each(m, vol->members) {
 		all++;
-		up += !group_machine_away(vol, m);
+		up += !facts_away(vol, m);
 	}
 	table_row(t, NULL);
 	table_add(t, SHARD, "root");
-	table_add(t, STATE, "%s", health_name(health_root(vol)));
+	table_add(t, STATE, "%s", health_name(grade));
 	table_add(t, GOOD, "%u of %u", up, all);
 	table_add(t, LEADER, "%s", leader ? leader->host : "-");
 	table_add(t, COPIES, "all machines");
@@ -103,14 +113,16 @@ static void root_row(struct table *t, struct nl_volume *vol)
 void status_show_shards(struct nl_volume *vol)
 {
 	static const char *const head[] = { "SHARD", "STATE", "GOOD", "LEADER", "COPIES", "HERE", NULL };
+	struct raftblk_volume_verdict v;
 	struct table t;
 
 	if (!vol->groups)
 		return;
 	table_init(&t, head);
-	root_row(&t, vol);
-	list_for_each(group, vol->groups)
-		shard_row(&t, vol, group);
+	judge_groups(vol, &v);
+	root_row(&t, vol, v.root.grade);
+	for (u32 shard = 1; shard <= v.shards; shard++)
+		shard_row(&t, vol, &v.group[shard]);
 	table_print(&t);
 }
 

@@ -16,6 +16,15 @@ u32 raftblk_facts_all(const struct raftblk_facts *f)
 	return (1U << f->nr) - 1;
 }
 
+u32 raftblk_facts_self(const struct raftblk_facts *f)
+{
+	u32 i, set = 0;
+
+	for (i = 0; i < f->nr; i++)
+		set |= (u32)f->member[i].self << i;
+	return set;
+}
+
 u32 raftblk_facts_flagged(const struct raftblk_facts *f, u32 flags)
 {
 	u32 i, set = 0;
@@ -242,14 +251,20 @@ static enum raftblk_cause cause_of_risk(const struct raftblk_facts *f)
 
 #define GRADE_ROW(name, word, grade)	RAFTBLK_GRADE_##grade,
 
-void raftblk_judge(const struct raftblk_facts *f, struct raftblk_verdict *v)
+enum raftblk_grade raftblk_cause_grade(enum raftblk_cause cause)
 {
 	static const enum raftblk_grade grade[] = { RAFTBLK_CAUSES(GRADE_ROW) };
+
+	return grade[cause];
+}
+
+void raftblk_judge(const struct raftblk_facts *f, struct raftblk_verdict *v)
+{
 	bool led = f->quorum || (f->far_leader && is_majority(f, raftblk_facts_answering(f)));
 
 	v->cause = min(min(cause_here(f), cause_of_data(f)), cause_of_risk(f));
 	v->cause = min(v->cause, led ? cause_with_leader(f) : cause_without_leader(f));
-	v->grade = grade[v->cause];
+	v->grade = raftblk_cause_grade(v->cause);
 	v->sound = connected(f, raftblk_facts_fit(f) & ~unknown(f));
 	v->spare = v->grade > RAFTBLK_GRADE_DEGRADED || !f->quorum ? 0 :
 		   max(raftblk_facts_spare(f, v->sound, 0), 0);

@@ -82,7 +82,7 @@ enum raftblk_grade {
 
 /*
  * Name, word in JSON, and grade.  Of those that apply, the first is the cause.
- * Documentation/verdict.md explains them.  FEW_COPIES is about shards, which only the tool judges.
+ * Documentation/verdict.md explains them.  FEW_COPIES is about shards, see group.h.
  */
 #define RAFTBLK_CAUSES(X) \
 	X(FAILED,		"failed",		FAULT) \
@@ -131,11 +131,13 @@ struct raftblk_verdict {
 };
 
 void raftblk_judge(const struct raftblk_facts *f, struct raftblk_verdict *v);
+enum raftblk_grade raftblk_cause_grade(enum raftblk_cause cause);
 
 /* Sets of members.  Bit i stands for member i. */
 
 u32 raftblk_facts_all(const struct raftblk_facts *f);
 
+u32 raftblk_facts_self(const struct raftblk_facts *f);
 /* Those that have one of these RAFTBLK_MEMBER_* @flags. */
 u32 raftblk_facts_flagged(const struct raftblk_facts *f, u32 flags);
 
