@@ -6,7 +6,7 @@
 # The folders, lowest first.  Each uses only those before it.
 #   port     what the core needs from userspace; also for the simulator and the tests
 #   lib      errors, text, sizes, addresses, the terminal, systemd
-#   module   the only door to netlink, and the module's answers as JSON
+#   module   the only door to netlink, and the module's answers as structs
 #   disk     block devices, and the members on them
 #   service  a service that follows a volume; /etc/fstab
 #   view     status, health, metrics, top

@@ -17,8 +17,9 @@
 #include "../../userspace/cmd/args.h"
 #include "../../userspace/cmd/verbs.h"
 #include "../../userspace/disk/device.h"
-#include "../../userspace/disk/dump.h"
 #include "../../userspace/disk/format.h"
+#include "../../userspace/disk/places.h"
+#include "../../userspace/disk/ring.h"
 #include "../../userspace/disk/super.h"
 
 #define HEAD_BYTES	(RAFTBLK_META_SECTORS * 512)
@@ -71,10 +72,10 @@ static void land(u8 *disk, const struct write *w, u32 tear)
 static bool knows_places(const struct device *dev, const struct raftblk_super *s,
 			 const struct raftblk_ckpt *ckpt)
 {
-	struct json_object *places = places_recover(dev, s, ckpt, false);
-	bool knows = !places || !json_object_object_get(places, "error");
+	struct raftblk_places places = { };
+	bool knows = !raftblk_super_writes_once(s) || !places_load(dev, s, ckpt, &places);
 
-	json_object_put(places);
+	free(places.slot);
 	return knows;
 }
 
@@ -95,28 +96,20 @@ static bool is_whole(const struct device *dev, struct raftblk_super *s, struct r
 	return is_new || c->member[0].addr.port == 7450 || c->member[0].addr.port == port;
 }
 
-static u64 j_number(struct json_object *j, const char *name)
-{
-	return json_object_get_uint64(json_object_object_get(j, name));
-}
-
 /* Reading the log takes long, so this is not done for each way to tear a write. */
 static bool log_is_right(const struct device *dev)
 {
 	struct raftblk_super s;
 	struct raftblk_vote vote;
 	struct raftblk_ckpt ckpt;
-	struct json_object *log;
-	bool right;
+	struct ring_summary log;
 
 	if (!is_whole(dev, &s, &vote, &ckpt))
 		return false;
-	log = ring_recover(dev, &s, &ckpt, &vote, false, NULL);
-	right = !json_object_object_get(log, "error") && j_number(log, "last_index") == 1 &&
-		j_number(log, "proof_index") == (is_new ? 0 : damaged.index) &&
-		j_number(log, "proof_term") == (is_new ? 0 : damaged.term);
-	json_object_put(log);
-	return right;
+	log = ring_recover(dev, &s, &ckpt, &vote);
+	return !log.error && log.last_index == 1 &&
+	       log.found.proof.index == (is_new ? 0 : damaged.index) &&
+	       log.found.proof.term == (is_new ? 0 : damaged.term);
 }
 
 static void judge(bool right)
@@ -187,7 +180,6 @@ int __wrap_device_zero(const struct device *dev, u64 offset, u64 len, const char
 static int begin(const struct device *dev, struct raftblk_super *s, struct raftblk_ckpt *ckpt)
 {
 	u8 buf[RAFTBLK_META_BYTES] = { 0 };
-	struct json_object *log;
 	struct raftblk_vote vote;
 	const char *why;
 	int copy;
@@ -199,10 +191,7 @@ static int begin(const struct device *dev, struct raftblk_super *s, struct raftb
 	vote.term = 7;
 	vote.generation++;
 	raftblk_vote_encode(&vote, s->uuid, buf);
-	log = ring_recover(dev, s, ckpt, &vote, false, NULL);
-	damaged.index = j_number(log, "proof_index");
-	damaged.term = j_number(log, "proof_term");
-	json_object_put(log);
+	damaged = ring_recover(dev, s, ckpt, &vote).found.proof;
 	return __real_device_write(dev, RAFTBLK_VOTE_SECTOR(vote.generation) * 512, buf,
 				   sizeof(buf)) ||
 	       device_read(dev, 0, stable, sizeof(stable));

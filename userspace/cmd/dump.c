@@ -1,16 +1,39 @@
 // SPDX-License-Identifier: GPL-2.0
 /* dump: show what is on a member's device, without the module. */
+#include <stdlib.h>
+
 #include "../disk/device.h"
 #include "../disk/dump.h"
 #include "../disk/first_tell.h"
 #include "../disk/log_device.h"
-#include "../lib/json.h"
+#include "../lib/error.h"
 #include "args.h"
 #include "verbs.h"
 
+static int show(const struct device *dev, const struct args *a)
+{
+	struct dump d = { .dev = dev, .records = a->opt[OPT_RECORDS], .maps = a->opt[OPT_MAP] };
+	size_t len;
+	char *text;
+	int ret;
+
+	d.text = open_memstream(&text, &len);
+	if (!d.text)
+		return fail(EXIT_ERROR, "out of memory");
+	d.json = json_object_new_object();
+	ret = dump_device(&d);
+	fclose(d.text);
+	if (len && a->opt[OPT_JSON])
+		j_print(json_object_get(d.json));
+	else
+		fputs(text, stdout);
+	json_object_put(d.json);
+	free(text);
+	return ret;
+}
+
 static int run_dump(const struct args *a)
 {
-	struct json_object *j;
 	struct device dev;
 	int ret = device_open(&dev, a->pos[0], false);
 	int no_log;
@@ -19,16 +42,8 @@ static int run_dump(const struct args *a)
 		return ret;
 	first_refuse(&dev);	/* only to say so, because such a device can be read */
 	no_log = home_open_log(&dev, false);	/* then show the rest */
-	ret = dump_device(&dev, a->opt[OPT_RECORDS], a->opt[OPT_MAP], &j);
-	ret = ret ? ret : no_log;
+	ret = show(&dev, a) ?: no_log;
 	device_close(&dev);
-	if (!j)
-		return ret;
-	if (a->opt[OPT_JSON])
-		j_print(json_object_get(j));
-	else
-		dump_show(j);
-	json_object_put(j);
 	return ret;
 }
 

@@ -14,18 +14,17 @@
 #include "../cluster/member.h"
 #include "../disk/advice.h"
 #include "../disk/device.h"
-#include "../disk/dump.h"
 #include "../disk/first_tell.h"
 #include "../disk/format.h"
 #include "../disk/home.h"
 #include "../disk/log_device.h"
+#include "../disk/ring.h"
 #include "../disk/scan.h"
 #include "../disk/super.h"
 #include "../disk/ticket.h"
 #include "../lib/address.h"
 #include "../lib/error.h"
 #include "../lib/file.h"
-#include "../lib/json.h"
 #include "../lib/text.h"
 #include "../module/nl.h"
 #include "../module/volume.h"
@@ -83,18 +82,13 @@ static int read_members(struct device *dev, const struct raftblk_super *s,
 			struct raftblk_ckpt *ckpt)
 {
 	struct raftblk_vote vote;
-	struct json_object *log;
-	bool changing;
 	int ret = home_open_log(dev, false);
 
 	if (!ret)
 		ret = format_slots(dev, s->uuid, &vote, ckpt);
 	if (ret)
 		return ret;
-	log = ring_recover(dev, s, ckpt, &vote, false, NULL);
-	changing = j_u64(log, "config_index");
-	json_object_put(log);
-	if (changing)
+	if (ring_recover(dev, s, ckpt, &vote).config_index)
 		return fail(EXIT_ERROR, "%s: the last change of the list of members may be incomplete on this "
 			    "disk, so the addresses cannot be set here. Give the machines their old addresses "
 			    "as well ('ip addr add'). When the volume has a leader, set the new ones with "

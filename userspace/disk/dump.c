@@ -295,8 +295,42 @@ static struct json_object *ckpt_json(const struct raftblk_ckpt *c)
 	return j;
 }
 
+#define j_line(j) \
+	json_object_to_json_string_ext(j, JSON_C_TO_STRING_NOSLASHESCAPE | JSON_C_TO_STRING_SPACED)
+
+/* Print "name: value" lines with indentation; arrays of objects have one line per object. */
+static void show_object(FILE *text, struct json_object *j, int indent)
+{
+	json_object_object_foreach(j, name, value) {
+		if (json_object_is_type(value, json_type_object)) {
+			fprintf(text, "%*s%s:\n", indent, "", name);
+			show_object(text, value, indent + 2);
+		} else if (json_object_is_type(value, json_type_array)) {
+			fprintf(text, "%*s%s:\n", indent, "", name);
+			for (size_t i = 0; i < json_object_array_length(value); i++)
+				fprintf(text, "%*s- %s\n", indent + 2, "",
+					j_line(json_object_array_get_idx(value, i)));
+		} else {
+			fprintf(text, "%*s%s: %s\n", indent, "", name, json_object_get_string(value));
+		}
+	}
+}
+
+static void dump_slots(struct dump *d, const char *key, const char *what, struct json_object *list)
+{
+	json_object_object_add(d->json, key, list);
+	for (size_t i = 0; i < json_object_array_length(list); i++) {
+		struct json_object *j = json_object_array_get_idx(list, i);
+
+		fprintf(d->text, "%s slot %c:%s\n", what, 'A' + (int)i,
+			j ? "" : " damaged or unreadable");
+		if (j)
+			show_object(d->text, j, 2);
+	}
+}
+
 /* Dump both vote slots.  Return true if one is valid, and put the newest into @newest. */
-static bool dump_votes(const struct device *dev, const u8 *uuid, struct json_object *top,
+static bool dump_votes(const struct device *dev, const u8 *uuid, struct dump *d,
 		       struct raftblk_vote *newest)
 {
 	struct json_object *list = json_object_new_array();
@@ -316,7 +350,7 @@ static bool dump_votes(const struct device *dev, const u8 *uuid, struct json_obj
 		}
 		json_object_array_add(list, j);
 	}
-	json_object_object_add(top, "votes", list);
+	dump_slots(d, "votes", "vote", list);
 	return good;
 }
 
@@ -334,7 +368,7 @@ static int read_ckpt(const struct device *dev, const struct raftblk_super *s, u3
 
 /* Dump both checkpoint slots.  Return true if one is valid, and put the newest into @newest. */
 static bool dump_ckpts(const struct device *dev, const struct raftblk_super *s,
-		       struct json_object *top, struct raftblk_ckpt *newest)
+		       struct dump *d, struct raftblk_ckpt *newest)
 {
 	struct json_object *list = json_object_new_array();
 	struct raftblk_ckpt c;
@@ -351,7 +385,7 @@ static bool dump_ckpts(const struct device *dev, const struct raftblk_super *s,
 		}
 		json_object_array_add(list, j);
 	}
-	json_object_object_add(top, "checkpoints", list);
+	dump_slots(d, "checkpoints", "checkpoint", list);
 	return good;
 }
 
@@ -359,7 +393,7 @@ static bool dump_ckpts(const struct device *dev, const struct raftblk_super *s,
  * Report what is wrong with each copy of the superblock.  The copies are changed one after
  * the other, A first, so after a crash in between B is valid and has the old size.
  */
-static bool dump_copies(const struct device *dev, struct json_object *top)
+static bool dump_copies(const struct device *dev, struct dump *d)
 {
 	struct json_object *list = json_object_new_array();
 	u8 buf[2][RAFTBLK_META_BYTES];
@@ -377,9 +411,10 @@ static bool dump_copies(const struct device *dev, struct json_object *top)
 			err = -ESTALE;
 		}
 		json_object_array_add(list, json_object_new_string(err ? why : "good"));
+		fprintf(d->text, "superblock %c: %s\n", 'A' + i, err ? why : "good");
 		all = all && !err;
 	}
-	json_object_object_add(top, "copies", list);
+	json_object_object_add(d->json, "copies", list);
 	explicit_bzero(buf, sizeof(buf));
 	explicit_bzero(&s, sizeof(s));
 	return all;
@@ -398,9 +433,11 @@ static int tell_lost(const struct device *dev, const struct raftblk_super *s, co
 		    "If the volume has other members, %s", dev->path, what, advice_replace(s));
 }
 
-int dump_device(const struct device *dev, bool records, bool versions, struct json_object **out)
+int dump_device(struct dump *d)
 {
-	struct json_object *top = json_object_new_object(), *log, *map, *places;
+	const struct device *dev = d->dev;
+	struct json_object *super;
+	struct ring_summary log;
 	struct raftblk_vote vote = { 0 };
 	struct raftblk_ckpt ckpt;
 	struct raftblk_super s;
@@ -409,195 +446,43 @@ int dump_device(const struct device *dev, bool records, bool versions, struct js
 	int copy, err = device_super(dev, &s, &copy, &why);
 
 	raftblk_secrets_forget(&s.secrets);
-	*out = NULL;
-	if (err == -ENODATA) {
-		json_object_put(top);
+	if (err == -ENODATA)
 		return fail(EXIT_ERROR, "%s is not a member of a raftblk volume", dev->path);
-	}
-	whole = dump_copies(dev, top);
-	*out = top;
+	whole = dump_copies(dev, d);
 	if (err)
 		return fail(EXIT_ERROR, "%s: %s%s", dev->path, why,
 			    err == -EBADMSG ? ". " REPLACE_ADVICE : "");
-	json_object_object_add(top, "super", super_json(&s, copy));
+	super = super_json(&s, copy);
+	json_object_object_add(d->json, "super", super);
+	show_object(d->text, super, 2);
 	if (raftblk_super_is_log(&s))
 		return tell_damage(dev, !whole);
 	if (first_needs_convert(dev, &s))
-		json_object_object_add(top, "needs_convert", json_object_new_boolean(true));
-	voted = dump_votes(dev, s.uuid, top, &vote);
-	if (!dump_ckpts(dev, &s, top, &ckpt))
+		json_object_object_add(d->json, "needs_convert", json_object_new_boolean(true));
+	voted = dump_votes(dev, s.uuid, d, &vote);
+	if (!dump_ckpts(dev, &s, d, &ckpt))
 		return tell_lost(dev, &s, raftblk_super_features(&s) ? "checkpoint or its sections" :
 				 "checkpoint");
-	map = map_recover(dev, &s, &ckpt, versions);
-	if (map)
-		json_object_object_add(top, "version_map", map);
-	places = places_recover(dev, &s, &ckpt, versions);
-	if (places)
-		json_object_object_add(top, "place_map", places);
+	dump_map(d, &s, &ckpt);
+	why = dump_places(d, &s, &ckpt);
 	if (raftblk_super_log_is_apart(&s) && !dev->log)
 		return EXIT_NO_LOG;	/* the caller has said why */
-	log = ring_recover(dev, &s, &ckpt, &vote, records, NULL);
-	json_object_object_add(top, "log", log);
-	if (j_get(places, "error"))
+	log = ring_recover(dev, &s, &ckpt, &vote);
+	dump_log(d, &s, &log);
+	if (why)
 		return fail(EXIT_ERROR, "%s: %s, so this member cannot come up. If the volume has other "
 			    "members, %s. Otherwise see 'raftblk help rescue'", dev->path,
-			    j_str(places, "error"), advice_replace(&s));
-	if (j_get(log, "error"))
+			    why, advice_replace(&s));
+	if (log.error)
 		return fail(EXIT_ERROR, "%s: its log cannot be read: %s. Check the disk. If the log stays "
 			    "unreadable, and the volume has other members, %s", dev->path,
-			    j_str(log, "error"), advice_replace(&s));
+			    log.error, advice_replace(&s));
 	if (!voted)
 		return tell_lost(dev, &s, "vote");
-	if (j_u64(log, "corrupt_index"))
+	if (log.found.corrupt_index)
 		return fail(EXIT_ERROR, "%s: its log is damaged or incomplete from entry %" PRIu64 " on. If "
 			    "the volume has other members, run 'raftblk up %s': this member then gets the "
 			    "entries from them. If not, 'raftblk help rescue' says what to do", dev->path,
-			    j_u64(log, "corrupt_index"), dev->path);
+			    log.found.corrupt_index, dev->path);
 	return tell_damage(dev, !whole);
-}
-
-/* Print "name: value" lines with indentation; arrays of objects have one line per object. */
-static void show_object(struct json_object *j, int indent)
-{
-	json_object_object_foreach(j, name, value) {
-		if (json_object_is_type(value, json_type_object)) {
-			printf("%*s%s:\n", indent, "", name);
-			show_object(value, indent + 2);
-		} else if (json_object_is_type(value, json_type_array)) {
-			printf("%*s%s:\n", indent, "", name);
-			for (size_t i = 0; i < json_object_array_length(value); i++)
-				printf("%*s- %s\n", indent + 2, "", json_object_to_json_string_ext(
-				       json_object_array_get_idx(value, i),
-				       JSON_C_TO_STRING_NOSLASHESCAPE | JSON_C_TO_STRING_SPACED));
-		} else {
-			printf("%*s%s: %s\n", indent, "", name, json_object_get_string(value));
-		}
-	}
-}
-
-static void show_slots(const char *what, struct json_object *list)
-{
-	for (size_t i = 0; list && i < json_object_array_length(list); i++) {
-		struct json_object *j = json_object_array_get_idx(list, i);
-
-		printf("%s slot %c:%s\n", what, 'A' + (int)i, j ? "" : " damaged or unreadable");
-		if (j)
-			show_object(j, 2);
-	}
-}
-
-static void show_entry(struct json_object *e)
-{
-	printf("    %" PRIu64 "  term %" PRIu64 "  %-8s", j_u64(e, "index"), j_u64(e, "term"),
-	       j_str(e, "op"));
-	if (j_get(e, "access") && j_u64(e, "node_id"))
-		printf("%s node %" PRIu64, j_str(e, "access"), j_u64(e, "node_id"));
-	else if (j_get(e, "access"))
-		printf("%s", j_str(e, "access"));
-	else if (j_u64(e, "nsect"))
-		printf("sectors %" PRIu64 "+%" PRIu64, j_u64(e, "sector"), j_u64(e, "nsect"));
-	else if (j_u64(e, "sector"))
-		printf("%" PRIu64, j_u64(e, "sector"));
-	if (j_u64(e, "bytes"))
-		printf("  crc %08" PRIx64, j_u64(e, "crc"));
-	if (j_get(e, "slot"))
-		printf("  in slot %" PRIu64, j_u64(e, "slot"));
-	if (j_get(e, "second_slot"))
-		printf(" and %" PRIu64, j_u64(e, "second_slot"));
-	if (j_u64(e, "token") && j_u64(e, "nsect"))
-		printf("  writer since %" PRIu64, j_u64(e, "token"));
-	putchar('\n');
-}
-
-static void show_records(struct json_object *list)
-{
-	for (size_t i = 0; list && i < json_object_array_length(list); i++) {
-		struct json_object *r = json_object_array_get_idx(list, i);
-		struct json_object *entries = j_get(r, "entries");
-
-		printf("  record at %" PRIu64 ": when it was written, entries up to %" PRIu64
-		       " were on this disk, and up to %" PRIu64 " were committed%s\n",
-		       j_u64(r, "pos"), j_u64(r, "known_durable"), j_u64(r, "commit"),
-		       j_bool(r, "replaces") ? "; replaces older entries from its first one "
-		       "on" : "");
-		for (size_t k = 0; k < json_object_array_length(entries); k++)
-			show_entry(json_object_array_get_idx(entries, k));
-	}
-}
-
-/* Show runs of [first, count, value] as "@what FIRST to LAST: @before VALUE@after". */
-static void show_runs(struct json_object *list, const char *what, const char *before,
-		      const char *after)
-{
-	struct json_object *run;
-
-	j_for_each(run, list) {
-		u64 first = json_object_get_uint64(json_object_array_get_idx(run, 0));
-		u64 count = json_object_get_uint64(json_object_array_get_idx(run, 1));
-		u64 value = json_object_get_uint64(json_object_array_get_idx(run, 2));
-
-		printf("  %s %" PRIu64 " to %" PRIu64 ": %s %" PRIu64 "%s\n", what, first,
-		       first + count - 1, before, value, after);
-	}
-}
-
-static void show_map(struct json_object *map)
-{
-	if (!map)
-		return;
-	printf("version map: %" PRIu64 " of its %" PRIu64 " blocks in use; ",
-	       j_u64(map, "written_blocks"), j_u64(map, "blocks"));
-	if (j_u64(map, "newest"))
-		printf("%" PRIu64 " of %" PRIu64 " extents changed, the last by entry %" PRIu64
-		       "\n", j_u64(map, "changed_extents"), j_u64(map, "extents"),
-		       j_u64(map, "newest"));
-	else
-		printf("none of %" PRIu64 " extents changed\n", j_u64(map, "extents"));
-	if (j_u64(map, "vague_extents"))
-		printf("  %" PRIu64 " extents count as changed because their state is unknown, as "
-		       "after a power cut; nothing is lost\n", j_u64(map, "vague_extents"));
-	show_runs(j_get(map, "versions"), "extents", "last changed by entry", "");
-}
-
-static void show_places(struct json_object *places)
-{
-	if (!places || j_get(places, "error"))
-		return;
-	printf("place map: %" PRIu64 " of %" PRIu64 " units have moved\n",
-	       j_u64(places, "moved_units"), j_u64(places, "units"));
-	if (j_u64(places, "stale_blocks"))
-		printf("  only one copy counts in %" PRIu64 " of its %" PRIu64 " blocks, as after a power "
-		       "cut; nothing is lost\n", j_u64(places, "stale_blocks"), j_u64(places, "blocks"));
-	show_runs(j_get(places, "moved"), "units", "from sector", " of the device on");
-}
-
-void dump_show(struct json_object *j)
-{
-	struct json_object *copies = j_get(j, "copies"), *log = j_get(j, "log");
-
-	for (size_t i = 0; i < json_object_array_length(copies); i++)
-		printf("superblock %c: %s\n", 'A' + (int)i,
-		       json_object_get_string(json_object_array_get_idx(copies, i)));
-	if (j_get(j, "super"))
-		show_object(j_get(j, "super"), 2);
-	show_slots("vote", j_get(j, "votes"));
-	show_slots("checkpoint", j_get(j, "checkpoints"));
-	show_map(j_get(j, "version_map"));
-	show_places(j_get(j, "place_map"));
-	if (!log || j_get(log, "error"))
-		return;
-	printf("log: %" PRIu64 " records from position %" PRIu64 " to %" PRIu64 ", ",
-	       j_u64(log, "records"), j_u64(log, "start_pos"), j_u64(log, "end_pos"));
-	if (j_u64(log, "first_index") <= j_u64(log, "last_index"))
-		printf("entries %" PRIu64 " to %" PRIu64 "\n", j_u64(log, "first_index"),
-		       j_u64(log, "last_index"));
-	else
-		puts("no entries");
-	show_records(j_get(log, "list"));
-	printf("  it ends there because %s\n", j_str(log, "ends"));
-	if (j_bool(log, "torn"))
-		puts("  the last record was not written completely, as after a power cut; nothing "
-		     "is lost");
-	if (j_bool(log, "retained_unreadable"))
-		puts("  some old entries cannot be read; only a member that was away would need them");
 }

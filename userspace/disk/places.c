@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: GPL-2.0
+#include <inttypes.h>
 #include <stdlib.h>
 
 #include "../lib/error.h"
@@ -21,7 +22,7 @@ static bool has_moved(const struct raftblk_places *p, u32 unit)
  * List the units that are not in their first slots.  Those that follow each other on the device
  * make a run: [first unit, count, sector of the device].
  */
-static struct json_object *moved_json(const struct raftblk_places *p)
+static struct json_object *moved_json(FILE *text, const struct raftblk_places *p)
 {
 	struct json_object *list = json_object_new_array();
 	u32 size = raftblk_unit_sectors(&p->area), next;
@@ -40,11 +41,13 @@ static struct json_object *moved_json(const struct raftblk_places *p)
 		json_object_array_add(run, json_object_new_uint64(next - unit));
 		json_object_array_add(run, json_object_new_uint64(unit_sector(p, unit)));
 		json_object_array_add(list, run);
+		fprintf(text, "  units %u to %u: from sector %" PRIu64 " of the device on\n", unit,
+			next - 1, unit_sector(p, unit));
 	}
 	return list;
 }
 
-static void describe(struct json_object *j, const struct raftblk_places *p, bool moved)
+static void describe(struct dump *d, struct json_object *j, const struct raftblk_places *p)
 {
 	u32 moved_units = 0, stale_blocks = 0;
 
@@ -56,8 +59,12 @@ static void describe(struct json_object *j, const struct raftblk_places *p, bool
 	j_set_u64(j, "stale_blocks", stale_blocks);
 	j_set_u64(j, "units", p->area.units);
 	j_set_u64(j, "moved_units", moved_units);
-	if (moved)
-		json_object_object_add(j, "moved", moved_json(p));
+	fprintf(d->text, "place map: %u of %u units have moved\n", moved_units, p->area.units);
+	if (stale_blocks)
+		fprintf(d->text, "  only one copy counts in %u of its %u blocks, as after a power "
+			"cut; nothing is lost\n", stale_blocks, p->blocks);
+	if (d->maps)
+		json_object_object_add(j, "moved", moved_json(d->text, p));
 }
 
 const char *places_load(const struct device *dev, const struct raftblk_super *s,
@@ -99,8 +106,8 @@ int places_store(const struct device *dev, struct raftblk_places *p, u64 version
 	return err ? copy_result(dev, err) : EXIT_OK;
 }
 
-struct json_object *places_recover(const struct device *dev, const struct raftblk_super *s,
-				   const struct raftblk_ckpt *ckpt, bool moved)
+const char *dump_places(struct dump *d, const struct raftblk_super *s,
+			const struct raftblk_ckpt *ckpt)
 {
 	struct raftblk_places p;
 	struct json_object *j;
@@ -108,12 +115,12 @@ struct json_object *places_recover(const struct device *dev, const struct raftbl
 
 	if (!raftblk_super_writes_once(s))
 		return NULL;
-	j = json_object_new_object();
-	why = places_load(dev, s, ckpt, &p);
+	j = j_object(d->json, "place_map");
+	why = places_load(d->dev, s, ckpt, &p);
 	if (why)
 		j_set_str(j, "error", why);
 	else
-		describe(j, &p, moved);
+		describe(d, j, &p);
 	free(p.slot);
-	return j;
+	return why;
 }

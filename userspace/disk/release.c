@@ -4,12 +4,12 @@
 
 #include "../lib/error.h"
 #include "copy.h"
-#include "dump.h"
 #include "format.h"
 #include "move.h"
 #include "places.h"
 #include "release.h"
 #include "remains.h"
+#include "ring.h"
 
 /**
  * struct sorter - moves each unit of a member that writes once to its first slot

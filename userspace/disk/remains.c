@@ -4,13 +4,12 @@
 #include <string.h>
 
 #include "../lib/error.h"
-#include "../lib/json.h"
 #include "../lib/size.h"
 #include "../lib/terminal.h"
 #include "copy.h"
-#include "dump.h"
 #include "places.h"
 #include "remains.h"
+#include "ring.h"
 
 /* How far a block of the map can be believed, in ascending order. */
 enum trust {
@@ -106,23 +105,33 @@ static void log_claims_slot(struct remains *r, u64 slot)
 		r->owner[slot] = LOG;
 }
 
+struct claims {
+	struct remains *r;
+	u64 applied;
+};
+
+static void record_claims(void *ctx, const struct raftblk_disk_record *d)
+{
+	const struct claims *c = ctx;
+
+	for (u32 i = 0; i < le16_to_cpu(d->nr); i++) {
+		if (le64_to_cpu(d->first_index) + i <= c->applied)
+			continue;
+		log_claims_slot(c->r, le32_to_cpu(d->desc[i].slot[0]));
+		log_claims_slot(c->r, le32_to_cpu(d->desc[i].slot[1]));
+	}
+}
+
 /* Recovery checks the payloads of entries after the checkpoint, also of those that were cut. */
 static void log_claims(struct remains *r, const struct find *f)
 {
 	struct raftblk_ckpt ckpt = f->ckpt;
-	struct json_object *log, *record, *e;
+	struct claims claims = { r, ckpt.applied.index };
+	struct ring_summary log;
 
 	ckpt.retain_pos = ckpt.replay_pos;
-	log = ring_recover(r->dev, &f->super, &ckpt, &f->vote, true, NULL);
-	j_for_each(record, j_get(log, "list")) {
-		j_for_each(e, j_get(record, "entries")) {
-			if (j_u64(e, "index") <= ckpt.applied.index)
-				continue;
-			log_claims_slot(r, j_u64(e, "slot"));
-			log_claims_slot(r, j_u64(e, "second_slot"));
-		}
-	}
-	json_object_put(log);
+	log = ring_recover(r->dev, &f->super, &ckpt, &f->vote);
+	ring_walk(r->dev, &f->super, &log, record_claims, &claims);
 }
 
 /* If two name the same slot, the one that is trusted less is wrong.  Otherwise either may be. */

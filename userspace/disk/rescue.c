@@ -5,10 +5,8 @@
 
 #include "../../kernel/core/base/crc.h"
 #include "../lib/error.h"
-#include "../lib/json.h"
 #include "../lib/random.h"
 #include "../port/format_user.h"
-#include "dump.h"
 #include "first_tell.h"
 #include "format.h"
 #include "identity.h"
@@ -17,6 +15,7 @@
 #include "overwrite.h"
 #include "remains.h"
 #include "rescue.h"
+#include "ring.h"
 #include "super.h"
 
 #define NEWER	(1ULL << 32)	/* votes, more than a member ever writes; even, to keep the slot */
@@ -48,23 +47,19 @@ const struct raftblk_promise *find_who_had_more(const struct find *f)
 
 static int read_log(const struct device *dev, struct find *f)
 {
-	struct json_object *log = ring_recover(dev, &f->super, &f->ckpt, &f->vote, false,
-					       &f->newest);
-	const char *error = j_get(log, "error") ? j_str(log, "error") : NULL;
-	int ret = EXIT_OK;
+	struct ring_summary log = ring_recover(dev, &f->super, &f->ckpt, &f->vote);
 
-	f->last = j_u64(log, "last_index");
-	f->term = j_u64(log, "last_term");
-	f->sectors = j_u64(log, "volume_sectors");
-	f->end = j_u64(log, "end_pos");
-	f->proof.index = j_u64(log, "proof_index");
-	f->proof.term = j_u64(log, "proof_term");
-	f->joined = j_u64(log, "config_index");
-	if (error)
-		ret = fail(EXIT_ERROR, "%s: its log cannot be read: %s. Use the disk of another "
-			   "member, or a backup", dev->path, error);
-	json_object_put(log);
-	return ret;
+	f->last = log.last_index;
+	f->term = log.last_term;
+	f->sectors = log.volume_sectors;
+	f->end = log.end_pos;
+	f->proof = log.found.proof;
+	f->joined = log.config_index;
+	f->newest = log.config;
+	if (log.error)
+		return fail(EXIT_ERROR, "%s: its log cannot be read: %s. Use the disk of another "
+			    "member, or a backup", dev->path, log.error);
+	return EXIT_OK;
 }
 
 /* Reads the slots as if slot A had a vote, or as if the checkpoints had no sections. */

@@ -9,21 +9,9 @@
 #include <string.h>
 
 #include "../../kernel/core/format/writers.h"
-#include "../../kernel/core/log/log.h"
-#include "device.h"
-#include "dump.h"
+#include "ring.h"
 
 #define READ_BYTES	(1U << 20)
-
-static void add_u64(struct json_object *j, const char *name, u64 value)
-{
-	json_object_object_add(j, name, json_object_new_uint64(value));
-}
-
-static void add_str(struct json_object *j, const char *name, const char *value)
-{
-	json_object_object_add(j, name, json_object_new_string(value));
-}
 
 /**
  * struct ring - a log being read
@@ -85,139 +73,40 @@ static const char *describe_end(struct ring *r, u64 pos)
 	return "the next record does not continue the log, or its data is damaged or not complete";
 }
 
-static const char *op_name(u8 op)
+void ring_walk(const struct device *dev, const struct raftblk_super *s,
+	       const struct ring_summary *log,
+	       void (*visit)(void *ctx, const struct raftblk_disk_record *d), void *ctx)
 {
-	static const char *const names[] = {
-		[RAFTBLK_OP_NOOP] = "noop", [RAFTBLK_OP_WRITE] = "write",
-		[RAFTBLK_OP_DISCARD] = "discard", [RAFTBLK_OP_ZERO] = "zero",
-		[RAFTBLK_OP_OWNER] = "owner", [RAFTBLK_OP_CONFIG] = "config",
-		[RAFTBLK_OP_RESIZE] = "resize", [RAFTBLK_OP_SECTIONS] = "sections",
-		[RAFTBLK_OP_ACCESS] = "access",
-	};
-
-	return op < ARRAY_SIZE(names) ? names[op] : "unknown";
-}
-
-static void add_access(struct json_object *j, u64 sector)
-{
-	static const char *const names[RAFTBLK_ACCESS_MAX + 1] = {
-		[RAFTBLK_ACCESS_OPEN] = "open", [RAFTBLK_ACCESS_RENEW] = "renew",
-		[RAFTBLK_ACCESS_CLOSE] = "close", [RAFTBLK_ACCESS_FENCE] = "fence",
-		[RAFTBLK_ACCESS_UNFENCE] = "unfence", [RAFTBLK_ACCESS_FORGET] = "forget",
-		[RAFTBLK_ACCESS_SHARE] = "share", [RAFTBLK_ACCESS_UNSHARE] = "unshare",
-	};
-	u32 what = sector >> 32;
-
-	add_str(j, "access", what < ARRAY_SIZE(names) && names[what] ? names[what] : "unknown");
-	add_u64(j, "node_id", (u32)sector);
-}
-
-static struct json_object *entry_json(const struct raftblk_disk_desc *d, u64 index)
-{
-	struct json_object *j = json_object_new_object();
-
-	add_u64(j, "index", index);
-	add_u64(j, "term", le64_to_cpu(d->term));
-	add_str(j, "op", op_name(d->op));
-	add_u64(j, "sector", le64_to_cpu(d->sector));
-	add_u64(j, "nsect", le32_to_cpu(d->nsect));
-	add_u64(j, "bytes", le32_to_cpu(d->bytes));
-	add_u64(j, "crc", le32_to_cpu(d->crc));
-	add_u64(j, "token", le64_to_cpu(d->token));
-	if (d->slot[0])
-		add_u64(j, "slot", le32_to_cpu(d->slot[0]));
-	if (d->slot[1])
-		add_u64(j, "second_slot", le32_to_cpu(d->slot[1]));
-	if (d->op == RAFTBLK_OP_ACCESS)
-		add_access(j, le64_to_cpu(d->sector));
-	return j;
-}
-
-static struct json_object *record_json(const struct raftblk_disk_record *d, u64 last)
-{
-	struct json_object *j = json_object_new_object();
-	struct json_object *entries = json_object_new_array();
-	u64 first = le64_to_cpu(d->first_index);
-
-	add_u64(j, "pos", le64_to_cpu(d->pos));
-	add_u64(j, "first_index", first);
-	add_u64(j, "known_durable", le64_to_cpu(d->known_durable));
-	add_u64(j, "inflight_sectors", le32_to_cpu(d->inflight_sectors));
-	add_u64(j, "commit", le64_to_cpu(d->commit));
-	json_object_object_add(j, "replaces", json_object_new_boolean(first <= last));
-	for (u32 i = 0; i < le16_to_cpu(d->nr); i++)
-		json_object_array_add(entries, entry_json(&d->desc[i], first + i));
-	json_object_object_add(j, "entries", entries);
-	return j;
-}
-
-/* List the records in [from, to), which recovery has found to be valid. */
-static struct json_object *list_records(struct ring *r, u64 from, u64 to)
-{
-	const struct raftblk_disk_record *d = (void *)r->header;
-	const struct raftblk_super *s = r->super;
+	struct ring r = { .dev = dev, .super = s };
+	const struct raftblk_disk_record *d = (void *)r.header;
 	u32 align = s->log_align / 512;
-	struct json_object *list = json_object_new_array();
-	u64 last = 0;
+	u64 pos = log->start_pos;
 
-	while (from < to) {
-		if (read_header(r, from) || !raftblk_record_check(d, s->incarnation, align))
-			break;
-		json_object_array_add(list, record_json(d, last));
-		last = le64_to_cpu(d->first_index) + le16_to_cpu(d->nr) - 1;
-		from += le16_to_cpu(d->header_sectors) +
-			round_up((u64)le32_to_cpu(d->payload_sectors), (u64)align);
+	while (pos < log->end_pos && !read_header(&r, pos) &&
+	       raftblk_record_check(d, s->incarnation, align)) {
+		visit(ctx, d);
+		pos += le16_to_cpu(d->header_sectors) +
+		       round_up((u64)le32_to_cpu(d->payload_sectors), (u64)align);
 	}
-	return list;
 }
-
-/**
- * struct configs - configurations in the log that the checkpoint does not have yet
- * @first: index of the first one, 0: none
- * @newest: the last one that was found, even if later records replace it
- */
-struct configs {
-	u64 first;
-	struct raftblk_config newest;
-};
 
 /* See raftblk_log_recover(). */
 static void note_config(void *ctx, u64 index, const void *payload)
 {
-	struct configs *c = ctx;
+	struct ring_summary *sum = ctx;
 
 	if (!payload) {
-		c->first = c->first >= index ? 0 : c->first;
+		sum->config_index = sum->config_index >= index ? 0 : sum->config_index;
 		return;
 	}
-	c->first = c->first ? c->first : index;
-	raftblk_config_decode(&c->newest, payload);
-}
-
-static void describe(struct json_object *j, struct ring *r, const struct raftblk_log *log,
-		     const struct raftblk_recovered *found, bool records)
-{
-	add_u64(j, "start_pos", log->head_pos);
-	add_u64(j, "end_pos", log->tail_pos);
-	add_u64(j, "records", found->records);
-	add_u64(j, "first_index", log->first);
-	add_u64(j, "last_index", log->last);
-	add_u64(j, "last_term", raftblk_log_term(log, log->last));
-	json_object_object_add(j, "torn", json_object_new_boolean(found->torn));
-	json_object_object_add(j, "retained_unreadable",
-			       json_object_new_boolean(found->discarded));
-	add_u64(j, "corrupt_index", found->corrupt_index);
-	add_u64(j, "proof_index", found->proof.index);
-	add_u64(j, "proof_term", found->proof.term);
-	add_str(j, "ends", found->corrupt_index ? found->why : describe_end(r, log->tail_pos));
-	if (records)
-		json_object_object_add(j, "list", list_records(r, log->head_pos, log->tail_pos));
+	sum->config_index = sum->config_index ?: index;
+	raftblk_config_decode(&sum->config, payload);
 }
 
 /* Read the log.  The caller frees @log->slot in any case.  Return 0 or -errno. */
 static int recover(struct ring *r, const struct raftblk_ckpt *ckpt,
 		   const struct raftblk_vote *vote, struct raftblk_log *log,
-		   struct configs *configs, struct raftblk_recovered *found)
+		   struct ring_summary *sum, struct raftblk_recovered *found)
 {
 	struct raftblk_entry *slot = calloc(r->super->max_entries, sizeof(*slot));
 	struct raftblk_reader reader = {
@@ -230,7 +119,7 @@ static int recover(struct ring *r, const struct raftblk_ckpt *ckpt,
 
 	raftblk_log_init(log, r->super, &ops, slot);
 	if (slot && reader.buf)
-		err = raftblk_log_recover(log, ckpt, vote, &reader, note_config, configs, found);
+		err = raftblk_log_recover(log, ckpt, vote, &reader, note_config, sum, found);
 	free(reader.buf);
 	return err;
 }
@@ -246,30 +135,29 @@ static u64 last_size(const struct raftblk_log *log, const struct raftblk_snapsho
 	return sectors;
 }
 
-struct json_object *ring_recover(const struct device *dev, const struct raftblk_super *s,
-				 const struct raftblk_ckpt *ckpt,
-				 const struct raftblk_vote *vote, bool records,
-				 struct raftblk_config *newest)
+struct ring_summary ring_recover(const struct device *dev, const struct raftblk_super *s,
+				 const struct raftblk_ckpt *ckpt, const struct raftblk_vote *vote)
 {
-	struct json_object *j = json_object_new_object();
 	struct ring r = { .dev = dev, .super = s };
-	struct configs configs = { 0 };
+	struct ring_summary sum = { 0 };
 	struct raftblk_recovered found;
 	struct raftblk_log log;
-	int err = recover(&r, ckpt, vote, &log, &configs, &found);
+	int err = recover(&r, ckpt, vote, &log, &sum, &found);
 
-	if (!err) {
-		describe(j, &r, &log, &found, records);
-		add_u64(j, "volume_sectors", last_size(&log, &ckpt->applied));
+	if (err) {
+		sum.error = err == -EUCLEAN ? found.why : strerror(-err);
 	} else {
-		add_str(j, "error", err == -EUCLEAN ? found.why : strerror(-err));
+		sum.found = found;
+		sum.start_pos = log.head_pos;
+		sum.end_pos = log.tail_pos;
+		sum.first_index = log.first;
+		sum.last_index = log.last;
+		sum.last_term = raftblk_log_term(&log, log.last);
+		sum.volume_sectors = last_size(&log, &ckpt->applied);
+		sum.ends = found.corrupt_index ? found.why : describe_end(&r, log.tail_pos);
 	}
-	if (configs.first)
-		add_u64(j, "config_index", configs.first);
-	if (newest)
-		*newest = configs.newest;
 	free(log.slot);
-	return j;
+	return sum;
 }
 
 /* Write the entries that were appended.  They have no payloads.  Return 0 or -errno. */
@@ -317,11 +205,11 @@ int ring_forget_writers(const struct device *dev, const struct raftblk_super *s,
 			u64 *epoch)
 {
 	struct ring r = { .dev = dev, .super = s };
-	struct configs configs = { 0 };
+	struct ring_summary sum = { 0 };
 	struct raftblk_recovered found;
 	struct raftblk_writers t;
 	struct raftblk_log log;
-	int err = recover(&r, ckpt, vote, &log, &configs, &found);
+	int err = recover(&r, ckpt, vote, &log, &sum, &found);
 
 	raftblk_writers_load(&t, &ckpt->applied);
 	for (u64 i = ckpt->applied.index + 1; !err && i <= log.last; i++)
@@ -375,10 +263,10 @@ int ring_apply(const struct device *dev, const struct raftblk_super *s, struct r
 	       const struct raftblk_vote *vote, const struct raftblk_places *places)
 {
 	struct ring r = { .dev = dev, .super = s };
-	struct configs configs = { 0 };
+	struct ring_summary sum = { 0 };
 	struct raftblk_recovered found;
 	struct raftblk_log log;
-	int err = recover(&r, ckpt, vote, &log, &configs, &found);
+	int err = recover(&r, ckpt, vote, &log, &sum, &found);
 
 	for (u64 i = ckpt->applied.index + 1; !err && i <= log.last; i++)
 		if (raftblk_entry_is_data(raftblk_log_look(&log, i)))

@@ -22,23 +22,28 @@
 /* Row @i of one of the tables that LVM reports for a group, or NULL. */
 static struct json_object *row_of(struct json_object *group, const char *table, size_t i)
 {
-	struct json_object *rows = j_get(group, table);
+	struct json_object *rows = json_object_object_get(group, table);
 
 	if (!json_object_is_type(rows, json_type_array))
 		return NULL;
 	return json_object_array_get_idx(rows, i);
 }
 
+static const char *column(struct json_object *row, const char *field)
+{
+	return json_object_get_string(json_object_object_get(row, field)) ?: "";
+}
+
 /* LVM reports numbers as strings. */
 static u64 number(struct json_object *row, const char *field)
 {
-	return strtoull(j_str(row, field), NULL, 10);
+	return strtoull(column(row, field), NULL, 10);
 }
 
 /* What follows after @key in one of the tags of this row, or NULL. */
 static const char *tag_value(struct json_object *row, const char *key)
 {
-	const char *tag = j_str(row, "lv_tags");
+	const char *tag = column(row, "lv_tags");
 
 	while (tag && strncmp(tag, key, strlen(key))) {
 		tag = strchr(tag, ',');
@@ -65,11 +70,11 @@ static void take_disk(struct lvm *lvm, struct json_object *group, struct json_ob
 	struct json_object *seg;
 	size_t len;
 
-	snprintf(disk->name, sizeof(disk->name), "%s", j_str(pv, "pv_name"));
+	snprintf(disk->name, sizeof(disk->name), "%s", column(pv, "pv_name"));
 	disk->free = number(pv, "pv_free");
 	len = strlen(disk->name);
 	for (size_t i = 0; (seg = row_of(group, "seg", i)); i++) {
-		const char *on = j_str(seg, "devices");
+		const char *on = column(seg, "devices");
 
 		if (shard_of(lvm, seg) > 0 && !strncmp(on, disk->name, len) && on[len] == '(')
 			disk->copies++;
@@ -112,7 +117,7 @@ static void take_filter(struct lvm *lvm, struct json_object *group)
 
 	for (size_t i = 0; (pv = row_of(group, "pv", i)); i++)
 		if (!number(pv, "pv_missing"))
-			filter_accept(rules, j_str(pv, "pv_name"));
+			filter_accept(rules, column(pv, "pv_name"));
 	filter_end(lvm, rules);
 }
 
@@ -120,7 +125,7 @@ static int take_group(struct lvm *lvm, struct json_object *group)
 {
 	struct json_object *row = row_of(group, "vg", 0);
 
-	snprintf(lvm->group, sizeof(lvm->group), "%s", j_str(row, "vg_name"));
+	snprintf(lvm->group, sizeof(lvm->group), "%s", column(row, "vg_name"));
 	take_filter(lvm, group);
 	lvm->extent = max(number(row, "vg_extent_size"), 512ULL);
 	for (size_t i = 0; (row = row_of(group, "pv", i)) && lvm->nr_disks < LVM_DISKS; i++)
@@ -136,17 +141,17 @@ static int take_group(struct lvm *lvm, struct json_object *group)
 		if (lvm_has(lvm, shard))
 			return fail(EXIT_ERROR, "%s and %s have the same tags. Take them off the one that "
 				    "raftblk has not made, with 'lvchange --deltag'", lv->path,
-				    j_str(row, "lv_path"));
-		snprintf(lv->path, sizeof(lv->path), "%s", j_str(row, "lv_path"));
+				    column(row, "lv_path"));
+		snprintf(lv->path, sizeof(lv->path), "%s", column(row, "lv_path"));
 		lv->bytes = number(row, "lv_size");
-		lv->active = j_str(row, "lv_kernel_major")[0] != '-';
+		lv->active = column(row, "lv_kernel_major")[0] != '-';
 	}
 	return EXIT_OK;
 }
 
 static bool has_name(struct json_object *group, const char *name)
 {
-	return name[0] && !strcmp(j_str(row_of(group, "vg", 0), "vg_name"), name);
+	return name[0] && !strcmp(column(row_of(group, "vg", 0), "vg_name"), name);
 }
 
 static bool has_device(struct json_object *group, const char *path)
@@ -186,7 +191,7 @@ static int read_group(struct lvm *lvm, const u8 *uuid,
 		return ret;
 	all = json_tokener_parse(text);
 	free(text);
-	if (!j_get(all, "report"))
+	if (!json_object_object_get(all, "report"))
 		ret = fail(EXIT_ERROR, "what 'lvm fullreport' has printed cannot be understood; check "
 			   "the section 'report' of /etc/lvm/lvm.conf");
 	for (size_t i = 0; !lvm->group[0] && (group = row_of(all, "report", i)); i++)

@@ -5,7 +5,7 @@
 #include <string.h>
 
 #include "../disk/claim.h"
-#include "../disk/dump.h"
+#include "../disk/ring.h"
 #include "../disk/super.h"
 #include "../lib/clock.h"
 #include "../lib/error.h"

@@ -13,8 +13,8 @@
 
 #include "../cluster/ask.h"
 #include "../cluster/wait.h"
-#include "../disk/dump.h"
 #include "../disk/remains.h"
+#include "../disk/ring.h"
 #include "../lib/confirm.h"
 #include "../lib/error.h"
 #include "../lib/file.h"
