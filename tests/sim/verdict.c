@@ -1,11 +1,12 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
- * Check the verdict of 'raftblk status'.  If a member says that N members may fail, cut the power
+ * Check the verdict of 'raftblk status'.  If a machine says that N members may fail, cut the power
  * of N members.  The volume has to go on.
  *
  * No new fault comes meanwhile, but nothing is mended either, and some faults are added that stay.
  * The verdict first gets the time that it needs to notice them.
  */
+#include "../../kernel/core/verdict/volume.h"
 #include "sim.h"
 
 /*
@@ -17,7 +18,7 @@ static bool may_judge(void)
 	const struct setup *s = &sim.set;
 
 	return (sim.verdict || sim.seed % 7 < 2) && s->nodes >= 3 && !s->params.io_timeout_ns &&
-	       !s->blank && !s->twin && !s->verify && !s->shards;
+	       !s->blank && !s->twin && !s->verify;
 }
 
 static void add_fault(void)
@@ -28,7 +29,8 @@ static void add_fault(void)
 		return;
 	switch (rnd(4)) {
 	case 0:
-		hang_disk(n);
+		other = member_at(sim.set.shards ? rnd(1 + sim.set.shards) : 0, n->slot);
+		hang_disk(other->up ? other : n);
 		break;
 	case 1:
 		net_cut(n, other, true);
@@ -54,7 +56,9 @@ static void write_for(u64 ns)
 		for_each_machine(n) {
 			if (!n->up || n->stopping || n->paused || n->opening || n->fenced || n->nr_ops)
 				continue;
-			if (n->opens)
+			if (n->opens && sim.set.shards)
+				user_touch_all(n, RAFTBLK_OP_WRITE);
+			else if (n->opens)
 				user_write(n, RAFTBLK_OP_WRITE, 0, sim.set.block_sectors);
 			else if (n == the_leader())
 				user_open(n);
@@ -75,19 +79,67 @@ static void mend_unused(void)
 				net_cut_link(n, m, true, false);
 }
 
+/* The machines of the volume, as the root @n knows them. */
+static const struct raftblk_config *machines_of(const struct node *n)
+{
+	return &n->rep.raft.config;
+}
+
+/* What the module reports of a group that @n uses from outside. */
+static void group_facts(const struct node *n, struct raftblk_group_facts *f)
+{
+	const struct raftblk_outside *o = &n->rep.outside;
+
+	*f = (struct raftblk_group_facts){
+		.shard = n->group, .copies = n->group ? sim.set.copies : 0, .up = n->up,
+		.copy_works = !root_of(n)->is_client && member_at(n->group, n->slot)->up,
+		.electing_ms = o->search_at ? RAFTBLK_ANSWER_MS : 0, .nr = o->config.nr,
+	};
+	for (u32 i = 0; i < f->nr; i++) {
+		const struct raftblk_member *m = &o->config.member[i];
+		u32 machine = m->machine ?: m->id;
+		int slot = raftblk_config_find(machines_of(root_of(n)), machine);
+		const struct node *peer = node_reached(n, machine);
+		bool connected = peer && dial_is_open(n, peer) && !net_is_cut(peer, n) && peer->up;
+
+		f->holder[i] = (struct raftblk_holder_facts){
+			.machine = slot < 0 ? 0 : 1U << slot, .flags = m->flags,
+			.connected = connected, .leads = connected && o->leads == machine,
+			.good = le16_to_cpu(o->view.good) >> i & 1,
+			.catching_up = le16_to_cpu(o->view.behind) >> i & 1,
+		};
+	}
+}
+
+static struct raftblk_verdict verdict_of(struct node *n)
+{
+	struct raftblk_outside_facts o = { .client = n->is_client, .shards = sim.set.shards };
+	struct raftblk_facts f = { .quorum = true, .nr = machines_of(n)->nr };
+	struct raftblk_volume_verdict v;
+
+	for (u32 i = 0; i < f.nr; i++)
+		f.member[i].flags = machines_of(n)->member[i].flags;
+	if (n->is_client)
+		group_facts(n, &o.group[0]);
+	else
+		raftblk_replica_facts(&n->rep, node_now(n), &f);
+	for_each_shard(g)
+		group_facts(initiator_at(g, n->slot), &o.group[g]);
+	raftblk_judge_volume(&f, &o, &v);
+	return v.whole;
+}
+
 /* Return a machine that says that members may fail, or NULL. */
 static struct node *find_promise(struct raftblk_verdict *v)
 {
-	u32 i, first = rnd(sim.set.nodes);
-	struct raftblk_facts facts;
+	u32 i, nr = sim.set.nodes + sim.set.clients, first = rnd(nr);
 
-	for (i = 0; i < sim.set.nodes; i++) {
-		struct node *n = &node[(first + i) % sim.set.nodes];
+	for (i = 0; i < nr; i++) {
+		struct node *n = &node[(first + i) % nr];
 
 		if (!n->up || n->stopping || n->paused)
 			continue;
-		raftblk_replica_facts(&n->rep, node_now(n), &facts);
-		raftblk_judge(&facts, v);
+		*v = verdict_of(n);
 		trace("node %u: its verdict has cause %u, and %u may fail", n->id, v->cause, v->spare);
 		if (v->spare)
 			return n;
@@ -109,7 +161,7 @@ static void kill_some(u32 nr)
 
 static void must_go_on(const struct node *judge, const struct raftblk_verdict *v)
 {
-	const struct raftblk_config config = judge->rep.raft.config;
+	const struct raftblk_config config = *machines_of(judge);
 	u64 until = sim.now + BOUND;
 	bool well[SIM_MACHINES] = {};
 	struct node *n;
@@ -126,6 +178,12 @@ static void must_go_on(const struct node *judge, const struct raftblk_verdict *v
 				 judge->id, v->spare, (unsigned long long)(BOUND / SEC));
 		sim_pass(ELECTION);
 	} while (!alive_serves(well, until));
+	for_each_node(n) {
+		if (sim.set.shards && well[n->slot] && n->opens && !n->fenced) {
+			user_touch_all(n, RAFTBLK_OP_WRITE);
+			user_await(n);
+		}
+	}
 	for_each_node(n)
 		n->left_out = false;
 }
@@ -155,6 +213,9 @@ bool verdict_run(void)
 	if (v.grade != RAFTBLK_GRADE_OK)
 		COUNT(verdicts_tried_degraded);
 	mend_unused();
+	/* From outside a group, nobody sees whether its followers hear each other. */
+	if (judge->is_client || sim.set.shards)
+		net_heal();
 	must_go_on(judge, &v);
 	return true;
 }
