@@ -70,7 +70,7 @@ int nl_fd(const struct nl *nl);
 
 /*
  * Wait up to @timeout_ms (-1: forever) for events.
- * Return: 1 with @event set, unless that is NULL; 0: none in time; -ENOBUFS: some were lost; -errno.
+ * Return: 1 with @event set, unless NULL; 0: none in time; -ENOBUFS: some were lost; -errno.
  */
 int nl_event(struct nl *nl, int timeout_ms, struct nl_event **event);
 

@@ -105,7 +105,8 @@ void spec_copy_text(const char **field, const char *text, size_t most);
 /* A field of a struct that may be NULL */
 #define or_zero(obj, field)	({ __auto_type obj_ = (obj); obj_ ? obj_->field : 0; })
 
-#define list_for_each(item, list)	for (__auto_type item = (list); item; item = item->head.next)
+#define list_for_each(item, list) \
+	for (__auto_type item = (list); item; item = item->head.next)
 size_t list_count(const void *list);
 
 /* The first element whose @field has @value, or NULL */

@@ -9,7 +9,8 @@
 
 static u64 seen_of(u64 done, u64 received)
 {
-	return member_seen(&(struct nl_volume){ .catchup = { .done = done, .received = received } });
+	return member_seen(&(struct nl_volume){ .catchup = { .done = done,
+							     .received = received } });
 }
 
 void test_waiting(void)
@@ -23,7 +24,8 @@ static bool shows(const char *want, u64 done, u64 rate, u64 left)
 {
 	struct nl_catchup c = {
 		.source = 2, .done = done << 20, .total = 1 << 30, .received = done << 19,
-		.rate = rate << 20, .has.rate = !!rate, .left_ms = left * 1000, .has.left_ms = !!left,
+		.rate = rate << 20, .left_ms = left * 1000,
+		.has.rate = !!rate, .has.left_ms = !!left,
 	};
 	char text[CATCHUP_TEXT];
 
