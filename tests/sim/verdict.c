@@ -82,13 +82,13 @@ static void mend_unused(void)
 /* The machines of the volume, as the root @n knows them. */
 static const struct raftblk_config *machines_of(const struct node *n)
 {
-	return &n->rep.raft.config;
+	return n->is_client ? &n->client.peers : &n->rep.raft.config;
 }
 
 /* What the module reports of a group that @n uses from outside. */
 static void group_facts(const struct node *n, struct raftblk_group_facts *f)
 {
-	const struct raftblk_outside *o = &n->rep.outside;
+	const struct raftblk_client *o = &n->client;
 
 	*f = (struct raftblk_group_facts){
 		.shard = n->group, .copies = n->group ? sim.set.copies : 0, .up = n->up,
