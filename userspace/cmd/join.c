@@ -143,12 +143,14 @@ static int join_ask(const struct target *t, const struct args *a, struct join *j
 	return ret ? ret : take_answer(&answer, t, a, join, s, config);
 }
 
+#define NEW_TOKEN "A removal ends the token, so get a new one with 'raftblk token' after it"
+
 /* The cluster has added this member, but it could not be set up. */
 static void tell_left_behind(const struct raftblk_super *s)
 {
 	fprintf(stderr, "The cluster already lists this machine as node %u of '%s', a learner "
 		"without a vote.\nBefore you try again, run 'raftblk member remove %s %u' on "
-		"another member.\n",
+		"another member. " NEW_TOKEN ".\n",
 		s->node_id, s->name, s->name, s->node_id);
 }
 
@@ -169,23 +171,23 @@ static int check_place(const struct raftblk_config *config, const struct join *j
 			return fail(EXIT_ERROR, "node %u is already replacing node %u. If node %u is another "
 				    "machine, let it finish; then this command is not needed. If it is left "
 				    "over from an interrupted join of this machine, run 'raftblk member "
-				    "remove %s %u' on a member, and then this command again", m->id,
-				    m->replaces, m->id, s->name, m->id);
+				    "remove %s %u' on a member, and then this command again. " NEW_TOKEN,
+				    m->id, m->replaces, m->id, s->name, m->id);
 		if (m->id == join->replaces || !raftblk_addr_same(&m->addr, &s->listen))
 			continue;
 		if (s->shards)
 			return fail(EXIT_ERROR, "node %u already has the address of this machine. If node %u "
 				    "was this machine and has no copies, run 'raftblk member remove %s %u' on "
-				    "a member. Otherwise choose another --addr; another port is enough", m->id,
-				    m->id, s->name, m->id);
+				    "a member. Otherwise choose another --addr; another port is enough. "
+				    NEW_TOKEN, m->id, m->id, s->name, m->id);
 		if (!join->replaces && !m->replaces)
 			return fail(EXIT_ERROR, "node %u already has the address of this machine. "
 				    "If node %u was this machine, add --replace %u to take its "
 				    "place. Otherwise choose another --addr", m->id, m->id, m->id);
 		return fail(EXIT_ERROR, "node %u has the address of this machine. If node %u is left over from "
 			    "an interrupted join of this machine, run 'raftblk member remove %s %u' on a "
-			    "member, and then this command again. Otherwise choose another --addr", m->id,
-			    m->id, s->name, m->id);
+			    "member, and then this command again. Otherwise choose another --addr. "
+			    NEW_TOKEN, m->id, m->id, s->name, m->id);
 	}
 	return EXIT_OK;
 }
