@@ -89,7 +89,7 @@ static int ask_ownership(struct raftblk_volume *vol, bool wary)
 		vol_warn_ratelimited(vol, "cannot be opened for writing, because node %u has it open; close it there first ('raftblk status' there names the program)\n",
 				     ask->open.owner);
 	else if (err == -EPERM)
-		vol_warn_ratelimited(vol, "cannot be opened for writing here; 'raftblk status %s' says whether this member is fenced, and whether the volume is shared\n",
+		vol_warn_ratelimited(vol, "cannot be opened for writing here; 'raftblk status %s' says whether this machine is fenced or removed, and whether the volume is shared\n",
 				     vol->super.name);
 	else if ((!err || err == -ETIMEDOUT) && vol->shards)
 		err = ask_shards(vol, &ask->open);

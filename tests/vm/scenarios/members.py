@@ -211,7 +211,7 @@ def remove_leader(lab, oracle):
 
 def run(lab):
     n1 = lab.node(1)
-    lab.allow(*REMOVED_SAYS)
+    lab.allow(*REMOVED_SAYS, 'cannot be opened for writing here; .* removed')
     lab.form(members=[1], create=['--log-size', '16M'])
     oracle = Oracle(DEVICE, blocks=1024, qd=4)
     writer = oracle.write(n1, pause=2000)
