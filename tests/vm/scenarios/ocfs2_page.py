@@ -47,4 +47,7 @@ def run(lab):
     on_all(lab, 'umount /data')
     type_in(lab, 'Fencing')
     _ocfs2.fsck(n3)
+    # All go down at once, so udev must not be reading the volume.
+    on_all(lab, 'ln -s /dev/null /etc/udev/rules.d/60-raftblk.rules && udevadm control --reload '
+                '&& udevadm settle')
     finish(lab)

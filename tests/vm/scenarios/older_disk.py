@@ -65,6 +65,7 @@ def run(lab):
     pause(8)
     lab.say(f'n2 is {n2.status(VOLUME)["role"]}, n3 is {n3.status(VOLUME)["role"]}')
     lab.heal()
+    lab.wait(lambda: n2.status(VOLUME)['quorum'], 60, 'a majority')     # until then, reads fail
     oracle.verify(n2)
     caught_up(lab)
     lab.wait(lambda: not n3.status(VOLUME)['proof'], 60, 'n3 to be as good as any')
