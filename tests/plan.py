@@ -78,7 +78,7 @@ WITHOUT_MACHINES = [
     TRACE]
 
 GUARDS = [
-    Step('lint', 'tests/lint/run', 262, skips=1),
+    Step('lint', 'tests/lint/run', 262),
     Step('package', 'tests/package/run', 107),
     Step('behaviour', 'tests/release/behaviour/run', 62),
     Step('interface', 'tests/release/interface/run', 6),
