@@ -113,6 +113,20 @@ def caught_up(lab, timeout=120, members=None):
     lab.wait(lambda: level(lab, members), timeout, 'all members to catch up')
 
 
+def connected(node, name=VOLUME):
+    """Both connections to each other member are there."""
+    state = node.status(name)
+    return state and all(m['connected_control'] and m['connected_data']
+                         for m in state['members'] if not m['self'])
+
+
+def heal(lab):
+    """End all cuts.  Two followers may find each other seconds after they have caught up."""
+    lab.heal()
+    lab.wait(lambda: all(map(connected, lab)), 60, 'all members to connect')
+    caught_up(lab)
+
+
 def finish(lab, members=None):
     """Wait until all members are level, take all down, and check that their data is equal."""
     caught_up(lab, members=members)

@@ -7,7 +7,7 @@ from concurrent.futures import ThreadPoolExecutor
 
 from rblab.oracle import Oracle
 
-from _common import DEVICE, VOLUME, expect, finish, undisturbed, up, voters
+from _common import DEVICE, VOLUME, connected, expect, finish, undisturbed, up, voters
 from _keys import REFUSED as REFUSED_PEER, Disk, peer, reaching, stored
 
 LAB = {'nodes': 3, 'disk': '128M', 'extra_disks': {'old': '24M'}}
@@ -77,9 +77,7 @@ def returns(lab, node, crowded, crowd):
     node.run('cd /proc/sys/net/ipv4; cat ip_local_port_range >/tmp/ports; '
              'echo 50000 50001 >ip_local_port_range')
     up(node)
-    lab.wait(lambda: all(m['connected_control'] and m['connected_data']
-                         for m in node.status(VOLUME)['members'] if not m['self']),
-             60, f'{node.name} to get through')
+    lab.wait(lambda: connected(node), 60, f'{node.name} to get through')
     node.run('cat /tmp/ports >/proc/sys/net/ipv4/ip_local_port_range')
     hog.kill()
 

@@ -5,7 +5,7 @@ Each holder reads the counter from the volume, waits, and writes the next number
 overlapped, both would write the same number.
 """
 
-from _common import DEVICE, VOLUME, caught_up, expect, finish, form, leader, settled, up
+from _common import DEVICE, VOLUME, caught_up, expect, finish, form, heal, leader, settled, up
 
 # On a busy host, time has to pass slower, or a holder loses its lock for no other reason.
 LAB = {'nodes': 3, 'disk': '64M', 'slow': 2}
@@ -81,8 +81,7 @@ def as_flock(lab):
     refused = lock(n2, '-n', 'job', '--', 'echo', 'ran')
     expect('without a majority', (refused.rc, refused.out), (4, ''))
     print('#', refused.err.strip(), flush=True)
-    lab.heal()
-    caught_up(lab)
+    heal(lab)
 
 
 def on_a_learner(lab):

@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: GPL-2.0
 """Locks for real jobs: a grace time, a least time, long names, and what `down` refuses."""
 
-from _common import VOLUME, caught_up, expect, finish, form, up
+from _common import VOLUME, expect, finish, form, heal, up
 
 LAB = {'nodes': 3, 'disk': '64M', 'slow': 2}
 TIMEOUT = 600
@@ -51,8 +51,7 @@ def run(lab):
     n2.raftblk('transfer', VOLUME, '2')
     lab.partition([2], [1, 3])
     expect('a waiter', lock(n3, f'{LONG_NAME}a -w 12 -E 75 -- true').rc, 75)
-    lab.heal()
-    caught_up(lab)
+    heal(lab)
     expect('the holder', (holder.rc, holder.err), (None, ''))
 
     lab.say('down')

@@ -13,7 +13,7 @@ sys.path.insert(0, os.path.join(TOP, 'tests', 'vm', 'net'))
 import peer                                     # noqa: E402
 from relay import Relay                         # noqa: E402
 
-from _common import expect, undisturbed
+from _common import connected, expect, undisturbed
 
 LAB = {'nodes': 2, 'disk': '48M', 'extra_disks': {'b': '48M', 'c': '48M'}}
 TIMEOUT = 400
@@ -27,13 +27,6 @@ def form_on(lab, name, device, addresses):
     n1.raftblk('create', name, device, '--addr', addresses[0], '--log-size', '8M')
     token = n1.raftblk('token', name).out.strip()
     n2.raftblk('join', addresses[0], device, '--addr', addresses[1], '--token', token, timeout=120)
-
-
-def connected(node, name):
-    """Both connections to the other member are there."""
-    state = node.status(name)
-    return state and all(m['connected_control'] and m['connected_data']
-                         for m in state['members'] if not m['self'])
 
 
 def stability(node, name):
