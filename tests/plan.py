@@ -28,7 +28,7 @@ class Step:
     after: str = ''         # a step that builds or fetches what this one needs
     machines: bool = False  # it starts virtual machines
     alone: bool = False     # other load would falsify it, so it waits until the others have ended
-    skips: int = 0          # so many of its tests never apply
+    skips: int = 0          # number of its tests that are expected to be skipped
 
 
 @dataclass(frozen=True)

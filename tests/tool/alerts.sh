@@ -7,7 +7,7 @@
 # To install the package would start a server.
 PATH=$PATH:$O/prometheus/usr/bin
 command -v promtool > /dev/null ||
-	(cd "$TMP" && apt-get download prometheus && dpkg-deb -x ./*.deb "$O/prometheus") &> /dev/null
+	(cd "$TMP" && apt-get download prometheus && dpkg-deb -x ./*.deb "$O/prometheus") 2>&1 | sed 's/^/# /'
 
 # fires NAME ALERT LABELS SERIES=VALUES...: after six minutes ALERT fires with these labels, and
 # only with them.  There is a value every 15 seconds.
