@@ -14,7 +14,8 @@ LONG = True
 WRITES = int(os.environ.get('WRITES') or 12000)
 LOG = os.environ.get('LOG') or '16M'
 MISSED = WRITES * 4096
-FIO = (f'fio --name=w --filename={DEVICE} --direct=1 --ioengine=libaio --norandommap '
+# With --thread, the job dies with fio.  Otherwise it has a session of its own.
+FIO = (f'fio --name=w --thread --filename={DEVICE} --direct=1 --ioengine=libaio --norandommap '
        '--rw=randwrite --bs=4k --size=1000G --output-format=terse')
 
 
