@@ -64,7 +64,7 @@ static enum raftblk_cause cause_of_risk(const struct raftblk_group_verdict *g, u
 
 	if (g->holders & away)
 		return RAFTBLK_CAUSE_AWAY;
-	if (g->holders & ~working || hweight32(working) < copies || g->strays)
+	if (g->holders & ~working || (u32)hweight32(working) < copies || g->strays)
 		return g->shard ? RAFTBLK_CAUSE_FEW_COPIES : RAFTBLK_CAUSE_STALLED;
 	if (g->cut)
 		return RAFTBLK_CAUSE_CUT;
