@@ -27,7 +27,7 @@ def run(lab):
     n1, _, n3 = lab
     for node in lab:
         node.run('echo 9000 >/sys/class/net/eth0/mtu')
-    form(lab, '16M')
+    form(lab, '16M').raftblk('set', VOLUME, 'encrypt=off')      # the switch must see the bytes
     owner = n1.spawn(f'exec 9<>{DEVICE}; exec sleep 1000')
     lab.wait(lambda: n1.status(VOLUME)['owner'] == 1, 60, 'n1 to have the volume')
     all_say(lab, 0, 'none', 'any one of n1, n2 and n3 may fail')
