@@ -121,6 +121,9 @@ def _ranges(first, second, areas, count):
 def compare_data_areas(lab, members=None):
     """Sentences about what differs; [] if all are the same."""
     nodes = [lab.node(n) for n in members] if members else list(lab)
+    for node in nodes:
+        if node.alive():    # the image lacks what is in the disk's cache
+            node.run(f'dd if=/dev/null of={node.device} conv=notrunc,fsync')
     areas = [DataArea(node.disk_path) for node in nodes]
     size = min(a.super['data_sectors'] or a.super['volume_sectors'] for a in areas) * 512
     problems = []
