@@ -656,6 +656,33 @@ REPLICA_TEST(lagging_peer, "a peer that lags is served from the ring, and each e
 	check(W1->rep.cache.nr_pins == 0);
 }
 
+REPLICA_TEST(appends_lost, "payloads that were read ahead make way for an earlier one that was lost")
+{
+	struct raftblk_req *req[32];
+	u32 i;
+
+	for (i = 1; i <= 3; i++) {
+		world_make(i, 3);
+		world[i].params.cache_bytes = 16 << 10;
+		world_start(&world[i]);
+	}
+	lead(W1);
+	check(open_now(W1, &(struct raftblk_open){}) == 0);
+	W1->data_lost_to = ~0U;
+	for (i = 0; i < ARRAY_SIZE(req); i++) {
+		req[i] = submit(W1, RAFTBLK_OP_WRITE, i * 8, 8, i + 1);
+		W1->unready = ~0U;
+	}
+	W1->unready = 0;
+	pass(1);
+	check(W1->rep.cache.nr_pins);
+	W1->data_lost_to = 0;
+	raftblk_replica_connected(&W1->rep, now, 2);
+	pass(100);		/* no pin expires in this time */
+	for (i = 0; i < ARRAY_SIZE(req); i++)
+		ended(req[i], 0);
+}
+
 REPLICA_TEST(config_saved, "a change of the members is in the checkpoint soon, even if writes never pause")
 {
 	struct raftblk_change c = { .kind = RAFTBLK_CHANGE_SET, .to = 3,

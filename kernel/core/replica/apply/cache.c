@@ -94,6 +94,12 @@ void raftblk_cache_relieve(struct raftblk_replica *rep, bool all)
 	raftblk_log_trim_cache(&rep->log, 0, all ? rep->log.last + 1 : rep->apply.next);
 }
 
+/* An entry that is not committed is of no use to apply yet. */
+static bool apply_waits_for(const struct raftblk_replica *rep, u64 index)
+{
+	return index >= rep->apply.next && index <= raftblk_apply_limit(rep);
+}
+
 /*
  * A peer needs the payload of entry @index, but no more payloads may be pinned.  If a later entry
  * is pinned for a peer, release the pin with the highest index and return true.  Otherwise the peer
@@ -109,7 +115,7 @@ static bool pins_yield(struct raftblk_replica *rep, u64 index)
 	for (i = 1; i < rep->cache.nr_pins; i++)
 		if (rep->cache.pin[i].index > rep->cache.pin[last].index)
 			last = i;
-	if (rep->cache.pin[last].index <= index || rep->cache.pin[last].index >= rep->apply.next)
+	if (rep->cache.pin[last].index <= index || apply_waits_for(rep, rep->cache.pin[last].index))
 		return false;
 	pin_drop(rep, last);
 	return true;
