@@ -152,6 +152,37 @@ TEST(client_root_removed, "client: that of a shard leaves when its root is remov
 	CHECK(client.ini.removed);
 }
 
+/* Let the client act at @ms, after the leader has said that it is banned.  Return its GETs. */
+static u32 banned_at(u64 ms)
+{
+	struct raftblk_disk_writer row = {
+		.node = cpu_to_le32(FIRST), .version = cpu_to_le64(20),
+		.flags = cpu_to_le32(RAFTBLK_WRITER_BANNED),
+	};
+	struct raftblk_action a;
+	u32 gets = 0;
+
+	raftblk_client_receive(&client, ms * MS, &(struct raftblk_msg){
+		.type = RAFTBLK_MSG_PROGRESS, .from = 5, .term = 1, .index = 20, .body = &row });
+	while (raftblk_client_next(&client, ms * MS, ~0U, &a))
+		gets += a.type == RAFTBLK_ACT_SEND && a.msg.type == RAFTBLK_MSG_GET;
+	return gets;
+}
+
+TEST(client_unfenced, "client: it asks for a read, because its ban may just have been lifted")
+{
+	struct raftblk_req req = { .op = RAFTBLK_REQ_READ, .nsect = 8 };
+
+	ticket_make();
+	client_start(0);
+	banned_at(1);
+	raftblk_ini_submit(&client.ini, 2 * MS, &req);
+	CHECK(banned_at(2) == 1 && !banned_at(100) && req.state == RAFTBLK_REQ_WAITING);
+	banned_at(1500);
+	banned_at(1600);
+	CHECK(req.state == RAFTBLK_REQ_ENDED && req.status == -EIO);
+}
+
 /* ---- the list ---- */
 
 static struct raftblk_change asked;

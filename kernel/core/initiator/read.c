@@ -10,6 +10,16 @@
 #define GETS_MAX	64		/* unanswered at a time */
 #define GETS_BYTES	(8U << 20)
 
+/*
+ * Nobody answers the GET of a machine that is banned.  But the ban may just have been lifted, so
+ * the row counts only once a GET has gone unanswered.
+ */
+static bool is_refused(const struct raftblk_initiator *ini, const struct raftblk_req *req)
+{
+	return raftblk_writer_is_banned(&ini->stream.row) && raftblk_forward_hears(ini) &&
+	       req->asks > 1;
+}
+
 void raftblk_reads_set_remote(struct raftblk_initiator *ini, bool remote)
 {
 	struct raftblk_req *req, *n;
@@ -17,8 +27,7 @@ void raftblk_reads_set_remote(struct raftblk_initiator *ini, bool remote)
 	list_for_each_entry_safe(req, n, &ini->read.waiting, link) {
 		if (remote != ini->read.remote || req->term)
 			raftblk_read_restart(ini, req);
-		if (remote && raftblk_forward_hears(ini) &&
-		    raftblk_writer_is_banned(&ini->stream.row))
+		if (remote && is_refused(ini, req))
 			raftblk_req_end(ini, req, -EIO);
 	}
 	ini->read.remote = remote;
