@@ -24,13 +24,13 @@ core += device/device device/stripe
 
 # One statement for each folder, lowest first.  A folder uses only those before it.
 linux :=
-linux += $(addprefix base/,volume cluster task state shards queue reserve payload)
+linux += $(addprefix base/,group volume cluster task state queue reserve payload)
 linux += $(addprefix net/,net conn link visitor trust listen dial answer auth sock stream recv send)
 linux += $(addprefix lower/,lower io bio sync log data remote thin slots history chunk grow mark \
 	scrub load debugfs)
 linux += $(addprefix dev/,blk bio look open readers sysfs)
-linux += $(addprefix report/,publish netlink_client netlink_event netlink_state)
-linux += $(addprefix run/,client table updown worker)
+linux += $(addprefix report/,publish netlink_client netlink_copy netlink_event netlink_state)
+linux += $(addprefix run/,client copy table updown worker)
 linux += $(addprefix control/,netlink netlink_gen)
 linux += main
 

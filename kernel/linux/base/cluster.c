@@ -2,7 +2,7 @@
 /* How machines and keys get from the core of one group to handshakes, and to other groups. */
 #include <linux/slab.h>
 
-#include "volume.h"
+#include "group.h"
 
 struct raftblk_cluster *raftblk_cluster_alloc(const struct raftblk_super *self)
 {
@@ -15,37 +15,32 @@ struct raftblk_cluster *raftblk_cluster_alloc(const struct raftblk_super *self)
 	return c;
 }
 
-void raftblk_cluster_free(struct raftblk_cluster *c)
+void raftblk_keys_publish(struct raftblk_group *grp)
 {
-	kfree_sensitive(c->ticket);
-	kvfree_sensitive(c, sizeof(*c));
-}
-
-void raftblk_keys_publish(struct raftblk_volume *vol)
-{
-	struct raftblk_cluster *c = vol->cluster;
+	struct raftblk_cluster *c = grp->vol->cluster;
+	struct raftblk_initiator *ini = grp->ini;
 
 	spin_lock_bh(&c->lock);
-	c->keys = *raftblk_node_keys(vol->ini);
-	if (vol->replica)
-		c->clients = *raftblk_sections_clients(&vol->replica->applied.sections);
-	c->roster = vol->ini->roster;
-	if (c->ticket)
-		c->ticket->view = vol->client->view;
+	c->keys = *raftblk_node_keys(ini);
+	c->roster = ini->roster;
+	if (c->is_client)
+		c->ticket.view = raftblk_client_of(ini)->view;
+	else
+		c->clients = *raftblk_sections_clients(&raftblk_replica_of(ini)->applied.sections);
 	spin_unlock_bh(&c->lock);
 }
 
-bool raftblk_roster_fetch(struct raftblk_volume *vol)
+bool raftblk_roster_fetch(struct raftblk_group *grp)
 {
-	struct raftblk_cluster *c = vol->cluster;
+	struct raftblk_cluster *c = grp->vol->cluster;
 
 	/* Only the low half is read without the lock, because that is one word anywhere. */
-	if ((u32)data_race(c->roster.version) == (u32)vol->ini->roster.version)
+	if ((u32)data_race(c->roster.version) == (u32)grp->ini->roster.version)
 		return false;
 	spin_lock_bh(&c->lock);
-	vol->roster = c->roster;
+	grp->roster = c->roster;
 	spin_unlock_bh(&c->lock);
-	raftblk_node_call(vol->ini, follow_root, raftblk_now(), &vol->roster);
+	raftblk_node_call(grp->ini, follow_root, raftblk_now(), &grp->roster);
 	return true;
 }
 

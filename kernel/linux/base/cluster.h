@@ -8,30 +8,31 @@
 #include "../../core/format/clients.h"
 #include "../../core/initiator/initiator.h"
 
-struct raftblk_volume;
+struct raftblk_group;
 
 /**
- * struct raftblk_cluster - a plain volume or a root has one, and shards use that of their root
+ * struct raftblk_cluster - all groups of a volume use it
  * @self: this machine's id, secrets and port
- * @lock: protects the fields below.  Only the worker of the group that has it writes them
+ * @is_client: this machine has a @ticket, not a disk
+ * @lock: protects the fields below.  Only the root's worker writes them
  * @keys, @clients, @roster: copies of those in the core
- * @ticket: NULL unless the machine is a client.  Only its view changes
+ * @ticket: only its view changes
  */
 struct raftblk_cluster {
 	const struct raftblk_super *self;
+	bool is_client;
 	spinlock_t lock;	/* see above */
 	struct raftblk_disk_keys keys;
 	struct raftblk_disk_clients clients;
 	struct raftblk_roster roster;
-	struct raftblk_disk_ticket *ticket;
+	struct raftblk_disk_ticket ticket;
 };
 
 struct raftblk_cluster *raftblk_cluster_alloc(const struct raftblk_super *self);
-void raftblk_cluster_free(struct raftblk_cluster *c);
-/* Worker, or before it starts: let other tasks see the core's keyring, clients and roster. */
-void raftblk_keys_publish(struct raftblk_volume *vol);
+/* The root's worker, or before it starts: let other tasks see keyring, clients and roster. */
+void raftblk_keys_publish(struct raftblk_group *grp);
 /* A shard's worker, or before it starts: take the root's roster.  Return true if it is new. */
-bool raftblk_roster_fetch(struct raftblk_volume *vol);
+bool raftblk_roster_fetch(struct raftblk_group *grp);
 /* Get this machine's secrets, with that keyring.  The caller erases them. */
 void raftblk_keys_get(struct raftblk_cluster *c, struct raftblk_secrets *s);
 

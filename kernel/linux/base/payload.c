@@ -7,7 +7,7 @@
 #include "../../core/base/crc.h"
 #include "payload.h"
 #include "task.h"
-#include "volume.h"
+#include "group.h"
 
 /* The number of payload structs that each volume reserves. */
 #define SMALL_STRUCTS	128
@@ -37,13 +37,13 @@ static void reserve_exit(struct raftblk_payload_reserve *r)
 	mempool_exit(&r->large);
 }
 
-int raftblk_payload_pool_init(struct raftblk_payload_pool *pool, struct raftblk_volume *vol)
+int raftblk_payload_pool_init(struct raftblk_payload_pool *pool, struct raftblk_group *grp)
 {
 	int err = raftblk_reserve_join();
 
 	if (err)
 		return err;
-	pool->vol = vol;
+	pool->grp = grp;
 	mutex_init(&pool->tx_lock);
 	return reserve_init(&pool->tx, RAFTBLK_RESERVE_TX) ?:
 	       reserve_init(&pool->rx, RAFTBLK_RESERVE_RX);
@@ -51,7 +51,7 @@ int raftblk_payload_pool_init(struct raftblk_payload_pool *pool, struct raftblk_
 
 void raftblk_payload_pool_exit(struct raftblk_payload_pool *pool)
 {
-	if (!pool->vol)
+	if (!pool->grp)
 		return;
 	reserve_exit(&pool->tx);
 	reserve_exit(&pool->rx);
@@ -150,7 +150,7 @@ static bool payload_complete(struct raftblk_payload *p, bool reserve)
 static void pool_relieved(struct raftblk_payload_pool *pool)
 {
 	if (atomic_read(&pool->starved) && atomic_xchg(&pool->starved, 0))
-		raftblk_volume_kick(pool->vol);
+		raftblk_group_kick(pool->grp);
 }
 
 static void payload_free(struct raftblk_payload *p)
@@ -174,9 +174,9 @@ static struct raftblk_payload *payload_fill(struct raftblk_payload *p, bool rese
 	return NULL;
 }
 
-struct raftblk_payload *raftblk_payload_alloc(struct raftblk_volume *vol, u32 bytes, bool reserve)
+struct raftblk_payload *raftblk_payload_alloc(struct raftblk_group *grp, u32 bytes, bool reserve)
 {
-	struct raftblk_payload_pool *pool = &vol->pool;
+	struct raftblk_payload_pool *pool = &grp->pool;
 	struct raftblk_payload *p;
 
 	if (!bytes || bytes > RAFTBLK_PAYLOAD_MAX_BYTES)
@@ -241,14 +241,14 @@ static void *ops_map(struct raftblk_payload *p, u32 offset)
 	return page_address(p->page[offset >> PAGE_SHIFT]) + offset_in_page(offset);
 }
 
-void raftblk_payload_fill_ops(struct raftblk_payload_ops *ops, struct raftblk_volume *vol)
+void raftblk_payload_fill_ops(struct raftblk_payload_ops *ops, struct raftblk_group *grp)
 {
 	ops->get = raftblk_payload_get;
 	ops->put = raftblk_payload_put;
 	ops->alloc = ops_alloc;
 	ops->alloc_spare = ops_alloc_spare;
 	ops->map = ops_map;
-	ops->ctx = vol;
+	ops->ctx = grp;
 }
 
 u32 raftblk_payload_crc(const struct raftblk_payload *p)
@@ -266,13 +266,13 @@ u32 raftblk_payload_crc(const struct raftblk_payload *p)
  * There is not enough free memory for a request.  May it wait for the reserve?  Not if it would
  * fail anyway: a disk that hangs may hold the reserve forever.
  */
-static bool tx_may_wait(struct raftblk_volume *vol, const struct bio *bio)
+static bool tx_may_wait(struct raftblk_group *grp, const struct bio *bio)
 {
 	struct raftblk_state state;
 
-	raftblk_volume_state(vol, &state);
+	raftblk_group_state(grp, &state);
 	return !(bio->bi_opf & REQ_NOWAIT) && !raftblk_state_fails_io(&state) &&
-	       !raftblk_volume_is_stopped(vol);
+	       !raftblk_group_is_stopped(grp);
 }
 
 /*
@@ -286,10 +286,10 @@ static struct raftblk_payload *tx_wait(struct raftblk_payload_pool *pool, const 
 	bool complete;
 
 	atomic_inc(&pool->waiting);
-	raftblk_volume_kick(pool->vol);
+	raftblk_group_kick(pool->grp);
 	p = payload_new(pool, &pool->tx, bio->bi_iter.bi_size, GFP_NOIO);
 	mutex_lock(&pool->tx_lock);
-	while (!(complete = payload_complete(p, true)) && tx_may_wait(pool->vol, bio))
+	while (!(complete = payload_complete(p, true)) && tx_may_wait(pool->grp, bio))
 		schedule_timeout_uninterruptible(1);
 	mutex_unlock(&pool->tx_lock);
 	atomic_dec(&pool->waiting);
@@ -299,10 +299,10 @@ static struct raftblk_payload *tx_wait(struct raftblk_payload_pool *pool, const 
 	return NULL;
 }
 
-struct raftblk_payload *raftblk_payload_from_bio(struct raftblk_volume *vol, struct bio *bio,
+struct raftblk_payload *raftblk_payload_from_bio(struct raftblk_group *grp, struct bio *bio,
 						 u32 *crc_out)
 {
-	struct raftblk_payload_pool *pool = &vol->pool;
+	struct raftblk_payload_pool *pool = &grp->pool;
 	u32 bytes = bio->bi_iter.bi_size;
 	struct raftblk_payload *p;
 	struct bvec_iter iter;
@@ -311,7 +311,7 @@ struct raftblk_payload *raftblk_payload_from_bio(struct raftblk_volume *vol, str
 	u32 pos = 0;
 
 	p = payload_fill(payload_new(pool, &pool->tx, bytes, RAFTBLK_GFP_EASY), false);
-	if (unlikely(!p) && tx_may_wait(vol, bio))
+	if (unlikely(!p) && tx_may_wait(grp, bio))
 		p = tx_wait(pool, bio);
 	if (!p)
 		return NULL;

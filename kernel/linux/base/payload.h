@@ -25,7 +25,7 @@
 #include "reserve.h"
 
 struct bio;
-struct raftblk_volume;
+struct raftblk_group;
 
 #define RAFTBLK_PAYLOAD_MAX_BYTES	(1U << 20)	/* of a request, and so of an entry */
 #define RAFTBLK_PAYLOAD_MAX_PAGES	DIV_ROUND_UP(RAFTBLK_PAYLOAD_MAX_BYTES, PAGE_SIZE)
@@ -64,7 +64,7 @@ struct raftblk_payload_reserve {
 
 /**
  * struct raftblk_payload_pool - one volume's memory for payloads
- * @vol: the volume
+ * @grp: the volume
  * @tx, @rx: see enum raftblk_reserve
  * @tx_lock: held while a task waits for pages from @tx.  Otherwise a large request would have to
  *	wait for as long as small ones keep coming
@@ -72,7 +72,7 @@ struct raftblk_payload_reserve {
  * @waiting: number of requests that wait for memory
  */
 struct raftblk_payload_pool {
-	struct raftblk_volume *vol;
+	struct raftblk_group *grp;
 	struct raftblk_payload_reserve tx;
 	struct raftblk_payload_reserve rx;
 	struct mutex tx_lock;
@@ -81,7 +81,7 @@ struct raftblk_payload_pool {
 };
 
 /* @pool is zeroed.  Call raftblk_payload_pool_exit() even if this fails, or was not called. */
-int raftblk_payload_pool_init(struct raftblk_payload_pool *pool, struct raftblk_volume *vol);
+int raftblk_payload_pool_init(struct raftblk_payload_pool *pool, struct raftblk_group *grp);
 void raftblk_payload_pool_exit(struct raftblk_payload_pool *pool);
 
 /* Does the volume hold pages that others may need? */
@@ -101,7 +101,7 @@ static inline bool raftblk_payload_pool_borrows(const struct raftblk_payload_poo
  * If memory is short, try again later: with @reserve, the worker is kicked as soon as a payload has
  * been freed.
  */
-struct raftblk_payload *raftblk_payload_alloc(struct raftblk_volume *vol, u32 bytes, bool reserve);
+struct raftblk_payload *raftblk_payload_alloc(struct raftblk_group *grp, u32 bytes, bool reserve);
 
 /* Keep only the first @bytes.  Call this only while the payload is being filled. */
 void raftblk_payload_shrink(struct raftblk_payload *p, u32 bytes);
@@ -110,7 +110,7 @@ void raftblk_payload_get(struct raftblk_payload *p);
 void raftblk_payload_put(struct raftblk_payload *p);	/* any context; NULL is fine */
 
 /* Fill in the functions through which kernel/core handles payloads.  ops->ctx is the volume. */
-void raftblk_payload_fill_ops(struct raftblk_payload_ops *ops, struct raftblk_volume *vol);
+void raftblk_payload_fill_ops(struct raftblk_payload_ops *ops, struct raftblk_group *grp);
 
 /* Return the number of bytes from @off on that are contiguous in memory. */
 static inline u32 raftblk_payload_piece(const struct raftblk_payload *p, u32 off)
@@ -136,7 +136,7 @@ u32 raftblk_payload_crc(const struct raftblk_payload *p);
  * Return: the payload, with one reference; NULL if memory is short, and the bio has REQ_NOWAIT or
  * would fail anyway.
  */
-struct raftblk_payload *raftblk_payload_from_bio(struct raftblk_volume *vol, struct bio *bio,
+struct raftblk_payload *raftblk_payload_from_bio(struct raftblk_group *grp, struct bio *bio,
 						 u32 *crc);
 
 /* Copy data of @p, beginning at @offset, into the part of @bio that @iter describes. */

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: GPL-2.0 */
 /*
- * What others see of a volume.  Only the worker may look at the replica, so it publishes the
+ * What others see of a group.  Only the worker may look at the core, so it publishes the
  * state for others to read.
  */
 #ifndef RAFTBLK_STATE_H
@@ -12,7 +12,7 @@
 
 #include "../../core/replica/replica.h"
 
-struct raftblk_volume;
+struct raftblk_group;
 struct sk_buff;
 
 /**
@@ -45,15 +45,17 @@ static inline bool raftblk_state_fails_io(const struct raftblk_state *s)
 }
 
 /**
- * struct raftblk_published_gate - the worker's read gate, for everybody who reads the device
- *
- * The gate says whether a read may go straight to the lower device, see struct raftblk_read_gate.
- * Each read looks at it.  So it has a cache line of its own, and is written only when it changes.
+ * struct raftblk_silence - for how long devices have completed nothing of what is in flight
+ * @disk_ms, @log_ms: for the lower device and the log device; 0 if nothing is in flight
+ * @has_log: there is a log device
+ * @path: of the one that has been silent for longer
  */
-struct raftblk_published_gate {
-	seqcount_t seq;
-	struct raftblk_read_gate gate;
-} ____cacheline_aligned_in_smp;
+struct raftblk_silence {
+	u32 disk_ms;
+	u32 log_ms;
+	bool has_log;
+	const char *path;
+};
 
 #define RAFTBLK_NETLINK_STATE_MAX	22400	/* maximum bytes of a volume's state in a message */
 #define RAFTBLK_NETLINK_OVERVIEW_MAX	3584	/* the same for the client of a shard */
@@ -76,29 +78,10 @@ struct raftblk_report {
 	u64 leaderless_at;
 };
 
-/* Set vol->report.  Return 0 or -ENOMEM; call raftblk_report_free() in any case. */
-int raftblk_report_alloc(struct raftblk_volume *vol, u32 bytes);
-void raftblk_report_free(struct raftblk_volume *vol);
+/* Worker only: update the copy of the state that raftblk_group_state() returns. */
+void raftblk_publish_state(struct raftblk_group *grp);
 
-/* Worker only: update the copy of the state that raftblk_volume_state() returns. */
-void raftblk_publish_state(struct raftblk_volume *vol);
-/* Worker only: update the gate that raftblk_volume_gate() returns. */
-void raftblk_publish_gate(struct raftblk_volume *vol);
-
-/* Copy vol->gate, which says whether a read may go past the worker, to @gate.  Any context. */
-void raftblk_volume_gate(struct raftblk_volume *vol, struct raftblk_read_gate *gate);
-
-/* Copy vol->state to @state.  Process context or softirq. */
-void raftblk_volume_state(struct raftblk_volume *vol, struct raftblk_state *state);
-
-/*
- * Return for how many ms the lower device or the log device has completed nothing, although
- * operations are in flight there.  Return 0 if none are.  Any context.
- */
-u32 raftblk_volume_disk_silent(const struct raftblk_volume *vol);
-u32 raftblk_volume_log_silent(const struct raftblk_volume *vol);
-
-/* Return the path of the lower or the log device, whichever has been silent for longer. */
-const char *raftblk_volume_silent_path(const struct raftblk_volume *vol);
+/* Copy grp->state to @state.  Process context or softirq. */
+void raftblk_group_state(struct raftblk_group *grp, struct raftblk_state *state);
 
 #endif /* RAFTBLK_STATE_H */

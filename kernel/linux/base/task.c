@@ -1,41 +1,41 @@
 // SPDX-License-Identifier: GPL-2.0
-/* Giving work to a volume's worker: kicks, tasks, calls and waits. */
+/* Giving work to a group's worker: kicks, tasks, calls and waits. */
 #include <linux/sched.h>
 #include <linux/slab.h>
 
 #include "task.h"
-#include "volume.h"
+#include "group.h"
 
 /*
  * The barrier in test_and_set_bit() pairs with that in test_and_clear_bit() in worker_fn().  So the
  * worker sees what the caller has left for it, or it sees the bit and looks again.
  */
-void raftblk_volume_kick(struct raftblk_volume *vol)
+void raftblk_group_kick(struct raftblk_group *grp)
 {
 	struct task_struct *worker;
 
-	if (test_and_set_bit(RAFTBLK_VOL_KICKED, &vol->flags))
+	if (test_and_set_bit(RAFTBLK_GRP_KICKED, &grp->flags))
 		return;
-	worker = READ_ONCE(vol->worker);	/* NULL: it has not started, and will see the bit */
+	worker = READ_ONCE(grp->worker);	/* NULL: it has not started, and will see the bit */
 	if (worker)
 		wake_up_process(worker);
 }
 
 /* Tasks for the worker */
 
-int raftblk_volume_post(struct raftblk_volume *vol, struct raftblk_task *task)
+int raftblk_group_post(struct raftblk_group *grp, struct raftblk_task *task)
 {
 	unsigned long flags;
 	bool closed;
 
-	spin_lock_irqsave(&vol->inbox_lock, flags);
-	closed = vol->inbox_closed;
+	spin_lock_irqsave(&grp->inbox_lock, flags);
+	closed = grp->inbox_closed;
 	if (!closed)
-		list_add_tail(&task->link, &vol->inbox);
-	spin_unlock_irqrestore(&vol->inbox_lock, flags);
+		list_add_tail(&task->link, &grp->inbox);
+	spin_unlock_irqrestore(&grp->inbox_lock, flags);
 	if (closed)
 		return -ESHUTDOWN;
-	raftblk_volume_kick(vol);
+	raftblk_group_kick(grp);
 	return 0;
 }
 
@@ -43,28 +43,28 @@ int raftblk_volume_post(struct raftblk_volume *vol, struct raftblk_task *task)
 
 struct call {
 	struct raftblk_task task;
-	int (*fn)(struct raftblk_volume *vol, void *arg);
+	int (*fn)(struct raftblk_group *grp, void *arg);
 	void *arg;
 	int ret;
 	struct completion done;
 };
 
-static void call_task(struct raftblk_volume *vol, struct raftblk_task *task, bool stopped)
+static void call_task(struct raftblk_group *grp, struct raftblk_task *task, bool stopped)
 {
 	struct call *call = container_of(task, struct call, task);
 
-	call->ret = stopped ? -ESHUTDOWN : call->fn(vol, call->arg);
+	call->ret = stopped ? -ESHUTDOWN : call->fn(grp, call->arg);
 	complete(&call->done);
 }
 
-int raftblk_volume_call(struct raftblk_volume *vol,
-			int (*fn)(struct raftblk_volume *vol, void *arg), void *arg)
+int raftblk_group_call(struct raftblk_group *grp,
+		       int (*fn)(struct raftblk_group *grp, void *arg), void *arg)
 {
 	struct call call = { .task.fn = call_task, .fn = fn, .arg = arg };
 	int err;
 
 	call.done = COMPLETION_INITIALIZER_ONSTACK(call.done);
-	err = raftblk_volume_post(vol, &call.task);
+	err = raftblk_group_post(grp, &call.task);
 	if (err)
 		return err;
 	wait_for_completion(&call.done);
@@ -88,22 +88,22 @@ bool raftblk_wait_answer(struct raftblk_wait *wait)
 	return heard;
 }
 
-int raftblk_wait_post(struct raftblk_volume *vol, struct raftblk_wait *wait)
+int raftblk_wait_post(struct raftblk_group *grp, struct raftblk_wait *wait)
 {
 	int err;
 
 	refcount_set(&wait->ref, 2);
 	atomic_set(&wait->over, false);
 	init_completion(&wait->done);
-	err = raftblk_volume_post(vol, &wait->task);
+	err = raftblk_group_post(grp, &wait->task);
 	if (err)
 		raftblk_wait_put(wait);
 	return err;
 }
 
-int raftblk_wait_for(struct raftblk_volume *vol, struct raftblk_wait *wait)
+int raftblk_wait_for(struct raftblk_group *grp, struct raftblk_wait *wait)
 {
-	int err = raftblk_wait_post(vol, wait);
+	int err = raftblk_wait_post(grp, wait);
 
 	if (err || !wait_for_completion_killable(&wait->done))
 		return err;

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: GPL-2.0 */
-/* Giving work to a volume's worker. */
+/* Giving work to a group's worker. */
 #ifndef RAFTBLK_TASK_H
 #define RAFTBLK_TASK_H
 
@@ -8,10 +8,10 @@
 #include <linux/list.h>
 #include <linux/refcount.h>
 
-struct raftblk_volume;
+struct raftblk_group;
 
 /* Wake the worker so that it looks at its lists.  Any context, including hard interrupts. */
-void raftblk_volume_kick(struct raftblk_volume *vol);
+void raftblk_group_kick(struct raftblk_group *grp);
 
 /**
  * struct raftblk_task - a function for the worker to call once
@@ -20,11 +20,11 @@ void raftblk_volume_kick(struct raftblk_volume *vol);
  */
 struct raftblk_task {
 	struct list_head link;
-	void (*fn)(struct raftblk_volume *vol, struct raftblk_task *task, bool stopped);
+	void (*fn)(struct raftblk_group *grp, struct raftblk_task *task, bool stopped);
 };
 
 /* Have the worker call @task->fn.  Return 0, or -ESHUTDOWN if it will not do so.  Any context. */
-int raftblk_volume_post(struct raftblk_volume *vol, struct raftblk_task *task);
+int raftblk_group_post(struct raftblk_group *grp, struct raftblk_task *task);
 
 /**
  * struct raftblk_wait - a request to the worker whose sender waits for the answer
@@ -52,13 +52,13 @@ struct raftblk_wait {
  * -EINTR: the task was killed, and must not read the answer.  The caller must call
  * raftblk_wait_put() in any case.
  */
-int raftblk_wait_for(struct raftblk_volume *vol, struct raftblk_wait *wait);
+int raftblk_wait_for(struct raftblk_group *grp, struct raftblk_wait *wait);
 
 /*
  * Send a request without waiting.  Return 0 or -ESHUTDOWN.  The caller waits for
  * @wait->done and calls raftblk_wait_put().
  */
-int raftblk_wait_post(struct raftblk_volume *vol, struct raftblk_wait *wait);
+int raftblk_wait_post(struct raftblk_group *grp, struct raftblk_wait *wait);
 
 /*
  * The worker calls this when the answer is complete.  Return false if the requester was killed:
@@ -70,11 +70,11 @@ bool raftblk_wait_answer(struct raftblk_wait *wait);
 void raftblk_wait_put(struct raftblk_wait *wait);
 
 /**
- * raftblk_volume_call() - run a function in the worker and wait for its end
+ * raftblk_group_call() - run a function in the worker and wait for its end
  *
  * Return: the result of @fn; -ESHUTDOWN: the volume is going down, and @fn was not called.
  */
-int raftblk_volume_call(struct raftblk_volume *vol,
-			int (*fn)(struct raftblk_volume *vol, void *arg), void *arg);
+int raftblk_group_call(struct raftblk_group *grp,
+		       int (*fn)(struct raftblk_group *grp, void *arg), void *arg);
 
 #endif /* RAFTBLK_TASK_H */

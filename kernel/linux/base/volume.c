@@ -1,108 +1,208 @@
 // SPDX-License-Identifier: GPL-2.0
-/* The memory of a volume, and its references. */
-#include <linux/sched/task.h>
+/* How the groups of a volume find and wake each other. */
 #include <linux/slab.h>
-#include <linux/vmalloc.h>
-#include <linux/wait_bit.h>
 
-#include "volume.h"
+#include "group.h"
+#include "task.h"
 
-/* Number of struct raftblk_volume, including those that are down but still open. */
-static atomic_t raftblk_nr_objects;
-
-static size_t volume_bytes(bool member)
+struct raftblk_volume *raftblk_volume_alloc(struct raftblk_group *root)
 {
-	return sizeof(struct raftblk_volume) +
-	       (member ? sizeof(struct raftblk_replica) : sizeof(struct raftblk_client));
-}
-
-static void volume_free_rcu(struct rcu_head *rcu)
-{
-	struct raftblk_volume *vol = container_of(rcu, struct raftblk_volume, rcu);
-
-	if (vol->worker)
-		put_task_struct(vol->worker);
-	if (vol->root)
-		raftblk_volume_put(vol->root);
-	else if (vol->cluster)
-		raftblk_cluster_free(vol->cluster);
-	kvfree(vol->shards);
-	kfree(vol->disk);
-	raftblk_report_free(vol);
-	kfree(vol->path);
-	kfree(vol->log_path);
-	kvfree_sensitive(vol, volume_bytes(vol->replica));
-	if (atomic_dec_and_test(&raftblk_nr_objects))
-		wake_up_var(&raftblk_nr_objects);
-}
-
-/*
- * Free the volume through RCU.  When I/O ends, raftblk_io_hand_over() gives the operation to the
- * worker, and then wakes the worker.  In between, the volume may be torn down.  Its memory is still
- * needed for the second step, so both steps are in one RCU read-side section.
- */
-static void volume_release(struct kref *kref)
-{
-	struct raftblk_volume *vol = container_of(kref, struct raftblk_volume, kref);
-
-	call_rcu(&vol->rcu, volume_free_rcu);
-}
-
-void raftblk_volume_get(struct raftblk_volume *vol)
-{
-	kref_get(&vol->kref);
-}
-
-void raftblk_volume_put(struct raftblk_volume *vol)
-{
-	kref_put(&vol->kref, volume_release);
-}
-
-struct raftblk_volume *raftblk_volume_alloc(const struct raftblk_where *where)
-{
-	/* kvzalloc() would round it up to a power of two. */
-	struct raftblk_volume *vol = vzalloc(volume_bytes(where->path));
-	u32 kind, bytes;
+	struct raftblk_volume *vol = kvzalloc(sizeof(*vol), GFP_KERNEL);
 
 	if (!vol)
 		return NULL;
-	if (where->path)
-		vol->replica = (void *)(vol + 1);
-	else
-		vol->client = (void *)(vol + 1);
-	vol->ini = vol->replica ? &vol->replica->ini : &vol->client->ini;
-	atomic_inc(&raftblk_nr_objects);
-	kref_init(&vol->kref);
-	vol->path = kstrdup(where->path ?: "", GFP_KERNEL);
-	vol->log_path = kstrdup(where->log_path, GFP_KERNEL);
-	vol->dev = where->dev;
-	vol->log_dev = where->log_dev;
-	vol->thin = where->thin;
-	INIT_LIST_HEAD(&vol->link);
-	init_completion(&vol->gone);
-	init_completion(&vol->worker_ended);
-	init_llist_head(&vol->submitted);
-	init_llist_head(&vol->ended);
-	INIT_LIST_HEAD(&vol->inbox);
-	spin_lock_init(&vol->inbox_lock);
-	spin_lock_init(&vol->state_lock);
-	seqcount_init(&vol->gate.seq);
-	for (kind = 0; kind < RAFTBLK_ZERO_KINDS; kind++)
-		vol->zero_sectors[kind] = RAFTBLK_ZERO_SECTORS;
-	bytes = where->path || where->ticket ? RAFTBLK_NETLINK_STATE_MAX :
-					       RAFTBLK_NETLINK_OVERVIEW_MAX;
-	if (!where->shard)
-		vol->cluster = raftblk_cluster_alloc(&vol->super);
-	if (raftblk_report_alloc(vol, bytes) || !vol->path || (where->log_path && !vol->log_path) ||
-	    (!where->shard && !vol->cluster)) {
-		raftblk_volume_put(vol);
-		return NULL;
-	}
-	return vol;
+	vol->root = root;
+	mutex_init(&vol->admin);
+	spin_lock_init(&vol->lock);
+	init_waitqueue_head(&vol->opener);
+	vol->cluster = raftblk_cluster_alloc(&root->super);
+	if (vol->cluster)
+		return vol;
+	kvfree(vol);
+	return NULL;
 }
 
-void raftblk_volume_wait_freed(void)
+void raftblk_volume_free(struct raftblk_volume *vol)
 {
-	wait_var_event(&raftblk_nr_objects, !atomic_read(&raftblk_nr_objects));
-	rcu_barrier();		/* wait until volume_free_rcu() has returned */
+	kvfree_sensitive(vol->cluster, sizeof(*vol->cluster));
+	kfree(vol->disk);
+	kvfree(vol);
+}
+
+void raftblk_shards_list(struct raftblk_group *grp, bool listed)
+{
+	struct raftblk_volume *vol = grp->vol;
+	struct raftblk_group **all = raftblk_group_is_copy(grp) ? vol->copy : vol->client;
+
+	spin_lock(&vol->lock);
+	if (listed || all[grp->shard - 1] == grp)
+		all[grp->shard - 1] = listed ? grp : NULL;
+	spin_unlock(&vol->lock);
+	raftblk_group_kick(grp);
+}
+
+struct raftblk_group *raftblk_shards_find(struct raftblk_volume *vol, u32 shard, bool client)
+{
+	struct raftblk_group *grp;
+
+	if (!shard || shard > vol->shards)
+		return NULL;
+	spin_lock(&vol->lock);
+	grp = client ? vol->client[shard - 1] : vol->copy[shard - 1];
+	if (grp)
+		raftblk_group_get(grp);
+	spin_unlock(&vol->lock);
+	return grp;
+}
+
+void raftblk_shards_kick(struct raftblk_volume *vol)
+{
+	u32 i;
+
+	raftblk_group_kick(vol->root);
+	spin_lock(&vol->lock);
+	for (i = 0; i < vol->shards; i++) {
+		if (vol->client[i])
+			raftblk_group_kick(vol->client[i]);
+		if (vol->copy[i])
+			raftblk_group_kick(vol->copy[i]);
+	}
+	spin_unlock(&vol->lock);
+}
+
+/* The device */
+
+static u32 device_lock(struct raftblk_volume *vol)
+	__acquires(&vol->lock)
+{
+	spin_lock(&vol->lock);
+	return vol->device.news;
+}
+
+/* @news: what device_lock() has returned */
+static void device_unlock(struct raftblk_volume *vol, u32 news)
+	__releases(&vol->lock)
+{
+	bool changed = vol->device.news != news;
+
+	spin_unlock(&vol->lock);
+	if (!changed)
+		return;
+	raftblk_shards_kick(vol);
+	wake_up(&vol->opener);
+}
+
+void raftblk_shards_stir(struct raftblk_volume *vol, u32 shard)
+{
+	u32 news = device_lock(vol);
+
+	raftblk_device_stir(&vol->device, shard);
+	device_unlock(vol, news);
+}
+
+u32 raftblk_shards_unheard(struct raftblk_volume *vol)
+{
+	u32 news = device_lock(vol), shard = raftblk_device_unheard(&vol->device);
+
+	device_unlock(vol, news);
+	return shard;
+}
+
+void raftblk_shards_close(struct raftblk_volume *vol)
+{
+	u32 news = device_lock(vol);
+
+	raftblk_device_close(&vol->device);
+	device_unlock(vol, news);
+}
+
+/* A worker that has ended answers no claim, so look now and then whether the volume goes down. */
+static int claim_wait(struct raftblk_volume *vol)
+{
+	long ret = 0;
+
+	while (!ret && !test_bit(RAFTBLK_GRP_DYING, &vol->root->flags))
+		ret = wait_event_killable_timeout(vol->opener,
+						  !raftblk_device_is_opening(&vol->device), HZ);
+	return ret > 0 ? 0 : ret ? -EINTR : -ESHUTDOWN;
+}
+
+int raftblk_shards_claim(struct raftblk_volume *vol, const struct raftblk_open *open, u32 *culprit)
+{
+	struct raftblk_device *dev = &vol->device;
+	u32 news = device_lock(vol);
+	int err;
+
+	raftblk_device_claim(dev, open);
+	device_unlock(vol, news);
+	err = claim_wait(vol);
+	news = device_lock(vol);
+	if (err)
+		raftblk_device_close(dev);
+	*culprit = err ? 0 : dev->culprit;
+	err = err ?: dev->status;
+	device_unlock(vol, news);
+	return err;
+}
+
+/* The workers */
+
+static bool has_part_in_device(const struct raftblk_group *grp)
+{
+	return grp->vol->shards && (!grp->shard || !raftblk_group_is_copy(grp));
+}
+
+bool raftblk_shards_serve(struct raftblk_group *grp)
+{
+	struct raftblk_volume *vol = grp->vol;
+	bool moved = grp->shard && raftblk_roster_fetch(grp);
+	u32 news;
+
+	if (!has_part_in_device(grp) || !raftblk_device_is_due(&vol->device, grp->shard, grp->ini))
+		return moved;
+	news = device_lock(vol);
+	raftblk_device_serve(&vol->device, grp->shard, grp->ini, raftblk_now());
+	device_unlock(vol, news);
+	return true;
+}
+
+bool raftblk_shards_opened(struct raftblk_group *grp, struct raftblk_open *open)
+{
+	struct raftblk_volume *vol = grp->vol;
+	u32 news;
+
+	if (!raftblk_device_has_asked(&vol->device, grp->shard, open))
+		return false;
+	news = device_lock(vol);
+	raftblk_device_opened(&vol->device, grp->shard, grp->ini, raftblk_now());
+	device_unlock(vol, news);
+	return true;
+}
+
+static bool all_led(const struct raftblk_volume *vol)
+{
+	return hweight64(vol->led) == vol->shards;
+}
+
+bool raftblk_shards_are_led(struct raftblk_volume *vol)
+{
+	bool led;
+
+	spin_lock(&vol->lock);
+	led = all_led(vol);
+	spin_unlock(&vol->lock);
+	return led;
+}
+
+bool raftblk_shards_led(struct raftblk_group *grp)
+{
+	struct raftblk_volume *vol = grp->vol;
+	bool last;
+
+	spin_lock(&vol->lock);
+	last = !all_led(vol);
+	vol->led |= BIT_ULL(grp->shard - 1);
+	last = last && all_led(vol);
+	spin_unlock(&vol->lock);
+	return last;
 }

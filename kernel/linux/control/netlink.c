@@ -4,7 +4,7 @@
  * the functions here check its meaning.  Every refusal has a message in extack.
  *
  * Commands run in parallel, and none of them touches a replica.  Instead, they read what the worker
- * has published (report/netlink_state.c), and have the worker make changes (raftblk_volume_call()).
+ * has published (report/netlink_state.c), and have the worker make changes (raftblk_group_call()).
  * A command that may wait runs as a work item, see raftblk_netlink_wait().
  */
 #include <linux/module.h>
@@ -12,9 +12,8 @@
 
 #include "../base/extack.h"
 #include "../base/queue.h"
-#include "../base/shards.h"
 #include "../base/task.h"
-#include "../base/volume.h"
+#include "../base/group.h"
 #include "../report/netlink_event.h"
 #include "../report/netlink_state.h"
 #include "../run/updown.h"
@@ -34,78 +33,78 @@ int raftblk_nl_pre_doit(const struct compat_genl_ops *ops, struct sk_buff *req,
 	return -EPERM;
 }
 
-/* Return the volume that a request names, with a reference, or an ERR_PTR and an extack message. */
-static struct raftblk_volume *find_volume(struct genl_info *info)
+/* Return the root that a request names, with a reference, or an ERR_PTR and an extack message. */
+static struct raftblk_group *find_volume(struct genl_info *info)
 {
 	struct nlattr *name = info->attrs[RAFTBLK_A_VOLUME_NAME];
 	struct nlattr *number = info->attrs[RAFTBLK_A_VOLUME_MINOR];
 	u32 minor = number ? nla_get_u32(number) : 0;
-	struct raftblk_volume *vol;
+	struct raftblk_group *grp;
 
 	if (!name == !number) {
 		GENL_SET_ERR_MSG(info, "name the volume by either its name or its minor number");
 		return ERR_PTR(-EINVAL);
 	}
-	vol = name ? raftblk_volume_find(nla_data(name), 0, U32_MAX) :
+	grp = name ? raftblk_volume_find(nla_data(name), 0, U32_MAX) :
 		     raftblk_volume_find(NULL, minor, minor);
-	if (!vol) {
+	if (!grp) {
 		GENL_SET_ERR_MSG(info, "no such volume is up on this machine; 'raftblk status' lists those that are");
 		return ERR_PTR(-ENODEV);
 	}
-	return vol;
+	return grp;
 }
 
 /*
  * The same, or the group of the shard that the request names.  In a doit, info->attrs ends with the
  * last attribute of that command, so this is only for GET, and for commands that wait.
  */
-static struct raftblk_volume *find_group(struct genl_info *info)
+static struct raftblk_group *find_group(struct genl_info *info)
 {
 	struct nlattr *shard = info->attrs[RAFTBLK_A_VOLUME_SHARD];
-	struct raftblk_volume *vol, *root = find_volume(info);
+	struct raftblk_group *grp, *root = find_volume(info);
 
 	if (IS_ERR(root) || !shard)
 		return root;
-	vol = raftblk_shards_find(root, nla_get_u32(shard),
+	grp = raftblk_shards_find(root->vol, nla_get_u32(shard),
 				  nla_get_flag(info->attrs[RAFTBLK_A_VOLUME_OVERVIEW]));
-	raftblk_volume_put(root);
-	if (vol)
-		return vol;
+	raftblk_group_put(root);
+	if (grp)
+		return grp;
 	GENL_SET_ERR_MSG(info, "no copy of this shard is up on this machine; 'raftblk status --shards' says where they are");
 	return ERR_PTR(-ENODEV);
 }
 
 /* Have the worker of the volume call @fn with @info, and return its result. */
-static int call_volume(struct genl_info *info, int (*fn)(struct raftblk_volume *vol, void *info))
+static int call_volume(struct genl_info *info, int (*fn)(struct raftblk_group *grp, void *info))
 {
-	struct raftblk_volume *vol = find_group(info);
+	struct raftblk_group *grp = find_group(info);
 	int err;
 
-	if (IS_ERR(vol))
-		return PTR_ERR(vol);
-	err = raftblk_volume_call(vol, fn, info);
-	raftblk_volume_put(vol);
+	if (IS_ERR(grp))
+		return PTR_ERR(grp);
+	err = raftblk_group_call(grp, fn, info);
+	raftblk_group_put(grp);
 	if (err != -ESHUTDOWN)
 		return err;
 	GENL_SET_ERR_MSG(info, "the volume is being taken down, so nothing was done; when it is down, 'raftblk up' starts it again");
 	return -ENODEV;
 }
 
-/* Answer at once, with the attributes that @put adds.  @vol is from one of the functions above. */
-static int reply(struct genl_info *info, struct raftblk_volume *vol, size_t size,
-		 int (*put)(struct raftblk_volume *vol, struct sk_buff *skb))
+/* Answer at once, with the attributes that @put adds.  @grp is from one of the functions above. */
+static int reply(struct genl_info *info, struct raftblk_group *grp, size_t size,
+		 int (*put)(struct raftblk_group *grp, struct sk_buff *skb))
 {
 	struct sk_buff *skb;
 	void *hdr;
 	int err = -ENOMEM;
 
-	if (IS_ERR(vol))
-		return PTR_ERR(vol);
+	if (IS_ERR(grp))
+		return PTR_ERR(grp);
 	skb = genlmsg_new(size, GFP_KERNEL);
 	hdr = skb ? genlmsg_put_reply(skb, info, &raftblk_nl_family, 0, info->genlhdr->cmd) : NULL;
 	if (hdr)
-		err = put(vol, skb);
-	raftblk_volume_put(vol);
+		err = put(grp, skb);
+	raftblk_group_put(grp);
 	if (err) {
 		nlmsg_free(skb);
 		return err;
@@ -275,15 +274,15 @@ static int where_of(struct genl_info *info, struct raftblk_where *where)
 static int run_up(struct genl_info *info, struct sk_buff *reply)
 {
 	struct raftblk_where where = { };
-	struct raftblk_volume *vol;
-	int err = where_of(info, &where) ?: raftblk_volume_up(&where, info->extack, &vol);
+	struct raftblk_group *grp;
+	int err = where_of(info, &where) ?: raftblk_volume_up(&where, info->extack, &grp);
 
 	if (err)
 		return err;
-	raftblk_netlink_event(vol, &(struct raftblk_event){ .type = RAFTBLK_EVENT_UP });
-	err = nla_put_string(reply, RAFTBLK_A_VOLUME_NAME, vol->super.name) ?:
-	      nla_put_u32(reply, RAFTBLK_A_VOLUME_MINOR, vol->minor);
-	raftblk_volume_put(vol);
+	raftblk_netlink_event(grp, &(struct raftblk_event){ .type = RAFTBLK_EVENT_UP });
+	err = nla_put_string(reply, RAFTBLK_A_VOLUME_NAME, grp->super.name) ?:
+	      nla_put_u32(reply, RAFTBLK_A_VOLUME_MINOR, grp->vol->minor);
+	raftblk_group_put(grp);
 	return err;
 }
 
@@ -295,15 +294,15 @@ int raftblk_nl_up_doit(struct sk_buff *req, struct genl_info *info)
 static int run_down(struct genl_info *info, struct sk_buff *reply)
 {
 	bool force = nla_get_flag(info->attrs[RAFTBLK_A_VOLUME_FORCE]);
-	struct raftblk_volume *vol = find_group(info);
+	struct raftblk_group *grp = find_group(info);
 	int err;
 
-	if (IS_ERR(vol))
-		return PTR_ERR(vol);
-	err = raftblk_volume_down(vol, force, info->extack);
+	if (IS_ERR(grp))
+		return PTR_ERR(grp);
+	err = raftblk_volume_down(grp, force, info->extack);
 	if (!err)
-		raftblk_netlink_event(vol, &(struct raftblk_event){ .type = RAFTBLK_EVENT_DOWN });
-	raftblk_volume_put(vol);
+		raftblk_netlink_event(grp, &(struct raftblk_event){ .type = RAFTBLK_EVENT_DOWN });
+	raftblk_group_put(grp);
 	return err;
 }
 
@@ -329,7 +328,7 @@ int raftblk_nl_get_start(struct netlink_callback *cb)
 /* Dump all volumes.  cb->args[0] is where to continue: the lowest minor number not shown yet. */
 int raftblk_nl_get_dumpit(struct sk_buff *skb, struct netlink_callback *cb)
 {
-	struct raftblk_volume *vol;
+	struct raftblk_group *grp;
 	void *hdr;
 	long next;
 	int err;
@@ -342,14 +341,14 @@ int raftblk_nl_get_dumpit(struct sk_buff *skb, struct netlink_callback *cb)
 	for (;;) {
 		/* Read the generation before the table, so that later changes are noticed. */
 		cb->seq = raftblk_volume_generation();
-		vol = raftblk_volume_find(NULL, cb->args[0], U32_MAX);
-		if (!vol)
+		grp = raftblk_volume_find(NULL, cb->args[0], U32_MAX);
+		if (!grp)
 			return skb->len;
 		hdr = genlmsg_put(skb, NETLINK_CB(cb->skb).portid, cb->nlh->nlmsg_seq,
 				  &raftblk_nl_family, NLM_F_MULTI, RAFTBLK_CMD_GET);
-		err = hdr ? raftblk_netlink_put_state(vol, skb) : -EMSGSIZE;
-		next = (long)vol->minor + 1;
-		raftblk_volume_put(vol);
+		err = hdr ? raftblk_netlink_put_state(grp, skb) : -EMSGSIZE;
+		next = (long)grp->vol->minor + 1;
+		raftblk_group_put(grp);
 		if (err) {
 			genlmsg_cancel(skb, hdr);
 			return skb->len ?: err;
@@ -362,38 +361,39 @@ int raftblk_nl_get_dumpit(struct sk_buff *skb, struct netlink_callback *cb)
 
 /* The volume's token, and this member's secrets */
 
-static int put_ticket(struct raftblk_volume *vol, struct sk_buff *skb)
+static int put_ticket(struct raftblk_cluster *c, struct sk_buff *skb)
 {
 	struct raftblk_disk_ticket *t = kmalloc(sizeof(*t), GFP_KERNEL);
 	int err;
 
 	if (!t)
 		return -ENOMEM;
-	spin_lock_bh(&vol->cluster->lock);
-	*t = *vol->cluster->ticket;
-	spin_unlock_bh(&vol->cluster->lock);
+	spin_lock_bh(&c->lock);
+	*t = c->ticket;
+	spin_unlock_bh(&c->lock);
 	raftblk_ticket_seal(t);
 	err = nla_put(skb, RAFTBLK_A_VOLUME_TICKET, sizeof(*t), t);
 	kfree_sensitive(t);
 	return err;
 }
 
-static int put_token(struct raftblk_volume *vol, struct sk_buff *skb)
+static int put_token(struct raftblk_group *grp, struct sk_buff *skb)
 {
 	struct raftblk_secrets *secrets = kmalloc(sizeof(*secrets), GFP_KERNEL);
-	const struct raftblk_super *s = &vol->super;
+	struct raftblk_cluster *c = grp->vol->cluster;
+	const struct raftblk_super *s = &grp->super;
 	static const u8 none[RAFTBLK_KEY_LEN];
 	int err;
 
 	if (!secrets)
 		return -ENOMEM;
-	raftblk_keys_get(vol->cluster, secrets);
+	raftblk_keys_get(c, secrets);
 	err = nla_put_string(skb, RAFTBLK_A_VOLUME_NAME, s->name) ?:
 	      nla_put(skb, RAFTBLK_A_VOLUME_UUID, sizeof(s->uuid), s->uuid) ?:
 	      nla_put(skb, RAFTBLK_A_VOLUME_KEY, RAFTBLK_KEY_LEN,
-		      vol->client ? none : raftblk_plain_token(secrets)) ?:
+		      c->is_client ? none : raftblk_plain_token(secrets)) ?:
 	      nla_put(skb, RAFTBLK_A_VOLUME_SECRETS, sizeof(*secrets), secrets) ?:
-	      vol->client ? put_ticket(vol, skb) : 0;
+	      c->is_client ? put_ticket(c, skb) : 0;
 	kfree_sensitive(secrets);
 	return err;
 }
@@ -406,35 +406,20 @@ int raftblk_nl_token_doit(struct sk_buff *req, struct genl_info *info)
 
 /* Tuning */
 
-static u64 set_rate(struct nlattr *attr, u64 now)
-{
-	return attr ? nla_get_u64(attr) : now;
-}
-
 /* Change the limits for catching up.  Return 0, or -errno without having changed anything. */
-static int set_rates(struct raftblk_volume *vol, struct genl_info *info)
+static int set_rates(struct genl_info *info, u64 *rate_min, u64 *rate_max)
 {
-	struct nlattr **attrs = info->attrs;
-	struct raftblk_replica *rep = vol->replica;
-	u64 low = set_rate(attrs[RAFTBLK_A_VOLUME_RATE_MIN],
-			   rep ? rep->params.rate_min : vol->client->rate_min);
-	u64 high = set_rate(attrs[RAFTBLK_A_VOLUME_RATE_MAX],
-			    rep ? rep->params.rate_max : vol->client->rate_max);
+	struct nlattr *new_min = info->attrs[RAFTBLK_A_VOLUME_RATE_MIN];
+	struct nlattr *new_max = info->attrs[RAFTBLK_A_VOLUME_RATE_MAX];
+	u64 high = new_max ? nla_get_u64(new_max) : *rate_max;
+	u64 low = new_min ? nla_get_u64(new_min) : min(*rate_min, high ?: U64_MAX);
 
-	if (!attrs[RAFTBLK_A_VOLUME_RATE_MIN] && !attrs[RAFTBLK_A_VOLUME_RATE_MAX])
-		return 0;
-	if (!attrs[RAFTBLK_A_VOLUME_RATE_MIN] && high)
-		low = min(low, high);
 	if (high && low > high) {
 		GENL_SET_ERR_MSG(info, "rate-min must not be above rate-max; raise rate-max as well");
 		return -ERANGE;
 	}
-	if (rep) {
-		raftblk_replica_set_rates(rep, raftblk_now(), low, high);
-	} else {
-		vol->client->rate_min = low;
-		vol->client->rate_max = high;
-	}
+	*rate_min = low;
+	*rate_max = high;
 	return 0;
 }
 
@@ -445,45 +430,61 @@ static const struct raftblk_reason notice_error[] = {
 	{ 0, NULL }
 };
 
-static int set_notice(struct raftblk_replica *rep, struct genl_info *info)
+static bool has_notice(struct genl_info *info)
+{
+	return info->attrs[RAFTBLK_A_VOLUME_OWNER_WAIT] ||
+	       info->attrs[RAFTBLK_A_VOLUME_OWNER_READY];
+}
+
+static int set_on_copy(struct raftblk_replica *rep, struct genl_info *info)
 {
 	struct nlattr *wait = info->attrs[RAFTBLK_A_VOLUME_OWNER_WAIT];
 	struct nlattr *ready = info->attrs[RAFTBLK_A_VOLUME_OWNER_READY];
+	struct nlattr *reads = info->attrs[RAFTBLK_A_VOLUME_QUORUM_READS];
 	struct raftblk_notice n = { wait ? nla_get_u32(wait) : 0, ready && nla_get_u8(ready) };
-	int err = 0;
+	int err = has_notice(info) ? raftblk_replica_give_notice(rep, raftblk_now(), &n) : 0;
+	u64 low = rep->params.rate_min, high = rep->params.rate_max;
 
-	if (wait || ready)
-		err = rep ? raftblk_replica_give_notice(rep, raftblk_now(), &n) : -EOPNOTSUPP;
 	raftblk_explain(info->extack, err, notice_error);
+	err = err ?: set_rates(info, &low, &high);
+	if (err)
+		return err;
+	if (info->attrs[RAFTBLK_A_VOLUME_RATE_MIN] || info->attrs[RAFTBLK_A_VOLUME_RATE_MAX])
+		raftblk_replica_set_rates(rep, raftblk_now(), low, high);
+	if (reads)
+		raft_set_quorum_reads(&rep->raft, nla_get_u8(reads));
+	return 0;
+}
+
+static int set_on_client(struct raftblk_client *c, struct genl_info *info)
+{
+	struct nlattr *reads = info->attrs[RAFTBLK_A_VOLUME_QUORUM_READS];
+	int err = has_notice(info) ? -EOPNOTSUPP : 0;
+
+	raftblk_explain(info->extack, err, notice_error);
+	err = err ?: set_rates(info, &c->rate_min, &c->rate_max);
+	if (!err && reads)
+		c->quorum_reads = nla_get_u8(reads);
 	return err;
 }
 
-static int set_in_worker(struct raftblk_volume *vol, void *arg)
+static int set_in_worker(struct raftblk_group *grp, void *arg)
 {
-	struct raftblk_replica *rep = vol->replica;
 	struct genl_info *info = arg;
 	struct nlattr *timeout = info->attrs[RAFTBLK_A_VOLUME_IO_TIMEOUT];
-	struct nlattr *reads = info->attrs[RAFTBLK_A_VOLUME_QUORUM_READS];
-	int err = set_notice(rep, info) ?: set_rates(vol, info);
+	int err = raftblk_group_is_copy(grp) ? set_on_copy(raftblk_replica_of(grp->ini), info) :
+					       set_on_client(raftblk_client_of(grp->ini), info);
 
-	if (err)
-		return err;
-	if (timeout)
-		raftblk_ini_set_io_timeout(vol->ini, raftblk_now(),
+	if (!err && timeout)
+		raftblk_ini_set_io_timeout(grp->ini, raftblk_now(),
 					   nla_get_u32(timeout) * RAFTBLK_NSEC_PER_MSEC);
-	if (reads && rep)
-		raft_set_quorum_reads(&rep->raft, nla_get_u8(reads));
-	else if (reads)
-		vol->client->quorum_reads = nla_get_u8(reads);
-	return 0;
+	return err;
 }
 
 static int run_set(struct genl_info *info, struct sk_buff *reply)
 {
 	if (!info->attrs[RAFTBLK_A_VOLUME_IO_TIMEOUT] &&
-	    !info->attrs[RAFTBLK_A_VOLUME_QUORUM_READS] &&
-	    !info->attrs[RAFTBLK_A_VOLUME_OWNER_WAIT] &&
-	    !info->attrs[RAFTBLK_A_VOLUME_OWNER_READY] &&
+	    !info->attrs[RAFTBLK_A_VOLUME_QUORUM_READS] && !has_notice(info) &&
 	    !info->attrs[RAFTBLK_A_VOLUME_RATE_MIN] && !info->attrs[RAFTBLK_A_VOLUME_RATE_MAX]) {
 		GENL_SET_ERR_MSG(info, "the request contains no setting");
 		return -EINVAL;
@@ -508,19 +509,19 @@ static const struct raftblk_reason verify_error[] = {
 	{ 0, NULL }
 };
 
-static int verify_in_worker(struct raftblk_volume *vol, void *arg)
+static int verify_in_worker(struct raftblk_group *grp, void *arg)
 {
 	struct genl_info *info = arg;
 	struct nlattr *rewrite = info->attrs[RAFTBLK_A_VOLUME_REWRITE];
 	bool repair = nla_get_flag(info->attrs[RAFTBLK_A_VOLUME_REPAIR]);
 	int err;
 
-	if (!vol->lower)
+	if (!raftblk_group_is_copy(grp))
 		err = -EREMOTE;
 	else if (nla_get_flag(info->attrs[RAFTBLK_A_VOLUME_STOP]))
-		err = raftblk_replica_verify_stop(vol->replica, raftblk_now());
+		err = raftblk_replica_verify_stop(raftblk_replica_of(grp->ini), raftblk_now());
 	else
-		err = raftblk_replica_verify(vol->replica, raftblk_now(), repair,
+		err = raftblk_replica_verify(raftblk_replica_of(grp->ini), raftblk_now(), repair,
 					     rewrite ? nla_get_u32(rewrite) : 0);
 	raftblk_explain(info->extack, err, verify_error);
 	return err;

@@ -44,15 +44,15 @@
 
 /**
  * struct raftblk_blk_req - a bio in progress
- * @node: in vol->submitted
- * @vol: the group
+ * @node: in grp->submitted
+ * @grp: the group
  * @bio: the submitter's bio
  * @first: this is the only request for @bio, or the first one
  * @start: start time, for the block layer's statistics
  * @since: when a write was submitted, in raftblk_now() time
  * @charged: bytes that the request counts for in the budget, see struct raftblk_gendisk
  * @gate_term: for a read past the worker: the term of the gate when the read began
- * @unsettled: the same for vol->unsettled
+ * @unsettled: the same for copy->unsettled
  * @req: the request as the replica sees it.  Once @node is in the list, only the worker uses it
  * @io: for a read that the worker does
  * @clone: the bio for a read past the worker.  disk->requests[] allocates it together with the
@@ -60,7 +60,7 @@
  */
 struct raftblk_blk_req {
 	struct llist_node node;
-	struct raftblk_volume *vol;
+	struct raftblk_group *grp;
 	struct bio *bio;
 	bool first;
 	unsigned long start;
@@ -73,33 +73,52 @@ struct raftblk_blk_req {
 	struct bio clone;
 };
 
-void raftblk_blk_hurry(struct raftblk_volume *vol)
+void raftblk_blk_hurry(struct raftblk_group *grp)
 {
-	atomic_add(GATHER_DUE, &vol->gathered);
+	atomic_add(GATHER_DUE, &grp->gathered);
 }
 
 /* Begin and end of a request */
 
-static struct raftblk_gendisk *disk_of(struct raftblk_volume *vol)
+static u8 blk_op(const struct bio *bio)
 {
-	return raftblk_root_of(vol)->disk;
+	switch (bio_op(bio)) {
+	case REQ_OP_READ:
+		return RAFTBLK_REQ_READ;
+	case REQ_OP_WRITE:
+		return RAFTBLK_OP_WRITE;
+	case REQ_OP_DISCARD:
+		return RAFTBLK_OP_DISCARD;
+	default:
+		return bio->bi_opf & REQ_NOUNMAP ? RAFTBLK_OP_ZERO : RAFTBLK_OP_DISCARD;
+	}
 }
 
-/* Allocate a request for @bio.  Return NULL if memory is short and the bio has REQ_NOWAIT. */
-static struct raftblk_blk_req *blk_begin(struct raftblk_volume *vol, struct bio *bio, bool first)
+/*
+ * Allocate a request for @bio, with a clone for @bdev.  If memory is short and the bio has
+ * REQ_NOWAIT, end it and return NULL.
+ */
+static struct raftblk_blk_req *blk_begin(struct raftblk_group *grp, struct block_device *bdev,
+					 struct bio *bio, bool first)
 {
 	gfp_t gfp = bio->bi_opf & REQ_NOWAIT ? GFP_NOWAIT : GFP_NOIO;
-	struct raftblk_gendisk *d = disk_of(vol);
-	struct block_device *bdev = vol->lower ? raftblk_lower_bdev(vol) : bio->bi_bdev;
+	struct raftblk_gendisk *d = grp->vol->disk;
 	struct bio *clone = bio_alloc_clone(bdev, bio, gfp, &d->requests[op_is_write(bio_op(bio))]);
 	struct raftblk_blk_req *br;
 
-	if (!clone)
+	if (!clone) {
+		bio_wouldblock_error(bio);
 		return NULL;
+	}
 	br = container_of(clone, struct raftblk_blk_req, clone);
-	br->vol = vol;
+	br->grp = grp;
 	br->bio = bio;
 	br->charged = 0;
+	br->req.op = blk_op(bio);
+	br->req.sector = bio->bi_iter.bi_sector;
+	br->req.nsect = bio_sectors(bio);
+	br->req.crc = 0;
+	br->req.payload = NULL;
 	br->first = first;
 	if (first)
 		br->start = bio_start_io_acct(bio);
@@ -111,7 +130,7 @@ static struct raftblk_blk_req *blk_begin(struct raftblk_volume *vol, struct bio 
 /* End a request and its bio.  Any context.  The volume may be gone when this returns. */
 static void blk_end(struct raftblk_blk_req *br, blk_status_t status)
 {
-	struct raftblk_gendisk *d = disk_of(br->vol);
+	struct raftblk_gendisk *d = br->grp->vol->disk;
 	struct bio *bio = br->bio;
 
 	if (br->charged) {
@@ -137,12 +156,12 @@ static void blk_end(struct raftblk_blk_req *br, blk_status_t status)
  */
 static void blk_read_again(struct raftblk_blk_req *br)
 {
-	struct raftblk_volume *vol = br->vol;
+	struct raftblk_group *grp = br->grp;
 
 	rcu_read_lock();
-	llist_add(&br->node, &vol->submitted);
-	raftblk_blk_hurry(vol);
-	raftblk_volume_kick(vol);
+	llist_add(&br->node, &grp->submitted);
+	raftblk_blk_hurry(grp);
+	raftblk_group_kick(grp);
 	rcu_read_unlock();
 }
 
@@ -150,35 +169,35 @@ static void blk_read_again(struct raftblk_blk_req *br)
 static void direct_ended(struct bio *clone)
 {
 	struct raftblk_blk_req *br = container_of(clone, struct raftblk_blk_req, clone);
-	struct raftblk_volume *vol = br->vol;
+	struct raftblk_copy *copy = raftblk_copy_of(br->grp);
 	struct raftblk_read_gate gate;
 
-	raftblk_volume_gate(vol, &gate);
+	raftblk_copy_gate(copy, &gate);
 	if (clone->bi_status || !raftblk_gate_confirms(&gate, br->gate_term, raftblk_now()) ||
-	    br->unsettled != atomic_read(&vol->unsettled)) {
-		atomic64_dec(&vol->direct_begun);
+	    br->unsettled != atomic_read(&copy->unsettled)) {
+		atomic64_dec(&copy->direct_begun);
 		blk_read_again(br);
 		return;
 	}
-	atomic64_inc(&vol->direct_reads);	/* also tells the worker that the disk answers */
-	atomic64_add((u64)br->req.nsect << SECTOR_SHIFT, &vol->direct_read_bytes);
+	atomic64_inc(&copy->direct_reads);	/* also tells the worker that the disk answers */
+	atomic64_add((u64)br->req.nsect << SECTOR_SHIFT, &copy->direct_read_bytes);
 	blk_end(br, BLK_STS_OK);
 }
 
 static bool direct_read(struct raftblk_blk_req *br)
 {
-	struct raftblk_volume *vol = br->vol;
+	struct raftblk_copy *copy = raftblk_copy_of(br->grp);
 	struct raftblk_read_gate gate;
 
-	br->unsettled = atomic_read_acquire(&vol->unsettled);
-	raftblk_volume_gate(vol, &gate);
+	br->unsettled = atomic_read_acquire(&copy->unsettled);
+	raftblk_copy_gate(copy, &gate);
 	if (!raftblk_gate_is_open(&gate, raftblk_now()) ||
-	    raftblk_replica_is_pending(vol->replica, br->req.sector, br->req.nsect) ||
-	    !raftblk_lower_remap_read(vol, &br->clone))
+	    raftblk_replica_is_pending(&copy->replica, br->req.sector, br->req.nsect) ||
+	    !raftblk_lower_remap_read(copy, &br->clone))
 		return false;
 	br->gate_term = gate.term;
 	br->clone.bi_end_io = direct_ended;
-	atomic64_inc(&vol->direct_begun);
+	atomic64_inc(&copy->direct_begun);
 	submit_bio_noacct(&br->clone);
 	return true;
 }
@@ -209,7 +228,7 @@ static bool blk_charge(struct raftblk_gendisk *d, u32 bytes)
 static bool blk_prepare(struct raftblk_blk_req *br)
 {
 	bool write = br->req.op == RAFTBLK_OP_WRITE;
-	struct raftblk_gendisk *d = disk_of(br->vol);
+	struct raftblk_gendisk *d = br->grp->vol->disk;
 	u32 bytes = br->req.op == RAFTBLK_REQ_READ ? CHARGE_MIN :
 		    clamp_t(u32, PAGE_ALIGN(br->req.nsect << SECTOR_SHIFT), CHARGE_MIN, CHARGE_MAX);
 
@@ -220,22 +239,8 @@ static bool blk_prepare(struct raftblk_blk_req *br)
 	}
 	br->charged = bytes;
 	if (write)
-		br->req.payload = raftblk_payload_from_bio(br->vol, br->bio, &br->req.crc);
+		br->req.payload = raftblk_payload_from_bio(br->grp, br->bio, &br->req.crc);
 	return !write || br->req.payload;
-}
-
-static u8 blk_op(const struct bio *bio)
-{
-	switch (bio_op(bio)) {
-	case REQ_OP_READ:
-		return RAFTBLK_REQ_READ;
-	case REQ_OP_WRITE:
-		return RAFTBLK_OP_WRITE;
-	case REQ_OP_DISCARD:
-		return RAFTBLK_OP_DISCARD;
-	default:
-		return bio->bi_opf & REQ_NOUNMAP ? RAFTBLK_OP_ZERO : RAFTBLK_OP_DISCARD;
-	}
 }
 
 /* The most that a request may discard or zero, so that no group gets more than its limit. */
@@ -244,10 +249,10 @@ static u32 blk_zero_sectors(struct raftblk_volume *vol, u32 kind)
 	u32 i, most = U32_MAX;
 
 	if (!vol->shards)
-		return READ_ONCE(vol->zero_sectors[kind]);
-	for (i = 0; i < vol->super.shards; i++)
-		most = min(most, READ_ONCE(vol->shards->client[i]->zero_sectors[kind]));
-	return most * vol->super.shards;
+		return READ_ONCE(vol->root->zero_sectors[kind]);
+	for (i = 0; i < vol->shards; i++)
+		most = min(most, READ_ONCE(vol->client[i]->zero_sectors[kind]));
+	return most * vol->shards;
 }
 
 /*
@@ -265,8 +270,8 @@ static struct bio *blk_split_zeroes(struct raftblk_volume *vol, struct bio *bio)
 	if (bio_sectors(bio) <= most)
 		return bio;
 	if (unit && unit <= most && !vol->shards)
-		div_u64_rem(raftblk_super_shift(&vol->super) + bio->bi_iter.bi_sector + most, unit,
-			    &over);
+		div_u64_rem(raftblk_super_shift(&vol->root->super) + bio->bi_iter.bi_sector + most,
+			    unit, &over);
 	front = bio_split(bio, most - over, GFP_NOIO, &vol->disk->gd->bio_split);
 	if (WARN_ON_ONCE(IS_ERR_OR_NULL(front)))
 		return bio;
@@ -277,111 +282,128 @@ static struct bio *blk_split_zeroes(struct raftblk_volume *vol, struct bio *bio)
 
 struct blk_unplug {
 	struct blk_plug_cb cb;
-	struct raftblk_volume *vol;
+	struct raftblk_group *grp;
 };
 
 static void blk_unplug(struct blk_plug_cb *cb, bool from_schedule)
 {
 	struct blk_unplug *u = container_of(cb, struct blk_unplug, cb);
-	struct raftblk_volume *vol = u->vol;
+	struct raftblk_group *grp = u->grp;
 
 	kfree(u);
-	raftblk_volume_kick(vol);
-	raftblk_volume_put(vol);
+	raftblk_group_kick(grp);
+	raftblk_group_put(grp);
 }
 
 /*
  * Wake the worker.  If the task has a plug, do that only when the task unplugs.  So requests that
  * the task submits together reach the worker together, and can go into one record of the log.
  */
-static void blk_kick(struct raftblk_volume *vol)
+static void blk_kick(struct raftblk_group *grp)
 {
-	struct blk_plug_cb *cb = blk_check_plugged(blk_unplug, vol, sizeof(struct blk_unplug));
+	struct blk_plug_cb *cb = blk_check_plugged(blk_unplug, grp, sizeof(struct blk_unplug));
 	struct blk_unplug *u;
 
 	if (!cb) {
-		raftblk_volume_kick(vol);
+		raftblk_group_kick(grp);
 		return;
 	}
 	u = container_of(cb, struct blk_unplug, cb);
-	if (!u->vol) {
-		raftblk_volume_get(vol);
-		u->vol = vol;
+	if (!u->grp) {
+		raftblk_group_get(grp);
+		u->grp = grp;
 	}
 }
 
-bool raftblk_blk_is_due(struct raftblk_volume *vol)
+bool raftblk_blk_is_due(struct raftblk_group *grp)
 {
-	return atomic_read(&vol->gathered) > READ_ONCE(vol->gather);
+	return atomic_read(&grp->gathered) > READ_ONCE(grp->gather);
 }
 
 /* Pass a request to the worker.  The barrier in atomic_add_return() pairs with worker_sleep(). */
 static void blk_hand_over(struct raftblk_blk_req *br)
 {
 	bool small = br->req.op == RAFTBLK_OP_WRITE && br->req.nsect < GATHER_BYTES >> SECTOR_SHIFT;
-	struct raftblk_volume *vol = br->vol;
+	struct raftblk_group *grp = br->grp;
 
-	llist_add(&br->node, &vol->submitted);
-	atomic_add_return(small ? 1 : GATHER_DUE, &vol->gathered);
-	if (raftblk_blk_is_due(vol))
-		blk_kick(vol);
+	llist_add(&br->node, &grp->submitted);
+	atomic_add_return(small ? 1 : GATHER_DUE, &grp->gathered);
+	if (raftblk_blk_is_due(grp))
+		blk_kick(grp);
 }
 
-/* Let the group @vol do @nsect sectors of @bio, from its @sector on.  That ends @bio once. */
-static void blk_request(struct raftblk_volume *vol, struct bio *bio, u64 sector, u32 nsect,
-			bool first)
+static void blk_to_worker(struct raftblk_blk_req *br)
 {
-	struct raftblk_blk_req *br = blk_begin(vol, bio, first);
-
-	if (!br) {
-		bio_wouldblock_error(bio);
-		return;
-	}
-	br->req.op = blk_op(bio);
-	br->req.sector = sector;
-	br->req.nsect = nsect;
-	br->req.crc = 0;
-	br->req.payload = NULL;
-	if (br->req.op == RAFTBLK_REQ_READ && direct_read(br))
-		return;
 	br->since = raftblk_now();
-	if (!blk_prepare(br)) {
-		blk_end(br, bio->bi_opf & REQ_NOWAIT ? BLK_STS_AGAIN : BLK_STS_IOERR);
+	if (blk_prepare(br))
+		blk_hand_over(br);
+	else
+		blk_end(br, br->bio->bi_opf & REQ_NOWAIT ? BLK_STS_AGAIN : BLK_STS_IOERR);
+}
+
+/* The ways of a bio, one for each kind of volume */
+
+static void blk_to_copy(struct raftblk_volume *vol, struct bio *bio)
+{
+	struct block_device *lower = raftblk_lower_bdev(raftblk_copy_of(vol->root));
+	struct raftblk_blk_req *br = blk_begin(vol->root, lower, bio, true);
+
+	if (br && !(br->req.op == RAFTBLK_REQ_READ && direct_read(br)))
+		blk_to_worker(br);
+}
+
+static void blk_to_client(struct raftblk_volume *vol, struct bio *bio)
+{
+	struct raftblk_blk_req *br = blk_begin(vol->root, bio->bi_bdev, bio, true);
+
+	if (br)
+		blk_to_worker(br);
+}
+
+/* Let a shard do @piece of @bio.  That ends @bio once. */
+static void blk_to_shard(struct raftblk_volume *vol, struct bio *bio, struct raftblk_piece piece,
+			 bool first)
+{
+	struct raftblk_group *client = vol->client[piece.shard - 1];
+	struct raftblk_blk_req *br = blk_begin(client, bio->bi_bdev, bio, first);
+
+	if (!br)
 		return;
-	}
-	blk_hand_over(br);
+	br->req.sector = piece.sector;
+	br->req.nsect = piece.nsect;
+	blk_to_worker(br);
 }
 
 /* A request to zero is one range on each shard, however many stripes it has. */
-static void blk_spread(struct raftblk_volume *root, struct bio *bio)
+static void blk_spread(struct raftblk_volume *vol, struct bio *bio)
 {
 	struct raftblk_piece piece;
 	bool first = true;
 	u32 shard;
 
-	for (shard = 1; shard <= root->super.shards; shard++) {
-		piece = raftblk_stripe_share(root->super.shards, shard, bio->bi_iter.bi_sector,
+	for (shard = 1; shard <= vol->shards; shard++) {
+		piece = raftblk_stripe_share(vol->shards, shard, bio->bi_iter.bi_sector,
 					     bio_sectors(bio));
 		if (!piece.nsect)
 			continue;
 		bio_inc_remaining(bio);
-		blk_request(root->shards->client[shard - 1], bio, piece.sector, piece.nsect, first);
+		blk_to_shard(vol, bio, piece, first);
 		first = false;
 	}
 	bio_endio(bio);
 }
 
-static void blk_to_shards(struct raftblk_volume *root, struct bio *bio)
+static void blk_to_shards(struct raftblk_volume *vol, struct bio *bio)
 {
-	struct raftblk_piece at = raftblk_stripe_find(root->super.shards, bio->bi_iter.bi_sector);
+	struct raftblk_piece at = raftblk_stripe_find(vol->shards, bio->bi_iter.bi_sector);
 
-	if (READ_ONCE(root->shards->device.fenced))
+	at.nsect = min(at.nsect, bio_sectors(bio));
+	if (READ_ONCE(vol->device.fenced))
 		bio_io_error(bio);
-	else if (bio_sectors(bio) <= at.nsect)
-		blk_request(root->shards->client[at.shard - 1], bio, at.sector, bio_sectors(bio),
-			    true);
+	else if (at.nsect == bio_sectors(bio))
+		blk_to_shard(vol, bio, at, true);
 	else if (!WARN_ON_ONCE(bio_has_data(bio)))
-		blk_spread(root, bio);
+		blk_spread(vol, bio);
 	else
 		bio_io_error(bio);
 }
@@ -398,42 +420,37 @@ void raftblk_blk_submit(struct bio *bio)
 		bio = blk_split_zeroes(vol, bio);
 	else
 		bio = bio_split_to_limits(bio);
-	if (!bio)
-		return;
-	bio = raftblk_look(vol->disk, bio);
-	if (vol->shards)
-		blk_to_shards(vol, bio);
-	else
-		blk_request(vol, bio, bio->bi_iter.bi_sector, bio_sectors(bio), true);
+	if (bio)
+		vol->disk->submit(vol, raftblk_look(vol->disk, bio));
 }
 
 /* Worker's side */
 
-static void blk_note_zero_sectors(struct raftblk_volume *vol)
+static void blk_note_zero_sectors(struct raftblk_group *grp)
 {
 	u32 kind;
 
 	for (kind = 0; kind < RAFTBLK_ZERO_KINDS; kind++)
-		WRITE_ONCE(vol->zero_sectors[kind], raftblk_ini_zero_sectors(vol->ini, kind));
+		WRITE_ONCE(grp->zero_sectors[kind], raftblk_ini_zero_sectors(grp->ini, kind));
 }
 
-static void blk_count(struct raftblk_volume *vol, const struct raftblk_req *req)
+static void blk_count(struct raftblk_group *grp, const struct raftblk_req *req)
 {
 	u64 bytes = (u64)req->nsect << SECTOR_SHIFT;
 
 	if (req->op == RAFTBLK_OP_WRITE) {
-		vol->count[RAFTBLK_A_STATS_WRITES]++;
-		vol->count[RAFTBLK_A_STATS_WRITE_BYTES] += bytes;
+		grp->count[RAFTBLK_A_STATS_WRITES]++;
+		grp->count[RAFTBLK_A_STATS_WRITE_BYTES] += bytes;
 	} else if (req->op != RAFTBLK_REQ_READ) {
-		vol->count[RAFTBLK_A_STATS_DISCARDS]++;
-		vol->count[RAFTBLK_A_STATS_DISCARD_BYTES] += bytes;
-		blk_note_zero_sectors(vol);
+		grp->count[RAFTBLK_A_STATS_DISCARDS]++;
+		grp->count[RAFTBLK_A_STATS_DISCARD_BYTES] += bytes;
+		blk_note_zero_sectors(grp);
 	}
 }
 
-void raftblk_blk_take(struct raftblk_volume *vol)
+void raftblk_blk_take(struct raftblk_group *grp)
 {
-	bool stopped = raftblk_volume_is_stopped(vol);
+	bool stopped = raftblk_group_is_stopped(grp);
 	struct raftblk_blk_req *br, *next;
 	struct llist_node *first;
 
@@ -441,9 +458,9 @@ void raftblk_blk_take(struct raftblk_volume *vol)
 	 * Reset the count before taking the list.  In the other order, a request that comes in
 	 * between could stay on the list without being counted.
 	 */
-	atomic_set(&vol->gathered, 0);
-	first = llist_reverse_order(llist_del_all(&vol->submitted));
-	raftblk_ini_set_look(vol->ini,
+	atomic_set(&grp->gathered, 0);
+	first = llist_reverse_order(llist_del_all(&grp->submitted));
+	raftblk_ini_set_look(grp->ini,
 			     READ_ONCE(raftblk_reader_timeout_ms) * RAFTBLK_NSEC_PER_MSEC);
 	llist_for_each_entry_safe(br, next, first, node) {
 		if (stopped) {
@@ -451,19 +468,19 @@ void raftblk_blk_take(struct raftblk_volume *vol)
 			blk_end(br, BLK_STS_IOERR);
 			continue;
 		}
-		blk_count(vol, &br->req);
-		raftblk_ini_submit(vol->ini, raftblk_now(), &br->req);
+		blk_count(grp, &br->req);
+		raftblk_ini_submit(grp->ini, raftblk_now(), &br->req);
 	}
 }
 
-void raftblk_blk_read(struct raftblk_volume *vol, struct raftblk_req *req)
+void raftblk_blk_read(struct raftblk_copy *copy, struct raftblk_req *req)
 {
 	struct raftblk_blk_req *br = container_of(req, struct raftblk_blk_req, req);
 
-	raftblk_lower_read(vol, req, br->bio, &br->io, NULL);
+	raftblk_lower_read(copy, req, br->bio, &br->io, NULL);
 }
 
-void raftblk_blk_done(struct raftblk_volume *vol, struct raftblk_req *req)
+void raftblk_blk_done(struct raftblk_group *grp, struct raftblk_req *req)
 {
 	struct raftblk_blk_req *br = container_of(req, struct raftblk_blk_req, req);
 
@@ -471,16 +488,16 @@ void raftblk_blk_done(struct raftblk_volume *vol, struct raftblk_req *req)
 	if (unlikely(req->payload)) {
 		raftblk_payload_to_bio(req->payload, 0, br->bio, br->bio->bi_iter);
 		raftblk_payload_put(req->payload);
-		vol->count[RAFTBLK_A_STATS_READS]++;
-		vol->count[RAFTBLK_A_STATS_READ_BYTES] += (u64)req->nsect << SECTOR_SHIFT;
+		grp->count[RAFTBLK_A_STATS_READS]++;
+		grp->count[RAFTBLK_A_STATS_READ_BYTES] += (u64)req->nsect << SECTOR_SHIFT;
 	}
 	/* If this shard is fenced, the whole device is before anybody can notice. */
-	if (req->status && vol->root)
-		raftblk_shards_serve(vol);
+	if (req->status && grp->shard)
+		raftblk_shards_serve(grp);
 	if (req->status)
-		vol->count[RAFTBLK_A_STATS_ERRORS]++;
+		grp->count[RAFTBLK_A_STATS_ERRORS]++;
 	else if (req->op == RAFTBLK_OP_WRITE)
-		raftblk_latency_note(&vol->write_time, br->since, raftblk_now());
+		raftblk_latency_note(&grp->write_time, br->since, raftblk_now());
 	blk_end(br, req->status == -ETIMEDOUT ? BLK_STS_TIMEOUT :
 		    req->status ? BLK_STS_IOERR : BLK_STS_OK);
 }
@@ -499,10 +516,12 @@ void raftblk_gendisk_requests_exit(struct raftblk_gendisk *d)
 	percpu_ref_exit(&d->live);
 }
 
-int raftblk_gendisk_requests_init(struct raftblk_gendisk *d)
+int raftblk_gendisk_requests_init(struct raftblk_gendisk *d, const struct raftblk_volume *vol)
 {
 	int err, i;
 
+	d->submit = vol->shards ? blk_to_shards :
+		    vol->cluster->is_client ? blk_to_client : blk_to_copy;
 	init_waitqueue_head(&d->room);
 	init_completion(&d->idle);
 	err = percpu_ref_init(&d->live, live_release, 0, GFP_KERNEL);

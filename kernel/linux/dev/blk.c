@@ -26,7 +26,9 @@ static int blk_getgeo(struct compat_geo_dev *dev, struct hd_geometry *geo)
 /* Called when the disk was removed and the last opener has closed it. */
 static void blk_free_disk(struct gendisk *gd)
 {
-	raftblk_volume_put(gd->private_data);
+	struct raftblk_volume *vol = gd->private_data;
+
+	raftblk_group_put(vol->root);
 }
 
 COMPAT_DEFINE_OPEN_CLOSE(fops, raftblk_gendisk_open, raftblk_disk_release)
@@ -41,17 +43,17 @@ static const struct block_device_operations blk_fops = {
 };
 
 /* The lower device reads right into the submitter's pages, so its limits apply. */
-static void blk_limits_of_lower(struct raftblk_volume *vol, struct queue_limits *lim)
+static void blk_limits_of_lower(struct raftblk_copy *copy, struct queue_limits *lim)
 {
-	struct block_device *lower = raftblk_lower_bdev(vol);
+	struct block_device *lower = raftblk_lower_bdev(copy);
 	u32 block = lim->logical_block_size;
 	/* A pool frees only whole blocks of its own, so split discards where these begin. */
-	u32 unit = !vol->thin ? block :
+	u32 unit = !copy->thin ? block :
 		   clamp(bdev_discard_granularity(lower), block,
 			 RAFTBLK_ZERO_SECTORS << SECTOR_SHIFT);
 	u32 into_unit;
 
-	div_u64_rem(raftblk_super_shift(&vol->super) << SECTOR_SHIFT, unit, &into_unit);
+	div_u64_rem(raftblk_super_shift(&copy->grp.super) << SECTOR_SHIFT, unit, &into_unit);
 	lim->physical_block_size = max(block, bdev_physical_block_size(lower));
 	lim->io_min = lim->physical_block_size;
 	lim->io_opt = bdev_io_opt(lower);
@@ -63,9 +65,10 @@ static void blk_limits_of_lower(struct raftblk_volume *vol, struct queue_limits 
 
 static void blk_limits(struct raftblk_volume *vol, struct queue_limits *lim)
 {
-	u32 block = vol->super.block_size;
-	bool discards = vol->lower ? raftblk_lower_discards(vol) :
-			le32_to_cpu(vol->cluster->ticket->view.flags) & RAFTBLK_VIEW_DISCARDS;
+	u32 block = vol->root->super.block_size;
+	const struct raftblk_cluster *c = vol->cluster;
+	bool discards = c->is_client ? le32_to_cpu(c->ticket.view.flags) & RAFTBLK_VIEW_DISCARDS :
+			raftblk_lower_discards(raftblk_copy_of(vol->root));
 
 	*lim = (struct queue_limits){
 		.logical_block_size = block,
@@ -80,8 +83,8 @@ static void blk_limits(struct raftblk_volume *vol, struct queue_limits *lim)
 		.max_hw_discard_sectors = MAX_ZERO_SECTORS,
 		.discard_granularity = block,
 	};
-	if (vol->lower && !vol->shards)
-		blk_limits_of_lower(vol, lim);
+	if (!c->is_client && !vol->shards)
+		blk_limits_of_lower(raftblk_copy_of(vol->root), lim);
 	/* A discard would only write zeros. */
 	if (!discards) {
 		lim->max_hw_discard_sectors = 0;
@@ -104,7 +107,7 @@ int raftblk_blk_alloc(struct raftblk_volume *vol, struct netlink_ext_ack *extack
 
 	if (!d)
 		return -ENOMEM;
-	err = raftblk_gendisk_requests_init(d);
+	err = raftblk_gendisk_requests_init(d, vol);
 	if (err)
 		goto err_free;
 	blk_limits(vol, &limits);
@@ -127,8 +130,8 @@ int raftblk_blk_alloc(struct raftblk_volume *vol, struct netlink_ext_ack *extack
 	gd->private_data = vol;
 	snprintf(gd->disk_name, sizeof(gd->disk_name), "raftblk%u", vol->minor);
 	/* A witness has no data, so its disk is empty. */
-	if (!raftblk_volume_is_witness(vol))
-		set_capacity(gd, raftblk_ini_sectors(vol->ini));
+	if (!raftblk_group_is_witness(vol->root))
+		set_capacity(gd, raftblk_ini_sectors(vol->root->ini));
 	raftblk_gendisk_init(d);
 	vol->disk = d;
 	return 0;
@@ -145,10 +148,10 @@ int raftblk_blk_add(struct raftblk_volume *vol, struct netlink_ext_ack *extack)
 {
 	int err;
 
-	raftblk_volume_get(vol);	/* put by blk_free_disk() */
+	raftblk_group_get(vol->root);	/* put by blk_free_disk() */
 	err = device_add_disk(NULL, vol->disk->gd, raftblk_blk_groups);
 	if (err) {
-		raftblk_volume_put(vol);
+		raftblk_group_put(vol->root);
 		raftblk_extack(extack, set_up_error(err));
 	}
 	return err;
@@ -160,20 +163,20 @@ int raftblk_blk_add(struct raftblk_volume *vol, struct netlink_ext_ack *extack)
  */
 void raftblk_blk_changed(struct raftblk_volume *vol)
 {
-	if (vol->disk && !test_bit(RAFTBLK_VOL_DYING, &vol->flags))
+	if (!test_bit(RAFTBLK_GRP_DYING, &vol->root->flags))
 		schedule_work(&vol->disk->changed);
 }
 
 /* The work waits for an open that is in progress, which may take open_timeout_ms. */
 void raftblk_blk_upgraded(struct raftblk_volume *vol)
 {
-	if (vol->disk && !test_bit(RAFTBLK_VOL_DYING, &vol->flags))
+	if (!test_bit(RAFTBLK_GRP_DYING, &vol->root->flags))
 		queue_work(system_long_wq, &vol->disk->upgraded);
 }
 
 void raftblk_blk_resized(struct raftblk_volume *vol, u64 sectors)
 {
-	if (raftblk_volume_is_witness(vol) || !vol->disk)
+	if (raftblk_group_is_witness(vol->root))
 		return;
 	set_capacity(vol->disk->gd, sectors);
 	raftblk_blk_changed(vol);
@@ -181,7 +184,7 @@ void raftblk_blk_resized(struct raftblk_volume *vol, u64 sectors)
 
 void raftblk_blk_remove(struct raftblk_volume *vol)
 {
-	/* The worker has seen RAFTBLK_VOL_DYING, so it does not queue these again. */
+	/* The worker has seen RAFTBLK_GRP_DYING, so it does not queue these again. */
 	cancel_work_sync(&vol->disk->changed);
 	cancel_work_sync(&vol->disk->upgraded);
 	del_gendisk(vol->disk->gd);

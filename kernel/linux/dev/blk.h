@@ -19,6 +19,8 @@
 #include <linux/types.h>
 
 struct netlink_ext_ack;
+struct raftblk_copy;
+struct raftblk_group;
 struct raftblk_open;
 struct raftblk_req;
 struct raftblk_volume;
@@ -26,7 +28,7 @@ struct raftblk_volume;
 /* Allocate the disk without making it visible.  Return 0, or -errno with a message in @extack. */
 int raftblk_blk_alloc(struct raftblk_volume *vol, struct netlink_ext_ack *extack);
 
-/* Make the disk visible: it can be opened from now on, and holds a reference to @vol. */
+/* Make the disk visible: it can be opened from now on, and holds a reference to the root. */
 int raftblk_blk_add(struct raftblk_volume *vol, struct netlink_ext_ack *extack);
 
 /**
@@ -57,22 +59,22 @@ void raftblk_blk_put(struct raftblk_volume *vol);
 
 /* Worker only, except for raftblk_blk_is_due() and raftblk_blk_hurry() */
 
-/* Pass the requests on vol->submitted to the replica, or fail them if the replica was stopped. */
-void raftblk_blk_take(struct raftblk_volume *vol);
+/* Pass the requests on grp->submitted to the replica, or fail them if the replica was stopped. */
+void raftblk_blk_take(struct raftblk_group *grp);
 
 /* Have enough requests come for the worker to take them now?  See raftblk_replica_gather(). */
-bool raftblk_blk_is_due(struct raftblk_volume *vol);
+bool raftblk_blk_is_due(struct raftblk_group *grp);
 /* Make raftblk_blk_is_due() true, however few requests there are. */
-void raftblk_blk_hurry(struct raftblk_volume *vol);
+void raftblk_blk_hurry(struct raftblk_group *grp);
 /* Begin the read that the replica has planned for @req. */
-void raftblk_blk_read(struct raftblk_volume *vol, struct raftblk_req *req);
-void raftblk_blk_done(struct raftblk_volume *vol, struct raftblk_req *req);
+void raftblk_blk_read(struct raftblk_copy *copy, struct raftblk_req *req);
+void raftblk_blk_done(struct raftblk_group *grp, struct raftblk_req *req);
 /* Tell userspace that the volume can be read now, or that its content may have changed. */
 void raftblk_blk_changed(struct raftblk_volume *vol);
 /* The volume has gained features, so its readers may no longer keep the right to write. */
 void raftblk_blk_upgraded(struct raftblk_volume *vol);
 /* The volume now has this size: tell the block layer and userspace. */
 void raftblk_blk_resized(struct raftblk_volume *vol, u64 sectors);
-void raftblk_blk_opened(struct raftblk_volume *vol, struct raftblk_open *open);
+void raftblk_blk_opened(struct raftblk_group *grp, struct raftblk_open *open);
 
 #endif /* RAFTBLK_BLK_H */

@@ -10,14 +10,14 @@
 #include "../../compat/blk.h"
 #include "../../compat/open.h"
 #include "../../core/initiator/openers.h"
-#include "../base/shards.h"
+#include "../base/copy.h"
 #include "../base/task.h"
-#include "../base/volume.h"
 #include "../lower/lower.h"
 
 /**
  * struct raftblk_gendisk - the disk of a volume
  * @gd: referenced until raftblk_blk_put(); openers may keep it longer
+ * @submit: takes a bio that fits the limits; chosen by raftblk_gendisk_requests_init()
  * @requests: bio_sets that allocate struct raftblk_blk_req: [READ] for reads, [WRITE] for all
  *	other requests
  * @live: one reference for each request that has not ended
@@ -40,6 +40,7 @@
  */
 struct raftblk_gendisk {
 	struct gendisk *gd;
+	void (*submit)(struct raftblk_volume *vol, struct bio *bio);
 	struct bio_set requests[2];
 	struct percpu_ref live;
 	struct completion idle;
@@ -62,7 +63,7 @@ struct raftblk_gendisk {
 /* bio.c */
 
 void raftblk_blk_submit(struct bio *bio);
-int raftblk_gendisk_requests_init(struct raftblk_gendisk *d);
+int raftblk_gendisk_requests_init(struct raftblk_gendisk *d, const struct raftblk_volume *vol);
 void raftblk_gendisk_requests_exit(struct raftblk_gendisk *d);
 
 /* look.c */

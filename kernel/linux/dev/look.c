@@ -51,7 +51,8 @@ static void look_free_pages(struct bio *own)
 static void looks_late(struct work_struct *work)
 {
 	struct raftblk_gendisk *d = container_of(work, struct raftblk_gendisk, looks_late.work);
-	bool stopped = raftblk_volume_is_stopped(d->gd->private_data);
+	struct raftblk_volume *vol = d->gd->private_data;
+	bool stopped = raftblk_group_is_stopped(vol->root);
 	struct bio_list late = BIO_EMPTY_LIST;
 	struct raftblk_look *look, *next;
 	u64 now = raftblk_now();

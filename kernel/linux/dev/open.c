@@ -28,27 +28,27 @@ struct ask {
 	struct raftblk_open open;
 };
 
-void raftblk_blk_opened(struct raftblk_volume *vol, struct raftblk_open *open)
+void raftblk_blk_opened(struct raftblk_group *grp, struct raftblk_open *open)
 {
 	struct ask *ask = container_of(open, struct ask, open);
 	bool granted = !open->status;
 
-	if (raftblk_shards_opened(vol, open))
+	if (raftblk_shards_opened(grp, open))
 		return;
 	if (!raftblk_wait_answer(&ask->wait) && granted)
-		raftblk_ini_close(vol->ini, raftblk_now());
+		raftblk_ini_close(grp->ini, raftblk_now());
 }
 
-static void ask_task(struct raftblk_volume *vol, struct raftblk_task *task, bool stopped)
+static void ask_task(struct raftblk_group *grp, struct raftblk_task *task, bool stopped)
 {
 	struct ask *ask = container_of(task, struct ask, wait.task);
 
 	if (stopped) {
 		ask->open.status = -ESHUTDOWN;
-		raftblk_blk_opened(vol, &ask->open);
+		raftblk_blk_opened(grp, &ask->open);
 		return;
 	}
-	raftblk_node_call(vol->ini, open, raftblk_now(), &ask->open);
+	raftblk_node_call(grp->ini, open, raftblk_now(), &ask->open);
 }
 
 /* @open of the root has succeeded or timed out.  If the shards do not follow, give it back. */
@@ -58,14 +58,14 @@ static int ask_shards(struct raftblk_volume *vol, const struct raftblk_open *ope
 	u32 shard;
 	int err;
 
-	raftblk_volume_state(vol, &state);
+	raftblk_group_state(vol->root, &state);
 	shard = state.leader ? raftblk_shards_unheard(vol) : 0;
 	err = open->status ?: raftblk_shards_claim(vol, open, &shard);
 	if (err && !open->status)
-		raftblk_volume_post(vol, &vol->disk->close_task);
+		raftblk_group_post(vol->root, &vol->disk->close_task);
 	if (err == -ETIMEDOUT && shard)
-		vol_warn_ratelimited(vol, "cannot be opened for writing, because shard %u does not answer; 'raftblk status %s --shards' says why\n",
-				     shard, vol->super.name);
+		grp_warn_ratelimited(vol->root, "cannot be opened for writing, because shard %u does not answer; 'raftblk status %s --shards' says why\n",
+				     shard, vol->root->super.name);
 	return err;
 }
 
@@ -83,31 +83,31 @@ static int ask_ownership(struct raftblk_volume *vol, bool wary)
 	ask->wait.task.fn = ask_task;
 	ask->open.wary = wary;
 	ask->open.deadline = raftblk_now() + READ_ONCE(open_timeout_ms) * RAFTBLK_NSEC_PER_MSEC;
-	err = raftblk_wait_for(vol, &ask->wait) ?: ask->open.status;
+	err = raftblk_wait_for(vol->root, &ask->wait) ?: ask->open.status;
 	/* Say which node has the device open, because mount only says that the device is busy. */
 	if (err == -EBUSY)
-		vol_warn_ratelimited(vol, "cannot be opened for writing, because node %u has it open; close it there first ('raftblk status' there names the program)\n",
+		grp_warn_ratelimited(vol->root, "cannot be opened for writing, because node %u has it open; close it there first ('raftblk status' there names the program)\n",
 				     ask->open.owner);
 	else if (err == -EPERM)
-		vol_warn_ratelimited(vol, "cannot be opened for writing here; 'raftblk status %s' says whether this machine is fenced or removed, and whether the volume is shared\n",
-				     vol->super.name);
+		grp_warn_ratelimited(vol->root, "cannot be opened for writing here; 'raftblk status %s' says whether this machine is fenced or removed, and whether the volume is shared\n",
+				     vol->root->super.name);
 	else if ((!err || err == -ETIMEDOUT) && vol->shards)
 		err = ask_shards(vol, &ask->open);
 	raftblk_wait_put(&ask->wait);
 	return err;
 }
 
-static void close_task(struct raftblk_volume *vol, struct raftblk_task *task, bool stopped)
+static void close_task(struct raftblk_group *grp, struct raftblk_task *task, bool stopped)
 {
 	if (!stopped)
-		raftblk_ini_close(vol->ini, raftblk_now());
+		raftblk_ini_close(grp->ini, raftblk_now());
 }
 
 static void give_back(struct raftblk_volume *vol)
 {
 	if (vol->shards)
 		raftblk_shards_close(vol);
-	raftblk_volume_post(vol, &vol->disk->close_task);
+	raftblk_group_post(vol->root, &vol->disk->close_task);
 }
 
 /* Sessions, see blk.h */
@@ -163,7 +163,7 @@ static int session_join(struct raftblk_volume *vol)
 {
 	struct raftblk_state state;
 
-	raftblk_volume_state(vol, &state);
+	raftblk_group_state(vol->root, &state);
 	return raftblk_state_fails_io(&state) ? -EIO : 0;
 }
 
@@ -179,7 +179,7 @@ static void session_review(struct raftblk_volume *vol, bool held)
 		return;
 	/* The block layer does this only at the last close, but readers may remain. */
 	sync_blockdev(d->gd->part0);
-	raftblk_volume_state(vol, &state);
+	raftblk_group_state(vol->root, &state);
 	if (state.readers_keep && d->who.all)
 		return;
 	invalidate_bdev(d->gd->part0);
@@ -223,7 +223,7 @@ static int witness_refuse(struct raftblk_volume *vol, blk_mode_t mode)
 {
 	if (!needs_session(mode))
 		return -ENXIO;
-	vol_warn_ratelimited(vol, "this member is a witness and has no data; open the device on another member\n");
+	grp_warn_ratelimited(vol->root, "this member is a witness and has no data; open the device on another member\n");
 	return -EPERM;
 }
 
@@ -242,12 +242,12 @@ int raftblk_gendisk_open(struct gendisk *gd, blk_mode_t mode)
 	int err = 0;
 
 	lockdep_assert_held(&gd->open_mutex);
-	raftblk_volume_state(vol, &state);
-	if (raftblk_volume_is_witness(vol))
+	raftblk_group_state(vol->root, &state);
+	if (raftblk_group_is_witness(vol->root))
 		return witness_refuse(vol, mode);
 	if (!atomic_inc_unless_negative(&d->openers))
 		return -ENODEV;
-	if (test_bit(RAFTBLK_VOL_DYING, &vol->flags))
+	if (test_bit(RAFTBLK_GRP_DYING, &vol->root->flags))
 		err = -ENODEV;
 	else if (wants_session(mode, state.shared))
 		err = d->session ? session_join(vol) : session_begin(vol, is_keeper(mode));
@@ -290,7 +290,7 @@ static bool nobody_has_it_open(struct raftblk_volume *vol)
 	unsigned long patience = HZ;
 	struct raftblk_state state;
 
-	raftblk_volume_state(vol, &state);
+	raftblk_group_state(vol->root, &state);
 	if (!state.leader)
 		patience += msecs_to_jiffies(READ_ONCE(raftblk_reader_timeout_ms));
 	if (!READ_ONCE(d->session))
@@ -300,9 +300,11 @@ static bool nobody_has_it_open(struct raftblk_volume *vol)
 
 int raftblk_blk_close_gate(struct raftblk_volume *vol, bool force)
 {
-	if (!force && !test_bit(RAFTBLK_VOL_DYING, &vol->flags) && !nobody_has_it_open(vol))
+	unsigned long *flags = &vol->root->flags;
+
+	if (!force && !test_bit(RAFTBLK_GRP_DYING, flags) && !nobody_has_it_open(vol))
 		return -EBUSY;
-	return test_and_set_bit(RAFTBLK_VOL_DYING, &vol->flags) ? -ENODEV : 0;
+	return test_and_set_bit(RAFTBLK_GRP_DYING, flags) ? -ENODEV : 0;
 }
 
 static void disk_changed_work(struct work_struct *work)

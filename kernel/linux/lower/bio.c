@@ -72,7 +72,7 @@ static struct bio_set *set_for(struct raftblk_io *io, enum raftblk_bio_kind kind
 {
 	if (likely(atomic_dec_if_positive(&shared[kind].left) >= 0))
 		return &shared[kind].set;
-	return &io->vol->lower->bios[kind];
+	return &io->copy->lower->bios[kind];
 }
 
 static void lower_bio_put(struct bio *bio)
@@ -115,7 +115,7 @@ static void attempt_ended(struct bio *attempt)
 static void submit(struct lower_bio *lb, blk_opf_t flags)
 {
 	struct raftblk_io *io = lb->bio.bi_private;
-	atomic_t *no_memory = &io->vol->lower->inject_no_memory;
+	atomic_t *no_memory = &io->copy->lower->inject_no_memory;
 	struct bio *attempt = &lb->attempt;
 
 	WARN_ON_ONCE(!(current->flags & PF_MEMALLOC));
@@ -282,7 +282,7 @@ void raftblk_buf_submit(struct raftblk_io *io, blk_opf_t opf, u64 sector, void *
 {
 	struct raftblk_bio_chain c = { .io = io, .opf = opf, .sector = sector, .vecs = 1 };
 
-	if (raftblk_io_admit(io->vol->lower, io)) {
+	if (raftblk_io_admit(io->copy->lower, io)) {
 		raftblk_chain_add(&c, virt_to_page(buf), offset_in_page(buf), bytes);
 		raftblk_chain_submit(&c);
 	}

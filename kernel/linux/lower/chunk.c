@@ -56,7 +56,7 @@ static u64 block_sector(const struct raftblk_chunk_op *op, u32 i)
 {
 	u64 sector = op->what.sector + i * RAFTBLK_BLOCK_SECTORS;
 
-	return raftblk_places_find(&op->io.vol->places, sector, 1).sector;
+	return raftblk_places_find(&op->io.copy->places, sector, 1).sector;
 }
 
 /* ---- reading ---- */
@@ -67,10 +67,11 @@ static u32 block_offset(const struct raftblk_chunk_op *op, u32 i)
 	return hweight64(op->what.differ & (BIT_ULL(i) - 1)) * BLOCK_BYTES;
 }
 
-static struct raftblk_payload *blocks_alloc(struct raftblk_volume *vol,
+static struct raftblk_payload *blocks_alloc(struct raftblk_copy *copy,
 					    const struct raftblk_chunk_op *op, bool reserve)
 {
-	return raftblk_payload_alloc(vol, hweight64(op->what.differ ?: 1) * BLOCK_BYTES, reserve);
+	return raftblk_payload_alloc(&copy->grp, hweight64(op->what.differ ?: 1) * BLOCK_BYTES,
+				     reserve);
 }
 
 static void add_wanted(struct raftblk_bio_chain *c, const struct raftblk_chunk_op *op)
@@ -89,7 +90,7 @@ static void add_wanted(struct raftblk_bio_chain *c, const struct raftblk_chunk_o
 	}
 }
 
-static void read_submit(struct raftblk_volume *vol, struct raftblk_chunk_op *op,
+static void read_submit(struct raftblk_copy *copy, struct raftblk_chunk_op *op,
 		       enum raftblk_action_type kind)
 {
 	struct raftblk_bio_chain c = {
@@ -99,9 +100,9 @@ static void read_submit(struct raftblk_volume *vol, struct raftblk_chunk_op *op,
 		.vec = op->vec,
 	};
 
-	raftblk_io_begin(vol->lower, &op->io, kind);
+	raftblk_io_begin(copy->lower, &op->io, kind);
 	op->io.then = &op->work;
-	if (raftblk_io_admit(vol->lower, &op->io))
+	if (raftblk_io_admit(copy->lower, &op->io))
 		add_wanted(&c, op);
 	raftblk_chain_submit(&c);
 	raftblk_io_end(&op->io);
@@ -115,7 +116,7 @@ static void hash_work(struct work_struct *work)
 	memset(op->hash, 0, sizeof(op->hash));
 	for (i = 0; i < nr_blocks(op) && !op->io.status; i++) {
 		/* Taking the volume down must not wait until a chunk is hashed. */
-		if (raftblk_volume_is_stopped(op->io.vol))
+		if (raftblk_group_is_stopped(&op->io.copy->grp))
 			break;
 		if (has_block(op->what.differ, i))
 			op->hash[i] = block_hash(op, payload_at(op->payload, block_offset(op, i)),
@@ -136,7 +137,7 @@ static void look_at_block(struct raftblk_chunk_op *op)
 			   block_bytes(op, op->block));
 }
 
-static bool look_goes_on(struct raftblk_volume *vol, struct raftblk_io *io)
+static bool look_goes_on(struct raftblk_copy *copy, struct raftblk_io *io)
 {
 	struct raftblk_chunk_op *op = container_of(io, struct raftblk_chunk_op, io);
 
@@ -154,7 +155,7 @@ static bool look_goes_on(struct raftblk_volume *vol, struct raftblk_io *io)
 	io->status = op->payload && op->bad ? -EIO : 0;	/* a repair has messages of its own */
 	op->what.differ &= ~BIT_ULL(op->block);
 	/* Each bad block may take half a minute.  A member that catches up can fetch the others. */
-	if (!op->what.differ || raftblk_volume_is_stopped(vol) ||
+	if (!op->what.differ || raftblk_group_is_stopped(&copy->grp) ||
 	    (op->payload && hweight64(op->bad) == BAD_MAX))
 		return false;
 	look_at_block(op);
@@ -165,28 +166,28 @@ static bool look_goes_on(struct raftblk_volume *vol, struct raftblk_io *io)
  * Only one of these reads at a time may use the reserve of memory.  Several could use up all of it,
  * and then no entries could be received.
  */
-static bool chunk_read_begin(struct raftblk_volume *vol, struct raftblk_io *io)
+static bool chunk_read_begin(struct raftblk_copy *copy, struct raftblk_io *io)
 {
 	struct raftblk_chunk_op *op = container_of(io, struct raftblk_chunk_op, io);
 
-	op->payload = blocks_alloc(vol, op, !vol->lower->chunk_reads);
+	op->payload = blocks_alloc(copy, op, !copy->lower->chunk_reads);
 	if (!op->payload)
 		return false;
 	op->buf = payload_at(op->payload, 0);
-	vol->lower->chunk_reads++;
-	read_submit(vol, op, RAFTBLK_ACT_CHUNK_READ);
+	copy->lower->chunk_reads++;
+	read_submit(copy, op, RAFTBLK_ACT_CHUNK_READ);
 	return true;
 }
 
-static void chunk_read(struct raftblk_volume *vol, const struct raftblk_action *act)
+static void chunk_read(struct raftblk_copy *copy, const struct raftblk_action *act)
 {
-	struct raftblk_chunk_op *op = &vol->lower->fetch[act->io.id];
+	struct raftblk_chunk_op *op = &copy->lower->fetch[act->io.id];
 
 	op->what = act->io;
 	op->bad = 0;
 	memset(op->hash, 0, sizeof(op->hash));
 	INIT_WORK(&op->work, hash_work);
-	raftblk_io_try(vol, &op->io, RAFTBLK_ACT_CHUNK_READ);
+	raftblk_io_try(copy, &op->io, RAFTBLK_ACT_CHUNK_READ);
 }
 
 /* Give the hashes to the replica, and drop the data that they were made from. */
@@ -198,13 +199,13 @@ static void give_hashes(struct raftblk_chunk_op *op)
 }
 
 /* There is no payload if the operation still waited for memory when the member stopped. */
-static void chunk_read_ended(struct raftblk_volume *vol, struct raftblk_io *io)
+static void chunk_read_ended(struct raftblk_copy *copy, struct raftblk_io *io)
 {
 	struct raftblk_chunk_op *op = container_of(io, struct raftblk_chunk_op, io);
 
-	vol->lower->chunk_reads -= !!op->payload;
+	copy->lower->chunk_reads -= !!op->payload;
 	give_hashes(op);
-	raftblk_replica_chunk_read(vol->replica, raftblk_now(), op->what.id);
+	raftblk_replica_chunk_read(&copy->replica, raftblk_now(), op->what.id);
 }
 
 const struct raftblk_io_type raftblk_io_chunk_read = {
@@ -267,32 +268,33 @@ static void compare_work(struct work_struct *work)
  * Compare the chunk with what another member has, or only hash it.  Do not use the reserve of
  * memory, because nobody's write waits for this, and the data may stay in a socket for a long time.
  */
-static void chunk_serve(struct raftblk_volume *vol, const struct raftblk_action *act)
+static void chunk_serve(struct raftblk_copy *copy, const struct raftblk_action *act)
 {
 	const struct raftblk_chunk_io *what = &act->io;
-	struct raftblk_chunk_op *op = &vol->lower->serve[what->id];
+	struct raftblk_chunk_op *op = &copy->lower->serve[what->id];
 
 	op->what = *what;
 	memset(&op->diff, 0, sizeof(op->diff));
 	memcpy(op->hash, what->hash, sizeof(op->hash));
-	op->payload = blocks_alloc(vol, op, false);
+	op->payload = blocks_alloc(copy, op, false);
 	INIT_WORK(&op->work, act->type == RAFTBLK_ACT_CHUNK_HASH ? hash_work : compare_work);
 	if (op->payload)
-		read_submit(vol, op, act->type);
+		read_submit(copy, op, act->type);
 	else
-		raftblk_replica_chunk_served(vol->replica, raftblk_now(), what->id, NULL, -ENOMEM);
+		raftblk_replica_chunk_served(&copy->replica, raftblk_now(), what->id, NULL,
+					     -ENOMEM);
 }
 
-static void chunk_serve_ended(struct raftblk_volume *vol, struct raftblk_io *io)
+static void chunk_serve_ended(struct raftblk_copy *copy, struct raftblk_io *io)
 {
 	struct raftblk_chunk_op *op = container_of(io, struct raftblk_chunk_op, io);
 
 	if (io->kind == RAFTBLK_ACT_CHUNK_HASH)
 		give_hashes(op);
 	else
-		vol->count[RAFTBLK_A_STATS_SERVES] += !op->io.status;
-	vol->count[RAFTBLK_A_STATS_SERVE_BYTES] += op->diff.bytes;
-	raftblk_replica_chunk_served(vol->replica, raftblk_now(), op->what.id, &op->diff,
+		copy->grp.count[RAFTBLK_A_STATS_SERVES] += !op->io.status;
+	copy->grp.count[RAFTBLK_A_STATS_SERVE_BYTES] += op->diff.bytes;
+	raftblk_replica_chunk_served(&copy->replica, raftblk_now(), op->what.id, &op->diff,
 				     op->io.status);
 }
 
@@ -307,7 +309,7 @@ const struct raftblk_io_type raftblk_io_chunk_hash = {
 /* ---- writing what was fetched ---- */
 
 /* Let the device zero the blocks, so that a thin device stays thin. */
-static void write_zeros_by_device(struct raftblk_volume *vol, struct raftblk_chunk_op *op)
+static void write_zeros_by_device(struct raftblk_copy *copy, struct raftblk_chunk_op *op)
 {
 	u32 i, first = 0, nsect = 0;
 
@@ -355,34 +357,34 @@ static void write_blocks(struct raftblk_chunk_op *op, blk_opf_t opf)
 	raftblk_chain_submit(&c);
 }
 
-static void write_start(struct raftblk_volume *vol, struct raftblk_chunk_op *op)
+static void write_start(struct raftblk_copy *copy, struct raftblk_chunk_op *op)
 {
 	if (!op->by_pages)
-		write_zeros_by_device(vol, op);
+		write_zeros_by_device(copy, op);
 	write_blocks(op, REQ_OP_WRITE | RAFTBLK_BACKGROUND_OPF);
 }
 
-static void chunk_write(struct raftblk_volume *vol, const struct raftblk_action *act)
+static void chunk_write(struct raftblk_copy *copy, const struct raftblk_action *act)
 {
 	const struct raftblk_chunk_io *what = &act->io;
-	struct raftblk_chunk_op *op = &vol->lower->fetch[what->id];
+	struct raftblk_chunk_op *op = &copy->lower->fetch[what->id];
 
 	op->what = *what;
-	op->by_pages = !raftblk_zeroes_by_device(vol->lower);
-	vol->count[RAFTBLK_A_STATS_FETCHES]++;
+	op->by_pages = !raftblk_zeroes_by_device(copy->lower);
+	copy->grp.count[RAFTBLK_A_STATS_FETCHES]++;
 	if (what->payload)
-		vol->count[RAFTBLK_A_STATS_FETCH_BYTES] += what->payload->bytes;
-	raftblk_io_begin(vol->lower, &op->io, RAFTBLK_ACT_CHUNK_WRITE);
-	if (raftblk_io_admit(vol->lower, &op->io))
-		write_start(vol, op);
+		copy->grp.count[RAFTBLK_A_STATS_FETCH_BYTES] += what->payload->bytes;
+	raftblk_io_begin(copy->lower, &op->io, RAFTBLK_ACT_CHUNK_WRITE);
+	if (raftblk_io_admit(copy->lower, &op->io))
+		write_start(copy, op);
 	raftblk_io_end(&op->io);
 }
 
-static void chunk_write_ended(struct raftblk_volume *vol, struct raftblk_io *io)
+static void chunk_write_ended(struct raftblk_copy *copy, struct raftblk_io *io)
 {
 	struct raftblk_chunk_op *op = container_of(io, struct raftblk_chunk_op, io);
 
-	raftblk_replica_chunk_written(vol->replica, raftblk_now(), op->what.id, io->status);
+	raftblk_replica_chunk_written(&copy->replica, raftblk_now(), op->what.id, io->status);
 }
 
 /*
@@ -390,14 +392,14 @@ static void chunk_write_ended(struct raftblk_volume *vol, struct raftblk_io *io)
  * write makes a block readable again.  The blocks may be scattered and need many bios.  So if the
  * device has no FUA, U32_MAX makes raftblk_stable_opf() choose one flush after all of them.
  */
-static void repair_write(struct raftblk_volume *vol, const struct raftblk_action *act)
+static void repair_write(struct raftblk_copy *copy, const struct raftblk_action *act)
 {
-	struct raftblk_chunk_op *op = &vol->lower->repair[act->io.id];
+	struct raftblk_chunk_op *op = &copy->lower->repair[act->io.id];
 
 	op->what = act->io;
 	op->by_pages = true;
-	raftblk_io_begin(vol->lower, &op->io, RAFTBLK_ACT_REPAIR_WRITE);
-	if (raftblk_io_admit(vol->lower, &op->io))
+	raftblk_io_begin(copy->lower, &op->io, RAFTBLK_ACT_REPAIR_WRITE);
+	if (raftblk_io_admit(copy->lower, &op->io))
 		write_blocks(op, raftblk_stable_opf(&op->io, U32_MAX, U32_MAX));
 	raftblk_io_end(&op->io);
 }
@@ -407,14 +409,14 @@ static void repair_write(struct raftblk_volume *vol, const struct raftblk_action
  * have lost applied data as well, and the next flush might not report that again.  So treat this
  * like any failed flush.
  */
-static void repair_write_ended(struct raftblk_volume *vol, struct raftblk_io *io)
+static void repair_write_ended(struct raftblk_copy *copy, struct raftblk_io *io)
 {
 	struct raftblk_chunk_op *op = container_of(io, struct raftblk_chunk_op, io);
 
 	if (io->status && io->flushing)
-		raftblk_replica_flushed(vol->replica, raftblk_now(), io->status);
+		raftblk_replica_flushed(&copy->replica, raftblk_now(), io->status);
 	else
-		raftblk_replica_repair_written(vol->replica, raftblk_now(), op->what.id,
+		raftblk_replica_repair_written(&copy->replica, raftblk_now(), op->what.id,
 					       io->status);
 }
 
@@ -422,17 +424,17 @@ static void repair_write_ended(struct raftblk_volume *vol, struct raftblk_io *io
  * If a write that also zeroes blocks has failed, write everything again, with zeros as data,
  * because the device may be unable to zero.  Blocks that were written already get the same data.
  */
-static bool chunk_write_goes_on(struct raftblk_volume *vol, struct raftblk_io *io)
+static bool chunk_write_goes_on(struct raftblk_copy *copy, struct raftblk_io *io)
 {
 	struct raftblk_chunk_op *op = container_of(io, struct raftblk_chunk_op, io);
 
 	if (!op->io.status || !op->what.zero || op->by_pages)
 		return false;
-	raftblk_zero_failed(vol, &op->io);
+	raftblk_zero_failed(copy, &op->io);
 	op->by_pages = true;
 	op->io.status = 0;
 	atomic_set(&op->io.bios, 1);
-	write_start(vol, op);
+	write_start(copy, op);
 	raftblk_io_end(&op->io);
 	return true;
 }
@@ -447,22 +449,22 @@ const struct raftblk_io_type raftblk_io_repair_write = {
 
 /* ---- finding the unreadable blocks ---- */
 
-static void repair_look(struct raftblk_volume *vol, const struct raftblk_action *act)
+static void repair_look(struct raftblk_copy *copy, const struct raftblk_action *act)
 {
 	const struct raftblk_chunk_io *what = &act->io;
-	struct raftblk_chunk_op *op = &vol->lower->repair[what->id];
+	struct raftblk_chunk_op *op = &copy->lower->repair[what->id];
 
 	op->what = *what;
 	op->bad = 0;
-	raftblk_io_begin(vol->lower, &op->io, RAFTBLK_ACT_REPAIR_LOOK);
+	raftblk_io_begin(copy->lower, &op->io, RAFTBLK_ACT_REPAIR_LOOK);
 	look_at_block(op);
 }
 
-static void repair_look_ended(struct raftblk_volume *vol, struct raftblk_io *io)
+static void repair_look_ended(struct raftblk_copy *copy, struct raftblk_io *io)
 {
 	struct raftblk_chunk_op *op = container_of(io, struct raftblk_chunk_op, io);
 
-	raftblk_replica_repair_looked(vol->replica, raftblk_now(), op->what.id, op->bad);
+	raftblk_replica_repair_looked(&copy->replica, raftblk_now(), op->what.id, op->bad);
 }
 
 const struct raftblk_io_type raftblk_io_repair_look = {

@@ -7,7 +7,7 @@
 
 #include "lower_internal.h"
 
-static void apply_write(struct raftblk_volume *vol, struct raftblk_apply_io *aio, u32 offset)
+static void apply_write(struct raftblk_copy *copy, struct raftblk_apply_io *aio, u32 offset)
 {
 	const struct raftblk_entry *e = &aio->entry;
 	struct raftblk_bio_chain c = {
@@ -19,7 +19,7 @@ static void apply_write(struct raftblk_volume *vol, struct raftblk_apply_io *aio
 	u32 done;
 
 	for (done = 0; done < e->nsect; done += run.nsect) {
-		run = raftblk_places_find(&vol->places, e->sector + done, e->nsect - done);
+		run = raftblk_places_find(&copy->places, e->sector + done, e->nsect - done);
 		raftblk_chain_add_run(&c, e->payload, offset + (done << SECTOR_SHIFT), run);
 	}
 	raftblk_chain_submit(&c);
@@ -29,7 +29,7 @@ static void apply_write(struct raftblk_volume *vol, struct raftblk_apply_io *aio
 static void zero_by_device(struct raftblk_lower *lower, struct raftblk_apply_io *aio)
 {
 	u32 kind = raftblk_zero_kind(aio->entry.op);
-	u32 step = raftblk_replica_zero_step(lower->vol->replica, kind);
+	u32 step = raftblk_replica_zero_step(&lower->copy->replica, kind);
 	u32 nsect = min_t(u64, aio->zero_left, step);
 
 	raftblk_range_submit(&aio->io, REQ_OP_WRITE_ZEROES |
@@ -108,14 +108,14 @@ static enum raftblk_zeroing piece_begin(struct raftblk_lower *lower, struct raft
 {
 	struct raftblk_thin_piece *piece = &aio->piece;
 
-	if (lower->vol->thin)
+	if (lower->copy->thin)
 		raftblk_thin_piece(lower->main.bdev, aio->zero_sector, aio->zero_left, piece);
 	else
 		*piece = (struct raftblk_thin_piece){ .nsect = aio->zero_left };
 	if (!piece->discard || is_being_read(lower, aio))
 		return RAFTBLK_ZERO_LOOK;
 	lower->unsettled = &aio->entry;
-	atomic_inc(&lower->vol->unsettled);
+	atomic_inc(&lower->copy->unsettled);
 	smp_mb__after_atomic();		/* pairs with direct_read() */
 	return piece->mark ? RAFTBLK_ZERO_PEEK : RAFTBLK_ZERO_DISCARD;
 }
@@ -147,7 +147,7 @@ static void piece_step(struct raftblk_lower *lower, struct raftblk_apply_io *aio
 		break;
 	case RAFTBLK_ZERO_MARK:
 		if (piece->mark && !memchr_inv(buf, 0, RAFTBLK_MARK_BYTES)) {
-			raftblk_thin_mark(lower->vol, buf);
+			raftblk_thin_mark(lower->copy, buf);
 			mark_submit(lower, aio, REQ_OP_WRITE);
 		}
 		aio->zeroing = RAFTBLK_ZERO_DISCARD;
@@ -202,11 +202,11 @@ static void zero_step(struct raftblk_lower *lower, struct raftblk_apply_io *aio)
 }
 
 /* Begin to zero the last @nsect sectors of the entry, one run after the other. */
-static void zero_begin(struct raftblk_volume *vol, struct raftblk_apply_io *aio, u32 nsect,
+static void zero_begin(struct raftblk_copy *copy, struct raftblk_apply_io *aio, u32 nsect,
 		       enum raftblk_zeroing how)
 {
 	u64 sector = aio->entry.sector + aio->entry.nsect - nsect;
-	struct raftblk_run run = raftblk_places_find(&vol->places, sector, nsect);
+	struct raftblk_run run = raftblk_places_find(&copy->places, sector, nsect);
 
 	aio->zero_sector = run.sector;
 	aio->zero_left = run.nsect;
@@ -214,7 +214,7 @@ static void zero_begin(struct raftblk_volume *vol, struct raftblk_apply_io *aio,
 	aio->looked = 0;
 	aio->piece.nsect = 0;
 	aio->zeroing = how;
-	zero_step(vol->lower, aio);
+	zero_step(copy->lower, aio);
 }
 
 /*
@@ -232,37 +232,39 @@ static enum raftblk_zeroing zero_how(const struct raftblk_lower *lower, u8 op)
 	return RAFTBLK_ZERO_LOOK;
 }
 
-static bool inside_data_area(const struct raftblk_volume *vol, u64 sector, u32 nsect)
+static bool inside_data_area(const struct raftblk_copy *copy, u64 sector, u32 nsect)
 {
-	return nsect <= vol->super.data_sectors && sector <= vol->super.data_sectors - nsect;
+	u64 size = copy->grp.super.data_sectors;
+
+	return nsect <= size && sector <= size - nsect;
 }
 
-static void apply_start(struct raftblk_volume *vol, struct raftblk_apply_io *aio, u32 offset)
+static void apply_start(struct raftblk_copy *copy, struct raftblk_apply_io *aio, u32 offset)
 {
-	struct raftblk_lower *lower = vol->lower;
+	struct raftblk_lower *lower = copy->lower;
 	const struct raftblk_entry *e = &aio->entry;
 
 	if (!raftblk_entry_is_data(e))
 		return;
-	if (WARN_ON_ONCE(!inside_data_area(vol, e->sector, e->nsect) ||
+	if (WARN_ON_ONCE(!inside_data_area(copy, e->sector, e->nsect) ||
 			 (e->op == RAFTBLK_OP_WRITE && (!e->payload ||
 			  e->payload->bytes < offset + (e->nsect << SECTOR_SHIFT)))))
 		raftblk_io_fail(&aio->io, -EIO);
 	else if (e->op == RAFTBLK_OP_WRITE)
-		apply_write(vol, aio, offset);
+		apply_write(copy, aio, offset);
 	else
-		zero_begin(vol, aio, e->nsect, zero_how(lower, e->op));
+		zero_begin(copy, aio, e->nsect, zero_how(lower, e->op));
 }
 
-static void apply(struct raftblk_volume *vol, const struct raftblk_action *act)
+static void apply(struct raftblk_copy *copy, const struct raftblk_action *act)
 {
 	const struct raftblk_entry *e = &act->entry;
-	struct raftblk_lower *lower = vol->lower;
+	struct raftblk_lower *lower = copy->lower;
 	struct raftblk_apply_io *aio = llist_entry(llist_del_first(&lower->apply_free),
 						   struct raftblk_apply_io, io.node);
 
-	vol->count[RAFTBLK_A_STATS_APPLIES]++;
-	vol->count[RAFTBLK_A_STATS_APPLY_BYTES] += (u64)e->nsect << SECTOR_SHIFT;
+	copy->grp.count[RAFTBLK_A_STATS_APPLIES]++;
+	copy->grp.count[RAFTBLK_A_STATS_APPLY_BYTES] += (u64)e->nsect << SECTOR_SHIFT;
 	aio->index = act->index;
 	aio->entry = *e;
 	aio->zero_left = 0;
@@ -273,28 +275,28 @@ static void apply(struct raftblk_volume *vol, const struct raftblk_action *act)
 		raftblk_payload_get(e->payload);
 	raftblk_io_begin(lower, &aio->io, RAFTBLK_ACT_APPLY);
 	if (raftblk_io_admit(lower, &aio->io))
-		apply_start(vol, aio, act->offset);
+		apply_start(copy, aio, act->offset);
 	raftblk_io_end(&aio->io);
 }
 
-void raftblk_zero_failed(struct raftblk_volume *vol, const struct raftblk_io *io)
+void raftblk_zero_failed(struct raftblk_copy *copy, const struct raftblk_io *io)
 {
 	if (io->status != -EOPNOTSUPP && io->status != -EREMOTEIO)
 		return;
-	vol->lower->no_write_zeroes = true;
-	raftblk_replica_zeroes_slowly(vol->replica);
+	copy->lower->no_write_zeroes = true;
+	raftblk_replica_zeroes_slowly(&copy->replica);
 }
 
 /*
  * I/O has failed.  Return true if this was zeroing that can still be done by writing zeros as
  * data.  That works on every device, and also repairs unreadable sectors.
  */
-static bool zero_falls_back(struct raftblk_volume *vol, struct raftblk_apply_io *aio)
+static bool zero_falls_back(struct raftblk_copy *copy, struct raftblk_apply_io *aio)
 {
 	if (aio->entry.op == RAFTBLK_OP_WRITE || aio->zeroing == RAFTBLK_ZERO_BY_PAGES)
 		return false;
 	if (aio->zeroing == RAFTBLK_ZERO_BY_DEVICE)
-		raftblk_zero_failed(vol, &aio->io);
+		raftblk_zero_failed(copy, &aio->io);
 	return true;
 }
 
@@ -302,7 +304,7 @@ static bool zero_falls_back(struct raftblk_volume *vol, struct raftblk_apply_io 
  * Start the next step of zeroing.  If the last step has failed, start again from the beginning, and
  * write zeros as data, unless that is what failed.  Return false if the operation has ended.
  */
-static bool apply_goes_on(struct raftblk_volume *vol, struct raftblk_io *io)
+static bool apply_goes_on(struct raftblk_copy *copy, struct raftblk_io *io)
 {
 	struct raftblk_apply_io *aio = container_of(io, struct raftblk_apply_io, io);
 	bool fall_back, run_is_done = !aio->zero_left && !aio->looked;
@@ -312,7 +314,7 @@ static bool apply_goes_on(struct raftblk_volume *vol, struct raftblk_io *io)
 		aio->io.status = 0;
 		aio->piece.mark = 0;
 	}
-	fall_back = aio->io.status && zero_falls_back(vol, aio);
+	fall_back = aio->io.status && zero_falls_back(copy, aio);
 	if (aio->io.status ? !fall_back : run_is_done && !aio->zero_later)
 		return false;
 	/*
@@ -320,31 +322,31 @@ static bool apply_goes_on(struct raftblk_volume *vol, struct raftblk_io *io)
 	 * any entry as applied, so this one is applied again after the next start.  But leave no
 	 * mark behind: that start may be of an older module.
 	 */
-	if (raftblk_volume_is_stopped(vol) && aio->zeroing != RAFTBLK_ZERO_DISCARD) {
+	if (raftblk_group_is_stopped(&copy->grp) && aio->zeroing != RAFTBLK_ZERO_DISCARD) {
 		aio->io.status = 0;
 		return false;
 	}
 	aio->io.status = 0;
 	atomic_set(&aio->io.bios, 1);
 	if (fall_back)
-		zero_begin(vol, aio, aio->entry.nsect, RAFTBLK_ZERO_BY_PAGES);
+		zero_begin(copy, aio, aio->entry.nsect, RAFTBLK_ZERO_BY_PAGES);
 	else if (run_is_done)
-		zero_begin(vol, aio, aio->zero_later, aio->zeroing);
+		zero_begin(copy, aio, aio->zero_later, aio->zeroing);
 	else
-		zero_step(vol->lower, aio);
+		zero_step(copy->lower, aio);
 	raftblk_io_end(&aio->io);
 	return true;
 }
 
-static void apply_ended(struct raftblk_volume *vol, struct raftblk_io *io)
+static void apply_ended(struct raftblk_copy *copy, struct raftblk_io *io)
 {
 	struct raftblk_apply_io *aio = container_of(io, struct raftblk_apply_io, io);
 
-	if (vol->lower->unsettled == &aio->entry)
-		vol->lower->unsettled = NULL;
+	if (copy->lower->unsettled == &aio->entry)
+		copy->lower->unsettled = NULL;
 	raftblk_payload_put(aio->entry.payload);
-	llist_add(&io->node, &vol->lower->apply_free);
-	raftblk_replica_applied(vol->replica, raftblk_now(), aio->index, aio->io.status);
+	llist_add(&io->node, &copy->lower->apply_free);
+	raftblk_replica_applied(&copy->replica, raftblk_now(), aio->index, aio->io.status);
 }
 
 const struct raftblk_io_type raftblk_io_apply = { "apply", apply, apply_ended, apply_goes_on };
@@ -370,7 +372,7 @@ static void read_as_ours(struct bio *clone)
 }
 
 /* Read from the data area straight into the submitter's pages. */
-static void read_data(struct raftblk_volume *vol, struct raftblk_io *io, struct bio *bio,
+static void read_data(struct raftblk_copy *copy, struct raftblk_io *io, struct bio *bio,
 		      const struct raftblk_segment *seg)
 {
 	struct raftblk_run run;
@@ -378,7 +380,7 @@ static void read_data(struct raftblk_volume *vol, struct raftblk_io *io, struct 
 	u32 done;
 
 	for (done = 0; done < seg->nsect; done += run.nsect) {
-		run = raftblk_places_find(&vol->places, seg->sector + done, seg->nsect - done);
+		run = raftblk_places_find(&copy->places, seg->sector + done, seg->nsect - done);
 		part = raftblk_bio_clone(io, bio);
 		read_as_ours(part);
 		bio_trim(part, seg->sector + done - bio->bi_iter.bi_sector, run.nsect);
@@ -388,7 +390,7 @@ static void read_data(struct raftblk_volume *vol, struct raftblk_io *io, struct 
 	}
 }
 
-static void read_segment(struct raftblk_volume *vol, struct raftblk_io *io, struct bio *bio,
+static void read_segment(struct raftblk_copy *copy, struct raftblk_io *io, struct bio *bio,
 			 const struct raftblk_segment *seg)
 {
 	struct bvec_iter iter = bio->bi_iter;
@@ -399,25 +401,25 @@ static void read_segment(struct raftblk_volume *vol, struct raftblk_io *io, stru
 		raftblk_payload_to_bio(seg->payload, seg->offset, bio, iter);
 	else if (seg->zero)
 		read_zeros(bio, iter);
-	else if (WARN_ON_ONCE(!inside_data_area(vol, seg->sector, seg->nsect)))
+	else if (WARN_ON_ONCE(!inside_data_area(copy, seg->sector, seg->nsect)))
 		raftblk_io_fail(io, -EIO);
 	else
-		read_data(vol, io, bio, seg);
+		read_data(copy, io, bio, seg);
 }
 
 /*
  * A read may be older than the entry lower->unsettled.  But that entry is committed, so the read
  * may get its zeros.
  */
-static void read_settled(struct raftblk_volume *vol, struct raftblk_io *io, struct bio *bio,
+static void read_settled(struct raftblk_copy *copy, struct raftblk_io *io, struct bio *bio,
 			 const struct raftblk_segment *seg)
 {
-	const struct raftblk_entry *e = vol->lower->unsettled;
+	const struct raftblk_entry *e = copy->lower->unsettled;
 	u64 edge[4] = { seg->sector, [3] = seg->sector + seg->nsect };
 	u32 i;
 
 	if (likely(!e) || seg->payload || seg->zero) {
-		read_segment(vol, io, bio, seg);
+		read_segment(copy, io, bio, seg);
 		return;
 	}
 	edge[1] = clamp(e->sector, edge[0], edge[3]);
@@ -430,26 +432,26 @@ static void read_settled(struct raftblk_volume *vol, struct raftblk_io *io, stru
 		};
 
 		if (part.nsect)
-			read_segment(vol, io, bio, &part);
+			read_segment(copy, io, bio, &part);
 	}
 }
 
-struct block_device *raftblk_lower_bdev(struct raftblk_volume *vol)
+struct block_device *raftblk_lower_bdev(struct raftblk_copy *copy)
 {
-	return vol->lower->main.bdev;
+	return copy->lower->main.bdev;
 }
 
-bool raftblk_lower_remap_read(struct raftblk_volume *vol, struct bio *bio)
+bool raftblk_lower_remap_read(struct raftblk_copy *copy, struct bio *bio)
 {
 	struct raftblk_run run;
 
 	/* Only the worker injects faults, so leave the read to it if there is one to inject. */
-	if ((RAFTBLK_INJECTS && atomic_read(&vol->lower->inject[RAFTBLK_ACT_READ])) ||
-	    !inside_data_area(vol, bio->bi_iter.bi_sector, bio_sectors(bio)))
+	if ((RAFTBLK_INJECTS && atomic_read(&copy->lower->inject[RAFTBLK_ACT_READ])) ||
+	    !inside_data_area(copy, bio->bi_iter.bi_sector, bio_sectors(bio)))
 		return false;
 	/* The read is not pending, so the map has the switches of all entries that touch it. */
 	smp_rmb();			/* pairs with raftblk_switch_batch_end() */
-	run = raftblk_places_find(&vol->places, bio->bi_iter.bi_sector, bio_sectors(bio));
+	run = raftblk_places_find(&copy->places, bio->bi_iter.bi_sector, bio_sectors(bio));
 	if (run.nsect != bio_sectors(bio))
 		return false;
 	read_as_ours(bio);
@@ -457,7 +459,7 @@ bool raftblk_lower_remap_read(struct raftblk_volume *vol, struct bio *bio)
 	return true;
 }
 
-void raftblk_lower_read(struct raftblk_volume *vol, struct raftblk_req *req, struct bio *bio,
+void raftblk_lower_read(struct raftblk_copy *copy, struct raftblk_req *req, struct bio *bio,
 			struct raftblk_read_io *read, void (*free)(struct raftblk_read_io *read))
 {
 	struct raftblk_io *io = &read->io;
@@ -465,22 +467,22 @@ void raftblk_lower_read(struct raftblk_volume *vol, struct raftblk_req *req, str
 
 	read->req = req;
 	read->free = free;
-	list_add(&read->link, &vol->lower->reads);
-	vol->count[RAFTBLK_A_STATS_READS]++;
-	vol->count[RAFTBLK_A_STATS_READ_BYTES] += (u64)req->nsect << SECTOR_SHIFT;
-	raftblk_io_begin(vol->lower, io, RAFTBLK_ACT_READ);
-	if (raftblk_io_admit(vol->lower, io))
+	list_add(&read->link, &copy->lower->reads);
+	copy->grp.count[RAFTBLK_A_STATS_READS]++;
+	copy->grp.count[RAFTBLK_A_STATS_READ_BYTES] += (u64)req->nsect << SECTOR_SHIFT;
+	raftblk_io_begin(copy->lower, io, RAFTBLK_ACT_READ);
+	if (raftblk_io_admit(copy->lower, io))
 		for (i = 0; i < req->nr_segments; i++)
-			read_settled(vol, io, bio, &req->segment[i]);
+			read_settled(copy, io, bio, &req->segment[i]);
 	raftblk_io_end(io);
 }
 
-static void read_ended(struct raftblk_volume *vol, struct raftblk_io *io)
+static void read_ended(struct raftblk_copy *copy, struct raftblk_io *io)
 {
 	struct raftblk_read_io *read = container_of(io, struct raftblk_read_io, io);
 
 	list_del(&read->link);
-	raftblk_replica_read_done(vol->replica, raftblk_now(), read->req, io->status);
+	raftblk_replica_read_done(&copy->replica, raftblk_now(), read->req, io->status);
 	if (read->free)
 		read->free(read);
 }

@@ -6,17 +6,17 @@
 
 struct dentry *raftblk_debugfs;
 
-void raftblk_lower_debugfs(struct raftblk_volume *vol)
+void raftblk_lower_debugfs(struct raftblk_copy *copy)
 {
-	struct raftblk_lower *lower = vol->lower;
+	struct raftblk_lower *lower = copy->lower;
 	struct dentry *dir;
 	int i;
 
-	vol->debugfs = debugfs_create_dir(vol->label, raftblk_debugfs);
-	debugfs_create_u64("direct_reads", 0400, vol->debugfs, (u64 *)&vol->direct_reads.counter);
+	copy->debugfs = debugfs_create_dir(copy->grp.label, raftblk_debugfs);
+	debugfs_create_u64("direct_reads", 0400, copy->debugfs, (u64 *)&copy->direct_reads.counter);
 	if (!RAFTBLK_INJECTS)
 		return;
-	dir = debugfs_create_dir("inject", vol->debugfs);
+	dir = debugfs_create_dir("inject", copy->debugfs);
 	for (i = 0; i < RAFTBLK_ACTION_TYPES; i++)
 		if (raftblk_io_type[i])
 			debugfs_create_atomic_t(raftblk_io_type[i]->name, 0600, dir,

@@ -8,7 +8,7 @@ void raftblk_io_begin(struct raftblk_lower *lower, struct raftblk_io *io,
 {
 	bool log = kind == RAFTBLK_ACT_LOG_WRITE || kind == RAFTBLK_ACT_LOG_READ;
 
-	io->vol = lower->vol;
+	io->copy = lower->copy;
 	io->dev = log ? lower->log_dev : &lower->main;
 	io->failed = io->dev;
 	io->kind = kind;
@@ -37,22 +37,22 @@ void raftblk_io_fail(struct raftblk_io *io, int err)
 }
 
 /*
- * After llist_add() the worker may end the operation.  If it was the last one of a volume that is
- * going down, the volume may then be released.  But its memory is freed through RCU, so the kick
+ * After llist_add() the worker may end the operation.  If it was the last one of a group that is
+ * going down, the group may then be released.  But its memory is freed through RCU, so the kick
  * can still use it.
  */
 void raftblk_io_hand_over(struct raftblk_io *io)
 {
-	struct raftblk_volume *vol = io->vol;
+	struct raftblk_copy *copy = io->copy;
 	/*
 	 * The worker itself gets here if the device completes I/O during submission.  Then no kick
 	 * is needed, because the worker looks at the list before it sleeps.
 	 */
-	bool kick = !in_task() || current != READ_ONCE(vol->worker);
+	bool kick = !in_task() || current != READ_ONCE(copy->grp.worker);
 
 	rcu_read_lock();
-	if (llist_add(&io->node, &vol->ended) && kick)
-		raftblk_volume_kick(vol);
+	if (llist_add(&io->node, &copy->grp.ended) && kick)
+		raftblk_group_kick(&copy->grp);
 	rcu_read_unlock();
 }
 
@@ -75,21 +75,21 @@ static void submit_flush(struct raftblk_io *io)
 	raftblk_range_submit(io, REQ_OP_WRITE | REQ_PREFLUSH, 0, 0);
 }
 
-static void flush(struct raftblk_volume *vol, const struct raftblk_action *act)
+static void flush(struct raftblk_copy *copy, const struct raftblk_action *act)
 {
-	struct raftblk_lower *lower = vol->lower;
+	struct raftblk_lower *lower = copy->lower;
 	struct raftblk_io *io = &lower->meta[act->type].io;
 
-	vol->count[RAFTBLK_A_STATS_FLUSHES]++;
+	copy->grp.count[RAFTBLK_A_STATS_FLUSHES]++;
 	raftblk_io_begin(lower, io, act->type);
 	if (raftblk_io_admit(lower, io))
 		submit_flush(io);
 	raftblk_io_end(io);
 }
 
-static void flush_ended(struct raftblk_volume *vol, struct raftblk_io *io)
+static void flush_ended(struct raftblk_copy *copy, struct raftblk_io *io)
 {
-	raftblk_replica_flushed(vol->replica, raftblk_now(), io->status);
+	raftblk_replica_flushed(&copy->replica, raftblk_now(), io->status);
 }
 
 static const struct raftblk_io_type io_flush = { "flush", flush, flush_ended };
@@ -118,10 +118,10 @@ const struct raftblk_io_type *const raftblk_io_type[RAFTBLK_ACTION_TYPES] = {
 	[RAFTBLK_ACT_SCRUB_SUPERS] = &raftblk_io_scrub_supers,
 };
 
-void raftblk_lower_ended(struct raftblk_volume *vol, struct raftblk_io *io)
+void raftblk_lower_ended(struct raftblk_copy *copy, struct raftblk_io *io)
 {
 	const struct raftblk_io_type *type = raftblk_io_type[io->kind];
-	struct raftblk_lower *lower = vol->lower;
+	struct raftblk_lower *lower = copy->lower;
 
 	WRITE_ONCE(*io->dev->waits, jiffies ?: 1);
 	if (io->flush_after && !io->status) {
@@ -132,59 +132,59 @@ void raftblk_lower_ended(struct raftblk_volume *vol, struct raftblk_io *io)
 		raftblk_io_end(io);
 		return;
 	}
-	if (type->goes_on && type->goes_on(vol, io)) {
-		raftblk_replica_disk_moves(vol->replica, raftblk_now());
+	if (type->goes_on && type->goes_on(copy, io)) {
+		raftblk_replica_disk_moves(&copy->replica, raftblk_now());
 		return;
 	}
 	if (!--io->dev->inflight)
 		WRITE_ONCE(*io->dev->waits, 0);
 	if (io->status) {
-		vol->log_failed = io->failed == &lower->apart;
-		vol_err_ratelimited(vol, "%s on %s failed: error %d; check the disk\n",
+		copy->log_failed = io->failed == &lower->apart;
+		grp_err_ratelimited(&copy->grp, "%s on %s failed: error %d; check the disk\n",
 				    type->name, io->failed->path, -io->status);
 	}
-	type->ended(vol, io);
+	type->ended(copy, io);
 }
 
-u32 raftblk_lower_inflight(struct raftblk_volume *vol)
+u32 raftblk_lower_inflight(struct raftblk_copy *copy)
 {
-	return vol->lower->main.inflight + vol->lower->apart.inflight;
+	return copy->lower->main.inflight + copy->lower->apart.inflight;
 }
 
 /* Operations that wait for memory */
 
-bool raftblk_io_try(struct raftblk_volume *vol, struct raftblk_io *io,
+bool raftblk_io_try(struct raftblk_copy *copy, struct raftblk_io *io,
 		    enum raftblk_action_type kind)
 {
 	io->kind = kind;
-	if (raftblk_io_type[kind]->begin(vol, io))
+	if (raftblk_io_type[kind]->begin(copy, io))
 		return true;
-	atomic_set(&vol->pool.starved, 1);
-	llist_add(&io->node, &vol->lower->starved);
+	atomic_set(&copy->grp.pool.starved, 1);
+	llist_add(&io->node, &copy->lower->starved);
 	return false;
 }
 
-void raftblk_lower_retry(struct raftblk_volume *vol)
+void raftblk_lower_retry(struct raftblk_copy *copy)
 {
-	struct llist_node *oldest = llist_reverse_order(llist_del_all(&vol->lower->starved));
+	struct llist_node *oldest = llist_reverse_order(llist_del_all(&copy->lower->starved));
 	struct raftblk_io *io, *next;
 	bool wait = false;
 
 	llist_for_each_entry_safe(io, next, oldest, node) {
 		/* Small log reads must not take the memory that an older, large one waits for. */
 		if (wait && io->kind == RAFTBLK_ACT_LOG_READ)
-			llist_add(&io->node, &vol->lower->starved);
-		else if (!raftblk_io_try(vol, io, io->kind))
+			llist_add(&io->node, &copy->lower->starved);
+		else if (!raftblk_io_try(copy, io, io->kind))
 			wait |= io->kind == RAFTBLK_ACT_LOG_READ;
 	}
 }
 
-void raftblk_lower_give_up(struct raftblk_volume *vol)
+void raftblk_lower_give_up(struct raftblk_copy *copy)
 {
 	struct raftblk_io *io, *next;
 
-	llist_for_each_entry_safe(io, next, llist_del_all(&vol->lower->starved), node) {
+	llist_for_each_entry_safe(io, next, llist_del_all(&copy->lower->starved), node) {
 		io->status = -ESHUTDOWN;
-		raftblk_io_type[io->kind]->ended(vol, io);
+		raftblk_io_type[io->kind]->ended(copy, io);
 	}
 }

@@ -7,7 +7,7 @@
 
 #include "../../core/secure/crypto.h"
 #include "../base/extack.h"
-#include "../base/volume.h"
+#include "../base/copy.h"
 #include "../net/net.h"
 #include "load.h"
 #include "lower_internal.h"
@@ -170,52 +170,52 @@ int raftblk_load_change_super(struct raftblk_lower_dev *d, int good, void *buf,
  * later, its number is too low, and it is refused.  Write the log device first: if the machine
  * crashes in between, the log device has the higher number, and that is allowed.
  */
-static void count_start(struct raftblk_volume *vol, void *buf)
+static void count_start(struct raftblk_copy *copy, void *buf)
 {
 	const u32 field = offsetof(struct raftblk_disk_super, starts);
-	int err = raftblk_load_change_super(vol->lower->log_dev, vol->log_copy, buf,
-					    field, vol->super.starts) ?:
-		  raftblk_load_change_super(&vol->lower->main, vol->super_copy, buf,
-					    field, vol->super.starts);
+	int err = raftblk_load_change_super(copy->lower->log_dev, copy->log_copy, buf,
+					    field, copy->grp.super.starts) ?:
+		  raftblk_load_change_super(&copy->lower->main, copy->super_copy, buf,
+					    field, copy->grp.super.starts);
 
 	if (err)
-		vol_warn(vol, "a superblock cannot be written: error %d; check the disks. Until the next start without this message, do not restore an older copy of %s, because this member would not notice that writes are missing\n",
-			 -err, vol->log_path);
+		grp_warn(&copy->grp, "a superblock cannot be written: error %d; check the disks. Until the next start without this message, do not restore an older copy of %s, because this member would not notice that writes are missing\n",
+			 -err, copy->log_path);
 }
 
 /* A peer must not see a key that the next start would lack. */
-static int store_private_key(struct raftblk_volume *vol, void *buf)
+static int store_private_key(struct raftblk_copy *copy, void *buf)
 {
-	const u8 *key = vol->super.secrets.private_key;
-	struct raftblk_lower_dev *d = &vol->lower->main;
+	const u8 *key = copy->grp.super.secrets.private_key;
+	struct raftblk_lower_dev *d = &copy->lower->main;
 
-	if (!vol->key_is_new)
+	if (!copy->key_is_new)
 		return 0;
-	return read_slot(d->bdev, RAFTBLK_SUPER_SECTOR(vol->super_copy), buf) ?:
+	return read_slot(d->bdev, RAFTBLK_SUPER_SECTOR(copy->super_copy), buf) ?:
 	       raftblk_super_set_private_key(buf, key) ?: raftblk_load_write_super(d, buf);
 }
 
-int raftblk_load_restore_super(struct raftblk_volume *vol, void *buf,
+int raftblk_load_restore_super(struct raftblk_copy *copy, void *buf,
 			       struct netlink_ext_ack *extack)
 {
 	int err;
 
-	restore_super(raftblk_lower_bdev(vol), vol->path, vol->super_copy, buf);
-	if (vol->log_path) {
-		restore_super(raftblk_lower_log_bdev(vol), vol->log_path, vol->log_copy, buf);
-		count_start(vol, buf);
+	restore_super(raftblk_lower_bdev(copy), copy->path, copy->super_copy, buf);
+	if (copy->log_path) {
+		restore_super(raftblk_lower_log_bdev(copy), copy->log_path, copy->log_copy, buf);
+		count_start(copy, buf);
 	}
-	err = store_private_key(vol, buf);
+	err = store_private_key(copy, buf);
 	if (err)
 		NL_SET_ERR_MSG(extack, "the superblock cannot be written; check the disk, dmesg may say more");
 	return err;
 }
 
 /* Are version map and data area inside the lower device, and do they fit its sectors? */
-static int check_geometry(struct raftblk_volume *vol, struct netlink_ext_ack *extack)
+static int check_geometry(struct raftblk_copy *copy, struct netlink_ext_ack *extack)
 {
-	struct block_device *bdev = raftblk_lower_bdev(vol);
-	const struct raftblk_super *s = &vol->super;
+	struct block_device *bdev = raftblk_lower_bdev(copy);
+	const struct raftblk_super *s = &copy->grp.super;
 	u64 vmap_end = 0;
 
 	if (s->vmap_start)
@@ -236,10 +236,10 @@ static int check_geometry(struct raftblk_volume *vol, struct netlink_ext_ack *ex
 }
 
 /* The same checks for the ring and the device that it is on. */
-static int check_log_geometry(struct raftblk_volume *vol, struct netlink_ext_ack *extack)
+static int check_log_geometry(struct raftblk_copy *copy, struct netlink_ext_ack *extack)
 {
-	struct block_device *bdev = raftblk_lower_log_bdev(vol);
-	const struct raftblk_super *s = &vol->super;
+	struct block_device *bdev = raftblk_lower_log_bdev(copy);
+	const struct raftblk_super *s = &copy->grp.super;
 
 	if (s->ring_start + s->ring_sectors > bdev_nr_sectors(bdev)) {
 		NL_SET_ERR_MSG(extack, "the device with the log is smaller than its superblock says; give it its former size back");
@@ -254,7 +254,7 @@ static int check_log_geometry(struct raftblk_volume *vol, struct netlink_ext_ack
 }
 
 /* Refuse a log device that is blank, an older copy or not ours, because it lacks entries. */
-static int check_log_owner(struct raftblk_volume *vol, void *buf, struct netlink_ext_ack *extack)
+static int check_log_owner(struct raftblk_copy *copy, void *buf, struct netlink_ext_ack *extack)
 {
 	struct raftblk_super *log = kmalloc(sizeof(*log), GFP_KERNEL);
 	const char *why;
@@ -262,36 +262,36 @@ static int check_log_owner(struct raftblk_volume *vol, void *buf, struct netlink
 
 	if (!log)
 		return err;
-	err = read_super(raftblk_lower_log_bdev(vol), buf, log, &vol->log_copy, &why);
+	err = read_super(raftblk_lower_log_bdev(copy), buf, log, &copy->log_copy, &why);
 	if (err) {
 		raftblk_extack(extack, err == -ENODATA ? "the log device does not hold a raftblk log; connect the right one" :
 			       err == -EBADMSG ? "the superblock of the log device is damaged" :
 			       err == -EOPNOTSUPP ? "a newer version of raftblk has written the log device; install that version" :
 			       "the superblock of the log device cannot be read; check that disk");
-	} else if (!raftblk_super_is_log_of(log, &vol->super)) {
+	} else if (!raftblk_super_is_log_of(log, &copy->grp.super)) {
 		raftblk_extack(extack, "the log device belongs to another member, or is an older copy; connect the right one. If it is lost, run 'raftblk member replace' on another member");
 		err = -EMEDIUMTYPE;
 	} else {
-		vol->super.starts = log->starts + 1;	/* this start, see count_start() */
-		memcpy(vol->lower->apart.super, buf, RAFTBLK_META_BYTES);
+		copy->grp.super.starts = log->starts + 1;	/* this start, see count_start() */
+		memcpy(copy->lower->apart.super, buf, RAFTBLK_META_BYTES);
 	}
 	kfree(log);
 	return err;
 }
 
-static int find_log(struct raftblk_volume *vol, void *buf, struct netlink_ext_ack *extack)
+static int find_log(struct raftblk_copy *copy, void *buf, struct netlink_ext_ack *extack)
 {
 	int err = 0;
 
-	if (raftblk_super_log_is_apart(&vol->super) != !!vol->log_path) {
-		raftblk_extack(extack, vol->log_path ?
+	if (raftblk_super_log_is_apart(&copy->grp.super) != !!copy->log_path) {
+		raftblk_extack(extack, copy->log_path ?
 			       "this member's log is on the member's own device; do not name a log device" :
 			       "this member has its log on another device, which was not named; 'raftblk up' finds it");
 		return -EINVAL;
 	}
-	if (vol->log_path)
-		err = raftblk_lower_open_log(vol, extack) ?: check_log_owner(vol, buf, extack);
-	return err ?: check_log_geometry(vol, extack);
+	if (copy->log_path)
+		err = raftblk_lower_open_log(copy, extack) ?: check_log_owner(copy, buf, extack);
+	return err ?: check_log_geometry(copy, extack);
 }
 
 static int meta_read(void *bdev, u64 sector, void *buf)
@@ -299,23 +299,23 @@ static int meta_read(void *bdev, u64 sector, void *buf)
 	return read_slot(bdev, sector, buf);
 }
 
-static int read_slots(struct raftblk_volume *vol, void *buf, struct raftblk_vote *vote,
+static int read_slots(struct raftblk_copy *copy, void *buf, struct raftblk_vote *vote,
 		      struct raftblk_ckpt *ckpt, struct netlink_ext_ack *extack)
 {
-	const struct raftblk_meta_reader reader = { meta_read, raftblk_lower_bdev(vol), buf };
+	const struct raftblk_meta_reader reader = { meta_read, raftblk_lower_bdev(copy), buf };
 	const char *why;
-	int err = raftblk_slots_read(vote, ckpt, vol->super.uuid, &reader, &why);
+	int err = raftblk_slots_read(vote, ckpt, copy->grp.super.uuid, &reader, &why);
 
 	if (err)
 		raftblk_extack(extack, why);
 	return err;
 }
 
-static int check_ckpt(struct raftblk_volume *vol, const struct raftblk_ckpt *ckpt,
+static int check_ckpt(struct raftblk_copy *copy, const struct raftblk_ckpt *ckpt,
 		      struct netlink_ext_ack *extack)
 {
-	const struct raftblk_super *s = &vol->super;
-	u64 most = raftblk_volume_is_witness(vol) ? S64_MAX >> SECTOR_SHIFT : s->data_sectors;
+	const struct raftblk_super *s = &copy->grp.super;
+	u64 most = raftblk_group_is_witness(&copy->grp) ? S64_MAX >> SECTOR_SHIFT : s->data_sectors;
 	u64 size = ckpt->applied.volume_sectors;
 	u32 i;
 
@@ -336,10 +336,10 @@ static int check_ckpt(struct raftblk_volume *vol, const struct raftblk_ckpt *ckp
  * has two slots.  Read the slots of all blocks at once or, if that fails, one by one.  A bad slot
  * may have been the newer one.  Then all extents of the block count as changed by entry @applied.
  */
-static void load_map_blocks(struct raftblk_volume *vol, u32 first, u32 nr, void *buf, u64 applied)
+static void load_map_blocks(struct raftblk_copy *copy, u32 first, u32 nr, void *buf, u64 applied)
 {
-	struct block_device *bdev = raftblk_lower_bdev(vol);
-	u64 sector = raftblk_vmap_sector(&vol->super, first, 0);
+	struct block_device *bdev = raftblk_lower_bdev(copy);
+	u64 sector = raftblk_vmap_sector(&copy->grp.super, first, 0);
 	bool whole = !raftblk_lower_read_sync(bdev, sector, buf, nr * 2 * RAFTBLK_META_BYTES);
 	u32 i, k;
 
@@ -348,32 +348,32 @@ static void load_map_blocks(struct raftblk_volume *vol, u32 first, u32 nr, void 
 
 		for (k = 0; k < 2; k++) {
 			slot[k] = buf + (2 * i + k) * RAFTBLK_META_BYTES;
-			sector = raftblk_vmap_sector(&vol->super, first + i, k);
+			sector = raftblk_vmap_sector(&copy->grp.super, first + i, k);
 			if (!whole && read_slot(bdev, sector, slot[k]))
 				slot[k] = NULL;
 		}
-		raftblk_vmap_load(&vol->vmap, first + i, slot[0], slot[1], applied);
+		raftblk_vmap_load(&copy->vmap, first + i, slot[0], slot[1], applied);
 	}
 }
 
-static void free_tables(struct raftblk_volume *vol)
+static void free_tables(struct raftblk_copy *copy)
 {
-	kvfree(vol->slot);
-	vol->slot = NULL;
-	kvfree(vol->vmap.version);
-	kvfree(vol->vmap.block);
-	memset(&vol->vmap, 0, sizeof(vol->vmap));
-	kvfree(vol->once);
-	vol->once = NULL;
-	memset(&vol->places, 0, sizeof(vol->places));
+	kvfree(copy->slot);
+	copy->slot = NULL;
+	kvfree(copy->vmap.version);
+	kvfree(copy->vmap.block);
+	memset(&copy->vmap, 0, sizeof(copy->vmap));
+	kvfree(copy->once);
+	copy->once = NULL;
+	memset(&copy->places, 0, sizeof(copy->places));
 }
 
 /* Read the version map.  @buf has RECOVERY_BUF_BYTES. */
-static int load_vmap(struct raftblk_volume *vol, void *buf, u64 applied,
+static int load_vmap(struct raftblk_copy *copy, void *buf, u64 applied,
 		     struct netlink_ext_ack *extack)
 {
 	const u32 step = RECOVERY_BUF_BYTES / (2 * RAFTBLK_META_BYTES);
-	const struct raftblk_super *s = &vol->super;
+	const struct raftblk_super *s = &copy->grp.super;
 	struct raftblk_vmap_block *block;
 	u64 *version;
 	u32 i;
@@ -384,16 +384,16 @@ static int load_vmap(struct raftblk_volume *vol, void *buf, u64 applied,
 	}
 	version = kvcalloc(raftblk_vmap_nr_extents(s), sizeof(*version), RAFTBLK_VMAP_GFP);
 	block = kvcalloc(raftblk_vmap_nr_blocks(s), sizeof(*block), RAFTBLK_VMAP_GFP);
-	raftblk_vmap_init(&vol->vmap, s, version, block);
+	raftblk_vmap_init(&copy->vmap, s, version, block);
 	if (!version || !block) {
 		NL_SET_ERR_MSG(extack, "not enough memory for the version map; free some memory, and try again");
 		return -ENOMEM;
 	}
-	for (i = 0; i < vol->vmap.nr_blocks; i += step)
-		load_map_blocks(vol, i, min(step, vol->vmap.nr_blocks - i), buf, applied);
-	if (vol->vmap.vague)
-		vol_warn(vol, "parts of the version map cannot be read, so %llu extents count as changed; no data is lost, but catching up may take longer\n",
-			 vol->vmap.vague);
+	for (i = 0; i < copy->vmap.nr_blocks; i += step)
+		load_map_blocks(copy, i, min(step, copy->vmap.nr_blocks - i), buf, applied);
+	if (copy->vmap.vague)
+		grp_warn(&copy->grp, "parts of the version map cannot be read, so %llu extents count as changed; no data is lost, but catching up may take longer\n",
+			 copy->vmap.vague);
 	return 0;
 }
 
@@ -401,7 +401,7 @@ static int load_vmap(struct raftblk_volume *vol, void *buf, u64 applied,
 
 /* What was read ahead of each copy of the place map: AHEAD_SECTORS from @start on. */
 struct places_ahead {
-	struct raftblk_volume *vol;
+	struct raftblk_copy *of;
 	struct copy_ahead {
 		void *buf;
 		u64 start;
@@ -413,8 +413,8 @@ struct places_ahead {
 static int places_read(void *ctx, u64 sector, void *buf)
 {
 	struct places_ahead *ahead = ctx;
-	struct block_device *bdev = raftblk_lower_bdev(ahead->vol);
-	u64 second = raftblk_places_sector(&ahead->vol->places, 0, 1);
+	struct block_device *bdev = raftblk_lower_bdev(ahead->of);
+	u64 second = raftblk_places_sector(&ahead->of->places, 0, 1);
 	struct copy_ahead *c = &ahead->copy[sector >= second];
 
 	if (!c->start || sector - c->start >= AHEAD_SECTORS) {
@@ -429,11 +429,11 @@ static int places_read(void *ctx, u64 sector, void *buf)
 }
 
 /* Read the place map, if this member has one.  @buf has RECOVERY_BUF_BYTES. */
-static int load_places(struct raftblk_volume *vol, void *buf, const struct raftblk_ckpt *ckpt,
+static int load_places(struct raftblk_copy *copy, void *buf, const struct raftblk_ckpt *ckpt,
 		       struct netlink_ext_ack *extack)
 {
 	struct places_ahead ahead = {
-		.vol = vol,
+		.of = copy,
 		.copy[0].buf = buf + RECOVERY_BUF_BYTES / 4,
 		.copy[1].buf = buf + RECOVERY_BUF_BYTES / 2,
 	};
@@ -441,39 +441,40 @@ static int load_places(struct raftblk_volume *vol, void *buf, const struct raftb
 	const char *why;
 	int err;
 
-	if (!raftblk_super_writes_once(&vol->super)) {
-		raftblk_places_init(&vol->places, &vol->super, NULL);
+	if (!raftblk_super_writes_once(&copy->grp.super)) {
+		raftblk_places_init(&copy->places, &copy->grp.super, NULL);
 		return 0;
 	}
-	vol->once = kvzalloc(sizeof(*vol->once) + raftblk_places_bytes(&vol->super),
-			     RAFTBLK_VMAP_GFP);
-	if (!vol->once) {
+	copy->once = kvzalloc(sizeof(*copy->once) + raftblk_places_bytes(&copy->grp.super),
+			      RAFTBLK_VMAP_GFP);
+	if (!copy->once) {
 		NL_SET_ERR_MSG(extack, "not enough memory for the place map; free some memory, and try again");
 		return -ENOMEM;
 	}
-	vol->once->places = &vol->places;
-	raftblk_places_init(&vol->places, &vol->super, vol->once + 1);
-	err = raftblk_places_read(&vol->places, ckpt, &reader, &why);
+	copy->once->places = &copy->places;
+	raftblk_places_init(&copy->places, &copy->grp.super, copy->once + 1);
+	err = raftblk_places_read(&copy->places, ckpt, &reader, &why);
 	if (err)
 		raftblk_extack(extack, why);
 	return err;
 }
 
 /* If this page cannot be read, members that come back get whole chunks from here for a while. */
-static void load_history(struct raftblk_volume *vol, void *buf)
+static void load_history(struct raftblk_copy *copy, void *buf)
 {
-	u64 sector = raftblk_replica_history_tail(vol->replica);
+	u64 sector = raftblk_replica_history_tail(&copy->replica);
 
-	if (sector && !read_slot(raftblk_lower_bdev(vol), sector, buf))
-		raftblk_replica_history_found(vol->replica, buf);
+	if (sector && !read_slot(raftblk_lower_bdev(copy), sector, buf))
+		raftblk_replica_history_found(&copy->replica, buf);
 }
 
 static int ring_read(void *ctx, u64 sector, u32 nsect, void *buf)
 {
-	struct raftblk_volume *vol = ctx;
+	struct raftblk_copy *copy = ctx;
 
-	return raftblk_lower_read_sync(raftblk_lower_log_bdev(vol), vol->super.ring_start + sector,
-				       buf, nsect << SECTOR_SHIFT);
+	return raftblk_lower_read_sync(raftblk_lower_log_bdev(copy),
+				       copy->grp.super.ring_start + sector, buf,
+				       nsect << SECTOR_SHIFT);
 }
 
 static int slot_read(void *ctx, u64 sector, u32 nsect, void *buf)
@@ -481,33 +482,34 @@ static int slot_read(void *ctx, u64 sector, u32 nsect, void *buf)
 	return raftblk_lower_read_sync(raftblk_lower_bdev(ctx), sector, buf, nsect << SECTOR_SHIFT);
 }
 
-static void tell_recovered(struct raftblk_volume *vol, const struct raftblk_recovered *found)
+static void tell_recovered(struct raftblk_copy *copy, const struct raftblk_recovered *found)
 {
-	const struct raftblk_replica *rep = vol->replica;
+	const struct raftblk_replica *rep = &copy->replica;
 
-	vol_info(vol, "node %u starts on %s: newest log entry %llu, applied to %llu, term %llu\n",
-		 vol->super.node_id, vol->path, rep->log.last, rep->applied.index, rep->raft.term);
+	grp_info(&copy->grp, "node %u starts on %s: newest log entry %llu, applied to %llu, term %llu\n",
+		 copy->grp.super.node_id, copy->path, rep->log.last, rep->applied.index,
+		 rep->raft.term);
 	if (found->torn)
-		vol_info(vol, "remains of incompletely written records are behind the end of the log, as after a power cut; they are ignored, and nothing is lost\n");
+		grp_info(&copy->grp, "remains of incompletely written records are behind the end of the log, as after a power cut; they are ignored, and nothing is lost\n");
 	/* Entries from before the checkpoint may be overwritten, because only peers need them. */
 	if (found->discarded)
-		vol_dbg(vol, "old log entries that were kept for members that are behind are gone; this is normal\n");
+		grp_dbg(&copy->grp, "old log entries that were kept for members that are behind are gone; this is normal\n");
 	if (found->corrupt_index)
-		vol_err(vol, "the log is damaged at entry %llu: %s; this member cannot become the leader until it has got the lost entries from the others\n",
+		grp_err(&copy->grp, "the log is damaged at entry %llu: %s; this member cannot become the leader until it has got the lost entries from the others\n",
 			found->corrupt_index, found->why ?: "unreadable");
 }
 
 /* Make a private key if the disk is from an older release, and derive what the replica needs. */
-static int take_keys(struct raftblk_volume *vol, struct raftblk_replica_params *params)
+static int take_keys(struct raftblk_copy *copy, struct raftblk_replica_params *params)
 {
-	struct raftblk_secrets *s = &vol->super.secrets;
+	struct raftblk_secrets *s = &copy->grp.super.secrets;
 	__le64 word[RAFTBLK_KEY_LEN / sizeof(__le64)];
 	int err = wait_for_random_bytes();
 
 	if (err)
 		return err;
-	vol->key_is_new = !raftblk_key_is_set(s->private_key);
-	if (vol->key_is_new)
+	copy->key_is_new = !raftblk_key_is_set(s->private_key);
+	if (copy->key_is_new)
 		curve25519_generate_secret(s->private_key);
 	raftblk_derive((u8 *)word, s->first, "raftblk hashes");
 	params->hash_key.word[0] = le64_to_cpu(word[0]);
@@ -517,71 +519,72 @@ static int take_keys(struct raftblk_volume *vol, struct raftblk_replica_params *
 	return curve25519_generate_public(params->public_key, s->private_key) ? 0 : -EINVAL;
 }
 
-static int start_replica(struct raftblk_volume *vol, const struct raftblk_vote *vote,
+static int start_replica(struct raftblk_copy *copy, const struct raftblk_vote *vote,
 			 const struct raftblk_ckpt *ckpt, struct netlink_ext_ack *extack)
 {
 	struct raftblk_replica_params params = RAFTBLK_REPLICA_PARAMS_DEFAULT;
 	struct raftblk_recovered found = {};
 	struct raftblk_reader reader = {
 		.read = ring_read,
-		.ctx = vol,
+		.ctx = copy,
 		.buf_bytes = RECOVERY_BUF_BYTES,
 		.read_slot = slot_read,
 	};
 	struct raftblk_payload_ops ops;
 	int err;
 
-	vol->slot = kvcalloc(vol->super.max_entries, sizeof(*vol->slot), GFP_KERNEL);
+	copy->slot = kvcalloc(copy->grp.super.max_entries, sizeof(*copy->slot), GFP_KERNEL);
 	reader.buf = vmalloc(RECOVERY_BUF_BYTES);
-	if (!vol->slot || !reader.buf) {
+	if (!copy->slot || !reader.buf) {
 		err = -ENOMEM;
 		goto err_free;
 	}
-	err = take_keys(vol, &params) ?: load_vmap(vol, reader.buf, ckpt->applied.index, extack) ?:
-	      load_places(vol, reader.buf, ckpt, extack);
+	err = take_keys(copy, &params) ?:
+	      load_vmap(copy, reader.buf, ckpt->applied.index, extack) ?:
+	      load_places(copy, reader.buf, ckpt, extack);
 	if (err)
 		goto err_free;
-	params.once = vol->once;
-	params.features = raftblk_super_offers(&vol->super);
+	params.once = copy->once;
+	params.features = raftblk_super_offers(&copy->grp.super);
 	params.reaches = raftblk_net_reaches;
 	/* The shards of a volume share what one group would take. */
-	if (vol->super.shard)
-		params.cache_bytes = max_t(u32, params.cache_bytes / vol->super.shards, SZ_4M);
-	params.slow_zeroes = vol->super.data_sectors &&
-			     !bdev_write_zeroes_sectors(raftblk_lower_bdev(vol));
-	raftblk_payload_fill_ops(&ops, vol);
-	err = raftblk_replica_init(vol->replica, &vol->super, vote, ckpt, &params, &ops,
-				   vol->slot, &reader, &vol->vmap, raftblk_now(),
+	if (copy->grp.super.shard)
+		params.cache_bytes = max_t(u32, params.cache_bytes / copy->grp.super.shards, SZ_4M);
+	params.slow_zeroes = copy->grp.super.data_sectors &&
+			     !bdev_write_zeroes_sectors(raftblk_lower_bdev(copy));
+	raftblk_payload_fill_ops(&ops, &copy->grp);
+	err = raftblk_replica_init(&copy->replica, &copy->grp.super, vote, ckpt, &params, &ops,
+				   copy->slot, &reader, &copy->vmap, raftblk_now(),
 				   raftblk_life(ktime_get_real_ns(), get_random_u64()),
 				   &found);
 	if (err) {
 		raftblk_extack(extack, found.why ?: "the log is damaged or cannot be read; check the disk, dmesg may say more");
 		goto err_free;
 	}
-	err = raftblk_thin_unmark(vol, reader.buf);
+	err = raftblk_thin_unmark(copy, reader.buf);
 	if (err) {
 		NL_SET_ERR_MSG(extack, "the thin volume cannot be written; check its pool");
-		raftblk_replica_exit(vol->replica);
+		raftblk_replica_exit(&copy->replica);
 		goto err_free;
 	}
-	load_history(vol, reader.buf);
+	load_history(copy, reader.buf);
 	vfree(reader.buf);
-	tell_recovered(vol, &found);
+	tell_recovered(copy, &found);
 	return 0;
 
 err_free:
 	vfree(reader.buf);
-	free_tables(vol);
+	free_tables(copy);
 	return err;
 }
 
-void raftblk_unload_replica(struct raftblk_volume *vol)
+void raftblk_unload_replica(struct raftblk_copy *copy)
 {
-	raftblk_replica_exit(vol->replica);
-	free_tables(vol);
+	raftblk_replica_exit(&copy->replica);
+	free_tables(copy);
 }
 
-int raftblk_load_replica(struct raftblk_volume *vol, void *buf, struct netlink_ext_ack *extack)
+int raftblk_load_replica(struct raftblk_copy *copy, void *buf, struct netlink_ext_ack *extack)
 {
 	struct raftblk_ckpt *ckpt = kvzalloc(sizeof(*ckpt), GFP_KERNEL);
 	struct raftblk_vote vote;
@@ -589,9 +592,9 @@ int raftblk_load_replica(struct raftblk_volume *vol, void *buf, struct netlink_e
 
 	if (!ckpt)
 		return -ENOMEM;
-	err = read_slots(vol, buf, &vote, ckpt, extack) ?:
-	      check_ckpt(vol, ckpt, extack) ?:
-	      start_replica(vol, &vote, ckpt, extack);
+	err = read_slots(copy, buf, &vote, ckpt, extack) ?:
+	      check_ckpt(copy, ckpt, extack) ?:
+	      start_replica(copy, &vote, ckpt, extack);
 	kvfree_sensitive(ckpt, sizeof(*ckpt));
 	return err;
 }
@@ -600,42 +603,43 @@ int raftblk_load_replica(struct raftblk_volume *vol, void *buf, struct netlink_e
  * A crash may have come before all superblocks were marked.  A feature counts only if each valid
  * one has it.  Otherwise the replica has them marked again before it uses the feature.
  */
-static void agree_on_features(struct raftblk_volume *vol, struct block_device *bdev, void *buf)
+static void agree_on_features(struct raftblk_copy *copy, struct block_device *bdev, void *buf)
 {
-	int copy;
+	int i;
 
-	for (copy = 0; copy < 2; copy++)
-		if (!read_slot(bdev, RAFTBLK_SUPER_SECTOR(copy), buf))
-			raftblk_super_agree(&vol->super, buf);
+	for (i = 0; i < 2; i++)
+		if (!read_slot(bdev, RAFTBLK_SUPER_SECTOR(i), buf))
+			raftblk_super_agree(&copy->grp.super, buf);
 }
 
-int raftblk_load_super(struct raftblk_volume *vol, void *buf, struct netlink_ext_ack *extack)
+int raftblk_load_super(struct raftblk_copy *copy, void *buf, struct netlink_ext_ack *extack)
 {
 	const char *why;
-	int err = read_super(raftblk_lower_bdev(vol), buf, &vol->super, &vol->super_copy, &why);
+	int err = read_super(raftblk_lower_bdev(copy), buf, &copy->grp.super, &copy->super_copy,
+			     &why);
 
-	if (!err && raftblk_super_is_log(&vol->super)) {
+	if (!err && raftblk_super_is_log(&copy->grp.super)) {
 		why = "this is only the log of a member; name the member's device";
 		err = -EMEDIUMTYPE;
 	}
 	if (err == -EOPNOTSUPP) {
 		char text[RAFTBLK_NEEDS_TEXT];
 
-		pr_warn("raftblk: %s: %s\n", vol->path, raftblk_super_needs(buf, text));
+		pr_warn("raftblk: %s: %s\n", copy->path, raftblk_super_needs(buf, text));
 	}
 	if (err) {
 		raftblk_extack(extack, err == -ENODATA ? "it has no raftblk superblock: it belongs to no member, or was overwritten; check that this is the right device" : why);
 		return err;
 	}
-	memcpy(vol->lower->main.super, buf, RAFTBLK_META_BYTES);
+	memcpy(copy->lower->main.super, buf, RAFTBLK_META_BYTES);
 	/* The disk may have been copied to a thin volume.  Marks there do not follow the map. */
-	if (raftblk_super_writes_once(&vol->super))
-		vol->thin = false;
-	err = check_geometry(vol, extack) ?: find_log(vol, buf, extack);
+	if (raftblk_super_writes_once(&copy->grp.super))
+		copy->thin = false;
+	err = check_geometry(copy, extack) ?: find_log(copy, buf, extack);
 	if (err)
 		return err;
-	agree_on_features(vol, raftblk_lower_bdev(vol), buf);
-	if (vol->log_path)
-		agree_on_features(vol, raftblk_lower_log_bdev(vol), buf);
+	agree_on_features(copy, raftblk_lower_bdev(copy), buf);
+	if (copy->log_path)
+		agree_on_features(copy, raftblk_lower_log_bdev(copy), buf);
 	return 0;
 }

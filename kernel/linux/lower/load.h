@@ -13,7 +13,7 @@
 struct netlink_ext_ack;
 struct raftblk_lower_dev;
 struct raftblk_scrub_count;
-struct raftblk_volume;
+struct raftblk_copy;
 
 /* The most extents in a version map.  A map with this many takes 1 GiB of memory. */
 #define RAFTBLK_VMAP_EXTENTS_MAX	(1U << 27)
@@ -21,10 +21,10 @@ struct raftblk_volume;
 #define RAFTBLK_VMAP_GFP	(GFP_KERNEL | __GFP_RETRY_MAYFAIL | __GFP_NOWARN)
 
 /*
- * Fill in vol->super, and open the log device if there is one.  Return 0, or -errno with a
+ * Fill in the group's super, and open the log device if there is one.  Return 0, or -errno with a
  * message in @extack.
  */
-int raftblk_load_super(struct raftblk_volume *vol, void *buf, struct netlink_ext_ack *extack);
+int raftblk_load_super(struct raftblk_copy *copy, void *buf, struct netlink_ext_ack *extack);
 
 /*
  * If one copy of the superblock is damaged or older, rewrite it from the other.  Call this only
@@ -32,7 +32,7 @@ int raftblk_load_super(struct raftblk_volume *vol, void *buf, struct netlink_ext
  * If there is a log device, do the same there, and count this start in both devices' superblocks.
  * Store the private key if it is new.  Return 0, or -errno with a message in @extack if that fails.
  */
-int raftblk_load_restore_super(struct raftblk_volume *vol, void *buf,
+int raftblk_load_restore_super(struct raftblk_copy *copy, void *buf,
 			       struct netlink_ext_ack *extack);
 
 /*
@@ -50,8 +50,8 @@ int raftblk_load_write_super(struct raftblk_lower_dev *d, void *buf);
 void raftblk_load_scrub_super(struct raftblk_lower_dev *d, void *buf,
 			      struct raftblk_scrub_count *count);
 
-/* Start vol->replica.  Return 0, or -errno with a message in @extack. */
-int raftblk_load_replica(struct raftblk_volume *vol, void *buf, struct netlink_ext_ack *extack);
-void raftblk_unload_replica(struct raftblk_volume *vol);
+/* Start the replica.  Return 0, or -errno with a message in @extack. */
+int raftblk_load_replica(struct raftblk_copy *copy, void *buf, struct netlink_ext_ack *extack);
+void raftblk_unload_replica(struct raftblk_copy *copy);
 
 #endif /* RAFTBLK_LOAD_H */

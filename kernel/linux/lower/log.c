@@ -9,16 +9,16 @@ struct ring_cursor {
 	u64 end;
 };
 
-static void ring_begin(struct ring_cursor *r, struct raftblk_volume *vol,
+static void ring_begin(struct ring_cursor *r, struct raftblk_copy *copy,
 		       struct raftblk_io *io, u64 pos)
 {
-	const struct raftblk_super *s = &vol->super;
+	const struct raftblk_super *s = &copy->grp.super;
 
 	r->start = s->ring_start;
 	r->end = s->ring_start + s->ring_sectors;
 	r->chain = (struct raftblk_bio_chain){
 		.io = io,
-		.sector = s->ring_start + raftblk_log_sector(&vol->replica->log, pos),
+		.sector = s->ring_start + raftblk_log_sector(&copy->replica.log, pos),
 	};
 }
 
@@ -46,7 +46,7 @@ static void ring_add_payload(struct ring_cursor *r, const struct raftblk_payload
 }
 
 /* Hold @w's payloads, because the log may drop them during the write.  Return their page count. */
-static u32 log_take_payloads(struct raftblk_volume *vol, struct raftblk_log_io *lio,
+static u32 log_take_payloads(struct raftblk_copy *copy, struct raftblk_log_io *lio,
 			     const struct raftblk_log_write *w)
 {
 	u32 pages = 0, i;
@@ -54,7 +54,7 @@ static u32 log_take_payloads(struct raftblk_volume *vol, struct raftblk_log_io *
 	lio->nr = 0;
 	lio->in_slots = 0;
 	for (i = 0; i < w->nr; i++) {
-		struct raftblk_entry *e = raftblk_log_entry(&vol->replica->log, w->first + i);
+		struct raftblk_entry *e = raftblk_log_entry(&copy->replica.log, w->first + i);
 
 		if (!e || !e->bytes)
 			continue;
@@ -94,7 +94,7 @@ static void add_pieces(struct raftblk_bio_chain *c, const struct raftblk_payload
 }
 
 /* Write the payloads of @w that go to slots. */
-static void slots_submit(struct raftblk_volume *vol, struct raftblk_bio_chain *c,
+static void slots_submit(struct raftblk_copy *copy, struct raftblk_bio_chain *c,
 			 const struct raftblk_log_write *w)
 {
 	const struct raftblk_entry *e;
@@ -102,16 +102,16 @@ static void slots_submit(struct raftblk_volume *vol, struct raftblk_bio_chain *c
 	u32 i, nr;
 
 	for (i = 0; i < w->nr; i++) {
-		e = raftblk_log_entry(&vol->replica->log, w->first + i);
+		e = raftblk_log_entry(&copy->replica.log, w->first + i);
 		if (!e->in_slots)
 			continue;
-		nr = raftblk_entry_pieces(&vol->places.area, e, piece);
+		nr = raftblk_entry_pieces(&copy->places.area, e, piece);
 		add_pieces(c, e->payload, piece, nr);
 	}
 	raftblk_chain_submit(c);
 }
 
-static void log_submit(struct raftblk_volume *vol, struct raftblk_log_io *lio,
+static void log_submit(struct raftblk_copy *copy, struct raftblk_log_io *lio,
 		       const struct raftblk_log_write *w, void *header, u32 pages)
 {
 	u32 bytes = w->header_bytes + w->payload_bytes + w->pad_bytes;
@@ -119,7 +119,7 @@ static void log_submit(struct raftblk_volume *vol, struct raftblk_log_io *lio,
 	bool scattered;
 	u32 i;
 
-	ring_begin(&r, vol, &lio->io, w->pos);
+	ring_begin(&r, copy, &lio->io, w->pos);
 	scattered = w->slot_bytes || r.chain.sector + (bytes >> SECTOR_SHIFT) > r.end;
 	r.chain.vecs = pages + 1;
 	r.chain.opf = raftblk_stable_opf(&lio->io, bytes, scattered ? U32_MAX : pages + 1);
@@ -133,13 +133,13 @@ static void log_submit(struct raftblk_volume *vol, struct raftblk_log_io *lio,
 	if (!w->slot_bytes)
 		return;
 	r.chain.vecs = pages + w->nr;	/* a page may be in two pieces */
-	slots_submit(vol, &r.chain, w);
+	slots_submit(copy, &r.chain, w);
 }
 
-static void log_write(struct raftblk_volume *vol, const struct raftblk_action *act)
+static void log_write(struct raftblk_copy *copy, const struct raftblk_action *act)
 {
 	struct raftblk_log_write *w = act->write;
-	struct raftblk_lower *lower = vol->lower;
+	struct raftblk_lower *lower = copy->lower;
 	struct raftblk_log_io *lio = &lower->log[w->id % RAFTBLK_LOG_WRITES];
 	/*
 	 * Put the header at the end of its page, because the payload begins a new one.  With a gap
@@ -148,21 +148,21 @@ static void log_write(struct raftblk_volume *vol, const struct raftblk_action *a
 	void *header = lio->header + RAFTBLK_META_BYTES - w->header_bytes;
 	u32 pages;
 
-	vol->count[RAFTBLK_A_STATS_LOG_WRITES]++;
-	vol->count[RAFTBLK_A_STATS_LOG_WRITE_BYTES] += w->header_bytes + w->payload_bytes +
+	copy->grp.count[RAFTBLK_A_STATS_LOG_WRITES]++;
+	copy->grp.count[RAFTBLK_A_STATS_LOG_WRITE_BYTES] += w->header_bytes + w->payload_bytes +
 						       w->slot_bytes + w->pad_bytes;
 	lio->since = raftblk_now();
 	lio->id = w->id;
 	raftblk_io_begin(lower, &lio->io, RAFTBLK_ACT_LOG_WRITE);
 	memset(header, 0, w->header_bytes);
-	raftblk_log_encode(&vol->replica->log, w, header);
-	pages = log_take_payloads(vol, lio, w);
+	raftblk_log_encode(&copy->replica.log, w, header);
+	pages = log_take_payloads(copy, lio, w);
 	if (raftblk_io_admit(lower, &lio->io) && !lio->io.status)
-		log_submit(vol, lio, w, header, pages);
+		log_submit(copy, lio, w, header, pages);
 	raftblk_io_end(&lio->io);
 }
 
-static void log_write_ended(struct raftblk_volume *vol, struct raftblk_io *io)
+static void log_write_ended(struct raftblk_copy *copy, struct raftblk_io *io)
 {
 	struct raftblk_log_io *lio = container_of(io, struct raftblk_log_io, io);
 	u64 now = raftblk_now();
@@ -170,8 +170,8 @@ static void log_write_ended(struct raftblk_volume *vol, struct raftblk_io *io)
 
 	for (i = 0; i < lio->nr; i++)
 		raftblk_payload_put(lio->payload[i]);
-	raftblk_latency_note(&vol->log_time, lio->since, now);
-	raftblk_replica_log_written(vol->replica, now, lio->id, lio->io.status);
+	raftblk_latency_note(&copy->log_time, lio->since, now);
+	raftblk_replica_log_written(&copy->replica, now, lio->id, lio->io.status);
 }
 
 const struct raftblk_io_type raftblk_io_log_write = { "log_write", log_write, log_write_ended };
@@ -185,15 +185,15 @@ static void ring_add_surplus(struct ring_cursor *r, const struct raftblk_payload
 		ring_add(r, p->page[p->nr_pages - 1], offset_in_page(p->bytes), bytes);
 }
 
-static void read_ring(struct raftblk_volume *vol, struct raftblk_load_io *lio)
+static void read_ring(struct raftblk_copy *copy, struct raftblk_load_io *lio)
 {
 	struct ring_cursor r;
 
-	ring_begin(&r, vol, &lio->io, lio->pos);
+	ring_begin(&r, copy, &lio->io, lio->pos);
 	r.chain.opf = REQ_OP_READ | REQ_SYNC;
 	r.chain.vecs = lio->payload->nr_pages;
 	ring_add_payload(&r, lio->payload);
-	ring_add_surplus(&r, lio->payload, vol->super.log_align);
+	ring_add_surplus(&r, lio->payload, copy->grp.super.log_align);
 	raftblk_chain_submit(&r.chain);
 }
 
@@ -209,12 +209,12 @@ static void read_slots(struct raftblk_load_io *lio)
 	raftblk_chain_submit(&c);
 }
 
-static bool log_read_begin(struct raftblk_volume *vol, struct raftblk_io *io)
+static bool log_read_begin(struct raftblk_copy *copy, struct raftblk_io *io)
 {
 	struct raftblk_load_io *lio = container_of(io, struct raftblk_load_io, io);
-	struct raftblk_lower *lower = vol->lower;
+	struct raftblk_lower *lower = copy->lower;
 
-	lio->payload = raftblk_payload_alloc(vol, lio->bytes, true);
+	lio->payload = raftblk_payload_alloc(&copy->grp, lio->bytes, true);
 	if (!lio->payload)
 		return false;
 	raftblk_io_begin(lower, &lio->io, RAFTBLK_ACT_LOG_READ);
@@ -222,30 +222,30 @@ static bool log_read_begin(struct raftblk_volume *vol, struct raftblk_io *io)
 		if (lio->nr_pieces)
 			read_slots(lio);
 		else
-			read_ring(vol, lio);
+			read_ring(copy, lio);
 	}
 	raftblk_io_end(&lio->io);
 	return true;
 }
 
-static void log_read(struct raftblk_volume *vol, const struct raftblk_action *act)
+static void log_read(struct raftblk_copy *copy, const struct raftblk_action *act)
 {
 	const struct raftblk_entry *e = &act->entry;
-	struct raftblk_load_io *lio = llist_entry(llist_del_first(&vol->lower->load_free),
+	struct raftblk_load_io *lio = llist_entry(llist_del_first(&copy->lower->load_free),
 						  struct raftblk_load_io, io.node);
 
-	vol->count[RAFTBLK_A_STATS_LOG_READS]++;
-	vol->count[RAFTBLK_A_STATS_LOG_READ_BYTES] += e->bytes;
+	copy->grp.count[RAFTBLK_A_STATS_LOG_READS]++;
+	copy->grp.count[RAFTBLK_A_STATS_LOG_READ_BYTES] += e->bytes;
 	lio->index = act->index;
 	lio->term = e->term;
 	lio->pos = e->pos;
-	lio->nr_pieces = e->in_slots ? raftblk_entry_pieces(&vol->places.area, e, lio->piece) : 0;
+	lio->nr_pieces = e->in_slots ? raftblk_entry_pieces(&copy->places.area, e, lio->piece) : 0;
 	lio->bytes = e->bytes;
 	lio->crc = e->crc;
-	raftblk_io_try(vol, &lio->io, RAFTBLK_ACT_LOG_READ);
+	raftblk_io_try(copy, &lio->io, RAFTBLK_ACT_LOG_READ);
 }
 
-static void log_read_ended(struct raftblk_volume *vol, struct raftblk_io *io)
+static void log_read_ended(struct raftblk_copy *copy, struct raftblk_io *io)
 {
 	struct raftblk_load_io *lio = container_of(io, struct raftblk_load_io, io);
 	struct raftblk_payload *p = lio->payload;
@@ -253,8 +253,8 @@ static void log_read_ended(struct raftblk_volume *vol, struct raftblk_io *io)
 
 	if (!status && raftblk_payload_crc(p) != lio->crc) {
 		/* If the entry has left the log, its place in the ring may have been reused. */
-		if (raftblk_log_term(&vol->replica->log, lio->index) == lio->term)
-			vol_err(vol, "entry %llu in the log on %s is damaged: its checksum is wrong; check the disk\n",
+		if (raftblk_log_term(&copy->replica.log, lio->index) == lio->term)
+			grp_err(&copy->grp, "entry %llu in the log on %s is damaged: its checksum is wrong; check the disk\n",
 				lio->index, lio->io.dev->path);
 		status = -EBADMSG;
 	}
@@ -262,8 +262,8 @@ static void log_read_ended(struct raftblk_volume *vol, struct raftblk_io *io)
 		raftblk_payload_put(p);
 		p = NULL;
 	}
-	llist_add(&io->node, &vol->lower->load_free);
-	raftblk_replica_log_read(vol->replica, raftblk_now(), lio->index, lio->term, p, status);
+	llist_add(&io->node, &copy->lower->load_free);
+	raftblk_replica_log_read(&copy->replica, raftblk_now(), lio->index, lio->term, p, status);
 }
 
 const struct raftblk_io_type raftblk_io_log_read = {

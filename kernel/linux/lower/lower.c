@@ -52,7 +52,7 @@ static int look_alloc(struct raftblk_lower *lower)
 {
 	u32 i;
 
-	if (!lower->vol->thin && !bdev_write_zeroes_sectors(lower->main.bdev) &&
+	if (!lower->copy->thin && !bdev_write_zeroes_sectors(lower->main.bdev) &&
 	    !bdev_max_discard_sectors(lower->main.bdev))
 		return 0;
 	for (i = 0; i < RAFTBLK_LOOK_PAGES; i++) {
@@ -98,7 +98,7 @@ static const char *open_error(int err)
 }
 
 /* Open a device exclusively.  If that fails, @error turns the -errno into a message. */
-static int dev_open(struct raftblk_volume *vol, struct raftblk_lower_dev *d, dev_t dev,
+static int dev_open(struct raftblk_copy *copy, struct raftblk_lower_dev *d, dev_t dev,
 		    const char *(*error)(int err), struct netlink_ext_ack *extack)
 {
 	int err;
@@ -106,7 +106,7 @@ static int dev_open(struct raftblk_volume *vol, struct raftblk_lower_dev *d, dev
 	d->submitter = alloc_ordered_workqueue("raftblk-submit", WQ_HIGHPRI | WQ_MEM_RECLAIM);
 	if (!d->submitter)
 		return -ENOMEM;
-	err = compat_bdev_open(&d->handle, dev, vol);
+	err = compat_bdev_open(&d->handle, dev, copy);
 	if (!err && bdev_read_only(d->handle.bdev)) {
 		compat_bdev_close(&d->handle);
 		err = -EACCES;
@@ -129,27 +129,27 @@ static void dev_close(struct raftblk_lower_dev *d)
 	compat_bdev_close(&d->handle);
 }
 
-int raftblk_lower_open(struct raftblk_volume *vol, struct netlink_ext_ack *extack)
+int raftblk_lower_open(struct raftblk_copy *copy, struct netlink_ext_ack *extack)
 {
 	struct raftblk_lower *lower = vzalloc(sizeof(*lower));
 	int err;
 
 	if (!lower)
 		return -ENOMEM;
-	lower->vol = vol;
+	lower->copy = copy;
 	err = lower_alloc(lower);
 	if (err)
 		goto err_free;
-	lower->main.path = vol->path;
-	lower->main.waits = &vol->disk_waits;
+	lower->main.path = copy->path;
+	lower->main.waits = &copy->disk_waits;
 	lower->log_dev = &lower->main;
-	err = dev_open(vol, &lower->main, vol->dev, open_error, extack);
+	err = dev_open(copy, &lower->main, copy->dev, open_error, extack);
 	if (err)
 		goto err_free;
 	err = look_alloc(lower);
 	if (err)
 		goto err_close;
-	vol->lower = lower;
+	copy->lower = lower;
 	return 0;
 
 err_close:
@@ -165,28 +165,28 @@ static const char *open_log_error(int err)
 			       "the log device cannot be opened for writing; check that it is connected and not read-only";
 }
 
-int raftblk_lower_open_log(struct raftblk_volume *vol, struct netlink_ext_ack *extack)
+int raftblk_lower_open_log(struct raftblk_copy *copy, struct netlink_ext_ack *extack)
 {
-	struct raftblk_lower *lower = vol->lower;
+	struct raftblk_lower *lower = copy->lower;
 	int err;
 
-	lower->apart.path = vol->log_path;
-	lower->apart.waits = &vol->log_waits;
-	err = dev_open(vol, &lower->apart, vol->log_dev, open_log_error, extack);
+	lower->apart.path = copy->log_path;
+	lower->apart.waits = &copy->log_waits;
+	err = dev_open(copy, &lower->apart, copy->log_dev, open_log_error, extack);
 	if (err)
 		return err;
 	lower->log_dev = &lower->apart;
-	err = blkdev_issue_flush(lower->apart.bdev);	/* see volume_start() */
+	err = blkdev_issue_flush(lower->apart.bdev);	/* see load_from_disk() */
 	if (err)
 		raftblk_extack(extack, "the log device failed to empty its write cache; check the disk, dmesg may say more");
 	return err;
 }
 
-void raftblk_lower_close(struct raftblk_volume *vol)
+void raftblk_lower_close(struct raftblk_copy *copy)
 {
-	struct raftblk_lower *lower = vol->lower;
+	struct raftblk_lower *lower = copy->lower;
 
-	vol->lower = NULL;
+	copy->lower = NULL;
 	WARN_ON_ONCE(lower->main.inflight || lower->apart.inflight);
 	if (lower->log_dev == &lower->apart)
 		dev_close(&lower->apart);
@@ -194,12 +194,12 @@ void raftblk_lower_close(struct raftblk_volume *vol)
 	lower_free(lower);
 }
 
-bool raftblk_lower_discards(struct raftblk_volume *vol)
+bool raftblk_lower_discards(struct raftblk_copy *copy)
 {
-	return bdev_write_zeroes_sectors(vol->lower->main.bdev) || vol->thin;
+	return bdev_write_zeroes_sectors(copy->lower->main.bdev) || copy->thin;
 }
 
-struct block_device *raftblk_lower_log_bdev(struct raftblk_volume *vol)
+struct block_device *raftblk_lower_log_bdev(struct raftblk_copy *copy)
 {
-	return vol->lower->log_dev->bdev;
+	return copy->lower->log_dev->bdev;
 }

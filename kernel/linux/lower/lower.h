@@ -2,8 +2,8 @@
 /*
  * I/O to the lower device.  The log may be on a device of its own, the log device.
  *
- * The volume's worker, a kthread, starts asynchronous operations.  Their bios end in any context.
- * When the last bio of an operation has ended, the operation is put on vol->ended, and the worker
+ * The group's worker, a kthread, starts asynchronous operations.  Their bios end in any context.
+ * When the last bio of an operation has ended, the operation is put on grp->ended, and the worker
  * is woken and calls raftblk_lower_ended().
  *
  * The replica limits how many operations of a kind are in flight, and structs and bios for all of
@@ -25,11 +25,11 @@ struct block_device;
 struct dentry;
 struct netlink_ext_ack;
 struct raftblk_lower_dev;
-struct raftblk_volume;
+struct raftblk_copy;
 
 /**
  * struct raftblk_io - an operation in flight; part of a larger struct
- * @node: in vol->ended, or in a list of struct raftblk_lower while the operation is unused or waits
+ * @node: in grp->ended, or in a list of struct raftblk_lower while the operation is unused or waits
  *	for memory
  * @dev: the device at which it is counted; @failed: the one that @status is about
  * @bios: bios in flight, plus one while more are being submitted
@@ -41,7 +41,7 @@ struct raftblk_volume;
  */
 struct raftblk_io {
 	struct llist_node node;
-	struct raftblk_volume *vol;
+	struct raftblk_copy *copy;
 	struct raftblk_lower_dev *dev;
 	struct raftblk_lower_dev *failed;
 	enum raftblk_action_type kind;
@@ -75,10 +75,10 @@ struct raftblk_read_io {
  */
 struct raftblk_io_type {
 	const char *name;
-	void (*start)(struct raftblk_volume *vol, const struct raftblk_action *act);
-	void (*ended)(struct raftblk_volume *vol, struct raftblk_io *io);
-	bool (*goes_on)(struct raftblk_volume *vol, struct raftblk_io *io);
-	bool (*begin)(struct raftblk_volume *vol, struct raftblk_io *io);
+	void (*start)(struct raftblk_copy *copy, const struct raftblk_action *act);
+	void (*ended)(struct raftblk_copy *copy, struct raftblk_io *io);
+	bool (*goes_on)(struct raftblk_copy *copy, struct raftblk_io *io);
+	bool (*begin)(struct raftblk_copy *copy, struct raftblk_io *io);
 };
 
 /* Indexed by type of action.  NULL for those that carry_out() in worker.c does in another way. */
@@ -88,26 +88,26 @@ extern const struct raftblk_io_type *const raftblk_io_type[RAFTBLK_ACTION_TYPES]
 int raftblk_bios_create(void);
 void raftblk_bios_destroy(void);
 
-/* Open vol->dev exclusively and set vol->lower.  Return 0, or -errno with a message in @extack. */
-int raftblk_lower_open(struct raftblk_volume *vol, struct netlink_ext_ack *extack);
+/* Open copy->dev exclusively, and set copy->lower.  Return 0, or -errno with @extack set. */
+int raftblk_lower_open(struct raftblk_copy *copy, struct netlink_ext_ack *extack);
 
 /*
- * Open vol->log_dev as well, and flush its write cache.  From then on, the log is read from and
+ * Open copy->log_dev as well, and flush its write cache.  From then on, the log is read from and
  * written to this device.  Returns the same as raftblk_lower_open().
  */
-int raftblk_lower_open_log(struct raftblk_volume *vol, struct netlink_ext_ack *extack);
+int raftblk_lower_open_log(struct raftblk_copy *copy, struct netlink_ext_ack *extack);
 
 /* Close the lower device and the log device.  Call this only when no operation is in flight. */
-void raftblk_lower_close(struct raftblk_volume *vol);
+void raftblk_lower_close(struct raftblk_copy *copy);
 
 /* Remove the marks that a discard has left on a thin volume, see thin.c.  @buf has 8 KiB. */
-int raftblk_thin_unmark(struct raftblk_volume *vol, void *buf);
+int raftblk_thin_unmark(struct raftblk_copy *copy, void *buf);
 
 /* Should the volume accept discards?  Yes, if the device can zero or discard ranges, or is thin. */
-bool raftblk_lower_discards(struct raftblk_volume *vol);
+bool raftblk_lower_discards(struct raftblk_copy *copy);
 
 /* Return the device that the log is on. */
-struct block_device *raftblk_lower_log_bdev(struct raftblk_volume *vol);
+struct block_device *raftblk_lower_log_bdev(struct raftblk_copy *copy);
 
 /* Read, or write with FUA, and wait until that is complete.  @buf may come from vmalloc(). */
 int raftblk_lower_read_sync(struct block_device *bdev, u64 sector, void *buf, u32 bytes);
@@ -117,44 +117,44 @@ int raftblk_lower_write_sync(struct block_device *bdev, u64 sector, void *buf, u
  * Make room for a data area of @sectors on a device that has grown, and zero the new space unless
  * @assume_zero.  This goes on in the background, and ends with raftblk_replica_grown().
  */
-void raftblk_lower_grow(struct raftblk_volume *vol, u64 sectors, bool assume_zero);
+void raftblk_lower_grow(struct raftblk_copy *copy, u64 sectors, bool assume_zero);
 /* Tell the replica how much room raftblk_lower_grow() has made so far. */
-void raftblk_lower_grow_look(struct raftblk_volume *vol);
+void raftblk_lower_grow_look(struct raftblk_copy *copy);
 /*
  * Read from memory and from the data area into the pages of @bio, as @req->segment says.  The
  * read ends with raftblk_replica_read_done(), and @read must exist until then.  @free is NULL, or
  * frees @read afterwards.
  */
-void raftblk_lower_read(struct raftblk_volume *vol, struct raftblk_req *req, struct bio *bio,
+void raftblk_lower_read(struct raftblk_copy *copy, struct raftblk_req *req, struct bio *bio,
 			struct raftblk_read_io *read, void (*free)(struct raftblk_read_io *read));
 /* The same for another member, into @req->payload. */
-void raftblk_lower_read_for(struct raftblk_volume *vol, struct raftblk_req *req);
+void raftblk_lower_read_for(struct raftblk_copy *copy, struct raftblk_req *req);
 
 /* Return the lower device.  Any context, because the device stays open until all requests end. */
-struct block_device *raftblk_lower_bdev(struct raftblk_volume *vol);
+struct block_device *raftblk_lower_bdev(struct raftblk_copy *copy);
 /*
  * Turn a read of the volume into a read of the lower device, which needs no help from the worker.
  * Return false if the worker has to do the read.
  */
-bool raftblk_lower_remap_read(struct raftblk_volume *vol, struct bio *bio);
+bool raftblk_lower_remap_read(struct raftblk_copy *copy, struct bio *bio);
 
 /* Worker only: an operation's I/O has ended.  Begin its next step, or tell the replica. */
-void raftblk_lower_ended(struct raftblk_volume *vol, struct raftblk_io *io);
+void raftblk_lower_ended(struct raftblk_copy *copy, struct raftblk_io *io);
 
 /* Worker only: try again to begin the operations that wait for memory. */
-void raftblk_lower_retry(struct raftblk_volume *vol);
+void raftblk_lower_retry(struct raftblk_copy *copy);
 
 /* Worker only: the member stops, so end the operations that still wait for memory. */
-void raftblk_lower_give_up(struct raftblk_volume *vol);
+void raftblk_lower_give_up(struct raftblk_copy *copy);
 
 /*
  * Wait until the work of raftblk_lower_grow() has ended.  Call this between
  * raftblk_worker_quiesce(), which makes the work stop early, and raftblk_worker_stop().
  */
-void raftblk_lower_grow_stop(struct raftblk_volume *vol);
+void raftblk_lower_grow_stop(struct raftblk_copy *copy);
 
 /* Worker only: number of operations that were started and not reported to the replica yet. */
-u32 raftblk_lower_inflight(struct raftblk_volume *vol);
+u32 raftblk_lower_inflight(struct raftblk_copy *copy);
 
 /* The module's folder in debugfs. */
 extern struct dentry *raftblk_debugfs;
@@ -167,6 +167,6 @@ extern struct dentry *raftblk_debugfs;
  *   They are submitted again.
  * The folder inject exists only in a module that was built with RAFTBLK_INJECT=y.
  */
-void raftblk_lower_debugfs(struct raftblk_volume *vol);
+void raftblk_lower_debugfs(struct raftblk_copy *copy);
 
 #endif /* RAFTBLK_LOWER_H */

@@ -8,7 +8,7 @@
 
 #include "../../compat/blk.h"
 #include "../base/task.h"
-#include "../base/volume.h"
+#include "../base/copy.h"
 #include "lower.h"
 
 /* A record being written to the ring. */
@@ -169,7 +169,7 @@ struct raftblk_meta_io {
  * @submitter: submits bios that may have to wait for a place in the device's queue.  Each device
  *	has its own, because the log must go on while the other device hangs
  * @inflight: number of operations in progress on this device; only the worker uses it
- * @waits: points to vol->disk_waits or vol->log_waits
+ * @waits: points to copy->disk_waits or copy->log_waits
  * @super: the superblock as both copies should have it; under super_lock
  */
 struct raftblk_lower_dev {
@@ -214,11 +214,11 @@ enum raftblk_bio_kind {
  * @reads: the struct raftblk_read_io that are in flight
  * @unsettled: NULL, or the entry for which a thin volume has got a discard.  Until it is applied,
  *	the device may show what no reader may see in its range: a mark, or an origin's data
- * @freed: vol->once->freed as of the last checkpoint
+ * @freed: copy->once->freed as of the last checkpoint
  * @inject, @inject_no_memory: see raftblk_lower_debugfs()
  */
 struct raftblk_lower {
-	struct raftblk_volume *vol;
+	struct raftblk_copy *copy;
 	struct raftblk_lower_dev main;
 	struct raftblk_lower_dev apart;
 	struct raftblk_lower_dev *log_dev;
@@ -290,7 +290,7 @@ void raftblk_io_begin(struct raftblk_lower *lower, struct raftblk_io *io,
  * Worker: begin an operation with raftblk_io_type.begin().  Return false if there is no memory for
  * its data yet.  Then raftblk_lower_retry() tries again.
  */
-bool raftblk_io_try(struct raftblk_volume *vol, struct raftblk_io *io,
+bool raftblk_io_try(struct raftblk_copy *copy, struct raftblk_io *io,
 		    enum raftblk_action_type kind);
 /* Return false if a fault was injected: then io->status is set, and nothing may be submitted. */
 bool raftblk_io_admit(struct raftblk_lower *lower, struct raftblk_io *io);
@@ -339,7 +339,7 @@ blk_opf_t raftblk_stable_opf(struct raftblk_io *io, u32 bytes, u32 vecs);
  * The device failed to zero a range.  If the error says that it never can, write zeros as data from
  * now on.  Some devices claim that they can zero ranges, and then refuse.
  */
-void raftblk_zero_failed(struct raftblk_volume *vol, const struct raftblk_io *io);
+void raftblk_zero_failed(struct raftblk_copy *copy, const struct raftblk_io *io);
 
 /* Can the device zero ranges?  It may claim that and fail, see raftblk_zero_failed(). */
 static inline bool raftblk_zeroes_by_device(const struct raftblk_lower *lower)
@@ -359,9 +359,9 @@ static inline bool raftblk_zeroes_by_device(const struct raftblk_lower *lower)
 void raftblk_thin_piece(struct block_device *bdev, u64 sector, u64 left,
 			struct raftblk_thin_piece *piece);
 /* Fill @buf, which has RAFTBLK_MARK_BYTES, with the mark. */
-void raftblk_thin_mark(const struct raftblk_volume *vol, void *buf);
+void raftblk_thin_mark(const struct raftblk_copy *copy, void *buf);
 /* Not for the worker: zero the first part of a range.  *@nsect becomes the length of that part. */
-int raftblk_thin_zero_sync(struct raftblk_volume *vol, u64 sector, u32 *nsect);
+int raftblk_thin_zero_sync(struct raftblk_copy *copy, u64 sector, u32 *nsect);
 
 /* grow.c */
 

@@ -40,21 +40,21 @@ static void mark_work(struct work_struct *work)
 	raftblk_io_hand_over(&m->io);
 }
 
-static void mark_start(struct raftblk_volume *vol, const struct raftblk_action *act)
+static void mark_start(struct raftblk_copy *copy, const struct raftblk_action *act)
 {
-	struct raftblk_mark_op *m = &vol->lower->mark;
+	struct raftblk_mark_op *m = &copy->lower->mark;
 
 	m->features = act->features;
 	INIT_WORK(&m->work, mark_work);
-	raftblk_io_begin(vol->lower, &m->io, act->type);
+	raftblk_io_begin(copy->lower, &m->io, act->type);
 	m->io.then = &m->work;
-	raftblk_io_admit(vol->lower, &m->io);
+	raftblk_io_admit(copy->lower, &m->io);
 	raftblk_io_end(&m->io);
 }
 
-static void mark_ended(struct raftblk_volume *vol, struct raftblk_io *io)
+static void mark_ended(struct raftblk_copy *copy, struct raftblk_io *io)
 {
-	raftblk_replica_marked(vol->replica, raftblk_now(), io->status);
+	raftblk_replica_marked(&copy->replica, raftblk_now(), io->status);
 }
 
 const struct raftblk_io_type raftblk_io_mark = { "mark", mark_start, mark_ended };

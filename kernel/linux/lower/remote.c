@@ -20,20 +20,20 @@ static void remote_free(struct raftblk_read_io *io)
 	kfree(r);
 }
 
-void raftblk_lower_read_for(struct raftblk_volume *vol, struct raftblk_req *req)
+void raftblk_lower_read_for(struct raftblk_copy *copy, struct raftblk_req *req)
 {
 	const struct raftblk_payload *p = req->payload;
 	struct remote_read *r = kmalloc(struct_size(r, vec, p->nr_pages), RAFTBLK_GFP_EASY);
 	u32 i;
 
 	if (!r) {
-		raftblk_replica_read_done(vol->replica, raftblk_now(), req, -ENOMEM);
+		raftblk_replica_read_done(&copy->replica, raftblk_now(), req, -ENOMEM);
 		return;
 	}
-	bio_init(&r->bio, raftblk_lower_bdev(vol), r->vec, p->nr_pages, REQ_OP_READ);
+	bio_init(&r->bio, raftblk_lower_bdev(copy), r->vec, p->nr_pages, REQ_OP_READ);
 	r->bio.bi_iter.bi_sector = req->sector;
 	for (i = 0; i < p->nr_pages; i++)
 		__bio_add_page(&r->bio, p->page[i],
 			       min_t(u32, PAGE_SIZE, p->bytes - i * PAGE_SIZE), 0);
-	raftblk_lower_read(vol, req, &r->bio, &r->io, remote_free);
+	raftblk_lower_read(copy, req, &r->bio, &r->io, remote_free);
 }

@@ -26,31 +26,31 @@ static void scrub_submit(struct raftblk_lower *lower, const struct raftblk_actio
 	raftblk_io_end(&op->io);
 }
 
-static void scrub_read(struct raftblk_volume *vol, const struct raftblk_action *act)
+static void scrub_read(struct raftblk_copy *copy, const struct raftblk_action *act)
 {
-	scrub_submit(vol->lower, act);
+	scrub_submit(copy->lower, act);
 }
 
-static void scrub_was_read(struct raftblk_volume *vol, struct raftblk_io *io)
+static void scrub_was_read(struct raftblk_copy *copy, struct raftblk_io *io)
 {
-	void *buf = vol->lower->scrub.buf;
+	void *buf = copy->lower->scrub.buf;
 
 	invalidate_kernel_vmap_range(buf, RAFTBLK_SCRUB_BYTES);
-	raftblk_replica_scrub_read(vol->replica, raftblk_now(), buf, io->status);
+	raftblk_replica_scrub_read(&copy->replica, raftblk_now(), buf, io->status);
 }
 
-static void scrub_write(struct raftblk_volume *vol, const struct raftblk_action *act)
+static void scrub_write(struct raftblk_copy *copy, const struct raftblk_action *act)
 {
-	raftblk_replica_scrub_encode(vol->replica, vol->lower->scrub.buf);
-	scrub_submit(vol->lower, act);
+	raftblk_replica_scrub_encode(&copy->replica, copy->lower->scrub.buf);
+	scrub_submit(copy->lower, act);
 }
 
-static void scrub_written(struct raftblk_volume *vol, struct raftblk_io *io)
+static void scrub_written(struct raftblk_copy *copy, struct raftblk_io *io)
 {
-	vol_warn_ratelimited(vol, "the metadata at sector %llu of %s is damaged and %s rewritten; check the disk\n",
-			     vol->lower->scrub.sector, vol->path,
+	grp_warn_ratelimited(&copy->grp, "the metadata at sector %llu of %s is damaged and %s rewritten; check the disk\n",
+			     copy->lower->scrub.sector, copy->path,
 			     io->status ? "could not be" : "was");
-	raftblk_replica_scrub_written(vol->replica, raftblk_now(), io->status);
+	raftblk_replica_scrub_written(&copy->replica, raftblk_now(), io->status);
 }
 
 /* ---- the superblocks ---- */
@@ -71,20 +71,20 @@ static void supers_work(struct work_struct *work)
 	raftblk_io_hand_over(&op->io);
 }
 
-static void supers_start(struct raftblk_volume *vol, const struct raftblk_action *act)
+static void supers_start(struct raftblk_copy *copy, const struct raftblk_action *act)
 {
-	struct raftblk_scrub_op *op = &vol->lower->scrub;
+	struct raftblk_scrub_op *op = &copy->lower->scrub;
 
 	op->count = (struct raftblk_scrub_count){ };
 	INIT_WORK(&op->work, supers_work);
-	raftblk_io_begin(vol->lower, &op->io, act->type);
+	raftblk_io_begin(copy->lower, &op->io, act->type);
 	op->io.then = &op->work;
 	raftblk_io_end(&op->io);
 }
 
-static void supers_ended(struct raftblk_volume *vol, struct raftblk_io *io)
+static void supers_ended(struct raftblk_copy *copy, struct raftblk_io *io)
 {
-	raftblk_replica_scrubbed_supers(vol->replica, raftblk_now(), vol->lower->scrub.count);
+	raftblk_replica_scrubbed_supers(&copy->replica, raftblk_now(), copy->lower->scrub.count);
 }
 
 const struct raftblk_io_type raftblk_io_scrub_read = { "scrub_read", scrub_read, scrub_was_read };

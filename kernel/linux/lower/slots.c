@@ -6,14 +6,14 @@
  * Always write the whole 4 KiB block of the slot.  A device with 4 KiB sectors cannot write less,
  * or has to read the block first.
  */
-static void vote_write(struct raftblk_volume *vol, const struct raftblk_action *act)
+static void vote_write(struct raftblk_copy *copy, const struct raftblk_action *act)
 {
-	struct raftblk_meta_io *m = &vol->lower->meta[act->type];
+	struct raftblk_meta_io *m = &copy->lower->meta[act->type];
 
-	vol->count[RAFTBLK_A_STATS_VOTES]++;
+	copy->grp.count[RAFTBLK_A_STATS_VOTES]++;
 	memset(m->buf, 0, RAFTBLK_META_BYTES);
-	raftblk_vote_encode(&act->vote, vol->super.uuid, m->buf);
-	raftblk_io_begin(vol->lower, &m->io, act->type);
+	raftblk_vote_encode(&act->vote, copy->grp.super.uuid, m->buf);
+	raftblk_io_begin(copy->lower, &m->io, act->type);
 	raftblk_buf_submit(&m->io, raftblk_stable_opf(&m->io, RAFTBLK_META_BYTES, 1),
 			   RAFTBLK_VOTE_SECTOR(act->vote.generation), m->buf, RAFTBLK_META_BYTES);
 }
@@ -28,9 +28,9 @@ static void add_sections(struct raftblk_bio_chain *c, void *buf, const struct ra
 }
 
 /* The checkpoint has the CRC of its sections, so the two may reach the disk in any order. */
-static void ckpt_write(struct raftblk_volume *vol, const struct raftblk_action *act)
+static void ckpt_write(struct raftblk_copy *copy, const struct raftblk_action *act)
 {
-	struct raftblk_lower *lower = vol->lower;
+	struct raftblk_lower *lower = copy->lower;
 	struct raftblk_meta_io *m = &lower->meta[act->type];
 	u32 list_bytes = raftblk_ckpt_list_bytes(act->ckpt);
 	struct raftblk_bio_chain c = {
@@ -39,8 +39,8 @@ static void ckpt_write(struct raftblk_volume *vol, const struct raftblk_action *
 		.vecs = 1 + list_bytes / RAFTBLK_META_BYTES,
 	};
 
-	vol->count[RAFTBLK_A_STATS_CHECKPOINTS]++;
-	raftblk_ckpt_encode(act->ckpt, vol->super.uuid, m->buf);
+	copy->grp.count[RAFTBLK_A_STATS_CHECKPOINTS]++;
+	raftblk_ckpt_encode(act->ckpt, copy->grp.super.uuid, m->buf);
 	raftblk_io_begin(lower, &m->io, act->type);
 	c.opf = raftblk_stable_opf(&m->io, RAFTBLK_META_BYTES, list_bytes ? U32_MAX : 1);
 	if (raftblk_io_admit(lower, &m->io)) {
@@ -52,19 +52,19 @@ static void ckpt_write(struct raftblk_volume *vol, const struct raftblk_action *
 	raftblk_io_end(&m->io);
 }
 
-static void vote_ended(struct raftblk_volume *vol, struct raftblk_io *io)
+static void vote_ended(struct raftblk_copy *copy, struct raftblk_io *io)
 {
-	raftblk_replica_vote_written(vol->replica, raftblk_now(), io->status);
+	raftblk_replica_vote_written(&copy->replica, raftblk_now(), io->status);
 }
 
-static void ckpt_ended(struct raftblk_volume *vol, struct raftblk_io *io)
+static void ckpt_ended(struct raftblk_copy *copy, struct raftblk_io *io)
 {
-	raftblk_replica_ckpt_written(vol->replica, raftblk_now(), io->status);
-	if (!vol->once || vol->lower->freed == vol->once->freed)
+	raftblk_replica_ckpt_written(&copy->replica, raftblk_now(), io->status);
+	if (!copy->once || copy->lower->freed == copy->once->freed)
 		return;
 	/* A read past the worker may be on its way to a slot that will now be written again. */
-	vol->lower->freed = vol->once->freed;
-	atomic_inc(&vol->unsettled);
+	copy->lower->freed = copy->once->freed;
+	atomic_inc(&copy->unsettled);
 	smp_mb__after_atomic();		/* pairs with direct_read() */
 }
 
@@ -72,36 +72,36 @@ const struct raftblk_io_type raftblk_io_vote = { "vote", vote_write, vote_ended 
 const struct raftblk_io_type raftblk_io_ckpt = { "ckpt", ckpt_write, ckpt_ended };
 
 /* Write a block of the version map, without FUA: the flush before the checkpoint covers it. */
-static void map_write(struct raftblk_volume *vol, const struct raftblk_action *act)
+static void map_write(struct raftblk_copy *copy, const struct raftblk_action *act)
 {
-	struct raftblk_lower *lower = vol->lower;
+	struct raftblk_lower *lower = copy->lower;
 	struct raftblk_meta_io *mio = llist_entry(llist_del_first(&lower->map_free),
 						  struct raftblk_meta_io, io.node);
-	u64 generation = raftblk_vmap_encode(&vol->vmap, act->block, mio->buf);
+	u64 generation = raftblk_vmap_encode(&copy->vmap, act->block, mio->buf);
 
 	raftblk_io_begin(lower, &mio->io, RAFTBLK_ACT_VMAP_WRITE);
 	raftblk_buf_submit(&mio->io, REQ_OP_WRITE | RAFTBLK_BACKGROUND_OPF,
-			   raftblk_vmap_sector(&vol->super, act->block, generation), mio->buf,
+			   raftblk_vmap_sector(&copy->grp.super, act->block, generation), mio->buf,
 			   RAFTBLK_META_BYTES);
 }
 
-static void map_ended(struct raftblk_volume *vol, struct raftblk_io *io)
+static void map_ended(struct raftblk_copy *copy, struct raftblk_io *io)
 {
-	llist_add(&io->node, &vol->lower->map_free);
-	raftblk_replica_vmap_written(vol->replica, raftblk_now(), io->status);
+	llist_add(&io->node, &copy->lower->map_free);
+	raftblk_replica_vmap_written(&copy->replica, raftblk_now(), io->status);
 }
 
 const struct raftblk_io_type raftblk_io_vmap = { "vmap", map_write, map_ended };
 
-static void places_write(struct raftblk_volume *vol, const struct raftblk_action *act)
+static void places_write(struct raftblk_copy *copy, const struct raftblk_action *act)
 {
-	struct raftblk_meta_io *mio = llist_entry(llist_del_first(&vol->lower->map_free),
+	struct raftblk_meta_io *mio = llist_entry(llist_del_first(&copy->lower->map_free),
 						  struct raftblk_meta_io, io.node);
-	u64 sector = raftblk_places_sector(&vol->places, act->places.block, act->places.copy);
+	u64 sector = raftblk_places_sector(&copy->places, act->places.block, act->places.copy);
 	blk_opf_t opf = REQ_OP_WRITE | RAFTBLK_BACKGROUND_OPF;
 
-	raftblk_replica_places_encode(vol->replica, act->places.block, mio->buf);
-	raftblk_io_begin(vol->lower, &mio->io, act->type);
+	raftblk_replica_places_encode(&copy->replica, act->places.block, mio->buf);
+	raftblk_io_begin(copy->lower, &mio->io, act->type);
 	if (act->places.fua)
 		opf = raftblk_stable_opf(&mio->io, RAFTBLK_META_BYTES, 1);
 	raftblk_buf_submit(&mio->io, opf, sector, mio->buf, RAFTBLK_META_BYTES);

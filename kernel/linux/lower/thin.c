@@ -45,18 +45,18 @@ void raftblk_thin_piece(struct block_device *bdev, u64 sector, u64 left,
 }
 
 /* The mark is made of the disk's UUID, so that no data of a user is taken for it. */
-void raftblk_thin_mark(const struct raftblk_volume *vol, void *buf)
+void raftblk_thin_mark(const struct raftblk_copy *copy, void *buf)
 {
 	u32 at;
 
-	for (at = 0; at < RAFTBLK_MARK_BYTES; at += sizeof(vol->super.incarnation))
-		memcpy(buf + at, vol->super.incarnation, sizeof(vol->super.incarnation));
+	for (at = 0; at < RAFTBLK_MARK_BYTES; at += sizeof(copy->grp.super.incarnation))
+		memcpy(buf + at, copy->grp.super.incarnation, sizeof(copy->grp.super.incarnation));
 }
 
 /* Zero what there is of a mark at @sector.  A power cut may have left only some of its sectors. */
-static int mark_remove(struct raftblk_volume *vol, u64 sector, void *buf)
+static int mark_remove(struct raftblk_copy *copy, u64 sector, void *buf)
 {
-	struct block_device *bdev = vol->lower->main.bdev;
+	struct block_device *bdev = copy->lower->main.bdev;
 	void *mark = buf + RAFTBLK_MARK_BYTES;
 	bool found = false;
 	u32 at;
@@ -64,7 +64,7 @@ static int mark_remove(struct raftblk_volume *vol, u64 sector, void *buf)
 	/* Nobody gets data from a block that cannot be read. */
 	if (raftblk_lower_read_sync(bdev, sector, buf, RAFTBLK_MARK_BYTES))
 		return 0;
-	raftblk_thin_mark(vol, mark);
+	raftblk_thin_mark(copy, mark);
 	for (at = 0; at < RAFTBLK_MARK_BYTES; at += SECTOR_SIZE) {
 		if (memcmp(buf + at, mark, SECTOR_SIZE))
 			continue;
@@ -78,40 +78,40 @@ static int mark_remove(struct raftblk_volume *vol, u64 sector, void *buf)
  * A discard may have been interrupted, and its entry may never be applied again, because the member
  * may catch up instead.  That skips what was never written.  A mark stands only where zeros were.
  */
-int raftblk_thin_unmark(struct raftblk_volume *vol, void *buf)
+int raftblk_thin_unmark(struct raftblk_copy *copy, void *buf)
 {
-	struct raftblk_replica *rep = vol->replica;
+	struct raftblk_replica *rep = &copy->replica;
 	const struct raftblk_entry *e;
 	struct raftblk_thin_piece piece;
 	struct raftblk_run run;
 	u64 index, done;
 	int err = 0;
 
-	if (!vol->thin || raftblk_volume_is_witness(vol))
+	if (!copy->thin || raftblk_group_is_witness(&copy->grp))
 		return 0;
 	for (index = rep->applied.index + 1; index <= rep->log.last && !err; index++) {
 		e = raftblk_log_entry(&rep->log, index);
 		for (done = 0; e->op == RAFTBLK_OP_DISCARD && done < e->nsect && !err;
 		     done += piece.nsect) {
-			run = raftblk_places_find(&vol->places, e->sector + done, e->nsect - done);
-			raftblk_thin_piece(vol->lower->main.bdev, run.sector, run.nsect, &piece);
+			run = raftblk_places_find(&copy->places, e->sector + done, e->nsect - done);
+			raftblk_thin_piece(copy->lower->main.bdev, run.sector, run.nsect, &piece);
 			if (piece.mark)
-				err = mark_remove(vol, piece.mark, buf);
+				err = mark_remove(copy, piece.mark, buf);
 		}
 	}
 	return err;
 }
 
 /* Return true if the discard has zeroed the piece.  @buf has RAFTBLK_MARK_BYTES. */
-static bool discard_sync(struct raftblk_volume *vol, u64 sector,
+static bool discard_sync(struct raftblk_copy *copy, u64 sector,
 			 const struct raftblk_thin_piece *piece, void *buf)
 {
-	struct block_device *bdev = vol->lower->main.bdev;
+	struct block_device *bdev = copy->lower->main.bdev;
 	bool marked = piece->mark &&
 		      !raftblk_lower_read_sync(bdev, piece->mark, buf, RAFTBLK_MARK_BYTES);
 
 	if (marked && !memchr_inv(buf, 0, RAFTBLK_MARK_BYTES)) {
-		raftblk_thin_mark(vol, buf);
+		raftblk_thin_mark(copy, buf);
 		marked = !raftblk_lower_write_sync(bdev, piece->mark, buf, RAFTBLK_MARK_BYTES);
 	}
 	return piece->discard && !blkdev_issue_discard(bdev, sector, piece->nsect, GFP_NOIO) &&
@@ -119,9 +119,9 @@ static bool discard_sync(struct raftblk_volume *vol, u64 sector,
 	       !memchr_inv(buf, 0, RAFTBLK_MARK_BYTES);
 }
 
-int raftblk_thin_zero_sync(struct raftblk_volume *vol, u64 sector, u32 *nsect)
+int raftblk_thin_zero_sync(struct raftblk_copy *copy, u64 sector, u32 *nsect)
 {
-	struct block_device *bdev = vol->lower->main.bdev;
+	struct block_device *bdev = copy->lower->main.bdev;
 	void *buf = kvmalloc(RAFTBLK_ZERO_STEP_BYTES, GFP_KERNEL);
 	struct raftblk_thin_piece piece;
 	int err = 0;
@@ -130,7 +130,7 @@ int raftblk_thin_zero_sync(struct raftblk_volume *vol, u64 sector, u32 *nsect)
 		return -ENOMEM;
 	raftblk_thin_piece(bdev, sector, *nsect, &piece);
 	*nsect = piece.nsect;
-	if (!discard_sync(vol, sector, &piece, buf)) {
+	if (!discard_sync(copy, sector, &piece, buf)) {
 		*nsect = min(piece.nsect, RAFTBLK_ZERO_STEP_BYTES >> SECTOR_SHIFT);
 		err = raftblk_lower_read_sync(bdev, sector, buf, *nsect << SECTOR_SHIFT);
 		if (!err && memchr_inv(buf, 0, *nsect << SECTOR_SHIFT))

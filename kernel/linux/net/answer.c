@@ -7,7 +7,7 @@
 #include <linux/slab.h>
 
 #include "../base/task.h"
-#include "../base/volume.h"
+#include "../base/copy.h"
 #include "auth.h"
 #include "link.h"
 
@@ -40,19 +40,19 @@ struct answer {
 /* In the worker */
 
 /* The new member needs these before it can connect to anybody. */
-static void put_secrets(struct answer *ans, struct raftblk_volume *vol)
+static void put_secrets(struct answer *ans, struct raftblk_copy *copy)
 {
 	struct raftblk_wire_joined *j = (void *)ans->body;
 
-	memcpy(j->first, vol->super.secrets.first, sizeof(j->first));
-	j->keys = *raftblk_replica_keys(vol->replica);
-	j->shard_sectors = cpu_to_le64(vol->ini->roster.shard_sectors);
+	memcpy(j->first, copy->grp.super.secrets.first, sizeof(j->first));
+	j->keys = *raftblk_replica_keys(&copy->replica);
+	j->shard_sectors = cpu_to_le64(copy->grp.ini->roster.shard_sectors);
 	ans->bytes = sizeof(*j);
 }
 
-static void put_ticket(struct answer *ans, struct raftblk_volume *vol)
+static void put_ticket(struct answer *ans, struct raftblk_copy *copy)
 {
-	const struct raftblk_replica *rep = vol->replica;
+	const struct raftblk_replica *rep = &copy->replica;
 	const struct raftblk_disk_clients *all = raftblk_sections_clients(&rep->applied.sections);
 	const struct raftblk_disk_client *client = raftblk_client_by_id(all, ans->change.to);
 	struct raftblk_disk_ticket *t = (void *)ans->body;
@@ -62,11 +62,11 @@ static void put_ticket(struct answer *ans, struct raftblk_volume *vol)
 		ans->change.status = -ENOKEY;
 		return;
 	}
-	memcpy(t->uuid, vol->super.uuid, sizeof(t->uuid));
-	memcpy(t->name, vol->super.name, sizeof(t->name));
-	t->block_size = cpu_to_le32(vol->super.block_size);
-	t->shards = vol->super.shards;
-	t->copies = vol->super.copies;
+	memcpy(t->uuid, copy->grp.super.uuid, sizeof(t->uuid));
+	memcpy(t->name, copy->grp.super.name, sizeof(t->name));
+	t->block_size = cpu_to_le32(copy->grp.super.block_size);
+	t->shards = copy->grp.super.shards;
+	t->copies = copy->grp.super.copies;
 	t->client = *client;
 	raftblk_replica_view(rep, &t->view);
 	ans->bytes = sizeof(*t);
@@ -84,35 +84,35 @@ static bool has_joined(const struct answer *ans, const struct raftblk_replica *r
  * witness answers with EAGAIN, because its own log may have another size than the logs of members
  * with data.  The machine asks again, and the witness soon hands leadership to a member with data.
  */
-static void put_volume(struct answer *ans, struct raftblk_volume *vol)
+static void put_volume(struct answer *ans, struct raftblk_copy *copy)
 {
-	const struct raftblk_config *config = raft_config_committed(&vol->replica->raft);
+	const struct raftblk_config *config = raft_config_committed(&copy->replica.raft);
 	struct raftblk_wire_join_resp *r = (void *)ans->body;
 
-	if (raftblk_volume_is_witness(vol)) {
+	if (raftblk_group_is_witness(&copy->grp)) {
 		ans->change.status = -EAGAIN;
 		return;
 	}
-	memcpy(r->uuid, vol->super.uuid, sizeof(r->uuid));
-	memcpy(r->name, vol->super.name, sizeof(r->name));
+	memcpy(r->uuid, copy->grp.super.uuid, sizeof(r->uuid));
+	memcpy(r->name, copy->grp.super.name, sizeof(r->name));
 	r->node_id = cpu_to_le32(ans->change.member.id);
-	r->block_size = cpu_to_le32(vol->super.block_size);
-	r->volume_sectors = cpu_to_le64(vol->ini->size);
-	r->ring_sectors = cpu_to_le64(vol->super.ring_sectors);
-	r->extent_sectors = cpu_to_le32(vol->super.extent_sectors);
-	r->shards = vol->super.shards;
-	r->copies = vol->super.copies;
+	r->block_size = cpu_to_le32(copy->grp.super.block_size);
+	r->volume_sectors = cpu_to_le64(copy->grp.ini->size);
+	r->ring_sectors = cpu_to_le64(copy->grp.super.ring_sectors);
+	r->extent_sectors = cpu_to_le32(copy->grp.super.extent_sectors);
+	r->shards = copy->grp.super.shards;
+	r->copies = copy->grp.super.copies;
 	r->config_index = cpu_to_le64(config->index);
 	raftblk_config_encode(config, &r->config);
 	ans->bytes = sizeof(*r);
-	if (has_joined(ans, vol->replica))
-		put_secrets(ans, vol);
+	if (has_joined(ans, &copy->replica))
+		put_secrets(ans, copy);
 }
 
 /* Add the leader's address.  If it is unknown, answer as if there were no leader. */
-static void put_leader(struct answer *ans, struct raftblk_volume *vol)
+static void put_leader(struct answer *ans, struct raftblk_copy *copy)
 {
-	const struct raftblk_config *config = vol->ini->config;
+	const struct raftblk_config *config = copy->grp.ini->config;
 	int slot = raftblk_config_find(config, ans->change.leader);
 	u32 at = 0;
 
@@ -140,22 +140,22 @@ static void put_culprit(struct answer *ans)
 	ans->bytes = sizeof(*r);
 }
 
-void raftblk_answer_changed(struct raftblk_volume *vol, struct raftblk_change *c)
+void raftblk_answer_changed(struct raftblk_copy *copy, struct raftblk_change *c)
 {
 	struct answer *ans = container_of(c, struct answer, change);
 
 	if (ans->type == RAFTBLK_MSG_JOIN_REQ)
-		ans->needs = vol->replica->feature.needed;
+		ans->needs = copy->replica.feature.needed;
 	/* The client's next handshake may depend on the new keyring, so publish it first. */
-	if (!raftblk_volume_is_stopped(vol))
-		raftblk_net_follow_keys(vol->net);
-	ans->keys_version = vol->replica->keyring.version;
+	if (!raftblk_group_is_stopped(&copy->grp))
+		raftblk_net_follow_keys(copy->grp.net);
+	ans->keys_version = copy->replica.keyring.version;
 	if (!c->status && ans->type == RAFTBLK_MSG_JOIN_REQ)
-		put_volume(ans, vol);
+		put_volume(ans, copy);
 	else if (!c->status && c->client_op == RAFTBLK_CLIENT_ATTACH)
-		put_ticket(ans, vol);
+		put_ticket(ans, copy);
 	else if (c->status == -EREMOTE)
-		put_leader(ans, vol);
+		put_leader(ans, copy);
 	else if (c->status == -ETIMEDOUT && !c->leader && !c->index)
 		c->status = -EAGAIN;
 	else if (c->status)
@@ -177,21 +177,22 @@ static int check_leads(const struct raftblk_replica *rep)
 	return r->leader && r->leader != r->id ? -EREMOTE : -EAGAIN;
 }
 
-static void answer_task(struct raftblk_volume *vol, struct raftblk_task *task, bool stopped)
+static void answer_task(struct raftblk_group *grp, struct raftblk_task *task, bool stopped)
 {
 	struct answer *ans = container_of(task, struct answer, wait.task);
+	struct raftblk_copy *copy = raftblk_copy_of(grp);	/* clients do not listen */
 
-	if (!stopped && !ans->look && (ans->may_wait || check_leads(vol->replica) != -EAGAIN)) {
-		raftblk_replica_change(vol->replica, raftblk_now(), &ans->change);
+	if (!stopped && !ans->look && (ans->may_wait || check_leads(&copy->replica) != -EAGAIN)) {
+		raftblk_replica_change(&copy->replica, raftblk_now(), &ans->change);
 		return;
 	}
-	ans->change.leader = vol->replica->raft.leader;
-	ans->change.status = stopped ? -ESHUTDOWN : check_leads(vol->replica);
-	if (!ans->change.status && !raftblk_replica_admits(vol->replica, ans->change.features))
+	ans->change.leader = copy->replica.raft.leader;
+	ans->change.status = stopped ? -ESHUTDOWN : check_leads(&copy->replica);
+	if (!ans->change.status && !raftblk_replica_admits(&copy->replica, ans->change.features))
 		ans->change.status = -EPROTONOSUPPORT;
 	if (!ans->change.status)
-		ans->change.status = raftblk_replica_may_ask(vol->replica, &ans->change);
-	raftblk_answer_changed(vol, &ans->change);
+		ans->change.status = raftblk_replica_may_ask(&copy->replica, &ans->change);
+	raftblk_answer_changed(copy, &ans->change);
 }
 
 /* In the work item of the handshake, see listen.c */
@@ -250,7 +251,7 @@ static int ask_volume(struct raftblk_net *net, struct answer *ans)
 	int err;
 
 	ans->wait.task.fn = answer_task;
-	err = raftblk_wait_post(net->vol, &ans->wait);
+	err = raftblk_wait_post(net->grp, &ans->wait);
 	while (!err && !wait_for_completion_timeout(&ans->wait.done, HZ / 10))
 		if (READ_ONCE(net->stopping))
 			err = -ESHUTDOWN;

@@ -3,7 +3,7 @@
 #include <linux/jhash.h>
 #include <linux/net.h>
 
-#include "../base/volume.h"
+#include "../base/group.h"
 #include "auth.h"
 #include "link.h"
 
@@ -75,7 +75,7 @@ static const char *cause_of(const struct raftblk_handshake *h, int err)
 }
 
 /* An older release cannot name what it lacks, so say it here.  For members, see dial.c. */
-static void tell_lacks(struct raftblk_volume *vol, const struct raftblk_auth *a)
+static void tell_lacks(struct raftblk_group *grp, const struct raftblk_auth *a)
 {
 	const struct raftblk_handshake *h = &a->line.h;
 	u64 features = h->needs & ~le64_to_cpu(h->hello.compat);
@@ -84,21 +84,21 @@ static void tell_lacks(struct raftblk_volume *vol, const struct raftblk_auth *a)
 	if (h->version == RAFTBLK_HANDSHAKE_MAC)
 		features |= h->needs & RAFTBLK_FEATURE_KEYS;
 	if (features && h->role == RAFTBLK_CONN_JOIN)
-		vol_info_ratelimited(vol, "refused a machine that wants to join, because it lacks features of this volume (%s); install raftblk " RAFTBLK_RELEASE_FORMAT " or newer at %pISc\n",
+		grp_info_ratelimited(grp, "refused a machine that wants to join, because it lacks features of this volume (%s); install raftblk " RAFTBLK_RELEASE_FORMAT " or newer at %pISc\n",
 				     raftblk_features_text(features, names),
 				     RAFTBLK_RELEASE_PARTS(raftblk_features_release(features)),
 				     &a->from);
 }
 
-static bool misleads(struct raftblk_volume *vol, const struct raftblk_handshake *h, int err)
+static bool misleads(struct raftblk_group *grp, const struct raftblk_handshake *h, int err)
 {
 	struct raftblk_state state;
 
 	/* The root speaks for its shards.  They have ids of their own, and their copies move. */
-	if (vol->root)
+	if (grp->shard)
 		return true;
 	/* A follower may be about to hear of the client, and any member that it has attached. */
-	raftblk_volume_state(vol, &state);
+	raftblk_group_state(grp, &state);
 	return h->by_client && ((err == -ENOKEY && state.role != RAFT_LEADER) ||
 				(err == -EKEYREVOKED && !raftblk_key_is_set(h->client.key)));
 }
@@ -126,29 +126,29 @@ static bool repeats(struct raftblk_net *net, const struct raftblk_auth *a, int e
 
 void raftblk_auth_tell(struct raftblk_net *net, const struct raftblk_auth *a, int err)
 {
-	struct raftblk_volume *vol = net->vol;
+	struct raftblk_group *grp = net->grp;
 	const struct raftblk_handshake *h = &a->line.h;
 	const char *cause = cause_of(h, err);
 
-	if (misleads(vol, h, err) || (h->role != RAFTBLK_CONN_JOIN && repeats(net, a, err)))
+	if (misleads(grp, h, err) || (h->role != RAFTBLK_CONN_JOIN && repeats(net, a, err)))
 		return;
 	if (err == -EPROTONOSUPPORT)
-		tell_lacks(vol, a);
+		tell_lacks(grp, a);
 	else if (err == -ESTALE && h->peer_id)
-		vol_info_ratelimited(vol, "refused node %u: it came back with another disk, so it has to join as a new member; 'raftblk member replace %s %u' says how (the machine is %pISc)\n",
-				     h->peer_id, vol->super.name, h->peer_id, &a->from);
+		grp_info_ratelimited(grp, "refused node %u: it came back with another disk, so it has to join as a new member; 'raftblk member replace %s %u' says how (the machine is %pISc)\n",
+				     h->peer_id, grp->super.name, h->peer_id, &a->from);
 	else if (h->by_client && (err == -EIDRM || err == -ENOKEY))
-		vol_info_ratelimited(vol, "refused a machine at %pISc, because it is no client of this volume, or was removed; 'raftblk client add' adds one\n",
+		grp_info_ratelimited(grp, "refused a machine at %pISc, because it is no client of this volume, or was removed; 'raftblk client add' adds one\n",
 				     &a->from);
 	else if (err == -EKEYREVOKED && raftblk_is_client(h->peer_id))
-		vol_info_ratelimited(vol, "refused a machine at %pISc that says it is client %u, because it does not have that client's key\n",
+		grp_info_ratelimited(grp, "refused a machine at %pISc that says it is client %u, because it does not have that client's key\n",
 				     &a->from, h->peer_id);
 	else if (err == -EIDRM && h->peer_id)
-		vol_info_ratelimited(vol, "refused node %u: it was removed from the volume; 'raftblk status' on that machine (%pISc) says what to do\n",
+		grp_info_ratelimited(grp, "refused node %u: it was removed from the volume; 'raftblk status' on that machine (%pISc) says what to do\n",
 				     h->peer_id, &a->from);
 	else if (cause && h->peer_id)
-		vol_info_ratelimited(vol, "refused a machine at %pISc that says it is node %u, because %s\n",
+		grp_info_ratelimited(grp, "refused a machine at %pISc that says it is node %u, because %s\n",
 				     &a->from, h->peer_id, cause);
 	else if (cause)
-		vol_info_ratelimited(vol, "refused a machine at %pISc, because %s\n", &a->from, cause);
+		grp_info_ratelimited(grp, "refused a machine at %pISc, because %s\n", &a->from, cause);
 }

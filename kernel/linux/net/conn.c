@@ -5,7 +5,7 @@
 #include <net/sock.h>
 
 #include "../base/task.h"
-#include "../base/volume.h"
+#include "../base/group.h"
 #include "link.h"
 
 /*
@@ -21,7 +21,7 @@ static void conn_signal(struct raftblk_conn *conn, u32 bit)
 	 */
 	smp_mb__before_atomic();
 	set_bit(bit, &conn->flags);
-	raftblk_volume_kick(conn->net->vol);
+	raftblk_group_kick(conn->net->grp);
 }
 
 static void conn_data_ready(struct sock *sk)

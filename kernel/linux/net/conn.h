@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: GPL-2.0 */
 /*
- * An established connection.  It belongs to the volume's worker, which never blocks on its socket.
+ * An established connection.  It belongs to the group's worker, which never blocks on its socket.
  *
  * The work that did the handshake creates the connection (raftblk_conn_create) and puts it into
  * net->incoming.  There, a newer connection replaces an older one with the same peer and role.  The

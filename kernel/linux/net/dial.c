@@ -7,7 +7,7 @@
 
 #include "../base/queue.h"
 #include "../base/task.h"
-#include "../base/volume.h"
+#include "../base/group.h"
 #include "auth.h"
 #include "link.h"
 
@@ -68,7 +68,7 @@ static int dial_connect(struct raftblk_dial *dial)
 	int err;
 
 	if (!dial->sock) {
-		err = raftblk_sock_for(&dial->link->net->vol->super.listen, &dial->addr,
+		err = raftblk_sock_for(&dial->link->net->grp->super.listen, &dial->addr,
 				       &dial->sock);
 		if (err)
 			return err;
@@ -97,7 +97,7 @@ static bool dial_finds_format0(struct raftblk_net *net, struct raftblk_auth *a,
 	struct socket *sock;
 	bool found = false;
 
-	if (raftblk_sock_for(&net->vol->super.listen, addr, &sock))
+	if (raftblk_sock_for(&net->grp->super.listen, addr, &sock))
 		return false;
 	if (!raftblk_sockset_add(&net->guests, &ref, sock)) {
 		found = !raftblk_sock_connect(sock, addr, true) && raftblk_auth_is_format0(a, sock);
@@ -111,7 +111,7 @@ static bool dial_finds_format0(struct raftblk_net *net, struct raftblk_auth *a,
 static int dial_greet(struct raftblk_dial *dial, struct raftblk_auth *a)
 {
 	struct raftblk_net *net = dial->link->net;
-	struct raftblk_volume *vol = net->vol;
+	struct raftblk_group *grp = net->grp;
 	struct raftblk_handshake *h = &a->line.h;
 	struct socket *sock = dial->sock;
 	struct raftblk_sockref ref;
@@ -126,8 +126,8 @@ static int dial_greet(struct raftblk_dial *dial, struct raftblk_auth *a)
 	raftblk_net_greet(net, h);
 	err = raftblk_line_connect(&a->line);
 	if (err == -EIDRM) {
-		set_bit(RAFTBLK_VOL_REMOVED, &vol->flags);
-		raftblk_volume_kick(vol);
+		set_bit(RAFTBLK_GRP_REMOVED, &grp->flags);
+		raftblk_group_kick(grp);
 	} else if (err) {
 		raftblk_net_knocked(net, h);
 	}
@@ -145,34 +145,35 @@ static int dial_greet(struct raftblk_dial *dial, struct raftblk_auth *a)
 /* If @err is about the peer's version or key, say so in the log, only once.  Under net->lock. */
 static void dial_tell(struct raftblk_link *link, int err)
 {
-	const struct raftblk_volume *vol = link->net->vol;
+	const struct raftblk_group *grp = link->net->grp;
 	char names[RAFTBLK_FEATURES_TEXT];
 	u64 needs = link->net->needs;
 
 	/* The root speaks for its shards.  A member learns a new client's key a moment late. */
-	if (err == link->told || vol->root || (vol->client && err == -EKEYREVOKED))
+	if (err == link->told || grp->shard ||
+	    (grp->vol->cluster->is_client && err == -EKEYREVOKED))
 		return;
 	if (err == -EPROTOTYPE)
-		vol_warn(vol, "node %u runs the first release of raftblk, which cannot talk to later ones. On that machine, take the volume down, install this version, restart, and run 'raftblk convert DEV'\n",
+		grp_warn(grp, "node %u runs the first release of raftblk, which cannot talk to later ones. On that machine, take the volume down, install this version, restart, and run 'raftblk convert DEV'\n",
 			 link->id);
 	else if (err == -ENOPKG)
-		vol_warn(vol, "node %u is not connected, because its module lacks features of this volume (%s); install raftblk " RAFTBLK_RELEASE_FORMAT " or newer there, and restart it\n",
+		grp_warn(grp, "node %u is not connected, because its module lacks features of this volume (%s); install raftblk " RAFTBLK_RELEASE_FORMAT " or newer there, and restart it\n",
 			 link->id, raftblk_features_text(needs, names),
 			 RAFTBLK_RELEASE_PARTS(raftblk_features_release(needs)));
 	else if (err == -EPROTONOSUPPORT && link->needs_release)
-		vol_warn(vol, "node %u refuses this member, because the volume needs raftblk " RAFTBLK_RELEASE_FORMAT " or newer; install that here, and restart\n",
+		grp_warn(grp, "node %u refuses this member, because the volume needs raftblk " RAFTBLK_RELEASE_FORMAT " or newer; install that here, and restart\n",
 			 link->id, RAFTBLK_RELEASE_PARTS(link->needs_release));
 	else if (err == -EPROTONOSUPPORT)
-		vol_warn(vol, "node %u runs another version of raftblk, so it is not connected; 'raftblk status %s' says what to do\n",
-			 link->id, vol->super.name);
+		grp_warn(grp, "node %u runs another version of raftblk, so it is not connected; 'raftblk status %s' says what to do\n",
+			 link->id, grp->super.name);
 	else if (err == -EKEYREJECTED)
-		vol_warn(vol, "refused the machine at the address of node %u, because it does not have that member's key; 'raftblk status %s' says what to do\n",
-			 link->id, vol->super.name);
+		grp_warn(grp, "refused the machine at the address of node %u, because it does not have that member's key; 'raftblk status %s' says what to do\n",
+			 link->id, grp->super.name);
 	else if (err == -EKEYREVOKED)
-		vol_warn(vol, "node %u does not know this member's key; 'raftblk status %s' says what to do\n",
-			 link->id, vol->super.name);
+		grp_warn(grp, "node %u does not know this member's key; 'raftblk status %s' says what to do\n",
+			 link->id, grp->super.name);
 	else if (err == -EBADMSG)
-		vol_warn(vol, "the connection to node %u was closed because a message arrived damaged; if this repeats, check the network, and who can change packets on it\n",
+		grp_warn(grp, "the connection to node %u was closed because a message arrived damaged; if this repeats, check the network, and who can change packets on it\n",
 			 link->id);
 	else
 		return;
@@ -225,7 +226,7 @@ static void dial_work(struct work_struct *work)
 	/* Take turns between the configured address and the one where the peer was last met. */
 	dial->there = !raftblk_addr_same(&dial->addr, &link->place.addr);
 	/* A machine that is down has no copy either, if it had none. */
-	dial->absent = net->vol->root && net->vol->client &&
+	dial->absent = net->grp->shard && !raftblk_group_is_copy(net->grp) &&
 		       (err == -ENOENT || (dial->absent && !met));
 	link->needs_release = needs_release;
 	dial_tell(link, err);

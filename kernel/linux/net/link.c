@@ -3,7 +3,7 @@
 #include <net/sock.h>
 
 #include "link.h"
-#include "../base/volume.h"
+#include "../base/group.h"
 
 /* How long a peer may take to connect to us before we connect to it, see net_knock(). */
 #define KNOCK_AFTER	(3 * HZ)
@@ -33,9 +33,9 @@ static void link_set_error(struct raftblk_link *link, int err)
 static void link_report(struct raftblk_link *link, int err)
 {
 	if (err != -EPROTO && err != -EBADMSG)
-		vol_dbg(link->net->vol, "node %u: connection changed (error %d)\n", link->id, err);
+		grp_dbg(link->net->grp, "node %u: connection changed (error %d)\n", link->id, err);
 	else if (__ratelimit(&link->log_limit))
-		vol_warn(link->net->vol, "the connection to node %u was closed because %s\n", link->id,
+		grp_warn(link->net->grp, "the connection to node %u was closed because %s\n", link->id,
 			 err == -EPROTO ? "that node sent an invalid message; check that both machines have the same version of raftblk" :
 			 "a message arrived damaged; if this repeats, check the network, and who can change packets on it");
 }
@@ -49,6 +49,7 @@ void raftblk_link_knock(struct raftblk_link *link)
 void raftblk_link_drop(struct raftblk_link *link, u32 role, int err)
 {
 	struct raftblk_conn *conn = link->conn[role];
+	struct raftblk_group *grp = link->net->grp;
 	unsigned long lived = jiffies - conn->since;
 	bool reset = err == -ECONNRESET || err == -EPIPE;
 
@@ -56,10 +57,10 @@ void raftblk_link_drop(struct raftblk_link *link, u32 role, int err)
 	raftblk_conn_close(conn);
 	link_set_error(link, err);
 	link_report(link, err);
-	if (reset && link->net->vol->replica)
-		raftblk_replica_reset(link->net->vol->replica, raftblk_now(), link->id);
+	if (reset && raftblk_group_is_copy(grp))
+		raftblk_replica_reset(raftblk_replica_of(grp->ini), raftblk_now(), link->id);
 	/* Status has to know whether the machine runs and only its volume is down. */
-	link->knock_at = jiffies + (reset && !link->net->vol->root ? KNOCK_SOON : KNOCK_AFTER);
+	link->knock_at = jiffies + (reset && !grp->shard ? KNOCK_SOON : KNOCK_AFTER);
 	raftblk_dial_again(&link->dial[role], lived);
 }
 
@@ -114,7 +115,7 @@ void raftblk_link_set(struct raftblk_link *link, const struct raftblk_member *m)
 	link->id = m->id;
 	link->addr = m->addr;
 	memcpy(link->incarnation, m->incarnation, sizeof(link->incarnation));
-	link->dials = net->vol->super.node_id > m->id;
+	link->dials = net->grp->super.node_id > m->id;
 	spin_unlock(&net->lock);
 	for (role = 0; role < 2; role++) {
 		/* the peer has another disk now, so it is another member */
@@ -153,7 +154,7 @@ static struct raftblk_link *link_for_newcomer(struct raftblk_net *net,
 	struct raftblk_member m = { .id = conn->peer };
 	struct raftblk_link *link;
 
-	if (!raftblk_config_is_newcomer(net->vol->ini->config, m.id))
+	if (!raftblk_config_is_newcomer(net->grp->ini->config, m.id))
 		return NULL;
 	link = raftblk_link_unused(net);
 	if (!link)
@@ -189,28 +190,35 @@ static void link_move(struct raftblk_link *link, const struct raftblk_greeting *
 	link->net->moved = true;
 }
 
-bool raftblk_link_greeted(struct raftblk_link *link, const struct raftblk_greeting *g)
+static bool member_accepts(struct raftblk_link *link, const struct raftblk_greeting *g)
 {
 	struct raftblk_net *net = link->net;
-	struct raftblk_replica *rep = net->vol->replica;
+	struct raftblk_replica *rep = raftblk_replica_of(net->grp->ini);
 	struct raftblk_greeting said = *g;
 
 	/* If the peer was started again and has no open connection, its earlier life has ended. */
-	if (rep && g->life != link->place.life && !link_is_open(link))
+	if (g->life != link->place.life && !link_is_open(link))
 		raft_peer_gone(&rep->raft, link->id);
-	said.known_here = raftblk_addr_same(&g->known_addr, &net->vol->super.listen);
-	/* A client leaves it to the members which of two machines is the right one. */
-	if (rep ? raftblk_replica_greeted(rep, raftblk_now(), link->id, &said) :
-		  !net->vol->ini->refusal) {
-		if (g->life != link->place.life)
-			link_move(link, g);
+	said.known_here = raftblk_addr_same(&g->known_addr, &net->grp->super.listen);
+	if (raftblk_replica_greeted(rep, raftblk_now(), link->id, &said))
 		return true;
-	}
-	if (rep && rep->raft.recall.superseded && !net->elsewhere.family)
+	if (rep->raft.recall.superseded && !net->elsewhere.family)
 		net->elsewhere = g->known_addr;
 	else
 		link->refused = (struct raftblk_place){ g->life, raftblk_now(), g->addr };
 	return false;
+}
+
+bool raftblk_link_greeted(struct raftblk_link *link, const struct raftblk_greeting *g)
+{
+	struct raftblk_group *grp = link->net->grp;
+
+	/* A client leaves it to the members which of two machines is the right one. */
+	if (raftblk_group_is_copy(grp) ? !member_accepts(link, g) : grp->ini->refusal)
+		return false;
+	if (g->life != link->place.life)
+		link_move(link, g);
+	return true;
 }
 
 bool raftblk_link_is_current(const struct raftblk_link *link, const struct raftblk_conn *conn)
@@ -257,14 +265,14 @@ void raftblk_link_take(struct raftblk_net *net, struct raftblk_conn *conn)
 		raftblk_conn_close(old);
 	conn->stat = &link->stat;
 	raftblk_conn_attach(conn);
-	raftblk_node_call(net->vol->ini, connected, raftblk_now(), conn->peer);
+	raftblk_node_call(net->grp->ini, connected, raftblk_now(), conn->peer);
 	link_set_error(link, 0);
 	link_report(link, 0);
 }
 
-bool raftblk_net_is_connected(struct raftblk_volume *vol, u32 id)
+bool raftblk_net_is_connected(struct raftblk_group *grp, u32 id)
 {
-	const struct raftblk_link *link = raftblk_link_find(vol->net, id);
+	const struct raftblk_link *link = raftblk_link_find(grp->net, id);
 
 	return link && link->conn[RAFTBLK_CONN_CONTROL] && link->conn[RAFTBLK_CONN_DATA];
 }
@@ -272,7 +280,7 @@ bool raftblk_net_is_connected(struct raftblk_volume *vol, u32 id)
 /* Does a second machine run as this peer?  No, if its address now belongs to another member. */
 static bool link_has_copy(const struct raftblk_link *link)
 {
-	const struct raft *r = &link->net->vol->replica->raft;
+	const struct raft *r = &raftblk_replica_of(link->net->grp->ini)->raft;
 	int slot = raftblk_config_find(&r->config, link->id);
 	u32 i;
 
@@ -284,10 +292,10 @@ static bool link_has_copy(const struct raftblk_link *link)
 	return true;
 }
 
-void raftblk_net_stat(struct raftblk_volume *vol, u32 slot, struct raftblk_net_stat *st)
+void raftblk_net_stat(struct raftblk_group *grp, u32 slot, struct raftblk_net_stat *st)
 {
-	const struct raftblk_config *config = vol->ini->config;
-	struct raftblk_net *net = vol->net;
+	const struct raftblk_config *config = grp->ini->config;
+	struct raftblk_net *net = grp->net;
 	struct raftblk_link *link = raftblk_link_find(net, config->member[slot].id);
 	u32 role;
 
@@ -303,7 +311,7 @@ void raftblk_net_stat(struct raftblk_volume *vol, u32 slot, struct raftblk_net_s
 	}
 	if (link->place.life && !raftblk_addr_same(&link->place.addr, &link->addr))
 		st->runs_at = link->place.addr;
-	if (vol->replica && link_has_copy(link))
+	if (raftblk_group_is_copy(grp) && link_has_copy(link))
 		st->copy_at = link->refused.addr;
 	spin_lock(&net->lock);
 	st->last_error = link->last_error;
@@ -312,24 +320,24 @@ void raftblk_net_stat(struct raftblk_volume *vol, u32 slot, struct raftblk_net_s
 	spin_unlock(&net->lock);
 }
 
-void raftblk_net_tell_copy(struct raftblk_volume *vol, u32 id)
+void raftblk_net_tell_copy(struct raftblk_group *grp, u32 id)
 {
-	const struct raftblk_link *link = id ? raftblk_link_find(vol->net, id) : NULL;
+	const struct raftblk_link *link = id ? raftblk_link_find(grp->net, id) : NULL;
 	struct sockaddr_storage one, other;
 
 	if (id && !link)
 		return;
-	raftblk_addr_to_sockaddr(link ? &link->place.addr : &vol->net->elsewhere, &one);
-	raftblk_addr_to_sockaddr(link ? &link->refused.addr : &vol->super.listen, &other);
+	raftblk_addr_to_sockaddr(link ? &link->place.addr : &grp->net->elsewhere, &one);
+	raftblk_addr_to_sockaddr(link ? &link->refused.addr : &grp->super.listen, &other);
 	if (link)
-		vol_warn(vol, "node %u runs on two machines, at %pISpc and at %pISpc. The volume uses the one that was started later, at %pISpc. On the wrong machine, run 'raftblk down %s' and then 'raftblk wipe DEV'; otherwise node %u starts there again at the next boot\n",
-			 id, &one, &other, &one, vol->super.name, id);
+		grp_warn(grp, "node %u runs on two machines, at %pISpc and at %pISpc. The volume uses the one that was started later, at %pISpc. On the wrong machine, run 'raftblk down %s' and then 'raftblk wipe DEV'; otherwise node %u starts there again at the next boot\n",
+			 id, &one, &other, &one, grp->super.name, id);
 	else
-		vol_warn(vol, "this member also runs on another machine, at %pISpc. It was started there later, so it no longer takes part here; 'raftblk status %s' says what to do\n",
-			 &one, vol->super.name);
+		grp_warn(grp, "this member also runs on another machine, at %pISpc. It was started there later, so it no longer takes part here; 'raftblk status %s' says what to do\n",
+			 &one, grp->super.name);
 }
 
-const struct raftblk_addr *raftblk_net_elsewhere(const struct raftblk_volume *vol)
+const struct raftblk_addr *raftblk_net_elsewhere(const struct raftblk_group *grp)
 {
-	return &vol->net->elsewhere;
+	return &grp->net->elsewhere;
 }

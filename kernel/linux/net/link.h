@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: GPL-2.0 */
 /*
- * A volume's part of the network code: its peers, and how connections to them are made.
+ * A group's part of the network code: its peers, and how connections to them are made.
  *
- * This code runs in the volume's worker (established connections), in work items (connecting, and
+ * This code runs in the group's worker (established connections), in work items (connecting, and
  * the handshake of accepted connections), in socket callbacks (softirq), and in the callers of
  * raftblk_net_start() and raftblk_net_stop().
  *
@@ -29,7 +29,7 @@
 struct raftblk_auth;
 struct raftblk_link;
 struct raftblk_listener;
-struct raftblk_volume;
+struct raftblk_group;
 
 /*
  * More than there can be peers, because the link of a peer that has left is still in use until the
@@ -130,10 +130,11 @@ struct raftblk_refusal {
 };
 
 /**
- * struct raftblk_net - a volume's part of the network code
- * @kref: held by the volume (from start to stop), and by each handshake that has found this struct
- * @vol: the volume.  The worker, callbacks, dials and handshakes may use it until
+ * struct raftblk_net - a group's part of the network code
+ * @kref: held by the group (from start to stop), and by each handshake that has found this struct
+ * @grp: the group.  The worker, callbacks, dials and handshakes may use it until
  *	raftblk_net_stop() has ended
+ * @offers: the features that this node has
  * @listener: NULL if the member has no address
  * @in_listener: in listener->nets; protected by listener->lock
  * @guests: sockets that are connecting, or in a handshake for this volume
@@ -162,7 +163,8 @@ struct raftblk_refusal {
  */
 struct raftblk_net {
 	struct kref kref;
-	struct raftblk_volume *vol;
+	struct raftblk_group *grp;
+	u64 offers;
 	struct raftblk_listener *listener;
 	struct list_head in_listener;
 	struct raftblk_sockset guests;
@@ -233,10 +235,10 @@ void raftblk_net_knocked(struct raftblk_net *net, const struct raftblk_handshake
 /* trust.c */
 
 /* Fill in this side's identity and secrets, for raftblk_net_greet(). */
-void raftblk_trust_prepare(struct raftblk_volume *vol, struct raftblk_handshake *h);
+void raftblk_trust_prepare(struct raftblk_group *grp, struct raftblk_handshake *h);
 
 /* As raftblk_net_admit(), for a client. */
-int raftblk_trust_admit_client(struct raftblk_volume *vol, const struct raftblk_handshake *h);
+int raftblk_trust_admit_client(struct raftblk_group *grp, const struct raftblk_handshake *h);
 
 /* Worker: would the peer be let in now?  And would the connection be made like this? */
 bool raftblk_conn_is_trusted(const struct raftblk_conn *conn);

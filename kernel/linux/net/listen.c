@@ -15,7 +15,7 @@
 
 #include "auth.h"
 #include "link.h"
-#include "../base/volume.h"
+#include "../base/group.h"
 
 /* Limits for simultaneous handshakes, without those that listener_evict() has dropped. */
 #define MAX_MEMBERS	128	/* from addresses of members of any volume here */
@@ -99,8 +99,8 @@ static struct raftblk_net *handshake_find_net(struct handshake *hs)
 
 	spin_lock(&l->lock);
 	list_for_each_entry(net, &l->nets, in_listener) {
-		/* net->vol exists at least until raftblk_net_stop() has taken @net off this list */
-		if (memcmp(net->vol->super.uuid, h->uuid, sizeof(h->uuid)))
+		/* net->grp exists at least until raftblk_net_stop() has taken @net off this list */
+		if (memcmp(net->grp->super.uuid, h->uuid, sizeof(h->uuid)))
 			continue;
 		kref_get(&net->kref);
 		found = net;
@@ -134,7 +134,7 @@ static int handshake_with(struct handshake *hs, struct raftblk_net *net)
 		if (h->role == RAFTBLK_CONN_JOIN)
 			err = h->peer_id ? -EPROTO : 0;
 		else if (h->by_client || raftblk_is_client(h->peer_id))
-			err = raftblk_trust_admit_client(net->vol, h);
+			err = raftblk_trust_admit_client(net->grp, h);
 		else
 			err = raftblk_net_admit(net, h);
 		/* This side has to connect.  The greeting tells the worker where the peer is. */

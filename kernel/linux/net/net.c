@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: GPL-2.0
-/* A volume's part of the network code: start, stop, peers, and the worker's rounds. */
+/* A group's part of the network code: start, stop, peers, and the worker's rounds. */
 #include <linux/sched.h>
 #include <linux/slab.h>
 #include <net/sock.h>
 
 #include "../base/extack.h"
-#include "../base/volume.h"
+#include "../base/group.h"
 #include "link.h"
 
 /* About how many bytes to read in one call of raftblk_net_work(). */
@@ -25,12 +25,12 @@ void raftblk_net_put(struct raftblk_net *net)
 
 static void net_here(struct raftblk_net *net)
 {
-	struct raftblk_contact c = raftblk_node_contact(net->vol->ini);
+	struct raftblk_contact c = raftblk_node_contact(net->grp->ini);
 
-	net->here = (struct raftblk_place){ c.life, c.began_at, net->vol->super.listen };
+	net->here = (struct raftblk_place){ c.life, c.began_at, net->grp->super.listen };
 }
 
-static struct raftblk_net *net_alloc(struct raftblk_volume *vol)
+static struct raftblk_net *net_alloc(struct raftblk_group *grp)
 {
 	struct raftblk_net *net = kvzalloc(sizeof(*net), GFP_KERNEL);
 	u32 i;
@@ -38,8 +38,9 @@ static struct raftblk_net *net_alloc(struct raftblk_volume *vol)
 	if (!net)
 		return NULL;
 	kref_init(&net->kref);
-	net->vol = vol;
-	net->needs = vol->replica ? vol->replica->feature.needed : 0;
+	net->grp = grp;
+	net->needs = raftblk_node_contact(grp->ini).needs;
+	net->offers = raftblk_node_contact(grp->ini).offers;
 	net_here(net);
 	INIT_LIST_HEAD(&net->in_listener);
 	raftblk_sockset_init(&net->guests);
@@ -66,28 +67,28 @@ static const struct raftblk_reason listen_error[] = {
 	{ 0, "cannot listen on the member's address; choose another one with --addr" },
 };
 
-int raftblk_net_start(struct raftblk_volume *vol, struct netlink_ext_ack *extack)
+int raftblk_net_start(struct raftblk_group *grp, struct netlink_ext_ack *extack)
 {
 	struct raftblk_net *net;
 	int err;
 
-	net = net_alloc(vol);
+	net = net_alloc(grp);
 	if (!net)
 		return -ENOMEM;
-	if (vol->root)
-		raftblk_roster_fetch(vol);
+	if (grp->shard)
+		raftblk_roster_fetch(grp);
 	else
-		raftblk_keys_publish(vol);
+		raftblk_keys_publish(grp);
 	/* A member without an address is the only one of its volume, so nobody connects. */
-	if (vol->super.listen.family && !vol->client) {
-		err = raftblk_listen(net, &vol->super.listen);
+	if (grp->super.listen.family && raftblk_group_is_copy(grp)) {
+		err = raftblk_listen(net, &grp->super.listen);
 		if (err) {
 			raftblk_explain(extack, err, listen_error);
 			raftblk_net_put(net);
 			return err;
 		}
 	}
-	vol->net = net;
+	grp->net = net;
 	return 0;
 }
 
@@ -121,9 +122,9 @@ static void net_close_all(struct raftblk_net *net)
  * - the callbacks of the connections were removed under sk_callback_lock.  Apart from them, only
  *   the worker uses connections, and it has not done so since raftblk_worker_quiesce().
  */
-void raftblk_net_stop(struct raftblk_volume *vol)
+void raftblk_net_stop(struct raftblk_group *grp)
 {
-	struct raftblk_net *net = vol->net;
+	struct raftblk_net *net = grp->net;
 	u32 i;
 
 	spin_lock(&net->lock);
@@ -136,16 +137,16 @@ void raftblk_net_stop(struct raftblk_volume *vol)
 		raftblk_dial_stop(&net->link[i].dial[RAFTBLK_CONN_DATA]);
 	}
 	net_close_all(net);
-	vol->net = NULL;
+	grp->net = NULL;
 	raftblk_net_put(net);
 }
 
 int raftblk_net_admit(struct raftblk_net *net, const struct raftblk_handshake *h)
 {
-	struct raftblk_volume *vol = net->vol;
+	struct raftblk_group *grp = net->grp;
 	int slot, err = 0;
 
-	if (le32_to_cpu(h->hello.to_id) != vol->super.node_id)
+	if (le32_to_cpu(h->hello.to_id) != grp->super.node_id)
 		return -EREMCHG;
 	spin_lock(&net->lock);
 	slot = raftblk_config_find(&net->config, h->peer_id);
@@ -154,7 +155,7 @@ int raftblk_net_admit(struct raftblk_net *net, const struct raftblk_handshake *h
 		err = -EIDRM;
 	else if (net->needs & ~h->theirs.features)
 		err = -EPROTONOSUPPORT;
-	else if (h->peer_id <= vol->super.node_id)
+	else if (h->peer_id <= grp->super.node_id)
 		err = -EINVAL;
 	else if (slot < 0)
 		err = raftblk_config_is_newcomer(&net->config, h->peer_id) ? 0 : -EAGAIN;
@@ -173,9 +174,8 @@ void raftblk_net_greet(struct raftblk_net *net, struct raftblk_handshake *h)
 	struct raftblk_place peer = {};
 	u32 i;
 
-	raftblk_trust_prepare(net->vol, h);
-	/* These never change. */
-	h->offers = net->vol->replica ? net->vol->replica->params.features : RAFTBLK_FEATURES;
+	raftblk_trust_prepare(net->grp, h);
+	h->offers = net->offers;
 	spin_lock(&net->lock);
 	h->needs = net->needs;
 	/*
@@ -205,7 +205,7 @@ void raftblk_net_knocked(struct raftblk_net *net, const struct raftblk_handshake
 	u32 i;
 
 	/* The keyring may have changed since the handshake began. */
-	if (!h->theirs.life || !keys_are_present(net->vol->cluster, h))
+	if (!h->theirs.life || !keys_are_present(net->grp->vol->cluster, h))
 		return;
 	spin_lock(&net->lock);
 	for (i = 0; i < RAFTBLK_LINKS && !net->stopping; i++) {
@@ -213,7 +213,7 @@ void raftblk_net_knocked(struct raftblk_net *net, const struct raftblk_handshake
 			continue;
 		net->link[i].knock = h->theirs;
 		net->knocked = true;
-		raftblk_volume_kick(net->vol);
+		raftblk_group_kick(net->grp);
 	}
 	spin_unlock(&net->lock);
 }
@@ -256,7 +256,7 @@ int raftblk_net_add(struct raftblk_net *net, struct socket *sock,
 	 */
 	if (dial)
 		dial->busy = false;
-	raftblk_volume_kick(net->vol);
+	raftblk_group_kick(net->grp);
 	spin_unlock(&net->lock);
 	if (old)
 		raftblk_conn_close(old);
@@ -269,10 +269,9 @@ int raftblk_net_add(struct raftblk_net *net, struct socket *sock,
  */
 static void net_configure(struct raftblk_net *net)
 {
-	const struct raftblk_replica *rep = net->vol->replica;
-	const struct raftblk_initiator *ini = net->vol->ini;
+	const struct raftblk_initiator *ini = net->grp->ini;
 	const struct raftblk_config *config = ini->config;
-	bool settled = rep && config->index && config->index <= rep->raft.commit;
+	bool settled = raftblk_node_contact(ini).settled;
 	u32 i, config_gen = raftblk_node_contact(ini).config_gen;
 
 	if (net->config_gen == config_gen && net->settled == settled && !ini->removed)
@@ -369,7 +368,7 @@ static void net_renew(struct raftblk_net *net)
 static void net_raise_needs(struct raftblk_net *net)
 {
 	spin_lock(&net->lock);
-	net->needs = net->vol->replica->feature.needed;
+	net->needs = raftblk_node_contact(net->grp->ini).needs;
 	spin_unlock(&net->lock);
 	net->moved = true;
 }
@@ -409,14 +408,14 @@ static bool net_receive(struct raftblk_net *net, u32 role, s64 *budget)
 	return (net->nr_visitors && raftblk_visitors_receive(net, role, budget)) || more;
 }
 
-bool raftblk_net_has_leader(struct raftblk_volume *vol)
+bool raftblk_net_has_leader(struct raftblk_group *grp)
 {
-	const struct raft *r = &vol->replica->raft;
+	u32 leader = raftblk_node_contact(grp->ini).leader;
 	const struct raftblk_link *link;
 
-	if (!r->leader || r->leader == r->id)
-		return r->leader;
-	link = raftblk_link_find(vol->net, r->leader);
+	if (!leader || leader == grp->ini->id)
+		return leader;
+	link = raftblk_link_find(grp->net, leader);
 	return link && link->conn[RAFTBLK_CONN_CONTROL];
 }
 
@@ -430,7 +429,7 @@ static void net_knock(struct raftblk_net *net)
 {
 	u32 i;
 
-	if (net->vol->ini->removed)
+	if (net->grp->ini->removed)
 		return;
 	for (i = 0; i < net->nr_links; i++) {
 		struct raftblk_link *link = &net->link[i];
@@ -444,7 +443,7 @@ static void net_knock(struct raftblk_net *net)
 /* Does the last view lack a copy on machine @id? */
 static bool net_lacks_copy(struct raftblk_net *net, u32 id)
 {
-	const struct raftblk_config *c = &net->vol->client->config;
+	const struct raftblk_config *c = &raftblk_client_of(net->grp->ini)->config;
 	u32 i;
 
 	for (i = 0; i < c->nr; i++)
@@ -456,11 +455,11 @@ static bool net_lacks_copy(struct raftblk_net *net, u32 id)
 /* Is a machine with a copy connected?  It would tell of a new one. */
 static bool net_gets_views(struct raftblk_net *net)
 {
-	const struct raftblk_config *c = &net->vol->client->config;
+	const struct raftblk_config *c = &raftblk_client_of(net->grp->ini)->config;
 	u32 i;
 
 	for (i = 0; i < c->nr; i++)
-		if (raftblk_net_is_connected(net->vol, c->member[i].machine))
+		if (raftblk_net_is_connected(net->grp, c->member[i].machine))
 			return true;
 	return false;
 }
@@ -468,24 +467,23 @@ static bool net_gets_views(struct raftblk_net *net)
 /* A client looks for its leader, or for a new member. */
 static void net_search(struct raftblk_net *net)
 {
-	bool told = net->vol->client && net_gets_views(net);
+	bool client = !raftblk_group_is_copy(net->grp), told = client && net_gets_views(net);
 	u32 i, role;
 
-	net->searches = net->vol->ini->searches;
+	net->searches = net->grp->ini->searches;
 	for (i = 0; i < net->nr_links; i++) {
 		struct raftblk_link *link = &net->link[i];
 
-		WRITE_ONCE(link->unlisted,
-			   link->id && net->vol->client && net_lacks_copy(net, link->id));
+		WRITE_ONCE(link->unlisted, link->id && client && net_lacks_copy(net, link->id));
 		for (role = 0; role < 2; role++)
 			if (link->id && !link->conn[role] && !(link->unlisted && told))
 				raftblk_dial_hurry(&link->dial[role]);
 	}
 }
 
-void raftblk_net_resumed(struct raftblk_volume *vol)
+void raftblk_net_resumed(struct raftblk_group *grp)
 {
-	struct raftblk_net *net = vol->net;
+	struct raftblk_net *net = grp->net;
 	u32 i, role;
 
 	net_take_incoming(net);
@@ -496,16 +494,16 @@ void raftblk_net_resumed(struct raftblk_volume *vol)
 				raftblk_link_drop(&net->link[i], role, -ESTALE);
 }
 
-bool raftblk_net_work(struct raftblk_volume *vol)
+bool raftblk_net_work(struct raftblk_group *grp)
 {
-	struct raftblk_net *net = vol->net;
+	struct raftblk_net *net = grp->net;
 	s64 budget = ROUND_BYTES;
 	bool more;
 
 	net_configure(net);
-	if (net->here.life != raftblk_node_contact(vol->ini).life)
+	if (net->here.life != raftblk_node_contact(grp->ini).life)
 		net_renew(net);
-	if (vol->replica && net->needs != vol->replica->feature.needed)
+	if (net->needs != raftblk_node_contact(grp->ini).needs)
 		net_raise_needs(net);
 	net_knock(net);
 	net_take_knocks(net);
@@ -515,24 +513,24 @@ bool raftblk_net_work(struct raftblk_volume *vol)
 	/* Receive heartbeats and votes before bulk data. */
 	more = net_receive(net, RAFTBLK_CONN_CONTROL, &budget);
 	more |= net_receive(net, RAFTBLK_CONN_DATA, &budget);
-	raftblk_net_flush(vol);
+	raftblk_net_flush(grp);
 	return more;
 }
 
-void raftblk_net_flush(struct raftblk_volume *vol)
+void raftblk_net_flush(struct raftblk_group *grp)
 {
-	struct raftblk_net *net = vol->net;
+	struct raftblk_net *net = grp->net;
 	u32 i, role;
 
 	/* The next round closes all connections.  Until then, nothing must be encrypted. */
-	if (test_bit(RAFTBLK_VOL_RESUMED, &vol->flags))
+	if (test_bit(RAFTBLK_GRP_RESUMED, &grp->flags))
 		return;
 	net_configure(net);
 	/* A new secret must not go out on a connection that is still in the clear. */
 	raftblk_net_follow_keys(net);
 	if (net->moved)
 		net_tidy(net);
-	if (net->searches != vol->ini->searches)
+	if (net->searches != grp->ini->searches)
 		net_search(net);
 	for (role = 0; role < 2; role++) {
 		for (i = 0; i < net->nr_links; i++) {
@@ -566,11 +564,11 @@ static u32 net_ready_to(struct raftblk_net *net, u32 id)
  * The bits stand for members of the replica's configuration.  Do not use net->config here, because
  * it may be older.
  */
-u32 raftblk_net_ready(struct raftblk_volume *vol)
+u32 raftblk_net_ready(struct raftblk_group *grp)
 {
-	const struct raftblk_config *config = vol->ini->config;
-	u32 guest = raftblk_node_contact(vol->ini).guest;
-	struct raftblk_net *net = vol->net;
+	const struct raftblk_config *config = grp->ini->config;
+	u32 guest = raftblk_node_contact(grp->ini).guest;
+	struct raftblk_net *net = grp->net;
 	u32 i, ready = 0;
 
 	for (i = 0; i < config->nr; i++)
@@ -580,11 +578,11 @@ u32 raftblk_net_ready(struct raftblk_volume *vol)
 	return ready;
 }
 
-void raftblk_net_send(struct raftblk_volume *vol, const struct raftblk_msg *m)
+void raftblk_net_send(struct raftblk_group *grp, const struct raftblk_msg *m)
 {
 	u32 role = raftblk_msg_kind(m->type)->conn;
-	struct raftblk_link *link = raftblk_link_find(vol->net, m->to);
-	struct raftblk_visitor *v = link ? NULL : raftblk_visitor_find(vol->net, m->to);
+	struct raftblk_link *link = raftblk_link_find(grp->net, m->to);
+	struct raftblk_visitor *v = link ? NULL : raftblk_visitor_find(grp->net, m->to);
 	struct raftblk_conn *conn = link ? link->conn[role] : v ? v->conn[role] : NULL;
 
 	if (conn)

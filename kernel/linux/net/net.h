@@ -4,7 +4,7 @@
  *
  * Each pair of members has two TCP connections, control and data, which the member with the
  * higher node id dials.  Blocking steps (connect, handshake) run in work items.  An established
- * connection belongs to the volume's worker, which never blocks on its socket.  Socket callbacks
+ * connection belongs to the group's worker, which never blocks on its socket.  Socket callbacks
  * only set a flag and wake the worker.
  */
 #ifndef RAFTBLK_NET_H
@@ -14,76 +14,77 @@
 
 struct raftblk_change;
 struct raftblk_replica;
-struct raftblk_volume;
+struct raftblk_copy;
+struct raftblk_group;
 struct netlink_ext_ack;
 
 /*
- * Set vol->net, and listen for peers if this member has an address.  May sleep.  Return 0, or
+ * Set grp->net, and listen for peers if this member has an address.  May sleep.  Return 0, or
  * -errno with a message in @extack.
  */
-int raftblk_net_start(struct raftblk_volume *vol, struct netlink_ext_ack *extack);
+int raftblk_net_start(struct raftblk_group *grp, struct netlink_ext_ack *extack);
 
 /*
- * Close every connection.  When this returns, vol->net is NULL, and no callback and no work item of
+ * Close every connection.  When this returns, grp->net is NULL, and no callback and no work item of
  * the network code uses the volume or kicks the worker.  Call this only after
  * raftblk_worker_quiesce(), so that the worker calls nothing marked "worker only" below.  May
  * sleep.  The worker itself must not call this.
  */
-void raftblk_net_stop(struct raftblk_volume *vol);
+void raftblk_net_stop(struct raftblk_group *grp);
 
 /*
  * Worker only: take over new connections, receive messages and pass them to
  * raftblk_replica_receive(), and send what fits into the sockets.  Return true if the limit
  * for one call was reached; then call it again.
  */
-bool raftblk_net_work(struct raftblk_volume *vol);
+bool raftblk_net_work(struct raftblk_group *grp);
 
 /*
  * Worker only: the machine was set back with its memory.  Close all connections, because their keys
  * would be used twice with the same nonces.
  */
-void raftblk_net_resumed(struct raftblk_volume *vol);
+void raftblk_net_resumed(struct raftblk_group *grp);
 
 /*
  * Worker only: to which members can a message be queued now?  Return the bits for raft_poll().  A
  * bit is 0 if there is no connection or its queue is full.
  */
-u32 raftblk_net_ready(struct raftblk_volume *vol);
+u32 raftblk_net_ready(struct raftblk_group *grp);
 
 /*
  * Worker only: queue a message, or drop it if there is no connection or no room.  In both cases,
  * this function takes over the caller's reference to m->payload.  A message that is queued gets
  * references of its own to the payloads of its entries.
  */
-void raftblk_net_send(struct raftblk_volume *vol, const struct raftblk_msg *m);
+void raftblk_net_send(struct raftblk_group *grp, const struct raftblk_msg *m);
 
 /*
  * Worker only: push queued messages into the sockets.  Call this once after several calls of
  * raftblk_net_send(), so that the messages share TCP segments.  If the members have changed, this
  * also connects to the new ones, and drops the connections to those that have left.
  */
-void raftblk_net_flush(struct raftblk_volume *vol);
+void raftblk_net_flush(struct raftblk_group *grp);
 
 /* Worker only: see "reaches" in struct raftblk_replica_params. */
 bool raftblk_net_reaches(const struct raftblk_replica *rep, u32 id, u32 role);
 
 /* Worker only: are there both connections to member @id? */
-bool raftblk_net_is_connected(struct raftblk_volume *vol, u32 id);
+bool raftblk_net_is_connected(struct raftblk_group *grp, u32 id);
 
 /* Worker only: does this member lead, or is it connected to the leader? */
-bool raftblk_net_has_leader(struct raftblk_volume *vol);
+bool raftblk_net_has_leader(struct raftblk_group *grp);
 
 /* Worker only: warn that two machines run as node @id or, if @id is 0, as this member. */
-void raftblk_net_tell_copy(struct raftblk_volume *vol, u32 id);
+void raftblk_net_tell_copy(struct raftblk_group *grp, u32 id);
 
 /*
  * Worker only: return the address of the machine where this member was started again, later than
  * here.  If there is no such machine, the family of the address is 0.
  */
-const struct raftblk_addr *raftblk_net_elsewhere(const struct raftblk_volume *vol);
+const struct raftblk_addr *raftblk_net_elsewhere(const struct raftblk_group *grp);
 
 /* Worker only: change @c has ended with c->status.  Answer the tool that has asked for it. */
-void raftblk_answer_changed(struct raftblk_volume *vol, struct raftblk_change *c);
+void raftblk_answer_changed(struct raftblk_copy *copy, struct raftblk_change *c);
 
 /* The two connections to a peer, for status.  An address with family 0 is not set. */
 struct raftblk_net_stat {
@@ -99,6 +100,6 @@ struct raftblk_net_stat {
 };
 
 /* Worker only: fill @st for the peer that is member[@slot] of the present configuration. */
-void raftblk_net_stat(struct raftblk_volume *vol, u32 slot, struct raftblk_net_stat *st);
+void raftblk_net_stat(struct raftblk_group *grp, u32 slot, struct raftblk_net_stat *st);
 
 #endif /* RAFTBLK_NET_H */

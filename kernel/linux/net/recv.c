@@ -8,7 +8,7 @@
 
 #include "../../core/base/crc.h"
 #include "link.h"
-#include "../base/volume.h"
+#include "../base/group.h"
 
 #define RX_BUF_BYTES	8192
 
@@ -98,7 +98,7 @@ static int rx_fill(struct raftblk_conn *conn, u32 need)
 
 static void rx_deliver(struct raftblk_conn *conn)
 {
-	struct raftblk_volume *vol = conn->net->vol;
+	struct raftblk_group *grp = conn->net->grp;
 	struct raftblk_rx *rx = &conn->rx;
 
 	if (rx->payloads && rx->msg.bytes)
@@ -108,8 +108,8 @@ static void rx_deliver(struct raftblk_conn *conn)
 	/* The handshake has shown who the sender is, so ignore what the header says. */
 	rx->msg.from = conn->peer;
 	rx->msg.life = conn->greeting.life;
-	rx->msg.to = vol->super.node_id;
-	raftblk_node_call(vol->ini, receive, raftblk_now(), &rx->msg);
+	rx->msg.to = grp->super.node_id;
+	raftblk_node_call(grp->ini, receive, raftblk_now(), &rx->msg);
 }
 
 static void rx_skip_empty(struct raftblk_rx *rx)
@@ -264,7 +264,7 @@ static int rx_alloc(struct raftblk_conn *conn)
 		struct raftblk_entry *e = &rx->ent[i];
 
 		if (e->bytes && !e->payload)
-			e->payload = raftblk_payload_alloc(conn->net->vol, e->bytes, true);
+			e->payload = raftblk_payload_alloc(conn->net->grp, e->bytes, true);
 		if (e->bytes && !e->payload)
 			return i == rx->cur ? -ENOBUFS : 0;
 		pages += DIV_ROUND_UP(e->bytes, PAGE_SIZE);

@@ -9,7 +9,7 @@
 #include <net/sock.h>
 
 #include "../base/task.h"
-#include "../base/volume.h"
+#include "../base/group.h"
 #include "link.h"
 
 #define TX_DATA_HEAD	(sizeof(struct raftblk_wire_header) + \
@@ -89,7 +89,7 @@ bool raftblk_conn_may_send(const struct raftblk_conn *conn)
 /* The entries of a message are taken from the log, unless it has its @own. */
 struct tx_entries {
 	const struct raftblk_entry *own;
-	struct raftblk_replica *rep;
+	struct raftblk_initiator *ini;
 	u64 first;
 };
 
@@ -97,7 +97,8 @@ static const struct raftblk_entry *tx_entry(void *ctx, u32 i)
 {
 	struct tx_entries *te = ctx;
 
-	return te->own ? &te->own[i] : raftblk_log_entry(&te->rep->log, te->first + i);
+	return te->own ? &te->own[i] :
+			 raftblk_log_entry(&raftblk_replica_of(te->ini)->log, te->first + i);
 }
 
 static void tx_put_payloads(struct raftblk_out *out, struct raftblk_payload **p)
@@ -136,8 +137,8 @@ err_put:
 
 void raftblk_conn_send(struct raftblk_conn *conn, const struct raftblk_msg *m)
 {
-	struct raftblk_volume *vol = conn->net->vol;
-	struct tx_entries te = { .own = m->ent, .rep = vol->replica, .first = m->index + 1 };
+	struct raftblk_group *grp = conn->net->grp;
+	struct tx_entries te = { .own = m->ent, .ini = grp->ini, .first = m->index + 1 };
 	struct raftblk_tx *tx = &conn->tx;
 	u32 slot = tx_slot(tx, tx->count);
 	struct raftblk_out *out = &tx->out[slot];
@@ -149,7 +150,7 @@ void raftblk_conn_send(struct raftblk_conn *conn, const struct raftblk_msg *m)
 	}
 	*out = (struct raftblk_out){ };
 	if (nr && !tx_take_payloads(out, tx_payloads(tx, slot), &te, nr)) {
-		vol_err(vol, "a message was not sent, because its entries are no longer in memory; this is a bug in raftblk, please report it\n");
+		grp_err(grp, "a message was not sent, because its entries are no longer in memory; this is a bug in raftblk, please report it\n");
 		return;
 	}
 	if (m->payload) {
@@ -158,7 +159,7 @@ void raftblk_conn_send(struct raftblk_conn *conn, const struct raftblk_msg *m)
 	}
 	out->head_bytes = raftblk_wire_encode(m, tx_entry, &te, tx_head(tx, slot), tx->head_cap);
 	if (!out->head_bytes) {
-		vol_err(vol, "a message of type %u was not sent, because it is too long; this is a bug in raftblk, please report it\n", m->type);
+		grp_err(grp, "a message of type %u was not sent, because it is too long; this is a bug in raftblk, please report it\n", m->type);
 		tx_put_payloads(out, tx_payloads(tx, slot));
 		return;
 	}
@@ -269,7 +270,7 @@ static void tx_refused(struct raftblk_conn *conn, bool was_idle)
 		return;
 	schedule_timeout_idle(1);
 	set_bit(CONN_WRITABLE, &conn->flags);
-	raftblk_volume_kick(conn->net->vol);
+	raftblk_group_kick(conn->net->grp);
 }
 
 /* Send the next piece.  Return a positive number or -errno. */
@@ -322,6 +323,6 @@ int raftblk_conn_flush(struct raftblk_conn *conn)
 	int err = tx_flush(conn);
 
 	if (was_full && raftblk_conn_may_send(conn))
-		raftblk_volume_kick(conn->net->vol);
+		raftblk_group_kick(conn->net->grp);
 	return err;
 }

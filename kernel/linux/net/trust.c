@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: GPL-2.0
 /* These checks admit peers and keep them. */
-#include "../base/shards.h"
+#include "../base/group.h"
 #include "link.h"
 
 /* A client knows the members of a shard by their machines, so they speak as their root does. */
-static const struct raftblk_super *identity_for(struct raftblk_volume *vol, u32 peer)
+static const struct raftblk_super *identity_for(struct raftblk_group *grp, u32 peer)
 {
-	return raftblk_is_client(peer) ? vol->cluster->self : &vol->super;
+	return raftblk_is_client(peer) ? grp->vol->cluster->self : &grp->super;
 }
 
 /* A client that was removed is found as well, so that it can be told. */
@@ -26,27 +26,27 @@ static void find_client(struct raftblk_cluster *cluster, struct raftblk_handshak
 	memzero_explicit(&it, sizeof(it));
 }
 
-void raftblk_trust_prepare(struct raftblk_volume *vol, struct raftblk_handshake *h)
+void raftblk_trust_prepare(struct raftblk_group *grp, struct raftblk_handshake *h)
 {
-	const struct raftblk_super *s = identity_for(vol, h->peer_id);
-	struct raftblk_cluster *cluster = vol->cluster;
+	const struct raftblk_super *s = identity_for(grp, h->peer_id);
+	struct raftblk_cluster *cluster = grp->vol->cluster;
 
 	raftblk_keys_get(cluster, &h->secrets);
 	h->id = s->node_id;
-	memcpy(h->uuid, vol->super.uuid, sizeof(h->uuid));
+	memcpy(h->uuid, grp->super.uuid, sizeof(h->uuid));
 	memcpy(h->incarnation, s->incarnation, sizeof(h->incarnation));
-	h->shard = vol->root;
-	if (cluster->ticket)
+	h->shard = grp->shard;
+	if (cluster->is_client)
 		h->by_client = true;
 	else if (h->by_client)
 		find_client(cluster, h);
 }
 
-int raftblk_trust_admit_client(struct raftblk_volume *vol, const struct raftblk_handshake *h)
+int raftblk_trust_admit_client(struct raftblk_group *grp, const struct raftblk_handshake *h)
 {
 	if (h->by_client && !h->client.id)
 		return -EIDRM;
-	if (le32_to_cpu(h->hello.to_id) != identity_for(vol, h->peer_id)->node_id)
+	if (le32_to_cpu(h->hello.to_id) != identity_for(grp, h->peer_id)->node_id)
 		return -EREMCHG;
 	return h->needs & ~h->theirs.features ? -EPROTONOSUPPORT : 0;
 }
@@ -54,15 +54,15 @@ int raftblk_trust_admit_client(struct raftblk_volume *vol, const struct raftblk_
 /* Under cluster->lock.  This is what the handshake has checked, but by the present keys. */
 static bool cluster_trusts(const struct raftblk_cluster *cluster, const struct raftblk_conn *conn)
 {
-	const struct raftblk_volume *vol = conn->net->vol;
+	const struct raftblk_group *grp = conn->net->grp;
 	const u8 *key = conn->greeting.public_key;
 	const struct raftblk_disk_client *client;
 
-	if (cluster->ticket)
+	if (cluster->is_client)
 		return raftblk_keys_owner(&cluster->keys, key) == conn->peer;
 	if (!raftblk_is_client(conn->peer) || conn->peer > RAFTBLK_MACHINE_IDS)
 		return raftblk_keys_trust(&cluster->keys,
-					  raftblk_keyring_id(true, vol->super.node_id, conn->peer),
+					  raftblk_keyring_id(true, grp->super.node_id, conn->peer),
 					  key, conn->number);
 	client = raftblk_client_by_id(&cluster->clients, conn->peer);
 	return client && raftblk_key_same(client->key, key);
@@ -70,53 +70,56 @@ static bool cluster_trusts(const struct raftblk_cluster *cluster, const struct r
 
 bool raftblk_conn_is_trusted(const struct raftblk_conn *conn)
 {
-	struct raftblk_volume *vol = conn->net->vol;
-	struct raftblk_cluster *cluster = vol->cluster;
+	struct raftblk_group *grp = conn->net->grp;
+	struct raftblk_cluster *cluster = grp->vol->cluster;
 	bool trusted;
 
-	if (!vol->root && !vol->client && !raftblk_is_client(conn->peer))
-		return raftblk_replica_trusts(vol->replica, conn->peer, conn->greeting.public_key,
-					      conn->number);
+	if (!grp->shard && !cluster->is_client && !raftblk_is_client(conn->peer))
+		return raftblk_replica_trusts(raftblk_replica_of(grp->ini), conn->peer,
+					      conn->greeting.public_key, conn->number);
 	spin_lock_bh(&cluster->lock);
 	trusted = cluster_trusts(cluster, conn);
 	spin_unlock_bh(&cluster->lock);
 	return trusted;
 }
 
-static bool wants_plain(struct raftblk_volume *vol)
+static bool wants_plain(struct raftblk_group *grp)
 {
+	struct raftblk_cluster *cluster = grp->vol->cluster;
 	bool plain;
 
-	if (!vol->root)
-		return raftblk_keys_are_plain(raftblk_node_keys(vol->ini));
-	spin_lock_bh(&vol->cluster->lock);
-	plain = raftblk_keys_are_plain(&vol->cluster->keys);
-	spin_unlock_bh(&vol->cluster->lock);
+	if (!grp->shard)
+		return raftblk_keys_are_plain(raftblk_node_keys(grp->ini));
+	spin_lock_bh(&cluster->lock);
+	plain = raftblk_keys_are_plain(&cluster->keys);
+	spin_unlock_bh(&cluster->lock);
 	return plain;
 }
 
 bool raftblk_conn_is_current(const struct raftblk_conn *conn)
 {
-	struct raftblk_volume *vol = conn->net->vol;
+	struct raftblk_group *grp = conn->net->grp;
 
-	return conn->life == conn->net->here.life && !vol->ini->removed &&
-	       (vol->client || raftblk_replica_admits(vol->replica, conn->greeting.features)) &&
-	       raftblk_conn_is_trusted(conn) && conn->wanted_plain == wants_plain(vol);
+	return conn->life == conn->net->here.life && !grp->ini->removed &&
+	       (!raftblk_group_is_copy(grp) ||
+		raftblk_replica_admits(raftblk_replica_of(grp->ini), conn->greeting.features)) &&
+	       raftblk_conn_is_trusted(conn) && conn->wanted_plain == wants_plain(grp);
 }
 
 void raftblk_net_follow_keys(struct raftblk_net *net)
 {
-	struct raftblk_volume *vol = net->vol;
-	bool leads = vol->replica && vol->replica->raft.role == RAFT_LEADER;
+	struct raftblk_group *grp = net->grp;
+	bool leads = raftblk_node_contact(grp->ini).leads;
 
 	net->moved |= leads && !net->led;
 	net->led = leads;
-	if (net->roster == vol->ini->roster.version)
+	if (net->roster == grp->ini->roster.version)
 		return;
-	net->roster = vol->ini->roster.version;
+	net->roster = grp->ini->roster.version;
 	net->moved = true;
-	if (!vol->root)
-		raftblk_keys_publish(vol);
-	if (vol->shards)
-		raftblk_shards_kick(vol);
+	if (grp->shard)
+		return;
+	raftblk_keys_publish(grp);
+	if (grp->vol->shards)
+		raftblk_shards_kick(grp->vol);
 }

@@ -2,7 +2,7 @@
 /* Visitors: the clients that are connected to this member.  Worker only, unless noted. */
 #include <net/sock.h>
 
-#include "../base/volume.h"
+#include "../base/group.h"
 #include "link.h"
 
 #define for_each_visitor(v, net) \
@@ -69,8 +69,8 @@ static void tell_copy(struct raftblk_net *net, const struct raftblk_visitor *v,
 
 	kernel_getpeername(conn->sock, (struct sockaddr *)&refused);
 	raftblk_addr_to_sockaddr(&v->addr, &later);
-	vol_warn_ratelimited(net->vol, "refused a machine that says it is client %u, at %pISc, because another one that was started later is connected as that client, from %pISc; if one is a copy, run 'raftblk detach %s' there\n",
-			     conn->peer, &refused, &later, net->vol->super.name);
+	grp_warn_ratelimited(net->grp, "refused a machine that says it is client %u, at %pISc, because another one that was started later is connected as that client, from %pISc; if one is a copy, run 'raftblk detach %s' there\n",
+			     conn->peer, &refused, &later, net->grp->super.name);
 }
 
 /* Of two machines that run as one client, the one that was started later keeps its connections. */
@@ -93,7 +93,7 @@ void raftblk_visitor_take(struct raftblk_net *net, struct raftblk_conn *conn)
 	v->conn[conn->role] = conn;
 	conn->stat = &net->visitor_stat;
 	raftblk_conn_attach(conn);
-	raftblk_node_call(net->vol->ini, connected, raftblk_now(), conn->peer);
+	raftblk_node_call(net->grp->ini, connected, raftblk_now(), conn->peer);
 }
 
 void raftblk_visitors_tidy(struct raftblk_net *net, bool all)
@@ -137,12 +137,12 @@ void raftblk_visitors_flush(struct raftblk_net *net, u32 role)
 
 bool raftblk_net_reaches(const struct raftblk_replica *rep, u32 id, u32 role)
 {
-	const struct raftblk_volume *vol = rep->ops.ctx;
+	const struct raftblk_group *grp = rep->ops.ctx;
 	const struct raftblk_visitor *v;
 
-	if (raftblk_volume_is_stopped(vol) || !vol->net)
+	if (raftblk_group_is_stopped(grp) || !grp->net)
 		return false;
-	v = raftblk_visitor_find(vol->net, id);
+	v = raftblk_visitor_find(grp->net, id);
 	if (!v || role == RAFTBLK_CONN_ANY)
 		return v && is_connected(v);
 	return v->conn[role] && raftblk_conn_may_send(v->conn[role]);

@@ -1,41 +1,15 @@
 // SPDX-License-Identifier: GPL-2.0
-/* The part of a volume's state that is about clients and shards. */
-#include <net/netlink.h>
-
-#include "../base/volume.h"
+/* The attributes of a client. */
 #include "../net/net.h"
-#include "netlink_state.h"
+#include "netlink_put.h"
 
-static_assert((u64)RAFTBLK_FEATURE_FLAG_CLIENTS == RAFTBLK_FEATURE_CLIENTS);
-
-static int put_client(struct sk_buff *skb, const struct raftblk_replica *rep,
-		      const struct raftblk_disk_client *c)
+static int put_holder(struct sk_buff *skb, struct raftblk_group *grp, u32 slot)
 {
-	u32 id = le32_to_cpu(c->id);
-	const struct raftblk_writer *w = raftblk_writers_find(&rep->writers, id);
-	struct nlattr *nest = nla_nest_start(skb, RAFTBLK_A_VOLUME_CLIENT);
-
-	if (!nest || nla_put_u32(skb, RAFTBLK_A_CLIENT_ID, id) ||
-	    nla_put_string(skb, RAFTBLK_A_CLIENT_NAME,
-			   raftblk_client_name_ok(c->name) ? c->name : "?") ||
-	    (raftblk_key_is_set(c->key) &&
-	     nla_put(skb, RAFTBLK_A_CLIENT_PUBLIC_KEY, sizeof(c->key), c->key)) ||
-	    nla_put_u8(skb, RAFTBLK_A_CLIENT_CONNECTED,
-		       raftblk_net_reaches(rep, id, RAFTBLK_CONN_ANY)) ||
-	    nla_put_u8(skb, RAFTBLK_A_CLIENT_WRITES, raftblk_writer_writes(w)) ||
-	    nla_put_u8(skb, RAFTBLK_A_CLIENT_FENCED, raftblk_writer_is_banned(w)))
-		return -EMSGSIZE;
-	nla_nest_end(skb, nest);
-	return 0;
-}
-
-static int put_holder(struct sk_buff *skb, struct raftblk_volume *vol, u32 slot)
-{
-	const struct raftblk_client *c = vol->client;
+	const struct raftblk_client *c = raftblk_client_of(grp->ini);
 	const struct raftblk_member *m = &c->config.member[slot];
 	struct nlattr *nest = nla_nest_start(skb, RAFTBLK_A_VOLUME_HOLDER);
 	u32 machine = m->machine ?: m->id;
-	bool connected = raftblk_net_is_connected(vol, machine);
+	bool connected = raftblk_net_is_connected(grp, machine);
 
 	if (!nest || nla_put_u32(skb, RAFTBLK_A_HOLDER_ID, m->id) ||
 	    nla_put_u32(skb, RAFTBLK_A_HOLDER_MACHINE, machine) ||
@@ -51,12 +25,13 @@ static int put_holder(struct sk_buff *skb, struct raftblk_volume *vol, u32 slot)
 	return 0;
 }
 
-u64 raftblk_report_leaderless_ms(struct raftblk_volume *vol, u64 now)
+/* For how long has no leader answered?  0: one does, or need not. */
+static u64 leaderless_ms(struct raftblk_group *grp, u64 now)
 {
-	const struct raftblk_client *c = vol->client;
-	struct raftblk_report *r = vol->report;
+	const struct raftblk_client *c = raftblk_client_of(grp->ini);
+	struct raftblk_report *r = &grp->report;
 
-	if (c->leads && raftblk_net_is_connected(vol, c->leads) && !c->search_at) {
+	if (c->leads && raftblk_net_is_connected(grp, c->leads) && !c->search_at) {
 		r->leaderless_at = 0;
 		return 0;
 	}
@@ -64,31 +39,70 @@ u64 raftblk_report_leaderless_ms(struct raftblk_volume *vol, u64 now)
 	return div_u64(now - r->leaderless_at, RAFTBLK_NSEC_PER_MSEC);
 }
 
-static int put_shards(struct sk_buff *skb, const struct raftblk_super *s)
+static int put_member(struct sk_buff *skb, struct raftblk_group *grp, u32 slot)
 {
-	if (!s->shards)
-		return 0;
-	return nla_put_u32(skb, RAFTBLK_A_VOLUME_SHARDS, s->shards) ?:
-	       nla_put_u32(skb, RAFTBLK_A_VOLUME_COPIES, s->copies) ?:
-	       s->shard ? nla_put_u32(skb, RAFTBLK_A_VOLUME_SHARD, s->shard) : 0;
+	const struct raftblk_client *c = raftblk_client_of(grp->ini);
+	const u8 *key = raftblk_keys_of(&c->keys, c->peers.member[slot].id);
+	struct nlattr *nest = nla_nest_start(skb, RAFTBLK_A_VOLUME_MEMBER);
+
+	if (!nest || raftblk_put_member(skb, grp, slot, key) ||
+	    nla_put_u32(skb, RAFTBLK_A_MEMBER_TROUBLES, 0))
+		return -EMSGSIZE;
+	nla_nest_end(skb, nest);
+	return 0;
 }
 
-int raftblk_netlink_put_clients(struct sk_buff *skb, struct raftblk_volume *vol)
+/* A client has no consensus and no log, but programs expect these attributes. */
+static int put_absent(struct sk_buff *skb)
 {
-	const struct raftblk_replica *rep = vol->replica;
-	const struct raftblk_disk_client *c;
-	int err = put_shards(skb, &vol->super);
+	static const u16 zero_u64[] = {
+		RAFTBLK_A_VOLUME_LOG_SIZE, RAFTBLK_A_VOLUME_TERM, RAFTBLK_A_VOLUME_WAITING,
+		RAFTBLK_A_VOLUME_LEADS_UNTIL, RAFTBLK_A_VOLUME_PROOF, RAFTBLK_A_VOLUME_COMMIT,
+		RAFTBLK_A_VOLUME_APPLIED, RAFTBLK_A_VOLUME_LAST, RAFTBLK_A_VOLUME_DURABLE,
+		RAFTBLK_A_VOLUME_CHECKPOINT, RAFTBLK_A_VOLUME_LOST_BLOCKS,
+	};
+	static const struct raftblk_latency never;
+	const u16 *attr;
+
+	raftblk_for_each(attr, zero_u64)
+		if (put_u64(skb, *attr, 0))
+			return -EMSGSIZE;
+	return nla_put_string(skb, RAFTBLK_A_VOLUME_PATH, "") ?:
+	       nla_put_u32(skb, RAFTBLK_A_VOLUME_ROLE, RAFT_FOLLOWER) ?:
+	       nla_put_u32(skb, RAFTBLK_A_VOLUME_ELECTION, RAFTBLK_ELECTION_RAFT) ?:
+	       put_u64(skb, RAFTBLK_A_VOLUME_FIRST, 1) ?:
+	       nla_put_u32(skb, RAFTBLK_A_VOLUME_LEADERS_LOST, 0) ?:
+	       nla_put_u32(skb, RAFTBLK_A_VOLUME_LOG_USAGE, 0) ?:
+	       nla_put_u32(skb, RAFTBLK_A_VOLUME_EXTENT_SIZE, 0) ?:
+	       nla_put_s32(skb, RAFTBLK_A_VOLUME_FAULT, 0) ?:
+	       nla_put_u8(skb, RAFTBLK_A_VOLUME_BEHIND, 0) ?:
+	       nla_put_u8(skb, RAFTBLK_A_VOLUME_WAITS_FOR_DATA, 0) ?:
+	       nla_put_u8(skb, RAFTBLK_A_VOLUME_KEYS_CHANGING, 0) ?:
+	       raftblk_put_latency(skb, RAFTBLK_A_VOLUME_LOG_LATENCY, &never);
+}
+
+int raftblk_client_report(struct sk_buff *skb, struct raftblk_group *grp, u64 now)
+{
+	const struct raftblk_client *c = raftblk_client_of(grp->ini);
+	static const u64 no_more[RAFTBLK_A_STATS_MAX + 1];
+	int err;
 	u32 i;
 
-	if (!err && vol->client && !vol->root)
-		err = nla_put_string(skb, RAFTBLK_A_VOLUME_CLIENT_NAME,
-				     vol->cluster->ticket->client.name);
-	for (i = 0; !err && !rep && i < vol->client->config.nr; i++)
-		err = put_holder(skb, vol, i);
-	if (!rep)
+	err = raftblk_put_group(skb, grp, le64_to_cpu(c->view.sectors), no_more) ?:
+	      nla_put_u8(skb, RAFTBLK_A_VOLUME_QUORUM, !!c->leader) ?:
+	      put_u64(skb, RAFTBLK_A_VOLUME_ELECTING, leaderless_ms(grp, now)) ?:
+	      nla_put_u8(skb, RAFTBLK_A_VOLUME_DISKLESS, !c->ini.removed) ?:
+	      nla_put_u8(skb, RAFTBLK_A_VOLUME_REMOVED, c->ini.removed) ?:
+	      nla_put_u8(skb, RAFTBLK_A_VOLUME_QUORUM_READS, c->quorum_reads) ?:
+	      put_u64(skb, RAFTBLK_A_VOLUME_RATE_MIN, c->rate_min) ?:
+	      put_u64(skb, RAFTBLK_A_VOLUME_RATE_MAX, c->rate_max) ?: put_absent(skb);
+	for (i = 0; !err && i < c->config.nr; i++)
+		err = put_holder(skb, grp, i);
+	/* The peers of a shard's client are the members of the root. */
+	if (grp->shard)
 		return err;
-	raftblk_for_each(c, raftblk_sections_clients(&rep->applied.sections)->client)
-		if (!err && c->id)
-			err = put_client(skb, rep, c);
-	return err;
+	for (i = 0; !err && i < c->peers.nr; i++)
+		err = put_member(skb, grp, i);
+	return err ?: nla_put_string(skb, RAFTBLK_A_VOLUME_CLIENT_NAME,
+				     grp->vol->cluster->ticket.client.name);
 }

@@ -2,7 +2,7 @@
 /* Events as netlink messages. */
 #include <net/genetlink.h>
 
-#include "../base/volume.h"
+#include "../base/group.h"
 #include "netlink_event.h"
 
 /*
@@ -90,7 +90,7 @@ static int event_put(struct sk_buff *skb, const struct raftblk_event *ev)
 	return -EINVAL;
 }
 
-static void event_send(const struct genl_family *family, struct raftblk_volume *vol,
+static void event_send(const struct genl_family *family, struct raftblk_group *grp,
 		       const struct raftblk_event *ev)
 {
 	struct sk_buff *skb = raftblk_memory_is_out() ? NULL :
@@ -104,8 +104,8 @@ static void event_send(const struct genl_family *family, struct raftblk_volume *
 	}
 	hdr = genlmsg_put(skb, 0, 0, family, 0, RAFTBLK_CMD_EVENT);
 	if (!hdr || nla_put_u32(skb, RAFTBLK_A_EVENT_TYPE, ev->type) ||
-	    nla_put_string(skb, RAFTBLK_A_EVENT_NAME, vol->super.name) ||
-	    nla_put_u32(skb, RAFTBLK_A_EVENT_MINOR, vol->minor) || event_put(skb, ev)) {
+	    nla_put_string(skb, RAFTBLK_A_EVENT_NAME, grp->super.name) ||
+	    nla_put_u32(skb, RAFTBLK_A_EVENT_MINOR, grp->vol->minor) || event_put(skb, ev)) {
 		nlmsg_free(skb);
 		return;
 	}
@@ -113,15 +113,15 @@ static void event_send(const struct genl_family *family, struct raftblk_volume *
 	genlmsg_multicast(family, skb, 0, events_group, GFP_ATOMIC);
 }
 
-void raftblk_netlink_event(struct raftblk_volume *vol, const struct raftblk_event *ev)
+void raftblk_netlink_event(struct raftblk_group *grp, const struct raftblk_event *ev)
 {
 	const struct genl_family *family;
 
 	rcu_read_lock();
 	family = rcu_dereference(events_family);
 	/* Listeners would take the event of a shard for one of the volume. */
-	if (family && !vol->root)
-		event_send(family, vol, ev);
+	if (family && !grp->shard)
+		event_send(family, grp, ev);
 	rcu_read_unlock();
 }
 

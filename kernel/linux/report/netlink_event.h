@@ -5,7 +5,7 @@
 
 struct genl_family;
 struct raftblk_event;
-struct raftblk_volume;
+struct raftblk_group;
 
 /* From now on, send events to multicast group @group of @family, which is registered. */
 void raftblk_netlink_events_start(const struct genl_family *family, unsigned int group);
@@ -17,6 +17,6 @@ void raftblk_netlink_events_stop(void);
  * Send an event to the multicast group.  The event is lost if there is no memory, but the state
  * can always be requested.  Process context; does not sleep.
  */
-void raftblk_netlink_event(struct raftblk_volume *vol, const struct raftblk_event *ev);
+void raftblk_netlink_event(struct raftblk_group *grp, const struct raftblk_event *ev);
 
 #endif /* RAFTBLK_NETLINK_EVENT_H */

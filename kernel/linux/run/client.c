@@ -1,56 +1,148 @@
 // SPDX-License-Identifier: GPL-2.0
-/* A client starts from a ticket or from the root, not from a disk. */
+/* What only a client does: it starts from a ticket or from its volume, not from a disk. */
 #include <linux/random.h>
-#include <linux/slab.h>
+#include <linux/sizes.h>
 
 #include "../../core/secure/crypto.h"
 #include "../base/extack.h"
-#include "../base/volume.h"
-#include "client.h"
+#include "../base/group.h"
+#include "../report/netlink_state.h"
+#include "../report/publish.h"
+#include "kind.h"
+#include "table.h"
+#include "worker.h"
 
-int raftblk_client_take_ticket(struct raftblk_volume *vol, const void *ticket,
-			       struct netlink_ext_ack *extack)
+/* What a client takes to come up, with its shares of the reserves. */
+#define CLIENT_BYTES		SZ_2M
+
+struct client_group {
+	struct raftblk_group grp;
+	struct raftblk_client client;
+};
+
+static bool client_round(struct raftblk_group *grp)
 {
-	struct raftblk_cluster *c = vol->cluster;
+	bool more = raftblk_worker_receive(grp);
 
-	c->ticket = kmemdup(ticket, sizeof(*c->ticket), GFP_KERNEL);
-	if (!c->ticket)
-		return -ENOMEM;
-	if (!raftblk_ticket_decode(c->ticket, &vol->super, &vol->roster.machines))
-		return 0;
-	NL_SET_ERR_MSG(extack, "the ticket is damaged; remove the client, add it again, and attach");
-	return -EBADMSG;
+	return raftblk_worker_act(grp) || more;
 }
 
-void raftblk_client_of_shard(struct raftblk_volume *vol, unsigned int shard)
+static u64 client_deadline(struct raftblk_group *grp, u64 now)
 {
-	struct raftblk_cluster *c = vol->cluster;
-	struct raftblk_super *s = &vol->super;
+	return raftblk_client_deadline(raftblk_client_of(grp->ini));
+}
+
+/* No read goes past the worker, so there is no gate. */
+static void client_show(struct raftblk_group *grp)
+{
+}
+
+static void client_state(struct raftblk_group *grp, struct raftblk_state *s)
+{
+	s->role = RAFT_FOLLOWER;
+	s->leader = raftblk_client_of(grp->ini)->leads;
+	s->diskless = true;
+}
+
+static void client_stop(struct raftblk_group *grp)
+{
+	raftblk_client_stop(raftblk_client_of(grp->ini), raftblk_now());
+}
+
+static bool client_is_busy(struct raftblk_group *grp)
+{
+	return false;
+}
+
+static struct raftblk_silence client_silence(struct raftblk_group *grp)
+{
+	return (struct raftblk_silence){ .path = "the device" };
+}
+
+static void client_end(struct raftblk_group *grp)
+{
+	raftblk_worker_stop(grp);
+	raftblk_payload_pool_exit(&grp->pool);
+}
+
+static const struct raftblk_group_ops client_ops = {
+	.noun		= "client",
+	.letter		= 'c',
+	.round		= client_round,
+	.deadline	= client_deadline,
+	.show		= client_show,
+	.tell		= raftblk_client_tell,
+	.state		= client_state,
+	.report		= raftblk_client_report,
+	.stop		= client_stop,
+	.is_busy	= client_is_busy,
+	.silence	= client_silence,
+	.end		= client_end,
+};
+
+struct raftblk_group *raftblk_client_alloc(u32 shard)
+{
+	u32 report = shard ? RAFTBLK_NETLINK_OVERVIEW_MAX : RAFTBLK_NETLINK_STATE_MAX;
+	struct client_group *c = raftblk_group_alloc(&client_ops, sizeof(*c), shard, report);
+
+	if (!c)
+		return NULL;
+	c->grp.ini = &c->client.ini;
+	return &c->grp;
+}
+
+/* grp->super and grp->roster.machines are set. */
+static int client_load(struct raftblk_group *grp, const struct raftblk_disk_view *view,
+		       struct netlink_ext_ack *extack)
+{
+	static const struct raftblk_replica_params params = RAFTBLK_REPLICA_PARAMS_DEFAULT;
+	struct raftblk_client *client = raftblk_client_of(grp->ini);
+	struct raftblk_payload_ops ops;
+	int err;
+
+	if (!raftblk_memory_allows(CLIENT_BYTES))
+		return -ENOMEM;
+	err = raftblk_table_insert(grp, extack) ?: raftblk_payload_pool_init(&grp->pool, grp);
+	if (err)
+		return err;
+	raftblk_payload_fill_ops(&ops, grp);
+	raftblk_client_init(client, &grp->super, &grp->roster.machines, view,
+			    &raftblk_ini_params_of(&params), &ops, raftblk_now(),
+			    raftblk_life(ktime_get_real_ns(), get_random_u64()));
+	client->rate_min = params.rate_min;
+	return 0;
+}
+
+int raftblk_client_load_root(struct raftblk_group *grp, const void *ticket,
+			     struct netlink_ext_ack *extack)
+{
+	struct raftblk_cluster *c = grp->vol->cluster;
+	u8 public_key[RAFTBLK_KEY_LEN];
+
+	c->is_client = true;
+	memcpy(&c->ticket, ticket, sizeof(c->ticket));
+	if (raftblk_ticket_decode(&c->ticket, &grp->super, &grp->roster.machines)) {
+		NL_SET_ERR_MSG(extack, "the ticket is damaged; remove the client, add it again, and attach");
+		return -EBADMSG;
+	}
+	if (!curve25519_generate_public(public_key, c->ticket.private_key))
+		return -EINVAL;
+	return client_load(grp, &c->ticket.view, extack);
+}
+
+int raftblk_client_load_shard(struct raftblk_group *grp, struct netlink_ext_ack *extack)
+{
+	struct raftblk_cluster *c = grp->vol->cluster;
+	struct raftblk_super *s = &grp->super;
 
 	*s = *c->self;
 	raftblk_secrets_forget(&s->secrets);
-	raftblk_uuid_shard(s->uuid, shard);
-	s->shard = shard;
-	if (!c->ticket)
+	raftblk_uuid_shard(s->uuid, grp->shard);
+	s->shard = grp->shard;
+	if (!c->is_client)
 		s->node_id += RAFTBLK_MACHINE_IDS;
 	spin_lock_bh(&c->lock);
-	vol->roster.machines = c->roster.machines;
+	grp->roster.machines = c->roster.machines;
 	spin_unlock_bh(&c->lock);
-}
-
-int raftblk_client_load(struct raftblk_volume *vol)
-{
-	static const struct raftblk_replica_params params = RAFTBLK_REPLICA_PARAMS_DEFAULT;
-	const struct raftblk_disk_ticket *t = vol->root ? NULL : vol->cluster->ticket;
-	struct raftblk_payload_ops ops;
-	u8 public_key[RAFTBLK_KEY_LEN];
-
-	if (t && !curve25519_generate_public(public_key, t->private_key))
-		return -EINVAL;
-	raftblk_payload_fill_ops(&ops, vol);
-	raftblk_client_init(vol->client, &vol->super, &vol->roster.machines, t ? &t->view : NULL,
-			    &raftblk_ini_params_of(&params), &ops, raftblk_now(),
-			    raftblk_life(ktime_get_real_ns(), get_random_u64()));
-	vol->client->rate_min = params.rate_min;
-	return 0;
+	return client_load(grp, NULL, extack);
 }

@@ -4,14 +4,14 @@
 #include <linux/random.h>
 #include <linux/suspend.h>
 
+#include "../base/copy.h"
 #include "../base/extack.h"
 #include "../base/task.h"
-#include "../base/volume.h"
 #include "table.h"
 
 #define MAX_MINOR		4096
 
-/* Protects the next four variables, and RAFTBLK_VOL_UP of each volume. */
+/* Protects the next four variables, and RAFTBLK_GRP_UP of each volume. */
 static DEFINE_MUTEX(raftblk_volumes_lock);
 static LIST_HEAD(raftblk_volumes);	/* sorted by minor number */
 static LIST_HEAD(raftblk_going);	/* taken down, but their lower devices are still in use */
@@ -27,16 +27,16 @@ static DEFINE_IDA(raftblk_minors);	/* those in use */
  */
 static int hibernate_check(void)
 {
-	struct raftblk_volume *vol;
+	struct raftblk_group *grp;
 
 	mutex_lock(&raftblk_volumes_lock);
-	vol = list_first_entry_or_null(&raftblk_volumes, struct raftblk_volume, link);
-	if (vol)
-		vol_err(vol, "cannot hibernate while the volume is up, because this member would forget what it acknowledged; run 'raftblk down %s' first\n",
-			vol->super.name);
-	raftblk_hibernates = !vol;
+	grp = list_first_entry_or_null(&raftblk_volumes, struct raftblk_group, link);
+	if (grp)
+		grp_err(grp, "cannot hibernate while the volume is up, because this member would forget what it acknowledged; run 'raftblk down %s' first\n",
+			grp->super.name);
+	raftblk_hibernates = !grp;
 	mutex_unlock(&raftblk_volumes_lock);
-	return notifier_from_errno(vol ? -EBUSY : 0);
+	return notifier_from_errno(grp ? -EBUSY : 0);
 }
 
 static int volume_pm_event(struct notifier_block *nb, unsigned long event, void *data)
@@ -58,14 +58,14 @@ static int volume_pm_event(struct notifier_block *nb, unsigned long event, void 
 /* The hypervisor reports that the virtual machine continues from a snapshot. */
 static int volume_vm_resumed(struct notifier_block *nb, unsigned long event, void *data)
 {
-	struct raftblk_volume *vol;
+	struct raftblk_group *grp;
 
 	mutex_lock(&raftblk_volumes_lock);
-	list_for_each_entry(vol, &raftblk_volumes, link) {
-		if (!test_bit(RAFTBLK_VOL_UP, &vol->flags))
+	list_for_each_entry(grp, &raftblk_volumes, link) {
+		if (!test_bit(RAFTBLK_GRP_UP, &grp->flags))
 			continue;
-		set_bit(RAFTBLK_VOL_RESUMED, &vol->flags);
-		raftblk_volume_kick(vol);
+		set_bit(RAFTBLK_GRP_RESUMED, &grp->flags);
+		raftblk_group_kick(grp);
 	}
 	mutex_unlock(&raftblk_volumes_lock);
 	return NOTIFY_DONE;
@@ -96,25 +96,26 @@ void raftblk_volume_exit(void)
 {
 	unregister_random_vmfork_notifier(&raftblk_vm_notifier);
 	unregister_pm_notifier(&raftblk_pm_notifier);
-	raftblk_volume_wait_freed();
+	raftblk_group_wait_freed();
 }
 
 /* The table */
 
 /* A machine may have a copy of a shard beside its client. */
-static int table_conflict(const struct raftblk_volume *new, struct netlink_ext_ack *extack)
+static int table_conflict(const struct raftblk_group *new, struct netlink_ext_ack *extack)
 {
 	const struct raftblk_super *s = &new->super;
-	struct raftblk_volume *vol;
+	struct raftblk_group *grp;
 
-	list_for_each_entry(vol, &raftblk_volumes, link) {
-		if (!new->root != !vol->root || (new->root && (!new->lower || !vol->lower)))
+	list_for_each_entry(grp, &raftblk_volumes, link) {
+		if (!new->shard != !grp->shard ||
+		    (new->shard && !(raftblk_group_is_copy(new) && raftblk_group_is_copy(grp))))
 			continue;
-		if (!memcmp(vol->super.uuid, s->uuid, sizeof(s->uuid))) {
+		if (!memcmp(grp->super.uuid, s->uuid, sizeof(s->uuid))) {
 			NL_SET_ERR_MSG(extack, "a member of this volume is already up on this machine; 'raftblk status' shows it");
 			return -EEXIST;
 		}
-		if (!new->root && !strcmp(vol->super.name, s->name)) {
+		if (!new->shard && !strcmp(grp->super.name, s->name)) {
 			NL_SET_ERR_MSG(extack, "another volume with this name is already up; take that one down first");
 			return -EEXIST;
 		}
@@ -125,11 +126,11 @@ static int table_conflict(const struct raftblk_volume *new, struct netlink_ext_a
 /* Return the place of @minor in the list: before the first higher one, or at the end. */
 static struct list_head *table_place(u32 minor)
 {
-	struct raftblk_volume *vol;
+	struct raftblk_group *grp;
 
-	list_for_each_entry(vol, &raftblk_volumes, link)
-		if (vol->minor > minor)
-			return &vol->link;
+	list_for_each_entry(grp, &raftblk_volumes, link)
+		if (grp->vol->minor > minor)
+			return &grp->link;
 	return &raftblk_volumes;
 }
 
@@ -143,76 +144,78 @@ static int minor_alloc(u32 wanted)
 	return minor < 0 ? ida_alloc_max(&raftblk_minors, MAX_MINOR - 1, GFP_KERNEL) : minor;
 }
 
-int raftblk_table_insert(struct raftblk_volume *vol, struct netlink_ext_ack *extack)
+int raftblk_table_insert(struct raftblk_group *grp, struct netlink_ext_ack *extack)
 {
-	int minor = vol->root ? vol->root->minor : minor_alloc(vol->super.minor);
+	int minor = grp->shard ? grp->vol->minor : minor_alloc(grp->super.minor);
 	int err;
 
 	if (minor == -ENOSPC)
 		NL_SET_ERR_MSG(extack, "too many volumes are up on this machine; take one down first");
 	if (minor < 0)
 		return minor;
-	vol->minor = minor;
-	if (vol->root)
-		snprintf(vol->label, sizeof(vol->label), "%s, shard %u", vol->super.name,
-			 vol->super.shard);
-	else
-		strscpy(vol->label, vol->super.name, sizeof(vol->label));
+	if (grp->shard) {
+		snprintf(grp->label, sizeof(grp->label), "%s, shard %u", grp->super.name,
+			 grp->shard);
+	} else {
+		strscpy(grp->label, grp->super.name, sizeof(grp->label));
+		grp->vol->minor = minor;
+	}
 	mutex_lock(&raftblk_volumes_lock);
 	if (raftblk_hibernates) {
 		NL_SET_ERR_MSG(extack, "the machine is about to hibernate or to resume; try again afterwards");
 		err = -EBUSY;
 	} else {
-		err = table_conflict(vol, extack);
+		err = table_conflict(grp, extack);
 	}
 	if (!err)
-		list_add_tail(&vol->link, table_place(minor));
+		list_add_tail(&grp->link, table_place(minor));
 	mutex_unlock(&raftblk_volumes_lock);
 	if (err)
-		raftblk_table_free_minor(vol);
+		raftblk_table_free_minor(grp);
 	return err;
 }
 
-void raftblk_table_free_minor(struct raftblk_volume *vol)
+void raftblk_table_free_minor(struct raftblk_group *grp)
 {
-	if (!vol->root)
-		ida_free(&raftblk_minors, vol->minor);
+	if (!grp->shard)
+		ida_free(&raftblk_minors, grp->vol->minor);
 }
 
-void raftblk_table_set_going(struct raftblk_volume *vol, bool going)
+void raftblk_table_set_going(struct raftblk_group *grp, bool going)
 {
 	mutex_lock(&raftblk_volumes_lock);
 	if (going)
-		list_add(&vol->going, &raftblk_going);
+		list_add(&grp->going, &raftblk_going);
 	else
-		list_del(&vol->going);
+		list_del(&grp->going);
 	mutex_unlock(&raftblk_volumes_lock);
 }
 
-void raftblk_table_set_up(struct raftblk_volume *vol, bool up)
+void raftblk_table_set_up(struct raftblk_group *grp, bool up)
 {
 	mutex_lock(&raftblk_volumes_lock);
-	assign_bit(RAFTBLK_VOL_UP, &vol->flags, up);
-	if (!vol->root)
+	assign_bit(RAFTBLK_GRP_UP, &grp->flags, up);
+	if (!grp->shard)
 		WRITE_ONCE(raftblk_generation, raftblk_generation + 1 ?: 1);
 	mutex_unlock(&raftblk_volumes_lock);
 }
 
-void raftblk_table_remove(struct raftblk_volume *vol)
+void raftblk_table_remove(struct raftblk_group *grp)
 {
 	mutex_lock(&raftblk_volumes_lock);
-	list_del_init(&vol->link);
+	list_del_init(&grp->link);
 	mutex_unlock(&raftblk_volumes_lock);
 }
 
 bool raftblk_table_awaits(dev_t dev)
 {
-	struct raftblk_volume *vol;
+	struct raftblk_group *grp;
 	bool found = false;
 
 	mutex_lock(&raftblk_volumes_lock);
-	list_for_each_entry(vol, &raftblk_going, going)
-		found |= vol->dev == dev || vol->log_dev == dev;
+	list_for_each_entry(grp, &raftblk_going, going)
+		found |= raftblk_group_is_copy(grp) && (raftblk_copy_of(grp)->dev == dev ||
+							raftblk_copy_of(grp)->log_dev == dev);
 	mutex_unlock(&raftblk_volumes_lock);
 	return found;
 }
@@ -222,32 +225,33 @@ u32 raftblk_volume_generation(void)
 	return READ_ONCE(raftblk_generation);
 }
 
-struct raftblk_volume *raftblk_volume_by_uuid(const u8 *uuid)
+struct raftblk_group *raftblk_volume_by_uuid(const u8 *uuid)
 {
-	struct raftblk_volume *vol, *found = NULL;
+	struct raftblk_group *grp, *found = NULL;
 
 	mutex_lock(&raftblk_volumes_lock);
-	list_for_each_entry(vol, &raftblk_volumes, link)
-		if (test_bit(RAFTBLK_VOL_UP, &vol->flags) && !vol->root &&
-		    !memcmp(vol->super.uuid, uuid, sizeof(vol->super.uuid)))
-			found = vol;
+	list_for_each_entry(grp, &raftblk_volumes, link)
+		if (test_bit(RAFTBLK_GRP_UP, &grp->flags) && !grp->shard &&
+		    !memcmp(grp->super.uuid, uuid, sizeof(grp->super.uuid)))
+			found = grp;
 	if (found)
-		raftblk_volume_get(found);
+		raftblk_group_get(found);
 	mutex_unlock(&raftblk_volumes_lock);
 	return found;
 }
 
-struct raftblk_volume *raftblk_volume_find(const char *name, u32 first, u32 last)
+struct raftblk_group *raftblk_volume_find(const char *name, u32 first, u32 last)
 {
-	struct raftblk_volume *vol, *found = NULL;
+	struct raftblk_group *grp, *found = NULL;
 
 	mutex_lock(&raftblk_volumes_lock);
-	list_for_each_entry(vol, &raftblk_volumes, link) {
-		if (!test_bit(RAFTBLK_VOL_UP, &vol->flags) || vol->root || vol->minor < first ||
-		    vol->minor > last || (name && strcmp(vol->super.name, name)))
+	list_for_each_entry(grp, &raftblk_volumes, link) {
+		if (!test_bit(RAFTBLK_GRP_UP, &grp->flags) || grp->shard ||
+		    grp->vol->minor < first || grp->vol->minor > last ||
+		    (name && strcmp(grp->super.name, name)))
 			continue;
-		raftblk_volume_get(vol);
-		found = vol;
+		raftblk_group_get(grp);
+		found = grp;
 		break;
 	}
 	mutex_unlock(&raftblk_volumes_lock);

@@ -6,35 +6,35 @@
 #include <linux/types.h>
 
 struct netlink_ext_ack;
-struct raftblk_volume;
+struct raftblk_group;
 
-/* Reserve name, UUID and a minor number, and set vol->label.  The volume cannot be found yet. */
-int raftblk_table_insert(struct raftblk_volume *vol, struct netlink_ext_ack *extack);
-void raftblk_table_set_up(struct raftblk_volume *vol, bool up);
+/* Reserve name, UUID and a minor number, and set grp->label.  The volume cannot be found yet. */
+int raftblk_table_insert(struct raftblk_group *grp, struct netlink_ext_ack *extack);
+void raftblk_table_set_up(struct raftblk_group *grp, bool up);
 
 /* Let name and UUID be used again, and later the minor number. */
-void raftblk_table_remove(struct raftblk_volume *vol);
-void raftblk_table_free_minor(struct raftblk_volume *vol);
+void raftblk_table_remove(struct raftblk_group *grp);
+void raftblk_table_free_minor(struct raftblk_group *grp);
 
 /* Note whether a volume that is taken down still uses its devices, and ask for such a device. */
-void raftblk_table_set_going(struct raftblk_volume *vol, bool going);
+void raftblk_table_set_going(struct raftblk_group *grp, bool going);
 bool raftblk_table_awaits(dev_t dev);
 
-/* Return the volume with this UUID if it is up, with a reference, or NULL. */
-struct raftblk_volume *raftblk_volume_by_uuid(const u8 *uuid);
+/* Return the root of the volume with this UUID if it is up, with a reference, or NULL. */
+struct raftblk_group *raftblk_volume_by_uuid(const u8 *uuid);
 
 /*
  * Find a volume that is up: the one with the lowest minor number from @first to @last.  If @name
- * is not NULL, look only for this name.  Return the volume with a reference, or NULL.
+ * is not NULL, look only for this name.  Return its root with a reference, or NULL.
  */
-struct raftblk_volume *raftblk_volume_find(const char *name, u32 first, u32 last);
+struct raftblk_group *raftblk_volume_find(const char *name, u32 first, u32 last);
 
 /* Return a number that changes when a volume comes up or goes down.  It is never 0. */
 u32 raftblk_volume_generation(void);
 
 int raftblk_volume_init(void);
 
-/* Called when the module is unloaded.  Waits until the last struct raftblk_volume is freed. */
+/* Called when the module is unloaded.  Waits until the last struct raftblk_group is freed. */
 void raftblk_volume_exit(void);
 
 #endif /* RAFTBLK_TABLE_H */

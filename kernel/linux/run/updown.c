@@ -1,28 +1,18 @@
 // SPDX-License-Identifier: GPL-2.0
 /* Volumes: bringing them up, and taking them down. */
-#include <linux/blkdev.h>
 #include <linux/debugfs.h>
 #include <linux/delay.h>
 #include <linux/module.h>
-#include <linux/sizes.h>
-#include <linux/slab.h>
 
+#include "../base/copy.h"
 #include "../base/extack.h"
 #include "../base/queue.h"
-#include "../base/shards.h"
 #include "../base/task.h"
-#include "../base/volume.h"
 #include "../dev/blk.h"
-#include "../lower/load.h"
 #include "../lower/lower.h"
 #include "../net/net.h"
-#include "client.h"
 #include "updown.h"
 #include "worker.h"
-
-/* What a volume takes to come up, with its shares of the reserves, but without its tables. */
-#define VOLUME_BYTES		SZ_8M
-#define CLIENT_BYTES		SZ_2M
 
 /* The command that takes a volume down waits for this long, and again unless a device is silent. */
 #define DOWN_PATIENCE_MS	5000
@@ -31,265 +21,159 @@
 
 /* Bringing a volume up */
 
-/* If @dev is busy because a volume that was taken down still waits for it, say so. */
-static void tell_awaited(dev_t dev, int err, struct netlink_ext_ack *extack)
+/* Start this machine's client of each shard.  group_undo() of the root undoes all. */
+static int clients_start(struct raftblk_volume *vol, struct netlink_ext_ack *extack)
 {
-	if (err == -EBUSY && raftblk_table_awaits(dev))
-		NL_SET_ERR_MSG(extack, "the volume was taken down, but a disk of this member has not finished its last requests; try again later. If that does not help, check the disk");
-}
-
-/*
- * Refuse a volume for which there is no room.  Its allocations would not fail: the kernel would
- * kill programs for them, and panic when none is left.  Before the superblock is read, the sizes of
- * the tables are 0.
- */
-static int volume_fits(const struct raftblk_volume *vol)
-{
-	const struct raftblk_super *s = &vol->super;
-	u64 extents = s->vmap_start ? raftblk_vmap_nr_extents(s) : 0;
-	u64 bytes = VOLUME_BYTES + (u64)s->max_entries * sizeof(*vol->slot);
-
-	if (extents <= RAFTBLK_VMAP_EXTENTS_MAX)	/* otherwise it is refused for that */
-		bytes += extents * sizeof(*vol->vmap.version);
-	return raftblk_memory_allows(bytes + raftblk_places_bytes(s)) ? 0 : -ENOMEM;
-}
-
-/* The copy of a shard uses the keys and the port of its root, so that has to be up. */
-static int volume_find_root(struct raftblk_volume *vol, u32 shard, struct netlink_ext_ack *extack)
-{
-	const struct raftblk_super *s = &vol->super;
-	u8 uuid[sizeof(s->uuid)];
-
-	if (s->shard != shard) {
-		NL_SET_ERR_MSG(extack, "this is the copy of one shard, which comes up with its volume; name the volume's root device instead");
-		return -EMEDIUMTYPE;
-	}
-	if (!shard)
-		return 0;
-	memcpy(uuid, s->uuid, sizeof(uuid));
-	raftblk_uuid_shard(uuid, shard);
-	vol->root = raftblk_volume_by_uuid(uuid);
-	if (!vol->root || !vol->root->lower || vol->root->super.shards != s->shards ||
-	    vol->root->super.block_size != s->block_size) {
-		NL_SET_ERR_MSG(extack, "the volume of this shard is not up on this machine; bring its root device up");
-		return -ENXIO;
-	}
-	vol->cluster = vol->root->cluster;
-	vol->super.listen = vol->cluster->self->listen;
-	return 0;
-}
-
-/* Two machines must not run one copy, and a copy must not count for a machine where it is not. */
-static int volume_is_ours(struct raftblk_volume *vol, struct netlink_ext_ack *extack)
-{
-	const struct raftblk_config *config = vol->ini->config;
-	int slot = raftblk_config_find(config, vol->super.node_id);
-
-	if (!vol->root || slot < 0 || config->member[slot].machine == vol->root->super.node_id)
-		return 0;
-	NL_SET_ERR_MSG(extack, "this copy belongs to another machine of the volume; only 'raftblk rescue' can use it here");
-	return -EMEDIUMTYPE;
-}
-
-static int load_member(struct raftblk_volume *vol, u32 shard, void *buf,
-		       struct netlink_ext_ack *extack)
-{
-	int err = volume_fits(vol) ?: raftblk_lower_open(vol, extack);
-
-	tell_awaited(vol->dev, err, extack);
-	if (err)
-		return err;
-	/*
-	 * Flush the device's cache, because everything that is read from here on counts as durable
-	 * and may be acknowledged.  Data that was written before a crash of the machine may still
-	 * be only in the cache, and the next power cut would lose it.
-	 */
-	err = blkdev_issue_flush(raftblk_lower_bdev(vol));
-	if (err) {
-		NL_SET_ERR_MSG(extack, "the device failed to empty its write cache; check the disk, dmesg may say more");
-		return err;
-	}
-	err = raftblk_load_super(vol, buf, extack);
-	tell_awaited(vol->log_dev, err, extack);
-	return err ?: volume_find_root(vol, shard, extack) ?: raftblk_table_insert(vol, extack) ?:
-	       volume_fits(vol) ?: raftblk_payload_pool_init(&vol->pool, vol) ?:
-	       raftblk_load_replica(vol, buf, extack) ?: volume_is_ours(vol, extack) ?:
-	       raftblk_load_restore_super(vol, buf, extack);
-}
-
-static int load_client(struct raftblk_volume *vol, struct netlink_ext_ack *extack)
-{
-	if (!raftblk_memory_allows(CLIENT_BYTES))
-		return -ENOMEM;
-	return raftblk_table_insert(vol, extack) ?: raftblk_payload_pool_init(&vol->pool, vol) ?:
-	       raftblk_client_load(vol);
-}
-
-/* Start this machine's client of each shard.  volume_undo() of the root undoes all. */
-static int clients_start(struct raftblk_volume *root, struct netlink_ext_ack *extack)
-{
-	struct raftblk_volume *vol;
+	struct raftblk_group *grp;
 	u32 shard;
 	int err = 0;
 
-	for (shard = 1; !err && shard <= root->super.shards; shard++) {
-		vol = raftblk_volume_alloc(&(struct raftblk_where){ .shard = shard });
-		if (!vol)
+	for (shard = 1; !err && shard <= vol->shards; shard++) {
+		grp = raftblk_client_alloc(shard);
+		if (!grp)
 			return -ENOMEM;
-		raftblk_volume_get(root);
-		vol->root = root;
-		vol->cluster = root->cluster;
-		raftblk_client_of_shard(vol, shard);
-		raftblk_shards_list(vol, true);
-		err = load_client(vol, extack) ?: raftblk_net_start(vol, extack) ?:
-		      raftblk_worker_start(vol);
+		raftblk_group_get(vol->root);
+		grp->vol = vol;
+		raftblk_shards_list(grp, true);
+		err = raftblk_client_load_shard(grp, extack) ?: raftblk_net_start(grp, extack) ?:
+		      raftblk_worker_start(grp);
 		if (!err)
-			raftblk_table_set_up(vol, true);
+			raftblk_table_set_up(grp, true);
 	}
 	return err;
 }
 
-/* Call @fn for the client of each shard, if @root has any. */
-static void clients_do(struct raftblk_volume *root, void (*fn)(struct raftblk_volume *vol))
+/* If @grp is a root, call @fn for the client of each shard. */
+static void clients_do(struct raftblk_group *grp, void (*fn)(struct raftblk_group *grp))
 {
 	u32 i;
 
-	for (i = 0; root->shards && i < root->super.shards; i++)
-		if (root->shards->client[i])
-			fn(root->shards->client[i]);
+	for (i = 0; !grp->shard && i < grp->vol->shards; i++)
+		if (grp->vol->client[i])
+			fn(grp->vol->client[i]);
 }
 
-/* Keep the module loaded until volume_down_work().  So far, the command's reference was enough. */
-static void volume_show(struct raftblk_volume *vol)
+/* Keep the module loaded until group_down_work().  So far, the command's reference was enough. */
+static void group_show(struct raftblk_group *grp)
 {
-	if (vol->lower)
-		raftblk_lower_debugfs(vol);
+	if (raftblk_group_is_copy(grp))
+		raftblk_lower_debugfs(raftblk_copy_of(grp));
 	__module_get(THIS_MODULE);
-	raftblk_table_set_up(vol, true);
+	raftblk_table_set_up(grp, true);
 }
 
-static int copy_show(struct raftblk_volume *vol, struct netlink_ext_ack *extack)
-{
-	struct raftblk_volume *root = vol->root;
-	bool dying;
-
-	mutex_lock(&root->shards->admin);
-	dying = test_bit(RAFTBLK_VOL_DYING, &root->flags);
-	if (dying) {
-		NL_SET_ERR_MSG(extack, "the volume of this shard is being taken down");
-	} else {
-		volume_show(vol);
-		raftblk_shards_list(vol, true);
-	}
-	mutex_unlock(&root->shards->admin);
-	return dying ? -ENXIO : 0;
-}
-
-/* Let others reach the group: first peers, then users. */
+/* These two let others reach a group: first peers, then users. */
 static int volume_start(struct raftblk_volume *vol, struct netlink_ext_ack *extack)
 {
 	int err;
 
-	if (vol->root)
-		return raftblk_net_start(vol, extack) ?: raftblk_worker_start(vol) ?:
-		       copy_show(vol, extack);
-	err = raftblk_shards_alloc(vol) ?: raftblk_blk_alloc(vol, extack) ?:
-	      raftblk_net_start(vol, extack) ?: raftblk_worker_start(vol) ?:
-	      clients_start(vol, extack) ?: raftblk_blk_add(vol, extack);
+	vol->shards = vol->root->super.shards;
+	vol->device.shards = vol->shards;
+	err = raftblk_blk_alloc(vol, extack) ?: raftblk_net_start(vol->root, extack) ?:
+	      raftblk_worker_start(vol->root) ?: clients_start(vol, extack) ?:
+	      raftblk_blk_add(vol, extack);
 	if (!err)
-		volume_show(vol);
+		group_show(vol->root);
 	return err;
 }
 
-static void client_put(struct raftblk_volume *vol)
+static int shard_start(struct raftblk_group *grp, struct netlink_ext_ack *extack)
 {
-	raftblk_shards_list(vol, false);
-	raftblk_volume_put(vol);
+	struct raftblk_volume *vol = grp->vol;
+	int err = raftblk_net_start(grp, extack) ?: raftblk_worker_start(grp);
+
+	if (err)
+		return err;
+	mutex_lock(&vol->admin);
+	if (test_bit(RAFTBLK_GRP_DYING, &vol->root->flags)) {
+		NL_SET_ERR_MSG(extack, "the volume of this shard is being taken down");
+		err = -ENXIO;
+	} else {
+		group_show(grp);
+		raftblk_shards_list(grp, true);
+	}
+	mutex_unlock(&vol->admin);
+	/* This machine's client of the shard may have found no copy so far. */
+	if (!err)
+		raftblk_shards_stir(vol, grp->shard);
+	return err;
 }
 
-/* Undo what was done to bring the volume up, before that failed. */
-static void volume_undo(struct raftblk_volume *vol)
+static void client_put(struct raftblk_group *grp)
 {
-	set_bit(RAFTBLK_VOL_DYING, &vol->flags);
-	clients_do(vol, volume_undo);
-	clients_do(vol, client_put);
-	if (vol->worker) {
-		raftblk_worker_quiesce(vol);
-		if (vol->lower)
-			raftblk_lower_grow_stop(vol);
-		raftblk_worker_stop(vol);
+	raftblk_shards_list(grp, false);
+	raftblk_group_put(grp);
+}
+
+/* Undo what was done to bring the group up, before that failed. */
+static void group_undo(struct raftblk_group *grp)
+{
+	set_bit(RAFTBLK_GRP_DYING, &grp->flags);
+	clients_do(grp, group_undo);
+	clients_do(grp, client_put);
+	if (grp->worker)
+		raftblk_worker_quiesce(grp);
+	if (grp->net)
+		raftblk_net_stop(grp);
+	grp->ops->end(grp);
+	if (!grp->shard && grp->vol->disk)
+		raftblk_blk_put(grp->vol);
+	if (!list_empty(&grp->link)) {
+		raftblk_table_remove(grp);
+		raftblk_table_free_minor(grp);
 	}
-	if (vol->net)
-		raftblk_net_stop(vol);
-	if (vol->disk)
-		raftblk_blk_put(vol);
-	if (vol->slot)
-		raftblk_unload_replica(vol);
-	raftblk_payload_pool_exit(&vol->pool);
-	if (!list_empty(&vol->link)) {
-		raftblk_table_remove(vol);
-		raftblk_table_free_minor(vol);
-	}
-	if (vol->lower)
-		raftblk_lower_close(vol);
 }
 
 int raftblk_volume_up(const struct raftblk_where *where, struct netlink_ext_ack *extack,
-		      struct raftblk_volume **out)
+		      struct raftblk_group **out)
 {
-	struct raftblk_volume *vol = raftblk_volume_alloc(where);
-	void *buf = kmalloc(RAFTBLK_META_BYTES, GFP_KERNEL);
+	struct raftblk_group *grp = where->ticket ? raftblk_client_alloc(0) :
+						    raftblk_copy_alloc(where);
 	int err = -ENOMEM;
 
-	if (vol && buf) {
+	if (grp) {
 		/*
-		 * The reference from raftblk_volume_alloc() belongs to the table.  Take another one
-		 * for the caller before anybody can find the volume and take it down again.
+		 * The first reference belongs to the table.  Take another one for the caller before
+		 * anybody can find the group and take it down again.
 		 */
-		raftblk_volume_get(vol);
-		if (where->ticket)
-			err = raftblk_client_take_ticket(vol, where->ticket, extack) ?:
-			      load_client(vol, extack);
-		else
-			err = load_member(vol, where->shard, buf, extack);
-		err = err ?: volume_start(vol, extack);
+		raftblk_group_get(grp);
+		err = where->ticket ? raftblk_client_load_root(grp, where->ticket, extack) :
+				      raftblk_copy_load(grp, extack);
+		if (!err)
+			err = grp->shard ? shard_start(grp, extack) :
+					   volume_start(grp->vol, extack);
 		if (err) {
-			volume_undo(vol);
-			raftblk_volume_put(vol);
+			group_undo(grp);
+			raftblk_group_put(grp);
+			raftblk_group_put(grp);
 		}
 	}
-	kfree_sensitive(buf);
 	if (err == -ENOMEM && !extack->_msg)
 		NL_SET_ERR_MSG(extack, "this machine has too little free memory for the volume; free some, or take another volume down, and try again");
-	/* This machine's client of the shard may have found no copy so far. */
-	if (!err && vol->root)
-		raftblk_shards_stir(vol->root, vol->super.shard);
 	if (!err)
-		*out = vol;
-	else if (vol)
-		raftblk_volume_put(vol);
+		*out = grp;
 	return err;
 }
 
 /* Taking a volume down */
 
-static int hand_over_in_worker(struct raftblk_volume *vol, void *arg)
+static int hand_over_in_worker(struct raftblk_group *grp, void *arg)
 {
-	return raftblk_node_call(vol->ini, leave, raftblk_now());
+	return raftblk_node_call(grp->ini, leave, raftblk_now());
 }
 
 /* Release ownership and hand leadership over.  Wait for this, but at most for HAND_OVER_MS. */
-static void volume_hand_over(struct raftblk_volume *vol)
+static void group_hand_over(struct raftblk_group *grp)
 {
 	unsigned long until = jiffies + msecs_to_jiffies(HAND_OVER_MS);
 
-	while (raftblk_volume_call(vol, hand_over_in_worker, NULL) > 0 &&
+	while (raftblk_group_call(grp, hand_over_in_worker, NULL) > 0 &&
 	       time_before(jiffies, until))
 		msleep(20);
 }
 
 /*
- * Take the volume away from users and peers.  These steps make sure that nothing arrives any more:
+ * Take the group away from users and peers.  These steps make sure that nothing arrives any more:
  *
  * 1. The caller has called raftblk_blk_close_gate().  So no further open succeeds, and the device
  *    is open only if the volume is taken down by force.  The volume can no longer be found.  Tasks
@@ -305,130 +189,122 @@ static void volume_hand_over(struct raftblk_volume *vol)
  *    they fail.  If a task is unmounting a filesystem, the removal waits for that task, which may
  *    wait for the lower device.  Only after the removal is the minor number free.
  */
-static void volume_leave(struct raftblk_volume *vol)
+static void group_leave(struct raftblk_group *grp)
 {
-	debugfs_remove_recursive(vol->debugfs);
-	if (vol->lower || vol->disk)
-		volume_hand_over(vol);
-	clients_do(vol, volume_leave);
-	raftblk_worker_quiesce(vol);
-	raftblk_net_stop(vol);
-	raftblk_table_remove(vol);
-	if (vol->disk)
-		raftblk_blk_remove(vol);
-	raftblk_table_free_minor(vol);
+	if (raftblk_group_is_copy(grp))
+		debugfs_remove_recursive(raftblk_copy_of(grp)->debugfs);
+	if (raftblk_group_is_copy(grp) || !grp->shard)
+		group_hand_over(grp);
+	clients_do(grp, group_leave);
+	raftblk_worker_quiesce(grp);
+	raftblk_net_stop(grp);
+	raftblk_table_remove(grp);
+	if (!grp->shard)
+		raftblk_blk_remove(grp->vol);
+	raftblk_table_free_minor(grp);
+}
+
+static void group_end(struct raftblk_group *grp)
+{
+	grp->ops->end(grp);
 }
 
 /*
- * Release the rest.  This waits for the lower device, which may still read and write our memory:
- *
- * 5. The work that makes room for a larger volume ends, and gives its result to the worker.
- * 6. Every request to /dev/raftblkN ends.  The worker must still run, because it ends reads that
- *    went past it to the lower device and failed there.
- * 7. When no operation on the lower device is left, the worker closes the inbox and ends.  Then
- *    none of our bios is left, and nobody touches the replica.  A late kick does no harm: the task
- *    that it wakes has ended, but its memory is kept.
- * 8. All payloads that are left belong to the replica.  Its exit drops them, so the pool can go.
+ * Release the rest.  First, every request to /dev/raftblkN ends.  The worker must still run for
+ * that, because it ends reads that went past it to the lower device and failed there.
  */
 static void volume_end(struct raftblk_volume *vol)
 {
-	if (vol->lower)
-		raftblk_lower_grow_stop(vol);
-	if (vol->disk)
-		raftblk_blk_drain(vol);
-	clients_do(vol, volume_end);
-	clients_do(vol, client_put);
-	raftblk_worker_stop(vol);
-	if (vol->lower)
-		raftblk_unload_replica(vol);
-	raftblk_payload_pool_exit(&vol->pool);
-	if (vol->lower)
-		raftblk_lower_close(vol);
-	if (vol->disk)
-		raftblk_blk_put(vol);
+	raftblk_blk_drain(vol);
+	clients_do(vol->root, group_end);
+	clients_do(vol->root, client_put);
+	group_end(vol->root);
+	raftblk_blk_put(vol);
 }
 
-static void volume_down_work(struct work_struct *work)
+static void group_down_work(struct work_struct *work)
 {
-	struct raftblk_volume *vol = container_of(work, struct raftblk_volume, down);
+	struct raftblk_group *grp = container_of(work, struct raftblk_group, down);
 
-	volume_leave(vol);
-	volume_end(vol);
-	raftblk_table_set_going(vol, false);
+	group_leave(grp);
+	if (grp->shard)
+		group_end(grp);
+	else
+		volume_end(grp->vol);
+	raftblk_table_set_going(grp, false);
 	/* The module's code stays until raftblk_exit() has waited for this work. */
 	module_put(THIS_MODULE);
-	complete_all(&vol->gone);
-	raftblk_volume_put(vol);	/* the table's reference */
+	complete_all(&grp->gone);
+	raftblk_group_put(grp);	/* the table's reference */
 }
 
-/* Begin to take the volume down.  The caller has set RAFTBLK_VOL_DYING. */
-static void volume_stop(struct raftblk_volume *vol)
+/* Begin to take the group down.  The caller has set RAFTBLK_GRP_DYING. */
+static void group_stop(struct raftblk_group *grp)
 {
-	if (vol->root)
-		raftblk_shards_list(vol, false);
-	raftblk_table_set_up(vol, false);
-	raftblk_table_set_going(vol, true);
-	INIT_WORK(&vol->down, volume_down_work);
-	queue_work(raftblk_wq[RAFTBLK_WQ_DOWN], &vol->down);
+	if (grp->shard)
+		raftblk_shards_list(grp, false);
+	raftblk_table_set_up(grp, false);
+	raftblk_table_set_going(grp, true);
+	INIT_WORK(&grp->down, group_down_work);
+	queue_work(raftblk_wq[RAFTBLK_WQ_DOWN], &grp->down);
 }
 
-/* Wait until the volume is down.  Return false if this takes long and goes on in the background. */
-static bool volume_wait(struct raftblk_volume *vol)
+/* Wait until the group is down.  Return false if this takes long and goes on in the background. */
+static bool group_wait(struct raftblk_group *grp)
 {
+	struct raftblk_silence silence;
 	int i;
 
 	for (i = 0; i < DOWN_TRIES; i++) {
-		if (wait_for_completion_timeout(&vol->gone, msecs_to_jiffies(DOWN_PATIENCE_MS)))
+		if (wait_for_completion_timeout(&grp->gone, msecs_to_jiffies(DOWN_PATIENCE_MS)))
 			return true;
-		if (raftblk_volume_disk_silent(vol) >= DOWN_PATIENCE_MS ||
-		    raftblk_volume_log_silent(vol) >= DOWN_PATIENCE_MS)
+		silence = grp->ops->silence(grp);
+		if (max(silence.disk_ms, silence.log_ms) >= DOWN_PATIENCE_MS)
 			break;
 	}
 	/* The disk may seem silent only because the machine was paused.  So wait another second. */
-	if (wait_for_completion_timeout(&vol->gone, HZ))
+	if (wait_for_completion_timeout(&grp->gone, HZ))
 		return true;
-	vol_warn(vol, "the volume is down, but %s stays in use until its last requests have ended; if that takes long, check the disk\n",
-		 raftblk_volume_silent_path(vol));
+	grp_warn(grp, "the volume is down, but %s stays in use until its last requests have ended; if that takes long, check the disk\n",
+		 grp->ops->silence(grp).path);
 	return false;
 }
 
-/* Take the volume down, and its copies at the same time.  Return as volume_wait(). */
-static bool volume_stop_all(struct raftblk_volume *vol)
+/* Take the group down, and a root's copies at the same time.  Return as group_wait(). */
+static bool group_stop_all(struct raftblk_group *grp)
 {
-	struct raftblk_volume *copy[RAFTBLK_MAX_SHARDS];
-	u32 i, nr = vol->shards ? vol->super.shards : 0;
+	struct raftblk_group *copy[RAFTBLK_MAX_SHARDS];
+	u32 i, nr = grp->shard ? 0 : grp->vol->shards;
 	bool down;
 
-	if (vol->shards) {
-		mutex_lock(&vol->shards->admin);
-		for (i = 0; i < nr; i++)
-			copy[i] = raftblk_shards_find(vol, i + 1, false);
-		mutex_unlock(&vol->shards->admin);
-	}
+	mutex_lock(&grp->vol->admin);
 	for (i = 0; i < nr; i++)
-		if (copy[i] && !test_and_set_bit(RAFTBLK_VOL_DYING, &copy[i]->flags))
-			volume_stop(copy[i]);
-	volume_stop(vol);
-	down = volume_wait(vol);
+		copy[i] = raftblk_shards_find(grp->vol, i + 1, false);
+	mutex_unlock(&grp->vol->admin);
+	for (i = 0; i < nr; i++)
+		if (copy[i] && !test_and_set_bit(RAFTBLK_GRP_DYING, &copy[i]->flags))
+			group_stop(copy[i]);
+	group_stop(grp);
+	down = group_wait(grp);
 	for (i = 0; i < nr; i++) {
 		if (!copy[i])
 			continue;
-		down = down && volume_wait(copy[i]);
-		raftblk_volume_put(copy[i]);
+		down = down && group_wait(copy[i]);
+		raftblk_group_put(copy[i]);
 	}
 	return down;
 }
 
-int raftblk_volume_down(struct raftblk_volume *vol, bool force, struct netlink_ext_ack *extack)
+int raftblk_volume_down(struct raftblk_group *grp, bool force, struct netlink_ext_ack *extack)
 {
-	int err = vol->disk ? raftblk_blk_close_gate(vol, force) :
-		  test_and_set_bit(RAFTBLK_VOL_DYING, &vol->flags) ? -ENODEV : 0;
+	int err = !grp->shard ? raftblk_blk_close_gate(grp->vol, force) :
+		  test_and_set_bit(RAFTBLK_GRP_DYING, &grp->flags) ? -ENODEV : 0;
 
 	if (err == -EBUSY)
 		NL_SET_ERR_MSG(extack, "the device is open; close it first, or end its I/O with errors (--force)");
 	else if (err)
 		NL_SET_ERR_MSG(extack, "the volume is already being taken down; wait for that");
-	else if (!volume_stop_all(vol))
+	else if (!group_stop_all(grp))
 		NL_SET_ERR_MSG(extack, "the volume is down, but its disk stays in use until the last requests have ended; if that takes long, check the disk");
 	return err;
 }

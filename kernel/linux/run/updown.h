@@ -3,27 +3,24 @@
 #ifndef RAFTBLK_UPDOWN_H
 #define RAFTBLK_UPDOWN_H
 
+#include "kind.h"
 #include "table.h"
-
-struct netlink_ext_ack;
-struct raftblk_volume;
-struct raftblk_where;
 
 /**
  * raftblk_volume_up() - bring a member up from its lower device, or a client from its ticket
- * @out: the volume, with a reference for the caller
+ * @out: the group, with a reference for the caller
  *
  * Return: 0, or -errno with a message in @extack: -EBUSY (device in use), -ENODATA, -EBADMSG,
  * -EOPNOTSUPP (see raftblk_super_decode()), -EEXIST (name or uuid is already up), -ENOSPC (device
  * smaller than the superblock says), ... Context: may sleep.
  */
 int raftblk_volume_up(const struct raftblk_where *where, struct netlink_ext_ack *extack,
-		      struct raftblk_volume **out);
+		      struct raftblk_group **out);
 
 /**
  * raftblk_volume_down() - take a member or a client down; a root takes its shards with it
  * @force: take the member down even if /dev/raftblkN is open.  Then the device's I/O ends with EIO,
- *	the device disappears, and struct raftblk_volume is kept until the last opener has closed it
+ *	the device disappears, and its root is kept until the last opener has closed it
  *
  * If the lower device hangs, this returns after a few seconds, and @extack says so.  The lower
  * device and the module stay in use until the lower device answers.
@@ -31,7 +28,7 @@ int raftblk_volume_up(const struct raftblk_where *where, struct netlink_ext_ack 
  * Return: 0; -EBUSY: the device is open, and @force is not set; -ENODEV: somebody else is already
  * taking the volume down.  The caller keeps its reference. Context: may sleep; not from the worker.
  */
-int raftblk_volume_down(struct raftblk_volume *vol, bool force,
+int raftblk_volume_down(struct raftblk_group *grp, bool force,
 			struct netlink_ext_ack *extack);
 
 #endif /* RAFTBLK_UPDOWN_H */
