@@ -45,7 +45,7 @@ $(B)/port/%.o: $(PORT)/%.c $(HEADERS)
 	$(CLANG) $(CFLAGS) -c -o $@ $<
 
 $(B)/fuzz_handshake: ../shell/pair.c ../shell/pair.h
-$(B)/fuzz_token: ../../userspace/lib/token.c ../../userspace/lib/token.h
+$(B)/fuzz_token: $(addprefix ../../userspace/lib/,token.c token.h text.c)
 
 $(B)/fuzz_%: fuzz_%.c fuzz.h $(CORE_OBJ)
 	$(CLANG) $(CFLAGS) -o $@ $(filter %.c,$^) $(CORE_OBJ) -lgcrypt
