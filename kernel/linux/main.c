@@ -4,6 +4,7 @@
 #include <linux/module.h>
 
 #include "../version.h"
+#include "base/payload.h"
 #include "base/queue.h"
 #include "base/reserve.h"
 #include "control/netlink.h"
@@ -12,7 +13,8 @@
 
 static int __init raftblk_init(void)
 {
-	int err = raftblk_queues_create() ?: raftblk_bios_create() ?: raftblk_volume_init();
+	int err = raftblk_queues_create() ?: raftblk_bios_create() ?: raftblk_payloads_create() ?:
+		  raftblk_volume_init();
 
 	if (err)
 		goto err_queues;
@@ -24,6 +26,7 @@ static int __init raftblk_init(void)
 	debugfs_remove_recursive(raftblk_debugfs);
 	raftblk_volume_exit();
 err_queues:
+	raftblk_payloads_destroy();
 	raftblk_bios_destroy();
 	raftblk_queues_destroy();
 	return err;
@@ -40,6 +43,7 @@ static void __exit raftblk_exit(void)
 	debugfs_remove_recursive(raftblk_debugfs);
 	raftblk_queues_destroy();
 	raftblk_bios_destroy();
+	raftblk_payloads_destroy();
 	raftblk_reserve_exit();
 	/*
 	 * Wait for socket callbacks that were still running when they were removed from their

@@ -64,7 +64,7 @@ struct raftblk_voting {
 	struct raftblk_vote last;
 };
 
-#define RAFTBLK_SCRUB_BLOCKS	16	/* blocks that are read at a time */
+#define RAFTBLK_SCRUB_BLOCKS	4	/* blocks that are read at a time */
 
 /**
  * struct raftblk_scrub - checking the metadata on the disk, while RAFTBLK_WISH_SCRUB is set

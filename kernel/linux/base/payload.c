@@ -22,11 +22,27 @@
 #define SMALL_BYTES	offsetof(struct raftblk_payload, page[RAFTBLK_PAYLOAD_SMALL_PAGES])
 #define LARGE_BYTES	offsetof(struct raftblk_payload, page[RAFTBLK_PAYLOAD_MAX_PAGES])
 
+/* For small and for large structs.  kmalloc() would round a large one up to twice its size. */
+static struct kmem_cache *structs[2];
+
+int raftblk_payloads_create(void)
+{
+	structs[false] = kmem_cache_create("raftblk_small", SMALL_BYTES, 0, 0, NULL);
+	structs[true] = kmem_cache_create("raftblk_large", LARGE_BYTES, 0, 0, NULL);
+	return structs[false] && structs[true] ? 0 : -ENOMEM;
+}
+
+void raftblk_payloads_destroy(void)
+{
+	kmem_cache_destroy(structs[false]);
+	kmem_cache_destroy(structs[true]);
+}
+
 static int reserve_init(struct raftblk_payload_reserve *r, enum raftblk_reserve from)
 {
 	r->loan.from = from;
-	return mempool_init_kmalloc_pool(&r->small, SMALL_STRUCTS, SMALL_BYTES) ?:
-	       mempool_init_kmalloc_pool(&r->large, LARGE_STRUCTS, LARGE_BYTES);
+	return mempool_init_slab_pool(&r->small, SMALL_STRUCTS, structs[false]) ?:
+	       mempool_init_slab_pool(&r->large, LARGE_STRUCTS, structs[true]);
 }
 
 /* Also works for a reserve that is zeroed or only partly set up. */
@@ -181,12 +197,12 @@ struct raftblk_payload *raftblk_payload_alloc(struct raftblk_group *grp, u32 byt
 
 	if (!bytes || bytes > RAFTBLK_PAYLOAD_MAX_BYTES)
 		return NULL;
-	/* payload_free() can free either, because the reserve's structs are from kmalloc(), too. */
+	/* payload_free() can free either, because both come from the same cache. */
 	if (reserve)
 		p = payload_new(pool, &pool->rx, bytes, RAFTBLK_GFP_EASY);
 	else
-		p = payload_set(kmalloc(is_large(bytes) ? LARGE_BYTES : SMALL_BYTES,
-					RAFTBLK_GFP_EASY), pool, &pool->rx, bytes);
+		p = payload_set(kmem_cache_alloc(structs[is_large(bytes)], RAFTBLK_GFP_EASY), pool,
+				&pool->rx, bytes);
 	p = payload_fill(p, reserve);
 	if (!p && reserve)
 		atomic_set(&pool->starved, 1);

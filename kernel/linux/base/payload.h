@@ -80,6 +80,10 @@ struct raftblk_payload_pool {
 	atomic_t waiting;
 };
 
+/* The caches that all pools share.  Return 0 or -ENOMEM.  Call the second one in any case. */
+int raftblk_payloads_create(void);
+void raftblk_payloads_destroy(void);
+
 /* @pool is zeroed.  Call raftblk_payload_pool_exit() even if this fails, or was not called. */
 int raftblk_payload_pool_init(struct raftblk_payload_pool *pool, struct raftblk_group *grp);
 void raftblk_payload_pool_exit(struct raftblk_payload_pool *pool);
