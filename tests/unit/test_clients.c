@@ -171,16 +171,19 @@ static u32 banned_at(u64 ms)
 
 TEST(client_unfenced, "client: it asks for a read, because its ban may just have been lifted")
 {
-	struct raftblk_req req = { .op = RAFTBLK_REQ_READ, .nsect = 8 };
+	static struct raftblk_req req[100];
 
 	ticket_make();
 	client_start(0);
 	banned_at(1);
-	raftblk_ini_submit(&client.ini, 2 * MS, &req);
-	CHECK(banned_at(2) == 1 && !banned_at(100) && req.state == RAFTBLK_REQ_WAITING);
-	banned_at(1500);
-	banned_at(1600);
-	CHECK(req.state == RAFTBLK_REQ_ENDED && req.status == -EIO);
+	for (u32 i = 0; i < ARRAY_SIZE(req); i++) {
+		req[i] = (struct raftblk_req){ .op = RAFTBLK_REQ_READ, .nsect = 8 };
+		raftblk_ini_submit(&client.ini, 2 * MS, &req[i]);
+	}
+	CHECK(banned_at(2) && !banned_at(100) && req[0].state == RAFTBLK_REQ_WAITING);
+	banned_at(300);
+	for (u32 i = 0; i < ARRAY_SIZE(req); i++)
+		CHECK(req[i].state == RAFTBLK_REQ_ENDED && req[i].status == -EIO);
 }
 
 /* ---- the list ---- */

@@ -12,12 +12,12 @@
 
 /*
  * Nobody answers the GET of a machine that is banned.  But the ban may just have been lifted, so
- * the row counts only once a GET has gone unanswered.
+ * the row counts only if the leader has confirmed it well after the read began.
  */
 static bool is_refused(const struct raftblk_initiator *ini, const struct raftblk_req *req)
 {
 	return raftblk_writer_is_banned(&ini->stream.row) && raftblk_forward_hears(ini) &&
-	       req->asks > 1;
+	       ini->forward.heard_at >= req->begun_at + 2 * ini->params.heartbeat_ns;
 }
 
 void raftblk_reads_set_remote(struct raftblk_initiator *ini, bool remote)

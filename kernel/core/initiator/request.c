@@ -134,6 +134,7 @@ void raftblk_ini_submit(struct raftblk_initiator *ini, u64 now, struct raftblk_r
 	req->round = 0;
 	req->peer = 0;
 	req->ended = &ini->done;
+	req->begun_at = now;
 	req->ask_at = 0;
 	req->asks = 0;
 	req->deadline = raftblk_req_deadline(ini, req);

@@ -88,6 +88,7 @@ struct raftblk_req {
 	u64 round;
 	u32 peer;
 	u32 mark;
+	u64 begun_at;
 	u64 ask_at;
 	u32 asks;
 	u64 deadline;		/* 0: none */
