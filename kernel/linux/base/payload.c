@@ -9,7 +9,7 @@
 #include "task.h"
 #include "group.h"
 
-/* The number of payload structs that each volume reserves. */
+/* The number of payload structs that each group reserves. */
 #define SMALL_STRUCTS	128
 #define LARGE_STRUCTS	16
 
@@ -293,7 +293,7 @@ static bool tx_may_wait(struct raftblk_group *grp, const struct bio *bio)
 
 /*
  * Use the reserve, and wait for it if necessary.  The log may hold most of it as a cache.  While
- * pool->waiting is not 0, the worker makes the log drop this cache, see worker_round().  Return
+ * pool->waiting is not 0, the worker makes the log drop this cache, see copy_round().  Return
  * NULL if the request may not wait any longer.
  */
 static struct raftblk_payload *tx_wait(struct raftblk_payload_pool *pool, const struct bio *bio)

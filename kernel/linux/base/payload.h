@@ -40,7 +40,7 @@ struct raftblk_group;
  *	sending, because TCP would otherwise keep the pages until the peer acknowledges them.  If
  *	the peer never answers, the reserve would not get its pages back
  * @large: @page has room for more than RAFTBLK_PAYLOAD_SMALL_PAGES
- * @pool: the volume's memory for payloads
+ * @pool: the group's memory for payloads
  * @reserve: the reserve of @pool that gets the memory when the payload is freed, unless it is full
  * @page: the pages
  */
@@ -63,8 +63,8 @@ struct raftblk_payload_reserve {
 };
 
 /**
- * struct raftblk_payload_pool - one volume's memory for payloads
- * @grp: the volume
+ * struct raftblk_payload_pool - one group's memory for payloads
+ * @grp: the group
  * @tx, @rx: see enum raftblk_reserve
  * @tx_lock: held while a task waits for pages from @tx.  Otherwise a large request would have to
  *	wait for as long as small ones keep coming
@@ -88,7 +88,7 @@ void raftblk_payloads_destroy(void);
 int raftblk_payload_pool_init(struct raftblk_payload_pool *pool, struct raftblk_group *grp);
 void raftblk_payload_pool_exit(struct raftblk_payload_pool *pool);
 
-/* Does the volume hold pages that others may need? */
+/* Does the group hold pages that others may need? */
 static inline bool raftblk_payload_pool_borrows(const struct raftblk_payload_pool *pool)
 {
 	return READ_ONCE(pool->tx.loan.pages) || READ_ONCE(pool->rx.loan.pages);
@@ -113,7 +113,7 @@ void raftblk_payload_shrink(struct raftblk_payload *p, u32 bytes);
 void raftblk_payload_get(struct raftblk_payload *p);
 void raftblk_payload_put(struct raftblk_payload *p);	/* any context; NULL is fine */
 
-/* Fill in the functions through which kernel/core handles payloads.  ops->ctx is the volume. */
+/* Fill in the functions through which kernel/core handles payloads.  ops->ctx is the group. */
 void raftblk_payload_fill_ops(struct raftblk_payload_ops *ops, struct raftblk_group *grp);
 
 /* Return the number of bytes from @off on that are contiguous in memory. */

@@ -11,7 +11,7 @@
 
 #define MAX_MINOR		4096
 
-/* Protects the next four variables, and RAFTBLK_GRP_UP of each volume. */
+/* Protects the next four variables, and RAFTBLK_GRP_UP of each group. */
 static DEFINE_MUTEX(raftblk_volumes_lock);
 static LIST_HEAD(raftblk_volumes);	/* sorted by minor number */
 static LIST_HEAD(raftblk_going);	/* taken down, but their lower devices are still in use */
