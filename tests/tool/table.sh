@@ -57,6 +57,7 @@ result $same "completion knows every option of every verb"
 offers() { [ "$(complete_words raftblk "${@:2}" | xargs)" = "$1" ]; }
 check "completion offers the values of an option" offers "512 4096" create --block-size ""
 check "and of an argument" offers "replace remove" member re
+check "also after options" offers "replace remove" member --json re
 check "and any number of settings" offers "rate-min= rate-max=" set vol0 shared=no rat
 
 for verb in $(verbs); do
