@@ -97,8 +97,9 @@ test-trace: check-deps		## scripted traces of the consensus (REWRITE=1 regenerat
 test-sim: check-deps		## the simulator; SEEDS=N or SEED=n
 	+@$(SUBMAKE) -C tests/sim O=$(BUILD) run SEEDS=$(SEEDS) SEED=$(SEED)
 
-test-planted: check-deps	## plants faults in the core; the simulator must find each
+test-planted: check-deps	## plants faults in the core; the tests must find each
 	+@ORACLE=1 $(SUBMAKE) -C tests/sim O=$(BUILD) planted
+	+@$(SUBMAKE) -C tests/unit O=$(BUILD) planted
 
 test-tool: deps all		## the command-line tool, without the module
 	@tests/tool/run

@@ -67,11 +67,12 @@ def short(**costs):
 HELPERS = f'{MAKE} -C tests/tool O={BUILD}'
 BUILD_ALL = Step('build', f'{MAKE} all && {HELPERS}', 153)
 SIM_BUILD = make('sim-build', 'sim', 'build', 28)
+UNIT = make('unit', 'unit', 'run', 70)
 TRACE = make('trace', 'trace', 'run', 7)
 DEBUG_KERNEL = Step('debug-kernel', f'{MAKE} module-debug', 1036)
 
 WITHOUT_MACHINES = [
-    make('unit', 'unit', 'run', 70),
+    UNIT,
     Step('tool', 'tests/tool/run --short', 114),
     SIM_BUILD,
     sim('sim', 'run SEEDS=200', 15),
@@ -84,6 +85,7 @@ GUARDS = [
     Step('interface', 'tests/release/interface/run', 6),
     Step('bench-figures', 'tests/bench/selftest', 1),
     sim('planted', 'planted', 143),
+    make('unit-planted', 'unit', 'planted', 20, 'unit'),
     make('trace-planted', 'trace', 'planted', 9, 'trace')]
 
 CHECK = Suite([Step('build', f'{MAKE} tool && {HELPERS}', 90), *WITHOUT_MACHINES],
@@ -100,6 +102,7 @@ TEST = Suite(
 # .ci/run runs this after TEST, so much is built already.
 CI = Suite(
     [replace(BUILD_ALL, cost=0), DEBUG_KERNEL, replace(SIM_BUILD, cost=0), replace(TRACE, cost=0),
+     make('unit', 'unit', 'all'),
      *short(stored_images=102),
      scenario('debug', 'second_opener', '--debug', 160, 'debug-kernel'),
      *GUARDS,
@@ -139,7 +142,7 @@ ALL = Suite([
     scenario('vm-7.2', 'kill_leader', '--kernel sid --short', after='sid'),
     selftests('kselftest-arm64', '--kernel arm64', after='cross'),
     *(scenario('debian-13', name, '--suite trixie') for name in ON_DEBIAN_13),
-    make('unit', 'unit', 'run'),
+    UNIT,
     Step('tool', 'tests/tool/run'),
     TRACE,
     *(step for step in GUARDS if step.name not in ('package', 'planted')),

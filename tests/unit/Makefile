@@ -8,7 +8,7 @@ O ?= $(abspath ../../build)
 B := $(O)/unit
 CORE := ../../kernel/core
 
-override CC := ../../userspace/cc $(CC)
+override CC := $(abspath ../../userspace/cc) $(CC)
 CFLAGS := -std=gnu11 -Wall -Wextra -Werror -Wno-unused-parameter -fsanitize=address,undefined \
 	-fno-sanitize-recover=undefined -g1 -Og -MMD -MP
 
@@ -22,11 +22,15 @@ OBJ := $(SRC:%.c=$(B)/%.o) $(CORE_SRC:%.c=$(B)/core/%.o) $(FUZZ_SRC:%.c=$(B)/fuz
 	$(PORT_SRC:%.c=$(B)/port/%.o) \
 	$(B)/shell.o $(B)/pair.o
 
-.PHONY: all run
+.PHONY: all run planted
 all: $(B)/core-tests
 
 run: $(B)/core-tests
 	@$(B)/core-tests $(ONLY)
+
+planted: $(B)/core-tests
+	@../sim/planted find --cc '$(CC) $(CFLAGS)' --built $(B) --unchanged $< --objects '$(OBJ)' \
+		$$(../sim/planted list unit)
 
 $(B)/core-tests: $(OBJ)
 	$(CC) $(CFLAGS) -o $@ $^ -lgcrypt

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: GPL-2.0
 /* Members leave, lose their vote or are replaced, in cases that could go wrong or wait forever. */
+#include "../../kernel/core/replica/internal.h"
 #include "world.h"
 #include "../../kernel/core/base/crc.h"
 
@@ -31,30 +32,55 @@ static void join_start(struct world *w, const struct world *from)
 	world_start(w);
 }
 
-REPLICA_TEST(replace_shared_writer, "a member that writes to a shared volume is replaced when it has closed")
+/* W1 leads, and W2 is a voter. */
+static void two_with_writers(void)
 {
-	struct raftblk_change c = { .kind = RAFTBLK_CHANGE_SHARE, .shared = true };
-	struct raftblk_open open;
-
 	start_all(2);
 	lead(W1);
 	pass(200);
 	upgrade_all(RAFTBLK_FEATURE_SECTIONS | RAFTBLK_FEATURE_WRITERS);
-	check(!change_now(W1, &c));
+}
+
+/* W3 takes the place of W2, but only when that has closed the device. */
+static void replace_writer(bool disk_fails)
+{
+	struct raftblk_change c = join_of(3, 2);
+	struct raftblk_open open;
+
 	open_now(W2, &open);
 	pass(500);
 	check(W2->rep.ini.owner.token);
-	c = join_of(3, 2);
+	if (disk_fails)
+		raftblk_replica_fault(&W2->rep, -EIO);
 	c.features = RAFTBLK_FEATURES;
 	check(!change_now(W1, &c));
 	join_start(W3, W1);
 	pass(10000);
 	check(W3->rep.raft.commit == W1->rep.raft.commit);
 	ended(submit(W2, RAFTBLK_OP_WRITE, 0, 8, 1), 0);
-	check(raftblk_config_votes(&W1->rep.raft.config, 2));
+	check(raftblk_config_votes(&W1->rep.raft.config, 2) == !disk_fails);
+	check(!raftblk_config_has_left(&W1->rep.raft.config, 2));
 	raftblk_ini_close(&W2->rep.ini, now);
 	pass(5000);
 	check(raftblk_config_has_left(&W1->rep.raft.config, 2));
+}
+
+REPLICA_TEST(replace_shared_writer, "a member that writes to a shared volume is replaced when it has closed")
+{
+	struct raftblk_change c = { .kind = RAFTBLK_CHANGE_SHARE, .shared = true };
+
+	two_with_writers();
+	check(!change_now(W1, &c));
+	replace_writer(false);
+}
+
+REPLICA_TEST(replace_diskless_writer, "a member that writes without its disk is replaced when it has closed")
+{
+	struct raftblk_change c = { .kind = RAFTBLK_CHANGE_SET, .to = 2, .role = RAFTBLK_SET_LEARNER };
+
+	two_with_writers();
+	check(!change_now(W1, &c));	/* without W2's vote, W1 is a majority */
+	replace_writer(true);
 }
 
 REPLICA_TEST(alone_uncommitted, "the last voter waits until it is committed that it is the last")
