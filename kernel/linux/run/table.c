@@ -155,7 +155,7 @@ int raftblk_table_insert(struct raftblk_group *grp, struct netlink_ext_ack *exta
 		return minor;
 	if (grp->shard) {
 		snprintf(grp->label, sizeof(grp->label), "%s, shard %u", grp->super.name,
-			 grp->shard);
+			 grp->super.shard);
 	} else {
 		strscpy(grp->label, grp->super.name, sizeof(grp->label));
 		grp->vol->minor = minor;
