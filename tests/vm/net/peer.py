@@ -46,6 +46,12 @@ CONTROL, DATA, JOIN = 0, 1, 2
 AUTH_TIMEOUT = 5        # seconds that the other side gives a handshake
 TRIES = 5
 
+slow_factor = 1         # time passes this many times slower on the other side
+
+
+def clock():
+    return time.monotonic() / slow_factor
+
 
 def _crc_table():
     table = []
@@ -151,7 +157,7 @@ class Peer:
     def connect(self, timeout=60.0):
         self.sending = self.receiving = None
         self.text = b""
-        self.begun = time.monotonic()
+        self.begun = clock()
         bind = (self.a.bind, 0) if self.a.bind else None
         self.sock = socket.create_connection((self.a.host, self.a.port), timeout, bind)
         self.sock.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
@@ -271,7 +277,7 @@ class Peer:
             self.finish_1(hello, answer)
         else:
             self.finish_2(hello, answer, role, over)
-        self.begun = time.monotonic()
+        self.begun = clock()
 
     def finish_1(self, hello, ch):
         assert hmac.compare_digest(ch[PROVEN:], self.mac(b"raftblk server", hello, ch[:PROVEN])), \
@@ -314,7 +320,7 @@ class Peer:
             self.close()
 
     def is_late(self):
-        return time.monotonic() >= self.begun + AUTH_TIMEOUT
+        return clock() >= self.begun + AUTH_TIMEOUT
 
     def must_close(self, what):
         """The other side closes because of what we sent, and not at its time-out."""
@@ -325,9 +331,9 @@ class Peer:
 
     def closed_within(self, seconds):
         """Return True if the other side closes, whatever it sends before that."""
-        end = time.monotonic() + seconds
-        while time.monotonic() < end:
-            self.sock.settimeout(max(0.05, end - time.monotonic()))
+        end = clock() + seconds
+        while clock() < end:
+            self.sock.settimeout(max(0.05, end - clock()) * slow_factor)
             try:
                 if not self.sock.recv(65536):
                     return True
@@ -411,13 +417,13 @@ def almost(args):
 @patient
 def silent(args):
     """Send nothing, or half a HELLO: the connection closes after the time-out, not before 3 s."""
-    start = time.monotonic()
+    start = clock()
     peers = [Peer(args).connect(), Peer(args).connect()]
     peers[1].send(Message(HELLO_T, peers[1].hello()).encode()[:100])
     for p in peers:
         assert p.closed_within(60), "still open"
         p.close()
-    took = time.monotonic() - start
+    took = clock() - start
     assert took > 3, "the time-out is too short"
     if took > AUTH_TIMEOUT + 3:
         raise Late("the time-out is too long")
@@ -432,7 +438,7 @@ def slow(args):
     try:
         for b in hello:
             p.send(bytes([b]))
-            time.sleep(0.1)
+            time.sleep(0.1 * slow_factor)
     except OSError:
         p.close()
         return
@@ -525,9 +531,9 @@ def old_way(args):
 
 def answers(p, status=0):
     """Wait for the answer to a RECALL_REQ with this status.  A member answers that at any time."""
-    end = time.monotonic() + p.sock.gettimeout()
+    end = clock() + p.sock.gettimeout()
     while (m := p.recv()).type != RECALL_RESP or m.status & RECALL_NOW != status:
-        assert time.monotonic() < end, "no answer"
+        assert clock() < end, "no answer"
 
 
 @case
@@ -640,10 +646,10 @@ def clock_behind(args):
     later = life + (1 << 40)
     p = Peer(args).connect()
     p.handshake(known=later, known_ns=1 << 60, place=place)
-    end = time.monotonic() + 180
+    end = clock() + 180
     while runs()[0] <= later:
-        assert time.monotonic() < end, "it does not begin a later life"
-        time.sleep(0.1)
+        assert clock() < end, "it does not begin a later life"
+        time.sleep(0.1 * slow_factor)
     p.close()
 
 
@@ -729,7 +735,7 @@ def flood(args):
         t.start()
     for t in threads:
         t.join()
-    time.sleep(1)
+    time.sleep(slow_factor)
 
 
 @case
@@ -741,8 +747,8 @@ def hold(args):
             peers.append(Peer(args).connect(10))
         except OSError:
             pass
-    end = time.monotonic() + 300
-    while peers and time.monotonic() < end:
+    end = clock() + 300
+    while peers and clock() < end:
         peers = [p for p in peers if not p.closed_within(0.02)]
     assert not peers, "kept for much longer than the time-out"
 

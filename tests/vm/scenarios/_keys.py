@@ -98,6 +98,7 @@ def with_token(token: str) -> Claim:
 @contextlib.contextmanager
 def reaching(source: Node, target: Node, claim: Claim) -> Iterator[argparse.Namespace]:
     """The arguments for a peer that connects from one machine of the lab to another."""
+    peer.slow_factor = target.lab.about['slow']
     with Relay(source, target.address, 7450) as port:
         yield peer.arguments(port=port, **{'to': target.number, **claim})
 
