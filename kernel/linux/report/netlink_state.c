@@ -64,7 +64,8 @@ static int put_connection(struct sk_buff *skb, struct raftblk_group *grp, u32 sl
 	    (st.last_error && nla_put_s32(skb, RAFTBLK_A_MEMBER_LAST_ERROR, st.last_error)) ||
 	    (st.needs_release &&
 	     put_release(skb, RAFTBLK_A_MEMBER_NEEDS_RELEASE, st.needs_release)) ||
-	    (st.runs_at.family && raftblk_put_address(skb, RAFTBLK_A_MEMBER_RUNS_AT, &st.runs_at)) ||
+	    (st.runs_at.family &&
+	     raftblk_put_address(skb, RAFTBLK_A_MEMBER_RUNS_AT, &st.runs_at)) ||
 	    (st.copy_at.family && raftblk_put_address(skb, RAFTBLK_A_MEMBER_COPY_AT, &st.copy_at)))
 		return -EMSGSIZE;
 	return 0;
