@@ -25,7 +25,8 @@ core += device/device device/stripe
 # One statement for each folder, lowest first.  A folder uses only those before it.
 linux :=
 linux += $(addprefix base/,group volume cluster task state queue reserve payload)
-linux += $(addprefix net/,net conn link visitor trust listen dial answer auth sock stream recv send)
+linux += $(addprefix net/,net conn link visitor trust listen dial answer auth loop sock stream \
+	recv send)
 linux += $(addprefix lower/,lower io bio sync log data remote thin slots history chunk grow mark \
 	scrub load debugfs)
 linux += $(addprefix dev/,blk bio look open readers sysfs)

@@ -107,6 +107,21 @@ TEST(handshake_plain, "handshake: records end only if both sides have encrypt=of
 	}
 }
 
+TEST(handshake_local, "handshake: records end with this machine's key, if both ends are here")
+{
+	for (u32 has = 0; has < 8; has++) {
+		pair_make(&pair, PAIR_SHARD);
+		client->looped = has & 1;
+		server->looped = has & 2;
+		if (has & 4) {
+			client->id = RAFTBLK_MACHINE_IDS + PAIR_SERVER_ID;
+			client->secrets = server->secrets;
+		}
+		CHECK(connects());
+		CHECK(client->plain == (has == 7) && server->plain == client->plain);
+	}
+}
+
 TEST(handshake_hides, "handshake: with a keyring, no message shows a greeting or a public key")
 {
 	pair_make(&pair, PAIR_MEMBERS);

@@ -243,7 +243,7 @@ struct raftblk_wire_offer {
 	__u8 nonce[RAFTBLK_NONCE_LEN];
 };
 
-#define RAFTBLK_INTRO_PLAIN	0x01	/* the sender has encrypt=off */
+#define RAFTBLK_INTRO_PLAIN	0x01	/* the sender wants no records */
 
 /* Payload of Noise's third message, and body of VERDICT.  @flags: RAFTBLK_INTRO_* */
 struct raftblk_wire_intro {

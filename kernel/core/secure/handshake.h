@@ -22,16 +22,18 @@
  * @id, @incarnation, @secrets, @mine: this side, and its greeting
  * @shard: the group is a shard, and @secrets are those of its root
  * @offers, @needs: the features that this side has, and those that the other side must have
+ * @looped: the caller knows that both ends of the connection are its own, on this machine
  *
  * The results:
  * @expects: type of the message for the next step; 0: it is the caller's turn
  * @version: RAFTBLK_HANDSHAKE_*; 0: the server has not answered
  * @number, @proof: the secret or token that is used, and its number
  * @trusted: the other side is who it says, see raftblk_keys_trust()
+ * @local: @looped, and the other side has the key of this one
  * @theirs: its greeting.  The life is 0 unless it is trusted, and always with RAFTBLK_CONN_JOIN
  * @needs_release: 0, or the release that the server has asked for in its refusal
  * @sealed: what comes next is in records, which @send and @receive are for
- * @plain: both sides have encrypt=off, so the records end after VERDICT
+ * @plain: neither side wants records, so they end after VERDICT
  *
  * Work space:
  * @hello: that message
@@ -56,12 +58,14 @@ struct raftblk_handshake {
 	struct raftblk_greeting mine;
 	u64 offers;
 	u64 needs;
+	bool looped;
 
 	u8 expects;
 	u8 version;
 	u32 number;
 	u8 proof[RAFTBLK_KEY_LEN];
 	bool trusted;
+	bool local;
 	struct raftblk_greeting theirs;
 	u32 needs_release;
 	bool sealed;

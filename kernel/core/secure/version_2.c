@@ -72,10 +72,19 @@ static bool key_is_trusted(const struct raftblk_handshake *h, bool server)
 				  h->noise.their_key, h->number);
 }
 
+static bool key_is_mine(const struct raftblk_handshake *h)
+{
+	u8 mine[RAFTBLK_KEY_LEN];
+
+	return curve25519_generate_public(mine, h->secrets.private_key) &&
+	       raftblk_key_same(mine, h->noise.their_key);
+}
+
 static void judge_key(struct raftblk_handshake *h, bool server)
 {
 	memcpy(h->theirs.public_key, h->noise.their_key, sizeof(h->theirs.public_key));
 	h->trusted = key_is_trusted(h, server);
+	h->local = h->looped && key_is_mine(h);
 }
 
 static void split(struct raftblk_handshake *h)
@@ -86,7 +95,8 @@ static void split(struct raftblk_handshake *h)
 
 static bool wants_plain(const struct raftblk_handshake *h)
 {
-	return h->role != RAFTBLK_CONN_JOIN && raftblk_keys_are_plain(&h->secrets.keys);
+	return h->role != RAFTBLK_CONN_JOIN &&
+	       (h->local || raftblk_keys_are_plain(&h->secrets.keys));
 }
 
 static void introduce(const struct raftblk_handshake *h, struct raftblk_wire_intro *w)

@@ -123,6 +123,7 @@ struct raftblk_conn *raftblk_conn_create(struct raftblk_net *net, struct socket 
 	conn->life = h->mine.life;
 	conn->number = h->number;
 	conn->wanted_plain = raftblk_keys_are_plain(&h->secrets.keys);
+	conn->exposed = !raftblk_bytes_are_sealed(&conn->stream) && !h->local;
 	conn->since = jiffies;
 	conn->sock = sock;
 	conn->net = net;

@@ -119,6 +119,7 @@ struct raftblk_tx {
  * @life: this member's life at the handshake: a number that changes with each start of the member
  * @number: of the secret that the peer has proved to have
  * @wanted_plain: this member had encrypt=off at the handshake
+ * @exposed: its bytes may cross a network in the clear
  * @flags: CONN_*
  * @node: in net->incoming
  * @since: jiffies when it was established
@@ -135,6 +136,7 @@ struct raftblk_conn {
 	u64 life;
 	u32 number;
 	bool wanted_plain;
+	bool exposed;
 	unsigned long flags;
 	struct list_head node;
 	unsigned long since;

@@ -124,7 +124,7 @@ static int dial_greet(struct raftblk_dial *dial, struct raftblk_auth *a)
 	raftblk_auth_begin(a, sock);
 	h->role = dial->role;
 	raftblk_net_greet(net, h);
-	err = raftblk_line_connect(&a->line);
+	err = raftblk_loop_connect(a);
 	if (err == -EIDRM) {
 		set_bit(RAFTBLK_GRP_REMOVED, &grp->flags);
 		raftblk_group_kick(grp);

@@ -306,7 +306,7 @@ void raftblk_net_stat(struct raftblk_group *grp, u32 slot, struct raftblk_net_st
 	st->encrypted = true;
 	for (role = 0; role < 2; role++) {
 		st->connected[role] = link->conn[role];
-		if (link->conn[role] && !raftblk_bytes_are_sealed(&link->conn[role]->stream))
+		if (link->conn[role] && link->conn[role]->exposed)
 			st->encrypted = false;
 	}
 	if (link->place.life && !raftblk_addr_same(&link->place.addr, &link->addr))

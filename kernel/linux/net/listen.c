@@ -127,7 +127,7 @@ static int handshake_with(struct handshake *hs, struct raftblk_net *net)
 	int err;
 
 	raftblk_net_greet(net, h);
-	err = raftblk_line_accept(line);
+	err = raftblk_loop_accept(&hs->auth);
 	if (!err) {
 		if (h->trusted)
 			WRITE_ONCE(hs->unproven, false);

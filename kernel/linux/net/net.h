@@ -89,7 +89,7 @@ void raftblk_answer_changed(struct raftblk_copy *copy, struct raftblk_change *c)
 /* The two connections to a peer, for status.  An address with family 0 is not set. */
 struct raftblk_net_stat {
 	bool connected[2];		/* control, data */
-	bool encrypted;			/* all that are connected */
+	bool encrypted;			/* all that are connected, and leave this machine */
 	u64 tx_bytes, rx_bytes;
 	u64 tx_msgs, rx_msgs;
 	u64 reconnects;

@@ -118,7 +118,9 @@ bool raftblk_visitors_receive(struct raftblk_net *net, u32 role, s64 *budget)
 	net->visitor_turn += role;
 	for (i = 0; i < net->nr_visitors; i++) {
 		v = &net->visitor[(net->visitor_turn + i) % net->nr_visitors];
-		ret = v->conn[role] ? raftblk_conn_receive(v->conn[role], budget) : 0;
+		if (!v->conn[role] || !raftblk_conn_has_input(v->conn[role]))
+			continue;
+		ret = raftblk_conn_receive(v->conn[role], budget);
 		if (ret < 0)
 			visitor_drop(v);
 		more |= ret > 0;
@@ -131,7 +133,8 @@ void raftblk_visitors_flush(struct raftblk_net *net, u32 role)
 	struct raftblk_visitor *v;
 
 	for_each_visitor(v, net)
-		if (v->conn[role] && raftblk_conn_flush(v->conn[role]))
+		if (v->conn[role] && raftblk_conn_has_output(v->conn[role]) &&
+		    raftblk_conn_flush(v->conn[role]))
 			visitor_drop(v);
 }
 
