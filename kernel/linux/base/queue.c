@@ -10,6 +10,7 @@ static const struct {
 } queue[RAFTBLK_WQS] = {
 	[RAFTBLK_WQ_LOWER] = { "lower", WQ_UNBOUND | WQ_HIGHPRI | WQ_MEM_RECLAIM },
 	[RAFTBLK_WQ_NET] = { "net", WQ_UNBOUND | WQ_MEM_RECLAIM },
+	[RAFTBLK_WQ_SEND] = { "send", WQ_UNBOUND | WQ_HIGHPRI | WQ_MEM_RECLAIM },
 	[RAFTBLK_WQ_DOWN] = { "down", WQ_UNBOUND },
 	[RAFTBLK_WQ_COMMAND] = { "netlink", WQ_UNBOUND },
 };

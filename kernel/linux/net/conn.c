@@ -17,7 +17,7 @@ static void conn_signal(struct raftblk_conn *conn, u32 bit)
 {
 	/*
 	 * The change to the socket must be visible before the bit.  Pairs with the barrier after
-	 * clear_bit() in recv.c and send.c.
+	 * clear_bit() in recv.c and pump.c.
 	 */
 	smp_mb__before_atomic();
 	set_bit(bit, &conn->flags);
@@ -115,6 +115,7 @@ struct raftblk_conn *raftblk_conn_create(struct raftblk_net *net, struct socket 
 		conn_free(conn);
 		return NULL;
 	}
+	raftblk_pump_init(&conn->pump);
 	INIT_LIST_HEAD(&conn->node);
 	conn->role = h->role;
 	conn->peer = h->peer_id;
@@ -137,6 +138,7 @@ void raftblk_conn_close(struct raftblk_conn *conn)
 {
 	unsigned int noreclaim = memalloc_noreclaim_save();
 
+	raftblk_pump_stop(&conn->pump);
 	conn_detach(conn);
 	raftblk_sock_abort(conn->sock);
 	conn_free(conn);

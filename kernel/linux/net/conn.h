@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: GPL-2.0 */
 /*
  * An established connection.  It belongs to the group's worker, which never blocks on its socket.
+ * Only sending may happen beside the worker, see pump.c.
  *
  * The work that did the handshake creates the connection (raftblk_conn_create) and puts it into
  * net->incoming.  There, a newer connection replaces an older one with the same peer and role.  The
@@ -15,6 +16,7 @@
 #define RAFTBLK_CONN_H
 
 #include <linux/bvec.h>
+#include <linux/workqueue.h>
 
 #include "../base/payload.h"
 #include "stream.h"
@@ -24,9 +26,10 @@ struct raftblk_net_stat;
 struct sock;
 struct socket;
 
-/* bits of struct raftblk_conn.flags; only the worker clears them */
+/* bits of struct raftblk_conn.flags */
 #define CONN_READABLE	0	/* there may be data, the end of the stream or an error to read */
 #define CONN_WRITABLE	1	/* there may be room to write */
+#define CONN_FULL	2	/* the worker waits for room in the queue */
 
 /*
  * Limits for the messages that wait to be sent.  If a limit is reached, no new message is made
@@ -36,7 +39,7 @@ struct socket;
 #define CONN_DATA_MSGS		16
 #define CONN_DATA_BYTES		(2U << 20)	/* the last message may exceed this */
 
-#define CONN_VECTOR	64	/* pieces handed to the socket at once */
+#define CONN_VECTOR	64	/* pieces to receive into at once */
 
 /**
  * struct raftblk_rx - state of receiving
@@ -84,17 +87,26 @@ struct raftblk_out {
  *
  * All memory is allocated at the start, so raftblk_conn_send() always has enough.
  *
- * @out: ring with room for @size messages (a power of 2).  @count messages are in the ring, and the
- *	oldest of them is at index @first modulo @size
+ * Messages have running numbers, which wrap: @oldest <= @sent <= @next <= @released <= @end.
+ *
+ * @out: ring with room for @size messages (a power of 2), each at its number modulo @size
  * @heads: headers and bodies of the messages in the ring, with @head_cap bytes of room per message
  * @payload: references to the payloads of the messages in the ring, with room for
  *	RAFTBLK_MSG_MAX_ENTRIES per message (data connections only).  A reference is dropped as soon
  *	as the socket has taken the whole payload.  The network stack may read the pages again
  *	later, but it has its own references to them, and their content does not change
- * @bytes: length of all messages in the ring
- * @off: how many bytes of the oldest message the socket has taken
- * @cur: which payload of the oldest message the socket takes next
- * @cur_off: how many bytes of that payload the socket has taken
+ *
+ * The worker writes these:
+ * @oldest, @end: the messages in the ring
+ * @bytes: their length
+ * @released: those before this one may leave.  The pump looks at no others
+ *
+ * The pump writes these:
+ * @sent: the messages before this one need nothing more, so their places may be used again
+ * @next: the message that the stream takes next
+ * @off: how many bytes of it the stream has taken
+ * @cur: which of its payloads the stream takes next
+ * @cur_off: how many bytes of that payload the stream has taken
  */
 struct raftblk_tx {
 	struct raftblk_out *out;
@@ -102,12 +114,32 @@ struct raftblk_tx {
 	struct raftblk_payload **payload;
 	u32 size;
 	u32 head_cap;
-	u32 first;
-	u32 count;
+
+	u32 oldest;
+	u32 end;
 	u32 bytes;
+	u32 released;
+
+	u32 sent;
+	u32 next;
 	u32 off;
 	u32 cur;
 	u32 cur_off;
+};
+
+/**
+ * struct raftblk_pump - moves messages from the queue to the socket
+ * @lock: held by who runs it: the worker or @work.  Protects the pump's fields of struct
+ *	raftblk_tx, and the sending half of the stream
+ * @work: sends in the worker's place; data connections only
+ * @resumes: how often the machine had been set back when the connection was made
+ * @error: 0, or why nothing more can be sent.  Set under @lock
+ */
+struct raftblk_pump {
+	struct mutex lock;	/* see above */
+	struct work_struct work;
+	int resumes;
+	int error;
 };
 
 /**
@@ -148,6 +180,7 @@ struct raftblk_conn {
 	struct raftblk_byte_stream stream;
 	struct raftblk_rx rx;
 	struct raftblk_tx tx;
+	struct raftblk_pump pump;
 	struct raftblk_net_stat *stat;
 };
 
@@ -160,7 +193,7 @@ struct raftblk_conn *raftblk_conn_create(struct raftblk_net *net, struct socket 
 /* Worker: install the callbacks. */
 void raftblk_conn_attach(struct raftblk_conn *conn);
 
-/* Close and free the connection.  After that, no socket callback uses it.  May sleep. */
+/* Close and free the connection.  After that, no callback or work item uses it.  May sleep. */
 void raftblk_conn_close(struct raftblk_conn *conn);
 
 /* recv.c */
@@ -195,13 +228,36 @@ bool raftblk_conn_may_send(const struct raftblk_conn *conn);
 /* Worker: queue a message, or drop it if there is no room.  Takes over m->payload. */
 void raftblk_conn_send(struct raftblk_conn *conn, const struct raftblk_msg *m);
 
+/* Worker: let the queued messages leave.  Return true if there were new ones. */
+bool raftblk_tx_release(struct raftblk_tx *tx);
+
+/* Worker: count the messages that were sent, and free their places. */
+void raftblk_tx_collect(struct raftblk_tx *tx, struct raftblk_net_stat *stat);
+
+/* Pump: is there anything for raftblk_tx_step()? */
+static inline bool raftblk_tx_is_due(const struct raftblk_tx *tx)
+{
+	return tx->sent != READ_ONCE(tx->released);
+}
+
+/* Pump: move the next piece towards the socket.  Return its length or -errno. */
+int raftblk_tx_step(struct raftblk_tx *tx, struct raftblk_byte_stream *stream);
+
+/* pump.c */
+
+void raftblk_pump_init(struct raftblk_pump *pump);
+void raftblk_pump_stop(struct raftblk_pump *pump);	/* may sleep */
+
 /* Worker: is there anything for raftblk_conn_flush()? */
 static inline bool raftblk_conn_has_output(const struct raftblk_conn *conn)
 {
-	return conn->tx.count || raftblk_bytes_are_due(&conn->stream);
+	return conn->tx.oldest != conn->tx.end;
 }
 
-/* Worker: push as much of the queue into the socket as it accepts.  Return 0 or -errno. */
+/*
+ * Worker: send what is queued, or have it sent.  Return 0 or -errno.  The worker is kicked when it
+ * has to call this again.
+ */
 int raftblk_conn_flush(struct raftblk_conn *conn);
 
 #endif /* RAFTBLK_CONN_H */

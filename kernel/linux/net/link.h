@@ -2,15 +2,17 @@
 /*
  * A group's part of the network code: its peers, and how connections to them are made.
  *
- * This code runs in the group's worker (established connections), in work items (connecting, and
- * the handshake of accepted connections), in socket callbacks (softirq), and in the callers of
- * raftblk_net_start() and raftblk_net_stop().
+ * This code runs in the group's worker (established connections), in work items (connecting,
+ * sending, and the handshake of accepted connections), in socket callbacks (softirq), and in the
+ * callers of raftblk_net_start() and raftblk_net_stop().
  *
  * Lock order (socket callbacks take only sk_callback_lock):
  *	listeners_lock (listen.c)
  *	  sockset.lock
  *	    socket lock
  *	      sk_callback_lock
+ *	conn->pump.lock
+ *	  socket lock
  *	listener->lock
  *	  net->lock
  */
@@ -157,7 +159,7 @@ struct raftblk_refusal {
  * @searches: see struct raftblk_outside
  * @visitor: only the first @nr_visitors were ever used
  * @visitor_turn: who is read first; @visitor_stat: counters of all
- * @vec: work space for sending and receiving
+ * @vec: work space for receiving
  *
  * Only the worker uses @moved and the fields after it, except for @link.
  */
@@ -191,10 +193,7 @@ struct raftblk_net {
 	u32 nr_visitors;
 	u32 visitor_turn;
 	struct raftblk_net_stat visitor_stat;
-	union {
-		struct bio_vec page[CONN_VECTOR];
-		struct kvec head[CONN_VECTOR];
-	} vec;
+	struct bio_vec vec[CONN_VECTOR];
 };
 
 /* net.c */

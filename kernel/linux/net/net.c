@@ -119,8 +119,9 @@ static void net_close_all(struct raftblk_net *net)
  * - net->guests is closed and empty: every task that was connecting or in a handshake has left, and
  *   none can enter again;
  * - the work items of the dials were cancelled or have ended;
- * - the callbacks of the connections were removed under sk_callback_lock.  Apart from them, only
- *   the worker uses connections, and it has not done so since raftblk_worker_quiesce().
+ * - the callbacks of the connections were removed under sk_callback_lock, and their work items were
+ *   cancelled.  Apart from them, only the worker uses connections, and it has not done so since
+ *   raftblk_worker_quiesce().
  */
 void raftblk_net_stop(struct raftblk_group *grp)
 {

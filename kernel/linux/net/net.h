@@ -5,7 +5,7 @@
  * Each pair of members has two TCP connections, control and data, which the member with the
  * higher node id dials.  Blocking steps (connect, handshake) run in work items.  An established
  * connection belongs to the group's worker, which never blocks on its socket.  Socket callbacks
- * only set a flag and wake the worker.
+ * only set a flag and wake the worker.  Large messages are sent by a work item, see pump.c.
  */
 #ifndef RAFTBLK_NET_H
 #define RAFTBLK_NET_H
@@ -45,6 +45,9 @@ bool raftblk_net_work(struct raftblk_group *grp);
  */
 void raftblk_net_resumed(struct raftblk_group *grp);
 
+/* Any context, before that: the present connections of all groups send nothing from now on. */
+void raftblk_net_silence(void);
+
 /*
  * Worker only: to which members can a message be queued now?  Return the bits for raft_poll().  A
  * bit is 0 if there is no connection or its queue is full.
@@ -59,7 +62,7 @@ u32 raftblk_net_ready(struct raftblk_group *grp);
 void raftblk_net_send(struct raftblk_group *grp, const struct raftblk_msg *m);
 
 /*
- * Worker only: push queued messages into the sockets.  Call this once after several calls of
+ * Worker only: let the queued messages leave.  Call this once after several calls of
  * raftblk_net_send(), so that the messages share TCP segments.  If the members have changed, this
  * also connects to the new ones, and drops the connections to those that have left.
  */

@@ -241,7 +241,7 @@ static u32 rx_vector(const struct raftblk_rx *rx, struct bio_vec *bv, u32 *bytes
 
 static int rx_from_socket(struct raftblk_conn *conn)
 {
-	struct bio_vec *bv = conn->net->vec.page;
+	struct bio_vec *bv = conn->net->vec;
 	struct iov_iter to;
 	u32 nr, bytes;
 	int ret;

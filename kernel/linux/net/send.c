@@ -1,14 +1,11 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
- * Sending on an established connection.  The worker sends.  It allocates no memory itself, and
- * never waits for longer than a tick, see tx_refused().
+ * The queue of messages of an established connection.  The worker fills it, and the pump (see
+ * pump.c) empties it, with no lock between the two.  Neither allocates memory here.
  */
 #include <linux/slab.h>
-#include <linux/tcp.h>
 #include <linux/vmalloc.h>
-#include <net/sock.h>
 
-#include "../base/task.h"
 #include "../base/group.h"
 #include "link.h"
 
@@ -16,6 +13,8 @@
 			 RAFTBLK_MSG_MAX_ENTRIES * sizeof(struct raftblk_disk_desc))
 
 #define TX_CONTROL_HEAD	(sizeof(struct raftblk_wire_header) + RAFTBLK_WIRE_CONTROL_MAX)
+
+#define TX_VECTOR	16	/* pieces handed to the stream at once */
 
 static_assert(!(CONN_CONTROL_MSGS & (CONN_CONTROL_MSGS - 1)) &&
 	      !(CONN_DATA_MSGS & (CONN_DATA_MSGS - 1)));
@@ -35,9 +34,9 @@ int raftblk_tx_init(struct raftblk_tx *tx, u8 role)
 	return tx->out && tx->heads && (tx->payload || !data) ? 0 : -ENOMEM;
 }
 
-static u32 tx_slot(const struct raftblk_tx *tx, u32 i)
+static u32 tx_slot(const struct raftblk_tx *tx, u32 number)
 {
-	return (tx->first + i) & (tx->size - 1);
+	return number & (tx->size - 1);
 }
 
 static u8 *tx_head(const struct raftblk_tx *tx, u32 slot)
@@ -50,17 +49,14 @@ static struct raftblk_payload **tx_payloads(const struct raftblk_tx *tx, u32 slo
 	return tx->payload + slot * RAFTBLK_MSG_MAX_ENTRIES;
 }
 
-/* Remove the first message, which was sent or is given up. */
+/* Go on to the following message, because the stream has taken this one, or it is given up. */
 static void tx_pop(struct raftblk_tx *tx)
 {
-	u32 slot = tx_slot(tx, 0);
-	struct raftblk_out *out = &tx->out[slot];
+	u32 slot = tx_slot(tx, tx->next);
 
-	for (; tx->cur < out->nr; tx->cur++)
+	for (; tx->cur < tx->out[slot].nr; tx->cur++)
 		raftblk_payload_put(tx_payloads(tx, slot)[tx->cur]);
-	tx->bytes -= out->bytes;
-	tx->first++;
-	tx->count--;
+	tx->next++;
 	tx->off = 0;
 	tx->cur = 0;
 	tx->cur_off = 0;
@@ -68,21 +64,28 @@ static void tx_pop(struct raftblk_tx *tx)
 
 void raftblk_tx_exit(struct raftblk_tx *tx)
 {
-	while (tx->count)
+	while (tx->next != tx->end)
 		tx_pop(tx);
 	kfree(tx->out);
 	vfree(tx->heads);
 	kvfree(tx->payload);
 }
 
+/* ---- the worker's end ---- */
+
+static bool tx_has_place(const struct raftblk_tx *tx)
+{
+	return tx->end - tx->oldest < tx->size;
+}
+
 bool raftblk_conn_may_send(const struct raftblk_conn *conn)
 {
 	const struct raftblk_tx *tx = &conn->tx;
 
-	if (!tx->count)
+	if (!raftblk_conn_has_output(conn))
 		return true;
 	/* A peer that takes nothing may hold one message from the reserve, but not more. */
-	return tx->count < tx->size && !tx->out[tx_slot(tx, tx->count - 1)].reserved &&
+	return tx_has_place(tx) && !tx->out[tx_slot(tx, tx->end - 1)].reserved &&
 	       (conn->role != RAFTBLK_CONN_DATA || tx->bytes < CONN_DATA_BYTES);
 }
 
@@ -140,11 +143,11 @@ void raftblk_conn_send(struct raftblk_conn *conn, const struct raftblk_msg *m)
 	struct raftblk_group *grp = conn->net->grp;
 	struct tx_entries te = { .own = m->ent, .ini = grp->ini, .first = m->index + 1 };
 	struct raftblk_tx *tx = &conn->tx;
-	u32 slot = tx_slot(tx, tx->count);
+	u32 slot = tx_slot(tx, tx->end);
 	struct raftblk_out *out = &tx->out[slot];
 	u32 nr = raftblk_msg_kind(m->type)->entries ? m->nr : 0;
 
-	if (tx->count == tx->size || nr > RAFTBLK_MSG_MAX_ENTRIES) {
+	if (!tx_has_place(tx) || nr > RAFTBLK_MSG_MAX_ENTRIES) {
 		raftblk_payload_put(m->payload);
 		return;
 	}
@@ -165,21 +168,43 @@ void raftblk_conn_send(struct raftblk_conn *conn, const struct raftblk_msg *m)
 	}
 	out->bytes += out->head_bytes;
 	tx->bytes += out->bytes;
-	tx->count++;
+	tx->end++;
 }
 
-/* Send header and body of one or more messages, up to the first one that has payloads. */
-static int tx_send_heads(struct raftblk_conn *conn)
+bool raftblk_tx_release(struct raftblk_tx *tx)
 {
-	struct kvec *vec = conn->net->vec.head;
-	struct raftblk_tx *tx = &conn->tx;
+	if (tx->released == tx->end)
+		return false;
+	smp_store_release(&tx->released, tx->end);	/* pairs with tx_send() */
+	return true;
+}
+
+void raftblk_tx_collect(struct raftblk_tx *tx, struct raftblk_net_stat *stat)
+{
+	u32 sent = smp_load_acquire(&tx->sent);	/* pairs with raftblk_tx_step() */
+
+	for (; tx->oldest != sent; tx->oldest++) {
+		u32 bytes = tx->out[tx_slot(tx, tx->oldest)].bytes;
+
+		tx->bytes -= bytes;
+		stat->tx_bytes += bytes;
+		stat->tx_msgs++;
+	}
+}
+
+/* ---- the pump's end ---- */
+
+/* Send header and body of at most @count messages, up to the first one that has payloads. */
+static int tx_send_heads(struct raftblk_tx *tx, struct raftblk_byte_stream *stream, u32 count)
+{
+	struct kvec vec[TX_VECTOR];
 	bool payloads = false;
 	u32 skip = tx->off;
 	size_t bytes = 0;
 	u32 nr = 0;
 
-	while (nr < tx->count && nr < CONN_VECTOR && !payloads) {
-		u32 slot = tx_slot(tx, nr);
+	while (nr < count && nr < TX_VECTOR && !payloads) {
+		u32 slot = tx_slot(tx, tx->next + nr);
 		const struct raftblk_out *out = &tx->out[slot];
 
 		vec[nr].iov_base = tx_head(tx, slot) + skip;
@@ -188,20 +213,19 @@ static int tx_send_heads(struct raftblk_conn *conn)
 		skip = 0;
 		payloads = out->nr;
 	}
-	return raftblk_bytes_send(&conn->stream, vec, nr, bytes, payloads || nr < tx->count);
+	return raftblk_bytes_send(stream, vec, nr, bytes, payloads || nr < count);
 }
 
-/* Send payloads of the first message.  Only those from the reserve are copied, see payload.h. */
-static int tx_send_pages(struct raftblk_conn *conn)
+/* Send payloads of the next message.  Only those from the reserve are copied, see payload.h. */
+static int tx_send_pages(struct raftblk_tx *tx, struct raftblk_byte_stream *stream, u32 count)
 {
-	struct bio_vec *bv = conn->net->vec.page;
-	struct raftblk_tx *tx = &conn->tx;
-	u32 slot = tx_slot(tx, 0);
+	struct bio_vec bv[TX_VECTOR];
+	u32 slot = tx_slot(tx, tx->next);
 	const struct raftblk_out *out = &tx->out[slot];
 	u32 i = tx->cur, off = tx->cur_off, nr = 0, bytes = 0;
 	bool copy = tx_payloads(tx, slot)[i]->borrowed;
 
-	while (i < out->nr && nr < CONN_VECTOR) {
+	while (i < out->nr && nr < TX_VECTOR) {
 		const struct raftblk_payload *p = tx_payloads(tx, slot)[i];
 
 		if (!!p->borrowed != copy)
@@ -216,17 +240,14 @@ static int tx_send_pages(struct raftblk_conn *conn)
 			off = 0;
 		}
 	}
-	return raftblk_bytes_send_pages(&conn->stream, bv, nr, bytes,
-					tx->off + bytes < out->bytes || tx->count > 1, copy);
+	return raftblk_bytes_send_pages(stream, bv, nr, bytes,
+					tx->off + bytes < out->bytes || count > 1, copy);
 }
 
-static void tx_advance(struct raftblk_conn *conn, u32 n)
+static void tx_advance(struct raftblk_tx *tx, u32 n)
 {
-	struct raftblk_tx *tx = &conn->tx;
-
-	conn->stat->tx_bytes += n;
 	while (n) {
-		u32 slot = tx_slot(tx, 0);
+		u32 slot = tx_slot(tx, tx->next);
 		const struct raftblk_out *out = &tx->out[slot];
 		u32 len;
 
@@ -245,84 +266,36 @@ static void tx_advance(struct raftblk_conn *conn, u32 n)
 		}
 		tx->off += len;
 		n -= len;
-		if (tx->off == out->bytes) {
+		if (tx->off == out->bytes)
 			tx_pop(tx);
-			conn->stat->tx_msgs++;
-		}
 	}
-}
-
-static bool tx_is_idle(const struct raftblk_conn *conn)
-{
-	return !READ_ONCE(tcp_sk(conn->sock->sk)->packets_out);
-}
-
-/*
- * The socket accepts no data.  If its buffer is full, or if packets were in flight all along, do
- * nothing: acknowledgements will come, and conn_write_space() then wakes the worker.  Otherwise TCP
- * had no memory for a packet, and perhaps no acknowledgement will come.  Then TCP may never call
- * conn_write_space(), and the connection would hang.  Or TCP may call it after each attempt, and
- * the worker would spin.  So wait for a tick, in which others can free memory, and try again.
- */
-static void tx_refused(struct raftblk_conn *conn, bool was_idle)
-{
-	if (!(was_idle || tx_is_idle(conn)) || !sk_stream_memory_free(conn->sock->sk))
-		return;
-	schedule_timeout_idle(1);
-	set_bit(CONN_WRITABLE, &conn->flags);
-	raftblk_group_kick(conn->net->grp);
-}
-
-/* Send the next piece.  Return a positive number or -errno. */
-static int tx_send(struct raftblk_conn *conn)
-{
-	struct raftblk_tx *tx = &conn->tx;
-	int ret;
-
-	if (raftblk_bytes_are_due(&conn->stream))
-		return raftblk_bytes_push(&conn->stream);
-	ret = tx->off < tx->out[tx_slot(tx, 0)].head_bytes ? tx_send_heads(conn) :
-							      tx_send_pages(conn);
-	if (ret > 0)
-		tx_advance(conn, ret);
-	return ret;
 }
 
 /*
  * If more is announced, the stream keeps back a segment or record that is not full.  So that is
- * done only if this loop has more data to send at once.  If the socket accepts no more before the
- * segment is full, TCP sends the segment as soon as acknowledgements arrive.
+ * done only if more is released.  If the socket accepts no more before the segment is full, TCP
+ * sends the segment as soon as acknowledgements arrive.
  */
-static int tx_flush(struct raftblk_conn *conn)
+static int tx_send(struct raftblk_tx *tx, struct raftblk_byte_stream *stream)
 {
-	bool was_idle;
+	/* pairs with raftblk_tx_release() */
+	u32 count = smp_load_acquire(&tx->released) - tx->next;
 	int ret;
 
-	while (raftblk_conn_has_output(conn) && test_bit(CONN_WRITABLE, &conn->flags)) {
-		/* clear the bit first, so that room that appears from now on is noticed */
-		clear_bit(CONN_WRITABLE, &conn->flags);
-		/* pairs with the barrier in conn_signal() */
-		smp_mb__after_atomic();
-		was_idle = tx_is_idle(conn);
-		ret = tx_send(conn);
-		if (ret == -EAGAIN) {
-			tx_refused(conn, was_idle);
-			return 0;
-		}
-		if (ret <= 0)
-			return ret ?: -EPIPE;
-		set_bit(CONN_WRITABLE, &conn->flags);
-	}
-	return 0;
+	if (tx->off < tx->out[tx_slot(tx, tx->next)].head_bytes)
+		ret = tx_send_heads(tx, stream, count);
+	else
+		ret = tx_send_pages(tx, stream, count);
+	if (ret > 0)
+		tx_advance(tx, ret);
+	return ret;
 }
 
-/* The replica makes no message for a full queue.  So ask it again when there is room. */
-int raftblk_conn_flush(struct raftblk_conn *conn)
+int raftblk_tx_step(struct raftblk_tx *tx, struct raftblk_byte_stream *stream)
 {
-	bool was_full = !raftblk_conn_may_send(conn);
-	int err = tx_flush(conn);
+	int ret = raftblk_bytes_are_due(stream) ? raftblk_bytes_push(stream) : tx_send(tx, stream);
 
-	if (was_full && raftblk_conn_may_send(conn))
-		raftblk_group_kick(conn->net->grp);
-	return err;
+	if (!raftblk_bytes_are_due(stream))
+		smp_store_release(&tx->sent, tx->next);	/* pairs with raftblk_tx_collect() */
+	return ret ?: -EPIPE;
 }

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: GPL-2.0 */
 /*
- * The bytes of an established connection, in records or in the clear.  Only the worker uses a
- * stream.  Nothing here blocks, and only raftblk_stream_init() allocates.
+ * The bytes of an established connection, in records or in the clear.  One task may send while
+ * another one receives.  Nothing here waits for the peer, and only raftblk_bytes_init() allocates.
  */
 #ifndef RAFTBLK_NET_STREAM_H
 #define RAFTBLK_NET_STREAM_H

@@ -7,6 +7,7 @@
 #include "../base/copy.h"
 #include "../base/extack.h"
 #include "../base/task.h"
+#include "../net/net.h"
 #include "table.h"
 
 #define MAX_MINOR		4096
@@ -60,6 +61,7 @@ static int volume_vm_resumed(struct notifier_block *nb, unsigned long event, voi
 {
 	struct raftblk_group *grp;
 
+	raftblk_net_silence();
 	mutex_lock(&raftblk_volumes_lock);
 	list_for_each_entry(grp, &raftblk_volumes, link) {
 		if (!test_bit(RAFTBLK_GRP_UP, &grp->flags))
