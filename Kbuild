@@ -26,7 +26,7 @@ core += device/device device/stripe
 linux :=
 linux += $(addprefix base/,group volume cluster task state queue reserve payload)
 linux += $(addprefix net/,net conn link visitor trust listen dial answer auth loop sock stream \
-	recv send pump)
+	gcm recv send pump)
 linux += $(addprefix lower/,lower io bio sync log data remote thin slots history chunk grow mark \
 	scrub load debugfs)
 linux += $(addprefix dev/,blk bio look open readers sysfs)

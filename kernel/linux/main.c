@@ -9,6 +9,7 @@
 #include "base/reserve.h"
 #include "control/netlink.h"
 #include "lower/lower.h"
+#include "net/gcm.h"
 #include "run/updown.h"
 
 static int __init raftblk_init(void)
@@ -19,11 +20,13 @@ static int __init raftblk_init(void)
 	if (err)
 		goto err_queues;
 	raftblk_debugfs = debugfs_create_dir("raftblk", NULL);
+	raftblk_gcm_init(raftblk_debugfs);
 	/* Netlink comes last, because from then on users can bring volumes up. */
 	err = raftblk_netlink_init();
 	if (!err)
 		return 0;
 	debugfs_remove_recursive(raftblk_debugfs);
+	raftblk_gcm_exit();
 	raftblk_volume_exit();
 err_queues:
 	raftblk_payloads_destroy();
@@ -42,6 +45,7 @@ static void __exit raftblk_exit(void)
 	raftblk_volume_exit();
 	debugfs_remove_recursive(raftblk_debugfs);
 	raftblk_queues_destroy();
+	raftblk_gcm_exit();
 	raftblk_bios_destroy();
 	raftblk_payloads_destroy();
 	raftblk_reserve_exit();

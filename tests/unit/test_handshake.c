@@ -122,6 +122,25 @@ TEST(handshake_local, "handshake: records end with this machine's key, if both e
 	}
 }
 
+TEST(handshake_gcm, "handshake: GCM is for the records of data connections, if both sides have it")
+{
+	for (u32 kind = 0; kind < PAIR_KINDS; kind++) {
+		for (u32 has = 0; has < 4; has++) {
+			pair_make(&pair, kind);
+			client->has_gcm = has & 1;
+			server->has_gcm = has & 2;
+			CHECK(connects() && server->gcm == client->gcm);
+			CHECK_EQ(client->gcm, has == 3 && client->role == RAFTBLK_CONN_DATA &&
+					      kind != PAIR_OLD && kind != PAIR_PLAIN);
+		}
+	}
+	pair_make(&pair, PAIR_MEMBERS);
+	client->role = RAFTBLK_CONN_CONTROL;
+	client->has_gcm = true;
+	server->has_gcm = true;
+	CHECK(connects() && !client->gcm && !server->gcm);
+}
+
 TEST(handshake_hides, "handshake: with a keyring, no message shows a greeting or a public key")
 {
 	pair_make(&pair, PAIR_MEMBERS);

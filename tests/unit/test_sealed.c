@@ -147,3 +147,21 @@ TEST(sealed_rekey, "sealed: the key changes after each 2^20 records, as Noise de
 		}
 	}
 }
+
+TEST(sealed_gcm, "sealed: GCM has keys of its own, a new one after 2^20 records, and Noise's nonce")
+{
+	struct raftblk_cipher c = fresh;
+	u8 first[KEY], second[KEY], iv[RAFTBLK_GCM_IV_LEN];
+
+	raftblk_hmac(first, fresh.key, "raftblk gcm", 11);
+	raftblk_hmac(second, first, "raftblk gcm", 11);
+	c.nonce = 1;
+	raftblk_gcm_begin(&c);
+	CHECK(!c.nonce && !memcmp(c.key, first, KEY));
+	while (!raftblk_gcm_next(&c))
+		;
+	CHECK(c.nonce == 1 << 20 && !memcmp(c.key, second, KEY));
+	c.nonce = 0x0102030405060708;
+	raftblk_gcm_iv(&c, iv);
+	CHECK(!memcmp(iv, "\0\0\0\0\1\2\3\4\5\6\7\10", sizeof(iv)));
+}

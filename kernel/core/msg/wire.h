@@ -244,6 +244,7 @@ struct raftblk_wire_offer {
 };
 
 #define RAFTBLK_INTRO_PLAIN	0x01	/* the sender wants no records */
+#define RAFTBLK_INTRO_GCM	0x02	/* the sender offers AES-256-GCM for them */
 
 /* Payload of Noise's third message, and body of VERDICT.  @flags: RAFTBLK_INTRO_* */
 struct raftblk_wire_intro {

@@ -12,7 +12,7 @@
 /* HMAC-SHA256 (RFC 2104) of at most RAFTBLK_HMAC_MAX bytes.  @key and @mac have 32 bytes. */
 void raftblk_hmac(u8 *mac, const u8 *key, const void *data, u32 bytes);
 
-/* Derive a key for the purpose @label. */
+/* Derive a key for the purpose @label.  @out may be @key. */
 static inline void raftblk_derive(u8 *out, const u8 *key, const char *label)
 {
 	raftblk_hmac(out, key, label, strlen(label));

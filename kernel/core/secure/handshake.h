@@ -22,6 +22,7 @@
  * @id, @incarnation, @secrets, @mine: this side, and its greeting
  * @shard: the group is a shard, and @secrets are those of its root
  * @offers, @needs: the features that this side has, and those that the other side must have
+ * @has_gcm: this side has AES-256-GCM in hardware
  * @looped: the caller knows that both ends of the connection are its own, on this machine
  *
  * The results:
@@ -34,6 +35,7 @@
  * @needs_release: 0, or the release that the server has asked for in its refusal
  * @sealed: what comes next is in records, which @send and @receive are for
  * @plain: neither side wants records, so they end after VERDICT
+ * @gcm: the records after VERDICT use AES-256-GCM
  *
  * Work space:
  * @hello: that message
@@ -58,6 +60,7 @@ struct raftblk_handshake {
 	struct raftblk_greeting mine;
 	u64 offers;
 	u64 needs;
+	bool has_gcm;
 	bool looped;
 
 	u8 expects;
@@ -70,6 +73,7 @@ struct raftblk_handshake {
 	u32 needs_release;
 	bool sealed;
 	bool plain;
+	bool gcm;
 	struct raftblk_cipher send;
 	struct raftblk_cipher receive;
 

@@ -23,10 +23,27 @@ struct raftblk_cipher {
  */
 u32 raftblk_seal(struct raftblk_cipher *c, u8 *record, u32 bytes);
 
+/* Write only the head of such a record.  Return the length of the record. */
+u32 raftblk_seal_head(u8 *record, u32 bytes);
+
 /* The length of the record that begins with these RAFTBLK_SEALED_HEAD bytes, or -EBADMSG. */
 int raftblk_sealed_length(const u8 *record);
 
 /* Check and decrypt a record of that @length in place.  Return its content's length or -EBADMSG. */
 int raftblk_unseal(struct raftblk_cipher *c, u8 *record, u32 length);
+
+/* Keys and nonces for records with AES-256-GCM.  The cipher itself is the caller's. */
+
+#define RAFTBLK_GCM_MAX		(RAFTBLK_SEALED_MAX - 16)	/* leaves room to align it */
+#define RAFTBLK_GCM_IV_LEN	12
+
+/* Turn what the handshake has left into the state for the first such record. */
+void raftblk_gcm_begin(struct raftblk_cipher *c);
+
+/* The nonce of the next record. */
+void raftblk_gcm_iv(const struct raftblk_cipher *c, u8 *iv);
+
+/* Count a record.  Return true if that has changed the key. */
+bool raftblk_gcm_next(struct raftblk_cipher *c);
 
 #endif /* RAFTBLK_SECURE_RECORD_H */

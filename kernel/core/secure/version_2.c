@@ -93,10 +93,18 @@ static void split(struct raftblk_handshake *h)
 	h->sealed = true;
 }
 
-static bool wants_plain(const struct raftblk_handshake *h)
+/* What this side would like to follow VERDICT.  Each flag counts only if both sides set it. */
+static u8 my_flags(const struct raftblk_handshake *h)
 {
-	return h->role != RAFTBLK_CONN_JOIN &&
-	       (h->local || raftblk_keys_are_plain(&h->secrets.keys));
+	u8 flags = 0;
+
+	if (h->role == RAFTBLK_CONN_JOIN)
+		return 0;
+	if (h->local || raftblk_keys_are_plain(&h->secrets.keys))
+		flags |= RAFTBLK_INTRO_PLAIN;
+	if (h->has_gcm && h->role == RAFTBLK_CONN_DATA)
+		flags |= RAFTBLK_INTRO_GCM;
+	return flags;
 }
 
 static void introduce(const struct raftblk_handshake *h, struct raftblk_wire_intro *w)
@@ -104,12 +112,15 @@ static void introduce(const struct raftblk_handshake *h, struct raftblk_wire_int
 	memset(w, 0, sizeof(*w));
 	if (h->trusted && h->role != RAFTBLK_CONN_JOIN)
 		raftblk_greeting_encode(&h->mine, &w->greeting);
-	w->flags = wants_plain(h) ? RAFTBLK_INTRO_PLAIN : 0;
+	w->flags = my_flags(h);
 }
 
 static int introduced(struct raftblk_handshake *h, const struct raftblk_wire_intro *w)
 {
-	h->plain = wants_plain(h) && w->flags & RAFTBLK_INTRO_PLAIN;
+	u8 both = my_flags(h) & w->flags;
+
+	h->plain = both & RAFTBLK_INTRO_PLAIN;
+	h->gcm = !h->plain && both & RAFTBLK_INTRO_GCM;
 	return raftblk_step_greeted(h, &w->greeting);
 }
 

@@ -12,7 +12,7 @@
  *	    socket lock
  *	      sk_callback_lock
  *	conn->pump.lock
- *	  socket lock
+ *	  socket lock, or the lock of an engine (gcm.c)
  *	listener->lock
  *	  net->lock
  */

@@ -177,6 +177,7 @@ void raftblk_net_greet(struct raftblk_net *net, struct raftblk_handshake *h)
 
 	raftblk_trust_prepare(net->grp, h);
 	h->offers = net->offers;
+	h->has_gcm = raftblk_gcm_is_there();
 	spin_lock(&net->lock);
 	h->needs = net->needs;
 	/*

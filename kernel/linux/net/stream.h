@@ -10,18 +10,19 @@
 #include <linux/uio.h>
 
 #include "../../core/secure/handshake.h"
+#include "gcm.h"
 
 struct socket;
 
 /**
  * struct raftblk_records_out - records to send
  * @buf: NULL if the stream is in the clear; else it has @size bytes
- * @sent, @sealed: the records before @sealed are complete, and the socket has taken @sent bytes
+ * @sent, @sealed: the records before @sealed are complete, and the socket has all before @sent
  * @open: length of the content of the next record so far
  * @due: the records have to be sent before more is taken
  */
 struct raftblk_records_out {
-	struct raftblk_cipher cipher;
+	struct raftblk_direction way;
 	u8 *buf;
 	u32 size;
 	u32 sent;
@@ -37,7 +38,7 @@ struct raftblk_records_out {
  * @next, @tail: this part has come after that record, and is not checked
  */
 struct raftblk_records_in {
-	struct raftblk_cipher cipher;
+	struct raftblk_direction way;
 	u8 *buf;
 	u32 at;
 	u32 end;
@@ -45,8 +46,17 @@ struct raftblk_records_in {
 	u32 tail;
 };
 
+/**
+ * struct raftblk_byte_stream - both directions
+ * @gcm: the records use AES-256-GCM, not ChaCha20-Poly1305
+ * @start: where the first record in a buffer begins
+ * @longest: length of the longest record
+ */
 struct raftblk_byte_stream {
 	struct socket *sock;
+	bool gcm;
+	u32 start;
+	u32 longest;
 	struct raftblk_records_out out;
 	struct raftblk_records_in in;
 };
