@@ -32,7 +32,7 @@ GREETING = struct.Struct("<QQ16sHB5xQQ16sHB5x")
 CHALLENGE_BYTES = 64 + GREETING.size + 32
 OFFER = struct.Struct("<16sIB3xQI4x32s")
 INTRODUCTION = struct.Struct(f"<{GREETING.size}sB7x")
-PLAIN = 1               # its flag: the sender has encrypt=off
+PLAIN, GCM = 1, 2       # its flags: the sender wants no records; it offers AES-256-GCM
 FEATURES = 0x1ff00      # sections, history, paxos, writers, locks, keys, clients, hashes, grace
 PROVEN = CHALLENGE_BYTES - 32       # bytes that the server's proof covers
 HELLO_T, CHALLENGE_T, RESPONSE_T, WELCOME_T, REFUSED_T = 64, 65, 66, 67, 68
@@ -151,6 +151,7 @@ class Peer:
         self.life = None
         self.begun = 0
         self.greeting = None                    # of the server
+        self.agreed = 0                         # the flags that both sides have set
         self.sending = self.receiving = None    # records, if the connection has them
         self.text = b""                         # what is left of the last record
 
@@ -176,7 +177,7 @@ class Peer:
         while len(self.text) < n:
             length, inverted = secure.FRAME.unpack(self.recv_raw(secure.FRAME.size))
             assert length ^ inverted == 0xFFFF, "the frame of a record"
-            assert 0 < length - secure.TAG_BYTES <= secure.TEXT_MAX, "the length of a record"
+            assert 0 < length - secure.TAG_BYTES <= self.receiving.text_max, "a record's length"
             self.text += self.receiving.open(self.recv_raw(length))
         out, self.text = self.text[:n], self.text[n:]
         return out
@@ -306,8 +307,12 @@ class Peer:
             assert not any(greeting), "the greeting is none of this client's business"
         if m.status:
             raise Refused(m.status)
-        if mine & theirs & PLAIN and role != JOIN:
+        self.agreed = mine & theirs
+        if self.agreed & PLAIN and role != JOIN:
             self.sending = self.receiving = None
+        elif self.agreed & GCM:
+            sending.use_gcm()
+            receiving.use_gcm()
 
     def ask(self, m):
         """One question on a connection of role join, and its answer."""
@@ -570,26 +575,52 @@ def bad_record(args, what, make):
     raise AssertionError(f"{what}: it was answered")
 
 
-@case
-def records(args):
-    """Version 2: a good question in a bad record gets no answer, and ends the connection."""
+def bad_records(text_max):
+    """{what is wrong: a function that makes such a record}"""
     def flip(record, at):
         bad = bytearray(record)
         bad[at] ^= 1
         return bytes(bad)
 
-    bad = {
+    return {
         "tag": lambda seal, text: flip(seal(text), -1),
         "length": lambda seal, text: flip(seal(text), 0),
         "inverted length": lambda seal, text: flip(seal(text), 3),
         "length 0": lambda seal, text: secure.frame(0) + seal(text),
         "shorter than a tag": lambda seal, text: secure.frame(15) + bytes(15) + seal(text),
         "no text": lambda seal, text: seal(b"") + seal(text),
-        "too long": lambda seal, text: seal((text * 200)[:secure.TEXT_MAX + 1]),
+        "too long": lambda seal, text: seal((text * 200)[:text_max + 1]),
         "one is missing": lambda seal, text: [seal(text), seal(text)][1],
     }
-    for what, make in bad.items():
+
+
+@case
+def records(args):
+    """Version 2: a good question in a bad record gets no answer, and ends the connection."""
+    for what, make in bad_records(secure.TEXT_MAX).items():
         bad_record(args, what, make)
+
+
+@patient
+def offering_gcm(args, role=DATA):
+    p = Peer(as_newcomer(args)).connect(600)
+    p.handshake(role, flags=GCM)
+    return p
+
+
+@patient
+def bad_gcm_record(args, what, make):
+    p = offering_gcm(args)
+    assert p.agreed == GCM, "the server has no GCM"
+    p.sock.sendall(make(p.sending.seal, Message(APPEND).encode()))
+    p.must_close(what)
+
+
+@case
+def gcm_records(args):
+    """A server with AES-256-GCM: a good message in a bad record ends the connection."""
+    for what, make in bad_records(secure.GCM_TEXT_MAX).items():
+        bad_gcm_record(args, what, make)
 
 
 @case

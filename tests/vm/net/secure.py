@@ -9,6 +9,7 @@ import hashlib
 import hmac
 import struct
 
+from dissononce.cipher.aesgcm import AESGCMCipher
 from dissononce.cipher.chachapoly import ChaChaPolyCipher
 from dissononce.dh.x25519.private import PrivateKey
 from dissononce.dh.x25519.x25519 import X25519DH
@@ -22,6 +23,7 @@ from dissononce.processing.modifiers.psk import PSKPatternModifier
 FRAME = struct.Struct('>HH')        # before each record: its length, and the same inverted
 TAG_BYTES = 16
 TEXT_MAX = 16364
+GCM_TEXT_MAX = 16348
 REKEY_RECORDS = 1 << 20
 
 
@@ -48,12 +50,27 @@ class Cipher(ChaChaPolyCipher):
         return bytes(super().rekey(key)[:32])
 
 
+class Gcm(AESGCMCipher):
+    def rekey(self, key: bytes) -> bytes:
+        return mac(key, b'raftblk gcm')
+
+
 class Records:
     """One direction of a connection."""
 
     def __init__(self, state: CipherState) -> None:
         self.state = state
         self.count = 0
+        self.text_max = TEXT_MAX
+
+    def use_gcm(self) -> None:
+        """After VERDICT."""
+        key = self.state._key       # dissononce has no other way to it
+        self.state = CipherState(Gcm())
+        self.state.initialize_key(key)
+        self.state.rekey()
+        self.count = 0
+        self.text_max = GCM_TEXT_MAX
 
     def _next(self) -> None:
         self.count += 1
@@ -69,6 +86,7 @@ class Records:
 
     def seal_stream(self, text: bytes, step: int = TEXT_MAX) -> bytes:
         """Records of at most `step` bytes of text each."""
+        step = min(step, self.text_max)
         return b''.join(self.seal(text[at:at + step]) for at in range(0, len(text), step))
 
     def open(self, sealed: bytes) -> bytes:
