@@ -14,13 +14,13 @@ core += $(addprefix raft/,raft raft_election raft_follow raft_lead raft_life raf
 core += $(addprefix replica/common/,disk fault feature legacy msg quiet roster track wish)
 core += $(addprefix replica/apply/,apply batch cache due pending switch zeroes)
 core += $(addprefix replica/sync/,catchup chunk fetch history list listing lost pace serve survey)
-core += $(addprefix replica/io/,admit broken detour grant local owner read remote repair retry \
-	senders)
+core += $(addprefix replica/io/,admit broken detour grant local near owner read remote repair \
+	retry senders)
 core += $(addprefix replica/admin/,access change clients health keys lock resize settings \
 	trouble upgrade verify view)
 core += $(addprefix replica/,ckpt diskless doubt drain follow once replica scrub start tell \
 	users vote)
-core += device/device device/stripe
+core += device/device device/stripe device/writeback
 
 # One statement for each folder, lowest first.  A folder uses only those before it.
 linux :=
@@ -29,7 +29,7 @@ linux += $(addprefix net/,net conn link visitor trust listen dial answer auth lo
 	gcm recv send pump)
 linux += $(addprefix lower/,lower io bio sync log data remote thin slots history chunk grow mark \
 	scrub load debugfs)
-linux += $(addprefix dev/,blk bio look open readers sysfs)
+linux += $(addprefix dev/,blk bio cache direct look open readers sysfs)
 linux += $(addprefix report/,publish netlink_client netlink_copy netlink_event netlink_state)
 linux += $(addprefix run/,client copy table updown worker)
 linux += $(addprefix control/,netlink netlink_gen)

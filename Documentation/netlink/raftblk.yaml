@@ -198,6 +198,24 @@ definitions:
         name: grace
         value: 16
         doc: The holder of a lock chooses how long it may be cut off.  Since release 0.3.
+      -
+        name: cache
+        value: 17
+        doc: The volume can have a write cache.  Since release 0.3.
+  -
+    type: enum
+    name: cache-mode
+    name-prefix: raftblk-cache-
+    doc: When a write completes.
+    entries:
+      -
+        name: writethrough
+        value: 0
+        doc: When it is committed.
+      -
+        name: writeback
+        value: 1
+        doc: At once.  A flush waits until it is committed.
   -
     type: enum
     name: election
@@ -923,6 +941,19 @@ attribute-sets:
         value: 90
         type: u32
         doc: Node id of the leader, only if this member does not hear it, and another voter does.
+      -
+        name: cache
+        value: 91
+        type: u32
+        enum: cache-mode
+        doc: The volume's setting.  A write cache begins with the next open for writing.
+      -
+        name: lost-writes
+        value: 92
+        type: u32
+        doc: >-
+          Cached writes that may be lost, since the device was last opened for writing here.  No
+          flush has confirmed them.
   -
     name: client
     doc: A machine that may use the volume without a disk.
@@ -1833,6 +1864,8 @@ operations:
             - electing
             - leaders-lost
             - far-leader
+            - cache
+            - lost-writes
             - waiting
             - lock
             - shared

@@ -128,10 +128,22 @@ static inline void compat_queue_flags(struct request_queue *q)
 }
 #endif
 
-/*
- * Allocate a disk with these limits.  It has no write cache, because a write that has completed is
- * durable.  It is not rotational, and adds no entropy.
- */
+/* Say whether the disk has a write cache, and FUA.  bdev_write_cache() has the result. */
+static inline void compat_disk_write_cache(struct gendisk *gd, bool on)
+{
+#ifdef COMPAT_LIMITS_FEATURES
+	struct queue_limits lim = queue_limits_start_update(gd->queue);
+
+	lim.features &= ~(BLK_FEAT_WRITE_CACHE | BLK_FEAT_FUA);
+	if (on)
+		lim.features |= BLK_FEAT_WRITE_CACHE | BLK_FEAT_FUA;
+	queue_limits_commit_update(gd->queue, &lim);
+#else
+	blk_queue_write_cache(gd->queue, on, on);
+#endif
+}
+
+/* Allocate a disk with these limits.  It has no write cache, does not rotate, adds no entropy. */
 static inline struct gendisk *compat_alloc_disk(struct queue_limits *lim)
 {
 #if defined(COMPAT_LIMITS_FEATURES)

@@ -125,6 +125,7 @@ enum raftblk_trouble {
  *	whole.  Since release 0.3.
  * @RAFTBLK_FEATURE_FLAG_GRACE: The holder of a lock chooses how long it may be cut off.
  *	Since release 0.3.
+ * @RAFTBLK_FEATURE_FLAG_CACHE: The volume can have a write cache.  Since release 0.3.
  */
 enum raftblk_feature {
 	RAFTBLK_FEATURE_FLAG_SECTIONS = 256,
@@ -136,6 +137,17 @@ enum raftblk_feature {
 	RAFTBLK_FEATURE_FLAG_CLIENTS = 16384,
 	RAFTBLK_FEATURE_FLAG_HASHES = 32768,
 	RAFTBLK_FEATURE_FLAG_GRACE = 65536,
+	RAFTBLK_FEATURE_FLAG_CACHE = 131072,
+};
+
+/**
+ * enum raftblk_cache_mode - When a write completes.
+ * @RAFTBLK_CACHE_WRITETHROUGH: When it is committed.
+ * @RAFTBLK_CACHE_WRITEBACK: At once.  A flush waits until it is committed.
+ */
+enum raftblk_cache_mode {
+	RAFTBLK_CACHE_WRITETHROUGH = 0,
+	RAFTBLK_CACHE_WRITEBACK = 1,
 };
 
 /**
@@ -335,6 +347,8 @@ enum raftblk_a_volume {
 	RAFTBLK_A_VOLUME_HOLDER = 88,			/* nest of RAFTBLK_A_HOLDER_* */
 	RAFTBLK_A_VOLUME_WRITES_ONCE = 89,		/* u8 */
 	RAFTBLK_A_VOLUME_FAR_LEADER = 90,		/* u32 */
+	RAFTBLK_A_VOLUME_CACHE = 91,			/* u32, enum raftblk_cache_mode */
+	RAFTBLK_A_VOLUME_LOST_WRITES = 92,		/* u32 */
 
 	__RAFTBLK_A_VOLUME_MAX,
 	RAFTBLK_A_VOLUME_MAX = (__RAFTBLK_A_VOLUME_MAX - 1)

@@ -79,6 +79,7 @@
 #define RAFTBLK_FEATURE_CLIENTS		0x4000ULL	/* see struct raftblk_disk_clients */
 #define RAFTBLK_FEATURE_HASHES		0x8000ULL	/* see struct raftblk_disk_hashes */
 #define RAFTBLK_FEATURE_GRACE		0x10000ULL	/* see struct raftblk_disk_lock */
+#define RAFTBLK_FEATURE_CACHE		0x20000ULL	/* see RAFTBLK_SECTION_CACHE */
 
 /*
  * Node ids of machines that use a group without being its members.  Members have lower ones.
@@ -397,6 +398,7 @@ struct raftblk_disk_lost {
 #define RAFTBLK_SECTION_KEYS		7	/* struct raftblk_disk_keys */
 #define RAFTBLK_SECTION_CLIENTS		8	/* struct raftblk_disk_clients */
 #define RAFTBLK_SECTION_SHARDS		9	/* __le64: sectors that are used of each shard */
+#define RAFTBLK_SECTION_CACHE		10	/* __le64: 0 for writethrough, 1 for writeback */
 
 /**
  * struct raftblk_disk_section - a part of the state that follows from the log
@@ -500,6 +502,7 @@ struct raftblk_disk_clients {
 
 #define RAFTBLK_VIEW_PLAIN	0x01	/* encrypt=off */
 #define RAFTBLK_VIEW_DISCARDS	0x02	/* the sender's disk zeroes by itself */
+#define RAFTBLK_VIEW_WRITEBACK	0x04	/* cache=writeback */
 
 /**
  * struct raftblk_disk_view - what a member tells the machines that use its group without a disk

@@ -550,6 +550,8 @@ void faults_start(void)
 		grow_start();
 	upgrade_start();
 	writers_start();
+	if (sim.set.caches)
+		cache_start();
 	if (sim.ambush && !sim.set.shards)
 		ambush_start();
 	if (sim.set.locks)

@@ -431,6 +431,7 @@ static void boot_state(struct node *n)
 	n->run_due = false;
 	n->super_busy = false;
 	n->gate = (struct raftblk_read_gate){};
+	n->may_cache = false;
 	n->direct_busy = 0;
 	n->direct_ended = 0;
 }

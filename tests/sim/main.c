@@ -75,6 +75,7 @@ static void run_reset(u64 seed)
 	setup_print(&sim.set);
 	oracle_reset();
 	order_reset();
+	cache_reset();
 	check_reset();
 	net_reset();
 	user_reset();
@@ -147,6 +148,7 @@ static const struct flag {
 	{ "clients", &sim.clients, true, "some machines are clients" },
 	{ "witness", &sim.witness, true, "one member is a witness" },
 	{ "shared", &sim.shared, true, "several machines write" },
+	{ "cache", &sim.cache, true, "the volume has a write cache" },
 	{ "locks", &sim.locks, true, "machines compete for locks" },
 	{ "keys", &sim.keys, true, "the keyring changes often" },
 	{ "once", &sim.once, true, "most members write large payloads once" },

@@ -762,6 +762,7 @@ void node_run_at(struct node *n, u64 now)
 		;
 	check_node(n);
 	raftblk_replica_gate(&n->rep, &n->gate);
+	cache_publish(n);
 	keys_follow(n);
 	seen = raftblk_node_contact(ini).config_gen + ini->roster.version + ini->searches +
 	       n->rep.keyring.version;

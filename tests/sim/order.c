@@ -70,6 +70,11 @@ u64 order_floor(u32 group)
 	return order[group].floor;
 }
 
+u64 order_index(u64 id)
+{
+	return placed[id].index;
+}
+
 void order_write(u32 group, u64 id)
 {
 	if (id >= room) {
@@ -90,6 +95,7 @@ static void write_commit(struct placed *w, u64 id, u64 index)
 	if (w->settled && w->shared == writers_shared_since(w->group) && o->overtaker > w->settled)
 		LOST("write %llu takes effect at %llu, after requests that took it for settled",
 		     (unsigned long long)id, (unsigned long long)index);
+	cache_commit(id);
 	w->index = index;
 	o->overtaker = max(o->overtaker, w->start);
 }

@@ -2,7 +2,7 @@
 /* How many seeds have run each pair of features.  A feature counts only if it was really used. */
 #include "sim.h"
 
-enum { PAXOS, WITNESS, SHARED, SHARDS, CLIENTS, LOCKS, ONCE, ADOPTED, FROM_0_1, FROM_0_2 };
+enum { PAXOS, WITNESS, SHARED, SHARDS, CLIENTS, LOCKS, ONCE, ADOPTED, FROM_0_1, FROM_0_2, CACHE };
 
 #define TRAIT(name, counter, never)	{ name, offsetof(struct counters, counter), never }
 
@@ -22,6 +22,7 @@ static const struct trait {
 	[ADOPTED] = TRAIT("adopted", adopted_seeds, 1 << SHARDS),
 	[FROM_0_1] = TRAIT("from 0.1", upgrades_from_0_1, 1 << SHARDS),
 	[FROM_0_2] = TRAIT("from 0.2", upgrades_from_0_2, 1 << FROM_0_1),
+	[CACHE] = TRAIT("cache", writes_cached, 0),
 };
 
 static bool was_used(const struct counters *before, u32 i)

@@ -9,6 +9,10 @@
  * @token, @session: the machine's right to write at that time, in the group and in the root
  * @lost: no member had all of the data when the read began, or when another member failed it
  * @doomed: why it must not succeed, or NULL
+ * @turn: 0, or its place in the queue to the worker of a shard
+ * @since: when it was handed to its group, or NEVER
+ * @near, @near_life: the read of this machine's copy of a shard, and the life of that
+ * @shows, @flushes: the cached writes that a read has to see, and that a flush covers
  */
 struct op {
 	struct raftblk_req req;		/* first */
@@ -18,17 +22,24 @@ struct op {
 	u64 invoked;
 	u64 floor;
 	u64 token, session;
-	u64 gate_term;
+	u64 gate_term, gate_epoch;
 	u32 freed;
 	u8 *buf;
 	struct sight *sight;
 	bool lost;
 	const char *doomed;
+	u64 turn, since;
+	struct disk_op *near;
+	u32 near_life;
+	struct raftblk_writeback_item item;
+	u64 shows;
+	struct cached flushes;
 };
 
 static void op_free(struct op *op)
 {
 	root_of(op->via)->nr_ops--;
+	root_of(op->via)->nr_cached -= op->req.cached;
 	list_del(&op->link);
 	free(op->buf);
 	free(op->sight);
@@ -62,6 +73,8 @@ static struct op *op_new(struct node *via, u8 kind, u64 sector, u32 nsect)
 	op->req = (struct raftblk_req){ .op = kind, .sector = sector, .nsect = nsect };
 	op->via = via;
 	op->invoked = sim.now;
+	op->since = NEVER;
+	op->item = (struct raftblk_writeback_item){ .req = &op->req, .shard = via->group };
 	op->session = n->opens ? n->session : 0;
 	op->doomed = machine_of(n)->removed ? "the client was removed" :
 		     n->opens && machine_of(n)->refused ? "an earlier one was fenced" : NULL;
@@ -82,13 +95,26 @@ void request_refused(struct node *via, u64 ctx)
 			op->lost |= lost_is_any(via->group, op->req.sector, op->req.nsect);
 }
 
+/* The queue keeps its order, however late the worker is. */
 static void worker_takes(struct event *ev)
 {
-	struct op *op = ev->arg;
+	struct op *op = NULL, *other;
 
+	list_for_each_entry(other, &root_of(ev->node)->ops, link)
+		if (other->via == ev->node && other->turn && (!op || other->turn < op->turn))
+			op = other;
+	op->turn = 0;
 	op->via->nr_io--;
 	raftblk_ini_submit(ini_of(op->via), node_now(op->via), &op->req);
 	node_run(ev->node);
+}
+
+static void refuse(struct op *op, int status)
+{
+	payload_put(op->req.payload);
+	op->req.payload = NULL;
+	op->req.status = status;
+	user_done(op->via, &op->req);
 }
 
 /* The caller runs the root afterwards. */
@@ -96,17 +122,48 @@ static void submit(struct op *op)
 {
 	struct node *via = op->via;
 
-	if (!via->group) {
+	op->since = sim.now;
+	if (op->req.op == RAFTBLK_REQ_FLUSH) {
+		user_done(via, &op->req);
+	} else if (!via->group) {
 		raftblk_ini_submit(ini_of(via), node_now(via), &op->req);
 	} else if (machine_of(via)->dev.fenced || !via->up) {
-		payload_put(op->req.payload);
-		op->req.payload = NULL;
-		op->req.status = via->up ? -EIO : -ESHUTDOWN;
-		user_done(via, &op->req);
+		refuse(op, via->up ? -EIO : -ESHUTDOWN);
 	} else {
 		via->nr_io++;
-		sim_post(device_delay(), worker_takes, via, op)->life = via->life;
+		op->turn = sim.seq;
+		sim_post(device_delay(), worker_takes, via, NULL)->life = via->life;
 	}
+}
+
+/* As dev/cache.c.  Return false if the request is held, or has failed. */
+static bool passes_cache(struct op *op)
+{
+	struct node *via = op->via;
+	enum raftblk_writeback_way way = raftblk_writeback_begin(&machine_of(via)->cache, &op->item,
+								 via->may_cache && root_of(via)->may_cache);
+
+	root_of(via)->nr_cached += op->req.cached;
+	if (op->id && sim.set.caches)
+		cache_write(via, op->id, &op->item);
+	if (way == RAFTBLK_WRITEBACK_HOLD && op->req.nsect)
+		op->id ? COUNT(writes_held) : COUNT(reads_held);
+	/* Its node outlives it, as with raftblk_blk_drain(). */
+	via->nr_io += way == RAFTBLK_WRITEBACK_HOLD;
+	if (way == RAFTBLK_WRITEBACK_FAIL)
+		refuse(op, -EIO);
+	return way == RAFTBLK_WRITEBACK_PASS || way == RAFTBLK_WRITEBACK_CACHE;
+}
+
+void user_flush(struct node *n)
+{
+	struct op *op = op_new(n, RAFTBLK_REQ_FLUSH, 0, 0);
+
+	trace("node %u: flushes", n->id);
+	op->item.preflush = true;
+	op->flushes = cache_content(n);
+	if (passes_cache(op))
+		submit(op);
 }
 
 static void write_begin(struct node *via, u8 kind, u64 sector, u32 nsect)
@@ -119,46 +176,77 @@ static void write_begin(struct node *via, u8 kind, u64 sector, u32 nsect)
 		op->req.payload = payload_new(&via->payloads, nsect * SECTOR);
 		oracle_fill(op->id, sector, nsect, op->req.payload->data);
 		op->req.crc = sim_crc(op->req.payload->data, nsect * SECTOR);
+		op->item.preflush = sim.set.caches && chance(100);
+		op->item.fua = sim.set.caches && chance(100);
 		COUNT(writes);
 	} else {
 		COUNT(zeroes);
 	}
 	trace("node %u/%u: write %llu op %u sector %llu + %u", via->group, via->id,
 	      (unsigned long long)op->id, kind, (unsigned long long)sector, nsect);
-	submit(op);
+	if (passes_cache(op))
+		submit(op);
+}
+
+static void read_direct_ends(struct op *op, bool counts)
+{
+	struct node *via = op->via;
+
+	op->near = NULL;
+	via->nr_io -= !!via->group;
+	if (counts) {
+		via->group ? COUNT(reads_near) : COUNT(reads_direct);
+		user_done(via, &op->req);
+	} else if (via->stopping) {
+		refuse(op, -ESHUTDOWN);
+	} else {
+		COUNT(reads_again);
+		submit(op);
+	}
+}
+
+/* If the copy of a shard does not answer, its client takes the read. */
+static void near_reads_expire(struct event *ev)
+{
+	const struct node *copy = member_at(ev->node->group, ev->node->slot);
+	struct op *op, *next;
+
+	list_for_each_entry_safe(op, next, &root_of(ev->node)->ops, link) {
+		if (op->via != ev->node || !op->near || sim.now < op->invoked + ELECTION)
+			continue;
+		if (copy->up && copy->life == op->near_life)
+			op->near->ptr = NULL;
+		read_direct_ends(op, false);
+	}
+	node_run(ev->node);
 }
 
 static void read_direct_done(struct disk_op *dop)
 {
 	struct node *n = dop->node;
 	struct op *op = dop->ptr;
-	bool counts = !dop->failed && op->freed == n->once.freed &&
-		      raftblk_gate_confirms(&n->gate, op->gate_term, node_now(n));
+	bool counts = op && !dop->failed && op->freed == n->once.freed &&
+		      raftblk_gate_confirms(&n->gate, op->gate_term, op->gate_epoch, node_now(n));
 
 	if (counts)
 		memcpy(op->buf, dop->buf, op->req.nsect * SECTOR);
 	io_end(dop);
 	n->direct_busy--;
 	n->direct_ended += counts;
-	if (counts) {
-		COUNT(reads_direct);
-		user_done(n, &op->req);
-	} else if (n->stopping) {
-		op->req.status = -ESHUTDOWN;
-		user_done(n, &op->req);
-	} else {
-		COUNT(reads_again);
-		raftblk_ini_submit(ini_of(n), node_now(n), &op->req);
-	}
+	if (op)
+		read_direct_ends(op, counts);
 	node_run(n);
 }
 
-/* As in the shell: the read goes past the replica if the gate is open. */
-static bool read_direct(struct node *n, struct op *op)
+/* As in the shell: the read goes past the replica if the gate of this machine's copy is open. */
+static bool read_direct(struct op *op)
 {
+	struct node *n = member_at(op->via->group, op->via->slot);
 	struct disk_op *dop;
 
-	if (!sim.set.direct || !raftblk_gate_is_open(&n->gate, node_now(n)) ||
+	op->gate_epoch = raftblk_device_epoch(&machine_of(n)->dev);
+	if (!sim.set.direct || (n->group && (!n->up || n->stopping || !op->gate_epoch)) ||
+	    !raftblk_gate_is_open(&n->gate, op->gate_epoch, node_now(n)) ||
 	    raftblk_replica_is_pending(&n->rep, op->req.sector, op->req.nsect))
 		return false;
 	if (n->rep.applied.index < n->rep.raft.commit)
@@ -168,10 +256,30 @@ static bool read_direct(struct node *n, struct op *op)
 	dop = io_new(n, DISK_READ, op->req.nsect * SECTOR, read_direct_done);
 	dop->ptr = op;
 	n->direct_busy++;
+	if (n->group) {
+		op->near = dop;
+		op->near_life = n->life;
+		op->via->nr_io++;
+		sim_post(ELECTION, near_reads_expire, op->via, NULL)->life = op->via->life;
+	}
 	disk_add_data(dop, op->req.sector, op->req.nsect, 0);
 	once_delay_read(dop);
 	disk_submit(dop);
 	return true;
+}
+
+/* Return the newest write in the cache that @read has to see, or 0. */
+static u64 newest_cached(const struct op *read)
+{
+	const struct op *op;
+	u64 id = 0;
+
+	list_for_each_entry(op, &root_of(read->via)->ops, link)
+		if (op->req.cached && op->via == read->via &&
+		    max(op->req.sector, read->req.sector) <
+		    min(op->req.sector + op->req.nsect, read->req.sector + read->req.nsect))
+			id = op->id;
+	return id;
 }
 
 static void read_begin(struct node *via, u64 sector, u32 nsect)
@@ -189,7 +297,8 @@ static void read_begin(struct node *via, u64 sector, u32 nsect)
 	oracle_read_begin(via->group, sector, nsect, op->sight);
 	op->floor = order_floor(via->group);
 	op->token = op->session ? ini_of(via)->owner.token : 0;
-	if (!read_direct(via, op))
+	op->shows = newest_cached(op);
+	if (passes_cache(op) && !read_direct(op))
 		submit(op);
 }
 
@@ -264,7 +373,8 @@ static bool is_cut_off(const struct node *n)
 {
 	return (n->is_client || n->rep.diskless ? n->stopping : n->rep.fault) ||
 	       n->fenced_at == sim.now || ini_of(n)->removed ||
-	       raftblk_writer_is_banned(&ini_of(n)->stream.row) || machine_of(n)->dev.fenced;
+	       raftblk_writer_is_banned(&ini_of(n)->stream.row) || machine_of(n)->dev.fenced ||
+	       (machine_of(n)->cache.on && machine_of(n)->cache.lost);
 }
 
 static void check_error(const struct op *op)
@@ -309,8 +419,11 @@ static void read_done(const struct op *op, bool remote)
 {
 	const struct raftblk_req *req = &op->req;
 	struct node *n = op->via;
-	u64 seen;
+	u64 seen, floor = op->shows ? order_index(op->shows) : 0;
 
+	if (op->shows && !floor)
+		sim_fail("node %u: a read ends before write %llu, which had completed, is committed", n->id,
+			 (unsigned long long)op->shows);
 	if (n->incomplete && !remote)
 		LOST("node %u: answers a read and is incomplete", n->id);
 	count_read(n);
@@ -318,14 +431,15 @@ static void read_done(const struct op *op, bool remote)
 	if (faults_wiped())
 		return;
 	oracle_read_done(n->group, op->invoked, req->sector, req->nsect, op->sight, op->buf);
-	seen = order_read_done(n->group, op->invoked, op->floor, req->sector, req->nsect, op->buf);
+	seen = order_read_done(n->group, op->invoked, max(floor, op->floor), req->sector, req->nsect,
+			       op->buf);
 	writers_check_read(n, op->token, seen);
 	rights_check_read(n, op->session, seen);
 }
 
-void user_done(struct node *n, struct raftblk_req *req)
+static void data_done(struct node *n, struct op *op)
 {
-	struct op *op = (struct op *)req;
+	struct raftblk_req *req = &op->req;
 	bool remote = req->payload;
 
 	trace("node %u/%u: %s %llu sector %llu + %u done, status %d index %llu", n->group, n->id,
@@ -351,6 +465,48 @@ void user_done(struct node *n, struct raftblk_req *req)
 		COUNT(reads_failed);
 	else
 		read_done(op, remote);
+}
+
+static void flush_done(const struct op *op)
+{
+	if (!op->req.status)
+		cache_flushed(op->via, &op->flushes);
+	else if (!machine_of(op->via)->cache.lost)
+		sim_fail("node %u: a flush fails, and no write has", op->via->id);
+	else
+		COUNT(flushes_failed);
+}
+
+static void held_is_gone(struct event *ev)
+{
+	ev->node->nr_io--;
+	node_run(ev->node);
+}
+
+static void cached_done(struct op *write)
+{
+	struct list_head released;
+	struct op *op, *next;
+
+	INIT_LIST_HEAD(&released);
+	sim.count->cached_lost += !!write->req.status;
+	raftblk_writeback_end(&machine_of(write->via)->cache, &write->item, &released);
+	list_for_each_entry_safe(op, next, &released, item.link) {
+		sim_post(0, held_is_gone, op->via, NULL)->life = op->via->life;
+		write->req.status ? refuse(op, -EIO) : submit(op);
+	}
+}
+
+void user_done(struct node *n, struct raftblk_req *req)
+{
+	struct op *op = (struct op *)req;
+
+	if (req->op == RAFTBLK_REQ_FLUSH)
+		flush_done(op);
+	else
+		data_done(n, op);
+	if (req->cached)
+		cached_done(op);
 	op_free(op);
 }
 
@@ -364,8 +520,8 @@ void requests_check_time(const struct node *n)
 	const struct op *op;
 
 	list_for_each_entry(op, &n->ops, link)
-		if (timeout && op->id && !op->via->paused &&
-		    sim.now > max(op->invoked, op->via->resumed_at) + 2 * (timeout + 2 * ELECTION))
+		if (timeout && op->id && !op->via->paused && op->since != NEVER &&
+		    sim.now > max(op->since, op->via->resumed_at) + 2 * (timeout + 2 * ELECTION))
 			sim_fail("node %u: write %llu does not time out", n->id,
 				 (unsigned long long)op->id);
 }

@@ -370,6 +370,14 @@ static void setup_writers(struct setup *s)
 	s->disks_fail = bits / 16 == 0 && !s->set_back && !s->twin && !s->blank;
 }
 
+/* Chosen without the generator.  Cached writes count as requests in flight. */
+static void setup_cache(struct setup *s)
+{
+	s->caches = sim.cache || (!sim.shared && sim.seed * 0xd6e8feb86659fd93ULL >> 62 == 0);
+	if (s->caches)
+		s->depth = max(s->depth, 8U);
+}
+
 static void setup_locks(struct setup *s)
 {
 	s->locks = sim.locks || chance(150);
@@ -471,6 +479,7 @@ void setup_choose(struct setup *s)
 	setup_release(s);
 	setup_election(s);
 	setup_writers(s);
+	setup_cache(s);
 	if (sim.ambush)
 		ambush_setup(s);
 	setup_locks(s);

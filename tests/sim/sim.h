@@ -20,6 +20,7 @@
 #include "../shell/shell.h"
 #include "../../kernel/core/device/device.h"
 #include "../../kernel/core/device/node.h"
+#include "../../kernel/core/device/writeback.h"
 #include "../../kernel/core/msg/wire.h"
 #include "rng.h"
 
@@ -70,7 +71,7 @@ void sim_trace(const char *fmt, ...) __attribute__((format(printf, 1, 2)));
 
 /* ---- pairs.c: which features have met ---- */
 
-#define SIM_TRAITS	10
+#define SIM_TRAITS	11
 
 /* A run has ended.  The counters had the values @before when it began. */
 struct counters;
@@ -119,6 +120,8 @@ u32 pairs_print(const struct counters *sum);
 	X(requests_of_clients) X(requests_to_shards) X(clients_removed) X(dials) X(upgrades_from_0_1) \
 	X(upgrades_from_0_2) X(claims_failed) X(confirms_failed) X(fenced_by_shard) X(yields) X(stalls) \
 	X(rests) X(quiet_leaders_lost) X(copies_moved) X(machines_removed) X(shard_frames) \
+	X(writes_cached) X(cached_lost) X(flushes_done) X(flushes_failed) X(reads_held) X(writes_held) \
+	X(closes_held) X(reads_near) \
 	X(lasting_cuts) X(deep_queues) X(lock_storms) X(vain_opens) \
 	X(behind) X(lost_sectors) X(seeds) X(steps) X(virtual_seconds)
 
@@ -204,6 +207,7 @@ struct setup {
 	bool fences;		/* machines are fenced */
 	bool disks_fail;	/* a disk fails, and its machine goes on */
 	bool locks;		/* processes on the machines compete for locks */
+	bool caches;		/* the volume has cache=writeback most of the time */
 	enum election election;
 	bool slow_votes;	/* writes of term and vote are overtaken by later ones */
 	u32 unit_sectors;	/* of members that write once */
@@ -226,6 +230,7 @@ struct sim {
 	bool upgrade;		/* every seed upgrades the volume */
 	bool shared;		/* in every seed where that is possible, the volume is shared */
 	bool locks;		/* every seed has locks */
+	bool cache;		/* every seed has a write cache */
 	bool keys;		/* the keyring changes often in every seed */
 	bool once;		/* in every seed, most members write large payloads once */
 	bool adopt;		/* in every seed, disks have data when they are formatted */
@@ -462,6 +467,7 @@ struct node {
 	struct list_head payloads;
 	u32 nr_io;
 	struct raftblk_read_gate gate;	/* as the shell leaves it for reads */
+	bool may_cache;			/* and for writes */
 	u32 direct_busy;		/* reads past the replica that are in flight */
 	u64 direct_ended;		/* and those that have ended */
 
@@ -521,6 +527,7 @@ struct node {
 	struct list_head ops;
 	struct list_head waits;
 	u32 nr_ops;
+	u32 nr_cached;		/* of these; their programs do not wait */
 	u32 opens;
 	bool opening;
 	bool fenced;
@@ -542,6 +549,7 @@ struct node {
  */
 struct machine {
 	struct raftblk_device dev;
+	struct raftblk_writeback cache;
 	u32 news;
 	struct raftblk_roster roster;
 	struct raftblk_disk_view ticket;
@@ -713,6 +721,7 @@ void user_looks_in(struct node *n);
 
 void user_write(struct node *n, u8 op, u64 sector, u32 nsect);
 void user_read(struct node *n, u64 sector, u32 nsect);
+void user_flush(struct node *n);
 /* Read or write the first and last blocks of each stripe; all of a plain volume is one. */
 void user_touch_all(struct node *n, u8 op);
 void user_done(struct node *via, struct raftblk_req *req);
@@ -721,6 +730,24 @@ void requests_gone(struct node *n);
 /* Another member answers the read number @ctx of @via, which may be NULL, with an error. */
 void request_refused(struct node *via, u64 ctx);
 void requests_check_time(const struct node *n);
+
+/* ---- cache.c: what cache=writeback promises ---- */
+
+/* For each group: 0, or the last write that has completed in a machine's cache. */
+struct cached {
+	u64 id[SIM_GROUPS];
+};
+
+void cache_reset(void);
+void cache_start(void);
+void cache_open(const struct node *n, bool on);
+bool cache_close(const struct node *n);
+void cache_publish(struct node *n);
+/* The cache has seen this write, and may have taken it. */
+void cache_write(const struct node *via, u64 id, const struct raftblk_writeback_item *item);
+void cache_commit(u64 id);
+struct cached cache_content(const struct node *n);
+void cache_flushed(const struct node *n, const struct cached *content);
 
 /* ---- ask.c: changes of the volume, and their answers ---- */
 
@@ -994,6 +1021,8 @@ void order_reset(void);
 void order_free(void);
 /* Return the newest entry that a request which has ended has shown. */
 u64 order_floor(u32 group);
+/* Return the entry of a write, or 0 if it is not committed. */
+u64 order_index(u64 id);
 void order_write(u32 group, u64 id);
 void order_commit(u32 group, const struct raftblk_entry *e, u64 id, u64 index);
 void order_write_done(u64 id, bool zeros);

@@ -97,6 +97,8 @@ static int ask(u32 group, struct raftblk_change c, int or)
 
 		if (!err || err == or)
 			return err;
+		if (err == -EMEDIUMTYPE && c.shared && sim.set.caches)
+			return err;
 		/* The answer to an earlier attempt was lost. */
 		if (err == -ENOENT && c.kind == RAFTBLK_CHANGE_REMOVE)
 			return 0;

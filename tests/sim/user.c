@@ -37,6 +37,7 @@ void user_start(struct node *n)
 {
 	openers[n->slot] = (struct raftblk_openers){};
 	readers[n->slot] = 0;
+	cache_open(n, false);
 	sim_post(rnd(sim.set.think), user_tick, n, NULL)->life = n->life;
 }
 
@@ -99,6 +100,7 @@ static void open_returns(struct node *n, int status)
 	/* the right may already be lost by the time the node learns of it */
 	n->session = m->open.granted;
 	m->refused = false;
+	cache_open(n, ini_of(n)->writeback);
 	/* A member that does not lead may learn of its right only after it has left. */
 	if (check_left_before(0, n->id, !node_is_legacy(n) ? n->session : ~0ULL))
 		LOST("node %u: was let in and has left", n->id);
@@ -177,7 +179,7 @@ void user_fenced(struct node *via)
 	}
 	sim.count->fenced_by_shard += via->group && !machine_of(n)->dev.fenced;
 	if (n->opens && row->token == n->session && raftblk_writer_writes(row) &&
-	    !machine_of(n)->leaving)
+	    !machine_of(n)->leaving && !machine_of(n)->cache.lost)
 		sim_fail("node %u/%u: is fenced, and the root says that it may write", via->group, via->id);
 }
 
@@ -211,6 +213,8 @@ static void readers_come_and_go(struct node *n)
 
 void user_close(struct node *n)
 {
+	if (!cache_close(n))
+		return;
 	trace("node %u: closes", n->id);
 	if (n->opens && sim.set.shards)
 		raftblk_device_close(&machine_of(n)->dev);
@@ -299,7 +303,9 @@ static void some_request(struct node *n, bool may_write)
 	u32 nsect;
 
 	some_range(n, &sector, &nsect);
-	if ((!may_write || chance(300)) && may_read(sector, nsect))
+	if (sim.set.caches && chance(100))
+		user_flush(n);
+	else if ((!may_write || chance(300)) && may_read(sector, nsect))
 		user_read(n, sector, nsect);
 	else if (!may_write || must_wait(n))
 		return;
@@ -316,7 +322,8 @@ void user_looks_in(struct node *n)
 	u32 nsect;
 
 	if (!sim.set.direct || sim.set.shards || sim.now < sim.rest_until || n->stopping ||
-	    n->nr_ops >= sim.set.depth || !raftblk_gate_is_open(&n->gate, node_now(n)) || !chance(100))
+	    n->nr_ops >= sim.set.depth || !raftblk_gate_is_open(&n->gate, 0, node_now(n)) ||
+	    !chance(100))
 		return;
 	some_range(n, &sector, &nsect);
 	if (may_read(sector, nsect))
@@ -329,8 +336,10 @@ static void work(struct node *n)
 
 	if (n->fenced || sim.healing || chance(sim.set.shards ? 20 : 3) ||
 	    (!is_favourite(n) && chance(30))) {
-		if (!n->nr_ops && !n->opening)
+		if (n->nr_ops == n->nr_cached && !n->opening)
 			user_close(n);
+		else if (sim.set.caches && n->fenced && chance(300))
+			user_flush(n);
 		else if (n->fenced && chance(300))
 			user_write(n, RAFTBLK_OP_WRITE, 0, sim.set.block_sectors);
 		return;

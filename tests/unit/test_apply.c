@@ -196,7 +196,7 @@ static bool goes_past(u64 sector, u32 nsect)
 	struct raftblk_read_gate gate;
 
 	raftblk_replica_gate(&W1->rep, &gate);
-	return raftblk_gate_is_open(&gate, now) &&
+	return raftblk_gate_is_open(&gate, 0, now) &&
 	       !raftblk_replica_is_pending(&W1->rep, sector, nsect);
 }
 

@@ -210,7 +210,7 @@ REPLICA_TEST(old_entry_holds_reads, "reads wait for an entry that has been open 
 	check(!read_byte(W1, 0));
 	pass(1000);
 	raftblk_replica_gate(&W1->rep, &gate);
-	check(!raftblk_gate_is_open(&gate, now));
+	check(!raftblk_gate_is_open(&gate, 0, now));
 	read[0] = submit(W1, RAFTBLK_REQ_READ, 0, 1, 0);
 	read[1] = submit(W3, RAFTBLK_REQ_READ, 0, 1, 0);
 	pass(1000);

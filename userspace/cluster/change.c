@@ -12,6 +12,7 @@
 #include "arrival.h"
 #include "ask.h"
 #include "ask_internal.h"
+#include "cache.h"
 
 static const struct reason not_transferred[] = {
 	{ EALREADY, "that member is already the leader" },
@@ -71,6 +72,7 @@ static const struct reason not_fenced[] = {
 };
 
 static const struct reason not_shared[] = {
+	{ EMEDIUMTYPE, CACHE_NOT_SHARED "; first set cache=writethrough" },
 	{ EOPNOTSUPP, ASK_NOT_UPGRADED },
 	{ EBUSY, "a service or 'raftblk hold' has the volume, and relies on being its only writer; first "
 		 "run 'raftblk service remove' on all machines, or stop the resource in Pacemaker" },
@@ -152,6 +154,7 @@ static void explain_change(const struct ask *q, const struct raftblk_change *c, 
 		[RAFTBLK_CHANGE_KEYS] = keys_not_changed,
 		[RAFTBLK_CHANGE_CLIENT] = clients_not_changed,
 		[RAFTBLK_CHANGE_SHARDS] = shards_not_used,
+		[RAFTBLK_CHANGE_CACHE] = not_stored,
 	};
 	const char *why = NULL;
 	char addr[ADDRESS_TEXT];

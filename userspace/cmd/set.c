@@ -7,6 +7,7 @@
 #include "../../kernel/core/raft/raft.h"
 #include "../cluster/access.h"
 #include "../cluster/ask.h"
+#include "../cluster/cache.h"
 #include "../cluster/election.h"
 #include "../cluster/keys.h"
 #include "../lib/clock.h"
@@ -79,8 +80,8 @@ static int put_setting(struct nl_settings *s, const char *setting)
 	if (strcmp(setting, "read-mode=lease") && strcmp(setting, "read-mode=quorum"))
 		return fail(EXIT_USAGE, "unknown setting '%s'; the settings are io-timeout=TIME, "
 			    "read-mode=lease or read-mode=quorum, election=raft or election=paxos, "
-			    "shared=yes or shared=no, encrypt=on or encrypt=off, rate-min=SIZE, "
-			    "rate-max=SIZE", setting);
+			    "shared=yes or shared=no, encrypt=on or encrypt=off, cache=writethrough or "
+			    "cache=writeback, rate-min=SIZE, rate-max=SIZE", setting);
 	s->has_read_mode = true;
 	s->quorum_reads = !strcmp(setting, "read-mode=quorum");
 	return EXIT_OK;
@@ -177,7 +178,7 @@ static int run_set(const struct args *a)
 {
 	struct nl_settings s = { 0 };
 	bool elects = false, tunes = false, paxos = false, shares = false, shared = false;
-	bool ciphers = false, encrypt = true;
+	bool ciphers = false, encrypt = true, caches = false, writeback = false;
 	struct nl_volume *vol __put = NULL;
 	struct nl nl;
 	int ret = EXIT_OK;
@@ -193,6 +194,9 @@ static int run_set(const struct args *a)
 		} else if (!strncmp(a->pos[i], "encrypt=", 8)) {
 			ret = keys_parse_encrypt(a->pos[i] + 8, &encrypt);
 			ciphers = true;
+		} else if (!strncmp(a->pos[i], "cache=", 6)) {
+			ret = cache_parse(a->pos[i] + 6, &writeback);
+			caches = true;
 		} else {
 			ret = put_setting(&s, a->pos[i]);
 			tunes = true;
@@ -200,6 +204,8 @@ static int run_set(const struct args *a)
 	}
 	if (ret)
 		return ret;
+	if (shared && writeback)
+		return fail(EXIT_USAGE, CACHE_NOT_SHARED);
 	ret = nl_open(&nl, false);
 	if (ret)
 		return ret;
@@ -209,8 +215,13 @@ static int run_set(const struct args *a)
 		ret = tune(&nl, vol, &s);
 	if (elects && !ret)
 		ret = election_set(&nl, a->pos[0], paxos);
+	/* Cache and sharing exclude each other, so the one that ends comes first. */
+	if (caches && !writeback && !ret)
+		ret = cache_set(&nl, a->pos[0], false);
 	if (shares && !ret)
 		ret = access_share(&nl, a->pos[0], shared);
+	if (writeback && !ret)
+		ret = cache_set(&nl, a->pos[0], true);
 	if (ciphers && !ret)
 		ret = keys_set_encrypt(&nl, a->pos[0], encrypt);
 	nl_close(&nl);
@@ -245,6 +256,11 @@ const struct verb set_verb = {
 	"                       Switching this on again ends all tokens\n"
 	"encrypt=off            they only prove who they are when they connect. This is\n"
 	"                       faster, but only for links that you trust\n"
+	"cache=writethrough     a write completes when a majority has stored it (default)\n"
+	"cache=writeback        a write completes at once, and a flush waits for the\n"
+	"                       majority, as on a disk with a write cache. A crash loses\n"
+	"                       only writes that no fsync has confirmed. This begins with\n"
+	"                       the next mount or open, and does not go with shared=yes\n"
 	"\n"
 	"For the member on this machine:\n"
 	"rate-min=SIZE          members that catch up may always read this much per second\n"
@@ -255,8 +271,8 @@ const struct verb set_verb = {
 	"\n"
 	"Settings last until you change them. Storing them takes a majority. Without one,\n"
 	"the command fails, and the settings apply only on this machine, until the volume\n"
-	"is taken down; election, shared and encrypt stay as they were. 'raftblk status\n"
-	"--settings' shows them.\n"
+	"is taken down; election, shared, encrypt and cache stay as they were. 'raftblk\n"
+	"status --settings' shows them.\n"
 	"\n"
 	"With shards, each copy on this machine gets the rates for itself. A copy that comes\n"
 	"here later has the defaults, until you set the rates again.\n"

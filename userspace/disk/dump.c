@@ -190,6 +190,7 @@ static void add_sections(struct json_object *ckpt, const struct raftblk_sections
 		[RAFTBLK_SECTION_WRITERS] = "writers",
 		[RAFTBLK_SECTION_LOCKS] = "locks", [RAFTBLK_SECTION_KEYS] = "keys",
 		[RAFTBLK_SECTION_CLIENTS] = "clients", [RAFTBLK_SECTION_SHARDS] = "shards",
+		[RAFTBLK_SECTION_CACHE] = "cache",
 	};
 	struct json_object *list = json_object_new_array();
 	const struct raftblk_disk_section *d = NULL;

@@ -66,11 +66,22 @@ static const char *const spec_feature_names[] = {
 	[14] = "clients",
 	[15] = "hashes",
 	[16] = "grace",
+	[17] = "cache",
 };
 
 const struct spec_enum spec_feature = {
 	.names = spec_feature_names,
-	.nr = 17,
+	.nr = 18,
+};
+
+static const char *const spec_cache_mode_names[] = {
+	[0] = "writethrough",
+	[1] = "writeback",
+};
+
+const struct spec_enum spec_cache_mode = {
+	.names = spec_cache_mode_names,
+	.nr = 2,
 };
 
 static const char *const spec_election_names[] = {
@@ -537,6 +548,9 @@ static const struct spec_attr spec_set_volume_attrs[] = {
 	  .nested = &spec_set_holder, .multi = true },
 	{ SPEC_FIELD(nl_volume, writes_once, 89, SPEC_BOOL) },
 	{ SPEC_FIELD(nl_volume, far_leader, 90, SPEC_U32) },
+	{ SPEC_FIELD(nl_volume, cache, 91, SPEC_U32),
+	  .values = &spec_cache_mode },
+	{ SPEC_FIELD(nl_volume, lost_writes, 92, SPEC_U32) },
 	{ SPEC_FIELD(nl_volume, groups, 0, SPEC_NEST),
 	  .nested = &spec_set_group, .multi = true },
 	{ SPEC_FIELD(nl_volume, device, 0, SPEC_STRING) },
@@ -550,6 +564,6 @@ static const struct spec_attr spec_set_volume_attrs[] = {
 
 const struct spec_set spec_set_volume = {
 	.attrs = spec_set_volume_attrs,
-	.nr = 90,
+	.nr = 92,
 	.size = sizeof(struct nl_volume),
 };

@@ -10,6 +10,7 @@ extern const struct spec_enum spec_progress;
 extern const struct spec_enum spec_member_flag;
 extern const struct spec_enum spec_trouble;
 extern const struct spec_enum spec_feature;
+extern const struct spec_enum spec_cache_mode;
 extern const struct spec_enum spec_election;
 extern const struct spec_enum spec_event_kind;
 
@@ -403,6 +404,8 @@ struct nl_volume {
 	struct nl_holder *holders;
 	bool writes_once;
 	u64 far_leader;
+	u64 cache;	/* enum raftblk_cache_mode */
+	u64 lost_writes;
 	struct nl_group *groups;
 	const char *device;
 	const char *state;
@@ -422,8 +425,8 @@ struct nl_volume {
 		u8 offered_features, owner_wait, owner_ready, electing, leaders_lost, waiting;
 		u8 election, locks, shared, diskless, encrypt, secret_number, keys_version;
 		u8 keys_changing, secrets, ticket, client_name, clients, shards, copies, shard;
-		u8 overview, holders, writes_once, far_leader, groups, device, state, cause, spare;
-		u8 service, why, next;
+		u8 overview, holders, writes_once, far_leader, cache, lost_writes, groups, device;
+		u8 state, cause, spare, service, why, next;
 	} has;
 };
 extern const struct spec_set spec_set_volume;

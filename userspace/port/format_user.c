@@ -158,6 +158,8 @@ void raftblk_change_encode(const struct raftblk_change *c, struct raftblk_wire_c
 		d->features = cpu_to_le64(c->features);
 	if (c->kind == RAFTBLK_CHANGE_ELECTION)
 		d->part = c->paxos;
+	if (c->kind == RAFTBLK_CHANGE_CACHE)
+		d->part = c->writeback;
 	if (c->kind == RAFTBLK_CHANGE_SHARE)
 		d->part = c->shared;
 	if (c->kind == RAFTBLK_CHANGE_FENCE)

@@ -61,6 +61,7 @@ int census_take(struct nl *nl, const char *volume, struct placement *p)
 	memset(p, 0, sizeof(*p));
 	p->shards = min(vol->shards, (u64)RAFTBLK_MAX_SHARDS);
 	p->copies = vol->copies;
+	p->owner = vol->owner;
 	take_machines(vol, p);
 	spec_put(vol);
 	for (u32 shard = 1; shard <= p->shards; shard++) {

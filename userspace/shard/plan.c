@@ -317,7 +317,7 @@ static bool even_out(const struct placement *p, const struct holder **leader)
 	for (u32 shard = 1; shard <= p->shards; shard++) {
 		const struct shard *s = &p->shard[shard];
 
-		if (!leader[shard])
+		if (!leader[shard] || leader[shard]->machine == p->owner)
 			continue;
 		for (const struct holder *h = s->holder; h < s->holder + s->nr; h++) {
 			if (!h->good || h->arrives || is_going(p, s, h) ||

@@ -53,11 +53,13 @@ struct shard {
 
 /**
  * struct placement - the machines and the shards of a volume
+ * @owner: the machine that has the volume open for writing, or 0
  * @shard: 1 to @shards
  */
 struct placement {
 	u32 shards;
 	u32 copies;
+	u32 owner;
 	u32 nr;
 	struct machine machine[RAFTBLK_MAX_MEMBERS];
 	struct shard shard[RAFTBLK_MAX_SHARDS + 1];
@@ -129,7 +131,7 @@ u32 plan_steps(const struct placement *p, const struct plan *plan, u32 machine, 
  */
 bool plan_stand_in(const struct placement *p, u32 machine, u32 shard, struct step *step);
 
-/* Choose the holder that should lead each shard, so that all machines lead about as many. */
+/* Choose who should lead each shard.  The owner keeps its own; the others lead about as many. */
 void plan_leaders(const struct placement *p, const struct holder *leader[RAFTBLK_MAX_SHARDS + 1]);
 
 #endif /* RAFTBLK_TOOL_PLAN_H */

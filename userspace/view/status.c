@@ -232,6 +232,9 @@ static void show_hints(struct nl_volume *vol)
 	if (vol->fenced)
 		hint("Programs that have %s open here may work with old data, so they get errors until "
 		     "they close the device. End them, and unmount the volume here.", vol->device);
+	if (vol->lost_writes)
+		hint("%" PRIu64 " cached write%s of this machine may be lost, but none that fsync has "
+		     "confirmed.", vol->lost_writes, vol->lost_writes == 1 ? "" : "s");
 	show_repairs(vol);
 	show_boot(vol);
 }
@@ -492,6 +495,8 @@ static void show_settings(struct nl_volume *vol)
 		     "no (default): one machine writes at a time; yes: all can, for a cluster filesystem");
 	show_setting("encrypt", vol->encrypt ? "on" : "off",
 		     "on (default): members encrypt what they send; off: only for links that you trust");
+	show_setting("cache", spec_word(&spec_cache_mode, vol->cache),
+		     "writethrough (default): each write waits for a majority; writeback: only flushes do");
 	if (member_is_client(vol))
 		return;
 	printf("%s%s%s, settings that apply only to this machine\n", color("bold"), vol->name, color("off"));

@@ -73,6 +73,7 @@ static void hear_group(struct raftblk_device *dev, u32 group, const struct raftb
 		give_up(dev, group, -EBUSY);
 		return;
 	}
+	dev->spoiled = ini->owner.token;
 	WRITE_ONCE(dev->fenced, true);
 	announce(dev);
 }
@@ -182,8 +183,12 @@ void raftblk_device_serve(struct raftblk_device *dev, u32 group, struct raftblk_
 			  u64 now)
 {
 	hear_group(dev, group, ini);
-	if (dev->fenced && takes_part(dev, group))
-		raftblk_ini_lose(ini, now);
+	if (dev->fenced && takes_part(dev, group)) {
+		if (dev->spoiled)
+			raftblk_ini_spoil(ini);
+		else
+			raftblk_ini_lose(ini, now);
+	}
 	if (group)
 		serve_shard(dev, group, ini, now);
 	else

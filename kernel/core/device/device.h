@@ -46,6 +46,7 @@ struct raftblk_device_group {
  * @heard: bit i: the leader of shard i + 1 answers that open, or has answered the last one
  * @status: why the last open has failed, as in struct raftblk_open; @culprit: in which group
  * @fenced: all requests have to fail until the device is closed
+ * @spoiled: the reason is a cached write that has failed, see raftblk_ini_spoil()
  * @news: counts the changes that concern other groups
  * @stirred: bit i: shard i + 1 is still to be woken
  */
@@ -62,6 +63,7 @@ struct raftblk_device {
 	int status;
 	u32 culprit;
 	bool fenced;
+	bool spoiled;
 	u32 news;
 	u64 stirred;
 	struct raftblk_device_group group[1 + RAFTBLK_MAX_SHARDS];
@@ -100,6 +102,12 @@ static inline bool raftblk_device_is_opening(const struct raftblk_device *dev)
 	enum raftblk_device_state state = READ_ONCE(dev->state);
 
 	return state == RAFTBLK_DEVICE_CLAIMING || state == RAFTBLK_DEVICE_CONFIRMING;
+}
+
+/* Return the epoch with which reads may pass the gate of a shard, or 0. */
+static inline u64 raftblk_device_epoch(const struct raftblk_device *dev)
+{
+	return dev->state == RAFTBLK_DEVICE_OPEN && !dev->fenced ? dev->epoch : 0;
 }
 
 /*

@@ -16,6 +16,7 @@ static const u32 content_min[] = {
 	[RAFTBLK_SECTION_KEYS] = sizeof(struct raftblk_disk_keys),
 	[RAFTBLK_SECTION_CLIENTS] = sizeof(struct raftblk_disk_clients),
 	[RAFTBLK_SECTION_SHARDS] = sizeof(__le64),
+	[RAFTBLK_SECTION_CACHE] = sizeof(__le64),
 };
 
 static const struct raftblk_disk_section *section_at(const void *list, u32 offset)
@@ -196,6 +197,13 @@ void raftblk_sections_paxos(const struct raftblk_sections *s, bool *paxos)
 
 	if (election)
 		*paxos = le64_to_cpu(*election) == 1;
+}
+
+bool raftblk_sections_writeback(const struct raftblk_sections *s)
+{
+	const __le64 *cache = content_of(s, RAFTBLK_SECTION_CACHE);
+
+	return cache && le64_to_cpu(*cache) == 1;
 }
 
 bool raftblk_sections_notice(const struct raftblk_sections *s, u64 token, struct raftblk_notice *n)

@@ -80,6 +80,8 @@ void raftblk_sections_hash_key(const struct raftblk_sections *s, struct raftblk_
 /* Set @paxos to whether leaders are elected that way.  Leave it alone if @s does not say. */
 void raftblk_sections_paxos(const struct raftblk_sections *s, bool *paxos);
 
+bool raftblk_sections_writeback(const struct raftblk_sections *s);
+
 /* Get the notice of the owner with @token.  If it has given none, zero @n and return false. */
 bool raftblk_sections_notice(const struct raftblk_sections *s, u64 token, struct raftblk_notice *n);
 

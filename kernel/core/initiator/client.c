@@ -37,6 +37,7 @@ void raftblk_client_init(struct raftblk_client *c, const struct raftblk_super *s
 		return;
 	raftblk_roster_set(ini, peers, 0, 0);
 	ini->features = le64_to_cpu(view->features);
+	ini->writeback = le32_to_cpu(view->flags) & RAFTBLK_VIEW_WRITEBACK;
 	c->view = *view;
 	c->view.leader = 0;
 	c->view.good = 0;
@@ -119,6 +120,7 @@ static void view_follow(struct raftblk_client *c)
 		config_take(c, &c->config);
 		raftblk_ini_event(ini, RAFTBLK_EVENT_CONFIG, 0, c->peers.index);
 	}
+	ini->writeback = le32_to_cpu(c->view.flags) & RAFTBLK_VIEW_WRITEBACK;
 	ini->size = max(ini->size, le64_to_cpu(c->view.sectors));
 	raftblk_view_keys(&c->view, &c->keys);
 	raftblk_roster_set(ini, &c->peers, 0, le64_to_cpu(c->view.shard_sectors));
@@ -147,6 +149,9 @@ static void receive_view(struct raftblk_client *c, const struct raftblk_msg *m)
 		c->ini.searches++;
 	if (c->leads && c->leads != leads)
 		raftblk_ini_event(&c->ini, RAFTBLK_EVENT_LEADER, c->leads, c->term);
+	/* A shard's leader moves while it is busy, so do not wait until the old one is missed. */
+	if (c->ini.shard && c->ini.forward.leader && c->term > c->ini.forward.term)
+		raftblk_forward_again(&c->ini);
 }
 
 /* ---- events ---- */
@@ -284,6 +289,12 @@ bool raftblk_client_next(struct raftblk_client *c, u64 now, u32 ready, struct ra
 	route.holding = raftblk_owner_insists(ini);
 	a->type = RAFTBLK_ACT_SEND;
 	return !ini->refusal && raftblk_forward_poll(ini, &route, ready, &a->msg);
+}
+
+/* The setting may be that of an old ticket until a leader has sent its view. */
+bool raftblk_client_may_cache(const struct raftblk_client *c)
+{
+	return raftblk_ini_may_cache(&c->ini) && c->leader && c->leader == c->leads;
 }
 
 u64 raftblk_client_deadline(const struct raftblk_client *c)

@@ -48,6 +48,7 @@ void raftblk_client_init(struct raftblk_client *c, const struct raftblk_super *s
 /* These work as their namesakes in replica.h.  The actions are SEND, DONE, OPENED and EVENT. */
 bool raftblk_client_next(struct raftblk_client *c, u64 now, u32 ready, struct raftblk_action *a);
 u64 raftblk_client_deadline(const struct raftblk_client *c);
+bool raftblk_client_may_cache(const struct raftblk_client *c);
 bool raftblk_client_leave(struct raftblk_client *c, u64 now);
 void raftblk_client_tick(struct raftblk_client *c, u64 now);
 void raftblk_client_receive(struct raftblk_client *c, u64 now, struct raftblk_msg *m);

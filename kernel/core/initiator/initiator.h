@@ -37,6 +37,7 @@ struct raftblk_ini_params {
  * @removed: this node has left the volume, or also runs on another machine
  * @refusal: 0, or the -errno with which all new requests end
  * @size, @features: the committed ones.  Users see this size, and requests are checked against it
+ * @writeback: the volume has cache=writeback; not set in a shard
  * @zero_shift: how fast a majority zeroes, see struct raftblk_zeroes
  * @done: requests that have ended, but are not handed out yet
  *
@@ -63,6 +64,7 @@ struct raftblk_initiator {
 	u64 size;				/* client.c, replica/follow.c */
 	u64 told_size;				/* initiator.c, client.c, replica/tell.c */
 	u64 features;				/* client.c, replica/common/feature.c */
+	bool writeback;				/* client.c, replica/common/feature.c */
 	u8 zero_shift[RAFTBLK_ZERO_KINDS];	/* client.c, replica/apply/zeroes.c */
 
 	struct raftblk_ownership owner;		/* open.c, replica/common/legacy.c */
@@ -143,6 +145,13 @@ static inline u32 raftblk_ini_zero_sectors(const struct raftblk_initiator *ini, 
 	return RAFTBLK_ZERO_SECTORS << ini->zero_shift[kind];
 }
 
+/* May a write complete before it is committed?  Only while nothing says that it will fail. */
+static inline bool raftblk_ini_may_cache(const struct raftblk_initiator *ini)
+{
+	return (ini->writeback || ini->shard) && ini->owner.token && !ini->owner.fenced &&
+	       !ini->refusal && !ini->stream.unsure && !ini->stream.shared;
+}
+
 /* ---- for the worker and the device ---- */
 
 void raftblk_ini_submit(struct raftblk_initiator *ini, u64 now, struct raftblk_req *req);
@@ -158,6 +167,11 @@ void raftblk_ini_close(struct raftblk_initiator *ini, u64 now);
 void raftblk_ini_confirm(struct raftblk_initiator *ini, u64 now, struct raftblk_open *open);
 /* Fence this node, if it has the right to write, because it is fenced in another group. */
 void raftblk_ini_lose(struct raftblk_initiator *ini, u64 now);
+/*
+ * A cached write has failed, here or in another group.  Fence this node, so that no later write
+ * follows the gap.  It keeps its right until the last close, because its service may still run.
+ */
+void raftblk_ini_spoil(struct raftblk_initiator *ini);
 /* The client of a shard: something is about to happen, so look for the leader. */
 void raftblk_ini_stir(struct raftblk_initiator *ini, u64 now);
 /* While @on, this owner lets other nodes open. */

@@ -221,6 +221,16 @@ void raftblk_ini_fence(struct raftblk_initiator *ini, u32 owner)
 	raftblk_ini_event(ini, RAFTBLK_EVENT_FENCED, owner, ini->owner.committed.token);
 }
 
+void raftblk_ini_spoil(struct raftblk_initiator *ini)
+{
+	if (!ini->owner.token || ini->owner.fenced)
+		return;
+	ini->busy = true;
+	ini->owner.fenced = true;
+	raftblk_requests_end(ini, -EIO);
+	raftblk_ini_event(ini, RAFTBLK_EVENT_FENCED, 0, ini->owner.committed.token);
+}
+
 void raftblk_ini_lose(struct raftblk_initiator *ini, u64 now)
 {
 	raftblk_ini_wake(ini, now);

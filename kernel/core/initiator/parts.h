@@ -52,7 +52,8 @@ struct raftblk_roster {
  * @committed: the owner according to the committed entries
  * @openers: how often the device is open for writing here
  * @token: token with which this node may write; 0: it may not
- * @fenced: this node has lost its right, so all I/O ends with EIO until the last opener has closed
+ * @fenced: this node has lost its right or a cached write, so all I/O ends with EIO until the last
+ *	opener has closed
  * @opens: opens that wait, struct raftblk_open; @opened: those that have ended
  * @nonce: the entry for the opens that wait has this nonce; 0: none waits
  * @wary: an opener needs leadership

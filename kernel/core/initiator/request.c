@@ -40,7 +40,10 @@ void raftblk_read_restart(struct raftblk_initiator *ini, struct raftblk_req *req
 	req->ask_at = 0;
 }
 
-/* End a request.  The worker gets it back with RAFTBLK_ACT_DONE, unless it is another member's. */
+/*
+ * End a request.  The worker gets it back with RAFTBLK_ACT_DONE, unless it is another member's.  A
+ * cached write that fails takes all other requests with it.
+ */
 void raftblk_req_end(struct raftblk_initiator *ini, struct raftblk_req *req, int status)
 {
 	read_release(ini, req);
@@ -53,6 +56,8 @@ void raftblk_req_end(struct raftblk_initiator *ini, struct raftblk_req *req, int
 	req->status = status;
 	req->state = RAFTBLK_REQ_ENDED;
 	list_move_tail(&req->link, req->ended);
+	if (status && req->cached)
+		raftblk_ini_spoil(ini);
 }
 
 /* The reason concerns only this member, so other members ask for their reads again. */

@@ -33,6 +33,7 @@ struct raftblk_segment {
 /**
  * struct raftblk_req - a request from the block device
  * @op: RAFTBLK_OP_WRITE, _DISCARD, _ZERO, or RAFTBLK_REQ_READ
+ * @cached: write: its program has been told that it is complete, see device/writeback.h
  * @sector: first sector
  * @nsect: number of sectors
  * @payload: write: the copied data.  The core takes over one reference, and keeps it until the
@@ -69,11 +70,11 @@ struct raftblk_segment {
  * - -EINVAL: a field is not valid; -ESHUTDOWN: see raftblk_replica_stop()
  * - -ETIMEDOUT: params.io_timeout_ns or params.look_ns has passed
  *
- * A write that was proposed and ends with an error may still be committed and applied.  There are
- * no requests to FLUSH, because completed writes are durable.
+ * A write that was proposed and ends with an error may still be committed and applied.
  */
 struct raftblk_req {
 	u8 op;
+	bool cached;
 	u64 sector;
 	u32 nsect;
 	u32 crc;
@@ -101,6 +102,7 @@ struct raftblk_req {
 };
 
 #define RAFTBLK_REQ_READ	0xff
+#define RAFTBLK_REQ_FLUSH	0xfe	/* never reaches an initiator */
 
 /**
  * struct raftblk_open - a request to open the device for writing; ends with RAFTBLK_ACT_OPENED

@@ -177,9 +177,10 @@ void raftblk_numbered_expire(struct raftblk_initiator *ini)
 {
 	u64 settled = ini->stream.shared ? 2 * ini->params.election_ns : 0;
 	struct raftblk_stream *s = &ini->stream;
-	struct raftblk_req *req, *n;
+	struct raftblk_req *req;
 
-	list_for_each_entry_safe(req, n, &ini->write.proposed, link) {
+	while (!list_empty(&ini->write.proposed)) {
+		req = list_first_entry(&ini->write.proposed, struct raftblk_req, link);
 		if (!raftblk_ini_expired(ini, req->deadline))
 			return;
 		raftblk_stream_renew(ini);

@@ -44,6 +44,7 @@ struct raftblk_asker {
  * @tune: TUNE: which settings to change, RAFTBLK_TUNE_*.  The new values are in @io_timeout_ms and
  *	@quorum_reads, and the new rates of member @to in @member.rate_min and rate_max
  * @paxos: ELECTION: elect leaders by Paxos, not by Raft
+ * @writeback: CACHE: writes may complete before they are committed
  * @shared: SHARE: several machines may write.  If not, a shard needs the root's owner in @to, with
  *	the id under which it writes there, or 0
  * @epoch: SHARE, for a shard: the root's newest token.  An owner with a lower epoch loses its right
@@ -110,7 +111,8 @@ struct raftblk_asker {
  * - LEAVE: -EHOSTDOWN: another node writes or holds a lock, and would lose its majority
  * - UPGRADE: -EPROTONOSUPPORT: member @who lacks one of the features; -EHOSTDOWN: member @who is
  *   away; -EINVAL: one of the features needs another one; -E2BIG: the sections are full
- * - ELECTION, FENCE, UNFENCE, SHARE, KEYS: -EOPNOTSUPP: the volume lacks the feature
+ * - ELECTION, FENCE, UNFENCE, SHARE, KEYS, CACHE: -EOPNOTSUPP: the volume lacks the feature
+ * - SHARE, CACHE: -EMEDIUMTYPE: the volume would be shared and have a write cache
  * - CLIENT: -EOPNOTSUPP: the volume lacks the feature; -EEXIST: another client has the name;
  *   -ENOSPC: there are too many clients; -ENOENT: there is no client @to; -EKEYEXPIRED: the
  *   volume has got a new secret before the client has attached, so ADD it again
@@ -135,6 +137,7 @@ struct raftblk_change {
 	u32 io_timeout_ms;
 	bool quorum_reads;
 	bool paxos;
+	bool writeback;
 	bool shared;
 	u64 epoch;
 	u32 by;

@@ -44,9 +44,9 @@ static int decode_upgrade(struct raftblk_change *c, const struct raftblk_wire_ch
 	       c->features & ~RAFTBLK_FEATURE_BITS ? -EPROTO : 0;
 }
 
-static int decode_election(struct raftblk_change *c, const struct raftblk_wire_change *d)
+static int decode_choice(bool *choice, const struct raftblk_wire_change *d)
 {
-	c->paxos = d->part;
+	*choice = d->part;
 	return names_member(d) || d->part > 1 || d->size ? -EPROTO : 0;
 }
 
@@ -137,7 +137,7 @@ int raftblk_change_decode(struct raftblk_change *c, const struct raftblk_wire_ch
 	static const u8 zero[16];
 
 	memset(c, 0, sizeof(*c));
-	if (!d->kind || d->kind > RAFTBLK_CHANGE_SHARDS || d->reserved || d->reserved2 ||
+	if (!d->kind || d->kind > RAFTBLK_CHANGE_CACHE || d->reserved || d->reserved2 ||
 	    (d->kind != RAFTBLK_CHANGE_TUNE && d->io_timeout))
 		return -EPROTO;
 	c->kind = d->kind;
@@ -150,7 +150,9 @@ int raftblk_change_decode(struct raftblk_change *c, const struct raftblk_wire_ch
 	if (c->kind == RAFTBLK_CHANGE_UPGRADE)
 		return decode_upgrade(c, d);
 	if (c->kind == RAFTBLK_CHANGE_ELECTION)
-		return decode_election(c, d);
+		return decode_choice(&c->paxos, d);
+	if (c->kind == RAFTBLK_CHANGE_CACHE)
+		return decode_choice(&c->writeback, d);
 	if (c->kind == RAFTBLK_CHANGE_LOCK)
 		return decode_lock(c, (const void *)d, bytes);
 	if (c->kind == RAFTBLK_CHANGE_KEYS)

@@ -26,6 +26,7 @@ enum raftblk_change_kind {
 	RAFTBLK_CHANGE_KEYS,		/* changes the keyring */
 	RAFTBLK_CHANGE_CLIENT,		/* changes the list of clients */
 	RAFTBLK_CHANGE_SHARDS,		/* lets a volume use more of each of its shards */
+	RAFTBLK_CHANGE_CACHE,		/* chooses writethrough or writeback */
 };
 
 /* The role that SET gives to a member. */
@@ -62,7 +63,8 @@ enum raftblk_client_op {
  * struct raftblk_wire_change - body of CHANGE_REQ
  * @kind: enum raftblk_change_kind
  * @part: for SET: enum raftblk_set_role; for RESIZE: 1 if the new space already holds zeros; for
- *	TUNE: RAFTBLK_TUNE_* flags; for ELECTION: 1 for Paxos; for SHARE: 1 for shared
+ *	TUNE: RAFTBLK_TUNE_* flags; for ELECTION: 1 for Paxos; for SHARE: 1 for shared; for CACHE:
+ *	1 for writeback
  * @family, @port, @addr: for SET: new address of the member, or all 0 to keep the present one.  For
  *	TUNE: @family is 1 if a majority has to confirm each read, else 0
  * @to: node id of the member to change; 0 for RESIZE, UPGRADE, ELECTION and SHARDS.  For SHARE

@@ -113,6 +113,8 @@ struct raftblk_replica_params {
  * struct raftblk_read_gate - may a read go to the data area without asking the replica?
  * @term: the term in which this member leads
  * @until: no other leader can have been elected before this time; 0: closed
+ * @epoch: in a shard, that of its owner if that is this machine; else 0.  Only that open may pass,
+ *	because an owner that was replaced must not see the next one's data
  * @clean: the data area has exactly what is committed, except in the ranges that are pending.  And
  *	nothing runs here that has to know of each read, such as a repair
  *
@@ -125,13 +127,14 @@ struct raftblk_replica_params {
 struct raftblk_read_gate {
 	u64 term;
 	u64 until;
+	u64 epoch;
 	bool clean;
 };
 
 /* May a read go straight to the data area?  @now must be taken after the request arrived. */
-static inline bool raftblk_gate_is_open(const struct raftblk_read_gate *gate, u64 now)
+static inline bool raftblk_gate_is_open(const struct raftblk_read_gate *gate, u64 epoch, u64 now)
 {
-	return gate->clean && now < gate->until;
+	return gate->clean && gate->epoch == epoch && now < gate->until;
 }
 
 /* Might the data area lack a committed write here?  Any context, after a look at the gate. */
@@ -142,9 +145,10 @@ bool raftblk_replica_is_pending(const struct raftblk_replica *rep, u64 sector, u
  * Writes that were applied in the meantime are concurrent with the read, so it may return the data
  * from before or after them.
  */
-static inline bool raftblk_gate_confirms(const struct raftblk_read_gate *gate, u64 term, u64 now)
+static inline bool raftblk_gate_confirms(const struct raftblk_read_gate *gate, u64 term, u64 epoch,
+					 u64 now)
 {
-	return gate->term == term && now < gate->until;
+	return gate->term == term && gate->epoch == epoch && now < gate->until;
 }
 
 /**
@@ -208,6 +212,7 @@ struct raftblk_replica {
 	struct raftblk_local local;		/* io/local.c, owner.c, common/legacy.c */
 	struct raftblk_local_reads read;	/* io/read.c, detour.c */
 	struct raftblk_pull pull;		/* io/grant.c */
+	struct raftblk_near near;		/* io/near.c */
 	struct raftblk_senders senders;		/* io/senders.c, admit.c, detour.c */
 	struct raftblk_queue queue;		/* io/admit.c */
 	struct raftblk_reads_served served;	/* io/remote.c */
@@ -308,6 +313,8 @@ void raftblk_replica_resumed(struct raftblk_replica *rep, u64 now, u64 seed);
 
 /* Return how many new writes may be held back, to be proposed together.  Ask after each event. */
 u32 raftblk_replica_gather(struct raftblk_replica *rep);
+/* See raftblk_ini_may_cache(). */
+bool raftblk_replica_may_cache(const struct raftblk_replica *rep);
 void raftblk_replica_open(struct raftblk_replica *rep, u64 now, struct raftblk_open *open);
 
 void raftblk_replica_change(struct raftblk_replica *rep, u64 now, struct raftblk_change *c);

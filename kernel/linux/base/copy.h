@@ -48,6 +48,7 @@ struct raftblk_published_gate {
  *	there, or a slot was freed.  A direct read during which this changes is done again
  * @direct_begun: number of direct reads that are in flight or have succeeded
  * @direct_reads, @direct_read_bytes: number and size of direct reads that have succeeded
+ * @borrowed: see raftblk_shards_borrow()
  * @replica: the state in the core
  * @paths: memory for @path and @log_path
  */
@@ -81,6 +82,7 @@ struct raftblk_copy {
 	atomic64_t direct_begun ____cacheline_aligned_in_smp;
 	atomic64_t direct_reads;
 	atomic64_t direct_read_bytes;
+	atomic_t borrowed;
 
 	struct raftblk_replica replica ____cacheline_aligned_in_smp;
 	char paths[];

@@ -10,7 +10,7 @@
  * Lock order:
  *	disk->open_mutex		held by the block layer while it opens or closes a disk
  *	  vol->admin
- *	  vol->lock
+ *	  vol->lock, vol->cache_lock
  *	  raftblk_volumes_lock		table of groups, generation
  *	  grp->inbox_lock		tasks for the worker
  *	  grp->state_lock		grp->state
@@ -99,6 +99,7 @@ struct raftblk_group_ops {
  * @net: connections, see net/net.h
  * @report: the state as reported to userspace, see report/netlink_state.c
  * @zero_sectors: copies of raftblk_ini_zero_sectors(), for those who submit bios
+ * @may_cache: the same for raftblk_ini_may_cache()
  * @count: statistics, indexed by RAFTBLK_A_STATS_*; only the worker uses them
  * @write_time: how long writes took
  * @worker_ended: completed when the worker ends
@@ -133,6 +134,7 @@ struct raftblk_group {
 	struct raftblk_net *net;
 	struct raftblk_report report;
 	u32 zero_sectors[RAFTBLK_ZERO_KINDS];
+	bool may_cache;
 	struct raftblk_payload_pool pool;
 	u64 count[RAFTBLK_A_STATS_MAX + 1];
 	struct raftblk_latency write_time;

@@ -13,9 +13,11 @@ void raftblk_publish_state(struct raftblk_group *grp)
 		.banned = raftblk_writer_is_banned(&ini->stream.row),
 		.removed = ini->removed,
 		.shared = ini->stream.shared,
+		.writeback = ini->writeback,
 	};
 
 	grp->ops->state(grp, &s);
+	WRITE_ONCE(grp->may_cache, raftblk_node_call(grp->ini, may_cache));
 	spin_lock_bh(&grp->state_lock);
 	grp->state = s;
 	spin_unlock_bh(&grp->state_lock);
@@ -29,10 +31,11 @@ void raftblk_publish_gate(struct raftblk_group *grp)
 
 	raftblk_replica_gate(&copy->replica, &gate);
 	if (p->gate.term != gate.term || p->gate.until != gate.until ||
-	    p->gate.clean != gate.clean) {
+	    p->gate.epoch != gate.epoch || p->gate.clean != gate.clean) {
 		raw_write_seqcount_begin(&p->seq);
 		WRITE_ONCE(p->gate.term, gate.term);
 		WRITE_ONCE(p->gate.until, gate.until);
+		WRITE_ONCE(p->gate.epoch, gate.epoch);
 		WRITE_ONCE(p->gate.clean, gate.clean);
 		raw_write_seqcount_end(&p->seq);
 	}
@@ -54,6 +57,7 @@ void raftblk_copy_gate(struct raftblk_copy *copy, struct raftblk_read_gate *gate
 
 	gate->term = READ_ONCE(p->gate.term);
 	gate->until = READ_ONCE(p->gate.until);
+	gate->epoch = READ_ONCE(p->gate.epoch);
 	gate->clean = READ_ONCE(p->gate.clean);
 	if (read_seqcount_retry(&p->seq, seq))
 		*gate = (struct raftblk_read_gate){ };

@@ -35,6 +35,7 @@ struct raftblk_state {
 	int fault;		/* 0, or -errno: the member has stopped */
 	bool diskless;		/* it has stopped, but I/O goes on through the leader */
 	bool shared;		/* several machines may write */
+	bool writeback;		/* the setting "cache" */
 	bool readers_keep;	/* as in 0.1, the right to write ends with the last opener */
 };
 

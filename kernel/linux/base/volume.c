@@ -2,7 +2,7 @@
 /* How the groups of a volume find and wake each other. */
 #include <linux/slab.h>
 
-#include "group.h"
+#include "copy.h"
 #include "task.h"
 
 struct raftblk_volume *raftblk_volume_alloc(struct raftblk_group *root)
@@ -14,6 +14,7 @@ struct raftblk_volume *raftblk_volume_alloc(struct raftblk_group *root)
 	vol->root = root;
 	mutex_init(&vol->admin);
 	spin_lock_init(&vol->lock);
+	spin_lock_init(&vol->cache_lock);
 	init_waitqueue_head(&vol->opener);
 	vol->cluster = raftblk_cluster_alloc(&root->super);
 	if (vol->cluster)
@@ -26,6 +27,7 @@ void raftblk_volume_free(struct raftblk_volume *vol)
 {
 	kvfree_sensitive(vol->cluster, sizeof(*vol->cluster));
 	kfree(vol->disk);
+	kvfree(vol->cache);
 	kvfree(vol);
 }
 
@@ -53,6 +55,25 @@ struct raftblk_group *raftblk_shards_find(struct raftblk_volume *vol, u32 shard,
 		raftblk_group_get(grp);
 	spin_unlock(&vol->lock);
 	return grp;
+}
+
+struct raftblk_copy *raftblk_shards_borrow(struct raftblk_volume *vol, u32 shard, u64 *epoch)
+{
+	struct raftblk_copy *copy = NULL;
+
+	spin_lock(&vol->lock);
+	*epoch = raftblk_device_epoch(&vol->device);
+	if (*epoch && vol->copy[shard - 1]) {
+		copy = raftblk_copy_of(vol->copy[shard - 1]);
+		atomic_inc(&copy->borrowed);
+	}
+	spin_unlock(&vol->lock);
+	return copy;
+}
+
+void raftblk_shards_return(struct raftblk_copy *copy)
+{
+	atomic_dec_return_release(&copy->borrowed);	/* pairs with copy_end() */
 }
 
 void raftblk_shards_kick(struct raftblk_volume *vol)

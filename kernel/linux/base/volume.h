@@ -12,8 +12,10 @@
 #include "../../core/device/device.h"
 #include "cluster.h"
 
+struct raftblk_copy;
 struct raftblk_gendisk;
 struct raftblk_group;
+struct raftblk_writeback;
 
 /**
  * struct raftblk_volume - is freed with its root, so a reference to that holds both
@@ -21,6 +23,8 @@ struct raftblk_group;
  * @disk: the block device, see dev/blk.h
  * @minor: N of /dev/raftblkN
  * @shards: their number; 0 in a plain volume
+ * @cache: NULL until the disk is first opened with cache=writeback
+ * @cache_lock: protects @cache.  No other lock is taken under it
  * @admin: held while a copy comes into @copy, and while the root begins to go down
  * @lock: protects the fields below.  No other lock of the module is taken under it
  * @device: the right to write to all shards, see device.h
@@ -35,6 +39,8 @@ struct raftblk_volume {
 	struct raftblk_gendisk *disk;
 	u32 minor;
 	u32 shards;
+	struct raftblk_writeback *cache;
+	spinlock_t cache_lock;	/* see above */
 	struct mutex admin;	/* see above */
 	spinlock_t lock;	/* see above */
 	struct raftblk_device device;
@@ -53,6 +59,13 @@ void raftblk_shards_list(struct raftblk_group *grp, bool listed);
 
 /* Return this machine's client or copy of @shard, with a reference, or NULL. */
 struct raftblk_group *raftblk_shards_find(struct raftblk_volume *vol, u32 shard, bool client);
+
+/*
+ * Return this machine's copy of @shard for a read, or NULL; and raftblk_device_epoch() in @epoch.
+ * Its lower device stays open until the copy is returned, which works in any context.
+ */
+struct raftblk_copy *raftblk_shards_borrow(struct raftblk_volume *vol, u32 shard, u64 *epoch);
+void raftblk_shards_return(struct raftblk_copy *copy);
 
 /* Wake the workers of all groups. */
 void raftblk_shards_kick(struct raftblk_volume *vol);

@@ -3,20 +3,15 @@
  * Requests: how a bio gets from its submitter to the worker of a group, a kthread, and back.  With
  * shards, that group is this machine's client of the shard that has the sectors.
  *
- * The data of a write is copied here, in the submitter's context.
- *
- * A read goes past the worker, straight to the lower device, while it is certain that this member
- * leads and that the data area has all committed writes to its blocks.  This is much faster for
- * small reads, because it saves two context switches.  The worker publishes a gate that says
- * whether this is allowed; struct raftblk_read_gate explains why it is safe.  If the read fails, or
- * if this member may no longer lead when it ends, the worker reads again.
+ * The data of a write is copied here, in the submitter's context.  Some reads go past the
+ * worker (direct.c), and some writes complete before it has seen them (cache.c).
  */
 #include <linux/bio.h>
 #include <linux/sched.h>
 #include <linux/slab.h>
 
 #include "blk.h"
-#include "blk_internal.h"
+#include "request.h"
 
 /* Writes that are smaller than this may wait until the worker takes several together. */
 #define GATHER_BYTES	(64U << 10)
@@ -42,37 +37,6 @@
  */
 #define REQUEST_RESERVE	128
 
-/**
- * struct raftblk_blk_req - a bio in progress
- * @node: in grp->submitted
- * @grp: the group
- * @bio: the submitter's bio
- * @first: this is the only request for @bio, or the first one
- * @start: start time, for the block layer's statistics
- * @since: when a write was submitted, in raftblk_now() time
- * @charged: bytes that the request counts for in the budget, see struct raftblk_gendisk
- * @gate_term: for a read past the worker: the term of the gate when the read began
- * @unsettled: the same for copy->unsettled
- * @req: the request as the replica sees it.  Once @node is in the list, only the worker uses it
- * @io: for a read that the worker does
- * @clone: the bio for a read past the worker.  disk->requests[] allocates it together with the
- *	fields in front of it, so every request has one
- */
-struct raftblk_blk_req {
-	struct llist_node node;
-	struct raftblk_group *grp;
-	struct bio *bio;
-	bool first;
-	unsigned long start;
-	u64 since;
-	u32 charged;
-	u64 gate_term;
-	int unsettled;
-	struct raftblk_req req;
-	struct raftblk_read_io io;
-	struct bio clone;
-};
-
 void raftblk_blk_hurry(struct raftblk_group *grp)
 {
 	atomic_add(GATHER_DUE, &grp->gathered);
@@ -86,7 +50,7 @@ static u8 blk_op(const struct bio *bio)
 	case REQ_OP_READ:
 		return RAFTBLK_REQ_READ;
 	case REQ_OP_WRITE:
-		return RAFTBLK_OP_WRITE;
+		return bio_sectors(bio) ? RAFTBLK_OP_WRITE : RAFTBLK_REQ_FLUSH;
 	case REQ_OP_DISCARD:
 		return RAFTBLK_OP_DISCARD;
 	default:
@@ -117,6 +81,7 @@ static struct raftblk_blk_req *blk_begin(struct raftblk_group *grp, struct block
 	br->req.op = blk_op(bio);
 	br->req.sector = bio->bi_iter.bi_sector;
 	br->req.nsect = bio_sectors(bio);
+	br->req.cached = false;
 	br->req.crc = 0;
 	br->req.payload = NULL;
 	br->first = first;
@@ -127,34 +92,44 @@ static struct raftblk_blk_req *blk_begin(struct raftblk_group *grp, struct block
 	return br;
 }
 
-/* End a request and its bio.  Any context.  The volume may be gone when this returns. */
-static void blk_end(struct raftblk_blk_req *br, blk_status_t status)
+void raftblk_blk_end(struct raftblk_blk_req *br, blk_status_t status)
 {
 	struct raftblk_gendisk *d = br->grp->vol->disk;
-	struct bio *bio = br->bio;
+	struct bio *bio = br->req.cached ? NULL : br->bio;
 
+	if (br->req.cached)
+		raftblk_cache_end(br);
+	else if (br->first)
+		bio_end_io_acct(bio, br->start);
 	if (br->charged) {
 		atomic64_sub(br->charged, &d->charged);
 		if (wq_has_sleeper(&d->room))
 			wake_up_all(&d->room);
 	}
-	if (br->first)
-		bio_end_io_acct(bio, br->start);
 	bio_put(&br->clone);
-	/* Do not overwrite an error with OK: a part that was split off the bio may have set it. */
-	if (status)
-		bio->bi_status = status;
-	bio_endio(bio);
+	if (bio) {
+		/* Do not overwrite an error with OK: a part that was split off may have set it. */
+		if (status)
+			bio->bi_status = status;
+		bio_endio(bio);
+	}
 	percpu_ref_put(&d->live);
 }
 
-/* Reads past the worker */
+void raftblk_blk_fail(struct raftblk_blk_req *br)
+{
+	raftblk_payload_put(br->req.payload);
+	br->req.status = -EIO;
+	raftblk_blk_end(br, BLK_STS_IOERR);
+}
+
+/* Requests to the worker */
 
 /*
- * Let the worker do the read.  It may end the request at once, and then the last reference to the
- * volume may be dropped.  The volume is freed through RCU, so the kick can still use it.
+ * The worker may end the request at once, and then the last reference to the volume may be dropped.
+ * The volume is freed through RCU, so the kick can still use it.
  */
-static void blk_read_again(struct raftblk_blk_req *br)
+void raftblk_blk_resume(struct raftblk_blk_req *br)
 {
 	struct raftblk_group *grp = br->grp;
 
@@ -164,45 +139,6 @@ static void blk_read_again(struct raftblk_blk_req *br)
 	raftblk_group_kick(grp);
 	rcu_read_unlock();
 }
-
-/* A read past the worker has ended.  Check whether its data may be used.  Any context. */
-static void direct_ended(struct bio *clone)
-{
-	struct raftblk_blk_req *br = container_of(clone, struct raftblk_blk_req, clone);
-	struct raftblk_copy *copy = raftblk_copy_of(br->grp);
-	struct raftblk_read_gate gate;
-
-	raftblk_copy_gate(copy, &gate);
-	if (clone->bi_status || !raftblk_gate_confirms(&gate, br->gate_term, raftblk_now()) ||
-	    br->unsettled != atomic_read(&copy->unsettled)) {
-		atomic64_dec(&copy->direct_begun);
-		blk_read_again(br);
-		return;
-	}
-	atomic64_inc(&copy->direct_reads);	/* also tells the worker that the disk answers */
-	atomic64_add((u64)br->req.nsect << SECTOR_SHIFT, &copy->direct_read_bytes);
-	blk_end(br, BLK_STS_OK);
-}
-
-static bool direct_read(struct raftblk_blk_req *br)
-{
-	struct raftblk_copy *copy = raftblk_copy_of(br->grp);
-	struct raftblk_read_gate gate;
-
-	br->unsettled = atomic_read_acquire(&copy->unsettled);
-	raftblk_copy_gate(copy, &gate);
-	if (!raftblk_gate_is_open(&gate, raftblk_now()) ||
-	    raftblk_replica_is_pending(&copy->replica, br->req.sector, br->req.nsect) ||
-	    !raftblk_lower_remap_read(copy, &br->clone))
-		return false;
-	br->gate_term = gate.term;
-	br->clone.bi_end_io = direct_ended;
-	atomic64_inc(&copy->direct_begun);
-	submit_bio_noacct(&br->clone);
-	return true;
-}
-
-/* Requests to the worker */
 
 /*
  * Count a request in the budget.  Return false if the budget is used up, because memory must be
@@ -320,25 +256,37 @@ bool raftblk_blk_is_due(struct raftblk_group *grp)
 	return atomic_read(&grp->gathered) > READ_ONCE(grp->gather);
 }
 
-/* Pass a request to the worker.  The barrier in atomic_add_return() pairs with worker_sleep(). */
-static void blk_hand_over(struct raftblk_blk_req *br)
+void raftblk_blk_kick(struct raftblk_group *grp)
 {
-	bool small = br->req.op == RAFTBLK_OP_WRITE && br->req.nsect < GATHER_BYTES >> SECTOR_SHIFT;
-	struct raftblk_group *grp = br->grp;
-
-	llist_add(&br->node, &grp->submitted);
-	atomic_add_return(small ? 1 : GATHER_DUE, &grp->gathered);
 	if (raftblk_blk_is_due(grp))
 		blk_kick(grp);
 }
 
-static void blk_to_worker(struct raftblk_blk_req *br)
+/* The barrier in atomic_add_return() pairs with worker_sleep(). */
+void raftblk_blk_queue(struct raftblk_blk_req *br)
 {
+	bool gathers = br->req.op == RAFTBLK_OP_WRITE && !op_is_flush(br->bio->bi_opf) &&
+		       br->req.nsect < GATHER_BYTES >> SECTOR_SHIFT;
+	struct raftblk_group *grp = br->grp;
+
+	llist_add(&br->node, &grp->submitted);
+	atomic_add_return(gathers ? 1 : GATHER_DUE, &grp->gathered);
+}
+
+static void blk_to_group(struct raftblk_blk_req *br)
+{
+	bool read = br->req.op == RAFTBLK_REQ_READ;
+	struct raftblk_group *grp = br->grp;
+
+	if (read && (raftblk_cache_takes(br) || raftblk_direct_read(br)))
+		return;
 	br->since = raftblk_now();
-	if (blk_prepare(br))
-		blk_hand_over(br);
-	else
-		blk_end(br, br->bio->bi_opf & REQ_NOWAIT ? BLK_STS_AGAIN : BLK_STS_IOERR);
+	if (!blk_prepare(br)) {
+		raftblk_blk_end(br, br->bio->bi_opf & REQ_NOWAIT ? BLK_STS_AGAIN : BLK_STS_IOERR);
+	} else if (read || !raftblk_cache_takes(br)) {
+		raftblk_blk_queue(br);
+		raftblk_blk_kick(grp);
+	}
 }
 
 /* The ways of a bio, one for each kind of volume */
@@ -348,8 +296,8 @@ static void blk_to_copy(struct raftblk_volume *vol, struct bio *bio)
 	struct block_device *lower = raftblk_lower_bdev(raftblk_copy_of(vol->root));
 	struct raftblk_blk_req *br = blk_begin(vol->root, lower, bio, true);
 
-	if (br && !(br->req.op == RAFTBLK_REQ_READ && direct_read(br)))
-		blk_to_worker(br);
+	if (br)
+		blk_to_group(br);
 }
 
 static void blk_to_client(struct raftblk_volume *vol, struct bio *bio)
@@ -357,7 +305,7 @@ static void blk_to_client(struct raftblk_volume *vol, struct bio *bio)
 	struct raftblk_blk_req *br = blk_begin(vol->root, bio->bi_bdev, bio, true);
 
 	if (br)
-		blk_to_worker(br);
+		blk_to_group(br);
 }
 
 /* Let a shard do @piece of @bio.  That ends @bio once. */
@@ -371,7 +319,7 @@ static void blk_to_shard(struct raftblk_volume *vol, struct bio *bio, struct raf
 		return;
 	br->req.sector = piece.sector;
 	br->req.nsect = piece.nsect;
-	blk_to_worker(br);
+	blk_to_group(br);
 }
 
 /* A request to zero is one range on each shard, however many stripes it has. */
@@ -408,14 +356,23 @@ static void blk_to_shards(struct raftblk_volume *vol, struct bio *bio)
 		bio_io_error(bio);
 }
 
-/*
- * Bios never have REQ_PREFLUSH or REQ_FUA here.  The block layer removes these flags, because the
- * queue has no write cache: a completed write is durable.
- */
+/* Only cached writes need a flush.  All others are durable when they complete. */
+static void blk_flush(struct raftblk_volume *vol, struct bio *bio)
+{
+	struct raftblk_blk_req *br = blk_begin(vol->root, bio->bi_bdev, bio, true);
+
+	if (br && !raftblk_cache_takes(br))
+		raftblk_blk_end(br, BLK_STS_OK);
+}
+
 void raftblk_blk_submit(struct bio *bio)
 {
 	struct raftblk_volume *vol = bio->bi_bdev->bd_disk->private_data;
 
+	if (bio_op(bio) == REQ_OP_WRITE && !bio_sectors(bio)) {
+		blk_flush(vol, bio);
+		return;
+	}
 	if (unlikely(bio_op(bio) == REQ_OP_DISCARD || bio_op(bio) == REQ_OP_WRITE_ZEROES))
 		bio = blk_split_zeroes(vol, bio);
 	else
@@ -464,8 +421,7 @@ void raftblk_blk_take(struct raftblk_group *grp)
 			     READ_ONCE(raftblk_reader_timeout_ms) * RAFTBLK_NSEC_PER_MSEC);
 	llist_for_each_entry_safe(br, next, first, node) {
 		if (stopped) {
-			raftblk_payload_put(br->req.payload);
-			blk_end(br, BLK_STS_IOERR);
+			raftblk_blk_fail(br);
 			continue;
 		}
 		blk_count(grp, &br->req);
@@ -498,8 +454,8 @@ void raftblk_blk_done(struct raftblk_group *grp, struct raftblk_req *req)
 		grp->count[RAFTBLK_A_STATS_ERRORS]++;
 	else if (req->op == RAFTBLK_OP_WRITE)
 		raftblk_latency_note(&grp->write_time, br->since, raftblk_now());
-	blk_end(br, req->status == -ETIMEDOUT ? BLK_STS_TIMEOUT :
-		    req->status ? BLK_STS_IOERR : BLK_STS_OK);
+	raftblk_blk_end(br, req->status == -ETIMEDOUT ? BLK_STS_TIMEOUT :
+			    req->status ? BLK_STS_IOERR : BLK_STS_OK);
 }
 
 /* Memory */

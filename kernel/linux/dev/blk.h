@@ -57,6 +57,9 @@ void raftblk_blk_drain(struct raftblk_volume *vol);
  */
 void raftblk_blk_put(struct raftblk_volume *vol);
 
+/* How many cached writes have failed since the disk was last opened for writing? */
+u32 raftblk_blk_lost_writes(struct raftblk_volume *vol);
+
 /* Worker only, except for raftblk_blk_is_due() and raftblk_blk_hurry() */
 
 /* Pass the requests on grp->submitted to the replica, or fail them if the replica was stopped. */

@@ -24,7 +24,7 @@
  * @idle: completed when @live was killed and its last reference is dropped
  * @charged: total size in bytes of the requests in progress, as blk_charge() counts them
  * @budget: when @charged has reached this, new requests have to wait
- * @room: tasks that wait until @charged is below @budget
+ * @room: tasks that wait until @charged is below @budget, or until the cache is empty
  * @openers: how often the disk is open; negative: it can no longer be opened
  * @who: how many of the openers write; protected by gd->open_mutex
  * @closed: tasks that wait until nobody has the disk open
@@ -34,7 +34,7 @@
  * @changed: work that tells userspace to look at the disk again
  * @size: the size that userspace was last told; only the work @changed uses it
  * @upgraded: work that ends a session which only readers have kept
- * @looks: reads into the page cache whose readers have no answer yet, see look.c
+ * @looks: reads into separate pages whose readers have no answer yet, see look.c
  * @looks_lock: protects @looks; taken from any context
  * @looks_late: work that ends those of @looks that have waited for too long
  */
@@ -66,8 +66,36 @@ void raftblk_blk_submit(struct bio *bio);
 int raftblk_gendisk_requests_init(struct raftblk_gendisk *d, const struct raftblk_volume *vol);
 void raftblk_gendisk_requests_exit(struct raftblk_gendisk *d);
 
+/* cache.c */
+
+/* A session begins. */
+void raftblk_cache_open(struct raftblk_volume *vol);
+/* It ends.  Wait until each cached write is committed, or has failed. */
+void raftblk_cache_close(struct raftblk_volume *vol);
+
 /* look.c */
 
+/**
+ * struct raftblk_look - a read that may end before the disk has answered
+ * @link: in @disk->looks until the reader gets its answer
+ * @disk: the device that is read
+ * @bio: the reader's bio
+ * @until: when the reader gets an error if the disk has not answered, in raftblk_now() time
+ *
+ * The bio that goes to the disk, with the separate pages, has this in bi_private.
+ */
+struct raftblk_look {
+	struct list_head link;
+	struct raftblk_gendisk *disk;
+	struct bio *bio;
+	u64 until;
+};
+
+/* Return a bio for @bdev that reads in place of @bio, or NULL if memory is short. */
+struct bio *raftblk_look_begin(struct raftblk_look *look, struct raftblk_gendisk *d,
+			       struct bio *bio, struct block_device *bdev, u64 until);
+/* That bio has ended.  Pass the answer to the reader if it still waits.  Any context. */
+void raftblk_look_end(struct raftblk_look *look, struct bio *own);
 struct bio *raftblk_look(struct raftblk_gendisk *d, struct bio *bio);
 void raftblk_looks_init(struct raftblk_gendisk *d);
 

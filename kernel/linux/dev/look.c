@@ -11,6 +11,8 @@
  * disk does not answer in time, or if the volume is taken down, the reader gets an error, and only
  * the separate pages are kept until the disk answers.  There is no time limit while /dev/raftblkN
  * is open for writing on this machine, so that a mounted filesystem waits instead of failing.
+ *
+ * direct.c reads from the copy of a shard in the same way.
  */
 #include <linux/bio.h>
 #include <linux/pagemap.h>
@@ -25,22 +27,6 @@
 #define LATE		HZ
 
 #define GFP_LOOK	(GFP_NOWAIT | __GFP_NOWARN)
-
-/**
- * struct raftblk_look - a read that may end before the disk has answered
- * @link: in @disk->looks until the reader gets its answer
- * @disk: the device that is read
- * @bio: the reader's bio
- * @until: when the reader gets an error if the disk has not answered, in raftblk_now() time
- *
- * The bio that goes to the disk, with the separate pages, has this in bi_private.
- */
-struct raftblk_look {
-	struct list_head link;
-	struct raftblk_gendisk *disk;
-	struct bio *bio;
-	u64 until;
-};
 
 static void look_free_pages(struct bio *own)
 {
@@ -74,10 +60,8 @@ static void looks_late(struct work_struct *work)
 	}
 }
 
-/* The disk has answered.  Pass the answer to the reader if it still waits.  Any context. */
-static void look_answered(struct bio *own)
+void raftblk_look_end(struct raftblk_look *look, struct bio *own)
 {
-	struct raftblk_look *look = own->bi_private;
 	struct raftblk_gendisk *d = look->disk;
 	unsigned long flags;
 	bool waits;
@@ -87,6 +71,8 @@ static void look_answered(struct bio *own)
 	list_del(&look->link);
 	spin_unlock_irqrestore(&d->looks_lock, flags);
 	if (waits) {
+		/* A driver may have advanced it. */
+		own->bi_iter = (struct bvec_iter){ .bi_size = look->bio->bi_iter.bi_size };
 		if (own->bi_status)
 			look->bio->bi_status = own->bi_status;
 		else
@@ -94,6 +80,13 @@ static void look_answered(struct bio *own)
 		bio_endio(look->bio);
 	}
 	look_free_pages(own);
+}
+
+static void look_answered(struct bio *own)
+{
+	struct raftblk_look *look = own->bi_private;
+
+	raftblk_look_end(look, own);
 	kfree(look);
 }
 
@@ -104,11 +97,10 @@ static bool is_into_cache(const struct raftblk_gendisk *d, struct bio *bio)
 	return page_folio(first)->mapping == compat_bdev_mapping(d->gd->part0);
 }
 
-static struct bio *look_bio(const struct bio *bio)
+static struct bio *look_bio(const struct bio *bio, struct block_device *bdev)
 {
 	u32 left = bio->bi_iter.bi_size;
-	struct bio *own = bio_alloc(bio->bi_bdev, DIV_ROUND_UP(left, PAGE_SIZE), bio->bi_opf,
-				    GFP_LOOK);
+	struct bio *own = bio_alloc(bdev, DIV_ROUND_UP(left, PAGE_SIZE), bio->bi_opf, GFP_LOOK);
 
 	if (!own)
 		return NULL;
@@ -124,6 +116,22 @@ static struct bio *look_bio(const struct bio *bio)
 		__bio_add_page(own, page, n, 0);
 		left -= n;
 	}
+	return own;
+}
+
+struct bio *raftblk_look_begin(struct raftblk_look *look, struct raftblk_gendisk *d,
+			       struct bio *bio, struct block_device *bdev, u64 until)
+{
+	struct bio *own = look_bio(bio, bdev);
+
+	if (!own)
+		return NULL;
+	own->bi_private = look;
+	*look = (struct raftblk_look){ .disk = d, .bio = bio, .until = until };
+	spin_lock_irq(&d->looks_lock);
+	list_add_tail(&look->link, &d->looks);
+	spin_unlock_irq(&d->looks_lock);
+	queue_delayed_work(raftblk_wq[RAFTBLK_WQ_LOWER], &d->looks_late, LATE);
 	return own;
 }
 
@@ -143,21 +151,14 @@ struct bio *raftblk_look(struct raftblk_gendisk *d, struct bio *bio)
 	look = kmalloc(sizeof(*look), GFP_LOOK);
 	if (!look)
 		return bio;
-	own = look_bio(bio);
+	own = raftblk_look_begin(look, d, bio, bio->bi_bdev,
+				 !ms || READ_ONCE(d->session) ? U64_MAX :
+				 raftblk_now() + ms * PATIENCE * RAFTBLK_NSEC_PER_MSEC);
 	if (!own) {
 		kfree(look);
 		return bio;
 	}
-	own->bi_private = look;
 	own->bi_end_io = look_answered;
-	look->disk = d;
-	look->bio = bio;
-	look->until = !ms || READ_ONCE(d->session) ? U64_MAX :
-		      raftblk_now() + ms * PATIENCE * RAFTBLK_NSEC_PER_MSEC;
-	spin_lock_irq(&d->looks_lock);
-	list_add_tail(&look->link, &d->looks);
-	spin_unlock_irq(&d->looks_lock);
-	queue_delayed_work(raftblk_wq[RAFTBLK_WQ_LOWER], &d->looks_late, LATE);
 	return own;
 }
 

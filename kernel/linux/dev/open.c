@@ -155,6 +155,7 @@ static int session_begin(struct raftblk_volume *vol, bool wary)
 		give_back(vol);
 		return -EBUSY;
 	}
+	raftblk_cache_open(vol);
 	d->session = true;
 	return 0;
 }
@@ -182,6 +183,7 @@ static void session_review(struct raftblk_volume *vol, bool held)
 	raftblk_group_state(vol->root, &state);
 	if (state.readers_keep && d->who.all)
 		return;
+	raftblk_cache_close(vol);
 	invalidate_bdev(d->gd->part0);
 	d->session = false;
 	give_back(vol);

@@ -6,6 +6,7 @@
  * the state gets a copy of the last version.  So it never waits, even if the worker is busy.
  */
 #include "../base/task.h"
+#include "../dev/blk.h"
 #include "../net/net.h"
 #include "netlink_put.h"
 
@@ -26,6 +27,7 @@ static_assert((u64)RAFTBLK_FEATURE_FLAG_KEYS == RAFTBLK_FEATURE_KEYS);
 static_assert((u64)RAFTBLK_FEATURE_FLAG_CLIENTS == RAFTBLK_FEATURE_CLIENTS);
 static_assert((u64)RAFTBLK_FEATURE_FLAG_HASHES == RAFTBLK_FEATURE_HASHES);
 static_assert((u64)RAFTBLK_FEATURE_FLAG_GRACE == RAFTBLK_FEATURE_GRACE);
+static_assert((u64)RAFTBLK_FEATURE_FLAG_CACHE == RAFTBLK_FEATURE_CACHE);
 
 int raftblk_put_address(struct sk_buff *skb, int attr, const struct raftblk_addr *addr)
 {
@@ -129,6 +131,15 @@ static int put_shards(struct sk_buff *skb, const struct raftblk_super *s)
 	       s->shard ? nla_put_u32(skb, RAFTBLK_A_VOLUME_SHARD, s->shard) : 0;
 }
 
+static int put_cache(struct sk_buff *skb, struct raftblk_group *grp)
+{
+	if (grp->shard)
+		return 0;
+	return nla_put_u32(skb, RAFTBLK_A_VOLUME_CACHE, grp->ini->writeback ?
+			   RAFTBLK_CACHE_WRITEBACK : RAFTBLK_CACHE_WRITETHROUGH) ?:
+	       nla_put_u32(skb, RAFTBLK_A_VOLUME_LOST_WRITES, raftblk_blk_lost_writes(grp->vol));
+}
+
 int raftblk_put_group(struct sk_buff *skb, struct raftblk_group *grp, u64 sectors, const u64 *more)
 {
 	const struct raftblk_initiator *ini = grp->ini;
@@ -158,7 +169,7 @@ int raftblk_put_group(struct sk_buff *skb, struct raftblk_group *grp, u64 sector
 	       nla_put_u8(skb, RAFTBLK_A_VOLUME_ENCRYPT, !raftblk_keys_are_plain(k)) ?:
 	       nla_put_u32(skb, RAFTBLK_A_VOLUME_SECRET_NUMBER, raftblk_keys_number(k)) ?:
 	       put_u64(skb, RAFTBLK_A_VOLUME_KEYS_VERSION, raftblk_keys_version(k)) ?:
-	       put_shards(skb, s) ?: put_stats(skb, grp, more) ?:
+	       put_cache(skb, grp) ?: put_shards(skb, s) ?: put_stats(skb, grp, more) ?:
 	       raftblk_put_latency(skb, RAFTBLK_A_VOLUME_WRITE_LATENCY, &grp->write_time);
 }
 

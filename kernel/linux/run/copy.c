@@ -141,6 +141,9 @@ static void copy_end(struct raftblk_group *grp)
 
 	if (!copy->lower)
 		return;
+	/* A shard's copy is no longer listed, so no new read borrows it. */
+	while (atomic_read_acquire(&copy->borrowed))
+		schedule_timeout_idle(HZ / 10);
 	raftblk_lower_grow_stop(copy);
 	raftblk_worker_stop(grp);
 	if (copy->slot)

@@ -216,7 +216,7 @@ static void worker_sleep(struct raftblk_group *grp)
 {
 	long timeout = worker_timeout(grp);
 
-	/* The barrier in set_current_state() pairs with that in blk_hand_over(). */
+	/* The barrier in set_current_state() pairs with that in raftblk_blk_queue(). */
 	set_current_state(TASK_IDLE);
 	if (!test_bit(RAFTBLK_GRP_KICKED, &grp->flags) && !worker_finished(grp) &&
 	    llist_empty(&grp->ended) && !raftblk_blk_is_due(grp) && !schedule_timeout(timeout))

@@ -306,6 +306,13 @@ static void test_leaders(void)
 	for (u32 shard = 1; shard <= 12; shard++)
 		led[leader[shard]->machine]++;
 	check(led[1] == 4 && led[2] == 4 && led[3] == 4, "plan: the leaders are spread");
+
+	c.p.owner = shard_leader(&c.p.shard[1])->machine;
+	led[0] = 0;
+	plan_leaders(&c.p, leader);
+	for (u32 shard = 1; shard <= 12; shard++)
+		led[0] += leader[shard]->machine == c.p.owner;
+	check(led[0] == 12, "plan: the owner's machine keeps its leaders");
 }
 
 void test_plan(void)

@@ -51,6 +51,9 @@ def refuses_upgrade(node, because):
     expect(f'exit code of upgrade, which says {said.err!r}', said.rc, 1)
     expect(f'{said.err!r} names node {because.number}', f'node {because.number}' in said.err)
     expect('features', features(node), before)
+    said = node.raftblk('set', VOLUME, 'cache=writeback', check=False)
+    expect(f'the cache is refused, with {said.err!r}', (said.rc, 'raftblk upgrade' in said.err),
+           (1, True))
 
 
 class Cluster:

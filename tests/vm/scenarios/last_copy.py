@@ -35,7 +35,8 @@ def one_is_left(lab):
     files_are_there(n1, 'one', 'two')
     expect('members', members(n1), {1: 'voter'})
     expect('features', n1.status(VOLUME)['features'],
-           ['sections', 'history', 'paxos', 'writers', 'locks', 'keys', 'clients', 'hashes', 'grace'])
+           ['sections', 'history', 'paxos', 'writers', 'locks', 'keys', 'clients', 'hashes', 'grace',
+            'cache'])
     write_file(n1, 'three')
     return join_words(said)
 

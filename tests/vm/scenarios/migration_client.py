@@ -2,8 +2,9 @@
 """libvirt migrates a guest that writes all the time from a member to a client, and back."""
 
 import migration
+from _cache import has_cache, switch_on
 from _clients import add, attach
-from _common import finish, form
+from _common import expect, finish, form
 
 LAB = {'nodes': 3, 'disk': '96M', 'systemd': [1, 2], 'slow': 2, 'mem': 640,
        'packages': ['libvirt-daemon-system', 'qemu-system-x86', 'apparmor', 'dbus',
@@ -14,10 +15,12 @@ LONG = True
 MEMBERS = [1, 3]
 
 
-def run(lab):
+def run(lab, cache=False):
     hosts = source, target = lab.node(1), lab.node(2)
     form(lab, '16M', create=['--block-size', '512'], members=MEMBERS)
     attach(target, *add(source, target.name))
+    if cache:
+        switch_on(lab)
     migration.install(lab, hosts)
     guest = migration.Guest(lab)
     for node in hosts:
@@ -29,6 +32,7 @@ def run(lab):
         lab.say(f'migration to {target.name}')
         migration.migrate(source, target)
         guest.writes_on(target)
+        expect('the device has a cache', has_cache(target), cache)
         source, target = target, source
     source.run('virsh destroy guest')
     guest.check(target)

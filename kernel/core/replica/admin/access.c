@@ -88,6 +88,8 @@ static int share_begin(struct raftblk_replica *rep, struct raftblk_change *c)
 
 	if (serves < 0)
 		return serves;
+	if (rep->ini.writeback)
+		return -EMEDIUMTYPE;
 	if (serves || (rep->track.writers.owner.node == rep->raft.id && rep->ini.owner.wary))
 		return -EBUSY;
 	return access_propose(rep, RAFTBLK_ACCESS_SHARE, 0, c);

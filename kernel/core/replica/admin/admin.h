@@ -9,6 +9,7 @@
 void raftblk_settings_init(struct raftblk_replica *rep);
 void raftblk_replica_config_moved(struct raftblk_replica *rep);
 int raftblk_election_begin(struct raftblk_replica *rep, struct raftblk_change *c);
+int raftblk_cache_mode_begin(struct raftblk_replica *rep, struct raftblk_change *c);
 int raftblk_shards_begin(struct raftblk_replica *rep, struct raftblk_change *c);
 
 /* access.c */

@@ -453,6 +453,7 @@ static int (*const change_begin[])(struct raftblk_replica *rep, struct raftblk_c
 	[RAFTBLK_CHANGE_KEYS] = raftblk_keys_begin,
 	[RAFTBLK_CHANGE_CLIENT] = raftblk_client_begin,
 	[RAFTBLK_CHANGE_SHARDS] = raftblk_shards_begin,
+	[RAFTBLK_CHANGE_CACHE] = raftblk_cache_mode_begin,
 };
 
 static void entry_step(struct raftblk_replica *rep, struct raftblk_change *c)

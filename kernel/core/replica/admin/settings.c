@@ -45,20 +45,33 @@ void raftblk_replica_config_moved(struct raftblk_replica *rep)
 	raftblk_replica_event(rep, RAFTBLK_EVENT_CONFIG, 0, rep->raft.config.index);
 }
 
-int raftblk_election_begin(struct raftblk_replica *rep, struct raftblk_change *c)
+/* Set a section that is 0 or 1.  Without @feature, it can only be 0. */
+static int choice_begin(struct raftblk_replica *rep, struct raftblk_change *c, u64 feature,
+			u32 section, bool on)
 {
-	const __le64 election = cpu_to_le64(c->paxos);
+	const __le64 choice = cpu_to_le64(on);
 	__le64 list[2] = { };
-	u32 bytes = raftblk_section_encode(list, RAFTBLK_SECTION_ELECTION, &election,
-					   sizeof(election));
+	u32 bytes = raftblk_section_encode(list, section, &choice, sizeof(choice));
 
-	if (rep->ini.features & RAFTBLK_FEATURE_PAXOS)
+	if (rep->ini.features & feature)
 		return raftblk_sections_propose(rep, 0, list, bytes, &c->index);
 	/* A new volume is about to switch its features on. */
-	if (rep->feature.marked & RAFTBLK_FEATURE_PAXOS && rep->raft.config.nr == 1)
+	if (rep->feature.marked & feature && rep->raft.config.nr == 1)
 		return -EAGAIN;
 	c->index = 0;
-	return c->paxos ? -EOPNOTSUPP : 0;
+	return on ? -EOPNOTSUPP : 0;
+}
+
+int raftblk_election_begin(struct raftblk_replica *rep, struct raftblk_change *c)
+{
+	return choice_begin(rep, c, RAFTBLK_FEATURE_PAXOS, RAFTBLK_SECTION_ELECTION, c->paxos);
+}
+
+int raftblk_cache_mode_begin(struct raftblk_replica *rep, struct raftblk_change *c)
+{
+	if (c->writeback && rep->track.writers.shared)
+		return -EMEDIUMTYPE;
+	return choice_begin(rep, c, RAFTBLK_FEATURE_CACHE, RAFTBLK_SECTION_CACHE, c->writeback);
 }
 
 int raftblk_shards_begin(struct raftblk_replica *rep, struct raftblk_change *c)

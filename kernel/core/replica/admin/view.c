@@ -46,6 +46,7 @@ void raftblk_replica_view(const struct raftblk_replica *rep, struct raftblk_disk
 		return;
 	v->shard_sectors = cpu_to_le64(rep->ini.roster.shard_sectors);
 	v->flags = cpu_to_le32((raftblk_keys_are_plain(k) ? RAFTBLK_VIEW_PLAIN : 0) |
+			       (rep->ini.writeback ? RAFTBLK_VIEW_WRITEBACK : 0) |
 			       (rep->params.slow_zeroes ? 0 : RAFTBLK_VIEW_DISCARDS));
 	memcpy(v->key, k->member, sizeof(v->key));
 }
@@ -75,14 +76,18 @@ static u32 leader_followed(const struct raftblk_replica *rep)
 	return raftblk_follower_serves(rep) ? rep->raft.leader : 0;
 }
 
-/* The view changes with health, which is looked at a few times a second, and with the roster. */
+/*
+ * The view changes with health, which is looked at a few times a second, and with the roster.  The
+ * new leader of a shard sends it at once, because a busy owner may be waiting for it.
+ */
 void raftblk_view_step(struct raftblk_replica *rep)
 {
 	struct raftblk_disk_view *v = &rep->scratch.body.view;
 	struct raftblk_viewers *all = &rep->viewers;
 	u32 crc;
 
-	if (all->looked_at == rep->health.looked_at && all->roster == rep->ini.roster.version)
+	if (all->looked_at == rep->health.looked_at && all->roster == rep->ini.roster.version &&
+	    !(rep->super.shard && rep->told.lead_since == rep->now))
 		return;
 	all->looked_at = rep->health.looked_at;
 	all->roster = rep->ini.roster.version;

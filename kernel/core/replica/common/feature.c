@@ -115,6 +115,7 @@ void raftblk_sections_follow(struct raftblk_replica *rep)
 
 	raftblk_sections_paxos(&rep->applied.sections, &paxos);
 	raft_set_paxos(&rep->raft, paxos);
+	rep->ini.writeback = raftblk_sections_writeback(&rep->applied.sections);
 	keyring_follow(rep);
 	raftblk_roster_follow(rep);
 }

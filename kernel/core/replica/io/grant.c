@@ -356,7 +356,10 @@ void raftblk_grant_step(struct raftblk_replica *rep)
 	/* Most of the time, the only row is that of this leader. */
 	if ((t->nr > 1 || t->owner.node != rep->raft.id) && raft_leads(&rep->raft)) {
 		forget_step(rep);
-		hand_over_step(rep);
+		if (rep->super.shard)
+			raftblk_near_step(rep);
+		else
+			hand_over_step(rep);
 	}
 	if (rep->pull.from)
 		pull_step(rep);

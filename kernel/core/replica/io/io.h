@@ -104,6 +104,11 @@ bool raftblk_replica_read_next(struct raftblk_replica *rep, struct raftblk_actio
 bool raftblk_replica_read_poll(struct raftblk_replica *rep, u32 slot, struct raftblk_msg *m);
 void raftblk_read_ask_now(struct raftblk_replica *rep);
 
+/* near.c */
+void raftblk_near_step(struct raftblk_replica *rep);
+/* Return the epoch of a shard's owner if that is this machine, or 0. */
+u64 raftblk_near_epoch(const struct raftblk_replica *rep);
+
 /* owner.c */
 /* As raftblk_owner_wish() and raftblk_owner_insists(), with what only a member knows. */
 enum raftblk_wish_kind raftblk_member_wish(const struct raftblk_replica *rep);

@@ -43,6 +43,15 @@ u32 raftblk_replica_gather(struct raftblk_replica *rep)
 	return rep->local.usual / 4;
 }
 
+/* A write to a lost block may fail.  A copy that lags may not know that the cache is off. */
+bool raftblk_replica_may_cache(const struct raftblk_replica *rep)
+{
+	return raftblk_ini_may_cache(&rep->ini) && !rep->lost.list.nr &&
+	       (raft_leads(&rep->raft) || raftblk_forward_hears(&rep->ini)) &&
+	       !raftblk_copy_is_unfit(rep) && raftblk_sections_are_newest(rep) &&
+	       rep->followed >= rep->ini.owner.token;
+}
+
 /* ---- while another member leads ---- */
 
 static bool needs_leader(const struct raftblk_replica *rep, enum raftblk_wish_kind wish)

@@ -31,6 +31,20 @@ struct raftblk_pull {
 };
 
 /**
+ * struct raftblk_near - what the leader of a shard has seen of its owner
+ * @token, @count: the owner's right, and its committed writes at the last look
+ * @term, @since: when this leader saw the first of them; 0: it has seen none
+ * @tries: how often this member has handed over for @token
+ */
+struct raftblk_near {
+	u64 token;
+	u64 count;
+	u64 term;
+	u64 since;
+	u32 tries;
+};
+
+/**
  * struct raftblk_sender - another member that uses the volume, or a client
  * @node: its id; 0: the place is free
  * @wish: its last wish, which came at @heard_at

@@ -377,6 +377,8 @@ void raftblk_replica_gate(const struct raftblk_replica *rep, struct raftblk_read
 	    raftblk_writer_is_banned(&rep->ini.stream.row))
 		return;
 	gate->until = raft_lease_until(r, rep->now);
+	if (rep->super.shard && gate->until)
+		gate->epoch = raftblk_near_epoch(rep);
 	if (rep->writers.shared && gate->until)
 		gate->until = min(gate->until, open_entries_ignored_until(rep));
 	gate->clean = gate->until && rep->followed >= r->commit &&

@@ -1,0 +1,133 @@
+// SPDX-License-Identifier: GPL-2.0
+/* cache=writeback: carry out what core/device/writeback.c decides. */
+#include <linux/slab.h>
+
+#include "blk.h"
+#include "request.h"
+
+/* Sessions */
+
+/*
+ * C8: the queue's flag changes only here.  The device mapper reads it once, after its open, and
+ * drops all flushes if it is not set.  If memory is short, the session writes through.
+ */
+void raftblk_cache_open(struct raftblk_volume *vol)
+{
+	struct raftblk_writeback *wb = vol->cache;
+	struct raftblk_state state;
+
+	lockdep_assert_held(&vol->disk->gd->open_mutex);
+	raftblk_group_state(vol->root, &state);
+	if (!wb && state.writeback)
+		wb = kvzalloc(sizeof(*wb), GFP_KERNEL);
+	if (!wb)
+		return;
+	compat_disk_write_cache(vol->disk->gd, state.writeback);
+	spin_lock(&vol->cache_lock);
+	raftblk_writeback_open(wb, state.writeback && bdev_write_cache(vol->disk->gd->part0));
+	WRITE_ONCE(vol->cache, wb);
+	spin_unlock(&vol->cache_lock);
+}
+
+static bool cache_try_close(struct raftblk_volume *vol)
+{
+	bool closed;
+
+	spin_lock(&vol->cache_lock);
+	closed = raftblk_writeback_close(vol->cache);
+	spin_unlock(&vol->cache_lock);
+	return closed;
+}
+
+/* C4.  Each cached write gives its room in the budget back after it has left the cache. */
+void raftblk_cache_close(struct raftblk_volume *vol)
+{
+	if (vol->cache)
+		wait_event_idle(vol->disk->room, cache_try_close(vol));
+}
+
+u32 raftblk_blk_lost_writes(struct raftblk_volume *vol)
+{
+	u32 lost;
+
+	spin_lock(&vol->cache_lock);
+	lost = vol->cache ? vol->cache->lost : 0;
+	spin_unlock(&vol->cache_lock);
+	return lost;
+}
+
+/* Requests */
+
+/* If the flag was cleared through sysfs, no flush would arrive. */
+static bool may_cache(const struct raftblk_blk_req *br)
+{
+	return READ_ONCE(br->grp->may_cache) && READ_ONCE(br->grp->vol->root->may_cache) &&
+	       bdev_write_cache(br->bio->bi_bdev);
+}
+
+/* Once the lock is dropped, a worker may end and free a request that is cached or held. */
+bool raftblk_cache_begin(struct raftblk_blk_req *br)
+{
+	struct raftblk_group *grp = br->grp;
+	struct raftblk_volume *vol = grp->vol;
+	unsigned long start = br->start;
+	enum raftblk_writeback_way way;
+	struct bio *bio = br->bio;
+
+	br->item = (struct raftblk_writeback_item){
+		.req = &br->req,
+		.shard = grp->shard,
+		.preflush = bio->bi_opf & REQ_PREFLUSH,
+		.fua = bio->bi_opf & REQ_FUA,
+	};
+	spin_lock(&vol->cache_lock);
+	way = raftblk_writeback_begin(vol->cache, &br->item, may_cache(br));
+	if (way == RAFTBLK_WRITEBACK_CACHE)
+		raftblk_blk_queue(br);
+	spin_unlock(&vol->cache_lock);
+
+	switch (way) {
+	case RAFTBLK_WRITEBACK_PASS:
+		return false;
+	case RAFTBLK_WRITEBACK_CACHE:
+		raftblk_blk_kick(grp);
+		bio_end_io_acct(bio, start);
+		bio_endio(bio);
+		break;
+	case RAFTBLK_WRITEBACK_HOLD:
+		/* Somebody waits for the writes that gather. */
+		if (!llist_empty(&grp->submitted)) {
+			raftblk_blk_hurry(grp);
+			raftblk_blk_kick(grp);
+		}
+		break;
+	case RAFTBLK_WRITEBACK_FAIL:
+		raftblk_blk_fail(br);
+		break;
+	}
+	return true;
+}
+
+void raftblk_cache_end(struct raftblk_blk_req *write)
+{
+	struct raftblk_volume *vol = write->grp->vol;
+	struct raftblk_blk_req *br, *next;
+	LIST_HEAD(released);
+	u32 lost;
+
+	spin_lock(&vol->cache_lock);
+	raftblk_writeback_end(vol->cache, &write->item, &released);
+	lost = list_empty(&vol->cache->items) ? vol->cache->lost : 0;
+	spin_unlock(&vol->cache_lock);
+	if (lost)
+		grp_err(vol->root, "%u cached write%s may be lost, but none that a flush has confirmed; close the device, and open it again\n",
+			lost, lost == 1 ? "" : "s");
+	list_for_each_entry_safe(br, next, &released, item.link) {
+		if (write->req.status)
+			raftblk_blk_fail(br);
+		else if (br->req.op == RAFTBLK_REQ_FLUSH)
+			raftblk_blk_end(br, BLK_STS_OK);
+		else
+			raftblk_blk_resume(br);
+	}
+}

@@ -1,0 +1,84 @@
+/* SPDX-License-Identifier: GPL-2.0 */
+/* A request on its way through bio.c, cache.c and direct.c. */
+#ifndef RAFTBLK_DEV_REQUEST_H
+#define RAFTBLK_DEV_REQUEST_H
+
+#include "../../core/device/writeback.h"
+#include "blk_internal.h"
+
+/**
+ * struct raftblk_pass - a read that has passed the gate of @copy
+ * @term, @epoch: those of the gate when the read began
+ * @unsettled: the same for copy->unsettled
+ */
+struct raftblk_pass {
+	struct raftblk_copy *copy;
+	u64 term;
+	u64 epoch;
+	int unsettled;
+	u32 nsect;
+};
+
+/**
+ * struct raftblk_blk_req - a bio in progress
+ * @node: in grp->submitted
+ * @grp: the group
+ * @bio: the submitter's bio.  It is gone once a cached write is queued
+ * @first: this is the only request for @bio, or the first one
+ * @start: start time, for the block layer's statistics
+ * @since: when a write was submitted, in raftblk_now() time
+ * @charged: bytes that the request counts for in the budget, see struct raftblk_gendisk
+ * @req: the request as the replica sees it.  Once @node is in the list, only the worker uses it
+ * @item: while the cache has the request
+ * @pass: while @clone reads from the copy of a plain volume
+ * @io: for a read that the worker does
+ * @clone: the bio for a read past the worker.  disk->requests[] allocates it together with the
+ *	fields in front of it, so every request has one
+ */
+struct raftblk_blk_req {
+	struct llist_node node;
+	struct raftblk_group *grp;
+	struct bio *bio;
+	bool first;
+	unsigned long start;
+	u64 since;
+	u32 charged;
+	struct raftblk_req req;
+	union {
+		struct raftblk_writeback_item item;
+		struct raftblk_pass pass;
+		struct raftblk_read_io io;
+	};
+	struct bio clone;
+};
+
+/* bio.c */
+
+/* End a request and its bio.  Any context.  The volume may be gone when this returns. */
+void raftblk_blk_end(struct raftblk_blk_req *br, blk_status_t status);
+/* The same with EIO, for a request that the core has not seen. */
+void raftblk_blk_fail(struct raftblk_blk_req *br);
+/* The submitter passes a request to the worker, and then wakes it if that is due. */
+void raftblk_blk_queue(struct raftblk_blk_req *br);
+void raftblk_blk_kick(struct raftblk_group *grp);
+/* Do both for a request that has waited, or has failed past the worker.  Any context. */
+void raftblk_blk_resume(struct raftblk_blk_req *br);
+
+/* cache.c */
+
+bool raftblk_cache_begin(struct raftblk_blk_req *br);
+/* Worker: a cached write has ended, and the gate shows it. */
+void raftblk_cache_end(struct raftblk_blk_req *write);
+
+/* Return false if the request goes on as without a cache.  A write has its payload. */
+static inline bool raftblk_cache_takes(struct raftblk_blk_req *br)
+{
+	return READ_ONCE(br->grp->vol->cache) && raftblk_cache_begin(br);
+}
+
+/* direct.c */
+
+/* Return false if the worker has to do this read. */
+bool raftblk_direct_read(struct raftblk_blk_req *br);
+
+#endif /* RAFTBLK_DEV_REQUEST_H */

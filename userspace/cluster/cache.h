@@ -1,0 +1,16 @@
+/* SPDX-License-Identifier: GPL-2.0 */
+/* The volume's setting "cache". */
+#ifndef RAFTBLK_TOOL_CACHE_H
+#define RAFTBLK_TOOL_CACHE_H
+
+#include "../module/nl.h"
+
+#define CACHE_NOT_SHARED \
+	"a shared volume cannot have cache=writeback, because each machine has to see the writes of " \
+	"the others without a flush"
+
+/* Both return an exit code, and have reported an error. */
+int cache_parse(const char *text, bool *writeback);
+int cache_set(struct nl *nl, const char *volume, bool writeback);
+
+#endif /* RAFTBLK_TOOL_CACHE_H */
