@@ -155,6 +155,28 @@ static void quiet_leader(void)
 	user_read(old, 0, 8);
 }
 
+/* The leader follows the owner.  Then that is replaced, and only its copy hears of it. */
+static void near_reader(void)
+{
+	struct node *copy = copy_that(1, false), *old = root_of(copy);
+
+	user_insist(old);
+	for (u64 since = sim.now; !raft_leads(&copy->rep.raft); sim_pass(ELECTION / 4)) {
+		tool_step(since, "moving the leader to the owner");
+		user_write(old, RAFTBLK_OP_WRITE, 0, 8);
+		user_await(old);
+	}
+	net_cut_off(old, ROOT, true);
+	for_each_shard(g)
+		node_stall(initiator_at(g, old->slot));
+	take_and_write(CLIENT);
+	sim_pass(ELECTION);
+	user_read(old, 0, 8);
+	sim_pass(ELECTION / 2);
+	for_each_shard(g)
+		node_resume(initiator_at(g, old->slot));
+}
+
 /* The client reaches only one machine, whose root hears of nothing.  Return the follower there. */
 static struct node *hide_client(void)
 {
@@ -196,7 +218,7 @@ void shards_ambush(void)
 	static void (*const all[])(void) = {
 		late_claim, late_claim, late_claim, late_claim,
 		ended_right, missing_claim, unshared_meanwhile, quiet_leader, old_roster,
-		old_follower,
+		old_follower, near_reader,
 	};
 
 	COUNT(ambushes);
