@@ -3,6 +3,7 @@
 #ifndef RAFTBLK_COMPAT_BLK_H
 #define RAFTBLK_COMPAT_BLK_H
 
+#include <linux/backing-dev-defs.h>
 #include <linux/blkdev.h>
 #include <linux/err.h>
 #include <linux/file.h>
@@ -133,11 +134,13 @@ static inline void compat_disk_write_cache(struct gendisk *gd, bool on)
 {
 #ifdef COMPAT_LIMITS_FEATURES
 	struct queue_limits lim = queue_limits_start_update(gd->queue);
+	unsigned long read_ahead = gd->bdi->ra_pages;
 
 	lim.features &= ~(BLK_FEAT_WRITE_CACHE | BLK_FEAT_FUA);
 	if (on)
 		lim.features |= BLK_FEAT_WRITE_CACHE | BLK_FEAT_FUA;
 	queue_limits_commit_update(gd->queue, &lim);
+	gd->bdi->ra_pages = read_ahead;		/* the update may have reset it */
 #else
 	blk_queue_write_cache(gd->queue, on, on);
 #endif

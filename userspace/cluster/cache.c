@@ -49,7 +49,7 @@ int cache_set(struct nl *nl, const char *volume, bool writeback)
 			    volume, nl->error);
 	arrival_await(nl, volume, ARRIVAL_MS, has_arrived, &writeback);
 	if (writeback && vol->owner && !has_arrived(vol, &writeback))
-		fprintf(stderr, "%s is in use. It gets its cache when it is next mounted, or opened for "
-			"writing.\n", volume);
+		fprintf(stderr, "%s is in use. It gets its cache when it is next mounted or opened for "
+			"writing; with a service, when that moves.\n", volume);
 	return EXIT_OK;
 }

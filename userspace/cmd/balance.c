@@ -59,6 +59,7 @@ const struct verb balance_verb = {
 	"   when the new one has caught up.\n"
 	"4. If it has room, it makes the missing copies that no other machine has begun.\n"
 	"5. It spreads the leaders, and says on which machines it still has to be run.\n"
+	"   The machine that writes keeps the shards that it leads.\n"
 	"\n"
 	"Run it on those, in any order or at the same time, until it names none. Then the\n"
 	"shares differ by one shard at most. You can interrupt it and run it again.\n"

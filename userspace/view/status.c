@@ -232,9 +232,6 @@ static void show_hints(struct nl_volume *vol)
 	if (vol->fenced)
 		hint("Programs that have %s open here may work with old data, so they get errors until "
 		     "they close the device. End them, and unmount the volume here.", vol->device);
-	if (vol->lost_writes)
-		hint("%" PRIu64 " cached write%s of this machine may be lost, but none that fsync has "
-		     "confirmed.", vol->lost_writes, vol->lost_writes == 1 ? "" : "s");
 	show_repairs(vol);
 	show_boot(vol);
 }
@@ -426,6 +423,9 @@ static enum raftblk_grade show_volume(struct nl_volume *vol, bool shards)
 	if (shards)
 		status_show_shards(vol);
 	show_locks(vol);
+	if (vol->lost_writes)
+		hint("%" PRIu64 " cached write%s of this machine may be lost, but none that fsync has "
+		     "confirmed.", vol->lost_writes, vol->lost_writes == 1 ? "" : "s");
 	if (member_is_client(vol)) {
 		show_boot(vol);
 		return state;

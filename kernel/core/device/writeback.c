@@ -49,7 +49,7 @@ static enum raftblk_writeback_way read_begin(struct raftblk_writeback *wb,
 {
 	struct list_head *pos;
 
-	if (!buckets_add(wb, read, 0))
+	if (!read->req->nsect || !buckets_add(wb, read, 0))
 		return RAFTBLK_WRITEBACK_PASS;
 	for (pos = wb->items.prev; pos != &wb->items; pos = pos->prev) {
 		if (item_at(pos)->req->cached && overlap(item_at(pos), read)) {

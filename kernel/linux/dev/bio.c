@@ -22,8 +22,8 @@
 #define GATHER_DUE	(RAFTBLK_GATHER_MAX + 1)
 
 /*
- * Each request to the worker counts for at least this many bytes in the budget, see blk_charge().
- * So the number of requests is limited as well.  Reads that begin past the worker do not count.
+ * Each request to the worker counts for at least this many bytes in the budget.
+ * So the number of requests is limited as well.  Reads past the worker count only for pages.
  */
 #define CHARGE_MIN	(32U << 10)
 /* However large a request to zero is, it takes about as long as the write of this much. */
@@ -146,14 +146,16 @@ void raftblk_blk_resume(struct raftblk_blk_req *br)
  * that needs more gets through.  Otherwise a large request would have to wait for as long as small
  * ones keep coming.
  */
-static bool blk_charge(struct raftblk_gendisk *d, u32 bytes)
+bool raftblk_blk_charge(struct raftblk_blk_req *br, u32 bytes)
 {
+	struct raftblk_gendisk *d = br->grp->vol->disk;
 	s64 charged = atomic64_read(&d->charged);
 
 	do {
 		if (charged >= d->budget)
 			return false;
 	} while (!atomic64_try_cmpxchg(&d->charged, &charged, charged + bytes));
+	br->charged = bytes;
 	return true;
 }
 
@@ -168,12 +170,11 @@ static bool blk_prepare(struct raftblk_blk_req *br)
 	u32 bytes = br->req.op == RAFTBLK_REQ_READ ? CHARGE_MIN :
 		    clamp_t(u32, PAGE_ALIGN(br->req.nsect << SECTOR_SHIFT), CHARGE_MIN, CHARGE_MAX);
 
-	if (!blk_charge(d, bytes)) {
+	if (!br->charged && !raftblk_blk_charge(br, bytes)) {
 		if (br->bio->bi_opf & REQ_NOWAIT)
 			return false;
-		wait_event(d->room, blk_charge(d, bytes));
+		wait_event(d->room, raftblk_blk_charge(br, bytes));
 	}
-	br->charged = bytes;
 	if (write)
 		br->req.payload = raftblk_payload_from_bio(br->grp, br->bio, &br->req.crc);
 	return !write || br->req.payload;

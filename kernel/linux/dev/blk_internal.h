@@ -22,7 +22,7 @@
  *	other requests
  * @live: one reference for each request that has not ended
  * @idle: completed when @live was killed and its last reference is dropped
- * @charged: total size in bytes of the requests in progress, as blk_charge() counts them
+ * @charged: total size in bytes of the requests in progress, as raftblk_blk_charge() counts them
  * @budget: when @charged has reached this, new requests have to wait
  * @room: tasks that wait until @charged is below @budget, or until the cache is empty
  * @openers: how often the disk is open; negative: it can no longer be opened
@@ -72,6 +72,8 @@ void raftblk_gendisk_requests_exit(struct raftblk_gendisk *d);
 void raftblk_cache_open(struct raftblk_volume *vol);
 /* It ends.  Wait until each cached write is committed, or has failed. */
 void raftblk_cache_close(struct raftblk_volume *vol);
+/* The volume goes down, perhaps in use.  Wait for the same, but only for a moment. */
+void raftblk_cache_down(struct raftblk_volume *vol);
 
 /* look.c */
 

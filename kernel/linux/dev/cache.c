@@ -1,9 +1,12 @@
 // SPDX-License-Identifier: GPL-2.0
 /* cache=writeback: carry out what core/device/writeback.c decides. */
+#include <linux/pagemap.h>
 #include <linux/slab.h>
 
 #include "blk.h"
 #include "request.h"
+
+#define DOWN_PATIENCE	(2 * HZ)
 
 /* Sessions */
 
@@ -46,6 +49,12 @@ void raftblk_cache_close(struct raftblk_volume *vol)
 		wait_event_idle(vol->disk->room, cache_try_close(vol));
 }
 
+void raftblk_cache_down(struct raftblk_volume *vol)
+{
+	if (READ_ONCE(vol->cache))
+		wait_event_idle_timeout(vol->disk->room, cache_try_close(vol), DOWN_PATIENCE);
+}
+
 u32 raftblk_blk_lost_writes(struct raftblk_volume *vol)
 {
 	u32 lost;
@@ -61,8 +70,10 @@ u32 raftblk_blk_lost_writes(struct raftblk_volume *vol)
 /* If the flag was cleared through sysfs, no flush would arrive. */
 static bool may_cache(const struct raftblk_blk_req *br)
 {
-	return READ_ONCE(br->grp->may_cache) && READ_ONCE(br->grp->vol->root->may_cache) &&
-	       bdev_write_cache(br->bio->bi_bdev);
+	const struct raftblk_group *root = br->grp->vol->root;
+
+	return READ_ONCE(br->grp->may_cache) && READ_ONCE(root->may_cache) &&
+	       !test_bit(RAFTBLK_GRP_DYING, &root->flags) && bdev_write_cache(br->bio->bi_bdev);
 }
 
 /* Once the lock is dropped, a worker may end and free a request that is cached or held. */
@@ -115,12 +126,15 @@ void raftblk_cache_end(struct raftblk_blk_req *write)
 	LIST_HEAD(released);
 	u32 lost;
 
+	/* The next fsync() of the device fails, even if it comes in a later session. */
+	if (write->req.status)
+		filemap_set_wb_err(compat_bdev_mapping(vol->disk->gd->part0), -EIO);
 	spin_lock(&vol->cache_lock);
 	raftblk_writeback_end(vol->cache, &write->item, &released);
 	lost = list_empty(&vol->cache->items) ? vol->cache->lost : 0;
 	spin_unlock(&vol->cache_lock);
 	if (lost)
-		grp_err(vol->root, "%u cached write%s may be lost, but none that a flush has confirmed; close the device, and open it again\n",
+		grp_err(vol->root, "%u cached write%s may be lost, but none that a flush has confirmed\n",
 			lost, lost == 1 ? "" : "s");
 	list_for_each_entry_safe(br, next, &released, item.link) {
 		if (write->req.status)

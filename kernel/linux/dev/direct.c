@@ -134,7 +134,9 @@ static bool shard_read(struct raftblk_blk_req *br)
 	pass.copy = raftblk_shards_borrow(br->grp->vol, br->grp->shard, &pass.epoch);
 	if (!pass.copy)
 		return false;
-	if (pass_get(&pass, &br->req) && shard_submit(br, &pass))
+	if (pass_get(&pass, &br->req) &&
+	    raftblk_blk_charge(br, PAGE_ALIGN(pass.nsect << SECTOR_SHIFT)) &&
+	    shard_submit(br, &pass))
 		return true;
 	raftblk_shards_return(pass.copy);
 	return false;

@@ -306,7 +306,10 @@ int raftblk_blk_close_gate(struct raftblk_volume *vol, bool force)
 
 	if (!force && !test_bit(RAFTBLK_GRP_DYING, flags) && !nobody_has_it_open(vol))
 		return -EBUSY;
-	return test_and_set_bit(RAFTBLK_GRP_DYING, flags) ? -ENODEV : 0;
+	if (test_and_set_bit(RAFTBLK_GRP_DYING, flags))
+		return -ENODEV;
+	raftblk_cache_down(vol);
+	return 0;
 }
 
 static void disk_changed_work(struct work_struct *work)

@@ -58,6 +58,7 @@ struct raftblk_blk_req {
 void raftblk_blk_end(struct raftblk_blk_req *br, blk_status_t status);
 /* The same with EIO, for a request that the core has not seen. */
 void raftblk_blk_fail(struct raftblk_blk_req *br);
+bool raftblk_blk_charge(struct raftblk_blk_req *br, u32 bytes);
 /* The submitter passes a request to the worker, and then wakes it if that is due. */
 void raftblk_blk_queue(struct raftblk_blk_req *br);
 void raftblk_blk_kick(struct raftblk_group *grp);

@@ -90,7 +90,8 @@ def lost(lab, node):
         expect('the flush that waited', 'Input/output error' in flush.err)
         caught_up(lab, members=MEMBERS)
         node.raftblk('set', VOLUME, 'io-timeout=0')
-        refuses(node.run(FLUSH, check=False), 'Input/output error')
+        for _ in range(2):
+            refuses(node.run(FLUSH, check=False), 'Input/output error')
         refuses(node.run(write('later'), check=False), 'Input/output error')
         expect('lost writes', node.status(VOLUME)['lost_writes'], 2)
         expect('status', '2 cached writes' in node.raftblk('status', check=False).out)
@@ -99,17 +100,50 @@ def lost(lab, node):
     expect('lost writes after a new open', node.status(VOLUME)['lost_writes'], 0)
 
 
+def begin_close(lab, node):
+    writes = node.status(VOLUME)['stats']['writes']
+    closing = node.spawn(write('closed'))
+    lab.wait(lambda: node.status(VOLUME)['stats']['writes'] > writes, 60, 'the write')
+    return closing
+
+
+def lost_at_close(lab, client, member):
+    lab.say('a fence hits a close that waits')
+    lab.net.mtu(client.number, 1, 1200)
+    lab.net.mtu(client.number, 2, 1200)
+    closing = begin_close(lab, client)
+    member.raftblk('fence', VOLUME, client.name)
+    closing.wait(120)
+    lab.net.mtu(client.number, 1)
+    lab.net.mtu(client.number, 2)
+    expect('status', '1 cached write ' in client.raftblk('status', check=False).out)
+    member.raftblk('unfence', VOLUME, client.name)
+    with held_open(client):
+        refuses(client.run(FLUSH, check=False), 'Input/output error')
+        client.run(FLUSH)
+
+
 def forced_down(lab, node):
     lab.say('down --force ends a close that waits')
     with no_commits(lab):
-        writes = node.status(VOLUME)['stats']['writes']
-        closing = node.spawn(write('forced'))
-        lab.wait(lambda: node.status(VOLUME)['stats']['writes'] > writes, 60, 'the write')
+        closing = begin_close(lab, node)
         node.raftblk('down', VOLUME, '--force')
         closing.wait(120, check=False)
     expect('the kernel log', '1 cached write may be lost' in node.run('dmesg').out)
     up(node)
     expect('the setting after a restart', node.status(VOLUME)['cache'], 'writeback')
+
+
+def forced_down_in_time(lab, node):
+    lab.say('down --force empties the cache if it can')
+    caught_up(lab, members=MEMBERS)
+    other = lab.node(2)
+    with held_open(node):
+        other.disks[0].delay(200000 * lab.about['slow'])
+        node.run(f'dmesg -c; {write("kept")} && raftblk down {VOLUME} --force')
+        other.disks[0].delay(0)
+    expect('a loss in the kernel log', 'may be lost' in node.run('dmesg').out, False)
+    up(node)
 
 
 def run(lab):
@@ -123,5 +157,7 @@ def run(lab):
     below_dm(lab, n1)
     switched_off(lab, n1)
     lost(lab, n1)
+    lost_at_close(lab, client, n1)
     forced_down(lab, n1)
+    forced_down_in_time(lab, n1)
     finish(lab, members=MEMBERS)

@@ -124,8 +124,8 @@ def one_cut(lab, user, run, owner, heir):
         writer.wait(240, check=False)
     except NodeDown:
         pass
-    lost = owner.status(VOLUME)['lost_writes'] if kind == 'fence' else '?'
     if kind == 'fence':
+        kind += f' with {owner.status(VOLUME)["lost_writes"]} writes in the cache'
         user.stop(owner)
         heir.raftblk('unfence', VOLUME, str(owner.number))
     else:
@@ -136,7 +136,7 @@ def one_cut(lab, user, run, owner, heir):
     caught_up(lab)
     user.start(heir)
     confirmed = writer.out.count('\n')
-    lab.say(f'{run}, {kind}: {confirmed} records confirmed, {lost} cached writes lost')
+    lab.say(f'{run}, {kind}: {confirmed} records confirmed')
     return list(range(1, confirmed + 1))
 
 

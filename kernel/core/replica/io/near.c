@@ -28,23 +28,29 @@ u64 raftblk_near_epoch(const struct raftblk_replica *rep)
 }
 
 /*
- * Has the owner just written, and done so for an election time?  Each transfer holds the writes up.
+ * Has the owner just written, an election time after its first write?  A transfer holds writes up.
  * So the wait grows if leadership does not stay with its copy, for example because links are cut.
  */
 static bool owner_is_busy(struct raftblk_replica *rep)
 {
+	u64 wait = rep->raft.params.election_ns;
 	const struct raftblk_writer *w;
 	struct raftblk_near *n = &rep->near;
 
 	w = raftblk_writers_find(&rep->writers, rep->writers.owner.node);
-	if (n->token != w->token || n->term != rep->raft.term)
-		*n = (struct raftblk_near){ w->token, w->count, rep->raft.term,
-					    .tries = n->token == w->token ? n->tries : 0 };
+	if (n->token != w->token || rep->now > n->tried_at + (2 * wait << TRIES_MAX))
+		n->tries = 0;
+	if (n->token != w->token || n->term != rep->raft.term) {
+		n->token = w->token;
+		n->count = w->count;
+		n->term = rep->raft.term;
+		n->since = 0;
+	}
 	if (n->count == w->count)
 		return false;
 	n->count = w->count;
 	n->since = n->since ?: rep->now;
-	return rep->now >= n->since + (rep->raft.params.election_ns << n->tries);
+	return rep->now >= n->since + (wait << n->tries);
 }
 
 /* A copy would hand leadership on if it is being replaced, or if its root has stopped. */
@@ -71,5 +77,6 @@ void raftblk_near_step(struct raftblk_replica *rep)
 	    raft_transfer(r, rep->now, r->peer[slot].id))
 		return;
 	rep->near.since = 0;
+	rep->near.tried_at = rep->now;
 	rep->near.tries = min_t(u32, rep->near.tries + 1, TRIES_MAX);
 }

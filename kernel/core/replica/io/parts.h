@@ -34,7 +34,7 @@ struct raftblk_pull {
  * struct raftblk_near - what the leader of a shard has seen of its owner
  * @token, @count: the owner's right, and its committed writes at the last look
  * @term, @since: when this leader saw the first of them; 0: it has seen none
- * @tries: how often this member has handed over for @token
+ * @tries: how often this member has handed over for @token, last at @tried_at
  */
 struct raftblk_near {
 	u64 token;
@@ -42,6 +42,7 @@ struct raftblk_near {
 	u64 term;
 	u64 since;
 	u32 tries;
+	u64 tried_at;
 };
 
 /**
