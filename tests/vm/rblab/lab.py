@@ -27,7 +27,7 @@ class LabError(Exception):
 DEFAULTS = {'nodes': 3, 'disk': '64M', 'kernel': None, 'debug': False,
             'mem': 0, 'smp': 0, 'volatile': True, 'extra_disks': {},
             'sector': 512, 'bus': 'virtio', 'systemd': (), 'packages': (),
-            'suite': None, 'modules': (),
+            'suite': None, 'modules': (), 'cpu': None, 'wrapper': (),
             'bench': False, 'counted': False, 'slow': 1, 'append': '', 'short': False,
             'lifetime': 4 * 3600, 'daemon': False}
 
@@ -47,6 +47,7 @@ class Lab:
     in the machines, so that an emulated processor seems as fast as a real one; without
     effect under KVM; at least 2 in a short run and 4 on the debug kernel, unless it is given
     as 1), append (more for the kernel's command line), short (repeat less),
+    cpu (the processor to emulate), wrapper (words before QEMU's command line),
     lifetime (seconds after which it is ended), daemon (lives on when the process that
     started it ends).
     """
@@ -107,14 +108,15 @@ class Lab:
         self.host = {'kvm': False} if self.kernel.arch else host.facts(self._trial)
         if about['counted']:
             self.host.update(kvm=False, cpu='max')
-        elif about['bench']:
-            self.host['cpu'] = qemu.BENCH_CPU
+        elif about['cpu'] or about['bench']:
+            self.host['cpu'] = about['cpu'] or qemu.BENCH_CPU
         elif about['kernel']:       # so the kernel's vector code runs in some tests
             self.host['cpu'] = qemu.VECTOR_CPU
         if about['smp'] > 1 and not (self.kernel.arch or self.host['kvm'] or about['counted']):
             self.host['qemu'] = host.parallel_qemu()
         about['slow'] = 1 if self.host['kvm'] else max(about['slow'], self._least_slow())
         self.host['slow'] = Lab.slow_factor = about['slow']
+        self.host['wrapper'] = about['wrapper']
         self._fresh_state()
         self.nodes = [Node(self, n + 1) for n in range(about['nodes'])]
         begun = time.monotonic()

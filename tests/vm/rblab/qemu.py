@@ -61,7 +61,7 @@ def command(node, sockets, kernel, initrd, host, mem, smp, console, more=(),
                               f'path={sockets}/n{node}.lab{port}',
                   '-device', f'virtserialport,chardev=lab{port},name=lab{port}']
     program = 'qemu-system-aarch64' if kernel.arch else host.get('qemu', 'qemu-system-x86_64')
-    return [*clock, program, '-nodefaults', '-no-user-config',
+    return [*host.get('wrapper', ()), *clock, program, '-nodefaults', '-no-user-config',
             '-display', 'none', '-no-reboot', '-name', f'n{node}',
             '-uuid', f'6c61622d-0000-4000-8000-{node:012x}',
             '-M', kernel.machine, *speed, '-m', str(mem),
