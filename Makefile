@@ -18,7 +18,7 @@ SUBMAKE = $(MAKE) --no-print-directory
 .PHONY: all deps build-deps check-deps test-deps module module-debug module-newer tool demo demo-shared demo-shards check \
 	test test-all test-unit test-trace test-sim test-planted test-tool test-kselftest test-vm \
 	test-debug lint lab lab-shell lab-down bench bench-takeover bench-shards profile bench-insn deb install \
-	install-files compile_commands.json tags clean help module-only
+	bench-speed bench-cost install-files compile_commands.json tags clean help module-only
 .DEFAULT_GOAL := all
 # Targets depend on each other in their order.  What they call works in parallel.
 .NOTPARALLEL:
@@ -127,6 +127,15 @@ lab-down:
 
 bench: deps all			## measure against DRBD, md and the bare disk; HARDWARE=all
 	@tests/bench/run
+
+bench-speed: deps all		## a new volume beside md, on each hardware, in one round
+	@tests/bench/run --hardware all --systems encrypted3 cached3 md --runtime 2 \
+		--rounds $(or $(ROUNDS),1)
+
+bench-cost: deps all		## its instructions, beside md over WireGuard and beside shards
+	@tests/bench/profile --system "encrypted3 shards3 md-wg" --requests 1000 --top 0 \
+		--workload "randwrite-qd1 randwrite-batch8 seqwrite-1m" \
+		--only shards3 randwrite-qd1 --only md-wg "randwrite-qd1 randwrite-batch8"
 
 bench-shards: deps all		## what shards gain where disks are the limit, and what they cost
 	@tests/bench/shards

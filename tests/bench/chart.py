@@ -28,6 +28,9 @@ text { font: 12px sans-serif; fill: #1f2328 }
 .raftblk3 { color: #0550ae }
 .raftblk2 { color: #1b9ad6 }
 .encrypted3 { color: #8250df }
+.cached3 { color: #116329 }
+.shards3 { color: #bf3989 }
+.md-wg { color: #6c4400 }
 .drbd { color: #d15704 }
 .md { color: #bf8700 }
 .bare { color: #6e7781 }
@@ -38,6 +41,9 @@ text { fill: #f0f6fc }
 .raftblk3 { color: #4f8ff7 }
 .raftblk2 { color: #9be0ff }
 .encrypted3 { color: #c297ff }
+.cached3 { color: #56d4bc }
+.shards3 { color: #ff9bce }
+.md-wg { color: #b08a3e }
 .drbd { color: #ff9d4d }
 .md { color: #f2e05a }
 .bare { color: #9198a1 }
@@ -90,7 +96,7 @@ def curve(system, values, x, scale):
 
 def legend(systems):
     for i, system in enumerate(systems):
-        x = LEFT + 110 * i
+        x = LEFT + 125 * i
         yield f'<path class="line {system}" d="M{x} 48h22"/>'
         yield text(x + 28, 52, SHORT[system], 'start')
 
@@ -120,7 +126,7 @@ def image(report, title, width, height, parts):
     """The page, with what every chart has."""
     about = report.data['conditions']
     disks = 'throttled' if report.hardware else 'RAM' if about['lower'] == 'ram' else 'virtual'
-    width = max(width, 530, LEFT + 110 * len(report.systems))         # room for the words
+    width = max(width, 530, LEFT + 125 * len(report.systems))         # room for the words
     return '\n'.join([
         f'<svg xmlns="http://www.w3.org/2000/svg" viewBox="0 0 {width} {height}">',
         f'<style>{STYLE}</style>', f'<rect class="page" width="{width}" height="{height}"/>',

@@ -3,21 +3,30 @@
 
 import bisect
 import collections
+import contextlib
+import dataclasses
 
 from rblab import Lab
+from rblab.lab import Together
 
 import fio
+import threads
 
 SIZES = {'size': '64M', 'log': '64M'}
+SLOW = 4            # so that few timer interrupts and heartbeats fall into a request
+USER = 1            # the address that stands for all code of programs
+AFTERWARDS = 0.8    # seconds in which raftblk does what it has left for later
 
 
 class Symbols:
     """Names of the addresses of a machine's kernel."""
 
     def __init__(self, node):
-        found = []
-        for line in node.run('cat /proc/kallsyms', timeout=120).out.splitlines():
+        found, self.address = [], {}
+        listed = node.run('cp /proc/kallsyms /tmp && cat /tmp/kallsyms', timeout=120).out
+        for line in listed.splitlines():
             address, kind, name, *module = line.split()
+            self.address[name] = int(address, 16)
             if kind in 'tTwW':
                 found.append((int(address, 16), name, module[0] if module else '[kernel]'))
         self.found = sorted(found)
@@ -29,54 +38,118 @@ class Symbols:
         return self.found[at][1:] if at >= 0 else ('programs', '[user]')
 
 
+@dataclasses.dataclass
+class Cost:
+    """Instructions per request.
+
+    functions   {machine: {(function, module): instructions}}
+    threads     {machine: {thread: instructions}}
+    written     bytes written to the lower device of n1 per byte, or 0
+    """
+
+    functions: dict
+    threads: dict
+    written: float = 0
+
+    def total(self):
+        return sum(sum(functions.values()) for functions in self.functions.values())
+
+    def busiest(self):
+        """(instructions, name) of the busiest thread of all machines."""
+        return max(((count, f'{name} on {machine}') for machine, named in self.threads.items()
+                    for name, count in named.items() if name not in threads.NO_THREADS),
+                   default=(0, 'none'))
+
+
+def per_request(short, long, requests):
+    """What the long run has cost more, for each of its further requests."""
+    return collections.Counter({key: (long[key] - short[key]) / requests
+                                for key in long.keys() | short.keys()})
+
+
 class Profile:
-    """One system on machines of its own."""
+    """Systems on RAM disks.  They share the machines, but only one is up at a time."""
 
-    def __init__(self, kind, requests):
-        self.system, self.requests = kind(SIZES), requests
-        self.lab = Lab(f'profile-{kind.name}', nodes=kind.nodes, smp=1, bench=True, counted=True,
-                       volatile=False, disk='1M', mem=768)
+    def __init__(self, kinds, requests):
+        self.systems, self.requests = [kind(SIZES) for kind in kinds], requests
+        self.symbols, self.threads = {}, {}     # by machine
+        self.lab = Lab(f'profile-{kinds[0].name}', nodes=max(kind.nodes for kind in kinds),
+                       smp=1, bench=True, counted=True, volatile=False, disk='1M', slow=SLOW,
+                       append='transparent_hugepage=never',
+                       mem=544 + sum(system.lower_size() >> 20 for system in self.systems))
 
-    def run(self, workloads):
-        """Yield (workload, {machine: {(function, module): instructions per request}}, bytes
-        written to n1's lower device per byte)."""
+    def run(self, usual, own=None):
+        """Yield (system, workload, Cost).  own: {name: workloads} of systems that run others."""
+        with self.machines():
+            for system in self.systems:
+                workloads = (own or {}).get(system.name, usual)
+                device = system.start()
+                if any(workload.side != 'write' for workload in workloads):
+                    fio.fill(system.front, device, SIZES['size'])
+                for workload in workloads:
+                    yield system, workload, self.cost(system, device, workload)
+                system.stop()
+
+    @contextlib.contextmanager
+    def machines(self):
+        """Inside, all systems are made, and down."""
         with self.lab as lab:
-            for node in lab:
-                node.run(f'modprobe brd rd_nr=1 rd_size={self.system.lower_size() >> 10}')
-            self.system.use(lab, '/dev/ram0')
-            device = self.system.start(make=True)
-            # These writes pass through raftblk's log, so the RAM disk has its pages afterwards.
-            fio.fill(self.system.front, device, SIZES['size'], block='32k')
-            self.system.settle()
-            symbols = {node.name: Symbols(node) for node in lab}
-            for workload in workloads:
-                yield workload, *self.cost(device, workload, symbols)
-            self.system.stop()
+            Together([lambda node=node: self.make_disks(node) for node in lab]).join()
+            for number, system in enumerate(self.systems):
+                system.use(lab, f'/dev/ram{number}')
+                system.start(make=True)
+                system.stop()
+            Together([lambda node=node: self.learn_names(node) for node in lab]).join()
+            yield lab
 
-    def cost(self, device, workload, symbols):
-        requests = self.requests * workload.many
-        few, some, _ = self.count(device, workload, requests // 4)
-        many, all_, written = self.count(device, workload, requests)
-        cost = {}
-        for name, table in symbols.items():
-            cost[name] = collections.Counter()
-            for address in all_[name]:
-                cost[name][table.name(address)] += (
-                    (all_[name][address] - some[name][address]) / (many - few))
-        return cost, written
+    def make_disks(self, node):
+        """A RAM disk gets a page when that is first written.  No request is to pay for this."""
+        size = max(system.lower_size() for system in self.systems)
+        node.run(f'modprobe brd rd_nr={len(self.systems)} rd_size={size >> 10}')
+        for number, system in enumerate(self.systems):
+            node.run(['blkdiscard', '-z', '-l', str(system.lower_size()), f'/dev/ram{number}'])
 
-    def count(self, device, workload, requests):
-        """(requests, {machine: {address: instructions}}, bytes written per byte), with work left
-        for later."""
-        written = self.system.written()
-        before = {node.name: node.instructions() for node in self.lab}
-        got = fio.run_requests(self.system.front, device, workload, SIZES['size'], requests)
-        self.system.settle()
-        after = {node.name: node.instructions() for node in self.lab}
-        for name, counts in after.items():
-            counts.subtract(before[name])
-        return got['ops'], after, (self.system.written() - written) / got['bytes']
+    def learn_names(self, node):
+        self.symbols[node] = Symbols(node)
+        self.threads[node] = threads.Threads(node, self.symbols[node])
 
+    def cost(self, system, device, workload):
+        few = workload.requests(self.requests // 4)
+        many = max(workload.requests(self.requests), 2 * few)
+        fio.run_requests(system.front, device, workload, SIZES['size'], few)    # these cost more
+        system.drain(device)
+        system.wait_level()
+        few, short, _ = self.count(system, device, workload, few)
+        many, long, written = self.count(system, device, workload, many)
+        cost = Cost({}, {}, written)
+        for node in system.members:
+            blocks, accounts = (per_request(a, b, many - few)
+                                for a, b in zip(short[node], long[node]))
+            del blocks[USER]    # fio spins to calibrate its clock, as fast as the host lets it
+            functions = cost.functions[node.name] = collections.Counter()
+            for address, count in blocks.items():
+                functions[self.symbols[node].name(address)] += count
+            cost.threads[node.name] = threads.by_name(accounts, self.threads[node].name)
+        return cost
 
-def total(cost):
-    return sum(sum(functions.values()) for functions in cost.values())
+    def so_far(self, system):
+        return {node: (node.instructions(), self.threads[node].accounts())
+                for node in system.members}
+
+    def count(self, system, device, workload, requests):
+        """(requests, {machine: instructions by address and by account}, bytes written per byte).
+
+        Work that is left for later counts.  The question whether it is done does not, unless the
+        answer is no.
+        """
+        written, before = system.written(), self.so_far(system)
+        got = fio.run_requests(system.front, device, workload, SIZES['size'], requests)
+        system.drain(device)
+        self.lab.sleep(AFTERWARDS)
+        after = self.so_far(system)
+        if not system.level():
+            system.wait_level()
+            after = self.so_far(system)
+        return (got['ops'],
+                {node: [b - a for a, b in zip(before[node], after[node])] for node in after},
+                (system.written() - written) / got['bytes'])

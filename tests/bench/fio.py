@@ -32,6 +32,11 @@ class Workload:
         self.side = ('read' if 'rw=randread' in options else
                      'mixed' if 'unified_rw_reporting' in options else 'write')
 
+    def requests(self, usual):
+        """How many to count: whole batches, and enough to fill the queue."""
+        depth = int(self.values['iodepth'])
+        return max(round(usual * self.many / depth), 1) * depth
+
 
 WORKLOADS = [
     Workload('randwrite-qd1', '4 KiB random write, QD 1', 'rw=randwrite bs=4k iodepth=1'),
@@ -48,11 +53,15 @@ WORKLOADS = [
              'rw=randwrite bs=4k iodepth=32 size=16m', many=8),
     Workload('randwrite-qd8', '4 KiB random write, QD 8', 'rw=randwrite bs=4k iodepth=8',
              usual=False),
+    # With a mere depth, it is chance how many writes arrive together.
+    Workload('randwrite-batch8', '4 KiB random write, 8 at once',
+             'rw=randwrite bs=4k iodepth=8 iodepth_batch_submit=8 iodepth_batch_complete_min=8',
+             usual=False),
     Workload('randwrite-qd256', '4 KiB random write, QD 256', 'rw=randwrite bs=4k iodepth=256',
              usual=False),
     Workload('randread-qd1', '4 KiB random read, QD 1', 'rw=randread bs=4k iodepth=1', usual=False),
     Workload('seqwrite-1m', '1 MiB sequential write, QD 8', 'rw=write bs=1m iodepth=8', 'MB/s',
-             usual=False),
+             many=1 / 40, usual=False),
     Workload('mixed-qd32', '4 KiB, 70 % reads, 30 % writes, QD 32',
              'rw=randrw rwmixread=70 bs=4k iodepth=32 unified_rw_reporting=1', usual=False),
 ]
@@ -69,8 +78,8 @@ def run(node, device, workload, size, seconds, ramp=0, offset=0):
     ramp: seconds that it runs before anything counts; offset: where the working area begins
     """
     return measure(node, device, workload, size, ramp + seconds + SLACK,
-                   ['--time_based', f'--runtime={seconds}', f'--ramp_time={ramp}',
-                    f'--offset={offset}'])
+                   ['--time_based', f'--runtime={seconds * 1e3:.0f}ms',
+                    f'--ramp_time={ramp * 1e3:.0f}ms', f'--offset={offset}'])
 
 
 def run_requests(node, device, workload, size, requests):

@@ -2,7 +2,8 @@
 """Disks and links that are the limit, and what they allow at best.
 
 An emulated processor is about a hundred times slower than a real one.  These disks and links are
-slowed down alike.  So the design decides: round trips, flushes and bytes.
+slow too, and a slow clock does the rest.  So the design decides: round trips, flushes and bytes.
+Times and speeds are those that the machines see.
 """
 
 import collections
@@ -19,6 +20,10 @@ echo 1 >/proc/sys/net/ipv4/tcp_no_metrics_save
 echo {hystart} >/sys/module/tcp_cubic/parameters/hystart
 echo {segments} >/proc/sys/net/ipv4/tcp_min_tso_segs
 '''
+SLOW = 4
+# These systems take part in few of the usual rows.
+ONLY = {'bare': ('even/seqwrite-qd8', 'even/seqwrite-1m'),
+        'cached3': ('even/randwrite-qd1', 'even/ext4-append')}
 
 
 def device(place):
@@ -38,10 +43,15 @@ def disk_work(node, place):
                                flushes=stats['flush_operations'])
 
 
+def set_delay(lab, host_ms):
+    """The round trip of all links, by the host's clock."""
+    for a, b in itertools.combinations(lab, 2):
+        lab.slow(a.number, b.number, delay=host_ms / 2)
+
+
 def delay_links(lab, round_trip_ms):
     """For connections that are made from now on."""
-    for a, b in itertools.combinations(lab, 2):
-        lab.slow(a.number, b.number, delay=round_trip_ms / 2)
+    set_delay(lab, round_trip_ms * lab.about['slow'])
     for node in lab:
         node.run(TCP.format(hystart=0, segments=44) if round_trip_ms else
                  TCP.format(hystart=1, segments=2))        # the defaults
@@ -55,12 +65,12 @@ class Hardware:
     mb_s           what each disk reads and writes together; 0: no limit
     cache          a disk has a volatile cache and no FUA, so a durable write needs a flush
     workloads      its usual rows
-    bare           those of them in which the bare device takes part
+    slow           {workload: how many times slower time passes}, where that is not SLOW
     """
 
     name: str
     workloads: tuple = ('write-fsync',)
-    bare: tuple = ()
+    slow: dict = dataclasses.field(default_factory=dict)
     disk_ms: tuple = (5, 5, 5)
     mb_s: int = 6
     round_trip_ms: int = 5
@@ -88,7 +98,7 @@ class Hardware:
 
     def throttle(self, lab, place):
         for node, ms in zip(lab, self.disk_ms):
-            node.disks[place].delay(ms * 1000)
+            node.disks[place].delay(ms * 1000 * lab.about['slow'])
             node.monitor('block_set_io_throttle', id=block_stats(node, place)['qdev'],
                          bps=self.mb_s * 10**6, bps_rd=0, bps_wr=0, iops=0, iops_rd=0, iops_wr=0)
 
@@ -106,13 +116,13 @@ class Hardware:
         return sorted([own, *(ms + self.round_trip_ms for ms in others)])[1]
 
     def limit(self, workload):
-        """The speed that no system with two copies at once can pass; None if it is not fio's.
+        """The speed that no system with two copies at once can pass; None on a filesystem.
 
         It is the lesser of two: the requests in flight over the least time of one, and the bytes
         that a disk takes.  Reads go to the own disk.
         """
         values = workload.values
-        if not values:
+        if 'iodepth' not in values:
             return None
         size = workload.bytes
         reads = 1 if workload.side == 'read' else int(values.get('rwmixread', 0)) / 100
@@ -142,9 +152,11 @@ class Hardware:
 UNLIMITED = Hardware('unlimited', disk_ms=(0, 0, 0), mb_s=0, round_trip_ms=0)
 KINDS = {one.name: one for one in [
     Hardware('even', ('randwrite-qd1', 'write-fsync', 'randwrite-qd32', 'mixed-qd32',
-                      'seqwrite-qd8', 'seqwrite-1m', 'pgbench'), ('seqwrite-qd8', 'seqwrite-1m')),
+                      'seqwrite-qd8', 'seqwrite-1m', 'ext4-append', 'pgbench'),
+             {'randwrite-qd1': 6, 'randwrite-qd32': 10, 'mixed-qd32': 6, 'pgbench': 6}),
     Hardware('write-through', cache=False),
     Hardware('slow-follower', disk_ms=(5, 5, 50)),
     Hardware('slow-own', disk_ms=(50, 5, 5)),
-    Hardware('far', ('randwrite-qd32', 'seqwrite-1m'), disk_ms=(1, 1, 1), mb_s=0, round_trip_ms=50),
+    Hardware('far', ('randwrite-qd32', 'seqwrite-1m'), {'randwrite-qd32': 6, 'seqwrite-1m': 48},
+             disk_ms=(1, 1, 1), mb_s=0, round_trip_ms=50),
 ]}

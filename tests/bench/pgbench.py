@@ -2,19 +2,20 @@
 """PostgreSQL's pgbench as a workload, on ext4 at the start of a system's device.
 
 Debian's PostgreSQL is on the last disk of n1, and runs there in a chroot.  The database is made
-once, and each system gets a copy.
+once and kept in build/bench, and each system gets a copy.
 """
 
 import contextlib
+import hashlib
 import os
 import subprocess
 
 from rblab import paths
 
+import ext4
 import fio
 import hardware
 
-ROOM = 160 << 20        # bytes of the filesystem
 DISK = '512M'           # as mksystem makes it
 MEMORY = 192            # MB that the machines need for this
 WORKLOAD = fio.Workload('pgbench', 'pgbench, simple-update, 4 clients', '', 'TPS')
@@ -25,7 +26,7 @@ INSIDE = ['chroot', ROOT, 'setpriv', '--reuid=nobody', '--regid=nogroup', '--cle
 MOUNT = f'''set -e
 modprobe ext4
 mkdir {ROOT}
-mount -t ext4 -o ro {{disk}} {ROOT}
+mount -t ext4 -o noatime {{disk}} {ROOT}
 mount --bind /dev {ROOT}/dev
 mount -t tmpfs none {ROOT}/tmp
 '''
@@ -45,16 +46,15 @@ pg_ctl -D /tmp/first -l /tmp/log -t 600 start
 pgbench -iq
 pg_ctl -D /tmp/first -t 600 stop
 '''
-COPY = f'''set -e
-mkfs.ext4 -qF -b 4096 -E nodiscard,lazy_itable_init=0,lazy_journal_init=0 {{device}} {ROOM >> 10}k
-mount -t ext4 {{device}} {ROOT}/mnt
-cp -a {ROOT}/tmp/first {ROOT}/mnt/data
-umount {ROOT}/mnt
-'''
 START = 'pg_ctl -D /mnt/data -l /tmp/log -t 600 start'
 STOP = 'pg_ctl -D /mnt/data -t 600 stop'
 RUN = ('cd /tmp && pgbench -n -b simple-update -M prepared -c 4 -T {seconds} -l --log-prefix=times '
        '>&2 && cat times.* && rm times.*')
+
+
+def copy_image(source, target, conv='sparse'):
+    subprocess.run(['dd', f'if={source}', f'of={target}', 'bs=1M', f'conv={conv}', 'status=none'],
+                   check=True)
 
 
 class Postgres:
@@ -64,6 +64,8 @@ class Postgres:
         self.node = None
         self.image = subprocess.run([os.path.join(paths.VM, 'guest', 'mksystem'), 'postgresql-15'],
                                     check=True, text=True, stdout=subprocess.PIPE).stdout.strip()
+        key = hashlib.sha256((os.path.basename(self.image) + CREATE).encode()).hexdigest()[:16]
+        self.kept = os.path.join(paths.BUILD, 'bench', f'postgres-{key}.img')
 
     def shell(self, script, timeout=300):
         return self.node.run([*INSIDE, 'sh', '-c', script], timeout=timeout).out
@@ -71,20 +73,27 @@ class Postgres:
     def install(self, node):
         """The machine's last disk is still blank, so it can be filled behind its back."""
         self.node = node
-        subprocess.run(['dd', f'if={self.image}', f'of={node.disks[-1].image}', 'bs=1M',
-                        'conv=notrunc,sparse', 'status=none'], check=True)
-        node.run(MOUNT.format(disk=hardware.device(len(node.disks) - 1)))
-        self.shell(CREATE)
+        known, disk = os.path.exists(self.kept), hardware.device(len(node.disks) - 1)
+        copy_image(self.kept if known else self.image, node.disks[-1].image, 'notrunc,sparse')
+        node.run(MOUNT.format(disk=disk))
+        if not known:
+            self.shell(CREATE)
+            node.run(f'mv {ROOT}/tmp/first {ROOT}')
+        node.run(f'mount -o remount,ro {ROOT} && sync {disk}')
+        if not known:
+            os.makedirs(os.path.dirname(self.kept), exist_ok=True)
+            copy_image(node.disks[-1].image, f'{self.kept}.new')
+            os.rename(f'{self.kept}.new', self.kept)
 
     def copy_to(self, device):
-        self.node.run(COPY.format(device=device), timeout=300)
+        with ext4.mounted(self.node, device):
+            self.node.run(f'cp -a {ROOT}/first /mnt/data', timeout=300)
 
     @contextlib.contextmanager
     def serving(self, device):
         """The server runs on this device inside.  Its tables are in memory, as on a warm one."""
         with contextlib.ExitStack() as undo:
-            self.node.run(['mount', '-t', 'ext4', '-o', 'noatime', device, f'{ROOT}/mnt'])
-            undo.callback(self.node.run, ['umount', f'{ROOT}/mnt'])
+            undo.enter_context(ext4.mounted(self.node, device, f'{ROOT}/mnt'))
             self.shell(START)
             undo.callback(self.shell, STOP)
             self.shell('cat /mnt/data/base/5/* /mnt/data/global/* >/dev/null')

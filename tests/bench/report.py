@@ -3,10 +3,13 @@
 
 import statistics
 
-RATIOS = [('raftblk3', 'md'), ('encrypted3', 'md'), ('raftblk3', 'drbd'), ('raftblk2', 'drbd'),
+RATIOS = [('encrypted3', 'md'), ('cached3', 'md'), ('raftblk3', 'md'), ('encrypted3', 'md-wg'),
+          ('shards3', 'encrypted3'), ('raftblk3', 'drbd'), ('raftblk2', 'drbd'),
           ('raftblk3', 'bare'), ('drbd', 'bare')]
 HEADINGS = {
     'rate': 'Speed (IOPS; sequential writes in MB/s; pgbench in transactions a second)',
+    'busy': 'The busiest processor, % of the time; far above 50, the emulator is a limit',
+    'slow': 'How many times slower time passed in the machines',
     'p50_us': 'Latency, median, µs',
     'p99_us': 'Latency, 99th percentile, µs',
     'tail': 'Latency, 99th percentile : median',
@@ -15,9 +18,14 @@ HEADINGS = {
     'cpu_us': 'Processor time of the host per request, all machines together, µs',
     'frames': 'Frames on the wire per request',
 }
-ON_HARDWARE = ('disk_per_byte', 'flushes')      # measured only there; they need two decimals
-INSTRUCTIONS = 'Thousands of instructions per request, all machines together, on RAM disks'
+# These are measured only there.  Each has its number of decimals.
+ON_HARDWARE = {'busy': 0, 'slow': 0, 'disk_per_byte': 2, 'flushes': 2}
+INSTRUCTIONS = {
+    'instructions': 'Thousands of instructions per request, all machines together, on RAM disks',
+    'busiest': 'Thousands of instructions per request, the busiest thread',
+}
 SHORT = {'raftblk3': 'raftblk/3', 'encrypted3': 'encrypted/3', 'raftblk2': 'raftblk/2',
+         'cached3': 'cached/3', 'shards3': 'shards/3', 'md-wg': 'md/WireGuard',
          'drbd': 'DRBD', 'md': 'md', 'bare': 'bare'}
 
 
@@ -92,7 +100,7 @@ class Report:
         value = self.median(system, workload, field)
         if value is None:
             return '-'
-        return f'{value:.2f}' if field in ON_HARDWARE else number(value)
+        return f'{value:.{ON_HARDWARE[field]}f}' if field in ON_HARDWARE else number(value)
 
     def table(self, field):
         """Rows of the table, the heading first."""
@@ -106,34 +114,20 @@ class Report:
                          *(share(self.ratio(*pair, workload)) for pair in pairs)])
         return rows
 
-    def instructions(self):
-        """The same for the instructions, of those systems that have all of them."""
-        counted = self.data['instructions']
-        systems = [one for one in self.systems if all(one in row for row in counted.values())]
-        pairs = [pair for pair in RATIOS if set(pair) <= set(systems)]
-        return [['', *(SHORT[system] for system in systems), *map(versus, pairs)],
-                *([title, *(number(row[system] / 1e3) for system in systems),
-                   *(share(row[a] / row[b]) for a, b in pairs)] for title, row in counted.items())]
-
     def tables(self):
         """(heading, rows) of each."""
         for field in self.fields:
             yield HEADINGS[field], self.table(field)
-        if self.data.get('instructions'):
-            yield INSTRUCTIONS, self.instructions()
+        for key, heading in INSTRUCTIONS.items():
+            if self.data.get(key):
+                yield heading, instructions(self.data[key])
 
     def hardware_lines(self):
         return [f'- {name}: {words}' for name, words in self.hardware.items()]
 
     def text(self):
         blocks = ['\n'.join(self.hardware_lines())] if self.hardware else []
-        for heading, rows in self.tables():
-            widths = [max(len(row[i]) for row in rows) for i in range(len(rows[0]))]
-            lines = ['  '.join([row[0].ljust(widths[0])] +
-                               [cell.rjust(width) for cell, width in zip(row[1:], widths[1:])])
-                     for row in rows]
-            blocks.append('\n'.join([heading, '', *lines]))
-        return '\n\n'.join(blocks)
+        return '\n\n'.join(blocks + [text_table(*table) for table in self.tables()])
 
     def markdown(self):
         blocks = [self.conditions()]
@@ -160,6 +154,24 @@ class Report:
             f'- rounds: {about["rounds"]}, {about["runtime"]} s per measurement, medians; '
             f'largest difference between rounds {share_:.0%} ({where})',
             *self.hardware_lines()])
+
+
+def instructions(counted):
+    """Rows of a table for {title: {system: instructions}}."""
+    systems = list(dict.fromkeys(system for row in counted.values() for system in row))
+    pairs = [pair for pair in RATIOS if set(pair) <= set(systems)]
+    return [['', *(SHORT[system] for system in systems), *map(versus, pairs)],
+            *([title, *(number(row[one] / 1e3) if one in row else '-' for one in systems),
+               *(share(row[a] / row[b] if a in row and row.get(b) else None) for a, b in pairs)]
+              for title, row in counted.items())]
+
+
+def text_table(heading, rows):
+    widths = [max(len(row[i]) for row in rows) for i in range(len(rows[0]))]
+    lines = ['  '.join([row[0].ljust(widths[0])] +
+                       [cell.rjust(width) for cell, width in zip(row[1:], widths[1:])])
+             for row in rows]
+    return '\n'.join([heading, '', *lines])
 
 
 def versus(pair):

@@ -10,6 +10,8 @@ import time
 from rblab.disk import parse_size
 from rblab.lab import Together
 
+import fio
+
 FORMATS = 16 << 20          # room for superblocks and the like
 SPARE_SLOTS = 144 << 20     # room for `--large-writes once`
 
@@ -26,14 +28,14 @@ resource bench {{
 
 NVME_TARGET = '''set -e
 modprobe nvmet-tcp
-mount -t configfs none /sys/kernel/config
+[ -d /sys/kernel/config/nvmet ] || mount -t configfs none /sys/kernel/config
 cd /sys/kernel/config/nvmet
-mkdir -p subsystems/{name}/namespaces/1 ports/1
+mkdir -p subsystems/{name}/namespaces/1 ports/{port}
 cd subsystems/{name}
 echo 1 >attr_allow_any_host
 printf {lower} >namespaces/1/device_path
 echo 1 >namespaces/1/enable
-cd ../../ports/1
+cd ../../ports/{port}
 echo tcp >addr_trtype
 echo ipv4 >addr_adrfam
 echo {address} >addr_traddr
@@ -42,6 +44,15 @@ ln -s /sys/kernel/config/nvmet/subsystems/{name} subsystems/{name}
 '''
 NVME_CONNECT = 'echo transport=tcp,traddr={address},trsvcid=4420,nqn={name} >/dev/nvme-fabrics'
 NVME_DISCONNECT = 'for one in /sys/class/nvme/nvme*; do echo 1 >$one/delete_controller; done'
+
+WIREGUARD = '''set -e
+modprobe wireguard
+ip link add wg0 type wireguard
+wg genkey | wg set wg0 listen-port 51820 private-key /dev/fd/0
+ip address add {address}/24 dev wg0
+ip link set wg0 up
+wg show wg0 public-key
+'''
 
 
 class System:
@@ -90,6 +101,9 @@ class System:
     def level(self):
         """Do all members have everything that was written?"""
         return True
+
+    def drain(self, device):
+        """Wait for writes that have completed, but not left the memory of n1."""
 
     def written(self):
         """Bytes that n1 has written to its lower device, if the system says so."""
@@ -190,6 +204,13 @@ class Md(System):
     """
 
     name, title, nodes = 'md', 'md over NVMe/TCP, 3 copies', 3
+    port = 1                # its number in the configuration of the targets
+
+    def address(self, node):
+        return node.address
+
+    def target(self, node):
+        return {'name': f'{self.name}-{node.name}', 'address': self.address(node)}
 
     def mdadm(self, *words):
         self.front.run(['env', 'MDADM_NO_UDEV=1', 'mdadm', *words])
@@ -204,12 +225,12 @@ class Md(System):
         if node is self.front:
             node.run('modprobe raid1 && modprobe nvme-tcp')
         else:
-            node.run(NVME_TARGET.format(name=node.name, address=node.address, lower=self.lower))
+            node.run(NVME_TARGET.format(**self.target(node), port=self.port, lower=self.lower))
 
     def connect(self):
         """Return the devices of the targets."""
         for node in self.members[1:]:
-            self.front.run(NVME_CONNECT.format(name=node.name, address=node.address))
+            self.front.run(NVME_CONNECT.format(**self.target(node)))
         self.lab.wait(lambda: len(self.targets()) == self.nodes - 1, 30, 'the NVMe targets')
         return self.targets()
 
@@ -234,10 +255,40 @@ class Md(System):
         return self.lab.kernel.release
 
 
+class MdWireguard(Md):
+    """The same through WireGuard: the peer that encrypts too."""
+
+    name, title, port = 'md-wg', 'md over NVMe/TCP over WireGuard, 3 copies', 2
+
+    def address(self, node):
+        return f'10.0.1.{node.number}'
+
+    def make_tunnel(self):
+        keys = {node: node.run(WIREGUARD.format(address=self.address(node))).out.strip()
+                for node in self.members}
+        for other in self.members[1:]:
+            for node, peer in (self.front, other), (other, self.front):
+                node.run(['wg', 'set', 'wg0', 'peer', keys[peer], 'allowed-ips', self.address(peer),
+                          'endpoint', f'{peer.address}:51820'])
+
+    def make(self):
+        self.make_tunnel()
+        super().make()
+
+    def up(self):
+        self.make_tunnel()
+        super().up()
+
+    def down(self):
+        """Even an idle WireGuard has work each second."""
+        super().down()
+        self.everywhere(lambda node: node.run('ip link delete wg0'))
+
+
 class Raftblk(System):
     """raftblk with default settings, but without encryption, as DRBD runs."""
 
-    encrypt = False
+    settings = ['encrypt=off']
 
     def lower_size(self):
         return super().lower_size() + parse_size(self.sizes['log']) + SPARE_SLOTS
@@ -247,19 +298,29 @@ class Raftblk(System):
         known = '--large-writes' in self.front.raftblk('help', 'create').out
         return ['--large-writes', 'once'] if known else []
 
+    def creating(self):
+        """What `create` is told about the storage."""
+        return [*self.joining(), '--log-size', self.sizes['log'], '--assume-zero']
+
+    def joining(self):
+        return [self.lower, *self.layout()]
+
+    def make_node(self, node):
+        node.run('! grep -qw aes /proc/cpuinfo || modprobe aesni_intel')        # as udev does
+        node.load()
+
     def make(self):
-        self.lab.load()
-        first, layout = self.front, self.layout()
-        first.raftblk('create', self.name, self.lower, '--addr', first.address, *layout,
-                      '--size', self.sizes['size'], '--log-size', self.sizes['log'],
-                      '--assume-zero', timeout=300)
+        self.everywhere(self.make_node)
+        first = self.front
+        first.raftblk('create', self.name, *self.creating(), '--addr', first.address,
+                      '--size', self.sizes['size'], timeout=300)
         token = first.raftblk('token', self.name).out.strip()
         for node in self.members[1:]:
-            node.raftblk('join', first.name, self.lower, '--addr', node.address, *layout,
+            node.raftblk('join', first.name, *self.joining(), '--addr', node.address,
                          '--token', token, timeout=300)
         self.lab.wait(self.all_vote, 60, f'{self.name}: all members to vote')
-        if not self.encrypt:
-            self.front.raftblk('set', self.name, 'encrypt=off')
+        for setting in self.settings:
+            first.raftblk('set', self.name, setting)
 
     def up(self):
         self.everywhere(lambda node: node.raftblk('up', self.lower, timeout=120))
@@ -308,7 +369,56 @@ class Raftblk2(Raftblk):
 class Raftblk3Encrypted(Raftblk3):
     """The same as a new volume has it."""
 
-    name, title, encrypt = 'encrypted3', 'raftblk, 3 members, encrypted', True
+    name, title, settings = 'encrypted3', 'raftblk, 3 members, encrypted', []
 
 
-SYSTEMS = [Raftblk3, Raftblk3Encrypted, Raftblk2, Drbd, Md, Bare]
+class Raftblk3Cached(Raftblk3):
+    """A new volume with a write cache."""
+
+    name, title = 'cached3', 'raftblk, 3 members, encrypted, with the cache'
+    settings = ['cache=writeback']
+
+    def drain(self, device):
+        self.front.run(['sync', device])
+
+
+class Raftblk3Sharded(Raftblk3):
+    """A new volume with four shards.  Each machine has a copy of each."""
+
+    name, title, settings = 'shards3', 'raftblk, 3 members, encrypted, 4 shards', []
+    shards = 4
+
+    def creating(self):
+        return [*self.joining(), '--shards', str(self.shards), '--copies', str(self.nodes),
+                '--log-size', str(parse_size(self.sizes['log']) // self.shards)]
+
+    def joining(self):
+        return ['--vg', self.name]
+
+    def make_node(self, node):
+        super().make_node(node)
+        node.run(['lvm', 'vgcreate', '--physicalextentsize', '1M', self.name, self.lower])
+
+    def up(self):
+        self.everywhere(lambda node: node.raftblk('up', self.name, timeout=120))
+
+    def attract_leaders(self, device):
+        """A leader moves to the machine that keeps writing, so write for a while."""
+        fio.run(self.front, device, fio.named('randwrite-qd1'), self.sizes['size'], 3)
+
+    def start(self, make=False):
+        device = super().start(make)
+        if not make:
+            self.attract_leaders(device)
+        return device
+
+    def level(self):
+        """The status does not say how far a shard has applied its log."""
+        return all(group['good_copies'] == self.nodes for group in self.status()['groups'])
+
+    def written(self):
+        return 0
+
+
+SYSTEMS = [Raftblk3Encrypted, Raftblk3Cached, Raftblk3, Raftblk2, Raftblk3Sharded, Drbd, Md,
+           MdWireguard, Bare]
