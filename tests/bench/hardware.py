@@ -153,7 +153,8 @@ UNLIMITED = Hardware('unlimited', disk_ms=(0, 0, 0), mb_s=0, round_trip_ms=0)
 KINDS = {one.name: one for one in [
     Hardware('even', ('randwrite-qd1', 'write-fsync', 'randwrite-qd32', 'mixed-qd32',
                       'seqwrite-qd8', 'seqwrite-1m', 'ext4-append', 'pgbench'),
-             {'randwrite-qd1': 6, 'randwrite-qd32': 10, 'mixed-qd32': 6, 'pgbench': 6}),
+             {'randwrite-qd1': 6, 'randwrite-qd32': 10, 'mixed-qd32': 6, 'ext4-append': 8,
+              'pgbench': 6}),
     Hardware('write-through', cache=False),
     Hardware('slow-follower', disk_ms=(5, 5, 50)),
     Hardware('slow-own', disk_ms=(50, 5, 5)),
