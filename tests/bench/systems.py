@@ -60,6 +60,7 @@ class System:
 
     name = title = ''
     nodes = 1               # how many machines take part
+    least_ramp = 0          # seconds of writing until it is in its steady state
 
     def __init__(self, sizes):
         self.sizes = sizes
@@ -377,6 +378,7 @@ class Raftblk3Cached(Raftblk3):
 
     name, title = 'cached3', 'raftblk, 3 members, encrypted, with the cache'
     settings = ['cache=writeback']
+    least_ramp = 4          # the cache has to fill, and apply has to begin
 
     def drain(self, device):
         self.front.run(['sync', device])
