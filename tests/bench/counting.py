@@ -13,7 +13,7 @@ import fio
 import threads
 
 SIZES = {'size': '64M', 'log': '64M'}
-SLOW = 4            # so that few timer interrupts and heartbeats fall into a request
+SLOW = 16           # so that few timer interrupts and heartbeats fall into a request
 USER = 1            # the address that stands for all code of programs
 AFTERWARDS = 0.8    # seconds in which raftblk does what it has left for later
 

@@ -82,15 +82,17 @@ class Postgres(Files):
 
     def start(self, node):
         self.mount(node)
-        node.run(f'rm -f /mnt/db/postmaster.pid; {self.INSIDE} pg_ctl -D /mnt/db -l /tmp/log -t 300 '
-                 'start || { cat /pg/tmp/log >&2; false; }', timeout=300)
+        node.run(f'rm -f /mnt/db/postmaster.pid; {self.INSIDE} pg_ctl -D /mnt/db -l /tmp/log '
+                 '-t 300 start || { cat /pg/tmp/log >&2; false; }', timeout=300)
 
     def write(self, node, run):
         insert = f'INSERT INTO noted SELECT {run}, count(*) + 1 FROM noted WHERE run = {run}'
-        return node.spawn(f"yes '{insert} RETURNING n;' | {self.INSIDE} psql -XAtqv ON_ERROR_STOP=1")
+        return node.spawn(f"yes '{insert} RETURNING n;' | "
+                          f"{self.INSIDE} psql -XAtqv ON_ERROR_STOP=1")
 
     def records(self, node, run):
-        said = node.run(f"{self.INSIDE} psql -XAtc 'SELECT n FROM noted WHERE run = {run} ORDER BY n'")
+        query = f'SELECT n FROM noted WHERE run = {run} ORDER BY n'
+        said = node.run(f"{self.INSIDE} psql -XAtc '{query}'")
         return [int(word) for word in said.out.split()]
 
     def stop(self, node):
@@ -101,7 +103,8 @@ class Postgres(Files):
 def strike(lab, kind, owner, heir):
     if kind == 'fence':
         lab.partition([node.number for node in lab if node is not owner], [owner.number])
-        lab.wait(lambda: heir.status(VOLUME)['leader'] not in (0, None, owner.number), 60, 'a leader')
+        lab.wait(lambda: heir.status(VOLUME)['leader'] not in (0, None, owner.number), 60,
+                 'another leader')
         heir.raftblk('fence', VOLUME, str(owner.number))
     else:
         lab.kill(*([owner.number] if kind == 'owner' else []), keep=random.randrange(1, 1 << 30))

@@ -55,7 +55,8 @@ def flush_covers_all(lab, node, other):
     written = node.run(f'mke2fs -qF -t ext4 {DEVICE} && mount {DEVICE} /mnt && {fill} && '
                        'md5sum /mnt/f', timeout=240).out
     node.kill()
-    expect('the file', other.run(f'mount {DEVICE} /mnt && md5sum /mnt/f && umount /mnt').out, written)
+    expect('the file', other.run(f'mount {DEVICE} /mnt && md5sum /mnt/f && umount /mnt').out,
+           written)
 
 
 def run(lab):
