@@ -80,7 +80,7 @@ void node_grow(struct node *n, u64 sectors)
 	struct disk_op *op;
 
 	trace("node %u: makes room for %llu sectors", n->id, (unsigned long long)sectors);
-	if (chance(100)) {
+	if (chance(100) || sectors > sim.set.volume_max) {
 		raftblk_replica_grown(&n->rep, node_now(n), chance(800) ? -ENOSPC : -EIO,
 				      n->super.data_sectors, NULL, NULL);
 		return;

@@ -172,6 +172,18 @@ static void vain_open(void)
 	write_and_read();
 }
 
+/* Such a member leaves by itself, or is about to in a joint configuration. */
+static bool is_leaving(const struct node *n)
+{
+	const struct raftblk_config *c = &the_leader()->rep.raft.config;
+
+	for (u32 i = 0; i < c->nr; i++)
+		if (c->member[i].replaces == n->id ||
+		    (c->member[i].id == n->id && !(c->member[i].flags & RAFTBLK_MEMBER_NEW)))
+			return true;
+	return false;
+}
+
 /* Where a machine is started again, some faults need care that is not taken here. */
 void progress_run(void)
 {
@@ -179,7 +191,8 @@ void progress_run(void)
 
 	user = random_machine();
 	if (!(sim.progress || chance(500)) || !user || !node_counts(user) || node_is_witness(user) ||
-	    (!user->is_client && !may_lead(user)) || sim.set.params.io_timeout_ns || sim.set.twin)
+	    (!user->is_client && (!may_lead(user) || is_leaving(user))) ||
+	    sim.set.params.io_timeout_ns || sim.set.twin)
 		return;
 	trace("node %u has to get on", user->id);
 	if (what >= 10 && chance(500))
