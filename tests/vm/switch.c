@@ -37,7 +37,7 @@
 #define PORTS		16
 #define CLIENTS		16
 #define IN_SIZE		(256 * 1024)
-#define OUT_SIZE	(1024 * 1024)
+#define OUT_SIZE	(10 * 1024 * 1024)	/* a window of 8 MiB may reach a node at once */
 #define QUEUE_MAX	(1024 * 1024)	/* bytes a link with a rate may hold */
 #define FLIGHT_MAX	(64 * QUEUE_MAX)	/* and one that only delays */
 #define FRAME_MAX	65536
