@@ -41,5 +41,5 @@ is "the rates have lasted" "$(status vol rate_min) $(status vol rate_max)" "$((5
 raftblk status --settings > $TMP/settings
 is "status shows them as 'set' takes them" \
 	"$(sed -n 's/^  \([^ ]*=[^ ]*\) .*/\1/p' $TMP/settings | tr '\n' ' ')" \
-	"io-timeout=30s read-mode=quorum election=raft shared=no encrypt=on rate-min=512K rate-max=none "
+	"io-timeout=30s read-mode=quorum election=raft shared=no encrypt=on cache=writethrough rate-min=512K rate-max=none "
 end
