@@ -149,6 +149,7 @@ static const struct flag {
 	{ "witness", &sim.witness, true, "one member is a witness" },
 	{ "shared", &sim.shared, true, "several machines write" },
 	{ "cache", &sim.cache, true, "the volume has a write cache" },
+	{ "no-cache", &sim.no_cache, true, "it has none" },
 	{ "locks", &sim.locks, true, "machines compete for locks" },
 	{ "keys", &sim.keys, true, "the keyring changes often" },
 	{ "once", &sim.once, true, "most members write large payloads once" },

@@ -373,7 +373,8 @@ static void setup_writers(struct setup *s)
 /* Chosen without the generator.  Cached writes count as requests in flight. */
 static void setup_cache(struct setup *s)
 {
-	s->caches = sim.cache || (!sim.shared && sim.seed * 0xd6e8feb86659fd93ULL >> 62 == 0);
+	s->caches = sim.cache ||
+		    (!sim.no_cache && !sim.shared && sim.seed * 0xd6e8feb86659fd93ULL >> 62 == 0);
 	if (s->caches)
 		s->depth = max(s->depth, 8U);
 }

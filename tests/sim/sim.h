@@ -231,6 +231,7 @@ struct sim {
 	bool shared;		/* in every seed where that is possible, the volume is shared */
 	bool locks;		/* every seed has locks */
 	bool cache;		/* every seed has a write cache */
+	bool no_cache;		/* none has */
 	bool keys;		/* the keyring changes often in every seed */
 	bool once;		/* in every seed, most members write large payloads once */
 	bool adopt;		/* in every seed, disks have data when they are formatted */
