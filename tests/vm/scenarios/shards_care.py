@@ -75,6 +75,10 @@ def showing(lab):
 
     n4.kill()
     for node in n1, client:
+        # A new leader reports the loss at once, and the others only after their time-out.
+        lab.wait(lambda node=node: sum(group['good_copies'] == 2
+                                       for group in node.status(VOLUME)['groups']) == 3,
+                 90, 'three shards to miss their copy')
         said = await_state(node, 'degraded')
         expect('the verdict', (said.rc, '3 of 4 shards have 2 of 3 copies' in said.out), (11, True))
     expect('advice for members', 'raftblk' in client.status(VOLUME)['next'], False)
