@@ -71,6 +71,9 @@ void raftblk_near_step(struct raftblk_replica *rep)
 	struct raft *r = &rep->raft;
 	int slot = owner_slot(rep);
 
+	/* Only the leader compares the copies, so a transfer would end that. */
+	if (rep->verify.state != RAFTBLK_VERIFY_OFF)
+		return;
 	if (slot < 0 || r->peer[slot].id == r->id || !owner_is_busy(rep) ||
 	    !would_stay(rep, &r->config.member[slot]) || !raft_transfer_due(r, rep->now) ||
 	    r->peer[slot].counted + RAFT_HAND_OVER_LAG < r->commit ||
