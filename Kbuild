@@ -24,7 +24,7 @@ core += device/device device/stripe device/writeback
 
 # One statement for each folder, lowest first.  A folder uses only those before it.
 linux :=
-linux += $(addprefix base/,group volume cluster task state queue reserve payload)
+linux += $(addprefix base/,group volume pool cluster task state queue reserve payload)
 linux += $(addprefix net/,net conn link visitor trust listen dial answer auth loop sock stream \
 	gcm recv send pump)
 linux += $(addprefix lower/,lower io bio sync log data remote thin slots history chunk grow mark \

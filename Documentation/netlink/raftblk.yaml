@@ -954,6 +954,27 @@ attribute-sets:
         doc: >-
           Cached writes that may be lost, since the device was last opened for writing here.  No
           flush has confirmed them.
+      -
+        name: is-pool
+        value: 93
+        type: u8
+        doc: 1 for the root of a pool, whose data is the list of its volumes.  Absent otherwise.
+        checks:
+          max: 1
+      -
+        name: pool
+        value: 94
+        type: string
+        doc: The name of the pool that the volume is in.  Absent if it is in none.
+        checks:
+          max-len: 31
+      -
+        name: bare
+        value: 95
+        type: u8
+        doc: In a pool, 1 for a copy that has no block device on this machine.
+        checks:
+          max: 1
   -
     name: client
     doc: A machine that may use the volume without a disk.
@@ -1465,6 +1486,11 @@ attribute-sets:
         doc: 1 if the connections to it are encrypted.  Only while it is connected.
         checks:
           max: 1
+      -
+        name: machine
+        value: 43
+        type: u32
+        doc: In a pool, the node id that the member's machine has in the pool.
   -
     name: stats
     doc: Counters of a volume.
@@ -1777,7 +1803,8 @@ operations:
       doc: >-
         Bring up the member that is on the given device.  If its log is on another device, that one
         has to be named as well.  The copy of a shard needs the attribute shard, and its volume has
-        to be up.  With a ticket instead of a device, this machine attaches as a client.
+        to be up.  A copy in a pool needs the pool, and comes up bare.  With a ticket instead of a
+        device, this machine attaches as a client.
       attribute-set: volume
       flags: [admin-perm]
       do:
@@ -1791,7 +1818,7 @@ operations:
       doc: >-
         Take a volume down on this machine, and release its lower device.  If the device does not
         answer, the acknowledgement says so, and the device is released when it answers again.
-        The copies of shards go down with their volume.
+        The copies of shards go down with their volume.  A pool goes down only after its volumes.
       attribute-set: volume
       flags: [admin-perm]
       do:
@@ -1866,6 +1893,9 @@ operations:
             - far-leader
             - cache
             - lost-writes
+            - is-pool
+            - pool
+            - bare
             - waiting
             - lock
             - shared
@@ -1927,6 +1957,20 @@ operations:
       mcgrp: events
       event:
         attributes: [type, name, minor, node-id, role, term, token, index, error, offset, bytes, differ, mended, size, features]
+    -
+      name: attach
+      value: 8
+      doc: >-
+        Give a volume of a pool a block device on this machine.  With minor, that is the device of a
+        copy which is up and bare.  With pool, name, uuid, size and block-size, this machine uses the
+        volume without a copy; size may be less than the volume has.  The command down ends both.
+      attribute-set: volume
+      flags: [admin-perm]
+      do:
+        request:
+          attributes: [minor, pool, name, uuid, size, block-size]
+        reply:
+          attributes: [name, minor]
 
 mcast-groups:
   list:

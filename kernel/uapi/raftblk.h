@@ -349,6 +349,9 @@ enum raftblk_a_volume {
 	RAFTBLK_A_VOLUME_FAR_LEADER = 90,		/* u32 */
 	RAFTBLK_A_VOLUME_CACHE = 91,			/* u32, enum raftblk_cache_mode */
 	RAFTBLK_A_VOLUME_LOST_WRITES = 92,		/* u32 */
+	RAFTBLK_A_VOLUME_IS_POOL = 93,			/* u8 */
+	RAFTBLK_A_VOLUME_POOL = 94,			/* string */
+	RAFTBLK_A_VOLUME_BARE = 95,			/* u8 */
 
 	__RAFTBLK_A_VOLUME_MAX,
 	RAFTBLK_A_VOLUME_MAX = (__RAFTBLK_A_VOLUME_MAX - 1)
@@ -489,6 +492,7 @@ enum raftblk_a_member {
 	RAFTBLK_A_MEMBER_FENCED = 40,			/* u8 */
 	RAFTBLK_A_MEMBER_PUBLIC_KEY = 41,		/* binary */
 	RAFTBLK_A_MEMBER_ENCRYPTED = 42,		/* u8 */
+	RAFTBLK_A_MEMBER_MACHINE = 43,			/* u32 */
 
 	__RAFTBLK_A_MEMBER_MAX,
 	RAFTBLK_A_MEMBER_MAX = (__RAFTBLK_A_MEMBER_MAX - 1)
@@ -587,11 +591,12 @@ enum raftblk_a_event {
  * enum raftblk_cmd - Commands.
  * @RAFTBLK_CMD_UP: Bring up the member that is on the given device. If its log is on
  *	another device, that one has to be named as well. The copy of a shard needs the
- *	attribute shard, and its volume has to be up. With a ticket instead of a device, this
- *	machine attaches as a client.
+ *	attribute shard, and its volume has to be up. A copy in a pool needs the pool, and comes
+ *	up bare. With a ticket instead of a device, this machine attaches as a client.
  * @RAFTBLK_CMD_DOWN: Take a volume down on this machine, and release its lower device. If
  *	the device does not answer, the acknowledgement says so, and the device is released when
- *	it answers again. The copies of shards go down with their volume.
+ *	it answers again. The copies of shards go down with their volume. A pool goes down only
+ *	after its volumes.
  * @RAFTBLK_CMD_GET: Show the state of one volume, or of all, without the key.
  * @RAFTBLK_CMD_TOKEN: Show the volume's token, which another machine needs to join, and
  *	this member's secrets. A client has no such token, but its own secrets, and its ticket
@@ -602,6 +607,10 @@ enum raftblk_a_event {
  * @RAFTBLK_CMD_VERIFY: On the leader: begin or stop comparing the data of all members. The
  *	command returns at once; the command get shows the progress.
  * @RAFTBLK_CMD_EVENT: Something happened to a volume.
+ * @RAFTBLK_CMD_ATTACH: Give a volume of a pool a block device on this machine. With minor,
+ *	that is the device of a copy which is up and bare. With pool, name, uuid, size and
+ *	block-size, this machine uses the volume without a copy; size may be less than the
+ *	volume has. The command down ends both.
  */
 enum raftblk_cmd {
 	RAFTBLK_CMD_UP = 1,
@@ -611,6 +620,7 @@ enum raftblk_cmd {
 	RAFTBLK_CMD_SET = 5,
 	RAFTBLK_CMD_VERIFY = 6,
 	RAFTBLK_CMD_EVENT = 7,
+	RAFTBLK_CMD_ATTACH = 8,
 
 	__RAFTBLK_CMD_MAX,
 	RAFTBLK_CMD_MAX = (__RAFTBLK_CMD_MAX - 1)

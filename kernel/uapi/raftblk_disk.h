@@ -64,6 +64,7 @@
 #define RAFTBLK_WRITES_ONCE	0x10	/* the data area is mapped, see raftblk_disk_places */
 #define RAFTBLK_ADOPTED		0x20	/* the device had data before, see @adopted_sectors */
 #define RAFTBLK_RETIRED		0x40	/* the tool is taking the member apart; it must not start */
+#define RAFTBLK_POOLED		0x80	/* this is the root or a volume of a pool, see @pool */
 
 /*
  * Features of a volume.  A member sets a feature's bit in struct raftblk_disk_super.incompat before
@@ -83,7 +84,8 @@
 
 /*
  * Node ids of machines that use a group without being its members.  Members have lower ones.
- * A member of a root uses its shards with RAFTBLK_MACHINE_IDS + its node id in the root.
+ * A member of a root uses its shards, and the volumes of a pool of which it has no copy, with
+ * RAFTBLK_MACHINE_IDS + its node id in the root.
  */
 #define RAFTBLK_CLIENT_IDS	1000000U	/* + 1, 2, 3 and so on */
 #define RAFTBLK_MACHINE_IDS	2000000U
@@ -188,6 +190,9 @@ struct raftblk_disk_keys {
  * @shard: 0 for the root, else 1 to @shards.  The last byte of @uuid is that of the volume XOR this
  * @shard_sectors: the root only: what the volume used of each shard when the member was formatted
  *
+ * The following field is used only with RAFTBLK_POOLED, and is 0 otherwise:
+ * @pool: UUID of the pool's root.  The root has its own.  A volume also has @copies
+ *
  * The following fields are used only with RAFTBLK_WRITES_ONCE, and are 0 otherwise:
  * @unit_sectors: size of a unit of the volume, and of a slot; a power of two
  * @spare_slots: how many more slots there are than units
@@ -261,7 +266,8 @@ struct raftblk_disk_super {
 	__le32 places_blocks;
 	__le32 reserved3;
 	__le64 adopted_sectors;
-	__u8 reserved[1656];
+	__u8 pool[16];
+	__u8 reserved[1640];
 };
 
 /**
@@ -301,7 +307,7 @@ struct raftblk_disk_vote {
  *	only one of them, the configuration is joint
  * @replaces: for a learner: 0, or the member that it replaces.  When the learner has caught up, one
  *	change of the configuration gives the learner that member's role, and removes that member
- * @machine: in a shard: the node id that this member's machine has in the root; else 0
+ * @machine: in a shard or a pool: the node id that this member's machine has in the root; else 0
  * @rate_min, @rate_max: limits for reading data for other members that catch up, in bytes per
  *	second; see 'raftblk set'.  @rate_min 0: the default.  @rate_max 0: no limit
  */
@@ -503,6 +509,7 @@ struct raftblk_disk_clients {
 #define RAFTBLK_VIEW_PLAIN	0x01	/* encrypt=off */
 #define RAFTBLK_VIEW_DISCARDS	0x02	/* the sender's disk zeroes by itself */
 #define RAFTBLK_VIEW_WRITEBACK	0x04	/* cache=writeback */
+#define RAFTBLK_VIEW_WRITTEN	0x08	/* in a pool: a machine has the volume open for writing */
 
 /**
  * struct raftblk_disk_view - what a member tells the machines that use its group without a disk
@@ -538,6 +545,7 @@ struct raftblk_disk_view {
  * struct raftblk_disk_ticket - all that a client needs to use a volume.  It keeps this in a file
  * @crc: CRC32C of this struct
  * @uuid, @name, @block_size, @shards, @copies: as in struct raftblk_disk_super
+ * @is_pool: 1 if this is the root of a pool
  * @client: as in the volume's list
  * @private_key: the client's own key, for X25519
  * @view: the newest one that the client has got
@@ -553,7 +561,8 @@ struct raftblk_disk_ticket {
 	__le32 block_size;
 	__u8 shards;
 	__u8 copies;
-	__u8 reserved[2];
+	__u8 is_pool;
+	__u8 reserved[1];
 	struct raftblk_disk_client client;
 	__u8 private_key[RAFTBLK_KEY_LEN];
 	struct raftblk_disk_view view;

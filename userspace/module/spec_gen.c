@@ -370,6 +370,7 @@ static const struct spec_attr spec_set_member_attrs[] = {
 	{ SPEC_FIELD(nl_member, public_key, 41, SPEC_BINARY),
 	  .hint = SPEC_HINT_HEX, .min_len = 32, .max_len = 32 },
 	{ SPEC_FIELD(nl_member, encrypted, 42, SPEC_BOOL) },
+	{ SPEC_FIELD(nl_member, machine, 43, SPEC_U32) },
 	{ SPEC_FIELD(nl_member, part, 0, SPEC_STRING) },
 	{ SPEC_FIELD(nl_member, host, 0, SPEC_STRING) },
 	{ SPEC_FIELD(nl_member, copies, 0, SPEC_U64) },
@@ -377,7 +378,7 @@ static const struct spec_attr spec_set_member_attrs[] = {
 
 const struct spec_set spec_set_member = {
 	.attrs = spec_set_member_attrs,
-	.nr = 36,
+	.nr = 37,
 	.size = sizeof(struct nl_member),
 };
 
@@ -551,6 +552,9 @@ static const struct spec_attr spec_set_volume_attrs[] = {
 	{ SPEC_FIELD(nl_volume, cache, 91, SPEC_U32),
 	  .values = &spec_cache_mode },
 	{ SPEC_FIELD(nl_volume, lost_writes, 92, SPEC_U32) },
+	{ SPEC_FIELD(nl_volume, is_pool, 93, SPEC_BOOL) },
+	{ SPEC_FIELD(nl_volume, pool, 94, SPEC_STRING) },
+	{ SPEC_FIELD(nl_volume, bare, 95, SPEC_BOOL) },
 	{ SPEC_FIELD(nl_volume, groups, 0, SPEC_NEST),
 	  .nested = &spec_set_group, .multi = true },
 	{ SPEC_FIELD(nl_volume, device, 0, SPEC_STRING) },
@@ -564,6 +568,6 @@ static const struct spec_attr spec_set_volume_attrs[] = {
 
 const struct spec_set spec_set_volume = {
 	.attrs = spec_set_volume_attrs,
-	.nr = 92,
+	.nr = 95,
 	.size = sizeof(struct nl_volume),
 };

@@ -242,6 +242,7 @@ struct nl_member {
 	bool fenced;
 	const char *public_key;
 	bool encrypted;
+	u64 machine;
 	const char *part;
 	const char *host;
 	u64 copies;
@@ -250,7 +251,7 @@ struct nl_member {
 		u8 connected_control, connected_data, tx_bytes, rx_bytes, tx_messages, rx_messages;
 		u8 reconnects, last_error, incomplete, replaces, lag_time, runs_at, copy_at, away;
 		u8 catchup, offered_features, needs_release, troubles, unheard_ids, writes, fenced;
-		u8 public_key, encrypted, part, host, copies;
+		u8 public_key, encrypted, machine, part, host, copies;
 	} has;
 };
 extern const struct spec_set spec_set_member;
@@ -406,6 +407,9 @@ struct nl_volume {
 	u64 far_leader;
 	u64 cache;	/* enum raftblk_cache_mode */
 	u64 lost_writes;
+	bool is_pool;
+	const char *pool;
+	bool bare;
 	struct nl_group *groups;
 	const char *device;
 	const char *state;
@@ -425,8 +429,8 @@ struct nl_volume {
 		u8 offered_features, owner_wait, owner_ready, electing, leaders_lost, waiting;
 		u8 election, locks, shared, diskless, encrypt, secret_number, keys_version;
 		u8 keys_changing, secrets, ticket, client_name, clients, shards, copies, shard;
-		u8 overview, holders, writes_once, far_leader, cache, lost_writes, groups, device;
-		u8 state, cause, spare, service, why, next;
+		u8 overview, holders, writes_once, far_leader, cache, lost_writes, is_pool, pool;
+		u8 bare, groups, device, state, cause, spare, service, why, next;
 	} has;
 };
 extern const struct spec_set spec_set_volume;

@@ -43,6 +43,7 @@ void raftblk_super_encode(const struct raftblk_super *s, void *buf)
 	memcpy(d->other, s->other, sizeof(d->other));
 	memcpy(d->other_path, s->other_path, strnlen(s->other_path, sizeof(d->other_path) - 1));
 	d->starts = cpu_to_le64(s->starts);
+	memcpy(d->pool, s->pool, sizeof(d->pool));
 	d->shards = s->shards;
 	d->copies = s->copies;
 	d->shard = s->shard;
@@ -162,8 +163,10 @@ void raftblk_change_encode(const struct raftblk_change *c, struct raftblk_wire_c
 		d->part = c->writeback;
 	if (c->kind == RAFTBLK_CHANGE_SHARE)
 		d->part = c->shared;
-	if (c->kind == RAFTBLK_CHANGE_FENCE)
+	if (c->kind == RAFTBLK_CHANGE_FENCE) {
 		d->by = cpu_to_le64(c->by);
+		d->part = c->if_idle;
+	}
 	if (c->kind == RAFTBLK_CHANGE_UNFENCE)
 		d->fenced_at = cpu_to_le64(c->fenced_at);
 	if (c->kind == RAFTBLK_CHANGE_TUNE) {

@@ -35,8 +35,8 @@ static inline struct raftblk_contact raftblk_node_contact(const struct raftblk_i
 	const struct raft *r = &rep->raft;
 
 	if (ini->of_client)
-		return (struct raftblk_contact){ c->peers_gen, 0, c->leader, c->life, c->began_at,
-						 .offers = RAFTBLK_FEATURES };
+		return (struct raftblk_contact){ c->peers_gen, 0, raftblk_client_leader(c), c->life,
+						 c->began_at, .offers = RAFTBLK_FEATURES };
 	return (struct raftblk_contact){
 		r->config_gen, r->guest, r->leader, r->recall.life, r->recall.began_at,
 		.leads = r->role == RAFT_LEADER,

@@ -101,7 +101,7 @@ static bool ticket_makes_sense(const struct raftblk_disk_ticket *t)
 	return raftblk_name_ok(t->name) && raftblk_client_name_ok(t->client.name) &&
 	       raftblk_is_client(id) && id < RAFTBLK_MACHINE_IDS &&
 	       (block_size == 512 || block_size == 4096) && t->shards <= RAFTBLK_MAX_SHARDS &&
-	       !t->shards == !t->view.shard_sectors;
+	       !t->shards == !t->view.shard_sectors && !(t->shards && t->is_pool);
 }
 
 int raftblk_ticket_decode(const struct raftblk_disk_ticket *t, struct raftblk_super *s,
@@ -126,5 +126,7 @@ int raftblk_ticket_decode(const struct raftblk_disk_ticket *t, struct raftblk_su
 	s->shards = t->shards;
 	s->copies = t->copies;
 	s->shard_sectors = le64_to_cpu(t->view.shard_sectors);
+	if (t->is_pool)
+		raftblk_super_make_pool(s);
 	return 0;
 }

@@ -33,6 +33,9 @@
 	(RAFTBLK_FEATURES & ~(RAFTBLK_FEATURE_KEYS | RAFTBLK_FEATURE_LOCKS | \
 			      RAFTBLK_FEATURE_GRACE | RAFTBLK_FEATURE_CACHE))
 
+/* Those of a volume in a pool.  The keys belong to the pool. */
+#define RAFTBLK_POOLED_FEATURES	(RAFTBLK_FEATURES & ~RAFTBLK_FEATURE_KEYS)
+
 /* Those that a client can do without.  It writes through if it knows no cache. */
 #define RAFTBLK_INNER_FEATURES \
 	(RAFTBLK_FEATURE_HASHES | RAFTBLK_FEATURE_GRACE | RAFTBLK_FEATURE_CACHE)

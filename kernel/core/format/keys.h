@@ -60,12 +60,12 @@ static inline const u8 *raftblk_plain_token(const struct raftblk_secrets *s)
 }
 
 /*
- * The id under which the keyring has the peer of node @self, or 0 if the key has to tell.  A shard
- * has node ids of its own, but the keyring of its root.
+ * The id under which the keyring has the peer of node @self, or 0 if the key has to tell.  A group
+ * that @borrows has node ids of its own, but the keyring of its root.
  */
-static inline u32 raftblk_keyring_id(bool shard, u32 self, u32 peer)
+static inline u32 raftblk_keyring_id(bool borrows, u32 self, u32 peer)
 {
-	if (!shard || self > RAFTBLK_CLIENT_IDS)
+	if (!borrows || self > RAFTBLK_CLIENT_IDS)
 		return peer;
 	return peer > RAFTBLK_MACHINE_IDS ? peer - RAFTBLK_MACHINE_IDS : 0;
 }

@@ -26,6 +26,8 @@ u64 raftblk_super_offers(const struct raftblk_super *s)
 
 	if (!room)
 		return 0;
+	if (raftblk_super_in_pool(s))
+		return RAFTBLK_POOLED_FEATURES;
 	return s->shard ? RAFTBLK_SHARD_FEATURES : RAFTBLK_FEATURES;
 }
 
@@ -202,6 +204,15 @@ static bool shards_ok(const struct raftblk_super *s)
 	       (s->shard || raftblk_shard_sectors_ok(s->shards, s->shard_sectors));
 }
 
+static bool pool_ok(const struct raftblk_super *s)
+{
+	if (!(s->incompat & RAFTBLK_POOLED))
+		return true;
+	return !(s->incompat & RAFTBLK_SHARDED) && s->incompat & RAFTBLK_FEATURE_CLIENTS &&
+	       s->data_sectors && s->copies <= RAFTBLK_MEMBERS_LIMIT &&
+	       !s->copies == raftblk_super_is_pool(s);
+}
+
 /* A block of 4 KiB must be in one piece on the device. */
 static bool adopted_ok(const struct raftblk_super *s)
 {
@@ -222,6 +233,8 @@ static const char *check_super(const struct raftblk_super *s)
 		return "the superblock is damaged: bad minor number";
 	if (!shards_ok(s))
 		return "the superblock is damaged: bad number or size of shards";
+	if (!pool_ok(s))
+		return "the superblock is damaged: it is neither a pool's root nor one of its volumes";
 	if (!adopted_ok(s))
 		return "the superblock is damaged: bad size of the adopted data";
 	if (raftblk_super_features(s) & ~raftblk_super_offers(s))
@@ -267,6 +280,10 @@ static void super_from_disk(struct raftblk_super *s, const struct raftblk_disk_s
 	}
 	if (s->incompat & RAFTBLK_ADOPTED)
 		s->adopted_sectors = le64_to_cpu(d->adopted_sectors);
+	if (s->incompat & RAFTBLK_POOLED) {
+		memcpy(s->pool, d->pool, sizeof(s->pool));
+		s->copies = d->copies;
+	}
 	if (!(s->incompat & RAFTBLK_SHARDED))
 		return;
 	s->shards = d->shards;

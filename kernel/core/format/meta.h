@@ -18,7 +18,8 @@
 #define RAFTBLK_RESCUE_TERMS	65536	/* the rescue of a shard raises its term by so much */
 #define RAFTBLK_POS_MAX		(1ULL << 62)	/* maximum ring position; sums do not overflow */
 #define RAFTBLK_INCOMPAT_KNOWN	(RAFTBLK_LOG_APART | RAFTBLK_LOG_DEVICE | RAFTBLK_SHARDED | \
-				 RAFTBLK_WRITES_ONCE | RAFTBLK_ADOPTED | RAFTBLK_FEATURES)
+				 RAFTBLK_WRITES_ONCE | RAFTBLK_ADOPTED | RAFTBLK_POOLED | \
+				 RAFTBLK_FEATURES)
 
 /**
  * struct raftblk_home - where a member's disk belongs, see struct raftblk_disk_super
@@ -77,7 +78,33 @@ struct raftblk_super {
 	u64 shard_sectors;
 	struct raftblk_slot_layout once;
 	u64 adopted_sectors;
+	u8 pool[16];
 };
+
+/* Is this the root of a pool? */
+static inline bool raftblk_super_is_pool(const struct raftblk_super *s)
+{
+	return s->incompat & RAFTBLK_POOLED && !memcmp(s->pool, s->uuid, sizeof(s->pool));
+}
+
+/* Is this one of a pool's volumes? */
+static inline bool raftblk_super_in_pool(const struct raftblk_super *s)
+{
+	return s->incompat & RAFTBLK_POOLED && !raftblk_super_is_pool(s);
+}
+
+/* Does this group take machines, keys, clients and port from a root? */
+static inline bool raftblk_super_borrows(const struct raftblk_super *s)
+{
+	return s->shard || raftblk_super_in_pool(s);
+}
+
+/* Make @s, which has its UUID, the root of a pool. */
+static inline void raftblk_super_make_pool(struct raftblk_super *s)
+{
+	s->incompat |= RAFTBLK_POOLED;
+	memcpy(s->pool, s->uuid, sizeof(s->pool));
+}
 
 /* Turn the UUID of a volume into that of its shard @shard, or back. */
 static inline void raftblk_uuid_shard(u8 *uuid, u32 shard)

@@ -4,13 +4,19 @@
 #include "initiator_internal.h"
 
 /* A setting that has not changed is left alone, because it may have been set only here. */
-static void config_take(struct raftblk_client *c, const struct raftblk_config *config)
+static void settings_take(struct raftblk_client *c, const struct raftblk_config *config)
 {
-	if (config->io_timeout_ms != c->peers.io_timeout_ms)
+	if (config->io_timeout_ms != c->stored.io_timeout_ms)
 		raftblk_ini_set_io_timeout(&c->ini, c->ini.now,
 					   config->io_timeout_ms * RAFTBLK_NSEC_PER_MSEC);
-	if (config->quorum_reads != c->peers.quorum_reads)
+	if (config->quorum_reads != c->stored.quorum_reads)
 		c->quorum_reads = config->quorum_reads;
+	c->stored.io_timeout_ms = config->io_timeout_ms;
+	c->stored.quorum_reads = config->quorum_reads;
+}
+
+static void peers_take(struct raftblk_client *c, const struct raftblk_config *config)
+{
 	c->peers = *config;
 	c->peers_gen++;
 }
@@ -32,7 +38,9 @@ void raftblk_client_init(struct raftblk_client *c, const struct raftblk_super *s
 	/* The device checks the range of a request, and the leader does so again. */
 	ini->size = super->shard ? RAFTBLK_SECTOR_MAX : super->volume_sectors;
 	ini->told_size = ini->size;
-	config_take(c, peers);
+	peers_take(c, peers);
+	if (!raftblk_ini_in_pool(ini))
+		settings_take(c, peers);
 	if (!view)
 		return;
 	raftblk_roster_set(ini, peers, 0, 0);
@@ -116,12 +124,15 @@ static void view_follow(struct raftblk_client *c)
 		ini->zero_shift[kind] = min_t(u8, c->view.zero_shift[kind], RAFTBLK_ZERO_SHIFT_MAX);
 	if (ini->shard)
 		return;
-	if (c->config.index != c->peers.index) {
-		config_take(c, &c->config);
-		raftblk_ini_event(ini, RAFTBLK_EVENT_CONFIG, 0, c->peers.index);
-	}
+	settings_take(c, &c->config);
 	ini->writeback = le32_to_cpu(c->view.flags) & RAFTBLK_VIEW_WRITEBACK;
 	ini->size = max(ini->size, le64_to_cpu(c->view.sectors));
+	if (ini->borrows)
+		return;
+	if (c->config.index != c->peers.index) {
+		peers_take(c, &c->config);
+		raftblk_ini_event(ini, RAFTBLK_EVENT_CONFIG, 0, c->peers.index);
+	}
 	raftblk_view_keys(&c->view, &c->keys);
 	raftblk_roster_set(ini, &c->peers, 0, le64_to_cpu(c->view.shard_sectors));
 }
@@ -137,8 +148,8 @@ static void receive_view(struct raftblk_client *c, const struct raftblk_msg *m)
 		raftblk_ini_event(&c->ini, RAFTBLK_EVENT_REFUSED, m->from, RAFTBLK_DOUBT_CONFIG);
 		return;
 	}
-	/* The device can be read although the link to a shard's leader is cut. */
-	if (c->ini.shard && m->view.follows && !leads) {
+	/* The device can be read although the link to the leader is cut. */
+	if (c->ini.borrows && m->view.follows && !leads) {
 		raftblk_ini_event(&c->ini, RAFTBLK_EVENT_LEADER, m->view.follows, m->term);
 		c->ini.searches++;
 	}
@@ -212,7 +223,7 @@ void raftblk_client_removed(struct raftblk_client *c, u64 now)
 	raftblk_ini_remove(&c->ini, RAFTBLK_EVENT_REMOVED, c->peers.index);
 }
 
-/* The root's settings are not for the shard, except for the time-out, which may be a local one. */
+/* The root's settings stay there.  Only a shard takes the time-out, which may be a local one. */
 void raftblk_client_follow_root(struct raftblk_client *c, u64 now,
 				const struct raftblk_roster *root)
 {
@@ -222,11 +233,10 @@ void raftblk_client_follow_root(struct raftblk_client *c, u64 now,
 	if (root->removed)
 		raftblk_client_removed(c, now);
 	if (root->machines.index != c->peers.index && !ini->removed) {
-		c->peers = root->machines;
-		c->peers_gen++;
+		peers_take(c, &root->machines);
 		ini->searches++;
 	}
-	if (root->io_timeout_ns != ini->params.io_timeout_ns)
+	if (ini->shard && root->io_timeout_ns != ini->params.io_timeout_ns)
 		raftblk_ini_set_io_timeout(ini, now, root->io_timeout_ns);
 	if (ini->roster.away & ~root->away)
 		ini->searches++;
@@ -252,13 +262,15 @@ void raftblk_client_stop(struct raftblk_client *c, u64 now)
 static void client_settle(struct raftblk_client *c)
 {
 	struct raftblk_initiator *ini = &c->ini;
+	/* Only an answer to a wish says who the owner is, and when it has closed the device. */
+	bool watches = c->leads && le32_to_cpu(c->view.flags) & RAFTBLK_VIEW_WRITTEN;
 	enum raftblk_wish_kind wish;
 
 	ini->busy = false;
 	c->leader = raftblk_forward_hears(ini) ? ini->forward.leader : 0;
 	raftblk_ini_step(ini, c->life, c->leader);
 	wish = raftblk_owner_wish(ini);
-	raftblk_forward_step(ini, wish, 0, !raftblk_forward_sleeps(ini, wish));
+	raftblk_forward_step(ini, wish, 0, !raftblk_forward_sleeps(ini, wish, watches));
 	/* The leader may be on a machine that had no copy when it was last asked. */
 	if (ini->forward.asleep || c->leader) {
 		c->search_at = 0;
@@ -280,7 +292,7 @@ bool raftblk_client_next(struct raftblk_client *c, u64 now, u32 ready, struct ra
 		raftblk_ini_end_all(ini, ini->refusal);
 	else if (ini->busy)
 		client_settle(c);
-	if (raftblk_ini_is_root(ini))
+	if (ini->lends)
 		raftblk_roster_update(ini, ~le16_to_cpu(c->view.good) & ((1U << c->peers.nr) - 1),
 				      ini->removed);
 	if (raftblk_ini_next(ini, a) || raftblk_event_next(ini, a))
@@ -289,6 +301,21 @@ bool raftblk_client_next(struct raftblk_client *c, u64 now, u32 ready, struct ra
 	route.holding = raftblk_owner_insists(ini);
 	a->type = RAFTBLK_ACT_SEND;
 	return !ini->refusal && raftblk_forward_poll(ini, &route, ready, &a->msg);
+}
+
+/* A client in a pool knows the members by their machines, and asks nobody while it sleeps. */
+u32 raftblk_client_leader(const struct raftblk_client *c)
+{
+	const struct raftblk_roster *r = &c->ini.roster;
+	int slot = raftblk_config_find(&r->machines, c->leads);
+	bool waits = !c->ini.forward.asleep &&
+		     c->ini.now > c->ini.forward.fine_at + c->ini.params.election_ns;
+
+	if (!raftblk_ini_in_pool(&c->ini))
+		return c->leader;
+	if (!c->leader && (slot < 0 || r->away & (1U << slot) || waits))
+		return 0;
+	return c->leads ? le32_to_cpu(c->view.leader) : 0;
 }
 
 /* The setting may be that of an old ticket until a leader has sent its view. */

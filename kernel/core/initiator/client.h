@@ -8,14 +8,15 @@
 /**
  * struct raftblk_client - a machine that uses a group, and is no member
  * @life: see raftblk_life(); it began at @began_at
- * @peers: whom the caller dials.  For a shard, these are the members of the root, because any of
- *	those machines may have a copy.  @peers_gen counts the changes
+ * @peers: whom the caller dials.  In a group that borrows, these are the members of the root,
+ *	because any of those machines may have a copy.  @peers_gen counts the changes
  * @keys: their public keys
  * @leader: the peer that answers the wishes, or 0
  * @view, @config: the newest view, and its configuration.  Both are zeros if there was none
  * @leads: the peer that has sent that view as the leader of @term; 0: it has stopped leading
  * @search_at: when to raise ini.searches, if no leader answers until then; 0: one answers
  * @quorum_reads, @rate_min, @rate_max: a client takes and shows these settings, to no effect
+ * @stored: the settings that the configuration had last
  * @incoming: work space
  */
 struct raftblk_client {
@@ -34,16 +35,23 @@ struct raftblk_client {
 	bool quorum_reads;
 	u64 rate_min;
 	u64 rate_max;
+	struct {
+		u32 io_timeout_ms;
+		bool quorum_reads;
+	} stored;
 	struct raftblk_config incoming;
 };
 
 #define raftblk_client_of(i)	container_of(i, struct raftblk_client, ini)
 
-/* @super and @view come from the ticket.  A shard has no @view. */
+/* @super and @view come from the ticket.  A group that borrows has no @view. */
 void raftblk_client_init(struct raftblk_client *c, const struct raftblk_super *super,
 			 const struct raftblk_config *peers, const struct raftblk_disk_view *view,
 			 const struct raftblk_ini_params *params,
 			 const struct raftblk_payload_ops *ops, u64 now, u64 life);
+
+/* The node id of the leader, for users; 0: none answers. */
+u32 raftblk_client_leader(const struct raftblk_client *c);
 
 /* These work as their namesakes in replica.h.  The actions are SEND, DONE, OPENED and EVENT. */
 bool raftblk_client_next(struct raftblk_client *c, u64 now, u32 ready, struct raftblk_action *a);

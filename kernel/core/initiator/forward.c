@@ -135,15 +135,19 @@ void raftblk_ini_stir(struct raftblk_initiator *ini, u64 now)
 	ini->forward.used_at = now;
 }
 
-/* A claim does not have to be kept up, so the client of a shard lets the shard go quiet. */
-bool raftblk_forward_sleeps(struct raftblk_initiator *ini, enum raftblk_wish_kind wish)
+/*
+ * A claim does not have to be kept up, so the client of a shard lets the shard go quiet.  In a
+ * pool, the leader has to hear from a writer.
+ */
+bool raftblk_forward_sleeps(struct raftblk_initiator *ini, enum raftblk_wish_kind wish,
+			    bool watches)
 {
 	struct raftblk_forward *f = &ini->forward;
 
-	if (requests_wait(ini) || ini->owner.seeks ||
-	    (wish != RAFTBLK_WISH_NONE && wish != RAFTBLK_WISH_WRITE))
+	if (watches || requests_wait(ini) || ini->owner.seeks ||
+	    (wish != RAFTBLK_WISH_NONE && (wish != RAFTBLK_WISH_WRITE || !ini->shard)))
 		f->used_at = ini->now;
-	f->asleep = ini->shard &&
+	f->asleep = ini->borrows &&
 		    raftblk_ini_due(ini, f->used_at + AWAKE_TIMES * ini->params.election_ns);
 	return f->asleep;
 }

@@ -9,6 +9,8 @@ void raftblk_ini_init(struct raftblk_initiator *ini, const struct raftblk_super 
 	ini->id = super->node_id;
 	ini->shard = super->shard;
 	ini->shards = super->shards;
+	ini->borrows = raftblk_super_borrows(super);
+	ini->lends = raftblk_ini_is_root(ini) || raftblk_super_is_pool(super);
 	ini->roster.shard_sectors = super->shard_sectors;
 	ini->params = *params;
 	ini->config = config;

@@ -27,6 +27,8 @@ struct raftblk_ini_params {
  * struct raftblk_initiator - how this machine uses one group
  * @of_client: it is in a struct raftblk_client, not in a member
  * @id, @shard, @shards: see struct raftblk_super
+ * @borrows: machines, keys and clients are those of a root.  Such a group may go quiet
+ * @lends: this is such a root: that of a pool, or of a volume with shards
  * @config: the members, in the order of the bits of "ready"
  * @put: drops a reference to a payload
  * @now: time of the newest event
@@ -48,6 +50,8 @@ struct raftblk_initiator {
 	u32 id;					/* initiator.c */
 	u32 shard;				/* initiator.c */
 	u32 shards;				/* initiator.c */
+	bool borrows;				/* initiator.c */
+	bool lends;				/* initiator.c */
 	struct raftblk_ini_params params;	/* initiator.c, request.c */
 	const struct raftblk_config *config;	/* initiator.c */
 	void (*put)(struct raftblk_payload *p);
@@ -133,6 +137,22 @@ static inline bool raftblk_ini_is_root(const struct raftblk_initiator *ini)
 	return ini->shards && !ini->shard;
 }
 
+/* Is it a volume of a pool?  That borrows as a shard does, but is a device of its own. */
+static inline bool raftblk_ini_in_pool(const struct raftblk_initiator *ini)
+{
+	return ini->borrows && !ini->shard;
+}
+
+/* Where to reach member @m.  In a pool, that follows its machine. */
+static inline const struct raftblk_addr *raftblk_ini_address(const struct raftblk_initiator *ini,
+							     const struct raftblk_member *m)
+{
+	const struct raftblk_config *machines = &ini->roster.machines;
+	int slot = raftblk_ini_in_pool(ini) ? raftblk_config_find(machines, m->machine) : -1;
+
+	return slot < 0 ? &m->addr : &machines->member[slot].addr;
+}
+
 /* The size of the device.  Not for a shard. */
 static inline u64 raftblk_ini_sectors(const struct raftblk_initiator *ini)
 {
@@ -172,7 +192,7 @@ void raftblk_ini_lose(struct raftblk_initiator *ini, u64 now);
  * follows the gap.  It keeps its right until the last close, because its service may still run.
  */
 void raftblk_ini_spoil(struct raftblk_initiator *ini);
-/* The client of a shard: something is about to happen, so look for the leader. */
+/* A client that may sleep: something is about to happen, so look for the leader. */
 void raftblk_ini_stir(struct raftblk_initiator *ini, u64 now);
 /* While @on, this owner lets other nodes open. */
 void raftblk_ini_yield(struct raftblk_initiator *ini, u64 now, bool on);
@@ -208,7 +228,7 @@ void raftblk_ini_event3(struct raftblk_initiator *ini, enum raftblk_event_kind t
 #define raftblk_ini_event(ini, type, a, b)	raftblk_ini_event3(ini, type, a, b, 0)
 bool raftblk_event_next(struct raftblk_initiator *ini, struct raftblk_action *a);
 void raftblk_size_next(struct raftblk_initiator *ini, struct raftblk_action *a);
-/* Not for a shard: these are committed as of entry @index. */
+/* Not for a group that borrows: these are committed as of entry @index. */
 void raftblk_roster_set(struct raftblk_initiator *ini, const struct raftblk_config *machines,
 			u64 index, u64 shard_sectors);
 /* For a root; see struct raftblk_roster. */

@@ -32,7 +32,8 @@ void raftblk_stream_renew(struct raftblk_initiator *ini);
 void raftblk_numbered_expire(struct raftblk_initiator *ini);
 
 /* forward.c */
-bool raftblk_forward_sleeps(struct raftblk_initiator *ini, enum raftblk_wish_kind wish);
+bool raftblk_forward_sleeps(struct raftblk_initiator *ini, enum raftblk_wish_kind wish,
+			    bool watches);
 void raftblk_receive_progress(struct raftblk_initiator *ini, const struct raftblk_msg *m);
 
 /* read.c */

@@ -21,12 +21,12 @@ struct raftblk_events {
 };
 
 /**
- * struct raftblk_roster - who may use a volume.  A shard has a copy of that of its root
+ * struct raftblk_roster - who may use a volume.  A group that borrows has that of its root
  * @version: grows with each change of these fields, or of the keyring
  * @index: the root has committed this entry, and none of the rest comes from a later one
  * @client, @added: the ids in struct raftblk_disk_clients, and its count
  *
- * The rest is kept up to date only if the volume has shards:
+ * The rest is kept up to date only if the root lends:
  * @machines: the committed configuration of the root
  * @away: bit i: machines.member[i] does not answer
  * @stale: the root has stopped or was removed here, so it hears of no more changes

@@ -18,6 +18,7 @@
  * @kind: RAFTBLK_ASKER_SELF: the change has not come over the network
  * @public_key: its own key
  * @token: with RAFTBLK_ASKER_TOKEN and RAFTBLK_ASKER_CLIENT
+ * @client: with RAFTBLK_ASKER_CLIENT: 0, or the client that has this token and key in the root
  * @clock: this machine's time when the request came, in seconds since 1970
  */
 struct raftblk_asker {
@@ -29,6 +30,7 @@ struct raftblk_asker {
 	} kind;
 	u8 public_key[RAFTBLK_KEY_LEN];
 	u8 token[RAFTBLK_KEY_LEN];
+	u32 client;
 	u64 clock;
 };
 
@@ -49,6 +51,7 @@ struct raftblk_asker {
  *	the id under which it writes there, or 0
  * @epoch: SHARE, for a shard: the root's newest token.  An owner with a lower epoch loses its right
  * @by: FENCE: node id of the member that asks, or 0
+ * @if_idle: FENCE: refuse if @to has the device open for writing
  * @fenced_at: UNFENCE: index of the entry that has fenced the member: the version of its row
  * @learner: JOIN: the joiner stays a learner.  Ignored with @witness or @member.replaces
  * @witness: JOIN: the joiner is a witness.  It becomes a voter when it has the log
@@ -97,7 +100,7 @@ struct raftblk_asker {
  *   replaced, or replaces another one; -EADDRINUSE: another member has that address; -EINVAL: bad
  *   address; -EBUSY: the member is the last voter with data; -ETXTBSY: the member has the device
  *   open for writing; -EHOSTDOWN: the other voters that can be reached are no majority
- * - REMOVE: -ESTALE: a shard would lack a copy
+ * - REMOVE: -ESTALE: a shard, or a volume of a pool, would lack a copy
  * - JOIN: -ENOENT: there is no member to replace; -ENOSPC: too many members;
  *   -EOPNOTSUPP: a member with data cannot replace a witness, nor the reverse, and a volume with
  *   shards has neither witnesses nor learners; -EIDRM: the joiner
@@ -119,7 +122,7 @@ struct raftblk_asker {
  * - SHARDS: -EOPNOTSUPP: this is no root; -EINVAL: not whole stripes, or too large; -ERANGE: it
  *   would shrink
  * - KEYS: -ENOSPC: there is no room for another token
- * - FENCE: -EACCES: member @by is fenced itself
+ * - FENCE: -EACCES: member @by is fenced itself; -ETXTBSY: see @if_idle
  * - UNFENCE: -ESTALE: member @who is fenced by the committed entry @room, not by @fenced_at.  So
  *   with a @fenced_at of 0, UNFENCE only asks
  * - SHARE: -EBUSY: a service, or a keeper, has the volume; -ETXTBSY: several machines write
@@ -141,6 +144,7 @@ struct raftblk_change {
 	bool shared;
 	u64 epoch;
 	u32 by;
+	bool if_idle;
 	u64 fenced_at;
 	bool learner;
 	bool witness;

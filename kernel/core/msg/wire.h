@@ -271,6 +271,7 @@ struct raftblk_wire_noise_1 {
  * @node_id: id of the new member; 0 in answer to RAFTBLK_JOIN_LOOK
  * @config, @config_index: the newest committed configuration, and the entry that set it
  * @shards, @copies: see struct raftblk_disk_super
+ * @is_pool: 1 if this is the root of a pool
  * @leader: with EREMOTE: the member to ask instead
  */
 struct raftblk_wire_join_resp {
@@ -283,7 +284,8 @@ struct raftblk_wire_join_resp {
 	__le32 extent_sectors;
 	__u8 shards;
 	__u8 copies;
-	__le16 reserved;
+	__u8 is_pool;
+	__u8 reserved;
 	struct raftblk_disk_member leader;
 	__le64 config_index;
 	struct raftblk_disk_config config;

@@ -70,7 +70,8 @@ static int decode_fence(struct raftblk_change *c, const struct raftblk_wire_chan
 		c->fenced_at = le64_to_cpu(d->fenced_at);
 	else
 		c->by = le64_to_cpu(d->by);
-	return !d->to || d->part || d->family || d->port || d->rate_max ? -EPROTO : 0;
+	c->if_idle = c->kind == RAFTBLK_CHANGE_FENCE && d->part;
+	return !d->to || d->part > c->if_idle || d->family || d->port || d->rate_max ? -EPROTO : 0;
 }
 
 static int decode_tune(struct raftblk_change *c, const struct raftblk_wire_change *d)

@@ -41,6 +41,6 @@ void raftblk_diskless_settle(struct raftblk_replica *rep)
 	if (!raftblk_forward_hears(&rep->ini) && rep->now >= rep->ini.forward.wish_at)
 		guest_next(rep);
 	raftblk_local_step(rep);
-	if (raftblk_ini_is_root(&rep->ini))
+	if (rep->ini.lends)
 		raftblk_roster_step(rep);
 }

@@ -194,7 +194,7 @@ void raftblk_replica_receive(struct raftblk_replica *rep, u64 now, struct raftbl
 
 	raftblk_replica_wake(rep, now);
 	if (is_heeded(rep, kind, m)) {
-		if (rep->super.shard)
+		if (rep->ini.borrows)
 			raftblk_quiet_hears(rep, m);
 		if (kind->consensus && !rep->fault)
 			receive_consensus(rep, now, m);
@@ -227,7 +227,19 @@ static bool is_busy(const struct raftblk_replica *rep)
 	return r->incomplete || r->proof.index || r->stuck.disk || r->follow.behind ||
 	       !r->recall.sure || rep->lost.list.nr || rep->serve.end || rep->served.nr ||
 	       rep->verify.state != RAFTBLK_VERIFY_OFF || raftblk_repair_is_active(rep) ||
-	       !list_empty(&rep->change.waiting);
+	       !list_empty(&rep->change.waiting) || !list_empty(&rep->ini.owner.opens) ||
+	       (!rep->super.shard && !list_empty(&rep->ini.read.waiting));
+}
+
+/* A volume of a pool is not quiet while it has a writer, because take-over goes by its answers. */
+static bool is_written(struct raftblk_replica *rep)
+{
+	u32 writer;
+
+	if (rep->super.shard)
+		return false;
+	return raftblk_owner_wish(&rep->ini) != RAFTBLK_WISH_NONE ||
+	       (raft_leads(&rep->raft) && raftblk_writers_held(rep, 0, &writer));
 }
 
 /* This runs after each event, so it leaves out parts that have nothing to do. */
@@ -268,10 +280,10 @@ static void replica_settle(struct raftblk_replica *rep)
 		raftblk_serve_step(rep);
 	if (rep->serve.end || rep->verify.state != RAFTBLK_VERIFY_OFF)
 		raftblk_verify_step(rep);
-	if (rep->super.shard)
-		raftblk_quiet_step(rep, is_busy(rep));
+	if (rep->ini.borrows)
+		raftblk_quiet_step(rep, is_busy(rep), is_written(rep));
 	raftblk_health_step(rep);
-	if (raftblk_ini_is_root(&rep->ini))
+	if (rep->ini.lends)
 		raftblk_roster_step(rep);
 	if (rep->viewers.nr)
 		raftblk_view_step(rep);
@@ -446,7 +458,7 @@ bool raftblk_replica_next(struct raftblk_replica *rep, u64 now, u32 ready,
 		}
 		if (rep->fault && raftblk_replica_is_diskless(rep))
 			return diskless_next(rep, ready, a);
-		if (rep->fault && raftblk_ini_is_root(&rep->ini))
+		if (rep->fault && rep->ini.lends)
 			raftblk_roster_step(rep);
 		if (rep->fault)
 			raftblk_replica_end_all(rep);

@@ -4,8 +4,8 @@
 
 static u8 oldest_version(const struct raftblk_handshake *h)
 {
-	return h->needs & RAFTBLK_FEATURE_KEYS || h->secrets.keys.version || h->shard ||
-	       h->by_client ?
+	return h->needs & RAFTBLK_FEATURE_KEYS || h->secrets.keys.version ||
+	       raftblk_handshake_borrows(h) || h->by_client ?
 	       RAFTBLK_HANDSHAKE_NOISE : RAFTBLK_HANDSHAKE_MAC;
 }
 

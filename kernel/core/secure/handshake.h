@@ -21,6 +21,7 @@
  * The client sets the fields above.  The server takes them from HELLO.  Both set these:
  * @id, @incarnation, @secrets, @mine: this side, and its greeting
  * @shard: the group is a shard, and @secrets are those of its root
+ * @pooled: the same for a volume of a pool
  * @offers, @needs: the features that this side has, and those that the other side must have
  * @has_gcm: this side has AES-256-GCM in hardware
  * @looped: the caller knows that both ends of the connection are its own, on this machine
@@ -57,6 +58,7 @@ struct raftblk_handshake {
 	struct raftblk_secrets secrets;
 	struct raftblk_disk_client client;
 	bool shard;
+	bool pooled;
 	struct raftblk_greeting mine;
 	u64 offers;
 	u64 needs;
@@ -89,6 +91,11 @@ struct raftblk_handshake {
 		u8 noise[RAFTBLK_NOISE_3_BYTES + sizeof(struct raftblk_wire_intro)];
 	} body;
 };
+
+static inline bool raftblk_handshake_borrows(const struct raftblk_handshake *h)
+{
+	return h->shard || h->pooled;
+}
 
 /*
  * Each of these functions sets @out to the message to send.  Its type is 0 if there is none.  After

@@ -61,14 +61,16 @@ static bool client_is_trusted(const struct raftblk_handshake *h)
 
 static bool key_is_trusted(const struct raftblk_handshake *h, bool server)
 {
+	bool borrows = raftblk_handshake_borrows(h);
+
 	/* With a token, nobody knows the other's key.  So the psk has to do. */
 	if (h->by_token)
 		return true;
 	if (h->by_client)
 		return server ? client_is_trusted(h) : member_is_trusted(h);
-	if (raftblk_is_client(h->peer_id) && (!h->shard || h->peer_id <= RAFTBLK_MACHINE_IDS))
+	if (raftblk_is_client(h->peer_id) && (!borrows || h->peer_id <= RAFTBLK_MACHINE_IDS))
 		return false;
-	return raftblk_keys_trust(&h->secrets.keys, raftblk_keyring_id(h->shard, h->id, h->peer_id),
+	return raftblk_keys_trust(&h->secrets.keys, raftblk_keyring_id(borrows, h->id, h->peer_id),
 				  h->noise.their_key, h->number);
 }
 
@@ -199,6 +201,9 @@ static const u8 *proof_wanted(struct raftblk_handshake *h)
 	h->number = le32_to_cpu(h->hello.number);
 	/* A shard lets in whoever its root has let in, and asks no more. */
 	if (h->shard && h->role == RAFTBLK_CONN_JOIN && (h->by_token || h->by_client))
+		return NULL;
+	/* A token is for joining the pool.  Its clients may ask a volume for locks. */
+	if (h->pooled && h->by_token)
 		return NULL;
 	if (h->by_client)
 		return raftblk_key_is_set(h->client.token) ? h->client.token : NULL;

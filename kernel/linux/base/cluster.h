@@ -11,7 +11,7 @@
 struct raftblk_group;
 
 /**
- * struct raftblk_cluster - all groups of a volume use it
+ * struct raftblk_cluster - all groups of a volume use it, and all volumes of a pool
  * @self: this machine's id, secrets and port
  * @is_client: this machine has a @ticket, not a disk
  * @lock: protects the fields below.  Only the root's worker writes them
@@ -31,7 +31,7 @@ struct raftblk_cluster {
 struct raftblk_cluster *raftblk_cluster_alloc(const struct raftblk_super *self);
 /* The root's worker, or before it starts: let other tasks see keyring, clients and roster. */
 void raftblk_keys_publish(struct raftblk_group *grp);
-/* A shard's worker, or before it starts: take the root's roster.  Return true if it is new. */
+/* The worker of a group that borrows, or before it starts.  Return true if the roster is new. */
 bool raftblk_roster_fetch(struct raftblk_group *grp);
 /* Get this machine's secrets, with that keyring.  The caller erases them. */
 void raftblk_keys_get(struct raftblk_cluster *c, struct raftblk_secrets *s);

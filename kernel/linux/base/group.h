@@ -48,6 +48,7 @@ struct task_struct;
 #define RAFTBLK_GRP_ASKED	5	/* for the worker: somebody wants to know the state */
 #define RAFTBLK_GRP_RESUMED	6	/* for the worker: the machine continues from a snapshot */
 #define RAFTBLK_GRP_ENDING	7	/* the worker ends when no I/O is left in flight */
+#define RAFTBLK_GRP_BARE	8	/* a copy in a pool that has no /dev/raftblkN so far */
 
 /**
  * struct raftblk_group_ops - what a copy and a client do differently; see run/copy.c and client.c
@@ -92,7 +93,7 @@ struct raftblk_group_ops {
  * @flags: RAFTBLK_GRP_*
  * @vol: the volume.  A shard's copy finds it when it has read its superblock
  * @shard: 0 for the volume's root
- * @label: name of the volume and number of the shard, for messages
+ * @label: name of the volume, with its pool or the number of the shard, for messages
  * @super: superblock as read at the start, or what a ticket says.  While the group is up, only
  *	data_sectors changes, and only the worker changes it
  * @ini: the initiator of the replica or client.  Only the worker follows the pointer
@@ -127,7 +128,7 @@ struct raftblk_group {
 	unsigned long flags;
 	struct raftblk_volume *vol;
 	u32 shard;
-	char label[RAFTBLK_NAME_LEN + sizeof(", shard 64")];
+	char label[2 * RAFTBLK_NAME_LEN];
 	struct raftblk_super super;
 
 	struct raftblk_initiator *ini;
@@ -168,6 +169,17 @@ struct raftblk_group {
 static inline bool raftblk_group_is_copy(const struct raftblk_group *grp)
 {
 	return grp->ops->is_copy;
+}
+
+/* Does it take machines and keys from another group? */
+static inline bool raftblk_group_borrows(const struct raftblk_group *grp)
+{
+	return grp->shard || grp->vol->pool;
+}
+
+static inline bool raftblk_group_is_bare(const struct raftblk_group *grp)
+{
+	return test_bit(RAFTBLK_GRP_BARE, &grp->flags);
 }
 
 /* A witness has no data area, so nobody can open the device here. */

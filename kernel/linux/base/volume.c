@@ -12,6 +12,8 @@ struct raftblk_volume *raftblk_volume_alloc(struct raftblk_group *root)
 	if (!vol)
 		return NULL;
 	vol->root = root;
+	INIT_LIST_HEAD(&vol->in_pool);
+	INIT_LIST_HEAD(&vol->lent);
 	mutex_init(&vol->admin);
 	spin_lock_init(&vol->lock);
 	spin_lock_init(&vol->cache_lock);
@@ -25,7 +27,10 @@ struct raftblk_volume *raftblk_volume_alloc(struct raftblk_group *root)
 
 void raftblk_volume_free(struct raftblk_volume *vol)
 {
-	kvfree_sensitive(vol->cluster, sizeof(*vol->cluster));
+	if (vol->pool)
+		raftblk_group_put(vol->pool->root);
+	else
+		kvfree_sensitive(vol->cluster, sizeof(*vol->cluster));
 	kfree(vol->disk);
 	kvfree(vol->cache);
 	kvfree(vol);

@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: GPL-2.0 */
 /*
  * A volume on this machine: /dev/raftblkN, and the groups behind it (group.h).  A plain volume has
- * only its root.  With shards, it also has a client of each shard, and copies of some.
+ * only its root.  With shards, it also has a client of each shard, and copies of some.  A volume of
+ * a pool has only its root, too, but shares the cluster of the pool's own volume.
  */
 #ifndef RAFTBLK_VOLUME_H
 #define RAFTBLK_VOLUME_H
@@ -20,22 +21,28 @@ struct raftblk_writeback;
 /**
  * struct raftblk_volume - is freed with its root, so a reference to that holds both
  * @cluster: machines and keys
+ * @pool: NULL, or the volume that has the catalog and the @cluster.  This holds a reference to it
+ * @in_pool: in @pool->lent, under @pool->lock
  * @disk: the block device, see dev/blk.h
  * @minor: N of /dev/raftblkN
  * @shards: their number; 0 in a plain volume
  * @cache: NULL until the disk is first opened with cache=writeback
  * @cache_lock: protects @cache.  No other lock is taken under it
- * @admin: held while a copy comes into @copy, and while the root begins to go down
+ * @admin: held while a copy comes into @copy or a volume into @lent, while a bare copy gets its
+ *	device, and while the root begins to go down
  * @lock: protects the fields below.  No other lock of the module is taken under it
  * @device: the right to write to all shards, see device.h
  * @opener: waits while @device is opening
  * @led: bit i: shard i + 1 has had a leader
+ * @lent: of a pool: its volumes on this machine
  * @client, @copy: by the shard's number - 1, or NULL.  While the disk takes requests, @client does
  *	not change and needs no lock
  */
 struct raftblk_volume {
 	struct raftblk_group *root;
 	struct raftblk_cluster *cluster;
+	struct raftblk_volume *pool;
+	struct list_head in_pool;
 	struct raftblk_gendisk *disk;
 	u32 minor;
 	u32 shards;
@@ -46,6 +53,7 @@ struct raftblk_volume {
 	struct raftblk_device device;
 	wait_queue_head_t opener;
 	u64 led;
+	struct list_head lent;
 	struct raftblk_group *client[RAFTBLK_MAX_SHARDS];
 	struct raftblk_group *copy[RAFTBLK_MAX_SHARDS];
 };

@@ -271,14 +271,11 @@ static int where_of(struct genl_info *info, struct raftblk_where *where)
 	return 0;
 }
 
-static int run_up(struct genl_info *info, struct sk_buff *reply)
+/* Tell of @grp, which has come up, and drop the reference to it. */
+static int answer_up(struct raftblk_group *grp, struct sk_buff *reply)
 {
-	struct raftblk_where where = { };
-	struct raftblk_group *grp;
-	int err = where_of(info, &where) ?: raftblk_volume_up(&where, info->extack, &grp);
+	int err;
 
-	if (err)
-		return err;
 	raftblk_netlink_event(grp, &(struct raftblk_event){ .type = RAFTBLK_EVENT_UP });
 	err = nla_put_string(reply, RAFTBLK_A_VOLUME_NAME, grp->super.name) ?:
 	      nla_put_u32(reply, RAFTBLK_A_VOLUME_MINOR, grp->vol->minor);
@@ -286,9 +283,72 @@ static int run_up(struct genl_info *info, struct sk_buff *reply)
 	return err;
 }
 
+static int run_up(struct genl_info *info, struct sk_buff *reply)
+{
+	struct raftblk_where where = { };
+	struct raftblk_group *grp;
+
+	return where_of(info, &where) ?: raftblk_volume_up(&where, info->extack, &grp) ?:
+	       answer_up(grp, reply);
+}
+
 int raftblk_nl_up_doit(struct sk_buff *req, struct genl_info *info)
 {
 	return raftblk_netlink_wait(info, run_up);
+}
+
+static int attach_copy(struct genl_info *info, struct raftblk_group **out)
+{
+	struct raftblk_group *grp = find_volume(info);
+	int err = IS_ERR(grp) ? PTR_ERR(grp) : raftblk_volume_attach(grp, info->extack);
+
+	if (err && !IS_ERR(grp))
+		raftblk_group_put(grp);
+	*out = grp;
+	return err;
+}
+
+static int attach_client(struct genl_info *info, struct raftblk_group **out)
+{
+	struct nlattr **a = info->attrs;
+	struct raftblk_group *root;
+	struct raftblk_borrowed b;
+	int err = -ENXIO;
+
+	if (!a[RAFTBLK_A_VOLUME_NAME] || !a[RAFTBLK_A_VOLUME_UUID] || !a[RAFTBLK_A_VOLUME_SIZE] ||
+	    !a[RAFTBLK_A_VOLUME_BLOCK_SIZE]) {
+		GENL_SET_ERR_MSG(info, "the volume's name, UUID, size or block size is missing");
+		return -EINVAL;
+	}
+	root = raftblk_volume_find(nla_data(a[RAFTBLK_A_VOLUME_POOL]), 0, U32_MAX);
+	b = (struct raftblk_borrowed){
+		.pool = root ? root->vol : NULL,
+		.name = nla_data(a[RAFTBLK_A_VOLUME_NAME]),
+		.uuid = nla_data(a[RAFTBLK_A_VOLUME_UUID]),
+		.sectors = nla_get_u64(a[RAFTBLK_A_VOLUME_SIZE]) >> 9,
+		.block_size = nla_get_u32(a[RAFTBLK_A_VOLUME_BLOCK_SIZE]),
+	};
+	if (root && raftblk_super_is_pool(&root->super))
+		err = raftblk_volume_up(&(struct raftblk_where){ .borrowed = &b }, info->extack, out);
+	else
+		GENL_SET_ERR_MSG(info, "no such pool is up on this machine; 'raftblk status' lists what is");
+	if (root)
+		raftblk_group_put(root);
+	return err;
+}
+
+static int run_attach(struct genl_info *info, struct sk_buff *reply)
+{
+	struct raftblk_group *grp;
+	int err = info->attrs[RAFTBLK_A_VOLUME_POOL] ? attach_client(info, &grp) :
+						       attach_copy(info, &grp);
+
+	return err ?: answer_up(grp, reply);
+}
+
+int raftblk_nl_attach_doit(struct sk_buff *req, struct genl_info *info)
+{
+	return raftblk_netlink_wait(info, run_attach);
 }
 
 static int run_down(struct genl_info *info, struct sk_buff *reply)

@@ -58,6 +58,16 @@ static const struct nla_policy raftblk_verify_nl_policy[RAFTBLK_A_VOLUME_SHARD +
 	[RAFTBLK_A_VOLUME_SHARD] = NLA_POLICY_RANGE(NLA_U32, 1, 64),
 };
 
+/* RAFTBLK_CMD_ATTACH */
+static const struct nla_policy raftblk_attach_nl_policy[RAFTBLK_A_VOLUME_POOL + 1] = {
+	[RAFTBLK_A_VOLUME_NAME] = { .type = NLA_NUL_STRING, .len = 31, },
+	[RAFTBLK_A_VOLUME_MINOR] = { .type = NLA_U32, },
+	[RAFTBLK_A_VOLUME_UUID] = NLA_POLICY_EXACT_LEN(16),
+	[RAFTBLK_A_VOLUME_SIZE] = { .type = NLA_U64, },
+	[RAFTBLK_A_VOLUME_BLOCK_SIZE] = { .type = NLA_U32, },
+	[RAFTBLK_A_VOLUME_POOL] = { .type = NLA_NUL_STRING, .len = 31, },
+};
+
 static const struct genl_ops raftblk_nl_ops[] = {
 	{
 		.cmd		= RAFTBLK_CMD_UP,
@@ -100,6 +110,13 @@ static const struct genl_ops raftblk_nl_ops[] = {
 		.doit		= raftblk_nl_verify_doit,
 		.policy		= raftblk_verify_nl_policy,
 		.maxattr	= RAFTBLK_A_VOLUME_SHARD,
+		.flags		= GENL_ADMIN_PERM,
+	},
+	{
+		.cmd		= RAFTBLK_CMD_ATTACH,
+		.doit		= raftblk_nl_attach_doit,
+		.policy		= raftblk_attach_nl_policy,
+		.maxattr	= RAFTBLK_A_VOLUME_POOL,
 		.flags		= GENL_ADMIN_PERM,
 	},
 };

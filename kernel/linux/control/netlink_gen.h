@@ -19,6 +19,7 @@ int raftblk_nl_get_dumpit(struct sk_buff *skb, struct netlink_callback *cb);
 int raftblk_nl_token_doit(struct sk_buff *skb, struct genl_info *info);
 int raftblk_nl_set_doit(struct sk_buff *skb, struct genl_info *info);
 int raftblk_nl_verify_doit(struct sk_buff *skb, struct genl_info *info);
+int raftblk_nl_attach_doit(struct sk_buff *skb, struct genl_info *info);
 
 enum {
 	RAFTBLK_NLGRP_EVENTS,

@@ -478,7 +478,7 @@ int raftblk_gendisk_requests_init(struct raftblk_gendisk *d, const struct raftbl
 	int err, i;
 
 	d->submit = vol->shards ? blk_to_shards :
-		    vol->cluster->is_client ? blk_to_client : blk_to_copy;
+		    raftblk_group_is_copy(vol->root) ? blk_to_copy : blk_to_client;
 	init_waitqueue_head(&d->room);
 	init_completion(&d->idle);
 	err = percpu_ref_init(&d->live, live_release, 0, GFP_KERNEL);

@@ -66,9 +66,11 @@ static void blk_limits_of_lower(struct raftblk_copy *copy, struct queue_limits *
 static void blk_limits(struct raftblk_volume *vol, struct queue_limits *lim)
 {
 	u32 block = vol->root->super.block_size;
-	const struct raftblk_cluster *c = vol->cluster;
-	bool discards = c->is_client ? le32_to_cpu(c->ticket.view.flags) & RAFTBLK_VIEW_DISCARDS :
-			raftblk_lower_discards(raftblk_copy_of(vol->root));
+	bool is_copy = raftblk_group_is_copy(vol->root);
+	/* The copies in a pool are thin. */
+	bool discards = is_copy ? raftblk_lower_discards(raftblk_copy_of(vol->root)) :
+			vol->pool ||
+			le32_to_cpu(vol->cluster->ticket.view.flags) & RAFTBLK_VIEW_DISCARDS;
 
 	*lim = (struct queue_limits){
 		.logical_block_size = block,
@@ -83,7 +85,7 @@ static void blk_limits(struct raftblk_volume *vol, struct queue_limits *lim)
 		.max_hw_discard_sectors = MAX_ZERO_SECTORS,
 		.discard_granularity = block,
 	};
-	if (!c->is_client && !vol->shards)
+	if (is_copy && !vol->shards)
 		blk_limits_of_lower(raftblk_copy_of(vol->root), lim);
 	/* A discard would only write zeros. */
 	if (!discards) {
@@ -163,7 +165,7 @@ int raftblk_blk_add(struct raftblk_volume *vol, struct netlink_ext_ack *extack)
  */
 void raftblk_blk_changed(struct raftblk_volume *vol)
 {
-	if (!test_bit(RAFTBLK_GRP_DYING, &vol->root->flags))
+	if (!test_bit(RAFTBLK_GRP_DYING, &vol->root->flags) && !raftblk_group_is_bare(vol->root))
 		schedule_work(&vol->disk->changed);
 }
 
@@ -187,7 +189,8 @@ void raftblk_blk_remove(struct raftblk_volume *vol)
 	/* The worker has seen RAFTBLK_GRP_DYING, so it does not queue these again. */
 	cancel_work_sync(&vol->disk->changed);
 	cancel_work_sync(&vol->disk->upgraded);
-	del_gendisk(vol->disk->gd);
+	if (!raftblk_group_is_bare(vol->root))
+		del_gendisk(vol->disk->gd);
 }
 
 void raftblk_blk_put(struct raftblk_volume *vol)

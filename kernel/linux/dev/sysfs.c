@@ -47,6 +47,8 @@ RAFTBLK_ATTR(term, "%llu", s.term);
 RAFTBLK_ATTR(leader, "%u", s.leader);
 RAFTBLK_ATTR(owner, "%u", s.owner);
 RAFTBLK_ATTR(state, "%s", state_word(grp, &s));
+RAFTBLK_ATTR(kind, "%s",
+	     vol->pool ? "pooled" : raftblk_super_is_pool(&grp->super) ? "pool" : "plain");
 
 static struct attribute *raftblk_attrs[] = {
 	&dev_attr_name.attr,
@@ -57,6 +59,7 @@ static struct attribute *raftblk_attrs[] = {
 	&dev_attr_leader.attr,
 	&dev_attr_owner.attr,
 	&dev_attr_state.attr,
+	&dev_attr_kind.attr,
 	NULL
 };
 

@@ -9,10 +9,15 @@ struct dentry *raftblk_debugfs;
 void raftblk_lower_debugfs(struct raftblk_copy *copy)
 {
 	struct raftblk_lower *lower = copy->lower;
+	const struct raftblk_volume *vol = copy->grp.vol;
 	struct dentry *dir;
+	char minor[16];
 	int i;
 
-	copy->debugfs = debugfs_create_dir(copy->grp.label, raftblk_debugfs);
+	snprintf(minor, sizeof(minor), ":%u", vol->minor);
+	/* The label of a volume in a pool has a slash, and need not be unique. */
+	copy->debugfs = debugfs_create_dir(vol->pool ? minor : copy->grp.label,
+					   raftblk_debugfs);
 	debugfs_create_u64("direct_reads", 0400, copy->debugfs, (u64 *)&copy->direct_reads.counter);
 	if (!RAFTBLK_INJECTS)
 		return;

@@ -67,6 +67,7 @@ static void put_ticket(struct answer *ans, struct raftblk_copy *copy)
 	t->block_size = cpu_to_le32(copy->grp.super.block_size);
 	t->shards = copy->grp.super.shards;
 	t->copies = copy->grp.super.copies;
+	t->is_pool = raftblk_super_is_pool(&copy->grp.super);
 	t->client = *client;
 	raftblk_replica_view(rep, &t->view);
 	ans->bytes = sizeof(*t);
@@ -102,6 +103,7 @@ static void put_volume(struct answer *ans, struct raftblk_copy *copy)
 	r->extent_sectors = cpu_to_le32(copy->grp.super.extent_sectors);
 	r->shards = copy->grp.super.shards;
 	r->copies = copy->grp.super.copies;
+	r->is_pool = raftblk_super_is_pool(&copy->grp.super);
 	r->config_index = cpu_to_le64(config->index);
 	raftblk_config_encode(config, &r->config);
 	ans->bytes = sizeof(*r);
@@ -114,6 +116,7 @@ static void put_leader(struct answer *ans, struct raftblk_copy *copy)
 {
 	const struct raftblk_config *config = copy->grp.ini->config;
 	int slot = raftblk_config_find(config, ans->change.leader);
+	struct raftblk_member leader;
 	u32 at = 0;
 
 	if (slot < 0) {
@@ -125,7 +128,9 @@ static void put_leader(struct answer *ans, struct raftblk_copy *copy)
 		at = offsetof(struct raftblk_wire_join_resp, leader);
 		ans->bytes = sizeof(struct raftblk_wire_join_resp);
 	}
-	raftblk_member_encode(&config->member[slot], (void *)(ans->body + at));
+	leader = config->member[slot];
+	leader.addr = *raftblk_ini_address(copy->grp.ini, &leader);
+	raftblk_member_encode(&leader, (void *)(ans->body + at));
 }
 
 /* If a member prevents a RESIZE, UPGRADE or LOCK, say which one, and how much room it has. */
@@ -242,6 +247,8 @@ static int hear(struct answer *ans, struct raftblk_line *line)
 	memcpy(asker->public_key, h->theirs.public_key, sizeof(asker->public_key));
 	if (h->by_token || h->by_client)
 		memcpy(asker->token, h->proof, sizeof(asker->token));
+	if (h->by_client && raftblk_key_same(h->client.key, h->theirs.public_key))
+		asker->client = le32_to_cpu(h->client.id);
 	return err;
 }
 

@@ -94,8 +94,8 @@ static bool misleads(struct raftblk_group *grp, const struct raftblk_handshake *
 {
 	struct raftblk_state state;
 
-	/* The root speaks for its shards.  They have ids of their own, and their copies move. */
-	if (grp->shard)
+	/* A root speaks for those that borrow.  They have their own ids, and their copies move. */
+	if (raftblk_group_borrows(grp))
 		return true;
 	/* A follower may be about to hear of the client, and any member that it has attached. */
 	raftblk_group_state(grp, &state);

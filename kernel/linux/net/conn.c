@@ -129,7 +129,7 @@ struct raftblk_conn *raftblk_conn_create(struct raftblk_net *net, struct socket 
 	conn->sock = sock;
 	conn->net = net;
 	raftblk_sock_set_role(sock, h->role);
-	if (h->shard)
+	if (raftblk_handshake_borrows(h))
 		raftblk_sock_may_idle(sock);
 	return conn;
 }

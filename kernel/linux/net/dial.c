@@ -136,7 +136,7 @@ static int dial_greet(struct raftblk_dial *dial, struct raftblk_auth *a)
 	if (!err)
 		return raftblk_net_add(net, sock, h, dial);
 	raftblk_sock_abort(sock);
-	if (err == -ECONNRESET && !h->version && !h->shard && !h->by_client &&
+	if (err == -ECONNRESET && !h->version && !raftblk_handshake_borrows(h) && !h->by_client &&
 	    dial_finds_format0(net, a, &dial->addr))
 		return -EPROTOTYPE;
 	return err;
@@ -150,7 +150,7 @@ static void dial_tell(struct raftblk_link *link, int err)
 	u64 needs = link->net->needs;
 
 	/* The root speaks for its shards.  A member learns a new client's key a moment late. */
-	if (err == link->told || grp->shard ||
+	if (err == link->told || raftblk_group_borrows(grp) ||
 	    (grp->vol->cluster->is_client && err == -EKEYREVOKED))
 		return;
 	if (err == -EPROTOTYPE)
@@ -226,7 +226,7 @@ static void dial_work(struct work_struct *work)
 	/* Take turns between the configured address and the one where the peer was last met. */
 	dial->there = !raftblk_addr_same(&dial->addr, &link->place.addr);
 	/* A machine that is down has no copy either, if it had none. */
-	dial->absent = net->grp->shard && !raftblk_group_is_copy(net->grp) &&
+	dial->absent = raftblk_group_borrows(net->grp) && !raftblk_group_is_copy(net->grp) &&
 		       (err == -ENOENT || (dial->absent && !met));
 	link->needs_release = needs_release;
 	dial_tell(link, err);

@@ -60,7 +60,7 @@ void raftblk_link_drop(struct raftblk_link *link, u32 role, int err)
 	if (reset && raftblk_group_is_copy(grp))
 		raftblk_replica_reset(raftblk_replica_of(grp->ini), raftblk_now(), link->id);
 	/* Status has to know whether the machine runs and only its volume is down. */
-	link->knock_at = jiffies + (reset && !grp->shard ? KNOCK_SOON : KNOCK_AFTER);
+	link->knock_at = jiffies + (reset && !raftblk_group_borrows(grp) ? KNOCK_SOON : KNOCK_AFTER);
 	raftblk_dial_again(&link->dial[role], lived);
 }
 
@@ -113,7 +113,7 @@ void raftblk_link_set(struct raftblk_link *link, const struct raftblk_member *m)
 	}
 	spin_lock(&net->lock);
 	link->id = m->id;
-	link->addr = m->addr;
+	link->addr = *raftblk_ini_address(net->grp->ini, m);
 	memcpy(link->incarnation, m->incarnation, sizeof(link->incarnation));
 	link->dials = net->grp->super.node_id > m->id;
 	spin_unlock(&net->lock);
@@ -292,11 +292,10 @@ static bool link_has_copy(const struct raftblk_link *link)
 	return true;
 }
 
-void raftblk_net_stat(struct raftblk_group *grp, u32 slot, struct raftblk_net_stat *st)
+void raftblk_net_stat(struct raftblk_group *grp, u32 id, struct raftblk_net_stat *st)
 {
-	const struct raftblk_config *config = grp->ini->config;
 	struct raftblk_net *net = grp->net;
-	struct raftblk_link *link = raftblk_link_find(net, config->member[slot].id);
+	struct raftblk_link *link = raftblk_link_find(net, id);
 	u32 role;
 
 	memset(st, 0, sizeof(*st));

@@ -75,7 +75,7 @@ int raftblk_net_start(struct raftblk_group *grp, struct netlink_ext_ack *extack)
 	net = net_alloc(grp);
 	if (!net)
 		return -ENOMEM;
-	if (grp->shard)
+	if (raftblk_group_borrows(grp))
 		raftblk_roster_fetch(grp);
 	else
 		raftblk_keys_publish(grp);

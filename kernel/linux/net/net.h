@@ -102,7 +102,10 @@ struct raftblk_net_stat {
 	struct raftblk_addr copy_at;	/* address of a second machine that runs as this peer */
 };
 
-/* Worker only: fill @st for the peer that is member[@slot] of the present configuration. */
-void raftblk_net_stat(struct raftblk_group *grp, u32 slot, struct raftblk_net_stat *st);
+/* Worker only: fill @st for the peer @id. */
+void raftblk_net_stat(struct raftblk_group *grp, u32 id, struct raftblk_net_stat *st);
+
+/* Has the group encrypt=off, or the root that it borrows from? */
+bool raftblk_net_is_plain(struct raftblk_group *grp);
 
 #endif /* RAFTBLK_NET_H */

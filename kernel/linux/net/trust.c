@@ -1,12 +1,14 @@
 // SPDX-License-Identifier: GPL-2.0
 /* These checks admit peers and keep them. */
 #include "../base/group.h"
+#include "../base/pool.h"
 #include "link.h"
 
-/* A client knows the members of a shard by their machines, so they speak as their root does. */
-static const struct raftblk_super *identity_for(struct raftblk_group *grp, u32 peer)
+/* In a group that borrows, a client knows the members by their machines, so they speak as those. */
+static const struct raftblk_super *identity_for(struct raftblk_group *grp,
+						const struct raftblk_handshake *h)
 {
-	return raftblk_is_client(peer) ? grp->vol->cluster->self : &grp->super;
+	return h->by_client || raftblk_is_client(h->peer_id) ? grp->vol->cluster->self : &grp->super;
 }
 
 /* A client that was removed is found as well, so that it can be told. */
@@ -28,7 +30,7 @@ static void find_client(struct raftblk_cluster *cluster, struct raftblk_handshak
 
 void raftblk_trust_prepare(struct raftblk_group *grp, struct raftblk_handshake *h)
 {
-	const struct raftblk_super *s = identity_for(grp, h->peer_id);
+	const struct raftblk_super *s = identity_for(grp, h);
 	struct raftblk_cluster *cluster = grp->vol->cluster;
 
 	raftblk_keys_get(cluster, &h->secrets);
@@ -36,6 +38,7 @@ void raftblk_trust_prepare(struct raftblk_group *grp, struct raftblk_handshake *
 	memcpy(h->uuid, grp->super.uuid, sizeof(h->uuid));
 	memcpy(h->incarnation, s->incarnation, sizeof(h->incarnation));
 	h->shard = grp->shard;
+	h->pooled = grp->vol->pool;
 	if (cluster->is_client)
 		h->by_client = true;
 	else if (h->by_client)
@@ -46,7 +49,7 @@ int raftblk_trust_admit_client(struct raftblk_group *grp, const struct raftblk_h
 {
 	if (h->by_client && !h->client.id)
 		return -EIDRM;
-	if (le32_to_cpu(h->hello.to_id) != identity_for(grp, h->peer_id)->node_id)
+	if (le32_to_cpu(h->hello.to_id) != identity_for(grp, h)->node_id)
 		return -EREMCHG;
 	return h->needs & ~h->theirs.features ? -EPROTONOSUPPORT : 0;
 }
@@ -74,7 +77,7 @@ bool raftblk_conn_is_trusted(const struct raftblk_conn *conn)
 	struct raftblk_cluster *cluster = grp->vol->cluster;
 	bool trusted;
 
-	if (!grp->shard && !cluster->is_client && !raftblk_is_client(conn->peer))
+	if (!raftblk_group_borrows(grp) && !cluster->is_client && !raftblk_is_client(conn->peer))
 		return raftblk_replica_trusts(raftblk_replica_of(grp->ini), conn->peer,
 					      conn->greeting.public_key, conn->number);
 	spin_lock_bh(&cluster->lock);
@@ -83,12 +86,12 @@ bool raftblk_conn_is_trusted(const struct raftblk_conn *conn)
 	return trusted;
 }
 
-static bool wants_plain(struct raftblk_group *grp)
+bool raftblk_net_is_plain(struct raftblk_group *grp)
 {
 	struct raftblk_cluster *cluster = grp->vol->cluster;
 	bool plain;
 
-	if (!grp->shard)
+	if (!raftblk_group_borrows(grp))
 		return raftblk_keys_are_plain(raftblk_node_keys(grp->ini));
 	spin_lock_bh(&cluster->lock);
 	plain = raftblk_keys_are_plain(&cluster->keys);
@@ -103,7 +106,7 @@ bool raftblk_conn_is_current(const struct raftblk_conn *conn)
 	return conn->life == conn->net->here.life && !grp->ini->removed &&
 	       (!raftblk_group_is_copy(grp) ||
 		raftblk_replica_admits(raftblk_replica_of(grp->ini), conn->greeting.features)) &&
-	       raftblk_conn_is_trusted(conn) && conn->wanted_plain == wants_plain(grp);
+	       raftblk_conn_is_trusted(conn) && conn->wanted_plain == raftblk_net_is_plain(grp);
 }
 
 void raftblk_net_follow_keys(struct raftblk_net *net)
@@ -117,9 +120,13 @@ void raftblk_net_follow_keys(struct raftblk_net *net)
 		return;
 	net->roster = grp->ini->roster.version;
 	net->moved = true;
-	if (grp->shard)
+	/* A machine of the pool may have a new address. */
+	if (grp->vol->pool)
+		net->config_gen = 0;
+	if (raftblk_group_borrows(grp))
 		return;
 	raftblk_keys_publish(grp);
 	if (grp->vol->shards)
 		raftblk_shards_kick(grp->vol);
+	raftblk_pool_kick(grp->vol);
 }

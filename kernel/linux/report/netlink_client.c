@@ -31,7 +31,8 @@ static u64 leaderless_ms(struct raftblk_group *grp, u64 now)
 	const struct raftblk_client *c = raftblk_client_of(grp->ini);
 	struct raftblk_report *r = &grp->report;
 
-	if (c->leads && raftblk_net_is_connected(grp, c->leads) && !c->search_at) {
+	if (c->leads && raftblk_net_is_connected(grp, c->leads) &&
+	    (grp->vol->pool ? raftblk_client_leader(c) : !c->search_at)) {
 		r->leaderless_at = 0;
 		return 0;
 	}
@@ -39,13 +40,20 @@ static u64 leaderless_ms(struct raftblk_group *grp, u64 now)
 	return div_u64(now - r->leaderless_at, RAFTBLK_NSEC_PER_MSEC);
 }
 
-static int put_member(struct sk_buff *skb, struct raftblk_group *grp, u32 slot)
+static bool has_leader(struct raftblk_group *grp)
 {
 	const struct raftblk_client *c = raftblk_client_of(grp->ini);
-	const u8 *key = raftblk_keys_of(&c->keys, c->peers.member[slot].id);
+
+	return raftblk_client_leader(c) && (c->leader || raftblk_net_is_connected(grp, c->leads));
+}
+
+static int put_member(struct sk_buff *skb, struct raftblk_group *grp,
+		      const struct raftblk_member *m)
+{
+	const u8 *key = raftblk_keys_of(&raftblk_client_of(grp->ini)->keys, m->id);
 	struct nlattr *nest = nla_nest_start(skb, RAFTBLK_A_VOLUME_MEMBER);
 
-	if (!nest || raftblk_put_member(skb, grp, slot, key) ||
+	if (!nest || raftblk_put_member(skb, grp, m, key) ||
 	    nla_put_u32(skb, RAFTBLK_A_MEMBER_TROUBLES, 0))
 		return -EMSGSIZE;
 	nla_nest_end(skb, nest);
@@ -84,12 +92,13 @@ static int put_absent(struct sk_buff *skb)
 int raftblk_client_report(struct sk_buff *skb, struct raftblk_group *grp, u64 now)
 {
 	const struct raftblk_client *c = raftblk_client_of(grp->ini);
+	const struct raftblk_config *members = grp->vol->pool ? &c->config : &c->peers;
 	static const u64 no_more[RAFTBLK_A_STATS_MAX + 1];
 	int err;
 	u32 i;
 
 	err = raftblk_put_group(skb, grp, le64_to_cpu(c->view.sectors), no_more) ?:
-	      nla_put_u8(skb, RAFTBLK_A_VOLUME_QUORUM, !!c->leader) ?:
+	      nla_put_u8(skb, RAFTBLK_A_VOLUME_QUORUM, has_leader(grp)) ?:
 	      put_u64(skb, RAFTBLK_A_VOLUME_ELECTING, leaderless_ms(grp, now)) ?:
 	      nla_put_u8(skb, RAFTBLK_A_VOLUME_DISKLESS, !c->ini.removed) ?:
 	      nla_put_u8(skb, RAFTBLK_A_VOLUME_REMOVED, c->ini.removed) ?:
@@ -101,8 +110,11 @@ int raftblk_client_report(struct sk_buff *skb, struct raftblk_group *grp, u64 no
 	/* The peers of a shard's client are the members of the root. */
 	if (grp->shard)
 		return err;
-	for (i = 0; !err && i < c->peers.nr; i++)
-		err = put_member(skb, grp, i);
+	for (i = 0; !err && i < members->nr; i++)
+		err = put_member(skb, grp, &members->member[i]);
+	if (grp->vol->pool)
+		return err ?: raftblk_put_user_name(skb, RAFTBLK_A_VOLUME_CLIENT_NAME, grp,
+						    c->ini.id);
 	return err ?: nla_put_string(skb, RAFTBLK_A_VOLUME_CLIENT_NAME,
 				     grp->vol->cluster->ticket.client.name);
 }

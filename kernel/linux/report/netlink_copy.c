@@ -200,17 +200,19 @@ static int put_verify(struct sk_buff *skb, const struct raftblk_replica *rep)
 	return 0;
 }
 
-static int put_client(struct sk_buff *skb, const struct raftblk_replica *rep,
+/* @c is NULL in a pool. */
+static int put_client(struct sk_buff *skb, struct raftblk_copy *copy, u32 id,
 		      const struct raftblk_disk_client *c)
 {
-	u32 id = le32_to_cpu(c->id);
+	const struct raftblk_replica *rep = &copy->replica;
 	const struct raftblk_writer *w = raftblk_writers_find(&rep->writers, id);
 	struct nlattr *nest = nla_nest_start(skb, RAFTBLK_A_VOLUME_CLIENT);
 
 	if (!nest || nla_put_u32(skb, RAFTBLK_A_CLIENT_ID, id) ||
-	    nla_put_string(skb, RAFTBLK_A_CLIENT_NAME,
-			   raftblk_client_name_ok(c->name) ? c->name : "?") ||
-	    (raftblk_key_is_set(c->key) &&
+	    (c ? nla_put_string(skb, RAFTBLK_A_CLIENT_NAME,
+				raftblk_client_name_ok(c->name) ? c->name : "?") :
+		 raftblk_put_user_name(skb, RAFTBLK_A_CLIENT_NAME, &copy->grp, id)) ||
+	    (c && raftblk_key_is_set(c->key) &&
 	     nla_put(skb, RAFTBLK_A_CLIENT_PUBLIC_KEY, sizeof(c->key), c->key)) ||
 	    nla_put_u8(skb, RAFTBLK_A_CLIENT_CONNECTED,
 		       raftblk_net_reaches(rep, id, RAFTBLK_CONN_ANY)) ||
@@ -219,6 +221,36 @@ static int put_client(struct sk_buff *skb, const struct raftblk_replica *rep,
 		return -EMSGSIZE;
 	nla_nest_end(skb, nest);
 	return 0;
+}
+
+/* In a pool, any machine may use the volume without a copy.  Show those that do, or are fenced. */
+static int put_if_seen(struct sk_buff *skb, struct raftblk_copy *copy, u32 id)
+{
+	const struct raftblk_writer *w = raftblk_writers_find(&copy->replica.writers, id);
+
+	return raftblk_writer_writes(w) || raftblk_writer_is_banned(w) ||
+	       raftblk_net_reaches(&copy->replica, id, RAFTBLK_CONN_ANY) ?
+	       put_client(skb, copy, id, NULL) : 0;
+}
+
+static int put_clients(struct sk_buff *skb, struct raftblk_copy *copy)
+{
+	const struct raftblk_roster *r = &copy->replica.ini.roster;
+	const struct raftblk_disk_client *c;
+	int err = 0;
+	u32 i;
+
+	raftblk_for_each(c, raftblk_sections_clients(&copy->replica.applied.sections)->client)
+		if (!err && c->id)
+			err = put_client(skb, copy, le32_to_cpu(c->id), c);
+	if (!copy->grp.vol->pool)
+		return err;
+	for (i = 0; !err && i < RAFTBLK_MAX_CLIENTS; i++)
+		if (r->client[i])
+			err = put_if_seen(skb, copy, r->client[i]);
+	for (i = 0; !err && i < r->machines.nr; i++)
+		err = put_if_seen(skb, copy, RAFTBLK_MACHINE_IDS + r->machines.member[i].id);
+	return err;
 }
 
 /* Before there is a keyring, show the key with which the member has connected. */
@@ -236,13 +268,14 @@ static int put_member(struct sk_buff *skb, struct raftblk_copy *copy, u32 slot,
 		      const struct raftblk_facts *facts)
 {
 	struct raftblk_replica *rep = &copy->replica;
-	u32 id = rep->raft.config.member[slot].id;
+	const struct raftblk_member *m = &rep->raft.config.member[slot];
+	u32 id = m->id;
 	const struct raftblk_member_health *h = raftblk_health_find(rep, id);
 	struct nlattr *nest = nla_nest_start(skb, RAFTBLK_A_VOLUME_MEMBER);
 	u64 heard_at = rep->raft.peer[slot].recall.spoke_at, now = raftblk_now();
 	bool leads = rep->raft.role == RAFT_LEADER, self = id == rep->raft.id;
 
-	if (!nest || raftblk_put_member(skb, &copy->grp, slot, public_key(rep, id)) ||
+	if (!nest || raftblk_put_member(skb, &copy->grp, m, public_key(rep, id)) ||
 	    put_offer(skb, rep, id) || put_rights(skb, rep, id) ||
 	    (leads && put_progress(skb, rep, slot)) ||
 	    (h && !leads && put_told(skb, h, self)) ||
@@ -323,7 +356,6 @@ int raftblk_copy_report(struct sk_buff *skb, struct raftblk_group *grp, u64 now)
 		[RAFTBLK_A_STATS_METADATA_MENDED] = rep->scrub.count.mended,
 	};
 	struct raftblk_catchup_progress own = { };
-	const struct raftblk_disk_client *c;
 	struct raftblk_facts facts;
 	u32 i;
 
@@ -332,13 +364,10 @@ int raftblk_copy_report(struct sk_buff *skb, struct raftblk_group *grp, u64 now)
 	if (raftblk_put_group(skb, grp, rep->ini.size, more) || put_devices(skb, copy) ||
 	    put_consensus(skb, rep, &facts) || put_log(skb, rep) ||
 	    (own.incomplete && put_catchup(skb, RAFTBLK_A_VOLUME_CATCHUP, &own)) ||
-	    put_verify(skb, rep) || put_locks(skb, rep) ||
+	    put_verify(skb, rep) || put_locks(skb, rep) || put_clients(skb, copy) ||
 	    (rep->raft.recall.superseded &&
 	     raftblk_put_address(skb, RAFTBLK_A_VOLUME_ELSEWHERE, raftblk_net_elsewhere(grp))))
 		return -EMSGSIZE;
-	raftblk_for_each(c, raftblk_sections_clients(&rep->applied.sections)->client)
-		if (c->id && put_client(skb, rep, c))
-			return -EMSGSIZE;
 	for (i = 0; i < rep->raft.config.nr; i++)
 		if (put_member(skb, copy, i, &facts))
 			return -EMSGSIZE;

@@ -25,7 +25,10 @@ int raftblk_put_address(struct sk_buff *skb, int attr, const struct raftblk_addr
 int raftblk_put_latency(struct sk_buff *skb, int attr, const struct raftblk_latency *l);
 
 /* Into the nest of a member.  @key: its public key, or NULL */
-int raftblk_put_member(struct sk_buff *skb, struct raftblk_group *grp, u32 slot, const u8 *key);
+int raftblk_put_member(struct sk_buff *skb, struct raftblk_group *grp,
+		       const struct raftblk_member *m, const u8 *key);
+/* Name the user @id of a pool's volume: a client, or a machine by its address. */
+int raftblk_put_user_name(struct sk_buff *skb, int attr, struct raftblk_group *grp, u32 id);
 
 /* @sectors: the size of a shard.  @more: what others have counted, beside grp->count */
 int raftblk_put_group(struct sk_buff *skb, struct raftblk_group *grp, u64 sectors, const u64 *more);

@@ -5,6 +5,8 @@
  * The worker writes the attributes, because only the worker may read the replica.  A request for
  * the state gets a copy of the last version.  So it never waits, even if the worker is busy.
  */
+#include <linux/inet.h>
+
 #include "../base/task.h"
 #include "../dev/blk.h"
 #include "../net/net.h"
@@ -49,11 +51,11 @@ static int put_release(struct sk_buff *skb, int attr, u32 release)
 	return nla_put_string(skb, attr, text);
 }
 
-static int put_connection(struct sk_buff *skb, struct raftblk_group *grp, u32 slot)
+static int put_connection(struct sk_buff *skb, struct raftblk_group *grp, u32 peer)
 {
 	struct raftblk_net_stat st = {};
 
-	raftblk_net_stat(grp, slot, &st);
+	raftblk_net_stat(grp, peer, &st);
 	if (nla_put_u8(skb, RAFTBLK_A_MEMBER_CONNECTED_CONTROL, st.connected[0]) ||
 	    nla_put_u8(skb, RAFTBLK_A_MEMBER_CONNECTED_DATA, st.connected[1]) ||
 	    ((st.connected[0] || st.connected[1]) &&
@@ -73,23 +75,46 @@ static int put_connection(struct sk_buff *skb, struct raftblk_group *grp, u32 sl
 	return 0;
 }
 
-int raftblk_put_member(struct sk_buff *skb, struct raftblk_group *grp, u32 slot, const u8 *key)
+int raftblk_put_member(struct sk_buff *skb, struct raftblk_group *grp,
+		       const struct raftblk_member *m, const u8 *key)
 {
-	const struct raftblk_member *m = &grp->ini->config->member[slot];
+	const struct raftblk_addr *addr = raftblk_ini_address(grp->ini, m);
+	u32 peer = m->machine && !raftblk_group_is_copy(grp) ? m->machine : m->id;
 	const struct raftblk_addr *listen = &grp->super.listen;
 	bool self = m->id == grp->ini->id;
 
 	if (nla_put_u32(skb, RAFTBLK_A_MEMBER_ID, m->id) ||
 	    nla_put_u32(skb, RAFTBLK_A_MEMBER_FLAGS, m->flags) ||
-	    raftblk_put_address(skb, RAFTBLK_A_MEMBER_ADDRESS, &m->addr) ||
+	    raftblk_put_address(skb, RAFTBLK_A_MEMBER_ADDRESS, addr) ||
+	    (grp->vol->pool && nla_put_u32(skb, RAFTBLK_A_MEMBER_MACHINE, m->machine)) ||
 	    nla_put(skb, RAFTBLK_A_MEMBER_INCARNATION, sizeof(m->incarnation), m->incarnation) ||
 	    (m->replaces && nla_put_u32(skb, RAFTBLK_A_MEMBER_REPLACES, m->replaces)) ||
 	    nla_put_u8(skb, RAFTBLK_A_MEMBER_SELF, self) ||
 	    (key && nla_put(skb, RAFTBLK_A_MEMBER_PUBLIC_KEY, RAFTBLK_KEY_LEN, key)) ||
-	    (self && !raftblk_addr_same(listen, &m->addr) &&
+	    (self && !raftblk_addr_same(listen, addr) &&
 	     raftblk_put_address(skb, RAFTBLK_A_MEMBER_RUNS_AT, listen)))
 		return -EMSGSIZE;
-	return self ? 0 : put_connection(skb, grp, slot);
+	return self ? 0 : put_connection(skb, grp, peer);
+}
+
+int raftblk_put_user_name(struct sk_buff *skb, int attr, struct raftblk_group *grp, u32 id)
+{
+	const struct raftblk_config *machines = &grp->ini->roster.machines;
+	int slot = raftblk_config_find(machines, id - RAFTBLK_MACHINE_IDS);
+	struct raftblk_cluster *c = grp->vol->cluster;
+	const struct raftblk_disk_client *client;
+	char name[INET6_ADDRSTRLEN] = "?";
+
+	if (slot >= 0 && machines->member[slot].addr.family == 6)
+		snprintf(name, sizeof(name), "%pI6c", machines->member[slot].addr.ip);
+	else if (slot >= 0)
+		snprintf(name, sizeof(name), "%pI4", machines->member[slot].addr.ip);
+	spin_lock_bh(&c->lock);
+	client = c->is_client ? &c->ticket.client : raftblk_client_by_id(&c->clients, id);
+	if (client && raftblk_client_name_ok(client->name))
+		memcpy(name, client->name, sizeof(client->name));
+	spin_unlock_bh(&c->lock);
+	return nla_put_string(skb, attr, name);
 }
 
 static int put_stats(struct sk_buff *skb, const struct raftblk_group *grp, const u64 *more)
@@ -131,6 +156,15 @@ static int put_shards(struct sk_buff *skb, const struct raftblk_super *s)
 	       s->shard ? nla_put_u32(skb, RAFTBLK_A_VOLUME_SHARD, s->shard) : 0;
 }
 
+static int put_pool(struct sk_buff *skb, const struct raftblk_group *grp)
+{
+	if (!grp->vol->pool)
+		return raftblk_super_is_pool(&grp->super) ?
+		       nla_put_u8(skb, RAFTBLK_A_VOLUME_IS_POOL, 1) : 0;
+	return nla_put_string(skb, RAFTBLK_A_VOLUME_POOL, grp->vol->cluster->self->name) ?:
+	       nla_put_u8(skb, RAFTBLK_A_VOLUME_BARE, raftblk_group_is_bare(grp));
+}
+
 static int put_cache(struct sk_buff *skb, struct raftblk_group *grp)
 {
 	if (grp->shard)
@@ -166,10 +200,11 @@ int raftblk_put_group(struct sk_buff *skb, struct raftblk_group *grp, u64 sector
 	       nla_put_u32(skb, RAFTBLK_A_VOLUME_OPENERS, ini->owner.openers) ?:
 	       nla_put_u8(skb, RAFTBLK_A_VOLUME_FENCED, ini->owner.fenced) ?:
 	       nla_put_u32(skb, RAFTBLK_A_VOLUME_IO_TIMEOUT, min_t(u64, timeout_ms, U32_MAX)) ?:
-	       nla_put_u8(skb, RAFTBLK_A_VOLUME_ENCRYPT, !raftblk_keys_are_plain(k)) ?:
+	       nla_put_u8(skb, RAFTBLK_A_VOLUME_ENCRYPT, !raftblk_net_is_plain(grp)) ?:
 	       nla_put_u32(skb, RAFTBLK_A_VOLUME_SECRET_NUMBER, raftblk_keys_number(k)) ?:
 	       put_u64(skb, RAFTBLK_A_VOLUME_KEYS_VERSION, raftblk_keys_version(k)) ?:
-	       put_cache(skb, grp) ?: put_shards(skb, s) ?: put_stats(skb, grp, more) ?:
+	       put_cache(skb, grp) ?: put_shards(skb, s) ?: put_pool(skb, grp) ?:
+	       put_stats(skb, grp, more) ?:
 	       raftblk_put_latency(skb, RAFTBLK_A_VOLUME_WRITE_LATENCY, &grp->write_time);
 }
 

@@ -107,6 +107,8 @@ static void tell_removed(struct raftblk_copy *copy)
 	if (grp->shard)
 		grp_info(grp, "this copy is no longer needed; 'raftblk balance %s' frees %s\n",
 			 grp->super.name, copy->path);
+	else if (grp->vol->pool)
+		grp_info(grp, "this copy is no longer needed; 'raftblk tend' frees %s\n", copy->path);
 	else
 		grp_warn(grp, "this member was removed from the volume; if nobody needs the data on its device, run 'raftblk down %s' and 'raftblk wipe %s'\n",
 			 grp->super.name, copy->path);
@@ -251,6 +253,9 @@ void raftblk_publish_event(struct raftblk_group *grp, const struct raftblk_event
 				     ev->a, raftblk_doubt_text(ev->b));
 	else
 		grp->ops->tell(grp, ev);
-	if (!grp->shard)
+	/* The pool tells of machines.  A line for each of its volumes would flood the log. */
+	if (raftblk_group_is_bare(grp) && ev->type != RAFTBLK_EVENT_RESIZED)
+		raftblk_netlink_event(grp, ev);
+	else if (!grp->shard)
 		root_tell(grp, ev);
 }

@@ -6,6 +6,7 @@
 #include "../../core/secure/crypto.h"
 #include "../base/extack.h"
 #include "../base/group.h"
+#include "../base/pool.h"
 #include "../report/netlink_state.h"
 #include "../report/publish.h"
 #include "kind.h"
@@ -130,19 +131,48 @@ int raftblk_client_load_root(struct raftblk_group *grp, const void *ticket,
 	return client_load(grp, &c->ticket.view, extack);
 }
 
-int raftblk_client_load_shard(struct raftblk_group *grp, struct netlink_ext_ack *extack)
+/* Begin the client of a group that borrows: it is this machine, and dials all the others. */
+static void client_borrow(struct raftblk_group *grp)
 {
 	struct raftblk_cluster *c = grp->vol->cluster;
 	struct raftblk_super *s = &grp->super;
 
 	*s = *c->self;
 	raftblk_secrets_forget(&s->secrets);
-	raftblk_uuid_shard(s->uuid, grp->shard);
-	s->shard = grp->shard;
 	if (!c->is_client)
 		s->node_id += RAFTBLK_MACHINE_IDS;
 	spin_lock_bh(&c->lock);
 	grp->roster.machines = c->roster.machines;
 	spin_unlock_bh(&c->lock);
+}
+
+int raftblk_client_load_borrowed(struct raftblk_group *grp, const struct raftblk_borrowed *b,
+				 struct netlink_ext_ack *extack)
+{
+	struct raftblk_super *s = &grp->super;
+
+	if (raftblk_pool_enter(grp->vol, b->pool)) {
+		NL_SET_ERR_MSG(extack, "the pool is being taken down");
+		return -ENXIO;
+	}
+	client_borrow(grp);
+	memcpy(s->uuid, b->uuid, sizeof(s->uuid));
+	strscpy_pad(s->name, b->name, sizeof(s->name));
+	s->volume_sectors = b->sectors;
+	s->block_size = b->block_size;
+	if (!raftblk_name_ok(s->name) || !raftblk_super_in_pool(s) ||
+	    (s->block_size != 512 && s->block_size != 4096) || !b->sectors ||
+	    b->sectors > RAFTBLK_SECTOR_MAX || b->sectors & (s->block_size / 512 - 1)) {
+		NL_SET_ERR_MSG(extack, "the name, UUID, size or block size cannot be that of a volume");
+		return -EINVAL;
+	}
+	return client_load(grp, NULL, extack);
+}
+
+int raftblk_client_load_shard(struct raftblk_group *grp, struct netlink_ext_ack *extack)
+{
+	client_borrow(grp);
+	raftblk_uuid_shard(grp->super.uuid, grp->shard);
+	grp->super.shard = grp->shard;
 	return client_load(grp, NULL, extack);
 }

@@ -6,6 +6,7 @@
 
 #include "../base/copy.h"
 #include "../base/extack.h"
+#include "../base/pool.h"
 #include "../lower/load.h"
 #include "../lower/lower.h"
 #include "../net/net.h"
@@ -211,6 +212,25 @@ static int copy_fits(const struct raftblk_copy *copy)
 	return raftblk_memory_allows(bytes + raftblk_places_bytes(s)) ? 0 : -ENOMEM;
 }
 
+/* A copy in a pool uses the pool's keys and port.  It gets a device only when it is attached. */
+static int find_pool(struct raftblk_group *grp, struct netlink_ext_ack *extack)
+{
+	struct raftblk_group *root = raftblk_volume_by_uuid(grp->super.pool);
+	int err = -ENXIO;
+
+	if (root && raftblk_group_is_copy(root) && raftblk_super_is_pool(&root->super))
+		err = raftblk_pool_enter(grp->vol, root->vol);
+	if (root)
+		raftblk_group_put(root);
+	if (err) {
+		NL_SET_ERR_MSG(extack, "the pool of this copy is not up on this machine; bring its root device up");
+		return err;
+	}
+	grp->super.listen = grp->vol->cluster->self->listen;
+	set_bit(RAFTBLK_GRP_BARE, &grp->flags);
+	return 0;
+}
+
 /* The copy of a shard uses the keys and the port of its volume, so that has to be up. */
 static int find_volume(struct raftblk_group *grp, struct netlink_ext_ack *extack)
 {
@@ -223,7 +243,7 @@ static int find_volume(struct raftblk_group *grp, struct netlink_ext_ack *extack
 		return -EMEDIUMTYPE;
 	}
 	if (!grp->shard)
-		return 0;
+		return raftblk_super_in_pool(s) ? find_pool(grp, extack) : 0;
 	memcpy(uuid, s->uuid, sizeof(uuid));
 	raftblk_uuid_shard(uuid, grp->shard);
 	root = raftblk_volume_by_uuid(uuid);
@@ -237,13 +257,13 @@ static int find_volume(struct raftblk_group *grp, struct netlink_ext_ack *extack
 	return 0;
 }
 
-/* Refuse a shard's copy that the configuration assigns to another machine. */
+/* Refuse a copy that the configuration assigns to another machine. */
 static int check_machine(struct raftblk_group *grp, struct netlink_ext_ack *extack)
 {
 	const struct raftblk_config *config = grp->ini->config;
 	int slot = raftblk_config_find(config, grp->super.node_id);
 
-	if (!grp->shard || slot < 0 ||
+	if (!raftblk_group_borrows(grp) || slot < 0 ||
 	    config->member[slot].machine == grp->vol->cluster->self->node_id)
 		return 0;
 	NL_SET_ERR_MSG(extack, "this copy belongs to another machine of the volume; only 'raftblk rescue' can use it here");

@@ -103,7 +103,22 @@ void raftblk_volume_exit(void)
 
 /* The table */
 
-/* A machine may have a copy of a shard beside its client. */
+/* Only a volume with a device needs a name of its own. */
+static int name_conflict(const struct raftblk_group *new, struct netlink_ext_ack *extack)
+{
+	struct raftblk_group *grp;
+
+	list_for_each_entry(grp, &raftblk_volumes, link) {
+		if (grp == new || grp->shard || raftblk_group_is_bare(grp) ||
+		    strcmp(grp->super.name, new->super.name))
+			continue;
+		NL_SET_ERR_MSG(extack, "another volume with this name is already up; take that one down first");
+		return -EEXIST;
+	}
+	return 0;
+}
+
+/* In a group that borrows, a machine may have a copy beside its client. */
 static int table_conflict(const struct raftblk_group *new, struct netlink_ext_ack *extack)
 {
 	const struct raftblk_super *s = &new->super;
@@ -111,18 +126,27 @@ static int table_conflict(const struct raftblk_group *new, struct netlink_ext_ac
 
 	list_for_each_entry(grp, &raftblk_volumes, link) {
 		if (!new->shard != !grp->shard ||
-		    (new->shard && !(raftblk_group_is_copy(new) && raftblk_group_is_copy(grp))))
+		    (new->shard && !(raftblk_group_is_copy(new) && raftblk_group_is_copy(grp))) ||
+		    (new->vol->pool && raftblk_group_is_copy(new) != raftblk_group_is_copy(grp)))
 			continue;
 		if (!memcmp(grp->super.uuid, s->uuid, sizeof(s->uuid))) {
 			NL_SET_ERR_MSG(extack, "a member of this volume is already up on this machine; 'raftblk status' shows it");
 			return -EEXIST;
 		}
-		if (!new->shard && !strcmp(grp->super.name, s->name)) {
-			NL_SET_ERR_MSG(extack, "another volume with this name is already up; take that one down first");
-			return -EEXIST;
-		}
 	}
-	return 0;
+	return new->shard || raftblk_group_is_bare(new) ? 0 : name_conflict(new, extack);
+}
+
+int raftblk_table_take_name(struct raftblk_group *grp, struct netlink_ext_ack *extack)
+{
+	int err;
+
+	mutex_lock(&raftblk_volumes_lock);
+	err = name_conflict(grp, extack);
+	if (!err)
+		clear_bit(RAFTBLK_GRP_BARE, &grp->flags);
+	mutex_unlock(&raftblk_volumes_lock);
+	return err;
 }
 
 /* Return the place of @minor in the list: before the first higher one, or at the end. */
@@ -159,7 +183,9 @@ int raftblk_table_insert(struct raftblk_group *grp, struct netlink_ext_ack *exta
 		snprintf(grp->label, sizeof(grp->label), "%s, shard %u", grp->super.name,
 			 grp->super.shard);
 	} else {
-		strscpy(grp->label, grp->super.name, sizeof(grp->label));
+		snprintf(grp->label, sizeof(grp->label), "%s%s%s",
+			 grp->vol->pool ? grp->vol->cluster->self->name : "",
+			 grp->vol->pool ? "/" : "", grp->super.name);
 		grp->vol->minor = minor;
 	}
 	mutex_lock(&raftblk_volumes_lock);
@@ -233,7 +259,7 @@ struct raftblk_group *raftblk_volume_by_uuid(const u8 *uuid)
 
 	mutex_lock(&raftblk_volumes_lock);
 	list_for_each_entry(grp, &raftblk_volumes, link)
-		if (test_bit(RAFTBLK_GRP_UP, &grp->flags) && !grp->shard &&
+		if (test_bit(RAFTBLK_GRP_UP, &grp->flags) && !raftblk_group_borrows(grp) &&
 		    !memcmp(grp->super.uuid, uuid, sizeof(grp->super.uuid)))
 			found = grp;
 	if (found)
@@ -252,10 +278,13 @@ struct raftblk_group *raftblk_volume_find(const char *name, u32 first, u32 last)
 		    grp->vol->minor < first || grp->vol->minor > last ||
 		    (name && strcmp(grp->super.name, name)))
 			continue;
-		raftblk_group_get(grp);
-		found = grp;
-		break;
+		if (!found || !raftblk_group_is_bare(grp))
+			found = grp;
+		if (!name || !raftblk_group_is_bare(grp))
+			break;
 	}
+	if (found)
+		raftblk_group_get(found);
 	mutex_unlock(&raftblk_volumes_lock);
 	return found;
 }

@@ -12,6 +12,9 @@ struct raftblk_group;
 int raftblk_table_insert(struct raftblk_group *grp, struct netlink_ext_ack *extack);
 void raftblk_table_set_up(struct raftblk_group *grp, bool up);
 
+/* Reserve the name of a bare copy, which then is bare no longer.  Return 0 or -EEXIST. */
+int raftblk_table_take_name(struct raftblk_group *grp, struct netlink_ext_ack *extack);
+
 /* Let name and UUID be used again, and later the minor number. */
 void raftblk_table_remove(struct raftblk_group *grp);
 void raftblk_table_free_minor(struct raftblk_group *grp);
@@ -25,7 +28,8 @@ struct raftblk_group *raftblk_volume_by_uuid(const u8 *uuid);
 
 /*
  * Find a volume that is up: the one with the lowest minor number from @first to @last.  If @name
- * is not NULL, look only for this name.  Return its root with a reference, or NULL.
+ * is not NULL, look only for this name, and prefer the volume that has the device.  Return its root
+ * with a reference, or NULL.
  */
 struct raftblk_group *raftblk_volume_find(const char *name, u32 first, u32 last);
 

@@ -6,6 +6,7 @@
 
 #include "../base/copy.h"
 #include "../base/extack.h"
+#include "../base/pool.h"
 #include "../base/queue.h"
 #include "../base/task.h"
 #include "../dev/blk.h"
@@ -70,8 +71,9 @@ static int volume_start(struct raftblk_volume *vol, struct netlink_ext_ack *exta
 	vol->shards = vol->root->super.shards;
 	vol->device.shards = vol->shards;
 	err = raftblk_blk_alloc(vol, extack) ?: raftblk_net_start(vol->root, extack) ?:
-	      raftblk_worker_start(vol->root) ?: clients_start(vol, extack) ?:
-	      raftblk_blk_add(vol, extack);
+	      raftblk_worker_start(vol->root) ?: clients_start(vol, extack);
+	if (!err && !raftblk_group_is_bare(vol->root))
+		err = raftblk_blk_add(vol, extack);
 	if (!err)
 		group_show(vol->root);
 	return err;
@@ -118,17 +120,28 @@ static void group_undo(struct raftblk_group *grp)
 	grp->ops->end(grp);
 	if (!grp->shard && grp->vol->disk)
 		raftblk_blk_put(grp->vol);
+	if (!grp->shard)
+		raftblk_pool_leave(grp->vol);
 	if (!list_empty(&grp->link)) {
 		raftblk_table_remove(grp);
 		raftblk_table_free_minor(grp);
 	}
 }
 
+static int group_load(struct raftblk_group *grp, const struct raftblk_where *where,
+		      struct netlink_ext_ack *extack)
+{
+	if (where->ticket)
+		return raftblk_client_load_root(grp, where->ticket, extack);
+	if (where->borrowed)
+		return raftblk_client_load_borrowed(grp, where->borrowed, extack);
+	return raftblk_copy_load(grp, extack);
+}
+
 int raftblk_volume_up(const struct raftblk_where *where, struct netlink_ext_ack *extack,
 		      struct raftblk_group **out)
 {
-	struct raftblk_group *grp = where->ticket ? raftblk_client_alloc(0) :
-						    raftblk_copy_alloc(where);
+	struct raftblk_group *grp = where->path ? raftblk_copy_alloc(where) : raftblk_client_alloc(0);
 	int err = -ENOMEM;
 
 	if (grp) {
@@ -137,8 +150,7 @@ int raftblk_volume_up(const struct raftblk_where *where, struct netlink_ext_ack 
 		 * anybody can find the group and take it down again.
 		 */
 		raftblk_group_get(grp);
-		err = where->ticket ? raftblk_client_load_root(grp, where->ticket, extack) :
-				      raftblk_copy_load(grp, extack);
+		err = group_load(grp, where, extack);
 		if (!err)
 			err = grp->shard ? shard_start(grp, extack) :
 					   volume_start(grp->vol, extack);
@@ -152,6 +164,25 @@ int raftblk_volume_up(const struct raftblk_where *where, struct netlink_ext_ack 
 		NL_SET_ERR_MSG(extack, "this machine has too little free memory for the volume; free some, or take another volume down, and try again");
 	if (!err)
 		*out = grp;
+	return err;
+}
+
+int raftblk_volume_attach(struct raftblk_group *grp, struct netlink_ext_ack *extack)
+{
+	struct raftblk_volume *vol = grp->vol;
+	int err = 0;
+
+	/* group_stop_all() waits for this, so the disk is either added and removed, or neither. */
+	mutex_lock(&vol->admin);
+	if (test_bit(RAFTBLK_GRP_DYING, &grp->flags)) {
+		NL_SET_ERR_MSG(extack, "the copy is being taken down");
+		err = -ENODEV;
+	} else if (raftblk_group_is_bare(grp)) {
+		err = raftblk_table_take_name(grp, extack) ?: raftblk_blk_add(vol, extack);
+		if (err)
+			set_bit(RAFTBLK_GRP_BARE, &grp->flags);
+	}
+	mutex_unlock(&vol->admin);
 	return err;
 }
 
@@ -199,8 +230,10 @@ static void group_leave(struct raftblk_group *grp)
 	raftblk_worker_quiesce(grp);
 	raftblk_net_stop(grp);
 	raftblk_table_remove(grp);
-	if (!grp->shard)
+	if (!grp->shard) {
+		raftblk_pool_leave(grp->vol);
 		raftblk_blk_remove(grp->vol);
+	}
 	raftblk_table_free_minor(grp);
 }
 
@@ -295,12 +328,29 @@ static bool group_stop_all(struct raftblk_group *grp)
 	return down;
 }
 
+/* Set RAFTBLK_GRP_DYING.  Return as raftblk_volume_down(). */
+static int group_doom(struct raftblk_group *grp, bool force)
+{
+	struct raftblk_volume *vol = grp->vol;
+	int err;
+
+	if (grp->shard)
+		return test_and_set_bit(RAFTBLK_GRP_DYING, &grp->flags) ? -ENODEV : 0;
+	if (!raftblk_super_is_pool(&grp->super))
+		return raftblk_blk_close_gate(vol, force);
+	mutex_lock(&vol->admin);
+	err = raftblk_pool_is_used(vol) ? -ENOTEMPTY : raftblk_blk_close_gate(vol, force);
+	mutex_unlock(&vol->admin);
+	return err;
+}
+
 int raftblk_volume_down(struct raftblk_group *grp, bool force, struct netlink_ext_ack *extack)
 {
-	int err = !grp->shard ? raftblk_blk_close_gate(grp->vol, force) :
-		  test_and_set_bit(RAFTBLK_GRP_DYING, &grp->flags) ? -ENODEV : 0;
+	int err = group_doom(grp, force);
 
-	if (err == -EBUSY)
+	if (err == -ENOTEMPTY)
+		NL_SET_ERR_MSG(extack, "volumes of this pool are up on this machine; take them down first");
+	else if (err == -EBUSY)
 		NL_SET_ERR_MSG(extack, "the device is open; close it first, or end its I/O with errors (--force)");
 	else if (err)
 		NL_SET_ERR_MSG(extack, "the volume is already being taken down; wait for that");

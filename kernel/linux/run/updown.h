@@ -17,6 +17,9 @@
 int raftblk_volume_up(const struct raftblk_where *where, struct netlink_ext_ack *extack,
 		      struct raftblk_group **out);
 
+/* Give a bare copy its device, if it has none.  Return 0, or -errno with a message in @extack. */
+int raftblk_volume_attach(struct raftblk_group *grp, struct netlink_ext_ack *extack);
+
 /**
  * raftblk_volume_down() - take a member or a client down; a root takes its shards with it
  * @force: take the member down even if /dev/raftblkN is open.  Then the device's I/O ends with EIO,
@@ -26,7 +29,8 @@ int raftblk_volume_up(const struct raftblk_where *where, struct netlink_ext_ack 
  * device and the module stay in use until the lower device answers.
  *
  * Return: 0; -EBUSY: the device is open, and @force is not set; -ENODEV: somebody else is already
- * taking the volume down.  The caller keeps its reference. Context: may sleep; not from the worker.
+ * taking the volume down; -ENOTEMPTY: it is a pool with volumes.  The caller keeps its reference.
+ * Context: may sleep; not from the worker.
  */
 int raftblk_volume_down(struct raftblk_group *grp, bool force,
 			struct netlink_ext_ack *extack);

@@ -182,6 +182,8 @@ static bool worker_round(struct raftblk_group *grp)
 	run_tasks(grp, false);
 	if (grp->vol->shards)
 		raftblk_shards_serve(grp);
+	else if (grp->vol->pool)
+		raftblk_roster_fetch(grp);
 	more = grp->ops->round(grp);
 	raftblk_publish_state(grp);
 	raftblk_report_publish(grp);

@@ -48,10 +48,12 @@ static int owner_serves(struct raftblk_replica *rep)
 int raftblk_fence_begin(struct raftblk_replica *rep, struct raftblk_change *c)
 {
 	int serves = c->to == rep->track.writers.owner.node ? owner_serves(rep) : 0;
+	int holds = c->if_idle ? raftblk_replica_owner_holds(rep, c->to) : 0;
 
-	if (c->by != c->to &&
-	    raftblk_writer_is_banned(raftblk_writers_find(&rep->track.writers, c->by)))
+	if (c->by != c->to && raftblk_user_is_banned(rep, c->by))
 		return -EACCES;
+	if (holds)
+		return holds < 0 ? holds : -ETXTBSY;
 	if (serves)
 		return serves < 0 ? serves : -EBUSY;
 	return member_check(rep, c) ?: access_propose(rep, RAFTBLK_ACCESS_FENCE, c->to, c);

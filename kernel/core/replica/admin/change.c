@@ -203,9 +203,9 @@ static int join_begin(struct raftblk_replica *rep, struct raftblk_change *c)
 
 	if (!raftblk_replica_admits(rep, c->features))
 		return -EPROTONOSUPPORT;
-	if (rep->super.shards && (c->witness || c->learner))
+	if ((rep->ini.borrows || rep->ini.lends) && (c->witness || c->learner))
 		return -EOPNOTSUPP;
-	if (!rep->super.shard != !c->member.machine)
+	if (rep->ini.borrows != !!c->member.machine)
 		return -EINVAL;
 	if (rep->keyring.version && join_has_to_wait(rep, c))
 		return -EAGAIN;
@@ -310,8 +310,8 @@ static int remove_build(struct raftblk_replica *rep, struct raftblk_config *conf
 		return -EALREADY;
 	if (is_last_voter(config, m))
 		return -EBUSY;
-	/* The shard needs this copy.  The tool's census was out of date. */
-	if (votes && rep->super.shard && raftblk_config_data_voters(config) <= rep->super.copies)
+	/* The group needs this copy.  The tool's census was out of date. */
+	if (votes && rep->ini.borrows && raftblk_config_data_voters(config) <= rep->super.copies)
 		return -ESTALE;
 	raftblk_config_remove(config, id);
 	return votes ? vote_may_go(rep, config, id) : check_closed(rep, id);
@@ -334,7 +334,7 @@ static int set_build(struct raftblk_replica *rep, struct raftblk_config *config,
 		m->flags |= RAFTBLK_MEMBER_PROMOTE;
 	if (c->role != RAFTBLK_SET_LEARNER)
 		return 0;
-	if (rep->super.shards)
+	if (rep->ini.borrows || rep->ini.lends)
 		return -EOPNOTSUPP;
 	m->flags &= ~RAFTBLK_MEMBER_PROMOTE;
 	if (!votes)

@@ -124,12 +124,21 @@ int raftblk_client_begin(struct raftblk_replica *rep, struct raftblk_change *c)
 	return c->client_op == RAFTBLK_CLIENT_REMOVE ? drop(rep, c) : attach(rep, c);
 }
 
+static bool is_about_itself(const struct raftblk_change *c, u32 id)
+{
+	return (c->kind == RAFTBLK_CHANGE_LOCK && c->lock.node == id) ||
+	       (c->kind == RAFTBLK_CHANGE_FENCE && c->to == id);
+}
+
 int raftblk_client_may_ask(const struct raftblk_replica *rep, const struct raftblk_change *c)
 {
 	const struct raftblk_disk_client *it = raftblk_client_by_token(listed(rep), c->asker.token);
 	bool attaches = c->kind == RAFTBLK_CHANGE_CLIENT && c->client_op == RAFTBLK_CLIENT_ATTACH;
 	u32 id = it ? le32_to_cpu(it->id) : 0;
 
+	if (rep->ini.borrows)
+		return raftblk_is_user(rep, c->asker.client) &&
+		       is_about_itself(c, c->asker.client) ? 0 : -EKEYREJECTED;
 	if (!raftblk_sections_are_newest(rep))
 		return -EAGAIN;
 	if (!it)
@@ -140,8 +149,5 @@ int raftblk_client_may_ask(const struct raftblk_replica *rep, const struct raftb
 		return attaches ? 0 : -EKEYREJECTED;
 	if (!raftblk_key_same(it->key, c->asker.public_key))
 		return -EUSERS;
-	if (attaches || (c->kind == RAFTBLK_CHANGE_LOCK && c->lock.node == id) ||
-	    (c->kind == RAFTBLK_CHANGE_FENCE && c->to == id))
-		return 0;
-	return -EKEYREJECTED;
+	return attaches || is_about_itself(c, id) ? 0 : -EKEYREJECTED;
 }

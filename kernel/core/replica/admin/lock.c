@@ -8,8 +8,7 @@
 /* May @node take a lock, or have one confirmed? */
 static bool may_hold(const struct raftblk_replica *rep, u32 node)
 {
-	return raftblk_is_user(rep, node) &&
-	       !raftblk_writer_is_banned(raftblk_writers_find(&rep->track.writers, node));
+	return raftblk_is_user(rep, node) && !raftblk_user_is_banned(rep, node);
 }
 
 /* Does a node other than @but hold a lock that it could have confirmed? */

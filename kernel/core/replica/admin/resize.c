@@ -191,7 +191,7 @@ int raftblk_resize_begin(struct raftblk_replica *rep, struct raftblk_change *c)
 	const struct raft *r = &rep->raft;
 	int err;
 
-	if (raftblk_ini_is_root(&rep->ini))
+	if (rep->ini.lends)
 		return -EOPNOTSUPP;
 	/*
 	 * If the log has an uncommitted RESIZE entry, wait, because it may be for the same size,

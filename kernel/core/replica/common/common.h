@@ -154,6 +154,8 @@ raftblk_receiver RAFTBLK_RECEIVERS(RAFTBLK_RECEIVER_NAME);
 bool raftblk_is_user(const struct raftblk_replica *rep, u32 id);
 /* The opposite, but only if it is certain.  The roster may not have a new client yet. */
 bool raftblk_user_has_left(const struct raftblk_replica *rep, u32 id);
+/* Is @id fenced, as of the end of the log? */
+bool raftblk_user_is_banned(const struct raftblk_replica *rep, u32 id);
 /* How new is the roster of this shard's member?  Is it as new as that of the leader? */
 struct raftblk_msg_read_resp raftblk_roster_age(const struct raftblk_replica *rep);
 bool raftblk_roster_lags(const struct raftblk_replica *rep,
@@ -166,7 +168,7 @@ void raftblk_roster_step(struct raftblk_replica *rep);
 /* quiet.c; for a shard */
 void raftblk_quiet_hears(struct raftblk_replica *rep, const struct raftblk_msg *m);
 /* @busy: something goes on here that needs the other members */
-void raftblk_quiet_step(struct raftblk_replica *rep, bool busy);
+void raftblk_quiet_step(struct raftblk_replica *rep, bool busy, bool written);
 
 /* wish.c */
 void raftblk_ckpt_wish(struct raftblk_replica *rep, enum raftblk_wish wish);

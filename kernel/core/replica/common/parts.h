@@ -38,13 +38,15 @@ struct raftblk_track {
 };
 
 /**
- * struct raftblk_quiet - a shard: is there anything to do?
+ * struct raftblk_quiet - a group that borrows: is there anything to do?
  * @stirred_at: when there last was
  * @last: the last entry of the log at that time
+ * @written: a volume of a pool has a writer, as far as this member knows
  */
 struct raftblk_quiet {
 	u64 stirred_at;
 	u64 last;
+	bool written;
 };
 
 /**

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: GPL-2.0
-/* When a shard goes quiet, and what wakes it.  raft_quiet.c does the rest. */
+/* When a shard or a volume of a pool goes quiet, and what wakes it.  See also raft_quiet.c. */
 #include "common.h"
 
 #define IDLE_TIMES	10	/* in election times */
@@ -22,11 +22,13 @@ void raftblk_quiet_hears(struct raftblk_replica *rep, const struct raftblk_msg *
 		       m->type != RAFTBLK_MSG_PREVOTE_REQ && m->type != RAFTBLK_MSG_VOTE_REQ);
 }
 
-void raftblk_quiet_step(struct raftblk_replica *rep, bool busy)
+void raftblk_quiet_step(struct raftblk_replica *rep, bool busy, bool written)
 {
 	struct raftblk_quiet *q = &rep->quiet;
 	struct raft *r = &rep->raft;
 
+	q->written = written;
+	busy |= written;
 	raft_set_busy(r, busy);
 	if (busy || (r->role == RAFT_LEADER && q->last != rep->log.last)) {
 		q->stirred_at = rep->now;

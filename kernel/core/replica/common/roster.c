@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: GPL-2.0
-/* The roster: who may use a volume, and what its shards have to know of the root. */
+/* The roster: who may use a volume, and what the groups that borrow from it know. */
 #include "common.h"
 
 static bool has_client(const struct raftblk_roster *r, u32 id)
@@ -18,7 +18,7 @@ bool raftblk_is_user(const struct raftblk_replica *rep, u32 id)
 		return raftblk_config_find(&rep->raft.config, id) >= 0;
 	if (id <= RAFTBLK_MACHINE_IDS)
 		return has_client(&rep->ini.roster, id);
-	return rep->super.shard &&
+	return rep->ini.borrows &&
 	       raftblk_config_find(&rep->ini.roster.machines, id - RAFTBLK_MACHINE_IDS) >= 0;
 }
 
@@ -30,6 +30,19 @@ bool raftblk_user_has_left(const struct raftblk_replica *rep, u32 id)
 		return id - RAFTBLK_CLIENT_IDS <= rep->ini.roster.added &&
 		       !raftblk_is_user(rep, id);
 	return raftblk_config_has_left(&rep->ini.roster.machines, id - RAFTBLK_MACHINE_IDS);
+}
+
+/* In a pool, a fence of a machine also holds for a copy that it gets later. */
+bool raftblk_user_is_banned(const struct raftblk_replica *rep, u32 id)
+{
+	const struct raftblk_config *c = &rep->raft.config;
+	const struct raftblk_writers *t = &rep->track.writers;
+	int slot = raftblk_ini_in_pool(&rep->ini) ? raftblk_config_find(c, id) : -1;
+
+	if (raftblk_writer_is_banned(raftblk_writers_find(t, id)))
+		return true;
+	return slot >= 0 && raftblk_writer_is_banned(
+		raftblk_writers_find(t, RAFTBLK_MACHINE_IDS + c->member[slot].machine));
 }
 
 struct raftblk_msg_read_resp raftblk_roster_age(const struct raftblk_replica *rep)
@@ -70,7 +83,7 @@ void raftblk_roster_follow(struct raftblk_replica *rep)
 	const __le64 *sectors;
 	u32 i;
 
-	if (rep->super.shard)
+	if (rep->ini.borrows)
 		return;
 	r->added = le32_to_cpu(all->added);
 	for (i = 0; i < RAFTBLK_MAX_CLIENTS; i++)

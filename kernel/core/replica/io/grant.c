@@ -148,7 +148,7 @@ int raftblk_may_open(struct raftblk_replica *rep, u32 node, bool blind)
 	const struct raftblk_writers *t = &rep->track.writers;
 	int err = t->owner.node == node ? 0 : raftblk_owner_blocks(rep);
 
-	if (raftblk_writer_is_banned(raftblk_writers_find(t, node)))
+	if (raftblk_user_is_banned(rep, node))
 		return -EPERM;
 	if (err)
 		return err < 0 ? err : -EBUSY;
@@ -364,6 +364,6 @@ void raftblk_grant_step(struct raftblk_replica *rep)
 	if (rep->pull.from)
 		pull_step(rep);
 	/* This leader would let in those who were removed, and keep new ones out. */
-	if (rep->super.shard && rep->ini.roster.stale && raft_leads(&rep->raft))
+	if (rep->ini.borrows && rep->ini.roster.stale && raft_leads(&rep->raft))
 		raft_step_aside(&rep->raft, rep->now);
 }

@@ -413,7 +413,7 @@ bool raftblk_replica_read_poll(struct raftblk_replica *rep, u32 slot, struct raf
 	rep->owed[slot].read.ctx = 0;
 	/* The commit index covers all writes that had completed when the READ_REQ arrived. */
 	m->index = r->commit;
-	if (rep->super.shard)
+	if (rep->ini.borrows)
 		m->read_resp = raftblk_roster_age(rep);
 	return true;
 }
@@ -446,7 +446,7 @@ void raftblk_receive_read_resp(struct raftblk_replica *rep, u32 slot, struct raf
 		return;
 	raft_commit_told(&rep->raft, m);
 	rep->read.asked = 0;
-	if (rep->super.shard && raftblk_roster_lags(rep, &m->read_resp))
+	if (rep->ini.borrows && raftblk_roster_lags(rep, &m->read_resp))
 		raftblk_follower_withdraws(rep);
 	list_for_each_entry(req, &rep->ini.read.waiting, link)
 		if (!req->term && req->round == m->ctx)
