@@ -17,6 +17,7 @@ package='build-essential debhelper dh-dkms libmnl-dev libjson-c-dev libblkid-dev
 	libmount-dev libsystemd-dev pkg-config'
 test='qemu-system-x86 qemu-utils busybox-static nbdkit nbdkit-plugin-dev
 	e2fsprogs util-linux fdisk kmod cpio xz-utils zstd fio dmsetup lvm2 iproute2 ocfs2-tools
+	thin-provisioning-tools
 	python3 python3-yaml jq drbd-utils strace mandoc lintian dkms libfaketime
 	python3-dissononce python3-jsonschema'
 debug='linux-source-6.1 flex bison bc libelf-dev libssl-dev ccache rsync

@@ -1,0 +1,205 @@
+/* SPDX-License-Identifier: GPL-2.0 */
+/*
+ * The catalog of a pool: its machines and volumes.  It says where copies should be, and what their
+ * machines have last reported.  It decides on no vote, and no I/O depends on it.  Nothing here does
+ * I/O; store.h reads and writes the catalog.  See Documentation/internals/pool.md.
+ */
+#ifndef RAFTBLK_TOOL_CATALOG_H
+#define RAFTBLK_TOOL_CATALOG_H
+
+#include "../../kernel/core/format/meta.h"
+
+#define RECORD_BYTES		512
+#define CATALOG_RECORDS		2048
+#define POOL_MACHINES		RAFTBLK_MEMBERS_LIMIT
+#define POOL_USERS		(POOL_MACHINES + RAFTBLK_MAX_CLIENTS)
+#define POOL_ERROR		400
+#define POOL_FULL_PERCENT	80	/* a thin pool gets no new copy from here on */
+
+#define REPLACE_AFTER_DEFAULT	(30 * 60 * 1000ULL)
+#define REPLACE_NEVER		(~0ULL)
+
+/* The numbers of all enums in this file are stored. */
+enum record_kind {
+	RECORD_BLANK,
+	RECORD_FREE,
+	RECORD_SETTINGS,
+	RECORD_MACHINE,
+	RECORD_VOLUME,
+	RECORD_DAMAGED,		/* not stored: wrong checksum, or of a later release.  It is left alone */
+};
+
+/* Why a machine can make no copy, beside a lack of room. */
+enum thin_trouble {
+	THIN_FINE,
+	THIN_MISSING,		/* it has no thin pool, or LVM does not show it */
+	THIN_BROKEN,		/* the thin pool has failed, or is read-only */
+	THIN_CROWDED,		/* the volume group's metadata has no room for more logical volumes */
+	THIN_FAILING,		/* it has failed to make a copy a short while ago */
+};
+
+/**
+ * struct thin_space - a machine's thin pool
+ * @data, @metadata: how full they are, in percent, rounded down
+ */
+struct thin_space {
+	u64 bytes;
+	u8 data;
+	u8 metadata;
+	u8 trouble;
+};
+
+/**
+ * struct pool_machine - a machine with disks
+ * @id: its node id in the root
+ * @drained: it is to give all its copies away
+ * @error: why it has last failed to do something, or ""
+ */
+struct pool_machine {
+	u32 id;
+	bool drained;
+	struct thin_space space;
+	char error[POOL_ERROR];
+};
+
+/* What the volume's leader says about a copy. */
+enum seen {
+	SEEN_ABSENT,		/* it is no member */
+	SEEN_ARRIVING,		/* a learner that catches up */
+	SEEN_WAITING,		/* a learner that has caught up; the copy that it replaces is in use */
+	SEEN_SILENT,		/* a learner that does not work */
+	SEEN_GOOD,		/* this and the rest are voters */
+	SEEN_BEHIND,
+	SEEN_BAD,
+};
+
+/* What a machine says about its own copy. */
+enum own {
+	OWN_NONE,		/* it has no logical volume */
+	OWN_WORKS,
+	OWN_LEADERLESS,		/* it has been without a leader for a while */
+	OWN_BROKEN,		/* it has stopped, or does not come up */
+	OWN_REFUSED,		/* the machine has failed to make it */
+};
+
+/**
+ * struct place - a machine that has a copy, or should have one
+ * @wanted: it should
+ * @has_room: its logical volume is large enough for @wanted_size
+ */
+struct place {
+	u32 machine;
+	bool wanted;
+	bool has_room;
+	u8 seen;
+	u8 own;
+};
+
+/* A volume goes through these in their order.  It may be deleted at any point. */
+enum volume_state {
+	VOLUME_NEW,		/* only the founder may have a copy */
+	VOLUME_FOUNDED,		/* the others may join */
+	VOLUME_READY,		/* a majority of the wanted copies vote, so it may be attached */
+	VOLUME_DELETED,		/* the record stays until all machines have freed their part */
+};
+
+/**
+ * struct pool_volume - a volume
+ * @extent: in bytes; it limits the size, see volume_limit()
+ * @size: the group has at least this size
+ * @wanted_size: it is to grow to this
+ * @used: about how much room its leader's copy takes
+ * @user: the machines and clients that have attached it, by their node ids in the root
+ */
+struct pool_volume {
+	char name[RAFTBLK_NAME_LEN];
+	u8 uuid[16];
+	u8 state;
+	u8 copies;
+	u32 founder;
+	u32 block_size;
+	u32 extent;
+	u64 log_bytes;
+	u64 size;
+	u64 wanted_size;
+	u64 used;
+	u32 nr_places;
+	struct place place[POOL_MACHINES];
+	u32 nr_users;
+	u32 user[POOL_USERS];
+};
+
+/**
+ * struct record - the unit that is changed at once
+ * @stored: its bytes as they were read
+ */
+struct record {
+	enum record_kind kind;
+	union {
+		u64 replace_after_ms;
+		struct pool_machine machine;
+		struct pool_volume volume;
+	};
+	u8 stored[RECORD_BYTES];
+};
+
+/* @nr: all records from here on are blank */
+struct catalog {
+	u32 nr;
+	struct record record[CATALOG_RECORDS];
+};
+
+#define catalog_for_each(r, c, of_kind) \
+	for (__typeof__(&(c)->record[0]) r = (c)->record; r < (c)->record + (c)->nr; r++) \
+		if (r->kind == (of_kind))
+#define volume_for_each_place(p, v) \
+	for (__typeof__(&(v)->place[0]) p = (v)->place; p < (v)->place + (v)->nr_places; p++)
+
+/* record.c */
+
+/* Take RECORD_BYTES as they are stored in the pool with the UUID @pool. */
+void record_decode(struct record *r, const u8 *pool, const void *bytes);
+
+/* Write to @bytes what is to be stored.  Return true if that differs from what was read. */
+bool record_encode(const struct record *r, const u8 *pool, void *bytes);
+
+/* catalog.c.  The functions that return a pointer return NULL if there is none, or no room. */
+
+/* Return a new record that is all zeros. */
+struct record *catalog_add(struct catalog *c, enum record_kind kind);
+u32 catalog_count(const struct catalog *c, enum record_kind kind);
+u64 catalog_replace_after(const struct catalog *c);
+struct pool_machine *catalog_machine(const struct catalog *c, u32 id);
+struct pool_volume *catalog_volume(const struct catalog *c, const u8 *uuid);
+
+/* A deleted volume has given up its name. */
+struct pool_volume *catalog_named(const struct catalog *c, const char *name);
+
+/* The sum of the sizes of all copies that @machine should have. */
+u64 catalog_promised(const struct catalog *c, u32 machine);
+
+/* The version map of each copy has room for the same number of extents. */
+static inline u64 volume_limit(u32 extent)
+{
+	return (u64)extent << 22;
+}
+
+struct place *volume_place(const struct pool_volume *v, u32 machine);
+
+/* The same, but add the place if it is missing. */
+struct place *volume_place_add(struct pool_volume *v, u32 machine);
+void volume_place_remove(struct pool_volume *v, struct place *p);
+bool volume_wants(const struct pool_volume *v, u32 machine);
+
+bool volume_has_user(const struct pool_volume *v, u32 id);
+
+/* Return false if there is no room. */
+bool volume_user_add(struct pool_volume *v, u32 id);
+void volume_user_remove(struct pool_volume *v, u32 id);
+
+static inline bool seen_votes(enum seen seen)
+{
+	return seen >= SEEN_GOOD;
+}
+
+#endif /* RAFTBLK_TOOL_CATALOG_H */

@@ -1,0 +1,86 @@
+// SPDX-License-Identifier: GPL-2.0
+#include "choose.h"
+
+bool volume_is_led(const struct sight *s, const struct pool_volume *v)
+{
+	volume_for_each_place(p, v)
+		if (p->own == OWN_WORKS && seen_votes(p->seen) && sight_hears(s, p->machine))
+			return true;
+	return false;
+}
+
+bool place_is_arriving(const struct place *p)
+{
+	return p->wanted && (p->seen == SEEN_ABSENT || p->seen == SEEN_ARRIVING);
+}
+
+/* Count the copies that @machine is rebuilding, and add up their @bytes. */
+static u32 rebuilds(const struct sight *s, const struct catalog *c, u32 machine, u64 *bytes)
+{
+	u32 nr = 0;
+
+	catalog_for_each(r, c, RECORD_VOLUME) {
+		const struct pool_volume *v = &r->volume;
+		const struct place *p = volume_place(v, machine);
+
+		if (v->state != VOLUME_READY || !p || !place_is_arriving(p) || !volume_is_led(s, v))
+			continue;
+		*bytes += v->used;
+		nr++;
+	}
+	return nr;
+}
+
+enum unfit machine_unfit(const struct sight *s, const struct catalog *c, u32 machine, u64 bytes)
+{
+	const struct pool_machine *m = catalog_machine(c, machine);
+
+	if (!sight_hears(s, machine))
+		return UNFIT_AWAY;
+	if (!m)
+		return UNFIT_UNKNOWN;
+	if (m->drained)
+		return UNFIT_DRAINED;
+	if (m->space.trouble || m->space.bytes < 100)
+		return UNFIT_TROUBLE;
+	return m->space.metadata >= POOL_FULL_PERCENT ||
+	       m->space.data + bytes / (m->space.bytes / 100) >= POOL_FULL_PERCENT ? UNFIT_FULL : FIT;
+}
+
+enum unfit machine_unfit_for(const struct sight *s, const struct catalog *c, u32 machine,
+			     const struct pool_volume *v)
+{
+	const struct place *p = volume_place(v, machine);
+	/* A copy that was to leave, and still works, can simply stay. */
+	bool stays = p && !p->wanted && p->seen == SEEN_GOOD;
+	u64 bytes = v->used;
+	u32 nr = rebuilds(s, c, machine, &bytes);
+	enum unfit why = machine_unfit(s, c, machine, stays ? 0 : bytes);
+
+	if (why || stays)
+		return why;
+	if (p || v->nr_places == ARRAY_SIZE(v->place))
+		return UNFIT_HAS_ONE;
+	return v->state == VOLUME_READY && nr >= REBUILDS_AT_ONCE ? UNFIT_BUSY : FIT;
+}
+
+u32 machine_choose(const struct sight *s, const struct catalog *c, const struct pool_volume *v)
+{
+	double least = 0;
+	u32 best = 0;
+
+	for (const struct sight_machine *m = s->machine; m < s->machine + s->nr_machines; m++) {
+		double share;
+
+		if (machine_unfit_for(s, c, m->id, v))
+			continue;
+		if (volume_place(v, m->id))
+			return m->id;
+		share = (double)catalog_promised(c, m->id) / catalog_machine(c, m->id)->space.bytes;
+		if (!best || share < least) {
+			best = m->id;
+			least = share;
+		}
+	}
+	return best;
+}

@@ -1,0 +1,38 @@
+/* SPDX-License-Identifier: GPL-2.0 */
+/* Which machine gets the next copy.  Nothing here does I/O. */
+#ifndef RAFTBLK_TOOL_CHOOSE_H
+#define RAFTBLK_TOOL_CHOOSE_H
+
+#include "sight.h"
+
+#define REBUILDS_AT_ONCE	2	/* on each machine */
+
+/* Why a machine gets no copy of a volume. */
+enum unfit {
+	FIT,
+	UNFIT_AWAY,
+	UNFIT_UNKNOWN,		/* its tend has not reported yet */
+	UNFIT_DRAINED,
+	UNFIT_TROUBLE,		/* see enum thin_trouble */
+	UNFIT_FULL,
+	UNFIT_HAS_ONE,
+	UNFIT_BUSY,		/* it is taking REBUILDS_AT_ONCE copies already */
+};
+
+/* The reasons up to UNFIT_FULL, for a copy that takes @bytes more. */
+enum unfit machine_unfit(const struct sight *s, const struct catalog *c, u32 machine, u64 bytes);
+
+/* All reasons. */
+enum unfit machine_unfit_for(const struct sight *s, const struct catalog *c, u32 machine,
+			     const struct pool_volume *v);
+
+/* The fit machine that has promised the smallest part of its room, or 0. */
+u32 machine_choose(const struct sight *s, const struct catalog *c, const struct pool_volume *v);
+
+/* Does a machine that answers say that the volume has a leader? */
+bool volume_is_led(const struct sight *s, const struct pool_volume *v);
+
+/* Is the copy at @p about to be filled, or being filled? */
+bool place_is_arriving(const struct place *p);
+
+#endif /* RAFTBLK_TOOL_CHOOSE_H */

@@ -1,0 +1,164 @@
+// SPDX-License-Identifier: GPL-2.0
+#include <string.h>
+
+#include "choose.h"
+#include "chores.h"
+
+#define RESTART_PERCENT	99	/* a copy that stopped in a fuller thin pool would stop again */
+
+/* The chores are collected kind by kind, so that the list has the most urgent ones. */
+struct list {
+	const struct sight *s;
+	const struct memory *m;
+	enum chore_kind kind;
+	u32 nr;
+	struct chore *chores;
+};
+
+static void add(struct list *l, enum chore_kind kind, const u8 *uuid, u32 member)
+{
+	struct chore *chore = &l->chores[l->nr];
+
+	if (kind != l->kind || l->nr == CHORES_MAX || !memory_is_due(l->m, uuid, l->s->now))
+		return;
+	*chore = (struct chore){ .kind = kind, .member = member };
+	memcpy(chore->uuid, uuid, sizeof(chore->uuid));
+	l->nr++;
+}
+
+/* ---- as a volume's leader ---- */
+
+/* Return a member that is not wanted and can be spared, or 0. */
+static u32 member_to_drop(const struct pool_volume *v, const struct sight_group *g)
+{
+	u32 voters = 0, good = 0;
+
+	for (const struct sight_member *m = g->member; m < g->member + g->nr; m++) {
+		voters += seen_votes(m->seen);
+		good += m->seen == SEEN_GOOD && volume_wants(v, m->machine);
+	}
+	for (const struct sight_member *m = g->member; m < g->member + g->nr; m++) {
+		if (volume_wants(v, m->machine) || group_replaces(g, m->id))
+			continue;
+		if (!seen_votes(m->seen) || (m->seen == SEEN_BAD ? voters > v->copies : good >= v->copies))
+			return m->id;
+	}
+	return 0;
+}
+
+static bool all_have_room(const struct pool_volume *v, const struct sight_group *g)
+{
+	for (const struct sight_member *m = g->member; m < g->member + g->nr; m++) {
+		const struct place *p = volume_place(v, m->machine);
+
+		if (!p || !p->has_room || m->seen != SEEN_GOOD)
+			return false;
+	}
+	return true;
+}
+
+static void add_for_group(struct list *l, const struct pool_volume *v, const struct sight_copy *copy)
+{
+	u32 spare = member_to_drop(v, &copy->group);
+
+	if (spare)
+		add(l, CHORE_DROP, v->uuid, spare);
+	else if (copy->size < v->wanted_size && all_have_room(v, &copy->group))
+		add(l, CHORE_RESIZE, v->uuid, 0);
+}
+
+/* ---- for this machine's copies ---- */
+
+static bool may_start(const struct sight *s, const struct sight_copy *copy)
+{
+	if (copy->state != COPY_STOPPED)
+		return copy->state == COPY_DOWN;
+	return s->knows_copies && s->space.trouble != THIN_BROKEN &&
+	       max(s->space.data, s->space.metadata) < RESTART_PERCENT;
+}
+
+/* @v is NULL if the record is missing or damaged.  That frees nothing. */
+static void add_for_copy(struct list *l, const struct pool_volume *v, const struct sight_copy *copy)
+{
+	const struct place *p = v ? volume_place(v, l->s->self) : NULL;
+
+	if (copy->state == COPY_BLANK || copy->state == COPY_LEFT ||
+	    (v && v->state == VOLUME_DELETED))
+		add(l, CHORE_FREE, copy->uuid, 0);
+	/* A copy that does not run cannot be told that it has left. */
+	else if (copy->state != COPY_UP && p && !p->wanted && p->seen == SEEN_ABSENT)
+		add(l, CHORE_FREE_IF_LEFT, copy->uuid, 0);
+	else if (may_start(l->s, copy))
+		add(l, CHORE_START, copy->uuid, 0);
+	else if (copy->state == COPY_UP && v && copy->room < v->wanted_size)
+		add(l, CHORE_EXTEND, copy->uuid, 0);
+	else if (copy->leads && copy->settled && v)
+		add_for_group(l, v, copy);
+}
+
+/*
+ * No other machine has a copy of a new volume, and nobody has used it.  So the founder may begin
+ * again as often as it has to.  Later, a lost copy comes only from the group.
+ */
+static void add_for_missing(struct list *l, const struct pool_volume *v)
+{
+	const struct sight *s = l->s;
+
+	if (!s->knows_copies || !volume_wants(v, s->self) || sight_copy(s, v->uuid))
+		return;
+	if (v->state == VOLUME_NEW && v->founder == s->self)
+		add(l, CHORE_FOUND, v->uuid, 0);
+	else if (v->state != VOLUME_NEW && volume_is_led(s, v))
+		add(l, CHORE_JOIN, v->uuid, 0);
+}
+
+static void add_for_device(struct list *l, const struct pool_volume *v, const struct sight_device *d)
+{
+	if (v && v->state == VOLUME_DELETED)
+		add(l, CHORE_DETACH, d->uuid, 0);
+	else if (!d->up)
+		add(l, CHORE_ATTACH, d->uuid, 0);
+}
+
+u32 chores_list(const struct sight *s, const struct catalog *c, const struct memory *m,
+		struct chore chores[CHORES_MAX])
+{
+	static const u8 no_volume[16];
+	struct list l = { .s = s, .m = m, .chores = chores };
+
+	for (; l.kind < CHORE_KINDS; l.kind++) {
+		if (s->knows_copies && s->space.trouble == THIN_MISSING && !s->nr_copies && c)
+			add(&l, CHORE_MAKE_THIN, no_volume, 0);
+		for (const struct sight_copy *copy = s->copy; copy < s->copy + s->nr_copies; copy++)
+			add_for_copy(&l, c ? catalog_volume(c, copy->uuid) : NULL, copy);
+		for (const struct sight_device *d = s->device; d < s->device + s->nr_devices; d++)
+			add_for_device(&l, c ? catalog_volume(c, d->uuid) : NULL, d);
+		if (c)
+			catalog_for_each(r, c, RECORD_VOLUME)
+				add_for_missing(&l, &r->volume);
+	}
+	return l.nr;
+}
+
+/* ---- joining ---- */
+
+struct join_plan join_plan(const struct pool_volume *v, const struct sight_group *g, u32 self)
+{
+	const struct sight_member *own = group_member_on(g, self);
+	struct join_plan plan = { 0 };
+	u32 staying = 0;
+
+	/* A voter whose logical volume is lost has to be replaced.  It must never start empty. */
+	if (own)
+		return seen_votes(own->seen) ? (struct join_plan){ .replaces = own->id } :
+					       (struct join_plan){ .drop = own->id };
+	for (const struct sight_member *m = g->member; m < g->member + g->nr; m++) {
+		const struct place *p = volume_place(v, m->machine);
+
+		staying += seen_votes(m->seen);
+		if (seen_votes(m->seen) && !volume_wants(v, m->machine) && !group_replaces(g, m->id) &&
+		    (!plan.replaces || !p || p->seen != SEEN_GOOD))
+			plan.replaces = m->id;
+	}
+	return staying < v->copies ? (struct join_plan){ 0 } : plan;
+}

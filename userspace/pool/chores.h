@@ -1,0 +1,53 @@
+/* SPDX-License-Identifier: GPL-2.0 */
+/* What 'raftblk tend' has to do on its own machine.  Nothing here does I/O. */
+#ifndef RAFTBLK_TOOL_CHORES_H
+#define RAFTBLK_TOOL_CHORES_H
+
+#include "memory.h"
+
+/* The most urgent first.  Each may be interrupted at any point, and is safe however late it is. */
+enum chore_kind {
+	CHORE_START,		/* bring the copy up; one that has stopped goes down first */
+	CHORE_ATTACH,		/* bring up the device of a volume that is attached */
+	CHORE_DETACH,		/* the volume is deleted, so its device goes, even if it is open */
+	CHORE_DROP,		/* remove a member from the group that this machine leads */
+	CHORE_FREE,		/* remove the logical volume, once its device is closed */
+	CHORE_FREE_IF_LEFT,	/* the same, if the group's leader lists no member on this machine */
+	CHORE_MAKE_THIN,	/* make the thin pool */
+	CHORE_FOUND,		/* make the first copy */
+	CHORE_JOIN,		/* make another one, as join_plan() says */
+	CHORE_EXTEND,		/* enlarge the logical volume for wanted_size */
+	CHORE_RESIZE,		/* ask the group that this machine leads for wanted_size */
+	CHORE_KINDS
+};
+
+/* @uuid: the volume; zeros for CHORE_MAKE_THIN.  @member: for CHORE_DROP */
+struct chore {
+	enum chore_kind kind;
+	u8 uuid[16];
+	u32 member;
+};
+
+#define CHORES_MAX	64
+
+/*
+ * Write the most urgent chores to @chores, and return how many.  @c is NULL if the catalog cannot be
+ * read.  Call memory_put_off() for one that fails, and for each CHORE_START.
+ */
+u32 chores_list(const struct sight *s, const struct catalog *c, const struct memory *m,
+		struct chore chores[CHORES_MAX]);
+
+/**
+ * struct join_plan - how a machine without a copy enters a group
+ * @drop: first remove this learner, which an interrupted attempt has left; or 0
+ * @replaces: the member whose place it takes, or 0
+ */
+struct join_plan {
+	u32 drop;
+	u32 replaces;
+};
+
+/* @g: the members, as the leader has just listed them */
+struct join_plan join_plan(const struct pool_volume *v, const struct sight_group *g, u32 self);
+
+#endif /* RAFTBLK_TOOL_CHORES_H */

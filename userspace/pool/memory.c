@@ -1,0 +1,139 @@
+// SPDX-License-Identifier: GPL-2.0
+#include <stdio.h>
+#include <string.h>
+
+#include "memory.h"
+
+#define PAUSE_MIN_MS	2000
+#define PAUSE_MAX_MS	120000
+#define FAILING_MS	60000
+#define ERROR_MS	300000	/* an error that lasts is repeated within this time */
+
+static const struct recall *recall_find(const struct memory *m, const u8 *uuid)
+{
+	for (const struct recall *r = m->recall; r < m->recall + ARRAY_SIZE(m->recall); r++) {
+		if (!r->used_at)
+			break;
+		if (!memcmp(r->uuid, uuid, sizeof(r->uuid)))
+			return r;
+	}
+	return NULL;
+}
+
+/* A new one takes the place that was not used for the longest time. */
+static struct recall *recall_of(struct memory *m, const u8 *uuid, u64 now)
+{
+	struct recall *r = (struct recall *)recall_find(m, uuid);
+
+	if (!r) {
+		r = m->recall;
+		for (u32 i = 1; i < ARRAY_SIZE(m->recall) && r->used_at; i++)
+			if (m->recall[i].used_at < r->used_at)
+				r = &m->recall[i];
+		memset(r, 0, sizeof(*r));
+		memcpy(r->uuid, uuid, sizeof(r->uuid));
+	}
+	r->used_at = now ?: 1;
+	return r;
+}
+
+static u64 bad_since(const struct recall *r, u32 machine, u64 now)
+{
+	for (u32 i = 0; r && i < ARRAY_SIZE(r->bad); i++)
+		if (r->bad[i].machine == machine)
+			return r->bad[i].since;
+	return now;
+}
+
+static bool is_bad(const struct place *p)
+{
+	return p->wanted && (p->seen == SEEN_ABSENT || p->seen == SEEN_SILENT || p->seen == SEEN_BAD);
+}
+
+/* Each machine counts for each volume, because leaders may change more often than copies do. */
+static void watch_volume(struct memory *m, const struct pool_volume *v, u64 now)
+{
+	struct recall *r = recall_of(m, v->uuid, now), before = *r;
+	u32 nr = 0;
+
+	memset(r->bad, 0, sizeof(r->bad));
+	volume_for_each_place(p, v) {
+		if (!is_bad(p))
+			continue;
+		r->bad[nr].machine = p->machine;
+		r->bad[nr++].since = bad_since(&before, p->machine, now);
+	}
+}
+
+bool pool_in_storm(const struct sight *s, const struct catalog *c)
+{
+	u32 away = 0, all = 0;
+
+	/* Somebody has looked at a machine that is drained. */
+	for (const struct sight_machine *m = s->machine; m < s->machine + s->nr_machines; m++) {
+		const struct pool_machine *noted = catalog_machine(c, m->id);
+
+		all += !noted || !noted->drained;
+		away += m->away && (!noted || !noted->drained);
+	}
+	return away > 1 && 3 * away > all;
+}
+
+void memory_watch(struct memory *m, const struct sight *s, const struct catalog *c)
+{
+	if (s->now >= m->error_at + ERROR_MS)
+		m->error[0] = 0;
+	if (!c || pool_in_storm(s, c))
+		m->storm_at = s->now ?: 1;
+	if (c)
+		catalog_for_each(r, c, RECORD_VOLUME)
+			watch_volume(m, &r->volume, s->now);
+}
+
+u64 memory_bad_ms(const struct memory *m, const struct sight *s, const struct pool_volume *v,
+		  const struct place *p)
+{
+	const struct sight_machine *machine = sight_machine(s, p->machine);
+	u64 ms = s->now - bad_since(recall_find(m, v->uuid), p->machine, s->now);
+
+	if (!is_bad(p))
+		return 0;
+	/* The module has counted while no tend ran. */
+	if (machine && machine->away)
+		ms = max(ms, machine->away_ms);
+	return m->storm_at ? min(ms, s->now - min(s->now, m->storm_at)) : ms;
+}
+
+void memory_put_off(struct memory *m, const u8 *uuid, u64 now)
+{
+	struct recall *r = recall_of(m, uuid, now);
+
+	if (now > r->retry_at + ERROR_MS)
+		r->pause = 0;
+	r->pause = min_t(u64, max_t(u64, 2 * r->pause, PAUSE_MIN_MS), PAUSE_MAX_MS);
+	r->retry_at = now + r->pause;
+}
+
+bool memory_is_due(const struct memory *m, const u8 *uuid, u64 now)
+{
+	const struct recall *r = recall_find(m, uuid);
+
+	return !r || now >= r->retry_at;
+}
+
+void memory_fail(struct memory *m, const char *error, const u8 *refused, u64 now)
+{
+	snprintf(m->error, sizeof(m->error), "%s", error);
+	m->error_at = now;
+	if (!refused)
+		return;
+	recall_of(m, refused, now)->refused = true;
+	m->failing_until = now + FAILING_MS;
+}
+
+bool memory_has_refused(const struct memory *m, const u8 *uuid, u64 now)
+{
+	const struct recall *r = recall_find(m, uuid);
+
+	return r && r->refused && now < m->failing_until;
+}

@@ -1,0 +1,61 @@
+/* SPDX-License-Identifier: GPL-2.0 */
+/*
+ * What 'raftblk tend' remembers from one round to the next.  It begins as zeros.  To lose it delays
+ * a rebuild or repeats an attempt, and does nothing else.  Nothing here does I/O.
+ */
+#ifndef RAFTBLK_TOOL_MEMORY_H
+#define RAFTBLK_TOOL_MEMORY_H
+
+#include "sight.h"
+
+/**
+ * struct recall - what is remembered of one volume
+ * @bad: for each place that does not work: its machine, and since when
+ * @retry_at, @pause: the next attempt at a chore, and the time between the last two
+ * @refused: this machine has failed to make its copy
+ */
+struct recall {
+	u8 uuid[16];
+	u64 used_at;
+	struct {
+		u32 machine;
+		u64 since;
+	} bad[POOL_MACHINES];
+	u64 retry_at;
+	u64 pause;
+	bool refused;
+};
+
+/**
+ * struct memory - of one tend
+ * @storm_at: when it last seemed that the network had failed, not machines; 0: never
+ * @failing_until: until then this machine asks for no new copies
+ * @error, @error_at: its last failure
+ */
+struct memory {
+	u64 storm_at;
+	u64 failing_until;
+	char error[POOL_ERROR];
+	u64 error_at;
+	struct recall recall[CATALOG_RECORDS];
+};
+
+/* Count the times on.  Call this in each round.  @c is NULL if the catalog cannot be read. */
+void memory_watch(struct memory *m, const struct sight *s, const struct catalog *c);
+
+/* For how long has the copy at @p not worked, since the network was last in doubt? */
+u64 memory_bad_ms(const struct memory *m, const struct sight *s, const struct pool_volume *v,
+		  const struct place *p);
+
+/* Are so many machines away that the network is the likelier cause? */
+bool pool_in_storm(const struct sight *s, const struct catalog *c);
+
+/* A chore for the volume @uuid should not be tried again at once.  Each pause is longer. */
+void memory_put_off(struct memory *m, const u8 *uuid, u64 now);
+bool memory_is_due(const struct memory *m, const u8 *uuid, u64 now);
+
+/* Something has failed.  @refused: NULL, or the volume whose copy could not be made */
+void memory_fail(struct memory *m, const char *error, const u8 *refused, u64 now);
+bool memory_has_refused(const struct memory *m, const u8 *uuid, u64 now);
+
+#endif /* RAFTBLK_TOOL_MEMORY_H */

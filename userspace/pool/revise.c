@@ -1,0 +1,175 @@
+// SPDX-License-Identifier: GPL-2.0
+#include <string.h>
+
+#include "choose.h"
+#include "revise.h"
+
+#define USED_STEP	(4ULL << 20)	/* less than this, or than a sixteenth, is no news */
+
+/* ---- what any machine says about itself ---- */
+
+static void note_machine(struct catalog *c, const struct sight *s, const struct memory *m)
+{
+	struct pool_machine *own = catalog_machine(c, s->self);
+	struct record *r = own ? NULL : catalog_add(c, RECORD_MACHINE);
+
+	if (!own && !r)
+		return;
+	own = own ?: &r->machine;
+	own->id = s->self;
+	if (s->knows_copies)
+		own->space = s->space;
+	else
+		own->space.trouble = THIN_MISSING;
+	if (!own->space.trouble && s->now < m->failing_until)
+		own->space.trouble = THIN_FAILING;
+	strcpy(own->error, m->error);
+}
+
+static enum own own_state(const struct sight_copy *copy)
+{
+	if (copy->state != COPY_UP)
+		return OWN_BROKEN;
+	return copy->leaderless ? OWN_LEADERLESS : OWN_WORKS;
+}
+
+/* Only a machine itself gives up its place, so no copy outlives its record. */
+static void note_copy(struct pool_volume *v, const struct sight *s, const struct memory *m)
+{
+	const struct sight_copy *copy = sight_copy(s, v->uuid);
+	struct place *p = copy ? volume_place_add(v, s->self) : volume_place(v, s->self);
+
+	if (!p || (!copy && !s->knows_copies))
+		return;
+	p->own = copy ? own_state(copy) : OWN_NONE;
+	p->has_room = copy && copy->room >= v->wanted_size;
+	if (copy)
+		return;
+	if (v->state == VOLUME_DELETED || (!p->wanted && p->seen == SEEN_ABSENT))
+		volume_place_remove(v, p);
+	else if (memory_has_refused(m, v->uuid, s->now))
+		p->own = OWN_REFUSED;
+}
+
+static void note_device(struct pool_volume *v, const struct sight *s)
+{
+	if (sight_device(s, v->uuid))
+		volume_user_add(v, s->self);
+	else
+		volume_user_remove(v, s->self);
+}
+
+static void forget_those_who_left(struct pool_volume *v, const struct sight *s)
+{
+	for (u32 i = v->nr_places; i--;)
+		if (sight_has_left(s, v->place[i].machine))
+			volume_place_remove(v, &v->place[i]);
+	for (u32 i = v->nr_users; i--;)
+		if (sight_has_left(s, v->user[i]))
+			volume_user_remove(v, v->user[i]);
+}
+
+/* ---- what the machine of a volume's leader says ---- */
+
+static void note_members(struct pool_volume *v, const struct sight *s, const struct sight_copy *copy)
+{
+	const struct sight_group *g = &copy->group;
+	u64 step = max(USED_STEP, v->used / 16);
+	u32 voters = 0;
+
+	for (u32 i = 0; i < g->nr; i++)
+		if (sight_machine(s, g->member[i].machine))
+			volume_place_add(v, g->member[i].machine);
+	volume_for_each_place(p, v) {
+		const struct sight_member *member = group_member_on(g, p->machine);
+
+		p->seen = member ? member->seen : SEEN_ABSENT;
+		voters += p->wanted && p->seen == SEEN_GOOD;
+	}
+	v->size = max(v->size, copy->size);
+	if (copy->used >= v->used + step || copy->used + step <= v->used)
+		v->used = copy->used;
+	if (v->state == VOLUME_NEW)
+		v->state = VOLUME_FOUNDED;
+	if (v->state == VOLUME_FOUNDED && copy->settled && 2 * voters > v->copies)
+		v->state = VOLUME_READY;
+}
+
+static bool is_drained(const struct catalog *c, const struct place *p)
+{
+	const struct pool_machine *machine = catalog_machine(c, p->machine);
+
+	return machine && machine->drained;
+}
+
+/* Has the copy been away for too long, or was it never begun, and cannot be? */
+static bool is_given_up(const struct catalog *c, const struct sight *s, const struct memory *m,
+			const struct pool_volume *v, const struct place *p)
+{
+	u64 ms = memory_bad_ms(m, s, v, p);
+
+	if (p->seen == SEEN_ABSENT && p->own != OWN_WORKS && sight_hears(s, p->machine) &&
+	    machine_unfit(s, c, p->machine, 0))
+		return true;
+	return ms && ms >= catalog_replace_after(c);
+}
+
+/* A volume gets one new copy at a time.  One that is lost comes before one that is only drained. */
+static void replace(struct catalog *c, const struct sight *s, const struct memory *m,
+		    struct pool_volume *v)
+{
+	struct place *old = NULL;
+	bool storm = pool_in_storm(s, c);
+	u32 wanted = 0, machine;
+
+	volume_for_each_place(p, v) {
+		if (!p->wanted)
+			continue;
+		wanted++;
+		if (is_drained(c, p) || (!storm && is_given_up(c, s, m, v, p)))
+			old = !old || old->seen == SEEN_GOOD ? p : old;
+		else if (place_is_arriving(p))
+			return;
+	}
+	if (wanted < v->copies && !storm)
+		old = NULL;
+	else if (!old)
+		return;
+	machine = machine_choose(s, c, v);
+	if (!machine)
+		return;
+	if (old)
+		old->wanted = false;
+	volume_place_add(v, machine)->wanted = true;
+}
+
+static void revise_volume(struct catalog *c, const struct sight *s, const struct memory *m,
+			  struct pool_volume *v)
+{
+	const struct sight_copy *copy = sight_copy(s, v->uuid);
+
+	forget_those_who_left(v, s);
+	note_copy(v, s, m);
+	note_device(v, s);
+	if (!copy || !copy->leads || v->state == VOLUME_DELETED)
+		return;
+	note_members(v, s, copy);
+	if (v->state == VOLUME_READY)
+		replace(c, s, m, v);
+}
+
+void catalog_revise(struct catalog *c, const struct sight *s, const struct memory *m)
+{
+	catalog_for_each(r, c, RECORD_MACHINE)
+		if (sight_has_left(s, r->machine.id))
+			r->kind = RECORD_FREE;
+	if (sight_machine(s, s->self))
+		note_machine(c, s, m);
+	catalog_for_each(r, c, RECORD_VOLUME) {
+		struct pool_volume *v = &r->volume;
+
+		revise_volume(c, s, m, v);
+		if (v->state == VOLUME_DELETED && !v->nr_places && !v->nr_users)
+			r->kind = RECORD_FREE;
+	}
+}

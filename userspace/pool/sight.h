@@ -1,0 +1,115 @@
+/* SPDX-License-Identifier: GPL-2.0 */
+/*
+ * What one machine sees of a pool.  The decisions of tend follow from this, its memory and the
+ * catalog.  Nothing here does I/O; look.h takes the sight.
+ */
+#ifndef RAFTBLK_TOOL_SIGHT_H
+#define RAFTBLK_TOOL_SIGHT_H
+
+#include "catalog.h"
+
+#define SIGHT_COPIES	1024
+
+/**
+ * struct sight_machine - a member of the root
+ * @away_ms: for how long it has been @away
+ */
+struct sight_machine {
+	u32 id;
+	bool away;
+	u64 away_ms;
+};
+
+/**
+ * struct sight_member - a member of a volume's group
+ * @replaces: the @id of the member whose place it is about to take, or 0
+ * @seen: as the leader judges it.  Without a judgement, SEEN_GOOD is any voter
+ */
+struct sight_member {
+	u32 id;
+	u32 machine;
+	u32 replaces;
+	enum seen seen;
+};
+
+struct sight_group {
+	u32 nr;
+	struct sight_member member[RAFTBLK_MAX_MEMBERS];
+};
+
+enum copy_state {
+	COPY_BLANK,	/* it has never been a member: making it was interrupted */
+	COPY_DOWN,
+	COPY_STOPPED,	/* it is up, but its disk has failed */
+	COPY_UP,
+	COPY_LEFT,	/* its group has told it that it was removed */
+};
+
+/**
+ * struct sight_copy - a logical volume of this machine, and the member on it
+ * @room: the largest size of the volume that fits on it; 0 unless it is up
+ * @used: what it takes of the thin pool
+ * @leaderless: it has been without a leader for a while
+ * @leads: it leads, with a majority.  Only then do the fields below count
+ * @settled: no change of @group is under way
+ */
+struct sight_copy {
+	u8 uuid[16];
+	enum copy_state state;
+	u64 room;
+	u64 used;
+	bool leaderless;
+	bool leads;
+	bool settled;
+	u64 size;
+	struct sight_group group;
+};
+
+/**
+ * struct sight_device - a volume that this machine has attached
+ * @up: it has its block device
+ */
+struct sight_device {
+	u8 uuid[16];
+	bool up;
+};
+
+/**
+ * struct sight - the view of one machine.  Take it before the catalog is read
+ * @self: its node id in the root
+ * @now: in ms, by a clock that never goes back
+ * @knows_who_left: the lists of machines and clients are committed, and no older than the catalog
+ * @knows_copies: LVM has answered.  Otherwise a copy that is not listed may exist.  Never on a client
+ */
+struct sight {
+	u32 self;
+	u64 now;
+	bool knows_who_left;
+	u32 nr_machines;
+	struct sight_machine machine[RAFTBLK_MAX_MEMBERS];
+	u32 nr_clients;
+	u32 client[RAFTBLK_MAX_CLIENTS];
+	bool knows_copies;
+	struct thin_space space;
+	u32 nr_copies;
+	struct sight_copy copy[SIGHT_COPIES];
+	u32 nr_devices;
+	struct sight_device device[SIGHT_COPIES];
+};
+
+/* These return NULL if there is none. */
+const struct sight_machine *sight_machine(const struct sight *s, u32 id);
+const struct sight_copy *sight_copy(const struct sight *s, const u8 *uuid);
+const struct sight_device *sight_device(const struct sight *s, const u8 *uuid);
+const struct sight_member *group_member_on(const struct sight_group *g, u32 machine);
+
+/* Is it certain that the machine or client @id is no longer in the pool? */
+bool sight_has_left(const struct sight *s, u32 id);
+
+/* Is @machine in the pool, and does it answer? */
+bool sight_hears(const struct sight *s, u32 machine);
+
+/* Is another member about to take the place of member @id? */
+bool group_replaces(const struct sight_group *g, u32 id);
+
+#endif /* RAFTBLK_TOOL_SIGHT_H */
