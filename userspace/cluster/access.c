@@ -43,7 +43,7 @@ static int look(struct access *x, struct nl *nl, const char *volume)
 	x->nl = nl;
 	snprintf(x->name, sizeof(x->name), "%s", vol->name);
 	x->known = features_may_ask(vol, RAFTBLK_FEATURE_WRITERS);
-	x->client = member_is_client(vol);
+	x->client = member_has_ticket(vol);
 	x->self = vol->node_id;
 	x->shards = vol->shards;
 	return EXIT_OK;

@@ -65,11 +65,14 @@ struct attach {
 int ask_attach(const struct attach *a, struct raftblk_disk_ticket *t);
 
 /*
- * The same for shard @s->shard of volume @s->name, which is up on this machine.  That takes neither
- * an address nor a token.  Return 0, or -errno with nl->error set.
+ * ask_join() for a @group whose root is up on this machine: "VOL/3" or "POOL/UUID".  That takes
+ * neither an address nor a token.  Return 0, or -errno with nl->error set.
  */
-int ask_join_shard(struct nl *nl, struct join *join, struct raftblk_super *s, bool look,
-		   struct raftblk_wire_join_resp *answer, struct raftblk_config *config);
+int ask_join_group(struct nl *nl, const char *group, struct join *join, struct raftblk_super *s,
+		   bool look, struct raftblk_wire_join_resp *answer, struct raftblk_config *config);
+
+/* Ask the leader of such a @group for its committed members.  Return as ask_join_group(). */
+int ask_members_of(struct nl *nl, const char *group, struct raftblk_config *config);
 
 /* What a new member needs room for, according to the answer. */
 struct layout_request;
@@ -84,7 +87,7 @@ bool ask_is_up(const struct raftblk_super *s, const struct raftblk_addr *addr, c
 
 /*
  * Ask for a change of a volume that is up on this machine.
- * @volume: the volume, or one of its shards as "VOL/3".  That needs no copy on this machine
+ * @volume: the volume, or "VOL/3" or "POOL/UUID".  These two need no copy on this machine
  * @c: any but JOIN; returns who and room, see struct raftblk_change
  * Return: 0 or -errno.  The reason is in nl->error, unless it concerns one member
  * (@c->who).

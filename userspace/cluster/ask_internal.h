@@ -18,7 +18,7 @@
  * struct ask - a request
  * @uuid: of the volume
  * @secrets, @by_token, @by_client: those of a member, or a token; see struct raftblk_handshake
- * @shard: @uuid is that of a shard, and @secrets are those of its root
+ * @borrows: @uuid is that of a shard or of a volume in a pool, and @secrets are those of its root
  * @incarnation: of the requester's disk
  * @local: address to connect from; strangers may have to wait if there are many
  * @remote: the member that is asked; then the one that it names as leader
@@ -39,7 +39,7 @@ struct ask {
 	struct raftblk_secrets secrets;
 	bool by_token;
 	bool by_client;
-	bool shard;
+	bool borrows;
 	u8 incarnation[16];
 	struct raftblk_addr local;
 	struct raftblk_addr remote;
@@ -86,7 +86,7 @@ const char *reason(const struct reason *r, int err);
 /* NULL: only the answer can tell */
 const char *common_reason(const struct ask *q, int err);
 
-/* whom.c.  @group is a volume, or one of its shards as "VOL/3".  Both return 0 or -errno. */
+/* whom.c.  @group is a volume, "VOL/3" for a shard, or "POOL/UUID".  Both return 0 or -errno. */
 
 /* Ask in the name of this machine, with its present keys. */
 int ask_as_member(struct ask *q, struct nl *nl, const char *group);

@@ -81,10 +81,16 @@ int attached_up(struct nl *nl, const char *name)
 	int ret = attached_refuse_copy(name) ?: start(nl, name, &vol);
 
 	if (!ret) {
+		bool is_pool = member_is_pool(nl, name);
+
 		attached_renew(nl, name);
-		member_await_device(name, vol->minor);
+		if (!is_pool)
+			member_await_device(name, vol->minor);
 		attached_follow(name, true);
-		printf("volume '%s' is up as %s\n", name, member_device(name, vol->minor, device));
+		if (is_pool)
+			printf("pool '%s' is up\n", name);
+		else
+			printf("volume '%s' is up as %s\n", name, member_device(name, vol->minor, device));
 	}
 	return ret;
 }

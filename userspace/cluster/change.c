@@ -128,13 +128,13 @@ static bool leader_may_change(const struct ask *q, int err)
 		return true;
 	/* An answer of this machine's member about itself does not change, but a shard goes on. */
 	return q->answered && (err == -EPERM || err == -EIO) &&
-	       (q->shard || memcmp(q->remote.ip, q->local.ip, sizeof(q->local.ip)));
+	       (q->borrows || memcmp(q->remote.ip, q->local.ip, sizeof(q->local.ip)));
 }
 
 /* The last machine that was asked has no copy.  Its ENOENT must not be taken for an answer. */
 static bool no_copy_answers(const struct ask *q, int err)
 {
-	return q->shard && !q->answered && err == -ENOENT;
+	return q->borrows && !q->answered && err == -ENOENT;
 }
 
 static void explain_change(const struct ask *q, const struct raftblk_change *c, int err, char *text)
@@ -166,7 +166,7 @@ static void explain_change(const struct ask *q, const struct raftblk_change *c, 
 		      "the leader did not answer, but the change may still happen; 'raftblk status' "
 		      "shows whether it did";
 	else if (no_copy_answers(q, err))
-		why = "no machine with a copy of this shard answers; 'raftblk status' shows where they are";
+		why = "no machine with a copy answers; 'raftblk status' shows where they are";
 	if (why) {
 		snprintf(text, NL_ERROR_MAX, "%s", why);
 		return;
@@ -190,7 +190,7 @@ static bool was_removed(const struct ask *q, const struct raftblk_change *c, int
 	if (!q->lost || c->kind != RAFTBLK_CHANGE_REMOVE)
 		return false;
 	return (err == -ENOENT && q->answered) ||
-	       (err == -EKEYREVOKED && !q->shard &&
+	       (err == -EKEYREVOKED && !q->borrows &&
 		curve25519_generate_public(own, q->secrets.private_key) &&
 		raftblk_keys_owner(&q->secrets.keys, own) == c->to);
 }
@@ -228,7 +228,7 @@ static int ask_leader(struct nl *nl, const char *volume, struct ask *q, struct r
 		return 0;
 	if (err)
 		explain_change(q, c, err, nl->error);
-	else if (!q->shard && !q->by_client &&
+	else if (!q->borrows && !q->by_client &&
 		 q->answer.ctx > raftblk_keys_version(&q->secrets.keys))
 		arrival_await(nl, volume, ARRIVAL_MS, has_keys, &q->answer.ctx);
 	return no_copy_answers(q, err) ? -EHOSTUNREACH : err;

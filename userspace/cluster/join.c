@@ -8,7 +8,6 @@
 #include "../lib/address.h"
 #include "../lib/clock.h"
 #include "../lib/error.h"
-#include "../module/shard.h"
 #include "ask.h"
 #include "ask_internal.h"
 
@@ -83,10 +82,12 @@ static void take_secrets(const struct ask *q, struct raftblk_secrets *s)
 		s->keys = j->keys;
 }
 
-static void take_shards(const struct ask *q, struct raftblk_super *s)
+static void take_kind(const struct ask *q, struct raftblk_super *s)
 {
 	const struct raftblk_wire_joined *j = (const void *)q->line.frame.body;
 
+	if (j->resp.is_pool)
+		raftblk_super_make_pool(s);
 	if (!j->resp.shards)
 		return;
 	s->incompat |= RAFTBLK_SHARDED;
@@ -158,7 +159,7 @@ int ask_join(struct join *join, struct raftblk_super *s, bool look,
 			   "a member shows a new learner, remove that learner with 'raftblk member remove'. ");
 	if (!ret) {
 		take_secrets(&q, &s->secrets);
-		take_shards(&q, s);
+		take_kind(&q, s);
 	}
 	join->needs = ret ? 0 : q.answer.needs.features & join->offers;
 	explicit_bzero(&q, sizeof(q));
@@ -166,28 +167,26 @@ int ask_join(struct join *join, struct raftblk_super *s, bool look,
 }
 
 static const struct reason no_copy_added[] = {
-	{ ETIMEDOUT, "the shard's leader has not confirmed this in time" },
+	{ ETIMEDOUT, "its leader has not confirmed this in time" },
 	{ ENOENT, "the copy that was to be replaced is gone" },
 	{ EALREADY, "another machine is replacing the same copy" },
-	{ EINPROGRESS, "another change of the shard's copies is in progress" },
-	{ EADDRINUSE, "the shard still lists a copy at the address of this machine" },
-	{ ENOSPC, "the shard already has as many copies as it can have" },
+	{ EINPROGRESS, "another change of its copies is in progress" },
+	{ EADDRINUSE, "it still lists a copy at the address of this machine" },
+	{ ENOSPC, "it already has as many copies as it can have" },
 	{ EIDRM, "the new copy was added, but somebody has removed it again" },
-	{ 0, "no machine with a copy of the shard has accepted the request" }
+	{ 0, "no machine with a copy has accepted the request" }
 };
 
-int ask_join_shard(struct nl *nl, struct join *join, struct raftblk_super *s, bool look,
-		   struct raftblk_wire_join_resp *answer, struct raftblk_config *config)
+int ask_join_group(struct nl *nl, const char *group, struct join *join, struct raftblk_super *s,
+		   bool look, struct raftblk_wire_join_resp *answer, struct raftblk_config *config)
 {
 	struct raftblk_disk_member body;
-	char group[SHARD_NAME];
 	struct whom whom;
 	struct ask q;
 	u32 turn = 0;
 	int err;
 
 	prepare(&q, join, s, look, &body);
-	shard_name(s->name, s->shard, group);
 	do {
 		err = ask_as_member(&q, nl, group) ?: ask_whom(&q, nl, group, &whom);
 		if (err)
@@ -201,13 +200,23 @@ int ask_join_shard(struct nl *nl, struct join *join, struct raftblk_super *s, bo
 	err = err ?: check_answer(&q, answer, config, look);
 	join->needs = err ? 0 : q.answer.needs.features & join->offers;
 	if (err)
-		snprintf(nl->error, NL_ERROR_MAX, "%s", !q.answered ? "the shard's leader does not answer" :
+		snprintf(nl->error, NL_ERROR_MAX, "%s", !q.answered ? "its leader does not answer" :
 			 common_reason(&q, err) ?: reason(no_copy_added, err));
 	if (err && !q.answered)
 		err = -EHOSTUNREACH;
 out:
 	explicit_bzero(&q, sizeof(q));
 	return err;
+}
+
+/* The request needs the address of a joiner, but one that only looks does not use it. */
+int ask_members_of(struct nl *nl, const char *group, struct raftblk_config *config)
+{
+	struct raftblk_super s = { .listen = { .family = 4, .port = 1, .ip = { 127, 0, 0, 1 } } };
+	struct join join = { .offers = RAFTBLK_FEATURES };
+	struct raftblk_wire_join_resp answer;
+
+	return ask_join_group(nl, group, &join, &s, true, &answer, config);
 }
 
 void ask_join_layout(const struct raftblk_wire_join_resp *answer,

@@ -49,8 +49,10 @@ static int know_member(struct holder *h, const char *volume, struct nl_volume *v
 		return fail(EXIT_ERROR, "%s: %s", volume, NO_GRACE);
 	snprintf(h->volume, sizeof(h->volume), "%s", vol->name);
 	h->lock.node = vol->node_id;
-	h->ask.by_client = member_is_client(vol);
-	if (h->ask.by_client)
+	h->ask.by_client = member_has_ticket(vol);
+	h->ask.borrows = vol->has.pool;
+	h->no_member = member_is_client(vol);
+	if (h->no_member)
 		return EXIT_OK;
 	if (!self)
 		return fail(EXIT_ERROR, "%s: %s", volume, reason(refused_here, -EPERM));
@@ -170,7 +172,7 @@ static int ask_members(struct holder *h)
 	struct ask *q = &h->ask;
 	int err;
 
-	if (!q->by_client) {
+	if (!h->no_member) {
 		err = ask(q, &q->local);
 		if (err != -EAGAIN || !q->answered || q->redirected || !follow_members(h) ||
 		    raftblk_addr_same(&h->whom.addr[0], &q->local))
@@ -188,7 +190,7 @@ int holder_ask(struct holder *h, enum raftblk_lock_op op)
 	u64 asked = boot_ms();
 	int err;
 
-	if (q->by_client && !follow_members(h)) {
+	if (h->no_member && !follow_members(h)) {
 		snprintf(h->why, sizeof(h->why), NOT_UP);
 		return -ENODEV;
 	}

@@ -132,7 +132,8 @@ int member_up(struct nl *nl, const char *path, char *name, u32 *minor)
 	*minor = reply->minor;
 	if (name)
 		snprintf(name, 32, "%s", reply->name);
-	member_await_device(reply->name, *minor);
+	if (!member_is_pool(nl, reply->name))
+		member_await_device(reply->name, *minor);
 	systemd_follow(disks.path, true);
 	service_restart(reply->name);
 	return EXIT_OK;

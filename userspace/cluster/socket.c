@@ -107,7 +107,7 @@ int handshake(struct ask *q, int fd)
 	h->role = RAFTBLK_CONN_JOIN;
 	h->by_token = q->by_token;
 	h->by_client = q->by_client;
-	h->shard = q->shard;
+	h->pooled = q->borrows;	/* on this side, that is the same as a shard */
 	h->secrets = q->secrets;
 	h->offers = RAFTBLK_FEATURES;
 	return set_patience(fd, q->deadline, AUTH_MS) ? raftblk_line_connect(&q->line) : -ETIMEDOUT;

@@ -1,10 +1,12 @@
 // SPDX-License-Identifier: GPL-2.0
 /* In whose name a request goes, and to which addresses. */
 #include <errno.h>
+#include <stdio.h>
 #include <string.h>
 
 #include "../lib/address.h"
 #include "../module/command.h"
+#include "../module/pooled.h"
 #include "../module/shard.h"
 #include "../module/volume.h"
 #include "ask_internal.h"
@@ -13,14 +15,15 @@ int ask_as_member(struct ask *q, struct nl *nl, const char *group)
 {
 	char volume[RAFTBLK_NAME_LEN];
 	u32 shard = shard_parse(group, volume);
+	bool pooled = pooled_parse_group(group, volume, q->uuid);
 	struct token t;
-	int err = member_token(nl, shard ? volume : group, &t, &q->secrets);
+	int err = member_token(nl, shard || pooled ? volume : group, &t, &q->secrets);
 
-	if (!err) {
+	if (!err && !pooled) {
 		memcpy(q->uuid, t.uuid, sizeof(q->uuid));
 		raftblk_uuid_shard(q->uuid, shard);
-		q->shard = shard;
 	}
+	q->borrows |= shard || pooled;
 	explicit_bzero(&t, sizeof(t));
 	return err;
 }
@@ -54,12 +57,13 @@ static void add_others(struct whom *whom, struct nl_volume *vol)
 			add(whom, m);
 }
 
-/* What this machine has heard of the shard may be old, so all machines follow its holders. */
-static void choose_for_shard(struct whom *whom, struct nl *nl, struct nl_volume *vol, u32 shard)
+/* Any machine of the root @vol may have a copy.  The known holders of a @shard come first. */
+static void choose_machines(struct whom *whom, struct nl *nl, struct nl_volume *vol, u32 shard)
 {
 	struct nl_volume *overview __put = NULL;
 
-	shard_overview(nl, vol->name, shard, &overview);
+	if (shard)
+		shard_overview(nl, vol->name, shard, &overview);
 	for (int pass = 0; overview && pass <= 1; pass++) {
 		list_for_each(h, overview->holders) {
 			struct nl_member *m = member_find(vol, h->machine);
@@ -88,8 +92,9 @@ static int introduce(struct ask *q, struct nl_volume *vol)
 {
 	struct nl_member *self = member_self(vol);
 
-	q->by_client = member_is_client(vol);
-	if (q->by_client)
+	q->by_client = member_has_ticket(vol);
+	q->borrows |= vol->has.pool;
+	if (member_is_client(vol))
 		return 0;
 	if (!self)
 		return -1;
@@ -101,17 +106,20 @@ int ask_whom(struct ask *q, struct nl *nl, const char *group, struct whom *whom)
 {
 	char volume[RAFTBLK_NAME_LEN];
 	u32 shard = shard_parse(group, volume);
+	bool pooled = pooled_parse_group(group, volume, q->uuid);
 	struct nl_volume *vol __put = NULL;
-	int err = nl_get(nl, shard ? volume : group, &vol);
+	int err = nl_get(nl, shard || pooled ? volume : group, &vol);
 
 	if (err)
 		return err;
 	whom->nr = 0;
-	if (shard)
-		choose_for_shard(whom, nl, vol, shard);
+	if (shard || pooled)
+		choose_machines(whom, nl, vol, shard);
 	else
 		choose(whom, vol);
-	if (introduce(q, vol) || !whom->nr)
-		err = -EBADMSG;
-	return err;
+	if (!whom->nr && vol->has.pool) {
+		snprintf(nl->error, NL_ERROR_MAX, "no machine with a copy has answered yet");
+		return -EHOSTUNREACH;
+	}
+	return introduce(q, vol) || !whom->nr ? -EBADMSG : 0;
 }

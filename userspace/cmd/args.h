@@ -63,6 +63,8 @@ enum opt_id {
 	OPT_DRAIN,
 	OPT_LARGE_WRITES,
 	OPT_ADOPT,
+	OPT_POOL,
+	OPT_UNDRAIN,
 	OPT_MAX
 };
 
@@ -130,6 +132,14 @@ struct args {
 	char **command;
 };
 
+/* What a verb does with a pool, and with one of its volumes */
+enum verb_pools {
+	POOLS_AS_PLAIN,		/* both are volumes like any other; POOL/NAME stands for NAME */
+	POOLS_ROOT_ONLY,	/* it is about machines or keys, which belong to the pool */
+	POOLS_VOLUMES_ONLY,	/* it is about data, which the root does not have */
+	POOLS_OWN_WAY,		/* it reads POOL/NAME itself */
+};
+
 /**
  * struct verb - a command of the tool
  * @args: its arguments as shown in the help
@@ -156,6 +166,7 @@ struct verb {
 	int (*run)(const struct args *a);
 	int (*unnamed)(const struct args *a);
 	bool any_module;
+	enum verb_pools pools;
 };
 
 int args_parse(struct args *a, const struct verb *v, int argc, char **argv);

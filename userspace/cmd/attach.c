@@ -13,10 +13,13 @@
 #include "../lib/random.h"
 #include "../lib/text.h"
 #include "../module/features.h"
+#include "../module/pooled.h"
 #include "../module/volume.h"
+#include "../pool/devices.h"
 #include "../service/fstab.h"
 #include "args.h"
 #include "given_token.h"
+#include "pools.h"
 #include "verbs.h"
 
 /* ---- attach ---- */
@@ -129,10 +132,10 @@ static int attach(struct nl *nl, struct attach *at, struct raftblk_disk_ticket *
 	ret = attached_up(nl, name);
 	if (ret)
 		fprintf(stderr, "The ticket is stored; 'raftblk up %s' tries again.\n", name);
-	return ret ?: member_wait_leader(nl, name);
+	return ret ?: member_wait_leader(nl, name) ?: t->is_pool ? pool_up(nl, name) : EXIT_OK;
 }
 
-static int run_attach(const struct args *a)
+static int attach_as_client(const struct args *a)
 {
 	struct raftblk_disk_ticket t;
 	struct attach at = { 0 };
@@ -148,6 +151,16 @@ static int run_attach(const struct args *a)
 	return ret;
 }
 
+static int run_attach(const struct args *a)
+{
+	if (!names_pooled(a))
+		return attach_as_client(a);
+	if (a->opt[OPT_TOKEN] || a->opt[OPT_TOKEN_FILE])
+		return fail(EXIT_USAGE, "a volume in a pool needs no token. A machine without disks first "
+			    "attaches to the pool, with 'raftblk attach HOST'");
+	return pool_run(a, pooled_attach, NULL);
+}
+
 static const struct opt attach_opts[] = {
 	OPT_DEF_TOKEN,
 	OPT_DEF_TOKEN_FILE,
@@ -155,10 +168,16 @@ static const struct opt attach_opts[] = {
 };
 
 const struct verb attach_verb = {
-	.name = "attach", .args = "HOST[:PORT][,HOST...]", .min = 1, .max = 1,
-	.summary = "use a volume on this machine without a disk",
+	.name = "attach", .args = "HOST[:PORT][,HOST...]|POOL/NAME", .min = 1, .max = 1,
+	.summary = "use a volume of a pool here, or any volume without a disk",
 	.opts = attach_opts, .run = run_attach,
+	.pools = POOLS_OWN_WAY,
 	.help =
+	"With POOL/NAME, the volume becomes /dev/raftblk/NAME, now and at each boot. This works\n"
+	"on each machine of the pool, and on its clients. If this machine has a copy, reads come\n"
+	"from its own disk. A copy that it gets later is used after 'detach' and 'attach'.\n"
+	"\n"
+	"With HOST, this machine becomes a client of a volume or of a pool.\n"
 	"HOST is the name or address of any member. The token is from 'raftblk client add'.\n"
 	"Without --token and --token-file, it is read from standard input.\n"
 	"\n"
@@ -194,11 +213,28 @@ static int check_attached(const char *name, bool *up)
 		    vol ? ", but a member; 'raftblk down' takes that down" : "");
 }
 
-static int run_detach(const struct args *a)
+static int refuse_attached(const struct nl_borrowed *attached, void *pool)
+{
+	return fail(EXIT_ERROR, "the pool's volume '%s' is attached here; first run 'raftblk detach %s/%s'",
+		    attached->name, (char *)pool, attached->name);
+}
+
+static int check_no_volumes(const char *name)
+{
+	struct raftblk_disk_ticket t;
+	int ret = EXIT_OK;
+
+	if (ticket_exists(name) && !ticket_load(name, &t) && t.is_pool)
+		ret = devices_each(t.uuid, refuse_attached, (void *)name);
+	explicit_bzero(&t, sizeof(t));
+	return ret;
+}
+
+static int detach_client(const struct args *a)
 {
 	const char *name = a->pos[0];
 	bool up, copy = ticket_is_foreign(name);
-	int ret = check_attached(name, &up);
+	int ret = check_attached(name, &up) ?: check_no_volumes(name);
 
 	if (!ret && up)
 		ret = down_verb.run(a);
@@ -213,6 +249,15 @@ static int run_detach(const struct args *a)
 	return EXIT_OK;
 }
 
+static int run_detach(const struct args *a)
+{
+	struct args whole = *a;
+	char name[POOLED_NAME];
+
+	whole.pos[0] = pooled_complete(a->pos[0], name);
+	return names_pooled(&whole) ? pool_run(&whole, pooled_detach, NULL) : detach_client(a);
+}
+
 static const struct opt detach_opts[] = {
 	{ OPT_UNMOUNT, "unmount", NULL,
 	  "unmount the volume first; programs that use it have 10 s to end", false },
@@ -222,11 +267,14 @@ static const struct opt detach_opts[] = {
 };
 
 const struct verb detach_verb = {
-	.name = "detach", .args = "NAME", .min = 1, .max = 1,
-	.summary = "stop being a client of a volume",
+	.name = "detach", .args = "NAME|POOL/NAME", .min = 1, .max = 1,
+	.summary = "stop using a volume of a pool, or being a client",
 	.opts = detach_opts, .run = run_detach,
+	.pools = POOLS_OWN_WAY,
 	.help =
-	"Takes the volume down on this machine, and deletes its ticket. The data stays on the\n"
+	"For a volume in a pool, this removes the device. This machine keeps its copy.\n"
+	"\n"
+	"A client takes the volume down, and deletes its ticket. The data stays on the\n"
 	"members. To attach again, this machine needs a new token from 'raftblk client add'.\n"
 	"To stop using the volume only until the next boot, run 'raftblk down' instead.",
 };

@@ -5,6 +5,7 @@
 #include "../shard/balance.h"
 #include "args.h"
 #include "parse.h"
+#include "pools.h"
 #include "verbs.h"
 
 static int balance_volume(struct nl *nl, struct nl_volume *vol, const struct args *a)
@@ -14,6 +15,10 @@ static int balance_volume(struct nl *nl, struct nl_volume *vol, const struct arg
 	u32 drain = 0;
 	int ret;
 
+	if (vol->is_pool)
+		return pool_run(a, pool_balance, NULL);
+	if (a->opt[OPT_UNDRAIN])
+		return fail(EXIT_USAGE, "--undrain is only for a pool");
 	if (!vol->shards)
 		return fail(EXIT_ERROR, "%s has no shards: each member has all of its data. 'raftblk member' "
 			    "changes who they are", vol->name);
@@ -41,6 +46,7 @@ static int run_balance(const struct args *a)
 
 static const struct opt balance_opts[] = {
 	{ OPT_DRAIN, "drain", "NODE", "also take copies from this machine, which is to leave", false },
+	{ OPT_UNDRAIN, "undrain", "NODE", "in a pool: let this machine get copies again", false },
 	{ OPT_DRY_RUN, "dry-run", NULL, "print what each machine would do, and do nothing", false },
 	OPT_END
 };
@@ -49,6 +55,7 @@ const struct verb balance_verb = {
 	.name = "balance", .args = "[NAME]", .min = 0, .max = 1,
 	.summary = "give this machine its share of a volume's shards",
 	.opts = balance_opts, .run = run_balance, .unnamed = args_first_missing,
+	.pools = POOLS_ROOT_ONLY,
 	.help =
 	"Run it on the machine that is to receive copies, while the volume is in use.\n"
 	"\n"
@@ -63,6 +70,9 @@ const struct verb balance_verb = {
 	"\n"
 	"Run it on those, in any order or at the same time, until it names none. Then the\n"
 	"shares differ by one shard at most. You can interrupt it and run it again.\n"
+	"\n"
+	"In a pool, --drain moves all copies of a machine to others, and it gets no new ones.\n"
+	"Run it once, on any machine with disks. If you interrupt it, the copies still move.\n"
 	"\n"
 	"Example: raftblk balance vol0 --drain n4",
 };

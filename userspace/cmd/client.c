@@ -184,6 +184,7 @@ const struct verb client_verb = {
 	.name = "client", .args = "list|add|remove [NAME] [CLIENT]", .min = 1, .max = 3,
 	.summary = "show and change the machines that use a volume without a disk",
 	.opts = client_opts, .run = run_client, .unnamed = unnamed_client,
+	.pools = POOLS_ROOT_ONLY,
 	.help =
 	"list NAME            show the clients, and whether they are connected here\n"
 	"add NAME CLIENT      print the command and the token for one new machine\n"

@@ -26,6 +26,7 @@
 #include "new_member.h"
 #include "new_shards.h"
 #include "parse.h"
+#include "pools.h"
 #include "verbs.h"
 
 static int parse_block_size(const char *text, u32 *size)
@@ -230,17 +231,26 @@ static int create_in_group(const struct args *a, struct raftblk_super *s,
 	if (!(s->incompat & RAFTBLK_FEATURE_CLIENTS))
 		return fail(EXIT_USAGE, "--compat does not go with --vg: release %s has no shards",
 			    a->opt[OPT_COMPAT]);
-	ret = parse_shards(a, s) ?: member_check_local(&s->listen) ?: nl_open(&nl, false);
+	ret = (a->opt[OPT_POOL] ? EXIT_OK : parse_shards(a, s)) ?: member_check_local(&s->listen) ?:
+	      nl_open(&nl, false);
 	if (ret)
 		return ret;
 	leave_to_module(s);
 	ret = check_name_free(&nl, s->name, "choose another name") ?:
-	      create_shards(&nl, a, s, req);
+	      (a->opt[OPT_POOL] ? pool_create(&nl, a, s) : create_shards(&nl, a, s, req));
 	nl_close(&nl);
 	return ret;
 }
 
-static int run_create(const struct args *a)
+static int parse_sizes(const struct args *a, struct layout_request *req)
+{
+	return parse_block_size(a->opt[OPT_BLOCK_SIZE], &req->block_size) ?:
+	       parse_size_opt(a, OPT_SIZE, "size", &req->volume) ?:
+	       parse_size_opt(a, OPT_LOG_SIZE, "log-size", &req->ring) ?:
+	       parse_extent(a->opt[OPT_EXTENT_SIZE], &req->extent);
+}
+
+static int create_root(const struct args *a)
 {
 	bool up = !a->opt[OPT_NO_UP] && !a->opt[OPT_DRY_RUN], paxos = false;
 	struct adoption adoption = { 0 }, *ad = a->opt[OPT_ADOPT] ? &adoption : NULL;
@@ -258,15 +268,7 @@ static int run_create(const struct args *a)
 	if (a->opt[OPT_ROLE] && strcmp(a->opt[OPT_ROLE], "voter"))
 		return fail(EXIT_USAGE, "--role %s: the first member is always a voter with data; "
 			    "'raftblk join' adds others", a->opt[OPT_ROLE]);
-	ret = member_parse_addr("--addr", a->opt[OPT_ADDR], &s.listen);
-	if (!ret)
-		ret = parse_block_size(a->opt[OPT_BLOCK_SIZE], &req.block_size);
-	if (!ret)
-		ret = parse_size_opt(a, OPT_SIZE, "size", &req.volume);
-	if (!ret)
-		ret = parse_size_opt(a, OPT_LOG_SIZE, "log-size", &req.ring);
-	if (!ret)
-		ret = parse_extent(a->opt[OPT_EXTENT_SIZE], &req.extent);
+	ret = member_parse_addr("--addr", a->opt[OPT_ADDR], &s.listen) ?: parse_sizes(a, &req);
 	if (!ret)
 		ret = parse_compat(a->opt[OPT_COMPAT], &s.incompat);
 	if (!ret)
@@ -311,6 +313,13 @@ err_close:
 	return ret;
 }
 
+static int run_create(const struct args *a)
+{
+	struct layout_request req = { 0 };
+
+	return names_pooled(a) ? parse_sizes(a, &req) ?: pooled_create(a, &req) : create_root(a);
+}
+
 static const struct opt create_opts[] = {
 	OPT_DEF_ADDR,
 	{ OPT_SIZE, "size", "SIZE",
@@ -323,10 +332,11 @@ static const struct opt create_opts[] = {
 	OPT_DEF_YES,
 	{ OPT_ADOPT, "adopt", NULL, "keep the data on DEV, as the content of the volume", false },
 	OPT_DEF_DRY_ADOPT,
-	{ OPT_VG, "vg", "VG", "instead of DEV: make a volume with shards, in this LVM volume group", false },
+	{ OPT_VG, "vg", "VG", "instead of DEV: the LVM volume group for a pool or for shards", false },
+	{ OPT_POOL, "pool", NULL, "with --vg: make a pool, not a volume", false },
 	{ OPT_SHARDS, "shards", "N", "with --vg: number of shards, 1 to 64; it cannot be changed", false },
 	{ OPT_COPIES, "copies", "N",
-	  "with --vg: copies of each shard, 1 to 15; 3 by default", false },
+	  "copies of each shard, or of a volume in a pool: 1 to 15; 3 by default", false },
 	{ OPT_LOG_SIZE, "log-size", "SIZE",
 	  "size of the log; by default a sixteenth of DEV, 16 to 512 MiB, or what --size leaves", false },
 	OPT_DEF_LOG_DEVICE,
@@ -347,16 +357,17 @@ static const struct opt create_opts[] = {
 static const char *const create_headings[OPT_MAX] = {
 	[OPT_ADDR] = "Options for any volume",
 	[OPT_ADOPT] = "To keep the data on DEV",
-	[OPT_VG] = "For a volume with shards",
+	[OPT_VG] = "For a pool, or a volume with shards",
 	[OPT_LOG_SIZE] = "For speed",
 	[OPT_COMPAT] = "For old releases and for scripts",
 };
 
 const struct verb create_verb = {
 	.name = "create", .args = "NAME [DEV]", .min = 1, .max = 2,
-	.summary = "make a new volume, with this machine as its first member",
+	.summary = "make a new volume or pool, or a volume in a pool",
 	.opts = create_opts, .headings = create_headings,
 	.run = run_create,
+	.pools = POOLS_OWN_WAY,
 	.help =
 	"Formats DEV and brings up volume NAME, with this machine as its only member. The\n"
 	"volume can be used at once as /dev/raftblk/NAME. Other machines join with the token.\n"
@@ -368,6 +379,11 @@ const struct verb create_verb = {
 	"which takes seconds. DEV needs room behind the data; the command says how much. It\n"
 	"finds the size of ext4, XFS, btrfs, LVM and a disk with GPT. All other data needs\n"
 	"--size. If it is interrupted, run it again. 'raftblk release' is the way back.\n"
+	"\n"
+	"With --pool and --vg, NAME becomes a pool, which takes 90 % of the group's free space.\n"
+	"Other machines join it once. Then 'raftblk create POOL/NAME --size SIZE' makes a\n"
+	"volume on any of them. That needs no --addr, and also takes --copies, --block-size\n"
+	"and --log-size.\n"
 	"\n"
 	"With --vg, --shards and --size, the volume is split into shards, each on a logical\n"
 	"volume. Machines that join take their share of them, so the volume can grow beyond\n"

@@ -35,6 +35,8 @@
 #include "../shard/machine.h"
 #include "../view/health.h"
 #include "args.h"
+#include "down.h"
+#include "pools.h"
 #include "verbs.h"
 
 #define POLL_MS		200
@@ -50,6 +52,7 @@
 /**
  * struct leave - a member that is being taken down
  * @name: name of the volume
+ * @which: see member_which()
  * @device: raftblkN
  * @swap: it is used for swapping; swapoff only reads, so a read is progress as well
  * @for_lock: the node that needs this member holds a lock, and does not write
@@ -60,6 +63,7 @@
 struct leave {
 	struct nl *nl;
 	const char *name;
+	char which[MEMBER_DEVICE];
 	char device[32];
 	bool swap;
 	bool for_lock;
@@ -75,7 +79,7 @@ static void pause_ms(unsigned int ms)
 
 static char *name_host(struct leave *l, u64 id, char host[ADDRESS_HOST])
 {
-	struct nl_volume *vol __put = volume_or_empty(l->nl, l->name);
+	struct nl_volume *vol __put = volume_or_empty(l->nl, l->which);
 
 	return member_user(vol, id, host);
 }
@@ -85,7 +89,7 @@ static char *name_host(struct leave *l, u64 id, char host[ADDRESS_HOST])
 /* Is there no more progress?  @writes: it is certain that some are waiting. */
 static bool is_stuck(struct leave *l, bool writes)
 {
-	struct nl_volume *vol __put = volume_or_empty(l->nl, l->name);
+	struct nl_volume *vol __put = volume_or_empty(l->nl, l->which);
 	u64 now = now_ms(), commit = vol->commit;
 	u64 reads = vol->stats.reads;
 	bool quorum = vol->quorum;
@@ -154,11 +158,11 @@ static bool unmount(struct leave *l, const char *name)
  */
 static u64 find_needy(struct leave *l)
 {
-	struct nl_volume *vol __put = volume_or_empty(l->nl, l->name);
+	struct nl_volume *vol __put = volume_or_empty(l->nl, l->which);
 	struct raftblk_change c = { .kind = RAFTBLK_CHANGE_LEAVE, .to = vol->node_id };
 	u64 writer = member_writer(vol, c.to);
 	u64 owner = vol->quorum && !vol->fault ? writer ?: member_holder(vol, c.to) : 0;
-	int err = owner && !raftblk_is_client(c.to) ? ask_change(l->nl, l->name, &c) : 0;
+	int err = owner && !raftblk_is_client(c.to) ? ask_change(l->nl, l->which, &c) : 0;
 
 	if (owner && err != -EHOSTDOWN && (!err || !health_needs_vote(vol)) &&
 	    (!writer || !machine_is_needed(l->nl, vol)))
@@ -201,9 +205,11 @@ static int refuse_if_needed(struct leave *l)
 	return -EBUSY;
 }
 
+/* The volumes of a pool share that time. */
 static void wait_for_owner(struct leave *l)
 {
-	u64 owner = find_needy(l);
+	static bool has_waited;
+	u64 owner = has_waited ? 0 : find_needy(l);
 	char host[ADDRESS_HOST];
 
 	if (!owner)
@@ -212,7 +218,7 @@ static void wait_for_owner(struct leave *l)
 		"until the %s there.\n", l->name, name_host(l, owner, host),
 		l->for_lock ? "holds a lock" : "has the volume open", NEEDED_MS / 1000,
 		l->for_lock ? "lock is released" : "volume is closed");
-	wait_while_needed(l, NEEDED_MS);
+	has_waited = wait_while_needed(l, NEEDED_MS);
 }
 
 /* ---- the command ---- */
@@ -251,7 +257,7 @@ static bool udev_is_busy(void)
 /* A command under a lock uses the volume, too. */
 static int down_if_unused(struct leave *l)
 {
-	return holders_exist(l->name) ? -EBUSY : member_down(l->nl, l->name, false);
+	return holders_exist(l->name) ? -EBUSY : member_down(l->nl, l->which, false);
 }
 
 static int leave_now(struct leave *l)
@@ -288,7 +294,7 @@ static int give_up(struct leave *l, bool goes_down, bool stuck)
 	fprintf(stderr, "%s: %s. The machine is shutting down, so the volume is taken down now. Data that was "
 		"not synced yet is lost.\n",
 		l->name, l->nl->error);
-	return member_down(l->nl, l->name, true);
+	return member_down(l->nl, l->which, true);
 }
 
 /* Is it worth waiting for the users of the volume?  @since: when the wait began. */
@@ -384,37 +390,67 @@ static struct nl_volume *find_volume(struct nl *nl, const char *which, bool unit
 	return vol;
 }
 
+static int take_down(struct nl *nl, struct nl_volume *vol, const struct args *a, bool for_long)
+{
+	struct leave l = { .nl = nl, .name = vol->name };
+	bool force = a->opt[OPT_FORCE];
+	int err = 0;
+
+	member_which(vol, l.which);
+	snprintf(l.device, sizeof(l.device), "raftblk%" PRIu64, vol->minor);
+	if (member_is_client(vol) && !vol->has.pool)
+		attached_renew(nl, l.name);
+	if (!force && for_long)
+		err = refuse_if_needed(&l);
+	if (!err)
+		err = force ? member_down(nl, l.which, true) :
+		      a->opt[OPT_UNMOUNT] ? leave_volume(&l) : leave_now(&l);
+	if (err)
+		return fail(code_of(-err), "%s: %s", l.name, nl->error);
+	if (nl->error[0])
+		fprintf(stderr, "%s: %s\n", l.name, nl->error);
+	return EXIT_OK;
+}
+
+int down_volume(struct nl *nl, struct nl_volume *vol, const struct args *a)
+{
+	return take_down(nl, vol, a, true);
+}
+
+int down_device(struct nl *nl, struct nl_volume *vol, const struct args *a)
+{
+	return take_down(nl, vol, a, false);
+}
+
+static int down_with_units(struct nl *nl, struct nl_volume *vol, const struct args *a)
+{
+	int ret;
+
+	if (vol->has.pool)
+		return fail(EXIT_ERROR, "%s is a volume in a pool. 'raftblk detach %s/%s' removes its device, "
+			    "and 'raftblk down %s' takes the whole pool down on this machine", vol->name,
+			    vol->pool, vol->name, vol->pool);
+	ret = vol->is_pool ? pool_down(nl, vol->name, a) : down_volume(nl, vol, a);
+	/* If it was refused, the unit must not count as stopped. */
+	systemd_follow(vol->path, ret);
+	attached_follow(vol->name, ret);
+	/* The unit of a log device runs only if that has come back after a failure. */
+	if (!ret && vol->has.log_path)
+		systemd_follow(vol->log_path, false);
+	return ret;
+}
+
 static int run_down(const struct args *a)
 {
-	struct leave l = { 0 };
 	struct nl_volume *vol __put = NULL;
 	struct nl nl;
-	int err, ret = nl_open_any(&nl, false);
+	int ret = nl_open_any(&nl, false);
 
 	if (ret)
 		return ret;
 	vol = find_volume(&nl, a->pos[0], a->opt[OPT_UNMOUNT], &ret);
-	if (!vol)
-		goto out;
-	l.nl = &nl;
-	l.name = vol->name;
-	snprintf(l.device, sizeof(l.device), "raftblk%" PRIu64, vol->minor);
-	if (member_is_client(vol))
-		attached_renew(&nl, l.name);
-	err = a->opt[OPT_FORCE] ? member_down(&nl, l.name, true) : refuse_if_needed(&l);
-	if (!err && !a->opt[OPT_FORCE])
-		err = a->opt[OPT_UNMOUNT] ? leave_volume(&l) : leave_now(&l);
-	if (err)
-		ret = fail(code_of(-err), "%s: %s", l.name, nl.error);
-	else if (nl.error[0])
-		fprintf(stderr, "%s: %s\n", l.name, nl.error);
-	/* If it was refused, the unit must not count as stopped. */
-	systemd_follow(vol->path, ret);
-	attached_follow(l.name, ret);
-	/* The unit of a log device runs only if that has come back after a failure. */
-	if (!ret && vol->has.log_path)
-		systemd_follow(vol->log_path, false);
-out:
+	if (vol)
+		ret = down_with_units(&nl, vol, a);
 	nl_close(&nl);
 	return ret;
 }
@@ -437,6 +473,7 @@ const struct verb down_verb = {
 	"the member's own device. Without --force, the command refuses if the volume is\n"
 	"open here, or if another machine has the volume open and needs this member for a\n"
 	"majority. With shards, the majority of each shard counts, and all copies go down.\n"
+	"A pool takes all its copies and devices on this machine down with it.\n"
 	"A command under 'raftblk lock' counts like one that has the volume open.\n"
 	"\n"
 	"systemd uses --unmount. With this option, nothing is refused while this machine\n"

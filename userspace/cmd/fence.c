@@ -11,53 +11,99 @@
 #include "parse.h"
 #include "verbs.h"
 
-static void tell(struct nl *nl, const char *name, u32 id, const char *what)
+/**
+ * struct target - the machine that is meant
+ * @id: its node id.  In a pool, the one under which it works without a copy
+ * @member: in a pool: the node id of its copy, or 0
+ * @is_self: this machine's copy asks, so that has to be fenced last
+ */
+struct target {
+	struct nl *nl;
+	const char *name;
+	u32 id;
+	u32 member;
+	bool is_self;
+};
+
+static void tell(const struct target *t, const char *what)
 {
-	struct nl_volume *vol __put = volume_or_empty(nl, name);
+	struct nl_volume *vol __put = volume_or_empty(t->nl, t->name);
 	char host[ADDRESS_HOST];
 
-	printf("%s: %s %s\n", name, member_user(vol, id, host), what);
+	printf("%s: %s %s\n", t->name, member_user(vol, t->member ?: t->id, host), what);
 }
 
-static int fence(struct nl *nl, const char *name, u32 id)
+static int fence(const struct target *t)
 {
-	int ret = access_fence(nl, name, id);
+	u32 first = t->is_self ? t->id : t->member, last = t->is_self ? t->member : t->id;
+	int ret = (first ? access_fence(t->nl, t->name, first) : EXIT_OK) ?:
+		  access_fence(t->nl, t->name, last);
 
 	if (!ret)
-		tell(nl, name, id, "is fenced, and can neither read nor write until 'raftblk unfence'");
+		tell(t, "is fenced, and can neither read nor write until 'raftblk unfence'");
 	return ret;
 }
 
-static int show_fence(struct nl *nl, const char *name, u32 id)
+static int show_fence(const struct target *t)
 {
 	bool fenced;
-	int ret = access_is_fenced(nl, name, id, &fenced);
+	int ret = access_is_fenced(t->nl, t->name, t->id, &fenced);
 
 	if (!ret)
 		puts(fenced ? "fenced" : "not fenced");
 	return ret;
 }
 
-static int unfence(struct nl *nl, const char *name, u32 id)
+static int unfence(const struct target *t)
 {
-	bool was_fenced;
-	int ret = access_unfence(nl, name, id, &was_fenced);
+	bool was_fenced = false, was_member = false;
+	int ret = access_unfence(t->nl, t->name, t->id, &was_fenced) ?:
+		  t->member ? access_unfence(t->nl, t->name, t->member, &was_member) : EXIT_OK;
 
 	if (!ret)
-		tell(nl, name, id, was_fenced ? "is no longer fenced; if it has the volume mounted or open "
-		     "for writing, it has to close it first" : "is not fenced");
+		tell(t, was_fenced || was_member ? "is no longer fenced; if it has the volume mounted or "
+		     "open for writing, it has to close it first" : "is not fenced");
 	return ret;
 }
 
-static int run_for_node(const struct args *a, int (*run)(struct nl *nl, const char *name, u32 id))
+/* A name is looked up in the pool, because the machine need not have a copy. */
+static int find_in_pool(struct nl_volume *vol, const char *text, struct target *t)
 {
-	struct nl nl;
-	u32 id;
-	int ret = member_parse_node(a->pos[0], NODE_ANY, a->pos[1], &id) ?: nl_open(&nl, false);
+	struct nl_member *m;
+	u32 machine;
+	int ret = member_parse_node(vol->pool, NODE_ANY, text, &t->id);
 
 	if (ret)
 		return ret;
-	ret = run(&nl, a->pos[0], id);
+	m = node_is_id(text) ? member_find(vol, t->id) : NULL;
+	machine = m ? m->machine : t->id > RAFTBLK_MACHINE_IDS ? t->id - RAFTBLK_MACHINE_IDS :
+		  node_is_id(text) || raftblk_is_client(t->id) ? 0 : t->id;
+	if (!machine)
+		return EXIT_OK;
+	t->id = RAFTBLK_MACHINE_IDS + machine;
+	t->member = or_zero(list_find(vol->members, machine, machine), id);
+	t->is_self = t->member == vol->node_id;
+	return EXIT_OK;
+}
+
+static int find_target(const char *text, struct target *t)
+{
+	struct nl_volume *vol __put = volume_or_empty(t->nl, t->name);
+
+	return vol->has.pool ? find_in_pool(vol, text, t) :
+			       member_parse_node(t->name, NODE_ANY, text, &t->id);
+}
+
+static int run_for_node(const struct args *a, int (*run)(const struct target *t))
+{
+	struct nl nl;
+	struct target t = { .nl = &nl, .name = a->pos[0] };
+	int ret = (node_is_id(a->pos[1]) ? node_parse_id(a->pos[1], &t.id) : EXIT_OK) ?:
+		  nl_open(&nl, false);
+
+	if (ret)
+		return ret;
+	ret = find_target(a->pos[1], &t) ?: run(&t);
 	nl_close(&nl);
 	return ret;
 }
@@ -81,6 +127,7 @@ const struct verb fence_verb = {
 	.name = "fence", .args = "[NAME] NODE", .min = 1, .max = 2,
 	.summary = "cut a machine off from a volume",
 	.opts = fence_opts, .run = run_fence, .unnamed = args_first_missing,
+	.pools = POOLS_VOLUMES_ONLY,
 	.help =
 	"NODE is a machine, its address or its node id, as in 'raftblk status', or the name of\n"
 	"a client. When the command has succeeded, no write of that machine takes effect any\n"
@@ -99,6 +146,7 @@ const struct verb unfence_verb = {
 	.name = "unfence", .args = "[NAME] NODE", .min = 1, .max = 2,
 	.summary = "let a fenced machine use a volume again",
 	.run = run_unfence, .unnamed = args_first_missing,
+	.pools = POOLS_VOLUMES_ONLY,
 	.help =
 	"Run the command on any member, also on the fenced one. Programs that had the volume\n"
 	"open for writing there may work with old data. So they get errors until all of them\n"

@@ -30,6 +30,7 @@
 #include "new_member.h"
 #include "new_shards.h"
 #include "parse.h"
+#include "pools.h"
 #include "verbs.h"
 
 static int refuse_second(struct nl_volume *vol)
@@ -41,6 +42,9 @@ static int refuse_second(struct nl_volume *vol)
 		return fail(EXIT_ERROR, "this machine was removed from volume '%s', but its old member is still up "
 			    "on %s. First run 'raftblk down %s' and, if nobody needs the data on that disk, "
 			    "'raftblk wipe %s'", name, path, name, path);
+	if (vol->is_pool)
+		return fail(EXIT_ERROR, "this machine is already node %llu of the pool '%s'. To give it more "
+			    "room, add a disk with 'vgextend', and enlarge its thin pool with 'lvextend'", id, name);
 	if (vol->shards)
 		return fail(EXIT_ERROR, "this machine is already node %llu of volume '%s', on %s. To give it its "
 			    "share of the copies, run 'raftblk balance %s'. To use other disks, %s. Then run "
@@ -129,7 +133,8 @@ static int join_up(struct nl *nl, const char *path, const struct raftblk_super *
 			"'raftblk up %s' tries again.\n", path);
 		return ret;
 	}
-	show_created(s->name, minor, s);
+	if (!raftblk_super_is_pool(s))
+		show_created(s->name, minor, s);
 	return EXIT_OK;
 }
 
@@ -175,7 +180,7 @@ static int check_place(const struct raftblk_config *config, const struct join *j
 				    m->id, m->replaces, m->id, s->name, m->id);
 		if (m->id == join->replaces || !raftblk_addr_same(&m->addr, &s->listen))
 			continue;
-		if (s->shards)
+		if (s->shards || raftblk_super_is_pool(s))
 			return fail(EXIT_ERROR, "node %u already has the address of this machine. If node %u "
 				    "was this machine and has no copies, run 'raftblk member remove %s %u' on "
 				    "a member. Otherwise choose another --addr; another port is enough. "
@@ -220,6 +225,9 @@ static int join_device(const struct target *t, const struct args *a, struct join
 	if (!ret && s->shards && !a->opt[OPT_VG])
 		ret = fail(EXIT_ERROR, "volume '%s' has shards, which are kept on logical volumes; give "
 			   "--vg VG instead of a device", s->name);
+	if (!ret && raftblk_super_is_pool(s) && !a->opt[OPT_VG])
+		ret = fail(EXIT_ERROR, "'%s' is a pool, which is kept on logical volumes; give --vg VG "
+			   "instead of a device", s->name);
 	if (!ret)
 		ret = check_place(&config, join, s);
 	if (!ret)
@@ -247,7 +255,7 @@ static int join_device(const struct target *t, const struct args *a, struct join
 	return ret;
 }
 
-/* ---- a volume with shards ---- */
+/* ---- a pool, or a volume with shards ---- */
 
 /* Logical volumes of an earlier membership would be taken for copies of this one. */
 static int check_no_leftover(const struct lvm *lvm, const char *name)
@@ -278,7 +286,7 @@ static int look_at_root(struct site *site, const struct args *a, struct join *jo
 	if (ret)
 		return ret;
 	memcpy(s->name, answer.name, sizeof(s->name));
-	if (!s->shards)
+	if (!s->shards && !raftblk_super_is_pool(s))
 		return fail(EXIT_ERROR, "volume '%s' has no shards; give a device instead of --vg", s->name);
 	site_init(site, site->nl, s);
 	ask_join_layout(&answer, &config, &req);
@@ -294,12 +302,14 @@ static int look_at_root(struct site *site, const struct args *a, struct join *jo
 static int join_root(struct site *site, const struct args *a, struct join *join,
 		     struct raftblk_super *s, u64 bytes)
 {
+	bool is_pool = raftblk_super_is_pool(s);
 	struct target t = { .adoption = NULL };
 	sigset_t before;
 	int ret;
 
 	signals_defer(&before);
 	ret = lvm_create(&site->lvm, s->name, 0, bytes) ?:
+	      (is_pool ? thin_make_pool(s->uuid, s->name, site->lvm.group) : EXIT_OK) ?:
 	      device_open(&t.dev, site->lvm.lv[0].path, true);
 	if (!ret) {
 		ret = join_device(&t, a, join, s);
@@ -307,6 +317,8 @@ static int join_root(struct site *site, const struct args *a, struct join *join,
 	}
 	if (ret)
 		site_free_all(site);
+	if (ret && is_pool)
+		thin_remove_all(s->uuid);
 	site->root.node_id = s->node_id;
 	ret = ret ?: join_up(site->nl, site->lvm.lv[0].path, s);
 	sigprocmask(SIG_SETMASK, &before, NULL);
@@ -317,6 +329,8 @@ static int take_share(struct site *site, const struct args *a)
 {
 	const char *name = site->root.name;
 
+	if (raftblk_super_is_pool(&site->root))
+		return member_wait_joined(site->nl, name) ?: pool_welcome(site->nl, name);
 	if (a->opt[OPT_NO_WAIT]) {
 		printf("It has no copies yet; 'raftblk balance %s' takes its share.\n", name);
 		return EXIT_OK;
@@ -467,7 +481,7 @@ static const struct opt join_opts[] = {
 	OPT_DEF_TOKEN_FILE,
 	OPT_DEF_LOG_DEVICE,
 	OPT_DEF_LARGE_WRITES,
-	{ OPT_VG, "vg", "VG", "instead of DEV, for a volume with shards: an LVM volume group", false },
+	{ OPT_VG, "vg", "VG", "instead of DEV, for a pool or shards: an LVM volume group", false },
 	OPT_DEF_FORCE_DATA,
 	OPT_DEF_YES,
 	OPT_DEF_ASSUME_ZERO,
@@ -477,7 +491,7 @@ static const struct opt join_opts[] = {
 
 const struct verb join_verb = {
 	.name = "join", .args = "HOST[:PORT] [DEV]", .min = 1, .max = 2,
-	.summary = "make this machine a member of a volume",
+	.summary = "make this machine a member of a volume or a pool",
 	.opts = join_opts, .run = run_join,
 	.help =
 	"HOST is the name or address of any member. This formats DEV, has the cluster add\n"
@@ -502,6 +516,8 @@ const struct verb join_verb = {
 	"With --adopt, DEV is a plain device with an older copy of the data, or the disk of a\n"
 	"former member. This machine and a member read all their data once, and only the\n"
 	"blocks that differ are sent. A plain device needs room behind the data.\n"
+	"\n"
+	"A pool takes --vg instead of DEV, and 90 % of that group's free space.\n"
 	"\n"
 	"A volume with shards takes --vg instead of DEV. This machine then gets its share\n"
 	"of the shards, as with 'raftblk balance'. With --no-wait, it gets none yet.\n"

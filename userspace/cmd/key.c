@@ -85,6 +85,7 @@ const struct verb token_verb = {
 	.name = "token", .args = "[NAME]", .min = 0, .max = 1,
 	.summary = "print what another machine needs to join",
 	.opts = token_opts, .run = run_token, .unnamed = args_first_missing,
+	.pools = POOLS_ROOT_ONLY,
 	.help =
 	"Prints a token. Anybody who has it can join the volume, and then read all of it and\n"
 	"change its members. Keep it like a password.\n"
@@ -102,6 +103,7 @@ const struct verb key_verb = {
 	.name = "key", .args = "list|rotate [NAME]", .min = 1, .max = 2,
 	.summary = "show the members' keys, or change the volume's secret",
 	.run = run_key, .unnamed = unnamed_key,
+	.pools = POOLS_ROOT_ONLY,
 	.help =
 	"list NAME      show how the public key of each member begins, and when tokens end\n"
 	"rotate NAME    make a new secret, and end all tokens\n"

@@ -45,7 +45,7 @@ static int run(int argc, char **argv)
 		return ret - 1;
 	ret = member_refuse_shards(&a);
 	if (!ret)
-		ret = member_add_name(&a);
+		ret = member_add_name(&a) ?: member_follow_pools(&a);
 	if (ret)
 		return ret;
 	ret = v->run(&a);

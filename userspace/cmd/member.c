@@ -19,6 +19,7 @@
 #include "../view/status.h"
 #include "args.h"
 #include "parse.h"
+#include "pools.h"
 #include "verbs.h"
 
 /**
@@ -64,7 +65,7 @@ static int show_join(struct nl *nl, const struct request *q, struct nl_volume *v
 	if (ret)
 		return ret;
 	printf("raftblk join %s %s --addr ADDRESS", address_format(&self, addr),
-	       vol->shards ? "--vg GROUP" : "DEVICE");
+	       vol->shards || vol->is_pool ? "--vg GROUP" : "DEVICE");
 	if (role && strcmp(role, "voter"))
 		printf(" --role %s", role);
 	if (vol->has.log_path)
@@ -76,7 +77,7 @@ static int show_join(struct nl *nl, const struct request *q, struct nl_volume *v
 	if (isatty(STDOUT_FILENO))
 		fprintf(stderr, "\nRun the first line on the new machine, with its %s and its address in place "
 			"of the words in capitals.\nIt asks for the token, which is the second line.%s\n",
-			vol->shards ? "volume group" : "device",
+			vol->shards || vol->is_pool ? "volume group" : "device",
 			q->node ? "\nThe new member replaces the old one as soon as it has caught up. "
 				  "Until then the old one stays a\nmember. If the device holds the old "
 				  "member, add --force, which overwrites its data." : "");
@@ -90,17 +91,18 @@ static int show_join(struct nl *nl, const struct request *q, struct nl_volume *v
 static int check_shards(const struct request *q, struct nl_volume *vol, bool replace)
 {
 	const char *role = q->a->opt[OPT_ROLE], *name = vol->name;
+	const char *kind = vol->is_pool ? "is a pool" : "has shards";
 
-	if (!vol->shards)
+	if (!vol->shards && !vol->is_pool)
 		return EXIT_OK;
 	if (role && (q->node || strcmp(role, "voter")))
-		return fail(EXIT_ERROR, "%s has shards, so each machine votes, and there are no roles. For a "
-			    "machine without copies, see 'raftblk client add'", name);
+		return fail(EXIT_ERROR, "%s %s, so each machine votes, and there are no roles. For a "
+			    "machine without copies, see 'raftblk client add'", name, kind);
 	if (replace)
-		return fail(EXIT_ERROR, "%s has shards, so a machine is replaced in three steps. Add the new "
-			    "one, see 'raftblk member add %s'. Run 'raftblk balance %s --drain %u' there, and on "
-			    "the machines that it names. Then run 'raftblk member remove %s %u'", name, name,
-			    name, q->node, name, q->node);
+		return fail(EXIT_ERROR, "%s %s, so a machine is replaced in three steps. Add the new "
+			    "one, see 'raftblk member add %s'. Run 'raftblk balance %s --drain %u' there%s. "
+			    "Then run 'raftblk member remove %s %u'", name, kind, name, name, q->node,
+			    vol->is_pool ? "" : ", and on the machines that it names", name, q->node);
 	return EXIT_OK;
 }
 
@@ -182,6 +184,8 @@ static int member_remove(struct nl *nl, const struct request *q)
 		ret = machine_check_removal(nl, vol, q->node);
 	if (!ret)
 		ret = confirm_less(q, vol, true);
+	if (!ret && vol->is_pool)
+		ret = pool_check_removal(nl, vol->name, q->node);
 	if (!ret)
 		ret = request_change(nl, q, &c);
 	if (!ret)
@@ -206,6 +210,8 @@ static int prepare_set(struct nl *nl, const struct request *q, const struct raft
 		return ret;
 	if (vol->shards)
 		ret = check_shards(q, vol, false) ?: machine_move(nl, vol, q->node, &q->addr);
+	else if (vol->is_pool)
+		ret = check_shards(q, vol, false);
 	else if (c->role == RAFTBLK_SET_LEARNER)
 		ret = confirm_less(q, vol, false);
 	return ret;
@@ -339,6 +345,7 @@ const struct verb member_verb = {
 	.min = 1, .max = 3,
 	.summary = "show and change the members of a volume",
 	.opts = member_opts, .run = run_member, .unnamed = unnamed_member,
+	.pools = POOLS_ROOT_ONLY,
 	.help =
 	"list NAME              show the members\n"
 	"add NAME               print the command that makes another machine a member\n"

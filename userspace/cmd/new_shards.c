@@ -29,10 +29,12 @@ static const char *const not_with_shards[OPT_MAX] = {
 
 int check_device_or_group(const struct args *a)
 {
+	if (!a->opt[OPT_VG] && a->opt[OPT_POOL])
+		return fail(EXIT_USAGE, "a pool is kept on logical volumes; give --vg VG instead of a device");
 	if (!a->opt[OPT_VG] && (a->opt[OPT_SHARDS] || a->opt[OPT_COPIES]))
 		return fail(EXIT_USAGE, "shards are kept on logical volumes; give --vg VG instead of a device");
 	if (!a->opt[OPT_VG] && a->nr_pos < 2) {
-		fail(0, "missing argument: expected DEV, or --vg for a volume with shards");
+		fail(0, "missing argument: expected DEV, or --vg for a pool or a volume with shards");
 		verb_usage(a->verb);
 		return EXIT_USAGE;
 	}
@@ -56,14 +58,19 @@ static int parse_count(const char *option, const char *text, u32 most, u8 *count
 	return EXIT_OK;
 }
 
+int parse_copies(const struct args *a, u8 *copies)
+{
+	*copies = COPIES_DEFAULT;
+	return !a->opt[OPT_COPIES] ? EXIT_OK :
+	       parse_count("--copies", a->opt[OPT_COPIES], RAFTBLK_MEMBERS_LIMIT, copies);
+}
+
 int parse_shards(const struct args *a, struct raftblk_super *s)
 {
 	if (!a->opt[OPT_SHARDS] || !a->opt[OPT_SIZE])
-		return fail(EXIT_USAGE, "--vg needs --shards N and --size SIZE");
-	s->copies = COPIES_DEFAULT;
+		return fail(EXIT_USAGE, "--vg needs --shards N and --size SIZE, or --pool");
 	return parse_count("--shards", a->opt[OPT_SHARDS], RAFTBLK_MAX_SHARDS, &s->shards) ?:
-	       !a->opt[OPT_COPIES] ? EXIT_OK :
-	       parse_count("--copies", a->opt[OPT_COPIES], RAFTBLK_MEMBERS_LIMIT, &s->copies);
+	       parse_copies(a, &s->copies);
 }
 
 static int show_formed(struct nl *nl, const struct raftblk_super *s)

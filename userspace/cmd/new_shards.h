@@ -12,6 +12,7 @@ int check_device_or_group(const struct args *a);
 
 /* Take --shards and --copies into @s. */
 int parse_shards(const struct args *a, struct raftblk_super *s);
+int parse_copies(const struct args *a, u8 *copies);
 
 /* Make the volume, whose name is free, and wait until it can be used. */
 int create_shards(struct nl *nl, const struct args *a, const struct raftblk_super *s,

@@ -7,6 +7,7 @@
 #include "../lib/error.h"
 #include "../lib/text.h"
 #include "../module/nl.h"
+#include "../module/pooled.h"
 #include "../module/shard.h"
 #include "../module/volume.h"
 #include "parse.h"
@@ -86,5 +87,49 @@ int member_add_name(struct args *a)
 	memmove(&a->pos[at + 1], &a->pos[at], (a->nr_pos - at) * sizeof(a->pos[0]));
 	a->pos[at] = name;
 	a->nr_pos++;
+	return ret;
+}
+
+/* Which argument is the volume?  Some verbs have an action before it. */
+static int name_at(const struct args *a)
+{
+	const char *args = a->verb->args, *name = strstr(args, "NAME");
+	int at = name && memchr(args, ' ', name - args) && a->nr_pos > 1;
+
+	return name && at < a->nr_pos ? at : -1;
+}
+
+static int follow_pool(struct nl *nl, struct args *a, int at)
+{
+	char pool[RAFTBLK_NAME_LEN];
+	const char *given = a->pos[at], *name = pooled_split(given, pool);
+	bool pooled = name && member_is_pool(nl, pool);
+	struct nl_volume *vol __put = volume_or_empty(nl, pooled ? name : given);
+	enum verb_pools how = a->verb->pools;
+
+	if (how == POOLS_ROOT_ONLY && (pooled || vol->has.pool))
+		return fail(EXIT_USAGE, "'%s' is a volume in a pool, and this command is for the pool as a "
+			    "whole; name it as '%s'", given, pooled ? pool : vol->pool);
+	if (how == POOLS_VOLUMES_ONLY && vol->is_pool)
+		return fail(EXIT_USAGE, "'%s' is a pool; name one of its volumes, as in '%s/NAME'", given,
+			    vol->name);
+	if (pooled && (!vol->has.pool || strcmp(vol->pool, pool)))
+		return fail(EXIT_ERROR, "%s is not up on this machine; run 'raftblk attach %s' first. "
+			    "'raftblk status %s' lists the volumes", given, given, pool);
+	if (pooled)
+		a->pos[at] = name;
+	return EXIT_OK;
+}
+
+int member_follow_pools(struct args *a)
+{
+	int ret, at = name_at(a);
+	struct nl nl;
+
+	if (at < 0 || a->verb->pools == POOLS_OWN_WAY ||
+	    (a->verb->pools == POOLS_AS_PLAIN && !strchr(a->pos[at], '/')) || nl_open(&nl, true))
+		return EXIT_OK;
+	ret = follow_pool(&nl, a, at);
+	nl_close(&nl);
 	return ret;
 }

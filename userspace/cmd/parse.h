@@ -21,4 +21,7 @@ int member_add_name(struct args *a);
 /* Names such as VOL/3 are for the tool's own use.  Return EXIT_OK if @a has none. */
 int member_refuse_shards(const struct args *a);
 
+/* Turn POOL/NAME into NAME, and refuse what the verb does not take; see enum verb_pools. */
+int member_follow_pools(struct args *a);
+
 #endif /* RAFTBLK_TOOL_PARSE_H */

@@ -54,7 +54,8 @@ static int probe(const struct args *a)
 		ret = EXIT_OK;
 	} else if (!err) {
 		printf("ID_FS_USAGE=raid\nID_FS_TYPE=raftblk_%s\nID_FS_UUID=%s\n",
-		       s.shard ? "shard" : raftblk_super_is_log(&s) ? "log" : "member",
+		       s.shard ? "shard" : raftblk_super_in_pool(&s) ? "copy" :
+		       raftblk_super_is_log(&s) ? "log" : "member",
 		       format_uuid(s.uuid, uuid));
 		printf("ID_FS_UUID_SUB=%s\nRAFTBLK_NAME=%s\nRAFTBLK_NODE=%u\n",
 		       format_uuid(s.incarnation, uuid), s.name, s.node_id);

@@ -12,12 +12,14 @@
 #include "../lib/size.h"
 #include "../lib/terminal.h"
 #include "../module/nl.h"
+#include "../module/pooled.h"
 #include "../module/shard.h"
 #include "../module/volume.h"
 #include "../shard/census.h"
 #include "../shard/form.h"
 #include "../shard/room.h"
 #include "args.h"
+#include "pools.h"
 #include "verbs.h"
 
 /* Explain which member refuses, and why. */
@@ -269,6 +271,8 @@ static int run_resize(const struct args *a)
 {
 	bool more = a->pos[1][0] == '+';
 	struct nl_volume *vol __put = NULL;
+	char name[POOLED_NAME];
+	struct args whole = *a;
 	struct nl nl;
 	u64 size;
 	int ret;
@@ -276,6 +280,9 @@ static int run_resize(const struct args *a)
 	if (parse_size(a->pos[1] + more, &size) || !size || size > INT64_MAX)
 		return fail(EXIT_USAGE, "'%s' is not a size; examples are 500M, 10G and +2T, or a number "
 			    "of bytes less than 2^63", a->pos[1]);
+	whole.pos[0] = pooled_complete(a->pos[0], name);
+	if (names_pooled(&whole) || names_pool(a))
+		return pooled_resize(&whole, size, more);
 	ret = nl_open(&nl, false);
 	if (ret)
 		return ret;
@@ -300,6 +307,7 @@ const struct verb resize_verb = {
 	.name = "resize", .args = "[NAME] SIZE", .min = 1, .max = 2,
 	.summary = "make a volume larger, while it is in use",
 	.opts = resize_opts, .run = run_resize, .unnamed = args_first_missing,
+	.pools = POOLS_OWN_WAY,
 	.help =
 	"1. Enlarge the device of every member (lvextend, a larger disk).\n"
 	"2. Run this on any member. Each one zeroes its new part, which may take a while.\n"
@@ -312,6 +320,9 @@ const struct verb resize_verb = {
 	"volume becomes 10 GiB larger, and the command first prints the size to run it again\n"
 	"with. The version map has room for 16 times the first size. With extents of 4 MiB,\n"
 	"the volume can grow to about 250 GiB if that is more.\n"
+	"\n"
+	"For a volume in a pool, give POOL/NAME on any machine with disks, and leave out step 1.\n"
+	"It can grow to 16 times its first size, or to 4 TiB if that is more.\n"
 	"\n"
 	"With shards, the command enlarges this machine's logical volumes itself. Run it\n"
 	"with the same SIZE on each machine that it names; the last one finishes. SIZE is\n"

@@ -370,6 +370,7 @@ const struct verb service_verb = {
 	.name = "service", .args = "[pause|resume|move|remove] [NAME]", .min = 0, .max = 2,
 	.summary = "run a service on the machine that has the volume",
 	.opts = service_opts, .run = run_service, .unnamed = unnamed_service,
+	.pools = POOLS_VOLUMES_ONLY,
 	.help =
 	"To make a service follow the volume, run this with --mount, in the same way on\n"
 	"each machine. One machine mounts the volume and starts the units. If that machine\n"

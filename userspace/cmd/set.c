@@ -18,6 +18,7 @@
 #include "../module/shard.h"
 #include "../module/volume.h"
 #include "args.h"
+#include "pools.h"
 #include "verbs.h"
 
 /* In ms.  With less, requests may fail at each election. */
@@ -179,6 +180,7 @@ static int run_set(const struct args *a)
 	struct nl_settings s = { 0 };
 	bool elects = false, tunes = false, paxos = false, shares = false, shared = false;
 	bool ciphers = false, encrypt = true, caches = false, writeback = false;
+	u64 replace_after = 0;
 	struct nl_volume *vol __put = NULL;
 	struct nl nl;
 	int ret = EXIT_OK;
@@ -197,6 +199,8 @@ static int run_set(const struct args *a)
 		} else if (!strncmp(a->pos[i], "cache=", 6)) {
 			ret = cache_parse(a->pos[i] + 6, &writeback);
 			caches = true;
+		} else if (!strncmp(a->pos[i], "replace-after=", 14)) {
+			ret = pool_parse_replace_after(a->pos[i] + 14, &replace_after);
 		} else {
 			ret = put_setting(&s, a->pos[i]);
 			tunes = true;
@@ -210,6 +214,16 @@ static int run_set(const struct args *a)
 	if (ret)
 		return ret;
 	ret = member_own_volume(&nl, a->pos[0], &vol);
+	if (!ret && vol->is_pool && (shares || caches || s.has_io_timeout))
+		ret = fail(EXIT_USAGE, "'%s' is a pool; set that for one of its volumes, as in '%s/NAME'",
+			   vol->name, vol->name);
+	if (!ret && vol->has.pool && (ciphers || replace_after))
+		ret = fail(EXIT_USAGE, "that is a setting of the whole pool; name it as '%s'", vol->pool);
+	if (!ret && tunes && member_is_client(vol))
+		ret = fail(EXIT_ERROR, "%s: set that on a machine with a copy; 'raftblk status %s' lists them",
+			   vol->name, vol->name);
+	if (replace_after && !ret)
+		ret = pool_set_replace_after(&nl, vol->name, replace_after);
 	/* These come first, because they have an effect even without a majority. */
 	if (tunes && !ret)
 		ret = tune(&nl, vol, &s);
@@ -233,6 +247,10 @@ const struct verb set_verb = {
 	.summary = "change settings of a volume or of this member",
 	.run = run_set, .unnamed = unnamed_set,
 	.help =
+	"For a pool:\n"
+	"replace-after=TIME     a copy that has not worked for this long is rebuilt on another\n"
+	"                       machine; 30min by default. 'never' switches that off\n"
+	"\n"
 	"For all members:\n"
 	"io-timeout=TIME        requests that wait this long for a majority fail with an\n"
 	"                       error, as in 30s or 5m; 0, the default: they never fail.\n"

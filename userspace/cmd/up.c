@@ -32,6 +32,7 @@
 #include "../shard/site.h"
 #include "args.h"
 #include "parse.h"
+#include "pools.h"
 #include "verbs.h"
 
 static int check_places(const struct raftblk_config *c)
@@ -206,7 +207,9 @@ static void show_up(struct nl *nl, const char *name, u32 minor)
 	struct nl_volume *vol __put = NULL;
 	char device[MEMBER_DEVICE];
 
-	if (!nl_get(nl, name, &vol) && member_has_flag(member_self(vol), RAFTBLK_MEMBER_WITNESS))
+	if (!nl_get(nl, name, &vol) && vol->is_pool)
+		printf("pool '%s' is up\n", name);
+	else if (vol && member_has_flag(member_self(vol), RAFTBLK_MEMBER_WITNESS))
 		printf("the witness of volume '%s' is up on this machine. It has no data, so the volume can "
 		       "only be used on members with data\n", name);
 	else
@@ -339,21 +342,27 @@ static int start_copies(struct nl *nl, const char *path, bool wait, bool force)
 	return unit && atoi(unit) == getpid() ? EXIT_OK : ret;
 }
 
-static bool is_root(struct nl *nl, const char *path)
+/* What is up on @path may be the root of a pool, or of a volume with shards. */
+static int start_rest(struct nl *nl, const char *path, bool wait, bool force)
 {
 	struct nl_volume *vol __put = NULL;
 	struct stat st;
 
 	vol = stat(path, &st) ? NULL : device_volume(nl, st.st_rdev);
-	return vol && vol->shards && !vol->fault;
+	if (vol && vol->is_pool)
+		return pool_up(nl, vol->name);
+	return vol && vol->shards && !vol->fault ? start_copies(nl, path, wait, force) : EXIT_OK;
 }
 
 static int check_shards(const char *path)
 {
 	struct home_disk d;
 
-	if (!home_read(path, &d) || !d.super.shards)
+	if (!home_read(path, &d))
 		return EXIT_OK;
+	if (raftblk_super_in_pool(&d.super))
+		return fail(EXIT_ERROR, "%s holds a copy of the volume '%s' in a pool, which comes up only with "
+			    "that pool; run 'raftblk up'", path, d.super.name);
 	if (d.super.shard)
 		return fail(EXIT_ERROR, "%s holds a copy of shard %u of volume '%s', which comes up only with "
 			    "the whole volume; run 'raftblk up %s'", path, d.super.shard, d.super.name,
@@ -366,7 +375,7 @@ static int bring_up_locked(struct nl *nl, const char *path, const struct args *a
 	bool was_up = !a->opt[OPT_ADDR] && is_up(nl, path);
 	int ret = was_up ? EXIT_OK : check_shards(path) ?: start_member(nl, path, a);
 
-	return ret || !is_root(nl, path) ? ret : start_copies(nl, path, !was_up, a->opt[OPT_FORCE]);
+	return ret ?: start_rest(nl, path, !was_up, a->opt[OPT_FORCE]);
 }
 
 static int bring_up(struct nl *nl, const char *path, const struct args *a)
@@ -488,6 +497,8 @@ static void why_spare(struct nl *nl, const struct home_disk *d, char *why, size_
 		snprintf(why, size, "it has only the log");
 	else if (d->super.shard)
 		snprintf(why, size, "it has a shard, which comes up with the volume");
+	else if (raftblk_super_in_pool(&d->super))
+		snprintf(why, size, "it has a copy that comes up with its pool");
 	else if (vol && !vol->fault && !same_device(vol->path, d->rdev))
 		snprintf(why, size, "the volume is up on %s", vol->path);
 	else if (d->self.replaced)
@@ -524,6 +535,19 @@ static int tell_needed(const char *path)
 	return why[0] ? EXIT_ERROR : EXIT_OK;
 }
 
+/* Tickets may be those of pools, whose volumes follow. */
+static int start_attached_pools(struct nl *nl, const char *only)
+{
+	struct nl_volume *all __put = NULL;
+	int ret = EXIT_OK;
+
+	nl_get(nl, NULL, &all);
+	list_for_each(vol, all)
+		if (vol->is_pool && member_is_client(vol) && (!only || !strcmp(only, vol->name)))
+			ret = pool_up(nl, vol->name) ?: ret;
+	return ret;
+}
+
 static int run_up(const struct args *a)
 {
 	const char *which = a->nr_pos ? a->pos[0] : NULL;
@@ -552,6 +576,8 @@ static int run_up(const struct args *a)
 	} else {
 		ret = bring_up_found(&nl, which, a);
 	}
+	if (!which || !is_device(which))
+		ret = start_attached_pools(&nl, which) ?: ret;
 	nl_close(&nl);
 	return ret;
 }
@@ -596,8 +622,8 @@ const struct verb up_verb = {
 	"copy is running, or ever will again. Other copies in this machine then no longer come\n"
 	"up. For the disk of another machine, the command asks for the volume's name.\n"
 	"\n"
-	"A volume with shards comes up with all copies on this machine. Its DEV is the\n"
-	"logical volume NAME-root.\n"
+	"A pool or a volume with shards comes up with all copies on this machine, and a pool\n"
+	"with the volumes that are attached here. DEV is the logical volume NAME-root.\n"
 	"\n"
 	"If a disk has failed and is back under another name, its member is started again.\n"
 	"udev and systemd do this at most three times within a day. But the member stays\n"

@@ -22,6 +22,7 @@ const struct verb *const verbs[] = {
 	&client_verb,
 	&balance_verb,
 	&resize_verb,
+	&delete_verb,
 	&set_verb,
 	&transfer_verb,
 	&verify_verb,
@@ -43,6 +44,7 @@ const struct verb *const verbs[] = {
 	&probe_verb,
 	&serve_verb,
 	&guard_verb,
+	&tend_verb,
 	NULL
 };
 

@@ -25,6 +25,7 @@
 #define GROW_FACTOR	16	/* how many times its size a volume can grow, at least */
 #define HISTORY_SHARE	2048	/* of the volume */
 #define HISTORY_MAX	(64 * MIB)
+#define CATALOG_TIMEOUT_MS	5000
 #define ONCE_DEVICE_MIN	(8192 * MIB)	/* the spare slots are a small part of this */
 
 /*
@@ -108,10 +109,18 @@ static u64 head_bytes(const struct layout_request *req)
 	return HEAD_BYTES + (req->decoy ? DECOY_ROOM : 0);
 }
 
+/* The room for the version map and, if that is to come @on_top, for the history. */
+static u64 map_room(const struct layout_request *req, u64 volume, u32 extent, bool on_top)
+{
+	if (req->reach)
+		return map_bytes(req->reach, extent, 1);
+	return map_bytes(volume, extent, GROW_FACTOR) + (on_top ? history_bytes(volume) : 0);
+}
+
 u64 layout_bytes(const struct layout_request *req)
 {
-	return head_bytes(req) + req->ring + req->volume + TAIL_BYTES + history_bytes(req->volume) +
-	       map_bytes(req->volume, req->extent ?: default_extent(req->volume), GROW_FACTOR);
+	return head_bytes(req) + req->ring + req->volume + TAIL_BYTES +
+	       map_room(req, req->volume, req->extent ?: default_extent(req->volume), true);
 }
 
 u64 layout_shard_ring(u64 volume, u32 shards)
@@ -126,6 +135,9 @@ void layout_first_config(const struct raftblk_super *s, struct raftblk_config *c
 	memset(config, 0, sizeof(*config));
 	raftblk_config_alone(config, s);
 	config->open_sectors = min(s->ring_sectors / 4, (u64)OPEN_MAX_SECTORS);
+	/* Nobody should hang on the catalog while it has no majority. */
+	if (raftblk_super_is_pool(s))
+		config->io_timeout_ms = CATALOG_TIMEOUT_MS;
 }
 
 static u32 entries_for(u64 ring_sectors)
@@ -338,8 +350,7 @@ static void choose_volume(const struct device *dev, const struct layout_request 
 
 	l->volume = req->volume ?: round_down(room - (dev->log ? 0 : l->ring), MIB);
 	l->extent = req->extent ? req->extent : default_extent(l->volume);
-	l->map = map_bytes(l->volume, l->extent, GROW_FACTOR) +
-		 (l->on_top ? history_bytes(l->volume) : 0);
+	l->map = map_room(req, l->volume, l->extent, l->on_top);
 	if (req->volume)
 		fit_map(dev, req, l, round_down(room - l->volume, MIB));
 	else
@@ -437,7 +448,8 @@ int format_layout(const struct device *dev, const struct layout_request *req,
 		  struct raftblk_super *s)
 {
 	struct layout l = {
-		.on_top = req->large == LARGE_ONCE || s->shards || s->incompat & RAFTBLK_ADOPTED,
+		.on_top = req->large == LARGE_ONCE || s->shards ||
+			  s->incompat & (RAFTBLK_ADOPTED | RAFTBLK_POOLED),
 	};
 	int ret = choose_layout(dev, req, &l);
 	u64 after;

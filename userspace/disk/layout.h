@@ -30,6 +30,7 @@ enum large_writes {
  * @ring_least: smallest size of the ring: twice the data that may wait there for a majority
  * @block_size: 512 or 4096
  * @extent: size of an extent in bytes
+ * @reach: if not 0, the version map has room for a volume of exactly this size
  * @witness: the member has no data area; the other sizes describe the volume
  * @decoy: leave room for it before the first area, see decoy.h
  * @large: only LARGE_TWICE for a witness, a shard or a member with a log device
@@ -41,6 +42,7 @@ struct layout_request {
 	u64 ring_least;
 	u32 block_size;
 	u32 extent;
+	u64 reach;
 	bool witness;
 	bool decoy;
 	enum large_writes large;

@@ -155,7 +155,7 @@ static bool is_wanted(const struct search *q, const struct raftblk_super *other,
 		      const struct copy *c)
 {
 	if (!q->s)
-		return !raftblk_super_is_log(other) && !other->shard;
+		return !raftblk_super_is_log(other) && !raftblk_super_borrows(other);
 	return q->self ? is_copy(q->s, q->self, other, c) : raftblk_super_is_log_of(other, q->s);
 }
 

@@ -176,82 +176,27 @@ bool ticket_find(const u8 *uuid, struct raftblk_disk_ticket *t)
 
 /* ---- writing ---- */
 
-/* udev renews a ticket at any time, and must not bring a deleted one back.  Return a descriptor. */
-static int lock_folder(void)
-{
-	bool made = !mkdir(TICKETS, 0755);
-	int err, fd = made || errno == EEXIST ? open(TICKETS, O_RDONLY | O_CLOEXEC) : -1;
-
-	if (fd < 0)
-		return -errno;
-	if (!flock(fd, LOCK_EX) && !(made && syncfs(fd)))
-		return fd;
-	err = -errno;
-	close(fd);
-	return err;
-}
-
-/* Sync and unlock the folder.  @err: of the change of @path.  Return an exit code. */
-static int unlock_folder(int folder, const char *path, int err)
-{
-	if (folder >= 0) {
-		if (!err && fsync(folder))
-			err = -errno;
-		close(folder);
-	}
-	return err ? fail(code_of(-err), "cannot write %s: %s", path, strerror(-err)) : EXIT_OK;
-}
-
-static int write_all(int fd, const char *buf, size_t bytes)
-{
-	for (ssize_t n; bytes; buf += n, bytes -= n) {
-		n = write(fd, buf, bytes);
-		if (n < 0)
-			return -errno;
-	}
-	return fsync(fd) ? -errno : 0;
-}
-
-static int replace_file(const char *path, const void *buf, size_t bytes)
-{
-	char draft[PATH_TEXT + 4];
-	int err, fd;
-
-	snprintf(draft, sizeof(draft), "%s.new", path);
-	unlink(draft);
-	fd = open(draft, O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, 0600);
-	if (fd < 0)
-		return -errno;
-	err = write_all(fd, buf, bytes);
-	close(fd);
-	if (!err && rename(draft, path))
-		err = -errno;
-	if (err)
-		unlink(draft);
-	return err;
-}
-
 int ticket_key(const u8 *uuid, u8 *private_key)
 {
 	char path[PATH_TEXT];
-	int folder = lock_folder(), err = min(folder, 0);
+	int folder = etc_lock(), err = min(folder, 0);
 
 	key_path(uuid, path);
 	if (!err && read_whole(path, private_key, RAFTBLK_KEY_LEN)) {
 		get_random_bytes(private_key, RAFTBLK_KEY_LEN);
-		err = replace_file(path, private_key, RAFTBLK_KEY_LEN);
+		err = etc_replace(path, private_key, RAFTBLK_KEY_LEN);
 	}
-	return unlock_folder(folder, path, err);
+	return etc_unlock(folder, path, err);
 }
 
 int ticket_store(struct raftblk_disk_ticket *t)
 {
 	char path[PATH_TEXT];
-	int folder = lock_folder(), ret;
+	int folder = etc_lock(), ret;
 
 	tie(t, NULL);
 	ticket_path((const char *)t->name, path);
-	ret = unlock_folder(folder, path, folder < 0 ? folder : replace_file(path, t, sizeof(*t)));
+	ret = etc_unlock(folder, path, folder < 0 ? folder : etc_replace(path, t, sizeof(*t)));
 	if (!ret)
 		unlink(key_path(t->uuid, path));
 	return ret;
@@ -270,25 +215,25 @@ int ticket_renew(struct raftblk_disk_ticket *t)
 	const char *name = (const char *)t->name;
 	struct raftblk_disk_ticket old;
 	char path[PATH_TEXT];
-	int folder = lock_folder(), err = min(folder, 0);
+	int folder = etc_lock(), err = min(folder, 0);
 
 	ticket_path(name, path);
 	if (!err && !read_ticket(name, &old)) {
 		tie(t, &old);
 		if (is_renewed_by(&old, t))
-			err = replace_file(path, t, sizeof(*t));
+			err = etc_replace(path, t, sizeof(*t));
 	}
 	explicit_bzero(&old, sizeof(old));
-	return unlock_folder(folder, path, err);
+	return etc_unlock(folder, path, err);
 }
 
 int ticket_delete(const char *name)
 {
 	char path[PATH_TEXT];
-	int folder = lock_folder(), err = min(folder, 0);
+	int folder = etc_lock(), err = min(folder, 0);
 
 	ticket_path(name, path);
 	if (!err && unlink(path) && errno != ENOENT)
 		err = -errno;
-	return unlock_folder(folder, path, err);
+	return etc_unlock(folder, path, err);
 }

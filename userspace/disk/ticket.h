@@ -4,9 +4,10 @@
 #define RAFTBLK_TOOL_TICKET_H
 
 #include "../../kernel/core/format/clients.h"
+#include "etc.h"
 
 /* On the root filesystem, because raftblk-generator looks for them. */
-#define TICKETS		"/etc/raftblk"
+#define TICKETS		ETC
 
 /* Is there a file for the volume @name, even a damaged one? */
 bool ticket_exists(const char *name);

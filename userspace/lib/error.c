@@ -7,6 +7,7 @@
 #include "terminal.h"
 
 const char *fail_verb;
+char fail_last[FAIL_LAST];
 
 int fail(int code, const char *fmt, ...)
 {
@@ -16,6 +17,9 @@ int fail(int code, const char *fmt, ...)
 	fprintf(stderr, "raftblk%s%s: ", fail_verb ? " " : "", fail_verb ? fail_verb : "");
 	va_start(ap, fmt);
 	vfprintf(stderr, fmt, ap);
+	va_end(ap);
+	va_start(ap, fmt);
+	vsnprintf(fail_last, sizeof(fail_last), fmt, ap);
 	va_end(ap);
 	fputc('\n', stderr);
 	return code;

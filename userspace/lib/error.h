@@ -32,6 +32,10 @@ enum exit_code {
 int fail(int code, const char *fmt, ...) __printf(2, 3);
 extern const char *fail_verb;
 
+/* The beginning of the last such message, for a daemon that has to pass it on. */
+#define FAIL_LAST	400
+extern char fail_last[FAIL_LAST];
+
 /* Exit code for an errno. */
 int code_of(int err);
 

@@ -17,6 +17,7 @@
 
 #define UNIT		"raftblk@"
 #define CLIENT_UNIT	"raftblk-client@"
+#define TEND_UNIT	"raftblk-tend@"
 
 static bool is_running(void)
 {
@@ -111,6 +112,12 @@ void systemd_follow(const char *path, bool up)
 void systemd_follow_client(const char *volume, bool up)
 {
 	follow(CLIENT_UNIT, volume, up);
+}
+
+bool systemd_start_tend(const char *volume)
+{
+	follow(TEND_UNIT, volume, true);
+	return is_running();
 }
 
 int systemd_check(void)

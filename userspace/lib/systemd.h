@@ -25,6 +25,9 @@ void systemd_follow(const char *path, bool up);
 /* The same for a volume that this machine uses as a client. */
 void systemd_follow_client(const char *volume, bool up);
 
+/* Start 'raftblk tend' for a root that is up.  Return false if systemd does not run. */
+bool systemd_start_tend(const char *volume);
+
 /* Fail with an error message if systemd does not run here. */
 int systemd_check(void);
 

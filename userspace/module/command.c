@@ -33,6 +33,27 @@ int nl_attach(struct nl *nl, const struct raftblk_disk_ticket *ticket, struct nl
 	return nl_call(nl, nlh, &spec_set_volume, reply);
 }
 
+int nl_attach_copy(struct nl *nl, u32 minor, struct nl_volume **reply)
+{
+	struct nlmsghdr *nlh = nl_request(nl, RAFTBLK_CMD_ATTACH);
+
+	mnl_attr_put_u32(nlh, RAFTBLK_A_VOLUME_MINOR, minor);
+	return nl_call(nl, nlh, &spec_set_volume, reply);
+}
+
+int nl_attach_borrowed(struct nl *nl, const char *pool, const struct nl_borrowed *b,
+		       struct nl_volume **reply)
+{
+	struct nlmsghdr *nlh = nl_request(nl, RAFTBLK_CMD_ATTACH);
+
+	mnl_attr_put_strz(nlh, RAFTBLK_A_VOLUME_POOL, pool);
+	mnl_attr_put_strz(nlh, RAFTBLK_A_VOLUME_NAME, b->name);
+	mnl_attr_put(nlh, RAFTBLK_A_VOLUME_UUID, sizeof(b->uuid), b->uuid);
+	mnl_attr_put_u64(nlh, RAFTBLK_A_VOLUME_SIZE, b->size);
+	mnl_attr_put_u32(nlh, RAFTBLK_A_VOLUME_BLOCK_SIZE, b->block_size);
+	return nl_call(nl, nlh, &spec_set_volume, reply);
+}
+
 static int ask_token(struct nl *nl, const char *name, struct nl_volume **reply)
 {
 	struct nlmsghdr *nlh = nl_request(nl, RAFTBLK_CMD_TOKEN);

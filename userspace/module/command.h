@@ -32,6 +32,22 @@ int nl_up(struct nl *nl, const struct nl_disks *disks, struct nl_volume **reply)
 /* The same for a client, which has a ticket instead of a disk. */
 int nl_attach(struct nl *nl, const struct raftblk_disk_ticket *ticket, struct nl_volume **reply);
 
+/**
+ * struct nl_borrowed - a volume of a pool that this machine uses without a copy
+ * @size: in bytes; it may have grown since
+ */
+struct nl_borrowed {
+	char name[RAFTBLK_NAME_LEN];
+	u8 uuid[16];
+	u64 size;
+	u32 block_size;
+};
+
+/* Give a volume of a pool its device: that of the bare copy @minor, or that of a client. */
+int nl_attach_copy(struct nl *nl, u32 minor, struct nl_volume **reply);
+int nl_attach_borrowed(struct nl *nl, const char *pool, const struct nl_borrowed *b,
+		       struct nl_volume **reply);
+
 /* Get a client's ticket, with the newest members.  Erase it.  -EINVAL: this machine is a member. */
 int nl_ticket(struct nl *nl, const char *name, struct raftblk_disk_ticket *ticket);
 

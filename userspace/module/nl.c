@@ -302,9 +302,33 @@ int nl_get_since(struct nl *nl, const char *which, bool overview, u64 since,
 	}
 }
 
+int nl_get_all(struct nl *nl, struct nl_volume **volumes)
+{
+	return nl_get_since(nl, NULL, false, nl_now(), volumes);
+}
+
+static void drop_bare(struct nl_volume **link)
+{
+	while (*link) {
+		struct nl_volume *vol = *link;
+
+		if (!vol->bare) {
+			link = (struct nl_volume **)&vol->head.next;
+			continue;
+		}
+		*link = vol->head.next;
+		vol->head.next = NULL;
+		spec_put(vol);
+	}
+}
+
 int nl_get(struct nl *nl, const char *which, struct nl_volume **volumes)
 {
-	return nl_get_since(nl, which, false, nl_now(), volumes);
+	int err = nl_get_since(nl, which, false, nl_now(), volumes);
+
+	if (!err && !which)
+		drop_bare(volumes);
+	return err;
 }
 
 int nl_show(struct nl *nl, const char *which, struct nl_volume **volumes)

@@ -54,7 +54,10 @@ u64 nl_now(void);
 /* Get one volume, or the list of all if @which is NULL.  Return 0, or -errno and a NULL. */
 int nl_get(struct nl *nl, const char *which, struct nl_volume **volumes);
 
-/* The same, but errors are printed.  Return EXIT_OK or an exit code. */
+/* The list of nl_get() leaves out copies in a pool that have no device.  This one has them. */
+int nl_get_all(struct nl *nl, struct nl_volume **volumes);
+
+/* nl_get(), but errors are printed.  Return EXIT_OK or an exit code. */
 int nl_show(struct nl *nl, const char *which, struct nl_volume **volumes);
 
 #define NL_CHECK_VERSION \

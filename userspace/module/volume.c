@@ -19,11 +19,18 @@ struct nl_volume *volume_or_empty(struct nl *nl, const char *name)
 	return nl_get(nl, name, &vol) ? spec_new(&spec_set_volume) : vol;
 }
 
+bool member_is_pool(struct nl *nl, const char *name)
+{
+	struct nl_volume *vol __put = volume_or_empty(nl, name);
+
+	return vol->is_pool;
+}
+
 int member_own_volume(struct nl *nl, const char *name, struct nl_volume **vol)
 {
 	int ret = nl_show(nl, name, vol);
 
-	if (ret || !member_is_client(*vol))
+	if (ret || !member_has_ticket(*vol))
 		return ret;
 	spec_put(*vol);
 	*vol = NULL;
@@ -55,6 +62,20 @@ struct nl_member *member_find(struct nl_volume *vol, u64 id)
 bool member_is_client(struct nl_volume *vol)
 {
 	return vol->has.client_name;
+}
+
+bool member_has_ticket(struct nl_volume *vol)
+{
+	return member_is_client(vol) && vol->node_id < RAFTBLK_MACHINE_IDS;
+}
+
+char *member_which(struct nl_volume *vol, char *which)
+{
+	if (vol->has.pool)
+		snprintf(which, MEMBER_DEVICE, "/dev/raftblk%" PRIu64, vol->minor);
+	else
+		snprintf(which, MEMBER_DEVICE, "%s", vol->name);
+	return which;
 }
 
 bool member_writes(struct nl_volume *vol, struct nl_member *m)
@@ -112,8 +133,13 @@ char *member_user(struct nl_volume *vol, u64 id, char *buf)
 {
 	struct nl_client *client = list_find(vol->clients, id, id);
 	struct nl_member *m = member_find(vol, id);
+	const char *ip = id == vol->node_id ? vol->client_name : client ? client->name : "";
+	struct raftblk_addr addr;
 
-	if (client)
+	/* In a pool, the module names a machine without a copy by its address. */
+	if (id > RAFTBLK_MACHINE_IDS && !address_from_module(&(struct nl_address){ .ip = ip }, &addr))
+		address_host(&addr, buf);
+	else if (client)
 		snprintf(buf, ADDRESS_HOST, "client %s", client->name);
 	else if (member_is_client(vol) && id == vol->node_id)
 		snprintf(buf, ADDRESS_HOST, "client %s", vol->client_name);
@@ -145,7 +171,7 @@ struct nl_volume *device_volume(struct nl *nl, dev_t rdev)
 {
 	struct nl_volume *all __put = NULL;
 
-	nl_get(nl, NULL, &all);
+	nl_get_all(nl, &all);
 	list_for_each(vol, all)
 		if (same_device(vol->path, rdev) ||
 		    (vol->has.log_path && same_device(vol->log_path, rdev)))

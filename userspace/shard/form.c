@@ -181,6 +181,8 @@ static int choose_sizes(struct form *f, const struct layout_request *req)
 		.ring = FORMAT_RING_MIN,
 		.block_size = req->block_size,
 	};
+	if (!root->shards)
+		return EXIT_OK;
 	f->shard = *req;
 	f->shard.volume = form_shard_bytes(min(req->volume, 1ULL << 63), root->shards);
 	f->shard.ring = req->ring ?: layout_shard_ring(req->volume, root->shards);
@@ -207,12 +209,14 @@ static int check_room(struct form *f)
 int form_volume(const char *group, const struct raftblk_super *root,
 		const struct layout_request *req)
 {
-	struct form f;
+	struct form f = { .shard.volume = 0 };
 	int ret;
 
 	site_init(&f.site, NULL, root);
-	f.site.root.incompat |= RAFTBLK_SHARDED;
-	random_uuid(f.site.root.uuid);
+	if (root->shards) {
+		f.site.root.incompat |= RAFTBLK_SHARDED;
+		random_uuid(f.site.root.uuid);
+	}
 	ret = choose_sizes(&f, req);
 	if (ret)
 		return ret;

@@ -11,7 +11,7 @@ u64 form_shard_bytes(u64 bytes, u32 shards);
 
 /**
  * form_volume() - make the logical volumes, format them, and bring them up
- * @root: name, listen, shards and copies are set
+ * @root: name, listen, shards and copies are set.  The root of a pool has no shards, but its UUID
  * @req: for the whole volume, except for the ring, which is that of each shard
  *
  * If this fails or is interrupted, no logical volume is left.

@@ -8,54 +8,21 @@
 
 #include "../lib/error.h"
 #include "../lib/file.h"
-#include "../lib/json.h"
 #include "../lib/random.h"
 #include "../lib/size.h"
 #include "lvm.h"
 #include "lvm_filter.h"
+#include "lvm_report.h"
 #include "lvm_run.h"
 
 #define TAG_TEXT	64
 
 /* ---- reading ---- */
 
-/* Row @i of one of the tables that LVM reports for a group, or NULL. */
-static struct json_object *row_of(struct json_object *group, const char *table, size_t i)
-{
-	struct json_object *rows = json_object_object_get(group, table);
-
-	if (!json_object_is_type(rows, json_type_array))
-		return NULL;
-	return json_object_array_get_idx(rows, i);
-}
-
-static const char *column(struct json_object *row, const char *field)
-{
-	return json_object_get_string(json_object_object_get(row, field)) ?: "";
-}
-
-/* LVM reports numbers as strings. */
-static u64 number(struct json_object *row, const char *field)
-{
-	return strtoull(column(row, field), NULL, 10);
-}
-
-/* What follows after @key in one of the tags of this row, or NULL. */
-static const char *tag_value(struct json_object *row, const char *key)
-{
-	const char *tag = column(row, "lv_tags");
-
-	while (tag && strncmp(tag, key, strlen(key))) {
-		tag = strchr(tag, ',');
-		tag = tag ? tag + 1 : NULL;
-	}
-	return tag ? tag + strlen(key) : NULL;
-}
-
 /* The shard that the logical volume in this row is for, or -1 if it is not one of this volume. */
 static int shard_of(const struct lvm *lvm, struct json_object *row)
 {
-	const char *uuid = tag_value(row, LVM_TAG_VOLUME), *text = tag_value(row, LVM_TAG_SHARD);
+	const char *uuid = report_tag(row, LVM_TAG_VOLUME), *text = report_tag(row, LVM_TAG_SHARD);
 	unsigned int shard;
 	char own[37];
 
@@ -70,11 +37,11 @@ static void take_disk(struct lvm *lvm, struct json_object *group, struct json_ob
 	struct json_object *seg;
 	size_t len;
 
-	snprintf(disk->name, sizeof(disk->name), "%s", column(pv, "pv_name"));
-	disk->free = number(pv, "pv_free");
+	snprintf(disk->name, sizeof(disk->name), "%s", report_text(pv, "pv_name"));
+	disk->free = report_number(pv, "pv_free");
 	len = strlen(disk->name);
-	for (size_t i = 0; (seg = row_of(group, "seg", i)); i++) {
-		const char *on = column(seg, "devices");
+	for (size_t i = 0; (seg = report_row(group, "seg", i)); i++) {
+		const char *on = report_text(seg, "devices");
 
 		if (shard_of(lvm, seg) > 0 && !strncmp(on, disk->name, len) && on[len] == '(')
 			disk->copies++;
@@ -104,8 +71,8 @@ static bool is_complete(struct json_object *group)
 {
 	struct json_object *pv;
 
-	for (size_t i = 0; (pv = row_of(group, "pv", i)); i++)
-		if (number(pv, "pv_missing"))
+	for (size_t i = 0; (pv = report_row(group, "pv", i)); i++)
+		if (report_number(pv, "pv_missing"))
 			return false;
 	return true;
 }
@@ -115,23 +82,23 @@ static void take_filter(struct lvm *lvm, struct json_object *group)
 	FILE *rules = filter_begin(lvm);
 	struct json_object *pv;
 
-	for (size_t i = 0; (pv = row_of(group, "pv", i)); i++)
-		if (!number(pv, "pv_missing"))
-			filter_accept(rules, column(pv, "pv_name"));
+	for (size_t i = 0; (pv = report_row(group, "pv", i)); i++)
+		if (!report_number(pv, "pv_missing"))
+			filter_accept(rules, report_text(pv, "pv_name"));
 	filter_end(lvm, rules);
 }
 
 static int take_group(struct lvm *lvm, struct json_object *group)
 {
-	struct json_object *row = row_of(group, "vg", 0);
+	struct json_object *row = report_row(group, "vg", 0);
 
-	snprintf(lvm->group, sizeof(lvm->group), "%s", column(row, "vg_name"));
+	snprintf(lvm->group, sizeof(lvm->group), "%s", report_text(row, "vg_name"));
 	take_filter(lvm, group);
-	lvm->extent = max(number(row, "vg_extent_size"), 512ULL);
-	for (size_t i = 0; (row = row_of(group, "pv", i)) && lvm->nr_disks < LVM_DISKS; i++)
-		if (number(row, "pv_allocatable") && !number(row, "pv_missing"))
+	lvm->extent = max(report_number(row, "vg_extent_size"), 512ULL);
+	for (size_t i = 0; (row = report_row(group, "pv", i)) && lvm->nr_disks < LVM_DISKS; i++)
+		if (report_number(row, "pv_allocatable") && !report_number(row, "pv_missing"))
 			take_disk(lvm, group, row);
-	for (size_t i = 0; (row = row_of(group, "lv", i)); i++) {
+	for (size_t i = 0; (row = report_row(group, "lv", i)); i++) {
 		int shard = shard_of(lvm, row);
 		struct lvm_volume *lv;
 
@@ -141,26 +108,26 @@ static int take_group(struct lvm *lvm, struct json_object *group)
 		if (lvm_has(lvm, shard))
 			return fail(EXIT_ERROR, "%s and %s have the same tags. Take them off the one that "
 				    "raftblk has not made, with 'lvchange --deltag'", lv->path,
-				    column(row, "lv_path"));
-		snprintf(lv->path, sizeof(lv->path), "%s", column(row, "lv_path"));
-		lv->bytes = number(row, "lv_size");
-		lv->active = column(row, "lv_kernel_major")[0] != '-';
+				    report_text(row, "lv_path"));
+		snprintf(lv->path, sizeof(lv->path), "%s", report_text(row, "lv_path"));
+		lv->bytes = report_number(row, "lv_size");
+		lv->active = report_text(row, "lv_kernel_major")[0] != '-';
 	}
 	return EXIT_OK;
 }
 
 static bool has_name(struct json_object *group, const char *name)
 {
-	return name[0] && !strcmp(column(row_of(group, "vg", 0), "vg_name"), name);
+	return name[0] && !strcmp(report_text(report_row(group, "vg", 0), "vg_name"), name);
 }
 
 static bool has_device(struct json_object *group, const char *path)
 {
 	struct json_object *lv;
 
-	for (size_t i = 0; (lv = row_of(group, "lv", i)); i++)
-		if (same_device(path, makedev(number(lv, "lv_kernel_major"),
-					      number(lv, "lv_kernel_minor"))))
+	for (size_t i = 0; (lv = report_row(group, "lv", i)); i++)
+		if (same_device(path, makedev(report_number(lv, "lv_kernel_major"),
+					      report_number(lv, "lv_kernel_minor"))))
 			return true;
 	return false;
 }
@@ -194,7 +161,7 @@ static int read_group(struct lvm *lvm, const u8 *uuid,
 	if (!json_object_object_get(all, "report"))
 		ret = fail(EXIT_ERROR, "what 'lvm fullreport' has printed cannot be understood; check "
 			   "the section 'report' of /etc/lvm/lvm.conf");
-	for (size_t i = 0; !lvm->group[0] && (group = row_of(all, "report", i)); i++)
+	for (size_t i = 0; !lvm->group[0] && (group = report_row(all, "report", i)); i++)
 		if (is_it(group, what) && (search || is_complete(group)))
 			ret = take_group(lvm, group);
 	json_object_put(all);
@@ -294,7 +261,7 @@ static struct lvm_disk *choose_disk(struct lvm *lvm, u64 bytes)
 /* ---- changes ---- */
 
 /* LVM keeps some names for itself.  A '+', which no volume has in its name, gets around that. */
-static void make_name(char lv_name[LVM_NAME], const char *name, u32 shard)
+void lvm_make_name(char lv_name[LVM_NAME], const char *name, const char *suffix)
 {
 	static const char *const reserved[] = {
 		"_cdata", "_cmeta", "_corig", "_cpool", "_cvol", "_imeta", "_iorig", "_mimage", "_mlog",
@@ -303,11 +270,18 @@ static void make_name(char lv_name[LVM_NAME], const char *name, u32 shard)
 	bool begins = !strncmp(name, "snapshot", 8) || !strncmp(name, "pvmove", 6);
 	char *at;
 
-	snprintf(lv_name, LVM_NAME, shard ? "%s%s-shard-%u" : "%s%s-root", begins ? "+" : "", name,
-		 shard);
+	snprintf(lv_name, LVM_NAME, "%s%s-%s", begins ? "+" : "", name, suffix);
 	for (size_t i = 0; i < ARRAY_SIZE(reserved); i++)
 		while ((at = strstr(lv_name, reserved[i])))
 			*at = '+';
+}
+
+static void make_name(char lv_name[LVM_NAME], const char *name, u32 shard)
+{
+	char suffix[32];
+
+	snprintf(suffix, sizeof(suffix), shard ? "shard-%u" : "root", shard);
+	lvm_make_name(lv_name, name, suffix);
 }
 
 int lvm_create(struct lvm *lvm, const char *name, u32 shard, u64 bytes)

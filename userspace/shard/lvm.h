@@ -74,6 +74,9 @@ u64 lvm_free(const struct lvm *lvm);
 /* Refuse if the group has not @bytes free.  @what: what they are for */
 int lvm_check_room(struct lvm *lvm, u64 bytes, const char *what);
 
+/* Make NAME-SUFFIX into a name that LVM takes. */
+void lvm_make_name(char lv_name[LVM_NAME], const char *name, const char *suffix);
+
 /* Make the logical volume for @shard of volume @name, on one physical volume if it fits. */
 int lvm_create(struct lvm *lvm, const char *name, u32 shard, u64 bytes);
 int lvm_extend(struct lvm *lvm, u32 shard, u64 bytes);

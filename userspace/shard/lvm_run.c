@@ -195,6 +195,13 @@ static const char *own_rules(void)
 	return text;
 }
 
+static bool no_archive;
+
+void lvm_keep_no_archive(void)
+{
+	no_archive = true;
+}
+
 /* Without report_command_log=0, LVM 2.03.26 and later put their errors into a JSON report. */
 static char *settings(const char *disks)
 {
@@ -204,6 +211,8 @@ static char *settings(const char *disks)
 
 	if (!out)
 		abort();
+	if (no_archive)
+		fputs("backup { archive = 0 } ", out);
 	fprintf(out, "log { report_command_log = 0 } devices { hints = \"none\" filter = [ %s", disks);
 	if (!disks[0])
 		filter_reject_volumes(out);
@@ -238,7 +247,7 @@ int lvm_run(const char *disks, const char *const *words, char **output)
 	if (status == -ETIMEDOUT)
 		ret = EXIT_ERROR;
 	else if (status == -ENOENT)
-		ret = fail(EXIT_ERROR, "shards are kept on logical volumes, but the program 'lvm' was not "
+		ret = fail(EXIT_ERROR, "shards and pools are kept on logical volumes, but the program 'lvm' was not "
 			   "found; install the package lvm2");
 	else if (status < 0)
 		ret = fail(code_of(-status), "cannot run 'lvm': %s", strerror(-status));

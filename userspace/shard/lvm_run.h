@@ -25,6 +25,9 @@ int lvm_run(const char *disks, const char *const *words, char **output);
  */
 bool lvm_try(const char *disks, const char *const *words, char **output);
 
+/* From now on, keep only the newest backup of a group's metadata.  A pool would fill /etc. */
+void lvm_keep_no_archive(void);
+
 /* Put off the signals that ask a program to end, until the mask @before is set again. */
 void signals_defer(sigset_t *before);
 

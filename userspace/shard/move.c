@@ -108,7 +108,9 @@ struct newcomer {
 static int ask_shard(struct mover *m, struct newcomer *n, bool look)
 {
 	struct raftblk_wire_join_resp answer;
-	int err = ask_join_shard(m->site->nl, &n->join, &n->s, look, &answer, &n->config);
+	char group[SHARD_NAME];
+	int err = ask_join_group(m->site->nl, shard_name(n->s.name, n->s.shard, group), &n->join, &n->s,
+				 look, &answer, &n->config);
 
 	if (err)
 		return err;

@@ -85,7 +85,7 @@ static int ask_ownership(struct raftblk_volume *vol, bool wary)
 	ask->open.deadline = raftblk_now() + READ_ONCE(open_timeout_ms) * RAFTBLK_NSEC_PER_MSEC;
 	err = raftblk_wait_for(vol->root, &ask->wait) ?: ask->open.status;
 	/* Say which node has the device open, because mount only says that the device is busy. */
-	if (err == -EBUSY)
+	if (err == -EBUSY && !raftblk_super_is_pool(&vol->root->super))
 		grp_warn_ratelimited(vol->root, "cannot be opened for writing, because node %u has it open; close it there first ('raftblk status' there names the program)\n",
 				     ask->open.owner);
 	else if (err == -EPERM)

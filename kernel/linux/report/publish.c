@@ -208,7 +208,7 @@ static void root_tell(struct raftblk_group *grp, const struct raftblk_event *ev)
 		break;
 	case RAFTBLK_EVENT_OWNER:
 		/* The writer has closed the device.  Tell userspace to look at it again. */
-		if (!ev->a)
+		if (!ev->a && !raftblk_super_is_pool(&grp->super))
 			raftblk_blk_changed(grp->vol);
 		break;
 	case RAFTBLK_EVENT_FENCED:

@@ -358,7 +358,7 @@ void raftblk_grant_step(struct raftblk_replica *rep)
 		forget_step(rep);
 		if (rep->super.shard)
 			raftblk_near_step(rep);
-		else
+		else if (!raftblk_super_is_pool(&rep->super))
 			hand_over_step(rep);
 	}
 	if (rep->pull.from)

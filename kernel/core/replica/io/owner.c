@@ -62,11 +62,12 @@ static bool open_must_lead(const struct raftblk_replica *rep)
 	return raftblk_only_leader_writes(rep) || raftblk_first_open(&rep->ini)->wary;
 }
 
-/* Does the open that waits go by way of leadership? */
+/* Does the open that waits go by way of leadership?  A pool's catalog is open only for a moment. */
 static bool open_pulls(const struct raftblk_replica *rep)
 {
 	return open_must_lead(rep) ||
-	       (!rep->ini.stream.shared && may_lead(rep) && may_lead_soon(rep));
+	       (!rep->ini.stream.shared && !raftblk_super_is_pool(&rep->super) && may_lead(rep) &&
+		may_lead_soon(rep));
 }
 
 enum raftblk_wish_kind raftblk_member_wish(const struct raftblk_replica *rep)

@@ -1,0 +1,185 @@
+// SPDX-License-Identifier: GPL-2.0
+/* delete: end a volume of a pool, and free its copies. */
+#include <errno.h>
+#include <stdio.h>
+#include <string.h>
+
+#include "../cluster/ask.h"
+#include "../lib/address.h"
+#include "../lib/clock.h"
+#include "../lib/confirm.h"
+#include "../lib/error.h"
+#include "../lib/terminal.h"
+#include "../module/pooled.h"
+#include "../module/volume.h"
+#include "../pool/orders.h"
+#include "../pool/store.h"
+#include "pools.h"
+#include "verbs.h"
+
+#define PATIENCE_MS	60000
+
+struct deletion {
+	const struct pool_volume *v;
+	const u32 *fenced;
+	u32 nr;
+};
+
+static int enter_deletion(struct pool *p, void *arg)
+{
+	const struct deletion *d = arg;
+
+	return !order_delete(p->catalog, d->v->uuid, d->fenced, d->nr) ? EXIT_OK :
+	       fail(EXIT_ERROR, "%s/%s was attached just now, and stays; 'raftblk status %s' says where",
+		    p->name, d->v->name, p->name);
+}
+
+/* How many machines that answer have not freed their part? */
+static u32 count_left(const struct pool *p, const struct pool_volume *v)
+{
+	u32 left = 0;
+
+	volume_for_each_place(place, v)
+		left += sight_hears(p->sight, place->machine);
+	return left;
+}
+
+int pooled_delete(struct pool *p, const struct pool_volume *v, const u32 *fenced, u32 nr)
+{
+	int ret = store_change(p, enter_deletion, &(struct deletion){ v, fenced, nr });
+	struct pool_volume rest = *v;
+	u64 until = now_ms() + PATIENCE_MS;
+
+	while (!ret && count_left(p, &rest) && now_ms() < until) {
+		const struct pool_volume *now = pool_poll(p) ? catalog_volume(p->catalog, v->uuid) : &rest;
+
+		rest = now ? *now : (struct pool_volume){ .nr_places = 0 };
+		progress_show("freeing copies", v->nr_places - min(v->nr_places, rest.nr_places),
+			      v->nr_places, false);
+	}
+	progress_end();
+	if (!ret && rest.nr_places) {
+		fputs("Some machines will free their copies later:\n", stderr);
+		volume_for_each_place(place, &rest)
+			pool_tell_trouble(p, place->machine);
+	}
+	return ret;
+}
+
+/* ---- those who have attached it ---- */
+
+static bool user_answers(const struct pool *p, u32 id)
+{
+	struct nl_client *client = list_find(p->root->clients, id, id);
+
+	return client ? client->connected : sight_hears(p->sight, id);
+}
+
+static int refuse_if_attached(const struct pool *p, const struct pool_volume *v)
+{
+	char host[ADDRESS_HOST];
+
+	for (u32 i = 0; i < v->nr_users; i++)
+		if (v->user[i] != p->self && user_answers(p, v->user[i]))
+			return fail(EXIT_ERROR, "%s/%s is attached on %s; first run 'raftblk detach %s/%s' there",
+				    p->name, v->name, pool_host(p, v->user[i], host), p->name, v->name);
+	return EXIT_OK;
+}
+
+/* A machine may write as a member of the group, or without a copy.  Return 0 or -errno. */
+static int fence_user(struct pool *p, const struct pool_volume *v, u32 user, bool if_idle)
+{
+	u32 id[1 + RAFTBLK_MAX_MEMBERS] = { raftblk_is_client(user) ? user : RAFTBLK_MACHINE_IDS + user };
+	struct raftblk_config config;
+	char group[POOLED_NAME];
+	int err = ask_members_of(p->nl, pooled_group(p->name, v->uuid, group), &config);
+	u32 nr = 1;
+
+	for (u32 i = 0; !err && i < config.nr; i++)
+		if (config.member[i].machine == user)
+			id[nr++] = config.member[i].id;
+	/* The members come first, so that a refusal because of one leaves no fence. */
+	while (!err && nr--) {
+		err = ask_change(p->nl, group, &(struct raftblk_change){
+			.kind = RAFTBLK_CHANGE_FENCE, .to = id[nr], .if_idle = if_idle });
+		err = err == -ENOENT ? 0 : err;
+	}
+	return err;
+}
+
+/* A machine that the pool does not hear may still reach the volume. */
+static int fence_users(struct pool *p, const struct pool_volume *v, bool force)
+{
+	char host[ADDRESS_HOST];
+
+	for (u32 i = 0; i < v->nr_users; i++) {
+		int err = fence_user(p, v, v->user[i], !force);
+
+		pool_host(p, v->user[i], host);
+		if (!err)
+			fprintf(stderr, "%s has attached the volume, and is fenced now\n", host);
+		else if (force)
+			return EXIT_OK;
+		else if (err == -ETXTBSY || err == -EBUSY)
+			return fail(EXIT_ERROR, "%s/%s is in use on %s, although that does not answer the pool. "
+				    "Stop it there, or give --force", p->name, v->name, host);
+		else
+			return fail(code_of(-err), "%s/%s is attached on %s, which does not answer and cannot "
+				    "be fenced: %s. --force deletes the volume anyway", p->name, v->name, host,
+				    p->nl->error);
+	}
+	return EXIT_OK;
+}
+
+static int delete_in(struct pool *p, const char *volume, const struct args *a, void *arg)
+{
+	bool force = a->opt[OPT_FORCE];
+	struct pool_volume v;
+	char warning[160];
+	int ret;
+
+	(void)arg;
+	if (!volume)
+		return fail(EXIT_USAGE, "name the volume, as in '%s/NAME'. To end the pool itself, run "
+			    "'raftblk down %s' and 'raftblk wipe' on each machine", p->name, p->name);
+	ret = pool_check_member(p) ?: pool_find_volume(p, volume, &v) ?:
+	      force ? EXIT_OK : refuse_if_attached(p, &v);
+	snprintf(warning, sizeof(warning), "This destroys all data of %s/%s, on all machines.", p->name,
+		 volume);
+	if (!ret && !a->opt[OPT_YES])
+		ret = confirm_if_terminal(warning, "volume", volume);
+	if (!ret && volume_has_user(&v, p->self)) {
+		ret = pooled_detach(p, volume, a, NULL);
+		volume_user_remove(&v, p->self);
+	}
+	ret = ret ?: fence_users(p, &v, force) ?: pooled_delete(p, &v, v.user, v.nr_users);
+	if (!ret)
+		printf("volume '%s/%s' is deleted\n", p->name, volume);
+	return ret;
+}
+
+static int run_delete(const struct args *a)
+{
+	return pool_run(a, delete_in, NULL);
+}
+
+static const struct opt delete_opts[] = {
+	OPT_DEF_YES,
+	{ OPT_FORCE, "force", NULL, "go on even if the volume is in use, or has no majority", false },
+	OPT_END
+};
+
+const struct verb delete_verb = {
+	.name = "delete", .args = "POOL/NAME", .min = 1, .max = 1,
+	.summary = "destroy a volume of a pool, and free its copies",
+	.opts = delete_opts, .run = run_delete, .pools = POOLS_OWN_WAY,
+	.help =
+	"This works on any machine of the pool that has disks. On a terminal, it asks for the\n"
+	"volume's name.\n"
+	"\n"
+	"It is refused while another machine has the volume attached, or while the device is\n"
+	"open here. A machine that has attached it and does not answer is fenced first. A\n"
+	"machine that is away frees its copy when it is back.\n"
+	"\n"
+	"Example: raftblk delete tank/db",
+};

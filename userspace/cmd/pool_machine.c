@@ -1,0 +1,202 @@
+// SPDX-License-Identifier: GPL-2.0
+/* The machines of a pool: draining one, removing one, and when its copies are replaced. */
+#include <stdio.h>
+#include <string.h>
+
+#include "../lib/address.h"
+#include "../lib/clock.h"
+#include "../lib/error.h"
+#include "../lib/terminal.h"
+#include "../module/node.h"
+#include "../pool/choose.h"
+#include "../pool/orders.h"
+#include "../pool/store.h"
+#include "pools.h"
+
+#define REPLACE_AFTER_MIN_MS	10000
+#define STUCK_MS		60000
+
+static bool has_copy(const struct pool_volume *v, u32 machine)
+{
+	const struct place *place = volume_place(v, machine);
+
+	return v->state != VOLUME_DELETED && place && (place->wanted || place->seen != SEEN_ABSENT);
+}
+
+/* Count the copies on @machine, and name the @first one. */
+static u32 count_copies(const struct catalog *c, u32 machine, const struct pool_volume **first)
+{
+	u32 nr = 0;
+
+	catalog_for_each(r, c, RECORD_VOLUME)
+		if (has_copy(&r->volume, machine) && !nr++)
+			*first = &r->volume;
+	return nr;
+}
+
+/* ---- balance ---- */
+
+struct drain {
+	u32 machine;
+	bool drained;
+};
+
+static int enter_drain(struct pool *p, void *arg)
+{
+	const struct drain *d = arg;
+
+	return pool_refused(p, "", order_drain(p->catalog, d->machine, d->drained));
+}
+
+static const struct place *find_seen(const struct pool_volume *v, enum seen seen)
+{
+	volume_for_each_place(place, v)
+		if (place->wanted && place->seen == seen)
+			return place;
+	return NULL;
+}
+
+/* A large copy takes hours, and the catalog shows only its beginning and its end. */
+static bool is_copying(const struct pool *p)
+{
+	catalog_for_each(r, p->catalog, RECORD_VOLUME)
+		if (r->volume.state == VOLUME_READY && find_seen(&r->volume, SEEN_ARRIVING) &&
+		    volume_is_led(p->sight, &r->volume))
+			return true;
+	return false;
+}
+
+static void tell_stuck(const struct pool *p, const struct pool_volume *v, u32 machine)
+{
+	const struct place *next = find_seen(v, SEEN_ABSENT) ?: find_seen(v, SEEN_SILENT);
+	char host[ADDRESS_HOST];
+
+	fprintf(stderr, "%s/%s: ", p->name, v->name);
+	if (!volume_is_led(p->sight, v)) {
+		fputs("it has no leader; start the machines that have its copies\n", stderr);
+	} else if (find_seen(v, SEEN_WAITING)) {
+		fprintf(stderr, "its new copy is ready, but %s writes to it; unmount or close it there\n",
+			pool_host(p, machine, host));
+	} else if (next) {
+		fputs("its new copy does not get on:\n", stderr);
+		pool_tell_trouble(p, next->machine);
+	} else if (volume_wants(v, machine) && !machine_choose(p->sight, p->catalog, v)) {
+		fputs("no other machine can take its copy; let one more join\n", stderr);
+		pool_tell_unfit(p, v);
+	} else {
+		fputs("the machine of its leader has not acted; check that tend runs on each machine\n",
+		      stderr);
+	}
+}
+
+static int await_drain(struct pool *p, u32 machine)
+{
+	const struct pool_volume *v;
+	u32 all = count_copies(p->catalog, machine, &v), left = all;
+	char host[ADDRESS_HOST];
+
+	for (u64 moved_at = now_ms(); left && now_ms() < moved_at + STUCK_MS;) {
+		u32 before = left;
+
+		progress_show("moving copies", all - min(all, left), all, false);
+		if (!pool_poll(p))
+			continue;
+		left = count_copies(p->catalog, machine, &v);
+		if (left < before && !on_terminal(fileno(stderr)))
+			fprintf(stderr, "%u of %u copies have moved\n", all - min(all, left), all);
+		if (left < before || is_copying(p))
+			moved_at = now_ms();
+	}
+	progress_end();
+	pool_host(p, machine, host);
+	if (!left) {
+		printf("%s has no copies, and gets none; 'raftblk member remove %s %s' removes it\n", host,
+		       p->name, host);
+		return EXIT_OK;
+	}
+	catalog_for_each(r, p->catalog, RECORD_VOLUME)
+		if (has_copy(&r->volume, machine))
+			tell_stuck(p, &r->volume, machine);
+	return fail(EXIT_TIMEOUT, "%s still has %u of its copies. They move by themselves as soon as they "
+		    "can; 'raftblk balance %s --undrain %s' stops that", host, left, p->name, host);
+}
+
+int pool_balance(struct pool *p, const char *volume, const struct args *a, void *arg)
+{
+	const char *node = a->opt[OPT_DRAIN] ?: a->opt[OPT_UNDRAIN];
+	struct drain d = { .drained = a->opt[OPT_DRAIN] };
+	char host[ADDRESS_HOST];
+	int ret;
+
+	(void)volume, (void)arg;
+	if (!node || (d.drained && a->opt[OPT_UNDRAIN]) || a->opt[OPT_DRY_RUN])
+		return fail(EXIT_USAGE, "a pool puts each new copy on its emptiest machine, and replaces lost "
+			    "ones by itself. To move copies, give only --drain NODE, or only --undrain NODE");
+	ret = pool_check_member(p) ?: node_find(p->root, NODE_MEMBER, node, &d.machine);
+	if (!ret && !sight_machine(p->sight, d.machine))
+		ret = fail(EXIT_ERROR, "%s has no machine with the node id %u; 'raftblk status %s' lists them",
+			   p->name, d.machine, p->name);
+	ret = ret ?: store_change(p, enter_drain, &d);
+	if (!ret && !d.drained)
+		printf("%s may get copies again\n", pool_host(p, d.machine, host));
+	return ret || !d.drained ? ret : await_drain(p, d.machine);
+}
+
+/* ---- member remove ---- */
+
+/* It is drained in the same change, so that it gets no copy before it has left. */
+static int enter_removal(struct pool *p, void *arg)
+{
+	u32 machine = *(u32 *)arg;
+	const struct pool_volume *v;
+	u32 nr = count_copies(p->catalog, machine, &v);
+	char host[ADDRESS_HOST];
+
+	if (!nr)
+		return enter_drain(p, &(struct drain){ machine, true });
+	pool_host(p, machine, host);
+	return fail(EXIT_ERROR, "%s has %u cop%s, such as that of %s/%s; first run 'raftblk balance %s "
+		    "--drain %s', also if the machine is dead", host, nr, nr == 1 ? "y" : "ies", p->name,
+		    v->name, p->name, host);
+}
+
+int pool_check_removal(struct nl *nl, const char *name, u32 machine)
+{
+	struct pool p;
+	int ret = pool_open(&p, nl, name) ?: pool_check_member(&p);
+
+	if (!ret && sight_machine(p.sight, machine))
+		ret = store_change(&p, enter_removal, &machine);
+	pool_close(&p);
+	return ret;
+}
+
+/* ---- replace-after ---- */
+
+int pool_parse_replace_after(const char *text, u64 *ms)
+{
+	u32 given;
+
+	*ms = REPLACE_NEVER;
+	if (!strcmp(text, "never"))
+		return EXIT_OK;
+	if (!duration_has_unit(text) || parse_duration(text, &given) || given < REPLACE_AFTER_MIN_MS)
+		return fail(EXIT_USAGE, "replace-after is 'never', or a time from 10s to 49 days, such as "
+			    "30min or 2h; not '%s'", text);
+	*ms = given;
+	return EXIT_OK;
+}
+
+static int enter_replace_after(struct pool *p, void *ms)
+{
+	return pool_refused(p, "", order_replace_after(p->catalog, *(u64 *)ms));
+}
+
+int pool_set_replace_after(struct nl *nl, const char *name, u64 ms)
+{
+	struct pool p;
+	int ret = pool_open(&p, nl, name) ?: store_change(&p, enter_replace_after, &ms);
+
+	pool_close(&p);
+	return ret;
+}

@@ -1,0 +1,130 @@
+// SPDX-License-Identifier: GPL-2.0
+/* What the verbs for pools have in common. */
+#include <errno.h>
+#include <stdio.h>
+#include <string.h>
+#include <unistd.h>
+
+#include "../lib/address.h"
+#include "../lib/error.h"
+#include "../lib/text.h"
+#include "../module/pooled.h"
+#include "../module/volume.h"
+#include "../pool/choose.h"
+#include "../pool/store.h"
+#include "pools.h"
+
+#define POLL_MS	200
+
+bool names_pooled(const struct args *a)
+{
+	char pool[RAFTBLK_NAME_LEN];
+
+	return a->nr_pos && pooled_split(a->pos[0], pool);
+}
+
+bool names_pool(const struct args *a)
+{
+	struct nl nl;
+	bool is;
+
+	if (!a->nr_pos || nl_open(&nl, true))
+		return false;
+	is = member_is_pool(&nl, a->pos[0]);
+	nl_close(&nl);
+	return is;
+}
+
+int pool_run(const struct args *a, pool_verb *fn, void *arg)
+{
+	char name[RAFTBLK_NAME_LEN];
+	const char *volume = pooled_split(a->pos[0], name);
+	const char *why = volume ? name_problem(volume) : NULL;
+	struct pool p;
+	struct nl nl;
+	int ret;
+
+	if (why)
+		return fail(EXIT_USAGE, "'%s': %s", a->pos[0], why);
+	ret = nl_open(&nl, false);
+	if (ret)
+		return ret;
+	ret = pool_open(&p, &nl, volume ? name : a->pos[0]) ?: fn(&p, volume, a, arg);
+	pool_close(&p);
+	nl_close(&nl);
+	return ret;
+}
+
+int pool_refused(const struct pool *p, const char *name, int err)
+{
+	switch (err) {
+	case 0:
+		return EXIT_OK;
+	case -ENOENT:
+		return fail(EXIT_ERROR, "the pool '%s' has no volume '%s'; 'raftblk status %s' lists them",
+			    p->name, name, p->name);
+	case -EAGAIN:
+		return fail(EXIT_ERROR, "%s/%s is still being made; 'raftblk status %s' shows how far it is",
+			    p->name, name, p->name);
+	case -ENOSPC:
+		return fail(EXIT_ERROR, "%s: the list of its volumes is full; delete one first", p->name);
+	default:
+		return fail(code_of(-err), "%s/%s: %s", p->name, name, strerror(-err));
+	}
+}
+
+int pool_find_volume(struct pool *p, const char *name, struct pool_volume *v)
+{
+	int ret = store_read(p);
+	const struct pool_volume *found = ret ? NULL : catalog_named(p->catalog, name);
+
+	if (found)
+		*v = *found;
+	return ret ?: pool_refused(p, name, found ? 0 : -ENOENT);
+}
+
+bool pool_poll(struct pool *p)
+{
+	usleep(POLL_MS * 1000);
+	return !pool_look_at_root(p) && !store_try_read(p);
+}
+
+void pool_tell_trouble(const struct pool *p, u32 machine)
+{
+	const struct pool_machine *m = catalog_machine(p->catalog, machine);
+	char host[ADDRESS_HOST];
+
+	pool_host(p, machine, host);
+	if (!sight_hears(p->sight, machine))
+		fprintf(stderr, "  %s does not answer\n", host);
+	else if (m && m->error[0])
+		fprintf(stderr, "  %s says: %s\n", host, m->error);
+	else
+		fprintf(stderr, "  %s has not done its part; see 'systemctl status raftblk-tend@%s' there\n",
+			host, p->name);
+}
+
+void pool_tell_unfit(const struct pool *p, const struct pool_volume *v)
+{
+	char host[ADDRESS_HOST];
+
+	for (u32 i = 0; i < p->sight->nr_machines; i++) {
+		u32 id = p->sight->machine[i].id;
+		const struct pool_machine *m = catalog_machine(p->catalog, id);
+		enum unfit why = machine_unfit_for(p->sight, p->catalog, id, v);
+
+		pool_host(p, id, host);
+		if (why == UNFIT_DRAINED)
+			fprintf(stderr, "  %s is drained; 'raftblk balance %s --undrain %s' ends that\n", host,
+				p->name, host);
+		else if (why == UNFIT_FULL)
+			fprintf(stderr, "  %s has no room: its thin pool is %u %% full, its metadata %u %%, and "
+				"the limit for new copies is %u %%\n", host, m->space.data, m->space.metadata,
+				POOL_FULL_PERCENT);
+		else if (why == UNFIT_TROUBLE && !m->error[0])
+			fprintf(stderr, "  %s has no thin pool that takes new volumes; see 'raftblk status %s'\n",
+				host, p->name);
+		else if (why == UNFIT_AWAY || why == UNFIT_UNKNOWN || why == UNFIT_TROUBLE)
+			pool_tell_trouble(p, id);
+	}
+}

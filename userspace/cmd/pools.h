@@ -1,0 +1,65 @@
+/* SPDX-License-Identifier: GPL-2.0 */
+/* What the verbs do for a pool, and for its volumes.  The functions return an exit code. */
+#ifndef RAFTBLK_TOOL_POOLS_H
+#define RAFTBLK_TOOL_POOLS_H
+
+#include "../disk/layout.h"
+#include "../pool/pool.h"
+#include "args.h"
+
+/* pools.c */
+
+/* @volume: what follows after "POOL/", which is a valid name; NULL if only the pool was named */
+typedef int pool_verb(struct pool *p, const char *volume, const struct args *a, void *arg);
+
+/* Open the pool that the first argument names, as "POOL" or "POOL/VOLUME", and call @fn. */
+int pool_run(const struct args *a, pool_verb *fn, void *arg);
+
+/* Has the first argument the form "POOL/VOLUME"? */
+bool names_pooled(const struct args *a);
+
+/* Is it the name of a pool that is up? */
+bool names_pool(const struct args *a);
+
+/* Read the catalog, and copy the record of the volume @name to @v. */
+int pool_find_volume(struct pool *p, const char *name, struct pool_volume *v);
+
+/* Explain why an order for the volume @name was refused with @err, unless that is 0. */
+int pool_refused(const struct pool *p, const char *name, int err);
+
+/* Wait a moment, and read root and catalog again.  Return false if the catalog cannot be read. */
+bool pool_poll(struct pool *p);
+
+/* Print the last error of @machine, or ask whether tend runs there. */
+void pool_tell_trouble(const struct pool *p, u32 machine);
+
+/* Say why each machine gets no copy of @v, one in a line. */
+void pool_tell_unfit(const struct pool *p, const struct pool_volume *v);
+
+/* pool_form.c.  The root @s has its name, address and features. */
+int pool_create(struct nl *nl, const struct args *a, struct raftblk_super *s);
+
+/* This machine has made or joined the pool @name: report it, and start tend. */
+int pool_welcome(struct nl *nl, const char *name);
+
+/* pool_volume.c.  @req: as the options say */
+int pooled_create(const struct args *a, const struct layout_request *req);
+int pooled_resize(const struct args *a, u64 size, bool more);
+
+/* delete.c.  Mark the volume as deleted, and wait for the machines.  See order_delete(). */
+int pooled_delete(struct pool *p, const struct pool_volume *v, const u32 *fenced, u32 nr);
+
+/* pool_attach.c.  @volume is a valid name. */
+pool_verb pooled_attach, pooled_detach;
+
+/* pool_updown.c.  The root of the pool @name is up. */
+int pool_up(struct nl *nl, const char *name);
+int pool_down(struct nl *nl, const char *name, const struct args *a);
+
+/* pool_machine.c */
+pool_verb pool_balance;
+int pool_check_removal(struct nl *nl, const char *name, u32 machine);
+int pool_parse_replace_after(const char *text, u64 *ms);
+int pool_set_replace_after(struct nl *nl, const char *name, u64 ms);
+
+#endif /* RAFTBLK_TOOL_POOLS_H */

@@ -1,0 +1,49 @@
+// SPDX-License-Identifier: GPL-2.0
+#include <stdio.h>
+#include <string.h>
+
+#include "../lib/random.h"
+#include "../lib/text.h"
+#include "pooled.h"
+#include "volume.h"
+
+const char *pooled_split(const char *text, char pool[RAFTBLK_NAME_LEN])
+{
+	size_t len = strcspn(text, "/");
+
+	if (!text[len] || len >= RAFTBLK_NAME_LEN)
+		return NULL;
+	snprintf(pool, RAFTBLK_NAME_LEN, "%.*s", (int)len, text);
+	return name_problem(pool) ? NULL : text + len + 1;
+}
+
+const char *pooled_complete(const char *text, char name[POOLED_NAME])
+{
+	struct nl_volume *vol __put = NULL;
+	char pool[RAFTBLK_NAME_LEN];
+	struct nl nl;
+
+	if (pooled_split(text, pool) || nl_open(&nl, true))
+		return text;
+	nl_get(&nl, text, &vol);
+	nl_close(&nl);
+	if (!vol || !vol->has.pool)
+		return text;
+	snprintf(name, POOLED_NAME, "%s/%s", vol->pool, vol->name);
+	return name;
+}
+
+char *pooled_group(const char *pool, const u8 *uuid, char group[POOLED_NAME])
+{
+	char text[37];
+
+	snprintf(group, POOLED_NAME, "%s/%s", pool, format_uuid(uuid, text));
+	return group;
+}
+
+bool pooled_parse_group(const char *group, char pool[RAFTBLK_NAME_LEN], u8 *uuid)
+{
+	const char *rest = pooled_split(group, pool);
+
+	return rest && strlen(rest) == 36 && !member_parse_hex(rest, uuid, 16);
+}

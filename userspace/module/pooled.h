@@ -1,0 +1,24 @@
+/* SPDX-License-Identifier: GPL-2.0 */
+/*
+ * The names of a pool's volumes.  Users write "POOL/NAME".  Inside the tool, "POOL/UUID" stands for
+ * the volume's group in a request to its leader, which needs neither a copy nor a device here.
+ */
+#ifndef RAFTBLK_TOOL_POOLED_H
+#define RAFTBLK_TOOL_POOLED_H
+
+#include "../../kernel/uapi/raftblk_disk.h"
+#include "../../kernel/core/base/port.h"
+
+#define POOLED_NAME	(RAFTBLK_NAME_LEN + 40)
+
+/* Has @text the form "POOL/NAME"?  Then copy POOL to @pool, and return NAME; else NULL. */
+const char *pooled_split(const char *text, char pool[RAFTBLK_NAME_LEN]);
+
+/* If @text names a volume of a pool that is up here, return "POOL/NAME" in @name; else @text. */
+const char *pooled_complete(const char *text, char name[POOLED_NAME]);
+
+/* Write "POOL/UUID" to @group, and return that. */
+char *pooled_group(const char *pool, const u8 *uuid, char group[POOLED_NAME]);
+bool pooled_parse_group(const char *group, char pool[RAFTBLK_NAME_LEN], u8 *uuid);
+
+#endif /* RAFTBLK_TOOL_POOLED_H */

@@ -1,0 +1,295 @@
+// SPDX-License-Identifier: GPL-2.0
+/*
+ * A copy is made in this order: a thin volume, a learner in the group, a superblock.  From then on
+ * the group does the rest.  A new thin volume reads as zeros, so nothing else is written.
+ */
+#include <errno.h>
+#include <stdio.h>
+#include <string.h>
+
+#include "../cluster/ask.h"
+#include "../cluster/member.h"
+#include "../disk/format.h"
+#include "../disk/identity.h"
+#include "../disk/layout.h"
+#include "../disk/super.h"
+#include "../lib/error.h"
+#include "../lib/random.h"
+#include "../module/command.h"
+#include "../module/features.h"
+#include "../module/pooled.h"
+#include "../module/volume.h"
+#include "chores.h"
+#include "copy.h"
+
+#define GROW_FACTOR	16
+
+/**
+ * struct newcomer - a copy that is being made
+ * @group: what to call the volume in a request to its leader
+ * @size, @config: from the leader's last answer
+ */
+struct newcomer {
+	struct pool *p;
+	const struct pool_volume *v;
+	char group[POOLED_NAME];
+	struct raftblk_super s;
+	struct join join;
+	u64 size;
+	struct raftblk_config config;
+};
+
+/* ---- sizes ---- */
+
+static struct layout_request request_of(u64 size, u64 log_bytes, u32 extent)
+{
+	return (struct layout_request){
+		.volume = size, .ring = log_bytes, .extent = extent, .reach = volume_limit(extent),
+	};
+}
+
+u64 copy_bytes(u64 size, u64 log_bytes, u32 extent)
+{
+	struct layout_request req = request_of(size, log_bytes, extent);
+
+	return layout_bytes(&req);
+}
+
+u64 copy_room(u64 lv_bytes, u64 log_bytes, u32 extent)
+{
+	return lv_bytes - min(lv_bytes, copy_bytes(0, log_bytes, extent));
+}
+
+u32 copy_extent(u64 size)
+{
+	u32 extent = MIB;
+
+	while (extent < FORMAT_EXTENT_MAX && volume_limit(extent) / GROW_FACTOR < size)
+		extent *= 2;
+	return extent;
+}
+
+/* ---- what is on a logical volume ---- */
+
+/* One whose superblocks were overwritten has a log or data behind them, which may be needed. */
+bool copy_is_blank(const struct thin_lv *lv)
+{
+	struct raftblk_super s;
+	struct device dev;
+	const char *why;
+	u64 start, end;
+	int copy, err;
+
+	if (!lv->active || device_open_shared(&dev, lv->path))
+		return false;
+	err = device_super(&dev, &s, &copy, &why);
+	device_thin_used(&dev, &start, &end);
+	device_close(&dev);
+	raftblk_secrets_forget(&s.secrets);
+	return err == -ENODATA && end <= HEAD_BYTES;
+}
+
+/* If the superblock cannot be read, the module says why. */
+static int check_tags(const struct pool *p, const struct thin_lv *lv)
+{
+	struct raftblk_super s;
+	struct device dev;
+	const char *why;
+	int copy, err;
+
+	if (device_open_shared(&dev, lv->path))
+		return EXIT_OK;
+	err = device_super(&dev, &s, &copy, &why);
+	device_close(&dev);
+	raftblk_secrets_forget(&s.secrets);
+	if (err || (!memcmp(s.uuid, lv->uuid, sizeof(s.uuid)) && !memcmp(s.pool, p->uuid, sizeof(s.pool))))
+		return EXIT_OK;
+	return fail(EXIT_ERROR, "%s has the tags of a copy in the pool '%s', but holds something else; "
+		    "'raftblk dump %s' shows what", lv->path, p->name, lv->path);
+}
+
+/* ---- making one ---- */
+
+static void newcomer_init(struct newcomer *n, struct pool *p, const struct pool_volume *v)
+{
+	struct nl_member *self = member_self(p->root);
+	struct raftblk_super *s = &n->s;
+
+	*n = (struct newcomer){
+		.p = p,
+		.v = v,
+		.s = { .incompat = RAFTBLK_POOLED, .copies = v->copies },
+		.join = { .machine = p->self, .offers = features_of_module() },
+		.size = v->size,
+	};
+	pooled_group(p->name, v->uuid, n->group);
+	memcpy(s->name, v->name, sizeof(s->name));
+	memcpy(s->uuid, v->uuid, sizeof(s->uuid));
+	memcpy(s->pool, p->uuid, sizeof(s->pool));
+	if (self)
+		address_from_module(member_address(self), &s->listen);
+	random_uuid(s->incarnation);
+}
+
+static int group_failed(const struct newcomer *n, int err)
+{
+	return fail(code_of(-err), "%s/%s: %s", n->p->name, n->v->name, n->p->nl->error);
+}
+
+static int ask_group(struct newcomer *n, bool look)
+{
+	struct raftblk_wire_join_resp answer;
+	int err = ask_join_group(n->p->nl, n->group, &n->join, &n->s, look, &answer, &n->config);
+
+	if (err)
+		return group_failed(n, err);
+	n->s.node_id = le32_to_cpu(answer.node_id);
+	n->s.incompat |= n->join.needs;
+	n->size = le64_to_cpu(answer.volume_sectors) * 512;
+	return EXIT_OK;
+}
+
+static int ask_members(struct newcomer *n, struct sight_group *g)
+{
+	int ret = ask_group(n, true);
+
+	for (g->nr = 0; !ret && g->nr < n->config.nr; g->nr++) {
+		const struct raftblk_member *m = &n->config.member[g->nr];
+
+		g->member[g->nr] = (struct sight_member){
+			m->id, m->machine, m->replaces, raftblk_member_votes(m) ? SEEN_GOOD : SEEN_ARRIVING
+		};
+	}
+	return ret;
+}
+
+static int make_lv(struct newcomer *n, struct thin_lv *lv)
+{
+	const struct pool_volume *v = n->v;
+	char name[2 * RAFTBLK_NAME_LEN];
+	int ret;
+
+	snprintf(name, sizeof(name), "%s-%s", n->p->name, v->name);
+	ret = thin_create(n->p->thin, name, v->uuid,
+			  copy_bytes(max(n->size, v->wanted_size), v->log_bytes, v->extent), lv);
+	return ret || device_is_thin(lv->path) ? ret :
+	       fail(EXIT_ERROR, "the thin pool %s does not zero new blocks, so a volume could show the "
+		    "data of another one; run 'lvchange --zero y %s'", n->p->thin->name, n->p->thin->name);
+}
+
+/* @first: make it the only member.  Else @n->config has the members. */
+static int format_lv(struct newcomer *n, const struct thin_lv *lv, bool first)
+{
+	struct layout_request req = request_of(n->size, n->v->log_bytes, n->v->extent);
+	struct device dev;
+	int ret = device_open(&dev, lv->path, true);
+
+	if (ret)
+		return ret;
+	req.block_size = n->v->block_size;
+	home_here(lv->path, &n->s.home);
+	ret = format_layout(&dev, &req, &n->s);
+	if (first) {
+		layout_first_config(&n->s, &n->config);
+		n->config.member[0].machine = n->p->self;
+	}
+	secrets_new(&n->s.secrets);
+	ret = ret ?: format_finish(&dev, &n->s, &n->config);
+	raftblk_secrets_forget(&n->s.secrets);
+	device_close(&dev);
+	return ret;
+}
+
+/* What a failure leaves is blank, and the next round frees it. */
+int copy_found(struct pool *p, const struct pool_volume *v, bool *refused)
+{
+	struct thin_lv lv;
+	struct newcomer n;
+	int ret;
+
+	newcomer_init(&n, p, v);
+	n.s.node_id = 1;
+	n.s.incompat |= n.join.offers & RAFTBLK_POOLED_FEATURES;
+	ret = make_lv(&n, &lv) ?: format_lv(&n, &lv, true) ?: member_up_copy(p->nl, lv.path, 0);
+	*refused = ret;
+	return ret;
+}
+
+static int drop_learner(struct newcomer *n, u32 id)
+{
+	struct raftblk_change c = { .kind = RAFTBLK_CHANGE_REMOVE, .to = id };
+	int err = ask_change(n->p->nl, n->group, &c);
+
+	return err && err != -ENOENT ? group_failed(n, err) : EXIT_OK;
+}
+
+int copy_join(struct pool *p, const struct pool_volume *v, bool *refused)
+{
+	struct join_plan plan;
+	struct sight_group g;
+	struct thin_lv lv;
+	struct newcomer n;
+	int ret;
+
+	newcomer_init(&n, p, v);
+	ret = ask_members(&n, &g);
+	if (ret)
+		return ret;
+	plan = join_plan(v, &g, p->self);
+	if (plan.drop)
+		return drop_learner(&n, plan.drop);
+	n.join.replaces = plan.replaces;
+	ret = make_lv(&n, &lv);
+	if (!ret && ask_group(&n, false))
+		return EXIT_ERROR;
+	ret = ret ?: format_lv(&n, &lv, false) ?: member_up_copy(p->nl, lv.path, 0);
+	*refused = ret;
+	return ret;
+}
+
+/* ---- starting and freeing one ---- */
+
+static int take_down(struct pool *p, const u8 *uuid, bool force)
+{
+	struct nl_volume *vol = pool_copy_up(p, uuid);
+	char which[MEMBER_DEVICE];
+	int err = vol ? member_down(p->nl, member_which(vol, which), force) : 0;
+
+	if (err == -EBUSY)
+		return fail(EXIT_ERROR, "%s/%s: this machine's copy %s, but its device is open here; unmount "
+			    "or close it", p->name, vol->name, vol->fault ? "has stopped" : "was replaced");
+	return err ? fail(code_of(-err), "%s/%s: %s", p->name, vol->name, p->nl->error) : EXIT_OK;
+}
+
+int copy_start(struct pool *p, const u8 *uuid)
+{
+	const struct thin_lv *lv = thin_find(p->thin, uuid);
+	char text[37];
+
+	if (!lv)
+		return fail(EXIT_ERROR, "LVM does not list the copy of the volume %s; see 'lvs' and 'pvs'",
+			    format_uuid(uuid, text));
+	return take_down(p, uuid, false) ?: (lv->active ? EXIT_OK : thin_activate(p->thin, lv)) ?:
+	       check_tags(p, lv) ?: member_up_copy(p->nl, lv->path, 0);
+}
+
+int copy_free(struct pool *p, const u8 *uuid, bool force)
+{
+	const struct thin_lv *lv = thin_find(p->thin, uuid);
+
+	return take_down(p, uuid, force) ?: lv ? thin_remove(p->thin, lv) : EXIT_OK;
+}
+
+int copy_free_if_left(struct pool *p, const struct pool_volume *v)
+{
+	struct sight_group g;
+	struct newcomer n;
+	int ret;
+
+	newcomer_init(&n, p, v);
+	ret = ask_members(&n, &g);
+	if (!ret && group_member_on(&g, p->self))
+		return fail(EXIT_ERROR, "%s/%s: this machine's copy does not work, but is still a member",
+			    p->name, v->name);
+	return ret ?: copy_free(p, v->uuid, false);
+}

@@ -1,0 +1,31 @@
+/* SPDX-License-Identifier: GPL-2.0 */
+/* Making, starting and freeing this machine's copy of a volume.  Each may be interrupted. */
+#ifndef RAFTBLK_TOOL_COPY_IN_POOL_H
+#define RAFTBLK_TOOL_COPY_IN_POOL_H
+
+#include "pool.h"
+
+/* The size of a copy's logical volume, and the reverse. */
+u64 copy_bytes(u64 size, u64 log_bytes, u32 extent);
+u64 copy_room(u64 lv_bytes, u64 log_bytes, u32 extent);
+
+/* The extent for a new volume, so that it can grow to 16 times its size, and to 4 TiB at least. */
+u32 copy_extent(u64 size);
+
+/* Is it certain that this logical volume has never been a member? */
+bool copy_is_blank(const struct thin_lv *lv);
+
+/* Make the first copy, or one more.  @refused is set if the failure is that of this machine. */
+int copy_found(struct pool *p, const struct pool_volume *v, bool *refused);
+int copy_join(struct pool *p, const struct pool_volume *v, bool *refused);
+
+/* Bring the copy up.  One that has stopped is taken down first, unless its device is open. */
+int copy_start(struct pool *p, const u8 *uuid);
+
+/* Take it down, and remove its logical volume.  @force: even if its device is open */
+int copy_free(struct pool *p, const u8 *uuid, bool force);
+
+/* The same, but only if the volume's leader lists no member on this machine. */
+int copy_free_if_left(struct pool *p, const struct pool_volume *v);
+
+#endif /* RAFTBLK_TOOL_COPY_IN_POOL_H */

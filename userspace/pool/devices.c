@@ -1,0 +1,138 @@
+// SPDX-License-Identifier: GPL-2.0
+#include <errno.h>
+#include <glob.h>
+#include <inttypes.h>
+#include <stdio.h>
+#include <string.h>
+#include <unistd.h>
+
+#include "../disk/etc.h"
+#include "../lib/error.h"
+#include "../lib/file.h"
+#include "../lib/random.h"
+#include "../lib/text.h"
+#include "../module/volume.h"
+#include "../service/fstab.h"
+#include "../service/service.h"
+#include "devices.h"
+
+#define SUFFIX		".attached"
+#define PATH_TEXT	(sizeof(ETC "/" SUFFIX) + RAFTBLK_NAME_LEN)
+#define LINE_TEXT	160
+
+/* ---- the files ---- */
+
+static char *path_of(const char *name, char path[PATH_TEXT])
+{
+	snprintf(path, PATH_TEXT, ETC "/%s" SUFFIX, name);
+	return path;
+}
+
+bool devices_find(const char *name, struct nl_borrowed *attached, u8 *pool)
+{
+	char path[PATH_TEXT], line[LINE_TEXT], pool_text[37], uuid_text[37];
+
+	if (name_problem(name) || !read_first_line(path_of(name, path), line, sizeof(line)))
+		return false;
+	snprintf(attached->name, sizeof(attached->name), "%s", name);
+	return sscanf(line, "pool=%36s uuid=%36s size=%" SCNu64 " block-size=%" SCNu32, pool_text,
+		      uuid_text, &attached->size, &attached->block_size) == 4 &&
+	       !member_parse_hex(pool_text, pool, 16) && !member_parse_hex(uuid_text, attached->uuid, 16);
+}
+
+int devices_each(const u8 *of, int (*fn)(const struct nl_borrowed *attached, void *arg),
+		 void *arg)
+{
+	struct nl_borrowed attached;
+	glob_t files;
+	u8 pool[16];
+	int ret = 0;
+
+	if (glob(ETC "/*" SUFFIX, 0, NULL, &files))
+		return 0;
+	for (size_t i = 0; i < files.gl_pathc && !ret; i++) {
+		char *name = files.gl_pathv[i] + strlen(ETC "/");
+
+		name[strlen(name) - strlen(SUFFIX)] = 0;
+		if (devices_find(name, &attached, pool) && !memcmp(pool, of, sizeof(pool)))
+			ret = fn(&attached, arg);
+	}
+	globfree(&files);
+	return ret;
+}
+
+int devices_add(const struct pool *p, const struct nl_borrowed *attached)
+{
+	char path[PATH_TEXT], line[LINE_TEXT], pool[37], uuid[37];
+	int folder = etc_lock();
+
+	snprintf(line, sizeof(line), "pool=%s uuid=%s size=%" PRIu64 " block-size=%" PRIu32 "\n",
+		 format_uuid(p->uuid, pool), format_uuid(attached->uuid, uuid), attached->size,
+		 attached->block_size);
+	path_of(attached->name, path);
+	return etc_unlock(folder, path, min(folder, 0) ?: etc_replace(path, line, strlen(line)));
+}
+
+int devices_remove(const char *name)
+{
+	char path[PATH_TEXT];
+	int folder = etc_lock(), err = min(folder, 0);
+
+	if (unlink(path_of(name, path)) && errno != ENOENT)
+		err = -errno;
+	fstab_forget(name);
+	return etc_unlock(folder, path, err);
+}
+
+/* ---- the devices ---- */
+
+static int take_if_same(const struct nl_borrowed *attached, void *found)
+{
+	struct nl_borrowed *b = found;
+	bool same = !memcmp(b->uuid, attached->uuid, sizeof(b->uuid));
+
+	if (same)
+		*b = *attached;
+	return same;
+}
+
+static bool find_by_uuid(const struct pool *p, const u8 *uuid, struct nl_borrowed *attached)
+{
+	memcpy(attached->uuid, uuid, sizeof(attached->uuid));
+	return devices_each(p->uuid, take_if_same, attached);
+}
+
+/* A learner may be dropped again, and the device would end with it. */
+static bool serves(struct nl_volume *copy)
+{
+	return copy && !copy->fault && !copy->removed && !copy->has.elsewhere &&
+	       member_has_flag(member_self(copy), RAFTBLK_MEMBER_NEW);
+}
+
+int devices_up(struct pool *p, const u8 *uuid)
+{
+	struct nl_volume *copy = pool_copy_up(p, uuid), *reply __put = NULL;
+	struct nl_borrowed attached;
+	int err;
+
+	if (pool_device_up(p, uuid) || !find_by_uuid(p, uuid, &attached))
+		return EXIT_OK;
+	err = serves(copy) ? nl_attach_copy(p->nl, copy->minor, &reply) :
+			     nl_attach_borrowed(p->nl, p->name, &attached, &reply);
+	if (err)
+		return fail(code_of(-err), "%s/%s: %s", p->name, attached.name, p->nl->error);
+	service_restart(attached.name);
+	return EXIT_OK;
+}
+
+int devices_end(struct pool *p, const u8 *uuid)
+{
+	struct nl_volume *vol = pool_device_up(p, uuid);
+	struct nl_borrowed attached;
+	char which[MEMBER_DEVICE];
+	int err = vol ? member_down(p->nl, member_which(vol, which), true) : 0;
+
+	if (err)
+		return fail(code_of(-err), "%s/%s: %s", p->name, vol->name, p->nl->error);
+	return find_by_uuid(p, uuid, &attached) ? devices_remove(attached.name) : EXIT_OK;
+}

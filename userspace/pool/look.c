@@ -1,0 +1,200 @@
+// SPDX-License-Identifier: GPL-2.0
+/* Taking the sight: from the module, from LVM, and from the list of attached volumes. */
+#include <errno.h>
+#include <string.h>
+
+#include "../../kernel/uapi/raftblk.h"
+#include "../lib/clock.h"
+#include "../lib/error.h"
+#include "../lib/random.h"
+#include "../module/volume.h"
+#include "copy.h"
+#include "devices.h"
+#include "pool.h"
+
+#define LEADERLESS_MS	15000	/* an election is no news */
+#define UNFIT	(RAFTBLK_TROUBLE_DISK_HANGS | RAFTBLK_TROUBLE_STALLED | RAFTBLK_TROUBLE_LOST_LOG)
+
+/* ---- the root ---- */
+
+/* A client knows only what the leader has told it. */
+static bool is_away(struct nl_volume *root, struct nl_member *m)
+{
+	struct nl_holder *told = list_find(root->holders, id, m->id);
+
+	return told ? !told->good && !told->catching_up : m->has.away;
+}
+
+int pool_look_at_root(struct pool *p)
+{
+	struct nl_volume *root = NULL;
+	struct sight *s = p->sight;
+	int err = nl_get(p->nl, p->name, &root);
+
+	/* Another pool of this name may have come up. */
+	if (!err && p->root && (strcmp(root->uuid, p->root->uuid) || root->node_id != p->self)) {
+		spec_put(root);
+		err = -ENODEV;
+	}
+	if (err)
+		return err;
+	spec_put(p->root);
+	p->root = root;
+	s->self = root->node_id;
+	s->now = now_ms();
+	s->knows_who_left = false;
+	s->nr_machines = 0;
+	s->nr_clients = 0;
+	list_for_each(m, root->members)
+		if (s->nr_machines < ARRAY_SIZE(s->machine))
+			s->machine[s->nr_machines++] = (struct sight_machine){
+				m->id, is_away(root, m), m->away
+			};
+	list_for_each(c, root->clients)
+		if (s->nr_clients < ARRAY_SIZE(s->client))
+			s->client[s->nr_clients++] = c->id;
+	return 0;
+}
+
+/* ---- what is up ---- */
+
+bool pool_has(const struct pool *p, struct nl_volume *vol)
+{
+	return vol->has.pool && !strcmp(vol->pool, p->name);
+}
+
+static struct nl_volume *find_up(const struct pool *p, const u8 *uuid, bool copy)
+{
+	char text[37];
+
+	format_uuid(uuid, text);
+	list_for_each(vol, p->up)
+		if (pool_has(p, vol) && !strcmp(vol->uuid, text) &&
+		    (copy ? !member_is_client(vol) : !vol->bare))
+			return vol;
+	return NULL;
+}
+
+struct nl_volume *pool_copy_up(const struct pool *p, const u8 *uuid)
+{
+	return find_up(p, uuid, true);
+}
+
+struct nl_volume *pool_device_up(const struct pool *p, const u8 *uuid)
+{
+	return find_up(p, uuid, false);
+}
+
+/* As the leader @vol judges it.  A member that has not answered this leader does not work yet. */
+static enum seen judge(struct nl_volume *vol, struct nl_member *m)
+{
+	struct nl_member *old = m->replaces ? member_find(vol, m->replaces) : NULL;
+	bool works = !(m->troubles & UNFIT) && (m->self || (!m->has.away && m->has.lag));
+	bool behind = m->incomplete || (m->has.progress && m->progress == RAFTBLK_PROGRESS_BEHIND);
+
+	if (m->flags & (RAFTBLK_MEMBER_OLD | RAFTBLK_MEMBER_NEW))
+		return !works ? SEEN_BAD : behind ? SEEN_BEHIND : SEEN_GOOD;
+	if (!works)
+		return SEEN_SILENT;
+	return !behind && old && member_writes(vol, old) ? SEEN_WAITING : SEEN_ARRIVING;
+}
+
+static void look_at_group(struct sight_copy *copy, struct nl_volume *vol)
+{
+	struct sight_group *g = &copy->group;
+
+	copy->leads = true;
+	copy->settled = vol->config_index <= vol->commit;
+	copy->size = vol->size;
+	list_for_each(m, vol->members) {
+		if (!(m->flags & RAFTBLK_MEMBER_OLD) != !(m->flags & RAFTBLK_MEMBER_NEW))
+			copy->settled = false;
+		if (g->nr < ARRAY_SIZE(g->member))
+			g->member[g->nr++] = (struct sight_member){
+				m->id, m->machine, m->replaces, judge(vol, m)
+			};
+	}
+}
+
+/* @lv is NULL if LVM does not list it. */
+static void look_at_member(struct sight_copy *copy, struct nl_volume *vol, const struct thin_lv *lv)
+{
+	/* A member that also runs elsewhere has stopped, but has not left. */
+	copy->state = vol->fault || vol->has.elsewhere ? COPY_STOPPED :
+		      vol->removed ? COPY_LEFT : COPY_UP;
+	if (copy->state != COPY_UP)
+		return;
+	copy->room = lv ? copy_room(lv->bytes, vol->log_size, vol->extent_size) : vol->size;
+	copy->leaderless = !vol->quorum && vol->electing >= LEADERLESS_MS;
+	if (vol->role == RAFTBLK_ROLE_LEADER && vol->quorum)
+		look_at_group(copy, vol);
+}
+
+static void look_at_copy(struct pool *p, const u8 *uuid)
+{
+	const struct thin_lv *lv = thin_find(p->thin, uuid);
+	struct nl_volume *vol = pool_copy_up(p, uuid);
+	struct sight *s = p->sight;
+	struct sight_copy *copy = &s->copy[s->nr_copies];
+
+	if (sight_copy(s, uuid) || s->nr_copies == ARRAY_SIZE(s->copy))
+		return;
+	s->nr_copies++;
+	*copy = (struct sight_copy){ .used = lv ? lv->used : 0 };
+	memcpy(copy->uuid, uuid, sizeof(copy->uuid));
+	if (vol)
+		look_at_member(copy, vol, lv);
+	else
+		copy->state = copy_is_blank(lv) ? COPY_BLANK : COPY_DOWN;
+}
+
+static void look_at_copies(struct pool *p)
+{
+	struct sight *s = p->sight;
+	u8 uuid[16];
+
+	s->knows_copies = !thin_refresh(p->thin, p->uuid);
+	s->space = p->thin->space;
+	for (u32 i = 0; i < p->thin->nr; i++)
+		look_at_copy(p, p->thin->lv[i].uuid);
+	list_for_each(vol, p->up)
+		if (pool_has(p, vol) && !member_is_client(vol) &&
+		    !member_parse_hex(vol->uuid, uuid, sizeof(uuid)))
+			look_at_copy(p, uuid);
+}
+
+static int look_at_device(const struct nl_borrowed *attached, void *pool)
+{
+	struct pool *p = pool;
+	struct sight *s = p->sight;
+
+	if (s->nr_devices < ARRAY_SIZE(s->device)) {
+		memcpy(s->device[s->nr_devices].uuid, attached->uuid, sizeof(attached->uuid));
+		s->device[s->nr_devices++].up = pool_device_up(p, attached->uuid);
+	}
+	return 0;
+}
+
+int pool_look_at_volumes(struct pool *p)
+{
+	int err;
+
+	spec_put(p->up);
+	err = nl_get_all(p->nl, &p->up);
+	return err ? fail(code_of(-err), "%s: %s", p->name, p->nl->error) : EXIT_OK;
+}
+
+int pool_look(struct pool *p)
+{
+	int err, ret = pool_look_at_volumes(p);
+
+	if (ret)
+		return ret;
+	p->sight->nr_copies = 0;
+	p->sight->nr_devices = 0;
+	if (!p->is_client)
+		look_at_copies(p);
+	devices_each(p->uuid, look_at_device, p);
+	err = pool_look_at_root(p);
+	return err ? fail(code_of(-err), "%s: %s", p->name, p->nl->error) : EXIT_OK;
+}

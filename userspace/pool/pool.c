@@ -1,0 +1,107 @@
+// SPDX-License-Identifier: GPL-2.0
+#include <errno.h>
+#include <fcntl.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <sys/file.h>
+#include <sys/stat.h>
+#include <unistd.h>
+
+#include "../lib/clock.h"
+#include "../lib/error.h"
+#include "../module/volume.h"
+#include "../service/service.h"
+#include "../shard/lvm_run.h"
+#include "pool.h"
+
+#define LOCK_POLL_MS	20
+#define LOCK_TELL_MS	5000
+
+static void *zeros(size_t bytes)
+{
+	void *p = calloc(1, bytes);
+
+	if (!p)
+		abort();
+	return p;
+}
+
+int pool_open(struct pool *p, struct nl *nl, const char *name)
+{
+	int err;
+
+	*p = (struct pool){
+		.nl = nl,
+		.lock = -1,
+		.thin = zeros(sizeof(*p->thin)),
+		.sight = zeros(sizeof(*p->sight)),
+		.catalog = zeros(sizeof(*p->catalog)),
+	};
+	snprintf(p->name, sizeof(p->name), "%s", name);
+	err = pool_look_at_root(p);
+	if (err == -ENODEV)
+		return fail(EXIT_ERROR, "no pool '%s' is up on this machine; 'raftblk status' lists what "
+			    "is, and 'raftblk up' starts what is on its disks", name);
+	if (err)
+		return fail(code_of(-err), "%s: %s", name, nl->error);
+	if (!p->root->is_pool)
+		return fail(EXIT_ERROR, "'%s' is a volume, not a pool; 'raftblk create NAME --pool' "
+			    "makes a pool", name);
+	member_parse_hex(p->root->uuid, p->uuid, sizeof(p->uuid));
+	p->self = p->root->node_id;
+	p->is_client = member_is_client(p->root);
+	lvm_keep_no_archive();
+	return EXIT_OK;
+}
+
+void pool_close(struct pool *p)
+{
+	pool_unlock(p);
+	spec_put(p->root);
+	spec_put(p->up);
+	free(p->thin);
+	free(p->sight);
+	free(p->catalog);
+}
+
+int pool_check_member(const struct pool *p)
+{
+	return !p->is_client ? EXIT_OK :
+	       fail(EXIT_ERROR, "this machine is only a client of the pool '%s'; run this command on a "
+		    "machine with disks", p->name);
+}
+
+bool pool_lock(struct pool *p, u64 ms)
+{
+	u64 begin = now_ms();
+	bool told = false;
+	char path[100];
+
+	mkdir(SERVICE_RUN, 0755);
+	snprintf(path, sizeof(path), SERVICE_RUN "/pool-%s", p->name);
+	p->lock = open(path, O_RDWR | O_CREAT | O_CLOEXEC, 0600);
+	/* A user who cannot open it cannot change anything either. */
+	while (p->lock >= 0 && flock(p->lock, LOCK_EX | LOCK_NB)) {
+		if (now_ms() - begin >= ms) {
+			pool_unlock(p);
+			return false;
+		}
+		if (!told && now_ms() - begin >= LOCK_TELL_MS)
+			told = fprintf(stderr, "%s: waiting for another raftblk command that works on "
+				       "this machine's copies\n", p->name);
+		usleep(LOCK_POLL_MS * 1000);
+	}
+	return true;
+}
+
+void pool_unlock(struct pool *p)
+{
+	if (p->lock >= 0)
+		close(p->lock);
+	p->lock = -1;
+}
+
+char *pool_host(const struct pool *p, u32 id, char *host)
+{
+	return member_user(p->root, id, host);
+}

@@ -1,0 +1,69 @@
+/* SPDX-License-Identifier: GPL-2.0 */
+/*
+ * A pool whose root is up on this machine, as a member or as a client.  The functions of this folder
+ * that do I/O return EXIT_OK, or an exit code after an error message.
+ */
+#ifndef RAFTBLK_TOOL_POOL_H
+#define RAFTBLK_TOOL_POOL_H
+
+#include "../module/nl.h"
+#include "sight.h"
+#include "thin.h"
+
+/**
+ * struct pool - this machine's part of a pool
+ * @self: its node id in the root
+ * @lock: see pool_lock(); -1: not held
+ * @root: the state of the root, as of the last look
+ * @up: all that was up on this machine at the last pool_look(), also of other pools
+ * @catalog: as it was last read
+ */
+struct pool {
+	struct nl *nl;
+	char name[RAFTBLK_NAME_LEN];
+	u8 uuid[16];
+	u32 self;
+	bool is_client;
+	int lock;
+	struct nl_volume *root;
+	struct nl_volume *up;
+	struct thin *thin;
+	struct sight *sight;
+	struct catalog *catalog;
+};
+
+/* This also takes the machines into @p->sight.  Call pool_close() in any case. */
+int pool_open(struct pool *p, struct nl *nl, const char *name);
+void pool_close(struct pool *p);
+
+/* Refuse on a client. */
+int pool_check_member(const struct pool *p);
+
+/*
+ * Keep tend and other commands from changing this machine's copies and devices.  Return false if one
+ * of them has not finished within @ms.
+ */
+#define POOL_LOCK_FOREVER	(~0ULL)
+bool pool_lock(struct pool *p, u64 ms);
+void pool_unlock(struct pool *p);
+
+/* What to call the machine or client @id.  @host: ADDRESS_HOST bytes; returns it */
+char *pool_host(const struct pool *p, u32 id, char *host);
+
+/* look.c */
+
+/* Renew @p->root, and the machines and clients of @p->sight.  This prints nothing: 0 or -errno. */
+int pool_look_at_root(struct pool *p);
+
+/* Renew @p->up. */
+int pool_look_at_volumes(struct pool *p);
+
+/* Renew the whole sight.  LVM is asked only if its last answer is old. */
+int pool_look(struct pool *p);
+
+/* In @p->up: the volume's copy on this machine, and the one that has its device; or NULL. */
+struct nl_volume *pool_copy_up(const struct pool *p, const u8 *uuid);
+struct nl_volume *pool_device_up(const struct pool *p, const u8 *uuid);
+bool pool_has(const struct pool *p, struct nl_volume *vol);
+
+#endif /* RAFTBLK_TOOL_POOL_H */

@@ -1,0 +1,27 @@
+/* SPDX-License-Identifier: GPL-2.0 */
+/* Reading and changing the catalog, which is the data of the pool's root. */
+#ifndef RAFTBLK_TOOL_STORE_H
+#define RAFTBLK_TOOL_STORE_H
+
+#include "pool.h"
+
+/* Read @p->catalog.  Others may be changing it, but each record is whole.  Return 0 or -errno. */
+int store_try_read(struct pool *p);
+
+/* The same, with an exit code and a message. */
+int store_read(struct pool *p);
+
+/* Change @p->catalog, or refuse with an exit code.  This must not wait, because all others do. */
+typedef int catalog_edit(struct pool *p, void *arg);
+
+/*
+ * Read the catalog and the machines, call @edit, and store the records that it has changed.  Nobody
+ * changes the catalog in between.  After an error all begins again, although some records may have
+ * been stored.  So @edit has to take its own result for a success.
+ */
+int store_change(struct pool *p, catalog_edit *edit, void *arg);
+
+/* Does @p->catalog differ from what was read? */
+bool store_is_changed(const struct pool *p);
+
+#endif /* RAFTBLK_TOOL_STORE_H */

@@ -1,0 +1,243 @@
+// SPDX-License-Identifier: GPL-2.0
+#include <errno.h>
+#include <stdio.h>
+#include <string.h>
+#include <unistd.h>
+
+#include "../cluster/ask.h"
+#include "../lib/clock.h"
+#include "../lib/error.h"
+#include "../lib/random.h"
+#include "../module/pooled.h"
+#include "../module/volume.h"
+#include "chores.h"
+#include "copy.h"
+#include "devices.h"
+#include "revise.h"
+#include "store.h"
+#include "tend.h"
+
+#define IDLE_MS		10000
+#define SOON_MS		2000	/* after a failure */
+#define GATHER_MS	100	/* for more events, and for commands that want the lock */
+#define CHORES_MS	5000	/* then look again, and report */
+
+static struct memory memory;
+
+/* ---- chores ---- */
+
+static int extend(struct pool *p, const struct pool_volume *v)
+{
+	const struct thin_lv *lv = thin_find(p->thin, v->uuid);
+
+	return lv ? thin_extend(p->thin, lv, copy_bytes(v->wanted_size, v->log_bytes, v->extent)) :
+		    fail(EXIT_ERROR, "LVM does not list the copy of %s/%s", p->name, v->name);
+}
+
+static int ask_group(struct pool *p, const struct pool_volume *v, struct raftblk_change *c)
+{
+	char group[POOLED_NAME];
+	int err = ask_change(p->nl, pooled_group(p->name, v->uuid, group), c);
+
+	if (err && c->who)
+		return fail(EXIT_ERROR, "%s/%s cannot grow yet, because of its member %u: %s", p->name,
+			    v->name, c->who, strerror(-err));
+	return err ? fail(code_of(-err), "%s/%s: %s", p->name, v->name, p->nl->error) : EXIT_OK;
+}
+
+/* @v is NULL without a record, and then chores_list() names no chore that needs it. */
+static int do_chore(struct pool *p, const struct chore *chore, const struct pool_volume *v,
+		    bool *refused)
+{
+	switch (chore->kind) {
+	case CHORE_START:
+		return copy_start(p, chore->uuid);
+	case CHORE_ATTACH:
+		return devices_up(p, chore->uuid);
+	case CHORE_DETACH:
+		return devices_end(p, chore->uuid);
+	case CHORE_DROP:
+		return ask_group(p, v, &(struct raftblk_change){ .kind = RAFTBLK_CHANGE_REMOVE,
+								 .to = chore->member });
+	case CHORE_FREE:
+		return copy_free(p, chore->uuid, v && v->state == VOLUME_DELETED);
+	case CHORE_FREE_IF_LEFT:
+		return copy_free_if_left(p, v);
+	case CHORE_MAKE_THIN:
+		return thin_restore_pool(p->thin, p->name);
+	case CHORE_FOUND:
+		return copy_found(p, v, refused);
+	case CHORE_JOIN:
+		return copy_join(p, v, refused);
+	case CHORE_EXTEND:
+		return extend(p, v);
+	default:
+		return ask_group(p, v, &(struct raftblk_change){ .kind = RAFTBLK_CHANGE_RESIZE,
+								 .size = v->wanted_size / 512 });
+	}
+}
+
+static void tell(const struct pool *p, const struct chore *chore, const struct pool_volume *v)
+{
+	static const char *const done[CHORE_KINDS] = {
+		[CHORE_START] = "started its copy",
+		[CHORE_ATTACH] = "brought up its device",
+		[CHORE_DETACH] = "it is deleted, so its device is gone",
+		[CHORE_DROP] = "removed a copy that is no longer needed",
+		[CHORE_FREE] = "freed its copy",
+		[CHORE_FREE_IF_LEFT] = "freed its copy",
+		[CHORE_MAKE_THIN] = "the thin pool is ready",
+		[CHORE_FOUND] = "made the first copy",
+		[CHORE_JOIN] = "began a new copy",
+		[CHORE_EXTEND] = "enlarged its logical volume",
+		[CHORE_RESIZE] = "it has its new size",
+	};
+	char uuid[37];
+
+	if (chore->kind == CHORE_MAKE_THIN)
+		printf("%s: %s\n", p->name, done[chore->kind]);
+	else
+		printf("%s/%s: %s\n", p->name, v ? v->name : format_uuid(chore->uuid, uuid),
+		       done[chore->kind]);
+	fflush(stdout);
+}
+
+struct tally {
+	u32 done;
+	u32 failed;
+};
+
+/* The list of what is up has minor numbers, so it is void for other chores once one went down. */
+static bool voids_sight(const struct chore *chore, const struct chore *next)
+{
+	return chore->kind != next->kind && chore->kind <= CHORE_FREE_IF_LEFT;
+}
+
+static void do_chores(struct pool *p, const struct catalog *c, bool quiet, struct tally *t)
+{
+	struct chore chores[CHORES_MAX];
+	u32 nr = chores_list(p->sight, c, &memory, chores);
+	u64 until = now_ms() + CHORES_MS;
+
+	for (struct chore *chore = chores; chore < chores + nr && now_ms() < until; chore++) {
+		const struct pool_volume *v = c ? catalog_volume(c, chore->uuid) : NULL;
+		bool refused = false;
+		int ret;
+
+		if (chore > chores && voids_sight(chore - 1, chore))
+			break;
+		ret = do_chore(p, chore, v, &refused);
+		if (ret)
+			memory_fail(&memory, fail_last, refused ? chore->uuid : NULL, now_ms());
+		else if (!quiet)
+			tell(p, chore, v);
+		/* A copy that stops again and again is started less and less often. */
+		if (ret || (chore->kind == CHORE_START && pool_copy_up(p, chore->uuid)))
+			memory_put_off(&memory, chore->uuid, now_ms());
+		t->failed += !!ret;
+		t->done += !ret;
+	}
+}
+
+/* ---- rounds ---- */
+
+static int revise(struct pool *p, void *arg)
+{
+	(void)arg;
+	catalog_revise(p->catalog, p->sight, &memory);
+	return EXIT_OK;
+}
+
+/* Only a change of the catalog can be sure who has left, but this guess says when to try. */
+static bool has_news(struct pool *p)
+{
+	p->sight->knows_who_left = !p->is_client && !p->root->fault;
+	revise(p, NULL);
+	p->sight->knows_who_left = false;
+	return store_is_changed(p);
+}
+
+static void tend_round(struct pool *p, struct tally *t)
+{
+	bool has_catalog;
+
+	fail_last[0] = 0;
+	if (pool_look(p)) {
+		t->failed++;
+		return;
+	}
+	if (fail_last[0])
+		memory_fail(&memory, fail_last, NULL, now_ms());
+	has_catalog = (p->root->quorum || p->root->diskless) && !store_try_read(p);
+	memory_watch(&memory, p->sight, has_catalog ? p->catalog : NULL);
+	if (has_catalog && has_news(p) && store_change(p, revise, NULL)) {
+		has_catalog = false;
+		t->failed++;
+	}
+	do_chores(p, has_catalog ? p->catalog : NULL, false, t);
+}
+
+/* Any event will do, and so will an error, because events may have been lost. */
+static void await_news(struct nl *events, int ms, u64 least_ms)
+{
+	usleep(min_t(u64, max_t(u64, least_ms, GATHER_MS), SOON_MS) * 1000);
+	if (nl_event(events, ms, NULL) < 0)
+		usleep(GATHER_MS * 1000);
+	while (nl_event(events, 0, NULL) > 0)
+		;
+}
+
+int pool_tend(struct pool *p)
+{
+	struct nl events;
+	int err, ret = nl_open(&events, false);
+
+	if (ret)
+		return ret;
+	err = nl_subscribe(&events);
+	if (err)
+		ret = fail(EXIT_ERROR, NL_NO_EVENTS, strerror(-err));
+	while (!ret) {
+		struct tally t = { 0 };
+		u64 begin;
+
+		pool_lock(p, POOL_LOCK_FOREVER);
+		if (pool_look_at_root(p) == -ENODEV)
+			break;
+		begin = now_ms();
+		tend_round(p, &t);
+		pool_unlock(p);
+		/* Many events must not keep this machine busy with looking. */
+		await_news(&events, t.done ? 0 : t.failed ? SOON_MS : IDLE_MS,
+			   t.done ? 0 : now_ms() - begin);
+	}
+	nl_close(&events);
+	return ret;
+}
+
+int pool_start(struct pool *p)
+{
+	struct tally all = { 0 }, before;
+	int ret = p->is_client ? EXIT_OK : thin_refresh(p->thin, p->uuid);
+	bool inactive = false;
+
+	for (u32 i = 0; i < p->thin->nr; i++)
+		inactive |= !p->thin->lv[i].active;
+	if (inactive)
+		thin_activate(p->thin, NULL);
+	do {
+		before = all;
+		if (pool_look(p))
+			return EXIT_ERROR;
+		p->sight->now = 0;	/* so that nothing that was put off is due again */
+		do_chores(p, NULL, true, &all);
+	} while (all.done + all.failed > before.done + before.failed);
+	return ret ?: !all.failed ? EXIT_OK :
+	       fail(EXIT_ERROR, "the pool '%s' is up, but %u of this machine's copies or devices are not; "
+		    "see 'raftblk status %s'", p->name, all.failed, p->name);
+}
+
+int pool_report(struct pool *p)
+{
+	return pool_look(p) ?: store_change(p, revise, NULL);
+}

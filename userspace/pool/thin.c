@@ -1,0 +1,264 @@
+// SPDX-License-Identifier: GPL-2.0
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <unistd.h>
+
+#include "../disk/layout.h"
+#include "../lib/clock.h"
+#include "../lib/error.h"
+#include "../lib/random.h"
+#include "../lib/size.h"
+#include "../module/volume.h"
+#include "../shard/lvm_report.h"
+#include "../shard/lvm_run.h"
+#include "thin.h"
+
+#define TAG_TEXT	64
+#define FRESH_MS	9000
+
+#define POOL_PERCENT	90		/* of the free space.  The rest is for emergencies */
+#define ROOT_BYTES	(16 * MIB)	/* it may be made afterwards */
+#define POOL_BYTES_MIN	(32 * MIB)
+#define METADATA_SHARE	100		/* of the thin pool */
+#define METADATA_MIN	(4 * MIB)
+#define METADATA_MAX	(16000 * MIB)	/* LVM takes little more */
+#define GROUP_ROOM_MIN	(64U << 10)	/* in its metadata; without, LVM cannot even remove */
+
+/* With an '@', LVM takes the tag for all logical volumes that have it. */
+static char *tag_text(const char *key, const u8 *uuid, char text[TAG_TEXT])
+{
+	char hex[37];
+
+	snprintf(text, TAG_TEXT, "%s%s", key, format_uuid(uuid, hex));
+	return text;
+}
+
+static char *size_text(u64 bytes, char text[32])
+{
+	snprintf(text, 32, "%llub", (unsigned long long)bytes);
+	return text;
+}
+
+/* ---- reading ---- */
+
+static bool tag_uuid(struct json_object *row, const char *key, u8 *uuid)
+{
+	const char *value = report_tag(row, key);
+	char text[37];
+
+	snprintf(text, sizeof(text), "%s", value ?: "");
+	return strlen(text) == 36 && !member_parse_hex(text, uuid, 16);
+}
+
+/* The decimal mark is that of LVM's locale. */
+static double percent(struct json_object *row, const char *field)
+{
+	unsigned int whole = 0, hundredths = 0;
+
+	sscanf(report_text(row, field), "%u%*1[.,]%2u", &whole, &hundredths);
+	return whole + hundredths / 100.0;
+}
+
+static bool is_active(struct json_object *row)
+{
+	return report_text(row, "lv_kernel_major")[0] != '-';
+}
+
+static void take_pool(struct thin *t, struct json_object *row)
+{
+	const char *attr = report_text(row, "lv_attr");
+
+	snprintf(t->name, sizeof(t->name), "%s/%s", report_text(row, "vg_name"),
+		 report_text(row, "lv_name"));
+	t->space = (struct thin_space){
+		.bytes = report_number(row, "lv_size"),
+		.data = percent(row, "data_percent"),
+		.metadata = percent(row, "metadata_percent"),
+	};
+	/* lvs(8) has the letters: it needs a check, has failed, is read-only, or lacks a disk. */
+	if (strchr("cCX", attr[4]) || strchr("FMXp", attr[8]))
+		t->space.trouble = THIN_BROKEN;
+	else if (attr[4] != 'a')
+		t->space.trouble = THIN_MISSING;
+	else if (report_number(row, "vg_mda_free") < GROUP_ROOM_MIN)
+		t->space.trouble = THIN_CROWDED;
+}
+
+static int take_copy(struct thin *t, struct json_object *row, const u8 *uuid)
+{
+	const struct thin_lv *twin = thin_find(t, uuid);
+	struct thin_lv *lv = &t->lv[t->nr];
+
+	if (twin)
+		return fail(EXIT_ERROR, "%s and %s have the same tags. Take them off the one that raftblk "
+			    "has not made, with 'lvchange --deltag'", twin->path, report_text(row, "lv_path"));
+	if (t->nr == ARRAY_SIZE(t->lv))
+		return fail(EXIT_ERROR, "this machine has more than %u copies", t->nr);
+	t->nr++;
+	memcpy(lv->uuid, uuid, sizeof(lv->uuid));
+	snprintf(lv->path, sizeof(lv->path), "%s", report_text(row, "lv_path"));
+	lv->bytes = report_number(row, "lv_size");
+	lv->used = lv->bytes * percent(row, "data_percent") / 100;
+	lv->active = is_active(row);
+	return EXIT_OK;
+}
+
+static int take_row(struct thin *t, struct json_object *row)
+{
+	const char *attr = report_text(row, "lv_attr");
+	u8 uuid[16];
+
+	if (report_tag(row, LVM_TAG_VOLUME))
+		snprintf(t->group, sizeof(t->group), "%s", report_text(row, "vg_name"));
+	else if (attr[0] == 't' && strlen(attr) >= 10)
+		take_pool(t, row);
+	else if (tag_uuid(row, THIN_TAG_COPY, uuid))
+		return take_copy(t, row, uuid);
+	return EXIT_OK;
+}
+
+int thin_refresh(struct thin *t, const u8 *pool)
+{
+	char root_tag[TAG_TEXT], pool_tag[TAG_TEXT], *text = NULL;
+	const char *const words[] = {
+		"lvs", "--reportformat=json", "--units=b", "--nosuffix",
+		"--options=vg_name,lv_name,lv_path,lv_attr,lv_tags,lv_size,lv_kernel_major,data_percent,"
+		"metadata_percent,vg_mda_free", tag_text("@" LVM_TAG_VOLUME, pool, root_tag),
+		tag_text("@" THIN_TAG_POOL, pool, pool_tag), NULL
+	};
+	struct json_object *all, *row;
+	int ret;
+
+	if (t->read_at && now_ms() < t->read_at + FRESH_MS)
+		return EXIT_OK;
+	memset(t, 0, offsetof(struct thin, lv));
+	memcpy(t->pool, pool, sizeof(t->pool));
+	t->space.trouble = THIN_MISSING;
+	ret = lvm_run("", words, &text);
+	all = ret ? NULL : json_tokener_parse(text);
+	for (size_t i = 0; !ret && (row = report_row(report_row(all, "report", 0), "lv", i)); i++)
+		ret = take_row(t, row);
+	json_object_put(all);
+	free(text);
+	/* Without the root, LVM does not see the group.  That must not be taken for no copies. */
+	if (!ret && !t->group[0])
+		ret = fail(EXIT_ERROR, "LVM does not list the root of the pool; see 'lvs %s' and 'pvs'",
+			   root_tag);
+	if (ret)
+		t->nr = 0;
+	else
+		t->read_at = now_ms();
+	return ret;
+}
+
+const struct thin_lv *thin_find(const struct thin *t, const u8 *uuid)
+{
+	for (const struct thin_lv *lv = t->lv; lv < t->lv + t->nr; lv++)
+		if (!memcmp(lv->uuid, uuid, sizeof(lv->uuid)))
+			return lv;
+	return NULL;
+}
+
+/* ---- the thin pool ---- */
+
+static int check_tools(void)
+{
+	return !access("/usr/sbin/thin_check", X_OK) || !access("/sbin/thin_check", X_OK) ? EXIT_OK :
+	       fail(EXIT_ERROR, "a pool keeps its copies on thin volumes, which LVM cannot check or "
+		    "repair without the program 'thin_check'; install the package thin-provisioning-tools");
+}
+
+static int change(struct thin *t, const char *const *words)
+{
+	t->read_at = 0;
+	return lvm_run("", words, NULL);
+}
+
+/* New blocks have to be zeroed, or a volume would show the old data of another one. */
+static int create_pool(const struct lvm *lvm, const char *name)
+{
+	u64 share = (lvm_free(lvm) - min(lvm_free(lvm), ROOT_BYTES)) / 100 * POOL_PERCENT;
+	u64 metadata = lvm_round(lvm, min(max(share / METADATA_SHARE, METADATA_MIN), METADATA_MAX));
+	char lv_name[LVM_NAME], size[32], metadata_size[32], tag[TAG_TEXT], have[16], want[16];
+	/* LVM keeps as much again for a repair of the metadata. */
+	u64 least = lvm_round(lvm, POOL_BYTES_MIN) + 2 * metadata;
+
+	if (share < least)
+		return fail(EXIT_ERROR, "volume group '%s' has %s free, but a pool needs at least %s; "
+			    "'vgextend %s DISK' adds a disk", lvm->group, format_size(lvm_free(lvm), have),
+			    format_size(least / POOL_PERCENT * 100 + ROOT_BYTES + MIB, want), lvm->group);
+	lvm_make_name(lv_name, name, "thin");
+	return lvm_run(lvm->filter, (const char *[]){
+		"lvcreate", "--yes", "--type=thin-pool", "--zero=y", "--discards=passdown", "--name", lv_name,
+		"--size", size_text((share - 2 * metadata) / lvm->extent * lvm->extent, size),
+		"--poolmetadatasize", size_text(metadata, metadata_size),
+		"--addtag", tag_text(THIN_TAG_POOL, lvm->uuid, tag), lvm->group, NULL }, NULL);
+}
+
+int thin_make_pool(const u8 *pool, const char *name, const char *group)
+{
+	struct lvm lvm;
+
+	return check_tools() ?: lvm_read(&lvm, pool, group) ?: create_pool(&lvm, name);
+}
+
+int thin_restore_pool(struct thin *t, const char *name)
+{
+	t->read_at = 0;
+	return t->name[0] ? thin_activate(t, NULL) : thin_make_pool(t->pool, name, t->group);
+}
+
+int thin_remove_all(const u8 *pool)
+{
+	char tag[TAG_TEXT];
+
+	return lvm_run("", (const char *[]){ "lvremove", "--yes", tag_text("@" THIN_TAG_POOL, pool, tag),
+					     NULL }, NULL);
+}
+
+int thin_activate(struct thin *t, const struct thin_lv *lv)
+{
+	char tag[TAG_TEXT];
+
+	return change(t, (const char *[]){ "lvchange", "--activate=y",
+					   lv ? lv->path : tag_text("@" THIN_TAG_POOL, t->pool, tag),
+					   NULL });
+}
+
+/* ---- copies ---- */
+
+int thin_create(struct thin *t, const char *name, const u8 *uuid, u64 bytes, struct thin_lv *made)
+{
+	char lv_name[LVM_NAME], suffix[37], size[32], pool_tag[TAG_TEXT], copy_tag[TAG_TEXT];
+
+	if (t->space.trouble == THIN_CROWDED)
+		return fail(EXIT_ERROR, "the metadata of volume group '%s' has no room for another logical "
+			    "volume", t->group);
+	if (!t->name[0])
+		return fail(EXIT_ERROR, "volume group '%s' has no thin pool", t->group);
+	/* A deleted volume of the same name may still be here. */
+	format_uuid(uuid, suffix)[8] = 0;
+	lvm_make_name(lv_name, name, suffix);
+	*made = (struct thin_lv){ .bytes = bytes, .active = true };
+	memcpy(made->uuid, uuid, sizeof(made->uuid));
+	snprintf(made->path, sizeof(made->path), "/dev/%s/%s", t->group, lv_name);
+	return check_tools() ?: change(t, (const char *[]){
+		"lvcreate", "--yes", "--type=thin", "--name", lv_name, "--thinpool", t->name,
+		"--virtualsize", size_text(round_up(bytes, MIB), size),
+		"--addtag", tag_text(THIN_TAG_POOL, t->pool, pool_tag),
+		"--addtag", tag_text(THIN_TAG_COPY, uuid, copy_tag), NULL });
+}
+
+int thin_extend(struct thin *t, const struct thin_lv *lv, u64 bytes)
+{
+	char size[32];
+
+	return change(t, (const char *[]){ "lvextend", "--size", size_text(round_up(bytes, MIB), size),
+					   lv->path, NULL });
+}
+
+int thin_remove(struct thin *t, const struct thin_lv *lv)
+{
+	return change(t, (const char *[]){ "lvremove", "--yes", lv->path, NULL });
+}

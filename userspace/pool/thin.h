@@ -1,0 +1,64 @@
+/* SPDX-License-Identifier: GPL-2.0 */
+/*
+ * A machine's thin pool, and the thin volumes in it: one for each copy.  They are known by their
+ * tags, not by their names.  The root is a thick logical volume, as for shards (shard/lvm.h).
+ *
+ * The functions return EXIT_OK, or an exit code after an error message.
+ */
+#ifndef RAFTBLK_TOOL_THIN_H
+#define RAFTBLK_TOOL_THIN_H
+
+#include "../shard/lvm.h"
+#include "sight.h"
+
+#define THIN_TAG_POOL	"raftblk_pool="		/* on all of them; the pool's UUID follows */
+#define THIN_TAG_COPY	"raftblk_copy="		/* the volume's UUID follows */
+
+/* @used: what it takes of the thin pool */
+struct thin_lv {
+	u8 uuid[16];
+	char path[2 * LVM_NAME + 8];
+	u64 bytes;
+	u64 used;
+	bool active;
+};
+
+/**
+ * struct thin - what LVM has for one pool
+ * @pool: its UUID
+ * @group: the volume group of the root
+ * @name: VG/NAME of the thin pool, or ""
+ * @read_at: when LVM said all this; 0: it has to be asked again
+ */
+struct thin {
+	u8 pool[16];
+	char group[LVM_NAME];
+	char name[2 * LVM_NAME];
+	u64 read_at;
+	struct thin_space space;
+	u32 nr;
+	struct thin_lv lv[SIGHT_COPIES];
+};
+
+/* Ask LVM, unless its last answer is recent and nothing was changed since. */
+int thin_refresh(struct thin *t, const u8 *pool);
+const struct thin_lv *thin_find(const struct thin *t, const u8 *uuid);
+
+/* Make the thin pool of the pool @name in @group. */
+int thin_make_pool(const u8 *pool, const char *name, const char *group);
+
+/* The same for a machine that has lost its thin pool.  One that is not active is activated. */
+int thin_restore_pool(struct thin *t, const char *name);
+
+/* Remove the thin pool and all copies. */
+int thin_remove_all(const u8 *pool);
+
+/* Activate the thin pool and all copies, or only @lv. */
+int thin_activate(struct thin *t, const struct thin_lv *lv);
+
+/* @name: "POOL-VOLUME".  @made gets the new logical volume. */
+int thin_create(struct thin *t, const char *name, const u8 *uuid, u64 bytes, struct thin_lv *made);
+int thin_extend(struct thin *t, const struct thin_lv *lv, u64 bytes);
+int thin_remove(struct thin *t, const struct thin_lv *lv);
+
+#endif /* RAFTBLK_TOOL_THIN_H */
