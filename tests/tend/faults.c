@@ -1,0 +1,240 @@
+// SPDX-License-Identifier: GPL-2.0
+/* What goes wrong, and what the users do meanwhile.  Each seed has only some kinds of faults. */
+#include "world.h"
+
+static u64 a_while(void)
+{
+	return w.now + rnd(chance(500) ? 30 * SECOND : 4 * w.replace_after);
+}
+
+static struct node *any_machine(void)
+{
+	struct node *n;
+
+	do
+		n = &w.node[rnd(MACHINES)];
+	while (!n->in_pool);
+	return n;
+}
+
+static struct node *any_node(void)
+{
+	return chance(150) ? &w.node[MACHINES] : any_machine();
+}
+
+static struct volume *any_volume(void)
+{
+	return &w.volume[rnd(w.nr_volumes)];
+}
+
+static void power_cut(void)
+{
+	struct node *n = any_node();
+
+	n->boot_at = a_while();
+	node_power_off(n);
+}
+
+static void power_cuts(void)
+{
+	for (u32 i = rnd_range(2, 4); i; i--)
+		power_cut();
+}
+
+static void death(void)
+{
+	struct node *n = any_node();
+
+	if (!chance(400) || !root_survives_without(n))
+		return;
+	n->gone = true;
+	node_power_off(n);
+}
+
+static void partition(void)
+{
+	for_each_node(n) {
+		n->side = chance(350);
+		trace("n%u is on side %u", n->id, n->side);
+	}
+	w.heal_at = a_while();
+	net_update();
+}
+
+static void cut(void)
+{
+	struct node *a = any_node();
+
+	a->cut |= (chance(500) ? 1 << any_node()->nr : rnd(1 << NODES)) & ~(1 << a->nr);
+	trace("n%u is cut from the nodes %#x", a->id, a->cut);
+	w.heal_at = a_while();
+	net_update();
+}
+
+static void stop(struct copy *copy)
+{
+	if (copy->state == COPY_UP)
+		copy->state = COPY_STOPPED;
+}
+
+static void ailment(void)
+{
+	struct node *n = any_machine();
+	enum ailment what = rnd(AILMENTS);
+
+	trace("n%u has ailment %u", n->id, what);
+	n->ails_until[what] = a_while();
+}
+
+static void spoil_copy(void)
+{
+	struct node *n = any_machine();
+	struct volume *v = any_volume();
+	struct copy *copy = &n->copy[v->nr];
+
+	trace("v%u: the copy of n%u is spoilt", v->nr, n->id);
+	copy->spoilt = copy->member;
+	stop(copy);
+}
+
+static void lose_copy(void)
+{
+	struct node *n = any_machine();
+	struct volume *v = any_volume();
+
+	trace("v%u: n%u loses its copy", v->nr, n->id);
+	n->copy[v->nr] = (struct copy){ 0 };
+}
+
+static void new_disk(void)
+{
+	struct node *n = any_machine();
+
+	if (!chance(400))
+		return;
+	trace("n%u gets an empty disk", n->id);
+	n->boot_at = a_while();
+	node_power_off(n);
+	n->has_thin = false;
+	memset(n->copy, 0, sizeof(n->copy));
+}
+
+static void new_machine(void)
+{
+	struct node *n = &w.node[rnd(MACHINES)];
+
+	if (n->in_pool || n->gone || !any_machine()->has_root)
+		return;
+	n->in_pool = true;
+	node_boot(n);
+}
+
+static void drain(void)
+{
+	command_drain(any_machine(), any_machine(), true);
+}
+
+static void undrain(void)
+{
+	catalog_for_each(r, &stored, RECORD_MACHINE)
+		if (r->machine.drained && chance(600))
+			command_drain(any_machine(), node_of(r->machine.id), false);
+}
+
+static void drain_or_undrain(void)
+{
+	undrain();
+	drain();
+}
+
+static void (*const faults[])(void) = {
+	power_cut, power_cuts, death, partition, cut, ailment, ailment, spoil_copy, lose_copy,
+	new_disk, new_machine, drain, undrain, drain_or_undrain, store_damage,
+};
+
+void faults_init(void)
+{
+	w.faults = rng_next();
+	w.stalls = chance(700) ? rnd(60) : 0;
+	w.kills = chance(600) ? rnd(15) : 0;
+	w.errors = chance(600) ? rnd(60) : 0;
+	w.replace_after = rnd_range(20, 90) * SECOND;
+}
+
+static void heal(void)
+{
+	trace("the network is whole");
+	w.heal_at = 0;
+	for_each_node(n) {
+		n->side = 0;
+		n->cut = 0;
+	}
+	net_update();
+}
+
+void faults_step(void)
+{
+	u32 kind = rnd(ARRAY_SIZE(faults));
+
+	if (w.heal_at && (w.calm || w.now >= w.heal_at))
+		heal();
+	for_each_node(n) {
+		if (n->in_pool && !n->runs && !n->gone && (w.calm || w.now >= n->boot_at))
+			node_boot(n);
+		if (ails(n, AIL_DISK) || (ails(n, AIL_FULL) && chance(200)))
+			for_each_volume(v)
+				stop(&n->copy[v->nr]);
+	}
+	/* The pool first gets some volumes. */
+	if (!w.calm && w.now > 50 * SECOND && w.faults >> kind & 1 && chance(60))
+		faults[kind]();
+}
+
+static void create(void)
+{
+	u32 name = rnd(2 * VOLUMES);
+
+	command_create(any_machine(), name);
+	if (chance(150))
+		command_create(any_machine(), name);
+}
+
+static void use_device(struct node *n, struct volume *v)
+{
+	struct device *d = &n->device[v->nr];
+
+	if (d->up && chance(50))
+		d->open = !d->open;
+	if (d->open)
+		group_write(v, n);
+	if (d->listed && chance(5))
+		command_detach(n, v);
+}
+
+/* An administrator who is in a hurry asks again and again. */
+static void remove_drained(void)
+{
+	catalog_for_each(r, &stored, RECORD_MACHINE)
+		if (r->machine.drained)
+			command_remove(any_machine(), node_of(r->machine.id));
+}
+
+void users_step(void)
+{
+	if (w.now > 25 * SECOND && chance(w.nr_volumes < 5 ? 200 : 10))
+		create();
+	if (!w.nr_volumes)
+		return;
+	if (chance(60))
+		command_attach(any_node(), any_volume());
+	if (chance(10))
+		command_resize(any_machine(), any_volume());
+	if (chance(10))
+		command_delete(any_machine(), any_volume());
+	if (w.faults >> 31 && chance(200))
+		remove_drained();
+	for_each_node(n)
+		for_each_volume(v)
+			if (n->device[v->nr].listed)
+				use_device(n, v);
+}

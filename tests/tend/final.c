@@ -1,0 +1,191 @@
+// SPDX-License-Identifier: GPL-2.0
+/*
+ * The faults end.  First the pool has to mend by itself all that it can.  Then an administrator
+ * removes the dead machines and the hopeless volumes, and nothing may be left over.
+ */
+#include <stdio.h>
+
+#include "world.h"
+
+#define PATIENCE_MS	(3600 * SECOND)
+#define QUIET_MS	(130 * SECOND)	/* longer than the longest pause between two attempts */
+
+static char complaint[100];
+
+#define complain(...) (snprintf(complaint, sizeof(complaint), __VA_ARGS__), false)
+
+static bool is_usable(const struct node *n, const struct volume *v)
+{
+	return n->runs && !n->copy[v->nr].spoilt;
+}
+
+static bool is_fit(const struct node *n, const struct volume *v)
+{
+	const struct pool_machine *m = catalog_machine(&stored, n->id);
+
+	return is_usable(n, v) && !(m && m->drained);
+}
+
+static bool has_kept_majority(const struct volume *v)
+{
+	u32 voters = 0, left = 0;
+
+	for_each_member(m, &v->group) {
+		voters += seen_votes(m->seen);
+		left += seen_votes(m->seen) && member_copy(v, m) && is_usable(node_of(m->machine), v);
+	}
+	return 2 * left > voters;
+}
+
+/* Can the volume get all its copies?  One that is not ready keeps the machines that it has. */
+static bool has_hope(const struct volume *v, const struct pool_volume *record)
+{
+	u32 fit = 0;
+
+	for_each_machine(n)
+		fit += is_fit(n, v) && (record->state == VOLUME_READY || volume_wants(record, n->id));
+	return fit >= v->copies && (record->state == VOLUME_NEW || has_kept_majority(v));
+}
+
+static bool node_is_right(const struct node *n, const struct volume *v,
+			  const struct pool_volume *record)
+{
+	const struct sight_member *m = v->deleted ? NULL : copy_member(v, n);
+	const struct place *p = record ? volume_place(record, n->id) : NULL;
+	const struct device *d = &n->device[v->nr];
+
+	/* What a dead node has stays until the node is removed. */
+	if (n->in_pool && !n->runs && !m)
+		return true;
+	if (m && (!is_fit(n, v) || !p || !p->wanted || p->seen != SEEN_GOOD || p->own != OWN_WORKS))
+		return complain("v%u: the copy of n%u is not as it should be", v->nr, n->id);
+	if (!m && (p || (n->runs && n->copy[v->nr].exists)))
+		return complain("v%u: n%u keeps a place or a logical volume", v->nr, n->id);
+	if ((record && volume_has_user(record, n->id)) != (n->runs && d->listed) ||
+	    (n->runs && d->listed && (v->deleted || !d->up)))
+		return complain("v%u: the device of n%u is not as it should be", v->nr, n->id);
+	return true;
+}
+
+static bool group_is_whole(const struct volume *v, const struct pool_volume *record)
+{
+	if (record->state != VOLUME_READY || !v->leader)
+		return complain("v%u is not ready, or has no leader", v->nr);
+	if (v->group.nr != v->copies)
+		return complain("v%u has %u members, not %u", v->nr, v->group.nr, v->copies);
+	for_each_member(m, &v->group)
+		if (m->seen != SEEN_GOOD || member_copy(v, m)->writes != v->writes)
+			return complain("v%u: the member on n%u does not work", v->nr, m->machine);
+	if (v->size != record->wanted_size || record->size != v->size)
+		return complain("v%u does not have its size", v->nr);
+	return true;
+}
+
+static bool storm_lasts(void)
+{
+	u32 machines = 0, away = 0;
+
+	for_each_machine(n) {
+		machines |= n->in_pool << n->nr;
+		away |= n->gone << n->nr;
+	}
+	return is_storm(machines, away, &stored);
+}
+
+static bool volume_is_right(const struct volume *v, bool tidied)
+{
+	const struct pool_volume *record = catalog_volume(&stored, v->uuid);
+
+	if (v->orphan)
+		return true;
+	if (record && !v->deleted) {
+		if (!tidied && (!has_hope(v, record) || storm_lasts()))
+			return true;
+		if (!group_is_whole(v, record))
+			return false;
+	}
+	for_each_node(n)
+		if (!node_is_right(n, v, record))
+			return false;
+	if (record && v->deleted && tidied)
+		return complain("v%u is deleted, but keeps its record", v->nr);
+	return true;
+}
+
+static bool all_is_right(bool tidied)
+{
+	for_each_volume(v)
+		if (!volume_is_right(v, tidied))
+			return false;
+	for_each_node(n) {
+		if (tidied && n->in_pool && n->gone)
+			return complain("n%u cannot be removed", n->id);
+		if (!n->in_pool && catalog_machine(&stored, n->id))
+			return complain("n%u has left, but keeps its record", n->id);
+	}
+	if (tidied && w.now < w.written_at + QUIET_MS)
+		return complain("the catalog is written to for ever");
+	return true;
+}
+
+static struct node *administrator(void)
+{
+	struct node *n = w.node;
+
+	while (!n->runs)
+		n++;
+	return n;
+}
+
+/* Only the first command that is due begins. */
+static void tidy(void)
+{
+	struct node *admin = administrator();
+
+	for_each_machine(n) {
+		const struct pool_machine *m = catalog_machine(&stored, n->id);
+
+		if (n->in_pool && n->gone && !(m && m->drained))
+			command_drain(admin, n, true);
+	}
+	for_each_volume(v) {
+		const struct pool_volume *record = catalog_volume(&stored, v->uuid);
+
+		if (record && !v->deleted && !has_hope(v, record))
+			command_delete_by_force(admin, v);
+	}
+	for_each_node(n)
+		if (n->in_pool && n->gone && chance(500))
+			command_remove(admin, n);
+}
+
+static void settle(bool tidies)
+{
+	u64 deadline = w.now + PATIENCE_MS;
+
+	do {
+		if (w.now > deadline)
+			fail("in the end, %s", complaint);
+		if (catalog_replace_after(&stored) != w.replace_after)
+			command_replace_after(administrator());
+		if (tidies)
+			tidy();
+		run_for(10 * SECOND);
+	} while (!all_is_right(tidies));
+}
+
+void final(void)
+{
+	trace("the faults end");
+	w.calm = true;
+	faults_step();
+	/* A copy that is to leave waits for its machine's writer. */
+	for_each_node(n)
+		for_each_volume(v)
+			n->device[v->nr].open = false;
+	settle(false);
+	trace("the administrator tidies up");
+	settle(true);
+	for_each_volume(v)
+		count.whole_at_end += v->was_ready && !v->deleted && !v->orphan;
+}

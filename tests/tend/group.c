@@ -1,0 +1,312 @@
+// SPDX-License-Identifier: GPL-2.0
+/*
+ * A volume's group, with the rules of kernel/core/replica/admin/change.c.  An entry is committed at
+ * once or not at all.  ../sim tests the real one.
+ */
+#include "world.h"
+
+struct copy *member_copy(const struct volume *v, const struct sight_member *m)
+{
+	struct copy *copy = &node_of(m->machine)->copy[v->nr];
+
+	return copy->exists && copy->member == m->id ? copy : NULL;
+}
+
+static struct sight_member *member_find(const struct sight_group *g, u32 id)
+{
+	for_each_member(m, g)
+		if (m->id == id)
+			return (struct sight_member *)m;
+	return NULL;
+}
+
+const struct sight_member *copy_member(const struct volume *v, const struct node *n)
+{
+	return n->copy[v->nr].exists ? member_find(&v->group, n->copy[v->nr].member) : NULL;
+}
+
+static void member_delete(struct sight_group *g, u32 id)
+{
+	struct sight_member *m = member_find(g, id);
+
+	memmove(m, m + 1, (g->member + --g->nr - m) * sizeof(*m));
+}
+
+static bool answers(const struct volume *v, const struct sight_member *m, const struct node *to)
+{
+	const struct copy *copy = member_copy(v, m);
+
+	return copy && copy->state == COPY_UP && reaches(to, node_of(m->machine));
+}
+
+static u32 voters(const struct sight_group *g)
+{
+	u32 nr = 0;
+
+	for_each_member(m, g)
+		nr += seen_votes(m->seen);
+	return nr;
+}
+
+static bool has_majority(const struct volume *v, const struct sight_group *g, const struct node *n)
+{
+	u32 nr = 0;
+
+	for_each_member(m, g)
+		nr += seen_votes(m->seen) && answers(v, m, n);
+	return 2 * nr > voters(g);
+}
+
+static bool may_lead(const struct volume *v, const struct node *n)
+{
+	const struct sight_member *m = copy_member(v, n);
+
+	return m && seen_votes(m->seen) && answers(v, m, n) && has_majority(v, &v->group, n);
+}
+
+bool group_is_led(struct volume *v)
+{
+	struct copy *copy;
+
+	if (!v->leader || may_lead(v, v->leader))
+		return v->leader;
+	copy = &v->leader->copy[v->nr];
+	/* One that has left has handed over.  One that was paused learns late that it is deposed. */
+	if (copy->state == COPY_UP && copy_member(v, v->leader)) {
+		copy->deposed_until = w.now + rnd(!w.calm && chance(300) ? 120 * SECOND : 2 * SECOND);
+		copy->view = v->group;
+	}
+	trace("v%u: n%u no longer leads", v->nr, v->leader->id);
+	v->leader = NULL;
+	return false;
+}
+
+static void elect(struct volume *v)
+{
+	struct node *n = node_of(v->group.member[rnd(v->group.nr)].machine);
+
+	if (n->copy[v->nr].index != v->index || !may_lead(v, n))
+		return;
+	trace("v%u: n%u leads", v->nr, n->id);
+	v->leader = n;
+	if (n->copy[v->nr].writes != v->writes)
+		fail("v%u has lost completed writes", v->nr);
+}
+
+/* Give the voters that answer all that the leader has. */
+static void replicate(struct volume *v)
+{
+	u64 writes = v->leader->copy[v->nr].writes;
+
+	for_each_member(m, &v->group) {
+		if (!seen_votes(m->seen) || !answers(v, m, v->leader))
+			continue;
+		member_copy(v, m)->index = v->index;
+		member_copy(v, m)->writes = writes;
+	}
+}
+
+static void commit(struct volume *v, const struct sight_group *g)
+{
+	v->index++;
+	replicate(v);
+	v->group = *g;
+	replicate(v);
+	v->changed_at = w.now;
+	v->most_voters = max(v->most_voters, voters(g));
+}
+
+static bool is_writing(const struct volume *v, const struct node *n)
+{
+	return n->device[v->nr].open && reaches(v->leader, n) && !(v->fenced >> n->nr & 1);
+}
+
+static bool waits(const struct volume *v, const struct sight_member *m)
+{
+	return m->replaces && is_writing(v, node_of(member_find(&v->group, m->replaces)->machine));
+}
+
+static enum seen judge(struct volume *v, const struct sight_member *m)
+{
+	struct copy *copy = member_copy(v, m);
+	bool votes = seen_votes(m->seen);
+
+	if (!answers(v, m, v->leader)) {
+		if (copy)
+			copy->ready_at = 0;
+		return votes ? SEEN_BAD : SEEN_SILENT;
+	}
+	copy->led_at = w.now;
+	copy->deposed_until = 0;
+	if (!copy->ready_at)
+		copy->ready_at = w.now + (votes ? (copy->index < v->index) * rnd(10 * SECOND) :
+					  rnd(v->writes ? 60 * SECOND : 3 * SECOND));
+	if (w.now < copy->ready_at)
+		return votes ? SEEN_BEHIND : SEEN_ARRIVING;
+	return votes ? SEEN_GOOD : waits(v, m) ? SEEN_WAITING : SEEN_ARRIVING;
+}
+
+static bool promote(struct volume *v, const struct sight_member *learner)
+{
+	struct sight_group g = v->group;
+	struct sight_member *m = member_find(&g, learner->id);
+
+	m->seen = SEEN_GOOD;
+	m->replaces = 0;
+	if (learner->replaces)
+		member_delete(&g, learner->replaces);
+	if (!has_majority(v, &g, v->leader))
+		return false;
+	trace("v%u: member %u on n%u votes, in place of %u", v->nr, learner->id, learner->machine,
+	      learner->replaces);
+	count.replaced += !!learner->replaces;
+	commit(v, &g);
+	return true;
+}
+
+static void tell_those_who_left(struct volume *v)
+{
+	for_each_machine(n) {
+		struct copy *copy = &n->copy[v->nr];
+
+		if (copy->state != COPY_UP || copy_member(v, n))
+			continue;
+		for_each_member(m, &v->group)
+			if (answers(v, m, n))
+				copy->state = COPY_LEFT;
+	}
+}
+
+void group_step(struct volume *v)
+{
+	if (!v->group.nr)
+		return;
+	tell_those_who_left(v);
+	if (!group_is_led(v))
+		elect(v);
+	if (!v->leader)
+		return;
+	for_each_member(m, &v->group)
+		m->seen = judge(v, m);
+	replicate(v);
+	for_each_member(m, &v->group)
+		if (m->seen == SEEN_ARRIVING && w.now >= member_copy(v, m)->ready_at && promote(v, m))
+			return;
+}
+
+void group_found(struct volume *v, struct node *n)
+{
+	struct copy *copy = &n->copy[v->nr];
+
+	oracle_found(v);
+	count.founded++;
+	count.founded_again += !!v->group.nr;
+	v->group = (struct sight_group){ 1, { { .id = 1, .machine = n->id, .seen = SEEN_GOOD } } };
+	v->leader = NULL;
+	v->next_id = 2;
+	v->index = 0;
+	v->most_voters = 1;
+	v->size = copy->room;
+	copy->member = 1;
+}
+
+static bool can_ask(struct volume *v, const struct node *asker)
+{
+	return group_is_led(v) && reaches(asker, v->leader) && !mishap();
+}
+
+bool group_list(struct volume *v, struct node *asker, struct sight_group *g)
+{
+	const struct sight_group *answer = can_ask(v, asker) ? &v->group : NULL;
+
+	for_each_machine(n) {
+		const struct copy *copy = &n->copy[v->nr];
+
+		if (copy->state == COPY_UP && w.now < copy->deposed_until && reaches(asker, n)) {
+			answer = &copy->view;
+			count.deposed_answers++;
+		}
+	}
+	if (!answer)
+		return false;
+	*g = *answer;
+	for_each_member(m, g)
+		m->seen = seen_votes(m->seen) ? SEEN_GOOD : SEEN_ARRIVING;
+	return true;
+}
+
+u32 group_join(struct volume *v, struct node *n, u32 replaces)
+{
+	const struct sight_member *old = member_find(&v->group, replaces);
+	struct sight_group g = v->group;
+
+	if (!can_ask(v, n) || g.nr == RAFTBLK_MEMBERS_LIMIT || n->copy[v->nr].room < v->size)
+		return 0;
+	if (replaces && (!old || old->replaces || group_replaces(&g, replaces)))
+		return 0;
+	for_each_member(m, &g)
+		if (m->machine == n->id && m != member_find(&g, replaces))
+			return 0;
+	trace("v%u: n%u joins as member %u, to replace %u", v->nr, n->id, v->next_id, replaces);
+	count.joined++;
+	count.replaced_itself += old && old->machine == n->id;
+	g.member[g.nr++] = (struct sight_member){ v->next_id, n->id, replaces, SEEN_SILENT };
+	v->shared = true;
+	v->next_id++;
+	commit(v, &g);
+	return mishap() ? 0 : v->next_id - 1;
+}
+
+bool group_remove(struct volume *v, struct node *asker, u32 id)
+{
+	const struct sight_member *m = member_find(&v->group, id);
+	struct sight_group g = v->group;
+
+	if (!can_ask(v, asker) || !m || group_replaces(&g, id))
+		return false;
+	if (member_copy(v, m) && is_writing(v, node_of(m->machine)))
+		return false;
+	member_delete(&g, id);
+	if (seen_votes(m->seen) && (voters(&v->group) <= v->copies || !has_majority(v, &g, v->leader)))
+		return false;
+	trace("v%u: member %u on n%u is removed", v->nr, id, m->machine);
+	count.dropped++;
+	commit(v, &g);
+	return !mishap();
+}
+
+bool group_resize(struct volume *v, struct node *asker, u64 size)
+{
+	if (!can_ask(v, asker) || size < v->size)
+		return false;
+	for_each_member(m, &v->group)
+		if (!answers(v, m, v->leader) || member_copy(v, m)->room < size)
+			return false;
+	count.resized++;
+	v->size = size;
+	return !mishap();
+}
+
+bool group_fence(struct volume *v, struct node *asker, struct node *user)
+{
+	if (!can_ask(v, asker) || is_writing(v, user))
+		return false;
+	trace("v%u: n%u is fenced", v->nr, user->id);
+	count.fenced++;
+	v->fenced |= 1 << user->nr;
+	return !mishap();
+}
+
+void group_write(struct volume *v, struct node *n)
+{
+	if (!group_is_led(v) || !is_writing(v, n))
+		return;
+	if (v->deleted)
+		fail("n%u writes to v%u, which is deleted", n->id, v->nr);
+	count.writes++;
+	v->writes++;
+	v->used = min(v->used + (8 << 20), v->size);
+	v->leader->copy[v->nr].writes++;
+	v->index++;
+	replicate(v);
+}

@@ -1,0 +1,216 @@
+// SPDX-License-Identifier: GPL-2.0
+/* What must never happen.  Nothing here asks the code under test for its judgement. */
+#include "world.h"
+
+#define AT_ONCE	2
+
+static bool is_drained(const struct catalog *c, u32 id)
+{
+	const struct pool_machine *m = catalog_machine(c, id);
+
+	return m && m->drained;
+}
+
+/* @machines, @away: a bit for each node */
+bool is_storm(u32 machines, u32 away, const struct catalog *c)
+{
+	for_each_machine(n)
+		if (is_drained(c, n->id))
+			machines &= ~(1 << n->nr);
+	away = __builtin_popcount(away & machines);
+	return away >= 2 && 3 * away > __builtin_popcount(machines);
+}
+
+static bool sees_storm(const struct sight *s, const struct catalog *c)
+{
+	u32 machines = 0, away = 0;
+
+	for (const struct sight_machine *m = s->machine; m < s->machine + s->nr_machines; m++) {
+		machines |= 1 << (m->id - 1);
+		away |= m->away << (m->id - 1);
+	}
+	return away && is_storm(machines, away, c);
+}
+
+static bool is_fine(enum seen seen)
+{
+	return seen != SEEN_ABSENT && seen != SEEN_SILENT && seen != SEEN_BAD;
+}
+
+void oracle_watched(struct process *p)
+{
+	struct node *n = p->node;
+
+	if (!p->has_catalog || sees_storm(p->sight, p->catalog)) {
+		count.storms += p->has_catalog;
+		n->storm_at = p->sight->now;
+	}
+	if (!p->has_catalog)
+		return;
+	catalog_for_each(r, p->catalog, RECORD_VOLUME)
+		volume_for_each_place(place, &r->volume)
+			if (is_fine(place->seen))
+				n->fine_at[volume_of(r->volume.uuid)->nr][place->machine - 1] = p->sight->now;
+}
+
+/* The tend @p no longer wants the copy at @place. */
+static void check_given_up(const struct process *p, u32 volume, const struct place *place)
+{
+	const struct sight_machine *m = sight_machine(p->sight, place->machine);
+	u64 since = p->node->fine_at[volume][place->machine - 1];
+
+	if (is_drained(&stored, place->machine))
+		return;
+	if (sees_storm(p->sight, &stored))
+		fail("v%u: the copy of n%u is given up in a storm", volume, place->machine);
+	/* A copy that was never begun may be made elsewhere at once. */
+	if (place->seen == SEEN_ABSENT && !m->away)
+		return;
+	count.given_up++;
+	if (m->away)
+		since = min(since, p->sight->now - min(p->sight->now, m->away_ms));
+	since = max(since, p->node->storm_at);
+	if (is_fine(place->seen) || p->sight->now < since + catalog_replace_after(&stored))
+		fail("v%u: the copy of n%u is given up too early", volume, place->machine);
+}
+
+/* Does @v say that @machine is being filled, and that there is a leader to fill it? */
+static bool fills(const struct sight *s, const struct pool_volume *v, u32 machine)
+{
+	const struct place *place = volume_place(v, machine);
+	bool led = false;
+
+	volume_for_each_place(q, v)
+		led |= q->own == OWN_WORKS && seen_votes(q->seen) && sight_hears(s, q->machine);
+	return led && v->state == VOLUME_READY && place && place->wanted && place->seen <= SEEN_ARRIVING;
+}
+
+/* The tend @p has chosen @machine for the volume in @chosen. */
+static void check_chosen(const struct process *p, const struct record *chosen, u32 machine)
+{
+	u32 others = 0;
+
+	/* The records are revised in their order. */
+	catalog_for_each(r, p->catalog, RECORD_VOLUME)
+		if (r != chosen)
+			others += fills(p->sight, r < chosen ? &r->volume :
+					&stored.record[r - p->catalog->record].volume, machine);
+	if (others >= AT_ONCE)
+		fail("n%u is chosen for a third rebuild at once", machine);
+	if (is_drained(&stored, machine) || !sight_hears(p->sight, machine))
+		fail("n%u is chosen, although it is drained or away", machine);
+}
+
+void oracle_revised(const struct process *p)
+{
+	catalog_for_each(r, p->catalog, RECORD_VOLUME) {
+		const struct pool_volume *v = &r->volume, *old = catalog_volume(&stored, v->uuid);
+
+		if (!old || v->state != VOLUME_READY)
+			continue;
+		volume_for_each_place(place, v) {
+			bool was_wanted = volume_wants(old, place->machine);
+
+			if (was_wanted && !place->wanted)
+				check_given_up(p, volume_of(v->uuid)->nr, place);
+			if (!was_wanted && place->wanted && place->seen == SEEN_ABSENT)
+				check_chosen(p, r, place->machine);
+		}
+	}
+}
+
+static void check_deleted(struct volume *v)
+{
+	count.deleted++;
+	v->deleted = true;
+	for_each_node(n)
+		if (n->in_pool && n->device[v->nr].listed && !(v->fenced >> n->nr & 1))
+			fail("v%u is deleted while n%u can write", v->nr, n->id);
+}
+
+static void check_volume(const struct pool_volume *record)
+{
+	struct volume *v = volume_of(record->uuid);
+	u32 wanted = 0;
+
+	v->was_ready |= record->state == VOLUME_READY;
+	if (record->state == VOLUME_DELETED && !v->deleted)
+		check_deleted(v);
+	if (record->state == VOLUME_DELETED)
+		return;
+	if (v->deleted)
+		fail("v%u was deleted, and is back", v->nr);
+	catalog_for_each(r, &stored, RECORD_VOLUME)
+		if (&r->volume != record && r->volume.state != VOLUME_DELETED &&
+		    !strcmp(r->volume.name, record->name))
+			fail("two volumes are called %s", record->name);
+	volume_for_each_place(p, record)
+		wanted += p->wanted;
+	if (wanted > v->copies)
+		fail("v%u wants too many machines", v->nr);
+}
+
+void oracle_stored(const struct record *old, const struct record *new)
+{
+	if (old->kind == RECORD_DAMAGED || new->kind == RECORD_DAMAGED)
+		fail("a damaged record is written, or written over");
+	if (old->kind == RECORD_VOLUME && old->volume.state != VOLUME_DELETED &&
+	    (new->kind != RECORD_VOLUME || memcmp(old->volume.uuid, new->volume.uuid, 16)))
+		fail("the record of v%u is written over", volume_of(old->volume.uuid)->nr);
+	if (new->kind == RECORD_VOLUME)
+		check_volume(&new->volume);
+}
+
+void oracle_found(const struct volume *v)
+{
+	if (v->was_ready || v->shared || v->writes)
+		fail("v%u is founded again after it could be used", v->nr);
+}
+
+/* Is @v being rebuilt on the machine of @p, and can its tend know that? */
+static bool is_rebuilding(const struct process *p, const struct volume *v)
+{
+	const struct pool_volume *record = catalog_volume(p->catalog, v->uuid);
+	const struct place *place = record ? volume_place(record, p->node->id) : NULL;
+	const struct sight_member *m = copy_member(v, p->node);
+	const struct sight_copy *seen = sight_copy(p->sight, v->uuid);
+
+	if (!m || m->seen != SEEN_ARRIVING || !place || record->state != VOLUME_READY)
+		return false;
+	return !seen || (seen->state == COPY_UP && !seen->leaderless &&
+			 (place->seen == SEEN_ARRIVING || !is_fine(place->seen)));
+}
+
+void oracle_join(const struct process *p)
+{
+	u32 others = 0;
+
+	for_each_volume(v)
+		others += is_rebuilding(p, v);
+	if (others >= AT_ONCE && catalog_volume(p->catalog, p->volume->uuid)->state == VOLUME_READY)
+		fail("n%u begins a third rebuild at once, of v%u", p->node->id, p->volume->nr);
+}
+
+void oracle_free(const struct volume *v, const struct node *n)
+{
+	if (!v->deleted && copy_member(v, n))
+		fail("n%u frees its copy of v%u, which is a member", n->id, v->nr);
+}
+
+void oracle_attach(const struct volume *v)
+{
+	if (2 * v->most_voters <= v->copies)
+		fail("v%u is attached before a majority of its copies vote", v->nr);
+}
+
+/* The machine @n answers, and is removed from the pool. */
+void oracle_remove(const struct node *n)
+{
+	for_each_volume(v) {
+		const struct sight_member *m = copy_member(v, n);
+
+		if (m && seen_votes(m->seen) && !v->deleted && !v->orphan)
+			fail("n%u is removed while it votes in v%u, which has %u members", n->id,
+			     v->nr, v->group.nr);
+	}
+}

@@ -1,0 +1,139 @@
+// SPDX-License-Identifier: GPL-2.0
+/* The catalog on the root's device, and the exclusive right to write it. */
+#include <stdio.h>
+
+#include "../../userspace/pool/orders.h"
+#include "world.h"
+
+static const u8 pool[16] = "a pool";
+
+/* What the bytes on the device decode to. */
+struct catalog stored;
+
+static void trace_volume(const struct pool_volume *v)
+{
+	static const char *const states[] = { "new", "founded", "ready", "deleted" };
+	static const char *const seen[] = {
+		"absent", "arriving", "waiting", "silent", "good", "behind", "bad"
+	};
+	static const char *const own[] = { "none", "works", "leaderless", "broken", "refused" };
+
+	printf("\t\tv%u %s, %u copies, %u users:", volume_of(v->uuid)->nr, states[v->state],
+	       v->copies, v->nr_users);
+	volume_for_each_place(p, v)
+		printf(" %cn%u %s/%s", p->wanted ? '+' : '-', p->machine, seen[p->seen], own[p->own]);
+	putchar('\n');
+}
+
+static void trace_record(const struct record *r)
+{
+	if (r->kind == RECORD_VOLUME)
+		trace_volume(&r->volume);
+	else if (r->kind == RECORD_MACHINE)
+		printf("\t\tn%u%s, %u %% full, trouble %u, error '%s'\n", r->machine.id,
+		       r->machine.drained ? " drained" : "", r->machine.space.data,
+		       r->machine.space.trouble, r->machine.error);
+}
+
+static void put(u32 slot, const u8 *bytes)
+{
+	record_decode(&stored.record[slot], pool, bytes);
+	stored.nr = SLOTS;
+	while (stored.nr && stored.record[stored.nr - 1].kind == RECORD_BLANK)
+		stored.nr--;
+}
+
+void store_init(void)
+{
+	u8 bytes[RECORD_BYTES];
+
+	memset(&stored, 0, offsetof(struct catalog, record[SLOTS]));
+	order_replace_after(&stored, w.replace_after);
+	record_encode(&stored.record[0], pool, bytes);
+	put(0, bytes);
+}
+
+bool store_read(struct process *p)
+{
+	p->has_catalog = p->node->has_root;
+	p->slot = 0;
+	if (p->has_catalog)
+		memcpy(p->catalog, &stored, (u8 *)&stored.record[stored.nr] - (u8 *)&stored);
+	return p->has_catalog;
+}
+
+bool store_is_changed(const struct process *p)
+{
+	u8 bytes[RECORD_BYTES];
+
+	for (u32 i = 0; i < p->catalog->nr; i++)
+		if (record_encode(&p->catalog->record[i], pool, bytes))
+			return true;
+	return false;
+}
+
+bool store_take(struct process *p)
+{
+	if (!w.holder && p->node->has_root)
+		w.holder = p;
+	return w.holder == p;
+}
+
+void store_release(struct process *p)
+{
+	if (w.holder == p)
+		w.holder = NULL;
+}
+
+static void write_record(const struct process *p, u32 slot, const u8 *bytes)
+{
+	struct record old = stored.record[slot];
+
+	if (slot >= SLOTS)
+		fail("the catalog keeps growing");
+	put(slot, bytes);
+	w.written_at = w.now;
+	trace("n%u writes record %u, of kind %u", p->node->id, slot, stored.record[slot].kind);
+	if (tracing)
+		trace_record(&stored.record[slot]);
+	oracle_stored(&old, &stored.record[slot]);
+}
+
+int store_write(struct process *p)
+{
+	u8 bytes[RECORD_BYTES];
+
+	while (p->slot < p->catalog->nr) {
+		u32 slot = p->slot++;
+
+		if (!record_encode(&p->catalog->record[slot], pool, bytes))
+			continue;
+		if (w.holder != p || mishap())
+			return -1;
+		write_record(p, slot, bytes);
+		return mishap() ? -1 : 1;
+	}
+	return 0;
+}
+
+/* Not under a writer, which would only mend the record or not, as if it had come later. */
+void store_damage(void)
+{
+	u32 slot = rnd(stored.nr);
+	struct record *r = &stored.record[slot];
+	u8 bytes[RECORD_BYTES] = { 0 };
+
+	if (w.holder || r->kind == RECORD_DAMAGED)
+		return;
+	if (r->kind == RECORD_VOLUME)
+		volume_of(r->volume.uuid)->orphan = true;
+	if (chance(500)) {
+		memcpy(bytes, r->stored, sizeof(bytes));
+		bytes[rnd(sizeof(bytes))] ^= 1 << rnd(8);
+	}
+	trace("record %u is destroyed", slot);
+	put(slot, bytes);
+	if (r->kind != RECORD_DAMAGED && r->kind != RECORD_BLANK)
+		fail("a damaged record passes for a good one");
+	count.damaged++;
+}
