@@ -6,24 +6,29 @@
 
 #define RESTART_PERCENT	99	/* a copy that stopped in a fuller thin pool would stop again */
 
-/* The chores are collected kind by kind, so that the list has the most urgent ones. */
+/*
+ * The chores are collected kind by kind, so that the list has the most urgent ones.
+ * @rebuilds: those that this machine has begun, and those in the list
+ */
 struct list {
 	const struct sight *s;
 	const struct memory *m;
 	enum chore_kind kind;
 	u32 nr;
+	u32 rebuilds;
 	struct chore *chores;
 };
 
-static void add(struct list *l, enum chore_kind kind, const u8 *uuid, u32 member)
+static bool add(struct list *l, enum chore_kind kind, const u8 *uuid, u32 member)
 {
 	struct chore *chore = &l->chores[l->nr];
 
 	if (kind != l->kind || l->nr == CHORES_MAX || !memory_is_due(l->m, uuid, l->s->now))
-		return;
+		return false;
 	*chore = (struct chore){ .kind = kind, .member = member };
 	memcpy(chore->uuid, uuid, sizeof(chore->uuid));
 	l->nr++;
+	return true;
 }
 
 /* ---- as a volume's leader ---- */
@@ -96,6 +101,21 @@ static void add_for_copy(struct list *l, const struct pool_volume *v, const stru
 		add_for_group(l, v, copy);
 }
 
+/* Count this machine's copies that have a leader, but have not caught up yet. */
+static u32 rebuilds_begun(const struct sight *s, const struct catalog *c)
+{
+	u32 nr = 0;
+
+	for (const struct sight_copy *copy = s->copy; copy < s->copy + s->nr_copies; copy++) {
+		const struct pool_volume *v = catalog_volume(c, copy->uuid);
+		const struct place *p = v && v->state == VOLUME_READY ? volume_place(v, s->self) : NULL;
+
+		nr += p && copy->state == COPY_UP && !copy->leaderless && p->seen != SEEN_WAITING &&
+		      p->seen != SEEN_GOOD && p->seen != SEEN_BEHIND;
+	}
+	return nr;
+}
+
 /*
  * No other machine has a copy of a new volume, and nobody has used it.  So the founder may begin
  * again as often as it has to.  Later, a lost copy comes only from the group.
@@ -108,8 +128,11 @@ static void add_for_missing(struct list *l, const struct pool_volume *v)
 		return;
 	if (v->state == VOLUME_NEW && v->founder == s->self)
 		add(l, CHORE_FOUND, v->uuid, 0);
-	else if (v->state != VOLUME_NEW && volume_is_led(s, v))
+	else if (v->state == VOLUME_FOUNDED && volume_is_led(s, v))
 		add(l, CHORE_JOIN, v->uuid, 0);
+	/* A machine with a new disk is wanted by many volumes at once. */
+	else if (v->state == VOLUME_READY && volume_is_led(s, v) && l->rebuilds < REBUILDS_AT_ONCE)
+		l->rebuilds += add(l, CHORE_JOIN, v->uuid, 0);
 }
 
 static void add_for_device(struct list *l, const struct pool_volume *v, const struct sight_device *d)
@@ -124,7 +147,7 @@ u32 chores_list(const struct sight *s, const struct catalog *c, const struct mem
 		struct chore chores[CHORES_MAX])
 {
 	static const u8 no_volume[16];
-	struct list l = { .s = s, .m = m, .chores = chores };
+	struct list l = { .s = s, .m = m, .rebuilds = c ? rebuilds_begun(s, c) : 0, .chores = chores };
 
 	for (; l.kind < CHORE_KINDS; l.kind++) {
 		if (s->knows_copies && s->space.trouble == THIN_MISSING && !s->nr_copies && c)
