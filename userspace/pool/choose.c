@@ -47,19 +47,25 @@ enum unfit machine_unfit(const struct sight *s, const struct catalog *c, u32 mac
 	       m->space.data + bytes / (m->space.bytes / 100) >= POOL_FULL_PERCENT ? UNFIT_FULL : FIT;
 }
 
+/* A copy that was to leave, and still works, can simply stay. */
+static bool may_stay(const struct place *p)
+{
+	return p && !p->wanted && p->seen == SEEN_GOOD;
+}
+
 enum unfit machine_unfit_for(const struct sight *s, const struct catalog *c, u32 machine,
 			     const struct pool_volume *v)
 {
 	const struct place *p = volume_place(v, machine);
-	/* A copy that was to leave, and still works, can simply stay. */
-	bool stays = p && !p->wanted && p->seen == SEEN_GOOD;
+	bool stays = may_stay(p);
 	u64 bytes = v->used;
 	u32 nr = rebuilds(s, c, machine, &bytes);
 	enum unfit why = machine_unfit(s, c, machine, stays ? 0 : bytes);
 
 	if (why || stays)
 		return why;
-	if (p || v->nr_places == ARRAY_SIZE(v->place))
+	/* A machine that has lost its copy keeps its place until its member is replaced. */
+	if (p ? p->wanted || p->own != OWN_NONE : v->nr_places == ARRAY_SIZE(v->place))
 		return UNFIT_HAS_ONE;
 	return v->state == VOLUME_READY && nr >= REBUILDS_AT_ONCE ? UNFIT_BUSY : FIT;
 }
@@ -67,20 +73,25 @@ enum unfit machine_unfit_for(const struct sight *s, const struct catalog *c, u32
 u32 machine_choose(const struct sight *s, const struct catalog *c, const struct pool_volume *v)
 {
 	double least = 0;
-	u32 best = 0;
+	u32 best = 0, given_up = 0;
 
 	for (const struct sight_machine *m = s->machine; m < s->machine + s->nr_machines; m++) {
 		double share;
 
 		if (machine_unfit_for(s, c, m->id, v))
 			continue;
-		if (volume_place(v, m->id))
+		if (may_stay(volume_place(v, m->id)))
 			return m->id;
+		/* It has failed this volume before, so it is the last resort. */
+		if (volume_place(v, m->id)) {
+			given_up = m->id;
+			continue;
+		}
 		share = (double)catalog_promised(c, m->id) / catalog_machine(c, m->id)->space.bytes;
 		if (!best || share < least) {
 			best = m->id;
 			least = share;
 		}
 	}
-	return best;
+	return best ?: given_up;
 }
