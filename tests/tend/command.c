@@ -254,15 +254,6 @@ void command_drain(struct node *n, struct node *target, bool drained)
 	change(&n->command, drain, process_end);
 }
 
-static bool is_needed(const struct process *p, const struct pool_volume *v)
-{
-	const struct place *place = volume_place(v, p->target->id);
-
-	if (!place || v->state == VOLUME_DELETED)
-		return false;
-	return place->wanted || seen_votes(place->seen);
-}
-
 /* It changes no record, but holds the right, so that the machine gets no copy meanwhile. */
 static int remove_node(struct process *p)
 {
@@ -270,9 +261,8 @@ static int remove_node(struct process *p)
 
 	if (!n->in_pool || n == p->node || !root_survives_without(n))
 		return -EINVAL;
-	catalog_for_each(r, p->catalog, RECORD_VOLUME)
-		if (is_needed(p, &r->volume))
-			return -EBUSY;
+	if (volume_that_needs(p->catalog, p->sight, n->id))
+		return -EBUSY;
 	if (reaches(p->node, n))
 		oracle_remove(n);
 	count.removed++;

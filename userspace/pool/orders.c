@@ -103,3 +103,16 @@ int order_replace_after(struct catalog *c, u64 ms)
 	settings->replace_after_ms = ms;
 	return 0;
 }
+
+const struct pool_volume *volume_that_needs(const struct catalog *c, const struct sight *s,
+					    u32 machine)
+{
+	catalog_for_each(r, c, RECORD_VOLUME) {
+		const struct place *p = volume_place(&r->volume, machine);
+
+		if (p && r->volume.state != VOLUME_DELETED &&
+		    (p->wanted || seen_votes(p->seen) || sight_hears(s, machine)))
+			return &r->volume;
+	}
+	return NULL;
+}

@@ -28,4 +28,11 @@ int order_delete(struct catalog *c, const u8 *uuid, const u32 *fenced, u32 nr);
 int order_drain(struct catalog *c, u32 machine, bool drained);
 int order_replace_after(struct catalog *c, u64 ms);
 
+/*
+ * Return a volume for whose sake @machine must stay in the pool, or NULL.  One that answers has to
+ * give up its places itself, because its copy may have got the vote since the leader last reported.
+ */
+const struct pool_volume *volume_that_needs(const struct catalog *c, const struct sight *s,
+					    u32 machine);
+
 #endif /* RAFTBLK_TOOL_ORDERS_H */
