@@ -2,6 +2,11 @@
 /* What goes wrong, and what the users do meanwhile.  Each seed has only some kinds of faults. */
 #include "world.h"
 
+/* In @w.faults, above the bits for the table faults[]. */
+#define AT_REPLACEMENTS	(1U << 29)
+#define DELETES_BEHIND	(1U << 30)
+#define REMOVES_AT_ONCE	(1U << 31)
+
 static u64 a_while(void)
 {
 	return w.now + rnd(chance(500) ? 30 * SECOND : 4 * w.replace_after);
@@ -106,6 +111,23 @@ static void lose_copy(void)
 	n->copy[v->nr] = (struct copy){ 0 };
 }
 
+/* The copy that is to leave is lost, and the machine that was to take over falls out. */
+static void spoil_replacement(void)
+{
+	for_each_volume(v) {
+		for_each_member(m, &v->group) {
+			struct node *n = node_of(m->machine);
+
+			if (group_replaces(&v->group, m->id) && chance(100)) {
+				trace("v%u: n%u loses its copy", v->nr, n->id);
+				n->copy[v->nr] = (struct copy){ 0 };
+			}
+			if (m->replaces && chance(100))
+				command_drain(any_machine(), n, true);
+		}
+	}
+}
+
 static void new_disk(void)
 {
 	struct node *n = any_machine();
@@ -188,6 +210,8 @@ void faults_step(void)
 	/* The pool first gets some volumes. */
 	if (!w.calm && w.now > 50 * SECOND && w.faults >> kind & 1 && chance(60))
 		faults[kind]();
+	if (!w.calm && w.faults & AT_REPLACEMENTS)
+		spoil_replacement();
 }
 
 static void create(void)
@@ -219,6 +243,21 @@ static void remove_drained(void)
 			command_remove(any_machine(), node_of(r->machine.id));
 }
 
+/* Chance alone seldom needs a fence, or has an attach meet one. */
+static void delete_behind_user(void)
+{
+	struct node *admin = any_machine();
+	struct volume *v = any_volume();
+
+	for_each_node(n) {
+		if (!n->device[v->nr].listed || reaches(admin, n))
+			continue;
+		command_delete(admin, v);
+		if (chance(300))
+			command_attach(any_node(), v);
+	}
+}
+
 void users_step(void)
 {
 	if (w.now > 25 * SECOND && chance(w.nr_volumes < 5 ? 200 : 10))
@@ -231,7 +270,9 @@ void users_step(void)
 		command_resize(any_machine(), any_volume());
 	if (chance(10))
 		command_delete(any_machine(), any_volume());
-	if (w.faults >> 31 && chance(200))
+	if (w.faults & DELETES_BEHIND && chance(100))
+		delete_behind_user();
+	if (w.faults & REMOVES_AT_ONCE && chance(200))
 		remove_drained();
 	for_each_node(n)
 		for_each_volume(v)

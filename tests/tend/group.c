@@ -137,7 +137,6 @@ static enum seen judge(struct volume *v, const struct sight_member *m)
 		return votes ? SEEN_BAD : SEEN_SILENT;
 	}
 	copy->led_at = w.now;
-	copy->deposed_until = 0;
 	if (!copy->ready_at)
 		copy->ready_at = w.now + (votes ? (copy->index < v->index) * rnd(10 * SECOND) :
 					  rnd(v->writes ? 60 * SECOND : 3 * SECOND));

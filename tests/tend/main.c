@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: GPL-2.0
-/* Runs the seeds. */
+/* Runs the seeds, up to the first that fails. */
 #include <setjmp.h>
 #include <stdarg.h>
 #include <stdio.h>
@@ -8,7 +8,6 @@
 #include "world.h"
 
 #define ENOUGH_SEEDS	2000	/* for each counter to move */
-#define MAX_FAILURES	10
 
 struct world w;
 struct counters count;
@@ -127,7 +126,7 @@ int main(int argc, char **argv)
 		fprintf(stderr, "usage: %s [--trace] --seed N | --seeds [FIRST..]LAST\n", argv[0]);
 		return 2;
 	}
-	for (seed = first; seed <= last && failed < MAX_FAILURES; seed++) {
+	for (seed = first; seed <= last && !failed; seed++) {
 		if (seed_passes())
 			passed++;
 		else
