@@ -90,8 +90,12 @@ static void add_for_copy(struct list *l, const struct pool_volume *v, const stru
 	if (copy->state == COPY_BLANK || copy->state == COPY_LEFT ||
 	    (v && v->state == VOLUME_DELETED))
 		add(l, CHORE_FREE, copy->uuid, 0);
-	/* A copy that does not run cannot be told that it has left. */
-	else if (copy->state != COPY_UP && p && !p->wanted && p->seen == SEEN_ABSENT)
+	/*
+	 * A copy that does not run cannot be told that it has left.  But without a leader the record
+	 * may be out of date, and the group may need this copy's vote.
+	 */
+	else if (copy->state != COPY_UP && p && !p->wanted && p->seen == SEEN_ABSENT &&
+		 volume_is_led(l->s, v))
 		add(l, CHORE_FREE_IF_LEFT, copy->uuid, 0);
 	else if (may_start(l->s, copy))
 		add(l, CHORE_START, copy->uuid, 0);
