@@ -73,8 +73,9 @@ bool group_is_led(struct volume *v)
 	copy = &v->leader->copy[v->nr];
 	/* One that has left has handed over.  One that was paused learns late that it is deposed. */
 	if (copy->state == COPY_UP && copy_member(v, v->leader)) {
-		copy->deposed_until = w.now + rnd(!w.calm && chance(300) ? 120 * SECOND : 2 * SECOND);
+		copy->deposed_until = w.now + rnd(!w.calm && chance(300) ? 600 * SECOND : 2 * SECOND);
 		copy->view = v->group;
+		copy->view_next_id = v->next_id;
 	}
 	trace("v%u: n%u no longer leads", v->nr, v->leader->id);
 	v->leader = NULL;
@@ -214,24 +215,27 @@ static bool can_ask(struct volume *v, const struct node *asker)
 	return group_is_led(v) && reaches(asker, v->leader) && !mishap();
 }
 
-bool group_list(struct volume *v, struct node *asker, struct sight_group *g)
+u32 group_list(struct volume *v, struct node *asker, struct sight_group *g)
 {
 	const struct sight_group *answer = can_ask(v, asker) ? &v->group : NULL;
+	u32 next_id = v->next_id;
 
 	for_each_machine(n) {
 		const struct copy *copy = &n->copy[v->nr];
 
-		if (copy->state == COPY_UP && w.now < copy->deposed_until && reaches(asker, n)) {
+		if (copy->state == COPY_UP && w.now < copy->deposed_until && reaches(asker, n) &&
+		    chance(500)) {
 			answer = &copy->view;
+			next_id = copy->view_next_id;
 			count.deposed_answers++;
 		}
 	}
 	if (!answer)
-		return false;
+		return 0;
 	*g = *answer;
 	for_each_member(m, g)
 		m->seen = seen_votes(m->seen) ? SEEN_GOOD : SEEN_ARRIVING;
-	return true;
+	return next_id;
 }
 
 u32 group_join(struct volume *v, struct node *n, u32 replaces)

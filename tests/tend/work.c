@@ -85,8 +85,10 @@ static void free_copy(struct process *p)
 static void free_if_left(struct process *p)
 {
 	struct sight_group g;
+	u32 next_id = group_list(p->volume, p->node, &g);
 
-	if (!group_list(p->volume, p->node, &g) || group_member_on(&g, p->node->id)) {
+	/* A deposed leader may never have heard of this member. */
+	if (copy_of(p)->member >= next_id || group_member_on(&g, p->node->id)) {
 		end(p, false);
 		return;
 	}

@@ -25,7 +25,7 @@
  * @index, @writes: how many of the group's entries and of the completed writes it has
  * @ready_at: when it will have caught up; 0 while no leader reaches it
  * @led_at: when it last had a leader
- * @deposed_until, @view: until then it believes that it still leads these members
+ * @deposed_until, @view, @view_next_id: until then it believes that it still leads these members
  */
 struct copy {
 	bool exists;
@@ -39,6 +39,7 @@ struct copy {
 	u64 led_at;
 	u64 deposed_until;
 	struct sight_group view;
+	u32 view_next_id;
 };
 
 /* @listed: in the machine's file of attached volumes.  @open: a program writes to it */
@@ -270,7 +271,8 @@ const struct sight_member *copy_member(const struct volume *v, const struct node
 void group_found(struct volume *v, struct node *n);
 void group_step(struct volume *v);
 bool group_is_led(struct volume *v);
-bool group_list(struct volume *v, struct node *asker, struct sight_group *g);
+/* Return the id that the next member will get, or 0.  A deposed leader may answer. */
+u32 group_list(struct volume *v, struct node *asker, struct sight_group *g);
 /* Return the new member's id, or 0. */
 u32 group_join(struct volume *v, struct node *n, u32 replaces);
 bool group_remove(struct volume *v, struct node *asker, u32 id);

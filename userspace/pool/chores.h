@@ -12,7 +12,7 @@ enum chore_kind {
 	CHORE_DETACH,		/* the volume is deleted, so its device goes, even if it is open */
 	CHORE_DROP,		/* remove a member from the group that this machine leads */
 	CHORE_FREE,		/* remove the logical volume, once its device is closed */
-	CHORE_FREE_IF_LEFT,	/* the same, if the group's leader lists no member on this machine */
+	CHORE_FREE_IF_LEFT,	/* the same, if the group's leader knows that its member has left */
 	CHORE_MAKE_THIN,	/* make the thin pool */
 	CHORE_FOUND,		/* make the first copy */
 	CHORE_JOIN,		/* make another one, as join_plan() says */
