@@ -60,7 +60,8 @@ static void change(struct process *p, int (*order)(struct process *p), step_fn *
 	process_next(p, change_begin);
 }
 
-static struct process *begin(struct node *n, const char *verb, struct volume *v, struct node *target)
+static struct process *begin(struct node *n, const char *verb, struct volume *v,
+			     struct node *target)
 {
 	struct process *p = &n->command;
 
@@ -72,6 +73,11 @@ static struct process *begin(struct node *n, const char *verb, struct volume *v,
 	p->nr_users = 0;
 	p->nr_fenced = 0;
 	return p;
+}
+
+static const struct pool_volume *read_record(struct process *p)
+{
+	return store_read(p) ? catalog_volume(p->catalog, p->volume->uuid) : NULL;
 }
 
 /* ---- delete ---- */
@@ -93,7 +99,7 @@ static void fence_next(struct process *p)
 
 static void find_users(struct process *p)
 {
-	const struct pool_volume *v = store_read(p) ? catalog_volume(p->catalog, p->volume->uuid) : NULL;
+	const struct pool_volume *v = read_record(p);
 
 	while (v && p->nr_users < v->nr_users && !reaches(p->node, node_of(v->user[p->nr_users]))) {
 		p->user[p->nr_users] = v->user[p->nr_users];
@@ -138,7 +144,7 @@ static int create(struct process *p)
 
 static void wait_until_ready(struct process *p)
 {
-	const struct pool_volume *v = store_read(p) ? catalog_volume(p->catalog, p->volume->uuid) : NULL;
+	const struct pool_volume *v = read_record(p);
 	bool hopeless = w.now > p->deadline;
 
 	if (v)

@@ -32,7 +32,8 @@ static bool has_kept_majority(const struct volume *v)
 
 	for_each_member(m, &v->group) {
 		voters += seen_votes(m->seen);
-		left += seen_votes(m->seen) && member_copy(v, m) && is_usable(node_of(m->machine), v);
+		left += seen_votes(m->seen) && member_copy(v, m) &&
+			is_usable(node_of(m->machine), v);
 	}
 	return 2 * left > voters;
 }
@@ -43,7 +44,8 @@ static bool has_hope(const struct volume *v, const struct pool_volume *record)
 	u32 fit = 0;
 
 	for_each_machine(n)
-		fit += is_fit(n, v) && (record->state == VOLUME_READY || volume_wants(record, n->id));
+		fit += is_fit(n, v) &&
+		       (record->state == VOLUME_READY || volume_wants(record, n->id));
 	return fit >= v->copies && (record->state == VOLUME_NEW || has_kept_majority(v));
 }
 

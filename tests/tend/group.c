@@ -71,9 +71,9 @@ bool group_is_led(struct volume *v)
 	if (!v->leader || may_lead(v, v->leader))
 		return v->leader;
 	copy = &v->leader->copy[v->nr];
-	/* One that has left has handed over.  One that was paused learns late that it is deposed. */
+	/* One that has left has handed over.  One that was paused learns of its end late. */
 	if (copy->state == COPY_UP && copy_member(v, v->leader)) {
-		copy->deposed_until = w.now + rnd(!w.calm && chance(300) ? 600 * SECOND : 2 * SECOND);
+		copy->deposed_until = w.now + rnd((!w.calm && chance(300) ? 600 : 2) * SECOND);
 		copy->view = v->group;
 		copy->view_next_id = v->next_id;
 	}
@@ -190,7 +190,8 @@ void group_step(struct volume *v)
 		m->seen = judge(v, m);
 	replicate(v);
 	for_each_member(m, &v->group)
-		if (m->seen == SEEN_ARRIVING && w.now >= member_copy(v, m)->ready_at && promote(v, m))
+		if (m->seen == SEEN_ARRIVING && w.now >= member_copy(v, m)->ready_at &&
+		    promote(v, m))
 			return;
 }
 
@@ -270,7 +271,8 @@ bool group_remove(struct volume *v, struct node *asker, u32 id)
 	if (member_copy(v, m) && is_writing(v, node_of(m->machine)))
 		return false;
 	member_delete(&g, id);
-	if (seen_votes(m->seen) && (voters(&v->group) <= v->copies || !has_majority(v, &g, v->leader)))
+	if (seen_votes(m->seen) &&
+	    (voters(&v->group) <= v->copies || !has_majority(v, &g, v->leader)))
 		return false;
 	trace("v%u: member %u on n%u is removed", v->nr, id, m->machine);
 	count.dropped++;

@@ -99,7 +99,8 @@ static bool show_counters(void)
 {
 	bool all = true;
 
-#define SHOW(name) all &= !!count.name, printf("# %-16s %llu\n", #name, (unsigned long long)count.name);
+#define SHOW(name) \
+	all &= !!count.name, printf("# %-16s %llu\n", #name, (unsigned long long)count.name);
 	COUNTERS(SHOW)
 	return all;
 }

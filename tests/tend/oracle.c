@@ -47,10 +47,13 @@ void oracle_watched(struct process *p)
 	}
 	if (!p->has_catalog)
 		return;
-	catalog_for_each(r, p->catalog, RECORD_VOLUME)
+	catalog_for_each(r, p->catalog, RECORD_VOLUME) {
+		u64 *fine_at = n->fine_at[volume_of(r->volume.uuid)->nr];
+
 		volume_for_each_place(place, &r->volume)
 			if (is_fine(place->seen))
-				n->fine_at[volume_of(r->volume.uuid)->nr][place->machine - 1] = p->sight->now;
+				fine_at[place->machine - 1] = p->sight->now;
+	}
 }
 
 /* The tend @p no longer wants the copy at @place. */
@@ -82,7 +85,8 @@ static bool fills(const struct sight *s, const struct pool_volume *v, u32 machin
 
 	volume_for_each_place(q, v)
 		led |= q->own == OWN_WORKS && seen_votes(q->seen) && sight_hears(s, q->machine);
-	return led && v->state == VOLUME_READY && place && place->wanted && place->seen <= SEEN_ARRIVING;
+	return led && v->state == VOLUME_READY && place && place->wanted &&
+	       place->seen <= SEEN_ARRIVING;
 }
 
 /* The tend @p has chosen @machine for the volume in @chosen. */

@@ -21,7 +21,8 @@ static void trace_volume(const struct pool_volume *v)
 	printf("\t\tv%u %s, %u copies, %u users:", volume_of(v->uuid)->nr, states[v->state],
 	       v->copies, v->nr_users);
 	volume_for_each_place(p, v)
-		printf(" %cn%u %s/%s", p->wanted ? '+' : '-', p->machine, seen[p->seen], own[p->own]);
+		printf(" %cn%u %s/%s", p->wanted ? '+' : '-', p->machine, seen[p->seen],
+		       own[p->own]);
 	putchar('\n');
 }
 
@@ -116,7 +117,7 @@ int store_write(struct process *p)
 	return 0;
 }
 
-/* Not under a writer, which would only mend the record or not, as if it had come later. */
+/* Nothing is damaged under a writer, whose stale copy would bring the record back. */
 void store_damage(void)
 {
 	u32 slot = rnd(stored.nr);

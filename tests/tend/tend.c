@@ -10,7 +10,8 @@ static void round_begin(struct process *p);
 static void round_end(struct process *p)
 {
 	process_end(p);
-	process_sleep(p, round_begin, p->nr_chores ? rnd(3 * SECOND) : rnd_range(SECOND, 2 * ROUND_MS));
+	process_sleep(p, round_begin,
+		      p->nr_chores ? rnd(3 * SECOND) : rnd_range(SECOND, 2 * ROUND_MS));
 }
 
 void tend_next_chore(struct process *p)

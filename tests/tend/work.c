@@ -203,6 +203,7 @@ void chore_begin(struct process *p)
 	const struct chore *chore = chore_of(p);
 
 	p->volume = chore->kind == CHORE_MAKE_THIN ? NULL : volume_of(chore->uuid);
-	trace("v%d: n%u has the chore '%s'", chore->uuid[0] - 1, p->node->id, kinds[chore->kind].name);
+	trace("v%d: n%u has the chore '%s'", chore->uuid[0] - 1, p->node->id,
+	      kinds[chore->kind].name);
 	kinds[chore->kind].begin(p);
 }

@@ -91,8 +91,8 @@ static void add_for_copy(struct list *l, const struct pool_volume *v, const stru
 	    (v && v->state == VOLUME_DELETED))
 		add(l, CHORE_FREE, copy->uuid, 0);
 	/*
-	 * A copy that does not run cannot be told that it has left.  But without a leader the record
-	 * may be out of date, and the group may need this copy's vote.
+	 * A copy that does not run cannot be told that it has left.  But without a leader the
+	 * record may be out of date, and the group may need this copy's vote.
 	 */
 	else if (copy->state != COPY_UP && p && !p->wanted && p->seen == SEEN_ABSENT &&
 		 volume_is_led(l->s, v))
@@ -112,10 +112,11 @@ static u32 rebuilds_begun(const struct sight *s, const struct catalog *c)
 
 	for (const struct sight_copy *copy = s->copy; copy < s->copy + s->nr_copies; copy++) {
 		const struct pool_volume *v = catalog_volume(c, copy->uuid);
-		const struct place *p = v && v->state == VOLUME_READY ? volume_place(v, s->self) : NULL;
+		const struct place *p = v ? volume_place(v, s->self) : NULL;
 
-		nr += p && copy->state == COPY_UP && !copy->leaderless && p->seen != SEEN_WAITING &&
-		      p->seen != SEEN_GOOD && p->seen != SEEN_BEHIND;
+		if (p && v->state == VOLUME_READY && copy->state == COPY_UP && !copy->leaderless)
+			nr += p->seen != SEEN_WAITING && p->seen != SEEN_GOOD &&
+			      p->seen != SEEN_BEHIND;
 	}
 	return nr;
 }
@@ -151,8 +152,9 @@ u32 chores_list(const struct sight *s, const struct catalog *c, const struct mem
 		struct chore chores[CHORES_MAX])
 {
 	static const u8 no_volume[16];
-	struct list l = { .s = s, .m = m, .rebuilds = c ? rebuilds_begun(s, c) : 0, .chores = chores };
+	struct list l = { .s = s, .m = m, .chores = chores };
 
+	l.rebuilds = c ? rebuilds_begun(s, c) : 0;
 	for (; l.kind < CHORE_KINDS; l.kind++) {
 		if (s->knows_copies && s->space.trouble == THIN_MISSING && !s->nr_copies && c)
 			add(&l, CHORE_MAKE_THIN, no_volume, 0);
