@@ -29,7 +29,7 @@ static bool may_judge(void)
 	const struct node *n;
 
 	if (s->params.io_timeout_ns || s->nodes < 3 || s->initial != s->nodes || s->members ||
-	    s->roles || s->blank || s->witness || s->set_back || s->lse || s->twin || s->shards)
+	    s->roles || s->blank || s->witness || s->set_back || s->lse || s->twin || BORROWERS)
 		return false;
 	for_each_node(n)
 		if (n->scarred || must_catch_up(n))

@@ -93,7 +93,7 @@ void cache_flushed(const struct node *n, const struct cached *content)
 /* The cache is on most of the time, unless it takes turns with sharing. */
 static void admin_try(struct event *ev)
 {
-	struct node *at = the_leader();
+	struct node *at = leader_of(some_volume());
 
 	if (sim.healing)
 		return;

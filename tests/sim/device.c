@@ -10,7 +10,7 @@ u64 device_delay(void)
 /* This is the rule of the stripes once more, from the shard's side. */
 u64 device_sector(u32 group, u64 sector)
 {
-	if (!group)
+	if (!sim.set.shards || !group)
 		return sector;
 	return (sector / STRIPE * sim.set.shards + group - 1) * STRIPE + sector % STRIPE;
 }
@@ -48,11 +48,12 @@ void device_spread(struct node *root)
 	/* The tool stores a client's newest view, now and then. */
 	if (roster && root->is_client && chance(300))
 		m->ticket = root->client.view;
-	if (!sim.set.shards || (!roster && !news))
+	if (!BORROWERS || (!roster && !news))
 		return;
 	m->news = m->dev.news;
 	for_each_with(w, root)
 		if (w->up)
 			sim_post(device_delay(), wakes, w, NULL)->life = w->life;
-	user_hears_device(root);
+	if (sim.set.shards)
+		user_hears_device(root);
 }

@@ -117,7 +117,7 @@ static void look(struct event *ev)
 
 void dial_soon(void)
 {
-	if (looks || (!sim.set.clients && !sim.set.shards))
+	if (looks || (!sim.set.clients && !BORROWERS))
 		return;
 	looks = true;
 	sim_post(rnd(sim.set.steady ? MSEC : ELECTION / 5), look, NULL, NULL);

@@ -304,7 +304,7 @@ static void fault_pause(void)
 
 static void fault_slow_disk(void)
 {
-	struct node *n = random_member(rnd(1 + sim.set.shards));
+	struct node *n = random_member(rnd(1 + BORROWERS));
 
 	if (!n)
 		return;
@@ -315,7 +315,7 @@ static void fault_slow_disk(void)
 
 static void fault_transfer(void)
 {
-	u32 group = rnd(1 + sim.set.shards);
+	u32 group = rnd(1 + BORROWERS);
 	struct node *n = random_member(group), *to = random_member(group);
 
 	if (!n || !to || n->paused)
@@ -544,9 +544,9 @@ void faults_start(void)
 	members_start();
 	keys_start();
 	media_start();
-	if (sim.set.shards)
+	if (BORROWERS)
 		shards_start();
-	else if (sim.set.resizes)
+	if (!sim.set.shards && sim.set.resizes)
 		grow_start();
 	upgrade_start();
 	writers_start();

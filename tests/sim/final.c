@@ -183,12 +183,12 @@ static bool open_somewhere(void)
 
 static void read_all(struct node *n)
 {
-	u64 at;
+	u64 at, size = ini_of(front_of(n))->size;
 
 	if (sim.set.shards)
 		return user_touch_all(n, RAFTBLK_REQ_READ);
-	for (at = 0; at < ini_of(n)->size; at += sim.set.max_req_sectors)
-		user_read(n, at, min_t(u64, sim.set.max_req_sectors, ini_of(n)->size - at));
+	for (at = 0; at < size; at += sim.set.max_req_sectors)
+		user_read(n, at, min_t(u64, sim.set.max_req_sectors, size - at));
 	node_run(n);
 }
 
@@ -302,7 +302,7 @@ static void go_on_without_disk(void)
 		return;
 	user_write(owner, RAFTBLK_OP_WRITE, 0, sim.set.block_sectors);
 	read_all(owner);
-	writers_fail_disk(owner);
+	writers_fail_disk(front_of(owner));
 	user_write(owner, RAFTBLK_OP_WRITE, 0, sim.set.block_sectors);
 	read_all(owner);
 	/* Over a long link, a thousand reads take more than a minute. */
@@ -315,26 +315,25 @@ static void go_on_without_disk(void)
 
 static bool may_lose_disk(void)
 {
-	const struct raftblk_config *c = &owner->rep.raft.config;
+	const struct node *n = front_of(owner);
+	const struct raftblk_config *c = &n->rep.raft.config;
 
 	/* The pause may be longer than a time-out. */
-	return owner->rep.writers.stored && !owner->is_client && !sim.set.members && !sim.set.roles &&
+	return n->rep.writers.stored && !n->is_client && !sim.set.members && !sim.set.roles &&
 	       !sim.set.params.io_timeout_ns &&
 	       raftblk_config_data_voters(c) >= 2 &&
-	       raftblk_config_quorum(c, ~(1U << raftblk_config_find(c, owner->id)));
+	       raftblk_config_quorum(c, ~(1U << raftblk_config_find(c, n->id)));
 }
 
 static void unfence_all(void)
 {
 	for_each_group(g)
-		while (leader_of(sim.set.shards - g) && writers_unfence(leader_of(sim.set.shards - g)))
+		while (leader_of(BORROWERS - g) && writers_unfence(leader_of(BORROWERS - g)))
 			must(sim_step_until(of_one_mind) && sim.now < until, "a member stays fenced");
 }
 
 static void write_and_read(void)
 {
-	sim.final = true;
-	sim.final_from = check_committed(0);
 	must(open_somewhere(), "nobody can open");
 	read_everywhere();
 	user_write(owner, RAFTBLK_OP_WRITE, 0, sim.set.block_sectors);
@@ -577,7 +576,7 @@ static void majority_alone(void)
 
 	if (sim.set.initial != sim.set.nodes || sim.set.nodes < 3 ||
 	    sim.set.roles || sim.set.members || sim.set.blank || sim.set.lse || sim.set.verify ||
-	    sim.set.set_back || sim.set.twin || sim.set.shards)
+	    sim.set.set_back || sim.set.twin || BORROWERS)
 		return;
 	if (!sim.set.witness && chance(500))
 		lose_record();
@@ -622,13 +621,13 @@ static bool nothing_is_lost(void)
 	return of_one_mind();
 }
 
-/* Each client can open, write and read, and so can each machine of a volume with shards. */
+/* Each client can open, write and read, and so can each machine with several groups. */
 static void use_everywhere(void)
 {
 	struct node *n;
 
 	for_each_machine(n) {
-		if (!node_counts(n) || !(n->is_client || sim.set.shards))
+		if (!node_counts(n) || !(n->is_client || BORROWERS))
 			continue;
 		user_insist(n);
 		user_touch_all(n, RAFTBLK_OP_WRITE);
@@ -640,6 +639,15 @@ static void use_everywhere(void)
 	final_converge("the members do not converge after all have written");
 }
 
+/* All programs use the device of @group. */
+static void use_device(u32 group)
+{
+	if (sim.set.volumes)
+		pool_attach_all(group);
+	write_and_read();
+	must(sim_step_until(of_one_mind), "the members do not converge after the last write");
+}
+
 void final_run(void)
 {
 	struct node *n;
@@ -648,7 +656,7 @@ void final_run(void)
 	sim.healing |= sim.set.disks_fail;
 	writers_mend_disks();
 	/* A machine that is fenced cannot serve, however well it is. */
-	if (!sim.set.fences && !verdict_run())
+	if (!sim.set.fences && !sim.set.volumes && !verdict_run())
 		alive_run();
 	until = sim.now + BOUND;
 	majority_alone();
@@ -660,10 +668,15 @@ void final_run(void)
 		if (chance(500))
 			majority_wiped();
 	}
-	write_and_read();
-	must(sim_step_until(of_one_mind), "the members do not converge after the last write");
+	sim.final = true;
+	for_each_group(g)
+		sim.final_from[g] = check_committed(g);
+	for (u32 g = !!sim.set.volumes; g <= sim.set.volumes; g++)
+		use_device(g);
 	must(sim_step_until(nothing_is_lost), "a block that was written is lost");
 	sim.rest_until = NEVER;
+	if (sim.set.volumes)
+		pool_try(some_volume());
 	use_everywhere();
 	progress_run();
 	until = sim.now + BOUND;

@@ -114,7 +114,8 @@ static u64 some_size(const struct node *n)
 
 static void resize_try(struct event *ev)
 {
-	struct node *at = chance(700) ? the_leader() : random_node(true);
+	u32 group = some_volume();
+	struct node *at = chance(700) ? leader_of(group) : random_member(group);
 
 	(void)ev;
 	if (sim.healing)

@@ -56,7 +56,7 @@ static void some_links(struct node *n)
 
 static void try(struct event *ev)
 {
-	u32 group = rnd(1 + sim.set.shards);
+	u32 group = rnd(1 + BORROWERS);
 	struct node *n = chance(600) ? leader_of(group) : random_member(group);
 
 	(void)ev;

@@ -271,7 +271,7 @@ static bool may_rotate(void)
 {
 	const struct node *n;
 
-	if (sim.set.initial == sim.set.nodes && !sim.set.members && !sim.set.blank && !sim.set.shards)
+	if (sim.set.initial == sim.set.nodes && !sim.set.members && !sim.set.blank && !BORROWERS)
 		return true;
 	for_each_node(n)
 		if (n->exists && !n->impostor && !check_has_left(0, n->id) &&

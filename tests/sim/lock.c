@@ -11,12 +11,13 @@
 
 /**
  * struct process - one run of 'raftblk lock'
- * @life: of its machine
+ * @via, @life: the node of the device that it uses, and the life of that
  * @op: what it asks for next
  * @until, @ends: by its machine's clock: when its command is killed, and when it ends by itself
  */
 static struct process {
 	struct raftblk_lock lock;
+	struct node *via;
 	u32 life;
 	enum raftblk_lock_op op;
 	u64 until;
@@ -36,7 +37,7 @@ static struct question {
 	u64 asked;
 } question[QUESTIONS];
 
-static u64 newest_token[NAMES], state;
+static u64 newest_token[SIM_GROUPS][NAMES], state;
 
 static u64 own_rnd(u64 below)
 {
@@ -52,7 +53,9 @@ static u64 delay(void)
 
 static bool is_alive(const struct node *n)
 {
-	return n->up && process[n->slot].life == n->life;
+	const struct process *p = &process[n->slot];
+
+	return n->up && p->via == front_of(n) && p->life == p->via->life;
 }
 
 static bool command_runs(const struct node *n)
@@ -65,20 +68,21 @@ static bool command_runs(const struct node *n)
 static void command_start(struct node *n, u64 token)
 {
 	struct process *p = &process[n->slot];
-	u32 name = p->lock.name[0] - 'a';
+	u64 *newest = &newest_token[p->via->group][p->lock.name[0] - 'a'];
 	struct node *other;
 
 	trace("node %u: runs under lock %s, token %llu", n->id, p->lock.name,
 	      (unsigned long long)token);
 	for_each_machine(other)
-		if (command_runs(other) && process[other->slot].lock.name[0] == p->lock.name[0])
+		if (command_runs(other) && process[other->slot].lock.name[0] == p->lock.name[0] &&
+		    process[other->slot].via->group == p->via->group)
 			sim_fail("nodes %u and %u run under lock %s at once", other->id, n->id,
 				 p->lock.name);
-	if (token <= newest_token[name])
+	if (token <= *newest)
 		sim_fail("node %u: has lock %s with token %llu, after %llu", n->id, p->lock.name,
-			 (unsigned long long)token, (unsigned long long)newest_token[name]);
+			 (unsigned long long)token, (unsigned long long)*newest);
 	COUNT(locks_taken);
-	newest_token[name] = token;
+	*newest = token;
 	p->lock.token = token;
 	p->op = RAFTBLK_LOCK_CONFIRM;
 	p->ends = node_now(n) + ELECTION + own_rnd(own_rnd(2) ? 4 * ELECTION : 30 * ELECTION) +
@@ -96,8 +100,9 @@ static u32 extra_ms(void)
 static void process_start(struct node *n)
 {
 	process[n->slot] = (struct process){
-		.lock = { .name = { 'a' + own_rnd(NAMES) }, .node = n->id, .nonce = state },
-		.life = n->life,
+		.lock = { .name = { 'a' + own_rnd(NAMES) }, .node = front_of(n)->id, .nonce = state },
+		.via = front_of(n),
+		.life = front_of(n)->life,
 		.op = RAFTBLK_LOCK_TAKE,
 	};
 	process[n->slot].lock.extra_ms = extra_ms();
@@ -224,7 +229,7 @@ static void process_step(struct event *ev)
 		sim.count->locks_lost += p->until < p->ends;
 		p->op = RAFTBLK_LOCK_RELEASE;
 	}
-	ask(n);
+	ask(p->via);
 }
 
 void lock_start(void)

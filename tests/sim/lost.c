@@ -63,7 +63,8 @@ u32 lost_overwrite(struct node *owner)
 
 	for_each_group(g)
 		for (u64 s = 0; s < grow_size_at(g, NEVER); s += RAFTBLK_BLOCK_SECTORS) {
-			if (!anybody_lists(g, s / RAFTBLK_BLOCK_SECTORS))
+			if (!anybody_lists(g, s / RAFTBLK_BLOCK_SECTORS) ||
+			    (sim.set.volumes && g != front_of(owner)->group))
 				continue;
 			user_write(owner, RAFTBLK_OP_WRITE, device_sector(g, s), RAFTBLK_BLOCK_SECTORS);
 			nr++;

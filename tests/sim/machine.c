@@ -199,6 +199,16 @@ void node_incarnation(const struct node *n, u8 *to)
 	to[15] += n->disks;
 }
 
+static void super_put_in_pool(struct node *n)
+{
+	if (!sim.set.volumes)
+		return;
+	memcpy(n->super.uuid, sim.uuid[n->group], 16);
+	memcpy(n->super.pool, sim.uuid[0], 16);
+	n->super.incompat |= RAFTBLK_POOLED;
+	n->super.copies = n->group ? sim.set.copies : 0;
+}
+
 static void super_fill(struct node *n, u64 sectors)
 {
 	struct raftblk_super *s = &n->super;
@@ -227,6 +237,7 @@ static void super_fill(struct node *n, u64 sectors)
 	s->listen.port = 7789;
 	s->listen.ip[3] = n->slot + 1;
 	s->home.board = node_machine(n);
+	super_put_in_pool(n);
 	if (!sim.set.shards)
 		return;
 	s->incompat = RAFTBLK_SHARDED;
@@ -471,10 +482,12 @@ static void client_boot(struct node *n, const struct raftblk_replica_params *par
 
 	n->super = (struct raftblk_super){
 		.node_id = n->id, .block_size = sim.set.block_sectors * SECTOR,
-		.volume_sectors = le64_to_cpu(m->ticket.sectors),
-		.shards = sim.set.shards, .copies = sim.set.copies, .shard = n->group,
+		.volume_sectors = node_in_pool(n) ? sim.set.volume_sectors : le64_to_cpu(m->ticket.sectors),
+		.shards = sim.set.shards, .copies = sim.set.copies,
+		.shard = sim.set.shards ? n->group : 0,
 		.shard_sectors = le64_to_cpu(m->ticket.shard_sectors),
 	};
+	super_put_in_pool(n);
 	node_incarnation(n, n->super.incarnation);
 	if (!n->group && raftblk_view_decode(&m->ticket, &config))
 		sim_fail("node %u: the view in its ticket is not valid", n->id);
@@ -531,6 +544,7 @@ static void boot_one(struct node *n)
 	struct raftblk_replica_params params = sim.set.params;
 
 	boot_state(n);
+	pool_started(n);
 	n->ran = raftblk_node_contact(ini_of(n)).life;
 	params.features = node_features(n);
 	params.random = rng_key;
@@ -558,8 +572,8 @@ void node_boot(struct node *n)
 		m->dev = (struct raftblk_device){ .shards = sim.set.shards };
 		m->news = 0;
 		m->roster.version = 0;
-		for_each_shard(g) {
-			initiator_at(g, n->slot)->exists = true;
+		for_each_borrower(g) {
+			initiator_at(g, n->slot)->exists = sim.set.shards || !member_at(g, n->slot)->exists;
 			initiator_at(g, n->slot)->id = n->id + (n->is_client ? 0 : RAFTBLK_MACHINE_IDS);
 		}
 	}

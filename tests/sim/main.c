@@ -64,7 +64,6 @@ static void run_reset(u64 seed)
 	sim.unrest_at = 0;
 	sim.healing = false;
 	sim.final = false;
-	sim.final_from = 0;
 	sim.vague = false;
 	sim.redone = false;
 	sim.forgetful = false;
@@ -145,6 +144,7 @@ static const struct flag {
 	const char *help;
 } flags[] = {
 	{ "shards", &sim.shards, true, "the volume has shards" },
+	{ "pool", &sim.pool, true, "there is a pool with two volumes; only with this option" },
 	{ "clients", &sim.clients, true, "some machines are clients" },
 	{ "witness", &sim.witness, true, "one member is a witness" },
 	{ "shared", &sim.shared, true, "several machines write" },
@@ -469,7 +469,8 @@ int main(int argc, char **argv)
 			return usage();
 		}
 	}
-	if (optind < argc || from > to || (sim.shards && sim.witness) || !workers || workers > 15)
+	if (optind < argc || from > to || sim.shards + sim.witness + sim.pool > 1 || !workers ||
+	    workers > 15)
 		return usage();
 	shared = mmap(NULL, sizeof(*shared), PROT_READ | PROT_WRITE, MAP_SHARED | MAP_ANONYMOUS,
 		      -1, 0);

@@ -245,7 +245,7 @@ void faults_boot(struct node *n)
  */
 static void old_rot_try(struct event *ev)
 {
-	u32 group = rnd(1 + sim.set.shards);
+	u32 group = rnd(1 + BORROWERS);
 	struct node *n = chance(700) ? leader_of(group) : random_member(group);
 	const struct raftblk_entry *e;
 	u64 last, end;
@@ -320,7 +320,7 @@ static void lose_block(struct node *n, u64 block)
  */
 static void lse_try(struct event *ev)
 {
-	u32 group = sim.set.shards ? rnd_range(1, sim.set.shards) : 0;
+	u32 group = BORROWERS ? rnd_range(1, BORROWERS) : 0;
 	struct node *n = member_at(group, rnd(sim.set.nodes));
 	u64 blocks = DIV_ROUND_UP(sim.set.volume_sectors, RAFTBLK_BLOCK_SECTORS);
 	u64 block = rnd(chance(500) ? min(blocks, 3ULL) : blocks);

@@ -60,9 +60,7 @@ static struct link *link_of(const struct node *from, const struct node *to, bool
 }
 
 #define for_each_link(l) \
-	for (struct link *l = links[0][0]; l < links[(sim.set.shards + 1) * SIM_PEERS][0]; l++)
-#define for_each_peer(m, n) \
-	for (struct node *m = member_at((n)->group, 0); m < member_at((n)->group + 1, 0); m++)
+	for (struct link *l = links[0][0]; l < links[(BORROWERS + 1) * SIM_PEERS][0]; l++)
 
 static bool is_dialled(const struct link *l)
 {
@@ -146,7 +144,7 @@ void net_packet_drop(struct event *ev)
 /* The sender may have waited for room. */
 static void wake_sender(struct event *ev)
 {
-	if (sim.set.clients || sim.set.shards)
+	if (sim.set.clients || BORROWERS)
 		raftblk_ini_wake(ini_of(ev->node), node_now(ev->node));
 	node_run(ev->node);
 }
@@ -397,7 +395,7 @@ static void link_connected(struct link *l)
 
 void net_node_up(struct node *n)
 {
-	for_each_peer(m, n) {
+	for_each_peer(m, n->group) {
 		if (m == n)
 			continue;
 		link_connected(link_of(m, n, true));
@@ -527,7 +525,7 @@ void net_heal(void)
 /* The node is gone, and so are its connections and everything it had not received. */
 void net_node_down(struct node *n)
 {
-	for_each_peer(m, n) {
+	for_each_peer(m, n->group) {
 		if (!m->exists)
 			continue;
 		link_reset(link_of(m, n, false));

@@ -54,9 +54,9 @@ void oracle_reset(void)
 {
 	nr_writes = 0;
 	nr_open = 0;
-	sights = calloc(place(sim.set.shards + 1, 0), sizeof(*sights));
-	zeros = calloc(place(sim.set.shards + 1, 0), sizeof(*zeros));
-	model = calloc(place(sim.set.shards + 1, 0), SECTOR);
+	sights = calloc(place(BORROWERS + 1, 0), sizeof(*sights));
+	zeros = calloc(place(BORROWERS + 1, 0), sizeof(*zeros));
+	model = calloc(place(BORROWERS + 1, 0), SECTOR);
 	assert(sights && zeros && model);
 }
 
@@ -177,14 +177,14 @@ void oracle_write_done(u64 id, int status)
 }
 
 /* Sessions are numbered by their tokens.  Writes of earlier owners can no longer take effect. */
-void oracle_new_owner(u64 session)
+void oracle_new_owner(u32 group, u64 session)
 {
 	u64 i, keep = 0;
 
 	for (i = 0; i < nr_open; i++) {
 		struct write *w = write_by_id(open_ids[i]);
 
-		if (w->session < session)
+		if (w->session < session && (!sim.set.volumes || w->via->group == group))
 			write_end(w);
 		if (w->end == NEVER)
 			open_ids[keep++] = open_ids[i];

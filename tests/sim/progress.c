@@ -8,6 +8,12 @@
 
 static struct node *user;
 
+/* A group that has data of the user's device. */
+static u32 data_group(void)
+{
+	return sim.set.shards ?: front_of(user)->group;
+}
+
 static void write_and_read(void)
 {
 	user_touch_all(user, RAFTBLK_OP_WRITE);
@@ -47,12 +53,15 @@ static bool may_lead(const struct node *n)
 /* Does the user reach a majority of the group, and in it a member that could lead? */
 static bool is_served(u32 group)
 {
-	bool must_lead = !group && (machine_of(user)->open.wary || node_is_legacy(user));
-	const struct node *n;
+	const struct node *n, *front = front_of(user);
+	bool must_lead = group == front->group && (machine_of(user)->open.wary || node_is_legacy(user));
 
+	/* The volume of a pool needs no other group, not even the root. */
+	if (sim.set.volumes && group != front->group)
+		return true;
 	for_each_member(n, group)
 		if (may_lead(n) && reaches(user, n) && reaches_majority(n, group) &&
-		    (n == user || !must_lead))
+		    (n == front || !must_lead))
 			return reaches_majority(user, group);
 	return false;
 }
@@ -69,7 +78,7 @@ static void try_apart(u32 a, u32 b)
 
 static void lasting_cuts(void)
 {
-	u32 machines = sim.set.nodes + sim.set.clients, leader = leader_of(sim.set.shards)->slot;
+	u32 machines = sim.set.nodes + sim.set.clients, leader = leader_of(data_group())->slot;
 	struct node *a, *b;
 
 	COUNT(lasting_cuts);
@@ -147,7 +156,7 @@ static void beside_locks(void)
 static void vain_open(void)
 {
 	struct node *other = random_machine(), *n;
-	u32 group = sim.set.shards;
+	u32 group = data_group();
 
 	if (!other || other == user || !node_counts(other))
 		return;
@@ -155,14 +164,14 @@ static void vain_open(void)
 	if (!user->opens)
 		user_insist(user);
 	for_each_member(n, group)
-		if (n != user && n != other)
+		if (n != front_of(user) && n != front_of(other))
 			node_power_cut(n);
 	user_touch_all(user, RAFTBLK_OP_WRITE);
 	sim_pass(12 * ELECTION);
 	user_open(other);
 	node_run(other);
 	AWAIT(!other->opening, "an open");
-	if (other->opens && !writers_shared_since(0))
+	if (other->opens && !writers_shared_since(front_of(user)->group))
 		sim_fail("node %u gets the device, and its owner is well", other->id);
 	user_close(other);
 	node_run(other);
@@ -172,10 +181,9 @@ static void vain_open(void)
 	write_and_read();
 }
 
-/* Such a member leaves by itself, or is about to in a joint configuration. */
-static bool is_leaving(const struct node *n)
+bool node_is_leaving(const struct node *n)
 {
-	const struct raftblk_config *c = &the_leader()->rep.raft.config;
+	const struct raftblk_config *c = &leader_of(n->group)->rep.raft.config;
 
 	for (u32 i = 0; i < c->nr; i++)
 		if (c->member[i].replaces == n->id ||
@@ -191,13 +199,13 @@ void progress_run(void)
 
 	user = random_machine();
 	if (!(sim.progress || chance(500)) || !user || !node_counts(user) || node_is_witness(user) ||
-	    (!user->is_client && (!may_lead(user) || is_leaving(user))) ||
+	    (!user->is_client && (!may_lead(user) || node_is_leaving(user))) ||
 	    sim.set.params.io_timeout_ns || sim.set.twin)
 		return;
 	trace("node %u has to get on", user->id);
 	if (what >= 10 && chance(500))
 		user_insist(user);
-	AWAIT(leader_of(0) && leader_of(sim.set.shards), "an election");
+	AWAIT(leader_of(0) && leader_of(data_group()), "an election");
 	if (what < 10)
 		deep_queue();
 	else if (what < 20 && !node_is_legacy(user))

@@ -9,7 +9,8 @@
  * @token, @session: the machine's right to write at that time, in the group and in the root
  * @lost: no member had all of the data when the read began, or when another member failed it
  * @doomed: why it must not succeed, or NULL
- * @turn: 0, or its place in the queue to the worker of a shard
+ * @shut_out: it began after pool_shuts_out()
+ * @turn: 0, or its place in the queue to the worker of a group that borrows
  * @since: when it was handed to its group, or NEVER
  * @near, @near_life: the read of this machine's copy of a shard, and the life of that
  * @shows, @flushes: the cached writes that a read has to see, and that a flush covers
@@ -28,6 +29,7 @@ struct op {
 	struct sight *sight;
 	bool lost;
 	const char *doomed;
+	bool shut_out;
 	u64 turn, since;
 	struct disk_op *near;
 	u32 near_life;
@@ -47,13 +49,13 @@ static void op_free(struct op *op)
 }
 
 /* The machine died or was stopped, so nobody will know how its requests ended. */
-void requests_gone(struct node *n)
+void requests_gone(struct node *front)
 {
 	struct op *op, *next;
 
-	list_for_each_entry_safe(op, next, &n->ops, link) {
-		if (n->stopping)
-			sim_fail("node %u: stopped without ending a request", n->id);
+	list_for_each_entry_safe(op, next, &root_of(front)->ops, link) {
+		if (front->stopping)
+			sim_fail("node %u: stopped without ending a request", front->id);
 		if (op->id) {
 			COUNT(writes_maybe);
 			order_write_settles(op->id, 2 * ELECTION);
@@ -74,9 +76,11 @@ static struct op *op_new(struct node *via, u8 kind, u64 sector, u32 nsect)
 	op->via = via;
 	op->invoked = sim.now;
 	op->since = NEVER;
-	op->item = (struct raftblk_writeback_item){ .req = &op->req, .shard = via->group };
+	op->item = (struct raftblk_writeback_item){ .req = &op->req, .shard = sim.set.shards ? via->group : 0 };
 	op->session = n->opens ? n->session : 0;
-	op->doomed = machine_of(n)->removed ? "the client was removed" :
+	op->shut_out = pool_shuts_out(via);
+	sim.count->requests_shut_out += op->shut_out && nsect;
+	op->doomed = machine_of(n)->removed && !node_in_pool(via) ? "the client was removed" :
 		     n->opens && machine_of(n)->refused ? "an earlier one was fenced" : NULL;
 	list_add_tail(&op->link, &n->ops);
 	n->nr_ops++;
@@ -141,7 +145,7 @@ static bool passes_cache(struct op *op)
 {
 	struct node *via = op->via;
 	enum raftblk_writeback_way way = raftblk_writeback_begin(&machine_of(via)->cache, &op->item,
-								 via->may_cache && root_of(via)->may_cache);
+								 via->may_cache && front_of(via)->may_cache);
 
 	root_of(via)->nr_cached += op->req.cached;
 	if (op->id && sim.set.caches)
@@ -157,7 +161,7 @@ static bool passes_cache(struct op *op)
 
 void user_flush(struct node *n)
 {
-	struct op *op = op_new(n, RAFTBLK_REQ_FLUSH, 0, 0);
+	struct op *op = op_new(front_of(n), RAFTBLK_REQ_FLUSH, 0, 0);
 
 	trace("node %u: flushes", n->id);
 	op->item.preflush = true;
@@ -193,9 +197,9 @@ static void read_direct_ends(struct op *op, bool counts)
 	struct node *via = op->via;
 
 	op->near = NULL;
-	via->nr_io -= !!via->group;
+	via->nr_io -= node_in_shard(via);
 	if (counts) {
-		via->group ? COUNT(reads_near) : COUNT(reads_direct);
+		node_in_shard(via) ? COUNT(reads_near) : COUNT(reads_direct);
 		user_done(via, &op->req);
 	} else if (via->stopping) {
 		refuse(op, -ESHUTDOWN);
@@ -241,11 +245,11 @@ static void read_direct_done(struct disk_op *dop)
 /* As in the shell: the read goes past the replica if the gate of this machine's copy is open. */
 static bool read_direct(struct op *op)
 {
-	struct node *n = member_at(op->via->group, op->via->slot);
+	struct node *n = sim.set.shards ? member_at(op->via->group, op->via->slot) : op->via;
 	struct disk_op *dop;
 
 	op->gate_epoch = raftblk_device_epoch(&machine_of(n)->dev);
-	if (!sim.set.direct || (op->via->group && (!n->up || n->stopping || !op->gate_epoch)) ||
+	if (!sim.set.direct || (node_in_shard(n) && (!n->up || n->stopping || !op->gate_epoch)) ||
 	    !raftblk_gate_is_open(&n->gate, op->gate_epoch, node_now(n)) ||
 	    raftblk_replica_is_pending(&n->rep, op->req.sector, op->req.nsect))
 		return false;
@@ -256,7 +260,7 @@ static bool read_direct(struct op *op)
 	dop = io_new(n, DISK_READ, op->req.nsect * SECTOR, read_direct_done);
 	dop->ptr = op;
 	n->direct_busy++;
-	if (n->group) {
+	if (node_in_shard(n)) {
 		op->near = dop;
 		op->near_life = n->life;
 		op->via->nr_io++;
@@ -305,17 +309,20 @@ static void read_begin(struct node *via, u64 sector, u32 nsect)
 static void request_begin(struct node *n, u8 kind, u64 sector, u32 nsect)
 {
 	struct raftblk_piece p = { 0, sector, nsect };
+	struct node *via = front_of(n);
 
 	for (; nsect; sector += p.nsect, nsect -= p.nsect) {
-		if (sim.set.shards)
+		if (sim.set.shards) {
 			p = raftblk_stripe_find(sim.set.shards, sector);
+			via = initiator_at(p.shard, n->slot);
+		}
 		p.nsect = min(p.nsect, nsect);
 		if (device_sector(p.shard, p.sector + p.nsect - 1) != sector + p.nsect - 1)
 			sim_fail("sector %llu is looked for in the wrong place", (unsigned long long)sector);
 		if (kind == RAFTBLK_REQ_READ)
-			read_begin(initiator_at(p.shard, n->slot), p.sector, p.nsect);
+			read_begin(via, p.sector, p.nsect);
 		else
-			write_begin(initiator_at(p.shard, n->slot), kind, p.sector, p.nsect);
+			write_begin(via, kind, p.sector, p.nsect);
 	}
 }
 
@@ -331,7 +338,7 @@ void user_read(struct node *n, u64 sector, u32 nsect)
 
 void user_touch_all(struct node *n, u8 kind)
 {
-	u64 size = raftblk_ini_sectors(ini_of(n)), stripe = sim.set.shards ? STRIPE : size;
+	u64 size = raftblk_ini_sectors(ini_of(front_of(n))), stripe = sim.set.shards ? STRIPE : size;
 
 	for (u64 at = 0; at < size; at += stripe) {
 		request_begin(n, kind, at, 8);
@@ -455,10 +462,15 @@ static void data_done(struct node *n, struct op *op)
 		check_error(op);
 	else if (op->doomed)
 		sim_fail("node %u: a request succeeds, although %s", n->id, op->doomed);
+	else if (op->shut_out && !pool_has_started(n->group, op->invoked))
+		sim_fail("node %u/%u: a request succeeds, and all members know of its removal", n->group,
+			 n->id);
 	else if (node_is_witness(n))
 		LOST("node %u: a request is done, and it is a witness", n->id);
 	sim.count->requests_of_clients += !req->status && root_of(n)->is_client;
-	sim.count->requests_to_shards += !req->status && n->group;
+	sim.count->requests_to_shards += !req->status && node_in_shard(n);
+	if (!req->status && node_in_pool(n))
+		n->is_client ? COUNT(requests_of_bare) : COUNT(requests_to_copies);
 	if (op->id)
 		write_done(op);
 	else if (req->status)

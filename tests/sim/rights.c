@@ -29,7 +29,7 @@ void rights_reset(void)
 
 bool rights_have_ended(const struct node *n, u64 epoch)
 {
-	return epoch && epoch <= ended[n->slot].epoch;
+	return epoch && !node_in_pool(n) && epoch <= ended[n->slot].epoch;
 }
 
 void rights_end(const struct node *n, u64 epoch)
@@ -42,14 +42,14 @@ void rights_end(const struct node *n, u64 epoch)
 }
 
 /* A claim ends no other right in a shard that a later one has made shared. */
-void rights_opened(const struct node *n)
+void rights_opened(const struct node *front)
 {
-	const struct node *m;
+	const struct node *m, *n = root_of(front);
 
-	if (check_committed_entry(0, n->session)->op != RAFTBLK_OP_OWNER ||
+	if (check_committed_entry(front->group, n->session)->op != RAFTBLK_OP_OWNER ||
 	    (sim.set.shards && shared_at > n->session))
 		return;
-	oracle_new_owner(n->session);
+	oracle_new_owner(front->group, n->session);
 	for_each_machine(m)
 		if (sim.set.shards)
 			rights_end(m, n->session - 1);
@@ -74,6 +74,8 @@ void rights_commit(u32 group, u64 index, const struct raftblk_entry *e)
 {
 	bool alone = e->op == RAFTBLK_OP_OWNER && e->sector;
 
+	if (sim.set.volumes)
+		return;
 	if (!group && is_access(e, RAFTBLK_ACCESS_SHARE))
 		shared_at = index;
 	if (!group && is_access(e, RAFTBLK_ACCESS_UNSHARE))

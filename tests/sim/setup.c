@@ -94,13 +94,13 @@ static bool with_witness(void);
 /* Does an option ask for something that a volume with shards cannot have, or is not tried with? */
 static bool wants_plain(void)
 {
-	return sim.witness || sim.adopt || sim.once || sim.clone || sim.ambush || sim.verdict;
+	return sim.pool || sim.witness || sim.adopt || sim.once || sim.clone || sim.ambush || sim.verdict;
 }
 
-/* Choose one of @of seeds.  Most things do not go together with a clone, an ambush or shards. */
+/* Choose one of @of seeds.  Most things do not go together with a clone, an ambush or a root. */
 static bool share(u32 of, u32 which)
 {
-	return !sim.clone && !sim.ambush && !sim.set.shards && sim.seed % of == which;
+	return !sim.clone && !sim.ambush && !BORROWERS && sim.seed % of == which;
 }
 
 /*
@@ -110,7 +110,7 @@ static bool share(u32 of, u32 which)
  */
 static bool with_early_end(void)
 {
-	return sim.seed % 10 == 7 && !sim.set.shards;
+	return sim.seed % 10 == 7 && !BORROWERS;
 }
 
 static void setup_early_end(struct setup *s)
@@ -146,7 +146,7 @@ static bool with_clone(void)
 static bool with_catchup(void)
 {
 	return sim.catchup || sim.seed % 5 < 2 || with_clone() || with_early_end() || with_blank() ||
-	       (with_witness() && sim.seed % 5 < 4) || sim.set.shards;
+	       (with_witness() && sim.seed % 5 < 4) || BORROWERS;
 }
 
 static void setup_catchup(struct setup *s)
@@ -180,7 +180,7 @@ static void setup_catchup(struct setup *s)
 /* Chosen without the generator. */
 static bool with_resizes(void)
 {
-	return sim.resize || share(6, 1) || (sim.set.shards && chance(300));
+	return sim.resize || share(6, 1) || (BORROWERS && chance(300));
 }
 
 /*
@@ -341,12 +341,13 @@ static void setup_twin(struct setup *s)
 /* Most volumes are new.  Release 0.1 had no shards, and 0.2 has a hole that an ambush aims at. */
 static void setup_release(struct setup *s)
 {
-	s->upgrades = (sim.upgrade || chance(300)) && !s->twin && !s->set_back && !s->ambushed;
+	s->upgrades = (sim.upgrade || chance(300)) && !s->twin && !s->set_back && !s->ambushed &&
+		      !s->volumes;
 	s->features = RAFTBLK_FEATURES;
 	if (s->upgrades)
 		s->features = s->shards || (!sim.ambush && chance(400)) ?
 			      raftblk_features_of(RAFTBLK_RELEASE(0, 2)) : 0;
-	s->hasty = !s->upgrades && !s->shards && chance(150);
+	s->hasty = !s->upgrades && !BORROWERS && chance(150);
 }
 
 /* Chosen without the generator, and without regard to what else the seed decides. */
@@ -417,13 +418,28 @@ static void setup_stripes(struct setup *s)
 		s->params.io_timeout_ns = 0;
 }
 
+static void setup_pool(struct setup *s)
+{
+	s->nodes = s->initial = ONE_OF(3, 4, 4, 4, 4, 5);
+	s->copies = chance(800) ? 3 : rnd_range(1, 2);
+}
+
+/* Seeds have to be cheap, although they run three groups. */
+static void setup_volumes(struct setup *s)
+{
+	s->throttle = false;
+	s->end_early = false;
+	s->run_ns /= 2;
+}
+
 void setup_choose(struct setup *s)
 {
 	memset(s, 0, sizeof(*s));
+	s->volumes = sim.pool ? 2 : 0;
 	s->shards = sim.shards || (!wants_plain() && chance(150)) ? rnd_range(2, 3) : 0;
-	s->clients = sim.clients || chance(s->shards ? 600 : 300) ? rnd_range(1, 2) : 0;
-	s->adopt = !s->shards && (sim.adopt || chance(200));
-	s->once = !s->shards && (sim.once || chance(600));
+	s->clients = sim.clients || chance(BORROWERS ? 600 : 300) ? rnd_range(1, 2) : 0;
+	s->adopt = !BORROWERS && (sim.adopt || chance(200));
+	s->once = !BORROWERS && (sim.once || chance(600));
 	s->rotates = sim.keys || chance(150);
 	s->lax = chance(500);
 	s->nodes = ONE_OF(1, 2, 2, 3, 3, 3, 3, 3, 3, 3, 3, 5, 5, 5);
@@ -438,6 +454,8 @@ void setup_choose(struct setup *s)
 		s->nodes = s->initial = 5;
 	if (s->shards)
 		setup_shards(s);
+	if (s->volumes)
+		setup_pool(s);
 	if (with_witness())
 		setup_witness(s);
 	if (with_members())
@@ -475,6 +493,8 @@ void setup_choose(struct setup *s)
 	s->volume_max = s->resizes ? 2 * s->volume_sectors : s->volume_sectors;
 	if (s->shards)
 		setup_stripes(s);
+	if (s->volumes)
+		setup_volumes(s);
 	setup_recall(s);
 	setup_twin(s);
 	setup_release(s);
@@ -508,7 +528,7 @@ void setup_print(const struct setup *s)
 	      (unsigned long long)(s->params.raft.election_ns / MSEC),
 	      (unsigned long long)s->ring_sectors, (unsigned long long)s->volume_sectors,
 	      s->block_sectors, s->faults, (unsigned long long)(s->fault_every / MSEC));
-	trace("%u clients, %u shards with %u copies; features %llx at first%s%s", s->clients, s->shards,
-	      s->copies, (unsigned long long)s->features, s->once ? "; once" : "",
-	      s->adopt ? "; adopted" : "");
+	trace("%u clients, %u %s with %u copies; features %llx at first%s%s", s->clients, BORROWERS,
+	      s->volumes ? "volumes" : "shards", s->copies, (unsigned long long)s->features,
+	      s->once ? "; once" : "", s->adopt ? "; adopted" : "");
 }

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: GPL-2.0
-/* Faults that hit only a part of a machine with shards: one group, one thread, one connection. */
+/* Faults that hit only a part of a machine with several groups: a group, thread or connection. */
 #include "sim.h"
 
 static void resume(struct event *ev)
@@ -48,9 +48,9 @@ static u64 rest(void)
 
 static void strike(struct event *ev)
 {
-	struct node *root = random_machine(), *copy = random_member(rnd_range(1, sim.set.shards));
+	struct node *root = random_machine(), *copy = random_member(rnd_range(1, BORROWERS));
 	u64 pause = rnd(2 * sim.set.fault_every + 2 * ELECTION);
-	u32 what = rnd(100), group = rnd(1 + sim.set.shards);
+	u32 what = rnd(100), group = rnd(1 + BORROWERS);
 
 	if (sim.healing)
 		return;

@@ -8,7 +8,8 @@
  * queue, so a seed always gives exactly the same run.
  *
  * A node is one replica with its thread.  Each machine has a node in group 0, the root, which is
- * all of a plain volume.  In each shard it has a client, and perhaps a copy.
+ * all of a plain volume.  In each shard, and in each volume of a pool, it has a client, and perhaps
+ * a copy.
  */
 #ifndef SIM_H
 #define SIM_H
@@ -32,6 +33,7 @@
 #define STRIPE		RAFTBLK_STRIPE_SECTORS
 #define ELECTION	(sim.set.params.raft.election_ns)
 #define QUIET_NS	(14 * ELECTION)	/* enough for idle shards to go quiet */
+#define BORROWERS	(sim.set.shards + sim.set.volumes)	/* groups beside the root */
 #define BOUND		(60 * SEC)	/* for what has to happen at all */
 
 struct node;
@@ -122,11 +124,13 @@ u32 pairs_print(const struct counters *sum);
 	X(rests) X(quiet_leaders_lost) X(copies_moved) X(machines_removed) X(shard_frames) \
 	X(writes_cached) X(cached_lost) X(flushes_done) X(flushes_failed) X(reads_held) X(writes_held) \
 	X(closes_held) X(reads_near) \
+	X(attaches) X(requests_to_copies) X(requests_of_bare) X(requests_shut_out) X(pool_wakes) \
 	X(lasting_cuts) X(deep_queues) X(lock_storms) X(vain_opens) \
 	X(behind) X(lost_sectors) X(seeds) X(steps) X(virtual_seconds)
 
-/* Counters that may stay at 0 over any number of seeds. */
-#define SIM_COUNTERS_OPTIONAL	"map_vague"
+/* Counters that may stay at 0 over any number of seeds.  Most of them need --pool. */
+#define SIM_COUNTERS_OPTIONAL \
+	"map_vague attaches requests_to_copies requests_of_bare requests_shut_out pool_wakes"
 
 struct counters {
 #define X(name) u64 name;
@@ -147,6 +151,7 @@ struct setup {
 	u32 initial;		/* members at the start */
 	u32 clients;		/* machines without disks */
 	u32 shards, copies;	/* 0: a plain volume */
+	u32 volumes;		/* not 0: the root is that of a pool, and there are no shards */
 	u64 run_ns;		/* length of the phase with faults */
 	u32 block_sectors;	/* 1 or 8 */
 	u32 log_align;
@@ -236,6 +241,7 @@ struct sim {
 	bool once;		/* in every seed, most members write large payloads once */
 	bool adopt;		/* in every seed, disks have data when they are formatted */
 	bool shards;		/* every seed has shards */
+	bool pool;		/* every seed is a pool */
 	bool clients;		/* every seed has clients */
 	bool progress;		/* in every seed where that is possible, progress is judged */
 	bool ambush;		/* in every seed, writers are ambushed */
@@ -253,7 +259,7 @@ struct sim {
 	bool vague;		/* a version map could not be read completely */
 	bool healing;		/* the end phase: no more faults */
 	bool final;		/* programs do nothing on their own, and no request may fail */
-	u64 final_from;		/* how many entries the root had committed then */
+	u64 final_from[SIM_GROUPS];	/* how many entries each group had committed then */
 	u64 rest_until;		/* programs and the tool do nothing until then */
 	u8 uuid[SIM_GROUPS][16];
 	struct setup set;
@@ -537,6 +543,7 @@ struct node {
 
 /**
  * struct machine - what the nodes of one machine share
+ * @front: NULL, or the copy or client of a pool's volume that the program uses
  * @news: those of the device, when the nodes were last woken
  * @roster: the last one of the root
  * @ticket: the view with which a client starts
@@ -549,6 +556,7 @@ struct node {
  * @refused: a write of this open has ended with -EIO
  */
 struct machine {
+	struct node *front;
 	struct raftblk_device dev;
 	struct raftblk_writeback cache;
 	u32 news;
@@ -570,24 +578,36 @@ extern struct machine machine[SIM_MACHINES];
 #define member_at(g, slot)	(&node[(g) * SIM_PEERS + (slot)])
 /* The node to which the device of a machine gives its requests for a group. */
 #define initiator_at(g, slot)	member_at(g, (slot) + ((g) ? SIM_MACHINES : 0))
+/* The node at which the program of a machine opens its device. */
+#define front_of(n)		(machine_of(n)->front ?: &node[(n)->slot])
 
+#define node_in_shard(n)	((n)->group && sim.set.shards)
+#define node_in_pool(n)		((n)->group && sim.set.volumes)
 #define ini_of(n)		((n)->is_client ? &(n)->client.ini : &(n)->rep.ini)
 #define node_is_legacy(n)	(!(n)->is_client && !(n)->rep.writers.stored)
-#define for_each_group(g)	for (u32 g = 0; g <= sim.set.shards; g++)
+#define for_each_group(g)	for (u32 g = 0; g <= BORROWERS; g++)
 #define for_each_shard(g)	for (u32 g = 1; g <= sim.set.shards; g++)
+#define for_each_borrower(g)	for (u32 g = 1; g <= BORROWERS; g++)
+#define for_each_peer(m, g)	for (struct node *m = member_at(g, 0); m < member_at((g) + 1, 0); m++)
 #define for_each_member(n, g) \
 	for ((n) = member_at(g, 0); (n) < member_at(g, sim.set.nodes); (n)++)
 #define for_each_node(n)	for_each_member(n, 0)
 #define for_each_machine(n)	for ((n) = node; (n) < node + sim.set.nodes + sim.set.clients; (n)++)
-#define for_all_nodes(n)	for ((n) = node; (n) < member_at(sim.set.shards + 1, 0); (n)++)
+#define for_all_nodes(n)	for ((n) = node; (n) < member_at(BORROWERS + 1, 0); (n)++)
 /* @n and, if that is a root, all other nodes of its machine. */
 #define for_each_with(w, n) \
-	for (struct node *w = (n); w < ((n)->group ? (n) + 1 : member_at(sim.set.shards + 1, 0)); \
+	for (struct node *w = (n); w < ((n)->group ? (n) + 1 : member_at(BORROWERS + 1, 0)); \
 	     w += SIM_MACHINES)
 
 static inline bool node_is_at_work(const struct node *n)
 {
 	return n && n->up && !n->paused && !n->stopping;
+}
+
+/* A group that is a device which users write to. */
+static inline u32 some_volume(void)
+{
+	return sim.set.volumes ? rnd_range(1, sim.set.volumes) : 0;
 }
 
 /* A witness votes and has no data area. */
@@ -707,6 +727,8 @@ void scrub_check_action(const struct node *n, const struct raftblk_action *a);
 
 void user_reset(void);
 void user_start(struct node *n);
+/* The program, which is idle, uses @front from now on. */
+void user_attach(struct node *front);
 void user_node_down(struct node *n);
 void user_favour(struct node *n);
 void user_open(struct node *n);
@@ -727,7 +749,7 @@ void user_flush(struct node *n);
 void user_touch_all(struct node *n, u8 op);
 void user_done(struct node *via, struct raftblk_req *req);
 u8 *user_read_buf(struct raftblk_req *req);
-void requests_gone(struct node *n);
+void requests_gone(struct node *front);
 /* Another member answers the read number @ctx of @via, which may be NULL, with an error. */
 void request_refused(struct node *via, u64 ctx);
 void requests_check_time(const struct node *n);
@@ -788,6 +810,9 @@ void tool_remove(struct node *n);
 void tool_remove_unfenced(struct node *n);
 void tool_fence_removed(struct node *n);
 void tool_transfer(const struct node *to);
+/* Fence @n in its group, or lift that.  Return 0, or -ETXTBSY with @if_idle. */
+int tool_fence(const struct node *n, bool if_idle);
+void tool_unfence(const struct node *n);
 void tool_answered(struct node *n, const struct raftblk_change *c);
 
 /* A program that does what it is told, and waits for the end. */
@@ -803,13 +828,26 @@ void shards_start(void);
 u64 shards_claim_delay(struct node *n);
 void shards_ambush(void);
 
+/* ---- pool.c: the volumes of a pool ---- */
+
+/* The program of @n, which is idle, goes on with the device of @group. */
+void pool_attach(struct node *n, u32 group);
+void pool_started(const struct node *n);
+/* Do all members of its volume know that the machine of @via is removed? */
+bool pool_shuts_out(const struct node *via);
+/* Has a member of @group started since then?  Its root may have forgotten a removal. */
+bool pool_has_started(u32 group, u64 since);
+/* For the end phase: all programs use @group; quiet and fences of that group are tried. */
+void pool_attach_all(u32 group);
+void pool_try(u32 group);
+
 /* ---- rights.c: whose writes may land, in all groups of a device ---- */
 
 void rights_reset(void);
 /* No write of machine @n lands any more whose open had an epoch up to @epoch. */
 void rights_end(const struct node *n, u64 epoch);
 bool rights_have_ended(const struct node *n, u64 epoch);
-void rights_opened(const struct node *n);
+void rights_opened(const struct node *front);
 /* `shared=no` has returned. */
 void rights_unshared(void);
 void rights_commit(u32 group, u64 index, const struct raftblk_entry *e);
@@ -825,6 +863,8 @@ void progress_run(void);
 void final_run(void);
 /* Is it part of the volume? */
 bool node_counts(const struct node *n);
+/* Such a member leaves by itself, or is about to in a joint configuration. */
+bool node_is_leaving(const struct node *n);
 /* Let time pass until all members agree, and no program does anything. */
 void final_converge(const char *what);
 /* Does the witness @w have every entry that @n lacks? */
@@ -977,6 +1017,8 @@ static inline u64 node_features(const struct node *n)
 
 static inline u64 group_features(u32 group, u64 features)
 {
+	if (group && sim.set.volumes)
+		return features & RAFTBLK_POOLED_FEATURES;
 	return group ? features & RAFTBLK_SHARD_FEATURES : features;
 }
 
@@ -1059,7 +1101,7 @@ void oracle_free(void);
 u64 oracle_write(const struct node *via, u64 session, u64 sector, u32 nsect, bool zero);
 void oracle_fill(u64 id, u64 sector, u32 nsect, u8 *buf);
 void oracle_write_done(u64 id, int status);
-void oracle_new_owner(u64 session);
+void oracle_new_owner(u32 group, u64 session);
 void oracle_read_begin(u32 group, u64 sector, u32 nsect, struct sight *sight);
 void oracle_read_done(u32 group, u64 invoked, u64 sector, u32 nsect, const struct sight *sight,
 		      const u8 *buf);

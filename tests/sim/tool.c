@@ -115,11 +115,24 @@ void tool_transfer(const struct node *to)
 
 /* ---- who may write ---- */
 
+int tool_fence(const struct node *n, bool if_idle)
+{
+	return ask(n->group, CHANGE(FENCE, .to = n->id, .if_idle = if_idle), if_idle ? -ETXTBSY : 0);
+}
+
+void tool_unfence(const struct node *n)
+{
+	struct raftblk_change c = CHANGE(UNFENCE, .to = n->id);
+
+	while (ask(n->group, c, -ESTALE))
+		c.fenced_at = answer.change.room;
+}
+
 static void fence(struct node *n)
 {
 	trace("tool: fences node %u", n->id);
 	for_each_group(g)
-		ask(g, CHANGE(FENCE, .to = initiator_at(g, n->slot)->id), 0);
+		tool_fence(initiator_at(g, n->slot), false);
 	machine_of(n)->fenced = true;
 	rights_end(n, check_committed(0));
 }
@@ -127,12 +140,8 @@ static void fence(struct node *n)
 static void unfence(struct node *n)
 {
 	trace("tool: unfences node %u", n->id);
-	for (int g = sim.set.shards; g >= 0; g--) {
-		struct raftblk_change c = CHANGE(UNFENCE, .to = initiator_at(g, n->slot)->id);
-
-		while (ask(g, c, -ESTALE))
-			c.fenced_at = answer.change.room;
-	}
+	for (int g = sim.set.shards; g >= 0; g--)
+		tool_unfence(initiator_at(g, n->slot));
 	machine_of(n)->fenced = false;
 }
 
@@ -182,11 +191,19 @@ void tool_add_client(struct node *n)
 	node_boot(n);
 }
 
+/* A machine that does not hear of its removal goes on using the volumes of a pool. */
+static void keep_in_the_dark(struct node *n)
+{
+	if (sim.set.volumes && chance(600))
+		net_cut_off(n, 1U << 0, true);
+}
+
 /* The machine goes on trying, until it is added again. */
 void tool_remove_unfenced(struct node *n)
 {
 	trace("tool: removes node %u", n->id);
 	COUNT(clients_removed);
+	keep_in_the_dark(n);
 	machine_of(n)->leaving = true;
 	ask(0, CHANGE(CLIENT, .client_op = RAFTBLK_CLIENT_REMOVE, .to = n->id), 0);
 	rights_end(n, check_committed(0));
@@ -196,7 +213,7 @@ void tool_remove_unfenced(struct node *n)
 void tool_fence_removed(struct node *n)
 {
 	for_each_shard(g)
-		ask(g, CHANGE(FENCE, .to = initiator_at(g, n->slot)->id), 0);
+		tool_fence(initiator_at(g, n->slot), false);
 }
 
 static void client_remove(struct node *n)
@@ -245,10 +262,11 @@ static void move(struct node *old)
 static void member_remove(struct node *n)
 {
 	trace("tool: removes node %u", n->id);
-	for_each_shard(g)
+	for_each_borrower(g)
 		if (member_at(g, n->slot)->exists)
 			move(member_at(g, n->slot));
 	machine_of(n)->leaving = true;
+	keep_in_the_dark(n);
 	if (ask(0, CHANGE(REMOVE, .to = n->id), -ETXTBSY) && !check_has_left(0, n->id)) {
 		machine_of(n)->leaving = false;
 		return;
@@ -327,6 +345,24 @@ static void act_on_shards(struct node *n)
 		move(copy_any(rnd_range(1, sim.set.shards), true));
 }
 
+/* Fences, sharing and sizes are each volume's own business, so they are not done here. */
+static void act_on_pool(struct node *n)
+{
+	u32 machines = 0;
+	const struct node *m;
+
+	for_each_node(m)
+		machines += node_counts(m);
+	if (!node_counts(n))
+		member_add(n);
+	else if (sim.set.lse || sim.set.copies == machines)
+		;	/* as above */
+	else if (chance(300) && !n->is_client && machines == sim.set.nodes && n->id <= SIM_NODES)
+		member_remove(n);
+	else if (chance(500))
+		move(copy_any(some_volume(), true));
+}
+
 static void act(struct node *n)
 {
 	const struct node *leader = the_leader();
@@ -340,6 +376,8 @@ static void act(struct node *n)
 		client_remove(n);
 	else if (sim.set.shards && (!n->is_client || node_counts(n)))
 		act_on_shards(n);
+	else if (sim.set.volumes && (!n->is_client || node_counts(n)))
+		act_on_pool(n);
 }
 
 void tool_run(void)

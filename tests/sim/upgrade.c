@@ -198,7 +198,7 @@ static bool stays_old(void)
 
 static void upgrade_try(struct event *ev)
 {
-	u32 group = rnd(1 + sim.set.shards);
+	u32 group = rnd(1 + BORROWERS);
 	struct node *at = chance(800) ? leader_of(group) : random_member(group);
 	u64 all = group_features(group, RAFTBLK_FEATURES);
 

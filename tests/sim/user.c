@@ -3,6 +3,8 @@
  * The users of the device: one program on each machine.  At any time one of them is the
  * favourite, which opens the device for writing and works.  The others read now and then,
  * and sometimes try to open it as well.  If the volume is shared, all are favourites.
+ *
+ * In a pool there are two favourites.  A program uses one volume at a time, or the root.
  */
 #include "../../kernel/core/initiator/openers.h"
 #include "sim.h"
@@ -23,7 +25,9 @@ void user_favour(struct node *n)
 
 static bool is_favourite(const struct node *n)
 {
-	return n == favourite || (writers_shared_since(0) && !node_is_witness(n));
+	if (sim.set.volumes && n->slot == (favourite->slot + 1) % (sim.set.nodes + sim.set.clients))
+		return true;
+	return n == favourite || (writers_shared_since(front_of(n)->group) && !node_is_witness(n));
 }
 
 void user_reset(void)
@@ -33,22 +37,32 @@ void user_reset(void)
 		favourite = node;
 }
 
+void user_attach(struct node *front)
+{
+	machine_of(front)->front = front;
+	openers[front->slot] = (struct raftblk_openers){};
+	readers[front->slot] = 0;
+	cache_open(front, false);
+}
+
 void user_start(struct node *n)
 {
-	openers[n->slot] = (struct raftblk_openers){};
-	readers[n->slot] = 0;
-	cache_open(n, false);
+	user_attach(n);
 	sim_post(rnd(sim.set.think), user_tick, n, NULL)->life = n->life;
 }
 
-void user_node_down(struct node *n)
+void user_node_down(struct node *down)
 {
-	asks_gone(n);
-	if (n->group)
+	struct node *n = root_of(down);
+
+	asks_gone(down);
+	if (down != front_of(n))
 		return;
-	if (n->stopping && n->opening)
+	if (down->stopping && n->opening)
 		sim_fail("node %u: stopped without ending an open", n->id);
-	requests_gone(n);
+	requests_gone(down);
+	if (down != n)
+		user_attach(n);
 	n->opens = 0;
 	n->opening = false;
 	n->fenced = false;
@@ -57,8 +71,21 @@ void user_node_down(struct node *n)
 
 /* ---- opens ---- */
 
+static void worker_wakes(struct event *ev)
+{
+	node_run(ev->node);
+}
+
+/* The callers run only the root. */
+static void wake(struct node *front)
+{
+	if (front->group)
+		sim_post(0, worker_wakes, front, NULL)->life = front->life;
+}
+
 void user_open(struct node *n)
 {
+	struct node *front = front_of(n);
 	struct machine *m = machine_of(n);
 	/*
 	 * If disks are slow, leadership and ownership take six long writes one after the other.
@@ -70,14 +97,16 @@ void user_open(struct node *n)
 	trace("node %u: opens", n->id);
 	n->opening = true;
 	m->open = (struct raftblk_open){
-		.wary = sim.seed % 3 == 0 && !sim.set.shares && !sim.set.ambushed && !n->is_client,
+		.wary = sim.seed % 3 == 0 && !sim.set.shares && !sim.set.ambushed && !front->is_client,
 		.deadline = node_now(n) + (patient ? 10 * ELECTION : rnd_range(ELECTION, 6 * ELECTION)),
 	};
-	raftblk_node_call(ini_of(n), open, node_now(n), &m->open);
+	raftblk_node_call(ini_of(front), open, node_now(n), &m->open);
+	wake(front);
 }
 
 static void open_returns(struct node *n, int status)
 {
+	struct node *front = front_of(n);
 	struct machine *m = machine_of(n);
 
 	trace("node %u: opened, status %d", n->id, status);
@@ -100,15 +129,15 @@ static void open_returns(struct node *n, int status)
 	/* the right may already be lost by the time the node learns of it */
 	n->session = m->open.granted;
 	m->refused = false;
-	cache_open(n, ini_of(n)->writeback);
+	cache_open(n, ini_of(front)->writeback);
 	/* A member that does not lead may learn of its right only after it has left. */
-	if (check_left_before(0, n->id, !node_is_legacy(n) ? n->session : ~0ULL))
+	if (check_left_before(front->group, front->id, !node_is_legacy(front) ? n->session : ~0ULL))
 		LOST("node %u: was let in and has left", n->id);
-	if (!check_was_owner(n, n->session))
+	if (!check_was_owner(front, n->session))
 		sim_fail("node %u: opened with token %llu, which was never its own",
 			 n->id, (unsigned long long)n->session);
 	COUNT(owner_changes);
-	rights_opened(n);
+	rights_opened(front);
 }
 
 void user_claim(struct node *n)
@@ -132,7 +161,7 @@ void user_opened(struct node *n, struct raftblk_open *open)
 	struct node *shard = initiator_at(1, n->slot);
 
 	if (open->status || !sim.set.shards)
-		open_returns(n, open->status);
+		open_returns(root_of(n), open->status);
 	else if (machine_of(n)->sleeps)
 		machine_of(n)->sleeps = false;
 	else
@@ -174,7 +203,8 @@ void user_fenced(struct node *via)
 	const struct raftblk_writer *row = raftblk_writers_find(writers_table(0), n->id);
 
 	if (!sim.set.shards) {
-		n->fenced = n->opens;
+		if (via == front_of(n))
+			n->fenced = n->opens;
 		return;
 	}
 	sim.count->fenced_by_shard += via->group && !machine_of(n)->dev.fenced;
@@ -220,8 +250,9 @@ void user_close(struct node *n)
 		raftblk_device_close(&machine_of(n)->dev);
 	for (; n->opens; n->opens--) {
 		opener_leaves(n, RAFTBLK_CLOSER_WRITER, n->opens - 1);
-		raftblk_ini_close(ini_of(n), node_now(n));
+		raftblk_ini_close(ini_of(front_of(n)), node_now(n));
 	}
+	wake(front_of(n));
 	n->fenced = false;
 }
 
@@ -256,7 +287,7 @@ static bool must_wait(struct node *n)
 static void some_range(const struct node *n, u64 *sector, u32 *nsect)
 {
 	u32 b = sim.set.block_sectors;
-	u64 blocks = raftblk_ini_sectors(ini_of(n)) / b;
+	u64 blocks = raftblk_ini_sectors(ini_of(front_of(n))) / b;
 	u64 most = sim.set.max_req_sectors / b;
 	u64 len = chance(600) ? rnd_range(1, min(most, 3ULL)) : rnd_range(1, most);
 	u64 at = chance(500) ? rnd(min(blocks, 16ULL)) : rnd(blocks);
@@ -285,7 +316,7 @@ static bool may_read(u64 sector, u32 nsect)
 static void user_zero(struct node *n, u64 sector, u32 nsect)
 {
 	if (sim.set.slow_zeroes && !sim.set.shards && chance(700))
-		nsect = round_down(rnd(raftblk_ini_sectors(ini_of(n)) - sector),
+		nsect = round_down(rnd(raftblk_ini_sectors(ini_of(front_of(n))) - sector),
 				   sim.set.block_sectors) ?: nsect;
 	user_write(n, chance(500) ? RAFTBLK_OP_DISCARD : RAFTBLK_OP_ZERO, sector, nsect);
 }
@@ -322,8 +353,8 @@ void user_looks_in(struct node *n)
 	u32 nsect;
 
 	if (!sim.set.direct || sim.set.shards || sim.now < sim.rest_until || n->stopping ||
-	    n->nr_ops >= sim.set.depth || !raftblk_gate_is_open(&n->gate, 0, node_now(n)) ||
-	    !chance(100))
+	    n != front_of(n) || root_of(n)->nr_ops >= sim.set.depth ||
+	    !raftblk_gate_is_open(&n->gate, 0, node_now(n)) || !chance(100))
 		return;
 	some_range(n, &sector, &nsect);
 	if (may_read(sector, nsect))
@@ -334,7 +365,7 @@ static void work(struct node *n)
 {
 	u32 burst = chance(50) ? sim.set.depth : 1 + rnd(3);
 
-	if (n->fenced || sim.healing || chance(sim.set.shards ? 20 : 3) ||
+	if (n->fenced || sim.healing || chance(BORROWERS ? 20 : 3) ||
 	    (!is_favourite(n) && chance(30))) {
 		if (n->nr_ops == n->nr_cached && !n->opening)
 			user_close(n);
@@ -350,31 +381,44 @@ static void work(struct node *n)
 		user_open(n);
 }
 
+/* Most programs close the volume of a pool when they rest, so that it can go quiet. */
+static void rest(struct node *n)
+{
+	if (!sim.set.volumes || !n->opens || n->nr_ops || n->opening || (sim.seed + n->slot) % 4 == 0)
+		return;
+	user_close(n);
+	node_run(n);
+}
+
 static void user_tick(struct event *ev)
 {
 	struct node *n = ev->node;
 
 	sim_post(rnd_range(1, 2 * sim.set.think), user_tick, n, NULL)->life = n->life;
-	if (n->stopping)
+	if (!node_is_at_work(front_of(n)) || n->stopping)
 		return;
 	requests_check_time(n);
 	readers_come_and_go(n);
 	if (sim.final) {
 		/* A machine that was cut off learns only now that it is fenced, or finds the others. */
-		if (n->opens && !n->nr_ops && (n->fenced || n->session <= sim.final_from)) {
+		if (n->opens && !n->nr_ops &&
+		    (n->fenced || n->session <= sim.final_from[front_of(n)->group])) {
 			user_close(n);
 			node_run(n);
 		}
 		return;
 	}
 	if (sim.now < sim.rest_until && !sim.healing)
-		return;
+		return rest(n);
 	if (n == favourite && !node_counts(n))
 		user_favour(&node[rnd(sim.set.nodes)]);
 	if (n->opens) {
 		work(n);
+	} else if (sim.set.volumes && !sim.healing && !n->opening && !n->nr_ops &&
+		   chance(front_of(n) == n ? 500 : 50)) {
+		pool_attach(n, chance(900) ? some_volume() : 0);
 	} else if (!sim.healing) {
-		if (!n->opening && chance(is_favourite(n) ? 300 : sim.set.shards ? 30 : 2))
+		if (!n->opening && chance(is_favourite(n) ? 300 : BORROWERS ? 30 : 2))
 			user_open(n);
 		if (chance(n == favourite ? 300 : 60) && n->nr_ops < 4)
 			some_request(n, false);

@@ -89,6 +89,9 @@ static void commit_open(u32 group, u64 index, u32 id, bool alone)
 
 	if (id && (r->fenced_at || alone == model[group].shared))
 		LOST("entry %llu lets node %u write, which it must not", (unsigned long long)index, id);
+	if (n && node_in_pool(n) && !n->is_client &&
+	    right_of(group, RAFTBLK_MACHINE_IDS + root_of(n)->id)->fenced_at)
+		LOST("entry %llu lets node %u write, whose machine is fenced", (unsigned long long)index, id);
 	if (n && node_is_witness(n))
 		LOST("node %u: may write, and is a witness", id);
 	if (r->token && !sim.set.twin && n && n->up && ini_of(n)->owner.token == r->token)
@@ -199,7 +202,7 @@ void writers_unfence_asked(u32 group, const struct raftblk_change *c)
 	r->unfence_of = max(r->unfence_of, c->fenced_at);
 }
 
-/* ---- an administrator of a plain volume, who does not wait for answers ---- */
+/* ---- an administrator of a volume without shards, who does not wait for answers ---- */
 
 static void unfence(struct node *at, u32 id)
 {
@@ -208,10 +211,12 @@ static void unfence(struct node *at, u32 id)
 
 static void fence_or_unfence(struct node *at)
 {
-	const struct node *n, *victim = &node[rnd(sim.set.nodes + sim.set.clients)];
+	const struct node *victim = initiator_at(at->group, rnd(sim.set.nodes + sim.set.clients));
 
-	for_each_machine(n)
-		if (n->id && right_of(0, n->id)->fenced_at && chance(800)) {
+	if (at->group && chance(400))
+		victim = member_at(at->group, victim->slot);
+	for_each_peer(n, at->group)
+		if (n->id && right_of(at->group, n->id)->fenced_at && chance(800)) {
 			/* Somebody else may just be fencing it again. */
 			if (chance(200))
 				ask_change(at, CHANGE(FENCE, .to = n->id));
@@ -219,20 +224,22 @@ static void fence_or_unfence(struct node *at)
 			return;
 		}
 	if (victim->id && chance(300))
-		ask_change(at, CHANGE(FENCE, .to = victim->id, .by = node[rnd(sim.set.nodes)].id));
+		ask_change(at, CHANGE(FENCE, .to = victim->id, .by = member_at(at->group, rnd(sim.set.nodes))->id,
+				      .if_idle = at->group && chance(300)));
 }
 
 static void admin_try(struct event *ev)
 {
-	struct node *at = the_leader();
+	u32 group = some_volume();
+	struct node *at = leader_of(group);
 
 	if (sim.healing)
 		return;
 	sim_post(rnd_range(1, 4 * ELECTION), admin_try, NULL, NULL);
 	if (!node_is_at_work(at))
 		return;
-	if (sim.set.shares && (!model[0].shared || chance(100)))
-		ask_change(at, CHANGE(SHARE, .shared = !model[0].shared));
+	if (sim.set.shares && (!model[group].shared || chance(100)))
+		ask_change(at, CHANGE(SHARE, .shared = !model[group].shared));
 	else if (sim.set.fences)
 		fence_or_unfence(at);
 	/* Memory is short. */
@@ -247,16 +254,13 @@ static void admin_try(struct event *ev)
 bool writers_unfence(struct node *at)
 {
 	bool any = false;
-	struct node *n;
 
-	for_each_machine(n) {
-		u32 id = initiator_at(at->group, n->slot)->id;
-
-		if (node_counts(n) && right_of(at->group, id)->fenced_at) {
-			unfence(at, id);
+	for_each_peer(n, at->group)
+		if (n->id && node_counts(n->is_client ? root_of(n) : n) &&
+		    right_of(at->group, n->id)->fenced_at) {
+			unfence(at, n->id);
 			any = true;
 		}
-	}
 	node_run(at);
 	return any;
 }
@@ -298,7 +302,7 @@ void writers_mend_disks(void)
 
 static void disk_try(struct event *ev)
 {
-	u32 group = rnd(1 + sim.set.shards);
+	u32 group = rnd(1 + BORROWERS);
 	struct node *n = chance(600) ? leader_of(group) : random_member(group);
 	u64 away = rnd_range(1, 20) * ELECTION;
 
