@@ -648,9 +648,25 @@ static void use_device(u32 group)
 	must(sim_step_until(of_one_mind), "the members do not converge after the last write");
 }
 
+/* In a pool one volume is enough, unless the other has lost blocks.  Both are compared. */
+static u32 use_devices(void)
+{
+	u32 last = some_volume();
+
+	sim.final = true;
+	for_each_group(g)
+		sim.final_from[g] = check_committed(g);
+	for (u32 g = 1; g <= sim.set.volumes; g++)
+		if (g != last && sim.set.lse)
+			use_device(g);
+	use_device(last);
+	return last;
+}
+
 void final_run(void)
 {
 	struct node *n;
+	u32 volume;
 
 	upgrade_heal();
 	sim.healing |= sim.set.disks_fail;
@@ -668,15 +684,11 @@ void final_run(void)
 		if (chance(500))
 			majority_wiped();
 	}
-	sim.final = true;
-	for_each_group(g)
-		sim.final_from[g] = check_committed(g);
-	for (u32 g = !!sim.set.volumes; g <= sim.set.volumes; g++)
-		use_device(g);
+	volume = use_devices();
 	must(sim_step_until(nothing_is_lost), "a block that was written is lost");
 	sim.rest_until = NEVER;
-	if (sim.set.volumes)
-		pool_try(some_volume());
+	if (volume)
+		pool_try(volume);
 	use_everywhere();
 	progress_run();
 	until = sim.now + BOUND;

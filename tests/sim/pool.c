@@ -38,6 +38,10 @@ void pool_attach_all(u32 group)
 	struct node *n;
 
 	AWAIT(leader_of(group), "an election");
+	/* A copy that has left is freed. */
+	for_each_member(n, group)
+		if (n->exists && !node_counts(n))
+			node_wipe(n);
 	for_each_machine(n)
 		if (node_counts(n)) {
 			AWAIT(!initiator_at(group, n->slot)->stopping, "a detach");
@@ -171,8 +175,7 @@ static void fence_if_idle(struct node *n)
 {
 	const struct node *front = front_of(n), *id = initiator_at(front->group, n->slot);
 
-	if (!n->opens)
-		user_insist(n);
+	user_insist(n);
 	if (!tool_fence(front, true))
 		sim_fail("node %u is fenced as idle, and has the device open", n->id);
 	use(n, RAFTBLK_OP_WRITE);
@@ -190,13 +193,14 @@ static void fence_if_idle(struct node *n)
 void pool_try(u32 group)
 {
 	struct node *n = some_user(NULL);
+	u32 what = rnd(100);
 
 	pool_attach_all(group);
-	if (is_whole(group) && chance(500))
-		read_wakes(some_user(NULL));
-	if (is_whole(group) && chance(500))
+	if (what < 20 && is_whole(group))
+		read_wakes(n);
+	else if (what < 35 && is_whole(group))
 		idle_writer_wakes(n);
-	if (chance(300))
+	else if (what < 55)
 		fence_if_idle(n);
 	user_close(n);
 	final_converge("the members do not converge after a volume was quiet");

@@ -198,7 +198,8 @@ void progress_run(void)
 	u32 what = rnd(100);
 
 	user = random_machine();
-	if (!(sim.progress || chance(500)) || !user || !node_counts(user) || node_is_witness(user) ||
+	if (!(sim.progress || chance(sim.set.volumes ? 200 : 500)) ||
+	    !user || !node_counts(user) || node_is_witness(user) ||
 	    (!user->is_client && (!may_lead(user) || node_is_leaving(user))) ||
 	    sim.set.params.io_timeout_ns || sim.set.twin)
 		return;

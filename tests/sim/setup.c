@@ -424,12 +424,24 @@ static void setup_pool(struct setup *s)
 	s->copies = chance(800) ? 3 : rnd_range(1, 2);
 }
 
-/* Seeds have to be cheap, although they run three groups. */
+/* Three groups cost much time.  So most runs are short, and full of faults. */
 static void setup_volumes(struct setup *s)
 {
+	struct raft_params *p = &s->params.raft;
+
 	s->throttle = false;
 	s->end_early = false;
-	s->run_ns /= 2;
+	if (chance(50))
+		return;
+	s->run_ns /= 6;
+	s->think *= 2;
+	s->fault_every = min(s->fault_every, 3 * p->election_ns);
+	p->heartbeat_ns = p->withhold_ns / 4;
+	if (s->volume_sectors > 256) {
+		s->volume_sectors = 256;
+		s->volume_max = s->resizes ? 512 : 256;
+		s->extent_sectors = 64;
+	}
 }
 
 void setup_choose(struct setup *s)
