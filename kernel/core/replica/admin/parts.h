@@ -80,13 +80,14 @@ struct raftblk_locks {
  * struct raftblk_viewers - the clients that have connected, and get the view
  * @id: @nr of them
  * @owed: bit i: @id[i] has not got the present view
- * @crc, @term: of that view
+ * @crc, @term, @written: of that view
  * @looked_at, @roster: it is as of this look at the members' health, and this version of the roster
  */
 struct raftblk_viewers {
 	u32 id[RAFTBLK_USER_ROWS];
 	u32 nr;
 	u32 crc;
+	bool written;
 	u64 term;
 	u64 owed;
 	u64 looked_at;

@@ -80,6 +80,9 @@ static u32 leader_followed(const struct raftblk_replica *rep)
 /*
  * The view changes with health, which is looked at a few times a second, and with the roster.  The
  * new leader of a shard sends it at once, because a busy owner may be waiting for it.
+ *
+ * A writer may come and go between two looks.  A client that got the view just then would stay
+ * awake.
  */
 void raftblk_view_step(struct raftblk_replica *rep)
 {
@@ -88,10 +91,12 @@ void raftblk_view_step(struct raftblk_replica *rep)
 	u32 crc;
 
 	if (all->looked_at == rep->health.looked_at && all->roster == rep->ini.roster.version &&
+	    all->written == rep->quiet.written &&
 	    !(rep->super.shard && rep->told.lead_since == rep->now))
 		return;
 	all->looked_at = rep->health.looked_at;
 	all->roster = rep->ini.roster.version;
+	all->written = rep->quiet.written;
 	raftblk_replica_view(rep, v);
 	crc = raftblk_crc(v, sizeof(*v)) + leader_followed(rep);
 	if (crc != all->crc || rep->raft.term != all->term)
