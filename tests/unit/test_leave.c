@@ -341,6 +341,7 @@ REPLICA_TEST(remove_copy, "a shard gives up only a copy that is one too many")
 	lead(W1);
 	pass(1000);
 	W1->rep.super.shard = 1;
+	W1->rep.ini.borrows = true;
 	W1->rep.super.copies = 3;
 	check(remove_now(W1, 3) == -ESTALE);
 	W1->rep.super.copies = 2;
