@@ -16,12 +16,12 @@ static int member_check(struct raftblk_replica *rep, const struct raftblk_change
 
 	if (raftblk_only_leader_writes(rep))
 		return -EOPNOTSUPP;
-	/* The next leader of a shard may not have heard of the removal, so it needs the ban. */
+	/* If the group borrows, its next leader may not know of the removal, and needs the ban. */
 	if (raftblk_user_has_left(rep, c->to) &&
-	    !(rep->super.shard && c->kind == RAFTBLK_CHANGE_FENCE && raftblk_is_client(c->to)))
+	    !(rep->ini.borrows && c->kind == RAFTBLK_CHANGE_FENCE && raftblk_is_client(c->to)))
 		return -ENOENT;
-	/* The roster may not have a new client yet.  A shard is asked only after its root. */
-	if (!rep->super.shard && !raftblk_is_user(rep, c->to))
+	/* The roster may not have a new client yet.  Who borrows is asked only after its root. */
+	if (!rep->ini.borrows && !raftblk_is_user(rep, c->to))
 		return raftblk_sections_are_newest(rep) ? -ENOENT : -EAGAIN;
 	return raftblk_writers_have_room(t, c->to) ? 0 : -EAGAIN;
 }

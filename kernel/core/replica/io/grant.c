@@ -216,8 +216,8 @@ int raftblk_wish_grant(struct raftblk_replica *rep, u32 node, const struct raftb
  * Return what has to happen to the row of a machine that has left, or 0.  The row of a member that
  * is the owner stays, because its notice may count.  So does the one with a shard's highest epoch.
  *
- * A shard also keeps a ban until it needs the room.  Its next leader may be on a machine whose root
- * has not heard of the removal.
+ * A group that borrows also keeps a ban until it needs the room.  Its next leader may be on a
+ * machine whose root has not heard of the removal.
  */
 static u32 fate_of(const struct raftblk_replica *rep, const struct raftblk_writer *w)
 {
@@ -230,7 +230,7 @@ static u32 fate_of(const struct raftblk_replica *rep, const struct raftblk_write
 		return RAFTBLK_ACCESS_FORGET;
 	if (rep->super.shard && w->nonce && w->nonce == raftblk_writers_epoch(t))
 		return raftblk_writer_writes(w) ? RAFTBLK_ACCESS_CLOSE : 0;
-	if (rep->super.shard && raftblk_writer_is_banned(w) && t->nr < t->room)
+	if (rep->ini.borrows && raftblk_writer_is_banned(w) && t->nr < t->room)
 		return 0;
 	return w->node != t->owner.node || raftblk_is_client(w->node) ? RAFTBLK_ACCESS_FORGET : 0;
 }
