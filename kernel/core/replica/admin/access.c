@@ -39,6 +39,19 @@ static int owner_serves(struct raftblk_replica *rep)
 	return owner->node && raftblk_sections_notice(&rep->applied.sections, owner->token, &n);
 }
 
+/* Does @id write?  In a pool, the fence of a machine would also hit its copy. */
+static int user_holds(struct raftblk_replica *rep, u32 id)
+{
+	const struct raftblk_config *c = &rep->raft.config;
+	int holds = raftblk_replica_owner_holds(rep, id);
+	u32 i;
+
+	for (i = 0; !holds && raftblk_ini_in_pool(&rep->ini) && i < c->nr; i++)
+		if (RAFTBLK_MACHINE_IDS + c->member[i].machine == id)
+			holds = raftblk_replica_owner_holds(rep, c->member[i].id);
+	return holds;
+}
+
 /*
  * Of two machines that fence each other, the first one wins.  A member that is fenced already gets
  * another entry, so that an UNFENCE that is on its way does not lift this fence.
@@ -48,7 +61,7 @@ static int owner_serves(struct raftblk_replica *rep)
 int raftblk_fence_begin(struct raftblk_replica *rep, struct raftblk_change *c)
 {
 	int serves = c->to == rep->track.writers.owner.node ? owner_serves(rep) : 0;
-	int holds = c->if_idle ? raftblk_replica_owner_holds(rep, c->to) : 0;
+	int holds = c->if_idle ? user_holds(rep, c->to) : 0;
 
 	if (c->by != c->to && raftblk_user_is_banned(rep, c->by))
 		return -EACCES;
