@@ -33,6 +33,8 @@ static bool is_stranded(const struct node *n)
 
 bool node_counts(const struct node *n)
 {
+	if (node_in_pool(n) && !node_counts(root_of(n)))
+		return false;
 	if (n->is_client)
 		return n->exists && !machine_of(n)->leaving && !is_stranded(root_of(n));
 	return n->exists && !n->impostor && !check_has_left(n->group, n->id) &&
@@ -320,7 +322,7 @@ static bool may_lose_disk(void)
 
 	/* The pause may be longer than a time-out. */
 	return n->rep.writers.stored && !n->is_client && !sim.set.members && !sim.set.roles &&
-	       !sim.set.params.io_timeout_ns &&
+	       !sim.set.params.io_timeout_ns && (!n->group || pool_is_whole(n->group)) &&
 	       raftblk_config_data_voters(c) >= 2 &&
 	       raftblk_config_quorum(c, ~(1U << raftblk_config_find(c, n->id)));
 }

@@ -101,19 +101,22 @@ static bool is_asleep(const struct node *n)
 static bool is_quiet(u32 group)
 {
 	for_each_peer(n, group)
-		if (n->up && node_counts(n) && node_counts(root_of(n)) && !is_asleep(n))
+		if (n->up && node_counts(n) && !is_asleep(n))
 			return false;
 	return true;
 }
 
-/* A member that was admitted but never started does not answer, and that keeps a group awake. */
-static bool is_whole(u32 group)
+/* A member does not answer if it never started, or if its machine was removed. */
+bool pool_is_whole(u32 group)
 {
 	const struct raftblk_config *c = &leader_of(group)->rep.raft.config;
 
-	for (u32 i = 0; i < c->nr; i++)
-		if (!node_in(group, c->member[i].id))
+	for (u32 i = 0; i < c->nr; i++) {
+		const struct node *n = node_in(group, c->member[i].id);
+
+		if (!n || !node_counts(n))
 			return false;
+	}
 	return true;
 }
 
@@ -176,7 +179,7 @@ static void fence_if_idle(struct node *n)
 	const struct node *front = front_of(n), *id = initiator_at(front->group, n->slot);
 
 	user_insist(n);
-	if (!tool_fence(front, true))
+	if (!tool_fence(chance(500) ? front : id, true))
 		sim_fail("node %u is fenced as idle, and has the device open", n->id);
 	use(n, RAFTBLK_OP_WRITE);
 	user_close(n);
@@ -196,9 +199,9 @@ void pool_try(u32 group)
 	u32 what = rnd(100);
 
 	pool_attach_all(group);
-	if (what < 20 && is_whole(group))
+	if (what < 20 && pool_is_whole(group))
 		read_wakes(n);
-	else if (what < 35 && is_whole(group))
+	else if (what < 35 && pool_is_whole(group))
 		idle_writer_wakes(n);
 	else if (what < 55)
 		fence_if_idle(n);

@@ -39,7 +39,7 @@ static bool reaches_majority(const struct node *n, u32 group)
 	for (u32 i = 0; i < c->nr; i++) {
 		const struct node *m = node_in(group, c->member[i].id);
 
-		mask |= (m && reaches(n, m)) << i;
+		mask |= (m && reaches(n, m) && (!node_in_pool(m) || node_counts(m))) << i;
 	}
 	return raftblk_config_quorum(c, mask);
 }

@@ -837,6 +837,7 @@ void pool_started(const struct node *n);
 bool pool_shuts_out(const struct node *via);
 /* Has a member of @group started since then?  Its root may have forgotten a removal. */
 bool pool_has_started(u32 group, u64 since);
+bool pool_is_whole(u32 group);
 /* For the end phase: all programs use @group; quiet and fences of that group are tried. */
 void pool_attach_all(u32 group);
 void pool_try(u32 group);

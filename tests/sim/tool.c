@@ -258,13 +258,19 @@ static void move(struct node *old)
 	node_wipe(old);
 }
 
-/* The machine goes on trying, until it joins again. */
-static void member_remove(struct node *n)
+static void drain(struct node *n)
 {
-	trace("tool: removes node %u", n->id);
 	for_each_borrower(g)
 		if (member_at(g, n->slot)->exists)
 			move(member_at(g, n->slot));
+}
+
+/* The machine goes on trying, until it joins again.  A pool may replace its copies afterwards. */
+static void member_remove(struct node *n)
+{
+	trace("tool: removes node %u", n->id);
+	if (!sim.set.volumes || sim.set.copies < 3 || chance(500))
+		drain(n);
 	machine_of(n)->leaving = true;
 	keep_in_the_dark(n);
 	if (ask(0, CHANGE(REMOVE, .to = n->id), -ETXTBSY) && !check_has_left(0, n->id)) {
@@ -274,6 +280,7 @@ static void member_remove(struct node *n)
 	COUNT(machines_removed);
 	tool_fence_removed(n);
 	rights_end(n, check_committed(0));
+	drain(n);
 }
 
 static void member_add(struct node *n)

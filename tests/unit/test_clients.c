@@ -75,6 +75,7 @@ TEST(ticket_nonsense, "ticket: one that makes no sense is refused, whatever its 
 	REFUSED_WITH(client.id, cpu_to_le32(RAFTBLK_MACHINE_IDS + 5));
 	REFUSED_WITH(block_size, cpu_to_le32(1024));
 	REFUSED_WITH(shards, 0);
+	REFUSED_WITH(is_pool, 1);
 	REFUSED_WITH(shards, RAFTBLK_MAX_SHARDS + 1);
 	REFUSED_WITH(view.sectors, 0);
 	REFUSED_WITH(view.sectors, cpu_to_le64(~0ULL));

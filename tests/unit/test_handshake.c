@@ -399,6 +399,40 @@ TEST(handshake_shard, "handshake: a shard takes questions only from members of i
 	CHECK(connects());
 }
 
+static void pair_make_pooled(enum pair_kind kind)
+{
+	pair_make(&pair, kind);
+	client->shard = server->shard = false;
+	client->pooled = server->pooled = true;
+}
+
+TEST(handshake_pooled, "handshake: the volume of a pool knows machines and copies by their keys")
+{
+	pair_make_pooled(PAIR_SHARD);
+	CHECK(connects());
+	pair_make_pooled(PAIR_SHARD);
+	client->id = RAFTBLK_MACHINE_IDS + PAIR_SERVER_ID;
+	GIVES(-EKEYREVOKED, -EKEYREVOKED);
+	for (u32 removed = 0; removed < 2; removed++) {
+		pair_make_pooled(PAIR_MEMBERS);
+		client->id = 9;
+		if (removed)
+			memset(&server->secrets.keys.member[1], 0, sizeof(struct raftblk_disk_key));
+		GIVES(removed ? -EKEYREVOKED : 0, removed ? -EKEYREVOKED : 0);
+	}
+}
+
+TEST(handshake_pooled_asks, "handshake: the volume of a pool takes no questions with a token")
+{
+	static const enum pair_kind kinds[] = { PAIR_TOKEN, PAIR_TOOL, PAIR_NO_DISK };
+
+	for (u32 i = 0; i < ARRAY_SIZE(kinds); i++) {
+		pair_make_pooled(kinds[i]);
+		client->role = RAFTBLK_CONN_JOIN;
+		GIVES(i ? 0 : -ENOKEY, i ? 0 : -ENOKEY);
+	}
+}
+
 TEST(handshake_other_member, "handshake: the client notices another id or disk at the address")
 {
 	for (u32 i = 0; i < 4; i++) {

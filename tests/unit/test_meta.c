@@ -63,6 +63,51 @@ TEST(super_round_trip, "super: encoding and decoding give the same superblock")
 	CHECK(!memcmp(&s, &back, sizeof(s)));
 }
 
+static struct raftblk_super pooled(bool root)
+{
+	struct raftblk_super s = super();
+
+	s.incompat = RAFTBLK_FEATURE_CLIENTS;
+	raftblk_super_make_pool(&s);
+	s.uuid[15] += !root;
+	s.copies = root ? 0 : 3;
+	return s;
+}
+
+TEST(super_pool, "super: it tells the root of a pool from its volumes")
+{
+	struct raftblk_super s, back;
+
+	for (u32 root = 0; root < 2; root++) {
+		s = pooled(root);
+		CHECK_EQ(reread(&s, &back), 0);
+		CHECK(!memcmp(&s, &back, sizeof(s)));
+		CHECK(raftblk_super_is_pool(&back) == root && raftblk_super_in_pool(&back) == !root);
+		CHECK(raftblk_super_borrows(&back) == !root);
+	}
+	s.incompat &= ~RAFTBLK_POOLED;
+	CHECK_EQ(reread(&s, &back), 0);
+	CHECK(!back.pool[0] && !raftblk_super_is_pool(&back) && !raftblk_super_in_pool(&back));
+}
+
+TEST(super_pool_refused, "super: one in a pool has no keys or shards, and is no witness")
+{
+	struct raftblk_super s, back;
+
+#define POOL_REFUSED(root, change) do { \
+	s = pooled(root); \
+	change; \
+	CHECK_EQ(-reread(&s, &back), EBADMSG); \
+} while (0)
+	POOL_REFUSED(true, s.copies = 3);
+	POOL_REFUSED(false, s.copies = 0);
+	POOL_REFUSED(false, s.copies = RAFTBLK_MEMBERS_LIMIT + 1);
+	POOL_REFUSED(false, s.data_sectors = 0);
+	POOL_REFUSED(false, s.incompat &= ~RAFTBLK_FEATURE_CLIENTS);
+	POOL_REFUSED(false, s.incompat |= RAFTBLK_FEATURE_KEYS);
+	POOL_REFUSED(false, s.incompat |= RAFTBLK_SHARDED; s.shards = s.shard = 1);
+}
+
 TEST(super_move, "super: a new address changes nothing else, not even unknown fields")
 {
 	struct raftblk_super s = super(), back;

@@ -1,0 +1,99 @@
+// SPDX-License-Identifier: GPL-2.0
+/* The volume of a pool: what its clients may ask for, and fences while rosters differ. */
+#include "../../kernel/core/replica/internal.h"
+#include "world.h"
+
+#define CLIENT(nr)	(RAFTBLK_CLIENT_IDS + (nr))
+#define FENCE(id)	((struct raftblk_change){ .kind = RAFTBLK_CHANGE_FENCE, .to = (id) })
+#define LOCK(id) ((struct raftblk_change){ \
+	.kind = RAFTBLK_CHANGE_LOCK, .lock_op = RAFTBLK_LOCK_TAKE, \
+	.lock = { .name = "a", .node = (id), .nonce = 1 } })
+
+/* The root of @w has the clients 1 and 2.  It has removed the second one, if @later. */
+static void root_says(struct world *w, bool later)
+{
+	struct raftblk_roster r = {
+		.version = 1 + later, .machines = w->rep.raft.config,
+		.client = { CLIENT(1), later ? 0 : CLIENT(2) }, .added = 2,
+	};
+
+	raftblk_replica_follow_root(&w->rep, now, &r);
+	world_run(w);
+}
+
+static void start_volume(void)
+{
+	for (u32 id = 1; id <= 3; id++) {
+		world_make(id, 3);
+		world[id].super.incompat = RAFTBLK_POOLED | RAFTBLK_POOLED_FEATURES;
+		world[id].super.copies = 3;
+		for (u32 i = 0; i < 3; i++)
+			world[id].ckpt[0].applied.config.member[i].machine = i + 1;
+	}
+	for (u32 id = 1; id <= 3; id++) {
+		world_start(&world[id]);
+		root_says(&world[id], false);
+	}
+	lead(W1);
+	pass(100);
+	upgrade_all(RAFTBLK_POOLED_FEATURES);
+}
+
+/* @client: who asks; 0 if the root does not know its token and key. */
+static int client_asks(u32 client, struct raftblk_change c)
+{
+	static struct raftblk_change asked;
+
+	asked = c;
+	asked.asker = (struct raftblk_asker){ .kind = RAFTBLK_ASKER_CLIENT, .client = client };
+	return change_now(W1, &asked);
+}
+
+static int fence(u32 id)
+{
+	static struct raftblk_change asked;
+
+	asked = FENCE(id);
+	return change_now(W1, &asked);
+}
+
+REPLICA_TEST(pool_client_asks, "the client of a pool may ask only for its own lock and fence")
+{
+	const struct raftblk_change others[] = {
+		FENCE(2), FENCE(CLIENT(2)), FENCE(RAFTBLK_MACHINE_IDS + 2), LOCK(2), LOCK(CLIENT(2)),
+		{ .kind = RAFTBLK_CHANGE_UNFENCE, .to = CLIENT(1) },
+		{ .kind = RAFTBLK_CHANGE_SHARE, .shared = true },
+		{ .kind = RAFTBLK_CHANGE_REMOVE, .to = 3 },
+		{ .kind = RAFTBLK_CHANGE_TRANSFER, .to = 2 },
+		{ .kind = RAFTBLK_CHANGE_RESIZE, .size = W_VOLUME_MAX },
+		{ .kind = RAFTBLK_CHANGE_CLIENT, .client_op = RAFTBLK_CLIENT_ATTACH },
+	};
+
+	start_volume();
+	for (u32 i = 0; i < ARRAY_SIZE(others); i++)
+		check(client_asks(CLIENT(1), others[i]) == -EKEYREJECTED);
+	check(client_asks(0, FENCE(0)) == -EKEYREJECTED);
+	root_says(W1, true);
+	check(client_asks(CLIENT(2), LOCK(CLIENT(2))) == -EKEYREJECTED);
+	check(!client_asks(CLIENT(1), LOCK(CLIENT(1))));
+	check(!client_asks(CLIENT(1), FENCE(CLIENT(1))));
+}
+
+REPLICA_TEST(pool_fence_stays, "in a pool, a fence holds at a leader that has missed the removal")
+{
+	start_volume();
+	check(!fence(CLIENT(2)));
+	root_says(W1, true);
+	pass(500);
+	lead(W2);
+	check(raftblk_is_user(&W2->rep, CLIENT(2)));
+	check(raftblk_may_open(&W2->rep, CLIENT(2), false) == -EPERM);
+}
+
+REPLICA_TEST(pool_fence_any, "a pool's volume fences a client that has left, or that is new to it")
+{
+	start_volume();
+	root_says(W1, true);
+	check(!fence(CLIENT(2)) && raftblk_user_is_banned(&W2->rep, CLIENT(2)));
+	check(!fence(CLIENT(3)) && raftblk_user_is_banned(&W2->rep, CLIENT(3)));
+}
