@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: GPL-2.0
-/* balance: give this machine its share of a volume's shards. */
+/* balance: give each machine its share of a volume's shards. */
 #include "../lib/error.h"
 #include "../module/volume.h"
 #include "../shard/balance.h"
@@ -53,11 +53,12 @@ static const struct opt balance_opts[] = {
 
 const struct verb balance_verb = {
 	.name = "balance", .args = "[NAME]", .min = 0, .max = 1,
-	.summary = "give this machine its share of a volume's shards",
+	.summary = "give each machine its share of a volume's shards",
 	.opts = balance_opts, .run = run_balance, .unnamed = args_first_missing,
 	.pools = POOLS_ROOT_ONLY,
 	.help =
-	"Run it on the machine that is to receive copies, while the volume is in use.\n"
+	"Run it on any machine, while the volume is in use. This machine does the following,\n"
+	"and so does each other one on which 'raftblk tend' runs:\n"
 	"\n"
 	"1. It frees the logical volumes of copies that have moved to other machines.\n"
 	"2. It takes its part of the shards that lack a copy. The copies of a machine that\n"
@@ -65,11 +66,11 @@ const struct verb balance_verb = {
 	"3. It takes copies from fuller machines, one at a time. An old copy goes only\n"
 	"   when the new one has caught up.\n"
 	"4. If it has room, it makes the missing copies that no other machine has begun.\n"
-	"5. It spreads the leaders, and says on which machines it still has to be run.\n"
-	"   The machine that writes keeps the shards that it leads.\n"
 	"\n"
-	"Run it on those, in any order or at the same time, until it names none. Then the\n"
-	"shares differ by one shard at most. You can interrupt it and run it again.\n"
+	"Then the command spreads the leaders. The machine that writes keeps the shards that\n"
+	"it leads. If the command names machines, run it on those too, in any order or at\n"
+	"the same time, until it names none. Then the shares differ by one shard at most.\n"
+	"You can interrupt it and run it again.\n"
 	"\n"
 	"In a pool, --drain moves all copies of a machine to others, and it gets no new ones.\n"
 	"Run it once, on any machine with disks. If you interrupt it, the copies still move.\n"

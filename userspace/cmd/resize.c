@@ -217,6 +217,39 @@ static int tell_lacking(const struct growth *g)
 		    (unsigned long long)(g->bytes * g->now.shards >> 20), list);
 }
 
+static int grow_shards(struct growth *g)
+{
+	int ret = EXIT_OK;
+
+	g->lacking = 0;
+	for (u32 shard = 1; !ret && shard <= g->now.shards; shard++)
+		ret = grow_shard(g, shard);
+	return ret;
+}
+
+/* Have the tends of the other machines make room, and try again. */
+static int grow_with_others(struct growth *g)
+{
+	const char *name = g->site.root.name;
+	struct call call = { .volume = name, .kind = CALL_RESIZE, .number = g->bytes >> 20 };
+	struct round r;
+	bool heard;
+
+	site_close(&g->site);
+	for (round_begin(&r, &call); round_goes_on(&r);) {
+		u32 done = 1;
+
+		for (u32 i = 0; i < g->now.nr; i++)
+			done += round_answer(&r, g->now.machine[i].id) == ANSWER_DONE;
+		progress_show("machines that have made room", done, g->now.nr, false);
+	}
+	progress_end();
+	census_tell_failed(name, &g->now, &r);
+	heard = round_was_heard(&r);
+	round_end(&r);
+	return !heard ? EXIT_OK : census_again(g->site.nl, name, &g->now) ?: grow_shards(g);
+}
+
 /* The device grows last, so until then nothing uses the new space. */
 static int grow_all(struct growth *g)
 {
@@ -224,10 +257,10 @@ static int grow_all(struct growth *g)
 	const char *name = g->site.root.name;
 	struct nl *nl = g->site.nl;
 	int err, ret = census_settled(nl, name, &g->now) ?: census_check_whole(name, &g->now) ?:
-		       room_make(&g->site, &g->now, g->bytes);
+		       room_make(&g->site, &g->now, g->bytes) ?: grow_shards(g);
 
-	for (u32 shard = 1; !ret && shard <= g->now.shards; shard++)
-		ret = grow_shard(g, shard);
+	if (!ret && g->lacking)
+		ret = grow_with_others(g);
 	if (ret || g->lacking)
 		return ret ?: tell_lacking(g);
 	err = ask_change(nl, name, &c);
@@ -324,9 +357,9 @@ const struct verb resize_verb = {
 	"For a volume in a pool, give POOL/NAME on any machine with disks, and leave out step 1.\n"
 	"It can grow to 16 times its first size, or to 4 TiB if that is more.\n"
 	"\n"
-	"With shards, the command enlarges this machine's logical volumes itself. Run it\n"
-	"with the same SIZE on each machine that it names; the last one finishes. SIZE is\n"
-	"rounded up to whole MiB on each shard.\n"
+	"With shards, the command enlarges the logical volumes itself, also on the other\n"
+	"machines if 'raftblk tend' runs there. If it names machines, run it with the same\n"
+	"SIZE on each; the last one finishes. SIZE is rounded up to whole MiB on each shard.\n"
 	"\n"
 	"Example: raftblk resize vol0 20G",
 };

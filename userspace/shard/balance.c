@@ -6,6 +6,7 @@
 #include "../cluster/wait.h"
 #include "../lib/clock.h"
 #include "../lib/error.h"
+#include "../lib/terminal.h"
 #include "../module/shard.h"
 #include "../module/volume.h"
 #include "balance.h"
@@ -15,6 +16,7 @@
 #define TOLD_MS		15000	/* until a copy hears that it was removed */
 #define POLL_MS		200
 #define STEPS_MAX	6	/* for one shard in one run; two or three may be needed */
+#define ROUNDS_MAX	6	/* one moves, and the next frees; a failure may cost more */
 
 /* ---- copies that are no longer needed ---- */
 
@@ -94,6 +96,12 @@ static void print_step(const struct placement *p, const struct step *step)
 		printf("adding a copy");
 }
 
+/* Ctrl-C on the command stops the other machines too, each after the step that it has begun. */
+static bool is_called_off(const struct mover *m)
+{
+	return m->call && !call_is_open(m->site->nl, m->call);
+}
+
 /* Another machine may just have taken this one's copy of the same shard. */
 static int take_step(struct mover *m, const struct step *step)
 {
@@ -120,7 +128,7 @@ static int take_share(struct mover *m)
 			next = &steps[nr];
 			left++;
 		}
-		if (!next)
+		if (!next || is_called_off(m))
 			return worst;
 		print_step(&m->now, next);
 		printf(" (%u to do)\n", left);
@@ -143,7 +151,7 @@ static int stand_in(struct mover *m)
 	m->stands_in = true;
 	for (u32 shard = 1; shard <= m->now.shards; shard++) {
 		if (!plan_stand_in(&m->now, m->site->root.node_id, shard, &step) ||
-		    is_unlisted(m, shard))
+		    is_unlisted(m, shard) || is_called_off(m))
 			continue;
 		print_step(&m->now, &step);
 		puts(", because no other machine has begun to");
@@ -195,14 +203,6 @@ static bool can_stand_in(const struct mover *m, u32 machine)
 	return false;
 }
 
-static bool has_given(const struct mover *m, u32 machine)
-{
-	for (u32 i = 0; i < m->nr_gave; i++)
-		if (m->gave[i] == machine)
-			return true;
-	return false;
-}
-
 static void tell_too_few(const struct mover *m)
 {
 	u32 takers = placement_takers(&m->now);
@@ -213,7 +213,7 @@ static void tell_too_few(const struct mover *m)
 		       takers == 1 ? "machine is up" : "machines are up", m->site->root.name);
 }
 
-static void tell_rest(const struct mover *m)
+static void tell_rest(const struct mover *m, const struct round *last)
 {
 	char take[CENSUS_LIST] = "", give[CENSUS_LIST] = "", drain[32] = "";
 	const struct placement *p = &m->now;
@@ -222,7 +222,8 @@ static void tell_rest(const struct mover *m)
 	for (const struct machine *o = p->machine; o < p->machine + p->nr; o++) {
 		if (has_steps(m, o->id) || (o->id != root->node_id && can_stand_in(m, o->id)))
 			census_list(take, o);
-		else if (o->id != root->node_id && !o->away && !o->drained && has_given(m, o->id))
+		else if (o->id != root->node_id && !o->away && !o->drained &&
+			 move_has_given(m, o->id) && round_answer(last, o->id) != ANSWER_DONE)
 			census_list(give, o);
 	}
 	if (m->drain)
@@ -230,6 +231,8 @@ static void tell_rest(const struct mover *m)
 	printf("this machine has %u of the %u shards of %s\n", placement_count(p, root->node_id),
 	       p->shards, root->name);
 	tell_too_few(m);
+	fflush(stdout);
+	census_tell_failed(root->name, p, last);
 	if (take[0])
 		printf("Copies are still to be taken. Run 'raftblk balance %s%s' on: %s\n", root->name,
 		       drain, take);
@@ -242,7 +245,7 @@ static void tell_rest(const struct mover *m)
 			       "%u'.\n", o->host, root->name, o->id);
 }
 
-/* ---- the whole ---- */
+/* ---- this machine's part ---- */
 
 /* Without a majority of the machines, this one cannot tell who is away. */
 static int check_quorum(struct site *site)
@@ -277,24 +280,126 @@ static int begin(struct mover *m)
 	return EXIT_OK;
 }
 
-int balance_run(struct site *site, u32 drain)
+/* A copy that is only down must not be taken for lost.  If it cannot come up, it is. */
+static int prepare(struct mover *m)
 {
-	struct mover m = { .site = site, .drain = drain };
-	int ret;
+	struct site *site = m->site;
 
-	/* A copy that is only down must not be taken for lost.  If it cannot come up, it is. */
 	lvm_activate(&site->lvm);
 	for (u32 shard = 1; shard <= site->root.shards; shard++)
 		if (lvm_has(&site->lvm, shard) && !site_copy_is_up(site, shard) &&
 		    !site_copy_is_blank(site, shard))
 			site_up_copy(site, shard, false);
+	return begin(m);
+}
+
+static int do_part(struct mover *m)
+{
+	m->stands_in = false;
 	/* Freeing may wait, and meanwhile an unfinished copy may get its vote. */
-	ret = begin(&m) ?: free_copies(&m) ?: move_look(&m);
-	if (ret)
-		return ret;
-	ret = take_share(&m) ?: stand_in(&m);
-	spread_leaders(&m);
-	tell_rest(&m);
+	return free_copies(m) ?: move_look(m) ?: take_share(m) ?: stand_in(m);
+}
+
+int balance_answer(struct site *site, const struct call *call)
+{
+	struct mover m = { .site = site, .drain = call->number, .call = call };
+
+	return prepare(&m) ?: do_part(&m);
+}
+
+/* ---- all machines ---- */
+
+static u32 count_steps(const struct mover *m)
+{
+	struct step steps[RAFTBLK_MAX_SHARDS];
+	u32 nr = 0;
+
+	for (u32 i = 0; i < m->now.nr; i++)
+		nr += plan_steps(&m->now, &m->plan, m->now.machine[i].id, steps);
+	return nr;
+}
+
+/* @total: the steps of all machines when the round began */
+static int await_others(struct mover *m, struct round *r, u32 total)
+{
+	int ret = EXIT_OK;
+
+	fflush(stdout);
+	site_close(m->site);
+	while (!ret && round_goes_on(r)) {
+		if (!round_was_heard(r) || !on_terminal(STDERR_FILENO))
+			continue;
+		ret = move_look(m);
+		progress_show("waiting for the other machines", total - min(total, count_steps(m)),
+			      total, false);
+	}
+	progress_end();
+	return ret || !round_was_heard(r) ? ret : move_look(m);
+}
+
+/* Return whether a copy has come or gone since @before, and note who has lost one. */
+static bool note_changes(struct mover *m, const struct placement *before)
+{
+	bool changed = false;
+
+	for (u32 shard = 1; shard <= m->now.shards; shard++) {
+		const struct shard *old = &before->shard[shard], *new = &m->now.shard[shard];
+
+		changed |= old->nr != new->nr;
+		for (const struct holder *h = old->holder; h < old->holder + old->nr; h++) {
+			const struct holder *now = shard_holder_on(new, h->machine);
+
+			changed |= !now || now->id != h->id || now->arrives != h->arrives;
+			if (!now && new->nr)
+				move_note_giver(m, h->machine);
+		}
+	}
+	return changed;
+}
+
+static int open_again(struct site *site)
+{
+	struct nl_volume *vol __put = NULL;
+
+	return nl_show(site->nl, site->root.name, &vol) ?: site_open(site, site->nl, vol, true);
+}
+
+/*
+ * All machines do their parts at the same time.  A move leaves work for the machine that gave the
+ * copy, so go on until a round changes nothing.  @own: how this machine's last part has ended
+ */
+static int run_rounds(struct mover *m, struct round *r, int *own)
+{
+	struct call call = { .volume = m->site->root.name, .kind = CALL_BALANCE, .number = m->drain };
+	int ret = prepare(m);
+
+	for (u32 nr = 1; !ret; nr++) {
+		struct placement before = m->now;
+		u32 total = count_steps(m);
+
+		round_end(r);
+		round_begin(r, &call);
+		*own = do_part(m);
+		ret = await_others(m, r, total);
+		if (ret || !round_was_heard(r) || !note_changes(m, &before) || nr == ROUNDS_MAX)
+			break;
+		ret = open_again(m->site) ?: begin(m);
+	}
+	return ret;
+}
+
+int balance_run(struct site *site, u32 drain)
+{
+	struct mover m = { .site = site, .drain = drain };
+	struct round last = { 0 };
+	int own = EXIT_OK, ret = run_rounds(&m, &last, &own);
+
+	if (!ret) {
+		spread_leaders(&m);
+		tell_rest(&m, &last);
+	}
+	round_end(&last);
+	ret = ret ?: own;
 	if (!ret && has_steps(&m, site->root.node_id))
 		ret = fail(EXIT_ERROR, "%s: the copies keep changing; run this command again when 'raftblk "
 			   "status' shows that all machines stay up", site->root.name);

@@ -136,3 +136,14 @@ void census_list(char *list, const struct machine *m)
 {
 	text_add(list, CENSUS_LIST, "%s%s", list[0] ? ", " : "", m->host);
 }
+
+void census_tell_failed(const char *volume, const struct placement *p, const struct round *r)
+{
+	for (const struct machine *m = p->machine; m < p->machine + p->nr; m++) {
+		enum answer answer = round_answer(r, m->id);
+
+		if (answer == ANSWER_WORKS || answer == ANSWER_FAILED)
+			fail(0, "%s has not finished its part; 'journalctl -u raftblk-tend@%s' there says why",
+			     m->host, volume);
+	}
+}

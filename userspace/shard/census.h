@@ -4,6 +4,7 @@
 #define RAFTBLK_TOOL_CENSUS_H
 
 #include "../module/nl.h"
+#include "call.h"
 #include "plan.h"
 
 /* Take what this machine has last heard of the machines and the shards. */
@@ -27,5 +28,8 @@ const char *census_host(const struct placement *p, u32 machine);
 /* Append a machine's name to a list.  @list: CENSUS_LIST bytes */
 #define CENSUS_LIST	(RAFTBLK_MAX_MEMBERS * 66)
 void census_list(char *list, const struct machine *m);
+
+/* Name the machines whose tend has begun its part, and has not done it. */
+void census_tell_failed(const char *volume, const struct placement *p, const struct round *r);
 
 #endif /* RAFTBLK_TOOL_CENSUS_H */

@@ -120,10 +120,18 @@ static int ask_shard(struct mover *m, struct newcomer *n, bool look)
 	return 0;
 }
 
-static void note_giver(struct mover *m, const struct step *step)
+bool move_has_given(const struct mover *m, u32 machine)
 {
-	if (step->other.id && m->nr_gave < ARRAY_SIZE(m->gave))
-		m->gave[m->nr_gave++] = step->other.machine;
+	for (u32 i = 0; i < m->nr_gave; i++)
+		if (m->gave[i] == machine)
+			return true;
+	return false;
+}
+
+void move_note_giver(struct mover *m, u32 machine)
+{
+	if (machine && !move_has_given(m, machine) && m->nr_gave < ARRAY_SIZE(m->gave))
+		m->gave[m->nr_gave++] = machine;
 }
 
 /* Does this refusal say that another machine changes the same shard? */
@@ -150,7 +158,7 @@ static int enter(struct mover *m, struct newcomer *n)
 		n->join.replaces = step.other.id;
 		err = ask_shard(m, n, false);
 		if (!err)
-			note_giver(m, &step);
+			move_note_giver(m, step.other.machine);
 		if (!other_was_first(err) || now_ms() >= until)
 			return err ? shard_failed(m, shard, err) : EXIT_OK;
 	}
@@ -243,7 +251,7 @@ int move_step(struct mover *m, const struct step *step)
 	case STEP_DROP:
 		ret = drop(m, step->shard, step->other.id) ?: move_look(m);
 		if (!ret && !shard_holder_on(&m->now.shard[step->shard], step->other.machine))
-			note_giver(m, step);
+			move_note_giver(m, step->other.machine);
 		return ret;
 	default:
 		return take(m, step->shard);

@@ -63,8 +63,11 @@ int site_open(struct site *site, struct nl *nl, struct nl_volume *vol, bool lock
 
 void site_close(struct site *site)
 {
-	if (site->lock >= 0)
+	if (site->lock >= 0) {
+		/* A child may have the file open, too. */
+		flock(site->lock, LOCK_UN);
 		close(site->lock);
+	}
 	site->lock = -1;
 }
 
