@@ -143,7 +143,7 @@ void census_tell_failed(const char *volume, const struct placement *p, const str
 		enum answer answer = round_answer(r, m->id);
 
 		if (answer == ANSWER_WORKS || answer == ANSWER_FAILED)
-			fail(0, "%s has not finished its part; 'journalctl -u raftblk-tend@%s' there says why",
-			     m->host, volume);
+			fail(0, "%s has not finished its part; 'journalctl -u raftblk-tend@%s' there "
+			     "says why", m->host, volume);
 	}
 }

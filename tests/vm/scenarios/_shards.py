@@ -105,3 +105,20 @@ def await_away(lab, node, dead):
     lab.wait(lambda: any(member['host'] == dead.name and 'away' in member
                          for member in node.status(VOLUME)['members']),
              60, f'{node.name} to miss {dead.name}', every=0.5)
+
+
+def wakes(nodes, worker):
+    """How often the workers with this name have slept."""
+    script = f'grep -l "^Name:.{worker}$" /proc/[0-9]*/status 2>/dev/null | xargs grep ^voluntary'
+    return sum(int(node.run(script).out.split()[-1]) for node in nodes)
+
+
+def await_quiet(lab, nodes):
+    """A root is never quiet, so it serves as the clock."""
+    def ratio():
+        workers = ('raftblk0', 'raftblk0s1')
+        before = [wakes(nodes, worker) for worker in workers]
+        lab.sleep(10)
+        root, shard = (wakes(nodes, worker) - was for worker, was in zip(workers, before))
+        return shard / root
+    lab.wait(lambda: ratio() <= 1 / 8, 120, 'a shard to go quiet')

@@ -12,7 +12,7 @@ from rblab.oracle import Oracle
 
 from _clients import CUT_OFF_SAYS, add, attach
 from _common import DEVICE, VOLUME, expect, opens
-from _shards import form
+from _shards import await_quiet, form
 
 LAB = {'nodes': 4, 'disk': '96M', 'slow': 3, 'modules': ['dm_mod']}
 TIMEOUT = 3600
@@ -76,22 +76,9 @@ def replaced(lab, old, new):
     other.verify(new)
 
 
-def wakes(nodes, worker):
-    """How often the workers with this name have slept."""
-    script = f'grep -l "^Name:.{worker}$" /proc/[0-9]*/status 2>/dev/null | xargs grep ^voluntary'
-    return sum(int(node.run(script).out.split()[-1]) for node in nodes)
-
-
 def quiet(lab, members):
-    """A root is never quiet, so it serves as the clock."""
-    def ratio():
-        workers = ('raftblk0', 'raftblk0s1')
-        before = [wakes(members, worker) for worker in workers]
-        lab.sleep(10)
-        root, shard = (wakes(members, worker) - was for worker, was in zip(workers, before))
-        return shard / root
     holder = members[0].raftblk('hold', DEVICE).out.strip()
-    lab.wait(lambda: ratio() <= 1 / 8, 120, 'a shard of an open device to go quiet')
+    await_quiet(lab, members)
     members[0].run(f'dd if=/dev/zero of={DEVICE} bs=1M count=3 oflag=direct; kill {holder}')
     expect('the device opens elsewhere', lab.wait(lambda: not opens(members[1]).rc, 60))
 

@@ -39,8 +39,8 @@ def await_work(lab, node):
 
 
 def expect_copies(lab, counts):
-    expect('logical volumes of copies',
-           {number: len(_shards.logical_volumes(lab.node(number))) - 1 for number in counts}, counts)
+    found = {number: len(_shards.logical_volumes(lab.node(number))) - 1 for number in counts}
+    expect('logical volumes of copies', found, counts)
 
 
 def type_in(lab, heading, before=None):
@@ -117,6 +117,7 @@ def run(lab):
     expect('what is left', 'raftblk balance' in type_in(lab, 'Balance'), False)
     expect('shares', _shards.shares(n1), {1: 3, 2: 3, 3: 3, 4: 3})
     expect_copies(lab, {1: 3, 2: 3, 3: 3, 4: 3})
+    _shards.await_quiet(lab, [lab.node(number) for number in _shards.places(n1)[1]])
     grow_without_room(lab)
     type_in(lab, 'Grow')
     drain(lab, tends)
