@@ -1,7 +1,9 @@
 // SPDX-License-Identifier: GPL-2.0
-/* tend: the daemon of a pool. */
+/* tend: the daemon of a pool, or of a volume with shards. */
 #include "../pool/tend.h"
 #include "../lib/error.h"
+#include "../module/volume.h"
+#include "../shard/tend.h"
 #include "pools.h"
 #include "verbs.h"
 
@@ -11,9 +13,21 @@ static int tend_in(struct pool *p, const char *volume, const struct args *a, voi
 	return pool_tend(p);
 }
 
+static bool has_shards(const char *name)
+{
+	struct nl_volume *vol __put = NULL;
+	struct nl nl;
+
+	if (nl_open(&nl, true))
+		return false;
+	nl_get(&nl, name, &vol);
+	nl_close(&nl);
+	return vol && vol->shards;
+}
+
 static int run_tend(const struct args *a)
 {
-	return pool_run(a, tend_in, NULL);
+	return has_shards(a->pos[0]) ? shards_tend(a->pos[0]) : pool_run(a, tend_in, NULL);
 }
 
 const struct verb tend_verb = {
@@ -23,5 +37,8 @@ const struct verb tend_verb = {
 	.help =
 	"The unit raftblk-tend@NAME.service runs this on each machine of a pool, while the\n"
 	"pool is up. It makes, enlarges and frees this machine's copies, and finds new machines\n"
-	"for copies that are lost. It may be killed at any time. No I/O depends on it.",
+	"for copies that are lost. It may be killed at any time. No I/O depends on it.\n"
+	"\n"
+	"For a volume with shards, it only does this machine's part of a 'balance', 'join' or\n"
+	"'resize' that runs on another machine.",
 };
