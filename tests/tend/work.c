@@ -22,7 +22,7 @@ static void end(struct process *p, bool ok)
 	if (!ok)
 		trace("n%u: the chore fails", p->node->id);
 	if (!ok || chore_of(p)->kind == CHORE_START)
-		memory_put_off(p->node->memory, chore_of(p)->uuid, w.now);
+		memory_put_off(p->node->memory, chore_of(p)->uuid, chore_of(p)->kind, w.now);
 	tend_next_chore(p);
 }
 

@@ -16,6 +16,7 @@
 #include "../module/volume.h"
 #include "args.h"
 #include "parse.h"
+#include "pools.h"
 #include "verbs.h"
 
 static const char *state_of(struct nl_client *client)
@@ -97,6 +98,9 @@ static int client_remove(struct nl *nl, struct nl_volume *vol, const struct args
 	    !(vol->has.shards && raftblk_is_client(id) && id < RAFTBLK_MACHINE_IDS))
 		return fail(EXIT_ERROR, "%s has no client %s; 'raftblk client list' shows them",
 			    vol->name, which);
+	/* A catalog that cannot be read must not keep the client's token valid. */
+	if (vol->is_pool)
+		pool_prepare_removal(nl, vol->name, id);
 	ret = clients_remove(nl, vol, id);
 	if (!ret && !clients_find(vol, id))
 		printf("%s has no client %s. If it had one, its removal is now complete\n",

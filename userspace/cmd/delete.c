@@ -4,14 +4,13 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "../cluster/ask.h"
 #include "../lib/address.h"
 #include "../lib/clock.h"
 #include "../lib/confirm.h"
 #include "../lib/error.h"
 #include "../lib/terminal.h"
-#include "../module/pooled.h"
 #include "../module/volume.h"
+#include "../pool/fence.h"
 #include "../pool/orders.h"
 #include "../pool/store.h"
 #include "pools.h"
@@ -86,38 +85,17 @@ static int refuse_if_attached(const struct pool *p, const struct pool_volume *v)
 	return EXIT_OK;
 }
 
-/* A machine may write as a member of the group, or without a copy.  Return 0 or -errno. */
-static int fence_user(struct pool *p, const struct pool_volume *v, u32 user, bool if_idle)
-{
-	u32 id[1 + RAFTBLK_MAX_MEMBERS] = { raftblk_is_client(user) ? user : RAFTBLK_MACHINE_IDS + user };
-	struct raftblk_config config;
-	char group[POOLED_NAME];
-	int err = ask_members_of(p->nl, pooled_group(p->name, v->uuid, group), &config);
-	u32 nr = 1;
-
-	for (u32 i = 0; !err && i < config.nr; i++)
-		if (config.member[i].machine == user)
-			id[nr++] = config.member[i].id;
-	/* The members come first, so that a refusal because of one leaves no fence. */
-	while (!err && nr--) {
-		err = ask_change(p->nl, group, &(struct raftblk_change){
-			.kind = RAFTBLK_CHANGE_FENCE, .to = id[nr], .if_idle = if_idle });
-		err = err == -ENOENT ? 0 : err;
-	}
-	return err;
-}
-
 /* A machine that the pool does not hear may still reach the volume. */
 static int fence_users(struct pool *p, const struct pool_volume *v, bool force)
 {
 	char host[ADDRESS_HOST];
 
 	for (u32 i = 0; i < v->nr_users; i++) {
-		int err = fence_user(p, v, v->user[i], !force);
+		int err = pool_fence(p, v, v->user[i], !force);
 
 		pool_host(p, v->user[i], host);
 		if (!err)
-			fprintf(stderr, "%s has attached the volume, and is fenced now\n", host);
+			fprintf(stderr, "%s has attached the volume, and is fenced until 'raftblk unfence'\n", host);
 		else if (force)
 			return EXIT_OK;
 		else if (err == -ETXTBSY || err == -EBUSY)

@@ -9,6 +9,7 @@
 #include "../lib/terminal.h"
 #include "../module/node.h"
 #include "../pool/choose.h"
+#include "../pool/fence.h"
 #include "../pool/orders.h"
 #include "../pool/store.h"
 #include "pools.h"
@@ -89,6 +90,15 @@ static void tell_stuck(const struct pool *p, const struct pool_volume *v, u32 ma
 	}
 }
 
+/* So that it can be removed right afterwards. */
+static void await_freed(struct pool *p, u32 machine)
+{
+	u64 until = now_ms() + STUCK_MS;
+
+	while (volume_that_needs(p->catalog, p->sight, machine) && now_ms() < until)
+		pool_poll(p);
+}
+
 static int await_drain(struct pool *p, u32 machine)
 {
 	const struct pool_volume *v;
@@ -110,6 +120,7 @@ static int await_drain(struct pool *p, u32 machine)
 	progress_end();
 	pool_host(p, machine, host);
 	if (!left) {
+		await_freed(p, machine);
 		printf("%s has no copies, and gets none; 'raftblk member remove %s %s' removes it\n", host,
 		       p->name, host);
 		return EXIT_OK;
@@ -142,7 +153,7 @@ int pool_balance(struct pool *p, const char *volume, const struct args *a, void 
 	return ret || !d.drained ? ret : await_drain(p, d.machine);
 }
 
-/* ---- member remove ---- */
+/* ---- member remove, client remove ---- */
 
 /* It is drained in the same change, so that it gets no copy before it has left. */
 static int enter_removal(struct pool *p, void *arg)
@@ -152,21 +163,39 @@ static int enter_removal(struct pool *p, void *arg)
 	u32 nr = count_copies(p->catalog, machine, &v);
 	char host[ADDRESS_HOST];
 
+	pool_host(p, machine, host);
+	if (!nr && volume_that_needs(p->catalog, p->sight, machine))
+		return fail(EXIT_ERROR, "%s has not freed all its old copies yet; try again in a moment. If "
+			    "its tend or its LVM does not work, first switch that machine off", host);
 	if (!nr)
 		return enter_drain(p, &(struct drain){ machine, true });
-	pool_host(p, machine, host);
 	return fail(EXIT_ERROR, "%s has %u cop%s, such as that of %s/%s; first run 'raftblk balance %s "
 		    "--drain %s', also if the machine is dead", host, nr, nr == 1 ? "y" : "ies", p->name,
 		    v->name, p->name, host);
 }
 
-int pool_check_removal(struct nl *nl, const char *name, u32 machine)
+/* The leader of a volume may be on a machine that does not hear of the removal in time. */
+static void shut_out(struct pool *p, u32 user)
+{
+	char host[ADDRESS_HOST];
+
+	catalog_for_each(r, p->catalog, RECORD_VOLUME)
+		if (r->volume.state == VOLUME_READY && volume_has_user(&r->volume, user) &&
+		    pool_fence(p, &r->volume, user, false))
+			fprintf(stderr, "%s could not be fenced in %s/%s: %s. It is shut out there when the "
+				"machines with the copies hear of its removal.\n", pool_host(p, user, host),
+				p->name, r->volume.name, p->nl->error);
+}
+
+int pool_prepare_removal(struct nl *nl, const char *name, u32 id)
 {
 	struct pool p;
 	int ret = pool_open(&p, nl, name) ?: pool_check_member(&p);
 
-	if (!ret && sight_machine(p.sight, machine))
-		ret = store_change(&p, enter_removal, &machine);
+	if (!ret)
+		ret = sight_machine(p.sight, id) ? store_change(&p, enter_removal, &id) : store_read(&p);
+	if (!ret)
+		shut_out(&p, id);
 	pool_close(&p);
 	return ret;
 }

@@ -58,7 +58,8 @@ int pool_down(struct nl *nl, const char *name, const struct args *a);
 
 /* pool_machine.c */
 pool_verb pool_balance;
-int pool_check_removal(struct nl *nl, const char *name, u32 machine);
+/* Refuse if the machine @id has copies.  Fence it, or the client @id, in what it has attached. */
+int pool_prepare_removal(struct nl *nl, const char *name, u32 id);
 int pool_parse_replace_after(const char *text, u64 *ms);
 int pool_set_replace_after(struct nl *nl, const char *name, u64 ms);
 

@@ -4,6 +4,8 @@
 #include "choose.h"
 #include "chores.h"
 
+static_assert(CHORE_KINDS <= MEMORY_CHORES, "each kind has a pause of its own");
+
 #define RESTART_PERCENT	99	/* a copy that stopped in a fuller thin pool would stop again */
 
 /*
@@ -23,7 +25,7 @@ static bool add(struct list *l, enum chore_kind kind, const u8 *uuid, u32 member
 {
 	struct chore *chore = &l->chores[l->nr];
 
-	if (kind != l->kind || l->nr == CHORES_MAX || !memory_is_due(l->m, uuid, l->s->now))
+	if (kind != l->kind || l->nr == CHORES_MAX || !memory_is_due(l->m, uuid, kind, l->s->now))
 		return false;
 	*chore = (struct chore){ .kind = kind, .member = member };
 	memcpy(chore->uuid, uuid, sizeof(chore->uuid));

@@ -71,38 +71,42 @@ u32 copy_extent(u64 size)
 
 /* ---- what is on a logical volume ---- */
 
+/* Read it without its secrets.  Return as device_super(). */
+static int read_super(const struct thin_lv *lv, struct raftblk_super *s)
+{
+	struct device dev;
+	const char *why;
+	int copy, err;
+
+	if (!lv || !lv->active || device_open_shared(&dev, lv->path))
+		return -EIO;
+	err = device_super(&dev, s, &copy, &why);
+	device_close(&dev);
+	raftblk_secrets_forget(&s->secrets);
+	return err;
+}
+
 /* One whose superblocks were overwritten has a log or data behind them, which may be needed. */
 bool copy_is_blank(const struct thin_lv *lv)
 {
 	struct raftblk_super s;
 	struct device dev;
-	const char *why;
 	u64 start, end;
-	int copy, err;
 
-	if (!lv->active || device_open_shared(&dev, lv->path))
+	if (read_super(lv, &s) != -ENODATA || device_open_shared(&dev, lv->path))
 		return false;
-	err = device_super(&dev, &s, &copy, &why);
 	device_thin_used(&dev, &start, &end);
 	device_close(&dev);
-	raftblk_secrets_forget(&s.secrets);
-	return err == -ENODATA && end <= HEAD_BYTES;
+	return end <= HEAD_BYTES;
 }
 
 /* If the superblock cannot be read, the module says why. */
 static int check_tags(const struct pool *p, const struct thin_lv *lv)
 {
 	struct raftblk_super s;
-	struct device dev;
-	const char *why;
-	int copy, err;
 
-	if (device_open_shared(&dev, lv->path))
-		return EXIT_OK;
-	err = device_super(&dev, &s, &copy, &why);
-	device_close(&dev);
-	raftblk_secrets_forget(&s.secrets);
-	if (err || (!memcmp(s.uuid, lv->uuid, sizeof(s.uuid)) && !memcmp(s.pool, p->uuid, sizeof(s.pool))))
+	if (read_super(lv, &s) ||
+	    (!memcmp(s.uuid, lv->uuid, sizeof(s.uuid)) && !memcmp(s.pool, p->uuid, sizeof(s.pool))))
 		return EXIT_OK;
 	return fail(EXIT_ERROR, "%s has the tags of a copy in the pool '%s', but holds something else; "
 		    "'raftblk dump %s' shows what", lv->path, p->name, lv->path);
@@ -149,7 +153,7 @@ static int ask_group(struct newcomer *n, bool look)
 	return EXIT_OK;
 }
 
-static int ask_members(struct newcomer *n, struct sight_group *g)
+static int look_at_group(struct newcomer *n, struct sight_group *g)
 {
 	int ret = ask_group(n, true);
 
@@ -232,7 +236,7 @@ int copy_join(struct pool *p, const struct pool_volume *v, bool *refused)
 	int ret;
 
 	newcomer_init(&n, p, v);
-	ret = ask_members(&n, &g);
+	ret = look_at_group(&n, &g);
 	if (ret)
 		return ret;
 	plan = join_plan(v, &g, p->self);
@@ -280,16 +284,26 @@ int copy_free(struct pool *p, const u8 *uuid, bool force)
 	return take_down(p, uuid, force) ?: lv ? thin_remove(p->thin, lv) : EXIT_OK;
 }
 
+/* A deposed leader does not list a member that has joined since, but it does not know its id either. */
 int copy_free_if_left(struct pool *p, const struct pool_volume *v)
 {
-	struct sight_group g;
-	struct newcomer n;
-	int ret;
+	const struct thin_lv *lv = thin_find(p->thin, v->uuid);
+	struct nl_volume *vol = pool_copy_up(p, v->uuid);
+	struct raftblk_super s = { .node_id = vol ? vol->node_id : 0 };
+	struct raftblk_config config;
+	char group[POOLED_NAME];
+	int err;
 
-	newcomer_init(&n, p, v);
-	ret = ask_members(&n, &g);
-	if (!ret && group_member_on(&g, p->self))
+	if (lv && !lv->active)
+		return thin_activate(p->thin, lv);
+	if (!vol && read_super(lv, &s))
+		return fail(EXIT_ERROR, "%s/%s was rebuilt elsewhere, but its old copy here cannot be read; "
+			    "free it with 'lvremove %s'", p->name, v->name, lv ? lv->path : "");
+	err = ask_members_of(p->nl, pooled_group(p->name, v->uuid, group), &config);
+	if (err)
+		return fail(code_of(-err), "%s/%s: %s", p->name, v->name, p->nl->error);
+	if (!raftblk_config_has_left(&config, s.node_id))
 		return fail(EXIT_ERROR, "%s/%s: this machine's copy does not work, but is still a member",
 			    p->name, v->name);
-	return ret ?: copy_free(p, v->uuid, false);
+	return copy_free(p, v->uuid, false);
 }

@@ -25,7 +25,7 @@ int copy_start(struct pool *p, const u8 *uuid);
 /* Take it down, and remove its logical volume.  @force: even if its device is open */
 int copy_free(struct pool *p, const u8 *uuid, bool force);
 
-/* The same, but only if the volume's leader lists no member on this machine. */
+/* The same, but only if the volume's leader knows that its member has left. */
 int copy_free_if_left(struct pool *p, const struct pool_volume *v);
 
 #endif /* RAFTBLK_TOOL_COPY_IN_POOL_H */

@@ -104,21 +104,21 @@ u64 memory_bad_ms(const struct memory *m, const struct sight *s, const struct po
 	return m->storm_at ? min(ms, s->now - min(s->now, m->storm_at)) : ms;
 }
 
-void memory_put_off(struct memory *m, const u8 *uuid, u64 now)
+void memory_put_off(struct memory *m, const u8 *uuid, u32 kind, u64 now)
 {
-	struct recall *r = recall_of(m, uuid, now);
+	struct retry *r = &recall_of(m, uuid, now)->retry[kind];
 
-	if (now > r->retry_at + ERROR_MS)
+	if (now > r->at + ERROR_MS)
 		r->pause = 0;
 	r->pause = min_t(u64, max_t(u64, 2 * r->pause, PAUSE_MIN_MS), PAUSE_MAX_MS);
-	r->retry_at = now + r->pause;
+	r->at = now + r->pause;
 }
 
-bool memory_is_due(const struct memory *m, const u8 *uuid, u64 now)
+bool memory_is_due(const struct memory *m, const u8 *uuid, u32 kind, u64 now)
 {
 	const struct recall *r = recall_find(m, uuid);
 
-	return !r || now >= r->retry_at;
+	return !r || now >= r->retry[kind].at;
 }
 
 void memory_fail(struct memory *m, const char *error, const u8 *refused, u64 now)

@@ -8,10 +8,12 @@
 
 #include "sight.h"
 
+#define MEMORY_CHORES	12	/* room for enum chore_kind */
+
 /**
  * struct recall - what is remembered of one volume
  * @bad: for each place that does not work: its machine, and since when
- * @retry_at, @pause: the next attempt at a chore, and the time between the last two
+ * @retry: for each kind of chore: its next attempt, and the time between the last two
  * @refused: this machine has failed to make its copy
  */
 struct recall {
@@ -21,8 +23,10 @@ struct recall {
 		u32 machine;
 		u64 since;
 	} bad[POOL_MACHINES];
-	u64 retry_at;
-	u64 pause;
+	struct retry {
+		u64 at;
+		u64 pause;
+	} retry[MEMORY_CHORES];
 	bool refused;
 };
 
@@ -50,9 +54,9 @@ u64 memory_bad_ms(const struct memory *m, const struct sight *s, const struct po
 /* Are so many machines away that the network is the likelier cause? */
 bool pool_in_storm(const struct sight *s, const struct catalog *c);
 
-/* A chore for the volume @uuid should not be tried again at once.  Each pause is longer. */
-void memory_put_off(struct memory *m, const u8 *uuid, u64 now);
-bool memory_is_due(const struct memory *m, const u8 *uuid, u64 now);
+/* This @kind of chore for the volume @uuid should wait.  Each pause is longer than the last. */
+void memory_put_off(struct memory *m, const u8 *uuid, u32 kind, u64 now);
+bool memory_is_due(const struct memory *m, const u8 *uuid, u32 kind, u64 now);
 
 /* Something has failed.  @refused: NULL, or the volume whose copy could not be made */
 void memory_fail(struct memory *m, const char *error, const u8 *refused, u64 now);

@@ -71,6 +71,17 @@ int pool_check_member(const struct pool *p)
 		    "machine with disks", p->name);
 }
 
+/* The file says who had the lock last.  Another command may have changed logical volumes. */
+static void sign_lock(struct pool *p)
+{
+	pid_t last = 0, self = getpid();
+
+	if (pread(p->lock, &last, sizeof(last), 0) != sizeof(last) || last != self)
+		p->thin->read_at = 0;
+	if (last != self && pwrite(p->lock, &self, sizeof(self), 0) < 0)
+		p->thin->read_at = 0;
+}
+
 bool pool_lock(struct pool *p, u64 ms)
 {
 	u64 begin = now_ms();
@@ -91,6 +102,7 @@ bool pool_lock(struct pool *p, u64 ms)
 				       "this machine's copies\n", p->name);
 		usleep(LOCK_POLL_MS * 1000);
 	}
+	sign_lock(p);
 	return true;
 }
 

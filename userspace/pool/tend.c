@@ -133,7 +133,7 @@ static void do_chores(struct pool *p, const struct catalog *c, bool quiet, struc
 			tell(p, chore, v);
 		/* A copy that stops again and again is started less and less often. */
 		if (ret || (chore->kind == CHORE_START && pool_copy_up(p, chore->uuid)))
-			memory_put_off(&memory, chore->uuid, now_ms());
+			memory_put_off(&memory, chore->uuid, chore->kind, now_ms());
 		t->failed += !!ret;
 		t->done += !ret;
 	}

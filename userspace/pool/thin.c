@@ -15,7 +15,7 @@
 #include "thin.h"
 
 #define TAG_TEXT	64
-#define FRESH_MS	9000
+#define FRESH_MS	29000	/* with many copies, to ask LVM takes long */
 
 #define POOL_PERCENT	90		/* of the free space.  The rest is for emergencies */
 #define ROOT_BYTES	(16 * MIB)	/* it may be made afterwards */
@@ -169,10 +169,14 @@ static int check_tools(void)
 		    "repair without the program 'thin_check'; install the package thin-provisioning-tools");
 }
 
+/* After a success, the caller notes the change in @t. */
 static int change(struct thin *t, const char *const *words)
 {
-	t->read_at = 0;
-	return lvm_run("", words, NULL);
+	int ret = lvm_run("", words, NULL);
+
+	if (ret)
+		t->read_at = 0;
+	return ret;
 }
 
 /* New blocks have to be zeroed, or a volume would show the old data of another one. */
@@ -221,6 +225,7 @@ int thin_activate(struct thin *t, const struct thin_lv *lv)
 {
 	char tag[TAG_TEXT];
 
+	t->read_at = 0;
 	return change(t, (const char *[]){ "lvchange", "--activate=y",
 					   lv ? lv->path : tag_text("@" THIN_TAG_POOL, t->pool, tag),
 					   NULL });
@@ -231,8 +236,9 @@ int thin_activate(struct thin *t, const struct thin_lv *lv)
 int thin_create(struct thin *t, const char *name, const u8 *uuid, u64 bytes, struct thin_lv *made)
 {
 	char lv_name[LVM_NAME], suffix[37], size[32], pool_tag[TAG_TEXT], copy_tag[TAG_TEXT];
+	int ret;
 
-	if (t->space.trouble == THIN_CROWDED)
+	if (t->space.trouble == THIN_CROWDED || t->nr == ARRAY_SIZE(t->lv))
 		return fail(EXIT_ERROR, "the metadata of volume group '%s' has no room for another logical "
 			    "volume", t->group);
 	if (!t->name[0])
@@ -240,25 +246,38 @@ int thin_create(struct thin *t, const char *name, const u8 *uuid, u64 bytes, str
 	/* A deleted volume of the same name may still be here. */
 	format_uuid(uuid, suffix)[8] = 0;
 	lvm_make_name(lv_name, name, suffix);
-	*made = (struct thin_lv){ .bytes = bytes, .active = true };
+	*made = (struct thin_lv){ .bytes = round_up(bytes, MIB), .active = true };
 	memcpy(made->uuid, uuid, sizeof(made->uuid));
 	snprintf(made->path, sizeof(made->path), "/dev/%s/%s", t->group, lv_name);
-	return check_tools() ?: change(t, (const char *[]){
+	ret = check_tools() ?: change(t, (const char *[]){
 		"lvcreate", "--yes", "--type=thin", "--name", lv_name, "--thinpool", t->name,
-		"--virtualsize", size_text(round_up(bytes, MIB), size),
+		"--virtualsize", size_text(made->bytes, size),
 		"--addtag", tag_text(THIN_TAG_POOL, t->pool, pool_tag),
 		"--addtag", tag_text(THIN_TAG_COPY, uuid, copy_tag), NULL });
+	if (!ret)
+		t->lv[t->nr++] = *made;
+	return ret;
 }
 
 int thin_extend(struct thin *t, const struct thin_lv *lv, u64 bytes)
 {
 	char size[32];
 
+	t->read_at = 0;
 	return change(t, (const char *[]){ "lvextend", "--size", size_text(round_up(bytes, MIB), size),
 					   lv->path, NULL });
 }
 
+/* The tags decide, because what has the name may have become another copy since it was listed. */
 int thin_remove(struct thin *t, const struct thin_lv *lv)
 {
-	return change(t, (const char *[]){ "lvremove", "--yes", lv->path, NULL });
+	char pool_tag[TAG_TEXT], copy_tag[TAG_TEXT], select[3 * TAG_TEXT];
+	int ret;
+
+	snprintf(select, sizeof(select), "lv_tags={\"%s\" && \"%s\"}",
+		 tag_text(THIN_TAG_POOL, t->pool, pool_tag), tag_text(THIN_TAG_COPY, lv->uuid, copy_tag));
+	ret = change(t, (const char *[]){ "lvremove", "--yes", "--select", select, lv->path, NULL });
+	if (!ret)
+		t->lv[lv - t->lv] = t->lv[--t->nr];
+	return ret;
 }

@@ -40,7 +40,7 @@ struct thin {
 	struct thin_lv lv[SIGHT_COPIES];
 };
 
-/* Ask LVM, unless its last answer is recent and nothing was changed since. */
+/* Ask LVM, unless its last answer is recent and has not been made void. */
 int thin_refresh(struct thin *t, const u8 *pool);
 const struct thin_lv *thin_find(const struct thin *t, const u8 *uuid);
 

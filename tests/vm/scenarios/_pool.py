@@ -1,6 +1,9 @@
 # SPDX-License-Identifier: GPL-2.0
 """Pools.  Each machine's disk is one volume group, and the scenario runs tend in place of systemd."""
 
+import re
+import subprocess
+
 from rblab.lab import Together
 
 import _shards
@@ -8,9 +11,10 @@ from _shards import GROUP, logical_volumes
 
 POOL = 'tank'
 OWN = {f'{POOL}-root', f'{POOL}-thin'}
+THIN_TOOLS = '/usr/sbin/pdata_tools'
 SMALL = ('--size', '8M', '--log-size', '4M')
-# What the kernel says when a copy has moved or a machine was removed, and what LVM makes it say.
-SAYS = (*_shards.REMOVED_SAYS, r'^device-mapper: thin: Data device .* discard ')
+# What the kernel says when a copy has moved or a machine was removed, and after a verify.
+SAYS = (*_shards.REMOVED_SAYS, r'^raftblk.*: verify has ended: 0 blocks differed')
 
 
 def start_tend(node):
@@ -25,8 +29,22 @@ def tend_log(node):
     return node.run('cat /tmp/tend.log', check=False).out
 
 
+def install_thin_tools(node):
+    """The lab's image lacks them, because it has to fit into small machines."""
+    if not node.run('test -e /usr/sbin/thin_check', check=False).rc:
+        return
+    needs = subprocess.run(['ldd', THIN_TOOLS], check=True, capture_output=True, text=True).stdout
+    for library in re.findall(r'=> (/\S+)', needs):
+        if node.run(['test', '-e', library], check=False).rc:
+            node.push(library, library)
+    node.run('mkdir -p /usr/sbin')
+    node.push(THIN_TOOLS, THIN_TOOLS, 0o755)
+    node.run('for name in check repair dump; do ln -s pdata_tools /usr/sbin/thin_$name; done')
+
+
 def load(node):
     node.load()
+    install_thin_tools(node)
     node.run('modprobe dm_thin_pool')
 
 

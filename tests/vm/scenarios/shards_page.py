@@ -12,7 +12,7 @@ import _shards
 from _common import DEVICE, VOLUME, expect
 from _shared import on_all
 
-LAB = {'nodes': 5, 'disk': '128M', 'mem': 320}
+LAB = {'nodes': 5, 'disk': '128M', 'mem': 256}
 TIMEOUT = 1200
 LONG = True
 
