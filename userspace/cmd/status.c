@@ -9,6 +9,7 @@
 #include "../lib/error.h"
 #include "../lib/json.h"
 #include "../module/whole.h"
+#include "../pool/report.h"
 #include "../view/metrics.h"
 #include "../view/status.h"
 #include "args.h"
@@ -47,6 +48,43 @@ static int show_down(struct nl_volume *volumes)
 	return ret;
 }
 
+static void add_pool(struct json_object *j, struct nl_volume *root)
+{
+	struct report *r = report_take(root, true);
+
+	if (!r)
+		return;
+	j_set_str(j, "state", root->state);
+	j_set_str(j, "cause", root->cause);
+	j_set_str(j, "why", root->why);
+	j_set_str(j, "next", root->next);
+	if (!r->unread)
+		json_object_object_add(j, "catalog", report_json(r));
+	report_free(r);
+}
+
+static void print_json(struct nl_volume *volumes)
+{
+	struct json_object *top = status_json(volumes), *all = j_array(top, "volumes");
+	size_t i = 0;
+
+	list_for_each(vol, volumes)
+		add_pool(json_object_array_get_idx(all, i++), vol);
+	j_print(top);
+}
+
+static void show_settings(struct nl_volume *vol)
+{
+	struct report *r = report_take(vol, false);
+	u64 after = r ? catalog_replace_after(r->pool.catalog) : 0;
+
+	if (vol->is_pool)
+		status_show_pool_settings(vol, r && !r->unread ? &after : NULL);
+	else
+		status_show_settings(vol);
+	report_free(r);
+}
+
 static int run_status(const struct args *a)
 {
 	const char *name = a->nr_pos ? a->pos[0] : NULL;
@@ -59,13 +97,14 @@ static int run_status(const struct args *a)
 	if (ret) {
 		first_tell(name);
 	} else if (a->opt[OPT_JSON]) {
-		j_print(status_json(volumes));
+		print_json(volumes);
 	} else if (a->opt[OPT_SETTINGS]) {
-		status_show_settings(volumes);
+		list_for_each(vol, volumes)
+			show_settings(vol);
 	} else {
 		int down = EXIT_OK;
 
-		ret = status_show(volumes, a->opt[OPT_EACH_SHARD]);
+		ret = status_show(volumes, a->opt[OPT_EACH_SHARD], report_show);
 		if (!a->nr_pos)
 			down = show_down(volumes);
 		down = attached_tell(&nl, name) ?: down;

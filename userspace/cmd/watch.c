@@ -7,6 +7,7 @@
 #include "../lib/clock.h"
 #include "../lib/error.h"
 #include "../lib/terminal.h"
+#include "../pool/report.h"
 #include "../view/status.h"
 #include "../view/top.h"
 #include "args.h"
@@ -34,7 +35,7 @@ static int paint_end(void)
 static int watch_look(const struct args *a, struct nl_volume *volumes)
 {
 	paint_begin();
-	status_show(volumes, a->opt[OPT_EACH_SHARD]);
+	status_show(volumes, a->opt[OPT_EACH_SHARD], report_show);
 	return paint_end();
 }
 

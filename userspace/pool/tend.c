@@ -13,6 +13,7 @@
 #include "chores.h"
 #include "copy.h"
 #include "devices.h"
+#include "presence.h"
 #include "revise.h"
 #include "store.h"
 #include "tend.h"
@@ -194,6 +195,7 @@ int pool_tend(struct pool *p)
 
 	if (ret)
 		return ret;
+	presence_announce(p->name);
 	err = nl_subscribe(&events);
 	if (err)
 		ret = fail(EXIT_ERROR, NL_NO_EVENTS, strerror(-err));

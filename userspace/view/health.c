@@ -30,6 +30,15 @@ const char *health_name(enum raftblk_grade state)
 	return states[state].name;
 }
 
+enum raftblk_grade health_grade(const char *name)
+{
+	enum raftblk_grade state = RAFTBLK_GRADE_FAULT;
+
+	while (state != RAFTBLK_GRADE_OK && strcmp(states[state].name, name))
+		state--;
+	return state;
+}
+
 const char *health_label(enum raftblk_grade state)
 {
 	return states[state].label;

@@ -53,6 +53,7 @@ const char *health_silent_disk(struct nl_volume *vol, u64 *ms);
 
 /* As in JSON: "ok", "catching-up", ... */
 const char *health_name(enum raftblk_grade state);
+enum raftblk_grade health_grade(const char *name);
 /* For people: "OK", "CATCHING UP", ...; and its colour. */
 const char *health_label(enum raftblk_grade state);
 const char *health_color(enum raftblk_grade state);

@@ -101,6 +101,11 @@ static void hint(const char *fmt, ...)
 	printf("%s\n", color("off"));
 }
 
+void status_show_hint(const char *why, const char *next)
+{
+	hint("%s%s%s", why, next[0] ? ". Next: " : "", next);
+}
+
 static const char *format_place(const struct nl_address *addr, char *text)
 {
 	struct raftblk_addr a;
@@ -279,14 +284,17 @@ static void show_verify(struct nl_volume *vol)
 		       format_size(done, a), format_size(total, b), v->differ);
 }
 
+void status_show_line(const char *name, enum raftblk_grade state, const char *why, const char *next)
+{
+	printf("%s%s%s %s%s%s: %s%s%s\n", color("bold"), name, color("off"),
+	       color(health_color(state)), health_label(state), color("off"), why,
+	       next[0] ? ". Next: " : "", next);
+}
+
 /* The first line has to tell the whole truth. */
 void status_show_verdict(struct nl_volume *vol, enum raftblk_grade state)
 {
-	const char *next = vol->next;
-
-	printf("%s%s%s %s%s%s: %s%s%s\n", color("bold"), vol->name, color("off"),
-	       color(health_color(state)), health_label(state), color("off"), vol->why,
-	       next[0] ? ". Next: " : "", next);
+	status_show_line(vol->name, state, vol->why, vol->next);
 }
 
 static void show_openers(const char *device)
@@ -439,7 +447,20 @@ static enum raftblk_grade show_volume(struct nl_volume *vol, bool shards)
 	return state;
 }
 
-int status_show(struct nl_volume *volumes, bool shards)
+void status_show_root(struct nl_volume *root)
+{
+	status_show_catchup(root);
+	show_verify(root);
+	show_locks(root);
+	if (member_is_client(root))
+		return;
+	show_upgrade(root);
+	show_exposure(root);
+	show_copies(root);
+	show_repairs(root);
+}
+
+int status_show(struct nl_volume *volumes, bool shards, status_pool_fn *show_pool)
 {
 	enum raftblk_grade state, worst = RAFTBLK_GRADE_OK;
 	char advice[KERNELS_ADVICE];
@@ -449,7 +470,7 @@ int status_show(struct nl_volume *volumes, bool shards)
 	list_for_each(vol, volumes) {
 		if (vol != volumes)
 			putchar('\n');
-		state = show_volume(vol, shards);
+		state = vol->is_pool ? show_pool(vol) : show_volume(vol, shards);
 		worst = max(worst, state);
 	}
 	if (volumes && kernels_lack_module(advice))
@@ -465,6 +486,13 @@ static void format_exact(u64 n, const struct unit *unit, char *out, size_t size)
 	snprintf(out, size, "%" PRIu64 "%s", n / unit->size, n ? unit->name : "");
 }
 
+static void format_ms(u64 ms, char *out, size_t size)
+{
+	static const struct unit time[] = { { 60000, "m" }, { 1000, "s" }, { 1, "ms" } };
+
+	format_exact(ms, time, out, size);
+}
+
 static void show_setting(const char *setting, const char *value, const char *meaning)
 {
 	char text[48];
@@ -473,16 +501,21 @@ static void show_setting(const char *setting, const char *value, const char *mea
 	printf("  %-18s  %s\n", text, meaning);
 }
 
-static void show_settings(struct nl_volume *vol)
+static void show_encrypt(struct nl_volume *vol)
 {
-	static const struct unit time[] = { { 60000, "m" }, { 1000, "s" }, { 1, "ms" } };
+	show_setting("encrypt", vol->encrypt ? "on" : "off",
+		     "on (default): members encrypt what they send; off: only for links that you trust");
+}
+
+void status_show_settings(struct nl_volume *vol)
+{
 	static const struct unit size[] = {
 		{ 1ULL << 30, "G" }, { 1 << 20, "M" }, { 1 << 10, "K" }, { 1, "" }
 	};
 	char value[32];
 
 	printf("%s%s%s, settings that apply to all members\n", color("bold"), vol->name, color("off"));
-	format_exact(vol->io_timeout, time, value, sizeof(value));
+	format_ms(vol->io_timeout, value, sizeof(value));
 	show_setting("io-timeout", value,
 		     "requests that wait this long for a majority fail; 0 (default): they never fail");
 	show_setting("read-mode", vol->quorum_reads ? "quorum" : "lease",
@@ -493,8 +526,8 @@ static void show_settings(struct nl_volume *vol)
 			     "raft (default): the newest log wins; paxos: a candidate fetches what it lacks");
 	show_setting("shared", vol->shared ? "yes" : "no",
 		     "no (default): one machine writes at a time; yes: all can, for a cluster filesystem");
-	show_setting("encrypt", vol->encrypt ? "on" : "off",
-		     "on (default): members encrypt what they send; off: only for links that you trust");
+	if (!vol->has.pool)
+		show_encrypt(vol);
 	show_setting("cache", spec_word(&spec_cache_mode, vol->cache),
 		     "writethrough (default): each write waits for a majority; writeback: only flushes do");
 	if (member_is_client(vol))
@@ -508,8 +541,15 @@ static void show_settings(struct nl_volume *vol)
 		     "members that catch up may never read more than this per second here (default: none)");
 }
 
-void status_show_settings(struct nl_volume *volumes)
+void status_show_pool_settings(struct nl_volume *root, const u64 *replace_after)
 {
-	list_for_each(vol, volumes)
-		show_settings(vol);
+	char value[32] = "never";
+
+	if (replace_after && *replace_after != ~0ULL)
+		format_ms(*replace_after, value, sizeof(value));
+	printf("%s%s%s, settings that apply to the whole pool\n", color("bold"), root->name, color("off"));
+	show_setting("replace-after", replace_after ? value : "?", !replace_after ?
+		     "only root can read this, and only while a majority of the machines answers" :
+		     "a copy that has not worked for this long is replaced (default: 30m), or never");
+	show_encrypt(root);
 }

@@ -5,14 +5,27 @@
 
 #include "health.h"
 
-/* Show their settings, in the form that 'raftblk set' takes. */
-void status_show_settings(struct nl_volume *volumes);
+/* Show the settings of a volume, in the form that 'raftblk set' takes. */
+void status_show_settings(struct nl_volume *vol);
+
+/* The same for a pool.  @replace_after: in ms, all ones for never; NULL if it is not known */
+void status_show_pool_settings(struct nl_volume *root, const u64 *replace_after);
+
+/* Show the pool whose root this is, and return its state. */
+typedef enum raftblk_grade status_pool_fn(struct nl_volume *root);
 
 /*
  * Show all of @volumes (a list), with hints if something is wrong.  Return the exit code that
  * says how the worst of them is.  @shards: with a line for each shard
  */
-int status_show(struct nl_volume *volumes, bool shards);
+int status_show(struct nl_volume *volumes, bool shards, status_pool_fn *show_pool);
+
+/* Show the hints that are about the root of a pool itself. */
+void status_show_root(struct nl_volume *root);
+
+/* Show a first line, or a hint below the tables. */
+void status_show_line(const char *name, enum raftblk_grade state, const char *why, const char *next);
+void status_show_hint(const char *why, const char *next);
 
 /*
  * The output of status --json: {"volumes": [...]}, with "mounts", and the fields that

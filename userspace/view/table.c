@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0
 #include <stdarg.h>
 #include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
 
 #include "../lib/terminal.h"
@@ -16,40 +17,38 @@ void table_init(struct table *t, const char *const *head)
 
 void table_row(struct table *t, const char *paint)
 {
-	if (t->rows < TABLE_ROWS)
-		t->paint[t->rows] = paint;
-	t->rows++;
+	t->row = reallocarray(t->row, t->rows + 1, sizeof(*t->row));
+	if (!t->row)
+		abort();
+	t->row[t->rows++] = (struct table_row){ .paint = paint };
 }
 
 void table_add(struct table *t, int column, const char *fmt, ...)
 {
+	char *cell = t->row[t->rows - 1].cell[column];
 	va_list ap;
-	char *cell;
 
-	if (t->rows > TABLE_ROWS)
-		return;
-	cell = t->cell[t->rows - 1][column];
 	va_start(ap, fmt);
 	vsnprintf(cell + strlen(cell), TABLE_CELL - strlen(cell), fmt, ap);
 	va_end(ap);
 }
 
-void table_print(const struct table *t)
+void table_print(struct table *t)
 {
-	int rows = min(t->rows, TABLE_ROWS);
 	size_t width[TABLE_COLUMNS] = { 0 };
 
-	for (int r = 0; r < rows; r++) {
+	for (int r = 0; r < t->rows; r++) {
 		for (int c = 0; c < t->columns; c++)
-			width[c] = max(width[c], strlen(t->cell[r][c]));
+			width[c] = max(width[c], strlen(t->row[r].cell[c]));
 	}
-	for (int r = 0; r < rows; r++) {
-		printf("  %s", t->paint[r] ? color(t->paint[r]) : "");
+	for (int r = 0; r < t->rows; r++) {
+		printf("  %s", t->row[r].paint ? color(t->row[r].paint) : "");
 		for (int c = 0; c < t->columns; c++) {
 			bool last = c == t->columns - 1;
 
-			printf("%-*s%s", last ? 0 : (int)width[c], t->cell[r][c], last ? "" : "  ");
+			printf("%-*s%s", last ? 0 : (int)width[c], t->row[r].cell[c], last ? "" : "  ");
 		}
-		printf("%s\n", t->paint[r] ? color("off") : "");
+		printf("%s\n", t->row[r].paint ? color("off") : "");
 	}
+	free(t->row);
 }

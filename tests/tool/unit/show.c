@@ -148,7 +148,7 @@ int show(const char *how, const char *path)
 	else if (!strcmp(how, "--top"))
 		show_top(all, load(path, true));
 	else
-		status_show(all, true);
+		status_show(all, true, NULL);
 	return !all;
 }
 

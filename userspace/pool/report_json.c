@@ -1,0 +1,92 @@
+// SPDX-License-Identifier: GPL-2.0
+/* A report as JSON.  Documentation/status-json.md explains the fields. */
+#include "../lib/json.h"
+#include "../lib/random.h"
+#include "report_internal.h"
+
+static void set_bool(struct json_object *j, const char *name, bool value)
+{
+	json_object_object_add(j, name, json_object_new_boolean(value));
+}
+
+static struct json_object *append_object(struct json_object *list)
+{
+	struct json_object *j = json_object_new_object();
+
+	json_object_array_add(list, j);
+	return j;
+}
+
+static void fill_machine(struct json_object *j, const struct report *r, const struct sight_machine *m)
+{
+	static const struct pool_machine unknown;
+	const struct pool_machine *noted = catalog_machine(r->pool.catalog, m->id) ?: &unknown;
+
+	j_set_u64(j, "id", m->id);
+	j_set_str(j, "host", host(r, m->id));
+	set_bool(j, "away", m->away);
+	set_bool(j, "drained", noted->drained);
+	j_set_u64(j, "copies", report_copies(r, m->id));
+	j_set_u64(j, "size", noted->space.bytes);
+	j_set_u64(j, "used_percent", noted->space.data);
+	j_set_u64(j, "metadata_percent", noted->space.metadata);
+	j_set_u64(j, "promised", catalog_promised(r->pool.catalog, m->id));
+	j_set_str(j, "error", noted->error);
+}
+
+static void fill_places(struct json_object *list, const struct report *r, const struct pool_volume *v)
+{
+	volume_for_each_place(p, v) {
+		struct json_object *j = append_object(list);
+
+		j_set_u64(j, "machine", p->machine);
+		set_bool(j, "wanted", volume_wants(v, p->machine));
+		j_set_str(j, "state", report_place_name(report_place(r, v, p)));
+	}
+}
+
+static void fill_volume(struct json_object *j, const struct report *r, const struct pool_volume *v)
+{
+	struct json_object *attached;
+	struct volume_report vr;
+	char uuid[37];
+
+	report_volume(r, v, &vr);
+	j_set_str(j, "name", v->name);
+	j_set_str(j, "uuid", format_uuid(v->uuid, uuid));
+	j_set_str(j, "state", vr.state);
+	j_set_u64(j, "size", v->size);
+	j_set_u64(j, "wanted_size", v->wanted_size);
+	j_set_u64(j, "used", v->used);
+	j_set_u64(j, "copies", v->copies);
+	j_set_u64(j, "good_copies", vr.good);
+	fill_places(j_array(j, "places"), r, v);
+	attached = j_array(j, "attached");
+	for (u32 i = 0; i < v->nr_users; i++)
+		json_object_array_add(attached, json_object_new_uint64(v->user[i]));
+	j_set_str(j, "why", vr.note.why);
+	j_set_str(j, "next", vr.note.next);
+}
+
+struct json_object *report_json(const struct report *r)
+{
+	struct json_object *j = json_object_new_object(), *list;
+	const struct catalog *c = r->pool.catalog;
+	const struct thin *t = r->pool.thin;
+	u64 after = catalog_replace_after(c);
+
+	json_object_object_add(j, "replace_after",
+			       after == REPLACE_NEVER ? NULL : json_object_new_uint64(after));
+	j_set_u64(j, "damaged", catalog_count(c, RECORD_DAMAGED));
+	list = j_array(j, "strays");
+	for (const struct thin_lv *lv = t->lv; lv < t->lv + t->nr; lv++)
+		if (report_is_stray(r, lv))
+			json_object_array_add(list, json_object_new_string(lv->path));
+	list = j_array(j, "machines");
+	sight_for_each_machine(m, r->pool.sight)
+		fill_machine(append_object(list), r, m);
+	list = j_array(j, "volumes");
+	catalog_for_each(record, c, RECORD_VOLUME)
+		fill_volume(append_object(list), r, &record->volume);
+	return j;
+}

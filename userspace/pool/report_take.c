@@ -1,0 +1,89 @@
+// SPDX-License-Identifier: GPL-2.0
+/* Gathering what a report is made of.  This takes no lock, and opens no copy. */
+#include <errno.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <unistd.h>
+
+#include "../view/status.h"
+#include "devices.h"
+#include "presence.h"
+#include "report.h"
+#include "store.h"
+
+static int take_device(const struct nl_borrowed *attached, void *report)
+{
+	struct report *r = report;
+
+	if (!pool_device_up(&r->pool, attached->uuid) && r->nr_deviceless < ARRAY_SIZE(r->deviceless))
+		snprintf(r->deviceless[r->nr_deviceless++], RAFTBLK_NAME_LEN, "%s", attached->name);
+	return 0;
+}
+
+/* LVM would wait for a disk that does not answer. */
+static bool may_ask_lvm(const struct pool *p)
+{
+	u64 ms;
+
+	list_for_each(vol, p->up)
+		if (health_silent_disk(vol, &ms))
+			return false;
+	return !geteuid() && !p->is_client && !p->root->fault;
+}
+
+static int read_catalog(struct pool *p)
+{
+	bool answers = p->root->quorum || (p->root->diskless && p->root->leader) || p->root->far_leader;
+
+	return answers && !p->root->removed ? store_try_read(p) : -EHOSTUNREACH;
+}
+
+static void take(struct report *r, bool lvm)
+{
+	struct pool *p = &r->pool;
+
+	status_complete(p->root);
+	list_for_each(vol, p->up)
+		if (pool_has(p, vol))
+			status_complete(vol);
+	devices_each(p->uuid, take_device, r);
+	/* A record is there before its logical volume, so this order finds no new one astray. */
+	if (lvm && may_ask_lvm(p))
+		thin_refresh(p->thin, p->uuid);
+	r->unread = read_catalog(p);
+	r->tended = presence_test(p->name);
+}
+
+struct report *report_take(struct nl_volume *root, bool lvm)
+{
+	struct report *r = root->is_pool ? calloc(1, sizeof(*r)) : NULL;
+	struct nl nl;
+	int ret;
+
+	if (!r || nl_open(&nl, true)) {
+		free(r);
+		return NULL;
+	}
+	ret = pool_open(&r->pool, &nl, root->name) ?: pool_look_at_volumes(&r->pool);
+	if (!ret)
+		take(r, lvm);
+	nl_close(&nl);
+	r->pool.nl = NULL;
+	if (ret) {
+		report_free(r);
+		return NULL;
+	}
+	report_judge(r);
+	field_set_text(root, state, health_name(r->verdict.grade));
+	field_set_text(root, cause, r->verdict.cause);
+	field_set_text(root, why, r->verdict.why);
+	field_set_text(root, next, r->verdict.next);
+	return r;
+}
+
+void report_free(struct report *r)
+{
+	if (r)
+		pool_close(&r->pool);
+	free(r);
+}
