@@ -94,11 +94,15 @@ static int guard_look(const struct args *a, struct nl_volume *volumes)
 
 	(void)a;
 	list_for_each(vol, volumes) {
+		/* The root of a pool is written only for moments, and no I/O waits for it. */
+		if (vol->is_pool)
+			continue;
 		status_describe(vol);
-		warn_of_boot(vol);
+		if (!vol->bare)
+			warn_of_boot(vol);
 		if (health_needs_self(vol, missing))
-			text_add(why, sizeof(why), "%s%s would stop without this machine, because %s",
-				 why[0] ? "; " : "", vol->name, missing);
+			text_add(why, sizeof(why), "%s%s%s%s would stop without this machine, because %s",
+				 why[0] ? "; " : "", vol->pool, vol->has.pool ? "/" : "", vol->name, missing);
 	}
 	if (!volumes)
 		exit(EXIT_OK);		/* the next 'up' starts it again */
@@ -116,7 +120,7 @@ static int guard_look(const struct args *a, struct nl_volume *volumes)
 
 static int run_guard(const struct args *a)
 {
-	return watch(a, GUARD_MS, guard_look);
+	return watch_all(a, GUARD_MS, guard_look);
 }
 
 const struct verb guard_verb = {

@@ -5,6 +5,7 @@
 
 #include "../lib/clock.h"
 #include "../lib/error.h"
+#include "../pool/report.h"
 #include "../view/health.h"
 #include "../view/status.h"
 #include "args.h"
@@ -28,13 +29,21 @@ static void tell(struct nl_volume *vol, enum raftblk_grade state, enum raftblk_g
 		fail(EXIT_ERROR, "the command of --run failed: %s", command);
 }
 
+/* The verdict on a pool is about its volumes too. */
+static enum raftblk_grade judge(struct nl_volume *vol)
+{
+	status_complete(vol);
+	report_free(report_take(vol, false));
+	return health_grade(vol->state);
+}
+
 static int monitor_look(const struct args *a, struct nl_volume *volumes)
 {
 	u64 now = now_ms();
 
 	list_for_each(vol, volumes) {
 		struct watched *w = watched_find(vol->name);
-		enum raftblk_grade state = status_complete(vol), before = w->told.state;
+		enum raftblk_grade state = judge(vol), before = w->told.state;
 
 		if (news_is_due(&w->told, state, vol->cause, now))
 			tell(vol, state, before, a->opt[OPT_RUN]);

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0
 /* status, metrics: print what the module knows. */
 #include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
 
 #include "../cluster/attached.h"
@@ -73,6 +74,11 @@ static void print_json(struct nl_volume *volumes)
 	j_print(top);
 }
 
+static enum raftblk_grade show_pool(struct nl_volume *root)
+{
+	return report_show(root, true);
+}
+
 static void show_settings(struct nl_volume *vol)
 {
 	struct report *r = report_take(vol, false);
@@ -104,7 +110,7 @@ static int run_status(const struct args *a)
 	} else {
 		int down = EXIT_OK;
 
-		ret = status_show(volumes, a->opt[OPT_EACH_SHARD], report_show);
+		ret = status_show(volumes, a->opt[OPT_EACH_SHARD], show_pool);
 		if (!a->nr_pos)
 			down = show_down(volumes);
 		down = attached_tell(&nl, name) ?: down;
@@ -112,6 +118,23 @@ static int run_status(const struct args *a)
 	}
 	nl_close(&nl);
 	return ret;
+}
+
+static void print_pool_metrics(struct nl_volume *volumes)
+{
+	struct report **reports = calloc(list_count(volumes) + 1, sizeof(*reports));
+	size_t nr = 0;
+
+	if (!reports)
+		abort();
+	list_for_each(vol, volumes) {
+		reports[nr] = report_take(vol, false);
+		nr += !!reports[nr];
+	}
+	report_metrics(reports, nr);
+	while (nr--)
+		report_free(reports[nr]);
+	free(reports);
 }
 
 static int run_metrics(const struct args *a)
@@ -127,6 +150,7 @@ static int run_metrics(const struct args *a)
 		list_for_each(vol, volumes)
 			status_complete(vol);
 		metrics_print(volumes);
+		print_pool_metrics(volumes);
 	}
 	nl_close(&nl);
 	return ret;
@@ -163,7 +187,12 @@ const struct verb status_verb = {
 	"A volume with shards is as well as the worst of them. The line says which machines\n"
 	"may fail, and the list how many copies each machine has.\n"
 	"\n"
-	"The second line says which machine has the device open, and where it is mounted on\n"
+	"A pool is as well as the worst of its machines and volumes. It has a line for each.\n"
+	"PROMISED is what a machine's copies take when they are full, and may be more than its\n"
+	"THIN POOL. Status warns when that is 70 % full. Only root sees all volumes. POOL/NAME\n"
+	"shows the members of a volume that has a copy or its device on this machine.\n"
+	"\n"
+	"The second line of a volume says which machine has it open, and where it is mounted on\n"
 	"this one. It does not list mounted partitions, or LVM or LUKS on the volume. Other\n"
 	"lines show the progress of a member that copies changed blocks, when members were\n"
 	"last compared here, and how many bad blocks were rewritten. Members also list the\n"

@@ -32,10 +32,15 @@ static int paint_end(void)
 	return fflush(stdout) ? EXIT_ERROR : EXIT_OK;
 }
 
+static enum raftblk_grade show_pool(struct nl_volume *root)
+{
+	return report_show(root, false);
+}
+
 static int watch_look(const struct args *a, struct nl_volume *volumes)
 {
 	paint_begin();
-	status_show(volumes, a->opt[OPT_EACH_SHARD], report_show);
+	status_show(volumes, a->opt[OPT_EACH_SHARD], show_pool);
 	return paint_end();
 }
 

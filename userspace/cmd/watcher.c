@@ -8,8 +8,19 @@
 #include "../module/whole.h"
 #include "watcher.h"
 
-int watch(const struct args *a, unsigned int ms,
-	  int (*look)(const struct args *a, struct nl_volume *volumes))
+static int get_all(struct nl *nl, struct nl_volume **volumes)
+{
+	int err = nl_get_all(nl, volumes);
+
+	if (err)
+		return fail(code_of(-err), "%s", nl->error);
+	list_for_each(vol, *volumes)
+		whole_gather(nl, vol);
+	return EXIT_OK;
+}
+
+static int watch_some(const struct args *a, bool all, unsigned int ms,
+		      int (*look)(const struct args *a, struct nl_volume *volumes))
 {
 	struct nl_volume *volumes;
 	struct nl nl, events;
@@ -21,7 +32,8 @@ int watch(const struct args *a, unsigned int ms,
 	if (!ret && nl_subscribe(&events))
 		ret = fail(EXIT_ERROR, NL_NO_EVENTS, strerror(errno));
 	while (!ret) {
-		ret = whole_show(&nl, a->nr_pos ? a->pos[0] : NULL, &volumes);
+		ret = all ? get_all(&nl, &volumes) :
+			    whole_show(&nl, a->nr_pos ? a->pos[0] : NULL, &volumes);
 		if (ret)
 			break;
 		ret = look(a, volumes);
@@ -32,6 +44,18 @@ int watch(const struct args *a, unsigned int ms,
 	nl_close(&events);
 	nl_close(&nl);
 	return ret;
+}
+
+int watch(const struct args *a, unsigned int ms,
+	  int (*look)(const struct args *a, struct nl_volume *volumes))
+{
+	return watch_some(a, false, ms, look);
+}
+
+int watch_all(const struct args *a, unsigned int ms,
+	      int (*look)(const struct args *a, struct nl_volume *volumes))
+{
+	return watch_some(a, true, ms, look);
 }
 
 struct watched *watched_find(const char *name)

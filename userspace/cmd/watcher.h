@@ -17,6 +17,10 @@
 int watch(const struct args *a, unsigned int ms,
 	  int (*look)(const struct args *a, struct nl_volume *volumes));
 
+/* The same without a name, and with the copies of pools that have no device. */
+int watch_all(const struct args *a, unsigned int ms,
+	      int (*look)(const struct args *a, struct nl_volume *volumes));
+
 /**
  * struct watched - a volume that monitor or guard has seen
  * @told: what was last reported

@@ -88,6 +88,12 @@ static struct json_object *super_json(const struct raftblk_super *s, int copy)
 	}
 	if (s->shards && !s->shard)
 		add_u64(j, "shard_sectors", s->shard_sectors);
+	if (s->incompat & RAFTBLK_POOLED) {
+		add_uuid(j, "pool", s->pool);
+		add_str(j, "part_of_pool", raftblk_super_is_pool(s) ? "root" : "copy");
+	}
+	if (raftblk_super_in_pool(s))
+		add_u64(j, "copies", s->copies);
 	return j;
 }
 

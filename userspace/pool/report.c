@@ -123,6 +123,18 @@ static void note_tend(struct report *r)
 	report_note(r, &note, NULL);
 }
 
+static void note_holder(struct report *r)
+{
+	struct note note = { .cause = "none" };
+
+	if (!r->holder)
+		return;
+	add(note.why, "a program on %s has had the list of volumes open for seconds, and all changes wait "
+	    "for it", host(r, r->holder));
+	add(note.next, "if this lasts, end the program there that has the pool's own device open");
+	report_note(r, &note, NULL);
+}
+
 static void note_deviceless(struct report *r)
 {
 	struct note note = { .grade = RAFTBLK_GRADE_FAULT, .cause = "no-device" };
@@ -232,6 +244,7 @@ void report_judge(struct report *r)
 			   r->note[0].grade < RAFTBLK_GRADE_DEGRADED))
 		note_up(r, root, NULL);
 	note_tend(r);
+	note_holder(r);
 	note_deviceless(r);
 	note_damaged(r);
 	note_volumes(r, &t);

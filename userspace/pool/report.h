@@ -29,6 +29,7 @@ struct note {
  * @pool: its root and the volumes in @pool.up have gone through status_complete()
  * @unread: why the catalog could not be read, as -errno; then it is empty
  * @tended: tend runs on this machine
+ * @holder: the machine or client that keeps others from changing the catalog, or 0
  * @deviceless: the volumes that are attached here, but have no device
  * @verdict: the first line.  report_judge() fills in this and the rest
  * @note: the most urgent one first.  @verdict tells the first one, if there is any
@@ -38,6 +39,7 @@ struct report {
 	struct pool pool;
 	int unread;
 	bool tended;
+	u32 holder;
 	u32 nr_deviceless;
 	char deviceless[SIGHT_COPIES][RAFTBLK_NAME_LEN];
 	struct note verdict;
@@ -78,9 +80,10 @@ struct volume_report {
 
 /*
  * Look at the pool of @root, judge it, and put the verdict into the fields of @root.  Return NULL if
- * @root is no pool, or no longer up.  Without @lvm, that is not asked, and no strays are found.
+ * @root is no pool, or no longer up.  Only a @thorough look, which may take seconds, finds strays
+ * and @holder.
  */
-struct report *report_take(struct nl_volume *root, bool lvm);
+struct report *report_take(struct nl_volume *root, bool thorough);
 void report_free(struct report *r);
 
 /* report.c */
@@ -106,8 +109,8 @@ void report_volume(const struct report *r, const struct pool_volume *v, struct v
 
 /* report_show.c, report_json.c and report_metrics.c */
 
-/* Like status_show() for the root @root.  Return the state. */
-enum raftblk_grade report_show(struct nl_volume *root);
+/* Take a report and print it.  Return the state. */
+enum raftblk_grade report_show(struct nl_volume *root, bool thorough);
 void report_print(const struct report *r);
 
 /* The field "catalog" of status --json. */

@@ -168,9 +168,9 @@ void report_print(const struct report *r)
 	show_notes(r);
 }
 
-enum raftblk_grade report_show(struct nl_volume *root)
+enum raftblk_grade report_show(struct nl_volume *root, bool thorough)
 {
-	struct report *r = report_take(root, true);
+	struct report *r = report_take(root, thorough);
 	enum raftblk_grade grade = r ? r->verdict.grade : RAFTBLK_GRADE_FAULT;
 
 	if (r) {

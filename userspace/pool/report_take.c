@@ -5,11 +5,15 @@
 #include <stdlib.h>
 #include <unistd.h>
 
+#include "../lib/clock.h"
 #include "../view/status.h"
 #include "devices.h"
 #include "presence.h"
 #include "report.h"
 #include "store.h"
+
+#define HOLD_MS	2000
+#define POLL_MS	50
 
 static int take_device(const struct nl_borrowed *attached, void *report)
 {
@@ -38,23 +42,41 @@ static int read_catalog(struct pool *p)
 	return answers && !p->root->removed ? store_try_read(p) : -EHOSTUNREACH;
 }
 
-static void take(struct report *r, bool lvm)
+/* Each change of the catalog has an owner for a moment.  One that has died keeps nobody out. */
+static u32 find_holder(struct pool *p)
+{
+	u64 token = p->root->owner_token, until = now_ms() + HOLD_MS;
+
+	while (p->root->quorum && p->root->owner_token == token &&
+	       (sight_hears(p->sight, p->root->owner) ||
+		or_zero(list_find(p->root->clients, id, p->root->owner), connected))) {
+		if (now_ms() >= until)
+			return p->root->owner;
+		usleep(POLL_MS * 1000);
+		if (pool_look_at_root(p))
+			break;
+	}
+	return 0;
+}
+
+static void take(struct report *r, bool thorough)
 {
 	struct pool *p = &r->pool;
 
+	r->holder = thorough ? find_holder(p) : 0;
 	status_complete(p->root);
 	list_for_each(vol, p->up)
 		if (pool_has(p, vol))
 			status_complete(vol);
 	devices_each(p->uuid, take_device, r);
 	/* A record is there before its logical volume, so this order finds no new one astray. */
-	if (lvm && may_ask_lvm(p))
+	if (thorough && may_ask_lvm(p))
 		thin_refresh(p->thin, p->uuid);
 	r->unread = read_catalog(p);
 	r->tended = presence_test(p->name);
 }
 
-struct report *report_take(struct nl_volume *root, bool lvm)
+struct report *report_take(struct nl_volume *root, bool thorough)
 {
 	struct report *r = root->is_pool ? calloc(1, sizeof(*r)) : NULL;
 	struct nl nl;
@@ -66,7 +88,7 @@ struct report *report_take(struct nl_volume *root, bool lvm)
 	}
 	ret = pool_open(&r->pool, &nl, root->name) ?: pool_look_at_volumes(&r->pool);
 	if (!ret)
-		take(r, lvm);
+		take(r, thorough);
 	nl_close(&nl);
 	r->pool.nl = NULL;
 	if (ret) {

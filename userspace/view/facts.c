@@ -79,14 +79,15 @@ void facts_read(struct nl_volume *vol, struct raftblk_facts *f)
 			member_read(vol, m, &f->member[f->nr++]);
 }
 
+/* The members of a volume in a pool are its holders.  Elsewhere they are the holders' machines. */
 static void holders_read(struct nl_volume *vol, struct nl_holder *holders,
 			 struct raftblk_group_facts *f)
 {
 	list_for_each(h, holders)
 		if (f->nr < RAFTBLK_MAX_MEMBERS)
 			f->holder[f->nr++] = (struct raftblk_holder_facts){
-				.machine = facts_bit(vol, h->machine), .flags = h->flags,
-				.connected = h->connected, .leads = h->leads,
+				.machine = facts_bit(vol, vol->has.pool ? h->id : h->machine),
+				.flags = h->flags, .connected = h->connected, .leads = h->leads,
 				.good = h->good, .catching_up = h->catching_up,
 			};
 }

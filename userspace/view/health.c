@@ -105,7 +105,7 @@ static bool is_down(struct nl_member *m)
 
 static void view_init(struct view *v, struct nl_volume *vol, time_t now)
 {
-	*v = (struct view){ .vol = vol, .name = vol->name, .now = now };
+	*v = (struct view){ .vol = vol, .name = vol->has.pool ? vol->pool : vol->name, .now = now };
 	facts_read(vol, &v->facts);
 	facts_judge(vol, &v->facts, &v->verdict);
 }
@@ -372,7 +372,7 @@ void health_add_ask(char *text, const struct view *v, u32 i)
 {
 	char ask[HEALTH_TEXT] = "";
 
-	add(ask, "'raftblk status %s' on %s says more", v->name, host(v, i));
+	add(ask, "'raftblk status %s' on %s says more", v->vol->name, host(v, i));
 	if (!strstr(text, ask))
 		add(more(text, "; "), "%s", ask);
 }
@@ -431,6 +431,10 @@ static void add_start_or_rescue(char *text, const struct view *v, u32 away, cons
 /* A member that is away, and will not come back, is replaced; unless that has begun already. */
 static void add_replace(char *text, const struct view *v, u32 away)
 {
+	if (v->vol->is_pool || v->vol->has.pool) {
+		health_add_pool_replaces(text, v, away);
+		return;
+	}
 	for_each_in(i, raftblk_facts_all(&v->facts)) {
 		struct nl_member *m = member(v, i);
 
@@ -478,6 +482,10 @@ void health_add_checks(char *text, const struct view *v)
 /* No member will ever lead.  Nothing is lost by waiting, but nothing is gained. */
 static void add_way_out(char *text, const struct view *v)
 {
+	if (v->vol->has.pool) {
+		add(text, "this does not end by itself; 'raftblk help rescue' says what to do");
+		return;
+	}
 	add(text, "this does not end by itself: make a new volume from the best copy. Run 'raftblk down %s "
 	    "--force' on all machines, and follow %s", v->name,
 	    v->vol->has.shards ? "recovery-shards.md" : "\"Which copy is newer\" in recovery.md");
@@ -623,7 +631,7 @@ static void add_lost_writers(const struct view *v, struct health *h)
 		add(h->why, "; client %s has the right to write, but is not connected to the leader",
 		    client->name);
 		add(more(h->next, "; "), "if %s is to use the volume, 'raftblk status %s' there says more",
-		    client->name, v->name);
+		    client->name, v->vol->name);
 	}
 }
 
@@ -634,7 +642,7 @@ static void judge_working(const struct view *v, struct health *h)
 
 	if (v->facts.no_service) {
 		add(h->why, "the service runs nowhere");
-		add(h->next, "'raftblk service %s' on each machine says why", v->name);
+		add(h->next, "'raftblk service %s' on each machine says why", v->vol->name);
 	}
 	if (v->vol->groups)
 		health_tell_shards(v, h);
@@ -676,4 +684,5 @@ void health_judge(struct nl_volume *vol, time_t now, struct health *h)
 		health_judge_self(vol, h);
 	else
 		judge_waiting(&v, h);
+	health_tell_pool(&v, h);
 }

@@ -21,7 +21,7 @@ static void tell_fenced(const struct view *v, struct health *h)
 		add(h->why, "%s has the volume, and ", member_user(v->vol, owner, name));
 	add(h->why, "programs that use the volume here get errors");
 	add(h->next, "end these programs, and unmount the volume here; if this client is fenced, 'raftblk "
-	    "status %s' on a member says so", v->name);
+	    "status %s' on a member says so", v->vol->name);
 }
 
 void health_add_holders(const struct view *v, char *text, char *next)

@@ -11,6 +11,7 @@
 
 /**
  * struct view - a volume, with its facts and its verdict
+ * @name: for commands.  The copies of a pool come up and go down with the pool, so that is its name
  * @now: the time of day
  */
 struct view {
@@ -90,6 +91,11 @@ void health_tell_client_stop(const struct view *v, struct health *h);
 void health_tell_client(const struct view *v, struct health *h);
 /* What a client knows of members that are not well, and what to do about them. */
 void health_add_holders(const struct view *v, char *text, char *next);
+
+/* health_pool.c: change the words that do not fit the root of a pool, or one of its volumes. */
+void health_tell_pool(const struct view *v, struct health *h);
+/* What becomes of the members in @away, if they do not come back. */
+void health_add_pool_replaces(char *text, const struct view *v, u32 away);
 
 /* health_shards.c: the words for a volume with shards, unless its root makes I/O stop. */
 void health_tell_shards(const struct view *v, struct health *h);

@@ -83,7 +83,7 @@ static const struct metric shard_metric = {
 	"Copies of a shard that vote, answer and have all data",
 };
 
-static void describe(const char *name, const char *help)
+void metrics_describe(const char *name, const char *help)
 {
 	size_t len = strlen(name);
 	bool counts = len > 6 && !strcmp(name + len - 6, "_total");
@@ -102,14 +102,12 @@ static void sample(const struct metric *metric, const void *obj, const char *lab
 }
 
 #define LABELS	768
-#define VALUE	300
 
-/* Write @text as the value of a label to @value, which has VALUE bytes. */
-static char *escaped(const char *text, char *value)
+char *metrics_escape(const char *text, char value[METRICS_VALUE])
 {
 	char *p = value;
 
-	for (const char *c = text; *c && p < value + VALUE - 2; c++) {
+	for (const char *c = text; *c && p < value + METRICS_VALUE - 2; c++) {
 		if (strchr("\\\"\n", *c))
 			*p++ = '\\';
 		*p++ = *c == '\n' ? 'n' : *c;
@@ -118,40 +116,38 @@ static char *escaped(const char *text, char *value)
 	return value;
 }
 
-#define label(text)	escaped(text, (char[VALUE]){ })
-
 static char *volume_label(struct nl_volume *vol, char *labels)
 {
-	snprintf(labels, LABELS, "volume=\"%s\"", label(vol->name));
+	snprintf(labels, LABELS, "volume=\"%s\"", metrics_label(vol->name));
 	return labels;
 }
 
 static char *member_label(struct nl_volume *vol, struct nl_member *m, char *labels)
 {
 	snprintf(labels, LABELS, "volume=\"%s\",member=\"%s\",id=\"%" PRIu64 "\"",
-		 label(vol->name), label(m->host), m->id);
+		 metrics_label(vol->name), metrics_label(m->host), m->id);
 	return labels;
 }
 
 static void print_states(struct nl_volume *volumes)
 {
-	describe("state", "State of the volume: 1 for the present one, 0 for the others");
+	metrics_describe("state", "State of the volume: 1 for the present one, 0 for the others");
 	list_for_each(vol, volumes) {
 		for (enum raftblk_grade s = RAFTBLK_GRADE_OK; s <= RAFTBLK_GRADE_FAULT; s++)
-			printf("raftblk_state{volume=\"%s\",state=\"%s\"} %d\n", label(vol->name),
+			printf("raftblk_state{volume=\"%s\",state=\"%s\"} %d\n", metrics_label(vol->name),
 			       health_name(s), !strcmp(health_name(s), vol->state));
 	}
-	describe("cause", "The most urgent reason for the state; always 1");
+	metrics_describe("cause", "The most urgent reason for the state; always 1");
 	list_for_each(vol, volumes)
-		printf("raftblk_cause{volume=\"%s\",cause=\"%s\"} 1\n", label(vol->name),
-		       label(vol->cause));
-	describe("volume_info", "Tells volumes of the same name apart; always 1");
+		printf("raftblk_cause{volume=\"%s\",cause=\"%s\"} 1\n", metrics_label(vol->name),
+		       metrics_label(vol->cause));
+	metrics_describe("volume_info", "Tells volumes of the same name apart; always 1");
 	list_for_each(vol, volumes)
-		printf("raftblk_volume_info{volume=\"%s\",uuid=\"%s\"} 1\n", label(vol->name),
-		       label(vol->uuid));
-	describe("leader", "1 if this machine leads");
+		printf("raftblk_volume_info{volume=\"%s\",uuid=\"%s%s%s\"} 1\n", metrics_label(vol->name),
+		       metrics_label(vol->uuid), vol->has.pool ? "\",pool=\"" : "", metrics_label(vol->pool));
+	metrics_describe("leader", "1 if this machine leads");
 	list_for_each(vol, volumes)
-		printf("raftblk_leader{volume=\"%s\"} %d\n", label(vol->name),
+		printf("raftblk_leader{volume=\"%s\"} %d\n", metrics_label(vol->name),
 		       vol->role == RAFTBLK_ROLE_LEADER);
 }
 
@@ -160,10 +156,11 @@ static void print_services(struct nl_volume *volumes)
 {
 	static const char *const states[] = { "runs", "waits", "failed", "paused" };
 
-	describe("service", "State of the service on this machine: 1 for the present one, 0 for the others");
+	metrics_describe("service",
+			 "State of the service on this machine: 1 for the present one, 0 for the others");
 	list_for_each(vol, volumes)
 		for (size_t i = 0; vol->has.service && i < ARRAY_SIZE(states); i++)
-			printf("raftblk_service{volume=\"%s\",state=\"%s\"} %d\n", label(vol->name),
+			printf("raftblk_service{volume=\"%s\",state=\"%s\"} %d\n", metrics_label(vol->name),
 			       states[i], !strcmp(states[i], vol->service));
 }
 
@@ -171,13 +168,13 @@ static void print_members(struct nl_volume *volumes)
 {
 	char labels[LABELS];
 
-	describe("member_up", "1 if the member answers");
+	metrics_describe("member_up", "1 if the member answers");
 	list_for_each(vol, volumes)
 		list_for_each(m, vol->members)
 			printf("raftblk_member_up{%s} %d\n", member_label(vol, m, labels),
 			       !facts_away(vol, m));
 	for (size_t i = 0; i < ARRAY_SIZE(member_metrics); i++) {
-		describe(member_metrics[i].name, member_metrics[i].help);
+		metrics_describe(member_metrics[i].name, member_metrics[i].help);
 		list_for_each(vol, volumes)
 			list_for_each(m, vol->members)
 				sample(&member_metrics[i], m, member_label(vol, m, labels));
@@ -189,11 +186,11 @@ static void print_clients(struct nl_volume *volumes)
 	char labels[LABELS];
 
 	for (size_t i = 0; i < ARRAY_SIZE(client_metrics); i++) {
-		describe(client_metrics[i].name, client_metrics[i].help);
+		metrics_describe(client_metrics[i].name, client_metrics[i].help);
 		list_for_each(vol, volumes) {
 			list_for_each(client, vol->clients) {
-				snprintf(labels, LABELS, "volume=\"%s\",client=\"%s\"", label(vol->name),
-					 label(client->name));
+				snprintf(labels, LABELS, "volume=\"%s\",client=\"%s\"",
+					 metrics_label(vol->name), metrics_label(client->name));
 				sample(&client_metrics[i], client, labels);
 			}
 		}
@@ -204,11 +201,11 @@ static void print_shards(struct nl_volume *volumes)
 {
 	char labels[LABELS];
 
-	describe(shard_metric.name, shard_metric.help);
+	metrics_describe(shard_metric.name, shard_metric.help);
 	list_for_each(vol, volumes) {
 		list_for_each(group, vol->groups) {
-			snprintf(labels, LABELS, "volume=\"%s\",shard=\"%" PRIu64 "\"", label(vol->name),
-				 group->shard);
+			snprintf(labels, LABELS, "volume=\"%s\",shard=\"%" PRIu64 "\"",
+				 metrics_label(vol->name), group->shard);
 			sample(&shard_metric, group, labels);
 		}
 	}
@@ -225,7 +222,7 @@ static void print_stats(struct nl_volume *volumes)
 		struct metric metric = { .name = full, .offset = a->offset, .scale = 1 };
 
 		snprintf(full, sizeof(full), "%s_total", a->name);
-		describe(full, "Counted since the volume came up on this machine");
+		metrics_describe(full, "Counted since the volume came up on this machine");
 		list_for_each(vol, volumes)
 			sample(&metric, &vol->stats, volume_label(vol, labels));
 	}
@@ -238,7 +235,7 @@ static void print_latency(struct nl_volume *volumes, bool log, const char *help)
 
 	printf("# HELP raftblk_%s_seconds %s\n# TYPE raftblk_%s_seconds histogram\n", key, help, key);
 	list_for_each(vol, volumes) {
-		const char *name = label(vol->name);
+		const char *name = metrics_label(vol->name);
 		u64 sum = 0;
 
 		latency_read(log ? &vol->log_latency : &vol->write_latency, &l);
@@ -262,7 +259,7 @@ void metrics_print(struct nl_volume *volumes)
 	print_states(volumes);
 	print_services(volumes);
 	for (size_t i = 0; i < ARRAY_SIZE(volume_metrics); i++) {
-		describe(volume_metrics[i].name, volume_metrics[i].help);
+		metrics_describe(volume_metrics[i].name, volume_metrics[i].help);
 		list_for_each(vol, volumes)
 			sample(&volume_metrics[i], vol, volume_label(vol, labels));
 	}

@@ -37,9 +37,10 @@ struct nl_member *status_members(struct nl_volume *vol)
 
 void status_describe(struct nl_volume *vol)
 {
-	char device[32];
+	char device[32] = "";
 
-	snprintf(device, sizeof(device), "/dev/raftblk%" PRIu64, vol->minor);
+	if (!vol->bare)
+		snprintf(device, sizeof(device), "/dev/raftblk%" PRIu64, vol->minor);
 	field_set_text(vol, device, device);
 	/* The schema promises it, but the module of release 0.1 does not send it. */
 	field_add(vol, writes_once);
@@ -49,7 +50,7 @@ void status_describe(struct nl_volume *vol)
 
 enum raftblk_grade status_complete(struct nl_volume *vol)
 {
-	const char *service = service_state(vol->name);
+	const char *service = vol->bare ? NULL : service_state(vol->name);
 	struct health health;
 
 	status_describe(vol);
@@ -64,6 +65,11 @@ enum raftblk_grade status_complete(struct nl_volume *vol)
 	return health.verdict.grade;
 }
 
+static struct json_object *mounts_of(struct nl_volume *vol)
+{
+	return vol->bare ? json_object_new_array() : device_mounts(vol->device);
+}
+
 struct json_object *status_json(struct nl_volume *volumes)
 {
 	struct json_object *top = json_object_new_object(), *all = j_array(top, "volumes");
@@ -73,7 +79,7 @@ struct json_object *status_json(struct nl_volume *volumes)
 
 		status_complete(vol);
 		j = spec_json(vol);
-		mounts = device_mounts(vol->device);
+		mounts = mounts_of(vol);
 		if (mounts)
 			json_object_object_add(j, "mounts", mounts);
 		json_object_array_add(all, j);
@@ -175,7 +181,7 @@ static void show_boot(struct nl_volume *vol)
 {
 	char advice[FSTAB_ADVICE];
 
-	if (fstab_is_wrong(vol->name, vol->device, advice))
+	if (!vol->bare && fstab_is_wrong(vol->name, vol->device, advice))
 		hint("%s", advice);
 }
 
@@ -203,7 +209,10 @@ static void show_hints(struct nl_volume *vol)
 	u64 silent;
 	const char *hangs = health_silent_disk(vol, &silent);
 
-	if (vol->fault == -ENOSPC)
+	/* The pool deals with its copies, and the first line says so. */
+	if (vol->has.pool && (vol->removed || vol->has.elsewhere))
+		return;
+	if (vol->fault == -ENOSPC && !vol->has.pool)
 		hint("This member has stopped, because %s has too little space. Enlarge this device or, if "
 		     "it is a thin volume, its pool. Then run 'raftblk down %s' and 'raftblk up %s'.",
 		     health_failed_disk(vol), vol->name, vol->name);
@@ -217,7 +226,8 @@ static void show_hints(struct nl_volume *vol)
 		show_elsewhere(vol);
 		return;
 	}
-	show_copies(vol);
+	if (!vol->has.pool)
+		show_copies(vol);
 	if (hangs)
 		hint("The disk %s has not answered for %" PRIu64 " s. What is shown here may be just as "
 		     "old.", hangs, silent / 1000);
@@ -341,15 +351,19 @@ static void show_writers(struct nl_volume *vol)
 
 static void show_device(struct nl_volume *vol)
 {
-	struct json_object *mounts = device_mounts(vol->device);
+	struct json_object *mounts = mounts_of(vol);
 	bool witness = member_has_flag(member_self(vol), RAFTBLK_MEMBER_WITNESS);
 	char size[16], device[MEMBER_DEVICE];
 
 	member_device(vol->name, vol->minor, device);
-	printf("  %s, %s", device, format_size(vol->size, size));
+	printf("  %s, %s", vol->bare ? "no device here" : device, format_size(vol->size, size));
+	if (vol->has.pool)
+		printf(" in the pool %s%s", vol->pool, member_is_client(vol) ? "" : ", with a copy");
 	if (vol->has.shards)
 		printf(" in %" PRIu64 " shards", vol->shards);
-	if (member_is_client(vol))
+	if (member_is_client(vol) && !member_has_ticket(vol))
+		printf(", not from a copy here, ");
+	else if (member_is_client(vol))
 		printf(", as client %s, ", vol->client_name);
 	else
 		printf("%s on %s, ", witness ? ", witness" : vol->has.shards ? ", root" : "",
@@ -426,7 +440,9 @@ static enum raftblk_grade show_volume(struct nl_volume *vol, bool shards)
 	show_device(vol);
 	status_show_catchup(vol);
 	show_verify(vol);
-	status_show_members(vol);
+	/* A client in a pool learns the members from the first copy that answers. */
+	if (vol->members || !vol->has.pool)
+		status_show_members(vol);
 	status_show_clients(vol);
 	if (shards)
 		status_show_shards(vol);
@@ -441,8 +457,10 @@ static enum raftblk_grade show_volume(struct nl_volume *vol, bool shards)
 	/* The log of a root says little about the volume. */
 	if (!vol->has.shards)
 		show_log(vol);
-	show_upgrade(vol);
-	show_exposure(vol);
+	if (!vol->has.pool) {
+		show_upgrade(vol);
+		show_exposure(vol);
+	}
 	show_hints(vol);
 	return state;
 }

@@ -4,6 +4,7 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "../lib/address.h"
 #include "../lib/size.h"
 #include "../module/volume.h"
 #include "facts.h"
@@ -137,6 +138,7 @@ void status_show_members(struct nl_volume *vol)
 void status_show_clients(struct nl_volume *vol)
 {
 	static const char *const head[] = { "CLIENT", "NODE", "STATE", NULL };
+	char host[ADDRESS_HOST];
 	struct table t;
 
 	if (!vol->clients)
@@ -144,11 +146,13 @@ void status_show_clients(struct nl_volume *vol)
 	table_init(&t, head);
 	list_for_each(client, vol->clients) {
 		table_row(&t, NULL);
-		table_add(&t, 0, "%s", client->name);
+		table_add(&t, 0, "%s", client->id < RAFTBLK_MACHINE_IDS ? client->name :
+			  member_user(vol, client->id, host));
 		table_add(&t, 1, "%" PRIu64 "%s", client->id,
 			  node_right(vol, client->id, client->fenced, client->writes));
 		table_add(&t, 2, client->connected ? "connected" :
-			  client->has.public_key ? "not connected here" : "has not attached yet");
+			  client->has.public_key || vol->has.pool ? "not connected here" :
+			  "has not attached yet");
 	}
 	table_print(&t);
 }

@@ -1,0 +1,149 @@
+// SPDX-License-Identifier: GPL-2.0
+/* Reports in the text format of Prometheus: all samples of a metric follow its description. */
+#include <stdio.h>
+
+#include "../view/metrics.h"
+#include "report_internal.h"
+
+/* @name: without "raftblk_" */
+struct metric {
+	const char *name;
+	const char *help;
+};
+
+/* Begin a sample.  Pools of different clusters may have the same name. */
+static void begin(const struct metric *metric, const struct report *r)
+{
+	printf("raftblk_%s{pool=\"%s\",uuid=\"%s\"", metric->name, metrics_label(r->pool.name),
+	       r->pool.root->uuid);
+}
+
+/* ---- the pool ---- */
+
+enum { POOL_STATE, TENDED, READABLE, DAMAGED };
+
+static const struct metric pool_metrics[] = {
+	[POOL_STATE] = { "pool_state", "State of the pool, and the most urgent reason; always 1" },
+	[TENDED] = { "pool_tend_running", "1 if tend runs on this machine" },
+	[READABLE] = { "pool_catalog_readable", "1 if the list of machines and volumes could be read" },
+	[DAMAGED] = { "pool_damaged_records", "Records of that list that cannot be read" },
+};
+
+static void print_pool(const struct report *r, size_t i)
+{
+	const u32 values[] = {
+		[POOL_STATE] = 1, [TENDED] = r->tended, [READABLE] = !r->unread,
+		[DAMAGED] = catalog_count(r->pool.catalog, RECORD_DAMAGED),
+	};
+
+	if (i == DAMAGED && r->unread)
+		return;
+	begin(&pool_metrics[i], r);
+	if (i == POOL_STATE)
+		printf(",state=\"%s\",cause=\"%s\"", health_name(r->verdict.grade), r->verdict.cause);
+	printf("} %u\n", values[i]);
+}
+
+/* ---- machines ---- */
+
+enum { UP, DRAINED, COPIES, PROMISED, BROKEN, THIN_SIZE, DATA, METADATA };
+
+static const struct metric machine_metrics[] = {
+	[UP] = { "pool_machine_up", "1 if the machine answers" },
+	[DRAINED] = { "pool_machine_drained", "1 if the machine is to give its copies away" },
+	[COPIES] = { "pool_machine_copies", "Copies that the machine has, or is to get" },
+	[PROMISED] = { "pool_machine_promised_bytes", "What its copies take when they are full" },
+	[BROKEN] = { "pool_machine_broken", "1 if its thin pool has failed, or is missing" },
+	[THIN_SIZE] = { "pool_machine_size_bytes", "Size of its thin pool" },
+	[DATA] = { "pool_machine_used_ratio", "Share of its thin pool that is in use, from 0 to 1" },
+	[METADATA] = { "pool_machine_metadata_used_ratio", "The same for the thin pool's metadata" },
+};
+
+static void print_machine(const struct report *r, size_t i, const struct sight_machine *m,
+			  const struct pool_machine *noted)
+{
+	const struct thin_space *space = &noted->space;
+	const double values[] = {
+		[UP] = !m->away, [DRAINED] = noted->drained, [COPIES] = report_copies(r, m->id),
+		[PROMISED] = catalog_promised(r->pool.catalog, m->id),
+		[BROKEN] = space->trouble == THIN_BROKEN || space->trouble == THIN_MISSING,
+		[THIN_SIZE] = space->bytes, [DATA] = space->data / 100.0,
+		[METADATA] = space->metadata / 100.0,
+	};
+
+	if (i >= THIN_SIZE && !space->bytes)
+		return;
+	begin(&machine_metrics[i], r);
+	printf(",machine=\"%s\",id=\"%u\"} %.15g\n", metrics_label(host(r, m->id)), m->id, values[i]);
+}
+
+static void print_machines(const struct report *r, size_t i)
+{
+	static const struct pool_machine unknown;
+
+	if (!r->unread)
+		sight_for_each_machine(m, r->pool.sight)
+			print_machine(r, i, m, catalog_machine(r->pool.catalog, m->id) ?: &unknown);
+}
+
+/* ---- volumes ---- */
+
+enum { VOLUME_STATE, SIZE, USED, WANTED_COPIES, GOOD_COPIES, ATTACHED };
+
+static const struct metric volume_metrics[] = {
+	[VOLUME_STATE] = { "pool_volume_state", "State of the volume; always 1" },
+	[SIZE] = { "pool_volume_size_bytes", "Size of the volume" },
+	[USED] = { "pool_volume_used_bytes", "About how much room one of its copies takes" },
+	[WANTED_COPIES] = { "pool_volume_wanted_copies", "How many copies it should have" },
+	[GOOD_COPIES] = { "pool_volume_good_copies", "Copies that vote, answer and have all data" },
+	[ATTACHED] = { "pool_volume_attached", "On how many machines and clients it is attached" },
+};
+
+static void print_volume(const struct report *r, size_t i, const struct pool_volume *v,
+			 const struct volume_report *vr)
+{
+	const double values[] = {
+		[VOLUME_STATE] = 1, [SIZE] = v->size, [USED] = v->used, [WANTED_COPIES] = v->copies,
+		[GOOD_COPIES] = vr->good, [ATTACHED] = v->nr_users,
+	};
+
+	begin(&volume_metrics[i], r);
+	printf(",volume=\"%s\"", metrics_label(v->name));
+	if (i == VOLUME_STATE)
+		printf(",state=\"%s\"", vr->state);
+	printf("} %.15g\n", values[i]);
+}
+
+/* A deleted volume has given up its name, and another one may have it. */
+static void print_volumes(const struct report *r, size_t i)
+{
+	struct volume_report vr;
+
+	catalog_for_each(record, r->pool.catalog, RECORD_VOLUME) {
+		if (record->volume.state == VOLUME_DELETED)
+			continue;
+		report_volume(r, &record->volume, &vr);
+		print_volume(r, i, &record->volume, &vr);
+	}
+}
+
+void report_metrics(struct report *const *reports, size_t nr)
+{
+	static const struct {
+		const struct metric *metrics;
+		size_t nr;
+		void (*print)(const struct report *r, size_t i);
+	} kinds[] = {
+		{ pool_metrics, ARRAY_SIZE(pool_metrics), print_pool },
+		{ machine_metrics, ARRAY_SIZE(machine_metrics), print_machines },
+		{ volume_metrics, ARRAY_SIZE(volume_metrics), print_volumes },
+	};
+
+	for (size_t k = 0; nr && k < ARRAY_SIZE(kinds); k++) {
+		for (size_t i = 0; i < kinds[k].nr; i++) {
+			metrics_describe(kinds[k].metrics[i].name, kinds[k].metrics[i].help);
+			for (size_t n = 0; n < nr; n++)
+				kinds[k].print(reports[n], i);
+		}
+	}
+}
