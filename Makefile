@@ -16,9 +16,9 @@ JOBS ?= $(shell nproc)
 SUBMAKE = $(MAKE) --no-print-directory
 
 .PHONY: all deps build-deps check-deps test-deps module module-debug module-newer tool demo demo-shared demo-shards check \
-	test test-all test-unit test-trace test-sim test-planted test-tool test-kselftest test-vm \
+	demo-pool test test-all test-unit test-trace test-sim test-planted test-tool test-kselftest test-vm \
 	test-debug lint lab lab-shell lab-down bench bench-takeover bench-shards profile bench-insn deb install \
-	bench-speed bench-cost install-files compile_commands.json tags clean help module-only
+	bench-speed bench-cost bench-pool install-files compile_commands.json tags clean help module-only
 .DEFAULT_GOAL := all
 # Targets depend on each other in their order.  What they call works in parallel.
 .NOTPARALLEL:
@@ -75,6 +75,9 @@ demo: deps all			## the whole story on the terminal: form, write, kill the leade
 
 demo-shared: deps all		## three machines write into one directory, and one of them is killed
 	@tests/vm/demo-shared
+
+demo-pool: deps all		## four machines with several volumes; one dies, and its copies come back
+	@tests/vm/demo-pool
 
 demo-shards: deps all		## five machines share one volume's shards; one is lost and replaced
 	@tests/vm/demo-shards
@@ -136,6 +139,9 @@ bench-cost: deps all		## its instructions, beside md over WireGuard and beside s
 	@tests/bench/profile --system "encrypted3 shards3 md-wg" --requests 1000 --top 0 \
 		--workload "randwrite-qd1 randwrite-batch8 seqwrite-1m" \
 		--only shards3 randwrite-qd1 --only md-wg "randwrite-qd1 randwrite-batch8"
+
+bench-pool: deps all		## a pool's volume beside a plain one
+	@tests/bench/run --hardware even --systems pooled3 encrypted3 --runtime 2 --rounds $(or $(ROUNDS),1)
 
 bench-shards: deps all		## what shards gain where disks are the limit, and what they cost
 	@tests/bench/shards

@@ -7,6 +7,7 @@ heartbeats of the others cost nobody anything.
 
 import time
 
+from rblab import thin
 from rblab.disk import parse_size
 from rblab.lab import Together
 
@@ -422,5 +423,48 @@ class Raftblk3Sharded(Raftblk3):
         return 0
 
 
-SYSTEMS = [Raftblk3Encrypted, Raftblk3Cached, Raftblk3, Raftblk2, Raftblk3Sharded, Drbd, Md,
-           MdWireguard, Bare]
+class Raftblk3Pooled(Raftblk3):
+    """A new volume in a pool, whose thin volumes have all their blocks already."""
+
+    name, title, settings = 'pooled3', 'raftblk, 3 members, encrypted, in a pool', []
+    pool = 'bench'
+
+    def lower_size(self):
+        return 2 * super().lower_size()
+
+    def make_node(self, node):
+        super().make_node(node)
+        thin.install(node)
+        node.run(['lvm', 'vgcreate', '--physicalextentsize', '1M', self.pool, self.lower])
+
+    def tend(self, node):
+        node.detach(f'exec raftblk tend {self.pool} >/dev/null 2>&1')
+
+    def make(self):
+        self.everywhere(self.make_node)
+        first = self.front
+        first.raftblk('create', self.pool, '--pool', '--vg', self.pool, '--addr', first.address,
+                      timeout=300)
+        token = first.raftblk('token', self.pool).out.strip()
+        for node in self.members[1:]:
+            node.raftblk('join', first.name, '--vg', self.pool, '--addr', node.address,
+                         '--token', token, timeout=300)
+        self.everywhere(self.tend)
+        first.raftblk('create', f'{self.pool}/{self.name}', '--size', self.sizes['size'],
+                      '--log-size', self.sizes['log'], timeout=300)
+        first.raftblk('attach', f'{self.pool}/{self.name}', timeout=120)
+        for _ in range(1 + parse_size(self.sizes['log']) // parse_size(self.sizes['size'])):
+            first.run(f'yes | dd of={self.device()} bs=1M iflag=fullblock,count_bytes oflag=direct '
+                      f'count={self.sizes["size"]}', timeout=600)
+
+    def up(self):
+        self.everywhere(lambda node: node.raftblk('up', self.pool, timeout=120))
+        self.everywhere(self.tend)
+
+    def down(self):
+        for node in reversed(self.members):
+            node.raftblk('down', self.pool, timeout=120)
+
+
+SYSTEMS = [Raftblk3Encrypted, Raftblk3Cached, Raftblk3, Raftblk2, Raftblk3Sharded, Raftblk3Pooled,
+           Drbd, Md, MdWireguard, Bare]

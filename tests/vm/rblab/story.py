@@ -22,6 +22,14 @@ def headline(text):
     say(f'\033[1m{text}\033[0m' if TTY else f'== {text}')
 
 
+def typed(node, command, token=None):
+    """Show a command and what it prints.  The exit code of a status is no failure."""
+    say(f'{node.name}# {command}')
+    said = node.run(f'{command} 2>&1', check=not command.startswith('raftblk status'), input=token,
+                    timeout=600)
+    print(said.out, flush=True)
+
+
 def show_table(rows):
     """The end of the story: rows of a name and a value, and how long it all took."""
     rows = [*rows, ('whole demonstration', f'{time.monotonic() - START:.0f} s')]

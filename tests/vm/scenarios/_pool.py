@@ -1,17 +1,19 @@
 # SPDX-License-Identifier: GPL-2.0
 """Pools.  Each machine's disk is one volume group, and the scenario runs tend in place of systemd."""
 
+import os
 import re
-import subprocess
 
+from rblab import paths, thin
 from rblab.lab import Together
 
 import _shards
+from _service import commands
 from _shards import GROUP, logical_volumes
 
 POOL = 'tank'
 OWN = {f'{POOL}-root', f'{POOL}-thin'}
-THIN_TOOLS = '/usr/sbin/pdata_tools'
+PAGE = os.path.join(paths.TOP, 'Documentation', 'pool.md')
 SMALL = ('--size', '8M', '--log-size', '4M')
 # What the kernel says when a copy has moved or a machine was removed, and after a verify.
 SAYS = (*_shards.REMOVED_SAYS, r'^raftblk.*: verify has ended: 0 blocks differed')
@@ -29,23 +31,9 @@ def tend_log(node):
     return node.run('cat /tmp/tend.log', check=False).out
 
 
-def install_thin_tools(node):
-    """The lab's image lacks them, because it has to fit into small machines."""
-    if not node.run('test -e /usr/sbin/thin_check', check=False).rc:
-        return
-    needs = subprocess.run(['ldd', THIN_TOOLS], check=True, capture_output=True, text=True).stdout
-    for library in re.findall(r'=> (/\S+)', needs):
-        if node.run(['test', '-e', library], check=False).rc:
-            node.push(library, library)
-    node.run('mkdir -p /usr/sbin')
-    node.push(THIN_TOOLS, THIN_TOOLS, 0o755)
-    node.run('for name in check repair dump; do ln -s pdata_tools /usr/sbin/thin_$name; done')
-
-
 def load(node):
     node.load()
-    install_thin_tools(node)
-    node.run('modprobe dm_thin_pool')
+    thin.install(node)
 
 
 def join(node, member):
@@ -55,13 +43,17 @@ def join(node, member):
     start_tend(node)
 
 
+def prepare(lab, nodes):
+    lab.allow(*SAYS)
+    _shards.make_groups(nodes)
+    Together([lambda node=node: load(node) for node in nodes]).join()
+
+
 def form(lab, members=None):
     """Form a pool on all machines, or on those with these numbers."""
     nodes = [lab.node(number) for number in members] if members else list(lab)
     first, *others = nodes
-    lab.allow(*SAYS)
-    _shards.make_groups(nodes)
-    Together([lambda node=node: load(node) for node in nodes]).join()
+    prepare(lab, nodes)
     first.raftblk('create', POOL, '--pool', '--vg', GROUP, '--addr', first.address, timeout=300)
     start_tend(first)
     for node in others:
@@ -102,3 +94,45 @@ def voters(node, name):
     """The machines whose copies vote, as a machine with a copy or the device knows them"""
     return sorted(member['machine'] for member in node.status(name)['members']
                   if member['part'] == 'voter')
+
+
+def catalog(node):
+    """The pool's machines and volumes, or None while this machine cannot read them"""
+    return node.status(POOL).get('catalog')
+
+
+def places(node):
+    """{name: the machines that have a copy, or are to have one}"""
+    return {volume['name']: {place['machine'] for place in volume['places']}
+            for volume in catalog(node)['volumes']}
+
+
+def await_whole(lab, node, count, without=(), timeout=600):
+    """Wait until that many volumes have all their copies, and none on these machines."""
+    def whole():
+        volumes = (catalog(node) or {}).get('volumes', [])
+        return len(volumes) == count and all(
+            volume['good_copies'] == volume['copies']
+            and not any(place['wanted'] and place['machine'] in without
+                        for place in volume['places'])
+            for volume in volumes)
+    lab.wait(whole, timeout, f'{count} volumes with all their copies', every=5)
+
+
+def create_many(lab, node, count):
+    """Return their names."""
+    names = [f'v{number}' for number in range(count)]
+    node.run(f'set -e; for name in {" ".join(names)}; do '
+             f'raftblk create {POOL}/$name {" ".join(SMALL)} --no-wait; done', timeout=20 * count)
+    await_whole(lab, node, count, timeout=30 * count)
+    return names
+
+
+def type_in(lab, heading, after=lambda node, command: None):
+    """Type what pool.md says below this heading."""
+    for who, command in commands(heading, PAGE):
+        lab.say(f'{who}# {command}')
+        for node in lab if who == 'all' else [lab.node(int(who[1]))]:
+            said = node.run(f'{{ {command}\n}} 2>&1', timeout=600).out
+            print(re.sub(r'(?m)^(?=.)', '#         ', said), end='', flush=True)
+            after(node, command)

@@ -1,0 +1,65 @@
+# SPDX-License-Identifier: GPL-2.0
+"""udev and systemd bring up a pool at boot: tend, copies, devices, /etc/fstab and a service."""
+
+import _pool
+from _common import expect
+from _pool import POOL
+from _service import put_unit
+from _shards import GROUP, logical_volumes
+
+LAB = {'nodes': 1, 'disk': '256M', 'systemd': [1], 'packages': ['lvm2', 'thin-provisioning-tools'],
+       'modules': ['dm_mod', 'dm_thin_pool']}
+TIMEOUT = 900
+LONG = True
+
+TEND = f'raftblk-tend@{POOL}'
+FSTAB = '/dev/raftblk/db /srv ext4 _netdev,nofail 0 0'
+APP = '[Service]\nExecStart=sleep 9999\n'
+
+
+def await_users(lab, node):
+    lab.wait(lambda: ' /srv ' in node.run('cat /proc/mounts').out, 180, 'the mount', every=2)
+    lab.wait(lambda: not node.run('systemctl is-active app', check=False).rc, 180, 'the service',
+             every=2)
+    expect('the file', node.run('cat /srv/file').out, 'one\n')
+
+
+def check_units(node):
+    failed = node.run('systemctl list-units --failed --no-legend "raftblk*"').out
+    expect('units that have failed', failed, '')
+    units = node.run('systemctl list-units --all --no-legend "raftblk@*"').out
+    expect(f'one unit, for the root ({units})', len(units.splitlines()), 1)
+    node.run(f'systemctl is-active {TEND}')
+    expect('links', node.run('ls /dev/raftblk').out.split(), ['db', 'web'])
+
+
+def run(lab):
+    n1 = lab.node(1)
+    lab.allow(*_pool.SAYS)
+    n1.load()
+    n1.run(f'vgcreate {GROUP} {n1.device}', timeout=120)
+    n1.raftblk('create', POOL, '--pool', '--vg', GROUP, '--addr', n1.address, timeout=300)
+    for name in 'db', 'web', 'idle':
+        _pool.create(n1, name, *_pool.SMALL, '--copies', '1')
+    for name in 'db', 'web':
+        n1.run(f'raftblk attach {POOL}/{name} && mke2fs -q -t ext4 /dev/raftblk/{name}', timeout=120)
+    n1.run(f'mount /dev/raftblk/db /srv && echo one >/srv/file && echo "{FSTAB}" >>/etc/fstab')
+    put_unit([n1], 'app.service', APP)
+    n1.run(f'mkdir /web && raftblk service {POOL}/web --mount /web --start app', timeout=180)
+    await_users(lab, n1)
+    n1.run(f'systemctl kill --signal=KILL {TEND}')
+
+    lab.say('it reboots')
+    n1.reboot(180)
+    await_users(lab, n1)
+    expect('the filesystems were unmounted', 'recovery complete' not in n1.run('dmesg').out)
+    _pool.await_whole(lab, n1, 3)
+    check_units(n1)
+
+    lab.say('the pool ends')
+    n1.raftblk('service', 'remove', 'web', timeout=120)
+    n1.raftblk('down', POOL, '--unmount', timeout=180)
+    lab.wait(lambda: n1.run(f'systemctl is-active {TEND}', check=False).out == 'inactive\n', 60,
+             'tend to end', every=1)
+    n1.raftblk('wipe', f'/dev/{GROUP}/{POOL}-root', '--yes', timeout=180)
+    expect('logical volumes', logical_volumes(n1), {})
