@@ -4,8 +4,8 @@
 import statistics
 
 RATIOS = [('encrypted3', 'md'), ('cached3', 'md'), ('raftblk3', 'md'), ('encrypted3', 'md-wg'),
-          ('shards3', 'encrypted3'), ('raftblk3', 'drbd'), ('raftblk2', 'drbd'),
-          ('raftblk3', 'bare'), ('drbd', 'bare')]
+          ('shards3', 'encrypted3'), ('pooled3', 'encrypted3'), ('raftblk3', 'drbd'),
+          ('raftblk2', 'drbd'), ('raftblk3', 'bare'), ('drbd', 'bare')]
 HEADINGS = {
     'rate': 'Speed (IOPS; sequential writes in MB/s; pgbench in transactions a second)',
     'busy': 'The busiest processor, % of the time; far above 50, the emulator is a limit',
@@ -26,7 +26,7 @@ INSTRUCTIONS = {
 }
 SHORT = {'raftblk3': 'raftblk/3', 'encrypted3': 'encrypted/3', 'raftblk2': 'raftblk/2',
          'cached3': 'cached/3', 'shards3': 'shards/3', 'md-wg': 'md/WireGuard',
-         'drbd': 'DRBD', 'md': 'md', 'bare': 'bare'}
+         'pooled3': 'pooled/3', 'drbd': 'DRBD', 'md': 'md', 'bare': 'bare'}
 
 
 class Report:

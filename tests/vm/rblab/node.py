@@ -330,7 +330,8 @@ class Node:
         """Bring every volume down and remove the module."""
         if self.loaded():
             for volume in self.status():
-                self.raftblk('down', volume['name'])
+                if 'pool' not in volume:        # it goes down with its pool
+                    self.raftblk('down', volume['name'])
             # A busy disk may still have to answer.
             self.lab.wait(lambda: self.run('rmmod raftblk', check=False, timeout=120).rc == 0,
                           60, f'{self.name}: the module to be free')

@@ -20,11 +20,11 @@ SAYS = (*_shards.REMOVED_SAYS, r'^raftblk.*: verify has ended: 0 blocks differed
 
 
 def start_tend(node):
-    node.detach(f'exec raftblk tend {POOL} >>/tmp/tend.log 2>&1')
+    node.detach(f'echo $$ >/tmp/tend.pid; exec raftblk tend {POOL} >>/tmp/tend.log 2>&1')
 
 
 def kill_tend(node):
-    node.run(f'pkill -9 -f "^raftblk tend {POOL}"')
+    node.run('kill -9 $(cat /tmp/tend.pid)')
 
 
 def tend_log(node):
