@@ -35,9 +35,10 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: 'No machine reports the state of its volumes'
+      # A volume of a pool is reported only while it is attached.
       - alert: RaftblkVolumeGone
         expr: >-
-          group by (volume, uuid) (last_over_time(raftblk_volume_info[1d]))
+          group by (volume, uuid) (last_over_time(raftblk_volume_info{pool=""}[1d]))
           unless group by (volume, uuid) (raftblk_volume_info)
         for: 5m
         labels: {severity: critical}
@@ -84,3 +85,56 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: 'The disk of volume {{ $labels.volume }} on {{ $labels.instance }} is slow'
+  # Each machine of a pool reports all its machines and volumes.
+  - name: raftblk-pools
+    rules:
+      - alert: RaftblkThinPoolFilling
+        expr: >-
+          max by (pool, uuid, machine) (raftblk_pool_machine_used_ratio) >= 0.7
+          or max by (pool, uuid, machine) (raftblk_pool_machine_metadata_used_ratio) >= 0.7
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: 'The thin pool of {{ $labels.machine }} fills; see raftblk status {{ $labels.pool }}'
+      - alert: RaftblkThinPoolFull
+        expr: >-
+          max by (pool, uuid, machine) (raftblk_pool_machine_used_ratio) >= 0.9
+          or max by (pool, uuid, machine) (raftblk_pool_machine_metadata_used_ratio) >= 0.9
+        labels: {severity: critical}
+        annotations:
+          summary: 'The copies of {{ $labels.pool }} on {{ $labels.machine }} are about to run out of room'
+      - alert: RaftblkThinPoolBroken
+        expr: max by (pool, uuid, machine) (raftblk_pool_machine_broken) == 1
+        for: 2m
+        labels: {severity: critical}
+        annotations:
+          summary: 'The thin pool of {{ $labels.pool }} on {{ $labels.machine }} has failed, or is missing'
+      - alert: RaftblkPoolVolumeStopped
+        expr: max by (pool, uuid, volume) (raftblk_pool_volume_state{state=~"stopped|electing"}) == 1
+        for: 30s
+        labels: {severity: critical}
+        annotations:
+          summary: 'I/O of volume {{ $labels.pool }}/{{ $labels.volume }} waits'
+      # This is twice the default of replace-after.
+      - alert: RaftblkPoolVolumeLacksCopy
+        expr: >-
+          max by (pool, uuid, volume) (raftblk_pool_volume_good_copies)
+          < max by (pool, uuid, volume) (raftblk_pool_volume_wanted_copies)
+        for: 1h
+        labels: {severity: warning}
+        annotations:
+          summary: 'Volume {{ $labels.pool }}/{{ $labels.volume }} has lacked a copy for an hour'
+      - alert: RaftblkTendStopped
+        expr: raftblk_pool_tend_running == 0
+        for: 2m
+        labels: {severity: warning}
+        annotations:
+          summary: 'raftblk-tend@{{ $labels.pool }} does not run on {{ $labels.instance }}'
+      - alert: RaftblkPoolUnwell
+        expr: >-
+          max without (state, cause)
+          (raftblk_pool_state{state=~"degraded|fault", cause!~"away|no-tend|thin-pool-.*"}) == 1
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: 'Pool {{ $labels.pool }} needs attention; run raftblk status on {{ $labels.instance }}'

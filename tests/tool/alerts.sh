@@ -9,19 +9,19 @@ PATH=$PATH:$O/prometheus/usr/bin
 command -v promtool > /dev/null ||
 	(cd "$TMP" && apt-get download prometheus && dpkg-deb -x ./*.deb "$O/prometheus") 2>&1 | sed 's/^/# /'
 
-# fires NAME ALERT LABELS SERIES=VALUES...: after six minutes ALERT fires with these labels, and
-# only with them.  There is a value every 15 seconds.
+# fires NAME ALERT LABELS SERIES=VALUES...: after six minutes, or $AFTER, ALERT fires with these
+# labels, and only with them.  There is a value every 15 seconds.
 fires()
 {
 	command -v promtool > /dev/null || { skip "$1" "no promtool, of the package prometheus"; return; }
 	python3 - "$TOP/Documentation/monitoring/alerts.yml" "${@:2}" > "$TMP/test.yml" <<'PY'
-import json, sys
+import json, os, sys
 rules, alert, labels, *series = sys.argv[1:]
 query = f'count by (instance, uuid) (ALERTS{{alertname="{alert}", alertstate="firing"}})'
 print(json.dumps({"rule_files": [rules], "evaluation_interval": "15s", "tests": [{
     "interval": "15s",
     "input_series": [dict(zip(("series", "values"), s.rsplit("=", 1))) for s in series],
-    "promql_expr_test": [{"expr": query, "eval_time": "6m",
+    "promql_expr_test": [{"expr": query, "eval_time": os.environ.get("AFTER", "6m"),
                           "exp_samples": [{"labels": labels, "value": 1}]}]}]}))
 PY
 	check "$1" promtool test rules "$TMP/test.yml"
@@ -42,4 +42,30 @@ fires "a service that runs only in another cluster" RaftblkServiceStopped '{uuid
 	"raftblk_volume_info{$B,uuid=\"2\"}=1x30" "raftblk_service{$B,state=\"runs\"}=1x30"
 fires "a volume that is left only in another cluster" RaftblkVolumeGone '{uuid="1"}' \
 	"raftblk_volume_info{$A,uuid=\"1\"}=1 stale" "raftblk_volume_info{$B,uuid=\"2\"}=1x30"
+fires "a pool's volume that was detached is not gone" RaftblkVolumeGone '{uuid="1"}' \
+	"raftblk_volume_info{$A,uuid=\"1\"}=1 stale" "raftblk_volume_info{$B,uuid=\"2\",pool=\"tank\"}=1 stale"
+
+A='instance="a",pool="tank",uuid="1"' B='instance="b",pool="tank",uuid="2"'
+for kind in used metadata_used; do
+	fires "a thin pool that fills ($kind)" RaftblkThinPoolFilling '{uuid="1"}' \
+		"raftblk_pool_machine_${kind}_ratio{$A}=0.7x30" "raftblk_pool_machine_${kind}_ratio{$B}=0.69x30" \
+		"raftblk_pool_machine_used_ratio{$A,id=\"9\"}=0.1x30" \
+		"raftblk_pool_machine_metadata_used_ratio{$A,id=\"9\"}=0.1x30"
+done
+fires "one that is nearly full" RaftblkThinPoolFull '{uuid="1"}' \
+	"raftblk_pool_machine_used_ratio{$A}=0.1x30" "raftblk_pool_machine_metadata_used_ratio{$A}=0.9x30" \
+	"raftblk_pool_machine_used_ratio{$B}=0.89x30"
+fires "one that is broken" RaftblkThinPoolBroken '{uuid="1"}' \
+	"raftblk_pool_machine_broken{$A}=1x30" "raftblk_pool_machine_broken{$B}=0x30"
+fires "a pool's volume that has stopped" RaftblkPoolVolumeStopped '{uuid="1"}' \
+	"raftblk_pool_volume_state{$A,state=\"stopped\"}=1x30" \
+	"raftblk_pool_volume_state{$B,state=\"degraded\"}=1x30"
+AFTER=61m fires "one that lacks a copy for long" RaftblkPoolVolumeLacksCopy '{uuid="1"}' \
+	"raftblk_pool_volume_good_copies{$A}=2x250" "raftblk_pool_volume_wanted_copies{$A}=3x250" \
+	"raftblk_pool_volume_good_copies{$B}=2x200 3x50" "raftblk_pool_volume_wanted_copies{$B}=3x250"
+fires "a machine without tend" RaftblkTendStopped '{instance="a",uuid="1"}' \
+	"raftblk_pool_tend_running{$A}=0x30" "raftblk_pool_tend_running{$B}=1x30"
+fires "a trouble of a pool that has no alert of its own" RaftblkPoolUnwell '{instance="a",uuid="1"}' \
+	"raftblk_pool_state{$A,state=\"degraded\",cause=\"lost-blocks\"}=1x30" \
+	"raftblk_pool_state{$B,state=\"degraded\",cause=\"away\"}=1x30"
 end

@@ -17,10 +17,11 @@ cat > "$TMP/volumes" <<'JSON'
      {"id": 1, "host": "n1", "self": true, "writes": true, "fenced": false, "lag": 0, "lag_time": 0},
      {"id": 2, "host": "n2", "away": 1500, "lag": 9, "lag_time": 1500, "tx_bytes": 1,
       "rx_bytes": 2, "reconnects": 3}]},
-  {"name": "vol1", "minor": 1, "role": "follower", "state": "ok", "quorum": true,
+  {"name": "vol1", "minor": 1, "role": "follower", "state": "ok", "quorum": true, "pool": "tank",
    "stats": {"reads": 1, "read_bytes": 512, "writes": 0, "write_bytes": 0}, "members": []}]}
 JSON
 "$O/userspace/toolunit" --metrics "$TMP/volumes" > "$TMP/metrics"
+"$O/userspace/toolunit" --pool metrics >> "$TMP/metrics"
 
 sed 's/"n2"/"a\\"b\\\\c"/' "$TMP/volumes" > "$TMP/odd"
 "$O/userspace/toolunit" --metrics "$TMP/odd" | grep -qF 'member="a\"b\\c",id="2"'
@@ -79,6 +80,13 @@ check "members" has 'raftblk_member_up{volume="vol0",member="n1",id="1"} 1' \
 	'raftblk_member_lag_seconds{volume="vol0",member="n2",id="2"} 1.5'
 check "counters" has 'raftblk_write_bytes_total{volume="vol0"} 409600' \
 	'raftblk_reads_total{volume="vol1"} 1' 'raftblk_majority{volume="vol0"} 1'
+P='pool="tank",uuid="7a"'
+check "a pool" has "raftblk_pool_state{$P,state=\"degraded\",cause=\"away\"} 1" \
+	"raftblk_pool_machine_up{$P,machine=\"n3\",id=\"3\"} 0" \
+	"raftblk_pool_machine_used_ratio{$P,machine=\"n2\",id=\"2\"} 0.75" \
+	"raftblk_pool_machine_promised_bytes{$P,machine=\"n2\",id=\"2\"} $((50 << 30))" \
+	"raftblk_pool_volume_good_copies{$P,volume=\"db\"} 2" \
+	'raftblk_volume_info{volume="vol1",uuid="",pool="tank"} 1'
 check "histograms are cumulative" has \
 	'raftblk_write_latency_seconds_bucket{volume="vol0",le="6.4e-05"} 50' \
 	'raftblk_write_latency_seconds_bucket{volume="vol0",le="0.000256"} 95' \

@@ -124,4 +124,38 @@ shows "another member runs twice" "v['members'][1]['copy_at'] = $elsewhere" \
 	"^  Node 2 runs .* at 10\.0\.0\.2:7450 and at 10\.0\.0\.4:7450.* 'raftblk wipe DEV'"
 shows "entries lost" 'v["proof"] = 12' 'votes only for a member that surely has them'
 shows "an older copy" 'v["proof"] = 1 << 62' 'is an older copy, or has lost writes: it lacks log entries' '!up to'
+
+pooled='v.update(pool="tank", bare=True, encrypt=False); away = v["members"][1]'
+plain='!member replace|raftblk (up|down|set|upgrade) vol0|wipe|/dev/raftblk0'
+shows "a bare copy" "$pooled" '^vol0 OK' '^  no device here, 1 GiB in the pool tank, with a copy on ' "$plain"
+shows "another copy is away" "$pooled; away.update(away=5000, connected_data=False, last_error=-111)" \
+	"^vol0 DEGRADED: .*'raftblk up tank' on .* the pool replaces .*'raftblk status tank'" "$plain"
+for fault in -5 -28 -117; do
+	shows "a copy has stopped with $fault" "$pooled; v['fault'] = $fault" \
+		"^vol0 FAULT: this member has stopped.*'raftblk status tank'" "$plain"
+done
+shows "a copy has left" "$pooled; v['removed'] = True" 'the pool frees it by itself' "$plain"
+user='v.update(pool="tank", client_name="10.0.0.9", node_id=2000009, electing=0, owner=0)'
+shows "no copy has answered" "$user; v.update(members=[], quorum=False, leader=0)" \
+	'^vol0 ELECTING: no member has answered yet' 'in the pool tank, not from a copy here' '!NODE'
+shows "the machines of a volume's copies have other ids than its members" \
+	"$user; v['members'] = [member(i) for i in (1, 2, 3)]
+v['holders'] = [dict(id=i, machine=i + 3, flags=['old', 'new'], connected=True, good=True, leads=i == 1)
+                for i in (1, 2, 3)]" '^vol0 OK: any one of' '!does not answer'
+
+pool_json()
+{
+	"$O/userspace/toolunit" --pool json > "$TMP/catalog" && python3 - "$TMP" <<'PY'
+import json, sys
+status, catalog = (json.load(open(f"{sys.argv[1]}/{name}")) for name in ("status.json", "catalog"))
+assert catalog["replace_after"] is None and catalog["machines"][2]["away"], catalog
+assert [(v["state"], v["good_copies"], v["attached"]) for v in catalog["volumes"]] == \
+    [("degraded", 2, [2]), ("deleted", 0, [])], catalog
+status["volumes"][0]["catalog"] = catalog
+json.dump(status, open(f"{sys.argv[1]}/pool.json", "w"))
+PY
+}
+check "the catalog of a pool as JSON" pool_json
+check "it fits the schema" "$TOP/tests/tool/check-json" "$TOP/userspace/dist/status.schema.json" \
+	"$TMP/pool.json"
 end

@@ -6,6 +6,7 @@
  * usage: toolunit FILE		writes a decoded status into FILE
  *	  toolunit --show FILE	shows such a status as people see it
  *	  toolunit --metrics FILE, --top FILE, --json FILE	show it in these ways
+ *	  toolunit --pool metrics|json	shows a pool in which a machine is away
  *	  toolunit --mounted DEV	says where this device is mounted
  *	  toolunit --mounts DEV	all of these places, as the status has them in JSON
  *	  toolunit --boot DEV	what is wrong in /etc/fstab for the next boot
@@ -42,6 +43,8 @@ int main(int argc, char **argv)
 		return judge(argv[2], argv[3], argc > 4);
 	if (argc >= 4 && !strcmp(argv[1], "--warden"))
 		return run_warden(argv[2], argv + 3);
+	if (argc == 3 && !strcmp(argv[1], "--pool"))
+		return show_pool(argv[2]);
 	if (argc == 3 && !strcmp(argv[1], "--mounted"))
 		return show_mount(argv[2]);
 	if (argc == 3 && !strcmp(argv[1], "--mounts"))
@@ -93,6 +96,7 @@ int main(int argc, char **argv)
 	test_is_up();
 	test_news();
 	test_plan();
+	test_report();
 	test_version();
 	test_first_module();
 	return failed;

@@ -50,6 +50,10 @@ void test_news(void);
 /* plan.c */
 void test_plan(void);
 
+/* report.c */
+void test_report(void);
+int show_pool(const char *how);
+
 /* show.c */
 int show_mount(const char *path);
 int show_mounts(const char *path);

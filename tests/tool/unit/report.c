@@ -1,0 +1,364 @@
+// SPDX-License-Identifier: GPL-2.0
+/* What status says of a pool.  Each test spoils one that is well, and reads the notes. */
+#include <errno.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "../../../userspace/lib/json.h"
+#include "../../../userspace/lib/random.h"
+#include "../../../userspace/module/volume.h"
+#include "../../../userspace/pool/orders.h"
+#include "../../../userspace/pool/report.h"
+#include "unit.h"
+
+#define GIB	(1ULL << 30)
+#define MINUTE	60000
+
+static struct report *r;
+static struct pool_volume *db;
+
+/* ---- a pool ---- */
+
+static struct pool_machine *machine(u32 id)
+{
+	return catalog_machine(r->pool.catalog, id);
+}
+
+static void add_machine(u32 id)
+{
+	struct nl_member *m = field_append(r->pool.root, members, &spec_set_member);
+	struct sight *s = r->pool.sight;
+	char host[16];
+
+	snprintf(host, sizeof(host), "n%u", id);
+	field_set(m, id, id);
+	field_set(m, flags, RAFTBLK_MEMBER_OLD | RAFTBLK_MEMBER_NEW);
+	field_set(m, self, id == r->pool.self);
+	field_set_text(m, host, host);
+	s->machine[s->nr_machines++] = (struct sight_machine){ .id = id };
+	catalog_add(r->pool.catalog, RECORD_MACHINE)->machine = (struct pool_machine){
+		.id = id, .space = { .bytes = 100 * GIB, .data = 10, .metadata = 5 }
+	};
+}
+
+static struct pool_volume *add_volume(const char *name)
+{
+	struct pool_volume *v = &catalog_add(r->pool.catalog, RECORD_VOLUME)->volume;
+
+	*v = (struct pool_volume){
+		.uuid = { 0xab, r->pool.catalog->nr }, .state = VOLUME_READY, .copies = 3, .founder = 1,
+		.size = 50 * GIB, .wanted_size = 50 * GIB, .used = GIB,
+	};
+	snprintf(v->name, sizeof(v->name), "%s", name);
+	for (u32 id = 1; id <= 3; id++)
+		*volume_place_add(v, id) = (struct place){ id, true, true, SEEN_GOOD, OWN_WORKS };
+	return v;
+}
+
+/* This machine is n1.  The volume db has its copies on n1, n2 and n3. */
+static void begin(u32 machines)
+{
+	report_free(r);
+	r = calloc(1, sizeof(*r));
+	r->tended = true;
+	r->pool = (struct pool){
+		.name = "tank", .self = 1, .lock = -1, .root = spec_new(&spec_set_volume),
+		.thin = calloc(1, sizeof(struct thin)), .sight = calloc(1, sizeof(struct sight)),
+		.catalog = calloc(1, sizeof(struct catalog)),
+	};
+	r->pool.sight->self = 1;
+	strcpy(r->pool.thin->name, "vg0/tank-thin");
+	field_set_text(r->pool.root, name, "tank");
+	field_set_text(r->pool.root, uuid, "7a");
+	field_set_text(r->pool.root, path, "/dev/vg0/tank-root");
+	field_set(r->pool.root, is_pool, true);
+	field_set(r->pool.root, quorum, true);
+	field_set(r->pool.root, node_id, 1);
+	field_set(r->pool.root, leader, 1);
+	for (u32 id = 1; id <= machines; id++)
+		add_machine(id);
+	db = add_volume("db");
+}
+
+static void goes_away(u32 id, u64 ms)
+{
+	field_set(member_find(r->pool.root, id), away, ms);
+	r->pool.sight->machine[id - 1] = (struct sight_machine){ id, true, ms };
+}
+
+static void add_lv(const u8 *uuid, const char *path)
+{
+	struct thin_lv *lv = &r->pool.thin->lv[r->pool.thin->nr++];
+
+	memcpy(lv->uuid, uuid, sizeof(lv->uuid));
+	strcpy(lv->path, path);
+}
+
+/* The copy of db on this machine, as the module has it */
+static void add_up(const char *state, const char *cause, const char *why)
+{
+	struct nl_volume *vol = spec_append(&r->pool.up, &spec_set_volume);
+	char uuid[37];
+
+	field_set_text(vol, name, "db");
+	field_set_text(vol, pool, "tank");
+	field_set_text(vol, uuid, format_uuid(db->uuid, uuid));
+	field_set_text(vol, state, state);
+	field_set_text(vol, cause, cause);
+	field_set_text(vol, why, why);
+	field_set(vol, bare, true);
+}
+
+static void judge_pool(void)
+{
+	struct nl_volume *root = r->pool.root;
+	struct health h;
+
+	health_judge(root, 0, &h);
+	field_set_text(root, state, health_name(h.verdict.grade));
+	field_set_text(root, cause, health_cause(h.verdict.cause));
+	field_set_text(root, why, h.why);
+	field_set_text(root, next, h.next);
+	report_judge(r);
+}
+
+/* The output begins with the first of the @texts, has the others, and none that begins with '!'. */
+#define says(what, ...)	check_says(what, (const char *[]){ __VA_ARGS__, NULL })
+
+static void check_says(const char *what, const char *const *texts)
+{
+	FILE *before = stdout;
+	char *all, name[200];
+	bool good;
+	size_t len;
+
+	judge_pool();
+	stdout = open_memstream(&all, &len);
+	report_print(r);
+	fclose(stdout);
+	stdout = before;
+	good = !strncmp(all, *texts, strlen(*texts));
+	while (*++texts)
+		good &= **texts == '!' ? !strstr(all, *texts + 1) : !!strstr(all, *texts);
+	if (!good)
+		fputs(all, stdout);
+	snprintf(name, sizeof(name), "pool: %s", what);
+	check(good, name);
+	free(all);
+}
+
+/* ---- tests ---- */
+
+static void test_well(void)
+{
+	char name[16];
+
+	begin(3);
+	volume_user_add(db, 2);
+	says("all is well", "tank OK: 3 machines are up; 1 volume, and no copy is missing\n",
+	     "  n2       2         up     1       100 GiB    10 %  5 %       50 GiB\n",
+	     "  db      50 GiB  1 GiB  3/3     n1, n2, n3  n2        OK\n", "!Next");
+	r->pool.catalog->nr--;
+	says("it is empty", "tank OK: ", "'raftblk create tank/NAME --size SIZE'");
+	for (u32 i = 1; i <= 300; i++) {
+		snprintf(name, sizeof(name), "v%u", i);
+		volume_place(add_volume(name), 3)->own = OWN_BROKEN;
+	}
+	says("many volumes have one note, and a row each",
+	     "tank DEGRADED: v1, v2, v3 and 297 more: 2 of 3 copies work; the copy on n3 has stopped",
+	     "300 of 300 volumes lack a copy", "\n  v1 ", "\n  v300 ");
+}
+
+static void test_away(void)
+{
+	begin(4);
+	goes_away(3, 5 * MINUTE);
+	says("a machine is away", "tank DEGRADED: n3 has been away for 5 min, and its copy is replaced in "
+	     "25 min; 1 of 1 volume lacks a copy", "'raftblk balance tank --drain n3'", "away for 5 min",
+	     "2/3     n1, n2, n3 (away)", "!member replace", "!db:");
+	goes_away(3, 40 * MINUTE);
+	says("its time is over", "tank DEGRADED: ", "its copy is being replaced");
+	machine(4)->space.data = 85;
+	says("nobody has room", "tank DEGRADED: ", "no other machine can take its copy",
+	     "'raftblk token tank'");
+	order_replace_after(r->pool.catalog, REPLACE_NEVER);
+	says("copies are never replaced", "tank DEGRADED: ", "because of replace-after=never");
+
+	begin(5);
+	goes_away(3, MINUTE);
+	goes_away(4, MINUTE);
+	says("many are away", "tank DEGRADED: ", "the network is the likelier cause", "!replaced in",
+	     "'raftblk member remove tank n4'");
+}
+
+static void test_moving(void)
+{
+	struct place *next;
+
+	begin(3);
+	machine(3)->drained = true;
+	says("a drain has no goal", "tank OK: db: the copy on n3 is to move, but no other machine can",
+	     "up, drained", "--undrain n3");
+	add_machine(4);
+	volume_place(db, 3)->wanted = false;
+	next = volume_place_add(db, 4);
+	next->wanted = true;
+	says("a copy is not begun", "tank CATCHING UP: db: n4 is to make a new copy",
+	     "raftblk-tend@tank' on n4");
+	*next = (struct place){ 4, true, true, SEEN_WAITING, OWN_WORKS };
+	says("a drain waits for a writer", "tank CATCHING UP: db: the new copy on n4 is ready, but waits "
+	     "while n3 writes to the old one", "n3 (leaving), n4 (waiting)");
+	next->seen = SEEN_ARRIVING;
+	goes_away(3, 40 * MINUTE);
+	says("a rebuild", "tank DEGRADED: n3 has been away", "db: the copy on n4 is catching up");
+
+	begin(4);
+	machine(4)->drained = true;
+	says("a drain is over", "tank OK: n4 is drained", "'raftblk member remove tank n4'");
+}
+
+static void test_thin(void)
+{
+	begin(3);
+	machine(1)->space.data = machine(1)->space.metadata = 69;
+	says("a thin pool has room", "tank OK: 3 machines", "!lvextend");
+	machine(1)->space.data = 70;
+	says("it fills", "tank OK: the thin pool of n1 is 70 % full",
+	     "'lvextend --size +51200M vg0/tank-thin' on n1", "!poolmetadatasize");
+	machine(2)->space.metadata = 80;
+	says("its metadata is full", "tank DEGRADED: the metadata of the thin pool of n2 is 80 % full, so "
+	     "it gets no new copies", "'lvextend --poolmetadatasize +512M VG/tank-thin' on n2",
+	     "n1 is 70 % full");
+
+	begin(3);
+	machine(2)->space.trouble = THIN_BROKEN;
+	machine(3)->space.trouble = THIN_MISSING;
+	machine(1)->space.trouble = THIN_CROWDED;
+	strcpy(machine(2)->error, "lvcreate has failed");
+	says("thin pools are broken", "tank DEGRADED: the volume group of n1 has no room",
+	     "'lvconvert --repair VG/tank-thin'", "n3 has no thin pool",
+	     "n2 has lately reported: lvcreate has failed");
+}
+
+static void test_stopped(void)
+{
+	begin(5);
+	goes_away(2, MINUTE);
+	goes_away(3, MINUTE);
+	says("a volume has no majority", "tank STOPPED: db: no majority, so I/O waits; the copy on n2 and "
+	     "on n3 is away; 1 of 1 volume has stopped. Next: start n2 and n3; ",
+	     "'raftblk rescue /dev/VG/tank-db-ab060000' on n1", "1/3");
+	add_lv(db->uuid, "/dev/vg0/copy");
+	says("its last copy is here", "tank STOPPED: ", "'raftblk rescue /dev/vg0/copy' on n1");
+
+	begin(3);
+	volume_for_each_place(p, db)
+		p->own = OWN_LEADERLESS;
+	says("a volume has no leader", "tank STOPPED: db: no leader", "'raftblk status tank/db' on n1",
+	     "!rescue");
+	db->nr_places = db->copies = 1;
+	db->place[0].own = OWN_NONE;
+	says("its only copy is lost", "tank STOPPED: db: ", "the copy on n1 is lost", "restore a backup");
+}
+
+static void test_unfinished(void)
+{
+	begin(3);
+	db->wanted_size *= 2;
+	volume_place(db, 2)->has_room = false;
+	says("a resize waits", "tank OK: db: growing to 100 GiB waits for n2");
+
+	begin(3);
+	db->state = VOLUME_FOUNDED;
+	volume_place(db, 2)->seen = volume_place(db, 3)->seen = SEEN_ABSENT;
+	says("a volume is being made", "tank CATCHING UP: db: still being made, which waits for n2 and n3",
+	     "'raftblk delete tank/db'", " being made\n");
+
+	begin(3);
+	db->state = VOLUME_DELETED;
+	db->place[0] = db->place[2];
+	db->nr_places = 1;
+	goes_away(3, MINUTE);
+	says("a deletion waits", "tank DEGRADED: n3 ", "db: deleted, but not yet freed on n3. Next: start n3",
+	     " deleted\n");
+}
+
+static void test_here(void)
+{
+	begin(3);
+	add_lv(db->uuid, "/dev/vg0/known");
+	add_lv((u8[16]){ 1 }, "/dev/vg0/stray");
+	says("a stray", "tank OK: /dev/vg0/stray: on this machine, but not in the list", "!vg0/known");
+	catalog_add(r->pool.catalog, RECORD_DAMAGED);
+	says("a damaged record", "tank DEGRADED: the list of volumes has 1 record that");
+	r->tended = false;
+	r->holder = 2;
+	says("no tend, and a holder", "tank DEGRADED: tend does not run",
+	     "'systemctl start raftblk-tend@tank'", "a program on n2 has had the list");
+	strcpy(r->deviceless[r->nr_deviceless++], "db");
+	says("no device", "tank FAULT: db: attached on this machine, but without a device",
+	     "'raftblk up tank'");
+
+	begin(3);
+	add_up("degraded", "lost-blocks", "blocks are missing");
+	field_set(r->pool.up, quorum, true);
+	says("the module knows more", "tank DEGRADED: db: blocks are missing");
+}
+
+static void without_catalog(int err)
+{
+	begin(3);
+	add_up("ok", "none", "");
+	r->pool.catalog->nr = 0;
+	r->unread = err;
+}
+
+static void test_unread(void)
+{
+	without_catalog(-EACCES);
+	says("another user than root", "tank OK: only root can read", "VOLUME HERE", "\n  db ",
+	     "!no volume yet");
+	without_catalog(-EIO);
+	add_lv(db->uuid, "/dev/vg0/known");
+	says("the catalog fails", "tank DEGRADED: the list of volumes cannot be read", "!vg0/known");
+	without_catalog(-EHOSTUNREACH);
+	field_set(r->pool.root, quorum, false);
+	goes_away(2, MINUTE);
+	goes_away(3, MINUTE);
+	says("the root has no majority", "tank STOPPED: no majority of the pool's machines answers (n2 away",
+	     "volumes that have a majority of their copies go on", "\n  db ", "!I/O waits");
+	field_set(r->pool.root, fault, -EIO);
+	says("the root's disk has failed", "tank FAULT: ", "'raftblk balance tank --drain n1'",
+	     "!member replace");
+}
+
+void test_report(void)
+{
+	test_well();
+	test_away();
+	test_moving();
+	test_thin();
+	test_stopped();
+	test_unfinished();
+	test_here();
+	test_unread();
+	report_free(r);
+	r = NULL;
+}
+
+int show_pool(const char *how)
+{
+	begin(3);
+	volume_user_add(db, 2);
+	order_replace_after(r->pool.catalog, REPLACE_NEVER);
+	goes_away(3, MINUTE);
+	machine(2)->space.data = 75;
+	add_volume("db")->state = VOLUME_DELETED;
+	judge_pool();
+	if (!strcmp(how, "metrics"))
+		report_metrics(&r, 1);
+	else
+		j_print(report_json(r));
+	return 0;
+}
