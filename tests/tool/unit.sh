@@ -138,6 +138,8 @@ shows "a copy has left" "$pooled; v['removed'] = True" 'the pool frees it by its
 user='v.update(pool="tank", client_name="10.0.0.9", node_id=2000009, electing=0, owner=0)'
 shows "no copy has answered" "$user; v.update(members=[], quorum=False, leader=0)" \
 	'^vol0 ELECTING: no member has answered yet' 'in the pool tank, not from a copy here' '!NODE'
+shows "none has answered for long" "$user; v.update(members=[], quorum=False, leader=0, electing=60000)" \
+	"^vol0 STOPPED: this machine reaches no majority.*'raftblk status tank'"
 shows "the machines of a volume's copies have other ids than its members" \
 	"$user; v['members'] = [member(i) for i in (1, 2, 3)]
 v['holders'] = [dict(id=i, machine=i + 3, flags=['old', 'new'], connected=True, good=True, leads=i == 1)

@@ -195,7 +195,7 @@ static void judge_stopped(const struct subject *s)
 		return;
 	}
 	set_grade(s, RAFTBLK_GRADE_STOPPED, "no-majority");
-	add(s->note->why, "no majority, so I/O waits");
+	add(s->note->why, "%sI/O waits", voters.nr > 1 ? "no majority, so " : "");
 	add_failed(s, VOTERS);
 	add_mend(s, VOTERS);
 	add_rescue(s);

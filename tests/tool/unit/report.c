@@ -259,7 +259,7 @@ static void test_stopped(void)
 	     "!rescue");
 	db->nr_places = db->copies = 1;
 	db->place[0].own = OWN_NONE;
-	says("its only copy is lost", "tank STOPPED: db: ", "the copy on n1 is lost", "restore a backup");
+	says("its only copy is lost", "tank STOPPED: db: I/O waits; the copy on n1 is lost", "restore a backup");
 }
 
 static void test_unfinished(void)
