@@ -160,8 +160,8 @@ static void note_filling(struct report *r, const struct pool_machine *m, bool me
 	}
 	/* Half as much again.  The metadata begins with a hundredth of the thin pool. */
 	add(note.next, "run 'lvextend --%ssize +%" PRIu64 "M %s' on %s, after 'vgextend' if the volume "
-	    "group has no room", metadata ? "poolmetadata" : "", max_t(u64, metadata ? mib / 200 : mib / 2, 4),
-	    thin_name(r, m->id, thin), host(r, m->id));
+	    "group has no room", metadata ? "poolmetadata" : "",
+	    max_t(u64, mib / (metadata ? 200 : 2), 4), thin_name(r, m->id, thin), host(r, m->id));
 	if (!metadata)
 		add(note.next, "; 'fstrim' in the volumes may free space too");
 	report_note(r, &note, NULL);
@@ -176,10 +176,10 @@ static void note_trouble(struct report *r, const struct pool_machine *m)
 	switch (m->space.trouble) {
 	case THIN_BROKEN:
 		add(note.why, "the thin pool of %s has failed, or is read-only", name);
-		add(note.next, "'lvs' and dmesg on %s say why; there, run 'raftblk down %s', 'lvchange -an %s', "
-		    "'lvconvert --repair %s' and 'raftblk up %s'; or give it up with 'raftblk balance %s "
-		    "--drain %s'", name, pool, thin_name(r, m->id, thin), thin_name(r, m->id, thin), pool,
-		    pool, name);
+		add(note.next, "'lvs' and dmesg on %s say why; there, run 'raftblk down %s', "
+		    "'lvchange -an @" THIN_TAG_POOL "%s', 'lvconvert --repair %s' and 'raftblk up %s'; "
+		    "or give it up with 'raftblk balance %s --drain %s'", name, pool, r->pool.root->uuid,
+		    thin_name(r, m->id, thin), pool, pool, name);
 		break;
 	case THIN_MISSING:
 		add(note.why, "%s has no thin pool that is active", name);

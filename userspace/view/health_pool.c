@@ -68,8 +68,8 @@ static void tell_copy_fault(const struct view *v, struct health *h)
 	} else if (h->verdict.cause == RAFTBLK_CAUSE_SUPERSEDED) {
 		add(h->next, "a copy of this machine's disk runs elsewhere; ");
 	} else if (v->vol->fault == -ENOSPC) {
-		add(h->next, "enlarge the thin pool; the pool then starts this copy again, once the volume is "
-		    "closed here; ");
+		add(h->next, "enlarge the thin pool; the pool then starts this copy again, once the "
+		    "volume is closed here; ");
 	} else {
 		add(h->next, "check the disk and the thin pool; the pool starts this copy again once the "
 		    "volume is closed here, or replaces it by itself; ");
