@@ -4,7 +4,8 @@
 
 void raftblk_replica_set_refusal(struct raftblk_replica *rep)
 {
-	if ((rep->fault && !raftblk_replica_is_diskless(rep)) || rep->raft.removed)
+	if ((rep->fault && !raftblk_replica_is_diskless(rep)) || rep->raft.removed ||
+	    (raftblk_ini_in_pool(&rep->ini) && rep->ini.roster.removed))
 		rep->ini.refusal = -EIO;
 	else if (rep->ini.stopping)
 		rep->ini.refusal = -ESHUTDOWN;

@@ -65,6 +65,17 @@ bool raftblk_roster_lags(const struct raftblk_replica *rep,
 	       own.clients_left < leader->clients_left;
 }
 
+/*
+ * The machine has left its pool, so the other copies no longer answer.  This one does not count as
+ * removed, because only its group may say that its data is no longer needed.
+ */
+static void use_ends(struct raftblk_replica *rep)
+{
+	raftblk_replica_set_refusal(rep);
+	raftblk_ini_end_all(&rep->ini, -EIO);
+	raftblk_ini_lose(&rep->ini, rep->now);
+}
+
 void raftblk_replica_follow_root(struct raftblk_replica *rep, u64 now,
 				 const struct raftblk_roster *root)
 {
@@ -74,6 +85,8 @@ void raftblk_replica_follow_root(struct raftblk_replica *rep, u64 now,
 	if (rep->ini.roster.away & ~root->away)
 		rep->ini.searches++;
 	rep->ini.roster = *root;
+	if (root->removed && raftblk_ini_in_pool(&rep->ini))
+		use_ends(rep);
 }
 
 void raftblk_roster_follow(struct raftblk_replica *rep)

@@ -150,7 +150,7 @@ static bool may_take_token(const struct raftblk_replica *rep)
 /* Return why such an open can never succeed, or 0. */
 static int open_refusal(const struct raftblk_replica *rep, bool must_lead)
 {
-	return rep->raft.removed || raftblk_replica_is_witness(rep) ||
+	return rep->raft.removed || rep->ini.roster.removed || raftblk_replica_is_witness(rep) ||
 	       (must_lead && (!may_lead(rep) || rep->ini.stream.shared)) ? -EPERM : 0;
 }
 
