@@ -365,12 +365,14 @@ static void fault_away(void)
 	}
 }
 
+/* In the end, nobody asks a copy on a machine that has left its pool. */
 struct node *leader_of(u32 group)
 {
 	struct node *m;
 
 	for_each_member(m, group)
-		if (m->up && m->rep.raft.role == RAFT_LEADER && !m->stopping)
+		if (m->up && m->rep.raft.role == RAFT_LEADER && !m->stopping &&
+		    (!sim.healing || !node_in_pool(m) || node_counts(m)))
 			return m;
 	return NULL;
 }

@@ -416,6 +416,7 @@ TEST(handshake_pooled, "handshake: the volume of a pool knows machines and copie
 	for (u32 removed = 0; removed < 2; removed++) {
 		pair_make_pooled(PAIR_MEMBERS);
 		client->id = 9;
+		pair_secrets(&server->secrets.keys, 4);
 		if (removed)
 			memset(&server->secrets.keys.member[1], 0, sizeof(struct raftblk_disk_key));
 		GIVES(removed ? -EKEYREVOKED : 0, removed ? -EKEYREVOKED : 0);

@@ -67,7 +67,10 @@ static struct raftblk_super pooled(bool root)
 {
 	struct raftblk_super s = super();
 
-	s.incompat = RAFTBLK_FEATURE_CLIENTS;
+	s.data_start = 2048;
+	s.ring_start = s.data_start + s.data_sectors;
+	s.vmap_start = s.ring_start + s.ring_sectors;
+	s.incompat = RAFTBLK_POOLED_FEATURES;
 	raftblk_super_make_pool(&s);
 	s.uuid[15] += !root;
 	s.copies = root ? 0 : 3;
