@@ -16,6 +16,7 @@
 #include "../module/volume.h"
 #include "args.h"
 #include "parse.h"
+#include "pools.h"
 #include "verbs.h"
 
 static const char *state_of(struct nl_client *client)
@@ -97,6 +98,9 @@ static int client_remove(struct nl *nl, struct nl_volume *vol, const struct args
 	    !(vol->has.shards && raftblk_is_client(id) && id < RAFTBLK_MACHINE_IDS))
 		return fail(EXIT_ERROR, "%s has no client %s; 'raftblk client list' shows them",
 			    vol->name, which);
+	/* A catalog that cannot be read must not keep the client's token valid. */
+	if (vol->is_pool)
+		pool_prepare_removal(nl, vol->name, id);
 	ret = clients_remove(nl, vol, id);
 	if (!ret && !clients_find(vol, id))
 		printf("%s has no client %s. If it had one, its removal is now complete\n",
@@ -184,6 +188,7 @@ const struct verb client_verb = {
 	.name = "client", .args = "list|add|remove [NAME] [CLIENT]", .min = 1, .max = 3,
 	.summary = "show and change the machines that use a volume without a disk",
 	.opts = client_opts, .run = run_client, .unnamed = unnamed_client,
+	.pools = POOLS_ROOT_ONLY,
 	.help =
 	"list NAME            show the clients, and whether they are connected here\n"
 	"add NAME CLIENT      print the command and the token for one new machine\n"

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0
 /* status, metrics: print what the module knows. */
 #include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
 
 #include "../cluster/attached.h"
@@ -9,6 +10,7 @@
 #include "../lib/error.h"
 #include "../lib/json.h"
 #include "../module/whole.h"
+#include "../pool/report.h"
 #include "../view/metrics.h"
 #include "../view/status.h"
 #include "args.h"
@@ -47,6 +49,48 @@ static int show_down(struct nl_volume *volumes)
 	return ret;
 }
 
+static void add_pool(struct json_object *j, struct nl_volume *root)
+{
+	struct report *r = report_take(root, true);
+
+	if (!r)
+		return;
+	j_set_str(j, "state", root->state);
+	j_set_str(j, "cause", root->cause);
+	j_set_str(j, "why", root->why);
+	j_set_str(j, "next", root->next);
+	if (!r->unread)
+		json_object_object_add(j, "catalog", report_json(r));
+	report_free(r);
+}
+
+static void print_json(struct nl_volume *volumes)
+{
+	struct json_object *top = status_json(volumes), *all = j_array(top, "volumes");
+	size_t i = 0;
+
+	list_for_each(vol, volumes)
+		add_pool(json_object_array_get_idx(all, i++), vol);
+	j_print(top);
+}
+
+static enum raftblk_grade show_pool(struct nl_volume *root)
+{
+	return report_show(root, true);
+}
+
+static void show_settings(struct nl_volume *vol)
+{
+	struct report *r = report_take(vol, false);
+	u64 after = r ? catalog_replace_after(r->pool.catalog) : 0;
+
+	if (vol->is_pool)
+		status_show_pool_settings(vol, r && !r->unread ? &after : NULL);
+	else
+		status_show_settings(vol);
+	report_free(r);
+}
+
 static int run_status(const struct args *a)
 {
 	const char *name = a->nr_pos ? a->pos[0] : NULL;
@@ -59,13 +103,14 @@ static int run_status(const struct args *a)
 	if (ret) {
 		first_tell(name);
 	} else if (a->opt[OPT_JSON]) {
-		j_print(status_json(volumes));
+		print_json(volumes);
 	} else if (a->opt[OPT_SETTINGS]) {
-		status_show_settings(volumes);
+		list_for_each(vol, volumes)
+			show_settings(vol);
 	} else {
 		int down = EXIT_OK;
 
-		ret = status_show(volumes, a->opt[OPT_EACH_SHARD]);
+		ret = status_show(volumes, a->opt[OPT_EACH_SHARD], show_pool);
 		if (!a->nr_pos)
 			down = show_down(volumes);
 		down = attached_tell(&nl, name) ?: down;
@@ -73,6 +118,23 @@ static int run_status(const struct args *a)
 	}
 	nl_close(&nl);
 	return ret;
+}
+
+static void print_pool_metrics(struct nl_volume *volumes)
+{
+	struct report **reports = calloc(list_count(volumes) + 1, sizeof(*reports));
+	size_t nr = 0;
+
+	if (!reports)
+		abort();
+	list_for_each(vol, volumes) {
+		reports[nr] = report_take(vol, false);
+		nr += !!reports[nr];
+	}
+	report_metrics(reports, nr);
+	while (nr--)
+		report_free(reports[nr]);
+	free(reports);
 }
 
 static int run_metrics(const struct args *a)
@@ -88,6 +150,7 @@ static int run_metrics(const struct args *a)
 		list_for_each(vol, volumes)
 			status_complete(vol);
 		metrics_print(volumes);
+		print_pool_metrics(volumes);
 	}
 	nl_close(&nl);
 	return ret;
@@ -124,7 +187,12 @@ const struct verb status_verb = {
 	"A volume with shards is as well as the worst of them. The line says which machines\n"
 	"may fail, and the list how many copies each machine has.\n"
 	"\n"
-	"The second line says which machine has the device open, and where it is mounted on\n"
+	"A pool is as well as the worst of its machines and volumes. It has a line for each.\n"
+	"PROMISED is what a machine's copies take when they are full, and may be more than its\n"
+	"THIN POOL. Status warns when that is 70 % full. Only root sees all volumes. POOL/NAME\n"
+	"shows the members of a volume that has a copy or its device on this machine.\n"
+	"\n"
+	"The second line of a volume says which machine has it open, and where it is mounted on\n"
 	"this one. It does not list mounted partitions, or LVM or LUKS on the volume. Other\n"
 	"lines show the progress of a member that copies changed blocks, when members were\n"
 	"last compared here, and how many bad blocks were rewritten. Members also list the\n"

@@ -4,26 +4,33 @@
 #include "choose.h"
 #include "chores.h"
 
+static_assert(CHORE_KINDS <= MEMORY_CHORES, "each kind has a pause of its own");
+
 #define RESTART_PERCENT	99	/* a copy that stopped in a fuller thin pool would stop again */
 
-/* The chores are collected kind by kind, so that the list has the most urgent ones. */
+/*
+ * The chores are collected kind by kind, so that the list has the most urgent ones.
+ * @rebuilds: those that this machine has begun, and those in the list
+ */
 struct list {
 	const struct sight *s;
 	const struct memory *m;
 	enum chore_kind kind;
 	u32 nr;
+	u32 rebuilds;
 	struct chore *chores;
 };
 
-static void add(struct list *l, enum chore_kind kind, const u8 *uuid, u32 member)
+static bool add(struct list *l, enum chore_kind kind, const u8 *uuid, u32 member)
 {
 	struct chore *chore = &l->chores[l->nr];
 
-	if (kind != l->kind || l->nr == CHORES_MAX || !memory_is_due(l->m, uuid, l->s->now))
-		return;
+	if (kind != l->kind || l->nr == CHORES_MAX || !memory_is_due(l->m, uuid, kind, l->s->now))
+		return false;
 	*chore = (struct chore){ .kind = kind, .member = member };
 	memcpy(chore->uuid, uuid, sizeof(chore->uuid));
 	l->nr++;
+	return true;
 }
 
 /* ---- as a volume's leader ---- */
@@ -85,8 +92,12 @@ static void add_for_copy(struct list *l, const struct pool_volume *v, const stru
 	if (copy->state == COPY_BLANK || copy->state == COPY_LEFT ||
 	    (v && v->state == VOLUME_DELETED))
 		add(l, CHORE_FREE, copy->uuid, 0);
-	/* A copy that does not run cannot be told that it has left. */
-	else if (copy->state != COPY_UP && p && !p->wanted && p->seen == SEEN_ABSENT)
+	/*
+	 * A copy that does not run cannot be told that it has left.  But without a leader the
+	 * record may be out of date, and the group may need this copy's vote.
+	 */
+	else if (copy->state != COPY_UP && p && !p->wanted && p->seen == SEEN_ABSENT &&
+		 volume_is_led(l->s, v))
 		add(l, CHORE_FREE_IF_LEFT, copy->uuid, 0);
 	else if (may_start(l->s, copy))
 		add(l, CHORE_START, copy->uuid, 0);
@@ -94,6 +105,22 @@ static void add_for_copy(struct list *l, const struct pool_volume *v, const stru
 		add(l, CHORE_EXTEND, copy->uuid, 0);
 	else if (copy->leads && copy->settled && v)
 		add_for_group(l, v, copy);
+}
+
+/* Count this machine's copies that have a leader, but have not caught up yet. */
+static u32 rebuilds_begun(const struct sight *s, const struct catalog *c)
+{
+	u32 nr = 0;
+
+	for (const struct sight_copy *copy = s->copy; copy < s->copy + s->nr_copies; copy++) {
+		const struct pool_volume *v = catalog_volume(c, copy->uuid);
+		const struct place *p = v ? volume_place(v, s->self) : NULL;
+
+		if (p && v->state == VOLUME_READY && copy->state == COPY_UP && !copy->leaderless)
+			nr += p->seen != SEEN_WAITING && p->seen != SEEN_GOOD &&
+			      p->seen != SEEN_BEHIND;
+	}
+	return nr;
 }
 
 /*
@@ -108,8 +135,11 @@ static void add_for_missing(struct list *l, const struct pool_volume *v)
 		return;
 	if (v->state == VOLUME_NEW && v->founder == s->self)
 		add(l, CHORE_FOUND, v->uuid, 0);
-	else if (v->state != VOLUME_NEW && volume_is_led(s, v))
+	else if (v->state == VOLUME_FOUNDED && volume_is_led(s, v))
 		add(l, CHORE_JOIN, v->uuid, 0);
+	/* A machine with a new disk is wanted by many volumes at once. */
+	else if (v->state == VOLUME_READY && volume_is_led(s, v) && l->rebuilds < REBUILDS_AT_ONCE)
+		l->rebuilds += add(l, CHORE_JOIN, v->uuid, 0);
 }
 
 static void add_for_device(struct list *l, const struct pool_volume *v, const struct sight_device *d)
@@ -126,6 +156,7 @@ u32 chores_list(const struct sight *s, const struct catalog *c, const struct mem
 	static const u8 no_volume[16];
 	struct list l = { .s = s, .m = m, .chores = chores };
 
+	l.rebuilds = c ? rebuilds_begun(s, c) : 0;
 	for (; l.kind < CHORE_KINDS; l.kind++) {
 		if (s->knows_copies && s->space.trouble == THIN_MISSING && !s->nr_copies && c)
 			add(&l, CHORE_MAKE_THIN, no_volume, 0);

@@ -37,9 +37,10 @@ struct nl_member *status_members(struct nl_volume *vol)
 
 void status_describe(struct nl_volume *vol)
 {
-	char device[32];
+	char device[32] = "";
 
-	snprintf(device, sizeof(device), "/dev/raftblk%" PRIu64, vol->minor);
+	if (!vol->bare)
+		snprintf(device, sizeof(device), "/dev/raftblk%" PRIu64, vol->minor);
 	field_set_text(vol, device, device);
 	/* The schema promises it, but the module of release 0.1 does not send it. */
 	field_add(vol, writes_once);
@@ -49,7 +50,7 @@ void status_describe(struct nl_volume *vol)
 
 enum raftblk_grade status_complete(struct nl_volume *vol)
 {
-	const char *service = service_state(vol->name);
+	const char *service = vol->bare ? NULL : service_state(vol->name);
 	struct health health;
 
 	status_describe(vol);
@@ -64,6 +65,11 @@ enum raftblk_grade status_complete(struct nl_volume *vol)
 	return health.verdict.grade;
 }
 
+static struct json_object *mounts_of(struct nl_volume *vol)
+{
+	return vol->bare ? json_object_new_array() : device_mounts(vol->device);
+}
+
 struct json_object *status_json(struct nl_volume *volumes)
 {
 	struct json_object *top = json_object_new_object(), *all = j_array(top, "volumes");
@@ -73,7 +79,7 @@ struct json_object *status_json(struct nl_volume *volumes)
 
 		status_complete(vol);
 		j = spec_json(vol);
-		mounts = device_mounts(vol->device);
+		mounts = mounts_of(vol);
 		if (mounts)
 			json_object_object_add(j, "mounts", mounts);
 		json_object_array_add(all, j);
@@ -99,6 +105,11 @@ static void hint(const char *fmt, ...)
 	vprintf(fmt, ap);
 	va_end(ap);
 	printf("%s\n", color("off"));
+}
+
+void status_show_hint(const char *why, const char *next)
+{
+	hint("%s%s%s", why, next[0] ? ". Next: " : "", next);
 }
 
 static const char *format_place(const struct nl_address *addr, char *text)
@@ -170,7 +181,7 @@ static void show_boot(struct nl_volume *vol)
 {
 	char advice[FSTAB_ADVICE];
 
-	if (fstab_is_wrong(vol->name, vol->device, advice))
+	if (!vol->bare && fstab_is_wrong(vol->name, vol->device, advice))
 		hint("%s", advice);
 }
 
@@ -198,7 +209,10 @@ static void show_hints(struct nl_volume *vol)
 	u64 silent;
 	const char *hangs = health_silent_disk(vol, &silent);
 
-	if (vol->fault == -ENOSPC)
+	/* The pool deals with its copies, and the first line says so. */
+	if (vol->has.pool && (vol->removed || vol->has.elsewhere))
+		return;
+	if (vol->fault == -ENOSPC && !vol->has.pool)
 		hint("This member has stopped, because %s has too little space. Enlarge this device or, if "
 		     "it is a thin volume, its pool. Then run 'raftblk down %s' and 'raftblk up %s'.",
 		     health_failed_disk(vol), vol->name, vol->name);
@@ -212,7 +226,8 @@ static void show_hints(struct nl_volume *vol)
 		show_elsewhere(vol);
 		return;
 	}
-	show_copies(vol);
+	if (!vol->has.pool)
+		show_copies(vol);
 	if (hangs)
 		hint("The disk %s has not answered for %" PRIu64 " s. What is shown here may be just as "
 		     "old.", hangs, silent / 1000);
@@ -279,14 +294,17 @@ static void show_verify(struct nl_volume *vol)
 		       format_size(done, a), format_size(total, b), v->differ);
 }
 
+void status_show_line(const char *name, enum raftblk_grade state, const char *why, const char *next)
+{
+	printf("%s%s%s %s%s%s: %s%s%s\n", color("bold"), name, color("off"),
+	       color(health_color(state)), health_label(state), color("off"), why,
+	       next[0] ? ". Next: " : "", next);
+}
+
 /* The first line has to tell the whole truth. */
 void status_show_verdict(struct nl_volume *vol, enum raftblk_grade state)
 {
-	const char *next = vol->next;
-
-	printf("%s%s%s %s%s%s: %s%s%s\n", color("bold"), vol->name, color("off"),
-	       color(health_color(state)), health_label(state), color("off"), vol->why,
-	       next[0] ? ". Next: " : "", next);
+	status_show_line(vol->name, state, vol->why, vol->next);
 }
 
 static void show_openers(const char *device)
@@ -333,15 +351,19 @@ static void show_writers(struct nl_volume *vol)
 
 static void show_device(struct nl_volume *vol)
 {
-	struct json_object *mounts = device_mounts(vol->device);
+	struct json_object *mounts = mounts_of(vol);
 	bool witness = member_has_flag(member_self(vol), RAFTBLK_MEMBER_WITNESS);
 	char size[16], device[MEMBER_DEVICE];
 
 	member_device(vol->name, vol->minor, device);
-	printf("  %s, %s", device, format_size(vol->size, size));
+	printf("  %s, %s", vol->bare ? "no device here" : device, format_size(vol->size, size));
+	if (vol->has.pool)
+		printf(" in the pool %s%s", vol->pool, member_is_client(vol) ? "" : ", with a copy");
 	if (vol->has.shards)
 		printf(" in %" PRIu64 " shards", vol->shards);
-	if (member_is_client(vol))
+	if (member_is_client(vol) && !member_has_ticket(vol))
+		printf(", not from a copy here, ");
+	else if (member_is_client(vol))
 		printf(", as client %s, ", vol->client_name);
 	else
 		printf("%s on %s, ", witness ? ", witness" : vol->has.shards ? ", root" : "",
@@ -418,7 +440,9 @@ static enum raftblk_grade show_volume(struct nl_volume *vol, bool shards)
 	show_device(vol);
 	status_show_catchup(vol);
 	show_verify(vol);
-	status_show_members(vol);
+	/* A client in a pool learns the members from the first copy that answers. */
+	if (vol->members || !vol->has.pool)
+		status_show_members(vol);
 	status_show_clients(vol);
 	if (shards)
 		status_show_shards(vol);
@@ -433,13 +457,28 @@ static enum raftblk_grade show_volume(struct nl_volume *vol, bool shards)
 	/* The log of a root says little about the volume. */
 	if (!vol->has.shards)
 		show_log(vol);
-	show_upgrade(vol);
-	show_exposure(vol);
+	if (!vol->has.pool) {
+		show_upgrade(vol);
+		show_exposure(vol);
+	}
 	show_hints(vol);
 	return state;
 }
 
-int status_show(struct nl_volume *volumes, bool shards)
+void status_show_root(struct nl_volume *root)
+{
+	status_show_catchup(root);
+	show_verify(root);
+	show_locks(root);
+	if (member_is_client(root))
+		return;
+	show_upgrade(root);
+	show_exposure(root);
+	show_copies(root);
+	show_repairs(root);
+}
+
+int status_show(struct nl_volume *volumes, bool shards, status_pool_fn *show_pool)
 {
 	enum raftblk_grade state, worst = RAFTBLK_GRADE_OK;
 	char advice[KERNELS_ADVICE];
@@ -449,7 +488,7 @@ int status_show(struct nl_volume *volumes, bool shards)
 	list_for_each(vol, volumes) {
 		if (vol != volumes)
 			putchar('\n');
-		state = show_volume(vol, shards);
+		state = vol->is_pool ? show_pool(vol) : show_volume(vol, shards);
 		worst = max(worst, state);
 	}
 	if (volumes && kernels_lack_module(advice))
@@ -465,6 +504,13 @@ static void format_exact(u64 n, const struct unit *unit, char *out, size_t size)
 	snprintf(out, size, "%" PRIu64 "%s", n / unit->size, n ? unit->name : "");
 }
 
+static void format_ms(u64 ms, char *out, size_t size)
+{
+	static const struct unit time[] = { { 60000, "m" }, { 1000, "s" }, { 1, "ms" } };
+
+	format_exact(ms, time, out, size);
+}
+
 static void show_setting(const char *setting, const char *value, const char *meaning)
 {
 	char text[48];
@@ -473,16 +519,21 @@ static void show_setting(const char *setting, const char *value, const char *mea
 	printf("  %-18s  %s\n", text, meaning);
 }
 
-static void show_settings(struct nl_volume *vol)
+static void show_encrypt(struct nl_volume *vol)
 {
-	static const struct unit time[] = { { 60000, "m" }, { 1000, "s" }, { 1, "ms" } };
+	show_setting("encrypt", vol->encrypt ? "on" : "off",
+		     "on (default): members encrypt what they send; off: only for links that you trust");
+}
+
+void status_show_settings(struct nl_volume *vol)
+{
 	static const struct unit size[] = {
 		{ 1ULL << 30, "G" }, { 1 << 20, "M" }, { 1 << 10, "K" }, { 1, "" }
 	};
 	char value[32];
 
 	printf("%s%s%s, settings that apply to all members\n", color("bold"), vol->name, color("off"));
-	format_exact(vol->io_timeout, time, value, sizeof(value));
+	format_ms(vol->io_timeout, value, sizeof(value));
 	show_setting("io-timeout", value,
 		     "requests that wait this long for a majority fail; 0 (default): they never fail");
 	show_setting("read-mode", vol->quorum_reads ? "quorum" : "lease",
@@ -493,8 +544,8 @@ static void show_settings(struct nl_volume *vol)
 			     "raft (default): the newest log wins; paxos: a candidate fetches what it lacks");
 	show_setting("shared", vol->shared ? "yes" : "no",
 		     "no (default): one machine writes at a time; yes: all can, for a cluster filesystem");
-	show_setting("encrypt", vol->encrypt ? "on" : "off",
-		     "on (default): members encrypt what they send; off: only for links that you trust");
+	if (!vol->has.pool)
+		show_encrypt(vol);
 	show_setting("cache", spec_word(&spec_cache_mode, vol->cache),
 		     "writethrough (default): each write waits for a majority; writeback: only flushes do");
 	if (member_is_client(vol))
@@ -508,8 +559,15 @@ static void show_settings(struct nl_volume *vol)
 		     "members that catch up may never read more than this per second here (default: none)");
 }
 
-void status_show_settings(struct nl_volume *volumes)
+void status_show_pool_settings(struct nl_volume *root, const u64 *replace_after)
 {
-	list_for_each(vol, volumes)
-		show_settings(vol);
+	char value[32] = "never";
+
+	if (replace_after && *replace_after != ~0ULL)
+		format_ms(*replace_after, value, sizeof(value));
+	printf("%s%s%s, settings that apply to the whole pool\n", color("bold"), root->name, color("off"));
+	show_setting("replace-after", replace_after ? value : "?", !replace_after ?
+		     "only root can read this, and only while a majority of the machines answers" :
+		     "a copy that has not worked for this long is replaced (default: 30m), or never");
+	show_encrypt(root);
 }

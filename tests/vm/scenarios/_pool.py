@@ -1,0 +1,138 @@
+# SPDX-License-Identifier: GPL-2.0
+"""Pools.  Each machine's disk is one volume group, and the scenario runs tend in place of systemd."""
+
+import os
+import re
+
+from rblab import paths, thin
+from rblab.lab import Together
+
+import _shards
+from _service import commands
+from _shards import GROUP, logical_volumes
+
+POOL = 'tank'
+OWN = {f'{POOL}-root', f'{POOL}-thin'}
+PAGE = os.path.join(paths.TOP, 'Documentation', 'pool.md')
+SMALL = ('--size', '8M', '--log-size', '4M')
+# What the kernel says when a copy has moved or a machine was removed, and after a verify.
+SAYS = (*_shards.REMOVED_SAYS, r'^raftblk.*: verify has ended: 0 blocks differed')
+
+
+def start_tend(node):
+    node.detach(f'exec raftblk tend {POOL} >>/tmp/tend.log 2>&1')
+
+
+def kill_tend(node):
+    node.run(f'pkill -9 -f "^raftblk tend {POOL}"')
+
+
+def tend_log(node):
+    return node.run('cat /tmp/tend.log', check=False).out
+
+
+def load(node):
+    node.load()
+    thin.install(node)
+
+
+def join(node, member):
+    token = member.raftblk('token', POOL).out.strip()
+    node.raftblk('join', member.name, '--vg', GROUP, '--addr', node.address, '--token', token,
+                 timeout=300)
+    start_tend(node)
+
+
+def prepare(lab, nodes):
+    lab.allow(*SAYS)
+    _shards.make_groups(nodes)
+    Together([lambda node=node: load(node) for node in nodes]).join()
+
+
+def form(lab, members=None):
+    """Form a pool on all machines, or on those with these numbers."""
+    nodes = [lab.node(number) for number in members] if members else list(lab)
+    first, *others = nodes
+    prepare(lab, nodes)
+    first.raftblk('create', POOL, '--pool', '--vg', GROUP, '--addr', first.address, timeout=300)
+    start_tend(first)
+    for node in others:
+        join(node, first)
+    return first
+
+
+def add_client(node, member):
+    node.load()
+    token = member.raftblk('client', 'add', POOL, node.name).out.split()[-1]
+    node.raftblk('attach', member.name, '--token', token, timeout=120)
+    start_tend(node)
+
+
+def up(node):
+    """Bring the pool up on a machine that was just started."""
+    load(node)
+    node.raftblk('up', POOL, timeout=900)
+    start_tend(node)
+
+
+def create(node, name, *options):
+    return node.raftblk('create', f'{POOL}/{name}', *(options or SMALL), timeout=300)
+
+
+def attach(node, name):
+    """Return the device."""
+    node.raftblk('attach', f'{POOL}/{name}', timeout=120)
+    return node.status(name)['device']
+
+
+def copies(node):
+    """The names of the volumes of which LVM has a copy on this machine"""
+    return sorted(name.split('-')[1] for name in logical_volumes(node) if name not in OWN)
+
+
+def voters(node, name):
+    """The machines whose copies vote, as a machine with a copy or the device knows them"""
+    return sorted(member['machine'] for member in node.status(name)['members']
+                  if member['part'] == 'voter')
+
+
+def catalog(node):
+    """The pool's machines and volumes, or None while this machine cannot read them"""
+    return node.status(POOL).get('catalog')
+
+
+def places(node):
+    """{name: the machines that have a copy, or are to have one}"""
+    return {volume['name']: {place['machine'] for place in volume['places']}
+            for volume in catalog(node)['volumes']}
+
+
+def await_whole(lab, node, count, without=(), timeout=600):
+    """Wait until that many volumes have all their copies, and none on these machines."""
+    def whole():
+        volumes = (catalog(node) or {}).get('volumes', [])
+        return len(volumes) == count and all(
+            volume['good_copies'] == volume['copies']
+            and not any(place['wanted'] and place['machine'] in without
+                        for place in volume['places'])
+            for volume in volumes)
+    lab.wait(whole, timeout, f'{count} volumes with all their copies', every=5)
+
+
+def create_many(lab, node, count):
+    """Return their names."""
+    names = [f'v{number}' for number in range(count)]
+    node.run(f'set -e; for name in {" ".join(names)}; do '
+             f'raftblk create {POOL}/$name {" ".join(SMALL)} --no-wait; done', timeout=20 * count)
+    await_whole(lab, node, count, timeout=30 * count)
+    return names
+
+
+def type_in(lab, heading, after=lambda node, command: None):
+    """Type what pool.md says below this heading."""
+    for who, command in commands(heading, PAGE):
+        lab.say(f'{who}# {command}')
+        for node in lab if who == 'all' else [lab.node(int(who[1]))]:
+            said = node.run(f'{{ {command}\n}} 2>&1', timeout=600).out
+            print(re.sub(r'(?m)^(?=.)', '#         ', said), end='', flush=True)
+            after(node, command)
