@@ -50,7 +50,7 @@ int pooled_delete(struct pool *p, const struct pool_volume *v, const u32 *fenced
 	u64 until = now_ms() + PATIENCE_MS;
 
 	while (!ret && count_left(p, &rest) && now_ms() < until) {
-		const struct pool_volume *now = pool_poll(p) ? catalog_volume(p->catalog, v->uuid) : &rest;
+		const struct pool_volume *now = pool_poll_volume(p, &rest);
 
 		rest = now ? *now : (struct pool_volume){ .nr_places = 0 };
 		progress_show("freeing copies", v->nr_places - min(v->nr_places, rest.nr_places),
@@ -81,7 +81,8 @@ static int refuse_if_attached(const struct pool *p, const struct pool_volume *v)
 	for (u32 i = 0; i < v->nr_users; i++)
 		if (v->user[i] != p->self && user_answers(p, v->user[i]))
 			return fail(EXIT_ERROR, "%s/%s is attached on %s; first run 'raftblk detach %s/%s' there",
-				    p->name, v->name, pool_host(p, v->user[i], host), p->name, v->name);
+				    p->name, v->name, pool_host(p, v->user[i], host), p->name,
+				    v->name);
 	return EXIT_OK;
 }
 

@@ -193,7 +193,8 @@ int pool_prepare_removal(struct nl *nl, const char *name, u32 id)
 	int ret = pool_open(&p, nl, name) ?: pool_check_member(&p);
 
 	if (!ret)
-		ret = sight_machine(p.sight, id) ? store_change(&p, enter_removal, &id) : store_read(&p);
+		ret = sight_machine(p.sight, id) ? store_change(&p, enter_removal, &id) :
+						   store_read(&p);
 	if (!ret)
 		shut_out(&p, id);
 	pool_close(&p);
@@ -209,7 +210,8 @@ int pool_parse_replace_after(const char *text, u64 *ms)
 	*ms = REPLACE_NEVER;
 	if (!strcmp(text, "never"))
 		return EXIT_OK;
-	if (!duration_has_unit(text) || parse_duration(text, &given) || given < REPLACE_AFTER_MIN_MS)
+	if (!duration_has_unit(text) || parse_duration(text, &given) ||
+	    given < REPLACE_AFTER_MIN_MS)
 		return fail(EXIT_USAGE, "replace-after is 'never', or a time from 10s to 49 days, such as "
 			    "30min or 2h; not '%s'", text);
 	*ms = given;

@@ -29,8 +29,8 @@ static int check_options(const struct args *a)
 		return fail(EXIT_USAGE, "'%s' names a volume in a pool, which takes no device; other volumes "
 			    "have no slash in their names", a->pos[0]);
 	for (const struct opt *o = a->verb->opts; o->name; o++)
-		if (a->opt[o->id] && o->id != OPT_SIZE && o->id != OPT_COPIES && o->id != OPT_LOG_SIZE &&
-		    o->id != OPT_BLOCK_SIZE && o->id != OPT_NO_WAIT)
+		if (a->opt[o->id] && o->id != OPT_SIZE && o->id != OPT_COPIES &&
+		    o->id != OPT_LOG_SIZE && o->id != OPT_BLOCK_SIZE && o->id != OPT_NO_WAIT)
 			return fail(EXIT_USAGE, "--%s does not go with a volume in a pool%s", o->name,
 				    o->id == OPT_SHARED || o->id == OPT_ELECTION ?
 				    "; attach the volume, and use 'raftblk set'" : "");
@@ -94,7 +94,7 @@ static bool is_refused(const struct pool_volume *v)
 static void await_copies(struct pool *p, struct pool_volume *v)
 {
 	for (u64 moved_at = now_ms(); now_ms() < moved_at + PATIENCE_MS;) {
-		const struct pool_volume *now = pool_poll(p) ? catalog_volume(p->catalog, v->uuid) : v;
+		const struct pool_volume *now = pool_poll_volume(p, v);
 
 		if (now && count_good(now) > count_good(v))
 			moved_at = now_ms();
@@ -203,7 +203,8 @@ static int enter_size(struct pool *p, void *arg)
 
 static bool is_ready_to_grow(const struct place *place)
 {
-	return place->seen == SEEN_ABSENT ? !place->wanted : place->seen == SEEN_GOOD && place->has_room;
+	return place->seen == SEEN_ABSENT ? !place->wanted :
+					    place->seen == SEEN_GOOD && place->has_room;
 }
 
 static int await_size(struct pool *p, struct growth *g)
@@ -212,7 +213,7 @@ static int await_size(struct pool *p, struct growth *g)
 	bool away = false;
 
 	for (u64 until = now_ms() + PATIENCE_MS; v->size < g->size && !away && now_ms() < until;) {
-		const struct pool_volume *now = pool_poll(p) ? catalog_volume(p->catalog, v->uuid) : v;
+		const struct pool_volume *now = pool_poll_volume(p, v);
 		u32 ready = 0;
 
 		if (!now || now->state == VOLUME_DELETED)

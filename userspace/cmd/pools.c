@@ -89,6 +89,11 @@ bool pool_poll(struct pool *p)
 	return !pool_look_at_root(p) && !store_try_read(p);
 }
 
+const struct pool_volume *pool_poll_volume(struct pool *p, const struct pool_volume *v)
+{
+	return pool_poll(p) ? catalog_volume(p->catalog, v->uuid) : v;
+}
+
 void pool_tell_trouble(const struct pool *p, u32 machine)
 {
 	const struct pool_machine *m = catalog_machine(p->catalog, machine);

@@ -29,6 +29,8 @@ int pool_refused(const struct pool *p, const char *name, int err);
 
 /* Wait a moment, and read root and catalog again.  Return false if the catalog cannot be read. */
 bool pool_poll(struct pool *p);
+/* The same, and return @v as it is now: NULL if it is gone, @v if the catalog cannot be read. */
+const struct pool_volume *pool_poll_volume(struct pool *p, const struct pool_volume *v);
 
 /* Print the last error of @machine, or ask whether tend runs there. */
 void pool_tell_trouble(const struct pool *p, u32 machine);

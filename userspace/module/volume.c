@@ -137,7 +137,8 @@ char *member_user(struct nl_volume *vol, u64 id, char *buf)
 	struct raftblk_addr addr;
 
 	/* In a pool, the module names a machine without a copy by its address. */
-	if (id > RAFTBLK_MACHINE_IDS && !address_from_module(&(struct nl_address){ .ip = ip }, &addr))
+	if (id > RAFTBLK_MACHINE_IDS &&
+	    !address_from_module(&(struct nl_address){ .ip = ip }, &addr))
 		address_host(&addr, buf);
 	else if (client)
 		snprintf(buf, ADDRESS_HOST, "client %s", client->name);

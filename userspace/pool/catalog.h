@@ -26,7 +26,7 @@ enum record_kind {
 	RECORD_SETTINGS,
 	RECORD_MACHINE,
 	RECORD_VOLUME,
-	RECORD_DAMAGED,		/* not stored: wrong checksum, or of a later release.  It is left alone */
+	RECORD_DAMAGED,		/* not stored: damaged, or of a later release */
 };
 
 /* Why a machine can make no copy, beside a lack of room. */
@@ -34,7 +34,7 @@ enum thin_trouble {
 	THIN_FINE,
 	THIN_MISSING,		/* it has no thin pool, or LVM does not show it */
 	THIN_BROKEN,		/* the thin pool has failed, or is read-only */
-	THIN_CROWDED,		/* the volume group's metadata has no room for more logical volumes */
+	THIN_CROWDED,		/* the volume group's metadata is nearly full */
 	THIN_FAILING,		/* it has failed to make a copy a short while ago */
 };
 
@@ -66,7 +66,7 @@ struct pool_machine {
 enum seen {
 	SEEN_ABSENT,		/* it is no member */
 	SEEN_ARRIVING,		/* a learner that catches up */
-	SEEN_WAITING,		/* a learner that has caught up; the copy that it replaces is in use */
+	SEEN_WAITING,		/* a learner that has caught up, but the old copy is in use */
 	SEEN_SILENT,		/* a learner that does not work */
 	SEEN_GOOD,		/* this and the rest are voters */
 	SEEN_BEHIND,

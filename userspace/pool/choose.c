@@ -43,8 +43,10 @@ enum unfit machine_unfit(const struct sight *s, const struct catalog *c, u32 mac
 		return UNFIT_DRAINED;
 	if (m->space.trouble || m->space.bytes < 100)
 		return UNFIT_TROUBLE;
-	return m->space.metadata >= POOL_FULL_PERCENT ||
-	       m->space.data + bytes / (m->space.bytes / 100) >= POOL_FULL_PERCENT ? UNFIT_FULL : FIT;
+	if (m->space.metadata >= POOL_FULL_PERCENT ||
+	    m->space.data + bytes / (m->space.bytes / 100) >= POOL_FULL_PERCENT)
+		return UNFIT_FULL;
+	return FIT;
 }
 
 /* A copy that was to leave, and still works, can simply stay. */

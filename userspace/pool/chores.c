@@ -47,7 +47,8 @@ static u32 member_to_drop(const struct pool_volume *v, const struct sight_group 
 	for (const struct sight_member *m = g->member; m < g->member + g->nr; m++) {
 		if (volume_wants(v, m->machine) || group_replaces(g, m->id))
 			continue;
-		if (!seen_votes(m->seen) || (m->seen == SEEN_BAD ? voters > v->copies : good >= v->copies))
+		if (!seen_votes(m->seen) ||
+		    (m->seen == SEEN_BAD ? voters > v->copies : good >= v->copies))
 			return m->id;
 	}
 	return 0;
@@ -64,7 +65,8 @@ static bool all_have_room(const struct pool_volume *v, const struct sight_group 
 	return true;
 }
 
-static void add_for_group(struct list *l, const struct pool_volume *v, const struct sight_copy *copy)
+static void add_for_group(struct list *l, const struct pool_volume *v,
+			  const struct sight_copy *copy)
 {
 	u32 spare = member_to_drop(v, &copy->group);
 
@@ -142,7 +144,8 @@ static void add_for_missing(struct list *l, const struct pool_volume *v)
 		l->rebuilds += add(l, CHORE_JOIN, v->uuid, 0);
 }
 
-static void add_for_device(struct list *l, const struct pool_volume *v, const struct sight_device *d)
+static void add_for_device(struct list *l, const struct pool_volume *v,
+			   const struct sight_device *d)
 {
 	if (v && v->state == VOLUME_DELETED)
 		add(l, CHORE_DETACH, d->uuid, 0);
@@ -187,8 +190,8 @@ struct join_plan join_plan(const struct pool_volume *v, const struct sight_group
 		const struct place *p = volume_place(v, m->machine);
 
 		staying += seen_votes(m->seen);
-		if (seen_votes(m->seen) && !volume_wants(v, m->machine) && !group_replaces(g, m->id) &&
-		    (!plan.replaces || !p || p->seen != SEEN_GOOD))
+		if (seen_votes(m->seen) && !volume_wants(v, m->machine) &&
+		    !group_replaces(g, m->id) && (!plan.replaces || !p || p->seen != SEEN_GOOD))
 			plan.replaces = m->id;
 	}
 	return staying < v->copies ? (struct join_plan){ 0 } : plan;

@@ -31,8 +31,8 @@ struct chore {
 #define CHORES_MAX	64
 
 /*
- * Write the most urgent chores to @chores, and return how many.  @c is NULL if the catalog cannot be
- * read.  Call memory_put_off() for one that fails, and for each CHORE_START.
+ * Write the most urgent chores to @chores, and return how many.  @c is NULL if the catalog cannot
+ * be read.  Call memory_put_off() for one that fails, and for each CHORE_START.
  */
 u32 chores_list(const struct sight *s, const struct catalog *c, const struct memory *m,
 		struct chore chores[CHORES_MAX]);

@@ -161,7 +161,8 @@ static int look_at_group(struct newcomer *n, struct sight_group *g)
 		const struct raftblk_member *m = &n->config.member[g->nr];
 
 		g->member[g->nr] = (struct sight_member){
-			m->id, m->machine, m->replaces, raftblk_member_votes(m) ? SEEN_GOOD : SEEN_ARRIVING
+			m->id, m->machine, m->replaces,
+			raftblk_member_votes(m) ? SEEN_GOOD : SEEN_ARRIVING,
 		};
 	}
 	return ret;
@@ -284,7 +285,10 @@ int copy_free(struct pool *p, const u8 *uuid, bool force)
 	return take_down(p, uuid, force) ?: lv ? thin_remove(p->thin, lv) : EXIT_OK;
 }
 
-/* A deposed leader does not list a member that has joined since, but it does not know its id either. */
+/*
+ * A deposed leader does not list a member that has joined since, but it does not know its id
+ * either.
+ */
 int copy_free_if_left(struct pool *p, const struct pool_volume *v)
 {
 	const struct thin_lv *lv = thin_find(p->thin, v->uuid);

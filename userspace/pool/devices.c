@@ -37,7 +37,8 @@ bool devices_find(const char *name, struct nl_borrowed *attached, u8 *pool)
 	snprintf(attached->name, sizeof(attached->name), "%s", name);
 	return sscanf(line, "pool=%36s uuid=%36s size=%" SCNu64 " block-size=%" SCNu32, pool_text,
 		      uuid_text, &attached->size, &attached->block_size) == 4 &&
-	       !member_parse_hex(pool_text, pool, 16) && !member_parse_hex(uuid_text, attached->uuid, 16);
+	       !member_parse_hex(pool_text, pool, 16) &&
+	       !member_parse_hex(uuid_text, attached->uuid, 16);
 }
 
 int devices_each(const u8 *of, int (*fn)(const struct nl_borrowed *attached, void *arg),

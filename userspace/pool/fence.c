@@ -7,7 +7,8 @@
 
 int pool_fence(struct pool *p, const struct pool_volume *v, u32 user, bool if_idle)
 {
-	u32 id[1 + RAFTBLK_MAX_MEMBERS] = { raftblk_is_client(user) ? user : RAFTBLK_MACHINE_IDS + user };
+	u32 id[1 + RAFTBLK_MAX_MEMBERS] = { raftblk_is_client(user) ? user :
+								      RAFTBLK_MACHINE_IDS + user };
 	struct raftblk_config config;
 	char group[POOLED_NAME];
 	int err = ask_members_of(p->nl, pooled_group(p->name, v->uuid, group), &config);

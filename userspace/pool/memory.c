@@ -47,7 +47,8 @@ static u64 bad_since(const struct recall *r, u32 machine, u64 now)
 
 static bool is_bad(const struct place *p)
 {
-	return p->wanted && (p->seen == SEEN_ABSENT || p->seen == SEEN_SILENT || p->seen == SEEN_BAD);
+	return p->wanted &&
+	       (p->seen == SEEN_ABSENT || p->seen == SEEN_SILENT || p->seen == SEEN_BAD);
 }
 
 /* Each machine counts for each volume, because leaders may change more often than copies do. */

@@ -16,7 +16,8 @@ int order_create(struct catalog *c, const struct sight *s, const struct pool_vol
 	v.state = VOLUME_NEW;
 	v.wanted_size = v.size;
 	while (v.nr_places < v.copies) {
-		u32 machine = machine_unfit_for(s, c, s->self, &v) ? machine_choose(s, c, &v) : s->self;
+		u32 machine = machine_unfit_for(s, c, s->self, &v) ? machine_choose(s, c, &v) :
+								     s->self;
 
 		if (!machine)
 			return -EHOSTDOWN;

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: GPL-2.0 */
 /*
- * A pool whose root is up on this machine, as a member or as a client.  The functions of this folder
- * that do I/O return EXIT_OK, or an exit code after an error message.
+ * A pool whose root is up on this machine, as a member or as a client.  The functions of this
+ * folder that do I/O return EXIT_OK, or an exit code after an error message.
  */
 #ifndef RAFTBLK_TOOL_POOL_H
 #define RAFTBLK_TOOL_POOL_H
@@ -40,8 +40,8 @@ void pool_close(struct pool *p);
 int pool_check_member(const struct pool *p);
 
 /*
- * Keep tend and other commands from changing this machine's copies and devices.  Return false if one
- * of them has not finished within @ms.
+ * Keep tend and other commands from changing this machine's copies and devices.  Return false if
+ * one of them has not finished within @ms.
  */
 #define POOL_LOCK_FOREVER	(~0ULL)
 bool pool_lock(struct pool *p, u64 ms);

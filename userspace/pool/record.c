@@ -128,7 +128,8 @@ static void volume_encode(const struct pool_volume *v, struct disk_volume *d)
 	volume_for_each_place(p, v)
 		d->place[d->nr_places++] = (struct disk_place){
 			.machine = cpu_to_le32(p->machine),
-			.flags = (p->wanted ? PLACE_WANTED : 0) | (p->has_room ? PLACE_HAS_ROOM : 0),
+			.flags = (p->wanted ? PLACE_WANTED : 0) |
+				 (p->has_room ? PLACE_HAS_ROOM : 0),
 			.seen = p->seen,
 			.own = p->own,
 		};

@@ -79,9 +79,9 @@ struct volume_report {
 /* report_take.c: the only part that does I/O, beside printing */
 
 /*
- * Look at the pool of @root, judge it, and put the verdict into the fields of @root.  Return NULL if
- * @root is no pool, or no longer up.  Only a @thorough look, which may take seconds, finds strays
- * and @holder.
+ * Look at the pool of @root, judge it, and put the verdict into the fields of @root.  Return NULL
+ * if @root is no pool, or no longer up.  Only a @thorough look, which may take seconds, finds
+ * strays and @holder.
  */
 struct report *report_take(struct nl_volume *root, bool thorough);
 void report_free(struct report *r);

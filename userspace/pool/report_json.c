@@ -17,7 +17,8 @@ static struct json_object *append_object(struct json_object *list)
 	return j;
 }
 
-static void fill_machine(struct json_object *j, const struct report *r, const struct sight_machine *m)
+static void fill_machine(struct json_object *j, const struct report *r,
+			 const struct sight_machine *m)
 {
 	static const struct pool_machine unknown;
 	const struct pool_machine *noted = catalog_machine(r->pool.catalog, m->id) ?: &unknown;
@@ -34,7 +35,8 @@ static void fill_machine(struct json_object *j, const struct report *r, const st
 	j_set_str(j, "error", noted->error);
 }
 
-static void fill_places(struct json_object *list, const struct report *r, const struct pool_volume *v)
+static void fill_places(struct json_object *list, const struct report *r,
+			const struct pool_volume *v)
 {
 	volume_for_each_place(p, v) {
 		struct json_object *j = append_object(list);

@@ -19,7 +19,8 @@ static int take_device(const struct nl_borrowed *attached, void *report)
 {
 	struct report *r = report;
 
-	if (!pool_device_up(&r->pool, attached->uuid) && r->nr_deviceless < ARRAY_SIZE(r->deviceless))
+	if (!pool_device_up(&r->pool, attached->uuid) &&
+	    r->nr_deviceless < ARRAY_SIZE(r->deviceless))
 		snprintf(r->deviceless[r->nr_deviceless++], RAFTBLK_NAME_LEN, "%s", attached->name);
 	return 0;
 }
@@ -37,7 +38,8 @@ static bool may_ask_lvm(const struct pool *p)
 
 static int read_catalog(struct pool *p)
 {
-	bool answers = p->root->quorum || (p->root->diskless && p->root->leader) || p->root->far_leader;
+	bool answers = p->root->quorum || (p->root->diskless && p->root->leader) ||
+		       p->root->far_leader;
 
 	return answers && !p->root->removed ? store_try_read(p) : -EHOSTUNREACH;
 }

@@ -245,7 +245,8 @@ static void judge_lacking(const struct subject *s)
 /* Return false if no copy is on its way. */
 static bool judge_arriving(const struct subject *s)
 {
-	struct ids waiting = find(s, WANTED, STATE(WAITING)), absent = find(s, WANTED, STATE(ABSENT));
+	struct ids waiting = find(s, WANTED, STATE(WAITING));
+	struct ids absent = find(s, WANTED, STATE(ABSENT));
 	struct ids filling = find(s, WANTED, STATE(ARRIVING) | STATE(BEHIND));
 	struct ids old = find(s, UNWANTED, VOTING | STATE(BAD) | STATE(STOPPED));
 

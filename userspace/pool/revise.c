@@ -71,7 +71,8 @@ static void forget_those_who_left(struct pool_volume *v, const struct sight *s)
 
 /* ---- what the machine of a volume's leader says ---- */
 
-static void note_members(struct pool_volume *v, const struct sight *s, const struct sight_copy *copy)
+static void note_members(struct pool_volume *v, const struct sight *s,
+			 const struct sight_copy *copy)
 {
 	const struct sight_group *g = &copy->group;
 	u64 step = max(USED_STEP, v->used / 16);

@@ -79,7 +79,8 @@ struct sight_device {
  * @self: its node id in the root
  * @now: in ms, by a clock that never goes back
  * @knows_who_left: the lists of machines and clients are committed, and no older than the catalog
- * @knows_copies: LVM has answered.  Otherwise a copy that is not listed may exist.  Never on a client
+ * @knows_copies: LVM has answered.  Otherwise a copy that is not listed may exist.  Never on a
+ *	client
  */
 struct sight {
 	u32 self;

@@ -71,7 +71,8 @@ static int write_records(struct pool *p, int fd)
 		memset(block, 0, sizeof(block));
 		for (u32 i = 0; i < nr; i++)
 			changed |= record_encode(&c->record[first + i], p->uuid, block[i]);
-		if (changed && pwrite(fd, block, sizeof(block), first * RECORD_BYTES) != sizeof(block))
+		if (changed &&
+		    pwrite(fd, block, sizeof(block), first * RECORD_BYTES) != sizeof(block))
 			return -EIO;
 	}
 	return fdatasync(fd) ? -errno : 0;

@@ -191,7 +191,8 @@ static int create_pool(const struct lvm *lvm, const char *name)
 	if (share < least)
 		return fail(EXIT_ERROR, "volume group '%s' has %s free, but a pool needs at least %s; "
 			    "'vgextend %s DISK' adds a disk", lvm->group, format_size(lvm_free(lvm), have),
-			    format_size(least / POOL_PERCENT * 100 + ROOT_BYTES + MIB, want), lvm->group);
+			    format_size(least / POOL_PERCENT * 100 + ROOT_BYTES + MIB, want),
+			    lvm->group);
 	lvm_make_name(lv_name, name, "thin");
 	return lvm_run(lvm->filter, (const char *[]){
 		"lvcreate", "--yes", "--type=thin-pool", "--zero=y", "--discards=passdown", "--name", lv_name,
@@ -275,7 +276,8 @@ int thin_remove(struct thin *t, const struct thin_lv *lv)
 	int ret;
 
 	snprintf(select, sizeof(select), "lv_tags={\"%s\" && \"%s\"}",
-		 tag_text(THIN_TAG_POOL, t->pool, pool_tag), tag_text(THIN_TAG_COPY, lv->uuid, copy_tag));
+		 tag_text(THIN_TAG_POOL, t->pool, pool_tag),
+		 tag_text(THIN_TAG_COPY, lv->uuid, copy_tag));
 	ret = change(t, (const char *[]){ "lvremove", "--yes", "--select", select, lv->path, NULL });
 	if (!ret)
 		t->lv[lv - t->lv] = t->lv[--t->nr];

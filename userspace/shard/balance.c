@@ -370,7 +370,9 @@ static int open_again(struct site *site)
  */
 static int run_rounds(struct mover *m, struct round *r, int *own)
 {
-	struct call call = { .volume = m->site->root.name, .kind = CALL_BALANCE, .number = m->drain };
+	struct call call = {
+		.volume = m->site->root.name, .kind = CALL_BALANCE, .number = m->drain,
+	};
 	int ret = prepare(m);
 
 	for (u32 nr = 1; !ret; nr++) {

@@ -284,8 +284,8 @@ bool call_next(struct nl_volume *vol, struct call *call)
 	u64 last = call->token;
 
 	list_for_each(lock, vol->locks)
-		if (lock->node_id != vol->node_id && lock->token > last && parse_call(lock, &held) &&
-		    (call->token == last || held.token < call->token))
+		if (lock->node_id != vol->node_id && lock->token > last &&
+		    parse_call(lock, &held) && (call->token == last || held.token < call->token))
 			*call = held;
 	return call->token != last;
 }

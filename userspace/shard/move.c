@@ -109,8 +109,8 @@ static int ask_shard(struct mover *m, struct newcomer *n, bool look)
 {
 	struct raftblk_wire_join_resp answer;
 	char group[SHARD_NAME];
-	int err = ask_join_group(m->site->nl, shard_name(n->s.name, n->s.shard, group), &n->join, &n->s,
-				 look, &answer, &n->config);
+	int err = ask_join_group(m->site->nl, shard_name(n->s.name, n->s.shard, group), &n->join,
+				 &n->s, look, &answer, &n->config);
 
 	if (err)
 		return err;

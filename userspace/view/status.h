@@ -24,7 +24,8 @@ int status_show(struct nl_volume *volumes, bool shards, status_pool_fn *show_poo
 void status_show_root(struct nl_volume *root);
 
 /* Show a first line, or a hint below the tables. */
-void status_show_line(const char *name, enum raftblk_grade state, const char *why, const char *next);
+void status_show_line(const char *name, enum raftblk_grade state, const char *why,
+		      const char *next);
 void status_show_hint(const char *why, const char *next);
 
 /*

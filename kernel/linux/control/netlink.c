@@ -329,7 +329,8 @@ static int attach_client(struct genl_info *info, struct raftblk_group **out)
 		.block_size = nla_get_u32(a[RAFTBLK_A_VOLUME_BLOCK_SIZE]),
 	};
 	if (root && raftblk_super_is_pool(&root->super))
-		err = raftblk_volume_up(&(struct raftblk_where){ .borrowed = &b }, info->extack, out);
+		err = raftblk_volume_up(&(struct raftblk_where){ .borrowed = &b }, info->extack,
+					out);
 	else
 		GENL_SET_ERR_MSG(info, "no such pool is up on this machine; 'raftblk status' lists what is");
 	if (root)

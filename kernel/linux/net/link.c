@@ -60,7 +60,8 @@ void raftblk_link_drop(struct raftblk_link *link, u32 role, int err)
 	if (reset && raftblk_group_is_copy(grp))
 		raftblk_replica_reset(raftblk_replica_of(grp->ini), raftblk_now(), link->id);
 	/* Status has to know whether the machine runs and only its volume is down. */
-	link->knock_at = jiffies + (reset && !raftblk_group_borrows(grp) ? KNOCK_SOON : KNOCK_AFTER);
+	link->knock_at = jiffies +
+			 (reset && !raftblk_group_borrows(grp) ? KNOCK_SOON : KNOCK_AFTER);
 	raftblk_dial_again(&link->dial[role], lived);
 }
 

@@ -8,7 +8,8 @@
 static const struct raftblk_super *identity_for(struct raftblk_group *grp,
 						const struct raftblk_handshake *h)
 {
-	return h->by_client || raftblk_is_client(h->peer_id) ? grp->vol->cluster->self : &grp->super;
+	return h->by_client || raftblk_is_client(h->peer_id) ? grp->vol->cluster->self :
+							       &grp->super;
 }
 
 /* A client that was removed is found as well, so that it can be told. */

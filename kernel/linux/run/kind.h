@@ -24,7 +24,8 @@ struct raftblk_borrowed {
 
 /*
  * The devices of a member; for the fields see struct raftblk_copy.  @shard: the number that its
- * superblock has to have.  A client has a @ticket instead, or it uses the volume @borrowed of a pool.
+ * superblock has to have.  A client has a @ticket instead, or it uses the volume @borrowed of a
+ * pool.
  */
 struct raftblk_where {
 	dev_t dev;

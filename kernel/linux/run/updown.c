@@ -141,7 +141,8 @@ static int group_load(struct raftblk_group *grp, const struct raftblk_where *whe
 int raftblk_volume_up(const struct raftblk_where *where, struct netlink_ext_ack *extack,
 		      struct raftblk_group **out)
 {
-	struct raftblk_group *grp = where->path ? raftblk_copy_alloc(where) : raftblk_client_alloc(0);
+	struct raftblk_group *grp = where->path ? raftblk_copy_alloc(where) :
+						  raftblk_client_alloc(0);
 	int err = -ENOMEM;
 
 	if (grp) {
