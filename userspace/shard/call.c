@@ -105,11 +105,13 @@ static void keep(struct keeper *k)
 	sigaddset(&ends, SIGTERM);
 	if (nl_open(&nl, true) || holder_init(&k->holder, k->volume, k->name, 0))
 		return;
-	for (k->err = -EAGAIN; is_needed(k, &nl) && sigtimedwait(&ends, NULL, &look) < 0;) {
-		if (now_ms() < next)
-			continue;
-		k->err = holder_ask(&k->holder, RAFTBLK_LOCK_TAKE);
-		next = k->err == -EAGAIN ? 0 : now_ms() + CONFIRM_MS;
+	for (k->err = -EAGAIN; is_needed(k, &nl);) {
+		if (now_ms() >= next) {
+			k->err = holder_ask(&k->holder, RAFTBLK_LOCK_TAKE);
+			next = k->err == -EAGAIN ? 0 : now_ms() + CONFIRM_MS;
+		}
+		if (sigtimedwait(&ends, NULL, &look) > 0)
+			break;
 	}
 	/* If this fails, the leader frees the lock a little later. */
 	if (k->holder.lock.token || k->err == -EAGAIN)
@@ -144,11 +146,13 @@ static void keeper_stop(pid_t pid)
 /**
  * struct heard - what the keeper of a call has seen
  * @stirred: when the call appeared, or a machine was last at work
+ * @lag: how long the call took to appear.  On busy machines, an answer is as slow.
  * @machine, @answer: the @nr machines that have answered
  */
 struct heard {
 	struct call call;
 	u64 stirred;
+	u64 lag;
 	u32 nr;
 	u32 machine[RAFTBLK_MAX_MEMBERS];
 	enum answer answer[RAFTBLK_MAX_MEMBERS];
@@ -200,7 +204,10 @@ static bool find_call(struct heard *h, struct nl_volume *vol)
 		if (!parse_call(lock, &held) || held.kind != h->call.kind)
 			continue;
 		if (held.number == h->call.number) {
-			h->stirred = h->call.token ? h->stirred : now_ms();
+			if (!h->call.token) {
+				h->lag = now_ms() - h->stirred;
+				h->stirred = now_ms();
+			}
 			h->call.token = held.token;
 		} else if (!h->call.token || held.token < h->call.token) {
 			fail(0, "%s: the other machines are not asked to do their part, because another "
@@ -224,7 +231,8 @@ static bool awaits_answers(struct keeper *k, struct nl_volume *vol)
 		awaits |= answer == ANSWER_WORKS || (answer == ANSWER_NONE && !m->has.away);
 		patient |= answer == ANSWER_WORKS;
 	}
-	if (now_ms() - h->stirred < (patient ? PATIENCE_MS : NOTICE_MS))
+	if (now_ms() - h->stirred <
+	    (patient ? PATIENCE_MS : min_t(u64, NOTICE_MS + 4 * h->lag, PATIENCE_MS)))
 		return awaits;
 	if (!h->call.token && k->err)
 		fail(0, "%s: cannot ask the other machines to do their part: %s", vol->name,

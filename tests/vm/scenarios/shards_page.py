@@ -25,6 +25,10 @@ def copy_token(lab):
         node.run('cat >/root/token', input=token)
 
 
+def show(text):
+    print(re.sub(r'(?m)^(?=.)', '#         ', text), end='', flush=True)
+
+
 def tend(node):
     return node.spawn(['raftblk', 'tend', VOLUME])
 
@@ -56,7 +60,7 @@ def type_in(lab, heading, before=None):
             on_all(lab, command)
             continue
         said = lab.node(int(where[1])).run(f'{{ {command}\n}} 2>&1', check=False, timeout=600)
-        print(re.sub(r'(?m)^(?=.)', '#         ', said.out), end='', flush=True)
+        show(said.out)
         expect('its exit code', said.rc, 0)
         if command.startswith('raftblk token'):
             copy_token(lab)
@@ -75,6 +79,7 @@ def grow_without_room(lab):
     lab.say('n3 has no room')
     n3.run(f'lvm lvcreate --yes -Zn -an -l 100%FREE -n filler {_shards.GROUP}', timeout=120)
     said = n1.raftblk('resize', VOLUME, '64M', check=False, timeout=600)
+    show(said.err)
     expect('exit code', said.rc, 1)
     expect('who has failed', re.findall(r'(\w+) has not finished', said.err), ['n3'])
     expect('who is named', re.findall(r"64M' on: (.*?)\.", said.err), ['n3'])
@@ -108,11 +113,8 @@ def drain(lab, tends):
     type_in(lab, 'Replace a machine', {'n1# raftblk balance': disturb, 'n1# raftblk member': check})
 
 
-def run(lab):
+def type_all(lab, tends):
     n1, n2, _, _, n5 = lab
-    tends = {}
-    lab.allow(*_shards.REMOVED_SAYS)
-    lab.load()
     create(lab, tends)
     expect('what is left', 'raftblk balance' in type_in(lab, 'Balance'), False)
     expect('shares', _shards.shares(n1), {1: 3, 2: 3, 3: 3, 4: 3})
@@ -123,8 +125,20 @@ def run(lab):
     drain(lab, tends)
     expect('shares', _shards.shares(n5), {1: 3, 3: 3, 4: 3, 5: 3})
     expect('logical volumes', _shards.logical_volumes(n2), {})
-    expect('exit code of tend after down', tends.pop(2).wait(60).rc, 0)
-    expect('tends that have ended', [number for number in tends if tends[number].ended()], [])
+    expect('exit code of tend after down', tends[2].wait(60).rc, 0)
+    expect('tends that have ended', [number for number in tends if tends[number].ended()], [2])
     expect('locks', locks(n1), [])
     expect('size', n5.status(VOLUME)['size'], 64 << 20)
     n5.run(f'e2fsck -fn {DEVICE}', timeout=120)
+
+
+def run(lab):
+    tends = {}
+    lab.allow(*_shards.REMOVED_SAYS)
+    lab.load()
+    try:
+        type_all(lab, tends)
+    finally:
+        for number, command in tends.items():
+            lab.say(f'the tend of n{number} has said:')
+            show(command.out + command.err)
