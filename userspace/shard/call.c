@@ -114,8 +114,10 @@ static void keep(struct keeper *k)
 			break;
 	}
 	/* If this fails, the leader frees the lock a little later. */
-	if (k->holder.lock.token || k->err == -EAGAIN)
-		holder_ask(&k->holder, RAFTBLK_LOCK_RELEASE);
+	for (u64 until = now_ms() + NOTICE_MS; k->holder.lock.token || k->err == -EAGAIN;
+	     usleep(LOOK_MS * 1000))
+		if (holder_ask(&k->holder, RAFTBLK_LOCK_RELEASE) != -EAGAIN || now_ms() >= until)
+			break;
 }
 
 /* The child outlives Ctrl-C, so that it can release the lock.  Return its id, or 0. */
@@ -192,23 +194,32 @@ static enum answer hear(struct heard *h, struct nl_volume *vol, u32 machine)
 	return h->answer[i];
 }
 
+/* The answers to an earlier call say nothing about this one. */
+static void follow(struct heard *h, u64 token)
+{
+	h->lag = h->call.token ? h->lag : now_ms() - h->stirred;
+	h->stirred = now_ms();
+	h->call.token = token;
+	h->nr = 0;
+	memset(h->answer, 0, sizeof(h->answer));
+}
+
 /*
- * Note the token of the call, also if another command has made the same one.  Return false if
- * another one was first with a different number: each would undo the moves of the other.
+ * Follow the call, or for a start the same one of another machine.  An older one of this machine
+ * may be that of the last round, which no tend answers again.  Return false if a call with a
+ * different number was first: each would undo the moves of the other.
  */
-static bool find_call(struct heard *h, struct nl_volume *vol)
+static bool find_call(struct heard *h, struct nl_volume *vol, u64 own)
 {
 	struct call held;
 
 	list_for_each(lock, vol->locks) {
-		if (!parse_call(lock, &held) || held.kind != h->call.kind)
+		if (!parse_call(lock, &held) || held.kind != h->call.kind ||
+		    held.token == h->call.token)
 			continue;
 		if (held.number == h->call.number) {
-			if (!h->call.token) {
-				h->lag = now_ms() - h->stirred;
-				h->stirred = now_ms();
-			}
-			h->call.token = held.token;
+			if (held.token == own || (!h->call.token && lock->node_id != vol->node_id))
+				follow(h, held.token);
 		} else if (!h->call.token || held.token < h->call.token) {
 			fail(0, "%s: the other machines are not asked to do their part, because another "
 			     "command has asked them for something else", vol->name);
@@ -221,10 +232,11 @@ static bool find_call(struct heard *h, struct nl_volume *vol)
 static bool awaits_answers(struct keeper *k, struct nl_volume *vol)
 {
 	struct heard *h = k->data;
-	bool patient = !h->call.token && (!k->err || k->err == -EAGAIN), awaits = false;
+	bool patient, awaits = false;
 
-	if (!find_call(h, vol))
+	if (!find_call(h, vol, k->holder.lock.token))
 		return false;
+	patient = !h->call.token && (!k->err || k->err == -EAGAIN || k->err == -EBUSY);
 	list_for_each(m, vol->members) {
 		enum answer answer = m->id == vol->node_id ? ANSWER_DONE : hear(h, vol, m->id);
 
