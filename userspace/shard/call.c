@@ -105,15 +105,19 @@ static void keep(struct keeper *k)
 	sigaddset(&ends, SIGTERM);
 	if (nl_open(&nl, true) || holder_init(&k->holder, k->volume, k->name, 0))
 		return;
-	for (k->err = -EAGAIN; is_needed(k, &nl) && sigtimedwait(&ends, NULL, &look) < 0;) {
-		if (now_ms() < next)
-			continue;
-		k->err = holder_ask(&k->holder, RAFTBLK_LOCK_TAKE);
-		next = k->err == -EAGAIN ? 0 : now_ms() + CONFIRM_MS;
+	for (k->err = -EAGAIN; is_needed(k, &nl);) {
+		if (now_ms() >= next) {
+			k->err = holder_ask(&k->holder, RAFTBLK_LOCK_TAKE);
+			next = k->err == -EAGAIN ? 0 : now_ms() + CONFIRM_MS;
+		}
+		if (sigtimedwait(&ends, NULL, &look) > 0)
+			break;
 	}
 	/* If this fails, the leader frees the lock a little later. */
-	if (k->holder.lock.token || k->err == -EAGAIN)
-		holder_ask(&k->holder, RAFTBLK_LOCK_RELEASE);
+	for (u64 until = now_ms() + NOTICE_MS; k->holder.lock.token || k->err == -EAGAIN;
+	     usleep(LOOK_MS * 1000))
+		if (holder_ask(&k->holder, RAFTBLK_LOCK_RELEASE) != -EAGAIN || now_ms() >= until)
+			break;
 }
 
 /* The child outlives Ctrl-C, so that it can release the lock.  Return its id, or 0. */
@@ -144,11 +148,13 @@ static void keeper_stop(pid_t pid)
 /**
  * struct heard - what the keeper of a call has seen
  * @stirred: when the call appeared, or a machine was last at work
+ * @lag: how long the call took to appear.  On busy machines, an answer is as slow.
  * @machine, @answer: the @nr machines that have answered
  */
 struct heard {
 	struct call call;
 	u64 stirred;
+	u64 lag;
 	u32 nr;
 	u32 machine[RAFTBLK_MAX_MEMBERS];
 	enum answer answer[RAFTBLK_MAX_MEMBERS];
@@ -188,20 +194,32 @@ static enum answer hear(struct heard *h, struct nl_volume *vol, u32 machine)
 	return h->answer[i];
 }
 
+/* The answers to an earlier call say nothing about this one. */
+static void follow(struct heard *h, u64 token)
+{
+	h->lag = h->call.token ? h->lag : now_ms() - h->stirred;
+	h->stirred = now_ms();
+	h->call.token = token;
+	h->nr = 0;
+	memset(h->answer, 0, sizeof(h->answer));
+}
+
 /*
- * Note the token of the call, also if another command has made the same one.  Return false if
- * another one was first with a different number: each would undo the moves of the other.
+ * Follow the call, or for a start the same one of another machine.  An older one of this machine
+ * may be that of the last round, which no tend answers again.  Return false if a call with a
+ * different number was first: each would undo the moves of the other.
  */
-static bool find_call(struct heard *h, struct nl_volume *vol)
+static bool find_call(struct heard *h, struct nl_volume *vol, u64 own)
 {
 	struct call held;
 
 	list_for_each(lock, vol->locks) {
-		if (!parse_call(lock, &held) || held.kind != h->call.kind)
+		if (!parse_call(lock, &held) || held.kind != h->call.kind ||
+		    held.token == h->call.token)
 			continue;
 		if (held.number == h->call.number) {
-			h->stirred = h->call.token ? h->stirred : now_ms();
-			h->call.token = held.token;
+			if (held.token == own || (!h->call.token && lock->node_id != vol->node_id))
+				follow(h, held.token);
 		} else if (!h->call.token || held.token < h->call.token) {
 			fail(0, "%s: the other machines are not asked to do their part, because another "
 			     "command has asked them for something else", vol->name);
@@ -214,17 +232,19 @@ static bool find_call(struct heard *h, struct nl_volume *vol)
 static bool awaits_answers(struct keeper *k, struct nl_volume *vol)
 {
 	struct heard *h = k->data;
-	bool patient = !h->call.token && (!k->err || k->err == -EAGAIN), awaits = false;
+	bool patient, awaits = false;
 
-	if (!find_call(h, vol))
+	if (!find_call(h, vol, k->holder.lock.token))
 		return false;
+	patient = !h->call.token && (!k->err || k->err == -EAGAIN || k->err == -EBUSY);
 	list_for_each(m, vol->members) {
 		enum answer answer = m->id == vol->node_id ? ANSWER_DONE : hear(h, vol, m->id);
 
 		awaits |= answer == ANSWER_WORKS || (answer == ANSWER_NONE && !m->has.away);
 		patient |= answer == ANSWER_WORKS;
 	}
-	if (now_ms() - h->stirred < (patient ? PATIENCE_MS : NOTICE_MS))
+	if (now_ms() - h->stirred <
+	    (patient ? PATIENCE_MS : min_t(u64, NOTICE_MS + 4 * h->lag, PATIENCE_MS)))
 		return awaits;
 	if (!h->call.token && k->err)
 		fail(0, "%s: cannot ask the other machines to do their part: %s", vol->name,
