@@ -240,6 +240,9 @@ int adopt_layout(const struct device *dev, const struct adoption *ad,
 		return fail(EXIT_ERROR, "a witness has no data; leave out --adopt");
 	if (s->shards)
 		return fail(EXIT_ERROR, "volume '%s' has shards, so it cannot adopt a device", s->name);
+	if (raftblk_super_is_pool(s))
+		return fail(EXIT_ERROR, "'%s' is a pool, so it cannot adopt a device; join with --vg VG, and "
+			    "copy the data to one of its volumes", s->name);
 	if (ad->was_member)
 		return layout_keep(dev, req, &ad->old, s);
 	if (ad->content.bytes > req->volume)

@@ -68,6 +68,8 @@ static int clone_device(struct device *dev, const struct args *a, struct find *f
 	struct copy self;
 	int ret = read_disk(dev, true, f);
 
+	ret = ret ?: find_refuse_pooled(dev, f, "attach a volume, and copy its data to a new one. For a "
+					"copy of a whole machine, see 'raftblk rescue --help'");
 	ret = ret ?: check_copy(dev, f, a->opt[OPT_FORCE]) ?: home_refuse_twin(dev->path, &self);
 	if (!ret && !a->opt[OPT_FORCE])
 		ret = refuse_original(dev, &self);
@@ -127,7 +129,8 @@ const struct verb clone_verb = {
 	"new volume, with --force.\n"
 	"\n"
 	"The command asks for the volume's name. It refuses if the original disk is in this\n"
-	"machine too, and it refuses a volume with shards. The new volume has no clients.\n"
+	"machine too, and it refuses a volume with shards, and the parts of a pool. The new\n"
+	"volume has no clients.\n"
 	"\n"
 	"Example: raftblk clone /dev/vdb --addr 10.9.0.1",
 };

@@ -21,6 +21,7 @@
 #include "../lib/token.h"
 #include "../module/features.h"
 #include "../module/nl.h"
+#include "../pool/rescue_lvm.h"
 #include "../shard/balance.h"
 #include "../shard/lvm_run.h"
 #include "adopt.h"
@@ -302,14 +303,17 @@ static int look_at_root(struct site *site, const struct args *a, struct join *jo
 static int join_root(struct site *site, const struct args *a, struct join *join,
 		     struct raftblk_super *s, u64 bytes)
 {
-	bool is_pool = raftblk_super_is_pool(s);
+	bool is_pool = raftblk_super_is_pool(s), inherited = false;
 	struct target t = { .adoption = NULL };
 	sigset_t before;
-	int ret;
+	int ret = is_pool ? stock_inherit(site->lvm.group, s->name, s->uuid, &inherited) : EXIT_OK;
+	bool needs_thin = is_pool && !inherited;
 
+	if (ret)
+		return ret;
 	signals_defer(&before);
 	ret = lvm_create(&site->lvm, s->name, 0, bytes) ?:
-	      (is_pool ? thin_make_pool(s->uuid, s->name, site->lvm.group) : EXIT_OK) ?:
+	      (needs_thin ? thin_make_pool(s->uuid, s->name, site->lvm.group) : EXIT_OK) ?:
 	      device_open(&t.dev, site->lvm.lv[0].path, true);
 	if (!ret) {
 		ret = join_device(&t, a, join, s);
@@ -317,7 +321,7 @@ static int join_root(struct site *site, const struct args *a, struct join *join,
 	}
 	if (ret)
 		site_free_all(site);
-	if (ret && is_pool)
+	if (ret && needs_thin)
 		thin_remove_all(s->uuid);
 	site->root.node_id = s->node_id;
 	ret = ret ?: join_up(site->nl, site->lvm.lv[0].path, s);

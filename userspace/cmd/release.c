@@ -105,6 +105,7 @@ static int release(struct device *dev, const struct args *a, struct find *f)
 {
 	bool force = a->opt[OPT_FORCE];
 	int ret = (force ? EXIT_OK : home_refuse_reused(dev)) ?: read_disk(dev, true, f) ?:
+		  find_refuse_pooled(dev, f, "attach a volume, and copy its data to another device") ?:
 		  check_kind(dev, f) ?: check_whole(dev, f, force);
 
 	/* A retired member was asked about before. */
@@ -165,7 +166,7 @@ const struct verb release_verb = {
 	"interrupted move whose labels are damaged.\n"
 	"\n"
 	"All entries of the member's log count. The other members still count this one until\n"
-	"you remove it.\n"
+	"you remove it. The parts of a pool, or of a volume with shards, are refused.\n"
 	"\n"
 	"Example: raftblk down vol0 && raftblk release /dev/vdb",
 };

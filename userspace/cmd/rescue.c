@@ -16,6 +16,7 @@
 #include "../disk/home.h"
 #include "../disk/remains.h"
 #include "../disk/rescue.h"
+#include "../disk/super.h"
 #include "../lib/address.h"
 #include "../lib/clock.h"
 #include "../lib/confirm.h"
@@ -26,6 +27,7 @@
 #include "../shard/rescue_one.h"
 #include "args.h"
 #include "parse.h"
+#include "rescue.h"
 #include "rescue_look.h"
 #include "verbs.h"
 
@@ -82,11 +84,11 @@ static void show_missing(const struct find *f)
 		puts("  - whatever the other members wrote after their last contact with this one");
 }
 
-static void show_find(const struct device *dev, const struct find *f)
+static void show_find(const char *path, const struct find *f)
 {
 	char size[16], time[TIME_TEXT];
 
-	printf("%s is the disk of node %u of volume '%s' (%s).\n", dev->path, f->super.node_id,
+	printf("%s is the disk of node %u of volume '%s' (%s).\n", path, f->super.node_id,
 	       f->super.name, format_size(f->ckpt.applied.volume_sectors * 512, size));
 	printf("Newest entry: term %" PRIu64 ", entry %" PRIu64 "\n", f->term, f->last);
 	if (f->ckpt.heard_at)
@@ -100,6 +102,12 @@ static void show_find(const struct device *dev, const struct find *f)
 	if (f->remains)
 		printf("Place map:    damaged%s\n",
 		       remains_lack_data(f->remains) ? "" : ", but the place of all data is known");
+}
+
+void rescue_show(const char *path, const struct find *f)
+{
+	show_find(path, f);
+	show_missing(f);
 }
 
 static bool ask_member(const struct find *f, const struct raftblk_member *m)
@@ -151,7 +159,7 @@ static int check_data(const struct device *dev, const struct find *f)
 		    "another member", dev->path);
 }
 
-static int check_alone(const struct find *f)
+int rescue_check_alone(const struct find *f)
 {
 	const char *name = f->super.name;
 
@@ -171,7 +179,7 @@ static int check_find(const struct device *dev, const struct find *f, bool force
 	if (find_needs_nobody(f) && !find_is_mixture(f) && !find_is_damaged(f))
 		return fail(EXIT_ERROR, "nothing has to be rescued, because this member needs no other one; "
 			    "run 'raftblk up %s'", dev->path);
-	ret = check_alone(f) ?: force ? EXIT_OK : find_refuse_damage(dev, f);
+	ret = rescue_check_alone(f) ?: force ? EXIT_OK : find_refuse_damage(dev, f);
 	if (!ret && find_is_mixture(f) && !force)
 		return fail(EXIT_ERROR, "nothing was done, because the data is a mixture of old and new: "
 			    "files and filesystem may be damaged. If there is no better copy and no "
@@ -212,8 +220,7 @@ static int rescue_member(const struct device *dev, const struct args *a, struct 
 {
 	int ret;
 
-	show_find(dev, f);
-	show_missing(f);
+	rescue_show(dev->path, f);
 	ret = a->opt[OPT_LOOK] ? check_data(dev, f) : check_find(dev, f, a->opt[OPT_FORCE]);
 	return ret || !change ? ret : prepare(a, f) ?: make_new(dev, f);
 }
@@ -228,7 +235,7 @@ static int check_salvage(const struct device *dev, const struct salvage *s, bool
 	puts("May be missing:\n"
 	     "  - whatever was written to a shard after the last contact of its copy. That is another\n"
 	     "    moment for each shard, so a newer write may be there while an older one is missing");
-	ret = check_alone(s->root);
+	ret = rescue_check_alone(s->root);
 	if (!ret && !force)
 		return fail(EXIT_ERROR, "nothing was done, because the copies of the shards are not from one "
 			    "moment: files and filesystem may be damaged. If there is no backup, add --force, "
@@ -275,7 +282,7 @@ static int open_disk(const char *path, const struct args *a, struct find *f)
 	f->new_log = a->opt[OPT_LOG_DEVICE];
 	f->in_part = true;	/* check_find() refuses, when all has been shown */
 	ret = change && !a->opt[OPT_FORCE] ? home_refuse_reused(&dev) : EXIT_OK;
-	ret = ret ?: read_disk(&dev, change, f);
+	ret = ret ?: read_disk(&dev, change, f) ?: find_refuse_pooled(&dev, f, "run this command again");
 	if (!ret)
 		ret = (f->super.shards ? rescue_shards : rescue_member)(&dev, a, f, change);
 	if (a->opt[OPT_DRY_RUN])
@@ -323,7 +330,7 @@ static int rescue_shard(struct nl *nl, struct nl_volume *vol, u32 shard, const s
 }
 
 /* A copy of a shard whose volume is up is rescued in place. */
-static int run_rescue(const struct args *a)
+static int rescue_outside_pool(const struct args *a)
 {
 	struct nl_volume *vol __put = NULL;
 	struct home_disk d;
@@ -342,6 +349,31 @@ static int run_rescue(const struct args *a)
 	return ret;
 }
 
+/* What cannot be read is left to the plain rescue, which says why. */
+static bool is_of_pool(const char *path, struct raftblk_super *s)
+{
+	struct device dev;
+	const char *why;
+	int copy, err;
+
+	if (device_open_shared(&dev, path))
+		return false;
+	err = device_super(&dev, s, &copy, &why);
+	device_close(&dev);
+	raftblk_secrets_forget(&s->secrets);
+	return !err && s->incompat & RAFTBLK_POOLED;
+}
+
+static int run_rescue(const struct args *a)
+{
+	struct raftblk_super s;
+
+	if (is_of_pool(a->pos[0], &s))
+		return raftblk_super_is_pool(&s) ? rescue_pool(a, &s) : rescue_pooled(a);
+	return a->opt[OPT_NAME] ? fail(EXIT_USAGE, "--name is only for a copy in a pool") :
+				  rescue_outside_pool(a);
+}
+
 static const struct opt rescue_opts[] = {
 	{ OPT_DRY_RUN, "dry-run", NULL, "only show how new the copy is, and who answers", false },
 	{ OPT_LOOK, "look", NULL,
@@ -351,13 +383,14 @@ static const struct opt rescue_opts[] = {
 	{ OPT_FORCE, "force", NULL,
 	  "go on even if the data is not whole, or another program has put a label on DEV", false },
 	OPT_DEF_YES,
+	{ OPT_NAME, "name", "NAME", "for a copy in a pool: give the new volume this name", false },
 	{ OPT_NO_UP, "no-up", NULL, "do not bring the new volume up", false },
 	OPT_END
 };
 
 const struct verb rescue_verb = {
 	.name = "rescue", .args = "DEV", .min = 1, .max = 1,
-	.summary = "make a new volume from the only copy that is left",
+	.summary = "make a new volume or pool from the only copy that is left",
 	.opts = rescue_opts, .run = run_rescue,
 	.help =
 	"Use this when a majority of the members is lost for good. Writes that only the\n"
@@ -378,6 +411,16 @@ const struct verb rescue_verb = {
 	"its volume group needs a copy of each shard. Either way the shards are not from one\n"
 	"moment, so this needs --force, and then a check of the filesystem. If the command\n"
 	"is interrupted, run it again. --look is not possible with shards.\n"
+	"\n"
+	"If DEV is a copy in a pool that has its majority, it becomes a new volume of that\n"
+	"pool, which makes the other copies by itself. The old volume is deleted, so its other\n"
+	"copies are freed when their machines come back. If another copy is up, this needs\n"
+	"--force. If the volume works and only lacks its record, just that is written again.\n"
+	"\n"
+	"If DEV is the root of a pool, POOL-root, this machine becomes a new pool of the same\n"
+	"name, with a volume for each of its copies. If either command is interrupted, run it\n"
+	"again. --look is not possible in a pool. For all steps, see\n"
+	DOCUMENTS "/recovery-pool.md\n"
 	"\n"
 	"With --look, the new volume is made from a snapshot without asking, also while others\n"
 	"are up, and DEV stays as it is. 'raftblk down NAME-look' removes the snapshot. This\n"

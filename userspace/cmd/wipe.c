@@ -19,6 +19,7 @@
 #include "../shard/site.h"
 #include "args.h"
 #include "verbs.h"
+#include "wipe_pool.h"
 
 /* @s: NULL if the superblock cannot be read */
 static int erase(const struct device *dev, const struct raftblk_super *s)
@@ -44,22 +45,6 @@ static int erase(const struct device *dev, const struct raftblk_super *s)
 	return EXIT_OK;
 }
 
-static bool is_only_copy(const char *path)
-{
-	struct raftblk_super s;
-	struct device dev;
-	const char *why;
-	bool only;
-	int copy;
-
-	if (device_open_shared(&dev, path))
-		return false;
-	only = !device_super(&dev, &s, &copy, &why) && device_is_only_copy(&dev, &s);
-	raftblk_secrets_forget(&s.secrets);
-	device_close(&dev);
-	return only;
-}
-
 static int confirm_copies(const struct site *site)
 {
 	char warning[800] = "";
@@ -67,7 +52,7 @@ static int confirm_copies(const struct site *site)
 
 	for (u32 shard = 1; shard <= RAFTBLK_MAX_SHARDS; shard++) {
 		copies += lvm_has(&site->lvm, shard);
-		only += lvm_has(&site->lvm, shard) && is_only_copy(site->lvm.lv[shard].path);
+		only += lvm_has(&site->lvm, shard) && wipe_is_only_copy(site->lvm.lv[shard].path);
 	}
 	text_add(warning, sizeof(warning), "This removes all logical volumes of volume '%s' from group '%s': "
 		 "the root, and the copies of %u of its %u shards.", site->root.name, site->lvm.group,
@@ -121,6 +106,16 @@ static int wipe_site(struct site *site, struct device *dev, const struct args *a
 	return ret ?: lvm_remove(&site->lvm, 0);
 }
 
+/* As with shards, the root stays open until the rest is gone. */
+static int wipe_pool(struct stock *stock, struct stock_lv root, struct device *dev,
+		     const struct raftblk_super *s, const struct args *a)
+{
+	int ret = wipe_pool_parts(stock, &root, s, a) ?: erase(dev, s);
+
+	device_close(dev);
+	return ret ?: stock_remove(&root);
+}
+
 /* @s: NULL if the superblock cannot be read */
 static int wipe_device(struct device *dev, const struct raftblk_super *s, const struct args *a)
 {
@@ -139,6 +134,23 @@ static int wipe_device(struct device *dev, const struct raftblk_super *s, const 
 	if (s && !s->shards)
 		fstab_forget(s->name);
 	return erase(dev, s);
+}
+
+/* A snapshot has no tags, and is wiped like any device. */
+static int wipe_in_pool(struct device *dev, const struct raftblk_super *s, const struct args *a)
+{
+	bool is_root = raftblk_super_is_pool(s);
+	struct stock stock = { 0 };
+	int ret = stock_read(&stock);
+	const struct stock_lv *lv = stock_at(&stock, is_root ? STOCK_ROOT : STOCK_COPY, dev->path);
+
+	if (!ret && !lv)
+		ret = wipe_device(dev, s, a);
+	else if (!ret)
+		ret = is_root ? wipe_pool(&stock, *lv, dev, s, a) :
+				wipe_pool_copy(&stock, lv, dev, a);
+	stock_free(&stock);
+	return ret;
 }
 
 static int run_wipe(const struct args *a)
@@ -163,7 +175,11 @@ static int run_wipe(const struct args *a)
 		first_refuse(&dev);	/* only to say so, before the question */
 	if (!ret && !a->opt[OPT_FORCE])
 		ret = home_refuse_reused(&dev);
-	if (!ret)
+	if (!ret && a->opt[OPT_KEEP_COPIES] && (err || !raftblk_super_is_pool(&s)))
+		ret = fail(EXIT_USAGE, "--keep-copies is only for the root of a pool; nothing was done");
+	if (!ret && !err && s.incompat & RAFTBLK_POOLED)
+		ret = wipe_in_pool(&dev, &s, a);
+	else if (!ret)
 		ret = wipe_device(&dev, err ? NULL : &s, a);
 	device_close(&dev);
 	return ret;
@@ -172,6 +188,8 @@ static int run_wipe(const struct args *a)
 static const struct opt wipe_opts[] = {
 	OPT_DEF_FORCE_LABEL,
 	OPT_DEF_YES,
+	{ OPT_KEEP_COPIES, "keep-copies", NULL,
+	  "for the root of a pool: keep the thin pool and the copies, for a rescue", false },
 	OPT_END
 };
 
@@ -186,5 +204,11 @@ const struct verb wipe_verb = {
 	"count this one until you remove it. Refuses a device that is in use.\n"
 	"\n"
 	"For a volume with shards, DEV is the logical volume NAME-root. All logical volumes\n"
-	"of that volume on this machine are removed.",
+	"of that volume on this machine are removed.\n"
+	"\n"
+	"For a pool, DEV is POOL-root, and the pool must be down here. The root, the thin pool\n"
+	"and all copies on this machine are removed, and no volume stays attached. With\n"
+	"--keep-copies, the next join of a pool of that name takes the thin pool over, and\n"
+	"'raftblk rescue' can bring each copy in. A single copy is removed only if it is left\n"
+	"over from an earlier pool, or from an interrupted rescue.",
 };

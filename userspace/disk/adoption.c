@@ -26,7 +26,8 @@ int adoption_look(const struct device *dev, struct adoption *ad)
 	ad->was_member = !err;
 	if (err == -ENODATA)
 		return content_find(dev, &ad->content);
-	if (err || raftblk_super_is_log(&ad->old) || ad->old.shards)
+	if (err || raftblk_super_is_log(&ad->old) || ad->old.shards ||
+	    ad->old.incompat & RAFTBLK_POOLED)
 		return device_check_blank(dev, WAYS_NONE);
 	return first_refuse(dev);
 }

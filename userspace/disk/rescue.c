@@ -141,6 +141,16 @@ int find_refuse_damage(const struct device *dev, const struct find *f)
 		    "release --force' gives the data", dev->path);
 }
 
+int find_refuse_pooled(const struct device *dev, const struct find *f, const char *instead)
+{
+	if (raftblk_super_is_pool(&f->super))
+		return fail(EXIT_ERROR, "nothing was done, because %s is the root of the pool '%s', which has "
+			    "only the list of its volumes; %s", dev->path, f->super.name, instead);
+	return !raftblk_super_in_pool(&f->super) ? EXIT_OK :
+	       fail(EXIT_ERROR, "nothing was done, because %s is a copy of the volume '%s' in a pool, and "
+		    "that pool starts and frees it; %s", dev->path, f->super.name, instead);
+}
+
 /*
  * Is it blank?  --force is always needed with a new log, so it must not stand for this as well.  An
  * earlier attempt that was broken off may have made it the log of a volume that never was.

@@ -68,6 +68,9 @@ void find_list_damage(const struct find *f, FILE *out);
 /* Refuse, and name --force, if it has cost anything.  Return EXIT_OK or an exit code. */
 int find_refuse_damage(const struct device *dev, const struct find *f);
 
+/* Refuse the root of a pool, or a copy in one, and say what to do @instead.  Return as above. */
+int find_refuse_pooled(const struct device *dev, const struct find *f, const char *instead);
+
 /* Is this member a majority by itself? */
 bool find_needs_nobody(const struct find *f);
 
@@ -80,7 +83,7 @@ int read_disk(struct device *dev, bool write, struct find *f);
 /* Give the disk another UUID and key, and no other member.  Return EXIT_OK or an exit code. */
 int make_new(const struct device *dev, struct find *f);
 
-/* The same with a given @uuid.  @machine: for a shard's copy, its root's node id; else 0 */
+/* The same with a given @uuid.  @machine: for a copy with a root, that root's node id; else 0 */
 int make_new_as(const struct device *dev, struct find *f, const u8 *uuid, u32 machine);
 
 #endif /* RAFTBLK_TOOL_RESCUE_H */

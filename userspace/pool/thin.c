@@ -14,7 +14,6 @@
 #include "../shard/lvm_run.h"
 #include "thin.h"
 
-#define TAG_TEXT	64
 #define FRESH_MS	29000	/* with many copies, to ask LVM takes long */
 
 #define POOL_PERCENT	90		/* of the free space.  The rest is for emergencies */
@@ -26,7 +25,7 @@
 #define GROUP_ROOM_MIN	(64U << 10)	/* in its metadata; without, LVM cannot even remove */
 
 /* With an '@', LVM takes the tag for all logical volumes that have it. */
-static char *tag_text(const char *key, const u8 *uuid, char text[TAG_TEXT])
+char *tag_text(const char *key, const u8 *uuid, char text[TAG_TEXT])
 {
 	char hex[37];
 
@@ -42,7 +41,7 @@ static char *size_text(u64 bytes, char text[32])
 
 /* ---- reading ---- */
 
-static bool tag_uuid(struct json_object *row, const char *key, u8 *uuid)
+bool tag_uuid(struct json_object *row, const char *key, u8 *uuid)
 {
 	const char *value = report_tag(row, key);
 	char text[37];

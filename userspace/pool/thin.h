@@ -14,6 +14,13 @@
 #define THIN_TAG_POOL	"raftblk_pool="		/* on all of them; the pool's UUID follows */
 #define THIN_TAG_COPY	"raftblk_copy="		/* the volume's UUID follows */
 
+#define TAG_TEXT	64
+
+/* Write a tag that ends in a UUID, and read one from a row of LVM's report. */
+struct json_object;
+char *tag_text(const char *key, const u8 *uuid, char text[TAG_TEXT]);
+bool tag_uuid(struct json_object *row, const char *key, u8 *uuid);
+
 /* @used: what it takes of the thin pool */
 struct thin_lv {
 	u8 uuid[16];

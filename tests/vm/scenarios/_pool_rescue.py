@@ -1,0 +1,86 @@
+# SPDX-License-Identifier: GPL-2.0
+"""What the scenarios for recovery-pool.md share."""
+
+import os
+import re
+
+from rblab import paths
+from rblab.oracle import Oracle
+
+import _pool
+from _common import expect
+from _pool import POOL, attach
+
+PAGE = os.path.join(paths.VM, '..', '..', 'Documentation', 'recovery-pool.md')
+ROOT = f'/dev/vg/{POOL}-root'
+# It stands in for LVM, and stops at the last step of a copy's rescue.
+STOPS = '''#!/bin/sh
+case "$*" in *"--addtag raftblk_copy="*) touch /tmp/stopped; exec sleep 5;; esac
+PATH=${PATH#*:} exec lvm "$@"
+'''
+
+
+def commands(heading):
+    with open(PAGE, encoding='utf-8') as page:
+        section = page.read().split(f'\n## {heading}\n')[1].split('\n## ')[0]
+    return re.findall(r'^    n(\d)# (.*)$', section, re.M)
+
+
+def type_in(lab, lines):
+    """Return what the last command has said."""
+    for number, command in lines:
+        lab.say(f'n{number}# {command}')
+        node = lab.node(int(number))
+        said = node.run(f'{{ {command}\n}} 2>&1', check=False, timeout=600)
+        print(re.sub(r'(?m)^(?=.)', '#         ', said.out), end='', flush=True)
+        expect('its exit code', said.rc, 0)
+        if command.startswith('raftblk token'):
+            lab.node(2).run('cat >/root/token', input=node.run('cat /root/token').out)
+        if command.startswith('raftblk join'):
+            _pool.start_tend(node)
+    return said.out
+
+
+def interrupt(node, command):
+    node.run('mkdir -p /tmp/bin && cat >/tmp/bin/lvm && chmod +x /tmp/bin/lvm', input=STOPS)
+    node.run(f'rm -f /tmp/stopped; PATH=/tmp/bin:$PATH {command} >/tmp/said 2>&1 & '
+             'while [ ! -e /tmp/stopped ]; do kill -0 $! || { cat /tmp/said; exit 1; }; '
+             'sleep 1; done; kill -9 $!', timeout=600)
+
+
+def cut_power(node):
+    """Return what a real machine would have kept in /etc."""
+    kept = {name: node.run(f'cat /etc/raftblk/{name}').out for name in attached(node)}
+    node.kill()
+    return kept
+
+
+def start(node, kept):
+    node.start()
+    for name, text in kept.items():
+        node.run(f'mkdir -p /etc/raftblk; cat >/etc/raftblk/{name}', input=text)
+    _pool.up(node)
+
+
+def attached(node):
+    return node.run('ls /etc/raftblk', check=False).out.split()
+
+
+def copy_of(node, name):
+    return node.run(f'ls /dev/vg/{POOL}-{name}-*').out.strip()
+
+
+def write(node, name, oracle=None):
+    oracle = oracle or Oracle(None, blocks=256)
+    oracle.device = attach(node, name)
+    writing = oracle.write(node)
+    writing.wait_acks(50)
+    writing.stop()
+    return oracle
+
+
+def check(node, name, oracle):
+    """The volume is attached already."""
+    oracle.device = node.status(name)['device']
+    expect(f'{name}: blocks that were written', oracle.verify(node) > 0)
+    expect(f'{name}: writes that failed', oracle.errors, 0)

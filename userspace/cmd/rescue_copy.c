@@ -1,0 +1,293 @@
+// SPDX-License-Identifier: GPL-2.0
+/* rescue for a copy in a pool: make it a new volume of the pool that is up on this machine. */
+#include <stdio.h>
+#include <string.h>
+
+#include "../cluster/ask.h"
+#include "../lib/address.h"
+#include "../lib/confirm.h"
+#include "../lib/error.h"
+#include "../lib/text.h"
+#include "../module/pooled.h"
+#include "../module/volume.h"
+#include "../pool/rescue.h"
+#include "../pool/store.h"
+#include "rescue.h"
+
+/**
+ * struct patient - the copy that is rescued
+ * @name: that of the new volume
+ * @ours: its volume is of this pool, not of an earlier one
+ * @record: that of its volume, or NULL
+ * @led: that volume has a leader, which has listed the @members
+ * @answers: how many other copies are up
+ */
+struct patient {
+	struct pool *p;
+	const struct args *a;
+	const struct stock_lv *lv;
+	struct find *f;
+	const char *name;
+	bool ours;
+	const struct pool_volume *record;
+	bool led;
+	struct raftblk_config members;
+	u32 answers;
+};
+
+/* ---- the old volume ---- */
+
+static const struct raftblk_config *config_of(const struct find *f)
+{
+	return f->joined ? &f->newest : &f->ckpt.applied.config;
+}
+
+static bool may_have_copy(const struct patient *c, u32 machine)
+{
+	const struct raftblk_config *config = config_of(c->f);
+
+	for (u32 i = 0; i < config->nr; i++)
+		if (config->member[i].machine == machine)
+			return true;
+	return c->record && volume_place(c->record, machine);
+}
+
+/* @expected: list it even if no copy answers */
+static void ask_at(struct patient *c, const struct raftblk_addr *addr, const char *host,
+		   bool expected)
+{
+	struct raftblk_super s = c->f->super;
+	const char *why;
+	bool up;
+
+	memcpy(s.uuid, c->lv->uuid, sizeof(s.uuid));
+	up = ask_is_up(&s, addr, &why);
+	raftblk_secrets_forget(&s.secrets);
+	c->answers += up;
+	if (up || expected)
+		printf("Other copy:   on %s, %s\n", host, up ? "AND IT IS UP" : "which does not answer");
+	fflush(stdout);
+}
+
+/* This copy may have missed a change of the members, so any machine may have one. */
+static void ask_pool(struct patient *c)
+{
+	char host[ADDRESS_HOST], group[POOLED_NAME];
+	struct raftblk_addr addr;
+	struct pool *p = c->p;
+
+	list_for_each(m, p->root->members) {
+		bool expected = may_have_copy(c, m->id);
+
+		if (!m->self && (expected || sight_hears(p->sight, m->id)) &&
+		    !address_from_module(member_address(m), &addr))
+			ask_at(c, &addr, pool_host(p, m->id, host), expected);
+	}
+	pooled_group(p->name, c->lv->uuid, group);
+	if (c->answers || (find_needs_nobody(c->f) && pool_copy_up(p, c->lv->uuid)))
+		c->led = !ask_members_of(p->nl, group, &c->members);
+}
+
+static void ask_earlier_pool(struct patient *c)
+{
+	const struct raftblk_config *config = config_of(c->f);
+	char text[ADDRESS_TEXT];
+
+	for (const struct raftblk_member *m = config->member; m < config->member + config->nr; m++)
+		if (m->id != c->f->super.node_id)
+			ask_at(c, &m->addr, address_format(&m->addr, text), true);
+}
+
+static bool user_answers(const struct pool *p, u32 id)
+{
+	struct nl_client *client = list_find(p->root->clients, id, id);
+
+	return client ? client->connected : sight_hears(p->sight, id);
+}
+
+/* The device of the old volume never becomes one of the new volume on another machine. */
+static int check_users(const struct patient *c)
+{
+	const struct pool_volume *v = c->record;
+	char host[ADDRESS_HOST];
+
+	for (u32 i = 0; v && v->state != VOLUME_DELETED && i < v->nr_users; i++) {
+		if (v->user[i] == c->p->self)
+			continue;
+		pool_host(c->p, v->user[i], host);
+		if (user_answers(c->p, v->user[i]))
+			return fail(EXIT_ERROR, "nothing was done, because %s/%s is attached on %s; first run "
+				    "'raftblk detach %s/%s --force' there", c->p->name, v->name, host,
+				    c->p->name, v->name);
+		printf("Attached on:  %s, which does not answer. It loses the device when it is back\n", host);
+	}
+	return EXIT_OK;
+}
+
+static int check_force(const struct patient *c)
+{
+	const char *flaw = rescue_flaw(c->lv, c->f), *pool = c->p->name;
+	bool force = c->a->opt[OPT_FORCE];
+
+	if (c->led && (flaw || !force))
+		return fail(EXIT_ERROR, "nothing has to be rescued, because the volume has a majority; see "
+			    "'raftblk status %s'%s", pool,
+			    flaw ? "" : ". --force gives up its other copies all the same");
+	if (c->answers && !force)
+		return fail(EXIT_ERROR, "nothing was done, because another copy is up, and may be newer. Compare "
+			    "them with --dry-run there. If this one is the best, add --force");
+	if (flaw && !force)
+		return fail(EXIT_ERROR, "nothing was done, because %s: files and filesystem may be damaged. If "
+			    "there is no better copy and no backup, add --force", flaw);
+	return EXIT_OK;
+}
+
+/* ---- the rescue ---- */
+
+static int confirm(const struct patient *c)
+{
+	char warning[600] = "";
+
+	text_add(warning, sizeof(warning), "\nThis makes a NEW VOLUME %s/%s from this copy.", c->p->name,
+		 c->name);
+	if (c->ours)
+		text_add(warning, sizeof(warning), " The old volume is DELETED:\neach other machine FREES ITS "
+			 "COPY as soon as it is back, even if that is newer. If one\nof them still works, "
+			 "start it instead.");
+	if (!c->a->opt[OPT_YES] && !c->a->opt[OPT_DRY_RUN])
+		return confirm_name(warning, "volume", c->name);
+	puts(warning);
+	return EXIT_OK;
+}
+
+/* Nothing is lost that way, so nobody is asked. */
+static int mend_record(const struct patient *c)
+{
+	bool dry_run = c->a->opt[OPT_DRY_RUN];
+	int ret = dry_run ? EXIT_OK : rescue_record(c->p, c->f, &c->members);
+
+	if (!ret)
+		printf("The volume works, and only its record was missing or damaged. %s/%s %s listed again, "
+		       "with all its copies.\n", c->p->name, c->name, dry_run ? "would be" : "is");
+	return ret;
+}
+
+static int decide(struct patient *c, bool *mended)
+{
+	if (c->ours)
+		ask_pool(c);
+	else
+		ask_earlier_pool(c);
+	*mended = c->led && !c->record && !c->lv->begun && !c->a->opt[OPT_NAME];
+	return *mended ? mend_record(c) : check_force(c) ?: check_users(c) ?: confirm(c);
+}
+
+/* Once the old volume is gone, the user has agreed, and there is no way back. */
+static bool is_decided(const struct patient *c)
+{
+	return rescue_is_halfway(c->lv, &c->f->super) &&
+	       (!c->ours || (c->record && c->record->state == VOLUME_DELETED) ||
+		catalog_volume(c->p->catalog, c->f->super.uuid));
+}
+
+static int treat(struct patient *c)
+{
+	struct pool *p = c->p;
+	bool mended = false;
+	int ret;
+
+	c->name = c->a->opt[OPT_NAME] ?: c->f->super.name;
+	c->ours = !memcmp(c->lv->pool, p->uuid, sizeof(p->uuid));
+	c->record = catalog_volume(p->catalog, c->lv->uuid);
+	if (!strcmp(c->name, p->name) || !c->name[strspn(c->name, "0123456789")])
+		return fail(EXIT_USAGE, "a volume in a pool cannot be called '%s'; give another --name",
+			    c->name);
+	if (rescue_is_halfway(c->lv, &c->f->super))
+		printf("The rescue of %s was interrupted.\n", c->lv->path);
+	else
+		rescue_show(c->lv->path, c->f);
+	ret = rescue_check_name(p, c->lv, c->f, c->name);
+	if (!ret && !is_decided(c))
+		ret = decide(c, &mended);
+	if (ret || mended || c->a->opt[OPT_DRY_RUN])
+		return ret;
+	ret = rescue_copy(p, c->lv, c->name);
+	if (!ret)
+		printf("volume '%s/%s' goes on with this machine's copy, and gets the others by itself. Check "
+		       "its\nfilesystem before you mount it, for example with 'fsck -f'.\n", p->name, c->name);
+	return ret;
+}
+
+static int refuse_untagged(const char *path)
+{
+	return fail(EXIT_ERROR, "%s holds a copy of a volume in a pool, but is not a logical volume with the "
+		    "tags of one; see 'lvs -o +tags'", path);
+}
+
+/* The lock keeps tend from freeing the copy.  What LVM has said before may be out of date. */
+static int rescue_in(struct pool *p, struct stock *s, const struct args *a)
+{
+	struct patient c = { .p = p, .a = a };
+	int ret;
+
+	pool_lock(p, POOL_LOCK_FOREVER);
+	ret = stock_read(s) ?: store_read(p) ?: pool_look_at_volumes(p);
+	c.lv = stock_at(s, STOCK_COPY, a->pos[0]);
+	ret = ret ?: !c.lv ? refuse_untagged(a->pos[0]) : rescue_examine(c.lv, &c.f) ?: treat(&c);
+	rescue_forget(c.f);
+	return ret;
+}
+
+/* A copy goes to the pool that has its thin pool. */
+static int find_pool(struct nl *nl, const struct stock *s, const char *path, struct nl_volume **vol)
+{
+	const struct stock_lv *lv = stock_at(s, STOCK_COPY, path);
+	const struct stock_lv *thin = lv ? stock_at(s, STOCK_THIN, lv->thin) : NULL;
+	const struct stock_lv *root = thin ? stock_of_pool(s, STOCK_ROOT, thin->pool) : NULL;
+
+	if (!thin)
+		return refuse_untagged(path);
+	if (!root)
+		return fail(EXIT_ERROR, "%s is a copy from a pool that this machine has left. First join the "
+			    "new pool, with the same --vg", path);
+	*vol = root->active ? device_volume(nl, root->rdev) : NULL;
+	if (*vol && root->begun)
+		return fail(EXIT_ERROR, "the rescue of this pool was interrupted; first run 'raftblk rescue "
+			    "%s' again", root->path);
+	return *vol ? EXIT_OK :
+	       fail(EXIT_ERROR, "%s is a copy in a pool that is not up on this machine; run 'raftblk up'. If "
+		    "the pool has lost its majority for good, run 'raftblk rescue %s'", path, root->path);
+}
+
+static int check_options(const struct args *a)
+{
+	const char *why = a->opt[OPT_NAME] ? name_problem(a->opt[OPT_NAME]) : NULL;
+
+	for (const struct opt *o = a->verb->opts; o->name; o++)
+		if (a->opt[o->id] && o->id != OPT_DRY_RUN && o->id != OPT_FORCE &&
+		    o->id != OPT_YES && o->id != OPT_NAME)
+			return fail(EXIT_USAGE, "--%s does not go with a copy in a pool, which runs only with "
+				    "the keys and the address of that pool; --dry-run shows how new it is",
+				    o->name);
+	return why ? fail(EXIT_USAGE, "--name '%s': %s", a->opt[OPT_NAME], why) : EXIT_OK;
+}
+
+int rescue_pooled(const struct args *a)
+{
+	struct nl_volume *vol __put = NULL;
+	struct stock s = { 0 };
+	struct pool p;
+	struct nl nl;
+	int ret = check_options(a) ?: nl_open(&nl, false);
+
+	if (ret)
+		return ret;
+	ret = stock_read(&s) ?: find_pool(&nl, &s, a->pos[0], &vol);
+	if (!ret) {
+		ret = pool_open(&p, &nl, vol->name) ?: rescue_in(&p, &s, a);
+		pool_close(&p);
+	}
+	stock_free(&s);
+	nl_close(&nl);
+	return ret;
+}

@@ -1,0 +1,150 @@
+// SPDX-License-Identifier: GPL-2.0
+/* rescue for the root of a pool: make a new pool of this machine and its copies. */
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "../cluster/member.h"
+#include "../cluster/wait.h"
+#include "../disk/home.h"
+#include "../lib/confirm.h"
+#include "../lib/error.h"
+#include "../pool/rescue.h"
+#include "../shard/lvm_run.h"
+#include "parse.h"
+#include "pools.h"
+#include "rescue.h"
+
+static int check_options(const struct args *a)
+{
+	for (const struct opt *o = a->verb->opts; o->name; o++)
+		if (a->opt[o->id] && o->id != OPT_DRY_RUN && o->id != OPT_FORCE &&
+		    o->id != OPT_YES && o->id != OPT_ADDR)
+			return fail(EXIT_USAGE, "--%s does not go with the root of a pool; --dry-run shows "
+				    "how new its copies are", o->name);
+	return EXIT_OK;
+}
+
+static int check_root(const struct device *dev, const struct find *f)
+{
+	if (find_needs_nobody(f) && !find_is_mixture(f) && !find_is_damaged(f))
+		return fail(EXIT_ERROR, "the pool has not lost its majority, because this machine needs no "
+			    "other one; run 'raftblk up %s'. To rescue one of its volumes, give the copy",
+			    dev->path);
+	if (raftblk_lost_count(&f->ckpt.lost))
+		return fail(EXIT_ERROR, "%s has blocks that cannot be read. Rescue the pool on another "
+			    "machine, and bring the copies of this one in afterwards", dev->path);
+	puts("May be missing:\n"
+	     "  - whatever was written to a volume after the last contact of its copy");
+	return rescue_check_alone(f);
+}
+
+/* Take the new address, and have the user agree. */
+static int prepare(const struct args *a, struct find *f)
+{
+	int ret = a->opt[OPT_ADDR] ? member_parse_addr("--addr", a->opt[OPT_ADDR], &f->super.listen) :
+				     EXIT_OK;
+
+	ret = ret ?: member_check_local(&f->super.listen);
+	return ret || a->opt[OPT_YES] ? ret :
+	       confirm_name("\nThis makes a NEW POOL of this machine, and a new volume of each copy. The "
+			    "other machines\nand the clients are not in it. They keep the old pool, which "
+			    "goes on by itself if most\nof its machines start again. If they still work, start "
+			    "them instead.", "pool", f->super.name);
+}
+
+static int begin_on(const struct device *dev, struct stock *s, const struct args *a, struct find *f)
+{
+	int ret = rescue_root_show(s, dev, f, a->opt[OPT_FORCE]) ?: check_root(dev, f);
+	const struct stock_lv *root = stock_at(s, STOCK_ROOT, dev->path);
+
+	if (ret || a->opt[OPT_DRY_RUN])
+		return ret;
+	if (!root)
+		return fail(EXIT_ERROR, "LVM no longer lists %s; see 'lvs'", dev->path);
+	return prepare(a, f) ?: rescue_root_begin(root, dev, f);
+}
+
+static int begin(struct stock *s, const struct args *a, const char *name)
+{
+	const char *path = a->pos[0];
+	bool change = !a->opt[OPT_DRY_RUN];
+	struct device dev;
+	struct find *f;
+	int ret;
+
+	if (home_in_use(path))
+		return fail(EXIT_ERROR, "the pool '%s' is up on this machine. If it has lost its majority for "
+			    "good, first run 'raftblk down %s --force'", name, name);
+	ret = change ? device_claim(&dev, path, a->opt[OPT_FORCE]) : device_open(&dev, path, false);
+	if (ret)
+		return ret;
+	f = rescue_find();
+	ret = (a->opt[OPT_FORCE] ? EXIT_OK : home_refuse_reused(&dev)) ?:
+	      read_disk(&dev, change, f);
+	if (!ret)
+		printf("%s is the root of node %u of the pool '%s'.\n", path, f->super.node_id, name);
+	ret = ret ?: begin_on(&dev, s, a, f);
+	device_close(&dev);
+	rescue_forget(f);
+	return ret;
+}
+
+static int finish_in(struct nl *nl, const struct args *a, const char *name)
+{
+	struct pool p;
+	u32 left = 0;
+	int ret = pool_open(&p, nl, name) ?: rescue_root_finish(&p, a->opt[OPT_FORCE], &left);
+
+	pool_close(&p);
+	if (ret)
+		return fail(ret, "the rescue is not finished; run this command again");
+	ret = pool_welcome(nl, name);
+	printf("'raftblk member add %s' prints how another machine joins it. Then the volumes get their\n"
+	       "other copies by themselves.\n", name);
+	return ret || !left ? ret :
+	       fail(EXIT_ERROR, "%u of this machine's copies are not in the new pool; see above", left);
+}
+
+/* After a power cut, the new root may have come up by itself. */
+static int finish(const struct args *a, const char *name)
+{
+	struct nl nl;
+	u32 minor;
+	int ret = nl_open(&nl, false);
+
+	if (ret)
+		return ret;
+	ret = (home_in_use(a->pos[0]) ? EXIT_OK : member_up(&nl, a->pos[0], NULL, &minor)) ?:
+	      member_wait_leader(&nl, name) ?: finish_in(&nl, a, name);
+	nl_close(&nl);
+	return ret;
+}
+
+static int rescue_with(struct stock *s, const struct args *a, const struct raftblk_super *super)
+{
+	const struct stock_lv *root = stock_at(s, STOCK_ROOT, a->pos[0]);
+	int ret = EXIT_OK;
+
+	if (root && rescue_is_halfway(root, super))
+		printf("The rescue of the pool '%s' was interrupted. This command finishes it%s.\n",
+		       super->name, a->opt[OPT_DRY_RUN] ? ", without --dry-run" : "");
+	else if (root && !memcmp(root->pool, super->uuid, sizeof(root->pool)))
+		ret = begin(s, a, super->name);
+	else
+		ret = fail(EXIT_ERROR, "%s holds the root of the pool '%s', but is not the logical volume with "
+			   "its tags, so the copies cannot be found; see 'lvs -o +tags'", a->pos[0],
+			   super->name);
+	return ret || a->opt[OPT_DRY_RUN] ? ret : finish(a, super->name);
+}
+
+int rescue_pool(const struct args *a, const struct raftblk_super *super)
+{
+	struct stock s = { 0 };
+	int ret;
+
+	lvm_keep_no_archive();
+	ret = check_options(a) ?: stock_read(&s) ?: rescue_with(&s, a, super);
+	stock_free(&s);
+	return ret;
+}

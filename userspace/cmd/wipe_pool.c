@@ -1,0 +1,141 @@
+// SPDX-License-Identifier: GPL-2.0
+#include <stdio.h>
+#include <string.h>
+
+#include "../disk/claim.h"
+#include "../disk/overwrite.h"
+#include "../disk/super.h"
+#include "../lib/confirm.h"
+#include "../lib/error.h"
+#include "../lib/text.h"
+#include "../pool/devices.h"
+#include "wipe_pool.h"
+
+/**
+ * struct content - what is in a thin pool
+ * @only: how many of the @copies are the only one of their volume
+ * @others: thin volumes that raftblk has not made
+ */
+struct content {
+	u32 copies;
+	u32 only;
+	u32 others;
+};
+
+bool wipe_is_only_copy(const char *path)
+{
+	struct raftblk_super s;
+	struct device dev;
+	const char *why;
+	bool only;
+	int copy;
+
+	if (device_open_shared(&dev, path))
+		return false;
+	only = !device_super(&dev, &s, &copy, &why) && device_is_only_copy(&dev, &s);
+	raftblk_secrets_forget(&s.secrets);
+	device_close(&dev);
+	return only;
+}
+
+/* A copy that cannot be opened is left to LVM: its disk may have failed. */
+static int refuse_used(const struct stock_lv *lv, bool force)
+{
+	struct device dev;
+	int ret;
+
+	if (!lv->active || device_open_shared(&dev, lv->path))
+		return EXIT_OK;
+	dev.forced = force;
+	ret = claim_refuse_users(&dev);
+	device_close(&dev);
+	return ret;
+}
+
+static int count(const struct stock *s, const struct stock_lv *thin, bool force, struct content *c)
+{
+	int ret = EXIT_OK;
+
+	stock_for_each(lv, s) {
+		if (ret || strcmp(lv->thin, thin->path))
+			continue;
+		c->copies += lv->kind == STOCK_COPY;
+		c->others += lv->kind != STOCK_COPY;
+		c->only += lv->kind == STOCK_COPY && lv->active && wipe_is_only_copy(lv->path);
+		ret = refuse_used(lv, force);
+	}
+	return ret;
+}
+
+static int confirm(const char *name, const struct content *c, const struct args *a)
+{
+	char warning[600] = "";
+
+	text_add(warning, sizeof(warning), "This machine leaves the pool '%s'. Its root is removed, and ",
+		 name);
+	text_add(warning, sizeof(warning), a->opt[OPT_KEEP_COPIES] ?
+		 "its thin pool stays, with %u cop%s of volumes. A copy is of use again only after "
+		 "'raftblk join' and 'raftblk rescue'." : "so is its thin pool, with %u cop%s of volumes.",
+		 c->copies, c->copies == 1 ? "y" : "ies");
+	if (c->only)
+		text_add(warning, sizeof(warning), " For %u of these volumes, it is the ONLY COPY.%s", c->only,
+			 a->opt[OPT_KEEP_COPIES] ? "" : " All their data will be lost.");
+	if (c->others && !a->opt[OPT_KEEP_COPIES])
+		text_add(warning, sizeof(warning), " The thin pool also has %u logical volume%s that raftblk has "
+			 "not made, WHICH WILL BE LOST TOO.", c->others, c->others == 1 ? "" : "s");
+	return a->opt[OPT_YES] ? EXIT_OK : confirm_name(warning, "pool", name);
+}
+
+static int end_attachment(const struct nl_borrowed *attached, void *arg)
+{
+	(void)arg;
+	return devices_remove(attached->name);
+}
+
+static void tell_kept(const struct stock *s, const struct stock_lv *thin)
+{
+	stock_for_each(lv, s)
+		if (lv->kind == STOCK_COPY && !strcmp(lv->thin, thin->path))
+			printf("%s stays\n", lv->path);
+}
+
+/* During a rescue, some parts have the UUID of the old pool, and some that of the new one. */
+int wipe_pool_parts(struct stock *s, const struct stock_lv *root, const struct raftblk_super *super,
+		    const struct args *a)
+{
+	const u8 *old = root->begun ? root->uuid : root->pool;
+	const struct stock_lv *found = stock_of_pool(s, STOCK_THIN, super->uuid) ?:
+				       stock_of_pool(s, STOCK_THIN, old);
+	struct stock_lv thin = found ? *found : (struct stock_lv){ .kind = STOCK_OTHER };
+	bool has_thin = thin.kind == STOCK_THIN;
+	struct content c = { 0 };
+	int ret = EXIT_OK;
+
+	if (has_thin)
+		ret = stock_activate(s, &thin) ?: count(s, &thin, a->opt[OPT_FORCE], &c);
+	ret = ret ?: confirm(super->name, &c, a);
+	if (!ret && has_thin && a->opt[OPT_KEEP_COPIES])
+		tell_kept(s, &thin);
+	else if (!ret && has_thin)
+		ret = stock_remove(&thin);
+	return ret ?: devices_each(super->uuid, end_attachment, NULL) ?:
+	       devices_each(old, end_attachment, NULL);
+}
+
+int wipe_pool_copy(const struct stock *s, const struct stock_lv *copy, struct device *dev,
+		   const struct args *a)
+{
+	const struct stock_lv *root = stock_of_pool(s, STOCK_ROOT, copy->pool);
+	int ret;
+
+	if (root && !copy->begun)
+		return fail(EXIT_ERROR, "%s is a copy in a pool, which frees its copies by itself. 'raftblk "
+			    "delete POOL/NAME' ends a volume, 'raftblk balance POOL --drain NODE' empties a "
+			    "machine, and 'raftblk wipe %s' removes all of the pool from this one",
+			    copy->path, root->path);
+	ret = a->opt[OPT_YES] ? EXIT_OK : device_confirm_loss(dev, confirm_name);
+	if (ret)
+		return ret;
+	device_close(dev);
+	return stock_remove(copy);
+}

@@ -1,0 +1,257 @@
+// SPDX-License-Identifier: GPL-2.0
+/*
+ * A root becomes a new pool in this order: RESCUE_TAG, a new identity, the tags of thin pool and
+ * root, each copy, the old attachments, and the old records.  Then RESCUE_TAG comes off.  The old
+ * records are freed through the running root, so no entry of its log can bring them back.
+ */
+#include <inttypes.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "../lib/clock.h"
+#include "../lib/error.h"
+#include "../lib/random.h"
+#include "../lib/size.h"
+#include "../lib/text.h"
+#include "devices.h"
+#include "orders.h"
+#include "rescue.h"
+#include "store.h"
+
+/**
+ * struct estate - what the old pool has left
+ * @uuid: of that pool
+ * @catalog: its records, as far as this machine has them
+ */
+struct estate {
+	u8 uuid[16];
+	struct stock *stock;
+	struct catalog catalog;
+};
+
+static struct estate *estate_new(struct stock *s, const u8 *uuid)
+{
+	struct estate *e = calloc(1, sizeof(*e));
+
+	if (!e)
+		abort();
+	e->stock = s;
+	memcpy(e->uuid, uuid, sizeof(e->uuid));
+	return e;
+}
+
+static void estate_add(struct estate *e, const void *bytes)
+{
+	record_decode(&e->catalog.record[e->catalog.nr++], e->uuid, bytes);
+}
+
+static bool is_old_copy(const struct estate *e, const struct stock_lv *lv)
+{
+	return lv->kind == STOCK_COPY && !memcmp(lv->pool, e->uuid, sizeof(e->uuid));
+}
+
+static bool is_deleted(const struct estate *e, const struct stock_lv *lv)
+{
+	const struct pool_volume *v = catalog_volume(&e->catalog, lv->uuid);
+
+	return v && v->state == VOLUME_DELETED && !lv->begun;
+}
+
+/* ---- before ---- */
+
+static void show_copy(const struct estate *e, const struct stock_lv *lv, bool force)
+{
+	char size[16], time[TIME_TEXT];
+	const char *flaw;
+	struct find *f = NULL;
+
+	if (is_deleted(e, lv) || rescue_examine(lv, &f)) {
+		printf("  - %s: LEFT OUT, because %s\n", lv->path,
+		       f ? "it cannot be used" : "its volume was deleted");
+		rescue_forget(f);
+		return;
+	}
+	flaw = rescue_flaw(lv, f);
+	printf("  - %s (%s) on %s: term %" PRIu64 ", entry %" PRIu64 "; last contact %s\n",
+	       f->super.name, format_size(f->sectors * 512, size), lv->path, f->term, f->last,
+	       f->ckpt.heard_at ? format_time(f->ckpt.heard_at, time) : "unknown");
+	if (flaw)
+		printf("    %s, because %s\n", force ? "DOUBTFUL" : "LEFT OUT without --force", flaw);
+	else if (find_who_had_more(f))
+		puts("    ANOTHER COPY WAS NEWER");
+	if (raftblk_lost_count(&f->ckpt.lost))
+		printf("    %" PRIu64 " blocks of 4 KiB are missing\n", raftblk_lost_count(&f->ckpt.lost));
+	rescue_forget(f);
+}
+
+static bool has_copy(const struct estate *e, const struct pool_volume *v)
+{
+	stock_for_each(lv, e->stock)
+		if (is_old_copy(e, lv) && !memcmp(lv->uuid, v->uuid, sizeof(v->uuid)))
+			return true;
+	return false;
+}
+
+/* @now: NULL, or the new catalog.  The hosts are not known any more, only their node ids. */
+static u32 show_absent(const struct estate *e, const struct catalog *now)
+{
+	u32 nr = 0;
+
+	catalog_for_each(r, &e->catalog, RECORD_VOLUME) {
+		const struct pool_volume *v = &r->volume;
+		char nodes[200] = "";
+
+		if (v->state != VOLUME_READY || has_copy(e, v) ||
+		    (now && catalog_named(now, v->name)))
+			continue;
+		if (!nr++)
+			puts("Volumes without a copy on this machine:");
+		volume_for_each_place(place, v)
+			if (place->seen != SEEN_ABSENT)
+				text_add(nodes, sizeof(nodes), "%s node %u", nodes[0] ? "," : " on",
+					 place->machine);
+		printf("  - %s%s\n", v->name, nodes);
+	}
+	return nr;
+}
+
+/* The data area may lack the newest records, which are in the log.  That will do for a preview. */
+static void read_records(struct estate *e, const struct device *dev, const struct raftblk_super *s)
+{
+	static _Alignas(4096) u8 bytes[CATALOG_RECORDS][RECORD_BYTES];
+
+	if (device_read(dev, s->data_start * 512, bytes, sizeof(bytes)))
+		return;
+	for (u32 i = 0; i < CATALOG_RECORDS; i++)
+		estate_add(e, bytes[i]);
+}
+
+int rescue_root_show(struct stock *s, const struct device *dev, const struct find *f, bool force)
+{
+	const struct stock_lv *thin = stock_of_pool(s, STOCK_THIN, f->super.uuid);
+	struct estate *e = estate_new(s, f->super.uuid);
+	int ret = thin ? stock_activate(s, thin) : EXIT_OK;
+	u32 nr = 0;
+
+	read_records(e, dev, &f->super);
+	stock_for_each(lv, s) {
+		if (!is_old_copy(e, lv))
+			continue;
+		if (!nr++)
+			puts("Copies on this machine:");
+		show_copy(e, lv, force);
+	}
+	if (!ret && !nr)
+		puts("This machine has no copies.");
+	if (!ret)
+		show_absent(e, NULL);
+	free(e);
+	return ret;
+}
+
+int rescue_root_begin(const struct stock_lv *root, const struct device *dev, struct find *f)
+{
+	u8 uuid[16];
+
+	random_uuid(uuid);
+	memcpy(f->super.pool, uuid, sizeof(uuid));
+	return stock_begin(root) ?: make_new_as(dev, f, uuid, 0);
+}
+
+/* ---- afterwards ---- */
+
+static int take_copy(struct pool *p, const struct stock_lv *lv, bool force)
+{
+	struct find *f;
+	int ret = rescue_examine(lv, &f);
+	const char *name = f->super.name, *flaw = ret || force ? NULL : rescue_flaw(lv, f);
+
+	if (flaw)
+		ret = fail(EXIT_ERROR, "%s/%s is left out, because %s. If no machine has a better copy, "
+			   "run 'raftblk rescue %s --force'", p->name, name, flaw, lv->path);
+	ret = ret ?: rescue_check_name(p, lv, f, name) ?: rescue_copy(p, lv, name);
+	if (!ret)
+		printf("volume '%s/%s' goes on with this machine's copy\n", p->name, name);
+	fflush(stdout);
+	rescue_forget(f);
+	return ret;
+}
+
+static int end_attachment(const struct nl_borrowed *attached, void *pool)
+{
+	printf("%s/%s is no longer attached here\n", (char *)pool, attached->name);
+	return devices_remove(attached->name);
+}
+
+/* The setting is stored first, so an interruption cannot lose it. */
+static int enter_setting(struct pool *p, void *arg)
+{
+	const struct estate *e = arg;
+
+	if (catalog_count(&e->catalog, RECORD_SETTINGS))
+		order_replace_after(p->catalog, catalog_replace_after(&e->catalog));
+	return EXIT_OK;
+}
+
+static int free_old_records(struct pool *p, void *arg)
+{
+	(void)arg;
+	catalog_for_each(r, p->catalog, RECORD_DAMAGED)
+		r->kind = RECORD_FREE;
+	return EXIT_OK;
+}
+
+static int take_copies(struct pool *p, struct estate *e, bool force, u32 *left)
+{
+	for (u32 i = 0; i < p->catalog->nr; i++)
+		estate_add(e, p->catalog->record[i].stored);
+	stock_for_each(lv, e->stock) {
+		if (!is_old_copy(e, lv))
+			continue;
+		if (is_deleted(e, lv))
+			printf("%s is of a deleted volume; 'raftblk wipe %s' frees it\n", lv->path, lv->path);
+		else
+			*left += !!take_copy(p, lv, force);
+	}
+	if (show_absent(e, p->catalog))
+		printf("To bring one in, run this on a machine that has a copy:\n"
+		       "    raftblk wipe /dev/VG/%s-root --keep-copies\n"
+		       "    raftblk join HOST --vg VG --addr ADDR\n"
+		       "    raftblk rescue /dev/VG/COPY\n", p->name);
+	return devices_each(e->uuid, end_attachment, p->name) ?:
+	       store_change(p, enter_setting, e) ?: store_change(p, free_old_records, NULL);
+}
+
+/* The root comes last.  Until then tend does not find the volume group, and makes no thin pool. */
+static int take_over(struct pool *p, struct stock *s, const struct stock_lv *root)
+{
+	const struct stock_lv *thin = stock_of_pool(s, STOCK_THIN, root->uuid) ?:
+				      stock_of_pool(s, STOCK_THIN, p->uuid);
+
+	return (thin ? stock_give(thin, p->uuid) : EXIT_OK) ?: stock_give(root, p->uuid) ?:
+	       thin ? stock_activate(s, thin) : EXIT_OK;
+}
+
+int rescue_root_finish(struct pool *p, bool force, u32 *left)
+{
+	const struct stock_lv *root;
+	struct stock s = { 0 };
+	struct estate *e;
+	int ret;
+
+	pool_lock(p, POOL_LOCK_FOREVER);
+	ret = stock_read(&s);
+	root = stock_at(&s, STOCK_ROOT, p->root->path);
+	if (root && root->begun) {
+		struct stock_lv kept = *root;
+
+		e = estate_new(&s, kept.uuid);
+		ret = take_over(p, &s, &kept) ?: store_read(p) ?: take_copies(p, e, force, left) ?:
+		      stock_end_root(kept.path, kept.uuid);
+		free(e);
+	}
+	pool_unlock(p);
+	stock_free(&s);
+	return ret;
+}
