@@ -97,3 +97,23 @@ REPLICA_TEST(pool_fence_any, "a pool's volume fences a client that has left, or 
 	check(!fence(CLIENT(2)) && raftblk_user_is_banned(&W2->rep, CLIENT(2)));
 	check(!fence(CLIENT(3)) && raftblk_user_is_banned(&W2->rep, CLIENT(3)));
 }
+
+REPLICA_TEST(pool_machine_left, "a copy serves nobody once its machine has left the pool")
+{
+	static struct raftblk_open open;
+	struct raftblk_roster gone;
+	struct raftblk_req *req;
+
+	start_volume();
+	open_now(W1, &open);
+	pass(200);
+	check(is_writer(W1));
+	W1->cut = true;
+	req = submit(W1, RAFTBLK_OP_WRITE, 0, 8, 1);
+	gone = W1->rep.ini.roster;
+	gone.stale = gone.removed = true;
+	raftblk_replica_follow_root(&W1->rep, now, &gone);
+	world_run(W1);
+	ended(req, -EIO);
+	check(read_byte(W1, 0) == -1 && !W1->rep.ini.removed);
+}
