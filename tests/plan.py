@@ -108,7 +108,9 @@ CI = Suite(
      *GUARDS,
      Step('labels', 'tests/tool/run labels.sh', 11, 'behaviour'),
      sim('ambush', 'ambush SEEDS=60', 17),
-     sim('shards', 'shards SEEDS=100', 12)],
+     sim('shards', 'shards SEEDS=100', 12),
+     sim('pool', 'pool SEEDS=100', 11),
+     make('tend', 'tend', f'JOBS={JOBS} run planted', 60)],
     leaves='most scenarios, upgrades, other kernels and long simulations to `make test-all`',
     budget=2400)
 
@@ -156,4 +158,6 @@ ALL = Suite([
     sim('shards-measure', 'shards-measure'),
     sim('sim-asan', 'asan SEEDS=500'),
     *in_parts('sim', 'run', 20000),
-    *in_parts('sim-shards', 'shards', 10000)])
+    *in_parts('sim-shards', 'shards', 10000),
+    *in_parts('sim-pool', 'pool', 20000),
+    make('tend', 'tend', f'JOBS={JOBS} run planted SEEDS=20000')])

@@ -124,7 +124,7 @@ int member_up_copy(struct nl *nl, const char *path, u32 shard)
 int member_up(struct nl *nl, const char *path, char *name, u32 *minor)
 {
 	struct nl_disks disks = { 0 };
-	struct nl_volume *reply __put = NULL;
+	struct nl_volume *reply __put = NULL, *vol __put = NULL;
 	int ret = send_up(nl, path, &disks, &reply);
 
 	if (ret)
@@ -132,9 +132,12 @@ int member_up(struct nl *nl, const char *path, char *name, u32 *minor)
 	*minor = reply->minor;
 	if (name)
 		snprintf(name, 32, "%s", reply->name);
-	if (!member_is_pool(nl, reply->name))
+	vol = volume_or_empty(nl, reply->name);
+	if (!vol->is_pool)
 		member_await_device(reply->name, *minor);
 	systemd_follow(disks.path, true);
+	if (vol->shards)
+		systemd_start_tend(reply->name);
 	service_restart(reply->name);
 	return EXIT_OK;
 }

@@ -426,6 +426,9 @@ static int down_with_units(struct nl *nl, struct nl_volume *vol, const struct ar
 {
 	int ret;
 
+	/* This ends I/O that hangs.  tend brings the device back. */
+	if (vol->has.pool && a->opt[OPT_FORCE])
+		return down_device(nl, vol, a);
 	if (vol->has.pool)
 		return fail(EXIT_ERROR, "%s is a volume in a pool. 'raftblk detach %s/%s' removes its device, "
 			    "and 'raftblk down %s' takes the whole pool down on this machine", vol->name,

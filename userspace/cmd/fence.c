@@ -3,9 +3,11 @@
 #include <stdio.h>
 
 #include "../cluster/access.h"
+#include "../cluster/ask.h"
 #include "../lib/address.h"
 #include "../lib/error.h"
 #include "../module/nl.h"
+#include "../module/pooled.h"
 #include "../module/volume.h"
 #include "args.h"
 #include "parse.h"
@@ -15,6 +17,7 @@
  * struct target - the machine that is meant
  * @id: its node id.  In a pool, the one under which it works without a copy
  * @member: in a pool: the node id of its copy, or 0
+ * @former: that of an earlier copy which is still a member, or 0
  * @is_self: this machine's copy asks, so that has to be fenced last
  */
 struct target {
@@ -22,6 +25,7 @@ struct target {
 	const char *name;
 	u32 id;
 	u32 member;
+	u32 former;
 	bool is_self;
 };
 
@@ -36,7 +40,8 @@ static void tell(const struct target *t, const char *what)
 static int fence(const struct target *t)
 {
 	u32 first = t->is_self ? t->id : t->member, last = t->is_self ? t->member : t->id;
-	int ret = (first ? access_fence(t->nl, t->name, first) : EXIT_OK) ?:
+	int ret = (t->former ? access_fence(t->nl, t->name, t->former) : EXIT_OK) ?:
+		  (first ? access_fence(t->nl, t->name, first) : EXIT_OK) ?:
 		  access_fence(t->nl, t->name, last);
 
 	if (!ret)
@@ -66,6 +71,27 @@ static int unfence(const struct target *t)
 	return ret;
 }
 
+/* Only the leader knows for sure which copies the machine has. */
+static int find_copies(struct nl_volume *vol, u32 machine, struct target *t)
+{
+	struct raftblk_config config;
+	char group[POOLED_NAME];
+	u8 uuid[16];
+	int err;
+
+	member_parse_hex(vol->uuid, uuid, sizeof(uuid));
+	err = ask_members_of(t->nl, pooled_group(vol->pool, uuid, group), &config);
+	if (err)
+		return fail(code_of(-err), "%s: %s", t->name, t->nl->error);
+	for (u32 i = 0; i < config.nr; i++)
+		if (config.member[i].machine == machine) {
+			t->former = t->member;
+			t->member = config.member[i].id;
+		}
+	t->is_self = t->member == vol->node_id;
+	return EXIT_OK;
+}
+
 /* A name is looked up in the pool, because the machine need not have a copy. */
 static int find_in_pool(struct nl_volume *vol, const char *text, struct target *t)
 {
@@ -81,9 +107,7 @@ static int find_in_pool(struct nl_volume *vol, const char *text, struct target *
 	if (!machine)
 		return EXIT_OK;
 	t->id = RAFTBLK_MACHINE_IDS + machine;
-	t->member = or_zero(list_find(vol->members, machine, machine), id);
-	t->is_self = t->member == vol->node_id;
-	return EXIT_OK;
+	return find_copies(vol, machine, t);
 }
 
 static int find_target(const char *text, struct target *t)

@@ -99,25 +99,33 @@ static int name_at(const struct args *a)
 	return name && at < a->nr_pos ? at : -1;
 }
 
+static bool lists_members(const struct args *a)
+{
+	return !strcmp(a->verb->name, "member") && !strcmp(a->pos[0], "list");
+}
+
 static int follow_pool(struct nl *nl, struct args *a, int at)
 {
 	char pool[RAFTBLK_NAME_LEN];
 	const char *given = a->pos[at], *name = pooled_split(given, pool);
 	bool pooled = name && member_is_pool(nl, pool);
-	struct nl_volume *vol __put = volume_or_empty(nl, pooled ? name : given);
-	enum verb_pools how = a->verb->pools;
+	struct nl_volume *vol __put = pooled ? pooled_find(nl, pool, name, false) :
+					       volume_or_empty(nl, given);
+	enum verb_pools how = lists_members(a) ? POOLS_AS_PLAIN : a->verb->pools;
 
 	if (how == POOLS_ROOT_ONLY && (pooled || vol->has.pool))
 		return fail(EXIT_USAGE, "'%s' is a volume in a pool, and this command is for the pool as a "
 			    "whole; name it as '%s'", given, pooled ? pool : vol->pool);
-	if (how == POOLS_VOLUMES_ONLY && vol->is_pool)
+	if (how == POOLS_VOLUMES_ONLY && !pooled && vol->is_pool)
 		return fail(EXIT_USAGE, "'%s' is a pool; name one of its volumes, as in '%s/NAME'", given,
 			    vol->name);
-	if (pooled && (!vol->has.pool || strcmp(vol->pool, pool)))
+	if (pooled && !vol)
 		return fail(EXIT_ERROR, "%s is not up on this machine; run 'raftblk attach %s' first. "
 			    "'raftblk status %s' lists the volumes", given, given, pool);
-	if (pooled)
+	if (pooled) {
 		a->pos[at] = name;
+		nl_pin_name(name, vol->minor);
+	}
 	return EXIT_OK;
 }
 

@@ -155,6 +155,18 @@ int pool_balance(struct pool *p, const char *volume, const struct args *a, void 
 
 /* ---- member remove, client remove ---- */
 
+static int refuse_if_attached(struct pool *p, u32 machine)
+{
+	char host[ADDRESS_HOST];
+
+	catalog_for_each(r, p->catalog, RECORD_VOLUME)
+		if (volume_has_user(&r->volume, machine) && sight_hears(p->sight, machine))
+			return fail(EXIT_ERROR, "%s has attached %s/%s; first run 'raftblk detach %s/%s' there",
+				    pool_host(p, machine, host), p->name, r->volume.name, p->name,
+				    r->volume.name);
+	return EXIT_OK;
+}
+
 /* It is drained in the same change, so that it gets no copy before it has left. */
 static int enter_removal(struct pool *p, void *arg)
 {
@@ -168,23 +180,33 @@ static int enter_removal(struct pool *p, void *arg)
 		return fail(EXIT_ERROR, "%s has not freed all its old copies yet; try again in a moment. If "
 			    "its tend or its LVM does not work, first switch that machine off", host);
 	if (!nr)
-		return enter_drain(p, &(struct drain){ machine, true });
+		return refuse_if_attached(p, machine) ?:
+		       enter_drain(p, &(struct drain){ machine, true });
 	return fail(EXIT_ERROR, "%s has %u cop%s, such as that of %s/%s; first run 'raftblk balance %s "
 		    "--drain %s', also if the machine is dead", host, nr, nr == 1 ? "y" : "ies", p->name,
 		    v->name, p->name, host);
 }
 
-/* The leader of a volume may be on a machine that does not hear of the removal in time. */
-static void shut_out(struct pool *p, u32 user)
+/*
+ * The leader of a volume may be on a machine that does not hear of the removal in time.  A machine
+ * that the pool does not hear may still write.  A client is cut off in any case.
+ */
+static int shut_out(struct pool *p, const struct pool_volume *v, u32 user)
 {
+	int err = pool_fence(p, v, user, !raftblk_is_client(user));
 	char host[ADDRESS_HOST];
 
-	catalog_for_each(r, p->catalog, RECORD_VOLUME)
-		if (r->volume.state == VOLUME_READY && volume_has_user(&r->volume, user) &&
-		    pool_fence(p, &r->volume, user, false))
-			fprintf(stderr, "%s could not be fenced in %s/%s: %s. It is shut out there when the "
-				"machines with the copies hear of its removal.\n", pool_host(p, user, host),
-				p->name, r->volume.name, p->nl->error);
+	pool_host(p, user, host);
+	if (err == -ETXTBSY || err == -EBUSY)
+		return fail(EXIT_ERROR, "%s/%s is in use on %s, although that does not answer the pool. Stop "
+			    "it there, or run 'raftblk fence %s/%s %s'", p->name, v->name, host, p->name,
+			    v->name, host);
+	if (err)
+		fprintf(stderr, "%s could not be fenced in %s/%s: %s. It is shut out there when the machines "
+			"with the copies hear of its removal.\n", host, p->name, v->name, p->nl->error);
+	else
+		fprintf(stderr, "%s has attached %s/%s, and is fenced there\n", host, p->name, v->name);
+	return EXIT_OK;
 }
 
 int pool_prepare_removal(struct nl *nl, const char *name, u32 id)
@@ -195,8 +217,9 @@ int pool_prepare_removal(struct nl *nl, const char *name, u32 id)
 	if (!ret)
 		ret = sight_machine(p.sight, id) ? store_change(&p, enter_removal, &id) :
 						   store_read(&p);
-	if (!ret)
-		shut_out(&p, id);
+	catalog_for_each(r, p.catalog, RECORD_VOLUME)
+		if (!ret && r->volume.state == VOLUME_READY && volume_has_user(&r->volume, id))
+			ret = shut_out(&p, &r->volume, id);
 	pool_close(&p);
 	return ret;
 }

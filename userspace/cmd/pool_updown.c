@@ -1,17 +1,23 @@
 // SPDX-License-Identifier: GPL-2.0
 /* up and down for a pool: all its copies and devices on this machine come and go with the root. */
+#include <stdio.h>
 #include <stdlib.h>
+#include <string.h>
 #include <unistd.h>
 
 #include "../lib/error.h"
 #include "../lib/systemd.h"
 #include "../lib/terminal.h"
+#include "../lib/text.h"
 #include "../module/volume.h"
+#include "../pool/devices.h"
 #include "../pool/tend.h"
 #include "down.h"
 #include "pools.h"
 
-#define LOCK_MS	60000	/* tend may hang on a disk, and must not block a shutdown */
+#define LOCK_MS		60000	/* tend may hang on a disk, and must not block a shutdown */
+#define SHORT_LOCK_MS	5000
+#define ROUNDS		4
 
 /* systemd has to take the pool down later even if a copy is missing, so its unit must not fail. */
 int pool_up(struct nl *nl, const char *name)
@@ -27,13 +33,53 @@ int pool_up(struct nl *nl, const char *name)
 	return unit && atoi(unit) == getpid() ? EXIT_OK : ret;
 }
 
+bool pooled_is_attached(const char *name)
+{
+	struct nl_borrowed attached;
+	u8 pool[16];
+
+	return !name_problem(name) && devices_find(name, &attached, pool);
+}
+
+int pooled_up(struct nl *nl, const char *name)
+{
+	struct nl_volume *all __put = NULL, *vol __put = NULL;
+	struct nl_borrowed attached;
+	u8 pool[16], uuid[16];
+	int ret = nl_show(nl, NULL, &all);
+
+	if (ret || !devices_find(name, &attached, pool))
+		return EXIT_ERROR;
+	list_for_each(root, all) {
+		if (!root->is_pool || member_parse_hex(root->uuid, uuid, sizeof(uuid)) ||
+		    memcmp(uuid, pool, sizeof(pool)))
+			continue;
+		/* The pool's other volumes do not count. */
+		pool_up(nl, root->name);
+		ret = nl_show(nl, name, &vol);
+		if (!ret)
+			printf("volume '%s/%s' is up\n", root->name, name);
+		return ret;
+	}
+	return fail(EXIT_ERROR, "%s is a volume of a pool that is not up; run 'raftblk up'", name);
+}
+
+/* A device that went down and came back would be mounted again by udev. */
+static struct nl_volume *find_written(const struct pool *p)
+{
+	list_for_each(vol, p->up)
+		if (pool_has(p, vol) && vol->openers)
+			return vol;
+	return NULL;
+}
+
 static int down_volumes(struct pool *p, const struct args *a, bool bare, u32 *done)
 {
-	u32 all = 0;
+	u32 all = *done;
 	int ret = EXIT_OK;
 
 	list_for_each(vol, p->up)
-		all += pool_has(p, vol);
+		all += pool_has(p, vol) && (vol->bare || !bare);
 	list_for_each(vol, p->up) {
 		if (ret || !pool_has(p, vol) || vol->bare != bare)
 			continue;
@@ -45,20 +91,36 @@ static int down_volumes(struct pool *p, const struct args *a, bool bare, u32 *do
 	return ret;
 }
 
-/* Those with a device come first, because they are the likeliest to refuse. */
+/* Those that are likeliest to refuse come first. */
+static int down_all(struct pool *p, const struct args *a, u32 *done)
+{
+	int ret = pool_look_at_volumes(p);
+	struct nl_volume *written = ret ? NULL : find_written(p);
+
+	if (written) {
+		ret = down_volume(p->nl, written, a);
+		*done += !ret;
+		ret = ret ?: pool_look_at_volumes(p);
+	}
+	return ret ?: down_volumes(p, a, false, done) ?: down_volumes(p, a, true, done);
+}
+
 int pool_down(struct nl *nl, const char *name, const struct args *a)
 {
+	bool force = a->opt[OPT_FORCE], locked = false;
+	u32 done = 0, before = 1;
 	struct pool p;
 	int ret = pool_open(&p, nl, name);
-	u32 done = 0;
 
-	if (!ret) {
-		pool_lock(&p, a->opt[OPT_FORCE] ? 0 : LOCK_MS);
-		ret = pool_look_at_volumes(&p) ?: down_volumes(&p, a, false, &done) ?:
-		      down_volumes(&p, a, true, &done) ?: down_volume(nl, p.root, a);
+	/* tend may hang in a volume that goes down, and then start others again. */
+	for (u32 round = 0; !ret && !locked && done != before && round < ROUNDS; round++) {
+		before = done;
+		locked = pool_lock(&p, force || round ? SHORT_LOCK_MS : LOCK_MS);
+		ret = down_all(&p, a, &done);
 	}
+	ret = ret ?: down_volume(nl, p.root, a);
 	/* A refusal leaves all as it was. */
-	if (ret && done)
+	if (ret && done && !force)
 		pool_start(&p);
 	pool_close(&p);
 	return ret;

@@ -57,6 +57,9 @@ pool_verb pooled_attach, pooled_detach;
 /* pool_updown.c.  The root of the pool @name is up. */
 int pool_up(struct nl *nl, const char *name);
 int pool_down(struct nl *nl, const char *name, const struct args *a);
+/* A volume that is attached here comes up with its pool. */
+bool pooled_is_attached(const char *name);
+int pooled_up(struct nl *nl, const char *name);
 
 /* pool_machine.c */
 pool_verb pool_balance;

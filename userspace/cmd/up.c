@@ -569,6 +569,8 @@ static int run_up(const struct args *a)
 		return ret;
 	if (which && is_device(which)) {
 		ret = bring_up(&nl, which, a);
+	} else if (which && pooled_is_attached(which)) {
+		ret = pooled_up(&nl, which);
 	} else if (which && a->opt[OPT_FORCE] && !a->opt[OPT_ADDR] && ticket_is_foreign(which)) {
 		ret = attached_take_over(which, a->opt[OPT_YES]) ?: attached_up(&nl, which);
 	} else if (which && ticket_exists(which) && !a->opt[OPT_ADDR] && !a->opt[OPT_FORCE]) {

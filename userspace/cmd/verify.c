@@ -173,10 +173,10 @@ static bool waits(const struct args *a)
 	return !a->opt[OPT_STOP] && !a->opt[OPT_NO_WAIT];
 }
 
-static int verify_members(struct nl *nl, const struct args *a, u32 rewrite)
+int verify_members(struct nl *nl, const struct args *a, const char *which, u32 rewrite)
 {
-	int err = a->opt[OPT_STOP] ? nl_verify_stop(nl, a->pos[0]) :
-		  nl_verify(nl, a->pos[0], a->opt[OPT_REPAIR], rewrite);
+	int err = a->opt[OPT_STOP] ? nl_verify_stop(nl, which) :
+		  nl_verify(nl, which, a->opt[OPT_REPAIR], rewrite);
 	struct nl_volume *vol __put = NULL;
 
 	if (err && (err != -EREMOTE || !a->opt[OPT_IF_LEADER]))
@@ -188,7 +188,7 @@ static int verify_members(struct nl *nl, const struct args *a, u32 rewrite)
 		       rewrite);
 	if (err || !waits(a))
 		return EXIT_OK;
-	vol = verify_await(nl, a->pos[0], 0, 0);
+	vol = verify_await(nl, which, 0, 0);
 	if (!vol)
 		return EXIT_ERROR;
 	return verify_report(&vol->verify, a->opt[OPT_JSON] ? spec_json(&vol->verify) : NULL);
@@ -212,6 +212,7 @@ static int run_verify(const struct args *a)
 		ret = nl_open(&nl, false);
 	if (ret)
 		return ret;
+	verify_prefer_copy(&nl, a->pos[0]);
 	ret = member_own_volume(&nl, a->pos[0], &vol);
 	if (!ret && rewrite && !a->opt[OPT_YES])
 		ret = confirm_rewrite(vol, rewrite);
@@ -219,7 +220,8 @@ static int run_verify(const struct args *a)
 		catch_signals();
 	if (!ret)
 		ret = vol->has.shards ? verify_shards(&nl, a, vol, rewrite) :
-					verify_members(&nl, a, rewrite);
+		      vol->is_pool && !rewrite ? verify_pool(&nl, a, vol->name) :
+		      verify_members(&nl, a, a->pos[0], rewrite);
 	nl_close(&nl);
 	return ret;
 }
@@ -272,6 +274,9 @@ const struct verb verify_verb = {
 	"Those do not count for the exit code. It hands leadership back afterwards. Offsets\n"
 	"and node ids are those of the volume.\n"
 	"With --if-leader it takes only the shards that it leads already.\n"
+	"\n"
+	"For a pool, run this on each machine. It compares the volumes that this machine\n"
+	"leads, one after the other. --rewrite is then about the pool's catalog alone.\n"
 	"\n"
 	"To run --repair --if-leader every month, run this on every member:\n"
 	"\n"

@@ -188,6 +188,15 @@ struct nlmsghdr *nl_request(struct nl *nl, u8 cmd)
 	return request(nl, nl->family, cmd, NLM_F_ACK);
 }
 
+static const char *pinned_name;
+static u32 pinned_minor;
+
+void nl_pin_name(const char *name, u32 minor)
+{
+	pinned_name = name;
+	pinned_minor = minor;
+}
+
 void nl_put_volume(struct nlmsghdr *nlh, const char *which)
 {
 	static const char by_name[] = "/dev/raftblk/";
@@ -205,6 +214,8 @@ void nl_put_volume(struct nlmsghdr *nlh, const char *which)
 		number = which + 12;
 	if (number && isdigit((unsigned char)*number))
 		mnl_attr_put_u32(nlh, RAFTBLK_A_VOLUME_MINOR, strtoul(number, NULL, 10));
+	else if (pinned_name && !strcmp(which, pinned_name))
+		mnl_attr_put_u32(nlh, RAFTBLK_A_VOLUME_MINOR, pinned_minor);
 	else
 		mnl_attr_put_strz(nlh, RAFTBLK_A_VOLUME_NAME, which);
 }

@@ -57,6 +57,9 @@ int nl_get(struct nl *nl, const char *which, struct nl_volume **volumes);
 /* The list of nl_get() leaves out copies in a pool that have no device.  This one has them. */
 int nl_get_all(struct nl *nl, struct nl_volume **volumes);
 
+/* Let @name stand for this volume from now on.  The module finds no bare copy by its name. */
+void nl_pin_name(const char *name, u32 minor);
+
 /* nl_get(), but errors are printed.  Return EXIT_OK or an exit code. */
 int nl_show(struct nl *nl, const char *which, struct nl_volume **volumes);
 

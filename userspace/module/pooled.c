@@ -33,6 +33,18 @@ const char *pooled_complete(const char *text, char name[POOLED_NAME])
 	return name;
 }
 
+struct nl_volume *pooled_find(struct nl *nl, const char *pool, const char *name, bool copy)
+{
+	struct nl_volume *all __put = NULL, *found = NULL;
+
+	nl_get_all(nl, &all);
+	list_for_each(vol, all)
+		if (vol->has.pool && !strcmp(vol->pool, pool) && !strcmp(vol->name, name) &&
+		    (!found || vol->bare == copy))
+			found = vol;
+	return found ? spec_get(found) : NULL;
+}
+
 char *pooled_group(const char *pool, const u8 *uuid, char group[POOLED_NAME])
 {
 	char text[37];

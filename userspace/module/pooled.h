@@ -7,7 +7,7 @@
 #define RAFTBLK_TOOL_POOLED_H
 
 #include "../../kernel/uapi/raftblk_disk.h"
-#include "../../kernel/core/base/port.h"
+#include "nl.h"
 
 #define POOLED_NAME	(RAFTBLK_NAME_LEN + 40)
 
@@ -16,6 +16,12 @@ const char *pooled_split(const char *text, char pool[RAFTBLK_NAME_LEN]);
 
 /* If @text names a volume of a pool that is up here, return "POOL/NAME" in @name; else @text. */
 const char *pooled_complete(const char *text, char name[POOLED_NAME]);
+
+/*
+ * What is up of the volume @name, or NULL.  A machine may have a device, and apart from it a copy
+ * that came later.  @copy says which of them is wanted then.
+ */
+struct nl_volume *pooled_find(struct nl *nl, const char *pool, const char *name, bool copy);
 
 /* Write "POOL/UUID" to @group, and return that. */
 char *pooled_group(const char *pool, const u8 *uuid, char group[POOLED_NAME]);

@@ -188,6 +188,18 @@ static int inherit(const struct stock *s, const struct stock_lv *thin, const u8 
 		    root->path, root->path);
 }
 
+/* A join that fails removes what has the pool's tag, so nothing may have had that before. */
+static int check_none_elsewhere(const struct stock *s, const u8 *pool, const char *thin)
+{
+	stock_for_each(l, s)
+		if (!memcmp(l->pool, pool, sizeof(l->pool)) && strcmp(l->path, thin) &&
+		    strcmp(l->thin, thin))
+			return fail(EXIT_ERROR, "%s belongs to this pool already. If this machine is one of "
+				    "its machines, run 'raftblk up'; else give the volume group of that one",
+				    l->path);
+	return EXIT_OK;
+}
+
 int stock_inherit(const char *group, const char *name, const u8 *pool, bool *inherited)
 {
 	char lv_name[LVM_NAME], path[2 * LVM_NAME + 8];
@@ -199,6 +211,7 @@ int stock_inherit(const char *group, const char *name, const u8 *pool, bool *inh
 	snprintf(path, sizeof(path), "/dev/%s/%s", group, lv_name);
 	thin = stock_at(&s, STOCK_THIN, path);
 	*inherited = thin;
+	ret = ret ?: check_none_elsewhere(&s, pool, path);
 	if (!ret && thin)
 		ret = inherit(&s, thin, pool);
 	/* LVM starts a thin pool by itself only at boot. */

@@ -276,12 +276,10 @@ struct raftblk_group *raftblk_volume_find(const char *name, u32 first, u32 last)
 	list_for_each_entry(grp, &raftblk_volumes, link) {
 		if (!test_bit(RAFTBLK_GRP_UP, &grp->flags) || grp->shard ||
 		    grp->vol->minor < first || grp->vol->minor > last ||
-		    (name && strcmp(grp->super.name, name)))
+		    (name && (raftblk_group_is_bare(grp) || strcmp(grp->super.name, name))))
 			continue;
-		if (!found || !raftblk_group_is_bare(grp))
-			found = grp;
-		if (!name || !raftblk_group_is_bare(grp))
-			break;
+		found = grp;
+		break;
 	}
 	if (found)
 		raftblk_group_get(found);

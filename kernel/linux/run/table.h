@@ -28,8 +28,8 @@ struct raftblk_group *raftblk_volume_by_uuid(const u8 *uuid);
 
 /*
  * Find a volume that is up: the one with the lowest minor number from @first to @last.  If @name
- * is not NULL, look only for this name, and prefer the volume that has the device.  Return its root
- * with a reference, or NULL.
+ * is not NULL, look only for this name, which a bare copy does not own.  Return its root with a
+ * reference, or NULL.
  */
 struct raftblk_group *raftblk_volume_find(const char *name, u32 first, u32 last);
 

@@ -352,7 +352,7 @@ class Node:
         volumes = self.raftblk(*words).get('volumes', [])
         if not volume:
             return volumes
-        return next((one for one in volumes if one['name'] == volume), None)
+        return next((one for one in volumes if one['name'] == volume.split('/')[-1]), None)
 
     # -- debug kernel --
 

@@ -92,7 +92,7 @@ def copies(node):
 
 def voters(node, name):
     """The machines whose copies vote, as a machine with a copy or the device knows them"""
-    return sorted(member['machine'] for member in node.status(name)['members']
+    return sorted(member['machine'] for member in node.status(f'{POOL}/{name}')['members']
                   if member['part'] == 'voter')
 
 

@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: GPL-2.0
 """A pool: volumes are made, used with and without a copy, enlarged and deleted."""
 
+from rblab import paths
 from rblab.oracle import Oracle
 
 import _pool
@@ -62,7 +63,22 @@ def check_as_plain(lab):
     refused(n1, f'down {POOL}', 'the device is open')
     holder.kill()
     lab.wait(lambda: not n2.raftblk('set', 'db', 'shared=no', check=False).rc, 60, 'shared=no')
-    lab.leader('db').raftblk('verify', f'{POOL}/db', timeout=120)
+    compared = ''.join(node.raftblk('verify', POOL, timeout=120).out for node in (n1, n2, n3))
+    expect('what was compared', [f'{POOL}/{name}:' in compared for name in ('db', 'one')], [True] * 2)
+    expect('the short name of a bare copy', n3.raftblk('member', 'list', 'db', check=False).rc != 0)
+    n3.raftblk('member', 'list', f'{POOL}/db')
+
+
+def check_agents(lab):
+    """What Pacemaker's agents ask for"""
+    n1, _, n3, _ = lab
+    agent = 'sh /tmp/fence_raftblk --volume=one --action='
+    n3.push(f'{paths.TOP}/userspace/dist/fence_raftblk', '/tmp/fence_raftblk')
+    n3.run(f'{agent}monitor')
+    expect('machines', n3.run(f'{agent}list').out.split(), ['n1,', 'n2,', 'n3,', 'n4,'])
+    n1.raftblk('down', 'db', '--force')
+    n1.raftblk('up', 'db', timeout=120)
+    expect('n1 has its copy again', n1.status('db')['diskless'], False)
 
 
 def run(lab):
@@ -80,6 +96,7 @@ def run(lab):
     expect('n1 reads its own disk', n1.status('db')['diskless'], False)
     check_refusals(lab)
     check_as_plain(lab)
+    check_agents(lab)
 
     lab.say('resize')
     n3.raftblk('resize', f'{POOL}/db', '+8M', timeout=300)

@@ -34,7 +34,7 @@ def says(node, name, code, *patterns, prefix=''):
     finally:
         node.lab.say(seen[0])
     subprocess.run([f'{TOP}/tests/tool/check-json', f'{TOP}/userspace/dist/status.schema.json'],
-                   input=json.dumps({'volumes': [node.status(name.split('/')[-1])]}), text=True,
+                   input=json.dumps({'volumes': [node.status(name)]}), text=True,
                    check=True)
 
 
