@@ -23,7 +23,7 @@ def refuse_pool(n1):
     n1.run('mv /usr/sbin/thin_check /tmp')
     refused(n1, make, 'install the package thin-provisioning-tools')
     n1.run('mv /tmp/thin_check /usr/sbin')
-    n1.run(f'lvm lvcreate --name other --size 100M {GROUP}')
+    n1.run(f'lvm lvcreate --activate n --zero n --name other --size 100M {GROUP}')
     refused(n1, make, 'but a pool needs at least')
     n1.run(f'lvm lvremove --yes {GROUP}/other')
     expect('logical volumes', logical_volumes(n1), {})
