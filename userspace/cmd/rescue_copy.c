@@ -213,8 +213,9 @@ static int treat(struct patient *c)
 		return ret;
 	ret = rescue_copy(p, c->lv, c->name);
 	if (!ret)
-		printf("volume '%s/%s' goes on with this machine's copy, and gets the others by itself. Check "
-		       "its\nfilesystem before you mount it, for example with 'fsck -f'.\n", p->name, c->name);
+		printf("volume '%s/%s' goes on with this machine's copy%s.\nCheck its filesystem before "
+		       "you mount it, for example with 'fsck -f'.\n", p->name, c->name,
+		       c->f->super.copies > 1 ? ", and gets the others by itself" : "");
 	return ret;
 }
 
