@@ -31,8 +31,8 @@ int pool_welcome(struct nl *nl, const char *name)
 	int ret = pool_open(&p, nl, name) ?: pool_report(&p);
 
 	if (!ret)
-		printf("pool '%s' is up: this machine is node %u of %u, with %s for copies\n", name, p.self,
-		       p.sight->nr_machines, format_size(p.sight->space.bytes, size));
+		printf("pool '%s' is up: this machine is node %u, with %s for copies\n", name, p.self,
+		       format_size(p.sight->space.bytes, size));
 	pool_close(&p);
 	if (!systemd_start_tend(name))
 		fprintf(stderr, "systemd does not run here, so keep 'raftblk tend %s' running yourself.\n",

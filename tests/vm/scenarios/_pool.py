@@ -133,6 +133,7 @@ def type_in(lab, heading, after=lambda node, command: None):
     for who, command in commands(heading, PAGE):
         lab.say(f'{who}# {command}')
         for node in lab if who == 'all' else [lab.node(int(who[1]))]:
-            said = node.run(f'{{ {command}\n}} 2>&1', timeout=600).out
+            alone = 'DM_DISABLE_UDEV=1 ' * command.startswith('lvm ')    # no udev runs here
+            said = node.run(f'{{ {alone}{command}\n}} 2>&1', timeout=600).out
             print(re.sub(r'(?m)^(?=.)', '#         ', said), end='', flush=True)
             after(node, command)

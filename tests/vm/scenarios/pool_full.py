@@ -14,8 +14,8 @@ LONG = True
 
 ONE = ('--copies', '1', '--log-size', '4M')
 THIN = f'{GROUP}-{POOL}--thin-tpool'
-FULL_SAYS = (r'^device-mapper: (thin|space map)', r'^raftblk.*: (I/O error|this member has stopped)',
-             r'^raftblk.*: .*No space', r'^Buffer I/O error on dev dm-')
+FULL_SAYS = (r'^device-mapper: (thin|space map)', r'^Buffer I/O error on dev dm-',
+             r'^raftblk.*: \w+ on /dev/mapper/\S+ failed: error (5|28); check the disk')
 
 
 def refuse_pool(n1):
