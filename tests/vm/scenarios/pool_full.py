@@ -15,6 +15,7 @@ LONG = True
 ONE = ('--copies', '1', '--log-size', '4M')
 THIN = f'{GROUP}-{POOL}--thin-tpool'
 FULL_SAYS = (r'^device-mapper: (thin|space map)', r'^Buffer I/O error on dev dm-',
+             r'^raftblk.*: this copy has stopped',
              r'^raftblk.*: \w+ on /dev/mapper/\S+ failed: error (5|28); check the disk')
 
 
