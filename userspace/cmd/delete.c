@@ -67,19 +67,12 @@ int pooled_delete(struct pool *p, const struct pool_volume *v, const u32 *fenced
 
 /* ---- those who have attached it ---- */
 
-static bool user_answers(const struct pool *p, u32 id)
-{
-	struct nl_client *client = list_find(p->root->clients, id, id);
-
-	return client ? client->connected : sight_hears(p->sight, id);
-}
-
 static int refuse_if_attached(const struct pool *p, const struct pool_volume *v)
 {
 	char host[ADDRESS_HOST];
 
 	for (u32 i = 0; i < v->nr_users; i++)
-		if (v->user[i] != p->self && user_answers(p, v->user[i]))
+		if (v->user[i] != p->self && pool_hears(p, v->user[i]))
 			return fail(EXIT_ERROR, "%s/%s is attached on %s; first run 'raftblk detach %s/%s' there",
 				    p->name, v->name, pool_host(p, v->user[i], host), p->name,
 				    v->name);

@@ -98,13 +98,6 @@ static void ask_earlier_pool(struct patient *c)
 			ask_at(c, &m->addr, address_format(&m->addr, text), true);
 }
 
-static bool user_answers(const struct pool *p, u32 id)
-{
-	struct nl_client *client = list_find(p->root->clients, id, id);
-
-	return client ? client->connected : sight_hears(p->sight, id);
-}
-
 /* The device of the old volume never becomes one of the new volume on another machine. */
 static int check_users(const struct patient *c)
 {
@@ -115,7 +108,7 @@ static int check_users(const struct patient *c)
 		if (v->user[i] == c->p->self)
 			continue;
 		pool_host(c->p, v->user[i], host);
-		if (user_answers(c->p, v->user[i]))
+		if (pool_hears(c->p, v->user[i]))
 			return fail(EXIT_ERROR, "nothing was done, because %s/%s is attached on %s; first run "
 				    "'raftblk detach %s/%s --force' there", c->p->name, v->name, host,
 				    c->p->name, v->name);

@@ -117,3 +117,10 @@ char *pool_host(const struct pool *p, u32 id, char *host)
 {
 	return member_user(p->root, id, host);
 }
+
+bool pool_hears(const struct pool *p, u32 id)
+{
+	struct nl_client *client = list_find(p->root->clients, id, id);
+
+	return client ? client->connected : sight_hears(p->sight, id);
+}

@@ -47,6 +47,9 @@ int pool_check_member(const struct pool *p);
 bool pool_lock(struct pool *p, u64 ms);
 void pool_unlock(struct pool *p);
 
+/* Does the machine or client @id answer? */
+bool pool_hears(const struct pool *p, u32 id);
+
 /* What to call the machine or client @id.  @host: ADDRESS_HOST bytes; returns it */
 char *pool_host(const struct pool *p, u32 id, char *host);
 
