@@ -42,7 +42,8 @@ def check_fence(lab, name, fenced):
     opens = f'dd if=/dev/null of={attach(fenced, name)} conv=notrunc'
     n1.raftblk('fence', f'{POOL}/{name}', fenced.name)
     expect(f'{fenced.name} opens while fenced', fenced.run(opens, check=False).rc, 1)
-    expect('its state', n1.raftblk('fence', '--status', name, fenced.name).out, 'fenced\n')
+    expect('its state', n1.raftblk('fence', '--status', f'{POOL}/{name}', fenced.name).out,
+           'fenced\n')
     n1.raftblk('unfence', f'{POOL}/{name}', fenced.name)
     fenced.run(opens)
 
