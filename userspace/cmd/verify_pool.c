@@ -3,6 +3,7 @@
 #include <stdio.h>
 
 #include "../lib/error.h"
+#include "../module/command.h"
 #include "../module/pooled.h"
 #include "../module/volume.h"
 #include "../pool/pool.h"
@@ -33,7 +34,13 @@ static int verify_group(struct pool *p, const struct args *a, struct nl_volume *
 	else
 		printf("%s/%s:\n", p->name, vol->name);
 	fflush(stdout);
-	return verify_members(p->nl, a, member_which(vol, which), 0);
+	member_which(vol, which);
+	if (list_count(vol->members) > 1 || a->opt[OPT_STOP])
+		return verify_members(p->nl, a, which, 0);
+	/* A single copy is no failure of the whole run.  The module says what it checks then. */
+	if (nl_verify(p->nl, which, false, 0))
+		puts(p->nl->error);
+	return EXIT_OK;
 }
 
 int verify_pool(struct nl *nl, const struct args *a, const char *name)
