@@ -52,7 +52,7 @@ def rescue_volume(lab):
 
 def mend_record(lab):
     n1, _, n3 = lab
-    root, old = f'/dev/raftblk{n1.status(POOL)["minor"]}', n1.status('web')['uuid']
+    root, old = f'/dev/raftblk{n1.status(POOL)["minor"]}', n1.status(f'{POOL}/web')['uuid']
     at = n1.run(f'dd if={root} bs=64K count=1 iflag=direct').raw.index(b'web\0')
     damage = f'printf X | dd of={root} bs=1 seek={at} conv=notrunc,fsync'
     lab.wait(lambda: not n1.run(damage, check=False).rc, 60, 'the catalog to be free')
