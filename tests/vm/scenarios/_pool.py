@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-2.0
-"""Pools.  Each machine's disk is one volume group, and the scenario runs tend in place of systemd."""
+"""Pools.  Each disk is one volume group, and the scenario runs tend in place of systemd."""
 
 import os
 import re

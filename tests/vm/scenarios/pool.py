@@ -55,7 +55,7 @@ def check_as_plain(lab):
         node.raftblk('lock', f'{POOL}/{name}', 'job', '--', 'true')
         check_fence(lab, name, node)
     n2.raftblk('set', f'{POOL}/db', 'cache=writeback')
-    lab.wait(lambda: client.status('db')['cache'] == 'writeback', 60, 'the client to know the cache')
+    lab.wait(lambda: client.status('db')['cache'] == 'writeback', 60, 'the client to know it')
     n2.raftblk('set', f'{POOL}/db', 'cache=writethrough', 'shared=yes')
     holder = n1.spawn(f'exec 3<>{attach(n1, "db")}; echo open; sleep 600')
     next(holder.lines(60))
@@ -65,7 +65,7 @@ def check_as_plain(lab):
     holder.kill()
     lab.wait(lambda: not n2.raftblk('set', 'db', 'shared=no', check=False).rc, 60, 'shared=no')
     compared = ''.join(node.raftblk('verify', POOL, timeout=120).out for node in (n1, n2, n3))
-    expect('what was compared', [f'{POOL}/{name}:' in compared for name in ('db', 'one')], [True] * 2)
+    expect('both were compared', f'{POOL}/db:' in compared and f'{POOL}/one:' in compared)
     expect('the short name of a bare copy', n3.raftblk('member', 'list', 'db', check=False).rc != 0)
     n3.raftblk('member', 'list', f'{POOL}/db')
 
@@ -102,8 +102,8 @@ def run(lab):
     lab.say('resize')
     n3.raftblk('resize', f'{POOL}/db', '+8M', timeout=300)
     for node in n1, client:
-        lab.wait(lambda: node.run(f'blockdev --getsize64 {attach(node, "db")}').out == f'{16 << 20}\n',
-                 60, f'{node.name} to see the size')
+        size = f'blockdev --getsize64 {attach(node, "db")}'
+        lab.wait(lambda: int(node.run(size).out) == 16 << 20, 60, f'{node.name} to see the size')
 
     lab.say('down and up')
     n1.raftblk('down', POOL, timeout=120)

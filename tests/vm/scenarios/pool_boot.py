@@ -42,7 +42,8 @@ def run(lab):
     for name in 'db', 'web', 'idle':
         _pool.create(n1, name, *_pool.SMALL, '--copies', '1')
     for name in 'db', 'web':
-        n1.run(f'raftblk attach {POOL}/{name} && mke2fs -q -t ext4 /dev/raftblk/{name}', timeout=120)
+        n1.run(f'raftblk attach {POOL}/{name} && mke2fs -q -t ext4 /dev/raftblk/{name}',
+               timeout=120)
     n1.run(f'mount /dev/raftblk/db /srv && echo one >/srv/file && echo "{FSTAB}" >>/etc/fstab')
     put_unit([n1], 'app.service', APP)
     n1.run(f'mkdir /web && raftblk service {POOL}/web --mount /web --start app', timeout=180)

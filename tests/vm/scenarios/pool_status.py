@@ -80,8 +80,9 @@ def run(lab):
 
     lab.say('one machine is away')
     n3.kill()
-    says(n1, POOL, 13, r'^tank STOPPED: one: I/O waits; the copy on n3 is away', r'^  n3 .* away for ',
-         r'^  db .* 2/3 .*n3 \(away\).* DEGRADED', r'no other machine can take its copy')
+    says(n1, POOL, 13, r'^tank STOPPED: one: I/O waits; the copy on n3 is away',
+         r'^  n3 .* away for ', r'^  db .* 2/3 .*n3 \(away\).* DEGRADED',
+         r'no other machine can take its copy')
     says(n1, 'db', 11, r'the pool replaces')
     says(client, 'db', 11, r'n3 does not answer')
     says(client, POOL, 13, r'n3 is away')
