@@ -28,8 +28,9 @@ class FakeModule:
         self.tmp = tmp
         self.tool = tree / 'build/userspace/raftblk'
         self.volume = self.spec.example('volume', self.spec.ops['get']['do']['reply']['attributes'])
-        # These would make it a client, or a volume with shards.
-        for name in ('client-name', 'holder', 'shards', 'copies', 'shard'):
+        # These would make it a client, a volume with shards, or a part of a pool.
+        for name in ('client-name', 'holder', 'shards', 'copies', 'shard', 'pool', 'is-pool',
+                     'bare'):
             self.volume.pop(name, None)
         self.volume['as-of'] = 1 << 62      # the tool asks again if the state is old
         self.volume['verify']['running'] = 0
