@@ -384,6 +384,14 @@ static bool is_cut_off(const struct node *n)
 	       (machine_of(n)->cache.on && machine_of(n)->cache.lost);
 }
 
+/* Only a writer holds a pool's copy in place.  A reader loses it, as on a plain volume. */
+static bool reads_replaced_copy(const struct op *op)
+{
+	const struct node *n = op->via;
+
+	return !op->id && node_in_pool(n) && !n->is_client && check_has_left(n->group, n->id);
+}
+
 static void check_error(const struct op *op)
 {
 	const struct node *n = op->via;
@@ -394,7 +402,8 @@ static void check_error(const struct op *op)
 	if (read_is_lost(op))
 		COUNT(reads_lost);
 	/* A read may have begun as the member was stopped. */
-	else if (sim.final && node_counts(root_of(n)) && !(n->stopping && status == -ESHUTDOWN))
+	else if (sim.final && node_counts(root_of(n)) && !reads_replaced_copy(op) &&
+		 !(n->stopping && status == -ESHUTDOWN))
 		sim_fail("node %u: a request ended with %d, and the volume is there for it",
 			 n->id, status);
 	/* a read may fail if the member was fenced or stopped */
