@@ -452,7 +452,8 @@ class Raftblk3Pooled(Raftblk3):
         self.everywhere(self.tend)
         first.raftblk('create', f'{self.pool}/{self.name}', '--size', self.sizes['size'],
                       '--log-size', self.sizes['log'], timeout=300)
-        first.raftblk('attach', f'{self.pool}/{self.name}', timeout=120)
+        for node in self.members:
+            node.raftblk('attach', f'{self.pool}/{self.name}', timeout=120)
         for _ in range(1 + parse_size(self.sizes['log']) // parse_size(self.sizes['size'])):
             first.run(f'yes | dd of={self.device()} bs=1M iflag=fullblock,count_bytes oflag=direct '
                       f'count={self.sizes["size"]}', timeout=600)

@@ -26,8 +26,8 @@
 static int check_options(const struct args *a)
 {
 	if (a->nr_pos > 1)
-		return fail(EXIT_USAGE, "'%s' names a volume in a pool, which takes no device; other volumes "
-			    "have no slash in their names", a->pos[0]);
+		return fail(EXIT_USAGE, "'%s' names a volume in a pool, which takes no device; any other "
+			    "volume's name has no slash", a->pos[0]);
 	for (const struct opt *o = a->verb->opts; o->name; o++)
 		if (a->opt[o->id] && o->id != OPT_SIZE && o->id != OPT_COPIES &&
 		    o->id != OPT_LOG_SIZE && o->id != OPT_BLOCK_SIZE && o->id != OPT_NO_WAIT)
