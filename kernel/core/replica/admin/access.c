@@ -39,16 +39,27 @@ static int owner_serves(struct raftblk_replica *rep)
 	return owner->node && raftblk_sections_notice(&rep->applied.sections, owner->token, &n);
 }
 
+/* A wish from before the newest open may have come last.  It says nothing about that open. */
+static int node_holds(struct raftblk_replica *rep, u32 id)
+{
+	const struct raftblk_writer *w = raftblk_writers_find(&rep->track.writers, id);
+	int holds = raftblk_replica_owner_holds(rep, id);
+
+	if (holds || !raftblk_writer_writes(w) || !raftblk_sender_is_heard(rep, id))
+		return holds;
+	return raftblk_sender_find(rep, id)->wish.version < w->version ? -EAGAIN : 0;
+}
+
 /* Does @id write?  In a pool, the fence of a machine would also hit its copy. */
 static int user_holds(struct raftblk_replica *rep, u32 id)
 {
 	const struct raftblk_config *c = &rep->raft.config;
-	int holds = raftblk_replica_owner_holds(rep, id);
+	int holds = node_holds(rep, id);
 	u32 i;
 
 	for (i = 0; !holds && raftblk_ini_in_pool(&rep->ini) && i < c->nr; i++)
 		if (RAFTBLK_MACHINE_IDS + c->member[i].machine == id)
-			holds = raftblk_replica_owner_holds(rep, c->member[i].id);
+			holds = node_holds(rep, c->member[i].id);
 	return holds;
 }
 
