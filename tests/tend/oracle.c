@@ -60,7 +60,7 @@ void oracle_watched(struct process *p)
 static void check_given_up(const struct process *p, u32 volume, const struct place *place)
 {
 	const struct sight_machine *m = sight_machine(p->sight, place->machine);
-	u64 since = p->node->fine_at[volume][place->machine - 1];
+	u64 bad_ms = p->sight->now - p->node->fine_at[volume][place->machine - 1];
 
 	if (is_drained(&stored, place->machine))
 		return;
@@ -71,9 +71,10 @@ static void check_given_up(const struct process *p, u32 volume, const struct pla
 		return;
 	count.given_up++;
 	if (m->away)
-		since = min(since, p->sight->now - min(p->sight->now, m->away_ms));
-	since = max(since, p->node->storm_at);
-	if (is_fine(place->seen) || p->sight->now < since + catalog_replace_after(&stored))
+		bad_ms = max(bad_ms, m->away_ms);
+	if (p->node->storm_at)
+		bad_ms = min(bad_ms, p->sight->now - p->node->storm_at);
+	if (is_fine(place->seen) || bad_ms < catalog_replace_after(&stored))
 		fail("v%u: the copy of n%u is given up too early", volume, place->machine);
 }
 
