@@ -51,7 +51,7 @@ void memory_watch(struct memory *m, const struct sight *s, const struct catalog 
 u64 memory_bad_ms(const struct memory *m, const struct sight *s, const struct pool_volume *v,
 		  const struct place *p);
 
-/* Are so many machines away that the network is the likelier cause? */
+/* Return true if many machines are away.  The network is then the likelier cause. */
 bool pool_in_storm(const struct sight *s, const struct catalog *c);
 
 /* This @kind of chore for the volume @uuid should wait.  Each pause is longer than the last. */

@@ -93,7 +93,7 @@ static bool has_copy(const struct estate *e, const struct pool_volume *v)
 	return false;
 }
 
-/* @now: NULL, or the new catalog.  The hosts are not known any more, only their node ids. */
+/* @now is the new catalog, or NULL.  Only the node ids of the old machines are known. */
 static u32 show_absent(const struct estate *e, const struct catalog *now)
 {
 	u32 nr = 0;
