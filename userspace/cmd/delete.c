@@ -92,7 +92,7 @@ static int fence_users(struct pool *p, const struct pool_volume *v, bool force)
 			fprintf(stderr, "%s has attached the volume, and is fenced until 'raftblk unfence'\n", host);
 		else if (force)
 			return EXIT_OK;
-		else if (err == -ETXTBSY || err == -EBUSY)
+		else if (err == -EBUSY)
 			return fail(EXIT_ERROR, "%s/%s is in use on %s, although that does not answer the pool. "
 				    "Stop it there, or give --force", p->name, v->name, host);
 		else

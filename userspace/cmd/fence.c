@@ -3,30 +3,25 @@
 #include <stdio.h>
 
 #include "../cluster/access.h"
-#include "../cluster/ask.h"
 #include "../lib/address.h"
 #include "../lib/error.h"
 #include "../module/nl.h"
-#include "../module/pooled.h"
 #include "../module/volume.h"
+#include "../pool/fence.h"
 #include "args.h"
 #include "parse.h"
 #include "verbs.h"
 
 /**
  * struct target - the machine that is meant
- * @id: its node id.  In a pool, the one under which it works without a copy
- * @member: in a pool: the node id of its copy, or 0
- * @former: that of an earlier copy which is still a member, or 0
- * @is_self: this machine's copy asks, so that has to be fenced last
+ * @ids: its node id.  In a pool, it may have several
+ * @self: the node id under which this machine asks
  */
 struct target {
 	struct nl *nl;
 	const char *name;
-	u32 id;
-	u32 member;
-	u32 former;
-	bool is_self;
+	struct user_ids ids;
+	u32 self;
 };
 
 static void tell(const struct target *t, const char *what)
@@ -34,16 +29,22 @@ static void tell(const struct target *t, const char *what)
 	struct nl_volume *vol __put = volume_or_empty(t->nl, t->name);
 	char host[ADDRESS_HOST];
 
-	printf("%s: %s %s\n", t->name, member_user(vol, t->member ?: t->id, host), what);
+	printf("%s: %s %s\n", t->name, member_user(vol, t->ids.id[t->ids.nr - 1], host), what);
 }
 
+/* Who is fenced can fence nobody else, so the id that asks comes last. */
 static int fence(const struct target *t)
 {
-	u32 first = t->is_self ? t->id : t->member, last = t->is_self ? t->member : t->id;
-	int ret = (t->former ? access_fence(t->nl, t->name, t->former) : EXIT_OK) ?:
-		  (first ? access_fence(t->nl, t->name, first) : EXIT_OK) ?:
-		  access_fence(t->nl, t->name, last);
+	bool has_self = false;
+	int ret = EXIT_OK;
 
+	for (u32 i = t->ids.nr; !ret && i--;)
+		if (t->ids.id[i] == t->self)
+			has_self = true;
+		else
+			ret = access_fence(t->nl, t->name, t->ids.id[i]);
+	if (!ret && has_self)
+		ret = access_fence(t->nl, t->name, t->self);
 	if (!ret)
 		tell(t, "is fenced, and can neither read nor write until 'raftblk unfence'");
 	return ret;
@@ -52,7 +53,7 @@ static int fence(const struct target *t)
 static int show_fence(const struct target *t)
 {
 	bool fenced;
-	int ret = access_is_fenced(t->nl, t->name, t->id, &fenced);
+	int ret = access_is_fenced(t->nl, t->name, t->ids.id[0], &fenced);
 
 	if (!ret)
 		puts(fenced ? "fenced" : "not fenced");
@@ -61,53 +62,38 @@ static int show_fence(const struct target *t)
 
 static int unfence(const struct target *t)
 {
-	bool was_fenced = false, was_member = false;
-	int ret = access_unfence(t->nl, t->name, t->id, &was_fenced) ?:
-		  t->member ? access_unfence(t->nl, t->name, t->member, &was_member) : EXIT_OK;
+	bool any = false, was_fenced = false;
+	int ret = EXIT_OK;
 
+	for (u32 i = 0; !ret && i < t->ids.nr; i++) {
+		ret = access_unfence(t->nl, t->name, t->ids.id[i], &was_fenced);
+		any |= was_fenced;
+	}
 	if (!ret)
-		tell(t, was_fenced || was_member ? "is no longer fenced; if it has the volume mounted or "
-		     "open for writing, it has to close it first" : "is not fenced");
+		tell(t, any ? "is no longer fenced; if it has the volume mounted or open for writing, it "
+		     "has to close it first" : "is not fenced");
 	return ret;
-}
-
-/* Only the leader knows for sure which copies the machine has. */
-static int find_copies(struct nl_volume *vol, u32 machine, struct target *t)
-{
-	struct raftblk_config config;
-	char group[POOLED_NAME];
-	u8 uuid[16];
-	int err;
-
-	member_parse_hex(vol->uuid, uuid, sizeof(uuid));
-	err = ask_members_of(t->nl, pooled_group(vol->pool, uuid, group), &config);
-	if (err)
-		return fail(code_of(-err), "%s: %s", t->name, t->nl->error);
-	for (u32 i = 0; i < config.nr; i++)
-		if (config.member[i].machine == machine) {
-			t->former = t->member;
-			t->member = config.member[i].id;
-		}
-	t->is_self = t->member == vol->node_id;
-	return EXIT_OK;
 }
 
 /* A name is looked up in the pool, because the machine need not have a copy. */
 static int find_in_pool(struct nl_volume *vol, const char *text, struct target *t)
 {
+	u32 *id = &t->ids.id[0], machine;
+	int err, ret = member_parse_node(vol->pool, NODE_ANY, text, id);
 	struct nl_member *m;
-	u32 machine;
-	int ret = member_parse_node(vol->pool, NODE_ANY, text, &t->id);
+	u8 uuid[16];
 
 	if (ret)
 		return ret;
-	m = node_is_id(text) ? member_find(vol, t->id) : NULL;
-	machine = m ? m->machine : t->id > RAFTBLK_MACHINE_IDS ? t->id - RAFTBLK_MACHINE_IDS :
-		  node_is_id(text) || raftblk_is_client(t->id) ? 0 : t->id;
+	m = node_is_id(text) ? member_find(vol, *id) : NULL;
+	machine = m ? m->machine : *id > RAFTBLK_MACHINE_IDS ? *id - RAFTBLK_MACHINE_IDS :
+		  node_is_id(text) || raftblk_is_client(*id) ? 0 : *id;
 	if (!machine)
 		return EXIT_OK;
-	t->id = RAFTBLK_MACHINE_IDS + machine;
-	return find_copies(vol, machine, t);
+	t->self = vol->node_id;
+	member_parse_hex(vol->uuid, uuid, sizeof(uuid));
+	err = user_ids_find(t->nl, vol->pool, uuid, machine, &t->ids);
+	return err ? fail(code_of(-err), "%s: %s", t->name, t->nl->error) : EXIT_OK;
 }
 
 static int find_target(const char *text, struct target *t)
@@ -115,14 +101,14 @@ static int find_target(const char *text, struct target *t)
 	struct nl_volume *vol __put = volume_or_empty(t->nl, t->name);
 
 	return vol->has.pool ? find_in_pool(vol, text, t) :
-			       member_parse_node(t->name, NODE_ANY, text, &t->id);
+			       member_parse_node(t->name, NODE_ANY, text, t->ids.id);
 }
 
 static int run_for_node(const struct args *a, int (*run)(const struct target *t))
 {
 	struct nl nl;
-	struct target t = { .nl = &nl, .name = a->pos[0] };
-	int ret = (node_is_id(a->pos[1]) ? node_parse_id(a->pos[1], &t.id) : EXIT_OK) ?:
+	struct target t = { .nl = &nl, .name = a->pos[0], .ids.nr = 1 };
+	int ret = (node_is_id(a->pos[1]) ? node_parse_id(a->pos[1], t.ids.id) : EXIT_OK) ?:
 		  nl_open(&nl, false);
 
 	if (ret)

@@ -197,7 +197,7 @@ static int shut_out(struct pool *p, const struct pool_volume *v, u32 user)
 	char host[ADDRESS_HOST];
 
 	pool_host(p, user, host);
-	if (err == -ETXTBSY || err == -EBUSY)
+	if (err == -EBUSY)
 		return fail(EXIT_ERROR, "%s/%s is in use on %s, although that does not answer the pool. Stop "
 			    "it there, or run 'raftblk fence %s/%s %s'", p->name, v->name, host, p->name,
 			    v->name, host);

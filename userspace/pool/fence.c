@@ -5,22 +5,30 @@
 #include "../module/pooled.h"
 #include "fence.h"
 
-int pool_fence(struct pool *p, const struct pool_volume *v, u32 user, bool if_idle)
+int user_ids_find(struct nl *nl, const char *pool, const u8 *uuid, u32 user, struct user_ids *ids)
 {
-	u32 id[1 + RAFTBLK_MAX_MEMBERS] = { raftblk_is_client(user) ? user :
-								      RAFTBLK_MACHINE_IDS + user };
 	struct raftblk_config config;
 	char group[POOLED_NAME];
-	int err = ask_members_of(p->nl, pooled_group(p->name, v->uuid, group), &config);
-	u32 nr = 1;
+	int err = ask_members_of(nl, pooled_group(pool, uuid, group), &config);
 
+	ids->nr = 0;
+	ids->id[ids->nr++] = raftblk_is_client(user) ? user : RAFTBLK_MACHINE_IDS + user;
 	for (u32 i = 0; !err && i < config.nr; i++)
 		if (config.member[i].machine == user)
-			id[nr++] = config.member[i].id;
-	while (!err && nr--) {
-		err = ask_change(p->nl, group, &(struct raftblk_change){
-			.kind = RAFTBLK_CHANGE_FENCE, .to = id[nr], .if_idle = if_idle });
+			ids->id[ids->nr++] = config.member[i].id;
+	return err;
+}
+
+int pool_fence(struct pool *p, const struct pool_volume *v, u32 user, bool if_idle)
+{
+	char group[POOLED_NAME];
+	struct user_ids ids;
+	int err = user_ids_find(p->nl, p->name, v->uuid, user, &ids);
+
+	while (!err && ids.nr--) {
+		err = ask_change(p->nl, pooled_group(p->name, v->uuid, group), &(struct raftblk_change){
+			.kind = RAFTBLK_CHANGE_FENCE, .to = ids.id[ids.nr], .if_idle = if_idle });
 		err = err == -ENOENT ? 0 : err;
 	}
-	return err;
+	return err == -ETXTBSY ? -EBUSY : err;
 }

@@ -1,14 +1,23 @@
 /* SPDX-License-Identifier: GPL-2.0 */
-/* Fencing a machine in a volume that need not be up here. */
+/* Fencing a machine in a volume that need not be up here.  The functions return 0 or -errno. */
 #ifndef RAFTBLK_TOOL_POOL_FENCE_H
 #define RAFTBLK_TOOL_POOL_FENCE_H
 
 #include "pool.h"
 
-/*
- * Fence the machine or client @user under each id with which it could write.  @if_idle: refuse with
- * -ETXTBSY if it writes.  Return 0, or -errno with p->nl->error set.
+/**
+ * struct user_ids - the node ids with which a machine or client could write to a volume
+ * @id: first the one for work without a copy, then those of its copies, the newest last
  */
+struct user_ids {
+	u32 nr;
+	u32 id[1 + RAFTBLK_MAX_MEMBERS];
+};
+
+/* Ask the leader of the volume @uuid, because only that knows for sure which copies @user has. */
+int user_ids_find(struct nl *nl, const char *pool, const u8 *uuid, u32 user, struct user_ids *ids);
+
+/* Fence @user under each of its ids.  @if_idle: refuse with -EBUSY if it writes. */
 int pool_fence(struct pool *p, const struct pool_volume *v, u32 user, bool if_idle);
 
 #endif /* RAFTBLK_TOOL_POOL_FENCE_H */

@@ -40,8 +40,8 @@ u32 report_copies(const struct report *r, u32 machine)
 bool report_add_no_replacing(char *text, const struct report *r)
 {
 	if (pool_in_storm(r->pool.sight, r->pool.catalog))
-		add(more(text, "; "), "no copy is replaced while so many machines are away, because the "
-		    "network is the likelier cause");
+		add(more(text, "; "), "no copy is replaced, because several machines are away, and the "
+		    "network may have failed");
 	else if (catalog_replace_after(r->pool.catalog) == REPLACE_NEVER)
 		add(more(text, "; "), "no copy is replaced, because of replace-after=never");
 	else

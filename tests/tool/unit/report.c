@@ -188,7 +188,7 @@ static void test_away(void)
 	begin(5);
 	goes_away(3, MINUTE);
 	goes_away(4, MINUTE);
-	says("many are away", "tank DEGRADED: ", "the network is the likelier cause", "!replaced in",
+	says("many are away", "tank DEGRADED: ", "the network may have failed", "!replaced in",
 	     "'raftblk member remove tank n4'");
 }
 

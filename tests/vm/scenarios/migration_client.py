@@ -15,12 +15,8 @@ LONG = True
 MEMBERS = [1, 3]
 
 
-def run(lab, cache=False):
+def there_and_back(lab, cache=False):
     hosts = source, target = lab.node(1), lab.node(2)
-    form(lab, '16M', create=['--block-size', '512'], members=MEMBERS)
-    attach(target, *add(source, target.name))
-    if cache:
-        switch_on(lab)
     migration.install(lab, hosts)
     guest = migration.Guest(lab)
     for node in hosts:
@@ -36,4 +32,12 @@ def run(lab, cache=False):
         source, target = target, source
     source.run('virsh destroy guest')
     guest.check(target)
+
+
+def run(lab, cache=False):
+    form(lab, '16M', create=['--block-size', '512'], members=MEMBERS)
+    attach(lab.node(2), *add(lab.node(1), 'n2'))
+    if cache:
+        switch_on(lab)
+    there_and_back(lab, cache)
     finish(lab, members=MEMBERS)

@@ -18,15 +18,19 @@ def agent(node, action):
                     f'{AGENT} {action}', check=False, timeout=60).rc
 
 
+def ocf_tester(node, volume):
+    # The packages were not configured.
+    node.run('tee /etc/pam.d/su >/etc/pam.d/other; cd /usr/bin && ln -sf gawk awk && '
+             'ln -sf which.debianutils which; mkdir -p /run/resource-agents', input=PAM)
+    said = node.run(f'ocf-tester -n x -o volume={volume} {AGENT}', check=False, timeout=300)
+    node.lab.say(said.out + said.err)
+    expect('passed', said.rc, 0)
+
+
 def run(lab):
     n1, n2 = lab
     form(lab, '8M')
-    # The packages were not configured.
-    n1.run('tee /etc/pam.d/su >/etc/pam.d/other; cd /usr/bin && ln -sf gawk awk && '
-           'ln -sf which.debianutils which; mkdir -p /run/resource-agents', input=PAM)
-    said = n1.run(f'ocf-tester -n x -o volume={VOLUME} {AGENT}', check=False, timeout=300)
-    lab.say(said.out + said.err)
-    expect('passed', said.rc, 0)
+    ocf_tester(n1, VOLUME)
 
     lab.say('only one machine can be promoted')
     expect('start, promote', (agent(n1, 'start'), agent(n1, 'promote')), (0, 0))

@@ -6,9 +6,10 @@ from _common import expect
 from _pool import POOL
 from _service import put_unit
 from _shards import GROUP, logical_volumes
+from pacemaker import ocf_tester
 
-LAB = {'nodes': 1, 'disk': '256M', 'systemd': [1], 'packages': ['lvm2', 'thin-provisioning-tools'],
-       'modules': ['dm_mod', 'dm_thin_pool']}
+LAB = {'nodes': 1, 'disk': '256M', 'systemd': [1], 'modules': ['dm_mod', 'dm_thin_pool'],
+       'packages': ['lvm2', 'thin-provisioning-tools', 'resource-agents', 'libxml2-utils']}
 TIMEOUT = 900
 LONG = True
 
@@ -31,6 +32,21 @@ def check_units(node):
     expect(f'one unit, for the root ({units})', len(units.splitlines()), 1)
     node.run(f'systemctl is-active {TEND}')
     expect('links', node.run('ls /dev/raftblk').out.split(), ['db', 'web'])
+
+
+def check_watchers(lab, node):
+    node.run('systemctl is-active raftblk-guard')
+    for verb in 'watch', 'top':
+        shown = node.spawn(['raftblk', verb])
+        lab.wait(lambda: POOL in shown.out and 'db' in shown.out, 60, f'{verb} to show the pool')
+        shown.kill()
+    monitor = node.spawn(['raftblk', 'monitor', POOL])
+    node.run(f'systemctl stop {TEND}')
+    lab.wait(lambda: 'tend does not run' in monitor.out, 60, 'monitor to miss tend')
+    node.run(f'systemctl start {TEND}')
+    lab.wait(lambda: f'{POOL} OK' in monitor.out or 'only copy' in monitor.out, 60,
+             'monitor to see tend again')
+    monitor.kill()
 
 
 def run(lab):
@@ -56,6 +72,11 @@ def run(lab):
     expect('the filesystems were unmounted', 'recovery complete' not in n1.run('dmesg').out)
     _pool.await_whole(lab, n1, 3)
     check_units(n1)
+
+    lab.say("monitor, watch, top, and Pacemaker's agent")
+    check_watchers(lab, n1)
+    _pool.attach(n1, 'idle')
+    ocf_tester(n1, 'idle')
 
     lab.say('the pool ends')
     n1.raftblk('service', 'remove', 'web', timeout=120)

@@ -18,6 +18,7 @@ def check_units(node):
     expect('units that have failed', failed, '')
     units = node.run('systemctl list-units --all --no-legend "raftblk@*"').out
     expect(f'one unit, for the root ({units})', len(units.splitlines()), 1)
+    node.run(f'systemctl is-active raftblk-tend@{VOLUME}')
     known = node.run(f'udevadm trigger --settle {copy_path(1)}; udevadm info {copy_path(1)}').out
     expect('what udev takes a copy for', 'ID_FS_TYPE=raftblk_shard' in known)
 
