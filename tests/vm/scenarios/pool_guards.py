@@ -20,7 +20,7 @@ def join_again(n1, n2):
     n2.raftblk('down', POOL, timeout=120)
     n2.run('lvm vgcreate other /dev/vdb', timeout=120)
     token = n1.raftblk('token', POOL).out.strip()
-    refused(n2, f'join n1 --vg other --addr {n2.address} --token {token}',
+    refused(n2, f'join n1 --vg other --addr {n2.address}:7451 --token {token}',
             'belongs to this pool already')
     expect('logical volumes', logical_volumes(n2), before)
     _pool.up(n2)
