@@ -451,12 +451,18 @@ class Raftblk3Pooled(Raftblk3):
                          '--token', token, timeout=300)
         self.everywhere(self.tend)
         first.raftblk('create', f'{self.pool}/{self.name}', '--size', self.sizes['size'],
-                      '--log-size', self.sizes['log'], timeout=300)
+                      '--log-size', self.sizes['log'], *self.layout(), timeout=300)
         for node in self.members:
             node.raftblk('attach', f'{self.pool}/{self.name}', timeout=120)
-        for _ in range(1 + parse_size(self.sizes['log']) // parse_size(self.sizes['size'])):
-            first.run(f'yes | dd of={self.device()} bs=1M iflag=fullblock,count_bytes oflag=direct '
-                      f'count={self.sizes["size"]}', timeout=600)
+        self.fill('60k', parse_size(self.sizes['log']))        # too small for the spare slots
+        self.fill('1M', SPARE_SLOTS)
+
+    def fill(self, block, more):
+        """Write the whole volume, and then at least so many more bytes."""
+        size = parse_size(self.sizes['size'])
+        for _ in range(1 - more // -size):
+            self.front.run(f'yes | dd of={self.device()} bs={block} iflag=fullblock,count_bytes '
+                           f'oflag=direct count={size}', timeout=600)
 
     def up(self):
         self.everywhere(lambda node: node.raftblk('up', self.pool, timeout=120))

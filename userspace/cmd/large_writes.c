@@ -13,6 +13,11 @@ static bool wants(const struct args *a, const char *how)
 	return a->opt[OPT_LARGE_WRITES] && !strcmp(a->opt[OPT_LARGE_WRITES], how);
 }
 
+enum large_writes large_writes_wanted(const struct args *a)
+{
+	return wants(a, "once") ? LARGE_ONCE : wants(a, "twice") ? LARGE_TWICE : LARGE_ONCE_IF_ROOM;
+}
+
 int large_writes_check(const struct args *a)
 {
 	if (!a->opt[OPT_LARGE_WRITES] || wants(a, "twice"))
@@ -33,16 +38,13 @@ int large_writes_check(const struct args *a)
  * Return why the member cannot write once, or NULL.  Until a volume is upgraded, each of its
  * machines must be able to go back to the older release.
  */
-static const char *obstacle(const struct args *a, const struct device *dev,
-			    const struct raftblk_super *s, const struct layout_request *req)
+static const char *obstacle(const struct args *a, const struct raftblk_super *s,
+			    const struct layout_request *req)
 {
 	if (req->witness)
 		return "a witness has only a log; leave the option out";
 	if (s->shards)
 		return "the volume has shards; leave the option out";
-	if (device_is_thin(dev->path))
-		return "the device is thin, and the member could neither free its space nor grow "
-		       "without filling the pool; leave the option out";
 	if (raftblk_features_release(features_of_module()) < ONCE_RELEASE)
 		return "the loaded kernel module is older than this tool, and could not start the "
 		       "member; restart this machine, or leave the option out";
@@ -54,24 +56,21 @@ static const char *obstacle(const struct args *a, const struct device *dev,
 	       "member; run 'raftblk upgrade' on a member first, or leave the option out";
 }
 
-/* Slots scatter the volume, which makes a disk seek. */
+/* Slots scatter the volume, which makes a disk seek.  In a thin pool they take unplanned room. */
 static bool suits(const struct device *dev)
 {
-	return !dev->rotates && !dev->log;
+	return !dev->rotates && !dev->log && !device_is_thin(dev->path);
 }
 
 int large_writes_choose(const struct args *a, const struct device *dev,
 			const struct raftblk_super *s, struct layout_request *req)
 {
-	const char *why = obstacle(a, dev, s, req);
+	const char *why = obstacle(a, s, req);
 
 	if (wants(a, "once") && why)
 		return fail(EXIT_ERROR, "--large-writes once: %s", why);
-	if (wants(a, "once"))
-		req->large = LARGE_ONCE;
-	else if (wants(a, "twice") || why || !suits(dev))
+	req->large = large_writes_wanted(a);
+	if (req->large == LARGE_ONCE_IF_ROOM && (why || !suits(dev)))
 		req->large = LARGE_TWICE;
-	else
-		req->large = LARGE_ONCE_IF_ROOM;
 	return EXIT_OK;
 }

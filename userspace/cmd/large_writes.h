@@ -6,6 +6,9 @@
 #include "../disk/layout.h"
 #include "args.h"
 
+/* What the option says; LARGE_ONCE_IF_ROOM without it. */
+enum large_writes large_writes_wanted(const struct args *a);
+
 /* Check the option against the others, before anything is opened.  Return an exit code. */
 int large_writes_check(const struct args *a);
 

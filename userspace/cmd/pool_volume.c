@@ -13,6 +13,7 @@
 #include "../pool/copy.h"
 #include "../pool/orders.h"
 #include "../pool/store.h"
+#include "large_writes.h"
 #include "new_shards.h"
 #include "pools.h"
 
@@ -30,11 +31,12 @@ static int check_options(const struct args *a)
 			    "volume's name has no slash", a->pos[0]);
 	for (const struct opt *o = a->verb->opts; o->name; o++)
 		if (a->opt[o->id] && o->id != OPT_SIZE && o->id != OPT_COPIES &&
-		    o->id != OPT_LOG_SIZE && o->id != OPT_BLOCK_SIZE && o->id != OPT_NO_WAIT)
+		    o->id != OPT_LOG_SIZE && o->id != OPT_BLOCK_SIZE && o->id != OPT_NO_WAIT &&
+		    o->id != OPT_LARGE_WRITES)
 			return fail(EXIT_USAGE, "--%s does not go with a volume in a pool%s", o->name,
 				    o->id == OPT_SHARED || o->id == OPT_ELECTION ?
 				    "; attach the volume, and use 'raftblk set'" : "");
-	return a->opt[OPT_SIZE] ? EXIT_OK :
+	return a->opt[OPT_SIZE] ? large_writes_check(a) :
 	       fail(EXIT_USAGE, "--size SIZE is needed, as in 'raftblk create %s --size 10G'", a->pos[0]);
 }
 
@@ -164,6 +166,7 @@ static int create_in(struct pool *p, const char *volume, const struct args *a, v
 int pooled_create(const struct args *a, const struct layout_request *req)
 {
 	struct pool_volume v = {
+		.large = large_writes_wanted(a),
 		.block_size = req->block_size,
 		.extent = copy_extent(req->volume),
 		.log_bytes = req->ring ?: LOG_DEFAULT,

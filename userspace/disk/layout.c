@@ -26,7 +26,6 @@
 #define HISTORY_SHARE	2048	/* of the volume */
 #define HISTORY_MAX	(64 * MIB)
 #define CATALOG_TIMEOUT_MS	5000
-#define ONCE_DEVICE_MIN	(8192 * MIB)	/* the spare slots are a small part of this */
 
 /*
  * Uncommitted data may take up to a quarter of this log, so that a log of half its size is
@@ -117,9 +116,15 @@ static u64 map_room(const struct layout_request *req, u64 volume, u32 extent, bo
 	return map_bytes(volume, extent, GROW_FACTOR) + (on_top ? history_bytes(volume) : 0);
 }
 
+static u64 places_reach(const struct layout_request *req, u64 volume)
+{
+	return req->reach ?: volume * GROW_FACTOR;
+}
+
 u64 layout_bytes(const struct layout_request *req)
 {
 	return head_bytes(req) + req->ring + req->volume + TAIL_BYTES +
+	       (req->large == LARGE_ONCE ? slots_bytes(places_reach(req, req->volume)) : 0) +
 	       map_room(req, req->volume, req->extent ?: default_extent(req->volume), true);
 }
 
@@ -426,7 +431,7 @@ static int choose_layout(const struct device *dev, const struct layout_request *
 		return choose_witness(dev, req, l);
 	ret = choose_areas(dev, req, l);
 	if (!ret && req->large == LARGE_ONCE) {
-		l->slots = slots_bytes(l->volume * GROW_FACTOR);
+		l->slots = slots_bytes(places_reach(req, l->volume));
 		ret = choose_areas(dev, req, l);
 	}
 	if (ret)
@@ -466,7 +471,8 @@ int format_layout(const struct device *dev, const struct layout_request *req,
 	s->incompat &= ~RAFTBLK_WRITES_ONCE;
 	s->once = (struct raftblk_slot_layout){ 0 };
 	if (l.slots)
-		after = lay_out_slots(s, after, min(slots_reach(l.slots), GROW_FACTOR * l.volume));
+		after = lay_out_slots(s, after,
+				      min(slots_reach(l.slots), places_reach(req, l.volume)));
 	s->vmap_start = req->witness ? 0 : after;
 	s->data_start = after + l.map / 512;
 	s->data_sectors = req->witness ? 0 : l.volume / 512;

@@ -14,8 +14,12 @@
 #define FORMAT_EXTENT_MIN	(64U << 10)
 #define FORMAT_EXTENT_MAX	(1U << 30)
 #define FORMAT_EXTENTS_MAX	(8U << 20)	/* 64 MiB of memory for their versions */
+#define ONCE_DEVICE_MIN	(8192 * MIB)	/* the spare slots are a small part of this */
 
-/* How often a member writes large payloads to its disk.  Only once takes room for spare slots. */
+/*
+ * How often a member writes large payloads to its disk.  Only once takes room for spare slots.  A
+ * pool's catalog stores these numbers.
+ */
 enum large_writes {
 	LARGE_TWICE,
 	LARGE_ONCE,		/* the log shrinks if need be, unless its size was given */
@@ -30,7 +34,7 @@ enum large_writes {
  * @ring_least: smallest size of the ring: twice the data that may wait there for a majority
  * @block_size: 512 or 4096
  * @extent: size of an extent in bytes
- * @reach: if not 0, the version map has room for a volume of exactly this size
+ * @reach: if not 0, the version map and the place map have room for a volume of this size
  * @witness: the member has no data area; the other sizes describe the volume
  * @decoy: leave room for it before the first area, see decoy.h
  * @large: only LARGE_TWICE for a witness, a shard or a member with a log device

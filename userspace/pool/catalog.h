@@ -105,6 +105,7 @@ enum volume_state {
 
 /**
  * struct pool_volume - a volume
+ * @large: an enum large_writes, for its new copies
  * @extent: in bytes; it limits the size, see volume_limit()
  * @size: the group has at least this size
  * @wanted_size: it is to grow to this
@@ -116,6 +117,7 @@ struct pool_volume {
 	u8 uuid[16];
 	u8 state;
 	u8 copies;
+	u8 large;
 	u32 founder;
 	u32 block_size;
 	u32 extent;

@@ -41,10 +41,12 @@ struct newcomer {
 
 /* ---- sizes ---- */
 
+/* Each logical volume has room for spare slots.  That costs nothing unless they are used. */
 static struct layout_request request_of(u64 size, u64 log_bytes, u32 extent)
 {
 	return (struct layout_request){
 		.volume = size, .ring = log_bytes, .extent = extent, .reach = volume_limit(extent),
+		.large = LARGE_ONCE,
 	};
 }
 
@@ -192,6 +194,9 @@ static int format_lv(struct newcomer *n, const struct thin_lv *lv, bool first)
 	if (ret)
 		return ret;
 	req.block_size = n->v->block_size;
+	req.large = n->v->large;
+	if (req.large == LARGE_ONCE_IF_ROOM)
+		req.large = dev.rotates || n->size < ONCE_DEVICE_MIN ? LARGE_TWICE : LARGE_ONCE;
 	home_here(lv->path, &n->s.home);
 	ret = format_layout(&dev, &req, &n->s);
 	if (first) {

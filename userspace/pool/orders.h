@@ -10,7 +10,7 @@
 #include "sight.h"
 
 /*
- * @wish has name, uuid, copies, block_size, extent, log_bytes and size.  This machine is preferred.
+ * @wish has name, uuid, copies, and the fields for its layout.  This machine is preferred.
  * -EEXIST: the name is taken; -EHOSTDOWN: too few machines are fit; -ENOSPC: the catalog is full
  */
 int order_create(struct catalog *c, const struct sight *s, const struct pool_volume *wish);

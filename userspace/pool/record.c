@@ -3,6 +3,7 @@
 #include <string.h>
 
 #include "../../kernel/core/base/crc.h"
+#include "../disk/layout.h"
 #include "catalog.h"
 
 #define RECORD_MAGIC	0x31544143	/* "CAT1" */
@@ -44,6 +45,7 @@ struct disk_volume {
 	__le64 used;
 	struct disk_place place[POOL_MACHINES];
 	__le32 user[POOL_USERS];
+	u8 large;
 };
 
 /* @pool: the UUID of the pool, so that the records of another one count for nothing */
@@ -86,12 +88,14 @@ static void machine_encode(const struct pool_machine *m, struct disk_machine *d)
 static bool volume_decode(struct pool_volume *v, const struct disk_volume *d)
 {
 	if (!raftblk_name_ok(d->name) || d->state > VOLUME_DELETED || !d->copies ||
-	    d->copies > POOL_MACHINES || d->nr_places > POOL_MACHINES || d->nr_users > POOL_USERS)
+	    d->copies > POOL_MACHINES || d->nr_places > POOL_MACHINES || d->nr_users > POOL_USERS ||
+	    d->large > LARGE_ONCE_IF_ROOM)
 		return false;
 	memcpy(v->name, d->name, sizeof(v->name));
 	memcpy(v->uuid, d->uuid, sizeof(v->uuid));
 	v->state = d->state;
 	v->copies = d->copies;
+	v->large = d->large;
 	v->founder = le32_to_cpu(d->founder);
 	v->block_size = le32_to_cpu(d->block_size);
 	v->extent = le32_to_cpu(d->extent);
@@ -118,6 +122,7 @@ static void volume_encode(const struct pool_volume *v, struct disk_volume *d)
 	memcpy(d->uuid, v->uuid, sizeof(d->uuid));
 	d->state = v->state;
 	d->copies = v->copies;
+	d->large = v->large;
 	d->founder = cpu_to_le32(v->founder);
 	d->block_size = cpu_to_le32(v->block_size);
 	d->extent = cpu_to_le32(v->extent);

@@ -18,6 +18,7 @@
 #include <string.h>
 
 #include "../cluster/member.h"
+#include "../disk/layout.h"
 #include "../disk/remains.h"
 #include "../disk/ring.h"
 #include "../lib/error.h"
@@ -132,6 +133,7 @@ static void describe(struct pool_volume *v, const struct find *f)
 	*v = (struct pool_volume){
 		.state = VOLUME_READY,
 		.copies = s->copies,
+		.large = raftblk_super_writes_once(s) ? LARGE_ONCE : LARGE_ONCE_IF_ROOM,
 		.block_size = s->block_size,
 		.extent = s->extent_sectors * 512,
 		.log_bytes = s->ring_sectors * 512,

@@ -632,9 +632,6 @@ int raftblk_load_super(struct raftblk_copy *copy, void *buf, struct netlink_ext_
 		return err;
 	}
 	memcpy(copy->lower->main.super, buf, RAFTBLK_META_BYTES);
-	/* The disk may have been copied to a thin volume.  Marks there do not follow the map. */
-	if (raftblk_super_writes_once(&copy->grp.super))
-		copy->thin = false;
 	err = check_geometry(copy, extack) ?: find_log(copy, buf, extack);
 	if (err)
 		return err;

@@ -77,6 +77,9 @@ static int mark_remove(struct raftblk_copy *copy, u64 sector, void *buf)
 /*
  * A discard may have been interrupted, and its entry may never be applied again, because the member
  * may catch up instead.  That skips what was never written.  A mark stands only where zeros were.
+ *
+ * The checkpoint's place map is the one that the discard has used, because nothing is applied to a
+ * unit before a checkpoint has its last switch.
  */
 int raftblk_thin_unmark(struct raftblk_copy *copy, void *buf)
 {

@@ -31,10 +31,7 @@ def run(lab):
     n1.raftblk('create', VOLUME, n1.device, '--addr', n1.address, '--size', '96M',
                '--log-size', '4M')
     token = n1.raftblk('token', VOLUME).out.strip()
-    join = ['join', n1.address, THIN, '--addr', n2.address, '--role', 'learner', '--token', token]
-    once = n2.raftblk(*join, '--large-writes', 'once', check=False)
-    expect('large writes once are refused', 'the device is thin' in once.err)
-    n2.raftblk(*join)
+    n2.raftblk('join', n1.address, THIN, '--addr', n2.address, '--role', 'learner', '--token', token)
     caught_up(lab)
 
     lab.say('the discard has come as far as its mark')
