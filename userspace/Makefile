@@ -84,11 +84,11 @@ install: all
 	chmod 755 $(DESTDIR)$(GENDIR)/raftblk-generator
 	sed 's|@SBINDIR@|$(SBINDIR)|g' dist/60-raftblk.rules.in > $(DESTDIR)$(UDEVDIR)/60-raftblk.rules
 	for unit in raftblk@ raftblk-verify@ raftblk-service@ raftblk-failed@ raftblk-guard \
-		raftblk-lvm@ raftblk-members raftblk-client@ raftblk-tend@; do \
+		raftblk-lvm@ raftblk-members raftblk-client@ raftblk-tend@ raftblk-snapshot@; do \
 		sed 's|@SBINDIR@|$(SBINDIR)|g' dist/systemd/$$unit.service.in \
 			> $(DESTDIR)$(UNITDIR)/$$unit.service; \
 	done
-	install -m 644 dist/systemd/raftblk-verify@.timer $(DESTDIR)$(UNITDIR)/raftblk-verify@.timer
+	install -m 644 dist/systemd/*.timer $(DESTDIR)$(UNITDIR)
 
 clean:
 	rm -rf $(OUT)

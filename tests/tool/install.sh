@@ -16,6 +16,7 @@ complete()	# complete DIR PREFIX UDEV UNITS
 		"$2/share/bash-completion/completions/raftblk" \
 		"$3/60-raftblk.rules" "$4/raftblk@.service" \
 		"$4/raftblk-verify@.service" "$4/raftblk-verify@.timer" \
+		"$4/raftblk-snapshot@.service" "$4/raftblk-snapshot@.timer" \
 		"$4/raftblk-service@.service" "$4/raftblk-failed@.service" "$4/raftblk-guard.service" \
 		"$4/raftblk-lvm@.service" "$4/raftblk-members.service" "$4/raftblk-client@.service" \
 		"$4/raftblk-tend@.service" \

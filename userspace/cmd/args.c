@@ -129,7 +129,7 @@ static int check_required(const struct args *a)
 	if (v->has_command && !a->opt[OPT_COMMAND] && (!a->command || !a->command[0]))
 		return fail(-1, "the command is missing; it follows after --");
 	/* A volume in a pool has the address of the pool. */
-	if (v->pools == POOLS_OWN_WAY && a->nr_pos && strchr(a->pos[0], '/'))
+	if (v->pools == POOLS_OWN_WAY && a->nr_pos && (strchr(a->pos[0], '/') || a->opt[OPT_FROM]))
 		return 0;
 	for (const struct opt *o = v->opts; o && o->name; o++) {
 		if (o->required && !a->opt[o->id]) {

@@ -66,6 +66,8 @@ enum opt_id {
 	OPT_NAME,
 	OPT_KEEP_COPIES,
 	OPT_POOL,
+	OPT_FROM,
+	OPT_KEEP,
 	OPT_UNDRAIN,
 	OPT_MAX
 };

@@ -317,6 +317,8 @@ static int run_create(const struct args *a)
 {
 	struct layout_request req = { 0 };
 
+	if (a->opt[OPT_FROM] && !names_pooled(a))
+		return fail(EXIT_USAGE, "--from makes a volume in the snapshot's pool; name it as POOL/NAME");
 	return names_pooled(a) ? parse_sizes(a, &req) ?: pooled_create(a, &req) : create_root(a);
 }
 
@@ -334,6 +336,7 @@ static const struct opt create_opts[] = {
 	OPT_DEF_DRY_ADOPT,
 	{ OPT_VG, "vg", "VG", "instead of DEV: the LVM volume group for a pool or for shards", false },
 	{ OPT_POOL, "pool", NULL, "with --vg: make a pool, not a volume", false },
+	{ OPT_FROM, "from", "POOL/NAME@SNAP", "in a pool: begin with the data of this snapshot", false },
 	{ OPT_SHARDS, "shards", "N", "with --vg: number of shards, 1 to 64; it cannot be changed", false },
 	{ OPT_COPIES, "copies", "N",
 	  "copies of each shard, or of a volume in a pool: 1 to 15; 3 by default", false },
@@ -383,7 +386,8 @@ const struct verb create_verb = {
 	"With --pool and --vg, NAME becomes a pool, which takes 90 % of the group's free space.\n"
 	"Other machines join it once. Then 'raftblk create POOL/NAME --size SIZE' makes a\n"
 	"volume on any of them. That needs no --addr, and also takes --copies, --block-size,\n"
-	"--log-size and --large-writes.\n"
+	"--log-size and --large-writes. With --from instead of --size, the volume is a clone\n"
+	"of a snapshot, and no data is copied on the machines that have that.\n"
 	"\n"
 	"With --vg, --shards and --size, the volume is split into shards, each on a logical\n"
 	"volume. Machines that join take their share of them, so the volume can grow beyond\n"

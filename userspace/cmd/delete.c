@@ -12,6 +12,7 @@
 #include "../module/volume.h"
 #include "../pool/fence.h"
 #include "../pool/orders.h"
+#include "../pool/snapshot.h"
 #include "../pool/store.h"
 #include "pools.h"
 #include "verbs.h"
@@ -27,8 +28,9 @@ struct deletion {
 static int enter_deletion(struct pool *p, void *arg)
 {
 	const struct deletion *d = arg;
+	int err = order_delete(p->catalog, d->v->uuid, d->fenced, d->nr);
 
-	return !order_delete(p->catalog, d->v->uuid, d->fenced, d->nr) ? EXIT_OK :
+	return err != -EBUSY ? pool_refused(p, d->v->name, err) :
 	       fail(EXIT_ERROR, "%s/%s was attached just now, and stays; 'raftblk status %s' says where",
 		    p->name, d->v->name, p->name);
 }
@@ -115,6 +117,7 @@ static int delete_in(struct pool *p, const char *volume, const struct args *a, v
 		return fail(EXIT_USAGE, "name the volume, as in '%s/NAME'. To end the pool itself, run "
 			    "'raftblk down %s' and 'raftblk wipe' on each machine", p->name, p->name);
 	ret = pool_check_member(p) ?: pool_find_volume(p, volume, &v) ?:
+	      pool_refused(p, volume, snapshot_of_volume(p->catalog, volume) ? -ENOTEMPTY : 0) ?:
 	      force ? EXIT_OK : refuse_if_attached(p, &v);
 	snprintf(warning, sizeof(warning), "This destroys all data of %s/%s, on all machines.", p->name,
 		 volume);
@@ -149,9 +152,9 @@ const struct verb delete_verb = {
 	"This works on any machine of the pool that has disks. On a terminal, it asks for the\n"
 	"volume's name.\n"
 	"\n"
-	"It is refused while another machine has the volume attached, or while the device is\n"
-	"open here. A machine that has attached it and does not answer is fenced first. A\n"
-	"machine that is away frees its copy when it is back.\n"
+	"It is refused while the volume has snapshots, while another machine has it attached,\n"
+	"or while the device is open here. A machine that has attached it and does not answer\n"
+	"is fenced first. A machine that is away frees its copy when it is back.\n"
 	"\n"
 	"Example: raftblk delete tank/db",
 };

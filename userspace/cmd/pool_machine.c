@@ -11,6 +11,7 @@
 #include "../pool/choose.h"
 #include "../pool/fence.h"
 #include "../pool/orders.h"
+#include "../pool/snapshot.h"
 #include "../pool/store.h"
 #include "pools.h"
 
@@ -167,6 +168,18 @@ static int refuse_if_attached(struct pool *p, u32 machine)
 	return EXIT_OK;
 }
 
+/* Snapshots do not move with the copies. */
+static int refuse_last_snapshot(struct pool *p, u32 machine)
+{
+	const struct pool_snapshot *snap = snapshot_only_on(p->catalog, machine);
+	char host[ADDRESS_HOST];
+
+	return !snap ? EXIT_OK :
+	       fail(EXIT_ERROR, "only %s has the snapshot %s/%s@%s. If you need its data, run 'raftblk "
+		    "create --from' first. Then run 'raftblk snapshot delete %s/%s@%s'", pool_host(p, machine, host),
+		    p->name, snap->volume, snap->name, p->name, snap->volume, snap->name);
+}
+
 /* It is drained in the same change, so that it gets no copy before it has left. */
 static int enter_removal(struct pool *p, void *arg)
 {
@@ -180,7 +193,7 @@ static int enter_removal(struct pool *p, void *arg)
 		return fail(EXIT_ERROR, "%s has not freed all its old copies yet; try again in a moment. If "
 			    "its tend or its LVM does not work, first switch that machine off", host);
 	if (!nr)
-		return refuse_if_attached(p, machine) ?:
+		return refuse_if_attached(p, machine) ?: refuse_last_snapshot(p, machine) ?:
 		       enter_drain(p, &(struct drain){ machine, true });
 	return fail(EXIT_ERROR, "%s has %u cop%s, such as that of %s/%s; first run 'raftblk balance %s "
 		    "--drain %s', also if the machine is dead", host, nr, nr == 1 ? "y" : "ies", p->name,

@@ -16,6 +16,7 @@
 #include "large_writes.h"
 #include "new_shards.h"
 #include "pools.h"
+#include "snapshots.h"
 
 #define LOG_DEFAULT	(64 * MIB)
 #define LOG_MAX		(4096 * MIB)
@@ -29,14 +30,19 @@ static int check_options(const struct args *a)
 	if (a->nr_pos > 1)
 		return fail(EXIT_USAGE, "'%s' names a volume in a pool, which takes no device; any other "
 			    "volume's name has no slash", a->pos[0]);
-	for (const struct opt *o = a->verb->opts; o->name; o++)
-		if (a->opt[o->id] && o->id != OPT_SIZE && o->id != OPT_COPIES &&
-		    o->id != OPT_LOG_SIZE && o->id != OPT_BLOCK_SIZE && o->id != OPT_NO_WAIT &&
+	for (const struct opt *o = a->verb->opts; o->name; o++) {
+		if (!a->opt[o->id] || o->id == OPT_COPIES || o->id == OPT_NO_WAIT || o->id == OPT_FROM)
+			continue;
+		if (o->id != OPT_SIZE && o->id != OPT_LOG_SIZE && o->id != OPT_BLOCK_SIZE &&
 		    o->id != OPT_LARGE_WRITES)
 			return fail(EXIT_USAGE, "--%s does not go with a volume in a pool%s", o->name,
 				    o->id == OPT_SHARED || o->id == OPT_ELECTION ?
 				    "; attach the volume, and use 'raftblk set'" : "");
-	return a->opt[OPT_SIZE] ? large_writes_check(a) :
+		if (a->opt[OPT_FROM])
+			return fail(EXIT_USAGE, "--%s does not go with --from, because the snapshot decides that%s",
+				    o->name, o->id == OPT_SIZE ? "; use 'raftblk resize' afterwards" : "");
+	}
+	return a->opt[OPT_SIZE] || a->opt[OPT_FROM] ? large_writes_check(a) :
 	       fail(EXIT_USAGE, "--size SIZE is needed, as in 'raftblk create %s --size 10G'", a->pos[0]);
 }
 
@@ -64,11 +70,14 @@ static int refuse_few(const struct pool *p, const struct pool_volume *wish)
 	return EXIT_ERROR;
 }
 
+/* A clone has no size yet. */
 static int enter_volume(struct pool *p, void *arg)
 {
 	const struct pool_volume *wish = arg;
-	int err = order_create(p->catalog, p->sight, wish);
+	int err = (wish->size ? order_create : order_clone)(p->catalog, p->sight, wish);
 
+	if (!wish->size && (err == -ENODATA || err == -EHOSTDOWN))
+		return snapshot_refuse_clone(p, wish->from);
 	if (err == -EEXIST)
 		return fail(EXIT_ERROR, "the pool '%s' has a volume '%s' already; choose another name",
 			    p->name, wish->name);
@@ -92,8 +101,13 @@ static bool is_refused(const struct pool_volume *v)
 	return false;
 }
 
-/* Follow the record in @v until all copies vote, or until that is not to be expected. */
-static void await_copies(struct pool *p, struct pool_volume *v)
+/* A clone's other copies may take hours. */
+static u32 first_copies(const struct pool_volume *v)
+{
+	return v->nr_cloners ?: v->copies;
+}
+
+void pooled_await_copies(struct pool *p, struct pool_volume *v)
 {
 	for (u64 moved_at = now_ms(); now_ms() < moved_at + PATIENCE_MS;) {
 		const struct pool_volume *now = pool_poll_volume(p, v);
@@ -104,20 +118,20 @@ static void await_copies(struct pool *p, struct pool_volume *v)
 			*v = *now;
 		else
 			v->state = VOLUME_DELETED;
-		progress_show("making copies", count_good(v), v->copies, false);
+		progress_show("making copies", count_good(v), first_copies(v), false);
 		if (v->state == VOLUME_DELETED || is_refused(v) ||
-		    (v->state == VOLUME_READY && count_good(v) >= v->copies))
+		    (v->state == VOLUME_READY && count_good(v) >= first_copies(v)))
 			break;
 	}
 	progress_end();
 }
 
 /* The machines that have failed explain it.  The others may only be waiting for those. */
-static void tell_missing(const struct pool *p, const struct pool_volume *v)
+void pooled_tell_missing(const struct pool *p, const struct pool_volume *v)
 {
 	volume_for_each_place(place, v)
 		if (is_refused(v) ? place->own == OWN_REFUSED :
-		    v->state == VOLUME_NEW ? place->machine == v->founder :
+		    v->state == VOLUME_NEW ? place->machine == v->founder || place->founds :
 		    place->wanted && place->seen != SEEN_GOOD)
 			pool_tell_trouble(p, place->machine);
 }
@@ -126,25 +140,37 @@ static int finish_create(struct pool *p, struct pool_volume *v)
 {
 	char size[16];
 
-	await_copies(p, v);
+	pooled_await_copies(p, v);
 	if (v->state == VOLUME_DELETED)
 		return fail(EXIT_ERROR, "%s/%s was deleted while it was being made", p->name, v->name);
 	if (v->state != VOLUME_READY || (is_refused(v) && !v->nr_users)) {
 		fail(0, "%s/%s could not be made, and is deleted again:", p->name, v->name);
-		tell_missing(p, v);
+		pooled_tell_missing(p, v);
 		return pooled_delete(p, v, NULL, 0) ?: is_refused(v) ? EXIT_ERROR : EXIT_TIMEOUT;
 	}
 	printf("volume '%s/%s' is ready: %s, %u cop%s. 'raftblk attach %s/%s' makes it a device\n", p->name,
 	       v->name, format_size(v->size, size), count_good(v), count_good(v) == 1 ? "y" : "ies",
 	       p->name, v->name);
 	if (count_good(v) < v->copies) {
-		fprintf(stderr, "It should have %u copies, and gets the rest as soon as it can:\n", v->copies);
-		tell_missing(p, v);
+		fprintf(stderr, "It should have %u copies, and gets the rest as soon as it can.\n", v->copies);
+		if (count_good(v) < first_copies(v))
+			pooled_tell_missing(p, v);
 	} else if (v->copies == 2) {
 		fputs("With 2 copies, a volume needs both. While one machine is away, it stands still. 3 "
 		      "copies avoid that.\n", stderr);
 	}
 	return EXIT_OK;
+}
+
+static int find_origin(struct pool *p, const char *text, struct pool_volume *v)
+{
+	struct pool_snapshot snap;
+	int ret = snapshot_find(p, text, &snap);
+
+	if (ret)
+		return ret;
+	memcpy(v->from, snap.uuid, sizeof(v->from));
+	return p->sight->nr_machines < v->copies ? refuse_few(p, v) : EXIT_OK;
 }
 
 static int create_in(struct pool *p, const char *volume, const struct args *a, void *arg)
@@ -159,7 +185,9 @@ static int create_in(struct pool *p, const char *volume, const struct args *a, v
 		return fail(EXIT_USAGE, "a volume cannot have the name of its pool; choose another one");
 	snprintf(v->name, sizeof(v->name), "%s", volume);
 	random_uuid(v->uuid);
-	ret = pool_check_member(p) ?: store_change(p, enter_volume, v);
+	ret = pool_check_member(p) ?:
+	      (a->opt[OPT_FROM] ? find_origin(p, a->opt[OPT_FROM], v) : EXIT_OK) ?:
+	      store_change(p, enter_volume, v);
 	return ret || a->opt[OPT_NO_WAIT] ? ret : finish_create(p, v);
 }
 
@@ -175,7 +203,8 @@ int pooled_create(const struct args *a, const struct layout_request *req)
 
 	if (v.log_bytes > LOG_MAX)
 		return fail(EXIT_USAGE, "the log of a volume in a pool has 4 GiB at most");
-	return check_options(a) ?: parse_copies(a, &v.copies) ?: check_size(v.size) ?:
+	return check_options(a) ?: parse_copies(a, &v.copies) ?:
+	       (a->opt[OPT_FROM] ? EXIT_OK : check_size(v.size)) ?:
 	       layout_check_ring(v.log_bytes) ?: pool_run(a, create_in, &v);
 }
 

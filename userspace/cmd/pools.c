@@ -10,7 +10,6 @@
 #include "../lib/text.h"
 #include "../module/pooled.h"
 #include "../module/volume.h"
-#include "../pool/choose.h"
 #include "../pool/store.h"
 #include "pools.h"
 
@@ -35,24 +34,29 @@ bool names_pool(const struct args *a)
 	return is;
 }
 
-int pool_run(const struct args *a, pool_verb *fn, void *arg)
+int pool_run_on(const char *text, const struct args *a, pool_verb *fn, void *arg)
 {
 	char name[RAFTBLK_NAME_LEN];
-	const char *volume = pooled_split(a->pos[0], name);
+	const char *volume = pooled_split(text, name);
 	const char *why = volume ? name_problem(volume) : NULL;
 	struct pool p;
 	struct nl nl;
 	int ret;
 
 	if (why)
-		return fail(EXIT_USAGE, "'%s': %s", a->pos[0], why);
+		return fail(EXIT_USAGE, "'%s': %s", text, why);
 	ret = nl_open(&nl, false);
 	if (ret)
 		return ret;
-	ret = pool_open(&p, &nl, volume ? name : a->pos[0]) ?: fn(&p, volume, a, arg);
+	ret = pool_open(&p, &nl, volume ? name : text) ?: fn(&p, volume, a, arg);
 	pool_close(&p);
 	nl_close(&nl);
 	return ret;
+}
+
+int pool_run(const struct args *a, pool_verb *fn, void *arg)
+{
+	return pool_run_on(a->pos[0], a, fn, arg);
 }
 
 int pool_refused(const struct pool *p, const char *name, int err)
@@ -67,7 +71,11 @@ int pool_refused(const struct pool *p, const char *name, int err)
 		return fail(EXIT_ERROR, "%s/%s is still being made; 'raftblk status %s' shows how far it is",
 			    p->name, name, p->name);
 	case -ENOSPC:
-		return fail(EXIT_ERROR, "%s: the list of its volumes is full; delete one first", p->name);
+		return fail(EXIT_ERROR, "%s: the list of its volumes and snapshots is full; delete one first",
+			    p->name);
+	case -ENOTEMPTY:
+		return fail(EXIT_ERROR, "%s/%s has snapshots; 'raftblk snapshot list %s/%s' shows them, and "
+			    "'raftblk snapshot delete' ends each", p->name, name, p->name, name);
 	default:
 		return fail(code_of(-err), "%s/%s: %s", p->name, name, strerror(-err));
 	}
@@ -109,27 +117,31 @@ void pool_tell_trouble(const struct pool *p, u32 machine)
 			host, p->name);
 }
 
-void pool_tell_unfit(const struct pool *p, const struct pool_volume *v)
+void pool_tell_why(const struct pool *p, u32 machine, enum unfit why)
 {
+	const struct pool_machine *m = catalog_machine(p->catalog, machine);
 	char host[ADDRESS_HOST];
 
+	pool_host(p, machine, host);
+	if (why == UNFIT_DRAINED)
+		fprintf(stderr, "  %s is drained; 'raftblk balance %s --undrain %s' ends that\n", host,
+			p->name, host);
+	else if (why == UNFIT_FULL)
+		fprintf(stderr, "  %s has no room: its thin pool is %u %% full, its metadata %u %%, and the "
+			"limit for new copies and snapshots is %u %%\n", host, m->space.data, m->space.metadata,
+			POOL_FULL_PERCENT);
+	else if (why == UNFIT_TROUBLE && !m->error[0])
+		fprintf(stderr, "  %s has no thin pool that takes new volumes; see 'raftblk status %s'\n",
+			host, p->name);
+	else if (why == UNFIT_AWAY || why == UNFIT_UNKNOWN || why == UNFIT_TROUBLE)
+		pool_tell_trouble(p, machine);
+}
+
+void pool_tell_unfit(const struct pool *p, const struct pool_volume *v)
+{
 	for (u32 i = 0; i < p->sight->nr_machines; i++) {
 		u32 id = p->sight->machine[i].id;
-		const struct pool_machine *m = catalog_machine(p->catalog, id);
-		enum unfit why = machine_unfit_for(p->sight, p->catalog, id, v);
 
-		pool_host(p, id, host);
-		if (why == UNFIT_DRAINED)
-			fprintf(stderr, "  %s is drained; 'raftblk balance %s --undrain %s' ends that\n", host,
-				p->name, host);
-		else if (why == UNFIT_FULL)
-			fprintf(stderr, "  %s has no room: its thin pool is %u %% full, its metadata %u %%, and "
-				"the limit for new copies is %u %%\n", host, m->space.data, m->space.metadata,
-				POOL_FULL_PERCENT);
-		else if (why == UNFIT_TROUBLE && !m->error[0])
-			fprintf(stderr, "  %s has no thin pool that takes new volumes; see 'raftblk status %s'\n",
-				host, p->name);
-		else if (why == UNFIT_AWAY || why == UNFIT_UNKNOWN || why == UNFIT_TROUBLE)
-			pool_tell_trouble(p, id);
+		pool_tell_why(p, id, machine_unfit_for(p->sight, p->catalog, id, v));
 	}
 }

@@ -4,6 +4,7 @@
 #define RAFTBLK_TOOL_POOLS_H
 
 #include "../disk/layout.h"
+#include "../pool/choose.h"
 #include "../pool/pool.h"
 #include "args.h"
 
@@ -14,6 +15,8 @@ typedef int pool_verb(struct pool *p, const char *volume, const struct args *a, 
 
 /* Open the pool that the first argument names, as "POOL" or "POOL/VOLUME", and call @fn. */
 int pool_run(const struct args *a, pool_verb *fn, void *arg);
+/* The same for @text in place of that argument. */
+int pool_run_on(const char *text, const struct args *a, pool_verb *fn, void *arg);
 
 /* Has the first argument the form "POOL/VOLUME"? */
 bool names_pooled(const struct args *a);
@@ -35,7 +38,8 @@ const struct pool_volume *pool_poll_volume(struct pool *p, const struct pool_vol
 /* Print the last error of @machine, or ask whether tend runs there. */
 void pool_tell_trouble(const struct pool *p, u32 machine);
 
-/* Say why each machine gets no copy of @v, one in a line. */
+/* Say in a line why @machine is unfit.  The second one does so for each, and a copy of @v. */
+void pool_tell_why(const struct pool *p, u32 machine, enum unfit why);
 void pool_tell_unfit(const struct pool *p, const struct pool_volume *v);
 
 /* pool_form.c.  The root @s has its name, address and features. */
@@ -47,6 +51,10 @@ int pool_welcome(struct nl *nl, const char *name);
 /* pool_volume.c.  @req: as the options say */
 int pooled_create(const struct args *a, const struct layout_request *req);
 int pooled_resize(const struct args *a, u64 size, bool more);
+/* Follow the new record in @v until its first copies vote, or until that is not to be expected. */
+void pooled_await_copies(struct pool *p, struct pool_volume *v);
+/* Say why those copies are missing. */
+void pooled_tell_missing(const struct pool *p, const struct pool_volume *v);
 
 /* delete.c.  Mark the volume as deleted, and wait for the machines.  See order_delete(). */
 int pooled_delete(struct pool *p, const struct pool_volume *v, const u32 *fenced, u32 nr);

@@ -23,6 +23,7 @@ const struct verb *const verbs[] = {
 	&balance_verb,
 	&resize_verb,
 	&delete_verb,
+	&snapshot_verb,
 	&set_verb,
 	&transfer_verb,
 	&verify_verb,

@@ -43,6 +43,7 @@ extern const struct verb probe_verb;
 extern const struct verb serve_verb;
 extern const struct verb guard_verb;
 extern const struct verb delete_verb;
+extern const struct verb snapshot_verb;
 extern const struct verb tend_verb;
 extern const struct verb version_verb;
 extern const struct verb help_verb;

@@ -19,6 +19,7 @@
 struct content {
 	u32 copies;
 	u32 only;
+	u32 snapshots;
 	u32 others;
 };
 
@@ -60,7 +61,8 @@ static int count(const struct stock *s, const struct stock_lv *thin, bool force,
 		if (ret || strcmp(lv->thin, thin->path))
 			continue;
 		c->copies += lv->kind == STOCK_COPY;
-		c->others += lv->kind != STOCK_COPY;
+		c->snapshots += lv->kind == STOCK_SNAPSHOT;
+		c->others += lv->kind == STOCK_OTHER;
 		c->only += lv->kind == STOCK_COPY && lv->active && wipe_is_only_copy(lv->path);
 		ret = refuse_used(lv, force);
 	}
@@ -80,6 +82,9 @@ static int confirm(const char *name, const struct content *c, const struct args 
 	if (c->only)
 		text_add(warning, sizeof(warning), " For %u of these volumes, it is the ONLY COPY.%s", c->only,
 			 a->opt[OPT_KEEP_COPIES] ? "" : " All their data will be lost.");
+	if (c->snapshots && !a->opt[OPT_KEEP_COPIES])
+		text_add(warning, sizeof(warning), " %u snapshot%s with it.", c->snapshots,
+			 c->snapshots == 1 ? " goes" : "s go");
 	if (c->others && !a->opt[OPT_KEEP_COPIES])
 		text_add(warning, sizeof(warning), " The thin pool also has %u logical volume%s that raftblk has "
 			 "not made, WHICH WILL BE LOST TOO.", c->others, c->others == 1 ? "" : "s");

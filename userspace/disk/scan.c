@@ -141,13 +141,14 @@ static bool is_candidate(const char *name)
 /*
  * Is it another device with the same member?  Not the same disk on another path.  A rescue changes
  * the volume's UUID, but not the incarnation.  Nor does a clone, which is another machine's volume.
+ * In a pool, a clone is another volume of this machine.
  */
 static bool is_copy(const struct raftblk_super *s, const struct copy *self,
 		    const struct raftblk_super *other, const struct copy *c)
 {
 	return !memcmp(other->incarnation, s->incarnation, 16) &&
 	       (!c->device || c->device != self->device) &&
-	       (!c->elsewhere || !strcmp(c->uuid, self->uuid)) &&
+	       (!(c->elsewhere || raftblk_super_in_pool(s)) || !strcmp(c->uuid, self->uuid)) &&
 	       other->home.system != RAFTBLK_HOME_NOWHERE;
 }
 

@@ -3,6 +3,17 @@
 
 #include "catalog.h"
 
+void catalog_settle(struct catalog *c)
+{
+	catalog_for_each(r, c, RECORD_VOLUME) {
+		struct pool_volume *old = volume_is_rollback(&r->volume) ?
+					  catalog_volume(c, r->volume.replaces) : NULL;
+
+		if (old)
+			old->state = VOLUME_DELETED;
+	}
+}
+
 struct record *catalog_add(struct catalog *c, enum record_kind kind)
 {
 	struct record *r = c->record;
@@ -122,4 +133,19 @@ void volume_user_remove(struct pool_volume *v, u32 id)
 	for (u32 i = 0; i < v->nr_users; i++)
 		if (v->user[i] == id)
 			v->user[i] = v->user[--v->nr_users];
+}
+
+bool volume_is_rollback(const struct pool_volume *v)
+{
+	static const u8 none[16];
+
+	return memcmp(v->replaces, none, sizeof(none));
+}
+
+/* Only a rollback makes a machine a user of two volumes with the same name. */
+struct pool_volume *volume_heir(const struct catalog *c, const struct pool_volume *v, u32 user)
+{
+	struct pool_volume *heir = v->state == VOLUME_DELETED ? catalog_named(c, v->name) : NULL;
+
+	return heir && volume_is_rollback(heir) && volume_has_user(heir, user) ? heir : NULL;
 }

@@ -1,8 +1,9 @@
 /* SPDX-License-Identifier: GPL-2.0 */
 /*
- * The catalog of a pool: its machines and volumes.  It says where copies should be, and what their
- * machines have last reported.  It decides on no vote, and no I/O depends on it.  Nothing here does
- * I/O; store.h reads and writes the catalog.  See Documentation/internals/pool.md.
+ * The catalog of a pool: its machines, volumes and snapshots.  It says where copies should be, and
+ * what their machines have last reported.  It decides on no vote, and no I/O depends on it.
+ * Nothing here does I/O; store.h reads and writes the catalog.  See
+ * Documentation/internals/pool.md.
  */
 #ifndef RAFTBLK_TOOL_CATALOG_H
 #define RAFTBLK_TOOL_CATALOG_H
@@ -26,6 +27,7 @@ enum record_kind {
 	RECORD_SETTINGS,
 	RECORD_MACHINE,
 	RECORD_VOLUME,
+	RECORD_SNAPSHOT,
 	RECORD_DAMAGED,		/* not stored: damaged, or of a later release */
 };
 
@@ -86,6 +88,7 @@ enum own {
  * struct place - a machine that has a copy, or should have one
  * @wanted: it should
  * @has_room: its logical volume is large enough for @wanted_size
+ * @founds: it is to make its copy from a snapshot, and has not started such a copy yet
  */
 struct place {
 	u32 machine;
@@ -93,11 +96,12 @@ struct place {
 	bool has_room;
 	u8 seen;
 	u8 own;
+	bool founds;
 };
 
 /* A volume goes through these in their order.  It may be deleted at any point. */
 enum volume_state {
-	VOLUME_NEW,		/* only the founder may have a copy */
+	VOLUME_NEW,		/* only its founders may have a copy */
 	VOLUME_FOUNDED,		/* the others may join */
 	VOLUME_READY,		/* a majority of the wanted copies vote, so it may be attached */
 	VOLUME_DELETED,		/* the record stays until all machines have freed their part */
@@ -111,6 +115,8 @@ enum volume_state {
  * @wanted_size: it is to grow to this
  * @used: about how much room its leader's copy takes
  * @user: the machines and clients that have attached it, by their node ids in the root
+ * @from, @cloner: the snapshot that it was made from, and the machines that were to do so
+ * @replaces: the volume whose name it has taken in a rollback, or zeros
  */
 struct pool_volume {
 	char name[RAFTBLK_NAME_LEN];
@@ -129,6 +135,64 @@ struct pool_volume {
 	struct place place[POOL_MACHINES];
 	u32 nr_users;
 	u32 user[POOL_USERS];
+	u8 from[16];
+	u32 nr_cloners;
+	u32 cloner[POOL_MACHINES];
+	u8 replaces[16];
+};
+
+/* A snapshot goes through these in their order.  It may be deleted at any point. */
+enum snapshot_state {
+	SNAPSHOT_ASKED,		/* the machines get ready, and take it in the pause */
+	SNAPSHOT_CUT,		/* its end is known, so they can check what they have taken */
+	SNAPSHOT_GOOD,
+	SNAPSHOT_DELETED,	/* the record stays until all machines have freed their part */
+};
+
+enum take {
+	TAKE_ASKED,
+	TAKE_READY,		/* it waits for the pause, or has not checked its snapshot yet */
+	TAKE_HAS,
+	TAKE_FAILED,
+};
+
+/* A machine that has a snapshot, or is to take it. */
+struct taker {
+	u32 machine;
+	u8 take;
+};
+
+/**
+ * struct pool_snapshot - a snapshot
+ * @volume: the name of its volume, which outlasts a rollback
+ * @series: if it is one of a series, so many characters of @name stand for that; else 0
+ * @group: the UUID that the volume had
+ * @asker: the machine on which the command runs
+ * @moment: the same for all snapshots of one attempt, and not 0.  It names their pauses
+ * @serial: later ones have a higher one, whatever the clocks say
+ * @time: in ns since 1970
+ * @end: the last entry of its log
+ * @size: of the volume at @end.  The fields after it are those of the volume
+ */
+struct pool_snapshot {
+	char volume[RAFTBLK_NAME_LEN];
+	char name[RAFTBLK_NAME_LEN];
+	u8 series;
+	u8 state;
+	u8 uuid[16];
+	u8 group[16];
+	u32 asker;
+	u64 moment;
+	u64 serial;
+	u64 time;
+	struct raftblk_point end;
+	u64 size;
+	u64 log_bytes;
+	u32 block_size;
+	u32 extent;
+	u8 large;
+	u32 nr_takers;
+	struct taker taker[POOL_MACHINES];
 };
 
 /**
@@ -141,6 +205,7 @@ struct record {
 		u64 replace_after_ms;
 		struct pool_machine machine;
 		struct pool_volume volume;
+		struct pool_snapshot snapshot;
 	};
 	u8 stored[RECORD_BYTES];
 };
@@ -156,6 +221,8 @@ struct catalog {
 		if (r->kind == (of_kind))
 #define volume_for_each_place(p, v) \
 	for (__typeof__(&(v)->place[0]) p = (v)->place; p < (v)->place + (v)->nr_places; p++)
+#define snapshot_for_each_taker(t, s) \
+	for (__typeof__(&(s)->taker[0]) t = (s)->taker; t < (s)->taker + (s)->nr_takers; t++)
 
 /* record.c */
 
@@ -166,6 +233,12 @@ void record_decode(struct record *r, const u8 *pool, const void *bytes);
 bool record_encode(const struct record *r, const u8 *pool, void *bytes);
 
 /* catalog.c.  The functions that return a pointer return NULL if there is none, or no room. */
+
+/*
+ * Call this after each read.  A rollback writes only the record of the new volume, so that it
+ * happens at once or not at all.  This marks the volume that it replaces as deleted.
+ */
+void catalog_settle(struct catalog *c);
 
 /* Return a new record that is all zeros. */
 struct record *catalog_add(struct catalog *c, enum record_kind kind);
@@ -198,6 +271,16 @@ bool volume_has_user(const struct pool_volume *v, u32 id);
 /* Return false if there is no room. */
 bool volume_user_add(struct pool_volume *v, u32 id);
 void volume_user_remove(struct pool_volume *v, u32 id);
+
+static inline bool volume_is_clone(const struct pool_volume *v)
+{
+	return v->nr_cloners;
+}
+
+bool volume_is_rollback(const struct pool_volume *v);
+
+/* The volume to which the device of @user passes from the deleted volume @v, or NULL. */
+struct pool_volume *volume_heir(const struct catalog *c, const struct pool_volume *v, u32 user);
 
 static inline bool seen_votes(enum seen seen)
 {

@@ -31,6 +31,16 @@ static u32 rebuilds(const struct sight *s, const struct catalog *c, u32 machine,
 	return nr;
 }
 
+enum unfit space_unfit(const struct thin_space *space, u64 bytes)
+{
+	if (space->trouble || space->bytes < 100)
+		return UNFIT_TROUBLE;
+	if (space->metadata >= POOL_FULL_PERCENT ||
+	    space->data + bytes / (space->bytes / 100) >= POOL_FULL_PERCENT)
+		return UNFIT_FULL;
+	return FIT;
+}
+
 enum unfit machine_unfit(const struct sight *s, const struct catalog *c, u32 machine, u64 bytes)
 {
 	const struct pool_machine *m = catalog_machine(c, machine);
@@ -39,14 +49,7 @@ enum unfit machine_unfit(const struct sight *s, const struct catalog *c, u32 mac
 		return UNFIT_AWAY;
 	if (!m)
 		return UNFIT_UNKNOWN;
-	if (m->drained)
-		return UNFIT_DRAINED;
-	if (m->space.trouble || m->space.bytes < 100)
-		return UNFIT_TROUBLE;
-	if (m->space.metadata >= POOL_FULL_PERCENT ||
-	    m->space.data + bytes / (m->space.bytes / 100) >= POOL_FULL_PERCENT)
-		return UNFIT_FULL;
-	return FIT;
+	return m->drained ? UNFIT_DRAINED : space_unfit(&m->space, bytes);
 }
 
 /* A copy that was to leave, and still works, can simply stay. */

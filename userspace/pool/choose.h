@@ -19,7 +19,10 @@ enum unfit {
 	UNFIT_BUSY,		/* it is taking REBUILDS_AT_ONCE copies already */
 };
 
-/* The reasons up to UNFIT_FULL, for a copy that takes @bytes more. */
+/* UNFIT_TROUBLE or UNFIT_FULL, for a copy that takes @bytes more. */
+enum unfit space_unfit(const struct thin_space *space, u64 bytes);
+
+/* All reasons up to UNFIT_FULL. */
 enum unfit machine_unfit(const struct sight *s, const struct catalog *c, u32 machine, u64 bytes);
 
 /* All reasons. */

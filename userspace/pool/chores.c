@@ -3,6 +3,7 @@
 
 #include "choose.h"
 #include "chores.h"
+#include "snapshot.h"
 
 static_assert(CHORE_KINDS <= MEMORY_CHORES, "each kind has a pause of its own");
 
@@ -101,7 +102,8 @@ static void add_for_copy(struct list *l, const struct pool_volume *v, const stru
 	else if (copy->state != COPY_UP && p && !p->wanted && p->seen == SEEN_ABSENT &&
 		 volume_is_led(l->s, v))
 		add(l, CHORE_FREE_IF_LEFT, copy->uuid, 0);
-	else if (may_start(l->s, copy))
+	/* The record has to say first that it exists, or it could be made a second time. */
+	else if (may_start(l->s, copy) && !(p && p->founds))
 		add(l, CHORE_START, copy->uuid, 0);
 	else if (copy->state == COPY_UP && v && copy->room < v->wanted_size)
 		add(l, CHORE_EXTEND, copy->uuid, 0);
@@ -125,17 +127,28 @@ static u32 rebuilds_begun(const struct sight *s, const struct catalog *c)
 	return nr;
 }
 
+static bool is_to_clone(const struct sight *s, const struct pool_volume *v)
+{
+	const struct place *p = volume_place(v, s->self);
+
+	return p && p->wanted && p->founds && sight_snapshot(s, v->from);
+}
+
 /*
  * No other machine has a copy of a new volume, and nobody has used it.  So the founder may begin
- * again as often as it has to.  Later, a lost copy comes only from the group.
+ * again as often as it has to.  A clone's copy may have voted, so it is made only once.  Later, a
+ * lost copy comes only from the group.
  */
 static void add_for_missing(struct list *l, const struct pool_volume *v)
 {
 	const struct sight *s = l->s;
 
-	if (!s->knows_copies || !volume_wants(v, s->self) || sight_copy(s, v->uuid))
+	if (!s->knows_copies || !volume_wants(v, s->self) || sight_copy(s, v->uuid) ||
+	    sight_snapshot(s, v->uuid))
 		return;
-	if (v->state == VOLUME_NEW && v->founder == s->self)
+	if (is_to_clone(s, v))
+		add(l, CHORE_CLONE, v->uuid, 0);
+	else if (v->state == VOLUME_NEW && v->founder == s->self && !volume_is_clone(v))
 		add(l, CHORE_FOUND, v->uuid, 0);
 	else if (v->state == VOLUME_FOUNDED && volume_is_led(s, v))
 		add(l, CHORE_JOIN, v->uuid, 0);
@@ -144,13 +157,59 @@ static void add_for_missing(struct list *l, const struct pool_volume *v)
 		l->rebuilds += add(l, CHORE_JOIN, v->uuid, 0);
 }
 
-static void add_for_device(struct list *l, const struct pool_volume *v,
-			   const struct sight_device *d)
+/* A device that comes before this machine's copy would not read from it. */
+static bool may_follow(const struct sight *s, const struct pool_volume *heir)
 {
+	return heir->state == VOLUME_READY &&
+	       (!is_to_clone(s, heir) || volume_place(heir, s->self)->own == OWN_REFUSED);
+}
+
+static void add_for_device(struct list *l, const struct catalog *c, const struct sight_device *d)
+{
+	const struct pool_volume *v = c ? catalog_volume(c, d->uuid) : NULL;
+	const struct pool_volume *heir = v ? volume_heir(c, v, l->s->self) : NULL;
+
+	if (heir && !may_follow(l->s, heir))
+		return;
 	if (v && v->state == VOLUME_DELETED)
-		add(l, CHORE_DETACH, d->uuid, 0);
+		add(l, heir ? CHORE_FOLLOW : CHORE_DETACH, d->uuid, 0);
 	else if (!d->up)
 		add(l, CHORE_ATTACH, d->uuid, 0);
+}
+
+/* ---- for snapshots ---- */
+
+/* A missing record frees nothing. */
+static void add_for_snapshot(struct list *l, const struct catalog *c,
+			     const struct sight_snapshot *own)
+{
+	const struct pool_snapshot *snap = catalog_snapshot(c, own->uuid);
+	const struct taker *t = snap ? snapshot_taker(snap, l->s->self) : NULL;
+
+	if (own->draft || (t && (snap->state == SNAPSHOT_DELETED || t->take == TAKE_FAILED)))
+		add(l, CHORE_FREE_SNAPSHOT, own->uuid, 0);
+	else if (t && t->take == TAKE_READY && snap->state != SNAPSHOT_ASKED)
+		add(l, CHORE_CHECK, own->uuid, 0);
+}
+
+bool snapshot_is_due(const struct sight *s, const struct pool_snapshot *snap)
+{
+	const struct taker *t = snapshot_taker(snap, s->self);
+
+	return snap->state == SNAPSHOT_ASKED && t && t->take <= TAKE_READY && s->knows_copies &&
+	       !sight_snapshot(s, snap->uuid);
+}
+
+static void add_for_snapshots(struct list *l, const struct catalog *c)
+{
+	const struct sight *s = l->s;
+
+	if (l->kind == CHORE_CHECK || l->kind == CHORE_FREE_SNAPSHOT)
+		for (u32 i = 0; i < s->nr_snapshots; i++)
+			add_for_snapshot(l, c, &s->snapshot[i]);
+	catalog_for_each(r, c, RECORD_SNAPSHOT)
+		if (snapshot_is_due(s, &r->snapshot) && add(l, CHORE_TAKE, r->snapshot.uuid, 0))
+			return;
 }
 
 u32 chores_list(const struct sight *s, const struct catalog *c, const struct memory *m,
@@ -166,10 +225,12 @@ u32 chores_list(const struct sight *s, const struct catalog *c, const struct mem
 		for (const struct sight_copy *copy = s->copy; copy < s->copy + s->nr_copies; copy++)
 			add_for_copy(&l, c ? catalog_volume(c, copy->uuid) : NULL, copy);
 		for (const struct sight_device *d = s->device; d < s->device + s->nr_devices; d++)
-			add_for_device(&l, c ? catalog_volume(c, d->uuid) : NULL, d);
-		if (c)
-			catalog_for_each(r, c, RECORD_VOLUME)
-				add_for_missing(&l, &r->volume);
+			add_for_device(&l, c, d);
+		if (!c)
+			continue;
+		catalog_for_each(r, c, RECORD_VOLUME)
+			add_for_missing(&l, &r->volume);
+		add_for_snapshots(&l, c);
 	}
 	return l.nr;
 }

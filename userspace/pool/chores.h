@@ -7,21 +7,26 @@
 
 /* The most urgent first.  Each may be interrupted at any point, and is safe however late it is. */
 enum chore_kind {
+	CHORE_TAKE,		/* wait for the pauses, and take all snapshots that are asked for */
 	CHORE_START,		/* bring the copy up; one that has stopped goes down first */
 	CHORE_ATTACH,		/* bring up the device of a volume that is attached */
 	CHORE_DETACH,		/* the volume is deleted, so its device goes, even if it is open */
+	CHORE_FOLLOW,		/* the same after a rollback, but the new volume is attached */
 	CHORE_DROP,		/* remove a member from the group that this machine leads */
 	CHORE_FREE,		/* remove the logical volume, once its device is closed */
 	CHORE_FREE_IF_LEFT,	/* the same, if the group's leader knows that its member has left */
+	CHORE_CHECK,		/* read a new snapshot, and note whether it counts */
+	CHORE_FREE_SNAPSHOT,	/* remove a snapshot or a draft */
 	CHORE_MAKE_THIN,	/* make the thin pool */
 	CHORE_FOUND,		/* make the first copy */
+	CHORE_CLONE,		/* make a copy from a snapshot, but do not start it */
 	CHORE_JOIN,		/* make another one, as join_plan() says */
 	CHORE_EXTEND,		/* enlarge the logical volume for wanted_size */
 	CHORE_RESIZE,		/* ask the group that this machine leads for wanted_size */
 	CHORE_KINDS
 };
 
-/* @uuid: the volume; zeros for CHORE_MAKE_THIN.  @member: for CHORE_DROP */
+/* @uuid: the volume or snapshot; zeros for CHORE_MAKE_THIN.  @member: for CHORE_DROP */
 struct chore {
 	enum chore_kind kind;
 	u8 uuid[16];
@@ -36,6 +41,9 @@ struct chore {
  */
 u32 chores_list(const struct sight *s, const struct catalog *c, const struct memory *m,
 		struct chore chores[CHORES_MAX]);
+
+/* Is this machine still to take @snap? */
+bool snapshot_is_due(const struct sight *s, const struct pool_snapshot *snap);
 
 /**
  * struct join_plan - how a machine without a copy enters a group

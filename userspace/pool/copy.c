@@ -21,6 +21,7 @@
 #include "../module/volume.h"
 #include "chores.h"
 #include "copy.h"
+#include "rescue.h"
 
 #define GROW_FACTOR	16
 
@@ -33,6 +34,7 @@ struct newcomer {
 	struct pool *p;
 	const struct pool_volume *v;
 	char group[POOLED_NAME];
+	char lv_name[2 * RAFTBLK_NAME_LEN];
 	struct raftblk_super s;
 	struct join join;
 	u64 size;
@@ -129,6 +131,7 @@ static void newcomer_init(struct newcomer *n, struct pool *p, const struct pool_
 		.size = v->size,
 	};
 	pooled_group(p->name, v->uuid, n->group);
+	snprintf(n->lv_name, sizeof(n->lv_name), "%s-%s", p->name, v->name);
 	memcpy(s->name, v->name, sizeof(s->name));
 	memcpy(s->uuid, v->uuid, sizeof(s->uuid));
 	memcpy(s->pool, p->uuid, sizeof(s->pool));
@@ -173,12 +176,9 @@ static int look_at_group(struct newcomer *n, struct sight_group *g)
 static int make_lv(struct newcomer *n, struct thin_lv *lv)
 {
 	const struct pool_volume *v = n->v;
-	char name[2 * RAFTBLK_NAME_LEN];
-	int ret;
+	u64 bytes = copy_bytes(max(n->size, v->wanted_size), v->log_bytes, v->extent);
+	int ret = thin_create(n->p->thin, n->lv_name, v->uuid, bytes, lv);
 
-	snprintf(name, sizeof(name), "%s-%s", n->p->name, v->name);
-	ret = thin_create(n->p->thin, name, v->uuid,
-			  copy_bytes(max(n->size, v->wanted_size), v->log_bytes, v->extent), lv);
 	return ret || device_is_thin(lv->path) ? ret :
 	       fail(EXIT_ERROR, "the thin pool %s does not zero new blocks, so a volume could show the "
 		    "data of another one; run 'lvchange --zero y %s'", n->p->thin->name, n->p->thin->name);
@@ -221,6 +221,42 @@ int copy_found(struct pool *p, const struct pool_volume *v, bool *refused)
 	n.s.node_id = 1;
 	n.s.incompat |= n.join.offers & RAFTBLK_POOLED_FEATURES;
 	ret = make_lv(&n, &lv) ?: format_lv(&n, &lv, true) ?: member_up_copy(p->nl, lv.path, 0);
+	*refused = ret;
+	return ret;
+}
+
+static int rename_draft(const struct newcomer *n, const struct thin_lv *lv)
+{
+	struct find *f = rescue_find();
+	struct device dev;
+	int ret = device_open(&dev, lv->path, true);
+
+	f->in_part = false;
+	ret = ret ?: read_disk(&dev, true, f);
+	if (!ret) {
+		memcpy(f->super.name, n->s.name, sizeof(f->super.name));
+		f->super.copies = n->s.copies;
+		f->super.listen = n->s.listen;
+		ret = make_founder(&dev, f, n->v->uuid, n->v->cloner, n->v->nr_cloners);
+	}
+	device_close(&dev);
+	rescue_forget(f);
+	return ret;
+}
+
+/* What a failure leaves is a draft, and the next round frees it. */
+int copy_clone(struct pool *p, const struct pool_volume *v, bool *refused)
+{
+	const struct thin_lv *snapshot = thin_find_snapshot(p->thin, v->from);
+	struct thin_lv lv;
+	struct newcomer n;
+	int ret;
+
+	if (!snapshot)
+		return fail(EXIT_ERROR, "LVM does not list the snapshot for %s/%s", p->name, v->name);
+	newcomer_init(&n, p, v);
+	ret = thin_draft(p->thin, snapshot, n.lv_name, v->uuid, &lv) ?: rename_draft(&n, &lv) ?:
+	      thin_finish(p->thin, v->uuid);
 	*refused = ret;
 	return ret;
 }

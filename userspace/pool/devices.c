@@ -126,7 +126,7 @@ int devices_up(struct pool *p, const u8 *uuid)
 	return EXIT_OK;
 }
 
-int devices_end(struct pool *p, const u8 *uuid)
+int devices_end(struct pool *p, const u8 *uuid, const struct pool_volume *heir)
 {
 	struct nl_volume *vol = pool_device_up(p, uuid);
 	struct nl_borrowed attached;
@@ -135,5 +135,11 @@ int devices_end(struct pool *p, const u8 *uuid)
 
 	if (err)
 		return fail(code_of(-err), "%s/%s: %s", p->name, vol->name, p->nl->error);
-	return find_by_uuid(p, uuid, &attached) ? devices_remove(attached.name) : EXIT_OK;
+	if (!find_by_uuid(p, uuid, &attached))
+		return EXIT_OK;
+	if (!heir)
+		return devices_remove(attached.name);
+	memcpy(attached.uuid, heir->uuid, sizeof(attached.uuid));
+	attached.size = heir->size;
+	return devices_add(p, &attached);
 }

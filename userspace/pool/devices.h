@@ -22,7 +22,10 @@ int devices_remove(const char *name);
 /* Give the attached volume @uuid its device, unless it has one: that of its copy, if that votes. */
 int devices_up(struct pool *p, const u8 *uuid);
 
-/* The volume is deleted.  End its device, even if that is open, and its file. */
-int devices_end(struct pool *p, const u8 *uuid);
+/*
+ * The volume is deleted.  End its device, even if that is open.  Its file passes to @heir, or ends
+ * if that is NULL.
+ */
+int devices_end(struct pool *p, const u8 *uuid, const struct pool_volume *heir);
 
 #endif /* RAFTBLK_TOOL_DEVICES_H */

@@ -32,3 +32,39 @@ int pool_fence(struct pool *p, const struct pool_volume *v, u32 user, bool if_id
 	}
 	return err == -ETXTBSY ? -EBUSY : err;
 }
+
+/* An UNFENCE that names no fence lifts none, and tells which one there is. */
+static int visit_fences(struct pool *p, const struct pool_volume *v, u32 user, bool lift,
+			bool *fenced)
+{
+	char group[POOLED_NAME];
+	struct user_ids ids;
+	int err = user_ids_find(p->nl, p->name, v->uuid, user, &ids);
+
+	pooled_group(p->name, v->uuid, group);
+	*fenced = false;
+	for (u32 i = 0; !err && i < ids.nr; i++) {
+		struct raftblk_change c = { .kind = RAFTBLK_CHANGE_UNFENCE, .to = ids.id[i] };
+
+		err = ask_change(p->nl, group, &c);
+		if (err == -ESTALE) {
+			*fenced = true;
+			c.fenced_at = c.room;
+			err = lift ? ask_change(p->nl, group, &c) : 0;
+		}
+		err = err == -ENOENT ? 0 : err;
+	}
+	return err;
+}
+
+int pool_is_fenced(struct pool *p, const struct pool_volume *v, u32 user, bool *fenced)
+{
+	return visit_fences(p, v, user, false, fenced);
+}
+
+int pool_unfence(struct pool *p, const struct pool_volume *v, u32 user)
+{
+	bool fenced;
+
+	return visit_fences(p, v, user, true, &fenced);
+}

@@ -20,4 +20,7 @@ int user_ids_find(struct nl *nl, const char *pool, const u8 *uuid, u32 user, str
 /* Fence @user under each of its ids.  @if_idle: refuse with -EBUSY if it writes. */
 int pool_fence(struct pool *p, const struct pool_volume *v, u32 user, bool if_idle);
 
+int pool_is_fenced(struct pool *p, const struct pool_volume *v, u32 user, bool *fenced);
+int pool_unfence(struct pool *p, const struct pool_volume *v, u32 user);
+
 #endif /* RAFTBLK_TOOL_POOL_FENCE_H */

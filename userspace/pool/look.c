@@ -157,6 +157,12 @@ static void look_at_copies(struct pool *p)
 	s->space = p->thin->space;
 	for (u32 i = 0; i < p->thin->nr; i++)
 		look_at_copy(p, p->thin->lv[i].uuid);
+	for (s->nr_snapshots = 0; s->nr_snapshots < p->thin->nr_snapshots; s->nr_snapshots++) {
+		const struct thin_lv *lv = &p->thin->snapshot[s->nr_snapshots];
+
+		memcpy(s->snapshot[s->nr_snapshots].uuid, lv->uuid, sizeof(lv->uuid));
+		s->snapshot[s->nr_snapshots].draft = lv->draft;
+	}
 	list_for_each(vol, p->up)
 		if (pool_has(p, vol) && !member_is_client(vol) &&
 		    !member_parse_hex(vol->uuid, uuid, sizeof(uuid)))

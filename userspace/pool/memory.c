@@ -3,6 +3,7 @@
 #include <string.h>
 
 #include "memory.h"
+#include "snapshot.h"
 
 #define PAUSE_MIN_MS	2000
 #define PAUSE_MAX_MS	120000
@@ -80,8 +81,19 @@ bool pool_in_storm(const struct sight *s, const struct catalog *c)
 	return away > 1 && 3 * away > all;
 }
 
+bool memory_moment_is_old(const struct memory *m, u64 moment, u64 now)
+{
+	return moment == m->moment && now >= m->moment_at + MOMENT_MS;
+}
+
 void memory_watch(struct memory *m, const struct sight *s, const struct catalog *c)
 {
+	const struct pool_snapshot *snap = c ? snapshot_under_way(c) : NULL;
+
+	if (snap && snap->moment != m->moment) {
+		m->moment = snap->moment;
+		m->moment_at = s->now;
+	}
 	if (s->now >= m->error_at + ERROR_MS)
 		m->error[0] = 0;
 	if (!c || pool_in_storm(s, c))

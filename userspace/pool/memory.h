@@ -8,10 +8,11 @@
 
 #include "sight.h"
 
-#define MEMORY_CHORES	12	/* room for enum chore_kind */
+#define MEMORY_CHORES	16	/* room for enum chore_kind */
+#define MOMENT_MS	180000	/* no attempt at a snapshot takes longer */
 
 /**
- * struct recall - what is remembered of one volume
+ * struct recall - what is remembered of one volume or snapshot
  * @bad: for each place that does not work: its machine, and since when
  * @retry: for each kind of chore: its next attempt, and the time between the last two
  * @refused: this machine has failed to make its copy
@@ -35,12 +36,15 @@ struct recall {
  * @storm_at: when it last seemed that the network had failed, not machines; 0: never
  * @failing_until: until then this machine asks for no new copies
  * @error, @error_at: its last failure
+ * @moment, @moment_at: the last attempt at a snapshot, and when this tend first saw it
  */
 struct memory {
 	u64 storm_at;
 	u64 failing_until;
 	char error[POOL_ERROR];
 	u64 error_at;
+	u64 moment;
+	u64 moment_at;
 	struct recall recall[CATALOG_RECORDS];
 };
 
@@ -51,7 +55,9 @@ void memory_watch(struct memory *m, const struct sight *s, const struct catalog 
 u64 memory_bad_ms(const struct memory *m, const struct sight *s, const struct pool_volume *v,
 		  const struct place *p);
 
-/* Return true if many machines are away.  The network is then the likelier cause. */
+bool memory_moment_is_old(const struct memory *m, u64 moment, u64 now);
+
+/* Return true if many machines are away.  Then the network has probably failed. */
 bool pool_in_storm(const struct sight *s, const struct catalog *c);
 
 /* This @kind of chore for the volume @uuid should wait.  Each pause is longer than the last. */

@@ -1,20 +1,47 @@
 // SPDX-License-Identifier: GPL-2.0
 #include <errno.h>
+#include <string.h>
 
 #include "choose.h"
 #include "orders.h"
+#include "snapshot.h"
+
+static int check_name(const struct catalog *c, const char *name)
+{
+	return catalog_named(c, name) ? -EEXIST : snapshot_of_volume(c, name) ? -ENOTEMPTY : 0;
+}
+
+static int add_volume(struct catalog *c, struct pool_volume *v)
+{
+	struct record *r = catalog_add(c, RECORD_VOLUME);
+
+	if (!r)
+		return -ENOSPC;
+	v->state = VOLUME_NEW;
+	v->wanted_size = v->size;
+	v->founder = v->place[0].machine;
+	r->volume = *v;
+	return 0;
+}
+
+static bool has_other_user(const struct pool_volume *v, const u32 *fenced, u32 nr)
+{
+	struct pool_volume rest = *v;
+
+	for (u32 i = 0; i < nr; i++)
+		volume_user_remove(&rest, fenced[i]);
+	return rest.nr_users;
+}
 
 int order_create(struct catalog *c, const struct sight *s, const struct pool_volume *wish)
 {
 	struct pool_volume v = *wish;
-	struct record *r;
+	int err = check_name(c, v.name);
 
 	if (catalog_volume(c, v.uuid))
 		return 0;
-	if (catalog_named(c, v.name))
-		return -EEXIST;
-	v.state = VOLUME_NEW;
-	v.wanted_size = v.size;
+	if (err)
+		return err;
 	while (v.nr_places < v.copies) {
 		u32 machine = machine_unfit_for(s, c, s->self, &v) ? machine_choose(s, c, &v) :
 								     s->self;
@@ -23,13 +50,96 @@ int order_create(struct catalog *c, const struct sight *s, const struct pool_vol
 			return -EHOSTDOWN;
 		volume_place_add(&v, machine)->wanted = true;
 	}
-	v.founder = v.place[0].machine;
-	r = catalog_add(c, RECORD_VOLUME);
-	if (!r)
-		return -ENOSPC;
-	r->volume = v;
-	return 0;
+	return add_volume(c, &v);
 }
+
+/* ---- from a snapshot ---- */
+
+static bool may_clone(const struct catalog *c, const struct sight *s, const struct taker *t)
+{
+	return t->take == TAKE_HAS && !snapshot_unfit(s, c, t->machine);
+}
+
+bool snapshot_can_be_cloned(const struct catalog *c, const struct sight *s,
+			    const struct pool_snapshot *snap)
+{
+	snapshot_for_each_taker(t, snap)
+		if (may_clone(c, s, t))
+			return true;
+	return false;
+}
+
+/* This machine comes first, and those that are drained last. */
+static u32 rank_of(const struct catalog *c, const struct sight *s, u32 machine)
+{
+	return catalog_machine(c, machine)->drained ? 2 : machine != s->self;
+}
+
+/* The machines without the snapshot get their copies later, as after a loss. */
+static int add_clone(struct catalog *c, const struct sight *s, struct pool_volume *v)
+{
+	const struct pool_snapshot *snap = catalog_snapshot(c, v->from);
+
+	if (!snap || snap->state != SNAPSHOT_GOOD)
+		return -ENODATA;
+	for (u32 rank = 0; rank < 3; rank++) {
+		snapshot_for_each_taker(t, snap) {
+			if (v->nr_cloners == v->copies || !may_clone(c, s, t) ||
+			    rank_of(c, s, t->machine) != rank)
+				continue;
+			v->cloner[v->nr_cloners++] = t->machine;
+			v->place[v->nr_places++] = (struct place){
+				.machine = t->machine, .wanted = true, .founds = true,
+			};
+		}
+	}
+	v->size = snap->size;
+	v->log_bytes = snap->log_bytes;
+	v->block_size = snap->block_size;
+	v->extent = snap->extent;
+	v->large = snap->large;
+	return v->nr_cloners ? add_volume(c, v) : -EHOSTDOWN;
+}
+
+int order_clone(struct catalog *c, const struct sight *s, const struct pool_volume *wish)
+{
+	struct pool_volume v = *wish;
+
+	return catalog_volume(c, v.uuid) ? 0 : check_name(c, v.name) ?: add_clone(c, s, &v);
+}
+
+/* Nobody gets the device of a volume that is not ready, so such a one has nothing to keep. */
+static bool may_be_replaced(const struct catalog *c, const struct pool_volume *old,
+			    const struct rollback *r)
+{
+	const struct pool_snapshot *before = catalog_snapshot(c, r->before);
+
+	if (old->state != VOLUME_READY)
+		return old->state != VOLUME_DELETED;
+	return before && before->state == SNAPSHOT_GOOD &&
+	       !has_other_user(old, r->fenced, r->nr_fenced);
+}
+
+int order_rollback(struct catalog *c, const struct sight *s, const struct rollback *r)
+{
+	const struct pool_volume *old = catalog_volume(c, r->replaces);
+	struct pool_volume v = { .state = VOLUME_NEW };
+
+	if (catalog_volume(c, r->uuid))
+		return 0;
+	if (!old || !may_be_replaced(c, old, r))
+		return -ESTALE;
+	memcpy(v.name, old->name, sizeof(v.name));
+	memcpy(v.uuid, r->uuid, sizeof(v.uuid));
+	memcpy(v.from, r->from, sizeof(v.from));
+	memcpy(v.replaces, r->replaces, sizeof(v.replaces));
+	memcpy(v.user, old->user, sizeof(v.user));
+	v.nr_users = old->nr_users;
+	v.copies = old->copies;
+	return add_clone(c, s, &v);
+}
+
+/* ---- the others ---- */
 
 static int check_ready(const struct pool_volume *v)
 {
@@ -65,14 +175,13 @@ int order_resize(struct catalog *c, const u8 *uuid, u64 size)
 
 int order_delete(struct catalog *c, const u8 *uuid, const u32 *fenced, u32 nr)
 {
-	struct pool_volume *v = catalog_volume(c, uuid), rest;
+	struct pool_volume *v = catalog_volume(c, uuid);
 
 	if (!v || v->state == VOLUME_DELETED)
 		return 0;
-	rest = *v;
-	for (u32 i = 0; i < nr; i++)
-		volume_user_remove(&rest, fenced[i]);
-	if (rest.nr_users)
+	if (snapshot_of_volume(c, v->name))
+		return -ENOTEMPTY;
+	if (has_other_user(v, fenced, nr))
 		return -EBUSY;
 	v->state = VOLUME_DELETED;
 	return 0;

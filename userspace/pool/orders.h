@@ -11,9 +11,38 @@
 
 /*
  * @wish has name, uuid, copies, and the fields for its layout.  This machine is preferred.
- * -EEXIST: the name is taken; -EHOSTDOWN: too few machines are fit; -ENOSPC: the catalog is full
+ * -EEXIST: the name is taken; -EHOSTDOWN: too few machines are fit; -ENOSPC: the catalog is full;
+ * -ENOTEMPTY: an earlier volume of that name has left snapshots
  */
 int order_create(struct catalog *c, const struct sight *s, const struct pool_volume *wish);
+
+/*
+ * The same from a snapshot.  @wish has name, uuid, copies and from.  -ENODATA: there is no such
+ * snapshot; -EHOSTDOWN: no machine that has it is fit
+ */
+int order_clone(struct catalog *c, const struct sight *s, const struct pool_volume *wish);
+
+/**
+ * struct rollback - a clone takes the place of a volume
+ * @uuid, @from, @replaces: as in struct pool_volume
+ * @before: a snapshot of @replaces from after its users were fenced; zeros if it was not ready
+ * @fenced: those @nr_fenced users
+ */
+struct rollback {
+	u8 uuid[16];
+	u8 from[16];
+	u8 replaces[16];
+	u8 before[16];
+	const u32 *fenced;
+	u32 nr_fenced;
+};
+
+/* Errors as of order_clone().  -ESTALE: the volume has changed, or has a new user */
+int order_rollback(struct catalog *c, const struct sight *s, const struct rollback *r);
+
+/* Could a volume be made from this snapshot now? */
+bool snapshot_can_be_cloned(const struct catalog *c, const struct sight *s,
+			    const struct pool_snapshot *snap);
 
 /* -ENOENT: it is deleted; -EAGAIN: it is not ready; -ENOSPC: it has too many users */
 int order_attach(struct catalog *c, const u8 *uuid, u32 user);
@@ -21,7 +50,10 @@ int order_attach(struct catalog *c, const u8 *uuid, u32 user);
 /* -ENOENT, -EAGAIN: as above; -ERANGE: it would shrink; -EFBIG: see volume_limit() */
 int order_resize(struct catalog *c, const u8 *uuid, u64 size);
 
-/* @fenced: the @nr users that can no longer write.  -EBUSY: another one has attached it */
+/*
+ * @fenced: the @nr users that can no longer write.  -EBUSY: another one has attached it;
+ * -ENOTEMPTY: it has snapshots
+ */
 int order_delete(struct catalog *c, const u8 *uuid, const u32 *fenced, u32 nr);
 
 /* -ENOSPC: the catalog is full */

@@ -10,6 +10,7 @@
 
 #define PLACE_WANTED	0x01
 #define PLACE_HAS_ROOM	0x02
+#define PLACE_FOUNDS	0x04
 
 struct disk_machine {
 	__le32 id;
@@ -46,6 +47,39 @@ struct disk_volume {
 	struct disk_place place[POOL_MACHINES];
 	__le32 user[POOL_USERS];
 	u8 large;
+	u8 nr_cloners;
+	u8 reserved[2];
+	__le32 cloner[POOL_MACHINES];
+	u8 from[16];
+	u8 replaces[16];
+};
+
+struct disk_taker {
+	__le32 machine;
+	u8 take;
+	u8 reserved[3];
+};
+
+struct disk_snapshot {
+	u8 volume[RAFTBLK_NAME_LEN];
+	u8 name[RAFTBLK_NAME_LEN];
+	u8 uuid[16];
+	u8 group[16];
+	u8 state;
+	u8 series;
+	u8 large;
+	u8 nr_takers;
+	__le32 asker;
+	__le64 moment;
+	__le64 serial;
+	__le64 time;
+	__le64 index;
+	__le64 term;
+	__le64 size;
+	__le64 log_bytes;
+	__le32 block_size;
+	__le32 extent;
+	struct disk_taker taker[POOL_MACHINES];
 };
 
 /* @pool: the UUID of the pool, so that the records of another one count for nothing */
@@ -59,6 +93,7 @@ struct disk_record {
 		__le64 replace_after_ms;
 		struct disk_machine machine;
 		struct disk_volume volume;
+		struct disk_snapshot snapshot;
 		u8 body[RECORD_BYTES - 32];
 	};
 };
@@ -89,7 +124,7 @@ static bool volume_decode(struct pool_volume *v, const struct disk_volume *d)
 {
 	if (!raftblk_name_ok(d->name) || d->state > VOLUME_DELETED || !d->copies ||
 	    d->copies > POOL_MACHINES || d->nr_places > POOL_MACHINES || d->nr_users > POOL_USERS ||
-	    d->large > LARGE_ONCE_IF_ROOM)
+	    d->large > LARGE_ONCE_IF_ROOM || d->nr_cloners > POOL_MACHINES)
 		return false;
 	memcpy(v->name, d->name, sizeof(v->name));
 	memcpy(v->uuid, d->uuid, sizeof(v->uuid));
@@ -108,11 +143,15 @@ static bool volume_decode(struct pool_volume *v, const struct disk_volume *d)
 			return false;
 		v->place[v->nr_places++] = (struct place){
 			le32_to_cpu(p->machine), p->flags & PLACE_WANTED, p->flags & PLACE_HAS_ROOM,
-			p->seen, p->own,
+			p->seen, p->own, p->flags & PLACE_FOUNDS,
 		};
 	}
 	for (; v->nr_users < d->nr_users; v->nr_users++)
 		v->user[v->nr_users] = le32_to_cpu(d->user[v->nr_users]);
+	for (; v->nr_cloners < d->nr_cloners; v->nr_cloners++)
+		v->cloner[v->nr_cloners] = le32_to_cpu(d->cloner[v->nr_cloners]);
+	memcpy(v->from, d->from, sizeof(v->from));
+	memcpy(v->replaces, d->replaces, sizeof(v->replaces));
 	return true;
 }
 
@@ -134,12 +173,72 @@ static void volume_encode(const struct pool_volume *v, struct disk_volume *d)
 		d->place[d->nr_places++] = (struct disk_place){
 			.machine = cpu_to_le32(p->machine),
 			.flags = (p->wanted ? PLACE_WANTED : 0) |
-				 (p->has_room ? PLACE_HAS_ROOM : 0),
+				 (p->has_room ? PLACE_HAS_ROOM : 0) |
+				 (p->founds ? PLACE_FOUNDS : 0),
 			.seen = p->seen,
 			.own = p->own,
 		};
 	for (; d->nr_users < v->nr_users; d->nr_users++)
 		d->user[d->nr_users] = cpu_to_le32(v->user[d->nr_users]);
+	for (; d->nr_cloners < v->nr_cloners; d->nr_cloners++)
+		d->cloner[d->nr_cloners] = cpu_to_le32(v->cloner[d->nr_cloners]);
+	memcpy(d->from, v->from, sizeof(d->from));
+	memcpy(d->replaces, v->replaces, sizeof(d->replaces));
+}
+
+static bool snapshot_decode(struct pool_snapshot *s, const struct disk_snapshot *d)
+{
+	if (!raftblk_name_ok(d->volume) || !raftblk_name_ok(d->name) ||
+	    d->state > SNAPSHOT_DELETED || d->series >= RAFTBLK_NAME_LEN ||
+	    d->large > LARGE_ONCE_IF_ROOM || d->nr_takers > POOL_MACHINES)
+		return false;
+	memcpy(s->volume, d->volume, sizeof(s->volume));
+	memcpy(s->name, d->name, sizeof(s->name));
+	memcpy(s->uuid, d->uuid, sizeof(s->uuid));
+	memcpy(s->group, d->group, sizeof(s->group));
+	s->state = d->state;
+	s->series = d->series;
+	s->large = d->large;
+	s->asker = le32_to_cpu(d->asker);
+	s->moment = le64_to_cpu(d->moment);
+	s->serial = le64_to_cpu(d->serial);
+	s->time = le64_to_cpu(d->time);
+	s->end = (struct raftblk_point){ le64_to_cpu(d->index), le64_to_cpu(d->term) };
+	s->size = le64_to_cpu(d->size);
+	s->log_bytes = le64_to_cpu(d->log_bytes);
+	s->block_size = le32_to_cpu(d->block_size);
+	s->extent = le32_to_cpu(d->extent);
+	for (const struct disk_taker *t = d->taker; t < d->taker + d->nr_takers; t++) {
+		if (t->take > TAKE_FAILED)
+			return false;
+		s->taker[s->nr_takers++] = (struct taker){ le32_to_cpu(t->machine), t->take };
+	}
+	return true;
+}
+
+static void snapshot_encode(const struct pool_snapshot *s, struct disk_snapshot *d)
+{
+	memcpy(d->volume, s->volume, strnlen(s->volume, sizeof(d->volume) - 1));
+	memcpy(d->name, s->name, strnlen(s->name, sizeof(d->name) - 1));
+	memcpy(d->uuid, s->uuid, sizeof(d->uuid));
+	memcpy(d->group, s->group, sizeof(d->group));
+	d->state = s->state;
+	d->series = s->series;
+	d->large = s->large;
+	d->asker = cpu_to_le32(s->asker);
+	d->moment = cpu_to_le64(s->moment);
+	d->serial = cpu_to_le64(s->serial);
+	d->time = cpu_to_le64(s->time);
+	d->index = cpu_to_le64(s->end.index);
+	d->term = cpu_to_le64(s->end.term);
+	d->size = cpu_to_le64(s->size);
+	d->log_bytes = cpu_to_le64(s->log_bytes);
+	d->block_size = cpu_to_le32(s->block_size);
+	d->extent = cpu_to_le32(s->extent);
+	snapshot_for_each_taker(t, s)
+		d->taker[d->nr_takers++] = (struct disk_taker){
+			.machine = cpu_to_le32(t->machine), .take = t->take,
+		};
 }
 
 static bool body_decode(struct record *r, const struct disk_record *d)
@@ -152,6 +251,8 @@ static bool body_decode(struct record *r, const struct disk_record *d)
 		return machine_decode(&r->machine, &d->machine);
 	case RECORD_VOLUME:
 		return volume_decode(&r->volume, &d->volume);
+	case RECORD_SNAPSHOT:
+		return snapshot_decode(&r->snapshot, &d->snapshot);
 	default:
 		return le32_to_cpu(d->kind) == RECORD_FREE;
 	}
@@ -192,6 +293,8 @@ bool record_encode(const struct record *r, const u8 *pool, void *bytes)
 		machine_encode(&r->machine, &d.machine);
 	else if (r->kind == RECORD_VOLUME)
 		volume_encode(&r->volume, &d.volume);
+	else if (r->kind == RECORD_SNAPSHOT)
+		snapshot_encode(&r->snapshot, &d.snapshot);
 	d.crc = cpu_to_le32(crc_of(&d));
 	memcpy(bytes, &d, RECORD_BYTES);
 	return memcmp(bytes, r->stored, RECORD_BYTES);

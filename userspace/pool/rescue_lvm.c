@@ -23,6 +23,8 @@ static enum stock_kind take_tags(struct stock_lv *lv, struct json_object *row)
 		return STOCK_OTHER;
 	if (report_text(row, "lv_attr")[0] == 't')
 		return STOCK_THIN;
+	if (report_tag(row, THIN_TAG_SNAPSHOT) || report_tag(row, THIN_TAG_DRAFT))
+		return STOCK_SNAPSHOT;
 	return lv->begun || tag_uuid(row, THIN_TAG_COPY, lv->uuid) ? STOCK_COPY : STOCK_OTHER;
 }
 

@@ -20,6 +20,7 @@ enum stock_kind {
 	STOCK_ROOT,
 	STOCK_THIN,
 	STOCK_COPY,
+	STOCK_SNAPSHOT,
 };
 
 /**

@@ -125,6 +125,7 @@ static void read_records(struct estate *e, const struct device *dev, const struc
 		return;
 	for (u32 i = 0; i < CATALOG_RECORDS; i++)
 		estate_add(e, bytes[i]);
+	catalog_settle(&e->catalog);
 }
 
 int rescue_root_show(struct stock *s, const struct device *dev, const struct find *f, bool force)
@@ -206,6 +207,7 @@ static int take_copies(struct pool *p, struct estate *e, bool force, u32 *left)
 {
 	for (u32 i = 0; i < p->catalog->nr; i++)
 		estate_add(e, p->catalog->record[i].stored);
+	catalog_settle(&e->catalog);
 	stock_for_each(lv, e->stock) {
 		if (!is_old_copy(e, lv))
 			continue;

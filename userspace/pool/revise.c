@@ -3,6 +3,7 @@
 
 #include "choose.h"
 #include "revise.h"
+#include "snapshot.h"
 
 #define USED_STEP	(4ULL << 20)	/* less than this, or than a sixteenth, is no news */
 
@@ -43,6 +44,7 @@ static void note_copy(struct pool_volume *v, const struct sight *s, const struct
 		return;
 	p->own = copy ? own_state(copy) : OWN_NONE;
 	p->has_room = copy && copy->room >= v->wanted_size;
+	p->founds &= !copy;
 	if (copy)
 		return;
 	if (v->state == VOLUME_DELETED || (!p->wanted && p->seen == SEEN_ABSENT))
@@ -51,11 +53,24 @@ static void note_copy(struct pool_volume *v, const struct sight *s, const struct
 		p->own = OWN_REFUSED;
 }
 
-static void note_device(struct pool_volume *v, const struct sight *s)
+/* Has this machine still the device from before a rollback? */
+static bool is_to_follow(const struct catalog *c, const struct pool_volume *v,
+			 const struct sight *s)
+{
+	for (u32 i = 0; volume_is_rollback(v) && i < s->nr_devices; i++) {
+		const struct pool_volume *old = catalog_volume(c, s->device[i].uuid);
+
+		if (old && volume_heir(c, old, s->self) == v)
+			return true;
+	}
+	return false;
+}
+
+static void note_device(const struct catalog *c, struct pool_volume *v, const struct sight *s)
 {
 	if (sight_device(s, v->uuid))
 		volume_user_add(v, s->self);
-	else
+	else if (volume_has_user(v, s->self) && !is_to_follow(c, v, s))
 		volume_user_remove(v, s->self);
 }
 
@@ -92,7 +107,9 @@ static void note_members(struct pool_volume *v, const struct sight *s,
 		v->used = copy->used;
 	if (v->state == VOLUME_NEW)
 		v->state = VOLUME_FOUNDED;
-	if (v->state == VOLUME_FOUNDED && copy->settled && 2 * voters > v->copies)
+	/* A clone does not wait until its data has been copied to more machines. */
+	if (v->state == VOLUME_FOUNDED && copy->settled &&
+	    2 * voters > (v->nr_cloners ?: v->copies))
 		v->state = VOLUME_READY;
 }
 
@@ -151,7 +168,7 @@ static void revise_volume(struct catalog *c, const struct sight *s, const struct
 
 	forget_those_who_left(v, s);
 	note_copy(v, s, m);
-	note_device(v, s);
+	note_device(c, v, s);
 	if (!copy || !copy->leads || v->state == VOLUME_DELETED)
 		return;
 	note_members(v, s, copy);
@@ -173,4 +190,5 @@ void catalog_revise(struct catalog *c, const struct sight *s, const struct memor
 		if (v->state == VOLUME_DELETED && !v->nr_places && !v->nr_users)
 			r->kind = RECORD_FREE;
 	}
+	snapshots_revise(c, s, m);
 }

@@ -27,6 +27,14 @@ const struct sight_device *sight_device(const struct sight *s, const u8 *uuid)
 	return NULL;
 }
 
+const struct sight_snapshot *sight_snapshot(const struct sight *s, const u8 *uuid)
+{
+	for (u32 i = 0; i < s->nr_snapshots; i++)
+		if (!memcmp(s->snapshot[i].uuid, uuid, sizeof(s->snapshot[i].uuid)))
+			return &s->snapshot[i];
+	return NULL;
+}
+
 const struct sight_member *group_member_on(const struct sight_group *g, u32 machine)
 {
 	const struct sight_member *newest = NULL;

@@ -75,12 +75,21 @@ struct sight_device {
 };
 
 /**
+ * struct sight_snapshot - a thin snapshot on this machine
+ * @draft: it was to become the copy of the volume @uuid, and that was interrupted
+ */
+struct sight_snapshot {
+	u8 uuid[16];
+	bool draft;
+};
+
+/**
  * struct sight - the view of one machine.  Take it before the catalog is read
  * @self: its node id in the root
  * @now: in ms, by a clock that never goes back
  * @knows_who_left: the lists of machines and clients are committed, and no older than the catalog
- * @knows_copies: LVM has answered.  Otherwise a copy that is not listed may exist.  Never on a
- *	client
+ * @knows_copies: LVM has answered.  Otherwise a copy or snapshot that is not listed may exist.
+ *	Never on a client
  */
 struct sight {
 	u32 self;
@@ -96,12 +105,15 @@ struct sight {
 	struct sight_copy copy[SIGHT_COPIES];
 	u32 nr_devices;
 	struct sight_device device[SIGHT_COPIES];
+	u32 nr_snapshots;
+	struct sight_snapshot snapshot[CATALOG_RECORDS];
 };
 
 /* These return NULL if there is none. */
 const struct sight_machine *sight_machine(const struct sight *s, u32 id);
 const struct sight_copy *sight_copy(const struct sight *s, const u8 *uuid);
 const struct sight_device *sight_device(const struct sight *s, const u8 *uuid);
+const struct sight_snapshot *sight_snapshot(const struct sight *s, const u8 *uuid);
 const struct sight_member *group_member_on(const struct sight_group *g, u32 machine);
 
 /* Is it certain that the machine or client @id is no longer in the pool? */

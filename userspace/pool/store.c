@@ -55,6 +55,7 @@ static int read_records(struct pool *p, int fd)
 				c->nr = first + i + 1;
 		}
 	}
+	catalog_settle(c);
 	return 0;
 }
 

@@ -16,6 +16,7 @@
 #include "presence.h"
 #include "revise.h"
 #include "store.h"
+#include "take.h"
 #include "tend.h"
 
 #define IDLE_MS		10000
@@ -46,17 +47,27 @@ static int ask_group(struct pool *p, const struct pool_volume *v, struct raftblk
 	return err ? fail(code_of(-err), "%s/%s: %s", p->name, v->name, p->nl->error) : EXIT_OK;
 }
 
+static int free_snapshot(struct pool *p, const u8 *uuid)
+{
+	const struct thin_lv *lv = thin_find_snapshot(p->thin, uuid);
+
+	return lv ? thin_remove(p->thin, lv) : EXIT_OK;
+}
+
 /* @v is NULL without a record, and then chores_list() names no chore that needs it. */
 static int do_chore(struct pool *p, const struct chore *chore, const struct pool_volume *v,
 		    bool *refused)
 {
 	switch (chore->kind) {
+	case CHORE_TAKE:
+		return take_snapshots(p);
 	case CHORE_START:
 		return copy_start(p, chore->uuid);
 	case CHORE_ATTACH:
 		return devices_up(p, chore->uuid);
 	case CHORE_DETACH:
-		return devices_end(p, chore->uuid);
+	case CHORE_FOLLOW:
+		return devices_end(p, chore->uuid, volume_heir(p->catalog, v, p->self));
 	case CHORE_DROP:
 		return ask_group(p, v, &(struct raftblk_change){ .kind = RAFTBLK_CHANGE_REMOVE,
 								 .to = chore->member });
@@ -64,10 +75,16 @@ static int do_chore(struct pool *p, const struct chore *chore, const struct pool
 		return copy_free(p, chore->uuid, v && v->state == VOLUME_DELETED);
 	case CHORE_FREE_IF_LEFT:
 		return copy_free_if_left(p, v);
+	case CHORE_CHECK:
+		return take_check(p, chore->uuid);
+	case CHORE_FREE_SNAPSHOT:
+		return free_snapshot(p, chore->uuid);
 	case CHORE_MAKE_THIN:
 		return thin_restore_pool(p->thin, p->name);
 	case CHORE_FOUND:
 		return copy_found(p, v, refused);
+	case CHORE_CLONE:
+		return copy_clone(p, v, refused);
 	case CHORE_JOIN:
 		return copy_join(p, v, refused);
 	case CHORE_EXTEND:
@@ -84,18 +101,23 @@ static void tell(const struct pool *p, const struct chore *chore, const struct p
 		[CHORE_START] = "started its copy",
 		[CHORE_ATTACH] = "brought up its device",
 		[CHORE_DETACH] = "it is deleted, so its device is gone",
+		[CHORE_FOLLOW] = "it was rolled back, so it gets a new device",
 		[CHORE_DROP] = "removed a copy that is no longer needed",
 		[CHORE_FREE] = "freed its copy",
 		[CHORE_FREE_IF_LEFT] = "freed its copy",
+		[CHORE_FREE_SNAPSHOT] = "freed a snapshot",
 		[CHORE_MAKE_THIN] = "the thin pool is ready",
 		[CHORE_FOUND] = "made the first copy",
+		[CHORE_CLONE] = "made its copy from the snapshot",
 		[CHORE_JOIN] = "began a new copy",
 		[CHORE_EXTEND] = "enlarged its logical volume",
 		[CHORE_RESIZE] = "it has its new size",
 	};
 	char uuid[37];
 
-	if (chore->kind == CHORE_MAKE_THIN)
+	if (!done[chore->kind])
+		return;
+	if (chore->kind == CHORE_MAKE_THIN || chore->kind == CHORE_FREE_SNAPSHOT)
 		printf("%s: %s\n", p->name, done[chore->kind]);
 	else
 		printf("%s/%s: %s\n", p->name, v ? v->name : format_uuid(chore->uuid, uuid),
@@ -108,10 +130,14 @@ struct tally {
 	u32 failed;
 };
 
-/* The list of what is up has minor numbers, so it is void for other chores once one went down. */
+/*
+ * The list of what is up has minor numbers, so it is void for other chores once one went down.
+ * Two chores read the catalog anew.
+ */
 static bool voids_sight(const struct chore *chore, const struct chore *next)
 {
-	return chore->kind != next->kind && chore->kind <= CHORE_FREE_IF_LEFT;
+	return chore->kind == CHORE_TAKE || chore->kind == CHORE_CHECK ||
+	       (chore->kind != next->kind && chore->kind <= CHORE_FREE_IF_LEFT);
 }
 
 static void do_chores(struct pool *p, const struct catalog *c, bool quiet, struct tally *t)

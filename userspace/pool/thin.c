@@ -84,36 +84,46 @@ static void take_pool(struct thin *t, struct json_object *row)
 		t->space.trouble = THIN_CROWDED;
 }
 
-static int take_copy(struct thin *t, struct json_object *row, const u8 *uuid)
+static int check_new(const struct thin *t, const struct thin_lv *lv)
 {
-	const struct thin_lv *twin = thin_find(t, uuid);
-	struct thin_lv *lv = &t->lv[t->nr];
+	const struct thin_lv *twin = thin_find(t, lv->uuid) ?: thin_find_snapshot(t, lv->uuid);
 
 	if (twin)
 		return fail(EXIT_ERROR, "%s and %s have the same tags. Take them off the one that raftblk "
-			    "has not made, with 'lvchange --deltag'", twin->path, report_text(row, "lv_path"));
-	if (t->nr == ARRAY_SIZE(t->lv))
-		return fail(EXIT_ERROR, "this machine has more than %u copies", t->nr);
-	t->nr++;
-	memcpy(lv->uuid, uuid, sizeof(lv->uuid));
-	snprintf(lv->path, sizeof(lv->path), "%s", report_text(row, "lv_path"));
-	lv->bytes = report_number(row, "lv_size");
-	lv->used = lv->bytes * percent(row, "data_percent") / 100;
-	lv->active = is_active(row);
+			    "has not made, with 'lvchange --deltag'", twin->path, lv->path);
+	if (t->nr == ARRAY_SIZE(t->lv) || t->nr_snapshots == ARRAY_SIZE(t->snapshot))
+		return fail(EXIT_ERROR, "this machine has %u copies and %u snapshots, and can have no more",
+			    t->nr, t->nr_snapshots);
 	return EXIT_OK;
+}
+
+static int take_lv(struct thin *t, struct json_object *row)
+{
+	struct thin_lv lv = { .bytes = report_number(row, "lv_size"), .active = is_active(row) };
+	bool is_copy = tag_uuid(row, THIN_TAG_COPY, lv.uuid);
+	int ret;
+
+	lv.draft = !is_copy && tag_uuid(row, THIN_TAG_DRAFT, lv.uuid);
+	if (!is_copy && !lv.draft && !tag_uuid(row, THIN_TAG_SNAPSHOT, lv.uuid))
+		return EXIT_OK;
+	snprintf(lv.path, sizeof(lv.path), "%s", report_text(row, "lv_path"));
+	lv.used = lv.bytes * percent(row, "data_percent") / 100;
+	ret = check_new(t, &lv);
+	if (!ret)
+		*(is_copy ? &t->lv[t->nr++] : &t->snapshot[t->nr_snapshots++]) = lv;
+	return ret;
 }
 
 static int take_row(struct thin *t, struct json_object *row)
 {
 	const char *attr = report_text(row, "lv_attr");
-	u8 uuid[16];
 
 	if (report_tag(row, LVM_TAG_VOLUME))
 		snprintf(t->group, sizeof(t->group), "%s", report_text(row, "vg_name"));
 	else if (attr[0] == 't' && strlen(attr) >= 10)
 		take_pool(t, row);
-	else if (tag_uuid(row, THIN_TAG_COPY, uuid))
-		return take_copy(t, row, uuid);
+	else
+		return take_lv(t, row);
 	return EXIT_OK;
 }
 
@@ -145,18 +155,28 @@ int thin_refresh(struct thin *t, const u8 *pool)
 		ret = fail(EXIT_ERROR, "LVM does not list the root of the pool; see 'lvs %s' and 'pvs'",
 			   root_tag);
 	if (ret)
-		t->nr = 0;
+		t->nr = t->nr_snapshots = 0;
 	else
 		t->read_at = now_ms();
 	return ret;
 }
 
-const struct thin_lv *thin_find(const struct thin *t, const u8 *uuid)
+static const struct thin_lv *find(const struct thin_lv *list, u32 nr, const u8 *uuid)
 {
-	for (const struct thin_lv *lv = t->lv; lv < t->lv + t->nr; lv++)
+	for (const struct thin_lv *lv = list; lv < list + nr; lv++)
 		if (!memcmp(lv->uuid, uuid, sizeof(lv->uuid)))
 			return lv;
 	return NULL;
+}
+
+const struct thin_lv *thin_find(const struct thin *t, const u8 *uuid)
+{
+	return find(t->lv, t->nr, uuid);
+}
+
+const struct thin_lv *thin_find_snapshot(const struct thin *t, const u8 *uuid)
+{
+	return find(t->snapshot, t->nr_snapshots, uuid);
 }
 
 /* ---- the thin pool ---- */
@@ -233,12 +253,12 @@ int thin_activate(struct thin *t, const struct thin_lv *lv)
 
 /* ---- copies ---- */
 
-int thin_create(struct thin *t, const char *name, const u8 *uuid, u64 bytes, struct thin_lv *made)
+/* Describe a logical volume that is about to be made.  @made has its size. */
+static int prepare(const struct thin *t, const char *name, const u8 *uuid, struct thin_lv *made)
 {
-	char lv_name[LVM_NAME], suffix[37], size[32], pool_tag[TAG_TEXT], copy_tag[TAG_TEXT];
-	int ret;
+	char lv_name[LVM_NAME], suffix[37];
 
-	if (t->space.trouble == THIN_CROWDED || t->nr == ARRAY_SIZE(t->lv))
+	if (t->space.trouble == THIN_CROWDED)
 		return fail(EXIT_ERROR, "the metadata of volume group '%s' has no room for another logical "
 			    "volume", t->group);
 	if (!t->name[0])
@@ -246,11 +266,24 @@ int thin_create(struct thin *t, const char *name, const u8 *uuid, u64 bytes, str
 	/* A deleted volume of the same name may still be here. */
 	format_uuid(uuid, suffix)[8] = 0;
 	lvm_make_name(lv_name, name, suffix);
-	*made = (struct thin_lv){ .bytes = round_up(bytes, MIB), .active = true };
 	memcpy(made->uuid, uuid, sizeof(made->uuid));
 	snprintf(made->path, sizeof(made->path), "/dev/%s/%s", t->group, lv_name);
-	ret = check_tools() ?: change(t, (const char *[]){
-		"lvcreate", "--yes", "--type=thin", "--name", lv_name, "--thinpool", t->name,
+	return check_new(t, made) ?: check_tools();
+}
+
+static const char *name_of(const struct thin_lv *lv)
+{
+	return strrchr(lv->path, '/') + 1;
+}
+
+int thin_create(struct thin *t, const char *name, const u8 *uuid, u64 bytes, struct thin_lv *made)
+{
+	char size[32], pool_tag[TAG_TEXT], copy_tag[TAG_TEXT];
+	int ret;
+
+	*made = (struct thin_lv){ .bytes = round_up(bytes, MIB), .active = true };
+	ret = prepare(t, name, uuid, made) ?: change(t, (const char *[]){
+		"lvcreate", "--yes", "--type=thin", "--name", name_of(made), "--thinpool", t->name,
 		"--virtualsize", size_text(made->bytes, size),
 		"--addtag", tag_text(THIN_TAG_POOL, t->pool, pool_tag),
 		"--addtag", tag_text(THIN_TAG_COPY, uuid, copy_tag), NULL });
@@ -268,17 +301,88 @@ int thin_extend(struct thin *t, const struct thin_lv *lv, u64 bytes)
 					   lv->path, NULL });
 }
 
+static void forget(struct thin *t, const struct thin_lv *lv)
+{
+	if (thin_find(t, lv->uuid))
+		t->lv[lv - t->lv] = t->lv[--t->nr];
+	else
+		t->snapshot[lv - t->snapshot] = t->snapshot[--t->nr_snapshots];
+}
+
 /* The tags decide, because what has the name may have become another copy since it was listed. */
 int thin_remove(struct thin *t, const struct thin_lv *lv)
 {
-	char pool_tag[TAG_TEXT], copy_tag[TAG_TEXT], select[3 * TAG_TEXT];
+	const char *key = thin_find(t, lv->uuid) ? THIN_TAG_COPY :
+			  lv->draft ? THIN_TAG_DRAFT : THIN_TAG_SNAPSHOT;
+	char pool_tag[TAG_TEXT], own_tag[TAG_TEXT], select[3 * TAG_TEXT];
 	int ret;
 
 	snprintf(select, sizeof(select), "lv_tags={\"%s\" && \"%s\"}",
-		 tag_text(THIN_TAG_POOL, t->pool, pool_tag),
-		 tag_text(THIN_TAG_COPY, lv->uuid, copy_tag));
+		 tag_text(THIN_TAG_POOL, t->pool, pool_tag), tag_text(key, lv->uuid, own_tag));
 	ret = change(t, (const char *[]){ "lvremove", "--yes", "--select", select, lv->path, NULL });
 	if (!ret)
-		t->lv[lv - t->lv] = t->lv[--t->nr];
+		forget(t, lv);
 	return ret;
+}
+
+/* ---- snapshots ---- */
+
+static int create_snapshot(struct thin *t, const struct thin_lv *origin, const struct thin_lv *lv)
+{
+	char pool_tag[TAG_TEXT], own_tag[TAG_TEXT];
+	int ret = change(t, (const char *[]){
+		"lvcreate", "--yes", "--snapshot", "--name", name_of(lv),
+		lv->draft ? "--permission=rw" : "--permission=r",
+		lv->draft ? "--setactivationskip=n" : "--setactivationskip=y",
+		"--addtag", tag_text(THIN_TAG_POOL, t->pool, pool_tag),
+		"--addtag", tag_text(lv->draft ? THIN_TAG_DRAFT : THIN_TAG_SNAPSHOT, lv->uuid, own_tag),
+		origin->path, NULL });
+
+	if (!ret)
+		t->snapshot[t->nr_snapshots++] = *lv;
+	return ret;
+}
+
+int thin_snapshot(struct thin *t, const struct thin_lv *origin, const char *name, const u8 *uuid)
+{
+	struct thin_lv lv = { .bytes = origin->bytes };
+	int ret = prepare(t, name, uuid, &lv);
+
+	if (ret)
+		return ret;
+	ret = create_snapshot(t, origin, &lv);
+	/* An LVM that was killed may have left the copy suspended. */
+	if (ret)
+		lvm_try("", (const char *[]){ "lvchange", "--refresh", origin->path, NULL }, NULL);
+	return ret;
+}
+
+int thin_set_active(struct thin *t, const struct thin_lv *snapshot, bool active)
+{
+	return change(t, (const char *[]){ "lvchange", active ? "--activate=y" : "--activate=n",
+					   "--ignoreactivationskip", snapshot->path, NULL });
+}
+
+int thin_draft(struct thin *t, const struct thin_lv *snapshot, const char *name, const u8 *uuid,
+	       struct thin_lv *made)
+{
+	*made = (struct thin_lv){ .bytes = snapshot->bytes, .active = true, .draft = true };
+	return prepare(t, name, uuid, made) ?: create_snapshot(t, snapshot, made);
+}
+
+int thin_finish(struct thin *t, const u8 *uuid)
+{
+	const struct thin_lv *draft = thin_find_snapshot(t, uuid);
+	char draft_tag[TAG_TEXT], copy_tag[TAG_TEXT];
+	struct thin_lv copy = *draft;
+	int ret = change(t, (const char *[]){
+		"lvchange", "--deltag", tag_text(THIN_TAG_DRAFT, uuid, draft_tag),
+		"--addtag", tag_text(THIN_TAG_COPY, uuid, copy_tag), draft->path, NULL });
+
+	if (ret)
+		return ret;
+	forget(t, draft);
+	copy.draft = false;
+	t->lv[t->nr++] = copy;
+	return EXIT_OK;
 }

@@ -1,0 +1,371 @@
+// SPDX-License-Identifier: GPL-2.0
+/* snapshot: the command line for the snapshots of a pool's volumes. */
+#include <ctype.h>
+#include <errno.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "../lib/address.h"
+#include "../lib/clock.h"
+#include "../lib/error.h"
+#include "../lib/json.h"
+#include "../lib/random.h"
+#include "../lib/size.h"
+#include "../lib/terminal.h"
+#include "../lib/text.h"
+#include "../module/pooled.h"
+#include "../pool/store.h"
+#include "../view/table.h"
+#include "snapshots.h"
+#include "verbs.h"
+
+#define FREE_MS		60000
+#define KEEP_MAX	1000
+
+/* ---- names ---- */
+
+/* Split "POOL/NAME@SNAP" into @pool, and the names of @snap. */
+static int parse_name(const char *text, char pool[RAFTBLK_NAME_LEN], struct pool_snapshot *snap)
+{
+	const char *volume = pooled_split(text, pool), *at = volume ? strchr(volume, '@') : NULL;
+	char name[RAFTBLK_NAME_LEN + 1];
+	const char *why;
+
+	if (!at)
+		return fail(EXIT_USAGE, "'%s' names no snapshot; write POOL/NAME@SNAP, as in tank/db@monday%s",
+			    text, volume ? "" : ". Only the volumes of a pool have snapshots");
+	snprintf(name, sizeof(name), "%.*s", (int)(at - volume), volume);
+	why = name_problem(name) ?: name_problem(at + 1);
+	if (why)
+		return fail(EXIT_USAGE, "'%s': %s", text, why);
+	*snap = (struct pool_snapshot){ .series = 0 };
+	strcpy(snap->volume, name);
+	strcpy(snap->name, at + 1);
+	return EXIT_OK;
+}
+
+static int parse_in(const struct pool *p, const char *text, struct pool_snapshot *snap)
+{
+	char pool[RAFTBLK_NAME_LEN];
+
+	return parse_name(text, pool, snap) ?: !strcmp(pool, p->name) ? EXIT_OK :
+	       fail(EXIT_USAGE, "%s is not in the pool '%s', and one command works in one pool", text,
+		    p->name);
+}
+
+/* Also one that is still being taken. */
+static int find_any(struct pool *p, const char *text, struct pool_snapshot *snap)
+{
+	int ret = parse_in(p, text, snap) ?: store_read(p);
+	const struct pool_snapshot *found = ret ? NULL :
+					    snapshot_named(p->catalog, snap->volume, snap->name);
+
+	if (found)
+		*snap = *found;
+	return ret || found ? ret :
+	       fail(EXIT_ERROR, "there is no snapshot %s; 'raftblk snapshot list %s' shows them", text,
+		    p->name);
+}
+
+int snapshot_find(struct pool *p, const char *text, struct pool_snapshot *snap)
+{
+	return find_any(p, text, snap) ?: snap->state == SNAPSHOT_GOOD ? EXIT_OK :
+	       fail(EXIT_ERROR, "%s is still being taken", text);
+}
+
+int snapshot_refuse_clone(const struct pool *p, const u8 *uuid)
+{
+	const struct pool_snapshot *snap = catalog_snapshot(p->catalog, uuid);
+
+	if (!snap || snap->state != SNAPSHOT_GOOD)
+		return fail(EXIT_ERROR, "the snapshot was deleted just now");
+	if (!snapshot_count(snap, TAKE_HAS))
+		return fail(EXIT_ERROR, "%s/%s@%s is lost, because no machine has it any more", p->name,
+			    snap->volume, snap->name);
+	fail(0, "no machine that has %s/%s@%s can make a volume from it now:", p->name, snap->volume,
+	     snap->name);
+	snapshot_for_each_taker(t, snap)
+		pool_tell_why(p, t->machine, snapshot_unfit(p->sight, p->catalog, t->machine));
+	return EXIT_ERROR;
+}
+
+/* ---- list ---- */
+
+static const char *state_of(const struct pool_snapshot *snap)
+{
+	return snap->state != SNAPSHOT_GOOD ? "new" : snapshot_count(snap, TAKE_HAS) ? "ok" : "lost";
+}
+
+static void add_json(struct json_object *list, const struct pool_snapshot *snap)
+{
+	struct json_object *j = json_object_new_object(), *machines;
+	char uuid[37];
+
+	j_set_str(j, "volume", snap->volume);
+	j_set_str(j, "name", snap->name);
+	j_set_str(j, "uuid", format_uuid(snap->uuid, uuid));
+	j_set_str(j, "state", state_of(snap));
+	j_set_u64(j, "time", snap->time / 1000000000);
+	j_set_u64(j, "size", snap->size);
+	machines = j_array(j, "machines");
+	snapshot_for_each_taker(t, snap)
+		if (t->take == TAKE_HAS)
+			json_object_array_add(machines, json_object_new_uint64(t->machine));
+	json_object_array_add(list, j);
+}
+
+static void add_row(struct table *table, const struct pool *p, const struct pool_snapshot *snap)
+{
+	char time[TIME_TEXT], size[16], host[ADDRESS_HOST];
+	const char *before = "";
+
+	table_row(table, strcmp(state_of(snap), "lost") ? NULL : "red");
+	table_add(table, 0, "%s/%s@%s", p->name, snap->volume, snap->name);
+	table_add(table, 1, "%s", format_time(snap->time, time));
+	table_add(table, 2, "%s", format_size(snap->size, size));
+	if (strcmp(state_of(snap), "ok")) {
+		table_add(table, 3, snap->state == SNAPSHOT_GOOD ? "no machine: it is lost" : "being taken");
+		return;
+	}
+	snapshot_for_each_taker(t, snap) {
+		if (t->take != TAKE_HAS)
+			continue;
+		table_add(table, 3, "%s%s%s", before, pool_host(p, t->machine, host),
+			  sight_hears(p->sight, t->machine) ? "" : " (away)");
+		before = ", ";
+	}
+}
+
+static int oldest_first(const void *a, const void *b)
+{
+	const struct pool_snapshot *const *one = a, *const *other = b;
+
+	return strverscmp((*one)->volume, (*other)->volume) ?:
+	       ((*one)->serial > (*other)->serial) - ((*one)->serial < (*other)->serial);
+}
+
+static void print_list(const struct pool *p, const struct pool_snapshot **snap, u32 nr, bool json)
+{
+	static const char *const head[] = { "SNAPSHOT", "TAKEN", "SIZE", "ON", NULL };
+	struct json_object *list;
+	struct table table;
+
+	qsort(snap, nr, sizeof(*snap), oldest_first);
+	if (json) {
+		list = json_object_new_array();
+		for (u32 i = 0; i < nr; i++)
+			add_json(list, snap[i]);
+		j_print(list);
+	} else if (nr) {
+		table_init(&table, head);
+		for (u32 i = 0; i < nr; i++)
+			add_row(&table, p, snap[i]);
+		table_print(&table);
+	} else {
+		puts("There is no snapshot; 'raftblk snapshot create' takes one.");
+	}
+}
+
+static int list_in(struct pool *p, const char *volume, const struct args *a, void *arg)
+{
+	const struct pool_snapshot *snap[CATALOG_RECORDS];
+	int ret = store_read(p);
+	u32 nr = 0;
+
+	(void)arg;
+	catalog_for_each(r, p->catalog, RECORD_SNAPSHOT)
+		if (r->snapshot.state != SNAPSHOT_DELETED &&
+		    (!volume || !strcmp(r->snapshot.volume, volume)))
+			snap[nr++] = &r->snapshot;
+	if (!ret && !nr && volume && !catalog_named(p->catalog, volume))
+		ret = pool_refused(p, volume, -ENOENT);
+	if (!ret)
+		print_list(p, snap, nr, a->opt[OPT_JSON]);
+	return ret;
+}
+
+/* ---- delete ---- */
+
+static u32 count_unfreed(const struct pool *p)
+{
+	u32 nr = 0;
+
+	catalog_for_each(r, p->catalog, RECORD_SNAPSHOT)
+		if (r->snapshot.state == SNAPSHOT_DELETED)
+			snapshot_for_each_taker(t, &r->snapshot)
+				nr += t->take != TAKE_ASKED && sight_hears(p->sight, t->machine);
+	return nr;
+}
+
+void snapshots_await_freed(struct pool *p)
+{
+	u64 until = now_ms() + FREE_MS;
+	u32 all = count_unfreed(p), left = all;
+
+	while (left && now_ms() < until) {
+		progress_show("freeing snapshots", all - min(all, left), all, false);
+		if (pool_poll(p))
+			left = count_unfreed(p);
+	}
+	progress_end();
+}
+
+static int enter_deletion(struct pool *p, void *arg)
+{
+	const struct pool_snapshot *snap = arg;
+
+	return !order_snapshot_delete(p->catalog, snap->uuid) ? EXIT_OK :
+	       fail(EXIT_ERROR, "a volume is being made from %s/%s@%s; 'raftblk status %s' shows how far it "
+		    "is", p->name, snap->volume, snap->name, p->name);
+}
+
+/* A mistake in the last name must not come to light when the first snapshot is gone. */
+static int delete_in(struct pool *p, const char *volume, const struct args *a, void *arg)
+{
+	struct pool_snapshot snap[MOMENT_VOLUMES];
+	int ret = pool_check_member(p);
+
+	(void)volume, (void)arg;
+	for (int i = 1; !ret && i < a->nr_pos; i++)
+		ret = find_any(p, a->pos[i], &snap[i - 1]);
+	for (int i = 1; !ret && i < a->nr_pos; i++) {
+		ret = store_change(p, enter_deletion, &snap[i - 1]);
+		if (!ret)
+			printf("snapshot '%s' is deleted\n", a->pos[i]);
+	}
+	if (!ret)
+		snapshots_await_freed(p);
+	return ret;
+}
+
+/* ---- create, rollback ---- */
+
+/* @keep: 0 if they are not of a series */
+struct creation {
+	struct pool_snapshot snap[MOMENT_VOLUMES];
+	u32 nr;
+	u32 keep;
+};
+
+static int parse_keep(const char *text, u32 *keep)
+{
+	char *end;
+	unsigned long n = strtoul(text, &end, 10);
+
+	*keep = n;
+	return isdigit((unsigned char)text[0]) && !*end && n && n <= KEEP_MAX ? EXIT_OK :
+	       fail(EXIT_USAGE, "--keep is a number from 1 to %u, not '%s'", KEEP_MAX, text);
+}
+
+static int add_wish(const struct pool *p, const char *text, struct creation *c)
+{
+	struct pool_snapshot *snap = &c->snap[c->nr++];
+	int ret = parse_in(p, text, snap);
+
+	if (ret)
+		return ret;
+	for (const struct pool_snapshot *other = c->snap; other < snap; other++)
+		if (!strcmp(other->volume, snap->volume))
+			return fail(EXIT_USAGE, "%s/%s is named twice", p->name, snap->volume);
+	snap->series = c->keep ? strlen(snap->name) : 0;
+	return snap->series + STAMP_LEN < RAFTBLK_NAME_LEN ? EXIT_OK :
+	       fail(EXIT_USAGE, "--keep adds the time to '%s', so that can have %u characters at most",
+		    snap->name, RAFTBLK_NAME_LEN - 1 - STAMP_LEN);
+}
+
+static int enter_pruning(struct pool *p, void *arg)
+{
+	const struct creation *c = arg;
+
+	for (u32 i = 0; i < c->nr; i++)
+		order_snapshot_prune(p->catalog, &c->snap[i], c->keep);
+	return EXIT_OK;
+}
+
+static int create_in(struct pool *p, const char *volume, const struct args *a, void *arg)
+{
+	struct creation *c = arg;
+	int ret = pool_check_member(p);
+
+	(void)volume;
+	for (int i = 1; !ret && i < a->nr_pos; i++)
+		ret = add_wish(p, a->pos[i], c);
+	ret = ret ?: snapshots_take(p, c->snap, c->nr);
+	return ret || !c->keep ? ret : store_change(p, enter_pruning, c);
+}
+
+static int rollback_in(struct pool *p, const char *volume, const struct args *a, void *arg)
+{
+	struct pool_snapshot snap;
+
+	(void)volume, (void)arg;
+	return pool_check_member(p) ?: snapshot_find(p, a->pos[1], &snap) ?:
+	       snapshot_rollback(p, &snap);
+}
+
+/* ---- the verb ---- */
+
+static const struct action {
+	const char *name;
+	const char *args;
+	int most;
+	pool_verb *run;
+} actions[] = {
+	{ "create", "POOL/NAME@SNAP... [--keep N]", MOMENT_VOLUMES, create_in },
+	{ "list", "POOL[/NAME] [--json]", 1, list_in },
+	{ "delete", "POOL/NAME@SNAP...", MOMENT_VOLUMES, delete_in },
+	{ "rollback", "POOL/NAME@SNAP", 1, rollback_in },
+};
+
+static int run_action(const struct args *a, const struct action *action)
+{
+	char pool[RAFTBLK_NAME_LEN];
+	struct creation c = { .nr = 0 };
+
+	if (a->nr_pos < 2 || a->nr_pos > 1 + action->most ||
+	    (a->opt[OPT_KEEP] && action->run != create_in) ||
+	    (a->opt[OPT_JSON] && action->run != list_in))
+		return fail(EXIT_USAGE, "usage: raftblk snapshot %s %s", action->name, action->args);
+	if (action->run == list_in)
+		return pool_run_on(a->pos[1], a, list_in, NULL);
+	return (a->opt[OPT_KEEP] ? parse_keep(a->opt[OPT_KEEP], &c.keep) : EXIT_OK) ?:
+	       parse_name(a->pos[1], pool, c.snap) ?: pool_run_on(pool, a, action->run, &c);
+}
+
+static int run_snapshot(const struct args *a)
+{
+	for (size_t i = 0; i < ARRAY_SIZE(actions); i++)
+		if (!strcmp(actions[i].name, a->pos[0]))
+			return run_action(a, &actions[i]);
+	return fail(EXIT_USAGE, "unknown action '%s'; try create, list, delete or rollback", a->pos[0]);
+}
+
+static const struct opt snapshot_opts[] = {
+	{ OPT_KEEP, "keep", "N", "add the time to the name, and keep only the newest N of that name", false },
+	OPT_DEF_JSON,
+	OPT_END
+};
+
+const struct verb snapshot_verb = {
+	.name = "snapshot", .args = "create|list|delete|rollback POOL/NAME@SNAP...",
+	.min = 1, .max = 1 + MOMENT_VOLUMES,
+	.summary = "keep a moment of a pool's volume, or go back to one",
+	.opts = snapshot_opts, .run = run_snapshot, .pools = POOLS_OWN_WAY,
+	.help =
+	"create POOL/NAME@SNAP...    take snapshots of up to 7 volumes, all at one moment\n"
+	"list POOL[/NAME]            show them, and which machines have each\n"
+	"delete POOL/NAME@SNAP...    free them; their clones stay\n"
+	"rollback POOL/NAME@SNAP     give the volume the content of the snapshot\n"
+	"\n"
+	"A snapshot has what a power cut would leave. The volume may be in use; its writes\n"
+	"wait for less than 3 s. 'raftblk create POOL/NEW --from POOL/NAME@SNAP' makes a\n"
+	"volume from it. Snapshots stay on their machines: a copy that is rebuilt has none.\n"
+	"\n"
+	"For a rollback, no machine may have the volume open. Its present state is kept as the\n"
+	"snapshot before-rollback-TIME. If the command is interrupted, run it again.\n"
+	"\n"
+	"The unit raftblk-snapshot@POOL-NAME.timer takes one each hour, and keeps 24.\n"
+	"\n"
+	"Example: raftblk snapshot create tank/db@monday tank/wal@monday",
+};

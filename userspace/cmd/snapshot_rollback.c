@@ -1,0 +1,195 @@
+// SPDX-License-Identifier: GPL-2.0
+/*
+ * A rollback: the volume's users are fenced, its state is kept in a snapshot, and one write to the
+ * catalog gives its name to a clone.  The machines do the rest, with or without this command.
+ */
+#include <errno.h>
+#include <inttypes.h>
+#include <stdio.h>
+#include <string.h>
+
+#include "../cluster/member.h"
+#include "../disk/scan.h"
+#include "../lib/address.h"
+#include "../lib/clock.h"
+#include "../lib/error.h"
+#include "../lib/random.h"
+#include "../pool/fence.h"
+#include "../pool/orders.h"
+#include "../pool/store.h"
+#include "../shard/lvm_run.h"
+#include "snapshots.h"
+
+#define BEFORE		"before-rollback"
+#define DEVICES_MS	60000
+
+/**
+ * struct return_to - a rollback that is under way
+ * @old: the record of the volume that it replaces
+ * @lifts: for each of its users: this command may have fenced it, and nobody before
+ * @entered: the catalog may have the new volume
+ */
+struct return_to {
+	struct pool *p;
+	struct pool_volume old;
+	struct rollback order;
+	bool lifts[POOL_USERS];
+	bool entered;
+};
+
+/* ---- the old volume ---- */
+
+/* The leader knows only who writes.  This finds a filesystem that is mounted read-only, too. */
+static int refuse_if_mounted(const struct return_to *r)
+{
+	int ret = pool_look_at_volumes(r->p);
+	struct nl_volume *vol = ret ? NULL : pool_device_up(r->p, r->old.uuid);
+	char path[40];
+
+	if (!vol)
+		return ret;
+	snprintf(path, sizeof(path), "/dev/raftblk%" PRIu64, vol->minor);
+	return !vol->openers && !home_in_use(path) ? EXIT_OK :
+	       fail(EXIT_ERROR, "%s/%s is in use on this machine; unmount or close it first", r->p->name,
+		    r->old.name);
+}
+
+static int fence_user(struct return_to *r, u32 i)
+{
+	struct pool *p = r->p;
+	char host[ADDRESS_HOST];
+	bool was_fenced;
+	int err = pool_is_fenced(p, &r->old, r->old.user[i], &was_fenced);
+
+	r->lifts[i] = !err && !was_fenced;
+	err = err ?: pool_fence(p, &r->old, r->old.user[i], true);
+	if (err == -EBUSY)
+		return fail(EXIT_ERROR, "%s/%s is in use on %s; unmount or close it there first", p->name,
+			    r->old.name, pool_host(p, r->old.user[i], host));
+	return !err ? EXIT_OK :
+	       fail(code_of(-err), "%s/%s: %s. Without a majority, 'raftblk create --from' still gives "
+		    "the snapshot's data", p->name, r->old.name, p->nl->error);
+}
+
+static void lift_fences(const struct return_to *r)
+{
+	struct pool *p = r->p;
+	char host[ADDRESS_HOST];
+
+	for (u32 i = 0; i < r->old.nr_users; i++)
+		if (r->lifts[i] && pool_unfence(p, &r->old, r->old.user[i]))
+			fprintf(stderr, "%s may still be fenced; run 'raftblk unfence %s/%s %s'\n",
+				pool_host(p, r->old.user[i], host), p->name, r->old.name, host);
+}
+
+static int keep_old(struct return_to *r)
+{
+	struct pool_snapshot before = { .name = BEFORE, .series = strlen(BEFORE) };
+	int ret = refuse_if_mounted(r);
+
+	for (u32 i = 0; !ret && i < r->old.nr_users; i++)
+		ret = fence_user(r, i);
+	strcpy(before.volume, r->old.name);
+	ret = ret ?: snapshots_take(r->p, &before, 1);
+	memcpy(r->order.before, before.uuid, sizeof(before.uuid));
+	r->order.fenced = r->old.user;
+	r->order.nr_fenced = r->old.nr_users;
+	return ret;
+}
+
+/* ---- the new one ---- */
+
+static int enter_rollback(struct pool *p, void *arg)
+{
+	struct return_to *r = arg;
+	int err = order_rollback(p->catalog, p->sight, &r->order);
+
+	r->entered = !err;
+	if (err == -ESTALE)
+		return fail(EXIT_ERROR, "%s/%s was attached or changed just now, and is not rolled back; run "
+			    "this command again", p->name, r->old.name);
+	return err == -ENODATA || err == -EHOSTDOWN ? snapshot_refuse_clone(p, r->order.from) :
+						      pool_refused(p, r->old.name, err);
+}
+
+/* Whoever lifts a fence after the change would let completed writes go to the old volume. */
+static int replace(struct return_to *r)
+{
+	sigset_t before;
+	int ret;
+
+	signals_defer(&before);
+	ret = (r->old.state == VOLUME_READY ? keep_old(r) : EXIT_OK) ?:
+	      store_change(r->p, enter_rollback, r);
+	if (ret && r->entered)
+		fail(0, "it is not known whether %s/%s is rolled back, so its users stay fenced; run this "
+		     "command again", r->p->name, r->old.name);
+	else if (ret)
+		lift_fences(r);
+	sigprocmask(SIG_SETMASK, &before, NULL);
+	return ret;
+}
+
+/* Has a machine that answers still the old device, or this one not the new device? */
+static bool lacks_device(const struct return_to *r, const struct pool_volume *v)
+{
+	const struct pool_volume *old = catalog_volume(r->p->catalog, r->old.uuid);
+
+	for (u32 i = 0; old && i < old->nr_users; i++)
+		if (pool_hears(r->p, old->user[i]))
+			return true;
+	return volume_has_user(v, r->p->self) && !pool_look_at_volumes(r->p) &&
+	       !pool_device_up(r->p, v->uuid);
+}
+
+static void await_devices(const struct return_to *r, const struct pool_volume *v)
+{
+	u64 until = now_ms() + DEVICES_MS;
+	struct nl_volume *vol;
+
+	while ((!pool_poll(r->p) || lacks_device(r, v)) && now_ms() < until)
+		;
+	if (now_ms() >= until)
+		fprintf(stderr, "Not all machines have the new device yet; see 'raftblk status %s'.\n",
+			r->p->name);
+	vol = pool_device_up(r->p, v->uuid);
+	if (vol)
+		member_await_device(v->name, vol->minor);
+}
+
+static int await_new(const struct return_to *r, const struct pool_snapshot *snap)
+{
+	struct pool *p = r->p;
+	struct pool_volume v = *catalog_volume(p->catalog, r->order.uuid);
+
+	pooled_await_copies(p, &v);
+	if (v.state == VOLUME_DELETED)
+		return fail(EXIT_ERROR, "%s/%s was rolled back by another command meanwhile", p->name, v.name);
+	if (v.state != VOLUME_READY) {
+		fail(0, "%s/%s is rolled back, but does not work yet. It comes up when its machines can do "
+		     "their part. If they cannot, run this command again:", p->name, v.name);
+		pooled_tell_missing(p, &v);
+		return EXIT_TIMEOUT;
+	}
+	await_devices(r, &v);
+	printf("volume '%s/%s' is rolled back to '%s'\n", p->name, v.name, snap->name);
+	if (v.nr_cloners < v.copies)
+		fprintf(stderr, "It has %u of its %u copies, and gets the rest as soon as it can.\n",
+			v.nr_cloners, v.copies);
+	return EXIT_OK;
+}
+
+int snapshot_rollback(struct pool *p, const struct pool_snapshot *snap)
+{
+	struct return_to r = { .p = p };
+	int ret = pool_find_volume(p, snap->volume, &r.old);
+
+	if (ret)
+		return ret;
+	if (!snapshot_can_be_cloned(p->catalog, p->sight, snap))
+		return snapshot_refuse_clone(p, snap->uuid);
+	random_uuid(r.order.uuid);
+	memcpy(r.order.from, snap->uuid, sizeof(r.order.from));
+	memcpy(r.order.replaces, r.old.uuid, sizeof(r.order.replaces));
+	return replace(&r) ?: await_new(&r, snap);
+}

@@ -1,0 +1,251 @@
+// SPDX-License-Identifier: GPL-2.0
+#include <errno.h>
+#include <string.h>
+
+#include "snapshot.h"
+
+/* ---- looking ---- */
+
+struct pool_snapshot *catalog_snapshot(const struct catalog *c, const u8 *uuid)
+{
+	catalog_for_each(r, c, RECORD_SNAPSHOT)
+		if (!memcmp(r->snapshot.uuid, uuid, sizeof(r->snapshot.uuid)))
+			return (struct pool_snapshot *)&r->snapshot;
+	return NULL;
+}
+
+static bool belongs_to(const struct pool_snapshot *snap, const char *volume)
+{
+	return snap->state != SNAPSHOT_DELETED && !strcmp(snap->volume, volume);
+}
+
+struct pool_snapshot *snapshot_named(const struct catalog *c, const char *volume, const char *name)
+{
+	catalog_for_each(r, c, RECORD_SNAPSHOT)
+		if (belongs_to(&r->snapshot, volume) && !strcmp(r->snapshot.name, name))
+			return (struct pool_snapshot *)&r->snapshot;
+	return NULL;
+}
+
+const struct pool_snapshot *snapshot_of_volume(const struct catalog *c, const char *volume)
+{
+	catalog_for_each(r, c, RECORD_SNAPSHOT)
+		if (belongs_to(&r->snapshot, volume))
+			return &r->snapshot;
+	return NULL;
+}
+
+struct taker *snapshot_taker(const struct pool_snapshot *snap, u32 machine)
+{
+	snapshot_for_each_taker(t, snap)
+		if (t->machine == machine)
+			return (struct taker *)t;
+	return NULL;
+}
+
+const struct pool_snapshot *snapshot_under_way(const struct catalog *c)
+{
+	catalog_for_each(r, c, RECORD_SNAPSHOT)
+		if (r->snapshot.state < SNAPSHOT_GOOD)
+			return &r->snapshot;
+	return NULL;
+}
+
+u32 snapshot_count(const struct pool_snapshot *snap, enum take take)
+{
+	u32 nr = 0;
+
+	snapshot_for_each_taker(t, snap)
+		nr += t->take == take;
+	return nr;
+}
+
+const struct pool_snapshot *snapshot_only_on(const struct catalog *c, u32 machine)
+{
+	catalog_for_each(r, c, RECORD_SNAPSHOT) {
+		const struct taker *t = snapshot_taker(&r->snapshot, machine);
+
+		if (r->snapshot.state == SNAPSHOT_GOOD && t && t->take == TAKE_HAS &&
+		    snapshot_count(&r->snapshot, TAKE_HAS) == 1)
+			return &r->snapshot;
+	}
+	return NULL;
+}
+
+/* ---- taking one ---- */
+
+enum unfit snapshot_unfit(const struct sight *s, const struct catalog *c, u32 machine)
+{
+	enum unfit why = machine_unfit(s, c, machine, 0);
+
+	return why == UNFIT_DRAINED ? space_unfit(&catalog_machine(c, machine)->space, 0) : why;
+}
+
+static u64 next_serial(const struct catalog *c)
+{
+	u64 last = 0;
+
+	catalog_for_each(r, c, RECORD_SNAPSHOT)
+		last = max(last, r->snapshot.serial);
+	return last + 1;
+}
+
+static void describe(struct pool_snapshot *snap, const struct pool_volume *v)
+{
+	memcpy(snap->group, v->uuid, sizeof(snap->group));
+	snap->size = v->size;
+	snap->log_bytes = v->log_bytes;
+	snap->block_size = v->block_size;
+	snap->extent = v->extent;
+	snap->large = v->large;
+}
+
+int order_snapshot(struct catalog *c, const struct sight *s, const struct pool_snapshot *wish)
+{
+	const struct pool_volume *v = catalog_named(c, wish->volume);
+	const struct pool_snapshot *other = snapshot_under_way(c);
+	struct pool_snapshot snap = *wish;
+	struct record *r;
+
+	if (catalog_snapshot(c, snap.uuid))
+		return 0;
+	if (!v || v->state != VOLUME_READY)
+		return v ? -EAGAIN : -ENOENT;
+	/* LVM does one thing at a time, so a pause could run out while it works for another one. */
+	if (other && other->moment != snap.moment)
+		return -EBUSY;
+	if (snapshot_named(c, snap.volume, snap.name))
+		return -EEXIST;
+	describe(&snap, v);
+	snap.state = SNAPSHOT_ASKED;
+	snap.asker = s->self;
+	snap.serial = next_serial(c);
+	snap.nr_takers = 0;
+	volume_for_each_place(p, v)
+		if (p->seen == SEEN_GOOD && !snapshot_unfit(s, c, p->machine))
+			snap.taker[snap.nr_takers++] = (struct taker){ p->machine, TAKE_ASKED };
+	r = snap.nr_takers ? catalog_add(c, RECORD_SNAPSHOT) : NULL;
+	if (!r)
+		return snap.nr_takers ? -ENOSPC : -EHOSTDOWN;
+	r->snapshot = snap;
+	return 0;
+}
+
+bool order_take(struct catalog *c, const u8 *uuid, u32 machine, enum take take)
+{
+	const struct pool_snapshot *snap = catalog_snapshot(c, uuid);
+	struct taker *t = snap ? snapshot_taker(snap, machine) : NULL;
+
+	if (!t || snap->state == SNAPSHOT_DELETED)
+		return false;
+	if (t->take <= TAKE_READY)
+		t->take = take;
+	return t->take == take;
+}
+
+void order_snapshot_close(struct catalog *c, const u8 *uuid)
+{
+	struct pool_snapshot *snap = catalog_snapshot(c, uuid);
+
+	if (snap)
+		snapshot_for_each_taker(t, snap)
+			if (t->take == TAKE_ASKED)
+				t->take = TAKE_FAILED;
+}
+
+int order_snapshot_cut(struct catalog *c, const u8 *uuid, struct raftblk_point end)
+{
+	struct pool_snapshot *snap = catalog_snapshot(c, uuid);
+
+	if (!snap || snap->state == SNAPSHOT_DELETED)
+		return -ENOENT;
+	snap->state = SNAPSHOT_CUT;
+	snap->end = end;
+	return 0;
+}
+
+int order_snapshot_finish(struct catalog *c, const u8 *uuid)
+{
+	struct pool_snapshot *snap = catalog_snapshot(c, uuid);
+
+	if (!snap || snap->state == SNAPSHOT_DELETED)
+		return -ENOENT;
+	if (!snapshot_count(snap, TAKE_HAS))
+		return -ENODATA;
+	snap->state = SNAPSHOT_GOOD;
+	return 0;
+}
+
+/* ---- deleting ---- */
+
+int order_snapshot_delete(struct catalog *c, const u8 *uuid)
+{
+	struct pool_snapshot *snap = catalog_snapshot(c, uuid);
+
+	catalog_for_each(r, c, RECORD_VOLUME)
+		if (r->volume.state < VOLUME_READY && volume_is_clone(&r->volume) &&
+		    !memcmp(r->volume.from, uuid, sizeof(r->volume.from)))
+			return -EBUSY;
+	if (snap)
+		snap->state = SNAPSHOT_DELETED;
+	return 0;
+}
+
+static bool in_series(const struct pool_snapshot *snap, const struct pool_snapshot *of)
+{
+	return snap->state == SNAPSHOT_GOOD && belongs_to(snap, of->volume) && snap->series &&
+	       snap->series == of->series && !strncmp(snap->name, of->name, of->series);
+}
+
+void order_snapshot_prune(struct catalog *c, const struct pool_snapshot *newest, u32 keep)
+{
+	catalog_for_each(r, c, RECORD_SNAPSHOT) {
+		u32 newer = 0;
+
+		if (!in_series(&r->snapshot, newest))
+			continue;
+		catalog_for_each(other, c, RECORD_SNAPSHOT)
+			newer += in_series(&other->snapshot, newest) &&
+				 other->snapshot.serial > r->snapshot.serial;
+		if (newer >= keep)
+			order_snapshot_delete(c, r->snapshot.uuid);
+	}
+}
+
+/* ---- what tend says ---- */
+
+static void taker_remove(struct pool_snapshot *snap, struct taker *t)
+{
+	snap->nr_takers--;
+	memmove(t, t + 1, (snap->taker + snap->nr_takers - t) * sizeof(*t));
+}
+
+/* Only a machine itself leaves the list.  A snapshot that turns up again is checked again. */
+static void note_own(struct pool_snapshot *snap, const struct sight *s)
+{
+	struct taker *t = snapshot_taker(snap, s->self);
+	bool has = sight_snapshot(s, snap->uuid);
+
+	if (has && !t && snap->nr_takers < ARRAY_SIZE(snap->taker))
+		snap->taker[snap->nr_takers++] = (struct taker){ s->self, TAKE_READY };
+	else if (!has && t && s->knows_copies && snap->state != SNAPSHOT_ASKED)
+		taker_remove(snap, t);
+}
+
+void snapshots_revise(struct catalog *c, const struct sight *s, const struct memory *m)
+{
+	catalog_for_each(r, c, RECORD_SNAPSHOT) {
+		struct pool_snapshot *snap = &r->snapshot;
+
+		for (u32 i = snap->nr_takers; i--;)
+			if (sight_has_left(s, snap->taker[i].machine))
+				taker_remove(snap, &snap->taker[i]);
+		/* Its command has died.  If not, that only begins again. */
+		if (snap->state < SNAPSHOT_GOOD && sight_machine(s, s->self) &&
+		    (!sight_hears(s, snap->asker) || memory_moment_is_old(m, snap->moment, s->now)))
+			snap->state = SNAPSHOT_DELETED;
+		note_own(snap, s);
+		if (snap->state == SNAPSHOT_DELETED && !snap->nr_takers)
+			r->kind = RECORD_FREE;
+	}
+}

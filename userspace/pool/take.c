@@ -1,0 +1,163 @@
+// SPDX-License-Identifier: GPL-2.0
+/*
+ * Writes wait during a pause, so only LVM works in it.  All that needs the catalog comes before or
+ * after.  Only the check makes a snapshot safe: one that comes too early or too late is thrown away.
+ */
+#include <errno.h>
+#include <stdio.h>
+#include <string.h>
+#include <unistd.h>
+
+#include "../cluster/pause.h"
+#include "../lib/clock.h"
+#include "../lib/error.h"
+#include "../module/pooled.h"
+#include "chores.h"
+#include "rescue.h"
+#include "snapshot.h"
+#include "store.h"
+#include "take.h"
+
+#define WAIT_MS		40000	/* for the pause; then other chores get their turn */
+#define AGAIN_MS	200
+
+/* The snapshots of one attempt that this machine takes. */
+struct taking {
+	u32 nr;
+	struct pool_snapshot snap[MOMENT_VOLUMES];
+	bool failed[MOMENT_VOLUMES];
+};
+
+/* ---- taking ---- */
+
+static int enter_ready(struct pool *p, void *arg)
+{
+	struct taking *t = arg;
+
+	t->nr = 0;
+	catalog_for_each(r, p->catalog, RECORD_SNAPSHOT)
+		if (t->nr < ARRAY_SIZE(t->snap) && snapshot_is_due(p->sight, &r->snapshot) &&
+		    order_take(p->catalog, r->snapshot.uuid, p->self, TAKE_READY))
+			t->snap[t->nr++] = r->snapshot;
+	return EXIT_OK;
+}
+
+/* Return false if it is too early, or of no use.  It is not too late if nobody has written since. */
+static bool await_pause(struct pool *p, const struct pool_snapshot *snap, u64 until)
+{
+	char group[POOLED_NAME];
+
+	pooled_group(p->name, snap->group, group);
+	while (now_ms() < until) {
+		int err = pause_await(p->nl, group, snap->moment, p->self);
+		const struct pool_snapshot *now;
+
+		if (!err || err == -ESTALE)
+			return true;
+		now = store_try_read(p) ? NULL : catalog_snapshot(p->catalog, snap->uuid);
+		if (!now || now->state != SNAPSHOT_ASKED)
+			return now && now->state != SNAPSHOT_DELETED;
+		if (err != -ETIMEDOUT)
+			usleep(AGAIN_MS * 1000);
+	}
+	return false;
+}
+
+static int take_one(struct pool *p, const struct pool_snapshot *snap)
+{
+	const struct thin_lv *origin = thin_find(p->thin, snap->group);
+	char name[2 * RAFTBLK_NAME_LEN + 8];
+
+	snprintf(name, sizeof(name), "%s-%s+snap", p->name, snap->volume);
+	return origin ? thin_snapshot(p->thin, origin, name, snap->uuid) :
+			fail(EXIT_ERROR, "LVM does not list the copy of %s/%s", p->name, snap->volume);
+}
+
+static int enter_failed(struct pool *p, void *arg)
+{
+	const struct taking *t = arg;
+
+	for (u32 i = 0; i < t->nr; i++)
+		if (t->failed[i])
+			order_take(p->catalog, t->snap[i].uuid, p->self, TAKE_FAILED);
+	return EXIT_OK;
+}
+
+int take_snapshots(struct pool *p)
+{
+	u64 until = now_ms() + WAIT_MS;
+	struct taking t = { .nr = 0 };
+	char group[POOLED_NAME];
+	int ret = store_change(p, enter_ready, &t);
+
+	if (ret)
+		return ret;
+	for (u32 i = 0; i < t.nr; i++)
+		if (!await_pause(p, &t.snap[i], until))
+			return EXIT_OK;
+	for (u32 i = 0; i < t.nr; i++) {
+		t.failed[i] = take_one(p, &t.snap[i]);
+		ret = t.failed[i] ? EXIT_ERROR : ret;
+	}
+	for (const struct pool_snapshot *snap = t.snap; snap < t.snap + t.nr; snap++)
+		pause_done(p->nl, pooled_group(p->name, snap->group, group), snap->moment, p->self);
+	if (ret)
+		store_change(p, enter_failed, &t);
+	return ret;
+}
+
+/* ---- checking ---- */
+
+/* @size: that of the volume in it; 0 if it does not count */
+struct verdict {
+	struct pool_snapshot snap;
+	u64 size;
+};
+
+static int read_snapshot(const struct thin_lv *lv, struct verdict *v)
+{
+	struct find *f = rescue_find();
+	struct device dev;
+	int ret = device_open_shared(&dev, lv->path);
+
+	f->in_part = false;
+	if (ret)
+		ret = fail(ret, "%s cannot be opened; see 'lvs'", lv->path);
+	else if (!read_disk(&dev, false, f) && find_ends_at(f, v->snap.end) &&
+		 !memcmp(f->super.uuid, v->snap.group, sizeof(v->snap.group)))
+		v->size = f->sectors * 512;
+	device_close(&dev);
+	rescue_forget(f);
+	return ret;
+}
+
+static int enter_verdict(struct pool *p, void *arg)
+{
+	const struct verdict *v = arg;
+
+	if (order_take(p->catalog, v->snap.uuid, p->self, v->size ? TAKE_HAS : TAKE_FAILED) &&
+	    v->size)
+		catalog_snapshot(p->catalog, v->snap.uuid)->size = v->size;
+	return EXIT_OK;
+}
+
+int take_check(struct pool *p, const u8 *uuid)
+{
+	struct verdict v = { .snap = *catalog_snapshot(p->catalog, uuid) };
+	const struct thin_lv *lv = thin_find_snapshot(p->thin, uuid);
+	int ret;
+
+	if (!lv)
+		return fail(EXIT_ERROR, "LVM does not list a snapshot of %s/%s", p->name, v.snap.volume);
+	ret = thin_set_active(p->thin, lv, true);
+	if (ret)
+		return ret;
+	ret = read_snapshot(lv, &v);
+	ret = thin_set_active(p->thin, lv, false) ?: ret ?: store_change(p, enter_verdict, &v);
+	if (!ret) {
+		printf("%s/%s@%s: %s\n", p->name, v.snap.volume, v.snap.name,
+		       v.size ? "took it" : "its copy was not at the moment of the pause, so it does not count");
+		fflush(stdout);
+	}
+	return ret;
+}
