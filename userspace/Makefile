@@ -45,7 +45,7 @@ LDLIBS := $(shell pkg-config --libs $(PKGS))
 
 SRCS := $(filter-out port/sort_user.c,$(wildcard $(FOLDERS:%=%/*.c)))
 CORE := $(addprefix format/,clients.c config.c entry.c feature.c keys.c lock.c lost.c meta.c \
-	places.c sections.c slots.c vmap.c writers.c) \
+	places.c sections.c slots.c snapshot.c vmap.c writers.c) \
 	$(addprefix secure/,crypto.c handshake.c line.c noise.c record.c version_1.c version_2.c) \
 	log/hash.c log/log.c log/recover.c log/spares.c log/window.c msg/kind.c msg/wire.c \
 	msg/wire_change.c verdict/group.c verdict/verdict.c verdict/volume.c

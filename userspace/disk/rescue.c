@@ -56,6 +56,7 @@ static int read_log(const struct device *dev, struct find *f)
 	f->proof = log.found.proof;
 	f->joined = log.config_index;
 	f->newest = log.config;
+	f->config = log.trail.newest;
 	if (log.error)
 		return fail(EXIT_ERROR, "%s: its log cannot be read: %s. Use the disk of another "
 			    "member, or a backup", dev->path, log.error);
@@ -249,6 +250,15 @@ static int bury_lost(const struct device *dev, struct find *f)
 	return ret;
 }
 
+static void take_identity(const struct device *dev, struct find *f, const u8 *uuid)
+{
+	/* No copy from before the rescue may count as newer, even if it has often started since. */
+	f->vote.generation += NEWER;
+	memcpy(f->super.uuid, uuid, sizeof(f->super.uuid));
+	secrets_new(&f->super.secrets);
+	home_here(dev->path, &f->super.home);
+}
+
 int make_new_as(const struct device *dev, struct find *f, const u8 *uuid, u32 machine)
 {
 	int ret;
@@ -261,11 +271,7 @@ int make_new_as(const struct device *dev, struct find *f, const u8 *uuid, u32 ma
 	ret = (f->proof.index ? bury_lost(dev, f) : EXIT_OK) ?: remains_mend(dev, f);
 	if (ret)
 		return ret;
-	/* No copy from before the rescue may count as newer, even if it has often started since. */
-	f->vote.generation += NEWER;
-	memcpy(f->super.uuid, uuid, sizeof(f->super.uuid));
-	secrets_new(&f->super.secrets);
-	home_here(dev->path, &f->super.home);
+	take_identity(dev, f, uuid);
 	raftblk_ckpt_alone(&f->ckpt, &f->super, f->last);
 	f->ckpt.applied.config.member[0].machine = machine;
 	if (f->new_log || f->log_snapshot)
@@ -279,4 +285,41 @@ int make_new(const struct device *dev, struct find *f)
 
 	random_uuid(uuid);
 	return make_new_as(dev, f, uuid, 0);
+}
+
+static struct raftblk_snapshot_facts facts_of(const struct find *f)
+{
+	return (struct raftblk_snapshot_facts){
+		.last = { .index = f->last, .term = f->term },
+		.ckpt = &f->ckpt,
+		.proof = f->proof,
+		.config = &f->config,
+		.node_id = f->super.node_id,
+	};
+}
+
+bool find_ends_at(const struct find *f, struct raftblk_point end)
+{
+	struct raftblk_snapshot_facts facts = facts_of(f);
+
+	return !find_is_damaged(f) && raftblk_snapshot_counts(&facts, end);
+}
+
+int make_founder(const struct device *dev, struct find *f, const u8 *uuid, const u32 *machine,
+		 u32 nr)
+{
+	struct raftblk_snapshot_facts facts = facts_of(f);
+	u64 epoch;
+	int ret, err;
+
+	if (!memcmp(f->super.uuid, uuid, sizeof(f->super.uuid)))
+		return fail(EXIT_ERROR, "%s is a copy of that clone already", dev->path);
+	if (find_is_damaged(f) || raftblk_ckpt_founder(&f->ckpt, &facts, machine, nr))
+		return fail(EXIT_ERROR, "%s is not whole, or does not know the other copies of its snapshot. "
+			    "Use another snapshot", dev->path);
+	take_identity(dev, f, uuid);
+	ret = format_identity(dev, &f->super, &f->vote, &f->ckpt);
+	err = ret ? 0 : ring_forget_writers(dev, &f->super, &f->ckpt, &f->vote, &epoch);
+	return !err ? ret : fail(EXIT_ERROR, "%s: its log cannot be continued: %s. Check the disk, and run "
+				 "this command again", dev->path, strerror(-err));
 }

@@ -20,6 +20,7 @@
  * @log_snapshot: a snapshot of that, to be used instead; else NULL
  * @joined: the log has a configuration that the checkpoint does not have yet
  * @newest: the newest one of these
+ * @config: the configuration that is in force after @last
  * @in_part: set by the caller: go on if the votes are lost, or the place map lacks data
  * @data_only: set by the caller: the member will not start again, so it needs no sections
  * @lacks_vote: both votes are lost, and @vote is made up
@@ -40,6 +41,7 @@ struct find {
 	const char *log_snapshot;
 	bool joined;
 	struct raftblk_config newest;
+	struct raftblk_config config;
 	bool in_part;
 	bool data_only;
 	bool lacks_vote;
@@ -85,5 +87,18 @@ int make_new(const struct device *dev, struct find *f);
 
 /* The same with a given @uuid.  @machine: for a copy with a root, that root's node id; else 0 */
 int make_new_as(const struct device *dev, struct find *f, const u8 *uuid, u32 machine);
+
+/* Does this snapshot of a copy in a pool count for the pause that ended its log with @end? */
+bool find_ends_at(const struct find *f, struct raftblk_point end);
+
+/*
+ * Make a writable copy of such a snapshot a founder of the clone @uuid.  @machine: the @nr machines
+ * of all founders, in any order.  The caller has set f->super.name, .copies and .listen.
+ *
+ * The clone inherits no owner, fence or notice, unless the logs of most founders are full.
+ * Return EXIT_OK or an exit code.
+ */
+int make_founder(const struct device *dev, struct find *f, const u8 *uuid, const u32 *machine,
+		 u32 nr);
 
 #endif /* RAFTBLK_TOOL_RESCUE_H */

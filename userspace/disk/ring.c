@@ -95,6 +95,7 @@ static void note_config(void *ctx, u64 index, const void *payload)
 {
 	struct ring_summary *sum = ctx;
 
+	raftblk_config_trail_note(&sum->trail, index, payload);
 	if (!payload) {
 		sum->config_index = sum->config_index >= index ? 0 : sum->config_index;
 		return;
@@ -117,6 +118,7 @@ static int recover(struct ring *r, const struct raftblk_ckpt *ckpt,
 	const struct raftblk_payload_ops ops = { 0 };
 	int err = -ENOMEM;
 
+	sum->trail.newest = ckpt->applied.config;
 	raftblk_log_init(log, r->super, &ops, slot);
 	if (slot && reader.buf)
 		err = raftblk_log_recover(log, ckpt, vote, &reader, note_config, sum, found);
@@ -183,16 +185,11 @@ static int write_appended(struct ring *r, struct raftblk_log *log)
 	return err;
 }
 
-/* The highest epoch goes first, in case there is no room for all. */
 static void forget_writers(struct raftblk_log *log, struct raftblk_writers *t)
 {
 	while (t->nr) {
-		const struct raftblk_writer *w = t->row;
-		struct raftblk_entry e;
+		struct raftblk_entry e = raftblk_forget_entry(t);
 
-		while (w->nonce != raftblk_writers_epoch(t))
-			w++;
-		e = raftblk_access_entry(RAFTBLK_ACCESS_FORGET, w->node, 0);
 		e.term = raftblk_log_term(log, log->last);
 		if (raftblk_log_append(log, &e))
 			return;

@@ -3,6 +3,7 @@
 #define RAFTBLK_TOOL_RING_H
 
 #include "../../kernel/core/format/places.h"
+#include "../../kernel/core/format/snapshot.h"
 #include "../../kernel/core/log/log.h"
 #include "device.h"
 
@@ -13,6 +14,7 @@
  * @volume_sectors: the size of the volume when the whole log is applied
  * @config_index: of the first configuration that the checkpoint does not have yet, or 0
  * @config: the last such one that was found, even if later records replace it; or zeros
+ * @trail: has the configuration that is in force at the end of the log
  */
 struct ring_summary {
 	const char *error, *ends;
@@ -20,6 +22,7 @@ struct ring_summary {
 	struct raftblk_recovered found;
 	u64 config_index;
 	struct raftblk_config config;
+	struct raftblk_config_trail trail;
 };
 
 /* This changes nothing on the device. */
@@ -32,7 +35,7 @@ void ring_walk(const struct device *dev, const struct raftblk_super *s,
 	       void (*visit)(void *ctx, const struct raftblk_disk_record *d), void *ctx);
 
 /*
- * Append entries to the log of a shard's only member that empty its table of writers, as
+ * Append entries to the log of a group's founder that empty its table of writers, as
  * far as there is room.  Set @epoch to the highest one that is left.  Return 0 or -errno.
  */
 int ring_forget_writers(const struct device *dev, const struct raftblk_super *s,

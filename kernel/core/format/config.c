@@ -167,6 +167,18 @@ bool raftblk_config_same_kinds(const struct raftblk_config *a, const struct raft
 	return true;
 }
 
+int raftblk_config_voter_on(const struct raftblk_config *c, u32 machine)
+{
+	u32 i, slot = 0, nr = 0;
+
+	for (i = 0; i < c->nr; i++)
+		if (c->member[i].machine == machine && raftblk_member_votes(&c->member[i])) {
+			slot = i;
+			nr++;
+		}
+	return nr == 1 ? (int)slot : -ENOENT;
+}
+
 bool raftblk_config_is_joint(const struct raftblk_config *c)
 {
 	return members_with(c, RAFTBLK_MEMBER_OLD) != members_with(c, RAFTBLK_MEMBER_NEW);

@@ -91,6 +91,9 @@ int raftblk_config_decode(struct raftblk_config *c, const struct raftblk_disk_co
 /* Return: the member's slot in c->member, or -ENOENT */
 int raftblk_config_find(const struct raftblk_config *c, u32 id);
 
+/* In a group that borrows: the slot of the only voter on @machine, or -ENOENT. */
+int raftblk_config_voter_on(const struct raftblk_config *c, u32 machine);
+
 /*
  * The maximum number of members of a volume.  One slot of RAFTBLK_MAX_MEMBERS stays free for a
  * leader that has joined while this member was away.  This member has to answer such a leader
