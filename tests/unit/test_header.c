@@ -75,6 +75,7 @@ static const struct pinned pinned[] = {
 	{ 17, .m = { .type = RAFTBLK_MSG_CHANGE_REQ } },
 	{ 18, .status = STATUS, .index = INDEX, .ctx = CTX,
 	  .m = { RAFTBLK_MSG_CHANGE_RESP, .status = STATUS, .index = INDEX, .ctx = CTX } },
+	{ 18, ENTRY_AND_TERM, .m = { RAFTBLK_MSG_CHANGE_RESP, ENTRY_AND_TERM } },
 	{ 19, .status = 2, .index = INDEX, .sent_at = SENT,
 	  .m = { RAFTBLK_MSG_RECALL_REQ, .index = INDEX,
 		 .recall_req = { .connected_at = SENT, .now = true } } },

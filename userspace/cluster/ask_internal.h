@@ -111,4 +111,12 @@ bool passes(const struct ask *q, int err);
 /* Wait a moment before asking again.  Return false if there is no time for another answer. */
 bool pause_ask(const struct ask *q);
 
+/* change.c */
+
+/* May another member soon lead, and give another answer? */
+bool leader_may_change(const struct ask *q, int err);
+
+/* The last machine that was asked has no copy.  Its ENOENT must not be taken for an answer. */
+bool no_copy_answers(const struct ask *q, int err);
+
 #endif /* RAFTBLK_TOOL_ASK_INTERNAL_H */

@@ -121,8 +121,7 @@ static const struct reason any_change[] = {
 	     "the same version of raftblk on all machines" }
 };
 
-/* Another member may soon lead and give another answer. */
-static bool leader_may_change(const struct ask *q, int err)
+bool leader_may_change(const struct ask *q, int err)
 {
 	if (!q->asked || passes(q, err))
 		return true;
@@ -131,8 +130,7 @@ static bool leader_may_change(const struct ask *q, int err)
 	       (q->borrows || memcmp(q->remote.ip, q->local.ip, sizeof(q->local.ip)));
 }
 
-/* The last machine that was asked has no copy.  Its ENOENT must not be taken for an answer. */
-static bool no_copy_answers(const struct ask *q, int err)
+bool no_copy_answers(const struct ask *q, int err)
 {
 	return q->borrows && !q->answered && err == -ENOENT;
 }

@@ -169,6 +169,10 @@ void raftblk_change_encode(const struct raftblk_change *c, struct raftblk_wire_c
 	}
 	if (c->kind == RAFTBLK_CHANGE_UNFENCE)
 		d->fenced_at = cpu_to_le64(c->fenced_at);
+	if (c->kind == RAFTBLK_CHANGE_PAUSE) {
+		d->part = c->pause_op;
+		d->nonce = cpu_to_le64(c->nonce);
+	}
 	if (c->kind == RAFTBLK_CHANGE_TUNE) {
 		d->part = c->tune;
 		d->family = c->quorum_reads;

@@ -5,6 +5,7 @@
 
 #include "../format/clients.h"
 #include "../format/config.h"
+#include "../format/entry.h"
 #include "../format/lock.h"
 #include "wire_change.h"
 
@@ -55,14 +56,19 @@ struct raftblk_asker {
  * @fenced_at: UNFENCE: index of the entry that has fenced the member: the version of its row
  * @learner: JOIN: the joiner stays a learner.  Ignored with @witness or @member.replaces
  * @witness: JOIN: the joiner is a witness.  It becomes a voter when it has the log
- * @to: TRANSFER, REMOVE, SET, TUNE, LEAVE, FENCE, UNFENCE, CLIENT: node id of the member or client
+ * @to: TRANSFER, REMOVE, SET, TUNE, LEAVE, FENCE, UNFENCE, CLIENT: node id of the member or client.
+ *	PAUSE: with BEGIN, how many machines take a snapshot; else the node id of one of them in the
+ *	root, or 0 for the command that has begun the pause
  * @role: SET: the new role of the member
  * @lock_op, @lock: LOCK: what to do, and for whom.  The replica sets lock.token if it is held
- * @read_term: set by the replica: LOCK, CLIENT: the term in which read number @ctx began
+ * @read_term: set by the replica: LOCK, CLIENT, PAUSE: the term in which read number @ctx began
  * @keys_op: KEYS: what to do
  * @token, @seconds: KEYS: the new token, and how long it lasts
  * @client_op: CLIENT: what to do.  ADD has @name and @token.  The replica sets @to for ATTACH
+ * @pause_op, @nonce: PAUSE: what to do, and with which pause
+ * @end: set by the replica: PAUSE with BEGIN: the last entry of the log
  * @asker: who asks
+ * @asked_at: set by the replica: when the change came
  * @deadline: when to give up, 0: never
  * @status: the result: 0, or one of the errors below
  * @leader: set by the replica at the end: node id of the leader, 0: not known
@@ -82,6 +88,8 @@ struct raftblk_asker {
  * - UPGRADE ends when the features are on, at once if they were on before.
  * - CLIENT may be repeated.  A removal ends when the client can no longer write in this group.
  * - SHARDS is for a root.  The one who asks has made all shards large enough.
+ * - PAUSE may be repeated.  BEGIN ends when the log stands still, and all of it is committed.  AWAIT
+ *   ends when the voter on machine @to has stored all of it.  DONE only takes a note.
  * - A client may only ask for its own ATTACH and LOCK, and to FENCE itself.
  * - LOCK may be repeated.  If a take or a confirmation ends with 0, the lock is not freed before
  *   params.lock_ns have passed since it was asked for, except by a release.  A confirmation adds
@@ -129,6 +137,8 @@ struct raftblk_asker {
  * - LOCK: -EOPNOTSUPP: the volume lacks the feature; -ENOENT: that node may not hold locks; -EBUSY:
  *   a process on member @who holds it; -ENOSPC, -E2BIG: there is no room for another lock;
  *   -ENOLCK: the one who asks for a confirmation does not hold it
+ * - PAUSE: -EOPNOTSUPP: this is no volume of a pool; -ESTALE: that pause has ended; -ETIMEDOUT: it
+ *   has not begun; -ENOENT: machine @to has no voter
  */
 struct raftblk_change {
 	enum raftblk_change_kind kind;
@@ -158,7 +168,11 @@ struct raftblk_change {
 	u32 seconds;
 	enum raftblk_client_op client_op;
 	char name[RAFTBLK_NAME_LEN];
+	enum raftblk_pause_op pause_op;
+	u64 nonce;
+	struct raftblk_point end;
 	struct raftblk_asker asker;
+	u64 asked_at;
 	u64 deadline;
 	int status;
 	u32 leader;

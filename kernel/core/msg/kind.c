@@ -324,7 +324,8 @@ static const struct raftblk_msg_kind msg_kind[] = {
 	},
 	[RAFTBLK_MSG_CHANGE_RESP] = {
 		"CHANGE_RESP", JOIN, .lengths_ok = change_resp_lengths_ok,
-		FIELDS(STATUS, ENTRY,	/* of a lock that is held: its token; else 0 */
+		FIELDS(STATUS,
+		       ENTRY_AND_TERM,	/* the last one in a pause; or a lock's token, and 0 */
 		       CTX),		/* the version of the leader's keyring */
 	},
 	[RAFTBLK_MSG_RECALL_REQ] = {

@@ -133,12 +133,25 @@ static int decode_client(struct raftblk_change *c, const struct raftblk_wire_cli
 	return 0;
 }
 
+static int decode_pause(struct raftblk_change *c, const struct raftblk_wire_change *d)
+{
+	c->to = le32_to_cpu(d->to);
+	c->nonce = le64_to_cpu(d->nonce);
+	if (d->part < RAFTBLK_PAUSE_BEGIN || d->part > RAFTBLK_PAUSE_DONE || !c->nonce ||
+	    d->family || d->port || d->rate_max)
+		return -EPROTO;
+	c->pause_op = d->part;
+	if (c->pause_op == RAFTBLK_PAUSE_BEGIN)
+		return c->to > RAFTBLK_MAX_MEMBERS ? -EPROTO : 0;
+	return c->pause_op == RAFTBLK_PAUSE_AWAIT && !c->to ? -EPROTO : 0;
+}
+
 int raftblk_change_decode(struct raftblk_change *c, const struct raftblk_wire_change *d, u32 bytes)
 {
 	static const u8 zero[16];
 
 	memset(c, 0, sizeof(*c));
-	if (!d->kind || d->kind > RAFTBLK_CHANGE_CACHE || d->reserved || d->reserved2 ||
+	if (!d->kind || d->kind > RAFTBLK_CHANGE_PAUSE || d->reserved || d->reserved2 ||
 	    (d->kind != RAFTBLK_CHANGE_TUNE && d->io_timeout))
 		return -EPROTO;
 	c->kind = d->kind;
@@ -154,6 +167,8 @@ int raftblk_change_decode(struct raftblk_change *c, const struct raftblk_wire_ch
 		return decode_choice(&c->paxos, d);
 	if (c->kind == RAFTBLK_CHANGE_CACHE)
 		return decode_choice(&c->writeback, d);
+	if (c->kind == RAFTBLK_CHANGE_PAUSE)
+		return decode_pause(c, d);
 	if (c->kind == RAFTBLK_CHANGE_LOCK)
 		return decode_lock(c, (const void *)d, bytes);
 	if (c->kind == RAFTBLK_CHANGE_KEYS)

@@ -27,6 +27,7 @@ enum raftblk_change_kind {
 	RAFTBLK_CHANGE_CLIENT,		/* changes the list of clients */
 	RAFTBLK_CHANGE_SHARDS,		/* lets a volume use more of each of its shards */
 	RAFTBLK_CHANGE_CACHE,		/* chooses writethrough or writeback */
+	RAFTBLK_CHANGE_PAUSE,		/* holds the log still for a snapshot */
 };
 
 /* The role that SET gives to a member. */
@@ -59,22 +60,30 @@ enum raftblk_client_op {
 	RAFTBLK_CLIENT_ATTACH,		/* from the client itself */
 };
 
+/* What PAUSE does. */
+enum raftblk_pause_op {
+	RAFTBLK_PAUSE_BEGIN = 1,
+	RAFTBLK_PAUSE_AWAIT,
+	RAFTBLK_PAUSE_DONE,
+};
+
 /**
  * struct raftblk_wire_change - body of CHANGE_REQ
  * @kind: enum raftblk_change_kind
  * @part: for SET: enum raftblk_set_role; for RESIZE: 1 if the new space already holds zeros; for
  *	TUNE: RAFTBLK_TUNE_* flags; for ELECTION: 1 for Paxos; for SHARE: 1 for shared; for CACHE:
- *	1 for writeback; for FENCE: 1 to spare a machine that writes
+ *	1 for writeback; for FENCE: 1 to spare a machine that writes; for PAUSE: enum raftblk_pause_op
  * @family, @port, @addr: for SET: new address of the member, or all 0 to keep the present one.  For
  *	TUNE: @family is 1 if a majority has to confirm each read, else 0
  * @to: node id of the member to change; 0 for RESIZE, UPGRADE, ELECTION and SHARDS.  For SHARE
- *	see change.h
+ *	and PAUSE see change.h
  * @io_timeout: for TUNE: in milliseconds; else 0
  * @size: for RESIZE: size of the volume in sectors; for SHARDS: of each shard
  * @features: for UPGRADE: the features to switch on
  * @by: for FENCE: node id of the member that asks, or 0
  * @fenced_at: for UNFENCE: index of the entry that has fenced the member
  * @extra_ms: for LOCK: see struct raftblk_disk_lock.  Release 0.2 refuses any but 0
+ * @nonce: for PAUSE: names the pause; not 0
  * @rate_min, @rate_max: for TUNE: new limits of member @to, see struct raftblk_disk_member
  */
 struct raftblk_wire_change {
@@ -93,6 +102,7 @@ struct raftblk_wire_change {
 		__le64 by;
 		__le64 fenced_at;
 		__le64 extra_ms;
+		__le64 nonce;
 		struct {
 			__le64 rate_min;
 			__le64 rate_max;

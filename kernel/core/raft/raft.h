@@ -309,7 +309,7 @@ void raft_vote_durable(struct raft *r, u64 now, u64 generation);
  *	reference to the payload.
  *
  * Return: 0 with the index (> 0) in @index; -EREMOTE: not the leader; -EAGAIN: a transfer
- * is in progress; -ENOSPC: the log has no room now.
+ * or a pause is in progress; -ENOSPC: the log has no room now.
  */
 int raft_propose(struct raft *r, u64 now, const struct raftblk_entry *e, u64 *index);
 
@@ -336,7 +336,8 @@ void raft_lead_wanted(struct raft *r, u64 now);
  *
  * Return: 0: begun; the role changes when the other member has won.  -EREMOTE (not the leader),
  * -EBUSY (another transfer), -ENOENT (no such voter), -EALREADY (this member), -EAGAIN (it is
- * catching up, its disk does not answer, or it was silent lately), -EOPNOTSUPP (it is a witness).
+ * catching up, its disk does not answer, it was silent lately, or the log is paused), -EOPNOTSUPP
+ * (it is a witness).
  */
 int raft_transfer(struct raft *r, u64 now, u32 to);
 
@@ -525,6 +526,12 @@ static inline void raft_set_device(struct raft *r, const struct raft_device *dev
 static inline void raft_set_busy(struct raft *r, bool busy)
 {
 	r->quiet.busy = busy;
+}
+
+/* Keep this leader's log as it is.  raft_step_aside() ends that. */
+static inline void raft_set_paused(struct raft *r, bool paused)
+{
+	r->lead.paused = paused;
 }
 
 static inline void raft_set_quorum_reads(struct raft *r, bool on)

@@ -90,7 +90,7 @@ int raft_propose(struct raft *r, u64 now, const struct raftblk_entry *e, u64 *in
 {
 	if (r->role != RAFT_LEADER || !r->lead.term_start)
 		return -EREMOTE;
-	if (r->lead.transfer_to)
+	if (r->lead.transfer_to || r->lead.paused)
 		return -EAGAIN;
 	if (raftblk_entry_is_data(e) && !raft_has_reserve(r, e->bytes))
 		return -ENOSPC;
@@ -111,7 +111,7 @@ int raft_transfer(struct raft *r, u64 now, u32 to)
 		return -ENOENT;
 	if (!raftblk_member_has_data(&r->config.member[slot]))
 		return -EOPNOTSUPP;
-	if (r->peer[slot].incomplete || r->peer[slot].disk_stuck ||
+	if (r->lead.paused || r->peer[slot].incomplete || r->peer[slot].disk_stuck ||
 	    now >= r->peer[slot].heard_at + r->params.election_ns)
 		return -EAGAIN;
 	raft_lead_wanted(r, now);

@@ -137,7 +137,7 @@ int raft_propose_config(struct raft *r, u64 now, struct raftblk_config *c, u64 *
 
 	if (r->role != RAFT_LEADER)
 		return -EREMOTE;
-	if (r->lead.transfer_to)
+	if (r->lead.transfer_to || r->lead.paused)
 		return -EAGAIN;
 	/*
 	 * Refuse a change while an earlier one may be uncommitted, because with two of them, old
@@ -252,8 +252,11 @@ void raft_step_aside(struct raft *r, u64 now)
 {
 	u32 to = raft_transfer_due(r, now) ? raft_successor(r, now) : 0;
 
-	if (to)
-		raft_transfer(r, now, to);
+	if (!to)
+		return;
+	/* This leader may be about to go down, so a snapshot must not keep it. */
+	r->lead.paused = false;
+	raft_transfer(r, now, to);
 }
 
 /*
@@ -321,7 +324,7 @@ void raft_config_step(struct raft *r, u64 now)
 	const struct raftblk_member *m;
 	u64 index;
 
-	if (!raft_leads(r) || r->config.index > r->commit || r->lead.transfer_to)
+	if (!raft_leads(r) || r->config.index > r->commit || r->lead.transfer_to || r->lead.paused)
 		return;
 	if (raftblk_config_is_joint(&r->config)) {
 		raft_config_finish(r, now);

@@ -197,6 +197,7 @@ struct raft_peer {
  * @transfer_to: the member to which leadership is being transferred; 0: none
  * @transfer_at: when the next transfer may begin that no user has asked for: two election times
  *	after the last one began.  A transfer has failed if it takes longer than one election time
+ * @paused: nothing is proposed, and no transfer begins; see raft_set_paused()
  * @lease_lost: a TIMEOUT_NOW was sent in this term.  It may arrive at any time and overrides
  *	votes withheld for this leader, so there is no lease before the next term
  * @lease_from: a majority, which includes this member, has answered heartbeats that were sent at
@@ -213,6 +214,7 @@ struct raft_lead {
 	u64 tick_at;
 	u32 transfer_to;
 	u64 transfer_at;
+	bool paused;
 	bool lease_lost;
 	u64 lease_from;
 	u64 read_round;

@@ -252,6 +252,8 @@ static void replica_settle(struct raftblk_replica *rep)
 		raftblk_loads_step(rep);
 	raftblk_disk_step(rep);
 	raftblk_tell_changes(rep);
+	if (rep->pause.until)
+		raftblk_pause_step(rep);
 	raftblk_replica_owner_step(rep);
 	if (rep->feature.marked & ~rep->ini.features)
 		raftblk_feature_step(rep);

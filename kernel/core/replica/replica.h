@@ -225,6 +225,7 @@ struct raftblk_replica {
 	struct raftblk_health health;		/* admin/health.c, trouble.c */
 	struct raftblk_verify verify;		/* admin/verify.c */
 	struct raftblk_locks locks;		/* admin/lock.c */
+	struct raftblk_pause pause;		/* admin/pause.c */
 	struct raftblk_viewers viewers;		/* admin/view.c */
 
 	u64 followed;				/* follow.c */

@@ -270,7 +270,8 @@ static void answer_send(const struct answer *ans, struct raftblk_auth *a)
 	struct raftblk_msg m = {
 		.type = raftblk_msg_kind(ans->type)->answer,
 		.status = -ans->change.status,
-		.index = ans->change.lock.token,
+		.index = ans->change.end.index ?: ans->change.lock.token,
+		.log_term = ans->change.end.term,
 		.body = ans->body,
 		.body_bytes = ans->bytes,
 	};

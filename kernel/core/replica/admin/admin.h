@@ -78,6 +78,11 @@ void raftblk_locks_step(struct raftblk_replica *rep);
 bool raftblk_locks_held(const struct raftblk_replica *rep, u32 but);
 int raftblk_lock_begin(struct raftblk_replica *rep, struct raftblk_change *c);
 
+/* pause.c */
+/* While a pause lasts, this has to run before all that propose entries or answer changes. */
+void raftblk_pause_step(struct raftblk_replica *rep);
+int raftblk_pause_begin(struct raftblk_replica *rep, struct raftblk_change *c);
+
 /* verify.c */
 void raftblk_verify_end(struct raftblk_replica *rep, int status);
 void raftblk_verify_step(struct raftblk_replica *rep);

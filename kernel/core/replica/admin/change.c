@@ -47,6 +47,8 @@ void raftblk_replica_change(struct raftblk_replica *rep, u64 now, struct raftblk
 	c->room = 0;
 	c->ctx = 0;
 	c->lock.token = 0;
+	c->end = (struct raftblk_point){ };
+	c->asked_at = now;
 	c->read_term = 0;
 	c->started = false;
 	list_add_tail(&c->link, &rep->change.waiting);
@@ -454,6 +456,7 @@ static int (*const change_begin[])(struct raftblk_replica *rep, struct raftblk_c
 	[RAFTBLK_CHANGE_CLIENT] = raftblk_client_begin,
 	[RAFTBLK_CHANGE_SHARDS] = raftblk_shards_begin,
 	[RAFTBLK_CHANGE_CACHE] = raftblk_cache_mode_begin,
+	[RAFTBLK_CHANGE_PAUSE] = raftblk_pause_begin,
 };
 
 static void entry_step(struct raftblk_replica *rep, struct raftblk_change *c)

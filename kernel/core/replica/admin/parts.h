@@ -76,6 +76,32 @@ struct raftblk_locks {
 	struct raftblk_lock_list draft;
 };
 
+/* Pauses are an election time apart, so no question lives to see this many. */
+#define RAFTBLK_PAUSES_KEPT	32
+
+/**
+ * struct raftblk_pause - the leader holds its log still for a snapshot
+ * @nonce: of the pause that lasts, or else of one that may be about to begin
+ * @until: when it ends at the latest; 0: none lasts
+ * @term: the term in which it began
+ * @takers: how many machines take a snapshot
+ * @done: the @nr_done machines that no longer need it
+ * @released: the command no longer needs it
+ * @ended_at: when the last pause ended
+ * @ended: the nonces of the last pauses, the newest first
+ */
+struct raftblk_pause {
+	u64 nonce;
+	u64 until;
+	u64 term;
+	u32 takers;
+	u32 done[RAFTBLK_MAX_MEMBERS];
+	u32 nr_done;
+	bool released;
+	u64 ended_at;
+	u64 ended[RAFTBLK_PAUSES_KEPT];
+};
+
 /**
  * struct raftblk_viewers - the clients that have connected, and get the view
  * @id: @nr of them

@@ -159,6 +159,7 @@ void raftblk_receive_submit(struct raftblk_replica *rep, u32 slot, struct raftbl
 		}
 		q->write[(q->first + q->nr++) % ARRAY_SIZE(q->write)] = (struct raftblk_submitted){
 			.sender = from,
+			.came_at = rep->now,
 			.version = m->submit.version,
 			.number = m->index + 1 + i,
 			.attempt = m->submit.attempt,

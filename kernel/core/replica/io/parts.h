@@ -82,10 +82,11 @@ struct raftblk_senders {
 	struct raftblk_sender sender[RAFTBLK_USER_ROWS];
 };
 
-/* A write from a SUBMIT.  It holds a reference to its payload. */
+/* A write from a SUBMIT that came at @came_at.  It holds a reference to its payload. */
 struct raftblk_submitted {
 	struct raftblk_sender *sender;
 	struct raftblk_payload *payload;
+	u64 came_at;
 	u64 version;
 	u64 number;
 	u64 sector;

@@ -1,0 +1,142 @@
+// SPDX-License-Identifier: GPL-2.0
+/* See pause.h. */
+#include <errno.h>
+#include <stdio.h>
+#include <string.h>
+
+#include "../../kernel/core/msg/change.h"
+#include "../lib/address.h"
+#include "../lib/clock.h"
+#include "../port/format_user.h"
+#include "ask.h"
+#include "ask_internal.h"
+#include "pause.h"
+
+#define DONE_MS		2500	/* by then the pause has ended */
+
+static const struct reason refused[] = {
+	{ ESTALE, "the pause for the snapshot has ended" },
+	{ ETIMEDOUT, "the leader has not paused the volume in time" },
+	{ ENOENT, "this machine has no complete copy of the volume" },
+	{ EOPNOTSUPP, "only a volume of a pool can be paused" },
+	{ 0, NULL }
+};
+
+/* Who has answered about a pause.  Writers wait meanwhile, so the next question goes there first. */
+static struct leader {
+	u64 nonce;
+	u8 uuid[16];
+	struct raftblk_addr addr;
+} leaders[32];
+
+static struct leader *leader_find(const struct ask *q, u64 nonce)
+{
+	struct leader *l;
+
+	raftblk_for_each(l, leaders)
+		if (l->nonce == nonce && !memcmp(l->uuid, q->uuid, sizeof(l->uuid)))
+			return l;
+	return NULL;
+}
+
+static void leader_note(const struct ask *q, u64 nonce)
+{
+	static u32 next;
+	struct leader *l = &leaders[next++ % ARRAY_SIZE(leaders)];
+
+	l->nonce = nonce;
+	memcpy(l->uuid, q->uuid, sizeof(l->uuid));
+	l->addr = q->remote;
+}
+
+static int ask_turn(struct ask *q, const struct whom *whom, u64 nonce, u32 turn)
+{
+	struct leader *l = leader_find(q, nonce);
+	int err = l ? ask(q, &l->addr) : ask_any(q, whom, turn);
+
+	if (l)
+		l->nonce = 0;
+	if (q->answered && (!err || err == -ETIMEDOUT))
+		leader_note(q, nonce);
+	return err;
+}
+
+/* Return the error for the caller. */
+static int explain(struct nl *nl, const struct ask *q, enum raftblk_pause_op op, int err)
+{
+	const char *why = q->answered ? reason(refused, err) : NULL;
+	char addr[ADDRESS_TEXT];
+
+	if (no_copy_answers(q, err)) {
+		why = "no machine with a copy answers; 'raftblk status' shows where they are";
+		err = -EHOSTUNREACH;
+	}
+	if (why)
+		snprintf(nl->error, NL_ERROR_MAX, "%s", why);
+	else
+		snprintf(nl->error, NL_ERROR_MAX, "%s: %s", address_format(&q->remote, addr),
+			 common_reason(q, err) ?: strerror(-err));
+	return op == RAFTBLK_PAUSE_AWAIT && passes(q, err) ? -ETIMEDOUT : err;
+}
+
+static int ask_leader(struct nl *nl, const char *group, struct ask *q, struct raftblk_change *c)
+{
+	struct whom whom;
+	u32 turn = 0;
+	int err;
+
+	do {
+		err = ask_as_member(q, nl, group) ?: ask_whom(q, nl, group, &whom);
+		if (err)
+			return err;
+		if (q->by_client) {
+			snprintf(nl->error, NL_ERROR_MAX, ASK_NEEDS_MEMBER);
+			return -EREMOTE;
+		}
+		err = ask_turn(q, &whom, c->nonce, turn++);
+	} while (err && leader_may_change(q, err) && pause_ask(q));
+	if (err)
+		return explain(nl, q, c->pause_op, err);
+	c->end = (struct raftblk_point){ .index = q->answer.index, .term = q->answer.log_term };
+	return 0;
+}
+
+static int ask_within(struct nl *nl, const char *group, struct raftblk_change *c, u64 ms)
+{
+	struct raftblk_wire_change body;
+	struct ask q = {
+		.request = { .type = RAFTBLK_MSG_CHANGE_REQ, .body = &body },
+		.deadline = now_ms() + ms,
+	};
+	int err;
+
+	c->kind = RAFTBLK_CHANGE_PAUSE;
+	raftblk_change_encode(c, &body);
+	q.request.body_bytes = sizeof(body);
+	err = ask_leader(nl, group, &q, c);
+	explicit_bzero(&q, sizeof(q));
+	return err;
+}
+
+int pause_begin(struct nl *nl, const char *group, u64 nonce, u32 takers, struct raftblk_point *end)
+{
+	struct raftblk_change c = { .pause_op = RAFTBLK_PAUSE_BEGIN, .nonce = nonce, .to = takers };
+	int err = ask_within(nl, group, &c, TOTAL_MS);
+
+	*end = c.end;
+	return err;
+}
+
+int pause_await(struct nl *nl, const char *group, u64 nonce, u32 machine)
+{
+	struct raftblk_change c = { .pause_op = RAFTBLK_PAUSE_AWAIT, .nonce = nonce, .to = machine };
+
+	return ask_within(nl, group, &c, ANSWER_MS);
+}
+
+int pause_done(struct nl *nl, const char *group, u64 nonce, u32 machine)
+{
+	struct raftblk_change c = { .pause_op = RAFTBLK_PAUSE_DONE, .nonce = nonce, .to = machine };
+
+	return ask_within(nl, group, &c, DONE_MS);
+}
