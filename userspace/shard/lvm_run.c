@@ -109,6 +109,14 @@ static bool is_interrupted(const sigset_t *before)
 	return false;
 }
 
+bool signals_are_pending(void)
+{
+	sigset_t none;
+
+	sigemptyset(&none);
+	return is_interrupted(&none);
+}
+
 /*
  * A command that takes too long gets SIGTERM, which LVM puts off while it changes something.
  * SIGKILL could leave a device suspended.  Nobody waits for its end: a disk may hold it for ever.

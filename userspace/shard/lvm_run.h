@@ -31,4 +31,7 @@ void lvm_keep_no_archive(void);
 /* Put off the signals that ask a program to end, until the mask @before is set again. */
 void signals_defer(sigset_t *before);
 
+/* Has one of them come since? */
+bool signals_are_pending(void);
+
 #endif /* RAFTBLK_TOOL_LVM_RUN_H */
