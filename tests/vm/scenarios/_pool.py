@@ -87,7 +87,8 @@ def attach(node, name):
 
 def copies(node):
     """The names of the volumes of which LVM has a copy on this machine"""
-    return sorted(name.split('-')[1] for name in logical_volumes(node) if name not in OWN)
+    return sorted(name.split('-')[1] for name in logical_volumes(node)
+                  if name not in OWN and '+snap' not in name)
 
 
 def voters(node, name):
@@ -128,9 +129,9 @@ def create_many(lab, node, count):
     return names
 
 
-def type_in(lab, heading, after=lambda node, command: None):
-    """Type what pool.md says below this heading."""
-    for who, command in commands(heading, PAGE):
+def type_in(lab, heading, after=lambda node, command: None, page=PAGE):
+    """Type what the page says below this heading."""
+    for who, command in commands(heading, page):
         lab.say(f'{who}# {command}')
         for node in lab if who == 'all' else [lab.node(int(who[1]))]:
             alone = 'DM_DISABLE_UDEV=1 ' * command.startswith('lvm ')    # no udev runs here
