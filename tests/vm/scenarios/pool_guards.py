@@ -30,7 +30,7 @@ def spare_silent_writer(lab, oracle):
     """n1 does not hear n3, but n3 reaches the only copy, which is on n2."""
     n1, n2, n3 = lab
     n1.raftblk('transfer', POOL, 'n1')
-    writer = oracle.write(n3, pause_us=100000)
+    writer = oracle.write(n3, pause=100000)
     writer.wait_acks(20)
     lab.cut(1, 3)
     lab.wait(lambda: 'n3 has been away' in n1.raftblk('status', POOL, check=False).out, 120,
