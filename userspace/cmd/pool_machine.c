@@ -209,17 +209,38 @@ static int shut_out(struct pool *p, const struct pool_volume *v, u32 user)
 	return EXIT_OK;
 }
 
+static int shut_out_of_all(struct pool *p, u32 user)
+{
+	int ret = EXIT_OK;
+
+	catalog_for_each(r, p->catalog, RECORD_VOLUME)
+		if (!ret && r->volume.state == VOLUME_READY && volume_has_user(&r->volume, user))
+			ret = shut_out(p, &r->volume, user);
+	return ret;
+}
+
+/* A machine that has to stay gets copies again. */
+static int prepare_machine(struct pool *p, u32 id)
+{
+	const struct pool_machine *m = catalog_machine(p->catalog, id);
+	struct drain before = { id, m && m->drained };
+	int ret = store_change(p, enter_removal, &id);
+
+	if (ret)
+		return ret;
+	ret = shut_out_of_all(p, id);
+	if (ret)
+		store_change(p, enter_drain, &before);
+	return ret;
+}
+
 int pool_prepare_removal(struct nl *nl, const char *name, u32 id)
 {
 	struct pool p;
-	int ret = pool_open(&p, nl, name) ?: pool_check_member(&p);
+	int ret = pool_open(&p, nl, name) ?: pool_check_member(&p) ?: store_read(&p);
 
 	if (!ret)
-		ret = sight_machine(p.sight, id) ? store_change(&p, enter_removal, &id) :
-						   store_read(&p);
-	catalog_for_each(r, p.catalog, RECORD_VOLUME)
-		if (!ret && r->volume.state == VOLUME_READY && volume_has_user(&r->volume, id))
-			ret = shut_out(&p, &r->volume, id);
+		ret = sight_machine(p.sight, id) ? prepare_machine(&p, id) : shut_out_of_all(&p, id);
 	pool_close(&p);
 	return ret;
 }
