@@ -23,6 +23,17 @@ bad "option given twice" "given twice" create vol0 "$DEV" --addr $GOOD --addr $G
 bad "unknown option" "unknown option --ardr" create vol0 "$DEV" --ardr $GOOD
 bad "an abbreviated option is unknown" "unknown option --add" create vol0 "$DEV" --add $GOOD
 
+refused "snapshot: action" 2 "unknown action 'take'" "$RAFTBLK" snapshot take tank/db@a
+refused "snapshot: no name" 2 "usage: raftblk snapshot create" "$RAFTBLK" snapshot create
+refused "snapshot: no @" 2 "write POOL/NAME@SNAP" "$RAFTBLK" snapshot create tank/db
+refused "snapshot: no pool" 2 "Only the volumes of a pool" "$RAFTBLK" snapshot create vol0@a
+refused "snapshot: bad name" 2 "name" "$RAFTBLK" snapshot create "tank/db@a b"
+refused "snapshot: --keep 0" 2 "--keep is a number" "$RAFTBLK" snapshot create tank/db@a --keep 0
+refused "snapshot: --keep elsewhere" 2 "usage:" "$RAFTBLK" snapshot delete tank/db@a --keep 1
+refused "rollback of two" 2 "usage:" "$RAFTBLK" snapshot rollback tank/db@a tank/wal@a
+refused "--from without a pool" 2 "POOL/NAME" "$RAFTBLK" create vol0 --from tank/db@a
+refused "--from with --size" 2 "resize" "$RAFTBLK" create tank/new --from tank/db@a --size 1G
+
 for name in "" ".hidden" "-dash" "a/b" "with space" "$(printf 'x%.0s' {1..32})"; do
 	bad "volume name '$name'" "volume's name|unknown option" create --addr $GOOD --no-up "$name" "$DEV"
 done
