@@ -2,7 +2,6 @@
 """What the scenarios for snapshots.md share."""
 
 import copy
-import json
 import os
 
 from rblab import paths
@@ -23,7 +22,7 @@ def snapshot(node, action, *names, check=True):
 def listed(node):
     """{NAME@SNAP: the machines that have it}, the oldest of each volume first"""
     return {f'{one["volume"]}@{one["name"]}': sorted(one['machines'])
-            for one in json.loads(snapshot(node, 'list', POOL, '--json').out)}
+            for one in snapshot(node, 'list', POOL, '--json')}
 
 
 def thin_snapshots(node):

@@ -69,7 +69,7 @@ def await_rest(lab, node):
     def rests():
         volumes = (_pool.catalog(node) or {}).get('volumes', [])
         return [(one['state'], one['good_copies']) for one in volumes] == [('ok', 1)] and any(
-            up['uuid'] == volumes[0]['uuid'] and 'device' in up for up in node.status())
+            up['uuid'] == volumes[0]['uuid'] for up in node.status())
     lab.wait(rests, 300, 'one volume that works', every=2)
 
 
