@@ -88,7 +88,8 @@ enum own {
  * struct place - a machine that has a copy, or should have one
  * @wanted: it should
  * @has_room: its logical volume is large enough for @wanted_size
- * @founds: it is to make its copy from a snapshot, and has not started such a copy yet
+ * @founds: it is to make its copy from a snapshot, and has not reported a copy yet
+ * @drafted: it has made a whole draft of that copy, and never makes a second one
  */
 struct place {
 	u32 machine;
@@ -97,6 +98,7 @@ struct place {
 	u8 seen;
 	u8 own;
 	bool founds;
+	bool drafted;
 };
 
 /* A volume goes through these in their order.  It may be deleted at any point. */
@@ -117,6 +119,7 @@ enum volume_state {
  * @user: the machines and clients that have attached it, by their node ids in the root
  * @from, @cloner: the snapshot that it was made from, and the machines that were to do so
  * @replaces: the volume whose name it has taken in a rollback, or zeros
+ * @claim: how the UUID of the only rollback that may replace it begins, or zeros
  */
 struct pool_volume {
 	char name[RAFTBLK_NAME_LEN];
@@ -139,6 +142,7 @@ struct pool_volume {
 	u32 nr_cloners;
 	u32 cloner[POOL_MACHINES];
 	u8 replaces[16];
+	u8 claim[8];
 };
 
 /* A snapshot goes through these in their order.  It may be deleted at any point. */

@@ -102,8 +102,7 @@ static void add_for_copy(struct list *l, const struct pool_volume *v, const stru
 	else if (copy->state != COPY_UP && p && !p->wanted && p->seen == SEEN_ABSENT &&
 		 volume_is_led(l->s, v))
 		add(l, CHORE_FREE_IF_LEFT, copy->uuid, 0);
-	/* The record has to say first that it exists, or it could be made a second time. */
-	else if (may_start(l->s, copy) && !(p && p->founds))
+	else if (may_start(l->s, copy))
 		add(l, CHORE_START, copy->uuid, 0);
 	else if (copy->state == COPY_UP && v && copy->room < v->wanted_size)
 		add(l, CHORE_EXTEND, copy->uuid, 0);
@@ -131,7 +130,14 @@ static bool is_to_clone(const struct sight *s, const struct pool_volume *v)
 {
 	const struct place *p = volume_place(v, s->self);
 
-	return p && p->wanted && p->founds && sight_snapshot(s, v->from);
+	return volume_wants(v, s->self) && p->founds &&
+	       sight_snapshot(s, p->drafted ? v->uuid : v->from);
+}
+
+/* Is the draft for @v whole, and still needed? */
+static bool keeps_draft(const struct sight *s, const struct pool_volume *v)
+{
+	return v && is_to_clone(s, v) && volume_place(v, s->self)->drafted;
 }
 
 /*
@@ -143,8 +149,9 @@ static void add_for_missing(struct list *l, const struct pool_volume *v)
 {
 	const struct sight *s = l->s;
 
-	if (!s->knows_copies || !volume_wants(v, s->self) || sight_copy(s, v->uuid) ||
-	    sight_snapshot(s, v->uuid))
+	if (!s->knows_copies || !volume_wants(v, s->self) || sight_copy(s, v->uuid))
+		return;
+	if (sight_snapshot(s, v->uuid) && !keeps_draft(s, v))
 		return;
 	if (is_to_clone(s, v))
 		add(l, CHORE_CLONE, v->uuid, 0);
@@ -186,7 +193,8 @@ static void add_for_snapshot(struct list *l, const struct catalog *c,
 	const struct pool_snapshot *snap = catalog_snapshot(c, own->uuid);
 	const struct taker *t = snap ? snapshot_taker(snap, l->s->self) : NULL;
 
-	if (own->draft || (t && (snap->state == SNAPSHOT_DELETED || t->take == TAKE_FAILED)))
+	if (own->draft ? !keeps_draft(l->s, catalog_volume(c, own->uuid)) :
+			 t && (snap->state == SNAPSHOT_DELETED || t->take == TAKE_FAILED))
 		add(l, CHORE_FREE_SNAPSHOT, own->uuid, 0);
 	else if (t && t->take == TAKE_READY && snap->state != SNAPSHOT_ASKED)
 		add(l, CHORE_CHECK, own->uuid, 0);

@@ -19,7 +19,7 @@ enum chore_kind {
 	CHORE_FREE_SNAPSHOT,	/* remove a snapshot or a draft */
 	CHORE_MAKE_THIN,	/* make the thin pool */
 	CHORE_FOUND,		/* make the first copy */
-	CHORE_CLONE,		/* make a copy from a snapshot, but do not start it */
+	CHORE_CLONE,		/* make a copy from a snapshot, or from its whole draft */
 	CHORE_JOIN,		/* make another one, as join_plan() says */
 	CHORE_EXTEND,		/* enlarge the logical volume for wanted_size */
 	CHORE_RESIZE,		/* ask the group that this machine leads for wanted_size */

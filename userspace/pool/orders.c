@@ -108,6 +108,40 @@ int order_clone(struct catalog *c, const struct sight *s, const struct pool_volu
 	return catalog_volume(c, v.uuid) ? 0 : check_name(c, v.name) ?: add_clone(c, s, &v);
 }
 
+int order_drafted(struct catalog *c, const u8 *uuid, u32 machine)
+{
+	struct pool_volume *v = catalog_volume(c, uuid);
+
+	if (!v || !volume_wants(v, machine) || !volume_place(v, machine)->founds)
+		return -ESTALE;
+	volume_place(v, machine)->drafted = true;
+	return 0;
+}
+
+int order_rollback_claim(struct catalog *c, const struct rollback *r)
+{
+	struct pool_volume *old = catalog_volume(c, r->replaces);
+
+	if (!old || old->state != VOLUME_READY)
+		return -ESTALE;
+	memcpy(old->claim, r->uuid, sizeof(old->claim));
+	return 0;
+}
+
+static bool has_claim(const struct pool_volume *v, const u8 *uuid)
+{
+	return !memcmp(v->claim, uuid, sizeof(v->claim));
+}
+
+bool rollback_may_lift(const struct catalog *c, const struct rollback *r)
+{
+	const struct pool_volume *old = catalog_volume(c, r->replaces);
+	static const u8 none[16];
+
+	return old && old->state == VOLUME_READY &&
+	       (has_claim(old, r->uuid) || has_claim(old, none));
+}
+
 /* Nobody gets the device of a volume that is not ready, so such a one has nothing to keep. */
 static bool may_be_replaced(const struct catalog *c, const struct pool_volume *old,
 			    const struct rollback *r)
@@ -116,8 +150,9 @@ static bool may_be_replaced(const struct catalog *c, const struct pool_volume *o
 
 	if (old->state != VOLUME_READY)
 		return old->state != VOLUME_DELETED;
-	return before && before->state == SNAPSHOT_GOOD &&
-	       !has_other_user(old, r->fenced, r->nr_fenced);
+	if (!before || before->state != SNAPSHOT_GOOD || !snapshot_count(before, TAKE_HAS))
+		return false;
+	return has_claim(old, r->uuid) && !has_other_user(old, r->fenced, r->nr_fenced);
 }
 
 int order_rollback(struct catalog *c, const struct sight *s, const struct rollback *r)
@@ -151,8 +186,13 @@ static int check_ready(const struct pool_volume *v)
 int order_attach(struct catalog *c, const u8 *uuid, u32 user)
 {
 	struct pool_volume *v = catalog_volume(c, uuid);
+	int err = check_ready(v);
 
-	return check_ready(v) ?: volume_user_add(v, user) ? 0 : -ENOSPC;
+	if (err)
+		return err;
+	/* This user may have written and gone again before a rollback looks at the list. */
+	memset(v->claim, 0, sizeof(v->claim));
+	return volume_user_add(v, user) ? 0 : -ENOSPC;
 }
 
 int order_resize(struct catalog *c, const u8 *uuid, u64 size)
@@ -179,7 +219,8 @@ int order_delete(struct catalog *c, const u8 *uuid, const u32 *fenced, u32 nr)
 
 	if (!v || v->state == VOLUME_DELETED)
 		return 0;
-	if (snapshot_of_volume(c, v->name))
+	/* A rollback that cannot finish keeps its snapshot from being deleted, so it goes first. */
+	if (v->state == VOLUME_READY && snapshot_of_volume(c, v->name))
 		return -ENOTEMPTY;
 	if (has_other_user(v, fenced, nr))
 		return -EBUSY;

@@ -37,8 +37,26 @@ struct rollback {
 	u32 nr_fenced;
 };
 
-/* Errors as of order_clone().  -ESTALE: the volume has changed, or has a new user */
+/*
+ * Claim a volume that is ready.  Then fence the users that its record has now.  An attach or
+ * another rollback ends the claim.  -ESTALE: the volume is gone
+ */
+int order_rollback_claim(struct catalog *c, const struct rollback *r);
+
+/*
+ * May a rollback that has failed lift its fences?  Another one may rely on them.  Ask and lift
+ * within one change of the catalog.
+ */
+bool rollback_may_lift(const struct catalog *c, const struct rollback *r);
+
+/* Errors as of order_clone().  -ESTALE: the volume has changed, or its claim has ended */
 int order_rollback(struct catalog *c, const struct sight *s, const struct rollback *r);
+
+/*
+ * The draft of the founder @machine is whole.  It may become a copy only after this is stored,
+ * because a copy also starts without the catalog.  -ESTALE: that copy is no longer wanted
+ */
+int order_drafted(struct catalog *c, const u8 *uuid, u32 machine);
 
 /* Could a volume be made from this snapshot now? */
 bool snapshot_can_be_cloned(const struct catalog *c, const struct sight *s,
@@ -52,7 +70,7 @@ int order_resize(struct catalog *c, const u8 *uuid, u64 size);
 
 /*
  * @fenced: the @nr users that can no longer write.  -EBUSY: another one has attached it;
- * -ENOTEMPTY: it has snapshots
+ * -ENOTEMPTY: it is ready, and has snapshots
  */
 int order_delete(struct catalog *c, const u8 *uuid, const u32 *fenced, u32 nr);
 

@@ -11,6 +11,7 @@
 #define PLACE_WANTED	0x01
 #define PLACE_HAS_ROOM	0x02
 #define PLACE_FOUNDS	0x04
+#define PLACE_DRAFTED	0x08
 
 struct disk_machine {
 	__le32 id;
@@ -52,6 +53,7 @@ struct disk_volume {
 	__le32 cloner[POOL_MACHINES];
 	u8 from[16];
 	u8 replaces[16];
+	u8 claim[8];
 };
 
 struct disk_taker {
@@ -143,7 +145,7 @@ static bool volume_decode(struct pool_volume *v, const struct disk_volume *d)
 			return false;
 		v->place[v->nr_places++] = (struct place){
 			le32_to_cpu(p->machine), p->flags & PLACE_WANTED, p->flags & PLACE_HAS_ROOM,
-			p->seen, p->own, p->flags & PLACE_FOUNDS,
+			p->seen, p->own, p->flags & PLACE_FOUNDS, p->flags & PLACE_DRAFTED,
 		};
 	}
 	for (; v->nr_users < d->nr_users; v->nr_users++)
@@ -152,6 +154,7 @@ static bool volume_decode(struct pool_volume *v, const struct disk_volume *d)
 		v->cloner[v->nr_cloners] = le32_to_cpu(d->cloner[v->nr_cloners]);
 	memcpy(v->from, d->from, sizeof(v->from));
 	memcpy(v->replaces, d->replaces, sizeof(v->replaces));
+	memcpy(v->claim, d->claim, sizeof(v->claim));
 	return true;
 }
 
@@ -174,7 +177,8 @@ static void volume_encode(const struct pool_volume *v, struct disk_volume *d)
 			.machine = cpu_to_le32(p->machine),
 			.flags = (p->wanted ? PLACE_WANTED : 0) |
 				 (p->has_room ? PLACE_HAS_ROOM : 0) |
-				 (p->founds ? PLACE_FOUNDS : 0),
+				 (p->founds ? PLACE_FOUNDS : 0) |
+				 (p->drafted ? PLACE_DRAFTED : 0),
 			.seen = p->seen,
 			.own = p->own,
 		};
@@ -184,6 +188,7 @@ static void volume_encode(const struct pool_volume *v, struct disk_volume *d)
 		d->cloner[d->nr_cloners] = cpu_to_le32(v->cloner[d->nr_cloners]);
 	memcpy(d->from, v->from, sizeof(d->from));
 	memcpy(d->replaces, v->replaces, sizeof(d->replaces));
+	memcpy(d->claim, v->claim, sizeof(d->claim));
 }
 
 static bool snapshot_decode(struct pool_snapshot *s, const struct disk_snapshot *d)

@@ -176,6 +176,14 @@ static void revise_volume(struct catalog *c, const struct sight *s, const struct
 		replace(c, s, m, v);
 }
 
+/* The record of a rollback may be all that says that the volume before it is deleted. */
+static bool is_spent(const struct catalog *c, const struct pool_volume *v)
+{
+	if (volume_is_rollback(v) && catalog_volume(c, v->replaces))
+		return false;
+	return v->state == VOLUME_DELETED && !v->nr_places && !v->nr_users;
+}
+
 void catalog_revise(struct catalog *c, const struct sight *s, const struct memory *m)
 {
 	catalog_for_each(r, c, RECORD_MACHINE)
@@ -187,7 +195,7 @@ void catalog_revise(struct catalog *c, const struct sight *s, const struct memor
 		struct pool_volume *v = &r->volume;
 
 		revise_volume(c, s, m, v);
-		if (v->state == VOLUME_DELETED && !v->nr_places && !v->nr_users)
+		if (is_spent(c, v))
 			r->kind = RECORD_FREE;
 	}
 	snapshots_revise(c, s, m);

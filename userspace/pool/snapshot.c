@@ -197,6 +197,7 @@ static bool in_series(const struct pool_snapshot *snap, const struct pool_snapsh
 	       snap->series == of->series && !strncmp(snap->name, of->name, of->series);
 }
 
+/* The command of a later snapshot may still give that up, so it does not count. */
 void order_snapshot_prune(struct catalog *c, const struct pool_snapshot *newest, u32 keep)
 {
 	catalog_for_each(r, c, RECORD_SNAPSHOT) {
@@ -206,7 +207,8 @@ void order_snapshot_prune(struct catalog *c, const struct pool_snapshot *newest,
 			continue;
 		catalog_for_each(other, c, RECORD_SNAPSHOT)
 			newer += in_series(&other->snapshot, newest) &&
-				 other->snapshot.serial > r->snapshot.serial;
+				 other->snapshot.serial > r->snapshot.serial &&
+				 other->snapshot.serial <= newest->serial;
 		if (newer >= keep)
 			order_snapshot_delete(c, r->snapshot.uuid);
 	}

@@ -47,7 +47,7 @@ int order_snapshot_finish(struct catalog *c, const u8 *uuid);
 /* -EBUSY: a volume is being made from it */
 int order_snapshot_delete(struct catalog *c, const u8 *uuid);
 
-/* Delete all but the newest @keep of the series of @newest.  This may change many records. */
+/* Keep the last @keep of a series up to @newest, and delete the older ones.  These may be many. */
 void order_snapshot_prune(struct catalog *c, const struct pool_snapshot *newest, u32 keep);
 
 /* What a machine says about itself.  It never goes back.  Return whether it has come to @take. */
