@@ -1,67 +1,11 @@
 // SPDX-License-Identifier: GPL-2.0
 /* The pool's commands, step by step. */
 #include <errno.h>
-#include <stdio.h>
 
-#include "../../userspace/pool/orders.h"
-#include "world.h"
+#include "snapshots.h"
 
-#define TRIES		5
-#define CREATE_MS	(90 * SECOND)
-
-/* ---- a change of the catalog ---- */
-
-static void change_begin(struct process *p);
-
-static void change_again(struct process *p)
-{
-	store_release(p);
-	if (++p->tries < TRIES)
-		process_sleep(p, change_begin, 1 + rnd(300));
-	else
-		process_end(p);
-}
-
-static void change_write(struct process *p)
-{
-	if (store_write(p) < 0) {
-		change_again(p);
-		return;
-	}
-	store_release(p);
-	process_next(p, p->then);
-}
-
-static void change_begin(struct process *p)
-{
-	int err;
-
-	if (!store_take(p)) {
-		change_again(p);
-		return;
-	}
-	look(p);
-	store_read(p);
-	err = p->order(p);
-	if (err) {
-		trace("n%u: the command is refused with %d", p->node->id, err);
-		count.name_taken += err == -EEXIST;
-		process_end(p);
-		return;
-	}
-	process_next(p, change_write);
-}
-
-static void change(struct process *p, int (*order)(struct process *p), step_fn *then)
-{
-	p->order = order;
-	p->then = then;
-	p->tries = 0;
-	process_next(p, change_begin);
-}
-
-static struct process *begin(struct node *n, const char *verb, struct volume *v,
-			     struct node *target)
+struct process *command_begin(struct node *n, const char *verb, struct volume *v,
+			      struct node *target)
 {
 	struct process *p = &n->command;
 
@@ -72,6 +16,8 @@ static struct process *begin(struct node *n, const char *verb, struct volume *v,
 	p->target = target;
 	p->nr_users = 0;
 	p->nr_fenced = 0;
+	p->clone = NULL;
+	p->attempt.keep = 0;
 	return p;
 }
 
@@ -84,6 +30,7 @@ static const struct pool_volume *read_record(struct process *p)
 
 static int delete(struct process *p)
 {
+	p->volume->doomed = true;
 	return order_delete(p->catalog, p->volume->uuid, p->user, p->nr_fenced);
 }
 
@@ -110,14 +57,14 @@ static void find_users(struct process *p)
 
 void command_delete(struct node *n, struct volume *v)
 {
-	if (begin(n, "delete", v, NULL))
+	if (command_begin(n, "delete", v, NULL))
 		process_next(&n->command, find_users);
 }
 
 /* The administrator vouches that nobody writes. */
 void command_delete_by_force(struct node *n, struct volume *v)
 {
-	struct process *p = begin(n, "delete --force", v, NULL);
+	struct process *p = command_begin(n, "delete --force", v, NULL);
 
 	if (!p)
 		return;
@@ -136,13 +83,13 @@ static int create(struct process *p)
 		.log_bytes = 64 << 20, .size = GIB,
 	};
 
-	snprintf(wish.name, sizeof(wish.name), "name%u", (u32)p->value);
+	volume_name(p->volume, wish.name);
 	memcpy(wish.uuid, p->volume->uuid, sizeof(wish.uuid));
 	p->deadline = w.now + CREATE_MS;
 	return order_create(p->catalog, p->sight, &wish);
 }
 
-static void wait_until_ready(struct process *p)
+void command_await_ready(struct process *p)
 {
 	const struct pool_volume *v = read_record(p);
 	bool hopeless = w.now > p->deadline;
@@ -155,7 +102,7 @@ static void wait_until_ready(struct process *p)
 	else if (hopeless)
 		change(p, delete, process_end);
 	else
-		process_sleep(p, wait_until_ready, 3 * SECOND);
+		process_sleep(p, command_await_ready, 3 * SECOND);
 }
 
 void command_create(struct node *n, u32 name)
@@ -163,15 +110,15 @@ void command_create(struct node *n, u32 name)
 	struct volume *v = &w.volume[w.nr_volumes];
 	u32 machines = __builtin_popcount(n->knows) - 1;
 
-	if (w.nr_volumes == VOLUMES)
+	if (w.nr_volumes >= CREATES)
 		return;
 	v->nr = w.nr_volumes;
-	if (!begin(n, "create", v, NULL))
+	if (!command_begin(n, "create", v, NULL))
 		return;
 	v->uuid[0] = ++w.nr_volumes;
 	v->copies = chance(400) ? 3 : rnd_range(1, min(machines, 5U));
-	n->command.value = name;
-	change(&n->command, create, wait_until_ready);
+	v->name = name;
+	change(&n->command, create, command_await_ready);
 }
 
 /* ---- attach, detach ---- */
@@ -199,22 +146,49 @@ static void device_list(struct process *p)
 	process_next(p, device_up);
 }
 
+static bool has_namesake(const struct process *p)
+{
+	for_each_volume(v)
+		if (v != p->volume && v->name == p->volume->name && p->node->device[v->nr].listed)
+			return true;
+	return false;
+}
+
 static void attach_begin(struct process *p)
 {
-	if (process_lock(p))
+	if (!process_lock(p))
+		return;
+	if (has_namesake(p))
+		process_end(p);
+	else
 		change(p, attach, device_list);
 }
 
 void command_attach(struct node *n, struct volume *v)
 {
-	if (begin(n, "attach", v, NULL))
+	if (command_begin(n, "attach", v, NULL))
 		process_next(&n->command, attach_begin);
 }
 
+/* It goes by the name, so it may leave the volume of a rollback. */
+static int remove_user(struct process *p)
+{
+	char name[RAFTBLK_NAME_LEN];
+	struct pool_volume *v = catalog_named(p->catalog, volume_name(p->volume, name));
+
+	if (v && !has_namesake(p))
+		volume_user_remove(v, p->node->id);
+	return 0;
+}
+
+/* Only a rollback can tell whether the command or tend takes the user out of the record. */
 static void device_unlist(struct process *p)
 {
 	device_of(p)->listed = false;
-	process_end(p);
+	if (w.takes_snapshots)
+		change(p, remove_user, process_end);
+	else
+		process_end(p);
 }
 
 static void device_down(struct process *p)
@@ -228,7 +202,7 @@ static void device_down(struct process *p)
 
 void command_detach(struct node *n, struct volume *v)
 {
-	if (begin(n, "detach", v, NULL))
+	if (command_begin(n, "detach", v, NULL))
 		process_next(&n->command, device_down);
 }
 
@@ -241,7 +215,7 @@ static int resize(struct process *p)
 
 void command_resize(struct node *n, struct volume *v)
 {
-	if (!begin(n, "resize", v, NULL))
+	if (!command_begin(n, "resize", v, NULL))
 		return;
 	n->command.value = rnd_range(1, 10) * GIB;
 	change(&n->command, resize, process_end);
@@ -254,7 +228,7 @@ static int drain(struct process *p)
 
 void command_drain(struct node *n, struct node *target, bool drained)
 {
-	if (!begin(n, drained ? "drain" : "undrain", NULL, target))
+	if (!command_begin(n, drained ? "drain" : "undrain", NULL, target))
 		return;
 	n->command.value = drained;
 	change(&n->command, drain, process_end);
@@ -280,7 +254,7 @@ static int remove_node(struct process *p)
 
 void command_remove(struct node *n, struct node *target)
 {
-	if (begin(n, "member remove", NULL, target))
+	if (command_begin(n, "member remove", NULL, target))
 		change(&n->command, remove_node, process_end);
 }
 
@@ -291,6 +265,6 @@ static int replace_after(struct process *p)
 
 void command_replace_after(struct node *n)
 {
-	if (begin(n, "set replace-after", NULL, n))
+	if (command_begin(n, "set replace-after", NULL, n))
 		change(&n->command, replace_after, process_end);
 }

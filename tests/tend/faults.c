@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: GPL-2.0
 /* What goes wrong, and what the users do meanwhile.  Each seed has only some kinds of faults. */
-#include "world.h"
+#include "snapshots.h"
 
 /* In @w.faults, above the bits for the table faults[]. */
 #define AT_REPLACEMENTS	(1U << 29)
@@ -12,7 +12,7 @@ static u64 a_while(void)
 	return w.now + rnd(chance(500) ? 30 * SECOND : 4 * w.replace_after);
 }
 
-static struct node *any_machine(void)
+struct node *any_machine(void)
 {
 	struct node *n;
 
@@ -22,7 +22,7 @@ static struct node *any_machine(void)
 	return n;
 }
 
-static struct node *any_node(void)
+struct node *any_node(void)
 {
 	return chance(150) ? &w.node[MACHINES] : any_machine();
 }
@@ -139,6 +139,8 @@ static void new_disk(void)
 	node_power_off(n);
 	n->has_thin = false;
 	memset(n->copy, 0, sizeof(n->copy));
+	memset(n->draft, 0, sizeof(n->draft));
+	memset(n->image, 0, sizeof(n->image));
 }
 
 static void new_machine(void)
@@ -216,7 +218,7 @@ void faults_step(void)
 
 static void create(void)
 {
-	u32 name = rnd(2 * VOLUMES);
+	u32 name = rnd(2 * CREATES);
 
 	command_create(any_machine(), name);
 	if (chance(150))
@@ -264,6 +266,8 @@ void users_step(void)
 		create();
 	if (!w.nr_volumes)
 		return;
+	if (w.takes_snapshots)
+		snapshot_users_step();
 	if (chance(60))
 		command_attach(any_node(), any_volume());
 	if (chance(10))

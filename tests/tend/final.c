@@ -3,16 +3,12 @@
  * The faults end.  First the pool has to mend by itself all that it can.  Then an administrator
  * removes the dead machines and the hopeless volumes, and nothing may be left over.
  */
-#include <stdio.h>
-
-#include "world.h"
+#include "snapshots.h"
 
 #define PATIENCE_MS	(3600 * SECOND)
 #define QUIET_MS	(130 * SECOND)	/* longer than the longest pause between two attempts */
 
-static char complaint[100];
-
-#define complain(...) (snprintf(complaint, sizeof(complaint), __VA_ARGS__), false)
+char complaint[100];
 
 static bool is_usable(const struct node *n, const struct volume *v)
 {
@@ -45,7 +41,9 @@ static bool has_hope(const struct volume *v, const struct pool_volume *record)
 
 	for_each_machine(n)
 		fit += is_fit(n, v) &&
-		       (record->state == VOLUME_READY || volume_wants(record, n->id));
+		       (record->state == VOLUME_READY || v->from || volume_wants(record, n->id));
+	if (v->from && record->state == VOLUME_NEW)
+		return fit >= v->copies && founders_are_left(v);
 	return fit >= v->copies && (record->state == VOLUME_NEW || has_kept_majority(v));
 }
 
@@ -64,7 +62,7 @@ static bool node_is_right(const struct node *n, const struct volume *v,
 	if (!m && (p || (n->runs && n->copy[v->nr].exists)))
 		return complain("v%u: n%u keeps a place or a logical volume", v->nr, n->id);
 	if ((record && volume_has_user(record, n->id)) != (n->runs && d->listed) ||
-	    (n->runs && d->listed && (v->deleted || !d->up)))
+	    (n->runs && d->listed && (v->deleted ? !awaits_heir(v) : !d->up)))
 		return complain("v%u: the device of n%u is not as it should be", v->nr, n->id);
 	return true;
 }
@@ -116,6 +114,8 @@ static bool volume_is_right(const struct volume *v, bool tidied)
 
 static bool all_is_right(bool tidied)
 {
+	if (!snapshots_are_right(tidied))
+		return false;
 	for_each_volume(v)
 		if (!volume_is_right(v, tidied))
 			return false;
@@ -153,7 +153,7 @@ static void tidy(void)
 	for_each_volume(v) {
 		const struct pool_volume *record = catalog_volume(&stored, v->uuid);
 
-		if (record && !v->deleted && !has_hope(v, record))
+		if (record && !v->deleted && !has_hope(v, record) && !tidy_snapshots(admin, v))
 			command_delete_by_force(admin, v);
 	}
 	for_each_node(n)

@@ -3,7 +3,7 @@
  * A volume's group, with the rules of kernel/core/replica/admin/change.c.  An entry is committed at
  * once or not at all.  ../sim tests the real one.
  */
-#include "world.h"
+#include "snapshots.h"
 
 struct copy *member_copy(const struct volume *v, const struct sight_member *m)
 {
@@ -90,6 +90,7 @@ static void elect(struct volume *v)
 		return;
 	trace("v%u: n%u leads", v->nr, n->id);
 	v->leader = n;
+	v->pause = (struct pause){ 0 };
 	if (n->copy[v->nr].writes != v->writes)
 		fail("v%u has lost completed writes", v->nr);
 }
@@ -155,7 +156,7 @@ static bool promote(struct volume *v, const struct sight_member *learner)
 	m->replaces = 0;
 	if (learner->replaces)
 		member_delete(&g, learner->replaces);
-	if (!has_majority(v, &g, v->leader))
+	if (!has_majority(v, &g, v->leader) || pause_is_on(v))
 		return false;
 	trace("v%u: member %u on n%u votes, in place of %u", v->nr, learner->id, learner->machine,
 	      learner->replaces);
@@ -211,14 +212,19 @@ void group_found(struct volume *v, struct node *n)
 	copy->member = 1;
 }
 
-static bool can_ask(struct volume *v, const struct node *asker)
+bool group_can_ask(struct volume *v, const struct node *asker)
 {
 	return group_is_led(v) && reaches(asker, v->leader) && !mishap();
 }
 
+static bool can_change(struct volume *v, const struct node *asker)
+{
+	return group_can_ask(v, asker) && !pause_is_on(v);
+}
+
 u32 group_list(struct volume *v, struct node *asker, struct sight_group *g)
 {
-	const struct sight_group *answer = can_ask(v, asker) ? &v->group : NULL;
+	const struct sight_group *answer = group_can_ask(v, asker) ? &v->group : NULL;
 	u32 next_id = v->next_id;
 
 	for_each_machine(n) {
@@ -244,7 +250,7 @@ u32 group_join(struct volume *v, struct node *n, u32 replaces)
 	const struct sight_member *old = member_find(&v->group, replaces);
 	struct sight_group g = v->group;
 
-	if (!can_ask(v, n) || g.nr == RAFTBLK_MEMBERS_LIMIT || n->copy[v->nr].room < v->size)
+	if (!can_change(v, n) || g.nr == RAFTBLK_MEMBERS_LIMIT || n->copy[v->nr].room < v->size)
 		return 0;
 	if (replaces && (!old || old->replaces || group_replaces(&g, replaces)))
 		return 0;
@@ -266,7 +272,7 @@ bool group_remove(struct volume *v, struct node *asker, u32 id)
 	const struct sight_member *m = member_find(&v->group, id);
 	struct sight_group g = v->group;
 
-	if (!can_ask(v, asker) || !m || group_replaces(&g, id))
+	if (!can_change(v, asker) || !m || group_replaces(&g, id))
 		return false;
 	if (member_copy(v, m) && is_writing(v, node_of(m->machine)))
 		return false;
@@ -282,19 +288,21 @@ bool group_remove(struct volume *v, struct node *asker, u32 id)
 
 bool group_resize(struct volume *v, struct node *asker, u64 size)
 {
-	if (!can_ask(v, asker) || size < v->size)
+	if (!can_change(v, asker) || size < v->size)
 		return false;
 	for_each_member(m, &v->group)
 		if (!answers(v, m, v->leader) || member_copy(v, m)->room < size)
 			return false;
 	count.resized++;
 	v->size = size;
+	v->index++;
+	replicate(v);
 	return !mishap();
 }
 
 bool group_fence(struct volume *v, struct node *asker, struct node *user)
 {
-	if (!can_ask(v, asker) || is_writing(v, user))
+	if (!can_change(v, asker) || is_writing(v, user))
 		return false;
 	trace("v%u: n%u is fenced", v->nr, user->id);
 	count.fenced++;
@@ -302,16 +310,26 @@ bool group_fence(struct volume *v, struct node *asker, struct node *user)
 	return !mishap();
 }
 
+bool group_unfence(struct volume *v, struct node *asker, struct node *user)
+{
+	if (!can_change(v, asker))
+		return false;
+	trace("v%u: n%u is no longer fenced", v->nr, user->id);
+	v->fenced &= ~(1 << user->nr);
+	return !mishap();
+}
+
 void group_write(struct volume *v, struct node *n)
 {
-	if (!group_is_led(v) || !is_writing(v, n))
+	if (!group_is_led(v) || !is_writing(v, n) || pause_is_on(v))
 		return;
 	if (v->deleted)
 		fail("n%u writes to v%u, which is deleted", n->id, v->nr);
 	count.writes++;
-	v->writes++;
+	v->writes = ++w.writes;
+	oracle_written(v);
 	v->used = min(v->used + (8 << 20), v->size);
-	v->leader->copy[v->nr].writes++;
+	v->leader->copy[v->nr].writes = v->writes;
 	v->index++;
 	replicate(v);
 }

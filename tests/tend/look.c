@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: GPL-2.0
 /* Takes the sight of a node. */
-#include "world.h"
+#include "snapshots.h"
 
 #define LEADERLESS_MS	(10 * SECOND)
 
@@ -60,6 +60,14 @@ static void look_at_copy(struct sight_copy *seen, struct volume *v, const struct
 	seen->group = leads ? v->group : copy->view;
 }
 
+static void look_at_image(struct sight *s, const struct image *image, const u8 *uuid, bool draft)
+{
+	if (!image->exists || !s->knows_copies)
+		return;
+	memcpy(s->snapshot[s->nr_snapshots].uuid, uuid, sizeof(s->snapshot[0].uuid));
+	s->snapshot[s->nr_snapshots++].draft = draft;
+}
+
 void look(struct process *p)
 {
 	struct node *n = p->node;
@@ -72,9 +80,13 @@ void look(struct process *p)
 	s->space = s->knows_copies ? thin_space(n) : (struct thin_space){ 0 };
 	s->nr_copies = 0;
 	s->nr_devices = 0;
+	s->nr_snapshots = 0;
+	for_each_snapshot(snap)
+		look_at_image(s, &n->image[snap->nr], snap->uuid, false);
 	for_each_volume(v) {
 		const struct copy *copy = &n->copy[v->nr];
 
+		look_at_image(s, &n->draft[v->nr], v->uuid, true);
 		/* The module knows the copies that are up. */
 		if (copy->exists && (s->knows_copies || copy->state > COPY_DOWN))
 			look_at_copy(&s->copy[s->nr_copies++], v, n);

@@ -86,6 +86,7 @@ static bool seed_passes(void)
 	rng_seed(seed);
 	memset(&w, 0, sizeof(w));
 	w.now = SECOND;
+	w.takes_snapshots = seed % 2 == 0;
 	faults_init();
 	store_init();
 	nodes_init();
@@ -100,7 +101,7 @@ static bool show_counters(void)
 	bool all = true;
 
 #define SHOW(name) \
-	all &= !!count.name, printf("# %-16s %llu\n", #name, (unsigned long long)count.name);
+	all &= !!count.name, printf("# %-20s %llu\n", #name, (unsigned long long)count.name);
 	COUNTERS(SHOW)
 	return all;
 }

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: GPL-2.0
 /* What must never happen.  Nothing here asks the code under test for its judgement. */
-#include "world.h"
+#include "snapshots.h"
 
 #define AT_ONCE	2
 
@@ -124,7 +124,7 @@ void oracle_revised(const struct process *p)
 	}
 }
 
-static void check_deleted(struct volume *v)
+void oracle_deleted(struct volume *v)
 {
 	count.deleted++;
 	v->deleted = true;
@@ -138,15 +138,21 @@ static void check_volume(const struct pool_volume *record)
 	struct volume *v = volume_of(record->uuid);
 	u32 wanted = 0;
 
+	if (!v->recorded && v->from)
+		oracle_cloned(v, record);
+	v->recorded = true;
+	count.clones += v->from && !v->was_ready && record->state == VOLUME_READY;
 	v->was_ready |= record->state == VOLUME_READY;
-	if (record->state == VOLUME_DELETED && !v->deleted)
-		check_deleted(v);
+	if (record->state == VOLUME_DELETED && !v->deleted) {
+		oracle_name_ends(v);
+		oracle_deleted(v);
+	}
 	if (record->state == VOLUME_DELETED)
 		return;
 	if (v->deleted)
 		fail("v%u was deleted, and is back", v->nr);
 	catalog_for_each(r, &stored, RECORD_VOLUME)
-		if (&r->volume != record && r->volume.state != VOLUME_DELETED &&
+		if (&r->volume != record && !volume_of(r->volume.uuid)->deleted &&
 		    !strcmp(r->volume.name, record->name))
 			fail("two volumes are called %s", record->name);
 	volume_for_each_place(p, record)
@@ -155,20 +161,21 @@ static void check_volume(const struct pool_volume *record)
 		fail("v%u wants too many machines", v->nr);
 }
 
-void oracle_stored(const struct record *old, const struct record *new)
+void oracle_stored(const struct process *p, const struct record *old, const struct record *new)
 {
 	if (old->kind == RECORD_DAMAGED || new->kind == RECORD_DAMAGED)
 		fail("a damaged record is written, or written over");
-	if (old->kind == RECORD_VOLUME && old->volume.state != VOLUME_DELETED &&
+	if (old->kind == RECORD_VOLUME && !volume_of(old->volume.uuid)->deleted &&
 	    (new->kind != RECORD_VOLUME || memcmp(old->volume.uuid, new->volume.uuid, 16)))
 		fail("the record of v%u is written over", volume_of(old->volume.uuid)->nr);
 	if (new->kind == RECORD_VOLUME)
 		check_volume(&new->volume);
+	oracle_snapshots_stored(p, old, new);
 }
 
 void oracle_found(const struct volume *v)
 {
-	if (v->was_ready || v->shared || v->writes)
+	if (v->was_ready || v->shared || v->writes || v->from)
 		fail("v%u is founded again after it could be used", v->nr);
 }
 
@@ -204,7 +211,8 @@ void oracle_free(const struct volume *v, const struct node *n)
 
 void oracle_attach(const struct volume *v)
 {
-	if (2 * v->most_voters <= v->copies)
+	if (v->from ? 2 * __builtin_popcount(v->begun) <= __builtin_popcount(v->founders) :
+		      2 * v->most_voters <= v->copies)
 		fail("v%u is attached before a majority of its copies vote", v->nr);
 }
 

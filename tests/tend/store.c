@@ -1,9 +1,6 @@
 // SPDX-License-Identifier: GPL-2.0
 /* The catalog on the root's device, and the exclusive right to write it. */
-#include <stdio.h>
-
-#include "../../userspace/pool/orders.h"
-#include "world.h"
+#include "snapshots.h"
 
 static const u8 pool[16] = "a pool";
 
@@ -26,10 +23,24 @@ static void trace_volume(const struct pool_volume *v)
 	putchar('\n');
 }
 
+static void trace_snapshot(const struct pool_snapshot *snap)
+{
+	static const char *const states[] = { "asked", "cut", "good", "deleted" };
+	static const char *const takes[] = { "asked", "ready", "has", "failed" };
+
+	printf("\t\ts%u of v%u, %s@%s, %s:", snapshot_of(snap->uuid)->nr,
+	       volume_of(snap->group)->nr, snap->volume, snap->name, states[snap->state]);
+	snapshot_for_each_taker(t, snap)
+		printf(" n%u %s", t->machine, takes[t->take]);
+	putchar('\n');
+}
+
 static void trace_record(const struct record *r)
 {
 	if (r->kind == RECORD_VOLUME)
 		trace_volume(&r->volume);
+	else if (r->kind == RECORD_SNAPSHOT)
+		trace_snapshot(&r->snapshot);
 	else if (r->kind == RECORD_MACHINE)
 		printf("\t\tn%u%s, %u %% full, trouble %u, error '%s'\n", r->machine.id,
 		       r->machine.drained ? " drained" : "", r->machine.space.data,
@@ -39,7 +50,7 @@ static void trace_record(const struct record *r)
 static void put(u32 slot, const u8 *bytes)
 {
 	record_decode(&stored.record[slot], pool, bytes);
-	stored.nr = SLOTS;
+	stored.nr = SLOTS + w.nr_snapshots;
 	while (stored.nr && stored.record[stored.nr - 1].kind == RECORD_BLANK)
 		stored.nr--;
 }
@@ -48,7 +59,7 @@ void store_init(void)
 {
 	u8 bytes[RECORD_BYTES];
 
-	memset(&stored, 0, offsetof(struct catalog, record[SLOTS]));
+	memset(&stored, 0, offsetof(struct catalog, record[SLOTS + SNAPSHOTS]));
 	order_replace_after(&stored, w.replace_after);
 	record_encode(&stored.record[0], pool, bytes);
 	put(0, bytes);
@@ -58,16 +69,18 @@ bool store_read(struct process *p)
 {
 	p->has_catalog = p->node->has_root;
 	p->slot = 0;
-	if (p->has_catalog)
-		memcpy(p->catalog, &stored, (u8 *)&stored.record[stored.nr] - (u8 *)&stored);
-	return p->has_catalog;
+	if (!p->has_catalog)
+		return false;
+	memcpy(p->catalog, &stored, (u8 *)&stored.record[stored.nr] - (u8 *)&stored);
+	catalog_settle(p->catalog);
+	return true;
 }
 
 bool store_is_changed(const struct process *p)
 {
 	u8 bytes[RECORD_BYTES];
 
-	for (u32 i = 0; i < p->catalog->nr; i++)
+	for (u32 i = p->slot; i < p->catalog->nr; i++)
 		if (record_encode(&p->catalog->record[i], pool, bytes))
 			return true;
 	return false;
@@ -90,14 +103,14 @@ static void write_record(const struct process *p, u32 slot, const u8 *bytes)
 {
 	struct record old = stored.record[slot];
 
-	if (slot >= SLOTS)
+	if (slot >= SLOTS + w.nr_snapshots)
 		fail("the catalog keeps growing");
 	put(slot, bytes);
 	w.written_at = w.now;
 	trace("n%u writes record %u, of kind %u", p->node->id, slot, stored.record[slot].kind);
 	if (tracing)
 		trace_record(&stored.record[slot]);
-	oracle_stored(&old, &stored.record[slot]);
+	oracle_stored(p, &old, &stored.record[slot]);
 }
 
 int store_write(struct process *p)
@@ -117,6 +130,15 @@ int store_write(struct process *p)
 	return 0;
 }
 
+/* Is this record all that says so far that a rollback has happened? */
+static bool stands_alone(const struct record *r)
+{
+	const struct pool_volume *old = r->kind == RECORD_VOLUME ?
+					catalog_volume(&stored, r->volume.replaces) : NULL;
+
+	return old && old->state != VOLUME_DELETED;
+}
+
 /* Nothing is damaged under a writer, whose stale copy would bring the record back. */
 void store_damage(void)
 {
@@ -124,10 +146,12 @@ void store_damage(void)
 	struct record *r = &stored.record[slot];
 	u8 bytes[RECORD_BYTES] = { 0 };
 
-	if (w.holder || r->kind == RECORD_DAMAGED)
+	if (w.holder || r->kind == RECORD_DAMAGED || stands_alone(r))
 		return;
 	if (r->kind == RECORD_VOLUME)
 		volume_of(r->volume.uuid)->orphan = true;
+	if (r->kind == RECORD_SNAPSHOT)
+		snapshot_of(r->snapshot.uuid)->orphan = true;
 	if (chance(500)) {
 		memcpy(bytes, r->stored, sizeof(bytes));
 		bytes[rnd(sizeof(bytes))] ^= 1 << rnd(8);

@@ -102,8 +102,8 @@ static void round_begin(struct process *p)
 
 void tend_start(struct node *n, u64 after_ms)
 {
-	/* One recall for each volume, and one for the thin pool. */
-	memset(n->memory, 0, offsetof(struct memory, recall[VOLUMES + 1]));
+	/* One recall for each volume and snapshot, and one for the thin pool. */
+	memset(n->memory, 0, offsetof(struct memory, recall[VOLUMES + SNAPSHOTS + 1]));
 	n->storm_at = 0;
 	process_sleep(&n->tend, round_begin, after_ms);
 }

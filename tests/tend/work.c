@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: GPL-2.0
 /* The chores of tend, step by step.  They know only the catalog that tend has last read. */
-#include "world.h"
+#include "snapshots.h"
 
-static const struct chore *chore_of(const struct process *p)
+const struct chore *chore_of(const struct process *p)
 {
 	return &p->chores[p->chore - 1];
 }
@@ -17,7 +17,7 @@ static const struct pool_volume *record_of(const struct process *p)
 	return p->has_catalog ? catalog_volume(p->catalog, p->volume->uuid) : NULL;
 }
 
-static void end(struct process *p, bool ok)
+void chore_end(struct process *p, bool ok)
 {
 	if (!ok)
 		trace("n%u: the chore fails", p->node->id);
@@ -26,7 +26,13 @@ static void end(struct process *p, bool ok)
 	tend_next_chore(p);
 }
 
-static bool lvm_works(const struct node *n)
+void chore_end_round(struct process *p, bool ok)
+{
+	p->nr_chores = p->chore;
+	chore_end(p, ok);
+}
+
+bool lvm_works(const struct node *n)
 {
 	return !ails(n, AIL_DISK) && !ails(n, AIL_LVM_SILENT) && !mishap();
 }
@@ -41,26 +47,29 @@ static void start(struct process *p)
 		copy->deposed_until = 0;
 		copy->led_at = w.now;
 	}
+	if (ok && copy->unstarted)
+		oracle_founder_starts(p->volume, p->node);
 	if (!ok)
 		memory_fail(p->node->memory, "a copy does not start", NULL, w.now);
-	end(p, ok);
+	chore_end(p, ok);
 }
 
 static void attach(struct process *p)
 {
 	p->node->device[p->volume->nr].up = !mishap();
-	end(p, p->node->device[p->volume->nr].up);
+	chore_end(p, p->node->device[p->volume->nr].up);
 }
 
 static void detach(struct process *p)
 {
+	oracle_detach(p->volume, p->node);
 	p->node->device[p->volume->nr] = (struct device){ 0 };
-	end(p, true);
+	chore_end(p, true);
 }
 
 static void drop(struct process *p)
 {
-	end(p, group_remove(p->volume, p->node, chore_of(p)->member));
+	chore_end(p, group_remove(p->volume, p->node, chore_of(p)->member));
 }
 
 static bool lvremove(struct process *p)
@@ -79,7 +88,7 @@ static void free_copy(struct process *p)
 	const struct pool_volume *v = record_of(p);
 	bool in_use = p->node->device[p->volume->nr].open && copy_of(p)->state > COPY_DOWN;
 
-	end(p, (!in_use || (v && v->state == VOLUME_DELETED)) && lvremove(p));
+	chore_end(p, (!in_use || (v && v->state == VOLUME_DELETED)) && lvremove(p));
 }
 
 static void free_if_left(struct process *p)
@@ -89,7 +98,7 @@ static void free_if_left(struct process *p)
 
 	/* A deposed leader may never have heard of this member. */
 	if (copy_of(p)->member >= next_id || group_member_on(&g, p->node->id)) {
-		end(p, false);
+		chore_end(p, false);
 		return;
 	}
 	count.freed_unasked++;
@@ -99,7 +108,7 @@ static void free_if_left(struct process *p)
 static void make_thin(struct process *p)
 {
 	p->node->has_thin |= lvm_works(p->node);
-	end(p, p->node->has_thin);
+	chore_end(p, p->node->has_thin);
 }
 
 static void refuse(struct process *p)
@@ -108,7 +117,7 @@ static void refuse(struct process *p)
 		lvremove(p);
 	count.refused++;
 	memory_fail(p->node->memory, "a copy cannot be made", p->volume->uuid, w.now);
-	end(p, false);
+	chore_end(p, false);
 }
 
 static void write_superblock(struct process *p)
@@ -133,7 +142,7 @@ static void ask_to_join(struct process *p)
 	if (p->member)
 		process_next(p, write_superblock);
 	else
-		end(p, false);
+		chore_end(p, false);
 }
 
 static void lvcreate(struct process *p)
@@ -141,7 +150,7 @@ static void lvcreate(struct process *p)
 	const struct pool_volume *v = record_of(p);
 	bool founds = chore_of(p)->kind == CHORE_FOUND;
 
-	if (copy_of(p)->exists)
+	if (copy_of(p)->exists || p->node->draft[p->volume->nr].exists)
 		fail("n%u makes a second copy of v%u", p->node->id, p->volume->nr);
 	if (!p->node->has_thin || ails(p->node, AIL_LVCREATE) || !lvm_works(p->node)) {
 		refuse(p);
@@ -156,12 +165,12 @@ static void join(struct process *p)
 	struct sight_group g;
 
 	if (!group_list(p->volume, p->node, &g)) {
-		end(p, false);
+		chore_end(p, false);
 		return;
 	}
 	p->plan = join_plan(record_of(p), &g, p->node->id);
 	if (p->plan.drop) {
-		end(p, group_remove(p->volume, p->node, p->plan.drop));
+		chore_end(p, group_remove(p->volume, p->node, p->plan.drop));
 		return;
 	}
 	oracle_join(p);
@@ -174,12 +183,12 @@ static void extend(struct process *p)
 
 	if (ok)
 		copy_of(p)->room = max(copy_of(p)->room, record_of(p)->wanted_size);
-	end(p, ok);
+	chore_end(p, ok);
 }
 
 static void resize(struct process *p)
 {
-	end(p, group_resize(p->volume, p->node, record_of(p)->wanted_size));
+	chore_end(p, group_resize(p->volume, p->node, record_of(p)->wanted_size));
 }
 
 void chore_begin(struct process *p)
@@ -188,22 +197,27 @@ void chore_begin(struct process *p)
 		const char *name;
 		step_fn *begin;
 	} kinds[CHORE_KINDS] = {
+		[CHORE_TAKE] = { "take", chore_take },
 		[CHORE_START] = { "start", start },
 		[CHORE_ATTACH] = { "attach", attach },
 		[CHORE_DETACH] = { "detach", detach },
+		[CHORE_FOLLOW] = { "follow", chore_follow },
 		[CHORE_DROP] = { "drop", drop },
 		[CHORE_FREE] = { "free", free_copy },
 		[CHORE_FREE_IF_LEFT] = { "free if left", free_if_left },
+		[CHORE_CHECK] = { "check", chore_check },
+		[CHORE_FREE_SNAPSHOT] = { "free snapshot", chore_free_snapshot },
 		[CHORE_MAKE_THIN] = { "make thin", make_thin },
 		[CHORE_FOUND] = { "found", lvcreate },
+		[CHORE_CLONE] = { "clone", chore_clone },
 		[CHORE_JOIN] = { "join", join },
 		[CHORE_EXTEND] = { "extend", extend },
 		[CHORE_RESIZE] = { "resize", resize },
 	};
 	const struct chore *chore = chore_of(p);
 
-	p->volume = chore->kind == CHORE_MAKE_THIN ? NULL : volume_of(chore->uuid);
-	trace("v%d: n%u has the chore '%s'", chore->uuid[0] - 1, p->node->id,
-	      kinds[chore->kind].name);
+	p->volume = chore->uuid[0] ? volume_of(chore->uuid) : NULL;
+	trace("%c%d: n%u has the chore '%s'", p->volume ? 'v' : 's', chore->uuid[!p->volume] - 1,
+	      p->node->id, kinds[chore->kind].name);
 	kinds[chore->kind].begin(p);
 }

@@ -1,0 +1,147 @@
+// SPDX-License-Identifier: GPL-2.0
+/* What the users do with snapshots, and the faults that aim at those. */
+#include "snapshots.h"
+
+/* In @w.faults, between the bits of faults.c. */
+#define LOSES_IMAGES	(1U << 22)
+#define AT_FOUNDERS	(1U << 23)
+#define AT_WRITES	(1U << 24)
+#define VISITS		(1U << 25)
+#define ROLLS_OFTEN	(1U << 26)
+#define HAS_TIMERS	(1U << 27)
+#define AT_PAUSES	(1U << 28)
+
+/* The first one that is ready from @nr on, so that few volumes get many snapshots. */
+static struct volume *ready_volume(u32 nr)
+{
+	for_each_volume(v)
+		if (v->nr >= nr && v->was_ready && !v->deleted)
+			return v;
+	return NULL;
+}
+
+static struct snapshot *any_snapshot(void)
+{
+	u32 first = rnd(w.nr_snapshots);
+
+	for (u32 i = 0; i < w.nr_snapshots; i++) {
+		struct snapshot *s = &w.snapshot[(first + i) % w.nr_snapshots];
+
+		if (s->volume && !s->deleted && (s->good || chance(100)))
+			return s;
+	}
+	return NULL;
+}
+
+/* The name of series 10 begins with that of series 1. */
+static void take(u32 series)
+{
+	u32 nr = 0, most = chance(400) ? rnd_range(2, TOGETHER) : 1;
+	struct volume *v[TOGETHER], *next = ready_volume(series ? 0 : rnd(w.nr_volumes));
+
+	for (; next && nr < most; next = ready_volume(next->nr + 1))
+		v[nr++] = next;
+	for (u32 times = nr ? 1 + chance(200) : 0; times; times--)
+		command_snapshot(any_machine(), v, nr, series, series ? rnd_range(1, 2) : 0);
+}
+
+static void roll_back(struct snapshot *s)
+{
+	for_each_volume(v)
+		if (v->name == s->volume->name && chance(700))
+			for_each_node(n)
+				n->device[v->nr].open = false;
+	command_rollback(any_machine(), s);
+	if (chance(200))
+		command_rollback(any_machine(), s);
+}
+
+/* While a rollback is under way, machines attach its volume, write, and detach it. */
+static void visit(struct volume *v)
+{
+	if (chance(200))
+		command_attach(any_node(), v);
+	for_each_node(n) {
+		struct device *d = &n->device[v->nr];
+
+		if (d->open && chance(500))
+			command_detach(n, v);
+		else if (d->up && !(v->fenced >> n->nr & 1) && chance(500))
+			d->open = true;
+	}
+}
+
+static void reboot(struct node *n)
+{
+	n->boot_at = w.now + rnd(10 * SECOND);
+	node_power_off(n);
+}
+
+/* A founder loses its copy, often before it has reported that. */
+static void spoil_founder(struct volume *v, struct node *n)
+{
+	struct copy *copy = &n->copy[v->nr];
+
+	if (copy->unstarted && chance(200))
+		reboot(n);
+	if (copy->state == COPY_UP && v->begun >> n->nr & 1 && chance(v->was_ready ? 2 : 200)) {
+		trace("v%u: n%u loses its copy", v->nr, n->id);
+		*copy = (struct copy){ 0 };
+	}
+}
+
+static void lose_image(const struct snapshot *s)
+{
+	struct node *n = any_machine();
+
+	trace("s%u: n%u loses it", s->nr, n->id);
+	n->image[s->nr] = (struct image){ 0 };
+}
+
+static void aim_at(struct volume *v)
+{
+	if (w.faults & AT_PAUSES && v->leader && pause_is_on(v) && chance(100))
+		reboot(v->leader);
+	if (w.faults & AT_FOUNDERS && v->from && !v->deleted)
+		for_each_machine(n)
+			spoil_founder(v, n);
+	/* An administrator who sees no success types the command again. */
+	if (v->replaces && v->recorded && !v->was_ready && !v->deleted &&
+	    chance(w.faults & ROLLS_OFTEN ? 100 : 10))
+		command_rollback(any_machine(), v->from);
+}
+
+/* A change of several records is cut short. */
+static void spoil_change(void)
+{
+	if (w.holder && store_is_changed(w.holder) && chance(500))
+		process_kill(w.holder);
+}
+
+void snapshot_users_step(void)
+{
+	struct snapshot *s = w.nr_snapshots ? any_snapshot() : NULL;
+
+	if (chance(s ? 5 : 50))
+		take(0);
+	if (w.faults & HAS_TIMERS && chance(20))
+		take(chance(700) ? 1 : 10);
+	if (chance(40) && ready_volume(0))
+		command_attach(any_node(), s ? s->volume : ready_volume(0));
+	if (s && chance(5))
+		command_snapshot_delete(any_machine(), s);
+	if (s && chance(8))
+		command_clone(any_machine(), s, rnd(2 * CREATES));
+	if (s && chance(w.faults & ROLLS_OFTEN ? 40 : 10))
+		roll_back(s);
+	if (s && w.faults & LOSES_IMAGES && chance(30))
+		lose_image(s);
+	if (w.faults & AT_WRITES)
+		spoil_change();
+	for_each_volume(v)
+		aim_at(v);
+	for_each_machine(n)
+		if (w.faults & VISITS && n->command.step && n->command.clone &&
+		    n->command.clone->replaces)
+			visit(n->command.clone->replaces);
+}
