@@ -17,7 +17,7 @@ struct process *command_begin(struct node *n, const char *verb, struct volume *v
 	p->nr_users = 0;
 	p->nr_fenced = 0;
 	p->clone = NULL;
-	p->attempt.keep = 0;
+	p->attempt.nr = 0;
 	return p;
 }
 

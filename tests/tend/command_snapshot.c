@@ -76,6 +76,7 @@ static void tell_taken(struct process *p)
 		snapshot_of(snap->uuid)->told = true;
 	count.taken_together += p->attempt.nr > 1;
 	p->attempt.taken(p);
+	snapshot_hold_up(p, 400);
 }
 
 /* ---- waiting for the machines ---- */
@@ -161,6 +162,7 @@ static void pause_next(struct process *p)
 	else
 		snap->end = end;
 	process_next(p, a->setback || a->at == 2 * a->nr - 1 ? release : pause_next);
+	snapshot_hold_up(p, 150);
 }
 
 static int enter_closing(struct process *p)
@@ -227,8 +229,19 @@ static void await_turn(struct process *p)
 		process_sleep(p, await_turn, 3 * POLL_MS);
 }
 
+/* A seed has few snapshots, so those that have got no record are used again. */
+static void give_back(const struct attempt *a)
+{
+	for (u32 i = a->nr; i--;) {
+		const struct snapshot *s = snapshot_of(a->snap[i].uuid);
+
+		w.nr_snapshots -= !s->volume && s->nr == w.nr_snapshots - 1;
+	}
+}
+
 static void not_asked(struct process *p)
 {
+	give_back(&p->attempt);
 	count.waited_for_turn += p->err == -EBUSY;
 	process_next(p, p->err == -EBUSY ? await_turn : attempt_fails);
 }

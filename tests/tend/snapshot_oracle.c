@@ -195,8 +195,14 @@ void oracle_cloned(struct volume *v, const struct pool_volume *record)
 	if (!is_kept(v->from) || record->size != v->from->size)
 		fail("v%u is made from s%u, which is not good or has another size", v->nr,
 		     v->from->nr);
-	volume_for_each_place(p, record)
+	volume_for_each_place(p, record) {
+		const struct image *image = &node_of(p->machine)->image[v->from->nr];
+
+		if (image->exists && !image->counts)
+			fail("n%u is to found v%u, but its snapshot does not count", p->machine,
+			     v->nr);
 		v->founders |= 1 << node_of(p->machine)->nr;
+	}
 	if (v->replaces)
 		check_rollback(v);
 }

@@ -3,6 +3,7 @@
 #include "snapshots.h"
 
 /* In @w.faults, between the bits of faults.c. */
+#define HOLDS_UP	(1U << 21)
 #define LOSES_IMAGES	(1U << 22)
 #define AT_FOUNDERS	(1U << 23)
 #define AT_WRITES	(1U << 24)
@@ -90,10 +91,8 @@ static void spoil_founder(struct volume *v, struct node *n)
 	}
 }
 
-static void lose_image(const struct snapshot *s)
+static void lose_image(const struct snapshot *s, struct node *n)
 {
-	struct node *n = any_machine();
-
 	trace("s%u: n%u loses it", s->nr, n->id);
 	n->image[s->nr] = (struct image){ 0 };
 }
@@ -107,15 +106,57 @@ static void aim_at(struct volume *v)
 			spoil_founder(v, n);
 	/* An administrator who sees no success types the command again. */
 	if (v->replaces && v->recorded && !v->was_ready && !v->deleted &&
-	    chance(w.faults & ROLLS_OFTEN ? 100 : 10))
+	    chance(w.faults & ROLLS_OFTEN ? 40 : 10))
 		command_rollback(any_machine(), v->from);
+	if (v->before && v->was_ready && !v->deleted && w.faults & ROLLS_OFTEN && chance(50))
+		roll_back(v->before);
 }
 
-/* A change of several records is cut short. */
-static void spoil_change(void)
+/* The change that would store a replaced volume as deleted is cut short, again and again. */
+bool snapshot_write_fails(const struct record *old)
 {
-	if (w.holder && store_is_changed(w.holder) && chance(500))
-		process_kill(w.holder);
+	return !w.calm && w.faults & AT_WRITES && old->kind == RECORD_VOLUME &&
+	       old->volume.state != VOLUME_DELETED && volume_of(old->volume.uuid)->heir &&
+	       chance(970);
+}
+
+/* Chance alone seldom lets a process sleep in a pause, or right after its snapshot. */
+void snapshot_hold_up(struct process *p, u32 permille)
+{
+	if (!w.calm && w.faults & HOLDS_UP && p->step && w.holder != p && chance(permille))
+		p->at += rnd(chance(500) ? 8 * SECOND : 60 * SECOND);
+}
+
+/* Programs go on writing while their volumes get snapshots. */
+static void keep_busy(struct volume *v)
+{
+	bool busy = false;
+
+	for_each_node(n) {
+		struct device *d = &n->device[v->nr];
+
+		d->open |= d->up && chance(300);
+		busy |= d->listed;
+	}
+	if (!busy)
+		command_attach(any_node(), v);
+}
+
+static void aim_at_command(const struct process *p)
+{
+	struct volume *v = p->clone;
+
+	if (!v) {
+		for (u32 i = 0; p->attempt.nr > 1 && i < p->attempt.nr; i++)
+			if (p->attempt.snap[i].group[0])
+				keep_busy(volume_of(p->attempt.snap[i].group));
+		return;
+	}
+	if (w.faults & VISITS && v->replaces)
+		visit(v->replaces);
+	if (w.faults & LOSES_IMAGES && v->before && !v->recorded && chance(100))
+		for_each_machine(n)
+			lose_image(v->before, n);
 }
 
 void snapshot_users_step(void)
@@ -135,13 +176,10 @@ void snapshot_users_step(void)
 	if (s && chance(w.faults & ROLLS_OFTEN ? 40 : 10))
 		roll_back(s);
 	if (s && w.faults & LOSES_IMAGES && chance(30))
-		lose_image(s);
-	if (w.faults & AT_WRITES)
-		spoil_change();
+		lose_image(s, any_machine());
 	for_each_volume(v)
 		aim_at(v);
 	for_each_machine(n)
-		if (w.faults & VISITS && n->command.step && n->command.clone &&
-		    n->command.clone->replaces)
-			visit(n->command.clone->replaces);
+		if (n->command.step)
+			aim_at_command(&n->command);
 }

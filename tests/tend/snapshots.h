@@ -48,6 +48,9 @@ void command_rollback(struct node *n, struct snapshot *s);
 
 /* snapshot_users.c */
 void snapshot_users_step(void);
+bool snapshot_write_fails(const struct record *old);
+/* Perhaps let the next step of @p come much later. */
+void snapshot_hold_up(struct process *p, u32 permille);
 
 /* snapshot_oracle.c */
 void oracle_paused(struct snapshot *s);

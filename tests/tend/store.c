@@ -122,7 +122,7 @@ int store_write(struct process *p)
 
 		if (!record_encode(&p->catalog->record[slot], pool, bytes))
 			continue;
-		if (w.holder != p || mishap())
+		if (w.holder != p || mishap() || snapshot_write_fails(&stored.record[slot]))
 			return -1;
 		write_record(p, slot, bytes);
 		return mishap() ? -1 : 1;

@@ -94,10 +94,12 @@ static void look_at_record(struct process *p)
 /* The real request waits for about ten of these steps. */
 static void await_pause(struct process *p)
 {
-	if (pause_await(current(p), p->node) != -ETIMEDOUT)
+	if (pause_await(current(p), p->node) != -ETIMEDOUT) {
 		next(p, await_pause, take);
-	else
+		snapshot_hold_up(p, 100);
+	} else {
 		process_sleep(p, rnd(10) ? await_pause : look_at_record, 200);
+	}
 }
 
 static void await_first(struct process *p)
