@@ -84,6 +84,9 @@ static bool fills(const struct sight *s, const struct pool_volume *v, u32 machin
 	const struct place *place = volume_place(v, machine);
 	bool led = false;
 
+	/* After a rollback, the stored record may not say so yet. */
+	if (volume_of(v->uuid)->deleted)
+		return false;
 	volume_for_each_place(q, v)
 		led |= q->own == OWN_WORKS && seen_votes(q->seen) && sight_hears(s, q->machine);
 	return led && v->state == VOLUME_READY && place && place->wanted &&
