@@ -31,7 +31,8 @@ enum unfit snapshot_unfit(const struct sight *s, const struct catalog *c, u32 ma
 /*
  * Ask the machines for a snapshot.  @wish has volume, name, series, uuid, moment and time.
  * -EBUSY: another attempt is under way; -EEXIST: the name is taken; -ENOENT: there is no such
- * volume; -EAGAIN: it is not ready; -EHOSTDOWN: no machine can take it; -ENOSPC: the catalog is full
+ * volume; -EAGAIN: it is not ready; -EHOSTDOWN: no machine can take it;
+ * -ENOSPC: the catalog is full
  */
 int order_snapshot(struct catalog *c, const struct sight *s, const struct pool_snapshot *wish);
 
