@@ -31,7 +31,8 @@ enum unfit snapshot_unfit(const struct sight *s, const struct catalog *c, u32 ma
 /*
  * Ask the machines for a snapshot.  @wish has volume, name, series, uuid, moment and time.
  * -EBUSY: another attempt is under way; -EEXIST: the name is taken; -ENOENT: there is no such
- * volume; -EAGAIN: it is not ready; -EHOSTDOWN: no machine can take it; -ENOSPC: the catalog is full
+ * volume; -EAGAIN: it is not ready; -EHOSTDOWN: no machine can take it;
+ * -ENOSPC: the catalog is full
  */
 int order_snapshot(struct catalog *c, const struct sight *s, const struct pool_snapshot *wish);
 
@@ -47,7 +48,7 @@ int order_snapshot_finish(struct catalog *c, const u8 *uuid);
 /* -EBUSY: a volume is being made from it */
 int order_snapshot_delete(struct catalog *c, const u8 *uuid);
 
-/* Delete all but the newest @keep of the series of @newest.  This may change many records. */
+/* Keep the last @keep of a series up to @newest, and delete the older ones.  These may be many. */
 void order_snapshot_prune(struct catalog *c, const struct pool_snapshot *newest, u32 keep);
 
 /* What a machine says about itself.  It never goes back.  Return whether it has come to @take. */
