@@ -121,7 +121,7 @@ static int delete_in(struct pool *p, const char *volume, const struct args *a, v
 	if (!ret && !a->opt[OPT_YES])
 		ret = confirm_if_terminal(warning, "volume", volume);
 	if (!ret && volume_has_user(&v, p->self)) {
-		ret = pooled_detach(p, volume, a, NULL);
+		ret = pooled_end_device(p, volume, a);
 		volume_user_remove(&v, p->self);
 	}
 	ret = ret ?: fence_users(p, &v, force) ?: pooled_delete(p, &v, v.user, v.nr_users);

@@ -106,13 +106,12 @@ static int end_device(struct pool *p, const struct nl_borrowed *attached, const 
 	return ret;
 }
 
-int pooled_detach(struct pool *p, const char *volume, const struct args *a, void *arg)
+int pooled_end_device(struct pool *p, const char *volume, const struct args *a)
 {
 	struct nl_borrowed attached;
 	u8 pool[16];
 	int ret = EXIT_OK;
 
-	(void)arg;
 	pool_lock(p, POOL_LOCK_FOREVER);
 	if (devices_find(volume, &attached, pool) && !memcmp(pool, p->uuid, sizeof(pool)))
 		ret = pool_look_at_volumes(p) ?: end_device(p, &attached, a);
@@ -122,6 +121,14 @@ int pooled_detach(struct pool *p, const char *volume, const struct args *a, void
 	if (!ret && p->root->quorum)
 		store_change(p, remove_user, (void *)volume);
 	pool_unlock(p);
+	return ret;
+}
+
+int pooled_detach(struct pool *p, const char *volume, const struct args *a, void *arg)
+{
+	int ret = pooled_end_device(p, volume, a);
+
+	(void)arg;
 	if (!ret)
 		printf("volume '%s/%s' is detached from this machine; its data stays\n", p->name, volume);
 	return ret;

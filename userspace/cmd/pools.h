@@ -53,6 +53,8 @@ int pooled_delete(struct pool *p, const struct pool_volume *v, const u32 *fenced
 
 /* pool_attach.c.  @volume is a valid name. */
 pool_verb pooled_attach, pooled_detach;
+/* pooled_detach(), but it says nothing if it succeeds. */
+int pooled_end_device(struct pool *p, const char *volume, const struct args *a);
 
 /* pool_updown.c.  The root of the pool @name is up. */
 int pool_up(struct nl *nl, const char *name);
