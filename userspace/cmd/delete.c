@@ -12,7 +12,6 @@
 #include "../module/volume.h"
 #include "../pool/fence.h"
 #include "../pool/orders.h"
-#include "../pool/snapshot.h"
 #include "../pool/store.h"
 #include "pools.h"
 #include "verbs.h"
@@ -117,7 +116,7 @@ static int delete_in(struct pool *p, const char *volume, const struct args *a, v
 		return fail(EXIT_USAGE, "name the volume, as in '%s/NAME'. To end the pool itself, run "
 			    "'raftblk down %s' and 'raftblk wipe' on each machine", p->name, p->name);
 	ret = pool_check_member(p) ?: pool_find_volume(p, volume, &v) ?:
-	      pool_refused(p, volume, snapshot_of_volume(p->catalog, volume) ? -ENOTEMPTY : 0) ?:
+	      pool_refused(p, volume, volume_is_kept(p->catalog, &v) ? -ENOTEMPTY : 0) ?:
 	      force ? EXIT_OK : refuse_if_attached(p, &v);
 	snprintf(warning, sizeof(warning), "This destroys all data of %s/%s, on all machines.", p->name,
 		 volume);

@@ -58,10 +58,10 @@ static int fence_user(struct return_to *r, u32 i)
 {
 	struct pool *p = r->p;
 	char host[ADDRESS_HOST];
-	bool was_fenced;
-	int err = pool_is_fenced(p, &r->old, r->old.user[i], &was_fenced);
+	struct user_fences before;
+	int err = pool_find_fences(p, &r->old, r->old.user[i], &before);
 
-	r->lifts[i] = !err && !was_fenced;
+	r->lifts[i] = !err && !before.any;
 	err = err ?: pool_fence(p, &r->old, r->old.user[i], true);
 	if (err == -EBUSY)
 		return fail(EXIT_ERROR, "%s/%s is in use on %s; unmount or close it there first", p->name,
@@ -71,21 +71,44 @@ static int fence_user(struct return_to *r, u32 i)
 		    "the snapshot's data", p->name, r->old.name, p->nl->error);
 }
 
-static void lift_fences(const struct return_to *r)
+static int check_may_lift(struct pool *p, void *order)
+{
+	return rollback_may_lift(p->catalog, order) ? EXIT_OK : EXIT_ERROR;
+}
+
+/* Another rollback claims the volume before it fences anew.  So its fence is not lifted here. */
+static void lift_fence(struct return_to *r, u32 user)
 {
 	struct pool *p = r->p;
 	char host[ADDRESS_HOST];
+	struct user_fences f;
 
-	for (u32 i = 0; i < r->old.nr_users; i++)
-		if (r->lifts[i] && pool_unfence(p, &r->old, r->old.user[i]))
-			fprintf(stderr, "%s may still be fenced; run 'raftblk unfence %s/%s %s'\n",
-				pool_host(p, r->old.user[i], host), p->name, r->old.name, host);
+	if (pool_find_fences(p, &r->old, user, &f) ||
+	    (f.any && (store_change(p, check_may_lift, &r->order) || pool_unfence(p, &r->old, &f))))
+		fprintf(stderr, "%s may still be fenced. Unless another rollback runs, 'raftblk unfence %s/%s "
+			"%s' ends that.\n", pool_host(p, user, host), p->name, r->old.name, host);
+}
+
+static int refuse_changed(const struct return_to *r)
+{
+	return fail(EXIT_ERROR, "%s/%s was attached or changed just now, and is not rolled back; run this "
+		    "command again", r->p->name, r->old.name);
+}
+
+static int enter_claim(struct pool *p, void *arg)
+{
+	struct return_to *r = arg;
+
+	if (order_rollback_claim(p->catalog, &r->order))
+		return refuse_changed(r);
+	r->old = *catalog_volume(p->catalog, r->order.replaces);
+	return EXIT_OK;
 }
 
 static int keep_old(struct return_to *r)
 {
 	struct pool_snapshot before = { .name = BEFORE, .series = strlen(BEFORE) };
-	int ret = refuse_if_mounted(r);
+	int ret = refuse_if_mounted(r) ?: store_change(r->p, enter_claim, r);
 
 	for (u32 i = 0; !ret && i < r->old.nr_users; i++)
 		ret = fence_user(r, i);
@@ -106,8 +129,7 @@ static int enter_rollback(struct pool *p, void *arg)
 
 	r->entered = !err;
 	if (err == -ESTALE)
-		return fail(EXIT_ERROR, "%s/%s was attached or changed just now, and is not rolled back; run "
-			    "this command again", p->name, r->old.name);
+		return refuse_changed(r);
 	return err == -ENODATA || err == -EHOSTDOWN ? snapshot_refuse_clone(p, r->order.from) :
 						      pool_refused(p, r->old.name, err);
 }
@@ -124,8 +146,9 @@ static int replace(struct return_to *r)
 	if (ret && r->entered)
 		fail(0, "it is not known whether %s/%s is rolled back, so its users stay fenced; run this "
 		     "command again", r->p->name, r->old.name);
-	else if (ret)
-		lift_fences(r);
+	for (u32 i = 0; ret && !r->entered && i < r->old.nr_users; i++)
+		if (r->lifts[i])
+			lift_fence(r, r->old.user[i]);
 	sigprocmask(SIG_SETMASK, &before, NULL);
 	return ret;
 }

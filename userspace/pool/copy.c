@@ -21,7 +21,9 @@
 #include "../module/volume.h"
 #include "chores.h"
 #include "copy.h"
+#include "orders.h"
 #include "rescue.h"
+#include "store.h"
 
 #define GROW_FACTOR	16
 
@@ -244,8 +246,16 @@ static int rename_draft(const struct newcomer *n, const struct thin_lv *lv)
 	return ret;
 }
 
-/* What a failure leaves is a draft, and the next round frees it. */
-int copy_clone(struct pool *p, const struct pool_volume *v, bool *refused)
+static int enter_drafted(struct pool *p, void *arg)
+{
+	const struct pool_volume *v = arg;
+
+	return !order_drafted(p->catalog, v->uuid, p->self) ? EXIT_OK :
+	       fail(EXIT_ERROR, "%s/%s no longer needs this machine's copy", p->name, v->name);
+}
+
+/* What a failure leaves is freed by the next round. */
+static int make_draft(struct pool *p, struct pool_volume *v, bool *refused)
 {
 	const struct thin_lv *snapshot = thin_find_snapshot(p->thin, v->from);
 	struct thin_lv lv;
@@ -255,10 +265,17 @@ int copy_clone(struct pool *p, const struct pool_volume *v, bool *refused)
 	if (!snapshot)
 		return fail(EXIT_ERROR, "LVM does not list the snapshot for %s/%s", p->name, v->name);
 	newcomer_init(&n, p, v);
-	ret = thin_draft(p->thin, snapshot, n.lv_name, v->uuid, &lv) ?: rename_draft(&n, &lv) ?:
-	      thin_finish(p->thin, v->uuid);
+	ret = thin_draft(p->thin, snapshot, n.lv_name, v->uuid, &lv) ?: rename_draft(&n, &lv);
 	*refused = ret;
-	return ret;
+	return ret ?: store_change(p, enter_drafted, v);
+}
+
+int copy_clone(struct pool *p, const struct pool_volume *v, bool *refused)
+{
+	struct pool_volume own = *v;
+
+	return (volume_place(v, p->self)->drafted ? EXIT_OK : make_draft(p, &own, refused)) ?:
+	       thin_finish(p->thin, own.uuid);
 }
 
 static int drop_learner(struct newcomer *n, u32 id)

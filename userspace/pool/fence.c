@@ -33,38 +33,39 @@ int pool_fence(struct pool *p, const struct pool_volume *v, u32 user, bool if_id
 	return err == -ETXTBSY ? -EBUSY : err;
 }
 
-/* An UNFENCE that names no fence lifts none, and tells which one there is. */
-static int visit_fences(struct pool *p, const struct pool_volume *v, u32 user, bool lift,
-			bool *fenced)
+static int ask_unfence(struct pool *p, const struct pool_volume *v, struct raftblk_change *c)
 {
 	char group[POOLED_NAME];
-	struct user_ids ids;
-	int err = user_ids_find(p->nl, p->name, v->uuid, user, &ids);
+	int err;
 
-	pooled_group(p->name, v->uuid, group);
-	*fenced = false;
-	for (u32 i = 0; !err && i < ids.nr; i++) {
-		struct raftblk_change c = { .kind = RAFTBLK_CHANGE_UNFENCE, .to = ids.id[i] };
+	c->kind = RAFTBLK_CHANGE_UNFENCE;
+	err = ask_change(p->nl, pooled_group(p->name, v->uuid, group), c);
+	return err == -ENOENT || err == -ESTALE ? 0 : err;
+}
 
-		err = ask_change(p->nl, group, &c);
-		if (err == -ESTALE) {
-			*fenced = true;
-			c.fenced_at = c.room;
-			err = lift ? ask_change(p->nl, group, &c) : 0;
-		}
-		err = err == -ENOENT ? 0 : err;
+/* An UNFENCE that names no fence lifts none, and tells which one there is. */
+int pool_find_fences(struct pool *p, const struct pool_volume *v, u32 user, struct user_fences *f)
+{
+	int err = user_ids_find(p->nl, p->name, v->uuid, user, &f->ids);
+
+	f->any = false;
+	for (u32 i = 0; !err && i < f->ids.nr; i++) {
+		struct raftblk_change c = { .to = f->ids.id[i] };
+
+		err = ask_unfence(p, v, &c);
+		f->at[i] = c.room;
+		f->any |= !!c.room;
 	}
 	return err;
 }
 
-int pool_is_fenced(struct pool *p, const struct pool_volume *v, u32 user, bool *fenced)
+int pool_unfence(struct pool *p, const struct pool_volume *v, const struct user_fences *f)
 {
-	return visit_fences(p, v, user, false, fenced);
-}
+	int err = 0;
 
-int pool_unfence(struct pool *p, const struct pool_volume *v, u32 user)
-{
-	bool fenced;
-
-	return visit_fences(p, v, user, true, &fenced);
+	for (u32 i = 0; !err && i < f->ids.nr; i++)
+		if (f->at[i])
+			err = ask_unfence(p, v, &(struct raftblk_change){ .to = f->ids.id[i],
+									  .fenced_at = f->at[i] });
+	return err;
 }

@@ -20,7 +20,16 @@ int user_ids_find(struct nl *nl, const char *pool, const u8 *uuid, u32 user, str
 /* Fence @user under each of its ids.  @if_idle: refuse with -EBUSY if it writes. */
 int pool_fence(struct pool *p, const struct pool_volume *v, u32 user, bool if_idle);
 
-int pool_is_fenced(struct pool *p, const struct pool_volume *v, u32 user, bool *fenced);
-int pool_unfence(struct pool *p, const struct pool_volume *v, u32 user);
+/* @at: for each of @ids, the entry that has fenced it, or 0 */
+struct user_fences {
+	struct user_ids ids;
+	u64 at[1 + RAFTBLK_MAX_MEMBERS];
+	bool any;
+};
+
+int pool_find_fences(struct pool *p, const struct pool_volume *v, u32 user, struct user_fences *f);
+
+/* Lift these fences, but none that was made since. */
+int pool_unfence(struct pool *p, const struct pool_volume *v, const struct user_fences *f);
 
 #endif /* RAFTBLK_TOOL_POOL_FENCE_H */

@@ -213,14 +213,19 @@ int order_resize(struct catalog *c, const u8 *uuid, u64 size)
 	return 0;
 }
 
+/* A rollback that cannot finish keeps its snapshot from being deleted, so it goes first. */
+bool volume_is_kept(const struct catalog *c, const struct pool_volume *v)
+{
+	return v->state == VOLUME_READY && snapshot_of_volume(c, v->name);
+}
+
 int order_delete(struct catalog *c, const u8 *uuid, const u32 *fenced, u32 nr)
 {
 	struct pool_volume *v = catalog_volume(c, uuid);
 
 	if (!v || v->state == VOLUME_DELETED)
 		return 0;
-	/* A rollback that cannot finish keeps its snapshot from being deleted, so it goes first. */
-	if (v->state == VOLUME_READY && snapshot_of_volume(c, v->name))
+	if (volume_is_kept(c, v))
 		return -ENOTEMPTY;
 	if (has_other_user(v, fenced, nr))
 		return -EBUSY;

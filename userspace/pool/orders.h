@@ -44,8 +44,8 @@ struct rollback {
 int order_rollback_claim(struct catalog *c, const struct rollback *r);
 
 /*
- * May a rollback that has failed lift its fences?  Another one may rely on them.  Ask and lift
- * within one change of the catalog.
+ * May a rollback that has failed lift its fences?  Another one may rely on them.  Ask within a
+ * change of the catalog, and lift only fences that were found before.
  */
 bool rollback_may_lift(const struct catalog *c, const struct rollback *r);
 
@@ -68,9 +68,12 @@ int order_attach(struct catalog *c, const u8 *uuid, u32 user);
 /* -ENOENT, -EAGAIN: as above; -ERANGE: it would shrink; -EFBIG: see volume_limit() */
 int order_resize(struct catalog *c, const u8 *uuid, u64 size);
 
+/* Do its snapshots keep @v from being deleted? */
+bool volume_is_kept(const struct catalog *c, const struct pool_volume *v);
+
 /*
  * @fenced: the @nr users that can no longer write.  -EBUSY: another one has attached it;
- * -ENOTEMPTY: it is ready, and has snapshots
+ * -ENOTEMPTY: see volume_is_kept()
  */
 int order_delete(struct catalog *c, const u8 *uuid, const u32 *fenced, u32 nr);
 

@@ -94,7 +94,9 @@ int take_snapshots(struct pool *p)
 		return ret;
 	for (u32 i = 0; i < t.nr; i++)
 		if (!await_pause(p, &t.snap[i], until))
-			return EXIT_OK;
+			return now_ms() < until ? EXIT_OK :
+			       fail(EXIT_TIMEOUT, "%s/%s@%s: its pause has not begun", p->name,
+				    t.snap[i].volume, t.snap[i].name);
 	for (u32 i = 0; i < t.nr; i++) {
 		t.failed[i] = take_one(p, &t.snap[i]);
 		ret = t.failed[i] ? EXIT_ERROR : ret;

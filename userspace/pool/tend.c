@@ -132,11 +132,12 @@ struct tally {
 
 /*
  * The list of what is up has minor numbers, so it is void for other chores once one went down.
- * Two chores read the catalog anew.
+ * Some chores read the catalog anew.
  */
 static bool voids_sight(const struct chore *chore, const struct chore *next)
 {
 	return chore->kind == CHORE_TAKE || chore->kind == CHORE_CHECK ||
+	       chore->kind == CHORE_CLONE ||
 	       (chore->kind != next->kind && chore->kind <= CHORE_FREE_IF_LEFT);
 }
 
@@ -157,7 +158,7 @@ static void do_chores(struct pool *p, const struct catalog *c, bool quiet, struc
 		if (ret)
 			memory_fail(&memory, fail_last, refused ? chore->uuid : NULL, now_ms());
 		else if (!quiet)
-			tell(p, chore, v);
+			tell(p, chore, c ? catalog_volume(c, chore->uuid) : NULL);
 		/* A copy that stops again and again is started less and less often. */
 		if (ret || (chore->kind == CHORE_START && pool_copy_up(p, chore->uuid)))
 			memory_put_off(&memory, chore->uuid, chore->kind, now_ms());

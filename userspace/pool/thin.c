@@ -374,11 +374,15 @@ int thin_finish(struct thin *t, const u8 *uuid)
 {
 	const struct thin_lv *draft = thin_find_snapshot(t, uuid);
 	char draft_tag[TAG_TEXT], copy_tag[TAG_TEXT];
-	struct thin_lv copy = *draft;
-	int ret = change(t, (const char *[]){
+	struct thin_lv copy;
+	int ret;
+
+	if (!draft)
+		return fail(EXIT_ERROR, "LVM does not list the draft of a clone");
+	copy = *draft;
+	ret = change(t, (const char *[]){
 		"lvchange", "--deltag", tag_text(THIN_TAG_DRAFT, uuid, draft_tag),
 		"--addtag", tag_text(THIN_TAG_COPY, uuid, copy_tag), draft->path, NULL });
-
 	if (ret)
 		return ret;
 	forget(t, draft);
