@@ -16,6 +16,8 @@
 #   make shards-planted          only the planted faults that need shards
 #   make pool [SEEDS=N] [SEED=n]  a pool with two volumes
 #   make pool-asan [SEEDS=N]     the same with address and undefined-behaviour checks
+#   make snapshots [SEEDS=N] [SEED=n]  short runs of a pool, with snapshots and clones
+#   make snapshots-asan [SEEDS=N]  the same with address and undefined-behaviour checks
 #   make planted                 plant faults in the core, one at a time: each has to be found
 #   make planted PLANTS="a b"    only these
 #   make planted REWRITE=1       and note in planted.txt which seed finds each
@@ -59,7 +61,7 @@ find_planted = $(here)/planted find --cc '$(CC) $(CFLAGS)' --built $(out) -j $(J
 many = --seeds $(SEEDS) -j $(JOBS) --trace-dir $(out)
 
 .PHONY: all build run asan ambush takeover lagging keys once adopt planted clean
-.PHONY: shards shards-asan shards-measure shards-planted pool pool-asan
+.PHONY: shards shards-asan shards-measure shards-planted pool pool-asan snapshots snapshots-asan
 all: build
 
 build: $(out)/raftblk-sim $(out)/plants-fit
@@ -91,10 +93,10 @@ endef
 $(eval $(call variant,,))
 $(eval $(call variant,asan/,$(ASAN)))
 
-run shards pool: build
+run shards pool snapshots: build
 	$(out)/raftblk-sim $(addprefix --,$(filter-out run,$@)) $(if $(SEED),--trace --seed $(SEED),$(many))
 
-asan shards-asan pool-asan: $(out)/asan/raftblk-sim
+asan shards-asan pool-asan snapshots-asan: $(out)/asan/raftblk-sim
 	$< $(patsubst %-asan,--%,$(filter-out asan,$@)) $(many)
 
 ambush keys once adopt takeover: build

@@ -12,7 +12,7 @@ struct wait {
 	struct list_head link;
 	struct node *joiner;
 	u64 committed;
-	bool former, by_tool;
+	bool former, by_tool, for_snapshot;
 };
 
 static void wait_free(struct wait *w)
@@ -64,6 +64,11 @@ void ask_for_tool(struct node *at, struct raftblk_change c, struct node *joiner)
 
 	w->by_tool = true;
 	w->joiner = joiner;
+}
+
+void ask_for_snapshot(struct node *at, struct raftblk_change c)
+{
+	ask(at, &c)->for_snapshot = true;
 }
 
 struct raftblk_change ask_to_join(const struct node *joiner, u32 replaces, bool learner)
@@ -184,6 +189,10 @@ void ask_answered(struct node *n, struct raftblk_change *c)
 		resized(n, c);
 	if (c->kind == RAFTBLK_CHANGE_UPGRADE)
 		upgrade_ended(n, c);
+	if (c->kind == RAFTBLK_CHANGE_PAUSE)
+		pause_check_answer(n, c, w->committed);
+	if (w->for_snapshot)
+		snapshot_answered(n, c);
 	if (w->former && !c->status)
 		LOST("node %u: changes the keyring for a machine that has left", n->id);
 	if (c->status == -EKEYREVOKED || c->status == -ENOKEY || c->status == -EUSERS)

@@ -24,10 +24,11 @@ struct reg {
 #define REG_HASH	4096
 #define IDS		1024
 
-/* committed[i]: the entry at index i, and the term of the leader that committed it */
+/* committed[i]: the entry at index i, the term of the leader that committed it, and the step */
 struct committed {
 	struct reg *reg;
 	u64 by_term;
+	u64 step;
 };
 
 /**
@@ -118,6 +119,11 @@ u64 check_committed(u32 group)
 	return ledger[group].nr;
 }
 
+u64 check_committed_when(u32 group, u64 index)
+{
+	return index <= ledger[group].nr ? ledger[group].committed[index].step : NEVER;
+}
+
 const struct raftblk_entry *check_committed_entry(u32 group, u64 index)
 {
 	assert(index && index <= ledger[group].nr);
@@ -144,7 +150,7 @@ bool check_was_owner(const struct node *n, u64 token)
 
 /* ---- logs ---- */
 
-static void reg_add(struct node *n, u64 index, const struct raftblk_entry *e, u64 prev_term)
+static void reg_insert(struct node *n, u64 index, const struct raftblk_entry *e, u64 prev_term)
 {
 	struct reg *r = calloc(1, sizeof(*r));
 	u32 slot = reg_slot(index, e->term);
@@ -159,6 +165,11 @@ static void reg_add(struct node *n, u64 index, const struct raftblk_entry *e, u6
 		COUNT(reproposed);
 	r->next = of(n)->reg_hash[slot];
 	of(n)->reg_hash[slot] = r;
+}
+
+static void reg_add(struct node *n, u64 index, const struct raftblk_entry *e, u64 prev_term)
+{
+	reg_insert(n, index, e, prev_term);
 	if (n->rep.raft.role != RAFT_LEADER || n->rep.raft.term != e->term)
 		LOST("node %u: has entry %llu of term %llu, which no leader made", n->id,
 		     (unsigned long long)index, (unsigned long long)e->term);
@@ -416,7 +427,7 @@ static void commit_first(struct node *n, u64 index)
 		LOST("node %u: commits entry %llu of term %llu, which is not durable on a majority",
 		     n->id, (unsigned long long)index, (unsigned long long)r->e.term);
 	of(n)->committed = grow(of(n)->committed, &of(n)->room, index + 1, sizeof(struct committed));
-	of(n)->committed[index] = (struct committed){ r, n->rep.raft.term };
+	of(n)->committed[index] = (struct committed){ r, n->rep.raft.term, sim.steps };
 	of(n)->nr = index;
 	writers_commit(n->group, index, &r->e);
 	rights_commit(n->group, index, &r->e);
@@ -441,7 +452,7 @@ void check_adopted(const struct raftblk_entry *e, u64 id)
 	*r = (struct reg){ .index = 1, .id = id, .e = *e, .next = of(n)->reg_hash[slot] };
 	of(n)->reg_hash[slot] = r;
 	of(n)->committed = grow(of(n)->committed, &of(n)->room, 2, sizeof(struct committed));
-	of(n)->committed[1] = (struct committed){ r, e->term };
+	of(n)->committed[1] = (struct committed){ r, e->term, sim.steps };
 	of(n)->nr = 1;
 	writers_commit(0, 1, &(struct raftblk_entry){ .op = RAFTBLK_OP_NOOP, .term = e->term });
 	grow_commit(0, 1, e);
@@ -636,6 +647,63 @@ void check_node(struct node *n)
 	}
 	sim.count->chunks_dropped += n->rep.catchup.dropped - n->dropped;
 	n->dropped = n->rep.catchup.dropped;
+}
+
+/* ---- clones ---- */
+
+static void regs_rewind(struct ledger *l, u64 index)
+{
+	struct reg **head, **at, *r;
+
+	raftblk_for_each(head, l->reg_hash)
+		for (at = head; (r = *at);) {
+			if (r->index <= index) {
+				at = &r->next;
+				continue;
+			}
+			*at = r->next;
+			free(r);
+		}
+}
+
+void check_rewind(u32 group, u64 index, const struct raftblk_config *founders)
+{
+	u64 i, term = check_committed_term(group, index);
+	struct ledger *l = &ledger[group];
+
+	regs_rewind(l, index);
+	l->nr = index;
+	for (i = term + 1; i < l->leader_room; i++)
+		l->leader_of[i] = 0;
+	for (i = 1; i < IDS; i++) {
+		l->left_in[i] = raftblk_config_has_left(founders, i) ? term : 0;
+		l->left_at[i] = index;
+		l->replaced[i] = 0;
+	}
+	grow_forget(group);
+	upgrade_forget(group);
+	for (i = 1; i <= index; i++) {
+		grow_commit(group, i, check_committed_entry(group, i));
+		upgrade_commit(group, i, check_committed_entry(group, i));
+	}
+	writers_rewind(group, index);
+	order_rewind(group, index);
+	oracle_rewind(group, index);
+}
+
+void check_founder(struct node *n, u64 index)
+{
+	shadow_grow(n, index + 1);
+	for (u64 i = 1; i <= index; i++)
+		n->sh_term[i] = n->dur_term[i] = check_committed_term(n->group, i);
+	n->sh_last = n->dur_last = index;
+}
+
+/* Log Matching then shows whether the other founders have got the same. */
+void check_appended(struct node *n, u64 index, const struct raftblk_entry *e)
+{
+	if (!reg_find(n, index, e->term))
+		reg_insert(n, index, e, e->term);
 }
 
 /* ---- restart ---- */

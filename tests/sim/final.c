@@ -650,19 +650,50 @@ static void use_device(u32 group)
 	must(sim_step_until(of_one_mind), "the members do not converge after the last write");
 }
 
+static void final_begin(void)
+{
+	sim.final = true;
+	for_each_group(g)
+		sim.final_from[g] = check_committed(g);
+}
+
 /* In a pool one volume is enough, unless the other has lost blocks.  Both are compared. */
 static u32 use_devices(void)
 {
 	u32 last = some_volume();
 
-	sim.final = true;
-	for_each_group(g)
-		sim.final_from[g] = check_committed(g);
+	final_begin();
 	for (u32 g = 1; g <= sim.set.volumes; g++)
 		if (g != last && sim.set.lse)
 			use_device(g);
 	use_device(last);
 	return last;
+}
+
+static void compare_all(void)
+{
+	struct node *n;
+
+	for_all_nodes(n)
+		if (!n->is_client && node_counts(n)) {
+			compare(n);
+			check_vmap(n, !sim.vague);
+		}
+}
+
+void final_briefly(u32 volume)
+{
+	faults_heal();
+	writers_mend_disks();
+	final_converge("the members do not converge");
+	if (volume) {
+		unfence_all();
+		final_begin();
+		use_device(volume);
+	}
+	check_everything();
+	if (!sim.set.lse)
+		compare_all();
 }
 
 void final_run(void)
@@ -696,11 +727,7 @@ void final_run(void)
 	until = sim.now + BOUND;
 	check_everything();
 	keys_check_end();
-	for_all_nodes(n)
-		if (!n->is_client && node_counts(n)) {
-			compare(n);
-			check_vmap(n, !sim.vague);
-		}
+	compare_all();
 	for_each_machine(n)
 		if (n->up)
 			node_stop(n);

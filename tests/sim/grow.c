@@ -154,10 +154,15 @@ static struct sizes {
 	u64 sectors[256];
 } sizes[SIM_GROUPS];
 
+void grow_forget(u32 group)
+{
+	sizes[group] = (struct sizes){ .nr = 1, .sectors = { sim.set.volume_sectors } };
+}
+
 void grow_reset(void)
 {
 	for_each_group(g)
-		sizes[g] = (struct sizes){ .nr = 1, .sectors = { sim.set.volume_sectors } };
+		grow_forget(g);
 }
 
 /* Size of the group according to what is committed up to @index. */

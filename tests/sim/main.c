@@ -48,6 +48,7 @@ void sim_fail(const char *fmt, ...)
 static void run_free(void)
 {
 	sim_drop_events();
+	snapshots_free();
 	net_free();
 	machines_free();
 	check_free();
@@ -103,7 +104,7 @@ static bool run(u64 seed)
 	if (!setjmp(failed)) {
 		tool_create();
 		(sim.measure ? measure_run : sim.lagging ? lagging_run :
-		 sim.takeover ? takeover_run : story)();
+		 sim.takeover ? takeover_run : sim.snapshots ? snapshots_run : story)();
 	}
 	COUNT(seeds);
 	sim.count->steps += sim.steps;
@@ -145,6 +146,7 @@ static const struct flag {
 } flags[] = {
 	{ "shards", &sim.shards, true, "the volume has shards" },
 	{ "pool", &sim.pool, true, "there is a pool with two volumes; only with this option" },
+	{ "snapshots", &sim.snapshots, true, "short runs of a pool, with snapshots and clones" },
 	{ "clients", &sim.clients, true, "some machines are clients" },
 	{ "witness", &sim.witness, true, "one member is a witness" },
 	{ "shared", &sim.shared, true, "several machines write" },
@@ -360,6 +362,8 @@ static bool sum_print(const struct counters *sum)
 {
 	if (sim.measure)
 		return measure_print();
+	if (sim.snapshots)
+		return snapshots_print(sum);
 	if (sim.lagging)
 		return lagging_print();
 	if (sim.takeover) {
@@ -469,6 +473,7 @@ int main(int argc, char **argv)
 			return usage();
 		}
 	}
+	sim.pool |= sim.snapshots;
 	if (optind < argc || from > to || sim.shards + sim.witness + sim.pool > 1 || !workers ||
 	    workers > 15)
 		return usage();

@@ -24,6 +24,7 @@ struct packet {
 	struct link *link;
 	u32 from_id;
 	u32 to_id;
+	u8 uuid[16];		/* a clone has the same members, and another UUID */
 	u8 from_disk[16];	/* incarnations of both ends */
 	u8 to_disk[16];
 	u32 to_life;
@@ -157,7 +158,8 @@ static void link_has_room(struct link *l)
 
 static bool packet_is_for(const struct packet *p, const struct node *to)
 {
-	if (refuses(to, p->from_id, p->from_disk) || refuses(to, p->to_id, p->to_disk))
+	if (memcmp(p->uuid, to->super.uuid, 16) || refuses(to, p->from_id, p->from_disk) ||
+	    refuses(to, p->to_id, p->to_disk))
 		return false;
 	/* a member that does not know the id counts nothing from it */
 	if (blank_is_ghost(p->from_id) && p->link->from->impostor &&
@@ -260,6 +262,7 @@ static struct packet *packet_new(struct link *l, const u8 *bytes, u32 len)
 	p->link = l;
 	p->from_id = node_id_for(l->from, l->to);
 	p->to_id = l->to->id;
+	memcpy(p->uuid, sim.uuid[l->from->group], 16);
 	memcpy(p->from_disk, l->from->super.incarnation, 16);
 	memcpy(p->to_disk, l->to->super.incarnation, 16);
 	p->to_life = l->to->life;

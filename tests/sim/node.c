@@ -774,6 +774,8 @@ void node_run_at(struct node *n, u64 now)
 	raftblk_replica_gate(&n->rep, &n->gate);
 	cache_publish(n);
 	keys_follow(n);
+	if (sim.snapshots && n->group && !n->is_client)
+		pause_watch(n, now);
 	seen = raftblk_node_contact(ini).config_gen + ini->roster.version + ini->searches +
 	       n->rep.keyring.version;
 	if (seen != n->seen)

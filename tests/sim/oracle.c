@@ -276,3 +276,18 @@ void oracle_commit(u32 group, const struct raftblk_entry *e, u64 id, u64 index)
 	rights_check_write(w->via, w->session, id);
 	oracle_fill(id, e->sector, e->nsect, data);
 }
+
+/* It is as if all that the group had after entry @index was written once more, just now. */
+void oracle_rewind(u32 group, u64 index)
+{
+	oracle_new_owner(group, NEVER);
+	for (u64 s = 0; s < sim.set.volume_max; s++) {
+		u64 id = order_value(group, s, index), at = place(group, s);
+
+		sights[at] = (struct sight){ .floor = sim.now + 1, .value = id };
+		if (id)
+			oracle_fill(id, s, 1, model + at * SECTOR);
+		else
+			memset(model + at * SECTOR, 0, SECTOR);
+	}
+}

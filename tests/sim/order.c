@@ -75,6 +75,28 @@ u64 order_index(u64 id)
 	return placed[id].index;
 }
 
+u64 order_value(u32 group, u64 sector, u64 index)
+{
+	const struct version *v = order[group].newest[sector];
+
+	while (v && v->index > index)
+		v = v->older;
+	return v ? v->id : 0;
+}
+
+void order_rewind(u32 group, u64 index)
+{
+	struct order *o = &order[group];
+	struct version *v;
+
+	for (u64 s = 0; s < sim.set.volume_max; s++)
+		while ((v = o->newest[s]) && v->index > index) {
+			o->newest[s] = v->older;
+			free(v);
+		}
+	o->floor = index;
+}
+
 void order_write(u32 group, u64 id)
 {
 	if (id >= room) {

@@ -418,6 +418,8 @@ static void write_done(const struct op *op)
 {
 	int status = op->req.status;
 
+	if (sim.set.calm && op->since != NEVER)
+		pause_check_write(op->since, status);
 	oracle_write_done(op->id, status);
 	if (status)
 		COUNT(writes_maybe);

@@ -447,7 +447,7 @@ static void setup_volumes(struct setup *s)
 void setup_choose(struct setup *s)
 {
 	memset(s, 0, sizeof(*s));
-	s->volumes = sim.pool ? 2 : 0;
+	s->volumes = sim.snapshots ? rnd_range(1, 2) : sim.pool ? 2 : 0;
 	s->shards = sim.shards || (!wants_plain() && chance(150)) ? rnd_range(2, 3) : 0;
 	s->clients = sim.clients || chance(BORROWERS ? 600 : 300) ? rnd_range(1, 2) : 0;
 	s->adopt = !BORROWERS && (sim.adopt || chance(200));
@@ -530,6 +530,8 @@ void setup_choose(struct setup *s)
 		s->faults |= 1U << FAULT_ALL_CRASH;
 	if (s->once)
 		once_setup(s);
+	if (sim.snapshots)
+		snapshots_setup(s);
 }
 
 void setup_print(const struct setup *s)

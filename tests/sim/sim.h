@@ -126,11 +126,17 @@ u32 pairs_print(const struct counters *sum);
 	X(closes_held) X(reads_near) \
 	X(attaches) X(requests_to_copies) X(requests_of_bare) X(requests_shut_out) X(pool_wakes) \
 	X(lasting_cuts) X(deep_queues) X(lock_storms) X(vain_opens) \
+	X(log_pauses) X(log_pauses_quiet) X(log_pauses_expired) X(calm_writes_paused) \
+	X(snapshots_asked) X(snapshots_made) X(snapshots_of_two) X(images_counted) X(images_refused) \
+	X(clones_of_one) X(clones_of_two) X(clones_of_three) \
 	X(behind) X(lost_sectors) X(seeds) X(steps) X(virtual_seconds)
 
-/* Counters that may stay at 0 over any number of seeds.  Most of them need --pool. */
+/* Counters that may stay at 0 over any number of seeds.  Most need --pool or --snapshots. */
 #define SIM_COUNTERS_OPTIONAL \
-	"map_vague attaches requests_to_copies requests_of_bare requests_shut_out pool_wakes"
+	"map_vague attaches requests_to_copies requests_of_bare requests_shut_out pool_wakes " \
+	"log_pauses log_pauses_quiet log_pauses_expired calm_writes_paused snapshots_asked " \
+	"snapshots_made snapshots_of_two images_counted images_refused clones_of_one clones_of_two " \
+	"clones_of_three"
 
 struct counters {
 #define X(name) u64 name;
@@ -213,6 +219,8 @@ struct setup {
 	bool disks_fail;	/* a disk fails, and its machine goes on */
 	bool locks;		/* processes on the machines compete for locks */
 	bool caches;		/* the volume has cache=writeback most of the time */
+	bool calm;		/* nothing goes wrong, except that snapshots take long */
+	bool founds;		/* a clone takes the place of a volume */
 	enum election election;
 	bool slow_votes;	/* writes of term and vote are overtaken by later ones */
 	u32 unit_sectors;	/* of members that write once */
@@ -242,6 +250,7 @@ struct sim {
 	bool adopt;		/* in every seed, disks have data when they are formatted */
 	bool shards;		/* every seed has shards */
 	bool pool;		/* every seed is a pool */
+	bool snapshots;		/* every seed is a pool, and takes snapshots */
 	bool clients;		/* every seed has clients */
 	bool progress;		/* in every seed where that is possible, progress is judged */
 	bool ambush;		/* in every seed, writers are ambushed */
@@ -777,6 +786,8 @@ void cache_flushed(const struct node *n, const struct cached *content);
 void ask_change(struct node *at, struct raftblk_change c);
 /* The answer goes to tool_answered(). */
 void ask_for_tool(struct node *at, struct raftblk_change c, struct node *joiner);
+/* The answer goes to snapshot_answered(). */
+void ask_for_snapshot(struct node *at, struct raftblk_change c);
 struct raftblk_change ask_to_join(const struct node *joiner, u32 replaces, bool learner);
 void ask_join(struct node *at, struct node *joiner, u32 replaces, bool learner);
 /* @former: the one who asks has left the volume. */
@@ -803,6 +814,8 @@ void tool_step(u64 since, const char *what);
 void tool_create(void);
 /* Make one change after the other, until the faults end. */
 void tool_run(void);
+/* The same, but only give @group the copies that it lacks.  @taken: machines that are to have one */
+void tool_fill(u32 group, u32 taken);
 void tool_share(bool shared);
 void tool_add_client(struct node *n);
 void tool_remove(struct node *n);
@@ -842,6 +855,72 @@ bool pool_is_whole(u32 group);
 void pool_attach_all(u32 group);
 void pool_try(u32 group);
 
+/* ---- image.c: copies of a member's disk ---- */
+
+/**
+ * struct image - the disk of a member at one moment
+ * @of: that member, with the @id and the number of @disks that it had
+ * @machine: the node id of its root
+ * @counts: it is a snapshot, see raftblk_snapshot_counts()
+ * @disk: has only data and bad
+ */
+struct image {
+	struct image *next;
+	struct node *of;
+	u32 id, disks, machine;
+	u64 told_size;
+	bool counts;
+	struct disk disk;
+};
+
+/**
+ * struct shot - the snapshot of one volume
+ * @committed: how many entries were when the command began
+ * @end, @config: the leader's first answer, and its configuration then; zeros until then
+ * @paused: the life in which each member has paused for it, or 0
+ * @made: the command has found that its pauses overlap
+ */
+struct shot {
+	u32 group;
+	u64 nonce;
+	u64 committed;
+	struct raftblk_point end;
+	struct raftblk_config config;
+	struct image *images;
+	u32 paused[SIM_NODES];
+	bool made;
+};
+
+struct image *image_take(struct node *n);
+void image_free(struct image *im);
+/* Set im->counts.  If it does, it must have the volume as of the end of @shot. */
+void image_judge(struct image *im, const struct shot *shot);
+/* Write a founder's disk, as make_founder() does. */
+void image_found(struct image *im, const u32 *machine, u32 nr);
+
+/* ---- snapshot.c: commands that take snapshots; pause.c: what a pause promises ---- */
+
+void snapshots_setup(struct setup *s);
+void snapshots_run(void);
+void snapshots_free(void);
+/* Return false if too few snapshots have counted. */
+bool snapshots_print(const struct counters *sum);
+struct shot *snapshot_find(u32 group, u64 nonce);
+void snapshot_answered(struct node *n, const struct raftblk_change *c);
+
+void pause_reset(void);
+/* The worker of @n has done all that it had to do at @now. */
+void pause_watch(const struct node *n, u64 now);
+/* @committed: how many entries were when @c was asked for */
+void pause_check_answer(const struct node *n, const struct raftblk_change *c, u64 committed);
+/* In a calm run, a write has ended that began at @since. */
+void pause_check_write(u64 since, int status);
+
+/* ---- founders.c: a clone ---- */
+
+/* Replace the volume by a clone of @shot, and use that.  Return false if no image is left. */
+bool founders_run(const struct shot *shot);
+
 /* ---- rights.c: whose writes may land, in all groups of a device ---- */
 
 void rights_reset(void);
@@ -862,6 +941,8 @@ void progress_run(void);
 /* ---- final.c: the end phase ---- */
 
 void final_run(void);
+/* Only let all agree, use @volume unless it is 0, and compare the data areas. */
+void final_briefly(u32 volume);
 /* Is it part of the volume? */
 bool node_counts(const struct node *n);
 /* Such a member leaves by itself, or is about to in a joint configuration. */
@@ -988,6 +1069,7 @@ void node_grow(struct node *n, u64 sectors);
 void grow_start(void);
 void grow_step(struct node *n);
 void grow_reset(void);
+void grow_forget(u32 group);
 u64 grow_size_at(u32 group, u64 index);
 void grow_commit(u32 group, u64 index, const struct raftblk_entry *e);
 void grow_check(const struct node *n);
@@ -995,6 +1077,7 @@ void grow_check(const struct node *n);
 /* ---- upgrade.c: features, modules without them, and sections ---- */
 
 void upgrade_reset(void);
+void upgrade_forget(u32 group);
 bool upgrade_has_hashes(u32 group);
 void upgrade_start(void);
 void upgrade_step(struct node *n);
@@ -1041,6 +1124,7 @@ void keys_check_end(void);
 /* ---- writers.c: who may write ---- */
 
 void writers_reset(void);
+void writers_rewind(u32 group, u64 index);
 void writers_start(void);
 void writers_commit(u32 group, u64 index, const struct raftblk_entry *e);
 void writers_check(const struct node *n, const struct raftblk_writers *t, u64 index);
@@ -1067,6 +1151,9 @@ void order_free(void);
 u64 order_floor(u32 group);
 /* Return the entry of a write, or 0 if it is not committed. */
 u64 order_index(u64 id);
+/* Return the write whose data a sector has after entry @index, or 0 for zeros. */
+u64 order_value(u32 group, u64 sector, u64 index);
+void order_rewind(u32 group, u64 index);
 void order_write(u32 group, u64 id);
 void order_commit(u32 group, const struct raftblk_entry *e, u64 id, u64 index);
 void order_write_done(u64 id, bool zeros);
@@ -1109,6 +1196,7 @@ void oracle_read_done(u32 group, u64 invoked, u64 sector, u32 nsect, const struc
 bool oracle_proposed(u64 id);		/* true if it was before */
 void oracle_commit(u32 group, const struct raftblk_entry *e, u64 id, u64 index);
 const u8 *oracle_model(u32 group);
+void oracle_rewind(u32 group, u64 index);
 
 /* ---- check.c: internal invariants ---- */
 
@@ -1117,6 +1205,12 @@ const u8 *oracle_model(u32 group);
 
 void check_reset(void);
 void check_adopted(const struct raftblk_entry *e, u64 id);
+/* The history of @group ends with entry @index again.  None of its nodes is up. */
+void check_rewind(u32 group, u64 index, const struct raftblk_config *founders);
+/* The disk of @n is going to have the committed entries up to @index. */
+void check_founder(struct node *n, u64 index);
+/* The tool has appended @e to the log of a founder. */
+void check_appended(struct node *n, u64 index, const struct raftblk_entry *e);
 void check_node(struct node *n);
 void check_boot(struct node *n, const struct raftblk_recovered *found);
 void check_down(struct node *n);
@@ -1141,6 +1235,8 @@ u64 check_flush(struct node *n);
 void check_done(struct node *n, const struct raftblk_req *req);
 void check_everything(void);
 u64 check_committed(u32 group);
+/* The step in which the entry was committed, or NEVER. */
+u64 check_committed_when(u32 group, u64 index);
 void check_vmap(const struct node *n, bool exact);
 bool check_was_owner(const struct node *n, u64 token);
 void check_free(void);

@@ -396,3 +396,26 @@ void tool_run(void)
 	}
 	may_be_killed = false;
 }
+
+static void fill(u32 group, u32 taken)
+{
+	struct node *n;
+
+	for_each_member(n, group)
+		if (__builtin_popcount(taken) < sim.set.copies && !(taken & 1U << n->slot) &&
+		    node_counts(root_of(n)) && !machine_of(n)->leaving) {
+			join(n, 0);
+			taken |= 1U << n->slot;
+		}
+}
+
+void tool_fill(u32 group, u32 taken)
+{
+	may_be_killed = true;
+	if (!setjmp(killed)) {
+		fill(group, taken);
+		for (;;)
+			tool_pass(ELECTION);
+	}
+	may_be_killed = false;
+}

@@ -248,12 +248,16 @@ static struct history {
 	} was[1 << 16];
 } history[SIM_GROUPS];
 
+void upgrade_forget(u32 group)
+{
+	memset(&history[group].now, 0, sizeof(history[group].now));
+	history[group].nr = 1;
+}
+
 void upgrade_reset(void)
 {
-	for_each_group(g) {
-		memset(&history[g].now, 0, sizeof(history[g].now));
-		history[g].nr = 1;
-	}
+	for_each_group(g)
+		upgrade_forget(g);
 	nr_logged = 0;
 	keys_reset();
 }

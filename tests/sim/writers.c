@@ -42,13 +42,17 @@ static struct right *right_of(u32 group, u32 id)
 	return &model[group].right[id / RAFTBLK_CLIENT_IDS][id % RAFTBLK_CLIENT_IDS];
 }
 
+static void model_reset(struct model *m)
+{
+	free(m->digests);
+	memset(m, 0, sizeof(*m));
+	m->table.room = RAFTBLK_WRITER_ROWS;
+}
+
 void writers_reset(void)
 {
-	for_each_group(g) {
-		free(model[g].digests);
-		memset(&model[g], 0, sizeof(model[g]));
-		model[g].table.room = RAFTBLK_WRITER_ROWS;
-	}
+	for_each_group(g)
+		model_reset(&model[g]);
 }
 
 u64 writers_shared_since(u32 group)
@@ -116,6 +120,9 @@ static void commit_access(u32 group, u64 index, u32 what, u32 id)
 		     (unsigned long long)index, id);
 	if (what == RAFTBLK_ACCESS_FENCE || what == RAFTBLK_ACCESS_UNFENCE)
 		r->fenced_at = what == RAFTBLK_ACCESS_FENCE ? index : 0;
+	/* Only a clone forgets a machine that is still there. */
+	if (what == RAFTBLK_ACCESS_FORGET && sim.set.founds)
+		r->fenced_at = 0;
 	if (what == RAFTBLK_ACCESS_SHARE || what == RAFTBLK_ACCESS_UNSHARE) {
 		model[group].shared = what == RAFTBLK_ACCESS_SHARE;
 		model[group].shared_at = index;
@@ -167,6 +174,19 @@ void writers_commit(u32 group, u64 index, const struct raftblk_entry *e)
 		assert(m->digests);
 	}
 	m->digests[index] = digest(&m->table);
+}
+
+void writers_rewind(u32 group, u64 index)
+{
+	model_reset(&model[group]);
+	for (u64 i = 1; i <= index; i++) {
+		const struct raftblk_entry *e = check_committed_entry(group, i);
+
+		/* It was judged when it was committed. */
+		if (e->op == RAFTBLK_OP_ACCESS && e->sector >> 32 == RAFTBLK_ACCESS_UNFENCE)
+			right_of(group, e->sector)->unfence_of = right_of(group, e->sector)->fenced_at;
+		writers_commit(group, i, e);
+	}
 }
 
 /* A writer whose right has ended must not see what was written afterwards. */
