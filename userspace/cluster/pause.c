@@ -22,7 +22,7 @@ static const struct reason refused[] = {
 	{ 0, NULL }
 };
 
-/* Who has answered about a pause.  Writers wait meanwhile, so the next question goes there first. */
+/* Who has answered about a pause.  Writers are waiting, so the next question goes there first. */
 static struct leader {
 	u64 nonce;
 	u8 uuid[16];
@@ -129,7 +129,9 @@ int pause_begin(struct nl *nl, const char *group, u64 nonce, u32 takers, struct 
 
 int pause_await(struct nl *nl, const char *group, u64 nonce, u32 machine)
 {
-	struct raftblk_change c = { .pause_op = RAFTBLK_PAUSE_AWAIT, .nonce = nonce, .to = machine };
+	struct raftblk_change c = {
+		.pause_op = RAFTBLK_PAUSE_AWAIT, .nonce = nonce, .to = machine,
+	};
 
 	return ask_within(nl, group, &c, ANSWER_MS);
 }

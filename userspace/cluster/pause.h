@@ -4,7 +4,8 @@
  * lasts 2.5 s at most.  See "The pause" in Documentation/internals/protocol.md.
  *
  * @group is "POOL/UUID".  @nonce names the pause; it is random, and not 0.  @machine is a node id
- * in the root.  All functions return 0, or -errno with nl->error set.  -ESTALE: the pause has ended.
+ * in the root.  All functions return 0, or -errno with nl->error set.
+ * -ESTALE: the pause has ended.
  */
 #ifndef RAFTBLK_TOOL_PAUSE_H
 #define RAFTBLK_TOOL_PAUSE_H

@@ -88,8 +88,8 @@ struct raftblk_asker {
  * - UPGRADE ends when the features are on, at once if they were on before.
  * - CLIENT may be repeated.  A removal ends when the client can no longer write in this group.
  * - SHARDS is for a root.  The one who asks has made all shards large enough.
- * - PAUSE may be repeated.  BEGIN ends when the log stands still, and all of it is committed.  AWAIT
- *   ends when the voter on machine @to has stored all of it.  DONE only takes a note.
+ * - PAUSE may be repeated.  BEGIN ends when the log stands still, and all of it is committed.
+ *   AWAIT ends when the voter on machine @to has stored all of it.  DONE only takes a note.
  * - A client may only ask for its own ATTACH and LOCK, and to FENCE itself.
  * - LOCK may be repeated.  If a take or a confirmation ends with 0, the lock is not freed before
  *   params.lock_ns have passed since it was asked for, except by a release.  A confirmation adds

@@ -72,7 +72,8 @@ enum raftblk_pause_op {
  * @kind: enum raftblk_change_kind
  * @part: for SET: enum raftblk_set_role; for RESIZE: 1 if the new space already holds zeros; for
  *	TUNE: RAFTBLK_TUNE_* flags; for ELECTION: 1 for Paxos; for SHARE: 1 for shared; for CACHE:
- *	1 for writeback; for FENCE: 1 to spare a machine that writes; for PAUSE: enum raftblk_pause_op
+ *	1 for writeback; for FENCE: 1 to spare a machine that writes;
+ *	for PAUSE: enum raftblk_pause_op
  * @family, @port, @addr: for SET: new address of the member, or all 0 to keep the present one.  For
  *	TUNE: @family is 1 if a majority has to confirm each read, else 0
  * @to: node id of the member to change; 0 for RESIZE, UPGRADE, ELECTION and SHARDS.  For SHARE
