@@ -81,6 +81,7 @@ int main(int argc, char **argv)
 	test_raid(argv[1]);
 	test_grown();
 	test_layout();
+	test_founder();
 	test_token();
 	test_address();
 	test_size();

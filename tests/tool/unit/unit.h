@@ -12,6 +12,9 @@ void check(bool good, const char *what);
 void test_raid(const char *path);
 void test_grown(void);
 
+/* founder.c */
+void test_founder(void);
+
 /* layout.c */
 void test_layout(void);
 
