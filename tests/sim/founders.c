@@ -14,7 +14,8 @@ static bool may_found(const struct image *im)
 {
 	const struct node *root = root_of(im->of);
 
-	return im->counts && root->id == im->machine && node_counts(root) && !machine_of(root)->leaving;
+	return im->counts && root->id == im->machine && node_counts(root) &&
+	       !machine_of(root)->leaving;
 }
 
 /* Return their slots as bits. */
@@ -60,7 +61,7 @@ static bool has_begun(const struct node *n)
 	return !memcmp(n->super.uuid, sim.uuid[n->group], sizeof(n->super.uuid));
 }
 
-/* Each machine looks after its founder when it gets round to it, and again after a restart. */
+/* Each machine looks after its founder when it gets round to it, and again when that is down. */
 static void tend(struct event *ev)
 {
 	struct image *im = ev->arg;
@@ -69,6 +70,8 @@ static void tend(struct event *ev)
 	if (sim.final)
 		return;
 	sim_post(rnd_range(1, ELECTION), tend, NULL, im);
+	if (!sim.healing && chance(60))
+		node_power_cut(n);
 	if (n->up || !node_is_at_work(root_of(n)))
 		return;
 	if (!has_begun(n))

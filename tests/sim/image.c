@@ -26,7 +26,9 @@ struct image *image_take(struct node *n)
 	*im = (struct image){
 		.of = n, .id = n->id, .disks = n->disks, .machine = root_of(n)->id,
 		.told_size = n->told_size,
-		.disk = { .sectors = sectors, .data = malloc(sectors * SECTOR), .bad = malloc(sectors) },
+		.disk.sectors = sectors,
+		.disk.data = malloc(sectors * SECTOR),
+		.disk.bad = malloc(sectors),
 	};
 	assert(im->disk.data && im->disk.bad);
 	memcpy(im->disk.data, chance(700) ? n->disk.data : n->disk.stable, sectors * SECTOR);
@@ -150,7 +152,7 @@ void image_judge(struct image *im, const struct shot *shot)
 
 	im->counts = image_read(im) && raftblk_snapshot_counts(&found.facts, shot->end);
 	im->counts ? COUNT(images_counted) : COUNT(images_refused);
-	trace("node %u/%u: its image %s", shot->group, im->id, im->counts ? "counts" : "does not count");
+	trace("node %u/%u: its image %s", shot->group, im->id, im->counts ? "counts" : "is void");
 	if (!im->counts)
 		return;
 	check_data(im, shot);
@@ -175,8 +177,8 @@ static void identity_write(struct node *n)
 		disk_format(&n->disk, RAFTBLK_VOTE_SECTOR(vote), buf, RAFTBLK_VOTE_BYTES);
 		raftblk_ckpt_encode(&found.ckpt, found.super.uuid, buf);
 		disk_format(&n->disk, RAFTBLK_CKPT_SECTOR(ckpt), buf, sizeof(buf));
-		disk_format(&n->disk, RAFTBLK_SECTIONS_SECTOR(ckpt), found.ckpt.applied.sections.list,
-			    raftblk_ckpt_list_bytes(&found.ckpt));
+		disk_format(&n->disk, RAFTBLK_SECTIONS_SECTOR(ckpt),
+			    found.ckpt.applied.sections.list, raftblk_ckpt_list_bytes(&found.ckpt));
 		raftblk_super_encode(&found.super, buf);
 		disk_format(&n->disk, RAFTBLK_SUPER_SECTOR(i), buf, sizeof(buf));
 	}
@@ -193,7 +195,8 @@ static void appended_write(struct node *n)
 		memset(header, 0, sizeof(header));
 		raftblk_log_encode(log, w, header);
 		for (u32 i = 0; i < w->header_bytes / SECTOR; i++)
-			disk_format(&n->disk, found.super.ring_start + raftblk_log_sector(log, w->pos + i),
+			disk_format(&n->disk,
+				    found.super.ring_start + raftblk_log_sector(log, w->pos + i),
 				    header + i * SECTOR, SECTOR);
 		raftblk_log_written(log, w->id);
 	}
@@ -230,6 +233,11 @@ void image_found(struct image *im, const u32 *machine, u32 nr)
 	disk_flush_now(&n->disk);
 	disk_format(&n->disk, 0, im->disk.data, im->disk.sectors * SECTOR);
 	memcpy(n->disk.bad, im->disk.bad, im->disk.sectors);
+	/* The member may have stood for election before its disk was copied. */
+	if (chance(200)) {
+		found.vote.term += rnd_range(1, 3);
+		found.vote.voted_for = im->id;
+	}
 	identity_write(n);
 	forget_writers(n);
 }

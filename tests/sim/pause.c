@@ -29,7 +29,8 @@ static void begins(const struct node *n, struct watched *w, u64 now)
 {
 	struct shot *shot = snapshot_find(n->group, n->rep.pause.nonce);
 
-	trace("node %u/%u: pauses its log at %llu", n->group, n->id, (unsigned long long)n->rep.log.last);
+	trace("node %u/%u: pauses its log at %llu", n->group, n->id,
+	      (unsigned long long)n->rep.log.last);
 	COUNT(log_pauses);
 	if (w->ended_at && now < w->ended_at + ELECTION)
 		sim_fail("node %u: pauses again, and the writers have had no time", n->id);
@@ -90,6 +91,8 @@ static void check_awaited(const struct node *n, u32 machine)
 
 void pause_check_answer(const struct node *n, const struct raftblk_change *c, u64 committed)
 {
+	if (!c->status && c->asker.kind == RAFTBLK_ASKER_CLIENT)
+		sim_fail("node %u: lets a client ask about a pause", n->id);
 	if (!c->status && c->pause_op == RAFTBLK_PAUSE_BEGIN)
 		check_begun(n, c->end, committed);
 	if (!c->status && c->pause_op == RAFTBLK_PAUSE_AWAIT && n->rep.raft.lead.paused)

@@ -127,16 +127,16 @@ u32 pairs_print(const struct counters *sum);
 	X(attaches) X(requests_to_copies) X(requests_of_bare) X(requests_shut_out) X(pool_wakes) \
 	X(lasting_cuts) X(deep_queues) X(lock_storms) X(vain_opens) \
 	X(log_pauses) X(log_pauses_quiet) X(log_pauses_expired) X(calm_writes_paused) \
-	X(snapshots_asked) X(snapshots_made) X(snapshots_of_two) X(images_counted) X(images_refused) \
-	X(clones_of_one) X(clones_of_two) X(clones_of_three) \
+	X(snapshots_asked) X(snapshots_made) X(snapshots_of_two) X(images_counted) \
+	X(images_refused) X(clones_of_one) X(clones_of_two) X(clones_of_three) \
 	X(behind) X(lost_sectors) X(seeds) X(steps) X(virtual_seconds)
 
 /* Counters that may stay at 0 over any number of seeds.  Most need --pool or --snapshots. */
 #define SIM_COUNTERS_OPTIONAL \
 	"map_vague attaches requests_to_copies requests_of_bare requests_shut_out pool_wakes " \
 	"log_pauses log_pauses_quiet log_pauses_expired calm_writes_paused snapshots_asked " \
-	"snapshots_made snapshots_of_two images_counted images_refused clones_of_one clones_of_two " \
-	"clones_of_three"
+	"snapshots_made snapshots_of_two images_counted images_refused clones_of_one " \
+	"clones_of_two clones_of_three"
 
 struct counters {
 #define X(name) u64 name;
@@ -220,6 +220,7 @@ struct setup {
 	bool locks;		/* processes on the machines compete for locks */
 	bool caches;		/* the volume has cache=writeback most of the time */
 	bool calm;		/* nothing goes wrong, except that snapshots take long */
+	bool straggles;		/* a copy falls behind the log at once */
 	bool founds;		/* a clone takes the place of a volume */
 	enum election election;
 	bool slow_votes;	/* writes of term and vote are overtaken by later ones */
@@ -814,7 +815,7 @@ void tool_step(u64 since, const char *what);
 void tool_create(void);
 /* Make one change after the other, until the faults end. */
 void tool_run(void);
-/* The same, but only give @group the copies that it lacks.  @taken: machines that are to have one */
+/* The same, but only give @group the copies that it lacks.  @taken: slots of the founders */
 void tool_fill(u32 group, u32 taken);
 void tool_share(bool shared);
 void tool_add_client(struct node *n);

@@ -55,13 +55,17 @@ static u64 some_delay(void)
 
 static void ask_at(struct node *n, const struct question *q)
 {
-	struct raftblk_change c = CHANGE(PAUSE, .pause_op = q->op, .nonce = q->shot->nonce, .to = q->to);
+	struct raftblk_change c = CHANGE(PAUSE, .pause_op = q->op, .nonce = q->shot->nonce,
+					 .to = q->to);
 	struct raftblk_wire_change wire;
 
 	raftblk_change_encode(&c, &wire);
 	if (raftblk_change_decode(&c, &wire, sizeof(wire)))
 		sim_fail("a question about a pause is not valid");
 	sim.count->log_pauses_quiet += n->rep.raft.quiet.on;
+	if (q->stray && sim.set.clients && chance(500))
+		c.asker = (struct raftblk_asker){ .kind = RAFTBLK_ASKER_CLIENT,
+						  .client = node[sim.set.nodes].id };
 	q->stray ? ask_change(n, c) : ask_for_snapshot(n, c);
 	node_run(n);
 }
@@ -86,7 +90,8 @@ static void question_drop(struct event *ev)
 static void question_arrives(struct event *ev)
 {
 	struct question q = *(struct question *)ev->arg;
-	struct node *n = (chance(950) ? leader_of(q.shot->group) : NULL) ?: random_member(q.shot->group);
+	u32 group = q.shot->group;
+	struct node *n = (chance(950) ? leader_of(group) : NULL) ?: random_member(group);
 
 	free(ev->arg);
 	if (!may_begin)
@@ -111,7 +116,8 @@ static void ask_later(u64 delay, struct shot *shot, enum raftblk_pause_op op, u3
 	post(delay, question_arrives, (struct question){ shot, op, to, false });
 	/* The tool has given up a connection, whose question still arrives. */
 	if (chance(30))
-		post(delay + rnd(6 * ELECTION), question_arrives, (struct question){ shot, op, to, true });
+		post(delay + rnd(6 * ELECTION), question_arrives,
+		     (struct question){ shot, op, to, true });
 }
 
 /* ---- the machines ---- */
@@ -157,7 +163,8 @@ static u32 takers_tell(struct shot *shot)
 		if (chance(50))
 			copy_later(rnd(2 * ELECTION), shot, root_of(n)->id);
 		else
-			ask_later(some_delay(), shot, chance(30) ? RAFTBLK_PAUSE_DONE : RAFTBLK_PAUSE_AWAIT,
+			ask_later(some_delay(), shot,
+				  chance(30) ? RAFTBLK_PAUSE_DONE : RAFTBLK_PAUSE_AWAIT,
 				  root_of(n)->id);
 	}
 	return nr;
@@ -183,21 +190,21 @@ static void check_one_moment(const struct shot *a, const struct shot *b)
 {
 	if (check_committed_when(a->group, a->end.index) >
 	    check_committed_when(b->group, b->end.index + 1))
-		sim_fail("the snapshots of volumes %u and %u are not of one moment", a->group, b->group);
+		sim_fail("the snapshots of two volumes are not of one moment");
 }
 
 static void command_succeeds(struct command *cmd)
 {
 	for (u32 i = 0; i < cmd->nr; i++) {
 		if (cmd->shot[i].end.index < cmd->shot[i].committed)
-			sim_fail("a snapshot lacks entries that were committed before its command began");
+			sim_fail("a snapshot lacks what was committed before its command");
 		check_one_moment(&cmd->shot[i], &cmd->shot[cmd->nr - 1 - i]);
 		cmd->shot[i].made = true;
 	}
 	command_ends(cmd);
 }
 
-/* Besides the machines, somebody copies disks that look as if they had the last entry. */
+/* Besides the machines, somebody copies the disks that a weak check would let pass. */
 static void shot_has_end(struct shot *shot, const struct node *leader, struct raftblk_point end)
 {
 	struct node *n;
@@ -206,10 +213,14 @@ static void shot_has_end(struct shot *shot, const struct node *leader, struct ra
 	shot->config = leader->rep.raft.config;
 	for (struct image *im = shot->images; im; im = im->next)
 		image_judge(im, shot);
-	for_each_member(n, shot->group)
-		if (n->exists && (chance(50) || (n->dur_last == end.index &&
-						 (n->incomplete || n->dur_term[end.index] != end.term))))
+	for_each_member(n, shot->group) {
+		if (!n->exists)
+			continue;
+		if (chance(50) || (n->dur_last == end.index && n->dur_term[end.index] != end.term))
 			shot_add(shot, n);
+		if (n->incomplete)
+			copy_later(rnd(ELECTION / 4), shot, root_of(n)->id);
+	}
 }
 
 static void command_hears(struct shot *shot, const struct node *n, const struct raftblk_change *c)
@@ -308,7 +319,7 @@ static void command_begins(struct event *ev)
 	if (!has_room())
 		return;
 	sim_post(rnd(5 * ELECTION), command_begins, NULL, NULL);
-	if (!sim.set.calm && chance(100))
+	if (!sim.set.calm && chance(150))
 		leader_depose(leader_of(group));
 	command_asks(command_new(group));
 }
@@ -319,11 +330,22 @@ static void setup_calm(struct setup *s)
 {
 	s->calm = true;
 	s->drop = s->duplicate = s->reorder = s->corrupt = s->drift_ppm = s->slow_zeroes = 0;
-	s->fences = s->disks_fail = s->lies = s->lse = s->slow_votes = s->full_logs = s->away = false;
+	s->fences = s->disks_fail = s->lies = s->lse = false;
+	s->slow_votes = s->full_logs = s->away = false;
 	s->steady = true;
 	s->net_max = 100 * USEC;
 	s->net_min = s->net_max / 2;
 	s->disk_max = 200 * USEC;
+}
+
+/* A copy misses more writes than the log holds, and takes its time to catch up. */
+static void setup_straggler(struct setup *s)
+{
+	s->straggles = true;
+	s->run_ns = 10 * s->params.raft.election_ns;
+	s->think = s->params.raft.election_ns / 16;
+	s->max_entries = 64;
+	s->params.rate_min = s->params.rate_max = 64 << 10;
 }
 
 /* Runs are short, and their time goes to heartbeats and requests.  So there are few of both. */
@@ -340,6 +362,8 @@ void snapshots_setup(struct setup *s)
 	s->extent_sectors = min(s->extent_sectors, 64U);
 	if (chance(120))
 		setup_calm(s);
+	else if (s->copies == 3 && chance(80))
+		setup_straggler(s);
 	/* A clone may have the only copy of a block that cannot be read. */
 	s->founds = !s->calm && !s->lse && chance(300);
 }
@@ -399,6 +423,8 @@ void snapshots_run(void)
 	} else {
 		sim.set.run_ns += sim.now;
 		faults_start();
+		if (sim.set.straggles)
+			faults_alone(&node[rnd_range(1, 2)], 4 * ELECTION);
 		tool_run();
 	}
 	may_begin = false;
@@ -426,7 +452,8 @@ bool snapshots_print(const struct counters *sum)
 	bool enough = sum->snapshots_made * 100 >= sum->snapshots_asked * MADE_PERCENT;
 	bool all = true;
 
-#define SHOW(name) (printf("# %-20s %llu\n", #name, (unsigned long long)sum->name), all &= !!sum->name)
+#define SHOW(name) \
+	(printf("# %-20s %llu\n", #name, (unsigned long long)sum->name), all &= !!sum->name)
 	SHOW(snapshots_asked);
 	SHOW(snapshots_made);
 	SHOW(snapshots_of_two);
@@ -442,7 +469,7 @@ bool snapshots_print(const struct counters *sum)
 	if (sum->seeds < 200)
 		return true;
 	if (!enough)
-		printf("# less than %u %% of the commands have made their snapshots\n", MADE_PERCENT);
+		printf("# less than %u %% of the commands have succeeded\n", MADE_PERCENT);
 	if (!all)
 		printf("# one of these has never happened\n");
 	return enough && all;

@@ -183,8 +183,11 @@ void writers_rewind(u32 group, u64 index)
 		const struct raftblk_entry *e = check_committed_entry(group, i);
 
 		/* It was judged when it was committed. */
-		if (e->op == RAFTBLK_OP_ACCESS && e->sector >> 32 == RAFTBLK_ACCESS_UNFENCE)
-			right_of(group, e->sector)->unfence_of = right_of(group, e->sector)->fenced_at;
+		if (e->op == RAFTBLK_OP_ACCESS && e->sector >> 32 == RAFTBLK_ACCESS_UNFENCE) {
+			struct right *r = right_of(group, (u32)e->sector);
+
+			r->unfence_of = r->fenced_at;
+		}
 		writers_commit(group, i, e);
 	}
 }
