@@ -682,6 +682,7 @@ void check_rewind(u32 group, u64 index, const struct raftblk_config *founders)
 	}
 	grow_forget(group);
 	upgrade_forget(group);
+	lock_forget(group);
 	for (i = 1; i <= index; i++) {
 		grow_commit(group, i, check_committed_entry(group, i));
 		upgrade_commit(group, i, check_committed_entry(group, i));

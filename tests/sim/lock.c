@@ -136,6 +136,12 @@ static void answer_arrives(struct event *ev)
 	}
 }
 
+/* A clone is another volume.  Its tokens go on from its snapshot. */
+void lock_forget(u32 group)
+{
+	memset(newest_token[group], 0, sizeof(newest_token[group]));
+}
+
 /* ---- scripts that take and release locks all the time ---- */
 
 static struct raftblk_change script[4];

@@ -1166,6 +1166,7 @@ u64 order_read_done(u32 group, u64 invoked, u64 floor, u64 sector, u32 nsect, co
 /* ---- lock.c: processes that compete for locks ---- */
 
 void lock_start(void);
+void lock_forget(u32 group);
 /* Scripts take and release locks at the leader as fast as they can, or cease to. */
 void lock_storm(bool on);
 void lock_answered(struct raftblk_change *c);
