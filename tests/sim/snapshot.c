@@ -332,6 +332,7 @@ static void setup_calm(struct setup *s)
 	s->drop = s->duplicate = s->reorder = s->corrupt = s->drift_ppm = s->slow_zeroes = 0;
 	s->fences = s->disks_fail = s->lies = s->lse = false;
 	s->slow_votes = s->full_logs = s->away = false;
+	s->tcp = true;	/* datagrams overtake each other, and then have to be sent again */
 	s->steady = true;
 	s->net_max = 100 * USEC;
 	s->net_min = s->net_max / 2;
