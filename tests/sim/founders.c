@@ -38,10 +38,12 @@ static u32 founders_choose(const struct shot *shot)
 static void group_replace(const struct shot *shot)
 {
 	struct raftblk_config founders = { .nr = nr, .next_id = shot->config.next_id };
+	struct node *root;
 
-	for_each_peer(n, shot->group)
-		if (n->life)
-			n->is_client ? node_power_cut(n) : node_wipe(n);
+	for_each_machine(root)
+		node_power_cut(initiator_at(shot->group, root->slot));
+	for_each_node(root)
+		node_wipe(member_at(shot->group, root->slot));
 	sim.uuid[shot->group][0] ^= 0xff;
 	for (u32 i = 0; i < nr; i++)
 		founders.member[i].id = founder[i]->id;

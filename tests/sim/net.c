@@ -158,8 +158,7 @@ static void link_has_room(struct link *l)
 
 static bool packet_is_for(const struct packet *p, const struct node *to)
 {
-	if (memcmp(p->uuid, to->super.uuid, 16) || refuses(to, p->from_id, p->from_disk) ||
-	    refuses(to, p->to_id, p->to_disk))
+	if (refuses(to, p->from_id, p->from_disk) || refuses(to, p->to_id, p->to_disk))
 		return false;
 	/* a member that does not know the id counts nothing from it */
 	if (blank_is_ghost(p->from_id) && p->link->from->impostor &&
@@ -209,7 +208,7 @@ static void packet_arrive(struct event *ev)
 	struct packet *p = ev->arg;
 	struct link *l = p->link;
 
-	if (is_tcp(l) && p->epoch != l->epoch) {
+	if ((is_tcp(l) && p->epoch != l->epoch) || memcmp(p->uuid, sim.uuid[l->to->group], 16)) {
 		packet_free(p);
 		return;
 	}
