@@ -24,6 +24,7 @@ struct packet {
 	struct link *link;
 	u32 from_id;
 	u32 to_id;
+	u8 uuid[16];		/* a clone has the same members, and another UUID */
 	u8 from_disk[16];	/* incarnations of both ends */
 	u8 to_disk[16];
 	u32 to_life;
@@ -207,7 +208,7 @@ static void packet_arrive(struct event *ev)
 	struct packet *p = ev->arg;
 	struct link *l = p->link;
 
-	if (is_tcp(l) && p->epoch != l->epoch) {
+	if ((is_tcp(l) && p->epoch != l->epoch) || memcmp(p->uuid, sim.uuid[l->to->group], 16)) {
 		packet_free(p);
 		return;
 	}
@@ -260,6 +261,7 @@ static struct packet *packet_new(struct link *l, const u8 *bytes, u32 len)
 	p->link = l;
 	p->from_id = node_id_for(l->from, l->to);
 	p->to_id = l->to->id;
+	memcpy(p->uuid, sim.uuid[l->from->group], 16);
 	memcpy(p->from_disk, l->from->super.incarnation, 16);
 	memcpy(p->to_disk, l->to->super.incarnation, 16);
 	p->to_life = l->to->life;
