@@ -24,7 +24,7 @@ def run(lab):
     n1.raftblk('create', POOL, '--pool', '--vg', GROUP, '--addr', n1.address, timeout=300)
     n2.raftblk('join', 'n1', '--vg', GROUP, '--addr', n2.address, '--token',
                n1.raftblk('token', POOL).out.strip(), timeout=300)
-    _pool.create(n1, VOLUME, '--size', '16M', '--block-size', '512', '--copies', '1')
+    _pool.create(n1, VOLUME, '--size', '64M', '--block-size', '512', '--copies', '1')
     for node in lab:
         _pool.attach(node, VOLUME)
     there_and_back(lab)
