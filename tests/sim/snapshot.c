@@ -337,6 +337,8 @@ static void setup_calm(struct setup *s)
 	s->net_max = 100 * USEC;
 	s->net_min = s->net_max / 2;
 	s->disk_max = 200 * USEC;
+	/* As in the module, one payload does not start a trim.  Else apply may wait for a pin. */
+	s->params.cache_bytes = 256 << 10;
 }
 
 /* A copy misses more writes than the log holds, and takes its time to catch up. */
