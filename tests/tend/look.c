@@ -10,6 +10,8 @@ void look_at_nodes(struct process *p, bool committed)
 	struct sight *s = p->sight;
 
 	s->knows_who_left = committed;
+	/* On every other machine, a command that is killed stands for one that is stopped. */
+	s->nobody_asks = !self->command.step && self->nr % 2;
 	s->nr_machines = 0;
 	s->nr_clients = 0;
 	for_each_node(n) {

@@ -4,6 +4,7 @@
 #include <stdio.h>
 #include <string.h>
 #include <time.h>
+#include <unistd.h>
 
 #include "../cluster/pause.h"
 #include "../lib/address.h"
@@ -12,6 +13,7 @@
 #include "../lib/random.h"
 #include "../lib/terminal.h"
 #include "../module/pooled.h"
+#include "../pool/presence.h"
 #include "../pool/store.h"
 #include "../shard/lvm_run.h"
 #include "snapshots.h"
@@ -25,6 +27,7 @@
  * struct attempt - the snapshots of one moment
  * @snap: their records, as last read
  * @busy: they could not be entered yet
+ * @presence: tells this machine's tend that they are not abandoned; or -1
  * @setback: why it has failed, if another attempt may succeed; else ""
  */
 struct attempt {
@@ -32,6 +35,7 @@ struct attempt {
 	struct pool_snapshot *snap;
 	u32 nr;
 	bool busy;
+	int presence;
 	char setback[NL_ERROR_MAX + 100];
 };
 
@@ -120,6 +124,13 @@ static int enter_wishes(struct pool *p, void *arg)
 	return EXIT_OK;
 }
 
+static void withdraw(struct attempt *at)
+{
+	if (at->presence >= 0)
+		close(at->presence);
+	at->presence = -1;
+}
+
 static int ask(struct attempt *at)
 {
 	u64 until = now_ms() + TURN_MS;
@@ -130,9 +141,11 @@ static int ask(struct attempt *at)
 
 		renew(at);
 		at->busy = false;
+		at->presence = presence_announce(PRESENCE_SNAPSHOT, p->name);
 		ret = store_change(p, enter_wishes, at);
 		if (!at->busy)
 			return ret ?: follow(at);
+		withdraw(at);
 		if (!told)
 			fprintf(stderr, "%s: waiting for another snapshot\n", p->name);
 		while (!signals_are_pending() && now_ms() < until &&
@@ -318,6 +331,7 @@ int snapshots_take(struct pool *p, struct pool_snapshot *snap, u32 nr)
 			fprintf(stderr, "%s; trying again\n", at.setback);
 		at.setback[0] = 0;
 		ret = attempt(&at);
+		withdraw(&at);
 	} while (ret && at.setback[0] && attempts < ATTEMPTS && !signals_are_pending());
 	if (!ret)
 		for_each_snapshot(taken, &at)

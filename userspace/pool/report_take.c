@@ -75,7 +75,7 @@ static void take(struct report *r, bool thorough)
 	if (thorough && may_ask_lvm(p))
 		thin_refresh(p->thin, p->uuid);
 	r->unread = read_catalog(p);
-	r->tended = presence_test(p->name);
+	r->tended = presence_test(PRESENCE_TEND, p->name);
 }
 
 struct report *report_take(struct nl_volume *root, bool thorough)

@@ -88,6 +88,7 @@ struct sight_snapshot {
  * @self: its node id in the root
  * @now: in ms, by a clock that never goes back
  * @knows_who_left: the lists of machines and clients are committed, and no older than the catalog
+ * @nobody_asks: no command of this machine is taking a snapshot, as of the last read of the catalog
  * @knows_copies: LVM has answered.  Otherwise a copy or snapshot that is not listed may exist.
  *	Never on a client
  */
@@ -99,6 +100,7 @@ struct sight {
 	struct sight_machine machine[RAFTBLK_MAX_MEMBERS];
 	u32 nr_clients;
 	u32 client[RAFTBLK_MAX_CLIENTS];
+	bool nobody_asks;
 	bool knows_copies;
 	struct thin_space space;
 	u32 nr_copies;

@@ -234,6 +234,16 @@ static void note_own(struct pool_snapshot *snap, const struct sight *s)
 		taker_remove(snap, t);
 }
 
+/* Has its command died?  If that is wrong, the command only begins again. */
+static bool is_abandoned(const struct pool_snapshot *snap, const struct sight *s,
+			 const struct memory *m)
+{
+	if (!sight_machine(s, s->self))
+		return false;
+	return !sight_hears(s, snap->asker) || (snap->asker == s->self && s->nobody_asks) ||
+	       memory_moment_is_old(m, snap->moment, s->now);
+}
+
 void snapshots_revise(struct catalog *c, const struct sight *s, const struct memory *m)
 {
 	catalog_for_each(r, c, RECORD_SNAPSHOT) {
@@ -242,9 +252,7 @@ void snapshots_revise(struct catalog *c, const struct sight *s, const struct mem
 		for (u32 i = snap->nr_takers; i--;)
 			if (sight_has_left(s, snap->taker[i].machine))
 				taker_remove(snap, &snap->taker[i]);
-		/* Its command has died.  If not, that only begins again. */
-		if (snap->state < SNAPSHOT_GOOD && sight_machine(s, s->self) &&
-		    (!sight_hears(s, snap->asker) || memory_moment_is_old(m, snap->moment, s->now)))
+		if (snap->state < SNAPSHOT_GOOD && is_abandoned(snap, s, m))
 			snap->state = SNAPSHOT_DELETED;
 		note_own(snap, s);
 		if (snap->state == SNAPSHOT_DELETED && !snap->nr_takers)

@@ -172,6 +172,7 @@ static void do_chores(struct pool *p, const struct catalog *c, bool quiet, struc
 static int revise(struct pool *p, void *arg)
 {
 	(void)arg;
+	p->sight->nobody_asks = !presence_test(PRESENCE_SNAPSHOT, p->name);
 	catalog_revise(p->catalog, p->sight, &memory);
 	return EXIT_OK;
 }
@@ -222,7 +223,7 @@ int pool_tend(struct pool *p)
 
 	if (ret)
 		return ret;
-	presence_announce(p->name);
+	presence_announce(PRESENCE_TEND, p->name);
 	err = nl_subscribe(&events);
 	if (err)
 		ret = fail(EXIT_ERROR, NL_NO_EVENTS, strerror(-err));
