@@ -68,8 +68,8 @@ def await_rest(lab, node):
     """What was entered is finished, or given up, without any command."""
     def rests():
         volumes = (_pool.catalog(node) or {}).get('volumes', [])
-        return [(one['state'], one['good_copies']) for one in volumes] == [('ok', 1)] and any(
-            up['uuid'] == volumes[0]['uuid'] for up in node.status())
+        return (len(volumes) == 1 and volumes[0]['state'] != 'new' and
+                any(up['uuid'] == volumes[0]['uuid'] and up['quorum'] for up in node.status()))
     lab.wait(rests, 300, 'one volume that works', every=2)
 
 
