@@ -471,7 +471,7 @@ static u64 next_life(const struct node *n)
 {
 	u64 life = raftblk_life(node_now(n), rng_next());
 
-	return n->ran - life < 16 << 24 ? raftblk_life_after(n->ran, life) : life;
+	return n->ran[0] - life < 16 << 24 ? raftblk_life_after(n->ran[0], life) : life;
 }
 
 static void client_boot(struct node *n, const struct raftblk_replica_params *params)
@@ -545,7 +545,8 @@ static void boot_one(struct node *n)
 
 	boot_state(n);
 	pool_started(n);
-	n->ran = raftblk_node_contact(ini_of(n)).life;
+	memmove(n->ran + 1, n->ran, sizeof(n->ran) - sizeof(n->ran[0]));
+	n->ran[0] = raftblk_node_contact(ini_of(n)).life;
 	params.features = node_features(n);
 	params.random = rng_key;
 	params.reaches = dial_reaches;

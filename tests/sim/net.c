@@ -176,13 +176,14 @@ static bool is_superseded(const struct node *n, const struct node *to)
 	return n->up && g.known && g.known != n->rep.raft.recall.life && !ini_of(n)->removed;
 }
 
-/* A machine that has restarted resets the connections of its former life. */
+/* A machine that has restarted resets the connections of its former lives. */
 static void notice_restart(struct node *n, const struct node *from)
 {
 	struct raftblk_greeting g = greeting_for(&n->rep.raft, node_now(n), from->id);
 
-	if (g.known && g.known == from->ran)
-		raft_peer_gone(&n->rep.raft, from->id);
+	for (u32 i = 0; g.known && i < ARRAY_SIZE(from->ran); i++)
+		if (g.known == from->ran[i])
+			raft_peer_gone(&n->rep.raft, from->id);
 }
 
 static void link_connected(struct link *l);

@@ -448,7 +448,7 @@ struct node {
 	bool is_client;
 	u32 id;
 	u32 life;
-	u64 ran;		/* raft.recall.life at its last start */
+	u64 ran[8];		/* raft.recall.life before its last starts, the newest first */
 	bool exists;
 	bool super_busy;	/* its superblocks are being changed */
 	bool old;		/* its module has no features */
