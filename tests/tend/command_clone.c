@@ -162,7 +162,7 @@ static void find_old(struct process *p)
 
 	look_at_nodes(p, false);
 	if (!old || snap->state != SNAPSHOT_GOOD ||
-	    !snapshot_can_be_cloned(p->catalog, p->sight, snap)) {
+	    !snapshot_cloners(p->catalog, p->sight, snap)) {
 		process_end(p);
 		return;
 	}

@@ -171,12 +171,13 @@ static int refuse_if_attached(struct pool *p, u32 machine)
 /* Snapshots do not move with the copies. */
 static int refuse_last_snapshot(struct pool *p, u32 machine)
 {
-	const struct pool_snapshot *snap = snapshot_only_on(p->catalog, machine);
+	const struct pool_snapshot *snap = snapshot_only_on(p->catalog, p->sight, machine);
 	char host[ADDRESS_HOST];
 
 	return !snap ? EXIT_OK :
-	       fail(EXIT_ERROR, "only %s has the snapshot %s/%s@%s. If you need its data, run 'raftblk "
-		    "create --from' first. Then run 'raftblk snapshot delete %s/%s@%s'", pool_host(p, machine, host),
+	       fail(EXIT_ERROR, "%s has the snapshot %s/%s@%s, and no other machine that answers does. "
+		    "If you need its data, run 'raftblk create --from' first. Then run 'raftblk snapshot "
+		    "delete %s/%s@%s'", pool_host(p, machine, host),
 		    p->name, snap->volume, snap->name, p->name, snap->volume, snap->name);
 }
 

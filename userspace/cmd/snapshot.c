@@ -301,7 +301,7 @@ static int rollback_in(struct pool *p, const char *volume, const struct args *a,
 
 	(void)volume, (void)arg;
 	return pool_check_member(p) ?: snapshot_find(p, a->pos[1], &snap) ?:
-	       snapshot_rollback(p, &snap);
+	       snapshot_rollback(p, &snap, a->opt[OPT_FORCE]);
 }
 
 /* ---- the verb ---- */
@@ -315,7 +315,7 @@ static const struct action {
 	{ "create", "POOL/NAME@SNAP... [--keep N]", MOMENT_VOLUMES, create_in },
 	{ "list", "POOL[/NAME] [--json]", 1, list_in },
 	{ "delete", "POOL/NAME@SNAP...", MOMENT_VOLUMES, delete_in },
-	{ "rollback", "POOL/NAME@SNAP", 1, rollback_in },
+	{ "rollback", "POOL/NAME@SNAP [--force]", 1, rollback_in },
 };
 
 static int run_action(const struct args *a, const struct action *action)
@@ -325,6 +325,7 @@ static int run_action(const struct args *a, const struct action *action)
 
 	if (a->nr_pos < 2 || a->nr_pos > 1 + action->most ||
 	    (a->opt[OPT_KEEP] && action->run != create_in) ||
+	    (a->opt[OPT_FORCE] && action->run != rollback_in) ||
 	    (a->opt[OPT_JSON] && action->run != list_in))
 		return fail(EXIT_USAGE, "usage: raftblk snapshot %s %s", action->name, action->args);
 	if (action->run == list_in)
@@ -343,6 +344,7 @@ static int run_snapshot(const struct args *a)
 
 static const struct opt snapshot_opts[] = {
 	{ OPT_KEEP, "keep", "N", "add the time to the name, and keep only the newest N of that name", false },
+	{ OPT_FORCE, "force", NULL, "roll back even if the volume has fewer copies afterwards", false },
 	OPT_DEF_JSON,
 	OPT_END
 };
@@ -359,13 +361,16 @@ const struct verb snapshot_verb = {
 	"rollback POOL/NAME@SNAP     give the volume the content of the snapshot\n"
 	"\n"
 	"A snapshot has what a power cut would leave. The volume may be in use; its writes\n"
-	"wait for less than 3 s. 'raftblk create POOL/NEW --from POOL/NAME@SNAP' makes a\n"
-	"volume from it. Snapshots stay on their machines: a copy that is rebuilt has none.\n"
+	"wait for less than 3 s, unless the disks of most copies hang. 'raftblk create\n"
+	"POOL/NEW --from POOL/NAME@SNAP' makes a volume from it. Snapshots stay on their\n"
+	"machines: a copy that is rebuilt has none.\n"
 	"\n"
 	"For a rollback, no machine may have the volume open. Its present state is kept as the\n"
-	"snapshot before-rollback-TIME. If the command is interrupted, run it again.\n"
+	"snapshot before-rollback-TIME. Then its mounts and its service start again, unless\n"
+	"the service is paused. If the command is interrupted, run it again.\n"
 	"\n"
-	"The unit raftblk-snapshot@POOL-NAME.timer takes one each hour, and keeps 24.\n"
+	"The unit raftblk-snapshot@$(systemd-escape POOL/NAME).timer takes one each hour, and\n"
+	"keeps 24.\n"
 	"\n"
 	"Example: raftblk snapshot create tank/db@monday tank/wal@monday",
 };

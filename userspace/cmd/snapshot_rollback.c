@@ -125,8 +125,11 @@ static int keep_old(struct return_to *r)
 static int enter_rollback(struct pool *p, void *arg)
 {
 	struct return_to *r = arg;
-	int err = order_rollback(p->catalog, p->sight, &r->order);
+	int err;
 
+	if (signals_are_pending() && !r->entered)
+		return fail(EXIT_ERROR, "interrupted; %s/%s is not rolled back", p->name, r->old.name);
+	err = order_rollback(p->catalog, p->sight, &r->order);
 	r->entered = !err;
 	if (err == -ESTALE)
 		return refuse_changed(r);
@@ -143,7 +146,10 @@ static int replace(struct return_to *r)
 	signals_defer(&before);
 	ret = (r->old.state == VOLUME_READY ? keep_old(r) : EXIT_OK) ?:
 	      store_change(r->p, enter_rollback, r);
-	if (ret && r->entered)
+	if (!ret)
+		fprintf(stderr, "%s/%s has the snapshot's content from now on; waiting for its machines\n",
+			r->p->name, r->old.name);
+	else if (r->entered)
 		fail(0, "it is not known whether %s/%s is rolled back, so its users stay fenced; run this "
 		     "command again", r->p->name, r->old.name);
 	for (u32 i = 0; ret && !r->entered && i < r->old.nr_users; i++)
@@ -202,15 +208,31 @@ static int await_new(const struct return_to *r, const struct pool_snapshot *snap
 	return EXIT_OK;
 }
 
-int snapshot_rollback(struct pool *p, const struct pool_snapshot *snap)
+/* The other machines free their copies, and need room and time for whole new ones. */
+static int check_copies(const struct return_to *r, const struct pool_snapshot *snap, bool force)
+{
+	const struct pool *p = r->p;
+	u32 nr = snapshot_cloners(p->catalog, p->sight, snap);
+
+	if (!nr)
+		return snapshot_refuse_clone(p, snap->uuid);
+	if (nr >= r->old.copies || force)
+		return EXIT_OK;
+	fail(0, "%s/%s would have only %u of its %u copies, because no more machines have the snapshot and "
+	     "can use it now. The others would have to be copied in full, if there is room. --force goes "
+	     "on all the same", p->name, snap->volume, nr, r->old.copies);
+	snapshot_for_each_taker(t, snap)
+		pool_tell_why(p, t->machine, snapshot_unfit(p->sight, p->catalog, t->machine));
+	return EXIT_ERROR;
+}
+
+int snapshot_rollback(struct pool *p, const struct pool_snapshot *snap, bool force)
 {
 	struct return_to r = { .p = p };
-	int ret = pool_find_volume(p, snap->volume, &r.old);
+	int ret = pool_find_volume(p, snap->volume, &r.old) ?: check_copies(&r, snap, force);
 
 	if (ret)
 		return ret;
-	if (!snapshot_can_be_cloned(p->catalog, p->sight, snap))
-		return snapshot_refuse_clone(p, snap->uuid);
 	random_uuid(r.order.uuid);
 	memcpy(r.order.from, snap->uuid, sizeof(r.order.from));
 	memcpy(r.order.replaces, r.old.uuid, sizeof(r.order.replaces));

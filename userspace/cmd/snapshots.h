@@ -25,7 +25,7 @@ void snapshots_await_freed(struct pool *p);
  */
 int snapshots_take(struct pool *p, struct pool_snapshot *snap, u32 nr);
 
-/* snapshot_rollback.c */
-int snapshot_rollback(struct pool *p, const struct pool_snapshot *snap);
+/* snapshot_rollback.c.  @force: even if the volume has fewer copies afterwards */
+int snapshot_rollback(struct pool *p, const struct pool_snapshot *snap, bool force);
 
 #endif /* RAFTBLK_TOOL_SNAPSHOTS_H */

@@ -60,13 +60,14 @@ static bool may_clone(const struct catalog *c, const struct sight *s, const stru
 	return t->take == TAKE_HAS && !snapshot_unfit(s, c, t->machine);
 }
 
-bool snapshot_can_be_cloned(const struct catalog *c, const struct sight *s,
-			    const struct pool_snapshot *snap)
+u32 snapshot_cloners(const struct catalog *c, const struct sight *s,
+		     const struct pool_snapshot *snap)
 {
+	u32 nr = 0;
+
 	snapshot_for_each_taker(t, snap)
-		if (may_clone(c, s, t))
-			return true;
-	return false;
+		nr += may_clone(c, s, t);
+	return nr;
 }
 
 /* This machine comes first, and those that are drained last. */

@@ -58,9 +58,9 @@ int order_rollback(struct catalog *c, const struct sight *s, const struct rollba
  */
 int order_drafted(struct catalog *c, const u8 *uuid, u32 machine);
 
-/* Could a volume be made from this snapshot now? */
-bool snapshot_can_be_cloned(const struct catalog *c, const struct sight *s,
-			    const struct pool_snapshot *snap);
+/* How many machines could make a copy from this snapshot now? */
+u32 snapshot_cloners(const struct catalog *c, const struct sight *s,
+		     const struct pool_snapshot *snap);
 
 /* -ENOENT: it is deleted; -EAGAIN: it is not ready; -ENOSPC: it has too many users */
 int order_attach(struct catalog *c, const u8 *uuid, u32 user);

@@ -60,13 +60,24 @@ u32 snapshot_count(const struct pool_snapshot *snap, enum take take)
 	return nr;
 }
 
-const struct pool_snapshot *snapshot_only_on(const struct catalog *c, u32 machine)
+/* A machine that is away may be dead, so it is no substitute for one that answers. */
+static bool has_substitute(const struct pool_snapshot *snap, const struct sight *s, u32 machine)
+{
+	snapshot_for_each_taker(t, snap)
+		if (t->machine != machine && t->take == TAKE_HAS &&
+		    (sight_hears(s, t->machine) || !sight_hears(s, machine)))
+			return true;
+	return false;
+}
+
+const struct pool_snapshot *snapshot_only_on(const struct catalog *c, const struct sight *s,
+					     u32 machine)
 {
 	catalog_for_each(r, c, RECORD_SNAPSHOT) {
 		const struct taker *t = snapshot_taker(&r->snapshot, machine);
 
 		if (r->snapshot.state == SNAPSHOT_GOOD && t && t->take == TAKE_HAS &&
-		    snapshot_count(&r->snapshot, TAKE_HAS) == 1)
+		    !has_substitute(&r->snapshot, s, machine))
 			return &r->snapshot;
 	}
 	return NULL;

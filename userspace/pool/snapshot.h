@@ -20,8 +20,9 @@ struct taker *snapshot_taker(const struct pool_snapshot *snap, u32 machine);
 /* One that is being taken.  All such belong to one attempt. */
 const struct pool_snapshot *snapshot_under_way(const struct catalog *c);
 
-/* A good one that no other machine than @machine has. */
-const struct pool_snapshot *snapshot_only_on(const struct catalog *c, u32 machine);
+/* A good one that could be lost with @machine. */
+const struct pool_snapshot *snapshot_only_on(const struct catalog *c, const struct sight *s,
+					     u32 machine);
 
 u32 snapshot_count(const struct pool_snapshot *snap, enum take take);
 

@@ -82,6 +82,7 @@ int main(int argc, char **argv)
 	test_grown();
 	test_layout();
 	test_founder();
+	test_snapshot();
 	test_token();
 	test_address();
 	test_size();

@@ -15,6 +15,9 @@ void test_grown(void);
 /* founder.c */
 void test_founder(void);
 
+/* snapshot.c */
+void test_snapshot(void);
+
 /* layout.c */
 void test_layout(void);
 

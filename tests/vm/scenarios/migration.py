@@ -113,7 +113,8 @@ class Guest:
         numbers = self.confirmed()
         expect('sectors that were confirmed twice', len(numbers) - len(set(numbers)), 0)
         last = max(numbers)
-        disk = node.run(f'dd if={DEVICE} iflag=direct bs=1M count={last // 2048 + 1}').raw
+        disk = node.run(f'dd if=/dev/raftblk/{VOLUME} iflag=direct bs=1M '
+                        f'count={last // 2048 + 1}').raw
         expect('confirmed sectors that are missing',
                [n for n in range(1, last + 1)
                 if disk[512 * n:512 * (n + 1)] != struct.pack('<H', n) * 256], [])

@@ -134,7 +134,8 @@ def roll_back_without(lab, oracle, moment):
     writer.died()
     lab.wait(lambda: 'n3 has been away' in n1.raftblk('status', POOL, check=False).out, 120,
              'the pool to miss n3', every=2)
-    snapshot(n1, 'rollback', 'wal@two')
+    refused(n1, f'snapshot rollback {POOL}/wal@two', 'only 2 of its 3 copies')
+    snapshot(n1, 'rollback', 'wal@two', '--force')
     holds(n1, 'wal', moment)
     before, = (name for name in listed(n1) if 'before-rollback' in name)
     clone_holds(n1, before, oracle)
