@@ -14,7 +14,8 @@ LAB = {'nodes': 1, 'disk': '1G', 'systemd': [1], 'slow': 4, 'mem': 512,
 TIMEOUT = 1800
 LONG = True
 
-AS_POSTGRES = 'cd / && setpriv --reuid=postgres --regid=postgres --clear-groups '
+AS_POSTGRES = ('cd / && PATH=$PATH:/usr/lib/postgresql/15/bin '
+               'setpriv --reuid=postgres --regid=postgres --clear-groups ')
 START = 'pg_ctl -w -t 600 -D /db/data -l /tmp/postgres.log -o "-c shared_buffers=16MB" start'
 # psql prints each number when its transaction has committed.
 COUNT = '''exec psql -XAtqU postgres <<END
