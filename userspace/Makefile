@@ -12,10 +12,11 @@
 #   view     status, health, metrics, top
 #   cluster  bringing a member up, and requests to the leader
 #   shard    volumes with shards: logical volumes, and where the copies go
+#   backup   snapshots of a copy, and chains of qcow2 files
 #   pool     pools: the catalog, thin volumes, and what tend decides and does
 #   cmd      the command line: each verb with its options and its help
 # dist has the other files that are installed, and gen the generators.
-FOLDERS := port lib module disk service view cluster shard pool cmd
+FOLDERS := port lib module disk service view cluster shard backup pool cmd
 
 O ?= $(abspath ../build)
 OUT := $(O)/userspace

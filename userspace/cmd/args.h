@@ -69,6 +69,7 @@ enum opt_id {
 	OPT_FROM,
 	OPT_KEEP,
 	OPT_UNDRAIN,
+	OPT_FULL,
 	OPT_MAX
 };
 

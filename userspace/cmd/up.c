@@ -287,7 +287,7 @@ static int prepare(struct nl *nl, char path[PATH_MAX], bool force)
 
 	if (!home_read(path, &d))
 		return EXIT_OK;
-	ret = d.self.reused[0] ? EXIT_OK : comeback_prepare(nl, &d.self, path);
+	ret = d.self.reused[0] || home_is_backup(d.rdev) ? EXIT_OK : comeback_prepare(nl, &d.self, path);
 	if (ret || (d.self.log && !home_read(path, &d)))
 		return ret;
 	return home_check(&d, force);
@@ -491,7 +491,9 @@ static void why_spare(struct nl *nl, const struct home_disk *d, char *why, size_
 	struct nl_volume *vol __put = nl ? comeback_volume(nl, &d->self) : NULL;
 	struct copy better;
 
-	if (vol && comeback_is_due(vol, &d->self))
+	if (home_is_backup(d->rdev))
+		snprintf(why, size, "it is the snapshot of a backup");
+	else if (vol && comeback_is_due(vol, &d->self))
 		why[0] = 0;
 	else if (d->self.log)
 		snprintf(why, size, "it has only the log");

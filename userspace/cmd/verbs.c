@@ -27,6 +27,7 @@ const struct verb *const verbs[] = {
 	&set_verb,
 	&transfer_verb,
 	&verify_verb,
+	&backup_verb,
 	&key_verb,
 	&fence_verb,
 	&unfence_verb,

@@ -28,6 +28,7 @@ extern const struct verb set_verb;
 extern const struct verb fence_verb;
 extern const struct verb unfence_verb;
 extern const struct verb verify_verb;
+extern const struct verb backup_verb;
 extern const struct verb service_verb;
 extern const struct verb lock_verb;
 extern const struct verb dump_verb;

@@ -3,6 +3,8 @@
 #ifndef RAFTBLK_DEVICE_H
 #define RAFTBLK_DEVICE_H
 
+#include <sys/types.h>
+
 #include "../../kernel/core/base/port.h"
 
 /**
@@ -84,6 +86,9 @@ void device_lasting_name(const char *path, char *name);
 
 /* Is it a thin logical volume, where discarded or never written blocks read as zeros? */
 bool device_is_thin(const char *path);
+
+/* How full is the pool of this thin logical volume, in data or in metadata?  0: it is none. */
+unsigned int device_thin_pool_percent(dev_t rdev);
 
 /* For a thin logical volume: before @start and from @end on, it is certain to read as zeros. */
 void device_thin_used(const struct device *dev, u64 *start, u64 *end);

@@ -160,6 +160,9 @@ static int check_disk(const struct home_disk *d, bool force)
 {
 	char text[FIRST_TEXT];
 
+	if (home_is_backup(d->rdev))
+		return fail(EXIT_ERROR, "%s is the snapshot of a backup, and never comes up. If no backup "
+			    "runs, remove it with 'lvremove'", d->path);
 	if (d->self.reused[0] && !force)
 		return refuse_reused(d->path, &d->self);
 	if (d->self.first)

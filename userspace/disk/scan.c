@@ -2,10 +2,12 @@
 #include <dirent.h>
 #include <errno.h>
 #include <fcntl.h>
+#include <fnmatch.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/stat.h>
+#include <sys/sysmacros.h>
 #include <unistd.h>
 
 #include "../lib/file.h"
@@ -28,6 +30,16 @@ bool home_in_use(const char *path)
 		return errno == EBUSY;
 	close(fd);
 	return false;
+}
+
+/* The device mapper calls it GROUP-NAME, and doubles each dash within these. */
+bool home_is_backup(dev_t rdev)
+{
+	char path[64], name[256];
+
+	snprintf(path, sizeof(path), "/sys/dev/block/%u:%u/dm/name", major(rdev), minor(rdev));
+	read_first_line(path, name, sizeof(name));
+	return !fnmatch("*[!-]-" BACKUP_LV_PREFIX "????????", name, 0);
 }
 
 /*
@@ -177,7 +189,7 @@ static bool look_at(const char *name, const char *path, const void *search, void
 	struct copy *c = result;
 	struct stat st;
 
-	if (stat(path, &st) || st.st_rdev == q->rdev)
+	if (stat(path, &st) || st.st_rdev == q->rdev || home_is_backup(st.st_rdev))
 		return false;
 	/* The log may have been put on a kind of device that is left out otherwise. */
 	if (!is_candidate(name) && (!q->s || q->self || !same_device(q->s->other_path, st.st_rdev)))

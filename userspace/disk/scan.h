@@ -14,6 +14,12 @@
  */
 bool home_in_use(const char *path);
 
+/* 'raftblk backup' names its snapshots so, with 8 hex digits.  Also in 60-raftblk.rules */
+#define BACKUP_LV_PREFIX	"raftblk_backup_"
+
+/* Is it such a snapshot?  That holds a member, but must never come up. */
+bool home_is_backup(dev_t rdev);
+
 /**
  * struct copy - a device that holds a member
  * @name, @uuid: of its volume

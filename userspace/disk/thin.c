@@ -9,6 +9,7 @@
 #include <sys/sysmacros.h>
 #include <unistd.h>
 
+#include "../lib/terminal.h"
 #include "device.h"
 
 struct dm_answer {
@@ -83,6 +84,21 @@ bool device_is_thin(const char *path)
 	struct thin t;
 
 	return thin_find(path, &t);
+}
+
+/* The status of a pool has the used and all blocks of its metadata, and then those of its data. */
+unsigned int device_thin_pool_percent(dev_t rdev)
+{
+	unsigned long long used[2], all[2];
+	unsigned int major, minor;
+	struct dm_answer a;
+
+	if (!dm_is(rdev, "thin", DM_STATUS_TABLE_FLAG, &a) ||
+	    sscanf(a.text, "%u:%u", &major, &minor) != 2 ||
+	    !dm_is(makedev(major, minor), "thin-pool", DM_NOFLUSH_FLAG, &a) ||
+	    sscanf(a.text, "%*u %llu/%llu %llu/%llu", &used[0], &all[0], &used[1], &all[1]) != 4)
+		return 0;
+	return max(percent_of(used[0], all[0]), percent_of(used[1], all[1]));
 }
 
 /* The status has the number of sectors that have a block, and the last of them. */

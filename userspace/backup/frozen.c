@@ -1,0 +1,38 @@
+// SPDX-License-Identifier: GPL-2.0
+#include <fcntl.h>
+
+#include "../disk/remains.h"
+#include "frozen.h"
+#include "rules.h"
+
+int frozen_open(struct frozen *f, const char *path)
+{
+	f->find = (struct find){ .path = path, .in_part = true };
+	return device_open(&f->dev, path, false) ?: read_disk(&f->dev, false, &f->find);
+}
+
+void frozen_close(struct frozen *f)
+{
+	remains_free(f->find.remains);
+	explicit_bzero(&f->find, sizeof(f->find));
+	device_close(&f->dev);
+}
+
+const char *frozen_flaw(const struct frozen *f)
+{
+	if (find_is_damaged(&f->find))
+		return "has damaged metadata";
+	return rules_flaw(&f->find.ckpt, f->find.proof);
+}
+
+bool frozen_is_intact(const char *path)
+{
+	_Alignas(RAFTBLK_META_BYTES) u8 buf[RAFTBLK_META_BYTES];
+	struct device dev = { .path = path, .fd = open(path, O_RDONLY | O_DIRECT | O_CLOEXEC) };
+	bool intact = !device_read_meta(&dev, RAFTBLK_CKPT_SECTOR(0), buf) ||
+		      !device_read_meta(&dev, RAFTBLK_CKPT_SECTOR(1), buf);
+
+	explicit_bzero(buf, sizeof(buf));
+	device_close(&dev);
+	return intact;
+}

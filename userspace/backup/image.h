@@ -1,0 +1,21 @@
+/* SPDX-License-Identifier: GPL-2.0 */
+/* Writing the volume that a frozen copy has as a qcow2 file. */
+#ifndef RAFTBLK_TOOL_BACKUP_IMAGE_H
+#define RAFTBLK_TOOL_BACKUP_IMAGE_H
+
+#include "frozen.h"
+#include "qcow2.h"
+
+/* An earlier backup that the next one may build on.  @file: its name; "": there is none */
+struct base {
+	char file[BACKING_NAME];
+	struct label label;
+};
+
+/*
+ * Write the changes since @base.  If that is not possible, say why, and write everything.
+ * @name: of the volume.  Return EXIT_OK or an exit code; after an error, the end mark is missing.
+ */
+int image_write(struct frozen *from, const char *name, const struct base *base, struct sink *out);
+
+#endif /* RAFTBLK_TOOL_BACKUP_IMAGE_H */

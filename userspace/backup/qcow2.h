@@ -1,0 +1,46 @@
+/* SPDX-License-Identifier: GPL-2.0 */
+/*
+ * QEMU's image format, version 3.  All tables come before the data, so a file can go to a pipe:
+ * qcow2_write_head(), then the stored clusters in their order, then qcow2_write_end().
+ */
+#ifndef RAFTBLK_TOOL_BACKUP_QCOW2_H
+#define RAFTBLK_TOOL_BACKUP_QCOW2_H
+
+#include "label.h"
+#include "sink.h"
+
+#define CLUSTER_BITS	16
+#define CLUSTER_BYTES	(1U << CLUSTER_BITS)
+#define CLUSTER_SECTORS	(CLUSTER_BYTES / 512)
+#define BACKING_NAME	32
+
+enum cluster {
+	CLUSTER_ABSENT,		/* as in the backing file; zeros if that is shorter, or if none is */
+	CLUSTER_ZEROS,
+	CLUSTER_STORED,
+};
+
+/**
+ * struct qcow2 - a file that is to be written
+ * @backing: the name of the backing file, or ""
+ * @cluster: an enum cluster for each one of the volume
+ */
+struct qcow2 {
+	struct label label;
+	const char *backing;
+	u8 *cluster;
+};
+
+static inline u64 qcow2_clusters(const struct qcow2 *q)
+{
+	return DIV_ROUND_UP(q->label.moment.sectors, CLUSTER_SECTORS);
+}
+
+/* These return EXIT_OK or an exit code.  The first one sets @q->label.file_bytes. */
+int qcow2_write_head(struct qcow2 *q, struct sink *out);
+int qcow2_write_end(const struct qcow2 *q, struct sink *out);
+
+/* Read a file that was written here.  Return NULL, or words that follow its name. */
+const char *qcow2_read_head(int fd, struct label *l, char backing[BACKING_NAME]);
+
+#endif /* RAFTBLK_TOOL_BACKUP_QCOW2_H */

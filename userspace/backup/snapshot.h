@@ -1,0 +1,43 @@
+/* SPDX-License-Identifier: GPL-2.0 */
+/*
+ * The logical volume that a backup reads: a snapshot of the member's disk, which lives as long as
+ * the command.  The functions that return an int return EXIT_OK or an exit code.
+ */
+#ifndef RAFTBLK_TOOL_BACKUP_SNAPSHOT_H
+#define RAFTBLK_TOOL_BACKUP_SNAPSHOT_H
+
+#include "../shard/lvm.h"
+#include "source.h"
+
+#define SNAPSHOT_THIN_PERCENT	95	/* a full thin pool would stop its members */
+
+/**
+ * struct backup_snapshot - the snapshot for a backup of @source
+ * @lock: held while it may exist.  A snapshot whose lock is free was left over
+ * @group, @origin: the names of the member's disk in LVM
+ * @room: how many bytes of old data it can hold; 0: it is thin
+ */
+struct backup_snapshot {
+	const struct source *source;
+	int lock;
+	char group[LVM_NAME];
+	char origin[LVM_NAME];
+	char name[LVM_NAME];
+	char path[2 * LVM_NAME + 8];
+	u64 room;
+};
+
+/* Find the member's disk in LVM, and remove snapshots that were left over. */
+int snapshot_prepare(struct backup_snapshot *s, const struct source *source);
+
+/* After a failure, there is no snapshot. */
+int snapshot_make(const struct backup_snapshot *s);
+int snapshot_remove(const struct backup_snapshot *s);
+
+/* Refuse to go on if the thin pool is nearly full.  This is cheap. */
+int snapshot_check_pool(const struct backup_snapshot *s);
+
+/* The backup has failed.  If that is because the snapshot is full, say so. */
+void snapshot_explain(const struct backup_snapshot *s);
+
+#endif /* RAFTBLK_TOOL_BACKUP_SNAPSHOT_H */

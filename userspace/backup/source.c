@@ -1,0 +1,141 @@
+// SPDX-License-Identifier: GPL-2.0
+#include <stdio.h>
+#include <sys/stat.h>
+#include <unistd.h>
+
+#include "../../kernel/uapi/raftblk.h"
+#include "../lib/clock.h"
+#include "../lib/error.h"
+#include "../module/volume.h"
+#include "source.h"
+
+#define LEADER_MS	10000
+#define COMMIT_MS	60000
+#define POLL_US		100000
+
+#define ELSEWHERE	"run this command on a machine that has a copy"
+#define OTHER_WAYS	"backup.md has other ways"
+
+static int get(const struct source *s, struct nl_volume **vol)
+{
+	char pool[RAFTBLK_NAME_LEN];
+	const char *name = pooled_split(s->name, pool);
+
+	if (!name)
+		return nl_show(s->nl, s->name, vol);
+	*vol = pooled_find(s->nl, pool, name, true);
+	return *vol ? EXIT_OK :
+	       fail(EXIT_ERROR, "no copy of %s is up on this machine; 'raftblk status %s' shows which "
+		    "machines have one", s->name, pool);
+}
+
+static int get_again(const struct source *s, struct nl_volume **vol)
+{
+	int ret = get(s, vol);
+
+	if (!ret && (member_is_client(*vol) || strcmp((*vol)->uuid, s->uuid)))
+		return fail(EXIT_ERROR, "this machine's copy of %s was replaced meanwhile", s->name);
+	return ret;
+}
+
+static int check_kind(const struct source *s, struct nl_volume *vol)
+{
+	if (vol->is_pool)
+		return fail(EXIT_USAGE, "'%s' is a pool; name one of its volumes, as in '%s/NAME'",
+			    s->name, vol->name);
+	if (vol->shards)
+		return fail(EXIT_ERROR, "%s has shards, which cannot be cut at one moment; back up its "
+			    "files instead", s->name);
+	if (member_is_client(vol))
+		return fail(EXIT_ERROR, "this machine is only a client of %s; " ELSEWHERE, s->name);
+	if (member_has_flag(member_self(vol), RAFTBLK_MEMBER_WITNESS))
+		return fail(EXIT_ERROR, "this machine is only a witness of %s; " ELSEWHERE, s->name);
+	if (vol->has.log_path)
+		return fail(EXIT_ERROR, "this member of %s has its log on a second device, and one "
+			    "snapshot cannot cover both. Use another member; " OTHER_WAYS, s->name);
+	return EXIT_OK;
+}
+
+int source_find(struct source *s, struct nl *nl, const char *name)
+{
+	struct nl_volume *vol __put = NULL;
+	struct stat st;
+	int ret;
+
+	*s = (struct source){ .nl = nl };
+	snprintf(s->name, sizeof(s->name), "%s", name);
+	ret = get(s, &vol) ?: check_kind(s, vol);
+	if (ret)
+		return ret;
+	if (vol->has.pool)
+		snprintf(s->name, sizeof(s->name), "%s/%s", vol->pool, vol->name);
+	else
+		snprintf(s->name, sizeof(s->name), "%s", vol->name);
+	snprintf(s->uuid, sizeof(s->uuid), "%s", vol->uuid);
+	snprintf(s->path, sizeof(s->path), "%s", vol->path);
+	if (stat(s->path, &st))
+		return fail(code_of(errno), "%s, the disk of %s: %m", s->path, s->name);
+	s->rdev = st.st_rdev;
+	return EXIT_OK;
+}
+
+int source_refuse(const struct source *s, const char *flaw)
+{
+	return fail(EXIT_ERROR, "this machine's copy of %s %s. Use another member, or see 'raftblk "
+		    "status %s'", s->name, flaw, s->name);
+}
+
+/* A backup of old data would look like a good one, night after night. */
+static const char *flaw_of(struct nl_volume *vol)
+{
+	u64 troubles = or_zero(member_self(vol), troubles);
+
+	if (vol->fault || vol->removed || vol->has.elsewhere)
+		return "has stopped";
+	if (vol->disk_silent || troubles & RAFTBLK_TROUBLE_DISK_HANGS)
+		return "is on a disk that does not answer";
+	if (vol->has.catchup || vol->behind)
+		return "is catching up";
+	if (vol->lost_blocks)
+		return "has lost blocks";
+	if (troubles & (RAFTBLK_TROUBLE_LATE | RAFTBLK_TROUBLE_STALLED | RAFTBLK_TROUBLE_DEAF))
+		return "lags, so its data is old";
+	return vol->quorum ? NULL : "is cut off from the majority, so its data may be old";
+}
+
+static struct standing standing_of(const struct nl_volume *vol)
+{
+	return (struct standing){ .term = vol->term, .commit = vol->commit, .durable = vol->durable };
+}
+
+int source_check(struct source *s)
+{
+	for (u64 until = now_ms() + LEADER_MS;; usleep(POLL_US)) {
+		struct nl_volume *vol __put = NULL;
+		int ret = get_again(s, &vol);
+
+		if (ret)
+			return ret;
+		s->before = standing_of(vol);
+		if (vol->quorum || vol->fault || now_ms() >= until)
+			return flaw_of(vol) ? source_refuse(s, flaw_of(vol)) : EXIT_OK;
+	}
+}
+
+int source_judge(const struct source *s, struct raftblk_point end, enum ruling *ruling)
+{
+	for (u64 until = now_ms() + COMMIT_MS; now_ms() < until; usleep(POLL_US)) {
+		struct nl_volume *vol __put = NULL;
+		int ret = get_again(s, &vol);
+		struct standing after;
+
+		if (ret)
+			return ret;
+		after = standing_of(vol);
+		*ruling = rules_judge(end, &s->before, &after);
+		if (*ruling != RULING_NOT_YET)
+			return EXIT_OK;
+	}
+	return fail(EXIT_TIMEOUT, "no majority has confirmed the last writes to %s; see 'raftblk status "
+		    "%s'", s->name, s->name);
+}

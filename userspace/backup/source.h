@@ -1,0 +1,42 @@
+/* SPDX-License-Identifier: GPL-2.0 */
+/*
+ * The running member that a backup is taken from.  The functions that return an int return EXIT_OK
+ * or an exit code.
+ */
+#ifndef RAFTBLK_TOOL_BACKUP_SOURCE_H
+#define RAFTBLK_TOOL_BACKUP_SOURCE_H
+
+#include <sys/types.h>
+
+#include "../module/nl.h"
+#include "../module/pooled.h"
+#include "rules.h"
+
+/**
+ * struct source - this machine's copy of a volume
+ * @name: "POOL/NAME" in a pool
+ * @path, @rdev: its disk
+ * @before: what it said when source_check() last asked
+ */
+struct source {
+	struct nl *nl;
+	char name[POOLED_NAME];
+	char uuid[37];
+	char path[RAFTBLK_PATH_LEN];
+	dev_t rdev;
+	struct standing before;
+};
+
+/* Find the copy, and refuse a kind that cannot be backed up. */
+int source_find(struct source *s, struct nl *nl, const char *name);
+
+/* Refuse if its data may be old or not whole.  This waits for an election to end. */
+int source_check(struct source *s);
+
+/* Wait for a ruling other than RULING_NOT_YET about a snapshot whose log ends at @end. */
+int source_judge(const struct source *s, struct raftblk_point end, enum ruling *ruling);
+
+/* Refuse because the copy has this @flaw, see rules_flaw(). */
+int source_refuse(const struct source *s, const char *flaw);
+
+#endif /* RAFTBLK_TOOL_BACKUP_SOURCE_H */
