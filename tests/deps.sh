@@ -12,10 +12,10 @@ tool='git gcc make libc6-dev libmnl-dev libjson-c-dev libblkid-dev libgcrypt20-d
 build="$tool linux-headers-amd64"
 # systemd is here for systemd-escape.
 check="$tool patch python3 python3-yaml e2fsprogs util-linux fdisk strace mandoc systemd
-	xfsprogs btrfs-progs cryptsetup-bin"
+	xfsprogs btrfs-progs cryptsetup-bin qemu-utils"
 package='build-essential debhelper dh-dkms libmnl-dev libjson-c-dev libblkid-dev libgcrypt20-dev
 	libmount-dev libsystemd-dev pkg-config'
-test='qemu-system-x86 qemu-utils busybox-static nbdkit nbdkit-plugin-dev
+test='qemu-system-x86 busybox-static nbdkit nbdkit-plugin-dev
 	e2fsprogs util-linux fdisk kmod cpio xz-utils zstd fio dmsetup lvm2 iproute2 ocfs2-tools
 	thin-provisioning-tools
 	python3 python3-yaml jq drbd-utils strace mandoc lintian dkms libfaketime
