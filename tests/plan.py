@@ -111,6 +111,7 @@ CI = Suite(
      sim('shards', 'shards SEEDS=100', 12),
      sim('pool', 'pool SEEDS=100', 11),
      sim('snapshots', 'snapshots SEEDS=200', 7),
+     sim('backup', 'backup SEEDS=50', 7),
      make('tend', 'tend', f'JOBS={JOBS} run planted', 60)],
     leaves='most scenarios, upgrades, other kernels and long simulations to `make test-all`',
     budget=2400)
@@ -162,4 +163,5 @@ ALL = Suite([
     *in_parts('sim-shards', 'shards', 10000),
     *in_parts('sim-pool', 'pool', 20000),
     *in_parts('sim-snapshots', 'snapshots', 20000),
+    *in_parts('sim-backup', 'backup', 20000),
     make('tend', 'tend', f'JOBS={JOBS} run planted SEEDS=20000')])

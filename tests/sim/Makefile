@@ -18,6 +18,7 @@
 #   make pool-asan [SEEDS=N]     the same with address and undefined-behaviour checks
 #   make snapshots [SEEDS=N] [SEED=n]  short runs of a pool, with snapshots and clones
 #   make snapshots-asan [SEEDS=N]  the same with address and undefined-behaviour checks
+#   make backup [SEEDS=N] [SEED=n]  short runs with chains of backups
 #   make planted                 plant faults in the core, one at a time: each has to be found
 #   make planted PLANTS="a b"    only these
 #   make planted REWRITE=1       and note in planted.txt which seed finds each
@@ -29,6 +30,7 @@ here := $(patsubst %/,%,$(dir $(abspath $(lastword $(MAKEFILE_LIST)))))
 top := $(abspath $(here)/../..)
 core := $(top)/kernel/core
 port := $(top)/userspace/port
+backup := $(top)/userspace/backup
 O ?= $(top)/build
 out := $(O)/sim
 SEEDS ?= 2000
@@ -51,9 +53,11 @@ ifeq ($(shell uname -m),x86_64)
 port_src := $(filter-out port_user,$(port_src))
 endif
 core_headers := $(wildcard $(core)/*/*.h $(core)/*/*/*.h $(port)/*.h $(core)/../uapi/*.h)
-headers := $(wildcard $(here)/*.h $(here)/../shell/*.h) $(core_headers)
+headers := $(wildcard $(here)/*.h $(here)/../shell/*.h $(backup)/content.h $(backup)/rules.h) \
+	$(core_headers)
 
-objs := $(addsuffix .o,$(sim_src) shell $(addprefix core/,$(core_src)) $(addprefix port/,$(port_src)))
+objs := $(addsuffix .o,$(sim_src) shell $(addprefix core/,$(core_src)) $(addprefix port/,$(port_src)) \
+	backup/content backup/rules)
 
 PLANTS = $(shell $(here)/planted list $(if $(RARE),rare,sim))
 find_planted = $(here)/planted find --cc '$(CC) $(CFLAGS)' --built $(out) -j $(JOBS) \
@@ -62,12 +66,14 @@ many = --seeds $(SEEDS) -j $(JOBS) --trace-dir $(out)
 
 .PHONY: all build run asan ambush takeover lagging keys once adopt planted clean
 .PHONY: shards shards-asan shards-measure shards-planted pool pool-asan snapshots snapshots-asan
+.PHONY: backup
 all: build
 
 build: $(out)/raftblk-sim $(out)/plants-fit
 
 # Whoever changes the core learns at once that a planted fault no longer fits.
-$(out)/plants-fit: $(wildcard $(here)/planted* $(here)/*.c $(core)/*/*.c $(core)/*/*/*.c $(port)/*.c)
+$(out)/plants-fit: $(wildcard $(here)/planted* $(here)/*.c $(core)/*/*.c $(core)/*/*/*.c $(port)/*.c \
+	$(backup)/*.c)
 	@mkdir -p $(@D)
 	@$(here)/planted fit
 	@touch $@
@@ -82,6 +88,9 @@ $(out)/$(1)core/%.o: $(core)/%.c $(core_headers)
 $(out)/$(1)port/%.o: $(port)/%.c $(core_headers)
 	@mkdir -p $$(@D)
 	$$(CC) $$(CFLAGS) $(WARN) $(2) -c -o $$@ $$<
+$(out)/$(1)backup/%.o: $(backup)/%.c $(headers)
+	@mkdir -p $$(@D)
+	$$(CC) $$(CFLAGS) $(WARN) $(2) -c -o $$@ $$<
 $(out)/$(1)shell.o: $(here)/../shell/shell.c $(headers)
 	@mkdir -p $$(@D)
 	$$(CC) $$(CFLAGS) $(WARN) $(2) -c -o $$@ $$<
@@ -93,7 +102,7 @@ endef
 $(eval $(call variant,,))
 $(eval $(call variant,asan/,$(ASAN)))
 
-run shards pool snapshots: build
+run shards pool snapshots backup: build
 	$(out)/raftblk-sim $(addprefix --,$(filter-out run,$@)) $(if $(SEED),--trace --seed $(SEED),$(many))
 
 asan shards-asan pool-asan snapshots-asan: $(out)/asan/raftblk-sim

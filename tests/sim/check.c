@@ -130,6 +130,11 @@ const struct raftblk_entry *check_committed_entry(u32 group, u64 index)
 	return &ledger[group].committed[index].reg->e;
 }
 
+u64 check_committed_write(u32 group, u64 index)
+{
+	return ledger[group].committed[index].reg->id;
+}
+
 /* Term of the committed entry at @index, 0 if there is none. */
 u64 check_committed_term(u32 group, u64 index)
 {

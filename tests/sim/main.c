@@ -49,6 +49,7 @@ static void run_free(void)
 {
 	sim_drop_events();
 	snapshots_free();
+	backup_free();
 	net_free();
 	machines_free();
 	check_free();
@@ -92,6 +93,8 @@ static void story(void)
 	sim.rest_until = 0;
 	sim.set.run_ns += sim.now;
 	faults_start();
+	if (sim.backup)
+		backup_start();
 	tool_run();
 	final_run();
 }
@@ -147,6 +150,7 @@ static const struct flag {
 	{ "shards", &sim.shards, true, "the volume has shards" },
 	{ "pool", &sim.pool, true, "there is a pool with two volumes; only with this option" },
 	{ "snapshots", &sim.snapshots, true, "short runs of a pool, with snapshots and clones" },
+	{ "backup", &sim.backup, false, "backups are taken; only with this option" },
 	{ "clients", &sim.clients, true, "some machines are clients" },
 	{ "witness", &sim.witness, true, "one member is a witness" },
 	{ "shared", &sim.shared, true, "several machines write" },

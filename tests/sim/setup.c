@@ -532,6 +532,8 @@ void setup_choose(struct setup *s)
 		once_setup(s);
 	if (sim.snapshots)
 		snapshots_setup(s);
+	if (sim.backup)
+		s->run_ns /= 2;
 }
 
 void setup_print(const struct setup *s)

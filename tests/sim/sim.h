@@ -129,14 +129,16 @@ u32 pairs_print(const struct counters *sum);
 	X(log_pauses) X(log_pauses_quiet) X(log_pauses_expired) X(calm_writes_paused) \
 	X(snapshots_asked) X(snapshots_made) X(snapshots_of_two) X(images_counted) \
 	X(images_refused) X(clones_of_one) X(clones_of_two) X(clones_of_three) \
+	X(backups_full) X(backups_of_changes) X(backups_refused) X(backup_spared) \
 	X(behind) X(lost_sectors) X(seeds) X(steps) X(virtual_seconds)
 
-/* Counters that may stay at 0 over any number of seeds.  Most need --pool or --snapshots. */
+/* Counters that may stay at 0 over any number of seeds.  Most need an option. */
 #define SIM_COUNTERS_OPTIONAL \
 	"map_vague attaches requests_to_copies requests_of_bare requests_shut_out pool_wakes " \
 	"log_pauses log_pauses_quiet log_pauses_expired calm_writes_paused snapshots_asked " \
 	"snapshots_made snapshots_of_two images_counted images_refused clones_of_one " \
-	"clones_of_two clones_of_three"
+	"clones_of_two clones_of_three backups_full backups_of_changes backups_refused " \
+	"backup_spared"
 
 struct counters {
 #define X(name) u64 name;
@@ -252,6 +254,7 @@ struct sim {
 	bool shards;		/* every seed has shards */
 	bool pool;		/* every seed is a pool */
 	bool snapshots;		/* every seed is a pool, and takes snapshots */
+	bool backup;		/* backups are taken all the time */
 	bool clients;		/* every seed has clients */
 	bool progress;		/* in every seed where that is possible, progress is judged */
 	bool ambush;		/* in every seed, writers are ambushed */
@@ -718,6 +721,11 @@ void once_delay_read(struct disk_op *op);
 void adopt_start(void);
 /* Change the superblock and the first checkpoint of a disk that is being formatted, and fill it. */
 void adopt_format(struct node *n, struct raftblk_ckpt *c);
+
+/* ---- backup.c: chains of backups ---- */
+
+void backup_start(void);
+void backup_free(void);
 
 /* ---- history.c: the history, and lists of blocks ---- */
 
@@ -1229,6 +1237,8 @@ void check_caught_up(const struct node *n);
 void check_switched(const struct node *n, u64 sector);
 u64 check_committed_term(u32 group, u64 index);
 const struct raftblk_entry *check_committed_entry(u32 group, u64 index);
+/* The id of the write that this entry is. */
+u64 check_committed_write(u32 group, u64 index);
 bool check_has_left(u32 group, u32 id);
 bool check_left_before(u32 group, u32 id, u64 index);
 void check_apply(struct node *n, u64 index, const struct raftblk_entry *e);
