@@ -55,7 +55,8 @@ static int load_map(struct content *c)
 	if (!map->version || !map->block)
 		return -ENOMEM;
 	for (u32 i = 0; i < map->nr_blocks; i++) {
-		bool bad = read_disk_at(c, raftblk_vmap_sector(c->super, i, 0), 2 * META_SECTORS, slot);
+		u64 sector = raftblk_vmap_sector(c->super, i, 0);
+		bool bad = read_disk_at(c, sector, 2 * META_SECTORS, slot);
 
 		raftblk_vmap_load(map, i, bad ? NULL : slot[0], bad ? NULL : slot[1], applied);
 	}

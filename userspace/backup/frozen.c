@@ -7,8 +7,14 @@
 
 int frozen_open(struct frozen *f, const char *path)
 {
+	int ret = device_open(&f->dev, path, false);
+
 	f->find = (struct find){ .path = path, .in_part = true };
-	return device_open(&f->dev, path, false) ?: read_disk(&f->dev, false, &f->find);
+	if (ret)
+		return ret;
+	/* The reads are large, and to read ahead would be to read what nobody has asked for. */
+	posix_fadvise(f->dev.fd, 0, 0, POSIX_FADV_RANDOM);
+	return read_disk(&f->dev, false, &f->find);
 }
 
 void frozen_close(struct frozen *f)

@@ -48,10 +48,9 @@ static int load(struct image *im)
 	int err;
 
 	*c = (struct content){
-		.read = read_sectors, .ctx = im, .super = &f->super, .vote = &f->vote, .ckpt = &f->ckpt,
+		.read = read_sectors, .ctx = im,
+		.super = &f->super, .vote = &f->vote, .ckpt = &f->ckpt,
 	};
-	/* To read ahead would be to read extents that have not changed. */
-	posix_fadvise(im->from->dev.fd, 0, 0, POSIX_FADV_RANDOM);
 	err = content_load(c);
 	if (!err && (c->proof.index || c->moment.end.index != f->last))
 		err = -EIO;
@@ -62,7 +61,9 @@ static int load(struct image *im)
 /* The last cluster may reach beyond the volume. */
 static u32 sectors_of(const struct image *im, u64 first, u32 nr)
 {
-	return min_t(u64, nr * CLUSTER_SECTORS, im->content.moment.sectors - first * CLUSTER_SECTORS);
+	u64 left = im->content.moment.sectors - first * CLUSTER_SECTORS;
+
+	return min_t(u64, nr * CLUSTER_SECTORS, left);
 }
 
 static int read_piece(const struct image *im, u64 first, u32 nr)
@@ -107,8 +108,10 @@ static int trim(struct image *im, s64 i, s64 end, int step)
  */
 static int plan_extent(struct image *im, s64 first, s64 end)
 {
+	const struct raftblk_vmap *map = &im->content.map;
+
 	for (s64 i = first; i < end; i++)
-		if (rules_changed(&im->content.map, im->since, i * CLUSTER_SECTORS, sectors_of(im, i, 1)))
+		if (rules_changed(map, im->since, i * CLUSTER_SECTORS, sectors_of(im, i, 1)))
 			im->file.cluster[i] = CLUSTER_STORED;
 	return trim(im, first, end, 1) ?: trim(im, end - 1, first - 1, -1);
 }
@@ -131,6 +134,16 @@ static int plan(struct image *im)
 
 /* ---- writing ---- */
 
+/* How many clusters from @first on make the next piece? */
+static u32 stored_from(const struct qcow2 *q, u64 first)
+{
+	u32 nr = 0, most = min_t(u64, PIECE_CLUSTERS, qcow2_clusters(q) - first);
+
+	while (nr < most && q->cluster[first + nr] == CLUSTER_STORED)
+		nr++;
+	return nr;
+}
+
 static int copy_piece(const struct image *im, u64 first, u32 nr, struct sink *out)
 {
 	int ret = read_piece(im, first, nr);
@@ -143,15 +156,13 @@ static int copy_piece(const struct image *im, u64 first, u32 nr, struct sink *ou
 static int copy(struct image *im, struct sink *out)
 {
 	u64 all = qcow2_clusters(&im->file), total = 0, done = 0;
-	const u8 *cluster = im->file.cluster;
 	int ret = EXIT_OK;
 
 	im->copying = true;
 	for (u64 i = 0; i < all; i++)
-		total += cluster[i] == CLUSTER_STORED;
+		total += im->file.cluster[i] == CLUSTER_STORED;
 	for (u64 i = 0, nr; i < all && !ret; i += nr ?: 1) {
-		for (nr = 0; nr < PIECE_CLUSTERS && i + nr < all && cluster[i + nr] == CLUSTER_STORED;)
-			nr++;
+		nr = stored_from(&im->file, i);
 		if (!nr)
 			continue;
 		progress_show("copying", done * CLUSTER_BYTES, total * CLUSTER_BYTES, true);
@@ -164,11 +175,12 @@ static int copy(struct image *im, struct sink *out)
 
 static void describe(struct image *im, const char *name, const struct base *base)
 {
-	const char *why = base->file[0] ? rules_why_full(&base->label.moment, &im->content.moment) : NULL;
+	const struct moment *now = &im->content.moment;
+	const char *why = base->file[0] ? rules_why_full(&base->label.moment, now) : NULL;
 	struct label *l = &im->file.label;
 
 	snprintf(l->name, sizeof(l->name), "%s", name);
-	l->moment = im->content.moment;
+	l->moment = *now;
 	l->block_size = im->content.super->block_size;
 	l->time = time(NULL);
 	random_uuid(l->id);

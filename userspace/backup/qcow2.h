@@ -15,7 +15,7 @@
 #define BACKING_NAME	32
 
 enum cluster {
-	CLUSTER_ABSENT,		/* as in the backing file; zeros if that is shorter, or if none is */
+	CLUSTER_ABSENT,		/* as in the backing file; zeros where that has nothing */
 	CLUSTER_ZEROS,
 	CLUSTER_STORED,
 };

@@ -105,7 +105,9 @@ static const char *flaw_of(struct nl_volume *vol)
 
 static struct standing standing_of(const struct nl_volume *vol)
 {
-	return (struct standing){ .term = vol->term, .commit = vol->commit, .durable = vol->durable };
+	return (struct standing){
+		.term = vol->term, .commit = vol->commit, .durable = vol->durable,
+	};
 }
 
 int source_check(struct source *s)

@@ -35,7 +35,8 @@ static int run_backup(const struct args *a)
 	lvm_keep_no_archive();
 	ret = source_find(&source, &nl, pooled_complete(a->pos[0], name));
 	if (!ret)
-		ret = piped ? job_run(&source, NULL) : to_directory(&source, a->pos[1], a->opt[OPT_FULL]);
+		ret = piped ? job_run(&source, NULL) :
+			      to_directory(&source, a->pos[1], a->opt[OPT_FULL]);
 	nl_close(&nl);
 	return ret;
 }

@@ -287,7 +287,8 @@ static int prepare(struct nl *nl, char path[PATH_MAX], bool force)
 
 	if (!home_read(path, &d))
 		return EXIT_OK;
-	ret = d.self.reused[0] || home_is_backup(d.rdev) ? EXIT_OK : comeback_prepare(nl, &d.self, path);
+	ret = d.self.reused[0] || home_is_backup(d.rdev) ? EXIT_OK :
+	      comeback_prepare(nl, &d.self, path);
 	if (ret || (d.self.log && !home_read(path, &d)))
 		return ret;
 	return home_check(&d, force);
