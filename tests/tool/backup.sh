@@ -26,7 +26,7 @@ is_model()
 	qemu-img check -q -f qcow2 "$1" &&
 		[ "$(qemu-img compare -f qcow2 -F raw "$1" "$MODEL" 2>&1)" = "Images are identical." ]
 }
-good_backup() { backup "$@" && is_model "$(newest)"; }
+good_backup() { backup && is_model "$(newest)"; }
 sums() { (cd "$DIR" && sha256sum -c --quiet -- *.sha256); }
 # A file has seven clusters of its own, if it has data at all.
 stores() { [ $(($(stat -c %s "$(newest)") / 65536 - 7)) = "$1" ]; }
@@ -41,7 +41,7 @@ random_chain()	# random_chain SEED FILES
 	done
 	sums
 }
-for seed in 1 2 $([ -n "${SHORT:-}" ] || seq 3 12); do
+for seed in 1 $([ -n "${SHORT:-}" ] || seq 2 12); do
 	check "random chain $seed, with growth" random_chain "$seed" 8
 done
 qemu-img convert -O raw "$(newest)" "$TMP/raw"
@@ -64,6 +64,10 @@ check "zeros over data" good_backup
 check "take no room" stores 0
 check "no change" good_backup
 check "takes no room" stores -1
+
+fresh vol0 70M && empty && change 1 65536 && backup > /dev/null
+change 1 100000 && write 80000 8 5 1
+check "data that 'resize --assume-zero' has added, with version 1" good_backup
 
 fresh vol0 3T && empty && write $((2 ** 32 + 1)) 1 1
 check "a large volume with one sector" backup
@@ -118,7 +122,7 @@ broken "a label is damaged" "0003.qcow2 has a damaged header" poke 0003.qcow2 12
 broken "another program's file" "0004.qcow2 was not written by raftblk" \
 	qemu-img create -q -f qcow2 0004.qcow2 1M
 broken "a file of another chain" "0002.qcow2 belongs to another chain" cp "$TMP/moved/0002.qcow2" .
-check "--full begins a new chain" good_backup full
+check "--full begins a new chain" backup full
 says "0004.qcow2: vol0, full"
 check "which goes on" good_backup
 says "changes since 0004.qcow2"

@@ -3,7 +3,7 @@
  * For backup.sh: changes a member that is down, and backs it up as if it were a snapshot.
  *
  * usage: mkbackup change DEV MODEL SEED SECTORS    random writes; the volume grows to SECTORS
- *        mkbackup write DEV MODEL SECTOR COUNT BYTE
+ *        mkbackup write DEV MODEL SECTOR COUNT BYTE [VERSION]
  *        mkbackup backup DEV DIR|- [full]
  *
  * MODEL is a plain file that gets the same writes.
@@ -42,8 +42,8 @@ static void begin(const char *path, const char *model_path)
 	model.fd = open(model_path, O_RDWR | O_CREAT, 0600);
 }
 
-/* As if the entry had been applied.  @byte: -1 for random data */
-static void apply(u64 sector, u32 nsect, int byte)
+/* As if the entry had been applied.  @byte: -1 for random data.  @version: 0 for its index */
+static void apply(u64 sector, u32 nsect, int byte, u64 version)
 {
 	static u8 buf[WRITE_SECTORS * 512];
 
@@ -52,7 +52,7 @@ static void apply(u64 sector, u32 nsect, int byte)
 		buf[i] = random();
 	must(device_write(&dev, (f.super.data_start + sector) * 512, buf, nsect * 512) ?:
 	     device_write(&model, sector * 512, buf, nsect * 512));
-	raftblk_vmap_set(&content.map, sector, nsect, ++f.ckpt.applied.index);
+	raftblk_vmap_set(&content.map, sector, nsect, version ?: ++f.ckpt.applied.index);
 }
 
 static int checkpoint(void)
@@ -82,7 +82,7 @@ static int change(unsigned int seed, u64 sectors)
 		u64 sector = random() % 4 ? (u64)random() % (4 * WRITE_SECTORS) :
 			     random() % 2 ? sectors - nsect : random() % (sectors - nsect);
 
-		apply(sector, nsect, random() % 3 ? -1 : 0);
+		apply(sector, nsect, random() % 3 ? -1 : 0, 0);
 	}
 	return checkpoint();
 }
@@ -115,6 +115,6 @@ int main(int argc, char **argv)
 	begin(argv[2], argv[3]);
 	if (argc == 6)
 		return change(atoi(argv[4]), atoll(argv[5]));
-	apply(atoll(argv[4]), atoi(argv[5]), atoi(argv[6]));
+	apply(atoll(argv[4]), atoi(argv[5]), atoi(argv[6]), argc > 7 ? atoi(argv[7]) : 0);
 	return checkpoint();
 }

@@ -97,6 +97,7 @@ int main(int argc, char **argv)
 	test_service_once();
 	test_is_up();
 	test_news();
+	test_backup_rules();
 	test_plan();
 	test_report();
 	test_version();

@@ -8,6 +8,9 @@
 /* Print the result of a test. */
 void check(bool good, const char *what);
 
+/* backup.c */
+void test_backup_rules(void);
+
 /* disk.c */
 void test_raid(const char *path);
 void test_grown(void);

@@ -1,0 +1,20 @@
+// SPDX-License-Identifier: GPL-2.0
+/* The rules of a backup for which the simulator has no fault. */
+#include "../../../userspace/backup/rules.h"
+#include "unit.h"
+
+void test_backup_rules(void)
+{
+	const struct raftblk_point end = { .index = 10, .term = 2 }, none = { 0 };
+	const struct standing ahead = { .term = 2, .commit = 11, .durable = 11 };
+	const struct standing writing = { .term = 2, .commit = 11, .durable = 10 };
+	static struct raftblk_ckpt ckpt;
+
+	check(rules_judge(end, &ahead, &ahead) == RULING_SHORT,
+	      "backup: a snapshot must have what was committed and durable before it");
+	check(rules_judge(end, &writing, &ahead) == RULING_COUNTS,
+	      "backup: but not what was still being written");
+	check(!rules_flaw(&ckpt, none) && rules_flaw(&ckpt, end), "backup: lost entries are a flaw");
+	ckpt.lost.nr = 1;
+	check(rules_flaw(&ckpt, none), "backup: so is a lost block");
+}
