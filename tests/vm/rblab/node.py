@@ -5,9 +5,11 @@ import array
 import collections
 import json
 import os
+import re
 import shlex
 import shutil
 import signal
+import subprocess
 import time
 
 from . import agent, once, paths, qemu, saved
@@ -269,6 +271,15 @@ class Node:
         mode = mode or os.stat(source).st_mode & 0o777
         where = shlex.quote(target)
         self.run(f'cat >{where} && chmod {mode:o} {where}', input=data, timeout=300)
+
+    def push_program(self, path):
+        """The same for a program, with those of its libraries that the machine lacks."""
+        needs = subprocess.run(['ldd', path], check=True, capture_output=True, text=True).stdout
+        for library in re.findall(r'=> (/\S+)', needs):
+            if self.run(['test', '-e', library], check=False).rc:
+                self.push(library, library)
+        self.run(['mkdir', '-p', os.path.dirname(path)])
+        self.push(path, path, 0o755)
 
     def replace(self, target, source):
         """Put a file of the host in the place of one that the machine boots with.
