@@ -125,7 +125,8 @@ static bool load(void)
 		.read = read_copy, .super = &job.super, .vote = &job.vote, .ckpt = &job.ckpt,
 	};
 	return !err && !raftblk_slots_read(&job.vote, &job.ckpt, job.super.uuid, &reader, &why) &&
-	       !content_load(&job.content) && !rules_flaw(&job.ckpt, job.content.proof);
+	       !content_load(&job.content) &&
+	       !rules_flaw(&job.ckpt, job.content.moment.end.index, job.content.proof);
 }
 
 /* Return false if a sector cannot be read. */

@@ -28,7 +28,7 @@ const char *frozen_flaw(const struct frozen *f)
 {
 	if (find_is_damaged(&f->find))
 		return "has damaged metadata";
-	return rules_flaw(&f->find.ckpt, f->find.proof);
+	return rules_flaw(&f->find.ckpt, f->find.last, f->find.proof);
 }
 
 bool frozen_is_intact(const char *path)

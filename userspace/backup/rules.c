@@ -1,10 +1,13 @@
 // SPDX-License-Identifier: GPL-2.0
 #include "rules.h"
 
-const char *rules_flaw(const struct raftblk_ckpt *ckpt, struct raftblk_point proof)
+const char *rules_flaw(const struct raftblk_ckpt *ckpt, u64 last, struct raftblk_point proof)
 {
 	if (ckpt->flags & RAFTBLK_CKPT_F_INCOMPLETE)
 		return "is catching up";
+	/* A joiner begins with today's size and members, but with a log that is empty. */
+	if (last < ckpt->applied.config.index)
+		return "is still joining";
 	if (proof.index)
 		return "has lost entries of its log";
 	return ckpt->lost.nr ? "has lost blocks" : NULL;

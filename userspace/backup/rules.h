@@ -26,8 +26,8 @@ struct standing {
 	u64 durable;
 };
 
-/* Why is a disk with this checkpoint no image of one moment?  NULL: it is.  @proof: of recovery */
-const char *rules_flaw(const struct raftblk_ckpt *ckpt, struct raftblk_point proof);
+/* Why is a disk no image of the volume?  NULL: it is.  @last, @proof: what recovery has found */
+const char *rules_flaw(const struct raftblk_ckpt *ckpt, u64 last, struct raftblk_point proof);
 
 enum ruling {
 	RULING_COUNTS,

@@ -14,7 +14,8 @@ void test_backup_rules(void)
 	      "backup: a snapshot must have what was committed and durable before it");
 	check(rules_judge(end, &writing, &ahead) == RULING_COUNTS,
 	      "backup: but not what was still being written");
-	check(!rules_flaw(&ckpt, none) && rules_flaw(&ckpt, end), "backup: lost entries are a flaw");
+	check(!rules_flaw(&ckpt, 5, none) && rules_flaw(&ckpt, 5, end),
+	      "backup: lost entries are a flaw");
 	ckpt.lost.nr = 1;
-	check(rules_flaw(&ckpt, none), "backup: so is a lost block");
+	check(rules_flaw(&ckpt, 5, none), "backup: so is a lost block");
 }
