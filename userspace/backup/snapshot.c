@@ -175,8 +175,10 @@ int snapshot_make(const struct backup_snapshot *s)
 		"lvcreate", "--yes", "--snapshot", "--permission=r", "--addtag", TAG, "--name", s->name,
 		s->room ? size : "--setactivationskip=y",
 		s->room ? "--chunksize=64k" : "--ignoreactivationskip", origin, NULL }, NULL);
-	if (ret)
+	if (ret) {
+		lvm_resume(origin);
 		snapshot_remove(s);
+	}
 	return ret;
 }
 

@@ -8,12 +8,12 @@
 #include <string.h>
 #include <unistd.h>
 
+#include "../backup/frozen.h"
 #include "../cluster/pause.h"
 #include "../lib/clock.h"
 #include "../lib/error.h"
 #include "../module/pooled.h"
 #include "chores.h"
-#include "rescue.h"
 #include "snapshot.h"
 #include "store.h"
 #include "take.h"
@@ -116,21 +116,14 @@ struct verdict {
 	u64 size;
 };
 
-static int read_snapshot(const struct thin_lv *lv, struct verdict *v)
+static void judge(const struct thin_lv *lv, struct verdict *v)
 {
-	struct find *f = rescue_find();
-	struct device dev;
-	int ret = device_open_shared(&dev, lv->path);
+	static struct frozen f;
 
-	f->in_part = false;
-	if (ret)
-		ret = fail(ret, "%s cannot be opened; see 'lvs'", lv->path);
-	else if (!read_disk(&dev, false, f) && find_ends_at(f, v->snap.end) &&
-		 !memcmp(f->super.uuid, v->snap.group, sizeof(v->snap.group)))
-		v->size = f->sectors * 512;
-	device_close(&dev);
-	rescue_forget(f);
-	return ret;
+	if (!frozen_open(&f, lv->path) && find_ends_at(&f.find, v->snap.end) &&
+	    !memcmp(f.find.super.uuid, v->snap.group, sizeof(v->snap.group)))
+		v->size = f.find.sectors * 512;
+	frozen_close(&f);
 }
 
 static int enter_verdict(struct pool *p, void *arg)
@@ -154,8 +147,8 @@ int take_check(struct pool *p, const u8 *uuid)
 	ret = thin_set_active(p->thin, lv, true);
 	if (ret)
 		return ret;
-	ret = read_snapshot(lv, &v);
-	ret = thin_set_active(p->thin, lv, false) ?: ret ?: store_change(p, enter_verdict, &v);
+	judge(lv, &v);
+	ret = thin_set_active(p->thin, lv, false) ?: store_change(p, enter_verdict, &v);
 	if (!ret) {
 		printf("%s/%s@%s: %s\n", p->name, v.snap.volume, v.snap.name,
 		       v.size ? "took it" : "its copy was not at the moment of the pause, so it does not count");

@@ -351,9 +351,8 @@ int thin_snapshot(struct thin *t, const struct thin_lv *origin, const char *name
 	if (ret)
 		return ret;
 	ret = create_snapshot(t, origin, &lv);
-	/* An LVM that was killed may have left the copy suspended. */
 	if (ret)
-		lvm_try("", (const char *[]){ "lvchange", "--refresh", origin->path, NULL }, NULL);
+		lvm_resume(origin->path);
 	return ret;
 }
 

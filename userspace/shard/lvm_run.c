@@ -274,3 +274,8 @@ bool lvm_try(const char *disks, const char *const *words, char **output)
 	said_end(&said, status < 0 ? NULL : output);
 	return !status;
 }
+
+void lvm_resume(const char *lv)
+{
+	lvm_try("", (const char *[]){ "lvchange", "--refresh", lv, NULL }, NULL);
+}

@@ -25,6 +25,9 @@ int lvm_run(const char *disks, const char *const *words, char **output);
  */
 bool lvm_try(const char *disks, const char *const *words, char **output);
 
+/* A snapshot of @lv has failed.  If LVM was killed, it may have left @lv suspended. */
+void lvm_resume(const char *lv);
+
 /* From now on, keep only the newest backup of a group's metadata.  A pool would fill /etc. */
 void lvm_keep_no_archive(void);
 
