@@ -254,7 +254,8 @@ int pool_prepare_removal(struct nl *nl, const char *name, u32 id)
 	int ret = pool_open(&p, nl, name) ?: pool_check_member(&p) ?: store_read(&p);
 
 	if (!ret)
-		ret = sight_machine(p.sight, id) ? prepare_machine(&p, id) : shut_out_of_all(&p, id);
+		ret = sight_machine(p.sight, id) ? prepare_machine(&p, id) :
+						   shut_out_of_all(&p, id);
 	pool_close(&p);
 	return ret;
 }

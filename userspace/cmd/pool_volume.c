@@ -31,7 +31,8 @@ static int check_options(const struct args *a)
 		return fail(EXIT_USAGE, "'%s' names a volume in a pool, which takes no device; any other "
 			    "volume's name has no slash", a->pos[0]);
 	for (const struct opt *o = a->verb->opts; o->name; o++) {
-		if (!a->opt[o->id] || o->id == OPT_COPIES || o->id == OPT_NO_WAIT || o->id == OPT_FROM)
+		if (!a->opt[o->id] || o->id == OPT_COPIES || o->id == OPT_NO_WAIT ||
+		    o->id == OPT_FROM)
 			continue;
 		if (o->id != OPT_SIZE && o->id != OPT_LOG_SIZE && o->id != OPT_BLOCK_SIZE &&
 		    o->id != OPT_LARGE_WRITES)

@@ -242,7 +242,8 @@ static int pause_all(struct attempt *at)
 	for (u32 i = 0; !ret && i + 1 < at->nr; i++)
 		ret = pause_one(at, &at->snap[i], true);
 	for (const struct pool_snapshot *snap = at->snap; snap < at->snap + begun; snap++)
-		pause_done(at->p->nl, pooled_group(at->p->name, snap->group, group), snap->moment, 0);
+		pause_done(at->p->nl, pooled_group(at->p->name, snap->group, group), snap->moment,
+			   0);
 	return ret;
 }
 

@@ -25,8 +25,9 @@ int pool_fence(struct pool *p, const struct pool_volume *v, u32 user, bool if_id
 	struct user_ids ids;
 	int err = user_ids_find(p->nl, p->name, v->uuid, user, &ids);
 
+	pooled_group(p->name, v->uuid, group);
 	while (!err && ids.nr--) {
-		err = ask_change(p->nl, pooled_group(p->name, v->uuid, group), &(struct raftblk_change){
+		err = ask_change(p->nl, group, &(struct raftblk_change){
 			.kind = RAFTBLK_CHANGE_FENCE, .to = ids.id[ids.nr], .if_idle = if_idle });
 		err = err == -ENOENT ? 0 : err;
 	}

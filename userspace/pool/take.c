@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
  * Writes wait during a pause, so only LVM works in it.  All that needs the catalog comes before or
- * after.  Only the check makes a snapshot safe: one that comes too early or too late is thrown away.
+ * after.  Only the check makes a snapshot safe: one that is too early or too late is freed.
  */
 #include <errno.h>
 #include <stdio.h>
@@ -42,7 +42,7 @@ static int enter_ready(struct pool *p, void *arg)
 	return EXIT_OK;
 }
 
-/* Return false if it is too early, or of no use.  It is not too late if nobody has written since. */
+/* Return false if it is too early, or of no use.  A late one counts if nobody has written since. */
 static bool await_pause(struct pool *p, const struct pool_snapshot *snap, u64 until)
 {
 	char group[POOLED_NAME];
