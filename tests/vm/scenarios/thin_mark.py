@@ -31,7 +31,8 @@ def run(lab):
     n1.raftblk('create', VOLUME, n1.device, '--addr', n1.address, '--size', '96M',
                '--log-size', '4M')
     token = n1.raftblk('token', VOLUME).out.strip()
-    n2.raftblk('join', n1.address, THIN, '--addr', n2.address, '--role', 'learner', '--token', token)
+    n2.raftblk('join', n1.address, THIN, '--addr', n2.address, '--role', 'learner',
+               '--token', token)
     caught_up(lab)
 
     lab.say('the discard has come as far as its mark')
