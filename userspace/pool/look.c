@@ -153,6 +153,10 @@ static void look_at_copies(struct pool *p)
 	struct sight *s = p->sight;
 	u8 uuid[16];
 
+	/* A copy that has stopped must not be started on an old figure of the thin pool's room. */
+	list_for_each(vol, p->up)
+		if (pool_has(p, vol) && vol->fault)
+			p->thin->read_at = 0;
 	s->knows_copies = !thin_refresh(p->thin, p->uuid);
 	s->space = p->thin->space;
 	for (u32 i = 0; i < p->thin->nr; i++)

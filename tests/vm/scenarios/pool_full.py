@@ -76,6 +76,7 @@ def fill_data(lab, n1, oracle):
     lab.wait(lambda: any(volume['name'] == 'db' and volume['quorum'] and not volume['fault']
                          for volume in n1.status()), 180, 'the copy to start again', every=3)
     oracle.device = attach(n1, 'db')
+    expect('it reads its own disk again', n1.status('db')['diskless'], False)
     lab.say(f'all {oracle.verify(n1, timeout=300)} blocks that were written are there')
 
 
