@@ -52,7 +52,8 @@ static struct pool_volume *add_volume(const char *name)
 	};
 	snprintf(v->name, sizeof(v->name), "%s", name);
 	for (u32 id = 1; id <= 3; id++)
-		*volume_place_add(v, id) = (struct place){ id, true, true, SEEN_GOOD, OWN_WORKS };
+		*volume_place_add(v, id) = (struct place){ id, true, true, SEEN_GOOD,
+							   .own = OWN_WORKS };
 	return v;
 }
 
@@ -206,7 +207,7 @@ static void test_moving(void)
 	next->wanted = true;
 	says("a copy is not begun", "tank CATCHING UP: db: n4 is to make a new copy",
 	     "raftblk-tend@tank' on n4");
-	*next = (struct place){ 4, true, true, SEEN_WAITING, OWN_WORKS };
+	*next = (struct place){ 4, true, true, SEEN_WAITING, .own = OWN_WORKS };
 	says("a drain waits for a writer", "tank CATCHING UP: db: the new copy on n4 is ready, but waits "
 	     "while n3 writes to the old one", "n3 (leaving), n4 (waiting)");
 	next->seen = SEEN_ARRIVING;

@@ -6,7 +6,9 @@
 void test_snapshot(void)
 {
 	static struct catalog c;
-	static struct sight s = { .nr_machines = 3, .machine = { { 1 }, { 2 }, { 3 } } };
+	static struct sight s = {
+		.nr_machines = 3, .machine = { { .id = 1 }, { .id = 2 }, { .id = 3 } },
+	};
 	struct pool_snapshot *snap = &catalog_add(&c, RECORD_SNAPSHOT)->snapshot;
 
 	*snap = (struct pool_snapshot){
