@@ -10,7 +10,7 @@ from postgresql import INSTALL, sql
 
 LAB = {'nodes': 1, 'disk': '1G', 'systemd': [1], 'slow': 4, 'mem': 512,
        'packages': ['postgresql-15', 'lvm2', 'thin-provisioning-tools'],
-       'modules': ['dm_mod', 'dm_thin_pool']}
+       'modules': ['dm_mod', 'dm_thin_pool', 'dm_snapshot']}
 TIMEOUT = 1800
 LONG = True
 
