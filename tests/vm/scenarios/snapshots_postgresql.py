@@ -29,6 +29,10 @@ def mount(node, data, journal):
     node.run(f'mount /dev/raftblk/{data} /db && mount /dev/raftblk/{journal} /wal', timeout=120)
 
 
+def stop(node):
+    node.run(f'{AS_POSTGRES} pg_ctl -D /db/data -m immediate stop && umount /db /wal', timeout=300)
+
+
 def install(node):
     node.load()
     node.run(f'vgcreate {GROUP} {node.device}', timeout=120)
@@ -67,7 +71,7 @@ def run(lab):
     lab.say(snapshot(n1, 'create', 'db@busy', 'wal@busy').out.strip())
     after = committed(counter)
     lab.wait(lambda: committed(counter) > after + 10, 120, 'later transactions', every=1)
-    n1.run(f'{AS_POSTGRES} pg_ctl -D /db/data -m immediate stop && umount /db /wal', timeout=300)
+    stop(n1)
     for name in 'db', 'wal':
         clone(n1, f'{name}2', f'{name}@busy', '--copies', '1')
         attach(n1, f'{name}2')
@@ -77,4 +81,5 @@ def run(lab):
     lab.say(f'{before} transactions had committed before the snapshot, and the clone has {count}')
     expect('rows without a gap', count, highest)
     expect('it is of the time of the command', before <= count <= after + 10)
+    stop(n1)
     check_timer(lab, n1)
