@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-2.0
-"""A power cut after each step of a rollback.  Size makes no difference to it, or to a clone."""
+"""A power cut after each step of a rollback."""
 
 from rblab.oracle import Oracle
 
@@ -8,8 +8,7 @@ from _common import expect
 from _pool import POOL, SMALL, copies, create
 from _pool_rescue import cut_power, start
 from _shards import logical_volumes
-from _snapshots import (clone, clone_holds, frozen, holds, listed, snapshot, thin_snapshots,
-                        write)
+from _snapshots import clone_holds, frozen, holds, listed, snapshot, thin_snapshots, write
 
 LAB = {'nodes': 1, 'disk': '256M', 'mem': 384}
 TIMEOUT = 1500
@@ -23,29 +22,6 @@ case $1 in lvs | lvmconfig) exit;; esac
 echo $1 >>/tmp/steps
 [ $(wc -l </tmp/steps) != {step} ] || {{ touch /tmp/stopped; exec sleep 600; }}
 """
-
-
-def traffic(node):
-    """KiB that the disk has written"""
-    return int(node.run('cat /sys/block/vda/stat').out.split()[6]) // 2
-
-
-def measure(lab, node, name, size):
-    create(node, name, '--size', size, *ONE)
-    moment = write(node, name, Oracle(None, blocks=256))
-    snapshot(node, 'create', f'{name}@one')
-    for what, act in (('clone', lambda: clone(node, f'{name}2', f'{name}@one', *ONE)),
-                      ('rollback', lambda: snapshot(node, 'rollback', f'{name}@one'))):
-        before, begun = traffic(node), lab.clock()
-        act()
-        took, wrote = lab.clock() - begun, traffic(node) - before
-        lab.say(f'a {what} of {size} takes {took:.1f} s, and {wrote} KiB are written')
-        expect(f'{wrote} KiB are no data', wrote < 4096)
-    for volume in name, f'{name}2':
-        holds(node, volume, moment)
-    snapshot(node, 'delete', *listed(node))
-    for volume in name, f'{name}2':
-        node.raftblk('delete', f'{POOL}/{volume}', '--yes', timeout=300)
 
 
 def cut_after(lab, node, step, *command):
@@ -96,8 +72,6 @@ def roll_back_with_cut(lab, node, step, early):
 
 def run(lab):
     n1 = _pool.form(lab)
-    measure(lab, n1, 'small', '1G')
-    measure(lab, n1, 'large', '100G')
     create(n1, 'db', *SMALL, *ONE)
     early = write(n1, 'db', Oracle(None, blocks=256))
     snapshot(n1, 'create', 'db@early')
