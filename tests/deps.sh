@@ -4,25 +4,27 @@
 # Installs the Debian packages that building and testing need.  Quiet and
 # quick when nothing is missing: then it does not even start apt.
 #
-# usage: tests/deps.sh [build|check|package|test|debug|lint|cross|edit]...     (default: all but the last two)
+# usage: tests/deps.sh [build|check|package|csi|test|debug|lint|cross|edit]...     (default: all but the last two)
 set -eu
 
 tool='git gcc make libc6-dev libmnl-dev libjson-c-dev libblkid-dev libgcrypt20-dev
 	libmount-dev libsystemd-dev pkg-config'
 build="$tool linux-headers-amd64"
+csi='protobuf-compiler libprotobuf-dev'
 # systemd is here for systemd-escape.
 check="$tool patch python3 python3-yaml e2fsprogs util-linux fdisk strace mandoc systemd
-	xfsprogs btrfs-progs cryptsetup-bin qemu-utils"
+	xfsprogs btrfs-progs cryptsetup-bin qemu-utils $csi python3-grpcio python3-protobuf"
 package='build-essential debhelper dh-dkms libmnl-dev libjson-c-dev libblkid-dev libgcrypt20-dev
 	libmount-dev libsystemd-dev pkg-config'
 test='qemu-system-x86 busybox-static nbdkit nbdkit-plugin-dev
 	e2fsprogs util-linux fdisk kmod cpio xz-utils zstd fio dmsetup lvm2 iproute2 ocfs2-tools
 	thin-provisioning-tools
 	python3 python3-yaml jq drbd-utils strace mandoc lintian dkms libfaketime
-	python3-dissononce python3-jsonschema'
+	python3-dissononce python3-jsonschema openssl'
 debug='linux-source-6.1 flex bison bc libelf-dev libssl-dev ccache rsync
 	xz-utils gcc make patch'
-lint='rsync sparse shellcheck linux-source-6.1 clang libclang-rt-14-dev flake8 mypy'
+lint='rsync sparse shellcheck linux-source-6.1 clang libclang-rt-14-dev flake8 mypy
+	mypy-protobuf'
 cross='gcc-aarch64-linux-gnu libc6-dev-arm64-cross qemu-system-arm'
 edit='bear universal-ctags'
 
@@ -33,12 +35,13 @@ for group; do
 	build) want="$want $build" ;;
 	check) want="$want $check" ;;
 	package) want="$want $package" ;;
+	csi)   want="$want $csi" ;;
 	test)  want="$want $check $test" ;;
 	debug) want="$want $debug" ;;
 	lint)  want="$want $lint" ;;
 	cross) want="$want $cross" ;;
 	edit)  want="$want $edit" ;;
-	*) echo "usage: $0 [build|check|package|test|debug|lint|cross|edit]..." >&2; exit 2 ;;
+	*) echo "usage: $0 [build|check|package|csi|test|debug|lint|cross|edit]..." >&2; exit 2 ;;
 	esac
 done
 

@@ -68,6 +68,7 @@ HELPERS = f'{MAKE} -C tests/tool O={BUILD}'
 BUILD_ALL = Step('build', f'{MAKE} all && {HELPERS}', 153)
 SIM_BUILD = make('sim-build', 'sim', 'build', 28)
 UNIT = make('unit', 'unit', 'run', 70)
+CSI = Step('csi', 'tests/csi/run', 30)
 TRACE = make('trace', 'trace', 'run', 7)
 DEBUG_KERNEL = Step('debug-kernel', f'{MAKE} module-debug', 1036)
 
@@ -76,6 +77,7 @@ WITHOUT_MACHINES = [
     Step('tool', 'tests/tool/run --short', 114),
     SIM_BUILD,
     sim('sim', 'run SEEDS=200', 15),
+    CSI,
     TRACE]
 
 GUARDS = [
@@ -148,6 +150,8 @@ ALL = Suite([
     *(scenario('debian-13', name, '--suite trixie') for name in ON_DEBIAN_13),
     UNIT,
     Step('tool', 'tests/tool/run'),
+    CSI,
+    Step('csi-descriptors', 'tests/csi/descriptors'),
     TRACE,
     *(step for step in GUARDS if step.name not in ('package', 'planted')),
     Step('package', 'tests/package/run bookworm-backports', after='backports'),

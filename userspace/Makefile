@@ -15,7 +15,7 @@
 #   backup   snapshots of a copy, and chains of qcow2 files
 #   pool     pools: the catalog, thin volumes, and what tend decides and does
 #   cmd      the command line: each verb with its options and its help
-# dist has the other files that are installed, and gen the generators.
+# dist has the other files that are installed, gen the generators, and csi the driver for Kubernetes.
 FOLDERS := port lib module disk service view cluster shard backup pool cmd
 
 O ?= $(abspath ../build)

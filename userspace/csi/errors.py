@@ -1,0 +1,33 @@
+# SPDX-License-Identifier: GPL-2.0
+"""How a call fails."""
+
+import enum
+
+
+class Code(enum.Enum):
+    """The codes of gRPC that the driver uses.
+
+    After ABORTED and UNAVAILABLE, Kubernetes assumes that the call has done a part of its work, and
+    finishes or undoes that later.  After any other code, it assumes that nothing is left.
+    """
+
+    INVALID_ARGUMENT = 3
+    NOT_FOUND = 5
+    ALREADY_EXISTS = 6
+    RESOURCE_EXHAUSTED = 8
+    FAILED_PRECONDITION = 9
+    ABORTED = 10
+    OUT_OF_RANGE = 11
+    UNAVAILABLE = 14
+
+
+class Refusal(Exception):
+    """Users read its message in the events of their claim or pod."""
+
+    def __init__(self, code: Code, message: str) -> None:
+        super().__init__(message)
+        self.code = code
+
+
+def invalid(message: str) -> Refusal:
+    return Refusal(Code.INVALID_ARGUMENT, message)

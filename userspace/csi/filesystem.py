@@ -1,0 +1,82 @@
+# SPDX-License-Identifier: GPL-2.0
+"""The filesystem on a device: which one it is, making it, and growing it."""
+
+import contextlib
+import errno
+import mmap
+import os
+from collections.abc import Iterator
+
+import programs
+from errors import Code, Refusal
+from mounts import Mount
+from tool import Device
+
+BLOCK = 4096
+UNMADE, OTHER = 'unmade', 'other'
+
+# A new volume has nothing to discard.  It may grow, so a small one gets the layout of a large one.
+MKFS = {'ext4': ('mkfs.ext4', '-q', '-T', 'default', '-m', '0', '-E', 'nodiscard'),
+        'xfs': ('mkfs.xfs', '-q', '-f', '-K')}
+
+
+@contextlib.contextmanager
+def opened(device: Device, mode: int) -> Iterator[int]:
+    """With O_RDWR, this machine has the right to write meanwhile."""
+    try:
+        descriptor = os.open(device.path, mode | os.O_DIRECT)
+    except OSError as error:
+        if error.errno == errno.EBUSY:
+            raise Refusal(Code.FAILED_PRECONDITION,
+                          f'{device.id} is in use on {device.writer or "another machine"}, and '
+                          'only one machine can write') from error
+        raise _unreachable(device, error) from error
+    try:
+        yield descriptor
+    finally:
+        os.close(descriptor)
+
+
+def _unreachable(device: Device, error: OSError) -> Refusal:
+    return Refusal(Code.UNAVAILABLE, f"{device.id}: {error.strerror}; 'raftblk status {device.id}' "
+                                     f'on {os.uname().nodename} says why')
+
+
+def kind_of(head: bytes) -> str:
+    """By the first block: ext4, xfs, UNMADE or OTHER.
+
+    mkfs.ext4 writes this block last.  mkfs.xfs marks it until the rest is there.
+    """
+    if head == bytes(BLOCK):
+        return UNMADE
+    if head[:4] == b'XFSB':
+        return UNMADE if head[126] else 'xfs'
+    return 'ext4' if head[1080:1082] == b'\x53\xef' else OTHER
+
+
+def find(device: Device, descriptor: int) -> str:
+    """blkid cannot be asked, because it takes a device that it cannot read for blank."""
+    with mmap.mmap(-1, BLOCK) as head:      # O_DIRECT needs aligned memory
+        try:
+            length = os.preadv(descriptor, [head], 0)
+        except OSError as error:
+            raise _unreachable(device, error) from error
+        return kind_of(head[:length])
+
+
+def make_once(device: Device, kind: str) -> None:
+    """Make a filesystem, unless the volume has one, or other data."""
+    with opened(device, os.O_RDONLY) as reader:     # a pod may write elsewhere
+        if find(device, reader) != UNMADE:
+            return
+    # If another machine takes the volume after this second look, all that mkfs writes fails.
+    with opened(device, os.O_RDWR) as writer:
+        if find(device, writer) == UNMADE:
+            programs.run(*MKFS[kind], device.path, keep=(writer,))
+
+
+def grow(mount: Mount) -> None:
+    if mount.filesystem == 'xfs':
+        programs.run('xfs_growfs', '-d', mount.target)
+    else:
+        programs.run('resize2fs', mount.device)

@@ -1,0 +1,157 @@
+# SPDX-License-Identifier: GPL-2.0
+"""The commands of raftblk that the driver needs, and their answers."""
+
+import json
+import os
+from dataclasses import dataclass
+from typing import Any
+
+import programs
+from errors import Code, Refusal, invalid
+from names import SnapshotId, VolumeId
+
+# The tool has one exit code for all that it refuses.  The driver may be asked again after the rest.
+CAUSES = {
+    "has no volume '": Code.NOT_FOUND,
+    'there is no snapshot': Code.NOT_FOUND,
+    'machines for its copies': Code.RESOURCE_EXHAUSTED,
+    'has no room': Code.RESOURCE_EXHAUSTED,
+    'its volumes and snapshots is full': Code.RESOURCE_EXHAUSTED,
+    'has snapshots': Code.FAILED_PRECONDITION,
+    'is attached on': Code.FAILED_PRECONDITION,
+    'is in use on': Code.FAILED_PRECONDITION,
+    'the device is open': Code.FAILED_PRECONDITION,
+    'a volume is being made from': Code.FAILED_PRECONDITION,
+    'cannot grow beyond': Code.OUT_OF_RANGE,
+}
+
+
+def run(*words: object) -> str:
+    try:
+        return programs.run('raftblk', *map(str, words))
+    except Refusal as refusal:
+        refusal.code = next((code for cause, code in CAUSES.items() if cause in str(refusal)),
+                            refusal.code)
+        raise
+
+
+def _status(*name: object) -> list[Any]:
+    return list(json.loads(run('status', *name, '--json'))['volumes'])
+
+
+def only_pool() -> str:
+    pools = sorted(str(one['name']) for one in _status() if one.get('is_pool'))
+    if not pools:
+        raise Refusal(Code.UNAVAILABLE, f'no pool is up on {os.uname().nodename}')
+    if len(pools) > 1:
+        raise invalid(f'the StorageClass needs the parameter pool: {" or ".join(pools)}')
+    return pools[0]
+
+
+@dataclass(frozen=True)
+class Volume:
+    """As the pool lists it.  It is ready when it can be attached."""
+
+    id: VolumeId
+    size: int
+    wanted_size: int
+    ready: bool
+    why: str
+
+
+def volumes(pool: str) -> dict[VolumeId, Volume]:
+    """All but those that are deleted.  If that is not known, this fails."""
+    root = _status(pool)[0]
+    if 'catalog' not in root:
+        why = root['why'] if root.get('is_pool') else 'it is no pool'
+        raise Refusal(Code.UNAVAILABLE, f'{pool} cannot list its volumes: {why}')
+    listed = [Volume(VolumeId(pool, one['name']), one['size'], one['wanted_size'],
+                     one['state'] != 'new', f'{one["why"]}; {one["next"]}')
+              for one in root['catalog']['volumes'] if one['state'] != 'deleted']
+    return {one.id: one for one in listed}
+
+
+def volume(which: VolumeId) -> Volume:
+    found = volumes(which.pool).get(which)
+    if not found:
+        raise Refusal(Code.NOT_FOUND, f'there is no volume {which}')
+    return found
+
+
+@dataclass(frozen=True)
+class Snapshot:
+    """state: ok, new or lost"""
+
+    id: SnapshotId
+    state: str
+    size: int
+    time: int
+
+
+def snapshots(pool: str) -> dict[SnapshotId, Snapshot]:
+    listed = [Snapshot(SnapshotId(VolumeId(pool, one['volume']), one['name']), one['state'],
+                       one['size'], one['time'])
+              for one in json.loads(run('snapshot', 'list', pool, '--json'))]
+    return {one.id: one for one in listed}
+
+
+def snapshot(which: SnapshotId) -> Snapshot:
+    """Only one that has data."""
+    found = snapshots(which.volume.pool).get(which)
+    if not found:
+        raise Refusal(Code.NOT_FOUND, f'there is no snapshot {which}')
+    if found.state == 'lost':
+        raise Refusal(Code.NOT_FOUND, f'{which} is lost, because no machine has it any more')
+    if found.state != 'ok':
+        raise Refusal(Code.ABORTED, f'{which} is still being taken')
+    return found
+
+
+@dataclass(frozen=True)
+class Device:
+    """A volume that this machine has attached.
+
+    fenced: those who have it open have lost the right to write, and get only errors
+    writer: the machine that has this right, or nothing
+    """
+
+    id: VolumeId
+    path: str
+    size: int
+    shared: bool
+    cache: str
+    fenced: bool
+    writer: str
+
+
+def _device(which: VolumeId, state: Any) -> Device:
+    hosts = {one['id']: one['host'] for one in state['members'] if 'host' in one}
+    return Device(which, os.path.realpath(state['device']), state['size'], state['shared'],
+                  state['cache'], state['fenced'], hosts.get(state['owner'], ''))
+
+
+def device(which: VolumeId) -> Device | None:
+    """If this fails for another reason than a missing device, so do attach and detach."""
+    try:
+        state = _status(which)[0]
+    except Refusal:
+        return None
+    return _device(which, state) if state['device'] else None
+
+
+def attach(which: VolumeId) -> Device:
+    """A device that is there already needs no majority of the pool."""
+    found = device(which)
+    if found:
+        return found
+    run('attach', which)
+    return _device(which, _status(which)[0])
+
+
+def undo(*words: object) -> None:
+    """Detach or delete.  What is gone already is no failure."""
+    try:
+        run(*words)
+    except Refusal as refusal:
+        if refusal.code != Code.NOT_FOUND:
+            raise

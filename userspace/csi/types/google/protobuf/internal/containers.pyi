@@ -1,0 +1,9 @@
+# SPDX-License-Identifier: GPL-2.0
+from typing import TypeVar
+
+_K = TypeVar('_K')
+_V = TypeVar('_V')
+
+class RepeatedScalarFieldContainer(list[_V]): ...
+class RepeatedCompositeFieldContainer(list[_V]): ...
+class ScalarMap(dict[_K, _V]): ...

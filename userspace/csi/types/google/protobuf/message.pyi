@@ -1,0 +1,3 @@
+# SPDX-License-Identifier: GPL-2.0
+# Debian 12 has no types for protobuf.  These files declare what the driver uses of it.
+class Message: ...
