@@ -16,7 +16,7 @@ JOBS ?= $(shell nproc)
 SUBMAKE = $(MAKE) --no-print-directory
 
 .PHONY: all deps build-deps check-deps test-deps module module-debug module-newer tool demo demo-shared demo-shards check \
-	demo-pool test test-all test-unit test-trace test-sim test-planted test-tool test-kselftest test-vm \
+	demo-pool demo-kubernetes deb-csi test test-all test-unit test-trace test-sim test-planted test-tool test-kselftest test-vm \
 	test-debug lint lab lab-shell lab-down bench bench-takeover bench-shards profile bench-insn deb install \
 	bench-speed bench-cost bench-pool install-files compile_commands.json tags clean help module-only
 .DEFAULT_GOAL := all
@@ -78,6 +78,9 @@ demo-shared: deps all		## three machines write into one directory, and one of th
 
 demo-pool: deps all		## four machines with several volumes; one dies, and its copies come back
 	@tests/vm/demo-pool
+
+demo-kubernetes: deps all	## a pod's node dies, and the pod finds its data on another; needs micromamba
+	@tests/vm/demo-kubernetes
 
 demo-shards: deps all		## five machines share one volume's shards; one is lost and replaced
 	@tests/vm/demo-shards
@@ -181,6 +184,10 @@ deb:				## Debian packages in build/deb
 	cd $(BUILD)/deb/raftblk && DEB_BUILD_OPTIONS=noautodbgsym dpkg-buildpackage -b -us -uc
 	@rm -r $(BUILD)/deb/raftblk
 	@echo "To install: apt install $(BUILD)/deb/*.deb"
+
+deb-csi:			## those, and the driver for Kubernetes
+	@tests/deps.sh csi
+	+@DEB_BUILD_PROFILES=pkg.raftblk.csi $(SUBMAKE) deb
 
 # bear watches a build from nothing.  The module is compiled in a copy, so its paths are put back.
 WATCHED = $(BUILD)/compile_commands
