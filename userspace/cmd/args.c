@@ -1,5 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0
+#include <ctype.h>
 #include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
 
 #include "../lib/error.h"
@@ -186,6 +188,17 @@ int args_parse(struct args *a, const struct verb *v, int argc, char **argv)
 usage:
 	verb_usage(v);
 	return EXIT_USAGE + 1;
+}
+
+unsigned int args_count(const char *option, const char *text, unsigned int most)
+{
+	char *end;
+	unsigned long n = strtoul(text, &end, 10);
+
+	if (isdigit((unsigned char)text[0]) && !*end && n && n <= most)
+		return n;
+	fail(0, "%s is a number from 1 to %u, not '%s'", option, most, text);
+	return 0;
 }
 
 int args_first_missing(const struct args *a)

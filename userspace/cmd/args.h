@@ -178,6 +178,9 @@ int args_parse(struct args *a, const struct verb *v, int argc, char **argv);
 void verb_help(const struct verb *v);
 void verb_usage(const struct verb *v);
 
+/* Return the value @text of @option as a number from 1 to @most, or 0 after a message. */
+unsigned int args_count(const char *option, const char *text, unsigned int most);
+
 /* For @unnamed: the name comes first. */
 int args_first_missing(const struct args *a);
 

@@ -1,7 +1,5 @@
 // SPDX-License-Identifier: GPL-2.0
-#include <ctype.h>
 #include <stdio.h>
-#include <stdlib.h>
 
 #include "../cluster/access.h"
 #include "../cluster/wait.h"
@@ -47,30 +45,20 @@ int check_device_or_group(const struct args *a)
 	return EXIT_OK;
 }
 
-static int parse_count(const char *option, const char *text, u32 most, u8 *count)
-{
-	char *end;
-	unsigned long n = strtoul(text, &end, 10);
-
-	if (!isdigit((unsigned char)text[0]) || *end || !n || n > most)
-		return fail(EXIT_USAGE, "%s is a number from 1 to %u, not '%s'", option, most, text);
-	*count = n;
-	return EXIT_OK;
-}
-
 int parse_copies(const struct args *a, u8 *copies)
 {
-	*copies = COPIES_DEFAULT;
-	return !a->opt[OPT_COPIES] ? EXIT_OK :
-	       parse_count("--copies", a->opt[OPT_COPIES], RAFTBLK_MEMBERS_LIMIT, copies);
+	const char *text = a->opt[OPT_COPIES];
+
+	*copies = text ? args_count("--copies", text, RAFTBLK_MEMBERS_LIMIT) : COPIES_DEFAULT;
+	return *copies ? EXIT_OK : EXIT_USAGE;
 }
 
 int parse_shards(const struct args *a, struct raftblk_super *s)
 {
 	if (!a->opt[OPT_SHARDS] || !a->opt[OPT_SIZE])
 		return fail(EXIT_USAGE, "--vg needs --shards N and --size SIZE, or --pool");
-	return parse_count("--shards", a->opt[OPT_SHARDS], RAFTBLK_MAX_SHARDS, &s->shards) ?:
-	       parse_copies(a, &s->copies);
+	s->shards = args_count("--shards", a->opt[OPT_SHARDS], RAFTBLK_MAX_SHARDS);
+	return s->shards ? parse_copies(a, &s->copies) : EXIT_USAGE;
 }
 
 static int show_formed(struct nl *nl, const struct raftblk_super *s)

@@ -1,6 +1,5 @@
 // SPDX-License-Identifier: GPL-2.0
 /* snapshot: the command line for the snapshots of a pool's volumes. */
-#include <ctype.h>
 #include <errno.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -248,16 +247,6 @@ struct creation {
 	u32 keep;
 };
 
-static int parse_keep(const char *text, u32 *keep)
-{
-	char *end;
-	unsigned long n = strtoul(text, &end, 10);
-
-	*keep = n;
-	return isdigit((unsigned char)text[0]) && !*end && n && n <= KEEP_MAX ? EXIT_OK :
-	       fail(EXIT_USAGE, "--keep is a number from 1 to %u, not '%s'", KEEP_MAX, text);
-}
-
 static int add_wish(const struct pool *p, const char *text, struct creation *c)
 {
 	struct pool_snapshot *snap = &c->snap[c->nr++];
@@ -330,8 +319,12 @@ static int run_action(const struct args *a, const struct action *action)
 		return fail(EXIT_USAGE, "usage: raftblk snapshot %s %s", action->name, action->args);
 	if (action->run == list_in)
 		return pool_run_on(a->pos[1], a, list_in, NULL);
-	return (a->opt[OPT_KEEP] ? parse_keep(a->opt[OPT_KEEP], &c.keep) : EXIT_OK) ?:
-	       parse_name(a->pos[1], pool, c.snap) ?: pool_run_on(pool, a, action->run, &c);
+	if (a->opt[OPT_KEEP]) {
+		c.keep = args_count("--keep", a->opt[OPT_KEEP], KEEP_MAX);
+		if (!c.keep)
+			return EXIT_USAGE;
+	}
+	return parse_name(a->pos[1], pool, c.snap) ?: pool_run_on(pool, a, action->run, &c);
 }
 
 static int run_snapshot(const struct args *a)
