@@ -3,6 +3,7 @@
 #ifndef RAFTBLK_TOOL_ASK_INTERNAL_H
 #define RAFTBLK_TOOL_ASK_INTERNAL_H
 
+#include "../../kernel/core/msg/change.h"
 #include "../../kernel/core/secure/line.h"
 #include "../module/nl.h"
 
@@ -13,6 +14,8 @@
 #define TOTAL_MS	15000	/* limit for everything, however many members are asked */
 #define RETRY_MS	500
 #define MAX_REDIRECTS	4
+
+#define NO_COPY_ANSWERS	"no machine with a copy answers; 'raftblk status' shows where they are"
 
 /**
  * struct ask - a request
@@ -112,6 +115,10 @@ bool passes(const struct ask *q, int err);
 bool pause_ask(const struct ask *q);
 
 /* change.c */
+
+/* ask_as_member() and ask_whom() for the change @c.  A client may ask only for a fence. */
+int ask_prepare_change(struct ask *q, struct nl *nl, const char *group,
+		       const struct raftblk_change *c, struct whom *whom);
 
 /* May another member soon lead, and give another answer? */
 bool leader_may_change(const struct ask *q, int err);

@@ -121,6 +121,17 @@ static const struct reason any_change[] = {
 	     "the same version of raftblk on all machines" }
 };
 
+int ask_prepare_change(struct ask *q, struct nl *nl, const char *group,
+		       const struct raftblk_change *c, struct whom *whom)
+{
+	int err = ask_as_member(q, nl, group) ?: ask_whom(q, nl, group, whom);
+
+	if (err || !q->by_client || c->kind == RAFTBLK_CHANGE_FENCE)
+		return err;
+	snprintf(nl->error, NL_ERROR_MAX, ASK_NEEDS_MEMBER);
+	return -EREMOTE;
+}
+
 bool leader_may_change(const struct ask *q, int err)
 {
 	if (!q->asked || passes(q, err))
@@ -164,7 +175,7 @@ static void explain_change(const struct ask *q, const struct raftblk_change *c, 
 		      "the leader did not answer, but the change may still happen; 'raftblk status' "
 		      "shows whether it did";
 	else if (no_copy_answers(q, err))
-		why = "no machine with a copy answers; 'raftblk status' shows where they are";
+		why = NO_COPY_ANSWERS;
 	if (why) {
 		snprintf(text, NL_ERROR_MAX, "%s", why);
 		return;
@@ -201,13 +212,9 @@ static int ask_leader(struct nl *nl, const char *volume, struct ask *q, struct r
 	int err;
 
 	do {
-		err = ask_as_member(q, nl, volume) ?: ask_whom(q, nl, volume, &whom);
+		err = ask_prepare_change(q, nl, volume, c, &whom);
 		if (err)
 			return err;
-		if (q->by_client && c->kind != RAFTBLK_CHANGE_FENCE) {
-			snprintf(nl->error, NL_ERROR_MAX, ASK_NEEDS_MEMBER);
-			return -EREMOTE;
-		}
 		err = ask_any(q, &whom, turn++);
 		/*
 		 * If there is a body, the answer is about another member, whatever the

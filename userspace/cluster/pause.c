@@ -4,7 +4,6 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "../../kernel/core/msg/change.h"
 #include "../lib/address.h"
 #include "../lib/clock.h"
 #include "../port/format_user.h"
@@ -68,7 +67,7 @@ static int explain(struct nl *nl, const struct ask *q, enum raftblk_pause_op op,
 	char addr[ADDRESS_TEXT];
 
 	if (no_copy_answers(q, err)) {
-		why = "no machine with a copy answers; 'raftblk status' shows where they are";
+		why = NO_COPY_ANSWERS;
 		err = -EHOSTUNREACH;
 	}
 	if (why)
@@ -79,20 +78,16 @@ static int explain(struct nl *nl, const struct ask *q, enum raftblk_pause_op op,
 	return op == RAFTBLK_PAUSE_AWAIT && passes(q, err) ? -ETIMEDOUT : err;
 }
 
-static int ask_leader(struct nl *nl, const char *group, struct ask *q, struct raftblk_change *c)
+static int ask_in_turns(struct nl *nl, const char *group, struct ask *q, struct raftblk_change *c)
 {
 	struct whom whom;
 	u32 turn = 0;
 	int err;
 
 	do {
-		err = ask_as_member(q, nl, group) ?: ask_whom(q, nl, group, &whom);
+		err = ask_prepare_change(q, nl, group, c, &whom);
 		if (err)
 			return err;
-		if (q->by_client) {
-			snprintf(nl->error, NL_ERROR_MAX, ASK_NEEDS_MEMBER);
-			return -EREMOTE;
-		}
 		err = ask_turn(q, &whom, c->nonce, turn++);
 	} while (err && leader_may_change(q, err) && pause_ask(q));
 	if (err)
@@ -113,7 +108,7 @@ static int ask_within(struct nl *nl, const char *group, struct raftblk_change *c
 	c->kind = RAFTBLK_CHANGE_PAUSE;
 	raftblk_change_encode(c, &body);
 	q.request.body_bytes = sizeof(body);
-	err = ask_leader(nl, group, &q, c);
+	err = ask_in_turns(nl, group, &q, c);
 	explicit_bzero(&q, sizeof(q));
 	return err;
 }
