@@ -94,8 +94,7 @@ static int fence_users(struct pool *p, const struct pool_volume *v, bool force)
 		else if (force)
 			return EXIT_OK;
 		else if (err == -EBUSY)
-			return fail(EXIT_ERROR, "%s/%s is in use on %s, although that does not answer the pool. "
-				    "Stop it there, or give --force", p->name, v->name, host);
+			return pool_refuse_unheard(p, v, v->user[i], "give --force");
 		else
 			return fail(code_of(-err), "%s/%s is attached on %s, which does not answer and cannot "
 				    "be fenced: %s. --force deletes the volume anyway", p->name, v->name, host,

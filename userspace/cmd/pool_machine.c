@@ -208,13 +208,12 @@ static int enter_removal(struct pool *p, void *arg)
 static int shut_out(struct pool *p, const struct pool_volume *v, u32 user)
 {
 	int err = pool_fence(p, v, user, !raftblk_is_client(user));
-	char host[ADDRESS_HOST];
+	char host[ADDRESS_HOST], way_out[2 * RAFTBLK_NAME_LEN + ADDRESS_HOST + 32];
 
 	pool_host(p, user, host);
+	snprintf(way_out, sizeof(way_out), "run 'raftblk fence %s/%s %s'", p->name, v->name, host);
 	if (err == -EBUSY)
-		return fail(EXIT_ERROR, "%s/%s is in use on %s, although that does not answer the pool. Stop "
-			    "it there, or run 'raftblk fence %s/%s %s'", p->name, v->name, host, p->name,
-			    v->name, host);
+		return pool_refuse_unheard(p, v, user, way_out);
 	if (err)
 		fprintf(stderr, "%s could not be fenced in %s/%s: %s. It is shut out there when the machines "
 			"with the copies hear of its removal.\n", host, p->name, v->name, p->nl->error);

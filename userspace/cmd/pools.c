@@ -91,6 +91,15 @@ int pool_find_volume(struct pool *p, const char *name, struct pool_volume *v)
 	return ret ?: pool_refused(p, name, found ? 0 : -ENOENT);
 }
 
+int pool_refuse_unheard(const struct pool *p, const struct pool_volume *v, u32 user,
+			const char *way_out)
+{
+	char host[ADDRESS_HOST];
+
+	return fail(EXIT_ERROR, "%s/%s is in use on %s, although that does not answer the pool. "
+		    "Stop it there, or %s", p->name, v->name, pool_host(p, user, host), way_out);
+}
+
 bool pool_poll(struct pool *p)
 {
 	usleep(POLL_MS * 1000);

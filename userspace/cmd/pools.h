@@ -30,6 +30,10 @@ int pool_find_volume(struct pool *p, const char *name, struct pool_volume *v);
 /* Explain why an order for the volume @name was refused with @err, unless that is 0. */
 int pool_refused(const struct pool *p, const char *name, int err);
 
+/* Refuse because @user writes to @v, unheard by the pool.  @way_out follows "Stop it there, or". */
+int pool_refuse_unheard(const struct pool *p, const struct pool_volume *v, u32 user,
+			const char *way_out);
+
 /* Wait a moment, and read root and catalog again.  Return false if the catalog cannot be read. */
 bool pool_poll(struct pool *p);
 /* The same, and return @v as it is now: NULL if it is gone, @v if the catalog cannot be read. */
