@@ -145,7 +145,7 @@ check "a copy that is older than the last backup" backup
 says "is full, because the last backup is newer"
 fresh vol0 70M --size 32M && write 0 8 9
 check "a new volume of the same name" good_backup
-says "is full, because the volume was rescued, rolled back or made anew"
+says "is full, because the volume was rescued, rolled back or created again"
 for ((i = 1; i < 30; i++)); do backup > /dev/null; done
 check "a long chain" good_backup
 says "is full, because the chain has 30 files"

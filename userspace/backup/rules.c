@@ -33,7 +33,7 @@ enum ruling rules_judge(struct raftblk_point end, const struct standing *before,
 const char *rules_why_full(const struct moment *base, const struct moment *now)
 {
 	if (memcmp(base->uuid, now->uuid, sizeof(base->uuid)))
-		return "the volume was rescued, rolled back or made anew since the last one";
+		return "the volume was rescued, rolled back or created again since the last backup";
 	if (base->end.index > now->end.index || base->end.term > now->end.term ||
 	    base->sectors > now->sectors)
 		return "the last backup is newer than this machine's copy";

@@ -21,7 +21,7 @@ static const struct reason refused[] = {
 	{ 0, NULL }
 };
 
-/* Who has answered about a pause.  Writers are waiting, so the next question goes there first. */
+/* The leader that last answered for each pause.  Writers are waiting, so it is asked first. */
 static struct leader {
 	u64 nonce;
 	u8 uuid[16];

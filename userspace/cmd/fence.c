@@ -32,7 +32,7 @@ static void tell(const struct target *t, const char *what)
 	printf("%s: %s %s\n", t->name, member_user(vol, t->ids.id[t->ids.nr - 1], host), what);
 }
 
-/* Who is fenced can fence nobody else, so the id that asks comes last. */
+/* A fenced id cannot fence others.  So this machine fences its own id last. */
 static int fence(const struct target *t)
 {
 	bool has_self = false;

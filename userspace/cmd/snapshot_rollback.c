@@ -76,7 +76,10 @@ static int check_may_lift(struct pool *p, void *order)
 	return rollback_may_lift(p->catalog, order) ? EXIT_OK : EXIT_ERROR;
 }
 
-/* Another rollback claims the volume before it fences anew.  So its fence is not lifted here. */
+/*
+ * Undo a fence after this rollback has failed.  Another rollback may need the fence, but it claims
+ * the volume first.  So find the fence, then check the claim, and lift only what was found.
+ */
 static void lift_fence(struct return_to *r, u32 user)
 {
 	struct pool *p = r->p;
@@ -137,7 +140,10 @@ static int enter_rollback(struct pool *p, void *arg)
 						      pool_refused(p, r->old.name, err);
 }
 
-/* Whoever lifts a fence after the change would let completed writes go to the old volume. */
+/*
+ * The fences stay if the catalog may have the new volume.  Otherwise a user could still write to
+ * the old one, and those writes would be lost.
+ */
 static int replace(struct return_to *r)
 {
 	sigset_t before;

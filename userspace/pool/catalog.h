@@ -169,7 +169,7 @@ struct taker {
 /**
  * struct pool_snapshot - a snapshot
  * @volume: the name of its volume, which outlasts a rollback
- * @series: if it is one of a series, so many characters of @name stand for that; else 0
+ * @series: in a series, the length of @name without its time stamp; else 0
  * @group: the UUID that the volume had
  * @asker: the machine on which the command runs
  * @moment: the same for all snapshots of one attempt, and not 0.  It names their pauses

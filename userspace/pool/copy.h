@@ -19,7 +19,10 @@ bool copy_is_blank(const struct thin_lv *lv);
 int copy_found(struct pool *p, const struct pool_volume *v, bool *refused);
 int copy_join(struct pool *p, const struct pool_volume *v, bool *refused);
 
-/* The same from this machine's snapshot.  The copy stays down.  This reads the catalog anew. */
+/*
+ * Make a copy from this machine's snapshot, and leave it down.  This reads the catalog again, so @v
+ * is not valid afterwards.  @refused: as above
+ */
 int copy_clone(struct pool *p, const struct pool_volume *v, bool *refused);
 
 /* Bring the copy up.  One that has stopped is taken down first, unless its device is open. */

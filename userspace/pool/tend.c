@@ -131,8 +131,8 @@ struct tally {
 };
 
 /*
- * The list of what is up has minor numbers, so it is void for other chores once one went down.
- * Some chores read the catalog anew.
+ * Must tend look again before @next?  Some chores read the catalog again.  Others bring devices up
+ * or down, so the minor numbers that tend has noted may be wrong for another kind of chore.
  */
 static bool voids_sight(const struct chore *chore, const struct chore *next)
 {
