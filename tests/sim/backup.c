@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
- * Backups.  The disk of a running member is copied at any time, as a snapshot does it.  The tool's
- * own code judges and reads the copy, and its changes go on top of the last backup.  The result
- * must be what the committed entries have written.
+ * Backups.  The tool's own code reads the disk of a running member at any time, and puts the changes
+ * on top of the last backup.  No time passes meanwhile, so the disk is its own snapshot.  If the
+ * tool's rules accept the result, it must be what the committed entries have written.
  */
 #include "../../userspace/backup/content.h"
 #include "sim.h"
@@ -17,23 +17,24 @@ struct state {
 
 static struct state chain[SIM_GROUPS], model[SIM_GROUPS];
 
-/* The backup in progress.  Of @disk, only what reads need is there. */
+/* The backup in progress.  It has read @result, and has left out @spared sectors for that. */
 static struct {
 	struct node *node;
 	struct standing before;
-	struct disk disk;
 	struct raftblk_super super;
 	struct raftblk_vote vote;
 	struct raftblk_ckpt ckpt;
 	struct content content;
+	struct state result;
+	bool full;
+	u64 spared;
 	u32 polls;
 } job;
 
 static void job_free(void)
 {
 	content_free(&job.content);
-	free(job.disk.data);
-	free(job.disk.bad);
+	free(job.result.data);
 	memset(&job, 0, sizeof(job));
 }
 
@@ -101,14 +102,14 @@ static struct standing standing_of(const struct node *n)
 	return (struct standing){ n->term, n->commit, n->rep.log.durable };
 }
 
-static int read_copy(void *ctx, u64 sector, u32 nsect, void *buf)
+static int read_disk(void *ctx, u64 sector, u32 nsect, void *buf)
 {
-	return disk_read_now(&job.disk, sector, nsect, buf);
+	return disk_read_now(&job.node->disk, sector, nsect, buf);
 }
 
 static int read_meta(void *ctx, u64 sector, void *buf)
 {
-	return read_copy(ctx, sector, RAFTBLK_META_BYTES / SECTOR, buf);
+	return read_disk(ctx, sector, RAFTBLK_META_BYTES / SECTOR, buf);
 }
 
 static bool load(void)
@@ -122,7 +123,7 @@ static bool load(void)
 		err = read_meta(NULL, RAFTBLK_SUPER_SECTOR(i), buf) ?:
 		      raftblk_super_decode(&job.super, buf, &why);
 	job.content = (struct content){
-		.read = read_copy, .super = &job.super, .vote = &job.vote, .ckpt = &job.ckpt,
+		.read = read_disk, .super = &job.super, .vote = &job.vote, .ckpt = &job.ckpt,
 	};
 	return !err && !raftblk_slots_read(&job.vote, &job.ckpt, job.super.uuid, &reader, &why) &&
 	       !content_load(&job.content) &&
@@ -138,32 +139,36 @@ static bool read_changes(const struct moment *base, u8 *data)
 	for (u64 s = 0; s < c->moment.sectors; s += nsect) {
 		nsect = min_t(u64, cluster, c->moment.sectors - s);
 		if (!rules_changed(&c->map, base, s, nsect))
-			sim.count->backup_spared += base ? nsect : 0;
+			job.spared += base ? nsect : 0;
 		else if (content_read(c, s, nsect, data + s * SECTOR))
 			return false;
 	}
 	return true;
 }
 
-static void extend_chain(struct state *last)
+static bool read_on_top_of(const struct state *last)
 {
 	const struct moment *now = &job.content.moment;
-	bool full = !last->data || rules_why_full(&last->moment, now) || chance(50);
-	struct state next = {};
 
-	state_clear(&next);
-	if (!full)
-		memcpy(next.data, last->data, last->moment.sectors * SECTOR);
-	if (!read_changes(full ? NULL : &last->moment, next.data)) {
-		free(next.data);
-		return;
-	}
+	job.full = !last->data || rules_why_full(&last->moment, now) || chance(50);
+	state_clear(&job.result);
+	job.result.moment = *now;
+	if (!job.full)
+		memcpy(job.result.data, last->data, last->moment.sectors * SECTOR);
+	return read_changes(job.full ? NULL : &last->moment, job.result.data);
+}
+
+static void extend_chain(struct state *last)
+{
 	trace("node %u: backup of entry %llu, since %llu", job.node->id,
-	      (unsigned long long)now->end.index, full ? 0ULL : last->moment.end.index);
+	      (unsigned long long)job.result.moment.end.index,
+	      job.full ? 0ULL : last->moment.end.index);
 	free(last->data);
-	*last = (struct state){ *now, next.data };
-	sim.count->backups_full += full;
-	sim.count->backups_of_changes += !full;
+	*last = job.result;
+	job.result.data = NULL;
+	sim.count->backups_full += job.full;
+	sim.count->backups_of_changes += !job.full;
+	sim.count->backup_spared += job.spared;
 	check_backup(job.node, last);
 }
 
@@ -196,24 +201,9 @@ static void ask(struct event *ev)
 	end();
 }
 
-static void *duplicate(const void *from, size_t bytes)
-{
-	void *to = malloc(bytes);
-
-	assert(to);
-	return memcpy(to, from, bytes);
-}
-
 static void snapshot(struct event *ev)
 {
-	const struct disk *d = &job.node->disk;
-
-	if (job.node->up) {
-		job.disk.sectors = d->sectors;
-		job.disk.data = duplicate(d->data, d->sectors * SECTOR);
-		job.disk.bad = duplicate(d->bad, d->sectors);
-	}
-	if (job.disk.data && load())
+	if (job.node->up && load() && read_on_top_of(&chain[job.node->group]))
 		sim_post(rnd(chance(500) ? MSEC : 2 * ELECTION), ask, NULL, NULL);
 	else
 		end();
