@@ -16,7 +16,7 @@ from client import TOP, Client, our_files
 BUILD = os.environ.get('O', f'{TOP}/build')
 FAKED = ('raftblk', 'mount', 'umount', 'findmnt', 'resize2fs', 'xfs_growfs')
 EMPTY = {'pools': ['tank'], 'majority': True, 'volumes': {}, 'snapshots': {}, 'mounts': [],
-         'done': [], 'cut_after': 0}
+         'done': [], 'cuts': False, 'fails': ['nothing']}
 
 
 def wait(condition):
@@ -41,10 +41,10 @@ class Machine:
         stack.callback(self.stop)
 
     def start(self):
-        with open(f'{self.run}/log', 'ab') as log:
+        with open(f'{self.run}/log', 'wb') as log:
             self.driver = subprocess.Popen(self.words, stderr=log, env={
                 'PATH': f'{self.run}:/usr/sbin:/usr/bin:/sbin:/bin', 'FAKE': self.home})
-        wait(lambda: self.driver.poll() is not None or self.csi.answers())
+        wait(lambda: self.driver.poll() is not None or 'no unused volume' in self.log())
         assert self.driver.poll() is None, self.log()
 
     def stop(self):
@@ -108,7 +108,8 @@ class Case(unittest.TestCase):
         self.machine = the_machine()[0]
         self.machine.reset()
         self.csi = self.machine.csi
-        self.staging, self.target = f'{self.machine.home}/staging', f'{self.machine.home}/pod/mount'
+        self.staging, self.target = (f'{self.machine.home}/{name}'
+                                     for name in ('globalmount', 'pod/mount'))
         os.mkdir(self.staging)
 
     def volume(self, name='claim', *args, **more):

@@ -104,6 +104,13 @@ class Volumes(Case):
             state['volumes'][volume].update(state='new', why='still being made')
         refused('UNAVAILABLE', 'still being made', self.volume)
 
+    def test_a_late_failure_is_not_final_and_leaves_nothing_attached(self):
+        with self.machine.changed() as state:
+            state['fails'] = ['set']
+        refused('UNAVAILABLE', 'wrong', self.volume, cache='writeback')
+        self.assertEqual([one['attached'] for one in self.machine.state['volumes'].values()],
+                         [False])
+
     def test_without_a_majority_nothing_counts_as_gone(self):
         volume = self.volume()
         with self.machine.changed() as state:
@@ -200,3 +207,14 @@ class Snapshots(Case):
                 volume_capabilities=[mounted()], capacity_range={'limit_bytes': 8 * MIB},
                 volume_content_source={'volume': {'volume_id': volume}})
         self.assertEqual(self.machine.state['snapshots'], {})
+
+    def test_the_snapshot_of_an_abandoned_clone_goes_with_its_volume(self):
+        volume = self.volume()
+        with self.machine.changed() as state:
+            state['fails'] = ['snapshot', 'delete']
+        refused('UNAVAILABLE', 'wrong', self.volume, 'copy', source=volume, copies='4')
+        with self.machine.changed() as state:
+            self.assertEqual(len(state['snapshots']), 1)
+            state['fails'] = ['nothing']
+        self.csi('DeleteVolume', volume_id=volume)
+        self.assertEqual(glob.glob(f'{self.machine.home}/*.img'), [])

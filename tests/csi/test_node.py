@@ -107,12 +107,23 @@ class Node(Case):
     def test_a_mount_that_has_lost_the_volume_is_made_again(self):
         volume = self.volume()
         self.csi.stage(volume, self.staging)
-        with self.machine.changed() as state:
-            state['volumes'][volume]['fenced'] = True
-            state['done'] = []
-        self.csi.publish(volume, self.staging, self.target)
-        self.assertEqual([done[0] for done in self.machine.state['done']],
-                         ['umount', 'mount', 'mount'])
+        for loss in {'fenced': True}, {'works': False}:
+            with self.machine.changed() as state:
+                state['volumes'][volume].update(loss)
+                state['done'] = []
+            self.csi.stage(volume, self.staging)
+            self.assertEqual([done[0] for done in self.machine.state['done']],
+                             ['umount', 'mount', 'resize2fs'])
+
+    def test_the_last_pod_frees_the_volume_even_if_no_unstage_follows(self):
+        for name, use in ('files', mounted()), ('raw', RAW):
+            volume = self.volume(name, 1, use)
+            for target in self.target, f'{self.target}2':
+                self.csi.publish(volume, self.staging, target, use)
+            self.csi.unpublish(volume, self.target)
+            self.assertEqual((len(self.machine.mounts()), self.attached(volume)), (2, True))
+            self.csi.unpublish(volume, f'{self.target}2')
+            self.assertEqual((self.machine.mounts(), self.attached(volume)), ({}, False))
 
     def test_growth_and_usage(self):
         def grow(volume, size):

@@ -78,22 +78,21 @@ class AtOnce(Case):
 
 class CutOff(Case):
     def with_cuts(self, function, *args, **more):
-        """Kill the driver after each command that changes something, until the call is done."""
+        """Kill the driver after each command, the first time that it comes.  Count the kills."""
+        with self.machine.changed() as state:
+            state.update(cuts=True, done=[])
         for cuts in range(10):
-            with self.machine.changed() as state:
-                state['cut_after'] = len(state['done']) + 1
             try:
                 answer = function(*args, **more)
             except Failed:
                 self.assertEqual(self.machine.driver.wait(120), -9)
+                with self.machine.changed() as state:
+                    state['cuts'] = False
                 self.machine.start()
-                # These are the last command of each call, also of a repeated one.
-                if not {'detach', 'resize2fs'} & set(self.machine.state['done'][-1]):
-                    continue
-                answer = None
-            with self.machine.changed() as state:
-                state['cut_after'] = 0
-            return cuts, answer or function(*args, **more)
+                with self.machine.changed() as state:
+                    state['cuts'] = True
+            else:
+                return cuts, answer
         raise AssertionError(self.machine.state['done'])
 
     def test_a_life_with_a_kill_after_each_command(self):
@@ -107,12 +106,23 @@ class CutOff(Case):
                          [(16 * MIB, 'writeback', False), (32 * MIB, 'writethrough', False)])
         self.assertEqual(self.machine.state['snapshots'], {})
         self.with_cuts(self.csi.stage, copy, self.staging)
+        self.assertIn(['resize2fs', self.machine.file_of(copy)], self.machine.state['done'])
         self.with_cuts(self.csi.publish, copy, self.staging, self.target)
         self.assertEqual(len(self.machine.state['mounts']), 2)
-        self.assertIn(['resize2fs', self.machine.file_of(copy)], self.machine.state['done'])
         self.with_cuts(self.csi.unpublish, copy, self.target)
         self.with_cuts(self.csi.unstage, copy, self.staging)
         self.assertEqual((self.machine.mounts(), os.path.lexists(self.target)), ({}, False))
+
+    def test_a_start_detaches_only_unused_volumes_of_claims(self):
+        used, left = self.volume('used', 1, RAW), self.volume('left', 1, RAW)
+        self.csi.stage(used, self.staging, RAW)
+        with self.machine.changed() as state:
+            state['volumes'][left]['attached'] = True
+            state['volumes']['tank/db'] = {**state['volumes'][left], 'name': 'db'}
+        self.machine.stop()
+        self.machine.start()
+        self.assertEqual([name for name, one in self.machine.state['volumes'].items()
+                          if one['attached']], [used, 'tank/db'])
 
     def test_what_a_killed_mkfs_leaves_counts_as_unmade_or_is_whole(self):
         sys.path.insert(0, f'{BUILD}/csi')

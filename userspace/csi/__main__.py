@@ -10,6 +10,7 @@ import sys
 import threading
 
 import csi_pb2 as csi
+import leftovers
 import registration_pb2 as registration
 from controller import Controller
 from identity import NAME, Identity, Registration
@@ -60,6 +61,7 @@ def main() -> None:
     for server in servers:
         server.start()
     logging.info('raftblk-csi %s listens', VERSION)
+    threading.Thread(target=leftovers.detach, daemon=True).start()
     while not ending.wait(1):       # another thread may get the signal, and not wake this one
         pass
     for ended in [server.stop(GRACE_SECONDS) for server in servers]:

@@ -1,7 +1,9 @@
 # SPDX-License-Identifier: GPL-2.0
 """How a call fails."""
 
+import contextlib
 import enum
+from collections.abc import Iterator
 
 
 class Code(enum.Enum):
@@ -31,3 +33,13 @@ class Refusal(Exception):
 
 def invalid(message: str) -> Refusal:
     return Refusal(Code.INVALID_ARGUMENT, message)
+
+
+@contextlib.contextmanager
+def unfinished() -> Iterator[None]:
+    """Something exists already.  Kubernetes must not forget it, whatever fails in here."""
+    try:
+        yield
+    except Refusal as refusal:
+        refusal.code = Code.UNAVAILABLE
+        raise

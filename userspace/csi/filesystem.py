@@ -26,8 +26,9 @@ def opened(device: Device, mode: int) -> Iterator[int]:
     try:
         descriptor = os.open(device.path, mode | os.O_DIRECT)
     except OSError as error:
+        # With a final code, each new attempt would attach and detach, which restarts a copy.
         if error.errno == errno.EBUSY:
-            raise Refusal(Code.FAILED_PRECONDITION,
+            raise Refusal(Code.UNAVAILABLE,
                           f'{device.id} is in use on {device.writer or "another machine"}, and '
                           'only one machine can write') from error
         raise _unreachable(device, error) from error

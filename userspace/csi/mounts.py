@@ -11,6 +11,7 @@ from typing import Any
 import programs
 import tool
 from names import VolumeId
+from tool import Device
 
 
 @dataclass(frozen=True)
@@ -47,14 +48,19 @@ def at(path: str) -> Mount | None:
     return next((mount for mount in reversed(every()) if mount.target == real), None)
 
 
-def use(which: VolumeId) -> bool:
+def is_of(mount: Mount, device: Device) -> bool:
+    """A filesystem outlasts 'raftblk down --force', and a later device may get the same path."""
+    return mount.device == device.path and (mount.raw or device.open or device.fenced)
+
+
+def of(which: VolumeId) -> list[Mount]:
     device = tool.device(which)
-    return bool(device and any(mount.device == device.path for mount in every()))
+    return [mount for mount in every() if is_of(mount, device)] if device else []
 
 
 def detach_if_unused(which: VolumeId) -> None:
     """The tool does not see a mount of a device's node.  The next volume would appear there."""
-    if not use(which):
+    if not of(which):
         tool.undo('detach', which)
 
 

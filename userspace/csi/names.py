@@ -56,3 +56,8 @@ def short_name(name: str) -> str:
 def volume_name(name: str, properties: str) -> str:
     """The end tells a repeated call from one that wants other properties under the same name."""
     return f'{short_name(name)}-{_digest(properties, 4)}'
+
+
+def is_of_volume(name: str) -> bool:
+    """Is it from volume_name()?"""
+    return bool(re.fullmatch('.{1,12}-[a-z2-7]{13}-[a-z2-7]{4}', name))

@@ -17,10 +17,12 @@ from tool import Device
 from turns import turn
 from wishes import Use
 
+RAW_STAGE = 'raftblk-device'        # a raw volume is staged as a file with this name
+KUBELET_STAGE = 'globalmount'       # how a kubelet calls the staging path of a filesystem
+
 
 def node_in(staging: str) -> str:
-    """A raw volume is staged as this file."""
-    return os.path.join(staging, 'raftblk-device')
+    return os.path.join(staging, RAW_STAGE)
 
 
 def check_sharing(device: Device, use: Use) -> None:
@@ -58,11 +60,9 @@ def stage(which: VolumeId, staging: str, use: Use) -> Mount:
     found = mounts.at(path)
     if found and (found.device != device.path or use.filesystem not in ('', found.filesystem)):
         raise Refusal(Code.ALREADY_EXISTS, f'{path} has {found.filesystem} of {found.device}')
-    # Another machine has had the volume since, so this mount gives only errors.
-    if found and device.fenced:
-        mounts.unmount(path)
-    elif found:
+    if found and mounts.is_of(found, device) and not device.fenced:
         return found
+    mounts.unmount(path)        # it has lost the volume, and gives only errors
     # With the right to write, even a read-only mount keeps other writers away.
     with filesystem.opened(device, os.O_RDWR) as writer:
         if use.raw:
@@ -86,9 +86,22 @@ def publish(staged: Mount, target: str, read_only: bool) -> None:
                       f'{target} has {found.device}, with {",".join(found.options)}')
 
 
+def unstage_after_last_pod(which: VolumeId) -> None:
+    """A kubelet that restarts now never unstages, and no other machine would get the volume.
+
+    If a pod comes instead, NodePublishVolume stages it again.
+    """
+    left = mounts.of(which)
+    if all(os.path.basename(one.target) in (RAW_STAGE, KUBELET_STAGE) for one in left):
+        for one in left:
+            mounts.unmount(one.target)
+        if tool.device(which):
+            tool.undo('detach', which)
+
+
 def mounted(which: VolumeId, path: str) -> tuple[Device, Mount]:
     device, found = tool.device(which), mounts.at(path) or mounts.at(node_in(path))
-    if not device or not found or found.device != device.path:
+    if not device or not found or not mounts.is_of(found, device):
         raise Refusal(Code.NOT_FOUND, f'{which} is not mounted at {path}')
     return device, found
 
@@ -148,6 +161,8 @@ class Node:
         target = wishes.path(request.target_path, 'target_path')
         with turn(wishes.given(request.volume_id, 'volume_id')):
             mounts.remove(target)
+            if which := names.parse_volume(request.volume_id):
+                unstage_after_last_pod(which)
         return csi.NodeUnpublishVolumeResponse()
 
     def NodeExpandVolume(
@@ -160,8 +175,7 @@ class Node:
                 raise Refusal(Code.UNAVAILABLE, f'{which} has only {device.size} bytes here so far')
             if not found.raw:
                 # xfs_growfs needs a mount that can be written, and that of a pod may not be.
-                ways = [one for one in mounts.every() if one.device == device.path]
-                filesystem.grow(min(ways, key=lambda one: (one.raw, one.read_only)))
+                filesystem.grow(min(mounts.of(which), key=lambda one: (one.raw, one.read_only)))
         return csi.NodeExpandVolumeResponse(capacity_bytes=device.size)
 
     def NodeGetVolumeStats(

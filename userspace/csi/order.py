@@ -1,7 +1,6 @@
 # SPDX-License-Identifier: GPL-2.0
 """Making a volume.  Each step looks first, so a repeated call goes on where the last one ended."""
 
-import contextlib
 from dataclasses import dataclass
 
 import csi_pb2 as csi
@@ -10,7 +9,7 @@ import mounts
 import names
 import tool
 import wishes
-from errors import Code, Refusal, invalid
+from errors import Code, Refusal, invalid, unfinished
 from names import SnapshotId, VolumeId
 from tool import Volume
 
@@ -30,7 +29,10 @@ class Order:
 
 def choose_pool(named: str, source: VolumeId | SnapshotId | None) -> str:
     if not source:
-        return named or tool.only_pool()
+        first, *others = [named] if named else tool.pools()
+        if others:
+            raise invalid(f'the class needs the parameter pool: {" or ".join([first, *others])}')
+        return first
     pool = source.volume.pool if isinstance(source, SnapshotId) else source.pool
     if named not in ('', pool):
         raise invalid(f'{source} is not in the pool {named}, which the class names')
@@ -61,6 +63,13 @@ def scaffold(order: Order) -> SnapshotId | None:
     return SnapshotId(order.source, order.id.name) if isinstance(order.source, VolumeId) else None
 
 
+def delete_scaffolds(of: VolumeId) -> None:
+    """One is left if its call was cut off, and the claim was deleted before the next call."""
+    for snapshot in tool.snapshots(of.pool):
+        if snapshot.volume == of and names.is_of_volume(snapshot.name):
+            tool.undo('snapshot', 'delete', snapshot)
+
+
 def begin(order: Order) -> None:
     if through := scaffold(order):
         if through not in tool.snapshots(order.id.pool):
@@ -68,7 +77,7 @@ def begin(order: Order) -> None:
         try:
             clone(order, through)
         except Refusal:
-            with contextlib.suppress(Refusal):      # the next call deletes it
+            with unfinished():
                 tool.undo('snapshot', 'delete', through)
             raise
     elif isinstance(order.source, SnapshotId):
@@ -93,13 +102,15 @@ def finish(order: Order, volume: Volume) -> int:
     if through := scaffold(order):
         tool.undo('snapshot', 'delete', through)
     size = grow(volume, order.capacity) if order.source else volume.size
-    device = tool.attach(order.id)
-    if order.filesystem:
-        filesystem.make_once(device, order.filesystem)
-    if (device.shared, device.cache) != (order.shared, order.cache):
-        tool.run('set', order.id, f'shared={"yes" if order.shared else "no"}',
-                 f'cache={order.cache}')
-    mounts.detach_if_unused(order.id)
+    try:
+        device = tool.attach(order.id)
+        if order.filesystem:
+            filesystem.make_once(device, order.filesystem)
+        if (device.shared, device.cache) != (order.shared, order.cache):
+            tool.run('set', order.id, f'shared={"yes" if order.shared else "no"}',
+                     f'cache={order.cache}')
+    finally:        # the next call may come to another machine
+        mounts.detach_if_unused(order.id)
     return size
 
 
@@ -119,8 +130,5 @@ def carry_out(order: Order) -> int:
                           f'{other.id} was made for this name, with other properties')
     if order.id not in volumes:
         begin(order)
-    try:
+    with unfinished():
         return finish(order, volumes.get(order.id) or tool.volume(order.id))
-    except Refusal as refusal:
-        refusal.code = Code.UNAVAILABLE     # Kubernetes must not forget that the volume exists
-        raise

@@ -37,7 +37,7 @@ apiVersion: v1
 kind: ServiceAccount
 metadata: {name: sidecars, namespace: raftblk}
 ---
-# The sidecars get no right to secrets, pods or nodes.
+# The sidecars get no right to secrets or pods.  WaitForFirstConsumer needs that to nodes.
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRole
 metadata: {name: raftblk-sidecars}
@@ -46,6 +46,7 @@ rules:
 - {apiGroups: [""], resources: [persistentvolumeclaims], verbs: [get, list, watch, update]}
 - {apiGroups: [""], resources: [persistentvolumeclaims/status], verbs: [patch]}
 - {apiGroups: [""], resources: [events], verbs: [create, update, patch]}
+- {apiGroups: [""], resources: [nodes], verbs: [get]}
 - {apiGroups: [storage.k8s.io], resources: [storageclasses], verbs: [get, list, watch]}
 - {apiGroups: [snapshot.storage.k8s.io], resources: [volumesnapshots], verbs: [get, list]}
 - {apiGroups: [snapshot.storage.k8s.io], resources: [volumesnapshotclasses], verbs: [get, list, watch]}

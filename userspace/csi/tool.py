@@ -7,7 +7,7 @@ from dataclasses import dataclass
 from typing import Any
 
 import programs
-from errors import Code, Refusal, invalid
+from errors import Code, Refusal
 from names import SnapshotId, VolumeId
 
 # The tool has one exit code for all that it refuses.  The driver may be asked again after the rest.
@@ -39,13 +39,12 @@ def _status(*name: object) -> list[Any]:
     return list(json.loads(run('status', *name, '--json'))['volumes'])
 
 
-def only_pool() -> str:
-    pools = sorted(str(one['name']) for one in _status() if one.get('is_pool'))
-    if not pools:
+def pools() -> list[str]:
+    """At least one"""
+    found = sorted(str(one['name']) for one in _status() if one.get('is_pool'))
+    if not found:
         raise Refusal(Code.UNAVAILABLE, f'no pool is up on {os.uname().nodename}')
-    if len(pools) > 1:
-        raise invalid(f'the StorageClass needs the parameter pool: {" or ".join(pools)}')
-    return pools[0]
+    return found
 
 
 @dataclass(frozen=True)
@@ -55,6 +54,7 @@ class Volume:
     id: VolumeId
     size: int
     wanted_size: int
+    attached_here: bool
     ready: bool
     why: str
 
@@ -64,9 +64,11 @@ def volumes(pool: str) -> dict[VolumeId, Volume]:
     root = _status(pool)[0]
     if 'catalog' not in root:
         why = root['why'] if root.get('is_pool') else 'it is no pool'
-        raise Refusal(Code.UNAVAILABLE, f'{pool} cannot list its volumes: {why}')
+        raise Refusal(Code.UNAVAILABLE,
+                      f'{os.uname().nodename} cannot list the volumes of {pool}: {why}')
     listed = [Volume(VolumeId(pool, one['name']), one['size'], one['wanted_size'],
-                     one['state'] != 'new', f'{one["why"]}; {one["next"]}')
+                     root['node_id'] in one['attached'], one['state'] != 'new',
+                     f'{one["why"]}; {one["next"]}')
               for one in root['catalog']['volumes'] if one['state'] != 'deleted']
     return {one.id: one for one in listed}
 
@@ -111,6 +113,7 @@ def snapshot(which: SnapshotId) -> Snapshot:
 class Device:
     """A volume that this machine has attached.
 
+    open: a mount or a program here has it open for writing
     fenced: those who have it open have lost the right to write, and get only errors
     writer: the machine that has this right, or nothing
     """
@@ -120,6 +123,7 @@ class Device:
     size: int
     shared: bool
     cache: str
+    open: bool
     fenced: bool
     writer: str
 
@@ -127,7 +131,8 @@ class Device:
 def _device(which: VolumeId, state: Any) -> Device:
     hosts = {one['id']: one['host'] for one in state['members'] if 'host' in one}
     return Device(which, os.path.realpath(state['device']), state['size'], state['shared'],
-                  state['cache'], state['fenced'], hosts.get(state['owner'], ''))
+                  state['cache'], state['openers'] > 0, state['fenced'],
+                  hosts.get(state['owner'], ''))
 
 
 def device(which: VolumeId) -> Device | None:

@@ -27,8 +27,10 @@ class Host:
         self.csi = _csi.connect(node, our_files())
 
     def start(self):
+        self.run(': >/tmp/csi.log')
         _csi.start_bare(self.node)
-        self.node.lab.wait(self.csi.answers, 120, 'the driver', every=2)
+        self.node.lab.wait(lambda: 'no unused volume' in self.run('cat /tmp/csi.log').out, 120,
+                           'the driver', every=2)
 
     def use(self, volume, word, how=None, **more):
         self.csi.stage(volume, f'/staged/{word}', how)
@@ -57,6 +59,7 @@ def cut_off_mkfs(lab, member):
     expect('how mkfs has ended', member.run('cat /tmp/mkfs').out, '137\n')
     member.run('ln -sf mke2fs /sbin/mkfs.ext4')
     member.start()
+    expect('devices after its start', len(member.node.status()), 1)
     volume = member.csi.create('files')['volume_id']
     member.node.raftblk('attach', volume)
     member.run(['e2fsck', '-fn', member.node.status(volume)['device']])
@@ -67,7 +70,8 @@ def cut_off_mkfs(lab, member):
 def one_writer(member, client, volume):
     client.use(volume, 'files', mounted('', 'noexec'))
     client.run('echo first >/pod/files/a && sync')
-    refused('FAILED_PRECONDITION', 'in use on', member.use, volume, 'files')
+    refused('UNAVAILABLE', 'in use on', member.use, volume, 'files')
+    member.leave(volume, 'files')
     refused('FAILED_PRECONDITION', 'attached on client n4', delete, member, volume)
     expect('the volume of a repeated call', member.csi.create('files')['volume_id'], volume)
     client.csi.publish(volume, '/staged/files', '/pod/look', readonly=True)
@@ -91,13 +95,23 @@ def cut_off_writer(lab, member, client, volume):
     client.leave(volume, 'files')
 
 
+def forced_down(lab, member, volume):
+    lab.say('the device is taken down by force, and comes back below its dead mount')
+    member.csi.stage(volume, '/staged/files')
+    member.node.raftblk('down', volume, '--force')
+    lab.wait(lambda: len(member.node.status()) == 2, 120, 'the device', every=2)
+    member.use(volume, 'files')
+    member.run('touch /pod/files/b && sync /pod/files/b')
+    member.leave(volume, 'files')
+
+
 def attempt(function, *args):
     """A kubelet repeats these, too."""
     try:
         function(*args)
     except Failed as failure:
         print(f'# {failure}', flush=True)
-        if failure.code not in ('UNAVAILABLE', 'FAILED_PRECONDITION'):
+        if failure.code != 'UNAVAILABLE':
             raise
         return False
     return True
@@ -177,6 +191,7 @@ def run(lab):
     volume = cut_off_mkfs(lab, member)
     one_writer(member, client, volume)
     cut_off_writer(lab, member, client, volume)
+    forced_down(lab, member, volume)
     without_majority(lab, member, volume)
     delete(member, volume)
     grow_and_clone(lab, member, 'ext4', 16 * MIB)
