@@ -89,6 +89,12 @@ static int create(struct process *p)
 	return order_create(p->catalog, p->sight, &wish);
 }
 
+static int give_up(struct process *p)
+{
+	p->volume->doomed |= !p->volume->was_ready;
+	return order_give_up(p->catalog, p->volume->uuid);
+}
+
 void command_await_ready(struct process *p)
 {
 	const struct pool_volume *v = read_record(p);
@@ -100,7 +106,7 @@ void command_await_ready(struct process *p)
 	if (v && v->state >= VOLUME_READY)
 		process_end(p);
 	else if (hopeless)
-		change(p, delete, process_end);
+		change(p, give_up, process_end);
 	else
 		process_sleep(p, command_await_ready, 3 * SECOND);
 }

@@ -18,20 +18,15 @@
 
 #define PATIENCE_MS	60000
 
-struct deletion {
-	const struct pool_volume *v;
-	const u32 *fenced;
-	u32 nr;
-};
-
+/* The users that @arg lists are fenced. */
 static int enter_deletion(struct pool *p, void *arg)
 {
-	const struct deletion *d = arg;
-	int err = order_delete(p->catalog, d->v->uuid, d->fenced, d->nr);
+	const struct pool_volume *v = arg;
+	int err = order_delete(p->catalog, v->uuid, v->user, v->nr_users);
 
-	return err != -EBUSY ? pool_refused(p, d->v->name, err) :
+	return err != -EBUSY ? pool_refused(p, v->name, err) :
 	       fail(EXIT_ERROR, "%s/%s was attached just now, and stays; 'raftblk status %s' says where",
-		    p->name, d->v->name, p->name);
+		    p->name, v->name, p->name);
 }
 
 /* How many machines that answer have not freed their part? */
@@ -44,13 +39,12 @@ static u32 count_left(const struct pool *p, const struct pool_volume *v)
 	return left;
 }
 
-int pooled_delete(struct pool *p, const struct pool_volume *v, const u32 *fenced, u32 nr)
+void pooled_await_freed(struct pool *p, const struct pool_volume *v)
 {
-	int ret = store_change(p, enter_deletion, &(struct deletion){ v, fenced, nr });
 	struct pool_volume rest = *v;
 	u64 until = now_ms() + PATIENCE_MS;
 
-	while (!ret && count_left(p, &rest) && now_ms() < until) {
+	while (count_left(p, &rest) && now_ms() < until) {
 		const struct pool_volume *now = pool_poll_volume(p, &rest);
 
 		rest = now ? *now : (struct pool_volume){ .nr_places = 0 };
@@ -58,12 +52,11 @@ int pooled_delete(struct pool *p, const struct pool_volume *v, const u32 *fenced
 			      v->nr_places, false);
 	}
 	progress_end();
-	if (!ret && rest.nr_places) {
+	if (rest.nr_places) {
 		fputs("Some machines will free their copies later:\n", stderr);
 		volume_for_each_place(place, &rest)
 			pool_tell_trouble(p, place->machine);
 	}
-	return ret;
 }
 
 /* ---- those who have attached it ---- */
@@ -125,10 +118,12 @@ static int delete_in(struct pool *p, const char *volume, const struct args *a, v
 		ret = pooled_end_device(p, volume, a);
 		volume_user_remove(&v, p->self);
 	}
-	ret = ret ?: fence_users(p, &v, force) ?: pooled_delete(p, &v, v.user, v.nr_users);
-	if (!ret)
-		printf("volume '%s/%s' is deleted\n", p->name, volume);
-	return ret;
+	ret = ret ?: fence_users(p, &v, force) ?: store_change(p, enter_deletion, &v);
+	if (ret)
+		return ret;
+	pooled_await_freed(p, &v);
+	printf("volume '%s/%s' is deleted\n", p->name, volume);
+	return EXIT_OK;
 }
 
 static int run_delete(const struct args *a)

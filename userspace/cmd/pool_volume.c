@@ -137,17 +137,32 @@ void pooled_tell_missing(const struct pool *p, const struct pool_volume *v)
 			pool_tell_trouble(p, place->machine);
 }
 
+/* This machine may have been cut off, while the others have finished the volume and used it. */
+static int enter_giving_up(struct pool *p, void *arg)
+{
+	struct pool_volume *v = arg;
+
+	if (order_give_up(p->catalog, v->uuid) == -EBUSY)
+		*v = *catalog_volume(p->catalog, v->uuid);
+	return EXIT_OK;
+}
+
 static int finish_create(struct pool *p, struct pool_volume *v)
 {
 	char size[16];
+	int ret;
 
 	pooled_await_copies(p, v);
 	if (v->state == VOLUME_DELETED)
 		return fail(EXIT_ERROR, "%s/%s was deleted while it was being made", p->name, v->name);
-	if (v->state != VOLUME_READY || (is_refused(v) && !v->nr_users)) {
+	ret = v->state == VOLUME_READY ? EXIT_OK : store_change(p, enter_giving_up, v);
+	if (ret)
+		return ret;
+	if (v->state != VOLUME_READY) {
 		fail(0, "%s/%s could not be made, and is deleted again:", p->name, v->name);
 		pooled_tell_missing(p, v);
-		return pooled_delete(p, v, NULL, 0) ?: is_refused(v) ? EXIT_ERROR : EXIT_TIMEOUT;
+		pooled_await_freed(p, v);
+		return is_refused(v) ? EXIT_ERROR : EXIT_TIMEOUT;
 	}
 	printf("volume '%s/%s' is ready: %s, %u cop%s. 'raftblk attach %s/%s' makes it a device\n", p->name,
 	       v->name, format_size(v->size, size), count_good(v), count_good(v) == 1 ? "y" : "ies",

@@ -60,8 +60,8 @@ void pooled_await_copies(struct pool *p, struct pool_volume *v);
 /* Say why those copies are missing. */
 void pooled_tell_missing(const struct pool *p, const struct pool_volume *v);
 
-/* delete.c.  Mark the volume as deleted, and wait for the machines.  See order_delete(). */
-int pooled_delete(struct pool *p, const struct pool_volume *v, const u32 *fenced, u32 nr);
+/* delete.c.  Wait until the machines have freed a volume that is marked as deleted. */
+void pooled_await_freed(struct pool *p, const struct pool_volume *v);
 
 /* pool_attach.c.  @volume is a valid name. */
 pool_verb pooled_attach, pooled_detach;

@@ -234,6 +234,13 @@ int order_delete(struct catalog *c, const u8 *uuid, const u32 *fenced, u32 nr)
 	return 0;
 }
 
+int order_give_up(struct catalog *c, const u8 *uuid)
+{
+	const struct pool_volume *v = catalog_volume(c, uuid);
+
+	return v && v->state == VOLUME_READY ? -EBUSY : order_delete(c, uuid, NULL, 0);
+}
+
 /* A machine may have died before it has reported. */
 int order_drain(struct catalog *c, u32 machine, bool drained)
 {

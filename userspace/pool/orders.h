@@ -77,6 +77,9 @@ bool volume_is_kept(const struct catalog *c, const struct pool_volume *v);
  */
 int order_delete(struct catalog *c, const u8 *uuid, const u32 *fenced, u32 nr);
 
+/* Delete a volume that could not be made.  -EBUSY: it has got ready meanwhile, and may have data */
+int order_give_up(struct catalog *c, const u8 *uuid);
+
 /* -ENOSPC: the catalog is full */
 int order_drain(struct catalog *c, u32 machine, bool drained);
 int order_replace_after(struct catalog *c, u64 ms);
