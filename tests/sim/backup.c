@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
- * Backups.  The tool's own code reads the disk of a running member at any time, and puts the changes
+ * Backups.  The tool's own code reads a running member's disk at any time, and puts the changes
  * on top of the last backup.  No time passes meanwhile, so the disk is its own snapshot.  If the
  * tool's rules accept the result, it must be what the committed entries have written.
  */
