@@ -197,6 +197,7 @@ static void tend_round(struct pool *p, struct tally *t)
 	}
 	if (fail_last[0])
 		memory_fail(&memory, fail_last, NULL, now_ms());
+	thin_resume(p->thin);
 	has_catalog = (p->root->quorum || p->root->diskless) && !store_try_read(p);
 	memory_watch(&memory, p->sight, has_catalog ? p->catalog : NULL);
 	if (has_catalog && has_news(p) && store_change(p, revise, NULL)) {

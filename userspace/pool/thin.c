@@ -101,8 +101,10 @@ static int take_lv(struct thin *t, struct json_object *row)
 {
 	struct thin_lv lv = { .bytes = report_number(row, "lv_size"), .active = is_active(row) };
 	bool is_copy = tag_uuid(row, THIN_TAG_COPY, lv.uuid);
+	const char *attr = report_text(row, "lv_attr");
 	int ret;
 
+	lv.suspended = strlen(attr) > 4 && attr[4] == 's';
 	lv.draft = !is_copy && tag_uuid(row, THIN_TAG_DRAFT, lv.uuid);
 	if (!is_copy && !lv.draft && !tag_uuid(row, THIN_TAG_SNAPSHOT, lv.uuid))
 		return EXIT_OK;
@@ -354,6 +356,16 @@ int thin_snapshot(struct thin *t, const struct thin_lv *origin, const char *name
 	if (ret)
 		lvm_resume(origin->path);
 	return ret;
+}
+
+/* lvs waits for an LVM that still works, so it does not show the copies that this has suspended. */
+void thin_resume(struct thin *t)
+{
+	for (struct thin_lv *lv = t->lv; lv < t->lv + t->nr; lv++) {
+		if (lv->suspended)
+			lvm_resume(lv->path);
+		lv->suspended = false;
+	}
 }
 
 int thin_set_active(struct thin *t, const struct thin_lv *snapshot, bool active)

@@ -31,6 +31,7 @@ struct thin_lv {
 	u64 bytes;
 	u64 used;
 	bool active;
+	bool suspended;
 	bool draft;
 };
 
@@ -81,6 +82,9 @@ int thin_remove(struct thin *t, const struct thin_lv *lv);
 /* Make a snapshot of the copy @origin.  It is read-only, and nothing activates it unasked. */
 int thin_snapshot(struct thin *t, const struct thin_lv *origin, const char *name, const u8 *uuid);
 int thin_set_active(struct thin *t, const struct thin_lv *snapshot, bool active);
+
+/* Resume the copies that a killed LVM has left suspended, if its caller has died too. */
+void thin_resume(struct thin *t);
 
 /* Make a writable draft from a snapshot.  thin_finish() makes it the copy of the volume @uuid. */
 int thin_draft(struct thin *t, const struct thin_lv *snapshot, const char *name, const u8 *uuid,

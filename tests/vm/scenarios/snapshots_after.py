@@ -34,6 +34,7 @@ KILLED_LVM = f'''#!/bin/sh
 LD_PRELOAD={KILLER} /sbin/lvm "$@"
 status=$?
 {SUSPENDED} >>/run/suspended
+[ ! -e /run/kill_caller ] || kill -9 $PPID
 exit $status
 '''
 
@@ -139,6 +140,12 @@ def lvcreate_is_killed(lab, volume):
         expect(f'LVM left the copy suspended ({left})', any('-raw-' in name for name in left))
         expect('devices that are still suspended', node.run(SUSPENDED).out, '')
         volume.change()
+    said = node.run(f'touch /run/kill_caller; PATH={HOOK}:$PATH raftblk backup {RAW} {DIR}',
+                    check=False, timeout=300)
+    expect('it has died with LVM', (said.rc, '-raw-' in node.run('cat /run/suspended').out),
+           (137, True))
+    lab.wait(lambda: not node.run(SUSPENDED).out, 120, 'tend to resume the copy', every=3)
+    volume.change()
     node.run(f'rm {KILLER}')
     lab.wait(lambda: (listed(node), thin_snapshots(node)) == before, 180,
              'the half-made snapshots to go', every=3)
