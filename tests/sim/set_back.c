@@ -124,6 +124,20 @@ static void set_back_disks(struct node *n)
 	disk_set_back(&n->disk, kept.stable, after, n->disk.sectors - after);
 }
 
+/* A candidate's own vote is no promise to anybody.  If nobody knows its term, it has not won. */
+static void forget_unheard_candidacies(struct node *n)
+{
+	const struct node *m;
+	u64 heard = 0, term;
+
+	for_each_node(m)
+		if (m != n)
+			heard = max(heard, m->rep.raft.term);
+	for (term = heard + 1; term < n->voted_size; term++)
+		if (n->voted[term] == n->id)
+			n->voted[term] = 0;
+}
+
 static void set_back(struct event *ev)
 {
 	struct node *n = ev->arg;
@@ -137,6 +151,7 @@ static void set_back(struct event *ev)
 	node_power_cut(n);
 	trace("node %u: its disk is set back", n->id);
 	set_back_disks(n);
+	forget_unheard_candidacies(n);
 	n->boundary = kept.boundary;
 	n->set_back = true;
 	n->scarred = true;
