@@ -35,7 +35,7 @@ echo '{"cniVersion": "0.3.1", "interfaces": [{"name": "'$CNI_IFNAME'", "sandbox"
 KUBELET = {'apiVersion': 'kubelet.config.k8s.io/v1beta1', 'kind': 'KubeletConfiguration',
            'cgroupDriver': 'systemd', 'enableServer': False, 'healthzPort': 0, 'resolvConf': '',
            'containerRuntimeEndpoint': 'unix:///run/containerd/containerd.sock',
-           'makeIPTablesUtilChains': False, 'localStorageCapacityIsolation': False,
+           'makeIPTablesUtilChains': False,
            'evictionHard': {'memory.available': '10Mi'}, 'imageGCHighThresholdPercent': 100,
            'address': '127.0.0.1', 'readOnlyPort': 10255,
            # The machine's clock is slow, and that of the control plane is not.
