@@ -213,14 +213,10 @@ REPLICA_TEST(media_smaller_log, "after a crash with a full log that is smaller, 
 	both_crash(req, nr);
 }
 
-/*
- * Its disk is slow, and the others wait.  The leader must not flood the network with
- * entries that it refuses.
- */
-REPLICA_TEST(media_full_quiet, "a member without room in its log is not sent the same entries again and again")
+/* W2 has a slow disk, and so its log fills.  Write until @wait writes wait.  Return the number. */
+static u32 follower_fills(struct raftblk_req **req, u32 wait)
 {
-	struct raftblk_req *req[1024];
-	u32 nr = 0, sent;
+	u32 nr = 0;
 
 	world_make(1, 2);
 	world_make(2, 2);
@@ -231,21 +227,43 @@ REPLICA_TEST(media_full_quiet, "a member without room in its log is not sent the
 	check(open_now(W1, &(struct raftblk_open){ }) == 0);
 	pass(1000);
 	W2->hold = BIT_ACT(FLUSH);
-	while (nr < 1000 && waiting(req, nr) < 8) {
+	while (nr < 1000 && waiting(req, nr) < wait) {
 		req[nr] = submit(W1, RAFTBLK_OP_WRITE, nr % 128 * 8, 8, nr);
 		nr++;
 	}
-	check(waiting(req, nr) == 8);
-	sent = W1->count[RAFTBLK_ACT_SEND];
-	pass(1000);
-	check(W1->count[RAFTBLK_ACT_SEND] - sent < 100);
-	check(waiting(req, nr) == 8);
+	check(waiting(req, nr) == wait);
+	return nr;
+}
+
+/* All writes end, although no time passes. */
+static void follower_gets_room(struct raftblk_req **req, u32 nr)
+{
 	W2->hold = 0;
 	while (world_held(W2, RAFTBLK_ACT_FLUSH, 0) >= 0)
 		world_complete(W2, world_held(W2, RAFTBLK_ACT_FLUSH, 0));
 	check(!waiting(req, nr));
 	while (nr--)
 		ended(req[nr], 0);
+}
+
+/* The leader must not flood the network with entries that it refuses. */
+REPLICA_TEST(media_full_quiet, "a member without room in its log is not sent the same entries again and again")
+{
+	struct raftblk_req *req[1024];
+	u32 nr = follower_fills(req, 8), sent = W1->count[RAFTBLK_ACT_SEND];
+
+	pass(1000);
+	check(W1->count[RAFTBLK_ACT_SEND] - sent < 100);
+	check(waiting(req, nr) == 8);
+	follower_gets_room(req, nr);
+}
+
+/* No later APPEND shows the leader that something is missing. */
+REPLICA_TEST(media_full_last, "a member that has dropped the last entries gets them as soon as it has room")
+{
+	struct raftblk_req *req[1024];
+
+	follower_gets_room(req, follower_fills(req, 1));
 }
 
 /* W3 is down while more is written than W1 keeps in memory. */

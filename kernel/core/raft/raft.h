@@ -262,7 +262,8 @@ u64 raft_deadline(const struct raft *r);
  * If entries of an APPEND get into the log, the log takes over their payloads, and their pointers
  * in @m->ent become NULL.  The caller keeps the other payloads.
  *
- * If the log has no room for an APPEND, the answer waits until there is room, see raft_is_full().
+ * If the log has no room for an APPEND, it is refused.  The answer to the leader's probe then waits
+ * until there is room, see raft_is_full().
  */
 void raft_receive(struct raft *r, u64 now, const struct raftblk_msg *m);
 

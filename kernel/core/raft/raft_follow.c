@@ -92,26 +92,25 @@ void raft_commit_told(struct raft *r, const struct raftblk_msg *m)
 	raft_follow_commit(r, 0);
 }
 
-static void raft_refuse(struct raft *r, const struct raftblk_msg *m)
+/* Tell the leader @p that this log lacks its entry with this @index and @term. */
+static void raft_refuse(struct raft *r, struct raft_peer *p, u64 index, u64 term)
 {
-	struct raft_peer *p = raft_peer(r, m->from);
-	u64 hint = min(m->index, r->log->last);
+	u64 hint = min(index, r->log->last);
 
 	if (!p)
 		return;
 	/*
 	 * Find the highest index that could match.  Terms never fall along a log, so an entry with
-	 * a higher term than m->log_term cannot match.
+	 * a higher term than @term cannot match.
 	 */
-	while (hint > r->commit && hint >= r->log->first &&
-	       raftblk_log_term(r->log, hint) > m->log_term)
+	while (hint > r->commit && hint >= r->log->first && raftblk_log_term(r->log, hint) > term)
 		hint--;
 	/* The terms are equal, but the entries are not.  Any later entry may differ as well. */
-	if (hint == m->index && raftblk_log_term(r->log, hint) == m->log_term)
+	if (hint == index && raftblk_log_term(r->log, hint) == term)
 		hint = r->commit;
 	p->owe.append_resp = true;
 	p->append_resp.reject = true;
-	p->append_resp.rejected = m->index;
+	p->append_resp.rejected = index;
 	p->append_resp.hint_index = hint;
 	p->append_resp.hint_term = raftblk_log_term(r->log, hint);
 }
@@ -226,7 +225,7 @@ void raft_receive_append(struct raft *r, u64 now, const struct raftblk_msg *m)
 		return;
 	if (!raft_has_prev(r, m)) {
 		if (!r->contradicted)
-			raft_refuse(r, m);
+			raft_refuse(r, raft_peer(r, m->from), m->index, m->log_term);
 		return;
 	}
 	for (i = 0; i < m->nr; i++)
@@ -242,10 +241,13 @@ void raft_receive_append(struct raft *r, u64 now, const struct raftblk_msg *m)
 
 	/*
 	 * Acknowledge the entries now if they are durable.  Otherwise raft_log_durable() will do
-	 * it.  If the log is full, the acknowledgement waits for room.
+	 * it.  If the log is full, refuse what was dropped, or the leader would wait an election
+	 * time for it.  The leader then probes, and that acknowledgement waits for room.
 	 */
 	p = raft_peer(r, m->from);
-	if (p && index == r->log->last && raft_ack_index(r) == acked && raft_is_full(r))
+	if (i < m->nr && raft_is_full(r))
+		raft_refuse(r, p, m->index + m->nr, m->ent[m->nr - 1].term);
+	else if (p && index == r->log->last && raft_ack_index(r) == acked && raft_is_full(r))
 		p->owe.room = true;
 	else if (raft_ack_index(r) >= index)
 		raft_follow_ack(p);
