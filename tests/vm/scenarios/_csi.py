@@ -23,7 +23,8 @@ PACKAGES = ['python3-grpcio', 'python3-protobuf', 'xfsprogs', 'socat']
 SOCKETS = ('/run/raftblk-csi/csi.sock', '/var/lib/kubelet/plugins_registry/raftblk.sock')
 # What the kernel says when a machine has lost a volume that it has mounted.
 LOST_SAYS = (r'^(\S+ error, dev|Buffer I/O error on dev(ice)?) raftblk', r'^EXT4-fs.*raftblk',
-             r'^(JBD2: .*|Aborting journal on device )raftblk')
+             r'^(JBD2: .*|Aborting journal on device )raftblk',
+             r'^raftblk\d+ \(\S+\): node \d+ has taken over the volume; I/O fails here ')
 # A machine without systemd has Debian on its second disk.
 BORROW = ('export LD_LIBRARY_PATH=/debian/usr/lib/x86_64-linux-gnu '
           'PATH=$PATH:/debian/usr/bin:/debian/usr/sbin; ')

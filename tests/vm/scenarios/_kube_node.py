@@ -103,7 +103,8 @@ def start(node, plane):
 
 def plug(node, up):
     """Its link to the API server"""
-    node.monitor('set_link', name='api', up=up)
+    node.monitor('human-monitor-command',
+                 **{'command-line': f'set_link api {"on" if up else "off"}'})
 
 
 def metrics(node):
