@@ -97,6 +97,7 @@ def cut_off_writer(lab, member, client, volume):
 
 def forced_down(lab, member, volume):
     lab.say('the device is taken down by force, and comes back below its dead mount')
+    lab.allow(r'^(ext4lazyinit|jbd2/raftblk\S+|umount): attempt to access beyond end of device$')
     member.csi.stage(volume, '/staged/files')
     member.node.raftblk('down', volume, '--force')
     lab.wait(lambda: len(member.node.status()) == 2, 120, 'the device', every=2)
