@@ -68,7 +68,7 @@ HELPERS = f'{MAKE} -C tests/tool O={BUILD}'
 BUILD_ALL = Step('build', f'{MAKE} all && {HELPERS}', 153)
 SIM_BUILD = make('sim-build', 'sim', 'build', 28)
 UNIT = make('unit', 'unit', 'run', 70)
-CSI = Step('csi', 'tests/csi/run', 30)
+CSI = Step('csi', 'tests/csi/run', 69)
 TRACE = make('trace', 'trace', 'run', 7)
 DEBUG_KERNEL = Step('debug-kernel', f'{MAKE} module-debug', 1036)
 

@@ -37,6 +37,6 @@ $(OUT)/version.py: ../../kernel/version.h
 
 install: all
 	install -D -m 644 -t $(DESTDIR)$(CSIDIR)/driver $(MODULES)
-	install -m 644 raftblk.yaml example.yaml $(DESTDIR)$(CSIDIR)
+	install -m 644 manifest.yaml example.yaml $(DESTDIR)$(CSIDIR)
 	install -d $(DESTDIR)$(UNITDIR)
 	sed 's|@CSIDIR@|$(CSIDIR)|g' raftblk-csi.service.in > $(DESTDIR)$(UNITDIR)/raftblk-csi.service

@@ -122,7 +122,7 @@ class Cluster(contextlib.ExitStack):
                 self.install()
             else:
                 self.kubectl(command)
-            if command.endswith('raftblk.yaml'):
+            if command.endswith('manifest.yaml'):
                 self.replace_sidecars()
         node = self.wait(lambda: self.runs_on('hello'), 'the first pod')
         self.wait(lambda: self.read(node, 'starts'), 'its file')
