@@ -14,7 +14,6 @@ from _common import expect
 from _kube_plane import ControlPlane, write
 from _kube_sidecars import Sidecars, define_snapshots
 from _service import commands
-from _shards import GROUP
 from client import kubelet_files
 
 PAGE = f'{paths.TOP}/Documentation/kubernetes.md'
@@ -71,13 +70,8 @@ class Cluster(contextlib.ExitStack):
 
     def form_pool(self):
         first, second, third = self.lab
+        _pool.form_with_systemd(self.lab, first, second)
         _pool.prepare(self.lab, [third])
-        for node in self.nodes:
-            node.run(f'vgcreate {GROUP} {node.device}', timeout=120)
-        first.raftblk('create', _pool.POOL, '--pool', '--vg', GROUP, '--addr', first.address,
-                      timeout=300)
-        second.raftblk('join', first.name, '--vg', GROUP, '--addr', second.address, '--token',
-                       first.raftblk('token', _pool.POOL).out.strip(), timeout=300)
         _pool.join(third, first)
 
     def start(self):

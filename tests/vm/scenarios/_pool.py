@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-2.0
-"""Pools.  Each disk is one volume group, and the scenario runs tend in place of systemd."""
+"""Pools.  Each disk is one volume group.  On a machine without systemd, the scenario runs tend."""
 
 import os
 import re
@@ -36,10 +36,18 @@ def load(node):
     thin.install(node)
 
 
-def join(node, member):
+def _found(node):
+    node.raftblk('create', POOL, '--pool', '--vg', GROUP, '--addr', node.address, timeout=300)
+
+
+def _join(node, member):
     token = member.raftblk('token', POOL).out.strip()
     node.raftblk('join', member.name, '--vg', GROUP, '--addr', node.address, '--token', token,
                  timeout=300)
+
+
+def join(node, member):
+    _join(node, member)
     start_tend(node)
 
 
@@ -54,11 +62,22 @@ def form(lab, members=None):
     nodes = [lab.node(number) for number in members] if members else list(lab)
     first, *others = nodes
     prepare(lab, nodes)
-    first.raftblk('create', POOL, '--pool', '--vg', GROUP, '--addr', first.address, timeout=300)
+    _found(first)
     start_tend(first)
     for node in others:
         join(node, first)
     return first
+
+
+def form_with_systemd(lab, first, *others):
+    """Form a pool on machines whose systemd runs tend."""
+    lab.allow(*SAYS)
+    for node in first, *others:
+        node.load()
+        node.run(f'vgcreate {GROUP} {node.device}', timeout=120)
+    _found(first)
+    for node in others:
+        _join(node, first)
 
 
 def add_client(node, member):

@@ -3,8 +3,6 @@
 
 import _pool
 from _common import VOLUME
-from _pool import POOL
-from _shards import GROUP
 from migration_client import there_and_back
 
 LAB = {'nodes': 2, 'disk': '256M', 'systemd': [1, 2], 'slow': 2, 'mem': 640,
@@ -17,13 +15,7 @@ LONG = True
 
 def run(lab):
     n1, n2 = lab
-    lab.allow(*_pool.SAYS)
-    for node in lab:
-        node.load()
-        node.run(f'vgcreate {GROUP} {node.device}', timeout=120)
-    n1.raftblk('create', POOL, '--pool', '--vg', GROUP, '--addr', n1.address, timeout=300)
-    n2.raftblk('join', 'n1', '--vg', GROUP, '--addr', n2.address, '--token',
-               n1.raftblk('token', POOL).out.strip(), timeout=300)
+    _pool.form_with_systemd(lab, n1, n2)
     _pool.create(n1, VOLUME, '--size', '64M', '--block-size', '512', '--copies', '1')
     for node in lab:
         _pool.attach(node, VOLUME)

@@ -51,10 +51,7 @@ def check_watchers(lab, node):
 
 def run(lab):
     n1 = lab.node(1)
-    lab.allow(*_pool.SAYS)
-    n1.load()
-    n1.run(f'vgcreate {GROUP} {n1.device}', timeout=120)
-    n1.raftblk('create', POOL, '--pool', '--vg', GROUP, '--addr', n1.address, timeout=300)
+    _pool.form_with_systemd(lab, n1)
     for name in 'db', 'web', 'idle':
         _pool.create(n1, name, *_pool.SMALL, '--copies', '1')
     for name in 'db', 'web':

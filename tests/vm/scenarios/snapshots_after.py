@@ -10,7 +10,6 @@ import _pool
 from _common import expect
 from _pool import POOL, attach, create
 from _service import holds, put_unit
-from _shards import GROUP
 from _snapshots import listed, snapshot, thin_snapshots
 from backup import MIB, Volume, is_tidy, qemu_img, refused, take
 
@@ -37,15 +36,6 @@ status=$?
 [ ! -e /run/kill_caller ] || kill -9 $PPID
 exit $status
 '''
-
-
-def form(lab):
-    node = lab.node(1)
-    lab.allow(*_pool.SAYS)
-    node.load()
-    node.run(f'vgcreate {GROUP} {node.device}', timeout=120)
-    node.raftblk('create', POOL, '--pool', '--vg', GROUP, '--addr', node.address, timeout=300)
-    return node
 
 
 def new_volume(node, name):
@@ -163,7 +153,8 @@ def restic(lab, volume):
 
 
 def run(lab):
-    node = form(lab)
+    node = lab.node(1)
+    _pool.form_with_systemd(lab, node)
     new_volume(node, 'raw')
     volume = Volume(node, '/dev/raftblk/raw', 8 * MIB)
     for part, subject in ((new_chain, volume), (lvcreate_is_killed, volume), (restic, volume),

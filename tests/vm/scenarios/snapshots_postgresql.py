@@ -4,7 +4,6 @@
 import _pool
 from _common import expect
 from _pool import POOL, attach, create
-from _shards import GROUP
 from _snapshots import PAGE, clone, listed, snapshot
 from postgresql import INSTALL, sql
 
@@ -34,9 +33,6 @@ def stop(node):
 
 
 def install(node):
-    node.load()
-    node.run(f'vgcreate {GROUP} {node.device}', timeout=120)
-    node.raftblk('create', POOL, '--pool', '--vg', GROUP, '--addr', node.address, timeout=300)
     for name in 'db', 'wal':
         create(node, name, '--size', '128M', '--log-size', '16M', '--copies', '1')
         node.run(f'mkdir /{name} && mke2fs -q -t ext4 {attach(node, name)}', timeout=120)
@@ -62,7 +58,7 @@ def check_timer(lab, node):
 
 def run(lab):
     n1 = lab.node(1)
-    lab.allow(*_pool.SAYS)
+    _pool.form_with_systemd(lab, n1)
     install(n1)
     counter = n1.spawn(COUNT)
     n1.spawn(CHECKPOINTS)
