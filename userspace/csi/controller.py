@@ -47,7 +47,7 @@ class Controller:
         which = names.parse_volume(wishes.given(request.volume_id, 'volume_id'))
         if which:
             with turn(which):
-                if mounts.of(which):
+                if mounts.of(tool.device(which)):
                     raise Refusal(Code.FAILED_PRECONDITION, f'{which} is still mounted')
                 order.delete_scaffolds(which)
                 tool.undo('delete', which, '--yes')

@@ -53,14 +53,13 @@ def is_of(mount: Mount, device: Device) -> bool:
     return mount.device == device.path and (mount.raw or device.open or device.fenced)
 
 
-def of(which: VolumeId) -> list[Mount]:
-    device = tool.device(which)
+def of(device: Device | None) -> list[Mount]:
     return [mount for mount in every() if is_of(mount, device)] if device else []
 
 
 def detach_if_unused(which: VolumeId) -> None:
     """The tool does not see a mount of a device's node.  The next volume would appear there."""
-    if not of(which):
+    if not of(tool.device(which)):
         tool.undo('detach', which)
 
 

@@ -91,12 +91,12 @@ def unstage_after_last_pod(which: VolumeId) -> None:
 
     If a pod comes instead, NodePublishVolume stages it again.
     """
-    left = mounts.of(which)
-    if all(os.path.basename(one.target) in (RAW_STAGE, KUBELET_STAGE) for one in left):
+    device = tool.device(which)
+    left = mounts.of(device)
+    if device and all(os.path.basename(one.target) in (RAW_STAGE, KUBELET_STAGE) for one in left):
         for one in left:
             mounts.unmount(one.target)
-        if tool.device(which):
-            tool.undo('detach', which)
+        tool.undo('detach', which)
 
 
 def mounted(which: VolumeId, path: str) -> tuple[Device, Mount]:
@@ -175,7 +175,7 @@ class Node:
                 raise Refusal(Code.UNAVAILABLE, f'{which} has only {device.size} bytes here so far')
             if not found.raw:
                 # xfs_growfs needs a mount that can be written, and that of a pod may not be.
-                filesystem.grow(min(mounts.of(which), key=lambda one: (one.raw, one.read_only)))
+                filesystem.grow(min(mounts.of(device), key=lambda one: (one.raw, one.read_only)))
         return csi.NodeExpandVolumeResponse(capacity_bytes=device.size)
 
     def NodeGetVolumeStats(
