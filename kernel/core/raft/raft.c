@@ -86,6 +86,7 @@ static void raft_peer_forget_debts(struct raft_peer *p)
 	p->owe.vote_req = false;
 	p->owe.suffix_req = false;
 	p->owe.append_resp = false;
+	p->append_resp.reject = false;
 	p->owe.room = false;
 	p->owe.heartbeat_resp = false;
 	p->owe.heartbeat = false;
