@@ -469,15 +469,6 @@ static bool another_catches_up(const struct node *n)
 	return false;
 }
 
-/* An earlier leader has dropped the right of a removed machine, and this one has an older roster. */
-static bool refuses_removed(const struct node *n, const struct raftblk_event *e)
-{
-	const struct node *from = node_in(n->group, e->a);
-
-	return node_in_pool(n) && e->b == RAFTBLK_DOUBT_TOKEN && raftblk_is_client(e->a) &&
-	       (!from || machine_of(from)->leaving);
-}
-
 static void do_event(struct node *n, const struct raftblk_action *a)
 {
 	trace("node %u/%u: event %s a %lld b %llu", n->group, n->id, spec_event_kind.names[a->event.type],
@@ -494,8 +485,7 @@ static void do_event(struct node *n, const struct raftblk_action *a)
 		break;
 	case RAFTBLK_EVENT_REFUSED:
 		COUNT(doubts);
-		if (!sim.set.lies && !(sim.forgetful && a->event.b == RAFTBLK_DOUBT_STREAM) &&
-		    !refuses_removed(n, &a->event))
+		if (!sim.set.lies && !(sim.forgetful && a->event.b == RAFTBLK_DOUBT_STREAM))
 			LOST("node %u: refuses what node %lld says: %s", n->id, (long long)a->event.a,
 			     raftblk_doubt_text(a->event.b));
 		break;

@@ -515,8 +515,8 @@ REPLICA_TEST(no_diskless, "I/O fails if the others are no majority, or if the me
 	ended(writes(W1, 0, 0xaa), -EIO);
 }
 
-/* W2 sends one entry as its next write.  Return why the leader refuses it, or 0. */
-static u64 refusal(struct raftblk_entry e, u64 number, u64 version)
+/* W2 sends one entry as its next write.  Return whether the leader appends it. */
+static bool is_appended(struct raftblk_entry e, u64 number, u64 version)
 {
 	struct raftblk_msg m = {
 		.type = RAFTBLK_MSG_SUBMIT, .index = number - 1, .nr = 1, .ent = &e,
@@ -527,11 +527,19 @@ static u64 refusal(struct raftblk_entry e, u64 number, u64 version)
 	e.token = e.token ?: raftblk_writer_mark(row(2)->mark, &e);
 	W1->nr_event = 0;
 	tell(m, 2);
-	check((W1->rep.log.last == last) == !!events(W1, RAFTBLK_EVENT_REFUSED));
+	return W1->rep.log.last != last;
+}
+
+/* The same.  Return why the leader refuses it, or 0. */
+static u64 refusal(struct raftblk_entry e, u64 number, u64 version)
+{
+	bool appended = is_appended(e, number, version);
+
+	check(appended == !events(W1, RAFTBLK_EVENT_REFUSED));
 	return events(W1, RAFTBLK_EVENT_REFUSED) ? W1->event[0].b : 0;
 }
 
-REPLICA_TEST(bad_submit, "a forwarded request with a bad range, number or token is reported, and changes nothing")
+REPLICA_TEST(bad_submit, "a forwarded request with a bad range, number or mark is reported, and changes nothing")
 {
 	const struct raftblk_entry good = { .op = RAFTBLK_OP_ZERO, .sector = 8, .nsect = 8 };
 	struct raftblk_entry e = good;
@@ -544,7 +552,6 @@ REPLICA_TEST(bad_submit, "a forwarded request with a bad range, number or token 
 	check(refusal((struct raftblk_entry){ .op = RAFTBLK_OP_OWNER, .sector = 2 }, 1, version) ==
 	      RAFTBLK_DOUBT_REQUEST);
 	check(refusal(good, 1 << 20, version) == RAFTBLK_DOUBT_STREAM);
-	check(refusal(good, 1, version + 1000) == RAFTBLK_DOUBT_TOKEN);
 	e = good;
 	e.token = 12345;
 	check(refusal(e, 1, version) == RAFTBLK_DOUBT_STREAM);
@@ -552,6 +559,17 @@ REPLICA_TEST(bad_submit, "a forwarded request with a bad range, number or token 
 	tell((struct raftblk_msg){ .type = RAFTBLK_MSG_GET, .get = { W_VOLUME, 0, 1 } }, 2);
 	check(events(W1, RAFTBLK_EVENT_REFUSED) == 1 && !W1->rep.served.nr);
 	check(!refusal(good, 1, version));
+}
+
+/* The leader may be deposed without knowing it. */
+REPLICA_TEST(later_submit, "a write with a right that the leader does not know is dropped, and nobody is accused")
+{
+	const struct raftblk_entry e = { .op = RAFTBLK_OP_ZERO, .sector = 8, .nsect = 8 };
+
+	shared();
+	check(!is_appended(e, 1, row(2)->version + 1000));
+	check(!events(W1, RAFTBLK_EVENT_REFUSED));
+	check(is_appended(e, 1, row(2)->version));
 }
 
 REPLICA_TEST(rows_forgotten, "the row of a member that has left is removed")

@@ -135,7 +135,8 @@ static enum raftblk_doubt doubt_append(struct raftblk_replica *rep, const struct
 
 /*
  * Check a GET or a SUBMIT.  Its sender knows only what is committed, so the leader has a volume of
- * that size, and the entry of that version.  Each write that it has counted is an entry, too.
+ * that size.  Each write that it has counted is an entry, too.  Any version may be true, because a
+ * later leader may have given it.  admit.c drops the writes of a version that it does not know.
  */
 static enum raftblk_doubt doubt_request(struct raftblk_replica *rep, const struct raftblk_msg *m)
 {
@@ -151,9 +152,6 @@ static enum raftblk_doubt doubt_request(struct raftblk_replica *rep, const struc
 		if (!raftblk_entry_is_data(&m->ent[i]) ||
 		    !raftblk_range_fits(rep, m->ent[i].sector, m->ent[i].nsect))
 			return RAFTBLK_DOUBT_REQUEST;
-	if (m->submit.version > rep->log.last ||
-	    !raftblk_writers_find(&rep->track.writers, m->from)->token)
-		return RAFTBLK_DOUBT_TOKEN;
 	return m->index > rep->log.last + LEAD_STEP ? RAFTBLK_DOUBT_STREAM : RAFTBLK_DOUBT_NONE;
 }
 
