@@ -140,7 +140,8 @@ const struct verb upgrade_verb = {
 	"'raftblk status' says when the volume can be upgraded, and which member holds that\n"
 	"up. At a terminal, the command asks for the volume's name. If the volume gains the\n"
 	"feature keys, its token ends, and the command prints the members' keys. Afterwards\n"
-	"older releases refuse the disks without changing them, and cannot connect or join.\n"
+	"older releases refuse the disks without changing them, and cannot be members.\n"
+	"Clients of release 0.2 can stay attached.\n"
 	"\n"
 	"Example: raftblk upgrade vol0",
 };
