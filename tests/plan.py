@@ -158,7 +158,7 @@ ALL = Suite([
     sim('planted', 'planted ORACLE=1'),
     Step('oldest', 'tests/kernel/oldest'),
     Step('i386', 'tests/kernel/cross i386'),
-    make('fuzz', 'fuzz', 'run SECONDS=60'),
+    replace(make('fuzz', 'fuzz', 'run SECONDS=60'), alone=True),
     sim('ambush', 'ambush SEEDS=200'),
     sim('lagging', 'lagging'),
     sim('shards-measure', 'shards-measure'),
