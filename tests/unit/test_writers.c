@@ -572,6 +572,18 @@ REPLICA_TEST(later_submit, "a write with a right that the leader does not know i
 	check(is_appended(e, 1, row(2)->version));
 }
 
+REPLICA_TEST(later_size, "a leader that wakes from a pause drops a request beyond its volume, and nobody is accused")
+{
+	const struct raftblk_entry e = { .op = RAFTBLK_OP_ZERO, .sector = W_VOLUME, .nsect = 8 };
+
+	shared();
+	W1->cut = true;
+	now += 2 * W1->rep.raft.params.election_ns;
+	check(W1->rep.raft.role == RAFT_LEADER);
+	check(!is_appended(e, 1, row(2)->version) && !W1->rep.queue.nr);
+	check(!events(W1, RAFTBLK_EVENT_REFUSED));
+}
+
 REPLICA_TEST(rows_forgotten, "the row of a member that has left is removed")
 {
 	shared();

@@ -206,6 +206,13 @@ static enum raftblk_doubt doubt_type(struct raftblk_replica *rep, const struct r
 	}
 }
 
+/* A deposed leader judges requests by an old state.  A later leader may have grown the volume. */
+static bool may_accuse(const struct raftblk_replica *rep, enum raftblk_doubt doubt)
+{
+	return (doubt != RAFTBLK_DOUBT_REQUEST && doubt != RAFTBLK_DOUBT_STREAM) ||
+	       rep->now < raft_leads_until(&rep->raft, rep->now);
+}
+
 bool raftblk_replica_doubts(struct raftblk_replica *rep, const struct raftblk_msg *m)
 {
 	const struct raft *r = &rep->raft;
@@ -219,6 +226,7 @@ bool raftblk_replica_doubts(struct raftblk_replica *rep, const struct raftblk_ms
 		doubt = doubt_type(rep, m);
 	if (!doubt)
 		return false;
-	raftblk_replica_event(rep, RAFTBLK_EVENT_REFUSED, m->from, doubt);
+	if (may_accuse(rep, doubt))
+		raftblk_replica_event(rep, RAFTBLK_EVENT_REFUSED, m->from, doubt);
 	return true;
 }
