@@ -11,6 +11,7 @@ import struct
 import subprocess
 
 from rblab import paths
+from rblab.agent import TimedOut
 
 from _common import DEVICE, VOLUME, expect, finish, form
 from _service import commands
@@ -23,6 +24,9 @@ LONG = True
 
 PAGE = os.path.join(paths.TOP, 'Documentation', 'virtual-machines.md')
 CONSOLE = '/var/log/libvirt/qemu/guest.console'
+# Does the guest wait for the volume, is it paused, or has it crashed?
+WHY_SILENT = f'''cat /sys/block/raftblk0/inflight; raftblk status {VOLUME}; tail -n 3 {CONSOLE}
+virsh domstate --reason guest; virsh qemu-monitor-command --hmp guest info registers | head -n 12'''
 
 # What the packages' scripts would have done, and an administrator for ssh.  Input: the key.
 INSTALL = '''set -e
@@ -49,9 +53,16 @@ apparmor_parser /etc/apparmor.d/usr.sbin.libvirtd /etc/apparmor.d/usr.lib.libvir
 systemctl restart libvirtd
 '''
 
+# Without KVM, QEMU 7.2 can miss a guest's last stores when it migrates, and the guest then crashes.
+# That happens only if the size of its memory is a multiple of 256 KiB.  libvirt rounds it to MiB.
+ODD_MEMORY = """<commandline xmlns='http://libvirt.org/schemas/domain/qemu/1.0'>
+<arg value='-object'/><arg value='memory-backend-ram,id=odd,size=8200K'/>
+<arg value='-machine'/><arg value='memory-backend=odd'/><arg value='-m'/><arg value='8200K'/>
+</commandline>"""
+
 # What differs from the page.  The hosts are virtual machines themselves, and small.
 HERE = {'apt install': ': apt install', "type='kvm'": "type='qemu'", '>1024<': '>8<',
-        '--timeout 60': '--timeout 1'}
+        '</domain>': ODD_MEMORY + '</domain>', '--timeout 60': '--timeout 1'}
 
 
 def type_in(node, command, target=None, check=True):
@@ -105,8 +116,12 @@ class Guest:
 
     def writes_on(self, host):
         last = max(self.confirmed(), default=0)
-        self.lab.wait(lambda: max(self.confirmed(host), default=0) > last + 5, 60,
-                      f'the guest to write on {host.name}', every=0.3)
+        try:
+            self.lab.wait(lambda: max(self.confirmed(host), default=0) > last + 5, 60,
+                          f'the guest to write on {host.name}', every=0.3)
+        except TimedOut:
+            self.lab.say(host.run(WHY_SILENT, timeout=60, check=False).out)
+            raise
 
     def check(self, node):
         """A sector that is confirmed twice was missing when the guest booted."""
