@@ -54,4 +54,5 @@ def run(lab):
     n1.start()
     n3.start()
     up(n3)
+    lab.wait(n1.status, 60, 'udev to bring the member of n1 up')
     finish(lab)
