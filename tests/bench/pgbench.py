@@ -11,12 +11,13 @@ import os
 import subprocess
 
 from rblab import paths
+from rblab.disk import system_image
 
 import ext4
 import fio
 import hardware
 
-DISK = '512M'           # as mksystem makes it
+DISK = 'system'
 MEMORY = 192            # MB that the machines need for this
 WORKLOAD = fio.Workload('pgbench', 'pgbench, simple-update, 4 clients', '', 'TPS')
 
@@ -62,8 +63,7 @@ class Postgres:
 
     def __init__(self):
         self.node = None
-        self.image = subprocess.run([os.path.join(paths.VM, 'guest', 'mksystem'), 'postgresql-15'],
-                                    check=True, text=True, stdout=subprocess.PIPE).stdout.strip()
+        self.image = system_image('postgresql-15')
         key = hashlib.sha256((os.path.basename(self.image) + CREATE).encode()).hexdigest()[:16]
         self.kept = os.path.join(paths.BUILD, 'bench', f'postgres-{key}.img')
 

@@ -3,6 +3,7 @@
 
 import os
 import re
+import runpy
 import subprocess
 import time
 
@@ -12,6 +13,8 @@ from .process import Process
 # QEMU's NVMe does not do what FUA asks for, so there the guest gets no write cache.
 DEVICES = {'virtio': 'virtio-blk-pci,write-cache=on', 'nvme': 'nvme,write-cache=off'}
 UNITS = {'': 1, 'K': 1 << 10, 'M': 1 << 20, 'G': 1 << 30, 'T': 1 << 40}
+MKSYSTEM = f'{paths.VM}/guest/mksystem'
+SYSTEM_SIZE = runpy.run_path(MKSYSTEM)['SIZE']
 
 
 def parse_size(text):
@@ -20,6 +23,11 @@ def parse_size(text):
     if not found:
         raise ValueError(f'{text}: not a size (try 64M)')
     return int(found[1]) * UNITS[found[2]]
+
+
+def system_image(*words):
+    """The path of an image of Debian.  The words are those of mksystem."""
+    return subprocess.check_output([MKSYSTEM, *words], text=True).strip()
 
 
 class Disk:
@@ -40,9 +48,9 @@ class Disk:
         self.bus = bus
 
     def create(self, size):
-        """A blank image; an old one is forgotten."""
+        """A blank image; an old one is forgotten.  The size 'system' fits a system_image()."""
         with open(self.image, 'wb') as image:
-            image.truncate(parse_size(size))
+            image.truncate(parse_size(SYSTEM_SIZE if size == 'system' else size))
 
     def start(self):
         for path in (self.socket, self.control):
@@ -111,8 +119,7 @@ class SystemDisk:
         self.words = [f'--suite={suite or ""}', *packages]
 
     def create(self):
-        base = subprocess.run([f'{paths.VM}/guest/mksystem', *self.words], check=True,
-                              text=True, stdout=subprocess.PIPE).stdout.strip()
+        base = system_image(*self.words)
         subprocess.run(['qemu-img', 'create', '-q', '-f', 'qcow2', '-F', 'raw', '-b', base,
                         self.image], check=True)
 

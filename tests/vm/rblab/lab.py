@@ -37,8 +37,9 @@ class Lab:
 
     nodes, disk (size of each /dev/vda), kernel (release), debug (the debug kernel),
     mem (MB), smp, volatile (disks lose what is not flushed), extra_disks ({'log':
-    '32M'}: /dev/vdb and on, in this order), sector (of the disks: 512 or 4096
-    bytes), bus ('virtio', or 'nvme': then the disk is /dev/nvme0n1 and has no
+    '32M'}: /dev/vdb and on, in this order; the size 'system' fits an image of Debian),
+    sector (of the disks: 512 or 4096 bytes),
+    bus ('virtio', or 'nvme': then the disk is /dev/nvme0n1 and has no
     volatile cache), systemd (numbers of the machines that run Debian with systemd,
     on a disk of their own), packages (more of them there), suite (which Debian they run,
     such as 'trixie'; by default the host's), modules (of the kernel, for them), bench (the tools of the

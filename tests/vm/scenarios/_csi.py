@@ -10,6 +10,7 @@ import threading
 
 from rblab import paths
 from rblab.agent import NodeDown
+from rblab.disk import system_image
 
 import _pool
 from _common import expect
@@ -40,8 +41,7 @@ def install(node):
 
 
 def lend_debian(node):
-    image = subprocess.run([f'{paths.VM}/guest/mksystem', *PACKAGES], check=True, text=True,
-                           stdout=subprocess.PIPE).stdout.strip()
+    image = system_image(*PACKAGES)
     subprocess.run(['dd', f'if={image}', f'of={node.disks[1].image}', 'bs=1M', 'status=none',
                     'conv=sparse,notrunc'], check=True)
     node.run('modprobe ext4; mkdir /debian && mount -t ext4 -o ro /dev/vdb /debian')

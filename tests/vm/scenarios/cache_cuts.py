@@ -9,14 +9,14 @@ import random
 import re
 import subprocess
 
-from rblab import paths
 from rblab.agent import NodeDown
+from rblab.disk import system_image
 
 from _cache import LOST_SAYS, has_cache, switch_on
 from _clients import CUT_OFF_SAYS
 from _common import DEVICE, VOLUME, caught_up, expect, finish, form, up
 
-LAB = {'nodes': 3, 'disk': '384M', 'extra_disks': {'programs': '512M'}, 'mem': 384}
+LAB = {'nodes': 3, 'disk': '384M', 'extra_disks': {'programs': 'system'}, 'mem': 384}
 TIMEOUT = 3600
 LONG = True
 
@@ -61,9 +61,9 @@ class Postgres(Files):
               'PATH=/usr/lib/postgresql/15/bin:/bin PGHOST=/tmp PGDATABASE=postgres')
 
     def create(self, node):
-        image = subprocess.check_output([f'{paths.VM}/guest/mksystem', 'postgresql-15'], text=True)
+        image = system_image('postgresql-15')
         for each in node.lab:
-            subprocess.run(['dd', f'if={image.strip()}', f'of={each.disks[1].image}', 'bs=1M',
+            subprocess.run(['dd', f'if={image}', f'of={each.disks[1].image}', 'bs=1M',
                             'conv=notrunc,sparse', 'status=none'], check=True)
         super().create(node)
         self.mount(node)

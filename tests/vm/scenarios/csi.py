@@ -10,7 +10,7 @@ import _pool
 from _common import expect
 from client import MIB, RAW, SHARED, Failed, mounted, our_files, refused
 
-LAB = {'nodes': 4, 'disk': '1G', 'extra_disks': {'debian': '1G'}, 'slow': 2}
+LAB = {'nodes': 4, 'disk': '1G', 'extra_disks': {'debian': 'system'}, 'slow': 2}
 TIMEOUT = 1200
 DEBUG = True
 LONG = True
