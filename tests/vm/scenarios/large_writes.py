@@ -69,6 +69,8 @@ class Content:
 
 def check_kind(node: Node) -> None:
     once = KINDS[node.number] == 'once'
+    # A new voter may still be late, and status then exits with 10.
+    node.lab.wait(lambda: node.status(VOLUME)['state'] == 'ok', 60, f'{node.name} to say ok')
     expect(f'{node.name} writes once', node.status(VOLUME)['writes_once'], once)
     expect('status says so', 'large writes once' in node.raftblk('status').out, once)
 
