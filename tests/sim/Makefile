@@ -19,6 +19,7 @@
 #   make snapshots [SEEDS=N] [SEED=n]  short runs of a pool, with snapshots and clones
 #   make snapshots-asan [SEEDS=N]  the same with address and undefined-behaviour checks
 #   make backup [SEEDS=N] [SEED=n]  short runs with chains of backups
+#   make replay                  seeds have the same trace alone as together
 #   make planted                 plant faults in the core, one at a time: each has to be found
 #   make planted PLANTS="a b"    only these
 #   make planted REWRITE=1       and note in planted.txt which seed finds each
@@ -66,7 +67,7 @@ many = --seeds $(SEEDS) -j $(JOBS) --trace-dir $(out)
 
 .PHONY: all build run asan ambush takeover lagging keys once adopt planted clean
 .PHONY: shards shards-asan shards-measure shards-planted pool pool-asan snapshots snapshots-asan
-.PHONY: backup
+.PHONY: backup replay
 all: build
 
 build: $(out)/raftblk-sim $(out)/plants-fit
@@ -121,8 +122,16 @@ shards-measure: override SEEDS = 303
 shards-measure: build
 	$(out)/raftblk-sim --measure $(many)
 
+# A seed has to do the same alone as after others, or its failure cannot be replayed.
+steps_of = $(out)/raftblk-sim --snapshots --trace $(1) > $(out)/said && grep '^ *[0-9]' $(out)/said
+
+replay: build
+	@$(call steps_of,--seeds 5) > $(out)/together
+	@for seed in 1 2 3 4 5; do $(call steps_of,--seed $$seed) || exit; done > $(out)/alone
+	@cmp $(out)/alone $(out)/together
+
 # A crash of the simulator itself has to count as a failure, and to name its seed.
-planted: build
+planted: build replay
 	@! $(out)/raftblk-sim --seeds 1000000 -j $(JOBS) --dies 2 > $(out)/dies
 	@grep -q '^# seed 2: killed by signal 6' $(out)/dies
 	@$(find_planted) $(PLANTS)

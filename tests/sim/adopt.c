@@ -18,7 +18,6 @@ void adopt_start(void)
 	};
 	struct raftblk_ckpt c = {};
 
-	first_write = 0;
 	if (!chance(650))
 		return;
 	COUNT(adopted_seeds);

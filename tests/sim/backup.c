@@ -45,16 +45,6 @@ static void state_clear(struct state *im)
 	assert(im->data);
 }
 
-void backup_free(void)
-{
-	job_free();
-	for_each_group(g) {
-		free(chain[g].data);
-		free(model[g].data);
-		chain[g] = model[g] = (struct state){};
-	}
-}
-
 /* ---- the oracle ---- */
 
 static const u8 *model_at(u32 group, u64 index)

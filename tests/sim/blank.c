@@ -22,17 +22,6 @@ struct ghost {
 
 static struct ghost *ghosts;
 
-void blank_reset(void)
-{
-	while (ghosts) {
-		struct ghost *g = ghosts;
-
-		ghosts = g->next;
-		free(g->term);
-		free(g);
-	}
-}
-
 static const struct ghost *ghost_find(u32 id)
 {
 	const struct ghost *g;

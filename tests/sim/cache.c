@@ -20,13 +20,6 @@ static unsigned long long missing(const struct cached *c)
 	return 0;
 }
 
-void cache_reset(void)
-{
-	free(needs);
-	needs = NULL;
-	room = 0;
-}
-
 void cache_open(const struct node *n, bool on)
 {
 	last[n->slot] = (struct cached){};

@@ -79,29 +79,11 @@ static struct reg *reg_find(const struct node *n, u64 index, u64 term)
 	return NULL;
 }
 
-void check_free(void)
+void check_init(void)
 {
-	struct reg **head, *r;
-
-	for_each_group(g)
-		raftblk_for_each(head, ledger[g].reg_hash)
-			while ((r = *head)) {
-				*head = r->next;
-				free(r);
-			}
-}
-
-void check_reset(void)
-{
-	for_each_group(g) {
-		free(ledger[g].committed);
-		free(ledger[g].leader_of);
-		memset(&ledger[g], 0, sizeof(ledger[g]));
-	}
-	writers_reset();
-	grow_reset();
-	upgrade_reset();
-	rights_reset();
+	writers_init();
+	grow_init();
+	upgrade_init();
 }
 
 bool check_has_left(u32 group, u32 id)

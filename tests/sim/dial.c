@@ -21,12 +21,6 @@ static struct end *end_of(const struct node *n, const struct node *peer)
 	return &ends[n - node][(peer - node) % SIM_PEERS];
 }
 
-void dial_reset(void)
-{
-	memset(ends, 0, sizeof(ends));
-	looks = false;
-}
-
 bool dial_is_open(const struct node *n, const struct node *peer)
 {
 	return end_of(n, peer)->open;

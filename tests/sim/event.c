@@ -110,9 +110,3 @@ void sim_pass(u64 ns)
 	while (sim.now < until)
 		sim_step();
 }
-
-void sim_drop_events(void)
-{
-	while (heap_nr)
-		event_drop(heap_pop());
-}

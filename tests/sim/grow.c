@@ -159,7 +159,7 @@ void grow_forget(u32 group)
 	sizes[group] = (struct sizes){ .nr = 1, .sectors = { sim.set.volume_sectors } };
 }
 
-void grow_reset(void)
+void grow_init(void)
 {
 	for_each_group(g)
 		grow_forget(g);

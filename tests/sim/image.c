@@ -36,13 +36,6 @@ struct image *image_take(struct node *n)
 	return im;
 }
 
-void image_free(struct image *im)
-{
-	free(im->disk.data);
-	free(im->disk.bad);
-	free(im);
-}
-
 /* ---- reading ---- */
 
 static int block_read(void *disk, u64 sector, void *buf)

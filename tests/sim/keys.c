@@ -44,15 +44,6 @@ static u64 joined_at[IDS];
 /* The last one-time token that was asked for. */
 static u8 once[KEY];
 
-void keys_reset(void)
-{
-	nr_secrets = 0;
-	memset(&newest, 0, sizeof(newest));
-	memset(view, 0, sizeof(view));
-	memset(joined_at, 0, sizeof(joined_at));
-	memset(once, 0, sizeof(once));
-}
-
 /* ---- the machines ---- */
 
 static void key_of_disk(const u8 *incarnation, u8 *key)

@@ -242,9 +242,6 @@ void lock_start(void)
 {
 	struct node *n;
 
-	memset(process, 0, sizeof(process));
-	memset(question, 0, sizeof(question));
-	memset(newest_token, 0, sizeof(newest_token));
 	state = sim.seed;
 	for_each_machine(n)
 		sim_post(own_rnd(ELECTION), process_step, n, NULL);

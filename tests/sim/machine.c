@@ -72,7 +72,6 @@ static void node_make(struct node *n, u32 group, u32 slot, bool is_client)
 {
 	struct setup *s = &sim.set;
 
-	memset(n, 0, sizeof(*n));
 	n->slot = slot;
 	n->group = group;
 	n->is_client = is_client;
@@ -132,7 +131,6 @@ void machines_make(void)
 {
 	struct node *n;
 
-	memset(machine, 0, sizeof(machine));
 	for_each_group(g) {
 		memset(sim.uuid[g], sim.seed & 0xff, sizeof(sim.uuid[g]));
 		raftblk_uuid_shard(sim.uuid[g], g);
@@ -162,33 +160,6 @@ static void deferred_drop(struct node *n)
 		free(ev);
 	}
 	n->deferred_tail = &n->deferred;
-}
-
-static void node_free(struct node *n)
-{
-	deferred_drop(n);
-	n->stopping = false;
-	user_node_down(n);
-	payloads_gone(&n->payloads);
-	disk_free_all(&n->disk);
-	once_free(n);
-	free(n->table);
-	free(n->newest);
-	free(n->versions);
-	free(n->vmap_blocks);
-	free(n->sh_term);
-	free(n->dur_term);
-	free(n->voted);
-	memset(n, 0, offsetof(struct node, rep));
-}
-
-void machines_free(void)
-{
-	struct node *n;
-
-	for_all_nodes(n)
-		if (n->life)
-			node_free(n);
 }
 
 /* Incarnation of the machine's present disk. */

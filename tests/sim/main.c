@@ -45,45 +45,18 @@ void sim_fail(const char *fmt, ...)
 
 /* ---- one run ---- */
 
-static void run_free(void)
-{
-	sim_drop_events();
-	snapshots_free();
-	backup_free();
-	net_free();
-	machines_free();
-	check_free();
-	oracle_free();
-	order_free();
-}
-
-static void run_reset(u64 seed)
+static void run_init(u64 seed)
 {
 	sim.seed = seed;
-	sim.now = 0;
-	sim.seq = 0;
-	sim.steps = 0;
-	sim.unrest_at = 0;
-	sim.healing = false;
-	sim.final = false;
-	sim.vague = false;
-	sim.redone = false;
-	sim.forgetful = false;
-	sim.failed = NULL;
 	rng_seed(seed);
 	(sim.measure ? measure_setup : sim.lagging ? lagging_setup :
 	 sim.takeover ? takeover_setup : setup_choose)(&sim.set);
 	setup_print(&sim.set);
-	oracle_reset();
-	order_reset();
-	cache_reset();
-	check_reset();
-	net_reset();
-	user_reset();
-	set_back_reset();
-	twin_reset();
-	blank_reset();
-	media_reset();
+	oracle_init();
+	order_init();
+	check_init();
+	net_init();
+	user_init();
 }
 
 static void story(void)
@@ -99,11 +72,12 @@ static void story(void)
 	final_run();
 }
 
+/* A process runs one seed and no other.  So a seed does the same alone as among many. */
 static bool run(u64 seed)
 {
 	const struct counters before = *sim.count;
 
-	run_reset(seed);
+	run_init(seed);
 	if (!setjmp(failed)) {
 		tool_create();
 		(sim.measure ? measure_run : sim.lagging ? lagging_run :
@@ -114,23 +88,15 @@ static bool run(u64 seed)
 	sim.count->virtual_seconds += sim.now / SEC;
 	if (!sim.failed)
 		pairs_count(&before);
-	run_free();
 	return !sim.failed;
 }
 
 /* ---- many runs ---- */
 
-/**
- * struct shared - data that the workers share with the parent
- * @current: the seed that each worker runs, in case it dies of it
- * @died: one worker has failed, so start no more seeds
- */
+/* What the workers share with the parent. */
 struct shared {
 	struct counters count[16];
-	u64 current[16];
-	u64 bad[16];
 	char why[16][512];
-	bool died;
 };
 
 static struct shared *shared;
@@ -202,26 +168,24 @@ static void memory_limit(void)
 #endif
 }
 
-static void worker(u32 me, u32 workers, u64 from, u64 to)
+/* Start a process for @seed, as worker @me. */
+static pid_t worker_start(u32 me, u64 seed)
 {
-	u64 seed;
+	pid_t pid = fork();
+	bool ok;
 
+	assert(pid >= 0);
+	if (pid)
+		return pid;
 	sim.count = &shared->count[me];
-	for (seed = from + me; seed <= to; seed += workers) {
-		shared->current[me] = seed;
-		time_limit(seconds_per_seed);
-		if (seed == dies)
-			abort();
-		if (!run(seed)) {
-			shared->bad[me] = seed;
-			snprintf(shared->why[me], sizeof(shared->why[me]), "%s", sim.failed);
-			_exit(1);
-		}
-		fflush(stdout);
-		if (shared->died)
-			_exit(0);
-	}
-	_exit(0);
+	time_limit(seconds_per_seed);
+	if (dies && seed == dies)
+		abort();
+	ok = run(seed);
+	if (!ok)
+		snprintf(shared->why[me], sizeof(shared->why[me]), "%s", sim.failed);
+	fflush(stdout);
+	_exit(!ok);
 }
 
 static const char *const counter_name[] = {
@@ -292,12 +256,11 @@ static void trace_write(u64 seed)
 	printf("# trace: %s\n", path);
 }
 
-static void failure_print(u32 me, int status)
+static void failure_print(u32 me, u64 seed, int status)
 {
-	u64 seed = shared->current[me];
 	const struct flag *f;
 
-	if (shared->bad[me])
+	if (shared->why[me][0])
 		printf("# seed %llu: %s\n", (unsigned long long)seed, shared->why[me]);
 	else if (WIFSIGNALED(status))
 		printf("# seed %llu: killed by signal %d%s\n", (unsigned long long)seed,
@@ -314,39 +277,38 @@ static void failure_print(u32 me, int status)
 	trace_write(seed);
 }
 
-struct gone {
-	u32 worker;
-	int status;
-};
-
+/* Return the number of seeds that failed.  After a failure of any kind, no more seeds begin. */
 static u32 run_workers(u64 from, u64 to, u32 workers)
 {
-	struct gone gone[16];
-	u32 i, left, bad = 0;
-	pid_t pid[16];
+	struct {
+		pid_t pid;	/* or 0 */
+		u64 seed;
+		int status;
+	} w[16] = {};
+	u32 i, bad = 0;
+	int status;
+	pid_t ended;
 
 	fflush(stdout);
-	for (i = 0; i < workers; i++) {
-		pid[i] = fork();
-		assert(pid[i] >= 0);
-		if (!pid[i])
-			worker(i, workers, from, to);
-	}
-	/* Wait for whichever ends first; after a failure of any kind the others stop as well. */
-	for (left = workers; left; left--) {
-		int status;
-		pid_t ended = waitpid(-1, &status, 0);
-
-		for (i = 0; i < workers && pid[i] != ended; i++)
+	for (;;) {
+		for (i = 0; i < workers && from <= to && !bad; i++)
+			if (!w[i].pid) {
+				w[i].seed = from++;
+				w[i].pid = worker_start(i, w[i].seed);
+			}
+		ended = wait(&status);
+		if (ended < 0)
+			break;
+		for (i = 0; i < workers && w[i].pid != ended; i++)
 			;
 		assert(i < workers);
-		if (WIFSIGNALED(status) || WEXITSTATUS(status)) {
-			gone[bad++] = (struct gone){ i, status };
-			shared->died = true;
-		}
+		w[i].pid = 0;
+		w[i].status = status;
+		bad += !!status;
 	}
-	for (i = 0; i < bad; i++)
-		failure_print(gone[i].worker, gone[i].status);
+	for (i = 0; i < workers; i++)
+		if (w[i].status)
+			failure_print(i, w[i].seed, w[i].status);
 	return bad;
 }
 
@@ -407,8 +369,7 @@ static int run_one(u64 seed)
 	time_limit(seconds_per_seed * 10);
 	ok = run(seed);
 	if (sim.failed)
-		printf("# %sseed %llu: %s\n", ok ? "known fault in " : "", (unsigned long long)seed,
-		       sim.failed);
+		printf("# seed %llu: %s\n", (unsigned long long)seed, sim.failed);
 	else if (sim.takeover)
 		takeover_print();
 	printf("%sok 1 - simulator, seed %llu\n", ok ? "" : "not ", (unsigned long long)seed);

@@ -127,17 +127,6 @@ void faults_unflip(void)
 	}
 }
 
-void media_reset(void)
-{
-	wiped = false;
-	while (flips) {
-		struct flip *f = flips;
-
-		flips = f->next;
-		free(f);
-	}
-}
-
 int faults_verify(struct node *n, bool repair, u32 rewrite)
 {
 	int err = raftblk_replica_verify(&n->rep, node_now(n), repair, rewrite);

@@ -194,7 +194,6 @@ static void member_try(struct event *ev)
 
 void members_start(void)
 {
-	joiner = NULL;
 	if (!sim.set.twin &&
 	    (sim.set.initial < sim.set.nodes || sim.set.members || sim.set.blank))
 		sim_post(rnd(2 * ELECTION), join_try, NULL, NULL);

@@ -90,11 +90,10 @@ static void stalled_free(struct link *l)
 	l->stalled_tail = &l->stalled;
 }
 
-void net_reset(void)
+void net_init(void)
 {
 	struct node *n;
 
-	sieved = NULL;
 	for_all_nodes(n)
 		for (u32 i = 0; i < 2 * SIM_PEERS; i++) {
 			struct link *l = &links[n - node][i / 2][i % 2];
@@ -102,13 +101,6 @@ void net_reset(void)
 			*l = (struct link){ .from = n, .to = member_at((n - node) / SIM_PEERS, i / 2) };
 			l->stalled_tail = &l->stalled;
 		}
-	dial_reset();
-}
-
-void net_free(void)
-{
-	for_each_link(l)
-		stalled_free(l);
 }
 
 /* As raftblk_net_admit() does: the id is the same, but the disk is another one. */

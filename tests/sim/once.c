@@ -26,7 +26,6 @@ void once_setup(struct setup *s)
 	/* A member with a log device has no map. */
 	s->log_only = false;
 	s->main_only = false;
-	memset(stream, 0, sizeof(stream));
 }
 
 u64 once_room(void)
@@ -61,12 +60,6 @@ void once_format(struct node *n)
 	places_init(n);
 	free(n->promised);
 	n->promised = NULL;
-}
-
-void once_free(struct node *n)
-{
-	free(n->places_memory);
-	free(n->promised);
 }
 
 struct raftblk_run node_find(const struct node *n, u64 sector, u32 nsect)

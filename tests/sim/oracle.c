@@ -50,21 +50,12 @@ static u64 place(u32 group, u64 sector)
 	return group * sim.set.volume_max + sector;
 }
 
-void oracle_reset(void)
+void oracle_init(void)
 {
-	nr_writes = 0;
-	nr_open = 0;
 	sights = calloc(place(BORROWERS + 1, 0), sizeof(*sights));
 	zeros = calloc(place(BORROWERS + 1, 0), sizeof(*zeros));
 	model = calloc(place(BORROWERS + 1, 0), SECTOR);
 	assert(sights && zeros && model);
-}
-
-void oracle_free(void)
-{
-	free(sights);
-	free(zeros);
-	free(model);
 }
 
 const u8 *oracle_model(u32 group)

@@ -43,25 +43,11 @@ static struct order {
 	u64 overtaker;
 } order[SIM_GROUPS];
 
-void order_reset(void)
+void order_init(void)
 {
 	for_each_group(g) {
 		order[g] = (struct order){ .newest = calloc(sim.set.volume_max, sizeof(void *)) };
 		assert(order[g].newest);
-	}
-}
-
-void order_free(void)
-{
-	struct version *v;
-
-	for_each_group(g) {
-		for (u64 s = 0; s < sim.set.volume_max; s++)
-			while ((v = order[g].newest[s])) {
-				order[g].newest[s] = v->older;
-				free(v);
-			}
-		free(order[g].newest);
 	}
 }
 

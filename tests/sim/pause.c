@@ -12,11 +12,6 @@ static struct watched {
 	u64 nonce, since, ended_at, last;
 } watched[SIM_GROUPS * SIM_PEERS];
 
-void pause_reset(void)
-{
-	memset(watched, 0, sizeof(watched));
-}
-
 /* This shares no code with pause_limit(). */
 static u64 limit(void)
 {

@@ -249,7 +249,7 @@ static bool read_direct(struct op *op)
 	struct disk_op *dop;
 
 	op->gate_epoch = raftblk_device_epoch(&machine_of(n)->dev);
-	if (!sim.set.direct || (node_in_shard(n) && (!n->up || n->stopping || !op->gate_epoch)) ||
+	if (!sim.set.direct || (sim.set.shards && (!n->up || n->stopping || !op->gate_epoch)) ||
 	    !raftblk_gate_is_open(&n->gate, op->gate_epoch, node_now(n)) ||
 	    raftblk_replica_is_pending(&n->rep, op->req.sector, op->req.nsect))
 		return false;

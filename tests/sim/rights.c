@@ -20,13 +20,6 @@ static u64 claimed[SIM_GROUPS];		/* the highest epoch */
 static u64 shared_at;			/* the root's last entry that shared the volume */
 static struct raftblk_owner unshared;	/* who has stayed, and the index of the entry */
 
-void rights_reset(void)
-{
-	memset(ended, 0, sizeof(ended));
-	memset(claimed, 0, sizeof(claimed));
-	shared_at = 0;
-}
-
 bool rights_have_ended(const struct node *n, u64 epoch)
 {
 	return epoch && !node_in_pool(n) && epoch <= ended[n->slot].epoch;

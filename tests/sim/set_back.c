@@ -15,12 +15,6 @@ static struct {
 	u32 life[SIM_NODES];
 } kept;
 
-void set_back_reset(void)
-{
-	free(kept.stable);
-	memset(&kept, 0, sizeof(kept));
-}
-
 /* Have all others been up meanwhile, and are their disks not in doubt? */
 static bool others_know(const struct node *n)
 {

@@ -64,7 +64,6 @@ struct event {
 struct event *sim_post(u64 delay, void (*fire)(struct event *ev), struct node *node, void *arg);
 void sim_step(void);
 void sim_pass(u64 ns);
-void sim_drop_events(void);
 
 /* ---- main.c ---- */
 
@@ -381,8 +380,7 @@ bool disk_is_bad(const struct disk *d, u64 sector, u32 nsect);
 
 /* ---- net.c: links between the machines ---- */
 
-void net_reset(void);
-void net_free(void);
+void net_init(void);
 bool net_ready(const struct node *from, const struct node *to, bool data);
 void net_send(struct node *from, struct node *to, const struct raftblk_msg *m);
 /* These take the roots of two machines.  @groups is a set of bits; the others cut all groups. */
@@ -403,7 +401,6 @@ void net_packet_drop(struct event *ev);
 
 /* ---- dial.c: the connections of clients ---- */
 
-void dial_reset(void);
 /* Soon make the connections that are missing, and close those that are no longer allowed. */
 void dial_soon(void);
 /* Does @n have a connection to @peer, as far as it knows?  One of the two is a client. */
@@ -630,7 +627,6 @@ static inline bool node_is_witness(const struct node *n)
 }
 
 void machines_make(void);
-void machines_free(void);
 /* The member that @n would be on its present disk. */
 struct raftblk_member node_describe(const struct node *n, u32 id);
 void node_format(struct node *n, u32 id, const struct raftblk_config *config, u64 sectors);
@@ -703,7 +699,6 @@ void once_setup(struct setup *s);
 /* How many sectors a disk needs for the map and the spare slots, at most. */
 u64 once_room(void);
 void once_format(struct node *n);
-void once_free(struct node *n);
 void once_boot(struct node *n, const struct raftblk_ckpt *ckpt);
 void once_booted(struct node *n);
 void once_places_write(struct node *n, const struct raftblk_action *a);
@@ -725,7 +720,6 @@ void adopt_format(struct node *n, struct raftblk_ckpt *c);
 /* ---- backup.c: chains of backups ---- */
 
 void backup_start(void);
-void backup_free(void);
 
 /* ---- history.c: the history, and lists of blocks ---- */
 
@@ -743,7 +737,7 @@ void scrub_check_action(const struct node *n, const struct raftblk_action *a);
 
 /* ---- user.c: what uses the device.  Sectors are those of the device, and @n is a root ---- */
 
-void user_reset(void);
+void user_init(void);
 void user_start(struct node *n);
 /* The program, which is idle, uses @front from now on. */
 void user_attach(struct node *front);
@@ -779,7 +773,6 @@ struct cached {
 	u64 id[SIM_GROUPS];
 };
 
-void cache_reset(void);
 void cache_start(void);
 void cache_open(const struct node *n, bool on);
 bool cache_close(const struct node *n);
@@ -901,7 +894,6 @@ struct shot {
 };
 
 struct image *image_take(struct node *n);
-void image_free(struct image *im);
 /* Set im->counts.  If it does, it must have the volume as of the end of @shot. */
 void image_judge(struct image *im, const struct shot *shot);
 /* Write a founder's disk, as make_founder() does. */
@@ -911,13 +903,11 @@ void image_found(struct image *im, const u32 *machine, u32 nr);
 
 void snapshots_setup(struct setup *s);
 void snapshots_run(void);
-void snapshots_free(void);
 /* Return false if too few snapshots have counted. */
 bool snapshots_print(const struct counters *sum);
 struct shot *snapshot_find(u32 group, u64 nonce);
 void snapshot_answered(struct node *n, const struct raftblk_change *c);
 
-void pause_reset(void);
 /* The worker of @n has done all that it had to do at @now. */
 void pause_watch(const struct node *n, u64 now);
 /* @committed: how many entries were when @c was asked for */
@@ -932,7 +922,6 @@ bool founders_run(const struct shot *shot);
 
 /* ---- rights.c: whose writes may land, in all groups of a device ---- */
 
-void rights_reset(void);
 /* No write of machine @n lands any more whose open had an epoch up to @epoch. */
 void rights_end(const struct node *n, u64 epoch);
 bool rights_have_ended(const struct node *n, u64 epoch);
@@ -992,7 +981,6 @@ void faults_joined(void);
 
 /* ---- media.c: disks lose or change what is on them ---- */
 
-void media_reset(void);
 void media_start(void);
 bool faults_wiped(void);
 bool faults_flipped(u32 id, u64 sector, u64 nsect);
@@ -1003,19 +991,16 @@ void faults_boot(struct node *n);	/* a start may find a sector of the metadata u
 
 /* ---- twin.c: two machines with the disk of one member ---- */
 
-void twin_reset(void);
 void twin_start(void);
 bool twin_settles(void);	/* no other faults, while two machines run as the same member */
 
 /* ---- set_back.c: older copies of disks ---- */
 
-void set_back_reset(void);
 void set_back_start(void);
 bool set_back_spares(const struct node *n);	/* @n must not lose its power now */
 
 /* ---- blank.c: blank disks with old ids ---- */
 
-void blank_reset(void);
 void blank_start(void);
 void blank_end(bool all);
 void blank_wiped(const struct node *n);
@@ -1077,7 +1062,7 @@ void lie_maybe(u8 *message);
 void node_grow(struct node *n, u64 sectors);
 void grow_start(void);
 void grow_step(struct node *n);
-void grow_reset(void);
+void grow_init(void);
 void grow_forget(u32 group);
 u64 grow_size_at(u32 group, u64 index);
 void grow_commit(u32 group, u64 index, const struct raftblk_entry *e);
@@ -1085,7 +1070,7 @@ void grow_check(const struct node *n);
 
 /* ---- upgrade.c: features, modules without them, and sections ---- */
 
-void upgrade_reset(void);
+void upgrade_init(void);
 void upgrade_forget(u32 group);
 bool upgrade_has_hashes(u32 group);
 void upgrade_start(void);
@@ -1117,7 +1102,6 @@ static inline u64 group_features(u32 group, u64 features)
 
 /* ---- keys.c: keyrings, tokens, and who knows which secret ---- */
 
-void keys_reset(void);
 void keys_start(void);
 void keys_public(const struct node *n, u8 *key);
 /* As the handshake decides on the side of @n. */
@@ -1132,7 +1116,7 @@ void keys_check_end(void);
 
 /* ---- writers.c: who may write ---- */
 
-void writers_reset(void);
+void writers_init(void);
 void writers_rewind(u32 group, u64 index);
 void writers_start(void);
 void writers_commit(u32 group, u64 index, const struct raftblk_entry *e);
@@ -1154,8 +1138,7 @@ void ambush_start(void);
 
 /* ---- order.c: the committed log is the order of all requests ---- */
 
-void order_reset(void);
-void order_free(void);
+void order_init(void);
 /* Return the newest entry that a request which has ended has shown. */
 u64 order_floor(u32 group);
 /* Return the entry of a write, or 0 if it is not committed. */
@@ -1193,8 +1176,7 @@ struct sight {
 	u64 floor2;
 };
 
-void oracle_reset(void);
-void oracle_free(void);
+void oracle_init(void);
 /* Return an id.  Sectors are those of the group. */
 u64 oracle_write(const struct node *via, u64 session, u64 sector, u32 nsect, bool zero);
 void oracle_fill(u64 id, u64 sector, u32 nsect, u8 *buf);
@@ -1213,7 +1195,7 @@ void oracle_rewind(u32 group, u64 index);
 /* An internal invariant is broken; ignored with --blackbox, where only the clients' view counts. */
 #define LOST(...) do { if (!sim.blackbox) sim_fail(__VA_ARGS__); } while (0)
 
-void check_reset(void);
+void check_init(void);
 void check_adopted(const struct raftblk_entry *e, u64 id);
 /* The history of @group ends with entry @index again.  None of its nodes is up. */
 void check_rewind(u32 group, u64 index, const struct raftblk_config *founders);
@@ -1251,6 +1233,5 @@ u64 check_committed(u32 group);
 u64 check_committed_when(u32 group, u64 index);
 void check_vmap(const struct node *n, bool exact);
 bool check_was_owner(const struct node *n, u64 token);
-void check_free(void);
 
 #endif /* SIM_H */

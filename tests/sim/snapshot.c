@@ -411,7 +411,6 @@ void snapshots_run(void)
 	const struct shot *shot;
 	struct node *n;
 
-	pause_reset();
 	/* Few runs have the time to let the volumes go quiet.  None rests later, see shards.c. */
 	if (chance(40))
 		sim_pass(QUIET_NS);
@@ -436,18 +435,6 @@ void snapshots_run(void)
 		return;
 	if (sim.set.calm || chance(200))
 		final_briefly(0);
-}
-
-void snapshots_free(void)
-{
-	struct image *im;
-
-	for (; nr_commands; nr_commands--)
-		for (u32 i = 0; i < commands[nr_commands - 1].nr; i++)
-			while ((im = commands[nr_commands - 1].shot[i].images)) {
-				commands[nr_commands - 1].shot[i].images = im->next;
-				image_free(im);
-			}
 }
 
 bool snapshots_print(const struct counters *sum)

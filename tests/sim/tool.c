@@ -315,7 +315,6 @@ void tool_create(void)
 {
 	struct node *n;
 
-	may_be_killed = false;
 	sim.rest_until = NEVER;
 	machines_make();
 	for_each_group(g)

@@ -23,12 +23,6 @@ static struct {
 	u32 life[SIM_NODES];	/* of all nodes at that time */
 } twin;
 
-void twin_reset(void)
-{
-	free(twin.stable);
-	memset(&twin, 0, sizeof(twin));
-}
-
 bool twin_settles(void)
 {
 	return twin.settles;

@@ -254,12 +254,10 @@ void upgrade_forget(u32 group)
 	history[group].nr = 1;
 }
 
-void upgrade_reset(void)
+void upgrade_init(void)
 {
 	for_each_group(g)
 		upgrade_forget(g);
-	nr_logged = 0;
-	keys_reset();
 }
 
 /* Will each member hash a write that begins now? */

@@ -30,7 +30,7 @@ static bool is_favourite(const struct node *n)
 	return n == favourite || (writers_shared_since(front_of(n)->group) && !node_is_witness(n));
 }
 
-void user_reset(void)
+void user_init(void)
 {
 	favourite = &node[sim.set.clients && chance(400) ? sim.set.nodes : rnd(sim.set.initial)];
 	if (sim.set.witness && favourite == &node[sim.set.nodes - 1] && chance(900))

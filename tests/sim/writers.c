@@ -49,7 +49,7 @@ static void model_reset(struct model *m)
 	m->table.room = RAFTBLK_WRITER_ROWS;
 }
 
-void writers_reset(void)
+void writers_init(void)
 {
 	for_each_group(g)
 		model_reset(&model[g]);
