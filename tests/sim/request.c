@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: GPL-2.0
 /* Reads and writes: how the device hands them to a group, and what must hold when they end. */
+#include "../../kernel/core/replica/common/common.h"
 #include "sim.h"
 
 /**
@@ -393,6 +394,14 @@ static bool reads_replaced_copy(const struct op *op)
 	return !op->id && node_in_pool(n) && !n->is_client && check_has_left(n->group, n->id);
 }
 
+/* Without a fence, the list of the shard's leader decides.  That one may have missed the removal. */
+static bool old_list_admits(const struct node *via)
+{
+	const struct node *leader = leader_of(via->group);
+
+	return machine_of(via)->unfenced && leader && raftblk_is_user(&leader->rep, via->id);
+}
+
 static void check_error(const struct op *op)
 {
 	const struct node *n = op->via;
@@ -472,7 +481,7 @@ static void data_done(struct node *n, struct op *op)
 	}
 	if (req->status)
 		check_error(op);
-	else if (op->doomed)
+	else if (op->doomed && !old_list_admits(op->via))
 		sim_fail("node %u: a request succeeds, although %s", n->id, op->doomed);
 	else if (op->shut_out && !pool_has_started(n->group, op->invoked))
 		sim_fail("node %u/%u: a request succeeds, and all members know of its removal", n->group,

@@ -206,11 +206,13 @@ static void old_roster(void)
 static void old_follower(void)
 {
 	hide_client();
+	machine_of(CLIENT)->unfenced = true;
 	tool_remove_unfenced(CLIENT);
 	sim_pass(ELECTION);
 	user_read(CLIENT, 0, 8);
 	sim_pass(2 * ELECTION);
 	tool_fence_removed(CLIENT);
+	machine_of(CLIENT)->unfenced = false;
 }
 
 void shards_ambush(void)

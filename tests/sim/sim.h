@@ -559,6 +559,7 @@ struct node {
  * @ticket: the view with which a client starts
  * @leaving, @removed: the tool has begun to remove the machine; it has removed this client
  * @fenced: the tool has fenced it
+ * @unfenced: it is removed, and the shards have no fence for it yet
  * @open: the last one of the root
  * @claiming: its claims have begun; @late: the right had ended by then
  * @sleeps: the open does not go on by itself when it has got the root
@@ -572,7 +573,7 @@ struct machine {
 	u32 news;
 	struct raftblk_roster roster;
 	struct raftblk_disk_view ticket;
-	bool leaving, removed, fenced;
+	bool leaving, removed, fenced, unfenced;
 	struct raftblk_open open;
 	bool claiming, late, sleeps, refused;
 	int status;
