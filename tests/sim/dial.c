@@ -87,6 +87,7 @@ static void look_at(struct node *client, struct node *member)
 		COUNT(dials);
 		trace("node %u/%u: connects to node %u", client->group, client->id, member->id);
 		net_break(client, member);
+		raftblk_client_view_due(&client->client, node_id_for(member, client));
 		side_opens(client, member);
 		side_opens(member, client);
 		node_run(client);

@@ -517,6 +517,19 @@ void net_heal(void)
 		link_cut(l, false);
 }
 
+/* TCP gives up on what a member cannot send to its client.  The client then dials again. */
+bool net_time_out(void)
+{
+	bool any = false;
+
+	for_each_link(l)
+		if (l->stalled && l->to->is_client) {
+			net_break(l->from, l->to);
+			any = true;
+		}
+	return any;
+}
+
 /* The node is gone, and so are its connections and everything it had not received. */
 void net_node_down(struct node *n)
 {

@@ -397,6 +397,8 @@ void net_node_up(struct node *n);
 void net_node_down(struct node *n);
 /* The connections of two nodes are lost, with all that was in flight. */
 void net_break(struct node *a, struct node *b);
+/* Return whether a connection has ended. */
+bool net_time_out(void);
 void net_packet_drop(struct event *ev);
 
 /* ---- dial.c: the connections of clients ---- */

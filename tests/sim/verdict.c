@@ -206,7 +206,11 @@ bool verdict_run(void)
 	/* Members need time to find broken connections after a new leader or a return. */
 	if (sim.now < sim.unrest_at + 8 * ELECTION)
 		write_for(8 * ELECTION);
-	judge = sim.now < sim.unrest_at + 8 * ELECTION ? NULL : find_promise(&v);
+	if (sim.now < sim.unrest_at + 8 * ELECTION)
+		return true;
+	if (net_time_out())
+		sim_pass(ELECTION / 2);
+	judge = find_promise(&v);
 	if (!judge)
 		return true;
 	COUNT(verdicts_tried);

@@ -114,6 +114,26 @@ TEST(client_late_key, "client: it takes a key that comes after the configuration
 	CHECK(raftblk_keys_of(&client.keys, 5));
 }
 
+TEST(client_view_due, "client: a leader has to send its view again on a new connection")
+{
+	struct raftblk_disk_view view;
+	struct raftblk_msg m = {
+		.type = RAFTBLK_MSG_VIEW, .from = 5, .term = 3, .body = &view, .body_bytes = sizeof(view),
+	};
+
+	ticket_make();
+	view = ticket.view;
+	view.leader = cpu_to_le32(5);
+	client_start(0);
+	raftblk_client_receive(&client, 2, &m);
+	raftblk_client_view_due(&client, 6);
+	CHECK_EQ(client.leads, 5);
+	raftblk_client_view_due(&client, 5);
+	CHECK_EQ(client.leads, 0);
+	raftblk_client_receive(&client, 3, &m);
+	CHECK_EQ(client.leads, 5);
+}
+
 TEST(client_shard_rescued, "client: it follows a shard that was rescued from an older copy")
 {
 	struct raftblk_disk_view view, newer;

@@ -450,8 +450,6 @@ static void add_replace(char *text, const struct view *v, u32 away)
 		    member(v, first_of(away))->id);
 }
 
-#define LARGE_PACKETS	"whether the network passes large packets (MTU)"
-
 void health_add_checks(char *text, const struct view *v)
 {
 	u32 hangs = troubled(v, RAFTBLK_TROUBLE_DISK_HANGS);

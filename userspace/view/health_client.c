@@ -71,8 +71,12 @@ static void tell_waiting(const struct view *v, struct health *h)
 	health_add_holders(v, list, h->next);
 	if (list[0])
 		add(h->why, ": %s", list);
-	if (!h->next[0] && h->verdict.grade == RAFTBLK_GRADE_STOPPED)
-		add(h->next, "'raftblk status %s' on a member says more", v->name);
+	if (h->next[0] || h->verdict.grade != RAFTBLK_GRADE_STOPPED)
+		return;
+	add(h->next, "'raftblk status %s' on a member says more", v->name);
+	/* A leader counts once its view has arrived, and that is larger than a packet. */
+	if (h->verdict.cause == RAFTBLK_CAUSE_NO_LEADER)
+		add(h->next, "; if there is a leader, check " LARGE_PACKETS " from it to this machine");
 }
 
 void health_tell_client_stop(const struct view *v, struct health *h)

@@ -7,6 +7,8 @@
 #include "facts.h"
 #include "health.h"
 
+#define LARGE_PACKETS	"whether the network passes large packets (MTU)"
+
 #define add(text, ...)	text_add(text, HEALTH_TEXT, __VA_ARGS__)
 
 /**

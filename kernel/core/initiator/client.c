@@ -201,6 +201,13 @@ void raftblk_client_connected(struct raftblk_client *c, u64 now, u32 id)
 		raftblk_forward_again(&c->ini);
 }
 
+/* The old connection may have ended because a newer view did not get through. */
+void raftblk_client_view_due(struct raftblk_client *c, u32 id)
+{
+	if (id == c->leads)
+		c->leads = 0;
+}
+
 /* Another copy of this machine may run, too.  Neither must take the other's answers for its own. */
 void raftblk_client_resumed(struct raftblk_client *c, u64 now, u64 seed)
 {

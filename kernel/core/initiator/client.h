@@ -13,7 +13,8 @@
  * @keys: their public keys
  * @leader: the peer that answers the wishes, or 0
  * @view, @config: the newest view, and its configuration.  Both are zeros if there was none
- * @leads: the peer that has sent that view as the leader of @term; 0: it has stopped leading
+ * @leads: the peer that has sent that view as the leader of @term; 0: it has stopped leading, or
+ *	has not sent a view on its present connection
  * @search_at: when to raise ini.searches, if no leader answers until then; 0: one answers
  * @quorum_reads, @rate_min, @rate_max: a client takes and shows these settings, to no effect
  * @stored: the settings that the configuration had last
@@ -49,6 +50,9 @@ void raftblk_client_init(struct raftblk_client *c, const struct raftblk_super *s
 			 const struct raftblk_config *peers, const struct raftblk_disk_view *view,
 			 const struct raftblk_ini_params *params,
 			 const struct raftblk_payload_ops *ops, u64 now, u64 life);
+
+/* The connection for data to @id is new.  Call this before anything is received on it. */
+void raftblk_client_view_due(struct raftblk_client *c, u32 id);
 
 /* The node id of the leader, for users; 0: none answers. */
 u32 raftblk_client_leader(const struct raftblk_client *c);

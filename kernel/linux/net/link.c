@@ -264,6 +264,8 @@ void raftblk_link_take(struct raftblk_net *net, struct raftblk_conn *conn)
 	link->seen |= BIT(conn->role);
 	if (old)
 		raftblk_conn_close(old);
+	if (net->grp->ini->of_client && conn->role == RAFTBLK_CONN_DATA)
+		raftblk_client_view_due(raftblk_client_of(net->grp->ini), conn->peer);
 	conn->stat = &link->stat;
 	raftblk_conn_attach(conn);
 	raftblk_node_call(net->grp->ini, connected, raftblk_now(), conn->peer);
