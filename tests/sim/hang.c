@@ -10,12 +10,20 @@ static u64 for_a_while(void)
 	return ELECTION * rnd_range(1, 30);
 }
 
+/* Writes may go on only now, and other faults show only then.  So the verdict needs more time. */
+static void fault_ends(void)
+{
+	if (sim.healing)
+		sim.unrest_at = sim.now;
+}
+
 static void disk_answers(struct event *ev)
 {
 	struct node *n = ev->arg;
 
 	trace("machine %u: its disk answers again", n->slot);
 	n->disk.hangs = DISK_ANSWERS;
+	fault_ends();
 }
 
 void hang_disk(struct node *n)
@@ -39,6 +47,7 @@ void hang_link(struct node *from, struct node *to)
 static void links_join(struct event *ev)
 {
 	net_cut_off(ev->arg, ~0U, false);
+	fault_ends();
 }
 
 static void some_links(struct node *n)

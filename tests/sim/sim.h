@@ -260,7 +260,7 @@ struct sim {
 	bool recall;		/* in every seed, starting members ask for their promises */
 	bool clone;		/* in every seed where that is possible, a machine is cloned */
 	bool lse;		/* in every seed where that is possible, blocks become unreadable */
-	u64 unrest_at;		/* when a member last saw a new leader, or another member come back */
+	u64 unrest_at;		/* when a leader was last new, or a member, disk or link came back */
 	bool verdict;		/* in every seed where that is possible, the verdict is tried */
 	bool raft, paxos;	/* the election of every seed */
 	bool measure;		/* measure what shards cost, and nothing else */
