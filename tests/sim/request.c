@@ -394,7 +394,7 @@ static bool reads_replaced_copy(const struct op *op)
 	return !op->id && node_in_pool(n) && !n->is_client && check_has_left(n->group, n->id);
 }
 
-/* Without a fence, the list of the shard's leader decides.  That one may have missed the removal. */
+/* Without a fence, the list of the shard's leader decides.  It may have missed the removal. */
 static bool old_list_admits(const struct node *via)
 {
 	const struct node *leader = leader_of(via->group);

@@ -118,7 +118,8 @@ TEST(client_view_due, "client: a leader has to send its view again on a new conn
 {
 	struct raftblk_disk_view view;
 	struct raftblk_msg m = {
-		.type = RAFTBLK_MSG_VIEW, .from = 5, .term = 3, .body = &view, .body_bytes = sizeof(view),
+		.type = RAFTBLK_MSG_VIEW, .from = 5, .term = 3,
+		.body = &view, .body_bytes = sizeof(view),
 	};
 
 	ticket_make();
