@@ -48,6 +48,11 @@ def sysfs_state(node):
     return node.run('cat /sys/block/raftblk0/raftblk/state').out.strip()
 
 
+def await_ok(node, timeout=60, every=1):
+    node.lab.wait(lambda: node.status(VOLUME)['state'] == 'ok', timeout, f'{node.name} to say ok',
+                  every=every)
+
+
 def voters(node):
     return [m for m in node.status(VOLUME)['members'] if m['part'] == 'voter']
 

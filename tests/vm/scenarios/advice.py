@@ -5,7 +5,7 @@ import re
 
 import _shards
 from _clients import TICKET, add, attach, refuses
-from _common import DEVICE, VOLUME, expect, form, leader
+from _common import DEVICE, VOLUME, await_ok, expect, form, leader
 
 LAB = {'nodes': 4, 'disk': '64M', 'mem': 256, 'slow': 2}
 TIMEOUT = 900
@@ -34,10 +34,6 @@ def type_in(node, text, verb, *more):
     command = re.search(f"'raftblk ({verb} [^']*)'", text).group(1)
     node.lab.say(f'{node.name}# raftblk {command}')
     return node.raftblk(*command.split(), *more, timeout=300).out
-
-
-def well(lab, node):
-    lab.wait(lambda: node.status(VOLUME)['state'] == 'ok', 90, f'{node.name} to be well', every=1)
 
 
 def copied_client(lab, addresses, token):
@@ -89,7 +85,7 @@ def with_shards(lab):
         node.raftblk('down', VOLUME, '--force')
         node.raftblk('wipe', node.device, '--yes')
     _shards.form(lab, members=MEMBERS, shards=2, size='8M')
-    well(lab, n1)
+    await_ok(n1, 90)
 
     lab.say('the disk with the root of n2 fails')
     table = f'{_shards.GROUP}-{VOLUME}--root'
@@ -102,7 +98,7 @@ def with_shards(lab):
     n2.run(f'export DM_DISABLE_UDEV=1; ! dmsetup info {table} || '
            f'{{ dmsetup load {table} /tmp/table && dmsetup resume {table}; }}')
     type_in(n2, said, 'up')
-    well(lab, n1)
+    await_ok(n1, 90)
 
 
 def run(lab):

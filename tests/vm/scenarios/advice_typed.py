@@ -9,7 +9,7 @@ import re
 
 import _shards
 from _clients import add, attach
-from _common import DEVICE, VOLUME, expect, join_words, leader, settled
+from _common import DEVICE, VOLUME, await_ok, expect, join_words, leader, settled
 from rblab.lab import Together
 
 LAB = {'nodes': 4, 'disk': '64M', 'mem': 256, 'slow': 2}
@@ -62,10 +62,9 @@ def first_way(text):
     return text.split('; if ')[0]
 
 
-def well(lab, nodes):
+def well(nodes):
     for node in nodes:
-        lab.wait(lambda n=node: n.status(VOLUME)['state'] == 'ok', 90, f'{node.name} to be well',
-                 every=1)
+        await_ok(node, 90)
     nodes[-1].run(WRITE, timeout=120)
 
 
@@ -121,7 +120,7 @@ def one_is_gone(lab):
     n2.kill()
     said = advice(lab, n1, 'gone for good', never=['rescue'])
     obey(lab, n1, said.split('gone for good')[1])
-    well(lab, [n1, n3, n4])
+    well([n1, n3, n4])
 
 
 FAULTS = one_is_down, two_are_down, disk_fails, is_fenced, link_is_cut
@@ -166,10 +165,10 @@ def run(lab):
         if turn:
             begin_anew(lab)
         attach(lab.node(4), *add(KINDS[kind](lab), 'n4'))
-        well(lab, lab.nodes)
+        well(lab.nodes)
         for fault in FAULTS:
             lab.say(f'{kind}: {fault.__name__}')
             fault(lab)
-            well(lab, lab.nodes)
+            well(lab.nodes)
         lab.say(f'{kind}: one_is_gone')
         one_is_gone(lab)

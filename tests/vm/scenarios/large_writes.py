@@ -6,7 +6,7 @@ from rblab.lab import Lab, Together
 from rblab.node import Node
 from rblab.oracle import Oracle
 
-from _common import DEVICE, VOLUME, back, caught_up, expect, settled, up, voters
+from _common import DEVICE, VOLUME, await_ok, back, caught_up, expect, settled, up, voters
 
 LAB = {'nodes': 3, 'disk': '192M'}
 TIMEOUT = 420
@@ -70,7 +70,7 @@ class Content:
 def check_kind(node: Node) -> None:
     once = KINDS[node.number] == 'once'
     # A new voter may still be late, and status then exits with 10.
-    node.lab.wait(lambda: node.status(VOLUME)['state'] == 'ok', 60, f'{node.name} to say ok')
+    await_ok(node)
     expect(f'{node.name} writes once', node.status(VOLUME)['writes_once'], once)
     expect('status says so', 'large writes once' in node.raftblk('status').out, once)
 

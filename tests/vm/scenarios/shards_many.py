@@ -4,7 +4,7 @@
 import os
 
 import _shards
-from _common import DEVICE, VOLUME, expect
+from _common import DEVICE, await_ok, expect
 from rblab.lab import Together
 
 LAB = {'nodes': 3, 'disk': '800M', 'mem': 1024, 'slow': 3}
@@ -23,8 +23,7 @@ BURN = 'chrt -f 2 timeout 30 chrt -f 1 sh -c "while :; do :; done"; true'
 
 def well(lab):
     for node in lab:
-        lab.wait(lambda n=node: n.status(VOLUME)['state'] == 'ok', 120, f'{node.name} to be well',
-                 every=3)
+        await_ok(node, 120, every=3)
 
 
 def run(lab):

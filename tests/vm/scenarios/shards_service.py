@@ -2,7 +2,7 @@
 """A service follows a volume with shards: it is moved, and its machine dies."""
 
 import _shards
-from _common import VOLUME, expect
+from _common import VOLUME, await_ok, expect
 from _service import BEAT, LOST_SAYS, Beats, put_unit, runs_on, set_up
 
 LAB = {'nodes': 3, 'disk': '128M', 'systemd': [1, 2, 3], 'packages': ['lvm2'],
@@ -22,7 +22,7 @@ def run(lab):
     first = beats.next(1)
     runs_on(first)
     first.run('until [ "$(wc -l </srv/db/log)" -gt 1 ]; do sleep 0.2; done')
-    lab.wait(lambda: first.status(VOLUME)['state'] == 'ok', 60, 'the verdict')
+    await_ok(first)
 
     first.raftblk('service', 'move', VOLUME, timeout=300)
     second = beats.next(2)
