@@ -11,7 +11,7 @@ import os
 import subprocess
 
 from rblab import paths
-from rblab.disk import system_image
+from rblab.disk import copy_image, system_image
 
 import ext4
 import fio
@@ -53,11 +53,6 @@ RUN = ('cd /tmp && pgbench -n -b simple-update -M prepared -c 4 -T {seconds} -l 
        '>&2 && cat times.* && rm times.*')
 
 
-def copy_image(source, target, conv='sparse'):
-    subprocess.run(['dd', f'if={source}', f'of={target}', 'bs=1M', f'conv={conv}', 'status=none'],
-                   check=True)
-
-
 class Postgres:
     """The server and its client, both on one machine."""
 
@@ -74,7 +69,7 @@ class Postgres:
         """The machine's last disk is still blank, so it can be filled behind its back."""
         self.node = node
         known, disk = os.path.exists(self.kept), hardware.device(len(node.disks) - 1)
-        copy_image(self.kept if known else self.image, node.disks[-1].image, 'notrunc,sparse')
+        copy_image(self.kept if known else self.image, node.disks[-1].image)
         node.run(MOUNT.format(disk=disk))
         if not known:
             self.shell(CREATE)
@@ -82,7 +77,8 @@ class Postgres:
         node.run(f'mount -o remount,ro {ROOT} && sync {disk}')
         if not known:
             os.makedirs(os.path.dirname(self.kept), exist_ok=True)
-            copy_image(node.disks[-1].image, f'{self.kept}.new')
+            subprocess.run(['cp', '--sparse=always', node.disks[-1].image, f'{self.kept}.new'],
+                           check=True)
             os.rename(f'{self.kept}.new', self.kept)
 
     def copy_to(self, device):

@@ -30,6 +30,12 @@ def system_image(*words):
     return subprocess.check_output([MKSYSTEM, *words], text=True).strip()
 
 
+def copy_image(source, target):
+    """Fills the start of a disk's image.  That has to be blank, because zeros are skipped."""
+    subprocess.run(['dd', f'if={source}', f'of={target}', 'bs=1M', 'conv=notrunc,sparse',
+                    'status=none'], check=True)
+
+
 class Disk:
     """The image and, in volatile mode, the process that serves it.
 

@@ -10,7 +10,7 @@ import threading
 
 from rblab import paths
 from rblab.agent import NodeDown
-from rblab.disk import system_image
+from rblab.disk import copy_image, system_image
 
 import _pool
 from _common import expect
@@ -41,9 +41,7 @@ def install(node):
 
 
 def lend_debian(node):
-    image = system_image(*PACKAGES)
-    subprocess.run(['dd', f'if={image}', f'of={node.disks[1].image}', 'bs=1M', 'status=none',
-                    'conv=sparse,notrunc'], check=True)
+    copy_image(system_image(*PACKAGES), node.disks[1].image)
     node.run('modprobe ext4; mkdir /debian && mount -t ext4 -o ro /dev/vdb /debian')
 
 

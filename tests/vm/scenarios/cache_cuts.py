@@ -7,10 +7,9 @@ CUTS in the environment says how many there are, for the three together.
 import os
 import random
 import re
-import subprocess
 
 from rblab.agent import NodeDown
-from rblab.disk import system_image
+from rblab.disk import copy_image, system_image
 
 from _cache import LOST_SAYS, has_cache, switch_on
 from _clients import CUT_OFF_SAYS
@@ -63,8 +62,7 @@ class Postgres(Files):
     def create(self, node):
         image = system_image('postgresql-15')
         for each in node.lab:
-            subprocess.run(['dd', f'if={image}', f'of={each.disks[1].image}', 'bs=1M',
-                            'conv=notrunc,sparse', 'status=none'], check=True)
+            copy_image(image, each.disks[1].image)
         super().create(node)
         self.mount(node)
         node.run(f'''set -e; chmod 777 /mnt
