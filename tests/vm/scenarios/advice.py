@@ -57,8 +57,10 @@ def ticket_is_read_only(lab):
     n1, n3, n4 = lab.node(1), lab.node(3), lab.node(4)
     n4.run(f'mkdir {TICKET}.new')
     n1.raftblk('member', 'set', VOLUME, n3.name, '--role', 'learner', '--yes')
-    lab.wait(lambda: 'not up to date, so' in n4.raftblk('status', check=False).out, 60,
-             'the client to speak of its ticket', every=1)
+    # A change has several steps, and each outdates the ticket.  No udev stores a new one here.
+    last = n1.status(VOLUME)['config_index']
+    lab.wait(lambda: n4.status(VOLUME)['config_index'] == last, 60, 'n4 to hear of the last step')
+    expect('status', 'not up to date, so' in n4.raftblk('status', check=False).out)
     said = n4.raftblk('up', VOLUME).err
     n4.run(f'rmdir {TICKET}.new')
     type_in(n4, said, 'up')
