@@ -14,6 +14,7 @@ RELEASES = (
     Released('60d684c', '0.1', 0),      # the only one that shares its version with another
     Released('af46e466', '0.1', 1),
     Released('aa9ce58d', '0.2', 2),
+    Released('81531be7', '0.3', 3),
 )
 FIRST, LAST = RELEASES[0], RELEASES[-1]
 

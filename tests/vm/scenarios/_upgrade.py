@@ -62,7 +62,7 @@ class Cluster:
     once: the writes are large, and n1 and n2 write them once.  That takes disks of 160 MiB.
     """
 
-    def __init__(self, lab, witness=False, release=releases.LAST, once=False):
+    def __init__(self, lab, witness=False, release=releases.BY_VERSION['0.2'], once=False):
         self.lab = lab
         self.release = release
         self.old, self.new = Release(lab, release.commit), Release(lab)

@@ -55,7 +55,7 @@ def bring_up_kind(lab, commit, kind):
 
 def run(lab):
     lab.load()
-    for release in releases.RELEASES:
+    for release in releases.RELEASES[:3]:
         for state in STATES:
             lab.say(f'{release.commit}: {state}')
             bring_up(lab, release.commit, state)

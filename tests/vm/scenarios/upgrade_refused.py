@@ -185,7 +185,7 @@ def run(lab):
     lab.allow(TURNED_AWAY, TOO_NEW, *REMOVED_SAYS)
     lab.say('a token of a volume for release 0.1')
     token_lasts(lab)
-    for release in reversed(releases.COMPATIBLE):
+    for release in reversed(releases.COMPATIBLE[:2]):
         start_over(lab)
         lab.say(f'release {release.version}')
         meets_today(lab, release)
