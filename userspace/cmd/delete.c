@@ -143,7 +143,8 @@ const struct verb delete_verb = {
 	.opts = delete_opts, .run = run_delete, .pools = POOLS_OWN_WAY,
 	.help =
 	"This works on any machine of the pool that has disks. On a terminal, it asks for the\n"
-	"volume's name.\n"
+	"volume's name. Without a terminal, as in a script, it only warns, and deletes the\n"
+	"volume even without --yes.\n"
 	"\n"
 	"It is refused while the volume has snapshots, while another machine has it attached,\n"
 	"or while the device is open here. A machine that has attached it and does not answer\n"

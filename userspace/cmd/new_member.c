@@ -42,12 +42,13 @@ int open_disks(struct device *dev, const struct args *a, enum ways ways)
 
 int confirm_loss(const struct device *dev, const struct args *a)
 {
-	int ret = EXIT_OK;
+	confirm_fn *confirm = a->opt[OPT_YES] ? confirm_unasked : confirm_if_terminal;
+	int ret;
 
-	if (!a->opt[OPT_FORCE] || a->opt[OPT_YES])
+	if (!a->opt[OPT_FORCE])
 		return EXIT_OK;
-	ret = device_confirm_loss(dev, confirm_if_terminal);
-	return ret || !dev->log ? ret : device_confirm_loss(dev->log, confirm_if_terminal);
+	ret = device_confirm_loss(dev, confirm);
+	return ret || !dev->log ? ret : device_confirm_loss(dev->log, confirm);
 }
 
 void show_created(const char *name, u32 minor, const struct raftblk_super *s)

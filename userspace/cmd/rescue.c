@@ -23,6 +23,7 @@
 #include "../lib/error.h"
 #include "../lib/size.h"
 #include "../module/volume.h"
+#include "../pool/copy_name.h"
 #include "../shard/rescue.h"
 #include "../shard/rescue_one.h"
 #include "args.h"
@@ -49,8 +50,11 @@ static void show_missing(const struct find *f)
 {
 	const struct raftblk_promise *p = find_who_had_more(f);
 	u32 lost = raftblk_lost_count(&f->ckpt.lost);
-	char size[16];
+	char size[16], who[32] = "another copy";
 
+	/* In a pool, that number would mean another machine. */
+	if (p && !raftblk_super_in_pool(&f->super))
+		snprintf(who, sizeof(who), "node %u", p->id);
 	if (find_needs_nobody(f) && !find_is_mixture(f) && !lost && !find_has_cost(f)) {
 		puts("Missing:      nothing, because this member needs no other one");
 		return;
@@ -71,12 +75,12 @@ static void show_missing(const struct find *f)
 		printf("  - writes of a newer leader: there was an election in term %" PRIu64 ", but this member\n"
 		       "    has only writes up to term %" PRIu64 "\n", f->vote.term, f->term);
 	if (p && p->index > f->last)
-		printf("  - at least %" PRIu64 " log entries: node %u had entry %" PRIu64 " of term %" PRIu64
-		       ", which this\n    member does not have\n", p->index - f->last, p->id, p->index,
+		printf("  - at least %" PRIu64 " log entries: %s had entry %" PRIu64 " of term %" PRIu64
+		       ", which this\n    member does not have\n", p->index - f->last, who, p->index,
 		       p->log_term);
 	else if (p)
-		printf("  - writes that node %u had from a later leader (term %" PRIu64 "); how many is not\n"
-		       "    known\n", p->id, p->log_term);
+		printf("  - writes that %s had from a later leader (term %" PRIu64 "); how many is not\n"
+		       "    known\n", who, p->log_term);
 	if (lost)
 		printf("  - %u blocks of 4 KiB that this member could not read, or not get from the others\n",
 		       lost);
@@ -88,8 +92,12 @@ static void show_find(const char *path, const struct find *f)
 {
 	char size[16], time[TIME_TEXT];
 
-	printf("%s is the disk of node %u of volume '%s' (%s).\n", path, f->super.node_id,
-	       f->super.name, format_size(f->ckpt.applied.volume_sectors * 512, size));
+	if (raftblk_super_in_pool(&f->super))
+		printf("%s is a copy", path);
+	else
+		printf("%s is the disk of node %u", path, f->super.node_id);
+	printf(" of volume '%s' (%s).\n", f->super.name,
+	       format_size(f->ckpt.applied.volume_sectors * 512, size));
 	printf("Newest entry: term %" PRIu64 ", entry %" PRIu64 "\n", f->term, f->last);
 	if (f->ckpt.heard_at)
 		printf("Last contact: %s or later, by the clock of its machine\n",
@@ -364,10 +372,27 @@ static bool is_of_pool(const char *path, struct raftblk_super *s)
 	return !err && s->incompat & RAFTBLK_POOLED;
 }
 
+static int rescue_named(const struct args *a)
+{
+	const struct stock_lv *copy;
+	struct args on_device = *a;
+	struct stock s = { 0 };
+	int ret = copy_name_find(&s, a->pos[0], COPY_TO_RESCUE, &copy);
+
+	if (!ret) {
+		on_device.pos[0] = copy->path;
+		ret = rescue_pooled(&on_device);
+	}
+	stock_free(&s);
+	return ret;
+}
+
 static int run_rescue(const struct args *a)
 {
 	struct raftblk_super s;
 
+	if (copy_name_given(a->pos[0]))
+		return rescue_named(a);
 	if (is_of_pool(a->pos[0], &s))
 		return raftblk_super_is_pool(&s) ? rescue_pool(a, &s) : rescue_pooled(a);
 	return a->opt[OPT_NAME] ? fail(EXIT_USAGE, "--name is only for a copy in a pool") :
@@ -389,9 +414,9 @@ static const struct opt rescue_opts[] = {
 };
 
 const struct verb rescue_verb = {
-	.name = "rescue", .args = "DEV", .min = 1, .max = 1,
+	.name = "rescue", .args = "DEV|POOL/NAME", .min = 1, .max = 1,
 	.summary = "make a new volume or pool from the only copy that is left",
-	.opts = rescue_opts, .run = run_rescue,
+	.opts = rescue_opts, .run = run_rescue, .pools = POOLS_OWN_WAY,
 	.help =
 	"Use this when a majority of the members is lost for good. Writes that only the\n"
 	"other members had are lost, too.\n"
@@ -412,10 +437,12 @@ const struct verb rescue_verb = {
 	"moment, so this needs --force, and then a check of the filesystem. If the command\n"
 	"is interrupted, run it again. --look is not possible with shards.\n"
 	"\n"
-	"If DEV is a copy in a pool that has its majority, it becomes a new volume of that\n"
-	"pool, which makes the other copies by itself. The old volume is deleted, so its other\n"
-	"copies are freed when their machines come back. If another copy is up, this needs\n"
-	"--force. If the volume works and only lacks its record, just that is written again.\n"
+	"POOL/NAME means this machine's copy of that volume, also one from an earlier pool of\n"
+	"that name. If several fit, the command lists their devices; give one of them as DEV.\n"
+	"The pool needs its majority. The copy becomes a new volume of that pool, which makes\n"
+	"the other copies by itself. The old volume is deleted, so its other copies are freed\n"
+	"when their machines come back. If another copy is up, this needs --force. If the\n"
+	"volume works and only lacks its record, just that is written again.\n"
 	"\n"
 	"If DEV is the root of a pool, POOL-root, this machine becomes a new pool of the same\n"
 	"name, with a volume for each of its copies. If either command is interrupted, run it\n"

@@ -15,6 +15,7 @@
 #include "../lib/error.h"
 #include "../lib/file.h"
 #include "../lib/text.h"
+#include "../pool/copy_name.h"
 #include "../service/fstab.h"
 #include "../shard/site.h"
 #include "args.h"
@@ -45,7 +46,7 @@ static int erase(const struct device *dev, const struct raftblk_super *s)
 	return EXIT_OK;
 }
 
-static int confirm_copies(const struct site *site)
+static int confirm_copies(const struct site *site, const struct args *a)
 {
 	char warning[800] = "";
 	u32 copies = 0, only = 0;
@@ -60,7 +61,7 @@ static int confirm_copies(const struct site *site)
 	if (only)
 		text_add(warning, sizeof(warning), " %u of them are the ONLY COPY of their shard. All data of "
 			 "the volume will be lost.", only);
-	return confirm_name(warning, "volume", site->root.name);
+	return wipe_confirm(a)(warning, "volume", site->root.name);
 }
 
 /* A snapshot of the root has no tags.  It is wiped like any device, and the copies stay. */
@@ -95,9 +96,8 @@ static int wipe_site(struct site *site, struct device *dev, const struct args *a
 	int ret;
 
 	lvm_activate(&site->lvm);
-	ret = refuse_used_copies(site, dev->forced) ?:
-	      a->opt[OPT_YES] ? EXIT_OK : confirm_copies(site);
-	ret = ret ?: site_free_copies(site);
+	ret = refuse_used_copies(site, dev->forced) ?: confirm_copies(site, a) ?:
+	      site_free_copies(site);
 	if (ret)
 		return ret;
 	fstab_forget(site->root.name);
@@ -128,7 +128,7 @@ static int wipe_device(struct device *dev, const struct raftblk_super *s, const 
 		if (ret || owns_copies(&site, dev))
 			return ret ?: wipe_site(&site, dev, a);
 	}
-	ret = a->opt[OPT_YES] ? EXIT_OK : device_confirm_loss(dev, confirm_name);
+	ret = device_confirm_loss(dev, wipe_confirm(a));
 	if (ret)
 		return ret;
 	if (s && !s->shards)
@@ -153,14 +153,14 @@ static int wipe_in_pool(struct device *dev, const struct raftblk_super *s, const
 	return ret;
 }
 
-static int run_wipe(const struct args *a)
+static int wipe_path(const char *path, const struct args *a)
 {
 	struct raftblk_super s;
 	struct device dev;
 	const char *why;
 	int copy, err, ret;
 
-	ret = device_claim(&dev, a->pos[0], a->opt[OPT_FORCE]);
+	ret = device_claim(&dev, path, a->opt[OPT_FORCE]);
 	if (ret)
 		return ret;
 	err = device_super(&dev, &s, &copy, &why);
@@ -185,6 +185,22 @@ static int run_wipe(const struct args *a)
 	return ret;
 }
 
+static int wipe_named(const struct args *a)
+{
+	const struct stock_lv *copy;
+	struct stock s = { 0 };
+	int ret = copy_name_find(&s, a->pos[0], COPY_TO_WIPE, &copy);
+
+	ret = ret ?: wipe_check_left_over(&s, copy) ?: wipe_path(copy->path, a);
+	stock_free(&s);
+	return ret;
+}
+
+static int run_wipe(const struct args *a)
+{
+	return copy_name_given(a->pos[0]) ? wipe_named(a) : wipe_path(a->pos[0], a);
+}
+
 static const struct opt wipe_opts[] = {
 	OPT_DEF_FORCE_LABEL,
 	OPT_DEF_YES,
@@ -194,9 +210,9 @@ static const struct opt wipe_opts[] = {
 };
 
 const struct verb wipe_verb = {
-	.name = "wipe", .args = "DEV", .min = 1, .max = 1,
+	.name = "wipe", .args = "DEV|POOL/NAME", .min = 1, .max = 1,
 	.summary = "make a member's device blank again",
-	.opts = wipe_opts, .run = run_wipe,
+	.opts = wipe_opts, .run = run_wipe, .pools = POOLS_OWN_WAY,
 	.help =
 	"Asks for the volume's name, or for that of DEV if this is the only copy. Then it\n"
 	"erases superblocks, votes, checkpoints and all keys, also in the log, so that DEV is\n"
@@ -207,8 +223,12 @@ const struct verb wipe_verb = {
 	"of that volume on this machine are removed.\n"
 	"\n"
 	"For a pool, DEV is POOL-root, and the pool must be down here. The root, the thin pool\n"
-	"and all copies on this machine are removed, and no volume stays attached. With\n"
+	"and all copies on this machine are removed, and no volume stays attached. If the thin\n"
+	"pool has logical volumes that raftblk has not made, it stays with them. With\n"
 	"--keep-copies, the next join of a pool of that name takes the thin pool over, and\n"
-	"'raftblk rescue' can bring each copy in. A single copy is removed only if it is left\n"
-	"over from an earlier pool, or from an interrupted rescue.",
+	"'raftblk rescue' can bring each copy in.\n"
+	"\n"
+	"POOL/NAME means this machine's copy of that volume. It is removed only if it is left\n"
+	"over from an earlier pool, or from an interrupted rescue. If several fit, the command\n"
+	"lists their devices; give one of them as DEV.",
 };

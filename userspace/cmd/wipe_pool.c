@@ -64,7 +64,8 @@ static int count(const struct stock *s, const struct stock_lv *thin, bool force,
 		c->snapshots += lv->kind == STOCK_SNAPSHOT;
 		c->others += lv->kind == STOCK_OTHER;
 		c->only += lv->kind == STOCK_COPY && lv->active && wipe_is_only_copy(lv->path);
-		ret = refuse_used(lv, force);
+		if (lv->kind != STOCK_OTHER)
+			ret = refuse_used(lv, force);
 	}
 	return ret;
 }
@@ -73,11 +74,12 @@ static int confirm(const char *name, const struct content *c, const struct args 
 {
 	char warning[600] = "";
 
-	text_add(warning, sizeof(warning), "This machine leaves the pool '%s'. Its root is removed, and ",
+	text_add(warning, sizeof(warning), "This machine leaves the pool '%s'. Its root is removed, ",
 		 name);
 	text_add(warning, sizeof(warning), a->opt[OPT_KEEP_COPIES] ?
-		 "its thin pool stays, with %u cop%s of volumes. A copy is of use again only after "
-		 "'raftblk join' and 'raftblk rescue'." : "so is its thin pool, with %u cop%s of volumes.",
+		 "and its thin pool stays, with %u cop%s of volumes. A copy is of use again only after "
+		 "'raftblk join' and 'raftblk rescue'." : c->others ? "with %u cop%s of volumes." :
+		 "and so is its thin pool, with %u cop%s of volumes.",
 		 c->copies, c->copies == 1 ? "y" : "ies");
 	if (c->only)
 		text_add(warning, sizeof(warning), " For %u of these volumes, it is the ONLY COPY.%s", c->only,
@@ -86,9 +88,9 @@ static int confirm(const char *name, const struct content *c, const struct args 
 		text_add(warning, sizeof(warning), " %u snapshot%s with it.", c->snapshots,
 			 c->snapshots == 1 ? " goes" : "s go");
 	if (c->others && !a->opt[OPT_KEEP_COPIES])
-		text_add(warning, sizeof(warning), " The thin pool also has %u logical volume%s that raftblk has "
-			 "not made, WHICH WILL BE LOST TOO.", c->others, c->others == 1 ? "" : "s");
-	return a->opt[OPT_YES] ? EXIT_OK : confirm_name(warning, "pool", name);
+		text_add(warning, sizeof(warning), " The thin pool stays, for %u logical volume%s that raftblk has "
+			 "not made.", c->others, c->others == 1 ? "" : "s");
+	return wipe_confirm(a)(warning, "pool", name);
 }
 
 static int end_attachment(const struct nl_borrowed *attached, void *arg)
@@ -102,6 +104,25 @@ static void tell_kept(const struct stock *s, const struct stock_lv *thin)
 	stock_for_each(lv, s)
 		if (lv->kind == STOCK_COPY && !strcmp(lv->thin, thin->path))
 			printf("%s stays\n", lv->path);
+}
+
+/* What somebody else has put into the thin pool was not named, and would go with it. */
+static int remove_own(const struct stock *s, const struct stock_lv *thin)
+{
+	int ret = EXIT_OK;
+
+	stock_for_each(lv, s) {
+		if (ret || strcmp(lv->thin, thin->path))
+			continue;
+		if (lv->kind == STOCK_OTHER)
+			printf("%s stays\n", lv->path);
+		else
+			ret = stock_remove(lv);
+	}
+	if (!ret)
+		printf("When nobody needs that any more, 'lvremove %s' removes it and the thin pool.\n",
+		       thin->path);
+	return ret;
 }
 
 /* During a rescue, some parts have the UUID of the old pool, and some that of the new one. */
@@ -122,25 +143,33 @@ int wipe_pool_parts(struct stock *s, const struct stock_lv *root, const struct r
 	if (!ret && has_thin && a->opt[OPT_KEEP_COPIES])
 		tell_kept(s, &thin);
 	else if (!ret && has_thin)
-		ret = stock_remove(&thin);
+		ret = c.others ? remove_own(s, &thin) : stock_remove(&thin);
 	return ret ?: devices_each(super->uuid, end_attachment, NULL) ?:
 	       devices_each(old, end_attachment, NULL);
+}
+
+int wipe_check_left_over(const struct stock *s, const struct stock_lv *copy)
+{
+	const struct stock_lv *root = stock_user(s, copy);
+
+	return !root ? EXIT_OK :
+	       fail(EXIT_ERROR, "%s is a copy in a pool, which frees its copies by itself. 'raftblk "
+		    "delete POOL/NAME' ends a volume, 'raftblk balance POOL --drain NODE' empties a "
+		    "machine, and 'raftblk wipe %s' removes all of the pool from this one",
+		    copy->path, root->path);
 }
 
 int wipe_pool_copy(const struct stock *s, const struct stock_lv *copy, struct device *dev,
 		   const struct args *a)
 {
-	const struct stock_lv *root = stock_of_pool(s, STOCK_ROOT, copy->pool);
-	int ret;
+	int ret = wipe_check_left_over(s, copy) ?: device_confirm_loss(dev, wipe_confirm(a));
 
-	if (root && !copy->begun)
-		return fail(EXIT_ERROR, "%s is a copy in a pool, which frees its copies by itself. 'raftblk "
-			    "delete POOL/NAME' ends a volume, 'raftblk balance POOL --drain NODE' empties a "
-			    "machine, and 'raftblk wipe %s' removes all of the pool from this one",
-			    copy->path, root->path);
-	ret = a->opt[OPT_YES] ? EXIT_OK : device_confirm_loss(dev, confirm_name);
 	if (ret)
 		return ret;
 	device_close(dev);
-	return stock_remove(copy);
+	ret = stock_remove(copy);
+	if (!ret)
+		printf("%s is removed; it was left over from %s\n", copy->path,
+		       copy->begun ? "an interrupted rescue" : "a pool that this machine has left");
+	return ret;
 }

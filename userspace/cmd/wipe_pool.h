@@ -4,12 +4,22 @@
 #define RAFTBLK_TOOL_WIPE_POOL_H
 
 #include "../disk/device.h"
+#include "../lib/confirm.h"
 #include "../pool/rescue_lvm.h"
 #include "args.h"
+
+/* With or without --yes, the command says what it gives up. */
+static inline confirm_fn *wipe_confirm(const struct args *a)
+{
+	return a->opt[OPT_YES] ? confirm_unasked : confirm_name;
+}
 
 /* Ask, and then remove all that belongs to @root, except that itself.  This may renew @s. */
 int wipe_pool_parts(struct stock *s, const struct stock_lv *root, const struct raftblk_super *super,
 		    const struct args *a);
+
+/* Refuse a copy that a pool uses. */
+int wipe_check_left_over(const struct stock *s, const struct stock_lv *copy);
 
 /* Ask, and remove a copy that no pool uses.  Refuse any other.  This closes @dev if it goes on. */
 int wipe_pool_copy(const struct stock *s, const struct stock_lv *copy, struct device *dev,

@@ -35,6 +35,9 @@ int device_check_blank(const struct device *dev, enum ways ways)
 	if (!err && s.shard)
 		return fail(EXIT_ERROR, "%s holds a copy of shard %u of raftblk volume '%s'; use another "
 			    "device", dev->path, s.shard, s.name);
+	if (!err && raftblk_super_in_pool(&s))
+		return fail(EXIT_ERROR, "%s holds a copy of volume '%s' of a raftblk pool; use another device",
+			    dev->path, s.name);
 	if (!err)
 		return fail(EXIT_ERROR, "%s is a member of raftblk volume '%s' (node %u). 'raftblk "
 			    "up %s' brings the member up, or says why not. If nobody needs it, "
@@ -124,6 +127,9 @@ int device_confirm_loss(const struct device *dev, confirm_fn *confirm)
 	if (s.shard)
 		text_add(warning, sizeof(warning), "holds a copy of shard %u of volume '%s'. That copy will "
 			 "be lost.", s.shard, s.name);
+	else if (raftblk_super_in_pool(&s))
+		text_add(warning, sizeof(warning), "holds a copy of volume '%s'. That copy will be lost.",
+			 s.name);
 	else if (raftblk_super_is_log(&s))
 		text_add(warning, sizeof(warning), "holds the log of node %u of volume '%s'. Without it, that "
 			 "member and its data on %s are lost.", s.node_id, s.name, s.other_path);

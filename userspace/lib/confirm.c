@@ -30,3 +30,10 @@ int confirm_if_terminal(const char *warning, const char *what, const char *name)
 	fprintf(stderr, "%s\nGoing on, because there is no terminal to ask on.\n", warning);
 	return EXIT_OK;
 }
+
+int confirm_unasked(const char *warning, const char *what, const char *name)
+{
+	(void)what, (void)name;
+	fprintf(stderr, "%s\n", warning);
+	return EXIT_OK;
+}

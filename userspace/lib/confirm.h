@@ -13,7 +13,10 @@ int confirm_name(const char *warning, const char *what, const char *name);
 /* The same for commands that scripts may run without --yes: without a terminal, only warn. */
 int confirm_if_terminal(const char *warning, const char *what, const char *name);
 
-/* One of these two */
+/* The same after --yes: only say what is given up. */
+int confirm_unasked(const char *warning, const char *what, const char *name);
+
+/* One of these */
 typedef int confirm_fn(const char *warning, const char *what, const char *name);
 
 #endif /* RAFTBLK_TOOL_CONFIRM_H */

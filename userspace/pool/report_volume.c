@@ -2,7 +2,6 @@
 /* The judgement of a pool's volume, from what the catalog and the root say of its copies. */
 #include <string.h>
 
-#include "../lib/random.h"
 #include "choose.h"
 #include "report_internal.h"
 
@@ -137,21 +136,14 @@ static bool has_majority(const struct subject *s)
 
 static void add_rescue(const struct subject *s)
 {
-	const struct thin_lv *lv = thin_find(s->r->pool.thin, s->v->uuid);
 	struct ids left = find(s, VOTERS, VOTING | STATE(BAD));
-	char uuid[37];
 
 	if (!left.nr) {
 		add(more(s->note->next, "; "), "if no copy comes back, restore a backup");
 		return;
 	}
-	add(more(s->note->next, "; "), "if the other copies are gone for good, run 'raftblk rescue ");
-	format_uuid(s->v->uuid, uuid)[8] = 0;
-	if (lv && left.nr == 1 && left.id[0] == s->r->pool.self)
-		add(s->note->next, "%s'", lv->path);
-	else
-		add(s->note->next, "/dev/VG/%s-%s-%s'", s->r->pool.name, s->v->name, uuid);
-	add(s->note->next, " on %s", hosts(s->r, &left, "or"));
+	add(more(s->note->next, "; "), "if the other copies are gone for good, run 'raftblk rescue "
+	    "%s/%s' on %s", s->r->pool.name, s->v->name, hosts(s->r, &left, "or"));
 }
 
 static void add_failed(const struct subject *s, enum which which)

@@ -4,11 +4,14 @@
 #include <string.h>
 #include <sys/sysmacros.h>
 
+#include "../disk/scan.h"
 #include "../lib/error.h"
 #include "../lib/file.h"
 #include "../shard/lvm_report.h"
 #include "../shard/lvm_run.h"
 #include "rescue_lvm.h"
+
+#define AT_ONCE		32	/* lvm_run() takes only so many words, and a few more */
 
 /* ---- reading ---- */
 
@@ -16,6 +19,8 @@ static enum stock_kind take_tags(struct stock_lv *lv, struct json_object *row)
 {
 	const char *shard = report_tag(row, LVM_TAG_SHARD);
 
+	if (!strncmp(report_text(row, "lv_name"), BACKUP_LV_PREFIX, strlen(BACKUP_LV_PREFIX)))
+		return STOCK_SNAPSHOT;
 	lv->begun = tag_uuid(row, RESCUE_TAG, lv->uuid);
 	if (shard && !atoi(shard) && tag_uuid(row, LVM_TAG_VOLUME, lv->pool))
 		return STOCK_ROOT;
@@ -57,6 +62,10 @@ int stock_read(struct stock *s)
 
 	s->nr = 0;
 	all = ret ? NULL : json_tokener_parse(text);
+	/* That must not be taken for a machine without logical volumes. */
+	if (!ret && !json_object_object_get(all, "report"))
+		ret = fail(EXIT_ERROR, "what 'lvm lvs' has printed cannot be understood; check the section "
+			   "'report' of /etc/lvm/lvm.conf");
 	for (size_t i = 0; !ret && (row = report_row(report_row(all, "report", 0), "lv", i)); i++)
 		take_row(s, row);
 	json_object_put(all);
@@ -86,24 +95,30 @@ const struct stock_lv *stock_of_pool(const struct stock *s, enum stock_kind kind
 	return NULL;
 }
 
+const struct stock_lv *stock_user(const struct stock *s, const struct stock_lv *copy)
+{
+	return copy->begun ? NULL : stock_of_pool(s, STOCK_ROOT, copy->pool);
+}
+
 /* ---- changes ---- */
 
 int stock_activate(struct stock *s, const struct stock_lv *thin)
 {
-	const char **words = calloc(s->nr + 3, sizeof(*words));
-	u32 nr = 2;
+	const char *words[AT_ONCE + 3] = { "lvchange", "--activate=y" };
+	bool any = false;
+	u32 nr = 0;
 
-	if (!words)
-		abort();
-	words[0] = "lvchange";
-	words[1] = "--activate=y";
-	stock_for_each(lv, s)
+	stock_for_each(lv, s) {
 		if (lv->kind == STOCK_COPY && !lv->active && !strcmp(lv->thin, thin->path))
-			words[nr++] = lv->path;
-	if (nr > 2)
-		lvm_run("", words, NULL);
-	free(words);
-	return nr > 2 ? stock_read(s) : EXIT_OK;
+			words[2 + nr++] = lv->path;
+		if (nr == AT_ONCE || (nr && lv == &s->lv[s->nr - 1])) {
+			words[2 + nr] = NULL;
+			lvm_run("", words, NULL);
+			any = true;
+			nr = 0;
+		}
+	}
+	return any ? stock_read(s) : EXIT_OK;
 }
 
 /* LVM stores all changes of one command together. */

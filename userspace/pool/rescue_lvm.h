@@ -59,6 +59,9 @@ void stock_free(struct stock *s);
 const struct stock_lv *stock_at(const struct stock *s, enum stock_kind kind, const char *path);
 const struct stock_lv *stock_of_pool(const struct stock *s, enum stock_kind kind, const u8 *pool);
 
+/* The root of the pool that uses @copy.  NULL: that is left over, or its rescue has begun. */
+const struct stock_lv *stock_user(const struct stock *s, const struct stock_lv *copy);
+
 /* Activate the copies in the thin pool @thin, as far as that works, and read @s again. */
 int stock_activate(struct stock *s, const struct stock_lv *thin);
 

@@ -111,7 +111,7 @@ static u32 show_absent(const struct estate *e, const struct catalog *now)
 			if (place->seen != SEEN_ABSENT)
 				text_add(nodes, sizeof(nodes), "%s node %u", nodes[0] ? "," : " on",
 					 place->machine);
-		printf("  - %s%s\n", v->name, nodes);
+		printf("  - %s%s%s\n", v->name, nodes, nodes[0] ? " of the old pool" : "");
 	}
 	return nr;
 }
@@ -220,7 +220,7 @@ static int take_copies(struct pool *p, struct estate *e, bool force, u32 *left)
 		printf("To bring one in, run this on a machine that has a copy:\n"
 		       "    raftblk wipe /dev/VG/%s-root --keep-copies\n"
 		       "    raftblk join HOST --vg VG --addr ADDR\n"
-		       "    raftblk rescue /dev/VG/COPY\n", p->name);
+		       "    raftblk rescue %s/NAME\n", p->name, p->name);
 	return devices_each(e->uuid, end_attachment, p->name) ?:
 	       store_change(p, enter_setting, e) ?: store_change(p, free_old_records, NULL);
 }

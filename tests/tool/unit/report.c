@@ -249,9 +249,7 @@ static void test_stopped(void)
 	goes_away(3, MINUTE);
 	says("a volume has no majority", "tank STOPPED: db: no majority, so I/O waits; the copy on n2 and "
 	     "on n3 is away; 1 of 1 volume has stopped. Next: start n2 and n3; ",
-	     "'raftblk rescue /dev/VG/tank-db-ab060000' on n1", "1/3");
-	add_lv(db->uuid, "/dev/vg0/copy");
-	says("its last copy is here", "tank STOPPED: ", "'raftblk rescue /dev/vg0/copy' on n1");
+	     "'raftblk rescue tank/db' on n1", "1/3");
 
 	begin(3);
 	volume_for_each_place(p, db)

@@ -1,0 +1,151 @@
+// SPDX-License-Identifier: GPL-2.0
+/*
+ * The thin pool's name tells the pool, and the superblock tells the volume.  The name of a copy's
+ * logical volume proves neither: both names may have dashes, and 'rescue --name' does not change it.
+ */
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/stat.h>
+
+#include "../disk/device.h"
+#include "../disk/super.h"
+#include "../lib/error.h"
+#include "../lib/text.h"
+#include "../module/pooled.h"
+#include "copy_name.h"
+
+#define UUID_DIGITS	8	/* at the end of a copy's name */
+
+/**
+ * struct search - the copies that fit
+ * @thin, @prefix: the name of the thin pool, and how that of a copy begins when it is made
+ * @found: one of them; @nr: how many; @list: all of them, for a message
+ * @unread: one that may fit, but cannot be read
+ */
+struct search {
+	const struct stock *stock;
+	const char *volume;
+	enum copy_purpose purpose;
+	char thin[LVM_NAME];
+	char prefix[LVM_NAME];
+	const struct stock_lv *found;
+	const struct stock_lv *unread;
+	u32 nr;
+	char list[2000];
+};
+
+bool copy_name_given(const char *text)
+{
+	char pool[RAFTBLK_NAME_LEN];
+	const char *volume = pooled_split(text, pool);
+	struct stat st;
+
+	if (!volume || name_problem(volume))
+		return false;
+	/* A directory of that name is likely to be where the volume is mounted. */
+	return stat(text, &st) ||
+	       !(S_ISBLK(st.st_mode) || (S_ISREG(st.st_mode) && getenv(ALLOW_FILE_ENV)));
+}
+
+static const char *last_part(const char *path)
+{
+	return path[0] ? strrchr(path, '/') + 1 : path;
+}
+
+/* Each volume group may have a thin pool of that name. */
+static int activate(struct stock *s, const char *name)
+{
+	int ret = EXIT_OK;
+
+	for (u32 i = 0; !ret && i < s->nr; i++)
+		if (s->lv[i].kind == STOCK_THIN && !strcmp(last_part(s->lv[i].path), name))
+			ret = stock_activate(s, &s->lv[i]);
+	return ret;
+}
+
+static bool read_name(const struct stock_lv *lv, char name[RAFTBLK_NAME_LEN])
+{
+	struct raftblk_super s = { 0 };
+	struct device dev;
+	const char *why;
+	int copy, err;
+
+	if (!lv->active || device_open_shared(&dev, lv->path))
+		return false;
+	err = device_super(&dev, &s, &copy, &why);
+	device_close(&dev);
+	raftblk_secrets_forget(&s.secrets);
+	memcpy(name, s.name, RAFTBLK_NAME_LEN);
+	return !err;
+}
+
+static bool was_made_so(const struct search *q, const struct stock_lv *lv)
+{
+	const char *name = last_part(lv->path);
+	size_t len = strlen(q->prefix);
+
+	return strlen(name) == len + UUID_DIGITS && !strncmp(name, q->prefix, len);
+}
+
+static const char *describe(const struct search *q, const struct stock_lv *lv)
+{
+	if (lv->begun)
+		return "its rescue was interrupted";
+	return stock_user(q->stock, lv) ? "of this machine's pool" : "left over from an earlier pool";
+}
+
+static void consider(struct search *q, const struct stock_lv *lv)
+{
+	char name[RAFTBLK_NAME_LEN];
+
+	if (!read_name(lv, name)) {
+		if (was_made_so(q, lv))
+			q->unread = lv;
+		return;
+	}
+	/* An interrupted 'rescue --name' is run again with the old name. */
+	if (strcmp(name, q->volume) &&
+	    !(q->purpose == COPY_TO_RESCUE && lv->begun && was_made_so(q, lv)))
+		return;
+	q->found = lv;
+	q->nr++;
+	text_add(q->list, sizeof(q->list), "\n  %s, %s", lv->path, describe(q, lv));
+}
+
+static void search(struct search *q, bool used)
+{
+	stock_for_each(lv, q->stock)
+		if (lv->kind == STOCK_COPY && !strcmp(last_part(lv->thin), q->thin) &&
+		    !!stock_user(q->stock, lv) == used)
+			consider(q, lv);
+}
+
+int copy_name_find(struct stock *s, const char *text, enum copy_purpose purpose,
+		   const struct stock_lv **copy)
+{
+	char pool[RAFTBLK_NAME_LEN], both[2 * RAFTBLK_NAME_LEN];
+	struct search q = { .stock = s, .volume = pooled_split(text, pool), .purpose = purpose };
+	int ret;
+
+	snprintf(both, sizeof(both), "%s-%s", pool, q.volume);
+	lvm_make_name(q.prefix, both, "");
+	lvm_make_name(q.thin, pool, "thin");
+	ret = stock_read(s) ?: activate(s, q.thin);
+	if (ret)
+		return ret;
+	search(&q, false);
+	if (purpose == COPY_TO_RESCUE || (!q.nr && !q.unread))
+		search(&q, true);
+	if (q.unread)
+		return fail(EXIT_ERROR, "nothing was done, because %s may be a copy of %s, but cannot be "
+			    "read; see 'lvs' and 'raftblk dump %s'%s%s", q.unread->path, text,
+			    q.unread->path, q.nr ? ". For another copy, give its device:" : "", q.list);
+	if (q.nr > 1)
+		return fail(EXIT_ERROR, "nothing was done, because this machine has %u copies that are called "
+			    "%s. Give the device of the one that you mean:%s", q.nr, text, q.list);
+	*copy = q.found;
+	return q.nr ? EXIT_OK :
+	       fail(EXIT_ERROR, "this machine has no copy of %s, and no such device; 'raftblk status %s' "
+		    "shows where the copies are", text, pool);
+}
