@@ -2,6 +2,7 @@
 """The calls of the sidecars."""
 
 import glob
+import os
 import re
 import subprocess
 import sys
@@ -218,3 +219,15 @@ class Snapshots(Case):
             state['fails'] = ['nothing']
         self.csi('DeleteVolume', volume_id=volume)
         self.assertEqual(glob.glob(f'{self.machine.home}/*.img'), [])
+        self.assertIn('which a clone has left', self.machine.log())
+
+    def test_a_snapshot_made_by_hand_keeps_its_volume(self):
+        volume = self.volume()
+        snapshot = self.csi.snapshot('snap', volume)['snapshot_id']
+        name = 'pre-configuration-test'     # it has the form of the driver's names
+        os.rename(self.machine.file_of(snapshot), self.machine.file_of(f'{volume}@{name}'))
+        with self.machine.changed() as state:
+            state['snapshots'] = {f'{volume}@{name}': {**state['snapshots'][snapshot],
+                                                       'name': name}}
+        refused('FAILED_PRECONDITION', 'snapshots', self.csi, 'DeleteVolume', volume_id=volume)
+        self.assertEqual(list(self.machine.state['snapshots']), [f'{volume}@{name}'])

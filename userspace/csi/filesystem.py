@@ -3,6 +3,7 @@
 
 import contextlib
 import errno
+import logging
 import mmap
 import os
 from collections.abc import Iterator
@@ -73,6 +74,7 @@ def make_once(device: Device, kind: str) -> None:
     # If another machine takes the volume after this second look, all that mkfs writes fails.
     with opened(device, os.O_RDWR) as writer:
         if find(device, writer) == UNMADE:
+            logging.info('making %s on %s, whose first block shows no data', kind, device.id)
             programs.run(*MKFS[kind], device.path, keep=(writer,))
 
 

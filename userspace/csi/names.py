@@ -59,5 +59,9 @@ def volume_name(name: str, properties: str) -> str:
 
 
 def is_of_volume(name: str) -> bool:
-    """Is it from volume_name()?"""
-    return bool(re.fullmatch('.{1,12}-[a-z2-7]{13}-[a-z2-7]{4}', name))
+    """Is it from volume_name()?  People's names may have that form: pre-configuration-test.
+
+    A beginning of less than 12 characters is the whole name, so its digest can be checked.
+    """
+    found = re.fullmatch('(([A-Za-z0-9-]{1,12})-[a-z2-7]{13})-[a-z2-7]{4}', name)
+    return found is not None and (len(found[2]) == 12 or short_name(found[2]) == found[1])

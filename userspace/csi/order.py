@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: GPL-2.0
 """Making a volume.  Each step looks first, so a repeated call goes on where the last one ended."""
 
+import logging
 from dataclasses import dataclass
 
 import csi_pb2 as csi
@@ -65,9 +66,12 @@ def scaffold(order: Order) -> SnapshotId | None:
 
 def delete_scaffolds(of: VolumeId) -> None:
     """One is left if its call was cut off, and the claim was deleted before the next call."""
-    for snapshot in tool.snapshots(of.pool):
-        if snapshot.volume == of and names.is_of_volume(snapshot.name):
-            tool.undo('snapshot', 'delete', snapshot)
+    left = [snapshot for snapshot in tool.snapshots(of.pool) if snapshot.volume == of]
+    if not all(names.is_of_volume(snapshot.name) for snapshot in left):
+        return      # the volume stays, so nothing has to go
+    for snapshot in left:
+        logging.info('deleting %s, which a clone has left, because its volume is deleted', snapshot)
+        tool.undo('snapshot', 'delete', snapshot)
 
 
 def begin(order: Order) -> None:
