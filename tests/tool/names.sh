@@ -40,7 +40,8 @@ means $MEMBER "1 n1-san" n1 n1.example.org
 means $MEMBER "2 n2" 2 n2 10.0.0.2:7450 n2:7450 ::ffff:10.0.0.2
 means $MEMBER "3 n3" N3.example.org second 192.168.0.3
 means $MEMBER "4 n4" '[fd00::4]:7450' fd00:0:0::4
-means $MEMBER "6 10.0.0.5" 10.0.0.5:7451
+means $MEMBER "5 10.0.0.5:7450" 5 10.0.0.5:7450
+means $MEMBER "6 10.0.0.5:7451" 10.0.0.5:7451
 means $MEMBER "7 app" app
 means $ANY "11 client web1" WEB1 web1.example.org
 means $ANY "13 client Mail" Mail
@@ -55,4 +56,9 @@ refused "two clients" 1 "node id: 12, 13$" node $CLIENT MAIL
 refused "a member and a client" 1 "node id: 7, 14$" node $ANY app
 refused "a client is no member" 1 "web1 is a client" node $MEMBER web1
 refused "a member is no client" 1 "n2 is a member" node $CLIENT n2
+
+# A volume of a pool numbers its copies by itself.
+sed -i 's/"name":"vol0"/&,"pool":"tank"/' "$TMP/volume"
+refused "in a pool, addresses are listed" 1 "these: n1-san .10.0.0.1:7450., n2 .10.0.0.2:7450.," node $MEMBER wrong
+refused "also for a name of two machines" 1 "address: 10.0.0.2:7450, 10.0.0.3:7450$" node $MEMBER db
 end

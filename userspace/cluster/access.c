@@ -256,8 +256,8 @@ int access_unfence(struct nl *nl, const char *volume, u32 id, bool *was_fenced)
 		c.fenced_at = at[shard];
 		err = c.fenced_at ? ask_group(&x, shard, &c) : 0;
 		if (err == -ESTALE)
-			return fail(EXIT_ERROR, "%s: node %u was fenced again just now, and stays fenced. If "
-				    "that is no longer needed, run this command again", x.name, id);
+			return fail(EXIT_ERROR, "%s: that machine was fenced again just now, and stays fenced. If "
+				    "that is no longer needed, run this command again", x.name);
 		if (err)
 			return explain(&x, shard, err);
 		*was_fenced |= !!c.fenced_at;

@@ -75,17 +75,30 @@ static int unfence(const struct target *t)
 	return ret;
 }
 
+/* A number is that of a copy.  Whoever has read it in the pool's status means another machine. */
+static void tell_other_meaning(struct nl *nl, struct nl_volume *vol, struct nl_member *m)
+{
+	struct nl_volume *root __put = volume_or_empty(nl, vol->pool);
+	char here[ADDRESS_HOST], there[ADDRESS_HOST];
+
+	if (m->id != m->machine && member_find(root, m->id))
+		fprintf(stderr, "In %s/%s, this number means %s. For %s, give its name.\n", vol->pool,
+			vol->name, member_user(root, m->machine, here), member_user(root, m->id, there));
+}
+
 /* A name is looked up in the pool, because the machine need not have a copy. */
 static int find_in_pool(struct nl_volume *vol, const char *text, struct target *t)
 {
 	u32 *id = &t->ids.id[0], machine;
-	int err, ret = member_parse_node(vol->pool, NODE_ANY, text, id);
+	int err, ret = member_parse_node(vol->pool, NODE_ANY | NODE_NO_IDS, text, id);
 	struct nl_member *m;
 	u8 uuid[16];
 
 	if (ret)
 		return ret;
 	m = node_is_id(text) ? member_find(vol, *id) : NULL;
+	if (m)
+		tell_other_meaning(t->nl, vol, m);
 	machine = m ? m->machine : *id > RAFTBLK_MACHINE_IDS ? *id - RAFTBLK_MACHINE_IDS :
 		  node_is_id(text) || raftblk_is_client(*id) ? 0 : *id;
 	if (!machine)
@@ -142,6 +155,9 @@ const struct verb fence_verb = {
 	"NODE is a machine, its address or its node id, as in 'raftblk status', or the name of\n"
 	"a client. When the command has succeeded, no write of that machine takes effect any\n"
 	"more, even if the machine does not answer or is paused. Its reads fail, too.\n"
+	"\n"
+	"In a pool, name the machine. A number is an id from the volume's 'status --json',\n"
+	"which is not the machine's node id in the pool.\n"
 	"\n"
 	"Run the command on any member that is not fenced itself. It takes a majority. The\n"
 	"fence lasts until 'raftblk unfence', also across restarts. It stops no program, and\n"

@@ -146,12 +146,21 @@ static int confirm_less(const struct request *q, struct nl_volume *vol, bool cop
 	       confirm_if_terminal(why, "volume", vol->name);
 }
 
-/* The disk has a good copy, and so has the one of the machine where this is typed. */
+/*
+ * The disk has a good copy, and so has the one of the machine where this is typed.  A machine that
+ * has joined again with another disk is a member still.
+ */
 static void show_removed(const struct request *q, struct nl_volume *vol)
 {
-	struct nl_member *m = member_find(vol, q->node);
+	struct nl_member *m = member_find(vol, q->node), *twin = m ? member_twin(vol, m) : NULL;
+	char host[ADDRESS_HOST];
 	const char *name = vol->name;
 
+	if (twin) {
+		printf("node %u is no longer a member of %s. Its machine stays a member, as %s, so leave "
+		       "that as it is\n", q->node, name, member_user(vol, twin->id, host));
+		return;
+	}
 	printf("node %u is no longer a member of %s. To free its device, run 'raftblk down %s' and "
 	       "'raftblk wipe DEV' ", q->node, name, name);
 	if (m && m->self)

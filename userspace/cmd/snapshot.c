@@ -240,11 +240,12 @@ static int delete_in(struct pool *p, const char *volume, const struct args *a, v
 
 /* ---- create, rollback ---- */
 
-/* @keep: 0 if they are not of a series */
+/* @keep: 0 if they are not of a series.  @pruned: the records that it has deleted */
 struct creation {
 	struct pool_snapshot snap[MOMENT_VOLUMES];
 	u32 nr;
 	u32 keep;
+	bool pruned[CATALOG_RECORDS];
 };
 
 static int add_wish(const struct pool *p, const char *text, struct creation *c)
@@ -265,11 +266,26 @@ static int add_wish(const struct pool *p, const char *text, struct creation *c)
 
 static int enter_pruning(struct pool *p, void *arg)
 {
-	const struct creation *c = arg;
+	struct creation *c = arg;
 
+	catalog_for_each(r, p->catalog, RECORD_SNAPSHOT)
+		c->pruned[r - p->catalog->record] = r->snapshot.state != SNAPSHOT_DELETED;
 	for (u32 i = 0; i < c->nr; i++)
 		order_snapshot_prune(p->catalog, &c->snap[i], c->keep);
+	catalog_for_each(r, p->catalog, RECORD_SNAPSHOT)
+		c->pruned[r - p->catalog->record] &= r->snapshot.state == SNAPSHOT_DELETED;
 	return EXIT_OK;
+}
+
+static int prune(struct pool *p, struct creation *c)
+{
+	int ret = store_change(p, enter_pruning, c);
+
+	catalog_for_each(r, p->catalog, RECORD_SNAPSHOT)
+		if (!ret && c->pruned[r - p->catalog->record])
+			fprintf(stderr, "%s/%s@%s is deleted, because of --keep %u\n", p->name,
+				r->snapshot.volume, r->snapshot.name, c->keep);
+	return ret;
 }
 
 static int create_in(struct pool *p, const char *volume, const struct args *a, void *arg)
@@ -281,7 +297,7 @@ static int create_in(struct pool *p, const char *volume, const struct args *a, v
 	for (int i = 1; !ret && i < a->nr_pos; i++)
 		ret = add_wish(p, a->pos[i], c);
 	ret = ret ?: snapshots_take(p, c->snap, c->nr);
-	return ret || !c->keep ? ret : store_change(p, enter_pruning, c);
+	return ret || !c->keep ? ret : prune(p, c);
 }
 
 static int rollback_in(struct pool *p, const char *volume, const struct args *a, void *arg)

@@ -83,13 +83,16 @@ static int check_may_lift(struct pool *p, void *order)
 static void lift_fence(struct return_to *r, u32 user)
 {
 	struct pool *p = r->p;
-	char host[ADDRESS_HOST];
+	char host[ADDRESS_HOST], id[16];
 	struct user_fences f;
 
+	/* "client web1" cannot be typed.  A client has the same id in the pool and in its volumes. */
+	snprintf(id, sizeof(id), "%u", user);
 	if (pool_find_fences(p, &r->old, user, &f) ||
 	    (f.any && (store_change(p, check_may_lift, &r->order) || pool_unfence(p, &r->old, &f))))
 		fprintf(stderr, "%s may still be fenced. Unless another rollback runs, 'raftblk unfence %s/%s "
-			"%s' ends that.\n", pool_host(p, user, host), p->name, r->old.name, host);
+			"%s' ends that.\n", pool_host(p, user, host), p->name, r->old.name,
+			raftblk_is_client(user) ? id : host);
 }
 
 static int refuse_changed(const struct return_to *r)

@@ -8,6 +8,7 @@
 #include <unistd.h>
 
 #include "../../kernel/core/replica/admin/verify.h"
+#include "../lib/address.h"
 #include "../lib/confirm.h"
 #include "../lib/error.h"
 #include "../lib/json.h"
@@ -24,17 +25,18 @@
 
 #define LOOK_MS		300		/* time between looks at the progress */
 
-static void show_finding(struct nl_finding *f)
+static void show_finding(struct nl_volume *vol, struct nl_finding *f)
 {
 	u64 offset = f->offset, end = offset + f->bytes - 1;
+	char name[ADDRESS_HOST];
 	u64 node = f->node_id;
 
 	if (!node)
 		printf("bytes %" PRIu64 " to %" PRIu64 ": members differ and no majority "
 		       "agrees; not repaired\n", offset, end);
 	else
-		printf("bytes %" PRIu64 " to %" PRIu64 ": node %" PRIu64 " differs%s\n",
-		       offset, end, node, f->mended ? "; repaired" : "");
+		printf("bytes %" PRIu64 " to %" PRIu64 ": %s differs%s\n",
+		       offset, end, member_node(vol, node, name), f->mended ? "; repaired" : "");
 }
 
 static bool metadata_is_whole(struct nl_verify *v)
@@ -50,7 +52,7 @@ static void show_metadata(struct nl_verify *v)
 		       v->metadata_mended, metadata_is_whole(v) ? "check" : "replace");
 }
 
-static void show_end(struct nl_verify *v)
+static void show_end(struct nl_volume *vol, struct nl_verify *v)
 {
 	u64 differ = v->differ, mended = v->mended;
 	u64 skipped = v->skipped, in_part = v->in_part;
@@ -58,7 +60,7 @@ static void show_end(struct nl_verify *v)
 	char size[16];
 
 	list_for_each(f, v->findings)
-		show_finding(f);
+		show_finding(vol, f);
 	if (list_count(v->findings) == RAFTBLK_VERIFY_FINDINGS)
 		printf("more ranges may differ: only the first %d are listed\n",
 		       RAFTBLK_VERIFY_FINDINGS);
@@ -147,25 +149,35 @@ struct nl_volume *verify_await(struct nl *nl, const char *name, u64 before, u64 
 	}
 }
 
-int verify_report(struct nl_verify *v, struct json_object *json)
+int verify_report(struct nl_volume *vol, struct nl_verify *v, struct json_object *json)
 {
 	progress_end();
 	if (json)
 		j_print(json);
 	else
-		show_end(v);
+		show_end(vol, v);
 	return v->status || v->differ != v->mended || v->skipped ||
 	       !metadata_is_whole(v) ? EXIT_ERROR : EXIT_OK;
 }
 
 static int confirm_rewrite(struct nl_volume *vol, u32 node)
 {
-	char warning[300] = "";
+	char warning[400] = "", other[ADDRESS_HOST], self[ADDRESS_HOST];
 
-	text_add(warning, sizeof(warning), "Blocks that differ on node %u get the data of this machine, "
-		 "node %" PRIu64 ".\nIf node %u has the right data, that data is lost.", node,
-		 vol->node_id, node);
+	member_node(vol, node, other);
+	text_add(warning, sizeof(warning), "Blocks that differ on %s get the data of this machine, %s.\n"
+		 "If %s has the right data, that data is lost.", other,
+		 member_node(vol, vol->node_id, self), other);
 	return confirm_name(warning, "volume", vol->name);
+}
+
+static void tell_rewrite(struct nl *nl, const char *which, u32 node)
+{
+	struct nl_volume *vol __put = volume_or_empty(nl, which);
+	char name[ADDRESS_HOST];
+
+	printf("Blocks that differ on %s are rewritten with this member's data.\n",
+	       member_node(vol, node, name));
 }
 
 static bool waits(const struct args *a)
@@ -184,14 +196,13 @@ int verify_members(struct nl *nl, const struct args *a, const char *which, u32 r
 	if (err && a->opt[OPT_JSON])
 		puts("null");
 	if (!err && rewrite && !a->opt[OPT_JSON])
-		printf("Blocks that differ on node %u are rewritten with this member's data.\n",
-		       rewrite);
+		tell_rewrite(nl, which, rewrite);
 	if (err || !waits(a))
 		return EXIT_OK;
 	vol = verify_await(nl, which, 0, 0);
 	if (!vol)
 		return EXIT_ERROR;
-	return verify_report(&vol->verify, a->opt[OPT_JSON] ? spec_json(&vol->verify) : NULL);
+	return verify_report(vol, &vol->verify, a->opt[OPT_JSON] ? spec_json(&vol->verify) : NULL);
 }
 
 static int run_verify(const struct args *a)
@@ -267,7 +278,7 @@ const struct verb verify_verb = {
 	"cases you have to decide. Find out which member has the right data, and make it\n"
 	"the leader with 'raftblk transfer'. Then run this there, for each other member:\n"
 	"\n"
-	"    raftblk verify vol0 --rewrite 2\n"
+	"    raftblk verify vol0 --rewrite n2\n"
 	"\n"
 	"With shards, run this on any machine. It leads and compares each shard of which it\n"
 	"has a copy, one after the other, and says where to run the command for the rest.\n"

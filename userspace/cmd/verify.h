@@ -17,7 +17,7 @@ struct nl_volume *verify_await(struct nl *nl, const char *name, u64 before, u64 
 bool verify_is_interrupted(void);
 
 /* Print the result; or print and free @json, unless that is NULL.  Return the exit code. */
-int verify_report(struct nl_verify *verify, struct json_object *json);
+int verify_report(struct nl_volume *vol, struct nl_verify *verify, struct json_object *json);
 
 /* Do what @a asks for with one group.  @rewrite: the member of --rewrite, or 0 */
 int verify_members(struct nl *nl, const struct args *a, const char *which, u32 rewrite);

@@ -204,7 +204,7 @@ static int report(struct run *r)
 		       shard_list(r->begun, list), r->name);
 	}
 	if (r->sum->has.shards)
-		ret = verify_report(r->sum, j);
+		ret = verify_report(r->vol, r->sum, j);
 	if (!json)
 		tell_own(r);
 	if (!json && all)

@@ -15,6 +15,7 @@
 #include "../lib/error.h"
 #include "../lib/file.h"
 #include "../lib/text.h"
+#include "../module/volume.h"
 #include "../pool/copy_name.h"
 #include "../service/fstab.h"
 #include "../shard/site.h"
@@ -44,6 +45,21 @@ static int erase(const struct device *dev, const struct raftblk_super *s)
 		fprintf(stderr, "The log device (%s) still holds secrets of the volume; wipe it as well.\n",
 			s->other_path);
 	return EXIT_OK;
+}
+
+/* The device may be the old disk of a volume that goes on here, and is mounted at boot. */
+static void forget_unless_up(const char *name)
+{
+	struct nl_volume *vol __put = NULL;
+	struct nl nl;
+	int err = -ENODEV;
+
+	if (!nl_open_any(&nl, true)) {
+		err = nl_get(&nl, name, &vol);
+		nl_close(&nl);
+	}
+	if (err == -ENODEV)
+		fstab_forget(name);
 }
 
 static int confirm_copies(const struct site *site, const struct args *a)
@@ -100,7 +116,7 @@ static int wipe_site(struct site *site, struct device *dev, const struct args *a
 	      site_free_copies(site);
 	if (ret)
 		return ret;
-	fstab_forget(site->root.name);
+	forget_unless_up(site->root.name);
 	ret = erase(dev, &site->root);
 	device_close(dev);
 	return ret ?: lvm_remove(&site->lvm, 0);
@@ -132,7 +148,7 @@ static int wipe_device(struct device *dev, const struct raftblk_super *s, const 
 	if (ret)
 		return ret;
 	if (s && !s->shards)
-		fstab_forget(s->name);
+		forget_unless_up(s->name);
 	return erase(dev, s);
 }
 

@@ -16,6 +16,8 @@ const char *advice_add_replace(char *text, const struct raftblk_super *s)
 {
 	if (s->shard)
 		add(text, "run 'raftblk balance %s' on the other machines", s->name);
+	else if (raftblk_super_in_pool(s))
+		add(text, "run 'raftblk status', which says how the pool replaces this copy");
 	else if (s->shards)
 		advice_add_drain(text, s->name, s->node_id);
 	else

@@ -60,11 +60,18 @@ static void hunt_begin(struct hunt *h, enum node_kinds kinds, const char *text)
 		snprintf(h->host, sizeof(h->host), "%s", text);
 }
 
-static void hunt_note(struct hunt *h, enum node_kinds kind, u32 id, const char *shown, enum fit fit)
+/* @addr: NULL for a client, whose id is the same in a pool and in its volumes */
+static void hunt_note(struct hunt *h, u32 id, const struct raftblk_addr *addr, const char *shown,
+		      enum fit fit)
 {
-	struct match *m = h->kinds & kind ? &h->wanted : &h->other;
+	struct match *m = h->kinds & (addr ? NODE_MEMBER : NODE_CLIENT) ? &h->wanted : &h->other;
+	char exact[ADDRESS_TEXT];
 
-	text_add(m->seen, sizeof(m->seen), "%s%s (%u)", m->seen[0] ? ", " : "", shown, id);
+	if (addr && h->kinds & NODE_NO_IDS)
+		address_format(addr, exact);
+	else
+		snprintf(exact, sizeof(exact), "%u", id);
+	text_add(m->seen, sizeof(m->seen), "%s%s (%s)", m->seen[0] ? ", " : "", shown, exact);
 	if (!fit || fit < m->fit)
 		return;
 	if (fit > m->fit) {
@@ -73,7 +80,7 @@ static void hunt_note(struct hunt *h, enum node_kinds kind, u32 id, const char *
 		m->ids[0] = 0;
 	}
 	m->id = id;
-	text_add(m->ids, sizeof(m->ids), "%s%u", m->nr++ ? ", " : "", id);
+	text_add(m->ids, sizeof(m->ids), "%s%s", m->nr++ ? ", " : "", exact);
 }
 
 static enum fit member_fit(const struct hunt *h, const struct raftblk_addr *addr, const char *shown,
@@ -95,28 +102,29 @@ static enum fit member_fit(const struct hunt *h, const struct raftblk_addr *addr
 /* The names of two clients may differ only in case. */
 static void hunt_client(struct hunt *h, u32 id, const char *name)
 {
-	hunt_note(h, NODE_CLIENT, id, name, !strcmp(h->text, name) ? FIT_SHOWN :
+	hunt_note(h, id, NULL, name, !strcmp(h->text, name) ? FIT_SHOWN :
 		  host_is_alias(h->text, name) ? FIT_OTHER_NAME : FIT_NONE);
 }
 
 static int hunt_end(const struct hunt *h, const char *volume, u32 *id)
 {
-	bool clients = h->kinds == NODE_CLIENT;
+	const char *exact = h->kinds & NODE_NO_IDS ? "address" : "node id";
+	bool clients = !(h->kinds & NODE_MEMBER);
 
 	*id = h->wanted.id;
 	if (h->other.fit > h->wanted.fit)
 		return fail(EXIT_ERROR, "%s: %s is a %s, and this command is for a %s", volume, h->text,
 			    clients ? "member" : "client", clients ? "client" : "member");
 	if (h->wanted.nr > 1)
-		return fail(EXIT_ERROR, "%s has several nodes called %s; name one by its node id: %s",
-			    volume, h->text, h->wanted.ids);
+		return fail(EXIT_ERROR, "%s has several nodes called %s; name one by its %s: %s",
+			    volume, h->text, exact, h->wanted.ids);
 	if (h->wanted.nr)
 		return EXIT_OK;
 	if (clients)
 		return fail(EXIT_ERROR, "%s has no client %s; 'raftblk client list' shows them", volume,
 			    h->text);
 	return fail(EXIT_ERROR, "%s: no member is called %s in /etc/hosts, or has that address; give the "
-		    "name or the node id of one of these: %s", volume, h->text, h->wanted.seen);
+		    "name or the %s of one of these: %s", volume, h->text, exact, h->wanted.seen);
 }
 
 int node_find(struct nl_volume *vol, enum node_kinds kinds, const char *text, u32 *id)
@@ -127,13 +135,12 @@ int node_find(struct nl_volume *vol, enum node_kinds kinds, const char *text, u3
 
 	if (node_is_id(text))
 		return node_parse_id(text, id);
-	hunt_begin(&h, kinds, text);
+	hunt_begin(&h, vol->has.pool ? kinds | NODE_NO_IDS : kinds, text);
 	list_for_each(node, vol->members) {
 		if (address_from_module(&node->address, &addr))
 			continue;
 		member_host(node, shown);
-		hunt_note(&h, NODE_MEMBER, node->id, shown,
-			  member_fit(&h, &addr, shown, node->self));
+		hunt_note(&h, node->id, &addr, shown, member_fit(&h, &addr, shown, node->self));
 	}
 	if (member_is_client(vol))
 		hunt_client(&h, vol->node_id, vol->client_name);
@@ -156,7 +163,7 @@ int node_find_listed(const struct raftblk_config *config, const char *volume, co
 		const struct raftblk_member *m = &config->member[i];
 
 		address_host(&m->addr, shown);
-		hunt_note(&h, NODE_MEMBER, m->id, shown, member_fit(&h, &m->addr, shown, false));
+		hunt_note(&h, m->id, &m->addr, shown, member_fit(&h, &m->addr, shown, false));
 	}
 	return hunt_end(&h, volume, id);
 }

@@ -17,6 +17,7 @@ enum node_kinds {
 	NODE_MEMBER = 1,
 	NODE_CLIENT = 2,
 	NODE_ANY = NODE_MEMBER | NODE_CLIENT,
+	NODE_NO_IDS = 4,	/* for a volume of a pool: messages list no numbers of members */
 };
 
 /* Is @text meant as a node id?  An id is not looked up, because its node may be gone. */

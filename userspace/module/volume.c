@@ -129,6 +129,41 @@ char *member_host(struct nl_member *member, char *buf)
 	return buf;
 }
 
+static char *shown_host(struct nl_member *m, char *buf)
+{
+	if (!m || !m->has.host)
+		return member_host(m, buf);
+	snprintf(buf, ADDRESS_HOST, "%s", m->host);
+	return buf;
+}
+
+struct nl_member *member_twin(struct nl_volume *vol, struct nl_member *member)
+{
+	char host[ADDRESS_HOST], other[ADDRESS_HOST];
+
+	shown_host(member, host);
+	list_for_each(m, vol->members)
+		if (m != member && !strcasecmp(shown_host(m, other), host))
+			return m;
+	return NULL;
+}
+
+/* In a volume of a pool, a twin is the same machine's next copy. */
+static void name_member(struct nl_volume *vol, struct nl_member *m, char *buf)
+{
+	struct nl_member *twin = m && !vol->has.pool ? member_twin(vol, m) : NULL;
+	struct raftblk_addr addr;
+	size_t len = strlen(shown_host(m, buf));
+
+	if (!twin || address_from_module(&m->address, &addr))
+		return;
+	if (strcmp(twin->address.ip, m->address.ip) || strchr(buf, ':') ||
+	    len + sizeof(":65535") > ADDRESS_HOST)
+		address_format(&addr, buf);
+	else if (twin->address.port != m->address.port)
+		sprintf(buf + len, ":%u", addr.port);
+}
+
 char *member_user(struct nl_volume *vol, u64 id, char *buf)
 {
 	struct nl_client *client = list_find(vol->clients, id, id);
@@ -146,10 +181,16 @@ char *member_user(struct nl_volume *vol, u64 id, char *buf)
 		snprintf(buf, ADDRESS_HOST, "client %s", vol->client_name);
 	else if (id > RAFTBLK_CLIENT_IDS)
 		snprintf(buf, ADDRESS_HOST, "client %" PRIu64, id);
-	else if (m && m->has.host)
-		snprintf(buf, ADDRESS_HOST, "%s", m->host);
 	else
-		member_host(m, buf);
+		name_member(vol, m, buf);
+	return buf;
+}
+
+char *member_node(struct nl_volume *vol, u64 id, char *buf)
+{
+	if (vol->has.pool)
+		return member_user(vol, id, buf);
+	snprintf(buf, ADDRESS_HOST, "node %" PRIu64, id);
 	return buf;
 }
 

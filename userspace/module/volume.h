@@ -57,8 +57,20 @@ u64 member_holder(struct nl_volume *vol, u64 but);
  */
 char *member_host(struct nl_member *member, char *buf);
 
-/* The same for any node that may use the volume: "n2", or "client web1". */
+/* Another member that seems to be on the machine of @member, or NULL. */
+struct nl_member *member_twin(struct nl_volume *vol, struct nl_member *member);
+
+/*
+ * What to call any node that may use the volume: "n2", or "client web1".  A member with a twin gets
+ * its port, as in "n2:7451", so that a command takes the name for this member alone.
+ */
 char *member_user(struct nl_volume *vol, u64 id, char *buf);
+
+/*
+ * "node 2", but the machine's name in a volume of a pool.  That numbers its copies by itself, and
+ * the same number may mean another machine in the pool.
+ */
+char *member_node(struct nl_volume *vol, u64 id, char *buf);
 
 /* Has a member or a holder this RAFTBLK_MEMBER_* flag?  It may be NULL. */
 #define member_has_flag(member, flag)	(!!(or_zero(member, flags) & (flag)))

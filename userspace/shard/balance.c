@@ -55,6 +55,15 @@ static bool is_unlisted(struct mover *m, u32 shard)
 	       !may_be_freed(m, shard);
 }
 
+static int free_copy(struct site *site, u32 shard)
+{
+	printf("shard %u: freeing %s, because %s\n", shard, site->lvm.lv[shard].path,
+	       was_told(site, shard) ? "the shard has removed that copy" :
+	       "it has no superblock, and the shard works without it");
+	fflush(stdout);
+	return site_free_copy(site, shard);
+}
+
 static int free_copies(struct mover *m)
 {
 	u64 until = now_ms() + TOLD_MS;
@@ -65,8 +74,7 @@ static int free_copies(struct mover *m)
 		while (is_unlisted(m, shard) && site_copy_is_up(site, shard) && now_ms() < until)
 			usleep(POLL_MS * 1000);
 		if (may_be_freed(m, shard)) {
-			printf("shard %u: freeing %s\n", shard, site->lvm.lv[shard].path);
-			ret = site_free_copy(site, shard);
+			ret = free_copy(site, shard);
 		} else if (is_unlisted(m, shard)) {
 			fprintf(stderr, "Shard %u no longer lists the copy on %s. That copy has not heard so, "
 				"and is kept. If it has failed, run 'raftblk down %s', 'lvremove %s' and "
@@ -107,7 +115,7 @@ static int take_step(struct mover *m, const struct step *step)
 {
 	bool frees = shard_leader(&m->now.shard[step->shard]) && was_told(m->site, step->shard);
 
-	return (frees ? site_free_copy(m->site, step->shard) : EXIT_OK) ?: move_step(m, step);
+	return (frees ? free_copy(m->site, step->shard) : EXIT_OK) ?: move_step(m, step);
 }
 
 /* A shard that cannot be changed must not keep the others from getting their copies back. */

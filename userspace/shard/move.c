@@ -202,8 +202,11 @@ static int make_copy(struct mover *m, struct newcomer *n)
 	if (ret)
 		return ret;
 	ret = format_copy(m, n, lvm->lv[shard].path);
-	if (ret)
+	if (ret) {
+		printf("shard %u: freeing %s, which was just made, and has no data\n", shard,
+		       lvm->lv[shard].path);
 		site_free_copy(m->site, shard);
+	}
 	return ret ?: member_up_copy(m->site->nl, lvm->lv[shard].path, shard);
 }
 

@@ -221,6 +221,8 @@ static void add_member(char *text, const struct view *v, u32 i)
 
 	if (health_other_version(m)) {
 		add(more(text, ", "), "%s runs another version of raftblk", host(v, i));
+	} else if (is_stranger(m) && v->vol->has.pool) {
+		add(more(text, ", "), "%s answers, but not with its copy", host(v, i));
 	} else if (is_stranger(m)) {
 		add(more(text, ", "), "%s answers, but not with the disk of node %" PRIu64, host(v, i),
 		    m->id);

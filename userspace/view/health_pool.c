@@ -4,6 +4,7 @@
 #include <inttypes.h>
 #include <string.h>
 
+#include "../lib/address.h"
 #include "../module/volume.h"
 #include "health_internal.h"
 
@@ -19,6 +20,8 @@ static void tell_root_fault(const struct view *v, struct health *h)
 {
 	struct nl_member *self = member_self(v->vol);
 	const char *name = v->name;
+	struct raftblk_addr addr;
+	char text[ADDRESS_TEXT];
 
 	h->next[0] = 0;
 	if (h->verdict.cause == RAFTBLK_CAUSE_REMOVED) {
@@ -31,7 +34,9 @@ static void tell_root_fault(const struct view *v, struct health *h)
 	if (!self || list_count(v->vol->members) == 1)
 		return;
 	add(h->next, "; if the disk is lost, ");
-	add_drain(h->next, v->vol, self->host);
+	/* The others may not know this machine's name, or have the same one. */
+	add_drain(h->next, v->vol, address_from_module(&self->address, &addr) ? self->host :
+				   address_format(&addr, text));
 	add(h->next, " on another machine");
 }
 
@@ -81,12 +86,14 @@ static void tell_copy_fault(const struct view *v, struct health *h)
 
 void health_add_pool_replaces(char *text, const struct view *v, u32 away)
 {
+	char name[ADDRESS_HOST];
+
 	if (v->vol->has.pool) {
 		add(text, "; the pool replaces a copy that stays away by itself, see 'raftblk status %s'",
 		    v->vol->pool);
 	} else if (hweight32(away) == 1) {
 		add(text, "; if it is gone for good, ");
-		add_drain(text, v->vol, host(v, first_of(away)));
+		add_drain(text, v->vol, member_user(v->vol, member(v, first_of(away))->id, name));
 	}
 }
 

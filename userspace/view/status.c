@@ -257,10 +257,13 @@ void status_show_catchup(struct nl_volume *vol)
 	char text[CATCHUP_TEXT];
 
 	list_for_each(m, vol->members) {
-		struct nl_catchup *catchup = m->self ? &vol->catchup : &m->catchup;
+		struct nl_catchup shown = m->self ? vol->catchup : m->catchup;
 
+		/* Machines have the numbers that they have in the pool. */
+		if (vol->has.pool)
+			shown.source = or_zero(member_find(vol, shown.source), machine);
 		if (m->self ? vol->has.catchup : m->has.catchup)
-			printf("  %s [%s\n", m->host, catchup_text(catchup, text) + 1);
+			printf("  %s [%s\n", m->host, catchup_text(&shown, text) + 1);
 	}
 	status_show_copies(vol);
 }

@@ -85,14 +85,15 @@ static void add_behind(struct table *t, struct nl_member *m)
 }
 
 /* Also mention that it is a witness while it does not vote yet, or will soon no longer vote. */
-static void add_part(struct table *t, struct nl_member *m)
+static void add_part(struct table *t, struct nl_volume *vol, struct nl_member *m)
 {
 	const char *part = member_part(m);
 	bool other = member_has_flag(m, RAFTBLK_MEMBER_WITNESS) && strcmp(part, "witness");
+	char old[ADDRESS_HOST];
 
 	table_add(t, ROLE, "%s%s", part, other ? " (witness)" : "");
 	if (m->replaces)
-		table_add(t, ROLE, ", will replace node %" PRIu64, m->replaces);
+		table_add(t, ROLE, ", will replace %s", member_node(vol, m->replaces, old));
 }
 
 static const char *node_right(struct nl_volume *vol, u64 id, bool fenced, bool writes)
@@ -111,11 +112,14 @@ static void member_row(struct table *t, struct nl_volume *vol, struct nl_member 
 	u64 id = m->id;
 
 	table_row(t, facts_away(vol, m) ? "red" : m->self ? "bold" : NULL);
-	table_add(t, NODE, "%" PRIu64 "%s%s", id, id == vol->leader ? " leader" : "",
-		  node_right(vol, id, m->fenced, member_writes(vol, m)));
+	/* In a volume of a pool, the id may be that of another machine in the pool. */
+	if (!vol->has.pool)
+		table_add(t, NODE, "%" PRIu64, id);
 	table_add(t, HOST, "%s", m->host);
+	table_add(t, vol->has.pool ? HOST : NODE, "%s%s", id == vol->leader ? " leader" : "",
+		  node_right(vol, id, m->fenced, member_writes(vol, m)));
 	table_add(t, ADDRESS, strchr(ip, ':') ? "[%s]:%" PRIu64 : "%s:%" PRIu64, ip, addr->port);
-	add_part(t, m);
+	add_part(t, vol, m);
 	table_add(t, STATE, "%s", member_state(vol, m));
 	if (vol->groups)
 		table_add(t, LAST, "%" PRIu64, m->copies);
@@ -126,7 +130,9 @@ static void member_row(struct table *t, struct nl_volume *vol, struct nl_member 
 void status_show_members(struct nl_volume *vol)
 {
 	const char *last = vol->groups ? "COPIES" : member_is_client(vol) ? NULL : "BEHIND";
-	const char *const head[] = { "NODE", "HOST", "ADDRESS", "ROLE", "STATE", last, NULL };
+	const char *const head[] = {
+		vol->has.pool ? "" : "NODE", "HOST", "ADDRESS", "ROLE", "STATE", last, NULL
+	};
 	struct table t;
 
 	table_init(&t, head);

@@ -46,7 +46,8 @@ void table_print(struct table *t)
 		for (int c = 0; c < t->columns; c++) {
 			bool last = c == t->columns - 1;
 
-			printf("%-*s%s", last ? 0 : (int)width[c], t->row[r].cell[c], last ? "" : "  ");
+			printf("%-*s%s", last ? 0 : (int)width[c], t->row[r].cell[c],
+			       last || !width[c] ? "" : "  ");
 		}
 		printf("%s\n", t->row[r].paint ? color("off") : "");
 	}

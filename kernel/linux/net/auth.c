@@ -134,6 +134,10 @@ void raftblk_auth_tell(struct raftblk_net *net, const struct raftblk_auth *a, in
 		return;
 	if (err == -EPROTONOSUPPORT)
 		tell_lacks(grp, a);
+	else if (err == -ESTALE && h->peer_id && raftblk_super_borrows(&grp->super))
+		/* In a command, this number would mean another machine. */
+		grp_info_ratelimited(grp, "refused node %u: it came back with another disk, so its copy has to be made again; 'raftblk status' says how (the machine is %pISc)\n",
+				     h->peer_id, &a->from);
 	else if (err == -ESTALE && h->peer_id)
 		grp_info_ratelimited(grp, "refused node %u: it came back with another disk, so it has to join as a new member; 'raftblk member replace %s %u' says how (the machine is %pISc)\n",
 				     h->peer_id, grp->super.name, h->peer_id, &a->from);

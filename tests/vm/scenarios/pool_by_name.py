@@ -30,7 +30,13 @@ def keep_those_in_use(node, old):
     refused(node, f'rescue {POOL}/web --yes', 'has a majority')
     node.raftblk('down', POOL, '--force', timeout=120)
     refused(node, f'wipe {POOL}/web --yes --force', 'frees its copies by itself')
-    node.run('mkdir /tmp/mute; ln -s /bin/true /tmp/mute/lvm')
+    before = logical_volumes(node)
+    for kind in '--pool', '--shards 1 --copies 1 --size 4M --log-size 4M':
+        said = node.run(f'! raftblk create {POOL} --vg {GROUP} --addr {node.address} {kind}',
+                        timeout=300)
+        node.lab.say(said.err.strip())
+    expect('what a failed create leaves', logical_volumes(node), before)
+    node.run('mkdir /tmp/mute; echo "#!/bin/sh" >/tmp/mute/lvm; chmod +x /tmp/mute/lvm')
     said = node.run(f'PATH=/tmp/mute:$PATH raftblk wipe {old["web-uploads"]} --yes', check=False)
     expect('a report of LVM that says nothing is refused', 'cannot be understood' in said.err)
 
@@ -64,6 +70,15 @@ def beside_new_copies(n1, n2, old, oracle):
     check(n2, 'web-uploads', oracle)
 
 
+def wipe_namesake(node):
+    """What the next boot has to know of the volume that is up stays."""
+    tags = '/etc/raftblk/web-uploads.tags'
+    node.run(f'set -e; export RAFTBLK_ALLOW_FILE=1; echo /dev/disk/by-label/web >{tags}; '
+             'truncate -s 32M /tmp/old; raftblk create web-uploads /tmp/old --no-up --assume-zero '
+             f'--log-size 4M --addr {node.address}; raftblk wipe /tmp/old --yes; test -e {tags}',
+             timeout=120)
+
+
 def spare_foreign_volume(node):
     own = f'/dev/{GROUP}/own'
     node.run(f'DM_DISABLE_UDEV=1 lvm lvcreate -V 4M -T {GROUP}/{POOL}-thin -n own && '
@@ -93,5 +108,6 @@ def run(lab):
     lab.say('a new pool has volumes of the same names')
     _pool.join(n2, _pool.form(lab, [1]))
     beside_new_copies(n1, n2, old, oracle)
+    wipe_namesake(n2)
     lab.say('the thin pool has a logical volume of somebody else')
     spare_foreign_volume(n2)

@@ -30,6 +30,8 @@ def rescue_volume(lab):
     refused(n1, f'rescue {copy}', 'FREES ITS COPY')
 
     look, rescue = commands('Rescue a volume')
+    advice = f"'{rescue[1].removesuffix(' --yes')}' on n1"
+    lab.wait(lambda: advice in n1.raftblk('status', POOL, check=False).out, 120, advice, every=2)
     type_in(lab, [look])
     interrupt(n1, rescue[1])
     # Each of these needs a round of tend on this machine.

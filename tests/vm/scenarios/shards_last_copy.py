@@ -29,10 +29,17 @@ def run(lab):
     n3.start()
     _shards.up(n3)
     await_copies(lab, former, 1)
-    balance(former)
+    expect('it says why', 'because the shard has removed that copy' in balance(former))
     expect('the old copy is kept', old in logical_volumes(former), False)
 
     n3.raftblk('down', VOLUME, '--force', timeout=120)
     n3.run(f'cat >{copy_path(shard)} && sync', input=image, timeout=120)
     refused(n3, f'up {VOLUME}', 'was last used by another machine')
     n3.raftblk('down', VOLUME, '--force', check=False, timeout=120)
+
+    lab.say('the only copy has lost its superblocks')
+    n3.run(f'dd if=/dev/zero of={copy_path(shard)} bs=8K count=1 conv=fsync')
+    _shards.up(n3)
+    said = n3.raftblk('balance', VOLUME, check=False, timeout=300)
+    expect('the shard is seen to have no leader', 'no leader' in said.out + said.err)
+    expect('the copy is kept', old in logical_volumes(n3))
