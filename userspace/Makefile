@@ -16,6 +16,7 @@
 #   pool     pools: the catalog, thin volumes, and what tend decides and does
 #   cmd      the command line: each verb with its options and its help
 # dist has the other files that are installed, gen the generators, and csi the driver for Kubernetes.
+# preload has a library that the tool contains, and loads into LVM.
 FOLDERS := port lib module disk service view cluster shard backup pool cmd
 
 O ?= $(abspath ../build)
@@ -68,6 +69,16 @@ $(OUT)/core/%.o: ../kernel/core/%.c Makefile
 	@mkdir -p $(@D)
 	@echo "  CC $(notdir $@)"
 	@$(CC) $(CFLAGS) -MMD -MP -c -o $@ $<
+
+# It runs in another program, so it cannot have the tool's sanitizers.
+$(OUT)/preload/%.bytes: preload/%.c Makefile
+	@mkdir -p $(@D)
+	@echo "  CC $*.so"
+	@$(CC) $(filter-out -fsanitize%,$(CFLAGS) $(LDFLAGS)) -shared -fPIC -s -o $(@D)/$*.so $<
+	@od -An -v -tu1 $(@D)/$*.so | sed 's/[0-9][0-9]*/&,/g' > $@
+
+$(OUT)/shard/lvm_sync.o: $(OUT)/preload/sync_writes.bytes
+$(OUT)/shard/lvm_sync.o: private override CFLAGS += -I$(OUT)
 
 -include $(OBJS:.o=.d)
 

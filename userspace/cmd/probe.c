@@ -12,6 +12,7 @@
 #include "../lib/random.h"
 #include "../service/fstab.h"
 #include "../shard/lvm.h"
+#include "../shard/lvm_damage.h"
 #include "args.h"
 #include "verbs.h"
 
@@ -76,6 +77,7 @@ static int run_probe(const struct args *a)
 	if (a->nr_pos)
 		return probe(a);
 	lvm_activate_roots(true);
+	lvm_tell_damage();
 	return EXIT_OK;
 }
 

@@ -29,6 +29,7 @@
 #include "../module/nl.h"
 #include "../module/volume.h"
 #include "../service/service.h"
+#include "../shard/lvm_damage.h"
 #include "../shard/site.h"
 #include "args.h"
 #include "parse.h"
@@ -347,12 +348,17 @@ static int start_copies(struct nl *nl, const char *path, bool wait, bool force)
 static int start_rest(struct nl *nl, const char *path, bool wait, bool force)
 {
 	struct nl_volume *vol __put = NULL;
+	int ret = EXIT_OK;
 	struct stat st;
 
 	vol = stat(path, &st) ? NULL : device_volume(nl, st.st_rdev);
 	if (vol && vol->is_pool)
-		return pool_up(nl, vol->name);
-	return vol && vol->shards && !vol->fault ? start_copies(nl, path, wait, force) : EXIT_OK;
+		ret = pool_up(nl, vol->name);
+	else if (vol && vol->shards && !vol->fault)
+		ret = start_copies(nl, path, wait, force);
+	if (ret)
+		lvm_tell_damage();
+	return ret;
 }
 
 static int check_shards(const char *path)
@@ -429,6 +435,8 @@ static int refuse_not_found(struct copy found[COPIES_MAX], const char *name)
 	for (int i = 0; i < nr; i++)
 		if (!strcmp(found[i].name, name))
 			return refuse_raid_part(found[i].path, name, &found[i].raid);
+	if (lvm_tell_damage())
+		return EXIT_ERROR;
 	if (lvm_find_root(name, &root))
 		return fail(EXIT_ERROR, "LVM has the root of volume '%s' as %s, but no member can be read "
 			    "there. 'pvs' shows whether a disk is missing. If one was put back, run "
@@ -470,6 +478,9 @@ static int bring_up_found(struct nl *nl, const char *name, const struct args *a)
 		return EXIT_OK;
 	if (!tried && name)
 		return refuse_not_found(found, name);
+	/* Each member that has failed has said why. */
+	if (!ret && !name && lvm_tell_damage())
+		return EXIT_ERROR;
 	if (!tried && others)
 		return EXIT_ERROR;
 	if (!tried)
@@ -572,6 +583,8 @@ static int run_up(const struct args *a)
 		return ret;
 	if (which && is_device(which)) {
 		ret = bring_up(&nl, which, a);
+		if (ret && access(which, F_OK))
+			lvm_tell_damage();
 	} else if (which && pooled_is_attached(which)) {
 		ret = pooled_up(&nl, which);
 	} else if (which && a->opt[OPT_FORCE] && !a->opt[OPT_ADDR] && ticket_is_foreign(which)) {

@@ -9,35 +9,15 @@
 #include <string.h>
 
 #include "../lib/text.h"
+#include "lvm_area.h"
 #include "piece.h"
 
-/* In the label; then in the header that it points to */
-enum { LABEL_HEADER = 20 };
-enum { HEADER_BYTES = 32, HEADER_AREAS = 40 };
-/* In the first sector of a metadata area */
-enum { AREA_MAGIC = 4, TEXT_AT = 40, TEXT_BYTES = 48, TEXT_CRC = 56, TEXT_FLAGS = 60 };
-
 #define ID_LEN		32
-#define MAGIC		" LVM2 x[5A%r0N*>"
 #define TEXT_MAX	(128U << 20)
-#define TEXT_IGNORED	1
 #define IS_IN_GROUP	1
 
 /* What a metadata area says about the physical volume */
 enum said { SAID_NOTHING, SAID_NO_GROUP, SAID_SIZE, SAID_DAMAGED };
-
-/* The polynomial is that of zlib, which is not the one of raftblk's own checksums. */
-static u32 text_crc(const char *text, u64 len)
-{
-	u32 crc = 0xf597a6cf;
-
-	while (len--) {
-		crc ^= (u8)*text++;
-		for (int bit = 0; bit < 8; bit++)
-			crc = crc >> 1 ^ (crc & 1 ? 0xedb88320 : 0);
-	}
-	return crc;
-}
 
 /* The text has dashes in an identifier, and the label has none. */
 static bool is_id(const char *text, const u8 *id)
@@ -96,7 +76,7 @@ static enum said read_area(struct piece *p, u64 area, u64 size, const u8 *id)
 	piece_read(p, area, head, sizeof(head));
 	at = piece_little(head + TEXT_AT, 8);
 	len = piece_little(head + TEXT_BYTES, 8);
-	if (memcmp(head + AREA_MAGIC, MAGIC, strlen(MAGIC)))
+	if (memcmp(head + AREA_MAGIC, LVM_AREA_MAGIC, strlen(LVM_AREA_MAGIC)))
 		return SAID_DAMAGED;
 	if (head[TEXT_FLAGS] & TEXT_IGNORED)
 		return SAID_NOTHING;
@@ -108,7 +88,7 @@ static enum said read_area(struct piece *p, u64 area, u64 size, const u8 *id)
 	first = min(len, size - at);
 	piece_read(p, area + at, text, first);
 	piece_read(p, area + sizeof(head), text + first, len - first);
-	if (text_crc(text, len) == piece_little(head + TEXT_CRC, 4))
+	if (lvm_crc(text, len) == piece_little(head + TEXT_CRC, 4))
 		said = read_text(p, text, id);
 	free(text);
 	return said;

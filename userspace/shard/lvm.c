@@ -11,6 +11,7 @@
 #include "../lib/random.h"
 #include "../lib/size.h"
 #include "lvm.h"
+#include "lvm_damage.h"
 #include "lvm_filter.h"
 #include "lvm_report.h"
 #include "lvm_run.h"
@@ -172,7 +173,7 @@ static int read_named(struct lvm *lvm, const u8 *uuid, const char *group)
 {
 	int ret = read_group(lvm, uuid, has_name, group);
 
-	return ret || lvm->group[0] ? ret :
+	return ret || lvm->group[0] ? ret : lvm_tell_damage() ?:
 	       fail(EXIT_ERROR, "this machine has no volume group '%s'; 'vgs' lists them, and "
 		    "'vgcreate NAME DISK...' makes one", group);
 }

@@ -17,6 +17,7 @@
 #include "../lib/text.h"
 #include "lvm_filter.h"
 #include "lvm_run.h"
+#include "lvm_sync.h"
 
 #define WORDS_MAX	(RAFTBLK_MAX_SHARDS + 16)
 
@@ -89,10 +90,10 @@ static int start(const char *const *argv, int out, int err, pid_t *pid)
 	posix_spawn_file_actions_addopen(&files, STDIN_FILENO, "/dev/null", O_RDONLY, 0);
 	posix_spawn_file_actions_adddup2(&files, out, STDOUT_FILENO);
 	posix_spawn_file_actions_adddup2(&files, err, STDERR_FILENO);
-	error = posix_spawnp(pid, argv[0], &files, &attr, (char *const *)argv, environ);
+	error = spawn_synchronous(pid, argv, &files, &attr);
 	posix_spawn_file_actions_destroy(&files);
 	posix_spawnattr_destroy(&attr);
-	return -error;
+	return error;
 }
 
 /* A signal does not count if it is ignored, or if the caller's mask @before puts it off. */

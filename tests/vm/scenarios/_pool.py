@@ -148,12 +148,21 @@ def create_many(lab, node, count):
     return names
 
 
-def type_in(lab, heading, after=lambda node, command: None, page=PAGE):
-    """Type what the page says below this heading."""
+def type_in(lab, heading, after=lambda node, command: None, page=PAGE, on=None):
+    """Type what the page says below this heading.  on: the machine to take in place of n1"""
     for who, command in commands(heading, page):
+        who = on.name if on and who == 'n1' else who
         lab.say(f'{who}# {command}')
         for node in lab if who == 'all' else [lab.node(int(who[1]))]:
-            alone = 'DM_DISABLE_UDEV=1 ' * command.startswith('lvm ')    # no udev runs here
+            # udev runs only with systemd.
+            alone = 'DM_DISABLE_UDEV=1 ' * (command.startswith('lvm ') and not node.system)
             said = node.run(f'{{ {alone}{command}\n}} 2>&1', timeout=600).out
             print(re.sub(r'(?m)^(?=.)', '#         ', said), end='', flush=True)
             after(node, command)
+
+
+def repair_thin_pool(lab, node):
+    """Type the manual's repair.  The volume group needs room for two more metadata volumes."""
+    type_in(lab, 'A thin pool that has failed', on=node)
+    if not node.system:
+        start_tend(node)

@@ -1,0 +1,36 @@
+// SPDX-License-Identifier: GPL-2.0
+/*
+ * A library that the tool loads into 'lvm', see shard/lvm_sync.h.  LVM opens its disks with O_DIRECT,
+ * and this adds O_DSYNC.  So each write is on the medium before LVM begins the next one.
+ */
+/* With these, the headers would define open() themselves. */
+#undef _FILE_OFFSET_BITS
+#undef _FORTIFY_SOURCE
+#undef _TIME_BITS
+
+#include <errno.h>
+#include <fcntl.h>
+#include <stdarg.h>
+#include <stdlib.h>
+#include <string.h>
+
+int open64(const char *path, int flags, ...)
+{
+	mode_t mode = 0;
+	va_list more;
+
+	va_start(more, flags);
+	if (flags & O_CREAT || (flags & O_TMPFILE) == O_TMPFILE)
+		mode = va_arg(more, mode_t);
+	va_end(more);
+	return openat64(AT_FDCWD, path, flags & O_DIRECT ? flags | O_DSYNC : flags, mode);
+}
+
+int open(const char *path, int flags, ...) __attribute__((alias("open64")));
+
+/* LVM closes the library's file, so its children cannot load it.  A script around LVM keeps it. */
+__attribute__((constructor)) static void hide_from_children(void)
+{
+	if (!strncmp(program_invocation_short_name, "lvm", 3))
+		unsetenv("LD_PRELOAD");
+}

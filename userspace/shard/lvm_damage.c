@@ -1,0 +1,195 @@
+// SPDX-License-Identifier: GPL-2.0
+#include <errno.h>
+#include <glob.h>
+#include <limits.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/stat.h>
+
+#include "../disk/busy.h"
+#include "../disk/etc.h"
+#include "../disk/lvm_area.h"
+#include "../disk/survey.h"
+#include "../lib/error.h"
+#include "../lib/file.h"
+#include "../service/service.h"
+#include "lvm.h"
+#include "lvm_damage.h"
+#include "lvm_run.h"
+
+#define BACKUPS		"/etc/lvm/backup"
+#define PAGE		DOCUMENTS "/recovery-lvm.md"
+
+/**
+ * struct damaged - a physical volume that LVM cannot read
+ * @newest: the newest whole text on it
+ */
+struct damaged {
+	char path[LVM_NAME];
+	enum area_damage damage;
+	struct lvm_text newest;
+};
+
+/* ---- searching ---- */
+
+/* Does this pattern below the device's folder in sysfs lead to a logical volume? */
+static bool leads_to_lv(const char *name, const char *pattern)
+{
+	char path[PATH_MAX], uuid[8] = "";
+	glob_t found = { 0 };
+
+	snprintf(path, sizeof(path), "/sys/class/block/%s/%s/dm/uuid", name, pattern);
+	if (!glob(path, 0, NULL, &found))
+		read_first_line(found.gl_pathv[0], uuid, sizeof(uuid));
+	globfree(&found);
+	return !strncmp(uuid, "LVM-", 4);
+}
+
+/*
+ * A group inside a volume is its user's business.  A device that others than LVM use may be a part
+ * of a RAID, or the disk of a member that hangs.
+ */
+static bool is_candidate(const char *name, const char *path)
+{
+	char who[300];
+	struct stat st;
+
+	if (!strncmp(name, "raftblk", 7) || !strncmp(name, "sr", 2) || !strncmp(name, "fd", 2) ||
+	    leads_to_lv(name, ".") || stat(path, &st))
+		return false;
+	device_user(st.st_rdev, who, sizeof(who));
+	return !who[0] || leads_to_lv(name, "holders/*");
+}
+
+static enum area_damage check(const char *path, struct lvm_text *newest)
+{
+	enum area_damage damage;
+	struct device dev;
+
+	if (device_open_in_use(&dev, path))
+		return AREA_FINE;
+	damage = lvm_area_check(&dev, LVM_TAG_VOLUME, newest);
+	device_close(&dev);
+	return damage;
+}
+
+static bool look_at(const char *name, const char *path, const void *unused, void *result)
+{
+	struct damaged *d = result;
+
+	(void)unused;
+	snprintf(d->path, sizeof(d->path), "%s", path);
+	return is_candidate(name, path) && check(path, NULL);
+}
+
+/* LVM goes on if another area has the text.  But a disk without a label is missing for it. */
+static bool lvm_copes(const struct damaged *d)
+{
+	char *ids = NULL;
+	bool listed;
+
+	if (d->damage == AREA_BAD_LABEL || !d->newest.text)
+		return false;
+	lvm_try("", (const char *[]){ "vgs", "--options=vg_uuid", NULL }, &ids);
+	listed = ids && strstr(ids, d->newest.id);
+	free(ids);
+	return listed;
+}
+
+/* ---- choosing the text ---- */
+
+static void read_backup(const char *group, struct lvm_text *backup)
+{
+	char path[PATH_MAX], *text = NULL;
+	size_t size = 0;
+	FILE *file;
+
+	*backup = (struct lvm_text){ 0 };
+	snprintf(path, sizeof(path), BACKUPS "/%s", group);
+	file = fopen(path, "re");
+	if (!file)
+		return;
+	if (getdelim(&text, &size, 0, file) > 0)
+		lvm_text_take(backup, text);
+	free(text);
+	fclose(file);
+}
+
+/*
+ * The newest text is right.  LVM writes its backup only at the end of a command.  If that was cut
+ * short, the thin pool may have a transaction that only a text in the ring knows.
+ */
+static const struct lvm_text *newer(const struct lvm_text *a, const struct lvm_text *b)
+{
+	return b->text && !strcmp(a->id, b->id) && b->seqno >= a->seqno ? b : a;
+}
+
+/* ---- telling ---- */
+
+/* The label has the disk's identifier.  If the group has only one disk, its text has that too. */
+static void name_disk(const struct lvm_text *t, char *option, size_t size)
+{
+	const char *first = strstr(t->text, "pv0 {\n");
+	char id[40];
+
+	if (first && !strstr(first, "pv1 {\n") && sscanf(first, "pv0 { id = \"%39[^\"]", id) == 1)
+		snprintf(option, size, " --settings pv_uuid=%s", id);
+}
+
+static int advise(const struct damaged *d, const struct lvm_text *t, bool is_complete)
+{
+	char file[PATH_MAX], option[80] = "";
+	int err;
+
+	snprintf(file, sizeof(file), SERVICE_RUN "/%s.lvm", t->group);
+	mkdir(SERVICE_RUN, 0755);
+	err = etc_replace(file, t->text, strlen(t->text));
+	if (err)
+		return fail(EXIT_ERROR, "LVM's metadata on %s is damaged, and %s cannot be written for its "
+			    "repair: %s", d->path, file, strerror(-err));
+	if (d->damage == AREA_BAD_LABEL)
+		name_disk(t, option, sizeof(option));
+	return fail(EXIT_ERROR, "LVM's metadata on %s is damaged, so LVM cannot read the volume group "
+		    "'%s'. The copies in it are still there; do not make the group anew. %sRun\n"
+		    "  lvm pvck --repair --yes --file %s%s %s\nand then 'raftblk up'; see " PAGE, d->path,
+		    t->group, is_complete ? "" : "The repair takes back the last change of the group. ",
+		    file, option, d->path);
+}
+
+static int tell(const struct damaged *d, const struct damaged *all, int nr)
+{
+	const struct lvm_text *best = &d->newest;
+	struct lvm_text backup;
+	int ret;
+
+	if (!best->text)
+		return fail(EXIT_ERROR, "LVM's metadata on %s is damaged, and no older version is left there. "
+			    "Do not make the volume group anew; see " PAGE, d->path);
+	for (int i = 0; i < nr; i++)
+		best = newer(best, &all[i].newest);
+	read_backup(best->group, &backup);
+	best = newer(best, &backup);
+	ret = advise(d, best, d->damage != AREA_BAD_TEXT || best->seqno > d->newest.seqno);
+	free(backup.text);
+	return ret;
+}
+
+int lvm_tell_damage(void)
+{
+	struct survey survey = { .look = look_at, .result_size = sizeof(struct damaged) };
+	struct damaged all[LVM_DISKS];
+	int nr = survey_devices(&survey, all, ARRAY_SIZE(all)), ret = EXIT_OK;
+
+	/* These disks have answered, so this process can read them. */
+	for (struct damaged *d = all; d < all + nr; d++) {
+		d->newest = (struct lvm_text){ 0 };
+		d->damage = check(d->path, &d->newest);
+	}
+	for (struct damaged *d = all; d < all + nr; d++)
+		if (d->damage && !lvm_copes(d))
+			ret = tell(d, all, nr);
+	for (struct damaged *d = all; d < all + nr; d++)
+		free(d->newest.text);
+	return ret;
+}
