@@ -120,7 +120,7 @@ CI = Suite(
 
 ON_DEBIAN_13 = ('boot_again boot_order failover reboot service service_holders service_layers '
                 'service_raw service_restart service_return service_stuck service_wait '
-                'shutdown_needed').split()
+                'shutdown_needed lvm_repair').split()
 
 
 def scenarios(setting):

@@ -167,6 +167,17 @@ static void note_filling(struct report *r, const struct pool_machine *m, bool me
 	report_note(r, &note, NULL);
 }
 
+/* As in pool.md.  On Debian 12, neither the repair nor LVM's own check clears needs_check. */
+static void add_repair(struct note *note, const char *pool, const char *thin)
+{
+	const char *lv = strchr(thin, '/') + 1;
+
+	add(note->next, "run 'raftblk down %s --force', "
+	    "'lvchange -an --select \"pool_lv=%s || lv_name=%s\" %.*s', 'lvconvert --repair %s', "
+	    "'lvchange -ay --config global/thin_check_options=\\\"--clear-needs-check-flag\\\" %s' and "
+	    "'raftblk up %s'", pool, lv, lv, (int)(lv - 1 - thin), thin, thin, thin, pool);
+}
+
 static void note_trouble(struct report *r, const struct pool_machine *m)
 {
 	struct note note = { .grade = RAFTBLK_GRADE_DEGRADED, .cause = "thin-pool-broken" };
@@ -176,10 +187,9 @@ static void note_trouble(struct report *r, const struct pool_machine *m)
 	switch (m->space.trouble) {
 	case THIN_BROKEN:
 		add(note.why, "the thin pool of %s has failed, or is read-only", name);
-		add(note.next, "'lvs' and dmesg on %s say why; there, run 'raftblk down %s', "
-		    "'lvchange -an @" THIN_TAG_POOL "%s', 'lvconvert --repair %s' and 'raftblk up %s'; "
-		    "or give it up with 'raftblk balance %s --drain %s'", name, pool, r->pool.root->uuid,
-		    thin_name(r, m->id, thin), pool, pool, name);
+		add(note.next, "'lvs' and dmesg on %s say why; there, ", name);
+		add_repair(&note, pool, thin_name(r, m->id, thin));
+		add(note.next, "; or give it up with 'raftblk balance %s --drain %s'", pool, name);
 		break;
 	case THIN_MISSING:
 		add(note.why, "%s has no thin pool that is active", name);
