@@ -10,14 +10,20 @@
  * Like a real drive it may write some of it early: when the cache is over its
  * limit it gives up pages picked at random.
  *
- * The control socket takes commands, a line each, each answered by a line: cut SEED power
- *	cut: every unflushed sector (512 bytes, or 4096) is written or lost by the toss of a
- *	coin that SEED decides; after this the disk no longer answers drop power cut that
- *	loses all that was not flushed dirty "ok N": sectors not flushed delay US every
- *	request takes that much longer stall / go requests wait / go on fail OFF LEN rwf
- *	reads, writes, flushes (letters) of that range fail good no range fails from now on
- *	lose OFF LEN these sectors cannot be read until they are written lost "ok N":
- *	sectors that cannot be read
+ * The control socket takes commands, a line each, and answers each with a line:
+ *
+ * cut SEED		power cut.  SEED decides for each unflushed sector (512 bytes, or 4096)
+ *			whether it is written or lost.  Then the disk no longer answers
+ * drop			power cut that loses all that was not flushed
+ * tear OFF LEN N SEED	as cut, during the Nth write to that range from now on
+ * dirty		"ok N": sectors not flushed
+ * delay US		every request takes that much longer
+ * stall, go		requests wait, or go on
+ * fail OFF LEN rwf	reads, writes, flushes (letters) of that range fail
+ * hits			"ok N": requests that fail and tear have hit
+ * good			ends fail and a tear that has not come, and sets hits to 0
+ * lose OFF LEN		these sectors cannot be read until they are written
+ * lost			"ok N": sectors that cannot be read
  */
 #define NBDKIT_API_VERSION 2
 #define _GNU_SOURCE
@@ -57,6 +63,11 @@ struct failure {
 	bool reads, writes, flushes;
 };
 
+/* @left: how many more writes to the range it takes; 0: none is torn */
+struct tear {
+	uint64_t offset, len, left, seed;
+};
+
 static char *file_name, *control_name;
 static uint64_t cache_limit = 256 << 20;
 static unsigned int sector_bytes = SECTOR;	/* what a power cut does not tear: or PAGE */
@@ -73,6 +84,8 @@ static bool dead, stalled;
 static unsigned int delay_us;
 static struct failure failures[FAILS];
 static int nr_failures;
+static struct tear tear;
+static unsigned int hits;
 static uint8_t *lost;		/* by sector of 512 bytes */
 
 static uint32_t random_next(void)
@@ -235,6 +248,8 @@ static void power_cut(bool keep_some, uint64_t seed)
 {
 	uint64_t index;
 
+	if (dead)
+		return;
 	random_state = seed * 2 + 1;
 	for (index = 0; keep_some && index <= image_size / PAGE; index++) {
 		struct page *page = *page_slot(index);
@@ -287,6 +302,7 @@ static int request_begin(uint64_t offset, uint64_t len, char kind)
 			   (kind == 'r' ? f->reads : f->writes);
 
 		if (hit) {
+			hits++;
 			pthread_mutex_unlock(&lock);
 			nbdkit_set_error(EIO);
 			return -1;
@@ -341,6 +357,14 @@ static int disk_pwrite(void *handle, const void *data, uint32_t len,
 	(void)handle;
 	if (request_begin(offset, len, 'w'))
 		return -1;
+	if (tear.left && offset < tear.offset + tear.len && tear.offset < offset + len &&
+	    !--tear.left) {
+		hits++;
+		cache_write(data, len, offset);
+		power_cut(true, tear.seed);
+		for (;;)
+			pthread_cond_wait(&go, &lock);
+	}
 	if (flags & NBDKIT_FLAG_FUA) {
 		cache_drop(offset, len);
 		result = image_write(data, len, offset);
@@ -397,7 +421,7 @@ static int disk_flush(void *handle, uint32_t flags)
 
 static void command(char *line, char *reply, size_t size)
 {
-	unsigned long long a, b;
+	unsigned long long a, b, c, d;
 	char kinds[4];
 
 	snprintf(reply, size, "ok\n");
@@ -405,6 +429,10 @@ static void command(char *line, char *reply, size_t size)
 		power_cut(true, a);
 	} else if (!strcmp(line, "drop")) {
 		power_cut(false, 0);
+	} else if (sscanf(line, "tear %llu %llu %llu %llu", &a, &b, &c, &d) == 4) {
+		tear = (struct tear){ .offset = a, .len = b, .left = c, .seed = d };
+	} else if (!strcmp(line, "hits")) {
+		snprintf(reply, size, "ok %u\n", hits);
 	} else if (!strcmp(line, "dirty")) {
 		snprintf(reply, size, "ok %llu\n", (unsigned long long)cache_dirty());
 	} else if (sscanf(line, "delay %llu", &a) == 1) {
@@ -426,6 +454,8 @@ static void command(char *line, char *reply, size_t size)
 		snprintf(reply, size, "ok %llu\n", (unsigned long long)sectors_lost(0, image_size));
 	} else if (!strcmp(line, "good")) {
 		nr_failures = 0;
+		tear.left = 0;
+		hits = 0;
 	} else {
 		snprintf(reply, size, "error unknown command\n");
 	}

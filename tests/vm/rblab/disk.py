@@ -112,6 +112,10 @@ class Disk:
         """How many sectors of 512 bytes cannot be read."""
         return int(self.ask('lost')[0])
 
+    def hits(self):
+        """How many requests have failed or were torn since the last `good`."""
+        return int(self.ask('hits')[0])
+
     def dirty(self):
         """How many sectors a power cut would lose."""
         return int(self.ask('dirty')[0])

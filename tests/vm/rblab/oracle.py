@@ -46,8 +46,12 @@ class Oracle:
                          check=False, timeout=timeout)
         if check.rc not in (0, 1) or not check.out:
             raise CommandFailed(check)
+        return self.judge(node.name, check.out.splitlines())
+
+    def judge(self, where, lines):
+        """The same for what ackcheck has printed."""
         wrong, seen = [], 0
-        for line in check.out.splitlines():
+        for line in lines:
             kind, block, *rest = line.split()
             found = (int(rest[0]), int(rest[1])) if kind == 'w' else (0, 0)
             why = self._judge(kind, int(block), found)
@@ -60,7 +64,7 @@ class Oracle:
             else:
                 self.issued.pop(int(block), None)
         if wrong:
-            raise Lost(f'{node.name}: {len(wrong)} blocks are wrong: '
+            raise Lost(f'{where}: {len(wrong)} blocks are wrong: '
                        + '; '.join(wrong[:10]))
         return seen
 

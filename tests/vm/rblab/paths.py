@@ -13,7 +13,8 @@ LABS = os.path.join(BUILD, 'lab')
 KERNELS = os.path.join(BUILD, 'kernels')
 TOOLS = os.path.join(LABS, 'tools')
 
-FLAGS = {'switch': [], 'tsckhz': [],
+FLAGS = {'switch': [], 'tsckhz': [], 'guest/ackcheck': [],
+         'guest/kill_lvm.so': ['-fPIC', '-shared'],
          'disk.so': ['-fPIC', '-shared', '-pthread'], 'count.so': ['-fPIC', '-shared']}
 
 
@@ -27,7 +28,7 @@ def sockets(name):
 def tool(name):
     """The path of one of the lab's own programs, compiled if it is old."""
     source = os.path.join(VM, name.split('.', maxsplit=1)[0] + '.c')
-    target = os.path.join(TOOLS, name)
+    target = os.path.join(TOOLS, os.path.basename(name))
     os.makedirs(TOOLS, exist_ok=True)
     with open(os.path.join(TOOLS, '.lock'), 'w', encoding='ascii') as lock:
         fcntl.flock(lock, fcntl.LOCK_EX)
