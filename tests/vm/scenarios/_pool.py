@@ -51,17 +51,17 @@ def join(node, member):
     start_tend(node)
 
 
-def prepare(lab, nodes):
+def prepare(lab, nodes, size=None):
     lab.allow(*SAYS)
-    _shards.make_groups(nodes)
+    _shards.make_groups(nodes, size=size)
     Together([lambda node=node: load(node) for node in nodes]).join()
 
 
-def form(lab, members=None):
-    """Form a pool on all machines, or on those with these numbers."""
+def form(lab, members=None, size=None):
+    """Form a pool on all machines, or on those with these numbers.  size: of the volume groups"""
     nodes = [lab.node(number) for number in members] if members else list(lab)
     first, *others = nodes
-    prepare(lab, nodes)
+    prepare(lab, nodes, size)
     _found(first)
     start_tend(first)
     for node in others:

@@ -1,0 +1,191 @@
+# SPDX-License-Identifier: GPL-2.0
+"""For pool_faults: an administrator who does only what the tool and the manual say."""
+
+import re
+
+import _pool
+from _common import expect
+from _faults_site import each
+from _pool import POOL
+from _service import commands
+from _shards import GROUP
+
+LVM = 'DM_DISABLE_UDEV=1 lvm'       # no udev runs here
+
+
+class Admin:
+    """said: what the tool has told him in this round"""
+
+    def __init__(self, r):
+        self.r, self.site, self.lab = r, r.site, r.lab
+        self.said = ''
+        self._news = {}         # machine: what its last `up` has said, until he has acted on it
+        self._last = {}
+
+    def type(self, node, command, check=True):
+        self.lab.say(f'{node.name}# {command}')
+        said = node.run(re.sub('^lvm', LVM, command), check=check, timeout=600)
+        self.said += said.out + said.err
+        if said.rc:
+            self.lab.say(f'    exit code {said.rc}: {" ".join(said.err.split())}')
+        return said
+
+    def up(self, node):
+        """systemd would start tend."""
+        if not node.alive():
+            self.site.boot(node)
+        said = self.type(node, f'raftblk up {POOL}', check=False)
+        self._news[node] = said.err if said.rc else ''
+        self._tend(node)
+
+    @staticmethod
+    def _tend(node):
+        if node.run('kill -0 $(cat /tmp/tend.pid)', check=False).rc:
+            _pool.start_tend(node)
+
+    def look(self, node):
+        """Return what is wrong, or '' if this machine says OK."""
+        pool = self.site.status(node)
+        if not pool:
+            return f'the pool is not up\n{self._news.get(node, "")}'
+        volumes = pool.get('catalog', {}).get('volumes', [])
+        if pool['state'] == 'ok' and volumes:
+            return ''
+        text = '\n'.join([f'{pool["state"]}: {pool["why"]}; {pool["next"]}',
+                          *(f'{one["name"]}: {one["why"]}; {one["next"]}' for one in volumes
+                            if one['state'] != 'ok')])
+        if re.sub(r'\d+ s', '', text) != self._last.get(node):
+            self._last[node] = re.sub(r'\d+ s', '', text)
+            self.lab.say(f'{node.name} says ' + text.replace('\n', '\n#             '))
+        if pool['state'] in ('stopped', 'fault'):     # The line has only the worst.
+            text += '\n' + node.raftblk('status', POOL, check=False, timeout=120).out
+        self.said += text
+        return f'{text}\n{self._news.get(node, "")}'
+
+    def mend(self):
+        """Return when the job has ended, and each machine says OK."""
+        r = self.r
+        each([node for node in self.lab if not node.alive() or node in r.stopped], self._start)
+        nodes = sorted(self.lab, key=lambda node: node is not r.victim)
+
+        def is_well():
+            for node in nodes:
+                wrong = self.look(node)
+                if wrong:
+                    self._act(node, wrong)
+                    return False
+                if r.job and not r.job.has_ended():
+                    r.job.failure()
+                    return False
+                if self._clears_leftover(node):
+                    return False
+            return True
+        self.lab.wait(is_well, 40, 'the pool to be well', every=5)
+
+    def _start(self, node):
+        if node not in self._news:
+            self.up(node)
+
+    def _clears_leftover(self, node):
+        """What a command that failed has left is deleted."""
+        job = self.r.job
+        if not (job and job.has_ended() and job.failure() and job.leftover):
+            return False
+        (name, words), job.leftover = job.leftover, ()
+        if words[0] == 'snapshot':
+            known = node.raftblk('snapshot', 'list', POOL, '--json')
+        else:
+            known = [one for one in _pool.catalog(node)['volumes'] if one['state'] != 'deleted']
+        if any(one['name'] == name for one in known):
+            self.type(job.node, ' '.join(['raftblk', *words]))
+        return True
+
+    # -- advice --
+
+    def _act(self, node, text):
+        one = self.site.state.one
+        text = ' '.join(text.split())
+        for pattern, act in (
+                (r'(lvm pvck --repair .*?) and then', self._repair_group),
+                (f'the thin pool of {node.name} has failed|Manual repair required',
+                 self._repair_thin_pool),
+                (f'the thin pool of {node.name} is 100 % full', self._enlarge),
+                (f"'(raftblk rescue {one.path} --force)'", self._rescue_one),
+                (f'{one.name}: [^:]*restore a backup', self._replace_one),
+                (f'systemctl start raftblk-tend@{POOL}', lambda node, _: self._tend(node))):
+            found = re.search(pattern, text)
+            if found and act(node, found) is not False:
+                self._news[node] = self._news.get(node, '') if act == self._repair_group else ''
+                return
+
+    def _unmount(self):
+        self.r.end_writers()
+        if self.r.job:
+            self.r.job.failure()
+
+    def _repair_group(self, node, found):
+        self.type(node, found[1])
+        self.up(node)
+
+    def _repair_thin_pool(self, node, _):
+        """pool.md"""
+        self._unmount()
+        self.r.stops(node)
+        for _, command in commands('A thin pool that has failed', _pool.PAGE):
+            if command.startswith('raftblk up'):
+                self.up(node)
+            elif '--poolmetadatasize' in command:       # only for metadata that is full
+                continue
+            elif self.type(node, command, check='--repair' not in command).rc:
+                self.type(node, f'lvm lvremove --yes {GROUP}/{POOL}-thin')
+                self.r.has_lost_one = self.site.state.one.home == node.number
+                self.up(node)
+                return
+        self.type(node, f'lvm lvremove --yes {GROUP}/{POOL}-thin_meta0')
+
+    def _enlarge(self, node, _):
+        """pool.md.  Then the fault ends."""
+        if not self.r.after_advice:
+            return False
+        self._unmount()
+        for _, command in commands('A full thin pool', _pool.PAGE):
+            self.type(node, command)
+        self.r.after_advice()
+        self.r.after_advice = None
+        return True
+
+    def _detach_one(self, nodes):
+        one = self.site.state.one
+        expect(f'this fault may cost the only copy of {one.name}', self.r.may_lose_one)
+        self._unmount()
+        self.r.judge_job()
+        for node in nodes:
+            self.type(node, f'raftblk detach {one.path} --force')
+        return one, self.lab.node(one.home)
+
+    def _rescue_one(self, _, found):
+        """recovery-pool.md.  The volume may have holes, so he restores its backup."""
+        home = self.site.state.one.home
+        one, home = self._detach_one([node for node in self.lab if node.number != home])
+        self.type(home, f'{found[1]} --yes')
+        self.site.attach(one, self.lab)
+        home.run(['blkdiscard', '--force', '--zeroout', self.site.device(one, home)], timeout=120)
+        self._restore(one, one.saved, home)
+
+    def _replace_one(self, _, __):
+        """Status also says this of a copy that will start again."""
+        if not self.r.has_lost_one:
+            return False
+        old, home = self._detach_one(self.lab)
+        self.type(home, f'raftblk delete {old.path} --yes --force')
+        new = self.site.make_one(home)
+        new.record, new.saved = old.record, old.saved
+        self._restore(new, old.saved, home)
+        return True
+
+    def _restore(self, volume, saved, node):
+        self.lab.say(f'the backup of {volume.name} is restored')
+        node.run(f'dd of={self.site.device(volume, node)} bs=64k iflag=fullblock oflag=direct '
+                 'conv=sparse,notrunc', input=saved[0], timeout=120)
+        volume.record.go_back(saved[1])
+        self.r.has_lost_one, self.r.one_goes_back = False, None

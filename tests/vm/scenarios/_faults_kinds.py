@@ -1,0 +1,268 @@
+# SPDX-License-Identifier: GPL-2.0
+"""For pool_faults: the faults.  Each takes a Round, and hits its victim."""
+
+import struct
+
+from rblab import paths
+from rblab.agent import TimedOut
+
+from _common import expect
+from _faults_site import SIZES, copy_disk, each
+from _lvm import HEADER, LABEL, read_sector, text_sectors, write_sector
+from _pool import POOL
+from _shards import GROUP, logical_volumes
+
+ROOT = f'/dev/{GROUP}/{POOL}-root'
+THIN_METADATA = f'/dev/mapper/{GROUP}-{POOL}--thin_tmeta'
+DATA_START = 152        # in struct raftblk_disk_super; `dump` refuses a member that is up
+LVM_METADATA = 4096, (1 << 20) - 4096
+# It stands in for LVM until the first command that changes a logical volume.
+KILLER = '''#!/bin/sh
+case $1 in lvcreate|lvremove|lvchange) ;; *) exec /root/lvm "$@";; esac
+mv /root/lvm /sbin/lvm
+echo $1 >/tmp/killed
+KILL_LVM_AT={} LD_PRELOAD="$LD_PRELOAD /root/kill_lvm.so" exec /sbin/lvm "$@"
+'''
+
+
+def damage(r, device, sector):
+    """Flip a bit of that sector, or make it zeros."""
+    data = bytearray(read_sector(r.victim, sector, device))
+    how = r.random.choice(['flipped', 'zeroed'])
+    if how == 'flipped':
+        data[r.random.randrange(len(data.rstrip(b'\0')) or 512)] ^= 1 << r.random.randrange(8)
+    write_sector(r.victim, sector, bytes(data if how == 'flipped' else 512), device)
+    r.say(f'sector {sector} of {device} is {how}')
+
+
+def copy_of(r, volume):
+    return r.victim.run(f'ls /dev/{GROUP}/{POOL}-{volume.name}-????????').out.strip()
+
+
+def thin_metadata(r):
+    """[(offset, length)] on the disk"""
+    table = r.victim.run(['dmsetup', 'table', THIN_METADATA]).out
+    return [(int(words[4]) * 512, int(words[1]) * 512)
+            for words in map(str.split, table.splitlines())]
+
+
+def await_hit(r):
+    r.lab.wait(r.victim.disks[0].hits, 60, 'the write that is to be hit', every=0.05)
+
+
+def change_lvm(r, is_hit):
+    """Start a job.  If it leaves the victim's LVM alone, a backup to nowhere follows."""
+    r.start_job(r.victim)
+    r.lab.wait(lambda: is_hit() or r.job.has_ended(), 300, 'the job', every=0.1)
+    if not is_hit():
+        r.victim.detach(f'raftblk backup {r.site.state.db.path} - >/dev/null')
+        r.lab.wait(is_hit, 60, 'LVM to be hit', every=0.1)
+
+
+# -- writes that fail or tear --
+
+def thin_write_fails(r):
+    """While the volume rests, dm-thin commits by a timer, and nobody gets the error."""
+    volume, disk = r.pick_volume(), r.victim.disks[0]
+    rests = r.random.random() < 0.6
+    spared = r.random.choice([0, 4096, 4096])       # its superblock
+    r.say(f'{volume.name} {"rests" if rests else "is busy"}')
+    if rests:
+        r.site.fill_log(volume, r.writes_on[volume.name])
+        r.lab.sleep(2)
+    else:
+        r.get_busy()
+    for number, (offset, length) in enumerate(thin_metadata(r)):
+        skip = 0 if number else spared
+        disk.ask(f'fail {offset + skip} {length - skip} w')
+    r.write_new_place(volume)
+    await_hit(r)
+    disk.ask('good')
+    r.may_lose_one = r.victim.number == r.site.state.one.home
+    # guarantees.md: a read may be wrong until the copy has stopped.
+    try:
+        r.lab.wait(lambda: r.victim.status(volume.path).get('fault'), 10, 'the copy to stop',
+                   every=2)
+    except TimedOut:
+        r.end_writers()
+        r.site.judge(volume, r.victim)
+        raise
+    r.must_hear('thin pool')
+
+
+def thin_write_tears(r):
+    r.get_busy()
+    offset, length = thin_metadata(r)[0]
+    r.site.keep_system(r.victim)
+    count = r.random.randint(1, 6)
+    r.victim.disks[0].ask(f'tear {offset} {length} {count} {r.random.getrandbits(30)}')
+    r.write_new_place(r.site.state.db)
+    await_hit(r)
+    r.cut([r.victim])
+
+
+def lvm_write_fails(r):
+    disk = r.victim.disks[0]
+    offset, length = r.random.choice([LVM_METADATA, (4096, 512), (8192, LVM_METADATA[1] - 4096)])
+    r.start_writers()
+    disk.ask(f'fail {offset} {length} w')
+    change_lvm(r, disk.hits)
+    disk.ask('good')
+
+
+def lvm_write_tears(r):
+    """A change writes the text, and then the header twice."""
+    r.start_writers()
+    r.site.keep_system(r.victim)
+    count = r.random.randint(1, 3)
+    r.victim.disks[0].ask('tear {} {} {} {}'.format(*LVM_METADATA, count, r.random.getrandbits(30)))
+    change_lvm(r, r.victim.disks[0].hits)
+    r.cut([r.victim])
+
+
+def lvm_is_killed(r):
+    step = r.random.randint(1, 20)
+    r.victim.push(paths.tool('guest/kill_lvm.so'), '/root/kill_lvm.so')
+    r.victim.run('rm -f /tmp/killed; cat >/tmp/lvm && chmod +x /tmp/lvm && '
+                 'ln /sbin/lvm /root/lvm && mv /tmp/lvm /sbin/lvm', input=KILLER.format(step))
+    r.start_writers()
+    killed = r.victim.spawn('until [ -s /tmp/killed ]; do sleep 1; done; cat /tmp/killed')
+    change_lvm(r, killed.ended)
+    r.say(f'{killed.out.strip()} is killed before step {step}')
+
+
+# -- sectors that go bad --
+
+def member_sector(r, structure):
+    """The module reads these at its start, so the pool is down on the victim meanwhile."""
+    volume = r.random.choice([None, r.pick_volume(), r.pick_volume()])
+    device = copy_of(r, volume) if volume else ROOT
+    r.get_busy()
+    r.take_down()
+    found = r.victim.raftblk('dump', device, '--json')
+    at, slot = found['super'], 8 * r.random.randrange(2)
+    if structure == 'log':
+        position = max(found['log']['end_pos'] - r.random.randint(1, 64), 0)
+        sector = at['ring_start'] + position % at['ring_sectors']
+        # storage.md: a single member does not start with a damaged log.
+        r.may_lose_one = volume is r.site.state.one
+    else:
+        sector = slot + {'superblock': 0, 'vote': 16, 'checkpoint': r.random.choice([32, 32, 64]),
+                         'map': at['vmap_start']}[structure]
+        sector += 56 if sector == 72 else 0     # the sections of slot B
+    damage(r, device, sector)
+
+
+def both_superblocks(r):
+    """recovery-metadata.md: nothing of this copy can be used.  But it has to stay, or be named."""
+    volume = r.pick_volume()
+    device = copy_of(r, volume)
+    r.get_busy()
+    r.take_down()
+    r.victim.run(f'dd if=/dev/zero of={device} bs=8k count=1 oflag=direct conv=fsync')
+    r.say(f'the first 8 KiB of {device} are zeroed')
+    r.admin.up(r.victim)
+    if volume.home:
+        expect('the only copy is kept', device.split('/')[-1] in logical_volumes(r.victim))
+        r.may_lose_one = r.has_lost_one = True
+    r.must_hear(volume.name)
+
+
+def catalog_record(r):
+    """The victim then changes another record of the same block."""
+    start, = struct.unpack_from('<Q', read_sector(r.victim, 0, ROOT), DATA_START)
+    r.get_busy()
+    block = r.victim.run(f'dd if={ROOT} bs=4k skip={start // 8} count=1 iflag=direct').raw
+    used = [n for n in range(8) if block[n * 512:][:512].strip(b'\0')]
+    volumes = [n for n in used if block[n * 512 + 32:][:3] in (b'db\0', b'one')]
+    damage(r, ROOT, start + r.random.choice(used + volumes * 4))
+    r.admin.type(r.victim, f'raftblk set {POOL} replace-after={r.random.randint(2, 99)}h',
+                 check=False)
+    state = r.site.state
+    for volume in state.db, state.one:
+        said = r.victim.raftblk('create', volume.path, *SIZES, check=False, timeout=300)
+        expect(f'a second {volume.name} is refused ({said.out})', bool(said.rc))
+
+
+def thin_sector(r):
+    """One of the superblock, or of the top of a tree.  dm-thin may have it in its cache."""
+    r.get_busy()
+    roots = struct.unpack_from('<2Q', read_sector(r.victim, 0, THIN_METADATA), 320)
+    node = read_sector(r.victim, roots[0] * 8, THIN_METADATA)
+    count, room = struct.unpack_from('<2I', node, 16)
+    values = roots[0] * 4096 + 32 + 8 * room        # the trees of the thin volumes
+    trees = read_sector(r.victim, values // 512, THIN_METADATA)
+    below = struct.unpack_from('<Q', trees, values % 512 + 8 * r.random.randrange(min(count, 2)))
+    damage(r, THIN_METADATA, 8 * r.random.choice([0, *roots, *below, *below]))
+    r.may_lose_one = r.victim.number == r.site.state.one.home
+    r.site.keep_system(r.victim)
+    r.cut([r.victim])
+
+
+def lvm_sector(r):
+    r.get_busy()
+    damage(r, r.victim.device, r.random.choice([LABEL, HEADER, *[r.random.choice(
+        text_sectors(r.victim))] * 2]))
+    if r.random.random() < 0.5:
+        r.site.keep_system(r.victim)
+        r.cut([r.victim])
+
+
+# -- the rest --
+
+def thin_pool_fills(r):
+    """Another thin volume takes the room, and is removed at the end.  dm-thin waits less long."""
+    lvm = 'DM_DISABLE_UDEV=1 lvm'
+    r.get_busy()
+    r.victim.run('echo 2 >/sys/module/dm_thin_pool/parameters/no_space_timeout; '
+                 f'{lvm} lvcreate --name filler --virtualsize 1G --thinpool {GROUP}/{POOL}-thin',
+                 timeout=120)
+    said = r.victim.run(f'dd if=/dev/zero of=/dev/{GROUP}/filler bs=1M oflag=direct', check=False,
+                        timeout=300)
+    expect(f'the thin pool is full ({said.err})', 'No space left' in said.err)
+    for volume in r.site.state.db, r.site.state.one:
+        r.write_new_place(volume)
+    r.must_hear('100 % full')
+    r.after_advice = lambda: r.victim.run(f'{lvm} lvremove --yes {GROUP}/filler', timeout=120)
+
+
+def older_image(r):
+    path, then = r.random.choice(r.site.images[r.victim])
+    r.get_busy()
+    r.site.keep_system(r.victim)
+    r.cut([r.victim])
+    copy_disk(path, r.victim.disk_path)
+    r.say(f'its disk is {path} again')
+    one = r.site.state.one
+    if one.home == r.victim.number:
+        # guarantees.md: a volume with a single member loses the writes since that image.
+        r.end_writers()
+        r.may_lose_one = True
+        r.has_lost_one = then.one.name != one.name
+        r.one_goes_back = then.one.record
+
+
+def power_cut(r):
+    nodes = list(r.lab) if r.random.random() < 0.25 else [r.victim]
+    each(nodes, r.site.keep_system)
+    r.get_busy()
+    r.lab.sleep(r.random.random() * 3)
+    r.cut(nodes)
+
+
+KINDS = {
+    'thin-fail': thin_write_fails,
+    'thin-tear': thin_write_tears,
+    'thin-sector': thin_sector,
+    'thin-full': thin_pool_fills,
+    'lvm-fail': lvm_write_fails,
+    'lvm-tear': lvm_write_tears,
+    'lvm-kill': lvm_is_killed,
+    'lvm-sector': lvm_sector,
+    **{name: lambda r, name=name: member_sector(r, name)
+       for name in ('superblock', 'vote', 'checkpoint', 'log', 'map')},
+    'superblocks': both_superblocks,
+    'catalog': catalog_record,
+    'older-image': older_image,
+    'power-cut': power_cut,
+}

@@ -1,0 +1,211 @@
+# SPDX-License-Identifier: GPL-2.0
+"""For pool_faults: the machines of the pool, its volumes, and what must hold for them."""
+
+import copy
+import dataclasses
+import json
+import shutil
+import subprocess
+
+from rblab.lab import Together
+
+import _pool
+from _common import expect
+from _faults_record import LARGE, LOG, SIZE, Record
+from _pool import POOL
+
+SIZES = ('--size', str(SIZE), '--log-size', str(LOG))
+# A real machine has these on another disk, which no fault hits.
+SYSTEM = 'etc/raftblk etc/lvm/backup'
+
+
+@dataclasses.dataclass
+class Volume:
+    """home: the number of the machine with the only copy; 0 if each machine has one
+    users: the numbers of the machines that have attached it
+    saved: the bytes and the record of its newest backup
+    """
+
+    name: str
+    record: Record
+    home: int = 0
+    users: tuple = ()
+    saved: tuple = ()
+
+    @property
+    def path(self):
+        return f'{POOL}/{self.name}'
+
+
+@dataclasses.dataclass
+class State:
+    """What the host knows.
+
+    db has three copies, one has a single copy, and extra comes and goes.
+    snapshot: the name and the record of the snapshot of db
+    """
+
+    db: Volume = None
+    one: Volume = None
+    extra: Volume = None
+    snapshot: tuple = ()
+    names: int = 0
+
+    def volumes(self):
+        return [volume for volume in (self.db, self.one, self.extra) if volume]
+
+    def new_name(self, word):
+        self.names += 1
+        return f'{word}{self.names}'
+
+
+def each(nodes, function):
+    Together([lambda node=node: function(node) for node in nodes]).join()
+
+
+def copy_disk(source, target):
+    subprocess.run(['cp', '--sparse=always', source, target], check=True)
+
+
+class Site:
+    def __init__(self, lab):
+        self.lab = lab
+        self.state = State()
+        self.backups = f'{lab.state}/backups'
+        self.images = {}        # machine: [(file, State)], the older images of its disk
+        self._system = {}
+        self._devices = {}
+        self._first = None
+
+    # -- machines --
+
+    def form(self):
+        """The thin pools are small, so they fill fast.  The groups have room for repairs."""
+        n1, n2 = _pool.form(self.lab, size='112M'), self.lab.node(2)
+        each(self.lab, lambda node: node.run(f'lvm pvresize {node.device}', timeout=120))
+        _pool.create(n1, 'db', *SIZES)
+        self.state.db = Volume('db', Record())
+        self.attach(self.state.db, self.lab)
+        self.make_one(n2)
+        for volume in self.state.volumes():
+            self.fill_log(volume, n2)
+            self.judge(volume, n2)
+
+    def keep_system(self, node):
+        self._system[node] = node.run(f'cd / && mkdir -p {SYSTEM} && tar -c {SYSTEM}').raw
+
+    def cut(self, nodes, keep=None):
+        """Call keep_system() first."""
+        self.lab.kill(*(node.number for node in nodes), keep=keep)
+
+    def boot(self, node):
+        node.start()
+        _pool.load(node)
+        node.run('tar -x -C /', input=self._system[node])
+
+    def take_image(self, node):
+        """As a snapshot of the disk would.  No writer may be at work."""
+        images = self.images.setdefault(node, [])
+        path = f'{node.disk_path}.{len(images)}'
+        node.pause()
+        copy_disk(node.disk_path, path)
+        images.append((path, copy.deepcopy(self.state)))
+
+    def save(self):
+        """Keep all as it is now, for reset()."""
+        each(self.lab, self.keep_system)
+        for node in self.lab:
+            node.pause()
+        for node in self.lab:
+            self.take_image(node)
+        for node in self.lab:
+            node.resume()
+        shutil.copytree(self.backups, f'{self.backups}.first')
+        self._first = dict(self._system)
+
+    def reset(self):
+        """The machines are off afterwards."""
+        self.lab.kill()
+        for node, images in self.images.items():
+            del images[1:]
+            copy_disk(images[0][0], node.disk_path)
+            self.state = copy.deepcopy(images[0][1])
+        self._system = dict(self._first)
+        shutil.rmtree(self.backups)
+        shutil.copytree(f'{self.backups}.first', self.backups)
+
+    def status(self, node):
+        """The pool as this machine sees it, or None if it is not up there"""
+        said = node.run(['raftblk', 'status', '--json'], check=False, timeout=120)
+        found = {one['name']: one for one in json.loads(said.out or '{}').get('volumes', [])}
+        self._devices[node] = found
+        return found.get(POOL)
+
+    # -- volumes --
+
+    def attach(self, volume, nodes):
+        for node in nodes:
+            node.raftblk('attach', volume.path, timeout=120)
+            self._devices.setdefault(node, {})[volume.name] = node.status(volume.name)
+        volume.users = tuple(sorted({*volume.users, *(node.number for node in nodes)}))
+
+    def make_one(self, home):
+        """With the time-out, a writer ends although the only copy has stopped."""
+        one = Volume(self.state.new_name('one'), Record(), home.number)
+        _pool.create(home, one.name, *SIZES, '--copies', '1')
+        self.attach(one, self.lab)
+        home.raftblk('set', one.path, 'io-timeout=15s')
+        self.state.one = one
+        return one
+
+    def device(self, volume, node):
+        """As of the last status().  None if there is none."""
+        return self._devices[node].get(volume.name, {}).get('device')
+
+    def write(self, volume, area, node, **options):
+        area.device = self.device(volume, node)
+        return area.write(node, no_scan=True, stop_on_error=True, **options)
+
+    def fill_log(self, volume, node):
+        """Afterwards, no write to the log needs a new block of the thin pool."""
+        writer = self.write(volume, volume.record.large, node, count=LOG // LARGE + 1).wait(300)
+        expect(f'{volume.name}: writes of {node.name} ({writer.command.err})', writer.acks,
+               LOG // LARGE + 1)
+
+    def read(self, volume, node, check=True, whole=False):
+        size = SIZE if whole else volume.record.used()
+        said = node.run(['dd', f'if={self.device(volume, node)}', 'bs=1M', f'count={size}',
+                         'iflag=direct,count_bytes'], check=check, timeout=120)
+        if said.rc:
+            return None
+        expect(f'bytes that {node.name} reads from {volume.name}', len(said.raw), size)
+        return said.raw
+
+    # -- judging --
+
+    def judge(self, volume, node, whole=False):
+        volume.record.judge(f'{volume.name} on {node.name}', self.read(volume, node, whole=whole))
+
+    def judge_copy(self, volume, node, whole):
+        """A device that has come before the copy reads from other machines, so get a new one."""
+        def is_own():
+            found = self._devices[node][volume.name]
+            return 'path' in found and not found['diskless']
+
+        if not is_own():
+            node.raftblk('detach', volume.path, timeout=120)
+            self.attach(volume, [node])
+            expect(f'{node.name} reads {volume.name} from its own copy', is_own())
+        self.judge(volume, node, whole)
+
+    def judge_all(self, victim):
+        """Each machine has said OK.  What was never written is read only on the victim."""
+        for node in self.lab:
+            catalog = self._devices[node][POOL]['catalog']
+            expect(f'the volumes that {node.name} lists',
+                   sorted(one['name'] for one in catalog['volumes'] if one['state'] != 'deleted'),
+                   sorted(volume.name for volume in self.state.volumes()))
+            expect(f'damaged records on {node.name}', catalog['damaged'], 0)
+        for volume in self.state.volumes():
+            for number in [volume.home] if volume.home else volume.users:
+                self.judge_copy(volume, self.lab.node(number), number == victim.number)

@@ -1,0 +1,133 @@
+# SPDX-License-Identifier: GPL-2.0
+"""Random faults below a pool give no wrong byte, and the tool's advice brings the pool back.
+
+The environment chooses, and testing.md has the details:
+
+    SEED=n, SEEDS=n or SEEDS=a..b       which seeds
+    FAULTS=n                            how many in each seed
+    KINDS=a,b                           only these faults
+    WORK=a,b                            only these commands beside them
+"""
+
+import collections
+import os
+import random
+import traceback
+
+from rblab.console import Findings
+from rblab.scenario import in_a_line
+
+import _faults_work
+import _pool
+from _common import expect
+from _faults_kinds import KINDS
+from _faults_round import Round
+from _faults_site import Site
+from _snapshots import listed
+
+# With slower clocks, heartbeats and writers leave more of an emulated processor to LVM.
+LAB = {'nodes': 3, 'disk': '256M', 'mem': 384, 'slow': 3}
+TIMEOUT = 5400
+LONG = True
+DEBUG = True
+
+# Faults make the module say much.  But it must not find its own state inconsistent.
+SAYS = (r'^raftblk\d+ \((?!.*(inconsistent|error 117))', r'I/O error,? (on )?dev ',
+        r'^(timeout|critical space allocation) error, dev ')
+
+
+def chosen_seeds(lab):
+    if os.environ.get('SEED'):
+        return [int(os.environ['SEED'])]
+    first, _, last = os.environ.get('SEEDS', str(lab.times(20, 2))).rpartition('..')
+    return list(range(int(first or 1), int(last) + 1))
+
+
+def chosen(variable, known):
+    names = os.environ.get(variable, ','.join(known)).replace(',', ' ').split()
+    expect(f'unknown names in {variable}; there are {", ".join(known)}', set(names) - set(known),
+           set())
+    return names
+
+
+def replay(seed):
+    given = ''.join(f' {name}={os.environ[name]}' for name in ('FAULTS', 'KINDS', 'WORK')
+                    if name in os.environ)
+    return f'SEED={seed}{given} tests/vm/run pool_faults'
+
+
+def judge_snapshot(site):
+    """No fault is left, so a clone has to succeed."""
+    state, n1 = site.state, site.lab.node(1)
+    if not state.snapshot or state.extra:
+        return
+    name, record = state.snapshot
+    if listed(n1)[f'{state.db.name}@{name}']:
+        _faults_work.create(site, n1, state.new_name('x'), state.snapshot)()
+        site.attach(state.extra, [n1])
+        site.judge(state.extra, n1, whole=True)
+
+
+def run_seed(site, seed, kinds, work, tally):
+    lab = site.lab
+    Round(site, random.Random(0), ()).admin.mend()
+    for number in range(int(os.environ.get('FAULTS', 10))):
+        chance = random.Random(f'{seed}/{number}')
+        kind = chance.choice(kinds)
+        r = Round(site, chance, work)
+        lab.say(f'seed {seed}, fault {number + 1}: {kind} on {r.victim.name}')
+        KINDS[kind](r)
+        r.finish()
+        tally[kind] += 1
+        if r.job:
+            tally[f'{r.job.kind} that {"failed" if r.job.failure() else "succeeded"}'] += 1
+        node = chance.choice(list(lab))
+        site.take_image(node)
+        node.resume()
+    judge_snapshot(site)
+
+
+def show_machines(lab):
+    for node in lab:
+        if node.alive():
+            said = node.run(f'exec 2>&1; timeout 60 raftblk status {_pool.POOL}; '
+                            'tail -n 15 /tmp/tend.log; dmesg | grep -E "raftblk|thin" | tail',
+                            check=False).out
+            print(''.join(f'# {node.name}: {line}\n' for line in said.splitlines()), flush=True)
+
+
+def run(lab):
+    seeds, kinds = chosen_seeds(lab), chosen('KINDS', KINDS)
+    work = chosen('WORK', _faults_work.NAMES)
+    lab.allow(*_pool.SAYS, *SAYS)
+    site = Site(lab)
+    site.form()
+    for volume in site.state.volumes():
+        _faults_work.back_up(site, lab.node(site.state.one.home), volume)()
+    site.save()
+    failed, total, known = {}, collections.Counter(), 0
+    for seed in seeds:
+        tally = collections.Counter()
+        if seed != seeds[0]:
+            site.reset()
+        try:
+            run_seed(site, seed, kinds, work, tally)
+            findings = lab.scan()
+            if len(findings) > known:
+                known = len(findings)
+                raise Findings(findings)
+        except Exception as error:      # The other seeds still run.
+            traceback.print_exc()
+            show_machines(lab)
+            failed[seed] = in_a_line(error)
+            lab.say(f'seed {seed} has failed: {failed[seed]}')
+            lab.say(f'to replay it: {replay(seed)}')
+            continue
+        total += tally
+        lab.say(f'seed {seed} has passed')
+    lab.say(f'{len(seeds) - len(failed)} seeds have passed, with '
+            f'{sum(total[kind] for kind in KINDS)} faults')
+    for what, count in sorted(total.items()):
+        lab.say(f'{count:5} {what}')
+    if failed:
+        raise AssertionError('; '.join(f'{replay(seed)}: {why}' for seed, why in failed.items()))
