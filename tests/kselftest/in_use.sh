@@ -126,6 +126,29 @@ check "--force goes on" new /dev/ram0 --force
 leave $USER
 check "the caller may hold the device" flock /dev/ram0 raftblk wipe /dev/ram0 --yes
 
+# ---- a script that locks the device, as in flock(1) ----
+
+NEW="raftblk create new /dev/ram0 --addr 127.0.0.1 --no-up --assume-zero"
+WIPE="raftblk wipe /dev/ram0 --yes"
+locked() { sh -c "(flock 9 && { $1; }; exit) 9> /dev/ram0"; }
+
+check "the caller may have it open for writing" locked "$NEW && $WIPE"
+check "its pipeline inherits the lock" locked "$NEW | cat && raftblk dump /dev/ram0"
+before=$(digest /dev/ram0)
+beside() { locked "$1 & $WIPE; code=\$?; kill \$!; exit \$code"; }
+fails "a writer beside the command" "open for writing" beside "sleep 600 8<> /dev/ram0"
+fails "one with the same number" "open for writing" beside "sleep 600 9<> /dev/ram0"
+fails "one that writes to the lock" "open for writing" beside "sleep 600 >&9"
+fails "one that has inherited the device without a lock" "open for writing" \
+	beside "flock -u 9; sleep 600"
+must losetup /dev/loop0 /dev/ram0
+fails "a loop device" "loop0 is built on it" locked "$WIPE"
+must losetup -d /dev/loop0
+is "nothing has changed" "$(digest /dev/ram0)" "$before"
+must raftblk wipe /dev/ram0 --yes
+
+# ---- readers that do not count ----
+
 # It leaves when the command has had the device open for a while.
 user "exec 9< /dev/ram0; until ls -l /proc/\$(pidof raftblk)/fd 2>&1 | grep -q ram0; do :; done"
 goes_on "a reader that passes" /dev/ram0

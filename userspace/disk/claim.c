@@ -1,9 +1,11 @@
 // SPDX-License-Identifier: GPL-2.0
 #include <errno.h>
 #include <fcntl.h>
+#include <linux/kcmp.h>
 #include <stdio.h>
 #include <string.h>
 #include <sys/stat.h>
+#include <sys/syscall.h>
 #include <unistd.h>
 
 #include "../lib/clock.h"
@@ -48,7 +50,10 @@ static bool is_probe(const struct process *p)
 	       (p->parent && process_read(p->parent, &parent) && is_udev(&parent));
 }
 
-/* 'flock DEV raftblk ...' and 'udevadm lock' keep the device open until this command ends. */
+/*
+ * 'flock DEV raftblk ...' and 'udevadm lock' keep the device open until this command ends, some of
+ * them for writing.
+ */
 static bool is_caller(const struct claim *c, int pid)
 {
 	struct process p = c->self;
@@ -66,11 +71,39 @@ static bool counts(const struct opener_search *s, int pid, enum use use)
 
 	if (pid == c->self.pid)
 		return false;
+	if (use != USE_MOUNTS && !c->locked && is_caller(c, pid))
+		return false;
 	if (use > USE_READS || c->locked)
 		return true;
 	/* Otherwise readers that come one after the other would count as one that stays. */
-	return !c->dev->forced && process_read(pid, &p) && p.started <= c->began &&
-	       !is_probe(&p) && !is_caller(c, pid);
+	return !c->dev->forced && process_read(pid, &p) && p.started <= c->began && !is_probe(&p);
+}
+
+static bool holds_flock(int fd)
+{
+	char path[48], line[128];
+	bool holds = false;
+	FILE *f;
+
+	snprintf(path, sizeof(path), "/proc/self/fdinfo/%d", fd);
+	f = fopen(path, "re");
+	while (f && !holds && fgets(line, sizeof(line), f))
+		holds = !strncmp(line, "lock:", 5) && strstr(line, " FLOCK ");
+	if (f)
+		fclose(f);
+	return holds;
+}
+
+/*
+ * In '(flock 9; raftblk ... | tee log) 9>DEV', tee inherits the caller's lock as this command does.
+ * A program that gets the device as its input or output has it under another number, too.
+ */
+static bool is_callers_lock(const char *link)
+{
+	int pid, fd;
+
+	return sscanf(link, "/proc/%d/fd/%d", &pid, &fd) == 2 && fd > STDERR_FILENO &&
+	       holds_flock(fd) && !syscall(SYS_kcmp, getpid(), pid, KCMP_FILE, fd, fd);
 }
 
 /* QEMU locks a few bytes, even if it only reads.  That also shows from inside of a container. */
@@ -109,7 +142,9 @@ static dev_t number_of(const struct device *dev)
 /* Return true, and name them, if users stay. */
 static bool users_stay(const struct device *dev, bool mounts, char who[WHO_TEXT])
 {
-	struct claim c = { { number_of(dev), mounts, counts }, dev, .began = boot_ms() };
+	struct claim c = {
+		{ number_of(dev), mounts, counts, is_callers_lock }, dev, .began = boot_ms()
+	};
 	u32 wait;
 
 	process_read(0, &c.self);

@@ -28,9 +28,9 @@ static const char *const use_text[USES] = {
 	[USE_MOUNTS] = "mounted in the namespace of",
 };
 
-/* @use: what matters most of that which one process does with @rdev */
+/* @use: what matters most of that which one process does with the device */
 struct opener {
-	dev_t rdev;
+	const struct opener_search *search;
 	enum use use;
 };
 
@@ -42,7 +42,8 @@ static bool note_link(const char *link, void *data)
 	struct stat st;
 	enum use use;
 
-	if (!rdev || !devices_overlap(rdev, o->rdev) || lstat(link, &st))
+	if (!rdev || !devices_overlap(rdev, o->search->rdev) || lstat(link, &st) ||
+	    (o->search->skips && o->search->skips(link)))
 		return false;
 	use = st.st_mode & S_IWUSR ? USE_WRITES : st.st_mode & S_IRUSR ? USE_READS : USE_KEEPS;
 	o->use = max(o->use, use);
@@ -51,7 +52,7 @@ static bool note_link(const char *link, void *data)
 
 static enum use process_use(pid_t pid, const struct opener_search *s)
 {
-	struct opener o = { s->rdev, USE_NONE };
+	struct opener o = { s, USE_NONE };
 
 	if (s->mounts && sees_mount(pid, s->rdev))
 		o.use = USE_MOUNTS;

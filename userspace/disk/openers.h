@@ -14,11 +14,13 @@ enum use { USE_NONE, USE_READS, USE_KEEPS, USE_WRITES, USE_MOUNTS, USES };
  * struct opener_search - for processes that use @rdev, or a device that overlaps it
  * @mounts: also for those that only see a mount of @rdev
  * @counts: returns false for a process that is to be left out; may be NULL
+ * @skips: returns true for a link below /proc that is to be left out; may be NULL
  */
 struct opener_search {
 	dev_t rdev;
 	bool mounts;
 	bool (*counts)(const struct opener_search *s, int pid, enum use use);
+	bool (*skips)(const char *link);
 };
 
 /* Name the processes whose use matters most, and return that use. */
