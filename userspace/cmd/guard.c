@@ -68,7 +68,8 @@ static void warn_of_boot(struct nl_volume *vol)
 	struct watched *w = watched_find(vol->name);
 	char advice[FSTAB_ADVICE];
 
-	if (fstab_is_wrong(w->name, vol->device, advice) && strcmp(advice, w->advice))
+	if ((fstab_is_wrong(w->name, vol->device, advice) ||
+	     (vol->has.pool && fstab_misses_pooled(w->name, advice))) && strcmp(advice, w->advice))
 		printf("<4>%s: %s\n", w->name, advice);
 	strcpy(w->advice, advice);
 	fflush(stdout);
@@ -131,5 +132,5 @@ const struct verb guard_verb = {
 	"Runs while a volume is up. If somebody shuts this machine down while others are away,\n"
 	"so that a volume cannot go on without it, systemd warns on all terminals. The\n"
 	"journal also says if a line in /etc/fstab may mean another volume at the next boot, or\n"
-	"if the newest kernel has no raftblk module.",
+	"will not find its volume, or if the newest kernel has no raftblk module.",
 };

@@ -12,6 +12,7 @@
 #include "../pool/devices.h"
 #include "../pool/orders.h"
 #include "../pool/store.h"
+#include "../service/fstab.h"
 #include "down.h"
 #include "pools.h"
 
@@ -49,7 +50,7 @@ static int check_name(struct pool *p, const struct pool_volume *v)
 static int show_attached(struct pool *p, const char *name)
 {
 	struct nl_volume *vol __put = NULL;
-	char device[MEMBER_DEVICE];
+	char device[MEMBER_DEVICE], advice[FSTAB_ADVICE];
 	int ret = nl_show(p->nl, name, &vol);
 
 	if (ret)
@@ -58,6 +59,8 @@ static int show_attached(struct pool *p, const char *name)
 	printf("volume '%s/%s' is attached as %s, %s\n", p->name, name,
 	       member_device(name, vol->minor, device),
 	       member_is_client(vol) ? "without a copy on this machine" : "with this machine's copy");
+	if (fstab_misses_pooled(name, advice))
+		fprintf(stderr, "%s\n", advice);
 	return member_wait_leader(p->nl, name);
 }
 

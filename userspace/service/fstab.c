@@ -5,12 +5,14 @@
  */
 #include <argz.h>
 #include <blkid/blkid.h>
+#include <fcntl.h>
 #include <glob.h>
 #include <limits.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/stat.h>
+#include <sys/sysmacros.h>
 #include <unistd.h>
 
 #include "../lib/error.h"
@@ -372,6 +374,74 @@ bool fstab_is_wrong(const char *name, const char *device, char *advice)
 			snprintf(advice, FSTAB_ADVICE, "/etc/fstab has %s, which is volume '%s' now, and can "
 				 "be another one after the next boot of this machine. Write /dev/raftblk/NAME "
 				 "of the volume that you mean.", device, name);
+	fstab_free(&table);
+	return advice[0];
+}
+
+/* Does the line name a filesystem by UUID or label, which udev has found nowhere? */
+static bool is_unseen(const struct mntent *line)
+{
+	char path[PATH_MAX];
+
+	source_path(line, path);
+	return (!strncmp(path, "/dev/disk/by-uuid/", 18) || !strncmp(path, "/dev/disk/by-label/", 19)) &&
+	       access(path, F_OK) && !is_any_volume(path) && !is_any_volume(line->mnt_fsname) &&
+	       !hasmntopt(line, "noauto");
+}
+
+/* The block device that is mounted there, or 0.  btrfs does not tell.  This never waits. */
+static dev_t mounted_device(const char *dir)
+{
+	struct statx st;
+
+	if (statx(AT_FDCWD, dir, AT_NO_AUTOMOUNT | AT_STATX_DONT_SYNC, 0, &st) ||
+	    !(st.stx_attributes & STATX_ATTR_MOUNT_ROOT) || !st.stx_dev_major)
+		return 0;
+	return makedev(st.stx_dev_major, st.stx_dev_minor);
+}
+
+static bool read_attribute(dev_t rdev, const char *attribute, char *value, size_t size)
+{
+	char path[100];
+
+	snprintf(path, sizeof(path), "/sys/dev/block/%u:%u/raftblk/%s", major(rdev), minor(rdev),
+		 attribute);
+	return read_first_line(path, value, size);
+}
+
+/* The volume is not read, because that waits without a majority.  So only a mount is proof. */
+static void advise_path(const struct mntent *line, const char *name, char *advice)
+{
+	dev_t rdev = mounted_device(line->mnt_dir);
+	char kind[16], found[64], what[200];
+
+	if (rdev) {
+		if (!read_attribute(rdev, "kind", kind, sizeof(kind)) || strcmp(kind, "pooled") ||
+		    !read_attribute(rdev, "name", found, sizeof(found)) || (name && strcmp(name, found)))
+			return;
+		snprintf(what, sizeof(what), "That is volume '%s', so write /dev/raftblk/%s", found, found);
+	} else if (hasmntopt(line, "nofail")) {
+		return;		/* as for a disk that is not always plugged in */
+	} else if (name) {
+		snprintf(what, sizeof(what), "If it means volume '%s', write /dev/raftblk/%s", name, name);
+	} else {
+		snprintf(what, sizeof(what), "If it means such a volume, write /dev/raftblk/NAME");
+	}
+	snprintf(advice, FSTAB_ADVICE, "/etc/fstab has %.100s, which udev does not find: it does not look "
+		 "into the volumes of a pool. The next boot waits for it in vain, and can end in emergency "
+		 "mode. %s instead.", line->mnt_fsname, what);
+}
+
+bool fstab_misses_pooled(const char *name, char *advice)
+{
+	struct fstab table;
+
+	advice[0] = 0;
+	if (!fstab_read(&table, "/etc/fstab"))
+		return false;
+	for (const struct fstab_line *l = table.line; l < table.line + table.nr && !advice[0]; l++)
+		if (is_unseen(&l->meant))
+			advise_path(&l->meant, name, advice);
 	fstab_free(&table);
 	return advice[0];
 }

@@ -35,4 +35,10 @@ void fstab_forget(const char *name);
  */
 bool fstab_is_wrong(const char *name, const char *device, char *advice);
 
+/*
+ * The same for a line with UUID= or LABEL= that means a volume of a pool, or may do so.  udev makes
+ * no such links for these.  @name: of an attached volume; NULL: any
+ */
+bool fstab_misses_pooled(const char *name, char *advice);
+
 #endif /* RAFTBLK_FSTAB_H */

@@ -181,7 +181,8 @@ static void show_boot(struct nl_volume *vol)
 {
 	char advice[FSTAB_ADVICE];
 
-	if (!vol->bare && fstab_is_wrong(vol->name, vol->device, advice))
+	if (!vol->bare && (fstab_is_wrong(vol->name, vol->device, advice) ||
+			   (vol->has.pool && fstab_misses_pooled(vol->name, advice))))
 		hint("%s", advice);
 }
 
@@ -470,9 +471,13 @@ static enum raftblk_grade show_volume(struct nl_volume *vol, bool shards)
 
 void status_show_root(struct nl_volume *root)
 {
+	char advice[FSTAB_ADVICE];
+
 	status_show_catchup(root);
 	show_verify(root);
 	show_locks(root);
+	if (fstab_misses_pooled(NULL, advice))
+		hint("%s", advice);
 	if (member_is_client(root))
 		return;
 	show_upgrade(root);
