@@ -22,6 +22,11 @@
 #include "pools.h"
 #include "verbs.h"
 
+static bool is_relative(const struct args *a)
+{
+	return a->pos[1][0] == '+';
+}
+
 /* Explain which member refuses, and why. */
 static int explain_refusal(const char *name, u64 size, int err, unsigned int node, u64 room)
 {
@@ -250,7 +255,12 @@ static int grow_with_others(struct growth *g)
 	return !heard ? EXIT_OK : census_again(g->site.nl, name, &g->now) ?: grow_shards(g);
 }
 
-/* The device grows last, so until then nothing uses the new space. */
+/*
+ * The device grows last, so until then nothing uses the new space.
+ *
+ * With +SIZE, the other machines are not asked.  A script may repeat that on each machine, and each
+ * command after the one that finishes would add again.  A volume cannot shrink.
+ */
 static int grow_all(struct growth *g)
 {
 	struct raftblk_change c = { .kind = RAFTBLK_CHANGE_SHARDS, .size = g->bytes / 512 };
@@ -259,7 +269,7 @@ static int grow_all(struct growth *g)
 	int err, ret = census_settled(nl, name, &g->now) ?: census_check_whole(name, &g->now) ?:
 		       room_make(&g->site, &g->now, g->bytes) ?: grow_shards(g);
 
-	if (!ret && g->lacking)
+	if (!ret && g->lacking && !is_relative(g->a))
 		ret = grow_with_others(g);
 	if (ret || g->lacking)
 		return ret ?: tell_lacking(g);
@@ -302,7 +312,7 @@ static void add_present(struct nl_volume *vol, const char *name, u64 *size)
 
 static int run_resize(const struct args *a)
 {
-	bool more = a->pos[1][0] == '+';
+	bool more = is_relative(a);
 	struct nl_volume *vol __put = NULL;
 	char name[POOLED_NAME];
 	struct args whole = *a;
@@ -357,9 +367,10 @@ const struct verb resize_verb = {
 	"For a volume in a pool, give POOL/NAME on any machine with disks, and leave out step 1.\n"
 	"It can grow to 16 times its first size, or to 4 TiB if that is more.\n"
 	"\n"
-	"With shards, the command enlarges the logical volumes itself, also on the other\n"
-	"machines if 'raftblk tend' runs there. If it names machines, run it with the same\n"
-	"SIZE on each; the last one finishes. SIZE is rounded up to whole MiB on each shard.\n"
+	"With shards, the command enlarges the logical volumes itself. With a full size such as\n"
+	"20G, it also does so on the other machines if 'raftblk tend' runs there. With +10G, it\n"
+	"does so only here. If it names machines, run it with the same SIZE on each; the last\n"
+	"one finishes. SIZE is rounded up to whole MiB on each shard.\n"
 	"\n"
 	"Example: raftblk resize vol0 20G",
 };
