@@ -5,6 +5,7 @@ import tempfile
 from collections.abc import Iterable
 from pathlib import Path
 
+import csi
 import headers
 import system
 import tool
@@ -22,7 +23,8 @@ def of_tree(tree: Path) -> set[str]:
         module = FakeModule(tree, Path(tmp))
         return {*headers.structures(tree), *headers.constants(tree), *headers.exit_codes(tree),
                 *module.spec.lines(), *tool.lines(module, tree),
-                *system.module(tree), *system.installed(tree), *system.targets(tree)}
+                *system.module(tree), *system.installed(tree), *system.targets(tree),
+                *csi.lines(tree)}
 
 
 def topic(line: str) -> str:

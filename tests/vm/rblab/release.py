@@ -23,7 +23,7 @@ sys.path.append(os.path.join(paths.TOP, 'tests', 'release'))
 
 import releases  # noqa: E402
 
-__all__ = ['Release', 'build', 'build_tool', 'releases']
+__all__ = ['Release', 'build', 'build_tool', 'page', 'releases', 'sources']
 
 FOLDER = os.path.join(paths.BUILD, 'releases')
 SOURCES = ('Kbuild', 'kernel', 'userspace', 'tests/vm/console-allow.txt')
@@ -61,7 +61,7 @@ def _strip(source: str, target: str) -> None:
 
 
 @contextlib.contextmanager
-def _sources(commit: str) -> Iterator[str]:
+def sources(commit: str) -> Iterator[str]:
     """The folder of a release, with its sources.  Nobody else builds there meanwhile."""
     folder = f'{FOLDER}/{commit}'
     os.makedirs(FOLDER, exist_ok=True)
@@ -72,9 +72,20 @@ def _sources(commit: str) -> Iterator[str]:
         yield folder
 
 
+def page(commit: str, name: str) -> str:
+    """The path of a page of a release's manual."""
+    with sources(commit) as folder:
+        path = f'{folder}/{name}'
+        if not os.path.exists(path):
+            text = _run('git', '-C', paths.TOP, 'show', f'{commit}:Documentation/{name}')
+            with open(path, 'w', encoding='utf-8') as out:
+                out.write(text)
+    return path
+
+
 def build_tool(commit: str) -> str:
     """The path of a release's tool, which is built once.  Its sources are in the same folder."""
-    with _sources(commit) as folder:
+    with sources(commit) as folder:
         tool = f'{folder}/raftblk'
         if not os.path.exists(tool):
             _make(f'{folder}/userspace', f'O={folder}/build')
@@ -84,7 +95,7 @@ def build_tool(commit: str) -> str:
 
 def build(commit: str, kernel: str, headers: str) -> tuple[str, str]:
     """The paths of a release's tool and of its module for this kernel.  Each is built once."""
-    with _sources(commit) as folder:
+    with sources(commit) as folder:
         module = f'{folder}/raftblk-{kernel}.ko'
         if not os.path.exists(module):
             if not os.path.isdir(headers):
