@@ -51,17 +51,17 @@ def join(node, member):
     start_tend(node)
 
 
-def prepare(lab, nodes, size=None):
+def prepare(lab, nodes, size=None, disks=()):
     lab.allow(*SAYS)
-    _shards.make_groups(nodes, size=size)
+    _shards.make_groups(nodes, disks, size)
     Together([lambda node=node: load(node) for node in nodes]).join()
 
 
-def form(lab, members=None, size=None):
+def form(lab, members=None, size=None, disks=()):
     """Form a pool on all machines, or on those with these numbers.  size: of the volume groups"""
     nodes = [lab.node(number) for number in members] if members else list(lab)
     first, *others = nodes
-    prepare(lab, nodes, size)
+    prepare(lab, nodes, size, disks)
     _found(first)
     start_tend(first)
     for node in others:
