@@ -27,7 +27,7 @@ linux :=
 linux += $(addprefix base/,group volume pool cluster task state queue reserve payload)
 linux += $(addprefix net/,net conn link visitor trust listen dial answer auth loop sock stream \
 	gcm recv send pump)
-linux += $(addprefix lower/,lower io bio sync log data remote thin slots history chunk grow mark \
+linux += $(addprefix lower/,lower io bio sync log data remote thin probe slots history chunk grow mark \
 	scrub load debugfs)
 linux += $(addprefix dev/,blk bio cache direct look open readers sysfs)
 linux += $(addprefix report/,publish netlink_client netlink_copy netlink_event netlink_state)

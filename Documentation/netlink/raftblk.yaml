@@ -975,6 +975,29 @@ attribute-sets:
         doc: In a pool, 1 for a copy that has no block device on this machine.
         checks:
           max: 1
+      -
+        name: suspect
+        value: 96
+        type: flag
+        doc: >-
+          The lower device may have lost data.  The member stops as if its disk had failed, and
+          never starts again.
+      -
+        name: recalling
+        value: 97
+        type: u8
+        doc: >-
+          1 while this member has just started, and still asks the others whether its disk is an
+          older copy.
+        checks:
+          max: 1
+      -
+        name: set-back
+        value: 98
+        type: u32
+        doc: >-
+          How often other members have shown, since this one came up, that its disk or its memory
+          was set back.
   -
     name: client
     doc: A machine that may use the volume without a disk.
@@ -1896,6 +1919,8 @@ operations:
             - is-pool
             - pool
             - bare
+            - recalling
+            - set-back
             - waiting
             - lock
             - shared
@@ -1932,12 +1957,13 @@ operations:
       doc: >-
         Change settings of a volume, only on this member and until the volume is taken down.  With
         owner-wait or owner-ready, the owner gives a notice to all members.  That counts when the
-        command get shows it, and ends with the ownership.
+        command get shows it, and ends with the ownership.  With suspect, all other settings are
+        ignored.
       attribute-set: volume
       flags: [admin-perm]
       do:
         request:
-          attributes: [name, minor, io-timeout, quorum-reads, rate-min, rate-max, owner-wait, owner-ready, shard]
+          attributes: [name, minor, io-timeout, quorum-reads, rate-min, rate-max, owner-wait, owner-ready, shard, suspect]
     -
       name: verify
       value: 6

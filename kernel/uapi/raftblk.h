@@ -352,6 +352,9 @@ enum raftblk_a_volume {
 	RAFTBLK_A_VOLUME_IS_POOL = 93,			/* u8 */
 	RAFTBLK_A_VOLUME_POOL = 94,			/* string */
 	RAFTBLK_A_VOLUME_BARE = 95,			/* u8 */
+	RAFTBLK_A_VOLUME_SUSPECT = 96,			/* flag */
+	RAFTBLK_A_VOLUME_RECALLING = 97,		/* u8 */
+	RAFTBLK_A_VOLUME_SET_BACK = 98,			/* u32 */
 
 	__RAFTBLK_A_VOLUME_MAX,
 	RAFTBLK_A_VOLUME_MAX = (__RAFTBLK_A_VOLUME_MAX - 1)
@@ -603,7 +606,8 @@ enum raftblk_a_event {
  *	with the newest members.
  * @RAFTBLK_CMD_SET: Change settings of a volume, only on this member and until the volume
  *	is taken down. With owner-wait or owner-ready, the owner gives a notice to all members.
- *	That counts when the command get shows it, and ends with the ownership.
+ *	That counts when the command get shows it, and ends with the ownership. With suspect,
+ *	all other settings are ignored.
  * @RAFTBLK_CMD_VERIFY: On the leader: begin or stop comparing the data of all members. The
  *	command returns at once; the command get shows the progress.
  * @RAFTBLK_CMD_EVENT: Something happened to a volume.

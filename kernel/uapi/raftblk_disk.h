@@ -10,6 +10,7 @@
  *   sector 16, 24  vote slots A, B        (512 bytes each, in a 4 KiB block)
  *   sector 32, 40  checkpoint slots A, B  (4 KiB each)
  *   sector 64, 128 sections A, B          (32 KiB each, with RAFTBLK_FEATURE_SECTIONS)
+ *   sector 256     unused up to 1 MiB.  On a thin volume, the module probes the thin pool here
  *   ring_start     the log ring
  *   places_start   the place map, copies A and B (with RAFTBLK_WRITES_ONCE)
  *   spare_start    slots that were spare at first (with RAFTBLK_WRITES_ONCE)
@@ -65,6 +66,10 @@
 #define RAFTBLK_ADOPTED		0x20	/* the device had data before, see @adopted_sectors */
 #define RAFTBLK_RETIRED		0x40	/* the tool is taking the member apart; it must not start */
 #define RAFTBLK_POOLED		0x80	/* this is the root or a volume of a pool, see @pool */
+
+/* Properties of one disk that an older release ignores, struct raftblk_disk_super.compat */
+#define RAFTBLK_ZEROED_BELOW	0x1	/* it relies on its thin pool to zero new blocks */
+#define RAFTBLK_SUSPECT		0x2	/* it may have lost data below; it must not start */
 
 /*
  * Features of a volume.  A member sets a feature's bit in struct raftblk_disk_super.incompat before

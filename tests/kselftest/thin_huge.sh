@@ -112,12 +112,13 @@ check "reads little" below $((8 << 10)) $(($(read_kib) - before))
 check "old data in the new part is gone" zeros $((5 * GIB)) $((2 * MIB)) $THIN
 
 # Such a pool takes writes to the blocks that it has.  For a discard it only reports success.
-begin $((64 * MIB)) 128
+# Its blocks are too large for a probe, which would stop the member.
+begin $((64 * MIB)) 2048
 create vol $THIN --log-size 4M
 for _ in 1 2 3; do
 	fill
 done
-change pool "$(pool_table 128 "1 read_only")"
+change pool "$(pool_table 2048 "1 read_only")"
 discard_some "read-only pool"
 
 begin $((64 * MIB)) 128 "1 ignore_discard"

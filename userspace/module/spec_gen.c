@@ -555,6 +555,9 @@ static const struct spec_attr spec_set_volume_attrs[] = {
 	{ SPEC_FIELD(nl_volume, is_pool, 93, SPEC_BOOL) },
 	{ SPEC_FIELD(nl_volume, pool, 94, SPEC_STRING) },
 	{ SPEC_FIELD(nl_volume, bare, 95, SPEC_BOOL) },
+	{ SPEC_FIELD(nl_volume, suspect, 96, SPEC_FLAG) },
+	{ SPEC_FIELD(nl_volume, recalling, 97, SPEC_BOOL) },
+	{ SPEC_FIELD(nl_volume, set_back, 98, SPEC_U32) },
 	{ SPEC_FIELD(nl_volume, groups, 0, SPEC_NEST),
 	  .nested = &spec_set_group, .multi = true },
 	{ SPEC_FIELD(nl_volume, device, 0, SPEC_STRING) },
@@ -568,6 +571,6 @@ static const struct spec_attr spec_set_volume_attrs[] = {
 
 const struct spec_set spec_set_volume = {
 	.attrs = spec_set_volume_attrs,
-	.nr = 95,
+	.nr = 98,
 	.size = sizeof(struct nl_volume),
 };

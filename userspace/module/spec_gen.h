@@ -410,6 +410,9 @@ struct nl_volume {
 	bool is_pool;
 	const char *pool;
 	bool bare;
+	bool suspect;
+	bool recalling;
+	u64 set_back;
 	struct nl_group *groups;
 	const char *device;
 	const char *state;
@@ -430,7 +433,8 @@ struct nl_volume {
 		u8 election, locks, shared, diskless, encrypt, secret_number, keys_version;
 		u8 keys_changing, secrets, ticket, client_name, clients, shards, copies, shard;
 		u8 overview, holders, writes_once, far_leader, cache, lost_writes, is_pool, pool;
-		u8 bare, groups, device, state, cause, spare, service, why, next;
+		u8 bare, suspect, recalling, set_back, groups, device, state, cause, spare;
+		u8 service, why, next;
 	} has;
 };
 extern const struct spec_set spec_set_volume;

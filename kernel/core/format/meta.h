@@ -279,6 +279,9 @@ int raftblk_super_set_private_key(void *buf, const u8 *key);
  */
 #define RAFTBLK_TAIL_SECTORS	2048
 
+/* The error of a member that stops, or does not start, because of RAFTBLK_SUSPECT */
+#define RAFTBLK_FAULT_SUSPECT	(-EROFS)
+
 /**
  * raftblk_super_room() - largest possible data area, in sectors
  * @sectors: size of the device

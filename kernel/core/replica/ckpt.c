@@ -70,7 +70,16 @@ static bool ckpt_is_due(struct raftblk_replica *rep)
 		       raftblk_log_replay_pos(&rep->log, rep->applied.index) > rep->log.ckpt_pos;
 	return raftblk_ckpt_is_wanted(rep) ||
 	       raftblk_due(rep, moved_at + rep->params.idle_ckpt_ns) ||
+	       (rep->params.busy_ckpt_ns &&
+		raftblk_due(rep, rep->save.begun_at + rep->params.busy_ckpt_ns)) ||
 	       raftblk_log_usage(&rep->log) >= rep->params.ckpt_percent;
+}
+
+bool raftblk_replica_ckpt_covers(const struct raftblk_replica *rep, u64 sector)
+{
+	const struct raftblk_vmap *v = rep->vmap;
+
+	return v->version[div_u64(sector, v->extent_sectors)] <= rep->ckpt.applied.index;
 }
 
 /* The last blocks were scrubbed at checkpoint @generation.  If both have work, they take turns. */
@@ -93,6 +102,7 @@ struct raftblk_ckpt *raftblk_ckpt_begin(struct raftblk_replica *rep)
 		raftblk_once_ckpt_begin(rep, &rep->save.ckpt);
 	raftblk_ckpt_grant(rep, RAFTBLK_WISH_NEWS | RAFTBLK_WISH_KEYS);
 	raftblk_catchup_ckpt_fill(rep, &rep->save.ckpt);
+	rep->save.begun_at = rep->now;
 	rep->save.map_next = 0;
 	rep->save.state = RAFTBLK_CKPT_MAPPING;
 	return &rep->save.ckpt;

@@ -28,6 +28,7 @@ struct raftblk_idle {
  * @slots: how many of the two checkpoint slots on disk have @ckpt already
  * @urgent: nothing else may be written or sent before the next checkpoint is durable, because this
  *	member has just started, or has heard from others that it has lost entries
+ * @begun_at: when the last checkpoint began
  * @map_next: the next block of the version map to check for changes that have to be written
  * @map_writing: number of map blocks that are being written
  */
@@ -43,6 +44,7 @@ struct raftblk_save {
 	} state;
 	u32 slots;
 	bool urgent;
+	u64 begun_at;
 	u32 map_next;
 	u32 map_writing;
 };

@@ -43,6 +43,8 @@ struct raftblk_replica;
  * @idle_ckpt_ns: also begin a checkpoint this long after the last apply.  Then a restart has little
  *	to apply again.  The checkpoint also says how much of the log is durable.  So recovery can
  *	tell a record that was damaged later from one that a crash has torn
+ * @busy_ckpt_ns: while entries are being applied, checkpoints begin at most this far apart; 0: no
+ *	limit.  This is for a device whose loss of data shows only at a flush
  * @io_timeout_ns: how long requests wait for a majority; 0: forever
  * @look_ns: how long reads wait for a majority while nobody here has the device open for writing;
  *	0: as long as other requests
@@ -71,6 +73,7 @@ struct raftblk_replica_params {
 	bool slow_zeroes;
 	u32 ckpt_percent;
 	u64 idle_ckpt_ns;
+	u64 busy_ckpt_ns;
 	u64 io_timeout_ns;
 	u64 look_ns;
 	u64 rate_min;
@@ -479,6 +482,12 @@ int raftblk_replica_may_ask(const struct raftblk_replica *rep, const struct raft
 
 /* Return what peer @id has offered, or NULL if it has not connected since this member's start. */
 const struct raftblk_offer *raftblk_feature_offer(const struct raftblk_replica *rep, u32 id);
+
+/* The disk can no longer be relied on, although no operation need have failed. */
+void raftblk_replica_disk_fails(struct raftblk_replica *rep, u64 now, int err);
+
+/* Does the last checkpoint cover all that was applied to the extent of @sector? */
+bool raftblk_replica_ckpt_covers(const struct raftblk_replica *rep, u64 sector);
 
 /* An operation that needs several I/Os has made progress, but has not ended yet. */
 void raftblk_replica_disk_moves(struct raftblk_replica *rep, u64 now);

@@ -14,6 +14,8 @@
 #include "../base/queue.h"
 #include "../base/task.h"
 #include "../base/group.h"
+#include "../base/copy.h"
+#include "../lower/lower.h"
 #include "../report/netlink_event.h"
 #include "../report/netlink_state.h"
 #include "../run/updown.h"
@@ -542,8 +544,22 @@ static int set_in_worker(struct raftblk_group *grp, void *arg)
 	return err;
 }
 
+static int condemn_in_worker(struct raftblk_group *grp, void *arg)
+{
+	struct genl_info *info = arg;
+
+	if (!raftblk_group_is_copy(grp)) {
+		GENL_SET_ERR_MSG(info, "this machine has no disk for the volume");
+		return -EOPNOTSUPP;
+	}
+	raftblk_lower_condemn(raftblk_copy_of(grp));
+	return 0;
+}
+
 static int run_set(struct genl_info *info, struct sk_buff *reply)
 {
+	if (info->attrs[RAFTBLK_A_VOLUME_SUSPECT])
+		return call_volume(info, condemn_in_worker);
 	if (!info->attrs[RAFTBLK_A_VOLUME_IO_TIMEOUT] &&
 	    !info->attrs[RAFTBLK_A_VOLUME_QUORUM_READS] && !has_notice(info) &&
 	    !info->attrs[RAFTBLK_A_VOLUME_RATE_MIN] && !info->attrs[RAFTBLK_A_VOLUME_RATE_MAX]) {

@@ -251,6 +251,9 @@ static void compare_work(struct work_struct *work)
 	struct raftblk_chunk_op *op = container_of(work, struct raftblk_chunk_op, work);
 	struct raftblk_chunk_diff *d = &op->diff;
 
+	/* A hole that another member copies would stay there. */
+	if (!op->io.status && op->recent)
+		op->io.status = raftblk_probe(op->io.copy->lower);
 	if (!op->io.status)
 		compare_chunk(op);
 	if (d->bytes) {
@@ -274,6 +277,8 @@ static void chunk_serve(struct raftblk_copy *copy, const struct raftblk_action *
 	struct raftblk_chunk_op *op = &copy->lower->serve[what->id];
 
 	op->what = *what;
+	op->recent = copy->lower->probe.sector &&
+		     !raftblk_replica_ckpt_covers(&copy->replica, what->sector);
 	memset(&op->diff, 0, sizeof(op->diff));
 	memcpy(op->hash, what->hash, sizeof(op->hash));
 	op->payload = blocks_alloc(copy, op, false);

@@ -82,6 +82,8 @@ static void flush(struct raftblk_copy *copy, const struct raftblk_action *act)
 
 	copy->grp.count[RAFTBLK_A_STATS_FLUSHES]++;
 	raftblk_io_begin(lower, io, act->type);
+	if (lower->probe.sector)
+		io->then = &lower->probe.flushed;
 	if (raftblk_io_admit(lower, io))
 		submit_flush(io);
 	raftblk_io_end(io);
@@ -122,6 +124,7 @@ void raftblk_lower_ended(struct raftblk_copy *copy, struct raftblk_io *io)
 {
 	const struct raftblk_io_type *type = raftblk_io_type[io->kind];
 	struct raftblk_lower *lower = copy->lower;
+	bool ran = !copy->replica.fault;
 
 	WRITE_ONCE(*io->dev->waits, jiffies ?: 1);
 	if (io->flush_after && !io->status) {
@@ -138,12 +141,16 @@ void raftblk_lower_ended(struct raftblk_copy *copy, struct raftblk_io *io)
 	}
 	if (!--io->dev->inflight)
 		WRITE_ONCE(*io->dev->waits, 0);
-	if (io->status) {
+	if (io->status == RAFTBLK_FAULT_SUSPECT) {
+		raftblk_replica_disk_fails(&copy->replica, raftblk_now(), io->status);
+	} else if (io->status) {
 		copy->log_failed = io->failed == &lower->apart;
 		grp_err_ratelimited(&copy->grp, "%s on %s failed: error %d; check the disk\n",
 				    type->name, io->failed->path, -io->status);
 	}
 	type->ended(copy, io);
+	if (ran && copy->replica.fault == -EIO)
+		raftblk_probe_after_fault(lower);
 }
 
 u32 raftblk_lower_inflight(struct raftblk_copy *copy)

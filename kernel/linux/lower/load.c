@@ -13,6 +13,8 @@
 #include "lower_internal.h"
 
 #define RECOVERY_BUF_BYTES	(1U << 20)
+/* Each checkpoint probes the thin pool.  Until then, a read may miss a write that was dropped. */
+#define PROBE_NS		RAFTBLK_NSEC_PER_SEC
 
 static int read_slot(struct block_device *bdev, u64 sector, void *buf)
 {
@@ -195,6 +197,18 @@ static int store_private_key(struct raftblk_copy *copy, void *buf)
 	       raftblk_super_set_private_key(buf, key) ?: raftblk_load_write_super(d, buf);
 }
 
+/* The tool does not start such a member in a thin pool that has stopped zeroing. */
+static int note_thin(struct raftblk_copy *copy, void *buf)
+{
+	struct raftblk_super *s = &copy->grp.super;
+
+	if (!copy->thin || s->compat & RAFTBLK_ZEROED_BELOW)
+		return 0;
+	s->compat |= RAFTBLK_ZEROED_BELOW;
+	return raftblk_load_change_super(&copy->lower->main, copy->super_copy, buf,
+					 offsetof(struct raftblk_disk_super, compat), s->compat);
+}
+
 int raftblk_load_restore_super(struct raftblk_copy *copy, void *buf,
 			       struct netlink_ext_ack *extack)
 {
@@ -205,7 +219,7 @@ int raftblk_load_restore_super(struct raftblk_copy *copy, void *buf,
 		restore_super(raftblk_lower_log_bdev(copy), copy->log_path, copy->log_copy, buf);
 		count_start(copy, buf);
 	}
-	err = store_private_key(copy, buf);
+	err = store_private_key(copy, buf) ?: note_thin(copy, buf);
 	if (err)
 		NL_SET_ERR_MSG(extack, "the superblock cannot be written; check the disk, dmesg may say more");
 	return err;
@@ -545,6 +559,7 @@ static int start_replica(struct raftblk_copy *copy, const struct raftblk_vote *v
 	if (err)
 		goto err_free;
 	params.once = copy->once;
+	params.busy_ckpt_ns = raftblk_probe_place(copy) ? PROBE_NS : 0;
 	params.features = raftblk_super_offers(&copy->grp.super);
 	params.reaches = raftblk_net_reaches;
 	/* The shards of a volume share what one group would take. */
@@ -621,6 +636,10 @@ int raftblk_load_super(struct raftblk_copy *copy, void *buf, struct netlink_ext_
 	if (!err && raftblk_super_is_log(&copy->grp.super)) {
 		why = "this is only the log of a member; name the member's device";
 		err = -EMEDIUMTYPE;
+	}
+	if (!err && copy->grp.super.compat & RAFTBLK_SUSPECT) {
+		why = "it may have lost data, because its thin pool has failed or has stopped zeroing new blocks";
+		err = RAFTBLK_FAULT_SUSPECT;
 	}
 	if (err == -EOPNOTSUPP) {
 		char text[RAFTBLK_NEEDS_TEXT];

@@ -15,6 +15,7 @@ static int lower_alloc(struct raftblk_lower *lower)
 	static_assert(RAFTBLK_RECORD_HEADER_MAX <= RAFTBLK_META_BYTES);
 	static_assert(RAFTBLK_BLOCK_SECTORS << SECTOR_SHIFT <= RAFTBLK_META_BYTES);
 	raftblk_grow_init(lower);
+	raftblk_probe_init(lower);
 	mutex_init(&lower->super_lock);
 	INIT_LIST_HEAD(&lower->reads);
 	lower->sections = vmalloc(RAFTBLK_SECTIONS_BYTES);
@@ -32,6 +33,7 @@ static int lower_alloc(struct raftblk_lower *lower)
 	lower->meta[RAFTBLK_ACT_VOTE_WRITE].buf = *buf++;
 	lower->meta[RAFTBLK_ACT_CKPT_WRITE].buf = *buf++;
 	lower->mark.buf = *buf++;
+	lower->probe.buf = *buf++;
 	for (i = 0; i < RAFTBLK_LOG_WRITES; i++)
 		lower->log[i].header = *buf++;
 	for (i = 0; i < RAFTBLK_REPAIR_LOOKS; i++)
@@ -186,6 +188,7 @@ void raftblk_lower_close(struct raftblk_copy *copy)
 {
 	struct raftblk_lower *lower = copy->lower;
 
+	flush_work(&lower->probe.stopped);
 	copy->lower = NULL;
 	WARN_ON_ONCE(lower->main.inflight || lower->apart.inflight);
 	if (lower->log_dev == &lower->apart)

@@ -112,6 +112,11 @@ struct block_device *raftblk_lower_log_bdev(struct raftblk_copy *copy);
 /* Read, or write with FUA, and wait until that is complete.  @buf may come from vmalloc(). */
 int raftblk_lower_read_sync(struct block_device *bdev, u64 sector, void *buf, u32 bytes);
 int raftblk_lower_write_sync(struct block_device *bdev, u64 sector, void *buf, u32 bytes);
+/* The same without FUA. */
+int raftblk_lower_write_cached(struct block_device *bdev, u64 sector, void *buf, u32 bytes);
+
+/* Worker only: the device may have lost data.  Stop the member, and mark its superblock. */
+void raftblk_lower_condemn(struct raftblk_copy *copy);
 
 /*
  * Make room for a data area of @sectors on a device that has grown, and zero the new space unless

@@ -93,6 +93,7 @@ struct raftblk_apply_io {
  * @hash: READ, HASH: the result; SERVE: hashes of the other member's blocks
  * @diff: SERVE: the result
  * @by_pages: WRITE, REPAIR_WRITE: write zeros as data
+ * @recent: SERVE: no checkpoint covers the last write to the chunk
  * @vec: list of pages for the bios, see struct raftblk_bio_chain
  * @buf: REPAIR_LOOK, and READ after an error: buffer for one block
  * @block, @bad: the same: the block being read, and the unreadable ones
@@ -105,6 +106,7 @@ struct raftblk_chunk_op {
 	u64 hash[RAFTBLK_CHUNK_BLOCKS];
 	struct raftblk_chunk_diff diff;
 	bool by_pages;
+	bool recent;
 	struct bio_vec vec[RAFTBLK_CHUNK_BLOCKS];
 	void *buf;
 	u32 block;
@@ -140,6 +142,28 @@ struct raftblk_mark_op {
 	struct work_struct work;
 	u64 features;
 	void *buf;			/* RAFTBLK_META_BYTES */
+};
+
+/**
+ * struct raftblk_probe - the check of the thin pool, see probe.c
+ * @sector: the block that a probe uses; 0: there are no probes
+ * @lock: held during a probe, and protects the fields below.  It is taken before super_lock, and
+ *	never by the worker
+ * @begun: counts the probes; also read without @lock
+ * @failed: a probe has failed, so all later ones do
+ * @condemned: userspace has said that the device is suspect.  The worker sets it without @lock
+ * @flushed: probes after the flush of a checkpoint
+ * @stopped: probes after the member has stopped, only to mark the superblock
+ */
+struct raftblk_probe {
+	u32 sector;
+	struct mutex lock;	/* see above */
+	unsigned long begun;
+	bool failed;
+	bool condemned;
+	void *buf;			/* RAFTBLK_META_BYTES */
+	struct work_struct flushed;
+	struct work_struct stopped;
 };
 
 #define RAFTBLK_SCRUB_BYTES	(RAFTBLK_SCRUB_BLOCKS * RAFTBLK_META_BYTES)
@@ -199,7 +223,7 @@ enum raftblk_bio_kind {
  *	replica never needs more than there are, so the worker need not check for an empty list
  * @starved: operations that wait for memory for their data, newest first
  * @buf: buffers of RAFTBLK_META_BYTES: one for each element of @log, @map and @repair, two for
- *	those elements of @meta that write slots, and one for @mark; see lower_alloc()
+ *	those elements of @meta that write slots, and one each for @mark and @probe
  * @sections: RAFTBLK_SECTIONS_BYTES for the sections of the checkpoint that is being written
  * @super_lock: held while a superblock is read, changed and written; never taken by the worker
  * @meta: memory for each kind of operation of which only one is in progress at a time
@@ -234,7 +258,7 @@ struct raftblk_lower {
 	struct llist_head apply_free;
 	struct llist_head map_free;
 	struct llist_head starved;
-	void *buf[RAFTBLK_LOG_WRITES + 3 + RAFTBLK_VMAP_WRITES + RAFTBLK_REPAIR_LOOKS];
+	void *buf[RAFTBLK_LOG_WRITES + 4 + RAFTBLK_VMAP_WRITES + RAFTBLK_REPAIR_LOOKS];
 	void *sections;
 	struct mutex super_lock;	/* see above */
 	struct raftblk_log_io log[RAFTBLK_LOG_WRITES];	/* by id, as in struct raftblk_log */
@@ -250,6 +274,7 @@ struct raftblk_lower {
 	struct raftblk_grow_op grow;
 	struct raftblk_mark_op mark;
 	struct raftblk_scrub_op scrub;
+	struct raftblk_probe probe;
 	atomic_t inject[RAFTBLK_ACTION_TYPES];
 	atomic_t inject_no_memory;
 };
@@ -362,6 +387,16 @@ void raftblk_thin_piece(struct block_device *bdev, u64 sector, u64 left,
 void raftblk_thin_mark(const struct raftblk_copy *copy, void *buf);
 /* Not for the worker: zero the first part of a range.  *@nsect becomes the length of that part. */
 int raftblk_thin_zero_sync(struct raftblk_copy *copy, u64 sector, u32 *nsect);
+
+/* probe.c */
+
+void raftblk_probe_init(struct raftblk_lower *lower);
+/* Call this when the superblock is known.  Return false if the device cannot be probed. */
+bool raftblk_probe_place(struct raftblk_copy *copy);
+/* Not for the worker.  Return 0 if no write so far was dropped, or RAFTBLK_FAULT_SUSPECT. */
+int raftblk_probe(struct raftblk_lower *lower);
+/* Worker: the member has stopped.  Mark its superblock if the thin pool is the cause. */
+void raftblk_probe_after_fault(struct raftblk_lower *lower);
 
 /* grow.c */
 

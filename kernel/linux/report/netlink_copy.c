@@ -316,6 +316,8 @@ static int put_consensus(struct sk_buff *skb, const struct raftblk_replica *rep,
 	       put_u64(skb, RAFTBLK_A_VOLUME_WAITING, raftblk_replica_waiting_ms(rep)) ?:
 	       put_u64(skb, RAFTBLK_A_VOLUME_LEADS_UNTIL, raft_leads_until(r, raftblk_now())) ?:
 	       put_u64(skb, RAFTBLK_A_VOLUME_PROOF, r->proof.index) ?:
+	       nla_put_u8(skb, RAFTBLK_A_VOLUME_RECALLING, !r->recall.sure) ?:
+	       nla_put_u32(skb, RAFTBLK_A_VOLUME_SET_BACK, r->recall.olders) ?:
 	       nla_put_u8(skb, RAFTBLK_A_VOLUME_BEHIND, r->follow.behind) ?:
 	       nla_put_u8(skb, RAFTBLK_A_VOLUME_WAITS_FOR_DATA, facts->waits_for_data) ?:
 	       put_notice(skb, rep) ?:

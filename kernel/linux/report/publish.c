@@ -63,7 +63,10 @@ static void tell_fault(struct raftblk_copy *copy, s64 err)
 
 	if (copy->replica.diskless)
 		grp_warn(&copy->grp, "reads and writes on this machine go on without its disk, through the other members\n");
-	if (copy->grp.vol->pool && err != -EUCLEAN)
+	if (err == RAFTBLK_FAULT_SUSPECT)
+		grp_err(&copy->grp, "this %s has stopped, because %s may have lost data; 'raftblk status' says what to do\n",
+			copy->grp.vol->pool ? "copy" : "member", copy->path);
+	else if (copy->grp.vol->pool && err != -EUCLEAN)
 		grp_err(&copy->grp, "this copy has stopped: error %lld on %s; 'raftblk status' of its pool says what to do\n",
 			-err, disk);
 	else if (err == -ENOSPC)

@@ -40,3 +40,9 @@ void raftblk_replica_fault(struct raftblk_replica *rep, int err)
 	raftblk_replica_event(rep, RAFTBLK_EVENT_FAULT, err, 0);
 	rep->ini.busy = true;
 }
+
+void raftblk_replica_disk_fails(struct raftblk_replica *rep, u64 now, int err)
+{
+	raftblk_replica_wake(rep, now);
+	raftblk_replica_fault(rep, err);
+}
