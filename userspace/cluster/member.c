@@ -20,6 +20,7 @@
 #include "../module/volume.h"
 #include "../service/service.h"
 #include "member.h"
+#include "thin_guard.h"
 
 #define POLL_MS		100
 #define UDEV_MS		5000
@@ -57,15 +58,23 @@ static int put_log_device(struct nl_disks *disks, char log[RAFTBLK_PATH_LEN])
 	return EXIT_OK;
 }
 
+bool member_is_unusable(int err)
+{
+	return err == -EBADMSG || err == -EUCLEAN || err == -ENODATA || err == RAFTBLK_FAULT_SUSPECT;
+}
+
 /* If the disk has lost what only it had, say how this machine becomes a new member. */
-static const char *advice(const char *path, int err)
+static const char *advice(const char *path, int err, bool in_pool)
 {
 	struct home_disk d;
 
 	if (err == -EOPNOTSUPP && features_of_module() != RAFTBLK_FEATURES)
 		return ". The loaded kernel module is older than this tool (raftblk " RAFTBLK_VERSION "); "
 		       "a restart of this machine loads the installed one";
-	if (err != -EBADMSG && err != -EUCLEAN)
+	if (in_pool && member_is_unusable(err))
+		return ". The pool builds it again if the other copies work. If they do not, see "
+		       DOCUMENTS "/recovery-pool.md";
+	if (err != -EBADMSG && err != -EUCLEAN && err != RAFTBLK_FAULT_SUSPECT)
 		return "";
 	if (home_describe(path, &d) && d.super.shards)
 		return ". \"Failures\" in shards.md says how the other machines replace what is on it";
@@ -85,8 +94,9 @@ void member_await_device(const char *name, u32 minor)
 		usleep(POLL_MS * 100);
 }
 
+/* @refusal: for a copy in a pool, and gets the module's error; else NULL */
 static int send_up(struct nl *nl, const char *path, struct nl_disks *disks,
-		   struct nl_volume **reply)
+		   struct nl_volume **reply, int *refusal)
 {
 	char log[RAFTBLK_PATH_LEN] = "";
 	struct stat st;
@@ -102,14 +112,16 @@ static int send_up(struct nl *nl, const char *path, struct nl_disks *disks,
 		return fail(EXIT_ERROR, "%s is not a block device", path);
 	disks->rdev = st.st_rdev;
 	disks->thin = device_is_thin(disks->path);
-	ret = put_log_device(disks, log);
+	ret = thin_guard_start(path) ?: put_log_device(disks, log);
 	if (ret)
 		return ret;
 	err = nl_up(nl, disks, reply);
+	if (refusal)
+		*refusal = err;
 	/* As a rule, a port is in use by a connection that ends soon, so the unit tries again. */
 	if (err)
 		return fail(err == -EADDRINUSE ? EXIT_NO_ADDRESS : code_of(-err), "%s%s%s: %s%s", path,
-			    log[0] ? " with its log on " : "", log, nl->error, advice(path, err));
+			    log[0] ? " with its log on " : "", log, nl->error, advice(path, err, refusal));
 	return EXIT_OK;
 }
 
@@ -118,14 +130,22 @@ int member_up_copy(struct nl *nl, const char *path, u32 shard)
 	struct nl_disks disks = { .shard = shard };
 	struct nl_volume *reply __put = NULL;
 
-	return send_up(nl, path, &disks, &reply);
+	return send_up(nl, path, &disks, &reply, NULL);
+}
+
+int member_up_pooled(struct nl *nl, const char *path, int *refusal)
+{
+	struct nl_disks disks = { 0 };
+	struct nl_volume *reply __put = NULL;
+
+	return send_up(nl, path, &disks, &reply, refusal);
 }
 
 int member_up(struct nl *nl, const char *path, char *name, u32 *minor)
 {
 	struct nl_disks disks = { 0 };
 	struct nl_volume *reply __put = NULL, *vol __put = NULL;
-	int ret = send_up(nl, path, &disks, &reply);
+	int ret = send_up(nl, path, &disks, &reply, NULL);
 
 	if (ret)
 		return ret;
@@ -136,7 +156,7 @@ int member_up(struct nl *nl, const char *path, char *name, u32 *minor)
 	if (!vol->is_pool)
 		member_await_device(reply->name, *minor);
 	systemd_follow(disks.path, true);
-	if (vol->shards)
+	if (vol->shards || (!vol->is_pool && !vol->has.pool && device_is_in_thin_pool(path)))
 		systemd_start_tend(reply->name);
 	service_restart(reply->name);
 	return EXIT_OK;

@@ -18,6 +18,12 @@ int member_bring_up(const char *path, u32 *minor);
 /* Bring up the copy of a shard, whose volume is up.  Return EXIT_OK or an exit code. */
 int member_up_copy(struct nl *nl, const char *path, u32 shard);
 
+/* The same for a copy in a pool.  If the module refuses it, @refusal gets the error. */
+int member_up_pooled(struct nl *nl, const char *path, int *refusal);
+
+/* Does this refusal of the module say that what is on the device is damaged or suspect? */
+bool member_is_unusable(int err);
+
 /* Wait a few seconds at most for /dev/raftblk/NAME. */
 void member_await_device(const char *name, u32 minor);
 

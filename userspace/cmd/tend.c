@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: GPL-2.0
-/* tend: the daemon of a pool, or of a volume with shards. */
+/* tend: the daemon of a pool, of a volume with shards, or of a member on a thin volume. */
 #include "../pool/tend.h"
+#include "../cluster/thin_guard.h"
+#include "../disk/device.h"
 #include "../lib/error.h"
 #include "../module/volume.h"
 #include "../shard/tend.h"
@@ -13,21 +15,21 @@ static int tend_in(struct pool *p, const char *volume, const struct args *a, voi
 	return pool_tend(p);
 }
 
-static bool has_shards(const char *name)
-{
-	struct nl_volume *vol __put = NULL;
-	struct nl nl;
-
-	if (nl_open(&nl, true))
-		return false;
-	nl_get(&nl, name, &vol);
-	nl_close(&nl);
-	return vol && vol->shards;
-}
-
 static int run_tend(const struct args *a)
 {
-	return has_shards(a->pos[0]) ? shards_tend(a->pos[0]) : pool_run(a, tend_in, NULL);
+	struct nl_volume *vol __put = NULL;
+	const char *name = a->pos[0];
+	struct nl nl;
+
+	if (!nl_open(&nl, true)) {
+		nl_get(&nl, name, &vol);
+		nl_close(&nl);
+	}
+	if (vol && vol->shards)
+		return shards_tend(name);
+	if (vol && !vol->is_pool && !vol->has.pool && device_is_in_thin_pool(vol->path))
+		return thin_guard_run(vol->name);
+	return pool_run(a, tend_in, NULL);
 }
 
 const struct verb tend_verb = {
@@ -40,5 +42,6 @@ const struct verb tend_verb = {
 	"for copies that are lost. It may be killed at any time. No I/O depends on it.\n"
 	"\n"
 	"For a volume with shards, it only does this machine's part of a 'balance', 'join' or\n"
-	"'resize' that runs on another machine.",
+	"'resize' that runs on another machine. For a member on a thin logical volume, it stops\n"
+	"the member if the thin pool fails, or no longer zeroes new blocks.",
 };

@@ -118,7 +118,10 @@ int device_open_shared(struct device *dev, const char *path)
 {
 	*dev = (struct device){ .path = path, .physical = 512 };
 	dev->fd = open(path, O_RDONLY | O_CLOEXEC);
-	return dev->fd < 0 ? code_of(errno) : EXIT_OK;
+	if (dev->fd < 0)
+		return code_of(errno);
+	dev->bytes = max_t(off_t, lseek(dev->fd, 0, SEEK_END), 0);
+	return EXIT_OK;
 }
 
 int device_open_log(struct device *dev, const char *path, bool write)

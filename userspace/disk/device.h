@@ -87,6 +87,20 @@ void device_lasting_name(const char *path, char *name);
 /* Is it a thin logical volume, where discarded or never written blocks read as zeros? */
 bool device_is_thin(const char *path);
 
+/* The same, but also if its thin pool does not zero new blocks. */
+bool device_is_in_thin_pool(const char *path);
+
+enum thin_health {
+	THIN_HEALTHY,		/* or the device is no thin volume */
+	THIN_FAILED,		/* the thin pool has failed, needs a check, or is read-only */
+	THIN_NOT_ZEROING,
+};
+
+enum thin_health device_thin_health(const char *path);
+
+/* Return -1, or a file that poll() finds readable once any mapped device has changed. */
+int device_mapper_watch(void);
+
 /* How full is the pool of this thin logical volume, in data or in metadata?  0: it is none. */
 unsigned int device_thin_pool_percent(dev_t rdev);
 

@@ -235,9 +235,9 @@ static int find_super(const struct device *dev, struct raftblk_super *s, int *co
 	return err ? fail(EXIT_ERROR, "%s: %s", dev->path, why) : EXIT_OK;
 }
 
-/* Either parameter may be NULL. */
+/* @listen and @home may be NULL.  @compat: bits to add */
 static int change_super(const struct device *dev, const struct raftblk_addr *listen,
-			const struct raftblk_home *home)
+			const struct raftblk_home *home, u64 compat)
 {
 	u8 buf[RAFTBLK_META_BYTES];
 	struct raftblk_super s;
@@ -251,6 +251,9 @@ static int change_super(const struct device *dev, const struct raftblk_addr *lis
 		raftblk_super_move(buf, listen);
 	if (!err && home)
 		raftblk_super_settle(buf, home);
+	if (!err && compat)
+		err = raftblk_super_set(buf, offsetof(struct raftblk_disk_super, compat),
+					s.compat | compat);
 	if (!err)
 		err = write_supers(dev, buf);
 	explicit_bzero(buf, sizeof(buf));
@@ -261,12 +264,17 @@ static int change_super(const struct device *dev, const struct raftblk_addr *lis
 
 int format_move(const struct device *dev, const struct raftblk_addr *listen)
 {
-	return change_super(dev, listen, NULL);
+	return change_super(dev, listen, NULL, 0);
 }
 
 int format_settle(const struct device *dev, const struct raftblk_home *home)
 {
-	return change_super(dev, NULL, home);
+	return change_super(dev, NULL, home, 0);
+}
+
+int format_suspect(const struct device *dev)
+{
+	return change_super(dev, NULL, NULL, RAFTBLK_SUSPECT);
 }
 
 int format_retire(const struct device *dev)

@@ -74,6 +74,9 @@ int format_move(const struct device *dev, const struct raftblk_addr *listen);
 /* The same with another home. */
 int format_settle(const struct device *dev, const struct raftblk_home *home);
 
+/* Set RAFTBLK_SUSPECT.  Return EXIT_OK or an exit code. */
+int format_suspect(const struct device *dev);
+
 /* Set RAFTBLK_RETIRED, so that the member never starts again.  Return EXIT_OK or an exit code. */
 int format_retire(const struct device *dev);
 

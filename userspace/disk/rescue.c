@@ -117,11 +117,14 @@ static int read_slots(const struct device *dev, struct find *f)
 
 bool find_has_cost(const struct find *f)
 {
-	return f->lacks_vote || remains_lack_data(f->remains);
+	return f->lacks_vote || remains_lack_data(f->remains) || find_is_suspect(f);
 }
 
 void find_list_damage(const struct find *f, FILE *out)
 {
+	if (find_is_suspect(f))
+		fputs("  - any block that its thin pool has dropped; these holes read as zeros or as older data\n",
+		      out);
 	if (f->lacks_vote)
 		fputs("  - the last writes, if the end of the log is damaged: this member's vote is lost,\n"
 		      "    which could have shown that\n", out);
@@ -136,6 +139,10 @@ int find_refuse_damage(const struct device *dev, const struct find *f)
 			    "rescue --dry-run' lists that part, and 'rescue --force' or 'release --force' gives "
 			    "the rest. These overwrite what is lost, so make an image of the disk first",
 			    dev->path, f->map_damage);
+	if (find_is_suspect(f))
+		return fail(EXIT_ERROR, "%s: " SUSPECT_FLAW ". Use the disk of another member. If there is "
+			    "none, 'raftblk rescue --force' or 'raftblk release --force' gives the data as it is",
+			    dev->path);
 	return !f->lacks_vote ? EXIT_OK :
 	       fail(EXIT_ERROR, "%s: both copies of this member's vote are damaged or cannot be read. Use "
 		    "the disk of another member. If there is none, 'raftblk rescue --force' or 'raftblk "
@@ -255,6 +262,7 @@ static void take_identity(const struct device *dev, struct find *f, const u8 *uu
 	/* No copy from before the rescue may count as newer, even if it has often started since. */
 	f->vote.generation += NEWER;
 	memcpy(f->super.uuid, uuid, sizeof(f->super.uuid));
+	f->super.compat &= ~RAFTBLK_SUSPECT;
 	secrets_new(&f->super.secrets);
 	home_here(dev->path, &f->super.home);
 }

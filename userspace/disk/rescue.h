@@ -101,4 +101,11 @@ bool find_ends_at(const struct find *f, struct raftblk_point end);
 int make_founder(const struct device *dev, struct find *f, const u8 *uuid, const u32 *machine,
 		 u32 nr);
 
+#define SUSPECT_FLAW	"it is suspect, and may have holes or wrong data"
+
+static inline bool find_is_suspect(const struct find *f)
+{
+	return f->super.compat & RAFTBLK_SUSPECT;
+}
+
 #endif /* RAFTBLK_TOOL_RESCUE_H */

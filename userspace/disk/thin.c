@@ -12,6 +12,8 @@
 #include "../lib/terminal.h"
 #include "device.h"
 
+#define CONTROL	"/dev/mapper/control"
+
 struct dm_answer {
 	struct dm_ioctl io;
 	struct dm_target_spec target;
@@ -22,11 +24,15 @@ struct dm_answer {
  * struct thin - a thin logical volume
  * @block: sectors in a block of its pool
  * @origin: where it has no block, it reads from another device
+ * @zeroes: its pool zeroes new blocks.  Otherwise the first write to a block exposes old data of
+ *	others beside it
  */
 struct thin {
 	dev_t dev;
+	dev_t pool;
 	unsigned long long block;
 	bool origin;
+	bool zeroes;
 };
 
 /*
@@ -36,7 +42,7 @@ struct thin {
  */
 static bool dm_is(dev_t dev, const char *type, u32 flags, struct dm_answer *a)
 {
-	int fd = open("/dev/mapper/control", O_RDWR | O_CLOEXEC);
+	int fd = open(CONTROL, O_RDWR | O_CLOEXEC);
 	bool is;
 
 	if (fd < 0)
@@ -58,10 +64,7 @@ static bool dm_is(dev_t dev, const char *type, u32 flags, struct dm_answer *a)
 	return is;
 }
 
-/*
- * The arguments of a thin device are its pool, its number and, if it has one, its origin.  If the
- * pool does not zero new blocks, the first write to a block exposes old data of others beside it.
- */
+/* The arguments of a thin device are its pool, its number and, if it has one, its origin. */
 static bool thin_find(const char *path, struct thin *t)
 {
 	unsigned int major, minor;
@@ -73,17 +76,44 @@ static bool thin_find(const char *path, struct thin *t)
 	    !dm_is(st.st_rdev, "thin", DM_STATUS_TABLE_FLAG, &a) ||
 	    sscanf(a.text, "%u:%u %*u %c", &major, &minor, &more) < 2)
 		return false;
-	*t = (struct thin){ .dev = st.st_rdev, .origin = more };
-	return dm_is(makedev(major, minor), "thin-pool", DM_STATUS_TABLE_FLAG, &a) &&
-	       sscanf(a.text, "%*s %*s %llu", &t->block) == 1 &&
-	       !strstr(a.text, "skip_block_zeroing");
+	*t = (struct thin){ .dev = st.st_rdev, .pool = makedev(major, minor), .origin = more };
+	if (!dm_is(t->pool, "thin-pool", DM_STATUS_TABLE_FLAG, &a))
+		return false;
+	t->zeroes = !strstr(a.text, "skip_block_zeroing");
+	return sscanf(a.text, "%*s %*s %llu", &t->block) == 1;
 }
 
 bool device_is_thin(const char *path)
 {
 	struct thin t;
 
+	return thin_find(path, &t) && t.zeroes;
+}
+
+bool device_is_in_thin_pool(const char *path)
+{
+	struct thin t;
+
 	return thin_find(path, &t);
+}
+
+/* The status of a pool has its mode.  It is only "Fail" or "Error" if the metadata is unreadable. */
+enum thin_health device_thin_health(const char *path)
+{
+	struct dm_answer a;
+	struct thin t;
+
+	if (!thin_find(path, &t) || !dm_is(t.pool, "thin-pool", DM_NOFLUSH_FLAG, &a))
+		return THIN_HEALTHY;
+	if (strstr(a.text, "Fail") || strstr(a.text, "Error") || strstr(a.text, " ro ") ||
+	    strstr(a.text, "needs_check"))
+		return THIN_FAILED;
+	return t.zeroes ? THIN_HEALTHY : THIN_NOT_ZEROING;
+}
+
+int device_mapper_watch(void)
+{
+	return open(CONTROL, O_RDWR | O_CLOEXEC);
 }
 
 /* The status of a pool has the used and all blocks of its metadata, and then those of its data. */
@@ -111,7 +141,7 @@ void device_thin_used(const struct device *dev, u64 *start, u64 *end)
 	*start = 0;
 	*end = dev->bytes;
 	/* What is only in the page cache has no block yet. */
-	if (device_sync(dev) || !thin_find(dev->path, &t) || t.origin ||
+	if (device_sync(dev) || !thin_find(dev->path, &t) || t.origin || !t.zeroes ||
 	    !dm_is(t.dev, "thin", 0, &a))
 		return;
 	if (sscanf(a.text, "%llu %llu", &used, &last) == 2) {

@@ -130,6 +130,15 @@ int nl_set(struct nl *nl, const char *name, const struct nl_settings *s)
 	return nl_order(nl, nlh, name);
 }
 
+int nl_suspect(struct nl *nl, const char *name)
+{
+	struct nlmsghdr *nlh = nl_request(nl, RAFTBLK_CMD_SET);
+
+	nl_put_volume(nlh, name);
+	mnl_attr_put(nlh, RAFTBLK_A_VOLUME_SUSPECT, 0, NULL);
+	return nl_call(nl, nlh, NULL, NULL);
+}
+
 int nl_give_notice(struct nl *nl, const char *name, u32 wait_ms, bool ready)
 {
 	struct nlmsghdr *nlh = nl_request(nl, RAFTBLK_CMD_SET);

@@ -71,6 +71,9 @@ struct nl_settings {
 /* Apply settings on this machine.  Return EXIT_OK, or an exit code after an error message. */
 int nl_set(struct nl *nl, const char *name, const struct nl_settings *s);
 
+/* Stop the member for good, because its device may have lost data. */
+int nl_suspect(struct nl *nl, const char *name);
+
 /* As the owner: propose "owner_wait" and "owner_ready" of the status.  Return 0 or -errno. */
 int nl_give_notice(struct nl *nl, const char *name, u32 wait_ms, bool ready);
 

@@ -72,6 +72,9 @@ static void tell_copy_fault(const struct view *v, struct health *h)
 			add(h->next, "the pool frees it by itself; ");
 	} else if (h->verdict.cause == RAFTBLK_CAUSE_SUPERSEDED) {
 		add(h->next, "a copy of this machine's disk runs elsewhere; ");
+	} else if (v->vol->fault == RAFTBLK_FAULT_SUSPECT) {
+		add(h->next, "the pool builds this copy again from the others, once the thin pool works "
+		    "and the volume is closed here; ");
 	} else if (v->vol->fault == -ENOSPC) {
 		add(h->next, "enlarge the thin pool; the pool then starts this copy again, once the "
 		    "volume is closed here; ");

@@ -5,6 +5,7 @@
 #include <string.h>
 
 #include "../disk/advice.h"
+#include "../lib/error.h"
 #include "../lib/address.h"
 #include "../module/volume.h"
 #include "facts.h"
@@ -69,9 +70,15 @@ static void judge_fault(struct nl_volume *vol, s64 fault, struct health *h)
 		judge_inconsistent(vol, alone, h);
 		return;
 	}
-	add(h->why, "this member has stopped: %s", strerror(-fault));
+	add(h->why, "this member has stopped: %s", fault != RAFTBLK_FAULT_SUSPECT ? strerror(-fault) :
+	    "it may have lost data, as after a failure of its thin pool");
 	if (goes_on)
 		add(h->why, "; reads and writes here go on without its disk, through the other members");
+	if (fault == RAFTBLK_FAULT_SUSPECT) {
+		add(h->next, "run 'raftblk down %s', and follow \"A thin pool has failed\" in "
+		    DOCUMENTS "/recovery.md", name);
+		return;
+	}
 	add(h->next, "%s %s%s, then %srun 'raftblk down %s' and 'raftblk up %s'",
 	    fault == -ENOSPC ? "enlarge" : "check", health_failed_disk(vol),
 	    fault == -ENOSPC ? " (if it is a thin volume, its pool)" : "",

@@ -1,0 +1,47 @@
+# SPDX-License-Identifier: GPL-2.0
+"""Making a thin pool drop a write that has succeeded."""
+
+from _common import expect
+
+MIB = 1 << 20
+SAYS = (r'^device-mapper: ', r'^(Buffer )?I/O error,? (on )?dev (dm-|vd|raftblk)',
+        r'^raftblk.*: this (copy|member) has stopped', r'go on without its disk',
+        r'^raftblk.*: \w+ on /dev/mapper/\S+ failed: error 5; check the disk')
+
+
+def write(node, device, mib, letter):
+    """Fill 64 KiB, which is one block of the thin pool."""
+    node.run(f"tr '\\0' {letter} </dev/zero | dd of={device} bs=64k seek={16 * mib} count=1 "
+             'iflag=fullblock oflag=direct')
+
+
+def holds(node, device, mib, letter):
+    other = node.run(f"dd if={device} bs=64k skip={16 * mib} count=1 iflag=direct >/tmp/block && "
+                     f"tr -d {letter} </tmp/block | wc -c")
+    return int(other.out) == 0
+
+
+def go_round(node, device):
+    """Then the log of 4 MiB has all its blocks, so only the data area needs new ones."""
+    node.run(f'dd if=/dev/urandom of={device} bs=64k count=80 iflag=fullblock oflag=direct',
+             timeout=120)
+
+
+def drop_next_write(lab, node, thin_pool, metadata, write_one):
+    """Fail a commit that the member has not asked for, between a write and the next checkpoint.
+
+    metadata: the mapped device with the thin pool's metadata, on the machine's first disk.
+    """
+    def status():
+        return node.run(f'dmsetup status {thin_pool}').out
+
+    lab.sleep(3)
+    expect('the thin pool works', ' rw ' in status())
+    _, length, _, _, start = node.run(f'dmsetup table {metadata}').out.split()
+    # The first block stays writable.  Otherwise the thin pool would fail all requests.
+    node.disks[0].ask(f'fail {int(start) * 512 + 4096} {int(length) * 512 - 4096} w')
+    # A request for the status commits.
+    committer = node.spawn(f'while dmsetup status {thin_pool} | grep -q " rw "; do :; done')
+    write_one()
+    committer.wait(120 * lab.patience())
+    node.disks[0].ask('good')

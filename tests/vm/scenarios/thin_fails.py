@@ -1,0 +1,109 @@
+# SPDX-License-Identifier: GPL-2.0
+"""The thin pool below a plain member drops a write, or stops zeroing.  The member is not believed."""
+
+import os
+
+from rblab import paths, thin
+
+import _shards
+import _thin_faults
+from _common import DEVICE, VOLUME, await_ok, caught_up, expect, up
+from _service import commands
+from _shards import GROUP, refused
+from _thin_faults import drop_next_write, go_round, holds, write
+
+LAB = {'nodes': 3, 'disk': '128M'}
+TIMEOUT = 600
+LONG = True
+DEBUG = True
+
+PAGE = os.path.join(paths.TOP, 'Documentation', 'recovery.md')
+THIN = f'/dev/{GROUP}/{VOLUME}'
+
+
+def lvm(node, words):
+    node.run(f'DM_DISABLE_UDEV=1 lvm {words}', timeout=120)
+
+
+def form(lab):
+    n1, n2, n3 = lab
+    lab.load()
+    _shards.make_groups([n1])
+    thin.install(n1)
+    lvm(n1, f'lvcreate --yes --type thin-pool --size 64M --poolmetadatasize 4M --name thin {GROUP}')
+    lvm(n1, f'lvcreate --thinpool thin --virtualsize 64M --name {VOLUME} {GROUP}')
+    n1.raftblk('create', VOLUME, THIN, '--addr', n1.address, '--size', '32M', '--log-size', '4M')
+    token = n1.raftblk('token', VOLUME).out.strip()
+    for node in n2, n3:
+        node.raftblk('join', n1.address, node.device, '--addr', node.address, '--token', token)
+    caught_up(lab)
+
+
+def await_stop(lab, node):
+    lab.wait(lambda: node.status(VOLUME)['fault'], 60, f'{node.name} to stop')
+
+
+def zeroing_ends_while_down(n1):
+    n1.raftblk('down', VOLUME)
+    lvm(n1, f'lvchange --zero n {GROUP}/thin')
+    refused(n1, f'up {THIN}', 'no longer zeroes new blocks')
+    lvm(n1, f'lvchange --zero y {GROUP}/thin')
+    up(n1, THIN)
+    await_ok(n1)
+
+
+def write_is_dropped(lab):
+    """No tend runs, so only the module can notice."""
+    n1, n2, _ = lab
+    go_round(n1, DEVICE)
+    drop_next_write(lab, n1, f'{GROUP}-thin-tpool', f'{GROUP}-thin_tmeta',
+                    lambda: write(n1, DEVICE, 20, 'a'))
+    await_stop(lab, n1)
+    expect('n1 reads the write', holds(n1, DEVICE, 20, 'a'))
+    expect('n2 reads the write', holds(n2, DEVICE, 20, 'a'))
+    expect('status names the page', 'A thin pool has failed' in
+           n1.raftblk('status', VOLUME, check=False).out)
+
+
+def repair(lab):
+    n1, n2, _ = lab
+    for who, command in commands('A thin pool has failed', PAGE):
+        lab.say(f'{who}# {command}')
+        if command.startswith('raftblk join'):
+            refused(n1, f'up {THIN}', 'may have lost data')
+            command += f' --token {n2.raftblk("token", VOLUME).out.strip()}'
+        lab.node(int(who[1])).run(f'DM_DISABLE_UDEV=1 {command}', timeout=300)
+    await_ok(n1, 120)
+    expect('n1 reads its own disk', n1.status(VOLUME)['diskless'], False)
+    expect('the write is there', holds(n1, DEVICE, 20, 'a'))
+
+
+def zeroing_ends_while_up(lab):
+    n1, n2, n3 = lab
+    tend = n1.spawn(f'raftblk tend {VOLUME}')
+    write(n1, DEVICE, 21, 'b')
+    lvm(n1, f'lvextend --size +4M {GROUP}/thin')
+    lab.sleep(2)
+    expect('a harmless change stops the member', n1.status(VOLUME)['fault'], 0)
+    lvm(n1, f'lvchange --zero n {GROUP}/thin')
+    await_stop(lab, n1)
+    n1.raftblk('down', VOLUME)
+    tend.wait(120)
+    lvm(n1, f'lvchange --zero y {GROUP}/thin')
+    refused(n1, f'up {THIN}', 'may have lost data')
+
+    lab.say('it is the last copy')
+    for node in n2, n3:
+        node.raftblk('down', VOLUME)
+    refused(n1, f'rescue {THIN} --yes', 'may have holes')
+    n1.raftblk('rescue', THIN, '--yes', '--force', timeout=120)
+    expect('the data is there', holds(n1, DEVICE, 20, 'a') and holds(n1, DEVICE, 21, 'b'))
+
+
+def run(lab):
+    lab.allow(*_thin_faults.SAYS, *_shards.REMOVED_SAYS, r'starts on /dev/mapper/')
+    form(lab)
+    zeroing_ends_while_down(lab.node(1))
+    write_is_dropped(lab)
+    repair(lab)
+    zeroing_ends_while_up(lab)

@@ -1,0 +1,131 @@
+// SPDX-License-Identifier: GPL-2.0
+#include <errno.h>
+#include <poll.h>
+#include <signal.h>
+#include <stdio.h>
+#include <string.h>
+#include <sys/prctl.h>
+#include <unistd.h>
+
+#include "../disk/format.h"
+#include "../disk/home.h"
+#include "../lib/clock.h"
+#include "../lib/error.h"
+#include "../module/command.h"
+#include "../module/volume.h"
+#include "thin_guard.h"
+
+#define IDLE_MS		10000
+
+/* A member that was made without zeroing has written its own zeros. */
+static enum thin_health health_for_member(const char *path)
+{
+	enum thin_health health = device_thin_health(path);
+	struct home_disk d;
+
+	if (health == THIN_NOT_ZEROING && home_describe(path, &d) &&
+	    !(d.super.compat & RAFTBLK_ZEROED_BELOW) && !raftblk_super_in_pool(&d.super))
+		return THIN_HEALTHY;
+	return health;
+}
+
+/* A repair may drop blocks, so the mark has to be there before it. */
+static void mark_suspect(const char *path)
+{
+	struct home_disk d;
+	struct device dev;
+
+	if (!home_describe(path, &d) || d.super.compat & RAFTBLK_SUSPECT ||
+	    device_open(&dev, path, true))
+		return;
+	format_suspect(&dev);
+	device_close(&dev);
+}
+
+int thin_guard_start(const char *path)
+{
+	switch (health_for_member(path)) {
+	case THIN_FAILED:
+		mark_suspect(path);
+		return fail(EXIT_ERROR, "%s: its thin pool has failed, or is read-only; repair that as "
+			    DOCUMENTS "/pool.md says", path);
+	case THIN_NOT_ZEROING:
+		return fail(EXIT_ERROR, "%s: its thin pool no longer zeroes new blocks, so the volume "
+			    "could show the data of another one; run 'lvchange --zero y' on the thin pool",
+			    path);
+	default:
+		return EXIT_OK;
+	}
+}
+
+static void guard_member(struct nl *nl, struct nl_volume *vol)
+{
+	char which[MEMBER_DEVICE];
+	enum thin_health health;
+
+	if (member_is_client(vol) || vol->fault == RAFTBLK_FAULT_SUSPECT)
+		return;
+	health = health_for_member(vol->path);
+	if (health == THIN_HEALTHY)
+		return;
+	if (nl_suspect(nl, member_which(vol, which)))
+		fail(0, "%s cannot be stopped: %s", vol->path, nl->error);
+	else if (!vol->fault)
+		printf("%s: stopped, because its thin pool %s\n", vol->path,
+		       health == THIN_FAILED ? "has failed" : "no longer zeroes new blocks");
+	fflush(stdout);
+}
+
+/* Return 0, or -ENODEV if @name is down. */
+static int guard_all(struct nl *nl, const char *name)
+{
+	struct nl_volume *all __put = NULL;
+	int err = nl_get_all(nl, &all), found = -ENODEV;
+
+	/* -ENOENT: the module is gone, too.  After other errors, the next round tries again. */
+	if (err)
+		return err == -ENOENT ? -ENODEV : 0;
+	list_for_each(vol, all) {
+		if (strcmp(vol->has.pool ? vol->pool : vol->name, name))
+			continue;
+		guard_member(nl, vol);
+		found = 0;
+	}
+	return found;
+}
+
+int thin_guard_run(const char *name)
+{
+	struct nl nl;
+	int err = 0, ret = nl_open(&nl, false);
+
+	while (!ret && !err) {
+		/* It is opened before the look, so that no change after the look is missed. */
+		struct pollfd changes = { device_mapper_watch(), POLLIN, 0 };
+		u64 begin = now_ms();
+
+		err = guard_all(&nl, name);
+		/* Many changes must not keep this machine busy with looking. */
+		usleep(min_t(u64, now_ms() - begin, 500) * 1000);
+		if (!err)
+			poll(&changes, 1, IDLE_MS);
+		close(changes.fd);
+	}
+	if (!ret)
+		nl_close(&nl);
+	return ret;
+}
+
+void thin_guard_fork(const char *name)
+{
+	pid_t parent = getpid(), child;
+
+	fflush(stdout);
+	child = fork();
+	if (child < 0)
+		fail(0, "%s: no process can be started to watch the thin pool: %m", name);
+	if (child)
+		return;
+	prctl(PR_SET_PDEATHSIG, SIGKILL);
+	_exit(getppid() == parent ? thin_guard_run(name) : EXIT_OK);
+}
