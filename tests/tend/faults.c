@@ -99,7 +99,28 @@ static void spoil_copy(void)
 
 	trace("v%u: the copy of n%u is spoilt", v->nr, n->id);
 	copy->spoilt = copy->member;
+	copy->unusable = copy->spoilt && chance(600);
 	stop(copy);
+}
+
+/* The image has a copy from a time when a volume had no other. */
+static void set_back(void)
+{
+	struct node *n = any_machine();
+	struct volume *v = any_volume();
+	struct copy *copy = &n->copy[v->nr];
+	const struct sight_member *own = copy_member(v, n);
+
+	if (!v->was_ready || v->from || v->copies > 1 || n->gone || (own && v->group.nr > 1) ||
+	    (!own && (copy->exists || v->group.member[0].id == 1)) || n->knows == 1U << n->nr)
+		return;
+	trace("v%u: n%u starts from an older image with its only copy", v->nr, n->id);
+	n->boot_at = a_while();
+	n->set_back = true;
+	if (!own)
+		*copy = (struct copy){ .exists = true, .member = 1 };
+	copy->old = true;
+	node_power_off(n);
 }
 
 static void lose_copy(void)
@@ -173,7 +194,7 @@ static void drain_or_undrain(void)
 
 static void (*const faults[])(void) = {
 	power_cut, power_cuts, death, partition, cut, ailment, ailment, spoil_copy, lose_copy,
-	new_disk, new_machine, drain, undrain, drain_or_undrain, store_damage,
+	new_disk, new_machine, drain, undrain, drain_or_undrain, store_damage, set_back,
 };
 
 void faults_init(void)

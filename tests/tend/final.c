@@ -18,8 +18,10 @@ static bool is_usable(const struct node *n, const struct volume *v)
 static bool is_fit(const struct node *n, const struct volume *v)
 {
 	const struct pool_machine *m = catalog_machine(&stored, n->id);
+	/* An unusable copy is built again in its place, but only from a group that has begun. */
+	bool renews = n->runs && n->copy[v->nr].unusable && v->was_ready;
 
-	return is_usable(n, v) && !(m && m->drained);
+	return (is_usable(n, v) || renews) && !(m && m->drained);
 }
 
 static bool has_kept_majority(const struct volume *v)
@@ -56,6 +58,9 @@ static bool node_is_right(const struct node *n, const struct volume *v,
 
 	/* What a dead node has stays until the node is removed. */
 	if (n->in_pool && !n->runs && !m)
+		return true;
+	/* An older image has brought back the copy of a volume whose record is gone. */
+	if (!record && n->copy[v->nr].old)
 		return true;
 	if (m && (!is_fit(n, v) || !p || !p->wanted || p->seen != SEEN_GOOD || p->own != OWN_WORKS))
 		return complain("v%u: the copy of n%u is not as it should be", v->nr, n->id);

@@ -245,12 +245,12 @@ u32 group_list(struct volume *v, struct node *asker, struct sight_group *g)
 	return next_id;
 }
 
-u32 group_join(struct volume *v, struct node *n, u32 replaces)
+u32 group_join(struct volume *v, struct node *n, u32 replaces, u64 room)
 {
 	const struct sight_member *old = member_find(&v->group, replaces);
 	struct sight_group g = v->group;
 
-	if (!can_change(v, n) || g.nr == RAFTBLK_MEMBERS_LIMIT || n->copy[v->nr].room < v->size)
+	if (!can_change(v, n) || g.nr == RAFTBLK_MEMBERS_LIMIT || room < v->size)
 		return 0;
 	if (replaces && (!old || old->replaces || group_replaces(&g, replaces)))
 		return 0;

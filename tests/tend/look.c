@@ -44,6 +44,16 @@ static struct thin_space thin_space(const struct node *n)
 	};
 }
 
+static bool is_alone(const struct volume *v, const struct node *n)
+{
+	const struct sight_member *own = copy_member(v, n);
+
+	for_each_member(m, &v->group)
+		if (m != own && seen_votes(m->seen))
+			return n->copy[v->nr].old;
+	return own || n->copy[v->nr].old;
+}
+
 static void look_at_copy(struct sight_copy *seen, struct volume *v, const struct node *n)
 {
 	const struct copy *copy = &n->copy[v->nr];
@@ -53,6 +63,7 @@ static void look_at_copy(struct sight_copy *seen, struct volume *v, const struct
 	seen->state = copy->state;
 	seen->room = up ? copy->room : 0;
 	seen->used = v->used;
+	seen->alone = is_alone(v, n);
 	seen->leaderless = up && w.now > copy->led_at + LEADERLESS_MS;
 	seen->leads = leads || (up && w.now < copy->deposed_until);
 	if (!seen->leads)
@@ -79,6 +90,9 @@ void look(struct process *p)
 	s->now = w.now;
 	look_at_nodes(p, false);
 	s->knows_copies = !is_client(n) && !ails(n, AIL_LVM_SILENT);
+	/* Only the other machines can tell. */
+	s->recalling = n->set_back && !n->has_root;
+	s->set_back = n->set_back && n->has_root;
 	s->space = s->knows_copies ? thin_space(n) : (struct thin_space){ 0 };
 	s->nr_copies = 0;
 	s->nr_devices = 0;

@@ -208,7 +208,12 @@ void oracle_join(const struct process *p)
 
 void oracle_free(const struct volume *v, const struct node *n)
 {
-	if (!v->deleted && copy_member(v, n))
+	const struct sight_member *m = copy_member(v, n);
+
+	/* A committed join that replaces it has shown that the group goes on without it. */
+	if (m && n->copy[v->nr].unusable && group_replaces(&v->group, m->id))
+		return;
+	if (!v->deleted && m)
 		fail("n%u frees its copy of v%u, which is a member", n->id, v->nr);
 }
 

@@ -40,13 +40,18 @@ bool lvm_works(const struct node *n)
 static void start(struct process *p)
 {
 	struct copy *copy = copy_of(p);
-	bool ok = copy->exists && !copy->spoilt && lvm_works(p->node);
+	bool ok = copy->exists && copy->member && !copy->spoilt && lvm_works(p->node);
 
-	if (copy->exists) {
+	if (copy->exists && copy->member) {
 		copy->state = ok ? COPY_UP : COPY_DOWN;
 		copy->deposed_until = 0;
 		copy->led_at = w.now;
 	}
+	if (ok && copy->old)
+		fail("n%u starts an old copy of v%u that is its own majority", p->node->id,
+		     p->volume->nr);
+	memory_set_unusable(p->node->memory, p->volume->uuid,
+			    copy->exists && (copy->unusable || !copy->member), w.now);
 	if (ok && copy->unstarted)
 		oracle_founder_starts(p->volume, p->node);
 	if (!ok)
@@ -138,7 +143,7 @@ static void write_superblock(struct process *p)
 
 static void ask_to_join(struct process *p)
 {
-	p->member = group_join(p->volume, p->node, p->plan.replaces);
+	p->member = group_join(p->volume, p->node, p->plan.replaces, copy_of(p)->room);
 	if (p->member)
 		process_next(p, write_superblock);
 	else
@@ -157,7 +162,46 @@ static void lvcreate(struct process *p)
 		return;
 	}
 	*copy_of(p) = (struct copy){ .exists = true, .room = v->wanted_size };
-	process_next(p, founds ? write_superblock : ask_to_join);
+	process_next(p, founds || chore_of(p)->kind == CHORE_RENEW ? write_superblock : ask_to_join);
+}
+
+static void free_unusable(struct process *p)
+{
+	if (!lvremove(p)) {
+		chore_end(p, false);
+		return;
+	}
+	count.renewed++;
+	memory_set_unusable(p->node->memory, p->volume->uuid, false, w.now);
+	process_next(p, lvcreate);
+}
+
+static void ask_to_renew(struct process *p)
+{
+	p->member = group_join(p->volume, p->node, p->plan.replaces, record_of(p)->wanted_size);
+	if (p->member)
+		process_next(p, free_unusable);
+	else
+		chore_end(p, false);
+}
+
+static void set_back(struct process *p)
+{
+	bool ok = lvm_works(p->node);
+
+	for (const struct sight_copy *seen = p->sight->copy;
+	     ok && seen < p->sight->copy + p->sight->nr_copies; seen++) {
+		struct copy *copy = &p->node->copy[volume_of(seen->uuid)->nr];
+
+		if (!seen->alone || !copy->exists)
+			continue;
+		count.old_held_back += copy->old;
+		copy->spoilt = true;
+		copy->unusable = true;
+		copy->state = min_t(int, copy->state, COPY_STOPPED);
+	}
+	p->node->set_back &= !ok;
+	chore_end(p, ok);
 }
 
 static void join(struct process *p)
@@ -174,7 +218,7 @@ static void join(struct process *p)
 		return;
 	}
 	oracle_join(p);
-	process_next(p, lvcreate);
+	process_next(p, chore_of(p)->kind == CHORE_RENEW ? ask_to_renew : lvcreate);
 }
 
 static void extend(struct process *p)
@@ -197,6 +241,7 @@ void chore_begin(struct process *p)
 		const char *name;
 		step_fn *begin;
 	} kinds[CHORE_KINDS] = {
+		[CHORE_SET_BACK] = { "set back", set_back },
 		[CHORE_TAKE] = { "take", chore_take },
 		[CHORE_START] = { "start", start },
 		[CHORE_ATTACH] = { "attach", attach },
@@ -211,6 +256,7 @@ void chore_begin(struct process *p)
 		[CHORE_FOUND] = { "found", lvcreate },
 		[CHORE_CLONE] = { "clone", chore_clone },
 		[CHORE_JOIN] = { "join", join },
+		[CHORE_RENEW] = { "renew", join },
 		[CHORE_EXTEND] = { "extend", extend },
 		[CHORE_RESIZE] = { "resize", resize },
 	};

@@ -28,6 +28,8 @@
  * struct copy - a logical volume
  * @member: the id in its superblock, or 0
  * @spoilt: it will never work again
+ * @unusable: but a new copy on its machine would, and a start says so
+ * @old: it is from an older image of its machine's disk, and was the only voter then
  * @unstarted: it was made from a snapshot, and has never run
  * @index, @writes: the last entry of the group and the last completed write that it has
  * @ready_at: when it will have caught up; 0 while no leader reaches it
@@ -37,6 +39,8 @@
 struct copy {
 	bool exists;
 	bool spoilt;
+	bool unusable;
+	bool old;
 	bool unstarted;
 	enum copy_state state;
 	u32 member;
@@ -252,6 +256,7 @@ enum ailment {
  * @gone: it will never run again
  * @reaches, @knows: a bit for each node that it can talk to, and that it believes in the pool
  * @lost_at: when it last reached each node
+ * @set_back: its disk is an older image, and its tend has not acted on that
  * @lock: the holder of the file lock
  * @storm_at, @fine_at: when its tend last saw a storm, and last read that a place was fine
  */
@@ -270,6 +275,7 @@ struct node {
 	u64 lost_at[NODES];
 	u64 ails_until[AILMENTS];
 	bool has_thin;
+	bool set_back;
 	u64 thin_bytes;
 	struct copy copy[VOLUMES];
 	struct image draft[VOLUMES];
@@ -362,7 +368,8 @@ static inline bool mishap(void)
 
 /* What the seeds have done.  A long run fails if one of these has never happened. */
 #define COUNTERS(X) \
-	X(founded) X(founded_again) X(joined) X(replaced) X(replaced_itself) X(dropped) X(resized) \
+	X(founded) X(founded_again) X(joined) X(replaced) X(replaced_itself) X(renewed) \
+	X(old_held_back) X(dropped) X(resized) \
 	X(freed) X(freed_unasked) X(refused) X(given_up) X(storms) X(writes) X(deleted) X(fenced) \
 	X(name_taken) X(removed) X(damaged) X(deposed_answers) X(whole_at_end) \
 	X(snapshots) X(taken_together) X(waited_for_turn) X(attempts_again) X(pauses_run_out) \
@@ -419,8 +426,8 @@ bool group_is_led(struct volume *v);
 bool group_can_ask(struct volume *v, const struct node *asker);
 /* Return the id that the next member will get, or 0.  A deposed leader may answer. */
 u32 group_list(struct volume *v, struct node *asker, struct sight_group *g);
-/* Return the new member's id, or 0. */
-u32 group_join(struct volume *v, struct node *n, u32 replaces);
+/* Return the new member's id, or 0.  @room: what the new copy will have */
+u32 group_join(struct volume *v, struct node *n, u32 replaces, u64 room);
 bool group_remove(struct volume *v, struct node *asker, u32 id);
 bool group_resize(struct volume *v, struct node *asker, u64 size);
 bool group_fence(struct volume *v, struct node *asker, struct node *user);

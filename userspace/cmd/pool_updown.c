@@ -11,6 +11,7 @@
 #include "../lib/text.h"
 #include "../module/volume.h"
 #include "../pool/devices.h"
+#include "../pool/suspect.h"
 #include "../pool/tend.h"
 #include "down.h"
 #include "pools.h"
@@ -119,6 +120,8 @@ int pool_down(struct nl *nl, const char *name, const struct args *a)
 		ret = down_all(&p, a, &done);
 	}
 	ret = ret ?: down_volume(nl, p.root, a);
+	if (!ret)
+		suspect_forget_set_back(&p);
 	/* A refusal leaves all as it was. */
 	if (ret && done && !force)
 		pool_start(&p);

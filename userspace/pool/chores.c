@@ -15,6 +15,7 @@ static_assert(CHORE_KINDS <= MEMORY_CHORES, "each kind has a pause of its own");
  */
 struct list {
 	const struct sight *s;
+	const struct catalog *c;
 	const struct memory *m;
 	enum chore_kind kind;
 	u32 nr;
@@ -82,9 +83,53 @@ static void add_for_group(struct list *l, const struct pool_volume *v,
 static bool may_start(const struct sight *s, const struct sight_copy *copy)
 {
 	if (copy->state != COPY_STOPPED)
-		return copy->state == COPY_DOWN;
+		return copy->state <= COPY_DOWN;
 	return s->knows_copies && s->space.trouble != THIN_BROKEN &&
 	       max(s->space.data, s->space.metadata) < RESTART_PERCENT;
+}
+
+/* This machine may have started from an old image of its disk, and the volume may have moved. */
+bool copy_awaits_pool(const struct sight *s, const struct catalog *c, const struct sight_copy *copy)
+{
+	return copy->alone && copy->state == COPY_DOWN && s->nr_machines > 1 &&
+	       (!c || s->recalling || s->set_back);
+}
+
+/* @p: its place in @v.  The group cannot need the vote of a copy that decides alone. */
+static bool has_moved(const struct pool_volume *v, const struct place *p,
+		      const struct sight_copy *copy)
+{
+	return copy->alone && v && (!p || (!p->wanted && p->seen == SEEN_ABSENT));
+}
+
+/* Do the other machines have a majority of whole copies, as far as the catalog knows? */
+static bool others_are_good(const struct sight *s, const struct pool_volume *v)
+{
+	u32 voters = 0, good = 0;
+
+	volume_for_each_place(p, v) {
+		voters += seen_votes(p->seen);
+		good += p->machine != s->self && p->seen == SEEN_GOOD && p->own == OWN_WORKS &&
+			sight_hears(s, p->machine);
+	}
+	return 2 * good > voters;
+}
+
+static bool may_renew(const struct list *l, const struct pool_volume *v,
+		      const struct sight_copy *copy)
+{
+	const struct sight *s = l->s;
+
+	return copy->state <= COPY_DOWN && memory_is_unusable(l->m, copy->uuid) && v &&
+	       volume_wants(v, s->self) && s->knows_copies && !s->space.trouble &&
+	       l->rebuilds < REBUILDS_AT_ONCE && others_are_good(s, v);
+}
+
+/* A blank copy that votes was not always blank.  Its thin pool may have lost the data. */
+static bool was_never_used(const struct pool_volume *v, const struct place *p,
+			   const struct sight_copy *copy)
+{
+	return copy->state == COPY_BLANK && v && !(p && seen_votes(p->seen));
 }
 
 /* @v is NULL if the record is missing or damaged.  That frees nothing. */
@@ -92,7 +137,7 @@ static void add_for_copy(struct list *l, const struct pool_volume *v, const stru
 {
 	const struct place *p = v ? volume_place(v, l->s->self) : NULL;
 
-	if (copy->state == COPY_BLANK || copy->state == COPY_LEFT ||
+	if (was_never_used(v, p, copy) || copy->state == COPY_LEFT ||
 	    (v && v->state == VOLUME_DELETED))
 		add(l, CHORE_FREE, copy->uuid, 0);
 	/*
@@ -102,7 +147,11 @@ static void add_for_copy(struct list *l, const struct pool_volume *v, const stru
 	else if (copy->state != COPY_UP && p && !p->wanted && p->seen == SEEN_ABSENT &&
 		 volume_is_led(l->s, v))
 		add(l, CHORE_FREE_IF_LEFT, copy->uuid, 0);
-	else if (may_start(l->s, copy))
+	else if (may_renew(l, v, copy))
+		l->rebuilds += add(l, CHORE_RENEW, copy->uuid, 0);
+	else if (copy_awaits_pool(l->s, l->c, copy) || (copy->state != COPY_UP && has_moved(v, p, copy)))
+		return;
+	else if (may_start(l->s, copy) && (v || copy->state != COPY_BLANK))
 		add(l, CHORE_START, copy->uuid, 0);
 	else if (copy->state == COPY_UP && v && copy->room < v->wanted_size)
 		add(l, CHORE_EXTEND, copy->uuid, 0);
@@ -175,8 +224,11 @@ static void add_for_device(struct list *l, const struct catalog *c, const struct
 {
 	const struct pool_volume *v = c ? catalog_volume(c, d->uuid) : NULL;
 	const struct pool_volume *heir = v ? volume_heir(c, v, l->s->self) : NULL;
+	const struct sight_copy *copy = sight_copy(l->s, d->uuid);
 
 	if (heir && !may_follow(l->s, heir))
+		return;
+	if (copy && copy_awaits_pool(l->s, c, copy))
 		return;
 	if (v && v->state == VOLUME_DELETED)
 		add(l, heir ? CHORE_FOLLOW : CHORE_DETACH, d->uuid, 0);
@@ -224,10 +276,12 @@ u32 chores_list(const struct sight *s, const struct catalog *c, const struct mem
 		struct chore chores[CHORES_MAX])
 {
 	static const u8 no_volume[16];
-	struct list l = { .s = s, .m = m, .chores = chores };
+	struct list l = { .s = s, .c = c, .m = m, .chores = chores };
 
 	l.rebuilds = c ? rebuilds_begun(s, c) : 0;
 	for (; l.kind < CHORE_KINDS; l.kind++) {
+		if (s->knows_copies && s->set_back)
+			add(&l, CHORE_SET_BACK, no_volume, 0);
 		if (s->knows_copies && s->space.trouble == THIN_MISSING && !s->nr_copies && c)
 			add(&l, CHORE_MAKE_THIN, no_volume, 0);
 		for (const struct sight_copy *copy = s->copy; copy < s->copy + s->nr_copies; copy++)

@@ -7,6 +7,7 @@
 
 /* The most urgent first.  Each may be interrupted at any point, and is safe however late it is. */
 enum chore_kind {
+	CHORE_SET_BACK,		/* make all copies suspect that are alone */
 	CHORE_TAKE,		/* wait for the pauses, and take all snapshots that are asked for */
 	CHORE_START,		/* bring the copy up; one that has stopped goes down first */
 	CHORE_ATTACH,		/* bring up the device of a volume that is attached */
@@ -21,12 +22,13 @@ enum chore_kind {
 	CHORE_FOUND,		/* make the first copy */
 	CHORE_CLONE,		/* make a copy from a snapshot, or from its whole draft */
 	CHORE_JOIN,		/* make another one, as join_plan() says */
+	CHORE_RENEW,		/* the same, in place of an unusable one */
 	CHORE_EXTEND,		/* enlarge the logical volume for wanted_size */
 	CHORE_RESIZE,		/* ask the group that this machine leads for wanted_size */
 	CHORE_KINDS
 };
 
-/* @uuid: the volume or snapshot; zeros for CHORE_MAKE_THIN.  @member: for CHORE_DROP */
+/* @uuid: the volume or snapshot; zeros if it is for the machine.  @member: for CHORE_DROP */
 struct chore {
 	enum chore_kind kind;
 	u8 uuid[16];
@@ -41,6 +43,9 @@ struct chore {
  */
 u32 chores_list(const struct sight *s, const struct catalog *c, const struct memory *m,
 		struct chore chores[CHORES_MAX]);
+
+/* Must @copy stay down until the pool has answered?  @c: as above */
+bool copy_awaits_pool(const struct sight *s, const struct catalog *c, const struct sight_copy *copy);
 
 /* Is this machine still to take @snap? */
 bool snapshot_is_due(const struct sight *s, const struct pool_snapshot *snap);

@@ -24,6 +24,7 @@
 #include "orders.h"
 #include "rescue.h"
 #include "store.h"
+#include "suspect.h"
 
 #define GROW_FACTOR	16
 
@@ -103,7 +104,28 @@ bool copy_is_blank(const struct thin_lv *lv)
 		return false;
 	device_thin_used(&dev, &start, &end);
 	device_close(&dev);
-	return end <= HEAD_BYTES;
+	return dev.bytes > HEAD_BYTES && end <= HEAD_BYTES;
+}
+
+bool copy_is_alone(const struct thin_lv *lv)
+{
+	static struct raftblk_ckpt ckpt;
+	u8 buf[RAFTBLK_META_BYTES];
+	struct raftblk_vote vote;
+	struct raftblk_super s;
+	struct device dev;
+	const struct raftblk_meta_reader reader = { device_read_meta, &dev, buf };
+	const struct raftblk_config *config = &ckpt.applied.config;
+	const char *why;
+	bool alone = true;
+
+	if (read_super(lv, &s) || device_open_shared(&dev, lv->path))
+		return true;
+	if (!raftblk_slots_read(&vote, &ckpt, s.uuid, &reader, &why))
+		for (const struct raftblk_member *m = config->member; m < config->member + config->nr; m++)
+			alone &= m->id == s.node_id || !raftblk_member_votes(m);
+	device_close(&dev);
+	return alone;
 }
 
 /* If the superblock cannot be read, the module says why. */
@@ -182,8 +204,7 @@ static int make_lv(struct newcomer *n, struct thin_lv *lv)
 	int ret = thin_create(n->p->thin, n->lv_name, v->uuid, bytes, lv);
 
 	return ret || device_is_thin(lv->path) ? ret :
-	       fail(EXIT_ERROR, "the thin pool %s does not zero new blocks, so a volume could show the "
-		    "data of another one; run 'lvchange --zero y %s'", n->p->thin->name, n->p->thin->name);
+	       fail(EXIT_ERROR, THIN_NOT_ZEROING_TEXT, n->p->thin->name, n->p->thin->name);
 }
 
 /* @first: make it the only member.  Else @n->config has the members. */
@@ -264,6 +285,11 @@ static int make_draft(struct pool *p, struct pool_volume *v, bool *refused)
 
 	if (!snapshot)
 		return fail(EXIT_ERROR, "LVM does not list the snapshot for %s/%s", p->name, v->name);
+	*refused = suspect_reason(p->thin, snapshot);
+	if (*refused)
+		return fail(EXIT_ERROR, "%s may have wrong data, because %s; 'lvchange --deltag %s %s' "
+			    "accepts it as it is", snapshot->path, suspect_reason(p->thin, snapshot),
+			    thin_suspect_tag(snapshot->suspicion ?: p->thin->suspicion), snapshot->path);
 	newcomer_init(&n, p, v);
 	ret = thin_draft(p->thin, snapshot, n.lv_name, v->uuid, &lv) ?: rename_draft(&n, &lv);
 	*refused = ret;
@@ -286,26 +312,59 @@ static int drop_learner(struct newcomer *n, u32 id)
 	return err && err != -ENOENT ? group_failed(n, err) : EXIT_OK;
 }
 
-int copy_join(struct pool *p, const struct pool_volume *v, bool *refused)
+/* Set @n->join.replaces.  @ready stays false if a learner had to be removed first. */
+static int plan_join(struct newcomer *n, bool *ready)
 {
 	struct join_plan plan;
 	struct sight_group g;
+	int ret = look_at_group(n, &g);
+
+	if (ret)
+		return ret;
+	plan = join_plan(n->v, &g, n->p->self);
+	n->join.replaces = plan.replaces;
+	*ready = !plan.drop;
+	return plan.drop ? drop_learner(n, plan.drop) : EXIT_OK;
+}
+
+int copy_join(struct pool *p, const struct pool_volume *v, bool *refused)
+{
 	struct thin_lv lv;
 	struct newcomer n;
+	bool ready = false;
 	int ret;
 
 	newcomer_init(&n, p, v);
-	ret = look_at_group(&n, &g);
-	if (ret)
+	ret = plan_join(&n, &ready);
+	if (!ready)
 		return ret;
-	plan = join_plan(v, &g, p->self);
-	if (plan.drop)
-		return drop_learner(&n, plan.drop);
-	n.join.replaces = plan.replaces;
 	ret = make_lv(&n, &lv);
 	if (!ret && ask_group(&n, false))
 		return EXIT_ERROR;
 	ret = ret ?: format_lv(&n, &lv, false) ?: member_up_copy(p->nl, lv.path, 0);
+	*refused = ret;
+	return ret;
+}
+
+/* The old copy is down.  So the join proves that the group can commit without it. */
+int copy_renew(struct pool *p, const struct pool_volume *v, bool *refused)
+{
+	const struct thin_lv *old = thin_find(p->thin, v->uuid);
+	struct thin_lv lv;
+	struct newcomer n;
+	bool ready = false;
+	int ret;
+
+	newcomer_init(&n, p, v);
+	ret = old ? plan_join(&n, &ready) : EXIT_OK;
+	if (!ready)
+		return ret;
+	ret = ask_group(&n, false) ?:
+	      copy_remove_lv(p, old, "it is damaged or suspect, and the other copies have admitted "
+			     "a new one");
+	if (ret)
+		return ret;
+	ret = make_lv(&n, &lv) ?: format_lv(&n, &lv, false) ?: member_up_copy(p->nl, lv.path, 0);
 	*refused = ret;
 	return ret;
 }
@@ -324,7 +383,21 @@ static int take_down(struct pool *p, const u8 *uuid, bool force)
 	return err ? fail(code_of(-err), "%s/%s: %s", p->name, vol->name, p->nl->error) : EXIT_OK;
 }
 
-int copy_start(struct pool *p, const u8 *uuid)
+static int check_trust(const struct pool *p, const struct thin_lv *lv, int *refusal)
+{
+	const char *reason = suspect_reason(p->thin, lv);
+
+	if (!reason)
+		return EXIT_OK;
+	*refusal = RAFTBLK_FAULT_SUSPECT;
+	if (p->thin->suspicion == SUSPECT_NOT_ZEROED)
+		return fail(EXIT_ERROR, THIN_NOT_ZEROING_TEXT, p->thin->name, p->thin->name);
+	return fail(EXIT_ERROR, "%s may have wrong data or holes, because %s. The pool builds it again if "
+		    "the other copies work. If there are none, 'raftblk rescue %s --force' takes it as it is",
+		    lv->path, reason, lv->path);
+}
+
+int copy_start(struct pool *p, const u8 *uuid, int *refusal)
 {
 	const struct thin_lv *lv = thin_find(p->thin, uuid);
 	char text[37];
@@ -333,14 +406,22 @@ int copy_start(struct pool *p, const u8 *uuid)
 		return fail(EXIT_ERROR, "LVM does not list the copy of the volume %s; see 'lvs' and 'pvs'",
 			    format_uuid(uuid, text));
 	return take_down(p, uuid, false) ?: (lv->active ? EXIT_OK : thin_activate(p->thin, lv)) ?:
-	       check_tags(p, lv) ?: member_up_copy(p->nl, lv->path, 0);
+	       check_tags(p, lv) ?: check_trust(p, lv, refusal) ?:
+	       member_up_pooled(p->nl, lv->path, refusal);
 }
 
-int copy_free(struct pool *p, const u8 *uuid, bool force)
+int copy_remove_lv(struct pool *p, const struct thin_lv *lv, const char *ground)
+{
+	printf("%s: removing %s, because %s\n", p->name, lv->path, ground);
+	fflush(stdout);
+	return thin_remove(p->thin, lv);
+}
+
+int copy_free(struct pool *p, const u8 *uuid, bool force, const char *ground)
 {
 	const struct thin_lv *lv = thin_find(p->thin, uuid);
 
-	return take_down(p, uuid, force) ?: lv ? thin_remove(p->thin, lv) : EXIT_OK;
+	return take_down(p, uuid, force) ?: lv ? copy_remove_lv(p, lv, ground) : EXIT_OK;
 }
 
 /*
@@ -367,5 +448,5 @@ int copy_free_if_left(struct pool *p, const struct pool_volume *v)
 	if (!raftblk_config_has_left(&config, s.node_id))
 		return fail(EXIT_ERROR, "%s/%s: this machine's copy does not work, but is still a member",
 			    p->name, v->name);
-	return copy_free(p, v->uuid, false);
+	return copy_free(p, v->uuid, false, "its volume's leader says that it has left");
 }

@@ -12,12 +12,18 @@ u64 copy_room(u64 lv_bytes, u64 log_bytes, u32 extent);
 /* The extent for a new volume, so that it can grow to 16 times its size, and to 4 TiB at least. */
 u32 copy_extent(u64 size);
 
-/* Is it certain that this logical volume has never been a member? */
+/* Is it certain that this logical volume has no superblock, no log and no data? */
 bool copy_is_blank(const struct thin_lv *lv);
+
+/* Is this copy, which is down, a majority by itself?  Yes in case of doubt. */
+bool copy_is_alone(const struct thin_lv *lv);
 
 /* Make the first copy, or one more.  @refused is set if the failure is that of this machine. */
 int copy_found(struct pool *p, const struct pool_volume *v, bool *refused);
 int copy_join(struct pool *p, const struct pool_volume *v, bool *refused);
+
+/* The same in place of an unusable copy.  That goes only when the group has admitted the new one. */
+int copy_renew(struct pool *p, const struct pool_volume *v, bool *refused);
 
 /*
  * Make a copy from this machine's snapshot, and leave it down.  This reads the catalog again, so @v
@@ -25,11 +31,17 @@ int copy_join(struct pool *p, const struct pool_volume *v, bool *refused);
  */
 int copy_clone(struct pool *p, const struct pool_volume *v, bool *refused);
 
-/* Bring the copy up.  One that has stopped is taken down first, unless its device is open. */
-int copy_start(struct pool *p, const u8 *uuid);
+/*
+ * Bring the copy up.  One that has stopped is taken down first, unless its device is open.
+ * @refusal gets the reason of a refusal, for member_is_unusable().
+ */
+int copy_start(struct pool *p, const u8 *uuid, int *refusal);
 
 /* Take it down, and remove its logical volume.  @force: even if its device is open */
-int copy_free(struct pool *p, const u8 *uuid, bool force);
+int copy_free(struct pool *p, const u8 *uuid, bool force, const char *ground);
+
+/* Remove a copy that is down, a snapshot or a draft.  The log gets its name and the @ground. */
+int copy_remove_lv(struct pool *p, const struct thin_lv *lv, const char *ground);
 
 /* The same, but only if the volume's leader knows that its member has left. */
 int copy_free_if_left(struct pool *p, const struct pool_volume *v);

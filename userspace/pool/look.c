@@ -11,6 +11,7 @@
 #include "copy.h"
 #include "devices.h"
 #include "pool.h"
+#include "suspect.h"
 
 #define LEADERLESS_MS	15000	/* an election is no news */
 #define UNFIT	(RAFTBLK_TROUBLE_DISK_HANGS | RAFTBLK_TROUBLE_STALLED | RAFTBLK_TROUBLE_LOST_LOG)
@@ -122,6 +123,9 @@ static void look_at_member(struct sight_copy *copy, struct nl_volume *vol, const
 	/* A member that also runs elsewhere has stopped, but has not left. */
 	copy->state = vol->fault || vol->has.elsewhere ? COPY_STOPPED :
 		      vol->removed ? COPY_LEFT : COPY_UP;
+	copy->alone = true;
+	list_for_each(m, vol->members)
+		copy->alone &= m->self || !(m->flags & (RAFTBLK_MEMBER_OLD | RAFTBLK_MEMBER_NEW));
 	if (copy->state != COPY_UP)
 		return;
 	copy->room = lv ? copy_room(lv->bytes, vol->log_size, vol->extent_size) : vol->size;
@@ -142,10 +146,12 @@ static void look_at_copy(struct pool *p, const u8 *uuid)
 	s->nr_copies++;
 	*copy = (struct sight_copy){ .used = lv ? lv->used : 0 };
 	memcpy(copy->uuid, uuid, sizeof(copy->uuid));
-	if (vol)
+	if (vol) {
 		look_at_member(copy, vol, lv);
-	else
-		copy->state = copy_is_blank(lv) ? COPY_BLANK : COPY_DOWN;
+		return;
+	}
+	copy->state = copy_is_blank(lv) ? COPY_BLANK : COPY_DOWN;
+	copy->alone = copy->state == COPY_DOWN && copy_is_alone(lv);
 }
 
 static void look_at_copies(struct pool *p)
@@ -157,6 +163,9 @@ static void look_at_copies(struct pool *p)
 	list_for_each(vol, p->up)
 		if (pool_has(p, vol) && vol->fault)
 			p->thin->read_at = 0;
+	/* Nor must a new copy be tagged on an old suspicion. */
+	if (p->thin->suspicion)
+		p->thin->read_at = 0;
 	s->knows_copies = !thin_refresh(p->thin, p->uuid);
 	s->space = p->thin->space;
 	for (u32 i = 0; i < p->thin->nr; i++)
@@ -206,5 +215,7 @@ int pool_look(struct pool *p)
 		look_at_copies(p);
 	devices_each(p->uuid, look_at_device, p);
 	err = pool_look_at_root(p);
+	p->sight->recalling = p->root->recalling;
+	p->sight->set_back = suspect_is_set_back(p);
 	return err ? fail(code_of(-err), "%s: %s", p->name, p->nl->error) : EXIT_OK;
 }

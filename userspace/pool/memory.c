@@ -150,3 +150,15 @@ bool memory_has_refused(const struct memory *m, const u8 *uuid, u64 now)
 
 	return r && r->refused && now < m->failing_until;
 }
+
+void memory_set_unusable(struct memory *m, const u8 *uuid, bool unusable, u64 now)
+{
+	recall_of(m, uuid, now)->unusable = unusable;
+}
+
+bool memory_is_unusable(const struct memory *m, const u8 *uuid)
+{
+	const struct recall *r = recall_find(m, uuid);
+
+	return r && r->unusable;
+}

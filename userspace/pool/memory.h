@@ -8,7 +8,7 @@
 
 #include "sight.h"
 
-#define MEMORY_CHORES	16	/* room for enum chore_kind */
+#define MEMORY_CHORES	18	/* room for enum chore_kind */
 #define MOMENT_MS	180000	/* no attempt at a snapshot takes longer */
 
 /**
@@ -16,6 +16,7 @@
  * @bad: for each place that does not work: its machine, and since when
  * @retry: for each kind of chore: its next attempt, and the time between the last two
  * @refused: this machine has failed to make its copy
+ * @unusable: the last attempt to start its copy has found that damaged or suspect
  */
 struct recall {
 	u8 uuid[16];
@@ -29,6 +30,7 @@ struct recall {
 		u64 pause;
 	} retry[MEMORY_CHORES];
 	bool refused;
+	bool unusable;
 };
 
 /**
@@ -67,5 +69,8 @@ bool memory_is_due(const struct memory *m, const u8 *uuid, u32 kind, u64 now);
 /* Something has failed.  @refused: NULL, or the volume whose copy could not be made */
 void memory_fail(struct memory *m, const char *error, const u8 *refused, u64 now);
 bool memory_has_refused(const struct memory *m, const u8 *uuid, u64 now);
+
+void memory_set_unusable(struct memory *m, const u8 *uuid, bool unusable, u64 now);
+bool memory_is_unusable(const struct memory *m, const u8 *uuid);
 
 #endif /* RAFTBLK_TOOL_MEMORY_H */

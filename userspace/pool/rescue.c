@@ -98,6 +98,8 @@ const char *rescue_flaw(const struct stock_lv *lv, const struct find *f)
 {
 	if (rescue_is_halfway(lv, &f->super))
 		return NULL;
+	if (lv->suspect || find_is_suspect(f))
+		return SUSPECT_FLAW;
 	if (find_is_mixture(f))
 		return "its data is a mixture of old and new";
 	if (find_has_cost(f))

@@ -43,6 +43,7 @@ static void take_row(struct stock *s, struct json_object *row)
 		abort();
 	lv = memset(&s->lv[s->nr++], 0, sizeof(*lv));
 	lv->kind = take_tags(lv, row);
+	lv->suspect = report_tag(row, THIN_TAG_SUSPECT);
 	snprintf(lv->path, sizeof(lv->path), "/dev/%s/%s", group, report_text(row, "lv_name"));
 	if (thin[0])
 		snprintf(lv->thin, sizeof(lv->thin), "/dev/%s/%s", group, thin);
@@ -123,7 +124,7 @@ int stock_activate(struct stock *s, const struct stock_lv *thin)
 
 /* LVM stores all changes of one command together. */
 struct retagging {
-	const char *words[12];
+	const char *words[12 + 2 * SUSPICIONS];
 	char tag[4][TAG_TEXT];
 	u32 nr;
 };
@@ -179,6 +180,10 @@ int stock_end_copy(const struct stock_lv *lv, const u8 *pool, const u8 *uuid)
 	change_tag(&r, "--deltag", RESCUE_TAG, lv->uuid);
 	change_tag(&r, "--addtag", THIN_TAG_COPY, uuid);
 	change_pool(&r, lv, pool);
+	for (enum suspicion why = SUSPECT_FAILED; lv->suspect && why < SUSPICIONS; why++, r.nr++) {
+		r.words[2 + 2 * r.nr] = "--deltag";
+		r.words[3 + 2 * r.nr] = thin_suspect_tag(why);
+	}
 	return retag(&r, lv->path);
 }
 

@@ -30,6 +30,7 @@ enum stock_kind {
  * @pool: the UUID of its pool, by its tag
  * @uuid: that of a copy's volume.  If @begun, that of the volume or pool before the rescue
  * @begun: it has RESCUE_TAG
+ * @suspect: it has THIN_TAG_SUSPECT
  */
 struct stock_lv {
 	enum stock_kind kind;
@@ -38,6 +39,7 @@ struct stock_lv {
 	u8 pool[16];
 	u8 uuid[16];
 	bool begun;
+	bool suspect;
 	bool active;
 	dev_t rdev;
 };

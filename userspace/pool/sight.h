@@ -38,7 +38,7 @@ struct sight_group {
 };
 
 enum copy_state {
-	COPY_BLANK,	/* it has never been a member: making it was interrupted */
+	COPY_BLANK,	/* it has no superblock and no data, as if making it was interrupted */
 	COPY_DOWN,
 	COPY_STOPPED,	/* it is up, but its disk has failed */
 	COPY_UP,
@@ -49,6 +49,7 @@ enum copy_state {
  * struct sight_copy - a logical volume of this machine, and the member on it
  * @room: the largest size of the volume that fits on it; 0 unless it is up
  * @used: what it takes of the thin pool
+ * @alone: it is a majority by itself, so no member would notice that it is old.  Also in doubt
  * @leaderless: it has been without a leader for a while
  * @leads: it leads, with a majority.  Only then do the fields below count
  * @settled: no change of @group is under way
@@ -58,6 +59,7 @@ struct sight_copy {
 	enum copy_state state;
 	u64 room;
 	u64 used;
+	bool alone;
 	bool leaderless;
 	bool leads;
 	bool settled;
@@ -89,6 +91,8 @@ struct sight_snapshot {
  * @now: in ms, by a clock that never goes back
  * @knows_who_left: the lists of machines and clients are committed, and no older than the catalog
  * @nobody_asks: no command of this machine is taking a snapshot, as of the last read of the catalog
+ * @recalling: the other machines have not said yet whether this one's disk is an older copy
+ * @set_back: they have said that it is, and CHORE_SET_BACK is not done yet
  * @knows_copies: LVM has answered.  Otherwise a copy or snapshot that is not listed may exist.
  *	Never on a client
  */
@@ -101,6 +105,8 @@ struct sight {
 	u32 nr_clients;
 	u32 client[RAFTBLK_MAX_CLIENTS];
 	bool nobody_asks;
+	bool recalling;
+	bool set_back;
 	bool knows_copies;
 	struct thin_space space;
 	u32 nr_copies;

@@ -5,6 +5,8 @@
 #include <unistd.h>
 
 #include "../cluster/ask.h"
+#include "../cluster/member.h"
+#include "../cluster/thin_guard.h"
 #include "../lib/clock.h"
 #include "../lib/error.h"
 #include "../lib/random.h"
@@ -15,7 +17,9 @@
 #include "devices.h"
 #include "presence.h"
 #include "revise.h"
+#include "snapshot.h"
 #include "store.h"
+#include "suspect.h"
 #include "take.h"
 #include "tend.h"
 
@@ -23,6 +27,7 @@
 #define SOON_MS		2000	/* after a failure */
 #define GATHER_MS	100	/* for more events, and for commands that want the lock */
 #define CHORES_MS	5000	/* then look again, and report */
+#define ANSWER_MS	15000	/* 'up' waits this long for the pool, if a copy needs its answer */
 
 static struct memory memory;
 
@@ -50,19 +55,41 @@ static int ask_group(struct pool *p, const struct pool_volume *v, struct raftblk
 static int free_snapshot(struct pool *p, const u8 *uuid)
 {
 	const struct thin_lv *lv = thin_find_snapshot(p->thin, uuid);
+	const struct pool_snapshot *snap = catalog_snapshot(p->catalog, uuid);
 
-	return lv ? thin_remove(p->thin, lv) : EXIT_OK;
+	if (!lv)
+		return EXIT_OK;
+	return copy_remove_lv(p, lv, lv->draft ? "no clone needs this draft" :
+			      snap && snap->state == SNAPSHOT_DELETED ? "the snapshot is deleted" :
+			      "this machine has failed to take the snapshot");
 }
+
+static int free_copy(struct pool *p, const u8 *uuid, const struct pool_volume *v)
+{
+	if (v && v->state == VOLUME_DELETED)
+		return copy_free(p, uuid, true, "its volume is deleted");
+	return copy_free(p, uuid, false, sight_copy(p->sight, uuid)->state == COPY_LEFT ?
+			 "its group has said that it has left" :
+			 "it has no superblock and no data, and does not vote");
+}
+
+/* @refused: see copy_found().  @refusal: see copy_start() */
+struct failure {
+	bool refused;
+	int refusal;
+};
 
 /* @v is NULL without a record, and then chores_list() names no chore that needs it. */
 static int do_chore(struct pool *p, const struct chore *chore, const struct pool_volume *v,
-		    bool *refused)
+		    struct failure *f)
 {
 	switch (chore->kind) {
+	case CHORE_SET_BACK:
+		return suspect_set_back(p);
 	case CHORE_TAKE:
 		return take_snapshots(p);
 	case CHORE_START:
-		return copy_start(p, chore->uuid);
+		return copy_start(p, chore->uuid, &f->refusal);
 	case CHORE_ATTACH:
 		return devices_up(p, chore->uuid);
 	case CHORE_DETACH:
@@ -72,7 +99,7 @@ static int do_chore(struct pool *p, const struct chore *chore, const struct pool
 		return ask_group(p, v, &(struct raftblk_change){ .kind = RAFTBLK_CHANGE_REMOVE,
 								 .to = chore->member });
 	case CHORE_FREE:
-		return copy_free(p, chore->uuid, v && v->state == VOLUME_DELETED);
+		return free_copy(p, chore->uuid, v);
 	case CHORE_FREE_IF_LEFT:
 		return copy_free_if_left(p, v);
 	case CHORE_CHECK:
@@ -82,11 +109,13 @@ static int do_chore(struct pool *p, const struct chore *chore, const struct pool
 	case CHORE_MAKE_THIN:
 		return thin_restore_pool(p->thin, p->name);
 	case CHORE_FOUND:
-		return copy_found(p, v, refused);
+		return copy_found(p, v, &f->refused);
 	case CHORE_CLONE:
-		return copy_clone(p, v, refused);
+		return copy_clone(p, v, &f->refused);
 	case CHORE_JOIN:
-		return copy_join(p, v, refused);
+		return copy_join(p, v, &f->refused);
+	case CHORE_RENEW:
+		return copy_renew(p, v, &f->refused);
 	case CHORE_EXTEND:
 		return extend(p, v);
 	default:
@@ -110,6 +139,7 @@ static void tell(const struct pool *p, const struct chore *chore, const struct p
 		[CHORE_FOUND] = "made the first copy",
 		[CHORE_CLONE] = "made its copy from the snapshot",
 		[CHORE_JOIN] = "began a new copy",
+		[CHORE_RENEW] = "began a new copy in place of the old one",
 		[CHORE_EXTEND] = "enlarged its logical volume",
 		[CHORE_RESIZE] = "it has its new size",
 	};
@@ -141,29 +171,47 @@ static bool voids_sight(const struct chore *chore, const struct chore *next)
 	       (chore->kind != next->kind && chore->kind <= CHORE_FREE_IF_LEFT);
 }
 
-static void do_chores(struct pool *p, const struct catalog *c, bool quiet, struct tally *t)
+/* 'up' destroys nothing. */
+static bool is_for_up(const struct chore *chore)
 {
-	struct chore chores[CHORES_MAX];
+	return chore->kind == CHORE_SET_BACK || chore->kind == CHORE_START ||
+	       chore->kind == CHORE_ATTACH;
+}
+
+/* A suspect copy is no failure of 'up' if tend can build it again. */
+static bool is_expected(const struct pool *p, const struct chore *chore, const struct failure *f)
+{
+	return f->refusal == RAFTBLK_FAULT_SUSPECT && !sight_copy(p->sight, chore->uuid)->alone &&
+	       !p->sight->space.trouble;
+}
+
+static void do_chores(struct pool *p, const struct catalog *c, bool for_up, struct tally *t)
+{
+	struct chore chores[CHORES_MAX], *last = NULL;
 	u32 nr = chores_list(p->sight, c, &memory, chores);
 	u64 until = now_ms() + CHORES_MS;
 
 	for (struct chore *chore = chores; chore < chores + nr && now_ms() < until; chore++) {
 		const struct pool_volume *v = c ? catalog_volume(c, chore->uuid) : NULL;
-		bool refused = false;
+		struct failure f = { 0 };
 		int ret;
 
-		if (chore > chores && voids_sight(chore - 1, chore))
+		if (for_up && !is_for_up(chore))
+			continue;
+		if (last && voids_sight(last, chore))
 			break;
-		ret = do_chore(p, chore, v, &refused);
+		last = chore;
+		ret = do_chore(p, chore, v, &f);
+		if (chore->kind == CHORE_START || (chore->kind == CHORE_RENEW && !ret))
+			memory_set_unusable(&memory, chore->uuid, member_is_unusable(f.refusal), now_ms());
 		if (ret)
-			memory_fail(&memory, fail_last, refused ? chore->uuid : NULL, now_ms());
-		else if (!quiet)
+			memory_fail(&memory, fail_last, f.refused ? chore->uuid : NULL, now_ms());
+		else if (!for_up)
 			tell(p, chore, c ? catalog_volume(c, chore->uuid) : NULL);
 		/* A copy that stops again and again is started less and less often. */
 		if (ret || (chore->kind == CHORE_START && pool_copy_up(p, chore->uuid)))
 			memory_put_off(&memory, chore->uuid, chore->kind, now_ms());
-		t->failed += !!ret;
-		t->done += !ret;
+		*(!ret || is_expected(p, chore, &f) ? &t->done : &t->failed) += 1;
 	}
 }
 
@@ -186,6 +234,11 @@ static bool has_news(struct pool *p)
 	return store_is_changed(p);
 }
 
+static bool read_catalog(struct pool *p)
+{
+	return (p->root->quorum || p->root->diskless) && !store_try_read(p);
+}
+
 static void tend_round(struct pool *p, struct tally *t)
 {
 	bool has_catalog;
@@ -195,10 +248,11 @@ static void tend_round(struct pool *p, struct tally *t)
 		t->failed++;
 		return;
 	}
+	suspect_tag_all(p);
 	if (fail_last[0])
 		memory_fail(&memory, fail_last, NULL, now_ms());
 	thin_resume(p->thin);
-	has_catalog = (p->root->quorum || p->root->diskless) && !store_try_read(p);
+	has_catalog = read_catalog(p);
 	memory_watch(&memory, p->sight, has_catalog ? p->catalog : NULL);
 	if (has_catalog && has_news(p) && store_change(p, revise, NULL)) {
 		has_catalog = false;
@@ -224,6 +278,8 @@ int pool_tend(struct pool *p)
 
 	if (ret)
 		return ret;
+	if (!p->is_client)
+		thin_guard_fork(p->name);
 	presence_announce(PRESENCE_TEND, p->name);
 	err = nl_subscribe(&events);
 	if (err)
@@ -246,23 +302,55 @@ int pool_tend(struct pool *p)
 	return ret;
 }
 
+static u32 count_awaiting(const struct pool *p, const struct catalog *c)
+{
+	u32 nr = 0;
+
+	for (u32 i = 0; i < p->sight->nr_copies; i++)
+		nr += copy_awaits_pool(p->sight, c, &p->sight->copy[i]);
+	return nr;
+}
+
+/* Start all that can start now.  @awaiting: how many copies are left that need the pool's answer */
+static int start_all(struct pool *p, struct tally *all, u32 *awaiting)
+{
+	const struct catalog *c;
+	struct tally before;
+
+	do {
+		before = *all;
+		if (pool_look(p))
+			return EXIT_ERROR;
+		c = count_awaiting(p, NULL) && read_catalog(p) ? p->catalog : NULL;
+		p->sight->now = 0;	/* so that nothing that was put off is due again */
+		do_chores(p, c, true, all);
+	} while (all->done + all->failed > before.done + before.failed);
+	*awaiting = count_awaiting(p, c);
+	return EXIT_OK;
+}
+
 int pool_start(struct pool *p)
 {
-	struct tally all = { 0 }, before;
+	struct tally all = { 0 };
 	int ret = p->is_client ? EXIT_OK : thin_refresh(p->thin, p->uuid);
 	bool inactive = false;
+	u32 awaiting;
 
 	for (u32 i = 0; i < p->thin->nr; i++)
 		inactive |= !p->thin->lv[i].active;
 	if (inactive)
 		thin_activate(p->thin, NULL);
-	do {
-		before = all;
-		if (pool_look(p))
+	if (!ret && !p->is_client)
+		ret = thin_refresh(p->thin, p->uuid) ?: suspect_tag_all(p);
+	for (u64 until = now_ms() + ANSWER_MS;; usleep(5 * GATHER_MS * 1000)) {
+		if (start_all(p, &all, &awaiting))
 			return EXIT_ERROR;
-		p->sight->now = 0;	/* so that nothing that was put off is due again */
-		do_chores(p, NULL, true, &all);
-	} while (all.done + all.failed > before.done + before.failed);
+		if (!awaiting || now_ms() >= until)
+			break;
+	}
+	if (awaiting)
+		fprintf(stderr, "%s: %u of this machine's copies may be the only one of a volume. These start "
+			"when a majority of the pool's machines answers.\n", p->name, awaiting);
 	return ret ?: !all.failed ? EXIT_OK :
 	       fail(EXIT_ERROR, "the pool '%s' is up, but %u of this machine's copies or devices are not; "
 		    "see 'raftblk status %s'", p->name, all.failed, p->name);

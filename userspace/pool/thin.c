@@ -24,6 +24,13 @@
 #define METADATA_MAX	(16000 * MIB)	/* LVM takes little more */
 #define GROUP_ROOM_MIN	(64U << 10)	/* in its metadata; without, LVM cannot even remove */
 
+static const char *const suspect_tags[SUSPICIONS] = {
+	[SUSPECT_FAILED] = THIN_TAG_SUSPECT "failed",
+	[SUSPECT_REPAIRED] = THIN_TAG_SUSPECT "repaired",
+	[SUSPECT_NOT_ZEROED] = THIN_TAG_SUSPECT "not-zeroed",
+	[SUSPECT_SET_BACK] = THIN_TAG_SUSPECT "set-back",
+};
+
 /* With an '@', LVM takes the tag for all logical volumes that have it. */
 char *tag_text(const char *key, const u8 *uuid, char text[TAG_TEXT])
 {
@@ -82,6 +89,36 @@ static void take_pool(struct thin *t, struct json_object *row)
 		t->space.trouble = THIN_MISSING;
 	else if (report_number(row, "vg_mda_free") < GROUP_ROOM_MIN)
 		t->space.trouble = THIN_CROWDED;
+	if (strchr("cC", attr[4]) || strchr("FM", attr[8]))
+		t->suspicion = SUSPECT_FAILED;
+	else if (attr[7] != 'z')
+		t->suspicion = SUSPECT_NOT_ZEROED;
+	/* The catalog has no other word for this that older releases can read. */
+	if (t->suspicion && !t->space.trouble)
+		t->space.trouble = THIN_FAILING;
+}
+
+/* 'lvconvert --repair' keeps the old metadata as NAME_meta0, NAME_meta1 and so on. */
+static void take_old_metadata(struct thin *t, struct json_object *row)
+{
+	char name[sizeof(t->old_metadata)];
+	size_t len = strlen(t->name);
+
+	snprintf(name, sizeof(name), "%s/%s", report_text(row, "vg_name"), report_text(row, "lv_name"));
+	if (!len || strncmp(name, t->name, len) || strncmp(name + len, "_meta", 5) ||
+	    report_tag(row, THIN_TAG_POOL) || report_tag(row, THIN_TAG_NOTED))
+		return;
+	strcpy(t->old_metadata, name);
+	t->suspicion = t->suspicion ?: SUSPECT_REPAIRED;
+}
+
+/* A reason of a later release counts as a failure. */
+static enum suspicion tag_suspicion(struct json_object *row)
+{
+	for (enum suspicion why = SUSPECT_FAILED; why < SUSPICIONS; why++)
+		if (report_tag(row, suspect_tags[why]))
+			return why;
+	return report_tag(row, THIN_TAG_SUSPECT) ? SUSPECT_FAILED : SUSPECT_NONE;
 }
 
 static int check_new(const struct thin *t, const struct thin_lv *lv)
@@ -104,6 +141,7 @@ static int take_lv(struct thin *t, struct json_object *row)
 	const char *attr = report_text(row, "lv_attr");
 	int ret;
 
+	lv.suspicion = tag_suspicion(row);
 	lv.suspended = strlen(attr) > 4 && attr[4] == 's';
 	lv.draft = !is_copy && tag_uuid(row, THIN_TAG_DRAFT, lv.uuid);
 	if (!is_copy && !lv.draft && !tag_uuid(row, THIN_TAG_SNAPSHOT, lv.uuid))
@@ -131,14 +169,13 @@ static int take_row(struct thin *t, struct json_object *row)
 
 int thin_refresh(struct thin *t, const u8 *pool)
 {
-	char root_tag[TAG_TEXT], pool_tag[TAG_TEXT], *text = NULL;
+	char root_tag[TAG_TEXT], pool_tag[TAG_TEXT], select[4 * TAG_TEXT], *text = NULL;
 	const char *const words[] = {
 		"lvs", "--reportformat=json", "--units=b", "--nosuffix",
 		"--options=vg_name,lv_name,lv_path,lv_attr,lv_tags,lv_size,lv_kernel_major,data_percent,"
-		"metadata_percent,vg_mda_free", tag_text("@" LVM_TAG_VOLUME, pool, root_tag),
-		tag_text("@" THIN_TAG_POOL, pool, pool_tag), NULL
+		"metadata_percent,vg_mda_free", "--select", select, NULL
 	};
-	struct json_object *all, *row;
+	struct json_object *all, *rows, *row;
 	int ret;
 
 	if (t->read_at && now_ms() < t->read_at + FRESH_MS)
@@ -146,15 +183,21 @@ int thin_refresh(struct thin *t, const u8 *pool)
 	memset(t, 0, offsetof(struct thin, lv));
 	memcpy(t->pool, pool, sizeof(t->pool));
 	t->space.trouble = THIN_MISSING;
+	snprintf(select, sizeof(select),
+		 "lv_tags={\"%s\"} || lv_tags={\"%s\"} || (lv_name=~\"_meta[0-9]+$\" && lv_layout=linear)",
+		 tag_text(LVM_TAG_VOLUME, pool, root_tag), tag_text(THIN_TAG_POOL, pool, pool_tag));
 	ret = lvm_run("", words, &text);
 	all = ret ? NULL : json_tokener_parse(text);
-	for (size_t i = 0; !ret && (row = report_row(report_row(all, "report", 0), "lv", i)); i++)
+	rows = report_row(all, "report", 0);
+	for (size_t i = 0; !ret && (row = report_row(rows, "lv", i)); i++)
 		ret = take_row(t, row);
+	for (size_t i = 0; !ret && (row = report_row(rows, "lv", i)); i++)
+		take_old_metadata(t, row);
 	json_object_put(all);
 	free(text);
 	/* Without the root, LVM does not see the group.  That must not be taken for no copies. */
 	if (!ret && !t->group[0])
-		ret = fail(EXIT_ERROR, "LVM does not list the root of the pool; see 'lvs %s' and 'pvs'",
+		ret = fail(EXIT_ERROR, "LVM does not list the root of the pool; see 'lvs @%s' and 'pvs'",
 			   root_tag);
 	if (ret)
 		t->nr = t->nr_snapshots = 0;
@@ -301,6 +344,27 @@ int thin_extend(struct thin *t, const struct thin_lv *lv, u64 bytes)
 	t->read_at = 0;
 	return change(t, (const char *[]){ "lvextend", "--size", size_text(round_up(bytes, MIB), size),
 					   lv->path, NULL });
+}
+
+const char *thin_suspect_tag(enum suspicion why)
+{
+	return suspect_tags[why];
+}
+
+int thin_suspect(struct thin *t, const struct thin_lv *lv, enum suspicion why)
+{
+	int ret = change(t, (const char *[]){ "lvchange", "--addtag", suspect_tags[why], lv->path, NULL });
+
+	if (!ret)
+		((struct thin_lv *)lv)->suspicion = why;
+	return ret;
+}
+
+int thin_note_repair(struct thin *t)
+{
+	t->read_at = 0;
+	return change(t, (const char *[]){ "lvchange", "--addtag", THIN_TAG_NOTED, t->old_metadata,
+					   NULL });
 }
 
 static void forget(struct thin *t, const struct thin_lv *lv)

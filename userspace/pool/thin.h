@@ -16,6 +16,22 @@
 #define THIN_TAG_COPY	"raftblk_copy="		/* the volume's UUID follows */
 #define THIN_TAG_SNAPSHOT	"raftblk_snapshot="	/* its own UUID follows */
 #define THIN_TAG_DRAFT	"raftblk_draft="	/* in place of THIN_TAG_COPY, until a clone is whole */
+#define THIN_TAG_SUSPECT	"raftblk_suspect="	/* a word for the reason follows */
+#define THIN_TAG_NOTED	"raftblk_noted"		/* on the old metadata that a repair leaves */
+
+#define THIN_NOT_ZEROING_TEXT \
+	"the thin pool %s does not zero new blocks, so a volume could show the data of another one; " \
+	"run 'lvchange --zero y %s'"
+
+/* Why a logical volume may have wrong data, see suspect.h */
+enum suspicion {
+	SUSPECT_NONE,
+	SUSPECT_FAILED,
+	SUSPECT_REPAIRED,
+	SUSPECT_NOT_ZEROED,
+	SUSPECT_SET_BACK,
+	SUSPICIONS
+};
 
 #define TAG_TEXT	64
 
@@ -33,6 +49,7 @@ struct thin_lv {
 	bool active;
 	bool suspended;
 	bool draft;
+	enum suspicion suspicion;
 };
 
 /**
@@ -41,6 +58,8 @@ struct thin_lv {
  * @group: the volume group of the root
  * @name: VG/NAME of the thin pool, or ""
  * @read_at: when LVM said all this; 0: it has to be asked again
+ * @suspicion: it holds for all that is in the thin pool, tagged or not
+ * @old_metadata: VG/NAME of what a repair has left, unless that has THIN_TAG_NOTED; or ""
  * @lv, @snapshot: the copies; the snapshots and drafts
  */
 struct thin {
@@ -49,6 +68,8 @@ struct thin {
 	char name[2 * LVM_NAME];
 	u64 read_at;
 	struct thin_space space;
+	enum suspicion suspicion;
+	char old_metadata[2 * LVM_NAME];
 	u32 nr;
 	u32 nr_snapshots;
 	struct thin_lv lv[SIGHT_COPIES];
@@ -75,6 +96,12 @@ int thin_activate(struct thin *t, const struct thin_lv *lv);
 /* @name: "POOL-VOLUME".  @made gets the new logical volume. */
 int thin_create(struct thin *t, const char *name, const u8 *uuid, u64 bytes, struct thin_lv *made);
 int thin_extend(struct thin *t, const struct thin_lv *lv, u64 bytes);
+
+const char *thin_suspect_tag(enum suspicion why);
+
+/* Give @lv THIN_TAG_SUSPECT, or @t->old_metadata THIN_TAG_NOTED. */
+int thin_suspect(struct thin *t, const struct thin_lv *lv, enum suspicion why);
+int thin_note_repair(struct thin *t);
 
 /* Remove a copy, a snapshot or a draft. */
 int thin_remove(struct thin *t, const struct thin_lv *lv);

@@ -148,21 +148,29 @@ def create_many(lab, node, count):
     return names
 
 
-def type_in(lab, heading, after=lambda node, command: None, page=PAGE, on=None):
-    """Type what the page says below this heading.  on: the machine to take in place of n1"""
+def type_in(lab, heading, after=lambda node, command: None, page=PAGE, on=None, failing=None):
+    """Type what the page says below this heading.
+
+    on: the machine to take in place of n1.  failing: the command that has to fail
+    """
     for who, command in commands(heading, page):
         who = on.name if on and who == 'n1' else who
         lab.say(f'{who}# {command}')
         for node in lab if who == 'all' else [lab.node(int(who[1]))]:
             # udev runs only with systemd.
             alone = 'DM_DISABLE_UDEV=1 ' * (command.startswith('lvm ') and not node.system)
-            said = node.run(f'{{ {alone}{command}\n}} 2>&1', timeout=600).out
+            negated = '! ' * (command == failing)
+            said = node.run(f'{{ {negated}{alone}{command}\n}} 2>&1', timeout=600).out
             print(re.sub(r'(?m)^(?=.)', '#         ', said), end='', flush=True)
             after(node, command)
 
 
-def repair_thin_pool(lab, node):
-    """Type the manual's repair.  The volume group needs room for two more metadata volumes."""
-    type_in(lab, 'A thin pool that has failed', on=node)
+def repair_thin_pool(lab, node, up_fails=False):
+    """Type the manual's repair.  The volume group needs room for two more metadata volumes.
+
+    up_fails: the thin pool has the only copy of a volume, which is suspect now
+    """
+    type_in(lab, 'A thin pool that has failed', on=node,
+            failing=f'raftblk up {POOL}' if up_fails else None)
     if not node.system:
         start_tend(node)

@@ -1,0 +1,158 @@
+# SPDX-License-Identifier: GPL-2.0
+"""A pool keeps a damaged copy, and believes no failed thin pool and no machine that was set back."""
+
+import shutil
+
+import _pool
+import _thin_faults
+from _common import expect
+from _pool import POOL, attach, copies, create, tend_log
+from _shards import GROUP, logical_volumes, refused
+from _thin_faults import drop_next_write, go_round, holds, write
+
+LAB = {'nodes': 3, 'disk': '256M', 'mem': 320}
+TIMEOUT = 1500
+LONG = True
+DEBUG = True
+
+SIZE = ('--size', '16M', '--log-size', '4M')
+THIN = f'{GROUP}-{POOL}--thin'
+SAYS = (r'^raftblk.*: this disk is an older copy', r'has the lost log entries again')
+
+
+def path(node, name):
+    return next(f'/dev/{GROUP}/{lv}' for lv in logical_volumes(node)
+                if lv.startswith(f'{POOL}-{name}-'))
+
+
+def device(node, name):
+    return node.status(name)['device']
+
+
+def status(node):
+    return node.raftblk('status', POOL, check=False, timeout=120)
+
+
+def await_said(lab, node, text):
+    """Wait until the status of the pool has this text, and is not OK."""
+    def said():
+        result = status(node)
+        return result.rc and text in ' '.join(result.out.split())
+    lab.wait(said, 180, f'status to say "{text}"', every=3)
+
+
+def down(node):
+    _pool.kill_tend(node)
+    node.raftblk('down', POOL, timeout=300)
+
+
+def await_rebuilt(lab, node, name, old_id):
+    def rebuilt():
+        found = node.raftblk('status', f'{POOL}/{name}', check=False)
+        return not found.rc and old_id not in (
+            member['id'] for member in node.status(f'{POOL}/{name}')['members'])
+    lab.wait(rebuilt, 300, f'{node.name} to build its copy of {name} again', every=3)
+
+
+def rescue_only_copy(node):
+    refused(node, f'rescue {path(node, "one")} --yes', 'may have holes')
+    node.raftblk('rescue', path(node, 'one'), '--yes', '--force', timeout=300)
+    expect('the only copy has its data', holds(node, device(node, 'one'), 1, 'o'))
+
+
+def superblocks_are_lost(lab, n1):
+    old_id, one = n1.status('db')['node_id'], path(n1, 'one')
+    down(n1)
+    n1.run(f'dd if={one} of=/tmp/head bs=8k count=1 iflag=direct')
+    for copy in one, path(n1, 'db'):
+        n1.run(f'dd if=/dev/zero of={copy} bs=8k count=1 oflag=direct')
+    expect('up succeeds', n1.raftblk('up', POOL, check=False, timeout=300).rc == 0, False)
+    expect('copies after up', copies(n1), ['db', 'one'])
+    _pool.start_tend(n1)
+    await_rebuilt(lab, n1, 'db', old_id)
+    expect('the log has the ground', 'the other copies have admitted a new one' in tend_log(n1))
+    await_said(lab, n1, 'no raftblk superblock')
+    expect('copies after tend', copies(n1), ['db', 'one'])
+    down(n1)
+    n1.run(f'dd if=/tmp/head of={one} bs=8k oflag=direct')
+    _pool.up(n1)
+    expect('the only copy has its data', holds(n1, device(n1, 'one'), 1, 'o'))
+
+
+def write_is_dropped(lab, n1):
+    db, old_id = device(n1, 'db'), n1.status('db')['node_id']
+    go_round(n1, db)
+    drop_next_write(lab, n1, f'{THIN}-tpool', f'{THIN}_tmeta', lambda: write(n1, db, 12, 'a'))
+    await_said(lab, n1, 'has failed')
+    expect('n1 reads the write', holds(n1, db, 12, 'a'))
+    _pool.kill_tend(n1)
+    _pool.repair_thin_pool(lab, n1, up_fails=True)
+    await_rebuilt(lab, n1, 'db', old_id)
+    await_said(lab, n1, 'holes')
+    rescue_only_copy(n1)
+
+
+def zeroing_ends(lab, n2):
+    old_id = n2.status(f'{POOL}/db')['node_id']
+    n2.run(f'DM_DISABLE_UDEV=1 lvm lvchange --zero n {GROUP}/{POOL}-thin', timeout=120)
+    advice = f'lvchange --zero y {GROUP}/{POOL}-thin'
+    await_said(lab, n2, advice)
+    expect('copies', copies(n2), ['db'])
+    n2.run(f'DM_DISABLE_UDEV=1 lvm {advice}', timeout=120)
+    await_rebuilt(lab, n2, 'db', old_id)
+
+
+def repair_goes_unseen(lab, n3):
+    """As if thin_check had failed at boot.  Only what the repair leaves behind shows it."""
+    old_id = n3.status(f'{POOL}/db')['node_id']
+    _pool.kill_tend(n3)
+    _pool.repair_thin_pool(lab, n3)
+    await_rebuilt(lab, n3, 'db', old_id)
+    new_id = n3.status(f'{POOL}/db')['node_id']
+    down(n3)
+    _pool.up(n3)
+    expect('the same repair counts twice', n3.status(f'{POOL}/db')['node_id'], new_id)
+
+
+def machine_is_set_back(lab, n1, n2):
+    down(n1)
+    n1.kill()
+    shutil.copyfile(n1.disk_path, f'{n1.disk_path}.kept')
+    n1.start()
+    _pool.up(n1)
+    write(n1, attach(n1, 'one'), 1, 'n')
+    n1.raftblk('set', POOL, 'replace-after=2h')
+    lab.sleep(2)
+    n1.kill()
+    shutil.copyfile(f'{n1.disk_path}.kept', n1.disk_path)
+
+    lab.partition([1], [2, 3])
+    n1.start()
+    _pool.up(n1)
+    expect('the old copy runs while n1 is cut off',
+           n1.raftblk('status', f'{POOL}/one', check=False).rc == 0, False)
+    lab.heal()
+    await_said(lab, n2, 'was set back')
+    expect('copies', copies(n1), ['db', 'one'])
+    n1.raftblk('rescue', path(n1, 'one'), '--yes', '--force', timeout=300)
+    expect('the old data, on request', holds(n1, attach(n1, 'one'), 1, 'o'))
+    _pool.await_whole(lab, n1, 2)
+
+
+def run(lab):
+    n1, n2, n3 = lab
+    lab.allow(*_thin_faults.SAYS, *SAYS)
+    _pool.form(lab)
+    create(n1, 'db', *SIZE)
+    create(n1, 'one', *SIZE, '--copies', '1')
+    write(n1, attach(n1, 'db'), 1, 'd')
+    write(n1, attach(n1, 'one'), 1, 'o')
+    for step, nodes in ((superblocks_are_lost, [n1]), (write_is_dropped, [n1]),
+                        (zeroing_ends, [n2]), (repair_goes_unseen, [n3]),
+                        (machine_is_set_back, [n1, n2])):
+        lab.say(step.__name__.replace('_', ' '))
+        step(lab, *nodes)
+    for node in lab:
+        db = attach(node, 'db')
+        expect(f'the data on {node.name}', holds(node, db, 12, 'a'))
+        node.raftblk('verify', f'{POOL}/db', '--if-leader', timeout=300)

@@ -1,0 +1,104 @@
+// SPDX-License-Identifier: GPL-2.0
+#include <stdio.h>
+#include <sys/stat.h>
+#include <unistd.h>
+
+#include "../lib/error.h"
+#include "../module/command.h"
+#include "../module/volume.h"
+#include "../service/service.h"
+#include "suspect.h"
+
+#define STAMP_PATH	100
+
+static const char *const reasons[SUSPICIONS] = {
+	[SUSPECT_FAILED] = "its thin pool has failed",
+	[SUSPECT_REPAIRED] = "its thin pool was repaired",
+	[SUSPECT_NOT_ZEROED] = "its thin pool has stopped zeroing new blocks",
+	[SUSPECT_SET_BACK] = "this machine's disk was set back to an older state",
+};
+
+const char *suspect_reason(const struct thin *t, const struct thin_lv *lv)
+{
+	return reasons[lv->suspicion ?: t->suspicion];
+}
+
+static int tag(struct pool *p, const struct thin_lv *lv, enum suspicion why)
+{
+	int ret;
+
+	if (lv->suspicion)
+		return EXIT_OK;
+	ret = thin_suspect(p->thin, lv, why);
+	if (!ret)
+		printf("%s: %s is suspect, because %s\n", p->name, lv->path, reasons[why]);
+	fflush(stdout);
+	return ret;
+}
+
+int suspect_tag_all(struct pool *p)
+{
+	struct thin *t = p->thin;
+	int ret = EXIT_OK;
+
+	for (u32 i = 0; t->suspicion && !ret && i < t->nr; i++)
+		ret = tag(p, &t->lv[i], t->suspicion);
+	for (u32 i = 0; t->suspicion && !ret && i < t->nr_snapshots; i++)
+		ret = tag(p, &t->snapshot[i], t->suspicion);
+	if (!ret && t->old_metadata[0])
+		ret = thin_note_repair(t);
+	if (!ret && t->suspicion == SUSPECT_NOT_ZEROED)
+		ret = fail(EXIT_ERROR, THIN_NOT_ZEROING_TEXT, t->name, t->name);
+	return ret;
+}
+
+/* The size of this file is the root's count that tend has acted on. */
+static char *stamp_path(const struct pool *p, char path[STAMP_PATH])
+{
+	snprintf(path, STAMP_PATH, SERVICE_RUN "/set-back-%s", p->name);
+	return path;
+}
+
+bool suspect_is_set_back(const struct pool *p)
+{
+	char path[STAMP_PATH];
+	struct stat st;
+
+	return p->root->set_back &&
+	       (stat(stamp_path(p, path), &st) || (u64)st.st_size != p->root->set_back);
+}
+
+static int stop_and_tag(struct pool *p, const u8 *uuid)
+{
+	const struct thin_lv *lv = thin_find(p->thin, uuid);
+	struct nl_volume *vol = pool_copy_up(p, uuid);
+	char which[MEMBER_DEVICE];
+	int err = vol ? nl_suspect(p->nl, member_which(vol, which)) : 0;
+
+	if (err)
+		return fail(code_of(-err), "%s/%s: %s", p->name, vol->name, p->nl->error);
+	return lv ? tag(p, lv, SUSPECT_SET_BACK) : EXIT_OK;
+}
+
+int suspect_set_back(struct pool *p)
+{
+	const struct sight *s = p->sight;
+	char path[STAMP_PATH];
+	int ret = EXIT_OK;
+
+	for (u32 i = 0; !ret && i < s->nr_copies; i++)
+		if (s->copy[i].alone)
+			ret = stop_and_tag(p, s->copy[i].uuid);
+	if (ret)
+		return ret;
+	mkdir(SERVICE_RUN, 0755);
+	mknod(stamp_path(p, path), S_IFREG | 0644, 0);
+	return truncate(path, p->root->set_back) ? fail(EXIT_ERROR, "%s: %m", path) : EXIT_OK;
+}
+
+void suspect_forget_set_back(const struct pool *p)
+{
+	char path[STAMP_PATH];
+
+	unlink(stamp_path(p, path));
+}
