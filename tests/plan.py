@@ -95,7 +95,7 @@ CHECK = Suite([Step('build', f'{MAKE} tool && {HELPERS}', 90), *WITHOUT_MACHINES
 
 TEST = Suite(
     [BUILD_ALL, selftests('kselftest', '--short', 244),
-     *short(failover=92, ocfs2=49, lock=40, shards=63, paxos=15),
+     *short(failover=92, pool_readme=86, ocfs2=49, paxos=15),
      *WITHOUT_MACHINES],
     leaves='most scenarios, other kernels, the debug kernel, lint, packages, upgrades and long '
            'simulations to `make test-all`',
@@ -105,7 +105,7 @@ TEST = Suite(
 CI = Suite(
     [replace(BUILD_ALL, cost=0), DEBUG_KERNEL, replace(SIM_BUILD, cost=0), replace(TRACE, cost=0),
      make('unit', 'unit', 'all'),
-     *short(stored_images=102),
+     *short(stored_images=102, pool_cache=89, shards=63, lock=40),
      scenario('debug', 'second_opener', '--debug', 160, 'debug-kernel'),
      *GUARDS,
      Step('labels', 'tests/tool/run labels.sh', 11, 'behaviour'),
