@@ -202,6 +202,10 @@ definitions:
         name: cache
         value: 17
         doc: The volume can have a write cache.  Since release 0.3.
+      -
+        name: catalog
+        value: 19
+        doc: The catalog of a pool finds stale records, and has room for more.  Since release 0.4.
   -
     type: enum
     name: cache-mode

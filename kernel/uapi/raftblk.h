@@ -126,6 +126,8 @@ enum raftblk_trouble {
  * @RAFTBLK_FEATURE_FLAG_GRACE: The holder of a lock chooses how long it may be cut off.
  *	Since release 0.3.
  * @RAFTBLK_FEATURE_FLAG_CACHE: The volume can have a write cache.  Since release 0.3.
+ * @RAFTBLK_FEATURE_FLAG_CATALOG: The catalog of a pool finds stale records, and has room
+ *	for more.  Since release 0.4.
  */
 enum raftblk_feature {
 	RAFTBLK_FEATURE_FLAG_SECTIONS = 256,
@@ -138,6 +140,7 @@ enum raftblk_feature {
 	RAFTBLK_FEATURE_FLAG_HASHES = 32768,
 	RAFTBLK_FEATURE_FLAG_GRACE = 65536,
 	RAFTBLK_FEATURE_FLAG_CACHE = 131072,
+	RAFTBLK_FEATURE_FLAG_CATALOG = 524288,
 };
 
 /**

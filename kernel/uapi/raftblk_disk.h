@@ -86,6 +86,7 @@
 #define RAFTBLK_FEATURE_HASHES		0x8000ULL	/* see struct raftblk_disk_hashes */
 #define RAFTBLK_FEATURE_GRACE		0x10000ULL	/* see struct raftblk_disk_lock */
 #define RAFTBLK_FEATURE_CACHE		0x20000ULL	/* see RAFTBLK_SECTION_CACHE */
+#define RAFTBLK_FEATURE_CATALOG		0x80000ULL	/* only the tool acts on it, in a pool */
 
 /*
  * Node ids of machines that use a group without being its members.  Members have lower ones.

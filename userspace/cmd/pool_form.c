@@ -17,9 +17,10 @@
 static int check_options(const struct args *a)
 {
 	for (const struct opt *o = a->verb->opts; o->name; o++)
-		if (a->opt[o->id] && o->id != OPT_POOL && o->id != OPT_VG && o->id != OPT_ADDR)
-			return fail(EXIT_USAGE, "--%s does not go with --pool, which takes only --vg and "
-				    "--addr. Volumes are made later, with 'raftblk create %s/NAME'", o->name,
+		if (a->opt[o->id] && o->id != OPT_POOL && o->id != OPT_VG && o->id != OPT_ADDR &&
+		    o->id != OPT_COMPAT)
+			return fail(EXIT_USAGE, "--%s does not go with --pool, which takes only --vg, --addr "
+				    "and --compat. Volumes are made later, with 'raftblk create %s/NAME'", o->name,
 				    a->pos[0]);
 	return EXIT_OK;
 }
@@ -51,6 +52,9 @@ int pool_create(struct nl *nl, const struct args *a, struct raftblk_super *s)
 	if (!(features_of_module() & RAFTBLK_FEATURE_CACHE))
 		return fail(EXIT_ERROR, "the loaded kernel module is older than this tool, and does not know "
 			    "pools; restart this machine");
+	if (!(s->incompat & RAFTBLK_FEATURE_CACHE))
+		return fail(EXIT_USAGE, "release %s has no pools; leave out --compat, or give 0.3 or later",
+			    a->opt[OPT_COMPAT]);
 	random_uuid(s->uuid);
 	raftblk_super_make_pool(s);
 	/* This takes seconds, and leaves a pool or no logical volume. */

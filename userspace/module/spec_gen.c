@@ -67,11 +67,12 @@ static const char *const spec_feature_names[] = {
 	[15] = "hashes",
 	[16] = "grace",
 	[17] = "cache",
+	[19] = "catalog",
 };
 
 const struct spec_enum spec_feature = {
 	.names = spec_feature_names,
-	.nr = 18,
+	.nr = 20,
 };
 
 static const char *const spec_cache_mode_names[] = {
