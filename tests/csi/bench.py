@@ -16,7 +16,7 @@ from client import TOP, Client, our_files
 BUILD = os.environ.get('O', f'{TOP}/build')
 FAKED = ('raftblk', 'mount', 'umount', 'findmnt', 'resize2fs', 'xfs_growfs')
 EMPTY = {'pools': ['tank'], 'majority': True, 'volumes': {}, 'snapshots': {}, 'mounts': [],
-         'done': [], 'cuts': False, 'fails': ['nothing']}
+         'done': [], 'cuts': False, 'fails': ['nothing'], 'damaged': 0}
 
 
 def wait(condition):

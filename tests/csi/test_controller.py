@@ -121,6 +121,11 @@ class Volumes(Case):
         refused('UNAVAILABLE', 'reached', self.csi, 'DeleteVolume', volume_id=volume)
         refused('UNAVAILABLE', 'reached', self.csi, 'DeleteSnapshot', snapshot_id=f'{volume}@x')
 
+    def test_a_damaged_record_may_hide_a_volume(self):
+        with self.machine.changed() as state:
+            state['damaged'] = 1
+        refused('UNAVAILABLE', 'damaged', self.csi.expand, 'tank/hidden', 32 * MIB)
+
     def test_delete(self):
         volume = self.volume('claim', 1, RAW)
         self.csi.stage(volume, self.staging, RAW)

@@ -66,6 +66,9 @@ def volumes(pool: str) -> dict[VolumeId, Volume]:
         why = root['why'] if root.get('is_pool') else 'it is no pool'
         raise Refusal(Code.UNAVAILABLE,
                       f'{os.uname().nodename} cannot list the volumes of {pool}: {why}')
+    if root['catalog'].get('damaged'):
+        raise Refusal(Code.UNAVAILABLE, f'{os.uname().nodename} cannot list all volumes of {pool}, '
+                      f'because records are damaged; see "raftblk status {pool}"')
     listed = [Volume(VolumeId(pool, one['name']), one['size'], one['wanted_size'],
                      root['node_id'] in one['attached'], one['state'] != 'new',
                      f'{one["why"]}; {one["next"]}')
