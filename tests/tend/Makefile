@@ -22,7 +22,7 @@ override CFLAGS += -I$(top)/userspace/port -ffunction-sections -Wl,--gc-sections
 WARN := -Wall -Wextra -Wshadow -Wno-unused-parameter -Wno-sign-compare
 
 objs := $(notdir $(basename $(wildcard $(here)/*.c))) sim/rng core/format/meta \
-	$(addprefix pool/,catalog choose chores memory orders record revise sight snapshot)
+	$(addprefix pool/,catalog choose chores manifest memory orders record revise sight snapshot)
 ifneq ($(shell uname -m),x86_64)
 objs += port/port_user
 endif

@@ -1,11 +1,14 @@
 // SPDX-License-Identifier: GPL-2.0
 /* The catalog on the root's device, and the exclusive right to write it. */
+#include "../../userspace/pool/manifest.h"
 #include "snapshots.h"
 
 static const u8 pool[16] = "a pool";
 
 /* What the bytes on the device decode to. */
 struct catalog stored;
+
+static struct manifest manifest;
 
 static void trace_volume(const struct pool_volume *v)
 {
@@ -55,10 +58,22 @@ static void put(u32 slot, const u8 *bytes)
 		stored.nr--;
 }
 
+/* How many records does a machine count as damaged if its copy has @bytes in @slot? */
+static u32 count_damaged(u32 slot, const u8 *bytes)
+{
+	static struct catalog seen;
+
+	memcpy(&seen, &stored, (u8 *)&stored.record[stored.nr] - (u8 *)&stored);
+	record_decode(&seen.record[slot], pool, bytes);
+	manifest_check(&manifest, &seen);
+	return catalog_count(&seen, RECORD_DAMAGED);
+}
+
 void store_init(void)
 {
 	u8 bytes[RECORD_BYTES];
 
+	manifest = (struct manifest){ .has_marks = true };
 	memset(&stored, 0, offsetof(struct catalog, record[SLOTS + SNAPSHOTS]));
 	order_replace_after(&stored, w.replace_after);
 	record_encode(&stored.record[0], pool, bytes);
@@ -99,6 +114,38 @@ void store_release(struct process *p)
 		w.holder = NULL;
 }
 
+static const u8 *uuid_of(const struct record *r)
+{
+	return r->kind == RECORD_VOLUME ? r->volume.uuid : r->snapshot.uuid;
+}
+
+static int state_of(const struct record *r)
+{
+	return r->kind == RECORD_VOLUME ? r->volume.state :
+	       r->kind == RECORD_SNAPSHOT ? r->snapshot.state : -1;
+}
+
+/*
+ * @old has just been replaced.  The manifest accuses no good record, although only some changes get
+ * as far as renewing it.  After those it finds a copy that has missed a new state.
+ */
+static void check_manifest(u32 slot, const struct record *old)
+{
+	const struct record *new = &stored.record[slot];
+	u32 damaged = catalog_count(&stored, RECORD_DAMAGED);
+	int state = state_of(new);
+
+	if (state >= 0 && count_damaged(slot, new->stored) != damaged)
+		fail("the manifest takes record %u for stale", slot);
+	if (w.now % 2)
+		return;
+	manifest_renew(&manifest, &stored);
+	if (state >= 0 && state != state_of(old) && state_of(old) != VOLUME_DELETED &&
+	    (state != VOLUME_DELETED || state_of(old) >= 0) &&
+	    count_damaged(slot, old->stored) == damaged)
+		fail("a lost write of record %u is not found", slot);
+}
+
 static void write_record(const struct process *p, u32 slot, const u8 *bytes)
 {
 	struct record old = stored.record[slot];
@@ -106,6 +153,10 @@ static void write_record(const struct process *p, u32 slot, const u8 *bytes)
 	if (slot >= SLOTS + w.nr_snapshots)
 		fail("the catalog keeps growing");
 	put(slot, bytes);
+	if (state_of(&stored.record[slot]) < 0 || old.kind != stored.record[slot].kind ||
+	    memcmp(uuid_of(&old), uuid_of(&stored.record[slot]), 16))
+		manifest_loosen(&manifest, &stored);
+	check_manifest(slot, &old);
 	w.written_at = w.now;
 	trace("n%u writes record %u, of kind %u", p->node->id, slot, stored.record[slot].kind);
 	if (tracing)
@@ -139,7 +190,11 @@ static bool stands_alone(const struct record *r)
 	return old && old->state != VOLUME_DELETED;
 }
 
-/* Nothing is damaged under a writer, whose stale copy would bring the record back. */
+/*
+ * All copies lose a record.  The real store refuses until somebody gives it up.  This one goes on,
+ * so the decisions have to be right by themselves.  Nothing is damaged under a writer, whose stale
+ * copy would bring the record back.
+ */
 void store_damage(void)
 {
 	u32 slot = rnd(stored.nr);
@@ -157,8 +212,12 @@ void store_damage(void)
 		bytes[rnd(sizeof(bytes))] ^= 1 << rnd(8);
 	}
 	trace("record %u is destroyed", slot);
-	put(slot, bytes);
-	if (r->kind != RECORD_DAMAGED && r->kind != RECORD_BLANK)
+	manifest_renew(&manifest, &stored);
+	if (count_damaged(slot, bytes) == catalog_count(&stored, RECORD_DAMAGED))
 		fail("a damaged record passes for a good one");
+	if (!memcmp(bytes, (u8[RECORD_BYTES]){ 0 }, sizeof(bytes)))
+		record_encode(&(struct record){ .kind = RECORD_FREE }, pool, bytes);
+	put(slot, bytes);
+	manifest_loosen(&manifest, &stored);
 	count.damaged++;
 }

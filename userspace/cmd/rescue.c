@@ -391,6 +391,8 @@ static int run_rescue(const struct args *a)
 {
 	struct raftblk_super s;
 
+	if (a->opt[OPT_CATALOG])
+		return rescue_catalog(a);
 	if (copy_name_given(a->pos[0]))
 		return rescue_named(a);
 	if (is_of_pool(a->pos[0], &s))
@@ -409,6 +411,8 @@ static const struct opt rescue_opts[] = {
 	  "go on even if the data is not whole, or another program has put a label on DEV", false },
 	OPT_DEF_YES,
 	{ OPT_NAME, "name", "NAME", "for a copy in a pool: give the new volume this name", false },
+	{ OPT_CATALOG, "catalog", NULL,
+	  "DEV is the name of a pool; give up the records that no machine can read", false },
 	{ OPT_NO_UP, "no-up", NULL, "do not bring the new volume up", false },
 	OPT_END
 };
@@ -448,6 +452,10 @@ const struct verb rescue_verb = {
 	"name, with a volume for each of its copies. If either command is interrupted, run it\n"
 	"again. --look is not possible in a pool. For all steps, see\n"
 	DOCUMENTS "/recovery-pool.md\n"
+	"\n"
+	"With --catalog, the command first asks the other machines for the damaged records of\n"
+	"the pool, and compares their copies. It refuses if those differ, and needs --force if\n"
+	"a machine is away. It frees no copy of a volume.\n"
 	"\n"
 	"With --look, the new volume is made from a snapshot without asking, also while others\n"
 	"are up, and DEV stays as it is. 'raftblk down NAME-look' removes the snapshot. This\n"

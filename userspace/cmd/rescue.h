@@ -18,4 +18,7 @@ int rescue_check_alone(const struct find *f);
 int rescue_pool(const struct args *a, const struct raftblk_super *s);
 int rescue_pooled(const struct args *a);
 
+/* rescue_catalog.c */
+int rescue_catalog(const struct args *a);
+
 #endif /* RAFTBLK_TOOL_CMD_RESCUE_H */

@@ -224,6 +224,7 @@ static int rescue_in(struct pool *p, struct stock *s, const struct args *a)
 	struct patient c = { .p = p, .a = a };
 	int ret;
 
+	p->rescues = true;
 	pool_lock(p, POOL_LOCK_FOREVER);
 	ret = stock_read(s) ?: store_read(p) ?: pool_look_at_volumes(p);
 	c.lv = stock_at(s, STOCK_COPY, a->pos[0]);

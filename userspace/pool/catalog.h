@@ -28,7 +28,8 @@ enum record_kind {
 	RECORD_MACHINE,
 	RECORD_VOLUME,
 	RECORD_SNAPSHOT,
-	RECORD_DAMAGED,		/* not stored: damaged, or of a later release */
+	RECORD_LATER,		/* this and all higher numbers: fields of a later release */
+	RECORD_DAMAGED,		/* not stored: damaged, missing, stale, or with an unknown value */
 };
 
 /* Why a machine can make no copy, beside a lack of room. */
@@ -201,6 +202,7 @@ struct pool_snapshot {
 
 /**
  * struct record - the unit that is changed at once
+ * @has_tail: the bytes of @stored behind the known fields are its own, and are written with it
  * @stored: its bytes as they were read
  */
 struct record {
@@ -211,6 +213,7 @@ struct record {
 		struct pool_volume volume;
 		struct pool_snapshot snapshot;
 	};
+	bool has_tail;
 	u8 stored[RECORD_BYTES];
 };
 

@@ -12,6 +12,7 @@
 #include "../module/volume.h"
 #include "../service/service.h"
 #include "../shard/lvm_run.h"
+#include "blocks.h"
 #include "pool.h"
 
 #define LOCK_POLL_MS	20
@@ -36,6 +37,7 @@ int pool_open(struct pool *p, struct nl *nl, const char *name)
 		.thin = zeros(sizeof(*p->thin)),
 		.sight = zeros(sizeof(*p->sight)),
 		.catalog = zeros(sizeof(*p->catalog)),
+		.blocks = zeros(sizeof(*p->blocks)),
 	};
 	snprintf(p->name, sizeof(p->name), "%s", name);
 	err = pool_look_at_root(p);
@@ -62,6 +64,7 @@ void pool_close(struct pool *p)
 	free(p->thin);
 	free(p->sight);
 	free(p->catalog);
+	free(p->blocks);
 }
 
 int pool_check_member(const struct pool *p)

@@ -17,6 +17,9 @@
  * @root: the state of the root, as of the last look
  * @up: all that was up on this machine at the last pool_look(), also of other pools
  * @catalog: as it was last read
+ * @blocks: what store.c has read beside it
+ * @rescues: the command frees damaged records, so it gets a catalog that has some.  With several
+ *	machines, its change is stored only if none is left
  */
 struct pool {
 	struct nl *nl;
@@ -30,6 +33,8 @@ struct pool {
 	struct thin *thin;
 	struct sight *sight;
 	struct catalog *catalog;
+	struct blocks *blocks;
+	bool rescues;
 };
 
 /* This also takes the machines into @p->sight.  Call pool_close() in any case. */

@@ -1,5 +1,9 @@
 // SPDX-License-Identifier: GPL-2.0
-/* The bytes of the catalog's records.  Integers are little endian; what is not named is zero. */
+/*
+ * The bytes of the catalog's records.  Integers are little endian; what is reserved is zero.  A
+ * later release may put fields into the tail behind those that are named here, and into records of
+ * new kinds.  Both are kept as they are.
+ */
 #include <string.h>
 
 #include "../../kernel/core/base/crc.h"
@@ -101,6 +105,19 @@ struct disk_record {
 };
 
 static_assert(sizeof(struct disk_record) == RECORD_BYTES, "a record is one sector");
+
+#define end_of(field) \
+	(offsetof(struct disk_record, field) + sizeof(((struct disk_record *)0)->field))
+
+/* Where the tail begins. */
+static const u32 tail_at[] = {
+	[RECORD_FREE] = RECORD_BYTES,
+	[RECORD_SETTINGS] = end_of(replace_after_ms),
+	[RECORD_MACHINE] = end_of(machine.error),
+	[RECORD_VOLUME] = end_of(volume.claim),
+	[RECORD_SNAPSHOT] = end_of(snapshot.taker),
+	[RECORD_LATER] = offsetof(struct disk_record, kind),
+};
 
 static bool machine_decode(struct pool_machine *m, const struct disk_machine *d)
 {
@@ -259,7 +276,7 @@ static bool body_decode(struct record *r, const struct disk_record *d)
 	case RECORD_SNAPSHOT:
 		return snapshot_decode(&r->snapshot, &d->snapshot);
 	default:
-		return le32_to_cpu(d->kind) == RECORD_FREE;
+		return le32_to_cpu(d->kind) != RECORD_BLANK;
 	}
 }
 
@@ -274,8 +291,10 @@ void record_decode(struct record *r, const u8 *pool, const void *bytes)
 	if (!memcmp(bytes, blank, RECORD_BYTES))
 		return;
 	memcpy(&d, bytes, sizeof(d));
-	r->kind = body_decode(r, &d) ? le32_to_cpu(d.kind) : RECORD_DAMAGED;
-	/* This checks magic, checksum and pool, and finds what a later release has added. */
+	r->has_tail = true;
+	r->kind = body_decode(r, &d) ? min_t(u32, le32_to_cpu(d.kind), RECORD_LATER) :
+				       RECORD_DAMAGED;
+	/* This checks magic, checksum and pool, and finds unknown flags. */
 	if (record_encode(r, pool, again))
 		r->kind = RECORD_DAMAGED;
 }
@@ -300,6 +319,9 @@ bool record_encode(const struct record *r, const u8 *pool, void *bytes)
 		volume_encode(&r->volume, &d.volume);
 	else if (r->kind == RECORD_SNAPSHOT)
 		snapshot_encode(&r->snapshot, &d.snapshot);
+	if (r->has_tail)
+		memcpy((u8 *)&d + tail_at[r->kind], r->stored + tail_at[r->kind],
+		       RECORD_BYTES - tail_at[r->kind]);
 	d.crc = cpu_to_le32(crc_of(&d));
 	memcpy(bytes, &d, RECORD_BYTES);
 	return memcmp(bytes, r->stored, RECORD_BYTES);

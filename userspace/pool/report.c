@@ -154,10 +154,12 @@ static void note_damaged(struct report *r)
 
 	if (!nr)
 		return;
-	add(note.why, "the list of volumes has %u record%s that this release cannot read; such a volume "
-	    "goes on, but its lost copies are not replaced", nr, nr == 1 ? "" : "s");
-	add(note.next, "if other machines have a newer raftblk, install it here; otherwise run 'raftblk "
-	    "verify %s' on its leader", r->pool.name);
+	add(note.why, "the list of volumes has %u record%s that this machine cannot read; volumes go on, "
+	    "but it changes nothing in the list and replaces no copy", nr, nr == 1 ? "" : "s");
+	if (r->pool.sight->nr_machines > 1)
+		add(note.next, "tend asks the other machines for that; if this lasts, ");
+	add(note.next, "run 'raftblk rescue %s --catalog'%s", r->pool.name,
+	    r->pool.is_client ? " on the pool's leader" : "");
 	report_note(r, &note, NULL);
 }
 
@@ -217,7 +219,7 @@ static void add_tally(char *text, const struct report *r, const struct tally *t)
 	if (t->lacking)
 		add(more(text, "; "), "%u of %u %s lack%s a copy", t->lacking, t->volumes, volumes,
 		    t->lacking == 1 ? "s" : "");
-	if (t->stopped || t->lacking)
+	if (t->stopped || t->lacking || catalog_count(r->pool.catalog, RECORD_DAMAGED))
 		return;
 	if (!text[0])
 		add(text, "%u machine%s up", machines, machines == 1 ? " is" : "s are");

@@ -40,8 +40,9 @@ static int read_catalog(struct pool *p)
 {
 	bool answers = p->root->quorum || (p->root->diskless && p->root->leader) ||
 		       p->root->far_leader;
+	int err = answers && !p->root->removed ? store_try_read(p) : -EHOSTUNREACH;
 
-	return answers && !p->root->removed ? store_try_read(p) : -EHOSTUNREACH;
+	return err == -EUCLEAN ? 0 : err;
 }
 
 /* Each change of the catalog has an owner for a moment.  One that has died keeps nobody out. */

@@ -242,6 +242,7 @@ int rescue_root_finish(struct pool *p, bool force, u32 *left)
 	struct estate *e;
 	int ret;
 
+	p->rescues = true;
 	pool_lock(p, POOL_LOCK_FOREVER);
 	ret = stock_read(&s);
 	root = stock_at(&s, STOCK_ROOT, p->root->path);

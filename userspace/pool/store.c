@@ -15,15 +15,15 @@
 #include "../lib/clock.h"
 #include "../lib/error.h"
 #include "../lib/random.h"
+#include "blocks.h"
 #include "store.h"
-
-#define BLOCK_BYTES	4096
-#define BLOCK_RECORDS	(BLOCK_BYTES / RECORD_BYTES)
-#define CHUNK_RECORDS	128	/* the first chunk that is all blank ends the catalog */
 
 #define BUSY_MS		60000	/* for others to finish */
 #define TRIES		3	/* after errors, each of which takes seconds */
 #define HOLD_SECONDS	30	/* then a process that has been stopped is killed */
+#define MEND_MS		20000	/* for another machine to write damaged blocks again */
+#define MEND_POLL_MS	500
+#define ASK_AGAIN_MS	5000	/* a disk may spoil a block each time that it is written */
 
 static int root_open(const struct pool *p, int flags)
 {
@@ -35,58 +35,23 @@ static int root_open(const struct pool *p, int flags)
 	return fd < 0 ? -errno : fd;
 }
 
-static int read_records(struct pool *p, int fd)
+static int read_blocks(struct pool *p, int fd)
 {
-	static _Alignas(BLOCK_BYTES) u8 chunk[CHUNK_RECORDS][RECORD_BYTES];
-	struct catalog *c = p->catalog;
-
-	c->nr = 0;
-	for (u32 first = 0; first < CATALOG_RECORDS && first < c->nr + CHUNK_RECORDS;
-	     first += CHUNK_RECORDS) {
-		ssize_t n = pread(fd, chunk, sizeof(chunk), first * RECORD_BYTES);
-
-		if (n != sizeof(chunk)) {
-			c->nr = 0;
-			return n < 0 ? -errno : -EIO;
-		}
-		for (u32 i = 0; i < CHUNK_RECORDS; i++) {
-			record_decode(&c->record[first + i], p->uuid, chunk[i]);
-			if (c->record[first + i].kind != RECORD_BLANK)
-				c->nr = first + i + 1;
-		}
-	}
-	catalog_settle(c);
-	return 0;
+	p->blocks->pool = p->uuid;
+	p->blocks->shared = p->sight->nr_machines > 1;
+	p->blocks->upgraded = p->root->features & RAFTBLK_FEATURE_CATALOG;
+	p->blocks->catalog = p->catalog;
+	return blocks_read(p->blocks, fd);
 }
 
-/* A write of one block is atomic. */
-static int write_records(struct pool *p, int fd)
+static u32 count_damaged(const struct pool *p)
 {
-	static _Alignas(BLOCK_BYTES) u8 block[BLOCK_RECORDS][RECORD_BYTES];
-	struct catalog *c = p->catalog;
-
-	for (u32 first = 0; first < c->nr; first += BLOCK_RECORDS) {
-		u32 nr = min_t(u32, BLOCK_RECORDS, c->nr - first);
-		bool changed = false;
-
-		memset(block, 0, sizeof(block));
-		for (u32 i = 0; i < nr; i++)
-			changed |= record_encode(&c->record[first + i], p->uuid, block[i]);
-		if (changed &&
-		    pwrite(fd, block, sizeof(block), first * RECORD_BYTES) != sizeof(block))
-			return -EIO;
-	}
-	return fdatasync(fd) ? -errno : 0;
+	return catalog_count(p->catalog, RECORD_DAMAGED);
 }
 
 bool store_is_changed(const struct pool *p)
 {
-	u8 bytes[RECORD_BYTES];
-
-	for (u32 i = 0; i < p->catalog->nr; i++)
-		if (record_encode(&p->catalog->record[i], p->uuid, bytes))
-			return true;
-	return false;
+	return blocks_are_changed(p->blocks);
 }
 
 static int explain(const struct pool *p, int err)
@@ -97,6 +62,12 @@ static int explain(const struct pool *p, int err)
 	if (err == -EBUSY)
 		return fail(EXIT_TIMEOUT, "%s: the list of its volumes is kept open by a program on this or "
 			    "another machine; 'raftblk status %s' says on which", p->name, p->name);
+	if (err == -EUCLEAN)
+		return fail(EXIT_ERROR, "%s: the list of its volumes has %u damaged record%s on this machine, "
+			    "and no other machine has written that again. Any volume or snapshot may be hidden "
+			    "there, so the list is not used or changed. Run 'raftblk rescue %s --catalog'%s",
+			    p->name, count_damaged(p), count_damaged(p) == 1 ? "" : "s", p->name,
+			    p->is_client ? " on the pool's leader" : "");
 	if (p->root->removed)
 		return fail(EXIT_ERROR, "this machine was removed from the pool '%s'", p->name);
 	return fail(code_of(-err), "%s: the list of its volumes cannot be reached (%s). That takes a "
@@ -110,16 +81,12 @@ int store_try_read(struct pool *p)
 
 	if (fd < 0)
 		return fd;
-	err = read_records(p, fd);
+	err = read_blocks(p, fd);
+	/* Another machine may have freed a record after the manifest was read. */
+	if (!err && count_damaged(p))
+		err = read_blocks(p, fd);
 	close(fd);
-	return err;
-}
-
-int store_read(struct pool *p)
-{
-	int err = store_try_read(p);
-
-	return err ? explain(p, err) : EXIT_OK;
+	return err ?: count_damaged(p) ? -EUCLEAN : 0;
 }
 
 /* This machine has committed the entry of its open, so its lists are as new as the catalog. */
@@ -134,7 +101,15 @@ static int look_again(struct pool *p)
 	return err ?: root->shared ? -EMEDIUMTYPE : 0;
 }
 
-/* Return 0 or -errno.  @ret: of @edit */
+static int edit_and_write(struct pool *p, int fd, catalog_edit *edit, void *arg, int *ret)
+{
+	if (count_damaged(p) && !p->rescues)
+		return -EUCLEAN;
+	*ret = edit(p, arg);
+	return *ret ? 0 : blocks_write(p->blocks, fd);
+}
+
+/* Return 0 or -errno.  @edit: NULL only asks for the damaged blocks.  @ret: of @edit */
 static int change_once(struct pool *p, catalog_edit *edit, void *arg, int *ret)
 {
 	struct sigevent event = { .sigev_notify = SIGEV_SIGNAL, .sigev_signo = SIGKILL };
@@ -147,14 +122,59 @@ static int change_once(struct pool *p, catalog_edit *edit, void *arg, int *ret)
 	timer_settime(timer, 0, &limit, NULL);
 	fd = root_open(p, O_RDWR | O_EXCL);
 	timer_settime(timer, 0, &limit, NULL);
-	err = min(fd, 0) ?: read_records(p, fd) ?: look_again(p);
-	*ret = err ? EXIT_OK : edit(p, arg);
-	if (!err && !*ret)
-		err = write_records(p, fd);
+	err = min(fd, 0) ?: read_blocks(p, fd) ?: look_again(p);
+	if (!err && edit)
+		err = edit_and_write(p, fd, edit, arg, ret);
+	else if (!err && !blocks_are_asked_for(p->blocks))
+		err = blocks_ask(p->blocks, fd);
 	if (fd >= 0)
 		close(fd);
 	timer_delete(timer);
 	p->sight->knows_who_left = false;
+	return err;
+}
+
+/* Call this after -EUCLEAN.  Return true if it has made a new request. */
+static bool ask_others(struct pool *p)
+{
+	return p->blocks->shared && !blocks_are_asked_for(p->blocks) &&
+	       !change_once(p, NULL, NULL, NULL) && count_damaged(p);
+}
+
+/* Read until another machine has written the damaged blocks again.  Return 0 or -errno. */
+static int await_others(struct pool *p)
+{
+	u64 until = now_ms() + MEND_MS;
+	int err = -EUCLEAN;
+
+	while (err == -EUCLEAN && p->blocks->shared && now_ms() < until) {
+		ask_others(p);
+		usleep(MEND_POLL_MS * 1000);
+		err = store_try_read(p);
+	}
+	return err;
+}
+
+int store_read(struct pool *p)
+{
+	int err = store_try_read(p);
+
+	if (err == -EUCLEAN)
+		err = await_others(p);
+	return !err || (err == -EUCLEAN && p->rescues) ? EXIT_OK : explain(p, err);
+}
+
+int store_read_or_ask(struct pool *p)
+{
+	static u64 ask_at;
+	int err = store_try_read(p);
+
+	if (err == -EUCLEAN && now_ms() >= ask_at && ask_others(p)) {
+		ask_at = now_ms() + ASK_AGAIN_MS;
+		printf("%s: %u of the catalog's records cannot be read here; asked the other machines for "
+		       "them\n", p->name, count_damaged(p));
+		fflush(stdout);
+	}
 	return err;
 }
 
@@ -168,6 +188,9 @@ int store_change(struct pool *p, catalog_edit *edit, void *arg)
 		u8 chance;
 
 		if (err == -EBUSY ? now_ms() >= until : ++failed == TRIES)
+			return explain(p, err);
+		/* A rescue has waited when it read the catalog. */
+		if (err == -EUCLEAN && (p->rescues || await_others(p) == -EUCLEAN))
 			return explain(p, err);
 		get_random_bytes(&chance, sizeof(chance));
 		usleep(20000 + 500 * chance);

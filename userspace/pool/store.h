@@ -1,14 +1,24 @@
 /* SPDX-License-Identifier: GPL-2.0 */
-/* Reading and changing the catalog, which is the data of the pool's root. */
+/*
+ * Reading and changing the catalog, which is the data of the pool's root.  Anything may be hidden
+ * in a damaged record.  So a machine that sees one neither acts on the catalog nor changes it, but
+ * asks the others to write that block again.
+ */
 #ifndef RAFTBLK_TOOL_STORE_H
 #define RAFTBLK_TOOL_STORE_H
 
 #include "pool.h"
 
-/* Read @p->catalog.  Others may be changing it, but each record is whole.  Return 0 or -errno. */
+/*
+ * Read @p->catalog.  Others may be changing it, but each record is whole.  Return 0 or -errno.
+ * -EUCLEAN: it was read, but has damaged records
+ */
 int store_try_read(struct pool *p);
 
-/* The same, with an exit code and a message. */
+/* The same for tend: after -EUCLEAN, ask the other machines, but do not wait for them. */
+int store_read_or_ask(struct pool *p);
+
+/* The same for a command: wait for them too.  Return an exit code, after a message. */
 int store_read(struct pool *p);
 
 /* Change @p->catalog, or refuse with an exit code.  This must not wait, because all others do. */
@@ -21,7 +31,7 @@ typedef int catalog_edit(struct pool *p, void *arg);
  */
 int store_change(struct pool *p, catalog_edit *edit, void *arg);
 
-/* Does @p->catalog differ from what was read? */
+/* Does @p->catalog differ from what was read, or is there anything else to store? */
 bool store_is_changed(const struct pool *p);
 
 #endif /* RAFTBLK_TOOL_STORE_H */

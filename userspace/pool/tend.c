@@ -236,7 +236,7 @@ static bool has_news(struct pool *p)
 
 static bool read_catalog(struct pool *p)
 {
-	return (p->root->quorum || p->root->diskless) && !store_try_read(p);
+	return (p->root->quorum || p->root->diskless) && !store_read_or_ask(p);
 }
 
 static void tend_round(struct pool *p, struct tally *t)

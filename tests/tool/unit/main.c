@@ -83,6 +83,7 @@ int main(int argc, char **argv)
 	test_layout();
 	test_founder();
 	test_snapshot();
+	test_catalog();
 	test_token();
 	test_address();
 	test_size();

@@ -290,7 +290,8 @@ static void test_here(void)
 	add_lv((u8[16]){ 1 }, "/dev/vg0/stray");
 	says("a stray", "tank OK: /dev/vg0/stray: on this machine, but not in the list", "!vg0/known");
 	catalog_add(r->pool.catalog, RECORD_DAMAGED);
-	says("a damaged record", "tank DEGRADED: the list of volumes has 1 record that");
+	says("a damaged record", "tank DEGRADED: the list of volumes has 1 record that",
+	     "'raftblk rescue tank --catalog'", "!no copy is missing");
 	r->tended = false;
 	r->holder = 2;
 	says("no tend, and a holder", "tank DEGRADED: tend does not run",

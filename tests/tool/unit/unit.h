@@ -11,6 +11,9 @@ void check(bool good, const char *what);
 /* backup.c */
 void test_backup_rules(void);
 
+/* catalog.c */
+void test_catalog(void);
+
 /* disk.c */
 void test_raid(const char *path);
 void test_grown(void);

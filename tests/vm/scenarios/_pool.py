@@ -36,8 +36,9 @@ def load(node):
     thin.install(node)
 
 
-def _found(node):
-    node.raftblk('create', POOL, '--pool', '--vg', GROUP, '--addr', node.address, timeout=300)
+def _found(node, *options):
+    node.raftblk('create', POOL, '--pool', '--vg', GROUP, '--addr', node.address, *options,
+                 timeout=300)
 
 
 def _join(node, member):
@@ -57,12 +58,12 @@ def prepare(lab, nodes, size=None, disks=()):
     Together([lambda node=node: load(node) for node in nodes]).join()
 
 
-def form(lab, members=None, size=None, disks=()):
+def form(lab, members=None, size=None, disks=(), options=()):
     """Form a pool on all machines, or on those with these numbers.  size: of the volume groups"""
     nodes = [lab.node(number) for number in members] if members else list(lab)
     first, *others = nodes
     prepare(lab, nodes, size, disks)
-    _found(first)
+    _found(first, *options)
     start_tend(first)
     for node in others:
         join(node, first)

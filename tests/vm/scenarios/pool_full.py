@@ -52,7 +52,7 @@ def damage_catalog(lab, n1, oracle):
     n1.run(f'dd if={root} of=/tmp/catalog bs=4k count=1 iflag=direct && '
            f'yes | dd of={root} bs=4k count=1 iflag=fullblock oflag=direct')
     _pool.start_tend(n1)
-    lab.wait(lambda: _pool.catalog(n1)['machines'][0]['size'], 60, 'tend to report', every=1)
+    refused(n1, f'create {POOL}/db --size 8M --copies 1', '8 damaged records')
     found = _pool.catalog(n1)
     expect('damaged records, strays', (found['damaged'], len(found['strays'])), (8, 1))
     expect('copies', copies(n1), ['db'])

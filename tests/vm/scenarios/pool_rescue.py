@@ -58,7 +58,7 @@ def mend_record(lab):
     at = n1.run(f'dd if={root} bs=64K count=1 iflag=direct').raw.index(b'web\0')
     damage = f'printf X | dd of={root} bs=1 seek={at} conv=notrunc,fsync'
     lab.wait(lambda: not n1.run(damage, check=False).rc, 60, 'the catalog to be free')
-    refused(n3, f'attach {POOL}/web', "has no volume 'web'")
+    refused(n3, f'attach {POOL}/web', '1 damaged record')
     type_in(lab, commands('Write a record again'))
     attach(n3, 'web')
     expect('the volume', n3.status('web')['uuid'], old)

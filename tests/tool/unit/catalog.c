@@ -1,0 +1,264 @@
+// SPDX-License-Identifier: GPL-2.0
+/* The blocks of a catalog on two machines' copies, of which one goes bad. */
+#include <errno.h>
+#include <fcntl.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/mman.h>
+#include <unistd.h>
+
+#include "../../../kernel/core/base/crc.h"
+#include "../../../userspace/pool/blocks.h"
+#include "unit.h"
+
+#define ROOT_BYTES	(MANIFEST_AT + 4 * BLOCK_BYTES)
+#define UNWRITTEN	0xa5
+
+/* @bytes: the content of @fd */
+struct disk {
+	int fd;
+	u8 *bytes;
+};
+
+static struct disk good, bad, wire;
+static struct catalog c;
+static struct blocks b = { .pool = (u8[16]){ "a pool" }, .catalog = &c };
+static u8 older[ROOT_BYTES];
+
+static void disk_make(struct disk *d)
+{
+	d->fd = memfd_create("root", MFD_ALLOW_SEALING);
+	if (ftruncate(d->fd, ROOT_BYTES))
+		abort();
+	d->bytes = mmap(NULL, ROOT_BYTES, PROT_READ | PROT_WRITE, MAP_SHARED, d->fd, 0);
+}
+
+static u8 *record_on(const struct disk *d, u32 slot)
+{
+	return d->bytes + slot * RECORD_BYTES;
+}
+
+static u32 damaged_on(const struct disk *d)
+{
+	if (blocks_read(&b, d->fd))
+		abort();
+	return catalog_count(&c, RECORD_DAMAGED);
+}
+
+/* Each block that @write writes reaches both copies. */
+static int replicate(int (*write)(struct blocks *b, int fd))
+{
+	u8 unwritten[BLOCK_BYTES];
+	int err;
+
+	memset(unwritten, UNWRITTEN, BLOCK_BYTES);
+	memset(wire.bytes, UNWRITTEN, ROOT_BYTES);
+	err = write(&b, wire.fd);
+	for (u32 at = 0; at < ROOT_BYTES; at += BLOCK_BYTES) {
+		if (memcmp(wire.bytes + at, unwritten, BLOCK_BYTES)) {
+			memcpy(good.bytes + at, wire.bytes + at, BLOCK_BYTES);
+			memcpy(bad.bytes + at, wire.bytes + at, BLOCK_BYTES);
+		}
+	}
+	return err;
+}
+
+/* As release 0.3 does it, which knows no manifest. */
+static void store_as_before(u32 slot)
+{
+	record_encode(&c.record[slot], b.pool, record_on(&good, slot));
+	record_encode(&c.record[slot], b.pool, record_on(&bad, slot));
+}
+
+static void add_volume(void)
+{
+	struct pool_volume *v = &catalog_add(&c, RECORD_VOLUME)->volume;
+	static u32 serial;
+
+	*v = (struct pool_volume){ .state = VOLUME_READY, .copies = 3 };
+	snprintf(v->name, sizeof(v->name), "v%u", ++serial);
+	memcpy(v->uuid, &serial, sizeof(serial));
+}
+
+static void begin(u32 volumes, bool upgraded)
+{
+	memset(good.bytes, 0, ROOT_BYTES);
+	memset(bad.bytes, 0, ROOT_BYTES);
+	b.shared = false;
+	b.upgraded = upgraded;
+	damaged_on(&good);
+	while (volumes--)
+		add_volume();
+	replicate(blocks_write);
+	b.shared = true;
+	damaged_on(&good);
+	memcpy(older, good.bytes, ROOT_BYTES);
+}
+
+/* The bad copy shows @nr damaged records, writes none back, and gets them from the good one. */
+static void is_mended(u32 nr, const char *what)
+{
+	bool right = damaged_on(&bad) == nr;
+
+	memcpy(older, good.bytes, MANIFEST_AT);
+	for (u32 i = 0; i < c.nr; i++)
+		c.record[i].volume.used++;
+	right &= replicate(blocks_write) == -EUCLEAN;
+	for (u32 round = 0; round < 2 && damaged_on(&bad); round++) {
+		right &= !blocks_are_asked_for(&b) && !replicate(blocks_ask);
+		right &= damaged_on(&bad) && blocks_are_asked_for(&b);
+		right &= !damaged_on(&good) && blocks_are_changed(&b) && !replicate(blocks_write);
+	}
+	check(right && !damaged_on(&bad) && !blocks_are_changed(&b) &&
+	      !memcmp(good.bytes, older, MANIFEST_AT) && !memcmp(good.bytes, bad.bytes, ROOT_BYTES),
+	      what);
+}
+
+static void test_damage(void)
+{
+	begin(300, false);
+	record_on(&bad, 3)[100] ^= 1;
+	is_mended(1, "catalog: a flipped bit is not written back, and another machine mends it");
+	record_on(&bad, 320)[0] = 1;
+	is_mended(1, "the same in a record that was never used");
+	memset(record_on(&bad, 3), 0, RECORD_BYTES);
+	is_mended(1, "a record of zeros");
+	memset(record_on(&bad, 299), 0, RECORD_BYTES);
+	is_mended(1, "the last record is zeros");
+	memset(record_on(&bad, 296), 0, BLOCK_BYTES);
+	is_mended(4, "the last block is zeros");
+	memset(bad.bytes, 0, 256 * RECORD_BYTES);
+	is_mended(256, "whole chunks are zeros");
+	memset(bad.bytes, 0, ROOT_BYTES);
+	is_mended(1, "all is zeros, with the manifest");
+
+	memset(bad.bytes + MANIFEST_AT, 0, RECORD_BYTES);
+	memset(record_on(&bad, 3), 0, RECORD_BYTES);
+	is_mended(1, "a record of zeros in a catalog without a manifest");
+	bad.bytes[MANIFEST_AT + 25] ^= 1;
+	check(!damaged_on(&bad) && blocks_are_changed(&b) && !replicate(blocks_write) &&
+	      !memcmp(good.bytes, bad.bytes, ROOT_BYTES), "a damaged manifest is made again");
+
+	record_on(&good, 320)[0] = record_on(&bad, 320)[0] = 1;
+	damaged_on(&bad);
+	c.record[320].kind = RECORD_FREE;
+	check(!replicate(blocks_write) && !damaged_on(&good), "a record that is given up leaves no gap");
+}
+
+/* Store the change in @c, and let the bad copy miss its first block. */
+static void lose_write(void)
+{
+	memcpy(older, bad.bytes, BLOCK_BYTES);
+	replicate(blocks_write);
+	memcpy(bad.bytes, older, BLOCK_BYTES);
+}
+
+static void test_stale(void)
+{
+	begin(3, true);
+	c.record[1].volume.state = VOLUME_DELETED;
+	lose_write();
+	is_mended(1, "a lost write does not bring a deleted volume back");
+	c.record[1].kind = RECORD_FREE;
+	replicate(blocks_write);
+	damaged_on(&good);
+	add_volume();
+	lose_write();
+	is_mended(1, "nor does it hide a new volume");
+
+	*catalog_add(&c, RECORD_SNAPSHOT) = (struct record){
+		.kind = RECORD_SNAPSHOT,
+		.snapshot = { .volume = "db", .name = "now", .uuid = "now", .state = SNAPSHOT_CUT },
+	};
+	replicate(blocks_write);
+	damaged_on(&good);
+	c.record[3].snapshot.state = SNAPSHOT_GOOD;
+	lose_write();
+	is_mended(1, "nor does it make a good snapshot look abandoned");
+}
+
+static void test_no_false_alarm(void)
+{
+	struct disk small = { .fd = memfd_create("records", MFD_ALLOW_SEALING) };
+	u8 first[RECORD_BYTES];
+
+	begin(3, false);
+	c.record[1].kind = RECORD_FREE;
+	store_as_before(1);
+	add_volume();
+	add_volume();
+	store_as_before(3);
+	check(!damaged_on(&good) && blocks_are_changed(&b), "a machine of 0.3 may free and add records");
+
+	begin(3, true);
+	volume_user_add(&c.record[1].volume, 77);
+	store_as_before(1);
+	check(!damaged_on(&good), "a client of 0.3 may attach after the upgrade");
+	c.record[1].kind = RECORD_FREE;
+	check(!replicate(blocks_write) && !damaged_on(&good), "a record may be freed at once");
+
+	/* Only the records can be written there. */
+	if (ftruncate(small.fd, MANIFEST_AT) || fcntl(small.fd, F_ADD_SEALS, F_SEAL_GROW))
+		abort();
+	c.record[0].kind = RECORD_FREE;
+	check(blocks_write(&b, small.fd) == -EIO && pread(small.fd, first, 1, 0) == 1 && !first[0],
+	      "but only after the manifest has given it up");
+	damaged_on(&good);
+	add_volume();
+	check(blocks_write(&b, small.fd) == -EIO && pread(small.fd, first, 1, 0) == 1 && first[0],
+	      "a new record is stored before the manifest names it");
+	close(small.fd);
+}
+
+/* Change a byte of a record as a later release would. */
+static void set_byte(u32 slot, u32 at, u8 value)
+{
+	u8 *bytes = record_on(&good, slot);
+	__le32 crc;
+
+	bytes[at] = value;
+	crc = cpu_to_le32(raftblk_crc_except(bytes, RECORD_BYTES, 4));
+	memcpy(bytes + 4, &crc, sizeof(crc));
+}
+
+static void test_growth(void)
+{
+	const u32 kind = 24, state = 32 + RAFTBLK_NAME_LEN + 16, last = RECORD_BYTES - 1;
+	u8 later[RECORD_BYTES];
+
+	begin(2, true);
+	catalog_add(&c, RECORD_MACHINE)->machine.id = 1;
+	catalog_add(&c, RECORD_SETTINGS);
+	replicate(blocks_write);
+	set_byte(0, last, 7);
+	set_byte(2, last, 8);
+	set_byte(3, kind, 200);
+	set_byte(3, 100, 9);
+	memcpy(later, record_on(&good, 3), RECORD_BYTES);
+	check(!damaged_on(&good) && !blocks_are_changed(&b) && c.record[0].kind == RECORD_VOLUME &&
+	      catalog_machine(&c, 1), "later fields and kinds of records are no damage");
+	volume_user_add(&c.record[0].volume, 1);
+	catalog_machine(&c, 1)->drained = true;
+	add_volume();
+	check(!replicate(blocks_write) && !damaged_on(&good) && c.record[0].volume.nr_users &&
+	      record_on(&good, 0)[last] == 7 && record_on(&good, 2)[last] == 8 &&
+	      !memcmp(later, record_on(&good, 3), RECORD_BYTES), "a change keeps them");
+	c.record[0].kind = RECORD_FREE;
+	add_volume();
+	check(!replicate(blocks_write) && !record_on(&good, 0)[last], "a new record inherits none");
+	record_on(&good, 3)[100] ^= 1;
+	set_byte(1, state, VOLUME_DELETED + 1);
+	check(damaged_on(&good) == 2, "a later record with a flipped bit is damaged, and so is an unknown state");
+}
+
+void test_catalog(void)
+{
+	disk_make(&good);
+	disk_make(&bad);
+	disk_make(&wire);
+	test_damage();
+	test_stale();
+	test_no_false_alarm();
+	test_growth();
+}
