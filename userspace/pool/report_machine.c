@@ -193,7 +193,8 @@ static void note_trouble(struct report *r, const struct pool_machine *m)
 		break;
 	case THIN_MISSING:
 		add(note.why, "%s has no thin pool that is active", name);
-		add(note.next, "check 'pvs' and 'lvs' on %s, and then run 'raftblk up %s' there", name, pool);
+		add(note.next, "check 'pvs' and 'lvs' on %s, and then run 'raftblk up %s' there; if LVM asks "
+		    "for a repair, follow \"A thin pool that has failed\" in pool.md", name, pool);
 		break;
 	case THIN_CROWDED:
 		note.cause = "thin-pool-full";

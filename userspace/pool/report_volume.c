@@ -139,6 +139,12 @@ static void add_rescue(const struct subject *s)
 	struct ids left = find(s, VOTERS, VOTING | STATE(BAD));
 
 	if (!left.nr) {
+		struct ids stopped = find(s, VOTERS, STATE(STOPPED));
+
+		if (stopped.nr)
+			add(more(s->note->next, "; "), "if the copy is suspect or damaged, 'raftblk rescue "
+			    "%s/%s --force' on %s takes it as it is", s->r->pool.name, s->v->name,
+			    hosts(s->r, &stopped, "or"));
 		add(more(s->note->next, "; "), "if no copy comes back, restore a backup");
 		return;
 	}

@@ -95,6 +95,19 @@ def up(node):
     start_tend(node)
 
 
+def down(node):
+    kill_tend(node)
+    node.raftblk('down', POOL, timeout=300)
+
+
+def await_said(lab, node, text):
+    """Wait until the status of the pool has this text, and is not OK."""
+    def said():
+        result = node.raftblk('status', POOL, check=False, timeout=120)
+        return result.rc and text in ' '.join(result.out.split())
+    lab.wait(said, 180, f'status to say "{text}"', every=3)
+
+
 def create(node, name, *options):
     return node.raftblk('create', f'{POOL}/{name}', *(options or SMALL), timeout=300)
 
@@ -108,7 +121,7 @@ def attach(node, name):
 def copies(node):
     """The names of the volumes of which LVM has a copy on this machine"""
     return sorted(name.split('-')[1] for name in logical_volumes(node)
-                  if name not in OWN and '+snap' not in name)
+                  if name not in OWN and '+snap' not in name and '-thin_meta' not in name)
 
 
 def voters(node, name):

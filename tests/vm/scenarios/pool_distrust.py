@@ -1,12 +1,10 @@
 # SPDX-License-Identifier: GPL-2.0
-"""A pool keeps a damaged copy, and believes no failed thin pool and no machine that was set back."""
-
-import shutil
+"""A pool keeps a damaged copy, and believes no thin pool that has failed or was changed."""
 
 import _pool
 import _thin_faults
 from _common import expect
-from _pool import POOL, attach, copies, create, tend_log
+from _pool import POOL, attach, await_said, copies, create, down, tend_log
 from _shards import GROUP, logical_volumes, refused
 from _thin_faults import drop_next_write, go_round, holds, write
 
@@ -17,7 +15,6 @@ DEBUG = True
 
 SIZE = ('--size', '16M', '--log-size', '4M')
 THIN = f'{GROUP}-{POOL}--thin'
-SAYS = (r'^raftblk.*: this disk is an older copy', r'has the lost log entries again')
 
 
 def path(node, name):
@@ -27,23 +24,6 @@ def path(node, name):
 
 def device(node, name):
     return node.status(name)['device']
-
-
-def status(node):
-    return node.raftblk('status', POOL, check=False, timeout=120)
-
-
-def await_said(lab, node, text):
-    """Wait until the status of the pool has this text, and is not OK."""
-    def said():
-        result = status(node)
-        return result.rc and text in ' '.join(result.out.split())
-    lab.wait(said, 180, f'status to say "{text}"', every=3)
-
-
-def down(node):
-    _pool.kill_tend(node)
-    node.raftblk('down', POOL, timeout=300)
 
 
 def await_rebuilt(lab, node, name, old_id):
@@ -114,44 +94,18 @@ def repair_goes_unseen(lab, n3):
     expect('the same repair counts twice', n3.status(f'{POOL}/db')['node_id'], new_id)
 
 
-def machine_is_set_back(lab, n1, n2):
-    down(n1)
-    n1.kill()
-    shutil.copyfile(n1.disk_path, f'{n1.disk_path}.kept')
-    n1.start()
-    _pool.up(n1)
-    write(n1, attach(n1, 'one'), 1, 'n')
-    n1.raftblk('set', POOL, 'replace-after=2h')
-    lab.sleep(2)
-    n1.kill()
-    shutil.copyfile(f'{n1.disk_path}.kept', n1.disk_path)
-
-    lab.partition([1], [2, 3])
-    n1.start()
-    _pool.up(n1)
-    expect('the old copy runs while n1 is cut off',
-           n1.raftblk('status', f'{POOL}/one', check=False).rc == 0, False)
-    lab.heal()
-    await_said(lab, n2, 'was set back')
-    expect('copies', copies(n1), ['db', 'one'])
-    n1.raftblk('rescue', path(n1, 'one'), '--yes', '--force', timeout=300)
-    expect('the old data, on request', holds(n1, attach(n1, 'one'), 1, 'o'))
-    _pool.await_whole(lab, n1, 2)
-
-
 def run(lab):
     n1, n2, n3 = lab
-    lab.allow(*_thin_faults.SAYS, *SAYS)
+    lab.allow(*_thin_faults.SAYS)
     _pool.form(lab)
     create(n1, 'db', *SIZE)
     create(n1, 'one', *SIZE, '--copies', '1')
     write(n1, attach(n1, 'db'), 1, 'd')
     write(n1, attach(n1, 'one'), 1, 'o')
-    for step, nodes in ((superblocks_are_lost, [n1]), (write_is_dropped, [n1]),
-                        (zeroing_ends, [n2]), (repair_goes_unseen, [n3]),
-                        (machine_is_set_back, [n1, n2])):
+    for step, node in ((superblocks_are_lost, n1), (write_is_dropped, n1), (zeroing_ends, n2),
+                       (repair_goes_unseen, n3)):
         lab.say(step.__name__.replace('_', ' '))
-        step(lab, *nodes)
+        step(lab, node)
     for node in lab:
         db = attach(node, 'db')
         expect(f'the data on {node.name}', holds(node, db, 12, 'a'))
