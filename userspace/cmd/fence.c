@@ -83,7 +83,8 @@ static void tell_other_meaning(struct nl *nl, struct nl_volume *vol, struct nl_m
 
 	if (m->id != m->machine && member_find(root, m->id))
 		fprintf(stderr, "In %s/%s, this number means %s. For %s, give its name.\n", vol->pool,
-			vol->name, member_user(root, m->machine, here), member_user(root, m->id, there));
+			vol->name, member_user(root, m->machine, here),
+			member_user(root, m->id, there));
 }
 
 /* A name is looked up in the pool, because the machine need not have a copy. */

@@ -115,7 +115,9 @@ static int follow_pool(struct nl *nl, struct args *a, int at)
 
 	if (how == POOLS_ROOT_ONLY && (pooled || vol->has.pool))
 		return fail(EXIT_USAGE, "'%s' is a volume in a pool, and this command is for the pool as a "
-			    "whole; name it as '%s'", given, pooled ? pool : vol->pool);
+			    "whole; name it as '%s'%s", given, pooled ? pool : vol->pool,
+			    a->nr_pos > at + 1 || a->opt[OPT_DRAIN] ? ". Give a machine by its name, because "
+			    "its number in the pool may be another one" : "");
 	if (how == POOLS_VOLUMES_ONLY && !pooled && vol->is_pool)
 		return fail(EXIT_USAGE, "'%s' is a pool; name one of its volumes, as in '%s/NAME'", given,
 			    vol->name);

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
  * The thin pool's name tells the pool, and the superblock tells the volume.  The name of a copy's
- * logical volume proves neither: both names may have dashes, and 'rescue --name' does not change it.
+ * logical volume proves neither: both names may have dashes, and 'rescue --name' keeps it.
  */
 #include <stdio.h>
 #include <stdlib.h>

@@ -7,7 +7,7 @@ import _pool
 from _common import expect
 from _pool import POOL, attach, create
 from _pool_rescue import ROOT, check, write
-from _shards import GROUP
+from _shards import GROUP, refused
 
 LAB = {'nodes': 3, 'disk': '128M', 'mem': 320}
 TIMEOUT = 900
@@ -41,6 +41,7 @@ def two_numbers(lab, node):
 
     said = node.raftblk('fence', DB, str(number), '--status', timeout=120)
     expect('what a number means', f'this number means {host}. For n{number}, ' in said.err)
+    refused(node, f'member remove db {number}', 'Give a machine by its name')
 
 
 def new_disk(lab):
