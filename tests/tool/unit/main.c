@@ -79,6 +79,7 @@ int main(int argc, char **argv)
 	if (argc != 2)
 		return 2;
 	test_raid(argv[1]);
+	test_lvm_area(argv[1]);
 	test_grown();
 	test_layout();
 	test_founder();

@@ -32,6 +32,9 @@ void test_token(void);
 void test_address(void);
 void test_size(void);
 
+/* lvm.c */
+void test_lvm_area(const char *path);
+
 /* module.c */
 void test_decode(const char *path);
 void test_malformed(void);

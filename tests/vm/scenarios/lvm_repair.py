@@ -43,8 +43,10 @@ def digest(node, name):
 
 def fail_thin_pool(node):
     """A commit fails.  The superblock can be written, so it gets the flag needs_check."""
-    _, sectors, _, _, start = node.run(f'dmsetup table {THIN}_tmeta').out.splitlines()[0].split()
-    node.disks[0].ask(f'fail {int(start) * 512 + 4096} {int(sectors) * 512 - 4096} w')
+    for line in node.run(f'dmsetup table {THIN}_tmeta').out.splitlines():
+        at, sectors, _, _, start = line.split()
+        spared = 4096 if at == '0' else 0
+        node.disks[0].ask(f'fail {int(start) * 512 + spared} {int(sectors) * 512 - spared} w')
     node.run(f'dmsetup message {THIN}-tpool 0 create_thin 1000', check=False)
     node.disks[0].ask('good')
     expect('the thin pool', thin_state(node), ['ro', 'needs_check'])
@@ -69,7 +71,7 @@ def repair_thin_pool(lab, node):
         expect('the thin pool', thin_state(node), ['rw'])
         expect('logical volumes', set(logical_volumes(node)), before | {f'{POOL}-thin_meta0'})
         node.run(f'test -b /dev/{GROUP}/other')
-        print(node.run('lvs -a -o+lv_uuid,lv_time,seg_pe_ranges,lv_tags').out)
+        print(node.run('lvs -a -olv_name,lv_attr,lv_uuid,lv_time,seg_pe_ranges').out)
         node.run(f'lvremove --yes {GROUP}/{POOL}-thin_meta0', timeout=120)
         fill(node, name)
 
@@ -130,7 +132,7 @@ def run(lab):
     _pool.form_with_systemd(lab, n1)
     lab.say(n1.run('lvm version | head -1; lvmconfig --type full global/thin_check_options').out)
     fill(n1, 'first')
-    print(n1.run('lvs -a -o+lv_uuid,lv_time,seg_pe_ranges,lv_tags').out)
+    print(n1.run('lvs -a -olv_name,lv_attr,lv_uuid,lv_time,seg_pe_ranges').out)
     repair_thin_pool(lab, n1)
     repair_group(lab, n1, 'db', fill(n1, 'db'))
     advise_no_repair(lab, n1)
