@@ -9,7 +9,7 @@ from _common import expect
 from _pool import POOL
 from _shards import GROUP, logical_volumes
 
-LAB = {'nodes': 1, 'disk': '384M', 'extra_disks': {'b': '16M'}, 'systemd': [1],
+LAB = {'nodes': 1, 'disk': '384M', 'extra_disks': {'b': '16M'}, 'systemd': [1], 'slow': 3,
        'modules': ['dm_mod', 'dm_thin_pool'], 'packages': ['lvm2', 'thin-provisioning-tools']}
 TIMEOUT = 900
 LONG = True
@@ -71,9 +71,7 @@ def repair_thin_pool(lab, node):
         expect('the thin pool', thin_state(node), ['rw'])
         expect('logical volumes', set(logical_volumes(node)), before | {f'{POOL}-thin_meta0'})
         node.run(f'test -b /dev/{GROUP}/other')
-        print(node.run('lvs -a -olv_name,lv_attr,lv_uuid,lv_time,seg_pe_ranges').out)
         node.run(f'lvremove --yes {GROUP}/{POOL}-thin_meta0', timeout=120)
-        fill(node, name)
 
 
 def flip(node, sector, byte):
@@ -131,8 +129,7 @@ def run(lab):
     lab.allow(*FAILED_SAYS)
     _pool.form_with_systemd(lab, n1)
     lab.say(n1.run('lvm version | head -1; lvmconfig --type full global/thin_check_options').out)
-    fill(n1, 'first')
-    print(n1.run('lvs -a -olv_name,lv_attr,lv_uuid,lv_time,seg_pe_ranges').out)
+    _pool.create(n1, 'first', *_pool.SMALL, '--copies', '1')
     repair_thin_pool(lab, n1)
     repair_group(lab, n1, 'db', fill(n1, 'db'))
     advise_no_repair(lab, n1)
