@@ -1002,6 +1002,13 @@ attribute-sets:
         doc: >-
           How often other members have shown, since this one came up, that its disk or its memory
           was set back.
+      -
+        name: data-generation
+        value: 99
+        type: u64
+        doc: >-
+          While this number stays the same, only entries of the log change this member's data.  Each
+          start, repair and catch-up changes the number.  0 while a repair is being written.
   -
     name: client
     doc: A machine that may use the volume without a disk.
@@ -1925,6 +1932,7 @@ operations:
             - bare
             - recalling
             - set-back
+            - data-generation
             - waiting
             - lock
             - shared

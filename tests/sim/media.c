@@ -120,8 +120,10 @@ void faults_unflip(void)
 		u8 *data = f->node->disk.data + f->at;
 		u8 *stable = f->node->disk.stable + f->at;
 
-		if (!memcmp(data, f->bad, SECTOR))
+		if (!memcmp(data, f->bad, SECTOR)) {
 			memcpy(data, f->good, SECTOR);
+			backup_forget();
+		}
 		if (!memcmp(stable, f->bad, SECTOR))
 			memcpy(stable, f->good, SECTOR);
 	}

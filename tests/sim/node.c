@@ -618,6 +618,8 @@ static void node_do(struct node *n, struct raftblk_action *a)
 			user_opened(n, a->open);
 		break;
 	case RAFTBLK_ACT_CHANGED:
+		if (backup_answered(a->change))
+			break;
 		if (a->change->kind == RAFTBLK_CHANGE_LOCK)
 			lock_answered(a->change);
 		else

@@ -128,7 +128,7 @@ u32 pairs_print(const struct counters *sum);
 	X(log_pauses) X(log_pauses_quiet) X(log_pauses_expired) X(calm_writes_paused) \
 	X(snapshots_asked) X(snapshots_made) X(snapshots_of_two) X(images_counted) \
 	X(images_refused) X(clones_of_one) X(clones_of_two) X(clones_of_three) \
-	X(backups_full) X(backups_of_changes) X(backups_refused) X(backup_spared) \
+	X(backups_full) X(backups_of_changes) X(backups_refused) X(backup_spared) X(backup_mended) \
 	X(behind) X(lost_sectors) X(seeds) X(steps) X(virtual_seconds)
 
 /* Counters that may stay at 0 over any number of seeds.  Most need an option. */
@@ -137,7 +137,7 @@ u32 pairs_print(const struct counters *sum);
 	"log_pauses log_pauses_quiet log_pauses_expired calm_writes_paused snapshots_asked " \
 	"snapshots_made snapshots_of_two images_counted images_refused clones_of_one " \
 	"clones_of_two clones_of_three backups_full backups_of_changes backups_refused " \
-	"backup_spared"
+	"backup_spared backup_mended"
 
 struct counters {
 #define X(name) u64 name;
@@ -723,6 +723,12 @@ void adopt_format(struct node *n, struct raftblk_ckpt *c);
 /* ---- backup.c: chains of backups ---- */
 
 void backup_start(void);
+
+/* Return false if @c is not the question of a backup. */
+bool backup_answered(const struct raftblk_change *c);
+
+/* The simulator has changed data behind a member's back, so no machine may rely on its notes. */
+void backup_forget(void);
 
 /* ---- history.c: the history, and lists of blocks ---- */
 

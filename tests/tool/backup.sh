@@ -28,6 +28,7 @@ is_model()
 }
 good_backup() { backup && is_model "$(newest)"; }
 sums() { (cd "$DIR" && sha256sum -c --quiet -- *.sha256); }
+poke() { printf x | dd of="$1" bs=1 seek="$2" conv=notrunc status=none; }
 # A file has seven clusters of its own, if it has data at all.
 stores() { [ $(($(stat -c %s "$(newest)") / 65536 - 7)) = "$1" ]; }
 
@@ -37,7 +38,7 @@ random_chain()	# random_chain SEED FILES
 	fresh vol0 2G && empty || return
 	for ((i = 1; i <= $2; i++)); do
 		sectors=$((sectors + (i % 3 ? 0 : $1 * i * 7919 % 300000)))
-		change $(($1 * 100 + i)) $sectors && good_backup || return
+		change $(($1 * 100 + i)) $sectors && GENERATION=$((1 + i / 4)) good_backup || return
 	done
 	sums
 }
@@ -84,6 +85,84 @@ check "entries that are only in the log, around the end of the ring" good_backup
 fresh vol0 70M && "$O/userspace/mkring" "$DEV" --behind 1
 refused "a copy that is catching up" 1 "is catching up" backup
 
+# ---- changes that raise no version ----
+
+# Version 1 is older than each backup, so this is what a repair or a disk that was set back leaves.
+unseen() { write "$1" 8 "$2" 1; }
+silent() { ! grep -q "compares the whole" "$TMP/err"; result $? "it compares only what it must"; }
+# Another member has its notes in another folder.
+other() { cp --sparse=always "$DEV" "$TMP/other/dev" && "$MK" backup "$TMP/other/dev" "$DIR"; }
+mkdir "$TMP/other"
+fresh vol0 2G && empty && write 0 4096 1 && write 3000000 256 2 && backup > /dev/null
+write 8192 8 3
+check "the same generation" good_backup
+silent
+unseen 128 4 && unseen 3000128 5
+GENERATION=2 check "a copy that was repaired" good_backup
+says "compares the whole volume.*was started, repaired or caught up"
+check "only what differs is stored" stores 3
+unseen 256 6
+GENERATION=0 check "a module that names no generation" good_backup
+unseen 384 7
+GENERATION=0 check "and again" good_backup
+says "the module cannot say"
+unseen 512 8 && rm "$TMP"/*.note
+check "a machine without a note" good_backup
+says "has added no file"
+
+cp --sparse=always "$DEV" "$TMP/right" && cp --sparse=always "$MODEL" "$TMP/model-right"
+unseen 640 9 && write 100000 8 9 1
+check "another member, with wrong data where this one has data, and where it has none" other
+cp --sparse=always "$TMP/right" "$DEV" && cp --sparse=always "$TMP/model-right" "$MODEL"
+check "this member's next backup has its own data again" good_backup
+silent
+check "all sums are right" sums
+chmod u+w "$DIR/0001.qcow2" && poke "$DIR/0001.qcow2" $((65536 + 7))
+GENERATION=3 refused "a chain that cannot be compared" 1 "0001.qcow2 has a damaged table" backup
+
+# ---- the restore, as the manual and the help have it ----
+
+MANUAL=$TOP/Documentation/backup.md
+from_manual()
+{
+	sed -n '/^    n2# cd \/backup/,/^$/p' "$MANUAL" |
+		sed 's/^    n2# //; s|/backup/vol0|DIR|; s/0010/0002/g; s|/dev/raftblk/vol0|DEVICE|'
+}
+from_help() { "$RAFTBLK" backup --help | sed -n '/^    cd DIR/,/^$/p'; }
+restore()	# restore FROM [WORD...]: the words come before the shell
+{
+	local text
+	text=$("$1" | sed "s|DIR|$TMP/site|; s|DEVICE|$TMP/raw|")
+	[ -n "$text" ] && rm -f "$TMP/raw" && truncate -s 32M "$TMP/raw" &&
+		"${@:2}" sh -c "$text" > /dev/null && cmp "$TMP/raw" "$MODEL"
+}
+site() { rm -rf "$TMP/site" && cp -a "$DIR" "$TMP/site" && chmod u+w "$TMP/site"/*; }
+fresh vol0 70M --size 32M && empty && write 0 8 1 && backup > /dev/null
+mv "$DIR" "$TMP/first" && empty && write 0 8 2 && backup > /dev/null
+write 4096 8 3 && backup > /dev/null
+for from in from_manual from_help; do
+	site
+	check "$from: it restores" restore $from
+	refused "$from: a flush fails" 1 "Input/output error" restore $from \
+		strace -f -o /dev/null -e inject=fdatasync,fsync:error=EIO
+	cp "$TMP/first"/* "$TMP/site"
+	refused "$from: the base and its sum are of another chain" 1 "did NOT match" restore $from
+	site && rm "$TMP/site/0002.qcow2.sha256"
+	check "$from: the last sum is missing" eval "! restore $from"
+	site && : > "$TMP/site/0002.qcow2"
+	(cd "$TMP/site" && sha256sum 0002.qcow2 > 0002.qcow2.sha256)
+	refused "$from: an empty file" 1 "not in qcow2 format" restore $from
+done
+
+sed -i 2d "$DIR/0002.qcow2.sha256"
+check "a chain with the sums of 0.3 goes on" good_backup
+check "each backup is read once" test "$(cat "$DIR"/*.sha256 | grep -c 'qcow2$')" = 3
+site && cp "$TMP/first"/* "$TMP/site"
+refused "its new file finds a base of another chain" 1 "did NOT match" restore from_manual
+by_ids() { (cd "$1" && eval "$(sed -n 's|/backup/vol0/||g; s/^    n2# cmp/cmp/p' "$MANUAL")"); }
+check "the manual's check for files of 0.3" by_ids "$DIR"
+check "finds a base of another chain" eval "! by_ids $TMP/site"
+
 # ---- a pipe ----
 
 fresh vol0 70M --size 32M && write 100 3000 1 && write 1000 500 0
@@ -111,12 +190,14 @@ broken()	# broken NAME PATTERN COMMAND...: the command spoils the chain
 	refused "$1" 1 "$2" backup
 	check "$1: no new file" diff "$TMP/listed" <(ls -A "$DIR")
 }
-poke() { printf x | dd of="$1" bs=1 seek="$2" conv=notrunc status=none; }
 broken "the newest file is cut off" "0003.qcow2 was cut off" truncate -s -1 0003.qcow2
 broken "an older one is empty" "0001.qcow2 was cut off" truncate -s 0 0001.qcow2
 broken "one has grown" "0002.qcow2 was changed" truncate -s +64K 0002.qcow2
 broken "one is missing" "0002.qcow2 is missing" rm 0002.qcow2
 broken "a sum is missing" "0001.qcow2 has no .sha256" rm 0001.qcow2.sha256
+broken "a sum is damaged" "0002.qcow2 has a .sha256 that is damaged" poke 0002.qcow2.sha256 3
+broken "a sum of another chain" "0002.qcow2 has a .sha256 that.*does not fit" \
+	cp "$TMP/moved/0001.qcow2.sha256" .
 broken "one is renamed" "0007.qcow2 was renamed" mv 0003.qcow2 0007.qcow2
 broken "a label is damaged" "0003.qcow2 has a damaged header" poke 0003.qcow2 128
 broken "another program's file" "0004.qcow2 was not written by raftblk" \

@@ -6,9 +6,11 @@
  *        mkbackup write DEV MODEL SECTOR COUNT BYTE [VERSION]
  *        mkbackup backup DEV DIR|- [full]
  *
- * MODEL is a plain file that gets the same writes.
+ * MODEL is a plain file that gets the same writes.  The notes are in the folder of DEV, and
+ * GENERATION in the environment is the member's data generation; 1 by default.
  */
 #include <fcntl.h>
+#include <libgen.h>
 #include <stdlib.h>
 #include <unistd.h>
 
@@ -92,16 +94,17 @@ static int backup(const char *path, const char *dir, bool full)
 	struct sink out = { .fd = STDOUT_FILENO, .name = "the standard output" };
 	static struct frozen from;
 	const char *name = from.find.super.name;
-	struct chain chain;
+	u64 generation = atoll(getenv("GENERATION") ?: "1");
+	static struct chain chain;
 	int ret;
 
 	must(frozen_open(&from, path));
 	if (frozen_flaw(&from))
 		return fail(EXIT_ERROR, "the copy %s", frozen_flaw(&from));
 	if (!strcmp(dir, "-"))
-		return image_write(&from, name, &(struct base){ 0 }, &out);
-	ret = chain_open(&chain, dir, name, full) ?: chain_write(&chain, &from, name) ?:
-	      chain_publish(&chain);
+		return image_write(&from, name, generation, &chain.base, &out);
+	ret = chain_open(&chain, dir, name, full, dirname(strdupa(path))) ?:
+	      chain_write(&chain, &from, name, generation) ?: chain_publish(&chain, generation);
 	chain_close(&chain);
 	return ret;
 }

@@ -275,6 +275,17 @@ REPLICA_TEST(lock_not_upgraded, "a volume that is not upgraded has no locks")
 	check(ask(W1, TAKE, first) == -EOPNOTSUPP && W1->rep.log.last == end);
 }
 
+REPLICA_TEST(lock_read_index, "a release names the last committed entry, also without the feature")
+{
+	u64 end;
+
+	start_all(3);
+	lead(W1);
+	end = W1->rep.raft.commit;
+	check(ask(W1, RELEASE, first) == 0 && last.end.index == end && W1->rep.log.last == end);
+	check(ask(W2, RELEASE, first) == -EREMOTE && !last.end.index);
+}
+
 TEST(lock_wire, "wire: a question about a lock is decoded, and an invalid one is refused")
 {
 	struct raftblk_change back, c = {

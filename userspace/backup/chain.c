@@ -15,7 +15,6 @@
 
 #define FILE_NAME	"%04u.qcow2"
 #define NUMBER_MAX	999999999
-#define SUM_SUFFIX	".sha256"
 #define PART_PREFIX	".raftblk-part-"
 #define LOCK_NAME	".raftblk-lock"
 
@@ -109,22 +108,38 @@ static const char *read_link(const struct chain *c, u32 number, const struct lab
 /* A full backup would hide that the earlier ones cannot be restored, so that is an error. */
 static int read_chain(struct chain *c, u32 newest)
 {
-	const char *why = read_link(c, newest, NULL, &c->base.label);
-	struct label l = c->base.label, above;
-	u32 number = newest;
+	struct base *b = &c->base;
+	const char *why;
 
-	while (!why && l.depth) {
-		above = l;
-		why = read_link(c, --number, &above, &l);
+	for (u32 i = 0; i < CHAIN_FILES; i++) {
+		snprintf(b->file[i], sizeof(b->file[i]), FILE_NAME, newest - i);
+		why = read_link(c, newest - i, i ? &b->label[i - 1] : NULL, &b->label[i]);
+		if (why)
+			return base_refuse(b, i, why);
+		b->nr = i + 1;
+		if (!b->label[i].depth)
+			break;
 	}
-	return !why ? EXIT_OK :
-	       fail(EXIT_ERROR, "%s/" FILE_NAME " %s, so no backup can build on it. Put the right file "
-		    "back, or begin a new chain with --full", c->path, number, why);
+	return EXIT_OK;
+}
+
+static void find_own(struct chain *c)
+{
+	struct base *b = &c->base;
+	struct note note;
+
+	b->own = b->nr;
+	if (!note_read(c->note, &note))
+		return;
+	b->generation = note.generation;
+	for (u32 i = 0; i < b->nr; i++)
+		if (!memcmp(b->label[i].id, note.id, sizeof(note.id)))
+			b->own = i;
 }
 
 static int find_base(struct chain *c, u32 newest, const char *name)
 {
-	const struct label *l = &c->base.label;
+	const struct label *l = &c->base.label[0];
 	int ret = read_chain(c, newest);
 
 	if (ret)
@@ -132,36 +147,48 @@ static int find_base(struct chain *c, u32 newest, const char *name)
 	if (strcmp(l->name, name))
 		return fail(EXIT_ERROR, "%s has the backups of the volume '%s'. Give each volume a "
 			    "directory of its own, or begin a new chain with --full", c->path, l->name);
-	if (l->depth + 1 >= CHAIN_FILES)
-		fprintf(stderr, "This backup is full, because the chain has %u files.\n", l->depth + 1);
-	else
-		snprintf(c->base.file, sizeof(c->base.file), FILE_NAME, newest);
-	return EXIT_OK;
+	if (c->base.nr == CHAIN_FILES) {
+		fprintf(stderr, "This backup is full, because the chain has %u files.\n", CHAIN_FILES);
+		c->base.nr = 0;
+	}
+	find_own(c);
+	return sums_below(&c->base, c->below);
 }
 
-int chain_open(struct chain *c, const char *path, const char *name, bool full)
+int chain_open(struct chain *c, const char *path, const char *name, bool full, const char *notes)
 {
 	char unique[37];
 	u32 newest = 0;
 	u8 uuid[16];
 	int ret;
 
-	*c = (struct chain){ .path = path, .lock = -1 };
+	*c = (struct chain){ .path = path, .dir = -1, .lock = -1 };
 	/* On some network filesystems, a lock does not keep other machines out. */
 	random_uuid(uuid);
 	snprintf(c->part, sizeof(c->part), PART_PREFIX "%s", format_uuid(uuid, unique));
 	snprintf(c->sum_part, sizeof(c->sum_part), PART_PREFIX "%s" SUM_SUFFIX, unique);
 	ret = open_dir(c) ?: lock_dir(c) ?: sweep(c, &newest);
 	snprintf(c->file, sizeof(c->file), FILE_NAME, newest + 1);
+	note_path(c->note, notes, path);
+	c->base.path = path;
+	c->base.dir = c->dir;
 	return ret || full || !newest ? ret : find_base(c, newest, name);
+}
+
+void chain_discard(const struct chain *c)
+{
+	unlinkat(c->dir, c->part, 0);
+	unlinkat(c->dir, c->sum_part, 0);
 }
 
 void chain_close(struct chain *c)
 {
-	unlinkat(c->dir, c->part, 0);
-	unlinkat(c->dir, c->sum_part, 0);
+	chain_discard(c);
+	base_close(&c->base);
 	close(c->lock);
 	close(c->dir);
+	c->lock = -1;
+	c->dir = -1;
 }
 
 /* ---- the next file ---- */
@@ -175,17 +202,25 @@ static int create(const struct chain *c, const char *file, struct sink *out)
 	       sink_to_file(out, fd, c->path);
 }
 
-int chain_write(const struct chain *c, struct frozen *from, const char *name)
+static int lost(const struct chain *c, const char *why)
 {
-	char sum[SINK_SUM_TEXT], line[SINK_SUM_TEXT + BACKING_NAME + 4];
+	return fail(EXIT_ERROR, "the new file in %s %s; was the directory removed?", c->path, why);
+}
+
+int chain_write(struct chain *c, struct frozen *from, const char *name, u64 generation)
+{
+	char sum[SINK_SUM_TEXT], backing[BACKING_NAME], text[SUMS_TEXT];
+	struct label l;
 	struct sink out;
-	int ret = create(c, c->part, &out) ?: image_write(from, name, &c->base, &out) ?:
+	const char *why;
+	int ret = create(c, c->part, &out) ?: image_write(from, name, generation, &c->base, &out) ?:
 		  sink_close_file(&out, sum);
 
-	if (ret)
-		return ret;
-	snprintf(line, sizeof(line), "%s  %s\n", sum, c->file);
-	return create(c, c->sum_part, &out) ?: sink_write(&out, line, strlen(line)) ?:
+	why = ret ? NULL : read_head(c, c->part, &l, backing);
+	if (ret || why)
+		return ret ?: lost(c, why);
+	sums_text(text, sum, c->file, l.depth ? c->below : "");
+	return create(c, c->sum_part, &out) ?: sink_write(&out, text, strlen(text)) ?:
 	       sink_close_file(&out, sum);
 }
 
@@ -197,7 +232,7 @@ static int give_name(const struct chain *c, const char *part, const char *file)
 }
 
 /* The checksum comes first, so each file that has its name has one. */
-int chain_publish(const struct chain *c)
+int chain_publish(const struct chain *c, u64 generation)
 {
 	char backing[BACKING_NAME], sum[CHAIN_PART], size[16];
 	struct label l;
@@ -205,13 +240,15 @@ int chain_publish(const struct chain *c)
 	int ret;
 
 	if (why)
-		return fail(EXIT_ERROR, "the new file in %s %s; was the directory removed?", c->path, why);
+		return lost(c, why);
 	if (!faccessat(c->dir, c->file, F_OK, 0))
 		return fail(EXIT_ERROR, "another backup has written %s/%s meanwhile", c->path, c->file);
 	snprintf(sum, sizeof(sum), "%s" SUM_SUFFIX, c->file);
 	ret = give_name(c, c->sum_part, sum) ?: give_name(c, c->part, c->file);
-	if (!ret)
-		printf("%s/%s: %s, %s%s, %s\n", c->path, c->file, l.name,
-		       l.depth ? "changes since " : "full", backing, format_size(l.file_bytes, size));
-	return ret;
+	if (ret)
+		return ret;
+	note_write(c->note, l.id, generation);
+	printf("%s/%s: %s, %s%s, %s\n", c->path, c->file, l.name,
+	       l.depth ? "changes since " : "full", backing, format_size(l.file_bytes, size));
+	return EXIT_OK;
 }

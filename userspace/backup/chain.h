@@ -7,14 +7,17 @@
 #define RAFTBLK_TOOL_BACKUP_CHAIN_H
 
 #include "image.h"
+#include "note.h"
+#include "sums.h"
 
-#define CHAIN_FILES	30	/* a restore needs each of them to be sound */
 #define CHAIN_PART	64
 
 /**
  * struct chain - a directory that is locked for the next backup
  * @dir, @lock: file descriptors
+ * @note: the path of this machine's note about the directory
  * @base: what that backup may build on
+ * @below: the lines of its checksum file that name @base
  * @file: its name
  * @part, @sum_part: its name, and that of its checksum, until it is whole
  */
@@ -22,7 +25,9 @@ struct chain {
 	const char *path;
 	int dir;
 	int lock;
+	char note[NOTE_PATH];
 	struct base base;
+	char below[SUMS_TEXT];
 	char file[BACKING_NAME];
 	char part[CHAIN_PART];
 	char sum_part[CHAIN_PART];
@@ -30,17 +35,26 @@ struct chain {
 
 /*
  * Lock the directory.  Unless the backup of the volume @name is to be @full, check the newest
- * chain.  Call chain_close() in any case.
+ * chain.  @notes: the folder for notes.  Call chain_close() in any case.
  */
-int chain_open(struct chain *c, const char *path, const char *name, bool full);
+int chain_open(struct chain *c, const char *path, const char *name, bool full, const char *notes);
 
-/* Write the next file and its checksum.  They do not get their names yet. */
-int chain_write(const struct chain *c, struct frozen *from, const char *name);
+/*
+ * Write the next file and its checksums.  They do not get their names yet.  @generation: of the
+ * member, after the snapshot was made
+ */
+int chain_write(struct chain *c, struct frozen *from, const char *name, u64 generation);
 
-/* Give them their names, and print a line about the backup. */
-int chain_publish(const struct chain *c);
+/*
+ * Give them their names, and print a line about the backup.  @generation: of the member, before the
+ * snapshot was made
+ */
+int chain_publish(const struct chain *c, u64 generation);
 
-/* Remove what has not got its name, and unlock. */
+/* Remove what has not got its name.  A signal handler may call this. */
+void chain_discard(const struct chain *c);
+
+/* The same, and unlock. */
 void chain_close(struct chain *c);
 
 #endif /* RAFTBLK_TOOL_BACKUP_CHAIN_H */

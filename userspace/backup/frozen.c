@@ -7,21 +7,38 @@
 
 int frozen_open(struct frozen *f, const char *path)
 {
-	int ret = device_open(&f->dev, path, false);
+	struct device dev;
+	int ret = device_open(&dev, path, false);
 
 	f->find = (struct find){ .path = path, .in_part = true };
 	if (ret)
 		return ret;
 	/* The reads are large, and to read ahead would be to read what nobody has asked for. */
-	posix_fadvise(f->dev.fd, 0, 0, POSIX_FADV_RANDOM);
-	return read_disk(&f->dev, false, &f->find);
+	posix_fadvise(dev.fd, 0, 0, POSIX_FADV_RANDOM);
+	ret = read_disk(&dev, false, &f->find);
+	device_close(&dev);
+	return ret;
+}
+
+int frozen_read(const struct frozen *f, u64 sector, u32 nsect, void *buf, bool again)
+{
+	struct device dev;
+	int err;
+
+	if (device_open_shared(&dev, f->find.path))
+		return -errno;
+	posix_fadvise(dev.fd, 0, 0, POSIX_FADV_RANDOM);
+	err = device_read(&dev, sector * 512, buf, nsect * 512);
+	if (!again)
+		posix_fadvise(dev.fd, sector * 512, nsect * 512, POSIX_FADV_DONTNEED);
+	device_close(&dev);
+	return err;
 }
 
 void frozen_close(struct frozen *f)
 {
 	remains_free(f->find.remains);
 	explicit_bzero(&f->find, sizeof(f->find));
-	device_close(&f->dev);
 }
 
 const char *frozen_flaw(const struct frozen *f)

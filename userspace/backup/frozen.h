@@ -1,12 +1,14 @@
 /* SPDX-License-Identifier: GPL-2.0 */
-/* A frozen copy: an LVM snapshot of a member's disk.  It is only read, and never comes up. */
+/*
+ * A frozen copy: an LVM snapshot of a member's disk.  It is only read, and never comes up.  It is
+ * open only inside these functions, so LVM can remove it while the caller waits for its target.
+ */
 #ifndef RAFTBLK_TOOL_BACKUP_FROZEN_H
 #define RAFTBLK_TOOL_BACKUP_FROZEN_H
 
 #include "../disk/rescue.h"
 
 struct frozen {
-	struct device dev;
 	struct find find;
 };
 
@@ -16,6 +18,9 @@ struct frozen {
  */
 int frozen_open(struct frozen *f, const char *path);
 void frozen_close(struct frozen *f);
+
+/* Return 0 or -errno.  @again: these sectors may be read again, so the page cache keeps them */
+int frozen_read(const struct frozen *f, u64 sector, u32 nsect, void *buf, bool again);
 
 /* The last entry of its log.  That need not be committed. */
 static inline struct raftblk_point frozen_end(const struct frozen *f)

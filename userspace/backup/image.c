@@ -1,5 +1,4 @@
 // SPDX-License-Identifier: GPL-2.0
-#include <fcntl.h>
 #include <inttypes.h>
 #include <stdlib.h>
 #include <time.h>
@@ -14,15 +13,15 @@
 
 /**
  * struct image - a backup in progress
- * @since: NULL, or what the backing file has
- * @copying: the tables are written, so nothing will be read a second time
+ * @once: what is read now will not be read again
  */
 struct image {
 	struct frozen *from;
 	struct content content;
-	const struct moment *since;
+	struct base *base;
+	struct footing footing;
 	struct qcow2 file;
-	bool copying;
+	bool once;
 };
 
 static u8 piece[PIECE_CLUSTERS * CLUSTER_BYTES];
@@ -33,12 +32,9 @@ static u8 piece[PIECE_CLUSTERS * CLUSTER_BYTES];
 static int read_sectors(void *ctx, u64 sector, u32 nsect, void *buf)
 {
 	const struct image *im = ctx;
-	const struct device *dev = &im->from->dev;
-	int err = device_read(dev, sector * 512, buf, nsect * 512);
 
-	if (im->copying && sector >= im->content.super->data_start)
-		posix_fadvise(dev->fd, sector * 512, nsect * 512, POSIX_FADV_DONTNEED);
-	return err;
+	return frozen_read(im->from, sector, nsect, buf,
+			   !im->once || sector < im->content.super->data_start);
 }
 
 static int load(struct image *im)
@@ -74,12 +70,7 @@ static int read_piece(const struct image *im, u64 first, u32 nr)
 	memset(piece + nsect * 512, 0, nr * CLUSTER_BYTES - nsect * 512);
 	return !err ? EXIT_OK :
 	       fail(EXIT_ERROR, "%s: cannot read the volume near byte %" PRIu64 ": %s",
-		    im->from->dev.path, first * CLUSTER_BYTES, strerror(-err));
-}
-
-static bool is_zeros(const u8 *cluster)
-{
-	return !cluster[0] && !memcmp(cluster, cluster + 1, CLUSTER_BYTES - 1);
+		    im->from->find.path, first * CLUSTER_BYTES, strerror(-err));
 }
 
 /* ---- what is to be stored ---- */
@@ -95,11 +86,60 @@ static int trim(struct image *im, s64 i, s64 end, int step)
 		if (cluster[i] != CLUSTER_STORED)
 			continue;
 		ret = read_piece(im, i, 1);
-		if (ret || !is_zeros(piece))
+		if (ret || !cluster_is_zeros(piece))
 			return ret;
-		cluster[i] = im->since ? CLUSTER_ZEROS : CLUSTER_ABSENT;
+		cluster[i] = im->footing.base ? CLUSTER_ZEROS : CLUSTER_ABSENT;
 	}
 	return EXIT_OK;
+}
+
+/* @now: NULL for zeros */
+static int compare_cluster(struct image *im, u64 i, const u8 *now)
+{
+	bool same = false;
+	int ret = base_compare(im->base, i, now, &same);
+
+	im->file.cluster[i] = same ? CLUSTER_ABSENT : now ? CLUSTER_STORED : CLUSTER_ZEROS;
+	return ret;
+}
+
+static bool needs_read(const struct image *im, u64 i)
+{
+	return im->file.cluster[i] == CLUSTER_UNDECIDED &&
+	       rules_changed(&im->content.map, NULL, i * CLUSTER_SECTORS, sectors_of(im, i, 1));
+}
+
+/* Store those clusters that differ from the chain.  What was never written is zeros. */
+static int compare(struct image *im, u64 first, u64 end)
+{
+	int ret = EXIT_OK;
+
+	im->once = true;
+	for (u64 i = first, nr; i < end && !ret; i += nr ?: 1) {
+		for (nr = 0; nr < PIECE_CLUSTERS && i + nr < end && needs_read(im, i + nr); nr++)
+			;
+		if (nr)
+			ret = read_piece(im, i, nr);
+		else if (im->file.cluster[i] == CLUSTER_UNDECIDED)
+			ret = compare_cluster(im, i, NULL);
+		for (u32 k = 0; k < nr && !ret; k++) {
+			const u8 *now = piece + k * CLUSTER_BYTES;
+
+			ret = compare_cluster(im, i + k, cluster_is_zeros(now) ? NULL : now);
+		}
+	}
+	im->once = false;
+	return ret;
+}
+
+static int find_need(const struct image *im, u64 i, enum need *need)
+{
+	bool foreign = false;
+	int ret = im->footing.own ? base_is_foreign(im->base, i, &foreign) : EXIT_OK;
+
+	*need = rules_need(&im->content.map, &im->footing, foreign, i * CLUSTER_SECTORS,
+			   sectors_of(im, i, 1));
+	return ret;
 }
 
 /*
@@ -108,12 +148,17 @@ static int trim(struct image *im, s64 i, s64 end, int step)
  */
 static int plan_extent(struct image *im, s64 first, s64 end)
 {
-	const struct raftblk_vmap *map = &im->content.map;
+	u8 *cluster = im->file.cluster;
+	int ret = EXIT_OK;
+	enum need need;
 
-	for (s64 i = first; i < end; i++)
-		if (rules_changed(map, im->since, i * CLUSTER_SECTORS, sectors_of(im, i, 1)))
-			im->file.cluster[i] = CLUSTER_STORED;
-	return trim(im, first, end, 1) ?: trim(im, end - 1, first - 1, -1);
+	for (s64 i = first; i < end && !ret; i++) {
+		ret = find_need(im, i, &need);
+		cluster[i] = need == NEED_STORE ? CLUSTER_STORED :
+			     need == NEED_COMPARE ? CLUSTER_UNDECIDED : CLUSTER_ABSENT;
+	}
+	return ret ?: trim(im, first, end, 1) ?: trim(im, end - 1, first - 1, -1) ?:
+	       compare(im, first, end);
 }
 
 static int plan(struct image *im)
@@ -149,7 +194,7 @@ static int copy_piece(const struct image *im, u64 first, u32 nr, struct sink *ou
 	int ret = read_piece(im, first, nr);
 
 	for (const u8 *p = piece; p < piece + nr * CLUSTER_BYTES && !ret; p += CLUSTER_BYTES)
-		ret = (is_zeros(p) ? sink_write_zeros : sink_write)(out, p, CLUSTER_BYTES);
+		ret = (cluster_is_zeros(p) ? sink_write_zeros : sink_write)(out, p, CLUSTER_BYTES);
 	return ret;
 }
 
@@ -158,7 +203,7 @@ static int copy(struct image *im, struct sink *out)
 	u64 all = qcow2_clusters(&im->file), total = 0, done = 0;
 	int ret = EXIT_OK;
 
-	im->copying = true;
+	im->once = true;
 	for (u64 i = 0; i < all; i++)
 		total += im->file.cluster[i] == CLUSTER_STORED;
 	for (u64 i = 0, nr; i < all && !ret; i += nr ?: 1) {
@@ -173,42 +218,62 @@ static int copy(struct image *im, struct sink *out)
 	return ret;
 }
 
-static void describe(struct image *im, const char *name, const struct base *base)
+static void find_footing(struct image *im, u64 generation)
 {
+	const struct base *base = im->base;
 	const struct moment *now = &im->content.moment;
-	const char *why = base->file[0] ? rules_why_full(&base->label.moment, now) : NULL;
+	const char *why = rules_why_full(&base->label[0].moment, now);
+
+	if (why) {
+		fprintf(stderr, "This backup is full, because %s.\n", why);
+		return;
+	}
+	im->footing.base = &base->label[0].moment;
+	if (base->own < base->nr && rules_same_generation(base->generation, generation)) {
+		im->footing.own = &base->label[base->own].moment;
+		return;
+	}
+	fprintf(stderr, "This backup compares the whole volume with the chain, because %s.\n",
+		!generation ? "the module cannot say whether this copy was repaired" :
+		base->own < base->nr ? "this copy was started, repaired or caught up since its last one" :
+		"this machine has added no file to it since it was booted");
+}
+
+static void describe(struct image *im, const char *name)
+{
+	const struct base *base = im->base;
 	struct label *l = &im->file.label;
 
 	snprintf(l->name, sizeof(l->name), "%s", name);
-	l->moment = *now;
+	l->moment = im->content.moment;
 	l->block_size = im->content.super->block_size;
 	l->time = time(NULL);
 	random_uuid(l->id);
 	im->file.backing = "";
-	if (why)
-		fprintf(stderr, "This backup is full, because %s.\n", why);
-	if (why || !base->file[0])
+	if (!im->footing.base)
 		return;
-	im->since = &base->label.moment;
-	im->file.backing = base->file;
-	l->depth = base->label.depth + 1;
-	memcpy(l->base_id, base->label.id, sizeof(l->base_id));
+	im->file.backing = base->file[0];
+	l->depth = base->label[0].depth + 1;
+	memcpy(l->base_id, base->label[0].id, sizeof(l->base_id));
 }
 
 static int check_intact(const struct image *im)
 {
-	const char *path = im->from->dev.path;
+	const char *path = im->from->find.path;
 
 	return frozen_is_intact(path) ? EXIT_OK : fail(EXIT_ERROR, "%s can no longer be read", path);
 }
 
-int image_write(struct frozen *from, const char *name, const struct base *base, struct sink *out)
+int image_write(struct frozen *from, const char *name, u64 generation, struct base *base,
+		struct sink *out)
 {
-	struct image im = { .from = from };
+	struct image im = { .from = from, .base = base };
 	int ret = load(&im);
 
+	if (!ret && base->nr)
+		find_footing(&im, generation);
 	if (!ret)
-		describe(&im, name, base);
+		describe(&im, name);
 	ret = ret ?: plan(&im) ?: qcow2_write_head(&im.file, out) ?: copy(&im, out) ?:
 	      check_intact(&im) ?: qcow2_write_end(&im.file, out);
 	free(im.file.cluster);

@@ -3,19 +3,15 @@
 #ifndef RAFTBLK_TOOL_BACKUP_IMAGE_H
 #define RAFTBLK_TOOL_BACKUP_IMAGE_H
 
+#include "base.h"
 #include "frozen.h"
-#include "qcow2.h"
-
-/* An earlier backup that the next one may build on.  @file: its name; "": there is none */
-struct base {
-	char file[BACKING_NAME];
-	struct label label;
-};
 
 /*
  * Write the changes since @base.  If that is not possible, say why, and write everything.
- * @name: of the volume.  Return EXIT_OK or an exit code; after an error, the end mark is missing.
+ * @name: of the volume.  @generation: of the member, after the snapshot was made.
+ * Return EXIT_OK or an exit code; after an error, the end mark is missing.
  */
-int image_write(struct frozen *from, const char *name, const struct base *base, struct sink *out);
+int image_write(struct frozen *from, const char *name, u64 generation, struct base *base,
+		struct sink *out);
 
 #endif /* RAFTBLK_TOOL_BACKUP_IMAGE_H */

@@ -3,13 +3,12 @@
 #ifndef RAFTBLK_TOOL_BACKUP_JOB_H
 #define RAFTBLK_TOOL_BACKUP_JOB_H
 
-#include "chain.h"
 #include "source.h"
 
 /*
- * Write the next file of @chain, or to the standard output if that is NULL.  Return EXIT_OK or an
- * exit code.  The signals that end a program stay blocked, so that the caller can clean up.
+ * Write the next file in the directory @dir, or to the standard output if that is NULL.  @full:
+ * begin a new chain.  Return EXIT_OK or an exit code.
  */
-int job_run(struct source *source, const struct chain *chain);
+int job_run(struct source *source, const char *dir, bool full);
 
 #endif /* RAFTBLK_TOOL_BACKUP_JOB_H */

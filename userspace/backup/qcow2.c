@@ -17,9 +17,10 @@
 #define ENTRY_ZEROS		1ULL
 #define ENTRY_USED_ONCE		(1ULL << 63)
 
-#define ENTRIES			(CLUSTER_BYTES / 8)	/* of a table, in one cluster */
+#define ENTRIES			TABLE_CLUSTERS
 #define REFCOUNTS		(CLUSTER_BYTES / 2)
 #define REFCOUNT_ORDER		4
+#define L1_CLUSTER		1
 
 #define END_NAME		"raftblk-end-mark"
 #define END_GRAIN_BITS		31	/* one entry of its table is then enough for 1 PiB */
@@ -111,7 +112,7 @@ static bool has_l2(const struct qcow2 *q, u64 table)
 
 static struct layout lay_out(const struct qcow2 *q)
 {
-	struct layout at = { .l1 = 1, .clusters = 1 };
+	struct layout at = { .l1 = L1_CLUSTER, .clusters = 1 };
 	u64 tables = 0, stored = 0, blocks;
 
 	for (u64 i = 0; i < l1_entries(q); i++)
@@ -309,4 +310,47 @@ const char *qcow2_read_head(int fd, struct label *l, char backing[BACKING_NAME])
 	if ((u64)st.st_size < l->file_bytes)
 		return "was cut off";
 	return (u64)st.st_size > l->file_bytes ? "was changed since it was written" : NULL;
+}
+
+static int read_all(int fd, u64 offset, void *to, size_t len)
+{
+	ssize_t n = pread(fd, to, len, offset);
+
+	return n < 0 ? -errno : (size_t)n < len ? -ENODATA : 0;
+}
+
+int qcow2_read_cluster(int fd, u64 offset, void *cluster)
+{
+	return read_all(fd, offset, cluster, CLUSTER_BYTES);
+}
+
+/* Only the entries that write_l1() and write_l2() make are valid.  Return false for another one. */
+static bool decode_entry(const struct label *l, __be64 stored, u64 *place)
+{
+	u64 entry = be64toh(stored), offset = entry & ~ENTRY_USED_ONCE;
+
+	*place = !entry ? CLUSTER_ABSENT : entry == ENTRY_ZEROS ? CLUSTER_ZEROS : offset;
+	return !entry || entry == ENTRY_ZEROS ||
+	       (offset != entry && offset && !(offset % CLUSTER_BYTES) && offset < l->file_bytes);
+}
+
+int qcow2_read_table(int fd, const struct label *l, u64 table, u64 *place)
+{
+	static __be64 entry[ENTRIES];
+	u64 offset;
+	int err;
+
+	if (table * ENTRIES * CLUSTER_SECTORS >= l->moment.sectors)
+		return 0;
+	err = read_all(fd, L1_CLUSTER * CLUSTER_BYTES + table * sizeof(*entry), entry,
+		       sizeof(*entry));
+	if (err || !entry[0])
+		return err;
+	if (!decode_entry(l, entry[0], &offset) || offset == CLUSTER_ZEROS)
+		return -EUCLEAN;
+	err = qcow2_read_cluster(fd, offset, entry);
+	for (u32 i = 0; i < ENTRIES && !err; i++)
+		if (!decode_entry(l, entry[i], &place[i]))
+			err = -EUCLEAN;
+	return err ?: 1;
 }

@@ -12,13 +12,20 @@
 #define CLUSTER_BITS	16
 #define CLUSTER_BYTES	(1U << CLUSTER_BITS)
 #define CLUSTER_SECTORS	(CLUSTER_BYTES / 512)
+#define TABLE_CLUSTERS	(CLUSTER_BYTES / 8)	/* the entries that fit into a cluster */
 #define BACKING_NAME	32
 
 enum cluster {
 	CLUSTER_ABSENT,		/* as in the backing file; zeros where that has nothing */
 	CLUSTER_ZEROS,
 	CLUSTER_STORED,
+	CLUSTER_UNDECIDED,	/* only before the file is written */
 };
+
+static inline bool cluster_is_zeros(const u8 *cluster)
+{
+	return !cluster[0] && !memcmp(cluster, cluster + 1, CLUSTER_BYTES - 1);
+}
 
 /**
  * struct qcow2 - a file that is to be written
@@ -42,5 +49,14 @@ int qcow2_write_end(const struct qcow2 *q, struct sink *out);
 
 /* Read a file that was written here.  Return NULL, or words that follow its name. */
 const char *qcow2_read_head(int fd, struct label *l, char backing[BACKING_NAME]);
+
+/*
+ * Get @place for the TABLE_CLUSTERS clusters of table number @table in such a file: CLUSTER_ABSENT,
+ * CLUSTER_ZEROS, or the offset of the data.  Return 1, 0 if all are absent, or -errno.
+ */
+int qcow2_read_table(int fd, const struct label *l, u64 table, u64 *place);
+
+/* Read the cluster at an offset.  Return 0 or -errno. */
+int qcow2_read_cluster(int fd, u64 offset, void *cluster);
 
 #endif /* RAFTBLK_TOOL_BACKUP_QCOW2_H */

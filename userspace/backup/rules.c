@@ -1,6 +1,11 @@
 // SPDX-License-Identifier: GPL-2.0
 #include "rules.h"
 
+bool rules_has_stored(const struct standing *now, u64 read_index)
+{
+	return min(now->commit, now->durable) >= read_index;
+}
+
 const char *rules_flaw(const struct raftblk_ckpt *ckpt, u64 last, struct raftblk_point proof)
 {
 	if (ckpt->flags & RAFTBLK_CKPT_F_INCOMPLETE)
@@ -40,15 +45,37 @@ const char *rules_why_full(const struct moment *base, const struct moment *now)
 	return NULL;
 }
 
-bool rules_changed(const struct raftblk_vmap *map, const struct moment *base, u64 sector, u32 nsect)
+bool rules_same_generation(u64 then, u64 now)
 {
-	u64 last = (sector + nsect - 1) / map->extent_sectors, since = 0;
+	return now && now == then;
+}
+
+bool rules_changed(const struct raftblk_vmap *map, const struct moment *since, u64 sector,
+		   u32 nsect)
+{
+	u64 last = (sector + nsect - 1) / map->extent_sectors, index = 0;
 
 	/* What 'resize --assume-zero' adds has version 1, whatever it holds. */
-	if (base && sector + nsect <= base->sectors)
-		since = base->end.index;
+	if (since && sector + nsect <= since->sectors)
+		index = since->end.index;
 	for (u64 extent = sector / map->extent_sectors; extent <= last; extent++)
-		if (map->version[extent] > since)
+		if (map->version[extent] > index)
 			return true;
 	return false;
+}
+
+/*
+ * Versions only say what this copy has written.  Another member's file may have a bad block, and
+ * the same index may stand for other entries after a disk was set back.
+ */
+enum need rules_need(const struct raftblk_vmap *map, const struct footing *f, bool foreign,
+		     u64 sector, u32 nsect)
+{
+	if (rules_changed(map, f->base, sector, nsect))
+		return NEED_STORE;
+	if (!f->base)
+		return NEED_NOTHING;
+	if (!f->own || foreign || rules_changed(map, f->own, sector, nsect))
+		return NEED_COMPARE;
+	return NEED_NOTHING;
 }

@@ -19,12 +19,19 @@ struct moment {
 	u64 sectors;
 };
 
-/* What a running member says about itself. */
+/**
+ * struct standing - what a running member says about itself
+ * @generation: see raftblk_replica_data_generation(); 0: not known
+ */
 struct standing {
 	u64 term;
 	u64 commit;
 	u64 durable;
+	u64 generation;
 };
+
+/* May the snapshot be taken?  @read_index: the leader's commit index after the command began */
+bool rules_has_stored(const struct standing *now, u64 read_index);
 
 /* Why is a disk no image of the volume?  NULL: it is.  @last, @proof: what recovery has found */
 const char *rules_flaw(const struct raftblk_ckpt *ckpt, u64 last, struct raftblk_point proof);
@@ -43,8 +50,34 @@ enum ruling rules_judge(struct raftblk_point end, const struct standing *before,
 /* Why can @now not be stored as the changes since @base?  NULL: it can. */
 const char *rules_why_full(const struct moment *base, const struct moment *now);
 
-/* May these sectors differ from @base, or from zeros if that is NULL?  @map includes the log. */
-bool rules_changed(const struct raftblk_vmap *map, const struct moment *base, u64 sector,
+/*
+ * May the version map be believed since this member's last backup?  @then: its generation before
+ * the snapshot of that backup.  @now: the one after this snapshot
+ */
+bool rules_same_generation(u64 then, u64 now);
+
+/* Have these sectors been written since @since, or at all if that is NULL?  @map has the log. */
+bool rules_changed(const struct raftblk_vmap *map, const struct moment *since, u64 sector,
 		   u32 nsect);
+
+/**
+ * struct footing - what is known about the chain that a backup builds on
+ * @base: of its newest file; NULL: the backup is full
+ * @own: of the last file that this member has made, if the generation is the same; else NULL
+ */
+struct footing {
+	const struct moment *base;
+	const struct moment *own;
+};
+
+enum need {
+	NEED_NOTHING,		/* the chain has what the copy has */
+	NEED_COMPARE,		/* store the sectors if the chain has other data */
+	NEED_STORE,
+};
+
+/* What do these sectors need?  @foreign: a file above @f->own has some of them */
+enum need rules_need(const struct raftblk_vmap *map, const struct footing *f, bool foreign,
+		     u64 sector, u32 nsect);
 
 #endif /* RAFTBLK_TOOL_BACKUP_RULES_H */

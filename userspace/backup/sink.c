@@ -3,6 +3,7 @@
 #include <stdio.h>
 #include <unistd.h>
 
+#include "../../kernel/core/base/port_crypto.h"
 #include "../lib/error.h"
 #include "sink.h"
 
@@ -43,13 +44,24 @@ int sink_write_zeros(struct sink *s, const void *buf, size_t len)
 	return EXIT_OK;
 }
 
+static void to_hex(const u8 *digest, char sum[SINK_SUM_TEXT])
+{
+	for (int i = 0; i < SINK_SUM_TEXT / 2; i++)
+		sprintf(sum + 2 * i, "%02x", digest[i]);
+}
+
 /* A network filesystem may report only now that it is full. */
 int sink_close_file(struct sink *s, char sum[SINK_SUM_TEXT])
 {
-	const u8 *digest = gcry_md_read(s->hash, GCRY_MD_SHA256);
-
-	for (int i = 0; i < SINK_SUM_TEXT / 2; i++)
-		sprintf(sum + 2 * i, "%02x", digest[i]);
+	to_hex(gcry_md_read(s->hash, GCRY_MD_SHA256), sum);
 	gcry_md_close(s->hash);
 	return fsync(s->fd) || close(s->fd) ? cannot_write(s) : EXIT_OK;
+}
+
+void sink_sum(const void *buf, size_t len, char sum[SINK_SUM_TEXT])
+{
+	u8 digest[SINK_SUM_TEXT / 2];
+
+	sha256(buf, len, digest);
+	to_hex(digest, sum);
 }

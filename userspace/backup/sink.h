@@ -28,4 +28,7 @@ int sink_write_zeros(struct sink *s, const void *buf, size_t len);
 /* Make a file durable and close it.  @sum gets its SHA-256 in hex. */
 int sink_close_file(struct sink *s, char sum[SINK_SUM_TEXT]);
 
+/* Get the SHA-256 of @buf in hex. */
+void sink_sum(const void *buf, size_t len, char sum[SINK_SUM_TEXT]);
+
 #endif /* RAFTBLK_TOOL_BACKUP_SINK_H */

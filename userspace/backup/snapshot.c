@@ -12,6 +12,7 @@
 #include "../lib/error.h"
 #include "../lib/file.h"
 #include "../lib/size.h"
+#include "../shard/lvm_filter.h"
 #include "../shard/lvm_report.h"
 #include "../shard/lvm_run.h"
 #include "frozen.h"
@@ -64,13 +65,17 @@ static int list(struct json_object **all)
 	return ret;
 }
 
-/* The tag decides, so that this never removes what somebody else has made. */
-static int remove_lv(const char *group, const char *name)
+/*
+ * The tag decides, so that this never removes what somebody else has made.  @disks: see lvm_run().
+ * They may have other names by now.
+ */
+static int remove_lv(const char *disks, const char *group, const char *name)
 {
 	char select[2 * LVM_NAME];
+	const char *const words[] = { "lvremove", "--yes", "--select", select, group, NULL };
 
 	snprintf(select, sizeof(select), "lv_tags=" TAG " && lv_name=\"%s\"", name);
-	return lvm_run("", (const char *[]){ "lvremove", "--yes", "--select", select, group, NULL }, NULL);
+	return disks && lvm_try(disks, words, NULL) ? EXIT_OK : lvm_run("", words, NULL);
 }
 
 /* Those of other volumes go as well, because a deleted volume has no next backup. */
@@ -86,7 +91,7 @@ static int remove_left_over(const struct backup_snapshot *s, struct json_object 
 	if (fd < 0)
 		return EXIT_OK;
 	fprintf(stderr, "Removing the snapshot %s/%s, which an earlier backup has left.\n", group, name);
-	ret = remove_lv(group, name);
+	ret = remove_lv(NULL, group, name);
 	close(fd);
 	*removed = true;
 	return own ? ret : EXIT_OK;
@@ -130,7 +135,7 @@ static int take_origin(struct backup_snapshot *s, struct json_object *row)
 	snprintf(s->origin, sizeof(s->origin), "%s", report_text(row, "lv_name"));
 	snprintf(s->path, sizeof(s->path), "/dev/%s/%s", s->group, s->name);
 	if (report_text(row, "pool_lv")[0])
-		return snapshot_check_pool(s);
+		return snapshot_refuse_pool(s, snapshot_pool_too_full(s));
 	s->room = DIV_ROUND_UP(min(spare / 2, 2 * report_number(row, "lv_size")), extent) * extent;
 	return s->room ? EXIT_OK :
 	       fail(EXIT_ERROR, "volume group '%s' has no room for a snapshot; 'vgextend %s DISK' adds a "
@@ -148,6 +153,25 @@ static int find_origin(struct backup_snapshot *s, struct json_object *all)
 	return refuse_disk(s->source);
 }
 
+/* LVM reads all disks unless it is told otherwise, and the target's may hang. */
+static int find_disks(struct backup_snapshot *s)
+{
+	char *names = NULL, *rest;
+	size_t size;
+	FILE *rules;
+	int ret = lvm_run("", (const char *[]){ "vgs", "--noheadings", "--reportformat=basic",
+						"--options=pv_name", s->group, NULL }, &names);
+
+	rules = ret ? NULL : open_memstream(&s->disks, &size);
+	if (rules) {
+		for (char *n = strtok_r(names, " \n", &rest); n; n = strtok_r(NULL, " \n", &rest))
+			filter_accept(rules, n);
+		fclose(rules);
+	}
+	free(names);
+	return ret;
+}
+
 int snapshot_prepare(struct backup_snapshot *s, const struct source *source)
 {
 	struct json_object *all = NULL;
@@ -157,7 +181,13 @@ int snapshot_prepare(struct backup_snapshot *s, const struct source *source)
 	snprintf(s->name, sizeof(s->name), BACKUP_LV_PREFIX "%.8s", source->uuid);
 	ret = check_disk(source) ?: lock(s) ?: list(&all) ?: sweep(s, &all) ?: find_origin(s, all);
 	json_object_put(all);
-	return ret;
+	return ret ?: find_disks(s);
+}
+
+void snapshot_release(struct backup_snapshot *s)
+{
+	free(s->disks);
+	close(s->lock);
 }
 
 /*
@@ -184,16 +214,21 @@ int snapshot_make(const struct backup_snapshot *s)
 
 int snapshot_remove(const struct backup_snapshot *s)
 {
-	return !remove_lv(s->group, s->name) ? EXIT_OK :
+	return !remove_lv(s->disks, s->group, s->name) ? EXIT_OK :
 	       fail(EXIT_ERROR, "the snapshot may be left. The next backup removes it, and so does "
 		    "'lvremove %s'", s->path);
 }
 
-int snapshot_check_pool(const struct backup_snapshot *s)
+unsigned int snapshot_pool_too_full(const struct backup_snapshot *s)
 {
 	unsigned int percent = device_thin_pool_percent(s->source->rdev);
 
-	return percent < SNAPSHOT_THIN_PERCENT ? EXIT_OK :
+	return percent < SNAPSHOT_THIN_PERCENT ? 0 : percent;
+}
+
+int snapshot_refuse_pool(const struct backup_snapshot *s, unsigned int percent)
+{
+	return !percent ? EXIT_OK :
 	       fail(EXIT_ERROR, "the thin pool of %s/%s is %u %% full, and a snapshot could fill it. "
 		    "Enlarge it with 'lvextend', or use another member", s->group, s->origin, percent);
 }

@@ -10,11 +10,13 @@
 #include "source.h"
 
 #define SNAPSHOT_THIN_PERCENT	95	/* a full thin pool would stop its members */
+#define SNAPSHOT_PATH		(2 * LVM_NAME + 8)
 
 /**
  * struct backup_snapshot - the snapshot for a backup of @source
  * @lock: held while it may exist.  A snapshot whose lock is free was left over
  * @group, @origin: the names of the member's disk in LVM
+ * @disks: rules for LVM's filter that accept the disks of @group, or NULL
  * @room: how many bytes of old data it can hold; 0: it is thin
  */
 struct backup_snapshot {
@@ -22,20 +24,27 @@ struct backup_snapshot {
 	int lock;
 	char group[LVM_NAME];
 	char origin[LVM_NAME];
+	char *disks;
 	char name[LVM_NAME];
-	char path[2 * LVM_NAME + 8];
+	char path[SNAPSHOT_PATH];
 	u64 room;
 };
 
 /* Find the member's disk in LVM, and remove snapshots that were left over. */
 int snapshot_prepare(struct backup_snapshot *s, const struct source *source);
 
+/* Call this in the end, even if snapshot_prepare() has failed. */
+void snapshot_release(struct backup_snapshot *s);
+
 /* After a failure, there is no snapshot. */
 int snapshot_make(const struct backup_snapshot *s);
 int snapshot_remove(const struct backup_snapshot *s);
 
-/* Refuse to go on if the thin pool is nearly full.  This is cheap. */
-int snapshot_check_pool(const struct backup_snapshot *s);
+/* How full is the thin pool?  0: it has room.  This is cheap. */
+unsigned int snapshot_pool_too_full(const struct backup_snapshot *s);
+
+/* Refuse to go on, unless that @percent is 0. */
+int snapshot_refuse_pool(const struct backup_snapshot *s, unsigned int percent);
 
 /* The backup has failed.  If that is because the snapshot is full, say so. */
 void snapshot_explain(const struct backup_snapshot *s);

@@ -4,6 +4,7 @@
 #include <unistd.h>
 
 #include "../../kernel/uapi/raftblk.h"
+#include "../cluster/read_index.h"
 #include "../lib/clock.h"
 #include "../lib/error.h"
 #include "../module/volume.h"
@@ -107,10 +108,12 @@ static struct standing standing_of(const struct nl_volume *vol)
 {
 	return (struct standing){
 		.term = vol->term, .commit = vol->commit, .durable = vol->durable,
+		.generation = or_zero(vol, data_generation),
 	};
 }
 
-int source_check(struct source *s)
+/* This waits for an election to end. */
+static int check_flaws(struct source *s)
 {
 	for (u64 until = now_ms() + LEADER_MS;; usleep(POLL_US)) {
 		struct nl_volume *vol __put = NULL;
@@ -124,17 +127,44 @@ int source_check(struct source *s)
 	}
 }
 
-int source_judge(const struct source *s, struct raftblk_point end, enum ruling *ruling)
+static int get_read_index(const struct source *s, u64 *index)
+{
+	struct nl_volume *vol __put = NULL;
+	int err, ret = get_again(s, &vol);
+
+	if (ret)
+		return ret;
+	err = read_index_ask(s->nl, vol, index);
+	if (err)
+		return fail(code_of(-err), "cannot find out whether this machine has the last writes "
+			    "to %s: %s", s->name, s->nl->error);
+	return EXIT_OK;
+}
+
+int source_check(struct source *s)
+{
+	u64 index = 0;
+	int ret = check_flaws(s) ?: get_read_index(s, &index) ?: check_flaws(s);
+
+	for (u64 until = now_ms() + COMMIT_MS; !ret && !rules_has_stored(&s->before, index);) {
+		if (now_ms() >= until)
+			return source_refuse(s, "has not received the last writes");
+		usleep(POLL_US);
+		ret = check_flaws(s);
+	}
+	return ret;
+}
+
+int source_judge(struct source *s, struct raftblk_point end, enum ruling *ruling)
 {
 	for (u64 until = now_ms() + COMMIT_MS; now_ms() < until; usleep(POLL_US)) {
 		struct nl_volume *vol __put = NULL;
 		int ret = get_again(s, &vol);
-		struct standing after;
 
 		if (ret)
 			return ret;
-		after = standing_of(vol);
-		*ruling = rules_judge(end, &s->before, &after);
+		s->after = standing_of(vol);
+		*ruling = rules_judge(end, &s->before, &s->after);
 		if (*ruling != RULING_NOT_YET)
 			return EXIT_OK;
 	}

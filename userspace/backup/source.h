@@ -16,7 +16,7 @@
  * struct source - this machine's copy of a volume
  * @name: "POOL/NAME" in a pool
  * @path, @rdev: its disk
- * @before: what it said when source_check() last asked
+ * @before, @after: what it said when source_check() and source_judge() last asked
  */
 struct source {
 	struct nl *nl;
@@ -25,16 +25,17 @@ struct source {
 	char path[RAFTBLK_PATH_LEN];
 	dev_t rdev;
 	struct standing before;
+	struct standing after;
 };
 
 /* Find the copy, and refuse a kind that cannot be backed up. */
 int source_find(struct source *s, struct nl *nl, const char *name);
 
-/* Refuse if its data may be old or not whole.  This waits for an election to end. */
+/* Wait until it has each write that has completed by now.  Refuse if its data is not whole. */
 int source_check(struct source *s);
 
 /* Wait for a ruling other than RULING_NOT_YET about a snapshot whose log ends at @end. */
-int source_judge(const struct source *s, struct raftblk_point end, enum ruling *ruling);
+int source_judge(struct source *s, struct raftblk_point end, enum ruling *ruling);
 
 /* Refuse because the copy has this @flaw, see rules_flaw(). */
 int source_refuse(const struct source *s, const char *flaw);

@@ -9,15 +9,6 @@
 #include "args.h"
 #include "verbs.h"
 
-static int to_directory(struct source *source, const char *path, bool full)
-{
-	struct chain chain;
-	int ret = chain_open(&chain, path, source->name, full) ?: job_run(source, &chain);
-
-	chain_close(&chain);
-	return ret;
-}
-
 static int run_backup(const struct args *a)
 {
 	bool piped = !strcmp(a->pos[1], "-");
@@ -33,10 +24,8 @@ static int run_backup(const struct args *a)
 	if (ret)
 		return ret;
 	lvm_keep_no_archive();
-	ret = source_find(&source, &nl, pooled_complete(a->pos[0], name));
-	if (!ret)
-		ret = piped ? job_run(&source, NULL) :
-			      to_directory(&source, a->pos[1], a->opt[OPT_FULL]);
+	ret = source_find(&source, &nl, pooled_complete(a->pos[0], name)) ?:
+	      job_run(&source, piped ? NULL : a->pos[1], a->opt[OPT_FULL]);
 	nl_close(&nl);
 	return ret;
 }
@@ -57,16 +46,19 @@ const struct verb backup_verb = {
 	"standard output.\n"
 	"\n"
 	"This machine needs a copy of the volume on a logical volume, as in a pool. The data\n"
-	"is read from a snapshot of that, so it is as after a power cut. Unless the copy is\n"
-	"thin, its volume group needs free space. Volumes with shards are refused, and so are\n"
-	"members with a log device.\n"
+	"is read from a snapshot of that, so it is as after a power cut. It has each write\n"
+	"that was durable when the command began. Unless the copy is thin, its volume group\n"
+	"needs free space. Volumes with shards are refused, and so are members with a log\n"
+	"device.\n"
 	"\n"
-	"A restore needs no raftblk. Check the sums first:\n"
+	"A member's first backup after it was started, repaired or caught up compares the whole\n"
+	"volume with the chain. Later ones read only what has changed.\n"
 	"\n"
-	"    cd DIR && sha256sum --check *.sha256\n"
-	"    qemu-img convert -n -O raw DIR/0002.qcow2 DEVICE\n"
+	"A restore needs no raftblk. It has succeeded only if all of this gives 0:\n"
 	"\n"
-	"Give --full after 'raftblk verify' has rewritten blocks, and after all members were\n"
-	"set back to older disks. More is in\n"
+	"    cd DIR && test -s 0002.qcow2.sha256 && sha256sum --strict -c *.sha256 &&\n"
+	"    qemu-img convert -n -t directsync -f qcow2 -O raw 0002.qcow2 DEVICE\n"
+	"\n"
+	"More is in\n"
 	DOCUMENTS "/backup.md",
 };

@@ -559,6 +559,7 @@ static const struct spec_attr spec_set_volume_attrs[] = {
 	{ SPEC_FIELD(nl_volume, suspect, 96, SPEC_FLAG) },
 	{ SPEC_FIELD(nl_volume, recalling, 97, SPEC_BOOL) },
 	{ SPEC_FIELD(nl_volume, set_back, 98, SPEC_U32) },
+	{ SPEC_FIELD(nl_volume, data_generation, 99, SPEC_U64) },
 	{ SPEC_FIELD(nl_volume, groups, 0, SPEC_NEST),
 	  .nested = &spec_set_group, .multi = true },
 	{ SPEC_FIELD(nl_volume, device, 0, SPEC_STRING) },
@@ -572,6 +573,6 @@ static const struct spec_attr spec_set_volume_attrs[] = {
 
 const struct spec_set spec_set_volume = {
 	.attrs = spec_set_volume_attrs,
-	.nr = 98,
+	.nr = 99,
 	.size = sizeof(struct nl_volume),
 };

@@ -413,6 +413,7 @@ struct nl_volume {
 	bool suspect;
 	bool recalling;
 	u64 set_back;
+	u64 data_generation;
 	struct nl_group *groups;
 	const char *device;
 	const char *state;
@@ -433,8 +434,8 @@ struct nl_volume {
 		u8 election, locks, shared, diskless, encrypt, secret_number, keys_version;
 		u8 keys_changing, secrets, ticket, client_name, clients, shards, copies, shard;
 		u8 overview, holders, writes_once, far_leader, cache, lost_writes, is_pool, pool;
-		u8 bare, suspect, recalling, set_back, groups, device, state, cause, spare;
-		u8 service, why, next;
+		u8 bare, suspect, recalling, set_back, data_generation, groups, device, state;
+		u8 cause, spare, service, why, next;
 	} has;
 };
 extern const struct spec_set spec_set_volume;

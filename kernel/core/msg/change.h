@@ -66,7 +66,8 @@ struct raftblk_asker {
  * @token, @seconds: KEYS: the new token, and how long it lasts
  * @client_op: CLIENT: what to do.  ADD has @name and @token.  The replica sets @to for ATTACH
  * @pause_op, @nonce: PAUSE: what to do, and with which pause
- * @end: set by the replica: PAUSE with BEGIN: the last entry of the log
+ * @end: set by the replica: PAUSE with BEGIN: the last entry of the log.  LOCK with RELEASE: the
+ *	last committed one, so it covers each write that had completed before the question
  * @asker: who asks
  * @asked_at: set by the replica: when the change came
  * @deadline: when to give up, 0: never

@@ -325,7 +325,7 @@ static const struct raftblk_msg_kind msg_kind[] = {
 	[RAFTBLK_MSG_CHANGE_RESP] = {
 		"CHANGE_RESP", JOIN, .lengths_ok = change_resp_lengths_ok,
 		FIELDS(STATUS,
-		       ENTRY_AND_TERM,	/* the last one in a pause; or a lock's token, and 0 */
+		       ENTRY_AND_TERM,	/* the change's @end; or a lock's token, and 0 */
 		       CTX),		/* the version of the leader's keyring */
 	},
 	[RAFTBLK_MSG_RECALL_REQ] = {

@@ -510,6 +510,12 @@ void raftblk_replica_facts(const struct raftblk_replica *rep, u64 now, struct ra
 /* For how many ms no I/O has succeeded here, although the device is open for writing. */
 u64 raftblk_replica_waiting_ms(const struct raftblk_replica *rep);
 
+/*
+ * As long as this number stays the same, only entries change the data, so the version map shows
+ * each change.  A start, a repair and a catch-up change the number.  0: a repair is being written.
+ */
+u64 raftblk_replica_data_generation(const struct raftblk_replica *rep);
+
 /* Return what is known of member @id, or NULL. */
 const struct raftblk_member_health *raftblk_health_find(const struct raftblk_replica *rep, u32 id);
 

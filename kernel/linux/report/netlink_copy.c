@@ -342,6 +342,8 @@ static int put_log(struct sk_buff *skb, const struct raftblk_replica *rep)
 	       put_u64(skb, RAFTBLK_A_VOLUME_RATE_MIN, rep->params.rate_min) ?:
 	       put_u64(skb, RAFTBLK_A_VOLUME_RATE_MAX, rep->params.rate_max) ?:
 	       nla_put_u32(skb, RAFTBLK_A_VOLUME_EXTENT_SIZE, rep->vmap->extent_sectors << 9) ?:
+	       put_u64(skb, RAFTBLK_A_VOLUME_DATA_GENERATION,
+		       raftblk_replica_data_generation(rep)) ?:
 	       put_u64(skb, RAFTBLK_A_VOLUME_LOST_BLOCKS, raftblk_lost_count(&rep->lost.list));
 }
 

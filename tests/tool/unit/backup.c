@@ -14,8 +14,12 @@ void test_backup_rules(void)
 	      "backup: a snapshot must have what was committed and durable before it");
 	check(rules_judge(end, &writing, &ahead) == RULING_COUNTS,
 	      "backup: but not what was still being written");
+	check(rules_same_generation(5, 5) && !rules_same_generation(0, 0),
+	      "backup: a generation that is not known proves nothing");
 	check(!rules_flaw(&ckpt, 5, none) && rules_flaw(&ckpt, 5, end),
 	      "backup: lost entries are a flaw");
+	ckpt.applied.config.index = 5;
+	check(rules_flaw(&ckpt, 4, none), "backup: so is a log that ends before the member's join");
 	ckpt.lost.nr = 1;
 	check(rules_flaw(&ckpt, 5, none), "backup: so is a lost block");
 }

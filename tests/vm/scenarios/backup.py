@@ -163,6 +163,8 @@ def form(lab):
         node.run('mkdir /backup && mount -t tmpfs -o size=100M none /backup')
     thin.install(n3)
     n2.push_program('/usr/bin/qemu-img')
+    n2.run('rm -f /usr/bin/sha256sum')      # a link to busybox, which has no --strict
+    n2.push_program('/usr/bin/sha256sum')
     n2.run(f'mkdir /dev/raftblk; ln -s {DEVICE} /dev/raftblk/{VOLUME}')     # as udev would
     Together([lambda node=node: lvm(node, 'vgcreate -s 1M plain /dev/vdb') for node in lab]).join()
     lvm(n1, 'lvcreate -n data -L 96M plain')
@@ -179,8 +181,12 @@ def form(lab):
 
 
 def reads_little(lab, volume):
-    """The disk counts while the snapshot exists.  LVM and udev read a fixed amount more."""
+    """The disk counts while the snapshot exists.  LVM and udev read a fixed amount more.
+
+    A member reads what has changed since its own last backup, so each makes one first.
+    """
     for node in lab:
+        holds(lab, back_up(lab, node), volume)
         for _ in range(len(volume.data) // EXTENT // 100):
             volume.write(volume.somewhere(4096), 4096)
         caught_up(lab)
@@ -234,13 +240,12 @@ def under_load(lab):
     for _ in range(2):
         writer.wait_acks(writer.acks + 200)
         acked, acks = dict(oracle.acked), writer.acks
-        written = n3.status(VOLUME)['commit']
-        lab.wait(lambda: n2.status(VOLUME)['durable'] >= written, 60, 'n2 to have these writes')
         n2.run(f'mkdir -p {DIR}; raftblk backup {VOLUME} {DIR}', timeout=300)
         expect('the writer has gone on', writer.acks > acks)
     writer.stop()
     expect('failed writes', writer.errors, 0)
-    n2.run(f'qemu-img convert -n -t none -O raw {DIR}/0002.qcow2 {DEVICE}', timeout=300)
+    n2.run(f'qemu-img convert -n -t directsync -f qcow2 -O raw {DIR}/0002.qcow2 {DEVICE}',
+           timeout=300)
     then = copy.copy(oracle)
     then.acked = acked
     lab.say(f'{then.verify(n3)} blocks are as they must be')
@@ -351,7 +356,6 @@ def pool(lab):
     refused(n2, 'raftblk backup tank /tmp', 'is a pool')
     for node in n3, n2:
         volume.change()
-        lab.wait(lambda: n3.status('tank/db')['durable'] >= n2.status('db')['commit'], 60, 'n3')
         holds(lab, back_up(lab, node, 'tank/db', '/backup/db'), volume)
 
     lab.say('a backup is killed, and the pool starts again beside its snapshot')

@@ -132,8 +132,10 @@ static int answer(struct raftblk_replica *rep, struct raftblk_change *c)
 	int place = place_of(rep, c->lock.name, &held);
 	bool holds = place >= 0 && held.node == c->lock.node && held.nonce == c->lock.nonce;
 
-	if (c->lock_op == RAFTBLK_LOCK_RELEASE)
+	if (c->lock_op == RAFTBLK_LOCK_RELEASE) {
+		c->end = raftblk_log_point(&rep->log, rep->raft.commit);
 		return holds ? place_propose(rep, place, NULL) : 0;
+	}
 	if (!may_hold(rep, c->lock.node))
 		return -ENOENT;
 	if (holds) {
@@ -160,5 +162,8 @@ int raftblk_lock_begin(struct raftblk_replica *rep, struct raftblk_change *c)
 	/* An entry that is not applied yet may be about to free any lock. */
 	if (!raftblk_change_may_read(rep, c) || !raftblk_locks_are_newest(rep))
 		return -EAGAIN;
-	return rep->ini.features & needs ? answer(rep, c) : -EOPNOTSUPP;
+	/* A backup gets the commit index with a release, also on a volume that has no locks. */
+	if (c->lock_op != RAFTBLK_LOCK_RELEASE && !(rep->ini.features & needs))
+		return -EOPNOTSUPP;
+	return answer(rep, c);
 }

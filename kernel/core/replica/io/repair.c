@@ -44,6 +44,14 @@ bool raftblk_repair_is_writing(const struct raftblk_replica *rep)
 	return false;
 }
 
+/* Lives are nanoseconds of the clock, so no count of writes reaches from one life to the next. */
+u64 raftblk_replica_data_generation(const struct raftblk_replica *rep)
+{
+	if (raftblk_repair_is_writing(rep))
+		return 0;
+	return rep->raft.recall.life + rep->repair.writes + rep->catchup.writes;
+}
+
 bool raftblk_repair_is_active(const struct raftblk_replica *rep)
 {
 	const struct raftblk_repair *s;
@@ -535,6 +543,7 @@ void raftblk_replica_repair_written(struct raftblk_replica *rep, u64 now, u32 id
 	struct raftblk_repair *s = &rep->repair.slot[id];
 
 	raftblk_disk_ended(rep, now, RAFTBLK_ACT_REPAIR_WRITE);
+	rep->repair.writes++;
 	if (s->req.state != RAFTBLK_CHUNK_WRITING)
 		return;
 	if (status) {

@@ -55,6 +55,7 @@ struct raftblk_repair {
  * struct raftblk_repairs - all repairs of a member
  * @blocks: blocks rewritten so far
  * @failed: blocks that no member had, or that could not be written
+ * @writes: how many writes have ended, also those for verify and those that have failed
  * @slot: the chunks under repair.  The last slot repairs nothing.  It is used to find the
  *	unreadable blocks of a chunk that another member has requested
  */
@@ -62,6 +63,7 @@ struct raftblk_repairs {
 	struct raftblk_repair slot[RAFTBLK_REPAIR_LOOKS];
 	u64 blocks;
 	u64 failed;
+	u64 writes;
 };
 
 /**

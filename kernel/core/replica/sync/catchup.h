@@ -199,6 +199,7 @@ struct raftblk_chunk_list {
  * @rate: speed, in bytes of the volume that were compared
  * @done, @bytes, @dropped, @sources: statistics: blocks done, bytes received, answers that were too
  *	old, changes of source
+ * @writes: how many writes of chunks have ended since this member was started
  */
 struct raftblk_catchup {
 	enum raftblk_catchup_state state;
@@ -224,6 +225,7 @@ struct raftblk_catchup {
 	u64 bytes;
 	u64 dropped;
 	u64 sources;
+	u64 writes;
 };
 
 /**

@@ -511,6 +511,7 @@ void raftblk_replica_chunk_written(struct raftblk_replica *rep, u64 now, u32 id,
 	struct raftblk_fetch *f = &rep->catchup.fetch[id];
 
 	raftblk_disk_ended(rep, now, RAFTBLK_ACT_CHUNK_WRITE);
+	rep->catchup.writes++;
 	if (f->req.state != RAFTBLK_CHUNK_WRITING)
 		return;
 	if (status)

@@ -1,0 +1,181 @@
+// SPDX-License-Identifier: GPL-2.0
+#include <fcntl.h>
+#include <poll.h>
+#include <signal.h>
+#include <stdio.h>
+#include <sys/prctl.h>
+#include <sys/socket.h>
+#include <sys/wait.h>
+#include <unistd.h>
+
+#include "../lib/clock.h"
+#include "../lib/error.h"
+#include "../lib/random.h"
+#include "chain.h"
+#include "worker.h"
+
+#define POLL_MS		200
+#define STOP_MS		2000
+#define STOP_SIGNAL	SIGUSR1		/* the usual ones are for the parent to judge */
+
+struct request {
+	enum step step;
+	struct standing before;
+	char snapshot[SNAPSHOT_PATH];
+};
+
+/* ---- the child ---- */
+
+static struct chain chain = { .dir = -1, .lock = -1 };
+
+static int judge(struct source *source, const struct frozen *f)
+{
+	enum ruling ruling;
+	char uuid[37];
+	int ret;
+
+	if (strcmp(format_uuid(f->find.super.uuid, uuid), source->uuid))
+		return source_refuse(source, "has a disk with the superblock of another volume");
+	if (frozen_flaw(f))
+		return source_refuse(source, frozen_flaw(f));
+	ret = source_judge(source, frozen_end(f), &ruling);
+	if (ret || ruling == RULING_COUNTS)
+		return ret;
+	return ruling == RULING_NEW_TERM ? EXIT_AGAIN :
+	       source_refuse(source, "has a disk that does not return the end of its log");
+}
+
+static int write_out(const struct worker *w, struct frozen *f)
+{
+	struct sink out = { .fd = STDOUT_FILENO, .name = "the standard output" };
+	const struct source *s = w->source;
+
+	return w->dir ? chain_write(&chain, f, s->name, s->after.generation) :
+	       image_write(f, s->name, 0, &chain.base, &out);
+}
+
+static int copy(const struct worker *w, const char *snapshot)
+{
+	static struct frozen f;
+	int ret = frozen_open(&f, snapshot) ?: judge(w->source, &f) ?: write_out(w, &f);
+
+	frozen_close(&f);
+	return ret;
+}
+
+static int take_step(const struct worker *w, const struct request *r)
+{
+	w->source->before = r->before;
+	if (r->step == STEP_COPY)
+		return copy(w, r->snapshot);
+	if (!w->dir)
+		return EXIT_OK;
+	if (r->step == STEP_OPEN)
+		return chain_open(&chain, w->dir, w->source->name, w->full, NOTE_FOLDER);
+	return chain_publish(&chain, r->before.generation);
+}
+
+static void on_stop(int signal __attribute__((unused)))
+{
+	chain_discard(&chain);
+	_exit(EXIT_ERROR);
+}
+
+static void serve(const struct worker *w, int socket)
+{
+	struct request r;
+	sigset_t stop;
+
+	sigemptyset(&stop);
+	sigaddset(&stop, STOP_SIGNAL);
+	signal(STOP_SIGNAL, on_stop);
+	sigprocmask(SIG_UNBLOCK, &stop, NULL);
+	while (recv(socket, &r, sizeof(r), 0) == sizeof(r)) {
+		int ret = take_step(w, &r);
+
+		fflush(stdout);
+		/* The next command may come at once, and needs the lock. */
+		if (r.step == STEP_PUBLISH || (ret && ret != EXIT_AGAIN))
+			chain_close(&chain);
+		send(socket, &ret, sizeof(ret), MSG_NOSIGNAL);
+	}
+}
+
+/* ---- the parent ---- */
+
+/* A network filesystem may block each close, and each start of LVM closes what it inherits. */
+static void give_up_stdout(void)
+{
+	int null = open("/dev/null", O_WRONLY | O_CLOEXEC);
+
+	if (null > STDOUT_FILENO) {
+		dup2(null, STDOUT_FILENO);
+		close(null);
+	}
+}
+
+int worker_start(struct worker *w)
+{
+	pid_t parent = getpid();
+	int pair[2];
+
+	if (socketpair(AF_UNIX, SOCK_SEQPACKET | SOCK_CLOEXEC, 0, pair))
+		return fail(EXIT_ERROR, "no socket can be made: %m");
+	w->pid = fork();
+	if (w->pid < 0)
+		return fail(EXIT_ERROR, "no process can be started: %m");
+	close(pair[!w->pid]);
+	w->socket = pair[!!w->pid];
+	if (w->pid) {
+		give_up_stdout();
+		return EXIT_OK;
+	}
+	if (!prctl(PR_SET_PDEATHSIG, SIGKILL) && getppid() == parent)
+		serve(w, w->socket);
+	_exit(EXIT_OK);
+}
+
+void worker_begin(const struct worker *w, enum step step, const char *snapshot)
+{
+	struct request r = { .step = step, .before = w->source->before };
+
+	snprintf(r.snapshot, sizeof(r.snapshot), "%s", snapshot);
+	send(w->socket, &r, sizeof(r), MSG_NOSIGNAL);
+}
+
+bool worker_poll(struct worker *w, int *ret)
+{
+	struct pollfd p = { .fd = w->socket, .events = POLLIN };
+	int status = 0;
+
+	if (poll(&p, 1, POLL_MS) <= 0)
+		return false;
+	if (recv(w->socket, ret, sizeof(*ret), 0) == sizeof(*ret))
+		return true;
+	/* It is dying, but may still have files on the target to close. */
+	if (!waitpid(w->pid, &status, WNOHANG)) {
+		usleep(POLL_MS * 1000);
+		return false;
+	}
+	w->pid = 0;
+	*ret = fail(EXIT_ERROR, "the process that copies has ended: %s",
+		    WIFSIGNALED(status) ? strsignal(WTERMSIG(status)) : "no reason is known");
+	return true;
+}
+
+void worker_stop(struct worker *w)
+{
+	u64 until = now_ms() + STOP_MS;
+
+	if (!w->pid)
+		return;
+	kill(w->pid, STOP_SIGNAL);
+	while (!waitpid(w->pid, NULL, WNOHANG)) {
+		if (now_ms() >= until) {
+			kill(w->pid, SIGKILL);
+			break;
+		}
+		usleep(10000);
+	}
+	w->pid = 0;
+}

@@ -1,0 +1,41 @@
+/* SPDX-License-Identifier: GPL-2.0 */
+/*
+ * The process that touches the target of a backup.  The target may block it for ever, so it holds
+ * neither the snapshot nor its lock.  It takes one step at a time, when it is told to.
+ */
+#ifndef RAFTBLK_TOOL_BACKUP_WORKER_H
+#define RAFTBLK_TOOL_BACKUP_WORKER_H
+
+#include "snapshot.h"
+
+#define EXIT_AGAIN	100	/* of STEP_COPY: nothing was written, and a new snapshot may do */
+
+enum step {
+	STEP_OPEN,		/* lock the directory, and check its chain */
+	STEP_COPY,		/* judge the snapshot, and write the file */
+	STEP_PUBLISH,		/* give the file its name */
+};
+
+/* The caller sets the fields up to @full; see job_run(). */
+struct worker {
+	struct source *source;
+	const char *dir;
+	bool full;
+
+	pid_t pid;
+	int socket;
+};
+
+/* Return EXIT_OK or an exit code.  After EXIT_OK, only the worker has the standard output. */
+int worker_start(struct worker *w);
+
+/* @snapshot: for STEP_COPY, its path */
+void worker_begin(const struct worker *w, enum step step, const char *snapshot);
+
+/* Wait a moment.  Return whether the step has ended, and then its exit code in @ret. */
+bool worker_poll(struct worker *w, int *ret);
+
+/* Make it remove what has no name yet, and end.  If the target blocks it, leave it behind. */
+void worker_stop(struct worker *w);
+
+#endif /* RAFTBLK_TOOL_BACKUP_WORKER_H */
