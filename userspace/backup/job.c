@@ -108,7 +108,10 @@ static int run(struct job *j)
 
 int job_run(struct source *source, const char *dir, bool full)
 {
-	struct job j = { .source = source, .worker = { .source = source, .dir = dir, .full = full } };
+	struct job j = {
+		.source = source,
+		.worker = { .source = source, .dir = dir, .full = full },
+	};
 	int ret;
 
 	signals_defer(NULL);

@@ -43,7 +43,11 @@ static int ask_lock(struct question *qu, enum raftblk_lock_op op)
 	qu->change.lock_op = op;
 	raftblk_lock_encode(&qu->change, &body);
 	*q = (struct ask){
-		.request = { .type = RAFTBLK_MSG_CHANGE_REQ, .body = &body, .body_bytes = sizeof(body) },
+		.request = {
+			.type = RAFTBLK_MSG_CHANGE_REQ,
+			.body = &body,
+			.body_bytes = sizeof(body),
+		},
 		.deadline = now_ms() + TOTAL_MS,
 	};
 	do {

@@ -163,8 +163,6 @@ def form(lab):
         node.run('mkdir /backup && mount -t tmpfs -o size=100M none /backup')
     thin.install(n3)
     n2.push_program('/usr/bin/qemu-img')
-    n2.run('rm -f /usr/bin/sha256sum')      # a link to busybox, which has no --strict
-    n2.push_program('/usr/bin/sha256sum')
     n2.run(f'mkdir /dev/raftblk; ln -s {DEVICE} /dev/raftblk/{VOLUME}')     # as udev would
     Together([lambda node=node: lvm(node, 'vgcreate -s 1M plain /dev/vdb') for node in lab]).join()
     lvm(n1, 'lvcreate -n data -L 96M plain')
