@@ -1,11 +1,13 @@
 # SPDX-License-Identifier: GPL-2.0
 """The catalog is damaged on one machine, and then on all.  No volume and no name is lost."""
 
-import json
 import re
+import struct
 
 import _pool
 from _common import expect
+from _faults_kinds import DATA_START
+from _lvm import read_sector
 from _pool import POOL, SMALL, copies, create
 from _pool_rescue import ROOT, commands, type_in
 from _shards import refused
@@ -25,8 +27,8 @@ class Disk:
 
     def __init__(self, node):
         self.node = node
-        dump = json.loads(node.raftblk('dump', ROOT, '--json').out)
-        self.at = dump['super']['data_start'] * SECTOR // BLOCK
+        start, = struct.unpack_from('<Q', read_sector(node, 0, ROOT), DATA_START)
+        self.at = start * SECTOR // BLOCK
 
     def read(self):
         return self.node.run(f'dd if={ROOT} bs=4k skip={self.at} count=1 iflag=direct').raw
@@ -101,9 +103,14 @@ def commands_ask(lab, disk):
 def tend_asks(lab, disk):
     n1, n2 = lab
     n1.raftblk('upgrade', POOL, '--yes')
+    _pool.kill_tend(n1)
+    create(n1, 'web', *ONE, '--no-wait')
     disk.settle()
     older = disk.read()
-    create(n1, 'web', *ONE)
+    _pool.start_tend(n1)
+    lab.wait(lambda: all(one['state'] != 'new' for one in _pool.catalog(n1)['volumes']), 120,
+             'the volume to be ready', every=1)
+    n1.raftblk('set', POOL, 'replace-after=3h', timeout=120)    # tend has finished its change
     _pool.kill_tend(n1)
     disk.settle()
     disk.write(older)
@@ -123,8 +130,10 @@ def nobody_answers(lab, disk):
     refused(n2, f'create {POOL}/web {" ".join(ONE)}', '1 damaged record')
     said = n2.raftblk(*advice(n2).split(), '--yes', check=False, timeout=300)
     expect('the rescue refuses', (said.rc, 'differ' in said.err), (1, True))
-    for command in re.findall(r"'raftblk ([^']*)'", said.err)[:2]:
-        n1.run(f'raftblk {command.replace("THAT-MACHINE", "n1")}', timeout=300)
+    transfer, rewrite, _ = re.findall(r"'raftblk ([^']*)'", said.err)
+    n1.raftblk(*transfer.replace('THAT-MACHINE', 'n1').split(), timeout=120)
+    lab.wait(lambda: n1.status(POOL)['role'] == 'leader', 60, 'n1 to lead')
+    n1.raftblk(*rewrite.split(), '--yes', timeout=300)
     for node in lab:
         is_whole(node, 'db', 'web')
 
