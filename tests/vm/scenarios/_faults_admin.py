@@ -19,8 +19,10 @@ class Admin:
     def __init__(self, r):
         self.r, self.site, self.lab = r, r.site, r.lab
         self.said = ''
-        self._news = {}         # machine: what its last `up` has said, until he has acted on it
+        self._news = {}         # machine: what its last `up` has said
         self._last = {}
+        self._repaired = set()
+        self._has_restored = False
 
     def type(self, node, command, check=True):
         self.lab.say(f'{node.name}# {command}')
@@ -57,7 +59,7 @@ class Admin:
         if re.sub(r'\d+ s', '', text) != self._last.get(node):
             self._last[node] = re.sub(r'\d+ s', '', text)
             self.lab.say(f'{node.name} says ' + text.replace('\n', '\n#             '))
-        if pool['state'] in ('stopped', 'fault'):     # The line has only the worst.
+        if pool['state'] not in ('catching-up', 'degraded'):    # The line has only the worst.
             text += '\n' + node.raftblk('status', POOL, check=False, timeout=120).out
         self.said += text
         return f'{text}\n{self._news.get(node, "")}'
@@ -110,12 +112,11 @@ class Admin:
                 (f'the thin pool of {node.name} has failed|Manual repair required',
                  self._repair_thin_pool),
                 (f'the thin pool of {node.name} is 100 % full', self._enlarge),
-                (f"'(raftblk rescue {one.path} --force)'", self._rescue_one),
+                (f'{POOL}-{one.name}-\\w+ may have wrong data', self._rescue_one),
                 (f'{one.name}: [^:]*restore a backup', self._replace_one),
                 (f'systemctl start raftblk-tend@{POOL}', lambda node, _: self._tend(node))):
             found = re.search(pattern, text)
             if found and act(node, found) is not False:
-                self._news[node] = self._news.get(node, '') if act == self._repair_group else ''
                 return
 
     def _unmount(self):
@@ -128,7 +129,11 @@ class Admin:
         self.up(node)
 
     def _repair_thin_pool(self, node, _):
-        """pool.md"""
+        """pool.md.  Status goes on saying it until tend has reported."""
+        if node in self._repaired:
+            return False
+        self._repaired.add(node)
+        self.site.state.spoiled.add(node.number)
         self._unmount()
         self.r.stops(node)
         for _, command in commands('A thin pool that has failed', _pool.PAGE):
@@ -140,8 +145,9 @@ class Admin:
                 self.type(node, f'lvm lvremove --yes {GROUP}/{POOL}-thin')
                 self.r.has_lost_one = self.site.state.one.home == node.number
                 self.up(node)
-                return
+                return True
         self.type(node, f'lvm lvremove --yes {GROUP}/{POOL}-thin_meta0')
+        return True
 
     def _enlarge(self, node, _):
         """pool.md.  Then the fault ends."""
@@ -163,16 +169,19 @@ class Admin:
             self.type(node, f'raftblk detach {one.path} --force')
         return one, self.lab.node(one.home)
 
-    def _rescue_one(self, _, found):
-        """recovery-pool.md.  The volume may have holes, so he restores its backup."""
+    def _rescue_one(self, *_):
+        """pool.md and recovery-pool.md.  The volume may have holes, so he restores its backup."""
+        if self._has_restored:
+            return False
         home = self.site.state.one.home
         one, home = self._detach_one([node for node in self.lab if node.number != home])
-        self.type(home, f'{found[1]} --yes')
+        self.type(home, f'raftblk rescue {one.path} --force --yes')
         self.site.attach(one, self.lab)
         home.run(['blkdiscard', '--force', '--zeroout', self.site.device(one, home)], timeout=120)
         self._restore(one, one.saved, home)
+        return True
 
-    def _replace_one(self, _, __):
+    def _replace_one(self, *_):
         """Status also says this of a copy that will start again."""
         if not self.r.has_lost_one:
             return False
@@ -188,4 +197,4 @@ class Admin:
         node.run(f'dd of={self.site.device(volume, node)} bs=64k iflag=fullblock oflag=direct '
                  'conv=sparse,notrunc', input=saved[0], timeout=120)
         volume.record.go_back(saved[1])
-        self.r.has_lost_one, self.r.one_goes_back = False, None
+        self.r.has_lost_one, self._has_restored = False, True

@@ -46,6 +46,10 @@ def thin_metadata(r):
             for words in map(str.split, table.splitlines())]
 
 
+def change_catalog(r, check=True):
+    r.admin.type(r.victim, f'raftblk set {POOL} replace-after={r.random.randint(2, 999)}h', check)
+
+
 def await_hit(r):
     r.lab.wait(r.victim.disks[0].hits, 60, 'the write that is to be hit', every=0.05)
 
@@ -176,8 +180,7 @@ def catalog_record(r):
     used = [n for n in range(8) if block[n * 512:][:512].strip(b'\0')]
     volumes = [n for n in used if block[n * 512 + 32:][:3] in (b'db\0', b'one')]
     damage(r, ROOT, start + r.random.choice(used + volumes * 4))
-    r.admin.type(r.victim, f'raftblk set {POOL} replace-after={r.random.randint(2, 99)}h',
-                 check=False)
+    change_catalog(r, check=False)
     state = r.site.state
     for volume in state.db, state.one:
         said = r.victim.raftblk('create', volume.path, *SIZES, check=False, timeout=300)
@@ -227,19 +230,19 @@ def thin_pool_fills(r):
 
 
 def older_image(r):
+    """guarantees.md: it is noticed only if the list of volumes has changed since."""
     path, then = r.random.choice(r.site.images[r.victim])
+    change_catalog(r)
     r.get_busy()
     r.site.keep_system(r.victim)
     r.cut([r.victim])
     copy_disk(path, r.victim.disk_path)
     r.say(f'its disk is {path} again')
+    r.site.state.spoiled.add(r.victim.number)
     one = r.site.state.one
     if one.home == r.victim.number:
-        # guarantees.md: a volume with a single member loses the writes since that image.
-        r.end_writers()
         r.may_lose_one = True
         r.has_lost_one = then.one.name != one.name
-        r.one_goes_back = then.one.record
 
 
 def power_cut(r):

@@ -19,7 +19,6 @@ class Round:
     stopped: the machines whose pool it has taken down, or whose power it has cut
     may_lose_one: the manual allows that it costs the volume with one copy its data
     has_lost_one: that copy cannot come back
-    one_goes_back: the record of what that copy has now, if its disk was set back
     after_advice: ends the fault
     """
 
@@ -32,7 +31,7 @@ class Round:
         self.job = None
         self.stopped = set()
         self.may_lose_one = self.has_lost_one = False
-        self.one_goes_back = self.after_advice = None
+        self.after_advice = None
         self._work = work
         self._writers = []      # (volume, writer)
         self._reads = []        # (volume, where, what was acknowledged before, bytes)
@@ -164,8 +163,6 @@ class Round:
         self.end_writers()
         self.judge_job()
         expect('status says OK without the only copy', self.has_lost_one, False)
-        if self.one_goes_back:
-            state.one.record.go_back(self.one_goes_back)
         if state.extra and not state.extra.users:
             site.attach(state.extra, [self.victim])
             site.status(self.victim)

@@ -43,12 +43,14 @@ class State:
 
     db has three copies, one has a single copy, and extra comes and goes.
     snapshot: the name and the record of the snapshot of db
+    spoiled: the machines whose thin pool was repaired or set back since that snapshot began
     """
 
     db: Volume = None
     one: Volume = None
     extra: Volume = None
     snapshot: tuple = ()
+    spoiled: set = dataclasses.field(default_factory=set)
     names: int = 0
 
     def volumes(self):

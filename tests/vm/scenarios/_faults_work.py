@@ -90,6 +90,7 @@ class Job:
             act = back_up, site, node, volume
         elif kind == 'snapshot':
             name = state.new_name('s')
+            state.spoiled.clear()
             self.leftover = name, ('snapshot', 'delete', f'{state.db.path}@{name}')
             act = take_snapshot, site, node, name
         elif kind == 'create':

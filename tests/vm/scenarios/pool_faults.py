@@ -57,12 +57,12 @@ def replay(seed):
 
 
 def judge_snapshot(site):
-    """No fault is left, so a clone has to succeed."""
+    """No fault is left, so a clone has to succeed if a machine has the snapshot whole."""
     state, n1 = site.state, site.lab.node(1)
     if not state.snapshot or state.extra:
         return
-    name, record = state.snapshot
-    if listed(n1)[f'{state.db.name}@{name}']:
+    name = state.snapshot[0]
+    if set(listed(n1)[f'{state.db.name}@{name}']) - state.spoiled:
         _faults_work.create(site, n1, state.new_name('x'), state.snapshot)()
         site.attach(state.extra, [n1])
         site.judge(state.extra, n1, whole=True)
