@@ -113,6 +113,8 @@ class Admin:
                  self._repair_thin_pool),
                 (f'the thin pool of {node.name} is 100 % full', self._enlarge),
                 (f'{POOL}-{one.name}-\\w+ may have wrong data', self._rescue_one),
+                (f"raftblk rescue {one.path} --force'.*raftblk up: \\S*{POOL}-{one.name}-",
+                 self._rescue_one),
                 (f'{one.name}: [^:]*restore a backup', self._replace_one),
                 (f'systemctl start raftblk-tend@{POOL}', lambda node, _: self._tend(node))):
             found = re.search(pattern, text)
@@ -171,7 +173,7 @@ class Admin:
 
     def _rescue_one(self, *_):
         """pool.md and recovery-pool.md.  The volume may have holes, so he restores its backup."""
-        if self._has_restored:
+        if self._has_restored or self.r.has_lost_one:
             return False
         home = self.site.state.one.home
         one, home = self._detach_one([node for node in self.lab if node.number != home])
