@@ -4,6 +4,7 @@
 tests/release/images/RELEASE/STATE.disks.xz has the disks of n1, n2 and n3, end to end.  STATE.json
 has the size and checksum of the volume's content, and what the release's own tool saw on each disk.
 Every release has the STATES.  _kinds.py has the kinds of disks that only later ones can make.
+KIND.tar.xz has the files that belong to such a kind, if there are any.
 """
 
 import hashlib
@@ -27,7 +28,8 @@ STATES = ('clean', 'cut', 'witness', 'catching-up')
 class Content:
     """What was written to a volume."""
 
-    def __init__(self, blocks=1024):
+    def __init__(self, blocks=1024, device=DEVICE):
+        self.device = device
         self.bytes = bytearray(blocks * BLOCK)
         self.writes = 0
 
@@ -41,7 +43,7 @@ class Content:
 
     def write(self, node, first, count, request='64k'):
         node.run('cat >/tmp/data', input=self.change(first, count))
-        node.run(f'dd if=/tmp/data of={DEVICE} bs={request} seek={first * BLOCK} '
+        node.run(f'dd if=/tmp/data of={self.device} bs={request} seek={first * BLOCK} '
                  'oflag=direct,seek_bytes conv=notrunc')
 
     def write_on_each(self, nodes):
@@ -68,7 +70,10 @@ def settle(lab, nodes):
                          for state in (node.status(VOLUME) for node in nodes)), 60, 'checkpoints')
 
 
-def store(commit, name, about, disks):
+def store(commit, name, about, disks, files=b''):
+    if files:
+        with open(f'{FOLDER}/{commit}/{name}.tar.xz', 'wb') as packed:
+            packed.write(lzma.compress(files))
     with open(f'{FOLDER}/{commit}/{name}.disks.xz', 'wb') as packed:
         packed.write(lzma.compress(b''.join(disks), filters=[XZ]))
     with open(f'{FOLDER}/{commit}/{name}.json', 'w', encoding='ascii') as out:
@@ -81,6 +86,14 @@ def load(commit, name, disk=0):
         about = json.load(source)
     with lzma.open(f'{FOLDER}/{commit}/{name}.disks.xz') as packed:
         return about, list(iter(lambda: packed.read(DISK_BYTES[disk]), b''))
+
+
+def load_files(commit, name):
+    path = f'{FOLDER}/{commit}/{name}.tar.xz'
+    if not os.path.exists(path):
+        return b''
+    with lzma.open(path) as packed:
+        return packed.read()
 
 
 def reads(node, about, source=DEVICE):

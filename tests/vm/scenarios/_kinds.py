@@ -4,16 +4,23 @@
 make() runs with the release's module and tool.  All else runs with today's, in stored_images.
 """
 
+import copy
 import hashlib
+import re
 
 from rblab.compare import DataArea, dump
 
+import _cache
 import _clients
+import _pool
 import _shards
+import _snapshots
+from _chain import Chain
 from _common import REMOVED_SAYS, VOLUME, caught_up, expect, leader, opens, up
 from _images import BLOCK, Content, facts, hold_open, reads, settle
 from _keys import REFUSED, new_token, rotate, secret_number
-from _release import device, down_all, each, form, join, read_disk, votes, write_disk
+from _pool import POOL
+from _release import all_ok, device, down_all, each, form, join, read_disk, votes, write_disk
 
 MIB = (1 << 20) // BLOCK
 
@@ -25,6 +32,7 @@ class Kind:
     format = 2
     disk = 0
     stored = 3          # the disks of so many machines are in the image
+    files = b''         # a tar archive that is stored beside them
 
     def __init__(self, lab):
         self.lab = lab
@@ -58,6 +66,13 @@ class Kind:
         """Bring the volume up on all readers, and use what is special about it."""
         each(self.members, lambda node: up(node, self.device(node)))
 
+    def use(self, about):
+        """Each reader gets the content, also after an upgrade."""
+        all_ok(self.readers)
+        each(self.readers, lambda node: reads(node, about))
+        self.lab.node(1).raftblk('upgrade', VOLUME)
+        reads(self.readers[-1], about)
+
     def stop(self, about):
         """Take it down.  Each member has all data in its own copy."""
         caught_up(self.lab, members=[node.number for node in self.members])
@@ -71,20 +86,21 @@ class Adopted(Kind):
 
     name = 'adopted'
     disk = 1
+    mib = 8             # that are adopted
 
     def make(self):
         n1, n2, n3 = self.lab
-        content = Content(10 * MIB)
-        data = content.change(0, 8 * MIB)
+        content = Content((self.mib + 2) * MIB)
+        data = content.change(0, self.mib * MIB)
         each([n1, n2], lambda node: write_disk(node, data, self.disk))
         n1.raftblk('create', VOLUME, self.device(n1), '--addr', n1.address, '--adopt', '--yes',
-                   '--size', '8M', '--log-size', '4M', timeout=120)
+                   '--size', f'{self.mib}M', '--log-size', '4M', timeout=120)
         for node, words in ((n2, ['--adopt', '--yes']), (n3, [])):
             join(node, n1, *words, disk=self.disk)
             votes(n1, node.number)
-        n1.raftblk('resize', VOLUME, '10M', timeout=120)
+        n1.raftblk('resize', VOLUME, f'{self.mib + 2}M', timeout=120)
         content.write(n2, 10, 50)
-        content.write(n1, 8 * MIB - 100, 300)
+        content.write(n1, self.mib * MIB - 100, 300)
         settle(self.lab, self.members)
         down_all(self.members)
         return content.about()
@@ -101,6 +117,14 @@ class Adopted(Kind):
             reads(node, about, self.device(node))
         super().stop(about)
         each(self.members[:2], release)
+
+
+class AdoptedWithDecoy(Adopted):
+    """The guard against e2fsck makes the front larger, so it takes more data for a part to stay."""
+
+    format = 3
+    disk = 2
+    mib = 17
 
 
 class Once(Kind):
@@ -287,7 +311,172 @@ class Client(Kind):
         super().stop(about)
 
 
+class Cached(Kind):
+    """It has a write cache.  The power was cut after a flush, so the log with its hashes counts."""
+
+    name = 'cached'
+    format = 3
+    stored = 2          # so each has every write that was flushed
+
+    def __init__(self, lab):
+        super().__init__(lab)
+        self.readers = self.members
+
+    def make(self):
+        n1 = self.lab.node(1)
+        content = Content()
+        form(self.members, '--size', '4M')
+        n1.raftblk('set', VOLUME, 'cache=writeback')
+        content.write_on_each(self.members)
+        hold_open(n1)
+        settle(self.lab, self.members)
+        expect('the device has a cache', _cache.has_cache(n1))
+        content.write(n1, 380, 40)
+        n1.run(['sync', content.device])
+        self.lab.kill()
+        self.lab.start()
+        return content.about()
+
+    def check_disks(self, about):
+        expect('entries after the checkpoint',
+               [member['last_index'] > member['applied_index'] for member in about['members']],
+               [True, True])
+        expect('data areas with the content', self.have_content(about), [False, False])
+
+    def start(self, about):
+        super().start(about)
+        all_ok(self.members)
+        for node in self.members:
+            state = node.status(VOLUME)
+            expect(f'{node.name}: cache and hashes',
+                   (state['cache'], 'hashes' in state['features']), ('writeback', True))
+
+
+def fields(value, path=''):
+    """{the place of each field in JSON: its type}"""
+    found = {path: type(value).__name__}
+    if isinstance(value, dict):
+        for key, inner in value.items():
+            found.update(fields(inner, f'{path}.{key}'))
+    elif isinstance(value, list):
+        for inner in value:
+            found.update(fields(inner, f'{path}[]'))
+    return found
+
+
+class Pool(Kind):
+    """The volume db has a snapshot, a clone of that, and a chain of backups from all machines.
+
+    The JSON file has the files in /etc/raftblk, and what the release has said about the pool.
+    """
+
+    name = 'pool'
+    format = 3
+    disk = 2
+    VOLUMES = {'db': 1, 'twin': 2}      # and the machine that has attached each
+
+    def facts(self, dump_of):
+        return []
+
+    def listing(self):
+        """What must stay as it is"""
+        n3 = self.lab.node(3)
+        catalog = _pool.catalog(n3)
+        return {'replace_after': catalog['replace_after'],
+                'volumes': [[one[key] for key in ('name', 'uuid', 'size', 'copies', 'attached')]
+                            for one in catalog['volumes']],
+                'snapshots': [[one[key] for key in ('volume', 'name', 'size', 'time', 'machines')]
+                              for one in _snapshots.snapshot(n3, 'list', POOL, '--json')]}
+
+    def interface(self):
+        """What may only grow.  The fake module of tests/release/interface has no pool."""
+        n3 = self.lab.node(3)
+        found = {**fields(_pool.catalog(n3), 'catalog'),
+                 **fields(_snapshots.snapshot(n3, 'list', POOL, '--json'), 'snapshots')}
+        metrics = re.findall(r'^(raftblk_pool\w+)\{(.*)\}', n3.raftblk('metrics').out, re.M)
+        return {*(f'{path} {kind}' for path, kind in found.items()),
+                *(f'{name} {label}' for name, labels in metrics
+                  for label in re.findall(r'(\w+)="', labels))}
+
+    def await_ok(self):
+        _pool.await_whole(self.lab, self.lab.node(3), len(self.VOLUMES))
+        all_ok(self.members, POOL)
+
+    def await_writes(self, node):
+        """A backup of release 0.3 may lack what its member has not received yet."""
+        last = self.lab.node(1).status('db')['commit']
+        self.lab.wait(lambda: node.status(f'{POOL}/db')['durable'] >= last, 60, 'the last writes')
+
+    def make(self):
+        n1, n2, _ = self.lab
+        _pool.form(self.lab, disks=[self.device(n1)])
+        n1.raftblk('set', POOL, 'replace-after=2h')
+        _pool.create(n1, 'db')
+        db = Content(8 * MIB, _pool.attach(n1, 'db'))
+        chain, about = Chain(f'{POOL}/db'), {'backups': {}}
+        for node, first in zip(self.lab, (0, 200, 5 * MIB)):
+            db.write(n1, first, 300)
+            self.await_writes(node)
+            name, has_changes = chain.back_up(node)
+            expect(f'{name} has only changes', has_changes, node is not n1)
+            chain.holds(name, db.about())
+            about['backups'][name] = db.about()
+        _snapshots.snapshot(n1, 'create', 'db@monday')
+        about['monday'] = db.about()
+        _snapshots.clone(n2, 'twin', 'db@monday')
+        twin = copy.deepcopy(db)
+        twin.device = _pool.attach(n2, 'twin')
+        twin.write(n2, 100, 50)
+        db.write(n1, 120, 200)
+        self.await_ok()
+        about.update(db=db.about(), twin=twin.about(), listing=self.listing(),
+                     interface=sorted(self.interface()),
+                     attached={name: self.lab.node(number).run(f'cat {self.file_of(name)}').out
+                               for name, number in self.VOLUMES.items()})
+        self.files = chain.files
+        self.stop(about)
+        return about
+
+    def file_of(self, name):
+        return f'/etc/raftblk/{name}.attached'
+
+    def start(self, about):
+        self.lab.allow(*_pool.SAYS)
+        for name, number in self.VOLUMES.items():
+            self.lab.node(number).run(f'mkdir -p /etc/raftblk; cat >{self.file_of(name)}',
+                                      input=about['attached'][name])
+        each(self.members, _pool.up)
+        self.await_ok()
+
+    def has_all(self, about):
+        expect('the catalog', self.listing(), about['listing'])
+        for name, number in self.VOLUMES.items():
+            node = self.lab.node(number)
+            reads(node, about[name], node.status(name)['device'])
+
+    def use(self, about):
+        n1, n2, n3 = self.lab
+        self.has_all(about)
+        expect('lost fields and metrics', set(about['interface']) - self.interface(), set())
+        n1.raftblk('upgrade', POOL, timeout=300)
+        self.has_all(about)
+        chain = Chain(f'{POOL}/db', self.files)
+        newest, _ = chain.back_up(n2)
+        for name, content in *about['backups'].items(), (newest, about['db']):
+            chain.holds(name, content)
+        _snapshots.clone(n3, 'look', 'db@monday', '--copies', '1')
+        reads(n3, about['monday'], _pool.attach(n3, 'look'))
+
+    def stop(self, about):
+        def take_down(node):
+            _pool.kill_tend(node)
+            node.raftblk('down', POOL, timeout=300)
+            node.run(f'rm -f {self.file_of("*")}; '
+                     f'DM_DISABLE_UDEV=1 lvm vgchange -an {_shards.GROUP}', timeout=120)
+        each(self.members, take_down)
+
+
 def kinds_of(release_format, lab):
-    """{name: kind} for a release with this format."""
-    return {kind.name: kind(lab) for kind in (Adopted, Once, Keys, Shared, Shards, Client)
-            if kind.format <= release_format}
+    """{name: kind} for a release with this format.  Of two with one name, the later counts."""
+    kinds = Adopted, AdoptedWithDecoy, Once, Keys, Shared, Shards, Client, Cached, Pool
+    return {kind.name: kind(lab) for kind in kinds if kind.format <= release_format}

@@ -66,10 +66,10 @@ def down_all(nodes):
     each(nodes, lambda node: node.raftblk('down', VOLUME))
 
 
-def all_ok(nodes):
+def all_ok(nodes, name=VOLUME):
     """Wait for what upgrading.md tells the user to wait for."""
     for node in nodes:
-        node.lab.wait(lambda: node.raftblk('status', VOLUME, check=False).rc == 0, 60,
+        node.lab.wait(lambda: node.raftblk('status', name, check=False).rc == 0, 60,
                       f'the status of {node.name} to be OK')
 
 

@@ -5,12 +5,12 @@ from rblab.compare import dump
 from rblab.release import releases
 
 from _common import VOLUME, caught_up, expect
-from _images import STATES, check_state, facts, holds_content, load, reads
+from _images import STATES, check_state, facts, holds_content, load, load_files, reads
 from _kinds import kinds_of
 from _release import FORMAT_0, all_ok, convert, down_all, each, read_disk, up_all, write_disk
 
-LAB = {'nodes': 3, 'disk': '16M', 'extra_disks': {'b': '32M', 'c': '160M'}}
-TIMEOUT = 400
+LAB = {'nodes': 3, 'disk': '16M', 'extra_disks': {'b': '32M', 'c': '160M'}, 'mem': 320}
+TIMEOUT = 700
 
 
 def put(lab, disks, disk=0):
@@ -42,20 +42,18 @@ def bring_up(lab, commit, state):
 def bring_up_kind(lab, commit, kind):
     about, disks = load(commit, kind.name, kind.disk)
     put(lab, disks, kind.disk)
+    kind.files = load_files(commit, kind.name)
     expect('what the tool sees on the disks', kind.facts(lambda node: dump(kind.image(node))),
            about['members'])
     kind.check_disks(about)
     kind.start(about)
-    all_ok(kind.readers)
-    each(kind.readers, lambda node: reads(node, about))
-    lab.node(1).raftblk('upgrade', VOLUME)
-    reads(kind.readers[-1], about)
+    kind.use(about)
     kind.stop(about)
 
 
 def run(lab):
     lab.load()
-    for release in releases.RELEASES[:3]:
+    for release in releases.RELEASES:
         for state in STATES:
             lab.say(f'{release.commit}: {state}')
             bring_up(lab, release.commit, state)
