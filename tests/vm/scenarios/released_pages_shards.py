@@ -1,0 +1,64 @@
+# SPDX-License-Identifier: GPL-2.0
+"""shards.md of the last release works with today's tool, and so does a resize script for 0.2."""
+
+import re
+
+from rblab.release import page, releases
+
+import _shards
+from _common import DEVICE, VOLUME, expect
+from _pool import type_in
+from _service import commands
+
+LAB = {'nodes': 5, 'disk': '128M', 'mem': 256}
+TIMEOUT = 1200
+LONG = True
+
+
+def expect_size(node, mib):
+    node.lab.wait(lambda: node.status(VOLUME)['size'] >= mib << 20, 60, 'the new size')
+    expect('size', node.status(VOLUME)['size'], mib << 20)
+
+
+def grow_as_with_0_2(lab, size, mib):
+    """Its help offers +SIZE, and says to give the same SIZE on each machine."""
+    for who, command in commands('Grow', page(releases.BY_VERSION['0.2'].commit, 'shards.md')):
+        node = lab.node(int(who[1]))
+        node.run(command.replace('64M', size), timeout=600)
+    expect_size(node, mib)
+
+
+def grow_on_one_machine(lab):
+    n1, n2 = lab.nodes[:2]
+    said = n1.raftblk('resize', VOLUME, '+4M', check=False, timeout=600)
+    expect(f'exit code, with {said.err!r}', said.rc, 1)
+    n2.run(re.search(r"Now run '(.*?)' on: n2", said.err)[1], timeout=600)
+    expect_size(n2, 40)
+
+
+def run(lab):
+    def stand_in(node, command):
+        """For the user who copies the token, and for systemd."""
+        if command.startswith('raftblk token'):
+            token = node.run('cat /root/token').out
+            for other in lab:
+                other.run('cat >/root/token', input=token)
+        elif '--vg' in command:
+            node.detach(f'exec raftblk tend {VOLUME} >/tmp/tend.log 2>&1')
+
+    n1, n2, _, _, n5 = lab
+    last = page(releases.LAST.commit, 'shards.md')
+    lab.allow(*_shards.REMOVED_SAYS)
+    lab.load()
+    for heading in 'Create', 'Balance':
+        type_in(lab, heading, stand_in, last)
+    expect('shares', _shards.shares(n1), {1: 3, 2: 3, 3: 3, 4: 3})
+    grow_as_with_0_2(lab, '+4M', 36)
+    grow_on_one_machine(lab)
+    grow_as_with_0_2(lab, '48M', 48)
+    type_in(lab, 'Grow', page=last)
+    expect_size(n1, 64)
+    type_in(lab, 'Replace a machine', stand_in, last)
+    expect('shares', _shards.shares(n5), {1: 3, 3: 3, 4: 3, 5: 3})
+    expect('logical volumes of n2', _shards.logical_volumes(n2), {})
+    n5.run(f'e2fsck -fn {DEVICE}', timeout=120)
