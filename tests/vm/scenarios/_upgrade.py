@@ -11,7 +11,7 @@ from rblab.release import Release, releases
 from _common import DEVICE, VOLUME, caught_up, expect, finish, undisturbed, up
 from _release import all_ok, down_all, each, form, read_disk, switch, up_all, write_disk
 
-FEATURE, FEATURE_BIT = 'hashes', 0x8000     # one that no release has
+FEATURE, FEATURE_BIT = 'catalog', 0x80000   # one that no release has
 VERIFIED = r'^raftblk0 \(vol0\): verify has ended: 0 blocks differed, 0 were repaired$'
 HALF_MARKED = r'^raftblk: /dev/vda: superblock B is from before the last change and was rewritten'
 INCOMPAT = slice(24, 32)        # of the superblock
@@ -51,6 +51,8 @@ def refuses_upgrade(node, because):
     expect(f'exit code of upgrade, which says {said.err!r}', said.rc, 1)
     expect(f'{said.err!r} names node {because.number}', f'node {because.number}' in said.err)
     expect('features', features(node), before)
+    if 'cache' in (before or []):
+        return
     said = node.raftblk('set', VOLUME, 'cache=writeback', check=False)
     expect(f'the cache is refused, with {said.err!r}', (said.rc, 'raftblk upgrade' in said.err),
            (1, True))
@@ -62,7 +64,7 @@ class Cluster:
     once: the writes are large, and n1 and n2 write them once.  That takes disks of 160 MiB.
     """
 
-    def __init__(self, lab, witness=False, release=releases.BY_VERSION['0.2'], once=False):
+    def __init__(self, lab, witness=False, release=releases.LAST, once=False):
         self.lab = lab
         self.release = release
         self.old, self.new = Release(lab, release.commit), Release(lab)

@@ -10,7 +10,7 @@ from _release import all_ok, down_all, each, form, join, read_disk, refuses_disk
 from _upgrade import FEATURE, features, has_feature, is_marked, refuses_upgrade
 
 LAB = {'nodes': 3, 'disk': '24M'}
-TIMEOUT = 800
+TIMEOUT = 1200
 LONG = True
 
 LONG_JOB = 'lock', VOLUME, 'job', '--grace', '1m', '--', 'true'
@@ -91,7 +91,8 @@ def compatible_volume(lab, old, new, version, has):
     for node in (n1, n2):
         refuses_upgrade(node, because=n3)
     said = n1.raftblk(*LONG_JOB, check=False)
-    expect(f'a long job gets {said.err!r}', (said.rc, 'raftblk upgrade' in said.err), (1, True))
+    expect(f'a long job gets {said.err!r}', (said.rc, 'raftblk upgrade' in said.err),
+           (0, False) if 'grace' in (has or []) else (1, True))
     switch(n3, new)
     up(n3)
     all_ok(lab)
@@ -185,7 +186,7 @@ def run(lab):
     lab.allow(TURNED_AWAY, TOO_NEW, *REMOVED_SAYS)
     lab.say('a token of a volume for release 0.1')
     token_lasts(lab)
-    for release in reversed(releases.COMPATIBLE[:2]):
+    for release in reversed(releases.COMPATIBLE):
         start_over(lab)
         lab.say(f'release {release.version}')
         meets_today(lab, release)
