@@ -85,6 +85,7 @@ GUARDS = [
     Step('package', 'tests/package/run', 107),
     Step('behaviour', 'tests/release/behaviour/run', 62),
     Step('interface', 'tests/release/interface/run', 6),
+    Step('csi-released', 'tests/release/csi', 36),
     Step('bench-figures', 'tests/bench/selftest', 1),
     sim('planted', 'planted', 143),
     make('unit-planted', 'unit', 'planted', 20, 'unit'),
