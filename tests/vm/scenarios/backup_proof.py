@@ -5,7 +5,6 @@ n2 is on a thick logical volume, and n3 on a thin one, whose pool fills while a 
 volume begins without any feature.
 """
 
-import json
 import os
 import re
 
@@ -65,7 +64,7 @@ def repair(lab, volume):
     volume.write(MIB, 4096)
     caught_up(lab)
     n2.raftblk('down', VOLUME, timeout=120)
-    start = json.loads(n2.raftblk('dump', DISK, '--json').out)['super']['data_start']
+    start = n2.raftblk('dump', DISK, '--json')['super']['data_start']
     n2.run(f'yes | dd of={DISK} bs=512 count=1 seek={start + MIB // 512} conv=fsync')
     n2.raftblk('up', DISK, timeout=120)
     caught_up(lab)
