@@ -40,6 +40,5 @@ def run(lab):
     lab.say('the only copy has lost its superblocks')
     n3.run(f'dd if=/dev/zero of={copy_path(shard)} bs=8K count=1 conv=fsync')
     _shards.up(n3)
-    said = n3.raftblk('balance', VOLUME, check=False, timeout=300)
-    expect('the shard is seen to have no leader', 'no leader' in said.out + said.err)
+    refused(n3, f'balance {VOLUME}', f'no copy of shard {shard} answers')
     expect('the copy is kept', old in logical_volumes(n3))
