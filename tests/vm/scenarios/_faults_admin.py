@@ -116,6 +116,7 @@ class Admin:
                 (f"raftblk rescue {one.path} --force'.*raftblk up: \\S*{POOL}-{one.name}-",
                  self._rescue_one),
                 (f'{one.name}: [^:]*restore a backup', self._replace_one),
+                (f"{node.name} has no thin pool .*?'raftblk up", lambda node, _: self.up(node)),
                 (f'systemctl start raftblk-tend@{POOL}', lambda node, _: self._tend(node))):
             found = re.search(pattern, text)
             if found and act(node, found) is not False:
@@ -178,6 +179,7 @@ class Admin:
         home = self.site.state.one.home
         one, home = self._detach_one([node for node in self.lab if node.number != home])
         self.type(home, f'raftblk rescue {one.path} --force --yes')
+        one.rescues += 1
         self.site.attach(one, self.lab)
         home.run(['blkdiscard', '--force', '--zeroout', self.site.device(one, home)], timeout=120)
         self._restore(one, one.saved, home)

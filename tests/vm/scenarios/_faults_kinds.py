@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: GPL-2.0
 """For pool_faults: the faults.  Each takes a Round, and hits its victim."""
 
+import os
 import struct
 
 from rblab import paths
@@ -25,14 +26,20 @@ KILL_LVM_AT={} LD_PRELOAD="$LD_PRELOAD /root/kill_lvm.so" exec /sbin/lvm "$@"
 '''
 
 
+def spoil(r, sector, what):
+    """Return the sector with a flipped bit, or zeros."""
+    if r.random.random() < 0.5:
+        r.say(f'{what} is zeroed')
+        return bytes(512)
+    r.say(f'{what} gets a flipped bit')
+    data = bytearray(sector)
+    data[int(r.random.random() * len(data.rstrip(b'\0')))] ^= 1 << r.random.randrange(8)
+    return bytes(data)
+
+
 def damage(r, device, sector):
-    """Flip a bit of that sector, or make it zeros."""
-    data = bytearray(read_sector(r.victim, sector, device))
-    how = r.random.choice(['flipped', 'zeroed'])
-    if how == 'flipped':
-        data[r.random.randrange(len(data.rstrip(b'\0')) or 512)] ^= 1 << r.random.randrange(8)
-    write_sector(r.victim, sector, bytes(data if how == 'flipped' else 512), device)
-    r.say(f'sector {sector} of {device} is {how}')
+    data = spoil(r, read_sector(r.victim, sector, device), f'sector {sector} of {device}')
+    write_sector(r.victim, sector, data, device)
 
 
 def copy_of(r, volume):
@@ -188,18 +195,25 @@ def catalog_record(r):
 
 
 def thin_sector(r):
-    """One of the superblock, or of the top of a tree.  dm-thin may have it in its cache."""
+    """In the superblock, or in the top of a tree.  Each commit moves the trees, so cut first."""
     r.get_busy()
-    roots = struct.unpack_from('<2Q', read_sector(r.victim, 0, THIN_METADATA), 320)
-    node = read_sector(r.victim, roots[0] * 8, THIN_METADATA)
-    count, room = struct.unpack_from('<2I', node, 16)
-    values = roots[0] * 4096 + 32 + 8 * room        # the trees of the thin volumes
-    trees = read_sector(r.victim, values // 512, THIN_METADATA)
-    below = struct.unpack_from('<Q', trees, values % 512 + 8 * r.random.randrange(min(count, 2)))
-    damage(r, THIN_METADATA, 8 * r.random.choice([0, *roots, *below, *below]))
-    r.may_lose_one = r.victim.number == r.site.state.one.home
+    start = thin_metadata(r)[0][0]
     r.site.keep_system(r.victim)
     r.cut([r.victim])
+    with open(r.victim.disk_path, 'r+b') as image:
+        def numbers(form, block, offset):
+            data = os.pread(image.fileno(), 4096, start + block * 4096)
+            return struct.unpack_from(form, data, offset)
+
+        mappings, details = numbers('<2Q', 0, 320)
+        count, room = numbers('<2I', mappings, 16)
+        volume = r.random.choice(numbers(f'<{count}Q', mappings, 32 + 8 * room))
+        at = start + 4096 * r.random.choice([0, mappings, details, volume, volume])
+        data = spoil(r, os.pread(image.fileno(), 512, at), f'sector {at // 512} of the disk')
+        os.pwrite(image.fileno(), data, at)
+    r.may_lose_one = r.victim.number == r.site.state.one.home
+    r.admin.up(r.victim)
+    r.must_hear('repair')
 
 
 def lvm_sector(r):
@@ -209,6 +223,8 @@ def lvm_sector(r):
     if r.random.random() < 0.5:
         r.site.keep_system(r.victim)
         r.cut([r.victim])
+        r.admin.up(r.victim)
+    r.must_hear('pvs|pvck')
 
 
 # -- the rest --
@@ -242,7 +258,7 @@ def older_image(r):
     one = r.site.state.one
     if one.home == r.victim.number:
         r.may_lose_one = True
-        r.has_lost_one = then.one.name != one.name
+        r.has_lost_one = (then.one.name, then.one.rescues) != (one.name, one.rescues)
 
 
 def power_cut(r):

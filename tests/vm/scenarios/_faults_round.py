@@ -1,6 +1,8 @@
 # SPDX-License-Identifier: GPL-2.0
 """For pool_faults: one fault, from the start of the writers until all is judged."""
 
+import re
+
 from rblab.scenario import in_a_line
 
 import _faults_work
@@ -93,7 +95,7 @@ class Round:
         self.victim.raftblk('down', POOL, '--force', timeout=300)
 
     def must_hear(self, words):
-        """The tool has to say this on the victim, before it says OK."""
+        """The tool has to say this on the victim, before the repair.  words: a pattern"""
         self._words = words
 
     # -- the rest of the round --
@@ -150,7 +152,7 @@ class Round:
 
     def _hears(self):
         self.admin.look(self.victim)
-        return self._words in self.admin.said + _pool.tend_log(self.victim)
+        return re.search(self._words, self.admin.said + _pool.tend_log(self.victim))
 
     def finish(self):
         site, state = self.site, self.site.state

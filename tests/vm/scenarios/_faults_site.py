@@ -24,6 +24,7 @@ class Volume:
     """home: the number of the machine with the only copy; 0 if each machine has one
     users: the numbers of the machines that have attached it
     saved: the bytes and the record of its newest backup
+    rescues: each one makes a new volume of the same name
     """
 
     name: str
@@ -31,6 +32,7 @@ class Volume:
     home: int = 0
     users: tuple = ()
     saved: tuple = ()
+    rescues: int = 0
 
     @property
     def path(self):
