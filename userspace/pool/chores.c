@@ -92,7 +92,7 @@ static bool may_start(const struct sight *s, const struct sight_copy *copy)
 bool copy_awaits_pool(const struct sight *s, const struct catalog *c, const struct sight_copy *copy)
 {
 	return copy->alone && copy->state == COPY_DOWN && s->nr_machines > 1 &&
-	       (!c || s->recalling || s->set_back);
+	       ((!c && !s->catalog_is_damaged) || s->recalling || s->set_back);
 }
 
 /* @p: its place in @v.  The group cannot need the vote of a copy that decides alone. */

@@ -215,6 +215,7 @@ int pool_look(struct pool *p)
 		look_at_copies(p);
 	devices_each(p->uuid, look_at_device, p);
 	err = pool_look_at_root(p);
+	p->sight->catalog_is_damaged = false;
 	p->sight->recalling = p->root->recalling;
 	p->sight->set_back = suspect_is_set_back(p);
 	return err ? fail(code_of(-err), "%s: %s", p->name, p->nl->error) : EXIT_OK;

@@ -93,6 +93,7 @@ struct sight_snapshot {
  * @nobody_asks: no command of this machine is taking a snapshot, as of the last read of the catalog
  * @recalling: the other machines have not said yet whether this one's disk is an older copy
  * @set_back: they have said that it is, and CHORE_SET_BACK is not done yet
+ * @catalog_is_damaged: the pool has answered, but the catalog cannot be used
  * @knows_copies: LVM has answered.  Otherwise a copy or snapshot that is not listed may exist.
  *	Never on a client
  */
@@ -107,6 +108,7 @@ struct sight {
 	bool nobody_asks;
 	bool recalling;
 	bool set_back;
+	bool catalog_is_damaged;
 	bool knows_copies;
 	struct thin_space space;
 	u32 nr_copies;

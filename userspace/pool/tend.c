@@ -236,7 +236,10 @@ static bool has_news(struct pool *p)
 
 static bool read_catalog(struct pool *p)
 {
-	return (p->root->quorum || p->root->diskless) && !store_read_or_ask(p);
+	int err = p->root->quorum || p->root->diskless ? store_read_or_ask(p) : -EAGAIN;
+
+	p->sight->catalog_is_damaged = err == -EUCLEAN;
+	return !err;
 }
 
 static void tend_round(struct pool *p, struct tally *t)
