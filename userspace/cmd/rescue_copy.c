@@ -126,6 +126,9 @@ static int check_force(const struct patient *c)
 		return fail(EXIT_ERROR, "nothing has to be rescued, because the volume has a majority; see "
 			    "'raftblk status %s'%s", pool,
 			    flaw ? "" : ". --force gives up its other copies all the same");
+	if (c->answers && c->ours && (c->lv->suspect || find_is_suspect(c->f)))
+		return fail(EXIT_ERROR, "nothing was done, because this copy is suspect, and another one is up. "
+			    "Rescue that one. If it is suspect too, take the pool down on its machine first");
 	if (c->answers && !force)
 		return fail(EXIT_ERROR, "nothing was done, because another copy is up, and may be newer. Compare "
 			    "them with --dry-run there. If this one is the best, add --force");
@@ -165,6 +168,18 @@ static int mend_record(const struct patient *c)
 	return ret;
 }
 
+/* The catalog would refuse the rescue only when the copy has left its old volume. */
+static int check_catalog(const struct patient *c)
+{
+	if (c->p->sight->nr_machines < 2)
+		return EXIT_OK;
+	catalog_for_each(r, c->p->catalog, RECORD_DAMAGED)
+		if (!memmem(r->stored, sizeof(r->stored), c->lv->uuid, sizeof(c->lv->uuid)))
+			return fail(EXIT_ERROR, "nothing was done, because the list of volumes has a damaged "
+				    "record; first run 'raftblk rescue %s --catalog'", c->p->name);
+	return EXIT_OK;
+}
+
 static int decide(struct patient *c, bool *mended)
 {
 	if (c->ours)
@@ -172,7 +187,8 @@ static int decide(struct patient *c, bool *mended)
 	else
 		ask_earlier_pool(c);
 	*mended = c->led && !c->record && !c->lv->begun && !c->a->opt[OPT_NAME];
-	return *mended ? mend_record(c) : check_force(c) ?: check_users(c) ?: confirm(c);
+	return *mended ? mend_record(c) :
+	       check_force(c) ?: check_catalog(c) ?: check_users(c) ?: confirm(c);
 }
 
 /* Once the old volume is gone, the user has agreed, and there is no way back. */
