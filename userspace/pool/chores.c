@@ -248,7 +248,7 @@ static void add_for_snapshot(struct list *l, const struct catalog *c,
 	if (own->draft ? !keeps_draft(l->s, catalog_volume(c, own->uuid)) :
 			 t && (snap->state == SNAPSHOT_DELETED || t->take == TAKE_FAILED))
 		add(l, CHORE_FREE_SNAPSHOT, own->uuid, 0);
-	else if (t && t->take == TAKE_READY && snap->state != SNAPSHOT_ASKED)
+	else if (t && t->take == TAKE_READY && snap->state != SNAPSHOT_ASKED && !own->suspect)
 		add(l, CHORE_CHECK, own->uuid, 0);
 }
 

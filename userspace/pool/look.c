@@ -175,6 +175,7 @@ static void look_at_copies(struct pool *p)
 
 		memcpy(s->snapshot[s->nr_snapshots].uuid, lv->uuid, sizeof(lv->uuid));
 		s->snapshot[s->nr_snapshots].draft = lv->draft;
+		s->snapshot[s->nr_snapshots].suspect = suspect_reason(p->thin, lv);
 	}
 	list_for_each(vol, p->up)
 		if (pool_has(p, vol) && !member_is_client(vol) &&

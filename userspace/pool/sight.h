@@ -79,10 +79,12 @@ struct sight_device {
 /**
  * struct sight_snapshot - a thin snapshot on this machine
  * @draft: it was to become the copy of the volume @uuid, and that was interrupted
+ * @suspect: see suspect.h
  */
 struct sight_snapshot {
 	u8 uuid[16];
 	bool draft;
+	bool suspect;
 };
 
 /**

@@ -237,9 +237,12 @@ static void taker_remove(struct pool_snapshot *snap, struct taker *t)
 static void note_own(struct pool_snapshot *snap, const struct sight *s)
 {
 	struct taker *t = snapshot_taker(snap, s->self);
-	bool has = sight_snapshot(s, snap->uuid);
+	const struct sight_snapshot *has = sight_snapshot(s, snap->uuid);
 
-	if (has && !t && snap->nr_takers < ARRAY_SIZE(snap->taker))
+	/* A suspect one stays, but counts only after another check. */
+	if (has && has->suspect && t && t->take == TAKE_HAS)
+		t->take = TAKE_READY;
+	else if (has && !t && snap->nr_takers < ARRAY_SIZE(snap->taker))
 		snap->taker[snap->nr_takers++] = (struct taker){ s->self, TAKE_READY };
 	else if (!has && t && s->knows_copies && snap->state != SNAPSHOT_ASKED)
 		taker_remove(snap, t);

@@ -61,6 +61,7 @@ def superblocks_are_lost(lab, n1):
 
 def write_is_dropped(lab, n1):
     db, old_id = device(n1, 'db'), n1.status('db')['node_id']
+    n1.raftblk('snapshot', 'create', f'{POOL}/one@before', timeout=300)
     go_round(n1, db)
     drop_next_write(lab, n1, f'{THIN}-tpool', f'{THIN}_tmeta', lambda: write(n1, db, 12, 'a'))
     await_said(lab, n1, 'has failed')
@@ -70,6 +71,11 @@ def write_is_dropped(lab, n1):
     await_rebuilt(lab, n1, 'db', old_id)
     await_said(lab, n1, 'holes')
     rescue_only_copy(n1)
+    rollback = n1.raftblk('snapshot', 'rollback', f'{POOL}/one@before', '--yes', check=False,
+                          timeout=300)
+    lab.say(rollback.err)
+    expect('a rollback to a suspect snapshot', rollback.rc, 1)
+    expect('the volume has stayed', holds(n1, device(n1, 'one'), 1, 'o'))
 
 
 def zeroing_ends(lab, n2):
