@@ -41,6 +41,7 @@ static u32 probe_sector(const struct raftblk_copy *copy)
 static bool probe_once(struct raftblk_lower *lower)
 {
 	struct block_device *bdev = lower->main.bdev;
+	u32 block = bdev_discard_granularity(bdev) >> SECTOR_SHIFT;
 	struct raftblk_probe *p = &lower->probe;
 	int err;
 
@@ -49,9 +50,7 @@ static bool probe_once(struct raftblk_lower *lower)
 	/* Only a thin pool that is full, and otherwise well, gives this error. */
 	if (err == -ENOSPC)
 		return true;
-	return !err &&
-	       !blkdev_issue_discard(bdev, p->sector, bdev_discard_granularity(bdev) >> SECTOR_SHIFT,
-				     GFP_NOIO) &&
+	return !err && !blkdev_issue_discard(bdev, p->sector, block, GFP_NOIO) &&
 	       !raftblk_lower_read_sync(bdev, p->sector, p->buf, RAFTBLK_MARK_BYTES) &&
 	       !memchr_inv(p->buf, 0, RAFTBLK_MARK_BYTES);
 }
