@@ -100,6 +100,7 @@ silent
 unseen 128 4 && unseen 3000128 5
 GENERATION=2 check "a copy that was repaired" good_backup
 says "compares the whole volume.*was started, repaired or caught up"
+says "128 KiB differ from the chain without a write"
 check "only what differs is stored" stores 3
 unseen 256 6
 GENERATION=0 check "a module that names no generation" good_backup

@@ -14,6 +14,7 @@
 /**
  * struct image - a backup in progress
  * @once: what is read now will not be read again
+ * @unexplained: clusters that differ from the chain, although nothing has written them
  */
 struct image {
 	struct frozen *from;
@@ -22,6 +23,7 @@ struct image {
 	struct footing footing;
 	struct qcow2 file;
 	bool once;
+	u64 unexplained;
 };
 
 static u8 piece[PIECE_CLUSTERS * CLUSTER_BYTES];
@@ -99,6 +101,7 @@ static int compare_cluster(struct image *im, u64 i, const u8 *now)
 	bool same = false;
 	int ret = base_compare(im->base, i, now, &same);
 
+	im->unexplained += !ret && !same;
 	im->file.cluster[i] = same ? CLUSTER_ABSENT : now ? CLUSTER_STORED : CLUSTER_ZEROS;
 	return ret;
 }
@@ -173,6 +176,13 @@ static int plan(struct image *im)
 	for (u64 i = 0; i < nr && !ret; i += step) {
 		progress_show("looking for data", i * CLUSTER_BYTES, nr * CLUSTER_BYTES, true);
 		ret = plan_extent(im, i, min(i + step, nr));
+	}
+	if (!ret && im->unexplained) {
+		progress_end();
+		fprintf(stderr, "%" PRIu64 " KiB differ from the chain without a write, and this backup takes "
+			"them from this copy. That is right after a repair or a set-back. Otherwise this copy "
+			"or a file is damaged: run 'raftblk verify', and 'sha256sum -c *.sha256' in the "
+			"directory.\n", im->unexplained * (CLUSTER_BYTES >> 10));
 	}
 	return ret;
 }

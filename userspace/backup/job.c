@@ -10,6 +10,7 @@
 #include "../lib/error.h"
 #include "../lib/terminal.h"
 #include "../shard/lvm_run.h"
+#include "frozen.h"
 #include "job.h"
 #include "worker.h"
 
@@ -59,17 +60,20 @@ static bool copy(struct job *j, int *ret, unsigned int *percent)
 {
 	/* The worker opens the snapshot for each read.  The last close would empty its cache. */
 	int held = open(j->snapshot.path, O_RDONLY | O_CLOEXEC);
-	bool ended;
+	bool ended, overflowed;
 
 	worker_begin(&j->worker, STEP_COPY, j->snapshot.path);
 	do {
 		ended = worker_poll(&j->worker, ret);
 		*percent = ended ? 0 : snapshot_pool_too_full(&j->snapshot);
-	} while (!ended && !*percent && !signals_are_pending());
+		overflowed = !ended && j->snapshot.room && !frozen_is_intact(j->snapshot.path);
+	} while (!ended && !*percent && !overflowed && !signals_are_pending());
 	if (!ended)
 		worker_stop(&j->worker);
 	close(held);
-	return ended;
+	if (overflowed)
+		*ret = EXIT_ERROR;
+	return ended || overflowed;
 }
 
 /* A good backup is kept even if its snapshot cannot be removed. */
