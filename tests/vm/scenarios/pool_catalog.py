@@ -19,7 +19,8 @@ LONG = True
 ONE = (*SMALL, '--copies', '1')
 SAYS = (r'^raftblk.*: .*differs? in sectors', r'^raftblk.*: verify has ended',
         r'^raftblk.*: sectors .* differed from another member')
-SECTOR, BLOCK = 512, 4096
+SECTOR = 512
+BLOCK = 4096
 
 
 class Disk:
