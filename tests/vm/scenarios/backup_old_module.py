@@ -7,7 +7,8 @@ import backup_proof
 from _release import each
 from backup import back_up, holds
 
-LAB = backup_proof.LAB
+LAB = {'nodes': 3, 'disk': '32M', 'extra_disks': {'b': '96M'}, 'modules': ['dm_snapshot'],
+       'slow': 4}
 TIMEOUT = 1200
 
 

@@ -62,6 +62,10 @@ def repair(lab, volume):
     """The bad block gets into the chain on n2.  Either member gets it out again."""
     n1, n2, n3 = lab
     volume.write(MIB, 4096)
+    written = n1.status(VOLUME)['commit']
+    # Before a checkpoint, the log would give the right block.
+    while n2.status(VOLUME)['checkpoint'] < written:
+        volume.write(3 * MIB, MIB // 2)
     caught_up(lab)
     n2.raftblk('down', VOLUME, timeout=120)
     start = n2.raftblk('dump', DISK, '--json')['super']['data_start']
