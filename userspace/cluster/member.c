@@ -60,7 +60,8 @@ static int put_log_device(struct nl_disks *disks, char log[RAFTBLK_PATH_LEN])
 
 bool member_is_unusable(int err)
 {
-	return err == -EBADMSG || err == -EUCLEAN || err == -ENODATA || err == RAFTBLK_FAULT_SUSPECT;
+	return err == -EBADMSG || err == -EUCLEAN || err == -ENODATA ||
+	       err == RAFTBLK_FAULT_SUSPECT;
 }
 
 /* If the disk has lost what only it had, say how this machine becomes a new member. */

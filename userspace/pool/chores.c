@@ -149,7 +149,8 @@ static void add_for_copy(struct list *l, const struct pool_volume *v, const stru
 		add(l, CHORE_FREE_IF_LEFT, copy->uuid, 0);
 	else if (may_renew(l, v, copy))
 		l->rebuilds += add(l, CHORE_RENEW, copy->uuid, 0);
-	else if (copy_awaits_pool(l->s, l->c, copy) || (copy->state != COPY_UP && has_moved(v, p, copy)))
+	else if (copy_awaits_pool(l->s, l->c, copy) ||
+		 (copy->state != COPY_UP && has_moved(v, p, copy)))
 		return;
 	else if (may_start(l->s, copy) && (v || copy->state != COPY_BLANK))
 		add(l, CHORE_START, copy->uuid, 0);

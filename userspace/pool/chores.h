@@ -45,7 +45,8 @@ u32 chores_list(const struct sight *s, const struct catalog *c, const struct mem
 		struct chore chores[CHORES_MAX]);
 
 /* Must @copy stay down until the pool has answered?  @c: as above */
-bool copy_awaits_pool(const struct sight *s, const struct catalog *c, const struct sight_copy *copy);
+bool copy_awaits_pool(const struct sight *s, const struct catalog *c,
+		      const struct sight_copy *copy);
 
 /* Is this machine still to take @snap? */
 bool snapshot_is_due(const struct sight *s, const struct pool_snapshot *snap);

@@ -122,8 +122,9 @@ bool copy_is_alone(const struct thin_lv *lv)
 	if (read_super(lv, &s) || device_open_shared(&dev, lv->path))
 		return true;
 	if (!raftblk_slots_read(&vote, &ckpt, s.uuid, &reader, &why))
-		for (const struct raftblk_member *m = config->member; m < config->member + config->nr; m++)
-			alone &= m->id == s.node_id || !raftblk_member_votes(m);
+		for (u32 i = 0; i < config->nr; i++)
+			alone &= config->member[i].id == s.node_id ||
+				 !raftblk_member_votes(&config->member[i]);
 	device_close(&dev);
 	return alone;
 }
@@ -289,7 +290,8 @@ static int make_draft(struct pool *p, struct pool_volume *v, bool *refused)
 	if (*refused)
 		return fail(EXIT_ERROR, "%s may have wrong data, because %s; 'lvchange --deltag %s %s' "
 			    "accepts it as it is", snapshot->path, suspect_reason(p->thin, snapshot),
-			    thin_suspect_tag(snapshot->suspicion ?: p->thin->suspicion), snapshot->path);
+			    thin_suspect_tag(snapshot->suspicion ?: p->thin->suspicion),
+			    snapshot->path);
 	newcomer_init(&n, p, v);
 	ret = thin_draft(p->thin, snapshot, n.lv_name, v->uuid, &lv) ?: rename_draft(&n, &lv);
 	*refused = ret;

@@ -22,7 +22,7 @@ bool copy_is_alone(const struct thin_lv *lv);
 int copy_found(struct pool *p, const struct pool_volume *v, bool *refused);
 int copy_join(struct pool *p, const struct pool_volume *v, bool *refused);
 
-/* The same in place of an unusable copy.  That goes only when the group has admitted the new one. */
+/* The same in place of an unusable copy.  That goes once the group has admitted the new one. */
 int copy_renew(struct pool *p, const struct pool_volume *v, bool *refused);
 
 /*

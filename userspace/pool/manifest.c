@@ -56,7 +56,8 @@ bool manifest_loosen(struct manifest *m, const struct catalog *c)
 	for (u32 i = 0; i < c->nr; i++) {
 		u32 own = mark_of(&c->record[i]);
 		/* A client of 0.3 may free a deleted record, and knows no manifest. */
-		bool gets_deleted = (own & MARK_STATE) == MARK_DELETED && m->mark[i] && m->mark[i] != own;
+		bool gets_deleted = (own & MARK_STATE) == MARK_DELETED && m->mark[i] &&
+				    m->mark[i] != own;
 
 		if (gets_deleted || contradicts(&c->record[i], m->mark[i])) {
 			m->mark[i] = 0;

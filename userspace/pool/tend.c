@@ -203,7 +203,8 @@ static void do_chores(struct pool *p, const struct catalog *c, bool for_up, stru
 		last = chore;
 		ret = do_chore(p, chore, v, &f);
 		if (chore->kind == CHORE_START || (chore->kind == CHORE_RENEW && !ret))
-			memory_set_unusable(&memory, chore->uuid, member_is_unusable(f.refusal), now_ms());
+			memory_set_unusable(&memory, chore->uuid, member_is_unusable(f.refusal),
+					    now_ms());
 		if (ret)
 			memory_fail(&memory, fail_last, f.refused ? chore->uuid : NULL, now_ms());
 		else if (!for_up)

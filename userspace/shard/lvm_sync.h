@@ -3,9 +3,9 @@
  * Making LVM's changes safe against a power cut.
  *
  * LVM writes the new text of a group's metadata, and then a header that points to it.  It never
- * flushes the disk's cache, and has no setting for that.  If a power cut keeps the header and only a
- * part of the text, the group is gone.  A flush after the command would be too late.  So 'lvm' runs
- * with the library preload/sync_writes.c.  The tool contains that, so it cannot be missing.
+ * flushes the disk's cache, and has no setting for that.  If a power cut keeps the header and only
+ * a part of the text, the group is gone.  A flush after the command would be too late.  So 'lvm'
+ * runs with the library preload/sync_writes.c.  The tool contains that, so it cannot be missing.
  */
 #ifndef RAFTBLK_TOOL_LVM_SYNC_H
 #define RAFTBLK_TOOL_LVM_SYNC_H

@@ -75,8 +75,7 @@ static void judge_fault(struct nl_volume *vol, s64 fault, struct health *h)
 	if (goes_on)
 		add(h->why, "; reads and writes here go on without its disk, through the other members");
 	if (fault == RAFTBLK_FAULT_SUSPECT) {
-		add(h->next, "run 'raftblk down %s', and follow \"A thin pool has failed\" in "
-		    DOCUMENTS "/recovery.md", name);
+		add(h->next, "run 'raftblk down %s', and follow " DOCUMENTS "/recovery-thin.md", name);
 		return;
 	}
 	add(h->next, "%s %s%s, then %srun 'raftblk down %s' and 'raftblk up %s'",

@@ -79,7 +79,7 @@ bool raftblk_replica_ckpt_covers(const struct raftblk_replica *rep, u64 sector)
 {
 	const struct raftblk_vmap *v = rep->vmap;
 
-	return v->version[div_u64(sector, v->extent_sectors)] <= rep->ckpt.applied.index;
+	return v->version[div64_u64(sector, v->extent_sectors)] <= rep->ckpt.applied.index;
 }
 
 /* The last blocks were scrubbed at checkpoint @generation.  If both have work, they take turns. */

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-2.0
-"""The thin pool below a plain member drops a write, or stops zeroing.  The member is not believed."""
+"""The thin pool below a plain member drops a write, or stops zeroing.  The member stops."""
 
 import os
 
@@ -17,7 +17,7 @@ TIMEOUT = 600
 LONG = True
 DEBUG = True
 
-PAGE = os.path.join(paths.TOP, 'Documentation', 'recovery.md')
+PAGE = os.path.join(paths.TOP, 'Documentation', 'recovery-thin.md')
 THIN = f'/dev/{GROUP}/{VOLUME}'
 
 
@@ -61,13 +61,13 @@ def write_is_dropped(lab):
     await_stop(lab, n1)
     expect('n1 reads the write', holds(n1, DEVICE, 20, 'a'))
     expect('n2 reads the write', holds(n2, DEVICE, 20, 'a'))
-    expect('status names the page', 'A thin pool has failed' in
+    expect('status names the page', 'recovery-thin.md' in
            n1.raftblk('status', VOLUME, check=False).out)
 
 
 def repair(lab):
     n1, n2, _ = lab
-    for who, command in commands('A thin pool has failed', PAGE):
+    for who, command in commands('Replace the member', PAGE):
         lab.say(f'{who}# {command}')
         if command.startswith('raftblk join'):
             refused(n1, f'up {THIN}', 'may have lost data')
