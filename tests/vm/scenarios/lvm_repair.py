@@ -129,7 +129,8 @@ def run(lab):
     lab.allow(*FAILED_SAYS)
     _pool.form_with_systemd(lab, n1)
     lab.say(n1.run('lvm version | head -1; lvmconfig --type full global/thin_check_options').out)
-    _pool.create(n1, 'first', *_pool.SMALL, '--copies', '1')
+    # A copy would be suspect after the repair, and `up` would fail for that.
+    n1.run(f'lvcreate --name first --virtualsize 4M --thinpool {GROUP}/{POOL}-thin', timeout=300)
     repair_thin_pool(lab, n1)
     repair_group(lab, n1, 'db', fill(n1, 'db'))
     advise_no_repair(lab, n1)
