@@ -84,8 +84,8 @@ def fill_metadata(lab, n1, oracle):
     """Each thin device takes a block of the metadata."""
     n1.run(f'n=1000; while dmsetup message {THIN} 0 create_thin $n; do n=$((n + 1)); done',
            timeout=600)
-    writer = oracle.write(n1, sequential=True, stop_on_error=True).wait(600)
-    expect('the metadata has filled', writer.errors > 0)
+    _pool.await_said(lab, n1, 'has failed, or is read-only')
+    expect('writes that succeed', oracle.write(n1, count=1).wait(600).acks, 0)
     _pool.repair_thin_pool(lab, n1, up_fails=True)
     refused(n1, f'rescue {POOL}/db --yes', 'may have holes')
     type_in(lab, 'Suspect copies')
