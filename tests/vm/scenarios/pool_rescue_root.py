@@ -20,7 +20,8 @@ def check_other_verbs(node):
         refused(node, f'clone {device} --addr {node.address} --yes --force', 'pool')
         refused(node, f'release {device} --yes --force', 'pool')
         refused(node, f'rescue {device} --look', 'does not go with')
-        refused(node, f'create other {device} --adopt --addr {node.address} --yes', 'member')
+        refused(node, f'create other {device} --adopt --addr {node.address} --yes',
+                'member' if device == ROOT else 'holds a copy')
         expect('convert', 'needs no conversion' in node.raftblk('convert', device).out)
     refused(node, f'wipe {device} --yes', 'frees its copies by itself')
     refused(node, f'rescue {device} --yes', 'not up on this machine')
