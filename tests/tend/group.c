@@ -259,6 +259,8 @@ u32 group_join(struct volume *v, struct node *n, u32 replaces, u64 room)
 			return 0;
 	trace("v%u: n%u joins as member %u, to replace %u", v->nr, n->id, v->next_id, replaces);
 	count.joined++;
+	if (old && member_copy(v, old) && member_copy(v, old)->state <= COPY_DOWN)
+		member_copy(v, old)->outlived = member_copy(v, old)->unusable;
 	count.replaced_itself += old && old->machine == n->id;
 	g.member[g.nr++] = (struct sight_member){ v->next_id, n->id, replaces, SEEN_SILENT };
 	v->shared = true;

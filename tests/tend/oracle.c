@@ -210,10 +210,8 @@ void oracle_free(const struct volume *v, const struct node *n)
 {
 	const struct sight_member *m = copy_member(v, n);
 
-	/* A committed join that replaces it has shown that the group goes on without it. */
-	if (m && n->copy[v->nr].unusable && group_replaces(&v->group, m->id))
-		return;
-	if (!v->deleted && m)
+	/* An unusable copy never runs again, so the join stays a proof if its learner is dropped. */
+	if (!v->deleted && m && !n->copy[v->nr].outlived)
 		fail("n%u frees its copy of v%u, which is a member", n->id, v->nr);
 }
 

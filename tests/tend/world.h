@@ -29,6 +29,7 @@
  * @member: the id in its superblock, or 0
  * @spoilt: it will never work again
  * @unusable: but a new copy on its machine would, and a start says so
+ * @outlived: while it was down, its group has committed a join that replaces it
  * @old: it is from an older image of its machine's disk, and was the only voter then
  * @unstarted: it was made from a snapshot, and has never run
  * @index, @writes: the last entry of the group and the last completed write that it has
@@ -40,6 +41,7 @@ struct copy {
 	bool exists;
 	bool spoilt;
 	bool unusable;
+	bool outlived;
 	bool old;
 	bool unstarted;
 	enum copy_state state;

@@ -95,13 +95,6 @@ bool copy_awaits_pool(const struct sight *s, const struct catalog *c, const stru
 	       ((!c && !s->catalog_is_damaged) || s->recalling || s->set_back);
 }
 
-/* @p: its place in @v.  The group cannot need the vote of a copy that decides alone. */
-static bool has_moved(const struct pool_volume *v, const struct place *p,
-		      const struct sight_copy *copy)
-{
-	return copy->alone && v && (!p || (!p->wanted && p->seen == SEEN_ABSENT));
-}
-
 /* Do the other machines have a majority of whole copies, as far as the catalog knows? */
 static bool others_are_good(const struct sight *s, const struct pool_volume *v)
 {
@@ -149,8 +142,8 @@ static void add_for_copy(struct list *l, const struct pool_volume *v, const stru
 		add(l, CHORE_FREE_IF_LEFT, copy->uuid, 0);
 	else if (may_renew(l, v, copy))
 		l->rebuilds += add(l, CHORE_RENEW, copy->uuid, 0);
-	else if (copy_awaits_pool(l->s, l->c, copy) ||
-		 (copy->state != COPY_UP && has_moved(v, p, copy)))
+	/* A machine gives up its place only without a copy, so one without a place is old. */
+	else if (copy_awaits_pool(l->s, l->c, copy) || (copy->alone && v && !p))
 		return;
 	else if (may_start(l->s, copy) && (v || copy->state != COPY_BLANK))
 		add(l, CHORE_START, copy->uuid, 0);
