@@ -5,8 +5,9 @@
 #include <string.h>
 
 #include "../disk/advice.h"
-#include "../lib/error.h"
+#include "../disk/device.h"
 #include "../lib/address.h"
+#include "../lib/error.h"
 #include "../module/volume.h"
 #include "facts.h"
 #include "health_internal.h"
@@ -66,6 +67,9 @@ static void judge_fault(struct nl_volume *vol, s64 fault, struct health *h)
 	bool alone = list_count(vol->members) == 1;
 	bool goes_on = vol->diskless && !vol->fenced && !or_zero(member_self(vol), fenced);
 
+	/* The thin pool's failure may have reached the member as an error of its own I/O. */
+	if (fault == -EIO && device_thin_health(path) == THIN_FAILED)
+		fault = RAFTBLK_FAULT_SUSPECT;
 	if (fault == -EUCLEAN) {
 		judge_inconsistent(vol, alone, h);
 		return;
