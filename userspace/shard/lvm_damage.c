@@ -151,7 +151,7 @@ static int advise(const struct damaged *d, const struct lvm_text *t, bool is_com
 	if (d->damage == AREA_BAD_LABEL)
 		name_disk(t, option, sizeof(option));
 	return fail(EXIT_ERROR, "LVM's metadata on %s is damaged, so LVM cannot read the volume group "
-		    "'%s'. The copies in it are still there; do not make the group anew. %sRun\n"
+		    "'%s'. The copies in it are still there; do not create the group again. %sRun\n"
 		    "  lvm pvck --repair --yes --file %s%s %s\nand then 'raftblk up'; see " PAGE, d->path,
 		    t->group, is_complete ? "" : "The repair takes back the last change of the group. ",
 		    file, option, d->path);
@@ -165,7 +165,7 @@ static int tell(const struct damaged *d, const struct damaged *all, int nr)
 
 	if (!best->text)
 		return fail(EXIT_ERROR, "LVM's metadata on %s is damaged, and no older version is left there. "
-			    "Do not make the volume group anew; see " PAGE, d->path);
+			    "Do not create the volume group again; see " PAGE, d->path);
 	for (int i = 0; i < nr; i++)
 		best = newer(best, &all[i].newest);
 	read_backup(best->group, &backup);
