@@ -111,7 +111,7 @@ class Admin:
                 (r'(lvm pvck --repair .*?) and then', self._repair_group),
                 (f'the thin pool of {node.name} has failed|Manual repair required',
                  self._repair_thin_pool),
-                (f'the thin pool of {node.name} is 100 % full', self._enlarge),
+                (f'the thin pool of {node.name} is (99|100) % full', self._enlarge),
                 (f'{POOL}-{one.name}-\\w+ may have wrong data', self._rescue_one),
                 (f"raftblk rescue {one.path} --force'.*raftblk up: \\S*{POOL}-{one.name}-",
                  self._rescue_one),

@@ -68,7 +68,8 @@ def fill_data(lab, n1, oracle):
     expect('the thin pool has filled', writer.errors > 0)
     lab.wait(lambda: 'lvextend' in n1.raftblk('status', POOL, check=False).out, 90,
              'status to name the way out', every=3)
-    lab.wait(lambda: _pool.catalog(n1)['machines'][0]['used_percent'] == 100, 90,
+    # A probe that was under way gives its block back, and the percentage is rounded down.
+    lab.wait(lambda: _pool.catalog(n1)['machines'][0]['used_percent'] >= 99, 90,
              'tend to report it', every=3)
     refused(n1, f'create {POOL}/more --size 8M --copies 1', 'has no room')
     n1.run(f'lvm vgextend {GROUP} /dev/vdb')
