@@ -251,7 +251,9 @@ class Shards(Kind):
 
     def take_down(self):
         down_all(self.members)
-        each(self.members, lambda node: node.run(['lvm', 'vgchange', '-an', _shards.GROUP]))
+        # No udev runs here, so LVM has to remove the device files itself.
+        each(self.members,
+             lambda node: node.run(f'DM_DISABLE_UDEV=1 lvm vgchange -an {_shards.GROUP}'))
 
     def make(self):
         first, *others = self.members
