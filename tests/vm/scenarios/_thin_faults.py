@@ -6,7 +6,8 @@ from _common import expect
 MIB = 1 << 20
 SAYS = (r'^device-mapper: ', r'^(Buffer )?I/O error,? (on )?dev (dm-|vd|raftblk)',
         r'^raftblk.*: this (copy|member) has stopped', r'go on without its disk',
-        r'^raftblk.*: \w+ on /dev/mapper/\S+ failed: error 5; check the disk')
+        r'^raftblk.*: \w+ on /dev/mapper/\S+ failed: error 5; check the disk',
+        r'^raftblk.* may have lost data, but its superblock cannot note that')
 
 
 def write(node, device, mib, letter):

@@ -71,8 +71,7 @@ def write_is_dropped(lab, n1):
     await_rebuilt(lab, n1, 'db', old_id)
     await_said(lab, n1, 'holes')
     rescue_only_copy(n1)
-    rollback = n1.raftblk('snapshot', 'rollback', f'{POOL}/one@before', '--yes', check=False,
-                          timeout=300)
+    rollback = n1.raftblk('snapshot', 'rollback', f'{POOL}/one@before', check=False, timeout=300)
     lab.say(rollback.err)
     expect('a rollback to a suspect snapshot', rollback.rc, 1)
     expect('the volume has stayed', holds(n1, device(n1, 'one'), 1, 'o'))
