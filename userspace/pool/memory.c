@@ -86,6 +86,15 @@ bool memory_moment_is_old(const struct memory *m, u64 moment, u64 now)
 	return moment == m->moment && now >= m->moment_at + MOMENT_MS;
 }
 
+static bool error_is_over(const struct memory *m, const struct sight *s)
+{
+	const struct sight_copy *copy = sight_copy(s, m->error_copy);
+
+	if (m->error_is_start && (copy ? copy->state == COPY_UP : s->knows_copies))
+		return true;
+	return s->now >= m->error_at + ERROR_MS;
+}
+
 void memory_watch(struct memory *m, const struct sight *s, const struct catalog *c)
 {
 	const struct pool_snapshot *snap = c ? snapshot_under_way(c) : NULL;
@@ -94,7 +103,7 @@ void memory_watch(struct memory *m, const struct sight *s, const struct catalog 
 		m->moment = snap->moment;
 		m->moment_at = s->now;
 	}
-	if (s->now >= m->error_at + ERROR_MS)
+	if (error_is_over(m, s))
 		m->error[0] = 0;
 	if (!c || pool_in_storm(s, c))
 		m->storm_at = s->now ?: 1;
@@ -138,10 +147,18 @@ void memory_fail(struct memory *m, const char *error, const u8 *refused, u64 now
 {
 	snprintf(m->error, sizeof(m->error), "%s", error);
 	m->error_at = now;
+	m->error_is_start = false;
 	if (!refused)
 		return;
 	recall_of(m, refused, now)->refused = true;
 	m->failing_until = now + FAILING_MS;
+}
+
+void memory_fail_start(struct memory *m, const char *error, const u8 *uuid, u64 now)
+{
+	memory_fail(m, error, NULL, now);
+	m->error_is_start = true;
+	memcpy(m->error_copy, uuid, sizeof(m->error_copy));
 }
 
 bool memory_has_refused(const struct memory *m, const u8 *uuid, u64 now)

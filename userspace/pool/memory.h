@@ -38,6 +38,7 @@ struct recall {
  * @storm_at: when it last seemed that the network had failed, not machines; 0: never
  * @failing_until: until then this machine asks for no new copies
  * @error, @error_at: its last failure
+ * @error_is_start, @error_copy: that failure was the start of the copy of this volume
  * @moment, @moment_at: the last attempt at a snapshot, and when this tend first saw it
  */
 struct memory {
@@ -45,6 +46,8 @@ struct memory {
 	u64 failing_until;
 	char error[POOL_ERROR];
 	u64 error_at;
+	bool error_is_start;
+	u8 error_copy[16];
 	u64 moment;
 	u64 moment_at;
 	struct recall recall[CATALOG_RECORDS];
@@ -69,6 +72,9 @@ bool memory_is_due(const struct memory *m, const u8 *uuid, u32 kind, u64 now);
 /* Something has failed.  @refused: NULL, or the volume whose copy could not be made */
 void memory_fail(struct memory *m, const char *error, const u8 *refused, u64 now);
 bool memory_has_refused(const struct memory *m, const u8 *uuid, u64 now);
+
+/* A copy has not started.  The @error may advise a rescue, so it ends as soon as its cause does. */
+void memory_fail_start(struct memory *m, const char *error, const u8 *uuid, u64 now);
 
 void memory_set_unusable(struct memory *m, const u8 *uuid, bool unusable, u64 now);
 bool memory_is_unusable(const struct memory *m, const u8 *uuid);

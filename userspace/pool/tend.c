@@ -161,13 +161,14 @@ struct tally {
 };
 
 /*
- * Must tend look again before @next?  Some chores read the catalog again.  Others bring devices up
- * or down, so the minor numbers that tend has noted may be wrong for another kind of chore.
+ * Must tend look again before @next?  Some chores read the catalog again, or make the thin pool.
+ * Others bring devices up or down, so the minor numbers that tend has noted may be wrong for
+ * another kind of chore.
  */
 static bool voids_sight(const struct chore *chore, const struct chore *next)
 {
 	return chore->kind == CHORE_TAKE || chore->kind == CHORE_CHECK ||
-	       chore->kind == CHORE_CLONE ||
+	       chore->kind == CHORE_CLONE || chore->kind == CHORE_MAKE_THIN ||
 	       (chore->kind != next->kind && chore->kind <= CHORE_FREE_IF_LEFT);
 }
 
@@ -205,7 +206,9 @@ static void do_chores(struct pool *p, const struct catalog *c, bool for_up, stru
 		if (chore->kind == CHORE_START || (chore->kind == CHORE_RENEW && !ret))
 			memory_set_unusable(&memory, chore->uuid, member_is_unusable(f.refusal),
 					    now_ms());
-		if (ret)
+		if (ret && chore->kind == CHORE_START)
+			memory_fail_start(&memory, fail_last, chore->uuid, now_ms());
+		else if (ret)
 			memory_fail(&memory, fail_last, f.refused ? chore->uuid : NULL, now_ms());
 		else if (!for_up)
 			tell(p, chore, c ? catalog_volume(c, chore->uuid) : NULL);

@@ -153,12 +153,17 @@ class Site:
             self._devices.setdefault(node, {})[volume.name] = node.status(volume.name)
         volume.users = tuple(sorted({*volume.users, *(node.number for node in nodes)}))
 
-    def make_one(self, home):
-        """With the time-out, a writer ends although the only copy has stopped."""
-        one = Volume(self.state.new_name('one'), Record(), home.number)
-        _pool.create(home, one.name, *SIZES, '--copies', '1')
+    def make_one(self, node):
+        """The copy is on this machine, if that can take one.
+
+        With the time-out, a writer ends although the only copy has stopped.
+        """
+        name = self.state.new_name('one')
+        _pool.create(node, name, *SIZES, '--copies', '1')
+        home, = _pool.places(node)[name]
+        one = Volume(name, Record(), home)
         self.attach(one, self.lab)
-        home.raftblk('set', one.path, 'io-timeout=15s')
+        self.lab.node(home).raftblk('set', one.path, 'io-timeout=15s')
         self.state.one = one
         return one
 

@@ -71,6 +71,8 @@ def write_is_dropped(lab, n1):
     await_rebuilt(lab, n1, 'db', old_id)
     await_said(lab, n1, 'holes')
     rescue_only_copy(n1)
+    lab.wait(lambda: 'holes' not in n1.raftblk('status', POOL, check=False, timeout=120).out, 20,
+             'status to advise no second rescue', every=3)
     rollback = n1.raftblk('snapshot', 'rollback', f'{POOL}/one@before', check=False, timeout=300)
     lab.say(rollback.err)
     expect('a rollback to a suspect snapshot', rollback.rc, 1)
@@ -99,6 +101,17 @@ def repair_goes_unseen(lab, n3):
     expect('the same repair counts twice', n3.status(f'{POOL}/db')['node_id'], new_id)
 
 
+def thin_pool_is_removed(lab, n3):
+    """pool.md advises this if the repair fails."""
+    old_id = n3.status(f'{POOL}/db')['node_id']
+    down(n3)
+    n3.run(f'DM_DISABLE_UDEV=1 lvm lvremove --yes {GROUP}/{POOL}-thin; : >/tmp/tend.log',
+           timeout=120)
+    _pool.up(n3)
+    await_rebuilt(lab, n3, 'db', old_id)
+    expect('tend has missed its new thin pool', 'has no thin pool' in tend_log(n3), False)
+
+
 def run(lab):
     n1, n2, n3 = lab
     lab.allow(*_thin_faults.SAYS)
@@ -108,7 +121,7 @@ def run(lab):
     write(n1, attach(n1, 'db'), 1, 'd')
     write(n1, attach(n1, 'one'), 1, 'o')
     for step, node in ((superblocks_are_lost, n1), (write_is_dropped, n1), (zeroing_ends, n2),
-                       (repair_goes_unseen, n3)):
+                       (repair_goes_unseen, n3), (thin_pool_is_removed, n3)):
         lab.say(step.__name__.replace('_', ' '))
         step(lab, node)
     for node in lab:

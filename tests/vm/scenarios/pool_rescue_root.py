@@ -66,6 +66,7 @@ def bring_in(lab, oracles):
         lab.wait(lambda: len(voters(n1, name)) == 2, 300, f'a second copy of {name}')
         attach(n2, name)
         check(n2, name, oracles[name])
+    lab.wait(lambda: len(voters(n2, 'db2')) == 2, 300, 'a second copy of db2')
 
 
 def wipe(node):
