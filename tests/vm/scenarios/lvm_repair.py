@@ -72,6 +72,8 @@ def repair_thin_pool(lab, node):
         expect('logical volumes', set(logical_volumes(node)), before | {f'{POOL}-thin_meta0'})
         node.run(f'test -b /dev/{GROUP}/other')
         node.run(f'lvremove --yes {GROUP}/{POOL}-thin_meta0', timeout=120)
+        lab.wait(lambda: node.status(POOL)['state'] == 'ok', 60, 'tend to report the repair',
+                 every=3)
 
 
 def flip(node, sector, byte):

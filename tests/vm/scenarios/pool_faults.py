@@ -33,7 +33,10 @@ DEBUG = True
 
 # Faults make the module say much.  But it must not find its own state inconsistent.
 SAYS = (r'^raftblk\d+ \((?!.*(inconsistent|error 117))', r'I/O error,? (on )?dev ',
-        r'^(timeout|critical space allocation) error, dev ')
+        r'^(timeout|critical space allocation) error, dev ',
+        r'^raftblk: \S+: superblock [AB] .* was rewritten',
+        # Debian 12's tools crash on some damage.  The administrator sees a repair that fails.
+        r'^thin_(repair|check)\[\d+\]: segfault at ')
 
 
 def chosen_seeds(lab):
@@ -114,12 +117,11 @@ def run(lab):
             run_seed(site, seed, kinds, work, tally)
             findings = lab.scan()
             if len(findings) > known:
-                known = len(findings)
                 raise Findings(findings)
         except Exception as error:      # The other seeds still run.
             traceback.print_exc()
             show_machines(lab)
-            failed[seed] = in_a_line(error)
+            failed[seed], known = in_a_line(error), len(lab.scan())
             lab.say(f'seed {seed} has failed: {failed[seed]}')
             lab.say(f'to replay it: {replay(seed)}')
             continue
