@@ -10,7 +10,7 @@ from _common import DEVICE, VOLUME, expect
 from _pool import type_in
 from _service import commands
 
-LAB = {'nodes': 5, 'disk': '128M', 'mem': 256}
+LAB = {'nodes': 5, 'disk': '192M', 'mem': 256}
 TIMEOUT = 1200
 LONG = True
 
@@ -30,10 +30,10 @@ def grow_as_with_0_2(lab, size, mib):
 
 def grow_on_one_machine(lab):
     n1, n2 = lab.nodes[:2]
-    said = n1.raftblk('resize', VOLUME, '+8M', check=False, timeout=600)
+    said = n1.raftblk('resize', VOLUME, '+16M', check=False, timeout=600)
     expect(f'exit code, with {said.err!r}', said.rc, 1)
     n2.run(re.search(r"Now run '(.*?)' on: n2", said.err)[1], timeout=600)
-    expect_size(n2, 48)
+    expect_size(n2, 96)
 
 
 def run(lab):
@@ -53,12 +53,12 @@ def run(lab):
     for heading in 'Create', 'Balance':
         type_in(lab, heading, stand_in, last)
     expect('shares', _shards.shares(n1), {1: 3, 2: 3, 3: 3, 4: 3})
-    # A smaller step fits into the logical volumes as they are, so n1 would finish, as with 0.2.
-    grow_as_with_0_2(lab, '+8M', 40)
-    grow_on_one_machine(lab)
-    grow_as_with_0_2(lab, '56M', 56)
     type_in(lab, 'Grow', page=last)
     expect_size(n1, 64)
+    # Each step needs a new extent of LVM for each shard.  Otherwise n1 would finish, as with 0.2.
+    grow_as_with_0_2(lab, '+16M', 80)
+    grow_on_one_machine(lab)
+    grow_as_with_0_2(lab, '112M', 112)
     type_in(lab, 'Replace a machine', stand_in, last)
     expect('shares', _shards.shares(n5), {1: 3, 3: 3, 4: 3, 5: 3})
     expect('logical volumes of n2', _shards.logical_volumes(n2), {})
