@@ -42,7 +42,7 @@ def run(lab):
     expect('copies of n3', copies(n3), ['db', 'web'])
 
     damage_record(lab, 'web')
-    refused(n2, f'attach {POOL}/web', 'web')
+    refused(n2, f'attach {POOL}/web', 'damaged record')
     type_in(lab, 'Write a record again')
     attach(n2, 'web')
     check(n2, 'web', oracles['web'])
