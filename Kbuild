@@ -9,6 +9,7 @@ core += msg/kind msg/wire msg/wire_change
 core += $(addprefix initiator/,client forward initiator open openers read request write)
 core += $(addprefix log/,hash log recover spares window)
 core += $(addprefix secure/,crypto handshake line noise record version_1 version_2)
+core += ask/refusal ask/route ask/search
 core += $(addprefix raft/,raft raft_election raft_follow raft_lead raft_life raft_member \
 	raft_paxos raft_quiet raft_read raft_recall raft_stuck)
 core += $(addprefix replica/common/,disk fault feature legacy msg quiet roster track wish)
@@ -25,14 +26,14 @@ core += device/device device/stripe device/writeback
 # One statement for each folder, lowest first.  A folder uses only those before it.
 linux :=
 linux += $(addprefix base/,group volume pool cluster task state queue reserve payload)
-linux += $(addprefix net/,net conn link visitor trust listen dial answer auth loop sock stream \
-	gcm recv send pump)
+linux += $(addprefix net/,net conn link visitor trust listen dial ask answer auth loop sock \
+	stream gcm recv send pump)
 linux += $(addprefix lower/,lower io bio sync log data remote thin probe slots history chunk grow mark \
 	scrub load debugfs)
 linux += $(addprefix dev/,blk bio cache direct look open readers sysfs)
 linux += $(addprefix report/,publish netlink_client netlink_copy netlink_event netlink_state)
 linux += $(addprefix run/,client copy table updown worker)
-linux += $(addprefix control/,netlink netlink_gen)
+linux += $(addprefix control/,change change_parse command netlink netlink_gen)
 linux += main
 
 raftblk-y := $(addprefix kernel/core/,$(addsuffix .o,$(core))) \

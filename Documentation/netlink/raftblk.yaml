@@ -23,12 +23,14 @@ doc: |
   Commands with the flag admin-perm need CAP_SYS_ADMIN as well as CAP_NET_ADMIN, because whoever
   has the key of a volume can read its data.
 
-  This protocol is for the member on this machine.  Changes of the whole volume (its members, its
-  leader, its size) are requested from the leader over TCP.
+  The commands with the attribute set change work on any member.  The module takes them to the
+  leader, and gives up after 15 seconds, or sooner if the requester has closed its socket.  Unless
+  the request is malformed, a reply comes before the acknowledgement, also after a failure.  The
+  message of the extended ack then begins with the name of the refusal and a colon.
 
   A command is answered when it is complete: first with the reply, if there is one, then with the
   acknowledgement.  But verify is answered when the comparison has begun, and down after some
-  seconds if the lower device hangs.  Commands are carried out even if the requester is killed.
+  seconds if the lower device hangs.  To kill the requester takes no command back.
 
 uapi-header: linux/raftblk.h
 
@@ -408,6 +410,112 @@ definitions:
         name: upgraded
         value: 33
         doc: More features are switched on (features, all that are on).
+  -
+    type: enum
+    name: refusal
+    doc: Why a request has failed.  Treat an unknown value as failed.
+    entries:
+      -
+        name: failed
+        value: 1
+        doc: None of the other causes fits.
+      -
+        name: invalid
+        value: 2
+        doc: The request is malformed.
+      -
+        name: not-permitted
+        value: 3
+        doc: The caller lacks a privilege.
+      -
+        name: no-module
+        value: 4
+        doc: The kernel module is not loaded.
+      -
+        name: not-up
+        value: 5
+        doc: The volume or pool is not up on this machine.
+      -
+        name: not-found
+        value: 6
+        doc: What the request names does not exist.
+      -
+        name: exists
+        value: 7
+        doc: The name or the address is taken.
+      -
+        name: in-use
+        value: 8
+        doc: A program, a machine or another volume uses it.
+      -
+        name: in-progress
+        value: 9
+        doc: Another change is under way.
+      -
+        name: no-room
+        value: 10
+        doc: A disk, a pool or a table is too full.
+      -
+        name: out-of-range
+        value: 11
+        doc: The size is too large or too small.
+      -
+        name: unsupported
+        value: 12
+        doc: This kind of volume, member or machine cannot do that.
+      -
+        name: not-upgraded
+        value: 13
+        doc: A machine or the volume lacks a feature.
+      -
+        name: no-leader
+        value: 14
+        doc: No leader is known.  A majority may be missing.
+      -
+        name: unreachable
+        value: 15
+        doc: A machine that is needed does not answer.
+      -
+        name: timed-out
+        value: 16
+        doc: The request was not confirmed in time.
+      -
+        name: majority-at-risk
+        value: 17
+        doc: The remaining voters that answer would be no majority.
+      -
+        name: last-copy
+        value: 18
+        doc: The volume needs this copy.
+      -
+        name: not-member
+        value: 19
+        doc: A machine that takes part in the request was removed.
+      -
+        name: wrong-key
+        value: 20
+        doc: A key or a token is not accepted.
+      -
+        name: fenced
+        value: 21
+        doc: A fence prevents it.
+      -
+        name: damaged
+        value: 22
+        doc: A disk, a copy or a record is damaged.
+  -
+    type: enum
+    name: member-role
+    doc: What member-set makes of a member.
+    entries:
+      -
+        name: voter
+        value: 1
+        doc: It gets a vote when it has caught up.
+      -
+        name: learner
+        value: 2
+        doc: It keeps its data, and has no vote.
 
 attribute-sets:
   -
@@ -1827,6 +1935,159 @@ attribute-sets:
         value: 18
         type: u64
         enum: feature
+  -
+    name: change
+    doc: A request to the leader, and its result.
+    attributes:
+      -
+        name: pad
+        value: 1
+        type: pad
+      -
+        name: uuid
+        value: 2
+        type: binary
+        doc: >-
+          With the name of a pool: the volume in it that is meant.  This machine needs neither a
+          copy of that volume nor its device.
+        display-hint: uuid
+        checks:
+          exact-len: 16
+      -
+        name: name
+        value: 3
+        type: string
+        doc: Name of a volume or pool that is up on this machine.
+        checks:
+          max-len: 31
+      -
+        name: minor
+        value: 4
+        type: u32
+        doc: The same by its minor number.
+      -
+        name: shard
+        value: 5
+        type: u32
+        doc: The shard that is meant.  This machine needs no copy of it.
+        checks:
+          min: 1
+          max: 64
+      -
+        name: one-group
+        value: 6
+        type: flag
+        doc: >-
+          The caller knows that the command changes one Raft group, and sees to the rest.  Pools,
+          their volumes, and volumes with shards refuse the command without this.
+      -
+        name: node-id
+        value: 7
+        type: u32
+        doc: The member or client to change, by its id in that group.
+        checks:
+          min: 1
+      -
+        name: role
+        value: 8
+        type: u32
+        enum: member-role
+        checks:
+          min: 1
+          max: 2
+      -
+        name: address
+        value: 9
+        type: nest
+        doc: Where the other members look for the member from now on.
+        nested-attributes: address
+      -
+        name: force
+        value: 10
+        type: flag
+        doc: Fence although this machine is fenced itself.  Requests with shard or uuid always do.
+      -
+        name: if-idle
+        value: 11
+        type: flag
+        doc: >-
+          Refuse to fence a machine that has the volume open for writing.  Only for a volume of a
+          pool.
+      -
+        name: fenced-at
+        value: 12
+        type: u64
+        doc: >-
+          Index of the log entry that has set the fence.  If a request has this, it lifts only that
+          fence.  Any other fence is named in the reply.  So 0 only asks.
+      -
+        name: request
+        value: 13
+        type: binary
+        doc: The body of a CHANGE_REQ; see Documentation/internals/protocol.md.
+        checks:
+          min-len: 32
+          max-len: 96
+      -
+        name: refusal
+        value: 14
+        type: u32
+        doc: Present if the request has failed.
+        enum: refusal
+      -
+        name: may-take-effect
+        value: 15
+        type: flag
+        doc: The request has failed, but a leader may have carried it out, or may still do so.
+      -
+        name: peer
+        value: 16
+        type: nest
+        doc: The machine that was tried last.  Absent if this machine has refused by itself.
+        nested-attributes: address
+      -
+        name: asked
+        value: 17
+        type: flag
+        doc: The request was sent to peer.
+      -
+        name: answered
+        value: 18
+        type: flag
+        doc: The error number of the acknowledgement is the answer of peer.
+      -
+        name: answer-lost
+        value: 19
+        type: flag
+        doc: Some machine has got the request, and has not answered.
+      -
+        name: blocker
+        value: 20
+        type: u32
+        doc: Node id of the member that prevents the change.
+      -
+        name: room
+        value: 21
+        type: u64
+        doc: >-
+          After a resize: the size for which the blocker has room.
+      -
+        name: keys-version
+        value: 22
+        type: u64
+        doc: The leader's version of the keyring.  Present if this machine does not have it yet.
+      -
+        name: member
+        value: 23
+        type: nest
+        doc: With id, flags, address, machine and replaces.
+        nested-attributes: member
+        multi-attr: true
+      -
+        name: next-id
+        value: 24
+        type: u32
+        doc: The node id of the next member that joins.  A lower id that is not listed has left.
 
 operations:
   enum-model: unified
@@ -2009,6 +2270,95 @@ operations:
           attributes: [minor, pool, name, uuid, size, block-size]
         reply:
           attributes: [name, minor]
+    -
+      name: member-remove
+      value: 9
+      doc: >-
+        Remove a member.  In the root of a pool or of shards, the module does not check whether the
+        machine still has copies.  Move those first, and fence the machine in each shard or volume.
+      attribute-set: change
+      flags: [admin-perm]
+      do:
+        request:
+          attributes: [name, minor, shard, uuid, one-group, node-id]
+        reply:
+          attributes: [refusal, may-take-effect, peer, asked, answered, answer-lost, keys-version]
+    -
+      name: member-set
+      value: 10
+      doc: >-
+        Change the role of a member, its address, or both.  With shards, give a new address to each
+        shard that has a copy on the machine, and then to the root.
+      attribute-set: change
+      flags: [admin-perm]
+      do:
+        request:
+          attributes: [name, minor, shard, uuid, one-group, node-id, role, address]
+        reply:
+          attributes: [refusal, may-take-effect, peer, asked, answered, answer-lost, keys-version]
+    -
+      name: transfer
+      value: 11
+      doc: >-
+        Hand leadership to another voter.  It returns by itself to a voter that has the volume open
+        for writing.
+      attribute-set: change
+      flags: [admin-perm]
+      do:
+        request:
+          attributes: [name, minor, shard, uuid, node-id]
+        reply:
+          attributes: [refusal, may-take-effect, peer, asked, answered, answer-lost, keys-version]
+    -
+      name: fence
+      value: 12
+      doc: >-
+        Let a member or client neither read nor write, until unfence.  With shards, fence it in the
+        root, and then in each shard.  In a shard or a pool's volume, a machine has the id
+        2000000 + its id in the root.  In a pool's volume, also fence each member that
+        member-list shows on that machine.
+      attribute-set: change
+      flags: [admin-perm]
+      do:
+        request:
+          attributes: [name, minor, shard, uuid, one-group, node-id, force, if-idle]
+        reply:
+          attributes: [refusal, may-take-effect, peer, asked, answered, answer-lost, keys-version]
+    -
+      name: unfence
+      value: 13
+      doc: >-
+        Lift a fence, if there is one.  A fence that is set meanwhile stays.  With shards, the root
+        comes last.
+      attribute-set: change
+      flags: [admin-perm]
+      do:
+        request:
+          attributes: [name, minor, shard, uuid, one-group, node-id, fenced-at]
+        reply:
+          attributes: [refusal, may-take-effect, peer, asked, answered, answer-lost, keys-version, fenced-at]
+    -
+      name: member-list
+      value: 14
+      doc: Ask the leader of a shard, or of a volume in a pool, for the committed members.
+      attribute-set: change
+      flags: [admin-perm]
+      do:
+        request:
+          attributes: [name, minor, shard, uuid]
+        reply:
+          attributes: [refusal, may-take-effect, peer, asked, answered, answer-lost, keys-version, member, next-id]
+    -
+      name: change
+      value: 15
+      doc: Take any other change to the leader, such as a new size, a setting or a new key.
+      attribute-set: change
+      flags: [admin-perm]
+      do:
+        request:
+          attributes: [name, minor, shard, uuid, request]
+        reply:
+          attributes: [refusal, may-take-effect, peer, asked, answered, answer-lost, keys-version, blocker, room]
 
 mcast-groups:
   list:

@@ -9,12 +9,14 @@
  * Commands with the flag admin-perm need CAP_SYS_ADMIN as well as CAP_NET_ADMIN, because whoever
  * has the key of a volume can read its data.
  *
- * This protocol is for the member on this machine.  Changes of the whole volume (its members, its
- * leader, its size) are requested from the leader over TCP.
+ * The commands with the attribute set change work on any member.  The module takes them to the
+ * leader, and gives up after 15 seconds, or sooner if the requester has closed its socket.  Unless
+ * the request is malformed, a reply comes before the acknowledgement, also after a failure.  The
+ * message of the extended ack then begins with the name of the refusal and a colon.
  *
  * A command is answered when it is complete: first with the reply, if there is one, then with the
  * acknowledgement.  But verify is answered when the comparison has begun, and down after some
- * seconds if the lower device hangs.  Commands are carried out even if the requester is killed.
+ * seconds if the lower device hangs.  To kill the requester takes no command back.
  *
  * Documentation/netlink/raftblk.yaml describes every command and attribute.
  */
@@ -263,6 +265,67 @@ enum raftblk_event_kind {
 	RAFTBLK_EVENT_MAJORITY_LOST = 31,
 	RAFTBLK_EVENT_MAJORITY_BACK = 32,
 	RAFTBLK_EVENT_UPGRADED = 33,
+};
+
+/**
+ * enum raftblk_refusal - Why a request has failed.  Treat an unknown value as failed.
+ * @RAFTBLK_REFUSAL_FAILED: None of the other causes fits.
+ * @RAFTBLK_REFUSAL_INVALID: The request is malformed.
+ * @RAFTBLK_REFUSAL_NOT_PERMITTED: The caller lacks a privilege.
+ * @RAFTBLK_REFUSAL_NO_MODULE: The kernel module is not loaded.
+ * @RAFTBLK_REFUSAL_NOT_UP: The volume or pool is not up on this machine.
+ * @RAFTBLK_REFUSAL_NOT_FOUND: What the request names does not exist.
+ * @RAFTBLK_REFUSAL_EXISTS: The name or the address is taken.
+ * @RAFTBLK_REFUSAL_IN_USE: A program, a machine or another volume uses it.
+ * @RAFTBLK_REFUSAL_IN_PROGRESS: Another change is under way.
+ * @RAFTBLK_REFUSAL_NO_ROOM: A disk, a pool or a table is too full.
+ * @RAFTBLK_REFUSAL_OUT_OF_RANGE: The size is too large or too small.
+ * @RAFTBLK_REFUSAL_UNSUPPORTED: This kind of volume, member or machine cannot do that.
+ * @RAFTBLK_REFUSAL_NOT_UPGRADED: A machine or the volume lacks a feature.
+ * @RAFTBLK_REFUSAL_NO_LEADER: No leader is known.  A majority may be missing.
+ * @RAFTBLK_REFUSAL_UNREACHABLE: A machine that is needed does not answer.
+ * @RAFTBLK_REFUSAL_TIMED_OUT: The request was not confirmed in time.
+ * @RAFTBLK_REFUSAL_MAJORITY_AT_RISK: The remaining voters that answer would be no
+ *	majority.
+ * @RAFTBLK_REFUSAL_LAST_COPY: The volume needs this copy.
+ * @RAFTBLK_REFUSAL_NOT_MEMBER: A machine that takes part in the request was removed.
+ * @RAFTBLK_REFUSAL_WRONG_KEY: A key or a token is not accepted.
+ * @RAFTBLK_REFUSAL_FENCED: A fence prevents it.
+ * @RAFTBLK_REFUSAL_DAMAGED: A disk, a copy or a record is damaged.
+ */
+enum raftblk_refusal {
+	RAFTBLK_REFUSAL_FAILED = 1,
+	RAFTBLK_REFUSAL_INVALID = 2,
+	RAFTBLK_REFUSAL_NOT_PERMITTED = 3,
+	RAFTBLK_REFUSAL_NO_MODULE = 4,
+	RAFTBLK_REFUSAL_NOT_UP = 5,
+	RAFTBLK_REFUSAL_NOT_FOUND = 6,
+	RAFTBLK_REFUSAL_EXISTS = 7,
+	RAFTBLK_REFUSAL_IN_USE = 8,
+	RAFTBLK_REFUSAL_IN_PROGRESS = 9,
+	RAFTBLK_REFUSAL_NO_ROOM = 10,
+	RAFTBLK_REFUSAL_OUT_OF_RANGE = 11,
+	RAFTBLK_REFUSAL_UNSUPPORTED = 12,
+	RAFTBLK_REFUSAL_NOT_UPGRADED = 13,
+	RAFTBLK_REFUSAL_NO_LEADER = 14,
+	RAFTBLK_REFUSAL_UNREACHABLE = 15,
+	RAFTBLK_REFUSAL_TIMED_OUT = 16,
+	RAFTBLK_REFUSAL_MAJORITY_AT_RISK = 17,
+	RAFTBLK_REFUSAL_LAST_COPY = 18,
+	RAFTBLK_REFUSAL_NOT_MEMBER = 19,
+	RAFTBLK_REFUSAL_WRONG_KEY = 20,
+	RAFTBLK_REFUSAL_FENCED = 21,
+	RAFTBLK_REFUSAL_DAMAGED = 22,
+};
+
+/**
+ * enum raftblk_member_role - What member-set makes of a member.
+ * @RAFTBLK_MEMBER_ROLE_VOTER: It gets a vote when it has caught up.
+ * @RAFTBLK_MEMBER_ROLE_LEARNER: It keeps its data, and has no vote.
+ */
+enum raftblk_member_role {
+	RAFTBLK_MEMBER_ROLE_VOTER = 1,
+	RAFTBLK_MEMBER_ROLE_LEARNER = 2,
 };
 
 /* A volume as this member sees it. */
@@ -594,6 +657,37 @@ enum raftblk_a_event {
 	RAFTBLK_A_EVENT_MAX = (__RAFTBLK_A_EVENT_MAX - 1)
 };
 
+/* A request to the leader, and its result. */
+enum raftblk_a_change {
+	RAFTBLK_A_CHANGE_PAD = 1,		/* for alignment */
+	RAFTBLK_A_CHANGE_UUID = 2,		/* binary */
+	RAFTBLK_A_CHANGE_NAME = 3,		/* string */
+	RAFTBLK_A_CHANGE_MINOR = 4,		/* u32 */
+	RAFTBLK_A_CHANGE_SHARD = 5,		/* u32 */
+	RAFTBLK_A_CHANGE_ONE_GROUP = 6,		/* flag */
+	RAFTBLK_A_CHANGE_NODE_ID = 7,		/* u32 */
+	RAFTBLK_A_CHANGE_ROLE = 8,		/* u32, enum raftblk_member_role */
+	RAFTBLK_A_CHANGE_ADDRESS = 9,		/* nest of RAFTBLK_A_ADDRESS_* */
+	RAFTBLK_A_CHANGE_FORCE = 10,		/* flag */
+	RAFTBLK_A_CHANGE_IF_IDLE = 11,		/* flag */
+	RAFTBLK_A_CHANGE_FENCED_AT = 12,	/* u64 */
+	RAFTBLK_A_CHANGE_REQUEST = 13,		/* binary */
+	RAFTBLK_A_CHANGE_REFUSAL = 14,		/* u32, enum raftblk_refusal */
+	RAFTBLK_A_CHANGE_MAY_TAKE_EFFECT = 15,	/* flag */
+	RAFTBLK_A_CHANGE_PEER = 16,		/* nest of RAFTBLK_A_ADDRESS_* */
+	RAFTBLK_A_CHANGE_ASKED = 17,		/* flag */
+	RAFTBLK_A_CHANGE_ANSWERED = 18,		/* flag */
+	RAFTBLK_A_CHANGE_ANSWER_LOST = 19,	/* flag */
+	RAFTBLK_A_CHANGE_BLOCKER = 20,		/* u32 */
+	RAFTBLK_A_CHANGE_ROOM = 21,		/* u64 */
+	RAFTBLK_A_CHANGE_KEYS_VERSION = 22,	/* u64 */
+	RAFTBLK_A_CHANGE_MEMBER = 23,		/* nest of RAFTBLK_A_MEMBER_* */
+	RAFTBLK_A_CHANGE_NEXT_ID = 24,		/* u32 */
+
+	__RAFTBLK_A_CHANGE_MAX,
+	RAFTBLK_A_CHANGE_MAX = (__RAFTBLK_A_CHANGE_MAX - 1)
+};
+
 /**
  * enum raftblk_cmd - Commands.
  * @RAFTBLK_CMD_UP: Bring up the member that is on the given device. If its log is on
@@ -619,6 +713,23 @@ enum raftblk_a_event {
  *	that is the device of a copy which is up and bare. With pool, name, uuid, size and
  *	block-size, this machine uses the volume without a copy; size may be less than the
  *	volume has. The command down ends both.
+ * @RAFTBLK_CMD_MEMBER_REMOVE: Remove a member. In the root of a pool or of shards, the
+ *	module does not check whether the machine still has copies. Move those first, and fence
+ *	the machine in each shard or volume.
+ * @RAFTBLK_CMD_MEMBER_SET: Change the role of a member, its address, or both. With shards,
+ *	give a new address to each shard that has a copy on the machine, and then to the root.
+ * @RAFTBLK_CMD_TRANSFER: Hand leadership to another voter. It returns by itself to a voter
+ *	that has the volume open for writing.
+ * @RAFTBLK_CMD_FENCE: Let a member or client neither read nor write, until unfence. With
+ *	shards, fence it in the root, and then in each shard. In a shard or a pool's volume, a
+ *	machine has the id 2000000 + its id in the root. In a pool's volume, also fence each
+ *	member that member-list shows on that machine.
+ * @RAFTBLK_CMD_UNFENCE: Lift a fence, if there is one. A fence that is set meanwhile
+ *	stays. With shards, the root comes last.
+ * @RAFTBLK_CMD_MEMBER_LIST: Ask the leader of a shard, or of a volume in a pool, for the
+ *	committed members.
+ * @RAFTBLK_CMD_CHANGE: Take any other change to the leader, such as a new size, a setting
+ *	or a new key.
  */
 enum raftblk_cmd {
 	RAFTBLK_CMD_UP = 1,
@@ -629,6 +740,13 @@ enum raftblk_cmd {
 	RAFTBLK_CMD_VERIFY = 6,
 	RAFTBLK_CMD_EVENT = 7,
 	RAFTBLK_CMD_ATTACH = 8,
+	RAFTBLK_CMD_MEMBER_REMOVE = 9,
+	RAFTBLK_CMD_MEMBER_SET = 10,
+	RAFTBLK_CMD_TRANSFER = 11,
+	RAFTBLK_CMD_FENCE = 12,
+	RAFTBLK_CMD_UNFENCE = 13,
+	RAFTBLK_CMD_MEMBER_LIST = 14,
+	RAFTBLK_CMD_CHANGE = 15,
 
 	__RAFTBLK_CMD_MAX,
 	RAFTBLK_CMD_MAX = (__RAFTBLK_CMD_MAX - 1)

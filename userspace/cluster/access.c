@@ -58,7 +58,6 @@ static int check_known(const struct access *x)
 static int ask_group(const struct access *x, u32 shard, struct raftblk_change *c)
 {
 	struct raftblk_change there = *c;
-	char group[SHARD_NAME];
 	int err;
 
 	if (shard) {
@@ -68,7 +67,7 @@ static int ask_group(const struct access *x, u32 shard, struct raftblk_change *c
 		if (c->to && !raftblk_is_client(c->to))
 			there.to += RAFTBLK_MACHINE_IDS;
 	}
-	err = ask_change(x->nl, shard_name(x->name, shard, group), &there);
+	err = ask_change(x->nl, SHARD_GROUP(x->name, shard), &there);
 	c->room = there.room;
 	if (shard == x->shards)
 		progress_end();

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: GPL-2.0
-/* Sending a request to a member, and on to the leader that it names. */
+/* The search for the leader, on the tool's own sockets. */
 #include <errno.h>
 #include <string.h>
 #include <unistd.h>
@@ -9,107 +9,73 @@
 #include "ask.h"
 #include "ask_internal.h"
 
-static int talk(struct ask *q, int fd)
+void ask_set_change(struct ask *q, const struct raftblk_change *c, u64 ms)
 {
-	struct raftblk_msg *m = &q->answer;
-	int err = handshake(q, fd);
-
-	if (err)
-		return err;
-	q->asked = true;
-	err = raftblk_line_send(&q->line, &q->request);
-	if (!err && !set_patience(fd, q->deadline, ANSWER_MS))
-		err = -ETIMEDOUT;
-	if (!err)
-		err = raftblk_line_receive(&q->line, m);
-	if (err)
-		return err;
-	/* The answer's type is the next number after the request's. */
-	if (m->type != raftblk_msg_kind(q->request.type)->answer ||
-	    m->status > RAFTBLK_WIRE_ERRNO_MAX)
-		return -EPROTO;
-	q->answered = true;
-	return -(int)m->status;
+	q->request = (struct raftblk_msg){
+		.type = RAFTBLK_MSG_CHANGE_REQ,
+		.body = &q->body,
+		.body_bytes = raftblk_change_body_encode(c, &q->body),
+	};
+	q->search.deadline = now_ms() + ms;
 }
 
-/* Continue with the member that the answer names. */
-static int redirect(struct ask *q)
+static int attempt(struct ask *q)
 {
-	const u8 *body = q->line.frame.body;
-	struct raftblk_member leader;
+	int err, fd = connect_to(q);
 
-	if (q->request.type == RAFTBLK_MSG_JOIN_REQ)
-		body += offsetof(struct raftblk_wire_join_resp, leader);
-	if (raftblk_member_decode(&leader, (const void *)body) || !leader.addr.port)
-		return -EPROTO;
-	q->remote = leader.addr;
-	q->redirected = true;
-	return 0;
-}
-
-static int ask_once(struct ask *q)
-{
-	int err, fd;
-
-	q->asked = false;
-	q->answered = false;
-	fd = connect_to(q);
 	if (fd < 0)
 		return fd;
-	err = talk(q, fd);
-	if (q->asked && !q->answered)
-		q->lost = true;
+	err = handshake(q, fd);
+	if (!err && !set_patience(fd, q->search.deadline, RAFTBLK_SEARCH_ANSWER_MS))
+		err = -ETIMEDOUT;
+	err = err ?: raftblk_search_exchange(&q->search, &q->line, &q->request, &q->answer);
 	close(fd);
+	return err;
+}
+
+int ask_round(struct ask *q)
+{
+	int err;
+
+	raftblk_search_begin(&q->search);
+	do {
+		err = attempt(q);
+	} while (raftblk_search_next(&q->search, err, now_ms()));
 	return err;
 }
 
 int ask(struct ask *q, const struct raftblk_addr *remote)
 {
-	int err;
+	q->search.route = (struct raftblk_ask_route){ .nr = 1, .addr = { *remote } };
+	return ask_round(q);
+}
 
-	q->remote = *remote;
-	q->redirected = false;
-	for (int i = 0;; i++) {
-		err = ask_once(q);
-		if (!q->answered || err != -EREMOTE || i == MAX_REDIRECTS)
-			return err;
-		err = redirect(q);
-		if (err)
+int ask_patiently(struct ask *q, const struct raftblk_addr *remote)
+{
+	for (;; usleep(RAFTBLK_SEARCH_RETRY_MS * 1000)) {
+		int err = ask(q, remote);
+
+		if (!raftblk_search_is_transient(&q->search, err) ||
+		    !raftblk_search_has_time(&q->search, now_ms()))
 			return err;
 	}
 }
 
-int ask_any(struct ask *q, const struct whom *whom, u32 turn)
+bool ask_again(const struct ask *q, enum raftblk_change_kind kind, int err)
 {
-	u32 i = 0;
-	int err;
-
-	do {
-		err = ask(q, &whom->addr[(turn + i) % whom->nr]);
-	} while (!q->asked && !q->redirected && ++i < whom->nr && now_ms() < q->deadline);
-	return err;
-}
-
-bool passes(const struct ask *q, int err)
-{
-	if (q->answered)
-		return err == -EAGAIN || err == -ESHUTDOWN;
-	/* Nobody was at the address that a member named, so the leader may have changed. */
-	return (q->redirected && !q->asked) || err == -EAGAIN || err == -ECONNRESET;
-}
-
-bool pause_ask(const struct ask *q)
-{
-	if (now_ms() + RETRY_MS + LEADER_MS >= q->deadline)
+	if (!raftblk_search_repeats(&q->search, kind, err, now_ms()))
 		return false;
-	usleep(RETRY_MS * 1000);
+	usleep(RAFTBLK_SEARCH_RETRY_MS * 1000);
 	return true;
 }
 
 /* A member with another version of raftblk, or with other keys, is a member all the same. */
 bool ask_is_up(const struct raftblk_super *s, const struct raftblk_addr *addr, const char **why)
 {
-	struct ask q = { .remote = *addr, .secrets = s->secrets, .deadline = now_ms() + AUTH_MS };
+	struct ask q = {
+		.secrets = s->secrets,
+		.search = { .remote = *addr, .deadline = now_ms() + RAFTBLK_SEARCH_AUTH_MS },
+	};
 	int err, fd = connect_to(&q);
 	bool up;
 

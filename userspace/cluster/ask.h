@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: GPL-2.0 */
 /*
  * Requests to a cluster: to join it, or to change its members, its leader, its size or its
- * features.  The leader answers them over TCP; any other member says who leads.  See
- * "Questions to the leader" in Documentation/internals/protocol.md.
+ * features.  The module takes a change to the leader.  The tool connects by itself to join, and if
+ * the module is older.  See "Questions to the leader" in Documentation/internals/protocol.md.
  */
 #ifndef RAFTBLK_ASK_H
 #define RAFTBLK_ASK_H
@@ -10,6 +10,7 @@
 #include "../../kernel/core/msg/wire.h"
 #include "../../kernel/core/replica/replica.h"
 #include "../lib/token.h"
+#include "../module/group.h"
 #include "../module/nl.h"
 
 #define ASK_NOT_UPGRADED \
@@ -65,14 +66,18 @@ struct attach {
 int ask_attach(const struct attach *a, struct raftblk_disk_ticket *t);
 
 /*
- * ask_join() for a @group whose root is up on this machine: "VOL/3" or "POOL/UUID".  That takes
- * neither an address nor a token.  Return 0, or -errno with nl->error set.
+ * ask_join() for a shard, or for a volume of a pool.  That takes neither an address nor a token.
+ * Return 0, or -errno with nl->error set.
  */
-int ask_join_group(struct nl *nl, const char *group, struct join *join, struct raftblk_super *s,
-		   bool look, struct raftblk_wire_join_resp *answer, struct raftblk_config *config);
+int ask_join_group(struct nl *nl, const struct group *group, struct join *join,
+		   struct raftblk_super *s, bool look, struct raftblk_wire_join_resp *answer,
+		   struct raftblk_config *config);
 
-/* Ask the leader of such a @group for its committed members.  Return as ask_join_group(). */
-int ask_members_of(struct nl *nl, const char *group, struct raftblk_config *config);
+/*
+ * Ask the leader of such a @group for its committed members: their ids, flags and machines, and the
+ * next id.  Return as ask_join_group().
+ */
+int ask_members_of(struct nl *nl, const struct group *group, struct raftblk_config *config);
 
 /* What a new member needs room for, according to the answer. */
 struct layout_request;
@@ -86,12 +91,11 @@ void ask_join_layout(const struct raftblk_wire_join_resp *answer,
 bool ask_is_up(const struct raftblk_super *s, const struct raftblk_addr *addr, const char **why);
 
 /*
- * Ask for a change of a volume that is up on this machine.
- * @volume: the volume, or "VOL/3" or "POOL/UUID".  These two need no copy on this machine
+ * Ask the leader of @group for a change.
  * @c: any but JOIN; returns who and room, see struct raftblk_change
  * Return: 0 or -errno.  The reason is in nl->error, unless it concerns one member
  * (@c->who).
  */
-int ask_change(struct nl *nl, const char *volume, struct raftblk_change *c);
+int ask_change(struct nl *nl, const struct group *group, struct raftblk_change *c);
 
 #endif /* RAFTBLK_ASK_H */

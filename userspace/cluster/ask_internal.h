@@ -3,36 +3,24 @@
 #ifndef RAFTBLK_TOOL_ASK_INTERNAL_H
 #define RAFTBLK_TOOL_ASK_INTERNAL_H
 
-#include "../../kernel/core/msg/change.h"
-#include "../../kernel/core/secure/line.h"
+#include "../../kernel/core/ask/search.h"
+#include "../module/group.h"
 #include "../module/nl.h"
+#include "../port/format_user.h"
 
 #define CONNECT_MS	3000
-#define AUTH_MS		5000
-#define LEADER_MS	5000	/* the leader answers within this time */
-#define ANSWER_MS	8000
-#define TOTAL_MS	15000	/* limit for everything, however many members are asked */
-#define RETRY_MS	500
-#define MAX_REDIRECTS	4
 
+#define NO_COPY_KNOWN	"no machine with a copy has answered yet"
 #define NO_COPY_ANSWERS	"no machine with a copy answers; 'raftblk status' shows where they are"
 
 /**
  * struct ask - a request
  * @uuid: of the volume
  * @secrets, @by_token, @by_client: those of a member, or a token; see struct raftblk_handshake
- * @borrows: @uuid is that of a shard or of a volume in a pool, and @secrets are those of its root
  * @incarnation: of the requester's disk
- * @local: address to connect from; strangers may have to wait if there are many
- * @remote: the member that is asked; then the one that it names as leader
- * @deadline: in now_ms() time
- * @request: the request
- * @answer: its answer, if @answered
- * @redirected: @remote comes from an answer
- * @asked: the request was sent to @remote, so it may be carried out even if the answer is
- *	lost
- * @lost: an answer may have been lost, now or earlier
- * @answered: the result of ask() is a member's answer; @line.frame has its body
+ * @search: its deadline is in now_ms() time
+ * @request: the request.  A change has its @body here
+ * @answer: its answer, if @search.answered; @line.frame has its body
  * @fd, @line: the connection
  *
  * It holds secrets, so erase it in the end.
@@ -42,27 +30,13 @@ struct ask {
 	struct raftblk_secrets secrets;
 	bool by_token;
 	bool by_client;
-	bool borrows;
 	u8 incarnation[16];
-	struct raftblk_addr local;
-	struct raftblk_addr remote;
-	u64 deadline;
+	struct raftblk_search search;
 	struct raftblk_msg request;
+	union raftblk_change_body body;
 	struct raftblk_msg answer;
-	bool redirected;
-	bool asked;
-	bool lost;
-	bool answered;
 	int fd;
 	struct raftblk_line line;
-};
-
-/**
- * struct whom - the addresses that may lead to the leader, the best first
- */
-struct whom {
-	u32 nr;
-	struct raftblk_addr addr[RAFTBLK_MAX_MEMBERS];
 };
 
 /* socket.c */
@@ -89,41 +63,38 @@ const char *reason(const struct reason *r, int err);
 /* NULL: only the answer can tell */
 const char *common_reason(const struct ask *q, int err);
 
-/* whom.c.  @group is a volume, "VOL/3" for a shard, or "POOL/UUID".  Both return 0 or -errno. */
+/* route.c.  A result is 0, or -errno with nl->error set. */
+
+/* Note in @q what kind of machine asks what kind of group. */
+void ask_describe(struct ask *q, struct nl_volume *root, const struct group *group);
 
 /* Ask in the name of this machine, with its present keys. */
-int ask_as_member(struct ask *q, struct nl *nl, const char *group);
+int ask_as_member(struct ask *q, struct nl *nl, const struct group *group);
 
-/* Find the addresses to ask, and note in @q who asks from where. */
-int ask_whom(struct ask *q, struct nl *nl, const char *group, struct whom *whom);
+/* Do both of these, and find the route for the next round. */
+int ask_find_route(struct ask *q, struct nl *nl, const struct group *group);
 
-/* ask.c */
+/* ask.c.  A result is 0, the answer's status as -errno, or the error that prevented an answer. */
 
-/* Return 0, the answer's status as -errno, or the error that prevented an answer. */
+/* Let @q ask for @c, for @ms at most. */
+void ask_set_change(struct ask *q, const struct raftblk_change *c, u64 ms);
+
+/* Run one round of the search: along its route, or from @remote on. */
+int ask_round(struct ask *q);
 int ask(struct ask *q, const struct raftblk_addr *remote);
 
-/* The same with the first of @whom that takes the request.  Each @turn begins with another one. */
-int ask_any(struct ask *q, const struct whom *whom, u32 turn);
+/* For a machine that is no member yet: ask at @remote until there is a leader. */
+int ask_patiently(struct ask *q, const struct raftblk_addr *remote);
 
-/*
- * Could the same request succeed in a moment, because there is no leader now or the
- * connection was lost?
- */
-bool passes(const struct ask *q, int err);
-
-/* Wait a moment before asking again.  Return false if there is no time for another answer. */
-bool pause_ask(const struct ask *q);
+/* If another round may succeed, wait a moment and return true. */
+bool ask_again(const struct ask *q, enum raftblk_change_kind kind, int err);
 
 /* change.c */
 
-/* ask_as_member() and ask_whom() for the change @c.  A client may ask only for a fence. */
-int ask_prepare_change(struct ask *q, struct nl *nl, const char *group,
-		       const struct raftblk_change *c, struct whom *whom);
+/* Refuse what a client may not ask for.  Return as ask_find_route(). */
+int ask_check_client(const struct ask *q, struct nl *nl, enum raftblk_change_kind kind);
 
-/* May another member soon lead, and give another answer? */
-bool leader_may_change(const struct ask *q, int err);
-
-/* The last machine that was asked has no copy.  Its ENOENT must not be taken for an answer. */
-bool no_copy_answers(const struct ask *q, int err);
+/* The module has run the search.  Note in @q how that has ended. */
+void ask_take_reply(struct ask *q, const struct nl_change *reply);
 
 #endif /* RAFTBLK_TOOL_ASK_INTERNAL_H */

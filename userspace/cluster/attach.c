@@ -4,10 +4,8 @@
 #include <string.h>
 
 #include "../lib/address.h"
-#include "../lib/clock.h"
 #include "../lib/error.h"
 #include "../lib/text.h"
-#include "../port/format_user.h"
 #include "ask.h"
 #include "ask_internal.h"
 
@@ -40,8 +38,8 @@ static int explain(const struct ask *q, int err)
 	const char *why = reason(not_attached, err) ?: common_reason(q, err);
 	char text[ADDRESS_TEXT];
 
-	return fail(code_of(-err), "%s%s: %s", address_format(&q->remote, text),
-		    q->redirected ? " (the leader)" : "",
+	return fail(code_of(-err), "%s%s: %s", address_format(&q->search.remote, text),
+		    q->search.redirected ? " (the leader)" : "",
 		    why ?: reason(not_answered, err));
 }
 
@@ -63,38 +61,21 @@ static int take_ticket(const struct ask *q, struct raftblk_disk_ticket *t)
 				   "version of raftblk on all machines, and try again");
 }
 
-static int ask_one(struct ask *q, const struct raftblk_addr *remote)
-{
-	int err;
-
-	q->deadline = now_ms() + TOTAL_MS;
-	do {
-		err = ask(q, remote);
-	} while (err && passes(q, err) && pause_ask(q));
-	return err;
-}
-
 int ask_attach(const struct attach *a, struct raftblk_disk_ticket *t)
 {
-	struct raftblk_change c = { .client_op = RAFTBLK_CLIENT_ATTACH };
-	struct raftblk_wire_client body;
-	struct ask q = {
-		.request = {
-			.type = RAFTBLK_MSG_CHANGE_REQ,
-			.body = &body,
-			.body_bytes = sizeof(body),
-		},
-		.by_client = true,
+	const struct raftblk_change c = {
+		.kind = RAFTBLK_CHANGE_CLIENT, .client_op = RAFTBLK_CLIENT_ATTACH,
 	};
+	struct ask q = { .by_client = true };
 	int err = 0, ret = EXIT_ERROR;
 
-	raftblk_client_encode(&c, &body);
 	memcpy(q.uuid, a->token.uuid, sizeof(q.uuid));
 	memcpy(q.secrets.first, a->token.key, sizeof(q.secrets.first));
 	memcpy(q.secrets.private_key, a->private_key, sizeof(q.secrets.private_key));
 	/* Even a member that does not know the token may only be behind. */
 	for (u32 i = 0; i < a->nr && ret && err != -EUSERS && err != -EKEYEXPIRED; i++) {
-		err = ask_one(&q, &a->remote[i]);
+		ask_set_change(&q, &c, RAFTBLK_SEARCH_TOTAL_MS);
+		err = ask_patiently(&q, &a->remote[i]);
 		ret = err ? explain(&q, err) : take_ticket(&q, t);
 	}
 	explicit_bzero(&q, sizeof(q));

@@ -39,8 +39,8 @@ int cache_set(struct nl *nl, const char *volume, bool writeback)
 
 	if (err)
 		return err;
-	err = features_may_ask(vol, RAFTBLK_FEATURE_CACHE) ? ask_change(nl, volume, &c) :
-							     -EOPNOTSUPP;
+	err = features_may_ask(vol, RAFTBLK_FEATURE_CACHE) ?
+	      ask_change(nl, VOLUME_GROUP(volume), &c) : -EOPNOTSUPP;
 	if (err == -EOPNOTSUPP)
 		return writeback ? refuse_not_upgraded(volume) : EXIT_OK;
 	if (err == -EMEDIUMTYPE)

@@ -5,10 +5,8 @@
 #include <string.h>
 
 #include "../lib/address.h"
-#include "../lib/clock.h"
-#include "../module/nl.h"
+#include "../module/change.h"
 #include "../module/volume.h"
-#include "../port/format_user.h"
 #include "arrival.h"
 #include "ask.h"
 #include "ask_internal.h"
@@ -121,29 +119,12 @@ static const struct reason any_change[] = {
 	     "the same version of raftblk on all machines" }
 };
 
-int ask_prepare_change(struct ask *q, struct nl *nl, const char *group,
-		       const struct raftblk_change *c, struct whom *whom)
+int ask_check_client(const struct ask *q, struct nl *nl, enum raftblk_change_kind kind)
 {
-	int err = ask_as_member(q, nl, group) ?: ask_whom(q, nl, group, whom);
-
-	if (err || !q->by_client || c->kind == RAFTBLK_CHANGE_FENCE)
-		return err;
+	if (!q->by_client || kind == RAFTBLK_CHANGE_FENCE)
+		return 0;
 	snprintf(nl->error, NL_ERROR_MAX, ASK_NEEDS_MEMBER);
 	return -EREMOTE;
-}
-
-bool leader_may_change(const struct ask *q, int err)
-{
-	if (!q->asked || passes(q, err))
-		return true;
-	/* An answer of this machine's member about itself does not change, but a shard goes on. */
-	return q->answered && (err == -EPERM || err == -EIO) &&
-	       (q->borrows || memcmp(q->remote.ip, q->local.ip, sizeof(q->local.ip)));
-}
-
-bool no_copy_answers(const struct ask *q, int err)
-{
-	return q->borrows && !q->answered && err == -ENOENT;
 }
 
 static void explain_change(const struct ask *q, const struct raftblk_change *c, int err, char *text)
@@ -168,20 +149,20 @@ static void explain_change(const struct ask *q, const struct raftblk_change *c, 
 	const char *why = NULL;
 	char addr[ADDRESS_TEXT];
 
-	if (q->answered)
+	if (q->search.answered)
 		why = reason(of_kind[c->kind], err);
-	else if (q->lost)
+	else if (q->search.lost)
 		why = c->kind == RAFTBLK_CHANGE_TUNE ? "the leader did not answer" :
 		      "the leader did not answer, but the change may still happen; 'raftblk status' "
 		      "shows whether it did";
-	else if (no_copy_answers(q, err))
+	else if (raftblk_search_found_no_copy(&q->search, err))
 		why = NO_COPY_ANSWERS;
 	if (why) {
 		snprintf(text, NL_ERROR_MAX, "%s", why);
 		return;
 	}
 	why = common_reason(q, err);
-	snprintf(text, NL_ERROR_MAX, "%s: %s", address_format(&q->remote, addr),
+	snprintf(text, NL_ERROR_MAX, "%s: %s", address_format(&q->search.remote, addr),
 		 why ? why : reason(any_change, err));
 }
 
@@ -191,92 +172,78 @@ static bool has_keys(struct nl_volume *vol, const void *version)
 	return vol->keys_version >= *(const u64 *)version;
 }
 
-/* The first answer was lost, so the request was sent again, but the member had been removed. */
-static bool was_removed(const struct ask *q, const struct raftblk_change *c, int err)
+/* The search has ended with @err.  Return the result of ask_change(). */
+static int conclude(struct nl *nl, const struct ask *q, const struct raftblk_change *c, int err)
 {
-	u8 own[RAFTBLK_KEY_LEN];
-
-	if (!q->lost || c->kind != RAFTBLK_CHANGE_REMOVE)
-		return false;
-	return (err == -ENOENT && q->answered) ||
-	       (err == -EKEYREVOKED && !q->borrows &&
-		curve25519_generate_public(own, q->secrets.private_key) &&
-		raftblk_keys_owner(&q->secrets.keys, own) == c->to);
+	if (err && !q->search.about_member)
+		explain_change(q, c, err, nl->error);
+	return raftblk_search_found_no_copy(&q->search, err) ? -EHOSTUNREACH : err;
 }
 
-static int ask_leader(struct nl *nl, const char *volume, struct ask *q, struct raftblk_change *c)
+void ask_take_reply(struct ask *q, const struct nl_change *reply)
 {
-	const struct raftblk_wire_resize_resp *r = (void *)q->line.frame.body;
-	struct whom whom;
-	u32 turn = 0;
+	address_from_module(&reply->peer, &q->search.remote);
+	q->search.asked = reply->asked;
+	q->search.answered = reply->answered;
+	q->search.lost = reply->answer_lost;
+	q->search.about_member = reply->has.blocker || reply->has.fenced_at;
+}
+
+/* @keys: see raftblk_search_newer_keys() */
+static int ask_module(struct nl *nl, const struct group *group, struct ask *q,
+		      struct raftblk_change *c, u64 *keys)
+{
+	struct nl_change *reply __put = NULL;
+	int err = nl_change(nl, group, c, &reply);
+
+	if (!reply->has.peer) {
+		if (reply->has.refusal)
+			snprintf(nl->error, NL_ERROR_MAX, "%s%s",
+				 err == -ENODEV ? "the volume was taken down on this machine" : NO_COPY_KNOWN,
+				 reply->may_take_effect ? ", but the change may still happen" : "");
+		return err;
+	}
+	ask_take_reply(q, reply);
+	if (q->search.about_member) {
+		c->who = reply->has.fenced_at ? c->to : reply->blocker;
+		c->room = reply->has.fenced_at ? reply->fenced_at : reply->room / 512;
+	}
+	*keys = reply->keys_version;
+	return conclude(nl, q, c, err);
+}
+
+/* The same beside a module before 0.4.  @self: this machine's node id */
+static int ask_over_tcp(struct nl *nl, const struct group *group, struct ask *q,
+			struct raftblk_change *c, u32 self, u64 *keys)
+{
 	int err;
 
+	ask_set_change(q, c, RAFTBLK_SEARCH_TOTAL_MS);
 	do {
-		err = ask_prepare_change(q, nl, volume, c, &whom);
+		err = ask_find_route(q, nl, group);
 		if (err)
 			return err;
-		err = ask_any(q, &whom, turn++);
-		/*
-		 * If there is a body, the answer is about another member, whatever the
-		 * error code is.
-		 */
-		if (q->answered && err && err != -EREMOTE && q->answer.body_bytes) {
-			c->who = le32_to_cpu(r->who);
-			c->room = le64_to_cpu(r->room);
-			return err;
-		}
-		/* The caller asks again itself, until its own time limit. */
-		if (c->kind == RAFTBLK_CHANGE_LEAVE)
-			break;
-	} while (err && leader_may_change(q, err) && pause_ask(q));
-	if (was_removed(q, c, err))
-		return 0;
+		err = ask_round(q);
+	} while (ask_again(q, c->kind, err));
+	*keys = raftblk_search_newer_keys(&q->search, &q->line, &q->answer);
+	return conclude(nl, q, c, raftblk_search_end(&q->search, c, self, &q->answer, err));
+}
+
+int ask_change(struct nl *nl, const struct group *group, struct raftblk_change *c)
+{
+	struct nl_volume *root __put = NULL;
+	int err = nl_get(nl, group->root, &root);
+	struct ask q = { 0 };
+	u64 keys = 0;
+
 	if (err)
-		explain_change(q, c, err, nl->error);
-	else if (!q->borrows && !q->by_client &&
-		 q->answer.ctx > raftblk_keys_version(&q->secrets.keys))
-		arrival_await(nl, volume, ARRIVAL_MS, has_keys, &q->answer.ctx);
-	return no_copy_answers(q, err) ? -EHOSTUNREACH : err;
-}
-
-union body {
-	struct raftblk_wire_change change;
-	struct raftblk_wire_share share;
-	struct raftblk_wire_keys keys;
-	struct raftblk_wire_client client;
-};
-
-/* Return the length. */
-static u32 encode(const struct raftblk_change *c, union body *body)
-{
-	switch (c->kind) {
-	case RAFTBLK_CHANGE_SHARE:
-		raftblk_share_encode(c, &body->share);
-		return sizeof(body->share);
-	case RAFTBLK_CHANGE_KEYS:
-		raftblk_keys_encode(c, &body->keys);
-		return sizeof(body->keys);
-	case RAFTBLK_CHANGE_CLIENT:
-		raftblk_client_encode(c, &body->client);
-		return sizeof(body->client);
-	default:
-		raftblk_change_encode(c, &body->change);
-		return sizeof(body->change);
-	}
-}
-
-int ask_change(struct nl *nl, const char *volume, struct raftblk_change *c)
-{
-	union body body;
-	struct ask q = {
-		.request = { .type = RAFTBLK_MSG_CHANGE_REQ, .body = &body },
-		.deadline = now_ms() + TOTAL_MS,
-	};
-	int err;
-
-	q.request.body_bytes = encode(c, &body);
-	err = ask_leader(nl, volume, &q, c);
+		return err;
+	ask_describe(&q, root, group);
+	err = ask_check_client(&q, nl, c->kind) ?:
+	      nl->takes_changes ? ask_module(nl, group, &q, c, &keys) :
+				  ask_over_tcp(nl, group, &q, c, root->node_id, &keys);
+	if (!err && keys)
+		arrival_await(nl, group->root, ARRIVAL_MS, has_keys, &keys);
 	explicit_bzero(&q, sizeof(q));
-	explicit_bzero(&body, sizeof(body));
 	return err;
 }

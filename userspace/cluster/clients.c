@@ -5,8 +5,8 @@
 
 #include "../lib/error.h"
 #include "../lib/random.h"
-#include "../module/command.h"
 #include "../module/features.h"
+#include "../module/volume.h"
 #include "access.h"
 #include "arrival.h"
 #include "ask.h"
@@ -40,11 +40,11 @@ int clients_add(struct nl *nl, struct nl_volume *vol, const char *name, struct t
 
 	if (!features_may_ask(vol, RAFTBLK_FEATURE_CLIENTS))
 		return fail(EXIT_ERROR, "%s: " ASK_NOT_UPGRADED, volume);
-	err = member_token(nl, volume, t, NULL);
+	member_parse_hex(vol->uuid, t->uuid, sizeof(t->uuid));
 	get_random_bytes(t->key, sizeof(t->key));
 	memcpy(c.token, t->key, sizeof(c.token));
 	snprintf(c.name, sizeof(c.name), "%s", name);
-	err = err ?: ask_change(nl, volume, &c);
+	err = ask_change(nl, VOLUME_GROUP(volume), &c);
 	explicit_bzero(&c, sizeof(c));
 	if (err)
 		return fail(code_of(-err), "%s: %s", volume, nl->error);
@@ -65,7 +65,7 @@ int clients_remove(struct nl *nl, struct nl_volume *vol, u32 id)
 	int err, ret = vol->has.shards ? access_shut_out(nl, volume, id) : EXIT_OK;
 
 	/* A shard that is down must not keep the client's token valid. */
-	err = ask_change(nl, volume, &c);
+	err = ask_change(nl, VOLUME_GROUP(volume), &c);
 	if (err && err != -ENOENT)
 		return fail(code_of(-err), "%s: %s", volume, nl->error);
 	arrival_await(nl, volume, ARRIVAL_MS, is_gone, &id);

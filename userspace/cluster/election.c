@@ -37,7 +37,6 @@ int election_set(struct nl *nl, const char *volume, bool paxos)
 	struct raftblk_change c = { .kind = RAFTBLK_CHANGE_ELECTION, .paxos = paxos };
 	const char *election = paxos ? "paxos" : "raft";
 	struct nl_volume *vol __put = NULL;
-	char name[SHARD_NAME];
 	int err = nl_show(nl, volume, &vol);
 
 	if (err)
@@ -46,7 +45,7 @@ int election_set(struct nl *nl, const char *volume, bool paxos)
 		return paxos ? refuse_not_upgraded(volume) : EXIT_OK;
 	/* The root comes last, so that 'raftblk status' shows the setting only if all have it. */
 	for (u32 shard = vol->shards + 1; shard-- && !err; )
-		err = ask_change(nl, shard_name(volume, shard, name), &c);
+		err = ask_change(nl, SHARD_GROUP(volume, shard), &c);
 	if (err == -EOPNOTSUPP)
 		return refuse_not_upgraded(volume);
 	if (err)

@@ -8,6 +8,7 @@
 #include "../lib/address.h"
 #include "../lib/clock.h"
 #include "../lib/error.h"
+#include "../module/change.h"
 #include "ask.h"
 #include "ask_internal.h"
 
@@ -100,10 +101,10 @@ static int explain_join(const struct ask *q, const struct join *join, int err)
 {
 	char text[ADDRESS_TEXT];
 
-	if (err == -EPROTONOSUPPORT && q->answered)
+	if (err == -EPROTONOSUPPORT && q->search.answered)
 		return refuse_older(q, join);
-	return fail(code_of(-err), "%s%s: %s", address_format(&q->remote, text),
-		    q->redirected ? " (the leader)" : "",
+	return fail(code_of(-err), "%s%s: %s", address_format(&q->search.remote, text),
+		    q->search.redirected ? " (the leader)" : "",
 		    common_reason(q, err) ?: reason(not_let_in, err));
 }
 
@@ -129,8 +130,8 @@ static void prepare(struct ask *q, const struct join *join, const struct raftblk
 			.body = body,
 			.body_bytes = sizeof(*body),
 		},
-		.local = s->listen,
-		.deadline = now_ms() + TOTAL_MS,
+		.search.local = s->listen,
+		.search.deadline = now_ms() + RAFTBLK_SEARCH_TOTAL_MS,
 	};
 }
 
@@ -147,9 +148,7 @@ int ask_join(struct join *join, struct raftblk_super *s, bool look,
 	memcpy(q.secrets.first, join->token, sizeof(join->token));
 	memcpy(q.secrets.private_key, s->secrets.private_key, sizeof(q.secrets.private_key));
 	memcpy(q.incarnation, s->incarnation, sizeof(q.incarnation));
-	do {
-		err = ask(&q, &join->remote);
-	} while (err && passes(&q, err) && pause_ask(&q));
+	err = ask_patiently(&q, &join->remote);
 	memcpy(answer, q.line.frame.body, sizeof(*answer));
 	if (err)
 		ret = explain_join(&q, join, err);
@@ -177,46 +176,66 @@ static const struct reason no_copy_added[] = {
 	{ 0, "no machine with a copy has accepted the request" }
 };
 
-int ask_join_group(struct nl *nl, const char *group, struct join *join, struct raftblk_super *s,
-		   bool look, struct raftblk_wire_join_resp *answer, struct raftblk_config *config)
+/* Return the error for the caller. */
+static int explain_group(struct nl *nl, const struct ask *q, int err)
+{
+	if (!err)
+		return 0;
+	snprintf(nl->error, NL_ERROR_MAX, "%s", !q->search.answered ? "its leader does not answer" :
+		 common_reason(q, err) ?: reason(no_copy_added, err));
+	return q->search.answered ? err : -EHOSTUNREACH;
+}
+
+int ask_join_group(struct nl *nl, const struct group *group, struct join *join,
+		   struct raftblk_super *s, bool look, struct raftblk_wire_join_resp *answer,
+		   struct raftblk_config *config)
 {
 	struct raftblk_disk_member body;
-	struct whom whom;
 	struct ask q;
-	u32 turn = 0;
 	int err;
 
 	prepare(&q, join, s, look, &body);
 	do {
-		err = ask_as_member(&q, nl, group) ?: ask_whom(&q, nl, group, &whom);
+		err = ask_find_route(&q, nl, group);
 		if (err)
 			goto out;
 		memcpy(q.incarnation, s->incarnation, sizeof(q.incarnation));
-		err = ask_any(&q, &whom, turn++);
-		/* A copy that has stopped, or was removed, does not speak for the others. */
-	} while (err && (!q.answered || passes(&q, err) || err == -EPERM || err == -EIO) &&
-		 pause_ask(&q));
+		err = ask_round(&q);
+	} while (ask_again(&q, RAFTBLK_CHANGE_JOIN, err));
 	memcpy(answer, q.line.frame.body, sizeof(*answer));
-	err = err ?: check_answer(&q, answer, config, look);
+	err = explain_group(nl, &q, err ?: check_answer(&q, answer, config, look));
 	join->needs = err ? 0 : q.answer.needs.features & join->offers;
-	if (err)
-		snprintf(nl->error, NL_ERROR_MAX, "%s", !q.answered ? "its leader does not answer" :
-			 common_reason(&q, err) ?: reason(no_copy_added, err));
-	if (err && !q.answered)
-		err = -EHOSTUNREACH;
 out:
 	explicit_bzero(&q, sizeof(q));
 	return err;
 }
 
+static int list_by_module(struct nl *nl, const struct group *group, struct raftblk_config *config)
+{
+	const struct raftblk_change look = { .kind = RAFTBLK_CHANGE_JOIN };
+	struct nl_change *reply __put = NULL;
+	int err = nl_change(nl, group, &look, &reply);
+	struct ask q = { 0 };
+
+	*config = (struct raftblk_config){ .next_id = reply->next_id };
+	list_for_each(m, reply->members)
+		if (config->nr < ARRAY_SIZE(config->member))
+			config->member[config->nr++] = (struct raftblk_member){
+				.id = m->id, .flags = m->flags, .machine = m->machine,
+			};
+	ask_take_reply(&q, reply);
+	return reply->has.peer ? explain_group(nl, &q, err) : err;
+}
+
 /* The request needs the address of a joiner, but one that only looks does not use it. */
-int ask_members_of(struct nl *nl, const char *group, struct raftblk_config *config)
+int ask_members_of(struct nl *nl, const struct group *group, struct raftblk_config *config)
 {
 	struct raftblk_super s = { .listen = { .family = 4, .port = 1, .ip = { 127, 0, 0, 1 } } };
 	struct join join = { .offers = RAFTBLK_FEATURES };
 	struct raftblk_wire_join_resp answer;
 
-	return ask_join_group(nl, group, &join, &s, true, &answer, config);
+	return nl->takes_changes ? list_by_module(nl, group, config) :
+				   ask_join_group(nl, group, &join, &s, true, &answer, config);
 }
 
 void ask_join_layout(const struct raftblk_wire_join_resp *answer,

@@ -34,7 +34,7 @@ static int keys_change(struct nl *nl, const char *volume, struct raftblk_change 
 	if (!features_may_ask(vol, RAFTBLK_FEATURE_KEYS))
 		return fail(EXIT_ERROR, "%s: " ASK_NOT_UPGRADED, volume);
 	c->kind = RAFTBLK_CHANGE_KEYS;
-	err = ask_change(nl, volume, c);
+	err = ask_change(nl, VOLUME_GROUP(volume), c);
 	return err ? fail(code_of(-err), "%s: %s", volume, nl->error) : EXIT_OK;
 }
 
@@ -91,10 +91,12 @@ int keys_new_token(struct nl *nl, const char *volume, u32 seconds, bool once, st
 		.keys_op = once ? RAFTBLK_KEYS_TOKEN_ONCE : RAFTBLK_KEYS_TOKEN,
 		.seconds = seconds,
 	};
-	int ret = member_token(nl, volume, t, NULL);
+	struct nl_volume *vol __put = NULL;
+	int ret = nl_show(nl, volume, &vol);
 
 	if (ret)
-		return fail(code_of(-ret), "%s: %s", volume, nl->error);
+		return ret;
+	member_parse_hex(vol->uuid, t->uuid, sizeof(t->uuid));
 	get_random_bytes(t->key, sizeof(t->key));
 	memcpy(c.token, t->key, sizeof(c.token));
 	ret = keys_change(nl, volume, &c);

@@ -10,7 +10,6 @@
 #include "../lib/random.h"
 #include "../module/features.h"
 #include "../module/volume.h"
-#include "../port/format_user.h"
 #include "lock.h"
 
 /* A question to a leader that has died must leave time for one to its successor. */
@@ -49,14 +48,13 @@ static int know_member(struct holder *h, const char *volume, struct nl_volume *v
 		return fail(EXIT_ERROR, "%s: %s", volume, NO_GRACE);
 	snprintf(h->volume, sizeof(h->volume), "%s", vol->name);
 	h->lock.node = vol->node_id;
-	h->ask.by_client = member_has_ticket(vol);
-	h->ask.borrows = vol->has.pool;
+	ask_describe(&h->ask, vol, VOLUME_GROUP(volume));
 	h->no_member = member_is_client(vol);
 	if (h->no_member)
 		return EXIT_OK;
 	if (!self)
 		return fail(EXIT_ERROR, "%s: %s", volume, reason(refused_here, -EPERM));
-	if (address_from_module(member_address(self), &h->ask.local) ||
+	if (address_from_module(member_address(self), &h->ask.search.local) ||
 	    member_parse_hex(self->incarnation, h->ask.incarnation, 16))
 		return fail(EXIT_ERROR, "%s: the module does not name its member's address", volume);
 	return EXIT_OK;
@@ -72,7 +70,7 @@ static int know_volume(struct holder *h, struct nl *nl, const char *volume)
 	ret = know_member(h, volume, vol);
 	if (ret)
 		return ret;
-	err = ask_as_member(&h->ask, nl, volume);
+	err = ask_as_member(&h->ask, nl, VOLUME_GROUP(volume));
 	return err ? fail(code_of(-err), "%s: %s", volume, nl->error) : EXIT_OK;
 }
 
@@ -110,18 +108,19 @@ int holder_init(struct holder *h, const char *volume, const char *name, u32 extr
 static int explain(struct holder *h, int err)
 {
 	const struct ask *q = &h->ask;
-	const char *why = q->answered ? reason(refused, err) : NULL;
-	bool here = !q->by_client && !q->redirected && raftblk_addr_same(&q->remote, &q->local);
+	const char *why = q->search.answered ? reason(refused, err) : NULL;
+	bool here = !q->by_client && !q->search.redirected &&
+		    raftblk_addr_same(&q->search.remote, &q->search.local);
 	char addr[ADDRESS_TEXT];
 
-	if (!why && q->answered && here)
+	if (!why && q->search.answered && here)
 		why = reason(refused_here, err);
-	if (!q->asked && here && (err == -ECONNREFUSED || err == -ENOENT))
+	if (!q->search.asked && here && (err == -ECONNREFUSED || err == -ENOENT))
 		why = NOT_UP;
 	if (q->by_client && err == -ENOKEY)
 		why = common_reason(q, err);
 	/* A member of 0.2 hangs up on a question with extra time. */
-	if (h->lock.extra_ms && q->asked &&
+	if (h->lock.extra_ms && q->search.asked &&
 	    (err == -EOPNOTSUPP || !(q->line.h.theirs.features & RAFTBLK_FEATURE_GRACE))) {
 		why = NO_GRACE;
 		err = -EOPNOTSUPP;
@@ -130,11 +129,11 @@ static int explain(struct holder *h, int err)
 		snprintf(h->why, sizeof(h->why), "%s", why);
 		return err;
 	}
-	if (q->asked && (err == -ETIMEDOUT || err == -EAGAIN))
+	if (q->search.asked && (err == -ETIMEDOUT || err == -EAGAIN))
 		snprintf(h->why, sizeof(h->why), "no leader has answered in time; 'raftblk status' says "
 			 "whether this machine reaches a majority");
 	else
-		snprintf(h->why, sizeof(h->why), "%s: %s", address_format(&q->remote, addr),
+		snprintf(h->why, sizeof(h->why), "%s: %s", address_format(&q->search.remote, addr),
 			 common_reason(q, err) ?: strerror(-err));
 	return -EAGAIN;
 }
@@ -146,7 +145,7 @@ static void renew_keys(struct holder *h)
 
 	if (nl_open(&nl, true))
 		return;
-	ask_as_member(&h->ask, &nl, h->volume);
+	ask_as_member(&h->ask, &nl, VOLUME_GROUP(h->volume));
 	nl_close(&nl);
 }
 
@@ -158,7 +157,7 @@ static bool follow_members(struct holder *h)
 
 	if (nl_open(&nl, true))
 		return false;
-	err = ask_as_member(&h->ask, &nl, h->volume) ?: ask_whom(&h->ask, &nl, h->volume, &h->whom);
+	err = ask_find_route(&h->ask, &nl, VOLUME_GROUP(h->volume));
 	nl_close(&nl);
 	return !err;
 }
@@ -169,16 +168,17 @@ static bool follow_members(struct holder *h)
  */
 static int ask_members(struct holder *h)
 {
-	struct ask *q = &h->ask;
+	struct raftblk_search *s = &h->ask.search;
 	int err;
 
 	if (!h->no_member) {
-		err = ask(q, &q->local);
-		if (err != -EAGAIN || !q->answered || q->redirected || !follow_members(h) ||
-		    raftblk_addr_same(&h->whom.addr[0], &q->local))
+		err = ask(&h->ask, &s->local);
+		if (err != -EAGAIN || !s->answered || s->redirected || !follow_members(h) ||
+		    raftblk_addr_same(&s->route.addr[0], &s->local))
 			return err;
 	}
-	return ask_any(q, &h->whom, h->turn);
+	s->round = h->turn;
+	return ask_round(&h->ask);
 }
 
 int holder_ask(struct holder *h, enum raftblk_lock_op op)
@@ -186,7 +186,6 @@ int holder_ask(struct holder *h, enum raftblk_lock_op op)
 	struct raftblk_change c = { .kind = RAFTBLK_CHANGE_LOCK, .lock_op = op, .lock = h->lock };
 	struct ask *q = &h->ask;
 	const struct raftblk_wire_resize_resp *r = (void *)q->line.frame.body;
-	struct raftblk_wire_lock body;
 	u64 asked = boot_ms();
 	int err;
 
@@ -194,19 +193,13 @@ int holder_ask(struct holder *h, enum raftblk_lock_op op)
 		snprintf(h->why, sizeof(h->why), NOT_UP);
 		return -ENODEV;
 	}
-	raftblk_lock_encode(&c, &body);
-	q->request = (struct raftblk_msg){
-		.type = RAFTBLK_MSG_CHANGE_REQ,
-		.body = &body,
-		.body_bytes = sizeof(body),
-	};
-	q->deadline = now_ms() + QUESTION_MS;
+	ask_set_change(q, &c, QUESTION_MS);
 	err = ask_members(h);
-	h->turn = q->answered && err != -EAGAIN ? 0 : h->turn + 1;
-	if (!q->by_client && (q->answered ? q->answer.ctx > raftblk_keys_version(&q->secrets.keys) :
-					    err == -EKEYREJECTED))
+	h->turn = q->search.answered && err != -EAGAIN ? 0 : h->turn + 1;
+	if (!q->by_client && (!q->search.answered ? err == -EKEYREJECTED :
+			      q->answer.ctx > raftblk_keys_version(&q->secrets.keys)))
 		renew_keys(h);
-	if (err == -EBUSY && q->answered && q->answer.body_bytes)
+	if (err == -EBUSY && q->search.about_member)
 		h->other = le32_to_cpu(r->who);
 	if (err)
 		return explain(h, err == -E2BIG ? -ENOSPC : err);

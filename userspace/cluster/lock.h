@@ -15,7 +15,6 @@
  * @why: after an error: the reason
  * @volume: its name
  * @no_member: this machine has no member of it
- * @whom: the members to ask if this machine has none that knows the leader
  * @turn: how many questions in a row have found no leader
  */
 struct holder {
@@ -25,7 +24,6 @@ struct holder {
 	char why[NL_ERROR_MAX];
 	char volume[RAFTBLK_NAME_LEN + 1];
 	bool no_member;
-	struct whom whom;
 	u32 turn;
 	struct ask ask;
 };

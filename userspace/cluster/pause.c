@@ -5,8 +5,6 @@
 #include <string.h>
 
 #include "../lib/address.h"
-#include "../lib/clock.h"
-#include "../port/format_user.h"
 #include "ask.h"
 #include "ask_internal.h"
 #include "pause.h"
@@ -45,17 +43,17 @@ static void leader_note(const struct ask *q, u64 nonce)
 
 	l->nonce = nonce;
 	memcpy(l->uuid, q->uuid, sizeof(l->uuid));
-	l->addr = q->remote;
+	l->addr = q->search.remote;
 }
 
-static int ask_turn(struct ask *q, const struct whom *whom, u64 nonce, u32 turn)
+static int ask_turn(struct ask *q, u64 nonce)
 {
 	struct leader *l = leader_find(q, nonce);
-	int err = l ? ask(q, &l->addr) : ask_any(q, whom, turn);
+	int err = l ? ask(q, &l->addr) : ask_round(q);
 
 	if (l)
 		l->nonce = 0;
-	if (q->answered && (!err || err == -ETIMEDOUT))
+	if (q->search.answered && (!err || err == -ETIMEDOUT))
 		leader_note(q, nonce);
 	return err;
 }
@@ -63,75 +61,72 @@ static int ask_turn(struct ask *q, const struct whom *whom, u64 nonce, u32 turn)
 /* Return the error for the caller. */
 static int explain(struct nl *nl, const struct ask *q, enum raftblk_pause_op op, int err)
 {
-	const char *why = q->answered ? reason(refused, err) : NULL;
+	const char *why = q->search.answered ? reason(refused, err) : NULL;
 	char addr[ADDRESS_TEXT];
 
-	if (no_copy_answers(q, err)) {
+	if (raftblk_search_found_no_copy(&q->search, err)) {
 		why = NO_COPY_ANSWERS;
 		err = -EHOSTUNREACH;
 	}
 	if (why)
 		snprintf(nl->error, NL_ERROR_MAX, "%s", why);
 	else
-		snprintf(nl->error, NL_ERROR_MAX, "%s: %s", address_format(&q->remote, addr),
+		snprintf(nl->error, NL_ERROR_MAX, "%s: %s", address_format(&q->search.remote, addr),
 			 common_reason(q, err) ?: strerror(-err));
-	return op == RAFTBLK_PAUSE_AWAIT && passes(q, err) ? -ETIMEDOUT : err;
+	if (op == RAFTBLK_PAUSE_AWAIT && raftblk_search_is_transient(&q->search, err))
+		return -ETIMEDOUT;
+	return err;
 }
 
-static int ask_in_turns(struct nl *nl, const char *group, struct ask *q, struct raftblk_change *c)
+static int ask_in_turns(struct nl *nl, const struct group *group, struct ask *q,
+			struct raftblk_change *c)
 {
-	struct whom whom;
-	u32 turn = 0;
 	int err;
 
 	do {
-		err = ask_prepare_change(q, nl, group, c, &whom);
+		err = ask_find_route(q, nl, group) ?: ask_check_client(q, nl, c->kind);
 		if (err)
 			return err;
-		err = ask_turn(q, &whom, c->nonce, turn++);
-	} while (err && leader_may_change(q, err) && pause_ask(q));
+		err = ask_turn(q, c->nonce);
+	} while (ask_again(q, c->kind, err));
 	if (err)
 		return explain(nl, q, c->pause_op, err);
 	c->end = (struct raftblk_point){ .index = q->answer.index, .term = q->answer.log_term };
 	return 0;
 }
 
-static int ask_within(struct nl *nl, const char *group, struct raftblk_change *c, u64 ms)
+static int ask_within(struct nl *nl, const struct group *group, struct raftblk_change *c, u64 ms)
 {
-	struct raftblk_wire_change body;
-	struct ask q = {
-		.request = { .type = RAFTBLK_MSG_CHANGE_REQ, .body = &body },
-		.deadline = now_ms() + ms,
-	};
+	struct ask q = { 0 };
 	int err;
 
 	c->kind = RAFTBLK_CHANGE_PAUSE;
-	raftblk_change_encode(c, &body);
-	q.request.body_bytes = sizeof(body);
+	ask_set_change(&q, c, ms);
 	err = ask_in_turns(nl, group, &q, c);
 	explicit_bzero(&q, sizeof(q));
 	return err;
 }
 
-int pause_begin(struct nl *nl, const char *group, u64 nonce, u32 takers, struct raftblk_point *end)
+int pause_begin(struct nl *nl, const struct group *group, u64 nonce, u32 takers,
+		struct raftblk_point *end)
 {
 	struct raftblk_change c = { .pause_op = RAFTBLK_PAUSE_BEGIN, .nonce = nonce, .to = takers };
-	int err = ask_within(nl, group, &c, TOTAL_MS);
+	int err = ask_within(nl, group, &c, RAFTBLK_SEARCH_TOTAL_MS);
 
 	*end = c.end;
 	return err;
 }
 
-int pause_await(struct nl *nl, const char *group, u64 nonce, u32 machine)
+int pause_await(struct nl *nl, const struct group *group, u64 nonce, u32 machine)
 {
 	struct raftblk_change c = {
 		.pause_op = RAFTBLK_PAUSE_AWAIT, .nonce = nonce, .to = machine,
 	};
 
-	return ask_within(nl, group, &c, ANSWER_MS);
+	return ask_within(nl, group, &c, RAFTBLK_SEARCH_ANSWER_MS);
 }
 
-int pause_done(struct nl *nl, const char *group, u64 nonce, u32 machine)
+int pause_done(struct nl *nl, const struct group *group, u64 nonce, u32 machine)
 {
 	struct raftblk_change c = { .pause_op = RAFTBLK_PAUSE_DONE, .nonce = nonce, .to = machine };
 

@@ -10,10 +10,7 @@
 
 #include "../../kernel/core/base/port_crypto.h"
 #include "../lib/address.h"
-#include "../lib/clock.h"
-#include "../module/pooled.h"
 #include "../module/volume.h"
-#include "../port/format_user.h"
 #include "ask_internal.h"
 #include "read_index.h"
 
@@ -22,42 +19,31 @@
 
 /**
  * struct question - the questions about one lock
- * @group: see ask_change()
  */
 struct question {
 	struct nl *nl;
-	char group[POOLED_NAME];
+	struct group group;
 	struct raftblk_change change;
 	struct ask ask;
 };
 
 static int ask_lock(struct question *qu, enum raftblk_lock_op op)
 {
-	struct raftblk_wire_lock body;
 	struct ask *q = &qu->ask;
 	char addr[ADDRESS_TEXT];
-	struct whom whom;
-	u32 turn = 0;
 	int err;
 
 	qu->change.lock_op = op;
-	raftblk_lock_encode(&qu->change, &body);
-	*q = (struct ask){
-		.request = {
-			.type = RAFTBLK_MSG_CHANGE_REQ,
-			.body = &body,
-			.body_bytes = sizeof(body),
-		},
-		.deadline = now_ms() + TOTAL_MS,
-	};
+	memset(q, 0, sizeof(*q));
+	ask_set_change(q, &qu->change, RAFTBLK_SEARCH_TOTAL_MS);
 	do {
-		err = ask_prepare_change(q, qu->nl, qu->group, &qu->change, &whom);
+		err = ask_find_route(q, qu->nl, &qu->group);
 		if (err)
 			return err;
-		err = ask_any(q, &whom, turn++);
-	} while (err && leader_may_change(q, err) && pause_ask(q));
+		err = ask_round(q);
+	} while (ask_again(q, qu->change.kind, err));
 	if (err)
-		snprintf(qu->nl->error, NL_ERROR_MAX, "%s: %s", address_format(&q->remote, addr),
+		snprintf(qu->nl->error, NL_ERROR_MAX, "%s: %s", address_format(&q->search.remote, addr),
 			 common_reason(q, err) ?: strerror(-err));
 	return err;
 }
@@ -84,7 +70,7 @@ static int token_of_new_lock(struct question *qu, u64 *index)
 	int err = ask_lock(qu, RAFTBLK_LOCK_TAKE);
 
 	*index = qu->ask.answer.index;
-	if (qu->ask.answered &&
+	if (qu->ask.search.answered &&
 	    (err == -EOPNOTSUPP || err == -ENOENT || err == -ENOSPC || err == -E2BIG))
 		snprintf(qu->nl->error, NL_ERROR_MAX, OLD_LEADER);
 	/* If this fails, the leader frees the lock after some seconds. */
@@ -99,23 +85,22 @@ static int find_index(struct question *qu, const struct nl_volume *copy, u64 *in
 	int err = ask_lock(qu, RAFTBLK_LOCK_RELEASE);
 
 	*index = q->answer.index;
-	if (err ? !q->answered || err != -EOPNOTSUPP : *index)
+	if (err ? !q->search.answered || err != -EOPNOTSUPP : *index)
 		return err;
 	/* A leader before release 0.4 names no entry.  But a majority has confirmed it, too. */
-	return raftblk_addr_same(&q->remote, &q->local) ? own_commit(qu->nl, copy->uuid, index) :
-	       token_of_new_lock(qu, index);
+	return raftblk_addr_same(&q->search.remote, &q->search.local) ?
+	       own_commit(qu->nl, copy->uuid, index) : token_of_new_lock(qu, index);
 }
 
 int read_index_ask(struct nl *nl, struct nl_volume *copy, u64 *index)
 {
 	struct question qu = { .nl = nl, .change.kind = RAFTBLK_CHANGE_LOCK };
 	struct raftblk_lock *lock = &qu.change.lock;
+	u8 uuid[16];
 	int err;
 
-	if (copy->has.pool)
-		snprintf(qu.group, sizeof(qu.group), "%s/%s", copy->pool, copy->uuid);
-	else
-		snprintf(qu.group, sizeof(qu.group), "%s", copy->name);
+	member_parse_hex(copy->uuid, uuid, sizeof(uuid));
+	qu.group = copy->has.pool ? *POOLED_GROUP(copy->pool, uuid) : *VOLUME_GROUP(copy->name);
 	get_random_bytes(&lock->nonce, sizeof(lock->nonce));
 	snprintf(lock->name, sizeof(lock->name), "raftblk-%016" PRIx64, (uint64_t)lock->nonce);
 	lock->node = copy->node_id;

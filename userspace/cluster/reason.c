@@ -58,14 +58,14 @@ const char *reason(const struct reason *r, int err)
 
 const char *common_reason(const struct ask *q, int err)
 {
-	const char *why = q->asked ? NULL : reason(not_asked, err);
+	const char *why = q->search.asked ? NULL : reason(not_asked, err);
 
 	if (q->by_client && err == -ENOKEY)
 		return "this machine is no longer a client of the volume; 'raftblk detach' deletes its ticket";
 	/* After the question, the connection can be lost in many ways. */
-	if (q->asked && !q->answered && err != -ETIMEDOUT && err != -EPROTO)
+	if (q->search.asked && !q->search.answered && err != -ETIMEDOUT && err != -EPROTO)
 		err = -ECONNRESET;
 	if (!why)
 		why = reason(any_question, err);
-	return why || q->asked ? why : strerror(-err);
+	return why || q->search.asked ? why : strerror(-err);
 }

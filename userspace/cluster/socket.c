@@ -45,10 +45,10 @@ bool set_patience(int fd, u64 deadline, u64 ms)
 
 int connect_to(const struct ask *q)
 {
-	struct raftblk_addr from = q->local;
+	struct raftblk_addr from = q->search.local;
 	struct sockaddr_storage ss;
 	socklen_t len;
-	int one = 1, err, fd = socket(q->remote.family == 4 ? AF_INET : AF_INET6,
+	int one = 1, err, fd = socket(q->search.remote.family == 4 ? AF_INET : AF_INET6,
 			     SOCK_STREAM | SOCK_CLOEXEC, 0);
 
 	if (fd < 0)
@@ -59,11 +59,11 @@ int connect_to(const struct ask *q)
 	setsockopt(fd, SOL_IP, IP_BIND_ADDRESS_NO_PORT, &one, sizeof(one));
 	/* The handshake has many short messages. */
 	setsockopt(fd, SOL_TCP, TCP_NODELAY, &one, sizeof(one));
-	if (q->local.family == q->remote.family && bind(fd, (void *)&ss, len))
+	if (q->search.local.family == q->search.remote.family && bind(fd, (void *)&ss, len))
 		goto err;
-	len = to_sockaddr(&q->remote, &ss);
+	len = to_sockaddr(&q->search.remote, &ss);
 	errno = ETIMEDOUT;
-	if (!set_patience(fd, q->deadline, CONNECT_MS) || connect(fd, (void *)&ss, len))
+	if (!set_patience(fd, q->search.deadline, CONNECT_MS) || connect(fd, (void *)&ss, len))
 		goto err;
 	return fd;
 
@@ -107,8 +107,9 @@ int handshake(struct ask *q, int fd)
 	h->role = RAFTBLK_CONN_JOIN;
 	h->by_token = q->by_token;
 	h->by_client = q->by_client;
-	h->pooled = q->borrows;	/* on this side, that is the same as a shard */
+	h->pooled = q->search.borrows;	/* on this side, that is the same as a shard */
 	h->secrets = q->secrets;
 	h->offers = RAFTBLK_FEATURES;
-	return set_patience(fd, q->deadline, AUTH_MS) ? raftblk_line_connect(&q->line) : -ETIMEDOUT;
+	return set_patience(fd, q->search.deadline, RAFTBLK_SEARCH_AUTH_MS) ?
+	       raftblk_line_connect(&q->line) : -ETIMEDOUT;
 }

@@ -162,7 +162,8 @@ static u64 find_needy(struct leave *l)
 	struct raftblk_change c = { .kind = RAFTBLK_CHANGE_LEAVE, .to = vol->node_id };
 	u64 writer = member_writer(vol, c.to);
 	u64 owner = vol->quorum && !vol->fault ? writer ?: member_holder(vol, c.to) : 0;
-	int err = owner && !raftblk_is_client(c.to) ? ask_change(l->nl, l->which, &c) : 0;
+	int err = owner && !raftblk_is_client(c.to) ?
+		  ask_change(l->nl, VOLUME_GROUP(l->which), &c) : 0;
 
 	if (owner && err != -EHOSTDOWN && (!err || !health_needs_vote(vol)) &&
 	    (!writer || !machine_is_needed(l->nl, vol)))

@@ -173,7 +173,8 @@ static int take(struct holder *h, const struct wish *w)
 		if (err != -EBUSY && err != -ENOSPC && err != -EAGAIN)
 			return err;
 		/* Even --nonblock waits for an election. */
-		if (now - start >= w->wait_ms && (err != -EAGAIN || now - start >= LEADER_MS))
+		if (now - start >= w->wait_ms &&
+		    (err != -EAGAIN || now - start >= RAFTBLK_SEARCH_LEADER_MS))
 			return err;
 		if (err == -EBUSY && !told)
 			tell_holder(h, w, "; waiting");
@@ -198,7 +199,7 @@ static void release(struct holder *h)
 /* Has the leader said that it will never confirm the lock again? */
 static bool is_lost(const struct holder *h, int err)
 {
-	return h->ask.answered && (err == -ENOLCK || err == -ENOENT || err == -EKEYREVOKED);
+	return h->ask.search.answered && (err == -ENOLCK || err == -ENOENT || err == -EKEYREVOKED);
 }
 
 /* The command has ended.  Keep the lock until @end. */
@@ -286,7 +287,7 @@ static int run_lock(const struct args *a)
 			   "%s: cannot take the lock %s: %s", w.volume, w.name, h.why);
 	}
 	/* A question without an answer may have taken the lock. */
-	if (h.ask.lost || h.lock.token)
+	if (h.ask.search.lost || h.lock.token)
 		holder_ask(&h, RAFTBLK_LOCK_RELEASE);
 	return ret;
 }

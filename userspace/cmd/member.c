@@ -132,7 +132,7 @@ static int request_change(struct nl *nl, const struct request *q, struct raftblk
 	int err;
 
 	c->to = q->node;
-	err = ask_change(nl, q->name, c);
+	err = ask_change(nl, VOLUME_GROUP(q->name), c);
 	return err ? fail(code_of(-err), "%s: %s", q->name, nl->error) : EXIT_OK;
 }
 

@@ -24,7 +24,7 @@
 static int begin_comparing(struct pool *p)
 {
 	struct raftblk_change c = { .kind = RAFTBLK_CHANGE_TRANSFER, .to = p->self };
-	int err = p->root->leader == p->self ? 0 : ask_change(p->nl, p->name, &c);
+	int err = p->root->leader == p->self ? 0 : ask_change(p->nl, VOLUME_GROUP(p->name), &c);
 	u64 until = now_ms() + LEAD_MS;
 
 	if (!err || err == -EALREADY)

@@ -72,7 +72,7 @@ static void ask_at(struct patient *c, const struct raftblk_addr *addr, const cha
 /* This copy may have missed a change of the members, so any machine may have one. */
 static void ask_pool(struct patient *c)
 {
-	char host[ADDRESS_HOST], group[POOLED_NAME];
+	char host[ADDRESS_HOST];
 	struct raftblk_addr addr;
 	struct pool *p = c->p;
 
@@ -83,9 +83,8 @@ static void ask_pool(struct patient *c)
 		    !address_from_module(member_address(m), &addr))
 			ask_at(c, &addr, pool_host(p, m->id, host), expected);
 	}
-	pooled_group(p->name, c->lv->uuid, group);
 	if (c->answers || (find_needs_nobody(c->f) && pool_copy_up(p, c->lv->uuid)))
-		c->led = !ask_members_of(p->nl, group, &c->members);
+		c->led = !ask_members_of(p->nl, POOLED_GROUP(p->name, c->lv->uuid), &c->members);
 }
 
 static void ask_earlier_pool(struct patient *c)

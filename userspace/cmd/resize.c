@@ -84,7 +84,7 @@ static int explain_map(const char *name, u64 size, unsigned int node, u64 room)
 static int ask_until(struct nl *nl, const char *volume, u32 shard, u64 size, bool assume_zero,
 		     struct raftblk_change *c)
 {
-	char what[48], group[SHARD_NAME];
+	char what[48];
 	int err;
 
 	for (;;) {
@@ -93,7 +93,7 @@ static int ask_until(struct nl *nl, const char *volume, u32 shard, u64 size, boo
 			.size = size / 512,
 			.assume_zero = assume_zero,
 		};
-		err = ask_change(nl, shard ? shard_name(volume, shard, group) : volume, c);
+		err = ask_change(nl, SHARD_GROUP(volume, shard), c);
 		if (err != -ETIMEDOUT || !c->who)
 			break;
 		if (shard)
@@ -273,7 +273,7 @@ static int grow_all(struct growth *g)
 		ret = grow_with_others(g);
 	if (ret || g->lacking)
 		return ret ?: tell_lacking(g);
-	err = ask_change(nl, name, &c);
+	err = ask_change(nl, VOLUME_GROUP(name), &c);
 	return err ? fail(code_of(-err), "%s: %s", name, nl->error) :
 	       show_done(g->a, g->bytes * g->now.shards);
 }

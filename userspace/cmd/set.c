@@ -108,7 +108,7 @@ static int keep_settings(struct nl *nl, const char *name, const struct nl_settin
 	c.quorum_reads = vol->quorum_reads;
 	c.member.rate_min = vol->rate_min;
 	c.member.rate_max = vol->rate_max;
-	ret = ask_change(nl, name, &c);
+	ret = ask_change(nl, VOLUME_GROUP(name), &c);
 	if (ret)
 		return fail(code_of(-ret), "%s: the setting applies on this machine until the volume is "
 			    "taken down, but may not have been stored: %s. To store it, run this command "
@@ -124,7 +124,6 @@ static int set_read_mode(struct nl *nl, const char *volume, u32 shard, bool quor
 		.quorum_reads = quorum_reads,
 	};
 	struct nl_volume *overview __put = NULL;
-	char name[SHARD_NAME];
 	int err = shard_overview(nl, volume, shard, &overview);
 
 	if (err)
@@ -132,7 +131,7 @@ static int set_read_mode(struct nl *nl, const char *volume, u32 shard, bool quor
 	/* The change has to name a member, whichever it is. */
 	list_for_each(holder, overview->holders)
 		c.to = holder->id;
-	err = c.to ? ask_change(nl, shard_name(volume, shard, name), &c) : -EHOSTUNREACH;
+	err = c.to ? ask_change(nl, SHARD_GROUP(volume, shard), &c) : -EHOSTUNREACH;
 	if (err)
 		return fail(code_of(-err), "%s: shard %u may not have the new read-mode: %s. Run this "
 			    "command again", volume, shard, !c.to ? "none of its copies answers" :

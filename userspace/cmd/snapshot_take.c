@@ -218,8 +218,7 @@ static int close_list(struct attempt *at)
 static int pause_one(struct attempt *at, struct pool_snapshot *snap, bool again)
 {
 	struct raftblk_point end;
-	char group[POOLED_NAME];
-	int err = pause_begin(at->p->nl, pooled_group(at->p->name, snap->group, group),
+	int err = pause_begin(at->p->nl, POOLED_GROUP(at->p->name, snap->group),
 			      snap->moment, snapshot_count(snap, TAKE_READY), &end);
 
 	if (err == -ESTALE || (!err && again && memcmp(&end, &snap->end, sizeof(end))))
@@ -233,7 +232,6 @@ static int pause_one(struct attempt *at, struct pool_snapshot *snap, bool again)
 /* If each pause still lasts when the last one has begun, no write came between them. */
 static int pause_all(struct attempt *at)
 {
-	char group[POOLED_NAME];
 	int ret = EXIT_OK;
 	u32 begun = 0;
 
@@ -242,7 +240,7 @@ static int pause_all(struct attempt *at)
 	for (u32 i = 0; !ret && i + 1 < at->nr; i++)
 		ret = pause_one(at, &at->snap[i], true);
 	for (const struct pool_snapshot *snap = at->snap; snap < at->snap + begun; snap++)
-		pause_done(at->p->nl, pooled_group(at->p->name, snap->group, group), snap->moment,
+		pause_done(at->p->nl, POOLED_GROUP(at->p->name, snap->group), snap->moment,
 			   0);
 	return ret;
 }

@@ -69,7 +69,7 @@ static int upgrade_volume(struct nl *nl, const struct args *a, struct nl_volume 
 		return refuse_old(name, old->id, c.features);
 	if (!a->opt[OPT_YES] && confirm_upgrade(name, c.features))
 		return EXIT_ERROR;
-	err = ask_change(nl, name, &c);
+	err = ask_change(nl, VOLUME_GROUP(name), &c);
 	if (err)
 		return c.who ? explain_refusal(name, &c, err) :
 			       fail(code_of(-err), "%s: %s", name, nl->error);
@@ -87,14 +87,13 @@ static int upgrade_volume(struct nl *nl, const struct args *a, struct nl_volume 
 static int upgrade_shards(struct nl *nl, struct nl_volume *vol)
 {
 	const char *volume = vol->name;
-	char name[SHARD_NAME];
 
 	for (u32 shard = 1; shard <= vol->shards; shard++) {
 		struct raftblk_change c = {
 			.kind = RAFTBLK_CHANGE_UPGRADE,
 			.features = vol->offered_features & RAFTBLK_SHARD_FEATURES,
 		};
-		int err = ask_change(nl, shard_name(volume, shard, name), &c);
+		int err = ask_change(nl, SHARD_GROUP(volume, shard), &c);
 
 		if (err)
 			return fail(code_of(-err), "%s: shard %u may lack features: %s. When 'raftblk status' "

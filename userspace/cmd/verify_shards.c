@@ -72,10 +72,10 @@ static u64 bytes_of(const struct run *r, u64 set)
 	return bytes;
 }
 
-static int transfer(struct run *r, const char *name, u32 to)
+static int transfer(struct run *r, u32 shard, u32 to)
 {
 	struct raftblk_change c = { .kind = RAFTBLK_CHANGE_TRANSFER, .to = to };
-	int err = ask_change(r->nl, name, &c);
+	int err = ask_change(r->nl, SHARD_GROUP(r->name, shard), &c);
 
 	return err == -EALREADY ? 0 : err;
 }
@@ -97,7 +97,7 @@ static int begin(struct run *r, u32 shard, const char *name, u32 *leader)
 		return err;
 	*leader = copy->leader;
 	self = copy->node_id;
-	err = transfer(r, name, self);
+	err = transfer(r, shard, self);
 	if (err) {
 		*leader = 0;
 		return err;
@@ -130,7 +130,7 @@ static int compare(struct run *r, u32 shard)
 	else if (!err)
 		ret = EXIT_ERROR;
 	/* A leader does all reads of its shard, so they should stay spread over the machines. */
-	if (leader && transfer(r, name, leader))
+	if (leader && transfer(r, shard, leader))
 		fprintf(stderr, "This machine may go on leading shard %u: %s\n", shard, r->nl->error);
 	return ret;
 }

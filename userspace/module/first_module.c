@@ -3,8 +3,6 @@
  * Most netlink numbers of this module differ from today's, under the same version of the family.
  * GET and DOWN have the same numbers, and so have the attributes of their requests.
  */
-#include <linux/genetlink.h>
-
 #include "../lib/error.h"
 #include "first_module.h"
 #include "spec_gen.h"
@@ -29,27 +27,6 @@ const struct spec_set first_module_volume = {
 	.attrs = volume_attrs,
 	.nr = ARRAY_SIZE(volume_attrs),
 };
-
-static u32 op_field(const struct nlattr *op, u16 type)
-{
-	const struct nlattr *attr;
-
-	mnl_attr_for_each_nested(attr, op)
-		if (mnl_attr_get_type(attr) == type)
-			return mnl_attr_get_u32(attr);
-	return 0;
-}
-
-/* There DOWN is a dump.  Every later module has to take it as a plain request. */
-bool first_module_has(const struct nlattr *ops)
-{
-	const struct nlattr *op;
-
-	mnl_attr_for_each_nested(op, ops)
-		if (op_field(op, CTRL_ATTR_OP_ID) == RAFTBLK_CMD_DOWN)
-			return !(op_field(op, CTRL_ATTR_OP_FLAGS) & GENL_CMD_CAP_DO);
-	return false;
-}
 
 int first_module_refuse(void)
 {

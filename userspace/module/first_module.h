@@ -3,15 +3,10 @@
 #ifndef RAFTBLK_FIRST_MODULE_H
 #define RAFTBLK_FIRST_MODULE_H
 
-#include <libmnl/libmnl.h>
-
 #include "spec.h"
 
 /* What it says about a volume, as far as 'raftblk down' needs that */
 extern const struct spec_set first_module_volume;
-
-/* Is @ops, the attribute CTRL_ATTR_OPS of the family, that of this module? */
-bool first_module_has(const struct nlattr *ops);
 
 /* Say what is loaded, and what to do.  Return the exit code. */
 int first_module_refuse(void);

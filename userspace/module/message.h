@@ -23,6 +23,9 @@ void nl_put_volume(struct nlmsghdr *nlh, const char *which);
 int nl_call(struct nl *nl, struct nlmsghdr *nlh, const struct spec_set *set,
 	    struct nl_volume **reply);
 
+/* The same for a command that also replies when it fails.  @reply is from spec_new(). */
+int nl_call_into(struct nl *nl, struct nlmsghdr *nlh, struct spec_head *reply);
+
 /*
  * Send a request about one volume that has no answer except success or failure.  Success
  * may come with a remark.  Return EXIT_OK, or an exit code after an error message.
@@ -32,6 +35,9 @@ int nl_order(struct nl *nl, struct nlmsghdr *nlh, const char *which);
 /* nl_get(), for a state that is not older than @since.  @overview: see shard_overview() */
 int nl_get_since(struct nl *nl, const char *which, bool overview, u64 since,
 		 struct nl_volume **volumes);
+
+/* For each element of CTRL_ATTR_OPS: note in the struct nl at @arg what the module can do. */
+int nl_note_op(const struct nlattr *op, void *arg);
 
 /* Fill in a struct from spec_new().  Return false if the attributes are malformed. */
 bool nl_decode(void *obj, const struct spec_set *set, const void *attrs, size_t len);

@@ -153,7 +153,8 @@ static int transact(struct nl *nl, struct nlmsghdr *nlh, mnl_cb_t cb, void *arg)
 	if (mnl_socket_sendto(nl->sock, nlh, nlh->nlmsg_len) < 0)
 		goto err;
 	do {
-		n = mnl_socket_recvfrom(nl->sock, nl->buf, NL_BUF_BYTES);
+		/* An answer that is left unread would be taken for that of the next request. */
+		n = TEMP_FAILURE_RETRY(mnl_socket_recvfrom(nl->sock, nl->buf, NL_BUF_BYTES));
 		if (n < 0)
 			goto err;
 		ret = mnl_cb_run2(nl->buf, n, nl->seq, nl->portid, cb, arg, control,
@@ -232,6 +233,21 @@ int nl_call(struct nl *nl, struct nlmsghdr *nlh, const struct spec_set *set,
 		*reply = spec_get(ans.all);
 	spec_put(ans.all);
 	return err;
+}
+
+static int on_reply(const struct nlmsghdr *nlh, void *arg)
+{
+	struct spec_head *reply = arg;
+
+	if (decode(reply, reply->set, nlh))
+		return MNL_CB_OK;
+	errno = -nl_misread(current);
+	return MNL_CB_ERROR;
+}
+
+int nl_call_into(struct nl *nl, struct nlmsghdr *nlh, struct spec_head *reply)
+{
+	return transact(nl, nlh, on_reply, reply);
 }
 
 static const struct spec_set *volume_set(const struct nl *nl)
@@ -382,6 +398,28 @@ static int on_group(const struct nlattr *attr, void *arg)
 	return MNL_CB_OK;
 }
 
+static u32 op_field(const struct nlattr *op, u16 type)
+{
+	const struct nlattr *attr;
+
+	mnl_attr_for_each_nested(attr, op)
+		if (mnl_attr_get_type(attr) == type)
+			return mnl_attr_get_u32(attr);
+	return 0;
+}
+
+int nl_note_op(const struct nlattr *op, void *arg)
+{
+	u32 cmd = op_field(op, CTRL_ATTR_OP_ID);
+	struct nl *nl = arg;
+
+	/* In the first release, DOWN is a dump.  Each later one takes it as a plain request. */
+	if (cmd == RAFTBLK_CMD_DOWN)
+		nl->first = !(op_field(op, CTRL_ATTR_OP_FLAGS) & GENL_CMD_CAP_DO);
+	nl->takes_changes |= cmd == RAFTBLK_CMD_CHANGE;
+	return MNL_CB_OK;
+}
+
 static int on_family(const struct nlmsghdr *nlh, void *arg)
 {
 	struct nl *nl = arg;
@@ -391,7 +429,7 @@ static int on_family(const struct nlmsghdr *nlh, void *arg)
 		if (mnl_attr_get_type(attr) == CTRL_ATTR_FAMILY_ID)
 			nl->family = mnl_attr_get_u16(attr);
 		if (mnl_attr_get_type(attr) == CTRL_ATTR_OPS)
-			nl->first = first_module_has(attr);
+			mnl_attr_parse_nested(attr, nl_note_op, nl);
 		if (mnl_attr_get_type(attr) == CTRL_ATTR_MCAST_GROUPS)
 			mnl_attr_parse_nested(attr, on_group, nl);
 	}

@@ -13,6 +13,7 @@
  * @family: number of the family
  * @group: number of the multicast group
  * @first: the module is that of the first release, see first_module.h
+ * @takes_changes: the module can ask the leader, see change.h.  Those before 0.4 cannot
  * @portid: port id of this socket
  * @seq: sequence number of the last request
  * @error: after a refusal: the kernel's message, or the text for the errno
@@ -23,6 +24,7 @@ struct nl {
 	u16 family;
 	u32 group;
 	bool first;
+	bool takes_changes;
 	unsigned int portid;
 	unsigned int seq;
 	char error[NL_ERROR_MAX];

@@ -2,7 +2,6 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "../lib/random.h"
 #include "../lib/text.h"
 #include "pooled.h"
 #include "volume.h"
@@ -43,19 +42,4 @@ struct nl_volume *pooled_find(struct nl *nl, const char *pool, const char *name,
 		    (!found || vol->bare == copy))
 			found = vol;
 	return found ? spec_get(found) : NULL;
-}
-
-char *pooled_group(const char *pool, const u8 *uuid, char group[POOLED_NAME])
-{
-	char text[37];
-
-	snprintf(group, POOLED_NAME, "%s/%s", pool, format_uuid(uuid, text));
-	return group;
-}
-
-bool pooled_parse_group(const char *group, char pool[RAFTBLK_NAME_LEN], u8 *uuid)
-{
-	const char *rest = pooled_split(group, pool);
-
-	return rest && strlen(rest) == 36 && !member_parse_hex(rest, uuid, 16);
 }

@@ -1,8 +1,5 @@
 /* SPDX-License-Identifier: GPL-2.0 */
-/*
- * The names of a pool's volumes.  Users write "POOL/NAME".  Inside the tool, "POOL/UUID" stands for
- * the volume's group in a request to its leader, which needs neither a copy nor a device here.
- */
+/* The names of a pool's volumes: "POOL/NAME". */
 #ifndef RAFTBLK_TOOL_POOLED_H
 #define RAFTBLK_TOOL_POOLED_H
 
@@ -22,9 +19,5 @@ const char *pooled_complete(const char *text, char name[POOLED_NAME]);
  * that came later.  @copy says which of them is wanted then.
  */
 struct nl_volume *pooled_find(struct nl *nl, const char *pool, const char *name, bool copy);
-
-/* Write "POOL/UUID" to @group, and return that. */
-char *pooled_group(const char *pool, const u8 *uuid, char group[POOLED_NAME]);
-bool pooled_parse_group(const char *group, char pool[RAFTBLK_NAME_LEN], u8 *uuid);
 
 #endif /* RAFTBLK_TOOL_POOLED_H */

@@ -137,6 +137,46 @@ const struct spec_enum spec_event_kind = {
 	.nr = 34,
 };
 
+static const char *const spec_refusal_names[] = {
+	[1] = "failed",
+	[2] = "invalid",
+	[3] = "not-permitted",
+	[4] = "no-module",
+	[5] = "not-up",
+	[6] = "not-found",
+	[7] = "exists",
+	[8] = "in-use",
+	[9] = "in-progress",
+	[10] = "no-room",
+	[11] = "out-of-range",
+	[12] = "unsupported",
+	[13] = "not-upgraded",
+	[14] = "no-leader",
+	[15] = "unreachable",
+	[16] = "timed-out",
+	[17] = "majority-at-risk",
+	[18] = "last-copy",
+	[19] = "not-member",
+	[20] = "wrong-key",
+	[21] = "fenced",
+	[22] = "damaged",
+};
+
+const struct spec_enum spec_refusal = {
+	.names = spec_refusal_names,
+	.nr = 23,
+};
+
+static const char *const spec_member_role_names[] = {
+	[1] = "voter",
+	[2] = "learner",
+};
+
+const struct spec_enum spec_member_role = {
+	.names = spec_member_role_names,
+	.nr = 3,
+};
+
 static const struct spec_attr spec_set_stats_attrs[] = {
 	{ SPEC_FIELD(nl_stats, reads, 2, SPEC_U64) },
 	{ SPEC_FIELD(nl_stats, read_bytes, 3, SPEC_U64) },
@@ -428,6 +468,45 @@ const struct spec_set spec_set_verify = {
 	.attrs = spec_set_verify_attrs,
 	.nr = 13,
 	.size = sizeof(struct nl_verify),
+};
+
+static const struct spec_attr spec_set_change_attrs[] = {
+	{ SPEC_FIELD(nl_change, uuid, 2, SPEC_BINARY),
+	  .hint = SPEC_HINT_UUID, .min_len = 16, .max_len = 16 },
+	{ SPEC_FIELD(nl_change, name, 3, SPEC_STRING) },
+	{ SPEC_FIELD(nl_change, minor, 4, SPEC_U32) },
+	{ SPEC_FIELD(nl_change, shard, 5, SPEC_U32) },
+	{ SPEC_FIELD(nl_change, one_group, 6, SPEC_FLAG) },
+	{ SPEC_FIELD(nl_change, node_id, 7, SPEC_U32) },
+	{ SPEC_FIELD(nl_change, role, 8, SPEC_U32),
+	  .values = &spec_member_role },
+	{ SPEC_FIELD(nl_change, address, 9, SPEC_NEST),
+	  .nested = &spec_set_address },
+	{ SPEC_FIELD(nl_change, force, 10, SPEC_FLAG) },
+	{ SPEC_FIELD(nl_change, if_idle, 11, SPEC_FLAG) },
+	{ SPEC_FIELD(nl_change, fenced_at, 12, SPEC_U64) },
+	{ SPEC_FIELD(nl_change, request, 13, SPEC_BINARY),
+	  .hint = SPEC_HINT_HEX, .min_len = 32, .max_len = 96 },
+	{ SPEC_FIELD(nl_change, refusal, 14, SPEC_U32),
+	  .values = &spec_refusal },
+	{ SPEC_FIELD(nl_change, may_take_effect, 15, SPEC_FLAG) },
+	{ SPEC_FIELD(nl_change, peer, 16, SPEC_NEST),
+	  .nested = &spec_set_address },
+	{ SPEC_FIELD(nl_change, asked, 17, SPEC_FLAG) },
+	{ SPEC_FIELD(nl_change, answered, 18, SPEC_FLAG) },
+	{ SPEC_FIELD(nl_change, answer_lost, 19, SPEC_FLAG) },
+	{ SPEC_FIELD(nl_change, blocker, 20, SPEC_U32) },
+	{ SPEC_FIELD(nl_change, room, 21, SPEC_U64) },
+	{ SPEC_FIELD(nl_change, keys_version, 22, SPEC_U64) },
+	{ SPEC_FIELD(nl_change, members, 23, SPEC_NEST),
+	  .nested = &spec_set_member, .multi = true },
+	{ SPEC_FIELD(nl_change, next_id, 24, SPEC_U32) },
+};
+
+const struct spec_set spec_set_change = {
+	.attrs = spec_set_change_attrs,
+	.nr = 23,
+	.size = sizeof(struct nl_change),
 };
 
 static const struct spec_attr spec_set_group_attrs[] = {

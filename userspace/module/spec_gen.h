@@ -13,6 +13,8 @@ extern const struct spec_enum spec_feature;
 extern const struct spec_enum spec_cache_mode;
 extern const struct spec_enum spec_election;
 extern const struct spec_enum spec_event_kind;
+extern const struct spec_enum spec_refusal;
+extern const struct spec_enum spec_member_role;
 
 /* Counters of a volume. */
 struct nl_stats {
@@ -302,6 +304,40 @@ struct nl_verify {
 	} has;
 };
 extern const struct spec_set spec_set_verify;
+
+/* A request to the leader, and its result. */
+struct nl_change {
+	struct spec_head head;
+	const char *uuid;
+	const char *name;
+	u64 minor;
+	u64 shard;
+	bool one_group;
+	u64 node_id;
+	u64 role;	/* enum raftblk_member_role */
+	struct nl_address address;
+	bool force;
+	bool if_idle;
+	u64 fenced_at;
+	const char *request;
+	u64 refusal;	/* enum raftblk_refusal */
+	bool may_take_effect;
+	struct nl_address peer;
+	bool asked;
+	bool answered;
+	bool answer_lost;
+	u64 blocker;
+	u64 room;
+	u64 keys_version;
+	struct nl_member *members;
+	u64 next_id;
+	struct {
+		u8 uuid, name, minor, shard, one_group, node_id, role, address, force, if_idle;
+		u8 fenced_at, request, refusal, may_take_effect, peer, asked, answered;
+		u8 answer_lost, blocker, room, keys_version, members, next_id;
+	} has;
+};
+extern const struct spec_set spec_set_change;
 
 /* A shard. */
 struct nl_group {

@@ -17,7 +17,6 @@
 #include "../lib/random.h"
 #include "../module/command.h"
 #include "../module/features.h"
-#include "../module/pooled.h"
 #include "../module/volume.h"
 #include "chores.h"
 #include "copy.h"
@@ -30,13 +29,12 @@
 
 /**
  * struct newcomer - a copy that is being made
- * @group: what to call the volume in a request to its leader
  * @size, @config: from the leader's last answer
  */
 struct newcomer {
 	struct pool *p;
 	const struct pool_volume *v;
-	char group[POOLED_NAME];
+	struct group group;
 	char lv_name[2 * RAFTBLK_NAME_LEN];
 	struct raftblk_super s;
 	struct join join;
@@ -155,7 +153,7 @@ static void newcomer_init(struct newcomer *n, struct pool *p, const struct pool_
 		.join = { .machine = p->self, .offers = features_of_module() },
 		.size = v->size,
 	};
-	pooled_group(p->name, v->uuid, n->group);
+	n->group = *POOLED_GROUP(p->name, s->uuid);
 	snprintf(n->lv_name, sizeof(n->lv_name), "%s-%s", p->name, v->name);
 	memcpy(s->name, v->name, sizeof(s->name));
 	memcpy(s->uuid, v->uuid, sizeof(s->uuid));
@@ -173,7 +171,7 @@ static int group_failed(const struct newcomer *n, int err)
 static int ask_group(struct newcomer *n, bool look)
 {
 	struct raftblk_wire_join_resp answer;
-	int err = ask_join_group(n->p->nl, n->group, &n->join, &n->s, look, &answer, &n->config);
+	int err = ask_join_group(n->p->nl, &n->group, &n->join, &n->s, look, &answer, &n->config);
 
 	if (err)
 		return group_failed(n, err);
@@ -309,7 +307,7 @@ int copy_clone(struct pool *p, const struct pool_volume *v, bool *refused)
 static int drop_learner(struct newcomer *n, u32 id)
 {
 	struct raftblk_change c = { .kind = RAFTBLK_CHANGE_REMOVE, .to = id };
-	int err = ask_change(n->p->nl, n->group, &c);
+	int err = ask_change(n->p->nl, &n->group, &c);
 
 	return err && err != -ENOENT ? group_failed(n, err) : EXIT_OK;
 }
@@ -436,7 +434,6 @@ int copy_free_if_left(struct pool *p, const struct pool_volume *v)
 	struct nl_volume *vol = pool_copy_up(p, v->uuid);
 	struct raftblk_super s = { .node_id = vol ? vol->node_id : 0 };
 	struct raftblk_config config;
-	char group[POOLED_NAME];
 	int err;
 
 	if (lv && !lv->active)
@@ -444,7 +441,7 @@ int copy_free_if_left(struct pool *p, const struct pool_volume *v)
 	if (!vol && read_super(lv, &s))
 		return fail(EXIT_ERROR, "%s/%s was rebuilt elsewhere, but its old copy here cannot be read; "
 			    "free it with 'lvremove %s'", p->name, v->name, lv ? lv->path : "");
-	err = ask_members_of(p->nl, pooled_group(p->name, v->uuid, group), &config);
+	err = ask_members_of(p->nl, POOLED_GROUP(p->name, v->uuid), &config);
 	if (err)
 		return fail(code_of(-err), "%s/%s: %s", p->name, v->name, p->nl->error);
 	if (!raftblk_config_has_left(&config, s.node_id))

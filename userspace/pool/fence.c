@@ -2,14 +2,12 @@
 #include <errno.h>
 
 #include "../cluster/ask.h"
-#include "../module/pooled.h"
 #include "fence.h"
 
 int user_ids_find(struct nl *nl, const char *pool, const u8 *uuid, u32 user, struct user_ids *ids)
 {
 	struct raftblk_config config;
-	char group[POOLED_NAME];
-	int err = ask_members_of(nl, pooled_group(pool, uuid, group), &config);
+	int err = ask_members_of(nl, POOLED_GROUP(pool, uuid), &config);
 
 	ids->nr = 0;
 	ids->id[ids->nr++] = raftblk_is_client(user) ? user : RAFTBLK_MACHINE_IDS + user;
@@ -21,13 +19,11 @@ int user_ids_find(struct nl *nl, const char *pool, const u8 *uuid, u32 user, str
 
 int pool_fence(struct pool *p, const struct pool_volume *v, u32 user, bool if_idle)
 {
-	char group[POOLED_NAME];
 	struct user_ids ids;
 	int err = user_ids_find(p->nl, p->name, v->uuid, user, &ids);
 
-	pooled_group(p->name, v->uuid, group);
 	while (!err && ids.nr--) {
-		err = ask_change(p->nl, group, &(struct raftblk_change){
+		err = ask_change(p->nl, POOLED_GROUP(p->name, v->uuid), &(struct raftblk_change){
 			.kind = RAFTBLK_CHANGE_FENCE, .to = ids.id[ids.nr], .if_idle = if_idle });
 		err = err == -ENOENT ? 0 : err;
 	}
@@ -36,11 +32,10 @@ int pool_fence(struct pool *p, const struct pool_volume *v, u32 user, bool if_id
 
 static int ask_unfence(struct pool *p, const struct pool_volume *v, struct raftblk_change *c)
 {
-	char group[POOLED_NAME];
 	int err;
 
 	c->kind = RAFTBLK_CHANGE_UNFENCE;
-	err = ask_change(p->nl, pooled_group(p->name, v->uuid, group), c);
+	err = ask_change(p->nl, POOLED_GROUP(p->name, v->uuid), c);
 	return err == -ENOENT || err == -ESTALE ? 0 : err;
 }
 

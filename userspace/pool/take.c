@@ -12,7 +12,6 @@
 #include "../cluster/pause.h"
 #include "../lib/clock.h"
 #include "../lib/error.h"
-#include "../module/pooled.h"
 #include "chores.h"
 #include "snapshot.h"
 #include "store.h"
@@ -45,9 +44,8 @@ static int enter_ready(struct pool *p, void *arg)
 /* Return false if it is too early, or of no use.  A late one counts if nobody has written since. */
 static bool await_pause(struct pool *p, const struct pool_snapshot *snap, u64 until)
 {
-	char group[POOLED_NAME];
+	const struct group *group = POOLED_GROUP(p->name, snap->group);
 
-	pooled_group(p->name, snap->group, group);
 	while (now_ms() < until) {
 		int err = pause_await(p->nl, group, snap->moment, p->self);
 		const struct pool_snapshot *now;
@@ -87,7 +85,6 @@ int take_snapshots(struct pool *p)
 {
 	u64 until = now_ms() + WAIT_MS;
 	struct taking t = { .nr = 0 };
-	char group[POOLED_NAME];
 	int ret = store_change(p, enter_ready, &t);
 
 	if (ret)
@@ -102,7 +99,7 @@ int take_snapshots(struct pool *p)
 		ret = t.failed[i] ? EXIT_ERROR : ret;
 	}
 	for (const struct pool_snapshot *snap = t.snap; snap < t.snap + t.nr; snap++)
-		pause_done(p->nl, pooled_group(p->name, snap->group, group), snap->moment, p->self);
+		pause_done(p->nl, POOLED_GROUP(p->name, snap->group), snap->moment, p->self);
 	if (ret)
 		store_change(p, enter_failed, &t);
 	return ret;

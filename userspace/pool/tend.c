@@ -10,7 +10,6 @@
 #include "../lib/clock.h"
 #include "../lib/error.h"
 #include "../lib/random.h"
-#include "../module/pooled.h"
 #include "../module/volume.h"
 #include "chores.h"
 #include "copy.h"
@@ -43,8 +42,7 @@ static int extend(struct pool *p, const struct pool_volume *v)
 
 static int ask_group(struct pool *p, const struct pool_volume *v, struct raftblk_change *c)
 {
-	char group[POOLED_NAME];
-	int err = ask_change(p->nl, pooled_group(p->name, v->uuid, group), c);
+	int err = ask_change(p->nl, POOLED_GROUP(p->name, v->uuid), c);
 
 	if (err && c->who)
 		return fail(EXIT_ERROR, "%s/%s cannot grow yet, because of its member %u: %s", p->name,

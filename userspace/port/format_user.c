@@ -146,47 +146,6 @@ void raftblk_ckpt_alone(struct raftblk_ckpt *c, const struct raftblk_super *s, u
 	memset(c->todo, 0, sizeof(c->todo));
 }
 
-void raftblk_change_encode(const struct raftblk_change *c, struct raftblk_wire_change *d)
-{
-	memset(d, 0, sizeof(*d));
-	d->kind = c->kind;
-	d->to = cpu_to_le32(c->to);
-	if (c->kind == RAFTBLK_CHANGE_RESIZE || c->kind == RAFTBLK_CHANGE_SHARDS) {
-		d->part = c->assume_zero;
-		d->size = cpu_to_le64(c->size);
-	}
-	if (c->kind == RAFTBLK_CHANGE_UPGRADE)
-		d->features = cpu_to_le64(c->features);
-	if (c->kind == RAFTBLK_CHANGE_ELECTION)
-		d->part = c->paxos;
-	if (c->kind == RAFTBLK_CHANGE_CACHE)
-		d->part = c->writeback;
-	if (c->kind == RAFTBLK_CHANGE_SHARE)
-		d->part = c->shared;
-	if (c->kind == RAFTBLK_CHANGE_FENCE) {
-		d->by = cpu_to_le64(c->by);
-		d->part = c->if_idle;
-	}
-	if (c->kind == RAFTBLK_CHANGE_UNFENCE)
-		d->fenced_at = cpu_to_le64(c->fenced_at);
-	if (c->kind == RAFTBLK_CHANGE_PAUSE) {
-		d->part = c->pause_op;
-		d->nonce = cpu_to_le64(c->nonce);
-	}
-	if (c->kind == RAFTBLK_CHANGE_TUNE) {
-		d->part = c->tune;
-		d->family = c->quorum_reads;
-		d->io_timeout = cpu_to_le32(c->io_timeout_ms);
-		d->rate_min = cpu_to_le64(c->member.rate_min);
-		d->rate_max = cpu_to_le64(c->member.rate_max);
-	}
-	if (c->kind != RAFTBLK_CHANGE_SET)
-		return;
-	d->part = c->role;
-	if (c->member.addr.family)
-		raftblk_addr_encode(&c->member.addr, &d->family, &d->port, d->addr);
-}
-
 void raftblk_lock_encode(const struct raftblk_change *c, struct raftblk_wire_lock *d)
 {
 	memset(d, 0, sizeof(*d));
@@ -198,27 +157,28 @@ void raftblk_lock_encode(const struct raftblk_change *c, struct raftblk_wire_loc
 	memcpy(d->name, c->lock.name, sizeof(d->name));
 }
 
-void raftblk_share_encode(const struct raftblk_change *c, struct raftblk_wire_share *d)
+u32 raftblk_change_body_encode(const struct raftblk_change *c, union raftblk_change_body *body)
 {
-	raftblk_change_encode(c, &d->change);
-	d->epoch = cpu_to_le64(c->epoch);
-}
-
-void raftblk_keys_encode(const struct raftblk_change *c, struct raftblk_wire_keys *d)
-{
-	memset(d, 0, sizeof(*d));
-	d->change.kind = RAFTBLK_CHANGE_KEYS;
-	d->change.part = c->keys_op;
-	d->seconds = cpu_to_le32(c->seconds);
-	memcpy(d->token, c->token, sizeof(d->token));
-}
-
-void raftblk_client_encode(const struct raftblk_change *c, struct raftblk_wire_client *d)
-{
-	memset(d, 0, sizeof(*d));
-	d->change.kind = RAFTBLK_CHANGE_CLIENT;
-	d->change.part = c->client_op;
-	d->change.to = cpu_to_le32(c->to);
-	memcpy(d->name, c->name, sizeof(d->name));
-	memcpy(d->token, c->token, sizeof(d->token));
+	memset(body, 0, sizeof(*body));
+	raftblk_change_encode(c, &body->change);
+	switch (c->kind) {
+	case RAFTBLK_CHANGE_LOCK:
+		raftblk_lock_encode(c, &body->lock);
+		return sizeof(body->lock);
+	case RAFTBLK_CHANGE_SHARE:
+		body->share.epoch = cpu_to_le64(c->epoch);
+		return sizeof(body->share);
+	case RAFTBLK_CHANGE_KEYS:
+		body->change.part = c->keys_op;
+		body->keys.seconds = cpu_to_le32(c->seconds);
+		memcpy(body->keys.token, c->token, sizeof(c->token));
+		return sizeof(body->keys);
+	case RAFTBLK_CHANGE_CLIENT:
+		body->change.part = c->client_op;
+		memcpy(body->client.name, c->name, sizeof(c->name));
+		memcpy(body->client.token, c->token, sizeof(c->token));
+		return sizeof(body->client);
+	default:
+		return sizeof(body->change);
+	}
 }

@@ -63,11 +63,16 @@ void raftblk_config_alone(struct raftblk_config *config, const struct raftblk_su
  */
 void raftblk_ckpt_alone(struct raftblk_ckpt *c, const struct raftblk_super *s, u64 last);
 
-/* Encode @c, which is not a JOIN. */
-void raftblk_change_encode(const struct raftblk_change *c, struct raftblk_wire_change *d);
+union raftblk_change_body {
+	struct raftblk_wire_change change;
+	struct raftblk_wire_lock lock;
+	struct raftblk_wire_share share;
+	struct raftblk_wire_keys keys;
+	struct raftblk_wire_client client;
+};
+
+/* Encode the whole body for @c, which is not a JOIN.  Return its length. */
+u32 raftblk_change_body_encode(const struct raftblk_change *c, union raftblk_change_body *body);
 void raftblk_lock_encode(const struct raftblk_change *c, struct raftblk_wire_lock *d);
-void raftblk_share_encode(const struct raftblk_change *c, struct raftblk_wire_share *d);
-void raftblk_keys_encode(const struct raftblk_change *c, struct raftblk_wire_keys *d);
-void raftblk_client_encode(const struct raftblk_change *c, struct raftblk_wire_client *d);
 
 #endif /* RAFTBLK_FORMAT_USER_H */

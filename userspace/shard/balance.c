@@ -177,7 +177,6 @@ static int stand_in(struct mover *m)
 static void spread_leaders(struct mover *m)
 {
 	const struct holder *leader[RAFTBLK_MAX_SHARDS + 1];
-	char name[SHARD_NAME];
 
 	plan_leaders(&m->now, leader);
 	for (u32 shard = 1; shard <= m->now.shards; shard++) {
@@ -186,7 +185,7 @@ static void spread_leaders(struct mover *m)
 		if (!leader[shard] || leader[shard]->leads)
 			continue;
 		c.to = leader[shard]->id;
-		if (ask_change(m->site->nl, shard_name(m->site->root.name, shard, name), &c))
+		if (ask_change(m->site->nl, SHARD_GROUP(m->site->root.name, shard), &c))
 			fprintf(stderr, "Shard %u keeps its leader: %s\n", shard, m->site->nl->error);
 	}
 }

@@ -77,13 +77,12 @@ static int move_copy(struct nl *nl, const char *name, u32 shard, const struct sh
 {
 	const struct holder *h = shard_holder_on(s, id);
 	struct raftblk_change c = { .kind = RAFTBLK_CHANGE_SET, .member.addr = *addr };
-	char group[SHARD_NAME];
 	int err;
 
 	if (!h)
 		return EXIT_OK;
 	c.to = h->id;
-	err = ask_change(nl, shard_name(name, shard, group), &c);
+	err = ask_change(nl, SHARD_GROUP(name, shard), &c);
 	return !err ? EXIT_OK :
 	       fail(code_of(-err), "%s, shard %u: %s. Not all shards have the new address yet, so run "
 		    "this command again", name, shard, nl->error);
@@ -122,13 +121,12 @@ static bool copy_is_needed(struct nl *nl, struct nl_volume *vol, u32 shard, stru
 {
 	struct raftblk_change c = { .kind = RAFTBLK_CHANGE_LEAVE, .to = copy->node_id };
 	const char *name = vol->name;
-	char group[SHARD_NAME];
 	struct placement p;
 	int err;
 
 	if (!copy->quorum || copy->fault || copy->removed)
 		return false;
-	err = ask_change(nl, shard_name(name, shard, group), &c);
+	err = ask_change(nl, SHARD_GROUP(name, shard), &c);
 	if (!err || err == -EHOSTDOWN)
 		return err;
 	return !census_take(nl, name, &p) && seems_needed(&p.shard[shard], vol->node_id);

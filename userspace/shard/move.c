@@ -71,8 +71,7 @@ static int await_news(struct mover *m, u32 shard, u32 id, bool stay)
 static int drop(struct mover *m, u32 shard, u32 id)
 {
 	struct raftblk_change c = { .kind = RAFTBLK_CHANGE_REMOVE, .to = id };
-	char name[SHARD_NAME];
-	int err = ask_change(m->site->nl, shard_name(m->site->root.name, shard, name), &c);
+	int err = ask_change(m->site->nl, SHARD_GROUP(m->site->root.name, shard), &c);
 
 	if (err == -ESTALE) {
 		printf("shard %u: that copy stays, because it is needed by now\n", shard);
@@ -108,8 +107,7 @@ struct newcomer {
 static int ask_shard(struct mover *m, struct newcomer *n, bool look)
 {
 	struct raftblk_wire_join_resp answer;
-	char group[SHARD_NAME];
-	int err = ask_join_group(m->site->nl, shard_name(n->s.name, n->s.shard, group), &n->join,
+	int err = ask_join_group(m->site->nl, SHARD_GROUP(n->s.name, n->s.shard), &n->join,
 				 &n->s, look, &answer, &n->config);
 
 	if (err)

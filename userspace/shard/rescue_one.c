@@ -173,7 +173,7 @@ static int remove_lost(struct patient *p)
 
 		if (!(p->lost & 1U << i))
 			continue;
-		err = ask_change(nl, p->name, &c);
+		err = ask_change(nl, VOLUME_GROUP(p->name), &c);
 		if (err && err != -ENOENT)
 			return fail(code_of(-err), "%s: %s cannot be removed: %s. The copy is as it was",
 				    p->name, m->host, nl->error);

@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: GPL-2.0
+#include "../../uapi/raftblk.h"
 #include "../format/feature.h"
 #include "change.h"
 
@@ -183,4 +184,59 @@ int raftblk_change_decode(struct raftblk_change *c, const struct raftblk_wire_ch
 	if (c->kind == RAFTBLK_CHANGE_SET)
 		return decode_set(c, d);
 	return d->part || d->family ? -EPROTO : 0;
+}
+
+u8 raftblk_change_command(enum raftblk_change_kind kind)
+{
+	static const u8 command[] = {
+		[RAFTBLK_CHANGE_JOIN] = RAFTBLK_CMD_MEMBER_LIST,	/* it only looks */
+		[RAFTBLK_CHANGE_TRANSFER] = RAFTBLK_CMD_TRANSFER,
+		[RAFTBLK_CHANGE_REMOVE] = RAFTBLK_CMD_MEMBER_REMOVE,
+		[RAFTBLK_CHANGE_SET] = RAFTBLK_CMD_MEMBER_SET,
+		[RAFTBLK_CHANGE_FENCE] = RAFTBLK_CMD_FENCE,
+		[RAFTBLK_CHANGE_UNFENCE] = RAFTBLK_CMD_UNFENCE,
+	};
+
+	return kind < ARRAY_SIZE(command) && command[kind] ? command[kind] : RAFTBLK_CMD_CHANGE;
+}
+
+void raftblk_change_encode(const struct raftblk_change *c, struct raftblk_wire_change *d)
+{
+	memset(d, 0, sizeof(*d));
+	d->kind = c->kind;
+	d->to = cpu_to_le32(c->to);
+	if (c->kind == RAFTBLK_CHANGE_RESIZE || c->kind == RAFTBLK_CHANGE_SHARDS) {
+		d->part = c->assume_zero;
+		d->size = cpu_to_le64(c->size);
+	}
+	if (c->kind == RAFTBLK_CHANGE_UPGRADE)
+		d->features = cpu_to_le64(c->features);
+	if (c->kind == RAFTBLK_CHANGE_ELECTION)
+		d->part = c->paxos;
+	if (c->kind == RAFTBLK_CHANGE_CACHE)
+		d->part = c->writeback;
+	if (c->kind == RAFTBLK_CHANGE_SHARE)
+		d->part = c->shared;
+	if (c->kind == RAFTBLK_CHANGE_FENCE) {
+		d->by = cpu_to_le64(c->by);
+		d->part = c->if_idle;
+	}
+	if (c->kind == RAFTBLK_CHANGE_UNFENCE)
+		d->fenced_at = cpu_to_le64(c->fenced_at);
+	if (c->kind == RAFTBLK_CHANGE_PAUSE) {
+		d->part = c->pause_op;
+		d->nonce = cpu_to_le64(c->nonce);
+	}
+	if (c->kind == RAFTBLK_CHANGE_TUNE) {
+		d->part = c->tune;
+		d->family = c->quorum_reads;
+		d->io_timeout = cpu_to_le32(c->io_timeout_ms);
+		d->rate_min = cpu_to_le64(c->member.rate_min);
+		d->rate_max = cpu_to_le64(c->member.rate_max);
+	}
+	if (c->kind != RAFTBLK_CHANGE_SET)
+		return;
+	d->part = c->role;
+	if (c->member.addr.family)
+		raftblk_addr_encode(&c->member.addr, &d->family, &d->port, d->addr);
 }

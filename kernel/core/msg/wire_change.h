@@ -177,4 +177,10 @@ struct raftblk_wire_resize_resp {
  */
 int raftblk_change_decode(struct raftblk_change *c, const struct raftblk_wire_change *d, u32 bytes);
 
+/* Encode @c, which is not a JOIN.  The tool adds the rest of the longer bodies. */
+void raftblk_change_encode(const struct raftblk_change *c, struct raftblk_wire_change *d);
+
+/* The netlink command that asks for this kind of change: enum raftblk_cmd. */
+u8 raftblk_change_command(enum raftblk_change_kind kind);
+
 #endif /* RAFTBLK_WIRE_CHANGE_H */

@@ -13,6 +13,7 @@ static const struct {
 	[RAFTBLK_WQ_SEND] = { "send", WQ_UNBOUND | WQ_HIGHPRI | WQ_MEM_RECLAIM },
 	[RAFTBLK_WQ_DOWN] = { "down", WQ_UNBOUND },
 	[RAFTBLK_WQ_COMMAND] = { "netlink", WQ_UNBOUND },
+	[RAFTBLK_WQ_CHANGE] = { "change", WQ_UNBOUND },
 };
 
 struct workqueue_struct *raftblk_wq[RAFTBLK_WQS];

@@ -11,6 +11,7 @@ enum raftblk_wq {
 	RAFTBLK_WQ_SEND,	/* sending on data connections; never waits for a peer */
 	RAFTBLK_WQ_DOWN,	/* taking volumes down */
 	RAFTBLK_WQ_COMMAND,	/* commands over netlink */
+	RAFTBLK_WQ_CHANGE,	/* those of them that wait for a leader */
 	RAFTBLK_WQS
 };
 

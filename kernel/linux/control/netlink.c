@@ -11,7 +11,6 @@
 #include <linux/slab.h>
 
 #include "../base/extack.h"
-#include "../base/queue.h"
 #include "../base/task.h"
 #include "../base/group.h"
 #include "../base/copy.h"
@@ -19,6 +18,7 @@
 #include "../report/netlink_event.h"
 #include "../report/netlink_state.h"
 #include "../run/updown.h"
+#include "command.h"
 #include "netlink.h"
 #include "netlink_gen.h"
 
@@ -35,35 +35,14 @@ int raftblk_nl_pre_doit(const struct compat_genl_ops *ops, struct sk_buff *req,
 	return -EPERM;
 }
 
-/* Return the root that a request names, with a reference, or an ERR_PTR and an extack message. */
-static struct raftblk_group *find_volume(struct genl_info *info)
-{
-	struct nlattr *name = info->attrs[RAFTBLK_A_VOLUME_NAME];
-	struct nlattr *number = info->attrs[RAFTBLK_A_VOLUME_MINOR];
-	u32 minor = number ? nla_get_u32(number) : 0;
-	struct raftblk_group *grp;
-
-	if (!name == !number) {
-		GENL_SET_ERR_MSG(info, "name the volume by either its name or its minor number");
-		return ERR_PTR(-EINVAL);
-	}
-	grp = name ? raftblk_volume_find(nla_data(name), 0, U32_MAX) :
-		     raftblk_volume_find(NULL, minor, minor);
-	if (!grp) {
-		GENL_SET_ERR_MSG(info, "no such volume is up on this machine; 'raftblk status' lists those that are");
-		return ERR_PTR(-ENODEV);
-	}
-	return grp;
-}
-
 /*
- * The same, or the group of the shard that the request names.  In a doit, info->attrs ends with the
- * last attribute of that command, so this is only for GET, and for commands that wait.
+ * raftblk_netlink_find(), or the group of the shard that the request names.  In a doit, info->attrs
+ * ends with the last attribute of that command, so this is only for GET and for commands that wait.
  */
 static struct raftblk_group *find_group(struct genl_info *info)
 {
 	struct nlattr *shard = info->attrs[RAFTBLK_A_VOLUME_SHARD];
-	struct raftblk_group *grp, *root = find_volume(info);
+	struct raftblk_group *grp, *root = raftblk_netlink_find(info);
 
 	if (IS_ERR(root) || !shard)
 		return root;
@@ -113,134 +92,6 @@ static int reply(struct genl_info *info, struct raftblk_group *grp, size_t size,
 	}
 	genlmsg_end(skb, hdr);
 	return genlmsg_reply(skb, info);
-}
-
-/*
- * Commands that wait for a disk or for the worker
- *
- * A doit is the function that generic netlink calls for a command.  It runs with the list of
- * families locked for readers.  Until the doit returns, no family can be added or removed, so no
- * module that has one can be loaded or unloaded.  While a task waits for the lock to do so, all
- * other users of generic netlink wait behind this task.  So a command that may wait runs as a work
- * item of its own, and its doit returns -EINTR at once.  Netlink then sends no acknowledgement, as
- * at the start of a dump.  The work item sends the answer and the acknowledgement later.  The
- * requesting task waits in recvmsg() and can always be killed; the command is completed anyway.
- */
-
-/* Room for the acknowledgement: the header of the request, and a message. */
-#define ACK_BYTES	512
-
-/**
- * struct waiting - a running command
- * @work: the work item, which calls @run and then frees this structure
- * @run: runs the command, without any netlink lock.  It may use the attributes and extack of @info,
- *	and puts the answer's attributes into @reply.  Returns 0, or -errno with a message in extack
- * @portid: netlink port of the requester
- * @answer: buffer for the answer and the acknowledgement.  It is allocated before the command
- *	runs, because a lack of memory must not be reported after the command has succeeded
- * @request: the original request
- */
-struct waiting {
-	struct work_struct work;
-	int (*run)(struct genl_info *info, struct sk_buff *reply);
-	u32 portid;
-	struct sk_buff *answer;
-	struct nlmsghdr request[];
-};
-
-static void put_ack(struct waiting *w, int err, const char *why)
-{
-	struct nlmsghdr *nlh = nlmsg_put(w->answer, w->portid, w->request->nlmsg_seq, NLMSG_ERROR,
-					 sizeof(struct nlmsgerr), NLM_F_CAPPED);
-	struct nlmsgerr *ack;
-
-	if (WARN_ON_ONCE(!nlh))
-		return;
-	ack = nlmsg_data(nlh);
-	ack->error = err;
-	ack->msg = *w->request;
-	if (why && !nla_put_string(w->answer, NLMSGERR_ATTR_MSG, why))
-		nlh->nlmsg_flags |= NLM_F_ACK_TLVS;
-	nlmsg_end(w->answer, nlh);
-}
-
-/* Run the command.  Drop the answer if the command fails or puts no attributes into it. */
-static int run_command(struct waiting *w, struct genl_info *info)
-{
-	const struct genlmsghdr *request = nlmsg_data(w->request);
-	void *hdr = genlmsg_put(w->answer, w->portid, info->snd_seq, &raftblk_nl_family, 0,
-				request->cmd);
-	unsigned int empty = w->answer->len;
-	int err = w->run(info, w->answer);
-
-	if (err || w->answer->len == empty)
-		genlmsg_cancel(w->answer, hdr);
-	else
-		genlmsg_end(w->answer, hdr);
-	return err;
-}
-
-static void waiting_work(struct work_struct *work)
-{
-	struct waiting *w = container_of(work, struct waiting, work);
-	struct nlattr *attrs[RAFTBLK_A_VOLUME_MAX + 1];
-	struct netlink_ext_ack extack = {};
-	struct genl_info info = {
-		.snd_seq = w->request->nlmsg_seq,
-		.snd_portid = w->portid,
-		.attrs = attrs,
-		.extack = &extack,
-	};
-	int err;
-
-	/* No policy is needed here, because it was applied before the doit. */
-	err = nla_parse_deprecated(attrs, RAFTBLK_A_VOLUME_MAX,
-				   nlmsg_attrdata(w->request, GENL_HDRLEN),
-				   nlmsg_attrlen(w->request, GENL_HDRLEN), NULL, &extack);
-	err = err ?: run_command(w, &info);
-	if (err || w->request->nlmsg_flags & NLM_F_ACK)
-		put_ack(w, err, extack._msg);
-	/*
-	 * Drop the reference to the module before the answer is sent.  A user may remove the module
-	 * as soon as the answer arrives, and the reference would prevent that.  This code stays in
-	 * memory until the work has ended, because raftblk_exit() waits for the work.
-	 */
-	module_put(THIS_MODULE);
-	/* The family exists only in the initial network namespace. */
-	genlmsg_unicast(&init_net, w->answer, w->portid);
-	kfree_sensitive(w);
-}
-
-/* Queue a command as a work item.  Return what its doit has to return: -EINTR, or an error. */
-static int raftblk_netlink_wait(struct genl_info *info,
-				int (*run)(struct genl_info *info, struct sk_buff *reply))
-{
-	u32 bytes = info->nlhdr->nlmsg_len;
-	struct waiting *w;
-
-	/* A doit holds no reference to the module, which may be in the middle of being removed. */
-	if (!try_module_get(THIS_MODULE)) {
-		raftblk_extack(info->extack, "the module raftblk is being removed");
-		return -ENODEV;
-	}
-	w = kmalloc(sizeof(*w) + bytes, GFP_KERNEL);
-	if (!w)
-		goto err_put;
-	w->answer = genlmsg_new(GENLMSG_DEFAULT_SIZE + ACK_BYTES, GFP_KERNEL);
-	if (!w->answer)
-		goto err_free;
-	INIT_WORK(&w->work, waiting_work);
-	w->run = run;
-	w->portid = info->snd_portid;
-	memcpy(w->request, info->nlhdr, bytes);
-	queue_work(raftblk_wq[RAFTBLK_WQ_COMMAND], &w->work);
-	return -EINTR;
-
-err_free:
-	kfree(w);
-err_put:
-	module_put(THIS_MODULE);
-	return -ENOMEM;
 }
 
 /* Up and down */
@@ -296,12 +147,12 @@ static int run_up(struct genl_info *info, struct sk_buff *reply)
 
 int raftblk_nl_up_doit(struct sk_buff *req, struct genl_info *info)
 {
-	return raftblk_netlink_wait(info, run_up);
+	return raftblk_netlink_wait(req, info, RAFTBLK_WQ_COMMAND, run_up);
 }
 
 static int attach_copy(struct genl_info *info, struct raftblk_group **out)
 {
-	struct raftblk_group *grp = find_volume(info);
+	struct raftblk_group *grp = raftblk_netlink_find(info);
 	int err = IS_ERR(grp) ? PTR_ERR(grp) : raftblk_volume_attach(grp, info->extack);
 
 	if (err && !IS_ERR(grp))
@@ -351,7 +202,7 @@ static int run_attach(struct genl_info *info, struct sk_buff *reply)
 
 int raftblk_nl_attach_doit(struct sk_buff *req, struct genl_info *info)
 {
-	return raftblk_netlink_wait(info, run_attach);
+	return raftblk_netlink_wait(req, info, RAFTBLK_WQ_COMMAND, run_attach);
 }
 
 static int run_down(struct genl_info *info, struct sk_buff *reply)
@@ -371,7 +222,7 @@ static int run_down(struct genl_info *info, struct sk_buff *reply)
 
 int raftblk_nl_down_doit(struct sk_buff *req, struct genl_info *info)
 {
-	return raftblk_netlink_wait(info, run_down);
+	return raftblk_netlink_wait(req, info, RAFTBLK_WQ_COMMAND, run_down);
 }
 
 /* State */
@@ -463,7 +314,7 @@ static int put_token(struct raftblk_group *grp, struct sk_buff *skb)
 
 int raftblk_nl_token_doit(struct sk_buff *req, struct genl_info *info)
 {
-	return reply(info, find_volume(info),
+	return reply(info, raftblk_netlink_find(info),
 		     GENLMSG_DEFAULT_SIZE + sizeof(struct raftblk_disk_ticket), put_token);
 }
 
@@ -571,7 +422,7 @@ static int run_set(struct genl_info *info, struct sk_buff *reply)
 
 int raftblk_nl_set_doit(struct sk_buff *req, struct genl_info *info)
 {
-	return raftblk_netlink_wait(info, run_set);
+	return raftblk_netlink_wait(req, info, RAFTBLK_WQ_COMMAND, run_set);
 }
 
 /* Verify */
@@ -611,7 +462,7 @@ static int run_verify(struct genl_info *info, struct sk_buff *reply)
 
 int raftblk_nl_verify_doit(struct sk_buff *req, struct genl_info *info)
 {
-	return raftblk_netlink_wait(info, run_verify);
+	return raftblk_netlink_wait(req, info, RAFTBLK_WQ_COMMAND, run_verify);
 }
 
 /* Init and exit */

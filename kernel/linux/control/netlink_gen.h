@@ -20,11 +20,15 @@ int raftblk_nl_token_doit(struct sk_buff *skb, struct genl_info *info);
 int raftblk_nl_set_doit(struct sk_buff *skb, struct genl_info *info);
 int raftblk_nl_verify_doit(struct sk_buff *skb, struct genl_info *info);
 int raftblk_nl_attach_doit(struct sk_buff *skb, struct genl_info *info);
+int raftblk_nl_change_doit(struct sk_buff *skb, struct genl_info *info);
 
 enum {
 	RAFTBLK_NLGRP_EVENTS,
 };
 
 extern struct genl_family raftblk_nl_family;
+
+/* For the extended ack, by enum raftblk_refusal */
+extern const char *const raftblk_refusal_text[];
 
 #endif /* RAFTBLK_NETLINK_GEN_H */

@@ -1,17 +1,18 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
- * Questions of the tool that only the leader can answer, such as a request to join the volume.
+ * Questions that only the leader can answer.  They come from a module (ask.c) or from the tool.
  * Each question has a connection of its own, with role RAFTBLK_CONN_JOIN.  If this member does not
  * lead, it answers with the address of the leader.
  */
 #include <linux/slab.h>
 
+#include "../../core/ask/search.h"
 #include "../base/task.h"
 #include "../base/copy.h"
 #include "auth.h"
 #include "link.h"
 
-#define ANSWER_TIMEOUT_NS	(5000 * RAFTBLK_NSEC_PER_MSEC)
+#define ANSWER_TIMEOUT_NS	(RAFTBLK_SEARCH_LEADER_MS * RAFTBLK_NSEC_PER_MSEC)
 
 /**
  * struct answer - a question that the volume's worker answers

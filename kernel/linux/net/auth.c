@@ -106,7 +106,7 @@ static bool misleads(struct raftblk_group *grp, const struct raftblk_handshake *
 /* A machine that is refused dials on, so say the same thing only now and then. */
 static bool repeats(struct raftblk_net *net, const struct raftblk_auth *a, int err)
 {
-	struct raftblk_refusal *r, *oldest = net->refusal;
+	struct raftblk_logged *r, *oldest = net->refusal;
 	struct raftblk_addr from;
 	bool told = false;
 	u32 what;
@@ -119,7 +119,7 @@ static bool repeats(struct raftblk_net *net, const struct raftblk_auth *a, int e
 		oldest = r->until < oldest->until ? r : oldest;
 	}
 	if (!told)
-		*oldest = (struct raftblk_refusal){ what, get_jiffies_64() + REPEAT_AFTER };
+		*oldest = (struct raftblk_logged){ what, get_jiffies_64() + REPEAT_AFTER };
 	spin_unlock(&net->lock);
 	return told;
 }

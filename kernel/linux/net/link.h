@@ -126,7 +126,7 @@ struct raftblk_visitor {
 };
 
 /* The kernel log has a line about the refusal with this hash, which holds for a while. */
-struct raftblk_refusal {
+struct raftblk_logged {
 	u32 what;
 	u64 until;
 };
@@ -178,7 +178,7 @@ struct raftblk_net {
 	bool settled;
 	u64 needs;
 	struct raftblk_place here;
-	struct raftblk_refusal refusal[16];
+	struct raftblk_logged refusal[16];
 	bool knocked;
 
 	bool moved;

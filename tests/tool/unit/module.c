@@ -180,6 +180,7 @@ static bool is_first_module(u32 down)
 	char buf[256] __attribute__((aligned(8))) = "";
 	struct nlmsghdr *nlh = mnl_nlmsg_put_header(buf);
 	struct nlattr *ops = mnl_attr_nest_start(nlh, CTRL_ATTR_OPS);
+	struct nl nl = { 0 };
 
 	for (u32 cmd = RAFTBLK_CMD_UP; cmd <= RAFTBLK_CMD_GET; cmd++) {
 		struct nlattr *op = mnl_attr_nest_start(nlh, cmd);
@@ -190,7 +191,8 @@ static bool is_first_module(u32 down)
 		mnl_attr_nest_end(nlh, op);
 	}
 	mnl_attr_nest_end(nlh, ops);
-	return first_module_has(ops);
+	mnl_attr_parse_nested(ops, nl_note_op, &nl);
+	return nl.first;
 }
 
 void test_first_module(void)

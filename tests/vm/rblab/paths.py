@@ -13,7 +13,7 @@ LABS = os.path.join(BUILD, 'lab')
 KERNELS = os.path.join(BUILD, 'kernels')
 TOOLS = os.path.join(LABS, 'tools')
 
-FLAGS = {'switch': [], 'tsckhz': [], 'guest/ackcheck': [],
+FLAGS = {'switch': [], 'tsckhz': [], 'guest/ackcheck': [], 'guest/genl': [],
          'guest/kill_lvm.so': ['-fPIC', '-shared'],
          'disk.so': ['-fPIC', '-shared', '-pthread'], 'count.so': ['-fPIC', '-shared']}
 
