@@ -71,10 +71,11 @@ def judge_snapshot(site):
         site.judge(state.extra, n1, whole=True)
 
 
-def run_seed(site, seed, kinds, work, tally):
-    lab = site.lab
+def run_seed(site, seed, faults, kinds, work):
+    """Return how often each fault and command has happened."""
+    lab, tally = site.lab, collections.Counter()
     Round(site, random.Random(0), ()).admin.mend()
-    for number in range(int(os.environ.get('FAULTS', 10))):
+    for number in range(faults):
         chance = random.Random(f'{seed}/{number}')
         kind = chance.choice(kinds)
         r = Round(site, chance, work)
@@ -88,6 +89,7 @@ def run_seed(site, seed, kinds, work, tally):
         site.take_image(node)
         node.resume()
     judge_snapshot(site)
+    return tally
 
 
 def show_machines(lab):
@@ -99,22 +101,26 @@ def show_machines(lab):
             print(''.join(f'# {node.name}: {line}\n' for line in said.splitlines()), flush=True)
 
 
-def run(lab):
-    seeds, kinds = chosen_seeds(lab), chosen('KINDS', KINDS)
-    work = chosen('WORK', _faults_work.NAMES)
+def set_up(lab):
     lab.allow(*_pool.SAYS, *SAYS)
     site = Site(lab)
     site.form()
     for volume in site.state.volumes():
         _faults_work.back_up(site, lab.node(site.state.one.home), volume)()
     site.save()
+    return site
+
+
+def run(lab):
+    seeds, kinds = chosen_seeds(lab), chosen('KINDS', KINDS)
+    work = chosen('WORK', _faults_work.NAMES)
+    site = set_up(lab)
     failed, total, known = {}, collections.Counter(), 0
     for seed in seeds:
-        tally = collections.Counter()
         if seed != seeds[0]:
             site.reset()
         try:
-            run_seed(site, seed, kinds, work, tally)
+            tally = run_seed(site, seed, int(os.environ.get('FAULTS', 10)), kinds, work)
             findings = lab.scan()
             if len(findings) > known:
                 raise Findings(findings)
