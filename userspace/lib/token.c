@@ -71,7 +71,8 @@ void token_warn(void)
 
 /*
  * Read a line, and return false if there is none.  Leave out what mail programs and editors add:
- * marks of quoting and of byte order, the zeros of UTF-16.  @left: how many bytes may still be read
+ * marks of quoting and of byte order, the zeros of UTF-16.  A comment keeps its '#'.
+ * @left: how many bytes may still be read
  */
 static bool read_line(FILE *f, char line[TOKEN_TEXT], int *left)
 {
@@ -79,7 +80,7 @@ static bool read_line(FILE *f, char line[TOKEN_TEXT], int *left)
 	int c = EOF;
 
 	while ((*left)-- > 0 && (c = getc(f)) != EOF && c != '\n')
-		if (c < 128 && isalnum(c) && len < TOKEN_TEXT - 1)
+		if (c < 128 && (isalnum(c) || (c == '#' && !len)) && len < TOKEN_TEXT - 1)
 			line[len++] = tolower(c);
 	line[len] = 0;
 	return len || c == '\n';
@@ -127,7 +128,7 @@ static const char *token_decode(const char *text, enum token_kind kind, struct t
 }
 
 /* Base 32 has no 1, so the rest of a token that was wrapped never looks like its beginning. */
-const char *token_read(FILE *f, bool typed, enum token_kind kind, struct token *t)
+static const char *read_next(FILE *f, bool typed, enum token_kind kind, struct token *t)
 {
 	char clean[TOKEN_TEXT] = "", line[TOKEN_TEXT];
 	int left = TOKEN_INPUT;
@@ -138,7 +139,7 @@ const char *token_read(FILE *f, bool typed, enum token_kind kind, struct token *
 		empty &= !line[0];
 		if (is_begun(line))
 			strcpy(clean, line);
-		else if (clean[0])
+		else if (clean[0] && line[0] != '#')
 			text_add(clean, sizeof(clean), "%s", line);
 		if (strlen(clean) == TOKEN_TEXT - 1 || (typed && (!line[0] || !clean[0])))
 			break;
@@ -149,6 +150,28 @@ const char *token_read(FILE *f, bool typed, enum token_kind kind, struct token *
 	explicit_bzero(clean, sizeof(clean));
 	explicit_bzero(line, sizeof(line));
 	return why;
+}
+
+/* Standard input may have the token for a script's next command, and a pipe may never end. */
+static bool has_another(FILE *f, enum token_kind kind, const struct token *first)
+{
+	long at = f == stdin ? -1 : ftell(f);
+	struct token other;
+	bool found = false;
+
+	if (at < 0)
+		return false;
+	while (!found && !feof(f) && !ferror(f) && ftell(f) < at + TOKEN_INPUT)
+		found = !read_next(f, false, kind, &other) && memcmp(&other, first, sizeof(other));
+	explicit_bzero(&other, sizeof(other));
+	fseek(f, at, SEEK_SET);
+	return found;
+}
+
+const char *token_read(FILE *f, bool typed, enum token_kind kind, struct token *t)
+{
+	return read_next(f, typed, kind, t) ?: !has_another(f, kind, t) ? NULL :
+	       "there are two different tokens; delete the wrong one, or put # before it";
 }
 
 const char *token_parse(const char *text, enum token_kind kind, struct token *t)

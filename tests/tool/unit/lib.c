@@ -24,7 +24,7 @@ static bool file_has(char *bytes, size_t len, const struct token *t)
 
 static void test_token_files(void)
 {
-	char text[TOKEN_TEXT], file[200], wide[400] = "\xff\xfe";
+	char text[TOKEN_TEXT], other[TOKEN_TEXT], file[200], wide[400] = "\xff\xfe";
 	struct token t, back;
 
 	get_random_bytes(&t, sizeof(t));
@@ -38,6 +38,12 @@ static void test_token_files(void)
 	sprintf(file, "# old: %s\n", text);
 	check(strstr(token_parse(file, TOKEN_JOIN, &back) ?: "", "text before it"),
 	      "a token in a comment does not count");
+	sprintf(file, "# %s\n%s\n\n", token_format(&(struct token){ 0 }, TOKEN_JOIN, other), text);
+	check(file_has(file, strlen(file), &t), "the token below one that is commented out counts");
+	check(strstr(token_parse(file + 1, TOKEN_JOIN, &back) ?: "", "two different tokens"),
+	      "two different tokens are refused");
+	sprintf(file, "%s\n%s\n", text, text);
+	check(file_has(file, strlen(file), &t), "the same token may be there twice");
 	sprintf(file, "\xef\xbb\xbf%s\r\nnext\r\n", text);
 	check(file_has(file, strlen(file), &t), "a token after a byte order mark");
 	for (size_t i = 3; file[i]; i++)
