@@ -454,7 +454,7 @@ definitions:
       -
         name: no-room
         value: 10
-        doc: A disk, a pool or a table is too full.
+        doc: A disk, a pool or a table is too full, or too few machines can take a copy.
       -
         name: out-of-range
         value: 11
@@ -503,6 +503,10 @@ definitions:
         name: damaged
         value: 22
         doc: A disk, a copy or a record is damaged.
+      -
+        name: not-confirmed
+        value: 23
+        doc: The tool needs a confirmation, or --yes.
   -
     type: enum
     name: member-role

@@ -278,7 +278,8 @@ enum raftblk_event_kind {
  * @RAFTBLK_REFUSAL_EXISTS: The name or the address is taken.
  * @RAFTBLK_REFUSAL_IN_USE: A program, a machine or another volume uses it.
  * @RAFTBLK_REFUSAL_IN_PROGRESS: Another change is under way.
- * @RAFTBLK_REFUSAL_NO_ROOM: A disk, a pool or a table is too full.
+ * @RAFTBLK_REFUSAL_NO_ROOM: A disk, a pool or a table is too full, or too few machines can
+ *	take a copy.
  * @RAFTBLK_REFUSAL_OUT_OF_RANGE: The size is too large or too small.
  * @RAFTBLK_REFUSAL_UNSUPPORTED: This kind of volume, member or machine cannot do that.
  * @RAFTBLK_REFUSAL_NOT_UPGRADED: A machine or the volume lacks a feature.
@@ -292,6 +293,7 @@ enum raftblk_event_kind {
  * @RAFTBLK_REFUSAL_WRONG_KEY: A key or a token is not accepted.
  * @RAFTBLK_REFUSAL_FENCED: A fence prevents it.
  * @RAFTBLK_REFUSAL_DAMAGED: A disk, a copy or a record is damaged.
+ * @RAFTBLK_REFUSAL_NOT_CONFIRMED: The tool needs a confirmation, or --yes.
  */
 enum raftblk_refusal {
 	RAFTBLK_REFUSAL_FAILED = 1,
@@ -316,6 +318,7 @@ enum raftblk_refusal {
 	RAFTBLK_REFUSAL_WRONG_KEY = 20,
 	RAFTBLK_REFUSAL_FENCED = 21,
 	RAFTBLK_REFUSAL_DAMAGED = 22,
+	RAFTBLK_REFUSAL_NOT_CONFIRMED = 23,
 };
 
 /**

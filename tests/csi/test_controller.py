@@ -3,12 +3,10 @@
 
 import glob
 import os
-import re
 import subprocess
-import sys
 
-from bench import BUILD, Case
-from client import MIB, RAW, SHARED, TOP, mounted, refused
+from bench import Case
+from client import MIB, RAW, SHARED, mounted, refused
 
 
 def blkid(file):
@@ -163,14 +161,6 @@ class Volumes(Case):
             self.assertEqual(list(ask(volume, capability)), ['message'])
         refused('NOT_FOUND', 'none', ask, 'tank/none', RAW)
         self.assertFalse(any(one['attached'] for one in self.machine.state['volumes'].values()))
-
-    def test_the_tool_says_what_the_driver_looks_for(self):
-        sys.path.insert(0, f'{BUILD}/csi')
-        import tool
-        text = subprocess.run(['cat', *glob.glob(f'{TOP}/userspace/cmd/*.c')], check=True,
-                              capture_output=True, text=True).stdout
-        text = re.sub(r'"\s+"', '', text)
-        self.assertEqual([cause for cause in tool.CAUSES if cause not in text], [])
 
 
 class Snapshots(Case):

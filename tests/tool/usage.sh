@@ -150,6 +150,12 @@ else
 	unchanged "without the module: create" "$DEV" 5 "module raftblk is not loaded" \
 		"$RAFTBLK" create vol0 "$DEV" --addr 127.0.0.1
 fi
+for verb in $("$RAFTBLK" help | awk '/^  [a-z]/ { print $1 }'); do
+	"$RAFTBLK" "$verb" --no-such-option --json 2>&1 | tail -n 1
+done | sort -u > "$TMP/causes"
+check "with --json, each verb names the cause" \
+	test "$(< "$TMP/causes")" = '{"cause":"invalid","message":"unknown option --no-such-option"}'
+refused "a verb without JSON takes --json" 1 '"cause":"not-found"' "$RAFTBLK" wipe "$DEV" --json
 check "version works without the module" "$RAFTBLK" version
 
 if [ -c /dev/full ]; then

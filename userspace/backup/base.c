@@ -29,7 +29,7 @@ struct base_reader {
 
 int base_refuse(const struct base *b, u32 i, const char *why)
 {
-	return fail(EXIT_ERROR, "%s/%s %s, so no backup can build on it. Put the right file back, or "
+	return fail(REFUSED(DAMAGED), "%s/%s %s, so no backup can build on it. Put the right file back, or "
 		    "begin a new chain with --full", b->path, b->file[i], why);
 }
 

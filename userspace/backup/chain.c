@@ -38,7 +38,7 @@ static int lock_dir(struct chain *c)
 		return fail(code_of(errno), "cannot write to %s: %m", c->path);
 	if (!flock(c->lock, LOCK_EX | LOCK_NB))
 		return EXIT_OK;
-	return errno == EWOULDBLOCK ? fail(EXIT_ERROR, "another backup is writing to %s", c->path) :
+	return errno == EWOULDBLOCK ? fail(REFUSED(IN_PROGRESS), "another backup is writing to %s", c->path) :
 	       fail(EXIT_ERROR, "cannot lock %s: %m", c->path);
 }
 
@@ -68,7 +68,7 @@ static int sweep(const struct chain *c, u32 *newest)
 	}
 	free(list);
 	return *newest < NUMBER_MAX ? EXIT_OK :
-	       fail(EXIT_ERROR, "%s has no number left for a file; give another directory", c->path);
+	       fail(REFUSED(NO_ROOM), "%s has no number left for a file; give another directory", c->path);
 }
 
 /* ---- the newest chain ---- */
@@ -145,7 +145,7 @@ static int find_base(struct chain *c, u32 newest, const char *name)
 	if (ret)
 		return ret;
 	if (strcmp(l->name, name))
-		return fail(EXIT_ERROR, "%s has the backups of the volume '%s'. Give each volume a "
+		return fail(REFUSED(EXISTS), "%s has the backups of the volume '%s'. Give each volume a "
 			    "directory of its own, or begin a new chain with --full", c->path, l->name);
 	if (c->base.nr == CHAIN_FILES) {
 		fprintf(stderr, "This backup is full, because the chain has %u files.\n", CHAIN_FILES);
@@ -242,7 +242,7 @@ int chain_publish(const struct chain *c, u64 generation)
 	if (why)
 		return lost(c, why);
 	if (!faccessat(c->dir, c->file, F_OK, 0))
-		return fail(EXIT_ERROR, "another backup has written %s/%s meanwhile", c->path, c->file);
+		return fail(REFUSED(IN_PROGRESS), "another backup has written %s/%s meanwhile", c->path, c->file);
 	snprintf(sum, sizeof(sum), "%s" SUM_SUFFIX, c->file);
 	ret = give_name(c, c->sum_part, sum) ?: give_name(c, c->part, c->file);
 	if (ret)

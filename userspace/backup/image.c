@@ -53,7 +53,7 @@ static int load(struct image *im)
 	if (!err && (c->proof.index || c->moment.end.index != f->last))
 		err = -EIO;
 	return !err ? EXIT_OK :
-	       fail(EXIT_ERROR, "%s: the log or a map cannot be read: %s", f->path, strerror(-err));
+	       fail(REFUSED(DAMAGED), "%s: the log or a map cannot be read: %s", f->path, strerror(-err));
 }
 
 /* The last cluster may reach beyond the volume. */
@@ -71,7 +71,7 @@ static int read_piece(const struct image *im, u64 first, u32 nr)
 
 	memset(piece + nsect * 512, 0, nr * CLUSTER_BYTES - nsect * 512);
 	return !err ? EXIT_OK :
-	       fail(EXIT_ERROR, "%s: cannot read the volume near byte %" PRIu64 ": %s",
+	       fail(REFUSED(DAMAGED), "%s: cannot read the volume near byte %" PRIu64 ": %s",
 		    im->from->find.path, first * CLUSTER_BYTES, strerror(-err));
 }
 
@@ -271,7 +271,7 @@ static int check_intact(const struct image *im)
 {
 	const char *path = im->from->find.path;
 
-	return frozen_is_intact(path) ? EXIT_OK : fail(EXIT_ERROR, "%s can no longer be read", path);
+	return frozen_is_intact(path) ? EXIT_OK : fail(REFUSED(DAMAGED), "%s can no longer be read", path);
 }
 
 int image_write(struct frozen *from, const char *name, u64 generation, struct base *base,

@@ -106,7 +106,7 @@ static int run(struct job *j)
 	}
 	snapshot_release(&j->snapshot);
 	return ret != EXIT_AGAIN ? ret :
-	       fail(EXIT_ERROR, "the leader of %s changes all the time; see 'raftblk status %s'",
+	       fail(REFUSED(NO_LEADER), "the leader of %s changes all the time; see 'raftblk status %s'",
 		    j->source->name, j->source->name);
 }
 

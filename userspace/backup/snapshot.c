@@ -45,7 +45,7 @@ static int lock(struct backup_snapshot *s)
 	if (s->lock >= 0)
 		return EXIT_OK;
 	if (errno == EWOULDBLOCK)
-		return fail(EXIT_ERROR, "another backup of %s runs on this machine", s->source->name);
+		return fail(REFUSED(IN_PROGRESS), "another backup of %s runs on this machine", s->source->name);
 	return fail(code_of(errno), "cannot write to /run: %m%s", geteuid() ? "; run this as root" : "");
 }
 
@@ -110,7 +110,7 @@ static int sweep(const struct backup_snapshot *s, struct json_object **all)
 
 static int refuse_disk(const struct source *source)
 {
-	return fail(EXIT_ERROR, "this member of %s is on %s, which is no logical volume, so LVM cannot "
+	return fail(REFUSED(UNSUPPORTED), "this member of %s is on %s, which is no logical volume, so LVM cannot "
 		    "make a snapshot. Use another member; backup.md has other ways", source->name,
 		    source->path);
 }
@@ -138,7 +138,7 @@ static int take_origin(struct backup_snapshot *s, struct json_object *row)
 		return snapshot_refuse_pool(s, snapshot_pool_too_full(s));
 	s->room = DIV_ROUND_UP(min(spare / 2, 2 * report_number(row, "lv_size")), extent) * extent;
 	return s->room ? EXIT_OK :
-	       fail(EXIT_ERROR, "volume group '%s' has no room for a snapshot; 'vgextend %s DISK' adds a "
+	       fail(REFUSED(NO_ROOM), "volume group '%s' has no room for a snapshot; 'vgextend %s DISK' adds a "
 		    "disk", s->group, s->group);
 }
 
@@ -229,7 +229,7 @@ unsigned int snapshot_pool_too_full(const struct backup_snapshot *s)
 int snapshot_refuse_pool(const struct backup_snapshot *s, unsigned int percent)
 {
 	return !percent ? EXIT_OK :
-	       fail(EXIT_ERROR, "the thin pool of %s/%s is %u %% full, and a snapshot could fill it. "
+	       fail(REFUSED(NO_ROOM), "the thin pool of %s/%s is %u %% full, and a snapshot could fill it. "
 		    "Enlarge it with 'lvextend', or use another member", s->group, s->origin, percent);
 }
 
@@ -243,7 +243,7 @@ void snapshot_explain(const struct backup_snapshot *s)
 	lvm_try("", (const char *[]){ "lvs", "--options=lv_name", "--select", select, s->group, NULL },
 		&text);
 	if (text && strstr(text, s->name))
-		fail(EXIT_ERROR, "the snapshot has overflowed, because its %s were too little for what was "
+		fail(REFUSED(NO_ROOM), "the snapshot has overflowed, because its %s were too little for what was "
 		     "written meanwhile. The volume is not harmed. A snapshot gets half of the free space, "
 		     "so run 'vgextend %s DISK', or try when less is written", format_size(s->room, size),
 		     s->group);

@@ -25,8 +25,8 @@ static int get(const struct source *s, struct nl_volume **vol)
 	if (!name)
 		return nl_show(s->nl, s->name, vol);
 	*vol = pooled_find(s->nl, pool, name, true);
-	return *vol ? EXIT_OK :
-	       fail(EXIT_ERROR, "no copy of %s is up on this machine; 'raftblk status %s' shows which "
+	return *vol ? EXIT_OK : pooled_check_name(s->name, EXIT_ERROR) ?:
+	       fail(REFUSED(NOT_UP), "no copy of %s is up on this machine; 'raftblk status %s' shows which "
 		    "machines have one", s->name, pool);
 }
 
@@ -45,14 +45,14 @@ static int check_kind(const struct source *s, struct nl_volume *vol)
 		return fail(EXIT_USAGE, "'%s' is a pool; name one of its volumes, as in '%s/NAME'",
 			    s->name, vol->name);
 	if (vol->shards)
-		return fail(EXIT_ERROR, "%s has shards, which cannot be cut at one moment; back up its "
+		return fail(REFUSED(UNSUPPORTED), "%s has shards, which cannot be cut at one moment; back up its "
 			    "files instead", s->name);
 	if (member_is_client(vol))
-		return fail(EXIT_ERROR, "this machine is only a client of %s; " ELSEWHERE, s->name);
+		return fail(REFUSED(UNSUPPORTED), "this machine is only a client of %s; " ELSEWHERE, s->name);
 	if (member_has_flag(member_self(vol), RAFTBLK_MEMBER_WITNESS))
-		return fail(EXIT_ERROR, "this machine is only a witness of %s; " ELSEWHERE, s->name);
+		return fail(REFUSED(UNSUPPORTED), "this machine is only a witness of %s; " ELSEWHERE, s->name);
 	if (vol->has.log_path)
-		return fail(EXIT_ERROR, "this member of %s has its log on a second device, and one "
+		return fail(REFUSED(UNSUPPORTED), "this member of %s has its log on a second device, and one "
 			    "snapshot cannot cover both. Use another member; " OTHER_WAYS, s->name);
 	return EXIT_OK;
 }
@@ -136,7 +136,7 @@ static int get_read_index(const struct source *s, u64 *index)
 		return ret;
 	err = read_index_ask(s->nl, vol, index);
 	if (err)
-		return fail(code_of(-err), "cannot find out whether this machine has the last writes "
+		return fail(nl_code(s->nl, err), "cannot find out whether this machine has the last writes "
 			    "to %s: %s", s->name, s->nl->error);
 	return EXIT_OK;
 }

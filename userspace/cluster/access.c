@@ -51,7 +51,7 @@ static int look(struct access *x, struct nl *nl, const char *volume)
 
 static int check_known(const struct access *x)
 {
-	return x->known ? EXIT_OK : fail(EXIT_ERROR, "%s: " ASK_NOT_UPGRADED, x->name);
+	return x->known ? EXIT_OK : fail(REFUSED(NOT_UPGRADED), "%s: " ASK_NOT_UPGRADED, x->name);
 }
 
 /* Ask @shard, or the volume itself if that is 0.  @c names a machine by its id in the volume. */
@@ -77,9 +77,9 @@ static int ask_group(const struct access *x, u32 shard, struct raftblk_change *c
 static int explain(const struct access *x, u32 shard, int err)
 {
 	if (shard)
-		return fail(code_of(-err), "%s, shard %u: %s. The command is not finished; run it again",
+		return fail(nl_code(x->nl, err), "%s, shard %u: %s. The command is not finished; run it again",
 			    x->name, shard, x->nl->error);
-	return fail(code_of(-err), "%s: %s", x->name, x->nl->error);
+	return fail(nl_code(x->nl, err), "%s: %s", x->name, x->nl->error);
 }
 
 static bool has_arrived(struct nl_volume *vol, const void *change)
@@ -155,7 +155,7 @@ int access_share(struct nl *nl, const char *volume, bool shared)
 		return shared ? check_known(&x) : EXIT_OK;
 	/* The leader knows only of a service that runs. */
 	if (shared && service_state(volume))
-		return fail(EXIT_ERROR, "%s has a service, which relies on being its only writer; first run "
+		return fail(REFUSED(IN_USE), "%s has a service, which relies on being its only writer; first run "
 			    "'raftblk service remove %s' on all machines", volume, volume);
 	ret = change_root(&x, &c);
 	/* That the volume is shared, the shards learn from the next open. */
@@ -180,7 +180,7 @@ int access_fence(struct nl *nl, const char *volume, u32 id)
 		return ret;
 	/* A client may fence itself, but cannot ask a shard. */
 	if (x.client && (id != x.self || x.shards))
-		return fail(EXIT_ERROR, "%s: " ASK_NEEDS_MEMBER, x.name);
+		return fail(REFUSED(UNSUPPORTED), "%s: " ASK_NEEDS_MEMBER, x.name);
 	c.by = x.self;
 	return change_root(&x, &c) ?: change_shards(&x, &c);
 }
@@ -255,7 +255,7 @@ int access_unfence(struct nl *nl, const char *volume, u32 id, bool *was_fenced)
 		c.fenced_at = at[shard];
 		err = c.fenced_at ? ask_group(&x, shard, &c) : 0;
 		if (err == -ESTALE)
-			return fail(EXIT_ERROR, "%s: that machine was fenced again just now, and stays fenced. If "
+			return fail(REFUSED(FENCED), "%s: that machine was fenced again just now, and stays fenced. If "
 				    "that is no longer needed, run this command again", x.name);
 		if (err)
 			return explain(&x, shard, err);

@@ -3,7 +3,7 @@
 #ifndef RAFTBLK_TOOL_ASK_INTERNAL_H
 #define RAFTBLK_TOOL_ASK_INTERNAL_H
 
-#include "../../kernel/core/ask/search.h"
+#include "../../kernel/core/ask/refusal.h"
 #include "../module/group.h"
 #include "../module/nl.h"
 #include "../port/format_user.h"
@@ -59,6 +59,9 @@ struct reason {
 
 /* Return the text for @err, or the one at the end of the table. */
 const char *reason(const struct reason *r, int err);
+
+/* For fail(): exit code and cause after the search has ended with @err. */
+int ask_code(const struct ask *q, enum raftblk_change_kind kind, int err);
 
 /* NULL: only the answer can tell */
 const char *common_reason(const struct ask *q, int err);

@@ -38,7 +38,7 @@ static int explain(const struct ask *q, int err)
 	const char *why = reason(not_attached, err) ?: common_reason(q, err);
 	char text[ADDRESS_TEXT];
 
-	return fail(code_of(-err), "%s%s: %s", address_format(&q->search.remote, text),
+	return fail(ask_code(q, RAFTBLK_CHANGE_CLIENT, err), "%s%s: %s", address_format(&q->search.remote, text),
 		    q->search.redirected ? " (the leader)" : "",
 		    why ?: reason(not_answered, err));
 }

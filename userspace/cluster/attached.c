@@ -156,7 +156,7 @@ int attached_tell(struct nl *nl, const char *only)
 
 int attached_refuse(struct nl_volume *vol)
 {
-	return member_is_client(vol) ? fail(EXIT_ERROR, "%s: " ASK_NEEDS_MEMBER, vol->name) :
+	return member_is_client(vol) ? fail(REFUSED(UNSUPPORTED), "%s: " ASK_NEEDS_MEMBER, vol->name) :
 					   EXIT_OK;
 }
 
@@ -166,7 +166,7 @@ int attached_refuse_join(const u8 *uuid)
 	int ret = EXIT_OK;
 
 	if (ticket_find(uuid, &t))
-		ret = fail(EXIT_ERROR, "this machine is a client of volume '%s', and cannot be its member as "
+		ret = fail(REFUSED(EXISTS), "this machine is a client of volume '%s', and cannot be its member as "
 			   "well; first run 'raftblk detach %s'", t.name, t.name);
 	explicit_bzero(&t, sizeof(t));
 	return ret;

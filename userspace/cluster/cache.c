@@ -21,7 +21,7 @@ int cache_parse(const char *text, bool *writeback)
 
 static int refuse_not_upgraded(const char *volume)
 {
-	return fail(EXIT_ERROR, "%s is not upgraded, and releases before 0.3 have no write cache. When "
+	return fail(REFUSED(NOT_UPGRADED), "%s is not upgraded, and releases before 0.3 have no write cache. When "
 		    "all members run this release, run 'raftblk upgrade %s', and then this command again",
 		    volume, volume);
 }
@@ -44,9 +44,9 @@ int cache_set(struct nl *nl, const char *volume, bool writeback)
 	if (err == -EOPNOTSUPP)
 		return writeback ? refuse_not_upgraded(volume) : EXIT_OK;
 	if (err == -EMEDIUMTYPE)
-		return fail(EXIT_ERROR, "%s: " CACHE_NOT_SHARED "; first set shared=no", volume);
+		return fail(REFUSED(UNSUPPORTED), "%s: " CACHE_NOT_SHARED "; first set shared=no", volume);
 	if (err)
-		return fail(code_of(-err), "%s: the cache may not have been set: %s. Run this command again",
+		return fail(nl_code(nl, err), "%s: the cache may not have been set: %s. Run this command again",
 			    volume, nl->error);
 	arrival_await(nl, volume, ARRIVAL_MS, has_arrived, &writeback);
 	if (writeback && vol->owner && !has_arrived(vol, &writeback))

@@ -175,7 +175,10 @@ static bool has_keys(struct nl_volume *vol, const void *version)
 /* The search has ended with @err.  Return the result of ask_change(). */
 static int conclude(struct nl *nl, const struct ask *q, const struct raftblk_change *c, int err)
 {
-	if (err && !q->search.about_member)
+	if (!err)
+		return 0;
+	nl->cause = raftblk_refusal_of(&q->search, c->kind, err);
+	if (!q->search.about_member)
 		explain_change(q, c, err, nl->error);
 	return raftblk_search_found_no_copy(&q->search, err) ? -EHOSTUNREACH : err;
 }

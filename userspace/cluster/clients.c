@@ -39,7 +39,7 @@ int clients_add(struct nl *nl, struct nl_volume *vol, const char *name, struct t
 	int err;
 
 	if (!features_may_ask(vol, RAFTBLK_FEATURE_CLIENTS))
-		return fail(EXIT_ERROR, "%s: " ASK_NOT_UPGRADED, volume);
+		return fail(REFUSED(NOT_UPGRADED), "%s: " ASK_NOT_UPGRADED, volume);
 	member_parse_hex(vol->uuid, t->uuid, sizeof(t->uuid));
 	get_random_bytes(t->key, sizeof(t->key));
 	memcpy(c.token, t->key, sizeof(c.token));
@@ -47,7 +47,7 @@ int clients_add(struct nl *nl, struct nl_volume *vol, const char *name, struct t
 	err = ask_change(nl, VOLUME_GROUP(volume), &c);
 	explicit_bzero(&c, sizeof(c));
 	if (err)
-		return fail(code_of(-err), "%s: %s", volume, nl->error);
+		return fail(nl_code(nl, err), "%s: %s", volume, nl->error);
 	arrival_await(nl, volume, ARRIVAL_MS, is_added, name);
 	return EXIT_OK;
 }
@@ -67,7 +67,7 @@ int clients_remove(struct nl *nl, struct nl_volume *vol, u32 id)
 	/* A shard that is down must not keep the client's token valid. */
 	err = ask_change(nl, VOLUME_GROUP(volume), &c);
 	if (err && err != -ENOENT)
-		return fail(code_of(-err), "%s: %s", volume, nl->error);
+		return fail(nl_code(nl, err), "%s: %s", volume, nl->error);
 	arrival_await(nl, volume, ARRIVAL_MS, is_gone, &id);
 	if (ret)
 		return fail(ret, "%s: the client is removed, but a write of it may still take effect in a shard. "

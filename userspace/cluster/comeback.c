@@ -115,7 +115,7 @@ static int take_down(struct nl *nl, struct nl_volume *vol, const struct copy *di
 	if (err == -EBUSY && !force)
 		return refuse_in_use(old, disk);
 	if (err)
-		return fail(code_of(-err), "%s: %s", disk->name, nl->error);
+		return fail(nl_code(nl, err), "%s: %s", disk->name, nl->error);
 	fprintf(stderr, "%s of volume '%s' has failed, and is back as %s, so the member is started again.\n",
 		old, disk->name, disk->path);
 	/* The old name may be used again, and then its unit has to start.  It is not this one. */

@@ -22,7 +22,7 @@ int election_parse(const char *text, bool *paxos)
 
 static int refuse_not_upgraded(const char *volume)
 {
-	return fail(EXIT_ERROR, "%s is not upgraded, and older releases do not know Paxos. When all "
+	return fail(REFUSED(NOT_UPGRADED), "%s is not upgraded, and older releases do not know Paxos. When all "
 		    "machines run this release, run 'raftblk upgrade %s', and then this command again",
 		    volume, volume);
 }
@@ -49,7 +49,7 @@ int election_set(struct nl *nl, const char *volume, bool paxos)
 	if (err == -EOPNOTSUPP)
 		return refuse_not_upgraded(volume);
 	if (err)
-		return fail(code_of(-err), "%s: the election may not have been set: %s. Run 'raftblk set "
+		return fail(nl_code(nl, err), "%s: the election may not have been set: %s. Run 'raftblk set "
 			    "%s election=%s' again", volume, nl->error, volume, election);
 	arrival_await(nl, volume, ARRIVAL_MS, has_arrived, election);
 	return EXIT_OK;

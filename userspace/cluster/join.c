@@ -65,7 +65,7 @@ static int refuse_older(const struct ask *q, const struct join *join)
 	u64 missing = q->answer.needs.features & ~join->offers;
 	char names[RAFTBLK_FEATURES_TEXT];
 
-	return fail(EXIT_ERROR, "this machine lacks features of the volume (%s). %s raftblk "
+	return fail(REFUSED(NOT_UPGRADED), "this machine lacks features of the volume (%s). %s raftblk "
 		    RAFTBLK_RELEASE_FORMAT " or newer; 'raftblk version' shows the tool's and the module's version",
 		    raftblk_features_text(missing, names),
 		    missing & ~RAFTBLK_FEATURES ? "Install" : "Restart it, to load the kernel module of",
@@ -103,7 +103,7 @@ static int explain_join(const struct ask *q, const struct join *join, int err)
 
 	if (err == -EPROTONOSUPPORT && q->search.answered)
 		return refuse_older(q, join);
-	return fail(code_of(-err), "%s%s: %s", address_format(&q->search.remote, text),
+	return fail(ask_code(q, RAFTBLK_CHANGE_JOIN, err), "%s%s: %s", address_format(&q->search.remote, text),
 		    q->search.redirected ? " (the leader)" : "",
 		    common_reason(q, err) ?: reason(not_let_in, err));
 }

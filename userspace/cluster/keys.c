@@ -32,10 +32,10 @@ static int keys_change(struct nl *nl, const char *volume, struct raftblk_change 
 	if (err)
 		return err;
 	if (!features_may_ask(vol, RAFTBLK_FEATURE_KEYS))
-		return fail(EXIT_ERROR, "%s: " ASK_NOT_UPGRADED, volume);
+		return fail(REFUSED(NOT_UPGRADED), "%s: " ASK_NOT_UPGRADED, volume);
 	c->kind = RAFTBLK_CHANGE_KEYS;
 	err = ask_change(nl, VOLUME_GROUP(volume), c);
-	return err ? fail(code_of(-err), "%s: %s", volume, nl->error) : EXIT_OK;
+	return err ? fail(nl_code(nl, err), "%s: %s", volume, nl->error) : EXIT_OK;
 }
 
 int keys_rotate(struct nl *nl, const char *volume)
@@ -82,7 +82,7 @@ int keys_plain_token(struct nl *nl, const char *volume, struct token *t)
 		fprintf(stderr, "This member no longer follows %s, so this token may have ended. Another "
 			"member prints the present one.\n", volume);
 	err = member_token(nl, volume, t, NULL);
-	return err ? fail(code_of(-err), "%s: %s", volume, nl->error) : EXIT_OK;
+	return err ? fail(nl_code(nl, err), "%s: %s", volume, nl->error) : EXIT_OK;
 }
 
 int keys_new_token(struct nl *nl, const char *volume, u32 seconds, bool once, struct token *t)

@@ -43,9 +43,9 @@ static int know_member(struct holder *h, const char *volume, struct nl_volume *v
 	struct nl_member *self = member_self(vol);
 
 	if (!features_may_ask(vol, RAFTBLK_FEATURE_LOCKS))
-		return fail(EXIT_ERROR, "%s: %s", volume, NOT_UPGRADED);
+		return fail(REFUSED(NOT_UPGRADED), "%s: %s", volume, NOT_UPGRADED);
 	if (h->lock.extra_ms && !features_may_ask(vol, RAFTBLK_FEATURE_GRACE))
-		return fail(EXIT_ERROR, "%s: %s", volume, NO_GRACE);
+		return fail(REFUSED(NOT_UPGRADED), "%s: %s", volume, NO_GRACE);
 	snprintf(h->volume, sizeof(h->volume), "%s", vol->name);
 	h->lock.node = vol->node_id;
 	ask_describe(&h->ask, vol, VOLUME_GROUP(volume));
@@ -53,7 +53,7 @@ static int know_member(struct holder *h, const char *volume, struct nl_volume *v
 	if (h->no_member)
 		return EXIT_OK;
 	if (!self)
-		return fail(EXIT_ERROR, "%s: %s", volume, reason(refused_here, -EPERM));
+		return fail(REFUSED(NOT_MEMBER), "%s: %s", volume, reason(refused_here, -EPERM));
 	if (address_from_module(member_address(self), &h->ask.search.local) ||
 	    member_parse_hex(self->incarnation, h->ask.incarnation, 16))
 		return fail(EXIT_ERROR, "%s: the module does not name its member's address", volume);
@@ -71,7 +71,7 @@ static int know_volume(struct holder *h, struct nl *nl, const char *volume)
 	if (ret)
 		return ret;
 	err = ask_as_member(&h->ask, nl, VOLUME_GROUP(volume));
-	return err ? fail(code_of(-err), "%s: %s", volume, nl->error) : EXIT_OK;
+	return err ? fail(nl_code(nl, err), "%s: %s", volume, nl->error) : EXIT_OK;
 }
 
 /* All releases must fold alike.  Two names with the same result would only share a lock. */

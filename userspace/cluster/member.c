@@ -32,10 +32,10 @@ int member_check_local(const struct raftblk_addr *addr)
 
 	address_format(addr, text);
 	if (err == -EADDRNOTAVAIL)
-		return fail(EXIT_ERROR, "%s is not an address of this machine; give one of "
+		return fail(REFUSED(INVALID), "%s is not an address of this machine; give one of "
 			    "its addresses with --addr ('ip address' lists them)", text);
 	if (err == -EXDEV)
-		return fail(EXIT_ERROR, "%s is in a VRF, but members talk only in the default one; give "
+		return fail(REFUSED(UNSUPPORTED), "%s is in a VRF, but members talk only in the default one; give "
 			    "another address with --addr", text);
 	if (err)
 		return fail(code_of(-err), "cannot listen on %s: %s; choose another --addr",
@@ -110,7 +110,7 @@ static int send_up(struct nl *nl, const char *path, struct nl_disks *disks,
 	if (!realpath(path, disks->path) || stat(disks->path, &st))
 		return fail(EXIT_ERROR, "%s: %m", path);
 	if (!S_ISBLK(st.st_mode))
-		return fail(EXIT_ERROR, "%s is not a block device", path);
+		return fail(REFUSED(INVALID), "%s is not a block device", path);
 	disks->rdev = st.st_rdev;
 	disks->thin = device_is_thin(disks->path);
 	ret = thin_guard_start(path) ?: put_log_device(disks, log);

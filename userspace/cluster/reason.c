@@ -3,6 +3,7 @@
 #include <errno.h>
 #include <string.h>
 
+#include "../lib/error.h"
 #include "ask_internal.h"
 
 static const struct reason not_asked[] = {
@@ -54,6 +55,11 @@ const char *reason(const struct reason *r, int err)
 	while (r->err && r->err != -err)
 		r++;
 	return r->text;
+}
+
+int ask_code(const struct ask *q, enum raftblk_change_kind kind, int err)
+{
+	return with_cause(code_of(-err), raftblk_refusal_of(&q->search, kind, err));
 }
 
 const char *common_reason(const struct ask *q, int err)

@@ -47,10 +47,10 @@ int thin_guard_start(const char *path)
 	switch (health_for_member(path)) {
 	case THIN_FAILED:
 		mark_suspect(path);
-		return fail(EXIT_ERROR, "%s: its thin pool has failed, or is read-only; repair that as "
+		return fail(REFUSED(DAMAGED), "%s: its thin pool has failed, or is read-only; repair that as "
 			    DOCUMENTS "/pool.md says", path);
 	case THIN_NOT_ZEROING:
-		return fail(EXIT_ERROR, "%s: its thin pool no longer zeroes new blocks, so the volume "
+		return fail(REFUSED(DAMAGED), "%s: its thin pool no longer zeroes new blocks, so the volume "
 			    "could show the data of another one; run 'lvchange --zero y' on the thin pool",
 			    path);
 	default:

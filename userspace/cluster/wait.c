@@ -20,7 +20,7 @@ static struct nl_volume *get_working(struct nl *nl, const char *name, int *ret)
 	if (*ret)
 		return NULL;
 	if (vol->removed) {
-		*ret = fail(EXIT_ERROR, "%s: this member was removed from the volume; 'raftblk status' "
+		*ret = fail(REFUSED(NOT_MEMBER), "%s: this member was removed from the volume; 'raftblk status' "
 			    "says what to do", name);
 		return NULL;
 	}
@@ -31,7 +31,7 @@ static struct nl_volume *get_working(struct nl *nl, const char *name, int *ret)
 	}
 	if (!vol->fault)
 		return spec_get(vol);
-	*ret = fail(EXIT_ERROR, "%s: this member has stopped; 'raftblk status' says why, and what to do",
+	*ret = fail(REFUSED(DAMAGED), "%s: this member has stopped; 'raftblk status' says why, and what to do",
 		    name);
 	return NULL;
 }

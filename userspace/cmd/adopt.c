@@ -154,7 +154,7 @@ static int refuse_full(const struct device *dev, const struct adoption *ad,
 	};
 	char data[16], room[16];
 
-	fail(EXIT_ERROR, "%s has %s of data, and raftblk needs %s behind that. %" PRIu64 " MiB are "
+	fail(REFUSED(NO_ROOM), "%s has %s of data, and raftblk needs %s behind that. %" PRIu64 " MiB are "
 	     "missing; nothing was changed. Each of these makes room:", dev->path,
 	     format_size(req->volume, data), format_size(need, room), mib);
 	tell_enlarge(dev, mib);
@@ -192,7 +192,7 @@ int adopt_request(const struct device *dev, const struct args *a, const struct a
 		  struct layout_request *req)
 {
 	if (ad->was_member)
-		return fail(EXIT_ERROR, "%s is a member of raftblk volume '%s' (node %u). 'raftblk up %s' "
+		return fail(REFUSED(EXISTS), "%s is a member of raftblk volume '%s' (node %u). 'raftblk up %s' "
 			    "brings the member up, or says why not. 'raftblk release %s' makes it a plain "
 			    "device", dev->path, ad->old.name, ad->old.node_id, dev->path, dev->path);
 	/* What was made for sectors of 512 bytes may not work with larger ones. */
@@ -218,10 +218,10 @@ int adopt_request(const struct device *dev, const struct args *a, const struct a
 static int check_release(const struct raftblk_super *s)
 {
 	if (raftblk_features_release(features_of_module()) < ADOPT_RELEASE)
-		return fail(EXIT_ERROR, "the loaded kernel module is older than this tool, and cannot adopt "
+		return fail(REFUSED(NOT_UPGRADED), "the loaded kernel module is older than this tool, and cannot adopt "
 			    "a device; restart this machine");
 	if (raftblk_features_release(s->incompat) < ADOPT_RELEASE)
-		return fail(EXIT_ERROR, "release 0.1 cannot start a member on an adopted device; leave out "
+		return fail(REFUSED(NOT_UPGRADED), "release 0.1 cannot start a member on an adopted device; leave out "
 			    "--compat, or run 'raftblk upgrade' on a member first");
 	return EXIT_OK;
 }
@@ -237,11 +237,11 @@ int adopt_layout(const struct device *dev, const struct adoption *ad,
 	if (ret)
 		return ret;
 	if (req->witness)
-		return fail(EXIT_ERROR, "a witness has no data; leave out --adopt");
+		return fail(REFUSED(UNSUPPORTED), "a witness has no data; leave out --adopt");
 	if (s->shards)
-		return fail(EXIT_ERROR, "volume '%s' has shards, so it cannot adopt a device", s->name);
+		return fail(REFUSED(UNSUPPORTED), "volume '%s' has shards, so it cannot adopt a device", s->name);
 	if (raftblk_super_is_pool(s))
-		return fail(EXIT_ERROR, "'%s' is a pool, so it cannot adopt a device; join with --vg VG, and "
+		return fail(REFUSED(UNSUPPORTED), "'%s' is a pool, so it cannot adopt a device; join with --vg VG, and "
 			    "copy the data to one of its volumes", s->name);
 	if (ad->was_member)
 		return layout_keep(dev, req, &ad->old, s);

@@ -101,6 +101,9 @@ static int parse_long(struct args *a, const char *word, const char *next)
 	for (const struct opt *o = a->verb->opts; o && o->name; o++)
 		if (strlen(o->name) == len && !strncmp(o->name, name, len))
 			return take_option(a, o, name[len] ? name + len + 1 : NULL, next);
+	/* Each verb takes this, for the cause of a failure; see main.c. */
+	if (!strcmp(word, "--json"))
+		return 1;
 	return fail(0, "unknown option %s", word);
 }
 

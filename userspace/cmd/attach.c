@@ -55,7 +55,7 @@ static int parse_attach(const struct args *a, struct attach *at)
 
 static int refuse_member(const char *name, const char *path)
 {
-	return fail(EXIT_ERROR, "this machine has a member of volume '%s' on %s, and cannot be its client as "
+	return fail(REFUSED(EXISTS), "this machine has a member of volume '%s' on %s, and cannot be its client as "
 		    "well. A member can use the volume itself. If it is no longer needed, remove it, and run "
 		    "'raftblk down' and 'raftblk wipe'", name, path);
 }
@@ -88,7 +88,7 @@ static int check_name_is_free(struct nl *nl, const char *name)
 
 	if (!taken)
 		return EXIT_OK;
-	return fail(EXIT_ERROR, "this machine already has a volume called '%s', or a damaged ticket of it. If "
+	return fail(REFUSED(EXISTS), "this machine already has a volume called '%s', or a damaged ticket of it. If "
 		    "'raftblk detach %s' or 'raftblk down %s' frees the name, run this command again",
 		    name, name, name);
 }
@@ -107,7 +107,7 @@ static int attach_again(struct nl *nl, struct attach *at, struct raftblk_disk_ti
 	if (ret)
 		return ret;
 	if (!raftblk_key_same(t->client.token, at->token.key))
-		return fail(EXIT_ERROR, "this machine is already the client %s of volume '%s'; to use another "
+		return fail(REFUSED(EXISTS), "this machine is already the client %s of volume '%s'; to use another "
 			    "token, first run 'raftblk detach %s'", t->client.name, t->name, t->name);
 	if (!attached_is_down(nl, (const char *)t->name))
 		return EXIT_OK;
@@ -121,7 +121,7 @@ static int attach(struct nl *nl, struct attach *at, struct raftblk_disk_ticket *
 	int ret;
 
 	if (!(features_of_module() & RAFTBLK_FEATURE_CLIENTS))
-		return fail(EXIT_ERROR, "the loaded kernel module is too old for clients; a restart of this "
+		return fail(REFUSED(NOT_UPGRADED), "the loaded kernel module is too old for clients; a restart of this "
 			    "machine loads the installed one");
 	ret = check_not_member(nl, at->token.uuid);
 	if (!ret)
@@ -209,13 +209,13 @@ static int check_attached(const char *name, bool *up)
 		return fail(EXIT_USAGE, "'%s': %s", name, name_problem(name));
 	if (*up || ticket_exists(name))
 		return EXIT_OK;
-	return fail(EXIT_ERROR, "this machine is no client of a volume '%s'%s", name,
+	return fail(REFUSED(NOT_FOUND), "this machine is no client of a volume '%s'%s", name,
 		    vol ? ", but a member; 'raftblk down' takes that down" : "");
 }
 
 static int refuse_attached(const struct nl_borrowed *attached, void *pool)
 {
-	return fail(EXIT_ERROR, "the pool's volume '%s' is attached here; first run 'raftblk detach %s/%s'",
+	return fail(REFUSED(IN_USE), "the pool's volume '%s' is attached here; first run 'raftblk detach %s/%s'",
 		    attached->name, (char *)pool, attached->name);
 }
 

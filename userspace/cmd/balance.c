@@ -20,7 +20,7 @@ static int balance_volume(struct nl *nl, struct nl_volume *vol, const struct arg
 	if (a->opt[OPT_UNDRAIN])
 		return fail(EXIT_USAGE, "--undrain is only for a pool");
 	if (!vol->shards)
-		return fail(EXIT_ERROR, "%s has no shards: each member has all of its data. 'raftblk member' "
+		return fail(REFUSED(UNSUPPORTED), "%s has no shards: each member has all of its data. 'raftblk member' "
 			    "changes who they are", vol->name);
 	ret = !a->opt[OPT_DRAIN] ? EXIT_OK :
 	      member_parse_node(a->pos[0], NODE_MEMBER, a->opt[OPT_DRAIN], &drain);

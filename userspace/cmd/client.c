@@ -96,7 +96,7 @@ static int client_remove(struct nl *nl, struct nl_volume *vol, const struct args
 	/* With shards, the id of a client that is gone finishes its removal. */
 	if (!clients_find(vol, id) &&
 	    !(vol->has.shards && raftblk_is_client(id) && id < RAFTBLK_MACHINE_IDS))
-		return fail(EXIT_ERROR, "%s has no client %s; 'raftblk client list' shows them",
+		return fail(REFUSED(NOT_FOUND), "%s has no client %s; 'raftblk client list' shows them",
 			    vol->name, which);
 	/* A catalog that cannot be read must not keep the client's token valid. */
 	if (vol->is_pool)
@@ -144,8 +144,6 @@ static int check_words(const struct args *a, const struct action *action)
 	if (a->nr_pos != action->words)
 		return fail(EXIT_USAGE, "usage: raftblk client %s [NAME]%s", action->name,
 			    action->run == client_list ? "" : " CLIENT");
-	if (a->opt[OPT_JSON] && action->run != client_list)
-		return fail(EXIT_USAGE, "--json is only for 'client list'");
 	if (action->run == client_add && !name_is_ok(a->pos[2]))
 		return fail(EXIT_USAGE, "a client's name begins with a letter, and has up to 31 letters, digits "
 			    "and . _ -, unlike '%s'", a->pos[2]);

@@ -21,15 +21,15 @@
 static int check_copy(const struct device *dev, const struct find *f, bool force)
 {
 	if (f->super.shards)
-		return fail(EXIT_ERROR, "nothing was done, because %s is only a part of volume '%s', which has "
+		return fail(REFUSED(UNSUPPORTED), "nothing was done, because %s is only a part of volume '%s', which has "
 			    "shards. Copies of its parts are not from one moment, so they make no clone. Copy "
 			    "the data from /dev/raftblk/%s to a new volume instead", dev->path, f->super.name,
 			    f->super.name);
 	if (!f->super.data_sectors)
-		return fail(EXIT_ERROR, "%s is the disk of a witness, which has no data; use the copy of "
+		return fail(REFUSED(UNSUPPORTED), "%s is the disk of a witness, which has no data; use the copy of "
 			    "another member", dev->path);
 	if (find_is_mixture(f) && !force)
-		return fail(EXIT_ERROR, "nothing was done, because this member was catching up when it was "
+		return fail(REFUSED(IN_PROGRESS), "nothing was done, because this member was catching up when it was "
 			    "copied, or has lost writes. Its data is a mixture of old and new. Use the copy of "
 			    "another member, or add --force");
 	return force ? EXIT_OK : home_refuse_reused(dev);

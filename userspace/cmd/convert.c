@@ -38,7 +38,7 @@ static int convert(const struct device *dev, const struct raftblk_super *s, int 
 	home_here(dev->path, &home);
 	err = first_convert(dev, s, copy, &home);
 	if (err == -EBADMSG)
-		return fail(EXIT_ERROR, "%s: both copies of its checkpoint are damaged; nothing was done. "
+		return fail(REFUSED(DAMAGED), "%s: both copies of its checkpoint are damaged; nothing was done. "
 			    REPLACE_ADVICE, dev->path);
 	if (err)
 		return fail(EXIT_ERROR, "%s: cannot be converted: %s; check the disk, and run this command "
@@ -60,7 +60,7 @@ static int run_convert(const struct args *a)
 	err = device_super(&dev, &s, &copy, &why);
 	raftblk_secrets_forget(&s.secrets);
 	if (err == -ENODATA)
-		ret = fail(EXIT_ERROR, "%s is not a member of a raftblk volume; nothing was done", dev.path);
+		ret = fail(REFUSED(NOT_FOUND), "%s is not a member of a raftblk volume; nothing was done", dev.path);
 	else if (err)
 		ret = fail(EXIT_ERROR, "%s: %s", dev.path, why);
 	else if (first_needs_convert(&dev, &s))

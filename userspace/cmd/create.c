@@ -107,7 +107,7 @@ static int check_shared(const struct args *a, u64 features)
 		return fail(EXIT_USAGE, "--shared does not go with --no-up; when the volume is up, run "
 			    "'raftblk set %s shared=yes'", a->pos[0]);
 	if (!(features_of_module() & RAFTBLK_FEATURE_WRITERS))
-		return fail(EXIT_ERROR, "the loaded kernel module is older than this tool, and cannot share a "
+		return fail(REFUSED(NOT_UPGRADED), "the loaded kernel module is older than this tool, and cannot share a "
 			    "volume; restart this machine, or leave out --shared");
 	return EXIT_OK;
 }
@@ -292,7 +292,7 @@ static int create_root(const struct args *a)
 		ret = check_name_free(&nl, s.name, "choose another name");
 	}
 	if (!ret && paxos && !(features_of_module() & RAFTBLK_FEATURE_PAXOS))
-		ret = fail(EXIT_ERROR, "the loaded kernel module is older than this tool, and does not know "
+		ret = fail(REFUSED(NOT_UPGRADED), "the loaded kernel module is older than this tool, and does not know "
 			   "Paxos; restart this machine, or leave out --election");
 	if (!ret)
 		ret = ad ? create_adopt(&dev, a, ad, &s, &req) : create_format(&dev, a, &s, &req);

@@ -25,7 +25,7 @@ static int enter_deletion(struct pool *p, void *arg)
 	int err = order_delete(p->catalog, v->uuid, v->user, v->nr_users);
 
 	return err != -EBUSY ? pool_refused(p, v->name, err) :
-	       fail(EXIT_ERROR, "%s/%s was attached just now, and stays; 'raftblk status %s' says where",
+	       fail(REFUSED(IN_USE), "%s/%s was attached just now, and stays; 'raftblk status %s' says where",
 		    p->name, v->name, p->name);
 }
 
@@ -67,7 +67,7 @@ static int refuse_if_attached(const struct pool *p, const struct pool_volume *v)
 
 	for (u32 i = 0; i < v->nr_users; i++)
 		if (v->user[i] != p->self && pool_hears(p, v->user[i]))
-			return fail(EXIT_ERROR, "%s/%s is attached on %s; first run 'raftblk detach %s/%s' there",
+			return fail(REFUSED(IN_USE), "%s/%s is attached on %s; first run 'raftblk detach %s/%s' there",
 				    p->name, v->name, pool_host(p, v->user[i], host), p->name,
 				    v->name);
 	return EXIT_OK;
@@ -89,7 +89,7 @@ static int fence_users(struct pool *p, const struct pool_volume *v, bool force)
 		else if (err == -EBUSY)
 			return pool_refuse_unheard(p, v, v->user[i], "give --force");
 		else
-			return fail(code_of(-err), "%s/%s is attached on %s, which does not answer and cannot "
+			return fail(nl_code(p->nl, err), "%s/%s is attached on %s, which does not answer and cannot "
 				    "be fenced: %s. --force deletes the volume anyway", p->name, v->name, host,
 				    p->nl->error);
 	}

@@ -377,9 +377,9 @@ static struct nl_volume *find_volume(struct nl *nl, const char *which, bool unit
 		if (!vol && nl->error[0])
 			*ret = fail(EXIT_ERROR, "%s: %s", which, nl->error);
 		else if (!vol && lost && !unit)
-			*ret = fail(EXIT_ERROR, "%s does not exist; name the volume", which);
+			*ret = fail(REFUSED(NOT_FOUND), "%s does not exist; name the volume", which);
 		else if (!vol && !lost && !unit && is_copy(which))
-			*ret = fail(EXIT_ERROR, "%s holds the copy of a shard, which goes down only with "
+			*ret = fail(REFUSED(UNSUPPORTED), "%s holds the copy of a shard, which goes down only with "
 				    "the whole volume; name the volume", which);
 		else if (!vol)
 			printf("no volume is up on %s\n", which);
@@ -407,7 +407,7 @@ static int take_down(struct nl *nl, struct nl_volume *vol, const struct args *a,
 		err = force ? member_down(nl, l.which, true) :
 		      a->opt[OPT_UNMOUNT] ? leave_volume(&l) : leave_now(&l);
 	if (err)
-		return fail(code_of(-err), "%s: %s", l.name, nl->error);
+		return fail(nl_code(nl, err), "%s: %s", l.name, nl->error);
 	if (nl->error[0])
 		fprintf(stderr, "%s: %s\n", l.name, nl->error);
 	return EXIT_OK;
@@ -431,7 +431,7 @@ static int down_with_units(struct nl *nl, struct nl_volume *vol, const struct ar
 	if (vol->has.pool && a->opt[OPT_FORCE])
 		return down_device(nl, vol, a);
 	if (vol->has.pool)
-		return fail(EXIT_ERROR, "%s is a volume in a pool. 'raftblk detach %s/%s' removes its device, "
+		return fail(REFUSED(UNSUPPORTED), "%s is a volume in a pool. 'raftblk detach %s/%s' removes its device, "
 			    "and 'raftblk down %s' takes the whole pool down on this machine", vol->name,
 			    vol->pool, vol->name, vol->pool);
 	ret = vol->is_pool ? pool_down(nl, vol->name, a) : down_volume(nl, vol, a);

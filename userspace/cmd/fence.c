@@ -107,7 +107,7 @@ static int find_in_pool(struct nl_volume *vol, const char *text, struct target *
 	t->self = vol->node_id;
 	member_parse_hex(vol->uuid, uuid, sizeof(uuid));
 	err = user_ids_find(t->nl, vol->pool, uuid, machine, &t->ids);
-	return err ? fail(code_of(-err), "%s: %s", t->name, t->nl->error) : EXIT_OK;
+	return err ? fail(nl_code(t->nl, err), "%s: %s", t->name, t->nl->error) : EXIT_OK;
 }
 
 static int find_target(const char *text, struct target *t)

@@ -60,7 +60,7 @@ static int run_help(const struct args *a)
 		printf("  %-10s %s\n", verbs[i]->name, verbs[i]->summary);
 	}
 	puts("\n'raftblk help VERB' explains a verb. Most verbs need no NAME if only one volume is "
-	     "up.");
+	     "up.\nWith --json, a verb that fails also prints its cause for programs.");
 	return EXIT_OK;
 }
 

@@ -40,18 +40,18 @@ static int refuse_second(struct nl_volume *vol)
 	unsigned long long id = vol->node_id;
 
 	if (vol->removed)
-		return fail(EXIT_ERROR, "this machine was removed from volume '%s', but its old member is still up "
+		return fail(REFUSED(NOT_MEMBER), "this machine was removed from volume '%s', but its old member is still up "
 			    "on %s. First run 'raftblk down %s' and, if nobody needs the data on that disk, "
 			    "'raftblk wipe %s'", name, path, name, path);
 	if (vol->is_pool)
-		return fail(EXIT_ERROR, "this machine is already node %llu of the pool '%s'. To give it more "
+		return fail(REFUSED(EXISTS), "this machine is already node %llu of the pool '%s'. To give it more "
 			    "room, add a disk with 'vgextend', and enlarge its thin pool with 'lvextend'", id, name);
 	if (vol->shards)
-		return fail(EXIT_ERROR, "this machine is already node %llu of volume '%s', on %s. To give it its "
+		return fail(REFUSED(EXISTS), "this machine is already node %llu of volume '%s', on %s. To give it its "
 			    "share of the copies, run 'raftblk balance %s'. To use other disks, %s. Then run "
 			    "'raftblk down %s' and 'raftblk wipe %s' here, and join again",
 			    id, name, path, name, advice_drain(name, id), name, path);
-	return fail(EXIT_ERROR, "this machine is already node %llu of volume '%s', on %s. To use another disk, run "
+	return fail(REFUSED(EXISTS), "this machine is already node %llu of volume '%s', on %s. To use another disk, run "
 		    "'raftblk down %s' here, and then 'raftblk member replace %s %llu' on another member. It prints "
 		    "the command for the new disk. When that has caught up, run 'raftblk wipe %s'",
 		    id, name, path, name, name, id, path);
@@ -71,7 +71,7 @@ static int check_not_member(struct nl *nl, const u8 *uuid)
 		return ret;
 	err = nl_get(nl, NULL, &all);
 	if (err)
-		return fail(code_of(-err), "%s", nl->error);
+		return fail(nl_code(nl, err), "%s", nl->error);
 	format_uuid(uuid, text);
 	list_for_each(vol, all)
 		if (!strcmp(vol->uuid, text))
@@ -168,13 +168,13 @@ static int check_place(const struct raftblk_config *config, const struct join *j
 		       const struct raftblk_super *s)
 {
 	if (join->replaces && raftblk_config_find(config, join->replaces) < 0)
-		return fail(EXIT_ERROR, "%s has no member with the node id %u; 'raftblk status' on "
+		return fail(REFUSED(NOT_FOUND), "%s has no member with the node id %u; 'raftblk status' on "
 			    "a member lists them", s->name, join->replaces);
 	for (u32 i = 0; i < config->nr; i++) {
 		const struct raftblk_member *m = &config->member[i];
 
 		if (join->replaces && m->replaces == join->replaces)
-			return fail(EXIT_ERROR, "node %u is already replacing node %u. If node %u is another "
+			return fail(REFUSED(IN_PROGRESS), "node %u is already replacing node %u. If node %u is another "
 				    "machine, let it finish; then this command is not needed. If it is left "
 				    "over from an interrupted join of this machine, run 'raftblk member "
 				    "remove %s %u' on a member, and then this command again. " NEW_TOKEN,
@@ -182,15 +182,15 @@ static int check_place(const struct raftblk_config *config, const struct join *j
 		if (m->id == join->replaces || !raftblk_addr_same(&m->addr, &s->listen))
 			continue;
 		if (s->shards || raftblk_super_is_pool(s))
-			return fail(EXIT_ERROR, "node %u already has the address of this machine. If node %u "
+			return fail(REFUSED(EXISTS), "node %u already has the address of this machine. If node %u "
 				    "was this machine and has no copies, run 'raftblk member remove %s %u' on "
 				    "a member. Otherwise choose another --addr; another port is enough. "
 				    NEW_TOKEN, m->id, m->id, s->name, m->id);
 		if (!join->replaces && !m->replaces)
-			return fail(EXIT_ERROR, "node %u already has the address of this machine. "
+			return fail(REFUSED(EXISTS), "node %u already has the address of this machine. "
 				    "If node %u was this machine, add --replace %u to take its "
 				    "place. Otherwise choose another --addr", m->id, m->id, m->id);
-		return fail(EXIT_ERROR, "node %u has the address of this machine. If node %u is left over from "
+		return fail(REFUSED(EXISTS), "node %u has the address of this machine. If node %u is left over from "
 			    "an interrupted join of this machine, run 'raftblk member remove %s %u' on a "
 			    "member, and then this command again. Otherwise choose another --addr. "
 			    NEW_TOKEN, m->id, m->id, s->name, m->id);
@@ -224,10 +224,10 @@ static int join_device(const struct target *t, const struct args *a, struct join
 	home_here(dev->path, &s->home);
 	ret = join_ask(t, a, join, true, s, &config);
 	if (!ret && s->shards && !a->opt[OPT_VG])
-		ret = fail(EXIT_ERROR, "volume '%s' has shards, which are kept on logical volumes; give "
+		ret = fail(REFUSED(UNSUPPORTED), "volume '%s' has shards, which are kept on logical volumes; give "
 			   "--vg VG instead of a device", s->name);
 	if (!ret && raftblk_super_is_pool(s) && !a->opt[OPT_VG])
-		ret = fail(EXIT_ERROR, "'%s' is a pool, which is kept on logical volumes; give --vg VG "
+		ret = fail(REFUSED(UNSUPPORTED), "'%s' is a pool, which is kept on logical volumes; give --vg VG "
 			   "instead of a device", s->name);
 	if (!ret)
 		ret = check_place(&config, join, s);
@@ -265,7 +265,7 @@ static int check_no_leftover(const struct lvm *lvm, const char *name)
 
 	for (u32 shard = 0; shard <= RAFTBLK_MAX_SHARDS; shard++)
 		if (lvm_has(lvm, shard))
-			return fail(EXIT_ERROR, "%s already belongs to volume '%s'. If this machine is a "
+			return fail(REFUSED(EXISTS), "%s already belongs to volume '%s'. If this machine is a "
 				    "member, run 'raftblk up %s'. If nobody needs what it has of the volume, "
 				    "run 'lvremove @raftblk_volume=%s'", lvm->lv[shard].path, name, name,
 				    format_uuid(lvm->uuid, uuid));
@@ -288,7 +288,7 @@ static int look_at_root(struct site *site, const struct args *a, struct join *jo
 		return ret;
 	memcpy(s->name, answer.name, sizeof(s->name));
 	if (!s->shards && !raftblk_super_is_pool(s))
-		return fail(EXIT_ERROR, "volume '%s' has no shards; give a device instead of --vg", s->name);
+		return fail(REFUSED(UNSUPPORTED), "volume '%s' has no shards; give a device instead of --vg", s->name);
 	site_init(site, site->nl, s);
 	ask_join_layout(&answer, &config, &req);
 	*bytes = layout_bytes(&req);

@@ -133,7 +133,7 @@ static void tell_holder(const struct holder *h, const struct wish *w, const char
 	if (!isatty(STDERR_FILENO) || nl_open(&nl, false))
 		return;
 	if (!nl_show(&nl, w->volume, &vol))
-		fail(0, "%s is held on %s%s", w->name, member_user(vol, h->other, host), then);
+		fail(REFUSED(IN_USE), "%s is held on %s%s", w->name, member_user(vol, h->other, host), then);
 	nl_close(&nl);
 }
 
@@ -270,6 +270,9 @@ static int run_lock(const struct args *a)
 		u64 end = boot_ms() + w.least_ms;
 		int joined = holders_join(h.volume);
 
+		/* It may have waited, but that is not why the command fails. */
+		fail_last[0] = 0;
+		fail_set_cause(0);
 		ret = run_command(&h, &w);
 		if (joined >= 0)
 			close(joined);

@@ -7,6 +7,7 @@
 #include "../lib/error.h"
 #include "../lib/pasted.h"
 #include "args.h"
+#include "failure.h"
 #include "parse.h"
 #include "verbs.h"
 
@@ -20,10 +21,9 @@ static void fill_standard_files(void)
 	close(fd);
 }
 
-static int run(int argc, char **argv)
+static int run(struct args *a, int argc, char **argv)
 {
 	const struct verb *v;
-	struct args a;
 	int ret;
 
 	if (argc < 2) {
@@ -40,15 +40,10 @@ static int run(int argc, char **argv)
 		return fail(EXIT_USAGE, "unknown verb '%s'; 'raftblk help' lists the verbs",
 			    argv[1]);
 	fail_verb = v->name;
-	ret = args_parse(&a, v, argc - 2, argv + 2);
+	ret = args_parse(a, v, argc - 2, argv + 2);
 	if (ret)
 		return ret - 1;
-	ret = member_refuse_shards(&a);
-	if (!ret)
-		ret = member_add_name(&a) ?: member_follow_pools(&a);
-	if (ret)
-		return ret;
-	ret = v->run(&a);
+	ret = member_refuse_shards(a) ?: member_add_name(a) ?: member_follow_pools(a) ?: v->run(a);
 	/* A full disk or a closed pipe must not look like success. */
 	if (fflush(stdout) && !ret)
 		return fail(EXIT_ERROR, "cannot write the output: %m");
@@ -66,15 +61,29 @@ static int own_words(int argc, char **argv)
 	return argc;
 }
 
+/* The parser may have stopped at an earlier word. */
+static bool wants_json(int argc, char **argv)
+{
+	for (int i = 1; i < argc && strcmp(argv[i], "--"); i++)
+		if (!strcmp(argv[i], "--json"))
+			return true;
+	return false;
+}
+
 int main(int argc, char **argv)
 {
+	struct args a = { 0 };
 	int ret;
 
 	fill_standard_files();
 	if (own_words(argc, argv) == argc)
 		argc = pasted_trim(argc, argv);
-	ret = run(argc, argv);
-	if (ret == EXIT_ERROR || ret == EXIT_USAGE)
+	ret = run(&a, argc, argv);
+	if (ret == EXIT_ERROR || ret == EXIT_USAGE) {
 		pasted_explain(own_words(argc, argv), argv);
+		failure_suggest_pool(&a, ret);
+	}
+	if (ret && wants_json(argc, argv))
+		failure_print_json(ret);
 	return ret;
 }

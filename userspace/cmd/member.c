@@ -59,7 +59,7 @@ static int show_join(struct nl *nl, const struct request *q, struct nl_volume *v
 	int ret;
 
 	if (!member_self(vol) || address_from_module(&member_self(vol)->address, &self))
-		return fail(EXIT_ERROR, "%s: this machine is no longer a member of the volume; run "
+		return fail(REFUSED(NOT_MEMBER), "%s: this machine is no longer a member of the volume; run "
 			    "this command on one that is", q->name);
 	ret = keys_plain_token(nl, q->name, &t);
 	if (ret)
@@ -96,10 +96,10 @@ static int check_shards(const struct request *q, struct nl_volume *vol, bool rep
 	if (!vol->shards && !vol->is_pool)
 		return EXIT_OK;
 	if (role && (q->node || strcmp(role, "voter")))
-		return fail(EXIT_ERROR, "%s %s, so each machine votes, and there are no roles. For a "
+		return fail(REFUSED(UNSUPPORTED), "%s %s, so each machine votes, and there are no roles. For a "
 			    "machine without copies, see 'raftblk client add'", name, kind);
 	if (replace)
-		return fail(EXIT_ERROR, "%s %s, so a machine is replaced in three steps. Add the new "
+		return fail(REFUSED(UNSUPPORTED), "%s %s, so a machine is replaced in three steps. Add the new "
 			    "one, see 'raftblk member add %s'. Run 'raftblk balance %s --drain %u' there%s. "
 			    "Then run 'raftblk member remove %s %u'", name, kind, name, name, q->node,
 			    vol->is_pool ? "" : ", and on the machines that it names", name, q->node);
@@ -115,7 +115,7 @@ static int member_invite(struct nl *nl, const struct request *q)
 	if (ret)
 		return ret;
 	if (q->node && !member_find(vol, q->node))
-		ret = fail(EXIT_ERROR, "%s: no member has the node id %u; 'raftblk status' lists "
+		ret = fail(REFUSED(NOT_FOUND), "%s: no member has the node id %u; 'raftblk status' lists "
 			   "them", q->name, q->node);
 	if (!ret)
 		ret = check_shards(q, vol, q->node);
@@ -133,7 +133,7 @@ static int request_change(struct nl *nl, const struct request *q, struct raftblk
 
 	c->to = q->node;
 	err = ask_change(nl, VOLUME_GROUP(q->name), c);
-	return err ? fail(code_of(-err), "%s: %s", q->name, nl->error) : EXIT_OK;
+	return err ? fail(nl_code(nl, err), "%s: %s", q->name, nl->error) : EXIT_OK;
 }
 
 /* If the volume would bear less without the member's vote, or its copy, say so and ask. */
@@ -303,8 +303,6 @@ static int parse_request(const struct args *a, const struct action *act, struct 
 			    "'raftblk member %s NAME' takes no NODE", act->name);
 	if (!set && a->opt[OPT_ADDR])
 		return fail(EXIT_USAGE, "--addr is only for 'raftblk member set'");
-	if (a->opt[OPT_JSON] && act->run != member_list)
-		return fail(EXIT_USAGE, "--json is only for 'raftblk member list'");
 	if (set && !role && !a->opt[OPT_ADDR])
 		return fail(EXIT_USAGE, "nothing to set: --role or --addr is needed");
 	if (role && check_role(role, act))

@@ -17,8 +17,8 @@ int check_name_free(struct nl *nl, const char *name, const char *advice)
 	if (err == -ENODEV)
 		return EXIT_OK;
 	if (err)
-		return fail(code_of(-err), "%s", nl->error);
-	return fail(EXIT_ERROR, "a volume '%s' is already up on this machine; %s", name,
+		return fail(nl_code(nl, err), "%s", nl->error);
+	return fail(REFUSED(EXISTS), "a volume '%s' is already up on this machine; %s", name,
 		    advice);
 }
 

@@ -100,7 +100,7 @@ int create_shards(struct nl *nl, const struct args *a, const struct raftblk_supe
 	int ret;
 
 	if (!(features_of_module() & RAFTBLK_FEATURE_CLIENTS))
-		return fail(EXIT_ERROR, "the loaded kernel module is older than this tool, and does not know "
+		return fail(REFUSED(NOT_UPGRADED), "the loaded kernel module is older than this tool, and does not know "
 			    "shards; restart this machine");
 	ret = form_volume(a->opt[OPT_VG], s, req) ?: show_formed(nl, s);
 	if (!ret && (!a->opt[OPT_NO_WAIT] || a->opt[OPT_SHARED]))

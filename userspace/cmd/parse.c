@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: GPL-2.0
+#include <arpa/inet.h>
 #include <stdio.h>
 #include <string.h>
 #include <unistd.h>
@@ -51,8 +52,24 @@ static int only_name(struct nl_volume *all, char *name, size_t size)
 	if (list_count(all) == 1)
 		return EXIT_OK;
 	return names[0] ? fail(EXIT_USAGE, "name the volume; these are up: %s", names) :
-	       fail(EXIT_ERROR, "no volume is up on this machine; 'raftblk up' starts those on its "
+	       fail(REFUSED(NOT_UP), "no volume is up on this machine; 'raftblk up' starts those on its "
 		    "disks");
+}
+
+static int refuse_number(const char *text, const char *before)
+{
+	struct in_addr ip;
+	struct nl nl;
+	bool is_pool = !nl_open(&nl, true) && member_is_pool(&nl, before);
+
+	nl_close(&nl);
+	if (is_pool)
+		return fail(EXIT_USAGE, "'%s': a volume in a pool cannot have a number from 1 to %u as its "
+			    "name", text, RAFTBLK_MAX_SHARDS);
+	if (inet_pton(AF_INET, before, &ip) == 1)
+		return fail(EXIT_USAGE, "'%s' is an address with a prefix length; give only %s", text, before);
+	return fail(EXIT_USAGE, "'%s' is neither a volume's name nor a device. A volume with shards is "
+		    "handled as a whole; name it as '%s'", text, before);
 }
 
 int member_refuse_shards(const struct args *a)
@@ -62,8 +79,7 @@ int member_refuse_shards(const struct args *a)
 	for (int i = 0; i < a->nr_pos && strstr(a->verb->args, "NAME"); i++)
 		if (shard_parse(a->pos[i], volume) && !name_problem(volume) &&
 		    access(a->pos[i], F_OK))
-			return fail(EXIT_USAGE, "'%s' is neither a volume's name nor a device. A volume with "
-				    "shards is handled as a whole; name it as '%s'", a->pos[i], volume);
+			return refuse_number(a->pos[i], volume);
 	return EXIT_OK;
 }
 
@@ -121,8 +137,10 @@ static int follow_pool(struct nl *nl, struct args *a, int at)
 	if (how == POOLS_VOLUMES_ONLY && !pooled && vol->is_pool)
 		return fail(EXIT_USAGE, "'%s' is a pool; name one of its volumes, as in '%s/NAME'", given,
 			    vol->name);
+	if (pooled && pooled_check_name(given, EXIT_ERROR))
+		return EXIT_ERROR;
 	if (pooled && !vol)
-		return fail(EXIT_ERROR, "%s is not up on this machine; run 'raftblk attach %s' first. "
+		return fail(REFUSED(NOT_UP), "%s is not up on this machine; run 'raftblk attach %s' first. "
 			    "'raftblk status %s' lists the volumes", given, given, pool);
 	if (pooled) {
 		a->pos[at] = name;

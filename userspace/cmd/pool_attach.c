@@ -35,7 +35,7 @@ static int check_name(struct pool *p, const struct pool_volume *v)
 		if (!memcmp(old.uuid, v->uuid, sizeof(old.uuid)))
 			return EXIT_OK;
 		if (!memcmp(pool, p->uuid, sizeof(pool)))
-			return fail(EXIT_ERROR, "an earlier volume '%s' is still attached here; first run "
+			return fail(REFUSED(EXISTS), "an earlier volume '%s' is still attached here; first run "
 				    "'raftblk detach %s/%s'", v->name, p->name, v->name);
 	} else if (!ticket_exists(v->name)) {
 		struct nl_volume *other __put = volume_or_empty(p->nl, v->name);
@@ -43,7 +43,7 @@ static int check_name(struct pool *p, const struct pool_volume *v)
 		if (!other->has.uuid || other->bare)
 			return EXIT_OK;
 	}
-	return fail(EXIT_ERROR, "this machine has another volume called '%s', and both cannot be "
+	return fail(REFUSED(EXISTS), "this machine has another volume called '%s', and both cannot be "
 		    "/dev/raftblk/%s", v->name, v->name);
 }
 

@@ -50,7 +50,7 @@ int pool_create(struct nl *nl, const struct args *a, struct raftblk_super *s)
 	if (ret)
 		return ret;
 	if (!(features_of_module() & RAFTBLK_FEATURE_CACHE))
-		return fail(EXIT_ERROR, "the loaded kernel module is older than this tool, and does not know "
+		return fail(REFUSED(NOT_UPGRADED), "the loaded kernel module is older than this tool, and does not know "
 			    "pools; restart this machine");
 	if (!(s->incompat & RAFTBLK_FEATURE_CACHE))
 		return fail(EXIT_USAGE, "release %s has no pools; leave out --compat, or give 0.3 or later",

@@ -146,7 +146,7 @@ int pool_balance(struct pool *p, const char *volume, const struct args *a, void 
 			    "ones by itself. To move copies, give only --drain NODE, or only --undrain NODE");
 	ret = pool_check_member(p) ?: node_find(p->root, NODE_MEMBER, node, &d.machine);
 	if (!ret && !sight_machine(p->sight, d.machine))
-		ret = fail(EXIT_ERROR, "%s has no machine with the node id %u; 'raftblk status %s' lists them",
+		ret = fail(REFUSED(NOT_FOUND), "%s has no machine with the node id %u; 'raftblk status %s' lists them",
 			   p->name, d.machine, p->name);
 	ret = ret ?: store_change(p, enter_drain, &d);
 	if (!ret && !d.drained)
@@ -162,7 +162,7 @@ static int refuse_if_attached(struct pool *p, u32 machine)
 
 	catalog_for_each(r, p->catalog, RECORD_VOLUME)
 		if (volume_has_user(&r->volume, machine) && sight_hears(p->sight, machine))
-			return fail(EXIT_ERROR, "%s has attached %s/%s; first run 'raftblk detach %s/%s' there",
+			return fail(REFUSED(IN_USE), "%s has attached %s/%s; first run 'raftblk detach %s/%s' there",
 				    pool_host(p, machine, host), p->name, r->volume.name, p->name,
 				    r->volume.name);
 	return EXIT_OK;
@@ -175,7 +175,7 @@ static int refuse_last_snapshot(struct pool *p, u32 machine)
 	char host[ADDRESS_HOST];
 
 	return !snap ? EXIT_OK :
-	       fail(EXIT_ERROR, "%s has the snapshot %s/%s@%s, and no other machine that answers does. "
+	       fail(REFUSED(LAST_COPY), "%s has the snapshot %s/%s@%s, and no other machine that answers does. "
 		    "If you need its data, run 'raftblk create --from' first. Then run 'raftblk snapshot "
 		    "delete %s/%s@%s'", pool_host(p, machine, host),
 		    p->name, snap->volume, snap->name, p->name, snap->volume, snap->name);
@@ -191,12 +191,12 @@ static int enter_removal(struct pool *p, void *arg)
 
 	pool_host(p, machine, host);
 	if (!nr && volume_that_needs(p->catalog, p->sight, machine))
-		return fail(EXIT_ERROR, "%s has not freed all its old copies yet; try again in a moment. If "
+		return fail(REFUSED(IN_PROGRESS), "%s has not freed all its old copies yet; try again in a moment. If "
 			    "its tend or its LVM does not work, first switch that machine off", host);
 	if (!nr)
 		return refuse_if_attached(p, machine) ?: refuse_last_snapshot(p, machine) ?:
 		       enter_drain(p, &(struct drain){ machine, true });
-	return fail(EXIT_ERROR, "%s has %u cop%s, such as that of %s/%s; first run 'raftblk balance %s "
+	return fail(REFUSED(IN_USE), "%s has %u cop%s, such as that of %s/%s; first run 'raftblk balance %s "
 		    "--drain %s', also if the machine is dead", host, nr, nr == 1 ? "y" : "ies", p->name,
 		    v->name, p->name, host);
 }

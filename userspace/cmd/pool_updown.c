@@ -62,7 +62,7 @@ int pooled_up(struct nl *nl, const char *name)
 			printf("volume '%s/%s' is up\n", root->name, name);
 		return ret;
 	}
-	return fail(EXIT_ERROR, "%s is a volume of a pool that is not up; run 'raftblk up'", name);
+	return fail(REFUSED(NOT_UP), "%s is a volume of a pool that is not up; run 'raftblk up'", name);
 }
 
 /* A device that went down and came back would be mounted again by udev. */

@@ -63,9 +63,9 @@ static int refuse_few(const struct pool *p, const struct pool_volume *wish)
 	u32 nr = p->sight->nr_machines;
 
 	if (nr < wish->copies)
-		return fail(EXIT_ERROR, "%s/%s needs %u machines for its copies, but the pool has %u; let more "
+		return fail(REFUSED(NO_ROOM), "%s/%s needs %u machines for its copies, but the pool has %u; let more "
 			    "machines join, or give --copies %u", p->name, wish->name, wish->copies, nr, nr);
-	fail(0, "%s/%s needs %u machines for its copies, but too few can take one:", p->name, wish->name,
+	fail(REFUSED(NO_ROOM), "%s/%s needs %u machines for its copies, but too few can take one:", p->name, wish->name,
 	     wish->copies);
 	pool_tell_unfit(p, wish);
 	return EXIT_ERROR;
@@ -80,7 +80,7 @@ static int enter_volume(struct pool *p, void *arg)
 	if (!wish->size && (err == -ENODATA || err == -EHOSTDOWN))
 		return snapshot_refuse_clone(p, wish->from);
 	if (err == -EEXIST)
-		return fail(EXIT_ERROR, "the pool '%s' has a volume '%s' already; choose another name",
+		return fail(REFUSED(EXISTS), "the pool '%s' has a volume '%s' already; choose another name",
 			    p->name, wish->name);
 	return err == -EHOSTDOWN ? refuse_few(p, wish) : pool_refused(p, wish->name, err);
 }
@@ -240,11 +240,11 @@ static int enter_size(struct pool *p, void *arg)
 	char size[16];
 
 	if (err == -ERANGE)
-		return fail(EXIT_ERROR, "%s/%s has or is getting %s, and cannot shrink, because the data "
+		return fail(REFUSED(OUT_OF_RANGE), "%s/%s has or is getting %s, and cannot shrink, because the data "
 			    "beyond the new end would be lost", p->name, g->v.name,
 			    format_size(catalog_volume(p->catalog, g->v.uuid)->wanted_size, size));
 	if (err == -EFBIG)
-		return fail(EXIT_ERROR, "%s/%s cannot grow beyond %s", p->name, g->v.name,
+		return fail(REFUSED(OUT_OF_RANGE), "%s/%s cannot grow beyond %s", p->name, g->v.name,
 			    format_size(volume_limit(g->v.extent), size));
 	return pool_refused(p, g->v.name, err);
 }

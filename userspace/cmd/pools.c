@@ -38,14 +38,10 @@ int pool_run_on(const char *text, const struct args *a, pool_verb *fn, void *arg
 {
 	char name[RAFTBLK_NAME_LEN];
 	const char *volume = pooled_split(text, name);
-	const char *why = volume ? name_problem(volume) : NULL;
 	struct pool p;
 	struct nl nl;
-	int ret;
+	int ret = pooled_check_name(text, EXIT_USAGE) ?: nl_open(&nl, false);
 
-	if (why)
-		return fail(EXIT_USAGE, "'%s': %s", text, why);
-	ret = nl_open(&nl, false);
 	if (ret)
 		return ret;
 	ret = pool_open(&p, &nl, volume ? name : text) ?: fn(&p, volume, a, arg);
@@ -65,16 +61,16 @@ int pool_refused(const struct pool *p, const char *name, int err)
 	case 0:
 		return EXIT_OK;
 	case -ENOENT:
-		return fail(EXIT_ERROR, "the pool '%s' has no volume '%s'; 'raftblk status %s' lists them",
+		return fail(REFUSED(NOT_FOUND), "the pool '%s' has no volume '%s'; 'raftblk status %s' lists them",
 			    p->name, name, p->name);
 	case -EAGAIN:
-		return fail(EXIT_ERROR, "%s/%s is still being made; 'raftblk status %s' shows how far it is",
+		return fail(REFUSED(IN_PROGRESS), "%s/%s is still being made; 'raftblk status %s' shows how far it is",
 			    p->name, name, p->name);
 	case -ENOSPC:
-		return fail(EXIT_ERROR, "%s: the list of its volumes and snapshots is full; delete one first",
+		return fail(REFUSED(NO_ROOM), "%s: the list of its volumes and snapshots is full; delete one first",
 			    p->name);
 	case -ENOTEMPTY:
-		return fail(EXIT_ERROR, "%s/%s has snapshots; 'raftblk snapshot list %s/%s' shows them, and "
+		return fail(REFUSED(IN_USE), "%s/%s has snapshots; 'raftblk snapshot list %s/%s' shows them, and "
 			    "'raftblk snapshot delete' ends each", p->name, name, p->name, name);
 	default:
 		return fail(code_of(-err), "%s/%s: %s", p->name, name, strerror(-err));
@@ -96,7 +92,7 @@ int pool_refuse_unheard(const struct pool *p, const struct pool_volume *v, u32 u
 {
 	char host[ADDRESS_HOST];
 
-	return fail(EXIT_ERROR, "%s/%s is in use on %s, although that does not answer the pool. "
+	return fail(REFUSED(IN_USE), "%s/%s is in use on %s, although that does not answer the pool. "
 		    "Stop it there, or %s", p->name, v->name, pool_host(p, user, host), way_out);
 }
 
@@ -132,6 +128,8 @@ void pool_tell_why(const struct pool *p, u32 machine, enum unfit why)
 	char host[ADDRESS_HOST];
 
 	pool_host(p, machine, host);
+	if (why == UNFIT_FULL)
+		fail_set_cause(RAFTBLK_REFUSAL_NO_ROOM);
 	if (why == UNFIT_DRAINED)
 		fprintf(stderr, "  %s is drained; 'raftblk balance %s --undrain %s' ends that\n", host,
 			p->name, host);

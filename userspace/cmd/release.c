@@ -18,10 +18,10 @@
 static int check_kind(const struct device *dev, const struct find *f)
 {
 	if (!f->super.data_sectors)
-		return fail(EXIT_ERROR, "%s is a witness, which has no data; 'raftblk wipe %s' frees the "
+		return fail(REFUSED(UNSUPPORTED), "%s is a witness, which has no data; 'raftblk wipe %s' frees the "
 			    "device", dev->path, dev->path);
 	if (f->super.shards)
-		return fail(EXIT_ERROR, "%s has only a part of volume '%s', which has shards; copy the volume "
+		return fail(REFUSED(UNSUPPORTED), "%s has only a part of volume '%s', which has shards; copy the volume "
 			    "to another device instead", dev->path, f->super.name);
 	if (f->sectors > f->super.data_sectors)
 		return fail(EXIT_ERROR, "volume '%s' has grown beyond %s; release another member",

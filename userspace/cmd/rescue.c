@@ -163,7 +163,7 @@ static u32 ask_others(const struct find *f)
 static int check_data(const struct device *dev, const struct find *f)
 {
 	return f->super.data_sectors ? EXIT_OK :
-	       fail(EXIT_ERROR, "%s is the disk of a witness, which has no data; use the disk of "
+	       fail(REFUSED(UNSUPPORTED), "%s is the disk of a witness, which has no data; use the disk of "
 		    "another member", dev->path);
 }
 
@@ -189,7 +189,7 @@ static int check_find(const struct device *dev, const struct find *f, bool force
 			    "run 'raftblk up %s'", dev->path);
 	ret = rescue_check_alone(f) ?: force ? EXIT_OK : find_refuse_damage(dev, f);
 	if (!ret && find_is_mixture(f) && !force)
-		return fail(EXIT_ERROR, "nothing was done, because the data is a mixture of old and new: "
+		return fail(REFUSED(DAMAGED), "nothing was done, because the data is a mixture of old and new: "
 			    "files and filesystem may be damaged. If there is no better copy and no "
 			    "backup, add --force");
 	return ret;
@@ -258,13 +258,13 @@ static int rescue_shards(const struct device *dev, const struct args *a, struct 
 	int ret;
 
 	if (f->super.shard)
-		return fail(EXIT_ERROR, "%s has only shard %u of the %u shards of volume '%s'. To rescue that "
+		return fail(REFUSED(UNSUPPORTED), "%s has only shard %u of the %u shards of volume '%s'. To rescue that "
 			    "shard, bring the volume up, and give no option but --dry-run, --force and --yes. "
 			    "To rescue the whole volume, give the root, which is the logical volume %s-root",
 			    dev->path, f->super.shard, f->super.shards, f->super.name,
 			    f->super.name);
 	if (a->opt[OPT_LOOK])
-		return fail(EXIT_ERROR, "--look is not possible, because volume '%s' has shards; --dry-run "
+		return fail(REFUSED(UNSUPPORTED), "--look is not possible, because volume '%s' has shards; --dry-run "
 			    "shows how new their copies are", f->super.name);
 	s = calloc(1, sizeof(*s));
 	if (!s)

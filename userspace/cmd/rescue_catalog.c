@@ -37,7 +37,7 @@ static int refuse_differing(const struct pool *p)
 {
 	char host[ADDRESS_HOST];
 
-	return fail(EXIT_ERROR, "nothing was done, because the machines' copies of the catalog differ, so "
+	return fail(REFUSED(DAMAGED), "nothing was done, because the machines' copies of the catalog differ, so "
 		    "another one may have these records. On a machine whose status shows no damaged record, "
 		    "run 'raftblk transfer %s THAT-MACHINE' and 'raftblk verify %s --rewrite %s'. If all "
 		    "show some, run 'raftblk verify %s --repair' there instead", p->name, p->name,
@@ -51,7 +51,7 @@ static int check_others(struct pool *p, bool force)
 	int err = begin_comparing(p);
 
 	if (err)
-		return fail(code_of(-err), "nothing was done, because the copies of the catalog cannot be "
+		return fail(nl_code(p->nl, err), "nothing was done, because the copies of the catalog cannot be "
 			    "compared: %s", p->nl->error);
 	root = verify_await(p->nl, p->name, 0, 0);
 	progress_end();
@@ -63,7 +63,7 @@ static int check_others(struct pool *p, bool force)
 		return fail(EXIT_ERROR, "nothing was done, because the comparison of the catalog's copies did "
 			    "not finish; run this command again");
 	if (root->verify.in_part && !force)
-		return fail(EXIT_ERROR, "nothing was done, because a machine that is away may have these "
+		return fail(REFUSED(UNREACHABLE), "nothing was done, because a machine that is away may have these "
 			    "records; 'raftblk status %s' names it. Start it, or add --force if it is lost for "
 			    "good", p->name);
 	return EXIT_OK;
@@ -103,7 +103,7 @@ static int rescue_records(struct pool *p, const char *volume, const struct args 
 	if (volume)
 		return fail(EXIT_USAGE, "--catalog takes a pool, as in 'raftblk rescue %s --catalog'", p->name);
 	if (p->root->features & ~RAFTBLK_FEATURES)
-		return fail(EXIT_ERROR, "the pool '%s' is of a newer release than this tool; install that here",
+		return fail(REFUSED(NOT_UPGRADED), "the pool '%s' is of a newer release than this tool; install that here",
 			    p->name);
 	p->rescues = true;
 	ret = pool_check_member(p) ?: store_read(p);

@@ -108,7 +108,7 @@ static int check_users(const struct patient *c)
 			continue;
 		pool_host(c->p, v->user[i], host);
 		if (pool_hears(c->p, v->user[i]))
-			return fail(EXIT_ERROR, "nothing was done, because %s/%s is attached on %s; first run "
+			return fail(REFUSED(IN_USE), "nothing was done, because %s/%s is attached on %s; first run "
 				    "'raftblk detach %s/%s --force' there", c->p->name, v->name, host,
 				    c->p->name, v->name);
 		printf("Attached on:  %s, which does not answer. It loses the device when it is back\n", host);
@@ -126,13 +126,13 @@ static int check_force(const struct patient *c)
 			    "'raftblk status %s'%s", pool,
 			    flaw ? "" : ". --force gives up its other copies all the same");
 	if (c->answers && c->ours && (c->lv->suspect || find_is_suspect(c->f)))
-		return fail(EXIT_ERROR, "nothing was done, because this copy is suspect, and another one is up. "
+		return fail(REFUSED(DAMAGED), "nothing was done, because this copy is suspect, and another one is up. "
 			    "Rescue that one. If it is suspect too, take the pool down on its machine first");
 	if (c->answers && !force)
 		return fail(EXIT_ERROR, "nothing was done, because another copy is up, and may be newer. Compare "
 			    "them with --dry-run there. If this one is the best, add --force");
 	if (flaw && !force)
-		return fail(EXIT_ERROR, "nothing was done, because %s: files and filesystem may be damaged. If "
+		return fail(REFUSED(DAMAGED), "nothing was done, because %s: files and filesystem may be damaged. If "
 			    "there is no better copy and no backup, add --force", flaw);
 	return EXIT_OK;
 }
@@ -174,7 +174,7 @@ static int check_catalog(const struct patient *c)
 		return EXIT_OK;
 	catalog_for_each(r, c->p->catalog, RECORD_DAMAGED)
 		if (!memmem(r->stored, sizeof(r->stored), c->lv->uuid, sizeof(c->lv->uuid)))
-			return fail(EXIT_ERROR, "nothing was done, because the list of volumes has a damaged "
+			return fail(REFUSED(DAMAGED), "nothing was done, because the list of volumes has a damaged "
 				    "record; first run 'raftblk rescue %s --catalog'", c->p->name);
 	return EXIT_OK;
 }
@@ -265,7 +265,7 @@ static int find_pool(struct nl *nl, const struct stock *s, const char *path, str
 		return fail(EXIT_ERROR, "the rescue of this pool was interrupted; first run 'raftblk rescue "
 			    "%s' again", root->path);
 	return *vol ? EXIT_OK :
-	       fail(EXIT_ERROR, "%s is a copy in a pool that is not up on this machine; run 'raftblk up'. If "
+	       fail(REFUSED(NOT_UP), "%s is a copy in a pool that is not up on this machine; run 'raftblk up'. If "
 		    "the pool has lost its majority for good, run 'raftblk rescue %s'", path, root->path);
 }
 

@@ -32,7 +32,7 @@ static int check_root(const struct device *dev, const struct find *f)
 			    "other one; run 'raftblk up %s'. To rescue one of its volumes, give the copy",
 			    dev->path);
 	if (raftblk_lost_count(&f->ckpt.lost))
-		return fail(EXIT_ERROR, "%s has blocks that cannot be read. Rescue the pool on another "
+		return fail(REFUSED(DAMAGED), "%s has blocks that cannot be read. Rescue the pool on another "
 			    "machine, and bring the copies of this one in afterwards", dev->path);
 	puts("May be missing:\n"
 	     "  - whatever was written to a volume after the last contact of its copy");
@@ -74,7 +74,7 @@ static int begin(struct stock *s, const struct args *a, const char *name)
 	int ret;
 
 	if (home_in_use(path))
-		return fail(EXIT_ERROR, "the pool '%s' is up on this machine. If it has lost its majority for "
+		return fail(REFUSED(IN_USE), "the pool '%s' is up on this machine. If it has lost its majority for "
 			    "good, first run 'raftblk down %s --force'", name, name);
 	ret = change ? device_claim(&dev, path, a->opt[OPT_FORCE]) : device_open(&dev, path, false);
 	if (ret)

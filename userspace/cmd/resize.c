@@ -34,19 +34,19 @@ static int explain_refusal(const char *name, u64 size, int err, unsigned int nod
 
 	switch (err) {
 	case -ENOSPC:
-		return fail(EXIT_ERROR, "%s: the device of node %u has room for a volume of %s (%llu "
+		return fail(REFUSED(NO_ROOM), "%s: the device of node %u has room for a volume of %s (%llu "
 			    "bytes), but not for %s; enlarge that device, or give a smaller size",
 			    name, node, format_size(room, have), (unsigned long long)room,
 			    format_size(size, want));
 	case -EHOSTDOWN:
-		return fail(EXIT_ERROR, "%s: node %u or its disk does not answer, so the size of the disk "
+		return fail(REFUSED(UNREACHABLE), "%s: node %u or its disk does not answer, so the size of the disk "
 			    "is not known. Start node %u; if that node is gone for good, run 'raftblk "
 			    "member remove %s %u'", name, node, node, name, node);
 	case -ESTALE:
-		return fail(EXIT_ERROR, "%s: node %u is catching up; try again when 'raftblk "
+		return fail(REFUSED(IN_PROGRESS), "%s: node %u is catching up; try again when 'raftblk "
 			    "status' shows that it is done", name, node);
 	case -ESHUTDOWN:
-		return fail(EXIT_ERROR, "%s: the volume is being taken down on node %u or on the leader; run "
+		return fail(REFUSED(UNREACHABLE), "%s: the volume is being taken down on node %u or on the leader; run "
 			    "this command again", name, node);
 	default:
 		return fail(EXIT_ERROR, "%s: node %u has not made room for the new size (error %d); dmesg on "
@@ -69,7 +69,7 @@ static int explain_map(const char *name, u64 size, unsigned int node, u64 room)
 {
 	char want[16], have[16];
 
-	return fail(EXIT_ERROR, "%s: the version map of node %u has room for a volume of %s (%llu "
+	return fail(REFUSED(OUT_OF_RANGE), "%s: the version map of node %u has room for a volume of %s (%llu "
 		    "bytes), but not for %s. That was fixed when the member was made, so enlarging its "
 		    "device does not help. Give a smaller size. To go further, run 'raftblk member "
 		    "replace %s %u': a new member has room for 16 times the size that the volume has then",
@@ -139,11 +139,11 @@ static int resize_volume(struct nl *nl, const struct args *a, struct nl_volume *
 	int err;
 
 	if (size % 4096)
-		return fail(EXIT_ERROR, "%llu bytes are not a multiple of 4 KiB; give a size such as 10G or "
+		return fail(REFUSED(INVALID), "%llu bytes are not a multiple of 4 KiB; give a size such as 10G or "
 			    "+2T", (unsigned long long)size);
 	err = ask_until(nl, a->pos[0], 0, size, a->opt[OPT_ASSUME_ZERO], &c);
 	if (err && !c.who)
-		return fail(code_of(-err), "%s: %s", a->pos[0], nl->error);
+		return fail(nl_code(nl, err), "%s: %s", a->pos[0], nl->error);
 	if (!err)
 		return show_done(a, size);
 	if (a->opt[OPT_JSON])
@@ -191,7 +191,7 @@ static int grow_shard(struct growth *g, u32 shard)
 	if (!err || err == -ERANGE)
 		return EXIT_OK;
 	if (!c.who)
-		return fail(code_of(-err), "%s, shard %u: %s", name, shard, g->site.nl->error);
+		return fail(nl_code(g->site.nl, err), "%s, shard %u: %s", name, shard, g->site.nl->error);
 	m = machine_of(&g->now, shard, c.who);
 	g->last = (struct raftblk_change){ .who = m ? m->id : 0, .room = c.room * g->now.shards };
 	if (m && err == -ENOSPC) {
@@ -201,7 +201,7 @@ static int grow_shard(struct growth *g, u32 shard)
 	if (g->a->opt[OPT_JSON])
 		show_json(0, err, &g->last);
 	if (!m || err == -EHOSTDOWN)
-		return fail(EXIT_ERROR, "%s, shard %u: the copy on %s does not answer. Start it, or run "
+		return fail(REFUSED(UNREACHABLE), "%s, shard %u: the copy on %s does not answer. Start it, or run "
 			    "'raftblk balance %s' to replace it", name, shard,
 			    m ? m->host : "one machine", name);
 	return explain_refusal(name, 0, err, m->id, 0);
@@ -216,7 +216,7 @@ static int tell_lacking(const struct growth *g)
 			census_list(list, &g->now.machine[i]);
 	if (g->a->opt[OPT_JSON])
 		show_json(0, -ENOSPC, &g->last);
-	return fail(EXIT_ERROR, "%s keeps its size until all machines have made room. Now run 'raftblk "
+	return fail(REFUSED(IN_PROGRESS), "%s keeps its size until all machines have made room. Now run 'raftblk "
 		    "resize %s %lluM' on: %s. It names any others, and the last one finishes",
 		    g->site.root.name, g->site.root.name,
 		    (unsigned long long)(g->bytes * g->now.shards >> 20), list);
@@ -274,7 +274,7 @@ static int grow_all(struct growth *g)
 	if (ret || g->lacking)
 		return ret ?: tell_lacking(g);
 	err = ask_change(nl, VOLUME_GROUP(name), &c);
-	return err ? fail(code_of(-err), "%s: %s", name, nl->error) :
+	return err ? fail(nl_code(nl, err), "%s: %s", name, nl->error) :
 	       show_done(g->a, g->bytes * g->now.shards);
 }
 
@@ -288,9 +288,9 @@ static int resize_shards(struct nl *nl, const struct args *a, struct nl_volume *
 		return fail(EXIT_USAGE, "--assume-zero does not go with shards: the new part of a logical "
 			    "volume holds whatever was in its place before");
 	if (size > INT64_MAX || !raftblk_shard_sectors_ok(shards, g.bytes / 512))
-		return fail(EXIT_ERROR, "%s: no volume can be that large; give a smaller size", a->pos[0]);
+		return fail(REFUSED(OUT_OF_RANGE), "%s: no volume can be that large; give a smaller size", a->pos[0]);
 	if (g.bytes * shards < vol->size)
-		return fail(EXIT_ERROR, "%s: the volume is larger than that and cannot shrink, because the "
+		return fail(REFUSED(OUT_OF_RANGE), "%s: the volume is larger than that and cannot shrink, because the "
 			    "data beyond the new end would be lost", a->pos[0]);
 	ret = site_open(&g.site, nl, vol, true) ?: grow_all(&g);
 	site_close(&g.site);

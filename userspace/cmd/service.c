@@ -31,7 +31,7 @@ static int load(struct service *s, struct service_units *u, const char *name)
 	int err = service_find(s, name);
 
 	if (err == -ENOENT)
-		return fail(EXIT_ERROR, "no service follows volume '%s' on this machine; 'raftblk service "
+		return fail(REFUSED(NOT_FOUND), "no service follows volume '%s' on this machine; 'raftblk service "
 			    "%s --mount DIR' sets one up", name, name);
 	if (err)
 		return fail(code_of(-err), "the settings of the service cannot be read from /etc/systemd/"
@@ -137,7 +137,7 @@ static int refuse_guests(const struct service *s, const struct service_units *u)
 		if (!chdir("/") && !stat(m->what, &st) && device_is_mounted_on(st.st_rdev, m->where))
 			device_each_user(st.st_rdev, m->where, add_guest, &g);
 		if (g.names[0])
-			return fail(EXIT_ERROR, "processes that do not belong to the service use %s: %s. "
+			return fail(REFUSED(IN_USE), "processes that do not belong to the service use %s: %s. "
 				    "Nothing was stopped. End them, or leave that directory if they are "
 				    "shells, then run this command again", m->where, g.names);
 	}
@@ -166,7 +166,7 @@ static int check_unused(const char *volume)
 		return EXIT_OK;
 	if (!stat(path, &st))
 		device_user(st.st_rdev, who, sizeof(who));
-	return fail(EXIT_ERROR, "%s is still in use here: %s. End what uses it, then run this command again",
+	return fail(REFUSED(IN_USE), "%s is still in use here: %s. End what uses it, then run this command again",
 		    volume, who[0] ? who : "perhaps in a container, or by a filesystem that was unmounted "
 		    "while it was frozen");
 }
@@ -263,7 +263,7 @@ static int refuse_elsewhere(const struct service *s, struct nl_volume *vol)
 	if (!owner)
 		return fail(EXIT_ERROR, "no machine has %s open for writing, so there is nothing to move; "
 			    "'raftblk service %s' on each machine says why", s->name, s->name);
-	return fail(EXIT_ERROR, "%s is open on %s, not on this machine; run this command there", s->name,
+	return fail(REFUSED(IN_USE), "%s is open on %s, not on this machine; run this command there", s->name,
 		    member_user(vol, owner, host));
 }
 

@@ -54,7 +54,7 @@ static int add_volume(struct service *s, const char *name)
 	if (why)
 		return fail(EXIT_USAGE, "'%s': %s", name, why);
 	if (!service_find(&other, name) && strcmp(other.name, s->name))
-		return fail(EXIT_ERROR, "%s already belongs to the service of %s; first run 'raftblk service "
+		return fail(REFUSED(EXISTS), "%s already belongs to the service of %s; first run 'raftblk service "
 			    "remove %s'", name, other.name, other.name);
 	if (!service_add_volume(s, name))
 		return fail(EXIT_USAGE, "a service can have %d volumes at most", SERVICE_VOLUMES);
@@ -192,7 +192,7 @@ static int check_unit(const struct service_units *u, const char *unit)
 	systemd_add_from(&owners, unit, "PartOf");
 	for (unsigned int i = 0; i < owners.count; i++)
 		if (!strncmp(owners.name[i], "raftblk-", 8) && strcmp(owners.name[i], u->target))
-			return fail(EXIT_ERROR, "%s already belongs to %s, and cannot follow two services; leave "
+			return fail(REFUSED(EXISTS), "%s already belongs to %s, and cannot follow two services; leave "
 				    "out this unit, or first run 'raftblk service remove %.*s'. With --with, one "
 				    "service has several volumes", unit, owners.name[i],
 				    (int)(strlen(owners.name[i] + 8) - strlen(".target")), owners.name[i] + 8);
@@ -301,7 +301,7 @@ static int resolve_dir(const struct service *s, struct service_mount *m)
 	if (shell_run("mkdir -p '%s'", m->where))
 		return EXIT_ERROR;
 	if (!realpath(m->where, real) || !is_plain_path(real))
-		return fail(EXIT_ERROR, "--mount '%s' leads to '%s'; give a full path other than "
+		return fail(REFUSED(INVALID), "--mount '%s' leads to '%s'; give a full path other than "
 			    "'/', in UTF-8, without spaces, quotes, %% and \\", m->where, real);
 	strcpy(m->where, real);
 	for (const struct service_mount *other = s->mount; other < m; other++)
@@ -348,10 +348,10 @@ static int check_mount_is_free(const struct service *s, const char *where, const
 	if (!access(path, F_OK))
 		systemctl("daemon-reload", NULL);
 	if (!access(path, F_OK))
-		return fail(EXIT_ERROR, "/etc/fstab has a line for %s, too; remove that line, then run this "
+		return fail(REFUSED(EXISTS), "/etc/fstab has a line for %s, too; remove that line, then run this "
 			    "command again", where);
 	if (!service_owns_mount(s, unit))
-		return fail(EXIT_ERROR, "%s is already the mount point of another unit, /etc/systemd/system/"
+		return fail(REFUSED(EXISTS), "%s is already the mount point of another unit, /etc/systemd/system/"
 			    "%s. Choose another --mount, or remove that unit. If it belongs to another "
 			    "volume, use 'raftblk service remove' for that", where, unit);
 	return EXIT_OK;
@@ -366,11 +366,11 @@ static int check_free(const struct service *s, const struct service_units *u)
 			return EXIT_ERROR;
 	/* Without it, nothing could stop the service at once when the volume is lost. */
 	if (access("/sys/fs/cgroup/cgroup.controllers", F_OK))
-		return fail(EXIT_ERROR, "this machine does not use version 2 of cgroups; set "
+		return fail(REFUSED(UNSUPPORTED), "this machine does not use version 2 of cgroups; set "
 			    "systemd.unified_cgroup_hierarchy=1 on the kernel's command line, and restart "
 			    "this machine");
 	if (!systemctl("is-active --quiet", u->target))
-		return fail(EXIT_ERROR, "the service of %s runs here; first run 'raftblk service pause %s'",
+		return fail(REFUSED(IN_USE), "the service of %s runs here; first run 'raftblk service pause %s'",
 			    s->name, s->name);
 	return EXIT_OK;
 }
@@ -388,10 +388,10 @@ static int check_volumes(const struct service *s)
 		if (nl_get(&nl, s->volume[i], &vol))
 			continue;
 		if (member_is_client(vol))
-			ret = fail(EXIT_ERROR, "this machine is only a client of %s, and a service needs a "
+			ret = fail(REFUSED(UNSUPPORTED), "this machine is only a client of %s, and a service needs a "
 				   "member; run this command on the members", s->volume[i]);
 		else if (vol->shared)
-			ret = fail(EXIT_ERROR, "%s is shared, so nothing would keep the service from running "
+			ret = fail(REFUSED(UNSUPPORTED), "%s is shared, so nothing would keep the service from running "
 				   "on two machines; first run 'raftblk set %s shared=no'", s->volume[i],
 				   s->volume[i]);
 		spec_put(vol);

@@ -82,7 +82,8 @@ static int put_setting(struct nl_settings *s, const char *setting)
 		return fail(EXIT_USAGE, "unknown setting '%s'; the settings are io-timeout=TIME, "
 			    "read-mode=lease or read-mode=quorum, election=raft or election=paxos, "
 			    "shared=yes or shared=no, encrypt=on or encrypt=off, cache=writethrough or "
-			    "cache=writeback, rate-min=SIZE, rate-max=SIZE", setting);
+			    "cache=writeback, rate-min=SIZE, rate-max=SIZE, and for a pool replace-after=TIME",
+			    setting);
 	s->has_read_mode = true;
 	s->quorum_reads = !strcmp(setting, "read-mode=quorum");
 	return EXIT_OK;
@@ -110,7 +111,7 @@ static int keep_settings(struct nl *nl, const char *name, const struct nl_settin
 	c.member.rate_max = vol->rate_max;
 	ret = ask_change(nl, VOLUME_GROUP(name), &c);
 	if (ret)
-		return fail(code_of(-ret), "%s: the setting applies on this machine until the volume is "
+		return fail(nl_code(nl, ret), "%s: the setting applies on this machine until the volume is "
 			    "taken down, but may not have been stored: %s. To store it, run this command "
 			    "again", name, nl->error);
 	return EXIT_OK;
@@ -127,13 +128,13 @@ static int set_read_mode(struct nl *nl, const char *volume, u32 shard, bool quor
 	int err = shard_overview(nl, volume, shard, &overview);
 
 	if (err)
-		return fail(code_of(-err), "%s: %s", volume, nl->error);
+		return fail(nl_code(nl, err), "%s: %s", volume, nl->error);
 	/* The change has to name a member, whichever it is. */
 	list_for_each(holder, overview->holders)
 		c.to = holder->id;
 	err = c.to ? ask_change(nl, SHARD_GROUP(volume, shard), &c) : -EHOSTUNREACH;
 	if (err)
-		return fail(code_of(-err), "%s: shard %u may not have the new read-mode: %s. Run this "
+		return fail(nl_code(nl, err), "%s: shard %u may not have the new read-mode: %s. Run this "
 			    "command again", volume, shard, !c.to ? "none of its copies answers" :
 			    err == -ENOENT ? "one of its copies has just moved" : nl->error);
 	return EXIT_OK;
@@ -219,7 +220,7 @@ static int run_set(const struct args *a)
 	if (!ret && vol->has.pool && (ciphers || replace_after))
 		ret = fail(EXIT_USAGE, "that is a setting of the whole pool; name it as '%s'", vol->pool);
 	if (!ret && tunes && member_is_client(vol))
-		ret = fail(EXIT_ERROR, "%s: set that on a machine with a copy; 'raftblk status %s' lists them",
+		ret = fail(REFUSED(UNSUPPORTED), "%s: set that on a machine with a copy; 'raftblk status %s' lists them",
 			   vol->name, vol->name);
 	if (replace_after && !ret)
 		ret = pool_set_replace_after(&nl, vol->name, replace_after);

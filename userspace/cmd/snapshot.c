@@ -35,7 +35,7 @@ static int parse_name(const char *text, char pool[RAFTBLK_NAME_LEN], struct pool
 		return fail(EXIT_USAGE, "'%s' names no snapshot; write POOL/NAME@SNAP, as in tank/db@monday%s",
 			    text, volume ? "" : ". Only the volumes of a pool have snapshots");
 	snprintf(name, sizeof(name), "%.*s", (int)(at - volume), volume);
-	why = name_problem(name) ?: name_problem(at + 1);
+	why = name_problem(name) ?: snapshot_name_problem(at + 1);
 	if (why)
 		return fail(EXIT_USAGE, "'%s': %s", text, why);
 	*snap = (struct pool_snapshot){ .series = 0 };
@@ -63,14 +63,14 @@ static int find_any(struct pool *p, const char *text, struct pool_snapshot *snap
 	if (found)
 		*snap = *found;
 	return ret || found ? ret :
-	       fail(EXIT_ERROR, "there is no snapshot %s; 'raftblk snapshot list %s' shows them", text,
+	       fail(REFUSED(NOT_FOUND), "there is no snapshot %s; 'raftblk snapshot list %s' shows them", text,
 		    p->name);
 }
 
 int snapshot_find(struct pool *p, const char *text, struct pool_snapshot *snap)
 {
 	return find_any(p, text, snap) ?: snap->state == SNAPSHOT_GOOD ? EXIT_OK :
-	       fail(EXIT_ERROR, "%s is still being taken", text);
+	       fail(REFUSED(IN_PROGRESS), "%s is still being taken", text);
 }
 
 int snapshot_refuse_clone(const struct pool *p, const u8 *uuid)
@@ -78,7 +78,7 @@ int snapshot_refuse_clone(const struct pool *p, const u8 *uuid)
 	const struct pool_snapshot *snap = catalog_snapshot(p->catalog, uuid);
 
 	if (!snap || snap->state != SNAPSHOT_GOOD)
-		return fail(EXIT_ERROR, "the snapshot was deleted just now");
+		return fail(REFUSED(NOT_FOUND), "the snapshot was deleted just now");
 	if (!snapshot_count(snap, TAKE_HAS))
 		return fail(EXIT_ERROR, "%s/%s@%s is lost, because no machine has it any more", p->name,
 			    snap->volume, snap->name);
@@ -215,7 +215,7 @@ static int enter_deletion(struct pool *p, void *arg)
 	const struct pool_snapshot *snap = arg;
 
 	return !order_snapshot_delete(p->catalog, snap->uuid) ? EXIT_OK :
-	       fail(EXIT_ERROR, "a volume is being made from %s/%s@%s; 'raftblk status %s' shows how far it "
+	       fail(REFUSED(IN_USE), "a volume is being made from %s/%s@%s; 'raftblk status %s' shows how far it "
 		    "is", p->name, snap->volume, snap->name, p->name);
 }
 
@@ -330,8 +330,7 @@ static int run_action(const struct args *a, const struct action *action)
 
 	if (a->nr_pos < 2 || a->nr_pos > 1 + action->most ||
 	    (a->opt[OPT_KEEP] && action->run != create_in) ||
-	    (a->opt[OPT_FORCE] && action->run != rollback_in) ||
-	    (a->opt[OPT_JSON] && action->run != list_in))
+	    (a->opt[OPT_FORCE] && action->run != rollback_in))
 		return fail(EXIT_USAGE, "usage: raftblk snapshot %s %s", action->name, action->args);
 	if (action->run == list_in)
 		return pool_run_on(a->pos[1], a, list_in, NULL);

@@ -50,7 +50,7 @@ static int refuse_if_mounted(const struct return_to *r)
 		return ret;
 	snprintf(path, sizeof(path), "/dev/raftblk%" PRIu64, vol->minor);
 	return !vol->openers && !home_in_use(path) ? EXIT_OK :
-	       fail(EXIT_ERROR, "%s/%s is in use on this machine; unmount or close it first", r->p->name,
+	       fail(REFUSED(IN_USE), "%s/%s is in use on this machine; unmount or close it first", r->p->name,
 		    r->old.name);
 }
 
@@ -64,10 +64,10 @@ static int fence_user(struct return_to *r, u32 i)
 	r->lifts[i] = !err && !before.any;
 	err = err ?: pool_fence(p, &r->old, r->old.user[i], true);
 	if (err == -EBUSY)
-		return fail(EXIT_ERROR, "%s/%s is in use on %s; unmount or close it there first", p->name,
+		return fail(REFUSED(IN_USE), "%s/%s is in use on %s; unmount or close it there first", p->name,
 			    r->old.name, pool_host(p, r->old.user[i], host));
 	return !err ? EXIT_OK :
-	       fail(code_of(-err), "%s/%s: %s. Without a majority, 'raftblk create --from' still gives "
+	       fail(nl_code(p->nl, err), "%s/%s: %s. Without a majority, 'raftblk create --from' still gives "
 		    "the snapshot's data", p->name, r->old.name, p->nl->error);
 }
 
@@ -97,7 +97,7 @@ static void lift_fence(struct return_to *r, u32 user)
 
 static int refuse_changed(const struct return_to *r)
 {
-	return fail(EXIT_ERROR, "%s/%s was attached or changed just now, and is not rolled back; run this "
+	return fail(REFUSED(IN_PROGRESS), "%s/%s was attached or changed just now, and is not rolled back; run this "
 		    "command again", r->p->name, r->old.name);
 }
 
@@ -202,7 +202,7 @@ static int await_new(const struct return_to *r, const struct pool_snapshot *snap
 
 	pooled_await_copies(p, &v);
 	if (v.state == VOLUME_DELETED)
-		return fail(EXIT_ERROR, "%s/%s was rolled back by another command meanwhile", p->name, v.name);
+		return fail(REFUSED(IN_PROGRESS), "%s/%s was rolled back by another command meanwhile", p->name, v.name);
 	if (v.state != VOLUME_READY) {
 		fail(0, "%s/%s is rolled back, but does not work yet. It comes up when its machines can do "
 		     "their part. If they cannot, run this command again:", p->name, v.name);

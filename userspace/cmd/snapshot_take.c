@@ -114,7 +114,7 @@ static int enter_wishes(struct pool *p, void *arg)
 		if (at->busy)
 			return EXIT_TIMEOUT;
 		if (err == -EEXIST)
-			return fail(EXIT_ERROR, "%s/%s has a snapshot '%s' already; choose another name",
+			return fail(REFUSED(EXISTS), "%s/%s has a snapshot '%s' already; choose another name",
 				    p->name, snap->volume, snap->name);
 		if (err == -EHOSTDOWN)
 			return refuse_unfit(p, catalog_named(p->catalog, snap->volume));

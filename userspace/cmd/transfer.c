@@ -50,7 +50,7 @@ static int run_transfer(const struct args *a)
 	ret = member_own_volume(&nl, a->pos[0], &vol);
 	err = ret ? 0 : ask_change(&nl, VOLUME_GROUP(a->pos[0]), &c);
 	if (err && err != -EALREADY)
-		ret = fail(code_of(-err), "%s: %s", a->pos[0], nl.error);
+		ret = fail(nl_code(&nl, err), "%s: %s", a->pos[0], nl.error);
 	else if (!ret)
 		tell_leader(&nl, a->pos[0], c.to, err);
 	nl_close(&nl);

@@ -331,7 +331,7 @@ static int start_copies(struct nl *nl, const char *path, bool wait, bool force)
 	int ret = EXIT_OK;
 
 	if (!home_describe(path, &root))
-		return fail(EXIT_ERROR, "%s cannot be read; check the disk, dmesg may say more", path);
+		return fail(REFUSED(DAMAGED), "%s cannot be read; check the disk, dmesg may say more", path);
 	site_init(&site, nl, &root.super);
 	if (site_lock(&site, wait)) {
 		ret = lvm_read_root(&site.lvm, root.super.uuid, path);
@@ -368,10 +368,10 @@ static int check_shards(const char *path)
 	if (!home_read(path, &d))
 		return EXIT_OK;
 	if (raftblk_super_in_pool(&d.super))
-		return fail(EXIT_ERROR, "%s holds a copy of the volume '%s' in a pool, which comes up only with "
+		return fail(REFUSED(UNSUPPORTED), "%s holds a copy of the volume '%s' in a pool, which comes up only with "
 			    "that pool; run 'raftblk up'", path, d.super.name);
 	if (d.super.shard)
-		return fail(EXIT_ERROR, "%s holds a copy of shard %u of volume '%s', which comes up only with "
+		return fail(REFUSED(UNSUPPORTED), "%s holds a copy of shard %u of volume '%s', which comes up only with "
 			    "the whole volume; run 'raftblk up %s'", path, d.super.shard, d.super.name,
 			    d.super.name);
 	return EXIT_OK;
@@ -441,7 +441,7 @@ static int refuse_not_found(struct copy found[COPIES_MAX], const char *name)
 		return fail(EXIT_ERROR, "LVM has the root of volume '%s' as %s, but no member can be read "
 			    "there. 'pvs' shows whether a disk is missing. If one was put back, run "
 			    "'raftblk down %s' and 'raftblk up %s'", name, root.path, name, name);
-	return fail(EXIT_ERROR, "no member of volume '%s' was found on the disks of this machine; if "
+	return fail(REFUSED(NOT_FOUND), "no member of volume '%s' was found on the disks of this machine; if "
 		    "you know its device, run 'raftblk up DEV'", name);
 }
 

@@ -20,7 +20,7 @@ static int refuse_old(const char *name, u64 node, u64 features)
 {
 	char what[FEATURES_ADVICE];
 
-	return fail(EXIT_ERROR, "%s: node %llu runs a kernel module without the feature %s. Install that "
+	return fail(REFUSED(NOT_UPGRADED), "%s: node %llu runs a kernel module without the feature %s. Install that "
 		    "on its machine, restart the machine, and run this command again", name,
 		    (unsigned long long)node, features_describe(features, what));
 }
@@ -29,7 +29,7 @@ static int explain_refusal(const char *name, const struct raftblk_change *c, int
 {
 	if (err == -EPROTONOSUPPORT)
 		return refuse_old(name, c->who, c->features);
-	return fail(EXIT_ERROR, "%s: node %u does not answer, so it is not known which features it has. "
+	return fail(REFUSED(UNREACHABLE), "%s: node %u does not answer, so it is not known which features it has. "
 		    "Start node %u; if that node is gone for good, run 'raftblk member remove %s %u'",
 		    name, c->who, c->who, name, c->who);
 }
@@ -72,7 +72,7 @@ static int upgrade_volume(struct nl *nl, const struct args *a, struct nl_volume 
 	err = ask_change(nl, VOLUME_GROUP(name), &c);
 	if (err)
 		return c.who ? explain_refusal(name, &c, err) :
-			       fail(code_of(-err), "%s: %s", name, nl->error);
+			       fail(nl_code(nl, err), "%s: %s", name, nl->error);
 	printf("%s is upgraded, with no way back: it has the feature %s\n", name,
 	       features_describe(c.features, what));
 	if (!(c.features & RAFTBLK_FEATURE_KEYS))
@@ -96,7 +96,7 @@ static int upgrade_shards(struct nl *nl, struct nl_volume *vol)
 		int err = ask_change(nl, SHARD_GROUP(volume, shard), &c);
 
 		if (err)
-			return fail(code_of(-err), "%s: shard %u may lack features: %s. When 'raftblk status' "
+			return fail(nl_code(nl, err), "%s: shard %u may lack features: %s. When 'raftblk status' "
 				    "says OK, run this command again", volume, shard,
 				    c.who ? "one of its copies does not answer" : nl->error);
 	}

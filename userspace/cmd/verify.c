@@ -192,7 +192,7 @@ int verify_members(struct nl *nl, const struct args *a, const char *which, u32 r
 	struct nl_volume *vol __put = NULL;
 
 	if (err && (err != -EREMOTE || !a->opt[OPT_IF_LEADER]))
-		return fail(code_of(-err), "%s: %s", a->pos[0], nl->error);
+		return fail(nl_code(nl, err), "%s: %s", a->pos[0], nl->error);
 	if (err && a->opt[OPT_JSON])
 		puts("null");
 	if (!err && rewrite && !a->opt[OPT_JSON])

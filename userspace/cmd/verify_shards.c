@@ -117,7 +117,7 @@ static int compare(struct run *r, u32 shard)
 	int err = begin(r, shard, shard_name(r->name, shard, name), &leader), ret = EXIT_OK;
 
 	if (err && (err != -EREMOTE || !r->a->opt[OPT_IF_LEADER]))
-		ret = fail(code_of(-err), "%s: shard %u is left out: %s", r->name, shard, r->nl->error);
+		ret = fail(nl_code(r->nl, err), "%s: shard %u is left out: %s", r->name, shard, r->nl->error);
 	if (!err)
 		r->begun |= shard_bit(shard);
 	if (!err && r->a->opt[OPT_NO_WAIT])
@@ -234,7 +234,7 @@ int verify_shards(struct nl *nl, const struct args *a, struct nl_volume *vol, u3
 	if (a->opt[OPT_STOP])
 		return stop(&r);
 	if (rewrite && (!member_find(vol, rewrite) || rewrite == vol->node_id))
-		return fail(EXIT_ERROR, "%s: no other member has this node id; 'raftblk status' lists them",
+		return fail(REFUSED(NOT_FOUND), "%s: no other member has this node id; 'raftblk status' lists them",
 			    r.name);
 	whole_gather(nl, vol);
 	plan(&r);

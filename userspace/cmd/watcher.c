@@ -13,7 +13,7 @@ static int get_all(struct nl *nl, struct nl_volume **volumes)
 	int err = nl_get_all(nl, volumes);
 
 	if (err)
-		return fail(code_of(-err), "%s", nl->error);
+		return fail(nl_code(nl, err), "%s", nl->error);
 	list_for_each(vol, *volumes)
 		whole_gather(nl, vol);
 	return EXIT_OK;

@@ -36,7 +36,7 @@ static int erase(const struct device *dev, const struct raftblk_super *s)
 	if (!err)
 		err = format_erase(dev);
 	if (err)
-		return fail(EXIT_ERROR, "%s: cannot be written: %s; check the disk, dmesg may say more",
+		return fail(REFUSED(DAMAGED), "%s: cannot be written: %s; check the disk, dmesg may say more",
 			    dev->path, strerror(-err));
 	if (has_keys && !finds_log)
 		fprintf(stderr, "The log on %s was not erased, and may hold secrets of the volume. They no "
@@ -182,10 +182,10 @@ static int wipe_path(const char *path, const struct args *a)
 	err = device_super(&dev, &s, &copy, &why);
 	raftblk_secrets_forget(&s.secrets);
 	if (err == -ENODATA)
-		ret = fail(EXIT_ERROR, "%s is not a member of a raftblk volume; nothing was done",
+		ret = fail(REFUSED(NOT_FOUND), "%s is not a member of a raftblk volume; nothing was done",
 			   dev.path);
 	else if (err && err != -EBADMSG && err != -EOPNOTSUPP)
-		ret = fail(EXIT_ERROR, "%s: cannot be read: %s; check the disk, dmesg may say more",
+		ret = fail(REFUSED(DAMAGED), "%s: cannot be read: %s; check the disk, dmesg may say more",
 			   dev.path, strerror(-err));
 	else
 		first_refuse(&dev);	/* only to say so, before the question */

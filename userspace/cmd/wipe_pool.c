@@ -153,7 +153,7 @@ int wipe_check_left_over(const struct stock *s, const struct stock_lv *copy)
 	const struct stock_lv *root = stock_user(s, copy);
 
 	return !root ? EXIT_OK :
-	       fail(EXIT_ERROR, "%s is a copy in a pool, which frees its copies by itself. 'raftblk "
+	       fail(REFUSED(UNSUPPORTED), "%s is a copy in a pool, which frees its copies by itself. 'raftblk "
 		    "delete POOL/NAME' ends a volume, 'raftblk balance POOL --drain NODE' empties a "
 		    "machine, and 'raftblk wipe %s' removes all of the pool from this one",
 		    copy->path, root->path);

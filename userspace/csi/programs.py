@@ -7,6 +7,14 @@ import subprocess
 from errors import Code, Refusal
 
 
+class Failure(Refusal):
+    """A program has ended with an error.  lines: its standard error"""
+
+    def __init__(self, lines: list[str], otherwise: str) -> None:
+        super().__init__(Code.UNAVAILABLE, ' '.join(' '.join(lines).split()) or otherwise)
+        self.lines = lines
+
+
 def run(*words: str, keep: tuple[int, ...] = ()) -> str:
     """Return what it prints.  keep: the file descriptors that it inherits"""
     try:
@@ -15,6 +23,6 @@ def run(*words: str, keep: tuple[int, ...] = ()) -> str:
     except FileNotFoundError as error:
         raise Refusal(Code.UNAVAILABLE, f'{words[0]} is not installed on this machine') from error
     if done.returncode:
-        said = ' '.join(done.stderr.decode(errors='replace').split())
-        raise Refusal(Code.UNAVAILABLE, said or f'{words[0]} has ended with {done.returncode}')
+        raise Failure(done.stderr.decode(errors='replace').rstrip().split('\n'),
+                      f'{words[0]} has ended with {done.returncode}')
     return os.fsdecode(done.stdout)

@@ -10,33 +10,31 @@ import programs
 from errors import Code, Refusal
 from names import SnapshotId, VolumeId
 
-# The tool has one exit code for all that it refuses.  The driver may be asked again after the rest.
-CAUSES = {
-    "has no volume '": Code.NOT_FOUND,
-    'there is no snapshot': Code.NOT_FOUND,
-    'machines for its copies': Code.RESOURCE_EXHAUSTED,
-    'has no room': Code.RESOURCE_EXHAUSTED,
-    'its volumes and snapshots is full': Code.RESOURCE_EXHAUSTED,
-    'has snapshots': Code.FAILED_PRECONDITION,
-    'is attached on': Code.FAILED_PRECONDITION,
-    'is in use on': Code.FAILED_PRECONDITION,
-    'the device is open': Code.FAILED_PRECONDITION,
-    'a volume is being made from': Code.FAILED_PRECONDITION,
-    'cannot grow beyond': Code.OUT_OF_RANGE,
+# By the causes of Documentation/errors.md.  After any other one, the driver may be asked again.
+CODES = {
+    'not-found': Code.NOT_FOUND,
+    'no-room': Code.RESOURCE_EXHAUSTED,
+    'in-use': Code.FAILED_PRECONDITION,
+    'out-of-range': Code.OUT_OF_RANGE,
 }
 
 
 def run(*words: object) -> str:
     try:
-        return programs.run('raftblk', *map(str, words))
-    except Refusal as refusal:
-        refusal.code = next((code for cause, code in CAUSES.items() if cause in str(refusal)),
-                            refusal.code)
-        raise
+        return programs.run('raftblk', *map(str, words), '--json')
+    except programs.Failure as failure:
+        *text, last = failure.lines
+        try:
+            cause = json.loads(last)['cause']
+        except (ValueError, LookupError, TypeError):    # The tool was killed.
+            raise failure from None
+        refusal = programs.Failure(text, cause)
+        refusal.code = CODES.get(cause, refusal.code)
+        raise refusal from None
 
 
 def _status(*name: object) -> list[Any]:
-    return list(json.loads(run('status', *name, '--json'))['volumes'])
+    return list(json.loads(run('status', *name))['volumes'])
 
 
 def pools() -> list[str]:
@@ -96,7 +94,7 @@ class Snapshot:
 def snapshots(pool: str) -> dict[SnapshotId, Snapshot]:
     listed = [Snapshot(SnapshotId(VolumeId(pool, one['volume']), one['name']), one['state'],
                        one['size'], one['time'])
-              for one in json.loads(run('snapshot', 'list', pool, '--json'))]
+              for one in json.loads(run('snapshot', 'list', pool))]
     return {one.id: one for one in listed}
 
 

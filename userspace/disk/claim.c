@@ -161,7 +161,7 @@ int claim_refuse_users(const struct device *dev)
 	char who[WHO_TEXT];
 
 	return !users_stay(dev, false, who) ? EXIT_OK :
-	       fail(EXIT_ERROR, "%s is in use: %s. Nothing was changed; end that use, and run this command "
+	       fail(REFUSED(IN_USE), "%s is in use: %s. Nothing was changed; end that use, and run this command "
 		    "again", dev->path, who);
 }
 

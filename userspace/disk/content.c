@@ -136,9 +136,9 @@ static bool lacks_parts(const struct signatures *found, const struct piece *p)
 static int refuse_part(const char *path, const struct signature *s)
 {
 	if (s->raid)
-		return fail(EXIT_ERROR, "%s " IS_A_PART " (%s), so it cannot be adopted. For a RAID, "
+		return fail(REFUSED(UNSUPPORTED), "%s " IS_A_PART " (%s), so it cannot be adopted. For a RAID, "
 			    "name the device of the whole array", path, s->type);
-	fail(EXIT_ERROR, "the %s on %s %s, so it cannot be adopted: no other machine could use it. Copy "
+	fail(REFUSED(UNSUPPORTED), "the %s on %s %s, so it cannot be adopted: no other machine could use it. Copy "
 	     "the data to a new volume instead", s->type, path, s->piece.part);
 	if (!strncmp(s->type, "ext", 3))
 		fprintf(stderr, "  Or give the filesystem a journal of its own:\n"
@@ -183,7 +183,7 @@ int content_find(const struct device *dev, struct content *c)
 	*c = (struct content){ 0 };
 	if (!signatures_probe(&found, dev, 0, 0, 0) ||
 	    !signatures_probe_partitions(&found, dev, &c->bytes))
-		ret = fail(EXIT_ERROR, "a part of %s cannot be read; check the disk, dmesg may say more",
+		ret = fail(REFUSED(DAMAGED), "a part of %s cannot be read; check the disk, dmesg may say more",
 			   dev->path);
 	for (u32 i = 0; i < found.nr && !ret; i++) {
 		content_add(c, &found.all[i]);

@@ -34,7 +34,7 @@ static int read_piece(const struct copier *c, u64 from, u32 len)
 		if (!err)
 			continue;
 		if (!c->skip_bad)
-			return fail(EXIT_ERROR, "%s: the block at byte %" PRIu64 " cannot be read: %s",
+			return fail(REFUSED(DAMAGED), "%s: the block at byte %" PRIu64 " cannot be read: %s",
 				    c->dev->path, from + at, strerror(-err));
 		fprintf(stderr, "%s: the block at byte %" PRIu64 " cannot be read, and becomes zeros.\n",
 			c->dev->path, from + at);
@@ -93,6 +93,6 @@ int copy_checked(struct copier *c, u64 from, u64 to, u64 len)
 	ret = pass(c, to, NULL, len, &found);
 	progress_end();
 	return ret || found == written ? ret :
-	       fail(EXIT_ERROR, "%s returns other data than was written to it; replace the disk. The "
+	       fail(REFUSED(DAMAGED), "%s returns other data than was written to it; replace the disk. The "
 		    "data is still in its place", c->dev->path);
 }

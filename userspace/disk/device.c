@@ -29,8 +29,8 @@ static int open_error(const char *path)
 	switch (errno) {
 	case EBUSY:
 		device_openers(path, who, sizeof(who));
-		return who[0] ? fail(EXIT_ERROR, "%s is in use: %s", path, who) :
-		       fail(EXIT_ERROR, "%s is in use; 'fuser -v %s' may show by what", path, path);
+		return who[0] ? fail(REFUSED(IN_USE), "%s is in use: %s", path, who) :
+		       fail(REFUSED(IN_USE), "%s is in use; 'fuser -v %s' may show by what", path, path);
 	case EACCES:
 	case EPERM:
 		return fail(EXIT_PERM, "%s: %m; run this as root", path);
@@ -76,14 +76,14 @@ static int open_as(struct device *dev, const char *path, bool write, int exclusi
 	if (S_ISBLK(st.st_mode))
 		flags |= exclusive;
 	else if (!S_ISREG(st.st_mode) || !getenv(ALLOW_FILE_ENV))
-		return fail(EXIT_ERROR, "%s is not a block device", path);
+		return fail(REFUSED(INVALID), "%s is not a block device", path);
 	dev->fd = open(path, flags);
 	if (dev->fd < 0)
 		return open_error(path);
 	if (S_ISBLK(st.st_mode)) {
 		ret = (write ? refuse_zoned(path, st.st_rdev) : EXIT_OK) ?: block_geometry(dev);
 	} else if (flock(dev->fd, LOCK_EX | LOCK_NB)) {
-		ret = fail(EXIT_ERROR, "%s is in use", path);
+		ret = fail(REFUSED(IN_USE), "%s is in use", path);
 	} else {
 		dev->bytes = st.st_size;
 		ret = EXIT_OK;

@@ -429,14 +429,14 @@ static bool dump_copies(const struct device *dev, struct dump *d)
 
 static int tell_damage(const struct device *dev, bool damaged)
 {
-	return damaged ? fail(EXIT_ERROR, "%s: one of its two superblocks is damaged or out of date, as "
+	return damaged ? fail(REFUSED(DAMAGED), "%s: one of its two superblocks is damaged or out of date, as "
 			      "the output shows. The other one is enough, and replaces the bad one when "
 			      "the member comes up", dev->path) : EXIT_OK;
 }
 
 static int tell_lost(const struct device *dev, const struct raftblk_super *s, const char *what)
 {
-	return fail(EXIT_ERROR, "%s: both copies of the %s are damaged, so this member cannot come up. "
+	return fail(REFUSED(DAMAGED), "%s: both copies of the %s are damaged, so this member cannot come up. "
 		    "If the volume has other members, %s", dev->path, what, advice_replace(s));
 }
 
@@ -454,7 +454,7 @@ int dump_device(struct dump *d)
 
 	raftblk_secrets_forget(&s.secrets);
 	if (err == -ENODATA)
-		return fail(EXIT_ERROR, "%s is not a member of a raftblk volume", dev->path);
+		return fail(REFUSED(NOT_FOUND), "%s is not a member of a raftblk volume", dev->path);
 	whole = dump_copies(dev, d);
 	if (err)
 		return fail(EXIT_ERROR, "%s: %s%s", dev->path, why,
@@ -477,17 +477,17 @@ int dump_device(struct dump *d)
 	log = ring_recover(dev, &s, &ckpt, &vote);
 	dump_log(d, &s, &log);
 	if (why)
-		return fail(EXIT_ERROR, "%s: %s, so this member cannot come up. If the volume has other "
+		return fail(REFUSED(DAMAGED), "%s: %s, so this member cannot come up. If the volume has other "
 			    "members, %s. Otherwise see 'raftblk help rescue'", dev->path,
 			    why, advice_replace(&s));
 	if (log.error)
-		return fail(EXIT_ERROR, "%s: its log cannot be read: %s. Check the disk. If the log stays "
+		return fail(REFUSED(DAMAGED), "%s: its log cannot be read: %s. Check the disk. If the log stays "
 			    "unreadable, and the volume has other members, %s", dev->path,
 			    log.error, advice_replace(&s));
 	if (!voted)
 		return tell_lost(dev, &s, "vote");
 	if (log.found.corrupt_index)
-		return fail(EXIT_ERROR, "%s: its log is damaged or incomplete from entry %" PRIu64 " on. If "
+		return fail(REFUSED(DAMAGED), "%s: its log is damaged or incomplete from entry %" PRIu64 " on. If "
 			    "the volume has other members, run 'raftblk up %s': this member then gets the "
 			    "entries from them. If not, 'raftblk help rescue' says what to do", dev->path,
 			    log.found.corrupt_index, dev->path);

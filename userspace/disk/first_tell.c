@@ -26,7 +26,7 @@ int first_refuse(const struct device *dev)
 
 	raftblk_secrets_forget(&s.secrets);
 	return err || !first_needs_convert(dev, &s) ? EXIT_OK :
-	       fail(EXIT_ERROR, "%s", first_explain(dev->path, s.name, s.node_id, text));
+	       fail(REFUSED(NOT_UPGRADED), "%s", first_explain(dev->path, s.name, s.node_id, text));
 }
 
 int first_refuse_path(const char *path)

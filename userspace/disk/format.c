@@ -12,7 +12,7 @@
 
 static int format_error(const struct device *dev, int err)
 {
-	return fail(EXIT_ERROR, "%s: cannot be written: %s; the device is now only partly "
+	return fail(REFUSED(DAMAGED), "%s: cannot be written: %s; the device is now only partly "
 		    "formatted. Check the device, and run this command again",
 		    dev->path, strerror(-err));
 }
@@ -171,13 +171,13 @@ int format_slots(const struct device *dev, const u8 *uuid, struct raftblk_vote *
 	const char *why;
 
 	return !raftblk_slots_read(vote, ckpt, uuid, &reader, &why) ? EXIT_OK :
-	       fail(EXIT_ERROR, "%s: %s, so this member cannot start. " REPLACE_ADVICE
+	       fail(REFUSED(DAMAGED), "%s: %s, so this member cannot start. " REPLACE_ADVICE
 		    ". Otherwise restore a backup", dev->path, why);
 }
 
 static int change_error(const struct device *dev, int err)
 {
-	return err ? fail(EXIT_ERROR, "%s: cannot be written: %s; check the disk, and run this command again",
+	return err ? fail(REFUSED(DAMAGED), "%s: cannot be written: %s; check the disk, and run this command again",
 			  dev->path, strerror(-err)) : EXIT_OK;
 }
 
@@ -257,7 +257,7 @@ static int change_super(const struct device *dev, const struct raftblk_addr *lis
 	if (!err)
 		err = write_supers(dev, buf);
 	explicit_bzero(buf, sizeof(buf));
-	return err ? fail(EXIT_ERROR, "%s: the superblock cannot be changed: %s; check the disk, "
+	return err ? fail(REFUSED(DAMAGED), "%s: the superblock cannot be changed: %s; check the disk, "
 			  "and run this command again", dev->path,
 			  strerror(-err)) : EXIT_OK;
 }

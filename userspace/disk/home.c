@@ -86,7 +86,7 @@ int home_refuse_twin(const char *path, struct copy *self)
 	struct home_disk d;
 
 	if (!home_describe(path, &d))
-		return fail(EXIT_ERROR, "%s cannot be read; check the disk, dmesg may say more", path);
+		return fail(REFUSED(DAMAGED), "%s cannot be read; check the disk, dmesg may say more", path);
 	*self = d.self;
 	if (!find_twins(&d, copies))
 		return EXIT_OK;
@@ -166,7 +166,7 @@ static int check_disk(const struct home_disk *d, bool force)
 	if (d->self.reused[0] && !force)
 		return refuse_reused(d->path, &d->self);
 	if (d->self.first)
-		return fail(EXIT_ERROR, "%s", first_explain(d->path, d->self.name, d->self.node, text));
+		return fail(REFUSED(NOT_UPGRADED), "%s", first_explain(d->path, d->self.name, d->self.node, text));
 	if (d->self.in_raid && !force)
 		return refuse_raid_part(d->path, d->self.name, &d->self.raid);
 	if (d->self.log)

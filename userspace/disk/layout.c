@@ -158,7 +158,7 @@ static int refuse_small(const struct device *dev, u64 need)
 {
 	char have[16], want[16], more[16];
 
-	return fail(EXIT_ERROR, "%s is too small: it has %s, but %s are needed; use a device that is at "
+	return fail(REFUSED(NO_ROOM), "%s is too small: it has %s, but %s are needed; use a device that is at "
 		    "least %s larger", dev->path, format_size(dev->bytes, have), format_size(need, want),
 		    format_size(round_up(need - dev->bytes, MIB), more));
 }
@@ -219,7 +219,7 @@ static int check_request(const struct device *dev, const struct layout_request *
 	 * cluster has added it by then.
 	 */
 	if (req->block_size < dev->logical)
-		return fail(EXIT_ERROR, "%s has sectors of %u bytes. They must not be larger than "
+		return fail(REFUSED(UNSUPPORTED), "%s has sectors of %u bytes. They must not be larger than "
 			    "the blocks of the volume, which have %u bytes. Use another device%s",
 			    dev->path, dev->logical, req->block_size,
 			    req->ring_is_hint || dev->logical > 4096 ? "" : ", or --block-size 4096");
@@ -261,7 +261,7 @@ static int refuse_slots(const struct device *dev, u64 slots, u64 need)
 {
 	char room[16], more[16];
 
-	return fail(EXIT_ERROR, "%s is too small for --large-writes once, which takes %s of it; leave "
+	return fail(REFUSED(NO_ROOM), "%s is too small for --large-writes once, which takes %s of it; leave "
 		    "that out, or use a device that is at least %s larger", dev->path,
 		    format_size(slots, room), format_size(round_up(need - dev->bytes, MIB), more));
 }
@@ -595,6 +595,6 @@ int format_check_log(const struct device *log, const struct raftblk_super *s)
 	if (log->bytes < need)
 		return refuse_small(log, need);
 	return log->logical <= s->log_align ? EXIT_OK :
-	       fail(EXIT_ERROR, "%s has sectors of %u bytes, but this log needs sectors of %u bytes or "
+	       fail(REFUSED(UNSUPPORTED), "%s has sectors of %u bytes, but this log needs sectors of %u bytes or "
 		    "less; use another device", log->path, log->logical, s->log_align);
 }

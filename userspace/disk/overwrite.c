@@ -29,39 +29,39 @@ int device_check_blank(const struct device *dev, enum ways ways)
 	int err = device_super(dev, &s, &copy, &why);
 
 	if (!err && raftblk_super_is_log(&s))
-		return fail(EXIT_ERROR, "%s is the log device of node %u of raftblk volume '%s'; "
+		return fail(REFUSED(EXISTS), "%s is the log device of node %u of raftblk volume '%s'; "
 			    "if nobody needs that member, 'raftblk wipe %s' frees the device%s",
 			    dev->path, s.node_id, s.name, dev->path, or_force);
 	if (!err && s.shard)
-		return fail(EXIT_ERROR, "%s holds a copy of shard %u of raftblk volume '%s'; use another "
+		return fail(REFUSED(EXISTS), "%s holds a copy of shard %u of raftblk volume '%s'; use another "
 			    "device", dev->path, s.shard, s.name);
 	if (!err && raftblk_super_in_pool(&s))
-		return fail(EXIT_ERROR, "%s holds a copy of volume '%s' of a raftblk pool; use another device",
+		return fail(REFUSED(EXISTS), "%s holds a copy of volume '%s' of a raftblk pool; use another device",
 			    dev->path, s.name);
 	if (!err)
-		return fail(EXIT_ERROR, "%s is a member of raftblk volume '%s' (node %u). 'raftblk "
+		return fail(REFUSED(EXISTS), "%s is a member of raftblk volume '%s' (node %u). 'raftblk "
 			    "up %s' brings the member up, or says why not. If nobody needs it, "
 			    "'raftblk wipe %s' frees the device%s",
 			    dev->path, s.name, s.node_id, dev->path, dev->path, or_force);
 	if (move_is_pending(dev))
 		return fail(EXIT_ERROR, "%s: " HEAD_INTERRUPTED "%s", dev->path, or_force);
 	if (err == -EOPNOTSUPP || err == -EBADMSG)
-		return fail(EXIT_ERROR, "%s seems to hold a raftblk member, but its superblock "
+		return fail(REFUSED(DAMAGED), "%s seems to hold a raftblk member, but its superblock "
 			    "cannot be used (%s); 'raftblk dump %s' shows more. If nobody needs "
 			    "it, 'raftblk wipe %s' frees the device%s",
 			    dev->path, why, dev->path, dev->path, or_force);
 	if (err != -ENODATA)
-		return fail(EXIT_ERROR, "%s: cannot be read: %s; check the disk, dmesg may say "
+		return fail(REFUSED(DAMAGED), "%s: cannot be read: %s; check the disk, dmesg may say "
 			    "more", dev->path, strerror(-err));
 	found = list_data(dev, list, sizeof(list));
 	if (found < 0)
-		return fail(EXIT_ERROR, "a part of %s cannot be read. The disk may be about to fail, "
+		return fail(REFUSED(DAMAGED), "a part of %s cannot be read. The disk may be about to fail, "
 			    "and may have data on it. Use another device%s", dev->path,
 			    force ? ", or add --force if nobody needs the data" : "");
 	if (found && force)
-		return fail(EXIT_ERROR, "%s has data on it: %s; %sif nobody needs that, add --force to "
+		return fail(REFUSED(EXISTS), "%s has data on it: %s; %sif nobody needs that, add --force to "
 			    "overwrite it", dev->path, list, adopt[ways]);
-	return !found ? EXIT_OK : fail(EXIT_ERROR, "%s has data on it: %s; if nobody needs that, erase it "
+	return !found ? EXIT_OK : fail(REFUSED(EXISTS), "%s has data on it: %s; if nobody needs that, erase it "
 				       "with 'wipefs -a %s'", dev->path, list, dev->path);
 }
 

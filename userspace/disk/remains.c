@@ -286,7 +286,7 @@ int remains_read(const struct device *dev, struct find *f)
 	if (!why || !map.slot) {
 		free(map.slot);
 		return !why ? EXIT_OK :
-		       fail(EXIT_ERROR, "%s: %s, so it is not known where its data is. Use the disk of "
+		       fail(REFUSED(DAMAGED), "%s: %s, so it is not known where its data is. Use the disk of "
 			    "another member, or a backup", dev->path, why);
 	}
 	r = calloc(1, sizeof(*r));
@@ -401,7 +401,7 @@ int remains_mend(const struct device *dev, struct find *f)
 	if (!r)
 		return EXIT_OK;
 	if (!raftblk_places_spares(&r->map, spare))
-		return fail(EXIT_ERROR, "%s: its log does not match the place map. Use the disk of another "
+		return fail(REFUSED(DAMAGED), "%s: its log does not match the place map. Use the disk of another "
 			    "member, or a backup", dev->path);
 	f->ckpt.places_version++;
 	f->ckpt.places_sum = r->map.sum;

@@ -58,7 +58,7 @@ static int read_log(const struct device *dev, struct find *f)
 	f->newest = log.config;
 	f->config = log.trail.newest;
 	if (log.error)
-		return fail(EXIT_ERROR, "%s: its log cannot be read: %s. Use the disk of another "
+		return fail(REFUSED(DAMAGED), "%s: its log cannot be read: %s. Use the disk of another "
 			    "member, or a backup", dev->path, log.error);
 	return EXIT_OK;
 }
@@ -110,7 +110,7 @@ static int read_slots(const struct device *dev, struct find *f)
 	if (!slots_read_with(dev, f, false, true) && !slots_read_with(dev, f, true, true))
 		return format_slots(dev, f->super.uuid, &f->vote, &f->ckpt) ?: EXIT_ERROR;
 	return f->data_only ? EXIT_OK :
-	       fail(EXIT_ERROR, "%s: both copies of the checkpoint are damaged or cannot be read, in the "
+	       fail(REFUSED(DAMAGED), "%s: both copies of the checkpoint are damaged or cannot be read, in the "
 		    "part for the feature 'sections'. Use the disk of another member. If there is none, "
 		    "'raftblk release' gives the data on a plain device", dev->path);
 }
@@ -134,17 +134,17 @@ void find_list_damage(const struct find *f, FILE *out)
 int find_refuse_damage(const struct device *dev, const struct find *f)
 {
 	if (remains_lack_data(f->remains))
-		return fail(EXIT_ERROR, "%s: %s, so for a part of the volume it is not known where its data "
+		return fail(REFUSED(DAMAGED), "%s: %s, so for a part of the volume it is not known where its data "
 			    "is. Use the disk of another member, or a backup. If there is none, 'raftblk "
 			    "rescue --dry-run' lists that part, and 'rescue --force' or 'release --force' gives "
 			    "the rest. These overwrite what is lost, so make an image of the disk first",
 			    dev->path, f->map_damage);
 	if (find_is_suspect(f))
-		return fail(EXIT_ERROR, "%s: " SUSPECT_FLAW ". Use the disk of another member. If there is "
+		return fail(REFUSED(DAMAGED), "%s: " SUSPECT_FLAW ". Use the disk of another member. If there is "
 			    "none, 'raftblk rescue --force' or 'raftblk release --force' gives the data as it is",
 			    dev->path);
 	return !f->lacks_vote ? EXIT_OK :
-	       fail(EXIT_ERROR, "%s: both copies of this member's vote are damaged or cannot be read. Use "
+	       fail(REFUSED(DAMAGED), "%s: both copies of this member's vote are damaged or cannot be read. Use "
 		    "the disk of another member. If there is none, 'raftblk rescue --force' or 'raftblk "
 		    "release --force' gives the data", dev->path);
 }
@@ -152,10 +152,10 @@ int find_refuse_damage(const struct device *dev, const struct find *f)
 int find_refuse_pooled(const struct device *dev, const struct find *f, const char *instead)
 {
 	if (raftblk_super_is_pool(&f->super))
-		return fail(EXIT_ERROR, "nothing was done, because %s is the root of the pool '%s', which has "
+		return fail(REFUSED(UNSUPPORTED), "nothing was done, because %s is the root of the pool '%s', which has "
 			    "only the list of its volumes; %s", dev->path, f->super.name, instead);
 	return !raftblk_super_in_pool(&f->super) ? EXIT_OK :
-	       fail(EXIT_ERROR, "nothing was done, because %s is a copy of the volume '%s' in a pool, and "
+	       fail(REFUSED(UNSUPPORTED), "nothing was done, because %s is a copy of the volume '%s' in a pool, and "
 		    "that pool starts and frees it; %s", dev->path, f->super.name, instead);
 }
 
@@ -328,6 +328,6 @@ int make_founder(const struct device *dev, struct find *f, const u8 *uuid, const
 	take_identity(dev, f, uuid);
 	ret = format_identity(dev, &f->super, &f->vote, &f->ckpt);
 	err = ret ? 0 : ring_forget_writers(dev, &f->super, &f->ckpt, &f->vote, &epoch);
-	return !err ? ret : fail(EXIT_ERROR, "%s: its log cannot be continued: %s. Check the disk, and run "
+	return !err ? ret : fail(REFUSED(DAMAGED), "%s: its log cannot be continued: %s. Check the disk, and run "
 				 "this command again", dev->path, strerror(-err));
 }

@@ -129,7 +129,7 @@ int ticket_load(const char *name, struct raftblk_disk_ticket *t)
 
 	ticket_path(name, path);
 	if (err == -EBADMSG)
-		return fail(EXIT_ERROR, "%s is damaged, or is no ticket of this volume. Run 'raftblk detach %s'. "
+		return fail(REFUSED(DAMAGED), "%s is damaged, or is no ticket of this volume. Run 'raftblk detach %s'. "
 			    "Then remove this client on a member, add it again, and attach it", path, name);
 	return err ? fail(code_of(-err), "%s: %s", path, strerror(-err)) : EXIT_OK;
 }

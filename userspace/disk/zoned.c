@@ -15,6 +15,6 @@ int refuse_zoned(const char *path, dev_t rdev)
 	snprintf(file, sizeof(file), "/sys/dev/block/%u:%u/queue/zoned", major(rdev), minor(rdev));
 	if (!read_first_line(file, model, sizeof(model)) || strcmp(model, "host-managed"))
 		return EXIT_OK;
-	return fail(EXIT_ERROR, "%s is a zoned disk (SMR or ZNS), which takes writes only in order, but a "
+	return fail(REFUSED(UNSUPPORTED), "%s is a zoned disk (SMR or ZNS), which takes writes only in order, but a "
 		    "member writes anywhere. Use another disk, or put dm-zoned on this one", path);
 }

@@ -13,13 +13,13 @@ int confirm_name(const char *warning, const char *what, const char *name)
 
 	fprintf(stderr, "%s\n", warning);
 	if (!isatty(STDIN_FILENO))
-		return fail(EXIT_ERROR, "nothing was done, because there is no terminal to ask on; --yes "
+		return fail(REFUSED(NOT_CONFIRMED), "nothing was done, because there is no terminal to ask on; --yes "
 			    "goes on without asking");
 	fprintf(stderr, "Type the %s's name to go on: ", what);
 	if (!fgets(line, sizeof(line), stdin))
-		return fail(EXIT_ERROR, "nothing was done");
+		return fail(REFUSED(NOT_CONFIRMED), "nothing was done");
 	if (strcmp(text_trim(line), name))
-		return fail(EXIT_ERROR, "that is not the %s's name; nothing was done", what);
+		return fail(REFUSED(NOT_CONFIRMED), "that is not the %s's name; nothing was done", what);
 	return EXIT_OK;
 }
 

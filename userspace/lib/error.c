@@ -8,6 +8,7 @@
 
 const char *fail_verb;
 char fail_last[FAIL_LAST];
+static enum raftblk_refusal last_cause;
 
 int fail(int code, const char *fmt, ...)
 {
@@ -22,7 +23,27 @@ int fail(int code, const char *fmt, ...)
 	vsnprintf(fail_last, sizeof(fail_last), fmt, ap);
 	va_end(ap);
 	fputc('\n', stderr);
-	return code;
+	last_cause = code < 0 ? 0 : code >> 8;
+	return code < 0 ? code : code & 0xff;
+}
+
+void fail_set_cause(enum raftblk_refusal cause)
+{
+	last_cause = cause;
+}
+
+enum raftblk_refusal fail_cause(int code)
+{
+	static const enum raftblk_refusal of_code[] = {
+		[EXIT_USAGE] = RAFTBLK_REFUSAL_INVALID,
+		[EXIT_PERM] = RAFTBLK_REFUSAL_NOT_PERMITTED,
+		[EXIT_TIMEOUT] = RAFTBLK_REFUSAL_TIMED_OUT,
+		[EXIT_NO_MODULE] = RAFTBLK_REFUSAL_NO_MODULE,
+		[EXIT_LOCKS_FULL] = RAFTBLK_REFUSAL_NO_ROOM,
+	};
+
+	return last_cause ?: ((size_t)code < ARRAY_SIZE(of_code) ? of_code[code] : 0) ?:
+	       RAFTBLK_REFUSAL_FAILED;
 }
 
 int code_of(int err)

@@ -4,6 +4,7 @@
 #define RAFTBLK_TOOL_ERROR_H
 
 #include "../../kernel/core/base/port.h"
+#include "../../kernel/uapi/raftblk.h"
 
 /* Where the packages put Documentation */
 #define DOCUMENTS	"/usr/share/doc/raftblk-utils/Documentation"
@@ -28,13 +29,23 @@ enum exit_code {
 	EXIT_FAULT = 14,
 };
 
-/* Print "raftblk VERB: message" on stderr.  Returns @code, so that it can end a function. */
+/* For fail(): an exit code together with the cause that --json prints. */
+#define with_cause(code, cause)	((code) | (cause) << 8)
+#define REFUSED(cause)		with_cause(EXIT_ERROR, RAFTBLK_REFUSAL_##cause)
+
+/* Print "raftblk VERB: message" on stderr.  Returns the exit @code, so it can end a function. */
 int fail(int code, const char *fmt, ...) __printf(2, 3);
 extern const char *fail_verb;
 
 /* The beginning of the last such message, for a daemon that has to pass it on. */
 #define FAIL_LAST	400
 extern char fail_last[FAIL_LAST];
+
+/* Further lines of that message have shown its @cause. */
+void fail_set_cause(enum raftblk_refusal cause);
+
+/* The cause of the last message, or else the one that the exit @code stands for. */
+enum raftblk_refusal fail_cause(int code);
 
 /* Exit code for an errno. */
 int code_of(int err);

@@ -2,6 +2,7 @@
 #include <stdio.h>
 
 #include "json.h"
+#include "text.h"
 
 void j_set_u64(struct json_object *j, const char *name, u64 value)
 {
@@ -28,9 +29,33 @@ struct json_object *j_object(struct json_object *j, const char *name)
 	return inner;
 }
 
+/* JSON has to be UTF-8, but paths, names of hosts and what users type can be anything. */
+static void print_as(FILE *out, struct json_object *j, int flags)
+{
+	const char *p = json_object_to_json_string_ext(j, flags | JSON_C_TO_STRING_NOSLASHESCAPE);
+
+	while (*p) {
+		size_t valid = 0;
+
+		for (int n; p[valid] && (n = utf8_length(p + valid));)
+			valid += n;
+		fwrite(p, 1, valid, out);
+		p += valid;
+		if (*p) {
+			putc('?', out);
+			p++;
+		}
+	}
+	putc('\n', out);
+	json_object_put(j);
+}
+
 void j_print(struct json_object *j)
 {
-	puts(json_object_to_json_string_ext(j, JSON_C_TO_STRING_PRETTY |
-					    JSON_C_TO_STRING_NOSLASHESCAPE));
-	json_object_put(j);
+	print_as(stdout, j, JSON_C_TO_STRING_PRETTY);
+}
+
+void j_print_line(FILE *out, struct json_object *j)
+{
+	print_as(out, j, JSON_C_TO_STRING_PLAIN);
 }

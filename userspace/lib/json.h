@@ -3,6 +3,7 @@
 #ifndef RAFTBLK_TOOL_JSON_H
 #define RAFTBLK_TOOL_JSON_H
 
+#include <stdio.h>
 #include <json-c/json.h>
 
 #include "../../kernel/core/base/port.h"
@@ -19,5 +20,6 @@ struct json_object *j_object(struct json_object *j, const char *name);
 
 /* Print it for --json, and free it. */
 void j_print(struct json_object *j);
+void j_print_line(FILE *out, struct json_object *j);
 
 #endif /* RAFTBLK_TOOL_JSON_H */

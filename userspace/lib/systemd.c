@@ -122,7 +122,7 @@ bool systemd_start_tend(const char *volume)
 
 int systemd_check(void)
 {
-	return is_running() ? EXIT_OK : fail(EXIT_ERROR, "this needs systemd, which does not run here");
+	return is_running() ? EXIT_OK : fail(REFUSED(UNSUPPORTED), "this needs systemd, which does not run here");
 }
 
 char *systemd_escape(const char *text, char *out, size_t size)

@@ -44,19 +44,41 @@ char *text_trim(char *text)
 	return text;
 }
 
+#define NAME_RULES(whose) { \
+	whose " name cannot be empty", \
+	whose " name has only characters of ASCII, and so no accents", \
+	whose " name has at most 31 characters", \
+	whose " name begins with a letter or a digit", \
+	whose " name consists of letters, digits and . _ -", \
+}
+
+struct name_rules {
+	const char *empty, *ascii, *length, *first, *rest;
+};
+
+static const char *broken_rule(const char *name, const struct name_rules *rules)
+{
+	if (!name[0])
+		return rules->empty;
+	for (const char *p = name; *p; p++)
+		if (!isascii(*p))
+			return rules->ascii;
+	if (strlen(name) > 31)
+		return rules->length;
+	if (!isalnum(name[0]))
+		return rules->first;
+	for (const char *p = name; *p; p++)
+		if (!isalnum(*p) && !strchr("._-", *p))
+			return rules->rest;
+	return NULL;
+}
+
 const char *name_problem(const char *name)
 {
-	size_t len = strlen(name);
+	return broken_rule(name, &(struct name_rules)NAME_RULES("a volume's"));
+}
 
-	if (!len)
-		return "a volume's name cannot be empty";
-	if (len > 31)
-		return "a volume's name has at most 31 characters";
-	if (!isalnum((unsigned char)name[0]))
-		return "a volume's name begins with a letter or a digit";
-	for (size_t i = 0; i < len; i++) {
-		if (!isalnum((unsigned char)name[i]) && !strchr("._-", name[i]))
-			return "a volume's name consists of letters, digits and . _ -";
-	}
-	return NULL;
+const char *snapshot_name_problem(const char *name)
+{
+	return broken_rule(name, &(struct name_rules)NAME_RULES("a snapshot's"));
 }

@@ -19,5 +19,6 @@ char *text_trim(char *text);
  * with a dot or dash.  Return NULL, or what is wrong.
  */
 const char *name_problem(const char *name);
+const char *snapshot_name_problem(const char *name);
 
 #endif /* RAFTBLK_TOOL_TEXT_H */

@@ -123,6 +123,21 @@ int nl_misread(struct nl *nl)
 	return -EPROTO;
 }
 
+int nl_code(const struct nl *nl, int err)
+{
+	static const enum raftblk_refusal of_errno[] = {
+		[ENODEV] = RAFTBLK_REFUSAL_NOT_UP,
+		[EBUSY] = RAFTBLK_REFUSAL_IN_USE,
+		[EEXIST] = RAFTBLK_REFUSAL_EXISTS,
+		[EALREADY] = RAFTBLK_REFUSAL_IN_PROGRESS,
+		[EHOSTUNREACH] = RAFTBLK_REFUSAL_UNREACHABLE,
+		[EREMOTE] = RAFTBLK_REFUSAL_UNSUPPORTED,
+	};
+
+	return with_cause(code_of(-err),
+			  nl->cause ?: (size_t)-err < ARRAY_SIZE(of_errno) ? of_errno[-err] : 0);
+}
+
 bool nl_module_version(char *buf, size_t size)
 {
 	return read_first_line("/sys/module/raftblk/version", buf, size);
@@ -150,6 +165,7 @@ static int transact(struct nl *nl, struct nlmsghdr *nlh, mnl_cb_t cb, void *arg)
 
 	current = nl;
 	nl->error[0] = 0;
+	nl->cause = 0;
 	if (mnl_socket_sendto(nl->sock, nlh, nlh->nlmsg_len) < 0)
 		goto err;
 	do {
@@ -363,7 +379,7 @@ int nl_show(struct nl *nl, const char *which, struct nl_volume **volumes)
 	int err = nl_get(nl, which, volumes);
 
 	if (err)
-		return fail(code_of(-err), "%s%s%s", which ? which : "", which ? ": " : "",
+		return fail(nl_code(nl, err), "%s%s%s", which ? which : "", which ? ": " : "",
 			    nl->error);
 	return EXIT_OK;
 }
@@ -373,7 +389,7 @@ int nl_order(struct nl *nl, struct nlmsghdr *nlh, const char *which)
 	int err = nl_call(nl, nlh, NULL, NULL);
 
 	if (err)
-		return fail(code_of(-err), "%s: %s", which, nl->error);
+		return fail(nl_code(nl, err), "%s: %s", which, nl->error);
 	if (nl->error[0])
 		fprintf(stderr, "%s: %s\n", which, nl->error);
 	return EXIT_OK;

@@ -17,6 +17,7 @@
  * @portid: port id of this socket
  * @seq: sequence number of the last request
  * @error: after a refusal: the kernel's message, or the text for the errno
+ * @cause: after a refusal by a leader, or on the way to it; else 0
  * @buf: work space
  */
 struct nl {
@@ -28,6 +29,7 @@ struct nl {
 	unsigned int portid;
 	unsigned int seq;
 	char error[NL_ERROR_MAX];
+	enum raftblk_refusal cause;
 	char *buf;
 };
 
@@ -40,6 +42,9 @@ int nl_open(struct nl *nl, bool quiet);
 /* The same, but accept the module of the first release.  It can do nl_get() and member_down(). */
 int nl_open_any(struct nl *nl, bool quiet);
 void nl_close(struct nl *nl);
+
+/* For fail(): exit code and cause after a request has ended with -errno @err. */
+int nl_code(const struct nl *nl, int err);
 
 /* Write the version of the loaded module to @buf; false if none is loaded. */
 bool nl_module_version(char *buf, size_t size);

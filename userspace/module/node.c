@@ -113,17 +113,17 @@ static int hunt_end(const struct hunt *h, const char *volume, u32 *id)
 
 	*id = h->wanted.id;
 	if (h->other.fit > h->wanted.fit)
-		return fail(EXIT_ERROR, "%s: %s is a %s, and this command is for a %s", volume, h->text,
+		return fail(REFUSED(UNSUPPORTED), "%s: %s is a %s, and this command is for a %s", volume, h->text,
 			    clients ? "member" : "client", clients ? "client" : "member");
 	if (h->wanted.nr > 1)
-		return fail(EXIT_ERROR, "%s has several nodes called %s; name one by its %s: %s",
+		return fail(REFUSED(INVALID), "%s has several nodes called %s; name one by its %s: %s",
 			    volume, h->text, exact, h->wanted.ids);
 	if (h->wanted.nr)
 		return EXIT_OK;
 	if (clients)
-		return fail(EXIT_ERROR, "%s has no client %s; 'raftblk client list' shows them", volume,
+		return fail(REFUSED(NOT_FOUND), "%s has no client %s; 'raftblk client list' shows them", volume,
 			    h->text);
-	return fail(EXIT_ERROR, "%s: no member is called %s in /etc/hosts, or has that address; give the "
+	return fail(REFUSED(NOT_FOUND), "%s: no member is called %s in /etc/hosts, or has that address; give the "
 		    "name or the %s of one of these: %s", volume, h->text, exact, h->wanted.seen);
 }
 

@@ -2,6 +2,7 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "../lib/error.h"
 #include "../lib/text.h"
 #include "pooled.h"
 #include "volume.h"
@@ -14,6 +15,24 @@ const char *pooled_split(const char *text, char pool[RAFTBLK_NAME_LEN])
 		return NULL;
 	snprintf(pool, RAFTBLK_NAME_LEN, "%.*s", (int)len, text);
 	return name_problem(pool) ? NULL : text + len + 1;
+}
+
+int pooled_check_name(const char *text, int code)
+{
+	char pool[RAFTBLK_NAME_LEN];
+	const char *name = pooled_split(text, pool), *why = name ? name_problem(name) : NULL;
+
+	code = with_cause(code, RAFTBLK_REFUSAL_INVALID);
+	if (!why)
+		return EXIT_OK;
+	if (!name[0])
+		return fail(code, "'%s': a volume's name is missing behind the slash; 'raftblk status %s' "
+			    "lists the volumes", text, pool);
+	if (strchr(name, '@'))
+		return fail(code, "'%s' names a snapshot, and this command takes a volume. 'raftblk create "
+			    "%s/NEW --from %s' makes a volume of it. For the snapshot itself, see 'raftblk "
+			    "help snapshot'", text, pool, text);
+	return fail(code, "'%s': %s", text, why);
 }
 
 const char *pooled_complete(const char *text, char name[POOLED_NAME])

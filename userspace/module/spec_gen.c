@@ -160,11 +160,12 @@ static const char *const spec_refusal_names[] = {
 	[20] = "wrong-key",
 	[21] = "fenced",
 	[22] = "damaged",
+	[23] = "not-confirmed",
 };
 
 const struct spec_enum spec_refusal = {
 	.names = spec_refusal_names,
-	.nr = 23,
+	.nr = 24,
 };
 
 static const char *const spec_member_role_names[] = {

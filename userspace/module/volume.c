@@ -34,7 +34,7 @@ int member_own_volume(struct nl *nl, const char *name, struct nl_volume **vol)
 		return ret;
 	spec_put(*vol);
 	*vol = NULL;
-	return fail(EXIT_ERROR, "%s: this machine is only a client; run this command on a member", name);
+	return fail(REFUSED(UNSUPPORTED), "%s: this machine is only a client; run this command on a member", name);
 }
 
 char *member_device(const char *name, u32 minor, char *path)

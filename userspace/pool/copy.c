@@ -165,7 +165,7 @@ static void newcomer_init(struct newcomer *n, struct pool *p, const struct pool_
 
 static int group_failed(const struct newcomer *n, int err)
 {
-	return fail(code_of(-err), "%s/%s: %s", n->p->name, n->v->name, n->p->nl->error);
+	return fail(nl_code(n->p->nl, err), "%s/%s: %s", n->p->name, n->v->name, n->p->nl->error);
 }
 
 static int ask_group(struct newcomer *n, bool look)
@@ -203,7 +203,7 @@ static int make_lv(struct newcomer *n, struct thin_lv *lv)
 	int ret = thin_create(n->p->thin, n->lv_name, v->uuid, bytes, lv);
 
 	return ret || device_is_thin(lv->path) ? ret :
-	       fail(EXIT_ERROR, THIN_NOT_ZEROING_TEXT, n->p->thin->name, n->p->thin->name);
+	       fail(REFUSED(DAMAGED), THIN_NOT_ZEROING_TEXT, n->p->thin->name, n->p->thin->name);
 }
 
 /* @first: make it the only member.  Else @n->config has the members. */
@@ -286,7 +286,7 @@ static int make_draft(struct pool *p, struct pool_volume *v, bool *refused)
 		return fail(EXIT_ERROR, "LVM does not list the snapshot for %s/%s", p->name, v->name);
 	*refused = suspect_reason(p->thin, snapshot);
 	if (*refused)
-		return fail(EXIT_ERROR, "%s may have wrong data, because %s; 'lvchange --deltag %s %s' "
+		return fail(REFUSED(DAMAGED), "%s may have wrong data, because %s; 'lvchange --deltag %s %s' "
 			    "accepts it as it is", snapshot->path, suspect_reason(p->thin, snapshot),
 			    thin_suspect_tag(snapshot->suspicion ?: p->thin->suspicion),
 			    snapshot->path);
@@ -378,9 +378,9 @@ static int take_down(struct pool *p, const u8 *uuid, bool force)
 	int err = vol ? member_down(p->nl, member_which(vol, which), force) : 0;
 
 	if (err == -EBUSY)
-		return fail(EXIT_ERROR, "%s/%s: this machine's copy %s, but its device is open here; unmount "
+		return fail(REFUSED(IN_USE), "%s/%s: this machine's copy %s, but its device is open here; unmount "
 			    "or close it", p->name, vol->name, vol->fault ? "has stopped" : "was replaced");
-	return err ? fail(code_of(-err), "%s/%s: %s", p->name, vol->name, p->nl->error) : EXIT_OK;
+	return err ? fail(nl_code(p->nl, err), "%s/%s: %s", p->name, vol->name, p->nl->error) : EXIT_OK;
 }
 
 static int check_trust(const struct pool *p, const struct thin_lv *lv, int *refusal)
@@ -391,8 +391,8 @@ static int check_trust(const struct pool *p, const struct thin_lv *lv, int *refu
 		return EXIT_OK;
 	*refusal = RAFTBLK_FAULT_SUSPECT;
 	if (p->thin->suspicion == SUSPECT_NOT_ZEROED)
-		return fail(EXIT_ERROR, THIN_NOT_ZEROING_TEXT, p->thin->name, p->thin->name);
-	return fail(EXIT_ERROR, "%s may have wrong data or holes, because %s. The pool builds it again if "
+		return fail(REFUSED(DAMAGED), THIN_NOT_ZEROING_TEXT, p->thin->name, p->thin->name);
+	return fail(REFUSED(DAMAGED), "%s may have wrong data or holes, because %s. The pool builds it again if "
 		    "the other copies work. If there are none, 'raftblk rescue %s --force' takes it as it is",
 		    lv->path, reason, lv->path);
 }
@@ -443,7 +443,7 @@ int copy_free_if_left(struct pool *p, const struct pool_volume *v)
 			    "free it with 'lvremove %s'", p->name, v->name, lv ? lv->path : "");
 	err = ask_members_of(p->nl, POOLED_GROUP(p->name, v->uuid), &config);
 	if (err)
-		return fail(code_of(-err), "%s/%s: %s", p->name, v->name, p->nl->error);
+		return fail(nl_code(p->nl, err), "%s/%s: %s", p->name, v->name, p->nl->error);
 	if (!raftblk_config_has_left(&config, s.node_id))
 		return fail(EXIT_ERROR, "%s/%s: this machine's copy does not work, but is still a member",
 			    p->name, v->name);

@@ -145,7 +145,7 @@ int copy_name_find(struct stock *s, const char *text, enum copy_purpose purpose,
 		return fail(EXIT_ERROR, "nothing was done, because this machine has %u copies that are called "
 			    "%s. Give the device of the one that you mean:%s", q.nr, text, q.list);
 	*copy = q.found;
-	return q.nr ? EXIT_OK :
-	       fail(EXIT_ERROR, "this machine has no copy of %s, and no such device; 'raftblk status %s' "
+	return q.nr ? EXIT_OK : pooled_check_name(text, EXIT_ERROR) ?:
+	       fail(REFUSED(NOT_FOUND), "this machine has no copy of %s, and no such device; 'raftblk status %s' "
 		    "shows where the copies are", text, pool);
 }

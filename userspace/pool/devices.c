@@ -121,7 +121,7 @@ int devices_up(struct pool *p, const u8 *uuid)
 	err = serves(copy) ? nl_attach_copy(p->nl, copy->minor, &reply) :
 			     nl_attach_borrowed(p->nl, p->name, &attached, &reply);
 	if (err)
-		return fail(code_of(-err), "%s/%s: %s", p->name, attached.name, p->nl->error);
+		return fail(nl_code(p->nl, err), "%s/%s: %s", p->name, attached.name, p->nl->error);
 	service_restart(attached.name);
 	return EXIT_OK;
 }
@@ -134,7 +134,7 @@ int devices_end(struct pool *p, const u8 *uuid, const struct pool_volume *heir)
 	int err = vol ? member_down(p->nl, member_which(vol, which), true) : 0;
 
 	if (err)
-		return fail(code_of(-err), "%s/%s: %s", p->name, vol->name, p->nl->error);
+		return fail(nl_code(p->nl, err), "%s/%s: %s", p->name, vol->name, p->nl->error);
 	if (!find_by_uuid(p, uuid, &attached))
 		return EXIT_OK;
 	if (!heir)

@@ -201,7 +201,7 @@ int pool_look_at_volumes(struct pool *p)
 
 	spec_put(p->up);
 	err = nl_get_all(p->nl, &p->up);
-	return err ? fail(code_of(-err), "%s: %s", p->name, p->nl->error) : EXIT_OK;
+	return err ? fail(nl_code(p->nl, err), "%s: %s", p->name, p->nl->error) : EXIT_OK;
 }
 
 int pool_look(struct pool *p)
@@ -219,5 +219,5 @@ int pool_look(struct pool *p)
 	p->sight->catalog_is_damaged = false;
 	p->sight->recalling = p->root->recalling;
 	p->sight->set_back = suspect_is_set_back(p);
-	return err ? fail(code_of(-err), "%s: %s", p->name, p->nl->error) : EXIT_OK;
+	return err ? fail(nl_code(p->nl, err), "%s: %s", p->name, p->nl->error) : EXIT_OK;
 }

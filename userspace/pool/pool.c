@@ -42,12 +42,12 @@ int pool_open(struct pool *p, struct nl *nl, const char *name)
 	snprintf(p->name, sizeof(p->name), "%s", name);
 	err = pool_look_at_root(p);
 	if (err == -ENODEV)
-		return fail(EXIT_ERROR, "no pool '%s' is up on this machine; 'raftblk status' lists what "
+		return fail(REFUSED(NOT_UP), "no pool '%s' is up on this machine; 'raftblk status' lists what "
 			    "is, and 'raftblk up' starts what is on its disks", name);
 	if (err)
-		return fail(code_of(-err), "%s: %s", name, nl->error);
+		return fail(nl_code(nl, err), "%s: %s", name, nl->error);
 	if (!p->root->is_pool)
-		return fail(EXIT_ERROR, "'%s' is a volume, not a pool; 'raftblk create NAME --pool' "
+		return fail(REFUSED(UNSUPPORTED), "'%s' is a volume, not a pool; 'raftblk create NAME --pool' "
 			    "makes a pool", name);
 	member_parse_hex(p->root->uuid, p->uuid, sizeof(p->uuid));
 	p->self = p->root->node_id;
@@ -70,7 +70,7 @@ void pool_close(struct pool *p)
 int pool_check_member(const struct pool *p)
 {
 	return !p->is_client ? EXIT_OK :
-	       fail(EXIT_ERROR, "this machine is only a client of the pool '%s'; run this command on a "
+	       fail(REFUSED(UNSUPPORTED), "this machine is only a client of the pool '%s'; run this command on a "
 		    "machine with disks", p->name);
 }
 

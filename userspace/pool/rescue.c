@@ -109,7 +109,7 @@ const char *rescue_flaw(const struct stock_lv *lv, const struct find *f)
 
 static int refuse_name(const struct pool *p, const char *path, const char *name)
 {
-	return fail(EXIT_ERROR, "the pool '%s' has another volume '%s'; 'raftblk rescue %s --name NAME' "
+	return fail(REFUSED(EXISTS), "the pool '%s' has another volume '%s'; 'raftblk rescue %s --name NAME' "
 		    "gives this one another name", p->name, name, path);
 }
 
@@ -167,7 +167,7 @@ static int add_record(struct pool *p, const struct pool_volume *v)
 			r->kind = RECORD_FREE;
 	new = catalog_add(p->catalog, RECORD_VOLUME);
 	if (!new)
-		return fail(EXIT_ERROR, "%s: the list of its volumes is full; delete one, and run this "
+		return fail(REFUSED(NO_ROOM), "%s: the list of its volumes is full; delete one, and run this "
 			    "command again", p->name);
 	new->volume = *v;
 	return EXIT_OK;
@@ -210,7 +210,7 @@ static int enter_again(struct pool *p, void *arg)
 	if (catalog_volume(p->catalog, v->uuid))
 		return EXIT_OK;
 	return !catalog_named(p->catalog, v->name) ? add_record(p, v) :
-	       fail(EXIT_ERROR, "the pool '%s' has another volume '%s' by now; delete that, or give --name "
+	       fail(REFUSED(EXISTS), "the pool '%s' has another volume '%s' by now; delete that, or give --name "
 		    "NAME and --force", p->name, v->name);
 }
 
@@ -240,12 +240,12 @@ static int take_down(struct pool *p, const u8 *uuid)
 	int err = device ? member_down(p->nl, member_which(device, which), false) : 0;
 
 	if (err == -EBUSY)
-		return fail(EXIT_ERROR, "%s/%s is open on this machine; unmount or close it. If that hangs, "
+		return fail(REFUSED(IN_USE), "%s/%s is open on this machine; unmount or close it. If that hangs, "
 			    "run 'raftblk detach %s/%s --force'", p->name, device->name, p->name,
 			    device->name);
 	if (!err && copy && copy != device)
 		err = member_down(p->nl, member_which(copy, which), false);
-	return err ? fail(code_of(-err), "%s: %s", p->name, p->nl->error) : EXIT_OK;
+	return err ? fail(nl_code(p->nl, err), "%s: %s", p->name, p->nl->error) : EXIT_OK;
 }
 
 /* The writers of another pool have ids that mean other machines here. */
@@ -255,7 +255,7 @@ static int forget_writers(const struct device *dev, const struct find *f)
 	int err = ring_forget_writers(dev, &f->super, &f->ckpt, &f->vote, &epoch);
 
 	return !err ? EXIT_OK :
-	       fail(EXIT_ERROR, "%s: its log cannot be continued: %s. Check the disk, and run this "
+	       fail(REFUSED(DAMAGED), "%s: its log cannot be continued: %s. Check the disk, and run this "
 		    "command again", dev->path, strerror(-err));
 }
 

@@ -205,7 +205,7 @@ static int inherit(const struct stock *s, const struct stock_lv *thin, const u8 
 	const struct stock_lv *root = stock_of_pool(s, STOCK_ROOT, thin->pool);
 
 	return !root ? stock_give(thin, pool) :
-	       fail(EXIT_ERROR, "%s is the root of an earlier pool of this name. To give that up, run "
+	       fail(REFUSED(EXISTS), "%s is the root of an earlier pool of this name. To give that up, run "
 		    "'raftblk wipe %s'; with --keep-copies, its copies can be rescued after the join",
 		    root->path, root->path);
 }
@@ -216,7 +216,7 @@ static int check_none_elsewhere(const struct stock *s, const u8 *pool, const cha
 	stock_for_each(l, s)
 		if (!memcmp(l->pool, pool, sizeof(l->pool)) && strcmp(l->path, thin) &&
 		    strcmp(l->thin, thin))
-			return fail(EXIT_ERROR, "%s belongs to this pool already. If this machine is one of "
+			return fail(REFUSED(EXISTS), "%s belongs to this pool already. If this machine is one of "
 				    "its machines, run 'raftblk up'; else give the volume group of that one",
 				    l->path);
 	return EXIT_OK;

@@ -63,14 +63,15 @@ static int explain(const struct pool *p, int err)
 		return fail(EXIT_TIMEOUT, "%s: the list of its volumes is kept open by a program on this or "
 			    "another machine; 'raftblk status %s' says on which", p->name, p->name);
 	if (err == -EUCLEAN)
-		return fail(EXIT_ERROR, "%s: the list of its volumes has %u damaged record%s on this machine, "
+		return fail(REFUSED(DAMAGED), "%s: the list of its volumes has %u damaged record%s on this machine, "
 			    "and no other machine has written that again. Any volume or snapshot may be hidden "
 			    "there, so the list is not used or changed. Run 'raftblk rescue %s --catalog'%s",
 			    p->name, count_damaged(p), count_damaged(p) == 1 ? "" : "s", p->name,
 			    p->is_client ? " on the pool's leader" : "");
 	if (p->root->removed)
-		return fail(EXIT_ERROR, "this machine was removed from the pool '%s'", p->name);
-	return fail(code_of(-err), "%s: the list of its volumes cannot be reached (%s). That takes a "
+		return fail(REFUSED(NOT_MEMBER), "this machine was removed from the pool '%s'", p->name);
+	return fail(with_cause(code_of(-err), RAFTBLK_REFUSAL_UNREACHABLE),
+		    "%s: the list of its volumes cannot be reached (%s). That takes a "
 		    "majority of the pool's machines; see 'raftblk status %s'", p->name, strerror(-err),
 		    p->name);
 }

@@ -48,7 +48,7 @@ int suspect_tag_all(struct pool *p)
 	if (!ret && t->old_metadata[0])
 		ret = thin_note_repair(t);
 	if (!ret && t->suspicion == SUSPECT_NOT_ZEROED)
-		ret = fail(EXIT_ERROR, THIN_NOT_ZEROING_TEXT, t->name, t->name);
+		ret = fail(REFUSED(DAMAGED), THIN_NOT_ZEROING_TEXT, t->name, t->name);
 	return ret;
 }
 
@@ -76,7 +76,7 @@ static int stop_and_tag(struct pool *p, const u8 *uuid)
 	int err = vol ? nl_suspect(p->nl, member_which(vol, which)) : 0;
 
 	if (err)
-		return fail(code_of(-err), "%s/%s: %s", p->name, vol->name, p->nl->error);
+		return fail(nl_code(p->nl, err), "%s/%s: %s", p->name, vol->name, p->nl->error);
 	return lv ? tag(p, lv, SUSPECT_SET_BACK) : EXIT_OK;
 }
 

@@ -47,7 +47,7 @@ static int ask_group(struct pool *p, const struct pool_volume *v, struct raftblk
 	if (err && c->who)
 		return fail(EXIT_ERROR, "%s/%s cannot grow yet, because of its member %u: %s", p->name,
 			    v->name, c->who, strerror(-err));
-	return err ? fail(code_of(-err), "%s/%s: %s", p->name, v->name, p->nl->error) : EXIT_OK;
+	return err ? fail(nl_code(p->nl, err), "%s/%s: %s", p->name, v->name, p->nl->error) : EXIT_OK;
 }
 
 static int free_snapshot(struct pool *p, const u8 *uuid)

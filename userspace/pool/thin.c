@@ -129,7 +129,7 @@ static int check_new(const struct thin *t, const struct thin_lv *lv)
 		return fail(EXIT_ERROR, "%s and %s have the same tags. Take them off the one that raftblk "
 			    "has not made, with 'lvchange --deltag'", twin->path, lv->path);
 	if (t->nr == ARRAY_SIZE(t->lv) || t->nr_snapshots == ARRAY_SIZE(t->snapshot))
-		return fail(EXIT_ERROR, "this machine has %u copies and %u snapshots, and can have no more",
+		return fail(REFUSED(NO_ROOM), "this machine has %u copies and %u snapshots, and can have no more",
 			    t->nr, t->nr_snapshots);
 	return EXIT_OK;
 }
@@ -253,7 +253,7 @@ static int create_pool(const struct lvm *lvm, const char *name)
 	u64 least = lvm_round(lvm, POOL_BYTES_MIN) + 2 * metadata;
 
 	if (share < least)
-		return fail(EXIT_ERROR, "volume group '%s' has %s free, but a pool needs at least %s; "
+		return fail(REFUSED(NO_ROOM), "volume group '%s' has %s free, but a pool needs at least %s; "
 			    "'vgextend %s DISK' adds a disk", lvm->group, format_size(lvm_free(lvm), have),
 			    format_size(least / POOL_PERCENT * 100 + ROOT_BYTES + MIB, want),
 			    lvm->group);
@@ -304,7 +304,7 @@ static int prepare(const struct thin *t, const char *name, const u8 *uuid, struc
 	char lv_name[LVM_NAME], suffix[37];
 
 	if (t->space.trouble == THIN_CROWDED)
-		return fail(EXIT_ERROR, "the metadata of volume group '%s' has no room for another logical "
+		return fail(REFUSED(NO_ROOM), "the metadata of volume group '%s' has no room for another logical "
 			    "volume", t->group);
 	if (!t->name[0])
 		return fail(EXIT_ERROR, "volume group '%s' has no thin pool", t->group);

@@ -264,7 +264,7 @@ static int check_quorum(struct site *site)
 	if (ret)
 		return ret;
 	if (!vol->quorum)
-		ret = fail(EXIT_ERROR, "%s: this machine reaches no majority of the machines; 'raftblk "
+		ret = fail(REFUSED(NO_LEADER), "%s: this machine reaches no majority of the machines; 'raftblk "
 			   "status' says which are away", site->root.name);
 	return ret;
 }
@@ -278,10 +278,10 @@ static int begin(struct mover *m)
 	if (ret || !m->drain)
 		return ret;
 	if (!placement_machine(p, m->drain))
-		return fail(EXIT_ERROR, "%s: no member has the node id %u; 'raftblk status' lists them",
+		return fail(REFUSED(NOT_FOUND), "%s: no member has the node id %u; 'raftblk status' lists them",
 			    name, m->drain);
 	if (placement_takers(p) < p->copies)
-		return fail(EXIT_ERROR, "%s: each shard needs %u machines, but without %s only %u would be "
+		return fail(REFUSED(NO_ROOM), "%s: each shard needs %u machines, but without %s only %u would be "
 			    "up; first add one, see 'raftblk member add %s'", name, p->copies,
 			    census_host(p, m->drain), placement_takers(p), name);
 	return EXIT_OK;
@@ -410,7 +410,7 @@ int balance_run(struct site *site, u32 drain)
 	round_end(&last);
 	ret = ret ?: own;
 	if (!ret && has_steps(&m, site->root.node_id))
-		ret = fail(EXIT_ERROR, "%s: the copies keep changing; run this command again when 'raftblk "
+		ret = fail(REFUSED(IN_PROGRESS), "%s: the copies keep changing; run this command again when 'raftblk "
 			   "status' shows that all machines stay up", site->root.name);
 	return ret ?: census_check_whole(site->root.name, &m.now);
 }

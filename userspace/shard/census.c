@@ -68,7 +68,7 @@ int census_take(struct nl *nl, const char *volume, struct placement *p)
 		int err = shard_overview(nl, volume, shard, &vol);
 
 		if (err)
-			return fail(code_of(-err), "%s: %s", volume, nl->error);
+			return fail(nl_code(nl, err), "%s: %s", volume, nl->error);
 		take_holders(vol, p, &p->shard[shard]);
 		spec_put(vol);
 	}
@@ -120,7 +120,7 @@ int census_check_whole(const char *volume, const struct placement *p)
 {
 	for (u32 shard = 1; shard <= p->shards; shard++)
 		if (!p->shard[shard].nr)
-			return fail(EXIT_ERROR, "%s: no copy of shard %u answers, so it is not known where "
+			return fail(REFUSED(UNREACHABLE), "%s: no copy of shard %u answers, so it is not known where "
 				    "its copies are; first start the machines that are away", volume, shard);
 	return EXIT_OK;
 }

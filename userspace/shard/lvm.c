@@ -174,7 +174,7 @@ static int read_named(struct lvm *lvm, const u8 *uuid, const char *group)
 	int ret = read_group(lvm, uuid, has_name, group);
 
 	return ret || lvm->group[0] ? ret : lvm_tell_damage() ?:
-	       fail(EXIT_ERROR, "this machine has no volume group '%s'; 'vgs' lists them, and "
+	       fail(REFUSED(NOT_FOUND), "this machine has no volume group '%s'; 'vgs' lists them, and "
 		    "'vgcreate NAME DISK...' makes one", group);
 }
 
@@ -242,7 +242,7 @@ int lvm_check_room(struct lvm *lvm, u64 bytes, const char *what)
 	if (ret)
 		return ret;
 	return bytes <= free ? EXIT_OK :
-	       fail(EXIT_ERROR, "volume group '%s' has %s free, but %s are needed for %s; 'vgextend %s "
+	       fail(REFUSED(NO_ROOM), "volume group '%s' has %s free, but %s are needed for %s; 'vgextend %s "
 		    "DISK' adds a disk", lvm->group, format_size(free, have), format_size(bytes, want),
 		    what, lvm->group);
 }

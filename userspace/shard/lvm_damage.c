@@ -146,11 +146,11 @@ static int advise(const struct damaged *d, const struct lvm_text *t, bool is_com
 	mkdir(SERVICE_RUN, 0755);
 	err = etc_replace(file, t->text, strlen(t->text));
 	if (err)
-		return fail(EXIT_ERROR, "LVM's metadata on %s is damaged, and %s cannot be written for its "
+		return fail(REFUSED(DAMAGED), "LVM's metadata on %s is damaged, and %s cannot be written for its "
 			    "repair: %s", d->path, file, strerror(-err));
 	if (d->damage == AREA_BAD_LABEL)
 		name_disk(t, option, sizeof(option));
-	return fail(EXIT_ERROR, "LVM's metadata on %s is damaged, so LVM cannot read the volume group "
+	return fail(REFUSED(DAMAGED), "LVM's metadata on %s is damaged, so LVM cannot read the volume group "
 		    "'%s'. The copies in it are still there; do not create the group again. %sRun\n"
 		    "  lvm pvck --repair --yes --file %s%s %s\nand then 'raftblk up'; see " PAGE, d->path,
 		    t->group, is_complete ? "" : "The repair takes back the last change of the group. ",
@@ -164,7 +164,7 @@ static int tell(const struct damaged *d, const struct damaged *all, int nr)
 	int ret;
 
 	if (!best->text)
-		return fail(EXIT_ERROR, "LVM's metadata on %s is damaged, and no older version is left there. "
+		return fail(REFUSED(DAMAGED), "LVM's metadata on %s is damaged, and no older version is left there. "
 			    "Do not create the volume group again; see " PAGE, d->path);
 	for (int i = 0; i < nr; i++)
 		best = newer(best, &all[i].newest);

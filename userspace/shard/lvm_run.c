@@ -243,7 +243,7 @@ static int call(const char *disks, const char *const *words, struct said *said)
 	status = execute(argv, said);
 	free(config);
 	if (status == -ETIMEDOUT)
-		fail(EXIT_ERROR, "'lvm %s' did not end in time. A disk may hang, or another command of "
+		fail(REFUSED(TIMED_OUT), "'lvm %s' did not end in time. A disk may hang, or another command of "
 		     "LVM; see 'dmesg' and 'ps -C lvm'", words[0]);
 	return status;
 }

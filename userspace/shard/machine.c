@@ -26,17 +26,17 @@ int machine_check_removal(struct nl *nl, struct nl_volume *vol, u32 id)
 		return ret;
 	/* A join that was interrupted leaves a learner, which has added nothing. */
 	if (p.nr <= p.copies && member_has_flag(member, RAFTBLK_MEMBER_OLD))
-		return fail(EXIT_ERROR, "%s: each shard needs %u machines, but without %s there would be %u. "
+		return fail(REFUSED(LAST_COPY), "%s: each shard needs %u machines, but without %s there would be %u. "
 			    "First add a machine, see 'raftblk member add %s', and run 'raftblk balance %s "
 			    "--drain %u' there", name, p.copies, census_host(&p, id), p.nr - 1, name, name, id);
 	if (placement_count(&p, id))
-		return fail(EXIT_ERROR, "%s: %s still has copies of %u shards. First run 'raftblk balance %s "
+		return fail(REFUSED(IN_USE), "%s: %s still has copies of %u shards. First run 'raftblk balance %s "
 			    "--drain %u' on another machine, and then on those that it names", name,
 			    census_host(&p, id), placement_count(&p, id), name, id);
 	/* Only a leader's list is certain to be the newest. */
 	for (u32 shard = 1; shard <= p.shards; shard++)
 		if (!shard_leader(&p.shard[shard]))
-			return fail(EXIT_ERROR, "%s: shard %u has no leader, so it is not known whether %s "
+			return fail(REFUSED(NO_LEADER), "%s: shard %u has no leader, so it is not known whether %s "
 				    "has a copy of it; 'raftblk status %s --shards' says why", name, shard,
 				    census_host(&p, id), name);
 	return EXIT_OK;
@@ -67,7 +67,7 @@ static int check_address(struct nl_volume *vol, u32 id, const struct raftblk_add
 	list_for_each(m, vol->members)
 		if (m->id != id && !address_from_module(&m->address, &other) &&
 		    raftblk_addr_same(&other, addr))
-			return fail(EXIT_ERROR, "%s: another member has that address; 'raftblk status' "
+			return fail(REFUSED(EXISTS), "%s: another member has that address; 'raftblk status' "
 				    "shows which", vol->name);
 	return EXIT_OK;
 }
@@ -84,7 +84,7 @@ static int move_copy(struct nl *nl, const char *name, u32 shard, const struct sh
 	c.to = h->id;
 	err = ask_change(nl, SHARD_GROUP(name, shard), &c);
 	return !err ? EXIT_OK :
-	       fail(code_of(-err), "%s, shard %u: %s. Not all shards have the new address yet, so run "
+	       fail(nl_code(nl, err), "%s, shard %u: %s. Not all shards have the new address yet, so run "
 		    "this command again", name, shard, nl->error);
 }
 
@@ -97,7 +97,7 @@ int machine_move(struct nl *nl, struct nl_volume *vol, u32 id, const struct raft
 
 	for (u32 shard = 1; !ret && shard <= p.shards; shard++)
 		if (shard_holder_on(&p.shard[shard], id) && !shard_leader(&p.shard[shard]))
-			ret = fail(EXIT_ERROR, "%s: shard %u has no leader, so it cannot take the new "
+			ret = fail(REFUSED(NO_LEADER), "%s: shard %u has no leader, so it cannot take the new "
 				   "address; nothing was changed", name, shard);
 	for (u32 shard = 1; !ret && shard <= p.shards; shard++)
 		ret = move_copy(nl, name, shard, &p.shard[shard], id, addr);

@@ -40,7 +40,7 @@ int move_look(struct mover *m)
 
 static int shard_failed(const struct mover *m, u32 shard, int err)
 {
-	return fail(code_of(-err), "%s, shard %u: %s", m->site->root.name, shard, m->site->nl->error);
+	return fail(nl_code(m->site->nl, err), "%s, shard %u: %s", m->site->root.name, shard, m->site->nl->error);
 }
 
 /* Is this holder gone or, if it is to @stay, a voter whose change is complete? */
@@ -174,7 +174,7 @@ static int format_copy(struct mover *m, struct newcomer *n, const char *path)
 	ret = format_layout(&dev, &n->req, &n->s) ?: format_device(&dev, &n->s, false) ?:
 	      enter(m, n);
 	if (!ret && n->req.volume != bytes)
-		ret = fail(EXIT_ERROR, "%s, shard %u: it was resized meanwhile", n->s.name, n->s.shard);
+		ret = fail(REFUSED(IN_PROGRESS), "%s, shard %u: it was resized meanwhile", n->s.name, n->s.shard);
 	ret = ret ?: format_finish(&dev, &n->s, &n->config);
 	device_close(&dev);
 	return ret;
@@ -217,7 +217,7 @@ static int take(struct mover *m, u32 shard)
 	int ret;
 
 	if (lvm_has(&site->lvm, shard))
-		return fail(EXIT_ERROR, "%s, shard %u: the copy on %s does not work. If its disk works again, "
+		return fail(REFUSED(DAMAGED), "%s, shard %u: the copy on %s does not work. If its disk works again, "
 			    "run 'raftblk down %s' and 'raftblk up %s'. If the copy is lost, run 'lvremove "
 			    "%s' between these two", site->root.name, shard, site->lvm.lv[shard].path,
 			    site->root.name, site->root.name, site->lvm.lv[shard].path);
@@ -244,7 +244,7 @@ int move_step(struct mover *m, const struct step *step)
 	int ret;
 
 	if (!shard_leader(&m->now.shard[step->shard]))
-		return fail(EXIT_ERROR, "%s, shard %u: it has no leader, so its copies cannot be changed; "
+		return fail(REFUSED(NO_LEADER), "%s, shard %u: it has no leader, so its copies cannot be changed; "
 			    "start the machines that have them", m->site->root.name, step->shard);
 	switch (step->kind) {
 	case STEP_RESUME:

@@ -280,7 +280,7 @@ static int make_copy(struct salvage *s, struct salvage_copy *c)
 		return ret;
 	err = ring_forget_writers(&c->dev, &f->super, &f->ckpt, &f->vote, &epoch);
 	if (err)
-		return fail(EXIT_ERROR, "%s: its log cannot be continued: %s. Check the disk, and run this "
+		return fail(REFUSED(DAMAGED), "%s: its log cannot be continued: %s. Check the disk, and run this "
 			    "command again", c->dev.path, strerror(-err));
 	if (epoch > s->root->last)
 		return fail(EXIT_ERROR, "the log of %s is full, and this root is older than that copy. Run "

@@ -175,7 +175,7 @@ static int remove_lost(struct patient *p)
 			continue;
 		err = ask_change(nl, VOLUME_GROUP(p->name), &c);
 		if (err && err != -ENOENT)
-			return fail(code_of(-err), "%s: %s cannot be removed: %s. The copy is as it was",
+			return fail(nl_code(nl, err), "%s: %s cannot be removed: %s. The copy is as it was",
 				    p->name, m->host, nl->error);
 		printf("%s is no longer a member of %s\n", m->host, p->name);
 	}
@@ -201,7 +201,7 @@ static int make_alone(struct patient *p)
 	ret = ret ?: make_new_as(&dev, f, uuid, p->site->root.node_id);
 	err = ret ? 0 : ring_forget_writers(&dev, &f->super, &f->ckpt, &f->vote, &epoch);
 	if (err)
-		ret = fail(EXIT_ERROR, "%s: its log cannot be continued: %s. Check the disk, and run this "
+		ret = fail(REFUSED(DAMAGED), "%s: its log cannot be continued: %s. Check the disk, and run this "
 			   "command again", p->path, strerror(-err));
 	device_close(&dev);
 	return ret;
@@ -214,7 +214,7 @@ static int restart_alone(struct patient *p)
 	int err = member_down(nl, shard_name(p->name, p->shard, group), true);
 
 	if (err && err != -ENODEV)
-		return fail(code_of(-err), "%s: %s", p->path, nl->error);
+		return fail(nl_code(nl, err), "%s: %s", p->path, nl->error);
 	return make_alone(p) ?: site_up_copy(p->site, p->shard, false);
 }
 
@@ -231,7 +231,7 @@ static int treat(struct patient *p, const struct rescue_wish *wish)
 	if (wish->dry_run)
 		return EXIT_OK;
 	if (!wish->force)
-		return fail(EXIT_ERROR, "nothing was done, because files and filesystem may be damaged. If "
+		return fail(REFUSED(DAMAGED), "nothing was done, because files and filesystem may be damaged. If "
 			    "the other copies are lost for good, add --force, and check the filesystem "
 			    "afterwards");
 	if (!wish->yes)

@@ -17,11 +17,11 @@ static int measure(const struct site *site, u32 shard, u64 bytes, u64 *need)
 	u64 most;
 
 	if (!home_describe(path, &d))
-		return fail(EXIT_ERROR, "%s cannot be read; run 'raftblk balance %s', which says what to do",
+		return fail(REFUSED(DAMAGED), "%s cannot be read; run 'raftblk balance %s', which says what to do",
 			    path, site->root.name);
 	most = raftblk_vmap_reach(&d.super) * 512;
 	if (bytes > most)
-		return fail(EXIT_ERROR, "%s has room in its version map for a volume of %s at most; give a "
+		return fail(REFUSED(OUT_OF_RANGE), "%s has room in its version map for a volume of %s at most; give a "
 			    "smaller size", path, format_size(most * site->root.shards, text));
 	*need = lvm_round(&site->lvm, (d.super.data_start + RAFTBLK_TAIL_SECTORS) * 512 + bytes);
 	return EXIT_OK;

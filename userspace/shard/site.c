@@ -47,7 +47,7 @@ int site_open(struct site *site, struct nl *nl, struct nl_volume *vol, bool lock
 
 	site->lock = -1;
 	if (vol->has.client_name)
-		return fail(EXIT_ERROR, "this machine is a client of %s, and has no copies; run this command "
+		return fail(REFUSED(UNSUPPORTED), "this machine is a client of %s, and has no copies; run this command "
 			    "on a member", name);
 	if (vol->removed || vol->fault)
 		return fail(EXIT_ERROR, "%s: this member %s; 'raftblk status' says what to do", name,
@@ -190,7 +190,7 @@ int site_free_copy(struct site *site, u32 shard)
 	int err = member_down(site->nl, shard_name(site->root.name, shard, name), false);
 
 	if (err && err != -ENODEV)
-		return fail(code_of(-err), "%s: %s", path, site->nl->error);
+		return fail(nl_code(site->nl, err), "%s: %s", path, site->nl->error);
 	erase(path);
 	return lvm_remove(&site->lvm, shard);
 }

@@ -20,7 +20,7 @@ static int make_room(struct site *site, u64 mib)
 	struct placement now;
 
 	if (mib > INT64_MAX >> 20)
-		return fail(EXIT_ERROR, "%s: no volume can be that large", name);
+		return fail(REFUSED(OUT_OF_RANGE), "%s: no volume can be that large", name);
 	printf("%s: making room for shards of %llu MiB\n", name, (unsigned long long)mib);
 	return census_settled(site->nl, name, &now) ?: census_check_whole(name, &now) ?:
 	       room_make(site, &now, mib << 20);
@@ -67,7 +67,7 @@ int shards_tend(const char *name)
 	while (!err);
 	/* -ENOENT: the module is gone, too. */
 	if (err != -ENODEV && err != -ENOENT)
-		ret = fail(code_of(-err), "%s: %s", name, nl.error);
+		ret = fail(nl_code(&nl, err), "%s: %s", name, nl.error);
 	nl_close(&nl);
 	return ret;
 }

@@ -12,7 +12,7 @@ const char *const raftblk_refusal_text[] = {
 	[RAFTBLK_REFUSAL_EXISTS] = "exists: The name or the address is taken.",
 	[RAFTBLK_REFUSAL_IN_USE] = "in-use: A program, a machine or another volume uses it.",
 	[RAFTBLK_REFUSAL_IN_PROGRESS] = "in-progress: Another change is under way.",
-	[RAFTBLK_REFUSAL_NO_ROOM] = "no-room: A disk, a pool or a table is too full.",
+	[RAFTBLK_REFUSAL_NO_ROOM] = "no-room: A disk, a pool or a table is too full, or too few machines can take a copy.",
 	[RAFTBLK_REFUSAL_OUT_OF_RANGE] = "out-of-range: The size is too large or too small.",
 	[RAFTBLK_REFUSAL_UNSUPPORTED] = "unsupported: This kind of volume, member or machine cannot do that.",
 	[RAFTBLK_REFUSAL_NOT_UPGRADED] = "not-upgraded: A machine or the volume lacks a feature.",
@@ -25,6 +25,7 @@ const char *const raftblk_refusal_text[] = {
 	[RAFTBLK_REFUSAL_WRONG_KEY] = "wrong-key: A key or a token is not accepted.",
 	[RAFTBLK_REFUSAL_FENCED] = "fenced: A fence prevents it.",
 	[RAFTBLK_REFUSAL_DAMAGED] = "damaged: A disk, a copy or a record is damaged.",
+	[RAFTBLK_REFUSAL_NOT_CONFIRMED] = "not-confirmed: The tool needs a confirmation, or --yes.",
 };
 
 /* RAFTBLK_CMD_UP */

@@ -1,0 +1,51 @@
+// SPDX-License-Identifier: GPL-2.0
+#include <stdio.h>
+#include <string.h>
+
+#include "../lib/error.h"
+#include "../lib/json.h"
+#include "../lib/text.h"
+#include "../module/nl.h"
+#include "failure.h"
+
+static bool may_lack_pool(const struct args *a, enum raftblk_refusal cause)
+{
+	if (!a->nr_pos || name_problem(a->pos[0]) || a->opt[OPT_ADDR] || a->opt[OPT_VG] ||
+	    a->opt[OPT_TOKEN] || a->opt[OPT_TOKEN_FILE] || !strcmp(a->verb->name, "snapshot"))
+		return false;
+	if (cause == RAFTBLK_REFUSAL_NOT_UP)
+		return a->verb->pools != POOLS_ROOT_ONLY && !strncmp(a->pos[0], fail_last,
+								     strlen(a->pos[0]));
+	return a->verb->pools == POOLS_OWN_WAY &&
+	       (cause == RAFTBLK_REFUSAL_INVALID || cause == RAFTBLK_REFUSAL_NOT_FOUND);
+}
+
+void failure_suggest_pool(const struct args *a, int code)
+{
+	struct nl_volume *all __put = NULL;
+	const char *name = a->pos[0];
+	struct nl nl;
+
+	if (!may_lack_pool(a, fail_cause(code)) || nl_open(&nl, true))
+		return;
+	nl_get(&nl, NULL, &all);
+	nl_close(&nl);
+	list_for_each(vol, all)
+		if (!strcmp(vol->name, name))
+			return;
+	list_for_each(vol, all)
+		if (vol->is_pool)
+			fprintf(stderr, "For a volume in the pool '%s', write %s/%s.\n", vol->name, vol->name,
+				name);
+}
+
+/* Standard output belongs to the verb: it may be a backup, or another object of JSON. */
+void failure_print_json(int code)
+{
+	struct json_object *j = json_object_new_object();
+
+	j_set_str(j, "cause", spec_word(&spec_refusal, fail_cause(code)));
+	j_set_str(j, "message", fail_last);
+	fflush(stdout);
+	j_print_line(stderr, j);
+}
