@@ -6,6 +6,7 @@
 # The folders, lowest first.  Each uses only those before it.
 #   port     what the core needs from userspace; also for the simulator and the tests
 #   lib      errors, text, sizes, addresses, the terminal, systemd
+#   lvm      running LVM's commands, and reading their reports
 #   module   the only door to netlink, and the module's answers as structs
 #   disk     block devices, and the members on them
 #   service  a service that follows a volume; /etc/fstab
@@ -17,7 +18,7 @@
 #   cmd      the command line: each verb with its options and its help
 # dist has the other files that are installed, gen the generators, and csi the driver for Kubernetes.
 # preload has a library that the tool contains, and loads into LVM.
-FOLDERS := port lib module disk service view cluster shard backup pool cmd
+FOLDERS := port lib lvm module disk service view cluster shard backup pool cmd
 
 O ?= $(abspath ../build)
 OUT := $(O)/userspace
@@ -78,8 +79,8 @@ $(OUT)/preload/%.bytes: preload/%.c Makefile
 	@$(CC) $(filter-out -fsanitize%,$(CFLAGS) $(LDFLAGS)) -shared -fPIC -s -o $(@D)/$*.so $<
 	@od -An -v -tu1 $(@D)/$*.so | sed 's/[0-9][0-9]*/&,/g' > $@
 
-$(OUT)/shard/lvm_sync.o: $(OUT)/preload/sync_writes.bytes
-$(OUT)/shard/lvm_sync.o: private override CFLAGS += -I$(OUT)
+$(OUT)/lvm/sync.o: $(OUT)/preload/sync_writes.bytes
+$(OUT)/lvm/sync.o: private override CFLAGS += -I$(OUT)
 
 -include $(OBJS:.o=.d)
 

@@ -9,7 +9,7 @@
 
 #include "../lib/error.h"
 #include "../lib/terminal.h"
-#include "../shard/lvm_run.h"
+#include "../lvm/run.h"
 #include "frozen.h"
 #include "job.h"
 #include "worker.h"

@@ -12,9 +12,9 @@
 #include "../lib/error.h"
 #include "../lib/file.h"
 #include "../lib/size.h"
-#include "../shard/lvm_filter.h"
-#include "../shard/lvm_report.h"
-#include "../shard/lvm_run.h"
+#include "../lvm/filter.h"
+#include "../lvm/report.h"
+#include "../lvm/run.h"
 #include "frozen.h"
 #include "snapshot.h"
 

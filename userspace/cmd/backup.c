@@ -5,7 +5,7 @@
 
 #include "../backup/job.h"
 #include "../lib/error.h"
-#include "../shard/lvm_run.h"
+#include "../lvm/run.h"
 #include "args.h"
 #include "verbs.h"
 

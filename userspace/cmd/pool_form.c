@@ -8,10 +8,10 @@
 #include "../lib/random.h"
 #include "../lib/size.h"
 #include "../lib/systemd.h"
+#include "../lvm/run.h"
 #include "../module/features.h"
 #include "../pool/tend.h"
 #include "../shard/form.h"
-#include "../shard/lvm_run.h"
 #include "pools.h"
 
 static int check_options(const struct args *a)

@@ -14,10 +14,10 @@
 #include "../lib/clock.h"
 #include "../lib/error.h"
 #include "../lib/random.h"
+#include "../lvm/run.h"
 #include "../pool/fence.h"
 #include "../pool/orders.h"
 #include "../pool/store.h"
-#include "../shard/lvm_run.h"
 #include "snapshots.h"
 
 #define BEFORE		"before-rollback"

@@ -12,10 +12,10 @@
 #include "../lib/error.h"
 #include "../lib/random.h"
 #include "../lib/terminal.h"
+#include "../lvm/run.h"
 #include "../module/pooled.h"
 #include "../pool/presence.h"
 #include "../pool/store.h"
-#include "../shard/lvm_run.h"
 #include "snapshots.h"
 
 #define ATTEMPTS	3

@@ -9,9 +9,9 @@
 
 #include "../lib/clock.h"
 #include "../lib/error.h"
+#include "../lvm/run.h"
 #include "../module/volume.h"
 #include "../service/service.h"
-#include "../shard/lvm_run.h"
 #include "blocks.h"
 #include "pool.h"
 

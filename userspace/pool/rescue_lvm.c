@@ -7,8 +7,8 @@
 #include "../disk/scan.h"
 #include "../lib/error.h"
 #include "../lib/file.h"
-#include "../shard/lvm_report.h"
-#include "../shard/lvm_run.h"
+#include "../lvm/report.h"
+#include "../lvm/run.h"
 #include "rescue_lvm.h"
 
 #define AT_ONCE		32	/* lvm_run() takes only so many words, and a few more */

@@ -9,9 +9,9 @@
 #include "../lib/error.h"
 #include "../lib/random.h"
 #include "../lib/size.h"
+#include "../lvm/report.h"
+#include "../lvm/run.h"
 #include "../module/volume.h"
-#include "../shard/lvm_report.h"
-#include "../shard/lvm_run.h"
 #include "thin.h"
 
 #define FRESH_MS	29000	/* with many copies, to ask LVM takes long */

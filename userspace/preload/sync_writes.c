@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
- * A library that the tool loads into 'lvm', see shard/lvm_sync.h.  LVM opens its disks with
+ * A library that the tool loads into 'lvm', see lvm/sync.h.  LVM opens its disks with
  * O_DIRECT, and this adds O_DSYNC.  So each write is on the medium before LVM begins the next one.
  */
 /* With these, the headers would define open() themselves. */

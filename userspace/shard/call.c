@@ -12,8 +12,8 @@
 #include "../cluster/lock.h"
 #include "../lib/clock.h"
 #include "../lib/error.h"
+#include "../lvm/run.h"
 #include "call.h"
-#include "lvm_run.h"
 
 #define LOOK_MS		200
 #define CONFIRM_MS	1000

@@ -14,9 +14,9 @@
 #include "../lib/size.h"
 #include "../lib/systemd.h"
 #include "../lib/terminal.h"
+#include "../lvm/run.h"
 #include "../module/command.h"
 #include "form.h"
-#include "lvm_run.h"
 #include "site.h"
 
 /**

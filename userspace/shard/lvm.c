@@ -10,11 +10,11 @@
 #include "../lib/file.h"
 #include "../lib/random.h"
 #include "../lib/size.h"
+#include "../lvm/filter.h"
+#include "../lvm/report.h"
+#include "../lvm/run.h"
 #include "lvm.h"
 #include "lvm_damage.h"
-#include "lvm_filter.h"
-#include "lvm_report.h"
-#include "lvm_run.h"
 
 #define TAG_TEXT	64
 

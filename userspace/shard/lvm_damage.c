@@ -13,10 +13,10 @@
 #include "../disk/survey.h"
 #include "../lib/error.h"
 #include "../lib/file.h"
+#include "../lvm/run.h"
 #include "../service/service.h"
 #include "lvm.h"
 #include "lvm_damage.h"
-#include "lvm_run.h"
 
 #define BACKUPS		"/etc/lvm/backup"
 #define PAGE		DOCUMENTS "/recovery-lvm.md"

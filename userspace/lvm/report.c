@@ -2,7 +2,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "lvm_report.h"
+#include "report.h"
 
 struct json_object *report_row(struct json_object *group, const char *table, size_t i)
 {

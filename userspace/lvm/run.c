@@ -15,9 +15,9 @@
 #include "../lib/clock.h"
 #include "../lib/error.h"
 #include "../lib/text.h"
-#include "lvm_filter.h"
-#include "lvm_run.h"
-#include "lvm_sync.h"
+#include "filter.h"
+#include "run.h"
+#include "sync.h"
 
 #define WORDS_MAX	(RAFTBLK_MAX_SHARDS + 16)
 

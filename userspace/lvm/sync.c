@@ -6,7 +6,7 @@
 #include <sys/mman.h>
 #include <unistd.h>
 
-#include "lvm_sync.h"
+#include "sync.h"
 
 #define PRELOAD		"LD_PRELOAD="
 #define LIBRARY_FD	3	/* in the new process */

@@ -8,7 +8,7 @@
 #include <sys/sysmacros.h>
 #include <unistd.h>
 
-#include "lvm_filter.h"
+#include "filter.h"
 
 /* A character that could mean something to LVM becomes a dot, which matches it too. */
 static void add_rule(FILE *rules, char verdict, const char *folder, const char *name)

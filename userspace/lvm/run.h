@@ -13,7 +13,7 @@
  * @words: the last one is NULL
  * @output: NULL, or gets what the command has printed; the caller frees it
  *
- * A power cut cannot tear what the command writes; see lvm_sync.h.
+ * A power cut cannot tear what the command writes; see sync.h.
  * The command has a time limit.  After an interrupt, it gets a few seconds to finish.
  *
  * Return: EXIT_OK, or an exit code after a message with LVM's own words.
