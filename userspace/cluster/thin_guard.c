@@ -14,6 +14,7 @@
 #include "../module/command.h"
 #include "../module/volume.h"
 #include "thin_guard.h"
+#include "thin_repairs.h"
 
 #define IDLE_MS		10000
 
@@ -42,6 +43,19 @@ static void mark_suspect(const char *path)
 	device_close(&dev);
 }
 
+static int check_repairs(const char *path)
+{
+	struct home_disk d;
+
+	if ((!device_is_thin(path) && device_thin_health(path) != THIN_NOT_ZEROING) ||
+	    !home_describe(path, &d) || raftblk_super_in_pool(&d.super) ||
+	    !thin_was_repaired(path, &d.super))
+		return EXIT_OK;
+	mark_suspect(path);
+	return fail(REFUSED(DAMAGED), "%s may have lost data, because its thin pool was repaired; replace "
+		    "this member as " DOCUMENTS "/recovery-thin.md says", path);
+}
+
 int thin_guard_start(const char *path)
 {
 	switch (health_for_member(path)) {
@@ -54,7 +68,7 @@ int thin_guard_start(const char *path)
 			    "could show the data of another one; run 'lvchange --zero y' on the thin pool",
 			    path);
 	default:
-		return EXIT_OK;
+		return check_repairs(path);
 	}
 }
 

@@ -100,6 +100,18 @@ def zeroing_ends_while_up(lab):
     expect('the data is there', holds(n1, DEVICE, 20, 'a') and holds(n1, DEVICE, 21, 'b'))
 
 
+def repair_while_down(n1):
+    """As if thin_check had failed at boot.  The first repair is older than this member."""
+    n1.raftblk('down', VOLUME)
+    lvm(n1, f'lvcreate --size 4M --name thinner_meta0 {GROUP}')
+    up(n1, THIN)
+    for _, command in commands('Replace the member', PAGE)[:-1]:
+        n1.run(f'DM_DISABLE_UDEV=1 {command}', timeout=300)
+    refused(n1, f'up {THIN}', 'its thin pool was repaired')
+    lvm(n1, f'lvremove --yes {GROUP}/thin_meta1')
+    refused(n1, f'up {THIN}', 'may have lost data')
+
+
 def run(lab):
     lab.allow(*_thin_faults.SAYS, *_shards.REMOVED_SAYS, r'starts on /dev/mapper/')
     form(lab)
@@ -107,3 +119,4 @@ def run(lab):
     write_is_dropped(lab)
     repair(lab)
     zeroing_ends_while_up(lab)
+    repair_while_down(lab.node(1))

@@ -1,0 +1,16 @@
+/* SPDX-License-Identifier: GPL-2.0 */
+/*
+ * Noticing that a plain member's thin pool was repaired while the member was down.  The repair may
+ * have dropped blocks, and its only trace is the old metadata, which LVM keeps as POOL_metaN.  So
+ * /etc/raftblk/NAME.repairs lists those that the member has seen at its first start.  A pool uses
+ * tags for this; see pool/suspect.h.
+ */
+#ifndef RAFTBLK_TOOL_THIN_REPAIRS_H
+#define RAFTBLK_TOOL_THIN_REPAIRS_H
+
+#include "../../kernel/core/format/meta.h"
+
+/* Call this before each start of the member @s on the thin volume @path. */
+bool thin_was_repaired(const char *path, const struct raftblk_super *s);
+
+#endif /* RAFTBLK_TOOL_THIN_REPAIRS_H */
