@@ -24,7 +24,7 @@ doc: |
   has the key of a volume can read its data.
 
   The commands with the attribute set change work on any member.  The module takes them to the
-  leader, and gives up after 15 seconds, or sooner if the requester has closed its socket.  Unless
+  leader, and gives up after 15 seconds.  It sends nothing once the requester is gone.  Unless
   the request is malformed, a reply comes before the acknowledgement, also after a failure.  The
   message of the extended ack then begins with the name of the refusal and a colon.
 
@@ -2278,8 +2278,9 @@ operations:
       name: member-remove
       value: 9
       doc: >-
-        Remove a member.  In the root of a pool or of shards, the module does not check whether the
-        machine still has copies.  Move those first, and fence the machine in each shard or volume.
+        Remove a member.  For a machine of a pool or of a volume with shards, run 'raftblk member
+        remove' instead.  The module changes only one group.  It does not know whether that machine
+        has the last copy of a shard, a volume or a snapshot, or still writes there.
       attribute-set: change
       flags: [admin-perm]
       do:
@@ -2291,8 +2292,9 @@ operations:
       name: member-set
       value: 10
       doc: >-
-        Change the role of a member, its address, or both.  With shards, give a new address to each
-        shard that has a copy on the machine, and then to the root.
+        Change the role of a member, its address, or both.  Only a plain volume has learners.  With
+        shards, give a new address to each shard that has a copy on the machine, and then to the
+        root.
       attribute-set: change
       flags: [admin-perm]
       do:
@@ -2304,8 +2306,8 @@ operations:
       name: transfer
       value: 11
       doc: >-
-        Hand leadership to another voter.  It returns by itself to a voter that has the volume open
-        for writing.
+        Hand leadership to another voter.  If that one leads already, the refusal may be exists.
+        Leadership returns by itself to a voter that has the volume open for writing.
       attribute-set: change
       flags: [admin-perm]
       do:
@@ -2317,10 +2319,10 @@ operations:
       name: fence
       value: 12
       doc: >-
-        Let a member or client neither read nor write, until unfence.  With shards, fence it in the
-        root, and then in each shard.  In a shard or a pool's volume, a machine has the id
-        2000000 + its id in the root.  In a pool's volume, also fence each member that
-        member-list shows on that machine.
+        Let a member or client neither read nor write, until unfence.  A client may fence only
+        itself.  With shards, fence in the root, and then in each shard.  A client has the same id
+        in all groups.  A member of the root has the id 2000000 + its own in a shard and in a pool's
+        volume.  In a pool's volume, also fence each member that member-list shows on that machine.
       attribute-set: change
       flags: [admin-perm]
       do:

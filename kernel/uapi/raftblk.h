@@ -10,7 +10,7 @@
  * has the key of a volume can read its data.
  *
  * The commands with the attribute set change work on any member.  The module takes them to the
- * leader, and gives up after 15 seconds, or sooner if the requester has closed its socket.  Unless
+ * leader, and gives up after 15 seconds.  It sends nothing once the requester is gone.  Unless
  * the request is malformed, a reply comes before the acknowledgement, also after a failure.  The
  * message of the extended ack then begins with the name of the refusal and a colon.
  *
@@ -716,17 +716,21 @@ enum raftblk_a_change {
  *	that is the device of a copy which is up and bare. With pool, name, uuid, size and
  *	block-size, this machine uses the volume without a copy; size may be less than the
  *	volume has. The command down ends both.
- * @RAFTBLK_CMD_MEMBER_REMOVE: Remove a member. In the root of a pool or of shards, the
- *	module does not check whether the machine still has copies. Move those first, and fence
- *	the machine in each shard or volume.
- * @RAFTBLK_CMD_MEMBER_SET: Change the role of a member, its address, or both. With shards,
- *	give a new address to each shard that has a copy on the machine, and then to the root.
- * @RAFTBLK_CMD_TRANSFER: Hand leadership to another voter. It returns by itself to a voter
- *	that has the volume open for writing.
- * @RAFTBLK_CMD_FENCE: Let a member or client neither read nor write, until unfence. With
- *	shards, fence it in the root, and then in each shard. In a shard or a pool's volume, a
- *	machine has the id 2000000 + its id in the root. In a pool's volume, also fence each
- *	member that member-list shows on that machine.
+ * @RAFTBLK_CMD_MEMBER_REMOVE: Remove a member. For a machine of a pool or of a volume with
+ *	shards, run 'raftblk member remove' instead. The module changes only one group. It does
+ *	not know whether that machine has the last copy of a shard, a volume or a snapshot, or
+ *	still writes there.
+ * @RAFTBLK_CMD_MEMBER_SET: Change the role of a member, its address, or both. Only a plain
+ *	volume has learners. With shards, give a new address to each shard that has a copy on
+ *	the machine, and then to the root.
+ * @RAFTBLK_CMD_TRANSFER: Hand leadership to another voter. If that one leads already, the
+ *	refusal may be exists. Leadership returns by itself to a voter that has the volume open
+ *	for writing.
+ * @RAFTBLK_CMD_FENCE: Let a member or client neither read nor write, until unfence. A
+ *	client may fence only itself. With shards, fence in the root, and then in each shard. A
+ *	client has the same id in all groups. A member of the root has the id 2000000 + its own
+ *	in a shard and in a pool's volume. In a pool's volume, also fence each member that
+ *	member-list shows on that machine.
  * @RAFTBLK_CMD_UNFENCE: Lift a fence, if there is one. A fence that is set meanwhile
  *	stays. With shards, the root comes last.
  * @RAFTBLK_CMD_MEMBER_LIST: Ask the leader of a shard, or of a volume in a pool, for the

@@ -106,6 +106,8 @@ TEST(search_doubts, "search: a change may take effect after a lost answer or a t
 	CHECK(raftblk_may_take_effect(&s, -EBUSY));
 	CHECK_EQ(SEARCH(FENCE, SAYS(1, ESHUTDOWN), SAYS(2, EAGAIN), SAYS(3, EAGAIN)), -EAGAIN);
 	CHECK(raftblk_may_take_effect(&s, -EAGAIN));
+	CHECK_EQ(SEARCH(REMOVE, SAYS(1, ESHUTDOWN), SAYS(2, EINPROGRESS)), -EINPROGRESS);
+	CHECK(raftblk_may_take_effect(&s, -EINPROGRESS));
 	CHECK_EQ(SEARCH(FENCE, NAMES(1, 2), SAYS(2, EBUSY)), -EBUSY);
 	CHECK(!raftblk_may_take_effect(&s, -EBUSY));
 }

@@ -181,6 +181,7 @@ static int explain_group(struct nl *nl, const struct ask *q, int err)
 {
 	if (!err)
 		return 0;
+	nl->cause = raftblk_refusal_of(&q->search, RAFTBLK_CHANGE_JOIN, err);
 	snprintf(nl->error, NL_ERROR_MAX, "%s", !q->search.answered ? "its leader does not answer" :
 		 common_reason(q, err) ?: reason(no_copy_added, err));
 	return q->search.answered ? err : -EHOSTUNREACH;

@@ -89,7 +89,7 @@ static int fence_users(struct pool *p, const struct pool_volume *v, bool force)
 		else if (err == -EBUSY)
 			return pool_refuse_unheard(p, v, v->user[i], "give --force");
 		else
-			return fail(nl_code(p->nl, err), "%s/%s is attached on %s, which does not answer and cannot "
+			return fail(with_cause(code_of(-err), RAFTBLK_REFUSAL_IN_USE), "%s/%s is attached on %s, which does not answer and cannot "
 				    "be fenced: %s. --force deletes the volume anyway", p->name, v->name, host,
 				    p->nl->error);
 	}

@@ -77,10 +77,10 @@ enum raftblk_refusal raftblk_refusal_of(const struct raftblk_search *s,
 static bool is_leaders_refusal(const struct raftblk_search *s, int err)
 {
 	return s->answered && err != -EAGAIN && err != -EREMOTE && err != -ETIMEDOUT &&
-	       err != -ESHUTDOWN && err != -EPERM && err != -EIO && err != -EPROTO;
+	       err != -EPROTO;
 }
 
 bool raftblk_may_take_effect(const struct raftblk_search *s, int err)
 {
-	return s->lost || (s->accepted && !is_leaders_refusal(s, err));
+	return s->lost || s->interrupted || (s->accepted && !is_leaders_refusal(s, err));
 }

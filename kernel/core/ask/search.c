@@ -52,6 +52,8 @@ int raftblk_search_exchange(struct raftblk_search *s, struct raftblk_line *line,
 		return err;
 	/* Even EREMOTE may come from a deposed leader whose entry has survived elsewhere. */
 	s->accepted |= answer->status != EAGAIN;
+	s->interrupted |= answer->status == ESHUTDOWN || answer->status == EPERM ||
+			  answer->status == EIO;
 	if (answer->status == EREMOTE)
 		return read_leader(s, answer);
 	s->about_member = answer->status && answer->type == RAFTBLK_MSG_CHANGE_RESP &&

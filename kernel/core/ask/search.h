@@ -42,6 +42,7 @@
  * About all attempts:
  * @lost: a request was sent, and no answer came
  * @accepted: a member has answered that may have put the change into its log
+ * @interrupted: such a member has stopped, so its successor may have finished the change
  * @round: how many rounds have ended.  Each begins with another address of the route
  *
  * Work space:
@@ -62,6 +63,7 @@ struct raftblk_search {
 
 	bool lost;
 	bool accepted;
+	bool interrupted;
 	u32 round;
 
 	struct raftblk_addr leader;

@@ -45,7 +45,7 @@ static int ask_leader(struct raftblk_change_cmd *cmd)
 		if (!raftblk_search_repeats(&q->search, c->kind, err, raftblk_ask_now_ms()))
 			break;
 		sleep_between_rounds(q->root);
-	} while (!raftblk_netlink_is_abandoned(cmd->info));
+	} while (!raftblk_ask_is_abandoned(q));
 	return raftblk_search_end(&q->search, c, q->root->super.node_id, &q->answer, err);
 }
 
@@ -190,6 +190,7 @@ static int run_change(struct genl_info *info, struct sk_buff *reply)
 	if (!cmd)
 		return -ENOMEM;
 	cmd->info = info;
+	cmd->ask.requester = raftblk_netlink_requester(info);
 	err = run_on_volume(cmd, reply);
 	kvfree_sensitive(cmd, sizeof(*cmd));
 	return err;

@@ -73,6 +73,15 @@ static bool is_plain(const struct raftblk_group *root)
 	return !root->super.shards && !raftblk_super_is_pool(&root->super) && !root->vol->pool;
 }
 
+/* The leader of a group that borrows would accept these ids, and the fence would stop nobody. */
+static bool can_write(const struct raftblk_ask *q, u32 id)
+{
+	if (!raftblk_ask_is_indirect(q) && !q->root->vol->pool)
+		return true;
+	return id <= RAFTBLK_MACHINE_IDS + RAFTBLK_CLIENT_IDS &&
+	       (!q->shard || raftblk_is_client(id));
+}
+
 static int parse_member(struct raftblk_change_cmd *cmd, enum raftblk_change_kind kind)
 {
 	struct raftblk_change *c = &cmd->change;
@@ -84,6 +93,8 @@ static int parse_member(struct raftblk_change_cmd *cmd, enum raftblk_change_kind
 		return invalid(cmd, "attribute one-group: it is needed with shards or a pool");
 	c->kind = kind;
 	c->to = nla_get_u32(attr(cmd, NODE_ID));
+	if (kind == RAFTBLK_CHANGE_FENCE && !can_write(&cmd->ask, c->to))
+		return invalid(cmd, "attribute node-id: no machine writes to this group with it");
 	if (attr(cmd, FENCED_AT))
 		c->fenced_at = nla_get_u64(attr(cmd, FENCED_AT));
 	raftblk_change_encode(c, &cmd->body.change);

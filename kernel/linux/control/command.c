@@ -131,7 +131,7 @@ static void waiting_work(struct work_struct *work)
 	 */
 	module_put(THIS_MODULE);
 	/* Another socket may have the port now.  The family exists only in the first namespace. */
-	if (raftblk_netlink_is_abandoned(&w->info))
+	if (sock_flag(w->requester, SOCK_DEAD))
 		nlmsg_free(w->answer);
 	else
 		genlmsg_unicast(&init_net, w->answer, w->portid);
@@ -178,7 +178,7 @@ u64 raftblk_netlink_sent_at(const struct genl_info *info)
 	return container_of(info, struct waiting, info)->sent_at;
 }
 
-bool raftblk_netlink_is_abandoned(const struct genl_info *info)
+const struct sock *raftblk_netlink_requester(const struct genl_info *info)
 {
-	return sock_flag(container_of(info, struct waiting, info)->requester, SOCK_DEAD);
+	return container_of(info, struct waiting, info)->requester;
 }

@@ -23,8 +23,8 @@ struct raftblk_group *raftblk_netlink_find(struct genl_info *info);
 int raftblk_netlink_wait(struct sk_buff *req, struct genl_info *info, enum raftblk_wq queue,
 			 int (*run)(struct genl_info *info, struct sk_buff *reply));
 
-/* For @run: when did the request come, by raftblk_now()?  Has its sender closed the socket? */
+/* For @run: when did the request come, by raftblk_now()?  From which socket? */
 u64 raftblk_netlink_sent_at(const struct genl_info *info);
-bool raftblk_netlink_is_abandoned(const struct genl_info *info);
+const struct sock *raftblk_netlink_requester(const struct genl_info *info);
 
 #endif /* RAFTBLK_COMMAND_H */

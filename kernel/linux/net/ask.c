@@ -4,6 +4,7 @@
  * net->guests, so raftblk_net_stop() ends the attempt.  No lock is held while it waits.
  */
 #include <linux/sched/mm.h>
+#include <net/sock.h>
 
 #include "../base/group.h"
 #include "ask.h"
@@ -17,6 +18,11 @@ u64 raftblk_ask_now_ms(void)
 bool raftblk_ask_is_indirect(const struct raftblk_ask *q)
 {
 	return memcmp(q->uuid, q->root->super.uuid, sizeof(q->uuid));
+}
+
+bool raftblk_ask_is_abandoned(const struct raftblk_ask *q)
+{
+	return sock_flag(q->requester, SOCK_DEAD);
 }
 
 /* In the workers: the route */
@@ -152,6 +158,8 @@ static int talk(struct raftblk_ask *q, struct socket *sock)
 	err = err ?: greet(q, sock);
 	if (err)
 		return err;
+	if (raftblk_ask_is_abandoned(q))
+		return -ECANCELED;
 	set_timeout(q, RAFTBLK_SEARCH_ANSWER_MS);
 	return raftblk_search_exchange(&q->search, &q->auth.line, &q->request, &q->answer);
 }
@@ -162,7 +170,7 @@ static int attempt(struct raftblk_ask *q)
 	struct socket *sock;
 	int err;
 
-	if (raftblk_ask_now_ms() >= q->search.deadline)
+	if (raftblk_ask_now_ms() + RAFTBLK_CONNECT_TIMEOUT_MS >= q->search.deadline)
 		return -ETIMEDOUT;
 	err = raftblk_sock_for(&q->search.local, &q->search.remote, &sock);
 	if (err)

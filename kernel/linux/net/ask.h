@@ -7,6 +7,7 @@
 #include "auth.h"
 
 struct raftblk_group;
+struct sock;
 
 /**
  * struct raftblk_ask - a request; begins as zeros.  Free it with kvfree_sensitive()
@@ -15,6 +16,7 @@ struct raftblk_group;
  * @root: a volume that is up on this machine; the caller holds a reference
  * @uuid: of the group to ask: @root, its @shard, or a volume that is in the pool @root
  * @request: with JOIN_REQ, it names this machine's incarnation
+ * @requester: the socket of the program that waits for the result
  *
  * Results:
  * @answer: if @search.answered
@@ -30,6 +32,7 @@ struct raftblk_ask {
 	u8 uuid[16];
 	u32 shard;
 	struct raftblk_msg request;
+	const struct sock *requester;
 
 	struct raftblk_search search;
 	struct raftblk_msg answer;
@@ -46,6 +49,9 @@ u64 raftblk_ask_now_ms(void);
 
 /* Is @q for another group than its root? */
 bool raftblk_ask_is_indirect(const struct raftblk_ask *q);
+
+/* Has the requester closed its socket?  From then on, nothing is sent in its name. */
+bool raftblk_ask_is_abandoned(const struct raftblk_ask *q);
 
 /* Run one round of the search, and return the result of its last attempt.  Blocks for seconds. */
 int raftblk_ask_round(struct raftblk_ask *q);

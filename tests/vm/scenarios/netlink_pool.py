@@ -29,6 +29,7 @@ def run(lab):
     for command in 'member-remove', 'fence':
         nl.rejects('one-group', command, node_id=1)
         nl.rejects('one-group', command, uuid=db, node_id=1)
+    nl.rejects('node-id', 'fence', uuid=db, one_group=True, node_id=MACHINE_IDS + 1000001)
     nl.refuses('last-copy', 'member-remove', uuid=db, one_group=True, node_id=1)
 
     lab.say('fences')
