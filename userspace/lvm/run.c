@@ -211,7 +211,10 @@ void lvm_keep_no_archive(void)
 	no_archive = true;
 }
 
-/* Without report_command_log=0, LVM 2.03.26 and later put their errors into a JSON report. */
+/*
+ * Without report_command_log=0, LVM 2.03.26 and later put their errors into a JSON report.  Without
+ * silent=1, remarks such as "Retrying metadata scan." stand in the middle of it.
+ */
 static char *settings(const char *disks)
 {
 	char *text;
@@ -222,7 +225,8 @@ static char *settings(const char *disks)
 		abort();
 	if (no_archive)
 		fputs("backup { archive = 0 } ", out);
-	fprintf(out, "log { report_command_log = 0 } devices { hints = \"none\" filter = [ %s", disks);
+	fputs("log { report_command_log = 0 silent = 1 } ", out);
+	fprintf(out, "devices { hints = \"none\" filter = [ %s", disks);
 	if (!disks[0])
 		filter_reject_volumes(out);
 	/* The list must not end with a comma, so the last resort is a rule that matches nothing. */

@@ -13,6 +13,7 @@
 #include "../disk/survey.h"
 #include "../lib/error.h"
 #include "../lib/file.h"
+#include "../lib/text.h"
 #include "../lvm/run.h"
 #include "../service/service.h"
 #include "lvm.h"
@@ -86,14 +87,15 @@ static bool look_at(const char *name, const char *path, const void *unused, void
 /* LVM goes on if another area has the text.  But a disk without a label is missing for it. */
 static bool lvm_copes(const struct damaged *d)
 {
-	char *ids = NULL;
+	char *id = NULL;
 	bool listed;
 
-	if (d->damage == AREA_BAD_LABEL || !d->newest.text)
+	if (d->damage == AREA_BAD_LABEL)
 		return false;
-	lvm_try("", (const char *[]){ "vgs", "--options=vg_uuid", NULL }, &ids);
-	listed = ids && strstr(ids, d->newest.id);
-	free(ids);
+	lvm_try("", (const char *[]){ "pvs", "--noheadings", "--options=vg_uuid", d->path, NULL }, &id);
+	/* A disk that has just joined its group has no older text. */
+	listed = id && text_trim(id)[0] && strstr(id, d->newest.id);
+	free(id);
 	return listed;
 }
 

@@ -110,12 +110,13 @@ def advise_no_repair(lab, node):
     def says():
         return 'is damaged' in node.raftblk('up', check=False, timeout=300).err
 
-    lab.say('a second disk is damaged, and the first one is whole')
+    lab.say('one of two disks is damaged')
     node.run(f'vgextend {GROUP} /dev/vdb', timeout=120)
-    _lvm.tear(node, '/dev/vdb')
-    expect('advice while LVM can read the group', says(), False)
-    node.run(f'lvm vgck --updatemetadata {GROUP}', timeout=120)
-    expect('what LVM warns of', node.run('vgs', timeout=120).err, '')
+    for disk in '/dev/vdb', '/dev/vda':
+        _lvm.tear(node, disk)
+        expect('what `up` says while LVM can read the group', node.raftblk('up', timeout=300).err, '')
+        node.run(f'lvm vgck --updatemetadata {GROUP}', timeout=120)
+        expect('what LVM warns of', node.run('vgs', timeout=120).err, '')
     node.run('dd if=/dev/vdb of=/tmp/head bs=1M count=1 iflag=direct && '
              f'vgreduce {GROUP} /dev/vdb && dd if=/tmp/head of=/dev/vdb bs=1M oflag=direct && '
              'wipefs --all /dev/vdb', timeout=120)
