@@ -7,6 +7,7 @@
 #include <stdlib.h>
 #include <string.h>
 #include <sys/stat.h>
+#include <unistd.h>
 
 #include "../disk/device.h"
 #include "../disk/super.h"
@@ -41,7 +42,8 @@ bool copy_name_given(const char *text)
 	const char *volume = pooled_split(text, pool);
 	struct stat st;
 
-	if (!volume || name_problem(volume))
+	/* A bad name is refused as one, unless it may be a relative path. */
+	if (!volume || (name_problem(volume) && !access(pool, F_OK)))
 		return false;
 	/* A directory of that name is likely to be where the volume is mounted. */
 	return stat(text, &st) ||
@@ -131,7 +133,7 @@ int copy_name_find(struct stock *s, const char *text, enum copy_purpose purpose,
 	snprintf(both, sizeof(both), "%s-%s", pool, q.volume);
 	lvm_make_name(q.prefix, both, "");
 	lvm_make_name(q.thin, pool, "thin");
-	ret = stock_read(s) ?: activate(s, q.thin);
+	ret = pooled_check_name(text, EXIT_ERROR) ?: stock_read(s) ?: activate(s, q.thin);
 	if (ret)
 		return ret;
 	search(&q, false);
@@ -145,7 +147,7 @@ int copy_name_find(struct stock *s, const char *text, enum copy_purpose purpose,
 		return fail(EXIT_ERROR, "nothing was done, because this machine has %u copies that are called "
 			    "%s. Give the device of the one that you mean:%s", q.nr, text, q.list);
 	*copy = q.found;
-	return q.nr ? EXIT_OK : pooled_check_name(text, EXIT_ERROR) ?:
+	return q.nr ? EXIT_OK :
 	       fail(REFUSED(NOT_FOUND), "this machine has no copy of %s, and no such device; 'raftblk status %s' "
 		    "shows where the copies are", text, pool);
 }

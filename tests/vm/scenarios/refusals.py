@@ -24,7 +24,7 @@ FOR_THE_DRIVER = (
     ('delete other/db --yes', 1, 'not-up', 'no pool'))
 WHEN_FULL = (
     ('create tank/new --size 8M --copies 1', 1, 'no-room', 'has no room'),
-    ('create tank/new --from tank/db@monday', 1, 'no-room', 'has no room'),
+    ('create tank/new --from tank/db@monday --copies 1', 1, 'no-room', 'has no room'),
     ('snapshot create tank/db@tuesday', 1, 'no-room', 'has no room'))
 FOR_PEOPLE = (
     ('create tank/db --size 8M --copies 1', 1, 'exists', 'already'),
