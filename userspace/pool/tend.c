@@ -338,7 +338,8 @@ int pool_start(struct pool *p)
 {
 	struct tally all = { 0 };
 	int ret = p->is_client ? EXIT_OK : thin_refresh(p->thin, p->uuid);
-	bool inactive = false;
+	/* LVM activates a thin volume without the thin pool's own device. */
+	bool inactive = p->thin->name[0] && p->thin->space.trouble == THIN_MISSING;
 	u32 awaiting;
 
 	for (u32 i = 0; i < p->thin->nr; i++)

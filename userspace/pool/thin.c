@@ -293,7 +293,7 @@ int thin_activate(struct thin *t, const struct thin_lv *lv)
 	t->read_at = 0;
 	return change(t, (const char *[]){ "lvchange", "--activate=y",
 					   lv ? lv->path : tag_text("@" THIN_TAG_POOL, t->pool, tag),
-					   NULL });
+					   t->name[0] ? t->name : NULL, NULL });
 }
 
 /* ---- copies ---- */
