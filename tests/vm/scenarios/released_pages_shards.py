@@ -10,7 +10,8 @@ from _common import DEVICE, VOLUME, expect
 from _pool import type_in
 from _service import commands
 
-LAB = {'nodes': 5, 'disk': '192M', 'mem': 256}
+# Five emulated machines are too slow in real time for the locks with which they call each other.
+LAB = {'nodes': 5, 'disk': '192M', 'mem': 256, 'slow': 3}
 TIMEOUT = 1200
 LONG = True
 
