@@ -126,8 +126,8 @@ class Request:
         if ACK_OFFSET in ack:
             number, _ = next(_unpack(self._message[struct.unpack('I', ack[ACK_OFFSET])[0]:]))
             message = f'attribute {_find(_attributes(of_set), "value", number)["name"]}: {message}'
-        expect('attributes that the reply may not have',
-               set(reply) - set(self._operation['do'].get('reply', {}).get('attributes', [])), set())
+        allowed = self._operation['do']['reply']['attributes']
+        expect('attributes that the reply may not have', set(reply) - set(allowed), set())
         return Result(error, message, reply)
 
 

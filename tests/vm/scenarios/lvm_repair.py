@@ -114,7 +114,7 @@ def advise_no_repair(lab, node):
     node.run(f'vgextend {GROUP} /dev/vdb', timeout=120)
     for disk in '/dev/vdb', '/dev/vda':
         _lvm.tear(node, disk)
-        expect('what `up` says while LVM can read the group', node.raftblk('up', timeout=300).err, '')
+        expect('errors while LVM can read the group', node.raftblk('up', timeout=300).err, '')
         node.run(f'lvm vgck --updatemetadata {GROUP}', timeout=120)
         expect('what LVM warns of', node.run('vgs', timeout=120).err, '')
     node.run('dd if=/dev/vdb of=/tmp/head bs=1M count=1 iflag=direct && '

@@ -55,8 +55,8 @@ def wrong(node, cases):
 
 def fill(lab, node):
     mib = _pool.catalog(node)['machines'][0]['size'] * 85 // 100 >> 20
-    node.run('DM_DISABLE_UDEV=1 lvm lvcreate --name filler --virtualsize 1G --thinpool vg/tank-thin '
-             f'&& dd if=/dev/zero of=/dev/vg/filler bs=1M count={mib} oflag=direct', timeout=300)
+    node.run('DM_DISABLE_UDEV=1 lvm lvcreate --name filler -V 1G --thinpool vg/tank-thin && '
+             f'dd if=/dev/zero of=/dev/vg/filler bs=1M count={mib} oflag=direct', timeout=300)
     _pool.await_said(lab, node, 'so it gets no new copies')
 
 
