@@ -115,7 +115,8 @@ def advise_no_repair(lab, node):
     for disk in '/dev/vdb', '/dev/vda':
         _lvm.tear(node, disk)
         expect('errors while LVM can read the group', node.raftblk('up', timeout=300).err, '')
-        node.run(f'lvm vgck --updatemetadata {GROUP}', timeout=120)
+        for _ in range(2):      # as recovery-lvm.md says
+            node.run(f'lvm vgck --updatemetadata {GROUP}', timeout=120)
         expect('what LVM warns of', node.run('vgs', timeout=120).err, '')
     node.run('dd if=/dev/vdb of=/tmp/head bs=1M count=1 iflag=direct && '
              f'vgreduce {GROUP} /dev/vdb && dd if=/tmp/head of=/dev/vdb bs=1M oflag=direct && '
