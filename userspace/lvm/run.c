@@ -211,10 +211,7 @@ void lvm_keep_no_archive(void)
 	no_archive = true;
 }
 
-/*
- * Without report_command_log=0, LVM 2.03.26 and later put their errors into a JSON report.  Without
- * silent=1, remarks such as "Retrying metadata scan." stand in the middle of it.
- */
+/* Without report_command_log=0, LVM 2.03.26 and later put their errors into a JSON report. */
 static char *settings(const char *disks)
 {
 	char *text;
@@ -236,6 +233,15 @@ static char *settings(const char *disks)
 	return text;
 }
 
+/* LVM prints remarks in the middle of a report.  On Debian 12, silent=1 does not stop this one. */
+static void drop_remark(char *out)
+{
+	static const char remark[] = "  Retrying metadata scan.\n";
+
+	while ((out = strstr(out, remark)))
+		memmove(out, out + strlen(remark), strlen(out + strlen(remark)) + 1);
+}
+
 static int call(const char *disks, const char *const *words, struct said *said)
 {
 	char *config = settings(disks);
@@ -246,6 +252,7 @@ static int call(const char *disks, const char *const *words, struct said *said)
 		argv[3 + i] = words[i];
 	status = execute(argv, said);
 	free(config);
+	drop_remark(said->out);
 	if (status == -ETIMEDOUT)
 		fail(REFUSED(TIMED_OUT), "'lvm %s' did not end in time. A disk may hang, or another command of "
 		     "LVM; see 'dmesg' and 'ps -C lvm'", words[0]);
