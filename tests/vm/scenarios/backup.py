@@ -212,6 +212,7 @@ def chain(lab, volume):
         volume.change()
         caught_up(lab)
         holds(lab, back_up(lab, node), volume)
+    volume.tenth = volume.data[:]       # backup.md restores this file
     reads_little(lab, volume)
     for node in lab:
         is_tidy(node)
@@ -223,6 +224,7 @@ def restore(lab, volume):
     for at in range(0, len(volume.data), 8 * MIB):
         volume.node.run(f'yes | dd of={DEVICE} bs=4k count=1 seek={at // 4096} oflag=direct')
     type_in(lab, 'backup.md', 'Restore')
+    volume.data = volume.tenth
     expect('the restored volume', volume.node.run(f'md5sum <{DEVICE}', timeout=300).out.split()[0],
            hashlib.md5(volume.data).hexdigest())
     for node in lab:
