@@ -185,6 +185,8 @@ def reads_little(lab, volume):
     """
     for node in lab:
         holds(lab, back_up(lab, node), volume)
+        if node.number == 2:
+            volume.tenth = volume.data[:]       # backup.md restores this file
         for _ in range(len(volume.data) // EXTENT // 100):
             volume.write(volume.somewhere(4096), 4096)
         caught_up(lab)
@@ -212,7 +214,6 @@ def chain(lab, volume):
         volume.change()
         caught_up(lab)
         holds(lab, back_up(lab, node), volume)
-    volume.tenth = volume.data[:]       # backup.md restores this file
     reads_little(lab, volume)
     for node in lab:
         is_tidy(node)
