@@ -91,7 +91,7 @@ bool raftblk_search_has_time(const struct raftblk_search *s, u64 now)
 bool raftblk_search_repeats(const struct raftblk_search *s, enum raftblk_change_kind kind, int err,
 			    u64 now)
 {
-	/* Whoever asks for LEAVE asks again, until a time limit of its own. */
+	/* The caller retries LEAVE itself, and has its own time limit. */
 	if (!err || s->about_member || kind == RAFTBLK_CHANGE_LEAVE ||
 	    !raftblk_search_has_time(s, now))
 		return false;
