@@ -8,6 +8,7 @@
 #include "../lib/clock.h"
 #include "../lib/error.h"
 #include "../module/volume.h"
+#include "../view/health.h"
 #include "source.h"
 
 #define LEADER_MS	10000
@@ -89,11 +90,11 @@ int source_refuse(const struct source *s, const char *flaw)
 /* A backup of old data would look like a good one, night after night. */
 static const char *flaw_of(struct nl_volume *vol)
 {
-	u64 troubles = or_zero(member_self(vol), troubles);
+	u64 troubles = or_zero(member_self(vol), troubles), ms;
 
 	if (vol->fault || vol->removed || vol->has.elsewhere)
 		return "has stopped";
-	if (vol->disk_silent || troubles & RAFTBLK_TROUBLE_DISK_HANGS)
+	if (health_silent_disk(vol, &ms) || troubles & RAFTBLK_TROUBLE_DISK_HANGS)
 		return "is on a disk that does not answer";
 	if (vol->has.catchup || vol->behind)
 		return "is catching up";
