@@ -1,10 +1,12 @@
 // SPDX-License-Identifier: GPL-2.0
 /* attach, detach: make this machine a client of a volume, and end that. */
+#include <errno.h>
 #include <stdio.h>
 #include <string.h>
 
 #include "../cluster/ask.h"
 #include "../cluster/attached.h"
+#include "../cluster/member.h"
 #include "../cluster/wait.h"
 #include "../disk/scan.h"
 #include "../disk/ticket.h"
@@ -15,10 +17,12 @@
 #include "../module/features.h"
 #include "../module/pooled.h"
 #include "../module/volume.h"
+#include "../pool/admin.h"
 #include "../pool/devices.h"
 #include "../service/fstab.h"
 #include "args.h"
 #include "given_token.h"
+#include "parse.h"
 #include "pools.h"
 #include "verbs.h"
 
@@ -151,6 +155,29 @@ static int attach_as_client(const struct args *a)
 	return ret;
 }
 
+static int show_attached(struct pool *p, const char *name)
+{
+	struct nl_volume *vol __put = NULL;
+	char device[MEMBER_DEVICE], advice[FSTAB_ADVICE];
+	int ret = nl_show(p->nl, name, &vol);
+
+	if (ret)
+		return ret;
+	member_await_device(name, vol->minor);
+	printf("volume '%s/%s' is attached as %s, %s\n", p->name, name,
+	       member_device(name, vol->minor, device),
+	       member_is_client(vol) ? "without a copy on this machine" : "with this machine's copy");
+	if (fstab_misses_pooled(name, advice))
+		fprintf(stderr, "%s\n", advice);
+	return member_wait_leader(p->nl, name);
+}
+
+static int attach_in(struct pool *p, const char *volume, const struct args *a, void *arg)
+{
+	(void)a, (void)arg;
+	return pooled_attach(p, volume) ?: show_attached(p, volume);
+}
+
 static int run_attach(const struct args *a)
 {
 	if (!names_pooled(a))
@@ -158,7 +185,7 @@ static int run_attach(const struct args *a)
 	if (a->opt[OPT_TOKEN] || a->opt[OPT_TOKEN_FILE])
 		return fail(EXIT_USAGE, "a volume in a pool needs no token. A machine without disks first "
 			    "attaches to the pool, with 'raftblk attach HOST'");
-	return pool_run(a, pooled_attach, NULL);
+	return pool_run(a, attach_in, NULL);
 }
 
 static const struct opt attach_opts[] = {
@@ -249,13 +276,23 @@ static int detach_client(const struct args *a)
 	return EXIT_OK;
 }
 
+static int detach_in(struct pool *p, const char *volume, const struct args *a, void *arg)
+{
+	int ret = pooled_detach(p, volume, parse_down_mode(a));
+
+	(void)arg;
+	if (!ret)
+		printf("volume '%s/%s' is detached from this machine; its data stays\n", p->name, volume);
+	return ret;
+}
+
 static int run_detach(const struct args *a)
 {
 	struct args whole = *a;
 	char name[POOLED_NAME];
 
 	whole.pos[0] = pooled_complete(a->pos[0], name);
-	return names_pooled(&whole) ? pool_run(&whole, pooled_detach, NULL) : detach_client(a);
+	return names_pooled(&whole) ? pool_run(&whole, detach_in, NULL) : detach_client(a);
 }
 
 static const struct opt detach_opts[] = {

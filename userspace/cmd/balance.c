@@ -1,12 +1,37 @@
 // SPDX-License-Identifier: GPL-2.0
 /* balance: give each machine its share of a volume's shards. */
+#include <stdio.h>
+
+#include "../lib/address.h"
 #include "../lib/error.h"
-#include "../module/volume.h"
+#include "../pool/admin.h"
 #include "../shard/balance.h"
 #include "args.h"
 #include "parse.h"
 #include "pools.h"
 #include "verbs.h"
+
+static int pool_balance(struct pool *p, const char *volume, const struct args *a, void *arg)
+{
+	const char *node = a->opt[OPT_DRAIN] ?: a->opt[OPT_UNDRAIN];
+	bool drained = a->opt[OPT_DRAIN];
+	char host[ADDRESS_HOST];
+	u32 machine = 0;
+	int ret;
+
+	(void)volume, (void)arg;
+	if (!node || (drained && a->opt[OPT_UNDRAIN]) || a->opt[OPT_DRY_RUN])
+		return fail(EXIT_USAGE, "a pool puts each new copy on its emptiest machine, and replaces lost "
+			    "ones by itself. To move copies, give only --drain NODE, or only --undrain NODE");
+	ret = pool_check_member(p) ?: node_find(p->root, NODE_MEMBER, node, &machine);
+	if (!ret && !sight_machine(p->sight, machine))
+		ret = fail(REFUSED(NOT_FOUND), "%s has no machine with the node id %u; 'raftblk status %s' lists them",
+			   p->name, machine, p->name);
+	ret = ret ?: pool_set_drained(p, machine, drained);
+	if (!ret && !drained)
+		printf("%s may get copies again\n", pool_host(p, machine, host));
+	return ret || !drained ? ret : pool_await_drain(p, machine);
+}
 
 static int balance_volume(struct nl *nl, struct nl_volume *vol, const struct args *a)
 {

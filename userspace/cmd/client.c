@@ -13,9 +13,9 @@
 #include "../lib/address.h"
 #include "../lib/error.h"
 #include "../lib/json.h"
+#include "../module/node.h"
 #include "../module/volume.h"
 #include "args.h"
-#include "parse.h"
 #include "pools.h"
 #include "verbs.h"
 
@@ -100,7 +100,7 @@ static int client_remove(struct nl *nl, struct nl_volume *vol, const struct args
 			    vol->name, which);
 	/* A catalog that cannot be read must not keep the client's token valid. */
 	if (vol->is_pool)
-		pool_prepare_removal(nl, vol->name, id);
+		named_prepare_removal(nl, vol->name, id);
 	ret = clients_remove(nl, vol, id);
 	if (!ret && !clients_find(vol, id))
 		printf("%s has no client %s. If it had one, its removal is now complete\n",

@@ -319,7 +319,7 @@ static int run_create(const struct args *a)
 
 	if (a->opt[OPT_FROM] && !names_pooled(a))
 		return fail(EXIT_USAGE, "--from makes a volume in the snapshot's pool; name it as POOL/NAME");
-	return names_pooled(a) ? parse_sizes(a, &req) ?: pooled_create(a, &req) : create_root(a);
+	return names_pooled(a) ? parse_sizes(a, &req) ?: create_pooled(a, &req) : create_root(a);
 }
 
 static const struct opt create_opts[] = {

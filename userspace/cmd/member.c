@@ -194,7 +194,7 @@ static int member_remove(struct nl *nl, const struct request *q)
 	if (!ret)
 		ret = confirm_less(q, vol, true);
 	if (!ret && vol->is_pool)
-		ret = pool_prepare_removal(nl, vol->name, q->node);
+		ret = named_prepare_removal(nl, vol->name, q->node);
 	if (!ret)
 		ret = request_change(nl, q, &c);
 	if (!ret)

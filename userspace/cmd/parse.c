@@ -161,3 +161,8 @@ int member_follow_pools(struct args *a)
 	nl_close(&nl);
 	return ret;
 }
+
+enum down_mode parse_down_mode(const struct args *a)
+{
+	return a->opt[OPT_FORCE] ? DOWN_FORCE : a->opt[OPT_UNMOUNT] ? DOWN_UNMOUNT : DOWN_IF_UNUSED;
+}

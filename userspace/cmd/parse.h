@@ -3,6 +3,7 @@
 #ifndef RAFTBLK_TOOL_PARSE_H
 #define RAFTBLK_TOOL_PARSE_H
 
+#include "../shard/down.h"
 #include "../module/node.h"
 #include "args.h"
 
@@ -23,5 +24,7 @@ int member_refuse_shards(const struct args *a);
 
 /* Turn POOL/NAME into NAME, and refuse what the verb does not take; see enum verb_pools. */
 int member_follow_pools(struct args *a);
+
+enum down_mode parse_down_mode(const struct args *a);
 
 #endif /* RAFTBLK_TOOL_PARSE_H */

@@ -13,8 +13,6 @@
 #include "../lib/terminal.h"
 #include "../module/nl.h"
 #include "../module/pooled.h"
-#include "../module/shard.h"
-#include "../module/volume.h"
 #include "../shard/census.h"
 #include "../shard/form.h"
 #include "../shard/room.h"
@@ -325,7 +323,7 @@ static int run_resize(const struct args *a)
 			    "of bytes less than 2^63", a->pos[1]);
 	whole.pos[0] = pooled_complete(a->pos[0], name);
 	if (names_pooled(&whole) || names_pool(a))
-		return pooled_resize(&whole, size, more);
+		return resize_pooled(&whole, size, more);
 	ret = nl_open(&nl, false);
 	if (ret)
 		return ret;

@@ -223,7 +223,7 @@ static int run_set(const struct args *a)
 		ret = fail(REFUSED(UNSUPPORTED), "%s: set that on a machine with a copy; 'raftblk status %s' lists them",
 			   vol->name, vol->name);
 	if (replace_after && !ret)
-		ret = pool_set_replace_after(&nl, vol->name, replace_after);
+		ret = named_set_replace_after(&nl, vol->name, replace_after);
 	/* These come first, because they have an effect even without a majority. */
 	if (tunes && !ret)
 		ret = tune(&nl, vol, &s);

@@ -11,15 +11,15 @@
 #include "../lib/json.h"
 #include "../lib/random.h"
 #include "../lib/size.h"
-#include "../lib/terminal.h"
 #include "../lib/text.h"
 #include "../module/pooled.h"
+#include "../pool/admin.h"
+#include "../pool/snapshot.h"
 #include "../pool/store.h"
 #include "../view/table.h"
-#include "snapshots.h"
+#include "pools.h"
 #include "verbs.h"
 
-#define FREE_MS		60000
 #define KEEP_MAX	1000
 
 /* ---- names ---- */
@@ -44,49 +44,13 @@ static int parse_name(const char *text, char pool[RAFTBLK_NAME_LEN], struct pool
 	return EXIT_OK;
 }
 
-static int parse_in(const struct pool *p, const char *text, struct pool_snapshot *snap)
+int parse_snapshot_in(const struct pool *p, const char *text, struct pool_snapshot *snap)
 {
 	char pool[RAFTBLK_NAME_LEN];
 
 	return parse_name(text, pool, snap) ?: !strcmp(pool, p->name) ? EXIT_OK :
 	       fail(EXIT_USAGE, "%s is not in the pool '%s', and one command works in one pool", text,
 		    p->name);
-}
-
-/* Also one that is still being taken. */
-static int find_any(struct pool *p, const char *text, struct pool_snapshot *snap)
-{
-	int ret = parse_in(p, text, snap) ?: store_read(p);
-	const struct pool_snapshot *found = ret ? NULL :
-					    snapshot_named(p->catalog, snap->volume, snap->name);
-
-	if (found)
-		*snap = *found;
-	return ret || found ? ret :
-	       fail(REFUSED(NOT_FOUND), "there is no snapshot %s; 'raftblk snapshot list %s' shows them", text,
-		    p->name);
-}
-
-int snapshot_find(struct pool *p, const char *text, struct pool_snapshot *snap)
-{
-	return find_any(p, text, snap) ?: snap->state == SNAPSHOT_GOOD ? EXIT_OK :
-	       fail(REFUSED(IN_PROGRESS), "%s is still being taken", text);
-}
-
-int snapshot_refuse_clone(const struct pool *p, const u8 *uuid)
-{
-	const struct pool_snapshot *snap = catalog_snapshot(p->catalog, uuid);
-
-	if (!snap || snap->state != SNAPSHOT_GOOD)
-		return fail(REFUSED(NOT_FOUND), "the snapshot was deleted just now");
-	if (!snapshot_count(snap, TAKE_HAS))
-		return fail(EXIT_ERROR, "%s/%s@%s is lost, because no machine has it any more", p->name,
-			    snap->volume, snap->name);
-	fail(0, "no machine that has %s/%s@%s can make a volume from it now:", p->name, snap->volume,
-	     snap->name);
-	snapshot_for_each_taker(t, snap)
-		pool_tell_why(p, t->machine, snapshot_unfit(p->sight, p->catalog, t->machine));
-	return EXIT_ERROR;
 }
 
 /* ---- list ---- */
@@ -186,39 +150,6 @@ static int list_in(struct pool *p, const char *volume, const struct args *a, voi
 
 /* ---- delete ---- */
 
-static u32 count_unfreed(const struct pool *p)
-{
-	u32 nr = 0;
-
-	catalog_for_each(r, p->catalog, RECORD_SNAPSHOT)
-		if (r->snapshot.state == SNAPSHOT_DELETED)
-			snapshot_for_each_taker(t, &r->snapshot)
-				nr += t->take != TAKE_ASKED && sight_hears(p->sight, t->machine);
-	return nr;
-}
-
-void snapshots_await_freed(struct pool *p)
-{
-	u64 until = now_ms() + FREE_MS;
-	u32 all = count_unfreed(p), left = all;
-
-	while (left && now_ms() < until) {
-		progress_show("freeing snapshots", all - min(all, left), all, false);
-		if (pool_poll(p))
-			left = count_unfreed(p);
-	}
-	progress_end();
-}
-
-static int enter_deletion(struct pool *p, void *arg)
-{
-	const struct pool_snapshot *snap = arg;
-
-	return !order_snapshot_delete(p->catalog, snap->uuid) ? EXIT_OK :
-	       fail(REFUSED(IN_USE), "a volume is being made from %s/%s@%s; 'raftblk status %s' shows how far it "
-		    "is", p->name, snap->volume, snap->name, p->name);
-}
-
 /* A mistake in the last name must not come to light when the first snapshot is gone. */
 static int delete_in(struct pool *p, const char *volume, const struct args *a, void *arg)
 {
@@ -227,9 +158,10 @@ static int delete_in(struct pool *p, const char *volume, const struct args *a, v
 
 	(void)volume, (void)arg;
 	for (int i = 1; !ret && i < a->nr_pos; i++)
-		ret = find_any(p, a->pos[i], &snap[i - 1]);
+		ret = parse_snapshot_in(p, a->pos[i], &snap[i - 1]) ?:
+		      snapshot_find_any(p, &snap[i - 1]);
 	for (int i = 1; !ret && i < a->nr_pos; i++) {
-		ret = store_change(p, enter_deletion, &snap[i - 1]);
+		ret = snapshot_delete(p, &snap[i - 1]);
 		if (!ret)
 			printf("snapshot '%s' is deleted\n", a->pos[i]);
 	}
@@ -240,18 +172,17 @@ static int delete_in(struct pool *p, const char *volume, const struct args *a, v
 
 /* ---- create, rollback ---- */
 
-/* @keep: 0 if they are not of a series.  @pruned: the records that it has deleted */
+/* @keep: 0 if they are not of a series */
 struct creation {
 	struct pool_snapshot snap[MOMENT_VOLUMES];
 	u32 nr;
 	u32 keep;
-	bool pruned[CATALOG_RECORDS];
 };
 
 static int add_wish(const struct pool *p, const char *text, struct creation *c)
 {
 	struct pool_snapshot *snap = &c->snap[c->nr++];
-	int ret = parse_in(p, text, snap);
+	int ret = parse_snapshot_in(p, text, snap);
 
 	if (ret)
 		return ret;
@@ -264,30 +195,6 @@ static int add_wish(const struct pool *p, const char *text, struct creation *c)
 		    snap->name, RAFTBLK_NAME_LEN - 1 - STAMP_LEN);
 }
 
-static int enter_pruning(struct pool *p, void *arg)
-{
-	struct creation *c = arg;
-
-	catalog_for_each(r, p->catalog, RECORD_SNAPSHOT)
-		c->pruned[r - p->catalog->record] = r->snapshot.state != SNAPSHOT_DELETED;
-	for (u32 i = 0; i < c->nr; i++)
-		order_snapshot_prune(p->catalog, &c->snap[i], c->keep);
-	catalog_for_each(r, p->catalog, RECORD_SNAPSHOT)
-		c->pruned[r - p->catalog->record] &= r->snapshot.state == SNAPSHOT_DELETED;
-	return EXIT_OK;
-}
-
-static int prune(struct pool *p, struct creation *c)
-{
-	int ret = store_change(p, enter_pruning, c);
-
-	catalog_for_each(r, p->catalog, RECORD_SNAPSHOT)
-		if (!ret && c->pruned[r - p->catalog->record])
-			fprintf(stderr, "%s/%s@%s is deleted, because of --keep %u\n", p->name,
-				r->snapshot.volume, r->snapshot.name, c->keep);
-	return ret;
-}
-
 static int create_in(struct pool *p, const char *volume, const struct args *a, void *arg)
 {
 	struct creation *c = arg;
@@ -297,7 +204,7 @@ static int create_in(struct pool *p, const char *volume, const struct args *a, v
 	for (int i = 1; !ret && i < a->nr_pos; i++)
 		ret = add_wish(p, a->pos[i], c);
 	ret = ret ?: snapshots_take(p, c->snap, c->nr);
-	return ret || !c->keep ? ret : prune(p, c);
+	return ret || !c->keep ? ret : snapshots_prune(p, c->snap, c->nr, c->keep);
 }
 
 static int rollback_in(struct pool *p, const char *volume, const struct args *a, void *arg)
@@ -305,8 +212,8 @@ static int rollback_in(struct pool *p, const char *volume, const struct args *a,
 	struct pool_snapshot snap;
 
 	(void)volume, (void)arg;
-	return pool_check_member(p) ?: snapshot_find(p, a->pos[1], &snap) ?:
-	       snapshot_rollback(p, &snap, a->opt[OPT_FORCE]);
+	return pool_check_member(p) ?: parse_snapshot_in(p, a->pos[1], &snap) ?:
+	       snapshot_find(p, &snap) ?: snapshot_rollback(p, &snap, a->opt[OPT_FORCE]);
 }
 
 /* ---- the verb ---- */

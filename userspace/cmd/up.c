@@ -28,12 +28,12 @@
 #include "../lib/text.h"
 #include "../module/nl.h"
 #include "../module/volume.h"
+#include "../pool/admin.h"
 #include "../service/service.h"
 #include "../shard/lvm_damage.h"
 #include "../shard/site.h"
 #include "args.h"
 #include "parse.h"
-#include "pools.h"
 #include "verbs.h"
 
 static int check_places(const struct raftblk_config *c)

@@ -10,11 +10,10 @@
 #include "../lib/terminal.h"
 #include "../lib/text.h"
 #include "../module/volume.h"
-#include "../pool/devices.h"
-#include "../pool/suspect.h"
-#include "../pool/tend.h"
-#include "down.h"
-#include "pools.h"
+#include "admin.h"
+#include "devices.h"
+#include "suspect.h"
+#include "tend.h"
 
 #define LOCK_MS		60000	/* tend may hang on a disk, and must not block a shutdown */
 #define SHORT_LOCK_MS	5000
@@ -74,7 +73,7 @@ static struct nl_volume *find_written(const struct pool *p)
 	return NULL;
 }
 
-static int down_volumes(struct pool *p, const struct args *a, bool bare, u32 *done)
+static int down_volumes(struct pool *p, enum down_mode mode, bool bare, u32 *done)
 {
 	u32 all = *done;
 	int ret = EXIT_OK;
@@ -85,7 +84,7 @@ static int down_volumes(struct pool *p, const struct args *a, bool bare, u32 *do
 		if (ret || !pool_has(p, vol) || vol->bare != bare)
 			continue;
 		progress_show("taking volumes down", *done, all, false);
-		ret = down_volume(p->nl, vol, a);
+		ret = down_volume(p->nl, vol, mode);
 		*done += !ret;
 	}
 	progress_end();
@@ -93,22 +92,22 @@ static int down_volumes(struct pool *p, const struct args *a, bool bare, u32 *do
 }
 
 /* Those that are likeliest to refuse come first. */
-static int down_all(struct pool *p, const struct args *a, u32 *done)
+static int down_all(struct pool *p, enum down_mode mode, u32 *done)
 {
 	int ret = pool_look_at_volumes(p);
 	struct nl_volume *written = ret ? NULL : find_written(p);
 
 	if (written) {
-		ret = down_volume(p->nl, written, a);
+		ret = down_volume(p->nl, written, mode);
 		*done += !ret;
 		ret = ret ?: pool_look_at_volumes(p);
 	}
-	return ret ?: down_volumes(p, a, false, done) ?: down_volumes(p, a, true, done);
+	return ret ?: down_volumes(p, mode, false, done) ?: down_volumes(p, mode, true, done);
 }
 
-int pool_down(struct nl *nl, const char *name, const struct args *a)
+int pool_down(struct nl *nl, const char *name, enum down_mode mode)
 {
-	bool force = a->opt[OPT_FORCE], locked = false;
+	bool force = mode == DOWN_FORCE, locked = false;
 	u32 done = 0, before = 1;
 	struct pool p;
 	int ret = pool_open(&p, nl, name);
@@ -117,9 +116,9 @@ int pool_down(struct nl *nl, const char *name, const struct args *a)
 	for (u32 round = 0; !ret && !locked && done != before && round < ROUNDS; round++) {
 		before = done;
 		locked = pool_lock(&p, force || round ? SHORT_LOCK_MS : LOCK_MS);
-		ret = down_all(&p, a, &done);
+		ret = down_all(&p, mode, &done);
 	}
-	ret = ret ?: down_volume(nl, p.root, a);
+	ret = ret ?: down_volume(nl, p.root, mode);
 	if (!ret)
 		suspect_forget_set_back(&p);
 	/* A refusal leaves all as it was. */

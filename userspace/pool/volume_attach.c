@@ -5,16 +5,13 @@
 #include <string.h>
 
 #include "../cluster/member.h"
-#include "../cluster/wait.h"
 #include "../disk/ticket.h"
 #include "../lib/error.h"
 #include "../module/volume.h"
-#include "../pool/devices.h"
-#include "../pool/orders.h"
-#include "../pool/store.h"
-#include "../service/fstab.h"
-#include "down.h"
-#include "pools.h"
+#include "admin.h"
+#include "devices.h"
+#include "orders.h"
+#include "store.h"
 
 /* ---- attach ---- */
 
@@ -47,31 +44,13 @@ static int check_name(struct pool *p, const struct pool_volume *v)
 		    "/dev/raftblk/%s", v->name, v->name);
 }
 
-static int show_attached(struct pool *p, const char *name)
-{
-	struct nl_volume *vol __put = NULL;
-	char device[MEMBER_DEVICE], advice[FSTAB_ADVICE];
-	int ret = nl_show(p->nl, name, &vol);
-
-	if (ret)
-		return ret;
-	member_await_device(name, vol->minor);
-	printf("volume '%s/%s' is attached as %s, %s\n", p->name, name,
-	       member_device(name, vol->minor, device),
-	       member_is_client(vol) ? "without a copy on this machine" : "with this machine's copy");
-	if (fstab_misses_pooled(name, advice))
-		fprintf(stderr, "%s\n", advice);
-	return member_wait_leader(p->nl, name);
-}
-
 /* The record comes first, so that 'delete' knows of each machine that could write. */
-int pooled_attach(struct pool *p, const char *volume, const struct args *a, void *arg)
+int pooled_attach(struct pool *p, const char *volume)
 {
 	struct nl_borrowed attached = { .size = 0 };
 	struct pool_volume v;
 	int ret = pool_find_volume(p, volume, &v);
 
-	(void)a, (void)arg;
 	if (ret)
 		return ret;
 	memcpy(attached.name, v.name, sizeof(attached.name));
@@ -82,7 +61,7 @@ int pooled_attach(struct pool *p, const char *volume, const struct args *a, void
 	ret = pool_look_at_volumes(p) ?: check_name(p, &v) ?: store_change(p, enter_user, &v) ?:
 	      devices_add(p, &attached) ?: devices_up(p, v.uuid);
 	pool_unlock(p);
-	return ret ?: show_attached(p, volume);
+	return ret;
 }
 
 /* ---- detach ---- */
@@ -97,10 +76,10 @@ static int remove_user(struct pool *p, void *arg)
 }
 
 /* A block device cannot be hidden again, so a copy goes down with it, and comes up bare. */
-static int end_device(struct pool *p, const struct nl_borrowed *attached, const struct args *a)
+static int end_device(struct pool *p, const struct nl_borrowed *attached, enum down_mode mode)
 {
 	struct nl_volume *vol = pool_device_up(p, attached->uuid);
-	int ret = vol ? down_device(p->nl, vol, a) : EXIT_OK;
+	int ret = vol ? down_device(p->nl, vol, mode) : EXIT_OK;
 
 	ret = ret ?: devices_remove(attached->name);
 	if (!ret && vol && !member_is_client(vol) && !vol->removed &&
@@ -109,7 +88,7 @@ static int end_device(struct pool *p, const struct nl_borrowed *attached, const 
 	return ret;
 }
 
-int pooled_end_device(struct pool *p, const char *volume, const struct args *a)
+int pooled_detach(struct pool *p, const char *volume, enum down_mode mode)
 {
 	struct nl_borrowed attached;
 	u8 pool[16];
@@ -117,22 +96,12 @@ int pooled_end_device(struct pool *p, const char *volume, const struct args *a)
 
 	pool_lock(p, POOL_LOCK_FOREVER);
 	if (devices_find(volume, &attached, pool) && !memcmp(pool, p->uuid, sizeof(pool)))
-		ret = pool_look_at_volumes(p) ?: end_device(p, &attached, a);
+		ret = pool_look_at_volumes(p) ?: end_device(p, &attached, mode);
 	else if (p->root->quorum && !store_try_read(p) && !catalog_named(p->catalog, volume))
 		ret = pool_refused(p, volume, -ENOENT);
 	/* If this fails, tend does it later. */
 	if (!ret && p->root->quorum)
 		store_change(p, remove_user, (void *)volume);
 	pool_unlock(p);
-	return ret;
-}
-
-int pooled_detach(struct pool *p, const char *volume, const struct args *a, void *arg)
-{
-	int ret = pooled_end_device(p, volume, a);
-
-	(void)arg;
-	if (!ret)
-		printf("volume '%s/%s' is detached from this machine; its data stays\n", p->name, volume);
 	return ret;
 }

@@ -1,21 +1,19 @@
 // SPDX-License-Identifier: GPL-2.0
 /* The machines of a pool: draining one, removing one, and when its copies are replaced. */
+#include <errno.h>
 #include <stdio.h>
-#include <string.h>
 
 #include "../lib/address.h"
 #include "../lib/clock.h"
 #include "../lib/error.h"
 #include "../lib/terminal.h"
-#include "../module/node.h"
-#include "../pool/choose.h"
-#include "../pool/fence.h"
-#include "../pool/orders.h"
-#include "../pool/snapshot.h"
-#include "../pool/store.h"
-#include "pools.h"
+#include "admin.h"
+#include "choose.h"
+#include "fence.h"
+#include "orders.h"
+#include "snapshot.h"
+#include "store.h"
 
-#define REPLACE_AFTER_MIN_MS	10000
 #define STUCK_MS		60000
 
 static bool has_copy(const struct pool_volume *v, u32 machine)
@@ -48,6 +46,11 @@ static int enter_drain(struct pool *p, void *arg)
 	const struct drain *d = arg;
 
 	return pool_refused(p, "", order_drain(p->catalog, d->machine, d->drained));
+}
+
+int pool_set_drained(struct pool *p, u32 machine, bool drained)
+{
+	return store_change(p, enter_drain, &(struct drain){ machine, drained });
 }
 
 static const struct place *find_seen(const struct pool_volume *v, enum seen seen)
@@ -100,7 +103,7 @@ static void await_freed(struct pool *p, u32 machine)
 		pool_poll(p);
 }
 
-static int await_drain(struct pool *p, u32 machine)
+int pool_await_drain(struct pool *p, u32 machine)
 {
 	const struct pool_volume *v;
 	u32 all = count_copies(p->catalog, machine, &v), left = all;
@@ -131,27 +134,6 @@ static int await_drain(struct pool *p, u32 machine)
 			tell_stuck(p, &r->volume, machine);
 	return fail(EXIT_TIMEOUT, "%s still has %u of its copies. They move by themselves as soon as they "
 		    "can; 'raftblk balance %s --undrain %s' stops that", host, left, p->name, host);
-}
-
-int pool_balance(struct pool *p, const char *volume, const struct args *a, void *arg)
-{
-	const char *node = a->opt[OPT_DRAIN] ?: a->opt[OPT_UNDRAIN];
-	struct drain d = { .drained = a->opt[OPT_DRAIN] };
-	char host[ADDRESS_HOST];
-	int ret;
-
-	(void)volume, (void)arg;
-	if (!node || (d.drained && a->opt[OPT_UNDRAIN]) || a->opt[OPT_DRY_RUN])
-		return fail(EXIT_USAGE, "a pool puts each new copy on its emptiest machine, and replaces lost "
-			    "ones by itself. To move copies, give only --drain NODE, or only --undrain NODE");
-	ret = pool_check_member(p) ?: node_find(p->root, NODE_MEMBER, node, &d.machine);
-	if (!ret && !sight_machine(p->sight, d.machine))
-		ret = fail(REFUSED(NOT_FOUND), "%s has no machine with the node id %u; 'raftblk status %s' lists them",
-			   p->name, d.machine, p->name);
-	ret = ret ?: store_change(p, enter_drain, &d);
-	if (!ret && !d.drained)
-		printf("%s may get copies again\n", pool_host(p, d.machine, host));
-	return ret || !d.drained ? ret : await_drain(p, d.machine);
 }
 
 /* ---- member remove, client remove ---- */
@@ -247,45 +229,20 @@ static int prepare_machine(struct pool *p, u32 id)
 	return ret;
 }
 
-int pool_prepare_removal(struct nl *nl, const char *name, u32 id)
+int pool_prepare_removal(struct pool *p, u32 id)
 {
-	struct pool p;
-	int ret = pool_open(&p, nl, name) ?: pool_check_member(&p) ?: store_read(&p);
-
-	if (!ret)
-		ret = sight_machine(p.sight, id) ? prepare_machine(&p, id) :
-						   shut_out_of_all(&p, id);
-	pool_close(&p);
-	return ret;
+	return pool_check_member(p) ?: store_read(p) ?:
+	       sight_machine(p->sight, id) ? prepare_machine(p, id) : shut_out_of_all(p, id);
 }
 
 /* ---- replace-after ---- */
-
-int pool_parse_replace_after(const char *text, u64 *ms)
-{
-	u32 given;
-
-	*ms = REPLACE_NEVER;
-	if (!strcmp(text, "never"))
-		return EXIT_OK;
-	if (!duration_has_unit(text) || parse_duration(text, &given) ||
-	    given < REPLACE_AFTER_MIN_MS)
-		return fail(EXIT_USAGE, "replace-after is 'never', or a time from 10s to 49 days, such as "
-			    "30min or 2h; not '%s'", text);
-	*ms = given;
-	return EXIT_OK;
-}
 
 static int enter_replace_after(struct pool *p, void *ms)
 {
 	return pool_refused(p, "", order_replace_after(p->catalog, *(u64 *)ms));
 }
 
-int pool_set_replace_after(struct nl *nl, const char *name, u64 ms)
+int pool_set_replace_after(struct pool *p, u64 ms)
 {
-	struct pool p;
-	int ret = pool_open(&p, nl, name) ?: store_change(&p, enter_replace_after, &ms);
-
-	pool_close(&p);
-	return ret;
+	return store_change(p, enter_replace_after, &ms);
 }

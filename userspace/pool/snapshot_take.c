@@ -13,10 +13,10 @@
 #include "../lib/random.h"
 #include "../lib/terminal.h"
 #include "../lvm/run.h"
-#include "../module/pooled.h"
-#include "../pool/presence.h"
-#include "../pool/store.h"
-#include "snapshots.h"
+#include "admin.h"
+#include "presence.h"
+#include "snapshot.h"
+#include "store.h"
 
 #define ATTEMPTS	3
 #define TURN_MS		(2 * MOMENT_MS)	/* for the attempts of other commands */

@@ -15,10 +15,11 @@
 #include "../lib/error.h"
 #include "../lib/random.h"
 #include "../lvm/run.h"
-#include "../pool/fence.h"
-#include "../pool/orders.h"
-#include "../pool/store.h"
-#include "snapshots.h"
+#include "admin.h"
+#include "fence.h"
+#include "orders.h"
+#include "snapshot.h"
+#include "store.h"
 
 #define BEFORE		"before-rollback"
 #define DEVICES_MS	60000

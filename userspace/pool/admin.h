@@ -1,0 +1,101 @@
+/* SPDX-License-Identifier: GPL-2.0 */
+/*
+ * What an administrator can do with a pool.  As a rule, a procedure changes the catalog, and then
+ * waits until tend on each machine has done its part.  Those that return an int return an exit
+ * code, after a message.
+ */
+#ifndef RAFTBLK_TOOL_POOL_ADMIN_H
+#define RAFTBLK_TOOL_POOL_ADMIN_H
+
+#include "../shard/down.h"
+#include "choose.h"
+#include "pool.h"
+
+#define POOL_PATIENCE_MS 120000	/* without any progress; LVM gets as long for a command */
+#define STAMP_LEN	16	/* "-20261231-235959", which follows the name of a series */
+
+/* lookup.c */
+
+/* Read the catalog, and copy the record of the volume @name to @v. */
+int pool_find_volume(struct pool *p, const char *name, struct pool_volume *v);
+
+/* The same for the snapshot whose volume and name are in @snap.  The first wants a finished one. */
+int snapshot_find(struct pool *p, struct pool_snapshot *snap);
+int snapshot_find_any(struct pool *p, struct pool_snapshot *snap);
+
+/* Wait a moment, and read root and catalog again.  Return false if the catalog cannot be read. */
+bool pool_poll(struct pool *p);
+/* The same, and return @v as it is now: NULL if it is gone, @v if the catalog cannot be read. */
+const struct pool_volume *pool_poll_volume(struct pool *p, const struct pool_volume *v);
+
+/* explain.c */
+
+/* Explain why an order for the volume @name was refused with @err, unless that is 0. */
+int pool_refused(const struct pool *p, const char *name, int err);
+
+/* Refuse because @user writes to @v, unheard by the pool.  @way_out follows "Stop it there, or". */
+int pool_refuse_unheard(const struct pool *p, const struct pool_volume *v, u32 user,
+			const char *way_out);
+
+/* Print the last error of @machine, or ask whether tend runs there. */
+void pool_tell_trouble(const struct pool *p, u32 machine);
+
+/* Say in a line why @machine is unfit.  The second one does so for each, and a copy of @v. */
+void pool_tell_why(const struct pool *p, u32 machine, enum unfit why);
+void pool_tell_unfit(const struct pool *p, const struct pool_volume *v);
+
+/* Explain why no volume can be made from the snapshot @uuid. */
+int snapshot_refuse_clone(const struct pool *p, const u8 *uuid);
+
+/* volume_create.c.  @v is as for order_create() or, without a size, order_clone(), but no UUID. */
+int pooled_create(struct pool *p, struct pool_volume *v, bool wait);
+/* Follow the new record in @v until its first copies vote, or until that is not to be expected. */
+void pooled_await_copies(struct pool *p, struct pool_volume *v);
+/* Say why those copies are missing. */
+void pooled_tell_missing(const struct pool *p, const struct pool_volume *v);
+
+/* volume_resize.c.  @v is from pool_find_volume(), and gets the new size. */
+int pooled_check_size(u64 size);
+int pooled_resize(struct pool *p, struct pool_volume *v, u64 size);
+
+/* volume_delete.c.  Check, then let the user confirm, then delete. */
+int pooled_check_deletion(const struct pool *p, const struct pool_volume *v, bool force);
+int pooled_delete(struct pool *p, struct pool_volume *v, bool force);
+/* Wait until the machines have freed a volume that is marked as deleted. */
+void pooled_await_freed(struct pool *p, const struct pool_volume *v);
+
+/* volume_attach.c.  @volume is a valid name. */
+int pooled_attach(struct pool *p, const char *volume);
+int pooled_detach(struct pool *p, const char *volume, enum down_mode mode);
+
+/*
+ * snapshot_take.c.  Take @nr snapshots of one moment, or none.  Each of @snap has volume, name and
+ * series, and gets its record.
+ */
+int snapshots_take(struct pool *p, struct pool_snapshot *snap, u32 nr);
+
+/* snapshot_rollback.c.  @force: even if the volume has fewer copies afterwards */
+int snapshot_rollback(struct pool *p, const struct pool_snapshot *snap, bool force);
+
+/* snapshot_delete.c */
+int snapshot_delete(struct pool *p, struct pool_snapshot *snap);
+/* Keep only the newest @keep in the series of each of @snap. */
+int snapshots_prune(struct pool *p, const struct pool_snapshot *snap, u32 nr, u32 keep);
+/* Wait until the machines that answer have freed all snapshots that are deleted. */
+void snapshots_await_freed(struct pool *p);
+
+/* machine.c.  A drained machine gets no copies, and loses those that it has. */
+int pool_set_drained(struct pool *p, u32 machine, bool drained);
+int pool_await_drain(struct pool *p, u32 machine);
+/* Refuse if the machine @id has copies.  Fence it, or the client @id, in what it has attached. */
+int pool_prepare_removal(struct pool *p, u32 id);
+int pool_set_replace_after(struct pool *p, u64 ms);
+
+/* updown.c.  The root of the pool @name is up. */
+int pool_up(struct nl *nl, const char *name);
+int pool_down(struct nl *nl, const char *name, enum down_mode mode);
+/* A volume that is attached here comes up with its pool. */
+bool pooled_is_attached(const char *name);
+int pooled_up(struct nl *nl, const char *name);
+
+#endif /* RAFTBLK_TOOL_POOL_ADMIN_H */

@@ -1,0 +1,103 @@
+// SPDX-License-Identifier: GPL-2.0
+/* Why a change of a pool is refused, or which machine it waits for. */
+#include <errno.h>
+#include <stdio.h>
+#include <string.h>
+
+#include "../lib/address.h"
+#include "../lib/error.h"
+#include "admin.h"
+#include "snapshot.h"
+
+int pool_refused(const struct pool *p, const char *name, int err)
+{
+	switch (err) {
+	case 0:
+		return EXIT_OK;
+	case -ENOENT:
+		return fail(REFUSED(NOT_FOUND), "the pool '%s' has no volume '%s'; 'raftblk status %s' lists them",
+			    p->name, name, p->name);
+	case -EAGAIN:
+		return fail(REFUSED(IN_PROGRESS), "%s/%s is still being made; 'raftblk status %s' shows how far it is",
+			    p->name, name, p->name);
+	case -ENOSPC:
+		return fail(REFUSED(NO_ROOM), "%s: the list of its volumes and snapshots is full; delete one first",
+			    p->name);
+	case -ENOTEMPTY:
+		return fail(REFUSED(IN_USE), "%s/%s has snapshots; 'raftblk snapshot list %s/%s' shows them, and "
+			    "'raftblk snapshot delete' ends each", p->name, name, p->name, name);
+	default:
+		return fail(code_of(-err), "%s/%s: %s", p->name, name, strerror(-err));
+	}
+}
+
+int pool_refuse_unheard(const struct pool *p, const struct pool_volume *v, u32 user,
+			const char *way_out)
+{
+	char host[ADDRESS_HOST];
+
+	return fail(REFUSED(IN_USE), "%s/%s is in use on %s, although that does not answer the pool. "
+		    "Stop it there, or %s", p->name, v->name, pool_host(p, user, host), way_out);
+}
+
+void pool_tell_trouble(const struct pool *p, u32 machine)
+{
+	const struct pool_machine *m = catalog_machine(p->catalog, machine);
+	char host[ADDRESS_HOST];
+
+	pool_host(p, machine, host);
+	if (!sight_hears(p->sight, machine))
+		fprintf(stderr, "  %s does not answer\n", host);
+	else if (m && m->error[0])
+		fprintf(stderr, "  %s says: %s\n", host, m->error);
+	else
+		fprintf(stderr, "  %s has not done its part; see 'systemctl status raftblk-tend@%s' there\n",
+			host, p->name);
+}
+
+void pool_tell_why(const struct pool *p, u32 machine, enum unfit why)
+{
+	const struct pool_machine *m = catalog_machine(p->catalog, machine);
+	char host[ADDRESS_HOST];
+
+	pool_host(p, machine, host);
+	if (why == UNFIT_FULL)
+		fail_set_cause(RAFTBLK_REFUSAL_NO_ROOM);
+	if (why == UNFIT_DRAINED)
+		fprintf(stderr, "  %s is drained; 'raftblk balance %s --undrain %s' ends that\n", host,
+			p->name, host);
+	else if (why == UNFIT_FULL)
+		fprintf(stderr, "  %s has no room: its thin pool is %u %% full, its metadata %u %%, and the "
+			"limit for new copies and snapshots is %u %%; enlarge it with 'lvextend', or delete "
+			"snapshots or volumes\n", host, m->space.data, m->space.metadata, POOL_FULL_PERCENT);
+	else if (why == UNFIT_TROUBLE && !m->error[0])
+		fprintf(stderr, "  %s has no thin pool that takes new volumes; see 'raftblk status %s'\n",
+			host, p->name);
+	else if (why == UNFIT_AWAY || why == UNFIT_UNKNOWN || why == UNFIT_TROUBLE)
+		pool_tell_trouble(p, machine);
+}
+
+void pool_tell_unfit(const struct pool *p, const struct pool_volume *v)
+{
+	for (u32 i = 0; i < p->sight->nr_machines; i++) {
+		u32 id = p->sight->machine[i].id;
+
+		pool_tell_why(p, id, machine_unfit_for(p->sight, p->catalog, id, v));
+	}
+}
+
+int snapshot_refuse_clone(const struct pool *p, const u8 *uuid)
+{
+	const struct pool_snapshot *snap = catalog_snapshot(p->catalog, uuid);
+
+	if (!snap || snap->state != SNAPSHOT_GOOD)
+		return fail(REFUSED(NOT_FOUND), "the snapshot was deleted just now");
+	if (!snapshot_count(snap, TAKE_HAS))
+		return fail(EXIT_ERROR, "%s/%s@%s is lost, because no machine has it any more", p->name,
+			    snap->volume, snap->name);
+	fail(0, "no machine that has %s/%s@%s can make a volume from it now:", p->name, snap->volume,
+	     snap->name);
+	snapshot_for_each_taker(t, snap)
+		pool_tell_why(p, t->machine, snapshot_unfit(p->sight, p->catalog, t->machine));
+	return EXIT_ERROR;
+}
