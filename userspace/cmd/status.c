@@ -59,7 +59,7 @@ static void add_pool(struct json_object *j, struct nl_volume *root)
 	j_set_str(j, "cause", root->cause);
 	j_set_str(j, "why", root->why);
 	j_set_str(j, "next", root->next);
-	if (!r->unread)
+	if (!r->facts.unread)
 		json_object_object_add(j, "catalog", report_json(r));
 	report_free(r);
 }
@@ -85,7 +85,7 @@ static void show_settings(struct nl_volume *vol)
 	u64 after = r ? catalog_replace_after(r->pool.catalog) : 0;
 
 	if (vol->is_pool)
-		status_show_pool_settings(vol, r && !r->unread ? &after : NULL);
+		status_show_pool_settings(vol, r && !r->facts.unread ? &after : NULL);
 	else
 		status_show_settings(vol);
 	report_free(r);

@@ -27,7 +27,7 @@ static void fill_machine(struct json_object *j, const struct report *r,
 	j_set_str(j, "host", host(r, m->id));
 	set_bool(j, "away", m->away);
 	set_bool(j, "drained", noted->drained);
-	j_set_u64(j, "copies", report_copies(r, m->id));
+	j_set_u64(j, "copies", judge_count_copies(r->pool.catalog, m->id));
 	j_set_u64(j, "size", noted->space.bytes);
 	j_set_u64(j, "used_percent", noted->space.data);
 	j_set_u64(j, "metadata_percent", noted->space.metadata);
@@ -43,31 +43,31 @@ static void fill_places(struct json_object *list, const struct report *r,
 
 		j_set_u64(j, "machine", p->machine);
 		set_bool(j, "wanted", volume_wants(v, p->machine));
-		j_set_str(j, "state", report_place_name(report_place(r, v, p)));
+		j_set_str(j, "state", report_place_name(judge_place(r->pool.sight, v, p)));
 	}
 }
 
 static void fill_volume(struct json_object *j, const struct report *r, const struct pool_volume *v)
 {
+	struct finding f = judge_volume(&r->pool, v);
+	struct note note = report_words(&f);
 	struct json_object *attached;
-	struct volume_report vr;
 	char uuid[37];
 
-	report_volume(r, v, &vr);
 	j_set_str(j, "name", v->name);
 	j_set_str(j, "uuid", format_uuid(v->uuid, uuid));
-	j_set_str(j, "state", vr.state);
+	j_set_str(j, "state", report_volume_state(&f));
 	j_set_u64(j, "size", v->size);
 	j_set_u64(j, "wanted_size", v->wanted_size);
 	j_set_u64(j, "used", v->used);
 	j_set_u64(j, "copies", v->copies);
-	j_set_u64(j, "good_copies", vr.good);
+	j_set_u64(j, "good_copies", f.good);
 	fill_places(j_array(j, "places"), r, v);
 	attached = j_array(j, "attached");
 	for (u32 i = 0; i < v->nr_users; i++)
 		json_object_array_add(attached, json_object_new_uint64(v->user[i]));
-	j_set_str(j, "why", vr.note.why);
-	j_set_str(j, "next", vr.note.next);
+	j_set_str(j, "why", note.why);
+	j_set_str(j, "next", note.next);
 }
 
 struct json_object *report_json(const struct report *r)
@@ -82,7 +82,7 @@ struct json_object *report_json(const struct report *r)
 	j_set_u64(j, "damaged", catalog_count(c, RECORD_DAMAGED));
 	list = j_array(j, "strays");
 	for (const struct thin_lv *lv = t->lv; lv < t->lv + t->nr; lv++)
-		if (report_is_stray(r, lv))
+		if (judge_is_stray(&r->facts, lv->uuid))
 			json_object_array_add(list, json_object_new_string(lv->path));
 	list = j_array(j, "machines");
 	sight_for_each_machine(m, r->pool.sight)

@@ -32,15 +32,16 @@ static const struct metric pool_metrics[] = {
 static void print_pool(const struct report *r, size_t i)
 {
 	const u32 values[] = {
-		[POOL_STATE] = 1, [TENDED] = r->tended, [READABLE] = !r->unread,
+		[POOL_STATE] = 1, [TENDED] = r->facts.tended, [READABLE] = !r->facts.unread,
 		[DAMAGED] = catalog_count(r->pool.catalog, RECORD_DAMAGED),
 	};
 
-	if (i == DAMAGED && r->unread)
+	if (i == DAMAGED && r->facts.unread)
 		return;
 	begin(&pool_metrics[i], r);
 	if (i == POOL_STATE)
-		printf(",state=\"%s\",cause=\"%s\"", health_name(r->verdict.grade), r->verdict.cause);
+		printf(",state=\"%s\",cause=\"%s\"", health_name(r->verdict.grade),
+		       health_cause(r->cause));
 	printf("} %u\n", values[i]);
 }
 
@@ -64,7 +65,8 @@ static void print_machine(const struct report *r, size_t i, const struct sight_m
 {
 	const struct thin_space *space = &noted->space;
 	const double values[] = {
-		[UP] = !m->away, [DRAINED] = noted->drained, [COPIES] = report_copies(r, m->id),
+		[UP] = !m->away, [DRAINED] = noted->drained,
+		[COPIES] = judge_count_copies(r->pool.catalog, m->id),
 		[PROMISED] = catalog_promised(r->pool.catalog, m->id),
 		[BROKEN] = space->trouble == THIN_BROKEN || space->trouble == THIN_MISSING,
 		[THIN_SIZE] = space->bytes, [DATA] = space->data / 100.0,
@@ -81,7 +83,7 @@ static void print_machines(const struct report *r, size_t i)
 {
 	static const struct pool_machine unknown;
 
-	if (!r->unread)
+	if (!r->facts.unread)
 		sight_for_each_machine(m, r->pool.sight)
 			print_machine(r, i, m, catalog_machine(r->pool.catalog, m->id) ?: &unknown);
 }
@@ -99,32 +101,27 @@ static const struct metric volume_metrics[] = {
 	[ATTACHED] = { "pool_volume_attached", "On how many machines and clients it is attached" },
 };
 
-static void print_volume(const struct report *r, size_t i, const struct pool_volume *v,
-			 const struct volume_report *vr)
+static void print_volume(const struct report *r, size_t i, const struct pool_volume *v)
 {
+	const struct finding f = judge_volume(&r->pool, v);
 	const double values[] = {
 		[VOLUME_STATE] = 1, [SIZE] = v->size, [USED] = v->used, [WANTED_COPIES] = v->copies,
-		[GOOD_COPIES] = vr->good, [ATTACHED] = v->nr_users,
+		[GOOD_COPIES] = f.good, [ATTACHED] = v->nr_users,
 	};
 
 	begin(&volume_metrics[i], r);
 	printf(",volume=\"%s\"", metrics_label(v->name));
 	if (i == VOLUME_STATE)
-		printf(",state=\"%s\"", vr->state);
+		printf(",state=\"%s\"", report_volume_state(&f));
 	printf("} %.15g\n", values[i]);
 }
 
 /* A deleted volume has given up its name, and another one may have it. */
 static void print_volumes(const struct report *r, size_t i)
 {
-	struct volume_report vr;
-
-	catalog_for_each(record, r->pool.catalog, RECORD_VOLUME) {
-		if (record->volume.state == VOLUME_DELETED)
-			continue;
-		report_volume(r, &record->volume, &vr);
-		print_volume(r, i, &record->volume, &vr);
-	}
+	catalog_for_each(record, r->pool.catalog, RECORD_VOLUME)
+		if (record->volume.state != VOLUME_DELETED)
+			print_volume(r, i, &record->volume);
 }
 
 void report_metrics(struct report *const *reports, size_t nr)

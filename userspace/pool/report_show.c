@@ -28,7 +28,7 @@ static void machine_row(struct table *t, const struct report *r, const struct si
 		table_add(t, MACHINE_STATE, " for %s", time_of(m->away_ms));
 	if (noted && noted->drained)
 		table_add(t, MACHINE_STATE, ", drained");
-	table_add(t, COPIES, "%u", report_copies(r, m->id));
+	table_add(t, COPIES, "%u", judge_count_copies(r->pool.catalog, m->id));
 	table_add(t, PROMISED, "%s", size_of(catalog_promised(r->pool.catalog, m->id)));
 	if (!noted || !noted->space.bytes) {
 		for (int column = THIN; column <= METADATA; column++)
@@ -60,7 +60,7 @@ enum { VOLUME, SIZE, USED, GOOD, PLACES, ATTACHED, VOLUME_STATE };
 static void add_places(struct table *t, const struct report *r, const struct pool_volume *v)
 {
 	volume_for_each_place(p, v) {
-		enum place_state state = report_place(r, v, p);
+		enum place_state state = judge_place(r->pool.sight, v, p);
 
 		table_add(t, PLACES, "%s%s", p == v->place ? "" : ", ", host(r, p->machine));
 		if (state != PLACE_GOOD && (p->wanted || state != PLACE_ABSENT))
@@ -72,20 +72,20 @@ static void add_places(struct table *t, const struct report *r, const struct poo
 
 static void volume_row(struct table *t, const struct report *r, const struct pool_volume *v)
 {
-	struct volume_report vr;
+	struct finding f = judge_volume(&r->pool, v);
+	enum raftblk_grade grade = raftblk_cause_grade(f.cause);
 
-	report_volume(r, v, &vr);
-	table_row(t, vr.note.grade ? health_color(vr.note.grade) : NULL);
+	table_row(t, grade ? health_color(grade) : NULL);
 	table_add(t, VOLUME, "%s", v->name);
 	table_add(t, SIZE, "%s", size_of(v->size));
 	table_add(t, USED, "%s", size_of(v->used));
-	table_add(t, GOOD, "%u/%u", vr.good, v->copies);
+	table_add(t, GOOD, "%u/%u", f.good, v->copies);
 	add_places(t, r, v);
 	for (u32 i = 0; i < v->nr_users; i++)
 		table_add(t, ATTACHED, "%s%s", i ? ", " : "", host(r, v->user[i]));
 	if (!v->nr_users)
 		table_add(t, ATTACHED, "-");
-	table_add(t, VOLUME_STATE, "%s", v->state == VOLUME_READY ? health_label(vr.note.grade) :
+	table_add(t, VOLUME_STATE, "%s", v->state == VOLUME_READY ? health_label(grade) :
 					 v->state == VOLUME_DELETED ? "deleted" : "being made");
 }
 
@@ -156,12 +156,12 @@ static void show_notes(const struct report *r)
 void report_print(const struct report *r)
 {
 	status_show_line(r->pool.name, r->verdict.grade, r->verdict.why, r->verdict.next);
-	if (r->unread)
+	if (r->facts.unread)
 		status_show_members(r->pool.root);
 	else
 		show_machines(r);
 	status_show_clients(r->pool.root);
-	if (r->unread)
+	if (r->facts.unread)
 		show_up(r);
 	else
 		show_volumes(r);

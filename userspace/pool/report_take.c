@@ -18,10 +18,11 @@
 static int take_device(const struct nl_borrowed *attached, void *report)
 {
 	struct report *r = report;
+	struct pool_facts *f = &r->facts;
 
 	if (!pool_device_up(&r->pool, attached->uuid) &&
-	    r->nr_deviceless < ARRAY_SIZE(r->deviceless))
-		snprintf(r->deviceless[r->nr_deviceless++], RAFTBLK_NAME_LEN, "%s", attached->name);
+	    f->nr_deviceless < ARRAY_SIZE(f->deviceless))
+		snprintf(f->deviceless[f->nr_deviceless++], RAFTBLK_NAME_LEN, "%s", attached->name);
 	return 0;
 }
 
@@ -66,7 +67,7 @@ static void take(struct report *r, bool thorough)
 {
 	struct pool *p = &r->pool;
 
-	r->holder = thorough ? find_holder(p) : 0;
+	r->facts.holder = thorough ? find_holder(p) : 0;
 	status_complete(p->root);
 	list_for_each(vol, p->up)
 		if (pool_has(p, vol))
@@ -75,8 +76,8 @@ static void take(struct report *r, bool thorough)
 	/* A record is there before its logical volume, so this order finds no new one astray. */
 	if (thorough && may_ask_lvm(p))
 		thin_refresh(p->thin, p->uuid);
-	r->unread = read_catalog(p);
-	r->tended = presence_test(PRESENCE_TEND, p->name);
+	r->facts.unread = read_catalog(p);
+	r->facts.tended = presence_test(PRESENCE_TEND, p->name);
 }
 
 struct report *report_take(struct nl_volume *root, bool thorough)
@@ -100,7 +101,7 @@ struct report *report_take(struct nl_volume *root, bool thorough)
 	}
 	report_judge(r);
 	field_set_text(root, state, health_name(r->verdict.grade));
-	field_set_text(root, cause, r->verdict.cause);
+	field_set_text(root, cause, health_cause(r->cause));
 	field_set_text(root, why, r->verdict.why);
 	field_set_text(root, next, r->verdict.next);
 	return r;

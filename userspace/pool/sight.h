@@ -121,6 +121,9 @@ struct sight {
 	struct sight_snapshot snapshot[CATALOG_RECORDS];
 };
 
+#define sight_for_each_machine(m, s) \
+	for (const struct sight_machine *m = (s)->machine; m < (s)->machine + (s)->nr_machines; m++)
+
 /* These return NULL if there is none. */
 const struct sight_machine *sight_machine(const struct sight *s, u32 id);
 const struct sight_copy *sight_copy(const struct sight *s, const u8 *uuid);

@@ -82,7 +82,8 @@ enum raftblk_grade {
 
 /*
  * Name, word in JSON, and grade.  Of those that apply, the first is the cause.
- * Documentation/verdict.md explains them.  FEW_COPIES is about shards, see group.h.
+ * Documentation/verdict.md explains them.  FEW_COPIES is about shards, see group.h, and about
+ * pools.  Only the tool's pool/judge.h finds NO_DEVICE, and THIN_POOL_FULL to NO_CATALOG.
  */
 #define RAFTBLK_CAUSES(X) \
 	X(FAILED,		"failed",		FAULT) \
@@ -90,6 +91,7 @@ enum raftblk_grade {
 	X(SUPERSEDED,		"superseded",		FAULT) \
 	X(FENCED,		"fenced",		FAULT) \
 	X(DISK_HANGS,		"disk-hangs",		FAULT) \
+	X(NO_DEVICE,		"no-device",		FAULT) \
 	X(NO_COPY,		"no-copy",		STOPPED) \
 	X(DATA_MISSING,		"data-missing",		STOPPED) \
 	X(TOO_FEW_COMPLETE,	"too-few-complete",	STOPPED) \
@@ -109,6 +111,11 @@ enum raftblk_grade {
 	X(RESTLESS,		"restless",		DEGRADED) \
 	X(LOST_BLOCKS,		"lost-blocks",		DEGRADED) \
 	X(DIFFER,		"differ",		DEGRADED) \
+	X(THIN_POOL_FULL,	"thin-pool-full",	DEGRADED) \
+	X(THIN_POOL_BROKEN,	"thin-pool-broken",	DEGRADED) \
+	X(NO_TEND,		"no-tend",		DEGRADED) \
+	X(DAMAGED_RECORD,	"damaged-record",	DEGRADED) \
+	X(NO_CATALOG,		"no-catalog",		DEGRADED) \
 	X(CATCHING_UP,		"catching-up",		CATCHING_UP) \
 	X(NONE,			"none",			OK)
 

@@ -62,7 +62,7 @@ static void begin(u32 machines)
 {
 	report_free(r);
 	r = calloc(1, sizeof(*r));
-	r->tended = true;
+	r->facts.tended = true;
 	r->pool = (struct pool){
 		.name = "tank", .self = 1, .lock = -1, .root = spec_new(&spec_set_volume),
 		.thin = calloc(1, sizeof(struct thin)), .sight = calloc(1, sizeof(struct sight)),
@@ -111,7 +111,7 @@ static void add_up(const char *state, const char *cause, const char *why)
 	field_set(vol, bare, true);
 }
 
-static void judge_pool(void)
+static void judge_report(void)
 {
 	struct nl_volume *root = r->pool.root;
 	struct health h;
@@ -134,7 +134,7 @@ static void check_says(const char *what, const char *const *texts)
 	bool good;
 	size_t len;
 
-	judge_pool();
+	judge_report();
 	stdout = open_memstream(&all, &len);
 	report_print(r);
 	fclose(stdout);
@@ -292,11 +292,11 @@ static void test_here(void)
 	catalog_add(r->pool.catalog, RECORD_DAMAGED);
 	says("a damaged record", "tank DEGRADED: the list of volumes has 1 record that",
 	     "'raftblk rescue tank --catalog'", "!no copy is missing");
-	r->tended = false;
-	r->holder = 2;
+	r->facts.tended = false;
+	r->facts.holder = 2;
 	says("no tend, and a holder", "tank DEGRADED: tend does not run",
 	     "'systemctl start raftblk-tend@tank'", "a program on n2 has had the list");
-	strcpy(r->deviceless[r->nr_deviceless++], "db");
+	strcpy(r->facts.deviceless[r->facts.nr_deviceless++], "db");
 	says("no device", "tank FAULT: db: attached on this machine, but without a device",
 	     "'raftblk up tank'");
 
@@ -311,7 +311,7 @@ static void without_catalog(int err)
 	begin(3);
 	add_up("ok", "none", "");
 	r->pool.catalog->nr = 0;
-	r->unread = err;
+	r->facts.unread = err;
 }
 
 static void test_unread(void)
@@ -355,7 +355,7 @@ int show_pool(const char *how)
 	goes_away(3, MINUTE);
 	machine(2)->space.data = 75;
 	add_volume("db")->state = VOLUME_DELETED;
-	judge_pool();
+	judge_report();
 	if (!strcmp(how, "metrics"))
 		report_metrics(&r, 1);
 	else

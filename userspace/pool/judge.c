@@ -1,0 +1,189 @@
+// SPDX-License-Identifier: GPL-2.0
+/* The verdict on a pool, and the findings about its root, its catalog and this machine. */
+#include <errno.h>
+#include <string.h>
+
+#include "judge_internal.h"
+
+void clause_add(const struct finding *f, struct clauses *list, struct clause clause)
+{
+	if (!clause.on.nr && f->machine)
+		clause.on = (struct ids){ 1, { f->machine } };
+	if (list->nr < ARRAY_SIZE(list->clause))
+		list->clause[list->nr++] = clause;
+}
+
+void judge_emit(struct judge *j, const struct finding *f)
+{
+	if (raftblk_cause_grade(f->cause) > raftblk_cause_grade(j->verdict.cause))
+		j->verdict.cause = f->cause;
+	j->found(f, j->arg);
+}
+
+/* ---- the groups that are up here ---- */
+
+#define WORD_ROW(name, word, grade)	word,
+
+enum raftblk_cause group_cause(const struct nl_volume *group)
+{
+	static const char *const words[] = { RAFTBLK_CAUSES(WORD_ROW) };
+	enum raftblk_cause cause = 0;
+
+	while (cause != RAFTBLK_CAUSE_NONE && strcmp(words[cause], group->cause))
+		cause++;
+	return cause;
+}
+
+void finding_from_group(struct finding *f, const struct nl_volume *group)
+{
+	*f = FINDING(f->pool, group_cause(group), .volume = f->volume, .name = f->name,
+		     .group = group, .good = f->good);
+	state(f, CONDITION_AS_GROUP);
+	advise(f, ADVICE_AS_GROUP);
+}
+
+static void judge_group(struct judge *j, const struct nl_volume *group, const char *name)
+{
+	struct finding f = { .pool = j->pool, .name = name };
+
+	finding_from_group(&f, group);
+	if (f.cause != RAFTBLK_CAUSE_NONE)
+		judge_emit(j, &f);
+}
+
+/* ---- the catalog ---- */
+
+static void judge_unread(struct judge *j, int err)
+{
+	struct finding f = FINDING(j->pool, RAFTBLK_CAUSE_NONE);
+
+	if (err == -EACCES || err == -EPERM) {
+		state(&f, CONDITION_NOT_ROOT);
+		advise(&f, ADVICE_BE_ROOT);
+	} else if (raftblk_cause_grade(group_cause(j->pool->root)) < RAFTBLK_GRADE_ELECTING) {
+		f.cause = RAFTBLK_CAUSE_NO_CATALOG;
+		state(&f, CONDITION_NO_CATALOG, .amount = -err);
+		advise(&f, ADVICE_RETRY);
+	} else {
+		return;
+	}
+	judge_emit(j, &f);
+}
+
+/* Without the catalog, the volumes that are up here speak for themselves. */
+static void judge_without_catalog(struct judge *j, int err)
+{
+	judge_group(j, j->pool->root, NULL);
+	judge_unread(j, err);
+	list_for_each(vol, j->pool->up)
+		if (pool_has(j->pool, vol) && !vol->removed)
+			judge_group(j, vol, vol->name);
+}
+
+static void judge_holder(struct judge *j, u32 holder)
+{
+	struct finding f = FINDING(j->pool, RAFTBLK_CAUSE_NONE, .machine = holder);
+
+	state(&f, CONDITION_CATALOG_HELD);
+	advise(&f, ADVICE_END_HOLDER);
+	judge_emit(j, &f);
+}
+
+static void judge_damaged(struct judge *j)
+{
+	struct finding f = FINDING(j->pool, RAFTBLK_CAUSE_DAMAGED_RECORD);
+	u32 nr = catalog_count(j->pool->catalog, RECORD_DAMAGED);
+
+	if (!nr)
+		return;
+	state(&f, CONDITION_CATALOG_DAMAGED, .count = nr);
+	advise(&f, j->pool->sight->nr_machines > 1 ? ADVICE_AWAIT_CATALOG : ADVICE_RESCUE_CATALOG);
+	if (j->pool->is_client)
+		advise(&f, ADVICE_ON_LEADER);
+	judge_emit(j, &f);
+}
+
+/* ---- this machine ---- */
+
+static void judge_untended(struct judge *j)
+{
+	struct finding f = FINDING(j->pool, RAFTBLK_CAUSE_NO_TEND);
+
+	state(&f, j->pool->is_client ? CONDITION_NO_CLIENT_TEND : CONDITION_NO_TEND);
+	advise(&f, ADVICE_START_TEND);
+	judge_emit(j, &f);
+}
+
+static void judge_deviceless(struct judge *j, const char *name)
+{
+	struct finding f = FINDING(j->pool, RAFTBLK_CAUSE_NO_DEVICE, .name = name);
+
+	state(&f, CONDITION_NO_DEVICE);
+	advise(&f, ADVICE_UP);
+	judge_emit(j, &f);
+}
+
+bool judge_is_stray(const struct pool_facts *facts, const u8 *uuid)
+{
+	return !facts->unread && !catalog_volume(facts->pool->catalog, uuid);
+}
+
+static void judge_stray(struct judge *j, const char *path)
+{
+	struct finding f = FINDING(j->pool, RAFTBLK_CAUSE_NONE, .name = path);
+
+	state(&f, CONDITION_STRAY);
+	advise(&f, ADVICE_KEEP_STRAY);
+	judge_emit(j, &f);
+}
+
+/* ---- the verdict ---- */
+
+static void judge_machines(struct judge *j)
+{
+	sight_for_each_machine(m, j->pool->sight)
+		judge_machine(j, m);
+	/* The findings about machines say more than the root about those that are away. */
+	if (group_cause(j->pool->root) != RAFTBLK_CAUSE_AWAY ||
+	    j->verdict.cause == RAFTBLK_CAUSE_NONE)
+		judge_group(j, j->pool->root, NULL);
+}
+
+static void judge_volumes(struct judge *j)
+{
+	catalog_for_each(record, j->pool->catalog, RECORD_VOLUME) {
+		const struct pool_volume *v = &record->volume;
+		struct finding f = judge_volume(j->pool, v);
+
+		if (!f.redundant)
+			judge_emit(j, &f);
+		j->verdict.volumes += v->state != VOLUME_DELETED;
+		if (raftblk_cause_grade(f.cause) == RAFTBLK_GRADE_STOPPED)
+			j->verdict.stopped++;
+		else if (v->state == VOLUME_READY && f.good < v->copies)
+			j->verdict.lacking++;
+	}
+}
+
+struct pool_verdict judge_pool(const struct pool_facts *facts, finding_fn *found, void *arg)
+{
+	struct judge j = { facts->pool, found, arg, { .cause = RAFTBLK_CAUSE_NONE } };
+	const struct thin *thin = j.pool->thin;
+
+	if (facts->unread)
+		judge_without_catalog(&j, facts->unread);
+	else
+		judge_machines(&j);
+	if (!facts->tended && !j.pool->root->removed)
+		judge_untended(&j);
+	if (facts->holder)
+		judge_holder(&j, facts->holder);
+	for (u32 i = 0; i < facts->nr_deviceless; i++)
+		judge_deviceless(&j, facts->deviceless[i]);
+	judge_damaged(&j);
+	judge_volumes(&j);
+	for (u32 i = 0; i < thin->nr; i++)
+		if (judge_is_stray(facts, thin->lv[i].uuid))
+			judge_stray(&j, thin->lv[i].path);
+	return j.verdict;
+}

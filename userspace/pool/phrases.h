@@ -1,0 +1,134 @@
+/* SPDX-License-Identifier: GPL-2.0 */
+/*
+ * All that the judge of a pool can state and advise, with its words.  The rules use only the names.
+ * A phrase that begins with a comma or a space continues the one before.  phrases.c fills in:
+ *
+ *	{hosts} {any} {each}		the clause's machines, joined by "and", "or" or "and on"
+ *	{count} {one|many}		its count, and the words that fit it
+ *	{amount} {time} {size} {errno}	its amount: as it is, in ms, in bytes, or as an error
+ *	{pool} {volume}			names
+ *	{vg} {thin} {error}		the machine's volume group, thin pool and last error
+ *	{why} {next}			what view/health.c says of a group that is up here
+ */
+#ifndef RAFTBLK_TOOL_PHRASES_H
+#define RAFTBLK_TOOL_PHRASES_H
+
+#define POOL_CONDITIONS(X) \
+	/* this machine */ \
+	X(AS_GROUP, "{why}") \
+	X(NOT_ROOT, "only root can read the list of volumes, so this is not the whole state") \
+	X(NO_CATALOG, "the list of volumes cannot be read ({errno}); volumes that have a " \
+	  "majority of their copies go on") \
+	X(CATALOG_HELD, "a program on {hosts} has had the list of volumes open for seconds, and " \
+	  "all changes wait for it") \
+	X(CATALOG_DAMAGED, "the list of volumes has {count} record{|s} that this machine cannot " \
+	  "read; volumes go on, but it changes nothing in the list and replaces no copy") \
+	X(NO_TEND, "tend does not run on this machine, so no copy is made, replaced or freed here") \
+	X(NO_CLIENT_TEND, "tend does not run on this machine, so its devices do not follow the pool") \
+	X(NO_DEVICE, "attached on this machine, but without a device") \
+	X(STRAY, "on this machine, but not in the list of volumes, so the pool neither repairs " \
+	  "nor frees that") \
+	/* any machine */ \
+	X(AWAY, "{hosts} is away") \
+	X(AWAY_FOR, "{hosts} has been away for {time}") \
+	X(REPLACED_NOW, ", and its {copy is|copies are} being replaced") \
+	X(REPLACED_IN, ", and its {copy is|copies are} replaced in {time}") \
+	X(REPLACED_AFTER, ", and its {copy is|copies are} replaced after {time}") \
+	X(NONE_REPLACEABLE, ", and no other machine can take its {copy|copies}") \
+	X(SOME_IRREPLACEABLE, ", except {count} that no other machine can take") \
+	X(STORM, "no copy is replaced, because several machines are away, and the network may " \
+	  "have failed") \
+	X(REPLACING_OFF, "no copy is replaced, because of replace-after=never") \
+	X(UNREPORTED, "{hosts} has not reported its thin pool yet, so it gets no copies") \
+	X(DRAINED, "{hosts} is drained, and has no copies") \
+	X(DATA_FILLS, "the thin pool of {hosts} is {amount} % full") \
+	X(METADATA_FILLS, "the metadata of the thin pool of {hosts} is {amount} % full") \
+	X(NEAR_LIMIT, ", and from {amount} % it gets no new copies") \
+	X(OVER_LIMIT, ", so it gets no new copies, and at 100 % its copies stop") \
+	X(THIN_BROKEN, "the thin pool of {hosts} has failed, or is read-only") \
+	X(THIN_MISSING, "{hosts} has no thin pool that is active") \
+	X(VG_FULL, "the volume group of {hosts} has no room in its metadata for more copies") \
+	X(ERROR, "{hosts} has lately reported: {error}") \
+	/* a volume */ \
+	X(WHOLE, "no copy is missing") \
+	X(NEW, "still being made") \
+	X(NEW_WAITS, ", which waits for {hosts}") \
+	X(DELETED, "deleted") \
+	X(NOT_FREED, ", but not yet freed on {hosts}") \
+	X(GROWING, "growing to {size}") \
+	X(GROWING_WAITS, " waits for {hosts}") \
+	X(NO_LEADER, "no leader, so I/O waits") \
+	X(NO_MAJORITY, "no majority, so I/O waits") \
+	X(NO_COPY, "I/O waits") \
+	X(FEW_COPIES, "{count} of {amount} copies work{s|}") \
+	X(NO_SPARE, "no other machine can take a copy") \
+	X(COPY_DUE, "the pool is about to make another") \
+	/* its copies */ \
+	X(COPY_AWAY, "the copy on {each} is away") \
+	X(COPY_STOPPED, "the copy on {each} has stopped") \
+	X(COPY_REFUSED, "the copy on {each} could not be made") \
+	X(COPY_LOST, "the copy on {each} is lost") \
+	X(COPY_BAD, "the copy on {each} does not work") \
+	X(COPY_CUT_OFF, "the copy on {each} hears no leader") \
+	X(COPY_BEHIND, "the copy on {each} is catching up") \
+	X(COPY_ABSENT, "{hosts} is to make a new copy") \
+	X(COPY_READY, "the new copy on {hosts} is ready") \
+	X(OLD_COPY_OPEN, ", but waits while {any} writes to the old one") \
+	X(COPY_TO_MOVE, "the copy on {each} is to move") \
+	X(CANNOT_MOVE, ", but no other machine can take it")
+
+#define POOL_ADVICE(X) \
+	/* the pool */ \
+	X(AS_GROUP, "{next}") \
+	X(BE_ROOT, "run 'raftblk status {pool}' as root") \
+	X(RETRY, "try again, or on another machine; dmesg may say more") \
+	X(END_HOLDER, "if this lasts, end the program there that has the pool's own device open") \
+	X(AWAIT_CATALOG, "tend asks the other machines for that; if this lasts, run 'raftblk " \
+	  "rescue {pool} --catalog'") \
+	X(RESCUE_CATALOG, "run 'raftblk rescue {pool} --catalog'") \
+	X(ON_LEADER, " on the pool's leader") \
+	X(START_TEND, "run 'systemctl start raftblk-tend@{pool}'") \
+	X(UP, "'raftblk up {pool}' brings up the devices, or says why not") \
+	X(KEEP_STRAY, "it may be the last copy of a volume, so keep it until you know; 'raftblk " \
+	  "help rescue' says how to get at its data") \
+	X(ADD_MACHINE, "let another machine join ('raftblk token {pool}' says how), or make room " \
+	  "on one") \
+	/* machines */ \
+	X(START, "start {hosts}") \
+	X(RECONNECT, " (or repair its network, or run 'raftblk up {pool}' there)") \
+	X(DRAIN_IF_GONE, "if it is gone for good, run 'raftblk balance {pool} --drain {hosts}'") \
+	X(REMOVE_IF_GONE, "if it is gone for good, run 'raftblk member remove {pool} {hosts}'") \
+	X(REMOVE_OR_UNDRAIN, "run 'raftblk member remove {pool} {hosts}', or 'raftblk balance " \
+	  "{pool} --undrain {hosts}'") \
+	X(UNDRAIN, "'raftblk balance {pool} --undrain {hosts}' ends the drain") \
+	X(CHECK_DISK, "check the disk, the thin pool and dmesg on {hosts}") \
+	X(CHECK_NETWORK, "check the network of {hosts}") \
+	X(CHECK_TEND, "see 'systemctl status raftblk-tend@{pool}' there") \
+	X(AWAIT_TEND, "if this lasts, see 'systemctl status raftblk-tend@{pool}' on {hosts}") \
+	X(READ_JOURNAL, "see 'journalctl -u raftblk-tend@{pool}' there") \
+	/* thin pools */ \
+	X(EXTEND_DATA, "run 'lvextend --size +{amount}M {vg}/{thin}' on {hosts}, after 'vgextend' " \
+	  "if the volume group has no room; 'fstrim' in the volumes may free space too") \
+	X(EXTEND_METADATA, "run 'lvextend --poolmetadatasize +{amount}M {vg}/{thin}' on {hosts}, " \
+	  "after 'vgextend' if the volume group has no room") \
+	/* As in pool.md.  On Debian 12, neither the repair nor LVM's check clears needs_check. */ \
+	X(REPAIR_THIN, "'lvs' and dmesg on {hosts} say why; there, run 'raftblk down {pool} " \
+	  "--force', 'lvchange -an --select \"pool_lv={thin} || lv_name={thin}\" {vg}', " \
+	  "'lvconvert --repair {vg}/{thin}', 'lvchange -ay --config " \
+	  "global/thin_check_options=\\\"--clear-needs-check-flag\\\" {vg}/{thin}' and " \
+	  "'raftblk up {pool}'; or give it up with 'raftblk balance {pool} --drain {hosts}'") \
+	X(ACTIVATE_THIN, "check 'pvs' and 'lvs' on {hosts}, and then run 'raftblk up {pool}' there; " \
+	  "if LVM asks for a repair, follow \"A thin pool that has failed\" in pool.md") \
+	X(FEWER_VOLUMES, "delete volumes, or let another machine join") \
+	/* a volume */ \
+	X(DELETE, "'raftblk delete {pool}/{volume}' gives it up") \
+	X(CLOSE, "unmount or close the volume there for a moment") \
+	X(AWAIT_REPLACEMENT, "the pool replaces a copy that has not worked for {time}") \
+	X(ASK_COPY, "'raftblk status {pool}/{volume}' on {any} says more") \
+	X(RESCUE, "if the other copies are gone for good, run 'raftblk rescue {pool}/{volume}' " \
+	  "on {any}") \
+	X(RESCUE_BY_FORCE, "if the copy is suspect or damaged, 'raftblk rescue {pool}/{volume} " \
+	  "--force' on {any} takes it as it is") \
+	X(RESTORE, "if no copy comes back, restore a backup")
+
+#endif /* RAFTBLK_TOOL_PHRASES_H */
