@@ -164,6 +164,22 @@ static void judge_no_majority(struct finding *f)
 
 /* ---- while I/O goes on ---- */
 
+/* No machine can take another copy.  None has to, if the failed copies can come back in place. */
+static void judge_without_spare(struct finding *f)
+{
+	struct ids failed = find(f, WANTED, FAILED & ~STATE(REFUSED)), in_place = { 0 };
+
+	for (u32 i = 0; i < failed.nr; i++)
+		if (machine_unfit(f->pool->sight, f->pool->catalog, failed.id[i], 0) == FIT)
+			ids_add(&in_place, failed.id[i]);
+	if (in_place.nr + find(f, WANTED, STATE(GOOD) | COMING).nr >= f->volume->copies) {
+		advise(f, ADVICE_AWAIT_REBUILD, .on = in_place);
+	} else {
+		state(f, CONDITION_NO_SPARE);
+		advise(f, ADVICE_ADD_MACHINE);
+	}
+}
+
 /* Copies are missing, and none is on its way. */
 static void judge_lacking(struct finding *f)
 {
@@ -180,15 +196,13 @@ static void judge_lacking(struct finding *f)
 	advise_if_any(f, ADVICE_CHECK_NETWORK, cut);
 	if (out && judge_no_replacing(f))
 		return;
-	if (!judge_has_spare(f->pool, f->volume)) {
-		state(f, CONDITION_NO_SPARE);
-		advise(f, ADVICE_ADD_MACHINE);
-	} else if (out) {
+	if (!judge_has_spare(f->pool, f->volume))
+		judge_without_spare(f);
+	else if (out)
 		advise(f, ADVICE_AWAIT_REPLACEMENT,
 		       .amount = catalog_replace_after(f->pool->catalog));
-	} else {
+	else
 		state(f, CONDITION_COPY_DUE);
-	}
 }
 
 static void judge_arriving(struct finding *f)

@@ -124,11 +124,13 @@
 	X(DELETE, "'raftblk delete {pool}/{volume}' gives it up") \
 	X(CLOSE, "unmount or close the volume there for a moment") \
 	X(AWAIT_REPLACEMENT, "the pool replaces a copy that has not worked for {time}") \
+	X(AWAIT_REBUILD, "once the disk works, the pool restarts or rebuilds the copy on {each} " \
+	  "by itself") \
 	X(ASK_COPY, "'raftblk status {pool}/{volume}' on {any} says more") \
 	X(RESCUE, "if the other copies are gone for good, run 'raftblk rescue {pool}/{volume}' " \
 	  "on {any}") \
-	X(RESCUE_BY_FORCE, "if the copy is suspect or damaged, 'raftblk rescue {pool}/{volume} " \
-	  "--force' on {any} takes it as it is") \
+	X(RESCUE_BY_FORCE, "if the copy is suspect or damaged but still has a superblock, " \
+	  "'raftblk rescue {pool}/{volume} --force' on {any} takes it as it is") \
 	X(RESTORE, "if no copy comes back, restore a backup")
 
 #endif /* RAFTBLK_TOOL_PHRASES_H */

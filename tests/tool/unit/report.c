@@ -219,6 +219,22 @@ static void test_moving(void)
 	says("a drain is over", "tank OK: n4 is drained", "'raftblk member remove tank n4'");
 }
 
+static void test_in_place(void)
+{
+	static const enum own steps[] = { OWN_BROKEN, OWN_NONE, OWN_WORKS };
+
+	begin(3);
+	volume_place(db, 3)->seen = SEEN_BAD;
+	for (u32 i = 0; i < ARRAY_SIZE(steps); i++) {
+		volume_place(db, 3)->own = steps[i];
+		says("a copy is built again in its place", "tank DEGRADED: db: 2 of 3 copies work",
+		     "rebuilds the copy on n3 by itself", "!another machine", "!no other machine");
+	}
+	machine(3)->space.trouble = THIN_BROKEN;
+	says("its thin pool cannot take it", "tank DEGRADED: ", "let another machine join",
+	     "!rebuilds");
+}
+
 static void test_thin(void)
 {
 	begin(3);
@@ -257,6 +273,9 @@ static void test_stopped(void)
 	says("a volume has no leader", "tank STOPPED: db: no leader", "'raftblk status tank/db' on n1",
 	     "!rescue");
 	db->nr_places = db->copies = 1;
+	db->place[0].own = OWN_BROKEN;
+	says("its only copy has stopped", "tank STOPPED: db: I/O waits; the copy on n1 has stopped",
+	     "still has a superblock, 'raftblk rescue tank/db --force' on n1");
 	db->place[0].own = OWN_NONE;
 	says("its only copy is lost", "tank STOPPED: db: I/O waits; the copy on n1 is lost", "restore a backup");
 }
@@ -338,6 +357,7 @@ void test_report(void)
 	test_well();
 	test_away();
 	test_moving();
+	test_in_place();
 	test_thin();
 	test_stopped();
 	test_unfinished();
