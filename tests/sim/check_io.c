@@ -372,3 +372,15 @@ void check_done(struct node *n, const struct raftblk_req *req)
 		LOST("node %u: a write is done that is not committed (index %llu)", n->id,
 		     (unsigned long long)req->index);
 }
+
+/* After a clean stop, damage of a durable record must not pass for a torn write. */
+void check_stopped(struct node *n)
+{
+	const struct raftblk_replica *rep = &n->rep;
+
+	if (rep->fault || rep->raft.removed || rep->save.urgent || rep->scrub.left)
+		return;
+	if (n->disk_evidence < raftblk_log_durable_pos(&rep->log))
+		sim_fail("node %u: has stopped, but its disk does not say how far the log is durable",
+			 n->id);
+}

@@ -721,8 +721,10 @@ static void node_exit(struct node *n)
 	for_each_with(w, n)
 		if (w != n && w->up)
 			return;
-	if (!n->is_client)
+	if (!n->is_client) {
+		check_stopped(n);
 		raftblk_replica_exit(&n->rep);
+	}
 	if (!list_empty(&n->payloads))
 		sim_fail("node %u: payload of %u bytes leaked with %u references", n->id,
 			 list_first_entry(&n->payloads, struct raftblk_payload, link)->bytes,

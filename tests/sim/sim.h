@@ -1214,6 +1214,7 @@ void check_founder(struct node *n, u64 index);
 void check_appended(struct node *n, u64 index, const struct raftblk_entry *e);
 void check_node(struct node *n);
 void check_boot(struct node *n, const struct raftblk_recovered *found);
+void check_stopped(struct node *n);
 void check_down(struct node *n);
 void check_send(struct node *n, const struct raftblk_msg *m);
 void check_log_write(struct node *n, const struct raftblk_log_write *w, u64 sectors);

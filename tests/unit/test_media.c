@@ -127,6 +127,33 @@ REPLICA_TEST(media_ckpt_first, "a member that starts sends nothing before both s
 	check(W1->nr_msg);
 }
 
+REPLICA_TEST(media_last_record, "after a clean stop, a damaged last record is reported as lost")
+{
+	u64 index, sector;
+
+	three();
+	ended(submit(W1, RAFTBLK_OP_WRITE, 0, 8, 0xaa), 0);
+	index = W1->rep.log.last;
+	sector = raftblk_log_entry(&W1->rep.log, index)->pos % W_RING_SECTORS;
+	world_stop(W1);
+	W1->ring[sector * 512] ^= 1;
+	world_start(W1);
+	check(W1->found.corrupt_index == index && !W1->found.torn);
+}
+
+REPLICA_TEST(media_quiet_stop, "a member that is idle, or was removed, writes no vote when it stops")
+{
+	u32 votes;
+
+	three();
+	votes = W2->count[RAFTBLK_ACT_VOTE_WRITE] + W3->count[RAFTBLK_ACT_VOTE_WRITE];
+	world_stop(W3);
+	ended(submit(W1, RAFTBLK_OP_WRITE, 0, 8, 0xaa), 0);
+	raftblk_replica_removed(&W2->rep, now);
+	world_stop(W2);
+	check(votes == W2->count[RAFTBLK_ACT_VOTE_WRITE] + W3->count[RAFTBLK_ACT_VOTE_WRITE]);
+}
+
 static u32 waiting(struct raftblk_req **req, u32 nr)
 {
 	u32 i, n = 0;

@@ -57,6 +57,8 @@ void raftblk_vote_init(struct raftblk_replica *rep, const struct raftblk_vote *v
 bool raftblk_vote_covers_log(struct raftblk_replica *rep);
 /* Do both slots have the present vote? */
 bool raftblk_vote_is_at_rest(const struct raftblk_replica *rep);
+/* Write the present vote to the next slot. */
+void raftblk_vote_write(struct raftblk_replica *rep, struct raftblk_action *a);
 bool raftblk_replica_vote_next(struct raftblk_replica *rep, struct raftblk_action *a);
 
 /* scrub.c */

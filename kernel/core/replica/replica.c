@@ -445,6 +445,15 @@ static bool diskless_next(struct raftblk_replica *rep, u32 ready, struct raftblk
 	return raftblk_local_poll(rep, ready, &a->msg);
 }
 
+static bool halted_next(struct raftblk_replica *rep, struct raftblk_action *a)
+{
+	if (!raftblk_replica_last_vote_is_due(rep))
+		return false;
+	raftblk_vote_write(rep, a);
+	raftblk_disk_began(rep, a->type);
+	return true;
+}
+
 bool raftblk_replica_next(struct raftblk_replica *rep, u64 now, u32 ready,
 			  struct raftblk_action *a)
 {
@@ -467,7 +476,7 @@ bool raftblk_replica_next(struct raftblk_replica *rep, u64 now, u32 ready,
 		if (ended_next(rep, a))
 			return true;
 		if (raftblk_replica_halted(rep))
-			return false;
+			return halted_next(rep, a);
 		if (work_next(rep, a)) {
 			raftblk_disk_began(rep, a->type);
 			return true;

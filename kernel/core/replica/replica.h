@@ -292,9 +292,11 @@ bool raftblk_replica_leave(struct raftblk_replica *rep, u64 now);
 /*
  * End everything that waits: requests, opens and changes end with -ESHUTDOWN.  But a read that the
  * worker has begun ends only when the worker calls raftblk_replica_read_done().  No more messages
- * are sent and nothing new is written, but writes in flight complete.
+ * are sent.  Writes in flight complete, and the only new one is a last vote.
  */
 void raftblk_replica_stop(struct raftblk_replica *rep, u64 now);
+/* Would raftblk_replica_next() begin that write now?  Then the worker must not end yet. */
+bool raftblk_replica_last_vote_is_due(const struct raftblk_replica *rep);
 
 void raftblk_replica_tick(struct raftblk_replica *rep, u64 now);
 

@@ -24,17 +24,10 @@ bool raftblk_vote_covers_log(struct raftblk_replica *rep)
 	       raftblk_log_term(&rep->log, rep->log.last) <= rep->vote.durable_term;
 }
 
-/*
- * Write term and vote, to each slot in turn.  A vote in only one slot does not count as durable.
- * If that slot were damaged later, it would look as if a crash had interrupted its write.  Then the
- * previous vote would count, and this member could vote twice in a term.
- */
-bool raftblk_replica_vote_next(struct raftblk_replica *rep, struct raftblk_action *a)
+void raftblk_vote_write(struct raftblk_replica *rep, struct raftblk_action *a)
 {
-	struct raft *r = &rep->raft;
+	const struct raft *r = &rep->raft;
 
-	if (rep->vote.writing || r->vote_wanted == r->vote_durable || raftblk_scrub_has_votes(rep))
-		return false;
 	rep->vote.writing = r->vote_wanted;
 	rep->vote.writing_term = r->term;
 	a->type = RAFTBLK_ACT_VOTE_WRITE;
@@ -46,7 +39,37 @@ bool raftblk_replica_vote_next(struct raftblk_replica *rep, struct raftblk_actio
 		.durable_pos = raftblk_log_durable_pos(&rep->log),
 	};
 	rep->vote.last = a->vote;
+}
+
+/*
+ * Write term and vote, to each slot in turn.  A vote in only one slot does not count as durable.
+ * If that slot were damaged later, it would look as if a crash had interrupted its write.  Then the
+ * previous vote would count, and this member could vote twice in a term.
+ */
+bool raftblk_replica_vote_next(struct raftblk_replica *rep, struct raftblk_action *a)
+{
+	struct raft *r = &rep->raft;
+
+	if (rep->vote.writing || r->vote_wanted == r->vote_durable || raftblk_scrub_has_votes(rep))
+		return false;
+	raftblk_vote_write(rep, a);
 	return true;
+}
+
+/*
+ * A member that stops writes its vote once more, because a vote says how far the log is durable.
+ * Otherwise recovery would take later damage of the last records for a torn write, and cut them.
+ *
+ * A member that was removed writes nothing, because it may run elsewhere on the same disk.  While
+ * a checkpoint is urgent, the old vote may be the only evidence that entries are lost.
+ */
+bool raftblk_replica_last_vote_is_due(const struct raftblk_replica *rep)
+{
+	if (!rep->ini.stopping || rep->fault || rep->raft.removed || rep->save.urgent)
+		return false;
+	return !rep->vote.writing && !raftblk_scrub_has_votes(rep) &&
+	       raftblk_log_durable_pos(&rep->log) >
+	       max(rep->ckpt.durable_pos, rep->vote.last.durable_pos);
 }
 
 bool raftblk_vote_is_at_rest(const struct raftblk_replica *rep)

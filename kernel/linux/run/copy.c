@@ -122,7 +122,9 @@ static void copy_stop(struct raftblk_group *grp)
 
 static bool copy_is_busy(struct raftblk_group *grp)
 {
-	return raftblk_lower_inflight(raftblk_copy_of(grp));
+	struct raftblk_copy *copy = raftblk_copy_of(grp);
+
+	return raftblk_lower_inflight(copy) || raftblk_replica_last_vote_is_due(&copy->replica);
 }
 
 /* Start and end */

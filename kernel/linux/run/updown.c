@@ -211,8 +211,8 @@ static void group_hand_over(struct raftblk_group *grp)
  *    is open only if the volume is taken down by force.  The volume can no longer be found.  Tasks
  *    that found it earlier hold a reference, and get -ESHUTDOWN from step 2 on.
  * 2. raftblk_worker_quiesce(): the replica ends all requests, opens and changes, begins nothing
- *    new, and gets no more messages.  The worker still ends operations that complete, but no longer
- *    touches the connections.
+ *    new but its last vote, and gets no more messages.  The worker still ends operations that
+ *    complete, but no longer touches the connections.
  * 3. raftblk_net_stop(): no socket callback and no work item of the connections is left, so none of
  *    them kicks the worker.  No peer hears from this member any more, so another member of the
  *    volume may come up here.
