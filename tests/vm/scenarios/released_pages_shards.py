@@ -60,6 +60,8 @@ def run(lab):
     grow_as_with_0_2(lab, '+16M', 80)
     grow_on_one_machine(lab)
     grow_as_with_0_2(lab, '112M', 112)
+    # Until n2 has heard of its removal, its `down` and its tend still ask the leader.
+    lab.allow(r'^raftblk0 \(vol0\): refused a machine at 10\.0\.0\.2, because its key is not that ')
     type_in(lab, 'Replace a machine', stand_in, last)
     expect('shares', _shards.shares(n5), {1: 3, 3: 3, 4: 3, 5: 3})
     expect('logical volumes of n2', _shards.logical_volumes(n2), {})
