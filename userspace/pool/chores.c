@@ -91,7 +91,7 @@ static bool may_start(const struct sight *s, const struct sight_copy *copy)
 /* This machine may have started from an old image of its disk, and the volume may have moved. */
 bool copy_awaits_pool(const struct sight *s, const struct catalog *c, const struct sight_copy *copy)
 {
-	return copy->alone && copy->state == COPY_DOWN && s->nr_machines > 1 &&
+	return copy->alone && copy->state <= COPY_DOWN && s->nr_machines > 1 &&
 	       ((!c && !s->catalog_is_damaged) || s->recalling || s->set_back);
 }
 

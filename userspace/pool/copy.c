@@ -397,6 +397,17 @@ static int check_trust(const struct pool *p, const struct thin_lv *lv, int *refu
 		    lv->path, reason, lv->path);
 }
 
+static int check_supers(const struct thin_lv *lv, int *refusal)
+{
+	struct raftblk_super s;
+	int err = read_super(lv, &s);
+
+	if (!supers_are_lost(err))
+		return EXIT_OK;
+	*refusal = err;
+	return fail(REFUSED(DAMAGED), "%s " SUPERS_LOST_TEXT, lv->path);
+}
+
 int copy_start(struct pool *p, const u8 *uuid, int *refusal)
 {
 	const struct thin_lv *lv = thin_find(p->thin, uuid);
@@ -406,7 +417,7 @@ int copy_start(struct pool *p, const u8 *uuid, int *refusal)
 		return fail(EXIT_ERROR, "LVM does not list the copy of the volume %s; see 'lvs' and 'pvs'",
 			    format_uuid(uuid, text));
 	return take_down(p, uuid, false) ?: (lv->active ? EXIT_OK : thin_activate(p->thin, lv)) ?:
-	       check_tags(p, lv) ?: check_trust(p, lv, refusal) ?:
+	       check_supers(lv, refusal) ?: check_tags(p, lv) ?: check_trust(p, lv, refusal) ?:
 	       member_up_pooled(p->nl, lv->path, refusal);
 }
 

@@ -46,4 +46,10 @@ int copy_remove_lv(struct pool *p, const struct thin_lv *lv, const char *ground)
 /* The same, but only if the volume's leader knows that its member has left. */
 int copy_free_if_left(struct pool *p, const struct pool_volume *v);
 
+/* @err: from device_super().  A failed read proves nothing, because it may succeed later. */
+#define supers_are_lost(err)	((err) == -ENODATA || (err) == -EBADMSG)
+#define SUPERS_LOST_TEXT	"has lost both superblocks, so no rescue can use it. The pool builds " \
+				"it again if the other copies work. If there are none, restore a " \
+				"backup into a new volume"
+
 #endif /* RAFTBLK_TOOL_COPY_IN_POOL_H */

@@ -3,6 +3,7 @@
  * The thin pool's name tells the pool, and the superblock tells the volume.  The name of a copy's
  * logical volume proves neither: both names may have dashes, and 'rescue --name' keeps it.
  */
+#include <errno.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -14,6 +15,7 @@
 #include "../lib/error.h"
 #include "../lib/text.h"
 #include "../module/pooled.h"
+#include "copy.h"
 #include "copy_name.h"
 
 #define UUID_DIGITS	8	/* at the end of a copy's name */
@@ -23,6 +25,7 @@
  * @thin, @prefix: the name of the thin pool, and how that of a copy begins when it is made
  * @found: one of them; @nr: how many; @list: all of them, for a message
  * @unread: one that may fit, but cannot be read
+ * @is_lost: there is no second one of that kind, and its superblocks are lost
  */
 struct search {
 	const struct stock *stock;
@@ -32,6 +35,7 @@ struct search {
 	char prefix[LVM_NAME];
 	const struct stock_lv *found;
 	const struct stock_lv *unread;
+	bool is_lost;
 	u32 nr;
 	char list[2000];
 };
@@ -66,7 +70,8 @@ static int activate(struct stock *s, const char *name)
 	return ret;
 }
 
-static bool read_name(const struct stock_lv *lv, char name[RAFTBLK_NAME_LEN])
+/* Return as device_super(). */
+static int read_name(const struct stock_lv *lv, char name[RAFTBLK_NAME_LEN])
 {
 	struct raftblk_super s = { 0 };
 	struct device dev;
@@ -74,12 +79,12 @@ static bool read_name(const struct stock_lv *lv, char name[RAFTBLK_NAME_LEN])
 	int copy, err;
 
 	if (!lv->active || device_open_shared(&dev, lv->path))
-		return false;
+		return -EIO;
 	err = device_super(&dev, &s, &copy, &why);
 	device_close(&dev);
 	raftblk_secrets_forget(&s.secrets);
 	memcpy(name, s.name, RAFTBLK_NAME_LEN);
-	return !err;
+	return err;
 }
 
 static bool was_made_so(const struct search *q, const struct stock_lv *lv)
@@ -100,12 +105,14 @@ static const char *describe(const struct search *q, const struct stock_lv *lv)
 static void consider(struct search *q, const struct stock_lv *lv)
 {
 	char name[RAFTBLK_NAME_LEN];
+	int err = read_name(lv, name);
 
-	if (!read_name(lv, name)) {
-		if (was_made_so(q, lv))
-			q->unread = lv;
-		return;
+	if (err && was_made_so(q, lv)) {
+		q->is_lost = !q->unread && supers_are_lost(err);
+		q->unread = lv;
 	}
+	if (err)
+		return;
 	/* An interrupted 'rescue --name' is run again with the old name. */
 	if (strcmp(name, q->volume) &&
 	    !(q->purpose == COPY_TO_RESCUE && lv->begun && was_made_so(q, lv)))
@@ -139,6 +146,8 @@ int copy_name_find(struct stock *s, const char *text, enum copy_purpose purpose,
 	search(&q, false);
 	if (purpose == COPY_TO_RESCUE || (!q.nr && !q.unread))
 		search(&q, true);
+	if (q.is_lost && !q.nr && purpose == COPY_TO_RESCUE)
+		return fail(REFUSED(DAMAGED), "%s " SUPERS_LOST_TEXT, q.unread->path);
 	if (q.unread)
 		return fail(EXIT_ERROR, "nothing was done, because %s may be a copy of %s, but cannot be "
 			    "read; see 'lvs' and 'raftblk dump %s'%s%s", q.unread->path, text,

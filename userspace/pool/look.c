@@ -151,7 +151,7 @@ static void look_at_copy(struct pool *p, const u8 *uuid)
 		return;
 	}
 	copy->state = copy_is_blank(lv) ? COPY_BLANK : COPY_DOWN;
-	copy->alone = copy->state == COPY_DOWN && copy_is_alone(lv);
+	copy->alone = copy_is_alone(lv);
 }
 
 static void look_at_copies(struct pool *p)

@@ -112,6 +112,8 @@ class Admin:
                 (f'the thin pool of {node.name} has failed|Manual repair required',
                  self._repair_thin_pool),
                 (f'the thin pool of {node.name} is (99|100) % full', self._enlarge),
+                (f'(/dev/{GROUP}/{POOL}-{one.name}-\\w+) has lost both superblocks',
+                 self._give_up_one),
                 (f'{POOL}-{one.name}-\\w+ may have wrong data', self._rescue_one),
                 (f"raftblk rescue {one.path} --force'.*raftblk up: \\S*{POOL}-{one.name}-",
                  self._rescue_one),
@@ -184,6 +186,17 @@ class Admin:
         home.run(['blkdiscard', '--force', '--zeroout', self.site.device(one, home)], timeout=120)
         self._restore(one, one.saved, home)
         return True
+
+    def _give_up_one(self, _, found):
+        """The disk has to bear the message out, and `rescue` has to agree."""
+        one = self.site.state.one
+        home = self.lab.node(one.home)
+        head = home.run(f'dd if={found[1]} bs=8k count=1 iflag=direct').raw
+        expect('the superblocks are gone', head == bytes(8192))
+        said = self.type(home, f'raftblk rescue {one.path} --force --yes', check=False)
+        expect('rescue says that the copy is lost', 'has lost both superblocks' in said.err)
+        self.r.has_lost_one = True
+        return self._replace_one()
 
     def _replace_one(self, *_):
         """Status also says this of a copy that will start again."""

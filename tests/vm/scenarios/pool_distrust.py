@@ -43,7 +43,7 @@ def rescue_only_copy(node):
 def superblocks_are_lost(lab, n1):
     old_id, one = n1.status('db')['node_id'], path(n1, 'one')
     down(n1)
-    n1.run(f'dd if={one} of=/tmp/head bs=8k count=1 iflag=direct')
+    n1.run(f'dd if={one} of=/tmp/copy bs=64k iflag=direct conv=sparse', timeout=120)
     for copy in one, path(n1, 'db'):
         n1.run(f'dd if=/dev/zero of={copy} bs=8k count=1 oflag=direct')
     expect('up succeeds', n1.raftblk('up', POOL, check=False, timeout=300).rc == 0, False)
@@ -51,10 +51,15 @@ def superblocks_are_lost(lab, n1):
     _pool.start_tend(n1)
     await_rebuilt(lab, n1, 'db', old_id)
     expect('the log has the ground', 'the other copies have admitted a new one' in tend_log(n1))
-    await_said(lab, n1, 'no raftblk superblock')
+    await_said(lab, n1, 'has lost both superblocks')
+    refused(n1, f'rescue {POOL}/one --yes --force', 'has lost both superblocks')
     expect('copies after tend', copies(n1), ['db', 'one'])
     down(n1)
-    n1.run(f'dd if=/tmp/head of={one} bs=8k oflag=direct')
+    # A repair of the thin pool may drop all blocks.  Then the copy looks as if it was never made.
+    n1.run(f'blkdiscard --force {one}')
+    refused(n1, f'up {POOL}', 'has lost both superblocks')
+    n1.raftblk('down', POOL, timeout=300)
+    n1.run(f'dd if=/tmp/copy of={one} bs=64k oflag=direct conv=sparse,fsync', timeout=120)
     _pool.up(n1)
     expect('the only copy has its data', holds(n1, device(n1, 'one'), 1, 'o'))
 
