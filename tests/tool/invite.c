@@ -39,7 +39,7 @@ int main(int argc, char **argv)
 	if (argc < 3 || argc > 5 || address_parse("127.0.0.1", &join.remote) ||
 	    address_parse(argv[2], &s.listen))
 		return fail(2, "usage: invite VOLUME ADDRESS [witness [NODE]]");
-	if (nl_open(&nl, true) || member_token(&nl, argv[1], &t, NULL))
+	if (nl_open(&nl, true) || member_token(&nl, VOLUME_GROUP(argv[1]), &t, NULL))
 		return fail(1, "%s: no token", argv[1]);
 	memcpy(s.uuid, t.uuid, sizeof(s.uuid));
 	memcpy(join.token, t.key, sizeof(t.key));

@@ -199,7 +199,7 @@ static int begin(const struct device *dev, struct raftblk_super *s, struct raftb
 
 int main(int argc, char **argv)
 {
-	struct args rescue = { .pos = { argv[1] }, .nr_pos = 1, .opt = {
+	struct args rescue = { &rescue_verb, .pos = { argv[1] }, .nr_pos = 1, .opt = {
 		[OPT_YES] = "", [OPT_FORCE] = "", [OPT_NO_UP] = "" } };
 	struct raftblk_super s;
 	struct raftblk_ckpt ckpt;
@@ -211,7 +211,7 @@ int main(int argc, char **argv)
 	arrive = argc > 3 ? strtoul(argv[3], NULL, 10) : 0;
 	if (!strcmp(argv[2], "rescue")) {
 		device_close(&dev);
-		ret = rescue_verb.run(&rescue) || !is_new;
+		ret = verb_run(&rescue) || !is_new;
 	} else {
 		port = ++ckpt.applied.config.member[0].addr.port;
 		ret = format_ckpt(&dev, &s, &ckpt) || format_move(&dev, &s.listen) ||

@@ -169,11 +169,11 @@ static void name_member(struct raftblk_super *s, u32 id, struct raftblk_config *
 
 static int create(void)
 {
-	struct args a = { .pos = { "vol0", disk.path }, .nr_pos = 2, .opt = {
+	struct args a = { &create_verb, .pos = { "vol0", disk.path }, .nr_pos = 2, .opt = {
 		[OPT_ADOPT] = "", [OPT_ADDR] = "127.0.0.1", [OPT_LOG_SIZE] = "4M",
 		[OPT_NO_UP] = "" } };
 
-	return create_verb.run(&a);
+	return verb_run(&a);
 }
 
 static int join(void)

@@ -1,5 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0
+#include <errno.h>
 #include <stdio.h>
+#include <string.h>
 #include <sys/stat.h>
 #include <unistd.h>
 
@@ -20,13 +22,12 @@
 
 static int get(const struct source *s, struct nl_volume **vol)
 {
-	char pool[RAFTBLK_NAME_LEN];
-	const char *name = pooled_split(s->name, pool);
+	const char *pool = s->target->pool_name;
 
-	if (!name)
+	if (!pool[0])
 		return nl_show(s->nl, s->name, vol);
-	*vol = pooled_find(s->nl, pool, name, true);
-	return *vol ? EXIT_OK : pooled_check_name(s->name, EXIT_ERROR) ?:
+	*vol = pooled_find(s->nl, pool, s->target->name, true);
+	return *vol ? EXIT_OK : pooled_check_name(s->target->typed, EXIT_ERROR) ?:
 	       fail(REFUSED(NOT_UP), "no copy of %s is up on this machine; 'raftblk status %s' shows which "
 		    "machines have one", s->name, pool);
 }
@@ -58,20 +59,18 @@ static int check_kind(const struct source *s, struct nl_volume *vol)
 	return EXIT_OK;
 }
 
-int source_find(struct source *s, struct nl *nl, const char *name)
+int source_find(struct source *s, const struct target *t)
 {
 	struct nl_volume *vol __put = NULL;
 	struct stat st;
 	int ret;
 
-	*s = (struct source){ .nl = nl };
-	snprintf(s->name, sizeof(s->name), "%s", name);
+	*s = (struct source){ .nl = t->nl, .target = t };
+	snprintf(s->name, sizeof(s->name), "%s%s%s", t->pool_name, t->pool_name[0] ? "/" : "", t->name);
 	ret = get(s, &vol) ?: check_kind(s, vol);
 	if (ret)
 		return ret;
-	if (vol->has.pool)
-		snprintf(s->name, sizeof(s->name), "%s/%s", vol->pool, vol->name);
-	else
+	if (!vol->has.pool)
 		snprintf(s->name, sizeof(s->name), "%s", vol->name);
 	snprintf(s->uuid, sizeof(s->uuid), "%s", vol->uuid);
 	snprintf(s->path, sizeof(s->path), "%s", vol->path);

@@ -10,6 +10,7 @@
 
 #include "../module/nl.h"
 #include "../module/pooled.h"
+#include "../module/target.h"
 #include "rules.h"
 
 /**
@@ -20,6 +21,7 @@
  */
 struct source {
 	struct nl *nl;
+	const struct target *target;
 	char name[POOLED_NAME];
 	char uuid[37];
 	char path[RAFTBLK_PATH_LEN];
@@ -29,7 +31,7 @@ struct source {
 };
 
 /* Find the copy, and refuse a kind that cannot be backed up. */
-int source_find(struct source *s, struct nl *nl, const char *name);
+int source_find(struct source *s, const struct target *t);
 
 /* Wait until it has each write that has completed by now.  Refuse if its data is not whole. */
 int source_check(struct source *s);

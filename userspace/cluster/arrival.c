@@ -6,13 +6,13 @@
 
 #define POLL_MS		20
 
-void arrival_await(struct nl *nl, const char *volume, u32 ms,
+void arrival_await(struct nl *nl, const struct group *group, u32 ms,
 		   bool (*has_arrived)(struct nl_volume *vol, const void *what), const void *what)
 {
 	u64 deadline = now_ms() + ms;
 	struct nl_volume *vol;
 
-	while (now_ms() < deadline && !nl_get(nl, volume, &vol)) {
+	while (now_ms() < deadline && !nl_get_group(nl, group, &vol)) {
 		bool done = vol->fault || vol->removed || has_arrived(vol, what);
 
 		spec_put(vol);

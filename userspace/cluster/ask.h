@@ -11,7 +11,7 @@
 #include "../../kernel/core/replica/replica.h"
 #include "../lib/token.h"
 #include "../module/group.h"
-#include "../module/nl.h"
+#include "../module/target.h"
 
 #define ASK_NOT_UPGRADED \
 	"the volume is not upgraded; when all machines run this release, run 'raftblk upgrade', and then " \
@@ -97,5 +97,11 @@ bool ask_is_up(const struct raftblk_super *s, const struct raftblk_addr *addr, c
  * (@c->who).
  */
 int ask_change(struct nl *nl, const struct group *group, struct raftblk_change *c);
+
+/* The same for the target.  Return an exit code, after a message. */
+static inline int target_change(const struct target *t, struct raftblk_change *c)
+{
+	return nl_fail(t->nl, t->name, ask_change(t->nl, &t->group, c));
+}
 
 #endif /* RAFTBLK_ASK_H */

@@ -6,7 +6,6 @@
 
 #include "../lib/error.h"
 #include "../module/features.h"
-#include "../module/volume.h"
 #include "arrival.h"
 #include "ask.h"
 #include "cache.h"
@@ -31,26 +30,22 @@ static bool has_arrived(struct nl_volume *vol, const void *writeback)
 	return (vol->cache == RAFTBLK_CACHE_WRITEBACK) == *(const bool *)writeback;
 }
 
-int cache_set(struct nl *nl, const char *volume, bool writeback)
+int cache_set(const struct target *t, bool writeback)
 {
 	struct raftblk_change c = { .kind = RAFTBLK_CHANGE_CACHE, .writeback = writeback };
-	struct nl_volume *vol __put = NULL;
-	int err = nl_show(nl, volume, &vol);
+	int err = features_may_ask(t->vol, RAFTBLK_FEATURE_CACHE) ?
+		  ask_change(t->nl, &t->group, &c) : -EOPNOTSUPP;
 
-	if (err)
-		return err;
-	err = features_may_ask(vol, RAFTBLK_FEATURE_CACHE) ?
-	      ask_change(nl, VOLUME_GROUP(volume), &c) : -EOPNOTSUPP;
 	if (err == -EOPNOTSUPP)
-		return writeback ? refuse_not_upgraded(volume) : EXIT_OK;
+		return writeback ? refuse_not_upgraded(t->name) : EXIT_OK;
 	if (err == -EMEDIUMTYPE)
-		return fail(REFUSED(UNSUPPORTED), "%s: " CACHE_NOT_SHARED "; first set shared=no", volume);
+		return fail(REFUSED(UNSUPPORTED), "%s: " CACHE_NOT_SHARED "; first set shared=no", t->name);
 	if (err)
-		return fail(nl_code(nl, err), "%s: the cache may not have been set: %s. Run this command again",
-			    volume, nl->error);
-	arrival_await(nl, volume, ARRIVAL_MS, has_arrived, &writeback);
-	if (writeback && vol->owner && !has_arrived(vol, &writeback))
+		return fail(nl_code(t->nl, err), "%s: the cache may not have been set: %s. Run this command again",
+			    t->name, t->nl->error);
+	arrival_await(t->nl, &t->group, ARRIVAL_MS, has_arrived, &writeback);
+	if (writeback && t->vol->owner && !has_arrived(t->vol, &writeback))
 		fprintf(stderr, "%s is in use. It gets its cache when it is next mounted or opened for "
-			"writing; with a service, when that moves.\n", volume);
+			"writing; with a service, when that moves.\n", t->name);
 	return EXIT_OK;
 }

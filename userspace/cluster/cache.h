@@ -3,7 +3,7 @@
 #ifndef RAFTBLK_TOOL_CACHE_H
 #define RAFTBLK_TOOL_CACHE_H
 
-#include "../module/nl.h"
+#include "../module/target.h"
 
 #define CACHE_NOT_SHARED \
 	"a shared volume cannot have cache=writeback, because each machine has to see the writes of " \
@@ -11,6 +11,6 @@
 
 /* Both return an exit code, and have reported an error. */
 int cache_parse(const char *text, bool *writeback);
-int cache_set(struct nl *nl, const char *volume, bool writeback);
+int cache_set(const struct target *t, bool writeback);
 
 #endif /* RAFTBLK_TOOL_CACHE_H */

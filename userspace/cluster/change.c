@@ -235,7 +235,7 @@ static int ask_over_tcp(struct nl *nl, const struct group *group, struct ask *q,
 int ask_change(struct nl *nl, const struct group *group, struct raftblk_change *c)
 {
 	struct nl_volume *root __put = NULL;
-	int err = nl_get(nl, group->root, &root);
+	int err = nl_get_group(nl, ROOT_OF(group), &root);
 	struct ask q = { 0 };
 	u64 keys = 0;
 
@@ -246,7 +246,7 @@ int ask_change(struct nl *nl, const struct group *group, struct raftblk_change *
 	      nl->takes_changes ? ask_module(nl, group, &q, c, &keys) :
 				  ask_over_tcp(nl, group, &q, c, root->node_id, &keys);
 	if (!err && keys)
-		arrival_await(nl, group->root, ARRIVAL_MS, has_keys, &keys);
+		arrival_await(nl, ROOT_OF(group), ARRIVAL_MS, has_keys, &keys);
 	explicit_bzero(&q, sizeof(q));
 	return err;
 }

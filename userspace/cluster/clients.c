@@ -4,7 +4,6 @@
 #include <string.h>
 
 #include "../lib/error.h"
-#include "../lib/random.h"
 #include "../module/features.h"
 #include "../module/volume.h"
 #include "access.h"
@@ -30,25 +29,24 @@ static bool is_gone(struct nl_volume *vol, const void *id)
 	return !clients_find(vol, *(const u32 *)id);
 }
 
-int clients_add(struct nl *nl, struct nl_volume *vol, const char *name, struct token *t)
+int clients_add(const struct target *t, const char *name, struct token *token)
 {
 	struct raftblk_change c = {
 		.kind = RAFTBLK_CHANGE_CLIENT, .client_op = RAFTBLK_CLIENT_ADD,
 	};
-	const char *volume = vol->name;
 	int err;
 
-	if (!features_may_ask(vol, RAFTBLK_FEATURE_CLIENTS))
-		return fail(REFUSED(NOT_UPGRADED), "%s: " ASK_NOT_UPGRADED, volume);
-	member_parse_hex(vol->uuid, t->uuid, sizeof(t->uuid));
-	get_random_bytes(t->key, sizeof(t->key));
-	memcpy(c.token, t->key, sizeof(c.token));
+	if (!features_may_ask(t->vol, RAFTBLK_FEATURE_CLIENTS))
+		return fail(REFUSED(NOT_UPGRADED), "%s: " ASK_NOT_UPGRADED, t->name);
+	member_parse_hex(t->vol->uuid, token->uuid, sizeof(token->uuid));
+	get_random_bytes(token->key, sizeof(token->key));
+	memcpy(c.token, token->key, sizeof(c.token));
 	snprintf(c.name, sizeof(c.name), "%s", name);
-	err = ask_change(nl, VOLUME_GROUP(volume), &c);
+	err = ask_change(t->nl, &t->group, &c);
 	explicit_bzero(&c, sizeof(c));
 	if (err)
-		return fail(nl_code(nl, err), "%s: %s", volume, nl->error);
-	arrival_await(nl, volume, ARRIVAL_MS, is_added, name);
+		return nl_fail(t->nl, t->name, err);
+	arrival_await(t->nl, &t->group, ARRIVAL_MS, is_added, name);
 	return EXIT_OK;
 }
 
@@ -56,22 +54,21 @@ int clients_add(struct nl *nl, struct nl_volume *vol, const char *name, struct t
  * A shard learns of the removal only when its leader's machine does, so the client is fenced
  * there.  That comes first, so that the name is still there after an interruption.
  */
-int clients_remove(struct nl *nl, struct nl_volume *vol, u32 id)
+int clients_remove(const struct target *t, u32 id)
 {
 	struct raftblk_change c = {
 		.kind = RAFTBLK_CHANGE_CLIENT, .client_op = RAFTBLK_CLIENT_REMOVE, .to = id,
 	};
-	const char *volume = vol->name;
-	int err, ret = vol->has.shards ? access_shut_out(nl, volume, id) : EXIT_OK;
+	int err, ret = t->vol->has.shards ? access_shut_out(t, id) : EXIT_OK;
 
 	/* A shard that is down must not keep the client's token valid. */
-	err = ask_change(nl, VOLUME_GROUP(volume), &c);
+	err = ask_change(t->nl, &t->group, &c);
 	if (err && err != -ENOENT)
-		return fail(nl_code(nl, err), "%s: %s", volume, nl->error);
-	arrival_await(nl, volume, ARRIVAL_MS, is_gone, &id);
+		return nl_fail(t->nl, t->name, err);
+	arrival_await(t->nl, &t->group, ARRIVAL_MS, is_gone, &id);
 	if (ret)
 		return fail(ret, "%s: the client is removed, but a write of it may still take effect in a shard. "
-			    "When all shards have a majority, run 'raftblk client remove %s %u'", volume,
-			    volume, id);
+			    "When all shards have a majority, run 'raftblk client remove %s %u'", t->name,
+			    t->name, id);
 	return EXIT_OK;
 }

@@ -4,17 +4,17 @@
 #define RAFTBLK_TOOL_CLIENTS_H
 
 #include "../lib/token.h"
-#include "../module/nl.h"
+#include "../module/target.h"
 
 /* The client with this id, or NULL.  Only a member knows the clients. */
 struct nl_client *clients_find(struct nl_volume *vol, u64 id);
 
 /* These return EXIT_OK, or an exit code after an error message. */
 
-/* Add a client with a valid @name.  Erase its token @t. */
-int clients_add(struct nl *nl, struct nl_volume *vol, const char *name, struct token *t);
+/* Add a client with a valid @name.  Erase its @token. */
+int clients_add(const struct target *t, const char *name, struct token *token);
 
 /* After EXIT_OK, no write of the client takes effect.  With shards, it may be gone already. */
-int clients_remove(struct nl *nl, struct nl_volume *vol, u32 id);
+int clients_remove(const struct target *t, u32 id);
 
 #endif /* RAFTBLK_TOOL_CLIENTS_H */

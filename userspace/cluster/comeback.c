@@ -11,7 +11,6 @@
 #include "../lib/file.h"
 #include "../lib/systemd.h"
 #include "../module/command.h"
-#include "../module/features.h"
 #include "../service/service.h"
 #include "../view/facts.h"
 #include "comeback.h"
@@ -111,11 +110,11 @@ static int take_down(struct nl *nl, struct nl_volume *vol, const struct copy *di
 			    "more than %d times within a day, so the member stays stopped. Check the disk and "
 			    "its cable, and then run 'raftblk up %s'", old, disk->name, disk->path,
 			    RETURNS_MAX, disk->path);
-	err = member_down(nl, disk->name, force);
+	err = member_down(nl, VOLUME_GROUP(disk->name), force);
 	if (err == -EBUSY && !force)
 		return refuse_in_use(old, disk);
 	if (err)
-		return fail(nl_code(nl, err), "%s: %s", disk->name, nl->error);
+		return nl_fail(nl, disk->name, err);
 	fprintf(stderr, "%s of volume '%s' has failed, and is back as %s, so the member is started again.\n",
 		old, disk->name, disk->path);
 	/* The old name may be used again, and then its unit has to start.  It is not this one. */

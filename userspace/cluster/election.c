@@ -6,8 +6,6 @@
 #include "../lib/error.h"
 #include "../module/features.h"
 #include "../module/nl.h"
-#include "../module/shard.h"
-#include "../module/volume.h"
 #include "arrival.h"
 #include "ask.h"
 #include "election.h"
@@ -32,25 +30,22 @@ static bool has_arrived(struct nl_volume *vol, const void *election)
 	return !strcmp(spec_word(&spec_election, vol->election), election);
 }
 
-int election_set(struct nl *nl, const char *volume, bool paxos)
+int election_set(const struct target *t, bool paxos)
 {
 	struct raftblk_change c = { .kind = RAFTBLK_CHANGE_ELECTION, .paxos = paxos };
 	const char *election = paxos ? "paxos" : "raft";
-	struct nl_volume *vol __put = NULL;
-	int err = nl_show(nl, volume, &vol);
+	int err = 0;
 
-	if (err)
-		return err;
-	if (!features_may_ask(vol, RAFTBLK_FEATURE_PAXOS))
-		return paxos ? refuse_not_upgraded(volume) : EXIT_OK;
+	if (!features_may_ask(t->vol, RAFTBLK_FEATURE_PAXOS))
+		return paxos ? refuse_not_upgraded(t->name) : EXIT_OK;
 	/* The root comes last, so that 'raftblk status' shows the setting only if all have it. */
-	for (u32 shard = vol->shards + 1; shard-- && !err; )
-		err = ask_change(nl, SHARD_GROUP(volume, shard), &c);
+	for (u32 shard = t->vol->shards + 1; shard-- && !err; )
+		err = ask_change(t->nl, SHARD_OF(&t->group, shard), &c);
 	if (err == -EOPNOTSUPP)
-		return refuse_not_upgraded(volume);
+		return refuse_not_upgraded(t->name);
 	if (err)
-		return fail(nl_code(nl, err), "%s: the election may not have been set: %s. Run 'raftblk set "
-			    "%s election=%s' again", volume, nl->error, volume, election);
-	arrival_await(nl, volume, ARRIVAL_MS, has_arrived, election);
+		return fail(nl_code(t->nl, err), "%s: the election may not have been set: %s. Run 'raftblk set "
+			    "%s election=%s' again", t->name, t->nl->error, t->name, election);
+	arrival_await(t->nl, &t->group, ARRIVAL_MS, has_arrived, election);
 	return EXIT_OK;
 }

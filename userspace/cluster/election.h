@@ -3,10 +3,10 @@
 #ifndef RAFTBLK_TOOL_ELECTION_H
 #define RAFTBLK_TOOL_ELECTION_H
 
-#include "../module/nl.h"
+#include "../module/target.h"
 
 /* Both return an exit code, and have reported an error. */
 int election_parse(const char *text, bool *paxos);
-int election_set(struct nl *nl, const char *volume, bool paxos);
+int election_set(const struct target *t, bool paxos);
 
 #endif /* RAFTBLK_TOOL_ELECTION_H */

@@ -6,7 +6,6 @@
 
 #include "../lib/clock.h"
 #include "../lib/error.h"
-#include "../lib/random.h"
 #include "../module/command.h"
 #include "../module/features.h"
 #include "../module/volume.h"
@@ -24,25 +23,19 @@ static bool is_settled(struct nl_volume *vol, const void *unused)
 	return !vol->keys_changing;
 }
 
-static int keys_change(struct nl *nl, const char *volume, struct raftblk_change *c)
+static int keys_change(const struct target *t, struct raftblk_change *c)
 {
-	struct nl_volume *vol __put = NULL;
-	int err = nl_show(nl, volume, &vol);
-
-	if (err)
-		return err;
-	if (!features_may_ask(vol, RAFTBLK_FEATURE_KEYS))
-		return fail(REFUSED(NOT_UPGRADED), "%s: " ASK_NOT_UPGRADED, volume);
+	if (!features_may_ask(t->vol, RAFTBLK_FEATURE_KEYS))
+		return fail(REFUSED(NOT_UPGRADED), "%s: " ASK_NOT_UPGRADED, t->name);
 	c->kind = RAFTBLK_CHANGE_KEYS;
-	err = ask_change(nl, VOLUME_GROUP(volume), c);
-	return err ? fail(nl_code(nl, err), "%s: %s", volume, nl->error) : EXIT_OK;
+	return target_change(t, c);
 }
 
-int keys_rotate(struct nl *nl, const char *volume)
+int keys_rotate(const struct target *t)
 {
 	struct raftblk_change c = { .keys_op = RAFTBLK_KEYS_ROTATE };
 
-	return keys_change(nl, volume, &c);
+	return keys_change(t, &c);
 }
 
 int keys_parse_encrypt(const char *text, bool *encrypt)
@@ -53,53 +46,48 @@ int keys_parse_encrypt(const char *text, bool *encrypt)
 	return EXIT_OK;
 }
 
-int keys_set_encrypt(struct nl *nl, const char *volume, bool encrypt)
+int keys_set_encrypt(const struct target *t, bool encrypt)
 {
 	struct raftblk_change c = {
 		.keys_op = encrypt ? RAFTBLK_KEYS_ENCRYPT_ON : RAFTBLK_KEYS_ENCRYPT_OFF,
 	};
-	int ret = keys_change(nl, volume, &c);
+	int ret = keys_change(t, &c);
 
 	if (!ret && !encrypt)
 		fprintf(stderr, "%s is no longer encrypted: whoever can read or change packets between its "
-			"members can read or change its data.\n", volume);
+			"members can read or change its data.\n", t->name);
 	return ret;
 }
 
-int keys_plain_token(struct nl *nl, const char *volume, struct token *t)
+int keys_plain_token(struct target *t, struct token *token)
 {
-	struct nl_volume *vol __put = NULL;
-	int err;
+	int ret;
 
-	arrival_await(nl, volume, SETTLE_MS, is_settled, NULL);
-	err = nl_show(nl, volume, &vol) ?: attached_refuse(vol);
-	if (err)
-		return err;
-	if (vol->keys_changing)
+	arrival_await(t->nl, &t->group, SETTLE_MS, is_settled, NULL);
+	ret = target_refresh(t) ?: attached_refuse(t->vol);
+	if (ret)
+		return ret;
+	if (t->vol->keys_changing)
 		fprintf(stderr, "The key of %s changes as soon as there is a majority. This token ends then.\n",
-			volume);
-	else if (vol->keys_version && (vol->fault || vol->removed))
+			t->name);
+	else if (t->vol->keys_version && (t->vol->fault || t->vol->removed))
 		fprintf(stderr, "This member no longer follows %s, so this token may have ended. Another "
-			"member prints the present one.\n", volume);
-	err = member_token(nl, volume, t, NULL);
-	return err ? fail(nl_code(nl, err), "%s: %s", volume, nl->error) : EXIT_OK;
+			"member prints the present one.\n", t->name);
+	return nl_fail(t->nl, t->name, member_token(t->nl, &t->group, token, NULL));
 }
 
-int keys_new_token(struct nl *nl, const char *volume, u32 seconds, bool once, struct token *t)
+int keys_new_token(const struct target *t, u32 seconds, bool once, struct token *token)
 {
 	struct raftblk_change c = {
 		.keys_op = once ? RAFTBLK_KEYS_TOKEN_ONCE : RAFTBLK_KEYS_TOKEN,
 		.seconds = seconds,
 	};
-	struct nl_volume *vol __put = NULL;
-	int ret = nl_show(nl, volume, &vol);
+	int ret;
 
-	if (ret)
-		return ret;
-	member_parse_hex(vol->uuid, t->uuid, sizeof(t->uuid));
-	get_random_bytes(t->key, sizeof(t->key));
-	memcpy(c.token, t->key, sizeof(c.token));
-	ret = keys_change(nl, volume, &c);
+	member_parse_hex(t->vol->uuid, token->uuid, sizeof(token->uuid));
+	get_random_bytes(token->key, sizeof(token->key));
+	memcpy(c.token, token->key, sizeof(c.token));
+	ret = keys_change(t, &c);
 	explicit_bzero(&c, sizeof(c));
 	return ret;
 }
@@ -115,37 +103,36 @@ static void show_token(const struct raftblk_disk_token *t, u64 now)
 }
 
 /* Those that were made with an end, and are not used up.  Only root learns of them. */
-static void show_tokens(struct nl *nl, const char *volume)
+static void show_tokens(const struct target *t)
 {
 	struct raftblk_secrets s = { 0 };
 	u64 now = time(NULL);
 	char when[TIME_TEXT];
 	struct token plain;
-	u32 shown = 0, places = member_token(nl, volume, &plain, &s) ? 0 : RAFTBLK_TOKENS;
+	u32 shown = 0, places = member_token(t->nl, &t->group, &plain, &s) ? 0 : RAFTBLK_TOKENS;
 
-	for (const struct raftblk_disk_token *t = s.keys.token; t < s.keys.token + places; t++) {
-		if (!t->expires || t->used_by)
+	for (const struct raftblk_disk_token *k = s.keys.token; k < s.keys.token + places; k++) {
+		if (!k->expires || k->used_by)
 			continue;
 		if (!shown++)
 			putchar('\n');
-		show_token(t, now);
+		show_token(k, now);
 	}
 	if (shown)
 		printf("This machine's clock says %s, but the leader's counts. 'raftblk key rotate %s' ends "
-		       "all tokens.\n", format_time(now * 1000000000, when), volume);
+		       "all tokens.\n", format_time(now * 1000000000, when), t->name);
 	explicit_bzero(&plain, sizeof(plain));
 	raftblk_secrets_forget(&s);
 }
 
-int keys_list(struct nl *nl, const char *volume)
+int keys_list(const struct target *t)
 {
-	struct nl_volume *vol __put = NULL;
-	int ret = nl_show(nl, volume, &vol) ?: attached_refuse(vol);
+	int ret = attached_refuse(t->vol);
 
 	if (ret)
 		return ret;
 	printf("%-5s %-39s  %s\n", "NODE", "KEY BEGINS WITH", "MACHINE");
-	list_for_each(m, status_members(vol)) {
+	list_for_each(m, status_members(t->vol)) {
 		const char *key = m->public_key;
 
 		printf("%-5" PRIu64, m->id);
@@ -154,6 +141,6 @@ int keys_list(struct nl *nl, const char *volume)
 		printf("%-*s  %s%s\n", key[0] ? 0 : 40, key[0] ? "" : " unknown", m->host,
 		       m->self ? " (this machine)" : "");
 	}
-	show_tokens(nl, volume);
+	show_tokens(t);
 	return EXIT_OK;
 }

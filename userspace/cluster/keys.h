@@ -4,21 +4,21 @@
 #define RAFTBLK_TOOL_KEYS_H
 
 #include "../lib/token.h"
-#include "../module/nl.h"
+#include "../module/target.h"
 
 /* These return EXIT_OK, or an exit code after an error message. */
 
-int keys_rotate(struct nl *nl, const char *volume);
+int keys_rotate(const struct target *t);
 int keys_parse_encrypt(const char *text, bool *encrypt);
-int keys_set_encrypt(struct nl *nl, const char *volume, bool encrypt);
+int keys_set_encrypt(const struct target *t, bool encrypt);
 
-/* Get the token that serves any number of joins until the key changes.  The caller erases @t. */
-int keys_plain_token(struct nl *nl, const char *volume, struct token *t);
+/* Get the token that serves any number of joins until the key changes.  Erase it after use. */
+int keys_plain_token(struct target *t, struct token *token);
 
-/* Make a token that lasts @seconds, and with @once serves only one join.  The caller erases @t. */
-int keys_new_token(struct nl *nl, const char *volume, u32 seconds, bool once, struct token *t);
+/* Make a token that lasts @seconds, and with @once serves only one join.  Erase it after use. */
+int keys_new_token(const struct target *t, u32 seconds, bool once, struct token *token);
 
 /* Print the fingerprints of the members' keys. */
-int keys_list(struct nl *nl, const char *volume);
+int keys_list(const struct target *t);
 
 #endif /* RAFTBLK_TOOL_KEYS_H */

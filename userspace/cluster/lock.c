@@ -7,7 +7,6 @@
 #include "../lib/address.h"
 #include "../lib/clock.h"
 #include "../lib/error.h"
-#include "../lib/random.h"
 #include "../module/features.h"
 #include "../module/volume.h"
 #include "lock.h"
@@ -48,7 +47,7 @@ static int know_member(struct holder *h, const char *volume, struct nl_volume *v
 		return fail(REFUSED(NOT_UPGRADED), "%s: %s", volume, NO_GRACE);
 	snprintf(h->volume, sizeof(h->volume), "%s", vol->name);
 	h->lock.node = vol->node_id;
-	ask_describe(&h->ask, vol, VOLUME_GROUP(volume));
+	ask_describe(&h->ask, vol, &h->group);
 	h->no_member = member_is_client(vol);
 	if (h->no_member)
 		return EXIT_OK;
@@ -58,20 +57,6 @@ static int know_member(struct holder *h, const char *volume, struct nl_volume *v
 	    member_parse_hex(self->incarnation, h->ask.incarnation, 16))
 		return fail(EXIT_ERROR, "%s: the module does not name its member's address", volume);
 	return EXIT_OK;
-}
-
-static int know_volume(struct holder *h, struct nl *nl, const char *volume)
-{
-	struct nl_volume *vol __put = NULL;
-	int err, ret = nl_show(nl, volume, &vol);
-
-	if (ret)
-		return ret;
-	ret = know_member(h, volume, vol);
-	if (ret)
-		return ret;
-	err = ask_as_member(&h->ask, nl, VOLUME_GROUP(volume));
-	return err ? fail(nl_code(nl, err), "%s: %s", volume, nl->error) : EXIT_OK;
 }
 
 /* All releases must fold alike.  Two names with the same result would only share a lock. */
@@ -88,20 +73,19 @@ static void fold_name(struct raftblk_lock *l, const char *name)
 		snprintf(l->name + 16 + 2 * i, 3, "%02x", hash[i]);
 }
 
-int holder_init(struct holder *h, const char *volume, const char *name, u32 extra_ms)
+int holder_init(struct holder *h, struct nl *nl, const struct group *group, const char *name,
+		u32 extra_ms)
 {
-	struct nl nl;
-	int ret = nl_open(&nl, false);
+	struct nl_volume *vol __put = NULL;
 
-	if (ret)
-		return ret;
 	memset(h, 0, sizeof(*h));
+	h->group = *group;
+	h->group.root = h->volume;
 	fold_name(&h->lock, name);
 	h->lock.extra_ms = extra_ms;
 	get_random_bytes(&h->lock.nonce, sizeof(h->lock.nonce));
-	ret = know_volume(h, &nl, volume);
-	nl_close(&nl);
-	return ret;
+	return nl_show_group(nl, group, &vol) ?: know_member(h, group->root, vol) ?:
+	       nl_fail(nl, group->root, ask_as_member(&h->ask, nl, group));
 }
 
 /* Say why in @h.  Return @err if it is final, else -EAGAIN. */
@@ -145,7 +129,7 @@ static void renew_keys(struct holder *h)
 
 	if (nl_open(&nl, true))
 		return;
-	ask_as_member(&h->ask, &nl, VOLUME_GROUP(h->volume));
+	ask_as_member(&h->ask, &nl, &h->group);
 	nl_close(&nl);
 }
 
@@ -157,7 +141,7 @@ static bool follow_members(struct holder *h)
 
 	if (nl_open(&nl, true))
 		return false;
-	err = ask_find_route(&h->ask, &nl, VOLUME_GROUP(h->volume));
+	err = ask_find_route(&h->ask, &nl, &h->group);
 	nl_close(&nl);
 	return !err;
 }

@@ -13,7 +13,7 @@
  * @until: the command may run until this boot_ms() time, by the last answer 0
  * @other: after -EBUSY: node id of the holder
  * @why: after an error: the reason
- * @volume: its name
+ * @volume: the name of @group
  * @no_member: this machine has no member of it
  * @turn: how many questions in a row have found no leader
  */
@@ -23,13 +23,15 @@ struct holder {
 	u32 other;
 	char why[NL_ERROR_MAX];
 	char volume[RAFTBLK_NAME_LEN + 1];
+	struct group group;
 	bool no_member;
 	u32 turn;
 	struct ask ask;
 };
 
 /* Prepare @h for the lock @name, which is valid but may be long.  Return an exit code. */
-int holder_init(struct holder *h, const char *volume, const char *name, u32 extra_ms);
+int holder_init(struct holder *h, struct nl *nl, const struct group *group, const char *name,
+		u32 extra_ms);
 
 /*
  * Ask once, for about a second at most.

@@ -153,7 +153,7 @@ int member_up(struct nl *nl, const char *path, char *name, u32 *minor)
 	*minor = reply->minor;
 	if (name)
 		snprintf(name, 32, "%s", reply->name);
-	vol = volume_or_empty(nl, reply->name);
+	vol = volume_or_empty(nl, VOLUME_GROUP(reply->name));
 	if (!vol->is_pool)
 		member_await_device(reply->name, *minor);
 	systemd_follow(disks.path, true);

@@ -4,7 +4,6 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "../lib/address.h"
 #include "../module/command.h"
 #include "../module/shard.h"
 #include "../module/volume.h"
@@ -13,7 +12,7 @@
 int ask_as_member(struct ask *q, struct nl *nl, const struct group *group)
 {
 	struct token t;
-	int err = member_token(nl, group->root, &t, &q->secrets);
+	int err = member_token(nl, ROOT_OF(group), &t, &q->secrets);
 
 	if (!err) {
 		memcpy(q->uuid, group->uuid ?: t.uuid, sizeof(q->uuid));
@@ -82,7 +81,7 @@ int ask_find_route(struct ask *q, struct nl *nl, const struct group *group)
 {
 	struct raftblk_ask_route *route = &q->search.route;
 	struct nl_volume *vol __put = NULL;
-	int err = ask_as_member(q, nl, group) ?: nl_get(nl, group->root, &vol);
+	int err = ask_as_member(q, nl, group) ?: nl_get_group(nl, ROOT_OF(group), &vol);
 
 	if (err)
 		return err;

@@ -74,7 +74,6 @@ int thin_guard_start(const char *path)
 
 static void guard_member(struct nl *nl, struct nl_volume *vol)
 {
-	char which[MEMBER_DEVICE];
 	enum thin_health health;
 
 	if (member_is_client(vol) || vol->fault == RAFTBLK_FAULT_SUSPECT)
@@ -82,7 +81,7 @@ static void guard_member(struct nl *nl, struct nl_volume *vol)
 	health = health_for_member(vol->path);
 	if (health == THIN_HEALTHY)
 		return;
-	if (nl_suspect(nl, member_which(vol, which)))
+	if (nl_suspect(nl, GROUP_OF(vol)))
 		fail(0, "%s cannot be stopped: %s", vol->path, nl->error);
 	else if (!vol->fault)
 		printf("%s: stopped, because its thin pool %s\n", vol->path,

@@ -4,6 +4,7 @@
 #include "../lib/clock.h"
 #include "../lib/error.h"
 #include "../lib/terminal.h"
+#include "../module/shard.h"
 #include "../module/volume.h"
 #include "wait.h"
 
@@ -12,11 +13,12 @@
 #define POLL_MS		100
 
 /* Return the volume if its member still works; else NULL, and set *ret. */
-static struct nl_volume *get_working(struct nl *nl, const char *name, int *ret)
+static struct nl_volume *get_working(struct nl *nl, const struct group *group, int *ret)
 {
+	const char *name = GROUP_TEXT(group);
 	struct nl_volume *vol __put = NULL;
 
-	*ret = nl_show(nl, name, &vol);
+	*ret = nl_show_group(nl, group, &vol);
 	if (*ret)
 		return NULL;
 	if (vol->removed) {
@@ -42,7 +44,7 @@ int member_wait_leader(struct nl *nl, const char *name)
 	int ret = EXIT_OK;
 
 	while (now_ms() < until) {
-		struct nl_volume *vol __put = get_working(nl, name, &ret);
+		struct nl_volume *vol __put = get_working(nl, VOLUME_GROUP(name), &ret);
 		bool led = vol && vol->leader;
 
 		if (!vol || led)
@@ -95,14 +97,15 @@ static bool is_level(struct nl_volume *vol)
 	       !vol->has.catchup && self->has.lag && self->lag_time < LEVEL_MS;
 }
 
-int member_wait_joined(struct nl *nl, const char *name)
+int member_wait_joined(struct nl *nl, const struct group *group)
 {
+	const char *name = GROUP_TEXT(group);
 	u64 moved_at = now_ms(), last_seen = 0;
 	u32 level = 0;
 	int ret = EXIT_OK;
 
 	while (now_ms() - moved_at < STALL_MS) {
-		struct nl_volume *vol __put = get_working(nl, name, &ret);
+		struct nl_volume *vol __put = get_working(nl, group, &ret);
 		u64 seen = vol ? member_seen(vol) : 0;
 		bool joined;
 

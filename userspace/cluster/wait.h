@@ -12,7 +12,7 @@ int member_wait_leader(struct nl *nl, const char *name);
  * Wait, with a progress bar, until this member votes or, as a permanent learner, has caught
  * up.  Gives up if there is no progress.
  */
-int member_wait_joined(struct nl *nl, const char *name);
+int member_wait_joined(struct nl *nl, const struct group *group);
 
 /* A number that changes as long as this member makes progress with entries or extents. */
 u64 member_seen(struct nl_volume *vol);

@@ -18,10 +18,12 @@ static void synopsis(FILE *f, const struct verb *v)
 	if (v->args[0])
 		fprintf(f, " %s", v->args);
 	for (const struct opt *o = v->opts; o && o->name; o++) {
-		if (v->headings && !o->required)
+		bool required = o->use & REQUIRED;
+
+		if (v->headings && !required)
 			continue;
-		fprintf(f, " %s--%s%s%s%s%s", o->required ? "" : "[", o->name,
-			o->arg ? " " : "", o->arg ? o->arg : "", o->required ? "" : "]",
+		fprintf(f, " %s--%s%s%s%s%s", required ? "" : "[", o->name,
+			o->arg ? " " : "", o->arg ? o->arg : "", required ? "" : "]",
 			repeats(o) ? "..." : "");
 	}
 	fputs(v->headings ? " [OPTIONS]" : "", f);
@@ -134,10 +136,11 @@ static int check_required(const struct args *a)
 	if (v->has_command && !a->opt[OPT_COMMAND] && (!a->command || !a->command[0]))
 		return fail(-1, "the command is missing; it follows after --");
 	/* A volume in a pool has the address of the pool. */
-	if (v->pools == POOLS_OWN_WAY && a->nr_pos && (strchr(a->pos[0], '/') || a->opt[OPT_FROM]))
+	if (v->pools == POOLS_BY_FULL_NAME && a->nr_pos &&
+	    (strchr(a->pos[0], '/') || a->opt[OPT_FROM]))
 		return 0;
 	for (const struct opt *o = v->opts; o && o->name; o++) {
-		if (o->required && !a->opt[o->id]) {
+		if (o->use & REQUIRED && !a->opt[o->id]) {
 			fail(0, "--%s %s is needed", o->name, o->arg);
 			return -1;
 		}
@@ -191,6 +194,14 @@ int args_parse(struct args *a, const struct verb *v, int argc, char **argv)
 usage:
 	verb_usage(v);
 	return EXIT_USAGE + 1;
+}
+
+const struct opt *args_misfit(const struct args *a, enum opt_use jobs)
+{
+	for (const struct opt *o = a->verb->opts; o->name; o++)
+		if (a->opt[o->id] && !(o->use & jobs))
+			return o;
+	return NULL;
 }
 
 unsigned int args_count(const char *option, const char *text, unsigned int most)

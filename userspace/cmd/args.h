@@ -3,7 +3,7 @@
 #ifndef RAFTBLK_TOOL_ARGS_H
 #define RAFTBLK_TOOL_ARGS_H
 
-#include <stdbool.h>
+#include "../module/target.h"
 
 enum opt_id {
 	OPT_ADDR,
@@ -74,44 +74,57 @@ enum opt_id {
 	OPT_MAX
 };
 
+/* The jobs that an option is for, in a verb that has several; see args_misfit() */
+enum opt_use {
+	FOR_PLAIN = 1 << TARGET_PLAIN,
+	FOR_SHARDS = 1 << TARGET_SHARDS,
+	FOR_POOL = 1 << TARGET_POOL,
+	FOR_POOLED = 1 << TARGET_POOLED,
+	FOR_CLONE = 1 << TARGET_KINDS,		/* create --from */
+	FOR_CATALOG = FOR_CLONE << 1,		/* rescue --catalog */
+	REQUIRED = FOR_CATALOG << 1,		/* its jobs need it */
+	FOR_ALL = REQUIRED - 1,
+	FOR_VOLUMES = FOR_PLAIN | FOR_SHARDS | FOR_POOLED,
+	FOR_ROOTS = FOR_PLAIN | FOR_SHARDS | FOR_POOL,
+};
+
 /**
  * struct opt - an option of a verb
  * @arg: name of its value in the help; NULL if it takes none
- * @required: the verb needs it
  */
 struct opt {
 	enum opt_id id;
 	const char *name;
 	const char *arg;
 	const char *help;
-	bool required;
+	enum opt_use use;
 };
 
 /* Options that several verbs have */
 #define OPT_DEF_ADDR \
 	{ OPT_ADDR, "addr", "ADDR[:PORT]", \
-	  "address on which this member listens; port 7450 by default", true }
+	  "address on which this member listens; port 7450 by default", FOR_ROOTS | REQUIRED }
 #define OPT_DEF_FORCE_DATA \
-	{ OPT_FORCE, "force", NULL, "overwrite what is on the device", false }
+	{ OPT_FORCE, "force", NULL, "overwrite what is on the device", FOR_PLAIN }
 #define OPT_DEF_FORCE_LABEL \
-	{ OPT_FORCE, "force", NULL, "go on even if another program has put a label on DEV", false }
+	{ OPT_FORCE, "force", NULL, "go on even if another program has put a label on DEV", FOR_ALL }
 #define OPT_DEF_LOG_DEVICE \
 	{ OPT_LOG_DEVICE, "log-device", "DEV", \
-	  "keep the log on this device, for example a fast small one", false }
+	  "keep the log on this device, for example a fast small one", FOR_PLAIN }
 #define OPT_DEF_LARGE_WRITES \
 	{ OPT_LARGE_WRITES, "large-writes", "once|twice", \
-	  "how often large writes go to DEV; by default once on an SSD of 8 GiB or more", false }
+	  "how often large writes go to DEV; by default once on an SSD of 8 GiB or more", FOR_VOLUMES }
 #define OPT_DEF_ASSUME_ZERO \
 	{ OPT_ASSUME_ZERO, "assume-zero", NULL, \
-	  "do not zero the data area; only for a device that already reads as zeros", false }
+	  "do not zero the data area; only for a device that already reads as zeros", FOR_PLAIN }
 #define OPT_DEF_DRY_ADOPT \
-	{ OPT_DRY_RUN, "dry-run", NULL, "with --adopt: show what would happen; DEV may be in use", false }
+	{ OPT_DRY_RUN, "dry-run", NULL, "with --adopt: show what would happen; DEV may be in use", FOR_PLAIN }
 #define OPT_DEF_YES \
-	{ OPT_YES, "yes", NULL, "do not ask for confirmation", false }
+	{ OPT_YES, "yes", NULL, "do not ask for confirmation", FOR_ALL }
 #define OPT_DEF_JSON \
-	{ OPT_JSON, "json", NULL, "print everything as JSON", false }
+	{ OPT_JSON, "json", NULL, "print everything as JSON", FOR_ALL }
 #define OPT_DEF_SHOW_SHARDS \
-	{ OPT_EACH_SHARD, "shards", NULL, "show the state, leader and copies of each shard", false }
+	{ OPT_EACH_SHARD, "shards", NULL, "show the state, leader and copies of each shard", FOR_ALL }
 #define OPT_END	{ .name = NULL }
 
 #define ARGS_MAX	8
@@ -120,7 +133,7 @@ struct verb;
 
 /**
  * struct args - a parsed command line
- * @pos: the others; member_add_name() may add one
+ * @pos: the words that are no options; verb_run() may add the @name that it has found
  * @opt: value of each option; "" for options without one, NULL if not given
  * @list: the options that may be repeated, in their order; each ARGS_MAX times at most
  * @command: the words after "--" if the verb has a command; the last one is NULL
@@ -129,6 +142,7 @@ struct args {
 	const struct verb *verb;
 	const char *pos[ARGS_MAX + 1];
 	int nr_pos;
+	char name[RAFTBLK_NAME_LEN];
 	const char *opt[OPT_MAX];
 	struct {
 		enum opt_id id;
@@ -143,7 +157,8 @@ enum verb_pools {
 	POOLS_AS_PLAIN,		/* both are volumes like any other; POOL/NAME stands for NAME */
 	POOLS_ROOT_ONLY,	/* it is about machines or keys, which belong to the pool */
 	POOLS_VOLUMES_ONLY,	/* it is about data, which the root does not have */
-	POOLS_OWN_WAY,		/* it reads POOL/NAME itself */
+	POOLS_BY_NAME,		/* POOL/NAME need not be up here; if it is, NAME will do */
+	POOLS_BY_FULL_NAME,	/* the same, but only POOL/NAME means a volume in a pool */
 };
 
 /**
@@ -155,6 +170,10 @@ enum verb_pools {
  * @letters: NULL, or the short forms of the first options, in their order
  * @has_command: a command to run follows after "--"
  * @help: text below the synopsis
+ * @run: the function of a verb that has no target
+ * @check: NULL, or finds usage errors before @needs_up is checked
+ * @on: the function for each kind of target.  That of TARGET_OTHER serves all kinds that have none
+ * @needs_up: refuse a target that is not up, except as @pools allows
  * @unnamed: if the volume's name was left out, return where in the arguments it belongs, else -1.
  *	NULL if it has to be given, or if the verb does without it
  * @any_module: it works with the module of the first release, too
@@ -170,6 +189,9 @@ struct verb {
 	bool has_command;
 	const char *help;
 	int (*run)(const struct args *a);
+	int (*check)(const struct args *a);
+	int (*on[TARGET_KINDS])(struct target *t, const struct args *a);
+	bool needs_up;
 	int (*unnamed)(const struct args *a);
 	bool any_module;
 	enum verb_pools pools;
@@ -178,6 +200,9 @@ struct verb {
 int args_parse(struct args *a, const struct verb *v, int argc, char **argv);
 void verb_help(const struct verb *v);
 void verb_usage(const struct verb *v);
+
+/* The first option that was given and is for none of the @jobs, or NULL. */
+const struct opt *args_misfit(const struct args *a, enum opt_use jobs);
 
 /* Return the value @text of @option as a number from 1 to @most, or 0 after a message. */
 unsigned int args_count(const char *option, const char *text, unsigned int most);

@@ -15,7 +15,6 @@
 #include "../lib/random.h"
 #include "../lib/text.h"
 #include "../module/features.h"
-#include "../module/pooled.h"
 #include "../module/volume.h"
 #include "../pool/admin.h"
 #include "../pool/devices.h"
@@ -23,7 +22,6 @@
 #include "args.h"
 #include "given_token.h"
 #include "parse.h"
-#include "pools.h"
 #include "verbs.h"
 
 /* ---- attach ---- */
@@ -139,19 +137,14 @@ static int attach(struct nl *nl, struct attach *at, struct raftblk_disk_ticket *
 	return ret ?: member_wait_leader(nl, name) ?: t->is_pool ? pool_up(nl, name) : EXIT_OK;
 }
 
-static int attach_as_client(const struct args *a)
+static int attach_as_client(struct target *t, const struct args *a)
 {
-	struct raftblk_disk_ticket t;
+	struct raftblk_disk_ticket ticket;
 	struct attach at = { 0 };
-	struct nl nl;
-	int ret = parse_attach(a, &at) ?: nl_open(&nl, false);
+	int ret = parse_attach(a, &at) ?: target_connect(t, false) ?: attach(t->nl, &at, &ticket);
 
-	if (!ret) {
-		ret = attach(&nl, &at, &t);
-		nl_close(&nl);
-	}
 	explicit_bzero(&at, sizeof(at));
-	explicit_bzero(&t, sizeof(t));
+	explicit_bzero(&ticket, sizeof(ticket));
 	return ret;
 }
 
@@ -172,20 +165,13 @@ static int show_attached(struct pool *p, const char *name)
 	return member_wait_leader(p->nl, name);
 }
 
-static int attach_in(struct pool *p, const char *volume, const struct args *a, void *arg)
+static int attach_pooled(struct target *t, const struct args *a)
 {
-	(void)a, (void)arg;
-	return pooled_attach(p, volume) ?: show_attached(p, volume);
-}
-
-static int run_attach(const struct args *a)
-{
-	if (!names_pooled(a))
-		return attach_as_client(a);
 	if (a->opt[OPT_TOKEN] || a->opt[OPT_TOKEN_FILE])
 		return fail(EXIT_USAGE, "a volume in a pool needs no token. A machine without disks first "
 			    "attaches to the pool, with 'raftblk attach HOST'");
-	return pool_run(a, attach_in, NULL);
+	return target_open_pool(t) ?: pooled_attach(t->pool, t->name) ?:
+	       show_attached(t->pool, t->name);
 }
 
 static const struct opt attach_opts[] = {
@@ -197,8 +183,8 @@ static const struct opt attach_opts[] = {
 const struct verb attach_verb = {
 	.name = "attach", .args = "HOST[:PORT][,HOST...]|POOL/NAME", .min = 1, .max = 1,
 	.summary = "use a volume of a pool here, or any volume without a disk",
-	.opts = attach_opts, .run = run_attach,
-	.pools = POOLS_OWN_WAY,
+	.opts = attach_opts, .pools = POOLS_BY_FULL_NAME,
+	.on = { attach_as_client, [TARGET_POOLED] = attach_pooled },
 	.help =
 	"With POOL/NAME, the volume becomes /dev/raftblk/NAME, now and at each boot. This works\n"
 	"on each machine of the pool, and on its clients. If this machine has a copy, reads come\n"
@@ -221,20 +207,11 @@ const struct verb attach_verb = {
 
 /* ---- detach ---- */
 
-/* Return in @up whether the volume is up as a client. */
-static int check_attached(const char *name, bool *up)
+static int check_attached(const char *name, struct nl_volume *vol)
 {
-	struct nl_volume *vol __put = NULL;
-	struct nl nl;
-
-	if (!nl_open(&nl, true)) {
-		nl_get(&nl, name, &vol);
-		nl_close(&nl);
-	}
-	*up = vol && member_is_client(vol);
 	if (name_problem(name))
 		return fail(EXIT_USAGE, "'%s': %s", name, name_problem(name));
-	if (*up || ticket_exists(name))
+	if ((vol && member_is_client(vol)) || ticket_exists(name))
 		return EXIT_OK;
 	return fail(REFUSED(NOT_FOUND), "this machine is no client of a volume '%s'%s", name,
 		    vol ? ", but a member; 'raftblk down' takes that down" : "");
@@ -257,14 +234,14 @@ static int check_no_volumes(const char *name)
 	return ret;
 }
 
-static int detach_client(const struct args *a)
+static int detach_client(struct target *t, const struct args *a)
 {
 	const char *name = a->pos[0];
-	bool up, copy = ticket_is_foreign(name);
-	int ret = check_attached(name, &up) ?: check_no_volumes(name);
+	bool copy = ticket_is_foreign(name);
+	int ret = check_attached(name, t->vol) ?: check_no_volumes(name);
 
-	if (!ret && up)
-		ret = down_verb.run(a);
+	if (!ret && t->vol && member_is_client(t->vol))
+		ret = down_with_units(t->nl, t->vol, parse_down_mode(a));
 	if (!ret)
 		ret = ticket_delete(name);
 	if (ret)
@@ -276,38 +253,28 @@ static int detach_client(const struct args *a)
 	return EXIT_OK;
 }
 
-static int detach_in(struct pool *p, const char *volume, const struct args *a, void *arg)
+static int detach_pooled(struct target *t, const struct args *a)
 {
-	int ret = pooled_detach(p, volume, parse_down_mode(a));
+	int ret = target_open_pool(t) ?: pooled_detach(t->pool, t->name, parse_down_mode(a));
 
-	(void)arg;
 	if (!ret)
-		printf("volume '%s/%s' is detached from this machine; its data stays\n", p->name, volume);
+		printf("volume '%s/%s' is detached from this machine; its data stays\n", t->pool_name, t->name);
 	return ret;
-}
-
-static int run_detach(const struct args *a)
-{
-	struct args whole = *a;
-	char name[POOLED_NAME];
-
-	whole.pos[0] = pooled_complete(a->pos[0], name);
-	return names_pooled(&whole) ? pool_run(&whole, detach_in, NULL) : detach_client(a);
 }
 
 static const struct opt detach_opts[] = {
 	{ OPT_UNMOUNT, "unmount", NULL,
-	  "unmount the volume first; programs that use it have 10 s to end", false },
+	  "unmount the volume first; programs that use it have 10 s to end", FOR_ALL },
 	{ OPT_FORCE, "force", NULL,
-	  "go on even if the volume is in use; unfinished I/O on this machine fails", false },
+	  "go on even if the volume is in use; unfinished I/O on this machine fails", FOR_ALL },
 	OPT_END
 };
 
 const struct verb detach_verb = {
 	.name = "detach", .args = "NAME|POOL/NAME", .min = 1, .max = 1,
 	.summary = "stop using a volume of a pool, or being a client",
-	.opts = detach_opts, .run = run_detach,
-	.pools = POOLS_OWN_WAY,
+	.opts = detach_opts, .pools = POOLS_BY_NAME,
+	.on = { detach_client, [TARGET_POOLED] = detach_pooled },
 	.help =
 	"For a volume in a pool, this removes the device. This machine keeps its copy.\n"
 	"\n"

@@ -9,36 +9,28 @@
 #include "args.h"
 #include "verbs.h"
 
-static int run_backup(const struct args *a)
+static int run_backup(struct target *t, const struct args *a)
 {
 	bool piped = !strcmp(a->pos[1], "-");
-	char name[POOLED_NAME];
 	struct source source;
-	struct nl nl;
-	int ret;
 
 	if (piped && isatty(STDOUT_FILENO))
 		return fail(EXIT_USAGE, "the standard output is a terminal; send it to a file or a pipe, or "
 			    "name a directory");
-	ret = nl_open(&nl, false);
-	if (ret)
-		return ret;
 	lvm_keep_no_archive();
-	ret = source_find(&source, &nl, pooled_complete(a->pos[0], name)) ?:
-	      job_run(&source, piped ? NULL : a->pos[1], a->opt[OPT_FULL]);
-	nl_close(&nl);
-	return ret;
+	return target_connect(t, false) ?: source_find(&source, t) ?:
+	       job_run(&source, piped ? NULL : a->pos[1], a->opt[OPT_FULL]);
 }
 
 static const struct opt backup_opts[] = {
-	{ OPT_FULL, "full", NULL, "begin a new chain, with a file that needs no other", false },
+	{ OPT_FULL, "full", NULL, "begin a new chain, with a file that needs no other", FOR_ALL },
 	OPT_END
 };
 
 const struct verb backup_verb = {
 	.name = "backup", .args = "NAME DIR", .min = 2, .max = 2,
 	.summary = "write a volume to a qcow2 file, while it is in use",
-	.opts = backup_opts, .run = run_backup, .pools = POOLS_OWN_WAY,
+	.opts = backup_opts, .on = { run_backup }, .pools = POOLS_BY_NAME,
 	.help =
 	"Writes DIR/0001.qcow2 with the whole volume. The next run writes DIR/0002.qcow2 with\n"
 	"only the changes, and so on. Any member can continue this chain. After 30 files, a\n"

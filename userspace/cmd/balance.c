@@ -4,26 +4,26 @@
 
 #include "../lib/address.h"
 #include "../lib/error.h"
+#include "../module/node.h"
 #include "../pool/admin.h"
 #include "../shard/balance.h"
 #include "args.h"
-#include "parse.h"
-#include "pools.h"
 #include "verbs.h"
 
-static int pool_balance(struct pool *p, const char *volume, const struct args *a, void *arg)
+static int balance_pool(struct target *t, const struct args *a)
 {
+	struct pool *p = t->pool;
 	const char *node = a->opt[OPT_DRAIN] ?: a->opt[OPT_UNDRAIN];
 	bool drained = a->opt[OPT_DRAIN];
 	char host[ADDRESS_HOST];
 	u32 machine = 0;
 	int ret;
 
-	(void)volume, (void)arg;
 	if (!node || (drained && a->opt[OPT_UNDRAIN]) || a->opt[OPT_DRY_RUN])
 		return fail(EXIT_USAGE, "a pool puts each new copy on its emptiest machine, and replaces lost "
 			    "ones by itself. To move copies, give only --drain NODE, or only --undrain NODE");
-	ret = pool_check_member(p) ?: node_find(p->root, NODE_MEMBER, node, &machine);
+	ret = target_open_pool(t) ?: pool_check_member(p) ?:
+	      node_find(p->root, NODE_MEMBER, node, &machine);
 	if (!ret && !sight_machine(p->sight, machine))
 		ret = fail(REFUSED(NOT_FOUND), "%s has no machine with the node id %u; 'raftblk status %s' lists them",
 			   p->name, machine, p->name);
@@ -33,54 +33,40 @@ static int pool_balance(struct pool *p, const char *volume, const struct args *a
 	return ret || !drained ? ret : pool_await_drain(p, machine);
 }
 
-static int balance_volume(struct nl *nl, struct nl_volume *vol, const struct args *a)
+static int balance_volume(struct target *t, const struct args *a)
 {
 	bool dry = a->opt[OPT_DRY_RUN];
 	struct site site;
 	u32 drain = 0;
 	int ret;
 
-	if (vol->is_pool)
-		return pool_run(a, pool_balance, NULL);
 	if (a->opt[OPT_UNDRAIN])
 		return fail(EXIT_USAGE, "--undrain is only for a pool");
-	if (!vol->shards)
+	if (t->kind != TARGET_SHARDS)
 		return fail(REFUSED(UNSUPPORTED), "%s has no shards: each member has all of its data. 'raftblk member' "
-			    "changes who they are", vol->name);
+			    "changes who they are", t->vol->name);
 	ret = !a->opt[OPT_DRAIN] ? EXIT_OK :
-	      member_parse_node(a->pos[0], NODE_MEMBER, a->opt[OPT_DRAIN], &drain);
+	      node_find(t->vol, NODE_MEMBER, a->opt[OPT_DRAIN], &drain);
 	if (ret)
 		return ret;
-	ret = site_open(&site, nl, vol, !dry) ?: (dry ? balance_show : balance_run)(&site, drain);
+	ret = site_open(&site, t->nl, t->vol, !dry) ?:
+	      (dry ? balance_show : balance_run)(&site, drain);
 	site_close(&site);
 	return ret;
 }
 
-static int run_balance(const struct args *a)
-{
-	struct nl_volume *vol __put = NULL;
-	struct nl nl;
-	int ret = nl_open(&nl, false);
-
-	if (ret)
-		return ret;
-	ret = nl_show(&nl, a->pos[0], &vol) ?: balance_volume(&nl, vol, a);
-	nl_close(&nl);
-	return ret;
-}
-
 static const struct opt balance_opts[] = {
-	{ OPT_DRAIN, "drain", "NODE", "also take copies from this machine, which is to leave", false },
-	{ OPT_UNDRAIN, "undrain", "NODE", "in a pool: let this machine get copies again", false },
-	{ OPT_DRY_RUN, "dry-run", NULL, "print what each machine would do, and do nothing", false },
+	{ OPT_DRAIN, "drain", "NODE", "also take copies from this machine, which is to leave", FOR_ALL },
+	{ OPT_UNDRAIN, "undrain", "NODE", "in a pool: let this machine get copies again", FOR_ALL },
+	{ OPT_DRY_RUN, "dry-run", NULL, "print what each machine would do, and do nothing", FOR_ALL },
 	OPT_END
 };
 
 const struct verb balance_verb = {
 	.name = "balance", .args = "[NAME]", .min = 0, .max = 1,
 	.summary = "give each machine its share of a volume's shards",
-	.opts = balance_opts, .run = run_balance, .unnamed = args_first_missing,
-	.pools = POOLS_ROOT_ONLY,
+	.opts = balance_opts, .unnamed = args_first_missing, .pools = POOLS_ROOT_ONLY,
+	.on = { balance_volume, [TARGET_POOL] = balance_pool }, .needs_up = true,
 	.help =
 	"Run it on any machine, while the volume is in use. This machine does the following,\n"
 	"and so does each other one on which 'raftblk tend' runs:\n"

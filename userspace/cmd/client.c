@@ -15,8 +15,8 @@
 #include "../lib/json.h"
 #include "../module/node.h"
 #include "../module/volume.h"
+#include "../pool/admin.h"
 #include "args.h"
-#include "pools.h"
 #include "verbs.h"
 
 static const char *state_of(struct nl_client *client)
@@ -30,9 +30,10 @@ static const char *state_of(struct nl_client *client)
 	return client->writes ? "connected, writes" : "connected";
 }
 
-static int client_list(struct nl *nl, struct nl_volume *vol, const struct args *a)
+static int client_list(struct target *t, const struct args *a)
 {
-	(void)nl;
+	struct nl_volume *vol = t->vol;
+
 	if (a->opt[OPT_JSON]) {
 		j_print(spec_json_list(vol->clients));
 	} else if (!vol->clients) {
@@ -64,28 +65,29 @@ static void show_attach(struct nl_volume *vol)
 	putchar('\n');
 }
 
-static int client_add(struct nl *nl, struct nl_volume *vol, const struct args *a)
+static int client_add(struct target *t, const struct args *a)
 {
 	char text[TOKEN_TEXT];
-	struct token t;
-	int ret = clients_add(nl, vol, a->pos[2], &t);
+	struct token token;
+	int ret = clients_add(t, a->pos[2], &token);
 
 	if (!ret) {
-		show_attach(vol);
+		show_attach(t->vol);
 		/* Not as an option, because sudo and the shell note commands. */
-		puts(token_format(&t, TOKEN_CLIENT, text));
+		puts(token_format(&token, TOKEN_CLIENT, text));
 	}
 	if (!ret && isatty(STDOUT_FILENO))
 		fprintf(stderr, "\nRun the first line on %s. It asks for the token, which is the second line.\n"
 			"Keep the token secret: the first machine that uses it can read and write the volume.\n",
 			a->pos[2]);
-	explicit_bzero(&t, sizeof(t));
+	explicit_bzero(&token, sizeof(token));
 	explicit_bzero(text, sizeof(text));
 	return ret;
 }
 
-static int client_remove(struct nl *nl, struct nl_volume *vol, const struct args *a)
+static int client_remove(struct target *t, const struct args *a)
 {
+	struct nl_volume *vol = t->vol;
 	const char *which = a->pos[2];
 	u32 id;
 	int ret = isdigit((unsigned char)which[0]) ? node_parse_id(which, &id) :
@@ -99,9 +101,9 @@ static int client_remove(struct nl *nl, struct nl_volume *vol, const struct args
 		return fail(REFUSED(NOT_FOUND), "%s has no client %s; 'raftblk client list' shows them",
 			    vol->name, which);
 	/* A catalog that cannot be read must not keep the client's token valid. */
-	if (vol->is_pool)
-		named_prepare_removal(nl, vol->name, id);
-	ret = clients_remove(nl, vol, id);
+	if (t->kind == TARGET_POOL && !target_open_pool(t))
+		pool_prepare_removal(t->pool, id);
+	ret = clients_remove(t, id);
 	if (!ret && !clients_find(vol, id))
 		printf("%s has no client %s. If it had one, its removal is now complete\n",
 		       vol->name, which);
@@ -114,7 +116,7 @@ static int client_remove(struct nl *nl, struct nl_volume *vol, const struct args
 static const struct action {
 	const char *name;
 	int words;
-	int (*run)(struct nl *nl, struct nl_volume *vol, const struct args *a);
+	int (*run)(struct target *t, const struct args *a);
 } actions[] = {
 	{ "list", 2, client_list },
 	{ "add", 3, client_add },
@@ -150,24 +152,16 @@ static int check_words(const struct args *a, const struct action *action)
 	return EXIT_OK;
 }
 
-static int run_client(const struct args *a)
+static int run_client(struct target *t, const struct args *a)
 {
 	const struct action *action = find_action(a);
-	struct nl_volume *vol __put = NULL;
-	struct nl nl;
-	int ret = check_words(a, action) ?: nl_open(&nl, false);
+	int ret = check_words(a, action) ?: target_require(t) ?: attached_refuse(t->vol);
 
-	if (ret)
-		return ret;
-	ret = nl_show(&nl, a->pos[1], &vol) ?: attached_refuse(vol);
 	/* 'raftblk client add vol0' lacks the client, not the volume. */
-	if (!ret && action->run == client_add && !strcmp(a->pos[2], vol->name))
+	if (!ret && action->run == client_add && !strcmp(a->pos[2], t->vol->name))
 		ret = fail(EXIT_USAGE, "'%s' is the volume; add a name for the client, such as its host name",
 			   a->pos[2]);
-	if (!ret)
-		ret = action->run(&nl, vol, a);
-	nl_close(&nl);
-	return ret;
+	return ret ?: action->run(t, a);
 }
 
 static int unnamed_client(const struct args *a)
@@ -185,7 +179,7 @@ static const struct opt client_opts[] = {
 const struct verb client_verb = {
 	.name = "client", .args = "list|add|remove [NAME] [CLIENT]", .min = 1, .max = 3,
 	.summary = "show and change the machines that use a volume without a disk",
-	.opts = client_opts, .run = run_client, .unnamed = unnamed_client,
+	.opts = client_opts, .on = { run_client }, .unnamed = unnamed_client,
 	.pools = POOLS_ROOT_ONLY,
 	.help =
 	"list NAME            show the clients, and whether they are connected here\n"

@@ -110,9 +110,9 @@ static int run_clone(const struct args *a)
 static const struct opt clone_opts[] = {
 	OPT_DEF_ADDR,
 	{ OPT_FORCE, "force", NULL,
-	  "go on even if DEV is the original, has a mixture of data, or another program's label", false },
+	  "go on even if DEV is the original, has a mixture of data, or another program's label", FOR_ALL },
 	OPT_DEF_YES,
-	{ OPT_NO_UP, "no-up", NULL, "do not bring the new volume up", false },
+	{ OPT_NO_UP, "no-up", NULL, "do not bring the new volume up", FOR_ALL },
 	OPT_END
 };
 

@@ -20,13 +20,14 @@
 #include "../lib/text.h"
 #include "../module/features.h"
 #include "../module/nl.h"
+#include "../pool/admin.h"
+#include "../pool/copy.h"
 #include "adopt.h"
 #include "args.h"
 #include "large_writes.h"
 #include "new_member.h"
 #include "new_shards.h"
 #include "parse.h"
-#include "pools.h"
 #include "verbs.h"
 
 static int parse_block_size(const char *text, u32 *size)
@@ -222,24 +223,67 @@ static int create_up(struct nl *nl, const struct args *a, const struct adoption 
 	return member_wait_leader(nl, a->pos[0]);
 }
 
-static int create_in_group(const struct args *a, struct raftblk_super *s,
+static int create_plain(struct target *t, const struct args *a, struct raftblk_super *s,
+			struct layout_request *req, bool paxos)
+{
+	struct adoption adoption = { 0 }, *ad = a->opt[OPT_ADOPT] ? &adoption : NULL;
+	bool up = !a->opt[OPT_NO_UP] && !a->opt[OPT_DRY_RUN];
+	struct device dev;
+	int ret = ad ? adopt_open(&dev, a, ad) : open_disks(&dev, a, WAYS_CREATE);
+
+	if (ret)
+		return ret;
+	if (up)
+		ret = member_check_local(&s->listen) ?: target_connect(t, false) ?:
+		      check_name_free(t->nl, s->name, "choose another name");
+	if (!ret && paxos && !(features_of_module() & RAFTBLK_FEATURE_PAXOS))
+		ret = fail(REFUSED(NOT_UPGRADED), "the loaded kernel module is older than this tool, and does not know "
+			   "Paxos; restart this machine, or leave out --election");
+	if (!ret)
+		ret = ad ? create_adopt(&dev, a, ad, s, req) : create_format(&dev, a, s, req);
+	device_close(&dev);	/* the module needs it exclusively */
+	if (ret || !up)
+		return ret;
+	ret = create_up(t->nl, a, ad, s);
+	if (!ret && paxos)
+		ret = target_require(t) ?: election_set(t, true);
+	if (!ret && a->opt[OPT_SHARED])
+		ret = target_require(t) ?: access_share(t, true);
+	return ret;
+}
+
+static int create_pool(struct target *t, const struct args *a, struct raftblk_super *s)
+{
+	const struct opt *o = args_misfit(a, FOR_POOL);
+
+	if (o)
+		return fail(EXIT_USAGE, "--%s does not go with --pool, which takes only --vg, --addr "
+			    "and --compat. Volumes are made later, with 'raftblk create %s/NAME'", o->name,
+			    t->name);
+	if (!(features_of_module() & RAFTBLK_FEATURE_CACHE))
+		return fail(REFUSED(NOT_UPGRADED), "the loaded kernel module is older than this tool, and does not know "
+			    "pools; restart this machine");
+	if (!(s->incompat & RAFTBLK_FEATURE_CACHE))
+		return fail(EXIT_USAGE, "release %s has no pools; leave out --compat, or give 0.3 or later",
+			    a->opt[OPT_COMPAT]);
+	return pool_create(t->nl, a->opt[OPT_VG], s);
+}
+
+static int create_in_group(struct target *t, const struct args *a, struct raftblk_super *s,
 			   const struct layout_request *req)
 {
-	struct nl nl;
 	int ret;
 
 	if (!(s->incompat & RAFTBLK_FEATURE_CLIENTS))
 		return fail(EXIT_USAGE, "--compat does not go with --vg: release %s has no shards",
 			    a->opt[OPT_COMPAT]);
 	ret = (a->opt[OPT_POOL] ? EXIT_OK : parse_shards(a, s)) ?: member_check_local(&s->listen) ?:
-	      nl_open(&nl, false);
+	      target_connect(t, false);
 	if (ret)
 		return ret;
 	leave_to_module(s);
-	ret = check_name_free(&nl, s->name, "choose another name") ?:
-	      (a->opt[OPT_POOL] ? pool_create(&nl, a, s) : create_shards(&nl, a, s, req));
-	nl_close(&nl);
-	return ret;
+	return check_name_free(t->nl, s->name, "choose another name") ?:
+	       a->opt[OPT_POOL] ? create_pool(t, a, s) : create_shards(t, a, s, req);
 }
 
 static int parse_sizes(const struct args *a, struct layout_request *req)
@@ -250,17 +294,18 @@ static int parse_sizes(const struct args *a, struct layout_request *req)
 	       parse_extent(a->opt[OPT_EXTENT_SIZE], &req->extent);
 }
 
-static int create_root(const struct args *a)
+/* A plain volume, one with shards, or a pool: each has an address, and keys of its own. */
+static int create_root(struct target *t, const struct args *a)
 {
-	bool up = !a->opt[OPT_NO_UP] && !a->opt[OPT_DRY_RUN], paxos = false;
-	struct adoption adoption = { 0 }, *ad = a->opt[OPT_ADOPT] ? &adoption : NULL;
+	bool paxos = false;
 	struct raftblk_super s = { 0 };
 	struct layout_request req = { 0 };
-	struct device dev;
-	struct nl nl;
 	const char *why = name_problem(a->pos[0]);
-	int ret = check_device_or_group(a) ?: adopt_check_options(a) ?: large_writes_check(a);
+	int ret;
 
+	if (a->opt[OPT_FROM])
+		return fail(EXIT_USAGE, "--from makes a volume in the snapshot's pool; name it as POOL/NAME");
+	ret = check_device_or_group(a) ?: adopt_check_options(a) ?: large_writes_check(a);
 	if (ret)
 		return ret;
 	if (why)
@@ -268,92 +313,124 @@ static int create_root(const struct args *a)
 	if (a->opt[OPT_ROLE] && strcmp(a->opt[OPT_ROLE], "voter"))
 		return fail(EXIT_USAGE, "--role %s: the first member is always a voter with data; "
 			    "'raftblk join' adds others", a->opt[OPT_ROLE]);
-	ret = member_parse_addr("--addr", a->opt[OPT_ADDR], &s.listen) ?: parse_sizes(a, &req);
-	if (!ret)
-		ret = parse_compat(a->opt[OPT_COMPAT], &s.incompat);
-	if (!ret)
-		ret = parse_election(a, s.incompat, &paxos);
+	ret = member_parse_addr("--addr", a->opt[OPT_ADDR], &s.listen) ?: parse_sizes(a, &req) ?:
+	      parse_compat(a->opt[OPT_COMPAT], &s.incompat) ?:
+	      parse_election(a, s.incompat, &paxos);
 	if (!ret && a->opt[OPT_SHARED])
 		ret = check_shared(a, s.incompat);
 	if (ret)
 		return ret;
 	snprintf(s.name, sizeof(s.name), "%s", a->pos[0]);
-	if (a->opt[OPT_VG])
-		return create_in_group(a, &s, &req);
-	ret = ad ? adopt_open(&dev, a, ad) : open_disks(&dev, a, WAYS_CREATE);
-	if (ret)
-		return ret;
-	if (up) {
-		ret = member_check_local(&s.listen);
-		if (!ret)
-			ret = nl_open(&nl, false);
-		if (ret)
-			goto err_close;
-		ret = check_name_free(&nl, s.name, "choose another name");
-	}
-	if (!ret && paxos && !(features_of_module() & RAFTBLK_FEATURE_PAXOS))
-		ret = fail(REFUSED(NOT_UPGRADED), "the loaded kernel module is older than this tool, and does not know "
-			   "Paxos; restart this machine, or leave out --election");
-	if (!ret)
-		ret = ad ? create_adopt(&dev, a, ad, &s, &req) : create_format(&dev, a, &s, &req);
-	device_close(&dev);	/* the module needs it exclusively */
-	if (!ret && up)
-		ret = create_up(&nl, a, ad, &s);
-	if (!ret && up && paxos)
-		ret = election_set(&nl, s.name, true);
-	if (!ret && up && a->opt[OPT_SHARED])
-		ret = access_share(&nl, s.name, true);
-	if (up)
-		nl_close(&nl);
+	ret = a->opt[OPT_VG] ? create_in_group(t, a, &s, &req) :
+			       create_plain(t, a, &s, &req, paxos);
 	raftblk_secrets_forget(&s.secrets);
-	return ret;
-
-err_close:
-	device_close(&dev);
 	return ret;
 }
 
-static int run_create(const struct args *a)
+/* ---- a volume in a pool ---- */
+
+#define LOG_DEFAULT	(64 * MIB)
+#define LOG_MAX		(4096 * MIB)
+
+static int check_pooled_options(const struct args *a)
+{
+	const struct opt *o = args_misfit(a, a->opt[OPT_FROM] ? FOR_CLONE : FOR_POOLED);
+
+	if (a->nr_pos > 1)
+		return fail(EXIT_USAGE, "'%s' names a volume in a pool, which takes no device; any other "
+			    "volume's name has no slash", a->pos[0]);
+	if (o && o->use & FOR_POOLED)
+		return fail(EXIT_USAGE, "--%s does not go with --from, because the snapshot decides that%s",
+			    o->name, o->id == OPT_SIZE ? "; use 'raftblk resize' afterwards" : "");
+	if (o)
+		return fail(EXIT_USAGE, "--%s does not go with a volume in a pool%s", o->name,
+			    o->id == OPT_SHARED || o->id == OPT_ELECTION ?
+			    "; attach the volume, and use 'raftblk set'" : "");
+	return a->opt[OPT_SIZE] || a->opt[OPT_FROM] ? large_writes_check(a) :
+	       fail(EXIT_USAGE, "--size SIZE is needed, as in 'raftblk create %s --size 10G'", a->pos[0]);
+}
+
+static int parse_pooled(const struct args *a, struct pool_volume *v)
 {
 	struct layout_request req = { 0 };
+	int ret = parse_sizes(a, &req);
 
-	if (a->opt[OPT_FROM] && !names_pooled(a))
-		return fail(EXIT_USAGE, "--from makes a volume in the snapshot's pool; name it as POOL/NAME");
-	return names_pooled(a) ? parse_sizes(a, &req) ?: create_pooled(a, &req) : create_root(a);
+	if (ret)
+		return ret;
+	*v = (struct pool_volume){
+		.large = large_writes_wanted(a),
+		.block_size = req.block_size,
+		.extent = copy_extent(req.volume),
+		.log_bytes = req.ring ?: LOG_DEFAULT,
+		.size = req.volume,
+	};
+	if (v->log_bytes > LOG_MAX)
+		return fail(EXIT_USAGE, "the log of a volume in a pool has 4 GiB at most");
+	return check_pooled_options(a) ?: parse_copies(a, &v->copies) ?:
+	       (a->opt[OPT_FROM] ? EXIT_OK : pooled_check_size(v->size)) ?:
+	       layout_check_ring(v->log_bytes);
+}
+
+static int find_origin(struct pool *p, const char *text, struct pool_volume *v)
+{
+	struct pool_snapshot snap;
+	int ret = parse_snapshot_in(p, text, &snap) ?: snapshot_find(p, &snap);
+
+	if (!ret)
+		memcpy(v->from, snap.uuid, sizeof(v->from));
+	return ret;
+}
+
+static int create_pooled(struct target *t, const struct args *a)
+{
+	struct pool_volume v;
+	int ret = parse_pooled(a, &v) ?: target_open_pool(t);
+
+	if (ret)
+		return ret;
+	/* POOL/3 would look like a shard. */
+	if (!t->name[strspn(t->name, "0123456789")])
+		return fail(EXIT_USAGE, "'%s': the name of a volume in a pool cannot be a number", t->name);
+	if (!strcmp(t->name, t->pool_name))
+		return fail(EXIT_USAGE, "a volume cannot have the name of its pool; choose another one");
+	snprintf(v.name, sizeof(v.name), "%s", t->name);
+	return pool_check_member(t->pool) ?:
+	       (a->opt[OPT_FROM] ? find_origin(t->pool, a->opt[OPT_FROM], &v) : EXIT_OK) ?:
+	       pooled_create(t->pool, &v, !a->opt[OPT_NO_WAIT]);
 }
 
 static const struct opt create_opts[] = {
 	OPT_DEF_ADDR,
 	{ OPT_SIZE, "size", "SIZE",
-	  "size of the volume; by default all that fits, or with --adopt that of the data", false },
+	  "size of the volume; by default all that fits, or with --adopt that of the data", FOR_VOLUMES },
 	{ OPT_BLOCK_SIZE, "block-size", "512|4096",
-	  "logical block size; 4096 by default, or with --adopt that of DEV", false },
+	  "logical block size; 4096 by default, or with --adopt that of DEV", FOR_VOLUMES },
 	{ OPT_SHARED, "shared", NULL,
-	  "let all machines write at once; ext4 or XFS mounted twice will be destroyed", false },
+	  "let all machines write at once; ext4 or XFS mounted twice will be destroyed", FOR_PLAIN | FOR_SHARDS },
 	OPT_DEF_FORCE_DATA,
-	OPT_DEF_YES,
-	{ OPT_ADOPT, "adopt", NULL, "keep the data on DEV, as the content of the volume", false },
+	{ OPT_YES, "yes", NULL, "do not ask for confirmation", FOR_PLAIN | FOR_SHARDS },
+	{ OPT_ADOPT, "adopt", NULL, "keep the data on DEV, as the content of the volume", FOR_PLAIN },
 	OPT_DEF_DRY_ADOPT,
-	{ OPT_VG, "vg", "VG", "instead of DEV: the LVM volume group for a pool or for shards", false },
-	{ OPT_POOL, "pool", NULL, "with --vg: make a pool, not a volume", false },
-	{ OPT_FROM, "from", "POOL/NAME@SNAP", "in a pool: begin with the data of this snapshot", false },
-	{ OPT_SHARDS, "shards", "N", "with --vg: number of shards, 1 to 64; it cannot be changed", false },
+	{ OPT_VG, "vg", "VG", "instead of DEV: the LVM volume group for a pool or for shards", FOR_SHARDS | FOR_POOL },
+	{ OPT_POOL, "pool", NULL, "with --vg: make a pool, not a volume", FOR_POOL },
+	{ OPT_FROM, "from", "POOL/NAME@SNAP", "in a pool: begin with the data of this snapshot", FOR_CLONE },
+	{ OPT_SHARDS, "shards", "N", "with --vg: number of shards, 1 to 64; it cannot be changed", FOR_SHARDS },
 	{ OPT_COPIES, "copies", "N",
-	  "copies of each shard, or of a volume in a pool: 1 to 15; 3 by default", false },
+	  "copies of each shard, or of a volume in a pool: 1 to 15; 3 by default", FOR_SHARDS | FOR_POOLED | FOR_CLONE },
 	{ OPT_LOG_SIZE, "log-size", "SIZE",
-	  "size of the log; by default a sixteenth of DEV, 16 to 512 MiB, or what --size leaves", false },
+	  "size of the log; by default a sixteenth of DEV, 16 to 512 MiB, or what --size leaves", FOR_VOLUMES },
 	OPT_DEF_LOG_DEVICE,
 	OPT_DEF_LARGE_WRITES,
 	{ OPT_EXTENT_SIZE, "extent-size", "SIZE",
-	  "size of the units in which members track changes; 4 MiB or more by default", false },
+	  "size of the units in which members track changes; 4 MiB or more by default", FOR_PLAIN | FOR_SHARDS },
 	{ OPT_ELECTION, "election", "raft|paxos",
-	  "how leaders are elected; raft by default, see 'raftblk help set'", false },
+	  "how leaders are elected; raft by default, see 'raftblk help set'", FOR_PLAIN },
 	{ OPT_COMPAT, "compat", "RELEASE",
-	  "use only the features of this release, such as 0.1, so that its machines can join", false },
+	  "use only the features of this release, such as 0.1, so that its machines can join", FOR_ROOTS },
 	OPT_DEF_ASSUME_ZERO,
-	{ OPT_NO_UP, "no-up", NULL, "format DEV, but do not bring the volume up", false },
-	{ OPT_NO_WAIT, "no-wait", NULL, "do not wait until the volume has a leader", false },
-	{ OPT_ROLE, "role", "voter", "the first member of a volume is always a voter", false },
+	{ OPT_NO_UP, "no-up", NULL, "format DEV, but do not bring the volume up", FOR_PLAIN },
+	{ OPT_NO_WAIT, "no-wait", NULL, "do not wait until the volume has a leader", FOR_VOLUMES | FOR_CLONE },
+	{ OPT_ROLE, "role", "voter", "the first member of a volume is always a voter", FOR_PLAIN },
 	OPT_END
 };
 
@@ -369,8 +446,8 @@ const struct verb create_verb = {
 	.name = "create", .args = "NAME [DEV]", .min = 1, .max = 2,
 	.summary = "make a new volume or pool, or a volume in a pool",
 	.opts = create_opts, .headings = create_headings,
-	.run = run_create,
-	.pools = POOLS_OWN_WAY,
+	.pools = POOLS_BY_FULL_NAME,
+	.on = { create_root, [TARGET_POOLED] = create_pooled },
 	.help =
 	"Formats DEV and brings up volume NAME, with this machine as its only member. The\n"
 	"volume can be used at once as /dev/raftblk/NAME. Other machines join with the token.\n"

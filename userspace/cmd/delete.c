@@ -5,47 +5,44 @@
 #include "../lib/confirm.h"
 #include "../lib/error.h"
 #include "../pool/admin.h"
-#include "pools.h"
 #include "verbs.h"
 
-static int delete_in(struct pool *p, const char *volume, const struct args *a, void *arg)
+static int delete_pooled(struct target *t, const struct args *a)
 {
 	bool force = a->opt[OPT_FORCE];
+	struct pool *p = t->pool;
 	struct pool_volume v;
 	char warning[160];
-	int ret;
+	int ret = target_open_pool(t) ?: pool_check_member(p) ?: pool_find_volume(p, t->name, &v) ?:
+		  pooled_check_deletion(p, &v, force);
 
-	(void)arg;
-	if (!volume)
-		return fail(EXIT_USAGE, "name the volume, as in '%s/NAME'. To end the pool itself, run "
-			    "'raftblk down %s' and 'raftblk wipe' on each machine", p->name, p->name);
-	ret = pool_check_member(p) ?: pool_find_volume(p, volume, &v) ?:
-	      pooled_check_deletion(p, &v, force);
-	snprintf(warning, sizeof(warning), "This destroys all data of %s/%s, on all machines.", p->name,
-		 volume);
+	snprintf(warning, sizeof(warning), "This destroys all data of %s, on all machines.", t->typed);
 	if (!ret && !a->opt[OPT_YES])
-		ret = confirm_if_terminal(warning, "volume", volume);
+		ret = confirm_if_terminal(warning, "volume", t->name);
 	ret = ret ?: pooled_delete(p, &v, force);
 	if (!ret)
-		printf("volume '%s/%s' is deleted\n", p->name, volume);
+		printf("volume '%s' is deleted\n", t->typed);
 	return ret;
 }
 
-static int run_delete(const struct args *a)
+static int refuse_other(struct target *t, const struct args *a)
 {
-	return pool_run(a, delete_in, NULL);
+	return target_open_pool(t) ?:
+	       fail(EXIT_USAGE, "name the volume, as in '%s/NAME'. To end the pool itself, run "
+		    "'raftblk down %s' and 'raftblk wipe' on each machine", a->pos[0], a->pos[0]);
 }
 
 static const struct opt delete_opts[] = {
 	OPT_DEF_YES,
-	{ OPT_FORCE, "force", NULL, "go on even if the volume is in use, or has no majority", false },
+	{ OPT_FORCE, "force", NULL, "go on even if the volume is in use, or has no majority", FOR_ALL },
 	OPT_END
 };
 
 const struct verb delete_verb = {
 	.name = "delete", .args = "POOL/NAME", .min = 1, .max = 1,
 	.summary = "destroy a volume of a pool, and free its copies",
-	.opts = delete_opts, .run = run_delete, .pools = POOLS_OWN_WAY,
+	.opts = delete_opts, .pools = POOLS_BY_FULL_NAME,
+	.on = { refuse_other, [TARGET_POOLED] = delete_pooled },
 	.help =
 	"This works on any machine of the pool that has disks. On a terminal, it asks for the\n"
 	"volume's name. Without a terminal, as in a script, it only warns, and deletes the\n"

@@ -8,7 +8,6 @@
 #include "../cluster/attached.h"
 #include "../disk/home.h"
 #include "../lib/error.h"
-#include "../lib/systemd.h"
 #include "../module/nl.h"
 #include "../module/volume.h"
 #include "../pool/admin.h"
@@ -39,8 +38,10 @@ static bool is_copy(const char *path)
  * Find the volume by a name that the module knows, or by its lower device.  @unit: systemd's unit
  * is stopped, which succeeds if the device is gone.
  */
-static struct nl_volume *find_volume(struct nl *nl, const char *which, bool unit, int *ret)
+static struct nl_volume *find_volume(struct target *t, bool unit, int *ret)
 {
+	const char *which = t->name;
+	struct nl *nl = t->nl;
 	struct nl_volume *vol = NULL;
 	bool lost = !strncmp(which, "/dev/", 5) && access(which, F_OK);
 	struct stat st;
@@ -57,62 +58,35 @@ static struct nl_volume *find_volume(struct nl *nl, const char *which, bool unit
 				    "the whole volume; name the volume", which);
 		else if (!vol)
 			printf("no volume is up on %s\n", which);
-	} else if (attached_is_down(nl, which)) {
+	} else if (!t->vol && attached_is_down(nl, which)) {
 		printf("volume '%s' is not up\n", which);
 	} else {
-		*ret = nl_show(nl, which, &vol);
+		*ret = target_require(t);
+		vol = *ret ? NULL : spec_get(t->vol);
 	}
 	return vol;
 }
 
-static int down_with_units(struct nl *nl, struct nl_volume *vol, enum down_mode mode)
+static int run_down(struct target *t, const struct args *a)
 {
-	int ret;
+	int ret = target_connect(t, false);
+	struct nl_volume *vol __put = ret ? NULL : find_volume(t, a->opt[OPT_UNMOUNT], &ret);
 
-	/* This ends I/O that hangs.  tend brings the device back. */
-	if (vol->has.pool && mode == DOWN_FORCE)
-		return down_device(nl, vol, mode);
-	if (vol->has.pool)
-		return fail(REFUSED(UNSUPPORTED), "%s is a volume in a pool. 'raftblk detach %s/%s' removes its device, "
-			    "and 'raftblk down %s' takes the whole pool down on this machine", vol->name,
-			    vol->pool, vol->name, vol->pool);
-	ret = vol->is_pool ? pool_down(nl, vol->name, mode) : down_volume(nl, vol, mode);
-	/* If it was refused, the unit must not count as stopped. */
-	systemd_follow(vol->path, ret);
-	attached_follow(vol->name, ret);
-	/* The unit of a log device runs only if that has come back after a failure. */
-	if (!ret && vol->has.log_path)
-		systemd_follow(vol->log_path, false);
-	return ret;
-}
-
-static int run_down(const struct args *a)
-{
-	struct nl_volume *vol __put = NULL;
-	struct nl nl;
-	int ret = nl_open_any(&nl, false);
-
-	if (ret)
-		return ret;
-	vol = find_volume(&nl, a->pos[0], a->opt[OPT_UNMOUNT], &ret);
-	if (vol)
-		ret = down_with_units(&nl, vol, parse_down_mode(a));
-	nl_close(&nl);
-	return ret;
+	return vol ? down_with_units(t->nl, vol, parse_down_mode(a)) : ret;
 }
 
 static const struct opt down_opts[] = {
 	{ OPT_UNMOUNT, "unmount", NULL,
-	  "unmount the volume first; programs that use it have 10 s to end", false },
+	  "unmount the volume first; programs that use it have 10 s to end", FOR_ALL },
 	{ OPT_FORCE, "force", NULL,
-	  "go on even if the volume is in use; unfinished I/O on this machine fails", false },
+	  "go on even if the volume is in use; unfinished I/O on this machine fails", FOR_ALL },
 	OPT_END
 };
 
 const struct verb down_verb = {
 	.name = "down", .args = "[NAME|DEV]", .min = 0, .max = 1,
 	.summary = "take a volume down on this machine",
-	.opts = down_opts, .run = run_down, .unnamed = args_first_missing,
+	.opts = down_opts, .on = { run_down }, .unnamed = args_first_missing,
 	.any_module = true,
 	.help =
 	"If the other members have a majority, they go on, and one of them leads. DEV is\n"

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: GPL-2.0
 /* dump: show what is on a member's device, without the module. */
+#include <stdio.h>
 #include <stdlib.h>
 
 #include "../disk/device.h"
@@ -48,8 +49,8 @@ static int run_dump(const struct args *a)
 }
 
 static const struct opt dump_opts[] = {
-	{ OPT_RECORDS, "records", NULL, "list every record of the log with its entries", false },
-	{ OPT_MAP, "map", NULL, "list the version map and the place map in full", false },
+	{ OPT_RECORDS, "records", NULL, "list every record of the log with its entries", FOR_ALL },
+	{ OPT_MAP, "map", NULL, "list the version map and the place map in full", FOR_ALL },
 	OPT_DEF_JSON,
 	OPT_END
 };

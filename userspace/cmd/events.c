@@ -42,7 +42,7 @@ static void name_client(struct json_object *j, const struct nl_event *event)
 
 	if (event->node_id <= RAFTBLK_CLIENT_IDS || nl_open(&nl, true))
 		return;
-	vol = volume_or_empty(&nl, event->name);
+	vol = volume_or_empty(&nl, VOLUME_GROUP(event->name));
 	client = list_find(vol->clients, id, event->node_id);
 	if (client || event->node_id == vol->node_id)
 		j_set_str(j, "client", client ? client->name : vol->client_name);
@@ -75,25 +75,20 @@ static int follow(struct nl *nl, const char *name)
 	}
 }
 
-static int run_events(const struct args *a)
+static int run_events(struct target *t, const struct args *a)
 {
-	struct nl nl;
-	int ret = nl_open(&nl, false);
+	int ret = target_connect(t, false);
 
-	if (ret)
-		return ret;
-	if (nl_subscribe(&nl))
+	(void)a;
+	if (!ret && nl_subscribe(t->nl))
 		ret = fail(EXIT_ERROR, NL_NO_EVENTS, strerror(errno));
-	else
-		ret = follow(&nl, a->nr_pos ? a->pos[0] : NULL);
-	nl_close(&nl);
-	return ret;
+	return ret ?: follow(t->nl, t->name);
 }
 
 const struct verb events_verb = {
 	.name = "events", .args = "[NAME]", .min = 0, .max = 1,
 	.summary = "print each event of the volumes as JSON, as it happens",
-	.run = run_events,
+	.on = { run_events },
 	.help =
 	"Prints one JSON object per line, with time and type of the event, name and minor\n"
 	"number of the volume, and more that depends on the type. The type 'lost' means that\n"

@@ -16,7 +16,7 @@ static bool may_lack_pool(const struct args *a, enum raftblk_refusal cause)
 	if (cause == RAFTBLK_REFUSAL_NOT_UP)
 		return a->verb->pools != POOLS_ROOT_ONLY && !strncmp(a->pos[0], fail_last,
 								     strlen(a->pos[0]));
-	return a->verb->pools == POOLS_OWN_WAY &&
+	return a->verb->pools >= POOLS_BY_NAME &&
 	       (cause == RAFTBLK_REFUSAL_INVALID || cause == RAFTBLK_REFUSAL_NOT_FOUND);
 }
 

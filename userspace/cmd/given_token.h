@@ -8,9 +8,9 @@
 
 #define OPT_DEF_TOKEN \
 	{ OPT_TOKEN, "token", "TOKEN", \
-	  "the token; other users of this machine can see it for a moment", false }
+	  "the token; other users of this machine can see it for a moment", FOR_ALL }
 #define OPT_DEF_TOKEN_FILE \
-	{ OPT_TOKEN_FILE, "token-file", "FILE", "read the token from FILE; - is standard input", false }
+	{ OPT_TOKEN_FILE, "token-file", "FILE", "read the token from FILE; - is standard input", FOR_ALL }
 
 /*
  * Move the value of --token to @given, which has TOKEN_INPUT bytes.  Do this first, because all

@@ -119,15 +119,15 @@ static int guard_look(const struct args *a, struct nl_volume *volumes)
 	return EXIT_OK;
 }
 
-static int run_guard(const struct args *a)
+static int run_guard(struct target *t, const struct args *a)
 {
-	return watch_all(a, GUARD_MS, guard_look);
+	return watch(t, a, true, GUARD_MS, guard_look);
 }
 
 const struct verb guard_verb = {
 	.name = "guard", .args = "", .min = 0, .max = 0,
 	.summary = "warn if a shutdown of this machine would stop a volume (for systemd)",
-	.run = run_guard,
+	.on = { run_guard },
 	.help =
 	"Runs while a volume is up. If somebody shuts this machine down while others are away,\n"
 	"so that a volume cannot go on without it, systemd warns on all terminals. The\n"

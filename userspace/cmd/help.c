@@ -21,7 +21,7 @@ static struct json_object *verb_json(const struct verb *v)
 		json_object_object_add(jo, "name", json_object_new_string(o->name));
 		json_object_object_add(jo, "arg", o->arg ? json_object_new_string(o->arg) : NULL);
 		json_object_object_add(jo, "help", json_object_new_string(o->help));
-		json_object_object_add(jo, "required", json_object_new_boolean(o->required));
+		json_object_object_add(jo, "required", json_object_new_boolean(o->use & REQUIRED));
 		json_object_array_add(opts, jo);
 	}
 	json_object_object_add(j, "options", opts);
@@ -65,7 +65,7 @@ static int run_help(const struct args *a)
 }
 
 static const struct opt help_opts[] = {
-	{ OPT_JSON, "json", NULL, "print the table of verbs as JSON", false },
+	{ OPT_JSON, "json", NULL, "print the table of verbs as JSON", FOR_ALL },
 	OPT_END
 };
 

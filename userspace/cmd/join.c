@@ -3,7 +3,6 @@
 #include <errno.h>
 #include <stdio.h>
 #include <string.h>
-#include <unistd.h>
 
 #include "../cluster/ask.h"
 #include "../cluster/attached.h"
@@ -22,6 +21,8 @@
 #include "../lvm/run.h"
 #include "../module/features.h"
 #include "../module/nl.h"
+#include "../module/node.h"
+#include "../pool/admin.h"
 #include "../pool/rescue_lvm.h"
 #include "../shard/balance.h"
 #include "adopt.h"
@@ -31,7 +32,6 @@
 #include "new_member.h"
 #include "new_shards.h"
 #include "parse.h"
-#include "pools.h"
 #include "verbs.h"
 
 static int refuse_second(struct nl_volume *vol)
@@ -94,17 +94,17 @@ static void take_kind(const struct raftblk_config *config, struct join *join)
 }
 
 /* The device of the new member.  @adoption is NULL without --adopt. */
-struct target {
+struct new_disk {
 	struct device dev;
 	struct adoption *adoption;
 };
 
 /* Make a superblock from the cluster's answer, if the device is large enough. */
-static int take_answer(const struct raftblk_wire_join_resp *r, const struct target *t,
+static int take_answer(const struct raftblk_wire_join_resp *r, const struct new_disk *d,
 		       const struct args *a, struct join *join, struct raftblk_super *s,
 		       const struct raftblk_config *config)
 {
-	const struct device *dev = &t->dev;
+	const struct device *dev = &d->dev;
 	struct layout_request req;
 
 	memcpy(s->name, r->name, sizeof(s->name));
@@ -115,8 +115,8 @@ static int take_answer(const struct raftblk_wire_join_resp *r, const struct targ
 	take_kind(config, join);
 	req.witness = join->witness;
 	s->node_id = le32_to_cpu(r->node_id);
-	if (t->adoption)
-		return adopt_layout(dev, t->adoption, &req, s);
+	if (d->adoption)
+		return adopt_layout(dev, d->adoption, &req, s);
 	return large_writes_choose(a, dev, s, &req) ?: format_layout(dev, &req, s);
 }
 
@@ -139,14 +139,14 @@ static int join_up(struct nl *nl, const char *path, const struct raftblk_super *
 	return EXIT_OK;
 }
 
-static int join_ask(const struct target *t, const struct args *a, struct join *join, bool look,
+static int join_ask(const struct new_disk *d, const struct args *a, struct join *join, bool look,
 		    struct raftblk_super *s, struct raftblk_config *config)
 {
 	struct raftblk_wire_join_resp answer;
 	int ret = ask_join(join, s, look, &answer, config);
 
 	s->incompat |= join->needs;
-	return ret ? ret : take_answer(&answer, t, a, join, s, config);
+	return ret ? ret : take_answer(&answer, d, a, join, s, config);
 }
 
 #define NEW_TOKEN "A removal ends the token, so get a new one with 'raftblk token' after it"
@@ -198,11 +198,11 @@ static int check_place(const struct raftblk_config *config, const struct join *j
 	return EXIT_OK;
 }
 
-static int target_prepare(const struct target *t, const struct args *a,
-			  const struct raftblk_super *s)
+static int prepare_disk(const struct new_disk *d, const struct args *a,
+			const struct raftblk_super *s)
 {
-	return t->adoption ? adoption_prepare(&t->dev, t->adoption, s) :
-			     format_device(&t->dev, s, a->opt[OPT_ASSUME_ZERO]);
+	return d->adoption ? adoption_prepare(&d->dev, d->adoption, s) :
+			     format_device(&d->dev, s, a->opt[OPT_ASSUME_ZERO]);
 }
 
 /*
@@ -210,11 +210,11 @@ static int target_prepare(const struct target *t, const struct args *a,
  * properties.  The cluster adds the member when the device is ready: until then this can be
  * interrupted and repeated.
  */
-static int join_device(const struct target *t, const struct args *a, struct join *join,
+static int join_device(const struct new_disk *d, const struct args *a, struct join *join,
 		       struct raftblk_super *s)
 {
-	const struct adoption *ad = t->adoption;
-	const struct device *dev = &t->dev;
+	const struct adoption *ad = d->adoption;
+	const struct device *dev = &d->dev;
 	struct raftblk_config config;
 	u64 start, sectors;
 	int ret;
@@ -222,7 +222,7 @@ static int join_device(const struct target *t, const struct args *a, struct join
 	join->offers = features_of_module();
 	random_uuid(s->incarnation);
 	home_here(dev->path, &s->home);
-	ret = join_ask(t, a, join, true, s, &config);
+	ret = join_ask(d, a, join, true, s, &config);
 	if (!ret && s->shards && !a->opt[OPT_VG])
 		ret = fail(REFUSED(UNSUPPORTED), "volume '%s' has shards, which are kept on logical volumes; give "
 			   "--vg VG instead of a device", s->name);
@@ -240,15 +240,15 @@ static int join_device(const struct target *t, const struct args *a, struct join
 	if (ret || a->opt[OPT_DRY_RUN])
 		return ret;
 	ret = (ad ? adopt_confirm(dev, a, ad, s, true) : confirm_loss(dev, a)) ?:
-	      target_prepare(t, a, s);
+	      prepare_disk(d, a, s);
 	if (ret)
 		return ret;
 	start = s->data_start;
 	sectors = s->data_sectors;
-	ret = join_ask(t, a, join, false, s, &config);
+	ret = join_ask(d, a, join, false, s, &config);
 	/* The volume has grown meanwhile. */
 	if (!ret && (s->data_start != start || s->data_sectors != sectors))
-		ret = target_prepare(t, a, s);
+		ret = prepare_disk(d, a, s);
 	if (!ret)
 		ret = ad ? adoption_finish(dev, ad, s, &config) : format_finish(dev, s, &config);
 	if (ret && s->node_id)
@@ -304,7 +304,7 @@ static int join_root(struct site *site, const struct args *a, struct join *join,
 		     struct raftblk_super *s, u64 bytes)
 {
 	bool is_pool = raftblk_super_is_pool(s), inherited = false;
-	struct target t = { .adoption = NULL };
+	struct new_disk d = { .adoption = NULL };
 	sigset_t before;
 	int ret = is_pool ? stock_inherit(site->lvm.group, s->name, s->uuid, &inherited) : EXIT_OK;
 	bool needs_thin = is_pool && !inherited;
@@ -314,10 +314,10 @@ static int join_root(struct site *site, const struct args *a, struct join *join,
 	signals_defer(&before);
 	ret = lvm_create(&site->lvm, s->name, 0, bytes) ?:
 	      (needs_thin ? thin_make_pool(s->uuid, s->name, site->lvm.group) : EXIT_OK) ?:
-	      device_open(&t.dev, site->lvm.lv[0].path, true);
+	      device_open(&d.dev, site->lvm.lv[0].path, true);
 	if (!ret) {
-		ret = join_device(&t, a, join, s);
-		device_close(&t.dev);
+		ret = join_device(&d, a, join, s);
+		device_close(&d.dev);
 	}
 	if (ret)
 		site_free_all(site);
@@ -334,32 +334,32 @@ static int take_share(struct site *site, const struct args *a)
 	const char *name = site->root.name;
 
 	if (raftblk_super_is_pool(&site->root))
-		return member_wait_joined(site->nl, name) ?: pool_welcome(site->nl, name);
+		return member_wait_joined(site->nl, VOLUME_GROUP(name)) ?:
+		       pool_welcome(site->nl, name);
 	if (a->opt[OPT_NO_WAIT]) {
 		printf("It has no copies yet; 'raftblk balance %s' takes its share.\n", name);
 		return EXIT_OK;
 	}
 	printf("It now takes its share. If that is interrupted, run 'raftblk balance %s'.\n", name);
 	fflush(stdout);
-	return member_wait_joined(site->nl, name) ?: balance_run(site, 0);
+	return member_wait_joined(site->nl, VOLUME_GROUP(name)) ?: balance_run(site, 0);
 }
 
-static int join_with_group(const struct args *a, struct join *join, struct raftblk_super *s)
+static int join_with_group(struct target *t, const struct args *a, struct join *join,
+			   struct raftblk_super *s)
 {
-	struct nl nl;
-	struct site site = { .nl = &nl, .lock = -1 };
-	int ret = member_check_local(&s->listen) ?: nl_open(&nl, false);
+	struct site site = { .nl = t->nl, .lock = -1 };
+	int ret = member_check_local(&s->listen) ?: target_connect(t, false);
 	u64 bytes = 0;
 
 	if (ret)
 		return ret;
-	ret = check_not_member(&nl, s->uuid) ?: look_at_root(&site, a, join, s, &bytes);
+	ret = check_not_member(t->nl, s->uuid) ?: look_at_root(&site, a, join, s, &bytes);
 	if (!ret) {
 		site_lock(&site, true);
 		ret = join_root(&site, a, join, s, bytes) ?: take_share(&site, a);
 	}
 	site_close(&site);
-	nl_close(&nl);
 	return ret;
 }
 
@@ -423,41 +423,35 @@ static int join_start(struct nl *nl, const struct args *a, const struct raftblk_
 		printf("It now compares its data with the volume. While that is in use, 'raftblk set %s "
 		       "rate-min=RATE' on a member makes this faster.\n", s->name);
 	fflush(stdout);
-	return ret || a->opt[OPT_NO_WAIT] ? ret : member_wait_joined(nl, s->name);
+	return ret || a->opt[OPT_NO_WAIT] ? ret : member_wait_joined(nl, VOLUME_GROUP(s->name));
 }
 
-static int join_with_device(const struct args *a, struct join *join, struct raftblk_super *s)
+static int join_with_device(struct target *t, const struct args *a, struct join *join,
+			    struct raftblk_super *s)
 {
 	struct adoption adoption = { 0 };
-	struct target t = { .adoption = a->opt[OPT_ADOPT] ? &adoption : NULL };
-	struct nl nl;
-	int ret = t.adoption ? adopt_open(&t.dev, a, t.adoption) :
-		  open_disks(&t.dev, a, join->witness ? WAYS_FORCE : WAYS_JOIN);
+	struct new_disk d = { .adoption = a->opt[OPT_ADOPT] ? &adoption : NULL };
+	int ret = d.adoption ? adopt_open(&d.dev, a, d.adoption) :
+		  open_disks(&d.dev, a, join->witness ? WAYS_FORCE : WAYS_JOIN);
 
 	if (ret)
 		return ret;
-	ret = format_check_least(&t.dev, join->witness || a->opt[OPT_REPLACE]);
-	if (!ret)
-		ret = member_check_local(&s->listen);
-	if (!ret)
-		ret = nl_open(&nl, false);
+	ret = format_check_least(&d.dev, join->witness || a->opt[OPT_REPLACE]) ?:
+	      member_check_local(&s->listen) ?: target_connect(t, false);
 	if (ret) {
-		device_close(&t.dev);
+		device_close(&d.dev);
 		return ret;
 	}
-	ret = check_not_member(&nl, s->uuid);
-	if (!ret)
-		ret = join_device(&t, a, join, s);
-	device_close(&t.dev);
-	if (ret && t.adoption && !a->opt[OPT_DRY_RUN])
-		adopt_undo(a->pos[1], t.adoption);
+	ret = check_not_member(t->nl, s->uuid) ?: join_device(&d, a, join, s);
+	device_close(&d.dev);
+	if (ret && d.adoption && !a->opt[OPT_DRY_RUN])
+		adopt_undo(a->pos[1], d.adoption);
 	if (!ret && !a->opt[OPT_DRY_RUN])
-		ret = join_start(&nl, a, s);
-	nl_close(&nl);
+		ret = join_start(t->nl, a, s);
 	return ret;
 }
 
-static int run_join(const struct args *a)
+static int run_join(struct target *t, const struct args *a)
 {
 	struct raftblk_super s = { 0 };
 	struct join join = { 0 };
@@ -465,7 +459,7 @@ static int run_join(const struct args *a)
 		  join_args_hidden(a, &join, &s);
 
 	if (!ret)
-		ret = (a->opt[OPT_VG] ? join_with_group : join_with_device)(a, &join, &s);
+		ret = (a->opt[OPT_VG] ? join_with_group : join_with_device)(t, a, &join, &s);
 	raftblk_secrets_forget(&s.secrets);
 	explicit_bzero(join.token, sizeof(join.token));
 	return ret;
@@ -475,28 +469,28 @@ static const struct opt join_opts[] = {
 	OPT_DEF_ADDR,
 	{ OPT_ROLE, "role", "voter|learner|witness",
 	  "role of this member; voter by default",
-	  false },
+	  FOR_PLAIN },
 	{ OPT_REPLACE, "replace", "NODE",
-	  "take the place of this member", false },
+	  "take the place of this member", FOR_PLAIN },
 	{ OPT_ADOPT, "adopt", NULL,
-	  "DEV has nearly the same data as the volume; fetch only what differs", false },
+	  "DEV has nearly the same data as the volume; fetch only what differs", FOR_PLAIN },
 	OPT_DEF_DRY_ADOPT,
 	OPT_DEF_TOKEN,
 	OPT_DEF_TOKEN_FILE,
 	OPT_DEF_LOG_DEVICE,
 	OPT_DEF_LARGE_WRITES,
-	{ OPT_VG, "vg", "VG", "instead of DEV, for a pool or shards: an LVM volume group", false },
+	{ OPT_VG, "vg", "VG", "instead of DEV, for a pool or shards: an LVM volume group", FOR_SHARDS | FOR_POOL },
 	OPT_DEF_FORCE_DATA,
 	OPT_DEF_YES,
 	OPT_DEF_ASSUME_ZERO,
-	{ OPT_NO_WAIT, "no-wait", NULL, "do not wait until this member has caught up", false },
+	{ OPT_NO_WAIT, "no-wait", NULL, "do not wait until this member has caught up", FOR_ALL },
 	OPT_END
 };
 
 const struct verb join_verb = {
 	.name = "join", .args = "HOST[:PORT] [DEV]", .min = 1, .max = 2,
 	.summary = "make this machine a member of a volume or a pool",
-	.opts = join_opts, .run = run_join,
+	.opts = join_opts, .on = { run_join },
 	.help =
 	"HOST is the name or address of any member. This formats DEV, has the cluster add\n"
 	"this machine, brings the member up, and waits until it has caught up. Nothing is\n"

@@ -2,7 +2,6 @@
 /* token, key: inviting a machine, and showing and changing the keys of a volume. */
 #include <stdio.h>
 #include <string.h>
-#include <unistd.h>
 
 #include "../cluster/keys.h"
 #include "../lib/clock.h"
@@ -26,45 +25,37 @@ static int parse_expires(const char *text, u32 *seconds)
 	return EXIT_OK;
 }
 
-static int run_token(const struct args *a)
+static int run_token(struct target *t, const struct args *a)
 {
 	u32 seconds = a->opt[OPT_ONCE] ? ONCE_SECONDS : 0;
 	char text[TOKEN_TEXT];
-	struct token t;
-	struct nl nl;
+	struct token token;
 	int ret = a->opt[OPT_EXPIRES] ? parse_expires(a->opt[OPT_EXPIRES], &seconds) : EXIT_OK;
 
-	if (!ret)
-		ret = nl_open(&nl, false);
+	ret = ret ?: target_require(t);
 	if (ret)
 		return ret;
-	ret = seconds ? keys_new_token(&nl, a->pos[0], seconds, a->opt[OPT_ONCE], &t) :
-			keys_plain_token(&nl, a->pos[0], &t);
+	ret = seconds ? keys_new_token(t, seconds, a->opt[OPT_ONCE], &token) :
+			keys_plain_token(t, &token);
 	if (!ret) {
-		puts(token_format(&t, TOKEN_JOIN, text));
+		puts(token_format(&token, TOKEN_JOIN, text));
 		token_warn();
 	}
-	explicit_bzero(&t, sizeof(t));
+	explicit_bzero(&token, sizeof(token));
 	explicit_bzero(text, sizeof(text));
-	nl_close(&nl);
 	return ret;
 }
 
-static int run_key(const struct args *a)
+static int run_key(struct target *t, const struct args *a)
 {
 	bool rotate = !strcmp(a->pos[0], "rotate");
-	struct nl nl;
 	int ret;
 
 	if (!rotate && strcmp(a->pos[0], "list"))
 		return fail(EXIT_USAGE, "unknown action '%s'; try list or rotate", a->pos[0]);
-	ret = nl_open(&nl, false);
-	if (ret)
-		return ret;
-	ret = rotate ? keys_rotate(&nl, a->pos[1]) : keys_list(&nl, a->pos[1]);
+	ret = target_require(t) ?: rotate ? keys_rotate(t) : keys_list(t);
 	if (!ret && rotate)
 		printf("%s has a new secret, and all of its tokens have ended\n", a->pos[1]);
-	nl_close(&nl);
 	return ret;
 }
 
@@ -75,16 +66,16 @@ static int unnamed_key(const struct args *a)
 }
 
 static const struct opt token_opts[] = {
-	{ OPT_ONCE, "once", NULL, "make a token for one join; it lasts 24 hours by default", false },
+	{ OPT_ONCE, "once", NULL, "make a token for one join; it lasts 24 hours by default", FOR_ALL },
 	{ OPT_EXPIRES, "expires", "TIME",
-	  "make a token that lasts this long, as in 10m or 2h; 49 days at most", false },
+	  "make a token that lasts this long, as in 10m or 2h; 49 days at most", FOR_ALL },
 	OPT_END
 };
 
 const struct verb token_verb = {
 	.name = "token", .args = "[NAME]", .min = 0, .max = 1,
 	.summary = "print what another machine needs to join",
-	.opts = token_opts, .run = run_token, .unnamed = args_first_missing,
+	.opts = token_opts, .on = { run_token }, .unnamed = args_first_missing,
 	.pools = POOLS_ROOT_ONLY,
 	.help =
 	"Prints a token. Anybody who has it can join the volume, and then read all of it and\n"
@@ -102,7 +93,7 @@ const struct verb token_verb = {
 const struct verb key_verb = {
 	.name = "key", .args = "list|rotate [NAME]", .min = 1, .max = 2,
 	.summary = "show the members' keys, or change the volume's secret",
-	.run = run_key, .unnamed = unnamed_key,
+	.on = { run_key }, .unnamed = unnamed_key,
 	.pools = POOLS_ROOT_ONLY,
 	.help =
 	"list NAME      show how the public key of each member begins, and when tokens end\n"

@@ -11,7 +11,6 @@
 #include "../lib/address.h"
 #include "../lib/clock.h"
 #include "../lib/error.h"
-#include "../lib/random.h"
 #include "../lib/warden.h"
 #include "../module/volume.h"
 #include "../service/holders.h"
@@ -104,12 +103,12 @@ static int parse_command(const struct args *a, struct wish *w)
 	return EXIT_OK;
 }
 
-static int parse_wish(const struct args *a, struct wish *w)
+static int parse_wish(const struct target *t, const struct args *a, struct wish *w)
 {
 	int ret;
 
 	*w = (struct wish){
-		.volume = a->pos[0], .name = a->pos[1], .wait_ms = FOREVER, .conflict = EXIT_ERROR,
+		.volume = t->name, .name = a->pos[1], .wait_ms = FOREVER, .conflict = EXIT_ERROR,
 		.grace_ms = RAFTBLK_LOCK_HOLD_MS,
 	};
 	ret = parse_name(w->name) ?: parse_command(a, w) ?:
@@ -132,7 +131,7 @@ static void tell_holder(const struct holder *h, const struct wish *w, const char
 
 	if (!isatty(STDERR_FILENO) || nl_open(&nl, false))
 		return;
-	if (!nl_show(&nl, w->volume, &vol))
+	if (!nl_show_group(&nl, &h->group, &vol))
 		fail(REFUSED(IN_USE), "%s is held on %s%s", w->name, member_user(vol, h->other, host), then);
 	nl_close(&nl);
 }
@@ -256,13 +255,13 @@ static int run_command(struct holder *h, const struct wish *w)
 	}
 }
 
-static int run_lock(const struct args *a)
+static int run_lock(struct target *t, const struct args *a)
 {
 	static struct holder h;
 	struct wish w;
-	int err, ret = parse_wish(a, &w);
+	int err, ret = parse_wish(t, a, &w) ?: target_connect(t, false);
 
-	ret = ret ?: holder_init(&h, w.volume, w.name, w.grace_ms - RAFTBLK_LOCK_HOLD_MS);
+	ret = ret ?: holder_init(&h, t->nl, &t->group, w.name, w.grace_ms - RAFTBLK_LOCK_HOLD_MS);
 	if (ret)
 		return ret;
 	err = take(&h, &w);
@@ -296,24 +295,24 @@ static int run_lock(const struct args *a)
 }
 
 static const struct opt lock_opts[] = {
-	{ OPT_NONBLOCK, "nonblock", NULL, "give up at once if the lock is held", false },
-	{ OPT_WAIT, "wait", "SECONDS", "give up if it is still held after this time", false },
+	{ OPT_NONBLOCK, "nonblock", NULL, "give up at once if the lock is held", FOR_ALL },
+	{ OPT_WAIT, "wait", "SECONDS", "give up if it is still held after this time", FOR_ALL },
 	{ OPT_CONFLICT_EXIT_CODE, "conflict-exit-code", "N",
-	  "exit code after giving up; 1 by default", false },
+	  "exit code after giving up; 1 by default", FOR_ALL },
 	{ OPT_COMMAND, "command", "LINE",
-	  "instead of -- COMMAND: run this line with $SHELL or /bin/sh", false },
-	{ OPT_EXCLUSIVE, "exclusive", NULL, "no effect, because all locks are exclusive", false },
-	{ OPT_GRACE, "grace", "SECONDS", "how long COMMAND may go on while cut off; 3 by default", false },
-	{ OPT_AT_LEAST, "at-least", "SECONDS", "keep the lock this long, even if COMMAND ends", false },
-	{ OPT_NONBLOCK, "nb", NULL, "the same as --nonblock", false },
-	{ OPT_WAIT, "timeout", "SECONDS", "the same as --wait", false },
+	  "instead of -- COMMAND: run this line with $SHELL or /bin/sh", FOR_ALL },
+	{ OPT_EXCLUSIVE, "exclusive", NULL, "no effect, because all locks are exclusive", FOR_ALL },
+	{ OPT_GRACE, "grace", "SECONDS", "how long COMMAND may go on while cut off; 3 by default", FOR_ALL },
+	{ OPT_AT_LEAST, "at-least", "SECONDS", "keep the lock this long, even if COMMAND ends", FOR_ALL },
+	{ OPT_NONBLOCK, "nb", NULL, "the same as --nonblock", FOR_ALL },
+	{ OPT_WAIT, "timeout", "SECONDS", "the same as --wait", FOR_ALL },
 	OPT_END
 };
 
 const struct verb lock_verb = {
 	.name = "lock", .args = "[NAME] LOCK", .min = 1, .max = 2, .has_command = true,
 	.summary = "run a command under a lock that all members share",
-	.opts = lock_opts, .letters = "nwEcx", .run = run_lock, .unnamed = args_first_missing,
+	.opts = lock_opts, .letters = "nwEcx", .on = { run_lock }, .unnamed = args_first_missing,
 	.help =
 	"This is flock(1) across machines. LOCK is a name of your choice. The lock is held until\n"
 	"COMMAND and all processes that it has started have ended. The exit code is that of\n"

@@ -8,7 +8,6 @@
 #include "../lib/pasted.h"
 #include "args.h"
 #include "failure.h"
-#include "parse.h"
 #include "verbs.h"
 
 /* If stderr is closed, the next file to be opened takes its number, and messages go there. */
@@ -43,7 +42,7 @@ static int run(struct args *a, int argc, char **argv)
 	ret = args_parse(a, v, argc - 2, argv + 2);
 	if (ret)
 		return ret - 1;
-	ret = member_refuse_shards(a) ?: member_add_name(a) ?: member_follow_pools(a) ?: v->run(a);
+	ret = verb_run(a);
 	/* A full disk or a closed pipe must not look like success. */
 	if (fflush(stdout) && !ret)
 		return fail(EXIT_ERROR, "cannot write the output: %m");

@@ -12,14 +12,14 @@
 #include "../lib/error.h"
 #include "../lib/json.h"
 #include "../lib/token.h"
-#include "../module/nl.h"
+#include "../module/node.h"
 #include "../module/volume.h"
+#include "../pool/admin.h"
 #include "../shard/machine.h"
 #include "../view/health.h"
 #include "../view/status.h"
 #include "args.h"
 #include "parse.h"
-#include "pools.h"
 #include "verbs.h"
 
 /**
@@ -28,40 +28,35 @@
  * @addr: family 0 if none is given
  */
 struct request {
-	const char *name;
 	u32 node;
 	struct raftblk_addr addr;
 	const struct args *a;
 };
 
-static int member_list(struct nl *nl, const struct request *q)
+static int member_list(struct target *t, const struct request *q)
 {
-	struct nl_volume *vol __put = NULL;
-	int ret = nl_show(nl, q->name, &vol);
-
-	if (ret)
-		return ret;
-	status_members(vol);
+	status_members(t->vol);
 	if (q->a->opt[OPT_JSON])
-		j_print(spec_json_list(vol->members));
+		j_print(spec_json_list(t->vol->members));
 	else
-		status_show_members(vol);
+		status_show_members(t->vol);
 	return EXIT_OK;
 }
 
 /* Print the command for the new machine; only its device and address have to be filled in. */
-static int show_join(struct nl *nl, const struct request *q, struct nl_volume *vol)
+static int show_join(struct target *t, const struct request *q)
 {
 	const char *role = q->a->opt[OPT_ROLE];
+	struct nl_volume *vol __put = spec_get(t->vol);
 	char token[TOKEN_TEXT], addr[ADDRESS_TEXT];
 	struct raftblk_addr self;
-	struct token t;
+	struct token plain;
 	int ret;
 
 	if (!member_self(vol) || address_from_module(&member_self(vol)->address, &self))
 		return fail(REFUSED(NOT_MEMBER), "%s: this machine is no longer a member of the volume; run "
-			    "this command on one that is", q->name);
-	ret = keys_plain_token(nl, q->name, &t);
+			    "this command on one that is", t->name);
+	ret = keys_plain_token(t, &plain);
 	if (ret)
 		return ret;
 	printf("raftblk join %s %s --addr ADDRESS", address_format(&self, addr),
@@ -73,7 +68,7 @@ static int show_join(struct nl *nl, const struct request *q, struct nl_volume *v
 	if (q->node)
 		printf(" --replace %u", q->node);
 	/* Not as an option, because sudo and the shell note commands. */
-	printf("\n%s\n", token_format(&t, TOKEN_JOIN, token));
+	printf("\n%s\n", token_format(&plain, TOKEN_JOIN, token));
 	if (isatty(STDOUT_FILENO))
 		fprintf(stderr, "\nRun the first line on the new machine, with its %s and its address in place "
 			"of the words in capitals.\nIt asks for the token, which is the second line.%s\n",
@@ -82,7 +77,7 @@ static int show_join(struct nl *nl, const struct request *q, struct nl_volume *v
 				  "Until then the old one stays a\nmember. If the device holds the old "
 				  "member, add --force, which overwrites its data." : "");
 	token_warn();
-	explicit_bzero(&t, sizeof(t));
+	explicit_bzero(&plain, sizeof(plain));
 	explicit_bzero(token, sizeof(token));
 	return EXIT_OK;
 }
@@ -106,34 +101,20 @@ static int check_shards(const struct request *q, struct nl_volume *vol, bool rep
 	return EXIT_OK;
 }
 
-static int member_invite(struct nl *nl, const struct request *q)
+static int member_invite(struct target *t, const struct request *q)
 {
-	struct nl_volume *vol __put = NULL;
+	struct nl_volume *vol = t->vol;
 	char why[HEALTH_TEXT];
-	int ret = nl_show(nl, q->name, &vol);
+	int ret;
 
-	if (ret)
-		return ret;
 	if (q->node && !member_find(vol, q->node))
-		ret = fail(REFUSED(NOT_FOUND), "%s: no member has the node id %u; 'raftblk status' lists "
-			   "them", q->name, q->node);
-	if (!ret)
-		ret = check_shards(q, vol, q->node);
+		return fail(REFUSED(NOT_FOUND), "%s: no member has the node id %u; 'raftblk status' lists "
+			    "them", t->name, q->node);
+	ret = check_shards(q, vol, q->node);
 	status_members(vol);
 	if (!ret && q->node && !q->a->opt[OPT_YES] && health_needs_copy(vol, q->node, why))
 		ret = confirm_if_terminal(why, "volume", vol->name);
-	if (!ret)
-		ret = show_join(nl, q, vol);
-	return ret;
-}
-
-static int request_change(struct nl *nl, const struct request *q, struct raftblk_change *c)
-{
-	int err;
-
-	c->to = q->node;
-	err = ask_change(nl, VOLUME_GROUP(q->name), c);
-	return err ? fail(nl_code(nl, err), "%s: %s", q->name, nl->error) : EXIT_OK;
+	return ret ?: show_join(t, q);
 }
 
 /* If the volume would bear less without the member's vote, or its copy, say so and ask. */
@@ -169,85 +150,78 @@ static void show_removed(const struct request *q, struct nl_volume *vol)
 		printf("on %s, not here\n", m ? m->host : "its machine");
 }
 
-/* An earlier run, or the rescue of a shard, has removed the machine, and may not have fenced it. */
-static int finish_removal(struct nl *nl, const struct request *q)
+static int remove_from_root(const struct target *t, const struct request *q)
 {
-	int ret = access_shut_out(nl, q->name, RAFTBLK_MACHINE_IDS + q->node);
+	struct raftblk_change c = { .kind = RAFTBLK_CHANGE_REMOVE, .to = q->node };
+	int ret = target_change(t, &c);
 
 	if (!ret)
-		printf("node %u has left %s already, and is now fenced in each shard\n", q->node, q->name);
+		show_removed(q, t->vol);
 	return ret;
 }
 
-static int member_remove(struct nl *nl, const struct request *q)
+static int remove_from_shards(const struct target *t, const struct request *q)
 {
-	struct raftblk_change c = { .kind = RAFTBLK_CHANGE_REMOVE };
-	struct nl_volume *vol __put = NULL;
-	int ret = nl_show(nl, q->name, &vol);
+	/* An earlier run, or the rescue of a shard, may have removed it and not fenced it. */
+	bool has_left = machine_has_left(t->vol, q->node);
+	int ret = has_left ? EXIT_OK : machine_check_removal(t->nl, t->vol, q->node) ?:
+		  confirm_less(q, t->vol, true) ?: remove_from_root(t, q);
 
 	if (ret)
 		return ret;
-	if (vol->shards && machine_has_left(vol, q->node))
-		return finish_removal(nl, q);
-	if (vol->shards)
-		ret = machine_check_removal(nl, vol, q->node);
-	if (!ret)
-		ret = confirm_less(q, vol, true);
-	if (!ret && vol->is_pool)
-		ret = named_prepare_removal(nl, vol->name, q->node);
-	if (!ret)
-		ret = request_change(nl, q, &c);
-	if (!ret)
-		show_removed(q, vol);
-	/* A shard's leader may be on a machine whose root has not heard of the removal. */
-	if (!ret && vol->shards && q->node != vol->node_id)
-		ret = access_shut_out(nl, q->name, RAFTBLK_MACHINE_IDS + q->node);
-	else if (!ret && vol->shards)
+	if (!has_left && q->node == t->vol->node_id) {
 		printf("A machine that is away may not hear of this. To fence node %u in each shard, "
 		       "run 'raftblk member remove %s %u' on another machine too\n", q->node,
-		       q->name, q->node);
+		       t->name, q->node);
+		return EXIT_OK;
+	}
+	/* A shard's leader may be on a machine whose root has not heard of the removal. */
+	ret = access_shut_out(t, RAFTBLK_MACHINE_IDS + q->node);
+	if (!ret && has_left)
+		printf("node %u has left %s already, and is now fenced in each shard\n", q->node, t->name);
 	return ret;
 }
 
-/* The shards get a new address first, so that the root shows it only when all of them have it. */
-static int prepare_set(struct nl *nl, const struct request *q, const struct raftblk_change *c)
+static int member_remove(struct target *t, const struct request *q)
 {
-	struct nl_volume *vol __put = NULL;
-	int ret = nl_show(nl, q->name, &vol);
-
-	if (ret)
-		return ret;
-	if (vol->shards)
-		ret = check_shards(q, vol, false) ?: machine_move(nl, vol, q->node, &q->addr);
-	else if (vol->is_pool)
-		ret = check_shards(q, vol, false);
-	else if (c->role == RAFTBLK_SET_LEARNER)
-		ret = confirm_less(q, vol, false);
-	return ret;
+	switch (t->kind) {
+	case TARGET_SHARDS:
+		return remove_from_shards(t, q);
+	case TARGET_POOL:
+		return confirm_less(q, t->vol, true) ?: target_open_pool(t) ?:
+		       pool_prepare_removal(t->pool, q->node) ?: remove_from_root(t, q);
+	default:
+		return confirm_less(q, t->vol, true) ?: remove_from_root(t, q);
+	}
 }
 
-static int member_set(struct nl *nl, const struct request *q)
+static int member_set(struct target *t, const struct request *q)
 {
-	struct raftblk_change c = { .kind = RAFTBLK_CHANGE_SET, .member.addr = q->addr };
+	struct raftblk_change c = {
+		.kind = RAFTBLK_CHANGE_SET, .to = q->node, .member.addr = q->addr,
+	};
 	const char *role = q->a->opt[OPT_ROLE];
-	int ret;
+	int ret = check_shards(q, t->vol, false);
 
 	if (role)
 		c.role = strcmp(role, "voter") ? RAFTBLK_SET_LEARNER : RAFTBLK_SET_VOTER;
-	ret = prepare_set(nl, q, &c);
-	if (!ret)
-		ret = request_change(nl, q, &c);
+	/* The shards come first, so that the root shows an address only when all have it. */
+	if (!ret && t->kind == TARGET_SHARDS)
+		ret = machine_move(t->nl, t->vol, q->node, &q->addr);
+	if (!ret && c.role == RAFTBLK_SET_LEARNER)
+		ret = confirm_less(q, t->vol, false);
+	ret = ret ?: target_change(t, &c);
 	if (ret)
 		return ret;
 	if (role && !strcmp(role, "voter"))
 		printf("node %u of %s is a voter, or becomes one when it has caught up\n", q->node,
-		       q->name);
+		       t->name);
 	else if (role)
-		printf("node %u of %s is a learner\n", q->node, q->name);
+		printf("node %u of %s is a learner\n", q->node, t->name);
 	if (q->addr.family)
 		printf("the other members now look for node %u of %s at %s. If it does not listen there "
 		       "yet, run 'raftblk down %s' and 'raftblk up %s --addr %s' on that machine\n",
-		       q->node, q->name, q->a->opt[OPT_ADDR], q->name, q->name,
+		       q->node, t->name, q->a->opt[OPT_ADDR], t->name, t->name,
 		       q->a->opt[OPT_ADDR]);
 	return EXIT_OK;
 }
@@ -259,7 +233,7 @@ static int member_set(struct nl *nl, const struct request *q)
 static const struct action {
 	const char *name;
 	bool node;
-	int (*run)(struct nl *nl, const struct request *q);
+	int (*run)(struct target *t, const struct request *q);
 } actions[] = {
 	{ "list", false, member_list },
 	{ "add", false, member_invite },
@@ -296,8 +270,6 @@ static int parse_request(const struct args *a, const struct action *act, struct 
 	const char *role = a->opt[OPT_ROLE];
 	bool set = act->run == member_set;
 
-	q->a = a;
-	q->name = a->pos[1];
 	if (act->node != (a->nr_pos == 3))
 		return fail(EXIT_USAGE, act->node ? "which member? 'raftblk member %s NAME NODE'" :
 			    "'raftblk member %s NAME' takes no NODE", act->name);
@@ -309,7 +281,7 @@ static int parse_request(const struct args *a, const struct action *act, struct 
 		return EXIT_USAGE;
 	if (a->opt[OPT_ADDR] && member_parse_addr("--addr", a->opt[OPT_ADDR], &q->addr))
 		return EXIT_USAGE;
-	return act->node ? member_parse_node(q->name, NODE_MEMBER, a->pos[2], &q->node) : EXIT_OK;
+	return check_node(a->pos[2]);
 }
 
 static int unnamed_member(const struct args *a)
@@ -319,31 +291,26 @@ static int unnamed_member(const struct args *a)
 	return act && a->nr_pos == 1 + act->node ? 1 : -1;
 }
 
-static int run_member(const struct args *a)
+static int run_member(struct target *t, const struct args *a)
 {
 	const struct action *act = find_action(a->pos[0]);
-	struct request q = { 0 };
-	struct nl nl;
+	struct request q = { .a = a };
 	int ret;
 
 	if (!act)
 		return fail(EXIT_USAGE, "unknown action '%s'; try list, add, replace, remove or set",
 			    a->pos[0]);
-	ret = parse_request(a, act, &q);
-	if (!ret)
-		ret = nl_open(&nl, false);
-	if (ret)
-		return ret;
-	ret = act->run(&nl, &q);
-	nl_close(&nl);
-	return ret;
+	ret = parse_request(a, act, &q) ?: target_require(t);
+	if (!ret && act->node)
+		ret = node_find(t->vol, NODE_MEMBER, a->pos[2], &q.node);
+	return ret ?: act->run(t, &q);
 }
 
 static const struct opt member_opts[] = {
-	{ OPT_ROLE, "role", "voter|learner|witness", "for add and set: role of the member", false },
-	{ OPT_ADDR, "addr", "ADDR[:PORT]", "for set: address at which the others reach the member", false },
-	{ OPT_YES, "yes", NULL, "for replace, remove and set: do not ask for confirmation", false },
-	{ OPT_JSON, "json", NULL, "for list: print JSON, as in 'status --json'", false },
+	{ OPT_ROLE, "role", "voter|learner|witness", "for add and set: role of the member", FOR_ALL },
+	{ OPT_ADDR, "addr", "ADDR[:PORT]", "for set: address at which the others reach the member", FOR_ALL },
+	{ OPT_YES, "yes", NULL, "for replace, remove and set: do not ask for confirmation", FOR_ALL },
+	{ OPT_JSON, "json", NULL, "for list: print JSON, as in 'status --json'", FOR_ALL },
 	OPT_END
 };
 
@@ -351,7 +318,7 @@ const struct verb member_verb = {
 	.name = "member", .args = "list|add|replace|remove|set [NAME] [NODE]",
 	.min = 1, .max = 3,
 	.summary = "show and change the members of a volume",
-	.opts = member_opts, .run = run_member, .unnamed = unnamed_member,
+	.opts = member_opts, .on = { run_member }, .unnamed = unnamed_member,
 	.pools = POOLS_ROOT_ONLY,
 	.help =
 	"list NAME              show the members\n"

@@ -51,20 +51,20 @@ static int monitor_look(const struct args *a, struct nl_volume *volumes)
 	return EXIT_OK;
 }
 
-static int run_monitor(const struct args *a)
+static int run_monitor(struct target *t, const struct args *a)
 {
-	return watch(a, LOOK_MS, monitor_look);
+	return watch(t, a, false, LOOK_MS, monitor_look);
 }
 
 static const struct opt monitor_opts[] = {
-	{ OPT_RUN, "run", "COMMAND", "run this shell command at each change", false },
+	{ OPT_RUN, "run", "COMMAND", "run this shell command at each change", FOR_ALL },
 	OPT_END
 };
 
 const struct verb monitor_verb = {
 	.name = "monitor", .args = "[NAME]", .min = 0, .max = 1,
 	.summary = "tell when the state of a volume changes",
-	.opts = monitor_opts, .run = run_monitor,
+	.opts = monitor_opts, .on = { run_monitor },
 	.help =
 	"Prints the first line of 'raftblk status' when the state of a volume changes, for\n"
 	"example to DEGRADED, or its cause does. A change that is over within four seconds\n"

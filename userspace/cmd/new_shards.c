@@ -2,18 +2,17 @@
 #include <stdio.h>
 
 #include "../cluster/access.h"
-#include "../cluster/wait.h"
 #include "../lib/address.h"
 #include "../lib/error.h"
 #include "../lib/size.h"
 #include "../module/features.h"
 #include "../module/volume.h"
-#include "../shard/census.h"
 #include "../shard/form.h"
 #include "new_shards.h"
 
 #define COPIES_DEFAULT	3
 
+/* Why an option is only FOR_PLAIN.  adopt_check_options() explains the others. */
 static const char *const not_with_shards[OPT_MAX] = {
 	[OPT_LOG_DEVICE] = "each copy has its log on its own logical volume",
 	[OPT_FORCE] = "the logical volumes are new, so there is nothing to overwrite",
@@ -27,6 +26,8 @@ static const char *const not_with_shards[OPT_MAX] = {
 
 int check_device_or_group(const struct args *a)
 {
+	const struct opt *o = args_misfit(a, FOR_SHARDS | FOR_POOL);
+
 	if (!a->opt[OPT_VG] && a->opt[OPT_POOL])
 		return fail(EXIT_USAGE, "a pool is kept on logical volumes; give --vg VG instead of a device");
 	if (!a->opt[OPT_VG] && (a->opt[OPT_SHARDS] || a->opt[OPT_COPIES]))
@@ -38,10 +39,8 @@ int check_device_or_group(const struct args *a)
 	}
 	if (a->opt[OPT_VG] && a->nr_pos > 1)
 		return fail(EXIT_USAGE, "give a device or --vg, not both");
-	for (const struct opt *o = a->verb->opts; a->opt[OPT_VG] && o->name; o++)
-		if (a->opt[o->id] && not_with_shards[o->id])
-			return fail(EXIT_USAGE, "--%s does not go with --vg: %s", o->name,
-				    not_with_shards[o->id]);
+	if (a->opt[OPT_VG] && o && not_with_shards[o->id])
+		return fail(EXIT_USAGE, "--%s does not go with --vg: %s", o->name, not_with_shards[o->id]);
 	return EXIT_OK;
 }
 
@@ -61,17 +60,13 @@ int parse_shards(const struct args *a, struct raftblk_super *s)
 	return s->shards ? parse_copies(a, &s->copies) : EXIT_USAGE;
 }
 
-static int show_formed(struct nl *nl, const struct raftblk_super *s)
+static int show_formed(const struct target *t, const struct raftblk_super *s)
 {
 	char size[16], device[MEMBER_DEVICE];
-	struct nl_volume *vol __put = NULL;
-	int ret = nl_show(nl, s->name, &vol);
 
-	if (ret)
-		return ret;
 	printf("volume '%s' is up as %s: %s in %u shard%s, node 1\n", s->name,
-	       member_device(s->name, vol->minor, device),
-	       format_size(vol->size, size), s->shards, s->shards == 1 ? "" : "s");
+	       member_device(s->name, t->vol->minor, device),
+	       format_size(t->vol->size, size), s->shards, s->shards == 1 ? "" : "s");
 	if (address_is_loopback(&s->listen))
 		fprintf(stderr, "Only this machine can reach its address, so no other one can join.\n");
 	else if (s->copies > 1)
@@ -82,19 +77,7 @@ static int show_formed(struct nl *nl, const struct raftblk_super *s)
 	return EXIT_OK;
 }
 
-static int await_leaders(struct nl *nl, const char *name)
-{
-	struct placement p;
-	int ret = member_wait_leader(nl, name) ?: census_settled(nl, name, &p);
-
-	for (u32 shard = 1; !ret && shard <= p.shards; shard++)
-		if (!shard_leader(&p.shard[shard]))
-			ret = fail(EXIT_TIMEOUT, "%s is up, but shard %u has no leader yet; 'raftblk status "
-				   "%s' shows why", name, shard, name);
-	return ret;
-}
-
-int create_shards(struct nl *nl, const struct args *a, const struct raftblk_super *s,
+int create_shards(struct target *t, const struct args *a, const struct raftblk_super *s,
 		  const struct layout_request *req)
 {
 	int ret;
@@ -102,8 +85,8 @@ int create_shards(struct nl *nl, const struct args *a, const struct raftblk_supe
 	if (!(features_of_module() & RAFTBLK_FEATURE_CLIENTS))
 		return fail(REFUSED(NOT_UPGRADED), "the loaded kernel module is older than this tool, and does not know "
 			    "shards; restart this machine");
-	ret = form_volume(a->opt[OPT_VG], s, req) ?: show_formed(nl, s);
+	ret = form_volume(t->nl, a->opt[OPT_VG], s, req) ?: target_require(t) ?: show_formed(t, s);
 	if (!ret && (!a->opt[OPT_NO_WAIT] || a->opt[OPT_SHARED]))
-		ret = await_leaders(nl, s->name);
-	return ret || !a->opt[OPT_SHARED] ? ret : access_share(nl, s->name, true);
+		ret = form_await_leaders(t->nl, s->name);
+	return ret || !a->opt[OPT_SHARED] ? ret : target_refresh(t) ?: access_share(t, true);
 }

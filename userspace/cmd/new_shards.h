@@ -15,7 +15,7 @@ int parse_shards(const struct args *a, struct raftblk_super *s);
 int parse_copies(const struct args *a, u8 *copies);
 
 /* Make the volume, whose name is free, and wait until it can be used. */
-int create_shards(struct nl *nl, const struct args *a, const struct raftblk_super *s,
+int create_shards(struct target *t, const struct args *a, const struct raftblk_super *s,
 		  const struct layout_request *req);
 
 #endif /* RAFTBLK_TOOL_NEW_SHARDS_H */

@@ -83,9 +83,9 @@ static int run_probe(const struct args *a)
 
 static const struct opt probe_opts[] = {
 	{ OPT_FSTAB, "fstab", NULL, "DEV is a file like /etc/fstab; print its lines that need a volume",
-	  false },
+	  FOR_ALL },
 	{ OPT_ROOTS, "roots", NULL, "activate the roots of volumes with shards, so that udev sees them",
-	  false },
+	  FOR_ALL },
 	OPT_END
 };
 

@@ -143,7 +143,7 @@ static int run_release(const struct args *a)
 
 static const struct opt release_opts[] = {
 	{ OPT_FORCE, "force", NULL,
-	  "go on even if the data is not whole, or another program has put a label on DEV", false },
+	  "go on even if the data is not whole, or another program has put a label on DEV", FOR_ALL },
 	OPT_DEF_YES,
 	OPT_END
 };

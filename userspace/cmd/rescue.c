@@ -11,8 +11,8 @@
 
 #include "../cluster/ask.h"
 #include "../cluster/member.h"
-#include "../disk/device.h"
 #include "../disk/claim.h"
+#include "../disk/device.h"
 #include "../disk/home.h"
 #include "../disk/remains.h"
 #include "../disk/rescue.h"
@@ -22,7 +22,6 @@
 #include "../lib/confirm.h"
 #include "../lib/error.h"
 #include "../lib/size.h"
-#include "../module/volume.h"
 #include "../pool/copy_name.h"
 #include "../shard/rescue.h"
 #include "../shard/rescue_one.h"
@@ -387,12 +386,12 @@ static int rescue_named(const struct args *a)
 	return ret;
 }
 
-static int run_rescue(const struct args *a)
+static int run_rescue(struct target *t, const struct args *a)
 {
 	struct raftblk_super s;
 
 	if (a->opt[OPT_CATALOG])
-		return rescue_catalog(a);
+		return rescue_catalog(t, a);
 	if (copy_name_given(a->pos[0]))
 		return rescue_named(a);
 	if (is_of_pool(a->pos[0], &s))
@@ -402,25 +401,25 @@ static int run_rescue(const struct args *a)
 }
 
 static const struct opt rescue_opts[] = {
-	{ OPT_DRY_RUN, "dry-run", NULL, "only show how new the copy is, and who answers", false },
+	{ OPT_DRY_RUN, "dry-run", NULL, "only show how new the copy is, and who answers", FOR_ALL },
 	{ OPT_LOOK, "look", NULL,
-	  "show its data as volume NAME-look, and leave the device as it is", false },
-	{ OPT_ADDR, "addr", "ADDR[:PORT]", "address on which this member listens from now on", false },
-	{ OPT_LOG_DEVICE, "log-device", "DEV", "the member's log device is lost; use this blank one instead", false },
+	  "show its data as volume NAME-look, and leave the device as it is", FOR_ALL },
+	{ OPT_ADDR, "addr", "ADDR[:PORT]", "address on which this member listens from now on", FOR_ALL },
+	{ OPT_LOG_DEVICE, "log-device", "DEV", "the member's log device is lost; use this blank one instead", FOR_ALL },
 	{ OPT_FORCE, "force", NULL,
-	  "go on even if the data is not whole, or another program has put a label on DEV", false },
+	  "go on even if the data is not whole, or another program has put a label on DEV", FOR_ALL },
 	OPT_DEF_YES,
-	{ OPT_NAME, "name", "NAME", "for a copy in a pool: give the new volume this name", false },
+	{ OPT_NAME, "name", "NAME", "for a copy in a pool: give the new volume this name", FOR_ALL },
 	{ OPT_CATALOG, "catalog", NULL,
-	  "DEV is the name of a pool; give up the records that no machine can read", false },
-	{ OPT_NO_UP, "no-up", NULL, "do not bring the new volume up", false },
+	  "DEV is the name of a pool; give up the records that no machine can read", FOR_ALL },
+	{ OPT_NO_UP, "no-up", NULL, "do not bring the new volume up", FOR_ALL },
 	OPT_END
 };
 
 const struct verb rescue_verb = {
 	.name = "rescue", .args = "DEV|POOL/NAME", .min = 1, .max = 1,
 	.summary = "make a new volume or pool from the only copy that is left",
-	.opts = rescue_opts, .run = run_rescue, .pools = POOLS_OWN_WAY,
+	.opts = rescue_opts, .on = { run_rescue }, .pools = POOLS_BY_FULL_NAME,
 	.help =
 	"Use this when a majority of the members is lost for good. Writes that only the\n"
 	"other members had are lost, too.\n"

@@ -19,6 +19,6 @@ int rescue_pool(const struct args *a, const struct raftblk_super *s);
 int rescue_pooled(const struct args *a);
 
 /* rescue_catalog.c */
-int rescue_catalog(const struct args *a);
+int rescue_catalog(struct target *t, const struct args *a);
 
 #endif /* RAFTBLK_TOOL_CMD_RESCUE_H */

@@ -6,6 +6,7 @@
 
 #include "../../kernel/core/format/feature.h"
 #include "../cluster/ask.h"
+#include "../cluster/verify.h"
 #include "../lib/address.h"
 #include "../lib/clock.h"
 #include "../lib/confirm.h"
@@ -13,22 +14,21 @@
 #include "../lib/terminal.h"
 #include "../lib/text.h"
 #include "../module/command.h"
-#include "../module/volume.h"
 #include "../pool/store.h"
-#include "pools.h"
 #include "rescue.h"
-#include "verify.h"
+#include "verbs.h"
 
 #define LEAD_MS	10000	/* after a transfer, for this machine to take over */
 
 static int begin_comparing(struct pool *p)
 {
 	struct raftblk_change c = { .kind = RAFTBLK_CHANGE_TRANSFER, .to = p->self };
-	int err = p->root->leader == p->self ? 0 : ask_change(p->nl, VOLUME_GROUP(p->name), &c);
+	const struct group *root = VOLUME_GROUP(p->name);
+	int err = p->root->leader == p->self ? 0 : ask_change(p->nl, root, &c);
 	u64 until = now_ms() + LEAD_MS;
 
 	if (!err || err == -EALREADY)
-		while ((err = nl_verify(p->nl, p->name, false, 0)) == -EREMOTE && now_ms() < until)
+		while ((err = nl_verify(p->nl, root, false, 0)) == -EREMOTE && now_ms() < until)
 			usleep(20000);
 	return err;
 }
@@ -53,7 +53,7 @@ static int check_others(struct pool *p, bool force)
 	if (err)
 		return fail(nl_code(p->nl, err), "nothing was done, because the copies of the catalog cannot be "
 			    "compared: %s", p->nl->error);
-	root = verify_await(p->nl, p->name, 0, 0);
+	root = verify_await(p->nl, VOLUME_GROUP(p->name), 0, 0);
 	progress_end();
 	if (!root)
 		return EXIT_ERROR;
@@ -93,13 +93,12 @@ static int free_records(struct pool *p, void *arg)
 	return EXIT_OK;
 }
 
-static int rescue_records(struct pool *p, const char *volume, const struct args *a, void *arg)
+static int rescue_records(struct pool *p, bool volume, const struct args *a)
 {
 	bool damaged[CATALOG_RECORDS] = { 0 };
 	int ret;
 	u32 nr;
 
-	(void)arg;
 	if (volume)
 		return fail(EXIT_USAGE, "--catalog takes a pool, as in 'raftblk rescue %s --catalog'", p->name);
 	if (p->root->features & ~RAFTBLK_FEATURES)
@@ -129,11 +128,11 @@ static int rescue_records(struct pool *p, const char *volume, const struct args 
 	return ret;
 }
 
-int rescue_catalog(const struct args *a)
+int rescue_catalog(struct target *t, const struct args *a)
 {
 	for (const struct opt *o = a->verb->opts; o->name; o++)
 		if (a->opt[o->id] && o->id != OPT_CATALOG && o->id != OPT_DRY_RUN &&
 		    o->id != OPT_FORCE && o->id != OPT_YES)
 			return fail(EXIT_USAGE, "--%s does not go with --catalog", o->name);
-	return pool_run(a, rescue_records, NULL);
+	return target_open_pool(t) ?: rescue_records(t->pool, t->kind == TARGET_POOLED, a);
 }

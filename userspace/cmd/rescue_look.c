@@ -110,10 +110,10 @@ static void end_look(const char *path, const struct find *f)
 	if (!home_in_use(path) || nl_open(&nl, false))
 		return;
 	name_look(f, name);
-	if (member_down(&nl, name, true))
+	if (member_down(&nl, VOLUME_GROUP(name), true))
 		shell_run("dmsetup wipe_table '%s'", path);
 	for (; home_in_use(path) && now_ms() < until; usleep(100000))
-		member_down(&nl, name, true);
+		member_down(&nl, VOLUME_GROUP(name), true);
 	nl_close(&nl);
 }
 

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: GPL-2.0
 /* rescue for the root of a pool: make a new pool of this machine and its copies. */
 #include <stdio.h>
-#include <stdlib.h>
 #include <string.h>
 
 #include "../cluster/member.h"
@@ -10,9 +9,9 @@
 #include "../lib/confirm.h"
 #include "../lib/error.h"
 #include "../lvm/run.h"
+#include "../pool/admin.h"
 #include "../pool/rescue.h"
 #include "parse.h"
-#include "pools.h"
 #include "rescue.h"
 
 static int check_options(const struct args *a)

@@ -4,15 +4,16 @@
 #include "args.h"
 #include "verbs.h"
 
-static int run_serve(const struct args *a)
+static int run_serve(struct target *t, const struct args *a)
 {
-	return service_serve(a->pos[0]);
+	(void)a;
+	return service_serve(t->name);
 }
 
 const struct verb serve_verb = {
 	.name = "serve", .args = "NAME", .min = 1, .max = 1,
 	.summary = "keep a service where its volume is (for systemd)",
-	.run = run_serve,
+	.on = { run_serve },
 	.help =
 	"Runs until it is stopped. 'raftblk service' sets it up.",
 };

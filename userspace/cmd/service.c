@@ -3,7 +3,6 @@
 #include <errno.h>
 #include <fcntl.h>
 #include <stdio.h>
-#include <stdlib.h>
 #include <string.h>
 #include <sys/stat.h>
 #include <unistd.h>
@@ -58,33 +57,24 @@ static void show_here(const struct service *s, const struct service_units *u)
 		puts("  this machine: waits for the volume");
 }
 
-static int show(const struct service *s, const struct service_units *u)
+static int show(struct target *t, const struct service *s, const struct service_units *u)
 {
 	char host[ADDRESS_HOST];
-	struct nl_volume *vol __put = NULL;
-	struct nl nl;
-	u64 owner;
-	int ret = nl_open(&nl, false);
+	int ret = target_require(t);
 
-	if (!ret)
-		ret = nl_show(&nl, s->name, &vol);
-	if (ret) {
-		nl_close(&nl);
+	if (ret)
 		return ret;
-	}
-	owner = vol->owner;
 	for (unsigned int i = 0; i < s->nr_volumes; i++)
 		printf("%s%s", i ? " " : "", s->volume[i]);
 	printf("%s%s", s->layers[0] ? "  " : "", s->layers);
 	for (unsigned int i = 0; i < s->nr_mounts; i++)
 		printf("%s%s", i ? " " : "  ", s->mount[i].where);
 	printf("  %s\n", s->units);
-	if (owner)
-		printf("  the volume is open on %s\n", member_user(vol, owner, host));
+	if (t->vol->owner)
+		printf("  the volume is open on %s\n", member_user(t->vol, t->vol->owner, host));
 	else
 		puts("  the volume is not open for writing on any machine");
 	show_here(s, u);
-	nl_close(&nl);
 	return EXIT_OK;
 }
 
@@ -322,9 +312,9 @@ static int unnamed_service(const struct args *a)
 	return !a->nr_pos ? 0 : a->nr_pos == 1 && find_order(a->pos[0]) ? 1 : -1;
 }
 
-static int run_service(const struct args *a)
+static int run_service(struct target *t, const struct args *a)
 {
-	const char *name = a->pos[a->nr_pos - 1], *why = name_problem(name);
+	const char *name = t->name, *why = name_problem(name);
 	const struct order *order;
 	struct service_units u;
 	struct service s;
@@ -333,7 +323,7 @@ static int run_service(const struct args *a)
 	if (ret)
 		return ret;
 	if (a->nr_pos == 1 && (a->opt[OPT_MOUNT] || a->opt[OPT_START]))
-		return service_set_up(name, a);
+		return service_set_up(t, a);
 	for (size_t i = 0; i < OPT_MAX; i++)
 		if (a->opt[i] && a->nr_pos > 1)
 			return fail(EXIT_USAGE, "'raftblk service %s' takes no options", a->pos[0]);
@@ -342,7 +332,7 @@ static int run_service(const struct args *a)
 				    "--mount or --start is needed, too");
 	ret = load(&s, &u, name);
 	if (ret || a->nr_pos == 1)
-		return ret ? ret : show(&s, &u);
+		return ret ? ret : show(t, &s, &u);
 	order = find_order(a->pos[0]);
 	if (!order)
 		return fail(EXIT_USAGE, "'%s' is not pause, resume, move or remove", a->pos[0]);
@@ -351,25 +341,25 @@ static int run_service(const struct args *a)
 }
 
 static const struct opt service_opts[] = {
-	{ OPT_MOUNT, "mount", "DIR", "where the volume is mounted; or 'DEVICE DIR TYPE OPTIONS'", false },
-	{ OPT_START, "start", "UNIT", "a systemd unit to start when the volume is mounted", false },
-	{ OPT_LAYER, "layer", "UNIT", "a unit that makes a device from the volume, as for LUKS or LVM", false },
-	{ OPT_WITH, "with", "VOLUME", "another volume that the service needs", false },
-	{ OPT_PREFER, "prefer", "NODE", "the machine that takes the service if several could", false },
+	{ OPT_MOUNT, "mount", "DIR", "where the volume is mounted; or 'DEVICE DIR TYPE OPTIONS'", FOR_ALL },
+	{ OPT_START, "start", "UNIT", "a systemd unit to start when the volume is mounted", FOR_ALL },
+	{ OPT_LAYER, "layer", "UNIT", "a unit that makes a device from the volume, as for LUKS or LVM", FOR_ALL },
+	{ OPT_WITH, "with", "VOLUME", "another volume that the service needs", FOR_ALL },
+	{ OPT_PREFER, "prefer", "NODE", "the machine that takes the service if several could", FOR_ALL },
 	{ OPT_RETURN_AFTER, "return-after", "TIME",
-	  "move the service back to the preferred machine when that has been up this long", false },
+	  "move the service back to the preferred machine when that has been up this long", FOR_ALL },
 	{ OPT_WAIT, "wait", "TIME",
 	  "take over from a machine that has been silent for this long; 2000ms by default. "
-	  "The service survives almost half as long without its network", false },
+	  "The service survives almost half as long without its network", FOR_ALL },
 	{ OPT_ON_STUCK, "on-stuck", "reboot|leave",
-	  "what to do if the service cannot be stopped; reboot by default", false },
+	  "what to do if the service cannot be stopped; reboot by default", FOR_ALL },
 	OPT_END
 };
 
 const struct verb service_verb = {
 	.name = "service", .args = "[pause|resume|move|remove] [NAME]", .min = 0, .max = 2,
 	.summary = "run a service on the machine that has the volume",
-	.opts = service_opts, .run = run_service, .unnamed = unnamed_service,
+	.opts = service_opts, .on = { run_service }, .unnamed = unnamed_service,
 	.pools = POOLS_VOLUMES_ONLY,
 	.help =
 	"To make a service follow the volume, run this with --mount, in the same way on\n"

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: GPL-2.0
 /* service with options: check what a service is to be, and set it up. */
 #include <ctype.h>
+#include <errno.h>
+#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/stat.h>
@@ -12,16 +14,17 @@
 #include "../lib/process.h"
 #include "../lib/text.h"
 #include "../module/nl.h"
+#include "../module/node.h"
 #include "../module/volume.h"
 #include "../service/service.h"
-#include "parse.h"
 #include "service_setup.h"
 
 #define CRYPT	"systemd-cryptsetup@"
 #define VOLUMES	"/dev/raftblk/"
 
-static int parse_settings(struct service *s, const struct args *a)
+static int parse_settings(struct target *t, struct service *s, const struct args *a)
 {
+	const char *prefer = a->opt[OPT_PREFER];
 	const char *stuck = a->opt[OPT_ON_STUCK], *back = a->opt[OPT_RETURN_AFTER];
 	u32 wait = SERVICE_WAIT_MS, after = 0;
 
@@ -39,9 +42,10 @@ static int parse_settings(struct service *s, const struct args *a)
 	s->back = back ? max(after, 1U) : 0;
 	s->wait = wait;
 	s->reboot = !stuck || !strcmp(stuck, "reboot");
-	if (!a->opt[OPT_PREFER])
+	if (!prefer)
 		return EXIT_OK;
-	return member_parse_node(s->name, NODE_MEMBER, a->opt[OPT_PREFER], &s->prefer);
+	return node_is_id(prefer) ? node_parse_id(prefer, &s->prefer) :
+	       target_require(t) ?: node_find(t->vol, NODE_MEMBER, prefer, &s->prefer);
 }
 
 /* ---- volumes ---- */
@@ -376,16 +380,13 @@ static int check_free(const struct service *s, const struct service_units *u)
 }
 
 /* A service relies on the volume to keep other machines out.  The volume need not be up yet. */
-static int check_volumes(const struct service *s)
+static int check_volumes(const struct target *t, const struct service *s)
 {
 	struct nl_volume *vol;
 	int ret = EXIT_OK;
-	struct nl nl;
 
-	if (nl_open(&nl, true))
-		return EXIT_OK;
-	for (unsigned int i = 0; i < s->nr_volumes && !ret; i++) {
-		if (nl_get(&nl, s->volume[i], &vol))
+	for (unsigned int i = 0; t->connected && i < s->nr_volumes && !ret; i++) {
+		if (nl_get_group(t->nl, i ? VOLUME_GROUP(s->volume[i]) : &t->group, &vol))
 			continue;
 		if (member_is_client(vol))
 			ret = fail(REFUSED(UNSUPPORTED), "this machine is only a client of %s, and a service needs a "
@@ -396,7 +397,6 @@ static int check_volumes(const struct service *s)
 				   s->volume[i]);
 		spec_put(vol);
 	}
-	nl_close(&nl);
 	return ret;
 }
 
@@ -421,15 +421,15 @@ static void tell_done(const struct service *s)
 	       s->nr_mounts + !!s->units[0] > 1 || strchr(s->units, ' ') ? "" : "s", s->name);
 }
 
-int service_set_up(const char *name, const struct args *a)
+int service_set_up(struct target *t, const struct args *a)
 {
 	static struct service_parts parts;
 	struct service_units u;
 	struct service s;
 	int ret;
 
-	service_init(&s, name);
-	ret = parse_settings(&s, a) ?: parse_volumes(&s, a) ?: check_volumes(&s) ?:
+	service_init(&s, t->name);
+	ret = parse_settings(t, &s, a) ?: parse_volumes(&s, a) ?: check_volumes(t, &s) ?:
 	      find_parts(&s, a, &parts) ?: parse_mounts(&s, a);
 	if (ret)
 		return ret;

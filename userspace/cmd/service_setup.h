@@ -5,6 +5,6 @@
 #include "args.h"
 
 /* Make a service follow the volume, as the options say.  Return an exit code. */
-int service_set_up(const char *name, const struct args *a);
+int service_set_up(struct target *t, const struct args *a);
 
 #endif /* RAFTBLK_TOOL_SERVICE_SETUP_H */

@@ -1,29 +1,27 @@
 // SPDX-License-Identifier: GPL-2.0
 /* set: change settings of a volume or of this member. */
-#include <errno.h>
 #include <stdio.h>
 #include <string.h>
 
 #include "../../kernel/core/raft/raft.h"
 #include "../cluster/access.h"
-#include "../cluster/ask.h"
 #include "../cluster/cache.h"
 #include "../cluster/election.h"
 #include "../cluster/keys.h"
+#include "../cluster/tune.h"
 #include "../lib/clock.h"
 #include "../lib/error.h"
 #include "../lib/size.h"
 #include "../module/command.h"
-#include "../module/nl.h"
-#include "../module/shard.h"
 #include "../module/volume.h"
+#include "../pool/admin.h"
 #include "args.h"
-#include "pools.h"
 #include "verbs.h"
 
 /* In ms.  With less, requests may fail at each election. */
 #define IO_TIMEOUT_MIN	(2 * RAFT_ELECTION_NS / RAFTBLK_NSEC_PER_MSEC)
 #define IO_TIMEOUT_MAX	(RAFTBLK_QUORUM_READS - 1)	/* what a configuration can store */
+#define REPLACE_AFTER_MIN_MS	10000
 
 /* rate-min=SIZE, rate-max=SIZE or rate-max=none */
 static int put_rate(struct nl_settings *s, const char *setting)
@@ -89,85 +87,19 @@ static int put_setting(struct nl_settings *s, const char *setting)
 	return EXIT_OK;
 }
 
-/*
- * Keep the settings in the volume's configuration, which takes a majority.  They are taken from
- * the module, because one rate may have changed the other.
- */
-static int keep_settings(struct nl *nl, const char *name, const struct nl_settings *s)
+static int parse_replace_after(const char *text, u64 *ms)
 {
-	struct raftblk_change c = { .kind = RAFTBLK_CHANGE_TUNE };
-	struct nl_volume *vol __put = NULL;
-	int ret = nl_show(nl, name, &vol);
+	u32 given;
 
-	if (ret)
-		return ret;
-	c.to = vol->node_id;
-	c.tune = (s->has_io_timeout ? RAFTBLK_TUNE_IO_TIMEOUT : 0) |
-		 (s->has_read_mode ? RAFTBLK_TUNE_READ_MODE : 0) |
-		 (s->has_rate_min || s->has_rate_max ? RAFTBLK_TUNE_RATES : 0);
-	c.io_timeout_ms = vol->io_timeout;
-	c.quorum_reads = vol->quorum_reads;
-	c.member.rate_min = vol->rate_min;
-	c.member.rate_max = vol->rate_max;
-	ret = ask_change(nl, VOLUME_GROUP(name), &c);
-	if (ret)
-		return fail(nl_code(nl, ret), "%s: the setting applies on this machine until the volume is "
-			    "taken down, but may not have been stored: %s. To store it, run this command "
-			    "again", name, nl->error);
-	return EXIT_OK;
-}
-
-static int set_read_mode(struct nl *nl, const char *volume, u32 shard, bool quorum_reads)
-{
-	struct raftblk_change c = {
-		.kind = RAFTBLK_CHANGE_TUNE,
-		.tune = RAFTBLK_TUNE_READ_MODE,
-		.quorum_reads = quorum_reads,
-	};
-	struct nl_volume *overview __put = NULL;
-	int err = shard_overview(nl, volume, shard, &overview);
-
-	if (err)
-		return fail(nl_code(nl, err), "%s: %s", volume, nl->error);
-	/* The change has to name a member, whichever it is. */
-	list_for_each(holder, overview->holders)
-		c.to = holder->id;
-	err = c.to ? ask_change(nl, SHARD_GROUP(volume, shard), &c) : -EHOSTUNREACH;
-	if (err)
-		return fail(nl_code(nl, err), "%s: shard %u may not have the new read-mode: %s. Run this "
-			    "command again", volume, shard, !c.to ? "none of its copies answers" :
-			    err == -ENOENT ? "one of its copies has just moved" : nl->error);
-	return EXIT_OK;
-}
-
-/* Set the rates of this machine's copy, if it has one. */
-static int set_rates(struct nl *nl, const char *volume, u32 shard, struct nl_settings s)
-{
-	struct nl_volume *copy __put = NULL;
-	char name[SHARD_NAME];
-	bool works;
-
-	if (shard_copy(nl, volume, shard, &copy))
+	*ms = REPLACE_NEVER;
+	if (!strcmp(text, "never"))
 		return EXIT_OK;
-	works = !copy->removed && !copy->fault;
-	s.has_io_timeout = s.has_read_mode = false;
-	shard_name(volume, shard, name);
-	return works ? nl_set(nl, name, &s) ?: keep_settings(nl, name, &s) : EXIT_OK;
-}
-
-/* Shards need no timeout of their own, because all requests obey that of the root. */
-static int tune(struct nl *nl, struct nl_volume *vol, const struct nl_settings *s)
-{
-	const char *name = vol->name;
-	int ret = nl_set(nl, name, s) ?: keep_settings(nl, name, s);
-
-	for (u32 shard = 1; shard <= vol->shards && !ret; shard++) {
-		if (s->has_rate_min || s->has_rate_max)
-			ret = set_rates(nl, name, shard, *s);
-		if (s->has_read_mode && !ret)
-			ret = set_read_mode(nl, name, shard, s->quorum_reads);
-	}
-	return ret;
+	if (!duration_has_unit(text) || parse_duration(text, &given) ||
+	    given < REPLACE_AFTER_MIN_MS)
+		return fail(EXIT_USAGE, "replace-after is 'never', or a time from 10s to 49 days, such as "
+			    "30min or 2h; not '%s'", text);
+	*ms = given;
+	return EXIT_OK;
 }
 
 static int unnamed_set(const struct args *a)
@@ -175,14 +107,12 @@ static int unnamed_set(const struct args *a)
 	return strchr(a->pos[0], '=') ? 0 : -1;
 }
 
-static int run_set(const struct args *a)
+static int run_set(struct target *t, const struct args *a)
 {
 	struct nl_settings s = { 0 };
 	bool elects = false, tunes = false, paxos = false, shares = false, shared = false;
 	bool ciphers = false, encrypt = true, caches = false, writeback = false;
 	u64 replace_after = 0;
-	struct nl_volume *vol __put = NULL;
-	struct nl nl;
 	int ret = EXIT_OK;
 
 	/* Check the settings before talking to the module. */
@@ -200,7 +130,7 @@ static int run_set(const struct args *a)
 			ret = cache_parse(a->pos[i] + 6, &writeback);
 			caches = true;
 		} else if (!strncmp(a->pos[i], "replace-after=", 14)) {
-			ret = pool_parse_replace_after(a->pos[i] + 14, &replace_after);
+			ret = parse_replace_after(a->pos[i] + 14, &replace_after);
 		} else {
 			ret = put_setting(&s, a->pos[i]);
 			tunes = true;
@@ -210,42 +140,38 @@ static int run_set(const struct args *a)
 		return ret;
 	if (shared && writeback)
 		return fail(EXIT_USAGE, CACHE_NOT_SHARED);
-	ret = nl_open(&nl, false);
-	if (ret)
-		return ret;
-	ret = member_own_volume(&nl, a->pos[0], &vol);
-	if (!ret && vol->is_pool && (shares || caches || s.has_io_timeout))
+	ret = target_require(t) ?: target_check_member(t);
+	if (!ret && t->kind == TARGET_POOL && (shares || caches || s.has_io_timeout))
 		ret = fail(EXIT_USAGE, "'%s' is a pool; set that for one of its volumes, as in '%s/NAME'",
-			   vol->name, vol->name);
-	if (!ret && vol->has.pool && (ciphers || replace_after))
-		ret = fail(EXIT_USAGE, "that is a setting of the whole pool; name it as '%s'", vol->pool);
-	if (!ret && tunes && member_is_client(vol))
+			   t->vol->name, t->vol->name);
+	if (!ret && t->kind == TARGET_POOLED && (ciphers || replace_after))
+		ret = fail(EXIT_USAGE, "that is a setting of the whole pool; name it as '%s'", t->vol->pool);
+	if (!ret && tunes && member_is_client(t->vol))
 		ret = fail(REFUSED(UNSUPPORTED), "%s: set that on a machine with a copy; 'raftblk status %s' lists them",
-			   vol->name, vol->name);
+			   t->vol->name, t->vol->name);
 	if (replace_after && !ret)
-		ret = named_set_replace_after(&nl, vol->name, replace_after);
+		ret = target_open_pool(t) ?: pool_set_replace_after(t->pool, replace_after);
 	/* These come first, because they have an effect even without a majority. */
 	if (tunes && !ret)
-		ret = tune(&nl, vol, &s);
+		ret = tune_volume(t, &s);
 	if (elects && !ret)
-		ret = election_set(&nl, a->pos[0], paxos);
+		ret = election_set(t, paxos);
 	/* Cache and sharing exclude each other, so the one that ends comes first. */
 	if (caches && !writeback && !ret)
-		ret = cache_set(&nl, a->pos[0], false);
+		ret = cache_set(t, false);
 	if (shares && !ret)
-		ret = access_share(&nl, a->pos[0], shared);
+		ret = access_share(t, shared);
 	if (writeback && !ret)
-		ret = cache_set(&nl, a->pos[0], true);
+		ret = cache_set(t, true);
 	if (ciphers && !ret)
-		ret = keys_set_encrypt(&nl, a->pos[0], encrypt);
-	nl_close(&nl);
+		ret = keys_set_encrypt(t, encrypt);
 	return ret;
 }
 
 const struct verb set_verb = {
 	.name = "set", .args = "[NAME] SETTING=VALUE...", .min = 1, .max = ARGS_MAX,
 	.summary = "change settings of a volume or of this member",
-	.run = run_set, .unnamed = unnamed_set,
+	.on = { run_set }, .unnamed = unnamed_set,
 	.help =
 	"For a pool:\n"
 	"replace-after=TIME     a copy that has not worked for this long is rebuilt on another\n"

@@ -11,47 +11,14 @@
 #include "../lib/json.h"
 #include "../lib/random.h"
 #include "../lib/size.h"
-#include "../lib/text.h"
-#include "../module/pooled.h"
 #include "../pool/admin.h"
 #include "../pool/snapshot.h"
 #include "../pool/store.h"
 #include "../view/table.h"
-#include "pools.h"
+#include "parse.h"
 #include "verbs.h"
 
 #define KEEP_MAX	1000
-
-/* ---- names ---- */
-
-/* Split "POOL/NAME@SNAP" into @pool, and the names of @snap. */
-static int parse_name(const char *text, char pool[RAFTBLK_NAME_LEN], struct pool_snapshot *snap)
-{
-	const char *volume = pooled_split(text, pool), *at = volume ? strchr(volume, '@') : NULL;
-	char name[RAFTBLK_NAME_LEN + 1];
-	const char *why;
-
-	if (!at)
-		return fail(EXIT_USAGE, "'%s' names no snapshot; write POOL/NAME@SNAP, as in tank/db@monday%s",
-			    text, volume ? "" : ". Only the volumes of a pool have snapshots");
-	snprintf(name, sizeof(name), "%.*s", (int)(at - volume), volume);
-	why = name_problem(name) ?: snapshot_name_problem(at + 1);
-	if (why)
-		return fail(EXIT_USAGE, "'%s': %s", text, why);
-	*snap = (struct pool_snapshot){ .series = 0 };
-	strcpy(snap->volume, name);
-	strcpy(snap->name, at + 1);
-	return EXIT_OK;
-}
-
-int parse_snapshot_in(const struct pool *p, const char *text, struct pool_snapshot *snap)
-{
-	char pool[RAFTBLK_NAME_LEN];
-
-	return parse_name(text, pool, snap) ?: !strcmp(pool, p->name) ? EXIT_OK :
-	       fail(EXIT_USAGE, "%s is not in the pool '%s', and one command works in one pool", text,
-		    p->name);
-}
 
 /* ---- list ---- */
 
@@ -130,13 +97,14 @@ static void print_list(const struct pool *p, const struct pool_snapshot **snap, 
 	}
 }
 
-static int list_in(struct pool *p, const char *volume, const struct args *a, void *arg)
+static int list_in(const struct target *t, const struct args *a)
 {
+	struct pool *p = t->pool;
+	const char *volume = t->kind == TARGET_POOLED ? t->name : NULL;
 	const struct pool_snapshot *snap[CATALOG_RECORDS];
 	int ret = store_read(p);
 	u32 nr = 0;
 
-	(void)arg;
 	catalog_for_each(r, p->catalog, RECORD_SNAPSHOT)
 		if (r->snapshot.state != SNAPSHOT_DELETED &&
 		    (!volume || !strcmp(r->snapshot.volume, volume)))
@@ -151,12 +119,12 @@ static int list_in(struct pool *p, const char *volume, const struct args *a, voi
 /* ---- delete ---- */
 
 /* A mistake in the last name must not come to light when the first snapshot is gone. */
-static int delete_in(struct pool *p, const char *volume, const struct args *a, void *arg)
+static int delete_in(const struct target *t, const struct args *a)
 {
+	struct pool *p = t->pool;
 	struct pool_snapshot snap[MOMENT_VOLUMES];
 	int ret = pool_check_member(p);
 
-	(void)volume, (void)arg;
 	for (int i = 1; !ret && i < a->nr_pos; i++)
 		ret = parse_snapshot_in(p, a->pos[i], &snap[i - 1]) ?:
 		      snapshot_find_any(p, &snap[i - 1]);
@@ -172,46 +140,46 @@ static int delete_in(struct pool *p, const char *volume, const struct args *a, v
 
 /* ---- create, rollback ---- */
 
-/* @keep: 0 if they are not of a series */
-struct creation {
-	struct pool_snapshot snap[MOMENT_VOLUMES];
-	u32 nr;
-	u32 keep;
-};
-
-static int add_wish(const struct pool *p, const char *text, struct creation *c)
+/* Parse @text into @snap, which follows the snapshots from @first on. */
+static int parse_new(const struct pool *p, const char *text, bool in_series,
+		     const struct pool_snapshot *first, struct pool_snapshot *snap)
 {
-	struct pool_snapshot *snap = &c->snap[c->nr++];
 	int ret = parse_snapshot_in(p, text, snap);
 
 	if (ret)
 		return ret;
-	for (const struct pool_snapshot *other = c->snap; other < snap; other++)
+	for (const struct pool_snapshot *other = first; other < snap; other++)
 		if (!strcmp(other->volume, snap->volume))
 			return fail(EXIT_USAGE, "%s/%s is named twice", p->name, snap->volume);
-	snap->series = c->keep ? strlen(snap->name) : 0;
+	snap->series = in_series ? strlen(snap->name) : 0;
 	return snap->series + STAMP_LEN < RAFTBLK_NAME_LEN ? EXIT_OK :
 	       fail(EXIT_USAGE, "--keep adds the time to '%s', so that can have %u characters at most",
 		    snap->name, RAFTBLK_NAME_LEN - 1 - STAMP_LEN);
 }
 
-static int create_in(struct pool *p, const char *volume, const struct args *a, void *arg)
+/* 0 without the option, or after a message */
+static u32 parse_keep(const struct args *a)
 {
-	struct creation *c = arg;
-	int ret = pool_check_member(p);
-
-	(void)volume;
-	for (int i = 1; !ret && i < a->nr_pos; i++)
-		ret = add_wish(p, a->pos[i], c);
-	ret = ret ?: snapshots_take(p, c->snap, c->nr);
-	return ret || !c->keep ? ret : snapshots_prune(p, c->snap, c->nr, c->keep);
+	return a->opt[OPT_KEEP] ? args_count("--keep", a->opt[OPT_KEEP], KEEP_MAX) : 0;
 }
 
-static int rollback_in(struct pool *p, const char *volume, const struct args *a, void *arg)
+static int create_in(const struct target *t, const struct args *a)
 {
+	struct pool_snapshot snap[MOMENT_VOLUMES];
+	u32 nr = a->nr_pos - 1, keep = parse_keep(a);
+	int ret = pool_check_member(t->pool);
+
+	for (u32 i = 0; !ret && i < nr; i++)
+		ret = parse_new(t->pool, a->pos[i + 1], keep, snap, &snap[i]);
+	ret = ret ?: snapshots_take(t->pool, snap, nr);
+	return ret || !keep ? ret : snapshots_prune(t->pool, snap, nr, keep);
+}
+
+static int rollback_in(const struct target *t, const struct args *a)
+{
+	struct pool *p = t->pool;
 	struct pool_snapshot snap;
 
-	(void)volume, (void)arg;
 	return pool_check_member(p) ?: parse_snapshot_in(p, a->pos[1], &snap) ?:
 	       snapshot_find(p, &snap) ?: snapshot_rollback(p, &snap, a->opt[OPT_FORCE]);
 }
@@ -222,7 +190,7 @@ static const struct action {
 	const char *name;
 	const char *args;
 	int most;
-	pool_verb *run;
+	int (*run)(const struct target *t, const struct args *a);
 } actions[] = {
 	{ "create", "POOL/NAME@SNAP... [--keep N]", MOMENT_VOLUMES, create_in },
 	{ "list", "POOL[/NAME] [--json]", 1, list_in },
@@ -230,36 +198,36 @@ static const struct action {
 	{ "rollback", "POOL/NAME@SNAP [--force]", 1, rollback_in },
 };
 
-static int run_action(const struct args *a, const struct action *action)
+static int run_action(struct target *t, const struct args *a, const struct action *action)
 {
 	char pool[RAFTBLK_NAME_LEN];
-	struct creation c = { .nr = 0 };
+	struct pool_snapshot first;
 
 	if (a->nr_pos < 2 || a->nr_pos > 1 + action->most ||
 	    (a->opt[OPT_KEEP] && action->run != create_in) ||
 	    (a->opt[OPT_FORCE] && action->run != rollback_in))
 		return fail(EXIT_USAGE, "usage: raftblk snapshot %s %s", action->name, action->args);
-	if (action->run == list_in)
-		return pool_run_on(a->pos[1], a, list_in, NULL);
-	if (a->opt[OPT_KEEP]) {
-		c.keep = args_count("--keep", a->opt[OPT_KEEP], KEEP_MAX);
-		if (!c.keep)
+	if (a->opt[OPT_KEEP] && !parse_keep(a))
+		return EXIT_USAGE;
+	if (action->run != list_in) {
+		if (parse_snapshot(a->pos[1], pool, &first))
 			return EXIT_USAGE;
+		target_set_name(t, pool);
 	}
-	return parse_name(a->pos[1], pool, c.snap) ?: pool_run_on(pool, a, action->run, &c);
+	return target_open_pool(t) ?: action->run(t, a);
 }
 
-static int run_snapshot(const struct args *a)
+static int run_snapshot(struct target *t, const struct args *a)
 {
 	for (size_t i = 0; i < ARRAY_SIZE(actions); i++)
 		if (!strcmp(actions[i].name, a->pos[0]))
-			return run_action(a, &actions[i]);
+			return run_action(t, a, &actions[i]);
 	return fail(EXIT_USAGE, "unknown action '%s'; try create, list, delete or rollback", a->pos[0]);
 }
 
 static const struct opt snapshot_opts[] = {
-	{ OPT_KEEP, "keep", "N", "add the time to the name, and keep only the newest N of that name", false },
-	{ OPT_FORCE, "force", NULL, "roll back even if the volume has fewer copies afterwards", false },
+	{ OPT_KEEP, "keep", "N", "add the time to the name, and keep only the newest N of that name", FOR_ALL },
+	{ OPT_FORCE, "force", NULL, "roll back even if the volume has fewer copies afterwards", FOR_ALL },
 	OPT_DEF_JSON,
 	OPT_END
 };
@@ -268,7 +236,7 @@ const struct verb snapshot_verb = {
 	.name = "snapshot", .args = "create|list|delete|rollback POOL/NAME@SNAP...",
 	.min = 1, .max = 1 + MOMENT_VOLUMES,
 	.summary = "keep a moment of a pool's volume, or go back to one",
-	.opts = snapshot_opts, .run = run_snapshot, .pools = POOLS_OWN_WAY,
+	.opts = snapshot_opts, .on = { run_snapshot }, .pools = POOLS_BY_FULL_NAME,
 	.help =
 	"create POOL/NAME@SNAP...    take snapshots of up to 7 volumes, all at one moment\n"
 	"list POOL[/NAME]            show them, and which machines have each\n"

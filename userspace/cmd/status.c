@@ -91,17 +91,13 @@ static void show_settings(struct nl_volume *vol)
 	report_free(r);
 }
 
-static int run_status(const struct args *a)
+static int run_status(struct target *t, const struct args *a)
 {
-	const char *name = a->nr_pos ? a->pos[0] : NULL;
 	struct nl_volume *volumes __put = NULL;
-	struct nl nl;
-	int ret = nl_open(&nl, false);
+	int ret = target_connect(t, false) ?: whole_show(t->nl, target_or_all(t), &volumes);
 
-	if (!ret)
-		ret = whole_show(&nl, name, &volumes);
 	if (ret) {
-		first_tell(name);
+		first_tell(t->name);
 	} else if (a->opt[OPT_JSON]) {
 		print_json(volumes);
 	} else if (a->opt[OPT_SETTINGS]) {
@@ -113,10 +109,9 @@ static int run_status(const struct args *a)
 		ret = status_show(volumes, a->opt[OPT_EACH_SHARD], show_pool);
 		if (!a->nr_pos)
 			down = show_down(volumes);
-		down = attached_tell(&nl, name) ?: down;
+		down = attached_tell(t->nl, t->name) ?: down;
 		ret = max(ret, down);
 	}
-	nl_close(&nl);
 	return ret;
 }
 
@@ -137,28 +132,24 @@ static void print_pool_metrics(struct nl_volume *volumes)
 	free(reports);
 }
 
-static int run_metrics(const struct args *a)
+static int run_metrics(struct target *t, const struct args *a)
 {
 	struct nl_volume *volumes __put = NULL;
-	struct nl nl;
-	int ret = nl_open(&nl, false);
+	int ret = target_connect(t, false) ?: whole_show(t->nl, target_or_all(t), &volumes);
 
-	if (ret)
-		return ret;
-	ret = whole_show(&nl, a->nr_pos ? a->pos[0] : NULL, &volumes);
+	(void)a;
 	if (!ret) {
 		list_for_each(vol, volumes)
 			status_complete(vol);
 		metrics_print(volumes);
 		print_pool_metrics(volumes);
 	}
-	nl_close(&nl);
 	return ret;
 }
 
 static const struct opt status_opts[] = {
 	{ OPT_SETTINGS, "settings", NULL,
-	  "show what 'raftblk set' can change, with the defaults", false },
+	  "show what 'raftblk set' can change, with the defaults", FOR_ALL },
 	OPT_DEF_SHOW_SHARDS,
 	OPT_DEF_JSON,
 	OPT_END
@@ -167,7 +158,7 @@ static const struct opt status_opts[] = {
 const struct verb status_verb = {
 	.name = "status", .args = "[NAME]", .min = 0, .max = 1,
 	.summary = "show volumes, their members and what is wrong",
-	.opts = status_opts, .run = run_status,
+	.opts = status_opts, .on = { run_status },
 	.help =
 	"The first line of each volume says how the volume is, and what to do about it. All\n"
 	"machines say the same, except that each one reports its own faults first, and takes\n"
@@ -212,6 +203,6 @@ const struct verb status_verb = {
 const struct verb metrics_verb = {
 	.name = "metrics", .args = "[NAME]", .min = 0, .max = 1,
 	.summary = "print the state and all counters for Prometheus",
-	.run = run_metrics,
+	.on = { run_metrics },
 	.help = DOCUMENTS "/monitoring.md\nsays how to collect them.",
 };

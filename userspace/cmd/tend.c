@@ -1,41 +1,27 @@
 // SPDX-License-Identifier: GPL-2.0
 /* tend: the daemon of a pool, of a volume with shards, or of a member on a thin volume. */
-#include "../pool/tend.h"
 #include "../cluster/thin_guard.h"
 #include "../disk/device.h"
-#include "../lib/error.h"
-#include "../module/volume.h"
+#include "../pool/tend.h"
 #include "../shard/tend.h"
-#include "pools.h"
 #include "verbs.h"
 
-static int tend_in(struct pool *p, const char *volume, const struct args *a, void *arg)
+static int run_tend(struct target *t, const struct args *a)
 {
-	(void)volume, (void)a, (void)arg;
-	return pool_tend(p);
-}
-
-static int run_tend(const struct args *a)
-{
-	struct nl_volume *vol __put = NULL;
-	const char *name = a->pos[0];
-	struct nl nl;
-
-	if (!nl_open(&nl, true)) {
-		nl_get(&nl, name, &vol);
-		nl_close(&nl);
-	}
-	if (vol && vol->shards)
-		return shards_tend(name);
-	if (vol && !vol->is_pool && !vol->has.pool && device_is_in_thin_pool(vol->path))
-		return thin_guard_run(vol->name);
-	return pool_run(a, tend_in, NULL);
+	(void)a;
+	if (t->kind == TARGET_SHARDS)
+		return shards_tend(t->nl, t->name);
+	if (t->kind == TARGET_PLAIN && device_is_in_thin_pool(t->vol->path))
+		return thin_guard_run(t->vol->name);
+	/* This also says what is wrong with any other name. */
+	target_set_name(t, t->typed);
+	return target_open_pool(t) ?: pool_tend(t->pool);
 }
 
 const struct verb tend_verb = {
 	.name = "tend", .args = "[NAME]", .min = 0, .max = 1,
 	.summary = "make, replace and free this machine's copies (for systemd)",
-	.run = run_tend, .unnamed = args_first_missing, .pools = POOLS_ROOT_ONLY,
+	.on = { run_tend }, .unnamed = args_first_missing, .pools = POOLS_ROOT_ONLY,
 	.help =
 	"The unit raftblk-tend@NAME.service runs this on each machine of a pool, while the\n"
 	"pool is up. It makes, enlarges and frees this machine's copies, and finds new machines\n"

@@ -7,20 +7,22 @@
 #include "../lib/address.h"
 #include "../lib/error.h"
 #include "../module/nl.h"
+#include "../module/node.h"
 #include "../module/volume.h"
 #include "args.h"
 #include "parse.h"
 #include "verbs.h"
 
 /* Leadership returns to a node that has the device open, as soon as that one can lead. */
-static void tell_leader(struct nl *nl, const char *name, u32 id, bool already)
+static void tell_leader(const struct target *t, u32 id, bool already)
 {
 	char leader[ADDRESS_HOST], other[ADDRESS_HOST];
 	struct nl_volume *vol __put = NULL;
+	const char *name = t->name;
 	struct nl_member *owner;
 	bool returns;
 
-	if (nl_show(nl, name, &vol))
+	if (nl_show_group(t->nl, &t->group, &vol))
 		return;
 	owner = member_find(vol, vol->owner);
 	/* A machine that has died stays the owner until another one opens the device. */
@@ -35,32 +37,25 @@ static void tell_leader(struct nl *nl, const char *name, u32 id, bool already)
 		printf("%s leads %s%s\n", leader, name, already ? " already" : "");
 }
 
-static int run_transfer(const struct args *a)
+static int run_transfer(struct target *t, const struct args *a)
 {
 	struct raftblk_change c = { .kind = RAFTBLK_CHANGE_TRANSFER };
-	struct nl_volume *vol __put = NULL;
-	struct nl nl;
-	int err, ret;
+	int err, ret = check_node(a->pos[1]) ?: target_require(t) ?:
+		       node_find(t->vol, NODE_MEMBER, a->pos[1], &c.to) ?: target_check_member(t);
 
-	ret = member_parse_node(a->pos[0], NODE_MEMBER, a->pos[1], &c.to);
-	if (!ret)
-		ret = nl_open(&nl, false);
 	if (ret)
 		return ret;
-	ret = member_own_volume(&nl, a->pos[0], &vol);
-	err = ret ? 0 : ask_change(&nl, VOLUME_GROUP(a->pos[0]), &c);
+	err = ask_change(t->nl, &t->group, &c);
 	if (err && err != -EALREADY)
-		ret = fail(nl_code(&nl, err), "%s: %s", a->pos[0], nl.error);
-	else if (!ret)
-		tell_leader(&nl, a->pos[0], c.to, err);
-	nl_close(&nl);
-	return ret;
+		return nl_fail(t->nl, t->name, err);
+	tell_leader(t, c.to, err);
+	return EXIT_OK;
 }
 
 const struct verb transfer_verb = {
 	.name = "transfer", .args = "[NAME] NODE", .min = 1, .max = 2,
 	.summary = "hand leadership to another member",
-	.run = run_transfer, .unnamed = args_first_missing,
+	.on = { run_transfer }, .unnamed = args_first_missing,
 	.help =
 	"NODE is a machine or a node id, as in 'raftblk status'. Requests in flight wait for\n"
 	"the new leader, and none fails.\n"

@@ -27,6 +27,7 @@
 #include "../lib/file.h"
 #include "../lib/text.h"
 #include "../module/nl.h"
+#include "../module/node.h"
 #include "../module/volume.h"
 #include "../pool/admin.h"
 #include "../service/service.h"
@@ -524,28 +525,24 @@ static void why_spare(struct nl *nl, const struct home_disk *d, char *why, size_
 /*
  * A snapshot of a member's disk is rightly refused, and its unit must not fail for that.  Nothing
  * is opened exclusively, because another process may be bringing the member up.  A device that is
- * up is not read, because it may hang.
+ * up is not read, because it may hang.  @nl may be NULL.
  */
-static int tell_needed(const char *path)
+static int tell_needed(struct nl *nl, const char *path)
 {
 	struct nl_volume *vol __put = NULL;
 	char why[PATH_MAX] = "";
 	struct home_disk d;
 	struct stat st;
-	struct nl nl;
-	bool loaded = !nl_open(&nl, true);
 
-	if (loaded && !stat(path, &st))
-		vol = device_volume(&nl, st.st_rdev);
+	if (nl && !stat(path, &st))
+		vol = device_volume(nl, st.st_rdev);
 	if (vol && !same_device(vol->path, st.st_rdev))
 		snprintf(why, sizeof(why), "it has only the log");
 	else if (!vol && home_describe(path, &d))
-		why_spare(loaded ? &nl : NULL, &d, why, sizeof(why));
+		why_spare(nl, &d, why, sizeof(why));
 	if (why[0])
 		printf("%s belongs to volume '%s', but is not needed: %s\n", path,
 		       vol ? vol->name : d.self.name, why);
-	if (loaded)
-		nl_close(&nl);
 	return why[0] ? EXIT_ERROR : EXIT_OK;
 }
 
@@ -562,10 +559,10 @@ static int start_attached_pools(struct nl *nl, const char *only)
 	return ret;
 }
 
-static int run_up(const struct args *a)
+static int run_up(struct target *t, const struct args *a)
 {
-	const char *which = a->nr_pos ? a->pos[0] : NULL;
-	struct nl nl;
+	const char *which = t->name;
+	struct nl *nl = t->nl;
 	int ret;
 
 	if (!which && (a->opt[OPT_ADDR] || a->opt[OPT_FORCE]))
@@ -573,8 +570,8 @@ static int run_up(const struct args *a)
 	if (a->opt[OPT_IS_NEEDED] && (!which || !is_device(which)))
 		return fail(EXIT_USAGE, "with --is-needed, name the device");
 	if (a->opt[OPT_IS_NEEDED])
-		return tell_needed(which);
-	ret = nl_open(&nl, false);
+		return tell_needed(t->connected ? nl : NULL, which);
+	ret = target_connect(t, false);
 	if (ret && which && is_device(which))
 		first_refuse_path(which);
 	else if (ret)
@@ -582,40 +579,39 @@ static int run_up(const struct args *a)
 	if (ret)
 		return ret;
 	if (which && is_device(which)) {
-		ret = bring_up(&nl, which, a);
+		ret = bring_up(nl, which, a);
 		if (ret && access(which, F_OK))
 			lvm_tell_damage();
 	} else if (which && pooled_is_attached(which)) {
-		ret = pooled_up(&nl, which);
+		ret = pooled_up(nl, which);
 	} else if (which && a->opt[OPT_FORCE] && !a->opt[OPT_ADDR] && ticket_is_foreign(which)) {
-		ret = attached_take_over(which, a->opt[OPT_YES]) ?: attached_up(&nl, which);
+		ret = attached_take_over(which, a->opt[OPT_YES]) ?: attached_up(nl, which);
 	} else if (which && ticket_exists(which) && !a->opt[OPT_ADDR] && !a->opt[OPT_FORCE]) {
-		ret = attached_up(&nl, which);
+		ret = attached_up(nl, which);
 	} else {
-		ret = bring_up_found(&nl, which, a);
+		ret = bring_up_found(nl, which, a);
 	}
 	if (!which || !is_device(which))
-		ret = start_attached_pools(&nl, which) ?: ret;
-	nl_close(&nl);
+		ret = start_attached_pools(nl, which) ?: ret;
 	return ret;
 }
 
 static const struct opt up_opts[] = {
 	{ OPT_ADDR, "addr", "ADDR[:PORT]",
 	  "address on which this member listens from now on; or the new addresses of all "
-	  "members: NODE=ADDR,...", false },
+	  "members: NODE=ADDR,...", FOR_ALL },
 	{ OPT_FORCE, "force", NULL,
-	  "start this copy of the member; no other copy may ever run again", false },
+	  "start this copy of the member; no other copy may ever run again", FOR_ALL },
 	OPT_DEF_YES,
 	{ OPT_IS_NEEDED, "is-needed", NULL,
-	  "do nothing, but exit with 1 if DEV is a spare copy, such as a snapshot (for systemd)", false },
+	  "do nothing, but exit with 1 if DEV is a spare copy, such as a snapshot (for systemd)", FOR_ALL },
 	OPT_END
 };
 
 const struct verb up_verb = {
 	.name = "up", .args = "[DEV|NAME]", .min = 0, .max = 1,
 	.summary = "bring up the member on a device, or all members of this machine",
-	.opts = up_opts, .run = run_up,
+	.opts = up_opts, .on = { run_up },
 	.help =
 	"This needs no configuration file. After a reboot, udev brings the member up. A\n"
 	"member that is already up stays up.\n"

@@ -11,8 +11,6 @@
 #include "../lib/text.h"
 #include "../module/features.h"
 #include "../module/nl.h"
-#include "../module/shard.h"
-#include "../module/volume.h"
 #include "args.h"
 #include "verbs.h"
 
@@ -44,8 +42,9 @@ static int confirm_upgrade(const char *name, u64 features)
 	return confirm_if_terminal(warning, "volume", name);
 }
 
-static int upgrade_volume(struct nl *nl, const struct args *a, struct nl_volume *vol)
+static int upgrade_volume(struct target *t, const struct args *a)
 {
+	struct nl_volume *vol = t->vol;
 	struct raftblk_change c = {
 		.kind = RAFTBLK_CHANGE_UPGRADE,
 		.features = features_to_gain(vol),
@@ -69,10 +68,9 @@ static int upgrade_volume(struct nl *nl, const struct args *a, struct nl_volume 
 		return refuse_old(name, old->id, c.features);
 	if (!a->opt[OPT_YES] && confirm_upgrade(name, c.features))
 		return EXIT_ERROR;
-	err = ask_change(nl, VOLUME_GROUP(name), &c);
+	err = ask_change(t->nl, &t->group, &c);
 	if (err)
-		return c.who ? explain_refusal(name, &c, err) :
-			       fail(nl_code(nl, err), "%s: %s", name, nl->error);
+		return c.who ? explain_refusal(name, &c, err) : nl_fail(t->nl, name, err);
 	printf("%s is upgraded, with no way back: it has the feature %s\n", name,
 	       features_describe(c.features, what));
 	if (!(c.features & RAFTBLK_FEATURE_KEYS))
@@ -80,7 +78,7 @@ static int upgrade_volume(struct nl *nl, const struct args *a, struct nl_volume 
 	fflush(stdout);
 	fprintf(stderr, "Its old token has ended, and only these keys count from now on. Check that 'raftblk "
 		"key list %s' on each machine shows the same key for that machine.\n", name);
-	return keys_list(nl, name);
+	return target_refresh(t) ?: keys_list(t);
 }
 
 /* Do this even if the root has all features, because an earlier command may have ended here. */
@@ -103,19 +101,10 @@ static int upgrade_shards(struct nl *nl, struct nl_volume *vol)
 	return EXIT_OK;
 }
 
-static int run_upgrade(const struct args *a)
+static int run_upgrade(struct target *t, const struct args *a)
 {
-	struct nl_volume *vol __put = NULL;
-	struct nl nl;
-	int ret = nl_open(&nl, false);
-
-	if (ret)
-		return ret;
-	ret = member_own_volume(&nl, a->pos[0], &vol);
-	if (!ret)
-		ret = upgrade_volume(&nl, a, vol) ?: upgrade_shards(&nl, vol);
-	nl_close(&nl);
-	return ret;
+	return target_require(t) ?: target_check_member(t) ?: upgrade_volume(t, a) ?:
+	       upgrade_shards(t->nl, t->vol);
 }
 
 static const struct opt upgrade_opts[] = {
@@ -126,7 +115,7 @@ static const struct opt upgrade_opts[] = {
 const struct verb upgrade_verb = {
 	.name = "upgrade", .args = "[NAME]", .min = 0, .max = 1,
 	.summary = "switch on the features of a new release, when all members run it",
-	.opts = upgrade_opts, .run = run_upgrade, .unnamed = args_first_missing,
+	.opts = upgrade_opts, .on = { run_upgrade }, .unnamed = args_first_missing,
 	.help =
 	"1. Install the new packages on all machines.\n"
 	"2. Restart one machine after the other, each when 'raftblk status' says OK.\n"

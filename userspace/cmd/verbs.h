@@ -57,4 +57,15 @@ const char *verb_heading(const struct verb *v);
 
 const struct verb *verb_find(const char *name);
 
+/* resolve.c.  The functions that return an int return an exit code. */
+
+/* Resolve the target of a parsed command line, run the verb on it, and close it. */
+int verb_run(struct args *a);
+
+/* Let @text name the target.  Only its form decides the kind; nothing is looked up. */
+void target_set_name(struct target *t, const char *text);
+
+/* Open @t->pool: the target, or the pool that it is in. */
+int target_open_pool(struct target *t);
+
 #endif /* RAFTBLK_TOOL_VERBS_H */

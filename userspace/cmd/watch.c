@@ -44,9 +44,9 @@ static int watch_look(const struct args *a, struct nl_volume *volumes)
 	return paint_end();
 }
 
-static int run_watch(const struct args *a)
+static int run_watch(struct target *t, const struct args *a)
 {
-	return watch(a, LOOK_MS, watch_look);
+	return watch(t, a, false, LOOK_MS, watch_look);
 }
 
 /* Events come at any time, so the rates are those since the last look that was a second ago. */
@@ -67,9 +67,9 @@ static int top_look(const struct args *a, struct nl_volume *volumes)
 	return paint_end();
 }
 
-static int run_top(const struct args *a)
+static int run_top(struct target *t, const struct args *a)
 {
-	return watch(a, LOOK_MS, top_look);
+	return watch(t, a, false, LOOK_MS, top_look);
 }
 
 static const struct opt watch_opts[] = {
@@ -80,7 +80,7 @@ static const struct opt watch_opts[] = {
 const struct verb watch_verb = {
 	.name = "watch", .args = "[NAME]", .min = 0, .max = 1,
 	.summary = "show the status, and keep it up to date",
-	.opts = watch_opts, .run = run_watch,
+	.opts = watch_opts, .on = { run_watch },
 	.help =
 	"Repaints the status at every event and every second, until Ctrl-C.",
 };
@@ -88,7 +88,7 @@ const struct verb watch_verb = {
 const struct verb top_verb = {
 	.name = "top", .args = "[NAME]", .min = 0, .max = 1,
 	.summary = "show how much the volumes do, and how fast",
-	.run = run_top,
+	.on = { run_top },
 	.help =
 	"Every second, until Ctrl-C: operations and bytes per second, how long they took,\n"
 	"and the members. Reads and writes are those of this machine.",

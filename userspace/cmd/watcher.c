@@ -19,12 +19,12 @@ static int get_all(struct nl *nl, struct nl_volume **volumes)
 	return EXIT_OK;
 }
 
-static int watch_some(const struct args *a, bool all, unsigned int ms,
-		      int (*look)(const struct args *a, struct nl_volume *volumes))
+int watch(struct target *t, const struct args *a, bool all, unsigned int ms,
+	  int (*look)(const struct args *a, struct nl_volume *volumes))
 {
 	struct nl_volume *volumes;
-	struct nl nl, events;
-	int ret = nl_open(&nl, false);
+	struct nl events;
+	int ret = target_connect(t, false);
 
 	if (ret)
 		return ret;
@@ -32,8 +32,8 @@ static int watch_some(const struct args *a, bool all, unsigned int ms,
 	if (!ret && nl_subscribe(&events))
 		ret = fail(EXIT_ERROR, NL_NO_EVENTS, strerror(errno));
 	while (!ret) {
-		ret = all ? get_all(&nl, &volumes) :
-			    whole_show(&nl, a->nr_pos ? a->pos[0] : NULL, &volumes);
+		ret = all ? get_all(t->nl, &volumes) :
+			    whole_show(t->nl, target_or_all(t), &volumes);
 		if (ret)
 			break;
 		ret = look(a, volumes);
@@ -42,20 +42,7 @@ static int watch_some(const struct args *a, bool all, unsigned int ms,
 			nl_event(&events, ms, NULL);
 	}
 	nl_close(&events);
-	nl_close(&nl);
 	return ret;
-}
-
-int watch(const struct args *a, unsigned int ms,
-	  int (*look)(const struct args *a, struct nl_volume *volumes))
-{
-	return watch_some(a, false, ms, look);
-}
-
-int watch_all(const struct args *a, unsigned int ms,
-	      int (*look)(const struct args *a, struct nl_volume *volumes))
-{
-	return watch_some(a, true, ms, look);
 }
 
 struct watched *watched_find(const char *name)

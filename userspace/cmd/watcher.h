@@ -12,14 +12,10 @@
 
 /*
  * Call @look with the volumes now, at every event and every @ms, until it returns something else
- * than EXIT_OK.
+ * than EXIT_OK.  @all: also with the copies of pools that have no device
  */
-int watch(const struct args *a, unsigned int ms,
+int watch(struct target *t, const struct args *a, bool all, unsigned int ms,
 	  int (*look)(const struct args *a, struct nl_volume *volumes));
-
-/* The same without a name, and with the copies of pools that have no device. */
-int watch_all(const struct args *a, unsigned int ms,
-	      int (*look)(const struct args *a, struct nl_volume *volumes));
 
 /**
  * struct watched - a volume that monitor or guard has seen

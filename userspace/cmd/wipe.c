@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0
 /* wipe: make a member's device blank again. */
 #include <errno.h>
+#include <stdio.h>
 #include <string.h>
 #include <sys/stat.h>
 
@@ -11,11 +12,9 @@
 #include "../disk/home.h"
 #include "../disk/overwrite.h"
 #include "../disk/super.h"
-#include "../lib/confirm.h"
 #include "../lib/error.h"
 #include "../lib/file.h"
 #include "../lib/text.h"
-#include "../module/volume.h"
 #include "../pool/copy_name.h"
 #include "../service/fstab.h"
 #include "../shard/site.h"
@@ -212,23 +211,23 @@ static int wipe_named(const struct args *a)
 	return ret;
 }
 
-static int run_wipe(const struct args *a)
+static int run_wipe(struct target *t, const struct args *a)
 {
-	return copy_name_given(a->pos[0]) ? wipe_named(a) : wipe_path(a->pos[0], a);
+	return copy_name_given(t->typed) ? wipe_named(a) : wipe_path(t->typed, a);
 }
 
 static const struct opt wipe_opts[] = {
 	OPT_DEF_FORCE_LABEL,
 	OPT_DEF_YES,
 	{ OPT_KEEP_COPIES, "keep-copies", NULL,
-	  "for the root of a pool: keep the thin pool and the copies, for a rescue", false },
+	  "for the root of a pool: keep the thin pool and the copies, for a rescue", FOR_ALL },
 	OPT_END
 };
 
 const struct verb wipe_verb = {
 	.name = "wipe", .args = "DEV|POOL/NAME", .min = 1, .max = 1,
 	.summary = "make a member's device blank again",
-	.opts = wipe_opts, .run = run_wipe, .pools = POOLS_OWN_WAY,
+	.opts = wipe_opts, .on = { run_wipe }, .pools = POOLS_BY_FULL_NAME,
 	.help =
 	"Asks for the volume's name, or for that of DEV if this is the only copy. Then it\n"
 	"erases superblocks, votes, checkpoints and all keys, also in the log, so that DEV is\n"

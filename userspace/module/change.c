@@ -50,7 +50,7 @@ int nl_change(struct nl *nl, const struct group *group, const struct raftblk_cha
 	struct nlmsghdr *nlh = nl_request(nl, command);
 
 	/* Name and minor have the same numbers in both attribute sets. */
-	nl_put_volume(nlh, group->root);
+	nl_put_group(nlh, ROOT_OF(group));
 	if (group->shard)
 		mnl_attr_put_u32(nlh, RAFTBLK_A_CHANGE_SHARD, group->shard);
 	if (group->uuid)

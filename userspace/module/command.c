@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0
 #include <errno.h>
 #include <stdio.h>
+#include <string.h>
 
 #include "../lib/random.h"
 #include "command.h"
@@ -54,18 +55,23 @@ int nl_attach_borrowed(struct nl *nl, const char *pool, const struct nl_borrowed
 	return nl_call(nl, nlh, &spec_set_volume, reply);
 }
 
-static int ask_token(struct nl *nl, const char *name, struct nl_volume **reply)
+static struct nlmsghdr *request_for(struct nl *nl, const struct group *group, u8 cmd)
 {
-	struct nlmsghdr *nlh = nl_request(nl, RAFTBLK_CMD_TOKEN);
+	struct nlmsghdr *nlh = nl_request(nl, cmd);
 
-	nl_put_volume(nlh, name);
-	return nl_call(nl, nlh, &spec_set_volume, reply);
+	nl_put_group(nlh, group);
+	return nlh;
+}
+
+static int ask_token(struct nl *nl, const struct group *group, struct nl_volume **reply)
+{
+	return nl_call(nl, request_for(nl, group, RAFTBLK_CMD_TOKEN), &spec_set_volume, reply);
 }
 
 int nl_ticket(struct nl *nl, const char *name, struct raftblk_disk_ticket *ticket)
 {
 	struct nl_volume *reply __put = NULL;
-	int err = ask_token(nl, name, &reply);
+	int err = ask_token(nl, VOLUME_GROUP(name), &reply);
 
 	if (err)
 		return err;
@@ -78,13 +84,12 @@ int nl_ticket(struct nl *nl, const char *name, struct raftblk_disk_ticket *ticke
 	return err;
 }
 
-int member_down(struct nl *nl, const char *name, bool force)
+int member_down(struct nl *nl, const struct group *group, bool force)
 {
-	struct nlmsghdr *nlh = nl_request(nl, RAFTBLK_CMD_DOWN);
+	struct nlmsghdr *nlh = request_for(nl, group, RAFTBLK_CMD_DOWN);
 
 	if (nl->first)
 		nlh->nlmsg_flags = NLM_F_REQUEST | NLM_F_DUMP;
-	nl_put_volume(nlh, name);
 	if (force)
 		mnl_attr_put(nlh, RAFTBLK_A_VOLUME_FORCE, 0, NULL);
 	return nl_call(nl, nlh, NULL, NULL);
@@ -100,10 +105,11 @@ static int take_secrets(struct nl_volume *reply, const struct token *t, struct r
 	return 0;
 }
 
-int member_token(struct nl *nl, const char *name, struct token *t, struct raftblk_secrets *s)
+int member_token(struct nl *nl, const struct group *group, struct token *t,
+		 struct raftblk_secrets *s)
 {
 	struct nl_volume *reply __put = NULL;
-	int err = ask_token(nl, name, &reply);
+	int err = ask_token(nl, group, &reply);
 
 	if (err)
 		return err;
@@ -114,11 +120,10 @@ int member_token(struct nl *nl, const char *name, struct token *t, struct raftbl
 	return err;
 }
 
-int nl_set(struct nl *nl, const char *name, const struct nl_settings *s)
+int nl_set(struct nl *nl, const struct group *group, const struct nl_settings *s)
 {
-	struct nlmsghdr *nlh = nl_request(nl, RAFTBLK_CMD_SET);
+	struct nlmsghdr *nlh = request_for(nl, group, RAFTBLK_CMD_SET);
 
-	nl_put_volume(nlh, name);
 	if (s->has_io_timeout)
 		mnl_attr_put_u32(nlh, RAFTBLK_A_VOLUME_IO_TIMEOUT, s->io_timeout_ms);
 	if (s->has_read_mode)
@@ -127,33 +132,30 @@ int nl_set(struct nl *nl, const char *name, const struct nl_settings *s)
 		mnl_attr_put_u64(nlh, RAFTBLK_A_VOLUME_RATE_MIN, s->rate_min);
 	if (s->has_rate_max)
 		mnl_attr_put_u64(nlh, RAFTBLK_A_VOLUME_RATE_MAX, s->rate_max);
-	return nl_order(nl, nlh, name);
+	return nl_call(nl, nlh, NULL, NULL);
 }
 
-int nl_suspect(struct nl *nl, const char *name)
+int nl_suspect(struct nl *nl, const struct group *group)
 {
-	struct nlmsghdr *nlh = nl_request(nl, RAFTBLK_CMD_SET);
+	struct nlmsghdr *nlh = request_for(nl, group, RAFTBLK_CMD_SET);
 
-	nl_put_volume(nlh, name);
 	mnl_attr_put(nlh, RAFTBLK_A_VOLUME_SUSPECT, 0, NULL);
 	return nl_call(nl, nlh, NULL, NULL);
 }
 
 int nl_give_notice(struct nl *nl, const char *name, u32 wait_ms, bool ready)
 {
-	struct nlmsghdr *nlh = nl_request(nl, RAFTBLK_CMD_SET);
+	struct nlmsghdr *nlh = request_for(nl, VOLUME_GROUP(name), RAFTBLK_CMD_SET);
 
-	nl_put_volume(nlh, name);
 	mnl_attr_put_u32(nlh, RAFTBLK_A_VOLUME_OWNER_WAIT, wait_ms);
 	mnl_attr_put_u8(nlh, RAFTBLK_A_VOLUME_OWNER_READY, ready);
 	return nl_call(nl, nlh, NULL, NULL);
 }
 
-int nl_verify(struct nl *nl, const char *name, bool repair, u32 rewrite)
+int nl_verify(struct nl *nl, const struct group *group, bool repair, u32 rewrite)
 {
-	struct nlmsghdr *nlh = nl_request(nl, RAFTBLK_CMD_VERIFY);
+	struct nlmsghdr *nlh = request_for(nl, group, RAFTBLK_CMD_VERIFY);
 
-	nl_put_volume(nlh, name);
 	if (repair)
 		mnl_attr_put(nlh, RAFTBLK_A_VOLUME_REPAIR, 0, NULL);
 	if (rewrite)
@@ -161,11 +163,10 @@ int nl_verify(struct nl *nl, const char *name, bool repair, u32 rewrite)
 	return nl_call(nl, nlh, NULL, NULL);
 }
 
-int nl_verify_stop(struct nl *nl, const char *name)
+int nl_verify_stop(struct nl *nl, const struct group *group)
 {
-	struct nlmsghdr *nlh = nl_request(nl, RAFTBLK_CMD_VERIFY);
+	struct nlmsghdr *nlh = request_for(nl, group, RAFTBLK_CMD_VERIFY);
 
-	nl_put_volume(nlh, name);
 	mnl_attr_put(nlh, RAFTBLK_A_VOLUME_STOP, 0, NULL);
 	return nl_call(nl, nlh, NULL, NULL);
 }

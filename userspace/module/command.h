@@ -52,10 +52,11 @@ int nl_attach_borrowed(struct nl *nl, const char *pool, const struct nl_borrowed
 int nl_ticket(struct nl *nl, const char *name, struct raftblk_disk_ticket *ticket);
 
 /* Take a volume down; @force: even if it is in use. */
-int member_down(struct nl *nl, const char *name, bool force);
+int member_down(struct nl *nl, const struct group *group, bool force);
 
 /* Get the volume's plain token and, unless @s is NULL, this member's secrets.  Erase both. */
-int member_token(struct nl *nl, const char *name, struct token *t, struct raftblk_secrets *s);
+int member_token(struct nl *nl, const struct group *group, struct token *t,
+		 struct raftblk_secrets *s);
 
 /**
  * struct nl_settings - settings to change; each counts only with its has_ field
@@ -68,17 +69,17 @@ struct nl_settings {
 	u64 rate_min, rate_max;
 };
 
-/* Apply settings on this machine.  Return EXIT_OK, or an exit code after an error message. */
-int nl_set(struct nl *nl, const char *name, const struct nl_settings *s);
+/* Apply settings on this machine.  After a success, nl->error may have a remark. */
+int nl_set(struct nl *nl, const struct group *group, const struct nl_settings *s);
 
 /* Stop the member for good, because its device may have lost data. */
-int nl_suspect(struct nl *nl, const char *name);
+int nl_suspect(struct nl *nl, const struct group *group);
 
 /* As the owner: propose "owner_wait" and "owner_ready" of the status.  Return 0 or -errno. */
 int nl_give_notice(struct nl *nl, const char *name, u32 wait_ms, bool ready);
 
 /* Begin to compare the members.  @rewrite: the node that gets this member's data, or 0 */
-int nl_verify(struct nl *nl, const char *name, bool repair, u32 rewrite);
-int nl_verify_stop(struct nl *nl, const char *name);
+int nl_verify(struct nl *nl, const struct group *group, bool repair, u32 rewrite);
+int nl_verify_stop(struct nl *nl, const struct group *group);
 
 #endif /* RAFTBLK_TOOL_COMMAND_H */

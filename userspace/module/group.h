@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: GPL-2.0 */
-/* The name of a Raft group whose leader can be asked. */
+/* Which Raft group a request to the module is about. */
 #ifndef RAFTBLK_TOOL_GROUP_H
 #define RAFTBLK_TOOL_GROUP_H
 
@@ -10,18 +10,32 @@
  * @root: that volume or pool, as for nl_get().  It is up on this machine
  * @shard: 0, or a shard of @root
  * @uuid: NULL, or a volume in the pool @root
+ * @by_minor: the module finds @root by its @minor.  In a pool, a name is not enough: a copy may
+ *	have no device, and a client beside it may have the same name
  *
- * This machine needs no copy of a @shard or @uuid.
+ * A request to the leader needs no copy of a @shard or @uuid here.  Any other request is about this
+ * machine's copy, and takes no @uuid.
  */
 struct group {
 	const char *root;
 	u32 shard;
 	const u8 *uuid;
+	bool by_minor;
+	u32 minor;
 };
 
 #define VOLUME_GROUP(volume)		(&(const struct group){ .root = (volume) })
 #define SHARD_GROUP(volume, number)	(&(const struct group){ (volume), .shard = (number) })
 #define POOLED_GROUP(pool, volume)	(&(const struct group){ (pool), .uuid = (volume) })
+
+/* The group whose state is @vol */
+#define GROUP_OF(vol) \
+	(&(const struct group){ (vol)->name, .by_minor = (vol)->has.pool, .minor = (vol)->minor })
+
+/* A shard of the same root as @g, or with 0 that root */
+#define SHARD_OF(g, number) \
+	(&(const struct group){ (g)->root, number, NULL, (g)->by_minor, (g)->minor })
+#define ROOT_OF(g)	SHARD_OF(g, 0)
 
 static inline bool group_is_root(const struct group *group)
 {

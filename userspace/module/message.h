@@ -13,8 +13,8 @@ int nl_misread(struct nl *nl);
 /* Begin a request; then add attributes and call nl_call(). */
 struct nlmsghdr *nl_request(struct nl *nl, u8 cmd);
 
-/* Add the volume: a name, /dev/raftblk/NAME, /dev/raftblkN, or NAME/3 (see shard.h). */
-void nl_put_volume(struct nlmsghdr *nlh, const char *which);
+/* Add the root, which is a name, /dev/raftblk/NAME or /dev/raftblkN, and the shard. */
+void nl_put_group(struct nlmsghdr *nlh, const struct group *group);
 
 /*
  * Send a request and wait for the answer.  Return 0, or -errno with nl->error set.
@@ -26,14 +26,8 @@ int nl_call(struct nl *nl, struct nlmsghdr *nlh, const struct spec_set *set,
 /* The same for a command that also replies when it fails.  @reply is from spec_new(). */
 int nl_call_into(struct nl *nl, struct nlmsghdr *nlh, struct spec_head *reply);
 
-/*
- * Send a request about one volume that has no answer except success or failure.  Success
- * may come with a remark.  Return EXIT_OK, or an exit code after an error message.
- */
-int nl_order(struct nl *nl, struct nlmsghdr *nlh, const char *which);
-
 /* nl_get(), for a state that is not older than @since.  @overview: see shard_overview() */
-int nl_get_since(struct nl *nl, const char *which, bool overview, u64 since,
+int nl_get_since(struct nl *nl, const struct group *group, bool overview, u64 since,
 		 struct nl_volume **volumes);
 
 /* For each element of CTRL_ATTR_OPS: note in the struct nl at @arg what the module can do. */

@@ -18,7 +18,6 @@
 #include "first_module.h"
 #include "message.h"
 #include "nl.h"
-#include "shard.h"
 
 #define NL_BUF_BYTES	65536
 #define DUMP_TRIES	10
@@ -138,6 +137,11 @@ int nl_code(const struct nl *nl, int err)
 			  nl->cause ?: (size_t)-err < ARRAY_SIZE(of_errno) ? of_errno[-err] : 0);
 }
 
+int nl_fail(const struct nl *nl, const char *name, int err)
+{
+	return err ? fail(nl_code(nl, err), "%s: %s", name, nl->error) : EXIT_OK;
+}
+
 bool nl_module_version(char *buf, size_t size)
 {
 	return read_first_line("/sys/module/raftblk/version", buf, size);
@@ -205,34 +209,21 @@ struct nlmsghdr *nl_request(struct nl *nl, u8 cmd)
 	return request(nl, nl->family, cmd, NLM_F_ACK);
 }
 
-static const char *pinned_name;
-static u32 pinned_minor;
-
-void nl_pin_name(const char *name, u32 minor)
-{
-	pinned_name = name;
-	pinned_minor = minor;
-}
-
-void nl_put_volume(struct nlmsghdr *nlh, const char *which)
+void nl_put_group(struct nlmsghdr *nlh, const struct group *group)
 {
 	static const char by_name[] = "/dev/raftblk/";
-	char volume[RAFTBLK_NAME_LEN];
-	u32 shard = shard_parse(which, volume);
-	const char *number = NULL;
+	const char *which = group->root, *number = NULL;
 
-	if (shard) {
-		mnl_attr_put_u32(nlh, RAFTBLK_A_VOLUME_SHARD, shard);
-		which = volume;
-	}
+	if (group->shard)
+		mnl_attr_put_u32(nlh, RAFTBLK_A_VOLUME_SHARD, group->shard);
 	if (!strncmp(which, by_name, strlen(by_name)))
 		which += strlen(by_name);
 	else if (!strncmp(which, "/dev/raftblk", 12))
 		number = which + 12;
-	if (number && isdigit((unsigned char)*number))
+	if (group->by_minor)
+		mnl_attr_put_u32(nlh, RAFTBLK_A_VOLUME_MINOR, group->minor);
+	else if (number && isdigit((unsigned char)*number))
 		mnl_attr_put_u32(nlh, RAFTBLK_A_VOLUME_MINOR, strtoul(number, NULL, 10));
-	else if (pinned_name && !strcmp(which, pinned_name))
-		mnl_attr_put_u32(nlh, RAFTBLK_A_VOLUME_MINOR, pinned_minor);
 	else
 		mnl_attr_put_strz(nlh, RAFTBLK_A_VOLUME_NAME, which);
 }
@@ -295,15 +286,16 @@ static int get_all(struct nl *nl, struct nl_volume **volumes)
 	return err;
 }
 
-static int get_state(struct nl *nl, const char *which, bool overview, struct nl_volume **volumes)
+static int get_state(struct nl *nl, const struct group *group, bool overview,
+		     struct nl_volume **volumes)
 {
 	struct nlmsghdr *nlh;
 
 	*volumes = NULL;
-	if (!which)
+	if (!group)
 		return get_all(nl, volumes);
 	nlh = nl_request(nl, RAFTBLK_CMD_GET);
-	nl_put_volume(nlh, which);
+	nl_put_group(nlh, group);
 	if (overview)
 		mnl_attr_put(nlh, RAFTBLK_A_VOLUME_OVERVIEW, 0, NULL);
 	return nl_call(nl, nlh, volume_set(nl), volumes);
@@ -329,70 +321,20 @@ u64 nl_now(void)
  * The module answers at once with its last published state, which may be a second old, and
  * makes sure that the next answer is newer.  Only a member that hangs does not renew it.
  */
-int nl_get_since(struct nl *nl, const char *which, bool overview, u64 since,
+int nl_get_since(struct nl *nl, const struct group *group, bool overview, u64 since,
 		 struct nl_volume **volumes)
 {
 	struct timespec pause = {};
 	int err;
 
 	for (long ms = 1;; ms *= 2) {
-		err = get_state(nl, which, overview, volumes);
+		err = get_state(nl, group, overview, volumes);
 		if (err || nl->first || ms > PATIENCE_MS || is_newer(*volumes, since))
 			return err;
 		spec_put(*volumes);
 		pause.tv_nsec = ms * 1000000;
 		nanosleep(&pause, NULL);
 	}
-}
-
-int nl_get_all(struct nl *nl, struct nl_volume **volumes)
-{
-	return nl_get_since(nl, NULL, false, nl_now(), volumes);
-}
-
-static void drop_bare(struct nl_volume **link)
-{
-	while (*link) {
-		struct nl_volume *vol = *link;
-
-		if (!vol->bare) {
-			link = (struct nl_volume **)&vol->head.next;
-			continue;
-		}
-		*link = vol->head.next;
-		vol->head.next = NULL;
-		spec_put(vol);
-	}
-}
-
-int nl_get(struct nl *nl, const char *which, struct nl_volume **volumes)
-{
-	int err = nl_get_since(nl, which, false, nl_now(), volumes);
-
-	if (!err && !which)
-		drop_bare(volumes);
-	return err;
-}
-
-int nl_show(struct nl *nl, const char *which, struct nl_volume **volumes)
-{
-	int err = nl_get(nl, which, volumes);
-
-	if (err)
-		return fail(nl_code(nl, err), "%s%s%s", which ? which : "", which ? ": " : "",
-			    nl->error);
-	return EXIT_OK;
-}
-
-int nl_order(struct nl *nl, struct nlmsghdr *nlh, const char *which)
-{
-	int err = nl_call(nl, nlh, NULL, NULL);
-
-	if (err)
-		return fail(nl_code(nl, err), "%s: %s", which, nl->error);
-	if (nl->error[0])
-		fprintf(stderr, "%s: %s\n", which, nl->error);
-	return EXIT_OK;
 }
 
 /* Read the family's number and that of its multicast group. */

@@ -3,6 +3,7 @@
 #ifndef RAFTBLK_NL_H
 #define RAFTBLK_NL_H
 
+#include "group.h"
 #include "spec_gen.h"
 
 #define NL_ERROR_MAX	512
@@ -46,6 +47,9 @@ void nl_close(struct nl *nl);
 /* For fail(): exit code and cause after a request has ended with -errno @err. */
 int nl_code(const struct nl *nl, int err);
 
+/* Unless @err is 0, print the reason, with the @name of the volume.  Return the exit code. */
+int nl_fail(const struct nl *nl, const char *name, int err);
+
 /* Write the version of the loaded module to @buf; false if none is loaded. */
 bool nl_module_version(char *buf, size_t size);
 
@@ -64,11 +68,12 @@ int nl_get(struct nl *nl, const char *which, struct nl_volume **volumes);
 /* The list of nl_get() leaves out copies in a pool that have no device.  This one has them. */
 int nl_get_all(struct nl *nl, struct nl_volume **volumes);
 
-/* Let @name stand for this volume from now on.  The module finds no bare copy by its name. */
-void nl_pin_name(const char *name, u32 minor);
-
 /* nl_get(), but errors are printed.  Return EXIT_OK or an exit code. */
 int nl_show(struct nl *nl, const char *which, struct nl_volume **volumes);
+
+/* nl_get() and nl_show() for a group. */
+int nl_get_group(struct nl *nl, const struct group *group, struct nl_volume **volumes);
+int nl_show_group(struct nl *nl, const struct group *group, struct nl_volume **volumes);
 
 #define NL_CHECK_VERSION \
 	"'raftblk version' shows whether module and tool have the same version; if not, install the " \

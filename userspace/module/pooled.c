@@ -5,7 +5,6 @@
 #include "../lib/error.h"
 #include "../lib/text.h"
 #include "pooled.h"
-#include "volume.h"
 
 const char *pooled_split(const char *text, char pool[RAFTBLK_NAME_LEN])
 {
@@ -33,22 +32,6 @@ int pooled_check_name(const char *text, int code)
 			    "%s/NEW --from %s' makes a volume of it. For the snapshot itself, see 'raftblk "
 			    "help snapshot'", text, pool, text);
 	return fail(code, "'%s': %s", text, why);
-}
-
-const char *pooled_complete(const char *text, char name[POOLED_NAME])
-{
-	struct nl_volume *vol __put = NULL;
-	char pool[RAFTBLK_NAME_LEN];
-	struct nl nl;
-
-	if (pooled_split(text, pool) || nl_open(&nl, true))
-		return text;
-	nl_get(&nl, text, &vol);
-	nl_close(&nl);
-	if (!vol || !vol->has.pool)
-		return text;
-	snprintf(name, POOLED_NAME, "%s/%s", vol->pool, vol->name);
-	return name;
 }
 
 struct nl_volume *pooled_find(struct nl *nl, const char *pool, const char *name, bool copy)

@@ -14,9 +14,6 @@ const char *pooled_split(const char *text, char pool[RAFTBLK_NAME_LEN]);
 /* If @text is "POOL/NAME" with a NAME that no volume can have, say why, and return @code. */
 int pooled_check_name(const char *text, int code);
 
-/* If @text names a volume of a pool that is up here, return "POOL/NAME" in @name; else @text. */
-const char *pooled_complete(const char *text, char name[POOLED_NAME]);
-
 /*
  * What is up of the volume @name, or NULL.  A machine may have a device, and apart from it a copy
  * that came later.  @copy says which of them is wanted then.

@@ -1,36 +1,16 @@
 // SPDX-License-Identifier: GPL-2.0
 #include <stdio.h>
-#include <stdlib.h>
-#include <string.h>
 
 #include "../lib/text.h"
 #include "message.h"
 #include "shard.h"
 
-char *shard_name(const char *volume, u32 shard, char *name)
+const char *group_text(const struct group *group, char buf[SHARD_NAME])
 {
-	if (shard)
-		snprintf(name, SHARD_NAME, "%s/%u", volume, shard);
-	else
-		snprintf(name, SHARD_NAME, "%s", volume);
-	return name;
-}
-
-u32 shard_parse(const char *name, char *volume)
-{
-	size_t len = strcspn(name, "/");
-	unsigned long shard;
-	char *end;
-
-	if (!len || len >= RAFTBLK_NAME_LEN || !name[len] || name[0] == '.' ||
-	    name[len + 1] < '1' || name[len + 1] > '9')
-		return 0;
-	shard = strtoul(name + len + 1, &end, 10);
-	if (*end || shard > RAFTBLK_MAX_SHARDS)
-		return 0;
-	if (volume)
-		snprintf(volume, RAFTBLK_NAME_LEN, "%.*s", (int)len, name);
-	return shard;
+	if (!group->shard)
+		return group->root;
+	snprintf(buf, SHARD_NAME, "%s/%u", group->root, group->shard);
+	return buf;
 }
 
 char *shard_list(u64 set, char *text)
@@ -52,14 +32,10 @@ char *shard_list(u64 set, char *text)
 
 int shard_overview(struct nl *nl, const char *volume, u32 shard, struct nl_volume **overview)
 {
-	char name[SHARD_NAME];
-
-	return nl_get_since(nl, shard_name(volume, shard, name), true, nl_now(), overview);
+	return nl_get_since(nl, SHARD_GROUP(volume, shard), true, nl_now(), overview);
 }
 
 int shard_copy(struct nl *nl, const char *volume, u32 shard, struct nl_volume **copy)
 {
-	char name[SHARD_NAME];
-
-	return nl_get_since(nl, shard_name(volume, shard, name), false, nl_now(), copy);
+	return nl_get_since(nl, SHARD_GROUP(volume, shard), false, nl_now(), copy);
 }

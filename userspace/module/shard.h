@@ -1,8 +1,5 @@
 /* SPDX-License-Identifier: GPL-2.0 */
-/*
- * Shards, as the module reports them.  Inside the tool, the name "VOL/3" stands for shard 3 of
- * VOL.  In a request to the module, it means this machine's copy of that shard.
- */
+/* Shards, as the module reports them. */
 #ifndef RAFTBLK_TOOL_SHARD_H
 #define RAFTBLK_TOOL_SHARD_H
 
@@ -11,14 +8,9 @@
 
 #define SHARD_NAME	(RAFTBLK_NAME_LEN + 12)
 
-/* Write "VOL/3" to @name, or "VOL" for shard 0, the root.  @name: SHARD_NAME bytes; returns it */
-char *shard_name(const char *volume, u32 shard, char *name);
-
-/*
- * The number of the shard that @name stands for, or 0 if it is no shard's name.
- * @volume: NULL, or RAFTBLK_NAME_LEN bytes for the volume's name; it is set only for a shard
- */
-u32 shard_parse(const char *name, char *volume);
+/* For messages: "VOL", or "VOL/3" for a shard.  The macro's text lasts to the end of the block. */
+const char *group_text(const struct group *group, char buf[SHARD_NAME]);
+#define GROUP_TEXT(group)	group_text(group, (char[SHARD_NAME]){ 0 })
 
 /* The bit of @shard in a set of shards. */
 static inline u64 shard_bit(u32 shard)

@@ -8,33 +8,21 @@
 
 #include "../../kernel/uapi/raftblk_disk.h"
 #include "../lib/address.h"
-#include "../lib/error.h"
 #include "../lib/file.h"
 #include "volume.h"
 
-struct nl_volume *volume_or_empty(struct nl *nl, const char *name)
+struct nl_volume *volume_or_empty(struct nl *nl, const struct group *group)
 {
 	struct nl_volume *vol;
 
-	return nl_get(nl, name, &vol) ? spec_new(&spec_set_volume) : vol;
+	return nl_get_group(nl, group, &vol) ? spec_new(&spec_set_volume) : vol;
 }
 
 bool member_is_pool(struct nl *nl, const char *name)
 {
-	struct nl_volume *vol __put = volume_or_empty(nl, name);
+	struct nl_volume *vol __put = volume_or_empty(nl, VOLUME_GROUP(name));
 
 	return vol->is_pool;
-}
-
-int member_own_volume(struct nl *nl, const char *name, struct nl_volume **vol)
-{
-	int ret = nl_show(nl, name, vol);
-
-	if (ret || !member_has_ticket(*vol))
-		return ret;
-	spec_put(*vol);
-	*vol = NULL;
-	return fail(REFUSED(UNSUPPORTED), "%s: this machine is only a client; run this command on a member", name);
 }
 
 char *member_device(const char *name, u32 minor, char *path)
@@ -67,15 +55,6 @@ bool member_is_client(struct nl_volume *vol)
 bool member_has_ticket(struct nl_volume *vol)
 {
 	return member_is_client(vol) && vol->node_id < RAFTBLK_MACHINE_IDS;
-}
-
-char *member_which(struct nl_volume *vol, char *which)
-{
-	if (vol->has.pool)
-		snprintf(which, MEMBER_DEVICE, "/dev/raftblk%" PRIu64, vol->minor);
-	else
-		snprintf(which, MEMBER_DEVICE, "%s", vol->name);
-	return which;
 }
 
 bool member_writes(struct nl_volume *vol, struct nl_member *m)

@@ -9,13 +9,10 @@
 #include "nl.h"
 
 /* Get a volume, or an empty struct if it is not up.  The caller frees it. */
-struct nl_volume *volume_or_empty(struct nl *nl, const char *name);
+struct nl_volume *volume_or_empty(struct nl *nl, const struct group *group);
 
 /* Is the root of a pool up under this name? */
 bool member_is_pool(struct nl *nl, const char *name);
-
-/* nl_show() for one volume, but refuse on a client. */
-int member_own_volume(struct nl *nl, const char *name, struct nl_volume **vol);
 
 /*
  * Name the device of a volume: /dev/raftblk/NAME, or /dev/raftblkN where udev does not make that.
@@ -35,12 +32,6 @@ bool member_is_client(struct nl_volume *vol);
 
 /* Is it a client that has no disk in the pool either, and so no key of a member? */
 bool member_has_ticket(struct nl_volume *vol);
-
-/*
- * What to call @vol in a request to the module.  In a pool, a copy and a client may have the same
- * name.  @which: MEMBER_DEVICE bytes; returns it
- */
-char *member_which(struct nl_volume *vol, char *which);
 
 /* Has this member the right to write?  An older module only says who the owner is. */
 bool member_writes(struct nl_volume *vol, struct nl_member *member);

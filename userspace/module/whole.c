@@ -1,10 +1,8 @@
 // SPDX-License-Identifier: GPL-2.0
-#include <string.h>
-
 #include "../../kernel/core/replica/admin/verify.h"
 #include "../lib/error.h"
+#include "command.h"
 #include "message.h"
-#include "shard.h"
 #include "whole.h"
 
 #define STRIPE_BYTES	(RAFTBLK_STRIPE_SECTORS * 512ULL)
@@ -176,25 +174,24 @@ void whole_add(struct nl_volume *vol, struct nl_volume *overview, struct nl_volu
 /* A question makes a group renew its state.  So ask all of them before waiting for one. */
 void whole_gather(struct nl *nl, struct nl_volume *vol)
 {
-	char name[SHARD_NAME];
 	u64 asked = nl_now();
 
 	for (int waits = 0; waits <= 1; waits++) {
 		for (u32 shard = 1; shard <= vol->shards; shard++) {
 			struct nl_volume *overview __put = NULL, *copy __put = NULL;
+			const struct group *group = SHARD_GROUP(vol->name, shard);
 
-			shard_name(vol->name, shard, name);
-			nl_get_since(nl, name, true, waits ? asked : 0, &overview);
-			nl_get_since(nl, name, false, waits ? asked : 0, &copy);
+			nl_get_since(nl, group, true, waits ? asked : 0, &overview);
+			nl_get_since(nl, group, false, waits ? asked : 0, &copy);
 			if (waits)
 				whole_add(vol, overview, copy);
 		}
 	}
 }
 
-int whole_show(struct nl *nl, const char *which, struct nl_volume **volumes)
+int whole_show(struct nl *nl, const struct group *group, struct nl_volume **volumes)
 {
-	int ret = nl_show(nl, which, volumes);
+	int ret = nl_show_group(nl, group, volumes);
 
 	if (ret)
 		return ret;

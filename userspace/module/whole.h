@@ -8,8 +8,8 @@
 /* If @vol has shards, ask the module about each of them, and whole_add() it. */
 void whole_gather(struct nl *nl, struct nl_volume *vol);
 
-/* nl_show(), with whole_gather() for each volume. */
-int whole_show(struct nl *nl, const char *which, struct nl_volume **volumes);
+/* nl_show_group(), with whole_gather() for each volume. */
+int whole_show(struct nl *nl, const struct group *group, struct nl_volume **volumes);
 
 /*
  * Append the next shard to "groups" of @vol, and add its counters to those of @vol.

@@ -7,6 +7,7 @@
 #ifndef RAFTBLK_TOOL_POOL_ADMIN_H
 #define RAFTBLK_TOOL_POOL_ADMIN_H
 
+#include "../cluster/verify.h"
 #include "../shard/down.h"
 #include "choose.h"
 #include "pool.h"
@@ -93,9 +94,19 @@ int pool_set_replace_after(struct pool *p, u64 ms);
 
 /* updown.c.  The root of the pool @name is up. */
 int pool_up(struct nl *nl, const char *name);
-int pool_down(struct nl *nl, const char *name, enum down_mode mode);
+/* Take a pool or any volume down, and let the units of systemd follow. */
+int down_with_units(struct nl *nl, struct nl_volume *vol, enum down_mode mode);
 /* A volume that is attached here comes up with its pool. */
 bool pooled_is_attached(const char *name);
 int pooled_up(struct nl *nl, const char *name);
+
+/* verify.c.  Compare the catalog and each volume, if this machine leads it. */
+int verify_pool(struct pool *p, const struct verify_request *q);
+
+/* form.c.  The root @s has its name, address and features. */
+int pool_create(struct nl *nl, const char *vg, struct raftblk_super *s);
+
+/* This machine has made or joined the pool @name: report it, and start tend. */
+int pool_welcome(struct nl *nl, const char *name);
 
 #endif /* RAFTBLK_TOOL_POOL_ADMIN_H */

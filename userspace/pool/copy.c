@@ -374,8 +374,7 @@ int copy_renew(struct pool *p, const struct pool_volume *v, bool *refused)
 static int take_down(struct pool *p, const u8 *uuid, bool force)
 {
 	struct nl_volume *vol = pool_copy_up(p, uuid);
-	char which[MEMBER_DEVICE];
-	int err = vol ? member_down(p->nl, member_which(vol, which), force) : 0;
+	int err = vol ? member_down(p->nl, GROUP_OF(vol), force) : 0;
 
 	if (err == -EBUSY)
 		return fail(REFUSED(IN_USE), "%s/%s: this machine's copy %s, but its device is open here; unmount "

@@ -130,8 +130,7 @@ int devices_end(struct pool *p, const u8 *uuid, const struct pool_volume *heir)
 {
 	struct nl_volume *vol = pool_device_up(p, uuid);
 	struct nl_borrowed attached;
-	char which[MEMBER_DEVICE];
-	int err = vol ? member_down(p->nl, member_which(vol, which), true) : 0;
+	int err = vol ? member_down(p->nl, GROUP_OF(vol), true) : 0;
 
 	if (err)
 		return fail(nl_code(p->nl, err), "%s/%s: %s", p->name, vol->name, p->nl->error);

@@ -236,15 +236,14 @@ static bool is_of_this_pool(const struct change *c)
 static int take_down(struct pool *p, const u8 *uuid)
 {
 	struct nl_volume *copy = pool_copy_up(p, uuid), *device = pool_device_up(p, uuid);
-	char which[MEMBER_DEVICE];
-	int err = device ? member_down(p->nl, member_which(device, which), false) : 0;
+	int err = device ? member_down(p->nl, GROUP_OF(device), false) : 0;
 
 	if (err == -EBUSY)
 		return fail(REFUSED(IN_USE), "%s/%s is open on this machine; unmount or close it. If that hangs, "
 			    "run 'raftblk detach %s/%s --force'", p->name, device->name, p->name,
 			    device->name);
 	if (!err && copy && copy != device)
-		err = member_down(p->nl, member_which(copy, which), false);
+		err = member_down(p->nl, GROUP_OF(copy), false);
 	return err ? fail(nl_code(p->nl, err), "%s: %s", p->name, p->nl->error) : EXIT_OK;
 }
 
@@ -319,9 +318,8 @@ static int start(struct change *c)
 	struct pool *p = c->p;
 	int ret = member_up_copy(p->nl, c->lv->path, 0) ?: pool_look_at_volumes(p);
 	struct nl_volume *device = ret ? NULL : pool_device_up(p, c->new.uuid);
-	char which[MEMBER_DEVICE];
 
-	if (device && !member_down(p->nl, member_which(device, which), false))
+	if (device && !member_down(p->nl, GROUP_OF(device), false))
 		ret = pool_look_at_volumes(p);
 	return ret ?: devices_up(p, c->new.uuid);
 }

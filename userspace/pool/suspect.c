@@ -5,7 +5,6 @@
 
 #include "../lib/error.h"
 #include "../module/command.h"
-#include "../module/volume.h"
 #include "../service/service.h"
 #include "suspect.h"
 
@@ -72,8 +71,7 @@ static int stop_and_tag(struct pool *p, const u8 *uuid)
 {
 	const struct thin_lv *lv = thin_find(p->thin, uuid);
 	struct nl_volume *vol = pool_copy_up(p, uuid);
-	char which[MEMBER_DEVICE];
-	int err = vol ? nl_suspect(p->nl, member_which(vol, which)) : 0;
+	int err = vol ? nl_suspect(p->nl, GROUP_OF(vol)) : 0;
 
 	if (err)
 		return fail(nl_code(p->nl, err), "%s/%s: %s", p->name, vol->name, p->nl->error);

@@ -5,6 +5,7 @@
 #include <string.h>
 #include <unistd.h>
 
+#include "../cluster/attached.h"
 #include "../lib/error.h"
 #include "../lib/systemd.h"
 #include "../lib/terminal.h"
@@ -105,7 +106,7 @@ static int down_all(struct pool *p, enum down_mode mode, u32 *done)
 	return ret ?: down_volumes(p, mode, false, done) ?: down_volumes(p, mode, true, done);
 }
 
-int pool_down(struct nl *nl, const char *name, enum down_mode mode)
+static int pool_down(struct nl *nl, const char *name, enum down_mode mode)
 {
 	bool force = mode == DOWN_FORCE, locked = false;
 	u32 done = 0, before = 1;
@@ -125,5 +126,26 @@ int pool_down(struct nl *nl, const char *name, enum down_mode mode)
 	if (ret && done && !force)
 		pool_start(&p);
 	pool_close(&p);
+	return ret;
+}
+
+int down_with_units(struct nl *nl, struct nl_volume *vol, enum down_mode mode)
+{
+	int ret;
+
+	/* This ends I/O that hangs.  tend brings the device back. */
+	if (vol->has.pool && mode == DOWN_FORCE)
+		return down_device(nl, vol, mode);
+	if (vol->has.pool)
+		return fail(REFUSED(UNSUPPORTED), "%s is a volume in a pool. 'raftblk detach %s/%s' removes its device, "
+			    "and 'raftblk down %s' takes the whole pool down on this machine", vol->name,
+			    vol->pool, vol->name, vol->pool);
+	ret = vol->is_pool ? pool_down(nl, vol->name, mode) : down_volume(nl, vol, mode);
+	/* If it was refused, the unit must not count as stopped. */
+	systemd_follow(vol->path, ret);
+	attached_follow(vol->name, ret);
+	/* The unit of a log device runs only if that has come back after a failure. */
+	if (!ret && vol->has.log_path)
+		systemd_follow(vol->log_path, false);
 	return ret;
 }

@@ -35,7 +35,7 @@ static int check_name(struct pool *p, const struct pool_volume *v)
 			return fail(REFUSED(EXISTS), "an earlier volume '%s' is still attached here; first run "
 				    "'raftblk detach %s/%s'", v->name, p->name, v->name);
 	} else if (!ticket_exists(v->name)) {
-		struct nl_volume *other __put = volume_or_empty(p->nl, v->name);
+		struct nl_volume *other __put = volume_or_empty(p->nl, VOLUME_GROUP(v->name));
 
 		if (!other->has.uuid || other->bare)
 			return EXIT_OK;

@@ -103,7 +103,7 @@ static void keep(struct keeper *k)
 
 	sigemptyset(&ends);
 	sigaddset(&ends, SIGTERM);
-	if (nl_open(&nl, true) || holder_init(&k->holder, k->volume, k->name, 0))
+	if (nl_open(&nl, true) || holder_init(&k->holder, &nl, VOLUME_GROUP(k->volume), k->name, 0))
 		return;
 	for (k->err = -EAGAIN; is_needed(k, &nl);) {
 		if (now_ms() >= next) {

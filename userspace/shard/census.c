@@ -68,7 +68,7 @@ int census_take(struct nl *nl, const char *volume, struct placement *p)
 		int err = shard_overview(nl, volume, shard, &vol);
 
 		if (err)
-			return fail(nl_code(nl, err), "%s: %s", volume, nl->error);
+			return nl_fail(nl, volume, err);
 		take_holders(vol, p, &p->shard[shard]);
 		spec_put(vol);
 	}

@@ -46,7 +46,6 @@
 /**
  * struct leave - a member that is being taken down
  * @name: name of the volume
- * @which: see member_which()
  * @device: raftblkN
  * @swap: it is used for swapping; swapoff only reads, so a read is progress as well
  * @for_lock: the node that needs this member holds a lock, and does not write
@@ -57,7 +56,7 @@
 struct leave {
 	struct nl *nl;
 	const char *name;
-	char which[MEMBER_DEVICE];
+	const struct group *group;
 	char device[32];
 	bool swap;
 	bool for_lock;
@@ -73,7 +72,7 @@ static void pause_ms(unsigned int ms)
 
 static char *name_host(struct leave *l, u64 id, char host[ADDRESS_HOST])
 {
-	struct nl_volume *vol __put = volume_or_empty(l->nl, l->which);
+	struct nl_volume *vol __put = volume_or_empty(l->nl, l->group);
 
 	return member_user(vol, id, host);
 }
@@ -83,7 +82,7 @@ static char *name_host(struct leave *l, u64 id, char host[ADDRESS_HOST])
 /* Is there no more progress?  @writes: it is certain that some are waiting. */
 static bool is_stuck(struct leave *l, bool writes)
 {
-	struct nl_volume *vol __put = volume_or_empty(l->nl, l->which);
+	struct nl_volume *vol __put = volume_or_empty(l->nl, l->group);
 	u64 now = now_ms(), commit = vol->commit;
 	u64 reads = vol->stats.reads;
 	bool quorum = vol->quorum;
@@ -152,12 +151,12 @@ static bool unmount(struct leave *l, const char *name)
  */
 static u64 find_needy(struct leave *l)
 {
-	struct nl_volume *vol __put = volume_or_empty(l->nl, l->which);
+	struct nl_volume *vol __put = volume_or_empty(l->nl, l->group);
 	struct raftblk_change c = { .kind = RAFTBLK_CHANGE_LEAVE, .to = vol->node_id };
 	u64 writer = member_writer(vol, c.to);
 	u64 owner = vol->quorum && !vol->fault ? writer ?: member_holder(vol, c.to) : 0;
 	int err = owner && !raftblk_is_client(c.to) ?
-		  ask_change(l->nl, VOLUME_GROUP(l->which), &c) : 0;
+		  ask_change(l->nl, l->group, &c) : 0;
 
 	if (owner && err != -EHOSTDOWN && (!err || !health_needs_vote(vol)) &&
 	    (!writer || !machine_is_needed(l->nl, vol)))
@@ -252,7 +251,7 @@ static bool udev_is_busy(void)
 /* A command under a lock uses the volume, too. */
 static int down_if_unused(struct leave *l)
 {
-	return holders_exist(l->name) ? -EBUSY : member_down(l->nl, l->which, false);
+	return holders_exist(l->name) ? -EBUSY : member_down(l->nl, l->group, false);
 }
 
 static int leave_now(struct leave *l)
@@ -289,7 +288,7 @@ static int give_up(struct leave *l, bool goes_down, bool stuck)
 	fprintf(stderr, "%s: %s. The machine is shutting down, so the volume is taken down now. Data that was "
 		"not synced yet is lost.\n",
 		l->name, l->nl->error);
-	return member_down(l->nl, l->which, true);
+	return member_down(l->nl, l->group, true);
 }
 
 /* Is it worth waiting for the users of the volume?  @since: when the wait began. */
@@ -338,21 +337,20 @@ static int leave_volume(struct leave *l)
 
 static int take_down(struct nl *nl, struct nl_volume *vol, enum down_mode mode, bool for_long)
 {
-	struct leave l = { .nl = nl, .name = vol->name };
+	struct leave l = { .nl = nl, .name = vol->name, .group = GROUP_OF(vol) };
 	bool force = mode == DOWN_FORCE;
 	int err = 0;
 
-	member_which(vol, l.which);
 	snprintf(l.device, sizeof(l.device), "raftblk%" PRIu64, vol->minor);
 	if (member_is_client(vol) && !vol->has.pool)
 		attached_renew(nl, l.name);
 	if (!force && for_long)
 		err = refuse_if_needed(&l);
 	if (!err)
-		err = force ? member_down(nl, l.which, true) :
+		err = force ? member_down(nl, l.group, true) :
 		      mode == DOWN_UNMOUNT ? leave_volume(&l) : leave_now(&l);
 	if (err)
-		return fail(nl_code(nl, err), "%s: %s", l.name, nl->error);
+		return nl_fail(nl, l.name, err);
 	if (nl->error[0])
 		fprintf(stderr, "%s: %s\n", l.name, nl->error);
 	return EXIT_OK;

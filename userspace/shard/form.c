@@ -1,5 +1,4 @@
 // SPDX-License-Identifier: GPL-2.0
-#include <errno.h>
 #include <stdio.h>
 #include <string.h>
 #include <sys/prctl.h>
@@ -7,6 +6,7 @@
 #include <unistd.h>
 
 #include "../cluster/member.h"
+#include "../cluster/wait.h"
 #include "../disk/format.h"
 #include "../disk/identity.h"
 #include "../lib/error.h"
@@ -16,6 +16,7 @@
 #include "../lib/terminal.h"
 #include "../lvm/run.h"
 #include "../module/command.h"
+#include "census.h"
 #include "form.h"
 #include "site.h"
 
@@ -87,42 +88,33 @@ static int make_all(struct form *f)
 {
 	struct site *site = &f->site;
 	int ret = lvm_create(&site->lvm, site->root.name, 0, layout_bytes(&f->root));
-	struct nl nl;
 	u32 minor;
 
 	for (u32 shard = 1; shard <= site->root.shards && !ret; shard++)
 		ret = make_copy(f, shard);
-	ret = ret ?: format_root(f) ?: nl_open(&nl, false);
-	if (ret)
-		return ret;
-	ret = member_up(&nl, site->lvm.lv[0].path, NULL, &minor);
+	ret = ret ?: format_root(f) ?: member_up(site->nl, site->lvm.lv[0].path, NULL, &minor);
 	for (u32 shard = 1; shard <= site->root.shards && !ret; shard++)
-		ret = member_up_copy(&nl, site->lvm.lv[shard].path, shard);
-	nl_close(&nl);
+		ret = member_up_copy(site->nl, site->lvm.lv[shard].path, shard);
 	return ret;
 }
 
 /* Somebody else may have brought up a volume of the same name meanwhile. */
-static void take_down(const struct raftblk_super *root)
+static void take_down(struct nl *nl, const struct raftblk_super *root)
 {
 	struct nl_volume *vol __put = NULL;
 	char uuid[37];
-	struct nl nl;
 
-	if (nl_open(&nl, true))
-		return;
-	if (!nl_get(&nl, root->name, &vol) &&
+	if (!nl_get(nl, root->name, &vol) &&
 	    !strcmp(vol->uuid, format_uuid(root->uuid, uuid)) &&
-	    !member_down(&nl, root->name, true))
+	    !member_down(nl, VOLUME_GROUP(root->name), true))
 		systemd_follow(vol->path, false);
-	nl_close(&nl);
 }
 
 static void undo(struct site *site, const char *group)
 {
 	char uuid[37];
 
-	take_down(&site->root);
+	take_down(site->nl, &site->root);
 	if (!lvm_read(&site->lvm, site->root.uuid, group) && !site_free_all(site))
 		fputs("No volume was made, and no logical volume of it is left.\n", stderr);
 	else
@@ -206,13 +198,13 @@ static int check_room(struct form *f)
 			      "resized when others have joined)");
 }
 
-int form_volume(const char *group, const struct raftblk_super *root,
+int form_volume(struct nl *nl, const char *group, const struct raftblk_super *root,
 		const struct layout_request *req)
 {
 	struct form f = { .shard.volume = 0 };
 	int ret;
 
-	site_init(&f.site, NULL, root);
+	site_init(&f.site, nl, root);
 	if (root->shards) {
 		f.site.root.incompat |= RAFTBLK_SHARDED;
 		random_uuid(f.site.root.uuid);
@@ -224,5 +216,17 @@ int form_volume(const char *group, const struct raftblk_super *root,
 	ret = lvm_read(&f.site.lvm, f.site.root.uuid, group) ?: check_room(&f) ?:
 	      make_or_undo(&f, group);
 	site_close(&f.site);
+	return ret;
+}
+
+int form_await_leaders(struct nl *nl, const char *name)
+{
+	struct placement p;
+	int ret = member_wait_leader(nl, name) ?: census_settled(nl, name, &p);
+
+	for (u32 shard = 1; !ret && shard <= p.shards; shard++)
+		if (!shard_leader(&p.shard[shard]))
+			ret = fail(EXIT_TIMEOUT, "%s is up, but shard %u has no leader yet; 'raftblk status "
+				   "%s' shows why", name, shard, name);
 	return ret;
 }

@@ -5,6 +5,7 @@
 
 #include "../disk/layout.h"
 #include "../module/nl.h"
+#include "../module/nl.h"
 
 /* What each shard needs for a volume of @bytes: whole stripes. */
 u64 form_shard_bytes(u64 bytes, u32 shards);
@@ -18,7 +19,10 @@ u64 form_shard_bytes(u64 bytes, u32 shards);
  *
  * Return: EXIT_OK or an exit code.
  */
-int form_volume(const char *group, const struct raftblk_super *root,
+int form_volume(struct nl *nl, const char *group, const struct raftblk_super *root,
 		const struct layout_request *req);
+
+/* Wait until the root and each shard have a leader.  Return an exit code. */
+int form_await_leaders(struct nl *nl, const char *name);
 
 #endif /* RAFTBLK_TOOL_FORM_H */

@@ -6,7 +6,6 @@
  */
 #include <errno.h>
 #include <stdio.h>
-#include <string.h>
 #include <unistd.h>
 
 #include "../cluster/ask.h"
@@ -18,7 +17,6 @@
 #include "../lib/clock.h"
 #include "../lib/error.h"
 #include "../module/features.h"
-#include "../module/shard.h"
 #include "census.h"
 #include "move.h"
 
@@ -86,9 +84,7 @@ static int drop(struct mover *m, u32 shard, u32 id)
 
 static int await_copy(struct mover *m, u32 shard, u32 id)
 {
-	char name[SHARD_NAME];
-
-	return member_wait_joined(m->site->nl, shard_name(m->site->root.name, shard, name)) ?:
+	return member_wait_joined(m->site->nl, SHARD_GROUP(m->site->root.name, shard)) ?:
 	       await_news(m, shard, id, true);
 }
 

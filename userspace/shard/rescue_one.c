@@ -19,8 +19,6 @@
 #include "../lib/error.h"
 #include "../lib/file.h"
 #include "../module/command.h"
-#include "../module/shard.h"
-#include "../module/volume.h"
 #include "census.h"
 #include "rescue.h"
 #include "rescue_one.h"
@@ -210,8 +208,7 @@ static int make_alone(struct patient *p)
 static int restart_alone(struct patient *p)
 {
 	struct nl *nl = p->site->nl;
-	char group[SHARD_NAME];
-	int err = member_down(nl, shard_name(p->name, p->shard, group), true);
+	int err = member_down(nl, SHARD_GROUP(p->name, p->shard), true);
 
 	if (err && err != -ENODEV)
 		return fail(nl_code(nl, err), "%s: %s", p->path, nl->error);

@@ -186,8 +186,7 @@ static void erase(const char *path)
 int site_free_copy(struct site *site, u32 shard)
 {
 	const char *path = site->lvm.lv[shard].path;
-	char name[SHARD_NAME];
-	int err = member_down(site->nl, shard_name(site->root.name, shard, name), false);
+	int err = member_down(site->nl, SHARD_GROUP(site->root.name, shard), false);
 
 	if (err && err != -ENODEV)
 		return fail(nl_code(site->nl, err), "%s: %s", path, site->nl->error);

@@ -53,21 +53,15 @@ static int look(struct nl *nl, struct call *call)
 	return err;
 }
 
-int shards_tend(const char *name)
+int shards_tend(struct nl *nl, const char *name)
 {
 	struct call call = { .volume = name };
-	struct nl nl;
-	int err, ret = nl_open(&nl, false);
+	int err;
 
-	if (ret)
-		return ret;
 	setlinebuf(stdout);
 	do
-		err = look(&nl, &call);
+		err = look(nl, &call);
 	while (!err);
 	/* -ENOENT: the module is gone, too. */
-	if (err != -ENODEV && err != -ENOENT)
-		ret = fail(nl_code(&nl, err), "%s: %s", name, nl.error);
-	nl_close(&nl);
-	return ret;
+	return err == -ENODEV || err == -ENOENT ? EXIT_OK : nl_fail(nl, name, err);
 }

@@ -3,10 +3,12 @@
 #ifndef RAFTBLK_TOOL_SHARD_TEND_H
 #define RAFTBLK_TOOL_SHARD_TEND_H
 
+#include "../module/nl.h"
+
 /*
  * Run until the volume is no longer up on this machine; then return EXIT_OK.  The process may be
  * killed at any time.
  */
-int shards_tend(const char *name);
+int shards_tend(struct nl *nl, const char *name);
 
 #endif /* RAFTBLK_TOOL_SHARD_TEND_H */

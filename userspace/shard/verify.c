@@ -5,7 +5,6 @@
  */
 #include <errno.h>
 #include <stdio.h>
-#include <string.h>
 #include <unistd.h>
 
 #include "../cluster/ask.h"
@@ -17,14 +16,13 @@
 #include "../module/shard.h"
 #include "../module/volume.h"
 #include "../module/whole.h"
-#include "verify.h"
+#include "admin.h"
 
 #define LEAD_MS		2000	/* after a transfer, for this machine's copy to take over */
 
 /**
  * struct run - one run of the command
  * @vol: with its "groups"
- * @rewrite: the machine of --rewrite, or 0
  * @wanted: the shards that the command is about
  * @planned: those of them that this machine can compare
  * @begun: those whose comparison it has begun
@@ -32,10 +30,9 @@
  */
 struct run {
 	struct nl *nl;
-	const struct args *a;
+	const struct verify_request *q;
 	struct nl_volume *vol;
 	const char *name;
-	u32 rewrite;
 	u64 wanted, planned, begun;
 	struct nl_verify *sum;
 };
@@ -54,10 +51,10 @@ static void plan(struct run *r)
 	list_for_each(group, r->vol->groups) {
 		u64 bit = shard_bit(group->shard);
 
-		if (r->rewrite && !whole_holder(group, r->rewrite))
+		if (r->q->rewrite && !whole_holder(group, r->q->rewrite))
 			continue;
 		r->wanted |= bit;
-		if (r->a->opt[OPT_IF_LEADER] ? group->copy.role == RAFTBLK_ROLE_LEADER :
+		if (r->q->if_leader ? group->copy.role == RAFTBLK_ROLE_LEADER :
 		    group->has.copy && can_lead(group, r->vol->node_id))
 			r->planned |= bit;
 	}
@@ -81,16 +78,17 @@ static int transfer(struct run *r, u32 shard, u32 to)
 }
 
 /* Begin to compare a shard.  Set @leader to the member that has led it, if that is another one. */
-static int begin(struct run *r, u32 shard, const char *name, u32 *leader)
+static int begin(struct run *r, u32 shard, u32 *leader)
 {
+	const struct group *own = SHARD_GROUP(r->name, shard);
 	struct nl_group *group = whole_group(r->vol, shard);
 	struct nl_volume *copy __put = NULL;
-	u32 rewrite = or_zero(whole_holder(group, r->rewrite), id), self;
-	bool repair = r->a->opt[OPT_REPAIR];
-	int err = nl_verify(r->nl, name, repair, rewrite);
+	u32 rewrite = or_zero(whole_holder(group, r->q->rewrite), id), self;
+	bool repair = r->q->repair;
+	int err = nl_verify(r->nl, own, repair, rewrite);
 	u64 until;
 
-	if (err != -EREMOTE || r->a->opt[OPT_IF_LEADER])
+	if (err != -EREMOTE || r->q->if_leader)
 		return err;
 	err = shard_copy(r->nl, r->name, shard, &copy);
 	if (err)
@@ -103,7 +101,7 @@ static int begin(struct run *r, u32 shard, const char *name, u32 *leader)
 		return err;
 	}
 	until = now_ms() + LEAD_MS;
-	while ((err = nl_verify(r->nl, name, repair, rewrite)) == -EREMOTE && now_ms() < until)
+	while ((err = nl_verify(r->nl, own, repair, rewrite)) == -EREMOTE && now_ms() < until)
 		usleep(20000);
 	return err;
 }
@@ -112,18 +110,17 @@ static int compare(struct run *r, u32 shard)
 {
 	u64 before = r->planned & (shard_bit(shard) - 1);
 	struct nl_volume *copy __put = NULL;
-	char name[SHARD_NAME];
 	u32 leader = 0;
-	int err = begin(r, shard, shard_name(r->name, shard, name), &leader), ret = EXIT_OK;
+	int err = begin(r, shard, &leader), ret = EXIT_OK;
 
-	if (err && (err != -EREMOTE || !r->a->opt[OPT_IF_LEADER]))
+	if (err && (err != -EREMOTE || !r->q->if_leader))
 		ret = fail(nl_code(r->nl, err), "%s: shard %u is left out: %s", r->name, shard, r->nl->error);
 	if (!err)
 		r->begun |= shard_bit(shard);
-	if (!err && r->a->opt[OPT_NO_WAIT])
+	if (!err && r->q->no_wait)
 		return EXIT_OK;
 	if (!err)
-		copy = verify_await(r->nl, name, bytes_of(r, before),
+		copy = verify_await(r->nl, SHARD_GROUP(r->name, shard), bytes_of(r, before),
 				    bytes_of(r, r->planned & ~before & ~shard_bit(shard)));
 	if (copy)
 		whole_add_verify(r->sum, r->vol, shard, &copy->verify);
@@ -146,7 +143,7 @@ static struct nl_member *best_machine(const struct run *r, u64 left, u64 *set)
 
 		for_each_shard(shard, left)
 			has |= can_lead(whole_group(r->vol, shard), id) ? shard_bit(shard) : 0;
-		if (m->self || m->has.away || id == r->rewrite ||
+		if (m->self || m->has.away || id == r->q->rewrite ||
 		    __builtin_popcountll(has) <= __builtin_popcountll(*set))
 			continue;
 		best = m;
@@ -166,7 +163,7 @@ static void tell_left(const struct run *r)
 		       shard_list(left, list));
 	for (; (m = best_machine(r, left, &set)); left &= ~set)
 		printf("For %s, run this command on %s%s.\n", shard_list(set, list), member_host(m, host),
-		       r->rewrite ? ", if that machine has the right data" : "");
+		       r->q->rewrite ? ", if that machine has the right data" : "");
 	if (left)
 		printf("No machine that answers can compare %s.\n", shard_list(left, list));
 }
@@ -187,7 +184,7 @@ static void tell_own(const struct run *r)
 
 static int report(struct run *r)
 {
-	bool json = r->a->opt[OPT_JSON], all = !r->a->opt[OPT_IF_LEADER];
+	bool json = r->q->json, all = !r->q->if_leader;
 	struct json_object *j = NULL, *left;
 	char list[SHARD_LIST];
 	int ret = EXIT_OK;
@@ -200,7 +197,7 @@ static int report(struct run *r)
 		for_each_shard(shard, r->wanted & ~r->begun)
 			json_object_array_add(left, json_object_new_uint64(shard));
 	} else if (r->begun) {
-		printf("%s %s of %s.\n", r->a->opt[OPT_NO_WAIT] ? "Comparing" : "Compared",
+		printf("%s %s of %s.\n", r->q->no_wait ? "Comparing" : "Compared",
 		       shard_list(r->begun, list), r->name);
 	}
 	if (r->sum->has.shards)
@@ -211,29 +208,28 @@ static int report(struct run *r)
 		tell_left(r);
 	if (!r->planned && all)
 		return fail(EXIT_ERROR, "%s: nothing was compared, because this machine has no copy of a shard%s",
-			    r->name, r->rewrite ? " that the other one has, too" : "");
+			    r->name, r->q->rewrite ? " that the other one has, too" : "");
 	return ret;
 }
 
 static int stop(struct run *r)
 {
-	char name[SHARD_NAME];
 	bool any = false;
 
 	for (u32 shard = 1; shard <= r->vol->shards; shard++)
-		any |= !nl_verify_stop(r->nl, shard_name(r->name, shard, name));
+		any |= !nl_verify_stop(r->nl, SHARD_GROUP(r->name, shard));
 	return any ? EXIT_OK : fail(EXIT_ERROR, "%s: this machine compares no shard, so there is nothing to "
 				    "stop", r->name);
 }
 
-int verify_shards(struct nl *nl, const struct args *a, struct nl_volume *vol, u32 rewrite)
+int verify_shards(struct nl *nl, struct nl_volume *vol, const struct verify_request *q)
 {
-	struct run r = { .nl = nl, .a = a, .vol = vol, .name = vol->name, .rewrite = rewrite };
+	struct run r = { .nl = nl, .q = q, .vol = vol, .name = vol->name };
 	int ret = EXIT_OK, last;
 
-	if (a->opt[OPT_STOP])
+	if (q->stop)
 		return stop(&r);
-	if (rewrite && (!member_find(vol, rewrite) || rewrite == vol->node_id))
+	if (q->rewrite && (!member_find(vol, q->rewrite) || q->rewrite == vol->node_id))
 		return fail(REFUSED(NOT_FOUND), "%s: no other member has this node id; 'raftblk status' lists them",
 			    r.name);
 	whole_gather(nl, vol);

@@ -1,29 +1,16 @@
 // SPDX-License-Identifier: GPL-2.0
-/* create --pool: make a pool, with this machine as its first one. */
+/* Making a pool, with this machine as its first one. */
 #include <stdio.h>
 
 #include "../cluster/wait.h"
 #include "../lib/address.h"
-#include "../lib/error.h"
 #include "../lib/random.h"
 #include "../lib/size.h"
 #include "../lib/systemd.h"
 #include "../lvm/run.h"
-#include "../module/features.h"
-#include "../pool/tend.h"
 #include "../shard/form.h"
-#include "pools.h"
-
-static int check_options(const struct args *a)
-{
-	for (const struct opt *o = a->verb->opts; o->name; o++)
-		if (a->opt[o->id] && o->id != OPT_POOL && o->id != OPT_VG && o->id != OPT_ADDR &&
-		    o->id != OPT_COMPAT)
-			return fail(EXIT_USAGE, "--%s does not go with --pool, which takes only --vg, --addr "
-				    "and --compat. Volumes are made later, with 'raftblk create %s/NAME'", o->name,
-				    a->pos[0]);
-	return EXIT_OK;
-}
+#include "admin.h"
+#include "tend.h"
 
 int pool_welcome(struct nl *nl, const char *name)
 {
@@ -41,27 +28,19 @@ int pool_welcome(struct nl *nl, const char *name)
 	return ret;
 }
 
-int pool_create(struct nl *nl, const struct args *a, struct raftblk_super *s)
+int pool_create(struct nl *nl, const char *vg, struct raftblk_super *s)
 {
 	const struct layout_request req = { .block_size = 4096 };	/* so that any disk fits */
 	sigset_t before;
-	int ret = check_options(a);
+	int ret;
 
-	if (ret)
-		return ret;
-	if (!(features_of_module() & RAFTBLK_FEATURE_CACHE))
-		return fail(REFUSED(NOT_UPGRADED), "the loaded kernel module is older than this tool, and does not know "
-			    "pools; restart this machine");
-	if (!(s->incompat & RAFTBLK_FEATURE_CACHE))
-		return fail(EXIT_USAGE, "release %s has no pools; leave out --compat, or give 0.3 or later",
-			    a->opt[OPT_COMPAT]);
 	random_uuid(s->uuid);
 	raftblk_super_make_pool(s);
 	/* This takes seconds, and leaves a pool or no logical volume. */
 	signals_defer(&before);
-	ret = thin_make_pool(s->uuid, s->name, a->opt[OPT_VG]);
+	ret = thin_make_pool(s->uuid, s->name, vg);
 	if (!ret) {
-		ret = form_volume(a->opt[OPT_VG], s, &req);
+		ret = form_volume(nl, vg, s, &req);
 		if (ret)
 			thin_remove_all(s->uuid);
 	}

@@ -1,0 +1,27 @@
+#!/bin/bash
+# SPDX-License-Identifier: GPL-2.0
+# Which group a name means.  kinds.py has the volumes, and their minors.
+# shellcheck source=tests/tool/lib.sh
+. "$(dirname "$0")/lib.sh"
+
+export RAFTBLK ASAN_OPTIONS=${ASAN_OPTIONS:-}:verify_asan_link_order=0
+tool() { python3 -B "$TOP/tests/tool/kinds.py" "$@"; }
+sends() { check "${*:2}: $1" diff <(echo "$1") <(tool "${@:2}" | paste -sd ,); }
+
+sends "transfer 900" transfer plain 2
+sends "transfer 904" transfer tank/plain 2
+sends "transfer 903" transfer /dev/raftblk/db 2
+sends "member-remove 900" member remove /dev/raftblk900 3 --yes
+sends "set 904,change 904,change 904" set tank/plain rate-min=1M shared=no
+sends "set 901,change 901,set 901/1,change 901/1,set 901/2,change 901/2" set wide rate-min=1M
+sends "verify 901/1,verify 901/2" verify wide --stop
+sends "verify 906" verify late
+sends "down 905" down tank/late --force
+
+refused "delete takes no short name" 1 "'db' is a volume, not a pool" tool delete db --yes
+refused "machines belong to the pool" 2 "name it as 'tank'" tool member remove db 3
+refused "a pool has no data to fence" 2 "'tank' is a pool" tool fence tank 3
+refused "a shard has no name" 2 "handled as a whole" tool down wide/1
+refused "a client changes nothing" 1 "only a client" tool transfer far 2
+refused "a usage error comes before 'not up'" 2 "is not a size" tool resize missing much
+end

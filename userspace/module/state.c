@@ -1,0 +1,53 @@
+// SPDX-License-Identifier: GPL-2.0
+/* The present state of one group, or of all volumes. */
+#include "../lib/error.h"
+#include "message.h"
+#include "shard.h"
+
+int nl_get_all(struct nl *nl, struct nl_volume **volumes)
+{
+	return nl_get_since(nl, NULL, false, nl_now(), volumes);
+}
+
+static void drop_bare(struct nl_volume **link)
+{
+	while (*link) {
+		struct nl_volume *vol = *link;
+
+		if (!vol->bare) {
+			link = (struct nl_volume **)&vol->head.next;
+			continue;
+		}
+		*link = vol->head.next;
+		vol->head.next = NULL;
+		spec_put(vol);
+	}
+}
+
+int nl_get_group(struct nl *nl, const struct group *group, struct nl_volume **volumes)
+{
+	int err = nl_get_since(nl, group, false, nl_now(), volumes);
+
+	if (!err && !group)
+		drop_bare(volumes);
+	return err;
+}
+
+int nl_show_group(struct nl *nl, const struct group *group, struct nl_volume **volumes)
+{
+	int err = nl_get_group(nl, group, volumes);
+
+	if (!err)
+		return EXIT_OK;
+	return group ? nl_fail(nl, GROUP_TEXT(group), err) : fail(nl_code(nl, err), "%s", nl->error);
+}
+
+int nl_get(struct nl *nl, const char *which, struct nl_volume **volumes)
+{
+	return nl_get_group(nl, which ? VOLUME_GROUP(which) : NULL, volumes);
+}
+
+int nl_show(struct nl *nl, const char *which, struct nl_volume **volumes)
+{
+	return nl_show_group(nl, which ? VOLUME_GROUP(which) : NULL, volumes);
+}

@@ -1,0 +1,42 @@
+// SPDX-License-Identifier: GPL-2.0
+#include "../lib/error.h"
+#include "target.h"
+#include "volume.h"
+
+int target_connect(struct target *t, bool quiet)
+{
+	int ret = t->connected ? EXIT_OK : (t->any_module ? nl_open_any : nl_open)(t->nl, quiet);
+
+	t->connected = !ret;
+	return ret;
+}
+
+void target_set_state(struct target *t, struct nl_volume *vol)
+{
+	spec_put(t->vol);
+	t->vol = vol;
+	t->kind = !vol ? TARGET_OTHER : vol->is_pool ? TARGET_POOL :
+		  vol->has.pool ? TARGET_POOLED : vol->shards ? TARGET_SHARDS : TARGET_PLAIN;
+}
+
+int target_refresh(struct target *t)
+{
+	struct nl_volume *vol = NULL;
+	int ret = target_connect(t, false) ?: nl_show_group(t->nl, &t->group, &vol);
+
+	if (!ret)
+		target_set_state(t, vol);
+	return ret;
+}
+
+int target_require(struct target *t)
+{
+	return t->vol ? EXIT_OK : target_refresh(t);
+}
+
+int target_check_member(const struct target *t)
+{
+	return !member_has_ticket(t->vol) ? EXIT_OK :
+	       fail(REFUSED(UNSUPPORTED), "%s: this machine is only a client; run this command on a member",
+		    t->name);
+}
