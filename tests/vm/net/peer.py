@@ -12,7 +12,6 @@ Exits 0 if the other side behaved as the protocol says, 1 if it did not.
 import argparse
 import base64
 import errno
-import functools
 import hashlib
 import hmac
 import os
@@ -44,7 +43,6 @@ RECALL_REQ, RECALL_RESP, RECALL_NOW = 19, 20, 2
 CONTROL, DATA, JOIN = 0, 1, 2
 
 AUTH_TIMEOUT = 5        # seconds that the other side gives a handshake
-TRIES = 5
 
 slow_factor = 1         # time passes this many times slower on the other side
 
@@ -106,19 +104,6 @@ class Closed(Exception):
 
 class Late(Closed):
     """It closed, but only when its time-out may have been over."""
-
-
-def patient(f):
-    """Repeat what came too late: a busy machine may be slower than the time-out."""
-    @functools.wraps(f)
-    def run(*args, **more):
-        for _ in range(TRIES - 1):
-            try:
-                return f(*args, **more)
-            except Late:
-                pass
-        return f(*args, **more)
-    return run
 
 
 class Refused(Exception):
@@ -357,7 +342,6 @@ def case(f):
     return f
 
 
-@patient
 def refused(peer, status, **over):
     try:
         peer.connect().handshake(**over)
@@ -370,7 +354,6 @@ def refused(peer, status, **over):
 
 
 @case
-@patient
 def good(args):
     """A handshake as a member, control and data."""
     for role in (CONTROL, DATA):
@@ -380,14 +363,12 @@ def good(args):
 
 
 @case
-@patient
 def good_join(args):
     p = Peer(args).connect()
     p.handshake(JOIN)
     p.close()
 
 
-@patient
 def noise(p, what, data, end=True):
     """These bytes make the other side close."""
     p.connect()
@@ -419,7 +400,6 @@ def almost(args):
 
 
 @case
-@patient
 def silent(args):
     """Send nothing, or half a HELLO: the connection closes after the time-out, not before 3 s."""
     start = clock()
@@ -463,7 +443,6 @@ def unproven(p, m, what):
 
 
 @case
-@patient
 def wrong_key(args):
     p = Peer(changed(args, key=os.urandom(32))).connect()
     hello = p.hello()
@@ -472,7 +451,6 @@ def wrong_key(args):
 
 
 @case
-@patient
 def reflect(args):
     """Version 1: send the server's own proof back as ours."""
     p = Peer(args).connect()
@@ -481,7 +459,6 @@ def reflect(args):
 
 
 @case
-@patient
 def replay(args):
     """A good HELLO and a good proof, used a second time."""
     p = Peer(args).connect()
@@ -495,7 +472,6 @@ def replay(args):
 
 
 @case
-@patient
 def wrong_psk(args):
     """Version 2: the gate is right, but Noise has another key.  There is no VERDICT."""
     p = Peer(as_newcomer(args)).connect()
@@ -542,7 +518,6 @@ def answers(p, status=0):
 
 
 @case
-@patient
 def small_records(args):
     """Version 2: records cut the stream anywhere.  One side alone cannot switch them off."""
     p = Peer(as_newcomer(args)).connect()
@@ -556,7 +531,6 @@ def small_records(args):
     p.must_close("a plain message")
 
 
-@patient
 def bad_record(args, what, make):
     p = Peer(as_newcomer(args)).connect()
     p.handshake()
@@ -601,14 +575,12 @@ def records(args):
         bad_record(args, what, make)
 
 
-@patient
 def offering_gcm(args, role=DATA):
     p = Peer(as_newcomer(args)).connect(600)
     p.handshake(role, flags=GCM)
     return p
 
 
-@patient
 def bad_gcm_record(args, what, make):
     p = offering_gcm(args)
     assert p.agreed == GCM, "the server has no GCM"
@@ -646,7 +618,6 @@ def identity(args):
 
 
 @case
-@patient
 def newcomer(args):
     """Has the key and an id not given out yet: it is accepted, but a working leader stays."""
     p = Peer(as_newcomer(args)).connect()
@@ -658,7 +629,6 @@ def newcomer(args):
 
 
 @case
-@patient
 def earlier(args):
     """A member in an earlier life than the accepted one: the connection is closed."""
     p = Peer(args).connect()
@@ -667,10 +637,8 @@ def earlier(args):
 
 
 @case
-@patient
 def clock_behind(args):
     """A member had a later life before it was started: it begins one after that."""
-    @patient
     def runs():
         return Peer(args).look()
     life, _, *place = runs()[:5]
@@ -693,14 +661,12 @@ def versions(args):
     accepted(args, vmin=0, vmax=200 if args.version == 2 else 1, compat=(1 << 64) - 1)
 
 
-@patient
 def accepted(args, **over):
     p = Peer(args).connect()
     p.handshake(**over)
     p.close()
 
 
-@patient
 def bad_message(args, role, m, what, end=False):
     """After a good handshake, this makes the other side close."""
     p = Peer(args).connect()

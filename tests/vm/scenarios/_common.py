@@ -78,21 +78,6 @@ def back(lab, node):
     lab.wait(counts, 60, f'{node.name} to be heard')
 
 
-def undisturbed(what, look, act, tries=4):
-    """What act() does must not change what look() sees.
-
-    A busy machine may stand still for so long that there is an election.  Then try again.
-    """
-    for _ in range(tries):
-        before = look()
-        act()
-        after = look()
-        if after == before:
-            return
-        print(f'# {what}: {before} became {after}', flush=True)
-    raise AssertionError(f'{what}: changed {tries} times')
-
-
 def join_words(printed):
     """What `raftblk member add` or `replace` prints: the words behind "raftblk", with the token."""
     command, token = printed.splitlines()

@@ -103,7 +103,6 @@ def reaching(source: Node, target: Node, claim: Claim) -> Iterator[argparse.Name
         yield peer.arguments(port=port, **{'to': target.number, **claim})
 
 
-@peer.patient
 def verdict(source: Node, target: Node, claim: Claim, role: int = peer.CONTROL) -> str:
     """How a handshake ends: 'accepted', or the name of the errno."""
     with reaching(source, target, claim) as args:

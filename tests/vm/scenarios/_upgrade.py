@@ -8,7 +8,7 @@ from rblab.compare import dump
 from rblab.oracle import Oracle
 from rblab.release import Release, releases
 
-from _common import DEVICE, VOLUME, caught_up, expect, finish, undisturbed, up
+from _common import DEVICE, VOLUME, caught_up, expect, finish, up
 from _release import all_ok, down_all, each, form, read_disk, switch, up_all, write_disk
 
 FEATURE, FEATURE_BIT = 'catalog', 0x80000   # one that no release has
@@ -139,11 +139,10 @@ class Cluster:
 
     def verify(self):
         """All members have the same data, as `raftblk verify` sees it under load."""
-        node, said = self.writer.node, []
-        # It ends early if a busy host causes an election.
-        undisturbed('the term', lambda: node.status(VOLUME)['term'], lambda: said.append(
-            node.raftblk('verify', VOLUME, check=False, timeout=120)))
-        expect(f'exit code of verify, which says {said[-1].out + said[-1].err!r}', said[-1].rc, 0)
+        node = self.writer.node
+        term = node.status(VOLUME)['term']
+        node.raftblk('verify', VOLUME, timeout=120)
+        expect('the term', node.status(VOLUME)['term'], term)
         found = node.status(VOLUME)['verify']
         expect(f'verify compared all and found nothing: {json.dumps(found)}',
                [found[key] for key in ('done', 'differ', 'skipped', 'in_part')],

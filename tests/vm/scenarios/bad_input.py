@@ -8,9 +8,10 @@ import tempfile
 
 from rblab.paths import TOP
 
-from _common import expect, finish, undisturbed, voters
+from _common import expect, finish, voters
 
-LAB = {'nodes': 3, 'disk': '48M', 'extra_disks': {'spare': '24M', 'tiny': '8M', 'small': '16M'}}
+LAB = {'nodes': 3, 'disk': '48M', 'extra_disks': {'spare': '24M', 'tiny': '8M', 'small': '16M'},
+       'slow': 3}
 TIMEOUT = 300
 DEBUG = True
 
@@ -126,15 +127,14 @@ def requests(n1):
 
 def rubbish(n1, n2):
     """Send bytes that are no handshake to the port."""
-    def send():
-        for command in ('head -c 100000 /dev/urandom', 'head -c 100000 /dev/zero', 'true',
-                        'printf BLKW', 'head -c 20 /dev/urandom'):
-            n2.run(f'{command} | nc -w 2 {n1.address} 7450 >/dev/null', check=False, timeout=60)
-
     def look():
         status = n1.status('vol0')
         return [status[k] for k in ('term', 'leader', 'config_index')]
-    undisturbed('term, leader and members', look, send)
+    before = look()
+    for command in ('head -c 100000 /dev/urandom', 'head -c 100000 /dev/zero', 'true',
+                    'printf BLKW', 'head -c 20 /dev/urandom'):
+        n2.run(f'{command} | nc -w 2 {n1.address} 7450 >/dev/null', check=False, timeout=60)
+    expect('term, leader and members', look(), before)
 
 
 def schema(n1):

@@ -15,7 +15,7 @@ import peer                                     # noqa: E402
 
 from _common import DEVICE, VOLUME, back, expect, finish, form, leader, up
 
-LAB = {'nodes': 3, 'disk': '256M'}
+LAB = {'nodes': 3, 'disk': '256M', 'slow': 2}
 TIMEOUT = 600
 DEBUG = True
 
@@ -101,14 +101,6 @@ def down_while_open(lab):
     oracle.verify(lab.node(2))
 
 
-def leads(node):
-    """Does it lead?  If not, it gets leadership; a busy machine may just have lost it."""
-    if node.status(VOLUME)['role'] == 'leader':
-        return True
-    node.raftblk('transfer', VOLUME, str(node.number), check=False)
-    return False
-
-
 def last_role(node):
     """According to the events."""
     return re.findall(r'"role":"(\w+)"', node.run('cat /tmp/events').out)[-1:]
@@ -120,7 +112,7 @@ def down_leader(lab):
     first.detach('raftblk events > /tmp/events & echo $! > /tmp/events.pid; wait')
     lab.wait(lambda: first.run(f'raftblk set {VOLUME} io-timeout=0; test -s /tmp/events',
                                check=False).rc == 0, 60, 'an event to be heard')
-    lab.wait(lambda: leads(first), 60, f'{first.name} to lead')
+    expect(f'the role of {first.name}', first.status(VOLUME)['role'], 'leader')
     first.raftblk('down', VOLUME, timeout=60)
     lab.wait(lambda: last_role(first) == ['follower'], 20, 'an event that it followed another one')
     first.run('kill $(cat /tmp/events.pid)')

@@ -7,10 +7,10 @@ from concurrent.futures import ThreadPoolExecutor
 
 from rblab.oracle import Oracle
 
-from _common import DEVICE, VOLUME, connected, expect, finish, undisturbed, up, voters
+from _common import DEVICE, VOLUME, connected, expect, finish, up, voters
 from _keys import REFUSED as REFUSED_PEER, Disk, peer, reaching, stored
 
-LAB = {'nodes': 3, 'disk': '128M', 'extra_disks': {'old': '24M'}}
+LAB = {'nodes': 3, 'disk': '128M', 'extra_disks': {'old': '24M'}, 'slow': 4}
 TIMEOUT = 400
 DEBUG = True
 
@@ -125,8 +125,9 @@ def run(lab):
     writer = oracle.write(n1, pause=2000)
     writer.wait_acks(50)
     # They must not even be noticed.
-    undisturbed('leader, term, members, connections', lambda: consensus(n1),
-                lambda: strangers(lab, writer, two))
+    before = consensus(n1)
+    strangers(lab, writer, two)
+    expect('leader, term, members, connections', consensus(n1), before)
 
     # a peer with the key and a member's identity can break connections, but no more
     for case in MEMBER:

@@ -18,7 +18,7 @@ from _keys import (REFUSED, Claim, Disk, encrypted, new_token, peer, reaching, r
                    secret_number, stored, verdict, with_token)
 from _release import read_disk
 
-LAB = {'nodes': 4, 'disk': '24M', 'mem': 256}
+LAB = {'nodes': 4, 'disk': '24M', 'mem': 256, 'slow': 2}
 TIMEOUT = 400
 DEBUG = True
 
@@ -92,7 +92,6 @@ def not_in_process_list(node: Node, token: str) -> None:
            [at for at in range(0, len(token) - 8) if token[at:at + 8].encode() in listed], [])
 
 
-@peer.patient
 def ask(source: Node, claim: Claim, question: peer.Message) -> peer.Message:
     with reaching(source, leader(source.lab), claim) as args:
         return peer.Peer(args).ask(question)

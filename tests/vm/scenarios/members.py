@@ -6,7 +6,7 @@ import threading
 from rblab.oracle import Oracle
 
 from _common import (DEVICE, REMOVED_SAYS, VOLUME, caught_up, expect, finish, is_removed,
-                     join_words, leader, members, pause, settled, up)
+                     join_words, leader, members, pause, settled, up, wait_gone)
 
 LAB = {'nodes': 5, 'disk': '96M', 'mem': 256}
 TIMEOUT = 600
@@ -127,13 +127,6 @@ def shrink(lab, writer):
     writer.wait_acks(writer.acks + 100)
 
 
-def gone(node, number):
-    """Ask again if the member is still there."""
-    if int(number) in members(node):
-        node.raftblk('member', 'remove', VOLUME, number, '--yes', check=False, timeout=60)
-    return int(number) not in members(node)
-
-
 class Reader:
     """Reads all blocks on a member again and again, and checks them each time."""
 
@@ -191,7 +184,10 @@ def remove_leader(lab, oracle):
     expect(f'what it said ({asked.err.strip()})',
            asked.rc == 0 or 'may still happen' in asked.err)
     if asked.rc:
-        lab.wait(lambda: gone(other, number), 60, 'it to be removed, asked once more')
+        wait_gone(lab, leads)
+        # It is refused if the first request has taken effect after all.
+        other.raftblk('member', 'remove', VOLUME, number, '--yes', check=False, timeout=60)
+        lab.wait(lambda: int(number) not in members(other), 60, 'it to be removed')
     reader.another(lab)
     leads.start()
     up(leads)

@@ -5,10 +5,9 @@ from rblab.oracle import Oracle
 
 from _common import DEVICE, VOLUME, caught_up, expect, finish, members, settled, up
 
-LAB = {'nodes': 3, 'disk': '40M'}
+LAB = {'nodes': 3, 'disk': '40M', 'slow': 4}
 TIMEOUT = 400
 DEBUG = True
-ROUNDS = 5
 
 
 def elections(lab):
@@ -51,9 +50,7 @@ def run(lab):
     form(lab)
     expect('elections', elections(lab), ['paxos'] * 3)
     oracle = Oracle(DEVICE, blocks=256, qd=2)
-    # On a busy host, the witness may lose patience and lead.  Nothing may be lost then either.
-    expect('a take-over with one election',
-           any(take_over(lab, oracle) == 1 for _ in range(ROUNDS)), True)
+    expect('elections for a take-over', take_over(lab, oracle), 1)
 
     lab.say('the setting is kept, and can be changed from any member under load')
     expect('elections', elections(lab), ['paxos'] * 3)

@@ -13,9 +13,9 @@ sys.path.insert(0, os.path.join(TOP, 'tests', 'vm', 'net'))
 import peer                                     # noqa: E402
 from relay import Relay                         # noqa: E402
 
-from _common import connected, expect, undisturbed
+from _common import connected, expect
 
-LAB = {'nodes': 2, 'disk': '48M', 'extra_disks': {'b': '48M', 'c': '48M'}}
+LAB = {'nodes': 2, 'disk': '48M', 'extra_disks': {'b': '48M', 'c': '48M'}, 'slow': 3}
 TIMEOUT = 400
 DEBUG = True
 ROUNDS = 8
@@ -91,8 +91,9 @@ def run(lab):
     writer = oracle.write(n1, pause=2000)
     writer.wait_acks(20)
     took = {}
-    undisturbed('leader, term and reconnects of vola', lambda: stability(n1, 'vola'),
-                lambda: come_and_go(lab, took))
+    before = stability(n1, 'vola')
+    come_and_go(lab, took)
+    expect('leader, term and reconnects of vola', stability(n1, 'vola'), before)
     at_once(took)
     writer.wait_acks(writer.acks + 20, 60)
     writer.stop()

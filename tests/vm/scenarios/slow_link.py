@@ -5,7 +5,7 @@ Heartbeats and votes have a connection of their own.  On one with the data they 
 in line behind more than a second of it, which is longer than an election takes.
 """
 
-from _common import DEVICE, caught_up, expect, finish, form, opens, undisturbed
+from _common import DEVICE, caught_up, expect, finish, form, opens
 
 # On a busy host, time has to pass slower, or there are elections for no other reason.
 LAB = {'nodes': 3, 'disk': '128M', 'slow': 5}
@@ -37,7 +37,9 @@ def run(lab):
     slower = lab.about['slow']
     for a, b in ((1, 2), (1, 3), (2, 3)):
         lab.slow(a, b, delay=20 * slower, rate=MBIT / slower)
-    undisturbed('role and term', lambda: leads(n1), lambda: fill(n1))
+    before = leads(n1)
+    fill(n1)
+    expect('role and term', leads(n1), before)
     lab.heal()
     caught_up(lab)
     finish(lab)

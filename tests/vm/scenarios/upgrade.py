@@ -8,7 +8,7 @@ from rblab.lab import Lab
 
 from _upgrade import Cluster, under_load
 
-LAB = {'nodes': 3, 'disk': '160M'}
+LAB = {'nodes': 3, 'disk': '160M', 'slow': 3}
 TIMEOUT = 400
 
 

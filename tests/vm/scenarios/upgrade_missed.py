@@ -12,7 +12,7 @@ from _common import DEVICE, VOLUME, caught_up, expect, up
 from _release import all_ok, each, switch, up_all
 from _upgrade import FEATURE, Cluster, has_feature, is_marked
 
-LAB = {'nodes': 3, 'disk': '24M'}
+LAB = {'nodes': 3, 'disk': '24M', 'slow': 3}
 TIMEOUT = 600
 LONG = True
 

@@ -13,7 +13,7 @@ from _common import expect
 from _keys import REFUSED, encrypted, new_token, peer, secret_number, verdict, with_token
 from _upgrade import Cluster, features, one_at_a_time
 
-LAB = {'nodes': 3, 'disk': '24M'}
+LAB = {'nodes': 3, 'disk': '24M', 'slow': 3}
 TIMEOUT = 400
 LONG = True
 

@@ -6,7 +6,7 @@ Two members write once, so the records that they replay have payloads in slots.
 
 from _upgrade import Cluster, with_power_cuts
 
-LAB = {'nodes': 3, 'disk': '160M'}
+LAB = {'nodes': 3, 'disk': '160M', 'slow': 3}
 TIMEOUT = 900
 LONG = True
 

@@ -21,12 +21,10 @@ SAYS = (r'^raftblk0 \(vol0\): verify has ended: \d+ blocks differed, \d+ were re
         r'were rewritten with the data of that member$',
         r'^raftblk0 \(vol0\): the metadata at sector \d+ of /dev/vda is damaged and was rewritten',
         r'^raftblk: /dev/vda: superblock A is damaged and was rewritten',
-        # if another member takes over, or one is not heard for a moment; see verify()
         r'^raftblk0 \(vol0\): verify ended before everything was compared, because ',
         r'^raftblk0 \(vol0\): members differ in sectors \d+ to \d+ of the volume, and no majority '
         r'agrees; ')
-DISTURBED = re.compile('not lead|ended early|could not be (reached|compared)')
-TRIES = 5
+INCOMPLETE = re.compile('not lead|ended early|could not be (?:reached|compared)')
 WIPED = f'dd if={DEVICE} bs=1M skip=8 count=1 iflag=direct 2>/dev/null | md5sum'
 PLACES = {2: 10 << 20, 3: (12 << 20) + 12345}   # node: byte of the volume
 
@@ -37,21 +35,12 @@ def lead(node):
 
 
 def verify(node, *words, code=0):
-    """The output of the tool.
-
-    If the machines stand still for a moment, the leader may change, or leave out a member that it
-    has not heard.  Then start again.
-    """
-    out = ''
-    for _ in range(TRIES):
-        lead(node)
-        said = node.run(['raftblk', 'verify', VOLUME, *words], check=False, timeout=240)
-        out += said.out
-        if not DISTURBED.search(said.out + said.err):
-            break
-        print(f'# verify was disturbed: {said.out!r} {said.err!r}', flush=True)
+    """The output of the tool."""
+    lead(node)
+    said = node.run(['raftblk', 'verify', VOLUME, *words], check=False, timeout=240)
     expect(f'exit code of verify, which says {said.out!r} {said.err!r}', said.rc, code)
-    return out
+    expect('it has left something out', INCOMPLETE.findall(said.out + said.err), [])
+    return said.out
 
 
 def flip(node, at):
