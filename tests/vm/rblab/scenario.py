@@ -8,9 +8,13 @@ It may also say, as plain assignments:
     DEBUG = True        it belongs to the selection for the debug kernel
     LONG = True         a short run leaves it out
     STOCK = False       it only runs on the debug kernel
+    VARIANTS = {...}    further scenarios by their names.  Each has a TITLE, the ARGS of run(),
+                        and perhaps changes to LAB.  They are LONG, and not DEBUG
 """
 
 import ast
+import functools
+import glob
 import importlib.util
 import os
 import sys
@@ -21,7 +25,7 @@ from .lab import Lab
 
 FOLDER = os.path.join(paths.VM, 'scenarios')
 SETTINGS = {'LAB': {}, 'TIMEOUT': 300, 'MODULE': True, 'DEBUG': False,
-            'STOCK': True, 'LONG': False}
+            'STOCK': True, 'LONG': False, 'VARIANTS': {}}
 
 WHY = '# why: '         # the last line of one that failed
 
@@ -30,19 +34,36 @@ class Skip(Exception):
     """The scenario cannot run here."""
 
 
+def read_settings(path):
+    with open(path, encoding='utf-8') as source:
+        tree = ast.parse(source.read())
+    settings = dict(SETTINGS, TITLE=(ast.get_docstring(tree) or '').partition('\n')[0], ARGS={})
+    for node in tree.body:
+        if isinstance(node, ast.Assign) and node.targets[0].id in SETTINGS:
+            settings[node.targets[0].id] = ast.literal_eval(node.value)
+    return settings
+
+
+@functools.cache
+def read_all():
+    """{name: (path, settings)}"""
+    found = {}
+    for path in glob.glob(os.path.join(glob.escape(FOLDER), '[!_]*.py')):
+        settings = read_settings(path)
+        found[os.path.basename(path)[:-3]] = path, settings
+        for name, variant in settings['VARIANTS'].items():
+            found[name] = path, {**settings, 'LONG': True, 'DEBUG': False, **variant,
+                                 'LAB': settings['LAB'] | variant.get('LAB', {})}
+    return found
+
+
 class Scenario:
-    """One file; its settings are read without running it."""
+    """A file, or one of its variants; the settings are read without running it."""
 
     def __init__(self, name):
         self.name = name
-        self.path = os.path.join(FOLDER, f'{name}.py')
-        with open(self.path, encoding='utf-8') as source:
-            tree = ast.parse(source.read())
-        self.title = (ast.get_docstring(tree) or name).split('\n', maxsplit=1)[0]
-        self.settings = dict(SETTINGS)
-        for node in tree.body:
-            if isinstance(node, ast.Assign) and node.targets[0].id in SETTINGS:
-                self.settings[node.targets[0].id] = ast.literal_eval(node.value)
+        self.path, self.settings = read_all()[name]
+        self.title = self.settings['TITLE'] or name
 
     def timeout(self, debug):
         """The host may be busy and slow, and the debug kernel is."""
@@ -62,7 +83,7 @@ class Scenario:
             with Lab(self.lab_name(debug, kernel, suite), **options) as lab:
                 if self.settings['MODULE'] and not lab.node(1).has_module():
                     raise Skip(f'no raftblk.ko for {lab.kernel.release}')
-                module.run(lab)
+                module.run(lab, **self.settings['ARGS'])
         except Skip as reason:
             print(f'# skipped: {reason}', flush=True)
             return 4
@@ -83,8 +104,7 @@ def in_a_line(error):
 
 
 def all_names():
-    return sorted(name[:-3] for name in os.listdir(FOLDER)
-                  if name.endswith('.py') and not name.startswith('_'))
+    return sorted(read_all())
 
 
 def main():

@@ -64,10 +64,10 @@ class Cluster:
     once: the writes are large, and n1 and n2 write them once.  That takes disks of 160 MiB.
     """
 
-    def __init__(self, lab, witness=False, release=releases.LAST, once=False):
+    def __init__(self, lab, witness=False, version=releases.LAST.version, once=False):
         self.lab = lab
-        self.release = release
-        self.old, self.new = Release(lab, release.commit), Release(lab)
+        self.release = releases.BY_VERSION[version]
+        self.old, self.new = Release(lab, self.release.commit), Release(lab)
         self.with_data = lab.nodes[:2 if witness else 3]
         self.once = lab.nodes[:2] if once else []
         if once:        # Each write fills a unit, so the pauses keep none from switching.

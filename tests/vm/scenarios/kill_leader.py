@@ -18,6 +18,11 @@ from _common import DEVICE, caught_up, finish, form, up
 LAB = {'nodes': 3, 'disk': '192M'}
 TIMEOUT = 900
 DEBUG = True
+VARIANTS = {
+    'kill_leader_paxos': {
+        'TITLE': 'The leader loses power during writes, again and again, with elections by Paxos.',
+        'ARGS': {'create': ('--election', 'paxos')}},
+}
 FIO = (f'fio --name=verify --filename={DEVICE} --offset=32M --size=4M --bs=4k '
        '--ioengine=libaio --direct=1 --verify=crc32c --output-format=terse ')
 

@@ -11,6 +11,11 @@ LAB = {'nodes': 3, 'disk': '96M', 'systemd': [1, 2], 'slow': 2, 'mem': 640,
                     'openssh-server']}
 TIMEOUT = 1800
 LONG = True
+VARIANTS = {
+    'migration_cache': {
+        'TITLE': 'libvirt migrates a guest that writes all the time to a volume with cache=writeback.',
+        'ARGS': {'cache': True}},
+}
 
 MEMBERS = [1, 3]
 

@@ -10,6 +10,11 @@ from _common import DEVICE, VOLUME, caught_up, expect, finish, up, voters, wait_
 LAB = {'nodes': 3, 'disk': '128M', 'sector': 4096}
 TIMEOUT = 420
 LONG = True
+VARIANTS = {
+    'sectors_nvme': {
+        'TITLE': 'The same on NVMe, where the pieces of a request begin at page boundaries.',
+        'LAB': {'bus': 'nvme'}, 'ARGS': {'rounds': 1}},
+}
 FIO = (f'fio --name=verify --filename={DEVICE} --offset=16M --size=8M --bsrange=4k-256k '
        '--ioengine=libaio --direct=1 --verify=crc32c --output-format=terse ')
 

@@ -4,13 +4,19 @@
 The writes are large.  Two members write them once, and one twice.
 """
 
-from rblab.lab import Lab
-
 from _upgrade import Cluster, under_load
 
 LAB = {'nodes': 3, 'disk': '160M', 'slow': 3}
 TIMEOUT = 400
+VARIANTS = {
+    'upgrade_from_0_2': {
+        'TITLE': "A cluster of release 0.2 is upgraded under load, straight to today's code.",
+        'ARGS': {'version': '0.2'}},
+    'upgrade_witness': {
+        'TITLE': 'A cluster of the last release with a witness is upgraded under load.',
+        'LAB': {'disk': '24M'}, 'ARGS': {'witness': True, 'once': False}},
+}
 
 
-def run(lab: Lab) -> None:
-    under_load(Cluster(lab, once=True))
+def run(lab, once=True, **how):
+    under_load(Cluster(lab, once=once, **how))

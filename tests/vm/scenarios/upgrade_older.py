@@ -7,7 +7,6 @@ Two members with the new module encrypt at once.  After `raftblk upgrade`, the o
 import os
 
 from rblab.lab import Lab
-from rblab.release import releases
 
 from _common import expect
 from _keys import REFUSED, encrypted, new_token, peer, secret_number, verdict, with_token
@@ -35,7 +34,7 @@ def old_token_gets(lab: Lab, token: str) -> list[list[str]]:
 
 
 def run(lab: Lab) -> None:
-    cluster = Cluster(lab, release=releases.BY_VERSION['0.1'])
+    cluster = Cluster(lab, version='0.1')
     token = new_token(lab.node(1))
     one_at_a_time(cluster, lambda: new_members_encrypt(lab))
     new_members_encrypt(lab)

@@ -9,7 +9,18 @@ from _upgrade import Cluster, with_power_cuts
 LAB = {'nodes': 3, 'disk': '160M', 'slow': 3}
 TIMEOUT = 900
 LONG = True
+VARIANTS = {
+    'upgrade_from_0_2_power': {
+        'TITLE': 'An upgrade from release 0.2 with a power cut at each step.  Two members write once.',
+        'ARGS': {'version': '0.2'}},
+    'upgrade_older_power': {
+        'TITLE': 'An upgrade from release 0.1 with a power cut at each step.',
+        'LAB': {'disk': '24M'}, 'ARGS': {'version': '0.1', 'once': False}},
+    'upgrade_power_witness': {
+        'TITLE': 'An upgrade with a power cut at each step, in a cluster with a witness.',
+        'LAB': {'disk': '24M'}, 'ARGS': {'witness': True, 'once': False}},
+}
 
 
-def run(lab):
-    with_power_cuts(Cluster(lab, once=True))
+def run(lab, once=True, **how):
+    with_power_cuts(Cluster(lab, once=once, **how))

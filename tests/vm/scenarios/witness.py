@@ -13,6 +13,11 @@ from _common import (DEVICE, REMOVED_SAYS, VOLUME, caught_up, expect, finish, fr
 
 LAB = {'nodes': 4, 'disk': '40M', 'mem': 256, 'extra_disks': {'small': '17M', 'tiny': '6M'}}
 TIMEOUT = 900
+VARIANTS = {
+    'witness_paxos': {
+        'TITLE': 'Two members with data and a witness survive each failure, with elections by Paxos.',
+        'ARGS': {'create': ('--election', 'paxos')}},
+}
 
 # A: A's writes go on.  B: B takes over, with all that was acknowledged.
 # -: nothing is acknowledged to anybody until a failure is over, and then it goes on.
