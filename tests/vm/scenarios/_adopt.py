@@ -1,13 +1,9 @@
 # SPDX-License-Identifier: GPL-2.0
 """Taking a disk over, and giving it back."""
 
-import os
 import re
 
-from rblab import paths
-
-from _common import VOLUME, expect
-from _service import commands
+from _common import VOLUME
 
 
 def adopt(node, device, *options):
@@ -26,20 +22,11 @@ def checksum(node, device, size):
                      f'count={size} iflag=direct,count_bytes | md5sum'], timeout=300).out
 
 
-def type_in(lab, page, heading):
-    """Type the commands below a heading.  A token is carried to the other machines."""
-    for who, command in commands(heading, os.path.join(paths.TOP, 'Documentation', page)):
-        lab.say(f'{who}# {command}')
-        # There is no terminal to ask on.
-        command = re.sub(r'raftblk ((release|wipe) \S+|join .* --adopt)', r'\g<0> --yes', command)
-        node = lab.node(int(who[1]))
-        said = node.run(f'{{ {command}\n}} 2>&1', check=False, timeout=600)
-        print(re.sub(r'(?m)^(?=.)', '#         ', said.out), end='', flush=True)
-        expect(f'exit code of {command}', said.rc, int('says what is missing' in command))
-        if command.startswith('raftblk token'):
-            token = node.run('cat /root/token').out
-            for other in lab:
-                other.run('mkdir -p /root && cat >/root/token', input=token)
+def unattended(command):
+    """There is no terminal to ask on.  One command of from-drbd.md is meant to be refused."""
+    if 'says what is missing' in command:
+        return f'{command}\ntest $? = 1'
+    return re.sub(r'raftblk ((release|wipe) \S+|join .* --adopt)', r'\g<0> --yes', command)
 
 
 # Without udev, the tools make their device nodes themselves.

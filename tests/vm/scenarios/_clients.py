@@ -24,7 +24,3 @@ def attach(node, addresses, token, check=True):
 
 def listed(member):
     return {c['name']: c for c in member.raftblk('client', 'list', VOLUME, '--json')}
-
-
-def refuses(said, why):
-    expect(f'refused with "{why}", not with "{said.err}"', bool(said.rc) and why in said.err)

@@ -5,7 +5,7 @@ import os
 import time
 
 from rblab.compare import compare_data_areas, compare_maps
-from rblab.lab import Lab
+from rblab.lab import Lab, Together
 
 VOLUME = 'vol0'
 DEVICE = '/dev/raftblk0'
@@ -16,12 +16,41 @@ def expect(what, got, wanted=True):
         raise AssertionError(f'{what}: {got!r}, expected {wanted!r}')
 
 
+def expect_refusal(said, why, code=None):
+    """The command has failed, with this exit code if one is given, and has said why on stderr."""
+    if not said.rc or code not in (None, said.rc) or why not in said.err:
+        raise AssertionError(f'exit code {said.rc}, {said.err!r}; '
+                             f'expected {code or "a failure"}, {why!r}')
+    return said
+
+
+def refused(node, words, why, code=None):
+    """words: those behind "raftblk", as a list or in one string"""
+    words = words.split() if isinstance(words, str) else words
+    return expect_refusal(node.raftblk(*words, check=False, timeout=300), why, code)
+
+
+def shell_refused(node, command, why, code=None):
+    return expect_refusal(node.run(command, check=False, timeout=300), why, code)
+
+
+def each(nodes, act, *args):
+    """Call act(node, *args) for all at the same time."""
+    Together([lambda node=node: act(node, *args) for node in nodes]).join()
+
+
 def form(lab, log='64M', create=(), members=None):
     """Form a volume on all machines (or on those given), with every member a voter."""
     first = lab.form(create=['--log-size', log, *create], members=members)
     count = len(members or list(lab))
     lab.wait(lambda: len(voters(first)) == count and settled(first), 60, 'all members to vote')
     return first
+
+
+def join(node, other):
+    token = other.raftblk('token', VOLUME).out.strip()
+    node.raftblk('join', other.address, '/dev/vda', '--addr', node.address,
+                 '--token', token, timeout=120)
 
 
 def settled(node):
@@ -40,6 +69,10 @@ def members(node):
     return {m['id']: m['part'] for m in node.status(VOLUME)['members']}
 
 
+def member(node, number):
+    return next(m for m in node.status(VOLUME)['members'] if m['id'] == number)
+
+
 def is_removed(node):
     return node.status(VOLUME)['removed']
 
@@ -53,8 +86,21 @@ def await_ok(node, timeout=60, every=1):
                   every=every)
 
 
+def all_there(lab, node):
+    lab.wait(lambda: node.raftblk('status', VOLUME, check=False).rc == 0, 120,
+             'all members to be there', every=2)
+
+
 def voters(node):
     return [m for m in node.status(VOLUME)['members'] if m['part'] == 'voter']
+
+
+def power_cycle(lab, *writers, keep=None):
+    """All machines lose power while these writers are at work, and start again."""
+    lab.kill(keep=keep)
+    for writer in writers:
+        writer.died()
+    lab.start()
 
 
 def up(node, device=None):
@@ -151,6 +197,21 @@ def wait_gone(lab, node):
     """Wait until the others take over from a machine that has died."""
     lab.wait(lambda: (lambda one: one and one is not node)(lab.leader(VOLUME)), 60,
              f'another leader than {node.name}')
+
+
+def bytes_sent(lab):
+    """What has passed the switch."""
+    return sum(link['bytes'] for link in lab.net.stats().values())
+
+
+def bytes_written(node):
+    """What has gone to the machine's first disk."""
+    return int(node.run('cat /sys/block/vda/stat').out.split()[6]) * 512
+
+
+def bytes_allocated(node):
+    """What that disk takes on the host."""
+    return os.stat(node.disk_path).st_blocks * 512
 
 
 def pause(seconds):

@@ -6,8 +6,8 @@ import re
 import _pool
 from _common import expect
 from _faults_site import each
+from _page import commands
 from _pool import POOL
-from _service import commands
 from _shards import GROUP
 
 LVM = 'DM_DISABLE_UDEV=1 lvm'       # no udev runs here

@@ -16,11 +16,11 @@ import _pool
 import _shards
 import _snapshots
 from _chain import Chain
-from _common import REMOVED_SAYS, VOLUME, caught_up, expect, leader, opens, up
+from _common import REMOVED_SAYS, VOLUME, caught_up, each, expect, leader, opens, up
 from _images import BLOCK, Content, facts, hold_open, reads, settle
 from _keys import REFUSED, new_token, rotate, secret_number
 from _pool import POOL
-from _release import all_ok, device, down_all, each, form, join, read_disk, votes, write_disk
+from _release import all_ok, device, down_all, form, join, read_disk, votes, write_disk
 
 MIB = (1 << 20) // BLOCK
 

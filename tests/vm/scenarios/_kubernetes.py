@@ -13,10 +13,10 @@ import _pool
 from _common import expect
 from _kube_plane import ControlPlane, write
 from _kube_sidecars import Sidecars, define_snapshots
-from _service import commands
+from _page import commands
 from client import kubelet_files
 
-PAGE = f'{paths.TOP}/Documentation/kubernetes.md'
+PAGE = 'kubernetes.md'
 PODS = 'api/v1/namespaces/default/pods'
 OUT_OF_SERVICE = 'node.kubernetes.io/out-of-service'
 

@@ -1,17 +1,14 @@
 # SPDX-License-Identifier: GPL-2.0
 """Damaging LVM's metadata, and repairing it as the manual says."""
 
-import os
 import re
 import struct
 
-from rblab import paths
-
 from _common import expect
-from _pool import POOL, type_in
-from _service import commands
+from _page import commands, follow
+from _pool import POOL
 
-PAGE = os.path.join(paths.TOP, 'Documentation', 'recovery-lvm.md')
+PAGE = 'recovery-lvm.md'
 HEADING = 'Repair the metadata'
 DAMAGED = "LVM's metadata on /dev/vda is damaged"
 LABEL, HEADER = 1, 8        # sectors of a physical volume
@@ -57,5 +54,5 @@ def repair_group(lab, node):
         node.raftblk('up', POOL, timeout=900)
     else:
         expect('the command of the page', commands(HEADING, PAGE)[0][1], command)
-        type_in(lab, HEADING, page=PAGE, on=node)
+        follow(lab, PAGE, HEADING, on=node)
     return said

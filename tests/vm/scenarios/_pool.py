@@ -1,19 +1,16 @@
 # SPDX-License-Identifier: GPL-2.0
 """Pools.  Each disk is one volume group.  On a machine without systemd, the scenario runs tend."""
 
-import os
-import re
-
-from rblab import paths, thin
-from rblab.lab import Together
+from rblab import thin
 
 import _shards
-from _service import commands
+from _common import each
+from _page import follow
 from _shards import GROUP, logical_volumes
 
 POOL = 'tank'
 OWN = {f'{POOL}-root', f'{POOL}-thin'}
-PAGE = os.path.join(paths.TOP, 'Documentation', 'pool.md')
+PAGE = 'pool.md'
 SMALL = ('--size', '8M', '--log-size', '4M')
 # What the kernel says when a copy has moved or a machine was removed, and after a verify.
 SAYS = (*_shards.REMOVED_SAYS, r'^raftblk.*: verify has ended: 0 blocks differed')
@@ -55,7 +52,7 @@ def join(node, member):
 def prepare(lab, nodes, size=None, disks=()):
     lab.allow(*SAYS)
     _shards.make_groups(nodes, disks, size)
-    Together([lambda node=node: load(node) for node in nodes]).join()
+    each(nodes, load)
 
 
 def form(lab, members=None, size=None, disks=(), options=()):
@@ -162,21 +159,24 @@ def create_many(lab, node, count):
     return names
 
 
-def type_in(lab, heading, after=lambda node, command: None, page=PAGE, on=None, failing=None):
-    """Type what the page says below this heading.
+def udev_link(node, name):
+    """Make the link to an attached volume, as udev would, and return it."""
+    path = f'/dev/raftblk/{name}'
+    node.run(f'mkdir -p /mnt /dev/raftblk && ln -sf {node.status(name)["device"]} {path}')
+    return path
 
-    on: the machine to take in place of n1.  failing: the command that has to fail
-    """
-    for who, command in commands(heading, page):
-        who = on.name if on and who == 'n1' else who
-        lab.say(f'{who}# {command}')
-        for node in lab if who == 'all' else [lab.node(int(who[1]))]:
-            # udev runs only with systemd.
-            alone = 'DM_DISABLE_UDEV=1 ' * (command.startswith('lvm ') and not node.system)
-            negated = '! ' * (command == failing)
-            said = node.run(f'{{ {negated}{alone}{command}\n}} 2>&1', timeout=600).out
-            print(re.sub(r'(?m)^(?=.)', '#         ', said), end='', flush=True)
-            after(node, command)
+
+def link(node, name):
+    attach(node, name)
+    return udev_link(node, name)
+
+
+def stand_in(node, command):
+    """Do what systemd and udev would after a command of a page."""
+    if '--vg' in command or command.startswith('raftblk up'):
+        start_tend(node)
+    elif command.startswith('raftblk attach'):
+        udev_link(node, command.partition('/')[2])
 
 
 def repair_thin_pool(lab, node, up_fails=False):
@@ -184,7 +184,8 @@ def repair_thin_pool(lab, node, up_fails=False):
 
     up_fails: the thin pool has the only copy of a volume, which is suspect now
     """
-    type_in(lab, 'A thin pool that has failed', on=node,
-            failing=f'raftblk up {POOL}' if up_fails else None)
+    failing = f'raftblk up {POOL}' if up_fails else None
+    follow(lab, PAGE, 'A thin pool that has failed', on=node,
+           adapt=lambda command: f'! {command}' if command == failing else command)
     if not node.system:
         start_tend(node)

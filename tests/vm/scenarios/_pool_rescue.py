@@ -1,44 +1,19 @@
 # SPDX-License-Identifier: GPL-2.0
 """What the scenarios for recovery-pool.md share."""
 
-import os
-import re
-
-from rblab import paths
 from rblab.oracle import Oracle
 
 import _pool
 from _common import expect
 from _pool import POOL, attach
 
-PAGE = os.path.join(paths.VM, '..', '..', 'Documentation', 'recovery-pool.md')
+PAGE = 'recovery-pool.md'
 ROOT = f'/dev/vg/{POOL}-root'
 # It stands in for LVM, and stops at the last step of a copy's rescue.
 STOPS = '''#!/bin/sh
 case "$*" in *"--addtag raftblk_copy="*) touch /tmp/stopped; exec sleep 5;; esac
 PATH=${PATH#*:} exec lvm "$@"
 '''
-
-
-def commands(heading):
-    with open(PAGE, encoding='utf-8') as page:
-        section = page.read().split(f'\n## {heading}\n')[1].split('\n## ')[0]
-    return re.findall(r'^    n(\d)# (.*)$', section, re.M)
-
-
-def type_in(lab, lines):
-    """Return what the last command has said."""
-    for number, command in lines:
-        lab.say(f'n{number}# {command}')
-        node = lab.node(int(number))
-        said = node.run(f'{{ {command}\n}} 2>&1', check=False, timeout=600)
-        print(re.sub(r'(?m)^(?=.)', '#         ', said.out), end='', flush=True)
-        expect('its exit code', said.rc, 0)
-        if command.startswith('raftblk token'):
-            lab.node(2).run('cat >/root/token', input=node.run('cat /root/token').out)
-        if command.startswith('raftblk join'):
-            _pool.start_tend(node)
-    return said.out
 
 
 def interrupt(node, command):

@@ -5,9 +5,9 @@ import os
 import re
 
 from rblab import paths
-from rblab.lab import Together
 
 import _pool
+from _common import each
 
 NAME = f'{_pool.POOL}/vol0'
 DEVICE = '/dev/raftblk/vol0'
@@ -20,11 +20,6 @@ def commands():
         found = re.findall(r'^    (n\d|all)# (.*?)(?: +#.*)?$', source.read(), re.M)
     return [(who, re.sub(r'--size \w+', f'--size {SIZE}', command)) for who, command in found
             if not command.startswith('apt ')]
-
-
-def link(node, name='vol0'):
-    """As udev would."""
-    node.run(f'mkdir -p /dev/raftblk; ln -sf {node.status(name)["device"]} /dev/raftblk/{name}')
 
 
 def form(lab):
@@ -43,10 +38,10 @@ def form(lab):
         elif '--vg' in command:
             _pool.start_tend(node)
         elif ' attach ' in command:
-            link(node)
+            _pool.udev_link(node, 'vol0')
 
     lab.allow(*_pool.SAYS)
-    Together([lambda node=node: install(node) for node in lab]).join()
+    each(lab, install)
     for who, command in commands():
         lab.say(f'{who}# {command}')
         for node in lab if who == 'all' else [lab.node(int(who[1]))]:

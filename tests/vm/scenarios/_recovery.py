@@ -1,26 +1,15 @@
 # SPDX-License-Identifier: GPL-2.0
 """Typing the commands of Documentation/recovery.md."""
 
-import os
 import re
 
-from rblab import paths
+from _common import DEVICE, VOLUME
+from _page import type_on
 
-from _common import DEVICE, VOLUME, expect
-
-PAGE = os.path.join(paths.TOP, 'Documentation', 'recovery.md')
-
-
-def commands(heading):
-    """The commands below a heading of the page: [(where, what)]."""
-    with open(PAGE, encoding='utf-8') as page:
-        section = page.read().split(f'\n## {heading}\n')[1].split('\n## ')[0]
-    found = re.findall(r'^ *(n\d|all)# (.*)$', section, re.M)
-    expect(f'commands below {heading!r}', bool(found))
-    return found
+PAGE = 'recovery.md'
 
 
-def type_in(node, text, may_fail=False):
+def type_adapted(node, text, may_fail=False):
     """Type a command of the page, where disk and /dev/raftblk/vol0 have other names here."""
     if ('rescue' in text and '--dry-run' not in text) or 'up /dev' in text:
         text += ' --yes'        # there is no terminal
@@ -28,8 +17,7 @@ def type_in(node, text, may_fail=False):
     text = re.sub(rf'/dev/raftblk/{VOLUME}(-look)?', DEVICE, text)
     if '--look' in text:
         text = 'DM_DISABLE_UDEV=1 ' + text
-    print(f'# {node.name}# {text}', flush=True)
-    got = node.run(text, check=not may_fail, timeout=240)
+    got = type_on(node, text, check=not may_fail, timeout=240)
     return got.out + got.err
 
 

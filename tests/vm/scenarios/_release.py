@@ -3,19 +3,13 @@
 
 import os
 
-from rblab.lab import Together
 from rblab.release import releases
 
-from _common import VOLUME, expect, members, settled, up
+from _common import VOLUME, each, expect, members, settled, up
 
 FORMAT_0 = releases.FIRST.commit                # its disks have to be converted
 FORMAT_1 = releases.BY_VERSION['0.1'].commit    # it knows no features
 CHUNK = 1 << 16
-
-
-def each(nodes, act):
-    """Call act(node) for all at the same time."""
-    Together([lambda node=node: act(node) for node in nodes]).join()
 
 
 def device(node, disk):

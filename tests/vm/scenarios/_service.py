@@ -1,38 +1,19 @@
 # SPDX-License-Identifier: GPL-2.0
 """A service that can be heard, on machines with systemd."""
 
-import os
-import re
 import threading
 
-from rblab import paths
+from _page import commands
 
-PAGE = os.path.join(paths.TOP, 'Documentation', 'failover.md')
+PAGE = 'failover.md'
 BEAT = r'''[Service]
 ExecStart=/bin/sh -c 'while sleep 0.2; do echo >>/run/beats; done'
 '''
 
 
-def commands(heading, page=PAGE):
-    """What the page says to type below this heading: [(who, command)].
-
-    Lines without a prompt belong to the last command.
-    """
-    with open(page, encoding='utf-8') as source:
-        chapter = source.read().split(f'\n## {heading}\n')[1].split('\n## ')[0]
-    found = []
-    for line in re.findall(r'^    (.*)$', chapter, re.M):
-        prompt = re.match(r'(n\d|all)# (.*)', line)
-        if prompt:
-            found.append(list(prompt.groups()))
-        else:
-            found[-1][1] += '\n' + line
-    return found
-
-
 def set_up(nodes, options):
     """Type what failover.md says on these machines; they may be slow."""
-    for who, command in commands('Failover in ten minutes'):
+    for who, command in commands('Failover in ten minutes', PAGE):
         if '--mount' in command:
             command += f' --wait 10s {options}'
         for node in nodes if who == 'all' else nodes[:1]:

@@ -4,9 +4,7 @@
 import json
 from collections import Counter
 
-from rblab.lab import Together
-
-from _common import VOLUME
+from _common import VOLUME, each
 
 GROUP = 'vg'
 ROOT = f'/dev/{GROUP}/{VOLUME}-root'
@@ -28,7 +26,7 @@ def make_groups(nodes, disks=(), size=None):
                      timeout=120)
         node.run(['lvm', 'vgcreate', '--physicalextentsize', '1M', GROUP,
                   *(disks or [node.device])], timeout=120)
-    Together([lambda node=node: make(node) for node in nodes]).join()
+    each(nodes, make)
 
 
 def create(node, *options, shards=3, size='24M', copies=3, log='4M'):
@@ -74,13 +72,6 @@ def up(node):
     """Bring the volume up on a machine that was just started."""
     node.load()
     node.raftblk('up', VOLUME, timeout=300)
-
-
-def refused(node, command, reason):
-    said = node.raftblk(*command.split(), check=False, timeout=300)
-    if not said.rc or reason not in said.err:
-        raise AssertionError(f'{node.name}: raftblk {command}: exit code {said.rc}, {said.err!r}; '
-                             f'expected {reason!r}')
 
 
 def places(node):

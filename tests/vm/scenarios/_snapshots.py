@@ -2,16 +2,13 @@
 """What the scenarios for snapshots.md share."""
 
 import copy
-import os
-
-from rblab import paths
 
 import _pool
 from _common import expect
 from _pool import POOL, attach
 from _shards import logical_volumes
 
-PAGE = os.path.join(paths.TOP, 'Documentation', 'snapshots.md')
+PAGE = 'snapshots.md'
 
 
 def snapshot(node, action, *names, check=True):

@@ -8,8 +8,8 @@ from rblab.compare import dump
 from rblab.oracle import Oracle
 from rblab.release import Release, releases
 
-from _common import DEVICE, VOLUME, caught_up, expect, finish, up
-from _release import all_ok, down_all, each, form, read_disk, switch, up_all, write_disk
+from _common import DEVICE, VOLUME, caught_up, each, expect, finish, up
+from _release import all_ok, down_all, form, read_disk, switch, up_all, write_disk
 
 FEATURE, FEATURE_BIT = 'catalog', 0x80000   # one that no release has
 VERIFIED = r'^raftblk0 \(vol0\): verify has ended: 0 blocks differed, 0 were repaired$'

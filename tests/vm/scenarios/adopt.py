@@ -4,7 +4,8 @@
 import random
 
 from _adopt import adopt, checksum, join
-from _common import DEVICE, REMOVED_SAYS, VOLUME, caught_up, expect, settled, up, voters, wait_gone
+from _common import (DEVICE, REMOVED_SAYS, VOLUME, bytes_sent, caught_up, expect, settled,
+                     shell_refused, up, voters, wait_gone)
 
 LAB = {'nodes': 3, 'disk': '232M'}
 TIMEOUT = 600
@@ -33,21 +34,12 @@ def copy_nearly(source, target):
         image.write(data)
 
 
-def on_the_wire(lab):
-    return sum(link['bytes'] for link in lab.net.stats().values())
-
-
 def joins_cheaply(lab, node):
-    before = on_the_wire(lab)
+    before = bytes_sent(lab)
     join(node, lab.node(1), '/dev/vda', '--adopt', '--yes')
-    share = (on_the_wire(lab) - before) / SIZE
+    share = (bytes_sent(lab) - before) / SIZE
     lab.say(f'{node.name} has joined, with {share:.2%} of the volume on the wire')
     expect('less than 2 %', share < 0.02)
-
-
-def refused(node, command, why):
-    got = node.run(command, check=False)
-    expect(f'{command}: {got.err}', got.rc == 1 and why in got.err)
 
 
 def prepare(lab):
@@ -55,10 +47,10 @@ def prepare(lab):
     create = f'raftblk create {VOLUME} /dev/vda --addr {n1.address} --adopt'
     n1.run(FILL, timeout=120)
     n1.load()
-    refused(n1, create, 'is in use')
+    shell_refused(n1, create, 'is in use', code=1)
     expect('a dry run', 'it is now: ' in n1.run(f'{create} --dry-run').out)
     n1.run('umount /mnt && echo /dev/vda /mnt ext4 defaults >/etc/fstab')
-    refused(n1, create, '/etc/fstab names /dev/vda')
+    shell_refused(n1, create, '/etc/fstab names /dev/vda', code=1)
     n1.run('rm /etc/fstab && sync')
     lab.kill(1, 2)
     copy_nearly(n1, n2)
@@ -105,7 +97,7 @@ def run(lab):
     up(n1)
     caught_up(lab)
     last = checksum(n2, DEVICE, GROWN)
-    refused(n2, 'raftblk release /dev/vda --yes', 'is in use')
+    shell_refused(n2, 'raftblk release /dev/vda --yes', 'is in use', code=1)
     for node in lab:
         node.raftblk('down', VOLUME)
     for node in lab:

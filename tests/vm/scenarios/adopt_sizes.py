@@ -2,14 +2,11 @@
 """create --adopt on resized, unclean and partial data that takes a kernel, and its advice."""
 
 import contextlib
-import os
 import struct
 
-from rblab import paths
-
 from _adopt import device_of, shell
-from _common import VOLUME, expect
-from _service import commands
+from _common import VOLUME, expect, shell_refused
+from _page import commands
 
 LAB = {'nodes': 1, 'disk': '440M', 'extra_disks': {'b': '320M', 'c': '96M', 'd': '96M'},
        'mem': 512, 'bench': True}
@@ -34,17 +31,16 @@ def written(node, device):
     return counts[6], counts[13]
 
 
-def refused(node, device, why, options=''):
+def not_adopted(node, device, why, options=''):
     """Return the lines of the refusal."""
     before = written(node, device)
-    got = node.run(create(node, device, options), check=False)
-    expect(f'refused with "{why}": {got.err}', got.rc == 1 and why in got.err)
+    got = shell_refused(node, create(node, device, options), why, code=1)
     expect('sectors written or discarded', written(node, device), before)
     return got.err.splitlines()
 
 
 def advice(node, device, why, program):
-    return next(line for line in refused(node, device, why) if line.split()[0] == program)
+    return next(line for line in not_adopted(node, device, why) if line.split()[0] == program)
 
 
 @contextlib.contextmanager
@@ -123,7 +119,7 @@ def lvm_text(node):
     with adopted(node, ONE):
         expect('the size', node.status(VOLUME)['size'], mib * MIB - 960 * 1024)
     node.run(f'printf x | dd of={ONE} bs=1 seek={at + 1} conv=fsync')
-    refused(node, ONE, 'does not say where it ends')
+    not_adopted(node, ONE, 'does not say where it ends')
 
 
 def lvm_several(node):
@@ -131,9 +127,9 @@ def lvm_several(node):
           f'pvcreate -qy --setphysicalvolumesize 16M --pvmetadatacopies 0 {TWO}; '
           f'vgcreate -q vg {ONE} {TWO}; {make_lv(20)}')
     before = shell(node, f'D={ONE},{TWO}; {GROUP}').out
-    refused(node, ONE, 'one of several physical volumes')
-    refused(node, TWO, 'does not say where it ends')
-    refused(node, TWO, 'one of several physical volumes', '--size 16M')
+    not_adopted(node, ONE, 'one of several physical volumes')
+    not_adopted(node, TWO, 'does not say where it ends')
+    not_adopted(node, TWO, 'one of several physical volumes', '--size 16M')
     with adopted(node, ONE, '--yes') as one, adopted(node, TWO, '--size 16M --yes', 'two') as two:
         expect('the group on two volumes', shell(node, f'D={one},{two}; {GROUP}').out, before)
 
@@ -147,7 +143,7 @@ def lvm_in_partitions(node):
     with adopted(node, ONE):
         expect('the size', node.status(VOLUME)['size'], 40 * MIB)
     shell(node, f'lvm vgextend -q vg {TWO}')
-    refused(node, ONE, 'LVM2_member in partition 2')
+    not_adopted(node, ONE, 'LVM2_member in partition 2')
     node.run(f'wipefs -qaf {ONE} && blockdev --rereadpt {ONE}')
 
 
@@ -162,7 +158,7 @@ def logical_volume(node):
           f'mount {LV} /mnt; {PUT}; umount /mnt')
     shell(node, advice(node, LV, 'MiB are missing', 'lvextend'))
     node.run(f'echo plain {LV} none >/etc/crypttab')
-    refused(node, LV, 'Remove that line')
+    not_adopted(node, LV, 'Remove that line')
     node.run('rm /etc/crypttab')
     survives(node, LV, FILES, 24)
     shell(node, 'vgchange -qan vg')
@@ -181,7 +177,7 @@ def raid(node):
     shell(node, 'modprobe raid1; mdadm --create -q /dev/md0 --run --level 1 --metadata 1.0 '
           f'--assume-clean --raid-devices 2 {ONE} {TWO}; mkfs.ext4 -q /dev/md0 24M; '
           f'mount /dev/md0 /mnt; {PUT}; umount /mnt; mdadm -q --stop /dev/md0')
-    refused(node, ONE, 'name the device of the whole array', '--yes')
+    not_adopted(node, ONE, 'name the device of the whole array', '--yes')
     shell(node, f'mdadm -q --assemble /dev/md0 {ONE} {TWO}')
     survives(node, '/dev/md0', FILES, 24)
     shell(node, 'mdadm -q --stop /dev/md0')
@@ -242,8 +238,7 @@ def drbd_metadata(node):
         modprobe drbd; wipefs -qa {XFS}; vgcreate -q vg {XFS}; lvcreate -qy -n data -L 32M vg
         drbdadm create-md --force r0; mkfs.ext4 -qF -E nodiscard /dev/vg/data 8M''')
     expect('DRBD has a superblock', any(node.run(superblock).raw))
-    page = os.path.join(paths.TOP, 'Documentation', 'from-drbd.md')
-    for _, command in commands('3. Adopt the disk of n1', page):
+    for _, command in commands('3. Adopt the disk of n1', 'from-drbd.md'):
         if not command.startswith('raftblk service'):
             shell(node, command)
     expect('the size', node.status(VOLUME)['size'], 8 * MIB)

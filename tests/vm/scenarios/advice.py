@@ -4,8 +4,9 @@
 import re
 
 import _shards
-from _clients import TICKET, add, attach, refuses
-from _common import DEVICE, VOLUME, await_ok, expect, form, leader
+from _clients import TICKET, add, attach
+from _common import DEVICE, VOLUME, await_ok, expect, expect_refusal, form, leader, refused
+from _page import obey
 
 LAB = {'nodes': 4, 'disk': '64M', 'mem': 256, 'slow': 2}
 TIMEOUT = 900
@@ -29,25 +30,18 @@ def advice(lab, node, words, never=('start ', 'rescue')):
     return lab.wait(has_them, 60, f'{node.name} to say {words!r}', every=1)
 
 
-def type_in(node, text, verb, *more):
-    """Type the first command with this verb that the text names."""
-    command = re.search(f"'raftblk ({verb} [^']*)'", text).group(1)
-    node.lab.say(f'{node.name}# raftblk {command}')
-    return node.raftblk(*command.split(), *more, timeout=300).out
-
-
 def copied_client(lab, addresses, token):
     n4 = lab.node(4)
     n4.raftblk('down', VOLUME)
     n4.run('printf "%032x\\n" 44 >/etc/machine-id')
     said = n4.raftblk('up', VOLUME, check=False)
-    refuses(said, 'another machine')
-    refuses(attach(n4, addresses, token, check=False), 'another machine')
+    expect_refusal(said, 'another machine')
+    expect_refusal(attach(n4, addresses, token, check=False), 'another machine')
     expect('status', 'another machine' in n4.raftblk('status', check=False).out)
     n4.run(f'cp {TICKET} /tmp/ticket')
-    expect('detach', 'still a client' in type_in(n4, said.err, 'detach'))
+    expect('detach', 'still a client' in obey(n4, said.err, 'detach'))
     n4.run(f'cp /tmp/ticket {TICKET}')
-    type_in(n4, said.err, 'up', '--yes')
+    obey(n4, said.err, 'up', '--yes')
     n4.raftblk('down', VOLUME)
     n4.raftblk('up', VOLUME)
     n4.run(WRITE)
@@ -63,7 +57,7 @@ def ticket_is_read_only(lab):
     expect('status', 'not up to date, so' in n4.raftblk('status', check=False).out)
     said = n4.raftblk('up', VOLUME).err
     n4.run(f'rmdir {TICKET}.new')
-    type_in(n4, said, 'up')
+    obey(n4, said, 'up')
     expect('afterwards', 'ticket' in n4.raftblk('status', check=False).out, False)
 
 
@@ -75,8 +69,8 @@ def wrong_clock(lab):
     leads.run(f'date -s @$(($(date +%s) + {2 * day}))')
     n1.raftblk('token', VOLUME, '--expires', '2h')
     n4.raftblk('detach', VOLUME)
-    refuses(n4.raftblk('join', n1.name, n4.device, '--addr', n4.address, '--token', token,
-                       check=False, timeout=120), "leader's clock")
+    refused(n4, ['join', n1.name, n4.device, '--addr', n4.address, '--token', token],
+            "leader's clock")
     listed = leads.raftblk('key', 'list', VOLUME).out
     expect(listed, 'one join has expired at' in listed and 'is open, and ends at' in listed)
 
@@ -96,10 +90,10 @@ def with_shards(lab):
     n1.raftblk('set', VOLUME, 'rate-min=8M', timeout=120)      # a write to the root
     advice(lab, n1, 'on n2 says more')
     said = advice(lab, n2, '--drain 2', never=('member replace', 'rescue'))
-    type_in(n2, said, 'down')
+    obey(n2, said, 'down')
     n2.run(f'export DM_DISABLE_UDEV=1; ! dmsetup info {table} || '
            f'{{ dmsetup load {table} /tmp/table && dmsetup resume {table}; }}')
-    type_in(n2, said, 'up')
+    obey(n2, said, 'up')
     await_ok(n1, 90)
 
 

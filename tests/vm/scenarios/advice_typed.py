@@ -38,7 +38,7 @@ def advice(lab, node, words, never=('start ', 'rescue')):
     return text
 
 
-def type_in(node, command):
+def obey_command(node, command):
     """A command that prints one for a new machine has it typed on n4."""
     lab = node.lab
     lab.say(f'{node.name}# raftblk {command}')
@@ -49,13 +49,14 @@ def type_in(node, command):
         n4.raftblk(*(blanks.get(word, word) for word in join_words(printed)), timeout=600)
 
 
-def obey(lab, node, text):
+def obey_all(lab, node, text):
     """Type each command: on the machines that its clause names, or else where it was printed."""
     for clause in text.split('; '):
         named = re.search(MACHINES, clause)
         numbers = re.findall(r'\d', named[1]) if named else [node.number]
         for command in re.findall(r"'raftblk ([^']*)'", clause):
-            Together([lambda n=n, c=command: type_in(lab.node(int(n)), c) for n in numbers]).join()
+            Together([lambda n=n, c=command: obey_command(lab.node(int(n)), c)
+                      for n in numbers]).join()
 
 
 def first_way(text):
@@ -74,7 +75,7 @@ def one_is_down(lab):
     n1, n2, n3, n4 = lab
     n2.raftblk('down', VOLUME, '--force')
     said = [advice(lab, node, f"up {VOLUME}' on n2") for node in (n1, n3, n4)]
-    obey(lab, n4, first_way(said[-1]))
+    obey_all(lab, n4, first_way(said[-1]))
 
 
 def two_are_down(lab):
@@ -82,7 +83,7 @@ def two_are_down(lab):
     for node in n2, n3:
         node.raftblk('down', VOLUME, '--force')
     said = [advice(lab, node, "' on n2 and n3", never=['start ']) for node in (n4, n1)]
-    obey(lab, n1, first_way(said[-1]))
+    obey_all(lab, n1, first_way(said[-1]))
 
 
 def disk_fails(lab):
@@ -93,13 +94,13 @@ def disk_fails(lab):
     advice(lab, n1, 'on n2 says more')
     said = advice(lab, n2, f"'raftblk down {VOLUME}'")
     n2.run(f'echo {slot} >{DRIVER}/bind; until [ -b /dev/vdb ]; do sleep 0.1; done')
-    obey(lab, n2, first_way(said))
+    obey_all(lab, n2, first_way(said))
 
 
 def is_fenced(lab):
     n1, n2, _, _ = lab
     n1.raftblk('fence', VOLUME, n2.name, timeout=120)
-    obey(lab, n2, advice(lab, n2, 'unfence'))
+    obey_all(lab, n2, advice(lab, n2, 'unfence'))
 
 
 def link_is_cut(lab):
@@ -116,10 +117,10 @@ def one_is_gone(lab):
     """n4 takes its place."""
     n1, n2, n3, n4 = lab
     n1.raftblk('client', 'remove', VOLUME, n4.name, timeout=120)
-    obey(lab, n4, advice(lab, n4, 'detach'))
+    obey_all(lab, n4, advice(lab, n4, 'detach'))
     n2.kill()
     said = advice(lab, n1, 'gone for good', never=['rescue'])
-    obey(lab, n1, said.split('gone for good')[1])
+    obey_all(lab, n1, said.split('gone for good')[1])
     well([n1, n3, n4])
 
 

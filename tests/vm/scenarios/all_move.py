@@ -7,7 +7,8 @@ Before that, one address changes while another member is off.
 import shutil
 
 from _common import DEVICE, VOLUME, caught_up, expect, form, leader, members, up
-from _recovery import commands, files_are_there, type_in, write_file
+from _page import commands
+from _recovery import PAGE, files_are_there, type_adapted, write_file
 
 LAB = {'nodes': 4, 'disk': '48M', 'mem': 256}
 TIMEOUT = 900
@@ -41,8 +42,8 @@ def disk_moves(lab):
     said = n4.raftblk('up', n4.device, check=False).err
     expect('what it is told', [word in said for word in ('another machine', '--force', 'rescue')],
            [True, True, True])
-    for _, text in commands('The disk moves to another machine'):
-        type_in(n4, text)
+    for _, text in commands('The disk moves to another machine', PAGE):
+        type_adapted(n4, text)
     expect('address of node 3', n1.status(VOLUME)['members'][2]['address']['ip'], n4.address)
     caught_up(lab, members=[1, 2, 4])
     expect('members', members(n1), {1: 'voter', 2: 'voter', 3: 'voter'})
@@ -55,7 +56,7 @@ def all_move(lab):
     for node in nodes:
         node.kill()
     lab.start(1, 2, 4)
-    (_, text), = commands('New addresses everywhere')
+    (_, text), = commands('New addresses everywhere', PAGE)
     for number, node in enumerate(nodes, 1):
         node.run('ip addr flush dev eth0 && ip link set eth0 up && '
                  f'ip addr add 10.1.0.{number}/24 dev eth0')
@@ -63,7 +64,7 @@ def all_move(lab):
         said = node.raftblk('up', VOLUME, check=False)
         expect('exit code without the address', said.rc, 6)
         expect('the line to fill in', '--addr 1=ADDR,2=ADDR,3=ADDR' in said.err)
-        type_in(node, text)
+        type_adapted(node, text)
     leader(lab)
     caught_up(lab, members=[1, 2, 4])
     expect('the volume', nodes[0].status(VOLUME)['uuid'], uuid)

@@ -12,12 +12,12 @@ import random
 import subprocess
 
 from rblab import thin
-from rblab.lab import Together
 from rblab.oracle import Oracle
 
 import _pool
-from _adopt import type_in
-from _common import DEVICE, VOLUME, caught_up, expect, leader, voters
+from _adopt import unattended
+from _common import DEVICE, VOLUME, caught_up, each, expect, leader, shell_refused, voters
+from _page import follow
 from _shards import logical_volumes
 
 LAB = {'nodes': 3, 'disk': '128M', 'extra_disks': {'b': '400M'}, 'mem': 448, 'systemd': [1],
@@ -132,11 +132,6 @@ def back_up(lab, node, name=VOLUME, folder=DIR, hook=''):
     return take(lab, node, folder)
 
 
-def refused(node, command, why):
-    said = node.run(command, check=False, timeout=300)
-    expect(f'{command} says {why!r} ({said.err})', said.rc != 0 and why in said.err)
-
-
 def hold(lab, node, name=VOLUME):
     command = node.spawn(HELD.format(name))
     lab.wait(lambda: not node.run('test -s /tmp/held', check=False).rc, 120, 'the backup to begin')
@@ -164,7 +159,7 @@ def form(lab):
     thin.install(n3)
     n2.push_program('/usr/bin/qemu-img')
     n2.run(f'mkdir /dev/raftblk; ln -s {DEVICE} /dev/raftblk/{VOLUME}')     # as udev would
-    Together([lambda node=node: lvm(node, 'vgcreate -s 1M plain /dev/vdb') for node in lab]).join()
+    each(lab, lvm, 'vgcreate -s 1M plain /dev/vdb')
     lvm(n1, 'lvcreate -n data -L 96M plain')
     lvm(n2, 'lvcreate -n data -L 224M plain')
     lvm(n3, 'lvcreate -n data -V 96M -L 160M --thinpool thin plain')
@@ -203,7 +198,7 @@ def chain(lab, volume):
     n1, n2, n3 = lab
     volume.write(0, 20 * MIB)
     caught_up(lab)
-    type_in(lab, 'backup.md', 'Back up')
+    follow(lab, 'backup.md', 'Back up', adapt=unattended)
     holds(lab, take(lab, n2), volume)
     for step, node in enumerate((n3, n1, n2, n3, n1, n2)):
         if step == 2:
@@ -224,7 +219,7 @@ def restore(lab, volume):
     give(lab, n2)
     for at in range(0, len(volume.data), 8 * MIB):
         volume.node.run(f'yes | dd of={DEVICE} bs=4k count=1 seek={at // 4096} oflag=direct')
-    type_in(lab, 'backup.md', 'Restore')
+    follow(lab, 'backup.md', 'Restore', adapt=unattended)
     volume.data = volume.tenth
     expect('the restored volume', volume.node.run(f'md5sum <{DEVICE}', timeout=300).out.split()[0],
            hashlib.md5(volume.data).hexdigest())
@@ -265,14 +260,14 @@ def bad_targets(lab):
     n3 = lab.node(3)
     for verb, why in ('lvcreate', 'cannot write to /backup/x'), ('lvremove', 'is missing'):
         hook = after_lvm(n3, verb, 'rm -r /backup/x')
-        refused(n3, f'mkdir /backup/x; {hook} raftblk backup {VOLUME} /backup/x', why)
+        shell_refused(n3, f'mkdir /backup/x; {hook} raftblk backup {VOLUME} /backup/x', why)
     n3.run('mkdir -p /small && mount -t tmpfs -o size=1M none /small')
-    refused(n3, f'raftblk backup {VOLUME} /small', 'No space left')
+    shell_refused(n3, f'raftblk backup {VOLUME} /small', 'No space left')
     expect('files', n3.run('ls -A /small').out, '.raftblk-lock\n')
-    refused(n3, f'bash -o pipefail -c "raftblk backup {VOLUME} - | head -c1"', 'Broken pipe')
+    shell_refused(n3, f'bash -o pipefail -c "raftblk backup {VOLUME} - | head -c1"', 'Broken pipe')
     is_tidy(n3)
     command = hold(lab, n3)
-    refused(n3, f'raftblk backup {VOLUME} /small', 'another backup')
+    shell_refused(n3, f'raftblk backup {VOLUME} /small', 'another backup')
     n3.run('kill -TERM $(cat /tmp/pid)')
     lab.wait(lambda: not snapshots(n3), 120, 'the snapshot to go while the pipe is blocked')
     has_failed(lab, n3, command, 'interrupted')
@@ -309,7 +304,7 @@ def power_cut(lab):
     known = n1.run(f'udevadm info {left}').out
     expect('udev takes it for a member', 'raftblk_member' in known, False)
     n1.raftblk('down', VOLUME, timeout=120)
-    refused(n1, f'raftblk up {left} --force', 'snapshot of a backup')
+    shell_refused(n1, f'raftblk up {left} --force', 'snapshot of a backup')
     n1.raftblk('up', timeout=120)
     n1.raftblk('down', VOLUME, timeout=120)
     n1.raftblk('up', DISK, '--force', timeout=120)
@@ -324,7 +319,7 @@ def cut_off(lab):
     n3 = lab.node(3)
     lab.partition([1, 2], [3])
     lab.wait(lambda: not n3.status(VOLUME)['quorum'], 60, 'n3 to miss the others')
-    refused(n3, f'raftblk backup {VOLUME} - >/dev/null', 'cut off')
+    shell_refused(n3, f'raftblk backup {VOLUME} - >/dev/null', 'cut off')
     lab.heal()
 
 
@@ -344,7 +339,7 @@ def other_kinds(lab):
     for node, name, why in ((n2, 'bare', 'no logical volume'), (n2, 'apart', 'second device'),
                             (n2, 'wide', 'has shards'), (n1, 'bare', 'only a witness'),
                             (n1, 'apart', 'only a client')):
-        refused(node, f'raftblk backup {name} /tmp', why)
+        shell_refused(node, f'raftblk backup {name} /tmp', why)
     n1.run('raftblk detach apart && raftblk down bare', timeout=120)
     n2.run('raftblk down bare && raftblk wipe /dev/vda --yes', timeout=120)
 
@@ -354,7 +349,7 @@ def pool(lab):
     _pool.form(lab, members=[2, 3])
     _pool.create(n2, 'db', *_pool.SMALL, '--copies', '2')
     volume = Volume(n2, _pool.attach(n2, 'db'), 8 * MIB)
-    refused(n2, 'raftblk backup tank /tmp', 'is a pool')
+    shell_refused(n2, 'raftblk backup tank /tmp', 'is a pool')
     for node in n3, n2:
         volume.change()
         holds(lab, back_up(lab, node, 'tank/db', '/backup/db'), volume)

@@ -4,7 +4,7 @@
 from rblab.release import Release, releases
 
 import backup_proof
-from _release import each
+from _common import each
 from backup import back_up, holds
 
 LAB = {'nodes': 3, 'disk': '32M', 'extra_disks': {'b': '96M'}, 'modules': ['dm_snapshot'],

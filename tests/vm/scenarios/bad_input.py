@@ -8,7 +8,7 @@ import tempfile
 
 from rblab.paths import TOP
 
-from _common import expect, finish, voters
+from _common import expect, finish, refused, voters
 
 LAB = {'nodes': 3, 'disk': '48M', 'extra_disks': {'spare': '24M', 'tiny': '8M', 'small': '16M'},
        'slow': 3}
@@ -25,51 +25,47 @@ def digest(node, device):
     return node.run(f'dd if={device} bs=1M 2>/dev/null | md5sum').out
 
 
-def refused(node, code, sentence, *words, device=None):
+def rejects(node, code, sentence, *words, device=None):
     """The tool refuses, gives the reason on stderr, and does not change the device."""
     before = device and digest(node, device)
-    got = node.raftblk(*words, check=False, timeout=120)
-    what = f'{node.name}: raftblk {" ".join(words)}'
-    expect(f'{what}: exit code ({got.err.strip()})', got.rc, code)
-    if sentence not in got.err:
-        raise AssertionError(f'{what}: {got.err!r} does not say {sentence!r}')
+    refused(node, words, sentence, code)
     if device:
-        expect(f'{what}: device unchanged', digest(node, device), before)
+        expect(f'{words}: device unchanged', digest(node, device), before)
 
 
 def devices(n1):
     create = ('create', 'vol1')
     here = ('--addr', n1.address)
-    refused(n1, 1, 'not a block device', *create, '/dev/null', *here)
-    refused(n1, 1, 'No such file', *create, '/dev/nothing', *here)
-    refused(n1, 1, "volume 'vol0' is up on it", *create, '/dev/vda', *here)
-    refused(n1, 1, 'too small', *create, TINY, *here, device=TINY)
+    rejects(n1, 1, 'not a block device', *create, '/dev/null', *here)
+    rejects(n1, 1, 'No such file', *create, '/dev/nothing', *here)
+    rejects(n1, 1, "volume 'vol0' is up on it", *create, '/dev/vda', *here)
+    rejects(n1, 1, 'too small', *create, TINY, *here, device=TINY)
     n1.run(f'mkfs.ext4 -q -L precious {SPARE}')
-    refused(n1, 1, "ext4 'precious'", *create, SPARE, *here, device=SPARE)
+    rejects(n1, 1, "ext4 'precious'", *create, SPARE, *here, device=SPARE)
     n1.run(f'mkdir -p /mnt/x && mount {SPARE} /mnt/x')
-    refused(n1, 1, 'mounted on /mnt/x', *create, SPARE, *here, '--force')
-    refused(n1, 1, 'mounted on /mnt/x', 'wipe', SPARE, '--yes')
-    refused(n1, 1, 'mounted on /mnt/x', 'dump', SPARE)
+    rejects(n1, 1, 'mounted on /mnt/x', *create, SPARE, *here, '--force')
+    rejects(n1, 1, 'mounted on /mnt/x', 'wipe', SPARE, '--yes')
+    rejects(n1, 1, 'mounted on /mnt/x', 'dump', SPARE)
     n1.run('umount /mnt/x')
-    refused(n1, 1, 'has no raftblk superblock', 'up', SPARE, device=SPARE)
+    rejects(n1, 1, 'has no raftblk superblock', 'up', SPARE, device=SPARE)
     n1.run(f'wipefs -qa {SPARE}')
     n1.run(f'printf "2048,8192\\n10240,\\n" | sfdisk -q {SPARE}; mkfs.ext4 -q {SPARE}1')
-    refused(n1, 1, 'data on it: dos (vdb', *create, SPARE, *here, device=SPARE)
+    rejects(n1, 1, 'data on it: dos (vdb', *create, SPARE, *here, device=SPARE)
     n1.run(f'mount {SPARE}1 /mnt/x')
-    refused(n1, 1, 'in use: vdb1: mounted on /mnt/x', *create, SPARE, *here, '--force')
+    rejects(n1, 1, 'in use: vdb1: mounted on /mnt/x', *create, SPARE, *here, '--force')
     n1.run(f'umount /mnt/x; wipefs -qa {SPARE}1 {SPARE}; blockdev --rereadpt {SPARE}')
 
 
 def addresses(n1):
-    refused(n1, 1, 'not an address of this machine', 'create', 'vol1', SPARE, '--addr',
+    rejects(n1, 1, 'not an address of this machine', 'create', 'vol1', SPARE, '--addr',
             '10.0.0.77', device=SPARE)
-    refused(n1, 1, 'is already up on this machine', 'create', 'vol0', SPARE, '--addr',
+    rejects(n1, 1, 'is already up on this machine', 'create', 'vol0', SPARE, '--addr',
             n1.address, device=SPARE)
     n1.detach('nc -l -p 7777 >/dev/null')
     n1.lab.wait(lambda: n1.run('netstat -ltn | grep -q :7777', check=False).rc == 0, 10)
-    refused(n1, 6, 'in use by another program', 'create', 'vol1', SPARE, '--addr',
+    rejects(n1, 6, 'in use by another program', 'create', 'vol1', SPARE, '--addr',
             f'{n1.address}:7777')
-    refused(n1, 1, 'not a member', 'dump', SPARE)
+    rejects(n1, 1, 'not a member', 'dump', SPARE)
     n1.run('kill $(pidof nc)')
 
 
@@ -79,16 +75,16 @@ def joining(n1, n2, n3):
     right = n1.raftblk('token', 'vol0').out.strip()
     n2.raftblk('down', 'other')
     n2.raftblk('wipe', SPARE, '--yes')
-    refused(n2, 1, "already node 2 of volume 'vol0'", 'join', n1.address, SPARE,
+    rejects(n2, 1, "already node 2 of volume 'vol0'", 'join', n1.address, SPARE,
             '--addr', f'{n2.address}:7000', '--token', right, device=SPARE)
     here = ('--addr', n3.address)
-    refused(n3, 1, 'connection refused', 'join', f'{n1.address}:99', SPARE, *here,
+    rejects(n3, 1, 'connection refused', 'join', f'{n1.address}:99', SPARE, *here,
             '--token', right, device=SPARE)
-    refused(n3, 4, 'no answer from that address', 'join', '10.0.0.99', SPARE, *here,
+    rejects(n3, 4, 'no answer from that address', 'join', '10.0.0.99', SPARE, *here,
             '--token', right, device=SPARE)
-    refused(n3, 1, 'token', 'join', n1.address, SPARE, *here, '--token', wrong, device=SPARE)
-    refused(n3, 1, 'too small', 'join', n1.address, TINY, *here, '--token', right, device=TINY)
-    refused(n3, 1, 'no member with the node id', 'join', n1.address, '/dev/vda', *here,
+    rejects(n3, 1, 'token', 'join', n1.address, SPARE, *here, '--token', wrong, device=SPARE)
+    rejects(n3, 1, 'too small', 'join', n1.address, TINY, *here, '--token', right, device=TINY)
+    rejects(n3, 1, 'no member with the node id', 'join', n1.address, '/dev/vda', *here,
             '--replace', '9', '--token', right, device='/dev/vda')
     expect('members', len(n1.status('vol0')['members']), 2)
 
@@ -103,10 +99,10 @@ def rotten(n1):
     n1.raftblk('down', 'vol1')
     n1.run(f'dd if=/dev/urandom of={SPARE} bs=512 seek=1 count=1 conv=notrunc 2>/dev/null')
     n1.run(f'dd if=/dev/urandom of={SPARE} bs=512 seek=9 count=1 conv=notrunc 2>/dev/null')
-    refused(n1, 1, 'checksum mismatch', 'up', SPARE, device=SPARE)
-    refused(n1, 1, 'checksum mismatch', 'dump', SPARE, device=SPARE)
+    rejects(n1, 1, 'checksum mismatch', 'up', SPARE, device=SPARE)
+    rejects(n1, 1, 'checksum mismatch', 'dump', SPARE, device=SPARE)
     n1.raftblk('wipe', SPARE, '--yes')
-    refused(n1, 1, 'has no raftblk superblock', 'up', SPARE, device=SPARE)
+    rejects(n1, 1, 'has no raftblk superblock', 'up', SPARE, device=SPARE)
 
 
 def requests(n1):
@@ -152,7 +148,7 @@ def schema(n1):
 def too_small_for_the_volume(n1, n3):
     """Errors that are known only after the cluster has answered."""
     token = n1.raftblk('token', 'vol0').out.strip()
-    refused(n3, 1, 'too small', 'join', n1.address, SMALL, '--addr', n3.address,
+    rejects(n3, 1, 'too small', 'join', n1.address, SMALL, '--addr', n3.address,
             '--token', token, device=SMALL)
     members = n1.status('vol0')['members']
     expect('parts', sorted(m['part'] for m in members), ['voter', 'voter'])

@@ -4,6 +4,7 @@
 from rblab.lab import Together
 
 from _common import DEVICE, VOLUME, expect, finish, form, leader
+from _service import holds
 
 LAB = {'nodes': 3, 'disk': '128M', 'systemd': [1, 2, 3]}
 TIMEOUT = 900
@@ -12,10 +13,6 @@ LONG = True
 # systemd does not wait for as long as it takes here.
 FSTAB = 'UUID=$(blkid -o value -s UUID {}) /srv ext4 x-systemd.device-timeout=5s 0 2'
 NO_ADDRESS = 'auto eth0\\niface eth0 inet manual\\n\\tup ip link set eth0 up\\n'
-
-
-def holds(node, command):
-    return node.run(command, check=False).rc == 0
 
 
 def clean(node):

@@ -2,8 +2,8 @@
 """cache=writeback: what completes early, what waits, and what follows a lost write."""
 
 from _cache import LOST_SAYS, QUEUE_FLAG, has_cache, held_open, no_commits, read, switch_on, write
-from _clients import add, attach, refuses
-from _common import DEVICE, VOLUME, caught_up, expect, finish, form, pause, up
+from _clients import add, attach
+from _common import DEVICE, VOLUME, caught_up, expect, expect_refusal, finish, form, pause, up
 
 LAB = {'nodes': 3, 'disk': '32M', 'slow': 2}
 TIMEOUT = 400
@@ -18,12 +18,12 @@ def settings(lab, node):
         return node.raftblk('set', VOLUME, *words, check=False)
 
     expect('the default', node.status(VOLUME)['cache'], 'writethrough')
-    refuses(sets('cache=on'), 'writethrough or writeback')
-    refuses(sets('cache=writeback', 'shared=yes'), 'a shared volume cannot')
+    expect_refusal(sets('cache=on'), 'writethrough or writeback')
+    expect_refusal(sets('cache=writeback', 'shared=yes'), 'a shared volume cannot')
     expect('shared=yes', sets('shared=yes').rc, 0)
-    refuses(sets('cache=writeback'), 'first set shared=no')
+    expect_refusal(sets('cache=writeback'), 'first set shared=no')
     expect('both change', sets('cache=WriteBack', 'shared=no').rc, 0)
-    refuses(sets('shared=yes'), 'first set cache=writethrough')
+    expect_refusal(sets('shared=yes'), 'first set cache=writethrough')
     expect('both change back', sets('shared=yes', 'cache=writethrough').rc, 0)
     expect('shared=no', sets('shared=no').rc, 0)
     with held_open(node):
@@ -91,11 +91,11 @@ def lost(lab, node):
         caught_up(lab, members=MEMBERS)
         node.raftblk('set', VOLUME, 'io-timeout=0')
         for _ in range(2):
-            refuses(node.run(FLUSH, check=False), 'Input/output error')
-        refuses(node.run(write('later'), check=False), 'Input/output error')
+            expect_refusal(node.run(FLUSH, check=False), 'Input/output error')
+        expect_refusal(node.run(write('later'), check=False), 'Input/output error')
         expect('lost writes', node.status(VOLUME)['lost_writes'], 2)
         expect('status', '2 cached writes' in node.raftblk('status', check=False).out)
-    refuses(node.run(FLUSH, check=False), 'Input/output error')
+    expect_refusal(node.run(FLUSH, check=False), 'Input/output error')
     node.run(f'{write("again")} && {FLUSH}')
     expect('lost writes after a new open', node.status(VOLUME)['lost_writes'], 0)
 
@@ -119,7 +119,7 @@ def lost_at_close(lab, client, member):
     expect('status', '1 cached write ' in client.raftblk('status', check=False).out)
     member.raftblk('unfence', VOLUME, client.name)
     with held_open(client):
-        refuses(client.run(FLUSH, check=False), 'Input/output error')
+        expect_refusal(client.run(FLUSH, check=False), 'Input/output error')
         client.run(FLUSH)
 
 

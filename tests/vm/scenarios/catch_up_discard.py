@@ -1,9 +1,7 @@
 # SPDX-License-Identifier: GPL-2.0
 """Data discarded while a member was away is not transferred, and its disk gets thin."""
 
-import os
-
-from _common import DEVICE, VOLUME, caught_up, expect, finish, form, up
+from _common import DEVICE, VOLUME, bytes_allocated, caught_up, expect, finish, form, up
 
 LAB = {'nodes': 3, 'disk': '160M'}
 TIMEOUT = 480
@@ -20,11 +18,6 @@ def write(node, offset, size, loops=1):
              '--refill_buffers --output-format=terse >/dev/null', timeout=240)
 
 
-def taken(node):
-    """Bytes that its disk takes on the host."""
-    return os.stat(node.disk_path).st_blocks * 512
-
-
 def passed(lab, node):
     """Bytes that were sent to it."""
     return sum(link['bytes'] for (_, to), link in lab.net.stats().items() if to == node.number)
@@ -38,7 +31,7 @@ def run(lab):
     caught_up(lab)
     n3.unload()
     n3.poweroff()
-    before = taken(n3)
+    before = bytes_allocated(n3)
     n1.run(f'blkdiscard -o {16 * MIB} -l {GONE * MIB} {DEVICE}', timeout=120)
     write(n1, 80, WRITTEN, loops=2)
     caught_up(lab)
@@ -65,7 +58,7 @@ def run(lab):
     expect('bytes that are not 0 where it was discarded', int(rest), 0)
 
     finish(lab)
-    now = {node.name: taken(node) for node in lab}
+    now = {node.name: bytes_allocated(node) for node in lab}
     lab.say(f'n3 took {before / MIB:.1f} MiB on the host, and now all: '
             + ', '.join(f'{name} {size / MIB:.1f}' for name, size in now.items()))
     # The last entries were perhaps only in its log.

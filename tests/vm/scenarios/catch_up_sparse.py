@@ -1,9 +1,7 @@
 # SPDX-License-Identifier: GPL-2.0
 """A member joins a volume of 1 TiB with 200 MiB of data: no more than that is transferred."""
 
-import os
-
-from _common import DEVICE, VOLUME, caught_up, expect, finish, voters
+from _common import DEVICE, VOLUME, bytes_allocated, bytes_sent, caught_up, expect, finish, voters
 
 LAB = {'nodes': 2, 'disk': '1T', 'mem': 512}
 TIMEOUT = 900
@@ -38,15 +36,6 @@ def available(node):
     return int(node.run("awk '/^MemAvailable/ {print $2}' /proc/meminfo").out) * KIB
 
 
-def passed(lab):
-    """Bytes that have passed the switch."""
-    return sum(link['bytes'] for link in lab.net.stats().values())
-
-
-def allocated(node):
-    return os.stat(node.disk_path).st_blocks * 512
-
-
 def run(lab):
     n1, n2 = lab
     lab.load()
@@ -58,12 +47,12 @@ def run(lab):
            '--rw=randwrite --bs=16k --norandommap --iodepth=16 --ioengine=libaio --direct=1 '
            '--refill_buffers --output-format=terse >/dev/null', timeout=300)
     token = n1.raftblk('token', VOLUME).out.strip()
-    before, sparse = passed(lab), allocated(n2)
+    before, sparse = bytes_sent(lab), bytes_allocated(n2)
     n2.raftblk('join', n1.address, n2.device, '--addr', n2.address, '--token', token,
                '--assume-zero', timeout=600)
     lab.wait(lambda: len(voters(n1)) == 2, 60, 'n2 to vote')
     caught_up(lab)
-    moved = passed(lab) - before
+    moved = bytes_sent(lab) - before
     stats = n2.status(VOLUME)['stats']
     lab.say(f'{stats["fetches"]} chunks, {stats["fetch_bytes"] / MIB:.1f} MiB of content, '
             f'{moved / MIB:.1f} MiB on the wire')
@@ -78,7 +67,7 @@ def run(lab):
         expect(f'{node.name}: and little else', fixed < tables(volume) + MIB)
         expect(f'{node.name}: memory within the bound', takes < bound(volume, 1))
     finish(lab)
-    grown = allocated(n2) - sparse
+    grown = bytes_allocated(n2) - sparse
     lab.say(f'the new disk takes {grown / MIB:.0f} MiB on the host')
     # and the log, and of the version map what changed
     expect('it is as thin as it can be', grown < WRITTEN + (32 + 60) * MIB)

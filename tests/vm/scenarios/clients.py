@@ -3,10 +3,11 @@
 
 from rblab.oracle import Oracle
 
-from _clients import CUT_OFF_SAYS, TICKET, add, attach, listed, refuses
-from _common import DEVICE, VOLUME, back, expect, finish, form, leader, opens, sysfs_state, up
+from _clients import CUT_OFF_SAYS, TICKET, add, attach, listed
+from _common import (DEVICE, VOLUME, back, expect, expect_refusal, finish, form, leader, opens,
+                     refused, sysfs_state, up)
 from _keys import stored
-from fence import Writer, agent, refused, words_on
+from fence import Writer, agent, words_on
 
 LAB = {'nodes': 4, 'disk': '64M'}
 TIMEOUT = 400
@@ -18,12 +19,12 @@ MEMBERS = [1, 2, 3]
 def attaching(lab):
     n1, n2, _, n4 = lab
     addresses, token = add(n2, 'n4')
-    refused(n1, 'another client has this name', 'client', 'add', VOLUME, 'n4')
-    refuses(attach(n1, addresses, token, check=False), 'has a member of volume')
+    refused(n1, f'client add {VOLUME} n4', 'another client has this name', code=1)
+    expect_refusal(attach(n1, addresses, token, check=False), 'has a member of volume')
 
     # The leader notes the key, but the ticket cannot be stored.
     n4.run(f'mkdir -p {TICKET}.new')
-    refuses(attach(n4, addresses, token, check=False), 'cannot write')
+    expect_refusal(attach(n4, addresses, token, check=False), 'cannot write')
     n4.run(f'rmdir {TICKET}.new')
     attach(n4, f'{n1.address}:7451,{addresses}', token)
     expect('its files', n4.run('stat -c "%a %n" /etc/raftblk/*').out, f'600 {TICKET}\n')
@@ -34,18 +35,19 @@ def attaching(lab):
     for node in n1, n2:
         expect('secrets in the ticket',
                [name for name, key in stored(node).all_keys().items() if key in ticket], [])
-    refused(n4, 'is a client of volume', 'join', n1.address, n4.device, '--addr', n4.address,
-            '--token', n1.raftblk('token', VOLUME).out.strip())
+    refused(n4, ['join', n1.address, n4.device, '--addr', n4.address,
+                 '--token', n1.raftblk('token', VOLUME).out.strip()],
+            'is a client of volume', code=1)
     for words in (('token',), ('token', '--once'), ('key', 'rotate'), ('client', 'list'),
                   ('fence', 'n1'), ('unfence', 'n4'), ('set', 'shared=yes'), ('transfer', 'n1')):
-        refused(n4, 'on a member', *words)
+        refused(n4, words, 'on a member', code=1)
 
 
 def owning(lab):
     n1, _, _, n4 = lab
     n4.run(f'mkfs.ext4 -q {DEVICE} && mount {DEVICE} /mnt && echo hello >/mnt/file')
     expect('a member is refused', 'busy' in opens(n1).out)
-    refused(n4, 'the device is open', 'detach', VOLUME)
+    refused(n4, f'detach {VOLUME}', 'the device is open', code=1)
     n4.run('umount /mnt')
     expect('the file', n1.run(f'mount {DEVICE} /mnt && cat /mnt/file').out, 'hello\n')
     expect('the client is refused', 'busy' in opens(n4).out)
@@ -108,22 +110,22 @@ def removing(lab):
     expect('the removed one writes', client.writes('late'), False)
     client.close()
     expect('what the volume has', words_on(n1), ['four', 'three'])
-    refused(n4, 'no longer a client', 'lock', VOLUME, 'job', '--', 'true')
+    refused(n4, f'lock {VOLUME} job -- true', 'no longer a client', code=1)
     expect('the list', listed(n2), {})
 
     addresses, token = add(n1, 'n4')
-    refuses(attach(n4, addresses, token, check=False), "first run 'raftblk detach")
+    expect_refusal(attach(n4, addresses, token, check=False), "first run 'raftblk detach")
     n4.raftblk('detach', VOLUME)
     n1.raftblk('key', 'rotate', VOLUME)
-    refuses(attach(n4, addresses, token, check=False), 'the token has ended')
+    expect_refusal(attach(n4, addresses, token, check=False), 'the token has ended')
     addresses, token = add(n1, 'n4')
     attach(n4, addresses, token)
     expect('what the new client reads', words_on(n4), ['four', 'three'])
     n4.raftblk('detach', VOLUME)
     expect('its files', n4.run('ls /etc/raftblk').out, '')
-    refuses(attach(n4, addresses, token, check=False), 'already used')
+    expect_refusal(attach(n4, addresses, token, check=False), 'already used')
     n1.raftblk('client', 'remove', VOLUME, 'n4')
-    refuses(attach(n4, addresses, token, check=False), 'does not know this token')
+    expect_refusal(attach(n4, addresses, token, check=False), 'does not know this token')
 
 
 def run(lab):

@@ -1,28 +1,23 @@
 # SPDX-License-Identifier: GPL-2.0
 """The commands of clients.md, word for word.  The client reboots, and outlives all members."""
 
-import os
-
-from rblab import paths
-
 from _clients import CUT_OFF_SAYS, TICKET, attach
 from _common import REMOVED_SAYS, VOLUME, expect, finish, form, settled, up
-from _service import commands
+from _page import commands, follow, type_on
 
 LAB = {'nodes': 4, 'disk': '64M', 'systemd': [4]}
 TIMEOUT = 1200
 LONG = True
 
-PAGE = os.path.join(paths.TOP, 'Documentation', 'clients.md')
+PAGE = 'clients.md'
 UNIT = f'raftblk-client@{VOLUME}.service'
 
 
-def type_in(lab, heading):
-    """Return the token, if a command has printed one."""
+def attach_as_told(lab):
+    """Return the token, which the user pastes."""
     token = ''
-    for who, command in commands(heading, PAGE):
-        lab.say(f'{who}# {command}')
-        said = lab.node(int(who[1:])).run(command, input=token + '\n', timeout=120).out
+    for who, command in commands('Attach a machine', PAGE):
+        said = type_on(lab.node(int(who[1])), command, input=token + '\n', timeout=120).out
         if 'client add' in command:
             token = said.split()[-1]
     return token
@@ -94,13 +89,13 @@ def run(lab):
     lab.allow(*CUT_OFF_SAYS, *REMOVED_SAYS, r'^(EXT4-fs|JBD2)\b.*\b[Ee]rror',
               r'^EXT4-fs .*data loss')
     form(lab, '16M', members=[1, 2, 3])
-    token = type_in(lab, 'Attach a machine')
-    type_in(lab, 'Use the volume')
+    token = attach_as_told(lab)
+    follow(lab, PAGE, 'Use the volume', timeout=120)
     rebooting(lab)
     by_hand(lab)
     outliving(lab, token)
-    type_in(lab, 'Cut a client off for a while')
-    type_in(lab, 'Detach and remove')
+    follow(lab, PAGE, 'Cut a client off for a while', timeout=120)
+    follow(lab, PAGE, 'Detach and remove', timeout=120)
     failed = lab.node(4).run('systemctl list-units --failed --no-legend "raftblk*"').out
     expect('failed units', failed, '')
     finish(lab, members=[1, 2, 3])

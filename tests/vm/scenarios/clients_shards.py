@@ -4,9 +4,9 @@
 from rblab.oracle import Oracle
 
 import _shards
-from _clients import CUT_OFF_SAYS, add, attach, listed, refuses
-from _common import DEVICE, VOLUME, expect, opens
-from fence import Writer, refused
+from _clients import CUT_OFF_SAYS, add, attach, listed
+from _common import DEVICE, VOLUME, expect, opens, refused
+from fence import Writer
 
 LAB = {'nodes': 4, 'disk': '96M'}
 TIMEOUT = 1200
@@ -33,7 +33,7 @@ def writing(lab):
     expect('write errors', writer.stop().errors, 0)
     oracle.verify(n1)
     n4.raftblk('lock', VOLUME, 'job', '--', 'true')
-    refused(n4, 'on a member', 'fence', VOLUME, 'n4')
+    refused(n4, f'fence {VOLUME} n4', 'on a member', code=1)
 
 
 def fencing(lab):
@@ -42,7 +42,7 @@ def fencing(lab):
     for node in n4, n3:
         stays, goes = Writer(n1), Writer(node)
         expect('both write', (stays.writes('one'), goes.writes('two')), (True, True))
-        refused(n2, 'several machines have the volume open', 'set', VOLUME, 'shared=no')
+        refused(n2, f'set {VOLUME} shared=no', 'several machines have the volume open', code=1)
         n2.raftblk('fence', VOLUME, node.name)
         expect('it is fenced', is_fenced(n1, node.name))
         expect('who writes', (stays.writes('three'), goes.writes('late')), (True, False))
@@ -61,7 +61,7 @@ def without_a_shard(lab):
     """Each machine has one copy.  The commands stop at that of n3, and go on when it is back."""
     n1, _, n3, n4 = lab
     n3.raftblk('down', VOLUME)
-    refuses(n1.raftblk('fence', VOLUME, 'n4', check=False, timeout=120), 'run it again')
+    refused(n1, f'fence {VOLUME} n4', 'run it again')
     _shards.up(n3)
     expect('half a fence counts', is_fenced(n1, 'n4'), False)
     n1.raftblk('fence', VOLUME, 'n4', timeout=120)
@@ -71,8 +71,7 @@ def without_a_shard(lab):
 
     number = str(listed(n1)['n4']['id'])
     n3.raftblk('down', VOLUME)
-    refuses(n1.raftblk('client', 'remove', VOLUME, 'n4', check=False, timeout=120),
-            f'client remove {VOLUME} {number}')
+    refused(n1, f'client remove {VOLUME} n4', f'client remove {VOLUME} {number}')
     expect('the list', listed(n1), {})
     _shards.up(n3)
     n1.raftblk('client', 'remove', VOLUME, number, timeout=120)

@@ -5,9 +5,9 @@ from rblab.compare import compare_data_areas
 from rblab.oracle import Oracle
 from rblab.release import Release
 
-from _common import DEVICE, VOLUME, caught_up, expect, up
-from _release import (FORMAT_0, FORMAT_1, all_ok, convert, down_all, each, form, refuses_disk,
-                      switch, up_all, write_disk)
+from _common import DEVICE, VOLUME, caught_up, each, expect, power_cycle, up
+from _release import (FORMAT_0, FORMAT_1, all_ok, convert, down_all, form, refuses_disk, switch,
+                      up_all, write_disk)
 
 LAB = {'nodes': 3, 'disk': '24M'}
 TIMEOUT = 600
@@ -68,9 +68,7 @@ def stopped(lab):
 
 def power_cut(lab, keep):
     oracle, writer = old_cluster(lab)
-    lab.kill(keep=keep)
-    writer.died()
-    lab.start()
+    power_cycle(lab, writer, keep=keep)
     convert_all(lab, lab.nodes)
     up_all(lab)
     is_whole(lab, oracle)

@@ -6,7 +6,7 @@ import shutil
 
 from rblab.oracle import Oracle
 
-from _common import (DEVICE, REMOVED_SAYS, VOLUME, back, expect, finish, form, is_removed,
+from _common import (DEVICE, REMOVED_SAYS, VOLUME, back, expect, finish, form, is_removed, member,
                      members, sysfs_state, up)
 
 LAB = {'nodes': 4, 'disk': '48M'}
@@ -21,7 +21,7 @@ SAYS = (r'^raftblk0 \(vol0\): node 2 runs on two machines, at 10\.0\.0\.4:7450 a
 
 def node_2(node):
     """What another member knows of node 2."""
-    return next(m for m in node.status(VOLUME)['members'] if m['id'] == 2)
+    return member(node, 2)
 
 
 def places(node):

@@ -13,7 +13,7 @@ sys.path.insert(0, os.path.join(TOP, 'tests', 'vm', 'net'))
 
 import peer                                     # noqa: E402
 
-from _common import DEVICE, VOLUME, back, expect, finish, form, leader, up
+from _common import DEVICE, VOLUME, back, expect, finish, form, leader, member, refused, up
 
 LAB = {'nodes': 3, 'disk': '256M', 'slow': 2}
 TIMEOUT = 600
@@ -60,9 +60,7 @@ PORTS = 'ports=/proc/sys/net/ipv4/ip_local_port_range'
 
 
 def stays_up(node):
-    refused = node.raftblk('down', VOLUME, check=False)
-    expect(f'down of a member that is needed ({refused.err.strip()})',
-           refused.rc != 0 and 'I/O would stop on n1' in refused.err)
+    refused(node, f'down {VOLUME}', 'I/O would stop on n1')
 
 
 def other_version(lab):
@@ -82,7 +80,7 @@ def other_version(lab):
 
 
 def is_away(node, other):
-    return 'away' in next(m for m in node.status(VOLUME)['members'] if m['id'] == other)
+    return 'away' in member(node, other)
 
 
 def down_while_open(lab):

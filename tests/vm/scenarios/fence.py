@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: GPL-2.0
 """shared=, fence, unfence and the fence agent, also on a machine whose disk has failed."""
 
-from _common import DEVICE, VOLUME, back, expect, finish, form, leader, opens, sysfs_state
+from _common import DEVICE, VOLUME, back, expect, finish, form, leader, opens, refused, sysfs_state
 from _shared import isolate
 from disk_returns import DRIVER, SAYS
 
@@ -37,11 +37,6 @@ def words_on(node):
     return node.run(READ).out.replace('\0', ' ').split()
 
 
-def refused(node, why, *words, code=1):
-    said = node.raftblk(*words, check=False)
-    expect(f'raftblk {" ".join(words)}: {said.err}', (said.rc, why in said.err), (code, True))
-
-
 def those(node, key):
     return [m['id'] for m in node.status(VOLUME)['members'] if m.get(key)]
 
@@ -54,7 +49,7 @@ def agent(node, **options):
 def sharing(lab):
     n1, n2, n3 = lab
     holder = n1.raftblk('hold', DEVICE).out.strip()
-    refused(n2, "'raftblk hold' has the volume", 'set', VOLUME, 'shared=yes')
+    refused(n2, f'set {VOLUME} shared=yes', "'raftblk hold' has the volume", code=1)
     n1.run(f'kill {holder}')
     lab.wait(lambda: not n1.status(VOLUME)['owner'], 60, 'n1 to give the volume up')
     first = Writer(n1)
@@ -67,8 +62,8 @@ def sharing(lab):
         expect('another machine reads', words_on(n3), [word])
     expect('status', 'shared, open for writing on n1 and n2' in
            n3.raftblk('status', VOLUME, check=False).out)
-    refused(n3, 'several machines have the volume open', 'set', VOLUME, 'shared=no')
-    refused(n1, 'the volume is shared', 'hold', DEVICE)
+    refused(n3, f'set {VOLUME} shared=no', 'several machines have the volume open', code=1)
+    refused(n1, f'hold {DEVICE}', 'the volume is shared', code=1)
     return first, second
 
 
@@ -80,8 +75,8 @@ def fencing(lab, first, second):
     expect('it reads', n2.run(READ, check=False).rc, 1)
     expect('its verdict', n2.status(VOLUME)['cause'], 'fenced')
     expect('the other one writes', first.writes('three'))
-    refused(n2, 'fenced itself', 'fence', VOLUME, 'n1', code=3)
-    refused(n1, 'no member has this node id', 'fence', VOLUME, '7')
+    refused(n2, f'fence {VOLUME} n1', 'fenced itself', code=3)
+    refused(n1, f'fence {VOLUME} 7', 'no member has this node id', code=1)
     expect('unfenced', 'no longer fenced' in n2.raftblk('unfence', VOLUME, 'n2').out)
     expect('it writes before it has closed', second.writes('late'), False)
     second.close()
@@ -119,7 +114,7 @@ def without_disk(lab):
     lab.wait(lambda: sysfs_state(n3) == 'failed', 60, 'n3 to stop')
     expect('its verdict', 'go on without its disk' in n3.status(VOLUME)['why'])
     n3.run(f'echo {slot} >{DRIVER}/bind; until [ -b /dev/vdb ]; do sleep 0.1; done')
-    refused(n3, 'go on without that disk', 'up', '/dev/vdb')
+    refused(n3, 'up /dev/vdb', 'go on without that disk', code=1)
     n2.raftblk('set', VOLUME, 'shared=no')
     expect('the last writer stays', (writer.writes('five'), n2.status(VOLUME)['owner']), (True, 3))
     expect('a second writer is refused', 'busy' in opens(n2).out)

@@ -1,8 +1,9 @@
 # SPDX-License-Identifier: GPL-2.0
 """The commands of from-drbd.md and backup.md, word for word: from a DRBD pair, and back to it."""
 
-from _adopt import type_in
+from _adopt import unattended
 from _common import VOLUME, expect, members
+from _page import follow
 from _service import LOST_SAYS, put_unit, runs_on, says
 
 LAB = {'nodes': 3, 'disk': '64M', 'extra_disks': {'b': '700M'}, 'mem': 384, 'systemd': [1, 2],
@@ -61,7 +62,7 @@ def pair_in_use(lab):
 def back_up(lab, count):
     n2 = lab.node(2)
     for heading in 'From a snapshot', 'Without LVM':
-        type_in(lab, 'backup.md', heading)
+        follow(lab, 'backup.md', heading, adapt=unattended)
         n2.run('set -e; rm -rf /tmp/x; mkdir /tmp/x; cd /tmp/x; tar -xf /var/backups/vol0.tar; '
                'md5sum -c big.sum; rm /var/backups/vol0.tar', timeout=120)
         expect('the backup has all that was written before', lines(n2, '/tmp/x/log') >= count)
@@ -74,9 +75,9 @@ def run(lab):
     lab.node(3).run('mkdir -p /root')
     pair_in_use(lab)
     count = goes_on(lab, n1, 0)
-    type_in(lab, PAGE, '1. Look')
-    type_in(lab, PAGE, '2. Stop DRBD')
-    type_in(lab, PAGE, 'The way back, before step 4')
+    follow(lab, PAGE, '1. Look', adapt=unattended)
+    follow(lab, PAGE, '2. Stop DRBD', adapt=unattended)
+    follow(lab, PAGE, 'The way back, before step 4', adapt=unattended)
     count = goes_on(lab, n2, count)
 
     lab.say('DRBD is as it was at first')
@@ -84,11 +85,11 @@ def run(lab):
     lab.wait(lambda: 'UpToDate/UpToDate' in n1.run('drbdadm dstate r0').out, 60, 'DRBD', every=1)
     n2.run('systemctl stop app && umount /srv/data && drbdadm secondary r0')
     n1.run('drbdadm primary r0 && mount /dev/drbd0 /srv/data && systemctl start app')
-    type_in(lab, PAGE, '2. Stop DRBD')
-    type_in(lab, PAGE, '3. Adopt the disk of n1')
+    follow(lab, PAGE, '2. Stop DRBD', adapt=unattended)
+    follow(lab, PAGE, '3. Adopt the disk of n1', adapt=unattended)
     runs_on(n1)
     count = goes_on(lab, n1, count)
-    type_in(lab, PAGE, '4. Add n2, and a witness')
+    follow(lab, PAGE, '4. Add n2, and a witness', adapt=unattended)
     expect('members', sorted(members(n1).values()), ['voter', 'voter', 'witness'])
     count = goes_on(lab, n1, count)
     back_up(lab, count)
@@ -104,7 +105,7 @@ def run(lab):
     lab.wait(lambda: 'waits, because n2' in says(n1), 120, 'its daemon', every=2)
     n2.raftblk('service', 'move', VOLUME, timeout=120)
     count = goes_on(lab, n1, count)
-    type_in(lab, PAGE, 'The way back, at any later time')
+    follow(lab, PAGE, 'The way back, at any later time', adapt=unattended)
     goes_on(lab, n1, count)
     lab.wait(lambda: n2.run('drbdadm cstate r0').out.strip() in ('SyncTarget', 'Connected'), 60,
              'DRBD to copy to n2', every=2)

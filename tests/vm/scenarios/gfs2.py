@@ -9,7 +9,7 @@ import re
 
 from rblab import paths
 
-from _common import DEVICE, VOLUME, back, expect, finish, form, leader
+from _common import DEVICE, VOLUME, back, expect, finish, form, leader, member
 from _shared import COROSYNC, Files, cuts, isolate, on_all
 from fence import FENCED_SAYS
 
@@ -57,7 +57,7 @@ def dlm_conf():
 
 
 def is_fenced(asker, node):
-    return next(m['fenced'] for m in asker.status(VOLUME)['members'] if m['id'] == node.number)
+    return member(asker, node.number)['fenced']
 
 
 def lose(lab, files, node, by_partition):

@@ -2,11 +2,12 @@
 """Two members write large writes once, and one twice; nothing else tells them apart."""
 
 from rblab.compare import compare_data_areas, dump
-from rblab.lab import Lab, Together
+from rblab.lab import Lab
 from rblab.node import Node
 from rblab.oracle import Oracle
 
-from _common import DEVICE, VOLUME, await_ok, back, caught_up, expect, settled, up, voters
+from _common import (DEVICE, VOLUME, await_ok, back, bytes_written, caught_up, each, expect,
+                     power_cycle, settled, up, voters)
 
 LAB = {'nodes': 3, 'disk': '192M'}
 TIMEOUT = 420
@@ -91,17 +92,12 @@ def join(lab: Lab, node: Node) -> None:
     check_kind(node)
 
 
-def written(node: Node) -> int:
-    """Bytes that have gone to the machine's disk."""
-    return int(node.run('cat /sys/block/vda/stat').out.split()[6]) * 512
-
-
 def check_cost(lab: Lab, oracle: Oracle, most: float) -> None:
     """With two members.  A third one may lag, and then the leader has to copy."""
-    before = {node: written(node) for node in (lab.node(1), lab.node(2))}
+    before = {node: bytes_written(node) for node in (lab.node(1), lab.node(2))}
     write_through(lab.node(1), oracle)
     caught_up(lab, members=(1, 2))
-    costs = [round((written(node) - was) / (STREAM * MIB), 3) for node, was in before.items()]
+    costs = [round((bytes_written(node) - was) / (STREAM * MIB), 3) for node, was in before.items()]
     lab.say(f'bytes to the disk for each byte, on n1 and n2: {costs}')
     expect(f'costs that are not from 1 to {most}', [c for c in costs if not 1 <= c <= most], [])
 
@@ -110,11 +106,8 @@ def cut_power(lab: Lab, content: Content, keep: int | None) -> None:
     writers = [oracle.write(lab.node(1), sequential=oracle is not content.small, no_scan=True)
                for oracle in (content.medium, content.small)]
     writers[0].wait_acks(45, 120)
-    lab.kill(keep=keep)
-    for writer in writers:
-        writer.died()
-    lab.start()
-    Together([lambda node=node: up(node) for node in lab]).join()
+    power_cycle(lab, *writers, keep=keep)
+    each(lab, up)
     content.verify(lab.node(2))
     caught_up(lab)
 
@@ -143,7 +136,7 @@ def compare_disks(lab: Lab) -> None:
 def rescue(lab: Lab, content: Content) -> None:
     """n3 stays down, so n1 has every write that has completed."""
     n1, n2, _ = lab
-    Together([lambda node=node: up(node) for node in (n1, n2)]).join()
+    each((n1, n2), up)
     writer = content.medium.write(n1, sequential=True, no_scan=True)
     writer.wait_acks(21, 120)
     lab.kill(1, keep=5)

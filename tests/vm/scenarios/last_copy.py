@@ -2,7 +2,8 @@
 """Documentation/recovery.md is followed word for word: one copy is left, and an old one returns."""
 
 from _common import DEVICE, VOLUME, caught_up, expect, form, join_words, members, up, voters
-from _recovery import commands, files_are_there, type_in, write_file
+from _page import commands
+from _recovery import PAGE, files_are_there, type_adapted, write_file
 
 LAB = {'nodes': 3, 'disk': '48M', 'mem': 256}
 TIMEOUT = 900
@@ -10,7 +11,7 @@ TIMEOUT = 900
 
 def one_is_left(lab):
     n1, n2, n3 = lab
-    section = commands('One copy is left')
+    section = commands('One copy is left', PAGE)
     expect('steps', [text.split()[0] for _, text in section],
            ['raftblk', 'umount', 'raftblk', 'raftblk', 'fsck', 'mount', 'raftblk'])
     lab.say('n3 is gone, and n1 believes to be alone, but is not')
@@ -21,7 +22,7 @@ def one_is_left(lab):
     n1.raftblk('down', VOLUME, '--force')
     n1.run('umount /mnt', check=False)
     lab.heal()
-    said = type_in(n1, section[3][1], may_fail=True)
+    said = type_adapted(n1, section[3][1], may_fail=True)
     expect('refused, because n2 is up', 'another member is up' in said)
     up(n1)
     caught_up(lab, members=[1, 2])
@@ -31,7 +32,7 @@ def one_is_left(lab):
     lab.say('now it is')
     n2.kill()
     for _, text in section:
-        said = type_in(n1, text, may_fail=text.startswith('fsck'))
+        said = type_adapted(n1, text, may_fail=text.startswith('fsck'))
     files_are_there(n1, 'one', 'two')
     expect('members', members(n1), {1: 'voter'})
     expect('features', n1.status(VOLUME)['features'],
@@ -55,14 +56,14 @@ def old_one_returns(lab, join):
     lab.say('its data is looked at')
     before = n2.run(f'sha256sum {n2.device}', timeout=120).out
     n2.run('mkdir -p /mnt /var/tmp && modprobe loop && modprobe dm_snapshot')
-    section = commands('Look without changing the disk')
+    section = commands('Look without changing the disk', PAGE)
     for _, text in section[:2]:
-        type_in(n2, text)
+        type_adapted(n2, text)
     files_are_there(n2, 'one', 'two')
     for _, text in section[2:-1]:
-        type_in(n2, text)
+        type_adapted(n2, text)
     expect('the disk', n2.run(f'sha256sum {n2.device}', timeout=120).out, before)
-    type_in(n2, section[-1][1])
+    type_adapted(n2, section[-1][1])
     n2.raftblk('down', VOLUME)
 
     lab.say('it joins the new volume')

@@ -5,15 +5,12 @@ import time
 
 from rblab.oracle import Oracle
 
-from _common import DEVICE, VOLUME, caught_up, expect, finish, frozen, leader, opens, pause, up
+from _common import (DEVICE, VOLUME, caught_up, expect, finish, frozen, leader, member, opens,
+                     pause, up)
 
 LAB = {'nodes': 3, 'disk': '128M'}
 TIMEOUT = 300
 LONG = True
-
-
-def member(node, number):
-    return next(m for m in node.status(VOLUME)['members'] if m['id'] == number)
 
 
 def part(node, number):

@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: GPL-2.0
 """Locks for real jobs: a grace time, a least time, long names, and what `down` refuses."""
 
-from _common import VOLUME, expect, finish, form, heal, up
+from _common import VOLUME, expect, finish, form, heal, refused, up
 
 LAB = {'nodes': 3, 'disk': '64M', 'slow': 2}
 TIMEOUT = 600
@@ -23,11 +23,6 @@ def hold(lab, node, words):
 def lock_and_die(node, name):
     node.run(f'exec raftblk lock --grace 1h {VOLUME} {name} -c "kill -9 $$"', check=False,
              timeout=120)
-
-
-def stays_up(node, why):
-    said = node.raftblk('down', VOLUME, check=False, timeout=120)
-    expect(f'down says {said.err!r}', (said.rc, why in said.err), (1, True))
 
 
 def run(lab):
@@ -55,10 +50,10 @@ def run(lab):
     expect('the holder', (holder.rc, holder.err), (None, ''))
 
     lab.say('down')
-    stays_up(n2, 'runs under a lock')
+    refused(n2, f'down {VOLUME}', 'runs under a lock', code=1)
     n3.raftblk('down', VOLUME, timeout=120)
     lab.wait(lambda: 'away' in n1.status(VOLUME)['members'][2], 60, 'n3 to be away')
-    stays_up(n1, 'holds a lock')
+    refused(n1, f'down {VOLUME}', 'holds a lock', code=1)
     n2.run('touch /tmp/stop')
     expect('the holder ends', holder.wait(60).rc, 0)
     up(n3)

@@ -3,10 +3,9 @@
 
 import random
 
-from rblab.lab import Together
 from rblab.oracle import Oracle
 
-from _common import DEVICE, VOLUME, caught_up, expect, finish, up
+from _common import DEVICE, VOLUME, caught_up, each, expect, finish, up
 
 LAB = {'nodes': 3, 'disk': '64M', 'mem': 256, 'extra_disks': {'log': '17M'}}
 TIMEOUT = 300
@@ -26,7 +25,7 @@ def look(lab, oracle, device):
     node.raftblk('down', f'{VOLUME}-look')
     expect('the devices', node.run('sha256sum /dev/vda /dev/vdb', timeout=120).out, before)
     lab.load()
-    Together([lambda node=node: up(node, device) for node in lab]).join()
+    each(lab, up, device)
 
 
 def run(lab):
@@ -43,7 +42,7 @@ def run(lab):
             node.disks.reverse()
         lab.start()
         device, log = ('/dev/vda', '/dev/vdb') if number % 2 else ('/dev/vdb', '/dev/vda')
-        Together([lambda node=node: up(node, device) for node in lab]).join()
+        each(lab, up, device)
         seen = oracle.verify(lab.node((number + 1) % 3 + 1), timeout=180)
         print(f'# round {number + 1}: {writer.acks} writes, {seen} blocks are right', flush=True)
         expect('log device', lab.node(1).status(VOLUME)['log_path'], log)

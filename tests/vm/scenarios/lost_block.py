@@ -3,7 +3,7 @@
 
 from rblab.compare import place
 
-from _common import DEVICE, VOLUME, caught_up, expect, finish, form, opens, voters, wait_gone
+from _common import DEVICE, VOLUME, caught_up, expect, finish, form, join, opens, voters, wait_gone
 
 LAB = {'nodes': 3, 'disk': '96M'}
 TIMEOUT = 300
@@ -16,12 +16,6 @@ SAYS = (r'^(blk_update_request: )?I/O error, dev (vda|raftblk0), sector \d+ op 0
         r'^Buffer I/O error on dev raftblk0',
         r'^raftblk0 \(vol0\): (read|chunk_serve) on /dev/vda failed: error 5; check the disk$',
         r'^raftblk0 \(vol0\): sectors 8000 to 8007 of the volume are (lost: |missing on this machine, )')
-
-
-def join(node, other):
-    token = other.raftblk('token', VOLUME).out.strip()
-    node.raftblk('join', other.address, '/dev/vda', '--addr', node.address,
-                 '--token', token, timeout=120)
 
 
 def read(node, block, check=True):

@@ -1,12 +1,11 @@
 # SPDX-License-Identifier: GPL-2.0
 """A power cut during an LVM change tears nothing, and metadata that is torn can be repaired."""
 
-from rblab.lab import Together
 from rblab.oracle import Oracle
 
 import _lvm
 import _pool
-from _common import expect
+from _common import each, expect
 from _pool import POOL
 from _shards import GROUP, logical_volumes
 
@@ -22,10 +21,6 @@ touch /tmp/held
 exec sleep 9999
 '''
 BACKUP = f'/etc/lvm/backup/{GROUP}'
-
-
-def each(lab, function):
-    Together([lambda node=node: function(node) for node in lab]).join()
 
 
 def check_copies(lab, oracle, volumes):

@@ -6,7 +6,7 @@ import threading
 from rblab.oracle import Oracle
 
 from _common import (DEVICE, REMOVED_SAYS, VOLUME, caught_up, expect, finish, is_removed,
-                     join_words, leader, members, pause, settled, up, wait_gone)
+                     join_words, leader, members, pause, refused, settled, up, wait_gone)
 
 LAB = {'nodes': 5, 'disk': '96M', 'mem': 256}
 TIMEOUT = 600
@@ -23,13 +23,6 @@ def join(lab, node, token):
     node.load()
     node.raftblk('join', lab.node(1).address, node.device, '--addr', node.address,
                  '--no-wait', '--token', token, timeout=120)
-
-
-def refused(node, sentence, *words):
-    got = node.raftblk(*words, check=False, timeout=120)
-    expect(f'{words}: exit code ({got.err.strip()})', got.rc != 0)
-    if sentence not in got.err:
-        raise AssertionError(f'{words}: {got.err!r} does not say {sentence!r}')
 
 
 def grow(lab, writer):
@@ -63,12 +56,11 @@ def grow(lab, writer):
 
 def wrong(lab):
     n1, n2 = lab.node(1), lab.node(2)
-    refused(n2, 'no member has this node id', 'member', 'remove', VOLUME, '9')
-    refused(n2, 'open for writing', 'member', 'remove', VOLUME, '1')
-    refused(n2, 'open for writing', 'member', 'set', VOLUME, '1', '--role', 'learner')
-    refused(n1, 'another member has that address', 'member', 'set', VOLUME, '3', '--addr',
-            n2.address)
-    refused(n1, 'no member has the node id', 'member', 'replace', VOLUME, '9')
+    refused(n2, f'member remove {VOLUME} 9', 'no member has this node id')
+    refused(n2, f'member remove {VOLUME} 1', 'open for writing')
+    refused(n2, f'member set {VOLUME} 1 --role learner', 'open for writing')
+    refused(n1, f'member set {VOLUME} 3 --addr {n2.address}', 'another member has that address')
+    refused(n1, f'member replace {VOLUME} 9', 'no member has the node id')
     expect('members', members(n1), {i: 'voter' for i in range(1, 6)})
 
 
@@ -98,7 +90,7 @@ def shrink(lab, writer):
     # it has the lower node id, so nobody connects to it and it has to ask
     lab.wait(lambda: is_removed(n2), 60, 'n2 to learn that it was removed')
     expect('term', n1.status(VOLUME)['term'], term)
-    refused(n2, 'removed from the volume', 'member', 'remove', VOLUME, '3')
+    refused(n2, f'member remove {VOLUME} 3', 'removed from the volume')
     expect('it does not open', n2.run(f'dd if=/dev/null of={DEVICE} conv=notrunc 2>&1',
                                       check=False, timeout=90).rc != 0)
 
@@ -121,7 +113,7 @@ def shrink(lab, writer):
     lab.say('with n3 gone neither of the others can be spared')
     n3.kill()
     pause(3)
-    refused(n1, 'too few can be reached', 'member', 'remove', VOLUME, '4')
+    refused(n1, f'member remove {VOLUME} 4', 'too few can be reached')
     n3.start()
     up(n3)
     writer.wait_acks(writer.acks + 100)

@@ -13,8 +13,8 @@ import subprocess
 from rblab import paths
 from rblab.agent import TimedOut
 
-from _common import DEVICE, VOLUME, expect, finish, form
-from _service import commands
+from _common import DEVICE, VOLUME, all_there, expect, finish, form
+from _page import commands
 
 LAB = {'nodes': 3, 'disk': '96M', 'systemd': [1, 2], 'slow': 2, 'mem': 640,
        'packages': ['libvirt-daemon-system', 'qemu-system-x86', 'apparmor', 'dbus',
@@ -22,7 +22,7 @@ LAB = {'nodes': 3, 'disk': '96M', 'systemd': [1, 2], 'slow': 2, 'mem': 640,
 TIMEOUT = 3600
 LONG = True
 
-PAGE = os.path.join(paths.TOP, 'Documentation', 'virtual-machines.md')
+PAGE = 'virtual-machines.md'
 CONSOLE = '/var/log/libvirt/qemu/guest.console'
 # Does the guest wait for the volume, is it paused, or has it crashed?
 WHY_SILENT = f'''cat /sys/block/raftblk0/inflight; raftblk status {VOLUME}; tail -n 3 {CONSOLE}
@@ -65,7 +65,7 @@ HERE = {'apt install': ': apt install', "type='kvm'": "type='qemu'", '>1024<': '
         '</domain>': ODD_MEMORY + '</domain>', '--timeout 60': '--timeout 1'}
 
 
-def type_in(node, command, target=None, check=True):
+def type_adapted(node, command, target=None, check=True):
     """Type a command of the page.  It names n2 as the target of a migration."""
     for there, here in HERE.items():
         command = command.replace(there, here)
@@ -79,7 +79,7 @@ def type_chapter(hosts, heading):
     for who, command in commands(heading, PAGE):
         for node in hosts:
             if who in ('all', node.name):
-                type_in(node, command)
+                type_adapted(node, command)
 
 
 def only_command(heading):
@@ -145,11 +145,11 @@ def token(node):
 
 
 def migrate(source, target, check=True):
-    return type_in(source, only_command('Migrate it'), target, check)
+    return type_adapted(source, only_command('Migrate it'), target, check)
 
 
 def start(node, check=True):
-    return type_in(node, only_command('When a host dies'), check=check)
+    return type_adapted(node, only_command('When a host dies'), check=check)
 
 
 def is_refused(guest, source, target, got, why):
@@ -194,11 +194,6 @@ def is_cut_off(guest, host, other):
     lab.wait(lambda: state(host) == 'paused', 60, 'the old guest to be paused', every=1)
     host.run('virsh destroy guest')
     all_there(lab, host)
-
-
-def all_there(lab, node):
-    lab.wait(lambda: node.raftblk('status', VOLUME, check=False).rc == 0, 120,
-             'all members to be there', every=2)
 
 
 def power_cut(host):

@@ -13,7 +13,7 @@ TIMEOUT = 1800
 LONG = True
 VARIANTS = {
     'migration_cache': {
-        'TITLE': 'libvirt migrates a guest that writes all the time to a volume with cache=writeback.',
+        'TITLE': 'The same on a volume with cache=writeback.',
         'ARGS': {'cache': True}},
 }
 

@@ -7,17 +7,11 @@ vote of a member that has never heard of it.
 
 from rblab.oracle import Oracle
 
-from _common import DEVICE, VOLUME, caught_up, expect, finish, form, up, voters
+from _common import DEVICE, VOLUME, caught_up, expect, finish, form, join, up, voters
 
 LAB = {'nodes': 4, 'disk': '96M'}
 TIMEOUT = 300
 LONG = True
-
-
-def join(lab, node, other):
-    token = other.raftblk('token', VOLUME).out.strip()
-    node.raftblk('join', other.address, '/dev/vda', '--addr', node.address,
-                 '--token', token, timeout=120)
 
 
 def run(lab):
@@ -25,7 +19,7 @@ def run(lab):
     form(lab, '32M', members=(1, 2, 3))
     caught_up(lab, members=(1, 2, 3))
     n3.kill()
-    join(lab, n4, n1)
+    join(n4, n1)
     lab.wait(lambda: len(voters(n1)) == 4, 60, 'n4 to vote')
 
     # n1 and n4 get entries that n2 does not; nothing of it can be committed

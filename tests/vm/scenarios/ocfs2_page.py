@@ -1,13 +1,9 @@
 # SPDX-License-Identifier: GPL-2.0
 """The commands of cluster-filesystem.md, word for word, and a reboot."""
 
-import os
-import re
-
-from rblab import paths
-
 import _ocfs2
 from _common import VOLUME, expect, finish, form
+from _page import follow
 from _shared import on_all
 
 LAB = {'nodes': 3, 'disk': '256M', 'systemd': [1, 2, 3], 'packages': ['ocfs2-tools', 'mawk'],
@@ -15,25 +11,17 @@ LAB = {'nodes': 3, 'disk': '256M', 'systemd': [1, 2, 3], 'packages': ['ocfs2-too
 TIMEOUT = 1200
 LONG = True
 
-PAGE = os.path.join(paths.VM, '..', '..', 'Documentation', 'cluster-filesystem.md')
+PAGE = 'cluster-filesystem.md'
 # The package is unpacked already.  This is what the scripts of the packages would have done.
 INSTALL = ('ln -sf mawk /usr/bin/awk; printf "O2CB_ENABLED=false\\nO2CB_BOOTCLUSTER=ocfs2\\n" '
            '>/etc/default/o2cb; ln -sf /proc/mounts /etc/mtab')
 
 
-def type_in(lab, heading):
-    with open(PAGE, encoding='utf-8') as page:
-        section = page.read().split(f'\n## {heading}\n')[1].split('\n## ')[0]
-    for where, command in re.findall(r'^    (all|n\d)# (.*)$', section, re.M):
-        lab.say(f'{where}# {command}')
-        on_all([node for node in lab if where in ('all', node.name)],
-               INSTALL if command.startswith('apt install') else command)
-
-
 def run(lab):
     n1, _, n3 = lab
     form(lab, '16M')
-    type_in(lab, 'The steps')
+    follow(lab, PAGE, 'The steps', together=True, timeout=120,
+           adapt=lambda command: INSTALL if command.startswith('apt install') else command)
     expect('status', 'shared, open for writing on n1, n2 and n3' in
            n1.raftblk('status', VOLUME).out)
     said = n1.raftblk('service', VOLUME, '--mount', '/mnt', check=False)
@@ -45,7 +33,7 @@ def run(lab):
     expect('the files', sorted(n3.run('cat /data/hello-*').out.split()), ['n1', 'n2', 'n3'])
 
     on_all(lab, 'umount /data')
-    type_in(lab, 'Fencing')
+    follow(lab, PAGE, 'Fencing', together=True, timeout=120)
     _ocfs2.fsck(n3)
     # All go down at once, so udev must not be reading the volume.
     on_all(lab, 'ln -s /dev/null /etc/udev/rules.d/60-raftblk.rules && udevadm control --reload '

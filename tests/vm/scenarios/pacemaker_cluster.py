@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: GPL-2.0
 """Pacemaker moves a filesystem after a power cut and a cut link, and fences with fence_raftblk."""
 
-from _common import DEVICE, VOLUME, expect, finish, form
+from _common import DEVICE, VOLUME, all_there, expect, finish, form
 from _service import LOST_SAYS
 
 LAB = {'nodes': 3, 'disk': '96M', 'systemd': [1, 2, 3], 'slow': 2, 'mem': 512,
@@ -108,11 +108,6 @@ def moves(lab, owner, name, happens):
     there = other.run(f'cat /srv/db/{name}').out.split()
     expect('what was written', there[:len(written)], written)
     return other
-
-
-def all_there(lab, node):
-    lab.wait(lambda: node.raftblk('status', VOLUME, check=False).rc == 0, 120,
-             'all members to be there', every=2)
 
 
 def cut_tcp(lab, node):

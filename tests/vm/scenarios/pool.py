@@ -5,9 +5,8 @@ from rblab import paths
 from rblab.oracle import Oracle
 
 import _pool
-from _common import expect
+from _common import expect, refused
 from _pool import POOL, attach, copies, create
-from _shards import refused
 
 LAB = {'nodes': 4, 'disk': '256M', 'mem': 320}
 TIMEOUT = 600

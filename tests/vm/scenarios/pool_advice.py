@@ -4,23 +4,17 @@
 import re
 
 import _pool
-from _common import expect
+from _common import expect, refused
+from _page import obey
 from _pool import POOL, attach, create
 from _pool_rescue import ROOT, check, write
-from _shards import GROUP, refused
+from _shards import GROUP
 
 LAB = {'nodes': 3, 'disk': '128M', 'mem': 320}
 TIMEOUT = 900
 LONG = True
 
 DB = f'{POOL}/db'
-
-
-def obey(node, text, verb):
-    """Type the command with this verb that the text advises.  Return what it says."""
-    command = re.search(f"'raftblk ({verb} [^']*)'", text)[1]
-    node.lab.say(f'{node.name}# raftblk {command}')
-    return node.raftblk(*command.split(), timeout=600).out
 
 
 def two_numbers(lab, node):

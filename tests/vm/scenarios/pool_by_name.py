@@ -4,10 +4,10 @@
 import re
 
 import _pool
-from _common import expect
+from _common import expect, refused
 from _pool import POOL, SMALL, attach, create
 from _pool_rescue import ROOT, check, write
-from _shards import GROUP, logical_volumes, refused
+from _shards import GROUP, logical_volumes
 
 LAB = {'nodes': 2, 'disk': '256M', 'mem': 320}
 TIMEOUT = 900

@@ -5,12 +5,12 @@ import re
 import struct
 
 import _pool
-from _common import expect
+from _common import expect, refused
 from _faults_kinds import DATA_START
 from _lvm import read_sector
+from _page import commands, follow
 from _pool import POOL, SMALL, copies, create
-from _pool_rescue import ROOT, commands, type_in
-from _shards import refused
+from _pool_rescue import PAGE, ROOT
 
 LAB = {'nodes': 2, 'disk': '128M', 'mem': 320}
 TIMEOUT = 900
@@ -145,11 +145,11 @@ def all_lack_it(lab, disks):
         disk.change('web', zero)
     for node in lab:
         _pool.start_tend(node)
-    expect('the advice', [('1', f'raftblk {advice(n1)} --yes')],
-           commands('Give up damaged records'))
-    type_in(lab, commands('Give up damaged records'))
+    expect('the advice', [('n1', f'raftblk {advice(n1)} --yes')],
+           commands('Give up damaged records', PAGE))
+    follow(lab, PAGE, 'Give up damaged records')
     expect('copies', copies(n1), ['db', 'web'])
-    type_in(lab, commands('Write a record again'))
+    follow(lab, PAGE, 'Write a record again')
     for node in lab:
         is_whole(node, 'db', 'web')
 

@@ -3,9 +3,9 @@
 
 import _pool
 import _thin_faults
-from _common import expect
+from _common import expect, refused
 from _pool import POOL, attach, await_said, copies, create, down, tend_log
-from _shards import GROUP, logical_volumes, refused
+from _shards import GROUP, logical_volumes
 from _thin_faults import drop_next_write, go_round, holds, write
 
 LAB = {'nodes': 3, 'disk': '256M', 'mem': 320}

@@ -4,9 +4,10 @@
 from rblab.oracle import Oracle
 
 import _pool
-from _common import expect
-from _pool import POOL, attach, copies, create, type_in
-from _shards import GROUP, logical_volumes, refused
+from _common import bytes_written, expect, refused
+from _page import follow
+from _pool import POOL, attach, copies, create
+from _shards import GROUP, logical_volumes
 
 LAB = {'nodes': 1, 'disk': '128M', 'extra_disks': {'b': '256M'}, 'mem': 384}
 TIMEOUT = 900
@@ -32,15 +33,11 @@ def refuse_pool(n1):
     _pool.start_tend(n1)
 
 
-def written(node):
-    return int(node.run('cat /sys/block/vda/stat').out.split()[6]) * 512
-
-
 def create_any_size(lab, n1):
     for name, size in ('small', '1G'), ('large', '1T'):
-        before, begun = written(n1), lab.clock()
+        before, begun = bytes_written(n1), lab.clock()
         create(n1, name, '--size', size, '--copies', '1')
-        took, wrote = lab.clock() - begun, written(n1) - before
+        took, wrote = lab.clock() - begun, bytes_written(n1) - before
         lab.say(f'a volume of {size} takes {took:.1f} s, and {wrote >> 10} KiB are written')
         expect(f'{wrote} bytes are no data', wrote < 2 << 20)
         n1.raftblk('delete', f'{POOL}/{name}', timeout=300)
@@ -73,7 +70,7 @@ def fill_data(lab, n1, oracle):
              'tend to report it', every=3)
     refused(n1, f'create {POOL}/more --size 8M --copies 1', 'has no room')
     n1.run(f'lvm vgextend {GROUP} /dev/vdb')
-    type_in(lab, 'A full thin pool')
+    follow(lab, _pool.PAGE, 'A full thin pool')
     lab.wait(lambda: any(volume['name'] == 'db' and volume['quorum'] and not volume['fault']
                          for volume in n1.status()), 180, 'the copy to start again', every=3)
     oracle.device = attach(n1, 'db')
@@ -89,7 +86,7 @@ def fill_metadata(lab, n1, oracle):
     expect('writes that succeed', oracle.write(n1, count=1).wait(600).acks, 0)
     _pool.repair_thin_pool(lab, n1, up_fails=True)
     refused(n1, f'rescue {POOL}/db --yes', 'may have holes')
-    type_in(lab, 'Suspect copies')
+    follow(lab, _pool.PAGE, 'Suspect copies')
     oracle.device = attach(n1, 'db')
     oracle.verify(n1, timeout=300)
     expect('writes that fail', oracle.write(n1, count=100).wait(300).errors, 0)

@@ -4,10 +4,10 @@
 from rblab.oracle import Oracle
 
 import _pool
-from _common import expect
+from _common import expect, refused
 from _pool import POOL, SMALL, attach, copies, create, voters
 from _pool_rescue import check, copy_of
-from _shards import logical_volumes, refused
+from _shards import logical_volumes
 
 LAB = {'nodes': 3, 'disk': '256M', 'extra_disks': {'b': '128M'}, 'mem': 320}
 TIMEOUT = 900

@@ -1,10 +1,8 @@
 # SPDX-License-Identifier: GPL-2.0
 """100 volumes on three machines survive a power cut of all, and then go quiet."""
 
-from rblab.lab import Together
-
 import _pool
-from _common import expect
+from _common import each, expect
 from _pool import POOL
 from many_volumes import free_kib
 
@@ -64,16 +62,17 @@ def run(lab):
     lab.say('all machines lose their power')
     lab.kill()
     lab.start()
-    Together([lambda node=node: _pool.up(node) for node in lab]).join()
+    each(lab, _pool.up)
     lab.say('all copies are up')
     _pool.await_whole(lab, n1, len(names), timeout=900)
     for_each(n2, names, CHECK).wait(3000 * lab.patience(), check=True)
     lab.say('each volume has its data')
 
     lab.sleep(20)
-    each = (packets_a_second(lab) - plain) / len(names)
+    per_volume = (packets_a_second(lab) - plain) / len(names)
     lab.say(f'idle, they take {taken_mib(lab, empty)} MiB')
-    lab.say(f'each sends {each:.1f} packets a second on all links, and a plain one {plain:.1f}')
-    expect('an eighth of the packets at most', each <= plain / 8)
+    lab.say(f'each sends {per_volume:.1f} packets a second on all links, '
+            f'and a plain one {plain:.1f}')
+    expect('an eighth of the packets at most', per_volume <= plain / 8)
     expect('the verdict', n1.raftblk('status', POOL, check=False).rc, 0)
     lab.kill()

@@ -4,10 +4,10 @@
 from rblab.oracle import Oracle
 
 import _pool
-from _common import expect
+from _common import bytes_written, expect
 from _pool import POOL, attach, create
 from _shards import GROUP
-from large_writes import MIB, write_through, written
+from large_writes import MIB, write_through
 
 LAB = {'nodes': 1, 'disk': '256M', 'mem': 384}
 TIMEOUT = 900
@@ -37,10 +37,10 @@ def zeros(node, device):
 
 
 def check_cost(lab, node, oracle):
-    before = written(node)
+    before = bytes_written(node)
     write_through(node, oracle)
     await_applied(lab, node)
-    cost = (written(node) - before) / (STREAM * MIB)
+    cost = (bytes_written(node) - before) / (STREAM * MIB)
     lab.say(f'bytes to the disk for each byte: {cost:.2f}')
     expect('the stream is written once', 1 <= cost < 1.3)
 

@@ -2,11 +2,10 @@
 """recovery-pool.md, word for word: a volume has lost its majority, and one its record."""
 
 import _pool
-from _common import expect
+from _common import expect, refused
+from _page import commands, follow, type_in
 from _pool import POOL, SMALL, attach, copies, create, voters
-from _pool_rescue import (ROOT, attached, check, commands, copy_of, cut_power, interrupt, start,
-                          type_in, write)
-from _shards import refused
+from _pool_rescue import PAGE, ROOT, attached, check, copy_of, cut_power, interrupt, start, write
 
 LAB = {'nodes': 3, 'disk': '256M', 'mem': 320}
 TIMEOUT = 1200
@@ -29,7 +28,7 @@ def rescue_volume(lab):
              'the pool to miss the machine')
     refused(n1, f'rescue {copy}', 'FREES ITS COPY')
 
-    look, rescue = commands('Rescue a volume')
+    look, rescue = commands('Rescue a volume', PAGE)
     advice = f"'{rescue[1].removesuffix(' --yes')}' on n1"
     lab.wait(lambda: advice in n1.raftblk('status', POOL, check=False).out, 120, advice, every=2)
     type_in(lab, [look])
@@ -59,7 +58,7 @@ def mend_record(lab):
     damage = f'printf X | dd of={root} bs=1 seek={at} conv=notrunc,fsync'
     lab.wait(lambda: not n1.run(damage, check=False).rc, 60, 'the catalog to be free')
     refused(n3, f'attach {POOL}/web', '1 damaged record')
-    type_in(lab, commands('Write a record again'))
+    follow(lab, PAGE, 'Write a record again')
     attach(n3, 'web')
     expect('the volume', n3.status('web')['uuid'], old)
 

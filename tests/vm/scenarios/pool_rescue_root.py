@@ -2,11 +2,11 @@
 """recovery-pool.md, word for word: a new pool from one machine, with a power cut; and wipe."""
 
 import _pool
-from _common import expect
+from _common import expect, refused
+from _page import commands, follow, type_in
 from _pool import POOL, SMALL, attach, copies, create, voters
-from _pool_rescue import (ROOT, attached, check, commands, copy_of, cut_power, interrupt, start,
-                          type_in, write)
-from _shards import logical_volumes, refused
+from _pool_rescue import PAGE, ROOT, attached, check, copy_of, cut_power, interrupt, start, write
+from _shards import logical_volumes
 
 LAB = {'nodes': 2, 'disk': '256M', 'mem': 320}
 TIMEOUT = 1200
@@ -30,7 +30,7 @@ def check_other_verbs(node):
 def rescue_pool(lab, oracles):
     n1, n2 = lab
     old = n1.status(POOL)['uuid']
-    down, look, rescue = commands('Rescue the pool')
+    down, look, rescue = commands('Rescue the pool', PAGE)
     type_in(lab, [down])
     refused(n1, f'rescue {ROOT} --yes', 'another member is up')
     n2.raftblk('down', POOL, '--force', timeout=120)
@@ -54,7 +54,7 @@ def bring_in(lab, oracles):
     n1, n2 = lab
     n2.raftblk('up', POOL, timeout=300)
     old = copy_of(n2, 'db')
-    type_in(lab, commands('Bring in another machine'))
+    follow(lab, PAGE, 'Bring in another machine', after=_pool.stand_in)
     attach(n1, 'mail')
     check(n1, 'mail', oracles['mail'])
     write(n1, 'mail', oracles['mail'])

@@ -4,9 +4,8 @@
 import shutil
 
 import _pool
-from _common import expect
+from _common import expect, refused
 from _pool import POOL, attach, await_said, copies, create
-from _shards import refused
 from _thin_faults import holds, write
 
 LAB = {'nodes': 3, 'disk': '128M', 'mem': 320}

@@ -4,7 +4,8 @@
 import statistics
 
 from _common import expect, finish, form
-from _service import Beats, commands, says
+from _page import commands
+from _service import Beats, says
 
 # Slow machines, so that PostgreSQL needs no more of their seconds than on a real processor.
 LAB = {'nodes': 3, 'disk': '256M', 'systemd': [1, 2, 3], 'packages': ['postgresql-15'], 'slow': 10}
@@ -62,7 +63,7 @@ def set_up(lab):
     for node in lab:
         node.run('tar -C /etc/postgresql -x; systemctl daemon-reload', input=settings)
     n1.run('systemctl start postgresql', timeout=300)       # as the package does
-    for who, command in commands('PostgreSQL, for example'):
+    for who, command in commands('PostgreSQL, for example', 'failover.md'):
         for node in lab if who == 'all' else [n1]:
             node.run(command.replace('apt install postgresql && ', ''), timeout=120)
 

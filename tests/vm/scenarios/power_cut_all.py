@@ -3,10 +3,9 @@
 
 import random
 
-from rblab.lab import Together
 from rblab.oracle import Oracle
 
-from _common import DEVICE, caught_up, finish, form, up
+from _common import DEVICE, caught_up, each, finish, form, power_cycle, up
 
 LAB = {'nodes': 3, 'disk': '128M'}
 TIMEOUT = 420
@@ -20,10 +19,8 @@ def run(lab):
         writer = oracle.write(lab.node(number % 3 + 1))
         writer.wait_acks(chance.randrange(50, 500), 120)
         # every other time all unflushed data is lost, otherwise a random part of it
-        lab.kill(keep=None if number % 2 else chance.randrange(1 << 30))
-        writer.died()
-        lab.start()
-        Together([lambda node=node: up(node) for node in lab]).join()
+        power_cycle(lab, writer, keep=None if number % 2 else chance.randrange(1 << 30))
+        each(lab, up)
         seen = oracle.verify(lab.node((number + 1) % 3 + 1), timeout=180)
         print(f'# round {number + 1}: {writer.acks} writes, {seen} blocks are right', flush=True)
         caught_up(lab)

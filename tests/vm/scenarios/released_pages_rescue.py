@@ -4,24 +4,14 @@
 from rblab.release import page, releases
 
 import _pool
-from _common import expect
+from _common import expect, refused
+from _page import follow
 from _pool import POOL, SMALL, attach, copies, create, voters
 from _pool_rescue import check, write
-from _shards import refused
 
 LAB = {'nodes': 3, 'disk': '256M', 'mem': 320}
 TIMEOUT = 1200
 LONG = True
-
-
-def type_in(lab, heading):
-    def stand_in(node, command):
-        """For the user who copies the token, and for systemd."""
-        if command.startswith('raftblk token'):
-            lab.node(2).run('cat >/root/token', input=node.run('cat /root/token').out)
-        elif command.startswith('raftblk join'):
-            _pool.start_tend(node)
-    _pool.type_in(lab, heading, stand_in, page(releases.LAST.commit, 'recovery-pool.md'))
 
 
 def damage_record(lab, name):
@@ -43,22 +33,23 @@ def run(lab):
 
     damage_record(lab, 'web')
     refused(n2, f'attach {POOL}/web', 'damaged record')
-    type_in(lab, 'Write a record again')
+    last = page(releases.LAST.commit, 'recovery-pool.md')
+    follow(lab, last, 'Write a record again')
     attach(n2, 'web')
     check(n2, 'web', oracles['web'])
 
     n3.kill()
     lab.wait(lambda: not n1.run(f'raftblk rescue /dev/vg/{POOL}-db-* --dry-run', check=False,
                                 timeout=300).rc, 120, 'the pool to miss n3', every=2)
-    type_in(lab, 'Rescue a volume')
+    follow(lab, last, 'Rescue a volume')
     check(n1, 'db', oracles['db'])
     lab.wait(lambda: voters(n1, 'db') == [1, 2], 300, 'the second copy', every=2)
 
     n2.raftblk('down', POOL, '--force', timeout=120)
-    type_in(lab, 'Rescue the pool')
+    follow(lab, last, 'Rescue the pool')
     _pool.start_tend(n1)
     n2.raftblk('up', POOL, timeout=300)
-    type_in(lab, 'Bring in another machine')
+    follow(lab, last, 'Bring in another machine', after=_pool.stand_in)
     for name, oracle in oracles.items():
         attach(n1, name)
         check(n1, name, oracle)

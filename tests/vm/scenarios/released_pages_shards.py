@@ -7,8 +7,7 @@ from rblab.release import page, releases
 
 import _shards
 from _common import DEVICE, VOLUME, expect
-from _pool import type_in
-from _service import commands
+from _page import commands, follow
 
 # Five emulated machines are too slow in real time for the locks with which they call each other.
 LAB = {'nodes': 5, 'disk': '192M', 'mem': 256, 'slow': 3}
@@ -39,22 +38,17 @@ def grow_on_one_machine(lab):
 
 def run(lab):
     def stand_in(node, command):
-        """For the user who copies the token, and for systemd."""
-        if command.startswith('raftblk token'):
-            token = node.run('cat /root/token').out
-            for other in lab:
-                other.run('cat >/root/token', input=token)
-        elif '--vg' in command:
+        """For systemd."""
+        if '--vg' in command:
             node.detach(f'exec raftblk tend {VOLUME} >/tmp/tend.log 2>&1')
 
     n1, n2, _, _, n5 = lab
     last = page(releases.LAST.commit, 'shards.md')
     lab.allow(*_shards.REMOVED_SAYS)
     lab.load()
-    for heading in 'Create', 'Balance':
-        type_in(lab, heading, stand_in, last)
+    follow(lab, last, 'Create', 'Balance', after=stand_in)
     expect('shares', _shards.shares(n1), {1: 3, 2: 3, 3: 3, 4: 3})
-    type_in(lab, 'Grow', page=last)
+    follow(lab, last, 'Grow')
     expect_size(n1, 64)
     # Each step needs a new extent of LVM for each shard.  Otherwise n1 would finish, as with 0.2.
     grow_as_with_0_2(lab, '+16M', 80)
@@ -62,7 +56,7 @@ def run(lab):
     grow_as_with_0_2(lab, '112M', 112)
     # Until n2 has heard of its removal, its `down` and its tend still ask the leader.
     lab.allow(r'^raftblk0 \(vol0\): refused a machine at 10\.0\.0\.2, because its key is not that ')
-    type_in(lab, 'Replace a machine', stand_in, last)
+    follow(lab, last, 'Replace a machine', after=stand_in)
     expect('shares', _shards.shares(n5), {1: 3, 3: 3, 4: 3, 5: 3})
     expect('logical volumes of n2', _shards.logical_volumes(n2), {})
     n5.run(f'e2fsck -fn {DEVICE}', timeout=120)

@@ -5,7 +5,7 @@ import re
 
 from rblab.oracle import Oracle
 
-from _common import DEVICE, VOLUME, expect, finish, leader, voters
+from _common import DEVICE, VOLUME, bytes_sent, expect, finish, leader, refused, voters
 
 LAB = {'nodes': 3, 'disk': '96M'}
 TIMEOUT = 600
@@ -55,27 +55,15 @@ def fetched(lab):
     return [node.status(VOLUME)['stats']['fetch_bytes'] for node in lab]
 
 
-def passed(lab):
-    """Bytes that have passed the switch."""
-    return sum(link['bytes'] for link in lab.net.stats().values())
-
-
 def resize_alone(lab, node, mib):
     """The new space reads as zeros on every member, and nothing is copied for that."""
-    before, content = passed(lab), fetched(lab)
+    before, content = bytes_sent(lab), fetched(lab)
     resize(node, mib)
     all_have(lab, mib)
-    moved = passed(lab) - before
+    moved = bytes_sent(lab) - before
     lab.say(f'{moved >> 10} KiB on the wire for {RESIZED} MiB more on each member')
     expect('content fetched', fetched(lab), content)
     expect('next to nothing travels', moved < RESIZED * MIB / 16)
-
-
-def refused(node, mib, sentence):
-    got = resize(node, mib, check=False)
-    expect(f'resize to {mib}M: exit code ({got.err.strip()})', got.rc, 1)
-    if sentence not in got.err:
-        raise AssertionError(f'resize to {mib}M: {got.err!r} does not say {sentence!r}')
 
 
 def all_have(lab, mib):
@@ -95,8 +83,8 @@ def too_small(lab, n1, n2, n3):
     lab.say('n3 has no room')
     lower(n1, 64)
     lower(n2, 64)
-    refused(n2, 24, 'the device of node 3 has room for')
-    refused(n1, 15, 'cannot shrink')
+    refused(n2, f'resize {VOLUME} 24M', 'the device of node 3 has room for', code=1)
+    refused(n1, f'resize {VOLUME} 15M', 'cannot shrink', code=1)
     expect('2^63 is no size', n1.raftblk('resize', VOLUME, '8E', check=False).rc, 2)
     all_have(lab, 16)
     lab.say('now it has')
@@ -120,14 +108,14 @@ def away(lab, n1, n3):
     lab.say('n3 is away')
     n3.kill()
     lab.wait(lambda: leader(lab), 60, 'a leader')
-    refused(n1, 32, 'node 3 or its disk does not answer')
+    refused(n1, f'resize {VOLUME} 32M', 'node 3 or its disk does not answer', code=1)
     fill(n1)
     lab.say('n3 comes back, and is catching up')
     for other in (1, 2):
         lab.slow(other, 3, rate=2, oneway=True)
     up(n3, 64)
     lab.wait(lambda: n3.status(VOLUME).get('catchup'), 60, 'n3 to catch up')
-    refused(n1, 32, 'node 3 is catching up')
+    refused(n1, f'resize {VOLUME} 32M', 'node 3 is catching up', code=1)
     got = n1.raftblk('verify', VOLUME, check=False)
     expect(f'verify: exit code ({got.err.strip()})', got.rc, 1)
     expect(f'verify: {got.err!r} says why',

@@ -6,6 +6,8 @@ import time
 
 from rblab import NodeDown
 
+from _common import expect
+
 LAB = {'nodes': 3, 'disk': '32M', 'extra_disks': {'log': '8M'}}
 MODULE = False
 LONG = True
@@ -22,11 +24,6 @@ def reach(lab, *pairs):
     """These machines reach each other; on a busy host perhaps not at the first try."""
     for node, other in pairs:
         lab.wait(lambda n=node, o=other: reaches(n, o), 20, f'{node.name} to reach {other.name}')
-
-
-def expect(what, got, wanted=True):
-    if got != wanted:
-        raise AssertionError(f'{what}: {got!r}, expected {wanted!r}')
 
 
 def commands(lab):

@@ -2,7 +2,7 @@
 """A service follows the volume, set up as failover.md says: it never runs on two machines."""
 
 from _common import DEVICE, expect, finish, form, pause, up
-from _service import BEAT, Beats, says, set_up
+from _service import BEAT, Beats, holds, says, set_up
 
 LAB = {'nodes': 3, 'disk': '128M', 'systemd': [1, 2, 3]}
 TIMEOUT = 1500
@@ -15,10 +15,6 @@ RemainAfterExit=yes
 ExecStart=/bin/sh -c 'sleep 2000 & echo $! >/run/helper'
 ExecStop=/bin/sh -c '{ grep -q sleep /proc/$(cat /run/helper)/cmdline || echo killed; sleep 1.5; echo end; } >/run/ended'
 '''
-
-
-def holds(node, command):
-    return node.run(command, check=False).rc == 0
 
 
 def check_daemon(node):

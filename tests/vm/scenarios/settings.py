@@ -1,9 +1,7 @@
 # SPDX-License-Identifier: GPL-2.0
 """Settings hold on the members that they belong to, and after a power cut."""
 
-from rblab.lab import Together
-
-from _common import VOLUME, caught_up, expect, finish, form, leader, up
+from _common import VOLUME, caught_up, each, expect, finish, form, leader, up
 
 LAB = {'nodes': 3, 'disk': '64M'}
 TIMEOUT = 300
@@ -39,6 +37,6 @@ def run(lab):
     lab.start()
     up(one)         # alone, so nobody else can have told it
     expect('after a power cut', settings(one), ON_ONE)
-    Together([lambda node=node: up(node) for node in others]).join()
+    each(others, up)
     expect('on the others', [settings(node) for node in others], [EVERYWHERE] * 2)
     finish(lab)

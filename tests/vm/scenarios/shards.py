@@ -4,8 +4,8 @@
 from rblab.oracle import Oracle
 
 import _shards
-from _common import DEVICE, VOLUME, expect
-from _shards import GROUP, ROOT, copy_path, logical_volumes, refused
+from _common import DEVICE, VOLUME, expect, refused
+from _shards import GROUP, ROOT, copy_path, logical_volumes
 
 LAB = {'nodes': 3, 'disk': '64M'}
 TIMEOUT = 600

@@ -6,11 +6,10 @@ MACHINES and SHARDS in the environment make it smaller.
 
 import os
 
-from rblab.lab import Together
 from rblab.oracle import Oracle
 
 import _shards
-from _common import DEVICE, VOLUME, expect, voters
+from _common import DEVICE, VOLUME, each, expect, refused, voters
 from _shards import await_copies, balance, places, shares
 
 LAB = {'nodes': 6, 'disk': '512M', 'mem': 256}
@@ -32,7 +31,7 @@ def expect_even(node, machines):
 
 
 def balance_all(machines):
-    Together([lambda node=node: balance(node) for node in machines]).join()
+    each(machines, balance)
 
 
 def grow(machines):
@@ -61,7 +60,7 @@ def lose(lab, dead, others):
     dead.kill()
     for node in others:
         _shards.await_away(lab, node, dead)
-    _shards.refused(others[0], f'member remove {VOLUME} {dead.name}', 'still has copies')
+    refused(others[0], f'member remove {VOLUME} {dead.name}', 'still has copies')
     balance_all(others)
     await_copies(lab, others[0])
     balance_all(others)         # a fast machine may have made more than its part

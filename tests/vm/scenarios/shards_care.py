@@ -9,8 +9,8 @@ import subprocess
 from rblab import paths
 
 import _shards
-from _clients import add, attach, listed, refuses
-from _common import DEVICE, VOLUME, expect
+from _clients import add, attach, listed
+from _common import DEVICE, VOLUME, expect, expect_refusal, refused
 from _shards import GROUP, ROOT, copy_path
 
 LAB = {'nodes': 5, 'disk': '96M'}
@@ -71,7 +71,7 @@ def showing(lab):
     lab.wait(lambda: n1.status(VOLUME)['stats']['apply_bytes'] >= 6 * MIB, 30, 'the counters')
     expect('a metric', 'raftblk_shard_good_copies{volume="vol0",shard="4"} 3\n'
            in n1.raftblk('metrics').out)
-    refuses(n1.raftblk('status', f'{VOLUME}/1', check=False), 'handled as a whole')
+    expect_refusal(n1.raftblk('status', f'{VOLUME}/1', check=False), 'handled as a whole')
 
     n4.kill()
     for node in n1, client:
@@ -92,14 +92,14 @@ def setting(lab):
     n1.raftblk('set', VOLUME, 'io-timeout=5m', 'read-mode=quorum', 'election=paxos', 'rate-min=64M',
                timeout=300)
     n2.raftblk('upgrade', VOLUME, timeout=300)
-    refuses(client.raftblk('set', VOLUME, 'io-timeout=1m', check=False), 'on a member')
+    expect_refusal(client.raftblk('set', VOLUME, 'io-timeout=1m', check=False), 'on a member')
     shard = held(n1)[0]
     n1.raftblk('down', VOLUME, timeout=300)
     saved = max(dump(n1, copy_path(shard))['checkpoints'], key=lambda c: c['generation'])
     expect('a shard has the election', 'election' in [s['name'] for s in saved['sections']])
     expect('its machines', all(m['machine'] for m in saved['config']['members']))
-    refuses(n1.raftblk('clone', ROOT, '--addr', n1.address, check=False), 'only a part')
-    refuses(n1.raftblk('rescue', copy_path(shard), check=False), f'has only shard {shard}')
+    expect_refusal(n1.raftblk('clone', ROOT, '--addr', n1.address, check=False), 'only a part')
+    expect_refusal(n1.raftblk('rescue', copy_path(shard), check=False), f'has only shard {shard}')
     n1.raftblk('up', VOLUME, timeout=300)
     await_state(n1, 'ok')
     n1.raftblk('set', VOLUME, 'read-mode=lease', 'election=raft', timeout=300)
@@ -165,9 +165,9 @@ def rescuing(lab):
 
     rescue = ['rescue', ROOT, '--yes']
     said = n1.raftblk(*rescue, '--force', check=False, timeout=300)
-    refuses(said, f'has no usable copy of shard {left}')
+    expect_refusal(said, f'has no usable copy of shard {left}')
     bring(n2, n1, left, said.err)
-    refuses(n1.raftblk(*rescue, check=False, timeout=300), 'not from one moment')
+    expect_refusal(n1.raftblk(*rescue, check=False, timeout=300), 'not from one moment')
 
     lab.say('the rescue ends when half of the tags are changed')
     n1.run('cat >/tmp/lvm; chmod +x /tmp/lvm', input=HALF_TAGS)
@@ -183,7 +183,7 @@ def rescuing(lab):
     expect('the verdict', '4 of 4 shards have 1 of 3 copies' in await_state(n1, 'degraded').out)
 
     n1.raftblk('down', VOLUME, timeout=300)
-    refuses(n1.raftblk(*rescue, '--force', check=False, timeout=300), 'nothing has to be rescued')
+    refused(n1, [*rescue, '--force'], 'nothing has to be rescued')
     n1.raftblk('up', VOLUME, timeout=300)
     n2.raftblk('wipe', ROOT, '--yes', timeout=300)
     _shards.join(n2, n1)

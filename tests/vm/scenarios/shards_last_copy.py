@@ -2,8 +2,8 @@
 """No command frees what may be the last copy of a shard, or starts another machine's copy."""
 
 import _shards
-from _common import VOLUME, expect
-from _shards import await_copies, balance, copy_path, logical_volumes, places, refused
+from _common import VOLUME, expect, refused
+from _shards import await_copies, balance, copy_path, logical_volumes, places
 
 LAB = {'nodes': 3, 'disk': '64M', 'mem': 256}
 TIMEOUT = 900

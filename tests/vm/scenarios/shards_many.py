@@ -4,8 +4,7 @@
 import os
 
 import _shards
-from _common import DEVICE, await_ok, expect
-from rblab.lab import Together
+from _common import DEVICE, await_ok, each, expect
 
 LAB = {'nodes': 3, 'disk': '800M', 'mem': 1024, 'slow': 3}
 TIMEOUT = 3600
@@ -33,7 +32,7 @@ def run(lab):
     lab.say('both others join at once')
     for node in n2, n3:
         _shards.join(node, n1, '--no-wait')
-    Together([lambda node=node: _shards.balance(node) for node in (n2, n3)]).join()
+    each((n2, n3), _shards.balance)
     well(lab)
     lab.say('all are well')
     n1.run(WRITE, timeout=600)

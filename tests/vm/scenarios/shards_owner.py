@@ -7,11 +7,10 @@ Three members and a client.  RACES in the environment says how often two machine
 
 import os
 
-from rblab.lab import Together
 from rblab.oracle import Oracle
 
 from _clients import CUT_OFF_SAYS, add, attach
-from _common import DEVICE, VOLUME, expect, opens
+from _common import DEVICE, VOLUME, each, expect, opens
 from _shards import await_quiet, form
 
 LAB = {'nodes': 4, 'disk': '96M', 'slow': 3, 'modules': ['dm_mod']}
@@ -38,7 +37,7 @@ def race(lab, rivals, number):
 
     def mount(node):
         codes[node] = node.run(f'mount -t ext4 {DEVICE} /mnt', check=False, timeout=120).rc
-    Together([lambda node=node: mount(node) for node in rivals]).join()
+    each(rivals, mount)
     winners = [node for node in rivals if not codes[node]]
     expect(f'winners of race {number}', len(winners), 1)
     lines = winners[0].run('echo won >>/mnt/races && wc -l </mnt/races && umount /mnt').out

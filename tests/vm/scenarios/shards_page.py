@@ -1,32 +1,29 @@
 # SPDX-License-Identifier: GPL-2.0
 """The commands of shards.md, word for word.  It starts tend itself, as systemd would."""
 
-import os
 import re
 import signal
 
-from rblab import paths
 from rblab.lab import Together
 
 import _shards
 from _common import DEVICE, VOLUME, expect
-from _shared import on_all
+from _page import commands, follow, show, type_in
 
 LAB = {'nodes': 5, 'disk': '128M', 'mem': 256}
 TIMEOUT = 1200
 LONG = True
 
-PAGE = os.path.join(paths.VM, '..', '..', 'Documentation', 'shards.md')
+PAGE = 'shards.md'
 
 
-def copy_token(lab):
-    token = lab.node(1).run('cat /root/token').out
-    for node in lab:
-        node.run('cat >/root/token', input=token)
-
-
-def show(text):
-    print(re.sub(r'(?m)^(?=.)', '#         ', text), end='', flush=True)
+def follow_with(lab, heading, before):
+    """before: {the beginning of a line: what to call first}"""
+    for who, command in commands(heading, PAGE):
+        for beginning, call in before.items():
+            if f'{who}# {command}'.startswith(beginning):
+                call()
+        type_in(lab, [(who, command)], together=True)
 
 
 def tend(node):
@@ -47,29 +44,10 @@ def expect_copies(lab, counts):
     expect('logical volumes of copies', found, counts)
 
 
-def type_in(lab, heading, before=None):
-    """before: {the beginning of a command: what to call first}.  Return what the last one said."""
-    with open(PAGE, encoding='utf-8') as page:
-        section = page.read().split(f'\n## {heading}\n')[1].split('\n## ')[0]
-    for where, command in re.findall(r'^    (all|n\d)# (.*)$', section, re.M):
-        for beginning, call in (before or {}).items():
-            if f'{where}# {command}'.startswith(beginning):
-                call()
-        lab.say(f'{where}# {command}')
-        if where == 'all':
-            on_all(lab, command)
-            continue
-        said = lab.node(int(where[1])).run(f'{{ {command}\n}} 2>&1', check=False, timeout=600)
-        show(said.out)
-        expect('its exit code', said.rc, 0)
-        if command.startswith('raftblk token'):
-            copy_token(lab)
-    return said.out
-
-
 def create(lab, tends):
     """While n4 joins, only n1 has a tend."""
-    type_in(lab, 'Create', {'n4# raftblk join': lambda: tends.update({1: tend(lab.node(1))})})
+    follow_with(lab, 'Create',
+                {'n4# raftblk join': lambda: tends.update({1: tend(lab.node(1))})})
     expect_copies(lab, {1: 3, 2: 4, 3: 4, 4: 3})
     tends.update({number: tend(lab.node(number)) for number in (2, 3, 4)})
 
@@ -110,18 +88,19 @@ def drain(lab, tends):
         expect_copies(lab, {1: 3, 2: 0, 3: 3, 4: 3, 5: 3})
 
     killer = []
-    type_in(lab, 'Replace a machine', {'n1# raftblk balance': disturb, 'n1# raftblk member': check})
+    follow_with(lab, 'Replace a machine',
+                {'n1# raftblk balance': disturb, 'n1# raftblk member': check})
 
 
 def type_all(lab, tends):
     n1, n2, _, _, n5 = lab
     create(lab, tends)
-    expect('what is left', 'raftblk balance' in type_in(lab, 'Balance'), False)
+    expect('what is left', 'raftblk balance' in follow(lab, PAGE, 'Balance'), False)
     expect('shares', _shards.shares(n1), {1: 3, 2: 3, 3: 3, 4: 3})
     expect_copies(lab, {1: 3, 2: 3, 3: 3, 4: 3})
     _shards.await_quiet(lab, [lab.node(number) for number in _shards.places(n1)[1]])
     grow_without_room(lab)
-    type_in(lab, 'Grow')
+    follow(lab, PAGE, 'Grow')
     drain(lab, tends)
     expect('shares', _shards.shares(n5), {1: 3, 3: 3, 4: 3, 5: 3})
     expect('logical volumes', _shards.logical_volumes(n2), {})

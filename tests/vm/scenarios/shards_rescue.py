@@ -7,8 +7,8 @@ The lost machines come back, and must do no harm.  Then all get new addresses.
 import re
 
 import _shards
-from _common import DEVICE, VOLUME, expect, voters
-from _shards import await_copies, balance, copy_path, places, refused
+from _common import DEVICE, VOLUME, each, expect, refused, voters
+from _shards import await_copies, balance, copy_path, places
 from rblab.lab import Together
 
 LAB = {'nodes': 5, 'disk': '160M', 'mem': 256, 'slow': 2}
@@ -30,7 +30,7 @@ def form(lab):
         _shards.join(node, n1, '--no-wait')
     lab.wait(lambda: len(voters(n1)) == 5, 60, 'all machines to vote')
     for _ in 'move', 'free':
-        Together([lambda node=node: balance(node) for node in lab]).join()
+        each(lab, balance)
     await_copies(lab, n1)
     codes = [node.raftblk('resize', VOLUME, '90M', check=False, timeout=300).rc for node in lab]
     expect('exit codes of resize', codes, [1, 1, 1, 1, 0])

@@ -4,8 +4,8 @@
 from rblab.oracle import Oracle
 
 import _shards
-from _common import DEVICE, VOLUME, expect
-from _shards import GROUP, ROOT, await_copies, balance, copy_path, logical_volumes, refused, shares
+from _common import DEVICE, VOLUME, expect, refused
+from _shards import GROUP, ROOT, await_copies, balance, copy_path, logical_volumes, shares
 
 LAB = {'nodes': 4, 'disk': '64M', 'extra_disks': {'b': '64M'}, 'mem': 256}
 TIMEOUT = 1500

@@ -3,7 +3,6 @@
 
 import os
 import sys
-import time
 
 from rblab.oracle import Oracle
 from rblab.paths import TOP
@@ -56,9 +55,9 @@ def come_and_go(lab, took):
     for i in range(ROUNDS):
         node, count = (n1, n2)[i % 2], (0, 6)[i // 2 % 2]
         relay, held = silent_connections(n2, n1, count)
-        begun = time.monotonic()
+        begun = lab.clock()
         node.raftblk('down', 'volb')
-        took.setdefault((node.name, count), []).append(time.monotonic() - begun)
+        took.setdefault((node.name, count), []).append(lab.clock() - begun)
         node.raftblk('up', '/dev/vdb')
         lab.wait(lambda: connected(n1, 'volb'), 60, 'volb to be connected')
         for sock in held:

@@ -4,10 +4,10 @@
 from rblab.oracle import Oracle
 
 import _pool
-from _common import expect
-from _pool import POOL, attach, copies, create
+from _common import expect, refused
+from _page import follow
+from _pool import POOL, attach, copies, create, link
 from _pool_rescue import cut_power, start
-from _shards import refused
 from _snapshots import (PAGE, clone, clone_holds, frozen, holds, listed, snapshot, thin_snapshots,
                         write)
 
@@ -23,21 +23,12 @@ exec /lvm "$@"
 """
 
 
-def type_in(lab, heading):
-    _pool.type_in(lab, heading, page=PAGE)
-
-
 def put_file(node, name):
     node.run(f'mount /dev/raftblk/db /mnt && touch /mnt/{name} && umount /mnt', timeout=120)
 
 
 def files(node):
     return node.run('mount /dev/raftblk/db /mnt && ls /mnt && umount /mnt', timeout=120).out.split()
-
-
-def link(node, name):
-    """As udev would"""
-    node.run(f'mkdir -p /mnt /dev/raftblk && ln -sf {attach(node, name)} /dev/raftblk/{name}')
 
 
 def follow_page(lab):
@@ -50,17 +41,17 @@ def follow_page(lab):
     link(n1, 'db')
     n1.run('modprobe ext4; mke2fs -q -t ext4 -O ^has_journal /dev/raftblk/db', timeout=120)
     put_file(n1, 'early')
-    type_in(lab, 'Take one')
+    follow(lab, PAGE, 'Take one')
     expect('snapshots', listed(n1),
            {name: [1, 2, 3] for name in ('db@monday', 'db@tuesday', 'wal@tuesday')})
     put_file(n1, 'late')
-    _pool.type_in(lab, 'Look at it, or work with a clone', after, PAGE)
+    follow(lab, PAGE, 'Look at it, or work with a clone', after=after)
     attach(n2, 'db')
-    type_in(lab, 'Go back to it')
+    follow(lab, PAGE, 'Go back to it')
     link(n2, 'db')
     expect('files after the rollback', files(n2), ['early', 'lost+found'])
     expect('n2 reads its own disk', n2.status('db')['diskless'], False)
-    type_in(lab, 'Delete one')
+    follow(lab, PAGE, 'Delete one')
     before, = (name for name in listed(n1) if 'before-rollback' in name)
     snapshot(n2, 'rollback', before)
     link(n1, 'db')

@@ -7,11 +7,11 @@ import subprocess
 from rblab import paths
 
 import _pool
-from _common import expect
+from _common import expect, shell_refused
 from _pool import POOL, attach, create
 from _service import holds, put_unit
 from _snapshots import listed, snapshot, thin_snapshots
-from backup import MIB, Volume, is_tidy, qemu_img, refused, take
+from backup import MIB, Volume, is_tidy, qemu_img, take
 
 LAB = {'nodes': 1, 'disk': '256M', 'systemd': [1], 'mem': 448,
        'packages': ['lvm2', 'thin-provisioning-tools', 'restic'],
@@ -54,7 +54,7 @@ def fstab(lab, node):
     new_filesystem(node, 'files')
     node.run(f'echo "{FSTAB}" >>/etc/fstab && systemctl daemon-reload && '
              'systemctl start srv.mount && echo new >/srv/file', timeout=180)
-    refused(node, f'raftblk snapshot rollback {POOL}/files@old', 'in use on this machine')
+    shell_refused(node, f'raftblk snapshot rollback {POOL}/files@old', 'in use on this machine')
     node.run('umount /srv')
     snapshot(node, 'rollback', 'files@old')
     lab.wait(lambda: holds(node, 'mountpoint /srv'), 120, 'systemd to mount it again', every=2)

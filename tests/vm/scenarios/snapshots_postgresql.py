@@ -3,6 +3,7 @@
 
 import _pool
 from _common import expect
+from _page import follow
 from _pool import POOL, attach, create
 from _snapshots import PAGE, clone, listed, snapshot
 from postgresql import INSTALL, sql
@@ -49,7 +50,7 @@ def committed(counter):
 
 
 def check_timer(lab, node):
-    _pool.type_in(lab, 'On a schedule', page=PAGE)
+    follow(lab, PAGE, 'On a schedule')
     node.run(f'systemctl is-active raftblk-snapshot@{POOL}-db.timer')
     node.run(f'systemctl start raftblk-snapshot@{POOL}-db.service', timeout=300)
     expect('the series', [name.split('-')[0] for name in listed(node) if '-' in name],

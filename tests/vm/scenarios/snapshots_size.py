@@ -6,7 +6,7 @@ import statistics
 from rblab.oracle import Oracle
 
 import _pool
-from _common import expect
+from _common import bytes_written, expect
 from _pool import POOL, create
 from _snapshots import clone, holds, listed, snapshot, write
 
@@ -20,7 +20,7 @@ ROUNDS = 3
 
 def traffic(node):
     """KiB that the disk has written"""
-    return int(node.run('cat /sys/block/vda/stat').out.split()[6]) // 2
+    return bytes_written(node) >> 10
 
 
 def cost(lab, node, act):

@@ -4,10 +4,10 @@
 from rblab.compare import dump
 from rblab.release import releases
 
-from _common import VOLUME, caught_up, expect
+from _common import VOLUME, caught_up, each, expect
 from _images import STATES, check_state, facts, holds_content, load, load_files, reads
 from _kinds import kinds_of
-from _release import FORMAT_0, all_ok, convert, down_all, each, read_disk, up_all, write_disk
+from _release import FORMAT_0, all_ok, convert, down_all, read_disk, up_all, write_disk
 
 LAB = {'nodes': 3, 'disk': '16M', 'extra_disks': {'b': '32M', 'c': '160M'}, 'mem': 320}
 TIMEOUT = 700

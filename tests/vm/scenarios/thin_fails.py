@@ -1,15 +1,13 @@
 # SPDX-License-Identifier: GPL-2.0
 """The thin pool below a plain member drops a write, or stops zeroing.  The member stops."""
 
-import os
-
-from rblab import paths, thin
+from rblab import thin
 
 import _shards
 import _thin_faults
-from _common import DEVICE, VOLUME, await_ok, caught_up, expect, up
-from _service import commands
-from _shards import GROUP, refused
+from _common import DEVICE, VOLUME, await_ok, caught_up, expect, refused, up
+from _page import commands
+from _shards import GROUP
 from _thin_faults import drop_next_write, go_round, holds, write
 
 LAB = {'nodes': 3, 'disk': '128M'}
@@ -17,7 +15,7 @@ TIMEOUT = 600
 LONG = True
 DEBUG = True
 
-PAGE = os.path.join(paths.TOP, 'Documentation', 'recovery-thin.md')
+PAGE = 'recovery-thin.md'
 THIN = f'/dev/{GROUP}/{VOLUME}'
 
 

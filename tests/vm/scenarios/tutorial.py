@@ -7,6 +7,7 @@ import re
 from rblab import paths
 
 from _common import expect
+from _page import show
 
 LAB = {'nodes': 3, 'disk': '256M'}
 TIMEOUT = 400
@@ -39,7 +40,7 @@ def run(lab):
             continue
         done = lab.node(int(where[1])).run(command, check=False, timeout=120,
                                            input=token if ' join ' in command else None)
-        print(re.sub(r'(?m)^(?=.)', '#         ', done.out + done.err), end='', flush=True)
+        show(done.out + done.err)
         expect('it fails', bool(done.rc), '# fails' in command)
         if re.match('raftblk (token|member replace)', command):
             token = done.out.splitlines()[-1] + '\n'

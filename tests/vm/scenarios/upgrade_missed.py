@@ -8,8 +8,8 @@ import re
 
 from rblab.compare import dump
 
-from _common import DEVICE, VOLUME, caught_up, expect, up
-from _release import all_ok, each, switch, up_all
+from _common import DEVICE, VOLUME, caught_up, each, expect, up
+from _release import all_ok, switch, up_all
 from _upgrade import FEATURE, Cluster, has_feature, is_marked
 
 LAB = {'nodes': 3, 'disk': '24M', 'slow': 3}

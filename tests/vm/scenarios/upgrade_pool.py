@@ -9,10 +9,10 @@ from rblab.release import Release, releases
 
 import _pool
 from _chain import Chain
-from _common import expect
+from _common import each, expect
 from _pool import POOL, attach
 from _pool_rescue import cut_power, start
-from _release import all_ok, each
+from _release import all_ok
 from _snapshots import clone_holds, frozen, listed, snapshot
 from _upgrade import FEATURE, runs
 

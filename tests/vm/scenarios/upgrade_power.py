@@ -11,7 +11,7 @@ TIMEOUT = 900
 LONG = True
 VARIANTS = {
     'upgrade_from_0_2_power': {
-        'TITLE': 'An upgrade from release 0.2 with a power cut at each step.  Two members write once.',
+        'TITLE': 'An upgrade from release 0.2 with a power cut at each step.',
         'ARGS': {'version': '0.2'}},
     'upgrade_older_power': {
         'TITLE': 'An upgrade from release 0.1 with a power cut at each step.',

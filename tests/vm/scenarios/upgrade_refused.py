@@ -5,8 +5,8 @@ from rblab.agent import TERMINAL
 from rblab.oracle import Oracle
 from rblab.release import Release, releases
 
-from _common import DEVICE, REMOVED_SAYS, VOLUME, expect, finish, members, opens, up
-from _release import all_ok, down_all, each, form, join, read_disk, refuses_disk, switch, write_disk
+from _common import DEVICE, REMOVED_SAYS, VOLUME, each, expect, finish, members, opens, up
+from _release import all_ok, down_all, form, join, read_disk, refuses_disk, switch, write_disk
 from _upgrade import FEATURE, features, has_feature, is_marked, refuses_upgrade
 
 LAB = {'nodes': 3, 'disk': '24M'}

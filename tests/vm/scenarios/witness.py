@@ -9,7 +9,7 @@ is cut.
 from rblab.oracle import Oracle
 
 from _common import (DEVICE, REMOVED_SAYS, VOLUME, caught_up, expect, finish, frozen, is_removed,
-                     join_words, members, opens, pause, settled, up, wait_gone)
+                     join_words, members, opens, pause, refused, settled, up, wait_gone)
 
 LAB = {'nodes': 4, 'disk': '40M', 'mem': 256, 'extra_disks': {'small': '17M', 'tiny': '6M'}}
 TIMEOUT = 900
@@ -125,13 +125,6 @@ class Case:
         self.oracle.verify(self.node['A'])
 
 
-def refused(node, code, sentence, *words):
-    got = node.raftblk(*words, check=False, timeout=120)
-    expect(f'{words}: exit code ({got.err.strip()})', got.rc, code)
-    if sentence not in got.err:
-        raise AssertionError(f'{words}: {got.err!r} does not say {sentence!r}')
-
-
 def form(lab, create):
     """The witness joins before the second member with data."""
     n1, n2, n3, _ = lab
@@ -139,16 +132,16 @@ def form(lab, create):
     n1.raftblk('create', VOLUME, n1.device, '--addr', n1.address, '--log-size', '16M', *create)
     words = [{'ADDRESS': n3.address}.get(word, word)
              for word in join_words(n1.raftblk('member', 'add', VOLUME, '--role', 'witness').out)]
-    refused(n3, 1, 'but 8 MiB are needed',
-            *(TINY if word == 'DEVICE' else word for word in words))
-    refused(n3, 1, 'is not a member', 'dump', TINY)
+    refused(n3, [TINY if word == 'DEVICE' else word for word in words],
+            'but 8 MiB are needed', code=1)
+    refused(n3, f'dump {TINY}', 'is not a member', code=1)
     expect('members', members(n1), {1: 'voter'})
     n3.raftblk(*(WITNESS_DISK if word == 'DEVICE' else word for word in words), timeout=120)
     lab.wait(lambda: members(n1) == {1: 'voter', 2: 'witness'} and settled(n1), 60,
              'the witness to vote')
-    refused(n3, 1, 'last voter with data', 'member', 'remove', VOLUME, '1')
-    refused(n3, 1, 'last voter with data', 'member', 'set', VOLUME, '1', '--role', 'learner')
-    refused(n1, 1, 'is a witness', 'transfer', VOLUME, '2')
+    refused(n3, f'member remove {VOLUME} 1', 'last voter with data', code=1)
+    refused(n3, f'member set {VOLUME} 1 --role learner', 'last voter with data', code=1)
+    refused(n1, f'transfer {VOLUME} 2', 'is a witness', code=1)
     token = n1.raftblk('token', VOLUME).out.strip()
     n2.raftblk('join', n1.address, n2.device, '--addr', n2.address, '--token', token, timeout=120)
     lab.wait(lambda: members(n1).get(3) == 'voter', 60, 'n2 to vote')
