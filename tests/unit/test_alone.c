@@ -45,9 +45,7 @@ REPLICA_TEST(alone, "the last copy leads alone, although its log names other mem
 		.io_timeout_ms = 3600000,
 	};
 
-	start_all(3);
-	lead(W1);
-	check(open_now(W1, &(struct raftblk_open){}) == 0);
+	start_open(3);
 	write_ok(W1, 0, 1);
 	pass(2000);
 	W2->hold = BIT_ACT(FLUSH);	/* from here on, its checkpoint stays as it is */
@@ -74,9 +72,7 @@ REPLICA_TEST(alone_behind, "a copy that was catching up leads, and others can ca
 	struct raftblk_ckpt *c;
 	u32 i;
 
-	start_all(2);
-	lead(W1);
-	check(open_now(W1, &(struct raftblk_open){}) == 0);
+	start_open(2);
 	for (i = 0; i < 1500; i++) {
 		write_ok(W1, i % 16 * 8, i);
 		if (i % 100 == 0)

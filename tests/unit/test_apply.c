@@ -72,9 +72,7 @@ static void write_ok(u64 sector, u32 nsect, u8 fill)
 /* A member alone whose first write is being applied, so that the next ones gather. */
 static u64 gathering(void)
 {
-	start_all(1);
-	lead(W1);
-	check(open_now(W1, &(struct raftblk_open){}) == 0);
+	start_open(1);
 	W1->hold = BIT_ACT(APPLY);
 	write_ok(300, 1, 9);
 	check(W1->nr_held == 1);
@@ -153,8 +151,7 @@ static void waiting(void)
 	world_make(1, 1);
 	W1->params.apply_wait_ns = 50 * RAFTBLK_NSEC_PER_MSEC;
 	world_start(W1);
-	lead(W1);
-	check(open_now(W1, &(struct raftblk_open){}) == 0);
+	lead_and_open(W1);
 	pass(2000);
 }
 
@@ -258,9 +255,7 @@ REPLICA_TEST(relieve_stopped, "a member that has stopped keeps no payloads when 
 {
 	struct raftblk_req *req;
 
-	start_all(1);
-	lead(W1);
-	check(open_now(W1, &(struct raftblk_open){}) == 0);
+	start_open(1);
 	W1->hold = BIT_ACT(LOG_WRITE);
 	req = submit(W1, RAFTBLK_OP_WRITE, 8, 1, 1);
 	raftblk_replica_stop(&W1->rep, now);

@@ -626,13 +626,8 @@ REPLICA_TEST(catchup_discard, "to discard what was never written does not count 
 {
 	struct raftblk_open open;
 	struct raftblk_req *req;
-	u32 i;
 
-	for (i = 1; i <= 3; i++) {
-		world_make(i, 3);
-		world_start(&world[i]);
-	}
-	lead(W1);
+	start_led(3);
 	check(open_now(W1, &open) == 0);
 	ended(submit(W1, RAFTBLK_OP_WRITE, 0, 8, 0xaa), 0);
 	req = submit(W1, RAFTBLK_OP_DISCARD, 0, W_VOLUME, 0);
@@ -650,13 +645,11 @@ REPLICA_TEST(learner_busy, "a learner with a slow disk becomes a voter under loa
 	const struct raftblk_member *m = &W1->rep.raft.config.member[2];
 	u32 i, held, ms;
 
-	for (i = 1; i <= 3; i++) {
-		world_make(i, 3);
-		world[i].ckpt[0].applied.config.member[2].flags = 0;
-		world_start(&world[i]);
-	}
-	lead(W1);
-	check(open_now(W1, &(struct raftblk_open){ }) == 0);
+	make_all(3);
+	for_each_world(w)
+		w->ckpt[0].applied.config.member[2].flags = 0;
+	start_made();
+	lead_and_open(W1);
 	pass(400);
 	/* Each record takes 5 ms, and 100 entries are written meanwhile. */
 	W3->hold = BIT_ACT(LOG_WRITE);

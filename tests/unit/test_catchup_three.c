@@ -10,8 +10,7 @@ REPLICA_TEST(catchup_whole,
 	struct raftblk_open open;
 	u32 i;
 
-	for (i = 1; i <= 3; i++)
-		world_make(i, 3);
+	make_all(3);
 	world_start(W1);
 	world_start(W2);
 	world_start(W3);

@@ -218,14 +218,6 @@ static int ask(struct raftblk_change c)
 	return change_now(W1, &asked);
 }
 
-static void with_features(u64 features)
-{
-	start_all(3);
-	lead(W1);
-	pass(100);
-	upgrade_all(features);
-}
-
 /* Client number @nr has the name "c@nr", and each byte of its token is @token. */
 static int add(u32 nr, u8 token)
 {
@@ -260,7 +252,7 @@ static int attach(u8 token, u8 key)
 
 REPLICA_TEST(clients_feature, "a volume without the feature has no clients")
 {
-	with_features(RAFTBLK_FEATURES & ~RAFTBLK_FEATURE_CLIENTS);
+	start_upgraded(3, RAFTBLK_FEATURES & ~RAFTBLK_FEATURE_CLIENTS);
 	check(add(1, 1) == -EOPNOTSUPP);
 	upgrade_all(RAFTBLK_FEATURES);
 	check(!add(1, 1));
@@ -268,7 +260,7 @@ REPLICA_TEST(clients_feature, "a volume without the feature has no clients")
 
 REPLICA_TEST(clients_attach, "a client's token serves one key, until the client is removed")
 {
-	with_features(RAFTBLK_FEATURES);
+	start_upgraded(3, RAFTBLK_FEATURES);
 	check(!add(1, 1) && !add(1, 1) && add(1, 2) == -EEXIST);
 	check(attach(2, 0xa) == -ENOKEY && attach(0, 0xa) == -ENOKEY);
 	check(!attach(1, 0xa) && asked.to == FIRST);
@@ -281,7 +273,7 @@ REPLICA_TEST(clients_attach, "a client's token serves one key, until the client 
 
 REPLICA_TEST(clients_old_leader, "a leader that may have been replaced says nothing about clients")
 {
-	with_features(RAFTBLK_FEATURES);
+	start_upgraded(3, RAFTBLK_FEATURES);
 	for (u32 i = 0; i < 2; i++) {
 		W1->cut = true;
 		pass(500);
@@ -296,7 +288,7 @@ REPLICA_TEST(clients_old_leader, "a leader that may have been replaced says noth
 
 REPLICA_TEST(clients_secret, "a new secret ends the tokens of clients that have not attached")
 {
-	with_features(RAFTBLK_FEATURES);
+	start_upgraded(3, RAFTBLK_FEATURES);
 	check(!add(1, 1) && !add(2, 2) && !attach(1, 0xa));
 	check(!ask((struct raftblk_change){
 		.kind = RAFTBLK_CHANGE_KEYS, .keys_op = RAFTBLK_KEYS_ROTATE }));
@@ -307,7 +299,7 @@ REPLICA_TEST(clients_secret, "a new secret ends the tokens of clients that have 
 
 REPLICA_TEST(clients_full, "the place of a removed client is used again, but not its id")
 {
-	with_features(RAFTBLK_FEATURES);
+	start_upgraded(3, RAFTBLK_FEATURES);
 	for (u32 nr = 1; nr <= RAFTBLK_MAX_CLIENTS; nr++)
 		check(!add(nr, nr));
 	check(add(99, 99) == -ENOSPC);
@@ -332,7 +324,7 @@ REPLICA_TEST(clients_ask, "a client may fence itself, and change nothing else")
 	};
 	const struct raftblk_change fence = { .kind = RAFTBLK_CHANGE_FENCE, .to = FIRST };
 
-	with_features(RAFTBLK_FEATURES);
+	start_upgraded(3, RAFTBLK_FEATURES);
 	check(!add(1, 1) && !add(2, 2));
 	check(ask(from_client(fence, 1, 0xa)) == -EKEYREJECTED);
 	check(!attach(1, 0xa));

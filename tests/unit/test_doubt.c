@@ -31,8 +31,7 @@ static void works(void)
 		world_crash(&world[i]);
 	for (i = 1; i <= 3; i++)
 		world_start(&world[i]);
-	lead(W1);
-	check(open_now(W1, &(struct raftblk_open){ }) == 0);
+	lead_and_open(W1);
 	ended(submit(W1, RAFTBLK_OP_WRITE, 0, 8, 0xbb), 0);
 	check(read_byte(W1, 0) == 0xbb);
 }
@@ -68,9 +67,7 @@ REPLICA_TEST(doubt_ack,
 {
 	struct raftblk_req *write;
 
-	start_all(3);
-	lead(W1);
-	check(open_now(W1, &(struct raftblk_open){ }) == 0);
+	start_open(3);
 	W2->hold = BIT_ACT(LOG_WRITE);
 	W3->hold = BIT_ACT(LOG_WRITE);
 	write = submit(W1, RAFTBLK_OP_WRITE, 0, 8, 0xaa);

@@ -427,24 +427,12 @@ REPLICA_TEST(read_answers,
 	ended(second, 0);
 }
 
-static void three_with_writer(void)
-{
-	u32 i;
-
-	for (i = 1; i <= 3; i++)
-		world_make(i, 3);
-	for (i = 1; i <= 3; i++)
-		world_start(&world[i]);
-	lead(W1);
-	check(open_now(W1, &(struct raftblk_open){}) == 0);
-}
-
 REPLICA_TEST(commit_after_candidacy,
 	     "a follower that almost became a candidate learns the commit index again")
 {
 	struct raftblk_req *req;
 
-	three_with_writer();
+	start_open(3);
 	ended(submit(W1, RAFTBLK_OP_WRITE, 9, 1, 5), 0);
 	/* It has acknowledged the write, and its connection stalls before it hears more. */
 	W2->cut = true;
@@ -462,12 +450,7 @@ REPLICA_TEST(rot_of_two, "the volume comes back when one of two voters has a dam
 	u64 pos;
 	u32 i;
 
-	for (i = 1; i <= 2; i++)
-		world_make(i, 2);
-	for (i = 1; i <= 2; i++)
-		world_start(&world[i]);
-	lead(W1);
-	check(open_now(W1, &(struct raftblk_open){}) == 0);
+	start_open(2);
 	pass(2000);
 	W2->hold = BIT_ACT(FLUSH);
 	for (i = 0; i < 8; i++)
@@ -512,7 +495,7 @@ REPLICA_TEST(timeout_set_late,
 {
 	struct raftblk_req *before, *after;
 
-	three_with_writer();
+	start_open(3);
 	W1->cut = true;
 	before = submit(W1, RAFTBLK_OP_WRITE, 0, 1, 1);
 	pass(3000);
@@ -528,7 +511,7 @@ REPLICA_TEST(timeout_set_again, "io-timeout counts from when it was set last")
 {
 	struct raftblk_req *req;
 
-	three_with_writer();
+	start_open(3);
 	W1->cut = true;
 	req = submit(W1, RAFTBLK_OP_WRITE, 0, 1, 1);
 	raftblk_ini_set_io_timeout(&W1->rep.ini, now, 1000 * MS);
@@ -550,8 +533,7 @@ REPLICA_TEST(large_read, "a stream of small writes does not starve a large read"
 
 	world_make(1, 1);
 	world_start(W1);
-	lead(W1);
-	check(open_now(W1, &(struct raftblk_open){}) == 0);
+	lead_and_open(W1);
 	W1->hold = BIT_ACT(APPLY);
 	for (i = 0; i < 40; i++)
 		ended(submit(W1, RAFTBLK_OP_WRITE, 200 + 2 * i, 1, i + 1), 0);

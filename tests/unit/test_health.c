@@ -11,8 +11,7 @@ static bool away(struct world *w, u32 id)
 
 static void three(void)
 {
-	start_all(3);
-	lead(W1);
+	start_led(3);
 	pass(1000);
 }
 

@@ -33,10 +33,7 @@ static bool has_key(const struct world *w, u32 id, u32 machine)
 
 static void with_keys(u32 members)
 {
-	start_all(members);
-	lead(W1);
-	pass(100);
-	upgrade_all(RAFTBLK_FEATURES);
+	start_upgraded(members, RAFTBLK_FEATURES);
 	check(number(W1) == 1);
 }
 
@@ -166,8 +163,7 @@ REPLICA_TEST(keys_new_volume, "keys: a new volume makes its keyring before anybo
 REPLICA_TEST(keys_upgrade,
 	     "keys: an upgrade makes a keyring with all members, and ends the old token")
 {
-	start_all(3);
-	lead(W1);
+	start_led(3);
 	pass(100);
 	check(ask(W1, keys_op(RAFTBLK_KEYS_ROTATE)) == -EOPNOTSUPP);
 	world_offer(W1, 9, RAFTBLK_FEATURES);
@@ -435,8 +431,7 @@ REPLICA_TEST(keys_remove,
 REPLICA_TEST(keys_remove_without,
 	     "keys: a removal makes no keyring on a volume without the feature")
 {
-	start_all(3);
-	lead(W1);
+	start_led(3);
 	pass(100);
 	check(ask(W1, removal(3)) == 0);
 	pass(1000);
@@ -550,13 +545,10 @@ REPLICA_TEST(keys_encrypt, "keys: encrypt=on brings a new secret, but only after
 
 static void without_idle_checkpoints(void)
 {
-	u32 i;
-
-	for (i = 1; i <= 3; i++) {
-		world_make(i, 3);
-		world[i].params.idle_ckpt_ns = 500000 * MS;
-		world_start(&world[i]);
-	}
+	make_all(3);
+	for_each_world(w)
+		w->params.idle_ckpt_ns = 500000 * MS;
+	start_made();
 	lead(W1);
 	pass(100);
 	upgrade_all(RAFTBLK_FEATURES);

@@ -35,10 +35,7 @@ static void join_start(struct world *w, const struct world *from)
 /* W1 leads, and W2 is a voter. */
 static void two_with_writers(void)
 {
-	start_all(2);
-	lead(W1);
-	pass(200);
-	upgrade_all(RAFTBLK_FEATURE_SECTIONS | RAFTBLK_FEATURE_WRITERS);
+	start_upgraded(2, RAFTBLK_FEATURE_SECTIONS | RAFTBLK_FEATURE_WRITERS);
 }
 
 /* W3 takes the place of W2, but only when that has closed the device. */
@@ -85,8 +82,7 @@ REPLICA_TEST(replace_diskless_writer, "a member that writes without its disk is 
 
 REPLICA_TEST(alone_uncommitted, "the last voter waits until it is committed that it is the last")
 {
-	start_all(2);
-	lead(W1);
+	start_led(2);
 	pass(1000);
 	W1->hold = BIT_ACT(FLUSH);	/* so that no checkpoint knows of it */
 	check(remove_now(W1, 2) == 0);
@@ -120,9 +116,7 @@ REPLICA_TEST(replace_only, "the only voter is replaced, and delays nobody in the
 {
 	struct raftblk_change c;
 
-	start_all(1);
-	lead(W1);
-	check(open_now(W1, &(struct raftblk_open){}) == 0);
+	start_open(1);
 	c = join_of(2, 1);
 	check(change_now(W1, &c) == 0 && c.member.id == 2);
 	join_start(W2, W1);
@@ -152,8 +146,7 @@ REPLICA_TEST(join_while_joint, "nobody joins while a leader that leaves has not 
 	struct raftblk_change c;
 	u64 index;
 
-	start_all(1);
-	lead(W1);
+	start_led(1);
 	c = join_of(2, 1);
 	check(change_now(W1, &c) == 0);
 	join_start(W2, W1);
@@ -178,8 +171,7 @@ REPLICA_TEST(removed_reads, "reads of a member that has left end")
 {
 	struct raftblk_req *req;
 
-	start_all(3);
-	lead(W1);
+	start_led(3);
 	pass(1000);
 	W3->hold = BIT_ACT(READ);
 	req = submit(W3, RAFTBLK_REQ_READ, 0, 1, 0);
@@ -229,9 +221,7 @@ static struct world *vote_taken(bool remove)
 				    .to = 1, .role = RAFTBLK_SET_LEARNER };
 	struct world *leader;
 
-	start_all(3);
-	lead(W1);
-	check(open_now(W1, &(struct raftblk_open){}) == 0);
+	start_open(3);
 	W1->cut = true;
 	pass(5000);
 	leader = raft_leads(&W2->rep.raft) ? W2 : W3;
@@ -291,8 +281,7 @@ REPLICA_TEST(leave_lag, "a leader that leaves hands over to a member with little
 	struct raft *r = &W1->rep.raft;
 	u32 i, offered = 0;
 
-	start_all(3);
-	lead(W1);
+	start_led(3);
 	pass(1000);
 	W2->hold = BIT_ACT(LOG_WRITE);
 	W3->hold = BIT_ACT(LOG_WRITE);
@@ -325,8 +314,7 @@ REPLICA_TEST(config_invalid, "an impossible configuration does not get into the 
 	struct raftblk_config config;
 	u64 last, index;
 
-	start_all(1);
-	lead(W1);
+	start_led(1);
 	pass(100);
 	last = W1->rep.log.last;
 	config = W1->rep.raft.config;
@@ -337,8 +325,7 @@ REPLICA_TEST(config_invalid, "an impossible configuration does not get into the 
 
 REPLICA_TEST(remove_copy, "a shard gives up only a copy that is one too many")
 {
-	start_all(3);
-	lead(W1);
+	start_led(3);
 	pass(1000);
 	W1->rep.super.shard = 1;
 	W1->rep.ini.borrows = true;
@@ -354,8 +341,7 @@ REPLICA_TEST(remove_twice, "while a removal is not committed, it is open who the
 				      .role = RAFTBLK_SET_LEARNER };
 	struct raftblk_change c = { .kind = RAFTBLK_CHANGE_REMOVE, .to = 3 };
 
-	start_all(3);
-	lead(W1);
+	start_led(3);
 	pass(1000);
 	check(change_now(W1, &set) == 0);
 	W2->hold = BIT_ACT(LOG_WRITE);
@@ -371,8 +357,7 @@ REPLICA_TEST(remove_twice, "while a removal is not committed, it is open who the
 
 REPLICA_TEST(remove_incomplete, "a member that is catching up does not count")
 {
-	start_all(3);
-	lead(W1);
+	start_led(3);
 	pass(1000);
 	world_crash(W3);
 	pass(2000);
@@ -410,8 +395,7 @@ REPLICA_TEST(remove_cut, "a removal that takes effect under another leader has s
 	struct raftblk_config config;
 	struct raftblk_entry ent[3] = { { .op = RAFTBLK_OP_NOOP } };
 
-	start_all(3);
-	lead(W1);
+	start_led(3);
 	pass(1000);
 	W2->cut = true;
 	W3->cut = true;
@@ -444,8 +428,7 @@ REPLICA_TEST(join_undone, "a joiner that was removed in the meantime is not told
 	struct raftblk_entry e = { .op = RAFTBLK_OP_CONFIG };
 	struct raftblk_msg m = { .type = RAFTBLK_MSG_APPEND, .from = 2, .to = 1, .nr = 1, .ent = &e };
 
-	start_all(3);
-	lead(W1);
+	start_led(3);
 	pass(2000);
 	W1->cut = true;
 	memset(c.member.incarnation, 0x77, 16);
@@ -485,8 +468,7 @@ REPLICA_TEST(down_with_leader, "nobody relies on a leader that goes down")
 {
 	struct raftblk_change c = { .kind = RAFTBLK_CHANGE_LEAVE, .to = 3 };
 
-	start_all(3);
-	lead(W1);
+	start_led(3);
 	pass(1000);
 	upgrade_all(RAFTBLK_FEATURES);
 	check(change_now(W1, &(struct raftblk_change){
@@ -511,8 +493,7 @@ REPLICA_TEST(down_with_leader, "nobody relies on a leader that goes down")
 
 REPLICA_TEST(down_together, "members that go down do not rely on each other while another one writes")
 {
-	start_all(3);
-	lead(W1);
+	start_led(3);
 	pass(1000);
 	check(may_go(2) == 0 && may_go(3) == 0);
 	pass(6000);

@@ -7,16 +7,11 @@
 /* W3 was started a while ago. */
 static void make(void)
 {
-	u32 i;
-
-	for (i = 1; i <= 3; i++) {
-		world_make(i, 3);
-		world[i].params.raft.recall_ns = world[i].params.raft.election_ns;
-	}
-	for (i = 1; i <= 3; i++)
-		world_start(&world[i]);
-	lead(W1);
-	check(open_now(W1, &(struct raftblk_open){}) == 0);
+	make_all(3);
+	for_each_world(w)
+		w->params.raft.recall_ns = w->params.raft.election_ns;
+	start_made();
+	lead_and_open(W1);
 	pass(3000);
 }
 

@@ -39,8 +39,7 @@ static u32 nr_held(const struct world *w)
 /* W1 leads, and @first has just taken the lock.  Return its token. */
 static u64 start_held(void)
 {
-	start_all(3);
-	lead(W1);
+	start_led(3);
 	upgrade_all(FEATURES);
 	check(ask(W1, TAKE, first) == 0);
 	return last.lock.token;
@@ -123,8 +122,7 @@ REPLICA_TEST(lock_leads_again, "a leader that returns does not go by the times o
 
 static void start_patient(void)
 {
-	start_all(3);
-	lead(W1);
+	start_led(3);
 	upgrade_all(FEATURES | RAFTBLK_FEATURE_GRACE);
 	check(ask(W1, TAKE, patient) == 0);
 }
@@ -251,15 +249,11 @@ REPLICA_TEST(lock_members, "a learner holds locks, and a member that was removed
 
 REPLICA_TEST(lock_witness, "a witness holds locks, and knows the table")
 {
-	u32 i;
-
-	for (i = 1; i <= 3; i++) {
-		world_make(i, 3);
-		world[i].ckpt[0].applied.config.member[2].flags |= RAFTBLK_MEMBER_WITNESS;
-	}
+	make_all(3);
+	for_each_world(w)
+		w->ckpt[0].applied.config.member[2].flags |= RAFTBLK_MEMBER_WITNESS;
 	W3->super.data_sectors = 0;
-	for (i = 1; i <= 3; i++)
-		world_start(&world[i]);
+	start_made();
 	lead(W1);
 	upgrade_all(FEATURES);
 	check(ask(W1, TAKE, second) == 0 && nr_held(W3) == 1);
@@ -269,8 +263,7 @@ REPLICA_TEST(lock_not_upgraded, "a volume that is not upgraded has no locks")
 {
 	u64 end;
 
-	start_all(3);
-	lead(W1);
+	start_led(3);
 	end = W1->rep.log.last;
 	check(ask(W1, TAKE, first) == -EOPNOTSUPP && W1->rep.log.last == end);
 }
@@ -279,8 +272,7 @@ REPLICA_TEST(lock_read_index, "a release names the last committed entry, also wi
 {
 	u64 end;
 
-	start_all(3);
-	lead(W1);
+	start_led(3);
 	end = W1->rep.raft.commit;
 	check(ask(W1, RELEASE, first) == 0 && last.end.index == end && W1->rep.log.last == end);
 	check(ask(W2, RELEASE, first) == -EREMOTE && !last.end.index);

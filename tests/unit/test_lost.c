@@ -7,17 +7,16 @@
 /* W1 is the only voter.  The others are learners, which the test has to start. */
 static void one_voter(u32 nr)
 {
-	u32 i, k;
+	u32 k;
 
-	for (i = 1; i <= nr; i++) {
-		world_make(i, nr);
-		world[i].params.cache_bytes = 64 << 10;
+	make_all(nr);
+	for_each_world(w) {
+		w->params.cache_bytes = 64 << 10;
 		for (k = 1; k < nr; k++)
-			world[i].ckpt[0].applied.config.member[k].flags = 0;
+			w->ckpt[0].applied.config.member[k].flags = 0;
 	}
 	world_start(W1);
-	lead(W1);
-	check(open_now(W1, &(struct raftblk_open){ }) == 0);
+	lead_and_open(W1);
 }
 
 /* Write so much that a member that was down must catch up.  Leave the lost block alone. */

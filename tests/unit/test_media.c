@@ -9,15 +9,11 @@
 /* Three members that can catch up by extents; W1 has the device open. */
 static void three(void)
 {
-	u32 i;
-
-	for (i = 1; i <= 3; i++) {
-		world_make(i, 3);
-		world[i].params.cache_bytes = 64 << 10;
-		world_start(&world[i]);
-	}
-	lead(W1);
-	check(open_now(W1, &(struct raftblk_open){ }) == 0);
+	make_all(3);
+	for_each_world(w)
+		w->params.cache_bytes = 64 << 10;
+	start_made();
+	lead_and_open(W1);
 	pass(1000);
 }
 
@@ -85,8 +81,7 @@ REPLICA_TEST(media_ckpt_older, "a member starts from either checkpoint slot")
 
 	world_make(1, 1);
 	world_start(W1);
-	lead(W1);
-	check(open_now(W1, &(struct raftblk_open){ }) == 0);
+	lead_and_open(W1);
 	pass(1000);
 	for (i = 0; i < 2000 && !req; i++) {
 		if (W1->rep.ckpt.applied.index > 300)
@@ -190,17 +185,16 @@ static void both_crash(struct raftblk_req **req, u32 nr)
 REPLICA_TEST(media_full_follower, "after a crash with a full log, a follower has room to lead")
 {
 	struct raftblk_req *req[4096];
-	u32 i, k, nr = 0;
+	u32 k, nr = 0;
 
-	for (i = 1; i <= 2; i++) {
-		world_make(i, 2);
-		world[i].super.log_align = 4096;
-		world[i].lands = true;
+	make_all(2);
+	for_each_world(w) {
+		w->super.log_align = 4096;
+		w->lands = true;
 	}
 	world_start(W1);
 	world_start(W2);
-	lead(W1);
-	check(open_now(W1, &(struct raftblk_open){ }) == 0);
+	lead_and_open(W1);
 	pass(1000);
 	W2->hold = BIT_ACT(FLUSH);
 	while (nr < 2000 && waiting(req, nr) < 32) {
@@ -227,8 +221,7 @@ REPLICA_TEST(media_smaller_log, "after a crash with a full log that is smaller, 
 	W2->ckpt[0].applied.config.open_sectors = 512;
 	world_start(W1);
 	world_start(W2);
-	lead(W1);
-	check(open_now(W1, &(struct raftblk_open){ }) == 0);
+	lead_and_open(W1);
 	pass(1000);
 	while (nr < 1000 && waiting(req, nr) < 8) {
 		if (W2->rep.ckpt.applied.index > 20)
@@ -250,8 +243,7 @@ static u32 follower_fills(struct raftblk_req **req, u32 wait)
 	W2->super.ring_sectors = 1024;
 	world_start(W1);
 	world_start(W2);
-	lead(W1);
-	check(open_now(W1, &(struct raftblk_open){ }) == 0);
+	lead_and_open(W1);
 	pass(1000);
 	W2->hold = BIT_ACT(FLUSH);
 	while (nr < 1000 && waiting(req, nr) < wait) {
@@ -329,14 +321,12 @@ REPLICA_TEST(media_boundary_named, "a learner that was told a boundary is promot
 {
 	u32 i;
 
-	for (i = 1; i <= 3; i++) {
-		world_make(i, 3);
-		world[i].ckpt[0].applied.config.member[2].flags = RAFTBLK_MEMBER_PROMOTE;
-	}
+	make_all(3);
+	for_each_world(w)
+		w->ckpt[0].applied.config.member[2].flags = RAFTBLK_MEMBER_PROMOTE;
 	world_start(W1);
 	world_start(W2);
-	lead(W1);
-	check(open_now(W1, &(struct raftblk_open){ }) == 0);
+	lead_and_open(W1);
 	raft_boundary_named(&W1->rep.raft, 2, W1->rep.log.last + 10);
 	world_start(W3);
 	pass(3000);
@@ -358,9 +348,7 @@ REPLICA_TEST(media_lost_earlier, "a member with lost entries judges by the term 
 	u64 pos, term;
 	u32 i;
 
-	start_all(3);
-	lead(W1);
-	check(open_now(W1, &(struct raftblk_open){ }) == 0);
+	start_open(3);
 	pass(2000);
 	W3->hold = BIT_ACT(FLUSH);	/* so that no checkpoint passes the record */
 	for (i = 0; i < 8; i++)

@@ -21,14 +21,13 @@ static void three_with(u64 room, u64 features)
 	struct raftblk_greeting g;
 	u32 i;
 
-	for (i = 1; i <= 3; i++) {
-		world_make(i, 3);
-		world[i].params.idle_ckpt_ns = 10 * MS;
-		world[i].params.survey_blocks = 64;	/* four windows */
-		give_room(&world[i], room);
+	make_all(3);
+	for_each_world(w) {
+		w->params.idle_ckpt_ns = 10 * MS;
+		w->params.survey_blocks = 64;	/* four windows */
+		give_room(w, room);
 	}
-	for (i = 1; i <= 3; i++)
-		world_start(&world[i]);
+	start_made();
 	lead(W1);
 	for (i = 2; i <= 3; i++) {
 		g = greeting_for(&world[i].rep.raft, now, 1);

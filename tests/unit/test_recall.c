@@ -35,18 +35,16 @@ static void make(u32 n, u32 voters)
 {
 	u32 i;
 
-	for (i = 1; i <= n; i++) {
-		world_make(i, n);
-		world[i].params.raft.recall_ns = world[i].params.raft.election_ns;
-	}
+	make_all(n);
+	for_each_world(w)
+		w->params.raft.recall_ns = w->params.raft.election_ns;
 	for (i = 1; i <= n; i++) {
 		u32 k;
 
 		for (k = voters; k < n; k++)
 			world[i].ckpt[0].applied.config.member[k].flags = 0;
 	}
-	for (i = 1; i <= n; i++)
-		world_start(&world[i]);
+	start_made();
 }
 
 static void writes(u32 nr)
@@ -61,8 +59,7 @@ static void writes(u32 nr)
 static void needed_and_set_back(void)
 {
 	make(3, 3);
-	lead(W1);
-	check(open_now(W1, &(struct raftblk_open){}) == 0);
+	lead_and_open(W1);
 	writes(5);
 	pass(1000);
 	keep(W3);
@@ -195,8 +192,7 @@ REPLICA_TEST(older_disk_all_down, "a member remembers the promises of others acr
 REPLICA_TEST(older_leader, "a leader that was reset in the middle of its term is told so, too")
 {
 	make(3, 3);
-	lead(W1);
-	check(open_now(W1, &(struct raftblk_open){}) == 0);
+	lead_and_open(W1);
 	writes(5);
 	pass(1000);
 	keep(W1);
@@ -214,8 +210,7 @@ REPLICA_TEST(older_leader, "a leader that was reset in the middle of its term is
 REPLICA_TEST(older_alone, "the only voter was reset, and a learner knows it")
 {
 	make(2, 1);
-	lead(W1);
-	check(open_now(W1, &(struct raftblk_open){}) == 0);
+	lead_and_open(W1);
 	writes(5);
 	pass(1000);
 	keep(W1);
@@ -440,8 +435,7 @@ REPLICA_TEST(recall_of_past, "earlier promises are reported even if the new life
 	u64 term, last;
 
 	make(3, 3);
-	lead(W1);
-	check(open_now(W1, &(struct raftblk_open){}) == 0);
+	lead_and_open(W1);
 	writes(5);
 	term = W1->rep.raft.term;
 	last = W1->rep.log.last;
@@ -472,8 +466,7 @@ REPLICA_TEST(recall_of_forgotten, "a member that was forgotten and is back is no
 	u64 term, index = 0;
 
 	make(3, 3);
-	lead(W1);
-	check(open_now(W1, &(struct raftblk_open){}) == 0);
+	lead_and_open(W1);
 	writes(5);
 	term = r->term;
 	tell(W1, 3, (struct raftblk_msg){ .type = RAFTBLK_MSG_RECALL_REQ, .term = term, .life = LIFE });
@@ -611,8 +604,7 @@ REPLICA_TEST(older_all, "all members are reset to copies that were made while al
 	u32 i;
 
 	make(3, 3);
-	lead(W1);
-	check(open_now(W1, &(struct raftblk_open){}) == 0);
+	lead_and_open(W1);
 	writes(5);
 	pass(3000);
 	for (i = 1; i <= 3; i++)
@@ -635,8 +627,7 @@ REPLICA_TEST(older_moments, "copies of different moments contradict each other, 
 	u32 i;
 
 	make(3, 3);
-	lead(W1);
-	check(open_now(W1, &(struct raftblk_open){}) == 0);
+	lead_and_open(W1);
 	/*
 	 * The leader's copy is the last, so it knows what the others have acknowledged
 	 * since theirs.
@@ -708,8 +699,7 @@ REPLICA_TEST(older_memory, "a running member that was reset does not help to ele
 	u64 commit;
 
 	make(3, 3);
-	lead(W1);
-	check(open_now(W1, &(struct raftblk_open){}) == 0);
+	lead_and_open(W1);
 	zeroes(5);
 	pass(1000);
 	snap(W3);
@@ -760,8 +750,7 @@ static void write_again(u32 nr, bool told)
 	u32 i;
 
 	make(3, 3);
-	lead(W1);
-	check(open_now(W1, &(struct raftblk_open){}) == 0);
+	lead_and_open(W1);
 	zeroes(5);
 	pass(1000);
 	snap(W1);
@@ -813,8 +802,7 @@ REPLICA_TEST(told_in_vain, "if it was restored and lacks nothing, its program go
 	struct raftblk_req *req;
 
 	make(3, 3);
-	lead(W1);
-	check(open_now(W1, &(struct raftblk_open){}) == 0);
+	lead_and_open(W1);
 	zeroes(5);
 	W2->hold = BIT_ACT(LOG_WRITE);
 	W3->hold = BIT_ACT(LOG_WRITE);
@@ -835,8 +823,7 @@ REPLICA_TEST(same_memory, "a new connection to a member that was not reset chang
 	u64 life, term;
 
 	make(3, 3);
-	lead(W1);
-	check(open_now(W1, &(struct raftblk_open){}) == 0);
+	lead_and_open(W1);
 	writes(5);
 	life = W1->rep.raft.recall.life;
 	term = W1->rep.raft.term;

@@ -11,8 +11,7 @@ static bool alone(void)
 {
 	struct raftblk_open open;
 
-	start_all(1);
-	lead(W1);
+	start_led(1);
 	check(open_now(W1, &open) == 0);
 	check(W1->rep.ini.owner.token == W1->rep.ini.owner.committed.token &&
 	      W1->rep.ini.owner.committed.node == 1);
@@ -99,8 +98,7 @@ REPLICA_TEST(not_durable, "nothing is done or applied before it is durable")
 
 REPLICA_TEST(refused, "malformed requests and those without permission are refused")
 {
-	start_all(1);
-	lead(W1);
+	start_led(1);
 	ended(submit(W1, RAFTBLK_OP_WRITE, 0, 1, 1), -EIO);	/* nobody has the device open */
 	world_stop(W1);
 	check(alone());
@@ -206,9 +204,7 @@ REPLICA_TEST(fault, "after a failed write, a member sends nothing more")
 	struct raftblk_req *req;
 	u32 sent;
 
-	start_all(3);
-	lead(W1);
-	check(open_now(W1, &(struct raftblk_open){}) == 0);
+	start_open(3);
 	W2->cut = true;
 	W3->cut = true;
 	req = submit(W1, RAFTBLK_OP_WRITE, 0, 1, 1);
@@ -240,9 +236,7 @@ REPLICA_TEST(stop, "stop ends everything")
 {
 	struct raftblk_req *w, *r;
 
-	start_all(3);
-	lead(W1);
-	check(open_now(W1, &(struct raftblk_open){}) == 0);
+	start_open(3);
 	write_ok(W1, 0, 1, 1);
 	W1->hold = BIT_ACT(READ);
 	r = submit(W1, RAFTBLK_REQ_READ, 0, 1, 0);
@@ -285,8 +279,7 @@ REPLICA_TEST(read_depth_slow, "a read that waits for a slow disk does not time o
 	struct raftblk_req *r[RAFTBLK_READ_DEPTH + 2];
 	u32 i;
 
-	start_all(3);
-	lead(W1);
+	start_led(3);
 	W2->hold = BIT_ACT(READ);
 	for (i = 0; i < ARRAY_SIZE(r); i++)
 		r[i] = submit(W2, RAFTBLK_REQ_READ, 0, 1, 0);
@@ -306,9 +299,7 @@ REPLICA_TEST(failover_keeps, "requests survive a change of leader, and complete 
 {
 	struct raftblk_req *req, *later;
 
-	start_all(3);
-	lead(W1);
-	check(open_now(W1, &(struct raftblk_open){}) == 0);
+	start_open(3);
 	write_ok(W1, 0, 1, 1);
 	W1->cut = true;
 	req = submit(W1, RAFTBLK_OP_WRITE, 50, 1, 2);
@@ -334,8 +325,7 @@ REPLICA_TEST(fenced, "a node that lost the ownership gets EIO until it has close
 	struct raftblk_req *req, *read;
 	u64 token;
 
-	start_all(3);
-	lead(W1);
+	start_led(3);
 	check(open_now(W1, &open) == 0);
 	write_ok(W1, 0, 1, 1);
 	W1->cut = true;
@@ -380,8 +370,7 @@ REPLICA_TEST(busy_while_owner_follows, "open fails with EBUSY while another node
 	struct raftblk_open open;
 	u32 i;
 
-	start_all(3);
-	lead(W1);
+	start_led(3);
 	check(open_now(W1, &open) == 0);
 	W2->rep.raft.lead.transfer_at = W3->rep.raft.lead.transfer_at = ~0ULL;
 	lead(W2);	/* away from the owner, which still has the device open */
@@ -399,8 +388,7 @@ REPLICA_TEST(busy_while_owner_follows, "open fails with EBUSY while another node
 /* While @open waits on node 3, node 2 becomes the owner and falls silent. */
 static void miss_owner(struct raftblk_open *open, bool wary)
 {
-	start_all(3);
-	lead(W1);
+	start_led(3);
 	W3->cut = true;
 	check(open_now(W3, open) == 1);
 	open->wary = wary;
@@ -432,8 +420,7 @@ REPLICA_TEST(open_after_start, "a node that has just started may open the device
 {
 	struct raftblk_open open;
 
-	start_all(3);
-	lead(W1);
+	start_led(3);
 	pass(500);
 	world_crash(W3);
 	check(open_now(W2, &(struct raftblk_open){}) == 0);
@@ -462,9 +449,7 @@ REPLICA_TEST(follower_read, "a follower asks the leader, and repeats the questio
 {
 	struct raftblk_req *req;
 
-	start_all(3);
-	lead(W1);
-	check(open_now(W1, &(struct raftblk_open){}) == 0);
+	start_open(3);
 	W2->hold = BIT_ACT(APPLY);
 	write_ok(W1, 9, 1, 5);
 	req = submit(W2, RAFTBLK_REQ_READ, 9, 1, 0);
@@ -483,15 +468,12 @@ REPLICA_TEST(follower_read, "a follower asks the leader, and repeats the questio
 REPLICA_TEST(io_timeout, "io-timeout ends requests that wait")
 {
 	struct raftblk_req *w, *r;
-	u32 i;
 
-	for (i = 1; i <= 3; i++) {
-		world_make(i, 3);
-		world[i].params.io_timeout_ns = 3000 * MS;
-		world_start(&world[i]);
-	}
-	lead(W1);
-	check(open_now(W1, &(struct raftblk_open){}) == 0);
+	make_all(3);
+	for_each_world(w)
+		w->params.io_timeout_ns = 3000 * MS;
+	start_made();
+	lead_and_open(W1);
 	W1->cut = true;
 	w = submit(W1, RAFTBLK_OP_WRITE, 0, 1, 1);
 	pass(2000);	/* the lease is over */
@@ -524,8 +506,7 @@ REPLICA_TEST(zeroes_leader, "a discard or zeroing waits for a device that has to
 	W1->params.slow_zeroes = true;
 	W1->params.backlog_bytes = most * W_VOLUME * 512;
 	world_start(W1);
-	lead(W1);
-	check(open_now(W1, &(struct raftblk_open){}) == 0);
+	lead_and_open(W1);
 	W1->hold = BIT_ACT(APPLY);
 	zero_all(W1, req, ARRAY_SIZE(req));
 	/* One entry is zeroed at a time, and no more than the backlog is pending. */
@@ -544,13 +525,11 @@ REPLICA_TEST(zeroes_follower, "a follower that is slow at zeroing has no more to
 	struct raftblk_req *req[40];
 	u32 i;
 
-	for (i = 1; i <= 3; i++) {
-		world_make(i, 3);
-		world[i].params.slow_zeroes = i == 3;
-		world_start(&world[i]);
-	}
-	lead(W1);
-	check(open_now(W1, &(struct raftblk_open){}) == 0);
+	make_all(3);
+	for_each_world(w)
+		w->params.slow_zeroes = w->id == 3;
+	start_made();
+	lead_and_open(W1);
 	pass(100);
 	W3->hold = BIT_ACT(APPLY);
 	zero_all(W1, req, ARRAY_SIZE(req));
@@ -571,8 +550,7 @@ REPLICA_TEST(zeroes_stopped, "an entry that was applied only in part does not co
 	world_make(1, 1);
 	W1->params.slow_zeroes = true;
 	world_start(W1);
-	lead(W1);
-	check(open_now(W1, &(struct raftblk_open){}) == 0);
+	lead_and_open(W1);
 	pass(100);
 	applied = W1->rep.applied.index;
 	W1->hold = BIT_ACT(APPLY);
@@ -588,9 +566,7 @@ REPLICA_TEST(look, "opening to read does not wait forever for a majority, openin
 {
 	struct raftblk_req *req;
 
-	start_all(3);
-	lead(W1);
-	check(open_now(W1, &(struct raftblk_open){}) == 0);
+	start_open(3);
 	write_ok(W1, 9, 1, 5);
 	W1->cut = true;
 	W2->cut = true;
@@ -636,13 +612,11 @@ REPLICA_TEST(lagging_peer, "a peer that lags is served from the ring, and each e
 {
 	u32 i;
 
-	for (i = 1; i <= 3; i++) {
-		world_make(i, 3);
-		world[i].params.cache_bytes = 64 << 10;
-		world_start(&world[i]);
-	}
-	lead(W1);
-	check(open_now(W1, &(struct raftblk_open){}) == 0);
+	make_all(3);
+	for_each_world(w)
+		w->params.cache_bytes = 64 << 10;
+	start_made();
+	lead_and_open(W1);
 	world_crash(W3);
 	for (i = 0; i < 100; i++)
 		write_ok(W1, i * 8, 8, i + 1);
@@ -661,13 +635,11 @@ REPLICA_TEST(appends_lost, "payloads that were read ahead make way for an earlie
 	struct raftblk_req *req[32];
 	u32 i;
 
-	for (i = 1; i <= 3; i++) {
-		world_make(i, 3);
-		world[i].params.cache_bytes = 16 << 10;
-		world_start(&world[i]);
-	}
-	lead(W1);
-	check(open_now(W1, &(struct raftblk_open){}) == 0);
+	make_all(3);
+	for_each_world(w)
+		w->params.cache_bytes = 16 << 10;
+	start_made();
+	lead_and_open(W1);
 	W1->data_lost_to = ~0U;
 	for (i = 0; i < ARRAY_SIZE(req); i++) {
 		req[i] = submit(W1, RAFTBLK_OP_WRITE, i * 8, 8, i + 1);
@@ -691,8 +663,7 @@ REPLICA_TEST(busy_ckpt, "on a thin volume, a flush follows each write soon, even
 	W1->params.idle_ckpt_ns = W_TIME_MAX;	/* as if there was no pause */
 	W1->params.busy_ckpt_ns = 1000 * MS;
 	world_start(W1);
-	lead(W1);
-	check(open_now(W1, &(struct raftblk_open){}) == 0);
+	lead_and_open(W1);
 	W1->hold = BIT_ACT(FLUSH);
 	write_ok(W1, 0, 8, 1);
 	first = W1->rep.raft.commit;
@@ -711,13 +682,11 @@ REPLICA_TEST(config_saved, "a change of the members is in the checkpoint soon, e
 	struct raftblk_change again = c, last = c;
 	u32 i;
 
-	for (i = 1; i <= 3; i++) {
-		world_make(i, 3);
-		world[i].params.idle_ckpt_ns = W_TIME_MAX;	/* as if there was no pause */
-		world_start(&world[i]);
-	}
-	lead(W1);
-	check(open_now(W1, &(struct raftblk_open){}) == 0);
+	make_all(3);
+	for_each_world(w)
+		w->params.idle_ckpt_ns = W_TIME_MAX;	/* as if there was no pause */
+	start_made();
+	lead_and_open(W1);
 	write_ok(W1, 0, 8, 1);
 	pass(1000);
 	check(W1->rep.ckpt.applied.index < W1->rep.applied.index);
@@ -795,8 +764,7 @@ REPLICA_TEST(transfer, "leadership is transferred on request")
 {
 	struct raftblk_change c = { .kind = RAFTBLK_CHANGE_TRANSFER, .to = 3 };
 
-	start_all(3);
-	lead(W1);
+	start_led(3);
 	c.deadline = now + 5000 * MS;
 	raftblk_replica_change(&W1->rep, now, &c);
 	world_run(W1);
@@ -815,9 +783,7 @@ REPLICA_TEST(transfer_to_dead, "a transfer to a member that is down delays no wr
 {
 	struct raftblk_change c = { .kind = RAFTBLK_CHANGE_TRANSFER, .to = 3 };
 
-	start_all(3);
-	lead(W1);
-	check(open_now(W1, &(struct raftblk_open){}) == 0);
+	start_open(3);
 	world_crash(W3);
 	pass(1500);
 	c.deadline = now + 15000 * MS;
@@ -834,9 +800,7 @@ REPLICA_TEST(transfer_fails, "writes get in between two attempts to transfer lea
 	struct raftblk_change c = { .kind = RAFTBLK_CHANGE_TRANSFER, .to = 3 };
 	struct raftblk_req *req;
 
-	start_all(3);
-	lead(W1);
-	check(open_now(W1, &(struct raftblk_open){}) == 0);
+	start_open(3);
 	W3->hold = BIT_ACT(VOTE_WRITE);	/* it never wins */
 	c.deadline = now + 5000 * MS;
 	raftblk_replica_change(&W1->rep, now, &c);
@@ -854,9 +818,7 @@ REPLICA_TEST(proof, "a loss is stored on disk before anything else")
 	u64 pos;
 	u32 i;
 
-	start_all(3);
-	lead(W1);
-	check(open_now(W1, &(struct raftblk_open){}) == 0);
+	start_open(3);
 	pass(2000);
 	W3->hold = BIT_ACT(FLUSH);	/* so that no checkpoint passes it */
 	for (i = 0; i < 8; i++)
@@ -883,9 +845,7 @@ REPLICA_TEST(proof, "a loss is stored on disk before anything else")
 
 REPLICA_TEST(slow_disk, "a write committed by the others is done, but not applied before it is durable here")
 {
-	start_all(3);
-	lead(W1);
-	check(open_now(W1, &(struct raftblk_open){}) == 0);
+	start_open(3);
 	W1->hold = BIT_ACT(LOG_WRITE);
 	ended(submit(W1, RAFTBLK_OP_WRITE, 5, 1, 1), 0);
 	pass(100);
@@ -954,8 +914,7 @@ REPLICA_TEST(remove_voter, "a voter leaves and is told so; a member that must no
 	struct raftblk_change c = { .kind = RAFTBLK_CHANGE_REMOVE, .to = 9 };
 	struct raftblk_change two = { .kind = RAFTBLK_CHANGE_REMOVE, .to = 2 };
 
-	start_all(3);
-	lead(W1);
+	start_led(3);
 	pass(2000);
 	check(change_now(W1, &c) == -ENOENT);
 	check(change_now(W2, &c) == -EREMOTE && c.leader == 1);
@@ -1001,8 +960,7 @@ REPLICA_TEST(remove_dead, "a dead member is removed, unless nothing could be com
 {
 	struct raftblk_change c = { .kind = RAFTBLK_CHANGE_REMOVE, .to = 2 };
 
-	start_all(3);
-	lead(W1);
+	start_led(3);
 	pass(1000);
 	world_crash(W3);
 	pass(2000);
@@ -1017,8 +975,7 @@ REPLICA_TEST(remove_leader, "a leader hands over before it leaves")
 	struct raftblk_change c = { .kind = RAFTBLK_CHANGE_REMOVE, .to = 1 };
 	struct world *next;
 
-	start_all(3);
-	lead(W1);
+	start_led(3);
 	pass(1000);
 	check(change_now(W1, &c) == -EREMOTE);
 	check(c.leader == 2 || c.leader == 3);
@@ -1033,8 +990,7 @@ REPLICA_TEST(set, "addresses and kinds of members change")
 {
 	struct raftblk_change c = { .kind = RAFTBLK_CHANGE_SET, .to = 3 };
 
-	start_all(3);
-	lead(W1);
+	start_led(3);
 	pass(1000);
 	c.member.addr = (struct raftblk_addr){ .family = 4, .port = 7450, .ip = { 10, 0, 0, 3 } };
 	check(change_now(W1, &c) == 0);
@@ -1058,8 +1014,7 @@ REPLICA_TEST(replace, "a joiner takes the place of a dead member in one step")
 {
 	struct raftblk_change c = { .kind = RAFTBLK_CHANGE_JOIN }, again;
 
-	start_all(2);
-	lead(W1);
+	start_led(2);
 	pass(1000);
 	memset(c.member.incarnation, 0x77, 16);
 	c.member.addr.family = 4;
@@ -1097,8 +1052,7 @@ REPLICA_TEST(tune, "settings hold where they belong, and after a restart without
 	};
 	u32 i;
 
-	start_all(3);
-	lead(W1);
+	start_led(3);
 	pass(1000);
 	check(change_now(W1, &c) == 0);
 	pass(200);

@@ -28,8 +28,7 @@ static void resize_begin(struct world *w, struct raftblk_change *c)
 /* Start one that cannot end, because @slow does not finish making room. */
 static void resize_hangs(struct world *slow, struct raftblk_change *c)
 {
-	start_all(3);
-	lead(W1);
+	start_led(3);
 	slow->hold = BIT_ACT(GROW);
 	resize_begin(W1, c);
 }
@@ -52,8 +51,7 @@ REPLICA_TEST(resize, "the volume grows when the entry is committed, and the new 
 	struct raftblk_req *req;
 	u32 i;
 
-	start_all(3);
-	lead(W1);
+	start_led(3);
 	check(open_now(W1, &open) == 0);
 	ended(submit(W1, RAFTBLK_OP_WRITE, W_VOLUME - 1, 2, 1), -EIO);
 	check(resize_now(W1, LARGER) == 0);
@@ -79,8 +77,7 @@ REPLICA_TEST(resize, "the volume grows when the entry is committed, and the new 
 
 REPLICA_TEST(resize_bad, "the volume does not shrink, nor accept an invalid size")
 {
-	start_all(3);
-	lead(W1);
+	start_led(3);
 	check(resize_now(W1, W_VOLUME - 8) == -ERANGE);
 	check(resize_now(W1, W_VOLUME + 1) == -EINVAL);
 	check(resize_now(W1, 0) == -EINVAL);
@@ -93,8 +90,7 @@ REPLICA_TEST(resize_small, "a member whose device is too small is named, and ask
 {
 	struct raftblk_change c = resize_to(LARGER);
 
-	start_all(3);
-	lead(W1);
+	start_led(3);
 	W3->room = LARGER - 1;
 	check(change_now(W1, &c) == -ENOSPC && c.who == 3 && c.room == LARGER - 1);
 	check(W1->rep.ini.size == W_VOLUME && W1->rep.super.data_sectors == LARGER);
@@ -108,8 +104,7 @@ REPLICA_TEST(resize_failed, "a device that cannot be zeroed has no room")
 {
 	struct raftblk_change c = resize_to(LARGER);
 
-	start_all(3);
-	lead(W1);
+	start_led(3);
 	W1->fail = BIT_ACT(GROW);
 	check(change_now(W1, &c) == -EIO && c.who == 1);
 	check(all_have(W_VOLUME));
@@ -119,8 +114,7 @@ REPLICA_TEST(resize_away, "a member that is away is named, and its earlier answe
 {
 	struct raftblk_change c = resize_to(LARGER);
 
-	start_all(3);
-	lead(W1);
+	start_led(3);
 	check(resize_now(W1, W_VOLUME + 16) == 0);
 	world_crash(W3);
 	pass(2000);
@@ -196,8 +190,7 @@ REPLICA_TEST(resize_behind, "a member that is catching up is named")
 {
 	struct raftblk_change c = resize_to(LARGER);
 
-	start_all(3);
-	lead(W1);
+	start_led(3);
 	W3->rep.raft.follow.behind = true;	/* it knows this before the leader does */
 	check(change_now(W1, &c) == -ESTALE && c.who == 3);
 	check(all_have(W_VOLUME));
@@ -207,8 +200,7 @@ REPLICA_TEST(resize_cut, "a resize entry that was cut changes nothing, and one t
 {
 	struct raftblk_change c = resize_to(LARGER);
 
-	start_all(3);
-	lead(W1);
+	start_led(3);
 	pass(100);
 	W2->hold = BIT_ACT(LOG_WRITE);
 	W3->hold = BIT_ACT(LOG_WRITE);
@@ -236,8 +228,7 @@ REPLICA_TEST(resize_cut, "a resize entry that was cut changes nothing, and one t
 
 REPLICA_TEST(resize_restart, "after a restart, the checkpoint and then the log determine the size")
 {
-	start_all(3);
-	lead(W1);
+	start_led(3);
 	pass(1000);
 	W1->hold = BIT_ACT(CKPT_WRITE);
 	check(resize_now(W1, LARGER) == 0);
@@ -252,8 +243,7 @@ REPLICA_TEST(resize_restart, "after a restart, the checkpoint and then the log d
 
 REPLICA_TEST(resize_no_room, "a member that has the entry but no room for it stops")
 {
-	start_all(3);
-	lead(W1);
+	start_led(3);
 	pass(1000);
 	W3->hold = BIT_ACT(CKPT_WRITE);
 	check(resize_now(W1, LARGER) == 0);
@@ -270,8 +260,7 @@ REPLICA_TEST(resize_join, "nobody joins while a resize is not decided")
 {
 	struct raftblk_change r = resize_to(LARGER), j = { .kind = RAFTBLK_CHANGE_JOIN };
 
-	start_all(2);
-	lead(W1);
+	start_led(2);
 	pass(100);
 	W2->hold = BIT_ACT(LOG_WRITE);
 	resize_begin(W1, &r);
@@ -295,8 +284,7 @@ REPLICA_TEST(resize_fails_late, "if making room fails after the user has asked a
 	static struct raftblk_change c;
 	u32 i;
 
-	start_all(3);
-	lead(W1);
+	start_led(3);
 	W3->hold = BIT_ACT(GROW);
 	for (i = 0; i < 4; i++) {
 		c = (struct raftblk_change){ .kind = RAFTBLK_CHANGE_RESIZE, .size = W_VOLUME + 104 };

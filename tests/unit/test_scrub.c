@@ -11,19 +11,11 @@ static void verify_at_w1(int result)
 	world_run(W1);
 }
 
-static void three(void)
-{
-	start_all(3);
-	lead(W1);
-	check(open_now(W1, &(struct raftblk_open){}) == 0);
-	pass(1000);
-}
-
 REPLICA_TEST(scrub_all, "each member scrubs its metadata once in each comparison")
 {
 	u32 run, id;
 
-	three();
+	start_idle();
 	for (run = 1; run <= 2; run++) {
 		verify_at_w1(0);
 		pass(5000);
@@ -34,7 +26,7 @@ REPLICA_TEST(scrub_all, "each member scrubs its metadata once in each comparison
 
 REPLICA_TEST(scrub_late, "a member that has missed the beginning of a comparison scrubs, too")
 {
-	three();
+	start_idle();
 	W3->cut = true;
 	pass(3000);
 	raftblk_replica_set_rates(&W1->rep, now, W_EXTENT * 512, W_EXTENT * 512);
@@ -48,15 +40,14 @@ REPLICA_TEST(scrub_late, "a member that has missed the beginning of a comparison
 
 REPLICA_TEST(scrub_alone, "a member that has nobody to compare with scrubs")
 {
-	start_all(1);
-	lead(W1);
+	start_led(1);
 	verify_at_w1(-ENODEV);
 	check(W1->count[RAFTBLK_ACT_SCRUB_SUPERS] == 1);
 }
 
 REPLICA_TEST(scrub_awaited, "a comparison does not end before the leader has scrubbed")
 {
-	three();
+	start_idle();
 	W1->hold = BIT_ACT(SCRUB_SUPERS);
 	verify_at_w1(0);
 	pass(500);
@@ -70,7 +61,7 @@ REPLICA_TEST(scrub_takes_turns, "a checkpoint waits for a few blocks, but not fo
 {
 	u32 before;
 
-	three();
+	start_idle();
 	before = W2->count[RAFTBLK_ACT_CKPT_WRITE];
 	W2->hold = BIT_ACT(SCRUB_READ);
 	verify_at_w1(0);
@@ -85,7 +76,7 @@ REPLICA_TEST(scrub_takes_turns, "a checkpoint waits for a few blocks, but not fo
 
 REPLICA_TEST(scrub_fails, "blocks that cannot be read or written are counted, and stop nothing")
 {
-	three();
+	start_idle();
 	W1->fail = BIT_ACT(SCRUB_READ) | BIT_ACT(SCRUB_WRITE);
 	verify_at_w1(0);
 	pass(5000);

@@ -153,8 +153,7 @@ REPLICA_TEST(hash_late, "a disk that loses a read of verify stops neither writes
 	u32 i;
 
 	start_small_backlog();
-	lead(W1);
-	check(open_now(W1, &(struct raftblk_open){ }) == 0);
+	lead_and_open(W1);
 	pass(1000);
 	W1->hold = BIT_ACT(CHUNK_HASH);
 	check(raftblk_replica_verify(&W1->rep, now, false, 0) == 0);

@@ -9,8 +9,7 @@ REPLICA_TEST(slow_link, "a link that takes longer than an election time for an a
 	struct raftblk_req *write[WRITES];
 	u32 i;
 
-	start_all(3);
-	lead(W1);
+	start_led(3);
 	W1->rep.raft.params.batch_bytes = 64 << 10;
 	check(open_now(W1, &(struct raftblk_open){ }) == 0);
 	pass(1000);

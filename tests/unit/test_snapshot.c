@@ -117,7 +117,6 @@ REPLICA_TEST(snapshot_no_pool, "snapshot: a volume that is in no pool cannot be 
 		.kind = RAFTBLK_CHANGE_PAUSE, .pause_op = RAFTBLK_PAUSE_BEGIN, .nonce = 1,
 	};
 
-	start_all(3);
-	lead(W1);
+	start_led(3);
 	check(change_now(W1, &c) == -EOPNOTSUPP);
 }

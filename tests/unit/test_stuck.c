@@ -2,15 +2,6 @@
 /* Members that are up but useless: the disk does not answer, or nobody receives what they send. */
 #include "world.h"
 
-/* All three are up; W1 leads and has the device open. */
-static void three(void)
-{
-	start_all(3);
-	lead(W1);
-	check(open_now(W1, &(struct raftblk_open){ }) == 0);
-	pass(1000);
-}
-
 /* From now on every operation hangs, and one is in flight. */
 static struct raftblk_req *hang(struct world *w)
 {
@@ -33,7 +24,7 @@ REPLICA_TEST(disk_hangs, "if the leader's disk hangs, another member leads until
 	struct raftblk_req *read, *write;
 	u32 n;
 
-	three();
+	start_idle();
 	read = hang(W1);
 	write = submit(W1, RAFTBLK_OP_WRITE, 0, 8, 0xaa);
 	pass(20000);
@@ -61,8 +52,7 @@ REPLICA_TEST(log_hangs, "if writes to the leader's log hang, verify does not hid
 	u32 i;
 
 	start_small_backlog();
-	lead(W1);
-	check(open_now(W1, &(struct raftblk_open){ }) == 0);
+	lead_and_open(W1);
 	pass(1000);
 	W1->hold = BIT_ACT(LOG_WRITE);
 	for (i = 0; i < ARRAY_SIZE(write); i++)
@@ -83,7 +73,7 @@ REPLICA_TEST(disk_hangs_unheard, "the same if one of the others does not hear th
 {
 	struct raftblk_req *read;
 
-	three();
+	start_idle();
 	W1->unready = 1 << 1;	/* W2 */
 	read = hang(W1);
 	pass(60000);
@@ -100,7 +90,7 @@ REPLICA_TEST(disk_hangs_taken, "if the owner's disk hangs, another member takes 
 	struct raftblk_req *read, *write;
 	static struct raftblk_open open;
 
-	three();
+	start_idle();
 	read = hang(W1);
 	write = submit(W1, RAFTBLK_OP_WRITE, 0, 8, 0xaa);
 	check(open_now(W2, &open) == -EBUSY);
@@ -138,7 +128,7 @@ REPLICA_TEST(disks_hang_all, "if all disks hang, the leader stays")
 	u64 term;
 	u32 i;
 
-	three();
+	start_idle();
 	term = W1->rep.raft.term;
 	for (i = 1; i <= 3; i++)
 		world[i].hold = ~0U;
@@ -159,7 +149,7 @@ REPLICA_TEST(appends_lost, "if the leader's appends do not arrive, another membe
 	static struct raftblk_open open;
 	u32 n;
 
-	three();
+	start_idle();
 	W1->unready = ~0U << 16;
 	write = submit(W1, RAFTBLK_OP_WRITE, 0, 8, 0xaa);
 	pass(15000);
@@ -178,7 +168,7 @@ REPLICA_TEST(hand_over_fails, "a leader that cannot hand over leadership makes w
 {
 	static struct raftblk_open open;
 
-	three();
+	start_idle();
 	W1->unready = 1 << 17;		/* appends do not get to W2 */
 	ended(submit(W1, RAFTBLK_OP_WRITE, 0, 8, 0xaa), 0);
 	raftblk_ini_close(&W1->rep.ini, now);
@@ -193,7 +183,7 @@ REPLICA_TEST(hand_over_fails, "a leader that cannot hand over leadership makes w
 
 REPLICA_TEST(owner_unheard, "a leader that the owner does not hear makes way for it")
 {
-	three();
+	start_idle();
 	W2->unready = 1 << 16 | 1;	/* W1 */
 	check(!raft_transfer(&W1->rep.raft, now, 2));
 	pass(1000);
@@ -239,9 +229,7 @@ REPLICA_TEST(read_times_out, "a disk that hangs gets no more reads, so that thes
 {
 	struct raftblk_req *first, *read, *late;
 
-	start_all(1);
-	lead(W1);
-	check(open_now(W1, &(struct raftblk_open){ }) == 0);
+	start_open(1);
 	pass(1000);
 	raftblk_ini_set_io_timeout(&W1->rep.ini, now, 3000 * MS);
 	first = hang(W1);
@@ -266,7 +254,7 @@ REPLICA_TEST(direct_reads_hang, "the disk hangs while there are only direct read
 	u64 ended = 0;
 	u32 i;
 
-	three();
+	start_idle();
 	/* A single operation at a time is fine forever, as long as each one ends. */
 	for (i = 0; i < 20; i++) {
 		raftblk_replica_direct_reads(&W1->rep, now, 1, ended++);
@@ -314,7 +302,7 @@ static void elects_slowly(u32 write_ms, u32 ms)
 {
 	static struct raftblk_open open;
 
-	three();
+	start_idle();
 	world_crash(W1);
 	check(open_now(W2, &open) == 1);
 	pass_slowly(1, ms, write_ms);
@@ -337,7 +325,7 @@ REPLICA_TEST(appends_lost_slow_votes, "if the leader's appends do not arrive, me
 	struct raftblk_req *write;
 	u32 i;
 
-	three();
+	start_idle();
 	W1->unready = ~0U << 16;
 	write = submit(W1, RAFTBLK_OP_WRITE, 0, 8, 0xaa);
 	for (i = 0; i < 6 && leader() != W2 && leader() != W3; i++)
@@ -355,9 +343,7 @@ static void heals_after(u32 members, u32 outage)
 	struct raftblk_req *write;
 	u32 i;
 
-	start_all(members);
-	lead(W1);
-	check(open_now(W1, &(struct raftblk_open){ }) == 0);
+	start_open(members);
 	if (members == 3)
 		world_crash(W3);
 	pass(1000);

@@ -195,8 +195,7 @@ REPLICA_TEST(verdict_restless, "leaders that get lost again and again are troubl
 {
 	u32 i;
 
-	start_all(3);
-	lead(W1);
+	start_led(3);
 	for (i = 0; i < 8; i++) {
 		pass(2500);
 		check(!raft_transfer(&leader()->rep.raft, now, leader()->id % 3 + 1));
@@ -220,8 +219,7 @@ REPLICA_TEST(verdict_no_leader, "an election that does not end is not shown as p
 {
 	struct world *w;
 
-	start_all(3);
-	lead(W1);
+	start_led(3);
 	/* Each is heard by one other member, but gets no answer from it. */
 	for (w = W1; w <= W3; w++)
 		w->lost_to = 1U << (w->id % 3 + 1);

@@ -6,12 +6,7 @@ static void three(void)
 {
 	u32 i;
 
-	for (i = 1; i <= 3; i++)
-		world_make(i, 3);
-	for (i = 1; i <= 3; i++)
-		world_start(&world[i]);
-	lead(W1);
-	check(open_now(W1, &(struct raftblk_open){}) == 0);
+	start_open(3);
 	for (i = 0; i < 4; i++)
 		ended(submit(W1, RAFTBLK_OP_WRITE, i * W_EXTENT, 8, i + 1), 0);
 	pass(1000);

@@ -19,8 +19,7 @@ static void start(void)
 		make(i);
 	for (i = 1; i <= 3; i++)
 		world_start(&world[i]);
-	lead(W1);
-	check(open_now(W1, &(struct raftblk_open){ }) == 0);
+	lead_and_open(W1);
 }
 
 static void write_some(u32 nr)
@@ -104,8 +103,7 @@ REPLICA_TEST(witness_verdict, "nobody may fail while a member lacks what only th
 	world_start(W1);
 	world_start(W2);
 	world_start(W3);
-	lead(W1);
-	check(open_now(W1, &(struct raftblk_open){ }) == 0);
+	lead_and_open(W1);
 	pass(1000);
 	W1->data_lost_to = 1U << 2;
 	write_some(130);
@@ -254,12 +252,10 @@ REPLICA_TEST(witness_replaced, "the only member with data is replaced, although 
 {
 	struct raftblk_change c = { .kind = RAFTBLK_CHANGE_JOIN };
 	const struct raftblk_config *config = &W2->rep.raft.config;
-	u32 i;
 
-	for (i = 1; i <= 2; i++) {
-		world_make(i, 2);
-		world[i].ckpt[0].applied.config.member[1].flags |= RAFTBLK_MEMBER_WITNESS;
-	}
+	make_all(2);
+	for_each_world(w)
+		w->ckpt[0].applied.config.member[1].flags |= RAFTBLK_MEMBER_WITNESS;
 	W2->super.data_sectors = 0;
 	world_start(W1);
 	world_start(W2);

@@ -57,10 +57,7 @@ static struct raftblk_req *writes(struct world *w, u64 sector, u8 fill)
 /* W1 leads a volume with all features. */
 static void upgraded(u32 members)
 {
-	start_all(members);
-	lead(W1);
-	pass(200);
-	upgrade_all(RAFTBLK_FEATURES);
+	start_upgraded(members, RAFTBLK_FEATURES);
 }
 
 /* All three have it open. */
@@ -73,8 +70,7 @@ static void shared(void)
 
 REPLICA_TEST(follower_read_at_once, "a follower's read does not wait for the next heartbeat")
 {
-	start_all(3);
-	lead(W1);
+	start_led(3);
 	check(!opens(W1));
 	ended(writes(W1, 0, 0xaa), 0);
 	check(W2->rep.raft.commit < W1->rep.raft.commit);
@@ -86,8 +82,7 @@ REPLICA_TEST(told_by_leader, "only its own leader's commit index counts for a fo
 	struct raftblk_msg m = { .type = RAFTBLK_MSG_PROGRESS, .from = 3 };
 	struct raftblk_req *req;
 
-	start_all(3);
-	lead(W1);
+	start_led(3);
 	check(!opens(W1));
 	W3->cut = true;
 	W1->hold = BIT_ACT(LOG_WRITE);
@@ -381,8 +376,7 @@ REPLICA_TEST(share_refused, "a volume is not shared without the feature, or whil
 {
 	struct raftblk_open keeper = { .wary = true };
 
-	start_all(3);
-	lead(W1);
+	start_led(3);
 	check(share(true) == -EOPNOTSUPP && fence(2, 1) == -EOPNOTSUPP && !share(false));
 	upgrade_all(RAFTBLK_FEATURES);
 	raftblk_replica_open(&W1->rep, now, &keeper);

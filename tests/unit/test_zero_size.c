@@ -53,8 +53,7 @@ REPLICA_TEST(zero_size_backlog, "a device that zeroes by itself gets no more tha
 	struct raftblk_req *first, *second;
 
 	start_small_backlog();
-	lead(W1);
-	check(open_now(W1, &(struct raftblk_open){ }) == 0);
+	lead_and_open(W1);
 	W1->hold = BIT_ACT(APPLY);
 	first = submit(W1, RAFTBLK_OP_DISCARD, 0, W_VOLUME / 2, 0);
 	second = submit(W1, RAFTBLK_OP_DISCARD, W_VOLUME / 2, W_VOLUME / 2, 0);

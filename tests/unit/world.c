@@ -766,25 +766,63 @@ u32 entries_at(struct world *w, u64 sector)
 	return n;
 }
 
+void make_all(u32 n)
+{
+	for (u32 id = 1; id <= n; id++)
+		world_make(id, n);
+}
+
+void start_made(void)
+{
+	for_each_world(w)
+		world_start(w);
+}
+
+void lead_and_open(struct world *w)
+{
+	static struct raftblk_open open;
+
+	lead(w);
+	check(open_now(w, &open) == 0);
+}
+
 void start_all(u32 n)
 {
-	u32 i;
+	make_all(n);
+	start_made();
+}
 
-	for (i = 1; i <= n; i++)
-		world_make(i, n);
-	for (i = 1; i <= n; i++)
-		world_start(&world[i]);
+void start_led(u32 n)
+{
+	start_all(n);
+	lead(W1);
+}
+
+void start_upgraded(u32 n, u64 features)
+{
+	start_led(n);
+	pass(200);
+	upgrade_all(features);
+}
+
+void start_open(u32 n)
+{
+	start_all(n);
+	lead_and_open(W1);
+}
+
+void start_idle(void)
+{
+	start_open(3);
+	pass(1000);
 }
 
 void start_small_backlog(void)
 {
-	u32 i;
-
-	for (i = 1; i <= 3; i++) {
-		world_make(i, 3);
-		world[i].params.backlog_bytes = 64 << 10;
-		world_start(&world[i]);
-	}
+	make_all(3);
+	for_each_world(w)
+		w->params.backlog_bytes = 64 << 10;
+	start_made();
 }
 
 int change_now(struct world *w, struct raftblk_change *c)
@@ -820,14 +858,9 @@ void upgrade_all(u64 features)
 
 void open_with_catchup(void)
 {
-	u32 i;
-
-	for (i = 1; i <= 3; i++) {
-		world_make(i, 3);
-		world[i].params.idle_ckpt_ns = 10 * MS;
-	}
-	for (i = 1; i <= 3; i++)
-		world_start(&world[i]);
-	lead(W1);
-	check(open_now(W1, &(struct raftblk_open){ }) == 0);
+	make_all(3);
+	for_each_world(w)
+		w->params.idle_ckpt_ns = 10 * MS;
+	start_made();
+	lead_and_open(W1);
 }

@@ -112,9 +112,21 @@ void world_end(void);		/* stops all members, and fails the test if anything was 
 void world_make(u32 id, u32 voters);	/* formatted, not started */
 void world_start(struct world *w);
 void world_history_found(struct world *w);
-void start_all(u32 n);		/* members 1 to n, all voters: made and started */
+
+/* Members 1 to @n, all voters.  A test may change them between these two steps. */
+void make_all(u32 n);
+void start_made(void);
+#define for_each_world(w) \
+	for (struct world *w = W1; w < world + ARRAY_SIZE(world) && w->id; w++)
+
+void start_all(u32 n);		/* both steps */
+void start_led(u32 n);		/* and W1 leads */
+void start_upgraded(u32 n, u64 features);	/* and has switched these on */
+void start_open(u32 n);		/* W1 leads, and has the device open */
+void start_idle(void);		/* the same with three members, a second later */
 void open_with_catchup(void);	/* members 1 to 3, with catch-up; W1 has the device open */
 void start_small_backlog(void);	/* members 1 to 3, with catch-up and a backlog of 64 KiB */
+
 void world_crash(struct world *w);
 void world_stop(struct world *w);
 void world_run(struct world *w);
@@ -128,6 +140,7 @@ int world_held(const struct world *w, enum raftblk_action_type type, u64 index);
 void pass(u64 ms);
 /* Make it the leader. */
 void lead(struct world *w);
+void lead_and_open(struct world *w);
 
 struct raftblk_req *submit(struct world *w, u8 op, u64 sector, u32 nsect, u8 fill);
 int read_byte(struct world *w, u64 sector);	/* first byte of the sector, or -1 on error */
