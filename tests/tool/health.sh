@@ -165,6 +165,10 @@ judged "an election that does not end" "$LEADERLESS" \
 judged "a majority has older disks" "$LEADERLESS; $LOST" "13 STOPPED: $NOBODY. Next: $WAY_OUT."
 judged "but they may still find a leader" "$LEADERLESS; $LOST; v['electing'] = 3000" \
 	"12 ELECTING: there is no leader yet, and I/O waits. Next: ."
+ALONE="$LEADERLESS; del m[1:]; m[0]['troubles'] = ['lost-log']; v['electing'] = 16000"
+judged "a single member has a damaged log" "$ALONE" "13 STOPPED: ${NOBODY/n2 and n3/n1}. Next: $WAY_OUT."
+judged "or an only copy in a pool" "$ALONE; v['pool'] = 'tank'" \
+	"13 STOPPED: ${NOBODY/n2 and n3/n1}. Next: this does not end by itself; 'raftblk rescue tank/vol0 --force' goes on with what the only copy has."
 judged "or one that is away may lead" "$LEADERLESS; $LOST; m.append(member(4, away=MINUTE))" \
 	"13 STOPPED: $NOBODY. Next: start n4 (or repair its network); if it is gone for good, 'raftblk help rescue' says what to do."
 judged "all members with data are catching up" \

@@ -482,6 +482,11 @@ void health_add_checks(char *text, const struct view *v)
 /* No member will ever lead.  Nothing is lost by waiting, but nothing is gained. */
 static void add_way_out(char *text, const struct view *v)
 {
+	if (v->vol->has.pool && v->facts.nr == 1) {
+		add(text, "this does not end by itself; 'raftblk rescue %s/%s --force' goes on with "
+		    "what the only copy has", v->vol->pool, v->vol->name);
+		return;
+	}
 	if (v->vol->has.pool) {
 		add(text, "this does not end by itself; 'raftblk help rescue' says what to do");
 		return;

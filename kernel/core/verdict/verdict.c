@@ -216,6 +216,9 @@ static enum raftblk_cause cause_without_leader(const struct raftblk_facts *f)
 		return RAFTBLK_CAUSE_NO_MAJORITY;
 	if (f->electing_ms < (u64)RAFTBLK_ELECTING_TIMES * f->election_ms)
 		return RAFTBLK_CAUSE_ELECTING;
+	/* A single member has nobody to wait for. */
+	if (f->nr == 1 && raftblk_facts_troubled(f, RAFTBLK_TROUBLE_LOST_LOG))
+		return RAFTBLK_CAUSE_NOBODY_CAN_LEAD;
 	if (f->electing_ms < (u64)RAFTBLK_DEAD_END_TIMES * f->election_ms ||
 	    is_majority(f, answering & ~raftblk_facts_troubled(f, RAFTBLK_TROUBLE_LOST_LOG)) ||
 	    raftblk_facts_troubled(f, RAFTBLK_TROUBLE_DISK_HANGS))

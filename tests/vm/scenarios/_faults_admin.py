@@ -4,8 +4,7 @@
 import re
 
 import _pool
-from _common import expect
-from _faults_site import each
+from _common import each, expect
 from _page import commands
 from _pool import POOL
 from _shards import GROUP
@@ -61,6 +60,8 @@ class Admin:
             self.lab.say(f'{node.name} says ' + text.replace('\n', '\n#             '))
         if pool['state'] not in ('catching-up', 'degraded'):    # The line has only the worst.
             text += '\n' + node.raftblk('status', POOL, check=False, timeout=120).out
+        for name in set(re.findall(f"'raftblk status (\\S+)' on {node.name} says more", text)):
+            text += node.raftblk('status', name, check=False, timeout=120).out
         self.said += text
         return f'{text}\n{self._news.get(node, "")}'
 
@@ -117,6 +118,7 @@ class Admin:
                 (f'{POOL}-{one.name}-\\w+ may have wrong data', self._rescue_one),
                 (f"raftblk rescue {one.path} --force'.*raftblk up: \\S*{POOL}-{one.name}-",
                  self._rescue_one),
+                (f"'raftblk rescue {one.path} --force' goes on", self._rescue_one),
                 (f'{one.name}: [^:]*restore a backup', self._replace_one),
                 (f"{node.name} has no thin pool .*?'raftblk up", lambda node, _: self.up(node)),
                 (f'systemctl start raftblk-tend@{POOL}', lambda node, _: self._tend(node))):

@@ -7,8 +7,8 @@ import struct
 from rblab import paths
 from rblab.agent import TimedOut
 
-from _common import expect
-from _faults_site import SIZES, copy_disk, each
+from _common import each, expect
+from _faults_site import SIZES, copy_disk
 from _lvm import HEADER, LABEL, read_sector, text_sectors, write_sector
 from _pool import POOL
 from _shards import GROUP, logical_volumes
@@ -155,7 +155,7 @@ def member_sector(r, structure):
     if structure == 'log':
         position = max(found['log']['end_pos'] - r.random.randint(1, 64), 0)
         sector = at['ring_start'] + position % at['ring_sectors']
-        # storage.md: a single member does not start with a damaged log.
+        # storage.md: a single member does not lead with a damaged log.
         r.may_lose_one = volume is r.site.state.one
     else:
         sector = slot + {'superblock': 0, 'vote': 16, 'checkpoint': r.random.choice([32, 32, 64]),

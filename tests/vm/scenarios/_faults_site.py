@@ -7,10 +7,8 @@ import json
 import shutil
 import subprocess
 
-from rblab.lab import Together
-
 import _pool
-from _common import expect
+from _common import each, expect
 from _faults_record import LARGE, LOG, SIZE, Record
 from _pool import POOL
 
@@ -61,10 +59,6 @@ class State:
     def new_name(self, word):
         self.names += 1
         return f'{word}{self.names}'
-
-
-def each(nodes, function):
-    Together([lambda node=node: function(node) for node in nodes]).join()
 
 
 def copy_disk(source, target):
