@@ -6,10 +6,10 @@
 # The folders, lowest first.  Each uses only those before it.
 #   port     what the core needs from userspace; also for the simulator and the tests
 #   lib      errors, text, sizes, addresses, the terminal, systemd
-#   lvm      running LVM's commands, and reading their reports
 #   module   the only door to netlink, and the module's answers as structs
 #   disk     block devices, and the members on them
 #   service  a service that follows a volume; /etc/fstab
+#   lvm      the only door to LVM: listing and changing logical volumes
 #   view     status, health, metrics, top
 #   cluster  bringing a member up, and requests to the leader
 #   shard    volumes with shards: logical volumes, and where the copies go
@@ -18,7 +18,7 @@
 #   cmd      the command line: each verb with its options and its help
 # dist has the other files that are installed, gen the generators, and csi the driver for Kubernetes.
 # preload has a library that the tool contains, and loads into LVM.
-FOLDERS := port lib lvm module disk service view cluster shard backup pool cmd
+FOLDERS := port lib module disk service lvm view cluster shard backup pool cmd
 
 O ?= $(abspath ../build)
 OUT := $(O)/userspace

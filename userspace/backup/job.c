@@ -8,8 +8,8 @@
 #include <unistd.h>
 
 #include "../lib/error.h"
+#include "../lib/signals.h"
 #include "../lib/terminal.h"
-#include "../lvm/run.h"
 #include "frozen.h"
 #include "job.h"
 #include "worker.h"
@@ -59,14 +59,14 @@ static int publish(struct job *j)
 static bool copy(struct job *j, int *ret, unsigned int *percent)
 {
 	/* The worker opens the snapshot for each read.  The last close would empty its cache. */
-	int held = open(j->snapshot.path, O_RDONLY | O_CLOEXEC);
+	int held = open(j->snapshot.lv.path, O_RDONLY | O_CLOEXEC);
 	bool ended, overflowed;
 
-	worker_begin(&j->worker, STEP_COPY, j->snapshot.path);
+	worker_begin(&j->worker, STEP_COPY, j->snapshot.lv.path);
 	do {
 		ended = worker_poll(&j->worker, ret);
 		*percent = ended ? 0 : snapshot_pool_too_full(&j->snapshot);
-		overflowed = !ended && j->snapshot.room && !frozen_is_intact(j->snapshot.path);
+		overflowed = !ended && j->snapshot.lv.bytes && !frozen_is_intact(j->snapshot.lv.path);
 	} while (!ended && !*percent && !overflowed && !signals_are_pending());
 	if (!ended)
 		worker_stop(&j->worker);

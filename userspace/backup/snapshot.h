@@ -6,31 +6,26 @@
 #ifndef RAFTBLK_TOOL_BACKUP_SNAPSHOT_H
 #define RAFTBLK_TOOL_BACKUP_SNAPSHOT_H
 
-#include "../shard/lvm.h"
+#include "../lvm/lvm.h"
 #include "source.h"
 
 #define SNAPSHOT_THIN_PERCENT	95	/* a full thin pool would stop its members */
-#define SNAPSHOT_PATH		(2 * LVM_NAME + 8)
 
 /**
  * struct backup_snapshot - the snapshot for a backup of @source
  * @lock: held while it may exist.  A snapshot whose lock is free was left over
- * @group, @origin: the names of the member's disk in LVM
- * @disks: rules for LVM's filter that accept the disks of @group, or NULL
- * @room: how many bytes of old data it can hold; 0: it is thin
+ * @origin: the member's disk
+ * @lv: the snapshot.  Its size is how much old data it can hold; 0: it is thin
  */
 struct backup_snapshot {
 	const struct source *source;
 	int lock;
-	char group[LVM_NAME];
-	char origin[LVM_NAME];
-	char *disks;
 	char name[LVM_NAME];
-	char path[SNAPSHOT_PATH];
-	u64 room;
+	struct lv origin;
+	struct lv lv;
 };
 
-/* Find the member's disk in LVM, and remove snapshots that were left over. */
+/* Find the member's disk in LVM, and remove snapshots that were left over in its group. */
 int snapshot_prepare(struct backup_snapshot *s, const struct source *source);
 
 /* Call this in the end, even if snapshot_prepare() has failed. */

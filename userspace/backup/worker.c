@@ -21,7 +21,7 @@
 struct request {
 	enum step step;
 	struct standing before;
-	char snapshot[SNAPSHOT_PATH];
+	char snapshot[LVM_PATH];
 };
 
 /* ---- the child ---- */

@@ -46,11 +46,17 @@ static void mark_suspect(const char *path)
 static int check_repairs(const char *path)
 {
 	struct home_disk d;
+	int repairs;
 
 	if ((!device_is_thin(path) && device_thin_health(path) != THIN_NOT_ZEROING) ||
-	    !home_describe(path, &d) || raftblk_super_in_pool(&d.super) ||
-	    !thin_was_repaired(path, &d.super))
+	    !home_describe(path, &d) || raftblk_super_in_pool(&d.super))
 		return EXIT_OK;
+	repairs = thin_count_repairs(path, &d.super);
+	if (!repairs)
+		return EXIT_OK;
+	if (repairs < 0)
+		return fail(EXIT_ERROR, "%s was not started, because LVM does not tell whether its thin pool "
+			    "was repaired; when 'lvs' lists it, run 'raftblk up %s'", path, path);
 	mark_suspect(path);
 	return fail(REFUSED(DAMAGED), "%s may have lost data, because its thin pool was repaired; replace "
 		    "this member as " DOCUMENTS "/recovery-thin.md says", path);

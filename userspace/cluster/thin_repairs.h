@@ -10,7 +10,10 @@
 
 #include "../../kernel/core/format/meta.h"
 
-/* Call this before each start of the member @s on the thin volume @path. */
-bool thin_was_repaired(const char *path, const struct raftblk_super *s);
+/*
+ * Call this before each start of the member @s on the thin volume @path.  Return the number of new
+ * repairs, or -1 if LVM does not tell.  A thin volume that is not LVM's has none.
+ */
+int thin_count_repairs(const char *path, const struct raftblk_super *s);
 
 #endif /* RAFTBLK_TOOL_THIN_REPAIRS_H */

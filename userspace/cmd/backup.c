@@ -5,7 +5,7 @@
 
 #include "../backup/job.h"
 #include "../lib/error.h"
-#include "../lvm/run.h"
+#include "../lvm/lvm.h"
 #include "args.h"
 #include "verbs.h"
 

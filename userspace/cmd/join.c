@@ -17,8 +17,8 @@
 #include "../lib/address.h"
 #include "../lib/error.h"
 #include "../lib/random.h"
+#include "../lib/signals.h"
 #include "../lib/token.h"
-#include "../lvm/run.h"
 #include "../module/features.h"
 #include "../module/nl.h"
 #include "../module/node.h"
@@ -306,14 +306,14 @@ static int join_root(struct site *site, const struct args *a, struct join *join,
 	bool is_pool = raftblk_super_is_pool(s), inherited = false;
 	struct new_disk d = { .adoption = NULL };
 	sigset_t before;
-	int ret = is_pool ? stock_inherit(site->lvm.group, s->name, s->uuid, &inherited) : EXIT_OK;
+	int ret = is_pool ? stock_inherit(&site->lvm.vg, s->name, s->uuid, &inherited) : EXIT_OK;
 	bool needs_thin = is_pool && !inherited;
 
 	if (ret)
 		return ret;
 	signals_defer(&before);
 	ret = lvm_create(&site->lvm, s->name, 0, bytes) ?:
-	      (needs_thin ? thin_make_pool(s->uuid, s->name, site->lvm.group) : EXIT_OK) ?:
+	      (needs_thin ? thin_make_pool(s->uuid, s->name, site->lvm.vg.name) : EXIT_OK) ?:
 	      device_open(&d.dev, site->lvm.lv[0].path, true);
 	if (!ret) {
 		ret = join_device(&d, a, join, s);

@@ -10,9 +10,9 @@
 #include "../disk/super.h"
 #include "../lib/error.h"
 #include "../lib/random.h"
+#include "../lvm/damage.h"
 #include "../service/fstab.h"
 #include "../shard/lvm.h"
-#include "../shard/lvm_damage.h"
 #include "args.h"
 #include "verbs.h"
 

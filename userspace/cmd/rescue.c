@@ -373,16 +373,16 @@ static bool is_of_pool(const char *path, struct raftblk_super *s)
 
 static int rescue_named(const struct args *a)
 {
-	const struct stock_lv *copy;
+	const struct lv *copy;
 	struct args on_device = *a;
-	struct stock s = { 0 };
+	struct lvm_listing s = { 0 };
 	int ret = copy_name_find(&s, a->pos[0], COPY_TO_RESCUE, &copy);
 
 	if (!ret) {
 		on_device.pos[0] = copy->path;
 		ret = rescue_pooled(&on_device);
 	}
-	stock_free(&s);
+	lvm_listing_free(&s);
 	return ret;
 }
 

@@ -25,7 +25,7 @@
 struct patient {
 	struct pool *p;
 	const struct args *a;
-	const struct stock_lv *lv;
+	const struct lv *lv;
 	struct find *f;
 	const char *name;
 	bool ours;
@@ -125,7 +125,7 @@ static int check_force(const struct patient *c)
 		return fail(EXIT_ERROR, "nothing has to be rescued, because the volume has a majority; see "
 			    "'raftblk status %s'%s", pool,
 			    flaw ? "" : ". --force gives up its other copies all the same");
-	if (c->answers && c->ours && (c->lv->suspect || find_is_suspect(c->f)))
+	if (c->answers && c->ours && (c->lv->suspicion || find_is_suspect(c->f)))
 		return fail(REFUSED(DAMAGED), "nothing was done, because this copy is suspect, and another one is up. "
 			    "Rescue that one. If it is suspect too, take the pool down on its machine first");
 	if (c->answers && !force)
@@ -234,26 +234,26 @@ static int refuse_untagged(const char *path)
 }
 
 /* The lock keeps tend from freeing the copy.  What LVM has said before may be out of date. */
-static int rescue_in(struct pool *p, struct stock *s, const struct args *a)
+static int rescue_in(struct pool *p, struct lvm_listing *s, const struct args *a)
 {
 	struct patient c = { .p = p, .a = a };
 	int ret;
 
 	p->rescues = true;
 	pool_lock(p, POOL_LOCK_FOREVER);
-	ret = stock_read(s) ?: store_read(p) ?: pool_look_at_volumes(p);
-	c.lv = stock_at(s, STOCK_COPY, a->pos[0]);
+	ret = stock_read(s, p->root->path) ?: store_read(p) ?: pool_look_at_volumes(p);
+	c.lv = stock_at(s, LV_COPY, a->pos[0]);
 	ret = ret ?: !c.lv ? refuse_untagged(a->pos[0]) : rescue_examine(c.lv, &c.f) ?: treat(&c);
 	rescue_forget(c.f);
 	return ret;
 }
 
 /* A copy goes to the pool that has its thin pool. */
-static int find_pool(struct nl *nl, const struct stock *s, const char *path, struct nl_volume **vol)
+static int find_pool(struct nl *nl, const struct lvm_listing *s, const char *path, struct nl_volume **vol)
 {
-	const struct stock_lv *lv = stock_at(s, STOCK_COPY, path);
-	const struct stock_lv *thin = lv ? stock_at(s, STOCK_THIN, lv->thin) : NULL;
-	const struct stock_lv *root = thin ? stock_of_pool(s, STOCK_ROOT, thin->pool) : NULL;
+	const struct lv *lv = stock_at(s, LV_COPY, path);
+	const struct lv *thin = lv ? stock_at(s, LV_THIN_POOL, lv->thin) : NULL;
+	const struct lv *root = thin ? stock_of_pool(s, LV_ROOT, thin->pool) : NULL;
 
 	if (!thin)
 		return refuse_untagged(path);
@@ -285,19 +285,19 @@ static int check_options(const struct args *a)
 int rescue_pooled(const struct args *a)
 {
 	struct nl_volume *vol __put = NULL;
-	struct stock s = { 0 };
+	struct lvm_listing s = { 0 };
 	struct pool p;
 	struct nl nl;
 	int ret = check_options(a) ?: nl_open(&nl, false);
 
 	if (ret)
 		return ret;
-	ret = stock_read(&s) ?: find_pool(&nl, &s, a->pos[0], &vol);
+	ret = stock_read(&s, a->pos[0]) ?: find_pool(&nl, &s, a->pos[0], &vol);
 	if (!ret) {
 		ret = pool_open(&p, &nl, vol->name) ?: rescue_in(&p, &s, a);
 		pool_close(&p);
 	}
-	stock_free(&s);
+	lvm_listing_free(&s);
 	nl_close(&nl);
 	return ret;
 }

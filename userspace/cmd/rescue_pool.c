@@ -8,7 +8,7 @@
 #include "../disk/home.h"
 #include "../lib/confirm.h"
 #include "../lib/error.h"
-#include "../lvm/run.h"
+#include "../lvm/lvm.h"
 #include "../pool/admin.h"
 #include "../pool/rescue.h"
 #include "parse.h"
@@ -52,10 +52,10 @@ static int prepare(const struct args *a, struct find *f)
 			    "them instead.", "pool", f->super.name);
 }
 
-static int begin_on(const struct device *dev, struct stock *s, const struct args *a, struct find *f)
+static int begin_on(const struct device *dev, struct lvm_listing *s, const struct args *a, struct find *f)
 {
 	int ret = rescue_root_show(s, dev, f, a->opt[OPT_FORCE]) ?: check_root(dev, f);
-	const struct stock_lv *root = stock_at(s, STOCK_ROOT, dev->path);
+	const struct lv *root = stock_at(s, LV_ROOT, dev->path);
 
 	if (ret || a->opt[OPT_DRY_RUN])
 		return ret;
@@ -64,7 +64,7 @@ static int begin_on(const struct device *dev, struct stock *s, const struct args
 	return prepare(a, f) ?: rescue_root_begin(root, dev, f);
 }
 
-static int begin(struct stock *s, const struct args *a, const char *name)
+static int begin(struct lvm_listing *s, const struct args *a, const char *name)
 {
 	const char *path = a->pos[0];
 	bool change = !a->opt[OPT_DRY_RUN];
@@ -120,9 +120,9 @@ static int finish(const struct args *a, const char *name)
 	return ret;
 }
 
-static int rescue_with(struct stock *s, const struct args *a, const struct raftblk_super *super)
+static int rescue_with(struct lvm_listing *s, const struct args *a, const struct raftblk_super *super)
 {
-	const struct stock_lv *root = stock_at(s, STOCK_ROOT, a->pos[0]);
+	const struct lv *root = stock_at(s, LV_ROOT, a->pos[0]);
 	int ret = EXIT_OK;
 
 	if (root && rescue_is_halfway(root, super))
@@ -139,11 +139,11 @@ static int rescue_with(struct stock *s, const struct args *a, const struct raftb
 
 int rescue_pool(const struct args *a, const struct raftblk_super *super)
 {
-	struct stock s = { 0 };
+	struct lvm_listing s = { 0 };
 	int ret;
 
 	lvm_keep_no_archive();
-	ret = check_options(a) ?: stock_read(&s) ?: rescue_with(&s, a, super);
-	stock_free(&s);
+	ret = check_options(a) ?: stock_read(&s, a->pos[0]) ?: rescue_with(&s, a, super);
+	lvm_listing_free(&s);
 	return ret;
 }

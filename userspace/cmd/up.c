@@ -26,12 +26,12 @@
 #include "../lib/error.h"
 #include "../lib/file.h"
 #include "../lib/text.h"
+#include "../lvm/damage.h"
 #include "../module/nl.h"
 #include "../module/node.h"
 #include "../module/volume.h"
 #include "../pool/admin.h"
 #include "../service/service.h"
-#include "../shard/lvm_damage.h"
 #include "../shard/site.h"
 #include "args.h"
 #include "parse.h"
@@ -431,7 +431,7 @@ static int find_members(struct copy found[COPIES_MAX], const char *name)
 static int refuse_not_found(struct copy found[COPIES_MAX], const char *name)
 {
 	int nr = find_copies(&(struct search){ .in_raid = true }, found);
-	struct lvm_volume root;
+	struct lv root;
 
 	for (int i = 0; i < nr; i++)
 		if (!strcmp(found[i].name, name))

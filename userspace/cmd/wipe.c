@@ -71,7 +71,7 @@ static int confirm_copies(const struct site *site, const struct args *a)
 		only += lvm_has(&site->lvm, shard) && wipe_is_only_copy(site->lvm.lv[shard].path);
 	}
 	text_add(warning, sizeof(warning), "This removes all logical volumes of volume '%s' from group '%s': "
-		 "the root, and the copies of %u of its %u shards.", site->root.name, site->lvm.group,
+		 "the root, and the copies of %u of its %u shards.", site->root.name, site->lvm.vg.name,
 		 copies, site->root.shards);
 	if (only)
 		text_add(warning, sizeof(warning), " %u of them are the ONLY COPY of their shard. All data of "
@@ -122,13 +122,13 @@ static int wipe_site(struct site *site, struct device *dev, const struct args *a
 }
 
 /* As with shards, the root stays open until the rest is gone. */
-static int wipe_pool(struct stock *stock, struct stock_lv root, struct device *dev,
+static int wipe_pool(struct lvm_listing *stock, struct lv root, struct device *dev,
 		     const struct raftblk_super *s, const struct args *a)
 {
 	int ret = wipe_pool_parts(stock, &root, s, a) ?: erase(dev, s);
 
 	device_close(dev);
-	return ret ?: stock_remove(&root);
+	return ret ?: lv_remove(LVS(&root));
 }
 
 /* @s: NULL if the superblock cannot be read */
@@ -155,16 +155,16 @@ static int wipe_device(struct device *dev, const struct raftblk_super *s, const 
 static int wipe_in_pool(struct device *dev, const struct raftblk_super *s, const struct args *a)
 {
 	bool is_root = raftblk_super_is_pool(s);
-	struct stock stock = { 0 };
-	int ret = stock_read(&stock);
-	const struct stock_lv *lv = stock_at(&stock, is_root ? STOCK_ROOT : STOCK_COPY, dev->path);
+	struct lvm_listing stock = { 0 };
+	int ret = stock_read(&stock, dev->path);
+	const struct lv *lv = stock_at(&stock, is_root ? LV_ROOT : LV_COPY, dev->path);
 
 	if (!ret && !lv)
 		ret = wipe_device(dev, s, a);
 	else if (!ret)
 		ret = is_root ? wipe_pool(&stock, *lv, dev, s, a) :
 				wipe_pool_copy(&stock, lv, dev, a);
-	stock_free(&stock);
+	lvm_listing_free(&stock);
 	return ret;
 }
 
@@ -202,12 +202,12 @@ static int wipe_path(const char *path, const struct args *a)
 
 static int wipe_named(const struct args *a)
 {
-	const struct stock_lv *copy;
-	struct stock s = { 0 };
+	const struct lv *copy;
+	struct lvm_listing s = { 0 };
 	int ret = copy_name_find(&s, a->pos[0], COPY_TO_WIPE, &copy);
 
 	ret = ret ?: wipe_check_left_over(&s, copy) ?: wipe_path(copy->path, a);
-	stock_free(&s);
+	lvm_listing_free(&s);
 	return ret;
 }
 

@@ -40,7 +40,7 @@ bool wipe_is_only_copy(const char *path)
 }
 
 /* A copy that cannot be opened is left to LVM: its disk may have failed. */
-static int refuse_used(const struct stock_lv *lv, bool force)
+static int refuse_used(const struct lv *lv, bool force)
 {
 	struct device dev;
 	int ret;
@@ -53,18 +53,18 @@ static int refuse_used(const struct stock_lv *lv, bool force)
 	return ret;
 }
 
-static int count(const struct stock *s, const struct stock_lv *thin, bool force, struct content *c)
+static int count(const struct lvm_listing *s, const struct lv *thin, bool force, struct content *c)
 {
 	int ret = EXIT_OK;
 
-	stock_for_each(lv, s) {
+	for_each_lv(lv, s) {
 		if (ret || strcmp(lv->thin, thin->path))
 			continue;
-		c->copies += lv->kind == STOCK_COPY;
-		c->snapshots += lv->kind == STOCK_SNAPSHOT;
-		c->others += lv->kind == STOCK_OTHER;
-		c->only += lv->kind == STOCK_COPY && lv->active && wipe_is_only_copy(lv->path);
-		if (lv->kind != STOCK_OTHER)
+		c->copies += lv->kind == LV_COPY;
+		c->snapshots += lv->kind != LV_COPY && lv->kind != LV_OTHER;
+		c->others += lv->kind == LV_OTHER;
+		c->only += lv->kind == LV_COPY && lv->active && wipe_is_only_copy(lv->path);
+		if (lv->kind != LV_OTHER)
 			ret = refuse_used(lv, force);
 	}
 	return ret;
@@ -99,25 +99,25 @@ static int end_attachment(const struct nl_borrowed *attached, void *arg)
 	return devices_remove(attached->name);
 }
 
-static void tell_kept(const struct stock *s, const struct stock_lv *thin)
+static void tell_kept(const struct lvm_listing *s, const struct lv *thin)
 {
-	stock_for_each(lv, s)
-		if (lv->kind == STOCK_COPY && !strcmp(lv->thin, thin->path))
+	for_each_lv(lv, s)
+		if (lv->kind == LV_COPY && !strcmp(lv->thin, thin->path))
 			printf("%s stays\n", lv->path);
 }
 
 /* What somebody else has put into the thin pool was not named, and would go with it. */
-static int remove_own(const struct stock *s, const struct stock_lv *thin)
+static int remove_own(const struct lvm_listing *s, const struct lv *thin)
 {
 	int ret = EXIT_OK;
 
-	stock_for_each(lv, s) {
+	for_each_lv(lv, s) {
 		if (ret || strcmp(lv->thin, thin->path))
 			continue;
-		if (lv->kind == STOCK_OTHER)
+		if (lv->kind == LV_OTHER)
 			printf("%s stays\n", lv->path);
 		else
-			ret = stock_remove(lv);
+			ret = lv_remove(LVS(lv));
 	}
 	if (!ret)
 		printf("When nobody needs that any more, 'lvremove %s' removes it and the thin pool.\n",
@@ -126,14 +126,14 @@ static int remove_own(const struct stock *s, const struct stock_lv *thin)
 }
 
 /* During a rescue, some parts have the UUID of the old pool, and some that of the new one. */
-int wipe_pool_parts(struct stock *s, const struct stock_lv *root, const struct raftblk_super *super,
+int wipe_pool_parts(struct lvm_listing *s, const struct lv *root, const struct raftblk_super *super,
 		    const struct args *a)
 {
 	const u8 *old = root->begun ? root->uuid : root->pool;
-	const struct stock_lv *found = stock_of_pool(s, STOCK_THIN, super->uuid) ?:
-				       stock_of_pool(s, STOCK_THIN, old);
-	struct stock_lv thin = found ? *found : (struct stock_lv){ .kind = STOCK_OTHER };
-	bool has_thin = thin.kind == STOCK_THIN;
+	const struct lv *found = stock_of_pool(s, LV_THIN_POOL, super->uuid) ?:
+				       stock_of_pool(s, LV_THIN_POOL, old);
+	struct lv thin = found ? *found : (struct lv){ .kind = LV_OTHER };
+	bool has_thin = thin.kind == LV_THIN_POOL;
 	struct content c = { 0 };
 	int ret = EXIT_OK;
 
@@ -143,14 +143,14 @@ int wipe_pool_parts(struct stock *s, const struct stock_lv *root, const struct r
 	if (!ret && has_thin && a->opt[OPT_KEEP_COPIES])
 		tell_kept(s, &thin);
 	else if (!ret && has_thin)
-		ret = c.others ? remove_own(s, &thin) : stock_remove(&thin);
+		ret = c.others ? remove_own(s, &thin) : lv_remove(LVS(&thin));
 	return ret ?: devices_each(super->uuid, end_attachment, NULL) ?:
 	       devices_each(old, end_attachment, NULL);
 }
 
-int wipe_check_left_over(const struct stock *s, const struct stock_lv *copy)
+int wipe_check_left_over(const struct lvm_listing *s, const struct lv *copy)
 {
-	const struct stock_lv *root = stock_user(s, copy);
+	const struct lv *root = stock_user(s, copy);
 
 	return !root ? EXIT_OK :
 	       fail(REFUSED(UNSUPPORTED), "%s is a copy in a pool, which frees its copies by itself. 'raftblk "
@@ -159,7 +159,7 @@ int wipe_check_left_over(const struct stock *s, const struct stock_lv *copy)
 		    copy->path, root->path);
 }
 
-int wipe_pool_copy(const struct stock *s, const struct stock_lv *copy, struct device *dev,
+int wipe_pool_copy(const struct lvm_listing *s, const struct lv *copy, struct device *dev,
 		   const struct args *a)
 {
 	int ret = wipe_check_left_over(s, copy) ?: device_confirm_loss(dev, wipe_confirm(a));
@@ -167,7 +167,7 @@ int wipe_pool_copy(const struct stock *s, const struct stock_lv *copy, struct de
 	if (ret)
 		return ret;
 	device_close(dev);
-	ret = stock_remove(copy);
+	ret = lv_remove(LVS(copy));
 	if (!ret)
 		printf("%s is removed; it was left over from %s\n", copy->path,
 		       copy->begun ? "an interrupted rescue" : "a pool that this machine has left");

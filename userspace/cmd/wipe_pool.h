@@ -15,14 +15,14 @@ static inline confirm_fn *wipe_confirm(const struct args *a)
 }
 
 /* Ask, and then remove all that belongs to @root, except that itself.  This may renew @s. */
-int wipe_pool_parts(struct stock *s, const struct stock_lv *root, const struct raftblk_super *super,
+int wipe_pool_parts(struct lvm_listing *s, const struct lv *root, const struct raftblk_super *super,
 		    const struct args *a);
 
 /* Refuse a copy that a pool uses. */
-int wipe_check_left_over(const struct stock *s, const struct stock_lv *copy);
+int wipe_check_left_over(const struct lvm_listing *s, const struct lv *copy);
 
 /* Ask, and remove a copy that no pool uses.  Refuse any other.  This closes @dev if it goes on. */
-int wipe_pool_copy(const struct stock *s, const struct stock_lv *copy, struct device *dev,
+int wipe_pool_copy(const struct lvm_listing *s, const struct lv *copy, struct device *dev,
 		   const struct args *a);
 
 /* Is the member on @path the only one of its group that has data? */

@@ -13,6 +13,7 @@
 #include <stdlib.h>
 #include <string.h>
 #include <sys/mman.h>
+#include <sys/wait.h>
 #include <unistd.h>
 
 #include "../lib/clock.h"
@@ -88,10 +89,14 @@ static bool start_worker(const struct run *r)
 	const struct survey *s = r->survey;
 	char path[PATH_MAX];
 	pid_t pid = fork();
-	int fd, i;
+	int fd, i, status;
 
 	if (pid)
-		return pid > 0;
+		return pid > 0 && (waitpid(pid, &status, 0) < 0 || !status);
+	/* A grandchild does the work, so that a daemon is left with no zombies. */
+	pid = fork();
+	if (pid)
+		_exit(pid < 0);
 	fd = keep_only(r->news[1]);
 	while ((i = r->board->next++) < r->nr) {
 		bool found = s->look(r->device[i]->d_name, path_of(r, i, path), s->data,

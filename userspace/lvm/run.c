@@ -2,7 +2,6 @@
 #include <errno.h>
 #include <fcntl.h>
 #include <spawn.h>
-#include <stdint.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -11,40 +10,19 @@
 #include <time.h>
 #include <unistd.h>
 
-#include "../../kernel/uapi/raftblk_disk.h"
 #include "../lib/clock.h"
 #include "../lib/error.h"
+#include "../lib/signals.h"
 #include "../lib/text.h"
-#include "filter.h"
 #include "run.h"
 #include "sync.h"
 
-#define WORDS_MAX	(RAFTBLK_MAX_SHARDS + 16)
+#define REPORT_FD	4	/* in the new process.  On stdout, LVM mixes remarks into a report */
+#define TAIL_BYTES	(FAIL_LAST - 80)
 
 #define TELL_MS		15000
-#define LIMIT_MS	120000
 #define GRACE_MS	5000	/* after an interrupt */
 #define LOOK_MS		100	/* for an interrupt */
-
-static const int end_signals[] = { SIGHUP, SIGINT, SIGQUIT, SIGTERM };
-
-/**
- * struct said - what a command has printed
- */
-struct said {
-	char *out;
-	char *err;
-};
-
-void signals_defer(sigset_t *before)
-{
-	sigset_t ends;
-
-	sigemptyset(&ends);
-	for (size_t i = 0; i < ARRAY_SIZE(end_signals); i++)
-		sigaddset(&ends, end_signals[i]);
-	sigprocmask(SIG_BLOCK, &ends, before);
-}
 
 /* Close the file, and return its content. */
 static char *take_text(int fd)
@@ -60,18 +38,15 @@ static char *take_text(int fd)
 	return text;
 }
 
-/* Free it, but give the standard output to @output if that is not NULL. */
-static void said_end(struct said *said, char **output)
+static bool no_archive;
+
+void lvm_keep_no_archive(void)
 {
-	if (output)
-		*output = said->out;
-	else
-		free(said->out);
-	free(said->err);
+	no_archive = true;
 }
 
 /* It gets a process group of its own, so that Ctrl-C does not stop it halfway. */
-static int start(const char *const *argv, int out, int err, pid_t *pid)
+static int start(const char *const *argv, const char *const *env, int report, int err, pid_t *pid)
 {
 	posix_spawn_file_actions_t files;
 	posix_spawnattr_t attr;
@@ -88,45 +63,23 @@ static int start(const char *const *argv, int out, int err, pid_t *pid)
 	posix_spawnattr_setflags(&attr, POSIX_SPAWN_SETPGROUP | POSIX_SPAWN_SETSIGMASK);
 	posix_spawn_file_actions_init(&files);
 	posix_spawn_file_actions_addopen(&files, STDIN_FILENO, "/dev/null", O_RDONLY, 0);
-	posix_spawn_file_actions_adddup2(&files, out, STDOUT_FILENO);
+	posix_spawn_file_actions_addopen(&files, STDOUT_FILENO, "/dev/null", O_WRONLY, 0);
 	posix_spawn_file_actions_adddup2(&files, err, STDERR_FILENO);
-	error = spawn_synchronous(pid, argv, &files, &attr);
+	posix_spawn_file_actions_adddup2(&files, report, REPORT_FD);
+	error = spawn_synchronous(pid, argv, env, &files, &attr);
 	posix_spawn_file_actions_destroy(&files);
 	posix_spawnattr_destroy(&attr);
 	return error;
-}
-
-/* A signal does not count if it is ignored, or if the caller's mask @before puts it off. */
-static bool is_interrupted(const sigset_t *before)
-{
-	struct sigaction action;
-	sigset_t pending;
-
-	sigpending(&pending);
-	for (size_t i = 0; i < ARRAY_SIZE(end_signals); i++)
-		if (sigismember(&pending, end_signals[i]) && !sigismember(before, end_signals[i]) &&
-		    !sigaction(end_signals[i], NULL, &action) && action.sa_handler != SIG_IGN)
-			return true;
-	return false;
-}
-
-bool signals_are_pending(void)
-{
-	sigset_t none;
-
-	sigemptyset(&none);
-	return is_interrupted(&none);
 }
 
 /*
  * A command that takes too long gets SIGTERM, which LVM puts off while it changes something.
  * SIGKILL could leave a device suspended.  Nobody waits for its end: a disk may hold it for ever.
  */
-static int await(const char *const *argv, pid_t pid, const sigset_t *before)
+static int await(const struct lvm_command *c, pid_t pid, const sigset_t *before)
 {
 	static const struct timespec look = { .tv_nsec = LOOK_MS * 1000000L };
-	/* lvremove may discard terabytes. */
-	u64 begin = now_ms(), limit = strcmp(argv[1], "lvremove") ? LIMIT_MS : UINT64_MAX;
+	u64 begin = now_ms(), limit = c->limit_ms ?: LVM_LIMIT_MS;
 	bool told = false, interrupted = false;
 	sigset_t child;
 	int status;
@@ -134,18 +87,20 @@ static int await(const char *const *argv, pid_t pid, const sigset_t *before)
 	sigemptyset(&child);
 	sigaddset(&child, SIGCHLD);
 	sigprocmask(SIG_BLOCK, &child, NULL);
-	for (u64 spent = 0; spent < limit; spent = now_ms() - begin) {
+	for (u64 spent = 0;; spent = now_ms() - begin) {
 		pid_t ended = waitpid(pid, &status, WNOHANG);
 
 		if (ended)
 			return ended < 0 ? -errno : status;
-		if (!interrupted && is_interrupted(before)) {
+		if (spent >= limit)
+			break;
+		if (!interrupted && signals_would_end(before)) {
 			interrupted = true;
 			limit = spent + GRACE_MS;
 		}
 		if (!told && spent >= TELL_MS) {
 			told = true;
-			fprintf(stderr, "waiting for 'lvm %s'\n", argv[1]);
+			fprintf(stderr, "waiting for 'lvm %s'\n", c->words[0]);
 		}
 		sigtimedwait(&child, NULL, &look);
 	}
@@ -153,141 +108,90 @@ static int await(const char *const *argv, pid_t pid, const sigset_t *before)
 	return interrupted ? -EINTR : -ETIMEDOUT;
 }
 
-/* Return 0, -errno if the program has not run to its end, or a number above 0 if it has failed. */
-static int execute(const char *const *argv, struct said *said)
+static void execute(struct lvm_command *c, const char *const *argv, const char *const *env)
 {
-	int out = memfd_create("lvm", MFD_CLOEXEC), err = memfd_create("lvm", MFD_CLOEXEC);
+	int report = memfd_create("lvm", MFD_CLOEXEC), err = memfd_create("lvm", MFD_CLOEXEC);
 	sigset_t before;
-	int status;
 	pid_t pid;
 
 	signals_defer(&before);
-	status = start(argv, out, err, &pid);
-	status = status ?: await(argv, pid, &before);
+	c->status = start(argv, env, report, err, &pid) ?: await(c, pid, &before);
 	sigprocmask(SIG_SETMASK, &before, NULL);
-	said->out = take_text(out);
-	said->err = take_text(err);
-	return status;
-}
-
-/*
- * How much of the list @own to keep.  A last rule that accepts everything is what LVM does anyway.
- * But it would also accept a volume under one of its other names.
- */
-static int rules_length(const char *own)
-{
-	const char *end = strrchr(own, '"') + 1;
-	const int all = strlen("\"a|.*|\"");
-
-	if (end - own < all || strncmp(end - all, "\"a", 2) || strncmp(end - all + 3, ".*", 2))
-		return end - own;
-	for (end -= all; end > own && end[-1] != '"'; end--)
-		;
-	return end - own;
-}
-
-/* The rules of the administrator's filter, or "". */
-static const char *own_rules(void)
-{
-	static char *text;
-	struct said said;
-	const char *own;
-
-	if (text)
-		return text;
-	own = execute((const char *[]){ "lvm", "lvmconfig", "devices/filter", NULL }, &said) ? NULL :
-	      strchr(said.out, '"');
-	text = own ? strndup(own, rules_length(own)) : strdup("");
-	if (!text)
-		abort();
-	said_end(&said, NULL);
-	return text;
-}
-
-static bool no_archive;
-
-void lvm_keep_no_archive(void)
-{
-	no_archive = true;
+	free(c->report);
+	free(c->errors);
+	c->report = take_text(report);
+	c->errors = take_text(err);
 }
 
 /* Without report_command_log=0, LVM 2.03.26 and later put their errors into a JSON report. */
-static char *settings(const char *disks)
-{
-	char *text;
-	size_t size;
-	FILE *out = open_memstream(&text, &size);
+#define SETTINGS \
+	"log { report_command_log=0 verbose=0 command_names=0 prefix=\"  \" } " \
+	"report { mark_hidden_devices=1 list_item_separator=\",\" } devices { hints=\"none\" %s } %s"
 
-	if (!out)
+void lvm_run(struct lvm_command *c, const struct disks *disks)
+{
+	char config[300], report_fd[32], *limit = disks_format(disks);
+	const char **argv;
+	u32 nr_words = 0, nr_lvs = 0, nr = 0;
+
+	while (c->words[nr_words])
+		nr_words++;
+	while (c->lvs && c->lvs[nr_lvs])
+		nr_lvs++;
+	argv = calloc(nr_words + nr_lvs + 4, sizeof(*argv));
+	if (!argv)
 		abort();
-	if (no_archive)
-		fputs("backup { archive = 0 } ", out);
-	fputs("log { report_command_log = 0 silent = 1 } ", out);
-	fprintf(out, "devices { hints = \"none\" filter = [ %s", disks);
-	if (!disks[0])
-		filter_reject_volumes(out);
-	/* The list must not end with a comma, so the last resort is a rule that matches nothing. */
-	fprintf(out, "%s ] }", disks[0] ? "\"r|.*|\"" : own_rules()[0] ? own_rules() : "\"r|^-|\"");
-	if (fclose(out))
-		abort();
-	return text;
+	snprintf(config, sizeof(config), "--config=" SETTINGS, disks->filtered ? "" : "scan_lvs=1",
+		 no_archive ? "backup { archive=0 }" : "");
+	snprintf(report_fd, sizeof(report_fd), "LVM_REPORT_FD=%d", REPORT_FD);
+	argv[nr++] = "lvm";
+	for (u32 i = 0; i < nr_words; i++)
+		argv[nr++] = c->words[i];
+	for (u32 i = 0; i < nr_lvs; i++)
+		argv[nr++] = c->lvs[i]->path;
+	argv[nr++] = config;
+	argv[nr] = disks->filtered ? NULL : limit;
+	execute(c, argv, WORDS(report_fd, disks->filtered ? limit : NULL));
+	free(argv);
+	free(limit);
 }
 
-/* LVM prints remarks in the middle of a report.  On Debian 12, silent=1 does not stop this one. */
-static void drop_remark(char *out)
+/* Tend passes on one short line.  LVM gives its reason last, after any number of warnings. */
+static int tell_refusal(const char *command, char *errors)
 {
-	static const char remark[] = "  Retrying metadata scan.\n";
+	int ret = fail(geteuid() ? EXIT_PERM : EXIT_ERROR, "'lvm %s' has failed%s:\n  %s", command,
+		       geteuid() ? "; run this as root" : "", errors);
+	char *word, *tail = errors + strlen(errors) - min_t(size_t, strlen(errors), TAIL_BYTES);
 
-	while ((out = strstr(out, remark)))
-		memmove(out, out + strlen(remark), strlen(out + strlen(remark)) + 1);
-}
-
-static int call(const char *disks, const char *const *words, struct said *said)
-{
-	char *config = settings(disks);
-	const char *argv[WORDS_MAX + 4] = { "lvm", words[0], "--config", config };
-	int status;
-
-	for (int i = 1; words[i] && i < WORDS_MAX; i++)
-		argv[3 + i] = words[i];
-	status = execute(argv, said);
-	free(config);
-	drop_remark(said->out);
-	if (status == -ETIMEDOUT)
-		fail(REFUSED(TIMED_OUT), "'lvm %s' did not end in time. A disk may hang, or another command of "
-		     "LVM; see 'dmesg' and 'ps -C lvm'", words[0]);
-	return status;
-}
-
-int lvm_run(const char *disks, const char *const *words, char **output)
-{
-	struct said said;
-	int status = call(disks, words, &said), ret = EXIT_OK;
-
-	if (status == -ETIMEDOUT)
-		ret = EXIT_ERROR;
-	else if (status == -ENOENT)
-		ret = fail(EXIT_ERROR, "shards and pools are kept on logical volumes, but the program 'lvm' was not "
-			   "found; install the package lvm2");
-	else if (status < 0)
-		ret = fail(code_of(-status), "cannot run 'lvm': %s", strerror(-status));
-	else if (status)
-		ret = fail(geteuid() ? EXIT_PERM : EXIT_ERROR, "'lvm %s' has failed%s:\n  %s", words[0],
-			   geteuid() ? "; run this as root" : "", text_trim(said.err));
-	said_end(&said, status ? NULL : output);
+	strcpy(strchr(fail_last, '\n'), tail > errors ? " ..." : "");
+	while ((word = strtok_r(NULL, " \n", &tail)))
+		text_add(fail_last, FAIL_LAST, " %s", word);
 	return ret;
 }
 
-bool lvm_try(const char *disks, const char *const *words, char **output)
+static int tell_failure(const struct lvm_command *c)
 {
-	struct said said;
-	int status = call(disks, words, &said);
-
-	said_end(&said, status < 0 ? NULL : output);
-	return !status;
+	switch (c->status) {
+	case -ETIMEDOUT:
+		return fail(REFUSED(TIMED_OUT), "'lvm %s' did not end in time. A disk may hang, or another "
+			    "command of LVM; see 'dmesg' and 'ps -C lvm'", c->words[0]);
+	case -ENOENT:
+		return fail(EXIT_ERROR, "shards and pools are kept on logical volumes, but the program 'lvm' was not "
+			    "found; install the package lvm2");
+	case -EBADMSG:
+		return fail(EXIT_ERROR, "what 'lvm %s' has printed cannot be understood; check the section "
+			    "'report' of /etc/lvm/lvm.conf", c->words[0]);
+	default:
+		return c->status > 0 ? tell_refusal(c->words[0], text_trim(c->errors)) :
+		       fail(code_of(-c->status), "cannot run 'lvm': %s", strerror(-c->status));
+	}
 }
 
-void lvm_resume(const char *lv)
+int lvm_finish(struct lvm_command *c, bool quiet)
 {
-	lvm_try("", (const char *[]){ "lvchange", "--refresh", lv, NULL }, NULL);
+	int ret = !c->status ? EXIT_OK : quiet ? EXIT_ERROR : tell_failure(c);
+
+	free(c->report);
+	free(c->errors);
+	return ret;
 }

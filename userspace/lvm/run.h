@@ -1,41 +1,38 @@
 /* SPDX-License-Identifier: GPL-2.0 */
-/* Running a command of LVM. */
+/* Running a command of LVM.  Only for this folder. */
 #ifndef RAFTBLK_TOOL_LVM_RUN_H
 #define RAFTBLK_TOOL_LVM_RUN_H
 
-#include <signal.h>
-#include <stdbool.h>
+#include "disks.h"
+
+#define LVM_LIMIT_MS	120000
 
 /**
- * lvm_run() - run 'lvm' with these words, without a shell
- * @disks: filter rules that accept the only devices to be read.  "": all that the administrator
- *	allows, except raftblk volumes and what is built on them
- * @words: the last one is NULL
- * @output: NULL, or gets what the command has printed; the caller frees it
- *
- * A power cut cannot tear what the command writes; see sync.h.
- * The command has a time limit.  After an interrupt, it gets a few seconds to finish.
- *
- * Return: EXIT_OK, or an exit code after a message with LVM's own words.
+ * struct lvm_command - a run of 'lvm'
+ * @words: the command and its options, with NULL at the end
+ * @lvs: NULL, or logical volumes whose paths follow the words
+ * @limit_ms: 0: LVM_LIMIT_MS
+ * @status: as from waitpid(), or -errno if it has not run to its end
+ * @report, @errors: what it has printed
  */
-int lvm_run(const char *disks, const char *const *words, char **output);
+struct lvm_command {
+	const char *const *words;
+	const struct lv *const *lvs;
+	u64 limit_ms;
+	int status;
+	char *report;
+	char *errors;
+};
+
+#define WORDS(...)	((const char *[]){ __VA_ARGS__, NULL })
 
 /*
- * The same, but only a time-out is reported.  Return whether it has succeeded.  A command that
- * fails for one volume group still has @output about the others.
+ * Run @c, also once more, and let it read only @disks.  A power cut cannot tear what it writes;
+ * see sync.h.  After an interrupt, it gets a few seconds to finish.
  */
-bool lvm_try(const char *disks, const char *const *words, char **output);
+void lvm_run(struct lvm_command *c, const struct disks *disks);
 
-/* A snapshot of @lv has failed.  If LVM was killed, it may have left @lv suspended. */
-void lvm_resume(const char *lv);
-
-/* From now on, keep only the newest backup of a group's metadata.  A pool would fill /etc. */
-void lvm_keep_no_archive(void);
-
-/* Put off the signals that ask a program to end, until the mask @before is set again. */
-void signals_defer(sigset_t *before);
-
-/* Has one of them come since? */
-bool signals_are_pending(void);
+/* Free the output.  Return EXIT_OK, or an exit code; unless @quiet, after LVM's own words. */
+int lvm_finish(struct lvm_command *c, bool quiet);
 
 #endif /* RAFTBLK_TOOL_LVM_RUN_H */

@@ -29,33 +29,36 @@ static int library_open(void)
 }
 
 /* Other programs that the tool starts must not get it.  The caller frees the list and its [0]. */
-static char **environment(void)
+static char **environment(const char *const *more)
 {
 	size_t nr = 0;
 	char **list;
 
 	while (environ[nr])
 		nr++;
+	for (size_t i = 0; more[i]; i++)
+		nr++;
 	list = calloc(nr + 2, sizeof(*list));
 	if (!list || asprintf(&list[0], PRELOAD "/proc/self/fd/%d %s", LIBRARY_FD,
 			      getenv("LD_PRELOAD") ?: "") < 0)
 		abort();
-	nr = 1;
+	for (nr = 1; *more; more++)
+		list[nr++] = (char *)*more;
 	for (char **old = environ; *old; old++)
 		if (strncmp(*old, PRELOAD, strlen(PRELOAD)))
 			list[nr++] = *old;
 	return list;
 }
 
-int spawn_synchronous(pid_t *pid, const char *const *argv, posix_spawn_file_actions_t *files,
-		      const posix_spawnattr_t *attr)
+int spawn_synchronous(pid_t *pid, const char *const *argv, const char *const *more,
+		      posix_spawn_file_actions_t *files, const posix_spawnattr_t *attr)
 {
 	int fd = library_open(), error;
 	char **env;
 
 	if (fd < 0)
 		return fd;
-	env = environment();
+	env = environment(more);
 	error = posix_spawn_file_actions_adddup2(files, fd, LIBRARY_FD) ?:
 		posix_spawnp(pid, argv[0], files, attr, (char *const *)argv, env);
 	free(env[0]);

@@ -12,8 +12,8 @@
 
 #include <spawn.h>
 
-/* posix_spawnp() with the library.  This adds to @files.  Return 0 or -errno. */
-int spawn_synchronous(pid_t *pid, const char *const *argv, posix_spawn_file_actions_t *files,
-		      const posix_spawnattr_t *attr);
+/* posix_spawnp() with the library, and @more variables.  It adds to @files.  Return 0 or -errno. */
+int spawn_synchronous(pid_t *pid, const char *const *argv, const char *const *more,
+		      posix_spawn_file_actions_t *files, const posix_spawnattr_t *attr);
 
 #endif /* RAFTBLK_TOOL_LVM_SYNC_H */

@@ -77,7 +77,7 @@ u32 copy_extent(u64 size)
 /* ---- what is on a logical volume ---- */
 
 /* Read it without its secrets.  Return as device_super(). */
-static int read_super(const struct thin_lv *lv, struct raftblk_super *s)
+static int read_super(const struct lv *lv, struct raftblk_super *s)
 {
 	struct device dev;
 	const char *why;
@@ -92,7 +92,7 @@ static int read_super(const struct thin_lv *lv, struct raftblk_super *s)
 }
 
 /* One whose superblocks were overwritten has a log or data behind them, which may be needed. */
-bool copy_is_blank(const struct thin_lv *lv)
+bool copy_is_blank(const struct lv *lv)
 {
 	struct raftblk_super s;
 	struct device dev;
@@ -105,7 +105,7 @@ bool copy_is_blank(const struct thin_lv *lv)
 	return dev.bytes > HEAD_BYTES && end <= HEAD_BYTES;
 }
 
-bool copy_is_alone(const struct thin_lv *lv)
+bool copy_is_alone(const struct lv *lv)
 {
 	static struct raftblk_ckpt ckpt;
 	u8 buf[RAFTBLK_META_BYTES];
@@ -128,7 +128,7 @@ bool copy_is_alone(const struct thin_lv *lv)
 }
 
 /* If the superblock cannot be read, the module says why. */
-static int check_tags(const struct pool *p, const struct thin_lv *lv)
+static int check_tags(const struct pool *p, const struct lv *lv)
 {
 	struct raftblk_super s;
 
@@ -196,7 +196,7 @@ static int look_at_group(struct newcomer *n, struct sight_group *g)
 	return ret;
 }
 
-static int make_lv(struct newcomer *n, struct thin_lv *lv)
+static int make_lv(struct newcomer *n, struct lv *lv)
 {
 	const struct pool_volume *v = n->v;
 	u64 bytes = copy_bytes(max(n->size, v->wanted_size), v->log_bytes, v->extent);
@@ -207,7 +207,7 @@ static int make_lv(struct newcomer *n, struct thin_lv *lv)
 }
 
 /* @first: make it the only member.  Else @n->config has the members. */
-static int format_lv(struct newcomer *n, const struct thin_lv *lv, bool first)
+static int format_lv(struct newcomer *n, const struct lv *lv, bool first)
 {
 	struct layout_request req = request_of(n->size, n->v->log_bytes, n->v->extent);
 	struct device dev;
@@ -235,7 +235,7 @@ static int format_lv(struct newcomer *n, const struct thin_lv *lv, bool first)
 /* What a failure leaves is blank, and the next round frees it. */
 int copy_found(struct pool *p, const struct pool_volume *v, bool *refused)
 {
-	struct thin_lv lv;
+	struct lv lv;
 	struct newcomer n;
 	int ret;
 
@@ -247,7 +247,7 @@ int copy_found(struct pool *p, const struct pool_volume *v, bool *refused)
 	return ret;
 }
 
-static int rename_draft(const struct newcomer *n, const struct thin_lv *lv)
+static int rename_draft(const struct newcomer *n, const struct lv *lv)
 {
 	struct find *f = rescue_find();
 	struct device dev;
@@ -277,8 +277,8 @@ static int enter_drafted(struct pool *p, void *arg)
 /* What a failure leaves is freed by the next round. */
 static int make_draft(struct pool *p, struct pool_volume *v, bool *refused)
 {
-	const struct thin_lv *snapshot = thin_find_snapshot(p->thin, v->from);
-	struct thin_lv lv;
+	const struct lv *snapshot = thin_find_snapshot(p->thin, v->from);
+	struct lv lv;
 	struct newcomer n;
 	int ret;
 
@@ -288,7 +288,7 @@ static int make_draft(struct pool *p, struct pool_volume *v, bool *refused)
 	if (*refused)
 		return fail(REFUSED(DAMAGED), "%s may have wrong data, because %s; 'lvchange --deltag %s %s' "
 			    "accepts it as it is", snapshot->path, suspect_reason(p->thin, snapshot),
-			    thin_suspect_tag(snapshot->suspicion ?: p->thin->suspicion),
+			    lv_suspect_tag(snapshot->suspicion ?: p->thin->suspicion),
 			    snapshot->path);
 	newcomer_init(&n, p, v);
 	ret = thin_draft(p->thin, snapshot, n.lv_name, v->uuid, &lv) ?: rename_draft(&n, &lv);
@@ -329,7 +329,7 @@ static int plan_join(struct newcomer *n, bool *ready)
 
 int copy_join(struct pool *p, const struct pool_volume *v, bool *refused)
 {
-	struct thin_lv lv;
+	struct lv lv;
 	struct newcomer n;
 	bool ready = false;
 	int ret;
@@ -349,8 +349,8 @@ int copy_join(struct pool *p, const struct pool_volume *v, bool *refused)
 /* The old copy is down.  So the join proves that the group can commit without it. */
 int copy_renew(struct pool *p, const struct pool_volume *v, bool *refused)
 {
-	const struct thin_lv *old = thin_find(p->thin, v->uuid);
-	struct thin_lv lv;
+	const struct lv *old = thin_find(p->thin, v->uuid);
+	struct lv lv;
 	struct newcomer n;
 	bool ready = false;
 	int ret;
@@ -382,7 +382,7 @@ static int take_down(struct pool *p, const u8 *uuid, bool force)
 	return err ? fail(nl_code(p->nl, err), "%s/%s: %s", p->name, vol->name, p->nl->error) : EXIT_OK;
 }
 
-static int check_trust(const struct pool *p, const struct thin_lv *lv, int *refusal)
+static int check_trust(const struct pool *p, const struct lv *lv, int *refusal)
 {
 	const char *reason = suspect_reason(p->thin, lv);
 
@@ -396,7 +396,7 @@ static int check_trust(const struct pool *p, const struct thin_lv *lv, int *refu
 		    lv->path, reason, lv->path);
 }
 
-static int check_supers(const struct thin_lv *lv, int *refusal)
+static int check_supers(const struct lv *lv, int *refusal)
 {
 	struct raftblk_super s;
 	int err = read_super(lv, &s);
@@ -409,7 +409,7 @@ static int check_supers(const struct thin_lv *lv, int *refusal)
 
 int copy_start(struct pool *p, const u8 *uuid, int *refusal)
 {
-	const struct thin_lv *lv = thin_find(p->thin, uuid);
+	const struct lv *lv = thin_find(p->thin, uuid);
 	char text[37];
 
 	if (!lv)
@@ -420,7 +420,7 @@ int copy_start(struct pool *p, const u8 *uuid, int *refusal)
 	       member_up_pooled(p->nl, lv->path, refusal);
 }
 
-int copy_remove_lv(struct pool *p, const struct thin_lv *lv, const char *ground)
+int copy_remove_lv(struct pool *p, const struct lv *lv, const char *ground)
 {
 	printf("%s: removing %s, because %s\n", p->name, lv->path, ground);
 	fflush(stdout);
@@ -429,7 +429,7 @@ int copy_remove_lv(struct pool *p, const struct thin_lv *lv, const char *ground)
 
 int copy_free(struct pool *p, const u8 *uuid, bool force, const char *ground)
 {
-	const struct thin_lv *lv = thin_find(p->thin, uuid);
+	const struct lv *lv = thin_find(p->thin, uuid);
 
 	return take_down(p, uuid, force) ?: lv ? copy_remove_lv(p, lv, ground) : EXIT_OK;
 }
@@ -440,7 +440,7 @@ int copy_free(struct pool *p, const u8 *uuid, bool force, const char *ground)
  */
 int copy_free_if_left(struct pool *p, const struct pool_volume *v)
 {
-	const struct thin_lv *lv = thin_find(p->thin, v->uuid);
+	const struct lv *lv = thin_find(p->thin, v->uuid);
 	struct nl_volume *vol = pool_copy_up(p, v->uuid);
 	struct raftblk_super s = { .node_id = vol ? vol->node_id : 0 };
 	struct raftblk_config config;

@@ -13,10 +13,10 @@ u64 copy_room(u64 lv_bytes, u64 log_bytes, u32 extent);
 u32 copy_extent(u64 size);
 
 /* Is it certain that this logical volume has no superblock, no log and no data? */
-bool copy_is_blank(const struct thin_lv *lv);
+bool copy_is_blank(const struct lv *lv);
 
 /* Is this copy, which is down, a majority by itself?  Yes in case of doubt. */
-bool copy_is_alone(const struct thin_lv *lv);
+bool copy_is_alone(const struct lv *lv);
 
 /* Make the first copy, or one more.  @refused is set if the failure is that of this machine. */
 int copy_found(struct pool *p, const struct pool_volume *v, bool *refused);
@@ -41,7 +41,7 @@ int copy_start(struct pool *p, const u8 *uuid, int *refusal);
 int copy_free(struct pool *p, const u8 *uuid, bool force, const char *ground);
 
 /* Remove a copy that is down, a snapshot or a draft.  The log gets its name and the @ground. */
-int copy_remove_lv(struct pool *p, const struct thin_lv *lv, const char *ground);
+int copy_remove_lv(struct pool *p, const struct lv *lv, const char *ground);
 
 /* The same, but only if the volume's leader knows that its member has left. */
 int copy_free_if_left(struct pool *p, const struct pool_volume *v);

@@ -28,13 +28,13 @@
  * @is_lost: there is no second one of that kind, and its superblocks are lost
  */
 struct search {
-	const struct stock *stock;
+	const struct lvm_listing *stock;
 	const char *volume;
 	enum copy_purpose purpose;
 	char thin[LVM_NAME];
 	char prefix[LVM_NAME];
-	const struct stock_lv *found;
-	const struct stock_lv *unread;
+	const struct lv *found;
+	const struct lv *unread;
 	bool is_lost;
 	u32 nr;
 	char list[2000];
@@ -60,18 +60,18 @@ static const char *last_part(const char *path)
 }
 
 /* Each volume group may have a thin pool of that name. */
-static int activate(struct stock *s, const char *name)
+static int activate(struct lvm_listing *s, const char *name)
 {
 	int ret = EXIT_OK;
 
 	for (u32 i = 0; !ret && i < s->nr; i++)
-		if (s->lv[i].kind == STOCK_THIN && !strcmp(last_part(s->lv[i].path), name))
+		if (s->lv[i].kind == LV_THIN_POOL && !strcmp(last_part(s->lv[i].path), name))
 			ret = stock_activate(s, &s->lv[i]);
 	return ret;
 }
 
 /* Return as device_super(). */
-static int read_name(const struct stock_lv *lv, char name[RAFTBLK_NAME_LEN])
+static int read_name(const struct lv *lv, char name[RAFTBLK_NAME_LEN])
 {
 	struct raftblk_super s = { 0 };
 	struct device dev;
@@ -87,7 +87,7 @@ static int read_name(const struct stock_lv *lv, char name[RAFTBLK_NAME_LEN])
 	return err;
 }
 
-static bool was_made_so(const struct search *q, const struct stock_lv *lv)
+static bool was_made_so(const struct search *q, const struct lv *lv)
 {
 	const char *name = last_part(lv->path);
 	size_t len = strlen(q->prefix);
@@ -95,14 +95,14 @@ static bool was_made_so(const struct search *q, const struct stock_lv *lv)
 	return strlen(name) == len + UUID_DIGITS && !strncmp(name, q->prefix, len);
 }
 
-static const char *describe(const struct search *q, const struct stock_lv *lv)
+static const char *describe(const struct search *q, const struct lv *lv)
 {
 	if (lv->begun)
 		return "its rescue was interrupted";
 	return stock_user(q->stock, lv) ? "of this machine's pool" : "left over from an earlier pool";
 }
 
-static void consider(struct search *q, const struct stock_lv *lv)
+static void consider(struct search *q, const struct lv *lv)
 {
 	char name[RAFTBLK_NAME_LEN];
 	int err = read_name(lv, name);
@@ -124,14 +124,14 @@ static void consider(struct search *q, const struct stock_lv *lv)
 
 static void search(struct search *q, bool used)
 {
-	stock_for_each(lv, q->stock)
-		if (lv->kind == STOCK_COPY && !strcmp(last_part(lv->thin), q->thin) &&
+	for_each_lv(lv, q->stock)
+		if (lv->kind == LV_COPY && !strcmp(last_part(lv->thin), q->thin) &&
 		    !!stock_user(q->stock, lv) == used)
 			consider(q, lv);
 }
 
-int copy_name_find(struct stock *s, const char *text, enum copy_purpose purpose,
-		   const struct stock_lv **copy)
+int copy_name_find(struct lvm_listing *s, const char *text, enum copy_purpose purpose,
+		   const struct lv **copy)
 {
 	char pool[RAFTBLK_NAME_LEN], both[2 * RAFTBLK_NAME_LEN];
 	struct search q = { .stock = s, .volume = pooled_split(text, pool), .purpose = purpose };
@@ -140,7 +140,7 @@ int copy_name_find(struct stock *s, const char *text, enum copy_purpose purpose,
 	snprintf(both, sizeof(both), "%s-%s", pool, q.volume);
 	lvm_make_name(q.prefix, both, "");
 	lvm_make_name(q.thin, pool, "thin");
-	ret = pooled_check_name(text, EXIT_ERROR) ?: stock_read(s) ?: activate(s, q.thin);
+	ret = pooled_check_name(text, EXIT_ERROR) ?: lvm_search(s) ?: activate(s, q.thin);
 	if (ret)
 		return ret;
 	search(&q, false);

@@ -15,9 +15,9 @@ enum copy_purpose {
 
 /*
  * Read @s, and find the copy in it.  Refuse if several fit, or if one that may fit cannot be read.
- * Return an exit code.  Call stock_free() in any case.
+ * Return an exit code.  Call lvm_listing_free() in any case.
  */
-int copy_name_find(struct stock *s, const char *text, enum copy_purpose purpose,
-		   const struct stock_lv **copy);
+int copy_name_find(struct lvm_listing *s, const char *text, enum copy_purpose purpose,
+		   const struct lv **copy);
 
 #endif /* RAFTBLK_TOOL_COPY_NAME_H */

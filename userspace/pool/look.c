@@ -118,7 +118,7 @@ static void look_at_group(struct sight_copy *copy, struct nl_volume *vol)
 }
 
 /* @lv is NULL if LVM does not list it. */
-static void look_at_member(struct sight_copy *copy, struct nl_volume *vol, const struct thin_lv *lv)
+static void look_at_member(struct sight_copy *copy, struct nl_volume *vol, const struct lv *lv)
 {
 	/* A member that also runs elsewhere has stopped, but has not left. */
 	copy->state = vol->fault || vol->has.elsewhere ? COPY_STOPPED :
@@ -136,7 +136,7 @@ static void look_at_member(struct sight_copy *copy, struct nl_volume *vol, const
 
 static void look_at_copy(struct pool *p, const u8 *uuid)
 {
-	const struct thin_lv *lv = thin_find(p->thin, uuid);
+	const struct lv *lv = thin_find(p->thin, uuid);
 	struct nl_volume *vol = pool_copy_up(p, uuid);
 	struct sight *s = p->sight;
 	struct sight_copy *copy = &s->copy[s->nr_copies];
@@ -144,7 +144,7 @@ static void look_at_copy(struct pool *p, const u8 *uuid)
 	if (sight_copy(s, uuid) || s->nr_copies == ARRAY_SIZE(s->copy))
 		return;
 	s->nr_copies++;
-	*copy = (struct sight_copy){ .used = lv ? lv->used : 0 };
+	*copy = (struct sight_copy){ .used = lv ? lv->bytes * lv->data_percent / 100 : 0 };
 	memcpy(copy->uuid, uuid, sizeof(copy->uuid));
 	if (vol) {
 		look_at_member(copy, vol, lv);
@@ -166,15 +166,15 @@ static void look_at_copies(struct pool *p)
 	/* Nor must a new copy be tagged on an old suspicion. */
 	if (p->thin->suspicion)
 		p->thin->read_at = 0;
-	s->knows_copies = !thin_refresh(p->thin, p->uuid);
+	s->knows_copies = !thin_refresh(p->thin, p->uuid, p->root->path);
 	s->space = p->thin->space;
 	for (u32 i = 0; i < p->thin->nr; i++)
 		look_at_copy(p, p->thin->lv[i].uuid);
 	for (s->nr_snapshots = 0; s->nr_snapshots < p->thin->nr_snapshots; s->nr_snapshots++) {
-		const struct thin_lv *lv = &p->thin->snapshot[s->nr_snapshots];
+		const struct lv *lv = &p->thin->snapshot[s->nr_snapshots];
 
 		memcpy(s->snapshot[s->nr_snapshots].uuid, lv->uuid, sizeof(lv->uuid));
-		s->snapshot[s->nr_snapshots].draft = lv->draft;
+		s->snapshot[s->nr_snapshots].draft = lv->kind == LV_DRAFT;
 		s->snapshot[s->nr_snapshots].suspect = suspect_reason(p->thin, lv);
 	}
 	list_for_each(vol, p->up)

@@ -9,7 +9,7 @@
 
 #include "../lib/clock.h"
 #include "../lib/error.h"
-#include "../lvm/run.h"
+#include "../lvm/lvm.h"
 #include "../module/volume.h"
 #include "../service/service.h"
 #include "blocks.h"

@@ -81,7 +81,7 @@ struct json_object *report_json(const struct report *r)
 			       after == REPLACE_NEVER ? NULL : json_object_new_uint64(after));
 	j_set_u64(j, "damaged", catalog_count(c, RECORD_DAMAGED));
 	list = j_array(j, "strays");
-	for (const struct thin_lv *lv = t->lv; lv < t->lv + t->nr; lv++)
+	for (const struct lv *lv = t->lv; lv < t->lv + t->nr; lv++)
 		if (judge_is_stray(&r->facts, lv->uuid))
 			json_object_array_add(list, json_object_new_string(lv->path));
 	list = j_array(j, "machines");

@@ -75,7 +75,7 @@ static void take(struct report *r, bool thorough)
 	devices_each(p->uuid, take_device, r);
 	/* A record is there before its logical volume, so this order finds no new one astray. */
 	if (thorough && may_ask_lvm(p))
-		thin_refresh(p->thin, p->uuid);
+		thin_peek(p->thin, p->uuid, p->root->path);
 	r->facts.unread = read_catalog(p);
 	r->facts.tended = presence_test(PRESENCE_TEND, p->name);
 }

@@ -36,7 +36,7 @@
  */
 struct change {
 	struct pool *p;
-	const struct stock_lv *lv;
+	const struct lv *lv;
 	struct pool_volume old;
 	struct pool_volume new;
 };
@@ -62,12 +62,12 @@ void rescue_forget(struct find *f)
 	free(f);
 }
 
-bool rescue_is_halfway(const struct stock_lv *lv, const struct raftblk_super *s)
+bool rescue_is_halfway(const struct lv *lv, const struct raftblk_super *s)
 {
 	return lv->begun && memcmp(s->uuid, lv->uuid, sizeof(s->uuid));
 }
 
-static int check_content(const struct stock_lv *lv, const struct find *f)
+static int check_content(const struct lv *lv, const struct find *f)
 {
 	if (!raftblk_super_in_pool(&f->super) ||
 	    (!lv->begun && memcmp(f->super.uuid, lv->uuid, sizeof(lv->uuid))))
@@ -79,7 +79,7 @@ static int check_content(const struct stock_lv *lv, const struct find *f)
 	return EXIT_OK;
 }
 
-int rescue_examine(const struct stock_lv *lv, struct find **f)
+int rescue_examine(const struct lv *lv, struct find **f)
 {
 	struct device dev;
 	int ret = device_open_shared(&dev, lv->path);
@@ -94,11 +94,11 @@ int rescue_examine(const struct stock_lv *lv, struct find **f)
 	return ret;
 }
 
-const char *rescue_flaw(const struct stock_lv *lv, const struct find *f)
+const char *rescue_flaw(const struct lv *lv, const struct find *f)
 {
 	if (rescue_is_halfway(lv, &f->super))
 		return NULL;
-	if (lv->suspect || find_is_suspect(f))
+	if (lv->suspicion || find_is_suspect(f))
 		return SUSPECT_FLAW;
 	if (find_is_mixture(f))
 		return "its data is a mixture of old and new";
@@ -113,7 +113,7 @@ static int refuse_name(const struct pool *p, const char *path, const char *name)
 		    "gives this one another name", p->name, name, path);
 }
 
-int rescue_check_name(const struct pool *p, const struct stock_lv *lv, const struct find *f,
+int rescue_check_name(const struct pool *p, const struct lv *lv, const struct find *f,
 		      const char *name)
 {
 	const struct pool_volume *v = catalog_named(p->catalog, name);
@@ -324,7 +324,7 @@ static int start(struct change *c)
 	return ret ?: devices_up(p, c->new.uuid);
 }
 
-int rescue_copy(struct pool *p, const struct stock_lv *lv, const char *name)
+int rescue_copy(struct pool *p, const struct lv *lv, const char *name)
 {
 	struct change c = { .p = p, .lv = lv };
 

@@ -17,23 +17,23 @@ struct find *rescue_find(void);
 void rescue_forget(struct find *f);
 
 /* Read the copy @lv, which may be up, into a new @f.  Call rescue_forget() in any case. */
-int rescue_examine(const struct stock_lv *lv, struct find **f);
+int rescue_examine(const struct lv *lv, struct find **f);
 
 /* Has an interrupted rescue given this root or copy a new identity already? */
-bool rescue_is_halfway(const struct stock_lv *lv, const struct raftblk_super *s);
+bool rescue_is_halfway(const struct lv *lv, const struct raftblk_super *s);
 
 /* Why the copy should be used only if there is no better one, or NULL. */
-const char *rescue_flaw(const struct stock_lv *lv, const struct find *f);
+const char *rescue_flaw(const struct lv *lv, const struct find *f);
 
 /* Refuse if another volume of @p->catalog has @name. */
-int rescue_check_name(const struct pool *p, const struct stock_lv *lv, const struct find *f,
+int rescue_check_name(const struct pool *p, const struct lv *lv, const struct find *f,
 		      const char *name);
 
 /*
  * Make @lv the only copy of a new volume @name of @p, and start it.  If its old volume is of this
  * pool, that is deleted.  The caller has the lock.  After an interruption, call this again.
  */
-int rescue_copy(struct pool *p, const struct stock_lv *lv, const char *name);
+int rescue_copy(struct pool *p, const struct lv *lv, const char *name);
 
 /* The volume of the copy @f works, and has these @members, but no record.  Write one. */
 int rescue_record(struct pool *p, const struct find *f, const struct raftblk_config *members);
@@ -41,10 +41,10 @@ int rescue_record(struct pool *p, const struct find *f, const struct raftblk_con
 /* rescue_root.c */
 
 /* Say what the rescue of the root @f on @dev would do with each volume.  This may renew @s. */
-int rescue_root_show(struct stock *s, const struct device *dev, const struct find *f, bool force);
+int rescue_root_show(struct lvm_listing *s, const struct device *dev, const struct find *f, bool force);
 
 /* Give the root another identity.  It still has the old records, which count for nothing. */
-int rescue_root_begin(const struct stock_lv *root, const struct device *dev, struct find *f);
+int rescue_root_begin(const struct lv *root, const struct device *dev, struct find *f);
 
 /*
  * That root is up as @p.  Take over thin pool and copies, and empty the catalog of the old records.

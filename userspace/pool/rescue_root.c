@@ -26,11 +26,11 @@
  */
 struct estate {
 	u8 uuid[16];
-	struct stock *stock;
+	struct lvm_listing *stock;
 	struct catalog catalog;
 };
 
-static struct estate *estate_new(struct stock *s, const u8 *uuid)
+static struct estate *estate_new(struct lvm_listing *s, const u8 *uuid)
 {
 	struct estate *e = calloc(1, sizeof(*e));
 
@@ -46,12 +46,12 @@ static void estate_add(struct estate *e, const void *bytes)
 	record_decode(&e->catalog.record[e->catalog.nr++], e->uuid, bytes);
 }
 
-static bool is_old_copy(const struct estate *e, const struct stock_lv *lv)
+static bool is_old_copy(const struct estate *e, const struct lv *lv)
 {
-	return lv->kind == STOCK_COPY && !memcmp(lv->pool, e->uuid, sizeof(e->uuid));
+	return lv->kind == LV_COPY && !memcmp(lv->pool, e->uuid, sizeof(e->uuid));
 }
 
-static bool is_deleted(const struct estate *e, const struct stock_lv *lv)
+static bool is_deleted(const struct estate *e, const struct lv *lv)
 {
 	const struct pool_volume *v = catalog_volume(&e->catalog, lv->uuid);
 
@@ -60,7 +60,7 @@ static bool is_deleted(const struct estate *e, const struct stock_lv *lv)
 
 /* ---- before ---- */
 
-static void show_copy(const struct estate *e, const struct stock_lv *lv, bool force)
+static void show_copy(const struct estate *e, const struct lv *lv, bool force)
 {
 	char size[16], time[TIME_TEXT];
 	const char *flaw;
@@ -87,7 +87,7 @@ static void show_copy(const struct estate *e, const struct stock_lv *lv, bool fo
 
 static bool has_copy(const struct estate *e, const struct pool_volume *v)
 {
-	stock_for_each(lv, e->stock)
+	for_each_lv(lv, e->stock)
 		if (is_old_copy(e, lv) && !memcmp(lv->uuid, v->uuid, sizeof(v->uuid)))
 			return true;
 	return false;
@@ -128,15 +128,15 @@ static void read_records(struct estate *e, const struct device *dev, const struc
 	catalog_settle(&e->catalog);
 }
 
-int rescue_root_show(struct stock *s, const struct device *dev, const struct find *f, bool force)
+int rescue_root_show(struct lvm_listing *s, const struct device *dev, const struct find *f, bool force)
 {
-	const struct stock_lv *thin = stock_of_pool(s, STOCK_THIN, f->super.uuid);
+	const struct lv *thin = stock_of_pool(s, LV_THIN_POOL, f->super.uuid);
 	struct estate *e = estate_new(s, f->super.uuid);
 	int ret = thin ? stock_activate(s, thin) : EXIT_OK;
 	u32 nr = 0;
 
 	read_records(e, dev, &f->super);
-	stock_for_each(lv, s) {
+	for_each_lv(lv, s) {
 		if (!is_old_copy(e, lv))
 			continue;
 		if (!nr++)
@@ -151,7 +151,7 @@ int rescue_root_show(struct stock *s, const struct device *dev, const struct fin
 	return ret;
 }
 
-int rescue_root_begin(const struct stock_lv *root, const struct device *dev, struct find *f)
+int rescue_root_begin(const struct lv *root, const struct device *dev, struct find *f)
 {
 	u8 uuid[16];
 
@@ -162,7 +162,7 @@ int rescue_root_begin(const struct stock_lv *root, const struct device *dev, str
 
 /* ---- afterwards ---- */
 
-static int take_copy(struct pool *p, const struct stock_lv *lv, bool force)
+static int take_copy(struct pool *p, const struct lv *lv, bool force)
 {
 	struct find *f;
 	int ret = rescue_examine(lv, &f);
@@ -208,7 +208,7 @@ static int take_copies(struct pool *p, struct estate *e, bool force, u32 *left)
 	for (u32 i = 0; i < p->catalog->nr; i++)
 		estate_add(e, p->catalog->record[i].stored);
 	catalog_settle(&e->catalog);
-	stock_for_each(lv, e->stock) {
+	for_each_lv(lv, e->stock) {
 		if (!is_old_copy(e, lv))
 			continue;
 		if (is_deleted(e, lv))
@@ -226,10 +226,10 @@ static int take_copies(struct pool *p, struct estate *e, bool force, u32 *left)
 }
 
 /* The root comes last.  Until then tend does not find the volume group, and makes no thin pool. */
-static int take_over(struct pool *p, struct stock *s, const struct stock_lv *root)
+static int take_over(struct pool *p, struct lvm_listing *s, const struct lv *root)
 {
-	const struct stock_lv *thin = stock_of_pool(s, STOCK_THIN, root->uuid) ?:
-				      stock_of_pool(s, STOCK_THIN, p->uuid);
+	const struct lv *thin = stock_of_pool(s, LV_THIN_POOL, root->uuid) ?:
+				      stock_of_pool(s, LV_THIN_POOL, p->uuid);
 
 	return (thin ? stock_give(thin, p->uuid) : EXIT_OK) ?: stock_give(root, p->uuid) ?:
 	       thin ? stock_activate(s, thin) : EXIT_OK;
@@ -237,24 +237,24 @@ static int take_over(struct pool *p, struct stock *s, const struct stock_lv *roo
 
 int rescue_root_finish(struct pool *p, bool force, u32 *left)
 {
-	const struct stock_lv *root;
-	struct stock s = { 0 };
+	const struct lv *root;
+	struct lvm_listing s = { 0 };
 	struct estate *e;
 	int ret;
 
 	p->rescues = true;
 	pool_lock(p, POOL_LOCK_FOREVER);
-	ret = stock_read(&s);
-	root = stock_at(&s, STOCK_ROOT, p->root->path);
+	ret = stock_read(&s, p->root->path);
+	root = stock_at(&s, LV_ROOT, p->root->path);
 	if (root && root->begun) {
-		struct stock_lv kept = *root;
+		struct lv kept = *root;
 
 		e = estate_new(&s, kept.uuid);
 		ret = take_over(p, &s, &kept) ?: store_read(p) ?: take_copies(p, e, force, left) ?:
-		      stock_end_root(kept.path, kept.uuid);
+		      stock_end_root(&kept);
 		free(e);
 	}
 	pool_unlock(p);
-	stock_free(&s);
+	lvm_listing_free(&s);
 	return ret;
 }

@@ -14,7 +14,7 @@
 #include "../lib/clock.h"
 #include "../lib/error.h"
 #include "../lib/random.h"
-#include "../lvm/run.h"
+#include "../lib/signals.h"
 #include "admin.h"
 #include "fence.h"
 #include "orders.h"

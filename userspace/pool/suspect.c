@@ -17,12 +17,12 @@ static const char *const reasons[SUSPICIONS] = {
 	[SUSPECT_SET_BACK] = "this machine's disk was set back to an older state",
 };
 
-const char *suspect_reason(const struct thin *t, const struct thin_lv *lv)
+const char *suspect_reason(const struct thin *t, const struct lv *lv)
 {
 	return reasons[lv->suspicion ?: t->suspicion];
 }
 
-static int tag(struct pool *p, const struct thin_lv *lv, enum suspicion why)
+static int tag(struct pool *p, const struct lv *lv, enum suspicion why)
 {
 	int ret;
 
@@ -44,7 +44,7 @@ int suspect_tag_all(struct pool *p)
 		ret = tag(p, &t->lv[i], t->suspicion);
 	for (u32 i = 0; t->suspicion && !ret && i < t->nr_snapshots; i++)
 		ret = tag(p, &t->snapshot[i], t->suspicion);
-	if (!ret && t->old_metadata[0])
+	if (!ret && t->old_metadata.path[0])
 		ret = thin_note_repair(t);
 	if (!ret && t->suspicion == SUSPECT_NOT_ZEROED)
 		ret = fail(REFUSED(DAMAGED), THIN_NOT_ZEROING_TEXT, t->name, t->name);
@@ -69,7 +69,7 @@ bool suspect_is_set_back(const struct pool *p)
 
 static int stop_and_tag(struct pool *p, const u8 *uuid)
 {
-	const struct thin_lv *lv = thin_find(p->thin, uuid);
+	const struct lv *lv = thin_find(p->thin, uuid);
 	struct nl_volume *vol = pool_copy_up(p, uuid);
 	int err = vol ? nl_suspect(p->nl, GROUP_OF(vol)) : 0;
 

@@ -9,7 +9,7 @@
 #include "pool.h"
 
 /* Why is @lv not to be believed?  Return NULL, or words that follow "because". */
-const char *suspect_reason(const struct thin *t, const struct thin_lv *lv);
+const char *suspect_reason(const struct thin *t, const struct lv *lv);
 
 /* If the thin pool has failed, was repaired or does not zero new blocks, tag all that is in it. */
 int suspect_tag_all(struct pool *p);

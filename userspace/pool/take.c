@@ -63,7 +63,7 @@ static bool await_pause(struct pool *p, const struct pool_snapshot *snap, u64 un
 
 static int take_one(struct pool *p, const struct pool_snapshot *snap)
 {
-	const struct thin_lv *origin = thin_find(p->thin, snap->group);
+	const struct lv *origin = thin_find(p->thin, snap->group);
 	char name[2 * RAFTBLK_NAME_LEN + 8];
 
 	snprintf(name, sizeof(name), "%s-%s+snap", p->name, snap->volume);
@@ -113,7 +113,7 @@ struct verdict {
 	u64 size;
 };
 
-static void judge(const struct thin_lv *lv, struct verdict *v)
+static void judge(const struct lv *lv, struct verdict *v)
 {
 	static struct frozen f;
 
@@ -136,7 +136,7 @@ static int enter_verdict(struct pool *p, void *arg)
 int take_check(struct pool *p, const u8 *uuid)
 {
 	struct verdict v = { .snap = *catalog_snapshot(p->catalog, uuid) };
-	const struct thin_lv *lv = thin_find_snapshot(p->thin, uuid);
+	const struct lv *lv = thin_find_snapshot(p->thin, uuid);
 	int ret;
 
 	if (!lv)

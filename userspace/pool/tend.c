@@ -34,7 +34,7 @@ static struct memory memory;
 
 static int extend(struct pool *p, const struct pool_volume *v)
 {
-	const struct thin_lv *lv = thin_find(p->thin, v->uuid);
+	const struct lv *lv = thin_find(p->thin, v->uuid);
 
 	return lv ? thin_extend(p->thin, lv, copy_bytes(v->wanted_size, v->log_bytes, v->extent)) :
 		    fail(EXIT_ERROR, "LVM does not list the copy of %s/%s", p->name, v->name);
@@ -52,12 +52,12 @@ static int ask_group(struct pool *p, const struct pool_volume *v, struct raftblk
 
 static int free_snapshot(struct pool *p, const u8 *uuid)
 {
-	const struct thin_lv *lv = thin_find_snapshot(p->thin, uuid);
+	const struct lv *lv = thin_find_snapshot(p->thin, uuid);
 	const struct pool_snapshot *snap = catalog_snapshot(p->catalog, uuid);
 
 	if (!lv)
 		return EXIT_OK;
-	return copy_remove_lv(p, lv, lv->draft ? "no clone needs this draft" :
+	return copy_remove_lv(p, lv, lv->kind == LV_DRAFT ? "no clone needs this draft" :
 			      snap && snap->state == SNAPSHOT_DELETED ? "the snapshot is deleted" :
 			      "this machine has failed to take the snapshot");
 }
@@ -337,7 +337,7 @@ static int start_all(struct pool *p, struct tally *all, u32 *awaiting)
 int pool_start(struct pool *p)
 {
 	struct tally all = { 0 };
-	int ret = p->is_client ? EXIT_OK : thin_refresh(p->thin, p->uuid);
+	int ret = p->is_client ? EXIT_OK : thin_refresh(p->thin, p->uuid, p->root->path);
 	/* LVM activates a thin volume without the thin pool's own device. */
 	bool inactive = p->thin->name[0] && p->thin->space.trouble == THIN_MISSING;
 	u32 awaiting;
@@ -347,7 +347,7 @@ int pool_start(struct pool *p)
 	if (inactive)
 		thin_activate(p->thin, NULL);
 	if (!ret && !p->is_client)
-		ret = thin_refresh(p->thin, p->uuid) ?: suspect_tag_all(p);
+		ret = thin_refresh(p->thin, p->uuid, p->root->path) ?: suspect_tag_all(p);
 	for (u64 until = now_ms() + ANSWER_MS;; usleep(5 * GATHER_MS * 1000)) {
 		if (start_all(p, &all, &awaiting))
 			return EXIT_ERROR;

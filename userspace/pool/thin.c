@@ -1,6 +1,5 @@
 // SPDX-License-Identifier: GPL-2.0
 #include <stdio.h>
-#include <stdlib.h>
 #include <string.h>
 #include <unistd.h>
 
@@ -9,9 +8,7 @@
 #include "../lib/error.h"
 #include "../lib/random.h"
 #include "../lib/size.h"
-#include "../lvm/report.h"
-#include "../lvm/run.h"
-#include "../module/volume.h"
+#include "../shard/lvm.h"
 #include "thin.h"
 
 #define FRESH_MS	29000	/* with many copies, to ask LVM takes long */
@@ -24,202 +21,129 @@
 #define METADATA_MAX	(16000 * MIB)	/* LVM takes little more */
 #define GROUP_ROOM_MIN	(64U << 10)	/* in its metadata; without, LVM cannot even remove */
 
-static const char *const suspect_tags[SUSPICIONS] = {
-	[SUSPECT_FAILED] = THIN_TAG_SUSPECT "failed",
-	[SUSPECT_REPAIRED] = THIN_TAG_SUSPECT "repaired",
-	[SUSPECT_NOT_ZEROED] = THIN_TAG_SUSPECT "not-zeroed",
-	[SUSPECT_SET_BACK] = THIN_TAG_SUSPECT "set-back",
-};
-
-/* With an '@', LVM takes the tag for all logical volumes that have it. */
-char *tag_text(const char *key, const u8 *uuid, char text[TAG_TEXT])
-{
-	char hex[37];
-
-	snprintf(text, TAG_TEXT, "%s%s", key, format_uuid(uuid, hex));
-	return text;
-}
-
-static char *size_text(u64 bytes, char text[32])
-{
-	snprintf(text, 32, "%llub", (unsigned long long)bytes);
-	return text;
-}
-
 /* ---- reading ---- */
 
-bool tag_uuid(struct json_object *row, const char *key, u8 *uuid)
+static void take_pool(struct thin *t, const struct lv *lv)
 {
-	const char *value = report_tag(row, key);
-	char text[37];
-
-	snprintf(text, sizeof(text), "%s", value ?: "");
-	return strlen(text) == 36 && !member_parse_hex(text, uuid, 16);
-}
-
-/* The decimal mark is that of LVM's locale. */
-static double percent(struct json_object *row, const char *field)
-{
-	unsigned int whole = 0, hundredths = 0;
-
-	sscanf(report_text(row, field), "%u%*1[.,]%2u", &whole, &hundredths);
-	return whole + hundredths / 100.0;
-}
-
-static bool is_active(struct json_object *row)
-{
-	return report_text(row, "lv_kernel_major")[0] != '-';
-}
-
-static void take_pool(struct thin *t, struct json_object *row)
-{
-	const char *attr = report_text(row, "lv_attr");
-
-	snprintf(t->name, sizeof(t->name), "%s/%s", report_text(row, "vg_name"),
-		 report_text(row, "lv_name"));
+	t->thin_pool = *lv;
+	strcpy(t->name, lv_full_name(lv));
 	t->space = (struct thin_space){
-		.bytes = report_number(row, "lv_size"),
-		.data = percent(row, "data_percent"),
-		.metadata = percent(row, "metadata_percent"),
+		.bytes = lv->bytes, .data = lv->data_percent, .metadata = lv->metadata_percent,
 	};
-	/* lvs(8) has the letters: it needs a check, has failed, is read-only, or lacks a disk. */
-	if (strchr("cCX", attr[4]) || strchr("FMXp", attr[8]))
+	if (lv->failed || lv->partial)
 		t->space.trouble = THIN_BROKEN;
-	else if (attr[4] != 'a')
+	else if (!lv->active)
 		t->space.trouble = THIN_MISSING;
-	else if (report_number(row, "vg_mda_free") < GROUP_ROOM_MIN)
+	else if (lv->vg.metadata_free < GROUP_ROOM_MIN)
 		t->space.trouble = THIN_CROWDED;
-	if (strchr("cC", attr[4]) || strchr("FM", attr[8]))
+	if (lv->failed)
 		t->suspicion = SUSPECT_FAILED;
-	else if (attr[7] != 'z')
+	else if (!lv->zeroes)
 		t->suspicion = SUSPECT_NOT_ZEROED;
 	/* The catalog has no other word for this that older releases can read. */
 	if (t->suspicion && !t->space.trouble)
 		t->space.trouble = THIN_FAILING;
 }
 
-/* 'lvconvert --repair' keeps the old metadata as NAME_meta0, NAME_meta1 and so on. */
-static void take_old_metadata(struct thin *t, struct json_object *row)
+static int check_new(const struct thin *t, const struct lv *lv)
 {
-	char name[sizeof(t->old_metadata)];
-	size_t len = strlen(t->name);
-
-	snprintf(name, sizeof(name), "%s/%s", report_text(row, "vg_name"), report_text(row, "lv_name"));
-	if (!len || strncmp(name, t->name, len) || strncmp(name + len, "_meta", 5) ||
-	    report_tag(row, THIN_TAG_POOL) || report_tag(row, THIN_TAG_NOTED))
-		return;
-	strcpy(t->old_metadata, name);
-	t->suspicion = t->suspicion ?: SUSPECT_REPAIRED;
-}
-
-/* A reason of a later release counts as a failure. */
-static enum suspicion tag_suspicion(struct json_object *row)
-{
-	for (enum suspicion why = SUSPECT_FAILED; why < SUSPICIONS; why++)
-		if (report_tag(row, suspect_tags[why]))
-			return why;
-	return report_tag(row, THIN_TAG_SUSPECT) ? SUSPECT_FAILED : SUSPECT_NONE;
-}
-
-static int check_new(const struct thin *t, const struct thin_lv *lv)
-{
-	const struct thin_lv *twin = thin_find(t, lv->uuid) ?: thin_find_snapshot(t, lv->uuid);
+	const struct lv *twin = thin_find(t, lv->uuid) ?: thin_find_snapshot(t, lv->uuid);
 
 	if (twin)
-		return fail(EXIT_ERROR, "%s and %s have the same tags. Take them off the one that raftblk "
-			    "has not made, with 'lvchange --deltag'", twin->path, lv->path);
+		return lv_refuse_twins(twin, lv);
 	if (t->nr == ARRAY_SIZE(t->lv) || t->nr_snapshots == ARRAY_SIZE(t->snapshot))
 		return fail(REFUSED(NO_ROOM), "this machine has %u copies and %u snapshots, and can have no more",
 			    t->nr, t->nr_snapshots);
 	return EXIT_OK;
 }
 
-static int take_lv(struct thin *t, struct json_object *row)
+static void remember(struct thin *t, const struct lv *lv)
 {
-	struct thin_lv lv = { .bytes = report_number(row, "lv_size"), .active = is_active(row) };
-	bool is_copy = tag_uuid(row, THIN_TAG_COPY, lv.uuid);
-	const char *attr = report_text(row, "lv_attr");
-	int ret;
-
-	lv.suspicion = tag_suspicion(row);
-	lv.suspended = strlen(attr) > 4 && attr[4] == 's';
-	lv.draft = !is_copy && tag_uuid(row, THIN_TAG_DRAFT, lv.uuid);
-	if (!is_copy && !lv.draft && !tag_uuid(row, THIN_TAG_SNAPSHOT, lv.uuid))
-		return EXIT_OK;
-	snprintf(lv.path, sizeof(lv.path), "%s", report_text(row, "lv_path"));
-	lv.used = lv.bytes * percent(row, "data_percent") / 100;
-	ret = check_new(t, &lv);
-	if (!ret)
-		*(is_copy ? &t->lv[t->nr++] : &t->snapshot[t->nr_snapshots++]) = lv;
-	return ret;
+	*(lv->kind == LV_COPY ? &t->lv[t->nr++] : &t->snapshot[t->nr_snapshots++]) = *lv;
 }
 
-static int take_row(struct thin *t, struct json_object *row)
+static int take_lv(struct thin *t, const struct lv *lv)
 {
-	const char *attr = report_text(row, "lv_attr");
-
-	if (report_tag(row, LVM_TAG_VOLUME))
-		snprintf(t->group, sizeof(t->group), "%s", report_text(row, "vg_name"));
-	else if (attr[0] == 't' && strlen(attr) >= 10)
-		take_pool(t, row);
-	else
-		return take_lv(t, row);
+	if (lv->kind == LV_ROOT) {
+		t->vg = lv->vg;
+	} else if (lv->kind == LV_THIN_POOL) {
+		take_pool(t, lv);
+	} else if (lv_is_thin_volume(lv) && !lv->begun) {
+		if (check_new(t, lv))
+			return EXIT_ERROR;
+		remember(t, lv);
+	}
 	return EXIT_OK;
 }
 
-int thin_refresh(struct thin *t, const u8 *pool)
+static int take_listing(struct thin *t, const u8 *pool, const struct lvm_listing *l)
 {
-	char root_tag[TAG_TEXT], pool_tag[TAG_TEXT], select[4 * TAG_TEXT], *text = NULL;
-	const char *const words[] = {
-		"lvs", "--reportformat=json", "--units=b", "--nosuffix",
-		"--options=vg_name,lv_name,lv_path,lv_attr,lv_tags,lv_size,lv_kernel_major,data_percent,"
-		"metadata_percent,vg_mda_free", "--select", select, NULL
-	};
-	struct json_object *all, *rows, *row;
+	int ret = EXIT_OK;
+
+	memset(t, 0, offsetof(struct thin, lv));
+	memcpy(t->pool, pool, sizeof(t->pool));
+	t->space.trouble = THIN_MISSING;
+	for_each_lv(lv, l)
+		if (!ret && !memcmp(lv->pool, pool, sizeof(lv->pool)))
+			ret = take_lv(t, lv);
+	for_each_lv(lv, l) {
+		if (ret || lv->noted || !lv_is_old_metadata(lv, t->thin_pool.path))
+			continue;
+		t->old_metadata = *lv;
+		t->suspicion = t->suspicion ?: SUSPECT_REPAIRED;
+	}
+	if (ret || !t->vg.name[0])
+		t->nr = t->nr_snapshots = 0;
+	return ret;
+}
+
+int thin_refresh(struct thin *t, const u8 *pool, const char *root)
+{
+	struct lvm_listing l = { 0 };
+	struct vg vg;
+	char uuid[37];
 	int ret;
 
 	if (t->read_at && now_ms() < t->read_at + FRESH_MS)
 		return EXIT_OK;
-	memset(t, 0, offsetof(struct thin, lv));
-	memcpy(t->pool, pool, sizeof(t->pool));
-	t->space.trouble = THIN_MISSING;
-	snprintf(select, sizeof(select),
-		 "lv_tags={\"%s\"} || lv_tags={\"%s\"} || (lv_name=~\"_meta[0-9]+$\" && lv_layout=linear)",
-		 tag_text(LVM_TAG_VOLUME, pool, root_tag), tag_text(THIN_TAG_POOL, pool, pool_tag));
-	ret = lvm_run("", words, &text);
-	all = ret ? NULL : json_tokener_parse(text);
-	rows = report_row(all, "report", 0);
-	for (size_t i = 0; !ret && (row = report_row(rows, "lv", i)); i++)
-		ret = take_row(t, row);
-	for (size_t i = 0; !ret && (row = report_row(rows, "lv", i)); i++)
-		take_old_metadata(t, row);
-	json_object_put(all);
-	free(text);
+	ret = lvm_group_of(root, &vg) ? lvm_list(&l, &vg) : EXIT_OK;
+	ret = take_listing(t, pool, &l) ?: ret;
+	lvm_listing_free(&l);
 	/* Without the root, LVM does not see the group.  That must not be taken for no copies. */
-	if (!ret && !t->group[0])
-		ret = fail(EXIT_ERROR, "LVM does not list the root of the pool; see 'lvs @%s' and 'pvs'",
-			   root_tag);
-	if (ret)
-		t->nr = t->nr_snapshots = 0;
-	else
+	if (!ret && !t->vg.name[0])
+		ret = fail(EXIT_ERROR, "LVM does not list the root of the pool; see 'lvs @" LVM_TAG_VOLUME
+			   "%s' and 'pvs'", format_uuid(pool, uuid));
+	if (!ret)
 		t->read_at = now_ms();
 	return ret;
 }
 
-static const struct thin_lv *find(const struct thin_lv *list, u32 nr, const u8 *uuid)
+void thin_peek(struct thin *t, const u8 *pool, const char *root)
 {
-	for (const struct thin_lv *lv = list; lv < list + nr; lv++)
+	struct lvm_listing l = { 0 };
+	struct vg vg;
+
+	if (lvm_group_of(root, &vg))
+		lvm_peek(&l, &vg);
+	take_listing(t, pool, &l);
+	t->suspicion = SUSPECT_NONE;
+	lvm_listing_free(&l);
+}
+
+static const struct lv *find(const struct lv *list, u32 nr, const u8 *uuid)
+{
+	for (const struct lv *lv = list; lv < list + nr; lv++)
 		if (!memcmp(lv->uuid, uuid, sizeof(lv->uuid)))
 			return lv;
 	return NULL;
 }
 
-const struct thin_lv *thin_find(const struct thin *t, const u8 *uuid)
+const struct lv *thin_find(const struct thin *t, const u8 *uuid)
 {
 	return find(t->lv, t->nr, uuid);
 }
 
-const struct thin_lv *thin_find_snapshot(const struct thin *t, const u8 *uuid)
+const struct lv *thin_find_snapshot(const struct thin *t, const u8 *uuid)
 {
 	return find(t->snapshot, t->nr_snapshots, uuid);
 }
@@ -233,36 +157,30 @@ static int check_tools(void)
 		    "repair without the program 'thin_check'; install the package thin-provisioning-tools");
 }
 
-/* After a success, the caller notes the change in @t. */
-static int change(struct thin *t, const char *const *words)
+/* Pass on the result of a change.  After a success, the caller notes the change in @t. */
+static int changed(struct thin *t, int ret)
 {
-	int ret = lvm_run("", words, NULL);
-
 	if (ret)
 		t->read_at = 0;
 	return ret;
 }
 
-/* New blocks have to be zeroed, or a volume would show the old data of another one. */
 static int create_pool(const struct lvm *lvm, const char *name)
 {
 	u64 share = (lvm_free(lvm) - min(lvm_free(lvm), ROOT_BYTES)) / 100 * POOL_PERCENT;
 	u64 metadata = lvm_round(lvm, min(max(share / METADATA_SHARE, METADATA_MIN), METADATA_MAX));
-	char lv_name[LVM_NAME], size[32], metadata_size[32], tag[TAG_TEXT], have[16], want[16];
+	struct lv lv = lv_describe(&lvm->vg, LV_THIN_POOL, lvm->uuid, name, "thin");
+	char have[16], want[16];
 	/* LVM keeps as much again for a repair of the metadata. */
 	u64 least = lvm_round(lvm, POOL_BYTES_MIN) + 2 * metadata;
 
 	if (share < least)
 		return fail(REFUSED(NO_ROOM), "volume group '%s' has %s free, but a pool needs at least %s; "
-			    "'vgextend %s DISK' adds a disk", lvm->group, format_size(lvm_free(lvm), have),
+			    "'vgextend %s DISK' adds a disk", lvm->vg.name, format_size(lvm_free(lvm), have),
 			    format_size(least / POOL_PERCENT * 100 + ROOT_BYTES + MIB, want),
-			    lvm->group);
-	lvm_make_name(lv_name, name, "thin");
-	return lvm_run(lvm->filter, (const char *[]){
-		"lvcreate", "--yes", "--type=thin-pool", "--zero=y", "--discards=passdown", "--name", lv_name,
-		"--size", size_text((share - 2 * metadata) / lvm->extent * lvm->extent, size),
-		"--poolmetadatasize", size_text(metadata, metadata_size),
-		"--addtag", tag_text(THIN_TAG_POOL, lvm->uuid, tag), lvm->group, NULL }, NULL);
+			    lvm->vg.name);
+	lv.bytes = (share - 2 * metadata) / lvm->vg.extent * lvm->vg.extent;
+	return lv_create_thin_pool(&lv, metadata);
 }
 
 int thin_make_pool(const u8 *pool, const char *name, const char *group)
@@ -274,118 +192,124 @@ int thin_make_pool(const u8 *pool, const char *name, const char *group)
 
 int thin_restore_pool(struct thin *t, const char *name)
 {
+	struct lvm lvm = { .vg = t->vg, .stale = true };
+
+	if (t->name[0])
+		return thin_activate(t, NULL);
 	t->read_at = 0;
-	return t->name[0] ? thin_activate(t, NULL) : thin_make_pool(t->pool, name, t->group);
+	memcpy(lvm.uuid, t->pool, sizeof(lvm.uuid));
+	return check_tools() ?: lvm_refresh(&lvm) ?: create_pool(&lvm, name);
 }
 
 int thin_remove_all(const u8 *pool)
 {
-	char tag[TAG_TEXT];
+	struct lvm_listing l = { 0 };
+	int ret = lvm_search(&l);
 
-	return lvm_run("", (const char *[]){ "lvremove", "--yes", tag_text("@" THIN_TAG_POOL, pool, tag),
-					     NULL }, NULL);
+	for_each_lv(lv, &l)
+		if (lv->kind == LV_THIN_POOL && !memcmp(lv->pool, pool, sizeof(lv->pool)))
+			ret = lv_remove(LVS(lv));
+	lvm_listing_free(&l);
+	return ret;
 }
 
-int thin_activate(struct thin *t, const struct thin_lv *lv)
+int thin_activate(struct thin *t, const struct lv *lv)
 {
-	char tag[TAG_TEXT];
+	const struct lv *lvs[SIGHT_COPIES + 2] = { NULL };
+	u32 nr = 0;
 
+	if (t->name[0])
+		lvs[nr++] = &t->thin_pool;
+	for (const struct lv *copy = t->lv; copy < t->lv + t->nr; copy++)
+		if (!lv || copy == lv)
+			lvs[nr++] = copy;
 	t->read_at = 0;
-	return change(t, (const char *[]){ "lvchange", "--activate=y",
-					   lv ? lv->path : tag_text("@" THIN_TAG_POOL, t->pool, tag),
-					   t->name[0] ? t->name : NULL, NULL });
+	return lv_set_active(lvs, true);
 }
 
 /* ---- copies ---- */
 
-/* Describe a logical volume that is about to be made.  @made has its size. */
-static int prepare(const struct thin *t, const char *name, const u8 *uuid, struct thin_lv *made)
+static struct lv describe(const struct thin *t, enum lv_kind kind, const char *name, const u8 *uuid,
+			  u64 bytes)
 {
-	char lv_name[LVM_NAME], suffix[37];
+	char suffix[37];
+	struct lv lv;
+
+	/* A deleted volume of the same name may still be here. */
+	format_uuid(uuid, suffix)[8] = 0;
+	lv = lv_describe(&t->vg, kind, t->pool, name, suffix);
+	memcpy(lv.uuid, uuid, sizeof(lv.uuid));
+	strcpy(lv.thin, t->thin_pool.path);
+	lv.bytes = bytes;
+	return lv;
+}
+
+/* Make @lv, as a snapshot of @origin unless that is NULL. */
+static int create(struct thin *t, const struct lv *lv, const struct lv *origin)
+{
+	int ret;
 
 	if (t->space.trouble == THIN_CROWDED)
 		return fail(REFUSED(NO_ROOM), "the metadata of volume group '%s' has no room for another logical "
-			    "volume", t->group);
+			    "volume", t->vg.name);
 	if (!t->name[0])
-		return fail(EXIT_ERROR, "volume group '%s' has no thin pool", t->group);
-	/* A deleted volume of the same name may still be here. */
-	format_uuid(uuid, suffix)[8] = 0;
-	lvm_make_name(lv_name, name, suffix);
-	memcpy(made->uuid, uuid, sizeof(made->uuid));
-	snprintf(made->path, sizeof(made->path), "/dev/%s/%s", t->group, lv_name);
-	return check_new(t, made) ?: check_tools();
-}
-
-static const char *name_of(const struct thin_lv *lv)
-{
-	return strrchr(lv->path, '/') + 1;
-}
-
-int thin_create(struct thin *t, const char *name, const u8 *uuid, u64 bytes, struct thin_lv *made)
-{
-	char size[32], pool_tag[TAG_TEXT], copy_tag[TAG_TEXT];
-	int ret;
-
-	*made = (struct thin_lv){ .bytes = round_up(bytes, MIB), .active = true };
-	ret = prepare(t, name, uuid, made) ?: change(t, (const char *[]){
-		"lvcreate", "--yes", "--type=thin", "--name", name_of(made), "--thinpool", t->name,
-		"--virtualsize", size_text(made->bytes, size),
-		"--addtag", tag_text(THIN_TAG_POOL, t->pool, pool_tag),
-		"--addtag", tag_text(THIN_TAG_COPY, uuid, copy_tag), NULL });
+		return fail(EXIT_ERROR, "volume group '%s' has no thin pool", t->vg.name);
+	ret = check_new(t, lv) ?: check_tools();
+	if (ret)
+		return ret;
+	ret = changed(t, origin ? lv_snapshot(lv, origin) : lv_create(lv));
 	if (!ret)
-		t->lv[t->nr++] = *made;
+		remember(t, lv);
+	else if (lv->kind == LV_SNAPSHOT)
+		lv_refresh(origin);
 	return ret;
 }
 
-int thin_extend(struct thin *t, const struct thin_lv *lv, u64 bytes)
+int thin_create(struct thin *t, const char *name, const u8 *uuid, u64 bytes, struct lv *made)
 {
-	char size[32];
+	*made = describe(t, LV_COPY, name, uuid, round_up(bytes, MIB));
+	return create(t, made, NULL);
+}
 
+int thin_extend(struct thin *t, const struct lv *lv, u64 bytes)
+{
 	t->read_at = 0;
-	return change(t, (const char *[]){ "lvextend", "--size", size_text(round_up(bytes, MIB), size),
-					   lv->path, NULL });
+	return lv_extend(lv, round_up(bytes, MIB));
 }
 
-const char *thin_suspect_tag(enum suspicion why)
+int thin_suspect(struct thin *t, const struct lv *lv, enum suspicion why)
 {
-	return suspect_tags[why];
-}
+	struct lv as = *lv;
+	int ret;
 
-int thin_suspect(struct thin *t, const struct thin_lv *lv, enum suspicion why)
-{
-	int ret = change(t, (const char *[]){ "lvchange", "--addtag", suspect_tags[why], lv->path, NULL });
-
+	as.suspicion = why;
+	ret = changed(t, lv_retag(LVS(lv), &as));
 	if (!ret)
-		((struct thin_lv *)lv)->suspicion = why;
+		*(struct lv *)lv = as;
 	return ret;
 }
 
 int thin_note_repair(struct thin *t)
 {
+	struct lv as = t->old_metadata;
+
+	as.noted = true;
 	t->read_at = 0;
-	return change(t, (const char *[]){ "lvchange", "--addtag", THIN_TAG_NOTED, t->old_metadata,
-					   NULL });
+	return lv_retag(LVS(&t->old_metadata), &as);
 }
 
-static void forget(struct thin *t, const struct thin_lv *lv)
+static void forget(struct thin *t, const struct lv *lv)
 {
-	if (thin_find(t, lv->uuid))
+	if (lv->kind == LV_COPY)
 		t->lv[lv - t->lv] = t->lv[--t->nr];
 	else
 		t->snapshot[lv - t->snapshot] = t->snapshot[--t->nr_snapshots];
 }
 
-/* The tags decide, because what has the name may have become another copy since it was listed. */
-int thin_remove(struct thin *t, const struct thin_lv *lv)
+int thin_remove(struct thin *t, const struct lv *lv)
 {
-	const char *key = thin_find(t, lv->uuid) ? THIN_TAG_COPY :
-			  lv->draft ? THIN_TAG_DRAFT : THIN_TAG_SNAPSHOT;
-	char pool_tag[TAG_TEXT], own_tag[TAG_TEXT], select[3 * TAG_TEXT];
-	int ret;
+	int ret = changed(t, lv_remove(LVS(lv)));
 
-	snprintf(select, sizeof(select), "lv_tags={\"%s\" && \"%s\"}",
-		 tag_text(THIN_TAG_POOL, t->pool, pool_tag), tag_text(key, lv->uuid, own_tag));
-	ret = change(t, (const char *[]){ "lvremove", "--yes", "--select", select, lv->path, NULL });
 	if (!ret)
 		forget(t, lv);
 	return ret;
@@ -393,75 +317,49 @@ int thin_remove(struct thin *t, const struct thin_lv *lv)
 
 /* ---- snapshots ---- */
 
-static int create_snapshot(struct thin *t, const struct thin_lv *origin, const struct thin_lv *lv)
+int thin_snapshot(struct thin *t, const struct lv *origin, const char *name, const u8 *uuid)
 {
-	char pool_tag[TAG_TEXT], own_tag[TAG_TEXT];
-	int ret = change(t, (const char *[]){
-		"lvcreate", "--yes", "--snapshot", "--name", name_of(lv),
-		lv->draft ? "--permission=rw" : "--permission=r",
-		lv->draft ? "--setactivationskip=n" : "--setactivationskip=y",
-		"--addtag", tag_text(THIN_TAG_POOL, t->pool, pool_tag),
-		"--addtag", tag_text(lv->draft ? THIN_TAG_DRAFT : THIN_TAG_SNAPSHOT, lv->uuid, own_tag),
-		origin->path, NULL });
+	struct lv lv = describe(t, LV_SNAPSHOT, name, uuid, origin->bytes);
 
-	if (!ret)
-		t->snapshot[t->nr_snapshots++] = *lv;
-	return ret;
+	return create(t, &lv, origin);
 }
 
-int thin_snapshot(struct thin *t, const struct thin_lv *origin, const char *name, const u8 *uuid)
-{
-	struct thin_lv lv = { .bytes = origin->bytes };
-	int ret = prepare(t, name, uuid, &lv);
-
-	if (ret)
-		return ret;
-	ret = create_snapshot(t, origin, &lv);
-	if (ret)
-		lvm_resume(origin->path);
-	return ret;
-}
-
-/* lvs waits for an LVM that still works, so it does not show the copies that this has suspended. */
+/* A listing waits for an LVM that still works, so it does not show what that has suspended. */
 void thin_resume(struct thin *t)
 {
-	for (struct thin_lv *lv = t->lv; lv < t->lv + t->nr; lv++) {
+	for (struct lv *lv = t->lv; lv < t->lv + t->nr; lv++) {
 		if (lv->suspended)
-			lvm_resume(lv->path);
+			lv_refresh(lv);
 		lv->suspended = false;
 	}
 }
 
-int thin_set_active(struct thin *t, const struct thin_lv *snapshot, bool active)
+int thin_set_active(struct thin *t, const struct lv *snapshot, bool active)
 {
-	return change(t, (const char *[]){ "lvchange", active ? "--activate=y" : "--activate=n",
-					   "--ignoreactivationskip", snapshot->path, NULL });
+	return changed(t, lv_set_active(LVS(snapshot), active));
 }
 
-int thin_draft(struct thin *t, const struct thin_lv *snapshot, const char *name, const u8 *uuid,
-	       struct thin_lv *made)
+int thin_draft(struct thin *t, const struct lv *snapshot, const char *name, const u8 *uuid,
+	       struct lv *made)
 {
-	*made = (struct thin_lv){ .bytes = snapshot->bytes, .active = true, .draft = true };
-	return prepare(t, name, uuid, made) ?: create_snapshot(t, snapshot, made);
+	*made = describe(t, LV_DRAFT, name, uuid, snapshot->bytes);
+	return create(t, made, snapshot);
 }
 
 int thin_finish(struct thin *t, const u8 *uuid)
 {
-	const struct thin_lv *draft = thin_find_snapshot(t, uuid);
-	char draft_tag[TAG_TEXT], copy_tag[TAG_TEXT];
-	struct thin_lv copy;
+	const struct lv *draft = thin_find_snapshot(t, uuid);
+	struct lv copy;
 	int ret;
 
 	if (!draft)
 		return fail(EXIT_ERROR, "LVM does not list the draft of a clone");
 	copy = *draft;
-	ret = change(t, (const char *[]){
-		"lvchange", "--deltag", tag_text(THIN_TAG_DRAFT, uuid, draft_tag),
-		"--addtag", tag_text(THIN_TAG_COPY, uuid, copy_tag), draft->path, NULL });
+	copy.kind = LV_COPY;
+	ret = changed(t, lv_retag(LVS(draft), &copy));
 	if (ret)
 		return ret;
 	forget(t, draft);
-	copy.draft = false;
-	t->lv[t->nr++] = copy;
+	remember(t, &copy);
 	return EXIT_OK;
 }

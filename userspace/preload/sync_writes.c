@@ -2,6 +2,7 @@
 /*
  * A library that the tool loads into 'lvm', see lvm/sync.h.  LVM opens its disks with
  * O_DIRECT, and this adds O_DSYNC.  So each write is on the medium before LVM begins the next one.
+ * It also keeps LVM from the block devices that RAFTBLK_DISKS does not list, see lvm/disks.h.
  */
 /* With these, the headers would define open() themselves. */
 #undef _FILE_OFFSET_BITS
@@ -11,14 +12,33 @@
 #include <errno.h>
 #include <fcntl.h>
 #include <stdarg.h>
+#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/stat.h>
+#include <sys/sysmacros.h>
+
+static int is_hidden(const char *path)
+{
+	const char *disks = getenv("RAFTBLK_DISKS");
+	struct stat64 st;
+	char number[32];
+
+	if (!disks || stat64(path, &st) || !S_ISBLK(st.st_mode))
+		return 0;
+	snprintf(number, sizeof(number), "[%u:%u]", major(st.st_rdev), minor(st.st_rdev));
+	return !strstr(disks, number);
+}
 
 int open64(const char *path, int flags, ...)
 {
 	mode_t mode = 0;
 	va_list more;
 
+	if (is_hidden(path)) {
+		errno = ENXIO;
+		return -1;
+	}
 	va_start(more, flags);
 	if (flags & O_CREAT || (flags & O_TMPFILE) == O_TMPFILE)
 		mode = va_arg(more, mode_t);

@@ -12,7 +12,7 @@
 #include "../cluster/lock.h"
 #include "../lib/clock.h"
 #include "../lib/error.h"
-#include "../lvm/run.h"
+#include "../lib/signals.h"
 #include "call.h"
 
 #define LOOK_MS		200

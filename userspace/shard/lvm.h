@@ -9,50 +9,24 @@
 #define RAFTBLK_TOOL_LVM_H
 
 #include "../../kernel/core/format/meta.h"
+#include "../lvm/lvm.h"
 
-#define LVM_TAG_VOLUME	"raftblk_volume="	/* the volume's UUID follows */
-#define LVM_TAG_SHARD	"raftblk_shard="	/* 0: the root */
-
-#define LVM_NAME	128
 #define LVM_DISKS	256
-
-/**
- * struct lvm_volume - a logical volume
- * @path: /dev/VG/NAME; "" if there is none
- */
-struct lvm_volume {
-	char path[2 * LVM_NAME + 8];
-	u64 bytes;
-	bool active;
-};
-
-/**
- * struct lvm_disk - a physical volume on which new logical volumes may be made
- * @copies: how many copies of this volume are on it
- */
-struct lvm_disk {
-	char name[LVM_NAME];
-	u64 free;
-	u32 copies;
-};
 
 /**
  * struct lvm - a volume group, and what one volume has in it
  * @uuid: of the volume
- * @extent: sizes are rounded up to this
- * @filter: rules that let LVM read the disks of this group only; "": it has to search
  * @stale: @disk has to be read again before it is used
+ * @disk: those on which new logical volumes may be made
  * @lv: 0: the root; then the shards
  */
 struct lvm {
 	u8 uuid[16];
-	char group[LVM_NAME];
-	u64 extent;
-	char filter[4096];
+	struct vg vg;
 	bool stale;
 	u32 nr_disks;
-	struct lvm_disk disk[LVM_DISKS];
-	struct lvm_volume lv[RAFTBLK_MAX_SHARDS + 1];
+	struct pv disk[LVM_DISKS];
+	struct lv lv[RAFTBLK_MAX_SHARDS + 1];
 };
 
 static inline bool lvm_has(const struct lvm *lvm, u32 shard)
@@ -73,9 +47,6 @@ u64 lvm_free(const struct lvm *lvm);
 
 /* Refuse if the group has not @bytes free.  @what: what they are for */
 int lvm_check_room(struct lvm *lvm, u64 bytes, const char *what);
-
-/* Make NAME-SUFFIX into a name that LVM takes. */
-void lvm_make_name(char lv_name[LVM_NAME], const char *name, const char *suffix);
 
 /* Make the logical volume for @shard of volume @name, on one physical volume if it fits. */
 int lvm_create(struct lvm *lvm, const char *name, u32 shard, u64 bytes);
@@ -98,6 +69,6 @@ int lvm_activate(struct lvm *lvm);
 bool lvm_activate_roots(bool at_boot);
 
 /* Does LVM know a root of the volume @name?  Then @root is filled in. */
-bool lvm_find_root(const char *name, struct lvm_volume *root);
+bool lvm_find_root(const char *name, struct lv *root);
 
 #endif /* RAFTBLK_TOOL_LVM_H */

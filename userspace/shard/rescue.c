@@ -90,7 +90,7 @@ static int open_copy(struct salvage *s, u32 shard, bool write)
 /* The tags come last, so that a copy that was broken off is never taken for a whole one. */
 static int refuse_missing(const struct salvage *s, u64 missing)
 {
-	const char *name = s->root->super.name, *group = s->old.group;
+	const char *name = s->root->super.name, *group = s->old.vg.name;
 	char list[SHARD_LIST], uuid[37], lv[LVM_NAME], aside[800] = "";
 	u32 first = __builtin_ctzll(missing) + 1;
 	const char *old = s->old.lv[first].path;

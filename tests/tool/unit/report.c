@@ -90,7 +90,7 @@ static void goes_away(u32 id, u64 ms)
 
 static void add_lv(const u8 *uuid, const char *path)
 {
-	struct thin_lv *lv = &r->pool.thin->lv[r->pool.thin->nr++];
+	struct lv *lv = &r->pool.thin->lv[r->pool.thin->nr++];
 
 	memcpy(lv->uuid, uuid, sizeof(lv->uuid));
 	strcpy(lv->path, path);

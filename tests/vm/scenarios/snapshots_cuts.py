@@ -18,7 +18,7 @@ ONE = ('--copies', '1')
 # It stands in for LVM, and does not come back from the change with this number.
 STOPS = """#!/bin/sh
 /lvm "$@" || exit
-case $1 in lvs | lvmconfig) exit;; esac
+case $1 in fullreport) exit;; esac
 echo $1 >>/tmp/steps
 [ $(wc -l </tmp/steps) != {step} ] || {{ touch /tmp/stopped; exec sleep 600; }}
 """

@@ -13,12 +13,11 @@
 #include "../disk/survey.h"
 #include "../lib/error.h"
 #include "../lib/file.h"
-#include "../lib/text.h"
-#include "../lvm/run.h"
 #include "../service/service.h"
+#include "damage.h"
 #include "lvm.h"
-#include "lvm_damage.h"
 
+#define DAMAGED_MAX	256
 #define BACKUPS		"/etc/lvm/backup"
 #define PAGE		DOCUMENTS "/recovery-lvm.md"
 
@@ -87,15 +86,17 @@ static bool look_at(const char *name, const char *path, const void *unused, void
 /* LVM goes on if another area has the text.  But a disk without a label is missing for it. */
 static bool lvm_copes(const struct damaged *d)
 {
-	char *id = NULL;
-	bool listed;
+	struct lvm_listing l = { 0 };
+	bool listed = false;
+	struct stat st;
 
-	if (d->damage == AREA_BAD_LABEL)
+	if (d->damage == AREA_BAD_LABEL || stat(d->path, &st))
 		return false;
-	lvm_try("", (const char *[]){ "pvs", "--noheadings", "--options=vg_uuid", d->path, NULL }, &id);
+	lvm_try_search(&l);
 	/* A disk that has just joined its group has no older text. */
-	listed = id && text_trim(id)[0] && strstr(id, d->newest.id);
-	free(id);
+	for_each_pv(pv, &l)
+		listed |= same_device(pv->name, st.st_rdev) && strstr(pv->vg.id, d->newest.id);
+	lvm_listing_free(&l);
 	return listed;
 }
 
@@ -180,7 +181,7 @@ static int tell(const struct damaged *d, const struct damaged *all, int nr)
 int lvm_tell_damage(void)
 {
 	struct survey survey = { .look = look_at, .result_size = sizeof(struct damaged) };
-	struct damaged all[LVM_DISKS];
+	struct damaged all[DAMAGED_MAX];
 	int nr = survey_devices(&survey, all, ARRAY_SIZE(all)), ret = EXIT_OK;
 
 	/* These disks have answered, so this process can read them. */

@@ -1,0 +1,176 @@
+// SPDX-License-Identifier: GPL-2.0
+/* The commands that change logical volumes. */
+#include <inttypes.h>
+#include <stdio.h>
+#include <string.h>
+#include <sys/wait.h>
+
+#include "../lib/error.h"
+#include "run.h"
+
+#define LVM_REFUSES	5	/* its exit code */
+#define WORDS_MAX	32
+
+#define BYTES(n)	bytes_text(n, (char[32]){ 0 })
+
+static char *bytes_text(u64 bytes, char text[32])
+{
+	snprintf(text, 32, "%" PRIu64 "b", bytes);
+	return text;
+}
+
+/* LVM refuses most changes if the group has a disk that it was not given, as after 'vgextend'. */
+static int run(const struct vg *vg, struct lvm_command c, bool quiet)
+{
+	struct disks known, found;
+
+	disks_of_group(&known, vg);
+	lvm_run(&c, &known);
+	if (c.status == W_EXITCODE(LVM_REFUSES, 0)) {
+		lvm_find_disks(vg);
+		disks_of_group(&found, vg);
+		if (found.nr > known.nr)
+			lvm_run(&c, &found);
+	}
+	return lvm_finish(&c, quiet);
+}
+
+static int change(const struct lv *const *lvs, const char *const *words, bool quiet)
+{
+	struct lvm_command c = { .words = words, .lvs = lvs };
+
+	return lvs[0] ? run(&lvs[0]->vg, c, quiet) : EXIT_OK;
+}
+
+static bool has_tag(const struct lv_tags *tags, const char *tag)
+{
+	for (u32 i = 0; tags && i < tags->nr; i++)
+		if (!strcmp(tags->tag[i], tag))
+			return true;
+	return false;
+}
+
+/* Put @option with each of @tags that is not in @except at @words.  Return the new end. */
+static const char **put_tags(const char **words, const char *option, const struct lv_tags *tags,
+			     const struct lv_tags *except)
+{
+	for (u32 i = 0; i < tags->nr; i++) {
+		if (has_tag(except, tags->tag[i]))
+			continue;
+		*words++ = option;
+		*words++ = tags->tag[i];
+	}
+	return words;
+}
+
+static int create(const struct lv *lv, const char *const *options)
+{
+	struct lv_tags tags = lv_format_tags(lv);
+	const char *words[WORDS_MAX] = { "lvcreate", "--yes", "--name", lv_name(lv) };
+	const char **end = put_tags(words + 4, "--addtag", &tags, NULL);
+
+	while (*options)
+		*end++ = *options++;
+	return run(&lv->vg, (struct lvm_command){ .words = words }, false);
+}
+
+int lv_create(const struct lv *lv)
+{
+	if (lv->thin[0])
+		return create(lv, WORDS("--type=thin", "--thinpool", lv->thin + strlen("/dev/"),
+					"--virtualsize", BYTES(lv->bytes)));
+	return create(lv, WORDS("--zero=y", "--wipesignatures=y", "--size", BYTES(lv->bytes),
+				lv->vg.name, lv->disk[0] ? lv->disk : NULL));
+}
+
+/* New blocks have to be zeroed, or a volume would show the old data of another one. */
+int lv_create_thin_pool(const struct lv *lv, u64 metadata_bytes)
+{
+	return create(lv, WORDS("--type=thin-pool", "--zero=y", "--discards=passdown",
+				"--size", BYTES(lv->bytes),
+				"--poolmetadatasize", BYTES(metadata_bytes), lv->vg.name));
+}
+
+/* After a power cut, LVM leaves a thin backup inactive, but activates a thick one. */
+int lv_snapshot(const struct lv *lv, const struct lv *origin)
+{
+	if (lv->kind == LV_DRAFT)
+		return create(lv, WORDS("--snapshot", origin->path, "--permission=rw",
+					"--setactivationskip=n"));
+	if (!origin->thin[0])
+		return create(lv, WORDS("--snapshot", origin->path, "--permission=r",
+					"--chunksize=64k", "--size", BYTES(lv->bytes)));
+	return create(lv, WORDS("--snapshot", origin->path, "--permission=r", "--setactivationskip=y",
+				lv->kind == LV_BACKUP ? "--ignoreactivationskip" : NULL));
+}
+
+int lv_extend(const struct lv *lv, u64 bytes)
+{
+	return change(LVS(lv), WORDS("lvextend", "--size", BYTES(bytes)), false);
+}
+
+int lv_retag(const struct lv *const *lvs, const struct lv *as)
+{
+	struct lv_tags old = lv_format_tags(lvs[0]), new = lv_format_tags(as);
+	const char *words[WORDS_MAX] = { "lvchange" };
+	const char **end = put_tags(words + 1, "--deltag", &old, &new);
+
+	end = put_tags(end, "--addtag", &new, &old);
+	/* It may have further reasons than the first one, which is listed. */
+	for (u32 why = lvs[0]->suspicion; why && !as->suspicion && ++why < SUSPICIONS;) {
+		*end++ = "--deltag";
+		*end++ = lv_suspect_tag(why);
+	}
+	if (!words[1])
+		return EXIT_OK;
+	/* As lvremove, this would work without a new disk, and store that disk as missing. */
+	lvm_find_disks(&as->vg);
+	return change(lvs, words, false);
+}
+
+/* The tags decide, because what has the name may have become another one since it was listed. */
+int lv_remove(const struct lv *const *lvs)
+{
+	char select[3 * LVM_NAME];
+	const char *words[5] = { "lvremove", "--yes" };
+	/* It may discard terabytes. */
+	struct lvm_command c = { .words = words, .lvs = lvs, .limit_ms = UINT64_MAX };
+	const struct lv *lv = lvs[0];
+	struct lv_tags tags;
+
+	if (!lv)
+		return EXIT_OK;
+	tags = lv_format_tags(lv);
+	if (lv->kind == LV_BACKUP) {
+		/* Without its path, it is no error if it was never made. */
+		snprintf(select, sizeof(select), "--select=lv_tags=%s && lv_name=\"%s\"", tags.tag[0],
+			 lv_name(lv));
+		words[2] = select;
+		words[3] = lv->vg.name;
+		c.lvs = NULL;
+	} else if (lv_is_thin_volume(lv)) {
+		snprintf(select, sizeof(select), "--select=lv_tags={\"%s\" && \"%s\"}", tags.tag[0],
+			 tags.tag[1]);
+		words[2] = select;
+	}
+	lvm_find_disks(&lv->vg);
+	return run(&lv->vg, c, false);
+}
+
+int lv_set_active(const struct lv *const *lvs, bool active)
+{
+	bool skips = lvs[0] && lvs[0]->kind == LV_SNAPSHOT;
+
+	return change(lvs, WORDS("lvchange", active ? "--activate=y" : "--activate=n",
+				 skips ? "--ignoreactivationskip" : NULL), false);
+}
+
+void lv_try_activate(const struct lv *lv, bool at_boot)
+{
+	change(LVS(lv), WORDS("lvchange", at_boot ? "--activate=ay" : "--activate=y"), true);
+}
+
+void lv_refresh(const struct lv *lv)
+{
+	change(LVS(lv), WORDS("lvchange", "--refresh"), true);
+}
