@@ -132,7 +132,8 @@ static void judge_thin_pool(struct judge *j, const struct pool_machine *m)
 		emit(j, m->id, RAFTBLK_CAUSE_THIN_POOL_BROKEN, CONDITION_THIN_BROKEN,
 		     ADVICE_REPAIR_THIN);
 	else if (m->space.trouble == THIN_MISSING)
-		emit(j, m->id, RAFTBLK_CAUSE_THIN_POOL_BROKEN, CONDITION_THIN_MISSING,
+		emit(j, m->id, RAFTBLK_CAUSE_THIN_POOL_BROKEN,
+		     m->error[0] ? CONDITION_THIN_UNKNOWN : CONDITION_THIN_MISSING,
 		     ADVICE_ACTIVATE_THIN);
 	else if (m->space.trouble == THIN_CROWDED)
 		emit(j, m->id, RAFTBLK_CAUSE_THIN_POOL_FULL, CONDITION_VG_FULL,

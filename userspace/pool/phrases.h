@@ -47,6 +47,7 @@
 	X(OVER_LIMIT, ", so it gets no new copies, and at 100 % its copies stop") \
 	X(THIN_BROKEN, "the thin pool of {hosts} has failed, or is read-only") \
 	X(THIN_MISSING, "{hosts} has no thin pool that is active") \
+	X(THIN_UNKNOWN, "LVM on {hosts} does not answer, or has no thin pool that is active") \
 	X(VG_FULL, "the volume group of {hosts} has no room in its metadata for more copies") \
 	X(ERROR, "{hosts} has lately reported: {error}") \
 	/* a volume */ \

@@ -17,6 +17,7 @@
 #include "presence.h"
 #include "snapshot.h"
 #include "store.h"
+#include "take.h"
 
 #define ATTEMPTS	3
 #define TURN_MS		(2 * MOMENT_MS)	/* for the attempts of other commands */
@@ -27,6 +28,7 @@
  * struct attempt - the snapshots of one moment
  * @snap: their records, as last read
  * @busy: they could not be entered yet
+ * @refused: the setback is an error on a machine, not a lack of time
  * @presence: tells this machine's tend that they are not abandoned; or -1
  * @setback: why it has failed, if another attempt may succeed; else ""
  */
@@ -35,6 +37,7 @@ struct attempt {
 	struct pool_snapshot *snap;
 	u32 nr;
 	bool busy;
+	bool refused;
 	int presence;
 	char setback[NL_ERROR_MAX + 100];
 };
@@ -260,9 +263,13 @@ static int enter_finish(struct pool *p, void *arg)
 {
 	struct attempt *at = arg;
 
-	for_each_snapshot(snap, at)
-		if (order_snapshot_finish(p->catalog, snap->uuid) == -ENODATA)
-			return set_back(at, snap, "no machine has taken it before the writes went on");
+	for_each_snapshot(snap, at) {
+		if (order_snapshot_finish(p->catalog, snap->uuid) != -ENODATA)
+			continue;
+		at->refused = take_was_refused(p->catalog, snap);
+		return set_back(at, snap, at->refused ? "no machine could make its logical volume" :
+				"no machine has taken it before the writes went on");
+	}
 	return follow(at);
 }
 
@@ -308,8 +315,9 @@ static int refuse_after_attempts(const struct attempt *at)
 	const struct pool *p = at->p;
 	char host[ADDRESS_HOST];
 
-	fail(0, "%s. No snapshot was taken. That needs a majority of the copies, and an 'lvcreate "
-	     "--snapshot' of each volume within 2 s, unless nothing is written meanwhile", at->setback);
+	fail(0, "%s. No snapshot was taken%s", at->setback, at->refused ? "" :
+	     ". That needs a majority of the copies, and an 'lvcreate --snapshot' of each volume within "
+	     "2 s, unless nothing is written meanwhile");
 	catalog_for_each(r, p->catalog, RECORD_MACHINE)
 		if (r->machine.error[0])
 			fprintf(stderr, "  %s says: %s\n", pool_host(p, r->machine.id, host),
@@ -329,6 +337,7 @@ int snapshots_take(struct pool *p, struct pool_snapshot *snap, u32 nr)
 		if (attempts++)
 			fprintf(stderr, "%s; trying again\n", at.setback);
 		at.setback[0] = 0;
+		at.refused = false;
 		ret = attempt(&at);
 		withdraw(&at);
 	} while (ret && at.setback[0] && attempts < ATTEMPTS && !signals_are_pending());

@@ -12,6 +12,7 @@
 #include "../cluster/pause.h"
 #include "../lib/clock.h"
 #include "../lib/error.h"
+#include "../lib/text.h"
 #include "chores.h"
 #include "snapshot.h"
 #include "store.h"
@@ -25,6 +26,7 @@ struct taking {
 	u32 nr;
 	struct pool_snapshot snap[MOMENT_VOLUMES];
 	bool failed[MOMENT_VOLUMES];
+	char error[POOL_ERROR];
 };
 
 /* ---- taking ---- */
@@ -71,10 +73,32 @@ static int take_one(struct pool *p, const struct pool_snapshot *snap)
 			fail(EXIT_ERROR, "LVM does not list the copy of %s/%s", p->name, snap->volume);
 }
 
+/* A taker that was refused looks like a late one.  So its machine's error names the attempt. */
+static char *label_error(const struct pool_snapshot *snap, const char *error, char text[POOL_ERROR])
+{
+	text[0] = 0;
+	text_add(text, POOL_ERROR, "snapshot %08x: %s", (u32)snap->moment, error);
+	return text;
+}
+
+bool take_was_refused(const struct catalog *c, const struct pool_snapshot *snap)
+{
+	char label[POOL_ERROR];
+
+	label_error(snap, "", label);
+	catalog_for_each(r, c, RECORD_MACHINE)
+		if (strstr(r->machine.error, label))
+			return true;
+	return false;
+}
+
 static int enter_failed(struct pool *p, void *arg)
 {
+	struct pool_machine *own = catalog_machine(p->catalog, p->self);
 	const struct taking *t = arg;
 
+	if (own)
+		strcpy(own->error, t->error);
 	for (u32 i = 0; i < t->nr; i++)
 		if (t->failed[i])
 			order_take(p->catalog, t->snap[i].uuid, p->self, TAKE_FAILED);
@@ -100,8 +124,10 @@ int take_snapshots(struct pool *p)
 	}
 	for (const struct pool_snapshot *snap = t.snap; snap < t.snap + t.nr; snap++)
 		pause_done(p->nl, POOLED_GROUP(p->name, snap->group), snap->moment, p->self);
-	if (ret)
+	if (ret) {
+		snprintf(fail_last, FAIL_LAST, "%s", label_error(t.snap, fail_last, t.error));
 		store_change(p, enter_failed, &t);
+	}
 	return ret;
 }
 
