@@ -145,12 +145,14 @@ void lvm_run(struct lvm_command *c, const struct disks *disks)
 		 no_archive ? "backup { archive=0 }" : "");
 	snprintf(report_fd, sizeof(report_fd), "LVM_REPORT_FD=%d", REPORT_FD);
 	argv[nr++] = "lvm";
-	for (u32 i = 0; i < nr_words; i++)
+	argv[nr++] = c->words[0];
+	argv[nr++] = config;
+	if (!disks->filtered)
+		argv[nr++] = limit;
+	for (u32 i = 1; i < nr_words; i++)
 		argv[nr++] = c->words[i];
 	for (u32 i = 0; i < nr_lvs; i++)
 		argv[nr++] = c->lvs[i]->path;
-	argv[nr++] = config;
-	argv[nr] = disks->filtered ? NULL : limit;
 	execute(c, argv, WORDS(report_fd, disks->filtered ? limit : NULL));
 	free(argv);
 	free(limit);
