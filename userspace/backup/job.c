@@ -66,7 +66,8 @@ static bool copy(struct job *j, int *ret, unsigned int *percent)
 	do {
 		ended = worker_poll(&j->worker, ret);
 		*percent = ended ? 0 : snapshot_pool_too_full(&j->snapshot);
-		overflowed = !ended && j->snapshot.lv.bytes && !frozen_is_intact(j->snapshot.lv.path);
+		overflowed = !ended && j->snapshot.lv.bytes &&
+			     !frozen_is_intact(j->snapshot.lv.path);
 	} while (!ended && !*percent && !overflowed && !signals_are_pending());
 	if (!ended)
 		worker_stop(&j->worker);

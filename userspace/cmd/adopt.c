@@ -2,8 +2,6 @@
 #include <inttypes.h>
 #include <stdio.h>
 #include <string.h>
-#include <sys/stat.h>
-#include <sys/sysmacros.h>
 
 #include "../disk/claim.h"
 #include "../disk/first_tell.h"
@@ -14,9 +12,9 @@
 #include "../disk/tabs.h"
 #include "../lib/confirm.h"
 #include "../lib/error.h"
-#include "../lib/file.h"
 #include "../lib/size.h"
 #include "../lib/text.h"
+#include "../lvm/lvm.h"
 #include "../module/features.h"
 #include "adopt.h"
 
@@ -108,21 +106,11 @@ static bool size_is_proved(const struct content *c)
 	return c->exact && !c->unclean;
 }
 
-static bool is_logical_volume(const struct device *dev)
-{
-	char path[64], uuid[8];
-	struct stat st;
-
-	if (fstat(dev->fd, &st))
-		return false;
-	snprintf(path, sizeof(path), "/sys/dev/block/%u:%u/dm/uuid", major(st.st_rdev),
-		 minor(st.st_rdev));
-	return read_first_line(path, uuid, sizeof(uuid)) && !strncmp(uuid, "LVM-", 4);
-}
-
 static void tell_enlarge(const struct device *dev, u64 mib)
 {
-	if (is_logical_volume(dev))
+	struct vg vg;
+
+	if (lvm_group_of(dev->path, &vg))
 		fprintf(stderr, "  Enlarge the device, but not what is on it:\n"
 			"      lvextend --size +%" PRIu64 "M %s\n", mib, dev->path);
 	else

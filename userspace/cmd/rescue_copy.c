@@ -249,7 +249,8 @@ static int rescue_in(struct pool *p, struct lvm_listing *s, const struct args *a
 }
 
 /* A copy goes to the pool that has its thin pool. */
-static int find_pool(struct nl *nl, const struct lvm_listing *s, const char *path, struct nl_volume **vol)
+static int find_pool(struct nl *nl, const struct lvm_listing *s, const char *path,
+		     struct nl_volume **vol)
 {
 	const struct lv *lv = stock_at(s, LV_COPY, path);
 	const struct lv *thin = lv ? stock_at(s, LV_THIN_POOL, lv->thin) : NULL;

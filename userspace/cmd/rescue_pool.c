@@ -52,7 +52,8 @@ static int prepare(const struct args *a, struct find *f)
 			    "them instead.", "pool", f->super.name);
 }
 
-static int begin_on(const struct device *dev, struct lvm_listing *s, const struct args *a, struct find *f)
+static int begin_on(const struct device *dev, struct lvm_listing *s, const struct args *a,
+		    struct find *f)
 {
 	int ret = rescue_root_show(s, dev, f, a->opt[OPT_FORCE]) ?: check_root(dev, f);
 	const struct lv *root = stock_at(s, LV_ROOT, dev->path);
@@ -120,7 +121,8 @@ static int finish(const struct args *a, const char *name)
 	return ret;
 }
 
-static int rescue_with(struct lvm_listing *s, const struct args *a, const struct raftblk_super *super)
+static int rescue_with(struct lvm_listing *s, const struct args *a,
+		       const struct raftblk_super *super)
 {
 	const struct lv *root = stock_at(s, LV_ROOT, a->pos[0]);
 	int ret = EXIT_OK;

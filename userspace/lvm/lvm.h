@@ -31,7 +31,8 @@ struct lvm_listing {
 };
 
 #define for_each_lv(v, l)	for (const struct lv *v = (l)->lv; v < (l)->lv + (l)->nr; v++)
-#define for_each_pv(v, l)	for (const struct pv *v = (l)->disk; v < (l)->disk + (l)->nr_disks; v++)
+#define for_each_pv(v, l) \
+	for (const struct pv *v = (l)->disk; v < (l)->disk + (l)->nr_disks; v++)
 
 /* Is @device an active logical volume?  Then set the id and the name of @vg.  LVM is not asked. */
 bool lvm_group_of(const char *device, struct vg *vg);

@@ -41,7 +41,8 @@ int rescue_record(struct pool *p, const struct find *f, const struct raftblk_con
 /* rescue_root.c */
 
 /* Say what the rescue of the root @f on @dev would do with each volume.  This may renew @s. */
-int rescue_root_show(struct lvm_listing *s, const struct device *dev, const struct find *f, bool force);
+int rescue_root_show(struct lvm_listing *s, const struct device *dev, const struct find *f,
+		     bool force);
 
 /* Give the root another identity.  It still has the old records, which count for nothing. */
 int rescue_root_begin(const struct lv *root, const struct device *dev, struct find *f);

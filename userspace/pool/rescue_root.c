@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
- * A root becomes a new pool in this order: RESCUE_TAG, a new identity, the tags of thin pool and
- * root, each copy, the old attachments, and the old records.  Then RESCUE_TAG comes off.  The old
+ * A root becomes a new pool in this order: rescue tag, a new identity, the tags of thin pool and
+ * root, each copy, the old attachments, and the old records.  Then that tag comes off.  The old
  * records are freed through the running root, so no entry of its log can bring them back.
  */
 #include <inttypes.h>
@@ -128,7 +128,8 @@ static void read_records(struct estate *e, const struct device *dev, const struc
 	catalog_settle(&e->catalog);
 }
 
-int rescue_root_show(struct lvm_listing *s, const struct device *dev, const struct find *f, bool force)
+int rescue_root_show(struct lvm_listing *s, const struct device *dev, const struct find *f,
+		     bool force)
 {
 	const struct lv *thin = stock_of_pool(s, LV_THIN_POOL, f->super.uuid);
 	struct estate *e = estate_new(s, f->super.uuid);

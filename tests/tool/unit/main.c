@@ -80,6 +80,7 @@ int main(int argc, char **argv)
 		return 2;
 	test_raid(argv[1]);
 	test_lvm_area(argv[1]);
+	test_lvm_report();
 	test_grown();
 	test_layout();
 	test_founder();

@@ -18,6 +18,9 @@ void test_catalog(void);
 void test_raid(const char *path);
 void test_grown(void);
 
+/* lvm_report.c */
+void test_lvm_report(void);
+
 /* founder.c */
 void test_founder(void);
 

@@ -2,9 +2,9 @@
 """A pool beside a disk that hangs and a guest's group, however LVM is set up.  Its group moves."""
 
 import _pool
-from _common import expect
+from _common import expect, refused
 from _pool import POOL
-from _shards import GROUP, refused
+from _shards import GROUP
 
 LAB = {'nodes': 1, 'disk': '128M', 'extra_disks': {'b': '160M', 'c': '32M'}, 'mem': 384}
 TIMEOUT = 900
@@ -66,7 +66,7 @@ def group_moves(lab, node):
     lvm(node, f'vgextend {GROUP} /dev/vdb')
     listed = node.run(f'grep IDNAME {DEVICES_FILE}').out
     works(node, 'extended')
-    node.raftblk('snapshot', 'delete', f'{DB}@extended', '--yes', timeout=100)
+    node.raftblk('snapshot', 'delete', f'{DB}@extended', timeout=100)
     expect('missing disks', lvm(node, 'vgs --noheadings -o vg_missing_pv_count').split()[-1], '0')
     expect('the devices file', node.run(f'grep IDNAME {DEVICES_FILE}').out, listed)
     lab.wait(lambda: stuck(node) == 1, 30, 'all searches to leave one reader behind')

@@ -2,9 +2,9 @@
 """LVM refuses, fails or hangs.  The tool names the true cause, and takes no doubt for good."""
 
 import _pool
-from _common import VOLUME, expect, up
+from _common import VOLUME, expect, refused, up
 from _pool import POOL
-from _shards import GROUP, refused
+from _shards import GROUP
 
 LAB = {'nodes': 1, 'disk': '128M', 'extra_disks': {'b': '64M'}, 'mem': 384}
 TIMEOUT = 600
