@@ -306,7 +306,7 @@ static void type_again(int (*command)(void), u32 at)
 
 /* ---- bad blocks ---- */
 
-enum target { FIRST, SECOND, LABEL_A, LABEL_B, OTHER_MARKS, SAVED_HEAD, TARGETS };
+enum spot { FIRST, SECOND, LABEL_A, LABEL_B, OTHER_MARKS, SAVED_HEAD, TARGETS };
 enum fault { WRONG_BYTE, NOISE, ZEROS, UNREADABLE, FAULTS };
 
 static bool is_marked(u64 offset)
@@ -315,7 +315,7 @@ static bool is_marked(u64 offset)
 }
 
 /* Return NOWHERE if that block is plain data now, or nothing else tells that it is not. */
-static u64 target_offset(enum target target)
+static u64 target_offset(enum spot target)
 {
 	const u64 offsets[] = { 0, BLOCK, HEAD_LABELS, HEAD_LABELS + BLOCK,
 				(2 + faults % 22) * BLOCK };
@@ -355,7 +355,7 @@ static bool is_all_marked(void)
 }
 
 /* The command gives the right data, or refuses and changes nothing.  Then --force goes on. */
-static void try_fault(int (*command)(void), u32 at, enum target target, enum fault fault)
+static void try_fault(int (*command)(void), u32 at, enum spot target, enum fault fault)
 {
 	const struct undo *before = undos, *spoilt;
 	u64 offset = target_offset(target);
