@@ -58,6 +58,12 @@ static bool may_stay(const struct place *p)
 	return p && !p->wanted && p->seen == SEEN_GOOD;
 }
 
+/* A machine whose copy is lost or broken keeps its place until its member is replaced. */
+static bool may_begin_again(const struct place *p)
+{
+	return !p->wanted && (p->own == OWN_NONE || (p->own == OWN_BROKEN && p->seen == SEEN_BAD));
+}
+
 enum unfit machine_unfit_for(const struct sight *s, const struct catalog *c, u32 machine,
 			     const struct pool_volume *v)
 {
@@ -69,8 +75,7 @@ enum unfit machine_unfit_for(const struct sight *s, const struct catalog *c, u32
 
 	if (why || stays)
 		return why;
-	/* A machine that has lost its copy keeps its place until its member is replaced. */
-	if (p ? p->wanted || p->own != OWN_NONE : v->nr_places == ARRAY_SIZE(v->place))
+	if (p ? !may_begin_again(p) : v->nr_places == ARRAY_SIZE(v->place))
 		return UNFIT_HAS_ONE;
 	return v->state == VOLUME_READY && nr >= REBUILDS_AT_ONCE ? UNFIT_BUSY : FIT;
 }
