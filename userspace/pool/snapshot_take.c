@@ -80,7 +80,7 @@ static void renew(struct attempt *at)
 	clock_gettime(CLOCK_REALTIME, &now);
 	get_random_bytes(&moment, sizeof(moment));
 	for_each_snapshot(snap, at) {
-		random_uuid(snap->uuid);
+		memset(snap->uuid, 0, sizeof(snap->uuid));
 		snap->moment = moment | 1;
 		snap->time = now.tv_sec * 1000000000ULL + now.tv_nsec;
 		if (snap->series)
@@ -111,8 +111,12 @@ static int enter_wishes(struct pool *p, void *arg)
 	struct attempt *at = arg;
 
 	for_each_snapshot(snap, at) {
-		int err = order_snapshot(p->catalog, p->sight, snap);
+		int err;
 
+		/* An earlier try may have been given up and freed.  Its UUID must not come back. */
+		if (!catalog_snapshot(p->catalog, snap->uuid))
+			random_uuid(snap->uuid);
+		err = order_snapshot(p->catalog, p->sight, snap);
 		at->busy = err == -EBUSY || (err == -EEXIST && snap->series);
 		if (at->busy)
 			return EXIT_TIMEOUT;

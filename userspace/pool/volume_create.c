@@ -28,9 +28,13 @@ static int refuse_few(const struct pool *p, const struct pool_volume *v)
 /* A clone has no size yet. */
 static int enter_volume(struct pool *p, void *arg)
 {
-	const struct pool_volume *v = arg;
-	int err = (v->size ? order_create : order_clone)(p->catalog, p->sight, v);
+	struct pool_volume *v = arg;
+	int err;
 
+	/* An earlier try may have been stored, deleted and freed.  Its UUID must not come back. */
+	if (!catalog_volume(p->catalog, v->uuid))
+		random_uuid(v->uuid);
+	err = (v->size ? order_create : order_clone)(p->catalog, p->sight, v);
 	if (!v->size && (err == -ENODATA || err == -EHOSTDOWN))
 		return snapshot_refuse_clone(p, v->from);
 	if (err == -EEXIST)
@@ -144,7 +148,6 @@ int pooled_create(struct pool *p, struct pool_volume *v, bool wait)
 
 	if (!v->size && p->sight->nr_machines < v->copies)
 		return refuse_few(p, v);
-	random_uuid(v->uuid);
 	ret = store_change(p, enter_volume, v);
 	return ret || !wait ? ret : finish_create(p, v);
 }
