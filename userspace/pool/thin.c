@@ -254,6 +254,10 @@ static int create(struct thin *t, const struct lv *lv, const struct lv *origin)
 			    "volume", t->vg.name);
 	if (!t->name[0])
 		return fail(EXIT_ERROR, "volume group '%s' has no thin pool", t->vg.name);
+	/* It would get the tag of a suspect, together with those from before the repair. */
+	if (t->old_metadata.path[0] && !t->old_metadata.noted)
+		return fail(EXIT_ERROR, "the thin pool %s was repaired, and LVM has not tagged its volumes yet",
+			    t->name);
 	ret = check_new(t, lv) ?: check_tools();
 	if (ret)
 		return ret;
@@ -292,10 +296,13 @@ int thin_suspect(struct thin *t, const struct lv *lv, enum suspicion why)
 int thin_note_repair(struct thin *t)
 {
 	struct lv as = t->old_metadata;
+	int ret;
 
 	as.noted = true;
 	t->read_at = 0;
-	return lv_retag(LVS(&t->old_metadata), &as);
+	ret = lv_retag(LVS(&t->old_metadata), &as);
+	t->old_metadata.noted = !ret;
+	return ret;
 }
 
 static void forget(struct thin *t, const struct lv *lv)
