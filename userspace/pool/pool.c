@@ -13,6 +13,7 @@
 #include "../module/volume.h"
 #include "../service/service.h"
 #include "blocks.h"
+#include "memory.h"
 #include "pool.h"
 
 #define LOCK_POLL_MS	20
@@ -38,6 +39,7 @@ int pool_open(struct pool *p, struct nl *nl, const char *name)
 		.sight = zeros(sizeof(*p->sight)),
 		.catalog = zeros(sizeof(*p->catalog)),
 		.blocks = zeros(sizeof(*p->blocks)),
+		.memory = zeros(sizeof(*p->memory)),
 	};
 	snprintf(p->name, sizeof(p->name), "%s", name);
 	err = pool_look_at_root(p);
@@ -65,6 +67,7 @@ void pool_close(struct pool *p)
 	free(p->sight);
 	free(p->catalog);
 	free(p->blocks);
+	free(p->memory);
 }
 
 int pool_check_member(const struct pool *p)

@@ -18,6 +18,8 @@
  * @up: all that was up on this machine at the last pool_look(), also of other pools
  * @catalog: as it was last read
  * @blocks: what store.c has read beside it
+ * @ask_at: tend does not ask for damaged blocks again before this time
+ * @memory: what tend remembers between its rounds
  * @rescues: the command frees damaged records, so it gets a catalog that has some.  With several
  *	machines, its change is stored only if none is left
  */
@@ -34,6 +36,8 @@ struct pool {
 	struct sight *sight;
 	struct catalog *catalog;
 	struct blocks *blocks;
+	u64 ask_at;
+	struct memory *memory;
 	bool rescues;
 };
 

@@ -167,11 +167,10 @@ int store_read(struct pool *p)
 
 int store_read_or_ask(struct pool *p)
 {
-	static u64 ask_at;
 	int err = store_try_read(p);
 
-	if (err == -EUCLEAN && now_ms() >= ask_at && ask_others(p)) {
-		ask_at = now_ms() + ASK_AGAIN_MS;
+	if (err == -EUCLEAN && now_ms() >= p->ask_at && ask_others(p)) {
+		p->ask_at = now_ms() + ASK_AGAIN_MS;
 		printf("%s: %u of the catalog's records cannot be read here; asked the other machines for "
 		       "them\n", p->name, count_damaged(p));
 		fflush(stdout);

@@ -28,8 +28,6 @@
 #define CHORES_MS	5000	/* then look again, and report */
 #define ANSWER_MS	15000	/* 'up' waits this long for the pool, if a copy needs its answer */
 
-static struct memory memory;
-
 /* ---- chores ---- */
 
 static int extend(struct pool *p, const struct pool_volume *v)
@@ -170,6 +168,12 @@ static bool voids_sight(const struct chore *chore, const struct chore *next)
 	       (chore->kind != next->kind && chore->kind <= CHORE_FREE_IF_LEFT);
 }
 
+/* Even after a failure there may be a new copy, to which no verdict on an earlier one applies. */
+static bool makes_copy(const struct chore *chore)
+{
+	return chore->kind >= CHORE_FOUND && chore->kind <= CHORE_RENEW;
+}
+
 /* 'up' destroys nothing. */
 static bool is_for_up(const struct chore *chore)
 {
@@ -187,7 +191,7 @@ static bool is_expected(const struct pool *p, const struct chore *chore, const s
 static void do_chores(struct pool *p, const struct catalog *c, bool for_up, struct tally *t)
 {
 	struct chore chores[CHORES_MAX], *last = NULL;
-	u32 nr = chores_list(p->sight, c, &memory, chores);
+	u32 nr = chores_list(p->sight, c, p->memory, chores);
 	u64 until = now_ms() + CHORES_MS;
 
 	for (struct chore *chore = chores; chore < chores + nr && now_ms() < until; chore++) {
@@ -201,18 +205,18 @@ static void do_chores(struct pool *p, const struct catalog *c, bool for_up, stru
 			break;
 		last = chore;
 		ret = do_chore(p, chore, v, &f);
-		if (chore->kind == CHORE_START || (chore->kind == CHORE_RENEW && !ret))
-			memory_set_unusable(&memory, chore->uuid, member_is_unusable(f.refusal),
+		if (chore->kind == CHORE_START || makes_copy(chore))
+			memory_set_unusable(p->memory, chore->uuid, member_is_unusable(f.refusal),
 					    now_ms());
 		if (ret && chore->kind == CHORE_START)
-			memory_fail_start(&memory, fail_last, chore->uuid, now_ms());
+			memory_fail_start(p->memory, fail_last, chore->uuid, now_ms());
 		else if (ret)
-			memory_fail(&memory, fail_last, f.refused ? chore->uuid : NULL, now_ms());
+			memory_fail(p->memory, fail_last, f.refused ? chore->uuid : NULL, now_ms());
 		else if (!for_up)
 			tell(p, chore, c ? catalog_volume(c, chore->uuid) : NULL);
 		/* A copy that stops again and again is started less and less often. */
 		if (ret || (chore->kind == CHORE_START && pool_copy_up(p, chore->uuid)))
-			memory_put_off(&memory, chore->uuid, chore->kind, now_ms());
+			memory_put_off(p->memory, chore->uuid, chore->kind, now_ms());
 		*(!ret || is_expected(p, chore, &f) ? &t->done : &t->failed) += 1;
 	}
 }
@@ -223,7 +227,7 @@ static int revise(struct pool *p, void *arg)
 {
 	(void)arg;
 	p->sight->nobody_asks = !presence_test(PRESENCE_SNAPSHOT, p->name);
-	catalog_revise(p->catalog, p->sight, &memory);
+	catalog_revise(p->catalog, p->sight, p->memory);
 	return EXIT_OK;
 }
 
@@ -255,10 +259,10 @@ static void tend_round(struct pool *p, struct tally *t)
 	}
 	suspect_tag_all(p);
 	if (fail_last[0])
-		memory_fail(&memory, fail_last, NULL, now_ms());
+		memory_fail(p->memory, fail_last, NULL, now_ms());
 	thin_resume(p->thin);
 	has_catalog = read_catalog(p);
-	memory_watch(&memory, p->sight, has_catalog ? p->catalog : NULL);
+	memory_watch(p->memory, p->sight, has_catalog ? p->catalog : NULL);
 	if (has_catalog && has_news(p) && store_change(p, revise, NULL)) {
 		has_catalog = false;
 		t->failed++;
