@@ -55,7 +55,7 @@ CORE := $(addprefix format/,clients.c config.c entry.c feature.c keys.c lock.c l
 	msg/wire_change.c verdict/group.c verdict/verdict.c verdict/volume.c
 OBJS := $(SRCS:%.c=$(OUT)/%.o) $(CORE:%.c=$(OUT)/core/%.o)
 
-.PHONY: all install clean
+.PHONY: all install clean link-words
 all: $(OUT)/raftblk
 
 $(OUT)/raftblk: $(OBJS)
@@ -83,6 +83,10 @@ $(OUT)/lvm/sync.o: $(OUT)/preload/sync_writes.bytes
 $(OUT)/lvm/sync.o: private override CFLAGS += -I$(OUT)
 
 -include $(OBJS:.o=.d)
+
+# For tests/tend, which runs the tool on models.
+link-words:
+	@echo $(OBJS) $(LDLIBS)
 
 install: all
 	install -D -m 755 $(OUT)/raftblk $(DESTDIR)$(SBINDIR)/raftblk

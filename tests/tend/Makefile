@@ -17,39 +17,46 @@ PLANTED_SEEDS ?= 20000
 
 override CC := $(top)/userspace/cc $(CC)
 CFLAGS ?= -O2 -g
-# Of meta.c, only the check of a name is needed.
-override CFLAGS += -I$(top)/userspace/port -ffunction-sections -Wl,--gc-sections
+override CFLAGS += -D_GNU_SOURCE $(shell pkg-config --cflags json-c)
 WARN := -Wall -Wextra -Wshadow -Wno-unused-parameter -Wno-sign-compare
 
-objs := $(notdir $(basename $(wildcard $(here)/*.c))) sim/rng core/format/meta \
-	$(addprefix pool/,catalog choose chores manifest memory orders record revise sight snapshot)
-ifneq ($(shell uname -m),x86_64)
-objs += port/port_user
+sources := $(wildcard $(here)/*.c)
+objs := $(sources:$(here)/%.c=$(out)/%.o) $(out)/sim/rng.o
+# All objects of the tool, as they are, and its libraries.
+tool := $(shell $(MAKE) -s --no-print-directory -C $(top)/userspace O=$(O) link-words)
+ifeq ($(shell uname -m),x86_64)
+# rng.c has a faster CRC.
+tool := $(filter-out %/port_user.o,$(tool))
 endif
-objs := $(objs:%=$(out)/%.o)
+replaced := $(shell awk -F ', ' '/^REPLACE/ { print $$2 }' $(sources))
+link := $(objs) $(tool) $(replaced:%=-Wl,--wrap=%) -Wl,-z,now
 
 PLANTS = $(shell $(top)/tests/sim/planted list tend)
 
-.PHONY: build run planted clean
+.PHONY: build run planted clean tool
 build: $(out)/tend-sim
 
-$(out)/tend-sim: $(objs)
-	$(CC) $(CFLAGS) -o $@ $^
+$(out)/tend-sim: $(objs) $(O)/userspace/raftblk
+	@$(CC) $(CFLAGS) -o $@ $(link)
+
+$(O)/userspace/raftblk: tool ;
+tool:
+	@$(MAKE) -s -C $(top)/userspace O=$(O)
 
 define from
 $(out)/%.o: $(1)/%.c
 	@mkdir -p $$(@D)
 	$$(CC) $$(CFLAGS) $(WARN) -MMD -MP -c -o $$@ $$<
 endef
-$(foreach folder,$(here) $(top)/tests $(top)/kernel $(top)/userspace,$(eval $(call from,$(folder))))
+$(foreach folder,$(here) $(top)/tests,$(eval $(call from,$(folder))))
 -include $(objs:.o=.d)
 
 run: $(out)/tend-sim
 	$< $(if $(SEED),--trace --seed $(SEED),--seeds $(SEEDS))
 
 planted: $(out)/tend-sim
-	@$(top)/tests/sim/planted find --cc '$(CC) $(CFLAGS)' --built $(out) -j $(JOBS) \
-		--unchanged $< --objects '$(objs)' --seeds $(PLANTED_SEEDS) $(PLANTS)
+	@$(top)/tests/sim/planted find --cc '$(CC) $(CFLAGS)' --built $(O)/userspace -j $(JOBS) \
+		--unchanged $< --objects '$(link)' --seeds $(PLANTED_SEEDS) $(PLANTS)
 
 clean:
 	rm -rf $(out)

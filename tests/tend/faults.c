@@ -3,6 +3,7 @@
 #include "snapshots.h"
 
 /* In @w.faults, above the bits for the table faults[]. */
+#define GENERAL		((1U << 21) - 1)	/* that table, and ambush.c */
 #define AT_REPLACEMENTS	(1U << 29)
 #define DELETES_BEHIND	(1U << 30)
 #define REMOVES_AT_ONCE	(1U << 31)
@@ -36,8 +37,7 @@ static void power_cut(void)
 {
 	struct node *n = any_node();
 
-	n->boot_at = a_while();
-	node_power_off(n);
+	node_reboot(n, a_while());
 }
 
 static void power_cuts(void)
@@ -76,12 +76,6 @@ static void cut(void)
 	net_update();
 }
 
-static void stop(struct copy *copy)
-{
-	if (copy->state == COPY_UP)
-		copy->state = COPY_STOPPED;
-}
-
 static void ailment(void)
 {
 	struct node *n = any_machine();
@@ -91,16 +85,24 @@ static void ailment(void)
 	n->ails_until[what] = a_while();
 }
 
-static void spoil_copy(void)
+void spoil_copy(struct node *n, const struct volume *v)
 {
-	struct node *n = any_machine();
-	struct volume *v = any_volume();
-	struct copy *copy = &n->copy[v->nr];
+	struct replica *copy = &n->copy[v->nr];
 
+	if (copy->spoilt)
+		return;
 	trace("v%u: the copy of n%u is spoilt", v->nr, n->id);
 	copy->spoilt = copy->member;
 	copy->unusable = copy->spoilt && chance(600);
-	stop(copy);
+	copy->headless = copy->unusable && chance(300);
+	module_stop(copy);
+}
+
+static void damage(void)
+{
+	struct node *n = any_machine();
+
+	spoil_copy(n, any_volume());
 }
 
 /* The image has a copy from a time when a volume had no other. */
@@ -108,17 +110,17 @@ static void set_back(void)
 {
 	struct node *n = any_machine();
 	struct volume *v = any_volume();
-	struct copy *copy = &n->copy[v->nr];
+	struct replica *copy = &n->copy[v->nr];
 	const struct sight_member *own = copy_member(v, n);
 
 	if (!v->was_ready || v->from || v->copies > 1 || n->gone || (own && v->group.nr > 1) ||
-	    (!own && (copy->exists || v->group.member[0].id == 1)) || n->knows == 1U << n->nr)
+	    (!own && (copy->lv || v->group.member[0].id == 1)) || n->knows == 1U << n->nr)
 		return;
 	trace("v%u: n%u starts from an older image with its only copy", v->nr, n->id);
 	n->boot_at = a_while();
 	n->set_back = true;
 	if (!own)
-		*copy = (struct copy){ .exists = true, .member = 1 };
+		lv_bring_back(n, v);
 	copy->old = true;
 	node_power_off(n);
 }
@@ -128,8 +130,22 @@ static void lose_copy(void)
 	struct node *n = any_machine();
 	struct volume *v = any_volume();
 
-	trace("v%u: n%u loses its copy", v->nr, n->id);
-	n->copy[v->nr] = (struct copy){ 0 };
+	lv_lose_copy(n, v);
+}
+
+static void thin_failure(void)
+{
+	if (chance(400))
+		lvs_fail(any_machine());
+}
+
+/* 'lvconvert --repair' needs a thin pool that nothing uses. */
+static void repair(struct node *n)
+{
+	trace("n%u: its thin pool is repaired", n->id);
+	n->thin_failed = false;
+	n->thin_repaired = true;
+	node_reboot(n, w.now);
 }
 
 /* The copy that is to leave is lost, and the machine that was to take over falls out. */
@@ -139,10 +155,8 @@ static void spoil_replacement(void)
 		for_each_member(m, &v->group) {
 			struct node *n = node_of(m->machine);
 
-			if (group_replaces(&v->group, m->id) && chance(100)) {
-				trace("v%u: n%u loses its copy", v->nr, n->id);
-				n->copy[v->nr] = (struct copy){ 0 };
-			}
+			if (group_replaces(&v->group, m->id) && chance(100))
+				lv_lose_copy(n, v);
 			if (m->replaces && chance(100))
 				command_drain(any_machine(), n, true);
 		}
@@ -159,6 +173,8 @@ static void new_disk(void)
 	n->boot_at = a_while();
 	node_power_off(n);
 	n->has_thin = false;
+	n->thin_failed = false;
+	n->thin_repaired = false;
 	memset(n->copy, 0, sizeof(n->copy));
 	memset(n->draft, 0, sizeof(n->draft));
 	memset(n->image, 0, sizeof(n->image));
@@ -193,8 +209,9 @@ static void drain_or_undrain(void)
 }
 
 static void (*const faults[])(void) = {
-	power_cut, power_cuts, death, partition, cut, ailment, ailment, spoil_copy, lose_copy,
-	new_disk, new_machine, drain, undrain, drain_or_undrain, store_damage, set_back,
+	power_cut, power_cuts, death, partition, cut, ailment, ailment, damage, lose_copy,
+	new_disk, new_machine, drain, undrain, drain_or_undrain, root_damage, set_back,
+	thin_failure, set_back,
 };
 
 void faults_init(void)
@@ -204,6 +221,12 @@ void faults_init(void)
 	w.kills = chance(600) ? rnd(15) : 0;
 	w.errors = chance(600) ? rnd(60) : 0;
 	w.replace_after = rnd_range(20, 90) * SECOND;
+	/* A rollback has many steps, and with all these faults it seldom comes to the last. */
+	if (w.takes_snapshots && chance(500)) {
+		w.faults &= ~GENERAL | 1 << rnd(ARRAY_SIZE(faults));
+		w.stalls /= 4;
+		w.kills /= 4;
+	}
 }
 
 static void heal(void)
@@ -223,18 +246,23 @@ void faults_step(void)
 
 	if (w.heal_at && (w.calm || w.now >= w.heal_at))
 		heal();
+	if (w.calm || chance(50))
+		root_rescue();
 	for_each_node(n) {
+		if (n->thin_failed && (w.calm || chance(30)))
+			repair(n);
 		if (n->in_pool && !n->runs && !n->gone && (w.calm || w.now >= n->boot_at))
 			node_boot(n);
 		if (ails(n, AIL_DISK) || (ails(n, AIL_FULL) && chance(200)))
 			for_each_volume(v)
-				stop(&n->copy[v->nr]);
+				module_stop(&n->copy[v->nr]);
 	}
 	/* The pool first gets some volumes. */
 	if (!w.calm && w.now > 50 * SECOND && w.faults >> kind & 1 && chance(60))
 		faults[kind]();
 	if (!w.calm && w.faults & AT_REPLACEMENTS)
 		spoil_replacement();
+	ambush_step();
 }
 
 static void create(void)
@@ -248,9 +276,9 @@ static void create(void)
 
 static void use_device(struct node *n, struct volume *v)
 {
-	struct device *d = &n->device[v->nr];
+	struct attachment *d = &n->device[v->nr];
 
-	if (d->up && chance(50))
+	if (d->minor && chance(50))
 		d->open = !d->open;
 	if (d->open)
 		group_write(v, n);
@@ -275,7 +303,7 @@ static void delete_behind_user(void)
 	for_each_node(n) {
 		if (!n->device[v->nr].listed || reaches(admin, n))
 			continue;
-		command_delete(admin, v);
+		command_delete(admin, v, false);
 		if (chance(300))
 			command_attach(any_node(), v);
 	}
@@ -292,9 +320,10 @@ void users_step(void)
 	if (chance(60))
 		command_attach(any_node(), any_volume());
 	if (chance(10))
-		command_resize(any_machine(), any_volume());
+		command(any_machine(), "resize " POOL "/%s %uG", any_volume()->name,
+			(u32)rnd_range(1, 10));
 	if (chance(10))
-		command_delete(any_machine(), any_volume());
+		command_delete(any_machine(), any_volume(), false);
 	if (w.faults & DELETES_BEHIND && chance(100))
 		delete_behind_user();
 	if (w.faults & REMOVES_AT_ONCE && chance(200))

@@ -54,7 +54,7 @@ static bool node_is_right(const struct node *n, const struct volume *v,
 {
 	const struct sight_member *m = v->deleted ? NULL : copy_member(v, n);
 	const struct place *p = record ? volume_place(record, n->id) : NULL;
-	const struct device *d = &n->device[v->nr];
+	const struct attachment *d = &n->device[v->nr];
 
 	/* What a dead node has stays until the node is removed. */
 	if (n->in_pool && !n->runs && !m)
@@ -64,10 +64,10 @@ static bool node_is_right(const struct node *n, const struct volume *v,
 		return true;
 	if (m && (!is_fit(n, v) || !p || !p->wanted || p->seen != SEEN_GOOD || p->own != OWN_WORKS))
 		return complain("v%u: the copy of n%u is not as it should be", v->nr, n->id);
-	if (!m && (p || (n->runs && n->copy[v->nr].exists)))
+	if (!m && (p || (n->runs && n->copy[v->nr].lv)))
 		return complain("v%u: n%u keeps a place or a logical volume", v->nr, n->id);
 	if ((record && volume_has_user(record, n->id)) != (n->runs && d->listed) ||
-	    (n->runs && d->listed && (v->deleted ? !awaits_heir(v) : !d->up)))
+	    (n->runs && d->listed && (v->deleted ? !awaits_heir(v) : !d->minor)))
 		return complain("v%u: the device of n%u is not as it should be", v->nr, n->id);
 	return true;
 }
@@ -159,11 +159,21 @@ static void tidy(void)
 		const struct pool_volume *record = catalog_volume(&stored, v->uuid);
 
 		if (record && !v->deleted && !has_hope(v, record) && !tidy_snapshots(admin, v))
-			command_delete_by_force(admin, v);
+			command_delete(admin, v, true);
 	}
+	tidy_lost_snapshots(admin);
 	for_each_node(n)
 		if (n->in_pool && n->gone && chance(500))
 			command_remove(admin, n);
+}
+
+/* tend cannot tell whose copy this is, and asks the administrator to run 'lvremove'. */
+static void remove_unreadable(void)
+{
+	for_each_machine(n)
+		for_each_volume(v)
+			if (n->copy[v->nr].headless && !v->deleted && !copy_member(v, n))
+				lv_lose_copy(n, v);
 }
 
 static void settle(bool tidies)
@@ -172,9 +182,11 @@ static void settle(bool tidies)
 
 	do {
 		if (w.now > deadline)
-			fail("in the end, %s", complaint);
+			wrong("in the end, %s", complaint);
 		if (catalog_replace_after(&stored) != w.replace_after)
-			command_replace_after(administrator());
+			command(administrator(), "set " POOL " replace-after=%ums",
+				(u32)w.replace_after);
+		remove_unreadable();
 		if (tidies)
 			tidy();
 		run_for(10 * SECOND);

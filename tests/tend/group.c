@@ -3,13 +3,14 @@
  * A volume's group, with the rules of kernel/core/replica/admin/change.c.  An entry is committed at
  * once or not at all.  ../sim tests the real one.
  */
+#include "../../userspace/pool/copy.h"
 #include "snapshots.h"
 
-struct copy *member_copy(const struct volume *v, const struct sight_member *m)
+struct replica *member_copy(const struct volume *v, const struct sight_member *m)
 {
-	struct copy *copy = &node_of(m->machine)->copy[v->nr];
+	struct replica *copy = &node_of(m->machine)->copy[v->nr];
 
-	return copy->exists && copy->member == m->id ? copy : NULL;
+	return copy->lv && copy->member == m->id ? copy : NULL;
 }
 
 static struct sight_member *member_find(const struct sight_group *g, u32 id)
@@ -22,7 +23,18 @@ static struct sight_member *member_find(const struct sight_group *g, u32 id)
 
 const struct sight_member *copy_member(const struct volume *v, const struct node *n)
 {
-	return n->copy[v->nr].exists ? member_find(&v->group, n->copy[v->nr].member) : NULL;
+	return n->copy[v->nr].lv ? member_find(&v->group, n->copy[v->nr].member) : NULL;
+}
+
+/* Is the copy of @n a majority by itself, as far as it knows? */
+bool copy_votes_alone(const struct volume *v, const struct node *n)
+{
+	const struct sight_member *own = copy_member(v, n);
+
+	for_each_member(m, &v->group)
+		if (m != own && seen_votes(m->seen))
+			return n->copy[v->nr].old;
+	return own || n->copy[v->nr].old;
 }
 
 static void member_delete(struct sight_group *g, u32 id)
@@ -34,9 +46,10 @@ static void member_delete(struct sight_group *g, u32 id)
 
 static bool answers(const struct volume *v, const struct sight_member *m, const struct node *to)
 {
-	const struct copy *copy = member_copy(v, m);
+	const struct replica *copy = member_copy(v, m);
 
-	return copy && copy->state == COPY_UP && reaches(to, node_of(m->machine));
+	return copy && copy->state == COPY_UP && !copy->lv->suspended &&
+	       reaches(to, node_of(m->machine));
 }
 
 static u32 voters(const struct sight_group *g)
@@ -64,22 +77,25 @@ static bool may_lead(const struct volume *v, const struct node *n)
 	return m && seen_votes(m->seen) && answers(v, m, n) && has_majority(v, &v->group, n);
 }
 
-bool group_is_led(struct volume *v)
+void group_depose(struct volume *v, u64 ms)
 {
-	struct copy *copy;
+	struct replica *copy = &v->leader->copy[v->nr];
 
-	if (!v->leader || may_lead(v, v->leader))
-		return v->leader;
-	copy = &v->leader->copy[v->nr];
 	/* One that has left has handed over.  One that was paused learns of its end late. */
 	if (copy->state == COPY_UP && copy_member(v, v->leader)) {
-		copy->deposed_until = w.now + rnd((!w.calm && chance(300) ? 600 : 2) * SECOND);
+		copy->deposed_until = w.now + ms;
 		copy->view = v->group;
 		copy->view_next_id = v->next_id;
 	}
 	trace("v%u: n%u no longer leads", v->nr, v->leader->id);
 	v->leader = NULL;
-	return false;
+}
+
+bool group_is_led(struct volume *v)
+{
+	if (v->leader && !may_lead(v, v->leader))
+		group_depose(v, rnd((!w.calm && chance(300) ? 600 : 2) * SECOND));
+	return v->leader;
 }
 
 static void elect(struct volume *v)
@@ -92,7 +108,7 @@ static void elect(struct volume *v)
 	v->leader = n;
 	v->pause = (struct pause){ 0 };
 	if (n->copy[v->nr].writes != v->writes)
-		fail("v%u has lost completed writes", v->nr);
+		wrong("v%u has lost completed writes", v->nr);
 }
 
 /* Give the voters that answer all that the leader has. */
@@ -120,7 +136,7 @@ static void commit(struct volume *v, const struct sight_group *g)
 
 static bool is_writing(const struct volume *v, const struct node *n)
 {
-	return n->device[v->nr].open && reaches(v->leader, n) && !(v->fenced >> n->nr & 1);
+	return n->device[v->nr].open && reaches(v->leader, n) && !v->fenced_at[n->nr];
 }
 
 static bool waits(const struct volume *v, const struct sight_member *m)
@@ -130,7 +146,7 @@ static bool waits(const struct volume *v, const struct sight_member *m)
 
 static enum seen judge(struct volume *v, const struct sight_member *m)
 {
-	struct copy *copy = member_copy(v, m);
+	struct replica *copy = member_copy(v, m);
 	bool votes = seen_votes(m->seen);
 
 	if (!answers(v, m, v->leader)) {
@@ -168,7 +184,7 @@ static bool promote(struct volume *v, const struct sight_member *learner)
 static void tell_those_who_left(struct volume *v)
 {
 	for_each_machine(n) {
-		struct copy *copy = &n->copy[v->nr];
+		struct replica *copy = &n->copy[v->nr];
 
 		if (copy->state != COPY_UP || copy_member(v, n))
 			continue;
@@ -196,10 +212,8 @@ void group_step(struct volume *v)
 			return;
 }
 
-void group_found(struct volume *v, struct node *n)
+void group_found(struct volume *v, struct node *n, u64 size)
 {
-	struct copy *copy = &n->copy[v->nr];
-
 	oracle_found(v);
 	count.founded++;
 	count.founded_again += !!v->group.nr;
@@ -208,8 +222,21 @@ void group_found(struct volume *v, struct node *n)
 	v->next_id = 2;
 	v->index = 0;
 	v->most_voters = 1;
-	v->size = copy->room;
-	copy->member = 1;
+	v->size = size;
+}
+
+/* The group of a clone exists from its first copy on.  Its founders keep their ids. */
+void group_clone(struct volume *v)
+{
+	for_each_machine(n)
+		if (v->founders >> n->nr & 1)
+			v->group.member[v->group.nr++] = (struct sight_member){
+				snapshot_voter_on(v->from, n->id)->id, n->id, 0, SEEN_GOOD
+			};
+	v->next_id = v->from->next_id;
+	v->index = v->from->index;
+	v->writes = v->from->writes;
+	v->size = v->from->size;
 }
 
 bool group_can_ask(struct volume *v, const struct node *asker)
@@ -228,7 +255,7 @@ u32 group_list(struct volume *v, struct node *asker, struct sight_group *g)
 	u32 next_id = v->next_id;
 
 	for_each_machine(n) {
-		const struct copy *copy = &n->copy[v->nr];
+		const struct replica *copy = &n->copy[v->nr];
 
 		if (copy->state == COPY_UP && w.now < copy->deposed_until && reaches(asker, n) &&
 		    chance(500)) {
@@ -245,12 +272,12 @@ u32 group_list(struct volume *v, struct node *asker, struct sight_group *g)
 	return next_id;
 }
 
-u32 group_join(struct volume *v, struct node *n, u32 replaces, u64 room)
+u32 group_join(struct volume *v, struct node *n, u32 replaces)
 {
 	const struct sight_member *old = member_find(&v->group, replaces);
 	struct sight_group g = v->group;
 
-	if (!can_change(v, n) || g.nr == RAFTBLK_MEMBERS_LIMIT || room < v->size)
+	if (!can_change(v, n) || g.nr == RAFTBLK_MEMBERS_LIMIT)
 		return 0;
 	if (replaces && (!old || old->replaces || group_replaces(&g, replaces)))
 		return 0;
@@ -293,7 +320,8 @@ bool group_resize(struct volume *v, struct node *asker, u64 size)
 	if (!can_change(v, asker) || size < v->size)
 		return false;
 	for_each_member(m, &v->group)
-		if (!answers(v, m, v->leader) || member_copy(v, m)->room < size)
+		if (!answers(v, m, v->leader) ||
+		    copy_room(member_copy(v, m)->lv->bytes, v->log_bytes, v->extent) < size)
 			return false;
 	count.resized++;
 	v->size = size;
@@ -302,23 +330,37 @@ bool group_resize(struct volume *v, struct node *asker, u64 size)
 	return !mishap();
 }
 
-bool group_fence(struct volume *v, struct node *asker, struct node *user)
-{
-	if (!can_change(v, asker) || is_writing(v, user))
-		return false;
-	trace("v%u: n%u is fenced", v->nr, user->id);
-	count.fenced++;
-	v->fenced |= 1 << user->nr;
-	return !mishap();
-}
-
-bool group_unfence(struct volume *v, struct node *asker, struct node *user)
+int group_fence(struct volume *v, struct node *asker, struct node *user, bool if_idle)
 {
 	if (!can_change(v, asker))
-		return false;
+		return -ETIMEDOUT;
+	if (if_idle && is_writing(v, user))
+		return -ETXTBSY;
+	if (is_writing(v, user) && current->intent.kind != DELETE_BY_FORCE && !is_client(user))
+		wrong("n%u is fenced while it writes to v%u", user->id, v->nr);
+	trace("v%u: n%u is fenced", v->nr, user->id);
+	count.fenced++;
+	v->fenced_at[user->nr] = ++v->index;
+	replicate(v);
+	return mishap() ? -ETIMEDOUT : 0;
+}
+
+int group_unfence(struct volume *v, struct node *asker, struct node *user, u64 *at)
+{
+	u64 *fence = &v->fenced_at[user->nr];
+
+	if (!can_change(v, asker))
+		return -ETIMEDOUT;
+	if (!*fence)
+		return 0;
+	if (*fence != *at) {
+		*at = *fence;
+		return -ESTALE;
+	}
 	trace("v%u: n%u is no longer fenced", v->nr, user->id);
-	v->fenced &= ~(1 << user->nr);
-	return !mishap();
+	count.fences_lifted++;
+	*fence = 0;
+	return mishap() ? -ETIMEDOUT : 0;
 }
 
 void group_write(struct volume *v, struct node *n)
@@ -326,7 +368,7 @@ void group_write(struct volume *v, struct node *n)
 	if (!group_is_led(v) || !is_writing(v, n) || pause_is_on(v))
 		return;
 	if (v->deleted)
-		fail("n%u writes to v%u, which is deleted", n->id, v->nr);
+		wrong("n%u writes to v%u, which is deleted", n->id, v->nr);
 	count.writes++;
 	v->writes = ++w.writes;
 	oracle_written(v);

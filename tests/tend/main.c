@@ -1,9 +1,16 @@
 // SPDX-License-Identifier: GPL-2.0
-/* Runs the seeds, up to the first that fails. */
-#include <setjmp.h>
+/* Runs the seeds, up to the first that fails.  Each is a child, which frees all that it leaks. */
+#include <linux/filter.h>
+#include <linux/seccomp.h>
+#include <malloc.h>
 #include <stdarg.h>
-#include <stdio.h>
 #include <stdlib.h>
+#include <sys/mman.h>
+#include <sys/prctl.h>
+#include <sys/syscall.h>
+#include <sys/wait.h>
+#include <time.h>
+#include <unistd.h>
 
 #include "world.h"
 
@@ -14,7 +21,7 @@ struct counters count;
 bool tracing;
 
 static unsigned long long seed;
-static jmp_buf failure;
+static FILE *report;
 
 void trace_line(const char *format, ...)
 {
@@ -27,44 +34,21 @@ void trace_line(const char *format, ...)
 	putchar('\n');
 }
 
-void fail(const char *format, ...)
+void wrong(const char *format, ...)
 {
 	va_list args;
 
-	printf("# seed %llu: ", seed);
+	fprintf(report, "# seed %llu: ", seed);
 	va_start(args, format);
-	vprintf(format, args);
+	vfprintf(report, format, args);
 	va_end(args);
-	printf("\nnot ok - make -C tests/tend run SEED=%llu\n", seed);
-	longjmp(failure, 1);
-}
-
-static struct process *first_before(u64 end)
-{
-	struct process *first = NULL;
-
-	for_each_node(n) {
-		if (n->tend.step && n->tend.at < (first ? first->at : end))
-			first = &n->tend;
-		if (n->command.step && n->command.at < (first ? first->at : end))
-			first = &n->command;
-	}
-	return first;
+	fputc('\n', report);
+	_exit(1);
 }
 
 static void run_second(void)
 {
-	u64 end = w.now + SECOND;
-	struct process *p;
-
-	while ((p = first_before(end))) {
-		w.now = p->at;
-		if (!w.calm && chance(w.kills))
-			process_kill(p);
-		else
-			p->step(p);
-	}
-	w.now = end;
+	processes_run_until(w.now + SECOND);
 	if (!w.calm) {
 		faults_step();
 		users_step();
@@ -79,20 +63,60 @@ void run_for(u64 ms)
 		run_second();
 }
 
-static bool seed_passes(void)
+#define ALLOW(call) \
+	BPF_JUMP(BPF_JMP | BPF_JEQ, SYS_##call, 0, 1), BPF_STMT(BPF_RET, SECCOMP_RET_ALLOW)
+
+/* A call of the tool that has no model must not reach this machine's files, LVM or module. */
+static void forbid_system_calls(void)
 {
-	if (setjmp(failure))
-		return false;
+	struct sock_filter rules[] = {
+		BPF_STMT(BPF_LD | BPF_W | BPF_ABS, offsetof(struct seccomp_data, nr)),
+		ALLOW(rt_sigprocmask), ALLOW(mmap), ALLOW(munmap), ALLOW(brk), ALLOW(write),
+		ALLOW(exit_group), BPF_STMT(BPF_RET, SECCOMP_RET_TRAP),
+	};
+	struct sock_fprog filter = { ARRAY_SIZE(rules), rules };
+
+	if (prctl(PR_SET_NO_NEW_PRIVS, 1, 0, 0, 0) ||
+	    prctl(PR_SET_SECCOMP, SECCOMP_MODE_FILTER, &filter))
+		wrong("seccomp: %m");
+}
+
+static void run_seed(void)
+{
+	/* What the tool prints is a part of the trace. */
+	stdout = tracing ? report : fopencookie(NULL, "w", (cookie_io_functions_t){ 0 });
+	stderr = stdout;
+	/* The tool uses little of its large tables.  On the heap, calloc() would touch them all. */
+	mallopt(M_MMAP_THRESHOLD, 256 << 10);
+	forbid_system_calls();
 	rng_seed(seed);
-	memset(&w, 0, sizeof(w));
 	w.now = SECOND;
 	w.takes_snapshots = seed % 2 == 0;
 	faults_init();
-	store_init();
+	root_init();
 	nodes_init();
 	run_for(rnd_range(200, 900) * SECOND);
 	final();
-	return true;
+}
+
+static bool seed_passes(struct counters *shared)
+{
+	pid_t child = fork();
+	int status;
+
+	if (!child) {
+		run_seed();
+		*shared = count;
+		_exit(0);
+	}
+	if (child < 0 || waitpid(child, &status, 0) < 0)
+		wrong("cannot run it: %m");
+	count = *shared;
+	if (WIFSIGNALED(status))
+		printf("# seed %llu: %s\n", seed, strsignal(WTERMSIG(status)));
+	if (status)
+		printf("not ok - make -C tests/tend run SEED=%llu\n", seed);
+	return !status;
 }
 
 /* Return false if something has never happened. */
@@ -119,8 +143,13 @@ static bool parse(int argc, char **argv, unsigned long long *first, unsigned lon
 	return *last && (!strcmp(argv[1], "--seed") || !strcmp(argv[1], "--seeds"));
 }
 
-int main(int argc, char **argv)
+int main(int argc, char **argv);
+
+REPLACE(int, main, int argc, char **argv)
 {
+	struct counters *shared = mmap(NULL, sizeof(*shared), PROT_READ | PROT_WRITE,
+				       MAP_SHARED | MAP_ANONYMOUS, -1, 0);
+	static char line[BUFSIZ];
 	unsigned long long first, last;
 	u32 passed = 0, failed = 0;
 
@@ -128,8 +157,11 @@ int main(int argc, char **argv)
 		fprintf(stderr, "usage: %s [--trace] --seed N | --seeds [FIRST..]LAST\n", argv[0]);
 		return 2;
 	}
+	report = stdout;
+	setvbuf(report, line, _IOLBF, sizeof(line));
+	tzset();	/* it reads a file */
 	for (seed = first; seed <= last && !failed; seed++) {
-		if (seed_passes())
+		if (seed_passes(shared))
 			passed++;
 		else
 			failed++;

@@ -1,18 +1,6 @@
 // SPDX-License-Identifier: GPL-2.0
-/* Machines, the network between them, and their processes. */
+/* Machines, and the network between them. */
 #include "world.h"
-
-/* These are large, so a seed clears only what it has used. */
-static struct sight sights[NODES][2];
-static struct catalog catalogs[NODES][2];
-static struct memory memories[NODES];
-
-static void process_init(struct process *p, struct node *n, u32 which)
-{
-	p->node = n;
-	p->sight = &sights[n->nr][which];
-	p->catalog = &catalogs[n->nr][which];
-}
 
 void nodes_init(void)
 {
@@ -20,12 +8,11 @@ void nodes_init(void)
 
 	for_each_node(n) {
 		n->nr = n - w.node;
-		n->id = n->nr + 1;
+		n->id = is_client(n) ? RAFTBLK_CLIENT_IDS + 1 : n->nr + 1;
 		n->in_pool = n->nr < machines || is_client(n);
 		n->thin_bytes = rnd_range(200, 800) * GIB;
-		n->memory = &memories[n->nr];
-		process_init(&n->tend, n, 0);
-		process_init(&n->command, n, 1);
+		n->tend.node = n;
+		n->command.node = n;
 	}
 	for_each_node(n)
 		if (n->in_pool)
@@ -80,7 +67,9 @@ void node_boot(struct node *n)
 	for_each_node(other)
 		n->lost_at[other->nr] = w.now;
 	net_update();
-	tend_start(n, rnd(5 * SECOND));
+	lvs_boot(n);
+	n->started = false;
+	process_start(&n->tend, "tend " POOL, rnd(5 * SECOND));
 }
 
 void node_power_off(struct node *n)
@@ -90,14 +79,17 @@ void node_power_off(struct node *n)
 	process_end(&n->tend);
 	process_end(&n->command);
 	for_each_volume(v) {
-		struct copy *copy = &n->copy[v->nr];
-
-		copy->state = copy->member ? COPY_DOWN : COPY_BLANK;
-		copy->deposed_until = 0;
-		n->device[v->nr].up = false;
+		module_forget(n, v);
+		n->device[v->nr].minor = 0;
 		n->device[v->nr].open = false;
 	}
 	net_update();
+}
+
+void node_reboot(struct node *n, u64 at)
+{
+	n->boot_at = at;
+	node_power_off(n);
 }
 
 /* Would the root keep a majority if @lost never ran again? */
@@ -112,49 +104,16 @@ bool root_survives_without(const struct node *lost)
 	return 2 * left > all;
 }
 
-void process_sleep(struct process *p, step_fn *step, u64 ms)
+/* @current asks the root for this. */
+bool node_remove(struct node *n)
 {
-	p->step = step;
-	p->at = w.now + ms;
-}
-
-/* A timer ends a process that keeps the root's right for long, so that one never stalls. */
-void process_next(struct process *p, step_fn *step)
-{
-	bool stalls = !w.calm && w.holder != p && chance(w.stalls);
-
-	process_sleep(p, step, 1 + rnd(stalls ? 90 * SECOND : w.holder == p ? 60 : 400));
-}
-
-void process_end(struct process *p)
-{
-	store_release(p);
-	if (p->node->lock == p)
-		p->node->lock = NULL;
-	p->step = NULL;
-}
-
-void process_kill(struct process *p)
-{
-	struct node *n = p->node;
-
-	if (chance(200)) {
-		n->boot_at = w.now + rnd(20 * SECOND);
-		node_power_off(n);
-		return;
-	}
-	trace("n%u: %s is killed", n->id, p == &n->tend ? "tend" : "the command");
-	process_end(p);
-	if (p == &n->tend)
-		tend_start(n, rnd(chance(100) ? 200 * SECOND : 5 * SECOND));
-}
-
-/* Take the file lock, or repeat this step later. */
-bool process_lock(struct process *p)
-{
-	if (p->node->lock)
-		process_sleep(p, p->step, SECOND);
-	else
-		p->node->lock = p;
-	return p->node->lock == p;
+	if (!current->node->has_root || !n->in_pool || !root_survives_without(n))
+		return false;
+	if (current->heard >> n->nr & 1)
+		oracle_remove(n);
+	count.removed++;
+	n->in_pool = false;
+	n->gone = true;
+	node_power_off(n);
+	return true;
 }

@@ -1,5 +1,8 @@
 // SPDX-License-Identifier: GPL-2.0
 /* What must never happen.  Nothing here asks the code under test for its judgement. */
+#include "../../userspace/lib/random.h"
+#include "../../userspace/pool/chores.h"
+#include "../../userspace/pool/revise.h"
 #include "snapshots.h"
 
 #define AT_ONCE	2
@@ -37,22 +40,29 @@ static bool is_fine(enum seen seen)
 	return seen != SEEN_ABSENT && seen != SEEN_SILENT && seen != SEEN_BAD;
 }
 
-void oracle_watched(struct process *p)
+/* The rules about time depend on what a tend has seen, so the oracle looks over its shoulder. */
+REPLACE(void, memory_watch, struct memory *m, const struct sight *s, const struct catalog *c)
 {
-	struct node *n = p->node;
+	struct node *n = current->node;
 
-	if (!p->has_catalog || sees_storm(p->sight, p->catalog)) {
-		count.storms += p->has_catalog;
-		n->storm_at = p->sight->now;
+	__real_memory_watch(m, s, c);
+	current->sight = s;
+	current->catalog = c;
+	for_each_volume(v)
+		if (n->copy[v->nr].minor && !n->copy[v->nr].spoilt && memory_is_unusable(m, v->uuid))
+			wrong("n%u takes its good copy of v%u for unusable", n->id, v->nr);
+	if (!c || sees_storm(s, c)) {
+		count.storms += !!c;
+		n->storm_at = s->now;
 	}
-	if (!p->has_catalog)
+	if (!c)
 		return;
-	catalog_for_each(r, p->catalog, RECORD_VOLUME) {
+	catalog_for_each(r, c, RECORD_VOLUME) {
 		u64 *fine_at = n->fine_at[volume_of(r->volume.uuid)->nr];
 
 		volume_for_each_place(place, &r->volume)
 			if (is_fine(place->seen))
-				fine_at[place->machine - 1] = p->sight->now;
+				fine_at[place->machine - 1] = s->now;
 	}
 }
 
@@ -65,7 +75,7 @@ static void check_given_up(const struct process *p, u32 volume, const struct pla
 	if (is_drained(&stored, place->machine))
 		return;
 	if (sees_storm(p->sight, &stored))
-		fail("v%u: the copy of n%u is given up in a storm", volume, place->machine);
+		wrong("v%u: the copy of n%u is given up in a storm", volume, place->machine);
 	/* A copy that was never begun may be made elsewhere at once. */
 	if (place->seen == SEEN_ABSENT && !m->away)
 		return;
@@ -75,7 +85,7 @@ static void check_given_up(const struct process *p, u32 volume, const struct pla
 	if (p->node->storm_at)
 		bad_ms = min(bad_ms, p->sight->now - p->node->storm_at);
 	if (is_fine(place->seen) || bad_ms < catalog_replace_after(&stored))
-		fail("v%u: the copy of n%u is given up too early", volume, place->machine);
+		wrong("v%u: the copy of n%u is given up too early", volume, place->machine);
 }
 
 /* Does @v say that @machine is being filled, and that there is a leader to fill it? */
@@ -104,12 +114,12 @@ static void check_chosen(const struct process *p, const struct record *chosen, u
 			others += fills(p->sight, r < chosen ? &r->volume :
 					&stored.record[r - p->catalog->record].volume, machine);
 	if (others >= AT_ONCE)
-		fail("n%u is chosen for a third rebuild at once", machine);
+		wrong("n%u is chosen for a third rebuild at once", machine);
 	if (is_drained(&stored, machine) || !sight_hears(p->sight, machine))
-		fail("n%u is chosen, although it is drained or away", machine);
+		wrong("n%u is chosen, although it is drained or away", machine);
 }
 
-void oracle_revised(const struct process *p)
+static void check_revised(const struct process *p)
 {
 	catalog_for_each(r, p->catalog, RECORD_VOLUME) {
 		const struct pool_volume *v = &r->volume, *old = catalog_volume(&stored, v->uuid);
@@ -127,59 +137,87 @@ void oracle_revised(const struct process *p)
 	}
 }
 
+REPLACE(void, catalog_revise, struct catalog *c, const struct sight *s, const struct memory *m)
+{
+	__real_catalog_revise(c, s, m);
+	if (w.holder == current)
+		check_revised(current);
+}
+
 void oracle_deleted(struct volume *v)
 {
 	count.deleted++;
 	v->deleted = true;
+	/* The administrator vouches that nobody writes. */
+	if (current->intent.kind == DELETE_BY_FORCE)
+		return;
 	for_each_node(n)
-		if (n->in_pool && n->device[v->nr].listed && !(v->fenced >> n->nr & 1))
-			fail("v%u is deleted while n%u can write", v->nr, n->id);
+		if (n->in_pool && n->device[v->nr].listed && !v->fenced_at[n->nr])
+			wrong("v%u is deleted while n%u can write", v->nr, n->id);
 }
 
-static void check_volume(const struct pool_volume *record)
+static struct volume *note_new(const struct process *p, const struct pool_volume *record)
 {
-	struct volume *v = volume_of(record->uuid);
+	struct volume *v = &w.volume[w.nr_volumes];
+
+	if (strcmp(record->name, p->intent.name) || w.nr_volumes == VOLUMES ||
+	    (p->intent.kind != CREATE && p->intent.kind != ROLL_BACK))
+		wrong("nobody has asked for the volume %s", record->name);
+	*v = (struct volume){
+		.nr = w.nr_volumes++, .maker = p->pid, .copies = p->intent.copies,
+		.log_bytes = record->log_bytes, .extent = record->extent,
+	};
+	strcpy(v->name, record->name);
+	memcpy(v->uuid, record->uuid, sizeof(v->uuid));
+	format_uuid(v->uuid, v->uuid_text);
+	if (p->intent.snapshot)
+		oracle_cloned(p, v, record);
+	return v;
+}
+
+static void check_volume(const struct process *writer, const struct pool_volume *record)
+{
+	struct volume *v = volume_of(record->uuid) ?: note_new(writer, record);
 	u32 wanted = 0;
 
-	if (!v->recorded && v->from)
-		oracle_cloned(v, record);
-	v->recorded = true;
 	count.clones += v->from && !v->was_ready && record->state == VOLUME_READY;
 	v->was_ready |= record->state == VOLUME_READY;
 	if (record->state == VOLUME_DELETED && !v->deleted) {
-		oracle_name_ends(v);
+		oracle_name_ends(writer, v);
 		oracle_deleted(v);
 	}
 	if (record->state == VOLUME_DELETED)
 		return;
 	if (v->deleted)
-		fail("v%u was deleted, and is back", v->nr);
+		wrong("v%u was deleted, and is back", v->nr);
 	catalog_for_each(r, &stored, RECORD_VOLUME)
 		if (&r->volume != record && !volume_of(r->volume.uuid)->deleted &&
 		    !strcmp(r->volume.name, record->name))
-			fail("two volumes are called %s", record->name);
-	volume_for_each_place(p, record)
+			wrong("two volumes are called %s", record->name);
+	volume_for_each_place(p, record) {
 		wanted += p->wanted;
+		count.refused += p->own == OWN_REFUSED;
+	}
 	if (wanted > v->copies)
-		fail("v%u wants too many machines", v->nr);
+		wrong("v%u wants too many machines", v->nr);
 }
 
 void oracle_stored(const struct process *p, const struct record *old, const struct record *new)
 {
 	if (old->kind == RECORD_DAMAGED || new->kind == RECORD_DAMAGED)
-		fail("a damaged record is written, or written over");
+		wrong("a damaged record is written, or written over");
 	if (old->kind == RECORD_VOLUME && !volume_of(old->volume.uuid)->deleted &&
 	    (new->kind != RECORD_VOLUME || memcmp(old->volume.uuid, new->volume.uuid, 16)))
-		fail("the record of v%u is written over", volume_of(old->volume.uuid)->nr);
+		wrong("the record of v%u is written over", volume_of(old->volume.uuid)->nr);
 	if (new->kind == RECORD_VOLUME)
-		check_volume(&new->volume);
+		check_volume(p, &new->volume);
 	oracle_snapshots_stored(p, old, new);
 }
 
 void oracle_found(const struct volume *v)
 {
 	if (v->was_ready || v->shared || v->writes || v->from)
-		fail("v%u is founded again after it could be used", v->nr);
+		wrong("v%u is founded again after it could be used", v->nr);
 }
 
 /* Is @v being rebuilt on the machine of @p, and can its tend know that? */
@@ -196,14 +234,54 @@ static bool is_rebuilding(const struct process *p, const struct volume *v)
 			 (place->seen == SEEN_ARRIVING || !is_fine(place->seen)));
 }
 
-void oracle_join(const struct process *p)
+REPLACE(struct join_plan, join_plan, const struct pool_volume *record, const struct sight_group *g,
+	u32 self)
 {
+	struct join_plan plan = __real_join_plan(record, g, self);
 	u32 others = 0;
 
+	if (current->node->copy[volume_of(record->uuid)->nr].lv &&
+	    !sight_copy(current->sight, record->uuid))
+		wrong("n%u takes its copy of %s for missing", self, record->name);
 	for_each_volume(v)
-		others += is_rebuilding(p, v);
-	if (others >= AT_ONCE && catalog_volume(p->catalog, p->volume->uuid)->state == VOLUME_READY)
-		fail("n%u begins a third rebuild at once, of v%u", p->node->id, p->volume->nr);
+		others += is_rebuilding(current, v);
+	if (!plan.drop && others >= AT_ONCE && record->state == VOLUME_READY)
+		wrong("n%u begins a third rebuild at once, of %s", self, record->name);
+	return plan;
+}
+
+void oracle_start(struct replica *copy, struct node *n)
+{
+	struct volume *v = copy->volume;
+
+	if (copy->old)
+		wrong("n%u starts an old copy of v%u that is its own majority", n->id, v->nr);
+	if (copy->untrusted)
+		wrong("n%u starts a copy of v%u that may have wrong data", n->id, v->nr);
+	if (copy->unstarted)
+		oracle_founder_starts(v, n);
+}
+
+/* A command that reports a success has done its work. */
+void oracle_exit(const struct process *p, int code)
+{
+	enum verb_kind kind = p->intent.kind;
+	bool made = false;
+
+	if (is_tend(p))
+		wrong("the tend of n%u ends", p->node->id);
+	if (code == EXIT_USAGE)
+		wrong("'%s' is no command", p->line);
+	count.name_taken += code && kind == CREATE && fail_cause(code) == RAFTBLK_REFUSAL_EXISTS;
+	count.rollbacks_stale += code && kind == ROLL_BACK && strstr(fail_last, "just now");
+	if (code)
+		return;
+	for_each_volume(v)
+		made |= v->maker == p->pid && (v->was_ready || strstr(p->line, "--no-wait"));
+	if (kind == TAKE ? !p->taken || !p->taken->good || p->gave_up :
+			   (kind == CREATE || kind == ROLL_BACK) && !made)
+		wrong("'%s' succeeds on n%u, but has not done that", p->line, p->node->id);
+	count.taken_together += !!p->intent.together[1];
 }
 
 void oracle_free(const struct volume *v, const struct node *n)
@@ -212,14 +290,17 @@ void oracle_free(const struct volume *v, const struct node *n)
 
 	/* An unusable copy never runs again, so the join stays a proof if its learner is dropped. */
 	if (!v->deleted && m && !n->copy[v->nr].outlived)
-		fail("n%u frees its copy of v%u, which is a member", n->id, v->nr);
+		wrong("n%u frees its copy of v%u, which is a member", n->id, v->nr);
+	count.freed++;
+	count.renewed += !v->deleted && m;
+	count.freed_unasked += !v->deleted && !m && n->copy[v->nr].spoilt;
 }
 
 void oracle_attach(const struct volume *v)
 {
 	if (v->from ? 2 * __builtin_popcount(v->begun) <= __builtin_popcount(v->founders) :
 		      2 * v->most_voters <= v->copies)
-		fail("v%u is attached before a majority of its copies vote", v->nr);
+		wrong("v%u is attached before a majority of its copies vote", v->nr);
 }
 
 /* The machine @n answers, and is removed from the pool. */
@@ -229,7 +310,7 @@ void oracle_remove(const struct node *n)
 		const struct sight_member *m = copy_member(v, n);
 
 		if (m && seen_votes(m->seen) && !v->deleted && !v->orphan)
-			fail("n%u is removed while it votes in v%u, which has %u members", n->id,
+			wrong("n%u is removed while it votes in v%u, which has %u members", n->id,
 			     v->nr, v->group.nr);
 	}
 }

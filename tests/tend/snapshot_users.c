@@ -16,7 +16,7 @@
 static struct volume *ready_volume(u32 nr)
 {
 	for_each_volume(v)
-		if (v->nr >= nr && v->was_ready && !v->deleted)
+		if (v->nr >= nr && v->was_ready && !v->deleted && !v->orphan)
 			return v;
 	return NULL;
 }
@@ -28,7 +28,7 @@ static struct snapshot *any_snapshot(void)
 	for (u32 i = 0; i < w.nr_snapshots; i++) {
 		struct snapshot *s = &w.snapshot[(first + i) % w.nr_snapshots];
 
-		if (s->volume && !s->deleted && (s->good || chance(100)))
+		if (!s->deleted && (s->good || chance(100)))
 			return s;
 	}
 	return NULL;
@@ -42,14 +42,14 @@ static void take(u32 series)
 
 	for (; next && nr < most; next = ready_volume(next->nr + 1))
 		v[nr++] = next;
-	for (u32 times = nr ? 1 + chance(200) : 0; times; times--)
+	for (u32 times = nr ? 1 + chance(400) : 0; times; times--)
 		command_snapshot(any_machine(), v, nr, series, series ? rnd_range(1, 2) : 0);
 }
 
 static void roll_back(struct snapshot *s)
 {
 	for_each_volume(v)
-		if (v->name == s->volume->name && chance(700))
+		if (same_name(v, s->volume) && chance(700))
 			for_each_node(n)
 				n->device[v->nr].open = false;
 	command_rollback(any_machine(), s);
@@ -63,49 +63,52 @@ static void visit(struct volume *v)
 	if (chance(200))
 		command_attach(any_node(), v);
 	for_each_node(n) {
-		struct device *d = &n->device[v->nr];
+		struct attachment *d = &n->device[v->nr];
 
 		if (d->open && chance(500))
 			command_detach(n, v);
-		else if (d->up && !(v->fenced >> n->nr & 1) && chance(500))
+		else if (d->minor && !v->fenced_at[n->nr] && chance(500))
 			d->open = true;
 	}
 }
 
 static void reboot(struct node *n)
 {
-	n->boot_at = w.now + rnd(10 * SECOND);
-	node_power_off(n);
+	node_reboot(n, w.now + rnd(10 * SECOND));
 }
 
 /* A founder loses its copy, often before it has reported that. */
-static void spoil_founder(struct volume *v, struct node *n)
+void snapshot_spoil_founder(struct volume *v, struct node *n)
 {
-	struct copy *copy = &n->copy[v->nr];
+	struct replica *copy = &n->copy[v->nr];
 
+	if (w.calm || !(w.faults & AT_FOUNDERS) || !v->from || v->deleted)
+		return;
 	if (copy->unstarted && chance(200))
 		reboot(n);
-	if (copy->state == COPY_UP && v->begun >> n->nr & 1 && chance(v->was_ready ? 2 : 200)) {
-		trace("v%u: n%u loses its copy", v->nr, n->id);
-		*copy = (struct copy){ 0 };
-	}
+	if (copy->state == COPY_UP && v->begun >> n->nr & 1 && chance(v->was_ready ? 2 : 200))
+		lv_lose_copy(n, v);
 }
 
 static void lose_image(const struct snapshot *s, struct node *n)
 {
+	if (!n->image[s->nr].lv)
+		return;
 	trace("s%u: n%u loses it", s->nr, n->id);
-	n->image[s->nr] = (struct image){ 0 };
+	n->image[s->nr] = (struct replica){ 0 };
+	/* As after another command, tend soon asks LVM again. */
+	n->lock_text = 0;
+	module_send_event();
 }
 
 static void aim_at(struct volume *v)
 {
 	if (w.faults & AT_PAUSES && v->leader && pause_is_on(v) && chance(100))
 		reboot(v->leader);
-	if (w.faults & AT_FOUNDERS && v->from && !v->deleted)
-		for_each_machine(n)
-			spoil_founder(v, n);
+	for_each_machine(n)
+		snapshot_spoil_founder(v, n);
 	/* An administrator who sees no success types the command again. */
-	if (v->replaces && v->recorded && !v->was_ready && !v->deleted &&
+	if (v->replaces && !v->was_ready && !v->deleted &&
 	    chance(w.faults & ROLLS_OFTEN ? 40 : 10))
 		command_rollback(any_machine(), v->from);
 	if (v->before && v->was_ready && !v->deleted && w.faults & ROLLS_OFTEN && chance(50))
@@ -117,14 +120,14 @@ bool snapshot_write_fails(const struct record *old)
 {
 	return !w.calm && w.faults & AT_WRITES && old->kind == RECORD_VOLUME &&
 	       old->volume.state != VOLUME_DELETED && volume_of(old->volume.uuid)->heir &&
-	       chance(970);
+	       chance(985);
 }
 
 /* Chance alone seldom lets a process sleep in a pause, or right after its snapshot. */
-void snapshot_hold_up(struct process *p, u32 permille)
+void snapshot_hold_up(u32 permille)
 {
-	if (!w.calm && w.faults & HOLDS_UP && p->step && w.holder != p && chance(permille))
-		p->at += rnd(chance(500) ? 8 * SECOND : 60 * SECOND);
+	if (!w.calm && w.faults & HOLDS_UP && chance(permille))
+		process_sleep(rnd(chance(500) ? 8 * SECOND : 150 * SECOND));
 }
 
 /* Programs go on writing while their volumes get snapshots. */
@@ -133,9 +136,9 @@ static void keep_busy(struct volume *v)
 	bool busy = false;
 
 	for_each_node(n) {
-		struct device *d = &n->device[v->nr];
+		struct attachment *d = &n->device[v->nr];
 
-		d->open |= d->up && chance(300);
+		d->open |= d->minor && chance(300);
 		busy |= d->listed;
 	}
 	if (!busy)
@@ -144,19 +147,22 @@ static void keep_busy(struct volume *v)
 
 static void aim_at_command(const struct process *p)
 {
-	struct volume *v = p->clone;
+	const struct intent *meant = &p->intent;
 
-	if (!v) {
-		for (u32 i = 0; p->attempt.nr > 1 && i < p->attempt.nr; i++)
-			if (p->attempt.snap[i].group[0])
-				keep_busy(volume_of(p->attempt.snap[i].group));
+	for (u32 i = 0; meant->together[1] && i < TOGETHER && meant->together[i]; i++)
+		keep_busy(meant->together[i]);
+	/* The next one of the series comes before this command has pruned. */
+	if (meant->keep == 1 && p->taken && p->taken->good && chance(50))
+		command_snapshot(any_machine(), &p->taken->volume, 1, p->taken->series, 9);
+	if (meant->kind != ROLL_BACK)
 		return;
-	}
-	if (w.faults & VISITS && v->replaces)
-		visit(v->replaces);
-	if (w.faults & LOSES_IMAGES && v->before && !v->recorded && chance(100))
+	for_each_volume(v)
+		if (w.faults & VISITS && !v->deleted && !strcmp(v->name, meant->name))
+			visit(v);
+	if (w.faults & LOSES_IMAGES && p->taken && p->taken->good && !p->taken->volume->heir &&
+	    chance(300))
 		for_each_machine(n)
-			lose_image(v->before, n);
+			lose_image(p->taken, n);
 }
 
 void snapshot_users_step(void)
@@ -180,6 +186,6 @@ void snapshot_users_step(void)
 	for_each_volume(v)
 		aim_at(v);
 	for_each_machine(n)
-		if (n->command.step)
+		if (n->command.pid)
 			aim_at_command(&n->command);
 }

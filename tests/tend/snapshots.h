@@ -8,49 +8,36 @@
 
 #define for_each_snapshot(s) \
 	for (struct snapshot *s = w.snapshot; s < w.snapshot + w.nr_snapshots; s++)
-#define attempt_for_each(snap, a) \
-	for (struct pool_snapshot *snap = (a)->snap; snap < (a)->snap + (a)->nr; snap++)
 
-/* The first byte of its UUID is 0, unlike that of a volume. */
+/* Return NULL before its first record is stored. */
 static inline struct snapshot *snapshot_of(const u8 *uuid)
 {
-	return &w.snapshot[uuid[1] - 1];
+	for_each_snapshot(s)
+		if (!memcmp(s->uuid, uuid, sizeof(s->uuid)))
+			return s;
+	return NULL;
 }
 
-/* pause.c.  These are like those of userspace/cluster/pause.h, but do not wait. */
+/* pause.c */
+
 bool pause_is_on(struct volume *v);
-int pause_begin(struct snapshot *s, struct node *asker, u32 takers, struct raftblk_point *end);
-int pause_await(struct snapshot *s, struct node *n);
-void pause_done(struct snapshot *s, struct node *asker, u32 machine);
-
-/* take.c */
-void chore_take(struct process *p);
-void chore_check(struct process *p);
-void chore_free_snapshot(struct process *p);
-
-/* clone.c */
-void chore_clone(struct process *p);
-void chore_follow(struct process *p);
 /* The voter that @machine had at the moment of @s, or NULL. */
 const struct sight_member *snapshot_voter_on(const struct snapshot *s, u32 machine);
 
-/* command_snapshot.c */
+/* command.c */
 
-/* Take a snapshot of each volume that @p->attempt names. */
-void snapshots_take(struct process *p, step_fn *taken, step_fn *not_taken);
 /* @series: 0, or a number for its name.  @keep: 0 unless they are of a series */
 void command_snapshot(struct node *n, struct volume **v, u32 nr, u32 series, u32 keep);
 void command_snapshot_delete(struct node *n, struct snapshot *s);
-
-/* command_clone.c */
 void command_clone(struct node *n, struct snapshot *s, u32 name);
 void command_rollback(struct node *n, struct snapshot *s);
 
 /* snapshot_users.c */
 void snapshot_users_step(void);
+void snapshot_spoil_founder(struct volume *v, struct node *n);
 bool snapshot_write_fails(const struct record *old);
-/* Perhaps let the next step of @p come much later. */
-void snapshot_hold_up(struct process *p, u32 permille);
+/* Perhaps let @current sleep for long. */
+void snapshot_hold_up(u32 permille);
 
 /* snapshot_oracle.c */
 void oracle_paused(struct snapshot *s);
@@ -58,10 +45,10 @@ void oracle_written(const struct volume *v);
 void oracle_snapshots_stored(const struct process *p, const struct record *old,
 			     const struct record *new);
 void oracle_free_image(const struct snapshot *s, const struct node *n);
-void oracle_cloned(struct volume *v, const struct pool_volume *record);
+void oracle_cloned(const struct process *p, struct volume *v, const struct pool_volume *record);
 void oracle_founder(const struct volume *v, const struct node *n, u32 founders);
 void oracle_founder_starts(struct volume *v, struct node *n);
-void oracle_name_ends(const struct volume *v);
+void oracle_name_ends(const struct process *p, const struct volume *v);
 void oracle_detach(const struct volume *v, const struct node *n);
 void oracle_follow(const struct volume *v, const struct volume *heir);
 
@@ -72,5 +59,7 @@ bool awaits_heir(const struct volume *v);
 bool snapshots_are_right(bool tidied);
 /* Delete a snapshot that keeps @v from being deleted.  Return false if there is none. */
 bool tidy_snapshots(struct node *admin, const struct volume *v);
+/* Delete one that only dead machines have, because 'member remove' asks for that. */
+void tidy_lost_snapshots(struct node *admin);
 
 #endif /* TEND_SNAPSHOTS_H */

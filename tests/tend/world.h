@@ -1,31 +1,53 @@
 /* SPDX-License-Identifier: GPL-2.0 */
 /*
- * A pool in virtual time.  The decisions are those of userspace/pool.  All that does I/O is a
- * model: the network, LVM, the root's device, and each volume's group.  Times are in ms.
+ * A pool in virtual time.  Each process runs the real tool.  Only what lies below that is a model:
+ * the module with its groups, LVM, the disks, the files and the clock.  Times are in ms.
  */
 #ifndef TEND_WORLD_H
 #define TEND_WORLD_H
 
+#include <errno.h>
 #include <stdio.h>
 #include <string.h>
+#include <ucontext.h>
 
-#include "../../userspace/pool/chores.h"
-#include "../../userspace/pool/orders.h"
+#include "../../userspace/lib/error.h"
+#include "../../userspace/lvm/lv.h"
+#include "../../userspace/module/nl.h"
+#include "../../userspace/pool/sight.h"
 #include "../sim/rng.h"
 
 #define MACHINES	7
 #define NODES		(MACHINES + 1)	/* the last one is the client */
 #define CREATES		10		/* volumes that a seed tries to create */
-#define VOLUMES		16		/* with its clones */
-#define SNAPSHOTS	48		/* that it tries to take */
+#define CLONES_UNTIL	16		/* with so many volumes, it begins no more clones */
+#define VOLUMES		(CLONES_UNTIL + MACHINES)
+#define TAKES_UNTIL	48		/* the same for snapshots */
+#define SNAPSHOTS	128
 #define TOGETHER	3		/* in one command */
 #define SLOTS		40		/* more records than it can fill, beside snapshots */
 #define SECOND		1000ULL
-#define CREATE_MS	(90 * SECOND)
 #define GIB		(1ULL << 30)
+#define POOL		"tank"
+#define POOL_UUID	"01000000-0000-0000-0000-000000000000"
+
+/*
+ * Define what the tool gets when it calls @name in another file.  The Makefile collects these names
+ * for the linker's --wrap.  The original is __real_NAME.
+ */
+#define REPLACE(type, name, ...) \
+	__typeof__(name) __wrap_##name, __real_##name; \
+	type __wrap_##name(__VA_ARGS__)
 
 /**
- * struct copy - a logical volume
+ * struct replica - a thin volume: a copy, a snapshot of one, or the draft of a clone
+ * @lv: what LVM knows; NULL if it does not exist
+ * @volume: whose superblock it has, or is to get
+ * @maker: the pid that has made the draft whole
+ * @counts: the catalog has said that this machine has the snapshot
+ * @headless: its superblocks were overwritten
+ * @untrusted: it was in a thin pool that failed, or has the tag of a suspect
+ * @minor: 0 unless the module has it
  * @member: the id in its superblock, or 0
  * @spoilt: it will never work again
  * @unusable: but a new copy on its machine would, and a start says so
@@ -37,16 +59,21 @@
  * @led_at: when it last had a leader
  * @deposed_until, @view, @view_next_id: until then it believes that it still leads these members
  */
-struct copy {
-	bool exists;
+struct replica {
+	struct lv *lv;
+	struct volume *volume;
+	int maker;
+	bool counts;
+	bool headless;
+	bool untrusted;
 	bool spoilt;
 	bool unusable;
 	bool outlived;
 	bool old;
 	bool unstarted;
 	enum copy_state state;
+	u32 minor;
 	u32 member;
-	u64 room;
 	u64 index;
 	u64 writes;
 	u64 ready_at;
@@ -56,27 +83,17 @@ struct copy {
 	u32 view_next_id;
 };
 
-/* @listed: in the machine's file of attached volumes.  @open: a program writes to it */
-struct device {
-	bool listed;
-	bool up;
-	bool open;
-};
-
 /**
- * struct image - a thin snapshot of a copy, or a draft
- * @whole: the draft has the identity of its clone
- * @counts: the catalog has said that this machine has the snapshot
- * @member, @room, @index, @writes: as in struct copy
+ * struct attachment - a volume's block device on one node
+ * @listed, @line: it has a file in /etc/raftblk, with this text
+ * @minor: 0 unless it is up.  It may be that of the node's copy
+ * @open: a program writes to it
  */
-struct image {
-	bool exists;
-	bool whole;
-	bool counts;
-	u32 member;
-	u64 room;
-	u64 index;
-	u64 writes;
+struct attachment {
+	bool listed;
+	bool open;
+	u32 minor;
+	char line[160];
 };
 
 /**
@@ -95,26 +112,24 @@ struct pause {
 
 /**
  * struct snapshot - the truth about one UUID
- * @volume, @rank: what its first record named, and how many snapshots had a record by then
+ * @volume: what its first record named
  * @series: the same for all of one series, or 0
  * @good, @deleted, @orphan: as in struct volume
- * @doomed: a command has asked to delete this very one
- * @told: its command has reported success
+ * @maker: the pid of its command
  * @index: of the last entry when the leader answered.  The fields after it are of that moment
  * @next_write: the first write that it must not have, or 0
  */
 struct snapshot {
 	u32 nr;
 	u8 uuid[16];
+	char name[RAFTBLK_NAME_LEN];
 	u64 moment;
 	struct volume *volume;
-	u32 rank;
 	u32 series;
 	bool good;
 	bool deleted;
 	bool orphan;
-	bool doomed;
-	bool told;
+	int maker;
 
 	bool paused;
 	u64 index;
@@ -127,24 +142,25 @@ struct snapshot {
 
 /**
  * struct volume - the truth about one UUID
- * @recorded: it has had a record
+ * @maker: the pid of its command
  * @was_ready, @deleted: its record has said so.  The record of its @heir also deletes it
- * @doomed: a command has asked to delete it
  * @orphan: its record was destroyed
  * @most_voters: that its group has ever had
  * @shared: another machine has asked to join
  * @writes: its last write.  Writes are numbered through all volumes, so this names its content
- * @fenced: a bit for each node
+ * @fenced_at: for each node, the entry that has fenced it, or 0
  * @from, @replaces, @before: what the command for a clone or a rollback has meant
  * @founders, @made, @begun: a bit for each founder of a clone; if it has had its copy; if that ran
  */
 struct volume {
 	u32 nr;
 	u8 uuid[16];
-	u32 name;
+	char uuid_text[37];
+	char name[RAFTBLK_NAME_LEN];
 	u32 copies;
-	bool recorded;
-	bool doomed;
+	u64 log_bytes;
+	u32 extent;
+	int maker;
 	bool was_ready;
 	bool deleted;
 	bool orphan;
@@ -156,7 +172,7 @@ struct volume {
 	struct sight_group group;
 	struct node *leader;
 	u32 next_id;
-	u32 fenced;
+	u64 fenced_at[NODES];
 	u64 index;
 	u64 size;
 	u64 changed_at;
@@ -171,76 +187,54 @@ struct volume {
 	u32 begun;
 };
 
-struct process;
-typedef void step_fn(struct process *p);
+enum verb_kind { OTHER, CREATE, DELETE, DELETE_BY_FORCE, TAKE, DELETE_SNAPSHOT, ROLL_BACK };
 
 /**
- * struct attempt - the snapshots of one moment, for a command or for tend
- * @snap: their records, as last read
- * @at, @begun: the one whose turn it is; how many pauses were asked for
- * @failed: a bit for each that tend could not take
- * @awaited, @first_at: what the machines are to come to; when each snapshot had one that did
- * @setback: another attempt may succeed
- * @taken, @not_taken: how the command goes on
+ * struct intent - what the user means by a command.  The oracle allows it nothing else
+ * @name, @copies: of the volume
+ * @snapshot: the one that the command names
+ * @together: the volumes that get a snapshot
  */
-struct attempt {
-	u32 nr;
-	struct pool_snapshot snap[TOGETHER];
-	u32 at;
-	u32 begun;
-	u32 failed;
-	enum take awaited;
-	u64 first_at;
-	u32 attempts;
+struct intent {
+	enum verb_kind kind;
+	char name[RAFTBLK_NAME_LEN];
+	u32 copies;
 	u32 keep;
-	bool setback;
-	step_fn *taken;
-	step_fn *not_taken;
+	struct snapshot *snapshot;
+	struct volume *together[TOGETHER];
 };
 
 /**
- * struct process - a tend or a command.  It can be killed between any two steps
- * @step, @at: what it does next, or NULL, and when
- * @slot: the next record to write
- * @order, @then, @otherwise, @err: a change of the catalog; what follows it; why it has failed
- * @clone: the volume that it makes from a snapshot
- * @lifts: a bit for each node whose fence is its own
- * @entered: the catalog may have the rollback
+ * struct process - a tend or a command.  It can be killed whenever it waits
+ * @pid: 0 unless it runs
+ * @at: when it goes on
+ * @line: its command line
+ * @awaits_event, @announced: it is in nl_event(); it has told tend that it takes a snapshot
+ * @defers, @interrupted: how many of its callers put signals off; whether one has come
+ * @heard: the nodes that it reached when it last had the root's exclusive right
+ * @unsure: its last write to the catalog has failed, but was stored
+ * @ended: a bit for each minor number that it has taken down since it listed them
+ * @taken, @gave_up: the last snapshot that it has asked for; it has deleted that again
+ * @sight, @catalog: those of a tend, for the oracle
  */
 struct process {
-	struct node *node;
-	step_fn *step;
+	int pid;
 	u64 at;
-	struct sight *sight;
-	struct catalog *catalog;
-	bool has_catalog;
-	u32 slot;
-	struct volume *volume;
-	int (*order)(struct process *p);
-	step_fn *then;
-	step_fn *otherwise;
-	u32 tries;
-	int err;
-	u64 value;
-	u64 deadline;
-	struct attempt attempt;
-
-	/* of tend */
-	struct chore chores[CHORES_MAX];
-	u32 nr_chores;
-	u32 chore;
-	struct join_plan plan;
-	u32 member;
-
-	/* of a command */
-	struct node *target;
-	u32 nr_users;
-	u32 nr_fenced;
-	u32 user[POOL_USERS];
-	struct volume *clone;
-	struct rollback rollback;
-	u32 lifts;
-	bool entered;
+	struct node *node;
+	char line[160];
+	struct intent intent;
+	bool awaits_event;
+	bool announced;
+	u32 defers;
+	bool interrupted;
+	u32 heard;
+	bool unsure;
+	u64 ended;
+	struct snapshot *taken;
+	bool gave_up;
+	const struct sight *sight;
+	const struct catalog *catalog;
+	ucontext_t context;
 };
 
 /* Faults of a node that pass. */
@@ -249,7 +243,8 @@ enum ailment {
 	AIL_FULL,	/* the thin pool has no room at all */
 	AIL_NEARLY_FULL,
 	AIL_LVCREATE,
-	AIL_LVM_SILENT,
+	AIL_LVM_SILENT,	/* it does not see the volume group, and lists nothing */
+	AIL_LVM_HANGS,
 	AILMENTS
 };
 
@@ -259,7 +254,9 @@ enum ailment {
  * @reaches, @knows: a bit for each node that it can talk to, and that it believes in the pool
  * @lost_at: when it last reached each node
  * @set_back: its disk is an older image, and its tend has not acted on that
- * @lock: the holder of the file lock
+ * @thin_failed, @thin_repaired: its thin pool; the old metadata of the repair has no tag yet
+ * @started: 'raftblk up' has run since the boot
+ * @lock, @lock_text: the holder of the file lock, and what the file says
  * @storm_at, @fine_at: when its tend last saw a storm, and last read that a place was fine
  */
 struct node {
@@ -276,17 +273,20 @@ struct node {
 	bool has_root;
 	u64 lost_at[NODES];
 	u64 ails_until[AILMENTS];
+	bool started;
 	bool has_thin;
+	bool thin_failed;
+	bool thin_repaired;
 	bool set_back;
 	u64 thin_bytes;
-	struct copy copy[VOLUMES];
-	struct image draft[VOLUMES];
-	struct image image[SNAPSHOTS];
-	struct device device[VOLUMES];
+	struct replica copy[VOLUMES];
+	struct replica draft[VOLUMES];
+	struct replica image[SNAPSHOTS];
+	struct attachment device[VOLUMES];
 	struct process *lock;
+	int lock_text;
 	struct process tend;
 	struct process command;
-	struct memory *memory;
 	u64 storm_at;
 	u64 fine_at[VOLUMES][MACHINES];
 };
@@ -321,6 +321,8 @@ struct world {
 };
 
 extern struct world w;
+extern struct process *current;
+extern const u8 pool_uuid[16];
 extern bool tracing;
 
 #define for_each_node(n) for (struct node *n = w.node; n < w.node + NODES; n++)
@@ -331,18 +333,26 @@ extern bool tracing;
 
 static inline struct node *node_of(u32 id)
 {
-	return &w.node[id - 1];
+	return &w.node[id > MACHINES ? MACHINES : id - 1];
 }
 
+/* Return NULL before its first record is stored. */
 static inline struct volume *volume_of(const u8 *uuid)
 {
-	return &w.volume[uuid[0] - 1];
+	for_each_volume(v)
+		if (!memcmp(v->uuid, uuid, sizeof(v->uuid)))
+			return v;
+	return NULL;
 }
 
-static inline char *volume_name(const struct volume *v, char name[RAFTBLK_NAME_LEN])
+static inline bool same_name(const struct volume *a, const struct volume *b)
 {
-	snprintf(name, RAFTBLK_NAME_LEN, "name%u", v->name);
-	return name;
+	return !strcmp(a->name, b->name);
+}
+
+static inline bool is_tend(const struct process *p)
+{
+	return p == &p->node->tend;
 }
 
 static inline bool is_client(const struct node *n)
@@ -371,19 +381,21 @@ static inline bool mishap(void)
 /* What the seeds have done.  A long run fails if one of these has never happened. */
 #define COUNTERS(X) \
 	X(founded) X(founded_again) X(joined) X(replaced) X(replaced_itself) X(renewed) \
-	X(old_held_back) X(dropped) X(resized) \
-	X(freed) X(freed_unasked) X(refused) X(given_up) X(storms) X(writes) X(deleted) X(fenced) \
-	X(name_taken) X(removed) X(damaged) X(deposed_answers) X(whole_at_end) \
+	X(old_held_back) X(dropped) X(resized) X(freed) X(freed_unasked) X(refused) X(given_up) \
+	X(storms) X(writes) X(deleted) X(fenced) X(name_taken) X(removed) X(damaged) \
+	X(deposed_answers) X(whole_at_end) X(interrupted) \
+	X(lvm_killed) X(lvm_hung) X(resumed) X(repairs_noted) \
 	X(snapshots) X(taken_together) X(waited_for_turn) X(attempts_again) X(pauses_run_out) \
 	X(images_rejected) X(abandoned) X(pruned) X(images_freed) X(drafts_freed) X(drafts_kept) \
 	X(founders) X(clones) X(rollbacks) X(rollbacks_of_unready) X(rollbacks_in_a_row) \
 	X(rollbacks_stale) X(fences_lifted) X(followed) X(followed_past_one)
+
 #define AS_FIELD(name) u64 name;
 extern struct counters { COUNTERS(AS_FIELD) } count;
 
 #define trace(...) do { if (tracing) trace_line(__VA_ARGS__); } while (0)
 void trace_line(const char *format, ...) __attribute__((format(printf, 1, 2)));
-void fail(const char *format, ...) __attribute__((format(printf, 1, 2), noreturn));
+void wrong(const char *format, ...) __attribute__((format(printf, 1, 2), noreturn));
 void run_for(u64 ms);
 
 /* node.c */
@@ -392,76 +404,82 @@ void net_update(void);
 void node_boot(struct node *n);
 void node_power_off(struct node *n);
 bool root_survives_without(const struct node *n);
-void process_next(struct process *p, step_fn *step);
-void process_sleep(struct process *p, step_fn *step, u64 ms);
+void node_reboot(struct node *n, u64 at);
+bool node_remove(struct node *n);
+
+/* process.c */
+
+void process_start(struct process *p, const char *line, u64 after_ms);
 void process_end(struct process *p);
-void process_kill(struct process *p);
-bool process_lock(struct process *p);
+void processes_run_until(u64 end);
+/* These are for @current.  A step is the time of one operation, in which all others go on. */
+void process_sleep(u64 ms);
+void process_step(void);
+void process_die(void) __attribute__((noreturn));
 
-/* look.c */
-void look(struct process *p);
-void look_at_nodes(struct process *p, bool committed);
+/* module.c */
 
-/* store.c */
+/* Return @err, as a request to the module does. */
+int module_answer(struct nl *nl, int err);
+void module_stop(struct replica *copy);
+void module_forget(struct node *n, const struct volume *v);
+void module_send_event(void);
+
+/* lvm.c */
+
+/* On the machine of @current.  Return NULL if there is none. */
+struct replica *lv_at(const char *path);
+void lv_lose_copy(struct node *n, const struct volume *v);
+void lv_bring_back(struct node *n, struct volume *v);
+void lvs_boot(struct node *n);
+void lvs_fail(struct node *n);
+
+/* disk.c */
+
+/* The same as lv_at(), but only one that can be read now. */
+struct replica *disk_at(const char *path);
+
+/* root.c */
+
 extern struct catalog stored;
-void store_init(void);
-bool store_read(struct process *p);
-/* Is a record changed that store_write() has not come to? */
-bool store_is_changed(const struct process *p);
-bool store_take(struct process *p);
-void store_release(struct process *p);
-/* Write the next changed record.  Return 1 if there was one, 0 if there was none, or -1. */
-int store_write(struct process *p);
-void store_damage(void);
 
-/* change.c.  If @order refuses or cannot be stored, the process ends, or goes on @otherwise. */
-void change(struct process *p, int (*order)(struct process *p), step_fn *then);
-void change_or(struct process *p, int (*order)(struct process *p), step_fn *then,
-	       step_fn *otherwise);
+void root_init(void);
+int root_open(bool exclusive);
+void root_close(const struct process *p);
+void root_damage(void);
+void root_rescue(void);
 
 /* group.c.  A request that returns false may have been carried out. */
-struct copy *member_copy(const struct volume *v, const struct sight_member *m);
+struct replica *member_copy(const struct volume *v, const struct sight_member *m);
 const struct sight_member *copy_member(const struct volume *v, const struct node *n);
-void group_found(struct volume *v, struct node *n);
+bool copy_votes_alone(const struct volume *v, const struct node *n);
+void group_found(struct volume *v, struct node *n, u64 size);
+void group_clone(struct volume *v);
 void group_step(struct volume *v);
+/* The leader learns only after @ms that it no longer leads. */
+void group_depose(struct volume *v, u64 ms);
 bool group_is_led(struct volume *v);
 bool group_can_ask(struct volume *v, const struct node *asker);
 /* Return the id that the next member will get, or 0.  A deposed leader may answer. */
 u32 group_list(struct volume *v, struct node *asker, struct sight_group *g);
-/* Return the new member's id, or 0.  @room: what the new copy will have */
-u32 group_join(struct volume *v, struct node *n, u32 replaces, u64 room);
+/* Return the new member's id, or 0. */
+u32 group_join(struct volume *v, struct node *n, u32 replaces);
 bool group_remove(struct volume *v, struct node *asker, u32 id);
 bool group_resize(struct volume *v, struct node *asker, u64 size);
-bool group_fence(struct volume *v, struct node *asker, struct node *user);
-bool group_unfence(struct volume *v, struct node *asker, struct node *user);
+/* These two return 0 or -errno.  @at: the fence to lift; gets that which is there instead */
+int group_fence(struct volume *v, struct node *asker, struct node *user, bool if_idle);
+int group_unfence(struct volume *v, struct node *asker, struct node *user, u64 *at);
 void group_write(struct volume *v, struct node *n);
 
-/* tend.c */
-void tend_start(struct node *n, u64 after_ms);
-void tend_next_chore(struct process *p);
-
-/* work.c */
-void chore_begin(struct process *p);
-const struct chore *chore_of(const struct process *p);
-void chore_end(struct process *p, bool ok);
-/* The same for one that has read the catalog anew.  That ends the round. */
-void chore_end_round(struct process *p, bool ok);
-bool lvm_works(const struct node *n);
-
 /* command.c.  They do nothing if @n cannot begin a command now. */
-struct process *command_begin(struct node *n, const char *verb, struct volume *v,
-			      struct node *target);
+/* Type 'raftblk' and these words. */
+void command(struct node *n, const char *format, ...) __attribute__((format(printf, 2, 3)));
 void command_create(struct node *n, u32 name);
-/* The last step of 'create'.  It deletes the volume again if that cannot be made. */
-void command_await_ready(struct process *p);
 void command_attach(struct node *n, struct volume *v);
 void command_detach(struct node *n, struct volume *v);
-void command_resize(struct node *n, struct volume *v);
-void command_delete(struct node *n, struct volume *v);
-void command_delete_by_force(struct node *n, struct volume *v);
+void command_delete(struct node *n, struct volume *v, bool force);
 void command_drain(struct node *n, struct node *target, bool drained);
 void command_remove(struct node *n, struct node *target);
-void command_replace_after(struct node *n);
 
 /* faults.c */
 void faults_init(void);
@@ -469,15 +487,20 @@ void faults_step(void);
 void users_step(void);
 struct node *any_machine(void);
 struct node *any_node(void);
+void spoil_copy(struct node *n, const struct volume *v);
+
+/* ambush.c */
+
+void ambush_join(struct volume *v);
+void ambush_step(void);
 
 /* oracle.c */
 bool is_storm(u32 machines, u32 away, const struct catalog *c);
-void oracle_watched(struct process *p);
-void oracle_revised(const struct process *p);
 void oracle_stored(const struct process *p, const struct record *old, const struct record *new);
 void oracle_deleted(struct volume *v);
 void oracle_found(const struct volume *v);
-void oracle_join(const struct process *p);
+void oracle_start(struct replica *copy, struct node *n);
+void oracle_exit(const struct process *p, int code);
 void oracle_free(const struct volume *v, const struct node *n);
 void oracle_attach(const struct volume *v);
 void oracle_remove(const struct node *n);

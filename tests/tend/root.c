@@ -1,9 +1,13 @@
 // SPDX-License-Identifier: GPL-2.0
-/* The catalog on the root's device, and the exclusive right to write it. */
-#include "../../userspace/pool/manifest.h"
+/*
+ * The catalog on the root's device, and the exclusive right to write it.  A change can end after
+ * each record, as if each had a block of its own.
+ */
+#include "../../userspace/pool/blocks.h"
+#include "../../userspace/pool/orders.h"
 #include "snapshots.h"
 
-static const u8 pool[16] = "a pool";
+const u8 pool_uuid[16] = { 1 };
 
 /* What the bytes on the device decode to. */
 struct catalog stored;
@@ -52,10 +56,8 @@ static void trace_record(const struct record *r)
 
 static void put(u32 slot, const u8 *bytes)
 {
-	record_decode(&stored.record[slot], pool, bytes);
-	stored.nr = SLOTS + w.nr_snapshots;
-	while (stored.nr && stored.record[stored.nr - 1].kind == RECORD_BLANK)
-		stored.nr--;
+	record_decode(&stored.record[slot], pool_uuid, bytes);
+	stored.nr = max(stored.nr, slot + 1);
 }
 
 /* How many records does a machine count as damaged if its copy has @bytes in @slot? */
@@ -64,54 +66,79 @@ static u32 count_damaged(u32 slot, const u8 *bytes)
 	static struct catalog seen;
 
 	memcpy(&seen, &stored, (u8 *)&stored.record[stored.nr] - (u8 *)&stored);
-	record_decode(&seen.record[slot], pool, bytes);
+	record_decode(&seen.record[slot], pool_uuid, bytes);
 	manifest_check(&manifest, &seen);
 	return catalog_count(&seen, RECORD_DAMAGED);
 }
 
-void store_init(void)
+void root_init(void)
 {
 	u8 bytes[RECORD_BYTES];
 
 	manifest = (struct manifest){ .has_marks = true };
-	memset(&stored, 0, offsetof(struct catalog, record[SLOTS + SNAPSHOTS]));
 	order_replace_after(&stored, w.replace_after);
-	record_encode(&stored.record[0], pool, bytes);
+	record_encode(&stored.record[0], pool_uuid, bytes);
 	put(0, bytes);
 }
 
-bool store_read(struct process *p)
+/* Without a majority, a request fails only after some seconds. */
+static int reach(void)
 {
-	p->has_catalog = p->node->has_root;
-	p->slot = 0;
-	if (!p->has_catalog)
-		return false;
-	memcpy(p->catalog, &stored, (u8 *)&stored.record[stored.nr] - (u8 *)&stored);
-	catalog_settle(p->catalog);
-	return true;
+	if (!current->node->has_root)
+		process_sleep(5 * SECOND);
+	return current->node->has_root ? 0 : -EIO;
 }
 
-bool store_is_changed(const struct process *p)
+int root_open(bool exclusive)
+{
+	/* Others may undo a change before its command has found out whether it was stored. */
+	if (current->unsure && !is_tend(current) && chance(300))
+		process_sleep(rnd(300 * SECOND));
+	current->unsure = false;
+	if (exclusive && current->taken && current->taken->good)
+		snapshot_hold_up(400);
+	process_step();
+	if (!exclusive)
+		return 0;
+	if (reach())
+		return -EIO;
+	if (w.holder)
+		return -EBUSY;
+	w.holder = current;
+	current->heard = current->node->reaches;
+	return 0;
+}
+
+void root_close(const struct process *p)
+{
+	if (w.holder == p)
+		w.holder = NULL;
+}
+
+REPLACE(int, blocks_read, struct blocks *b, int fd)
+{
+	b->catalog->nr = 0;
+	if (reach())
+		return -EIO;
+	memcpy(b->catalog, &stored, (u8 *)&stored.record[stored.nr] - (u8 *)&stored);
+	catalog_settle(b->catalog);
+	return 0;
+}
+
+REPLACE(bool, blocks_are_changed, const struct blocks *b)
 {
 	u8 bytes[RECORD_BYTES];
 
-	for (u32 i = p->slot; i < p->catalog->nr; i++)
-		if (record_encode(&p->catalog->record[i], pool, bytes))
+	for (u32 i = 0; i < b->catalog->nr; i++)
+		if (record_encode(&b->catalog->record[i], pool_uuid, bytes))
 			return true;
 	return false;
 }
 
-bool store_take(struct process *p)
+/* All machines have the same damage, so none can help another. */
+REPLACE(bool, blocks_are_asked_for, const struct blocks *b)
 {
-	if (!w.holder && p->node->has_root)
-		w.holder = p;
-	return w.holder == p;
-}
-
-void store_release(struct process *p)
-{
-	if (w.holder == p)
-		w.holder = NULL;
+	return true;
 }
 
 static const u8 *uuid_of(const struct record *r)
@@ -136,14 +163,14 @@ static void check_manifest(u32 slot, const struct record *old)
 	int state = state_of(new);
 
 	if (state >= 0 && count_damaged(slot, new->stored) != damaged)
-		fail("the manifest takes record %u for stale", slot);
+		wrong("the manifest takes record %u for stale", slot);
 	if (w.now % 2)
 		return;
 	manifest_renew(&manifest, &stored);
 	if (state >= 0 && state != state_of(old) && state_of(old) != VOLUME_DELETED &&
 	    (state != VOLUME_DELETED || state_of(old) >= 0) &&
 	    count_damaged(slot, old->stored) == damaged)
-		fail("a lost write of record %u is not found", slot);
+		wrong("a lost write of record %u is not found", slot);
 }
 
 static void write_record(const struct process *p, u32 slot, const u8 *bytes)
@@ -151,7 +178,7 @@ static void write_record(const struct process *p, u32 slot, const u8 *bytes)
 	struct record old = stored.record[slot];
 
 	if (slot >= SLOTS + w.nr_snapshots)
-		fail("the catalog keeps growing");
+		wrong("the catalog keeps growing");
 	put(slot, bytes);
 	if (state_of(&stored.record[slot]) < 0 || old.kind != stored.record[slot].kind ||
 	    memcmp(uuid_of(&old), uuid_of(&stored.record[slot]), 16))
@@ -159,26 +186,44 @@ static void write_record(const struct process *p, u32 slot, const u8 *bytes)
 	check_manifest(slot, &old);
 	w.written_at = w.now;
 	trace("n%u writes record %u, of kind %u", p->node->id, slot, stored.record[slot].kind);
+	oracle_stored(p, &old, &stored.record[slot]);
 	if (tracing)
 		trace_record(&stored.record[slot]);
-	oracle_stored(p, &old, &stored.record[slot]);
 }
 
-int store_write(struct process *p)
+static int try_write(u32 slot, const u8 *bytes)
+{
+	process_step();
+	if (w.holder != current || mishap() || snapshot_write_fails(&stored.record[slot]))
+		return -EIO;
+	write_record(current, slot, bytes);
+	current->unsure = mishap();
+	return current->unsure ? -EIO : 0;
+}
+
+/*
+ * The real one stops at an error.  This one may go on, as if the records had other slots.  But
+ * records are freed in their order, on which is_spent() of revise.c relies.
+ */
+REPLACE(int, blocks_write, struct blocks *b, int fd)
 {
 	u8 bytes[RECORD_BYTES];
+	int err = 0;
 
-	while (p->slot < p->catalog->nr) {
-		u32 slot = p->slot++;
-
-		if (!record_encode(&p->catalog->record[slot], pool, bytes))
+	if (catalog_count(b->catalog, RECORD_DAMAGED))
+		wrong("a catalog with a damaged record is changed");
+	for (u32 slot = 0; slot < b->catalog->nr; slot++) {
+		if (!record_encode(&b->catalog->record[slot], pool_uuid, bytes))
 			continue;
-		if (w.holder != p || mishap() || snapshot_write_fails(&stored.record[slot]))
-			return -1;
-		write_record(p, slot, bytes);
-		return mishap() ? -1 : 1;
+		if (err && (slot > stored.nr || chance(300)))
+			break;
+		err = try_write(slot, bytes) ?: err;
+		if (err && b->catalog->record[slot].kind == RECORD_FREE)
+			break;
 	}
-	return 0;
+	if (!is_tend(current))
+		module_send_event();
+	return err;
 }
 
 /* Is this record all that says so far that a rollback has happened? */
@@ -190,12 +235,8 @@ static bool stands_alone(const struct record *r)
 	return old && old->state != VOLUME_DELETED;
 }
 
-/*
- * All copies lose a record.  The real store refuses until somebody gives it up.  This one goes on,
- * so the decisions have to be right by themselves.  Nothing is damaged under a writer, whose stale
- * copy would bring the record back.
- */
-void store_damage(void)
+/* All copies lose a record.  Not under a writer, whose stale copy would bring the record back. */
+void root_damage(void)
 {
 	u32 slot = rnd(stored.nr);
 	struct record *r = &stored.record[slot];
@@ -214,10 +255,22 @@ void store_damage(void)
 	trace("record %u is destroyed", slot);
 	manifest_renew(&manifest, &stored);
 	if (count_damaged(slot, bytes) == catalog_count(&stored, RECORD_DAMAGED))
-		fail("a damaged record passes for a good one");
+		wrong("a damaged record passes for a good one");
 	if (!memcmp(bytes, (u8[RECORD_BYTES]){ 0 }, sizeof(bytes)))
-		record_encode(&(struct record){ .kind = RECORD_FREE }, pool, bytes);
+		record_encode(&(struct record){ .kind = RECORD_FREE }, pool_uuid, bytes);
 	put(slot, bytes);
 	manifest_loosen(&manifest, &stored);
 	count.damaged++;
+}
+
+/* An administrator gives the damaged records up. */
+void root_rescue(void)
+{
+	u8 bytes[RECORD_BYTES];
+
+	catalog_for_each(r, &stored, RECORD_DAMAGED) {
+		record_encode(&(struct record){ .kind = RECORD_FREE }, pool_uuid, bytes);
+		put(r - stored.record, bytes);
+		manifest_loosen(&manifest, &stored);
+	}
 }

@@ -1,0 +1,87 @@
+// SPDX-License-Identifier: GPL-2.0
+/* The tool's requests to a leader, on their way to the model of its group. */
+#include "../../userspace/cluster/ask.h"
+#include "world.h"
+
+/* The fence of a machine holds for its copy too, so the model keeps none for the copy's own id. */
+static int change_fence(struct volume *v, struct node *asker, struct raftblk_change *c)
+{
+	struct node *user = node_of(c->to % RAFTBLK_MACHINE_IDS);
+	u64 at = c->fenced_at;
+	int err;
+
+	if (!raftblk_is_client(c->to))
+		return group_can_ask(v, asker) ? 0 : -ETIMEDOUT;
+	if (c->kind == RAFTBLK_CHANGE_FENCE)
+		return group_fence(v, asker, user, c->if_idle);
+	err = group_unfence(v, asker, user, &at);
+	c->room = err == -ESTALE ? at : 0;
+	return err;
+}
+
+static int change(struct volume *v, struct node *asker, struct raftblk_change *c)
+{
+	switch (c->kind) {
+	case RAFTBLK_CHANGE_REMOVE:
+		return group_remove(v, asker, c->to) ? 0 : -ETIMEDOUT;
+	case RAFTBLK_CHANGE_RESIZE:
+		return group_resize(v, asker, c->size * 512) ? 0 : -ETIMEDOUT;
+	case RAFTBLK_CHANGE_FENCE:
+	case RAFTBLK_CHANGE_UNFENCE:
+		return change_fence(v, asker, c);
+	default:
+		wrong("change %u has no model", c->kind);
+	}
+}
+
+/* The root is asked only to remove a machine or the client. */
+REPLACE(int, ask_change, struct nl *nl, const struct group *group, struct raftblk_change *c)
+{
+	process_step();
+	if (!group->uuid)
+		return module_answer(nl, node_remove(node_of(c->to)) ? 0 : -ETIMEDOUT);
+	return module_answer(nl, change(volume_of(group->uuid), current->node, c));
+}
+
+static void describe(struct raftblk_config *config, const struct sight_group *g, u32 next_id)
+{
+	*config = (struct raftblk_config){ .next_id = next_id };
+	for_each_member(m, g)
+		config->member[config->nr++] = (struct raftblk_member){
+			.id = m->id, .machine = m->machine, .replaces = m->replaces,
+			.flags = seen_votes(m->seen) ? RAFTBLK_MEMBER_OLD | RAFTBLK_MEMBER_NEW : 0,
+		};
+}
+
+REPLACE(int, ask_members_of, struct nl *nl, const struct group *group,
+	struct raftblk_config *config)
+{
+	struct sight_group g = { 0 };
+
+	process_step();
+	describe(config, &g, group_list(volume_of(group->uuid), current->node, &g));
+	return module_answer(nl, config->next_id ? 0 : -ETIMEDOUT);
+}
+
+static int admit(struct volume *v, u32 replaces, __le32 *id, struct raftblk_config *config)
+{
+	ambush_join(v);
+	process_step();
+	*id = cpu_to_le32(group_join(v, current->node, replaces));
+	describe(config, &v->group, v->next_id);
+	return *id ? 0 : -ETIMEDOUT;
+}
+
+REPLACE(int, ask_join_group, struct nl *nl, const struct group *group, struct join *join,
+	struct raftblk_super *s, bool look, struct raftblk_wire_join_resp *answer,
+	struct raftblk_config *config)
+{
+	struct volume *v = volume_of(group->uuid);
+	__le32 id = 0;
+	int err = look ? ask_members_of(nl, group, config) : admit(v, join->replaces, &id, config);
+
+	*answer = (struct raftblk_wire_join_resp){
+		.node_id = id, .volume_sectors = cpu_to_le64(v->size / 512),
+	};
+	return module_answer(nl, err);
+}

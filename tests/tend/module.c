@@ -1,0 +1,338 @@
+// SPDX-License-Identifier: GPL-2.0
+/* The module on one node: what is up there, and what netlink says about it. */
+#include "../../userspace/cluster/member.h"
+#include "../../userspace/module/command.h"
+#include "../../userspace/module/message.h"
+#include "../../userspace/shard/down.h"
+#include "snapshots.h"
+
+#define NO_MINOR	63
+#define VOTER		(RAFTBLK_MEMBER_OLD | RAFTBLK_MEMBER_NEW)
+
+int module_answer(struct nl *nl, int err)
+{
+	if (err)
+		strcpy(nl->error, strerror(-err));
+	return err;
+}
+
+REPLACE(int, nl_open, struct nl *nl, bool quiet)
+{
+	*nl = (struct nl){ .takes_changes = true };
+	return EXIT_OK;
+}
+
+/* ---- the state ---- */
+
+static struct nl_member *add_member(struct nl_volume *vol, u32 id, bool votes)
+{
+	struct nl_member *m = field_append(vol, members, &spec_set_member);
+
+	m->id = id;
+	m->self = id == vol->node_id;
+	m->flags = votes ? VOTER : 0;
+	return m;
+}
+
+static void add_node(struct nl_volume *root, const struct node *self, const struct node *n)
+{
+	if (is_client(n)) {
+		struct nl_client *c = field_append(root, clients, &spec_set_client);
+
+		c->id = n->id;
+		c->connected = reaches(self, n);
+	} else {
+		struct nl_member *m = add_member(root, n->id, true);
+
+		if (!reaches(self, n))
+			field_set(m, away, w.now - self->lost_at[n->nr]);
+	}
+}
+
+static void add_root(struct nl_volume **list, const struct node *self)
+{
+	struct nl_volume *root = spec_append(list, &spec_set_volume);
+
+	field_set_text(root, name, POOL);
+	field_set_text(root, uuid, POOL_UUID);
+	if (is_client(self))
+		field_set_text(root, client_name, "client");
+	root->is_pool = true;
+	root->features = RAFTBLK_FEATURES;
+	root->node_id = self->id;
+	root->quorum = self->has_root;
+	root->owner = w.holder ? w.holder->node->id : 0;
+	root->openers = root->owner == self->id;
+	/* Only the other machines can tell. */
+	root->recalling = self->set_back && !self->has_root;
+	root->set_back = self->set_back && self->has_root;
+	for_each_node(n)
+		if (self->knows >> n->nr & 1)
+			add_node(root, self, n);
+}
+
+static void describe_leader(struct nl_volume *vol, const struct sight_group *g)
+{
+	vol->role = RAFTBLK_ROLE_LEADER;
+	vol->quorum = true;
+	for_each_member(seen, g) {
+		struct nl_member *m = add_member(vol, seen->id, seen_votes(seen->seen));
+
+		m->machine = seen->machine;
+		m->replaces = seen->replaces;
+		m->incomplete = seen->seen == SEEN_BEHIND || seen->seen == SEEN_ARRIVING;
+		if (seen->seen == SEEN_BAD || seen->seen == SEEN_SILENT)
+			field_add(m, away);
+		else
+			field_add(m, lag);
+		if (seen->seen == SEEN_WAITING)
+			field_set(list_find(vol->members, id, seen->replaces), writes, true);
+	}
+}
+
+static void describe_copy(struct nl_volume *vol, struct volume *v, const struct node *n)
+{
+	const struct sight_member *own = copy_member(v, n);
+	const struct replica *copy = &n->copy[v->nr];
+
+	field_set_text(vol, path, copy->lv->path);
+	vol->node_id = copy->member;
+	vol->fault = copy->state == COPY_STOPPED ? -EIO : 0;
+	vol->removed = copy->state == COPY_LEFT;
+	vol->log_size = v->log_bytes;
+	vol->extent_size = v->extent;
+	vol->electing = w.now - copy->led_at;
+	vol->quorum = vol->electing <= SECOND;
+	vol->commit = v->index;
+	vol->config_index = v->index + (w.now <= v->changed_at + SECOND / 2);
+	if (v->leader == n && group_is_led(v)) {
+		describe_leader(vol, &v->group);
+	} else if (copy->state == COPY_UP && w.now < copy->deposed_until) {
+		describe_leader(vol, &copy->view);
+	} else {
+		/* One voter stands for all others. */
+		add_member(vol, copy->member, own && seen_votes(own->seen));
+		if (!copy_votes_alone(v, n))
+			add_member(vol, v->next_id, true);
+	}
+}
+
+static void add_volume(struct nl_volume **list, struct volume *v, const struct node *n, u32 minor)
+{
+	struct nl_volume *vol = spec_append(list, &spec_set_volume);
+
+	field_set_text(vol, name, v->name);
+	field_set_text(vol, uuid, v->uuid_text);
+	field_set_text(vol, pool, POOL);
+	vol->minor = minor;
+	vol->size = v->size;
+	vol->bare = minor != n->device[v->nr].minor;
+	vol->openers = !vol->bare && n->device[v->nr].open;
+	if (minor == n->copy[v->nr].minor)
+		describe_copy(vol, v, n);
+	else
+		field_set_text(vol, client_name, "client");
+}
+
+static void add_all(struct nl_volume **list, const struct node *n)
+{
+	add_root(list, n);
+	for_each_volume(v) {
+		u32 device = n->device[v->nr].minor, copy = n->copy[v->nr].minor;
+
+		if (device)
+			add_volume(list, v, n, device);
+		if (copy && copy != device)
+			add_volume(list, v, n, copy);
+	}
+	current->ended = 0;
+}
+
+/* A name finds no copy without a device. */
+static u32 minor_of(const struct group *group)
+{
+	if (group->by_minor)
+		return group->minor;
+	for_each_volume(v)
+		if (current->node->device[v->nr].minor && !strcmp(group->root, v->name))
+			return current->node->device[v->nr].minor;
+	return NO_MINOR;
+}
+
+static struct volume *volume_at(u32 minor)
+{
+	const struct node *n = current->node;
+
+	for_each_volume(v)
+		if (n->copy[v->nr].minor == minor || n->device[v->nr].minor == minor)
+			return v;
+	return NULL;
+}
+
+REPLACE(int, nl_get_since, struct nl *nl, const struct group *group, bool overview, u64 since,
+	struct nl_volume **list)
+{
+	*list = NULL;
+	if (!group)
+		add_all(list, current->node);
+	else if (!strcmp(group->root, POOL))
+		add_root(list, current->node);
+	else if (volume_at(minor_of(group)))
+		add_volume(list, volume_at(minor_of(group)), current->node, minor_of(group));
+	return module_answer(nl, *list ? 0 : -ENODEV);
+}
+
+/* Events get lost, and others come for no reason. */
+void module_send_event(void)
+{
+	for_each_node(n)
+		if (n->tend.awaits_event && chance(300))
+			n->tend.at = w.now;
+}
+
+REPLACE(int, nl_event, struct nl *nl, int timeout_ms, struct nl_event **event)
+{
+	current->awaits_event = true;
+	if (timeout_ms)
+		process_sleep(rnd(2 * timeout_ms));
+	current->awaits_event = false;
+	return 0;
+}
+
+/* ---- up and down ---- */
+
+/* The lowest one, so a number that the tool has noted soon means something else. */
+static u32 free_minor(void)
+{
+	u32 minor = 1;
+
+	while (volume_at(minor))
+		minor++;
+	return minor;
+}
+
+void module_stop(struct replica *copy)
+{
+	if (copy->state == COPY_UP)
+		copy->state = COPY_STOPPED;
+}
+
+/* The copy goes down, with its device. */
+void module_forget(struct node *n, const struct volume *v)
+{
+	struct attachment *d = &n->device[v->nr];
+	struct replica *copy = &n->copy[v->nr];
+
+	if (d->minor == copy->minor) {
+		d->minor = 0;
+		d->open = false;
+	}
+	copy->state = copy->member ? COPY_DOWN : COPY_BLANK;
+	copy->deposed_until = 0;
+	copy->minor = 0;
+}
+
+static int start(struct replica *copy, struct node *n)
+{
+	if (!copy || n->thin_failed || mishap())
+		return -EIO;
+	if (copy->minor)
+		return -EBUSY;
+	if (!copy->member || copy->headless)
+		return -ENODATA;
+	/* The module sees neither holes nor LVM's tags. */
+	if (copy->spoilt && !copy->untrusted && !copy->old)
+		return copy->unusable ? -EBADMSG : -EIO;
+	oracle_start(copy, n);
+	trace("v%u: n%u starts its copy", copy->volume->nr, n->id);
+	copy->state = COPY_UP;
+	copy->minor = free_minor();
+	copy->led_at = w.now;
+	snapshot_spoil_founder(copy->volume, n);
+	return 0;
+}
+
+REPLACE(int, member_up_pooled, struct nl *nl, const char *path, int *refusal)
+{
+	process_step();
+	*refusal = module_answer(nl, start(disk_at(path), current->node));
+	return *refusal ? fail(EXIT_ERROR, "%s: %s", path, nl->error) : EXIT_OK;
+}
+
+REPLACE(int, member_up_copy, struct nl *nl, const char *path, u32 shard)
+{
+	return member_up_pooled(nl, path, &(int){ 0 });
+}
+
+static int down(u32 minor, bool force)
+{
+	struct node *n = current->node;
+	struct attachment *d;
+	struct volume *v;
+
+	if (current->ended >> minor & 1)
+		wrong("n%u uses a minor number that it has given up", n->id);
+	process_step();
+	v = volume_at(minor);
+	if (!v)
+		return -ENODEV;
+	if (force && !v->deleted)
+		wrong("n%u takes v%u down by force, which is not deleted", n->id, v->nr);
+	d = &n->device[v->nr];
+	if (d->minor == minor) {
+		if (d->open && !force)
+			return -EBUSY;
+		d->minor = 0;
+		d->open = false;
+	}
+	if (n->copy[v->nr].minor == minor)
+		module_forget(n, v);
+	current->ended |= 1ULL << minor;
+	return 0;
+}
+
+REPLACE(int, member_down, struct nl *nl, const struct group *group, bool force)
+{
+	return module_answer(nl, down(minor_of(group), force));
+}
+
+REPLACE(int, down_device, struct nl *nl, struct nl_volume *vol, enum down_mode mode)
+{
+	return down(vol->minor, false) ? fail(REFUSED(IN_USE), "%s is open", vol->name) : EXIT_OK;
+}
+
+REPLACE(int, nl_suspect, struct nl *nl, const struct group *group)
+{
+	const struct volume *v = volume_at(minor_of(group));
+
+	if (v)
+		module_stop(&current->node->copy[v->nr]);
+	return module_answer(nl, v ? 0 : -ENODEV);
+}
+
+static int attach(const struct volume *v, u32 minor)
+{
+	struct node *n = current->node;
+
+	if (!v || mishap())
+		return -EIO;
+	if (!n->device[v->nr].listed)
+		wrong("n%u gets a device of v%u, which it has not attached", n->id, v->nr);
+	if (n->device[v->nr].minor)
+		return -EEXIST;
+	n->device[v->nr].minor = minor;
+	return 0;
+}
+
+REPLACE(int, nl_attach_copy, struct nl *nl, u32 minor, struct nl_volume **reply)
+{
+	process_step();
+	return module_answer(nl, attach(volume_at(minor), minor));
+}
+
+REPLACE(int, nl_attach_borrowed, struct nl *nl, const char *pool, const struct nl_borrowed *b,
+	struct nl_volume **reply)
+{
+	process_step();
+	return module_answer(nl, attach(volume_of(b->uuid), free_minor()));
+}
