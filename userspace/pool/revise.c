@@ -40,6 +40,9 @@ static void note_copy(struct pool_volume *v, const struct sight *s, const struct
 	const struct sight_copy *copy = sight_copy(s, v->uuid);
 	struct place *p = copy ? volume_place_add(v, s->self) : volume_place(v, s->self);
 
+	/* Without LVM it is unknown whether the copy exists, but the module does not run it. */
+	if (p && !copy && !s->knows_copies && (p->own == OWN_WORKS || p->own == OWN_LEADERLESS))
+		p->own = OWN_BROKEN;
 	if (!p || (!copy && !s->knows_copies))
 		return;
 	p->own = copy ? own_state(copy) : OWN_NONE;
