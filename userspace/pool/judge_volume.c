@@ -40,13 +40,17 @@ enum place_state judge_place(const struct sight *s, const struct pool_volume *v,
 	}
 }
 
-/* Add @id, unless it is there. */
-static void ids_add(struct ids *ids, u32 id)
+static bool ids_have(const struct ids *ids, u32 id)
 {
 	for (u32 i = 0; i < ids->nr; i++)
 		if (ids->id[i] == id)
-			return;
-	if (ids->nr < ARRAY_SIZE(ids->id))
+			return true;
+	return false;
+}
+
+static void ids_add(struct ids *ids, u32 id)
+{
+	if (!ids_have(ids, id) && ids->nr < ARRAY_SIZE(ids->id))
 		ids->id[ids->nr++] = id;
 }
 
@@ -205,6 +209,23 @@ static void judge_lacking(struct finding *f)
 		state(f, CONDITION_COPY_DUE);
 }
 
+/*
+ * The catalog does not say which copy a new one replaces.  It is one that is not wanted, unless a
+ * drain was ended meanwhile, or the new copy has the place of the old one.
+ */
+static void judge_waiting(struct finding *f, struct ids waiting)
+{
+	struct ids old = find(f, UNWANTED, RUNNING | STATE(STOPPED)), others = { 0 };
+
+	volume_for_each_place(p, f->volume)
+		if (volume_has_user(f->volume, p->machine) && !ids_have(&old, p->machine))
+			ids_add(&others, p->machine);
+	state(f, CONDITION_COPY_READY, .on = waiting);
+	state(f, CONDITION_OLD_COPY_OPEN, .on = old);
+	advise(f, ADVICE_CLOSE, .on = old);
+	advise_if_any(f, ADVICE_CLOSE_OTHERS, others);
+}
+
 static void judge_arriving(struct finding *f)
 {
 	struct ids waiting = find(f, WANTED, STATE(WAITING));
@@ -214,11 +235,7 @@ static void judge_arriving(struct finding *f)
 	f->cause = f->good < f->volume->copies && !filling.nr ? RAFTBLK_CAUSE_FEW_COPIES :
 								RAFTBLK_CAUSE_CATCHING_UP;
 	if (waiting.nr) {
-		struct ids old = find(f, UNWANTED, RUNNING | STATE(STOPPED));
-
-		state(f, CONDITION_COPY_READY, .on = waiting);
-		state(f, CONDITION_OLD_COPY_OPEN, .on = old);
-		advise(f, ADVICE_CLOSE, .on = old);
+		judge_waiting(f, waiting);
 	} else if (filling.nr) {
 		state(f, CONDITION_COPY_BEHIND, .on = filling);
 	} else {

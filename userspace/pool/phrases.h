@@ -124,6 +124,7 @@
 	/* a volume */ \
 	X(DELETE, "'raftblk delete {pool}/{volume}' gives it up") \
 	X(CLOSE, "unmount or close the volume there for a moment") \
+	X(CLOSE_OTHERS, "if this lasts, do so on {hosts}") \
 	X(AWAIT_REPLACEMENT, "the pool replaces a copy that has not worked for {time}") \
 	X(AWAIT_REBUILD, "once the disk works, the pool restarts or rebuilds the copy on {each} " \
 	  "by itself") \

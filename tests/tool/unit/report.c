@@ -210,6 +210,9 @@ static void test_moving(void)
 	*next = (struct place){ 4, true, true, SEEN_WAITING, .own = OWN_WORKS };
 	says("a drain waits for a writer", "tank CATCHING UP: db: the new copy on n4 is ready, but waits "
 	     "while n3 writes to the old one", "n3 (leaving), n4 (waiting)");
+	volume_user_add(db, 2);
+	volume_user_add(db, 3);
+	says("the writer may be another one", "tank CATCHING UP: ", "if this lasts, do so on n2", "!n2 and n3");
 	next->seen = SEEN_ARRIVING;
 	goes_away(3, 40 * MINUTE);
 	says("a rebuild", "tank DEGRADED: n3 has been away", "db: the copy on n4 is catching up");
