@@ -140,7 +140,7 @@ static void thin_failure(void)
 }
 
 /* 'lvconvert --repair' needs a thin pool that nothing uses. */
-static void repair(struct node *n)
+void thin_pool_repair(struct node *n)
 {
 	trace("n%u: its thin pool is repaired", n->id);
 	n->thin_failed = false;
@@ -229,7 +229,7 @@ void faults_init(void)
 	}
 }
 
-static void heal(void)
+void net_heal(void)
 {
 	trace("the network is whole");
 	w.heal_at = 0;
@@ -245,12 +245,12 @@ void faults_step(void)
 	u32 kind = rnd(ARRAY_SIZE(faults));
 
 	if (w.heal_at && (w.calm || w.now >= w.heal_at))
-		heal();
+		net_heal();
 	if (w.calm || chance(50))
 		root_rescue();
 	for_each_node(n) {
 		if (n->thin_failed && (w.calm || chance(30)))
-			repair(n);
+			thin_pool_repair(n);
 		if (n->in_pool && !n->runs && !n->gone && (w.calm || w.now >= n->boot_at))
 			node_boot(n);
 		if (ails(n, AIL_DISK) || (ails(n, AIL_FULL) && chance(200)))

@@ -144,6 +144,16 @@ static struct node *administrator(void)
 	return n;
 }
 
+void delete_if_hopeless(struct node *admin, struct volume *v)
+{
+	const struct pool_volume *record = catalog_volume(&stored, v->uuid);
+
+	if (record && !v->deleted && !has_hope(v, record) && !tidy_snapshots(admin, v)) {
+		admin->device[v->nr].open = false;
+		command_delete(admin, v, true);
+	}
+}
+
 /* Only the first command that is due begins. */
 static void tidy(void)
 {
@@ -155,12 +165,8 @@ static void tidy(void)
 		if (n->in_pool && n->gone && !(m && m->drained))
 			command_drain(admin, n, true);
 	}
-	for_each_volume(v) {
-		const struct pool_volume *record = catalog_volume(&stored, v->uuid);
-
-		if (record && !v->deleted && !has_hope(v, record) && !tidy_snapshots(admin, v))
-			command_delete(admin, v, true);
-	}
+	for_each_volume(v)
+		delete_if_hopeless(admin, v);
 	tidy_lost_snapshots(admin);
 	for_each_node(n)
 		if (n->in_pool && n->gone && chance(500))
@@ -197,6 +203,8 @@ void final(void)
 {
 	trace("the faults end");
 	w.calm = true;
+	for_each_node(n)
+		memset(n->ails_until, 0, sizeof(n->ails_until));
 	faults_step();
 	/* A copy that is to leave waits for its machine's writer. */
 	for_each_node(n)

@@ -96,6 +96,8 @@ static void run_seed(void)
 	root_init();
 	nodes_init();
 	run_for(rnd_range(200, 900) * SECOND);
+	if (seed % 5 == 0)
+		verdict_check();
 	final();
 }
 

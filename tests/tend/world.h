@@ -367,7 +367,7 @@ static inline bool reaches(const struct node *a, const struct node *b)
 
 static inline bool ails(const struct node *n, enum ailment what)
 {
-	return !w.calm && w.now < n->ails_until[what];
+	return w.now < n->ails_until[what];
 }
 
 /* Does an operation fail by chance? */
@@ -383,7 +383,7 @@ static inline bool mishap(void)
 	X(founded) X(founded_again) X(joined) X(replaced) X(replaced_itself) X(renewed) \
 	X(old_held_back) X(dropped) X(resized) X(freed) X(freed_unasked) X(refused) X(given_up) \
 	X(storms) X(writes) X(deleted) X(fenced) X(name_taken) X(removed) X(damaged) \
-	X(deposed_answers) X(whole_at_end) X(interrupted) \
+	X(deposed_answers) X(whole_at_end) X(interrupted) X(advised) \
 	X(lvm_killed) X(lvm_hung) X(resumed) X(repairs_noted) \
 	X(snapshots) X(taken_together) X(waited_for_turn) X(attempts_again) X(pauses_run_out) \
 	X(images_rejected) X(abandoned) X(pruned) X(images_freed) X(drafts_freed) X(drafts_kept) \
@@ -484,6 +484,8 @@ void command_remove(struct node *n, struct node *target);
 /* faults.c */
 void faults_init(void);
 void faults_step(void);
+void net_heal(void);
+void thin_pool_repair(struct node *n);
 void users_step(void);
 struct node *any_machine(void);
 struct node *any_node(void);
@@ -508,6 +510,10 @@ void oracle_remove(const struct node *n);
 /* final.c */
 extern char complaint[100];
 #define complain(...) (snprintf(complaint, sizeof(complaint), __VA_ARGS__), false)
+void delete_if_hopeless(struct node *admin, struct volume *v);
 void final(void);
+
+/* verdict.c */
+void verdict_check(void);
 
 #endif /* TEND_WORLD_H */
