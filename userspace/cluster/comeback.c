@@ -98,14 +98,13 @@ static int refuse_in_use(const char *old, const struct copy *disk)
 /* If all I/O on this machine fails already, to force it loses nothing. */
 static int take_down(struct nl *nl, struct nl_volume *vol, const struct copy *disk)
 {
-	const char *unit = getenv("SYSTEMD_EXEC_PID");
 	const char *old = disk->log ? vol->log_path : vol->path;
 	bool force = !goes_on(vol);
 	int err;
 
 	if (!force && vol->openers)
 		return refuse_in_use(old, disk);
-	if (!count_return(disk->name, unit && atoi(unit) == getpid()))
+	if (!count_return(disk->name, systemd_runs_this()))
 		return fail(EXIT_ERROR, "%s of volume '%s' has failed, and is back as %s. That has happened "
 			    "more than %d times within a day, so the member stays stopped. Check the disk and "
 			    "its cable, and then run 'raftblk up %s'", old, disk->name, disk->path,

@@ -193,3 +193,12 @@ int member_up_new(const char *path, const char *name, bool up)
 		       member_device(name, minor, device));
 	return ret;
 }
+
+int member_parse_addr(const char *what, const char *text, struct raftblk_addr *addr)
+{
+	const char *why = address_parse(text, addr);
+
+	if (why)
+		return fail(EXIT_USAGE, "%s '%s': %s", what, text, why);
+	return EXIT_OK;
+}

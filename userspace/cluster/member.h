@@ -36,4 +36,7 @@ int member_up_new(const char *path, const char *name, bool up);
  */
 int member_check_local(const struct raftblk_addr *addr);
 
+/* Parse an address, called @what in the error message.  Return EXIT_OK or EXIT_USAGE. */
+int member_parse_addr(const char *what, const char *text, struct raftblk_addr *addr);
+
 #endif /* RAFTBLK_MEMBER_H */

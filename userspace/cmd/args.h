@@ -172,7 +172,8 @@ enum verb_pools {
  * @help: text below the synopsis
  * @run: the function of a verb that has no target
  * @check: NULL, or finds usage errors before @needs_up is checked
- * @on: the function for each kind of target.  That of TARGET_OTHER serves all kinds that have none
+ * @on: the function for each kind of target.  The first, that of TARGET_OTHER, also serves each
+ *	kind that has none
  * @needs_up: refuse a target that is not up, except as @pools allows
  * @unnamed: if the volume's name was left out, return where in the arguments it belongs, else -1.
  *	NULL if it has to be given, or if the verb does without it

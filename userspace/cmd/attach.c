@@ -184,7 +184,7 @@ const struct verb attach_verb = {
 	.name = "attach", .args = "HOST[:PORT][,HOST...]|POOL/NAME", .min = 1, .max = 1,
 	.summary = "use a volume of a pool here, or any volume without a disk",
 	.opts = attach_opts, .pools = POOLS_BY_FULL_NAME,
-	.on = { attach_as_client, [TARGET_POOLED] = attach_pooled },
+	.on = { [TARGET_OTHER] = attach_as_client, [TARGET_POOLED] = attach_pooled },
 	.help =
 	"With POOL/NAME, the volume becomes /dev/raftblk/NAME, now and at each boot. This works\n"
 	"on each machine of the pool, and on its clients. If this machine has a copy, reads come\n"
@@ -274,7 +274,7 @@ const struct verb detach_verb = {
 	.name = "detach", .args = "NAME|POOL/NAME", .min = 1, .max = 1,
 	.summary = "stop using a volume of a pool, or being a client",
 	.opts = detach_opts, .pools = POOLS_BY_NAME,
-	.on = { detach_client, [TARGET_POOLED] = detach_pooled },
+	.on = { [TARGET_OTHER] = detach_client, [TARGET_POOLED] = detach_pooled },
 	.help =
 	"For a volume in a pool, this removes the device. This machine keeps its copy.\n"
 	"\n"

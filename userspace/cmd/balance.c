@@ -66,7 +66,8 @@ const struct verb balance_verb = {
 	.name = "balance", .args = "[NAME]", .min = 0, .max = 1,
 	.summary = "give each machine its share of a volume's shards",
 	.opts = balance_opts, .unnamed = args_first_missing, .pools = POOLS_ROOT_ONLY,
-	.on = { balance_volume, [TARGET_POOL] = balance_pool }, .needs_up = true,
+	.on = { [TARGET_OTHER] = balance_volume, [TARGET_POOL] = balance_pool },
+	.needs_up = true,
 	.help =
 	"Run it on any machine, while the volume is in use. This machine does the following,\n"
 	"and so does each other one on which 'raftblk tend' runs:\n"

@@ -15,7 +15,6 @@
 #include "../lib/error.h"
 #include "../lib/text.h"
 #include "args.h"
-#include "parse.h"
 #include "verbs.h"
 
 static int check_copy(const struct device *dev, const struct find *f, bool force)

@@ -447,7 +447,7 @@ const struct verb create_verb = {
 	.summary = "make a new volume or pool, or a volume in a pool",
 	.opts = create_opts, .headings = create_headings,
 	.pools = POOLS_BY_FULL_NAME,
-	.on = { create_root, [TARGET_POOLED] = create_pooled },
+	.on = { [TARGET_OTHER] = create_root, [TARGET_POOLED] = create_pooled },
 	.help =
 	"Formats DEV and brings up volume NAME, with this machine as its only member. The\n"
 	"volume can be used at once as /dev/raftblk/NAME. Other machines join with the token.\n"

@@ -42,7 +42,7 @@ const struct verb delete_verb = {
 	.name = "delete", .args = "POOL/NAME", .min = 1, .max = 1,
 	.summary = "destroy a volume of a pool, and free its copies",
 	.opts = delete_opts, .pools = POOLS_BY_FULL_NAME,
-	.on = { refuse_other, [TARGET_POOLED] = delete_pooled },
+	.on = { [TARGET_OTHER] = refuse_other, [TARGET_POOLED] = delete_pooled },
 	.help =
 	"This works on any machine of the pool that has disks. On a terminal, it asks for the\n"
 	"volume's name. Without a terminal, as in a script, it only warns, and deletes the\n"

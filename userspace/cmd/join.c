@@ -31,7 +31,6 @@
 #include "large_writes.h"
 #include "new_member.h"
 #include "new_shards.h"
-#include "parse.h"
 #include "verbs.h"
 
 static int refuse_second(struct nl_volume *vol)

@@ -7,6 +7,7 @@
 #include "../cluster/access.h"
 #include "../cluster/ask.h"
 #include "../cluster/keys.h"
+#include "../cluster/member.h"
 #include "../lib/address.h"
 #include "../lib/confirm.h"
 #include "../lib/error.h"

@@ -2,21 +2,11 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "../lib/address.h"
 #include "../lib/error.h"
 #include "../lib/text.h"
 #include "../module/node.h"
 #include "../module/pooled.h"
 #include "parse.h"
-
-int member_parse_addr(const char *what, const char *text, struct raftblk_addr *addr)
-{
-	const char *why = address_parse(text, addr);
-
-	if (why)
-		return fail(EXIT_USAGE, "%s '%s': %s", what, text, why);
-	return EXIT_OK;
-}
 
 enum down_mode parse_down_mode(const struct args *a)
 {

@@ -1,14 +1,11 @@
 /* SPDX-License-Identifier: GPL-2.0 */
-/* Arguments that name an address, a member or a snapshot. */
+/* Arguments that several verbs have. */
 #ifndef RAFTBLK_TOOL_PARSE_H
 #define RAFTBLK_TOOL_PARSE_H
 
 #include "../pool/pool.h"
 #include "../shard/down.h"
 #include "args.h"
-
-/* Parse an address, called @what in the error message.  Return EXIT_OK or EXIT_USAGE. */
-int member_parse_addr(const char *what, const char *text, struct raftblk_addr *addr);
 
 /* Refuse a malformed node id, which takes no module.  @text may be a name, or NULL. */
 int check_node(const char *text);

@@ -114,7 +114,8 @@ const struct verb resize_verb = {
 	.summary = "make a volume larger, while it is in use",
 	.opts = resize_opts, .unnamed = args_first_missing,
 	.pools = POOLS_BY_NAME, .check = check_resize, .needs_up = true,
-	.on = { resize_outside_pool, [TARGET_POOL] = refuse_pool, [TARGET_POOLED] = resize_pooled },
+	.on = { [TARGET_OTHER] = resize_outside_pool, [TARGET_POOL] = refuse_pool,
+		[TARGET_POOLED] = resize_pooled },
 	.help =
 	"1. Enlarge the device of every member (lvextend, a larger disk).\n"
 	"2. Run this on any member. Each one zeroes its new part, which may take a while.\n"

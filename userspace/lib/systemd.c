@@ -81,13 +81,12 @@ unsigned int systemd_state(void)
 
 static void follow(const char *unit, const char *instance, bool up)
 {
-	const char *asked = getenv("SYSTEMD_EXEC_PID");
 	char name[PATH_MAX + 100];
 
 	if (!is_running())
 		return;
 	/* The unit itself is stopping the member. */
-	if (!up && asked && atoi(asked) == getpid())
+	if (!up && systemd_runs_this())
 		return;
 	/*
 	 * Do not wait for a start, because it may wait for the network.  Wait for a stop,
@@ -247,4 +246,11 @@ bool systemd_notify(const char *text, int fd)
 	sent = sendmsg(sock, &m, MSG_NOSIGNAL | MSG_DONTWAIT) >= 0;
 	close(sock);
 	return sent;
+}
+
+bool systemd_runs_this(void)
+{
+	const char *pid = getenv("SYSTEMD_EXEC_PID");
+
+	return pid && atoi(pid) == getpid();
 }

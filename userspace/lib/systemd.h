@@ -65,4 +65,7 @@ void systemd_add_from(struct unit_list *list, const char *unit, const char *prop
  */
 bool systemd_notify(const char *text, int fd);
 
+/* Is this process the command of a unit? */
+bool systemd_runs_this(void);
+
 #endif /* RAFTBLK_SYSTEMD_H */

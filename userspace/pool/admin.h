@@ -9,6 +9,7 @@
 
 #include "../cluster/verify.h"
 #include "../shard/down.h"
+#include "../shard/wipe.h"
 #include "choose.h"
 #include "pool.h"
 
@@ -108,5 +109,10 @@ int pool_create(struct nl *nl, const char *vg, struct raftblk_super *s);
 
 /* This machine has made or joined the pool @name: report it, and start tend. */
 int pool_welcome(struct nl *nl, const char *name);
+
+/* wipe.c.  As wipe_device(), for the root of a pool or a copy in one. */
+int wipe_in_pool(struct device *dev, const struct raftblk_super *s, const struct wipe_request *q);
+/* Refuse a copy that a pool uses. */
+int wipe_check_left_over(const struct lvm_listing *s, const struct lv *copy);
 
 #endif /* RAFTBLK_TOOL_POOL_ADMIN_H */

@@ -1,14 +1,21 @@
 /* SPDX-License-Identifier: GPL-2.0 */
 /*
- * Making a new volume of a copy, and a new pool of a root.  cmd/rescue_pool.c and cmd/rescue_copy.c
+ * Making a new volume of a copy, and a new pool of a root.  rescue_pool.c and rescue_copy.c
  * decide whether that is right.  The functions that return an int return an exit code.
  */
 #ifndef RAFTBLK_TOOL_POOL_RESCUE_H
 #define RAFTBLK_TOOL_POOL_RESCUE_H
 
-#include "../disk/rescue.h"
+#include "../cluster/rescue.h"
 #include "pool.h"
 #include "rescue_lvm.h"
+
+/* rescue_pool.c, rescue_copy.c.  The device is a pool's root with the superblock @s, or a copy. */
+int rescue_pool(struct target *t, const struct rescue_request *q, const struct raftblk_super *s);
+int rescue_pooled(struct nl *nl, const struct rescue_request *q);
+
+/* rescue_catalog.c */
+int rescue_catalog(struct pool *p, const struct rescue_request *q);
 
 /* rescue.c */
 

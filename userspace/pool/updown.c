@@ -1,9 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0
 /* up and down for a pool: all its copies and devices on this machine come and go with the root. */
 #include <stdio.h>
-#include <stdlib.h>
 #include <string.h>
-#include <unistd.h>
 
 #include "../cluster/attached.h"
 #include "../lib/error.h"
@@ -23,7 +21,6 @@
 /* systemd has to take the pool down later even if a copy is missing, so its unit must not fail. */
 int pool_up(struct nl *nl, const char *name)
 {
-	const char *unit = getenv("SYSTEMD_EXEC_PID");
 	struct pool p;
 	int ret = pool_open(&p, nl, name);
 
@@ -31,7 +28,7 @@ int pool_up(struct nl *nl, const char *name)
 		ret = pool_start(&p);
 	pool_close(&p);
 	systemd_start_tend(name);
-	return unit && atoi(unit) == getpid() ? EXIT_OK : ret;
+	return systemd_runs_this() ? EXIT_OK : ret;
 }
 
 bool pooled_is_attached(const char *name)

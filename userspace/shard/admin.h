@@ -9,4 +9,7 @@
 int resize_shards(const struct target *t, struct resize *r);
 int verify_shards(struct nl *nl, struct nl_volume *vol, const struct verify_request *q);
 
+/* For the member on @path, of any kind.  @text: its own address, or "NODE=ADDR,..." for several */
+int member_store_address(const char *path, const char *text);
+
 #endif /* RAFTBLK_TOOL_SHARD_ADMIN_H */

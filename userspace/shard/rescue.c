@@ -2,6 +2,7 @@
 #include <errno.h>
 #include <inttypes.h>
 #include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
 
 #include "../disk/claim.h"
@@ -14,9 +15,25 @@
 #include "../lib/terminal.h"
 #include "../lib/text.h"
 #include "../module/shard.h"
-#include "../module/volume.h"
 #include "rescue.h"
 #include "site.h"
+
+/**
+ * struct salvage - what is left of a volume with shards.  It is large, so allocate it
+ * @uuid: of the new volume
+ * @old, @new: the logical volumes with the tags of the old volume, and of the new one
+ * @copy: of shard n in element n - 1; @open says whether there is one
+ */
+struct salvage {
+	struct find *root;
+	u8 uuid[16];
+	struct lvm old, new;
+	struct salvage_copy {
+		bool open;
+		struct device dev;
+		struct find find;
+	} copy[RAFTBLK_MAX_SHARDS];
+};
 
 #define for_each_copy(c, s) \
 	for (typeof(&(s)->copy[0]) c = (s)->copy; c < (s)->copy + (s)->root->super.shards; c++)
@@ -208,7 +225,11 @@ static void show_doubtful(const struct salvage *s)
 		       shard_list(doubtful, list));
 }
 
-int salvage_open(struct salvage *s, const char *path, struct find *root, bool write)
+/*
+ * Open, read and show the copies that belong to the @root on @path.  Refuse if a shard has none.
+ * @s is all zeros.  Call salvage_close() in any case.
+ */
+static int salvage_open(struct salvage *s, const char *path, struct find *root, bool write)
 {
 	u64 missing = 0;
 	int ret;
@@ -239,7 +260,7 @@ int salvage_open(struct salvage *s, const char *path, struct find *root, bool wr
 	return EXIT_OK;
 }
 
-void salvage_close(struct salvage *s)
+static void salvage_close(struct salvage *s)
 {
 	for (size_t i = 0; i < ARRAY_SIZE(s->copy); i++)
 		if (s->copy[i].open)
@@ -247,7 +268,8 @@ void salvage_close(struct salvage *s)
 	explicit_bzero(s, sizeof(*s));
 }
 
-bool salvage_needs_nobody(const struct salvage *s)
+/* Can the volume come up as it is, without another machine? */
+static bool salvage_needs_nobody(const struct salvage *s)
 {
 	for_each_copy(c, s)
 		if (!find_needs_nobody(&c->find) || find_is_mixture(&c->find) ||
@@ -288,7 +310,8 @@ static int make_copy(struct salvage *s, struct salvage_copy *c)
 	return EXIT_OK;
 }
 
-int salvage_make_new(struct salvage *s, const struct device *dev)
+/* Make the new volume.  @dev: the root's device */
+static int salvage_make_new(struct salvage *s, const struct device *dev)
 {
 	struct raftblk_super *root = &s->root->super;
 	int ret = EXIT_OK;
@@ -302,20 +325,57 @@ int salvage_make_new(struct salvage *s, const struct device *dev)
 	return ret ?: lvm_retag(&s->old, s->uuid) ?: make_new_as(dev, s->root, s->uuid, 0);
 }
 
-int salvage_up_copies(const char *name)
+int salvage_up_copies(struct nl *nl, const char *name)
 {
 	struct nl_volume *vol __put = NULL;
-	struct site site;
-	struct nl nl;
-	int ret = nl_open(&nl, false);
+	struct site site = { .lock = -1 };
+	int ret = nl_show(nl, name, &vol) ?: site_open(&site, nl, vol, true) ?:
+		  site_up_copies(&site, false);
 
-	if (ret)
-		return ret;
-	ret = nl_show(&nl, name, &vol);
-	if (!ret) {
-		ret = site_open(&site, &nl, vol, true) ?: site_up_copies(&site, false);
-		site_close(&site);
-	}
-	nl_close(&nl);
+	site_close(&site);
+	return ret;
+}
+
+static int check_salvage(const struct device *dev, const struct salvage *s, bool force)
+{
+	int ret;
+
+	if (salvage_needs_nobody(s))
+		return fail(EXIT_ERROR, "nothing has to be rescued, because this machine needs no other one; "
+			    "run 'raftblk up %s'", dev->path);
+	puts("May be missing:\n"
+	     "  - whatever was written to a shard after the last contact of its copy. That is another\n"
+	     "    moment for each shard, so a newer write may be there while an older one is missing");
+	ret = rescue_check_alone(s->root);
+	if (!ret && !force)
+		return fail(EXIT_ERROR, "nothing was done, because the copies of the shards are not from one "
+			    "moment: files and filesystem may be damaged. If there is no backup, add --force, "
+			    "and check the filesystem afterwards");
+	return ret;
+}
+
+int rescue_shards(const struct device *dev, const struct rescue_request *q, struct find *f)
+{
+	bool change = !q->dry_run;
+	struct salvage *s;
+	int ret;
+
+	if (f->super.shard)
+		return fail(REFUSED(UNSUPPORTED), "%s has only shard %u of the %u shards of volume '%s'. To rescue that "
+			    "shard, bring the volume up, and give no option but --dry-run, --force and --yes. "
+			    "To rescue the whole volume, give the root, which is the logical volume %s-root",
+			    dev->path, f->super.shard, f->super.shards, f->super.name,
+			    f->super.name);
+	if (q->look)
+		return fail(REFUSED(UNSUPPORTED), "--look is not possible, because volume '%s' has shards; --dry-run "
+			    "shows how new their copies are", f->super.name);
+	s = calloc(1, sizeof(*s));
+	if (!s)
+		return fail(EXIT_ERROR, "no memory");
+	ret = salvage_open(s, dev->path, f, change) ?: check_salvage(dev, s, q->force);
+	if (!ret && change)
+		ret = rescue_prepare(q, f) ?: salvage_make_new(s, dev);
+	salvage_close(s);
+	free(s);
 	return ret;
 }

@@ -215,7 +215,7 @@ static int restart_alone(struct patient *p)
 	return make_alone(p) ?: site_up_copy(p->site, p->shard, false);
 }
 
-static int treat(struct patient *p, const struct rescue_wish *wish)
+static int treat(struct patient *p, const struct rescue_request *q)
 {
 	int ret = member_wait_leader(p->site->nl, p->name) ?: examine(p) ?: check_lost(p) ?:
 		  check_other_shards(p) ?: show_size(p);
@@ -225,13 +225,13 @@ static int treat(struct patient *p, const struct rescue_wish *wish)
 	puts("May be missing:\n"
 	     "  - whatever was written to this shard after the last contact of this copy, while the\n"
 	     "    other shards have newer writes");
-	if (wish->dry_run)
+	if (q->dry_run)
 		return EXIT_OK;
-	if (!wish->force)
+	if (!q->force)
 		return fail(REFUSED(DAMAGED), "nothing was done, because files and filesystem may be damaged. If "
 			    "the other copies are lost for good, add --force, and check the filesystem "
 			    "afterwards");
-	if (!wish->yes)
+	if (!q->yes)
 		ret = confirm_name("\nThe shard goes on with this copy alone. The lost machines can never "
 				   "come back with\ntheir copies, of any shard. If one of them still works, "
 				   "start it instead.", "volume", p->name);
@@ -243,8 +243,9 @@ static int treat(struct patient *p, const struct rescue_wish *wish)
 	return ret;
 }
 
-int rescue_one(struct site *site, u32 shard, const char *path, const struct rescue_wish *wish)
+int rescue_one(struct site *site, u32 shard, const struct rescue_request *q)
 {
+	const char *path = q->path;
 	struct patient *p;
 	struct stat st;
 	int ret;
@@ -259,7 +260,7 @@ int rescue_one(struct site *site, u32 shard, const char *path, const struct resc
 	p->name = site->root.name;
 	p->path = path;
 	p->shard = shard;
-	ret = treat(p, wish);
+	ret = treat(p, q);
 	remains_free(p->find.remains);
 	explicit_bzero(p, sizeof(*p));
 	free(p);

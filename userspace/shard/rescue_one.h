@@ -3,15 +3,10 @@
 #ifndef RAFTBLK_TOOL_SHARD_RESCUE_ONE_H
 #define RAFTBLK_TOOL_SHARD_RESCUE_ONE_H
 
+#include "../cluster/rescue.h"
 #include "site.h"
 
-struct rescue_wish {
-	bool dry_run;
-	bool force;
-	bool yes;
-};
-
-/* Rescue this machine's copy of @shard, which is on @path.  Return EXIT_OK or an exit code. */
-int rescue_one(struct site *site, u32 shard, const char *path, const struct rescue_wish *wish);
+/* Rescue this machine's copy of @shard, which is on @q->path.  Return EXIT_OK or an exit code. */
+int rescue_one(struct site *site, u32 shard, const struct rescue_request *q);
 
 #endif /* RAFTBLK_TOOL_SHARD_RESCUE_ONE_H */

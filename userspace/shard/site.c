@@ -211,3 +211,25 @@ int site_free_all(struct site *site)
 	erase(site->lvm.lv[0].path);
 	return lvm_remove(&site->lvm, 0);
 }
+
+/* A command that works on the copies has brought them up. */
+int site_start_copies(struct nl *nl, const char *path, bool wait, bool force)
+{
+	struct home_disk root;
+	struct site site;
+	int ret = EXIT_OK;
+
+	if (!home_describe(path, &root))
+		return fail(REFUSED(DAMAGED), "%s cannot be read; check the disk, dmesg may say more", path);
+	site_init(&site, nl, &root.super);
+	if (site_lock(&site, wait)) {
+		ret = lvm_read_root(&site.lvm, root.super.uuid, path);
+		if (!ret) {
+			lvm_activate(&site.lvm);
+			ret = site_up_copies(&site, force);
+		}
+	}
+	site_close(&site);
+	/* systemd has to take the volume down even if a copy is missing, so do not fail. */
+	return systemd_runs_this() ? EXIT_OK : ret;
+}

@@ -45,6 +45,9 @@ bool site_copy_is_blank(const struct site *site, u32 shard);
 int site_up_copy(struct site *site, u32 shard, bool force);
 int site_up_copies(struct site *site, bool force);
 
+/* The same for the root that is up on @path.  @wait: as for site_lock() */
+int site_start_copies(struct nl *nl, const char *path, bool wait, bool force);
+
 /* Take a copy down if it is up, erase its superblocks, and remove its logical volume. */
 int site_free_copy(struct site *site, u32 shard);
 

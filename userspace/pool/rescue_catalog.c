@@ -14,9 +14,8 @@
 #include "../lib/terminal.h"
 #include "../lib/text.h"
 #include "../module/command.h"
-#include "../pool/store.h"
 #include "rescue.h"
-#include "verbs.h"
+#include "store.h"
 
 #define LEAD_MS	10000	/* after a transfer, for this machine to take over */
 
@@ -69,14 +68,14 @@ static int check_others(struct pool *p, bool force)
 	return EXIT_OK;
 }
 
-static int confirm(const struct pool *p, const struct args *a, u32 nr)
+static int confirm(const struct pool *p, const struct rescue_request *q, u32 nr)
 {
 	char warning[400] = "";
 
 	text_add(warning, sizeof(warning), "This GIVES UP %u damaged record%s of the pool '%s'. No copy is "
 		 "freed. But the volumes and\nsnapshots in them are no longer listed, and their names become "
 		 "free.", nr, nr == 1 ? "" : "s", p->name);
-	if (!a->opt[OPT_YES] && !a->opt[OPT_DRY_RUN])
+	if (!q->yes && !q->dry_run)
 		return confirm_name(warning, "pool", p->name);
 	puts(warning);
 	return EXIT_OK;
@@ -93,14 +92,12 @@ static int free_records(struct pool *p, void *arg)
 	return EXIT_OK;
 }
 
-static int rescue_records(struct pool *p, bool volume, const struct args *a)
+int rescue_catalog(struct pool *p, const struct rescue_request *q)
 {
 	bool damaged[CATALOG_RECORDS] = { 0 };
 	int ret;
 	u32 nr;
 
-	if (volume)
-		return fail(EXIT_USAGE, "--catalog takes a pool, as in 'raftblk rescue %s --catalog'", p->name);
 	if (p->root->features & ~RAFTBLK_FEATURES)
 		return fail(REFUSED(NOT_UPGRADED), "the pool '%s' is of a newer release than this tool; install that here",
 			    p->name);
@@ -116,9 +113,9 @@ static int rescue_records(struct pool *p, bool volume, const struct args *a)
 	catalog_for_each(r, p->catalog, RECORD_DAMAGED)
 		damaged[r - p->catalog->record] = true;
 	if (p->sight->nr_machines > 1)
-		ret = check_others(p, a->opt[OPT_FORCE]);
-	ret = ret ?: confirm(p, a, nr);
-	if (ret || a->opt[OPT_DRY_RUN])
+		ret = check_others(p, q->force);
+	ret = ret ?: confirm(p, q, nr);
+	if (ret || q->dry_run)
 		return ret;
 	ret = store_change(p, free_records, damaged);
 	if (!ret)
@@ -126,13 +123,4 @@ static int rescue_records(struct pool *p, bool volume, const struct args *a)
 		       "copies that it lacks, and 'raftblk rescue COPY' lists such a volume again.\n",
 		       p->name, p->name);
 	return ret;
-}
-
-int rescue_catalog(struct target *t, const struct args *a)
-{
-	for (const struct opt *o = a->verb->opts; o->name; o++)
-		if (a->opt[o->id] && o->id != OPT_CATALOG && o->id != OPT_DRY_RUN &&
-		    o->id != OPT_FORCE && o->id != OPT_YES)
-			return fail(EXIT_USAGE, "--%s does not go with --catalog", o->name);
-	return target_open_pool(t) ?: rescue_records(t->pool, t->kind == TARGET_POOLED, a);
 }

@@ -8,11 +8,9 @@
 #include "../lib/confirm.h"
 #include "../lib/error.h"
 #include "../lib/text.h"
-#include "../module/pooled.h"
 #include "../module/volume.h"
-#include "../pool/rescue.h"
-#include "../pool/store.h"
 #include "rescue.h"
+#include "store.h"
 
 /**
  * struct patient - the copy that is rescued
@@ -24,7 +22,7 @@
  */
 struct patient {
 	struct pool *p;
-	const struct args *a;
+	const struct rescue_request *q;
 	const struct lv *lv;
 	struct find *f;
 	const char *name;
@@ -119,7 +117,7 @@ static int check_users(const struct patient *c)
 static int check_force(const struct patient *c)
 {
 	const char *flaw = rescue_flaw(c->lv, c->f), *pool = c->p->name;
-	bool force = c->a->opt[OPT_FORCE];
+	bool force = c->q->force;
 
 	if (c->led && (flaw || !force))
 		return fail(EXIT_ERROR, "nothing has to be rescued, because the volume has a majority; see "
@@ -149,7 +147,7 @@ static int confirm(const struct patient *c)
 		text_add(warning, sizeof(warning), " The old volume is DELETED:\neach other machine FREES ITS "
 			 "COPY as soon as it is back, even if that is newer. If one\nof them still works, "
 			 "start it instead.");
-	if (!c->a->opt[OPT_YES] && !c->a->opt[OPT_DRY_RUN])
+	if (!c->q->yes && !c->q->dry_run)
 		return confirm_name(warning, "volume", c->name);
 	puts(warning);
 	return EXIT_OK;
@@ -158,7 +156,7 @@ static int confirm(const struct patient *c)
 /* Nothing is lost that way, so nobody is asked. */
 static int mend_record(const struct patient *c)
 {
-	bool dry_run = c->a->opt[OPT_DRY_RUN];
+	bool dry_run = c->q->dry_run;
 	int ret = dry_run ? EXIT_OK : rescue_record(c->p, c->f, &c->members);
 
 	if (!ret)
@@ -185,7 +183,7 @@ static int decide(struct patient *c, bool *mended)
 		ask_pool(c);
 	else
 		ask_earlier_pool(c);
-	*mended = c->led && !c->record && !c->lv->begun && !c->a->opt[OPT_NAME];
+	*mended = c->led && !c->record && !c->lv->begun && !c->q->name;
 	return *mended ? mend_record(c) :
 	       check_force(c) ?: check_catalog(c) ?: check_users(c) ?: confirm(c);
 }
@@ -204,7 +202,7 @@ static int treat(struct patient *c)
 	bool mended = false;
 	int ret;
 
-	c->name = c->a->opt[OPT_NAME] ?: c->f->super.name;
+	c->name = c->q->name ?: c->f->super.name;
 	c->ours = !memcmp(c->lv->pool, p->uuid, sizeof(p->uuid));
 	c->record = catalog_volume(p->catalog, c->lv->uuid);
 	if (!strcmp(c->name, p->name) || !c->name[strspn(c->name, "0123456789")])
@@ -217,7 +215,7 @@ static int treat(struct patient *c)
 	ret = rescue_check_name(p, c->lv, c->f, c->name);
 	if (!ret && !is_decided(c))
 		ret = decide(c, &mended);
-	if (ret || mended || c->a->opt[OPT_DRY_RUN])
+	if (ret || mended || c->q->dry_run)
 		return ret;
 	ret = rescue_copy(p, c->lv, c->name);
 	if (!ret)
@@ -234,16 +232,16 @@ static int refuse_untagged(const char *path)
 }
 
 /* The lock keeps tend from freeing the copy.  What LVM has said before may be out of date. */
-static int rescue_in(struct pool *p, struct lvm_listing *s, const struct args *a)
+static int rescue_in(struct pool *p, struct lvm_listing *s, const struct rescue_request *q)
 {
-	struct patient c = { .p = p, .a = a };
+	struct patient c = { .p = p, .q = q };
 	int ret;
 
 	p->rescues = true;
 	pool_lock(p, POOL_LOCK_FOREVER);
 	ret = stock_read(s, p->root->path) ?: store_read(p) ?: pool_look_at_volumes(p);
-	c.lv = stock_at(s, LV_COPY, a->pos[0]);
-	ret = ret ?: !c.lv ? refuse_untagged(a->pos[0]) : rescue_examine(c.lv, &c.f) ?: treat(&c);
+	c.lv = stock_at(s, LV_COPY, q->path);
+	ret = ret ?: !c.lv ? refuse_untagged(q->path) : rescue_examine(c.lv, &c.f) ?: treat(&c);
 	rescue_forget(c.f);
 	return ret;
 }
@@ -270,35 +268,17 @@ static int find_pool(struct nl *nl, const struct lvm_listing *s, const char *pat
 		    "the pool has lost its majority for good, run 'raftblk rescue %s'", path, root->path);
 }
 
-static int check_options(const struct args *a)
-{
-	const char *why = a->opt[OPT_NAME] ? name_problem(a->opt[OPT_NAME]) : NULL;
-
-	for (const struct opt *o = a->verb->opts; o->name; o++)
-		if (a->opt[o->id] && o->id != OPT_DRY_RUN && o->id != OPT_FORCE &&
-		    o->id != OPT_YES && o->id != OPT_NAME)
-			return fail(EXIT_USAGE, "--%s does not go with a copy in a pool, which runs only with "
-				    "the keys and the address of that pool; --dry-run shows how new it is",
-				    o->name);
-	return why ? fail(EXIT_USAGE, "--name '%s': %s", a->opt[OPT_NAME], why) : EXIT_OK;
-}
-
-int rescue_pooled(const struct args *a)
+int rescue_pooled(struct nl *nl, const struct rescue_request *q)
 {
 	struct nl_volume *vol __put = NULL;
 	struct lvm_listing s = { 0 };
 	struct pool p;
-	struct nl nl;
-	int ret = check_options(a) ?: nl_open(&nl, false);
+	int ret = stock_read(&s, q->path) ?: find_pool(nl, &s, q->path, &vol);
 
-	if (ret)
-		return ret;
-	ret = stock_read(&s, a->pos[0]) ?: find_pool(&nl, &s, a->pos[0], &vol);
 	if (!ret) {
-		ret = pool_open(&p, &nl, vol->name) ?: rescue_in(&p, &s, a);
+		ret = pool_open(&p, nl, vol->name) ?: rescue_in(&p, &s, q);
 		pool_close(&p);
 	}
 	lvm_listing_free(&s);
-	nl_close(&nl);
 	return ret;
 }

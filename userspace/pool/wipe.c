@@ -1,15 +1,14 @@
 // SPDX-License-Identifier: GPL-2.0
+/* Wiping the root of a pool with all that belongs to it, or a copy that is left over. */
 #include <stdio.h>
 #include <string.h>
 
-#include "../disk/claim.h"
 #include "../disk/overwrite.h"
-#include "../disk/super.h"
-#include "../lib/confirm.h"
 #include "../lib/error.h"
 #include "../lib/text.h"
-#include "../pool/devices.h"
-#include "wipe_pool.h"
+#include "admin.h"
+#include "devices.h"
+#include "rescue_lvm.h"
 
 /**
  * struct content - what is in a thin pool
@@ -23,36 +22,6 @@ struct content {
 	u32 others;
 };
 
-bool wipe_is_only_copy(const char *path)
-{
-	struct raftblk_super s;
-	struct device dev;
-	const char *why;
-	bool only;
-	int copy;
-
-	if (device_open_shared(&dev, path))
-		return false;
-	only = !device_super(&dev, &s, &copy, &why) && device_is_only_copy(&dev, &s);
-	raftblk_secrets_forget(&s.secrets);
-	device_close(&dev);
-	return only;
-}
-
-/* A copy that cannot be opened is left to LVM: its disk may have failed. */
-static int refuse_used(const struct lv *lv, bool force)
-{
-	struct device dev;
-	int ret;
-
-	if (!lv->active || device_open_shared(&dev, lv->path))
-		return EXIT_OK;
-	dev.forced = force;
-	ret = claim_refuse_users(&dev);
-	device_close(&dev);
-	return ret;
-}
-
 static int count(const struct lvm_listing *s, const struct lv *thin, bool force, struct content *c)
 {
 	int ret = EXIT_OK;
@@ -64,33 +33,33 @@ static int count(const struct lvm_listing *s, const struct lv *thin, bool force,
 		c->snapshots += lv->kind != LV_COPY && lv->kind != LV_OTHER;
 		c->others += lv->kind == LV_OTHER;
 		c->only += lv->kind == LV_COPY && lv->active && wipe_is_only_copy(lv->path);
-		if (lv->kind != LV_OTHER)
-			ret = refuse_used(lv, force);
+		if (lv->kind != LV_OTHER && lv->active)
+			ret = wipe_refuse_used(lv->path, force);
 	}
 	return ret;
 }
 
-static int confirm(const char *name, const struct content *c, const struct args *a)
+static int confirm(const char *name, const struct content *c, const struct wipe_request *q)
 {
 	char warning[600] = "";
 
 	text_add(warning, sizeof(warning), "This machine leaves the pool '%s'. Its root is removed, ",
 		 name);
-	text_add(warning, sizeof(warning), a->opt[OPT_KEEP_COPIES] ?
+	text_add(warning, sizeof(warning), q->keep_copies ?
 		 "and its thin pool stays, with %u cop%s of volumes. A copy is of use again only after "
 		 "'raftblk join' and 'raftblk rescue'." : c->others ? "with %u cop%s of volumes." :
 		 "and so is its thin pool, with %u cop%s of volumes.",
 		 c->copies, c->copies == 1 ? "y" : "ies");
 	if (c->only)
 		text_add(warning, sizeof(warning), " For %u of these volumes, it is the ONLY COPY.%s", c->only,
-			 a->opt[OPT_KEEP_COPIES] ? "" : " All their data will be lost.");
-	if (c->snapshots && !a->opt[OPT_KEEP_COPIES])
+			 q->keep_copies ? "" : " All their data will be lost.");
+	if (c->snapshots && !q->keep_copies)
 		text_add(warning, sizeof(warning), " %u snapshot%s with it.", c->snapshots,
 			 c->snapshots == 1 ? " goes" : "s go");
-	if (c->others && !a->opt[OPT_KEEP_COPIES])
+	if (c->others && !q->keep_copies)
 		text_add(warning, sizeof(warning), " The thin pool stays, for %u logical volume%s that raftblk has "
 			 "not made.", c->others, c->others == 1 ? "" : "s");
-	return wipe_confirm(a)(warning, "pool", name);
+	return q->confirm(warning, "pool", name);
 }
 
 static int end_attachment(const struct nl_borrowed *attached, void *arg)
@@ -125,9 +94,12 @@ static int remove_own(const struct lvm_listing *s, const struct lv *thin)
 	return ret;
 }
 
-/* During a rescue, some parts have the UUID of the old pool, and some that of the new one. */
-int wipe_pool_parts(struct lvm_listing *s, const struct lv *root, const struct raftblk_super *super,
-		    const struct args *a)
+/*
+ * Ask, and remove all that belongs to @root, except that itself.  This may renew @s.  During a
+ * rescue, some parts have the UUID of the old pool, and some that of the new one.
+ */
+static int wipe_pool_parts(struct lvm_listing *s, const struct lv *root,
+			   const struct raftblk_super *super, const struct wipe_request *q)
 {
 	const u8 *old = root->begun ? root->uuid : root->pool;
 	const struct lv *found = stock_of_pool(s, LV_THIN_POOL, super->uuid) ?:
@@ -138,9 +110,9 @@ int wipe_pool_parts(struct lvm_listing *s, const struct lv *root, const struct r
 	int ret = EXIT_OK;
 
 	if (has_thin)
-		ret = stock_activate(s, &thin) ?: count(s, &thin, a->opt[OPT_FORCE], &c);
-	ret = ret ?: confirm(super->name, &c, a);
-	if (!ret && has_thin && a->opt[OPT_KEEP_COPIES])
+		ret = stock_activate(s, &thin) ?: count(s, &thin, q->force, &c);
+	ret = ret ?: confirm(super->name, &c, q);
+	if (!ret && has_thin && q->keep_copies)
 		tell_kept(s, &thin);
 	else if (!ret && has_thin)
 		ret = c.others ? remove_own(s, &thin) : lv_remove(LVS(&thin));
@@ -159,10 +131,10 @@ int wipe_check_left_over(const struct lvm_listing *s, const struct lv *copy)
 		    copy->path, root->path);
 }
 
-int wipe_pool_copy(const struct lvm_listing *s, const struct lv *copy, struct device *dev,
-		   const struct args *a)
+static int wipe_pool_copy(const struct lvm_listing *s, const struct lv *copy, struct device *dev,
+			  const struct wipe_request *q)
 {
-	int ret = wipe_check_left_over(s, copy) ?: device_confirm_loss(dev, wipe_confirm(a));
+	int ret = wipe_check_left_over(s, copy) ?: device_confirm_loss(dev, q->confirm);
 
 	if (ret)
 		return ret;
@@ -171,5 +143,32 @@ int wipe_pool_copy(const struct lvm_listing *s, const struct lv *copy, struct de
 	if (!ret)
 		printf("%s is removed; it was left over from %s\n", copy->path,
 		       copy->begun ? "an interrupted rescue" : "a pool that this machine has left");
+	return ret;
+}
+
+/* As with shards, the root stays open until the rest is gone. */
+static int wipe_pool(struct lvm_listing *stock, struct lv root, struct device *dev,
+		     const struct raftblk_super *s, const struct wipe_request *q)
+{
+	int ret = wipe_pool_parts(stock, &root, s, q) ?: wipe_erase(dev, s);
+
+	device_close(dev);
+	return ret ?: lv_remove(LVS(&root));
+}
+
+/* A snapshot has no tags, and is wiped like any device. */
+int wipe_in_pool(struct device *dev, const struct raftblk_super *s, const struct wipe_request *q)
+{
+	bool is_root = raftblk_super_is_pool(s);
+	struct lvm_listing stock = { 0 };
+	int ret = stock_read(&stock, dev->path);
+	const struct lv *lv = stock_at(&stock, is_root ? LV_ROOT : LV_COPY, dev->path);
+
+	if (!ret && !lv)
+		ret = wipe_device(dev, s, q);
+	else if (!ret)
+		ret = is_root ? wipe_pool(&stock, *lv, dev, s, q) :
+				wipe_pool_copy(&stock, lv, dev, q);
+	lvm_listing_free(&stock);
 	return ret;
 }

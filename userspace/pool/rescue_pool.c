@@ -9,20 +9,8 @@
 #include "../lib/confirm.h"
 #include "../lib/error.h"
 #include "../lvm/lvm.h"
-#include "../pool/admin.h"
-#include "../pool/rescue.h"
-#include "parse.h"
+#include "admin.h"
 #include "rescue.h"
-
-static int check_options(const struct args *a)
-{
-	for (const struct opt *o = a->verb->opts; o->name; o++)
-		if (a->opt[o->id] && o->id != OPT_DRY_RUN && o->id != OPT_FORCE &&
-		    o->id != OPT_YES && o->id != OPT_ADDR)
-			return fail(EXIT_USAGE, "--%s does not go with the root of a pool; --dry-run shows "
-				    "how new its copies are", o->name);
-	return EXIT_OK;
-}
 
 static int check_root(const struct device *dev, const struct find *f)
 {
@@ -39,36 +27,34 @@ static int check_root(const struct device *dev, const struct find *f)
 }
 
 /* Take the new address, and have the user agree. */
-static int prepare(const struct args *a, struct find *f)
+static int prepare(const struct rescue_request *q, struct find *f)
 {
-	int ret = a->opt[OPT_ADDR] ? member_parse_addr("--addr", a->opt[OPT_ADDR], &f->super.listen) :
-				     EXIT_OK;
+	int ret = rescue_take_address(q, f);
 
-	ret = ret ?: member_check_local(&f->super.listen);
-	return ret || a->opt[OPT_YES] ? ret :
+	return ret || q->yes ? ret :
 	       confirm_name("\nThis makes a NEW POOL of this machine, and a new volume of each copy. The "
 			    "other machines\nand the clients are not in it. They keep the old pool, which "
 			    "goes on by itself if most\nof its machines start again. If they still work, start "
 			    "them instead.", "pool", f->super.name);
 }
 
-static int begin_on(const struct device *dev, struct lvm_listing *s, const struct args *a,
+static int begin_on(const struct device *dev, struct lvm_listing *s, const struct rescue_request *q,
 		    struct find *f)
 {
-	int ret = rescue_root_show(s, dev, f, a->opt[OPT_FORCE]) ?: check_root(dev, f);
+	int ret = rescue_root_show(s, dev, f, q->force) ?: check_root(dev, f);
 	const struct lv *root = stock_at(s, LV_ROOT, dev->path);
 
-	if (ret || a->opt[OPT_DRY_RUN])
+	if (ret || q->dry_run)
 		return ret;
 	if (!root)
 		return fail(EXIT_ERROR, "LVM no longer lists %s; see 'lvs'", dev->path);
-	return prepare(a, f) ?: rescue_root_begin(root, dev, f);
+	return prepare(q, f) ?: rescue_root_begin(root, dev, f);
 }
 
-static int begin(struct lvm_listing *s, const struct args *a, const char *name)
+static int begin(struct lvm_listing *s, const struct rescue_request *q, const char *name)
 {
-	const char *path = a->pos[0];
-	bool change = !a->opt[OPT_DRY_RUN];
+	const char *path = q->path;
+	bool change = !q->dry_run;
 	struct device dev;
 	struct find *f;
 	int ret;
@@ -76,25 +62,25 @@ static int begin(struct lvm_listing *s, const struct args *a, const char *name)
 	if (home_in_use(path))
 		return fail(REFUSED(IN_USE), "the pool '%s' is up on this machine. If it has lost its majority for "
 			    "good, first run 'raftblk down %s --force'", name, name);
-	ret = change ? device_claim(&dev, path, a->opt[OPT_FORCE]) : device_open(&dev, path, false);
+	ret = change ? device_claim(&dev, path, q->force) : device_open(&dev, path, false);
 	if (ret)
 		return ret;
 	f = rescue_find();
-	ret = (a->opt[OPT_FORCE] ? EXIT_OK : home_refuse_reused(&dev)) ?:
+	ret = (q->force ? EXIT_OK : home_refuse_reused(&dev)) ?:
 	      read_disk(&dev, change, f);
 	if (!ret)
 		printf("%s is the root of node %u of the pool '%s'.\n", path, f->super.node_id, name);
-	ret = ret ?: begin_on(&dev, s, a, f);
+	ret = ret ?: begin_on(&dev, s, q, f);
 	device_close(&dev);
 	rescue_forget(f);
 	return ret;
 }
 
-static int finish_in(struct nl *nl, const struct args *a, const char *name)
+static int finish_in(struct nl *nl, const struct rescue_request *q, const char *name)
 {
 	struct pool p;
 	u32 left = 0;
-	int ret = pool_open(&p, nl, name) ?: rescue_root_finish(&p, a->opt[OPT_FORCE], &left);
+	int ret = pool_open(&p, nl, name) ?: rescue_root_finish(&p, q->force, &left);
 
 	pool_close(&p);
 	if (ret)
@@ -107,45 +93,40 @@ static int finish_in(struct nl *nl, const struct args *a, const char *name)
 }
 
 /* After a power cut, the new root may have come up by itself. */
-static int finish(const struct args *a, const char *name)
+static int finish(struct target *t, const struct rescue_request *q, const char *name)
 {
-	struct nl nl;
 	u32 minor;
-	int ret = nl_open(&nl, false);
 
-	if (ret)
-		return ret;
-	ret = (home_in_use(a->pos[0]) ? EXIT_OK : member_up(&nl, a->pos[0], NULL, &minor)) ?:
-	      member_wait_leader(&nl, name) ?: finish_in(&nl, a, name);
-	nl_close(&nl);
-	return ret;
+	return target_connect(t, false) ?:
+	       (home_in_use(q->path) ? EXIT_OK : member_up(t->nl, q->path, NULL, &minor)) ?:
+	       member_wait_leader(t->nl, name) ?: finish_in(t->nl, q, name);
 }
 
-static int rescue_with(struct lvm_listing *s, const struct args *a,
+static int rescue_with(struct target *t, struct lvm_listing *s, const struct rescue_request *q,
 		       const struct raftblk_super *super)
 {
-	const struct lv *root = stock_at(s, LV_ROOT, a->pos[0]);
+	const struct lv *root = stock_at(s, LV_ROOT, q->path);
 	int ret = EXIT_OK;
 
 	if (root && rescue_is_halfway(root, super))
 		printf("The rescue of the pool '%s' was interrupted. This command finishes it%s.\n",
-		       super->name, a->opt[OPT_DRY_RUN] ? ", without --dry-run" : "");
+		       super->name, q->dry_run ? ", without --dry-run" : "");
 	else if (root && !memcmp(root->pool, super->uuid, sizeof(root->pool)))
-		ret = begin(s, a, super->name);
+		ret = begin(s, q, super->name);
 	else
 		ret = fail(EXIT_ERROR, "%s holds the root of the pool '%s', but is not the logical volume with "
-			   "its tags, so the copies cannot be found; see 'lvs -o +tags'", a->pos[0],
+			   "its tags, so the copies cannot be found; see 'lvs -o +tags'", q->path,
 			   super->name);
-	return ret || a->opt[OPT_DRY_RUN] ? ret : finish(a, super->name);
+	return ret || q->dry_run ? ret : finish(t, q, super->name);
 }
 
-int rescue_pool(const struct args *a, const struct raftblk_super *super)
+int rescue_pool(struct target *t, const struct rescue_request *q, const struct raftblk_super *super)
 {
 	struct lvm_listing s = { 0 };
 	int ret;
 
 	lvm_keep_no_archive();
-	ret = check_options(a) ?: stock_read(&s, a->pos[0]) ?: rescue_with(&s, a, super);
+	ret = stock_read(&s, q->path) ?: rescue_with(t, &s, q, super);
 	lvm_listing_free(&s);
 	return ret;
 }
