@@ -303,7 +303,7 @@ bool group_remove(struct volume *v, struct node *asker, u32 id)
 
 	if (!can_change(v, asker) || !m || group_replaces(&g, id))
 		return false;
-	if (member_copy(v, m) && is_writing(v, node_of(m->machine)))
+	if (or_zero(member_copy(v, m), minor) && is_writing(v, node_of(m->machine)))
 		return false;
 	member_delete(&g, id);
 	if (seen_votes(m->seen) &&
