@@ -17,6 +17,7 @@
 #include <string.h>
 #include <sys/stat.h>
 #include <sys/sysmacros.h>
+#include <unistd.h>
 
 static int is_hidden(const char *path)
 {
@@ -47,6 +48,14 @@ int open64(const char *path, int flags, ...)
 }
 
 int open(const char *path, int flags, ...) __attribute__((alias("open64")));
+
+/* LVM takes a hidden disk for one that is gone, and would store that in its devices file. */
+int rename(const char *from, const char *to)
+{
+	if (getenv("RAFTBLK_DISKS") && strstr(to, "/lvm/devices/"))
+		return unlink(from);
+	return renameat(AT_FDCWD, from, AT_FDCWD, to);
+}
 
 /* LVM closes the library's file, so its children cannot load it.  A script around LVM keeps it. */
 __attribute__((constructor)) static void hide_from_children(void)
