@@ -247,6 +247,17 @@ void disks_remember(const struct lvm_listing *l, const struct vg *vg)
 
 /* ---- telling LVM ---- */
 
+bool disks_have_lv(const struct disks *d)
+{
+	char folder[64];
+	struct vg outer;
+
+	for (u32 i = 0; i < d->nr; i++)
+		if (group_at(folder_of(d->rdev[i], folder), &outer))
+			return true;
+	return false;
+}
+
 bool disks_equal(const struct disks *a, const struct disks *b)
 {
 	return a->nr == b->nr && !memcmp(a->rdev, b->rdev, a->nr * sizeof(*a->rdev));

@@ -23,6 +23,7 @@ void disks_probe(struct disks *d);
 /* Remember whose these are.  @l lists all that is left of @vg, or is the search if that is NULL. */
 void disks_remember(const struct lvm_listing *l, const struct vg *vg);
 
+bool disks_have_lv(const struct disks *d);
 bool disks_equal(const struct disks *a, const struct disks *b);
 
 /* A variable for the preloaded library if @d is filtered, else an option.  The caller frees it. */

@@ -128,6 +128,12 @@ static void execute(struct lvm_command *c, const char *const *argv, const char *
 	"log { report_command_log=0 verbose=0 command_names=0 prefix=\"  \" } " \
 	"report { mark_hidden_devices=1 list_item_separator=\",\" } devices { hints=\"none\" %s } %s"
 
+/* With scan_lvs=1, LVM 2.03.16 cannot remove a thin volume if it has to activate the thin pool. */
+static const char *scan_setting(const struct disks *disks)
+{
+	return disks->filtered ? "" : disks_have_lv(disks) ? "scan_lvs=1" : "scan_lvs=0";
+}
+
 void lvm_run(struct lvm_command *c, const struct disks *disks)
 {
 	char config[300], report_fd[32], *limit = disks_format(disks);
@@ -141,7 +147,7 @@ void lvm_run(struct lvm_command *c, const struct disks *disks)
 	argv = calloc(nr_words + nr_lvs + 4, sizeof(*argv));
 	if (!argv)
 		abort();
-	snprintf(config, sizeof(config), "--config=" SETTINGS, disks->filtered ? "" : "scan_lvs=1",
+	snprintf(config, sizeof(config), "--config=" SETTINGS, scan_setting(disks),
 		 no_archive ? "backup { archive=0 }" : "");
 	snprintf(report_fd, sizeof(report_fd), "LVM_REPORT_FD=%d", REPORT_FD);
 	argv[nr++] = "lvm";
