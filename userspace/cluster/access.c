@@ -125,9 +125,9 @@ int access_share(const struct target *t, bool shared)
 	if (!is_known(t))
 		return shared ? check_known(t) : EXIT_OK;
 	/* The leader knows only of a service that runs. */
-	if (shared && service_state(t->name))
+	if (shared && service_state(t->vol->name))
 		return fail(REFUSED(IN_USE), "%s has a service, which relies on being its only writer; first run "
-			    "'raftblk service remove %s' on all machines", t->name, t->name);
+			    "'raftblk service remove %s' on all machines", t->name, t->vol->name);
 	ret = change_root(t, &c);
 	/* That the volume is shared, the shards learn from the next open. */
 	if (!ret && !shared && t->vol->shards)

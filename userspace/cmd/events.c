@@ -75,6 +75,14 @@ static int follow(struct nl *nl, const char *name)
 	}
 }
 
+/* An event has neither a path nor a pool in its name.  The volume need not be up yet. */
+static const char *name_in_events(const struct target *t)
+{
+	const char *slash = t->name ? strrchr(t->name, '/') : NULL;
+
+	return t->vol ? t->vol->name : slash ? slash + 1 : t->name;
+}
+
 static int run_events(struct target *t, const struct args *a)
 {
 	int ret = target_connect(t, false);
@@ -82,7 +90,7 @@ static int run_events(struct target *t, const struct args *a)
 	(void)a;
 	if (!ret && nl_subscribe(t->nl))
 		ret = fail(EXIT_ERROR, NL_NO_EVENTS, strerror(errno));
-	return ret ?: follow(t->nl, t->name);
+	return ret ?: follow(t->nl, name_in_events(t));
 }
 
 const struct verb events_verb = {

@@ -312,13 +312,24 @@ static int unnamed_service(const struct args *a)
 	return !a->nr_pos ? 0 : a->nr_pos == 1 && find_order(a->pos[0]) ? 1 : -1;
 }
 
+/* A service has the name of a device.  A copy in a pool may have the same name as another one. */
+static int check_same(const struct target *t)
+{
+	struct nl_volume *device __put = NULL;
+
+	if (!t->vol || nl_get(t->nl, t->name, &device) || !strcmp(device->uuid, t->vol->uuid))
+		return EXIT_OK;
+	return fail(REFUSED(NOT_UP), "%s is not attached on this machine; '%s' is another volume here",
+		    t->typed, t->name);
+}
+
 static int run_service(struct target *t, const struct args *a)
 {
 	const char *name = t->name, *why = name_problem(name);
 	const struct order *order;
 	struct service_units u;
 	struct service s;
-	int ret = why ? fail(EXIT_USAGE, "'%s': %s", name, why) : systemd_check();
+	int ret = why ? fail(EXIT_USAGE, "'%s': %s", name, why) : check_same(t) ?: systemd_check();
 
 	if (ret)
 		return ret;

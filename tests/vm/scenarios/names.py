@@ -1,45 +1,62 @@
 # SPDX-License-Identifier: GPL-2.0
-"""Machines are called by their other names, and lock takes the options of flock."""
+"""A verb acts on the volume that was named, in whichever form, and never on another one."""
 
-from _common import VOLUME, expect, form, members, settled
+import signal
 
-LAB = {'nodes': 3, 'disk': '48M'}
+import _pool
+from _common import expect, refused
+
+LAB = {'nodes': 1, 'disk': '128M', 'slow': 2}
 TIMEOUT = 600
 
-HOSTS = ''.join(f'10.0.0.{n} n{n}.example.org n{n} db{n}\n' for n in (1, 2, 3))
+
+def events_by_path(lab, node, device):
+    def has_event():
+        node.run(f': >{device}')
+        return '"owner"' in events.out
+
+    events = node.spawn(f'exec raftblk events {device}')
+    lab.wait(has_event, 20, 'an event')
+    events.kill()
 
 
-def client(n1, n3):
-    printed = n1.raftblk('client', 'add', VOLUME, 'web').out
-    n3.run('raftblk attach "db1 db2"', input=printed, timeout=120)
-    n3.raftblk('fence', VOLUME, 'WEB')
-    expect('the fence', n1.raftblk('fence', VOLUME, 'Web', '--status').out, 'fenced\n')
-    n3.raftblk('detach', VOLUME)
-    expect('a bad id', n1.raftblk('client', 'remove', VOLUME, '7x', check=False).rc, 2)
-    n1.raftblk('client', 'remove', VOLUME, 'Web')
+def service_by_path(node, device):
+    """A script stands in for a systemd on which the service is paused."""
+    node.run('mkdir -p /etc/systemd/system; cat >/etc/systemd/system/raftblk-web.target',
+             input='[X-Raftblk]\nWait=30000\n')
+    node.run('cat >/bin/systemctl; chmod +x /bin/systemctl',
+             input='#!/bin/sh\ncase $* in *ActiveState*) echo inactive;; *) echo disabled;; esac\n')
+    for name in 'web', 'tank/web', device:
+        refused(node, f'set {name} shared=yes', 'has a service')
+    node.run('rm /bin/systemctl /etc/systemd/system/raftblk-web.target')
 
 
-def restart(n1, n2):
-    n1.raftblk('fence', VOLUME, 'n2.example.org')
-    for node in n2, n1:
-        node.raftblk('down', VOLUME, '--force')
-    for node in n2, n1:
-        node.raftblk('up', VOLUME, '--addr', 'db1=10.0.0.1,db2=10.0.0.2', timeout=120)
-    expect('the fence', n1.raftblk('fence', VOLUME, 'db2', '--status').out, 'fenced\n')
-    n1.raftblk('unfence', VOLUME, 'db2')
+def service_of_namesake(node):
+    node.run('DM_DISABLE_UDEV=1 lvm lvcreate --name plain --size 16M vg', timeout=120)
+    node.raftblk('create', 'db', '/dev/vg/plain', '--addr', '10.0.0.1:7500', '--log-size', '4M',
+                 timeout=120)
+    refused(node, 'service pause tank/db', 'is another volume here')
+
+
+def minor_is_reused(lab, node):
+    minor = node.status('tank/web')['minor']
+    watcher = node.spawn('exec raftblk watch tank/web')
+    lab.wait(lambda: watcher.out, 60, 'the first line')
+    watcher.kill(signal.SIGSTOP)
+    node.raftblk('delete', 'tank/web', '--yes', timeout=300)
+    _pool.create(node, 'other', *_pool.SMALL, '--copies', '1')
+    expect('the minor number of the next volume', node.status('tank/other')['minor'], minor)
+    watcher.kill(signal.SIGCONT)
+    lab.wait(watcher.ended, 20, 'watch to end')
+    expect(f'it says why ({watcher.err})', 'tank/web is no longer up' in watcher.err)
 
 
 def run(lab):
-    n1, n2, n3 = lab
-    lab.allow(r'^raftblk')
-    form(lab, '4M', ['--size', '8M'], members=[1, 2])
-    for node in lab:
-        node.run('cat >/etc/hosts', input=HOSTS)
-    n1.raftblk('transfer', VOLUME, '10.0.0.2:7450')
-    expect('under a lock', n1.run(f'raftblk lock -nE 9 {VOLUME} job -c "echo a | tr a b"').out,
-           'b\n')
-    client(n1, n3)
-    restart(n1, n2)
-    n3.raftblk('join', 'db1', n3.device, '--addr', n3.address, '--replace', 'db2', '--token',
-               n1.raftblk('token', VOLUME).out, timeout=300)
-    lab.wait(lambda: members(n1) == {1: 'voter', 3: 'voter'} and settled(n1), 60, 'the replacement')
+    n1 = _pool.form(lab, size='64M')
+    for name in 'db', 'web':
+        _pool.create(n1, name, *_pool.SMALL, '--copies', '1')
+    device = _pool.attach(n1, 'web')
+    events_by_path(lab, n1, device)
+    service_by_path(n1, device)
+    service_of_namesake(n1)
+    minor_is_reused(lab, n1)
