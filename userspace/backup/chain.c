@@ -9,6 +9,7 @@
 #include <unistd.h>
 
 #include "../lib/error.h"
+#include "../lib/file.h"
 #include "../lib/random.h"
 #include "../lib/size.h"
 #include "chain.h"
@@ -76,14 +77,11 @@ static int sweep(const struct chain *c, u32 *newest)
 static const char *read_head(const struct chain *c, const char *file, struct label *l,
 			     char backing[BACKING_NAME])
 {
-	int fd = openat(c->dir, file, O_RDONLY | O_NONBLOCK | O_CLOEXEC);
-	const char *why;
+	int fd __close = openat(c->dir, file, O_RDONLY | O_NONBLOCK | O_CLOEXEC);
 
 	if (fd < 0)
 		return errno == ENOENT ? "is missing" : "cannot be opened";
-	why = qcow2_read_head(fd, l, backing);
-	close(fd);
-	return why;
+	return qcow2_read_head(fd, l, backing);
 }
 
 /* @above: NULL, or the label of the file that builds on this one */

@@ -7,7 +7,7 @@
 
 int frozen_open(struct frozen *f, const char *path)
 {
-	struct device dev;
+	struct device dev __device_close = { .fd = -1 };
 	int ret = device_open(&dev, path, false);
 
 	f->find = (struct find){ .path = path, .in_part = true };
@@ -15,9 +15,7 @@ int frozen_open(struct frozen *f, const char *path)
 		return ret;
 	/* The reads are large, and to read ahead would be to read what nobody has asked for. */
 	posix_fadvise(dev.fd, 0, 0, POSIX_FADV_RANDOM);
-	ret = read_disk(&dev, false, &f->find);
-	device_close(&dev);
-	return ret;
+	return read_disk(&dev, false, &f->find);
 }
 
 int frozen_read(const struct frozen *f, u64 sector, u32 nsect, void *buf, bool again)

@@ -5,6 +5,7 @@
 #include <unistd.h>
 
 #include "../../kernel/core/base/crc.h"
+#include "../lib/file.h"
 #include "note.h"
 
 /* Two directories with the same CRC only replace each other's note, because the ids differ. */
@@ -19,24 +20,17 @@ void note_path(char path[NOTE_PATH], const char *folder, const char *dir)
 
 bool note_read(const char *path, struct note *note)
 {
-	int fd = open(path, O_RDONLY | O_CLOEXEC);
-	bool whole;
+	int fd __close = open(path, O_RDONLY | O_CLOEXEC);
 
-	if (fd < 0)
-		return false;
-	whole = read(fd, note, sizeof(*note)) == sizeof(*note);
-	close(fd);
-	return whole;
+	return fd >= 0 && read(fd, note, sizeof(*note)) == sizeof(*note);
 }
 
 void note_write(const char *path, const u8 id[16], u64 generation)
 {
-	int fd = open(path, O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC, 0600);
+	int fd __close = open(path, O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC, 0600);
 	struct note note = { .generation = generation };
 
 	memcpy(note.id, id, sizeof(note.id));
 	if (fd < 0 || write(fd, &note, sizeof(note)) != sizeof(note))
 		fprintf(stderr, "Cannot write %s: %m. The next backup will take longer.\n", path);
-	if (fd >= 0)
-		close(fd);
 }

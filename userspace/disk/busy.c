@@ -7,6 +7,7 @@
 #include <stdio.h>
 #include <sys/sysmacros.h>
 
+#include "../lib/file.h"
 #include "../module/nl.h"
 #include "../module/volume.h"
 #include "busy.h"
@@ -17,20 +18,17 @@ static bool find_holder(dev_t rdev, char *who, size_t size)
 {
 	char path[64];
 	struct dirent *e;
-	bool found = false;
-	DIR *d;
+	DIR *d __closedir = NULL;
 
 	snprintf(path, sizeof(path), "/sys/dev/block/%u:%u/holders", major(rdev), minor(rdev));
 	d = opendir(path);
-	while (d && !found && (e = readdir(d))) {
+	while (d && (e = readdir(d))) {
 		if (e->d_name[0] == '.')
 			continue;
 		snprintf(who, size, "%s is built on it ('lsblk' shows more)", e->d_name);
-		found = true;
+		return true;
 	}
-	if (d)
-		closedir(d);
-	return found;
+	return false;
 }
 
 static void find_volume(dev_t rdev, char *who, size_t size)

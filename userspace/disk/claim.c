@@ -10,6 +10,7 @@
 
 #include "../lib/clock.h"
 #include "../lib/error.h"
+#include "../lib/file.h"
 #include "../lib/process.h"
 #include "busy.h"
 #include "claim.h"
@@ -83,14 +84,12 @@ static bool holds_flock(int fd)
 {
 	char path[48], line[128];
 	bool holds = false;
-	FILE *f;
+	FILE *f __fclose = NULL;
 
 	snprintf(path, sizeof(path), "/proc/self/fdinfo/%d", fd);
 	f = fopen(path, "re");
 	while (f && !holds && fgets(line, sizeof(line), f))
 		holds = !strncmp(line, "lock:", 5) && strstr(line, " FLOCK ");
-	if (f)
-		fclose(f);
 	return holds;
 }
 

@@ -13,6 +13,7 @@
 
 #include "../../kernel/uapi/raftblk_disk.h"
 #include "../lib/error.h"
+#include "../lib/file.h"
 #include "../lib/terminal.h"
 #include "claim.h"
 #include "device.h"
@@ -195,9 +196,9 @@ int device_sync(const struct device *dev)
 void device_lasting_name(const char *path, char *name)
 {
 	static const char by_id[] = "/dev/disk/by-id";
-	struct stat st, other;
+	struct stat st;
 	struct dirent *e;
-	DIR *d = NULL;
+	DIR *d __closedir = NULL;
 
 	snprintf(name, RAFTBLK_PATH_LEN, "%s", path);
 	if (!lstat(path, &st) && S_ISBLK(st.st_mode))
@@ -206,11 +207,9 @@ void device_lasting_name(const char *path, char *name)
 		char link[RAFTBLK_PATH_LEN];
 
 		if (snprintf(link, sizeof(link), "%s/%s", by_id, e->d_name) < (int)sizeof(link) &&
-		    !stat(link, &other) && S_ISBLK(other.st_mode) && other.st_rdev == st.st_rdev)
+		    same_device(link, st.st_rdev))
 			strcpy(name, link);
 	}
-	if (d)
-		closedir(d);
 }
 
 /* @look: write only over other data, in pieces as small as the blocks of a thin pool can be */

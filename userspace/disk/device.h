@@ -61,8 +61,9 @@ int device_open_log(struct device *dev, const char *path, bool write);
 /* Open for reading while others may use the device; prints nothing on error. */
 int device_open_shared(struct device *dev, const char *path);
 
-/* Close @dev->log as well. */
+/* Close @dev->log as well.  This may follow an open that has failed. */
 void device_close(struct device *dev);
+#define __device_close	__attribute__((cleanup(device_close)))
 
 /* If what only this disk had is lost */
 #define REPLACE_ADVICE	"If the volume has other members, run 'raftblk member replace' on one of them " \

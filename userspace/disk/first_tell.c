@@ -31,14 +31,11 @@ int first_refuse(const struct device *dev)
 
 int first_refuse_path(const char *path)
 {
-	struct device dev;
-	int ret;
+	struct device dev __device_close = { .fd = -1 };
 
 	if (home_in_use(path) || device_open_shared(&dev, path))
 		return EXIT_OK;
-	ret = first_refuse(&dev);
-	device_close(&dev);
-	return ret;
+	return first_refuse(&dev);
 }
 
 void first_tell(const char *name)

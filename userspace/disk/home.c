@@ -136,14 +136,9 @@ static int refuse_copy(const struct raftblk_super *s, const struct copy *self,
 
 static int store_home(const char *path, const struct raftblk_home *home)
 {
-	struct device dev;
-	int ret = device_open(&dev, path, true);
+	struct device dev __device_close = { .fd = -1 };
 
-	if (ret)
-		return ret;
-	ret = format_settle(&dev, home);
-	device_close(&dev);
-	return ret;
+	return device_open(&dev, path, true) ?: format_settle(&dev, home);
 }
 
 /* Some identities may be unknown now, for example in an initramfs.  Keep those on the disk. */

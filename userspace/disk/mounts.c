@@ -39,7 +39,7 @@ static struct paths read_table(const char *file, char *(*pick)(const char *line,
 			       dev_t rdev, unsigned int most)
 {
 	char *line = NULL, *path, **more;
-	FILE *f = fopen(file, "re");
+	FILE *f __fclose = fopen(file, "re");
 	struct paths all = { };
 	size_t size = 0;
 
@@ -55,8 +55,6 @@ static struct paths read_table(const char *file, char *(*pick)(const char *line,
 		all.path = more;
 	}
 	free(line);
-	if (f)
-		fclose(f);
 	return all;
 }
 
@@ -191,19 +189,15 @@ bool device_is_mounted(dev_t rdev, char *where, size_t size)
 
 u64 mount_of(const char *path)
 {
-	int fd = open(path, O_PATH | O_CLOEXEC);
+	int fd __close = open(path, O_PATH | O_CLOEXEC);
 	unsigned long long id = 0;
 	char info[64], line[64];
-	FILE *f;
+	FILE *f __fclose = NULL;
 
 	snprintf(info, sizeof(info), "/proc/self/fdinfo/%d", fd);
 	f = fopen(info, "re");
 	while (f && !id && fgets(line, sizeof(line), f))
 		sscanf(line, "mnt_id: %llu", &id);
-	if (f)
-		fclose(f);
-	if (fd >= 0)
-		close(fd);
 	return id;
 }
 

@@ -7,7 +7,6 @@
 #include <string.h>
 #include <sys/ioctl.h>
 #include <sys/stat.h>
-#include <unistd.h>
 
 #include "../lib/file.h"
 #include "../lib/process.h"
@@ -90,15 +89,12 @@ enum use name_processes(const struct opener_search *s, char *who, size_t size)
 /* This asks the loop device, which may hang.  @result receives its name. */
 static bool is_loop_on(const char *name, const char *path, const void *rdev, void *result)
 {
-	int fd = strncmp(name, "loop", 4) ? -1 : open(path, O_RDONLY | O_CLOEXEC);
+	int fd __close = strncmp(name, "loop", 4) ? -1 : open(path, O_RDONLY | O_CLOEXEC);
 	struct loop_info64 info;
-	bool is = fd >= 0 && !ioctl(fd, LOOP_GET_STATUS64, &info) && info.lo_rdevice &&
-		  devices_overlap(info.lo_rdevice, *(const dev_t *)rdev);
 
-	if (fd >= 0)
-		close(fd);
 	snprintf(result, LOOP_NAME, "%s", name);
-	return is;
+	return fd >= 0 && !ioctl(fd, LOOP_GET_STATUS64, &info) && info.lo_rdevice &&
+	       devices_overlap(info.lo_rdevice, *(const dev_t *)rdev);
 }
 
 /* A loop device is not listed among the holders. */

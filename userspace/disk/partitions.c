@@ -11,13 +11,10 @@
 static bool is_partition_of(dev_t part, dev_t disk)
 {
 	unsigned int maj, min_;
-	char path[64], line[32];
+	char line[32];
 
-	snprintf(path, sizeof(path), "/sys/dev/block/%u:%u/partition", major(part), minor(part));
-	if (!read_first_line(path, line, sizeof(line)))
-		return false;
-	strcpy(strrchr(path, '/'), "/../dev");
-	return read_first_line(path, line, sizeof(line)) &&
+	return read_attribute(part, "partition", line, sizeof(line)) &&
+	       read_attribute(part, "../dev", line, sizeof(line)) &&
 	       sscanf(line, "%u:%u", &maj, &min_) == 2 && makedev(maj, min_) == disk;
 }
 

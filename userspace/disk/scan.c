@@ -7,8 +7,6 @@
 #include <stdlib.h>
 #include <string.h>
 #include <sys/stat.h>
-#include <sys/sysmacros.h>
-#include <unistd.h>
 
 #include "../lib/file.h"
 #include "../lib/random.h"
@@ -24,21 +22,17 @@
 
 bool home_in_use(const char *path)
 {
-	int fd = open(path, O_RDONLY | O_EXCL | O_NONBLOCK | O_CLOEXEC);
+	int fd __close = open(path, O_RDONLY | O_EXCL | O_NONBLOCK | O_CLOEXEC);
 
-	if (fd < 0)
-		return errno == EBUSY;
-	close(fd);
-	return false;
+	return fd < 0 && errno == EBUSY;
 }
 
 /* The device mapper calls it GROUP-NAME, and doubles each dash within these. */
 bool home_is_backup(dev_t rdev)
 {
-	char path[64], name[256];
+	char name[256];
 
-	snprintf(path, sizeof(path), "/sys/dev/block/%u:%u/dm/name", major(rdev), minor(rdev));
-	read_first_line(path, name, sizeof(name));
+	read_attribute(rdev, "dm/name", name, sizeof(name));
 	return !fnmatch("*[!-]-" BACKUP_LV_PREFIX "????????", name, 0);
 }
 
@@ -127,14 +121,12 @@ static bool is_held(const char *name)
 	char path[300];
 	struct dirent *e;
 	bool held = false;
-	DIR *d;
+	DIR *d __closedir = NULL;
 
 	snprintf(path, sizeof(path), "/sys/class/block/%s/holders", name);
 	d = opendir(path);
 	while (d && !held && (e = readdir(d)))
 		held = e->d_name[0] != '.';
-	if (d)
-		closedir(d);
 	return held;
 }
 

@@ -30,17 +30,14 @@ static bool names_device(const char *source, dev_t rdev)
 static int tab_refuse(const char *tab, int column, const char *path, dev_t rdev)
 {
 	char line[4096], word[2][512];
-	FILE *f = fopen(tab, "re");
-	int ret = EXIT_OK;
+	FILE *f __fclose = fopen(tab, "re");
 
-	while (f && !ret && fgets(line, sizeof(line), f))
+	while (f && fgets(line, sizeof(line), f))
 		if (sscanf(line, "%511s %511s", word[0], word[1]) == 2 && word[0][0] != '#' &&
 		    names_device(word[column], rdev))
-			ret = fail(EXIT_ERROR, "%s names %s as '%s', but the data is about to leave that "
-				   "device for the volume. Remove that line first", tab, path, word[column]);
-	if (f)
-		fclose(f);
-	return ret;
+			return fail(EXIT_ERROR, "%s names %s as '%s', but the data is about to leave that "
+				    "device for the volume. Remove that line first", tab, path, word[column]);
+	return EXIT_OK;
 }
 
 int tabs_refuse(const struct device *dev)

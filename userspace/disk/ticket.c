@@ -9,6 +9,7 @@
 #include <unistd.h>
 
 #include "../lib/error.h"
+#include "../lib/file.h"
 #include "../lib/random.h"
 #include "../lib/text.h"
 #include "identity.h"
@@ -71,16 +72,14 @@ static void tie(struct raftblk_disk_ticket *t, const struct raftblk_disk_ticket 
 /* Return 0 or -errno.  -EBADMSG: the file has another length. */
 static int read_whole(const char *path, void *buf, size_t bytes)
 {
-	int err, fd = open(path, O_RDONLY | O_CLOEXEC);
+	int fd __close = open(path, O_RDONLY | O_CLOEXEC);
 	ssize_t n;
 	char more;
 
 	if (fd < 0)
 		return -errno;
 	n = read(fd, buf, bytes);
-	err = n < 0 ? -errno : (size_t)n != bytes || read(fd, &more, 1) ? -EBADMSG : 0;
-	close(fd);
-	return err;
+	return n < 0 ? -errno : (size_t)n != bytes || read(fd, &more, 1) ? -EBADMSG : 0;
 }
 
 static int read_ticket(const char *name, struct raftblk_disk_ticket *t)

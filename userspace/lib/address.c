@@ -14,7 +14,6 @@
 #include <string.h>
 #include <sys/ioctl.h>
 #include <sys/socket.h>
-#include <unistd.h>
 
 #include "../../kernel/uapi/raftblk.h"
 #include "address.h"
@@ -206,7 +205,8 @@ static int try_bind(const struct raftblk_addr *addr)
 {
 	struct sockaddr_in in4 = { .sin_family = AF_INET };
 	struct sockaddr_in6 in6 = { .sin6_family = AF_INET6 };
-	int fd = socket(addr->family == 4 ? AF_INET : AF_INET6, SOCK_STREAM | SOCK_CLOEXEC, 0);
+	int fd __close = socket(addr->family == 4 ? AF_INET : AF_INET6,
+				SOCK_STREAM | SOCK_CLOEXEC, 0);
 	int err;
 
 	if (fd < 0)
@@ -221,10 +221,7 @@ static int try_bind(const struct raftblk_addr *addr)
 		err = bind(fd, (struct sockaddr *)&in4, sizeof(in4));
 	else
 		err = bind(fd, (struct sockaddr *)&in6, sizeof(in6));
-	if (err)
-		err = -errno;
-	close(fd);
-	return err;
+	return err ? -errno : 0;
 }
 
 static bool is_same_ip(const struct sockaddr *sa, const struct raftblk_addr *addr)
@@ -239,13 +236,12 @@ static bool is_vrf(const char *interface)
 {
 	struct ethtool_drvinfo info = { .cmd = ETHTOOL_GDRVINFO };
 	struct ifreq request = { .ifr_data = (void *)&info };
-	int fd = socket(AF_INET, SOCK_DGRAM | SOCK_CLOEXEC, 0);
+	int fd __close = socket(AF_INET, SOCK_DGRAM | SOCK_CLOEXEC, 0);
 
 	if (fd < 0)
 		return false;
 	snprintf(request.ifr_name, sizeof(request.ifr_name), "%.*s", IFNAMSIZ - 1, interface);
 	ioctl(fd, SIOCETHTOOL, &request);
-	close(fd);
 	return !strcmp(info.driver, "vrf");
 }
 
@@ -307,7 +303,7 @@ bool host_same(const char *a, const char *b)
 /* Give @take the words of each line that has a name, until it returns true.  NULL ends them. */
 static bool hosts_search(bool (*take)(char **words, void *data), void *data)
 {
-	FILE *f = fopen("/etc/hosts", "re");
+	FILE *f __fclose = fopen("/etc/hosts", "re");
 	char *line = NULL, *words[HOSTS_WORDS + 1];
 	bool found = false;
 	size_t size = 0;
@@ -323,8 +319,6 @@ static bool hosts_search(bool (*take)(char **words, void *data), void *data)
 		words[nr] = NULL;
 		found = nr > 1 && take(words, data);
 	}
-	if (f)
-		fclose(f);
 	free(line);
 	return found;
 }

@@ -1,19 +1,59 @@
 // SPDX-License-Identifier: GPL-2.0
+#include <limits.h>
 #include <stdio.h>
 #include <string.h>
 #include <sys/stat.h>
+#include <sys/sysmacros.h>
+#include <unistd.h>
 
 #include "file.h"
 
+void close_variable(int *fd)
+{
+	if (*fd >= 0)
+		close(*fd);
+}
+
+void fclose_variable(FILE **f)
+{
+	if (*f)
+		fclose(*f);
+}
+
+void closedir_variable(DIR **d)
+{
+	if (*d)
+		closedir(*d);
+}
+
 bool read_first_line(const char *path, char *line, int size)
 {
-	FILE *f = fopen(path, "re");
+	FILE *f __fclose = fopen(path, "re");
 	bool found = f && fgets(line, size, f);
 
-	if (f)
-		fclose(f);
 	line[found ? strcspn(line, "\n") : 0] = 0;
 	return found;
+}
+
+bool read_attribute(dev_t rdev, const char *name, char *line, int size)
+{
+	char path[PATH_MAX];
+
+	snprintf(path, sizeof(path), "/sys/dev/block/%u:%u/%s", major(rdev), minor(rdev), name);
+	return read_first_line(path, line, size);
+}
+
+bool file_has_line(const char *path, const char *text)
+{
+	FILE *f __fclose = fopen(path, "re");
+	char line[PATH_MAX];
+
+	while (f && fgets(line, sizeof(line), f)) {
+		line[strcspn(line, "\n")] = 0;
+		if (!strcmp(line, text))
+			return true;
+	}
+	return false;
 }
 
 bool same_device(const char *path, dev_t rdev)

@@ -1,13 +1,28 @@
 /* SPDX-License-Identifier: GPL-2.0 */
-/* Questions about a path. */
+/* Questions about a path, and files that close themselves. */
 #ifndef RAFTBLK_TOOL_FILE_H
 #define RAFTBLK_TOOL_FILE_H
 
+#include <dirent.h>
 #include <stdbool.h>
+#include <stdio.h>
 #include <sys/types.h>
+
+/* Release a variable at the end of its scope.  It needs an initial value, such as -1 or NULL. */
+#define __close		__attribute__((cleanup(close_variable)))
+#define __fclose	__attribute__((cleanup(fclose_variable)))
+#define __closedir	__attribute__((cleanup(closedir_variable)))
+#define __globfree	__attribute__((cleanup(globfree)))
+void close_variable(int *fd);
+void fclose_variable(FILE **f);
+void closedir_variable(DIR **d);
 
 /* Get the first line of a file, without its end.  If there is none: "", and return false. */
 bool read_first_line(const char *path, char *line, int size);
+/* The same for a file in the folder that a block device has in /sys */
+bool read_attribute(dev_t rdev, const char *name, char *line, int size);
+
+bool file_has_line(const char *path, const char *text);
 
 /* Does @path lead to this block device? */
 bool same_device(const char *path, dev_t rdev);

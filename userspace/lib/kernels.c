@@ -9,6 +9,7 @@
 #include <time.h>
 #include <unistd.h>
 
+#include "file.h"
 #include "kernels.h"
 #include "text.h"
 
@@ -26,7 +27,7 @@ static bool exists(const char *release, const char *name)
 /* Only the folder of a kernel that is installed has modules.builtin. */
 static void find_newest(char *release, size_t size)
 {
-	DIR *d = opendir(MODULES);
+	DIR *d __closedir = opendir(MODULES);
 	struct dirent *e;
 
 	release[0] = 0;
@@ -34,8 +35,6 @@ static void find_newest(char *release, size_t size)
 		if (exists(e->d_name, "modules.builtin") && strverscmp(e->d_name, release) > 0)
 			snprintf(release, size, "%s", e->d_name);
 	}
-	if (d)
-		closedir(d);
 }
 
 /* While the kernel is being installed, its list of modules is missing or new. */
@@ -45,7 +44,7 @@ static bool lacks_module(const char *release, bool headers)
 	size_t size = 0;
 	struct stat st;
 	bool lacks;
-	FILE *f;
+	FILE *f __fclose = NULL;
 
 	snprintf(path, sizeof(path), MODULES "/%s/modules.dep", release);
 	f = fopen(path, "re");
@@ -53,8 +52,6 @@ static bool lacks_module(const char *release, bool headers)
 	while (lacks && getline(&line, &size, f) > 0)
 		lacks = !strstr(line, "/raftblk.ko");
 	free(line);
-	if (f)
-		fclose(f);
 	return lacks;
 }
 

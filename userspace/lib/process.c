@@ -62,7 +62,7 @@ bool process_has_link(pid_t pid, const char *folder, bool (*test)(const char *li
 {
 	char path[PATH_MAX];
 	int n = snprintf(path, sizeof(path), "/proc/%d/%s/", pid, folder);
-	DIR *d = opendir(path);
+	DIR *d __closedir = opendir(path);
 	bool found = false;
 	struct dirent *e;
 
@@ -70,8 +70,6 @@ bool process_has_link(pid_t pid, const char *folder, bool (*test)(const char *li
 		snprintf(path + n, sizeof(path) - n, "%s", e->d_name);
 		found = e->d_name[0] != '.' && test(path, data);
 	}
-	if (d)
-		closedir(d);
 	return found;
 }
 

@@ -76,11 +76,9 @@ static char *resolve(const char *path, char out[PATH_MAX])
 static bool has_text(const char *file, const char *text)
 {
 	char old[2048];
-	FILE *f = fopen(file, "re");
+	FILE *f __fclose = fopen(file, "re");
 	size_t n = f ? fread(old, 1, sizeof(old), f) : 0;
 
-	if (f)
-		fclose(f);
 	return f && n == strlen(text) && !memcmp(old, text, n);
 }
 
@@ -151,22 +149,12 @@ static bool is_this_volume(const char *what, const char *device)
 static bool is_any_volume(const char *what)
 {
 	bool found = !strncmp(what, "/dev/raftblk", 12);
-	char tag[PATH_MAX];
-	glob_t files;
+	glob_t files __globfree = { };
 
 	if (found || glob(TAGS "/*.tags", 0, NULL, &files))
 		return found;
-	for (size_t i = 0; i < files.gl_pathc && !found; i++) {
-		FILE *f = fopen(files.gl_pathv[i], "re");
-
-		while (f && !found && fgets(tag, sizeof(tag), f)) {
-			tag[strcspn(tag, "\n")] = 0;
-			found = !strcmp(tag, what);
-		}
-		if (f)
-			fclose(f);
-	}
-	globfree(&files);
+	for (size_t i = 0; i < files.gl_pathc && !found; i++)
+		found = file_has_line(files.gl_pathv[i], what);
 	return found;
 }
 
@@ -400,15 +388,6 @@ static dev_t mounted_device(const char *dir)
 	return makedev(st.stx_dev_major, st.stx_dev_minor);
 }
 
-static bool read_attribute(dev_t rdev, const char *attribute, char *value, size_t size)
-{
-	char path[100];
-
-	snprintf(path, sizeof(path), "/sys/dev/block/%u:%u/raftblk/%s", major(rdev), minor(rdev),
-		 attribute);
-	return read_first_line(path, value, size);
-}
-
 /* The volume is not read, because that waits without a majority.  So only a mount is proof. */
 static void advise_path(const struct mntent *line, const char *name, char *advice)
 {
@@ -416,8 +395,8 @@ static void advise_path(const struct mntent *line, const char *name, char *advic
 	char kind[16], found[64], what[200];
 
 	if (rdev) {
-		if (!read_attribute(rdev, "kind", kind, sizeof(kind)) || strcmp(kind, "pooled") ||
-		    !read_attribute(rdev, "name", found, sizeof(found)) || (name && strcmp(name, found)))
+		if (!read_attribute(rdev, "raftblk/kind", kind, sizeof(kind)) || strcmp(kind, "pooled") ||
+		    !read_attribute(rdev, "raftblk/name", found, sizeof(found)) || (name && strcmp(name, found)))
 			return;
 		snprintf(what, sizeof(what), "That is volume '%s', so write /dev/raftblk/%s", found, found);
 	} else if (hasmntopt(line, "nofail")) {

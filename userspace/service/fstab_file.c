@@ -3,6 +3,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "../lib/file.h"
 #include "fstab_file.h"
 
 #define BOM	"\xef\xbb\xbf"
@@ -69,7 +70,7 @@ static bool parse_line(struct fstab *table, char *text)
 
 bool fstab_read(struct fstab *table, const char *path)
 {
-	FILE *f = fopen(path, "re");
+	FILE *f __fclose = fopen(path, "re");
 	char *text = NULL;
 	size_t size = 0;
 	bool ok = f;
@@ -79,8 +80,6 @@ bool fstab_read(struct fstab *table, const char *path)
 		ok = parse_line(table, text + (strncmp(text, BOM, strlen(BOM)) ? 0 : strlen(BOM)));
 	ok = ok && !ferror(f);
 	free(text);
-	if (f)
-		fclose(f);
 	if (!ok)
 		fstab_free(table);
 	return ok;

@@ -3,8 +3,8 @@
 #include <fcntl.h>
 #include <stdio.h>
 #include <sys/stat.h>
-#include <unistd.h>
 
+#include "../lib/file.h"
 #include "holders.h"
 #include "service.h"
 
@@ -30,10 +30,7 @@ int holders_join(const char *volume)
 bool holders_exist(const char *volume)
 {
 	struct flock other = { .l_type = F_WRLCK };
-	int fd = open_file(volume, 0);
-	bool exist = fd >= 0 && !fcntl(fd, F_GETLK, &other) && other.l_type != F_UNLCK;
+	int fd __close = open_file(volume, 0);
 
-	if (fd >= 0)
-		close(fd);
-	return exist;
+	return fd >= 0 && !fcntl(fd, F_GETLK, &other) && other.l_type != F_UNLCK;
 }

@@ -63,23 +63,20 @@ static void walk_to(const char *name, bool on_file, void (*work)(struct level *l
 static void walk_folder(const struct level *l, const char *pattern, void (*work)(struct level *l))
 {
 	char path[100];
-	glob_t found;
+	glob_t found __globfree = { };
 
 	snprintf(path, sizeof(path), "/sys/dev/block/%u:%u/%s", major(l->rdev), minor(l->rdev), pattern);
-	if (glob(path, 0, NULL, &found))
-		return;
+	glob(path, 0, NULL, &found);
 	for (size_t i = 0; i < found.gl_pathc; i++)
 		walk_to(strrchr(found.gl_pathv[i], '/') + 1, l->on_file, work);
-	globfree(&found);
 }
 
 static void walk_loops(const struct level *l, void (*work)(struct level *l))
 {
 	char file[PATH_MAX], name[32];
-	glob_t found;
+	glob_t found __globfree = { };
 
-	if (glob("/sys/block/loop*/loop/backing_file", 0, NULL, &found))
-		return;
+	glob("/sys/block/loop*/loop/backing_file", 0, NULL, &found);
 	for (size_t i = 0; i < found.gl_pathc; i++) {
 		if (!read_first_line(found.gl_pathv[i], file, sizeof(file)) ||
 		    sscanf(found.gl_pathv[i], "/sys/block/%31[^/]", name) != 1 || !strcmp(name, l->name))
@@ -89,7 +86,6 @@ static void walk_loops(const struct level *l, void (*work)(struct level *l))
 		else if (!l->on_file && has_file(l, file))
 			walk_to(name, true, work);
 	}
-	globfree(&found);
 }
 
 static void walk(struct level *l, void (*work)(struct level *l))
@@ -110,12 +106,9 @@ static void walk_from(dev_t rdev, void (*work)(struct level *l))
 /* Return true if it succeeds. */
 static bool ask(const char *path, unsigned long request, void *arg)
 {
-	int fd = open(path, O_RDONLY | O_CLOEXEC);
-	bool done = fd >= 0 && !ioctl(fd, request, arg);
+	int fd __close = open(path, O_RDONLY | O_CLOEXEC);
 
-	if (fd >= 0)
-		close(fd);
-	return done;
+	return fd >= 0 && !ioctl(fd, request, arg);
 }
 
 /* ---- thawing ---- */

@@ -12,6 +12,7 @@
 #include <unistd.h>
 
 #include "../lib/error.h"
+#include "../lib/file.h"
 #include "service.h"
 
 #define UNITS		SERVICE_UNITS
@@ -72,8 +73,7 @@ static int use_draft(const char *draft)
 	return rename(draft, path) ? fail(EXIT_ERROR, "cannot write %s: %m", path) : 0;
 }
 
-static FILE *begin_draft(char path[PATH_MAX + 72], const char *fmt, ...) __printf(2, 3);
-static FILE *begin_draft(char path[PATH_MAX + 72], const char *fmt, ...)
+static __printf(2, 3) FILE *begin_draft(char path[PATH_MAX + 72], const char *fmt, ...)
 {
 	va_list ap;
 
@@ -93,21 +93,6 @@ static int end_draft(FILE *f, const char *path)
 	return bad ? fail(EXIT_ERROR, "cannot write %s: %m", path) : EXIT_OK;
 }
 
-static bool has_line(const char *path, const char *text)
-{
-	FILE *f = fopen(path, "re");
-	char line[PATH_MAX];
-	bool found = false;
-
-	while (f && !found && fgets(line, sizeof(line), f)) {
-		line[strcspn(line, "\n")] = 0;
-		found = !strcmp(line, text);
-	}
-	if (f)
-		fclose(f);
-	return found;
-}
-
 /* Of postgresql@15-main.service make postgresql@.service. */
 static void name_template(const char *unit, char *name, size_t size)
 {
@@ -125,7 +110,7 @@ bool service_owns_mount(const struct service *s, const char *unit)
 
 	snprintf(path, sizeof(path), UNITS "%s", unit);
 	snprintf(line, sizeof(line), MOUNT_OF, s->name);
-	return access(path, F_OK) || has_line(path, line);
+	return access(path, F_OK) || file_has_line(path, line);
 }
 
 bool service_fails_with(const struct service *s, const char *unit)
@@ -139,7 +124,8 @@ bool service_fails_with(const struct service *s, const char *unit)
 	snprintf(path[0], PATH_MAX, UNITS "%s", unit);
 	snprintf(path[1], PATH_MAX, UNITS "%s.d/raftblk-%s.conf", unit, s->name);
 	snprintf(path[2], PATH_MAX, UNITS "%s.d/raftblk-%s.conf", template, s->name);
-	return has_line(path[0], line) || has_line(path[1], line) || has_line(path[2], line);
+	return file_has_line(path[0], line) || file_has_line(path[1], line) ||
+	       file_has_line(path[2], line);
 }
 
 /* ---- what is in them ---- */
