@@ -17,159 +17,141 @@
 #include "first.h"
 #include "super.h"
 
-static void add_u64(struct json_object *j, const char *name, u64 value)
-{
-	json_object_object_add(j, name, json_object_new_uint64(value));
-}
-
-static void add_str(struct json_object *j, const char *name, const char *value)
-{
-	json_object_object_add(j, name, json_object_new_string(value));
-}
-
 static void add_uuid(struct json_object *j, const char *name, const u8 *uuid)
 {
 	char text[37];
 
-	add_str(j, name, format_uuid(uuid, text));
+	j_set_str(j, name, format_uuid(uuid, text));
 }
 
 static void add_addr(struct json_object *j, const char *name, const struct raftblk_addr *addr)
 {
 	char text[ADDRESS_TEXT];
 
-	add_str(j, name, address_format(addr, text));
+	j_set_str(j, name, address_format(addr, text));
 }
 
 /* Never show the key. */
-static struct json_object *super_json(const struct raftblk_super *s, int copy)
+static void fill_super(struct json_object *j, const struct raftblk_super *s, int copy)
 {
-	struct json_object *j = json_object_new_object();
-
-	add_u64(j, "copy", copy);
-	add_str(j, "name", s->name);
+	j_set_u64(j, "copy", copy);
+	j_set_str(j, "name", s->name);
 	add_uuid(j, "uuid", s->uuid);
 	add_uuid(j, "incarnation", s->incarnation);
-	add_u64(j, "node_id", s->node_id);
+	j_set_u64(j, "node_id", s->node_id);
 	add_addr(j, "listen", &s->listen);
-	add_u64(j, "block_size", s->block_size);
-	add_u64(j, "ring_start", s->ring_start);
-	add_u64(j, "ring_sectors", s->ring_sectors);
-	add_u64(j, "vmap_start", s->vmap_start);
-	add_u64(j, "data_start", s->data_start);
-	add_u64(j, "data_sectors", s->data_sectors);
-	add_u64(j, "volume_sectors", s->volume_sectors);
-	add_u64(j, "log_align", s->log_align);
-	add_u64(j, "max_entries", s->max_entries);
-	add_u64(j, "extent_sectors", s->extent_sectors);
+	j_set_u64(j, "block_size", s->block_size);
+	j_set_u64(j, "ring_start", s->ring_start);
+	j_set_u64(j, "ring_sectors", s->ring_sectors);
+	j_set_u64(j, "vmap_start", s->vmap_start);
+	j_set_u64(j, "data_start", s->data_start);
+	j_set_u64(j, "data_sectors", s->data_sectors);
+	j_set_u64(j, "volume_sectors", s->volume_sectors);
+	j_set_u64(j, "log_align", s->log_align);
+	j_set_u64(j, "max_entries", s->max_entries);
+	j_set_u64(j, "extent_sectors", s->extent_sectors);
 	if (s->minor != 0xffffffff)
-		add_u64(j, "minor", s->minor);
-	add_u64(j, "compat", s->compat);
-	add_u64(j, "incompat", s->incompat);
+		j_set_u64(j, "minor", s->minor);
+	j_set_u64(j, "compat", s->compat);
+	j_set_u64(j, "incompat", s->incompat);
 	json_object_object_add(j, "features", features_to_json(raftblk_super_features(s)));
 	if (raftblk_super_log_is_apart(s)) {
 		add_uuid(j, raftblk_super_is_log(s) ? "member" : "log", s->other);
-		add_str(j, raftblk_super_is_log(s) ? "member_path" : "log_path", s->other_path);
-		add_u64(j, "starts", s->starts);
+		j_set_str(j, raftblk_super_is_log(s) ? "member_path" : "log_path", s->other_path);
+		j_set_u64(j, "starts", s->starts);
 	}
 	if (raftblk_super_writes_once(s)) {
-		add_u64(j, "unit_sectors", s->once.unit_sectors);
-		add_u64(j, "spare_slots", s->once.spare_slots);
-		add_u64(j, "spare_start", s->once.spare_start);
-		add_u64(j, "places_start", s->once.places_start);
-		add_u64(j, "places_blocks", s->once.places_blocks);
+		j_set_u64(j, "unit_sectors", s->once.unit_sectors);
+		j_set_u64(j, "spare_slots", s->once.spare_slots);
+		j_set_u64(j, "spare_start", s->once.spare_start);
+		j_set_u64(j, "places_start", s->once.places_start);
+		j_set_u64(j, "places_blocks", s->once.places_blocks);
 	}
 	if (s->adopted_sectors)
-		add_u64(j, "adopted_sectors", s->adopted_sectors);
+		j_set_u64(j, "adopted_sectors", s->adopted_sectors);
 	if (s->shards) {
-		add_u64(j, "shards", s->shards);
-		add_u64(j, "copies", s->copies);
-		add_u64(j, "shard", s->shard);
+		j_set_u64(j, "shards", s->shards);
+		j_set_u64(j, "copies", s->copies);
+		j_set_u64(j, "shard", s->shard);
 	}
 	if (s->shards && !s->shard)
-		add_u64(j, "shard_sectors", s->shard_sectors);
+		j_set_u64(j, "shard_sectors", s->shard_sectors);
 	if (s->incompat & RAFTBLK_POOLED) {
 		add_uuid(j, "pool", s->pool);
-		add_str(j, "part_of_pool", raftblk_super_is_pool(s) ? "root" : "copy");
+		j_set_str(j, "part_of_pool", raftblk_super_is_pool(s) ? "root" : "copy");
 	}
 	if (raftblk_super_in_pool(s))
-		add_u64(j, "copies", s->copies);
-	return j;
+		j_set_u64(j, "copies", s->copies);
 }
 
 static struct json_object *vote_json(const struct raftblk_vote *v)
 {
 	struct json_object *j = json_object_new_object();
 
-	add_u64(j, "generation", v->generation);
-	add_u64(j, "term", v->term);
-	add_u64(j, "voted_for", v->voted_for);
-	add_u64(j, "durable_index", v->durable.index);
-	add_u64(j, "durable_term", v->durable.term);
-	add_u64(j, "durable_pos", v->durable_pos);
+	j_set_u64(j, "generation", v->generation);
+	j_set_u64(j, "term", v->term);
+	j_set_u64(j, "voted_for", v->voted_for);
+	j_set_u64(j, "durable_index", v->durable.index);
+	j_set_u64(j, "durable_term", v->durable.term);
+	j_set_u64(j, "durable_pos", v->durable_pos);
 	return j;
 }
 
-static struct json_object *config_json(const struct raftblk_config *c)
+static void fill_config(struct json_object *j, const struct raftblk_config *c)
 {
 	static const char *const flags[] = { "old", "new", "promote", "witness", "stays" };
-	struct json_object *j = json_object_new_object();
-	struct json_object *members = json_object_new_array();
+	struct json_object *members;
 
-	add_u64(j, "index", c->index);
-	add_u64(j, "next_id", c->next_id);
+	j_set_u64(j, "index", c->index);
+	j_set_u64(j, "next_id", c->next_id);
+	members = j_array(j, "members");
 	for (u32 i = 0; i < c->nr; i++) {
 		const struct raftblk_member *m = &c->member[i];
-		struct json_object *jm = json_object_new_object();
+		struct json_object *jm = j_append(members);
 		struct json_object *jf = json_object_new_array();
 
-		add_u64(jm, "id", m->id);
+		j_set_u64(jm, "id", m->id);
 		for (size_t k = 0; k < ARRAY_SIZE(flags); k++) {
 			if (m->flags & (1 << k))
 				json_object_array_add(jf, json_object_new_string(flags[k]));
 		}
 		json_object_object_add(jm, "flags", jf);
 		if (m->replaces)
-			add_u64(jm, "replaces", m->replaces);
+			j_set_u64(jm, "replaces", m->replaces);
 		if (m->machine)
-			add_u64(jm, "machine", m->machine);
+			j_set_u64(jm, "machine", m->machine);
 		add_addr(jm, "address", &m->addr);
 		add_uuid(jm, "incarnation", m->incarnation);
-		json_object_array_add(members, jm);
 	}
-	json_object_object_add(j, "members", members);
-	return j;
 }
 
 /* Add what a checkpoint says about a member that is catching up. */
 static void add_catchup(struct json_object *ckpt, const struct raftblk_ckpt *c)
 {
-	struct json_object *j = json_object_new_object();
+	struct json_object *j = j_object(ckpt, "catchup");
 	struct json_object *todo = json_object_new_array();
 
 	/* The first range, under the names that it had when there was only one */
-	add_u64(j, "base_index", c->todo[0].above);
-	add_u64(j, "cursor", c->todo[0].from);
-	add_u64(j, "boundary_index", c->boundary.index);
-	add_u64(j, "boundary_term", c->boundary.term);
-	add_u64(j, "tag_index", c->tag_index);
+	j_set_u64(j, "base_index", c->todo[0].above);
+	j_set_u64(j, "cursor", c->todo[0].from);
+	j_set_u64(j, "boundary_index", c->boundary.index);
+	j_set_u64(j, "boundary_term", c->boundary.term);
+	j_set_u64(j, "tag_index", c->tag_index);
 	for (size_t i = 0; i < ARRAY_SIZE(c->todo) && c->todo[i].to; i++) {
-		struct json_object *range = json_object_new_object();
+		struct json_object *range = j_append(todo);
 
-		add_u64(range, "from", c->todo[i].from);
+		j_set_u64(range, "from", c->todo[i].from);
 		if (c->todo[i].to != RAFTBLK_CHUNK_END)
-			add_u64(range, "to", c->todo[i].to);
-		add_u64(range, "above", c->todo[i].above);
-		json_object_array_add(todo, range);
+			j_set_u64(range, "to", c->todo[i].to);
+		j_set_u64(range, "above", c->todo[i].above);
 	}
 	json_object_object_add(j, "todo", todo);
-	json_object_object_add(ckpt, "catchup", j);
 }
 
 /* Add what other members are known to have promised. */
 static void add_promises(struct json_object *ckpt, const struct raftblk_ckpt *c)
 {
-	struct json_object *list = json_object_new_array();
+	struct json_object *list = j_array(ckpt, "promises");
 
 	for (int i = 0; i < RAFTBLK_MAX_MEMBERS; i++) {
 		const struct raftblk_promise *p = &c->promise[i];
@@ -177,14 +159,12 @@ static void add_promises(struct json_object *ckpt, const struct raftblk_ckpt *c)
 
 		if (!p->id)
 			continue;
-		j = json_object_new_object();
-		add_u64(j, "id", p->id);
-		add_u64(j, "term", p->term);
-		add_u64(j, "ack_term", p->ack_term);
-		add_u64(j, "index", p->index);
-		json_object_array_add(list, j);
+		j = j_append(list);
+		j_set_u64(j, "id", p->id);
+		j_set_u64(j, "term", p->term);
+		j_set_u64(j, "ack_term", p->ack_term);
+		j_set_u64(j, "index", p->index);
 	}
-	json_object_object_add(ckpt, "promises", list);
 }
 
 /* Of most sections, show only that they are there, because they may hold secrets. */
@@ -202,21 +182,15 @@ static void add_sections(struct json_object *ckpt, const struct raftblk_sections
 	const struct raftblk_disk_section *d = NULL;
 
 	while ((d = raftblk_sections_next(s, d))) {
-		struct json_object *j = json_object_new_object();
+		struct json_object *j = j_append(list);
 		u32 type = le32_to_cpu(d->type);
 
-		add_u64(j, "type", type);
-		add_str(j, "name", type < ARRAY_SIZE(names) && names[type] ? names[type] : "unknown");
-		add_u64(j, "bytes", le32_to_cpu(d->bytes));
-		json_object_array_add(list, j);
+		j_set_u64(j, "type", type);
+		j_set_str(j, "name", type < ARRAY_SIZE(names) && names[type] ? names[type] : "unknown");
+		j_set_u64(j, "bytes", le32_to_cpu(d->bytes));
 	}
 	json_object_object_add(ckpt, "features", features_to_json(raftblk_sections_features(s)));
 	json_object_object_add(ckpt, "sections", list);
-}
-
-static void add_bool(struct json_object *j, const char *name, bool value)
-{
-	json_object_object_add(j, name, json_object_new_boolean(value));
 }
 
 /* Never show a token. */
@@ -230,12 +204,11 @@ static void add_clients(struct json_object *ckpt, const struct raftblk_sections 
 
 		if (!c->id)
 			continue;
-		j = json_object_new_object();
-		add_u64(j, "id", le32_to_cpu(c->id));
+		j = j_append(j_array(ckpt, "clients"));
+		j_set_u64(j, "id", le32_to_cpu(c->id));
 		json_object_object_add(j, "name", json_object_new_string_len(c->name,
 				       strnlen(c->name, sizeof(c->name))));
-		add_bool(j, "attached", raftblk_key_is_set(c->key));
-		json_object_array_add(j_array(ckpt, "clients"), j);
+		j_set_bool(j, "attached", raftblk_key_is_set(c->key));
 	}
 }
 
@@ -247,21 +220,19 @@ static void add_writers(struct json_object *ckpt, const struct raftblk_snapshot 
 	raftblk_writers_load(&t, s);
 	if (!t.stored)
 		return;
-	list = json_object_new_array();
+	j_set_bool(ckpt, "shared", t.shared);
+	list = j_array(ckpt, "writers");
 	for (const struct raftblk_writer *w = t.row; w < t.row + t.nr; w++) {
-		struct json_object *j = json_object_new_object();
+		struct json_object *j = j_append(list);
 
-		add_u64(j, "id", w->node);
-		add_bool(j, "writes", raftblk_writer_writes(w));
-		add_bool(j, "fenced", raftblk_writer_is_banned(w));
-		add_u64(j, "version", w->version);
-		add_u64(j, "token", w->token);
-		add_u64(j, "nonce", w->nonce);
-		add_u64(j, "count", w->count);
-		json_object_array_add(list, j);
+		j_set_u64(j, "id", w->node);
+		j_set_bool(j, "writes", raftblk_writer_writes(w));
+		j_set_bool(j, "fenced", raftblk_writer_is_banned(w));
+		j_set_u64(j, "version", w->version);
+		j_set_u64(j, "token", w->token);
+		j_set_u64(j, "nonce", w->nonce);
+		j_set_u64(j, "count", w->count);
 	}
-	add_bool(ckpt, "shared", t.shared);
-	json_object_object_add(ckpt, "writers", list);
 }
 
 static struct json_object *ckpt_json(const struct raftblk_ckpt *c)
@@ -270,35 +241,34 @@ static struct json_object *ckpt_json(const struct raftblk_ckpt *c)
 	struct json_object *j = json_object_new_object();
 	char text[TIME_TEXT];
 
-	add_u64(j, "generation", c->generation);
-	add_u64(j, "applied_index", c->applied.index);
-	add_u64(j, "applied_term", c->applied.term);
-	add_u64(j, "replay_pos", c->replay_pos);
-	add_u64(j, "retain_pos", c->retain_pos);
-	add_u64(j, "durable_index", c->durable.index);
-	add_u64(j, "durable_term", c->durable.term);
-	add_u64(j, "durable_pos", c->durable_pos);
-	add_u64(j, "proof_index", c->proof.index);
-	add_u64(j, "proof_term", c->proof.term);
-	add_u64(j, "owner_node", c->applied.owner.node);
-	add_u64(j, "owner_token", c->applied.owner.token);
-	add_u64(j, "volume_sectors", c->applied.volume_sectors);
-	add_u64(j, "lost_blocks", raftblk_lost_count(&c->lost));
+	j_set_u64(j, "generation", c->generation);
+	j_set_u64(j, "applied_index", c->applied.index);
+	j_set_u64(j, "applied_term", c->applied.term);
+	j_set_u64(j, "replay_pos", c->replay_pos);
+	j_set_u64(j, "retain_pos", c->retain_pos);
+	j_set_u64(j, "durable_index", c->durable.index);
+	j_set_u64(j, "durable_term", c->durable.term);
+	j_set_u64(j, "durable_pos", c->durable_pos);
+	j_set_u64(j, "proof_index", c->proof.index);
+	j_set_u64(j, "proof_term", c->proof.term);
+	j_set_u64(j, "owner_node", c->applied.owner.node);
+	j_set_u64(j, "owner_token", c->applied.owner.token);
+	j_set_u64(j, "volume_sectors", c->applied.volume_sectors);
+	j_set_u64(j, "lost_blocks", raftblk_lost_count(&c->lost));
 	if (c->places_version)
-		add_u64(j, "places_version", c->places_version);
+		j_set_u64(j, "places_version", c->places_version);
 	if (c->heard_at)
-		add_str(j, "heard_at", format_time(c->heard_at, text));
-	json_object_object_add(j, "vmap",
-			       json_object_new_boolean(c->flags & RAFTBLK_CKPT_F_VMAP));
+		j_set_str(j, "heard_at", format_time(c->heard_at, text));
+	j_set_bool(j, "vmap", c->flags & RAFTBLK_CKPT_F_VMAP);
 	if (c->flags & RAFTBLK_CKPT_F_INCOMPLETE)
 		add_catchup(j, c);
-	json_object_object_add(j, "config", config_json(&c->applied.config));
+	fill_config(j_object(j, "config"), &c->applied.config);
 	add_promises(j, c);
 	add_sections(j, &c->applied.sections);
 	add_writers(j, &c->applied);
 	add_clients(j, &c->applied.sections);
 	if (used)
-		add_u64(j, "shard_sectors", le64_to_cpu(*used));
+		j_set_u64(j, "shard_sectors", le64_to_cpu(*used));
 	return j;
 }
 
@@ -459,13 +429,13 @@ int dump_device(struct dump *d)
 	if (err)
 		return fail(EXIT_ERROR, "%s: %s%s", dev->path, why,
 			    err == -EBADMSG ? ". " REPLACE_ADVICE : "");
-	super = super_json(&s, copy);
-	json_object_object_add(d->json, "super", super);
+	super = j_object(d->json, "super");
+	fill_super(super, &s, copy);
 	show_object(d->text, super, 2);
 	if (raftblk_super_is_log(&s))
 		return tell_damage(dev, !whole);
 	if (first_needs_convert(dev, &s))
-		json_object_object_add(d->json, "needs_convert", json_object_new_boolean(true));
+		j_set_bool(d->json, "needs_convert", true);
 	voted = dump_votes(dev, s.uuid, d, &vote);
 	if (!dump_ckpts(dev, &s, d, &ckpt))
 		return tell_lost(dev, &s, raftblk_super_features(&s) ? "checkpoint or its sections" :

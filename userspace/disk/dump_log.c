@@ -37,10 +37,8 @@ static const char *access_name(u64 sector)
 	return what < ARRAY_SIZE(names) && names[what] ? names[what] : "unknown";
 }
 
-static struct json_object *entry_json(const struct raftblk_disk_desc *d, u64 index)
+static void fill_entry(struct json_object *j, const struct raftblk_disk_desc *d, u64 index)
 {
-	struct json_object *j = json_object_new_object();
-
 	j_set_u64(j, "index", index);
 	j_set_u64(j, "term", le64_to_cpu(d->term));
 	j_set_str(j, "op", op_name(d->op));
@@ -57,7 +55,6 @@ static struct json_object *entry_json(const struct raftblk_disk_desc *d, u64 ind
 		j_set_str(j, "access", access_name(le64_to_cpu(d->sector)));
 		j_set_u64(j, "node_id", (u32)le64_to_cpu(d->sector));
 	}
-	return j;
 }
 
 static void show_entry(FILE *text, const struct raftblk_disk_desc *d, u64 index)
@@ -88,24 +85,23 @@ static void list_record(void *ctx, const struct raftblk_disk_record *d)
 {
 	u64 pos = le64_to_cpu(d->pos), first = le64_to_cpu(d->first_index);
 	u64 durable = le64_to_cpu(d->known_durable), commit = le64_to_cpu(d->commit);
-	struct json_object *j = json_object_new_object(), *entries;
 	struct listing *l = ctx;
+	struct json_object *j = j_append(l->json), *entries;
 
 	j_set_u64(j, "pos", pos);
 	j_set_u64(j, "first_index", first);
 	j_set_u64(j, "known_durable", durable);
 	j_set_u64(j, "inflight_sectors", le32_to_cpu(d->inflight_sectors));
 	j_set_u64(j, "commit", commit);
-	json_object_object_add(j, "replaces", json_object_new_boolean(first <= l->last));
+	j_set_bool(j, "replaces", first <= l->last);
 	entries = j_array(j, "entries");
 	fprintf(l->text, "  record at %" PRIu64 ": when it was written, entries up to %" PRIu64
 		" were on this disk, and up to %" PRIu64 " were committed%s\n", pos, durable,
 		commit, first <= l->last ? "; replaces older entries from its first one on" : "");
 	for (u32 i = 0; i < le16_to_cpu(d->nr); i++) {
-		json_object_array_add(entries, entry_json(&d->desc[i], first + i));
+		fill_entry(j_append(entries), &d->desc[i], first + i);
 		show_entry(l->text, &d->desc[i], first + i);
 	}
-	json_object_array_add(l->json, j);
 	l->last = first + le16_to_cpu(d->nr) - 1;
 }
 
@@ -117,9 +113,8 @@ static void add_summary(struct json_object *j, const struct ring_summary *log)
 	j_set_u64(j, "first_index", log->first_index);
 	j_set_u64(j, "last_index", log->last_index);
 	j_set_u64(j, "last_term", log->last_term);
-	json_object_object_add(j, "torn", json_object_new_boolean(log->found.torn));
-	json_object_object_add(j, "retained_unreadable",
-			       json_object_new_boolean(log->found.discarded));
+	j_set_bool(j, "torn", log->found.torn);
+	j_set_bool(j, "retained_unreadable", log->found.discarded);
 	j_set_u64(j, "corrupt_index", log->found.corrupt_index);
 	j_set_u64(j, "proof_index", log->found.proof.index);
 	j_set_u64(j, "proof_term", log->found.proof.term);

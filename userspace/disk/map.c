@@ -7,11 +7,6 @@
 #include "device.h"
 #include "dump.h"
 
-/* The two slots of a block, as they are on the device. */
-struct slots {
-	u8 slot[2][RAFTBLK_META_BYTES];
-};
-
 /**
  * struct map_sum - result
  * @written: blocks with a valid slot that is not blank
@@ -25,14 +20,13 @@ struct map_sum {
 static void map_read(const struct device *dev, const struct raftblk_super *s, u64 applied,
 		     struct raftblk_vmap *v, struct map_sum *sum)
 {
-	static struct slots both;
+	static u8 slot[2][RAFTBLK_META_BYTES];
 
 	for (u32 i = 0; i < v->nr_blocks; i++) {
 		u64 at = raftblk_vmap_sector(s, i, 0) * 512;
-		bool bad = device_read(dev, at, &both, sizeof(both));
+		bool bad = device_read(dev, at, slot, sizeof(slot));
 
-		raftblk_vmap_load(v, i, bad ? NULL : both.slot[0], bad ? NULL : both.slot[1],
-				  applied);
+		raftblk_vmap_load(v, i, bad ? NULL : slot[0], bad ? NULL : slot[1], applied);
 		sum->written += !!v->block[i].generation;
 	}
 	for (u64 i = 0; i < v->nr_extents; i++)

@@ -110,25 +110,13 @@ bool sees_mount(pid_t pid, dev_t rdev)
 }
 
 /* JSON has to be UTF-8, but a path can be anything. */
-static struct json_object *json_path(char *path)
-{
-	int n;
-
-	for (char *p = path; *p; p += max(n, 1)) {
-		n = utf8_length(p);
-		if (!n)
-			*p = '?';
-	}
-	return json_object_new_string(path);
-}
-
 static struct json_object *read_mounts(dev_t rdev)
 {
 	struct json_object *all = json_object_new_array();
 	struct paths dirs = mount_points(rdev);
 
 	for (unsigned int i = dirs.count; i--; )
-		json_object_array_add(all, json_path(dirs.path[i]));
+		json_object_array_add(all, json_object_new_string(utf8_clean(dirs.path[i])));
 	paths_free(&dirs);
 	return all;
 }

@@ -14,6 +14,11 @@ void j_set_str(struct json_object *j, const char *name, const char *value)
 	json_object_object_add(j, name, json_object_new_string(value));
 }
 
+void j_set_bool(struct json_object *j, const char *name, bool value)
+{
+	json_object_object_add(j, name, json_object_new_boolean(value));
+}
+
 struct json_object *j_array(struct json_object *j, const char *name)
 {
 	if (!json_object_object_get(j, name))
@@ -29,24 +34,21 @@ struct json_object *j_object(struct json_object *j, const char *name)
 	return inner;
 }
 
+struct json_object *j_append(struct json_object *array)
+{
+	struct json_object *inner = json_object_new_object();
+
+	json_object_array_add(array, inner);
+	return inner;
+}
+
 /* JSON has to be UTF-8, but paths, names of hosts and what users type can be anything. */
 static void print_as(FILE *out, struct json_object *j, int flags)
 {
 	const char *p = json_object_to_json_string_ext(j, flags | JSON_C_TO_STRING_NOSLASHESCAPE);
 
-	while (*p) {
-		size_t valid = 0;
-
-		for (int n; p[valid] && (n = utf8_length(p + valid));)
-			valid += n;
-		fwrite(p, 1, valid, out);
-		p += valid;
-		if (*p) {
-			putc('?', out);
-			p++;
-		}
-	}
-	putc('\n', out);
+	/* The text belongs to @j, which nobody reads again. */
+	fprintf(out, "%s\n", utf8_clean((char *)p));
 	json_object_put(j);
 }
 

@@ -23,6 +23,14 @@ int utf8_length(const char *p)
 	return n;
 }
 
+char *utf8_clean(char *text)
+{
+	for (char *p = text; *p; p += utf8_length(p))
+		if (!utf8_length(p))
+			*p = '?';
+	return text;
+}
+
 void text_add(char *text, size_t size, const char *fmt, ...)
 {
 	size_t used = strlen(text);

@@ -8,6 +8,9 @@
 /* How many bytes has the UTF-8 character at @p?  0: it is none. */
 int utf8_length(const char *p);
 
+/* Replace each byte that is not UTF-8 with '?'.  Return @text. */
+char *utf8_clean(char *text);
+
 /* Append to @text, which has room for @size bytes; what does not fit is left out. */
 void text_add(char *text, size_t size, const char *fmt, ...) __printf(3, 4);
 
