@@ -124,7 +124,7 @@ static int refuse_guests(const struct service *s, const struct service_units *u)
 
 	for (const struct service_mount *m = s->mount; m < s->mount + s->nr_mounts; m++) {
 		/* This process may have been started in that filesystem, too. */
-		if (!chdir("/") && !stat(m->what, &st) && device_is_mounted_on(st.st_rdev, m->where))
+		if (!chdir("/") && !stat(m->what, &st) && mount_on(st.st_rdev, m->where))
 			device_each_user(st.st_rdev, m->where, add_guest, &g);
 		if (g.names[0])
 			return fail(REFUSED(IN_USE), "processes that do not belong to the service use %s: %s. "

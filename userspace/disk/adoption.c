@@ -19,10 +19,8 @@
 
 int adoption_look(const struct device *dev, struct adoption *ad)
 {
-	const char *why;
-	int copy, err = device_super(dev, &ad->old, &copy, &why);
+	int err = super_peek(dev, &ad->old);
 
-	raftblk_secrets_forget(&ad->old.secrets);
 	ad->was_member = !err;
 	if (err == -ENODATA)
 		return content_find(dev, &ad->content);
@@ -81,13 +79,11 @@ static int prepare_plain(const struct device *dev, const struct raftblk_super *s
 /* Without its place map, the data is in disorder.  That only means that more of it is fetched. */
 static bool keep_places(const struct device *dev, struct adoption *ad)
 {
-	u8 buf[RAFTBLK_META_BYTES];
-	const struct raftblk_meta_reader reader = { device_read_meta, (void *)dev, buf };
 	struct raftblk_places p = { 0 };
 	struct raftblk_vote vote;
 	struct raftblk_ckpt ckpt;
 	const char *why;
-	bool known = !raftblk_slots_read(&vote, &ckpt, ad->old.uuid, &reader, &why) &&
+	bool known = !raftblk_slots_read(&vote, &ckpt, ad->old.uuid, device_reader(dev), &why) &&
 		     !places_load(dev, &ad->old, &ckpt, &p);
 
 	free(p.slot);

@@ -20,7 +20,8 @@ struct decoy {
 
 static_assert(sizeof(struct decoy) == RAFTBLK_META_BYTES, "the block of the decoy");
 
-bool decoy_fits(const struct raftblk_super *s)
+/* Does the layout of @s have room for a decoy? */
+static bool decoy_fits(const struct raftblk_super *s)
 {
 	u64 first = raftblk_super_log_is_apart(s) ? s->vmap_start : s->ring_start;
 

@@ -17,9 +17,6 @@
 /* The member's areas begin this much later, so that the decoy is in none of them. */
 #define DECOY_ROOM	(8ULL << 20)
 
-/* Does the layout of @s have room for a decoy? */
-bool decoy_fits(const struct raftblk_super *s);
-
 /* Both do nothing without that room, and do not flush.  They return 0 or -errno. */
 int decoy_write(const struct device *dev, const struct raftblk_super *s);
 int decoy_erase(const struct device *dev, const struct raftblk_super *s);

@@ -145,16 +145,14 @@ void device_close(struct device *dev)
 
 int device_read(const struct device *dev, u64 offset, void *buf, size_t len)
 {
-	u8 *p = buf;
-
 	while (len) {
-		ssize_t n = pread(dev->fd, p, len, offset);
+		ssize_t n = pread(dev->fd, buf, len, offset);
 
 		if (n < 0 && errno == EINTR)
 			continue;
 		if (n <= 0)
 			return n ? -errno : -EIO;
-		p += n;
+		buf += n;
 		offset += n;
 		len -= n;
 	}
@@ -170,17 +168,15 @@ bool device_any_written(void)
 
 int device_write(const struct device *dev, u64 offset, const void *buf, size_t len)
 {
-	const u8 *p = buf;
-
 	written = true;
 	while (len) {
-		ssize_t n = pwrite(dev->fd, p, len, offset);
+		ssize_t n = pwrite(dev->fd, buf, len, offset);
 
 		if (n < 0 && errno == EINTR)
 			continue;
 		if (n <= 0)
 			return n ? -errno : -EIO;
-		p += n;
+		buf += n;
 		offset += n;
 		len -= n;
 	}

@@ -71,10 +71,13 @@ void device_close(struct device *dev);
 
 /* Return 0 or -errno. */
 int device_read(const struct device *dev, u64 offset, void *buf, size_t len);
-/* For struct raftblk_meta_reader */
-int device_read_meta(void *dev, u64 sector, void *buf);
 int device_write(const struct device *dev, u64 offset, const void *buf, size_t len);
 int device_sync(const struct device *dev);
+
+/* A reader of the device's metadata, which lasts until the end of the block */
+#define device_reader(dev) (&(struct raftblk_meta_reader){ \
+	device_read_meta, (void *)(dev), (u64[RAFTBLK_META_BYTES / sizeof(u64)]){ } })
+int device_read_meta(void *dev, u64 sector, void *buf);
 
 /* Has this command tried to write to a device? */
 bool device_any_written(void);

@@ -335,11 +335,10 @@ static int read_ckpt(const struct device *dev, const struct raftblk_super *s, u3
 		     struct raftblk_ckpt *c)
 {
 	u8 buf[RAFTBLK_META_BYTES];
-	const struct raftblk_meta_reader reader = { device_read_meta, (void *)dev, buf };
 
 	if (!first_needs_convert(dev, s))
-		return raftblk_ckpt_read(c, s->uuid, slot, &reader);
-	return reader.read(reader.ctx, RAFTBLK_CKPT_SECTOR(slot), buf) ?:
+		return raftblk_ckpt_read(c, s->uuid, slot, device_reader(dev));
+	return device_read(dev, RAFTBLK_CKPT_SECTOR(slot) * 512, buf, sizeof(buf)) ?:
 	       first_ckpt_decode(c, s, buf);
 }
 

@@ -21,11 +21,8 @@ int first_refuse(const struct device *dev)
 {
 	char text[FIRST_TEXT];
 	struct raftblk_super s;
-	const char *why;
-	int copy, err = device_super(dev, &s, &copy, &why);
 
-	raftblk_secrets_forget(&s.secrets);
-	return err || !first_needs_convert(dev, &s) ? EXIT_OK :
+	return super_peek(dev, &s) || !first_needs_convert(dev, &s) ? EXIT_OK :
 	       fail(REFUSED(NOT_UPGRADED), "%s", first_explain(dev->path, s.name, s.node_id, text));
 }
 

@@ -166,11 +166,9 @@ int format_finish(const struct device *dev, const struct raftblk_super *s,
 int format_slots(const struct device *dev, const u8 *uuid, struct raftblk_vote *vote,
 		 struct raftblk_ckpt *ckpt)
 {
-	u8 buf[RAFTBLK_META_BYTES];
-	const struct raftblk_meta_reader reader = { device_read_meta, (void *)dev, buf };
 	const char *why;
 
-	return !raftblk_slots_read(vote, ckpt, uuid, &reader, &why) ? EXIT_OK :
+	return !raftblk_slots_read(vote, ckpt, uuid, device_reader(dev), &why) ? EXIT_OK :
 	       fail(REFUSED(DAMAGED), "%s: %s, so this member cannot start. " REPLACE_ADVICE
 		    ". Otherwise restore a backup", dev->path, why);
 }
@@ -310,7 +308,6 @@ int format_erase_keys(const struct device *dev, const struct raftblk_super *s)
 int format_erase(const struct device *dev)
 {
 	u64 head = min(dev->bytes, HEAD_BYTES);
-	int err = device_zero(dev, 0, head, NULL);
 
-	return err ? err : device_sync(dev);
+	return device_zero(dev, 0, head, NULL) ?: device_sync(dev);
 }

@@ -216,11 +216,6 @@ u64 mount_on(dev_t rdev, const char *where)
 	       st.stx_mnt_id : 0;
 }
 
-bool device_is_mounted_on(dev_t rdev, const char *where)
-{
-	return mount_on(rdev, where);
-}
-
 bool device_is_swap(dev_t rdev)
 {
 	struct paths areas = swap_areas();

@@ -23,8 +23,6 @@ void paths_free(struct paths *all);
 struct json_object *device_mounts(const char *device);
 /* @where: one of them; "" if the kernel does not say, because then it may be mounted */
 bool device_is_mounted(dev_t rdev, char *where, size_t size);
-/* This takes no time, even if the device does not answer. */
-bool device_is_mounted_on(dev_t rdev, const char *where);
 bool device_is_swap(dev_t rdev);
 
 /* Does process @pid see a mount of the device?  0 is this process. */

@@ -158,10 +158,8 @@ bool move_is_pending(const struct device *dev)
 {
 	struct head_label l;
 	struct raftblk_super s;
-	const char *why;
-	int copy, err = device_super(dev, &s, &copy, &why);
+	int err = super_peek(dev, &s);
 
-	raftblk_secrets_forget(&s.secrets);
 	if (!err)
 		return s.incompat & RAFTBLK_RETIRED && head_label_read(dev, &l);
 	return err != -EOPNOTSUPP && is_marked(dev);

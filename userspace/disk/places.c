@@ -71,8 +71,6 @@ const char *places_load(const struct device *dev, const struct raftblk_super *s,
 			const struct raftblk_ckpt *ckpt, struct raftblk_places *p)
 {
 	size_t bytes = raftblk_places_bytes(s);
-	u8 buf[RAFTBLK_META_BYTES];
-	const struct raftblk_meta_reader reader = { device_read_meta, (void *)dev, buf };
 	u32 spare[RAFTBLK_SPARE_SLOTS];
 	const char *why;
 	void *memory;
@@ -84,7 +82,7 @@ const char *places_load(const struct device *dev, const struct raftblk_super *s,
 	if (bytes && !memory)
 		return "there is no memory for the place map";
 	raftblk_places_init(p, s, memory);
-	if (raftblk_places_read(p, ckpt, &reader, &why))
+	if (raftblk_places_read(p, ckpt, device_reader(dev), &why))
 		return why;
 	return raftblk_places_spares(p, spare) ? NULL : "the place map has two units in one slot";
 }

@@ -105,20 +105,15 @@ static void log_claims_slot(struct remains *r, u64 slot)
 		r->owner[slot] = LOG;
 }
 
-struct claims {
-	struct remains *r;
-	u64 applied;
-};
-
 static void record_claims(void *ctx, const struct raftblk_disk_record *d)
 {
-	const struct claims *c = ctx;
+	struct remains *r = ctx;
 
 	for (u32 i = 0; i < le16_to_cpu(d->nr); i++) {
-		if (le64_to_cpu(d->first_index) + i <= c->applied)
+		if (le64_to_cpu(d->first_index) + i <= r->ckpt->applied.index)
 			continue;
-		log_claims_slot(c->r, le32_to_cpu(d->desc[i].slot[0]));
-		log_claims_slot(c->r, le32_to_cpu(d->desc[i].slot[1]));
+		log_claims_slot(r, le32_to_cpu(d->desc[i].slot[0]));
+		log_claims_slot(r, le32_to_cpu(d->desc[i].slot[1]));
 	}
 }
 
@@ -126,12 +121,11 @@ static void record_claims(void *ctx, const struct raftblk_disk_record *d)
 static void log_claims(struct remains *r, const struct find *f)
 {
 	struct raftblk_ckpt ckpt = f->ckpt;
-	struct claims claims = { r, ckpt.applied.index };
 	struct ring_summary log;
 
 	ckpt.retain_pos = ckpt.replay_pos;
 	log = ring_recover(r->dev, &f->super, &ckpt, &f->vote);
-	ring_walk(r->dev, &f->super, &log, record_claims, &claims);
+	ring_walk(r->dev, &f->super, &log, record_claims, r);
 }
 
 /* If two name the same slot, the one that is trusted less is wrong.  Otherwise either may be. */

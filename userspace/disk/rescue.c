@@ -166,8 +166,7 @@ int find_refuse_pooled(const struct device *dev, const struct find *f, const cha
 static int check_new_log(const struct device *log, const struct raftblk_super *s)
 {
 	struct raftblk_super old;
-	const char *why;
-	int copy, err = device_super(log, &old, &copy, &why);
+	int err = super_peek(log, &old);
 
 	if (!err && raftblk_super_is_log(&old) && memcmp(old.uuid, s->uuid, sizeof(old.uuid)) &&
 	    !memcmp(old.other, s->incarnation, sizeof(old.other)))

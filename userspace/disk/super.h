@@ -19,6 +19,16 @@
 int device_super(const struct device *dev, struct raftblk_super *s, int *copy,
 		 const char **why);
 
+/* The same without the secrets, for a caller that needs no details */
+static inline int super_peek(const struct device *dev, struct raftblk_super *s)
+{
+	const char *why;
+	int copy, err = device_super(dev, s, &copy, &why);
+
+	raftblk_secrets_forget(&s->secrets);
+	return err;
+}
+
 /* From now on, a superblock with RAFTBLK_RETIRED counts as a good one. */
 void super_accept_retired(void);
 

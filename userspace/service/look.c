@@ -21,10 +21,10 @@ static bool is_mounted(struct daemon *d, unsigned int i)
 	const struct service_mount *m = &d->s.mount[i];
 	struct stat st;
 
-	if (d->rdev[i] && device_is_mounted_on(d->rdev[i], m->where))
+	if (d->rdev[i] && mount_on(d->rdev[i], m->where))
 		return true;
 	d->rdev[i] = stat(m->what, &st) ? 0 : st.st_rdev;
-	return d->rdev[i] && device_is_mounted_on(d->rdev[i], m->where);
+	return d->rdev[i] && mount_on(d->rdev[i], m->where);
 }
 
 unsigned int daemon_count_mounts(struct daemon *d)

@@ -158,7 +158,7 @@ static void unmount(struct level *l)
 {
 	end_swap(l);
 	for (unsigned int i = 0; i < l->dirs.count; i++)
-		if (device_is_mounted_on(l->rdev, l->dirs.path[i]) &&
+		if (mount_on(l->rdev, l->dirs.path[i]) &&
 		    !umount2(l->dirs.path[i], UMOUNT_NOFOLLOW))
 			printf("%s is unmounted\n", l->dirs.path[i]);
 	if (l->on_file)

@@ -78,7 +78,7 @@ static void tell_used(struct daemon *d, const struct held *h)
 	for (unsigned int i = 0; i < d->s.nr_mounts; i++) {
 		const char *where = d->s.mount[i].where;
 
-		if (!d->rdev[i] || !device_is_mounted_on(d->rdev[i], where))
+		if (!d->rdev[i] || !mount_on(d->rdev[i], where))
 			continue;
 		daemon_say(d, "%s cannot be unmounted, because it is in use; 'fuser -vmM %s' shows by whom",
 			   where, where);
