@@ -98,7 +98,7 @@ static void walk(struct level *l, void (*work)(struct level *l))
 	paths_free(&l->dirs);
 }
 
-static void walk_from(dev_t rdev, void (*work)(struct level *l))
+void stack_walk(dev_t rdev, void (*work)(struct level *l))
 {
 	walk(&(struct level){ .rdev = rdev, .name = "" }, work);
 }
@@ -113,17 +113,12 @@ static bool ask(const char *path, unsigned long request, void *arg)
 
 /* ---- thawing ---- */
 
-static void thaw(struct level *l)
+void stack_thaw(struct level *l)
 {
 	for (unsigned int i = 0; i < l->dirs.count; i++)
 		if (ask(l->dirs.path[i], FITHAW, NULL))
 			printf("%s was frozen; it is thawed, because it has to be unmounted\n",
 			       l->dirs.path[i]);
-}
-
-void stack_thaw(dev_t rdev)
-{
-	walk_from(rdev, thaw);
 }
 
 /* ---- taking it apart ---- */
@@ -154,7 +149,7 @@ static void remove_device(const struct level *l)
 		printf("%s is detached\n", path);
 }
 
-static void unmount(struct level *l)
+void stack_unmount(struct level *l)
 {
 	end_swap(l);
 	for (unsigned int i = 0; i < l->dirs.count; i++)
@@ -165,21 +160,11 @@ static void unmount(struct level *l)
 		remove_device(l);
 }
 
-void stack_unmount(dev_t rdev)
+void stack_remove(struct level *l)
 {
-	walk_from(rdev, unmount);
-}
-
-static void unmount_and_remove(struct level *l)
-{
-	unmount(l);
+	stack_unmount(l);
 	if (l->name[0] && !l->on_file)
 		remove_device(l);
-}
-
-void stack_remove(dev_t rdev)
-{
-	walk_from(rdev, unmount_and_remove);
 }
 
 /* ---- killing ---- */
@@ -202,7 +187,7 @@ static void kill_openers(dev_t rdev)
 }
 
 /* Without a mount here, those are found that have one in a container. */
-static void kill_users(struct level *l)
+void stack_kill_users(struct level *l)
 {
 	for (unsigned int i = 0; i < l->dirs.count; i++)
 		device_kill_users(l->rdev, l->dirs.path[i], false);
@@ -212,18 +197,8 @@ static void kill_users(struct level *l)
 	}
 }
 
-void stack_kill_users(dev_t rdev)
-{
-	walk_from(rdev, kill_users);
-}
-
-static void kill_strays(struct level *l)
+void stack_kill_strays(struct level *l)
 {
 	for (unsigned int i = 0; i < l->dirs.count; i++)
 		device_kill_users(l->rdev, l->dirs.path[i], true);
-}
-
-void stack_kill_strays(dev_t rdev)
-{
-	walk_from(rdev, kill_strays);
 }

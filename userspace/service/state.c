@@ -29,17 +29,7 @@ const char *service_rests(const struct service_units *u)
 	systemd_property(u->daemon, "ActiveState", text, sizeof(text));
 	if (strcmp(text, "inactive") && strcmp(text, "failed"))
 		return NULL;
-	systemd_property(u->daemon, "UnitFileState", text, sizeof(text));
-	return strcmp(text, "disabled") ? "waits" : "paused";
-}
-
-/* It may be busy, or this user may have no way to ask it. */
-static bool systemd_answers(const struct service_units *u)
-{
-	char text[32];
-
-	systemd_property(u->daemon, "ActiveState", text, sizeof(text));
-	return text[0];
+	return systemd_is_set(u->daemon, "UnitFileState", "disabled") ? "paused" : "waits";
 }
 
 const char *service_state(const char *name)
@@ -57,7 +47,8 @@ const char *service_state(const char *name)
 	if (rests)
 		return rests;
 	systemd_property(u.daemon, "StatusText", text, sizeof(text));
-	if (!text[0] && !systemd_answers(&u))
+	/* systemd may be busy, or this user may have no way to ask it. */
+	if (!text[0] && systemd_is_set(u.daemon, "ActiveState", ""))
 		return NULL;
 	return !strncmp(text, runs, strlen(runs)) || !strncmp(text, starts, strlen(starts)) ? "runs" :
 	       strstr(text, SERVICE_SAYS_FAILED) ? "failed" : "waits";

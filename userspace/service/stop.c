@@ -22,7 +22,7 @@
 /* ---- children ---- */
 
 /* Call @work for each volume in a child, which must not keep the volumes meanwhile. */
-static pid_t in_child(struct daemon *d, void (*work)(dev_t rdev))
+static pid_t in_child(struct daemon *d, void (*work)(struct level *l))
 {
 	dev_t rdev[SERVICE_VOLUMES];
 	unsigned int n = 0;
@@ -37,7 +37,7 @@ static pid_t in_child(struct daemon *d, void (*work)(dev_t rdev))
 			rdev[n++] = st.st_rdev;
 	daemon_release(d);
 	while (n--)
-		work(rdev[n]);
+		stack_walk(rdev[n], work);
 	fflush(stdout);
 	_exit(0);
 }
