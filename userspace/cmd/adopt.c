@@ -48,10 +48,8 @@ static bool is_own_log(const struct device *dev, const struct adoption *ad)
 {
 	char name[RAFTBLK_PATH_LEN];
 	struct raftblk_super log;
-	const char *why;
-	int copy;
 
-	if (device_super(dev->log, &log, &copy, &why) || !raftblk_super_is_log(&log))
+	if (super_peek(dev->log, &log) || !raftblk_super_is_log(&log))
 		return false;
 	device_lasting_name(dev->path, name);
 	return (ad->was_member && raftblk_super_is_log_of(&log, &ad->old)) ||
@@ -328,15 +326,13 @@ void adopt_undo(const char *path, const struct adoption *ad)
 {
 	static struct find f;
 	struct device dev;
-	const char *why;
 	bool undone = false;
-	int copy;
 
 	if (ad->was_member || device_open(&dev, path, true))
 		return;
 	if (move_is_pending(&dev))
 		undone = !move_resume(&dev, false);
-	else if (!device_super(&dev, &f.super, &copy, &why))
+	else if (!super_peek(&dev, &f.super))
 		undone = !read_disk(&dev, true, &f) && !release_member(&dev, &f, false);
 	raftblk_secrets_forget(&f.super.secrets);
 	device_close(&dev);

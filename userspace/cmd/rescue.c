@@ -90,16 +90,10 @@ static int rescue_outside_pool(struct target *t, const struct rescue_request *q)
 /* What cannot be read is left to the plain rescue, which says why. */
 static bool is_of_pool(const char *path, struct raftblk_super *s)
 {
-	struct device dev;
-	const char *why;
-	int copy, err;
+	struct device dev __device_close = { .fd = -1 };
 
-	if (device_open_shared(&dev, path))
-		return false;
-	err = device_super(&dev, s, &copy, &why);
-	device_close(&dev);
-	raftblk_secrets_forget(&s->secrets);
-	return !err && s->incompat & RAFTBLK_POOLED;
+	return !device_open_shared(&dev, path) && !super_peek(&dev, s) &&
+	       s->incompat & RAFTBLK_POOLED;
 }
 
 static int run_on_copy(struct target *t, const struct args *a, const struct rescue_request *q)

@@ -47,20 +47,18 @@ static void show_up(struct nl *nl, const char *name, u32 minor)
 /* This machine does not have the member's address.  Perhaps none has, after a move. */
 static void tell_addresses(const char *path)
 {
-	const char *why;
 	struct raftblk_super s;
 	struct raftblk_vote vote;
 	struct raftblk_ckpt ckpt;
 	struct home_disk d;
 	struct device dev;
-	int copy;
 
 	if (home_describe(path, &d))
 		fputs(advice_clone(path, &d.super), stderr);
 	fprintf(stderr, "If the address of this machine has changed, run 'raftblk up %s --addr ADDR'.\n", path);
 	if (device_open(&dev, path, false))
 		return;
-	if (!device_super(&dev, &s, &copy, &why) && !format_slots(&dev, s.uuid, &vote, &ckpt) &&
+	if (!super_peek(&dev, &s) && !format_slots(&dev, s.uuid, &vote, &ckpt) &&
 	    ckpt.applied.config.nr > 1) {
 		fprintf(stderr, "If the addresses of all machines have changed, run this on each of them:\n"
 			"  raftblk up %s --addr ", s.name);
@@ -68,7 +66,6 @@ static void tell_addresses(const char *path)
 			fprintf(stderr, "%s%u=ADDR", i ? "," : "", ckpt.applied.config.member[i].id);
 		fputs("\n", stderr);
 	}
-	raftblk_secrets_forget(&s.secrets);
 	device_close(&dev);
 }
 
