@@ -55,8 +55,8 @@ static int run_help(const struct args *a)
 	puts("usage: raftblk VERB [ARGUMENTS] [OPTIONS]\n\n"
 	     "A volume is a replicated block device, /dev/raftblk/NAME: several machines have a copy.");
 	for (size_t i = 0; verbs[i]; i++) {
-		if (verb_heading(verbs[i]))
-			printf("\n%s:\n", verb_heading(verbs[i]));
+		if (verb_headings[i])
+			printf("\n%s:\n", verb_headings[i]);
 		printf("  %-10s %s\n", verbs[i]->name, verbs[i]->summary);
 	}
 	puts("\n'raftblk help VERB' explains a verb. Most verbs need no NAME if only one volume is "

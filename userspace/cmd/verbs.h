@@ -5,55 +5,58 @@
 
 #include "args.h"
 
+/* In the order of the help.  The first verb of each task has the heading. */
+#define VERBS(ROW) \
+	ROW(create, "Make a volume, and let other machines join") \
+	ROW(token, NULL) \
+	ROW(join, NULL) \
+	ROW(service, "Use it") \
+	ROW(lock, NULL) \
+	ROW(attach, NULL) \
+	ROW(detach, NULL) \
+	ROW(status, "See how it is") \
+	ROW(watch, NULL) \
+	ROW(top, NULL) \
+	ROW(monitor, NULL) \
+	ROW(up, "Look after it") \
+	ROW(down, NULL) \
+	ROW(member, NULL) \
+	ROW(client, NULL) \
+	ROW(balance, NULL) \
+	ROW(resize, NULL) \
+	ROW(delete, NULL) \
+	ROW(snapshot, NULL) \
+	ROW(set, NULL) \
+	ROW(transfer, NULL) \
+	ROW(verify, NULL) \
+	ROW(backup, NULL) \
+	ROW(key, NULL) \
+	ROW(fence, NULL) \
+	ROW(unfence, NULL) \
+	ROW(upgrade, "Install a new release") \
+	ROW(convert, NULL) \
+	ROW(dump, "Work on the disk of a member that is down") \
+	ROW(rescue, NULL) \
+	ROW(clone, NULL) \
+	ROW(release, NULL) \
+	ROW(wipe, NULL) \
+	ROW(help, "About this program") \
+	ROW(version, NULL) \
+	ROW(metrics, "For other programs") \
+	ROW(events, NULL) \
+	ROW(hold, NULL) \
+	ROW(probe, NULL) \
+	ROW(serve, NULL) \
+	ROW(guard, NULL) \
+	ROW(tend, NULL)
+
 /* Each stands beside its code, with its options and its help. */
-extern const struct verb create_verb;
-extern const struct verb token_verb;
-extern const struct verb join_verb;
-extern const struct verb attach_verb;
-extern const struct verb detach_verb;
-extern const struct verb up_verb;
-extern const struct verb down_verb;
-extern const struct verb status_verb;
-extern const struct verb watch_verb;
-extern const struct verb top_verb;
-extern const struct verb monitor_verb;
-extern const struct verb metrics_verb;
-extern const struct verb events_verb;
-extern const struct verb transfer_verb;
-extern const struct verb member_verb;
-extern const struct verb client_verb;
-extern const struct verb key_verb;
-extern const struct verb resize_verb;
-extern const struct verb set_verb;
-extern const struct verb fence_verb;
-extern const struct verb unfence_verb;
-extern const struct verb verify_verb;
-extern const struct verb backup_verb;
-extern const struct verb service_verb;
-extern const struct verb lock_verb;
-extern const struct verb dump_verb;
-extern const struct verb upgrade_verb;
-extern const struct verb convert_verb;
-extern const struct verb rescue_verb;
-extern const struct verb balance_verb;
-extern const struct verb clone_verb;
-extern const struct verb release_verb;
-extern const struct verb wipe_verb;
-extern const struct verb hold_verb;
-extern const struct verb probe_verb;
-extern const struct verb serve_verb;
-extern const struct verb guard_verb;
-extern const struct verb delete_verb;
-extern const struct verb snapshot_verb;
-extern const struct verb tend_verb;
-extern const struct verb version_verb;
-extern const struct verb help_verb;
+#define VERB_DECLARATION(name, heading)	extern const struct verb name##_verb;
+VERBS(VERB_DECLARATION)
 
-/* In the order of the help; the last one is NULL. */
+/* The two columns.  After the last verb comes NULL. */
 extern const struct verb *const verbs[];
-
-/* The task whose verbs begin with @v, or NULL. */
-const char *verb_heading(const struct verb *v);
+extern const char *const verb_headings[];
 
 const struct verb *verb_find(const char *name);
 
