@@ -125,25 +125,18 @@ static int explain(struct holder *h, int err)
 /* A lock may be held for months.  If this fails, the next question goes with the old keys. */
 static void renew_keys(struct holder *h)
 {
-	struct nl nl;
+	struct nl nl __nl_close = { };
 
-	if (nl_open(&nl, true))
-		return;
-	ask_as_member(&h->ask, &nl, &h->group);
-	nl_close(&nl);
+	if (!nl_open(&nl, true))
+		ask_as_member(&h->ask, &nl, &h->group);
 }
 
 /* A client's members and their keys may change at any time.  Return false if the volume is down. */
 static bool follow_members(struct holder *h)
 {
-	struct nl nl;
-	int err;
+	struct nl nl __nl_close = { };
 
-	if (nl_open(&nl, true))
-		return false;
-	err = ask_find_route(&h->ask, &nl, &h->group);
-	nl_close(&nl);
-	return !err;
+	return !nl_open(&nl, true) && !ask_find_route(&h->ask, &nl, &h->group);
 }
 
 /*

@@ -165,14 +165,9 @@ int member_up(struct nl *nl, const char *path, char *name, u32 *minor)
 
 int member_bring_up(const char *path, u32 *minor)
 {
-	struct nl nl;
-	int ret = nl_open(&nl, false);
+	struct nl nl __nl_close = { };
 
-	if (ret)
-		return ret;
-	ret = member_up(&nl, path, NULL, minor);
-	nl_close(&nl);
-	return ret;
+	return nl_open(&nl, false) ?: member_up(&nl, path, NULL, minor);
 }
 
 int member_up_new(const char *path, const char *name, bool up)

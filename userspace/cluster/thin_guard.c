@@ -115,7 +115,7 @@ static int guard_all(struct nl *nl, const char *name)
 
 int thin_guard_run(const char *name)
 {
-	struct nl nl;
+	struct nl nl __nl_close = { };
 	int err = 0, ret = nl_open(&nl, false);
 
 	while (!ret && !err) {
@@ -130,8 +130,6 @@ int thin_guard_run(const char *name)
 			poll(&changes, 1, IDLE_MS);
 		close(changes.fd);
 	}
-	if (!ret)
-		nl_close(&nl);
 	return ret;
 }
 

@@ -38,7 +38,7 @@ static void name_client(struct json_object *j, const struct nl_event *event)
 {
 	struct nl_volume *vol __put = NULL;
 	struct nl_client *client;
-	struct nl nl;
+	struct nl nl __nl_close = { };
 
 	if (event->node_id <= RAFTBLK_CLIENT_IDS || nl_open(&nl, true))
 		return;
@@ -46,7 +46,6 @@ static void name_client(struct json_object *j, const struct nl_event *event)
 	client = list_find(vol->clients, id, event->node_id);
 	if (client || event->node_id == vol->node_id)
 		j_set_str(j, "client", client ? client->name : vol->client_name);
-	nl_close(&nl);
 }
 
 static int follow(struct nl *nl, const char *name)

@@ -24,12 +24,11 @@ void failure_suggest_pool(const struct args *a, int code)
 {
 	struct nl_volume *all __put = NULL;
 	const char *name = a->pos[0];
-	struct nl nl;
+	struct nl nl __nl_close = { };
 
 	if (!may_lack_pool(a, fail_cause(code)) || nl_open(&nl, true))
 		return;
 	nl_get(&nl, NULL, &all);
-	nl_close(&nl);
 	list_for_each(vol, all)
 		if (!strcmp(vol->name, name))
 			return;

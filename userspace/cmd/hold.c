@@ -34,23 +34,19 @@ static void hold_forever(void)
 static const char *find_obstacle(const char *path)
 {
 	struct nl_volume *vol __put = NULL;
-	const char *why = NULL;
-	struct nl nl;
+	struct nl nl __nl_close = { };
 
-	if (nl_open(&nl, true))
+	if (nl_open(&nl, true) || nl_get(&nl, path, &vol))
 		return NULL;
-	if (!nl_get(&nl, path, &vol)) {
-		if (vol->shared)
-			why = "the volume is shared, so other machines could write all the same; "
-			      "'raftblk set shared=no' changes that";
-		else if (vol->fault)
-			why = "the member on this machine has stopped; 'raftblk status' says why";
-		else if (!member_has_flag(member_self(vol), RAFTBLK_MEMBER_NEW))
-			why = "the member on this machine has no vote; 'raftblk help member' says how a "
-			      "learner becomes a voter";
-	}
-	nl_close(&nl);
-	return why;
+	if (vol->shared)
+		return "the volume is shared, so other machines could write all the same; "
+		       "'raftblk set shared=no' changes that";
+	if (vol->fault)
+		return "the member on this machine has stopped; 'raftblk status' says why";
+	if (!member_has_flag(member_self(vol), RAFTBLK_MEMBER_NEW))
+		return "the member on this machine has no vote; 'raftblk help member' says how a "
+		       "learner becomes a voter";
+	return NULL;
 }
 
 static int run_hold(const struct args *a)

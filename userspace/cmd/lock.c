@@ -127,13 +127,12 @@ static void tell_holder(const struct holder *h, const struct wish *w, const char
 {
 	struct nl_volume *vol __put = NULL;
 	char host[ADDRESS_HOST];
-	struct nl nl;
+	struct nl nl __nl_close = { };
 
 	if (!isatty(STDERR_FILENO) || nl_open(&nl, false))
 		return;
 	if (!nl_show_group(&nl, &h->group, &vol))
 		fail(REFUSED(IN_USE), "%s is held on %s%s", w->name, member_user(vol, h->other, host), then);
-	nl_close(&nl);
 }
 
 /* The times differ, so that no waiter always comes second. */

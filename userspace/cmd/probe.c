@@ -19,12 +19,10 @@
 /* The module sends an event when the members change, so a client finds them after a power cut. */
 static void renew_ticket(const char *device)
 {
-	struct nl nl;
+	struct nl nl __nl_close = { };
 
-	if (nl_open(&nl, true))
-		return;
-	attached_renew(&nl, device);
-	nl_close(&nl);
+	if (!nl_open(&nl, true))
+		attached_renew(&nl, device);
 }
 
 static int probe(const struct args *a)

@@ -105,7 +105,7 @@ static void end_look(const char *path, const struct find *f)
 {
 	u64 until = now_ms() + END_MS;
 	char name[RAFTBLK_NAME_LEN];
-	struct nl nl;
+	struct nl nl __nl_close = { };
 
 	if (!home_in_use(path) || nl_open(&nl, false))
 		return;
@@ -114,7 +114,6 @@ static void end_look(const char *path, const struct find *f)
 		shell_run("dmsetup wipe_table '%s'", path);
 	for (; home_in_use(path) && now_ms() < until; usleep(100000))
 		member_down(&nl, VOLUME_GROUP(name), true);
-	nl_close(&nl);
 }
 
 /* It may take long to read a bad disk. */

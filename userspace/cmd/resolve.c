@@ -180,7 +180,7 @@ static int run_on(struct target *t, struct args *a)
 
 int verb_run(struct args *a)
 {
-	struct nl nl;
+	struct nl nl __nl_close = { };
 	struct pool pool = { .nl = NULL };
 	struct target t = { .nl = &nl, .pool = &pool, .any_module = a->verb->any_module };
 	int ret = a->verb->run ? a->verb->run(a) : run_on(&t, a);
@@ -188,7 +188,5 @@ int verb_run(struct args *a)
 	if (pool.nl)
 		pool_close(&pool);
 	spec_put(t.vol);
-	if (t.connected)
-		nl_close(&nl);
 	return ret;
 }

@@ -260,23 +260,17 @@ static int refuse_elsewhere(const struct service *s, struct nl_volume *vol)
 static int move(const struct service *s, const struct service_units *u)
 {
 	struct nl_volume *vol __put = NULL;
-	struct nl nl, events;
-	int ret = nl_open(&nl, false);
+	struct nl nl __nl_close = { }, events __nl_close = { };
+	int ret = nl_open(&nl, false) ?: nl_show(&nl, s->name, &vol);
 
 	if (ret)
 		return ret;
-	ret = nl_show(&nl, s->name, &vol);
-	if (!ret && vol->owner != vol->node_id)
-		ret = refuse_elsewhere(s, vol);
-	if (!ret)
-		ret = nl_open(&events, false);
-	if (!ret) {
-		ret = nl_subscribe(&events) ? fail(EXIT_ERROR, NL_NO_EVENTS, strerror(errno)) :
-		      hand_over(&nl, &events, s, u);
-		nl_close(&events);
-	}
-	nl_close(&nl);
-	return ret;
+	if (vol->owner != vol->node_id)
+		return refuse_elsewhere(s, vol);
+	ret = nl_open(&events, false);
+	if (!ret && nl_subscribe(&events))
+		ret = fail(EXIT_ERROR, NL_NO_EVENTS, strerror(errno));
+	return ret ?: hand_over(&nl, &events, s, u);
 }
 
 static int forget(const struct service *s, const struct service_units *u)

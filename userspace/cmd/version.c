@@ -14,14 +14,13 @@
 static int run_version(const struct args *a)
 {
 	char loaded[64];
-	struct nl nl;
+	struct nl nl __nl_close = { };
 
 	(void)a;
 	if (!nl_module_version(loaded, sizeof(loaded)))
 		strcpy(loaded, "not loaded");
 	if (!nl_open_any(&nl, true) && nl.first)
 		strcpy(loaded, "loaded, from the first release");
-	nl_close(&nl);
 	printf("raftblk %s, netlink protocol %d, disk format %d\nkernel module: %s\n",
 	       RAFTBLK_VERSION, RAFTBLK_FAMILY_VERSION, RAFTBLK_FORMAT_VERSION, loaded);
 	return EXIT_OK;

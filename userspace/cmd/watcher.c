@@ -30,26 +30,20 @@ static int check_same(const struct target *t, const struct nl_volume *vol)
 int watch(struct target *t, const struct args *a, bool all, unsigned int ms,
 	  int (*look)(const struct args *a, struct nl_volume *volumes))
 {
-	struct nl_volume *volumes;
-	struct nl events;
-	int ret = target_connect(t, false);
+	struct nl events __nl_close = { };
+	int ret = target_connect(t, false) ?: nl_open(&events, true);
 
-	if (ret)
-		return ret;
-	ret = nl_open(&events, true);
 	if (!ret && nl_subscribe(&events))
 		ret = fail(EXIT_ERROR, NL_NO_EVENTS, strerror(errno));
 	while (!ret) {
+		struct nl_volume *volumes __put = NULL;
+
 		ret = all ? get_all(t->nl, &volumes) :
 			    whole_show(t->nl, target_or_all(t), &volumes);
-		if (ret)
-			break;
-		ret = check_same(t, volumes) ?: look(a, volumes);
-		spec_put(volumes);
+		ret = ret ?: check_same(t, volumes) ?: look(a, volumes);
 		if (!ret)
 			nl_event(&events, ms, NULL);
 	}
-	nl_close(&events);
 	return ret;
 }
 

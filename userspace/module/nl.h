@@ -42,7 +42,10 @@ int nl_open(struct nl *nl, bool quiet);
 
 /* The same, but accept the module of the first release.  It can do nl_get() and member_down(). */
 int nl_open_any(struct nl *nl, bool quiet);
+
+/* @nl may also be zeroed, or have failed to open.  __nl_close closes it with the scope. */
 void nl_close(struct nl *nl);
+#define __nl_close	__attribute__((cleanup(nl_close)))
 
 /* For fail(): exit code and cause after a request has ended with -errno @err. */
 int nl_code(const struct nl *nl, int err);
