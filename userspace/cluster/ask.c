@@ -72,12 +72,11 @@ bool ask_again(const struct ask *q, enum raftblk_change_kind kind, int err)
 /* A member with another version of raftblk, or with other keys, is a member all the same. */
 bool ask_is_up(const struct raftblk_super *s, const struct raftblk_addr *addr, const char **why)
 {
-	struct ask q = {
+	struct ask q __ask_erase = {
 		.secrets = s->secrets,
 		.search = { .remote = *addr, .deadline = now_ms() + RAFTBLK_SEARCH_AUTH_MS },
 	};
 	int err, fd = connect_to(&q);
-	bool up;
 
 	memcpy(q.uuid, s->uuid, sizeof(q.uuid));
 	memcpy(q.incarnation, s->incarnation, sizeof(q.incarnation));
@@ -89,7 +88,5 @@ bool ask_is_up(const struct raftblk_super *s, const struct raftblk_addr *addr, c
 		close(fd);
 	*why = err != -ENOENT ? common_reason(&q, err) : "another volume is up there. If that was rescued from "
 	       "this one, use it, and rescue nothing here. If not, run 'raftblk up' on that machine";
-	up = q.line.h.version || (fd >= 0 && (err == -EPROTONOSUPPORT || err == -EACCES));
-	explicit_bzero(&q, sizeof(q));
-	return up;
+	return q.line.h.version || (fd >= 0 && (err == -EPROTONOSUPPORT || err == -EACCES));
 }

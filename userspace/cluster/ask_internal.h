@@ -23,7 +23,7 @@
  * @answer: its answer, if @search.answered; @line.frame has its body
  * @fd, @line: the connection
  *
- * It holds secrets, so erase it in the end.
+ * It holds secrets, so erase it in the end.  __ask_erase does that with the scope.
  */
 struct ask {
 	u8 uuid[16];
@@ -38,6 +38,13 @@ struct ask {
 	int fd;
 	struct raftblk_line line;
 };
+
+static inline void ask_erase(struct ask *q)
+{
+	memzero_explicit(q, sizeof(*q));
+}
+
+#define __ask_erase	__attribute__((cleanup(ask_erase)))
 
 /* socket.c */
 
@@ -60,8 +67,11 @@ struct reason {
 /* Return the text for @err, or the one at the end of the table. */
 const char *reason(const struct reason *r, int err);
 
-/* For fail(): exit code and cause after the search has ended with @err. */
-int ask_code(const struct ask *q, enum raftblk_change_kind kind, int err);
+/* The search has ended with @err.  Print where, and @why.  Return the exit code. */
+int ask_fail(const struct ask *q, enum raftblk_change_kind kind, int err, const char *why);
+
+/* Write where it has ended, and common_reason() or else @other. */
+void ask_explain(const struct ask *q, int err, const char *other, char text[NL_ERROR_MAX]);
 
 /* NULL: only the answer can tell */
 const char *common_reason(const struct ask *q, int err);

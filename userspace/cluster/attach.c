@@ -3,7 +3,6 @@
 #include <errno.h>
 #include <string.h>
 
-#include "../lib/address.h"
 #include "../lib/error.h"
 #include "../lib/text.h"
 #include "ask.h"
@@ -36,11 +35,8 @@ static const struct reason not_answered[] = {
 static int explain(const struct ask *q, int err)
 {
 	const char *why = reason(not_attached, err) ?: common_reason(q, err);
-	char text[ADDRESS_TEXT];
 
-	return fail(ask_code(q, RAFTBLK_CHANGE_CLIENT, err), "%s%s: %s", address_format(&q->search.remote, text),
-		    q->search.redirected ? " (the leader)" : "",
-		    why ?: reason(not_answered, err));
+	return ask_fail(q, RAFTBLK_CHANGE_CLIENT, err, why ?: reason(not_answered, err));
 }
 
 /* The name becomes part of a path and of a unit's name, so it has to be a usual one. */
@@ -66,7 +62,7 @@ int ask_attach(const struct attach *a, struct raftblk_disk_ticket *t)
 	const struct raftblk_change c = {
 		.kind = RAFTBLK_CHANGE_CLIENT, .client_op = RAFTBLK_CLIENT_ATTACH,
 	};
-	struct ask q = { .by_client = true };
+	struct ask q __ask_erase = { .by_client = true };
 	int err = 0, ret = EXIT_ERROR;
 
 	memcpy(q.uuid, a->token.uuid, sizeof(q.uuid));
@@ -78,6 +74,5 @@ int ask_attach(const struct attach *a, struct raftblk_disk_ticket *t)
 		err = ask_patiently(&q, &a->remote[i]);
 		ret = err ? explain(&q, err) : take_ticket(&q, t);
 	}
-	explicit_bzero(&q, sizeof(q));
 	return ret;
 }

@@ -4,7 +4,6 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "../lib/address.h"
 #include "../module/change.h"
 #include "../module/volume.h"
 #include "arrival.h"
@@ -147,7 +146,6 @@ static void explain_change(const struct ask *q, const struct raftblk_change *c, 
 		[RAFTBLK_CHANGE_CACHE] = not_stored,
 	};
 	const char *why = NULL;
-	char addr[ADDRESS_TEXT];
 
 	if (q->search.answered)
 		why = reason(of_kind[c->kind], err);
@@ -157,13 +155,10 @@ static void explain_change(const struct ask *q, const struct raftblk_change *c, 
 		      "shows whether it did";
 	else if (raftblk_search_found_no_copy(&q->search, err))
 		why = NO_COPY_ANSWERS;
-	if (why) {
+	if (why)
 		snprintf(text, NL_ERROR_MAX, "%s", why);
-		return;
-	}
-	why = common_reason(q, err);
-	snprintf(text, NL_ERROR_MAX, "%s: %s", address_format(&q->search.remote, addr),
-		 why ? why : reason(any_change, err));
+	else
+		ask_explain(q, err, reason(any_change, err), text);
 }
 
 /* So that the next command on this machine gets the new token, and shows the new setting. */
@@ -236,7 +231,7 @@ int ask_change(struct nl *nl, const struct group *group, struct raftblk_change *
 {
 	struct nl_volume *root __put = NULL;
 	int err = nl_get_group(nl, ROOT_OF(group), &root);
-	struct ask q = { 0 };
+	struct ask q __ask_erase = { 0 };
 	u64 keys = 0;
 
 	if (err)
@@ -247,6 +242,5 @@ int ask_change(struct nl *nl, const struct group *group, struct raftblk_change *
 				  ask_over_tcp(nl, group, &q, c, root->node_id, &keys);
 	if (!err && keys)
 		arrival_await(nl, ROOT_OF(group), ARRIVAL_MS, has_keys, &keys);
-	explicit_bzero(&q, sizeof(q));
 	return err;
 }

@@ -5,7 +5,6 @@
 #include <string.h>
 
 #include "../disk/layout.h"
-#include "../lib/address.h"
 #include "../lib/clock.h"
 #include "../lib/error.h"
 #include "../module/change.h"
@@ -99,13 +98,10 @@ static void take_kind(const struct ask *q, struct raftblk_super *s)
 
 static int explain_join(const struct ask *q, const struct join *join, int err)
 {
-	char text[ADDRESS_TEXT];
-
 	if (err == -EPROTONOSUPPORT && q->search.answered)
 		return refuse_older(q, join);
-	return fail(ask_code(q, RAFTBLK_CHANGE_JOIN, err), "%s%s: %s", address_format(&q->search.remote, text),
-		    q->search.redirected ? " (the leader)" : "",
-		    common_reason(q, err) ?: reason(not_let_in, err));
+	return ask_fail(q, RAFTBLK_CHANGE_JOIN, err,
+			common_reason(q, err) ?: reason(not_let_in, err));
 }
 
 /* Make the request.  @body has to last as long as @q. */
@@ -140,7 +136,7 @@ int ask_join(struct join *join, struct raftblk_super *s, bool look,
 {
 	struct raftblk_disk_member body;
 	int err, ret = EXIT_OK;
-	struct ask q;
+	struct ask q __ask_erase;
 
 	prepare(&q, join, s, look, &body);
 	q.by_token = true;
@@ -161,7 +157,6 @@ int ask_join(struct join *join, struct raftblk_super *s, bool look,
 		take_kind(&q, s);
 	}
 	join->needs = ret ? 0 : q.answer.needs.features & join->offers;
-	explicit_bzero(&q, sizeof(q));
 	return ret;
 }
 
@@ -192,22 +187,20 @@ int ask_join_group(struct nl *nl, const struct group *group, struct join *join,
 		   struct raftblk_config *config)
 {
 	struct raftblk_disk_member body;
-	struct ask q;
+	struct ask q __ask_erase;
 	int err;
 
 	prepare(&q, join, s, look, &body);
 	do {
 		err = ask_find_route(&q, nl, group);
 		if (err)
-			goto out;
+			return err;
 		memcpy(q.incarnation, s->incarnation, sizeof(q.incarnation));
 		err = ask_round(&q);
 	} while (ask_again(&q, RAFTBLK_CHANGE_JOIN, err));
 	memcpy(answer, q.line.frame.body, sizeof(*answer));
 	err = explain_group(nl, &q, err ?: check_answer(&q, answer, config, look));
 	join->needs = err ? 0 : q.answer.needs.features & join->offers;
-out:
-	explicit_bzero(&q, sizeof(q));
 	return err;
 }
 

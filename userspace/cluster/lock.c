@@ -4,7 +4,6 @@
 #include <string.h>
 
 #include "../../kernel/core/base/port_crypto.h"
-#include "../lib/address.h"
 #include "../lib/clock.h"
 #include "../lib/error.h"
 #include "../module/features.h"
@@ -95,7 +94,6 @@ static int explain(struct holder *h, int err)
 	const char *why = q->search.answered ? reason(refused, err) : NULL;
 	bool here = !q->by_client && !q->search.redirected &&
 		    raftblk_addr_same(&q->search.remote, &q->search.local);
-	char addr[ADDRESS_TEXT];
 
 	if (!why && q->search.answered && here)
 		why = reason(refused_here, err);
@@ -117,8 +115,7 @@ static int explain(struct holder *h, int err)
 		snprintf(h->why, sizeof(h->why), "no leader has answered in time; 'raftblk status' says "
 			 "whether this machine reaches a majority");
 	else
-		snprintf(h->why, sizeof(h->why), "%s: %s", address_format(&q->search.remote, addr),
-			 common_reason(q, err) ?: strerror(-err));
+		ask_explain(q, err, strerror(-err), h->why);
 	return -EAGAIN;
 }
 

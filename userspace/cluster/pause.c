@@ -4,7 +4,6 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "../lib/address.h"
 #include "ask.h"
 #include "ask_internal.h"
 #include "pause.h"
@@ -62,7 +61,6 @@ static int ask_turn(struct ask *q, u64 nonce)
 static int explain(struct nl *nl, const struct ask *q, enum raftblk_pause_op op, int err)
 {
 	const char *why = q->search.answered ? reason(refused, err) : NULL;
-	char addr[ADDRESS_TEXT];
 
 	if (raftblk_search_found_no_copy(&q->search, err)) {
 		why = NO_COPY_ANSWERS;
@@ -71,40 +69,29 @@ static int explain(struct nl *nl, const struct ask *q, enum raftblk_pause_op op,
 	if (why)
 		snprintf(nl->error, NL_ERROR_MAX, "%s", why);
 	else
-		snprintf(nl->error, NL_ERROR_MAX, "%s: %s", address_format(&q->search.remote, addr),
-			 common_reason(q, err) ?: strerror(-err));
+		ask_explain(q, err, strerror(-err), nl->error);
 	if (op == RAFTBLK_PAUSE_AWAIT && raftblk_search_is_transient(&q->search, err))
 		return -ETIMEDOUT;
 	return err;
 }
 
-static int ask_in_turns(struct nl *nl, const struct group *group, struct ask *q,
-			struct raftblk_change *c)
-{
-	int err;
-
-	do {
-		err = ask_find_route(q, nl, group) ?: ask_check_client(q, nl, c->kind);
-		if (err)
-			return err;
-		err = ask_turn(q, c->nonce);
-	} while (ask_again(q, c->kind, err));
-	if (err)
-		return explain(nl, q, c->pause_op, err);
-	c->end = (struct raftblk_point){ .index = q->answer.index, .term = q->answer.log_term };
-	return 0;
-}
-
 static int ask_within(struct nl *nl, const struct group *group, struct raftblk_change *c, u64 ms)
 {
-	struct ask q = { 0 };
+	struct ask q __ask_erase = { 0 };
 	int err;
 
 	c->kind = RAFTBLK_CHANGE_PAUSE;
 	ask_set_change(&q, c, ms);
-	err = ask_in_turns(nl, group, &q, c);
-	explicit_bzero(&q, sizeof(q));
-	return err;
+	do {
+		err = ask_find_route(&q, nl, group) ?: ask_check_client(&q, nl, c->kind);
+		if (err)
+			return err;
+		err = ask_turn(&q, c->nonce);
+	} while (ask_again(&q, c->kind, err));
+	if (err)
+		return explain(nl, &q, c->pause_op, err);
+	c->end = (struct raftblk_point){ .index = q.answer.index, .term = q.answer.log_term };
+	return 0;
 }
 
 int pause_begin(struct nl *nl, const struct group *group, u64 nonce, u32 takers,

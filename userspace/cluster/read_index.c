@@ -9,7 +9,6 @@
 #include <string.h>
 
 #include "../../kernel/core/base/port_crypto.h"
-#include "../lib/address.h"
 #include "../module/volume.h"
 #include "ask_internal.h"
 #include "read_index.h"
@@ -30,7 +29,6 @@ struct question {
 static int ask_lock(struct question *qu, enum raftblk_lock_op op)
 {
 	struct ask *q = &qu->ask;
-	char addr[ADDRESS_TEXT];
 	int err;
 
 	qu->change.lock_op = op;
@@ -43,8 +41,7 @@ static int ask_lock(struct question *qu, enum raftblk_lock_op op)
 		err = ask_round(q);
 	} while (ask_again(q, qu->change.kind, err));
 	if (err)
-		snprintf(qu->nl->error, NL_ERROR_MAX, "%s: %s", address_format(&q->search.remote, addr),
-			 common_reason(q, err) ?: strerror(-err));
+		ask_explain(q, err, strerror(-err), qu->nl->error);
 	return err;
 }
 

@@ -1,8 +1,10 @@
 // SPDX-License-Identifier: GPL-2.0
 /* Reasons for errors that any request may end with. */
 #include <errno.h>
+#include <stdio.h>
 #include <string.h>
 
+#include "../lib/address.h"
 #include "../lib/error.h"
 #include "ask_internal.h"
 
@@ -57,9 +59,20 @@ const char *reason(const struct reason *r, int err)
 	return r->text;
 }
 
-int ask_code(const struct ask *q, enum raftblk_change_kind kind, int err)
+int ask_fail(const struct ask *q, enum raftblk_change_kind kind, int err, const char *why)
 {
-	return with_cause(code_of(-err), raftblk_refusal_of(&q->search, kind, err));
+	char addr[ADDRESS_TEXT];
+
+	return fail(with_cause(code_of(-err), raftblk_refusal_of(&q->search, kind, err)), "%s%s: %s",
+		    address_format(&q->search.remote, addr), q->search.redirected ? " (the leader)" : "", why);
+}
+
+void ask_explain(const struct ask *q, int err, const char *other, char text[NL_ERROR_MAX])
+{
+	char addr[ADDRESS_TEXT];
+
+	snprintf(text, NL_ERROR_MAX, "%s: %s", address_format(&q->search.remote, addr),
+		 common_reason(q, err) ?: other);
 }
 
 const char *common_reason(const struct ask *q, int err)
