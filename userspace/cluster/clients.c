@@ -18,10 +18,7 @@ struct nl_client *clients_find(struct nl_volume *vol, u64 id)
 
 static bool is_added(struct nl_volume *vol, const void *name)
 {
-	list_for_each(client, vol->clients)
-		if (!strcmp(client->name, name))
-			return true;
-	return false;
+	return list_find_text(vol->clients, name, name);
 }
 
 static bool is_gone(struct nl_volume *vol, const void *id)

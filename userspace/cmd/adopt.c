@@ -23,8 +23,6 @@
 
 int adopt_check_options(const struct args *a)
 {
-	const char *large = a->opt[OPT_LARGE_WRITES], *role = a->opt[OPT_ROLE];
-
 	if (!a->opt[OPT_ADOPT])
 		return a->opt[OPT_DRY_RUN] ? fail(EXIT_USAGE, "--dry-run needs --adopt") : EXIT_OK;
 	if (a->opt[OPT_VG])
@@ -33,10 +31,10 @@ int adopt_check_options(const struct args *a)
 	if (a->opt[OPT_ASSUME_ZERO])
 		return fail(EXIT_USAGE, "--adopt keeps the data, and zeroes none of it; leave out "
 			    "--assume-zero");
-	if (large && !strcmp(large, "once"))
+	if (args_is(a, OPT_LARGE_WRITES, "once"))
 		return fail(EXIT_USAGE, "--adopt does not go with --large-writes once: the data stays "
 			    "where it is");
-	if (role && !strcmp(role, "witness"))
+	if (args_is(a, OPT_ROLE, "witness"))
 		return fail(EXIT_USAGE, "a witness has no data; leave out --adopt");
 	return EXIT_OK;
 }

@@ -196,6 +196,11 @@ usage:
 	return EXIT_USAGE + 1;
 }
 
+bool args_is(const struct args *a, enum opt_id id, const char *value)
+{
+	return a->opt[id] && !strcmp(a->opt[id], value);
+}
+
 const struct opt *args_misfit(const struct args *a, enum opt_use jobs)
 {
 	for (const struct opt *o = a->verb->opts; o->name; o++)

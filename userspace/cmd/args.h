@@ -202,6 +202,17 @@ int args_parse(struct args *a, const struct verb *v, int argc, char **argv);
 void verb_help(const struct verb *v);
 void verb_usage(const struct verb *v);
 
+/* The element of the array @table whose name is @word, or NULL */
+#define find_named(table, word) ({ \
+	size_t at_ = 0; \
+	while (at_ < ARRAY_SIZE(table) && strcmp((table)[at_].name, word)) \
+		at_++; \
+	at_ < ARRAY_SIZE(table) ? &(table)[at_] : NULL; \
+})
+
+/* Was the option given, and with this @value? */
+bool args_is(const struct args *a, enum opt_id id, const char *value);
+
 /* The first option that was given and is for none of the @jobs, or NULL. */
 const struct opt *args_misfit(const struct args *a, enum opt_use jobs);
 

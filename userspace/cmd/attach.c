@@ -262,18 +262,10 @@ static int detach_pooled(struct target *t, const struct args *a)
 	return ret;
 }
 
-static const struct opt detach_opts[] = {
-	{ OPT_UNMOUNT, "unmount", NULL,
-	  "unmount the volume first; programs that use it have 10 s to end", FOR_ALL },
-	{ OPT_FORCE, "force", NULL,
-	  "go on even if the volume is in use; unfinished I/O on this machine fails", FOR_ALL },
-	OPT_END
-};
-
 const struct verb detach_verb = {
 	.name = "detach", .args = "NAME|POOL/NAME", .min = 1, .max = 1,
 	.summary = "stop using a volume of a pool, or being a client",
-	.opts = detach_opts, .pools = POOLS_BY_NAME,
+	.opts = down_opts, .pools = POOLS_BY_NAME,
 	.on = { [TARGET_OTHER] = detach_client, [TARGET_POOLED] = detach_pooled },
 	.help =
 	"For a volume in a pool, this removes the device. This machine keeps its copy.\n"

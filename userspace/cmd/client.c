@@ -123,14 +123,6 @@ static const struct action {
 	{ "remove", 3, client_remove },
 };
 
-static const struct action *find_action(const struct args *a)
-{
-	for (size_t i = 0; i < ARRAY_SIZE(actions); i++)
-		if (!strcmp(actions[i].name, a->pos[0]))
-			return &actions[i];
-	return NULL;
-}
-
 static bool name_is_ok(const char *text)
 {
 	char name[RAFTBLK_NAME_LEN] = "";
@@ -154,7 +146,7 @@ static int check_words(const struct args *a, const struct action *action)
 
 static int run_client(struct target *t, const struct args *a)
 {
-	const struct action *action = find_action(a);
+	const struct action *action = find_named(actions, a->pos[0]);
 	int ret = check_words(a, action) ?: target_require(t) ?: attached_refuse(t->vol);
 
 	/* 'raftblk client add vol0' lacks the client, not the volume. */
@@ -166,7 +158,7 @@ static int run_client(struct target *t, const struct args *a)
 
 static int unnamed_client(const struct args *a)
 {
-	const struct action *action = find_action(a);
+	const struct action *action = find_named(actions, a->pos[0]);
 
 	return action && a->nr_pos == action->words - 1 ? 1 : -1;
 }

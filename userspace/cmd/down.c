@@ -21,10 +21,7 @@ static struct nl_volume *find_lost(struct nl *nl, const char *path)
 	struct nl_volume *all __put = NULL;
 
 	nl_get(nl, NULL, &all);
-	list_for_each(vol, all)
-		if (!strcmp(vol->path, path))
-			return spec_get(vol);
-	return NULL;
+	return spec_get(list_find_text(all, path, path));
 }
 
 static bool is_copy(const char *path)
@@ -74,14 +71,6 @@ static int run_down(struct target *t, const struct args *a)
 
 	return vol ? down_with_units(t->nl, vol, parse_down_mode(a)) : ret;
 }
-
-static const struct opt down_opts[] = {
-	{ OPT_UNMOUNT, "unmount", NULL,
-	  "unmount the volume first; programs that use it have 10 s to end", FOR_ALL },
-	{ OPT_FORCE, "force", NULL,
-	  "go on even if the volume is in use; unfinished I/O on this machine fails", FOR_ALL },
-	OPT_END
-};
 
 const struct verb down_verb = {
 	.name = "down", .args = "[NAME|DEV]", .min = 0, .max = 1,

@@ -29,9 +29,8 @@ void failure_suggest_pool(const struct args *a, int code)
 	if (!may_lack_pool(a, fail_cause(code)) || nl_open(&nl, true))
 		return;
 	nl_get(&nl, NULL, &all);
-	list_for_each(vol, all)
-		if (!strcmp(vol->name, name))
-			return;
+	if (list_find_text(all, name, name))
+		return;
 	list_for_each(vol, all)
 		if (vol->is_pool)
 			fprintf(stderr, "For a volume in the pool '%s', write %s/%s.\n", vol->name, vol->name,

@@ -62,25 +62,15 @@ static int refuse_second(struct nl_volume *vol)
  */
 static int check_not_member(struct nl *nl, const u8 *uuid)
 {
-	struct nl_volume *all __put = NULL;
+	struct nl_volume *all __put = NULL, *vol;
 	char text[37];
-	int err, ret = attached_refuse_join(uuid);
+	int ret = attached_refuse_join(uuid) ?: nl_show(nl, NULL, &all);
 
 	if (ret)
 		return ret;
-	err = nl_get(nl, NULL, &all);
-	if (err)
-		return fail(nl_code(nl, err), "%s", nl->error);
 	format_uuid(uuid, text);
-	list_for_each(vol, all)
-		if (!strcmp(vol->uuid, text))
-			return refuse_second(vol);
-	return EXIT_OK;
-}
-
-static bool wants_role(const struct args *a, const char *role)
-{
-	return a->opt[OPT_ROLE] && !strcmp(a->opt[OPT_ROLE], role);
+	vol = list_find_text(all, uuid, text);
+	return vol ? refuse_second(vol) : EXIT_OK;
 }
 
 /* A member that replaces another one is of the same kind. */
@@ -371,9 +361,9 @@ static int join_args(const struct args *a, const char *token, struct join *join,
 	struct token t;
 	int ret;
 
-	join->learner = wants_role(a, "learner");
-	join->witness = wants_role(a, "witness");
-	if (a->opt[OPT_ROLE] && !wants_role(a, "voter") && !join->learner && !join->witness)
+	join->learner = args_is(a, OPT_ROLE, "learner");
+	join->witness = args_is(a, OPT_ROLE, "witness");
+	if (a->opt[OPT_ROLE] && !args_is(a, OPT_ROLE, "voter") && !join->learner && !join->witness)
 		return fail(EXIT_USAGE, "--role is voter, learner or witness, not '%s'",
 			    a->opt[OPT_ROLE]);
 	if (replaced && a->opt[OPT_ROLE])

@@ -1,6 +1,4 @@
 // SPDX-License-Identifier: GPL-2.0
-#include <string.h>
-
 #include "../lib/error.h"
 #include "../module/features.h"
 #include "large_writes.h"
@@ -8,21 +6,17 @@
 /* The first release that can start a member with a place map */
 #define ONCE_RELEASE	RAFTBLK_RELEASE(0, 2)
 
-static bool wants(const struct args *a, const char *how)
-{
-	return a->opt[OPT_LARGE_WRITES] && !strcmp(a->opt[OPT_LARGE_WRITES], how);
-}
-
 enum large_writes large_writes_wanted(const struct args *a)
 {
-	return wants(a, "once") ? LARGE_ONCE : wants(a, "twice") ? LARGE_TWICE : LARGE_ONCE_IF_ROOM;
+	return args_is(a, OPT_LARGE_WRITES, "once") ? LARGE_ONCE :
+	       args_is(a, OPT_LARGE_WRITES, "twice") ? LARGE_TWICE : LARGE_ONCE_IF_ROOM;
 }
 
 int large_writes_check(const struct args *a)
 {
-	if (!a->opt[OPT_LARGE_WRITES] || wants(a, "twice"))
+	if (!a->opt[OPT_LARGE_WRITES] || args_is(a, OPT_LARGE_WRITES, "twice"))
 		return EXIT_OK;
-	if (!wants(a, "once"))
+	if (!args_is(a, OPT_LARGE_WRITES, "once"))
 		return fail(EXIT_USAGE, "--large-writes is once or twice, not '%s'",
 			    a->opt[OPT_LARGE_WRITES]);
 	if (a->opt[OPT_LOG_DEVICE])
@@ -67,7 +61,7 @@ int large_writes_choose(const struct args *a, const struct device *dev,
 {
 	const char *why = obstacle(a, s, req);
 
-	if (wants(a, "once") && why)
+	if (args_is(a, OPT_LARGE_WRITES, "once") && why)
 		return fail(EXIT_ERROR, "--large-writes once: %s", why);
 	req->large = large_writes_wanted(a);
 	if (req->large == LARGE_ONCE_IF_ROOM && (why || !suits(dev)))

@@ -243,15 +243,6 @@ static const struct action {
 	{ "set", true, member_set },
 };
 
-static const struct action *find_action(const char *name)
-{
-	for (size_t i = 0; i < ARRAY_SIZE(actions); i++) {
-		if (!strcmp(actions[i].name, name))
-			return &actions[i];
-	}
-	return NULL;
-}
-
 static int check_role(const char *role, const struct action *act)
 {
 	bool set = act->run == member_set;
@@ -287,14 +278,14 @@ static int parse_request(const struct args *a, const struct action *act, struct 
 
 static int unnamed_member(const struct args *a)
 {
-	const struct action *act = find_action(a->pos[0]);
+	const struct action *act = find_named(actions, a->pos[0]);
 
 	return act && a->nr_pos == 1 + act->node ? 1 : -1;
 }
 
 static int run_member(struct target *t, const struct args *a)
 {
-	const struct action *act = find_action(a->pos[0]);
+	const struct action *act = find_named(actions, a->pos[0]);
 	struct request q = { .a = a };
 	int ret;
 

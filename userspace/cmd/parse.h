@@ -14,6 +14,8 @@ int check_node(const char *text);
 int parse_snapshot(const char *text, char pool[RAFTBLK_NAME_LEN], struct pool_snapshot *snap);
 int parse_snapshot_in(const struct pool *p, const char *text, struct pool_snapshot *snap);
 
+/* The options of down and detach */
+extern const struct opt down_opts[];
 enum down_mode parse_down_mode(const struct args *a);
 
 #endif /* RAFTBLK_TOOL_PARSE_H */

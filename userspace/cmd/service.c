@@ -293,17 +293,9 @@ static const struct order {
 	{ "remove", forget, true },
 };
 
-static const struct order *find_order(const char *name)
-{
-	for (size_t i = 0; i < ARRAY_SIZE(orders); i++)
-		if (!strcmp(name, orders[i].name))
-			return &orders[i];
-	return NULL;
-}
-
 static int unnamed_service(const struct args *a)
 {
-	return !a->nr_pos ? 0 : a->nr_pos == 1 && find_order(a->pos[0]) ? 1 : -1;
+	return !a->nr_pos ? 0 : a->nr_pos == 1 && find_named(orders, a->pos[0]) ? 1 : -1;
 }
 
 /* A service has the name of a device.  A copy in a pool may have the same name as another one. */
@@ -338,7 +330,7 @@ static int run_service(struct target *t, const struct args *a)
 	ret = load(&s, &u, name);
 	if (ret || a->nr_pos == 1)
 		return ret ? ret : show(t, &s, &u);
-	order = find_order(a->pos[0]);
+	order = find_named(orders, a->pos[0]);
 	if (!order)
 		return fail(EXIT_USAGE, "'%s' is not pause, resume, move or remove", a->pos[0]);
 	ret = order->stops ? refuse_guests(&s, &u) : EXIT_OK;

@@ -198,11 +198,14 @@ static const struct action {
 	{ "rollback", "POOL/NAME@SNAP [--force]", 1, rollback_in },
 };
 
-static int run_action(struct target *t, const struct args *a, const struct action *action)
+static int run_snapshot(struct target *t, const struct args *a)
 {
+	const struct action *action = find_named(actions, a->pos[0]);
 	char pool[RAFTBLK_NAME_LEN];
 	struct pool_snapshot first;
 
+	if (!action)
+		return fail(EXIT_USAGE, "unknown action '%s'; try create, list, delete or rollback", a->pos[0]);
 	if (a->nr_pos < 2 || a->nr_pos > 1 + action->most ||
 	    (a->opt[OPT_KEEP] && action->run != create_in) ||
 	    (a->opt[OPT_FORCE] && action->run != rollback_in))
@@ -215,14 +218,6 @@ static int run_action(struct target *t, const struct args *a, const struct actio
 		target_set_name(t, pool);
 	}
 	return target_open_pool(t) ?: action->run(t, a);
-}
-
-static int run_snapshot(struct target *t, const struct args *a)
-{
-	for (size_t i = 0; i < ARRAY_SIZE(actions); i++)
-		if (!strcmp(actions[i].name, a->pos[0]))
-			return run_action(t, a, &actions[i]);
-	return fail(EXIT_USAGE, "unknown action '%s'; try create, list, delete or rollback", a->pos[0]);
 }
 
 static const struct opt snapshot_opts[] = {

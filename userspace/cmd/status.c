@@ -16,14 +16,6 @@
 #include "args.h"
 #include "verbs.h"
 
-static bool has_volume(struct nl_volume *volumes, const char *uuid)
-{
-	list_for_each(vol, volumes)
-		if (!strcmp(vol->uuid, uuid))
-			return true;
-	return false;
-}
-
 /* Show the members on this machine's disks that take no part.  Return EXIT_OK if there are none. */
 static int show_down(struct nl_volume *volumes)
 {
@@ -32,7 +24,7 @@ static int show_down(struct nl_volume *volumes)
 	char text[FIRST_TEXT];
 
 	for (int i = 0; i < nr; i++) {
-		if (found[i].replaced || has_volume(volumes, found[i].uuid))
+		if (found[i].replaced || list_find_text(volumes, uuid, found[i].uuid))
 			continue;
 		if (found[i].first)
 			puts(first_explain(found[i].path, found[i].name, found[i].node, text));

@@ -117,6 +117,14 @@ size_t list_count(const void *list);
 	item_; \
 })
 
+/* The same for a text */
+#define list_find_text(list, field, text) ({ \
+	__auto_type item_ = (list); \
+	while (item_ && strcmp(item_->field, text)) \
+		item_ = item_->head.next; \
+	item_; \
+})
+
 /* For code that treats all fields alike: those that are present, in their order */
 #define spec_for_each(a, obj)	for (const struct spec_attr *a = NULL; (a = spec_next(obj, a)); )
 #define spec_value(type, obj, a)	(*(type *)((char *)(obj) + (a)->offset))
