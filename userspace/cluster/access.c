@@ -103,15 +103,13 @@ int access_parse_shared(const char *text, bool *shared)
 static int unshare_shards(const struct target *t, struct raftblk_change *c)
 {
 	struct nl_volume *vol __put = NULL;
-	bool knows;
 	int ret = nl_show_group(t->nl, &t->group, &vol);
 
 	if (ret)
 		return ret;
-	knows = vol->quorum && !vol->fault && !vol->shared;
 	c->to = vol->owner;
 	c->epoch = vol->owner_token;
-	if (!knows)
+	if (!vol->quorum || vol->fault || vol->shared)
 		return fail(EXIT_ERROR, "%s: this member does not know yet which machine may go on writing. The "
 			    "command is not finished; run it again, here or on another member", t->name);
 	return change_shards(t, c);

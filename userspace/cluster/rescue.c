@@ -68,7 +68,7 @@ static void show_missing(const struct find *f)
 		puts("  - whatever the other members wrote after their last contact with this one");
 }
 
-static void show_find(const char *path, const struct find *f)
+void rescue_show(const char *path, const struct find *f)
 {
 	char size[16], time[TIME_TEXT];
 
@@ -90,11 +90,6 @@ static void show_find(const char *path, const struct find *f)
 	if (f->remains)
 		printf("Place map:    damaged%s\n",
 		       remains_lack_data(f->remains) ? "" : ", but the place of all data is known");
-}
-
-void rescue_show(const char *path, const struct find *f)
-{
-	show_find(path, f);
 	show_missing(f);
 }
 

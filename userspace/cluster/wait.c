@@ -12,42 +12,29 @@
 #define STALL_MS	60000
 #define POLL_MS		100
 
-/* Return the volume if its member still works; else NULL, and set *ret. */
-static struct nl_volume *get_working(struct nl *nl, const struct group *group, int *ret)
+static int check_works(struct nl_volume *vol, const char *name)
 {
-	const char *name = GROUP_TEXT(group);
-	struct nl_volume *vol __put = NULL;
-
-	*ret = nl_show_group(nl, group, &vol);
-	if (*ret)
-		return NULL;
-	if (vol->removed) {
-		*ret = fail(REFUSED(NOT_MEMBER), "%s: this member was removed from the volume; 'raftblk status' "
+	if (vol->removed)
+		return fail(REFUSED(NOT_MEMBER), "%s: this member was removed from the volume; 'raftblk status' "
 			    "says what to do", name);
-		return NULL;
-	}
-	if (vol->has.elsewhere) {
-		*ret = fail(EXIT_ERROR, "%s: this member was also started on another machine; 'raftblk "
+	if (vol->has.elsewhere)
+		return fail(EXIT_ERROR, "%s: this member was also started on another machine; 'raftblk "
 			    "status' says what to do", name);
-		return NULL;
-	}
-	if (!vol->fault)
-		return spec_get(vol);
-	*ret = fail(REFUSED(DAMAGED), "%s: this member has stopped; 'raftblk status' says why, and what to do",
-		    name);
-	return NULL;
+	if (vol->fault)
+		return fail(REFUSED(DAMAGED), "%s: this member has stopped; 'raftblk status' says why, and what to do",
+			    name);
+	return EXIT_OK;
 }
 
 int member_wait_leader(struct nl *nl, const char *name)
 {
 	u64 until = now_ms() + LEADER_WAIT_MS;
-	int ret = EXIT_OK;
 
 	while (now_ms() < until) {
-		struct nl_volume *vol __put = get_working(nl, VOLUME_GROUP(name), &ret);
-		bool led = vol && vol->leader;
+		struct nl_volume *vol __put = NULL;
+		int ret = nl_show(nl, name, &vol) ?: check_works(vol, name);
 
-		if (!vol || led)
+		if (ret || vol->leader)
 			return ret;
 		usleep(POLL_MS * 1000);
 	}
@@ -102,24 +89,22 @@ int member_wait_joined(struct nl *nl, const struct group *group)
 	const char *name = GROUP_TEXT(group);
 	u64 moved_at = now_ms(), last_seen = 0;
 	u32 level = 0;
-	int ret = EXIT_OK;
 
 	while (now_ms() - moved_at < STALL_MS) {
-		struct nl_volume *vol __put = get_working(nl, group, &ret);
-		u64 seen = vol ? member_seen(vol) : 0;
-		bool joined;
+		struct nl_volume *vol __put = NULL;
+		int ret = nl_show_group(nl, group, &vol) ?: check_works(vol, name);
 
-		level = vol && is_level(vol) ? level + 1 : 0;
-		joined = vol && (level == LEVEL_LOOKS || is_voter(vol));
-		if (vol)
+		if (!ret) {
+			level = is_level(vol) ? level + 1 : 0;
 			show_progress(vol);
-		if (!vol || joined) {
+		}
+		if (ret || level == LEVEL_LOOKS || is_voter(vol)) {
 			progress_end();
 			return ret;
 		}
-		if (seen != last_seen)
+		if (member_seen(vol) != last_seen)
 			moved_at = now_ms();
-		last_seen = seen;
+		last_seen = member_seen(vol);
 		usleep(POLL_MS * 1000);
 	}
 	return fail(EXIT_TIMEOUT, "%s is up, but this member has not caught up, and has made no progress "

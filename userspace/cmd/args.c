@@ -129,10 +129,8 @@ static int check_required(const struct args *a)
 {
 	const struct verb *v = a->verb;
 
-	if (a->nr_pos < v->min) {
-		fail(0, "missing argument: expected %s", v->args);
-		return -1;
-	}
+	if (a->nr_pos < v->min)
+		return fail(-1, "missing argument: expected %s", v->args);
 	if (v->has_command && !a->opt[OPT_COMMAND] && (!a->command || !a->command[0]))
 		return fail(-1, "the command is missing; it follows after --");
 	/* A volume in a pool has the address of the pool. */
@@ -140,10 +138,8 @@ static int check_required(const struct args *a)
 	    (strchr(a->pos[0], '/') || a->opt[OPT_FROM]))
 		return 0;
 	for (const struct opt *o = v->opts; o && o->name; o++) {
-		if (o->use & REQUIRED && !a->opt[o->id]) {
-			fail(0, "--%s %s is needed", o->name, o->arg);
-			return -1;
-		}
+		if (o->use & REQUIRED && !a->opt[o->id])
+			return fail(-1, "--%s %s is needed", o->name, o->arg);
 	}
 	return 0;
 }

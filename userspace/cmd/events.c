@@ -26,7 +26,7 @@ static struct json_object *with_time(struct json_object *event)
 	gmtime_r(&ts.tv_sec, &tm);
 	n = strftime(text, sizeof(text), "%Y-%m-%dT%H:%M:%S", &tm);
 	snprintf(text + n, sizeof(text) - n, ".%03ldZ", ts.tv_nsec / 1000000);
-	json_object_object_add(j, "time", json_object_new_string(text));
+	j_set_str(j, "time", text);
 	json_object_object_foreach(event, name, value)
 		json_object_object_add(j, name, json_object_get(value));
 	json_object_put(event);

@@ -77,7 +77,6 @@ const struct verb hold_verb = {
 	.name = "hold", .args = "DEV", .min = 1, .max = 1,
 	.summary = "keep the right to write on this machine (for cluster managers)",
 	.run = run_hold,
-	.pools = POOLS_VOLUMES_ONLY,
 	.help =
 	"DEV is a volume's device, such as /dev/raftblk/vol0. This gets the right to write,\n"
 	"starts a process that keeps it, and prints the id of that process. The volume can be\n"

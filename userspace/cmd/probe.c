@@ -44,13 +44,11 @@ static int probe(const struct args *a)
 	ret = device_open_shared(&dev, a->pos[0]);
 	if (ret)
 		return ret;
-	ret = EXIT_ERROR;
 	err = device_super(&dev, &s, &copy, &why);
 	if (err == -EOPNOTSUPP) {
 		/* Nothing else may claim the device, and its unit tells the journal what to do. */
 		puts("ID_FS_USAGE=raid\nID_FS_TYPE=raftblk_member\nRAFTBLK_NEEDS_RELEASE=1");
 		fail(0, "%s: %s", dev.path, why);
-		ret = EXIT_OK;
 	} else if (!err) {
 		printf("ID_FS_USAGE=raid\nID_FS_TYPE=raftblk_%s\nID_FS_UUID=%s\n",
 		       s.shard ? "shard" : raftblk_super_in_pool(&s) ? "copy" :
@@ -61,7 +59,8 @@ static int probe(const struct args *a)
 		/* It is a member all the same, and its unit tells the journal what to do. */
 		if (first_refuse(&dev))
 			puts("RAFTBLK_NEEDS_CONVERT=1");
-		ret = EXIT_OK;
+	} else {
+		ret = EXIT_ERROR;
 	}
 	device_close(&dev);
 	raftblk_secrets_forget(&s.secrets);

@@ -151,7 +151,7 @@ static const struct opt release_opts[] = {
 const struct verb release_verb = {
 	.name = "release", .args = "DEV", .min = 1, .max = 1,
 	.summary = "make a plain device of a member, and keep the data",
-	.opts = release_opts, .run = run_release, .any_module = true,
+	.opts = release_opts, .run = run_release,
 	.help =
 	"Asks for the volume's name. Afterwards DEV has the volume's content from its first\n"
 	"byte on, and can be used without raftblk. The member must be down and complete.\n"

@@ -382,22 +382,19 @@ static int check_free(const struct service *s, const struct service_units *u)
 /* A service relies on the volume to keep other machines out.  The volume need not be up yet. */
 static int check_volumes(const struct target *t, const struct service *s)
 {
-	struct nl_volume *vol;
-	int ret = EXIT_OK;
+	for (unsigned int i = 0; t->connected && i < s->nr_volumes; i++) {
+		const char *name = s->volume[i];
+		struct nl_volume *vol __put =
+			volume_or_empty(t->nl, i ? VOLUME_GROUP(name) : &t->group);
 
-	for (unsigned int i = 0; t->connected && i < s->nr_volumes && !ret; i++) {
-		if (nl_get_group(t->nl, i ? VOLUME_GROUP(s->volume[i]) : &t->group, &vol))
-			continue;
 		if (member_is_client(vol))
-			ret = fail(REFUSED(UNSUPPORTED), "this machine is only a client of %s, and a service needs a "
-				   "member; run this command on the members", s->volume[i]);
-		else if (vol->shared)
-			ret = fail(REFUSED(UNSUPPORTED), "%s is shared, so nothing would keep the service from running "
-				   "on two machines; first run 'raftblk set %s shared=no'", s->volume[i],
-				   s->volume[i]);
-		spec_put(vol);
+			return fail(REFUSED(UNSUPPORTED), "this machine is only a client of %s, and a service needs a "
+				    "member; run this command on the members", name);
+		if (vol->shared)
+			return fail(REFUSED(UNSUPPORTED), "%s is shared, so nothing would keep the service from running "
+				    "on two machines; first run 'raftblk set %s shared=no'", name, name);
 	}
-	return ret;
+	return EXIT_OK;
 }
 
 /* Only the target may start them.  Some units cannot be disabled, and need not be. */

@@ -175,23 +175,19 @@ static int check_shards(const char *path)
 	return EXIT_OK;
 }
 
-static int bring_up_locked(struct nl *nl, const char *path, const struct args *a)
-{
-	bool was_up = !a->opt[OPT_ADDR] && is_up(nl, path);
-	int ret = was_up ? EXIT_OK : check_shards(path) ?: start_member(nl, path, a);
-
-	return ret ?: start_rest(nl, path, !was_up, a->opt[OPT_FORCE]);
-}
-
 static int bring_up(struct nl *nl, const char *path, const struct args *a)
 {
 	int fd, ret = a->opt[OPT_FORCE] && !a->opt[OPT_YES] ? home_confirm(path) : EXIT_OK;
+	bool was_up;
 
 	/* Nobody waits for an answer to that question. */
 	if (ret)
 		return ret;
 	fd = lock_device(path);
-	ret = bring_up_locked(nl, path, a);
+	was_up = !a->opt[OPT_ADDR] && is_up(nl, path);
+	if (!was_up)
+		ret = check_shards(path) ?: start_member(nl, path, a);
+	ret = ret ?: start_rest(nl, path, !was_up, a->opt[OPT_FORCE]);
 	if (fd >= 0)
 		close(fd);
 	return ret;

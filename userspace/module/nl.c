@@ -73,28 +73,22 @@ static void read_sentence(struct nl *nl, const struct nlmsghdr *nlh, int err, un
 	}
 }
 
-/* It follows the refused request, unless the kernel left that out. */
-static void read_extack(struct nl *nl, const struct nlmsghdr *nlh, const struct nlmsgerr *err)
-{
-	unsigned int skip = sizeof(*err);
-
-	if (!(nlh->nlmsg_flags & NLM_F_CAPPED))
-		skip += mnl_nlmsg_get_payload_len(&err->msg);
-	read_sentence(nl, nlh, -err->error, skip);
-}
-
 static struct nl *current;	/* libmnl passes no argument to control callbacks */
 
 static int on_error(const struct nlmsghdr *nlh, void *arg)
 {
 	const struct nlmsgerr *err = mnl_nlmsg_get_payload(nlh);
+	unsigned int skip = sizeof(*err);
 
 	(void)arg;
 	if (mnl_nlmsg_get_payload_len(nlh) < sizeof(*err)) {
 		errno = EPROTO;
 		return MNL_CB_ERROR;
 	}
-	read_extack(current, nlh, err);
+	/* The message follows the refused request, unless the kernel left that out. */
+	if (!(nlh->nlmsg_flags & NLM_F_CAPPED))
+		skip += mnl_nlmsg_get_payload_len(&err->msg);
+	read_sentence(current, nlh, -err->error, skip);
 	if (!err->error)
 		return MNL_CB_STOP;
 	errno = -err->error;
@@ -324,7 +318,6 @@ u64 nl_now(void)
 int nl_get_since(struct nl *nl, const struct group *group, bool overview, u64 since,
 		 struct nl_volume **volumes)
 {
-	struct timespec pause = {};
 	int err;
 
 	for (long ms = 1;; ms *= 2) {
@@ -332,8 +325,7 @@ int nl_get_since(struct nl *nl, const struct group *group, bool overview, u64 si
 		if (err || nl->first || ms > PATIENCE_MS || is_newer(*volumes, since))
 			return err;
 		spec_put(*volumes);
-		pause.tv_nsec = ms * 1000000;
-		nanosleep(&pause, NULL);
+		usleep(ms * 1000);
 	}
 }
 

@@ -95,8 +95,7 @@ struct unit {
 	const char *name;
 };
 
-static void hint(const char *fmt, ...) __printf(1, 2);
-static void hint(const char *fmt, ...)
+static __printf(1, 2) void hint(const char *fmt, ...)
 {
 	va_list ap;
 

@@ -13,11 +13,6 @@
 
 enum { NODE, HOST, ADDRESS, ROLE, STATE, LAST };
 
-static bool is_connected(struct nl_member *m)
-{
-	return m->connected_control && m->connected_data;
-}
-
 /* A client knows only what the leader has told it. */
 static const char *holder_state(struct nl_volume *vol, struct nl_member *m)
 {
@@ -52,7 +47,7 @@ static const char *member_state(struct nl_volume *vol, struct nl_member *m)
 		return "disk does not answer";
 	if (facts_troubles(m) & (RAFTBLK_TROUBLE_STALLED | RAFTBLK_TROUBLE_DEAF))
 		return "stores nothing";
-	if (is_connected(m))
+	if (m->connected_control && m->connected_data)
 		return m->incomplete ? "catching up" : "connected";
 	return "not connected here";
 }

@@ -95,16 +95,14 @@ static void shard_row(struct table *t, struct nl_volume *vol, const struct raftb
 static void root_row(struct table *t, struct nl_volume *vol, enum raftblk_grade grade)
 {
 	struct nl_member *leader = member_find(vol, vol->leader);
-	u32 all = 0, up = 0;
+	u32 up = 0;
 
-	list_for_each(m, vol->members) {
-		all++;
+	list_for_each(m, vol->members)
 		up += !facts_away(vol, m);
-	}
 	table_row(t, NULL);
 	table_add(t, SHARD, "root");
 	table_add(t, STATE, "%s", health_name(grade));
-	table_add(t, GOOD, "%u of %u", up, all);
+	table_add(t, GOOD, "%u of %zu", up, list_count(vol->members));
 	table_add(t, LEADER, "%s", leader ? leader->host : "-");
 	table_add(t, COPIES, "all machines");
 	table_add(t, HERE, "%s", member_is_client(vol) ? "-" : vol->path);
