@@ -96,17 +96,14 @@ static int find_origin(struct backup_snapshot *s, const struct lvm_listing *l)
 
 int snapshot_prepare(struct backup_snapshot *s, const struct source *source)
 {
-	struct lvm_listing l = { 0 };
-	int ret;
+	struct lvm_listing l __listing = { 0 };
 
 	*s = (struct backup_snapshot){ .source = source, .lock = -1, .lv.kind = LV_BACKUP };
 	/* 'up' and udev know it by this name. */
 	snprintf(s->name, sizeof(s->name), BACKUP_LV_PREFIX "%.8s", source->uuid);
 	if (!lvm_group_of(source->path, &s->lv.vg))
 		return refuse_disk(source);
-	ret = lock(s) ?: sweep(s, &l) ?: find_origin(s, &l);
-	lvm_listing_free(&l);
-	return ret;
+	return lock(s) ?: sweep(s, &l) ?: find_origin(s, &l);
 }
 
 void snapshot_release(struct backup_snapshot *s)
@@ -148,7 +145,7 @@ int snapshot_refuse_pool(const struct backup_snapshot *s, unsigned int percent)
 
 void snapshot_explain(const struct backup_snapshot *s)
 {
-	struct lvm_listing l = { 0 };
+	struct lvm_listing l __listing = { 0 };
 	char size[16];
 
 	if (!s->lv.bytes || frozen_is_intact(s->lv.path))
@@ -160,5 +157,4 @@ void snapshot_explain(const struct backup_snapshot *s)
 			     "what was written meanwhile. The volume is not harmed. A snapshot gets half of the "
 			     "free space, so run 'vgextend %s DISK', or try when less is written",
 			     format_size(s->lv.bytes, size), lv->vg.name);
-	lvm_listing_free(&l);
 }

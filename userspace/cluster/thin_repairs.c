@@ -16,7 +16,7 @@
 /* Add the repairs that @line lacks.  Return their number, or -1 if LVM does not list @path. */
 static int add_repairs(char line[LINE_BYTES], const struct vg *vg, const char *path)
 {
-	struct lvm_listing l = { 0 };
+	struct lvm_listing l __listing = { 0 };
 	const struct lv *member = NULL;
 	int added = 0;
 
@@ -30,7 +30,6 @@ static int add_repairs(char line[LINE_BYTES], const struct vg *vg, const char *p
 		text_add(line, LINE_BYTES, " %s", lv->id);
 		added++;
 	}
-	lvm_listing_free(&l);
 	return member ? added : -1;
 }
 

@@ -2,6 +2,7 @@
 #include <errno.h>
 #include <stdarg.h>
 #include <stdio.h>
+#include <stdlib.h>
 
 #include "error.h"
 #include "terminal.h"
@@ -61,4 +62,13 @@ int code_of(int err)
 	default:
 		return EXIT_ERROR;
 	}
+}
+
+void *zalloc(size_t bytes)
+{
+	void *p = calloc(1, bytes);
+
+	if (!p)
+		abort();
+	return p;
 }

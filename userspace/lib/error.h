@@ -50,4 +50,7 @@ enum raftblk_refusal fail_cause(int code);
 /* Exit code for an errno. */
 int code_of(int err);
 
+/* Allocate zeroed memory, or abort. */
+void *zalloc(size_t bytes);
+
 #endif /* RAFTBLK_TOOL_ERROR_H */

@@ -86,7 +86,7 @@ static bool look_at(const char *name, const char *path, const void *unused, void
 /* LVM goes on if another area has the text.  But a disk without a label is missing for it. */
 static bool lvm_copes(const struct damaged *d)
 {
-	struct lvm_listing l = { 0 };
+	struct lvm_listing l __listing = { 0 };
 	bool listed = false;
 	struct stat st;
 
@@ -96,7 +96,6 @@ static bool lvm_copes(const struct damaged *d)
 	/* A disk that has just joined its group has no older text. */
 	for_each_pv(pv, &l)
 		listed |= same_device(pv->name, st.st_rdev) && strstr(pv->vg.id, d->newest.id);
-	lvm_listing_free(&l);
 	return listed;
 }
 

@@ -51,14 +51,13 @@ static void list_on(struct lvm_listing *l, const struct vg *vg, struct lvm_comma
 static int list(struct lvm_listing *l, const struct vg *vg, const char *const *words, bool quiet)
 {
 	struct lvm_command c = { .words = words };
-	struct lvm_listing all = { 0 };
+	struct lvm_listing all __listing = { 0 };
 	struct disks known, found;
 
 	disks_of_group(&known, vg);
 	list_on(l, vg, &c, &known);
 	if (c.status >= 0 && (l->lacks_disk || !l->nr_disks)) {
 		lvm_try_search(&all);
-		lvm_listing_free(&all);
 		disks_of_group(&found, vg);
 		if (!disks_equal(&known, &found))
 			list_on(l, vg, &c, &found);
@@ -76,10 +75,9 @@ int lvm_list(struct lvm_listing *l, const struct vg *vg)
 
 void lvm_find_disks(const struct vg *vg)
 {
-	struct lvm_listing l = { 0 };
+	struct lvm_listing l __listing = { 0 };
 
 	list(&l, vg, WORDS(REPORT_WORDS(""), "--nolocking", vg->name), true);
-	lvm_listing_free(&l);
 }
 
 void lvm_peek(struct lvm_listing *l, const struct vg *vg)

@@ -19,8 +19,8 @@ struct pv {
 };
 
 /*
- * It begins as zeros, may be filled again, and is empty after a failure.  Call lvm_listing_free()
- * in any case.  @lacks_disk: a physical volume was not found
+ * It begins as zeros, may be filled again, and is empty after a failure.  A variable with
+ * __listing is freed with its scope.  @lacks_disk: a physical volume was not found
  */
 struct lvm_listing {
 	u32 nr;
@@ -51,6 +51,7 @@ void lvm_try_search(struct lvm_listing *l);
 void lvm_find_disks(const struct vg *vg);
 
 void lvm_listing_free(struct lvm_listing *l);
+#define __listing	__attribute__((cleanup(lvm_listing_free)))
 
 /* Logical volumes of one group and one owner, with NULL at the end. */
 #define LVS(...)	((const struct lv *[]){ __VA_ARGS__, NULL })

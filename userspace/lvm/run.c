@@ -28,10 +28,8 @@
 static char *take_text(int fd)
 {
 	off_t size = max(lseek(fd, 0, SEEK_END), (off_t)0);
-	char *text = calloc(1, size + 1);
+	char *text = zalloc(size + 1);
 
-	if (!text)
-		abort();
 	if (pread(fd, text, size, 0) < 0)
 		text[0] = 0;
 	close(fd);
@@ -144,9 +142,7 @@ void lvm_run(struct lvm_command *c, const struct disks *disks)
 		nr_words++;
 	while (c->lvs && c->lvs[nr_lvs])
 		nr_lvs++;
-	argv = calloc(nr_words + nr_lvs + 4, sizeof(*argv));
-	if (!argv)
-		abort();
+	argv = zalloc((nr_words + nr_lvs + 4) * sizeof(*argv));
 	snprintf(config, sizeof(config), "--config=" SETTINGS, scan_setting(disks),
 		 no_archive ? "backup { archive=0 }" : "");
 	snprintf(report_fd, sizeof(report_fd), "LVM_REPORT_FD=%d", REPORT_FD);

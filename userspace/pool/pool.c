@@ -19,15 +19,6 @@
 #define LOCK_POLL_MS	20
 #define LOCK_TELL_MS	5000
 
-static void *zeros(size_t bytes)
-{
-	void *p = calloc(1, bytes);
-
-	if (!p)
-		abort();
-	return p;
-}
-
 int pool_open(struct pool *p, struct nl *nl, const char *name)
 {
 	int err;
@@ -35,11 +26,11 @@ int pool_open(struct pool *p, struct nl *nl, const char *name)
 	*p = (struct pool){
 		.nl = nl,
 		.lock = -1,
-		.thin = zeros(sizeof(*p->thin)),
-		.sight = zeros(sizeof(*p->sight)),
-		.catalog = zeros(sizeof(*p->catalog)),
-		.blocks = zeros(sizeof(*p->blocks)),
-		.memory = zeros(sizeof(*p->memory)),
+		.thin = zalloc(sizeof(*p->thin)),
+		.sight = zalloc(sizeof(*p->sight)),
+		.catalog = zalloc(sizeof(*p->catalog)),
+		.blocks = zalloc(sizeof(*p->blocks)),
+		.memory = zalloc(sizeof(*p->memory)),
 	};
 	snprintf(p->name, sizeof(p->name), "%s", name);
 	err = pool_look_at_root(p);

@@ -45,10 +45,8 @@ struct change {
 
 struct find *rescue_find(void)
 {
-	struct find *f = calloc(1, sizeof(*f));
+	struct find *f = zalloc(sizeof(*f));
 
-	if (!f)
-		abort();
 	f->in_part = true;
 	return f;
 }

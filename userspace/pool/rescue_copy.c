@@ -271,7 +271,7 @@ static int find_pool(struct nl *nl, const struct lvm_listing *s, const char *pat
 int rescue_pooled(struct nl *nl, const struct rescue_request *q)
 {
 	struct nl_volume *vol __put = NULL;
-	struct lvm_listing s = { 0 };
+	struct lvm_listing s __listing = { 0 };
 	struct pool p;
 	int ret = stock_read(&s, q->path) ?: find_pool(nl, &s, q->path, &vol);
 
@@ -279,6 +279,5 @@ int rescue_pooled(struct nl *nl, const struct rescue_request *q)
 		ret = pool_open(&p, nl, vol->name) ?: rescue_in(&p, &s, q);
 		pool_close(&p);
 	}
-	lvm_listing_free(&s);
 	return ret;
 }

@@ -41,13 +41,11 @@ const struct lv *stock_user(const struct lvm_listing *s, const struct lv *copy)
 
 int stock_activate(struct lvm_listing *s, const struct lv *thin)
 {
-	const struct lv **lvs = calloc(s->nr + 1, sizeof(*lvs));
-	struct lvm_listing now = { 0 };
+	const struct lv **lvs = zalloc((s->nr + 1) * sizeof(*lvs));
+	struct lvm_listing now __listing = { 0 };
 	u32 nr = 0;
 	int ret;
 
-	if (!lvs)
-		abort();
 	for_each_lv(lv, s)
 		if (lv->kind == LV_COPY && !lv->active && !strcmp(lv->thin, thin->path) &&
 		    !strcmp(lv->vg.id, thin->vg.id))
@@ -58,7 +56,6 @@ int stock_activate(struct lvm_listing *s, const struct lv *thin)
 		for (u32 i = 0; i < s->nr; i++)
 			if (!strcmp(s->lv[i].id, lv->id) && !strcmp(s->lv[i].vg.id, lv->vg.id))
 				s->lv[i] = *lv;
-	lvm_listing_free(&now);
 	free(lvs);
 	return ret;
 }
@@ -127,7 +124,7 @@ static int check_none_elsewhere(const struct lvm_listing *s, const u8 *pool, con
 int stock_inherit(const struct vg *vg, const char *name, const u8 *pool, bool *inherited)
 {
 	struct lv wanted = lv_describe(vg, LV_THIN_POOL, pool, name, "thin");
-	struct lvm_listing s = { 0 };
+	struct lvm_listing s __listing = { 0 };
 	int ret = lvm_search(&s) ?: check_none_elsewhere(&s, pool, wanted.path);
 	const struct lv *thin = stock_at(&s, LV_THIN_POOL, wanted.path);
 
@@ -135,6 +132,5 @@ int stock_inherit(const struct vg *vg, const char *name, const u8 *pool, bool *i
 	/* LVM starts a thin pool by itself only at boot. */
 	if (!ret && thin)
 		ret = inherit(&s, thin, pool) ?: lv_set_active(LVS(thin), true);
-	lvm_listing_free(&s);
 	return ret;
 }

@@ -102,31 +102,25 @@ static int finish(struct target *t, const struct rescue_request *q, const char *
 	       member_wait_leader(t->nl, name) ?: finish_in(t->nl, q, name);
 }
 
-static int rescue_with(struct target *t, struct lvm_listing *s, const struct rescue_request *q,
-		       const struct raftblk_super *super)
+int rescue_pool(struct target *t, const struct rescue_request *q, const struct raftblk_super *super)
 {
-	const struct lv *root = stock_at(s, LV_ROOT, q->path);
-	int ret = EXIT_OK;
+	struct lvm_listing s __listing = { 0 };
+	const struct lv *root;
+	int ret;
 
+	lvm_keep_no_archive();
+	ret = stock_read(&s, q->path);
+	if (ret)
+		return ret;
+	root = stock_at(&s, LV_ROOT, q->path);
 	if (root && rescue_is_halfway(root, super))
 		printf("The rescue of the pool '%s' was interrupted. This command finishes it%s.\n",
 		       super->name, q->dry_run ? ", without --dry-run" : "");
 	else if (root && !memcmp(root->pool, super->uuid, sizeof(root->pool)))
-		ret = begin(s, q, super->name);
+		ret = begin(&s, q, super->name);
 	else
 		ret = fail(EXIT_ERROR, "%s holds the root of the pool '%s', but is not the logical volume with "
 			   "its tags, so the copies cannot be found; see 'lvs -o +tags'", q->path,
 			   super->name);
 	return ret || q->dry_run ? ret : finish(t, q, super->name);
-}
-
-int rescue_pool(struct target *t, const struct rescue_request *q, const struct raftblk_super *super)
-{
-	struct lvm_listing s = { 0 };
-	int ret;
-
-	lvm_keep_no_archive();
-	ret = stock_read(&s, q->path) ?: rescue_with(t, &s, q, super);
-	lvm_listing_free(&s);
-	return ret;
 }

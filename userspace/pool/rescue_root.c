@@ -32,10 +32,8 @@ struct estate {
 
 static struct estate *estate_new(struct lvm_listing *s, const u8 *uuid)
 {
-	struct estate *e = calloc(1, sizeof(*e));
+	struct estate *e = zalloc(sizeof(*e));
 
-	if (!e)
-		abort();
 	e->stock = s;
 	memcpy(e->uuid, uuid, sizeof(e->uuid));
 	return e;
@@ -239,7 +237,7 @@ static int take_over(struct pool *p, struct lvm_listing *s, const struct lv *roo
 int rescue_root_finish(struct pool *p, bool force, u32 *left)
 {
 	const struct lv *root;
-	struct lvm_listing s = { 0 };
+	struct lvm_listing s __listing = { 0 };
 	struct estate *e;
 	int ret;
 
@@ -256,6 +254,5 @@ int rescue_root_finish(struct pool *p, bool force, u32 *left)
 		free(e);
 	}
 	pool_unlock(p);
-	lvm_listing_free(&s);
 	return ret;
 }

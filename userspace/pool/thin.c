@@ -99,7 +99,7 @@ static int take_listing(struct thin *t, const u8 *pool, const struct lvm_listing
 
 int thin_refresh(struct thin *t, const u8 *pool, const char *root)
 {
-	struct lvm_listing l = { 0 };
+	struct lvm_listing l __listing = { 0 };
 	struct vg vg;
 	char uuid[37];
 	int ret;
@@ -108,7 +108,6 @@ int thin_refresh(struct thin *t, const u8 *pool, const char *root)
 		return EXIT_OK;
 	ret = lvm_group_of(root, &vg) ? lvm_list(&l, &vg) : EXIT_OK;
 	ret = take_listing(t, pool, &l) ?: ret;
-	lvm_listing_free(&l);
 	/* Without the root, LVM does not see the group.  That must not be taken for no copies. */
 	if (!ret && !t->vg.name[0])
 		ret = fail(EXIT_ERROR, "LVM does not list the root of the pool; see 'lvs @" LVM_TAG_VOLUME
@@ -120,14 +119,13 @@ int thin_refresh(struct thin *t, const u8 *pool, const char *root)
 
 void thin_peek(struct thin *t, const u8 *pool, const char *root)
 {
-	struct lvm_listing l = { 0 };
+	struct lvm_listing l __listing = { 0 };
 	struct vg vg;
 
 	if (lvm_group_of(root, &vg))
 		lvm_peek(&l, &vg);
 	take_listing(t, pool, &l);
 	t->suspicion = SUSPECT_NONE;
-	lvm_listing_free(&l);
 }
 
 static const struct lv *find(const struct lv *list, u32 nr, const u8 *uuid)
@@ -203,13 +201,12 @@ int thin_restore_pool(struct thin *t, const char *name)
 
 int thin_remove_all(const u8 *pool)
 {
-	struct lvm_listing l = { 0 };
+	struct lvm_listing l __listing = { 0 };
 	int ret = lvm_search(&l);
 
 	for_each_lv(lv, &l)
 		if (lv->kind == LV_THIN_POOL && !memcmp(lv->pool, pool, sizeof(lv->pool)))
 			ret = lv_remove(LVS(lv));
-	lvm_listing_free(&l);
 	return ret;
 }
 

@@ -160,15 +160,13 @@ static int wipe_pool(struct lvm_listing *stock, struct lv root, struct device *d
 int wipe_in_pool(struct device *dev, const struct raftblk_super *s, const struct wipe_request *q)
 {
 	bool is_root = raftblk_super_is_pool(s);
-	struct lvm_listing stock = { 0 };
+	struct lvm_listing stock __listing = { 0 };
 	int ret = stock_read(&stock, dev->path);
 	const struct lv *lv = stock_at(&stock, is_root ? LV_ROOT : LV_COPY, dev->path);
 
-	if (!ret && !lv)
-		ret = wipe_device(dev, s, q);
-	else if (!ret)
-		ret = is_root ? wipe_pool(&stock, *lv, dev, s, q) :
-				wipe_pool_copy(&stock, lv, dev, q);
-	lvm_listing_free(&stock);
-	return ret;
+	if (ret)
+		return ret;
+	if (!lv)
+		return wipe_device(dev, s, q);
+	return is_root ? wipe_pool(&stock, *lv, dev, s, q) : wipe_pool_copy(&stock, lv, dev, q);
 }

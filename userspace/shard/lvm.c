@@ -66,9 +66,8 @@ static void begin(struct lvm *lvm, const u8 *uuid)
 
 int lvm_read(struct lvm *lvm, const u8 *uuid, const char *group)
 {
-	struct lvm_listing l = { 0 };
+	struct lvm_listing l __listing = { 0 };
 	char name[LVM_NAME];
-	int ret;
 
 	/* As LVM does, take /dev/NAME and /dev/NAME/ too. */
 	if (!strncmp(group, "/dev/", 5))
@@ -77,9 +76,7 @@ int lvm_read(struct lvm *lvm, const u8 *uuid, const char *group)
 	for (size_t len = strlen(name); len && name[len - 1] == '/'; len--)
 		name[len - 1] = 0;
 	begin(lvm, uuid);
-	ret = lvm_search(&l) ?: find_named(&l, name, &lvm->vg) ?: take_group(lvm, &l);
-	lvm_listing_free(&l);
-	return ret;
+	return lvm_search(&l) ?: find_named(&l, name, &lvm->vg) ?: take_group(lvm, &l);
 }
 
 int lvm_read_root(struct lvm *lvm, const u8 *uuid, const char *root)
@@ -95,11 +92,9 @@ int lvm_read_root(struct lvm *lvm, const u8 *uuid, const char *root)
 
 int lvm_refresh(struct lvm *lvm)
 {
-	struct lvm_listing l = { 0 };
-	int ret = !lvm->stale ? EXIT_OK : lvm_list(&l, &lvm->vg) ?: take_group(lvm, &l);
+	struct lvm_listing l __listing = { 0 };
 
-	lvm_listing_free(&l);
-	return ret;
+	return !lvm->stale ? EXIT_OK : lvm_list(&l, &lvm->vg) ?: take_group(lvm, &l);
 }
 
 /* ---- space ---- */
@@ -270,7 +265,7 @@ static bool has_namesake(const struct lvm_listing *l, const struct lv *root)
 
 bool lvm_activate_roots(bool at_boot)
 {
-	struct lvm_listing l = { 0 };
+	struct lvm_listing l __listing = { 0 };
 	bool any = false;
 
 	lvm_try_search(&l);
@@ -285,13 +280,12 @@ bool lvm_activate_roots(bool at_boot)
 		else
 			map_anew(lv);
 	}
-	lvm_listing_free(&l);
 	return any;
 }
 
 bool lvm_find_root(const char *name, struct lv *root)
 {
-	struct lvm_listing l = { 0 };
+	struct lvm_listing l __listing = { 0 };
 	char wanted[LVM_NAME];
 
 	*root = (struct lv){ 0 };
@@ -300,6 +294,5 @@ bool lvm_find_root(const char *name, struct lv *root)
 	for_each_lv(lv, &l)
 		if (lv->kind == LV_ROOT && !strcmp(lv_name(lv), wanted))
 			*root = *lv;
-	lvm_listing_free(&l);
 	return root->path[0];
 }
