@@ -317,7 +317,6 @@ int make_founder(const struct device *dev, struct find *f, const u8 *uuid, const
 {
 	struct raftblk_snapshot_facts facts = facts_of(f);
 	u64 epoch;
-	int ret, err;
 
 	if (!memcmp(f->super.uuid, uuid, sizeof(f->super.uuid)))
 		return fail(EXIT_ERROR, "%s is a copy of that clone already", dev->path);
@@ -325,8 +324,15 @@ int make_founder(const struct device *dev, struct find *f, const u8 *uuid, const
 		return fail(EXIT_ERROR, "%s is not whole, or does not know the other copies of its snapshot. "
 			    "Use another snapshot", dev->path);
 	take_identity(dev, f, uuid);
-	ret = format_identity(dev, &f->super, &f->vote, &f->ckpt);
-	err = ret ? 0 : ring_forget_writers(dev, &f->super, &f->ckpt, &f->vote, &epoch);
-	return !err ? ret : fail(REFUSED(DAMAGED), "%s: its log cannot be continued: %s. Check the disk, and run "
-				 "this command again", dev->path, strerror(-err));
+	return format_identity(dev, &f->super, &f->vote, &f->ckpt) ?:
+	       find_forget_writers(dev, f, &epoch);
+}
+
+int find_forget_writers(const struct device *dev, const struct find *f, u64 *epoch)
+{
+	int err = ring_forget_writers(dev, &f->super, &f->ckpt, &f->vote, epoch);
+
+	return !err ? EXIT_OK :
+	       fail(REFUSED(DAMAGED), "%s: its log cannot be continued: %s. Check the disk, and run this "
+		    "command again", dev->path, strerror(-err));
 }

@@ -61,6 +61,12 @@ static inline bool find_is_damaged(const struct find *f)
 	return f->lacks_vote || f->remains;
 }
 
+/* The newest list of members on the disk */
+static inline const struct raftblk_config *find_members(const struct find *f)
+{
+	return f->joined ? &f->newest : &f->ckpt.applied.config;
+}
+
 /* May that damage have cost data? */
 bool find_has_cost(const struct find *f);
 
@@ -87,6 +93,9 @@ int make_new(const struct device *dev, struct find *f);
 
 /* The same with a given @uuid.  @machine: for a copy with a root, that root's node id; else 0 */
 int make_new_as(const struct device *dev, struct find *f, const u8 *uuid, u32 machine);
+
+/* After that: ring_forget_writers(), with a message.  Return an exit code. */
+int find_forget_writers(const struct device *dev, const struct find *f, u64 *epoch);
 
 /* Does this snapshot of a copy in a pool count for the pause that ended its log with @end? */
 bool find_ends_at(const struct find *f, struct raftblk_point end);

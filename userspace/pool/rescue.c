@@ -242,18 +242,7 @@ static int take_down(struct pool *p, const u8 *uuid)
 			    device->name);
 	if (!err && copy && copy != device)
 		err = member_down(p->nl, GROUP_OF(copy), false);
-	return err ? fail(nl_code(p->nl, err), "%s: %s", p->name, p->nl->error) : EXIT_OK;
-}
-
-/* The writers of another pool have ids that mean other machines here. */
-static int forget_writers(const struct device *dev, const struct find *f)
-{
-	u64 epoch;
-	int err = ring_forget_writers(dev, &f->super, &f->ckpt, &f->vote, &epoch);
-
-	return !err ? EXIT_OK :
-	       fail(REFUSED(DAMAGED), "%s: its log cannot be continued: %s. Check the disk, and run this "
-		    "command again", dev->path, strerror(-err));
+	return nl_fail(p->nl, p->name, err);
 }
 
 static int give_identity(struct change *c, const struct device *dev, struct find *f,
@@ -262,6 +251,7 @@ static int give_identity(struct change *c, const struct device *dev, struct find
 	struct nl_member *self = member_self(c->p->root);
 	struct raftblk_super *s = &f->super;
 	u8 uuid[16];
+	u64 epoch;
 
 	describe(&c->old, f);
 	memcpy(c->old.uuid, c->lv->uuid, sizeof(uuid));
@@ -273,8 +263,9 @@ static int give_identity(struct change *c, const struct device *dev, struct find
 	snprintf(s->name, sizeof(s->name), "%s", name);
 	if (self)
 		address_from_module(member_address(self), &s->listen);
-	return make_new_as(dev, f, uuid, c->p->self) ?: is_of_this_pool(c) ? EXIT_OK :
-							   forget_writers(dev, f);
+	/* The writers of another pool have ids that mean other machines here. */
+	return make_new_as(dev, f, uuid, c->p->self) ?:
+	       is_of_this_pool(c) ? EXIT_OK : find_forget_writers(dev, f, &epoch);
 }
 
 static int make_alone(struct change *c, const char *name)

@@ -35,14 +35,9 @@ struct patient {
 
 /* ---- the old volume ---- */
 
-static const struct raftblk_config *config_of(const struct find *f)
-{
-	return f->joined ? &f->newest : &f->ckpt.applied.config;
-}
-
 static bool may_have_copy(const struct patient *c, u32 machine)
 {
-	const struct raftblk_config *config = config_of(c->f);
+	const struct raftblk_config *config = find_members(c->f);
 
 	for (u32 i = 0; i < config->nr; i++)
 		if (config->member[i].machine == machine)
@@ -87,7 +82,7 @@ static void ask_pool(struct patient *c)
 
 static void ask_earlier_pool(struct patient *c)
 {
-	const struct raftblk_config *config = config_of(c->f);
+	const struct raftblk_config *config = find_members(c->f);
 	char text[ADDRESS_TEXT];
 
 	for (const struct raftblk_member *m = config->member; m < config->member + config->nr; m++)

@@ -132,7 +132,7 @@ static int refuse_missing(const struct salvage *s, u64 missing)
 /* As a rule, the last thing that a copy stores is the configuration in which it leaves. */
 static bool was_removed(const struct find *f)
 {
-	const struct raftblk_config *config = f->joined ? &f->newest : &f->ckpt.applied.config;
+	const struct raftblk_config *config = find_members(f);
 	int slot = raftblk_config_find(config, f->super.node_id);
 
 	return slot < 0 || config->member[slot].flags == RAFTBLK_MEMBER_OLD;
@@ -141,9 +141,7 @@ static bool was_removed(const struct find *f)
 /* A copy gets its vote when it has caught up. */
 static bool was_arriving(const struct find *f)
 {
-	const struct raftblk_config *config = f->joined ? &f->newest : &f->ckpt.applied.config;
-
-	return !raftblk_config_votes(config, f->super.node_id);
+	return !raftblk_config_votes(find_members(f), f->super.node_id);
 }
 
 bool salvage_copy_votes(const struct find *f)
@@ -292,18 +290,15 @@ static int make_copy(struct salvage *s, struct salvage_copy *c)
 	struct find *f = &c->find;
 	u8 uuid[16];
 	u64 epoch;
-	int ret, err;
+	int ret;
 
 	memcpy(uuid, s->uuid, sizeof(uuid));
 	raftblk_uuid_shard(uuid, f->super.shard);
 	f->super.listen = s->root->super.listen;
-	ret = make_new_as(&c->dev, f, uuid, s->root->super.node_id);
+	ret = make_new_as(&c->dev, f, uuid, s->root->super.node_id) ?:
+	      find_forget_writers(&c->dev, f, &epoch);
 	if (ret)
 		return ret;
-	err = ring_forget_writers(&c->dev, &f->super, &f->ckpt, &f->vote, &epoch);
-	if (err)
-		return fail(REFUSED(DAMAGED), "%s: its log cannot be continued: %s. Check the disk, and run this "
-			    "command again", c->dev.path, strerror(-err));
 	if (epoch > s->root->last)
 		return fail(EXIT_ERROR, "the log of %s is full, and this root is older than that copy. Run "
 			    "the rescue with the root of another machine", c->dev.path);

@@ -187,7 +187,7 @@ static int make_alone(struct patient *p)
 	struct device dev;
 	u8 uuid[16];
 	u64 epoch;
-	int err, ret = device_open(&dev, p->path, true);
+	int ret = device_open(&dev, p->path, true);
 
 	if (ret)
 		return ret;
@@ -196,11 +196,8 @@ static int make_alone(struct patient *p)
 	memcpy(uuid, f->super.uuid, sizeof(uuid));
 	f->vote.term += RAFTBLK_RESCUE_TERMS;
 	f->ckpt.applied.config.next_id += IDS_AHEAD;
-	ret = ret ?: make_new_as(&dev, f, uuid, p->site->root.node_id);
-	err = ret ? 0 : ring_forget_writers(&dev, &f->super, &f->ckpt, &f->vote, &epoch);
-	if (err)
-		ret = fail(REFUSED(DAMAGED), "%s: its log cannot be continued: %s. Check the disk, and run this "
-			   "command again", p->path, strerror(-err));
+	ret = ret ?: make_new_as(&dev, f, uuid, p->site->root.node_id) ?:
+	      find_forget_writers(&dev, f, &epoch);
 	device_close(&dev);
 	return ret;
 }
@@ -246,23 +243,15 @@ static int treat(struct patient *p, const struct rescue_request *q)
 int rescue_one(struct site *site, u32 shard, const struct rescue_request *q)
 {
 	const char *path = q->path;
-	struct patient *p;
+	struct patient p = { .site = site, .name = site->root.name, .path = path, .shard = shard };
 	struct stat st;
 	int ret;
 
 	if (stat(path, &st) || !same_device(site->lvm.lv[shard].path, st.st_rdev))
 		return fail(EXIT_ERROR, "%s is not the copy of shard %u that volume '%s' uses on this "
 			    "machine; 'lvs -o +tags' shows that one", path, shard, site->root.name);
-	p = calloc(1, sizeof(*p));
-	if (!p)
-		return fail(EXIT_ERROR, "no memory");
-	p->site = site;
-	p->name = site->root.name;
-	p->path = path;
-	p->shard = shard;
-	ret = treat(p, q);
-	remains_free(p->find.remains);
-	explicit_bzero(p, sizeof(*p));
-	free(p);
+	ret = treat(&p, q);
+	remains_free(p.find.remains);
+	explicit_bzero(&p, sizeof(p));
 	return ret;
 }
