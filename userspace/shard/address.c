@@ -160,9 +160,7 @@ int member_store_address(const char *path, const char *text)
 	int copy, err, ret = EXIT_OK;
 
 	if (!all)
-		ret = member_parse_addr("--addr", text, &to);
-	if (!ret && !all)
-		ret = member_check_local(&to);
+		ret = member_parse_addr("--addr", text, &to) ?: member_check_local(&to);
 	if (!ret)
 		ret = device_open(&dev, path, true);
 	if (ret)

@@ -192,7 +192,7 @@ static void spread_leaders(struct mover *m)
 
 /* ---- what is left ---- */
 
-static bool has_steps(const struct mover *m, u32 machine)
+static u32 steps_of(const struct mover *m, u32 machine)
 {
 	struct step steps[RAFTBLK_MAX_SHARDS];
 
@@ -227,7 +227,7 @@ static void tell_rest(const struct mover *m, const struct round *last)
 	const struct raftblk_super *root = &m->site->root;
 
 	for (const struct machine *o = p->machine; o < p->machine + p->nr; o++) {
-		if (has_steps(m, o->id) || (o->id != root->node_id && can_stand_in(m, o->id)))
+		if (steps_of(m, o->id) || (o->id != root->node_id && can_stand_in(m, o->id)))
 			census_list(take, o);
 		else if (o->id != root->node_id && !o->away && !o->drained &&
 			 move_has_given(m, o->id) && round_answer(last, o->id) != ANSWER_DONE)
@@ -318,11 +318,10 @@ int balance_answer(struct site *site, const struct call *call)
 
 static u32 count_steps(const struct mover *m)
 {
-	struct step steps[RAFTBLK_MAX_SHARDS];
 	u32 nr = 0;
 
 	for (u32 i = 0; i < m->now.nr; i++)
-		nr += plan_steps(&m->now, &m->plan, m->now.machine[i].id, steps);
+		nr += steps_of(m, m->now.machine[i].id);
 	return nr;
 }
 
@@ -364,13 +363,6 @@ static bool note_changes(struct mover *m, const struct placement *before)
 	return changed;
 }
 
-static int open_again(struct site *site)
-{
-	struct nl_volume *vol __put = NULL;
-
-	return nl_show(site->nl, site->root.name, &vol) ?: site_open(site, site->nl, vol, true);
-}
-
 /*
  * All machines do their parts at the same time.  A move leaves work for the machine that gave the
  * copy, so go on until a round changes nothing.  @own: how this machine's last part has ended
@@ -392,7 +384,7 @@ static int run_rounds(struct mover *m, struct round *r, int *own)
 		ret = await_others(m, r, total);
 		if (ret || !round_was_heard(r) || !note_changes(m, &before) || nr == ROUNDS_MAX)
 			break;
-		ret = open_again(m->site) ?: begin(m);
+		ret = site_open_named(m->site, m->site->nl, call.volume) ?: begin(m);
 	}
 	return ret;
 }
@@ -409,7 +401,7 @@ int balance_run(struct site *site, u32 drain)
 	}
 	round_end(&last);
 	ret = ret ?: own;
-	if (!ret && has_steps(&m, site->root.node_id))
+	if (!ret && steps_of(&m, site->root.node_id))
 		ret = fail(REFUSED(IN_PROGRESS), "%s: the copies keep changing; run this command again when 'raftblk "
 			   "status' shows that all machines stay up", site->root.name);
 	return ret ?: census_check_whole(site->root.name, &m.now);

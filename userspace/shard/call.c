@@ -61,14 +61,6 @@ static bool is_held(struct nl_volume *vol, const char *name)
 	return false;
 }
 
-static bool has_call(struct nl_volume *vol, const struct call *call)
-{
-	list_for_each(lock, vol->locks)
-		if (lock->token == call->token)
-			return true;
-	return false;
-}
-
 /* ---- holding a lock beside the work ---- */
 
 /**
@@ -314,7 +306,7 @@ bool call_is_open(struct nl *nl, const struct call *call)
 {
 	struct nl_volume *vol __put = NULL;
 
-	return !nl_get(nl, call->volume, &vol) && has_call(vol, call);
+	return !nl_get(nl, call->volume, &vol) && list_find(vol->locks, token, call->token);
 }
 
 /*
@@ -329,7 +321,7 @@ static bool show(struct nl *nl, const struct call *call, enum answer answer, pid
 		struct nl_volume *vol __put = NULL;
 
 		if (nl_get(nl, call->volume, &vol) || vol->removed || vol->fault ||
-		    !has_call(vol, call))
+		    !list_find(vol->locks, token, call->token))
 			return false;
 		answer_name(call, vol->node_id, answer, k.name);
 		if (!*keeper)

@@ -95,9 +95,10 @@ static u64 unsettled_shards(const struct placement *p)
 	return set;
 }
 
-/* Wait for all shards but those in @known. */
-static int settle(struct nl *nl, const char *volume, struct placement *p, u64 known)
+int census_again(struct nl *nl, const char *volume, struct placement *p)
 {
+	u64 known = unsettled_shards(p);
+
 	for (u64 until = now_ms() + SETTLE_MS;; usleep(POLL_MS * 1000)) {
 		int ret = census_take(nl, volume, p);
 
@@ -108,12 +109,8 @@ static int settle(struct nl *nl, const char *volume, struct placement *p, u64 kn
 
 int census_settled(struct nl *nl, const char *volume, struct placement *p)
 {
-	return settle(nl, volume, p, 0);
-}
-
-int census_again(struct nl *nl, const char *volume, struct placement *p)
-{
-	return settle(nl, volume, p, unsettled_shards(p));
+	memset(p, 0, sizeof(*p));
+	return census_again(nl, volume, p);
 }
 
 int census_check_whole(const char *volume, const struct placement *p)

@@ -46,7 +46,7 @@
 /**
  * struct leave - a member that is being taken down
  * @name: name of the volume
- * @device: raftblkN
+ * @device: /dev/raftblkN
  * @swap: it is used for swapping; swapoff only reads, so a read is progress as well
  * @for_lock: the node that needs this member holds a lock, and does not write
  * @commit: its newest commit index
@@ -64,11 +64,6 @@ struct leave {
 	u64 reads;
 	u64 moved_at;
 };
-
-static void pause_ms(unsigned int ms)
-{
-	usleep(ms * 1000);
-}
 
 static char *name_host(struct leave *l, u64 id, char host[ADDRESS_HOST])
 {
@@ -113,7 +108,7 @@ static bool run_program(struct leave *l, char *const argv[])
 	while (!err && !waitpid(pid, NULL, WNOHANG)) {
 		if (is_stuck(l, true))
 			return false;
-		pause_ms(POLL_MS / 10);
+		usleep(POLL_MS / 10 * 1000);
 	}
 	return true;
 }
@@ -170,7 +165,7 @@ static u64 wait_while_needed(struct leave *l, unsigned int ms)
 {
 	u64 until = now_ms() + ms, needy;
 
-	for (;; pause_ms(ASK_MS)) {
+	for (;; usleep(ASK_MS * 1000)) {
 		/* A question may take all of the time, and the majority may be gone by then. */
 		bool last = now_ms() >= until;
 
@@ -221,7 +216,7 @@ static void wait_for_owner(struct leave *l)
 static int name_user(struct leave *l, const char *why, const char *advice)
 {
 	const char *service = service_state(l->name);
-	char path[40], who[200];
+	char who[200];
 
 	if (service && !strcmp(service, "runs")) {
 		snprintf(l->nl->error, NL_ERROR_MAX, "its service runs here; first run 'raftblk service "
@@ -234,8 +229,7 @@ static int name_user(struct leave *l, const char *why, const char *advice)
 			 "would be killed; end it first. 'raftblk status %s' names the lock", l->name);
 		return -EBUSY;
 	}
-	snprintf(path, sizeof(path), "/dev/%s", l->device);
-	device_openers(path, who, sizeof(who));
+	device_openers(l->device, who, sizeof(who));
 	if (!who[0])
 		snprintf(who, sizeof(who), "no process has it open, but perhaps a driver such as an iSCSI or NVMe target");
 	snprintf(l->nl->error, NL_ERROR_MAX, "%s: %s%s", why, who, advice);
@@ -261,7 +255,7 @@ static int leave_now(struct leave *l)
 
 	while ((err = down_if_unused(l)) == -EBUSY &&
 	       udev_is_busy() && now_ms() < until)
-		pause_ms(POLL_MS);
+		usleep(POLL_MS * 1000);
 	return err != -EBUSY ? err :
 	       name_user(l, "the device is open", "; first unmount or close it. With --force the volume is "
 			 "taken down at once, and data that was not synced yet is lost");
@@ -294,14 +288,13 @@ static int give_up(struct leave *l, bool goes_down, bool stuck)
 /* Is it worth waiting for the users of the volume?  @since: when the wait began. */
 static bool may_end(struct leave *l, u64 since)
 {
-	char path[40], where[1024];
+	char where[1024];
 	u64 now = now_ms();
 	struct stat st;
 
 	if (now < since + BUSY_MS)
 		return true;
-	snprintf(path, sizeof(path), "/dev/%s", l->device);
-	if (stat(path, &st) || device_is_mounted(st.st_rdev, where, sizeof(where)))
+	if (stat(l->device, &st) || device_is_mounted(st.st_rdev, where, sizeof(where)))
 		return false;
 	/* A filesystem that is being unmounted is not in the list of mounts, but still writes. */
 	return !is_stuck(l, true) && now < l->moved_at + BUSY_MS && now < since + FLUSH_MS;
@@ -312,7 +305,7 @@ static int leave_volume(struct leave *l)
 	u64 since = 0;
 
 	l->moved_at = now_ms();
-	for (;; pause_ms(POLL_MS)) {
+	for (;; usleep(POLL_MS * 1000)) {
 		unsigned int state = systemd_state();
 		bool goes_down = state & SYSTEMD_GOES_DOWN;
 		int err;
@@ -322,7 +315,7 @@ static int leave_volume(struct leave *l)
 				return give_up(l, goes_down, true);
 			continue;
 		}
-		if (!unmount(l, l->device))
+		if (!unmount(l, basename(l->device)))
 			return give_up(l, goes_down, true);
 		if (goes_down)
 			wait_for_owner(l);
@@ -341,7 +334,7 @@ static int take_down(struct nl *nl, struct nl_volume *vol, enum down_mode mode, 
 	bool force = mode == DOWN_FORCE;
 	int err = 0;
 
-	snprintf(l.device, sizeof(l.device), "raftblk%" PRIu64, vol->minor);
+	snprintf(l.device, sizeof(l.device), "/dev/raftblk%" PRIu64, vol->minor);
 	if (member_is_client(vol) && !vol->has.pool)
 		attached_renew(nl, l.name);
 	if (!force && for_long)

@@ -322,10 +322,8 @@ static int salvage_make_new(struct salvage *s, const struct device *dev)
 
 int salvage_up_copies(struct nl *nl, const char *name)
 {
-	struct nl_volume *vol __put = NULL;
-	struct site site = { .lock = -1 };
-	int ret = nl_show(nl, name, &vol) ?: site_open(&site, nl, vol, true) ?:
-		  site_up_copies(&site, false);
+	struct site site;
+	int ret = site_open_named(&site, nl, name) ?: site_up_copies(&site, false);
 
 	site_close(&site);
 	return ret;

@@ -61,6 +61,14 @@ int site_open(struct site *site, struct nl *nl, struct nl_volume *vol, bool lock
 	return lvm_read_root(&site->lvm, site->root.uuid, path);
 }
 
+int site_open_named(struct site *site, struct nl *nl, const char *name)
+{
+	struct nl_volume *vol __put = NULL;
+
+	site->lock = -1;
+	return nl_show(nl, name, &vol) ?: site_open(site, nl, vol, true);
+}
+
 void site_close(struct site *site)
 {
 	if (site->lock >= 0) {

@@ -30,6 +30,7 @@ bool site_lock(struct site *site, bool wait);
 
 /* Begin for a volume that is up, and read its volume group.  Call site_close() in any case. */
 int site_open(struct site *site, struct nl *nl, struct nl_volume *vol, bool lock);
+int site_open_named(struct site *site, struct nl *nl, const char *name);	/* with the lock */
 void site_close(struct site *site);
 
 /* Begin the superblock of a new copy. */

@@ -28,9 +28,8 @@ static int make_room(struct site *site, u64 mib)
 
 static int do_part(struct nl *nl, const struct call *call)
 {
-	struct nl_volume *vol __put = NULL;
-	struct site site = { .lock = -1 };
-	int ret = nl_show(nl, call->volume, &vol) ?: site_open(&site, nl, vol, true);
+	struct site site;
+	int ret = site_open_named(&site, nl, call->volume);
 
 	/* The wait for the site's lock may have been long. */
 	if (!ret && call_is_open(nl, call))
@@ -40,28 +39,20 @@ static int do_part(struct nl *nl, const struct call *call)
 	return ret;
 }
 
-/* Return 0, or -errno if the volume cannot be seen. */
-static int look(struct nl *nl, struct call *call)
-{
-	struct nl_volume *vol __put = NULL;
-	int err = nl_get(nl, call->volume, &vol);
-
-	if (!err && !vol->has.client_name && call_next(vol, call))
-		call_answer(nl, call, do_part);
-	else if (!err)
-		usleep(LOOK_MS * 1000);
-	return err;
-}
-
 int shards_tend(struct nl *nl, const char *name)
 {
 	struct call call = { .volume = name };
+	struct nl_volume *vol;
 	int err;
 
 	setlinebuf(stdout);
-	do
-		err = look(nl, &call);
-	while (!err);
+	while (!(err = nl_get(nl, name, &vol))) {
+		if (!vol->has.client_name && call_next(vol, &call))
+			call_answer(nl, &call, do_part);
+		else
+			usleep(LOOK_MS * 1000);
+		spec_put(vol);
+	}
 	/* -ENOENT: the module is gone, too. */
 	return err == -ENODEV || err == -ENOENT ? EXIT_OK : nl_fail(nl, name, err);
 }
