@@ -55,6 +55,13 @@ struct pool_machine *catalog_machine(const struct catalog *c, u32 id)
 	return NULL;
 }
 
+bool catalog_is_drained(const struct catalog *c, u32 machine)
+{
+	const struct pool_machine *m = catalog_machine(c, machine);
+
+	return m && m->drained;
+}
+
 struct pool_volume *catalog_volume(const struct catalog *c, const u8 *uuid)
 {
 	catalog_for_each(r, c, RECORD_VOLUME)
@@ -69,6 +76,15 @@ struct pool_volume *catalog_named(const struct catalog *c, const char *name)
 		if (r->volume.state != VOLUME_DELETED && !strcmp(r->volume.name, name))
 			return (struct pool_volume *)&r->volume;
 	return NULL;
+}
+
+u32 catalog_copies(const struct catalog *c, u32 machine)
+{
+	u32 nr = 0;
+
+	catalog_for_each(r, c, RECORD_VOLUME)
+		nr += volume_has_copy(&r->volume, machine);
+	return nr;
 }
 
 u64 catalog_promised(const struct catalog *c, u32 machine)
@@ -111,6 +127,13 @@ bool volume_wants(const struct pool_volume *v, u32 machine)
 	const struct place *p = volume_place(v, machine);
 
 	return p && p->wanted && v->state != VOLUME_DELETED;
+}
+
+bool volume_has_copy(const struct pool_volume *v, u32 machine)
+{
+	const struct place *place = volume_place(v, machine);
+
+	return v->state != VOLUME_DELETED && place && (place->wanted || place->seen != SEEN_ABSENT);
 }
 
 bool volume_has_user(const struct pool_volume *v, u32 id)

@@ -252,10 +252,15 @@ struct record *catalog_add(struct catalog *c, enum record_kind kind);
 u32 catalog_count(const struct catalog *c, enum record_kind kind);
 u64 catalog_replace_after(const struct catalog *c);
 struct pool_machine *catalog_machine(const struct catalog *c, u32 id);
+bool catalog_is_drained(const struct catalog *c, u32 machine);
 struct pool_volume *catalog_volume(const struct catalog *c, const u8 *uuid);
 
 /* A deleted volume has given up its name. */
 struct pool_volume *catalog_named(const struct catalog *c, const char *name);
+
+/* The copies that @machine has, or is to get: one of @v?  How many in all? */
+bool volume_has_copy(const struct pool_volume *v, u32 machine);
+u32 catalog_copies(const struct catalog *c, u32 machine);
 
 /* The sum of the sizes of all copies that @machine should have. */
 u64 catalog_promised(const struct catalog *c, u32 machine);

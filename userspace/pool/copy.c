@@ -76,8 +76,7 @@ u32 copy_extent(u64 size)
 
 /* ---- what is on a logical volume ---- */
 
-/* Read it without its secrets.  Return as device_super(). */
-static int read_super(const struct lv *lv, struct raftblk_super *s)
+int copy_read_super(const struct lv *lv, struct raftblk_super *s)
 {
 	struct device dev;
 	const char *why;
@@ -98,7 +97,7 @@ bool copy_is_blank(const struct lv *lv)
 	struct device dev;
 	u64 start, end;
 
-	if (read_super(lv, &s) != -ENODATA || device_open_shared(&dev, lv->path))
+	if (copy_read_super(lv, &s) != -ENODATA || device_open_shared(&dev, lv->path))
 		return false;
 	device_thin_used(&dev, &start, &end);
 	device_close(&dev);
@@ -117,7 +116,7 @@ bool copy_is_alone(const struct lv *lv)
 	const char *why;
 	bool alone = true;
 
-	if (read_super(lv, &s) || device_open_shared(&dev, lv->path))
+	if (copy_read_super(lv, &s) || device_open_shared(&dev, lv->path))
 		return true;
 	if (!raftblk_slots_read(&vote, &ckpt, s.uuid, &reader, &why))
 		for (u32 i = 0; i < config->nr; i++)
@@ -132,7 +131,7 @@ static int check_tags(const struct pool *p, const struct lv *lv)
 {
 	struct raftblk_super s;
 
-	if (read_super(lv, &s) ||
+	if (copy_read_super(lv, &s) ||
 	    (!memcmp(s.uuid, lv->uuid, sizeof(s.uuid)) && !memcmp(s.pool, p->uuid, sizeof(s.pool))))
 		return EXIT_OK;
 	return fail(EXIT_ERROR, "%s has the tags of a copy in the pool '%s', but holds something else; "
@@ -163,18 +162,13 @@ static void newcomer_init(struct newcomer *n, struct pool *p, const struct pool_
 	random_uuid(s->incarnation);
 }
 
-static int group_failed(const struct newcomer *n, int err)
-{
-	return fail(nl_code(n->p->nl, err), "%s/%s: %s", n->p->name, n->v->name, n->p->nl->error);
-}
-
 static int ask_group(struct newcomer *n, bool look)
 {
 	struct raftblk_wire_join_resp answer;
 	int err = ask_join_group(n->p->nl, &n->group, &n->join, &n->s, look, &answer, &n->config);
 
 	if (err)
-		return group_failed(n, err);
+		return pooled_fail(n->p, n->v->name, err);
 	n->s.node_id = le32_to_cpu(answer.node_id);
 	n->s.incompat |= n->join.needs;
 	n->size = le64_to_cpu(answer.volume_sectors) * 512;
@@ -309,7 +303,7 @@ static int drop_learner(struct newcomer *n, u32 id)
 	struct raftblk_change c = { .kind = RAFTBLK_CHANGE_REMOVE, .to = id };
 	int err = ask_change(n->p->nl, &n->group, &c);
 
-	return err && err != -ENOENT ? group_failed(n, err) : EXIT_OK;
+	return err == -ENOENT ? EXIT_OK : pooled_fail(n->p, n->v->name, err);
 }
 
 /* Set @n->join.replaces.  @ready stays false if a learner had to be removed first. */
@@ -379,7 +373,7 @@ static int take_down(struct pool *p, const u8 *uuid, bool force)
 	if (err == -EBUSY)
 		return fail(REFUSED(IN_USE), "%s/%s: this machine's copy %s, but its device is open here; unmount "
 			    "or close it", p->name, vol->name, vol->fault ? "has stopped" : "was replaced");
-	return err ? fail(nl_code(p->nl, err), "%s/%s: %s", p->name, vol->name, p->nl->error) : EXIT_OK;
+	return err ? pooled_fail(p, vol->name, err) : EXIT_OK;
 }
 
 static int check_trust(const struct pool *p, const struct lv *lv, int *refusal)
@@ -399,7 +393,7 @@ static int check_trust(const struct pool *p, const struct lv *lv, int *refusal)
 static int check_supers(const struct lv *lv, int *refusal)
 {
 	struct raftblk_super s;
-	int err = read_super(lv, &s);
+	int err = copy_read_super(lv, &s);
 
 	if (!supers_are_lost(err))
 		return EXIT_OK;
@@ -448,12 +442,12 @@ int copy_free_if_left(struct pool *p, const struct pool_volume *v)
 
 	if (lv && !lv->active)
 		return thin_activate(p->thin, lv);
-	if (!vol && read_super(lv, &s))
+	if (!vol && copy_read_super(lv, &s))
 		return fail(EXIT_ERROR, "%s/%s was rebuilt elsewhere, but its old copy here cannot be read; "
 			    "free it with 'lvremove %s'", p->name, v->name, lv ? lv->path : "");
 	err = ask_members_of(p->nl, POOLED_GROUP(p->name, v->uuid), &config);
 	if (err)
-		return fail(nl_code(p->nl, err), "%s/%s: %s", p->name, v->name, p->nl->error);
+		return pooled_fail(p, v->name, err);
 	if (!raftblk_config_has_left(&config, s.node_id))
 		return fail(EXIT_ERROR, "%s/%s: this machine's copy does not work, but is still a member",
 			    p->name, v->name);

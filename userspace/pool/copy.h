@@ -3,6 +3,7 @@
 #ifndef RAFTBLK_TOOL_COPY_IN_POOL_H
 #define RAFTBLK_TOOL_COPY_IN_POOL_H
 
+#include "../../kernel/core/format/meta.h"
 #include "pool.h"
 
 /* The size of a copy's logical volume, and the reverse. */
@@ -11,6 +12,9 @@ u64 copy_room(u64 lv_bytes, u64 log_bytes, u32 extent);
 
 /* The extent for a new volume, so that it can grow to 16 times its size, and to 4 TiB at least. */
 u32 copy_extent(u64 size);
+
+/* Read its superblock, without the secrets.  Return as device_super(). */
+int copy_read_super(const struct lv *lv, struct raftblk_super *s);
 
 /* Is it certain that this logical volume has no superblock, no log and no data? */
 bool copy_is_blank(const struct lv *lv);

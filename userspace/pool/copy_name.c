@@ -11,7 +11,6 @@
 #include <unistd.h>
 
 #include "../disk/device.h"
-#include "../disk/super.h"
 #include "../lib/error.h"
 #include "../lib/text.h"
 #include "../module/pooled.h"
@@ -54,42 +53,20 @@ bool copy_name_given(const char *text)
 	       !(S_ISBLK(st.st_mode) || (S_ISREG(st.st_mode) && getenv(ALLOW_FILE_ENV)));
 }
 
-static const char *last_part(const char *path)
-{
-	return path[0] ? strrchr(path, '/') + 1 : path;
-}
-
 /* Each volume group may have a thin pool of that name. */
 static int activate(struct lvm_listing *s, const char *name)
 {
 	int ret = EXIT_OK;
 
 	for (u32 i = 0; !ret && i < s->nr; i++)
-		if (s->lv[i].kind == LV_THIN_POOL && !strcmp(last_part(s->lv[i].path), name))
+		if (s->lv[i].kind == LV_THIN_POOL && !strcmp(lv_name(&s->lv[i]), name))
 			ret = stock_activate(s, &s->lv[i]);
 	return ret;
 }
 
-/* Return as device_super(). */
-static int read_name(const struct lv *lv, char name[RAFTBLK_NAME_LEN])
-{
-	struct raftblk_super s = { 0 };
-	struct device dev;
-	const char *why;
-	int copy, err;
-
-	if (!lv->active || device_open_shared(&dev, lv->path))
-		return -EIO;
-	err = device_super(&dev, &s, &copy, &why);
-	device_close(&dev);
-	raftblk_secrets_forget(&s.secrets);
-	memcpy(name, s.name, RAFTBLK_NAME_LEN);
-	return err;
-}
-
 static bool was_made_so(const struct search *q, const struct lv *lv)
 {
-	const char *name = last_part(lv->path);
+	const char *name = lv_name(lv);
 	size_t len = strlen(q->prefix);
 
 	return strlen(name) == len + UUID_DIGITS && !strncmp(name, q->prefix, len);
@@ -104,8 +81,8 @@ static const char *describe(const struct search *q, const struct lv *lv)
 
 static void consider(struct search *q, const struct lv *lv)
 {
-	char name[RAFTBLK_NAME_LEN];
-	int err = read_name(lv, name);
+	struct raftblk_super s;
+	int err = copy_read_super(lv, &s);
 
 	if (err && was_made_so(q, lv)) {
 		q->is_lost = !q->unread && supers_are_lost(err);
@@ -114,7 +91,7 @@ static void consider(struct search *q, const struct lv *lv)
 	if (err)
 		return;
 	/* An interrupted 'rescue --name' is run again with the old name. */
-	if (strcmp(name, q->volume) &&
+	if (strcmp(s.name, q->volume) &&
 	    !(q->purpose == COPY_TO_RESCUE && lv->begun && was_made_so(q, lv)))
 		return;
 	q->found = lv;
@@ -125,7 +102,7 @@ static void consider(struct search *q, const struct lv *lv)
 static void search(struct search *q, bool used)
 {
 	for_each_lv(lv, q->stock)
-		if (lv->kind == LV_COPY && !strcmp(last_part(lv->thin), q->thin) &&
+		if (lv->kind == LV_COPY && !strcmp(basename(lv->thin), q->thin) &&
 		    !!stock_user(q->stock, lv) == used)
 			consider(q, lv);
 }

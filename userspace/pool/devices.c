@@ -121,7 +121,7 @@ int devices_up(struct pool *p, const u8 *uuid)
 	err = serves(copy) ? nl_attach_copy(p->nl, copy->minor, &reply) :
 			     nl_attach_borrowed(p->nl, p->name, &attached, &reply);
 	if (err)
-		return fail(nl_code(p->nl, err), "%s/%s: %s", p->name, attached.name, p->nl->error);
+		return pooled_fail(p, attached.name, err);
 	service_restart(attached.name);
 	return EXIT_OK;
 }
@@ -133,7 +133,7 @@ int devices_end(struct pool *p, const u8 *uuid, const struct pool_volume *heir)
 	int err = vol ? member_down(p->nl, GROUP_OF(vol), true) : 0;
 
 	if (err)
-		return fail(nl_code(p->nl, err), "%s/%s: %s", p->name, vol->name, p->nl->error);
+		return pooled_fail(p, vol->name, err);
 	if (!find_by_uuid(p, uuid, &attached))
 		return EXIT_OK;
 	if (!heir)

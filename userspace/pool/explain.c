@@ -79,11 +79,8 @@ void pool_tell_why(const struct pool *p, u32 machine, enum unfit why)
 
 void pool_tell_unfit(const struct pool *p, const struct pool_volume *v)
 {
-	for (u32 i = 0; i < p->sight->nr_machines; i++) {
-		u32 id = p->sight->machine[i].id;
-
-		pool_tell_why(p, id, machine_unfit_for(p->sight, p->catalog, id, v));
-	}
+	sight_for_each_machine(m, p->sight)
+		pool_tell_why(p, m->id, machine_unfit_for(p->sight, p->catalog, m->id, v));
 }
 
 int snapshot_refuse_clone(const struct pool *p, const u8 *uuid)

@@ -20,6 +20,15 @@ void judge_emit(struct judge *j, const struct finding *f)
 	j->found(f, j->arg);
 }
 
+/* Emit @f with one condition and one piece of advice. */
+static void emit(struct judge *j, struct finding f, enum pool_condition condition,
+		 enum pool_advice advice)
+{
+	state(&f, condition);
+	advise(&f, advice);
+	judge_emit(j, &f);
+}
+
 /* ---- the groups that are up here ---- */
 
 #define WORD_ROW(name, word, grade)	word,
@@ -80,15 +89,6 @@ static void judge_without_catalog(struct judge *j, int err)
 			judge_group(j, vol, vol->name);
 }
 
-static void judge_holder(struct judge *j, u32 holder)
-{
-	struct finding f = FINDING(j->pool, RAFTBLK_CAUSE_NONE, .machine = holder);
-
-	state(&f, CONDITION_CATALOG_HELD);
-	advise(&f, ADVICE_END_HOLDER);
-	judge_emit(j, &f);
-}
-
 static void judge_damaged(struct judge *j)
 {
 	struct finding f = FINDING(j->pool, RAFTBLK_CAUSE_DAMAGED_RECORD);
@@ -103,38 +103,9 @@ static void judge_damaged(struct judge *j)
 	judge_emit(j, &f);
 }
 
-/* ---- this machine ---- */
-
-static void judge_untended(struct judge *j)
-{
-	struct finding f = FINDING(j->pool, RAFTBLK_CAUSE_NO_TEND);
-
-	state(&f, j->pool->is_client ? CONDITION_NO_CLIENT_TEND : CONDITION_NO_TEND);
-	advise(&f, ADVICE_START_TEND);
-	judge_emit(j, &f);
-}
-
-static void judge_deviceless(struct judge *j, const char *name)
-{
-	struct finding f = FINDING(j->pool, RAFTBLK_CAUSE_NO_DEVICE, .name = name);
-
-	state(&f, CONDITION_NO_DEVICE);
-	advise(&f, ADVICE_UP);
-	judge_emit(j, &f);
-}
-
 bool judge_is_stray(const struct pool_facts *facts, const u8 *uuid)
 {
 	return !facts->unread && !catalog_volume(facts->pool->catalog, uuid);
-}
-
-static void judge_stray(struct judge *j, const char *path)
-{
-	struct finding f = FINDING(j->pool, RAFTBLK_CAUSE_NONE, .name = path);
-
-	state(&f, CONDITION_STRAY);
-	advise(&f, ADVICE_KEEP_STRAY);
-	judge_emit(j, &f);
 }
 
 /* ---- the verdict ---- */
@@ -175,15 +146,20 @@ struct pool_verdict judge_pool(const struct pool_facts *facts, finding_fn *found
 	else
 		judge_machines(&j);
 	if (!facts->tended && !j.pool->root->removed)
-		judge_untended(&j);
+		emit(&j, FINDING(j.pool, RAFTBLK_CAUSE_NO_TEND),
+		     j.pool->is_client ? CONDITION_NO_CLIENT_TEND : CONDITION_NO_TEND,
+		     ADVICE_START_TEND);
 	if (facts->holder)
-		judge_holder(&j, facts->holder);
+		emit(&j, FINDING(j.pool, RAFTBLK_CAUSE_NONE, .machine = facts->holder),
+		     CONDITION_CATALOG_HELD, ADVICE_END_HOLDER);
 	for (u32 i = 0; i < facts->nr_deviceless; i++)
-		judge_deviceless(&j, facts->deviceless[i]);
+		emit(&j, FINDING(j.pool, RAFTBLK_CAUSE_NO_DEVICE, .name = facts->deviceless[i]),
+		     CONDITION_NO_DEVICE, ADVICE_UP);
 	judge_damaged(&j);
 	judge_volumes(&j);
 	for (u32 i = 0; i < thin->nr; i++)
 		if (judge_is_stray(facts, thin->lv[i].uuid))
-			judge_stray(&j, thin->lv[i].path);
+			emit(&j, FINDING(j.pool, RAFTBLK_CAUSE_NONE, .name = thin->lv[i].path),
+			     CONDITION_STRAY, ADVICE_KEEP_STRAY);
 	return j.verdict;
 }

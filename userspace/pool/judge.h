@@ -119,7 +119,4 @@ enum place_state judge_place(const struct sight *s, const struct pool_volume *v,
 /* Is the thin volume with @uuid missing from the catalog? */
 bool judge_is_stray(const struct pool_facts *facts, const u8 *uuid);
 
-/* Count the copies that @machine has, or is to get. */
-u32 judge_count_copies(const struct catalog *c, u32 machine);
-
 #endif /* RAFTBLK_TOOL_JUDGE_H */

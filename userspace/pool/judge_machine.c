@@ -4,19 +4,6 @@
 #include "judge_internal.h"
 #include "memory.h"
 
-u32 judge_count_copies(const struct catalog *c, u32 machine)
-{
-	u32 nr = 0;
-
-	catalog_for_each(record, c, RECORD_VOLUME) {
-		const struct place *p = volume_place(&record->volume, machine);
-
-		nr += record->volume.state != VOLUME_DELETED && p &&
-		      (p->wanted || p->seen != SEEN_ABSENT);
-	}
-	return nr;
-}
-
 /* ---- away ---- */
 
 bool judge_no_replacing(struct finding *f)
@@ -86,7 +73,7 @@ static void judge_away(struct judge *j, const struct sight_machine *m, bool drai
 	state(&f, m->away_ms ? CONDITION_AWAY_FOR : CONDITION_AWAY, .amount = m->away_ms);
 	advise(&f, ADVICE_START);
 	advise(&f, ADVICE_RECONNECT);
-	if (!judge_count_copies(j->pool->catalog, m->id))
+	if (!catalog_copies(j->pool->catalog, m->id))
 		advise(&f, ADVICE_REMOVE_IF_GONE);
 	else if (!drained)
 		advise(&f, ADVICE_DRAIN_IF_GONE);
@@ -150,7 +137,7 @@ void judge_machine(struct judge *j, const struct sight_machine *m)
 		judge_away(j, m, noted && noted->drained);
 	} else if (!noted) {
 		emit(j, m->id, RAFTBLK_CAUSE_NO_TEND, CONDITION_UNREPORTED, ADVICE_CHECK_TEND);
-	} else if (noted->drained && !judge_count_copies(j->pool->catalog, m->id)) {
+	} else if (noted->drained && !catalog_copies(j->pool->catalog, m->id)) {
 		emit(j, m->id, RAFTBLK_CAUSE_NONE, CONDITION_DRAINED, ADVICE_REMOVE_OR_UNDRAIN);
 	} else {
 		judge_thin_pool(j, noted);

@@ -249,7 +249,7 @@ static void judge_drain(struct finding *f)
 	struct ids drained = { 0 };
 
 	volume_for_each_place(p, f->volume)
-		if (p->wanted && or_zero(catalog_machine(f->pool->catalog, p->machine), drained))
+		if (p->wanted && catalog_is_drained(f->pool->catalog, p->machine))
 			ids_add(&drained, p->machine);
 	state_if_any(f, CONDITION_COPY_TO_MOVE, drained);
 	if (!drained.nr || judge_has_spare(f->pool, f->volume))

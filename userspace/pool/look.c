@@ -5,7 +5,6 @@
 
 #include "../../kernel/uapi/raftblk.h"
 #include "../lib/clock.h"
-#include "../lib/error.h"
 #include "../lib/random.h"
 #include "../module/volume.h"
 #include "copy.h"
@@ -197,11 +196,8 @@ static int look_at_device(const struct nl_borrowed *attached, void *pool)
 
 int pool_look_at_volumes(struct pool *p)
 {
-	int err;
-
 	spec_put(p->up);
-	err = nl_get_all(p->nl, &p->up);
-	return err ? fail(nl_code(p->nl, err), "%s: %s", p->name, p->nl->error) : EXIT_OK;
+	return nl_fail(p->nl, p->name, nl_get_all(p->nl, &p->up));
 }
 
 int pool_look(struct pool *p)
@@ -219,5 +215,5 @@ int pool_look(struct pool *p)
 	p->sight->catalog_is_damaged = false;
 	p->sight->recalling = p->root->recalling;
 	p->sight->set_back = suspect_is_set_back(p);
-	return err ? fail(nl_code(p->nl, err), "%s: %s", p->name, p->nl->error) : EXIT_OK;
+	return nl_fail(p->nl, p->name, err);
 }

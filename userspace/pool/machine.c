@@ -16,24 +16,6 @@
 
 #define STUCK_MS		60000
 
-static bool has_copy(const struct pool_volume *v, u32 machine)
-{
-	const struct place *place = volume_place(v, machine);
-
-	return v->state != VOLUME_DELETED && place && (place->wanted || place->seen != SEEN_ABSENT);
-}
-
-/* Count the copies on @machine, and name the @first one. */
-static u32 count_copies(const struct catalog *c, u32 machine, const struct pool_volume **first)
-{
-	u32 nr = 0;
-
-	catalog_for_each(r, c, RECORD_VOLUME)
-		if (has_copy(&r->volume, machine) && !nr++)
-			*first = &r->volume;
-	return nr;
-}
-
 /* ---- balance ---- */
 
 struct drain {
@@ -105,8 +87,7 @@ static void await_freed(struct pool *p, u32 machine)
 
 int pool_await_drain(struct pool *p, u32 machine)
 {
-	const struct pool_volume *v;
-	u32 all = count_copies(p->catalog, machine, &v), left = all;
+	u32 all = catalog_copies(p->catalog, machine), left = all;
 	char host[ADDRESS_HOST];
 
 	for (u64 moved_at = now_ms(); left && now_ms() < moved_at + STUCK_MS;) {
@@ -115,7 +96,7 @@ int pool_await_drain(struct pool *p, u32 machine)
 		progress_show("moving copies", all - min(all, left), all, false);
 		if (!pool_poll(p))
 			continue;
-		left = count_copies(p->catalog, machine, &v);
+		left = catalog_copies(p->catalog, machine);
 		if (left < before && !on_terminal(fileno(stderr)))
 			fprintf(stderr, "%u of %u copies have moved\n", all - min(all, left), all);
 		if (left < before || is_copying(p))
@@ -130,7 +111,7 @@ int pool_await_drain(struct pool *p, u32 machine)
 		return EXIT_OK;
 	}
 	catalog_for_each(r, p->catalog, RECORD_VOLUME)
-		if (has_copy(&r->volume, machine))
+		if (volume_has_copy(&r->volume, machine))
 			tell_stuck(p, &r->volume, machine);
 	return fail(EXIT_TIMEOUT, "%s still has %u of its copies. They move by themselves as soon as they "
 		    "can; 'raftblk balance %s --undrain %s' stops that", host, left, p->name, host);
@@ -167,20 +148,20 @@ static int refuse_last_snapshot(struct pool *p, u32 machine)
 static int enter_removal(struct pool *p, void *arg)
 {
 	u32 machine = *(u32 *)arg;
-	const struct pool_volume *v;
-	u32 nr = count_copies(p->catalog, machine, &v);
+	u32 nr = catalog_copies(p->catalog, machine);
 	char host[ADDRESS_HOST];
 
 	pool_host(p, machine, host);
-	if (!nr && volume_that_needs(p->catalog, p->sight, machine))
+	catalog_for_each(r, p->catalog, RECORD_VOLUME)
+		if (volume_has_copy(&r->volume, machine))
+			return fail(REFUSED(IN_USE), "%s has %u cop%s, such as that of %s/%s; first run "
+				    "'raftblk balance %s --drain %s', also if the machine is dead", host, nr,
+				    nr == 1 ? "y" : "ies", p->name, r->volume.name, p->name, host);
+	if (volume_that_needs(p->catalog, p->sight, machine))
 		return fail(REFUSED(IN_PROGRESS), "%s has not freed all its old copies yet; try again in a moment. If "
 			    "its tend or its LVM does not work, first switch that machine off", host);
-	if (!nr)
-		return refuse_if_attached(p, machine) ?: refuse_last_snapshot(p, machine) ?:
-		       enter_drain(p, &(struct drain){ machine, true });
-	return fail(REFUSED(IN_USE), "%s has %u cop%s, such as that of %s/%s; first run 'raftblk balance %s "
-		    "--drain %s', also if the machine is dead", host, nr, nr == 1 ? "y" : "ies", p->name,
-		    v->name, p->name, host);
+	return refuse_if_attached(p, machine) ?: refuse_last_snapshot(p, machine) ?:
+	       enter_drain(p, &(struct drain){ machine, true });
 }
 
 /*
@@ -217,8 +198,7 @@ static int shut_out_of_all(struct pool *p, u32 user)
 /* A machine that has to stay gets copies again. */
 static int prepare_machine(struct pool *p, u32 id)
 {
-	const struct pool_machine *m = catalog_machine(p->catalog, id);
-	struct drain before = { id, m && m->drained };
+	struct drain before = { id, catalog_is_drained(p->catalog, id) };
 	int ret = store_change(p, enter_removal, &id);
 
 	if (ret)

@@ -72,11 +72,9 @@ bool pool_in_storm(const struct sight *s, const struct catalog *c)
 	u32 away = 0, all = 0;
 
 	/* Somebody has looked at a machine that is drained. */
-	for (const struct sight_machine *m = s->machine; m < s->machine + s->nr_machines; m++) {
-		const struct pool_machine *noted = catalog_machine(c, m->id);
-
-		all += !noted || !noted->drained;
-		away += m->away && (!noted || !noted->drained);
+	sight_for_each_machine(m, s) {
+		all += !catalog_is_drained(c, m->id);
+		away += m->away && !catalog_is_drained(c, m->id);
 	}
 	return away > 1 && 3 * away > all;
 }

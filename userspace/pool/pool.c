@@ -38,7 +38,7 @@ int pool_open(struct pool *p, struct nl *nl, const char *name)
 		return fail(REFUSED(NOT_UP), "no pool '%s' is up on this machine; 'raftblk status' lists what "
 			    "is, and 'raftblk up' starts what is on its disks", name);
 	if (err)
-		return fail(nl_code(nl, err), "%s: %s", name, nl->error);
+		return nl_fail(nl, name, err);
 	if (!p->root->is_pool)
 		return fail(REFUSED(UNSUPPORTED), "'%s' is a volume, not a pool; 'raftblk create NAME --pool' "
 			    "makes a pool", name);
@@ -108,6 +108,11 @@ void pool_unlock(struct pool *p)
 	if (p->lock >= 0)
 		close(p->lock);
 	p->lock = -1;
+}
+
+int pooled_fail(const struct pool *p, const char *volume, int err)
+{
+	return err ? fail(nl_code(p->nl, err), "%s/%s: %s", p->name, volume, p->nl->error) : EXIT_OK;
 }
 
 char *pool_host(const struct pool *p, u32 id, char *host)

@@ -56,6 +56,9 @@ int pool_check_member(const struct pool *p);
 bool pool_lock(struct pool *p, u64 ms);
 void pool_unlock(struct pool *p);
 
+/* nl_fail() for a @volume of the pool. */
+int pooled_fail(const struct pool *p, const char *volume, int err);
+
 /* Does the machine or client @id answer? */
 bool pool_hears(const struct pool *p, u32 id);
 

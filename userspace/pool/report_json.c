@@ -27,7 +27,7 @@ static void fill_machine(struct json_object *j, const struct report *r,
 	j_set_str(j, "host", host(r, m->id));
 	set_bool(j, "away", m->away);
 	set_bool(j, "drained", noted->drained);
-	j_set_u64(j, "copies", judge_count_copies(r->pool.catalog, m->id));
+	j_set_u64(j, "copies", catalog_copies(r->pool.catalog, m->id));
 	j_set_u64(j, "size", noted->space.bytes);
 	j_set_u64(j, "used_percent", noted->space.data);
 	j_set_u64(j, "metadata_percent", noted->space.metadata);

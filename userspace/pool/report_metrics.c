@@ -66,7 +66,7 @@ static void print_machine(const struct report *r, size_t i, const struct sight_m
 	const struct thin_space *space = &noted->space;
 	const double values[] = {
 		[UP] = !m->away, [DRAINED] = noted->drained,
-		[COPIES] = judge_count_copies(r->pool.catalog, m->id),
+		[COPIES] = catalog_copies(r->pool.catalog, m->id),
 		[PROMISED] = catalog_promised(r->pool.catalog, m->id),
 		[BROKEN] = space->trouble == THIN_BROKEN || space->trouble == THIN_MISSING,
 		[THIN_SIZE] = space->bytes, [DATA] = space->data / 100.0,

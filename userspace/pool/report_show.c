@@ -5,7 +5,6 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "../lib/terminal.h"
 #include "../module/volume.h"
 #include "../view/status.h"
 #include "../view/table.h"
@@ -28,7 +27,7 @@ static void machine_row(struct table *t, const struct report *r, const struct si
 		table_add(t, MACHINE_STATE, " for %s", time_of(m->away_ms));
 	if (noted && noted->drained)
 		table_add(t, MACHINE_STATE, ", drained");
-	table_add(t, COPIES, "%u", judge_count_copies(r->pool.catalog, m->id));
+	table_add(t, COPIES, "%u", catalog_copies(r->pool.catalog, m->id));
 	table_add(t, PROMISED, "%s", size_of(catalog_promised(r->pool.catalog, m->id)));
 	if (!noted || !noted->space.bytes) {
 		for (int column = THIN; column <= METADATA; column++)

@@ -51,9 +51,7 @@ static u32 find_holder(struct pool *p)
 {
 	u64 token = p->root->owner_token, until = now_ms() + HOLD_MS;
 
-	while (p->root->quorum && p->root->owner_token == token &&
-	       (sight_hears(p->sight, p->root->owner) ||
-		or_zero(list_find(p->root->clients, id, p->root->owner), connected))) {
+	while (p->root->quorum && p->root->owner_token == token && pool_hears(p, p->root->owner)) {
 		if (now_ms() >= until)
 			return p->root->owner;
 		usleep(POLL_MS * 1000);

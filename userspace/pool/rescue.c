@@ -20,7 +20,6 @@
 #include "../cluster/member.h"
 #include "../disk/layout.h"
 #include "../disk/remains.h"
-#include "../disk/ring.h"
 #include "../lib/error.h"
 #include "../lib/random.h"
 #include "../module/command.h"

@@ -116,13 +116,6 @@ static void note_members(struct pool_volume *v, const struct sight *s,
 		v->state = VOLUME_READY;
 }
 
-static bool is_drained(const struct catalog *c, const struct place *p)
-{
-	const struct pool_machine *machine = catalog_machine(c, p->machine);
-
-	return machine && machine->drained;
-}
-
 /* Has the copy been away for too long, or was it never begun, and cannot be? */
 static bool is_given_up(const struct catalog *c, const struct sight *s, const struct memory *m,
 			const struct pool_volume *v, const struct place *p)
@@ -147,7 +140,7 @@ static void replace(struct catalog *c, const struct sight *s, const struct memor
 		if (!p->wanted)
 			continue;
 		wanted++;
-		if (is_drained(c, p) || (!storm && is_given_up(c, s, m, v, p)))
+		if (catalog_is_drained(c, p->machine) || (!storm && is_given_up(c, s, m, v, p)))
 			old = !old || old->seen == SEEN_GOOD ? p : old;
 		else if (place_is_arriving(p))
 			return;

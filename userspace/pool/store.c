@@ -49,11 +49,6 @@ static u32 count_damaged(const struct pool *p)
 	return catalog_count(p->catalog, RECORD_DAMAGED);
 }
 
-bool store_is_changed(const struct pool *p)
-{
-	return blocks_are_changed(p->blocks);
-}
-
 static int explain(const struct pool *p, int err)
 {
 	if (geteuid() && (err == -EACCES || err == -EPERM))

@@ -31,7 +31,4 @@ typedef int catalog_edit(struct pool *p, void *arg);
  */
 int store_change(struct pool *p, catalog_edit *edit, void *arg);
 
-/* Does @p->catalog differ from what was read, or is there anything else to store? */
-bool store_is_changed(const struct pool *p);
-
 #endif /* RAFTBLK_TOOL_STORE_H */

@@ -74,7 +74,7 @@ static int stop_and_tag(struct pool *p, const u8 *uuid)
 	int err = vol ? nl_suspect(p->nl, GROUP_OF(vol)) : 0;
 
 	if (err)
-		return fail(nl_code(p->nl, err), "%s/%s: %s", p->name, vol->name, p->nl->error);
+		return pooled_fail(p, vol->name, err);
 	return lv ? tag(p, lv, SUSPECT_SET_BACK) : EXIT_OK;
 }
 

@@ -10,7 +10,7 @@
 #include "../lib/clock.h"
 #include "../lib/error.h"
 #include "../lib/random.h"
-#include "../module/volume.h"
+#include "blocks.h"
 #include "chores.h"
 #include "copy.h"
 #include "devices.h"
@@ -45,7 +45,7 @@ static int ask_group(struct pool *p, const struct pool_volume *v, struct raftblk
 	if (err && c->who)
 		return fail(EXIT_ERROR, "%s/%s cannot grow yet, because of its member %u: %s", p->name,
 			    v->name, c->who, strerror(-err));
-	return err ? fail(nl_code(p->nl, err), "%s/%s: %s", p->name, v->name, p->nl->error) : EXIT_OK;
+	return pooled_fail(p, v->name, err);
 }
 
 static int free_snapshot(struct pool *p, const u8 *uuid)
@@ -237,7 +237,7 @@ static bool has_news(struct pool *p)
 	p->sight->knows_who_left = !p->is_client && !p->root->fault;
 	revise(p, NULL);
 	p->sight->knows_who_left = false;
-	return store_is_changed(p);
+	return blocks_are_changed(p->blocks);
 }
 
 static bool read_catalog(struct pool *p)

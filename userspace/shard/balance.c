@@ -8,7 +8,6 @@
 #include "../lib/error.h"
 #include "../lib/terminal.h"
 #include "../module/shard.h"
-#include "../module/volume.h"
 #include "balance.h"
 #include "census.h"
 #include "move.h"

@@ -4,7 +4,6 @@
 #include "../cluster/ask.h"
 #include "../disk/format.h"
 #include "../disk/home.h"
-#include "../lib/address.h"
 #include "../lib/error.h"
 #include "../module/shard.h"
 #include "../module/volume.h"

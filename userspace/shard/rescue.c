@@ -6,7 +6,6 @@
 #include <string.h>
 
 #include "../disk/claim.h"
-#include "../disk/ring.h"
 #include "../disk/super.h"
 #include "../lib/clock.h"
 #include "../lib/error.h"

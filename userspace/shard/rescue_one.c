@@ -7,14 +7,12 @@
 #include <errno.h>
 #include <inttypes.h>
 #include <stdio.h>
-#include <stdlib.h>
 #include <string.h>
 #include <sys/stat.h>
 
 #include "../cluster/ask.h"
 #include "../cluster/wait.h"
 #include "../disk/remains.h"
-#include "../disk/ring.h"
 #include "../lib/confirm.h"
 #include "../lib/error.h"
 #include "../lib/file.h"
