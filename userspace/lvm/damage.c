@@ -64,14 +64,11 @@ static bool is_candidate(const char *name, const char *path)
 
 static enum area_damage check(const char *path, struct lvm_text *newest)
 {
-	enum area_damage damage;
-	struct device dev;
+	struct device dev __device_close = { .fd = -1 };
 
 	if (device_open_in_use(&dev, path))
 		return AREA_FINE;
-	damage = lvm_area_check(&dev, LVM_TAG_VOLUME, newest);
-	device_close(&dev);
-	return damage;
+	return lvm_area_check(&dev, LVM_TAG_VOLUME, newest);
 }
 
 static bool look_at(const char *name, const char *path, const void *unused, void *result)

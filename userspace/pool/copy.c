@@ -78,14 +78,13 @@ u32 copy_extent(u64 size)
 
 int copy_read_super(const struct lv *lv, struct raftblk_super *s)
 {
-	struct device dev;
+	struct device dev __device_close = { .fd = -1 };
 	const char *why;
 	int copy, err;
 
 	if (!lv || !lv->active || device_open_shared(&dev, lv->path))
 		return -EIO;
 	err = device_super(&dev, s, &copy, &why);
-	device_close(&dev);
 	raftblk_secrets_forget(&s->secrets);
 	return err;
 }
@@ -94,13 +93,12 @@ int copy_read_super(const struct lv *lv, struct raftblk_super *s)
 bool copy_is_blank(const struct lv *lv)
 {
 	struct raftblk_super s;
-	struct device dev;
+	struct device dev __device_close = { .fd = -1 };
 	u64 start, end;
 
 	if (copy_read_super(lv, &s) != -ENODATA || device_open_shared(&dev, lv->path))
 		return false;
 	device_thin_used(&dev, &start, &end);
-	device_close(&dev);
 	return dev.bytes > HEAD_BYTES && end <= HEAD_BYTES;
 }
 
@@ -110,7 +108,7 @@ bool copy_is_alone(const struct lv *lv)
 	u8 buf[RAFTBLK_META_BYTES];
 	struct raftblk_vote vote;
 	struct raftblk_super s;
-	struct device dev;
+	struct device dev __device_close = { .fd = -1 };
 	const struct raftblk_meta_reader reader = { device_read_meta, &dev, buf };
 	const struct raftblk_config *config = &ckpt.applied.config;
 	const char *why;
@@ -122,7 +120,6 @@ bool copy_is_alone(const struct lv *lv)
 		for (u32 i = 0; i < config->nr; i++)
 			alone &= config->member[i].id == s.node_id ||
 				 !raftblk_member_votes(&config->member[i]);
-	device_close(&dev);
 	return alone;
 }
 
@@ -204,7 +201,7 @@ static int make_lv(struct newcomer *n, struct lv *lv)
 static int format_lv(struct newcomer *n, const struct lv *lv, bool first)
 {
 	struct layout_request req = request_of(n->size, n->v->log_bytes, n->v->extent);
-	struct device dev;
+	struct device dev __device_close = { .fd = -1 };
 	int ret = device_open(&dev, lv->path, true);
 
 	if (ret)
@@ -222,7 +219,6 @@ static int format_lv(struct newcomer *n, const struct lv *lv, bool first)
 	secrets_new(&n->s.secrets);
 	ret = ret ?: format_finish(&dev, &n->s, &n->config);
 	raftblk_secrets_forget(&n->s.secrets);
-	device_close(&dev);
 	return ret;
 }
 
@@ -244,7 +240,7 @@ int copy_found(struct pool *p, const struct pool_volume *v, bool *refused)
 static int rename_draft(const struct newcomer *n, const struct lv *lv)
 {
 	struct find *f = rescue_find();
-	struct device dev;
+	struct device dev __device_close = { .fd = -1 };
 	int ret = device_open(&dev, lv->path, true);
 
 	f->in_part = false;
@@ -255,7 +251,6 @@ static int rename_draft(const struct newcomer *n, const struct lv *lv)
 		f->super.listen = n->s.listen;
 		ret = make_founder(&dev, f, n->v->uuid, n->v->cloner, n->v->nr_cloners);
 	}
-	device_close(&dev);
 	rescue_forget(f);
 	return ret;
 }

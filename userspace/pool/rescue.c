@@ -78,7 +78,7 @@ static int check_content(const struct lv *lv, const struct find *f)
 
 int rescue_examine(const struct lv *lv, struct find **f)
 {
-	struct device dev;
+	struct device dev __device_close = { .fd = -1 };
 	int ret = device_open_shared(&dev, lv->path);
 
 	*f = rescue_find();
@@ -86,9 +86,7 @@ int rescue_examine(const struct lv *lv, struct find **f)
 		return fail(ret, "%s cannot be opened; see 'lvs'", lv->path);
 	/* The module writes past the page cache. */
 	posix_fadvise(dev.fd, 0, 0, POSIX_FADV_DONTNEED);
-	ret = read_disk(&dev, false, *f) ?: check_content(lv, *f);
-	device_close(&dev);
-	return ret;
+	return read_disk(&dev, false, *f) ?: check_content(lv, *f);
 }
 
 const char *rescue_flaw(const struct lv *lv, const struct find *f)
@@ -269,7 +267,7 @@ static int give_identity(struct change *c, const struct device *dev, struct find
 
 static int make_alone(struct change *c, const char *name)
 {
-	struct device dev;
+	struct device dev __device_close = { .fd = -1 };
 	struct find *f;
 	int ret = device_claim(&dev, c->lv->path, false);
 
@@ -277,7 +275,6 @@ static int make_alone(struct change *c, const char *name)
 		return ret;
 	f = rescue_find();
 	ret = read_disk(&dev, true, f) ?: stock_begin(c->lv) ?: give_identity(c, &dev, f, name);
-	device_close(&dev);
 	describe(&c->new, f);
 	add_voter(&c->new, c->p->self);
 	rescue_forget(f);

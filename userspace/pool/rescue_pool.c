@@ -55,7 +55,7 @@ static int begin(struct lvm_listing *s, const struct rescue_request *q, const ch
 {
 	const char *path = q->path;
 	bool change = !q->dry_run;
-	struct device dev;
+	struct device dev __device_close = { .fd = -1 };
 	struct find *f;
 	int ret;
 
@@ -71,7 +71,6 @@ static int begin(struct lvm_listing *s, const struct rescue_request *q, const ch
 	if (!ret)
 		printf("%s is the root of node %u of the pool '%s'.\n", path, f->super.node_id, name);
 	ret = ret ?: begin_on(&dev, s, q, f);
-	device_close(&dev);
 	rescue_forget(f);
 	return ret;
 }

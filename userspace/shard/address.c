@@ -85,16 +85,13 @@ static int move_copy(const char *path, const u8 *uuid, const struct raftblk_conf
 	struct raftblk_config *config;
 	struct raftblk_ckpt ckpt;
 	struct home_disk d;
-	struct device dev;
+	struct device dev __device_close = { .fd = -1 };
 	int ret;
 
 	/* A copy that cannot be read, or is foreign, is named when it is to come up. */
 	if (!home_read(path, &d) || memcmp(d.super.uuid, uuid, sizeof(d.super.uuid)))
 		return EXIT_OK;
-	ret = device_open(&dev, path, true);
-	if (ret)
-		return ret;
-	ret = read_members(&dev, &d.super, &ckpt);
+	ret = device_open(&dev, path, true) ?: read_members(&dev, &d.super, &ckpt);
 	config = &ckpt.applied.config;
 	for (u32 i = 0; !ret && i < config->nr; i++) {
 		int slot = raftblk_config_find(root, config->member[i].machine);
@@ -102,9 +99,7 @@ static int move_copy(const char *path, const u8 *uuid, const struct raftblk_conf
 		if (slot >= 0)
 			config->member[i].addr = root->member[slot].addr;
 	}
-	ret = ret ?: format_ckpt(&dev, &d.super, &ckpt);
-	device_close(&dev);
-	return ret;
+	return ret ?: format_ckpt(&dev, &d.super, &ckpt);
 }
 
 static int move_copies(const char *path, const struct raftblk_super *s,
@@ -156,7 +151,7 @@ int member_store_address(const char *path, const char *text)
 	struct raftblk_super s;
 	struct raftblk_addr to;
 	const char *why = NULL;
-	struct device dev;
+	struct device dev __device_close = { .fd = -1 };
 	int copy, err, ret = EXIT_OK;
 
 	if (!all)
@@ -176,7 +171,6 @@ int member_store_address(const char *path, const char *text)
 		ret = all ? move_all(&dev, &s, text, &to) : EXIT_OK;
 		ret = ret ? ret : format_move(&dev, &to);
 	}
-	device_close(&dev);
 	raftblk_secrets_forget(&s.secrets);
 	return ret;
 }

@@ -39,7 +39,7 @@ u64 form_shard_bytes(u64 bytes, u32 shards)
 static int format_first(const char *path, const struct layout_request *req, struct raftblk_super *s)
 {
 	struct raftblk_config config;
-	struct device dev;
+	struct device dev __device_close = { .fd = -1 };
 	int ret = device_open(&dev, path, true);
 
 	if (ret)
@@ -50,7 +50,6 @@ static int format_first(const char *path, const struct layout_request *req, stru
 	layout_first_config(s, &config);
 	config.member[0].machine = s->shard ? 1 : 0;
 	ret = ret ?: format_finish(&dev, s, &config);
-	device_close(&dev);
 out:
 	raftblk_secrets_forget(&s->secrets);
 	return ret;

@@ -46,16 +46,13 @@ bool machine_has_left(struct nl_volume *vol, u32 id)
 	struct raftblk_vote vote;
 	struct raftblk_ckpt ckpt;
 	struct home_disk root;
-	struct device dev;
-	bool left;
+	struct device dev __device_close = { .fd = -1 };
 
 	if (member_find(vol, id) || !home_describe(vol->path, &root) ||
 	    device_open_shared(&dev, root.path))
 		return false;
-	left = !format_slots(&dev, root.super.uuid, &vote, &ckpt) &&
+	return !format_slots(&dev, root.super.uuid, &vote, &ckpt) &&
 	       id < ckpt.applied.config.next_id;
-	device_close(&dev);
-	return left;
 }
 
 /* The root would refuse this too, but only after the shards have been changed. */

@@ -161,7 +161,7 @@ static int enter(struct mover *m, struct newcomer *n)
 static int format_copy(struct mover *m, struct newcomer *n, const char *path)
 {
 	u64 bytes = n->req.volume;
-	struct device dev;
+	struct device dev __device_close = { .fd = -1 };
 	int ret = device_open(&dev, path, true);
 
 	if (ret)
@@ -171,9 +171,7 @@ static int format_copy(struct mover *m, struct newcomer *n, const char *path)
 	      enter(m, n);
 	if (!ret && n->req.volume != bytes)
 		ret = fail(REFUSED(IN_PROGRESS), "%s, shard %u: it was resized meanwhile", n->s.name, n->s.shard);
-	ret = ret ?: format_finish(&dev, &n->s, &n->config);
-	device_close(&dev);
-	return ret;
+	return ret ?: format_finish(&dev, &n->s, &n->config);
 }
 
 static int make_copy(struct mover *m, struct newcomer *n)

@@ -141,7 +141,7 @@ static int check_lost(struct patient *p)
 
 static int examine(struct patient *p)
 {
-	struct device dev;
+	struct device dev __device_close = { .fd = -1 };
 	int ret = device_open_shared(&dev, p->path);
 
 	if (ret)
@@ -150,7 +150,6 @@ static int examine(struct patient *p)
 	ret = read_disk(&dev, false, &p->find);
 	if (!ret)
 		salvage_show_copy(p->path, &p->find);
-	device_close(&dev);
 	if (!ret && (!salvage_copy_votes(&p->find) || find_is_damaged(&p->find)))
 		return fail(EXIT_ERROR, "nothing was done, because this copy is unfinished, too old or "
 			    "damaged. Use another one. If there is none, rescue the whole volume; see "
@@ -182,7 +181,7 @@ static int remove_lost(struct patient *p)
 static int make_alone(struct patient *p)
 {
 	struct find *f = &p->find;
-	struct device dev;
+	struct device dev __device_close = { .fd = -1 };
 	u8 uuid[16];
 	u64 epoch;
 	int ret = device_open(&dev, p->path, true);
@@ -194,10 +193,8 @@ static int make_alone(struct patient *p)
 	memcpy(uuid, f->super.uuid, sizeof(uuid));
 	f->vote.term += RAFTBLK_RESCUE_TERMS;
 	f->ckpt.applied.config.next_id += IDS_AHEAD;
-	ret = ret ?: make_new_as(&dev, f, uuid, p->site->root.node_id) ?:
-	      find_forget_writers(&dev, f, &epoch);
-	device_close(&dev);
-	return ret;
+	return ret ?: make_new_as(&dev, f, uuid, p->site->root.node_id) ?:
+	       find_forget_writers(&dev, f, &epoch);
 }
 
 static int restart_alone(struct patient *p)

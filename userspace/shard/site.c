@@ -106,14 +106,13 @@ bool site_copy_is_blank(const struct site *site, u32 shard)
 {
 	const char *path = site->lvm.lv[shard].path;
 	struct raftblk_super s;
-	struct device dev;
+	struct device dev __device_close = { .fd = -1 };
 	const char *why;
 	int copy, err;
 
 	if (home_in_use(path) || device_open_shared(&dev, path))
 		return false;
 	err = device_super(&dev, &s, &copy, &why);
-	device_close(&dev);
 	raftblk_secrets_forget(&s.secrets);
 	return err == -ENODATA;
 }
@@ -121,17 +120,11 @@ bool site_copy_is_blank(const struct site *site, u32 shard)
 /* A copy listens where its root does, so it follows when that has got a new address. */
 static int follow_root(const struct site *site, const struct home_disk *d)
 {
-	struct device dev;
-	int ret;
+	struct device dev __device_close = { .fd = -1 };
 
 	if (raftblk_addr_same(&d->super.listen, &site->root.listen))
 		return EXIT_OK;
-	ret = device_open(&dev, d->path, true);
-	if (ret)
-		return ret;
-	ret = format_move(&dev, &site->root.listen);
-	device_close(&dev);
-	return ret;
+	return device_open(&dev, d->path, true) ?: format_move(&dev, &site->root.listen);
 }
 
 static int prepare_copy(const struct site *site, u32 shard, struct home_disk *d, bool force)
@@ -183,12 +176,10 @@ int site_up_copies(struct site *site, bool force)
 /* The next logical volume may begin at the same place.  One on a failed disk goes as it is. */
 static void erase(const char *path)
 {
-	struct device dev;
+	struct device dev __device_close = { .fd = -1 };
 
-	if (device_open(&dev, path, true))
-		return;
-	format_erase(&dev);
-	device_close(&dev);
+	if (!device_open(&dev, path, true))
+		format_erase(&dev);
 }
 
 int site_free_copy(struct site *site, u32 shard)

@@ -19,7 +19,7 @@
 bool wipe_is_only_copy(const char *path)
 {
 	struct raftblk_super s;
-	struct device dev;
+	struct device dev __device_close = { .fd = -1 };
 	const char *why;
 	bool only;
 	int copy;
@@ -28,22 +28,18 @@ bool wipe_is_only_copy(const char *path)
 		return false;
 	only = !device_super(&dev, &s, &copy, &why) && device_is_only_copy(&dev, &s);
 	raftblk_secrets_forget(&s.secrets);
-	device_close(&dev);
 	return only;
 }
 
 /* A copy that cannot be opened is left to LVM: its disk may have failed. */
 int wipe_refuse_used(const char *path, bool force)
 {
-	struct device dev;
-	int ret;
+	struct device dev __device_close = { .fd = -1 };
 
 	if (device_open_shared(&dev, path))
 		return EXIT_OK;
 	dev.forced = force;
-	ret = claim_refuse_users(&dev);
-	device_close(&dev);
-	return ret;
+	return claim_refuse_users(&dev);
 }
 
 int wipe_erase(const struct device *dev, const struct raftblk_super *s)
