@@ -79,14 +79,10 @@ u32 copy_extent(u64 size)
 int copy_read_super(const struct lv *lv, struct raftblk_super *s)
 {
 	struct device dev __device_close = { .fd = -1 };
-	const char *why;
-	int copy, err;
 
 	if (!lv || !lv->active || device_open_shared(&dev, lv->path))
 		return -EIO;
-	err = device_super(&dev, s, &copy, &why);
-	raftblk_secrets_forget(&s->secrets);
-	return err;
+	return super_peek(&dev, s);
 }
 
 /* One whose superblocks were overwritten has a log or data behind them, which may be needed. */
@@ -105,18 +101,16 @@ bool copy_is_blank(const struct lv *lv)
 bool copy_is_alone(const struct lv *lv)
 {
 	static struct raftblk_ckpt ckpt;
-	u8 buf[RAFTBLK_META_BYTES];
 	struct raftblk_vote vote;
 	struct raftblk_super s;
 	struct device dev __device_close = { .fd = -1 };
-	const struct raftblk_meta_reader reader = { device_read_meta, &dev, buf };
 	const struct raftblk_config *config = &ckpt.applied.config;
 	const char *why;
 	bool alone = true;
 
 	if (copy_read_super(lv, &s) || device_open_shared(&dev, lv->path))
 		return true;
-	if (!raftblk_slots_read(&vote, &ckpt, s.uuid, &reader, &why))
+	if (!raftblk_slots_read(&vote, &ckpt, s.uuid, device_reader(&dev), &why))
 		for (u32 i = 0; i < config->nr; i++)
 			alone &= config->member[i].id == s.node_id ||
 				 !raftblk_member_votes(&config->member[i]);

@@ -4,19 +4,6 @@
 #include "../lib/random.h"
 #include "report_internal.h"
 
-static void set_bool(struct json_object *j, const char *name, bool value)
-{
-	json_object_object_add(j, name, json_object_new_boolean(value));
-}
-
-static struct json_object *append_object(struct json_object *list)
-{
-	struct json_object *j = json_object_new_object();
-
-	json_object_array_add(list, j);
-	return j;
-}
-
 static void fill_machine(struct json_object *j, const struct report *r,
 			 const struct sight_machine *m)
 {
@@ -25,8 +12,8 @@ static void fill_machine(struct json_object *j, const struct report *r,
 
 	j_set_u64(j, "id", m->id);
 	j_set_str(j, "host", host(r, m->id));
-	set_bool(j, "away", m->away);
-	set_bool(j, "drained", noted->drained);
+	j_set_bool(j, "away", m->away);
+	j_set_bool(j, "drained", noted->drained);
 	j_set_u64(j, "copies", catalog_copies(r->pool.catalog, m->id));
 	j_set_u64(j, "size", noted->space.bytes);
 	j_set_u64(j, "used_percent", noted->space.data);
@@ -39,10 +26,10 @@ static void fill_places(struct json_object *list, const struct report *r,
 			const struct pool_volume *v)
 {
 	volume_for_each_place(p, v) {
-		struct json_object *j = append_object(list);
+		struct json_object *j = j_append(list);
 
 		j_set_u64(j, "machine", p->machine);
-		set_bool(j, "wanted", volume_wants(v, p->machine));
+		j_set_bool(j, "wanted", volume_wants(v, p->machine));
 		j_set_str(j, "state", report_place_name(judge_place(r->pool.sight, v, p)));
 	}
 }
@@ -86,9 +73,9 @@ struct json_object *report_json(const struct report *r)
 			json_object_array_add(list, json_object_new_string(lv->path));
 	list = j_array(j, "machines");
 	sight_for_each_machine(m, r->pool.sight)
-		fill_machine(append_object(list), r, m);
+		fill_machine(j_append(list), r, m);
 	list = j_array(j, "volumes");
 	catalog_for_each(record, c, RECORD_VOLUME)
-		fill_volume(append_object(list), r, &record->volume);
+		fill_volume(j_append(list), r, &record->volume);
 	return j;
 }

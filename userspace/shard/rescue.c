@@ -62,15 +62,6 @@ static bool is_shard_of(const struct raftblk_super *copy, const u8 *volume, u32 
 	return copy->shard == shard && !memcmp(copy->uuid, uuid, sizeof(uuid));
 }
 
-/* A logical volume without a superblock is what an interrupted move has left. */
-static bool is_blank(const struct device *dev, struct raftblk_super *super)
-{
-	const char *why;
-	int copy;
-
-	return device_super(dev, super, &copy, &why) == -ENODATA;
-}
-
 static int open_copy(struct salvage *s, u32 shard, bool write)
 {
 	const struct lvm *lvm = lvm_has(&s->new, shard) ? &s->new : &s->old;
@@ -81,7 +72,8 @@ static int open_copy(struct salvage *s, u32 shard, bool write)
 	/* One on a failed disk is missing. */
 	if (!lvm_has(lvm, shard) || device_open(&c->dev, lvm->lv[shard].path, write))
 		return EXIT_OK;
-	c->open = !is_blank(&c->dev, &c->find.super);
+	/* A logical volume without a superblock is what an interrupted move has left. */
+	c->open = super_peek(&c->dev, &c->find.super) != -ENODATA;
 	if (!c->open) {
 		device_close(&c->dev);
 		return EXIT_OK;

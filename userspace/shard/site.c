@@ -107,14 +107,10 @@ bool site_copy_is_blank(const struct site *site, u32 shard)
 	const char *path = site->lvm.lv[shard].path;
 	struct raftblk_super s;
 	struct device dev __device_close = { .fd = -1 };
-	const char *why;
-	int copy, err;
 
 	if (home_in_use(path) || device_open_shared(&dev, path))
 		return false;
-	err = device_super(&dev, &s, &copy, &why);
-	raftblk_secrets_forget(&s.secrets);
-	return err == -ENODATA;
+	return super_peek(&dev, &s) == -ENODATA;
 }
 
 /* A copy listens where its root does, so it follows when that has got a new address. */

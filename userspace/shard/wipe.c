@@ -20,15 +20,10 @@ bool wipe_is_only_copy(const char *path)
 {
 	struct raftblk_super s;
 	struct device dev __device_close = { .fd = -1 };
-	const char *why;
-	bool only;
-	int copy;
 
 	if (device_open_shared(&dev, path))
 		return false;
-	only = !device_super(&dev, &s, &copy, &why) && device_is_only_copy(&dev, &s);
-	raftblk_secrets_forget(&s.secrets);
-	return only;
+	return !super_peek(&dev, &s) && device_is_only_copy(&dev, &s);
 }
 
 /* A copy that cannot be opened is left to LVM: its disk may have failed. */
