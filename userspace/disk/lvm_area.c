@@ -185,7 +185,7 @@ static bool text_is_damaged(const struct device *dev, const struct area *a)
 /* Whoever has taken the disk for something else may have left the area as it was. */
 static bool is_reused(const struct device *dev)
 {
-	char list[64];
+	char list[64] = "";
 
 	return list_signatures(dev, list, sizeof(list)) && strcmp(list, "LVM2_member");
 }
