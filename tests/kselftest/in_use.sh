@@ -107,6 +107,10 @@ leave $USER
 must losetup /dev/loop0 /dev/vdd
 fails "a loop device on the whole disk" "loop0 is built on it" new /dev/vdd2
 must losetup -d /dev/loop0
+must mkswap /dev/vdd2
+fails "a partition with data" "swap" new /dev/vdd2
+is "is not a partition of itself" "$(new /dev/vdd2 2>&1 | grep -F '(.)')" ""
+must wipefs -a /dev/vdd2
 must wipefs -a /dev/vdd
 
 must mkdir $TMP/jail

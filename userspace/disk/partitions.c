@@ -40,7 +40,7 @@ const char *next_partition(DIR *d, dev_t rdev, dev_t *part)
 	while (d && (e = readdir(d))) {
 		snprintf(path, sizeof(path), "/sys/dev/block/%u:%u/%s/partition", major(rdev), minor(rdev),
 			 e->d_name);
-		if (!read_first_line(path, line, sizeof(line)))
+		if (e->d_name[0] == '.' || !read_first_line(path, line, sizeof(line)))
 			continue;
 		strcpy(strrchr(path, '/'), "/dev");
 		if (!read_first_line(path, line, sizeof(line)) || sscanf(line, "%u:%u", &maj, &min_) != 2)
