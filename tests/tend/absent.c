@@ -17,8 +17,9 @@
 #include "../../userspace/service/service.h"
 #include "world.h"
 
-#define REPLACE_BY(value, name, ...)	REPLACE(__typeof__(value), name, __VA_ARGS__) { return value; }
-#define NOTHING				((void)0)
+#define REPLACE_BY(value, name, ...) \
+	REPLACE(__typeof__(value), name, __VA_ARGS__) { return value; }
+#define NOTHING	((void)0)
 
 REPLACE_BY(0, isatty, int fd)
 REPLACE_BY(0U, geteuid, void)
@@ -27,7 +28,8 @@ REPLACE_BY(0, mknod, const char *path, mode_t mode, dev_t dev)
 
 /* See process_step(). */
 REPLACE_BY(0, timer_create, clockid_t clock, struct sigevent *event, timer_t *timer)
-REPLACE_BY(0, timer_settime, timer_t t, int flags, const struct itimerspec *to, struct itimerspec *old)
+REPLACE_BY(0, timer_settime, timer_t t, int flags, const struct itimerspec *to,
+	   struct itimerspec *old)
 REPLACE_BY(0, timer_delete, timer_t timer)
 
 REPLACE_BY((bool)true, systemd_start_tend, const char *name)

@@ -49,7 +49,8 @@ REPLACE(void, memory_watch, struct memory *m, const struct sight *s, const struc
 	current->sight = s;
 	current->catalog = c;
 	for_each_volume(v)
-		if (n->copy[v->nr].minor && !n->copy[v->nr].spoilt && memory_is_unusable(m, v->uuid))
+		if (n->copy[v->nr].minor && !n->copy[v->nr].spoilt &&
+		    memory_is_unusable(m, v->uuid))
 			wrong("n%u takes its good copy of v%u for unusable", n->id, v->nr);
 	if (!c || sees_storm(s, c)) {
 		count.storms += !!c;

@@ -4,10 +4,10 @@
 #include <time.h>
 #include <unistd.h>
 
-#include "../../userspace/lib/random.h"
-#include "../../userspace/pool/admin.h"
 #include "../../userspace/lib/clock.h"
+#include "../../userspace/lib/random.h"
 #include "../../userspace/lib/signals.h"
+#include "../../userspace/pool/admin.h"
 #include "world.h"
 
 #define STACK_BYTES	(1 << 20)
@@ -19,7 +19,7 @@ static ucontext_t scheduler;
 
 int __real_main(int argc, char **argv);
 
-/* The model brings the root up.  The rest of 'raftblk up' comes before tend, unless it is killed. */
+/* The root is up at once.  The rest of 'raftblk up' comes before tend, unless it is killed. */
 static void start_pool(struct node *n)
 {
 	struct nl nl;
