@@ -139,9 +139,15 @@ static bool is_writing(const struct volume *v, const struct node *n)
 	return n->device[v->nr].open && reaches(v->leader, n) && !v->fenced_at[n->nr];
 }
 
+/* A machine whose copy is down writes as a client. */
+static bool member_is_in_use(const struct volume *v, const struct sight_member *m)
+{
+	return or_zero(member_copy(v, m), minor) && is_writing(v, node_of(m->machine));
+}
+
 static bool waits(const struct volume *v, const struct sight_member *m)
 {
-	return m->replaces && is_writing(v, node_of(member_find(&v->group, m->replaces)->machine));
+	return m->replaces && member_is_in_use(v, member_find(&v->group, m->replaces));
 }
 
 static enum seen judge(struct volume *v, const struct sight_member *m)
@@ -303,7 +309,7 @@ bool group_remove(struct volume *v, struct node *asker, u32 id)
 
 	if (!can_change(v, asker) || !m || group_replaces(&g, id))
 		return false;
-	if (or_zero(member_copy(v, m), minor) && is_writing(v, node_of(m->machine)))
+	if (member_is_in_use(v, m))
 		return false;
 	member_delete(&g, id);
 	if (seen_votes(m->seen) &&

@@ -171,6 +171,8 @@ REPLACE(int, lvm_list, struct lvm_listing *l, const struct vg *vg)
 	struct node *n = current->node;
 	int ret = hang();
 
+	if (strcmp(vg->id, group.id))
+		wrong("n%u acts on a listing that had no volume group", n->id);
 	lvm_listing_free(l);
 	*l = (struct lvm_listing){ 0 };
 	if (ret || ails(n, AIL_LVM_SILENT))
