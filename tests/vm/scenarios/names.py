@@ -32,8 +32,8 @@ def service_by_path(node, device):
 
 
 def service_of_namesake(node):
-    node.run('DM_DISABLE_UDEV=1 lvm lvcreate --name plain --size 16M vg', timeout=120)
-    node.raftblk('create', 'db', '/dev/vg/plain', '--addr', '10.0.0.1:7500', '--log-size', '4M',
+    node.run('modprobe brd rd_nr=1 rd_size=16384')
+    node.raftblk('create', 'db', '/dev/ram0', '--addr', '10.0.0.1:7500', '--log-size', '4M',
                  timeout=120)
     refused(node, 'service pause tank/db', 'is another volume here')
 
