@@ -302,7 +302,7 @@ static int join_root(struct site *site, const struct args *a, struct join *join,
 		return ret;
 	signals_defer(&before);
 	ret = lvm_create(&site->lvm, s->name, 0, bytes) ?:
-	      (needs_thin ? thin_make_pool(s->uuid, s->name, site->lvm.vg.name) : EXIT_OK) ?:
+	      (needs_thin ? thin_make_pool(&site->lvm, s->name) : EXIT_OK) ?:
 	      device_open(&d.dev, site->lvm.lv[0].path, true);
 	if (!ret) {
 		ret = join_device(&d, a, join, s);
@@ -311,7 +311,7 @@ static int join_root(struct site *site, const struct args *a, struct join *join,
 	if (ret)
 		site_free_all(site);
 	if (ret && needs_thin)
-		thin_remove_all(s->uuid);
+		thin_remove_all(&site->lvm.vg, s->uuid);
 	site->root.node_id = s->node_id;
 	ret = ret ?: join_up(site->nl, site->lvm.lv[0].path, s);
 	sigprocmask(SIG_SETMASK, &before, NULL);

@@ -113,13 +113,13 @@ static bool start_worker(const struct run *r)
 static void wait_for_workers(const struct run *r)
 {
 	struct pollfd p = { .fd = r->news[0], .events = POLLIN };
-	u64 until = now_ms() + DEVICE_MS;
+	u64 ms = r->survey->ms ?: DEVICE_MS, until = now_ms() + ms;
 	bool stalls = true;
 	char news[256];
 
 	for (int done = 0; done < r->nr && now_ms() < until; ) {
 		if (r->board->next < r->nr && (!stalls || start_worker(r)))
-			until = now_ms() + STALL_MS + DEVICE_MS;
+			until = now_ms() + STALL_MS + ms;
 		stalls = poll(&p, 1, STALL_MS) <= 0;
 		if (!stalls) {
 			ssize_t n = read(p.fd, news, sizeof(news));

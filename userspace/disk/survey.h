@@ -10,12 +10,14 @@
  * struct survey - a look at each device
  * @look: runs in another process, and gets the kernel's name for the device, its path, and @data.
  *	It returns true if it has filled in @result, which has @result_size bytes
+ * @ms: the time for each device; 0: 5 s
  * @silent: is set to the paths of the devices that did not answer in time
  */
 struct survey {
 	bool (*look)(const char *name, const char *path, const void *data, void *result);
 	const void *data;
 	size_t result_size;
+	unsigned int ms;
 	char silent[200];
 };
 

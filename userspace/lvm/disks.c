@@ -16,7 +16,6 @@
 
 #define ID_LEN		32	/* of LVM's identifiers, without dashes */
 #define LABEL_ID	32	/* where a label has that of its physical volume */
-#define LOCK_SECONDS	5
 
 /* A physical volume that the last search has found.  @group: the id of its group, or "" */
 static struct found {
@@ -150,6 +149,7 @@ void disks_of_group(struct disks *d, const struct vg *vg)
 {
 	glob_t mappings = { 0 };
 
+	d->vg = vg;
 	d->nr = 0;
 	d->filtered = false;
 	glob("/sys/block/dm-*", 0, NULL, &mappings);
@@ -179,12 +179,12 @@ static bool is_on_volume(const char *folder)
 }
 
 /* A reader that hangs keeps this lock.  So a disk holds one process, not one for each search. */
-static int lock_device(dev_t rdev)
+static int lock_device(dev_t rdev, u32 seconds)
 {
 	struct flock byte = { .l_type = F_WRLCK, .l_start = rdev, .l_len = 1 };
 	int fd = open(SERVICE_RUN "/lvm-search", O_RDWR | O_CREAT | O_CLOEXEC, 0600);
 
-	alarm(LOCK_SECONDS);
+	alarm(seconds);
 	fcntl(fd, F_SETLKW, &byte);
 	alarm(0);
 	return fd;
@@ -205,30 +205,33 @@ static bool read_label(const char *path, char id[ID_LEN])
 	return false;
 }
 
-static bool probe(const char *name, const char *path, const void *unused, void *result)
+static bool probe(const char *name, const char *path, const void *seconds, void *result)
 {
 	char folder[NAME_MAX + 32];
 	struct found *f = result;
 	bool has_label;
 	int lock;
 
-	(void)unused;
 	snprintf(folder, sizeof(folder), "/sys/class/block/%s", name);
 	*f = (struct found){ .rdev = number_of(path) };
 	if (!f->rdev || !strncmp(name, "sr", 2) || !strncmp(name, "fd", 2) || is_on_volume(folder))
 		return false;
-	lock = lock_device(f->rdev);
+	lock = lock_device(f->rdev, *(const u32 *)seconds);
 	has_label = read_label(path, f->id);
 	close(lock);
 	return has_label;
 }
 
-void disks_probe(struct disks *d)
+void disks_probe(struct disks *d, u32 seconds, char silent[LVM_PATH])
 {
-	struct survey survey = { .look = probe, .result_size = sizeof(*found) };
+	struct survey survey = {
+		.look = probe, .data = &seconds, .result_size = sizeof(*found), .ms = seconds * 1000
+	};
 
 	mkdir(SERVICE_RUN, 0755);
 	nr_found = survey_devices(&survey, found, DISKS_MAX);
+	strcpy(silent, survey.silent);
+	d->vg = NULL;
 	d->filtered = true;
 	for (d->nr = 0; d->nr < nr_found; d->nr++)
 		d->rdev[d->nr] = found[d->nr].rdev;
@@ -271,7 +274,10 @@ char *disks_format(const struct disks *d)
 
 	if (!out)
 		abort();
-	fputs(d->filtered ? "RAFTBLK_DISKS=" : "--devices=", out);
+	fputs(d->filtered ? "RAFTBLK_DISKS=LVM-" : "--devices=", out);
+	for (const char *at = d->filtered && d->vg ? d->vg->id : ""; *at; at++)
+		if (*at != '-')
+			fputc(*at, out);
 	for (u32 i = 0; i < d->nr; i++)
 		if (d->filtered)
 			fprintf(out, "[%u:%u]", major(d->rdev[i]), minor(d->rdev[i]));

@@ -7,8 +7,13 @@
 
 #define DISKS_MAX	4096
 
-/* @filtered: LVM's own filters and devices file choose among them.  Otherwise it reads them all */
+/**
+ * struct disks - what LVM may read
+ * @vg: whose they are, or NULL in a search
+ * @filtered: LVM's own filters and devices file choose among them.  Otherwise it reads them all
+ */
 struct disks {
+	const struct vg *vg;
 	bool filtered;
 	u32 nr;
 	dev_t rdev[DISKS_MAX];
@@ -17,8 +22,11 @@ struct disks {
 /* The disks of @vg, as far as its mappings and the last search tell.  No device is opened. */
 void disks_of_group(struct disks *d, const struct vg *vg);
 
-/* All physical volumes that answer, except those on raftblk volumes.  This begins a search. */
-void disks_probe(struct disks *d);
+/*
+ * Begin a search: all physical volumes that answer in time, except those on raftblk volumes.
+ * @silent gets the paths of the devices that do not.
+ */
+void disks_probe(struct disks *d, u32 seconds, char silent[LVM_PATH]);
 
 /* Remember whose these are.  @l lists all that is left of @vg, or is the search if that is NULL. */
 void disks_remember(const struct lvm_listing *l, const struct vg *vg);

@@ -20,7 +20,9 @@ struct pv {
 
 /*
  * It begins as zeros, may be filled again, and is empty after a failure.  A variable with
- * __listing is freed with its scope.  @lacks_disk: a physical volume was not found
+ * __listing is freed with its scope.
+ * @lacks_disk: a physical volume was not found
+ * @silent: the devices that have not answered a search
  */
 struct lvm_listing {
 	u32 nr;
@@ -28,6 +30,7 @@ struct lvm_listing {
 	u32 nr_disks;
 	struct pv *disk;
 	bool lacks_disk;
+	char silent[LVM_PATH];
 };
 
 #define for_each_lv(v, l)	for (const struct lv *v = (l)->lv; v < (l)->lv + (l)->nr; v++)
@@ -43,7 +46,13 @@ int lvm_list(struct lvm_listing *l, const struct vg *vg);
 /* List all groups that LVM's configuration allows, on the disks that answer. */
 int lvm_search(struct lvm_listing *l);
 
-/* The same two without a message.  lvm_peek() waits for no lock, and gives up after seconds. */
+/* Refuse if the search @l has two groups called @name.  One of them may be a guest's. */
+int lvm_check_unique(const struct lvm_listing *l, const char *name);
+
+/* The search @l has not found @what.  Refuse if that proves nothing, because a device is silent. */
+int lvm_check_complete(const struct lvm_listing *l, const char *what);
+
+/* List and search without a message.  lvm_peek() waits for no lock, and only for seconds. */
 void lvm_peek(struct lvm_listing *l, const struct vg *vg);
 void lvm_try_search(struct lvm_listing *l);
 

@@ -129,7 +129,7 @@ static void execute(struct lvm_command *c, const char *const *argv, const char *
 /* With scan_lvs=1, LVM 2.03.16 cannot remove a thin volume if it has to activate the thin pool. */
 static const char *scan_setting(const struct disks *disks)
 {
-	return disks->filtered ? "" : disks_have_lv(disks) ? "scan_lvs=1" : "scan_lvs=0";
+	return !disks->vg ? "" : disks_have_lv(disks) ? "scan_lvs=1" : "scan_lvs=0";
 }
 
 void lvm_run(struct lvm_command *c, const struct disks *disks)

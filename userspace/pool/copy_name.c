@@ -60,7 +60,7 @@ static int activate(struct lvm_listing *s, const char *name)
 
 	for (u32 i = 0; !ret && i < s->nr; i++)
 		if (s->lv[i].kind == LV_THIN_POOL && !strcmp(lv_name(&s->lv[i]), name))
-			ret = stock_activate(s, &s->lv[i]);
+			ret = lvm_check_unique(s, s->lv[i].vg.name) ?: stock_activate(s, &s->lv[i]);
 	return ret;
 }
 
@@ -133,7 +133,7 @@ int copy_name_find(struct lvm_listing *s, const char *text, enum copy_purpose pu
 		return fail(EXIT_ERROR, "nothing was done, because this machine has %u copies that are called "
 			    "%s. Give the device of the one that you mean:%s", q.nr, text, q.list);
 	*copy = q.found;
-	return q.nr ? EXIT_OK :
+	return q.nr ? EXIT_OK : lvm_check_complete(s, text) ?:
 	       fail(REFUSED(NOT_FOUND), "this machine has no copy of %s, and no such device; 'raftblk status %s' "
 		    "shows where the copies are", text, pool);
 }

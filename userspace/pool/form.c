@@ -9,6 +9,7 @@
 #include "../lib/size.h"
 #include "../lib/systemd.h"
 #include "../shard/form.h"
+#include "../shard/lvm.h"
 #include "admin.h"
 #include "tend.h"
 
@@ -31,6 +32,7 @@ int pool_welcome(struct nl *nl, const char *name)
 int pool_create(struct nl *nl, const char *vg, struct raftblk_super *s)
 {
 	const struct layout_request req = { .block_size = 4096 };	/* so that any disk fits */
+	struct lvm lvm;
 	sigset_t before;
 	int ret;
 
@@ -38,11 +40,11 @@ int pool_create(struct nl *nl, const char *vg, struct raftblk_super *s)
 	raftblk_super_make_pool(s);
 	/* This takes seconds, and leaves a pool or no logical volume. */
 	signals_defer(&before);
-	ret = thin_make_pool(s->uuid, s->name, vg);
+	ret = lvm_read(&lvm, s->uuid, vg) ?: thin_make_pool(&lvm, s->name);
 	if (!ret) {
 		ret = form_volume(nl, vg, s, &req);
 		if (ret)
-			thin_remove_all(s->uuid);
+			thin_remove_all(&lvm.vg, s->uuid);
 	}
 	sigprocmask(SIG_SETMASK, &before, NULL);
 	if (!ret && address_is_loopback(&s->listen))

@@ -125,7 +125,9 @@ int stock_inherit(const struct vg *vg, const char *name, const u8 *pool, bool *i
 {
 	struct lv wanted = lv_describe(vg, LV_THIN_POOL, pool, name, "thin");
 	struct lvm_listing s __listing = { 0 };
-	int ret = lvm_search(&s) ?: check_none_elsewhere(&s, pool, wanted.path);
+	/* A search may miss a group, and a failed join removes in this one. */
+	int ret = lvm_search(&s) ?: check_none_elsewhere(&s, pool, wanted.path) ?:
+		  lvm_list(&s, vg) ?: check_none_elsewhere(&s, pool, wanted.path);
 	const struct lv *thin = stock_at(&s, LV_THIN_POOL, wanted.path);
 
 	*inherited = thin;

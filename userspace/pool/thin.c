@@ -163,7 +163,7 @@ static int changed(struct thin *t, int ret)
 	return ret;
 }
 
-static int create_pool(const struct lvm *lvm, const char *name)
+int thin_make_pool(const struct lvm *lvm, const char *name)
 {
 	u64 share = (lvm_free(lvm) - min(lvm_free(lvm), ROOT_BYTES)) / 100 * POOL_PERCENT;
 	u64 metadata = lvm_round(lvm, min(max(share / METADATA_SHARE, METADATA_MIN), METADATA_MAX));
@@ -172,6 +172,8 @@ static int create_pool(const struct lvm *lvm, const char *name)
 	/* LVM keeps as much again for a repair of the metadata. */
 	u64 least = lvm_round(lvm, POOL_BYTES_MIN) + 2 * metadata;
 
+	if (check_tools())
+		return EXIT_ERROR;
 	if (share < least)
 		return fail(REFUSED(NO_ROOM), "volume group '%s' has %s free, but a pool needs at least %s; "
 			    "'vgextend %s DISK' adds a disk", lvm->vg.name, format_size(lvm_free(lvm), have),
@@ -179,13 +181,6 @@ static int create_pool(const struct lvm *lvm, const char *name)
 			    lvm->vg.name);
 	lv.bytes = (share - 2 * metadata) / lvm->vg.extent * lvm->vg.extent;
 	return lv_create_thin_pool(&lv, metadata);
-}
-
-int thin_make_pool(const u8 *pool, const char *name, const char *group)
-{
-	struct lvm lvm;
-
-	return check_tools() ?: lvm_read(&lvm, pool, group) ?: create_pool(&lvm, name);
 }
 
 int thin_restore_pool(struct thin *t, const char *name)
@@ -196,13 +191,13 @@ int thin_restore_pool(struct thin *t, const char *name)
 		return thin_activate(t, NULL);
 	t->read_at = 0;
 	memcpy(lvm.uuid, t->pool, sizeof(lvm.uuid));
-	return check_tools() ?: lvm_refresh(&lvm) ?: create_pool(&lvm, name);
+	return lvm_refresh(&lvm) ?: thin_make_pool(&lvm, name);
 }
 
-int thin_remove_all(const u8 *pool)
+int thin_remove_all(const struct vg *vg, const u8 *pool)
 {
 	struct lvm_listing l __listing = { 0 };
-	int ret = lvm_search(&l);
+	int ret = lvm_list(&l, vg);
 
 	for_each_lv(lv, &l)
 		if (lv->kind == LV_THIN_POOL && !memcmp(lv->pool, pool, sizeof(lv->pool)))

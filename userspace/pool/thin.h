@@ -50,14 +50,15 @@ void thin_peek(struct thin *t, const u8 *pool, const char *root);
 const struct lv *thin_find(const struct thin *t, const u8 *uuid);
 const struct lv *thin_find_snapshot(const struct thin *t, const u8 *uuid);
 
-/* Make the thin pool of the pool @name in @group. */
-int thin_make_pool(const u8 *pool, const char *name, const char *group);
+/* Make the thin pool of the pool @name in the group of @lvm. */
+struct lvm;
+int thin_make_pool(const struct lvm *lvm, const char *name);
 
 /* The same for a machine that has lost its thin pool.  One that is not active is activated. */
 int thin_restore_pool(struct thin *t, const char *name);
 
 /* Remove the thin pool and all copies. */
-int thin_remove_all(const u8 *pool);
+int thin_remove_all(const struct vg *vg, const u8 *pool);
 
 /* Activate the thin pool and all copies, or only @lv. */
 int thin_activate(struct thin *t, const struct lv *lv);

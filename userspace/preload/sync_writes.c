@@ -19,6 +19,19 @@
 #include <sys/sysmacros.h>
 #include <unistd.h>
 
+/* LVM opens a group's logical volumes to wipe or check them, also those that it has just made. */
+static int group_is_listed(const char *disks, dev_t rdev)
+{
+	char path[64], group[sizeof("LVM-") + 32] = "";
+	int fd, whole;
+
+	snprintf(path, sizeof(path), "/sys/dev/block/%u:%u/dm/uuid", major(rdev), minor(rdev));
+	fd = openat64(AT_FDCWD, path, O_RDONLY);
+	whole = read(fd, group, sizeof(group) - 1) == sizeof(group) - 1;
+	close(fd);
+	return whole && strstr(disks, group);
+}
+
 static int is_hidden(const char *path)
 {
 	const char *disks = getenv("RAFTBLK_DISKS");
@@ -28,7 +41,7 @@ static int is_hidden(const char *path)
 	if (!disks || stat64(path, &st) || !S_ISBLK(st.st_mode))
 		return 0;
 	snprintf(number, sizeof(number), "[%u:%u]", major(st.st_rdev), minor(st.st_rdev));
-	return !strstr(disks, number);
+	return !strstr(disks, number) && !group_is_listed(disks, st.st_rdev);
 }
 
 int open64(const char *path, int flags, ...)

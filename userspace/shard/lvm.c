@@ -37,22 +37,14 @@ static int take_group(struct lvm *lvm, const struct lvm_listing *l)
 	return EXIT_OK;
 }
 
-/* Of two groups with that name, one may be a guest's.  A guess could overwrite its disk. */
 static int find_named(const struct lvm_listing *l, const char *name, struct vg *vg)
 {
-	const struct pv *found = NULL;
-
-	for_each_pv(pv, l) {
-		if (strcmp(pv->vg.name, name))
-			continue;
-		if (found && strcmp(found->vg.id, pv->vg.id))
-			return fail(EXIT_ERROR, "two volume groups are called '%s', on %s and on %s; hide the "
-				    "other one with global_filter in /etc/lvm/lvm.conf, or use 'vgrename'",
-				    name, found->name, pv->name);
-		found = pv;
-		*vg = pv->vg;
-	}
-	return found ? EXIT_OK : lvm_tell_damage() ?:
+	for_each_pv(pv, l)
+		if (!strcmp(pv->vg.name, name))
+			*vg = pv->vg;
+	if (vg->name[0])
+		return lvm_check_unique(l, name);
+	return lvm_tell_damage() ?: lvm_check_complete(l, name) ?:
 	       fail(REFUSED(NOT_FOUND), "this machine has no volume group '%s'; 'vgs' lists them, and "
 		    "'vgcreate NAME DISK...' makes one", name);
 }

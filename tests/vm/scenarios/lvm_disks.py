@@ -30,7 +30,8 @@ def configure(node, text):
 
 def stuck(node):
     """How many processes wait for the disk that hangs"""
-    return int(node.run('cat /proc/[0-9]*/stat | grep -cE "\\((lvm|raftblk)\\) D"', check=False).out)
+    return int(node.run('cat /proc/[0-9]*/stat | grep -cE "\\((lvm|raftblk)\\) D"',
+                        check=False).out)
 
 
 def reads(node):
@@ -52,6 +53,7 @@ def add_strangers(node):
     lvm(node, f'vgcreate --autobackup n --physicalextentsize 1M {GROUP} {GUEST}', GUEST)
     node.run(f'mv /dev/aside /dev/{GROUP}')
     refused(node, f'create second --pool --vg {GROUP} --addr {node.address}', 'two volume groups')
+    refused(node, f'wipe {DB} --yes', 'two volume groups')
     node.run(f'{DM} create other --table "0 32768 linear /dev/vdc 0"')
     lvm(node, 'vgcreate other /dev/mapper/other', '/dev/mapper/other')
     lvm(node, 'pvcreate /dev/vdb')
@@ -81,6 +83,7 @@ def starts_again(lab, node):
     lab.say('nothing is active, and a copy of the disk is as good as the disk')
     _pool.down(node)
     lvm(node, f'vgchange --activate n {GROUP}')
+    node.run(f'{DM} remove {GROUP}-lvol0_pmspare')     # pvmove has left it mapped
     node.run('dd if=/dev/vdb of=/dev/vda bs=1M count=1 conv=fsync')
     configure(node, '')
     node.raftblk('probe', '--roots', timeout=100)
@@ -105,4 +108,5 @@ def run(lab):
     expect("reads of the guest's disk", reads(node), before)
     group_moves(lab, node)
     starts_again(lab, node)
+    refused(node, f'create second --pool --vg none --addr {node.address}', 'does not answer')
     lab.kill()

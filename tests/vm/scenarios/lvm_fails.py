@@ -26,7 +26,7 @@ def status(node):
 
 def snapshot_is_refused(node):
     """LVM makes no thin volume above its threshold."""
-    node.run(f'DM_DISABLE_UDEV=1 lvm lvcreate --thinpool {POOL}-thin -V 56M --name filler {GROUP} && '
+    node.run(f'DM_DISABLE_UDEV=1 lvm lvcreate --thinpool {POOL}-thin -V 56M -n filler {GROUP} && '
              f'dd if=/dev/zero of=/dev/{GROUP}/filler bs=1M count=56 oflag=direct', timeout=120)
     node.run('echo "activation { thin_pool_autoextend_threshold = 50 }" >/etc/lvm/lvm.conf')
     replace_lvm(node, WORDY)
