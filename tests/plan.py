@@ -115,7 +115,7 @@ CI = Suite(
      sim('pool', 'pool SEEDS=100', 11),
      sim('snapshots', 'snapshots SEEDS=200', 7),
      sim('backup', 'backup SEEDS=50', 7),
-     make('tend', 'tend', f'JOBS={JOBS} run planted', 60)],
+     make('tend', 'tend', f'JOBS={JOBS} run planted', 80)],
     leaves='most scenarios, upgrades, other kernels and long simulations to `make test-all`',
     budget=2400)
 
