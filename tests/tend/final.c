@@ -167,12 +167,6 @@ static void tidy(void)
 	}
 	for_each_volume(v)
 		delete_if_hopeless(admin, v);
-	/* tend frees no copy without a record, and goes on reporting those that do not start. */
-	for_each_machine(n)
-		for_each_volume(v)
-			if (n->copy[v->nr].spoilt && (v->orphan || n->copy[v->nr].old) &&
-			    !catalog_volume(&stored, v->uuid))
-				lv_lose_copy(n, v);
 	tidy_lost_snapshots(admin);
 	for_each_node(n)
 		if (n->in_pool && n->gone && chance(500))

@@ -152,8 +152,11 @@ void memory_fail(struct memory *m, const char *error, const u8 *refused, u64 now
 	m->failing_until = now + FAILING_MS;
 }
 
-void memory_fail_start(struct memory *m, const char *error, const u8 *uuid, u64 now)
+void memory_fail_start(struct memory *m, const char *error, const u8 *uuid, bool listed, u64 now)
 {
+	/* Copies without a record stay for good, so their errors would take turns for ever. */
+	if (!listed && m->error[0] && memcmp(m->error_copy, uuid, sizeof(m->error_copy)))
+		return;
 	memory_fail(m, error, NULL, now);
 	m->error_is_start = true;
 	memcpy(m->error_copy, uuid, sizeof(m->error_copy));

@@ -73,8 +73,11 @@ bool memory_is_due(const struct memory *m, const u8 *uuid, u32 kind, u64 now);
 void memory_fail(struct memory *m, const char *error, const u8 *refused, u64 now);
 bool memory_has_refused(const struct memory *m, const u8 *uuid, u64 now);
 
-/* A copy has not started.  The @error may advise a rescue, so it ends as soon as its cause does. */
-void memory_fail_start(struct memory *m, const char *error, const u8 *uuid, u64 now);
+/*
+ * A copy has not started.  The @error may advise a rescue, so it ends as soon as its cause does.
+ * @listed: the volume has a record.  Otherwise @error does not replace that of another copy.
+ */
+void memory_fail_start(struct memory *m, const char *error, const u8 *uuid, bool listed, u64 now);
 
 void memory_set_unusable(struct memory *m, const u8 *uuid, bool unusable, u64 now);
 bool memory_is_unusable(const struct memory *m, const u8 *uuid);

@@ -209,7 +209,7 @@ static void do_chores(struct pool *p, const struct catalog *c, bool for_up, stru
 			memory_set_unusable(p->memory, chore->uuid, member_is_unusable(f.refusal),
 					    now_ms());
 		if (ret && chore->kind == CHORE_START)
-			memory_fail_start(p->memory, fail_last, chore->uuid, now_ms());
+			memory_fail_start(p->memory, fail_last, chore->uuid, v, now_ms());
 		else if (ret)
 			memory_fail(p->memory, fail_last, f.refused ? chore->uuid : NULL, now_ms());
 		else if (!for_up)
