@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: GPL-2.0 */
 /*
- * A pool in virtual time.  Each process runs the real tool.  Only what lies below that is a model:
- * the module with its groups, LVM, the disks, the files and the clock.  Times are in ms.
+ * The state of the pool simulator.  Each simulated process runs the tool's real code.  The kernel
+ * module, its Raft groups, LVM, disks, files and the clock are simulated.  Times are in ms.
  */
 #ifndef TEND_WORLD_H
 #define TEND_WORLD_H
@@ -20,9 +20,9 @@
 #define MACHINES	7
 #define NODES		(MACHINES + 1)	/* the last one is the client */
 #define CREATES		10		/* volumes that a seed tries to create */
-#define CLONES_UNTIL	16		/* with so many volumes, it begins no more clones */
+#define CLONES_UNTIL	16		/* a seed stops cloning once it has made this many volumes */
 #define VOLUMES		(CLONES_UNTIL + MACHINES)
-#define TAKES_UNTIL	48		/* the same for snapshots */
+#define TAKES_UNTIL	48		/* and stops taking snapshots once it has made this many */
 #define SNAPSHOTS	128
 #define TOGETHER	3		/* in one command */
 #define SLOTS		40		/* more records than it can fill, beside snapshots */
