@@ -27,11 +27,11 @@ void trace_line(const char *format, ...)
 {
 	va_list args;
 
-	printf("%9.3f ", w.now / 1000.0);
+	fprintf(report, "%9.3f ", w.now / 1000.0);
 	va_start(args, format);
-	vprintf(format, args);
+	vfprintf(report, format, args);
 	va_end(args);
-	putchar('\n');
+	fputc('\n', report);
 }
 
 void wrong(const char *format, ...)
@@ -81,11 +81,18 @@ static void forbid_system_calls(void)
 		wrong("seccomp: %m");
 }
 
+/* What the tool prints is a part of the trace. */
+static ssize_t write_output(void *unused, const char *text, size_t bytes)
+{
+	current->named_undrain |= !!memmem(text, bytes, "--undrain", strlen("--undrain"));
+	return tracing ? fwrite(text, 1, bytes, report) : bytes;
+}
+
 static void run_seed(void)
 {
-	/* What the tool prints is a part of the trace. */
-	stdout = tracing ? report : fopencookie(NULL, "w", (cookie_io_functions_t){ 0 });
+	stdout = fopencookie(NULL, "w", (cookie_io_functions_t){ .write = write_output });
 	stderr = stdout;
+	setlinebuf(stdout);
 	/* The tool uses little of its large tables.  On the heap, calloc() would touch them all. */
 	mallopt(M_MMAP_THRESHOLD, 256 << 10);
 	forbid_system_calls();

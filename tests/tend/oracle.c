@@ -212,6 +212,8 @@ void oracle_stored(const struct process *p, const struct record *old, const stru
 		wrong("the record of v%u is written over", volume_of(old->volume.uuid)->nr);
 	if (new->kind == RECORD_VOLUME)
 		check_volume(p, &new->volume);
+	if (new->kind == RECORD_MACHINE)
+		current->drained = new->machine.drained;
 	oracle_snapshots_stored(p, old, new);
 }
 
@@ -273,6 +275,8 @@ void oracle_exit(const struct process *p, int code)
 		wrong("the tend of n%u ends", p->node->id);
 	if (code == EXIT_USAGE)
 		wrong("'%s' is no command", p->line);
+	if (code && strstr(p->line, "member remove") && p->drained && !p->named_undrain)
+		wrong("'%s' fails, and does not say that it has drained the machine", p->line);
 	count.name_taken += code && kind == CREATE && fail_cause(code) == RAFTBLK_REFUSAL_EXISTS;
 	count.rollbacks_stale += code && kind == ROLL_BACK && strstr(fail_last, "just now");
 	if (code)

@@ -215,6 +215,7 @@ struct intent {
  * @unsure: its last write to the catalog has failed, but was stored
  * @ended: a bit for each minor number that it has taken down since it listed them
  * @taken, @gave_up: the last snapshot that it has asked for; it has deleted that again
+ * @drained, @named_undrain: its last write drained a machine; it has printed how to undo that
  * @sight, @catalog: those of a tend, for the oracle
  */
 struct process {
@@ -232,6 +233,8 @@ struct process {
 	u64 ended;
 	struct snapshot *taken;
 	bool gave_up;
+	bool drained;
+	bool named_undrain;
 	const struct sight *sight;
 	const struct catalog *catalog;
 	ucontext_t context;

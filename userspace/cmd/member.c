@@ -158,6 +158,9 @@ static int remove_from_root(const struct target *t, const struct request *q)
 
 	if (!ret)
 		show_removed(q, t->vol);
+	/* The removal may still take effect, so the machine must get no copy. */
+	else if (t->kind == TARGET_POOL && catalog_is_drained(t->pool->catalog, q->node))
+		pool_tell_drained(t->pool, q->node, true);
 	return ret;
 }
 

@@ -91,6 +91,8 @@ int pool_set_drained(struct pool *p, u32 machine, bool drained);
 int pool_await_drain(struct pool *p, u32 machine);
 /* Refuse if the machine @id has copies.  Fence it, or the client @id, in what it has attached. */
 int pool_prepare_removal(struct pool *p, u32 id);
+/* After a removal has failed.  @certain: the catalog is known to have the drain */
+void pool_tell_drained(const struct pool *p, u32 machine, bool certain);
 int pool_set_replace_after(struct pool *p, u64 ms);
 
 /* updown.c.  The root of the pool @name is up. */

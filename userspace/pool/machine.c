@@ -144,10 +144,14 @@ static int refuse_last_snapshot(struct pool *p, u32 machine)
 		    p->name, snap->volume, snap->name, p->name, snap->volume, snap->name);
 }
 
-/* It is drained in the same change, so that it gets no copy before it has left. */
+/*
+ * It is drained in the same change, so that it gets no copy before it has left.  @d->drained is set
+ * if this command may have drained it.
+ */
 static int enter_removal(struct pool *p, void *arg)
 {
-	u32 machine = *(u32 *)arg;
+	struct drain *d = arg;
+	u32 machine = d->machine;
 	u32 nr = catalog_copies(p->catalog, machine);
 	char host[ADDRESS_HOST];
 
@@ -160,8 +164,10 @@ static int enter_removal(struct pool *p, void *arg)
 	if (volume_that_needs(p->catalog, p->sight, machine))
 		return fail(REFUSED(IN_PROGRESS), "%s has not freed all its old copies yet; try again in a moment. If "
 			    "its tend or its LVM does not work, first switch that machine off", host);
-	return refuse_if_attached(p, machine) ?: refuse_last_snapshot(p, machine) ?:
-	       enter_drain(p, &(struct drain){ machine, true });
+	if (refuse_if_attached(p, machine) || refuse_last_snapshot(p, machine))
+		return EXIT_ERROR;
+	d->drained |= !catalog_is_drained(p->catalog, machine);
+	return enter_drain(p, &(struct drain){ machine, true });
 }
 
 /*
@@ -195,17 +201,23 @@ static int shut_out_of_all(struct pool *p, u32 user)
 	return ret;
 }
 
+void pool_tell_drained(const struct pool *p, u32 machine, bool certain)
+{
+	char host[ADDRESS_HOST];
+
+	pool_host(p, machine, host);
+	fprintf(stderr, "%s %s drained. If you keep it in the pool, 'raftblk balance %s --undrain %s' lets it "
+		"get copies again.\n", host, certain ? "stays" : "may still be", p->name, host);
+}
+
 /* A machine that has to stay gets copies again. */
 static int prepare_machine(struct pool *p, u32 id)
 {
-	struct drain before = { id, catalog_is_drained(p->catalog, id) };
-	int ret = store_change(p, enter_removal, &id);
+	struct drain d = { .machine = id };
+	int ret = store_change(p, enter_removal, &d) ?: shut_out_of_all(p, id);
 
-	if (ret)
-		return ret;
-	ret = shut_out_of_all(p, id);
-	if (ret)
-		store_change(p, enter_drain, &before);
+	if (ret && d.drained && pool_set_drained(p, id, false))
+		pool_tell_drained(p, id, false);
 	return ret;
 }
 
