@@ -45,8 +45,10 @@ int target_connect(struct target *t, bool quiet);
 /* Take over the state @vol, which may be NULL, and the kind from it. */
 void target_set_state(struct target *t, struct nl_volume *vol);
 
-/* Get the state anew, or only if it is not known.  Both refuse a target that is not up. */
+/* Ask the module for the current state, and store it in @t->vol.  Fail if the target is not up. */
 int target_refresh(struct target *t);
+
+/* Call target_refresh(), unless @t->vol is set already. */
 int target_require(struct target *t);
 
 /* Refuse on a client that has no key of a member. */
