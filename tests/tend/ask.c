@@ -63,25 +63,22 @@ REPLACE(int, ask_members_of, struct nl *nl, const struct group *group,
 	return module_answer(nl, config->next_id ? 0 : -ETIMEDOUT);
 }
 
-static int admit(struct volume *v, u32 replaces, __le32 *id, struct raftblk_config *config)
+static int admit(struct volume *v, u32 replaces, u32 *id, struct raftblk_config *config)
 {
 	ambush_join(v);
 	process_step();
-	*id = cpu_to_le32(group_join(v, current->node, replaces));
+	*id = group_join(v, current->node, replaces);
 	describe(config, &v->group, v->next_id);
 	return *id ? 0 : -ETIMEDOUT;
 }
 
 REPLACE(int, ask_join_group, struct nl *nl, const struct group *group, struct join *join,
-	struct raftblk_super *s, bool look, struct raftblk_wire_join_resp *answer,
-	struct raftblk_config *config)
+	struct raftblk_super *s, bool look)
 {
 	struct volume *v = volume_of(group->uuid);
-	__le32 id = 0;
-	int err = look ? ask_members_of(nl, group, config) : admit(v, join->replaces, &id, config);
+	int err = look ? ask_members_of(nl, group, &join->config) :
+			 admit(v, join->replaces, &s->node_id, &join->config);
 
-	*answer = (struct raftblk_wire_join_resp){
-		.node_id = id, .volume_sectors = cpu_to_le64(v->size / 512),
-	};
+	join->layout.volume = v->size;
 	return module_answer(nl, err);
 }

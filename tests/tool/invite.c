@@ -30,9 +30,7 @@ int main(int argc, char **argv)
 		.replaces = argc > 4 ? atoi(argv[4]) : 0,
 		.offers = RAFTBLK_FEATURES,
 	};
-	struct raftblk_wire_join_resp answer;
 	struct raftblk_super s = { 0 };
-	struct raftblk_config config;
 	struct token t;
 	struct nl nl;
 
@@ -46,5 +44,5 @@ int main(int argc, char **argv)
 	secrets_new(&s.secrets);
 	random_uuid(s.incarnation);
 	/* Without the index, older configurations in the log would replace this one. */
-	return ask_join(&join, &s, false, &answer, &config) || !config.index ? 1 : 0;
+	return ask_join(&join, &s, false) || !join.config.index ? 1 : 0;
 }

@@ -9,6 +9,7 @@
 
 #include "../../kernel/core/msg/wire.h"
 #include "../../kernel/core/replica/replica.h"
+#include "../disk/layout.h"
 #include "../lib/token.h"
 #include "../module/group.h"
 #include "../module/target.h"
@@ -26,8 +27,8 @@
  * @replaces: node id of the member to replace, or 0
  * @token: its secret part
  * @offers: the features that this machine has
- * @needs: set by ask_join(): the features of the volume
  * @machine: for a shard: this machine's node id in the root
+ * @config, @layout: from the leader's last answer: the members, and what a new one needs room for
  */
 struct join {
 	struct raftblk_addr remote;
@@ -36,20 +37,19 @@ struct join {
 	u32 replaces;
 	u8 token[RAFTBLK_KEY_LEN];
 	u64 offers;
-	u64 needs;
 	u32 machine;
+	struct raftblk_config config;
+	struct layout_request layout;
 };
 
 /*
  * Ask to join.
- * @s: uuid, incarnation, listen and the private key are set.  It gets the other secrets
+ * @s: uuid, incarnation, listen and the private key are set.  It gets the other secrets, its node
+ *	id, and the volume's name, kind and features
  * @look: only ask for the volume's properties
- * @answer: set on success, and checked
- * @config: the members, from @answer
  * Return: EXIT_OK or an exit code.
  */
-int ask_join(struct join *join, struct raftblk_super *s, bool look,
-	     struct raftblk_wire_join_resp *answer, struct raftblk_config *config);
+int ask_join(struct join *join, struct raftblk_super *s, bool look);
 
 /**
  * struct attach - request of a machine that wants to become a client
@@ -67,22 +67,16 @@ int ask_attach(const struct attach *a, struct raftblk_disk_ticket *t);
 
 /*
  * ask_join() for a shard, or for a volume of a pool.  That takes neither an address nor a token.
- * Return 0, or -errno with nl->error set.
+ * @s gets only its node id and the features.  Return 0, or -errno with nl->error set.
  */
 int ask_join_group(struct nl *nl, const struct group *group, struct join *join,
-		   struct raftblk_super *s, bool look, struct raftblk_wire_join_resp *answer,
-		   struct raftblk_config *config);
+		   struct raftblk_super *s, bool look);
 
 /*
  * Ask the leader of such a @group for its committed members: their ids, flags and machines, and the
  * next id.  Return as ask_join_group().
  */
 int ask_members_of(struct nl *nl, const struct group *group, struct raftblk_config *config);
-
-/* What a new member needs room for, according to the answer. */
-struct layout_request;
-void ask_join_layout(const struct raftblk_wire_join_resp *answer,
-		     const struct raftblk_config *config, struct layout_request *req);
 
 /*
  * Is a member of this volume up at @addr?  If not, @why says what was found instead.

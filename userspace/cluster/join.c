@@ -39,9 +39,9 @@ static const struct reason not_let_in[] = {
 };
 
 /* Check the answer before using any of it. */
-static int check_answer(const struct ask *q, const struct raftblk_wire_join_resp *r,
-			struct raftblk_config *config, bool look)
+static int take_answer(const struct ask *q, struct join *join, struct raftblk_super *s, bool look)
 {
+	const struct raftblk_wire_join_resp *r = (const void *)q->line.frame.body;
 	u32 block_size = le32_to_cpu(r->block_size), extent = le32_to_cpu(r->extent_sectors);
 	u64 sectors = le64_to_cpu(r->volume_sectors), ring = le64_to_cpu(r->ring_sectors);
 
@@ -50,12 +50,23 @@ static int check_answer(const struct ask *q, const struct raftblk_wire_join_resp
 	    (block_size != 512 && block_size != 4096) || !sectors || sectors > INT64_MAX >> 9 ||
 	    ring > INT64_MAX >> 9 || extent < RAFTBLK_BLOCK_SECTORS || extent & (extent - 1) ||
 	    extent > UINT32_MAX >> 9 || r->shards > RAFTBLK_MAX_SHARDS ||
-	    raftblk_config_decode(config, &r->config) ||
-	    le64_to_cpu(r->config_index) > RAFTBLK_INDEX_MAX)
+	    raftblk_config_decode(&join->config, &r->config) ||
+	    le64_to_cpu(r->config_index) > RAFTBLK_INDEX_MAX ||
+	    (!look && raftblk_config_find(&join->config, le32_to_cpu(r->node_id)) < 0))
 		return -EPROTO;
 	/* The log also has older configurations, which do not include this member. */
-	config->index = le64_to_cpu(r->config_index);
-	return look || raftblk_config_find(config, le32_to_cpu(r->node_id)) >= 0 ? 0 : -EPROTO;
+	join->config.index = le64_to_cpu(r->config_index);
+	join->layout = (struct layout_request){
+		.volume = sectors * 512,
+		.ring = ring * 512,
+		.ring_is_hint = true,
+		.ring_least = 1024ULL * join->config.open_sectors,
+		.block_size = block_size,
+		.extent = extent * 512,
+	};
+	s->node_id = le32_to_cpu(r->node_id);
+	s->incompat |= q->answer.needs.features & join->offers;
+	return 0;
 }
 
 /* The leader says which features the volume has, and since which release they exist. */
@@ -82,10 +93,11 @@ static void take_secrets(const struct ask *q, struct raftblk_secrets *s)
 		s->keys = j->keys;
 }
 
-static void take_kind(const struct ask *q, struct raftblk_super *s)
+static void take_name_and_kind(const struct ask *q, struct raftblk_super *s)
 {
 	const struct raftblk_wire_joined *j = (const void *)q->line.frame.body;
 
+	memcpy(s->name, j->resp.name, sizeof(s->name));
 	if (j->resp.is_pool)
 		raftblk_super_make_pool(s);
 	if (!j->resp.shards)
@@ -131,12 +143,11 @@ static void prepare(struct ask *q, const struct join *join, const struct raftblk
 	};
 }
 
-int ask_join(struct join *join, struct raftblk_super *s, bool look,
-	     struct raftblk_wire_join_resp *answer, struct raftblk_config *config)
+int ask_join(struct join *join, struct raftblk_super *s, bool look)
 {
 	struct raftblk_disk_member body;
-	int err, ret = EXIT_OK;
 	struct ask q __ask_erase;
+	int err;
 
 	prepare(&q, join, s, look, &body);
 	q.by_token = true;
@@ -145,19 +156,15 @@ int ask_join(struct join *join, struct raftblk_super *s, bool look,
 	memcpy(q.secrets.private_key, s->secrets.private_key, sizeof(q.secrets.private_key));
 	memcpy(q.incarnation, s->incarnation, sizeof(q.incarnation));
 	err = ask_patiently(&q, &join->remote);
-	memcpy(answer, q.line.frame.body, sizeof(*answer));
 	if (err)
-		ret = explain_join(&q, join, err);
-	else if (check_answer(&q, answer, config, look))
-		ret = fail(EXIT_ERROR, "the leader's answer makes no sense. Install the same version of "
-			   "raftblk on all machines. %sThen try again", look ? "" : "If 'raftblk status' on "
-			   "a member shows a new learner, remove that learner with 'raftblk member remove'. ");
-	if (!ret) {
-		take_secrets(&q, &s->secrets);
-		take_kind(&q, s);
-	}
-	join->needs = ret ? 0 : q.answer.needs.features & join->offers;
-	return ret;
+		return explain_join(&q, join, err);
+	if (take_answer(&q, join, s, look))
+		return fail(EXIT_ERROR, "the leader's answer makes no sense. Install the same version of "
+			    "raftblk on all machines. %sThen try again", look ? "" : "If 'raftblk status' on "
+			    "a member shows a new learner, remove that learner with 'raftblk member remove'. ");
+	take_secrets(&q, &s->secrets);
+	take_name_and_kind(&q, s);
+	return EXIT_OK;
 }
 
 static const struct reason no_copy_added[] = {
@@ -183,8 +190,7 @@ static int explain_group(struct nl *nl, const struct ask *q, int err)
 }
 
 int ask_join_group(struct nl *nl, const struct group *group, struct join *join,
-		   struct raftblk_super *s, bool look, struct raftblk_wire_join_resp *answer,
-		   struct raftblk_config *config)
+		   struct raftblk_super *s, bool look)
 {
 	struct raftblk_disk_member body;
 	struct ask q __ask_erase;
@@ -198,10 +204,7 @@ int ask_join_group(struct nl *nl, const struct group *group, struct join *join,
 		memcpy(q.incarnation, s->incarnation, sizeof(q.incarnation));
 		err = ask_round(&q);
 	} while (ask_again(&q, RAFTBLK_CHANGE_JOIN, err));
-	memcpy(answer, q.line.frame.body, sizeof(*answer));
-	err = explain_group(nl, &q, err ?: check_answer(&q, answer, config, look));
-	join->needs = err ? 0 : q.answer.needs.features & join->offers;
-	return err;
+	return explain_group(nl, &q, err ?: take_answer(&q, join, s, look));
 }
 
 static int list_by_module(struct nl *nl, const struct group *group, struct raftblk_config *config)
@@ -226,21 +229,9 @@ int ask_members_of(struct nl *nl, const struct group *group, struct raftblk_conf
 {
 	struct raftblk_super s = { .listen = { .family = 4, .port = 1, .ip = { 127, 0, 0, 1 } } };
 	struct join join = { .offers = RAFTBLK_FEATURES };
-	struct raftblk_wire_join_resp answer;
+	int err = nl->takes_changes ? list_by_module(nl, group, &join.config) :
+				      ask_join_group(nl, group, &join, &s, true);
 
-	return nl->takes_changes ? list_by_module(nl, group, config) :
-				   ask_join_group(nl, group, &join, &s, true, &answer, config);
-}
-
-void ask_join_layout(const struct raftblk_wire_join_resp *answer,
-		     const struct raftblk_config *config, struct layout_request *req)
-{
-	*req = (struct layout_request){
-		.volume = le64_to_cpu(answer->volume_sectors) * 512,
-		.ring = le64_to_cpu(answer->ring_sectors) * 512,
-		.ring_is_hint = true,
-		.ring_least = 1024ULL * config->open_sectors,
-		.block_size = le32_to_cpu(answer->block_size),
-		.extent = le32_to_cpu(answer->extent_sectors) * 512,
-	};
+	*config = join.config;
+	return err;
 }

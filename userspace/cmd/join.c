@@ -74,12 +74,12 @@ static int check_not_member(struct nl *nl, const u8 *uuid)
 }
 
 /* A member that replaces another one is of the same kind. */
-static void take_kind(const struct raftblk_config *config, struct join *join)
+static void take_kind(struct join *join)
 {
-	int old = raftblk_config_find(config, join->replaces);
+	int old = raftblk_config_find(&join->config, join->replaces);
 
 	if (old >= 0)
-		join->witness = !raftblk_member_has_data(&config->member[old]);
+		join->witness = !raftblk_member_has_data(&join->config.member[old]);
 }
 
 /* The device of the new member.  @adoption is NULL without --adopt. */
@@ -89,21 +89,17 @@ struct new_disk {
 };
 
 /* Make a superblock from the cluster's answer, if the device is large enough. */
-static int take_answer(const struct raftblk_wire_join_resp *r, const struct new_disk *d,
-		       const struct args *a, struct join *join, struct raftblk_super *s,
-		       const struct raftblk_config *config)
+static int take_answer(const struct new_disk *d, const struct args *a, struct join *join,
+		       struct raftblk_super *s)
 {
 	const struct device *dev = &d->dev;
-	struct layout_request req;
+	struct layout_request req = join->layout;
 
-	memcpy(s->name, r->name, sizeof(s->name));
 	if (a->opt[OPT_REPLACE] && !join->replaces &&
-	    node_find_listed(config, s->name, a->opt[OPT_REPLACE], &join->replaces))
+	    node_find_listed(&join->config, s->name, a->opt[OPT_REPLACE], &join->replaces))
 		return EXIT_USAGE;
-	ask_join_layout(r, config, &req);
-	take_kind(config, join);
+	take_kind(join);
 	req.witness = join->witness;
-	s->node_id = le32_to_cpu(r->node_id);
 	if (d->adoption)
 		return adopt_layout(dev, d->adoption, &req, s);
 	return large_writes_choose(a, dev, s, &req) ?: format_layout(dev, &req, s);
@@ -128,16 +124,6 @@ static int join_up(struct nl *nl, const char *path, const struct raftblk_super *
 	return EXIT_OK;
 }
 
-static int join_ask(const struct new_disk *d, const struct args *a, struct join *join, bool look,
-		    struct raftblk_super *s, struct raftblk_config *config)
-{
-	struct raftblk_wire_join_resp answer;
-	int ret = ask_join(join, s, look, &answer, config);
-
-	s->incompat |= join->needs;
-	return ret ? ret : take_answer(&answer, d, a, join, s, config);
-}
-
 #define NEW_TOKEN "A removal ends the token, so get a new one with 'raftblk token' after it"
 
 /* The cluster has added this member, but it could not be set up. */
@@ -153,14 +139,13 @@ static void tell_left_behind(const struct raftblk_super *s)
  * Would the leader refuse to add this member?  It checks this again, but until then the device is
  * zeroed, which may take hours.
  */
-static int check_place(const struct raftblk_config *config, const struct join *join,
-		       const struct raftblk_super *s)
+static int check_place(const struct join *join, const struct raftblk_super *s)
 {
-	if (join->replaces && raftblk_config_find(config, join->replaces) < 0)
+	if (join->replaces && raftblk_config_find(&join->config, join->replaces) < 0)
 		return fail(REFUSED(NOT_FOUND), "%s has no member with the node id %u; 'raftblk status' on "
 			    "a member lists them", s->name, join->replaces);
-	for (u32 i = 0; i < config->nr; i++) {
-		const struct raftblk_member *m = &config->member[i];
+	for (u32 i = 0; i < join->config.nr; i++) {
+		const struct raftblk_member *m = &join->config.member[i];
 
 		if (join->replaces && m->replaces == join->replaces)
 			return fail(REFUSED(IN_PROGRESS), "node %u is already replacing node %u. If node %u is another "
@@ -204,14 +189,13 @@ static int join_device(const struct new_disk *d, const struct args *a, struct jo
 {
 	const struct adoption *ad = d->adoption;
 	const struct device *dev = &d->dev;
-	struct raftblk_config config;
 	u64 start, sectors;
 	int ret;
 
 	join->offers = features_of_module();
 	random_uuid(s->incarnation);
 	home_here(dev->path, &s->home);
-	ret = join_ask(d, a, join, true, s, &config);
+	ret = ask_join(join, s, true) ?: take_answer(d, a, join, s);
 	if (!ret && s->shards && !a->opt[OPT_VG])
 		ret = fail(REFUSED(UNSUPPORTED), "volume '%s' has shards, which are kept on logical volumes; give "
 			   "--vg VG instead of a device", s->name);
@@ -219,7 +203,7 @@ static int join_device(const struct new_disk *d, const struct args *a, struct jo
 		ret = fail(REFUSED(UNSUPPORTED), "'%s' is a pool, which is kept on logical volumes; give --vg VG "
 			   "instead of a device", s->name);
 	if (!ret)
-		ret = check_place(&config, join, s);
+		ret = check_place(join, s);
 	if (!ret)
 		layout_tell_limit(dev, s);
 	if (!ret && ad && !ad->was_member)
@@ -234,12 +218,13 @@ static int join_device(const struct new_disk *d, const struct args *a, struct jo
 		return ret;
 	start = s->data_start;
 	sectors = s->data_sectors;
-	ret = join_ask(d, a, join, false, s, &config);
+	ret = ask_join(join, s, false) ?: take_answer(d, a, join, s);
 	/* The volume has grown meanwhile. */
 	if (!ret && (s->data_start != start || s->data_sectors != sectors))
 		ret = prepare_disk(d, a, s);
 	if (!ret)
-		ret = ad ? adoption_finish(dev, ad, s, &config) : format_finish(dev, s, &config);
+		ret = ad ? adoption_finish(dev, ad, s, &join->config) :
+			   format_finish(dev, s, &join->config);
 	if (ret && s->node_id)
 		tell_left_behind(s);
 	return ret;
@@ -261,36 +246,30 @@ static int check_no_leftover(const struct lvm *lvm, const char *name)
 	return EXIT_OK;
 }
 
-/* Ask what the volume is, and begin @site.  @bytes: what the root needs */
+/* Ask what the volume is, and begin @site. */
 static int look_at_root(struct site *site, const struct args *a, struct join *join,
-			struct raftblk_super *s, u64 *bytes)
+			struct raftblk_super *s)
 {
-	struct raftblk_wire_join_resp answer;
-	struct raftblk_config config;
-	struct layout_request req;
 	int ret;
 
 	join->offers = features_of_module();
 	random_uuid(s->incarnation);
-	ret = ask_join(join, s, true, &answer, &config);
+	ret = ask_join(join, s, true);
 	if (ret)
 		return ret;
-	memcpy(s->name, answer.name, sizeof(s->name));
 	if (!s->shards && !raftblk_super_is_pool(s))
 		return fail(REFUSED(UNSUPPORTED), "volume '%s' has no shards; give a device instead of --vg", s->name);
 	site_init(site, site->nl, s);
-	ask_join_layout(&answer, &config, &req);
-	*bytes = layout_bytes(&req);
-	return check_place(&config, join, s) ?:
+	return check_place(join, s) ?:
 	       check_name_free(site->nl, s->name, "a machine cannot have two of the same name") ?:
 	       lvm_read(&site->lvm, s->uuid, a->opt[OPT_VG]) ?:
 	       check_no_leftover(&site->lvm, s->name) ?:
-	       lvm_check_room(&site->lvm, *bytes, "the root of the volume");
+	       lvm_check_room(&site->lvm, layout_bytes(&join->layout), "the root of the volume");
 }
 
 /* This takes seconds, and is not interrupted: it leaves a member, or no logical volume. */
 static int join_root(struct site *site, const struct args *a, struct join *join,
-		     struct raftblk_super *s, u64 bytes)
+		     struct raftblk_super *s)
 {
 	bool is_pool = raftblk_super_is_pool(s), inherited = false;
 	struct new_disk d = { .adoption = NULL };
@@ -301,7 +280,7 @@ static int join_root(struct site *site, const struct args *a, struct join *join,
 	if (ret)
 		return ret;
 	signals_defer(&before);
-	ret = lvm_create(&site->lvm, s->name, 0, bytes) ?:
+	ret = lvm_create(&site->lvm, s->name, 0, layout_bytes(&join->layout)) ?:
 	      (needs_thin ? thin_make_pool(&site->lvm, s->name) : EXIT_OK) ?:
 	      device_open(&d.dev, site->lvm.lv[0].path, true);
 	if (!ret) {
@@ -339,14 +318,13 @@ static int join_with_group(struct target *t, const struct args *a, struct join *
 {
 	struct site site = { .nl = t->nl, .lock = -1 };
 	int ret = member_check_local(&s->listen) ?: target_connect(t, false);
-	u64 bytes = 0;
 
 	if (ret)
 		return ret;
-	ret = check_not_member(t->nl, s->uuid) ?: look_at_root(&site, a, join, s, &bytes);
+	ret = check_not_member(t->nl, s->uuid) ?: look_at_root(&site, a, join, s);
 	if (!ret) {
 		site_lock(&site, true);
-		ret = join_root(&site, a, join, s, bytes) ?: take_share(&site, a);
+		ret = join_root(&site, a, join, s) ?: take_share(&site, a);
 	}
 	site_close(&site);
 	return ret;

@@ -29,7 +29,7 @@
 
 /**
  * struct newcomer - a copy that is being made
- * @size, @config: from the leader's last answer
+ * @size: from the leader's last answer
  */
 struct newcomer {
 	struct pool *p;
@@ -39,7 +39,6 @@ struct newcomer {
 	struct raftblk_super s;
 	struct join join;
 	u64 size;
-	struct raftblk_config config;
 };
 
 /* ---- sizes ---- */
@@ -155,14 +154,11 @@ static void newcomer_init(struct newcomer *n, struct pool *p, const struct pool_
 
 static int ask_group(struct newcomer *n, bool look)
 {
-	struct raftblk_wire_join_resp answer;
-	int err = ask_join_group(n->p->nl, &n->group, &n->join, &n->s, look, &answer, &n->config);
+	int err = ask_join_group(n->p->nl, &n->group, &n->join, &n->s, look);
 
 	if (err)
 		return pooled_fail(n->p, n->v->name, err);
-	n->s.node_id = le32_to_cpu(answer.node_id);
-	n->s.incompat |= n->join.needs;
-	n->size = le64_to_cpu(answer.volume_sectors) * 512;
+	n->size = n->join.layout.volume;
 	return EXIT_OK;
 }
 
@@ -170,8 +166,8 @@ static int look_at_group(struct newcomer *n, struct sight_group *g)
 {
 	int ret = ask_group(n, true);
 
-	for (g->nr = 0; !ret && g->nr < n->config.nr; g->nr++) {
-		const struct raftblk_member *m = &n->config.member[g->nr];
+	for (g->nr = 0; !ret && g->nr < n->join.config.nr; g->nr++) {
+		const struct raftblk_member *m = &n->join.config.member[g->nr];
 
 		g->member[g->nr] = (struct sight_member){
 			m->id, m->machine, m->replaces,
@@ -191,7 +187,7 @@ static int make_lv(struct newcomer *n, struct lv *lv)
 	       fail(REFUSED(DAMAGED), THIN_NOT_ZEROING_TEXT, n->p->thin->name, n->p->thin->name);
 }
 
-/* @first: make it the only member.  Else @n->config has the members. */
+/* @first: make it the only member.  Else @n->join.config has the members. */
 static int format_lv(struct newcomer *n, const struct lv *lv, bool first)
 {
 	struct layout_request req = request_of(n->size, n->v->log_bytes, n->v->extent);
@@ -207,11 +203,11 @@ static int format_lv(struct newcomer *n, const struct lv *lv, bool first)
 	home_here(lv->path, &n->s.home);
 	ret = format_layout(&dev, &req, &n->s);
 	if (first) {
-		layout_first_config(&n->s, &n->config);
-		n->config.member[0].machine = n->p->self;
+		layout_first_config(&n->s, &n->join.config);
+		n->join.config.member[0].machine = n->p->self;
 	}
 	secrets_new(&n->s.secrets);
-	ret = ret ?: format_finish(&dev, &n->s, &n->config);
+	ret = ret ?: format_finish(&dev, &n->s, &n->join.config);
 	raftblk_secrets_forget(&n->s.secrets);
 	return ret;
 }

@@ -88,30 +88,17 @@ static int await_copy(struct mover *m, u32 shard, u32 id)
 	       await_news(m, shard, id, true);
 }
 
-/**
- * struct newcomer - a copy that is being made
- * @config, @req: from the leader's last answer
- */
+/* A copy that is being made */
 struct newcomer {
 	struct join join;
 	struct raftblk_super s;
-	struct raftblk_config config;
-	struct layout_request req;
 };
 
 /* Return 0 or -errno. */
 static int ask_shard(struct mover *m, struct newcomer *n, bool look)
 {
-	struct raftblk_wire_join_resp answer;
-	int err = ask_join_group(m->site->nl, SHARD_GROUP(n->s.name, n->s.shard), &n->join,
-				 &n->s, look, &answer, &n->config);
-
-	if (err)
-		return err;
-	n->s.node_id = le32_to_cpu(answer.node_id);
-	n->s.incompat |= n->join.needs;
-	ask_join_layout(&answer, &n->config, &n->req);
-	return 0;
+	return ask_join_group(m->site->nl, SHARD_GROUP(n->s.name, n->s.shard), &n->join, &n->s,
+			      look);
 }
 
 bool move_has_given(const struct mover *m, u32 machine)
@@ -160,18 +147,18 @@ static int enter(struct mover *m, struct newcomer *n)
 
 static int format_copy(struct mover *m, struct newcomer *n, const char *path)
 {
-	u64 bytes = n->req.volume;
+	u64 bytes = n->join.layout.volume;
 	struct device dev __device_close = { .fd = -1 };
 	int ret = device_open(&dev, path, true);
 
 	if (ret)
 		return ret;
 	home_here(path, &n->s.home);
-	ret = format_layout(&dev, &n->req, &n->s) ?: format_device(&dev, &n->s, false) ?:
+	ret = format_layout(&dev, &n->join.layout, &n->s) ?: format_device(&dev, &n->s, false) ?:
 	      enter(m, n);
-	if (!ret && n->req.volume != bytes)
+	if (!ret && n->join.layout.volume != bytes)
 		ret = fail(REFUSED(IN_PROGRESS), "%s, shard %u: it was resized meanwhile", n->s.name, n->s.shard);
-	return ret ?: format_finish(&dev, &n->s, &n->config);
+	return ret ?: format_finish(&dev, &n->s, &n->join.config);
 }
 
 static int make_copy(struct mover *m, struct newcomer *n)
@@ -183,7 +170,7 @@ static int make_copy(struct mover *m, struct newcomer *n)
 
 	if (err)
 		return shard_failed(m, shard, err);
-	bytes = lvm_round(lvm, layout_bytes(&n->req));
+	bytes = lvm_round(lvm, layout_bytes(&n->join.layout));
 	ret = lvm_refresh(lvm);
 	if (!ret && m->stands_in && bytes > lvm_free(lvm)) {
 		printf("shard %u: this machine has no room for it\n", shard);
