@@ -95,22 +95,14 @@ int attached_up(struct nl *nl, const char *name)
 	return ret;
 }
 
-struct all_up {
-	struct nl *nl;
-	int *tried;
-};
-
-static int up_one(const char *name, void *data)
-{
-	struct all_up *all = data;
-
-	++*all->tried;
-	return attached_up(all->nl, name);
-}
-
 int attached_up_all(struct nl *nl, int *tried)
 {
-	return ticket_each(up_one, &(struct all_up){ nl, tried });
+	struct ticket_iter all = { };
+	int ret = EXIT_OK;
+
+	for (const char *name; (name = ticket_next(&all)); ++*tried)
+		ret = attached_up(nl, name) ?: ret;
+	return ret;
 }
 
 int attached_renew(struct nl *nl, const char *volume)
@@ -127,31 +119,24 @@ int attached_renew(struct nl *nl, const char *volume)
 	return ret;
 }
 
-struct telling {
-	struct nl *nl;
-	const char *only;
-};
-
-static int tell_one(const char *name, void *data)
-{
-	struct telling *q = data;
-	struct raftblk_disk_ticket t;
-
-	if (q->only && strcmp(q->only, name))
-		return EXIT_OK;
-	if (attached_is_down(q->nl, name) && ticket_is_foreign(name)) {
-		printf(FOREIGN "; 'raftblk up %s' says what to do\n", name, name);
-		return EXIT_FAULT;
-	}
-	if (!nl_ticket(q->nl, name, &t) && ticket_is_behind(&t))
-		printf(NOT_STORED "\n", name, name);
-	explicit_bzero(&t, sizeof(t));
-	return EXIT_OK;
-}
-
 int attached_tell(struct nl *nl, const char *only)
 {
-	return ticket_each(tell_one, &(struct telling){ nl, only });
+	struct ticket_iter all = { };
+	struct raftblk_disk_ticket t;
+	int ret = EXIT_OK;
+
+	for (const char *name; (name = ticket_next(&all));) {
+		if (only && strcmp(only, name))
+			continue;
+		if (attached_is_down(nl, name) && ticket_is_foreign(name)) {
+			printf(FOREIGN "; 'raftblk up %s' says what to do\n", name, name);
+			ret = EXIT_FAULT;
+		} else if (!nl_ticket(nl, name, &t) && ticket_is_behind(&t)) {
+			printf(NOT_STORED "\n", name, name);
+		}
+	}
+	explicit_bzero(&t, sizeof(t));
+	return ret;
 }
 
 int attached_refuse(struct nl_volume *vol)

@@ -133,44 +133,35 @@ int ticket_load(const char *name, struct raftblk_disk_ticket *t)
 	return err ? fail(code_of(-err), "%s: %s", path, strerror(-err)) : EXIT_OK;
 }
 
-int ticket_each(int (*each)(const char *name, void *data), void *data)
+const char *ticket_next(struct ticket_iter *all)
 {
-	glob_t files;
-	int ret = 0;
-
-	if (glob(TICKETS "/*" SUFFIX, 0, NULL, &files))
-		return 0;
-	for (size_t i = 0; i < files.gl_pathc; i++) {
-		char *name = files.gl_pathv[i] + strlen(TICKETS "/");
+	if (!all->next && glob(TICKETS "/*" SUFFIX, 0, NULL, &all->files))
+		return NULL;
+	while (all->next < all->files.gl_pathc) {
+		char *name = all->files.gl_pathv[all->next++] + strlen(TICKETS "/");
 
 		name[strlen(name) - strlen(SUFFIX)] = 0;
 		if (!name_problem(name))
-			ret = each(name, data) ?: ret;
+			return name;
 	}
-	globfree(&files);
-	return ret;
-}
-
-struct wanted {
-	const u8 *uuid;
-	struct raftblk_disk_ticket *found;
-};
-
-static int take_if_wanted(const char *name, void *data)
-{
-	struct raftblk_disk_ticket t;
-	struct wanted *w = data;
-	bool same = !read_ticket(name, &t) && !memcmp(t.uuid, w->uuid, sizeof(t.uuid));
-
-	if (same)
-		*w->found = t;
-	explicit_bzero(&t, sizeof(t));
-	return same;
+	globfree(&all->files);
+	return NULL;
 }
 
 bool ticket_find(const u8 *uuid, struct raftblk_disk_ticket *t)
 {
-	return ticket_each(take_if_wanted, &(struct wanted){ uuid, t });
+	struct ticket_iter all = { };
+	struct raftblk_disk_ticket one;
+	bool found = false;
+
+	for (const char *name; (name = ticket_next(&all));) {
+		if (!read_ticket(name, &one) && !memcmp(one.uuid, uuid, sizeof(one.uuid))) {
+			*t = one;
+			found = true;
+		}
+	}
+	explicit_bzero(&one, sizeof(one));
+	return found;
 }
 
 /* ---- writing ---- */

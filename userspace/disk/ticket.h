@@ -3,6 +3,8 @@
 #ifndef RAFTBLK_TOOL_TICKET_H
 #define RAFTBLK_TOOL_TICKET_H
 
+#include <glob.h>
+
 #include "../../kernel/core/format/clients.h"
 #include "etc.h"
 
@@ -18,8 +20,13 @@ bool ticket_is_foreign(const char *name);
 /* Does the file lack a change of the members that @t has? */
 bool ticket_is_behind(const struct raftblk_disk_ticket *t);
 
-/* Call @each with the name of each volume that has one.  Return its last result that is not 0. */
-int ticket_each(int (*each)(const char *name, void *data), void *data);
+struct ticket_iter {
+	glob_t files;
+	size_t next;
+};
+
+/* The name of the next volume that has one, or NULL.  Begin with zeros, and go on to the end. */
+const char *ticket_next(struct ticket_iter *all);
 
 /* Find the ticket of the volume with this UUID.  Erase @t. */
 bool ticket_find(const u8 *uuid, struct raftblk_disk_ticket *t);
