@@ -5,7 +5,7 @@
 #include <unistd.h>
 
 #include "../lib/clock.h"
-#include "../lib/random.h"
+#include "../lib/file.h"
 #include "ask.h"
 #include "ask_internal.h"
 
@@ -21,16 +21,12 @@ void ask_set_change(struct ask *q, const struct raftblk_change *c, u64 ms)
 
 static int attempt(struct ask *q)
 {
-	int err, fd = connect_to(q);
+	int fd __close = -1;
+	int err = connect_to(&q->search, &fd) ?: handshake(q, fd);
 
-	if (fd < 0)
-		return fd;
-	err = handshake(q, fd);
 	if (!err && !set_patience(fd, q->search.deadline, RAFTBLK_SEARCH_ANSWER_MS))
 		err = -ETIMEDOUT;
-	err = err ?: raftblk_search_exchange(&q->search, &q->line, &q->request, &q->answer);
-	close(fd);
-	return err;
+	return err ?: raftblk_search_exchange(&q->search, &q->line, &q->request, &q->answer);
 }
 
 int ask_round(struct ask *q)
@@ -76,17 +72,17 @@ bool ask_is_up(const struct raftblk_super *s, const struct raftblk_addr *addr, c
 		.secrets = s->secrets,
 		.search = { .remote = *addr, .deadline = now_ms() + RAFTBLK_SEARCH_AUTH_MS },
 	};
-	int err, fd = connect_to(&q);
+	int fd __close = -1;
+	int err = connect_to(&q.search, &fd);
+	bool connected = !err;
 
 	memcpy(q.uuid, s->uuid, sizeof(q.uuid));
 	memcpy(q.incarnation, s->incarnation, sizeof(q.incarnation));
 	/* The disk may be from an older release. */
 	if (!raftblk_key_is_set(q.secrets.private_key))
 		get_random_bytes(q.secrets.private_key, sizeof(q.secrets.private_key));
-	err = fd < 0 ? fd : handshake(&q, fd);
-	if (fd >= 0)
-		close(fd);
+	err = err ?: handshake(&q, fd);
 	*why = err != -ENOENT ? common_reason(&q, err) : "another volume is up there. If that was rescued from "
 	       "this one, use it, and rescue nothing here. If not, run 'raftblk up' on that machine";
-	return q.line.h.version || (fd >= 0 && (err == -EPROTONOSUPPORT || err == -EACCES));
+	return q.line.h.version || (connected && (err == -EPROTONOSUPPORT || err == -EACCES));
 }

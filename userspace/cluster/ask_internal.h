@@ -51,8 +51,8 @@ static inline void ask_erase(struct ask *q)
 /* Limit the next socket operation to @ms and to @deadline.  Return false if that has passed. */
 bool set_patience(int fd, u64 deadline, u64 ms);
 
-/* Return a socket or -errno. */
-int connect_to(const struct ask *q);
+/* Connect to @s->remote.  Return 0 or -errno.  The caller closes @fd, also after an error. */
+int connect_to(const struct raftblk_search *s, int *fd);
 
 /* Begin q->line on this socket.  Return 0 or -errno. */
 int handshake(struct ask *q, int fd);

@@ -6,28 +6,10 @@
 #include <string.h>
 #include <sys/socket.h>
 #include <sys/time.h>
-#include <unistd.h>
 
+#include "../lib/address.h"
 #include "../lib/clock.h"
 #include "ask_internal.h"
-
-static socklen_t to_sockaddr(const struct raftblk_addr *a, struct sockaddr_storage *ss)
-{
-	struct sockaddr_in *in4 = (void *)ss;
-	struct sockaddr_in6 *in6 = (void *)ss;
-
-	memset(ss, 0, sizeof(*ss));
-	if (a->family == 4) {
-		in4->sin_family = AF_INET;
-		in4->sin_port = htons(a->port);
-		memcpy(&in4->sin_addr, a->ip, 4);
-		return sizeof(*in4);
-	}
-	in6->sin6_family = AF_INET6;
-	in6->sin6_port = htons(a->port);
-	memcpy(&in6->sin6_addr, a->ip, 16);
-	return sizeof(*in6);
-}
 
 bool set_patience(int fd, u64 deadline, u64 ms)
 {
@@ -43,34 +25,26 @@ bool set_patience(int fd, u64 deadline, u64 ms)
 	       !setsockopt(fd, SOL_SOCKET, SO_SNDTIMEO, &tv, sizeof(tv));
 }
 
-int connect_to(const struct ask *q)
+int connect_to(const struct raftblk_search *s, int *fd)
 {
-	struct raftblk_addr from = q->search.local;
 	struct sockaddr_storage ss;
-	socklen_t len;
-	int one = 1, err, fd = socket(q->search.remote.family == 4 ? AF_INET : AF_INET6,
-			     SOCK_STREAM | SOCK_CLOEXEC, 0);
+	int one = 1;
 
-	if (fd < 0)
+	*fd = socket(s->remote.family == 4 ? AF_INET : AF_INET6, SOCK_STREAM | SOCK_CLOEXEC, 0);
+	if (*fd < 0)
 		return -errno;
-	from.port = 0;
-	len = to_sockaddr(&from, &ss);
 	/* The port is chosen with the connection, because bind() alone needs one that has none. */
-	setsockopt(fd, SOL_IP, IP_BIND_ADDRESS_NO_PORT, &one, sizeof(one));
+	setsockopt(*fd, SOL_IP, IP_BIND_ADDRESS_NO_PORT, &one, sizeof(one));
 	/* The handshake has many short messages. */
-	setsockopt(fd, SOL_TCP, TCP_NODELAY, &one, sizeof(one));
-	if (q->search.local.family == q->search.remote.family && bind(fd, (void *)&ss, len))
-		goto err;
-	len = to_sockaddr(&q->search.remote, &ss);
+	setsockopt(*fd, SOL_TCP, TCP_NODELAY, &one, sizeof(one));
+	if (s->local.family == s->remote.family &&
+	    bind(*fd, (void *)&ss, address_to_socket(&s->local, 0, &ss)))
+		return -errno;
 	errno = ETIMEDOUT;
-	if (!set_patience(fd, q->search.deadline, CONNECT_MS) || connect(fd, (void *)&ss, len))
-		goto err;
-	return fd;
-
-err:
-	err = errno == EINPROGRESS ? -ETIMEDOUT : -errno;
-	close(fd);
-	return err;
+	if (!set_patience(*fd, s->deadline, CONNECT_MS) ||
+	    connect(*fd, (void *)&ss, address_to_socket(&s->remote, s->remote.port, &ss)))
+		return errno == EINPROGRESS ? -ETIMEDOUT : -errno;
+	return 0;
 }
 
 static int stream_error(ssize_t n)

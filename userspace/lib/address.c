@@ -201,27 +201,32 @@ bool address_is_loopback(const struct raftblk_addr *addr)
 	return addr->family == 4 ? addr->ip[0] == 127 : !memcmp(addr->ip, ip6, sizeof(ip6));
 }
 
+socklen_t address_to_socket(const struct raftblk_addr *a, u16 port, struct sockaddr_storage *ss)
+{
+	struct sockaddr_in *in4 = (void *)ss;
+	struct sockaddr_in6 *in6 = (void *)ss;
+
+	memset(ss, 0, sizeof(*ss));
+	if (a->family == 4) {
+		in4->sin_family = AF_INET;
+		in4->sin_port = htons(port);
+		memcpy(&in4->sin_addr, a->ip, 4);
+		return sizeof(*in4);
+	}
+	in6->sin6_family = AF_INET6;
+	in6->sin6_port = htons(port);
+	memcpy(&in6->sin6_addr, a->ip, 16);
+	return sizeof(*in6);
+}
+
+/* Use port 0, because another volume may already listen on the right port, which both can share. */
 static int try_bind(const struct raftblk_addr *addr)
 {
-	struct sockaddr_in in4 = { .sin_family = AF_INET };
-	struct sockaddr_in6 in6 = { .sin6_family = AF_INET6 };
-	int fd __close = socket(addr->family == 4 ? AF_INET : AF_INET6,
-				SOCK_STREAM | SOCK_CLOEXEC, 0);
-	int err;
+	struct sockaddr_storage ss;
+	socklen_t len = address_to_socket(addr, 0, &ss);
+	int fd __close = socket(ss.ss_family, SOCK_STREAM | SOCK_CLOEXEC, 0);
 
-	if (fd < 0)
-		return -errno;
-	memcpy(&in4.sin_addr, addr->ip, 4);
-	memcpy(&in6.sin6_addr, addr->ip, 16);
-	/*
-	 * Use port 0, because another volume may already listen on the right port, which
-	 * both can share.
-	 */
-	if (addr->family == 4)
-		err = bind(fd, (struct sockaddr *)&in4, sizeof(in4));
-	else
-		err = bind(fd, (struct sockaddr *)&in6, sizeof(in6));
-	return err ? -errno : 0;
+	return fd < 0 || bind(fd, (void *)&ss, len) ? -errno : 0;
 }
 
 static bool is_same_ip(const struct sockaddr *sa, const struct raftblk_addr *addr)

@@ -3,6 +3,8 @@
 #ifndef RAFTBLK_ADDRESS_H
 #define RAFTBLK_ADDRESS_H
 
+#include <sys/socket.h>
+
 #include "../../kernel/core/format/config.h"
 
 /* Parse ADDR, ADDR:PORT or [ADDR6]:PORT; numbers only, no names.  Return NULL, or what is wrong. */
@@ -18,6 +20,9 @@ const char *address_split(const char *text, char *host, size_t size, u16 *port);
 #define ADDRESS_TEXT	64
 char *address_format(const struct raftblk_addr *addr, char *buf);
 char *address_format_ip(const struct raftblk_addr *addr, char *buf);
+
+/* Fill in @ss with the IP address of @a, and with @port.  Return its length. */
+socklen_t address_to_socket(const struct raftblk_addr *a, u16 port, struct sockaddr_storage *ss);
 
 /*
  * Can this machine listen on the address?  Return 0 or -errno.  -EADDRNOTAVAIL: it is not its
