@@ -20,9 +20,9 @@ static void tell(struct nl_volume *vol, enum raftblk_grade state, enum raftblk_g
 	if (!command)
 		return;
 	setenv("RAFTBLK_VOLUME", vol->name, true);
-	setenv("RAFTBLK_STATE", health_name(state), true);
+	setenv("RAFTBLK_STATE", health_states[state].name, true);
 	setenv("RAFTBLK_CAUSE", vol->cause, true);
-	setenv("RAFTBLK_BEFORE", health_name(before), true);
+	setenv("RAFTBLK_BEFORE", health_states[before].name, true);
 	setenv("RAFTBLK_WHY", vol->why, true);
 	setenv("RAFTBLK_NEXT", vol->next, true);
 	if (system(command))

@@ -36,7 +36,7 @@ const char *report_place_name(enum place_state state)
 const char *report_volume_state(const struct finding *f)
 {
 	if (f->volume->state == VOLUME_READY)
-		return health_name(raftblk_cause_grade(f->cause));
+		return health_states[raftblk_cause_grade(f->cause)].name;
 	return f->volume->state == VOLUME_DELETED ? "deleted" : "new";
 }
 

@@ -40,7 +40,7 @@ static void print_pool(const struct report *r, size_t i)
 		return;
 	begin(&pool_metrics[i], r);
 	if (i == POOL_STATE)
-		printf(",state=\"%s\",cause=\"%s\"", health_name(r->verdict.grade),
+		printf(",state=\"%s\",cause=\"%s\"", health_states[r->verdict.grade].name,
 		       health_cause(r->cause));
 	printf("} %u\n", values[i]);
 }

@@ -74,7 +74,7 @@ static void volume_row(struct table *t, const struct report *r, const struct poo
 	struct finding f = judge_volume(&r->pool, v);
 	enum raftblk_grade grade = raftblk_cause_grade(f.cause);
 
-	table_row(t, grade ? health_color(grade) : NULL);
+	table_row(t, grade ? health_states[grade].color : NULL);
 	table_add(t, VOLUME, "%s", v->name);
 	table_add(t, SIZE, "%s", size_of(v->size));
 	table_add(t, USED, "%s", size_of(v->used));
@@ -84,7 +84,7 @@ static void volume_row(struct table *t, const struct report *r, const struct poo
 		table_add(t, ATTACHED, "%s%s", i ? ", " : "", host(r, v->user[i]));
 	if (!v->nr_users)
 		table_add(t, ATTACHED, "-");
-	table_add(t, VOLUME_STATE, "%s", v->state == VOLUME_READY ? health_label(grade) :
+	table_add(t, VOLUME_STATE, "%s", v->state == VOLUME_READY ? health_states[grade].label :
 					 v->state == VOLUME_DELETED ? "deleted" : "being made");
 }
 
@@ -128,12 +128,12 @@ static void show_up(const struct report *r)
 
 		if (!pool_has(&r->pool, vol))
 			continue;
-		table_row(&t, grade ? health_color(grade) : NULL);
+		table_row(&t, grade ? health_states[grade].color : NULL);
 		table_add(&t, 0, "%s", vol->name);
 		table_add(&t, 1, "%s", size_of(vol->size));
 		table_add(&t, 2, "%s", member_is_client(vol) ? "-" : vol->path);
 		table_add(&t, 3, "%s", vol->bare ? "-" : member_device(vol->name, vol->minor, device));
-		table_add(&t, 4, "%s", health_label(grade));
+		table_add(&t, 4, "%s", health_states[grade].label);
 	}
 	table_print(&t);
 }

@@ -98,7 +98,7 @@ struct report *report_take(struct nl_volume *root, bool thorough)
 		return NULL;
 	}
 	report_judge(r);
-	field_set_text(root, state, health_name(r->verdict.grade));
+	field_set_text(root, state, health_states[r->verdict.grade].name);
 	field_set_text(root, cause, health_cause(r->cause));
 	field_set_text(root, why, r->verdict.why);
 	field_set_text(root, next, r->verdict.next);

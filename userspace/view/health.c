@@ -13,10 +13,7 @@
 #include "facts.h"
 #include "health_internal.h"
 
-static const struct {
-	const char *name, *label, *color;
-	int code;
-} states[] = {
+const struct health_state health_states[] = {
 	[RAFTBLK_GRADE_OK] = { "ok", "OK", "green", EXIT_OK },
 	[RAFTBLK_GRADE_CATCHING_UP] = { "catching-up", "CATCHING UP", "yellow", EXIT_CATCHING_UP },
 	[RAFTBLK_GRADE_DEGRADED] = { "degraded", "DEGRADED", "yellow", EXIT_DEGRADED },
@@ -25,33 +22,13 @@ static const struct {
 	[RAFTBLK_GRADE_FAULT] = { "fault", "FAULT", "red", EXIT_FAULT },
 };
 
-const char *health_name(enum raftblk_grade state)
-{
-	return states[state].name;
-}
-
 enum raftblk_grade health_grade(const char *name)
 {
 	enum raftblk_grade state = RAFTBLK_GRADE_FAULT;
 
-	while (state != RAFTBLK_GRADE_OK && strcmp(states[state].name, name))
+	while (state != RAFTBLK_GRADE_OK && strcmp(health_states[state].name, name))
 		state--;
 	return state;
-}
-
-const char *health_label(enum raftblk_grade state)
-{
-	return states[state].label;
-}
-
-const char *health_color(enum raftblk_grade state)
-{
-	return states[state].color;
-}
-
-int health_exit(enum raftblk_grade state)
-{
-	return states[state].code;
 }
 
 #define WORD_ROW(name, word, grade)	word,

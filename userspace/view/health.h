@@ -51,15 +51,15 @@ const char *health_failed_disk(struct nl_volume *vol);
 /* Which one has not answered for too long, and for how long in ms?  NULL if they answer. */
 const char *health_silent_disk(struct nl_volume *vol, u64 *ms);
 
-/* As in JSON: "ok", "catching-up", ... */
-const char *health_name(enum raftblk_grade state);
+/* Each grade as in JSON ("catching-up"), for people ("CATCHING UP"), and as the exit code. */
+extern const struct health_state {
+	const char *name, *label, *color;
+	int code;
+} health_states[];
+
+/* The grade that has this name */
 enum raftblk_grade health_grade(const char *name);
-/* For people: "OK", "CATCHING UP", ...; and its colour. */
-const char *health_label(enum raftblk_grade state);
-const char *health_color(enum raftblk_grade state);
 /* As in JSON: "no-majority", ... */
 const char *health_cause(enum raftblk_cause cause);
-/* The exit code of raftblk status. */
-int health_exit(enum raftblk_grade state);
 
 #endif /* RAFTBLK_TOOL_HEALTH_H */

@@ -135,7 +135,7 @@ static void print_states(struct nl_volume *volumes)
 	list_for_each(vol, volumes) {
 		for (enum raftblk_grade s = RAFTBLK_GRADE_OK; s <= RAFTBLK_GRADE_FAULT; s++)
 			printf("raftblk_state{volume=\"%s\",state=\"%s\"} %d\n", metrics_label(vol->name),
-			       health_name(s), !strcmp(health_name(s), vol->state));
+			       health_states[s].name, !strcmp(health_states[s].name, vol->state));
 	}
 	metrics_describe("cause", "The most urgent reason for the state; always 1");
 	list_for_each(vol, volumes)

@@ -57,7 +57,7 @@ enum raftblk_grade status_complete(struct nl_volume *vol)
 	if (service)
 		field_set_text(vol, service, service);
 	health_judge(vol, time(NULL), &health);
-	field_set_text(vol, state, health_name(health.verdict.grade));
+	field_set_text(vol, state, health_states[health.verdict.grade].name);
 	field_set_text(vol, cause, health_cause(health.verdict.cause));
 	field_set(vol, spare, health.verdict.spare);
 	field_set_text(vol, why, health.why);
@@ -300,7 +300,7 @@ static void show_verify(struct nl_volume *vol)
 void status_show_line(const char *name, enum raftblk_grade state, const char *why, const char *next)
 {
 	printf("%s%s%s %s%s%s: %s%s%s\n", color("bold"), name, color("off"),
-	       color(health_color(state)), health_label(state), color("off"), why,
+	       color(health_states[state].color), health_states[state].label, color("off"), why,
 	       next[0] ? ". Next: " : "", next);
 }
 
@@ -500,7 +500,7 @@ int status_show(struct nl_volume *volumes, bool shards, status_pool_fn *show_poo
 	}
 	if (volumes && kernels_lack_module(advice))
 		hint("%s", advice);
-	return health_exit(worst);
+	return health_states[worst].code;
 }
 
 /* Show a number in the largest unit that leaves it whole; @unit ends with the one of size 1. */

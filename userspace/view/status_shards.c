@@ -32,7 +32,7 @@ void status_describe_shards(struct nl_volume *vol)
 	for (const struct raftblk_group_verdict *g = &v.group[1]; g <= &v.group[v.shards]; g++) {
 		struct nl_group *group = whole_group(vol, g->shard);
 
-		field_set_text(group, state, health_name(raftblk_cause_grade(g->cause)));
+		field_set_text(group, state, health_states[raftblk_cause_grade(g->cause)].name);
 		field_set_text(group, cause, health_cause(g->cause));
 		field_set(group, good_copies, g->copies);
 	}
@@ -70,9 +70,9 @@ static void shard_row(struct table *t, struct nl_volume *vol, const struct raftb
 	const char *separator = "";
 	u32 bit = 1;
 
-	table_row(t, grade == RAFTBLK_GRADE_OK ? NULL : health_color(grade));
+	table_row(t, grade == RAFTBLK_GRADE_OK ? NULL : health_states[grade].color);
 	table_add(t, SHARD, "%u", g->shard);
-	table_add(t, STATE, "%s", health_name(grade));
+	table_add(t, STATE, "%s", health_states[grade].name);
 	table_add(t, GOOD, "%u of %" PRIu64, g->copies, vol->copies);
 	table_add(t, LEADER, "%s", g->leader ? "" : "-");
 	list_for_each(m, vol->members) {
@@ -101,7 +101,7 @@ static void root_row(struct table *t, struct nl_volume *vol, enum raftblk_grade 
 		up += !facts_away(vol, m);
 	table_row(t, NULL);
 	table_add(t, SHARD, "root");
-	table_add(t, STATE, "%s", health_name(grade));
+	table_add(t, STATE, "%s", health_states[grade].name);
 	table_add(t, GOOD, "%u of %zu", up, list_count(vol->members));
 	table_add(t, LEADER, "%s", leader ? leader->host : "-");
 	table_add(t, COPIES, "all machines");

@@ -117,7 +117,7 @@ static void judge_report(void)
 	struct health h;
 
 	health_judge(root, 0, &h);
-	field_set_text(root, state, health_name(h.verdict.grade));
+	field_set_text(root, state, health_states[h.verdict.grade].name);
 	field_set_text(root, cause, health_cause(h.verdict.cause));
 	field_set_text(root, why, h.why);
 	field_set_text(root, next, h.next);

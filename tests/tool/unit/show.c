@@ -190,8 +190,8 @@ int judge(const char *path, const char *without, bool replaced)
 			continue;
 		}
 		health_judge(vol, now, &h);
-		printf("%d %s: %s. Next: %s.\n", health_exit(h.verdict.grade),
-		       health_label(h.verdict.grade), h.why, h.next);
+		printf("%d %s: %s. Next: %s.\n", health_states[h.verdict.grade].code,
+		       health_states[h.verdict.grade].label, h.why, h.next);
 	}
 	return 0;
 }
