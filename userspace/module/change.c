@@ -5,12 +5,6 @@
 #include "change.h"
 #include "message.h"
 
-static void put_flag(struct nlmsghdr *nlh, u16 attr, bool is_set)
-{
-	if (is_set)
-		mnl_attr_put(nlh, attr, 0, NULL);
-}
-
 static void put_address(struct nlmsghdr *nlh, const struct raftblk_addr *addr)
 {
 	struct nlattr *nest = mnl_attr_nest_start(nlh, RAFTBLK_A_CHANGE_ADDRESS);
@@ -23,9 +17,9 @@ static void put_address(struct nlmsghdr *nlh, const struct raftblk_addr *addr)
 static void put_member(struct nlmsghdr *nlh, const struct raftblk_change *c)
 {
 	mnl_attr_put_u32(nlh, RAFTBLK_A_CHANGE_NODE_ID, c->to);
-	put_flag(nlh, RAFTBLK_A_CHANGE_ONE_GROUP, c->kind != RAFTBLK_CHANGE_TRANSFER);
-	put_flag(nlh, RAFTBLK_A_CHANGE_FORCE, c->kind == RAFTBLK_CHANGE_FENCE && !c->by);
-	put_flag(nlh, RAFTBLK_A_CHANGE_IF_IDLE, c->if_idle);
+	nl_put_flag(nlh, RAFTBLK_A_CHANGE_ONE_GROUP, c->kind != RAFTBLK_CHANGE_TRANSFER);
+	nl_put_flag(nlh, RAFTBLK_A_CHANGE_FORCE, c->kind == RAFTBLK_CHANGE_FENCE && !c->by);
+	nl_put_flag(nlh, RAFTBLK_A_CHANGE_IF_IDLE, c->if_idle);
 	if (c->kind == RAFTBLK_CHANGE_UNFENCE)
 		mnl_attr_put_u64(nlh, RAFTBLK_A_CHANGE_FENCED_AT, c->fenced_at);
 	if (c->role != RAFTBLK_SET_KEEP)

@@ -15,8 +15,7 @@ int nl_up(struct nl *nl, const struct nl_disks *disks, struct nl_volume **reply)
 
 	mnl_attr_put_strz(nlh, RAFTBLK_A_VOLUME_PATH, disks->path);
 	mnl_attr_put_u32(nlh, RAFTBLK_A_VOLUME_DEVICE_NUMBER, disks->rdev);
-	if (disks->thin)
-		mnl_attr_put(nlh, RAFTBLK_A_VOLUME_THIN, 0, NULL);
+	nl_put_flag(nlh, RAFTBLK_A_VOLUME_THIN, disks->thin);
 	if (disks->log_path[0]) {
 		mnl_attr_put_strz(nlh, RAFTBLK_A_VOLUME_LOG_PATH, disks->log_path);
 		mnl_attr_put_u32(nlh, RAFTBLK_A_VOLUME_LOG_DEVICE_NUMBER, disks->log_rdev);
@@ -90,8 +89,7 @@ int member_down(struct nl *nl, const struct group *group, bool force)
 
 	if (nl->first)
 		nlh->nlmsg_flags = NLM_F_REQUEST | NLM_F_DUMP;
-	if (force)
-		mnl_attr_put(nlh, RAFTBLK_A_VOLUME_FORCE, 0, NULL);
+	nl_put_flag(nlh, RAFTBLK_A_VOLUME_FORCE, force);
 	return nl_call(nl, nlh, NULL, NULL);
 }
 
@@ -139,7 +137,7 @@ int nl_suspect(struct nl *nl, const struct group *group)
 {
 	struct nlmsghdr *nlh = request_for(nl, group, RAFTBLK_CMD_SET);
 
-	mnl_attr_put(nlh, RAFTBLK_A_VOLUME_SUSPECT, 0, NULL);
+	nl_put_flag(nlh, RAFTBLK_A_VOLUME_SUSPECT, true);
 	return nl_call(nl, nlh, NULL, NULL);
 }
 
@@ -156,8 +154,7 @@ int nl_verify(struct nl *nl, const struct group *group, bool repair, u32 rewrite
 {
 	struct nlmsghdr *nlh = request_for(nl, group, RAFTBLK_CMD_VERIFY);
 
-	if (repair)
-		mnl_attr_put(nlh, RAFTBLK_A_VOLUME_REPAIR, 0, NULL);
+	nl_put_flag(nlh, RAFTBLK_A_VOLUME_REPAIR, repair);
 	if (rewrite)
 		mnl_attr_put_u32(nlh, RAFTBLK_A_VOLUME_REWRITE, rewrite);
 	return nl_call(nl, nlh, NULL, NULL);
@@ -167,6 +164,6 @@ int nl_verify_stop(struct nl *nl, const struct group *group)
 {
 	struct nlmsghdr *nlh = request_for(nl, group, RAFTBLK_CMD_VERIFY);
 
-	mnl_attr_put(nlh, RAFTBLK_A_VOLUME_STOP, 0, NULL);
+	nl_put_flag(nlh, RAFTBLK_A_VOLUME_STOP, true);
 	return nl_call(nl, nlh, NULL, NULL);
 }

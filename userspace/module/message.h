@@ -13,6 +13,12 @@ int nl_misread(struct nl *nl);
 /* Begin a request; then add attributes and call nl_call(). */
 struct nlmsghdr *nl_request(struct nl *nl, u8 cmd);
 
+static inline void nl_put_flag(struct nlmsghdr *nlh, u16 attr, bool is_set)
+{
+	if (is_set)
+		mnl_attr_put(nlh, attr, 0, NULL);
+}
+
 /* Add the root, which is a name, /dev/raftblk/NAME or /dev/raftblkN, and the shard. */
 void nl_put_group(struct nlmsghdr *nlh, const struct group *group);
 

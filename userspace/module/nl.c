@@ -290,8 +290,7 @@ static int get_state(struct nl *nl, const struct group *group, bool overview,
 		return get_all(nl, volumes);
 	nlh = nl_request(nl, RAFTBLK_CMD_GET);
 	nl_put_group(nlh, group);
-	if (overview)
-		mnl_attr_put(nlh, RAFTBLK_A_VOLUME_OVERVIEW, 0, NULL);
+	nl_put_flag(nlh, RAFTBLK_A_VOLUME_OVERVIEW, overview);
 	return nl_call(nl, nlh, volume_set(nl), volumes);
 }
 

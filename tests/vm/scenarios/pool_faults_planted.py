@@ -37,7 +37,7 @@ PLANTS = (
         ('pool/tend.c', 'chore->kind == CHORE_ATTACH;', 'chore->kind <= CHORE_FREE;'))),
     # The module probes only a device that the tool calls thin.
     Plant('thin-fail', 4, '^Lost', (
-        ('module/command.c', 'if (disks->thin)', 'if (false)'),
+        ('module/command.c', 'THIN, disks->thin)', 'THIN, false)'),
         ('cluster/thin_guard.c', 'if (health == THIN_HEALTHY)', 'if (true)'))))
 
 
