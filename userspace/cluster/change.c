@@ -2,7 +2,6 @@
 /* Asking for a change of members, leader, size, settings, features or keys. */
 #include <errno.h>
 #include <stdio.h>
-#include <string.h>
 
 #include "../module/change.h"
 #include "../module/volume.h"
@@ -11,99 +10,81 @@
 #include "ask_internal.h"
 #include "cache.h"
 
-static const struct reason not_transferred[] = {
-	{ EALREADY, "that member is already the leader" },
-	{ ENOENT, "no voter has this node id; 'raftblk status' lists the members" },
-	{ EBUSY, "leadership is already being transferred; try again in a few seconds" },
-	{ EOPNOTSUPP, "that member is a witness: it has no data, so it cannot take over "
-		      "leadership; choose another one" },
-	{ ETIMEDOUT, "that member did not take over in time; try again when 'raftblk status' shows that "
-		     "it is up and has caught up" },
-	{ 0, NULL }
-};
+#define KIND(name)	(1U << RAFTBLK_CHANGE_##name)
+#define MEMBERSHIP	(KIND(REMOVE) | KIND(SET) | KIND(LEAVE))
+#define SETTING		(KIND(TUNE) | KIND(ELECTION) | KIND(CACHE))
+#define FENCING		(KIND(FENCE) | KIND(UNFENCE))
 
-static const struct reason not_changed[] = {
-	{ ENOENT, "no member has this node id; 'raftblk status' lists them" },
-	{ EBUSY, "this is the last voter with data, and without its vote nobody could use the volume; "
-		 "first add another one" },
-	{ EINPROGRESS, "another membership change is in progress; try again when 'raftblk status' "
-		       "shows that it is done" },
-	{ EALREADY, "the member is being replaced, or replaces another one; try again when 'raftblk "
-		    "status' shows that this is done" },
-	{ ETXTBSY, "that member has the volume open for writing; first unmount or close the volume there" },
-	{ EHOSTDOWN, "the volume would lose its majority: of the remaining voters, too few can be "
-		     "reached and have caught up; start them, or wait until they have caught up" },
-	{ EADDRINUSE, "another member has that address; 'raftblk status' shows which" },
-	{ 0, NULL }
-};
+/* What the leader means by @err, in its answer to a change of these @kinds */
+static const struct refusal {
+	u32 kinds;
+	int err;
+	const char *text;
+} refusals[] = {
+	{ KIND(TRANSFER), EALREADY, "that member is already the leader" },
+	{ KIND(TRANSFER), ENOENT, "no voter has this node id; 'raftblk status' lists the members" },
+	{ KIND(TRANSFER), EBUSY, "leadership is already being transferred; try again in a few seconds" },
+	{ KIND(TRANSFER), EOPNOTSUPP, "that member is a witness: it has no data, so it cannot take over "
+	  "leadership; choose another one" },
+	{ KIND(TRANSFER), ETIMEDOUT, "that member did not take over in time; try again when 'raftblk "
+	  "status' shows that it is up and has caught up" },
 
-static const struct reason not_stored[] = {
-	{ ENOENT, "this machine is no longer a member of the volume" },
-	{ ETIMEDOUT, "the leader has not confirmed this in time" },
-	{ 0, NULL }
-};
+	{ MEMBERSHIP, ENOENT, "no member has this node id; 'raftblk status' lists them" },
+	{ MEMBERSHIP, EBUSY, "this is the last voter with data, and without its vote nobody could use "
+	  "the volume; first add another one" },
+	{ MEMBERSHIP, EINPROGRESS, "another membership change is in progress; try again when 'raftblk "
+	  "status' shows that it is done" },
+	{ MEMBERSHIP, EALREADY, "the member is being replaced, or replaces another one; try again when "
+	  "'raftblk status' shows that this is done" },
+	{ MEMBERSHIP, ETXTBSY, "that member has the volume open for writing; first unmount or close the "
+	  "volume there" },
+	{ MEMBERSHIP, EHOSTDOWN, "the volume would lose its majority: of the remaining voters, too few "
+	  "can be reached and have caught up; start them, or wait until they have caught up" },
+	{ MEMBERSHIP, EADDRINUSE, "another member has that address; 'raftblk status' shows which" },
 
-static const struct reason not_resized[] = {
-	{ EFBIG, "no volume can be that large; give a smaller size" },
-	{ EINVAL, "the size has to be a multiple of 4 KiB" },
-	{ ERANGE, "the volume is larger than that and cannot shrink, because the data beyond the new "
-		  "end would be lost" },
-	{ EINPROGRESS, "the volume is already being resized to another size; try again when this is done" },
-	{ 0, NULL }
-};
+	{ KIND(RESIZE), EFBIG, "no volume can be that large; give a smaller size" },
+	{ KIND(RESIZE), EINVAL, "the size has to be a multiple of 4 KiB" },
+	{ KIND(RESIZE) | KIND(SHARDS), ERANGE, "the volume is larger than that and cannot shrink, "
+	  "because the data beyond the new end would be lost" },
+	{ KIND(RESIZE), EINPROGRESS, "the volume is already being resized to another size; try again "
+	  "when this is done" },
 
-static const struct reason not_upgraded[] = {
-	{ ETIMEDOUT, "the leader has not confirmed the upgrade in time, but it may still happen; run this "
-		     "command again" },
-	{ 0, NULL }
-};
+	{ SETTING, ENOENT, "this machine is no longer a member of the volume" },
+	{ SETTING, ETIMEDOUT, "the leader has not confirmed this in time" },
 
-static const struct reason not_fenced[] = {
-	{ ENOENT, "no member has this node id, and no client; 'raftblk status' lists them" },
-	{ EOPNOTSUPP, ASK_NOT_UPGRADED },
-	{ EACCES, "this machine is fenced itself, so it cannot fence another one; run this command on "
-		  "another member" },
-	{ EBUSY, "this member has the volume's service, which would start elsewhere while it still "
-		 "runs there; first run 'raftblk service move', or wait until the service has moved" },
-	{ 0, NULL }
-};
+	{ KIND(UPGRADE), ETIMEDOUT, "the leader has not confirmed the upgrade in time, but it may still "
+	  "happen; run this command again" },
 
-static const struct reason not_shared[] = {
-	{ EMEDIUMTYPE, CACHE_NOT_SHARED "; first set cache=writethrough" },
-	{ EOPNOTSUPP, ASK_NOT_UPGRADED },
-	{ EBUSY, "a service or 'raftblk hold' has the volume, and relies on being its only writer; first "
-		 "run 'raftblk service remove' on all machines, or stop the resource in Pacemaker" },
-	{ ETXTBSY, "several machines have the volume open for writing; first unmount or close it on all "
-		   "but one. 'raftblk status' names them" },
-	{ 0, NULL }
-};
+	{ FENCING, ENOENT, "no member has this node id, and no client; 'raftblk status' lists them" },
+	{ FENCING, EACCES, "this machine is fenced itself, so it cannot fence another one; run this "
+	  "command on another member" },
+	{ FENCING, EBUSY, "this member has the volume's service, which would start elsewhere while it "
+	  "still runs there; first run 'raftblk service move', or wait until the service has moved" },
 
-static const struct reason keys_not_changed[] = {
-	{ EOPNOTSUPP, ASK_NOT_UPGRADED },
-	{ ENOSPC, "the volume has 15 tokens that can still be used, and no room for more; wait until one "
-		  "is used or has expired, or end them all with 'raftblk key rotate'" },
-	{ ETIMEDOUT, "the leader has not confirmed this in time; when 'raftblk status' shows a majority, "
-		     "run this command again" },
-	{ 0, NULL }
-};
+	{ KIND(SHARE), EMEDIUMTYPE, CACHE_NOT_SHARED "; first set cache=writethrough" },
+	{ KIND(SHARE), EBUSY, "a service or 'raftblk hold' has the volume, and relies on being its only "
+	  "writer; first run 'raftblk service remove' on all machines, or stop the resource in Pacemaker" },
+	{ KIND(SHARE), ETXTBSY, "several machines have the volume open for writing; first unmount or "
+	  "close it on all but one. 'raftblk status' names them" },
 
-static const struct reason clients_not_changed[] = {
-	{ EOPNOTSUPP, ASK_NOT_UPGRADED },
-	{ EEXIST, "another client has this name; choose another one, or first run 'raftblk client remove'" },
-	{ ENOSPC, "the volume has 24 clients, and no room for more; first remove one with 'raftblk client "
-		  "remove'" },
-	{ ENOENT, "the volume has no such client; 'raftblk client list' shows them" },
-	{ ETIMEDOUT, "the leader has not confirmed this in time, but it may still happen; when 'raftblk "
-		     "status' shows a majority, see 'raftblk client list'" },
-	{ 0, NULL }
-};
+	{ KIND(KEYS), ENOSPC, "the volume has 15 tokens that can still be used, and no room for more; "
+	  "wait until one is used or has expired, or end them all with 'raftblk key rotate'" },
+	{ KIND(KEYS), ETIMEDOUT, "the leader has not confirmed this in time; when 'raftblk status' "
+	  "shows a majority, run this command again" },
 
-static const struct reason shards_not_used[] = {
-	{ EOPNOTSUPP, "the volume has no shards" },
-	{ EINVAL, "each shard needs a multiple of 1 MiB, and no volume can be larger than 8 EiB" },
-	{ ERANGE, "the volume is larger than that and cannot shrink, because the data beyond the new "
-		  "end would be lost" },
-	{ 0, NULL }
+	{ KIND(CLIENT), EEXIST, "another client has this name; choose another one, or first run "
+	  "'raftblk client remove'" },
+	{ KIND(CLIENT), ENOSPC, "the volume has 24 clients, and no room for more; first remove one with "
+	  "'raftblk client remove'" },
+	{ KIND(CLIENT), ENOENT, "the volume has no such client; 'raftblk client list' shows them" },
+	{ KIND(CLIENT), ETIMEDOUT, "the leader has not confirmed this in time, but it may still happen; "
+	  "when 'raftblk status' shows a majority, see 'raftblk client list'" },
+
+	{ KIND(SHARDS), EOPNOTSUPP, "the volume has no shards" },
+	{ KIND(SHARDS), EINVAL, "each shard needs a multiple of 1 MiB, and no volume can be larger than "
+	  "8 EiB" },
+
+	{ FENCING | KIND(SHARE) | KIND(KEYS) | KIND(CLIENT), EOPNOTSUPP, ASK_NOT_UPGRADED },
 };
 
 static const struct reason any_change[] = {
@@ -126,29 +107,20 @@ int ask_check_client(const struct ask *q, struct nl *nl, enum raftblk_change_kin
 	return -EREMOTE;
 }
 
+static const char *refusal_text(enum raftblk_change_kind kind, int err)
+{
+	for (const struct refusal *r = refusals; r < refusals + ARRAY_SIZE(refusals); r++)
+		if (r->kinds & 1U << kind && r->err == -err)
+			return r->text;
+	return NULL;
+}
+
 static void explain_change(const struct ask *q, const struct raftblk_change *c, int err, char *text)
 {
-	static const struct reason *const of_kind[] = {
-		[RAFTBLK_CHANGE_TRANSFER] = not_transferred,
-		[RAFTBLK_CHANGE_REMOVE] = not_changed,
-		[RAFTBLK_CHANGE_SET] = not_changed,
-		[RAFTBLK_CHANGE_RESIZE] = not_resized,
-		[RAFTBLK_CHANGE_TUNE] = not_stored,
-		[RAFTBLK_CHANGE_LEAVE] = not_changed,
-		[RAFTBLK_CHANGE_UPGRADE] = not_upgraded,
-		[RAFTBLK_CHANGE_ELECTION] = not_stored,
-		[RAFTBLK_CHANGE_FENCE] = not_fenced,
-		[RAFTBLK_CHANGE_UNFENCE] = not_fenced,
-		[RAFTBLK_CHANGE_SHARE] = not_shared,
-		[RAFTBLK_CHANGE_KEYS] = keys_not_changed,
-		[RAFTBLK_CHANGE_CLIENT] = clients_not_changed,
-		[RAFTBLK_CHANGE_SHARDS] = shards_not_used,
-		[RAFTBLK_CHANGE_CACHE] = not_stored,
-	};
 	const char *why = NULL;
 
 	if (q->search.answered)
-		why = reason(of_kind[c->kind], err);
+		why = refusal_text(c->kind, err);
 	else if (q->search.lost)
 		why = c->kind == RAFTBLK_CHANGE_TUNE ? "the leader did not answer" :
 		      "the leader did not answer, but the change may still happen; 'raftblk status' "
