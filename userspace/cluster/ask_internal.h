@@ -84,7 +84,10 @@ void ask_describe(struct ask *q, struct nl_volume *root, const struct group *gro
 /* Ask in the name of this machine, with its present keys. */
 int ask_as_member(struct ask *q, struct nl *nl, const struct group *group);
 
-/* Do both of these, and find the route for the next round. */
+/* Take address and incarnation of this machine's member; a client has none.  Return 0 or -1. */
+int ask_introduce(struct ask *q, struct nl_volume *vol);
+
+/* Do all of these, and find the route for the next round. */
 int ask_find_route(struct ask *q, struct nl *nl, const struct group *group);
 
 /* ask.c.  A result is 0, the answer's status as -errno, or the error that prevented an answer. */

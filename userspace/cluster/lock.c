@@ -38,8 +38,6 @@ static const struct reason refused_here[] = {
 
 static int know_member(struct holder *h, const char *volume, struct nl_volume *vol)
 {
-	struct nl_member *self = member_self(vol);
-
 	if (!features_may_ask(vol, RAFTBLK_FEATURE_LOCKS))
 		return fail(REFUSED(NOT_UPGRADED), "%s: %s", volume, NOT_UPGRADED);
 	if (h->lock.extra_ms && !features_may_ask(vol, RAFTBLK_FEATURE_GRACE))
@@ -48,12 +46,9 @@ static int know_member(struct holder *h, const char *volume, struct nl_volume *v
 	h->lock.node = vol->node_id;
 	ask_describe(&h->ask, vol, &h->group);
 	h->no_member = member_is_client(vol);
-	if (h->no_member)
-		return EXIT_OK;
-	if (!self)
+	if (!h->no_member && !member_self(vol))
 		return fail(REFUSED(NOT_MEMBER), "%s: %s", volume, reason(refused_here, -EPERM));
-	if (address_from_module(member_address(self), &h->ask.search.local) ||
-	    member_parse_hex(self->incarnation, h->ask.incarnation, 16))
+	if (ask_introduce(&h->ask, vol))
 		return fail(EXIT_ERROR, "%s: the module does not name its member's address", volume);
 	return EXIT_OK;
 }

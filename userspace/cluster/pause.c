@@ -4,7 +4,6 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "ask.h"
 #include "ask_internal.h"
 #include "pause.h"
 

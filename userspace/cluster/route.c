@@ -59,7 +59,7 @@ static enum raftblk_origin origin_of(struct nl_volume *vol, const struct group *
 	return vol->diskless ? RAFTBLK_FROM_DISKLESS : RAFTBLK_FROM_MEMBER;
 }
 
-static int introduce(struct ask *q, struct nl_volume *vol)
+int ask_introduce(struct ask *q, struct nl_volume *vol)
 {
 	struct nl_member *self = member_self(vol);
 
@@ -98,5 +98,5 @@ int ask_find_route(struct ask *q, struct nl *nl, const struct group *group)
 		snprintf(nl->error, NL_ERROR_MAX, NO_COPY_KNOWN);
 		return -EHOSTUNREACH;
 	}
-	return introduce(q, vol) || !route->nr ? -EBADMSG : 0;
+	return ask_introduce(q, vol) || !route->nr ? -EBADMSG : 0;
 }

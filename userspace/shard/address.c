@@ -23,8 +23,7 @@ static int check_places(const struct raftblk_config *c)
 
 	for (u32 i = 0; i < c->nr; i++)
 		for (u32 j = 0; j < i; j++)
-			if (raftblk_addr_same_ip(&c->member[i].addr, &c->member[j].addr) &&
-			    c->member[i].addr.port == c->member[j].addr.port)
+			if (raftblk_addr_same(&c->member[i].addr, &c->member[j].addr))
 				return fail(EXIT_USAGE, "--addr: nodes %u and %u would both have the address %s",
 					    c->member[j].id, c->member[i].id,
 					    address_format(&c->member[i].addr, text));

@@ -53,14 +53,6 @@ static bool parse_call(const struct nl_lock *lock, struct call *call)
 	return false;
 }
 
-static bool is_held(struct nl_volume *vol, const char *name)
-{
-	list_for_each(lock, vol->locks)
-		if (!strcmp(lock->name, name))
-			return true;
-	return false;
-}
-
 /* ---- holding a lock beside the work ---- */
 
 /**
@@ -179,7 +171,7 @@ static enum answer hear(struct heard *h, struct nl_volume *vol, u32 machine)
 			h->stirred = now_ms();
 	}
 	for (enum answer answer = ANSWER_DONE; answer < ANSWER_KINDS; answer++)
-		if (is_held(vol, answer_name(&h->call, machine, answer, name)))
+		if (list_find_text(vol->locks, name, answer_name(&h->call, machine, answer, name)))
 			h->answer[i] = answer;
 	h->machine[i] = machine;
 	h->nr += i == h->nr && h->answer[i];
@@ -326,7 +318,7 @@ static bool show(struct nl *nl, const struct call *call, enum answer answer, pid
 		answer_name(call, vol->node_id, answer, k.name);
 		if (!*keeper)
 			*keeper = keeper_start(&k);
-		else if (is_held(vol, k.name))
+		else if (list_find_text(vol->locks, name, k.name))
 			return true;
 	}
 }

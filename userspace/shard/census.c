@@ -29,7 +29,6 @@ static void take_machines(struct nl_volume *vol, struct placement *p)
 
 static void take_holders(struct nl_volume *overview, const struct placement *p, struct shard *s)
 {
-	s->bytes = overview->size;
 	list_for_each(h, overview->holders) {
 		const struct machine *m = placement_machine(p, h->machine);
 		bool old = h->flags & RAFTBLK_MEMBER_OLD, new = h->flags & RAFTBLK_MEMBER_NEW;

@@ -25,6 +25,7 @@
 #include "../lib/address.h"
 #include "../lib/clock.h"
 #include "../lib/error.h"
+#include "../lib/file.h"
 #include "../module/command.h"
 #include "../module/volume.h"
 #include "../service/holders.h"
@@ -120,14 +121,12 @@ static bool unmount(struct leave *l, const char *name)
 	struct dirent *e;
 	struct stat st;
 	bool ok = true;
-	DIR *d;
+	DIR *d __closedir = NULL;
 
 	snprintf(path, sizeof(path), "/sys/class/block/%s/holders", name);
 	d = opendir(path);
 	while (d && ok && (e = readdir(d)))
 		ok = e->d_name[0] == '.' || unmount(l, e->d_name);
-	if (d)
-		closedir(d);
 	snprintf(path, sizeof(path), "/dev/%s", name);
 	if (!ok || stat(path, &st))
 		return ok;

@@ -46,7 +46,6 @@ struct holder {
  * @nr: 0 if nothing is known of it
  */
 struct shard {
-	u64 bytes;
 	u32 nr;
 	struct holder holder[RAFTBLK_MAX_MEMBERS];
 };

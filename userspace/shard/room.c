@@ -1,6 +1,4 @@
 // SPDX-License-Identifier: GPL-2.0
-#include <stdio.h>
-
 #include "../../kernel/core/format/vmap.h"
 #include "../disk/home.h"
 #include "../lib/error.h"

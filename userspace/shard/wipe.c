@@ -64,14 +64,9 @@ int wipe_erase(const struct device *dev, const struct raftblk_super *s)
 static void forget_unless_up(const char *name)
 {
 	struct nl_volume *vol __put = NULL;
-	struct nl nl;
-	int err = -ENODEV;
+	struct nl nl __nl_close = { };
 
-	if (!nl_open_any(&nl, true)) {
-		err = nl_get(&nl, name, &vol);
-		nl_close(&nl);
-	}
-	if (err == -ENODEV)
+	if (nl_open_any(&nl, true) || nl_get(&nl, name, &vol) == -ENODEV)
 		fstab_forget(name);
 }
 

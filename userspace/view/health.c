@@ -2,7 +2,6 @@
 /* The verdict in words.  What decides is in kernel/core/verdict. */
 #include <errno.h>
 #include <inttypes.h>
-#include <stdio.h>
 #include <string.h>
 
 #include "../lib/error.h"

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: GPL-2.0
 /* The verdict in words, where it differs for the root of a pool and for its volumes. */
 #include <errno.h>
-#include <inttypes.h>
 #include <string.h>
 
 #include "../lib/address.h"

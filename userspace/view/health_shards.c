@@ -7,7 +7,6 @@
 #include "../module/shard.h"
 #include "../module/volume.h"
 #include "../module/whole.h"
-#include "facts.h"
 #include "health_internal.h"
 
 /**

@@ -20,7 +20,6 @@
 #include "../service/fstab.h"
 #include "../service/service.h"
 #include "catchup.h"
-#include "facts.h"
 #include "status.h"
 #include "status_shards.h"
 

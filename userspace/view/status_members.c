@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: GPL-2.0
 /* The tables of members and of clients. */
 #include <inttypes.h>
-#include <stdio.h>
 #include <string.h>
 
 #include "../lib/address.h"
