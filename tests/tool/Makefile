@@ -13,7 +13,7 @@ TOOL := $(filter-out $(OUT)/cmd/main.o,$(call objects,../../userspace,$(OUT),*/*
 	$(call objects,../../kernel/core,$(OUT)/core,*/*)
 
 all: $(OUT)/toolunit $(OUT)/mkring $(OUT)/mkjoiner $(OUT)/nlbad $(OUT)/invite $(OUT)/tear \
-     $(OUT)/tear_moves $(OUT)/cut $(OUT)/mkbackup $(OUT)/eio.so
+     $(OUT)/tear_moves $(OUT)/cut $(OUT)/mkbackup $(OUT)/salvage $(OUT)/eio.so
 
 $(OUT)/toolunit: $(wildcard unit/*) $(TOOL) $(wildcard ../../userspace/*/*.h)
 	$(CC) $(CFLAGS) -o $@ unit/*.c $(TOOL) $(LDLIBS)
@@ -44,3 +44,7 @@ $(OUT)/tear $(OUT)/tear_moves: $(OUT)/%: %.c $(TOOL) $(wildcard ../../userspace/
 
 $(OUT)/cut: cut.c $(TOOL) $(wildcard ../../userspace/*/*.h)
 	$(CC) $(CFLAGS) -Wl,--wrap=device_write,--wrap=device_sync -o $@ cut.c $(TOOL) $(LDLIBS)
+
+$(OUT)/salvage: salvage.c $(TOOL) $(wildcard ../../userspace/*/*.h)
+	$(CC) $(CFLAGS) -Wl,--wrap=remains_free,--wrap=lvm_read_root,--wrap=lvm_activate \
+		-o $@ $< $(TOOL) $(LDLIBS)

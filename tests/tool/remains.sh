@@ -84,6 +84,7 @@ unchanged "clone, also with --force" "$DEV" 1 "rescue --force" \
 cp "$DEV" "$TMP/before"
 check "a dry run lists what is lost" lists "$(range 2)" "" rescue --force --dry-run
 check "and changes nothing" cmp "$DEV" "$TMP/before"
+check "a rescue with shards frees the damaged map of a copy" "$O/userspace/salvage" "$DEV"
 check "rescue --force lists it" lists "$(range 2)" "" rescue --force
 check "and gives all other data" has 2
 lose

@@ -6,6 +6,7 @@
 #include <string.h>
 
 #include "../disk/claim.h"
+#include "../disk/remains.h"
 #include "../disk/super.h"
 #include "../lib/clock.h"
 #include "../lib/error.h"
@@ -251,9 +252,11 @@ static int salvage_open(struct salvage *s, const char *path, struct find *root, 
 
 static void salvage_close(struct salvage *s)
 {
-	for (size_t i = 0; i < ARRAY_SIZE(s->copy); i++)
-		if (s->copy[i].open)
-			device_close(&s->copy[i].dev);
+	for_each_copy(c, s) {
+		if (c->open)
+			device_close(&c->dev);
+		remains_free(c->find.remains);
+	}
 	explicit_bzero(s, sizeof(*s));
 }
 
