@@ -5,31 +5,12 @@
 
 #include "../module/spec_gen.h"
 
-#define LATENCY_BUCKETS	20
+#define LATENCY_ANY	(~0ULL)
 
-/**
- * struct latency - a histogram
- * @sum_us: time of all operations together
- * @count: number of operations
- * @nr: number of buckets
- * @le_us: bucket: longest time that it counts; the last one has no limit (0)
- * @bucket: operations in it
- */
-struct latency {
-	u64 sum_us;
-	u64 count;
-	int nr;
-	u64 le_us[LATENCY_BUCKETS];
-	u64 bucket[LATENCY_BUCKETS];
-};
+/* The longest time in µs that the bucket @a counts, or LATENCY_ANY.  0: the field is no bucket. */
+u64 latency_limit(const struct spec_attr *a);
 
-/* Read "write_latency" or "log_latency" of a volume; all zeros if it is not there. */
-void latency_read(struct nl_latency *from, struct latency *l);
-
-/* What has been counted since @before. */
-void latency_since(struct latency *l, const struct latency *before);
-
-/* The time in µs within which @percent of the operations ended, to the next power of two. */
-u64 latency_within(const struct latency *l, unsigned int percent);
+/* How many operations took @us at most?  @l may be NULL. */
+u64 latency_count(const struct nl_latency *l, u64 us);
 
 #endif /* RAFTBLK_LATENCY_H */

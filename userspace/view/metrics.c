@@ -231,24 +231,24 @@ static void print_stats(struct nl_volume *volumes)
 static void print_latency(struct nl_volume *volumes, bool log, const char *help)
 {
 	const char *key = log ? "log_latency" : "write_latency";
-	struct latency l;
 
 	printf("# HELP raftblk_%s_seconds %s\n# TYPE raftblk_%s_seconds histogram\n", key, help, key);
 	list_for_each(vol, volumes) {
 		const char *name = metrics_label(vol->name);
-		u64 sum = 0;
+		const struct nl_latency *l = log ? &vol->log_latency : &vol->write_latency;
+		u64 count = latency_count(l, LATENCY_ANY);
 
-		latency_read(log ? &vol->log_latency : &vol->write_latency, &l);
-		for (int i = 0; i < l.nr; i++) {
-			sum += l.bucket[i];
-			if (l.le_us[i])
+		spec_for_each(a, l) {
+			u64 us = latency_limit(a);
+
+			if (us && us != LATENCY_ANY)
 				printf("raftblk_%s_seconds_bucket{volume=\"%s\",le=\"%g\"} %" PRIu64
-				       "\n", key, name, l.le_us[i] / 1e6, sum);
+				       "\n", key, name, us / 1e6, latency_count(l, us));
 		}
 		printf("raftblk_%s_seconds_bucket{volume=\"%s\",le=\"+Inf\"} %" PRIu64 "\n"
 		       "raftblk_%s_seconds_sum{volume=\"%s\"} %.15g\n"
-		       "raftblk_%s_seconds_count{volume=\"%s\"} %" PRIu64 "\n", key, name, l.count,
-		       key, name, l.sum_us / 1e6, key, name, l.count);
+		       "raftblk_%s_seconds_count{volume=\"%s\"} %" PRIu64 "\n", key, name, count,
+		       key, name, l->sum_us / 1e6, key, name, count);
 	}
 }
 

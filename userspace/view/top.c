@@ -34,24 +34,38 @@ static char *format_us(u64 us, char *text)
 	return text;
 }
 
+/* The time in µs within which @nr operations since @before ended, to the next power of two. */
+static u64 time_for(u64 nr, const struct nl_latency *now, const struct nl_latency *before)
+{
+	u64 us = 0;
+
+	spec_for_each(a, now) {
+		if (latency_limit(a) == LATENCY_ANY)
+			break;
+		us = latency_limit(a);
+		if (latency_count(now, us) - latency_count(before, us) >= nr)
+			return us;
+	}
+	return 2 * us;
+}
+
 /* One kind of operations; @latency: NULL if their time is not counted */
 static void show_work(const char *title, u64 nr, u64 bytes, struct nl_latency *latency,
 		      struct nl_latency *before)
 {
 	char size[24], mean[24], half[24], most[24];
-	struct latency l = { }, old = { };
+	u64 count = latency_count(latency, LATENCY_ANY);
 
 	printf("  %-10s  %8" PRIu64 "/s  %12s", title, nr, byte_rate(bytes, size));
-	if (latency)
-		latency_read(latency, &l);
-	if (before)
-		latency_read(before, &old);
-	latency_since(&l, &old);
-	if (l.count)
+	/* It came up again meanwhile. */
+	if (latency_count(before, LATENCY_ANY) > count)
+		before = NULL;
+	count -= latency_count(before, LATENCY_ANY);
+	if (count)
 		printf("  %9s mean, 50%% within %s, 99%% within %s",
-		       format_us(l.sum_us / l.count, mean),
-		       format_us(latency_within(&l, 50), half),
-		       format_us(latency_within(&l, 99), most));
+		       format_us((latency->sum_us - or_zero(before, sum_us)) / count, mean),
+		       format_us(time_for(count - count / 2, latency, before), half),
+		       format_us(time_for(count - count / 100, latency, before), most));
 	putchar('\n');
 }
 
