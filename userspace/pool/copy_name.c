@@ -132,6 +132,10 @@ int copy_name_find(struct lvm_listing *s, const char *text, enum copy_purpose pu
 	if (q.nr > 1)
 		return fail(EXIT_ERROR, "nothing was done, because this machine has %u copies that are called "
 			    "%s. Give the device of the one that you mean:%s", q.nr, text, q.list);
+	if (q.nr && s->silent[0])
+		return fail(REFUSED(TIMED_OUT), "nothing was done, because another copy of %s may be on a device "
+			    "that does not answer: %s. If you mean this copy, give its device:%s", text,
+			    s->silent, q.list);
 	*copy = q.found;
 	return q.nr ? EXIT_OK : lvm_check_complete(s, text) ?:
 	       fail(REFUSED(NOT_FOUND), "this machine has no copy of %s, and no such device; 'raftblk status %s' "

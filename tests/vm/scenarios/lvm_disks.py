@@ -109,4 +109,6 @@ def run(lab):
     group_moves(lab, node)
     starts_again(lab, node)
     refused(node, f'create second --pool --vg none --addr {node.address}', 'does not answer')
+    for verb in 'wipe', 'rescue':
+        refused(node, f'{verb} {DB} --yes', f'another copy of {DB} may be on a device')
     lab.kill()
