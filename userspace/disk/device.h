@@ -108,6 +108,9 @@ int device_mapper_watch(void);
 /* How full is the pool of this thin logical volume, in data or in metadata?  0: it is none. */
 unsigned int device_thin_pool_percent(dev_t rdev);
 
+/* How many sectors of a thin logical volume have a block?  False: its thin pool does not tell. */
+bool device_thin_mapped(const char *path, unsigned long long *sectors);
+
 /* For a thin logical volume: before @start and from @end on, it is certain to read as zeros. */
 void device_thin_used(const struct device *dev, u64 *start, u64 *end);
 

@@ -131,6 +131,14 @@ unsigned int device_thin_pool_percent(dev_t rdev)
 	return max(percent_of(used[0], all[0]), percent_of(used[1], all[1]));
 }
 
+bool device_thin_mapped(const char *path, unsigned long long *sectors)
+{
+	struct dm_answer a;
+	struct thin t;
+
+	return thin_find(path, &t) && dm_is(t.dev, "thin", 0, &a) && sscanf(a.text, "%llu", sectors) == 1;
+}
+
 /* The status has the number of sectors that have a block, and the last of them. */
 void device_thin_used(const struct device *dev, u64 *start, u64 *end)
 {

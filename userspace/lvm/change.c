@@ -5,7 +5,9 @@
 #include <string.h>
 #include <sys/wait.h>
 
+#include "../disk/device.h"
 #include "../lib/error.h"
+#include "../lib/random.h"
 #include "run.h"
 
 #define LVM_REFUSES	5	/* its exit code */
@@ -20,26 +22,27 @@ static char *bytes_text(u64 bytes, char text[32])
 }
 
 /* LVM refuses most changes if the group has a disk that it was not given, as after 'vgextend'. */
-static int run(const struct vg *vg, struct lvm_command c, bool quiet)
+static void run(const struct vg *vg, struct lvm_command *c)
 {
 	struct disks known, found;
 
 	disks_of_group(&known, vg);
-	lvm_run(&c, &known);
-	if (c.status == W_EXITCODE(LVM_REFUSES, 0)) {
+	lvm_run(c, &known);
+	if (c->status == W_EXITCODE(LVM_REFUSES, 0)) {
 		lvm_find_disks(vg);
 		disks_of_group(&found, vg);
 		if (found.nr > known.nr)
-			lvm_run(&c, &found);
+			lvm_run(c, &found);
 	}
-	return lvm_finish(&c, quiet);
 }
 
 static int change(const struct lv *const *lvs, const char *const *words, bool quiet)
 {
 	struct lvm_command c = { .words = words, .lvs = lvs };
 
-	return lvs[0] ? run(&lvs[0]->vg, c, quiet) : EXIT_OK;
+	if (lvs[0])
+		run(&lvs[0]->vg, &c);
+	return lvm_finish(&c, quiet);
 }
 
 static bool has_tag(const struct lv_tags *tags, const char *tag)
@@ -63,45 +66,109 @@ static const char **put_tags(const char **words, const char *option, const struc
 	return words;
 }
 
-static int create(const struct lv *lv, const char *const *options)
+static void claim_next_id(const struct lv *origin);
+
+/* Make @lv, as a snapshot of @origin unless that is NULL. */
+static int create(const struct lv *lv, const struct lv *origin, const char *const *options)
 {
 	struct lv_tags tags = lv_format_tags(lv);
 	const char *words[WORDS_MAX] = { "lvcreate", "--yes", "--name", lv_name(lv) };
 	const char **end = put_tags(words + 4, "--addtag", &tags, NULL);
+	struct lvm_command c = { .words = words, .lvs = LVS(origin), .makes_snapshot = origin };
 
 	while (*options)
 		*end++ = *options++;
-	return run(&lv->vg, (struct lvm_command){ .words = words }, false);
+	run(&lv->vg, &c);
+	if (origin && c.status && strstr(c.errors, "already contain")) {
+		claim_next_id(origin);
+		run(&lv->vg, &c);
+	}
+	return lvm_finish(&c, false);
+}
+
+static struct lv describe_untagged(const struct lv *like, const char *name)
+{
+	char suffix[37];
+	struct lv lv;
+	u8 uuid[16];
+
+	random_uuid(uuid);
+	format_uuid(uuid, suffix)[8] = 0;
+	lv = lv_describe(&like->vg, LV_OTHER, like->pool, name, suffix);
+	strcpy(lv.thin, like->thin);
+	lv.bytes = like->bytes;
+	return lv;
+}
+
+/* Nobody knows whose data @lv has.  It stays inactive, because it may look like a member. */
+static int set_aside(const struct lv *lv)
+{
+	struct lv found = describe_untagged(lv, "found");
+	struct lvm_command rename = { .words = WORDS("lvrename", lv->path, found.path) };
+	int ret = change(LVS(lv), WORDS("lvchange", "--setactivationskip=y"), false) ?:
+		  lv_retag(LVS(lv), &found) ?: lv_set_active(LVS(lv), false);
+
+	if (ret)
+		return ret;
+	fprintf(stderr, "The thin pool has data that LVM did not list. It is kept as %s. If nobody needs it, "
+		"run 'lvremove %s'.\n", found.path, found.path);
+	run(&lv->vg, &rename);
+	return lvm_finish(&rename, false);
+}
+
+/* If the thin pool has a device with the new id already, LVM takes that, with all its data. */
+static int create_thin(const struct lv *lv)
+{
+	const char *pool = lv->thin + strlen("/dev/");
+	unsigned long long sectors;
+	int ret = create(lv, NULL, WORDS("--type=thin", "--thinpool", pool,
+					 "--virtualsize", BYTES(lv->bytes), "--ignoreactivationskip",
+					 lv->kind == LV_OTHER ? "--setactivationskip=y" : NULL));
+
+	if (ret)
+		return ret;
+	if (!device_thin_mapped(lv->path, &sectors))
+		return fail(EXIT_ERROR, "the new logical volume %s does not work; see 'dmesg'", lv->path);
+	if (!device_is_thin(lv->path))
+		return fail(REFUSED(DAMAGED), THIN_NOT_ZEROING_TEXT, pool, pool);
+	return !sectors ? EXIT_OK : set_aside(lv) ?: create_thin(lv);
+}
+
+/* A new thin volume ends an interrupted transaction, or takes the device that is in the way. */
+static void claim_next_id(const struct lv *origin)
+{
+	struct lv probe = describe_untagged(origin, "probe");
+
+	if (!create_thin(&probe))
+		lv_remove(LVS(&probe));
 }
 
 int lv_create(const struct lv *lv)
 {
 	if (lv->thin[0])
-		return create(lv, WORDS("--type=thin", "--thinpool", lv->thin + strlen("/dev/"),
-					"--virtualsize", BYTES(lv->bytes)));
-	return create(lv, WORDS("--zero=y", "--wipesignatures=y", "--size", BYTES(lv->bytes),
-				lv->vg.name, lv->disk[0] ? lv->disk : NULL));
+		return create_thin(lv);
+	return create(lv, NULL, WORDS("--zero=y", "--wipesignatures=y", "--size", BYTES(lv->bytes),
+				      lv->vg.name, lv->disk[0] ? lv->disk : NULL));
 }
 
 /* New blocks have to be zeroed, or a volume would show the old data of another one. */
 int lv_create_thin_pool(const struct lv *lv, u64 metadata_bytes)
 {
-	return create(lv, WORDS("--type=thin-pool", "--zero=y", "--discards=passdown",
-				"--size", BYTES(lv->bytes),
-				"--poolmetadatasize", BYTES(metadata_bytes), lv->vg.name));
+	return create(lv, NULL, WORDS("--type=thin-pool", "--zero=y", "--discards=passdown",
+				      "--size", BYTES(lv->bytes),
+				      "--poolmetadatasize", BYTES(metadata_bytes), lv->vg.name));
 }
 
 /* After a power cut, LVM leaves a thin backup inactive, but activates a thick one. */
 int lv_snapshot(const struct lv *lv, const struct lv *origin)
 {
 	if (lv->kind == LV_DRAFT)
-		return create(lv, WORDS("--snapshot", origin->path, "--permission=rw",
-					"--setactivationskip=n"));
+		return create(lv, origin, WORDS("--snapshot", "--permission=rw", "--setactivationskip=n"));
 	if (!origin->thin[0])
-		return create(lv, WORDS("--snapshot", origin->path, "--permission=r",
-					"--chunksize=64k", "--size", BYTES(lv->bytes)));
-	return create(lv, WORDS("--snapshot", origin->path, "--permission=r", "--setactivationskip=y",
-				lv->kind == LV_BACKUP ? "--ignoreactivationskip" : NULL));
+		return create(lv, origin, WORDS("--snapshot", "--permission=r", "--chunksize=64k",
+						"--size", BYTES(lv->bytes)));
+	return create(lv, origin, WORDS("--snapshot", "--permission=r", "--setactivationskip=y",
+					lv->kind == LV_BACKUP ? "--ignoreactivationskip" : NULL));
 }
 
 int lv_extend(const struct lv *lv, u64 bytes)
@@ -154,7 +221,8 @@ int lv_remove(const struct lv *const *lvs)
 		words[2] = select;
 	}
 	lvm_find_disks(&lv->vg);
-	return run(&lv->vg, c, false);
+	run(&lv->vg, &c);
+	return lvm_finish(&c, false);
 }
 
 int lv_set_active(const struct lv *const *lvs, bool active)

@@ -10,6 +10,10 @@
 
 #include "lv.h"
 
+#define THIN_NOT_ZEROING_TEXT \
+	"the thin pool %s does not zero new blocks, so a volume could show the data of another one; " \
+	"run 'lvchange --zero y %s'"
+
 /* A physical volume that is present */
 struct pv {
 	struct vg vg;
@@ -65,7 +69,7 @@ void lvm_listing_free(struct lvm_listing *l);
 /* Logical volumes of one group and one owner, with NULL at the end. */
 #define LVS(...)	((const struct lv *[]){ __VA_ARGS__, NULL })
 
-/* Make @lv with its tags: a root, a shard or a copy; or a thin pool. */
+/* Make @lv with its tags: a root, a shard, or a copy that reads as zeros; or a thin pool. */
 int lv_create(const struct lv *lv);
 int lv_create_thin_pool(const struct lv *lv, u64 metadata_bytes);
 

@@ -155,7 +155,8 @@ void lvm_run(struct lvm_command *c, const struct disks *disks)
 		argv[nr++] = c->words[i];
 	for (u32 i = 0; i < nr_lvs; i++)
 		argv[nr++] = c->lvs[i]->path;
-	execute(c, argv, WORDS(report_fd, disks->filtered ? limit : NULL));
+	execute(c, argv, WORDS(report_fd, c->makes_snapshot ? "RAFTBLK_REPLAY=0" : "RAFTBLK_REPLAY=1",
+			       disks->filtered ? limit : NULL));
 	free(argv);
 	free(limit);
 }

@@ -12,6 +12,7 @@
  * @words: the command and its options, with NULL at the end
  * @lvs: NULL, or logical volumes whose paths follow the words
  * @limit_ms: 0: LVM_LIMIT_MS
+ * @makes_snapshot: a thin device that exists already is an error, see preload/sync_writes.c
  * @status: as from waitpid(), or -errno if it has not run to its end
  * @report, @errors: what it has printed
  */
@@ -19,6 +20,7 @@ struct lvm_command {
 	const char *const *words;
 	const struct lv *const *lvs;
 	u64 limit_ms;
+	bool makes_snapshot;
 	int status;
 	char *report;
 	char *errors;

@@ -116,18 +116,6 @@ bool copy_is_alone(const struct lv *lv)
 	return alone;
 }
 
-/* If the superblock cannot be read, the module says why. */
-static int check_tags(const struct pool *p, const struct lv *lv)
-{
-	struct raftblk_super s;
-
-	if (copy_read_super(lv, &s) ||
-	    (!memcmp(s.uuid, lv->uuid, sizeof(s.uuid)) && !memcmp(s.pool, p->uuid, sizeof(s.pool))))
-		return EXIT_OK;
-	return fail(EXIT_ERROR, "%s has the tags of a copy in the pool '%s', but holds something else; "
-		    "'raftblk dump %s' shows what", lv->path, p->name, lv->path);
-}
-
 /* ---- making one ---- */
 
 static void newcomer_init(struct newcomer *n, struct pool *p, const struct pool_volume *v)
@@ -181,10 +169,8 @@ static int make_lv(struct newcomer *n, struct lv *lv)
 {
 	const struct pool_volume *v = n->v;
 	u64 bytes = copy_bytes(max(n->size, v->wanted_size), v->log_bytes, v->extent);
-	int ret = thin_create(n->p->thin, n->lv_name, v->uuid, bytes, lv);
 
-	return ret || device_is_thin(lv->path) ? ret :
-	       fail(REFUSED(DAMAGED), THIN_NOT_ZEROING_TEXT, n->p->thin->name, n->p->thin->name);
+	return thin_create(n->p->thin, n->lv_name, v->uuid, bytes, lv);
 }
 
 /* @first: make it the only member.  Else @n->join.config has the members. */
@@ -375,11 +361,15 @@ static int check_trust(const struct pool *p, const struct lv *lv, int *refusal)
 		    lv->path, reason, lv->path);
 }
 
-static int check_supers(const struct lv *lv, int *refusal)
+/* If the superblock cannot be read for another reason, the module says why. */
+static int check_super(const struct pool *p, const struct lv *lv, int *refusal)
 {
 	struct raftblk_super s;
 	int err = copy_read_super(lv, &s);
 
+	if (!err && (memcmp(s.uuid, lv->uuid, sizeof(s.uuid)) || memcmp(s.pool, p->uuid, sizeof(s.pool))))
+		return fail(EXIT_ERROR, "%s has the tags of a copy in the pool '%s', but holds something "
+			    "else; 'raftblk dump %s' shows what", lv->path, p->name, lv->path);
 	if (!supers_are_lost(err))
 		return EXIT_OK;
 	*refusal = err;
@@ -395,7 +385,7 @@ int copy_start(struct pool *p, const u8 *uuid, int *refusal)
 		return fail(EXIT_ERROR, "LVM does not list the copy of the volume %s; see 'lvs' and 'pvs'",
 			    format_uuid(uuid, text));
 	return take_down(p, uuid, false) ?: (lv->active ? EXIT_OK : thin_activate(p->thin, lv)) ?:
-	       check_supers(lv, refusal) ?: check_tags(p, lv) ?: check_trust(p, lv, refusal) ?:
+	       check_super(p, lv, refusal) ?: check_trust(p, lv, refusal) ?:
 	       member_up_pooled(p->nl, lv->path, refusal);
 }
 

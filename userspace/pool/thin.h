@@ -12,10 +12,6 @@
 #include "../lvm/lvm.h"
 #include "sight.h"
 
-#define THIN_NOT_ZEROING_TEXT \
-	"the thin pool %s does not zero new blocks, so a volume could show the data of another one; " \
-	"run 'lvchange --zero y %s'"
-
 /**
  * struct thin - what LVM has for one pool
  * @pool: its UUID

@@ -2,19 +2,23 @@
 /*
  * A library that the tool loads into 'lvm', see lvm/sync.h.  LVM opens its disks with
  * O_DIRECT, and this adds O_DSYNC.  So each write is on the medium before LVM begins the next one.
- * It also keeps LVM from the block devices that RAFTBLK_DISKS does not list, see lvm/disks.h.
+ * It also keeps LVM from the block devices that RAFTBLK_DISKS does not list, see lvm/disks.h,
+ * and lets it finish a snapshot that was interrupted.
  */
 /* With these, the headers would define open() themselves. */
 #undef _FILE_OFFSET_BITS
 #undef _FORTIFY_SOURCE
 #undef _TIME_BITS
 
+#include <dlfcn.h>
 #include <errno.h>
 #include <fcntl.h>
+#include <linux/dm-ioctl.h>
 #include <stdarg.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/ioctl.h>
 #include <sys/stat.h>
 #include <sys/sysmacros.h>
 #include <unistd.h>
@@ -68,6 +72,27 @@ int rename(const char *from, const char *to)
 	if (getenv("RAFTBLK_DISKS") && strstr(to, "/lvm/devices/"))
 		return unlink(from);
 	return renameat(AT_FDCWD, from, AT_FDCWD, to);
+}
+
+/*
+ * LVM sends the messages of an interrupted transaction to the thin pool again.  It accepts that a
+ * thin volume exists by now, but fails for ever if a snapshot does.  In a command that makes no
+ * snapshot, EEXIST can only be the answer to such a replay.
+ */
+int ioctl(int fd, unsigned long request, ...)
+{
+	int (*next)(int, unsigned long, ...) = dlsym(RTLD_NEXT, "ioctl");
+	va_list more;
+	int ret;
+
+	va_start(more, request);
+	ret = next(fd, request, va_arg(more, void *));
+	va_end(more);
+	/* LVM passes the request as an int. */
+	if (ret < 0 && errno == EEXIST && (unsigned int)request == DM_TARGET_MSG &&
+	    !strcmp(getenv("RAFTBLK_REPLAY") ?: "", "1"))
+		return 0;
+	return ret;
 }
 
 /* LVM closes the library's file, so its children cannot load it.  A script around LVM keeps it. */
