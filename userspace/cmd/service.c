@@ -25,7 +25,7 @@
 #define LOOK_MS		200	/* no event says that a service has been started */
 #define NOTICE_MS	3000	/* for a new owner to say that it starts the service */
 
-static int load(struct service *s, struct service_units *u, const char *name)
+static int load(struct service *s, const char *name)
 {
 	int err = service_find(s, name);
 
@@ -36,19 +36,18 @@ static int load(struct service *s, struct service_units *u, const char *name)
 		return fail(code_of(-err), "the settings of the service cannot be read from /etc/systemd/"
 			    "system/raftblk-%s.target: %s. To store them again, run 'raftblk service %s "
 			    "--mount DIR' with the same options as before", name, strerror(-err), name);
-	service_name_units(s, u);
 	return EXIT_OK;
 }
 
 /* ---- where it runs ---- */
 
-static void show_here(const struct service *s, const struct service_units *u)
+static void show_here(const struct service *s)
 {
-	const char *rests = service_rests(u);
+	const char *rests = service_rests(s);
 	char text[500];
 
 	if (!rests)
-		printf("  this machine: %s\n", systemd_property(u->daemon, "StatusText", text, sizeof(text))[0] ?
+		printf("  this machine: %s\n", systemd_property(s->unit.daemon, "StatusText", text, sizeof(text))[0] ?
 		       text : "starts");
 	else if (!strcmp(rests, "paused"))
 		printf("  this machine: takes no part, until you run 'raftblk service resume %s'\n",
@@ -57,7 +56,7 @@ static void show_here(const struct service *s, const struct service_units *u)
 		puts("  this machine: waits for the volume");
 }
 
-static int show(struct target *t, const struct service *s, const struct service_units *u)
+static int show(struct target *t, const struct service *s)
 {
 	char host[ADDRESS_HOST];
 	int ret = target_require(t);
@@ -74,7 +73,7 @@ static int show(struct target *t, const struct service *s, const struct service_
 		printf("  the volume is open on %s\n", member_user(t->vol, t->vol->owner, host));
 	else
 		puts("  the volume is not open for writing on any machine");
-	show_here(s, u);
+	show_here(s);
 	return EXIT_OK;
 }
 
@@ -85,12 +84,12 @@ static int show(struct target *t, const struct service *s, const struct service_
  * @names: "12 (bash), 15 (less)"
  */
 struct guests {
-	const struct service_units *u;
+	const struct service *s;
 	char names[300];
 };
 
 /* All processes of the service are in its two slices.  One that has just ended counts, too. */
-static bool is_of_service(pid_t pid, const struct service_units *u)
+static bool is_of_service(pid_t pid, const struct service *s)
 {
 	char path[64], line[PATH_MAX], slice[160];
 	bool is = true;
@@ -101,7 +100,7 @@ static bool is_of_service(pid_t pid, const struct service_units *u)
 	while (f && fgets(line, sizeof(line), f))
 		if (!strncmp(line, "0::", 3))
 			is = sscanf(line, "0::/raftblk.slice/%159[^/\n]", slice) == 1 &&
-			     (!strcmp(slice, u->slice) || !strcmp(slice, u->once));
+			     (!strcmp(slice, s->unit.slice) || !strcmp(slice, s->unit.once));
 	if (f)
 		fclose(f);
 	return is;
@@ -111,15 +110,15 @@ static void add_guest(pid_t pid, const char *name, void *data)
 {
 	struct guests *g = data;
 
-	if (!is_of_service(pid, g->u))
+	if (!is_of_service(pid, g->s))
 		text_add(g->names, sizeof(g->names), "%s%d (%s)", g->names[0] ? ", " : "", pid,
 			 name);
 }
 
 /* They would keep the filesystem from being unmounted, so find them before anything is stopped. */
-static int refuse_guests(const struct service *s, const struct service_units *u)
+static int refuse_guests(const struct service *s)
 {
-	struct guests g = { .u = u };
+	struct guests g = { .s = s };
 	struct stat st;
 
 	for (const struct service_mount *m = s->mount; m < s->mount + s->nr_mounts; m++) {
@@ -135,11 +134,10 @@ static int refuse_guests(const struct service *s, const struct service_units *u)
 }
 
 /* A daemon that starts forgets that it was waiting after a failure. */
-static int resume_here(const struct service *s, const struct service_units *u)
+static int resume_here(const struct service *s)
 {
-	(void)s;
-	return systemctl("enable --quiet", u->daemon) ||
-	       systemctl("restart --no-block", u->daemon) ? EXIT_ERROR : EXIT_OK;
+	return systemctl("enable --quiet", s->unit.daemon) ||
+	       systemctl("restart --no-block", s->unit.daemon) ? EXIT_ERROR : EXIT_OK;
 }
 
 static int check_unused(const char *volume)
@@ -162,17 +160,17 @@ static int check_unused(const char *volume)
 }
 
 /* The daemon kills who uses the filesystem, but it does not insist, because of shutdowns. */
-static int pause_here(const struct service *s, const struct service_units *u)
+static int pause_here(const struct service *s)
 {
 	const char *state = service_state(s->name);
 	int ret = EXIT_OK;
 
-	if (systemctl("disable --quiet --now", u->daemon))
+	if (systemctl("disable --quiet --now", s->unit.daemon))
 		return EXIT_ERROR;
 	for (unsigned int i = 0; i < s->nr_volumes && !ret; i++)
 		ret = check_unused(s->volume[i]);
 	/* No other machine can take the service, and it is better to run here than nowhere. */
-	if (ret && state && !strcmp(state, "runs") && !resume_here(s, u))
+	if (ret && state && !strcmp(state, "runs") && !resume_here(s))
 		fail(0, "this machine is not paused, so that the service can go on here");
 	return ret;
 }
@@ -228,18 +226,17 @@ static int wait_started(struct nl *nl, const struct service *s, const char *host
  * The daemon stops the service, and takes it back if no other machine takes it.  So this command
  * may be interrupted.
  */
-static int hand_over(struct nl *nl, struct nl *events, const struct service *s,
-		     const struct service_units *u)
+static int hand_over(struct nl *nl, struct nl *events, const struct service *s)
 {
 	char text[300], host[ADDRESS_HOST];
 
-	if (systemctl("kill --kill-who=main --signal=USR2", u->daemon))
+	if (systemctl("kill --kill-who=main --signal=USR2", s->unit.daemon))
 		return EXIT_ERROR;
 	if (!wait_taken(nl, events, s->name, host))
 		return fail(EXIT_TIMEOUT, "no other machine has taken %s within %d s. On the "
 			    "others, 'journalctl -u \"%s\"' says why. This machine: %s",
-			    s->name, SERVICE_TAKEN_MS / 1000, u->daemon,
-			    systemd_property(u->daemon, "StatusText", text, sizeof(text)));
+			    s->name, SERVICE_TAKEN_MS / 1000, s->unit.daemon,
+			    systemd_property(s->unit.daemon, "StatusText", text, sizeof(text)));
 	printf("%s has %s now\n", host, s->name);
 	fflush(stdout);
 	return wait_started(nl, s, host);
@@ -257,7 +254,7 @@ static int refuse_elsewhere(const struct service *s, struct nl_volume *vol)
 		    member_user(vol, owner, host));
 }
 
-static int move(const struct service *s, const struct service_units *u)
+static int move(const struct service *s)
 {
 	struct nl_volume *vol __put = NULL;
 	struct nl nl __nl_close = { }, events __nl_close = { };
@@ -270,12 +267,12 @@ static int move(const struct service *s, const struct service_units *u)
 	ret = nl_open(&events, false);
 	if (!ret && nl_subscribe(&events))
 		ret = fail(EXIT_ERROR, NL_NO_EVENTS, strerror(errno));
-	return ret ?: hand_over(&nl, &events, s, u);
+	return ret ?: hand_over(&nl, &events, s);
 }
 
-static int forget(const struct service *s, const struct service_units *u)
+static int forget(const struct service *s)
 {
-	int ret = pause_here(s, u);
+	int ret = pause_here(s);
 
 	if (ret)
 		return ret;
@@ -286,7 +283,7 @@ static int forget(const struct service *s, const struct service_units *u)
 /* @stops: the service is stopped here, if it runs */
 static const struct order {
 	const char *name;
-	int (*run)(const struct service *s, const struct service_units *u);
+	int (*run)(const struct service *s);
 	bool stops;
 } orders[] = {
 	{ "pause", pause_here, true }, { "resume", resume_here, false }, { "move", move, true },
@@ -313,7 +310,6 @@ static int run_service(struct target *t, const struct args *a)
 {
 	const char *name = t->name, *why = name_problem(name);
 	const struct order *order;
-	struct service_units u;
 	struct service s;
 	int ret = why ? fail(EXIT_USAGE, "'%s': %s", name, why) : check_same(t) ?: systemd_check();
 
@@ -327,14 +323,14 @@ static int run_service(struct target *t, const struct args *a)
 		else if (a->opt[i])
 			return fail(EXIT_USAGE, "options are only for setting a service up, so "
 				    "--mount or --start is needed, too");
-	ret = load(&s, &u, name);
+	ret = load(&s, name);
 	if (ret || a->nr_pos == 1)
-		return ret ? ret : show(t, &s, &u);
+		return ret ? ret : show(t, &s);
 	order = find_named(orders, a->pos[0]);
 	if (!order)
 		return fail(EXIT_USAGE, "'%s' is not pause, resume, move or remove", a->pos[0]);
-	ret = order->stops ? refuse_guests(&s, &u) : EXIT_OK;
-	return ret ? ret : order->run(&s, &u);
+	ret = order->stops ? refuse_guests(&s) : EXIT_OK;
+	return ret ? ret : order->run(&s);
 }
 
 static const struct opt service_opts[] = {

@@ -181,7 +181,7 @@ static int find_parts(struct service *s, const struct args *a, struct service_pa
 }
 
 /* Would all of its processes end here when the service leaves, and only then? */
-static int check_unit(const struct service_units *u, const char *unit)
+static int check_unit(const struct service *s, const char *unit)
 {
 	struct unit_list owners = { 0 };
 	char mode[32], delegate[8];
@@ -195,7 +195,7 @@ static int check_unit(const struct service_units *u, const char *unit)
 			    "SERVICES in raftblk(8)", unit, mode);
 	systemd_add_from(&owners, unit, "PartOf");
 	for (unsigned int i = 0; i < owners.count; i++)
-		if (!strncmp(owners.name[i], "raftblk-", 8) && strcmp(owners.name[i], u->target))
+		if (!strncmp(owners.name[i], "raftblk-", 8) && strcmp(owners.name[i], s->unit.target))
 			return fail(REFUSED(EXISTS), "%s already belongs to %s, and cannot follow two services; leave "
 				    "out this unit, or first run 'raftblk service remove %.*s'. With --with, one "
 				    "service has several volumes", unit, owners.name[i],
@@ -213,8 +213,7 @@ static bool has_layer(const struct service *s, const char *unit)
 	return false;
 }
 
-static int check_units(const struct service *s, const struct service_units *u,
-		       const struct service_parts *parts)
+static int check_units(const struct service *s, const struct service_parts *parts)
 {
 	int ret = EXIT_OK;
 
@@ -224,7 +223,7 @@ static int check_units(const struct service *s, const struct service_units *u,
 	for (unsigned int i = 0; i < parts->list.count && !ret; i++)
 		ret = has_layer(s, parts->list.name[i]) ?
 		      fail(EXIT_USAGE, "%s cannot be both a layer and a unit above the layers",
-			   parts->list.name[i]) : check_unit(u, parts->list.name[i]);
+			   parts->list.name[i]) : check_unit(s, parts->list.name[i]);
 	return ret;
 }
 
@@ -363,17 +362,17 @@ static int check_mount_is_free(const struct service *s, const char *where, const
 
 /* ---- all of it ---- */
 
-static int check_free(const struct service *s, const struct service_units *u)
+static int check_free(const struct service *s)
 {
 	for (unsigned int i = 0; i < s->nr_mounts; i++)
-		if (check_mount_is_free(s, s->mount[i].where, u->mount[i]))
+		if (check_mount_is_free(s, s->mount[i].where, s->unit.mount[i]))
 			return EXIT_ERROR;
 	/* Without it, nothing could stop the service at once when the volume is lost. */
 	if (access("/sys/fs/cgroup/cgroup.controllers", F_OK))
 		return fail(REFUSED(UNSUPPORTED), "this machine does not use version 2 of cgroups; set "
 			    "systemd.unified_cgroup_hierarchy=1 on the kernel's command line, and restart "
 			    "this machine");
-	if (!systemctl("is-active --quiet", u->target))
+	if (!systemctl("is-active --quiet", s->unit.target))
 		return fail(REFUSED(IN_USE), "the service of %s runs here; first run 'raftblk service pause %s'",
 			    s->name, s->name);
 	return EXIT_OK;
@@ -421,7 +420,6 @@ static void tell_done(const struct service *s)
 int service_set_up(struct target *t, const struct args *a)
 {
 	static struct service_parts parts;
-	struct service_units u;
 	struct service s;
 	int ret;
 
@@ -432,16 +430,16 @@ int service_set_up(struct target *t, const struct args *a)
 		return ret;
 	if (!s.nr_mounts && !s.units[0])
 		return fail(EXIT_USAGE, "nothing would use the layers; add --mount, or --start with another unit");
-	service_name_units(&s, &u);
-	ret = check_free(&s, &u) ?: check_units(&s, &u, &parts) ?: service_store(&s, &parts);
+	service_name_units(&s);
+	ret = check_free(&s) ?: check_units(&s, &parts) ?: service_store(&s, &parts);
 	if (ret)
 		return ret;
 	stop_units(&s, &parts);
 	/* One reload is enough, and may take long.  A restart would not stop what runs. */
-	if (systemctl("enable --quiet --no-reload", u.daemon) || systemctl("daemon-reload", NULL) ||
-	    systemctl("stop", u.daemon) || systemctl("start --no-block", u.daemon))
+	if (systemctl("enable --quiet --no-reload", s.unit.daemon) || systemctl("daemon-reload", NULL) ||
+	    systemctl("stop", s.unit.daemon) || systemctl("start --no-block", s.unit.daemon))
 		return fail(EXIT_ERROR, "systemd did not start %s; 'journalctl -u \"%s\"' may say why",
-			    u.daemon, u.daemon);
+			    s.unit.daemon, s.unit.daemon);
 	sync();
 	tell_done(&s);
 	return EXIT_OK;

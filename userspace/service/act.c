@@ -111,7 +111,7 @@ static void ask_start(struct daemon *d)
 	if (service_permit(&d->s, true))
 		daemon_say(d, "cannot write to " SERVICE_RUN ", so the service cannot start: %m");
 	jobs_begin(&d->jobs);
-	jobs_start(&d->jobs, d->u.target);
+	jobs_start(&d->jobs, d->s.unit.target);
 	/* The target would start without a unit that is missing. */
 	for (const char *p = d->s.units; !d->resumes && service_next_word(&p, unit); )
 		jobs_start(&d->jobs, unit);
@@ -127,7 +127,7 @@ static void start_ended(struct daemon *d)
 		d->v.unmounted = true;
 	else
 		d->v.broken |= !d->started;
-	if (strcmp(j->refused, d->u.target))
+	if (strcmp(j->refused, d->s.unit.target))
 		strcpy(d->culprit, j->refused);
 	jobs_end(&d->jobs);
 }

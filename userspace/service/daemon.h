@@ -70,7 +70,6 @@ struct held {
 struct daemon {
 	struct nl nl, events;
 	struct service s;
-	struct service_units u;
 	struct service_view v;
 	struct held held[SERVICE_VOLUMES];
 	u64 term, leads_until, led_until;

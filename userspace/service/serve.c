@@ -185,7 +185,6 @@ int service_serve(const char *name)
 	if (name_problem(name) || service_load(&d.s, name))
 		return fail(EXIT_USAGE, "no service follows volume '%s' on this machine; 'raftblk "
 			    "service %s --mount DIR' sets one up", name, name);
-	service_name_units(&d.s, &d.u);
 	d.v.wait = d.s.wait;
 	d.v.reboot = d.s.reboot;
 	ret = nl_open(&d.nl, false);

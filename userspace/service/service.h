@@ -117,26 +117,6 @@ struct service_mount {
 };
 
 /**
- * struct service - what the user has said
- * @name: the volume that the service follows.  Its owner takes the other volumes
- * @volume: all volumes of the service; the first one is @name
- * @units: the units to start, separated by spaces
- * @layers: the units that make devices from the volumes, the lowest first
- * @prefer: node id of the preferred machine; 0: none
- * @back, @wait, @reboot: as in struct service_view
- */
-struct service {
-	char name[32];
-	char volume[SERVICE_VOLUMES][32];
-	struct service_mount mount[SERVICE_MOUNTS];
-	unsigned int nr_volumes, nr_mounts;
-	char units[SERVICE_WORDS], layers[SERVICE_WORDS];
-	u32 prefer;
-	u64 back, wait;
-	bool reboot;
-};
-
-/**
  * struct service_units - names of the units of a volume's service
  * @target: pulls in all others
  * @slice: has their processes
@@ -149,8 +129,30 @@ struct service_units {
 	char mount[SERVICE_MOUNTS][PATH_MAX];
 };
 
+/**
+ * struct service - what the user has said
+ * @name: the volume that the service follows.  Its owner takes the other volumes
+ * @volume: all volumes of the service; the first one is @name
+ * @units: the units to start, separated by spaces
+ * @layers: the units that make devices from the volumes, the lowest first
+ * @prefer: node id of the preferred machine; 0: none
+ * @back, @wait, @reboot: as in struct service_view
+ * @unit: follows from the rest; service_load() or service_name_units() sets it
+ */
+struct service {
+	char name[32];
+	char volume[SERVICE_VOLUMES][32];
+	struct service_mount mount[SERVICE_MOUNTS];
+	unsigned int nr_volumes, nr_mounts;
+	char units[SERVICE_WORDS], layers[SERVICE_WORDS];
+	u32 prefer;
+	u64 back, wait;
+	bool reboot;
+	struct service_units unit;
+};
+
 void service_init(struct service *s, const char *name);
-void service_name_units(const struct service *s, struct service_units *u);
+void service_name_units(struct service *s);
 
 /* Add a volume, unless the service has it.  Return false if there are too many. */
 bool service_add_volume(struct service *s, const char *name);
@@ -188,7 +190,7 @@ void service_restart(const char *name);
  * Why does the daemon not run?  "paused", or "waits": systemd starts it when the volume has its device.
  * NULL: it runs.
  */
-const char *service_rests(const struct service_units *u);
+const char *service_rests(const struct service *s);
 
 /* "runs", "waits", "failed" or "paused" on this machine, or NULL if no service follows the volume */
 const char *service_state(const char *name);

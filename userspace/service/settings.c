@@ -14,8 +14,9 @@ void service_init(struct service *s, const char *name)
 	service_add_volume(s, name);
 }
 
-void service_name_units(const struct service *s, struct service_units *u)
+void service_name_units(struct service *s)
 {
+	struct service_units *u = &s->unit;
 	char name[128], path[PATH_MAX - 8];
 
 	systemd_escape(s->name, name, sizeof(name));
@@ -153,6 +154,7 @@ int service_load(struct service *s, const char *name)
 	if (!good || !s->wait)
 		return -EINVAL;
 	s->wait = max(s->wait, (u64)SERVICE_WAIT_MS);
+	service_name_units(s);
 	return 0;
 }
 

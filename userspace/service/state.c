@@ -22,33 +22,31 @@ int service_permit(const struct service *s, bool may_start)
 	return fd < 0 ? -1 : close(fd);
 }
 
-const char *service_rests(const struct service_units *u)
+const char *service_rests(const struct service *s)
 {
 	char text[32];
 
-	systemd_property(u->daemon, "ActiveState", text, sizeof(text));
+	systemd_property(s->unit.daemon, "ActiveState", text, sizeof(text));
 	if (strcmp(text, "inactive") && strcmp(text, "failed"))
 		return NULL;
-	return systemd_is_set(u->daemon, "UnitFileState", "disabled") ? "paused" : "waits";
+	return systemd_is_set(s->unit.daemon, "UnitFileState", "disabled") ? "paused" : "waits";
 }
 
 const char *service_state(const char *name)
 {
 	static const char runs[] = SERVICE_SAYS_RUNS, starts[] = SERVICE_SAYS_STARTS;
 	const char *rests;
-	struct service_units u;
 	struct service s;
 	char text[300];
 
 	if (service_find(&s, name))
 		return NULL;
-	service_name_units(&s, &u);
-	rests = service_rests(&u);
+	rests = service_rests(&s);
 	if (rests)
 		return rests;
-	systemd_property(u.daemon, "StatusText", text, sizeof(text));
+	systemd_property(s.unit.daemon, "StatusText", text, sizeof(text));
 	/* systemd may be busy, or this user may have no way to ask it. */
-	if (!text[0] && systemd_is_set(u.daemon, "ActiveState", ""))
+	if (!text[0] && systemd_is_set(s.unit.daemon, "ActiveState", ""))
 		return NULL;
 	return !strncmp(text, runs, strlen(runs)) || !strncmp(text, starts, strlen(starts)) ? "runs" :
 	       strstr(text, SERVICE_SAYS_FAILED) ? "failed" : "waits";
@@ -56,12 +54,10 @@ const char *service_state(const char *name)
 
 void service_restart(const char *name)
 {
-	struct service_units u;
 	struct service s;
 
 	if (service_find(&s, name))
 		return;
-	service_name_units(&s, &u);
-	if (!systemctl("is-enabled --quiet", u.daemon))
-		systemctl("start --no-block", u.daemon);
+	if (!systemctl("is-enabled --quiet", s.unit.daemon))
+		systemctl("start --no-block", s.unit.daemon);
 }

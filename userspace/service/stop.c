@@ -65,7 +65,7 @@ static void rest(struct daemon *d)
 	format_clock(again, d->rest);
 	if (!d->culprit[0])
 		snprintf(d->culprit, sizeof(d->culprit), "the service ('journalctl -u \"%s\"' may say why)",
-			 d->u.daemon);
+			 d->s.unit.daemon);
 	snprintf(d->failure, sizeof(d->failure), "%s" SERVICE_SAYS_FAILED "%s, so this machine leaves the "
 		 "service to others until %s; 'raftblk service resume %s' tries now", d->culprit, when,
 		 again, d->s.name);
@@ -153,12 +153,12 @@ static void stop_units(struct daemon *d)
 	/* What fails later does so because it is stopped. */
 	if (d->v.broken)
 		jobs_list_failed(&d->jobs, note_failed, d);
-	jobs_stop(&d->jobs, d->u.target);
+	jobs_stop(&d->jobs, d->s.unit.target);
 	stop_each(d, d->s.units);
 	for (unsigned int i = 0; i < d->s.nr_mounts; i++)
-		jobs_stop(&d->jobs, d->u.mount[i]);
-	jobs_stop(&d->jobs, d->u.slice);
-	jobs_stop(&d->jobs, d->u.once);
+		jobs_stop(&d->jobs, d->s.unit.mount[i]);
+	jobs_stop(&d->jobs, d->s.unit.slice);
+	jobs_stop(&d->jobs, d->s.unit.once);
 }
 
 /* Unless this process has the volume, what is built on it belongs to somebody else. */
@@ -192,7 +192,7 @@ static void begin_step(struct daemon *d)
 	case STOP_REPORT:
 		/* A report of what was killed here would look like a failure of the next run. */
 		jobs_begin(&d->jobs);
-		jobs_stop(&d->jobs, d->u.failed);
+		jobs_stop(&d->jobs, d->s.unit.failed);
 		break;
 	case STOP_DONE:
 		stopped(d);
@@ -271,10 +271,10 @@ static void kill_slice(struct daemon *d, const char *slice)
 void daemon_kill(struct daemon *d)
 {
 	service_permit(&d->s, false);
-	kill_slice(d, d->u.slice);
+	kill_slice(d, d->s.unit.slice);
 	/* Once systemd stops them, the command that removes an address is there, too. */
 	if (d->v.state == SERVICE_RUNS || d->step == STOP_THAW)
-		kill_slice(d, d->u.once);
+		kill_slice(d, d->s.unit.once);
 	/* su and libvirt move what they start out of the service's cgroup. */
 	if (d->v.kills < 2)
 		in_child(d, d->s.nr_mounts ? stack_kill_strays : stack_kill_users);

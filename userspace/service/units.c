@@ -27,18 +27,16 @@
 static int each_file(const struct service *s, const char *suffix, int (*call)(const char *path))
 {
 	char path[PATH_MAX + 64];
-	struct service_units u;
 	glob_t found;
 	int bad = 0;
 
-	service_name_units(s, &u);
 	snprintf(path, sizeof(path), UNITS "*.d/raftblk-%s.conf%s", s->name, suffix);
 	glob(path, GLOB_NOESCAPE, NULL, &found);
 	for (unsigned int i = 0; i < s->nr_mounts; i++) {
-		snprintf(path, sizeof(path), UNITS "%s%s", u.mount[i], suffix);
+		snprintf(path, sizeof(path), UNITS "%s%s", s->unit.mount[i], suffix);
 		glob(path, GLOB_NOESCAPE | GLOB_APPEND, NULL, &found);
 	}
-	snprintf(path, sizeof(path), UNITS "%s%s", u.target, suffix);
+	snprintf(path, sizeof(path), UNITS "%s%s", s->unit.target, suffix);
 	glob(path, GLOB_NOESCAPE | GLOB_APPEND, NULL, &found);
 	for (size_t i = 0; i < found.gl_pathc; i++)
 		bad |= call(found.gl_pathv[i]);
@@ -116,11 +114,9 @@ bool service_owns_mount(const struct service *s, const char *unit)
 bool service_fails_with(const struct service *s, const char *unit)
 {
 	char path[3][PATH_MAX], line[200], template[256];
-	struct service_units u;
 
-	service_name_units(s, &u);
 	name_template(unit, template, sizeof(template));
-	snprintf(line, sizeof(line), "OnFailure=%s", u.failed);
+	snprintf(line, sizeof(line), "OnFailure=%s", s->unit.failed);
 	snprintf(path[0], PATH_MAX, UNITS "%s", unit);
 	snprintf(path[1], PATH_MAX, UNITS "%s.d/raftblk-%s.conf", unit, s->name);
 	snprintf(path[2], PATH_MAX, UNITS "%s.d/raftblk-%s.conf", template, s->name);
@@ -140,17 +136,17 @@ static void write_needs(FILE *f, const char *units)
  * Without the daemon's permission, nothing starts.
  * @fails: if the unit fails, the service has failed
  */
-static void write_ties(FILE *f, const struct service *s, const struct service_units *u, bool fails)
+static void write_ties(FILE *f, const struct service *s, bool fails)
 {
 	fprintf(f, "AssertPathExists=" SERVICE_RUN "/%s\nIgnoreOnIsolate=yes\n", s->name);
 	if (fails)
-		fprintf(f, "OnFailure=%s\n", u->failed);
+		fprintf(f, "OnFailure=%s\n", s->unit.failed);
 }
 
-static int write_target(const struct service *s, const struct service_units *u)
+static int write_target(const struct service *s)
 {
 	char path[PATH_MAX + 72];
-	FILE *f = begin_draft(path, UNITS "%s", u->target);
+	FILE *f = begin_draft(path, UNITS "%s", s->unit.target);
 
 	if (!f)
 		return end_draft(f, path);
@@ -158,22 +154,22 @@ static int write_target(const struct service *s, const struct service_units *u)
 		s->name);
 	write_needs(f, s->layers);
 	for (unsigned int i = 0; i < s->nr_mounts; i++)
-		fprintf(f, "BindsTo=%s\nAfter=%s\n", u->mount[i], u->mount[i]);
+		fprintf(f, "BindsTo=%s\nAfter=%s\n", s->unit.mount[i], s->unit.mount[i]);
 	fprintf(f, "Wants=%s\n\n", s->units);
 	service_print(s, f);
 	return end_draft(f, path);
 }
 
-static int write_mount(const struct service *s, const struct service_units *u, unsigned int i)
+static int write_mount(const struct service *s, unsigned int i)
 {
 	const struct service_mount *m = &s->mount[i];
 	char path[PATH_MAX + 72];
-	FILE *f = begin_draft(path, UNITS "%s", u->mount[i]);
+	FILE *f = begin_draft(path, UNITS "%s", s->unit.mount[i]);
 
 	if (!f)
 		return end_draft(f, path);
 	fprintf(f, HEADING MOUNT_OF "\n", s->name);
-	write_ties(f, s, u, true);
+	write_ties(f, s, true);
 	write_needs(f, s->layers);
 	fprintf(f, "\n[Mount]\nWhat=%s\nWhere=%s\nOptions=%s%s_netdev\n", m->what, m->where, m->options,
 		m->options[0] ? "," : "");
@@ -199,7 +195,7 @@ static FILE *begin_drop_in(char path[PATH_MAX + 72], const struct service *s, co
 }
 
 /* A layer does not stop with the target, because it has to stay if an unmount fails. */
-static int write_layers(const struct service *s, const struct service_units *u)
+static int write_layers(const struct service *s)
 {
 	char path[PATH_MAX + 72], unit[SERVICE_WORDS], below[SERVICE_WORDS] = "";
 	int ret = EXIT_OK;
@@ -208,7 +204,7 @@ static int write_layers(const struct service *s, const struct service_units *u)
 		FILE *f = begin_drop_in(path, s, unit);
 
 		if (f) {
-			write_ties(f, s, u, true);
+			write_ties(f, s, true);
 			write_needs(f, below);
 		}
 		ret = end_draft(f, path);
@@ -216,12 +212,12 @@ static int write_layers(const struct service *s, const struct service_units *u)
 	return ret;
 }
 
-static void write_process_settings(FILE *f, const struct service_units *u, const char *unit)
+static void write_process_settings(FILE *f, const struct service *s, const char *unit)
 {
 	bool once = systemd_is_set(unit, "Type", "oneshot") && systemd_is_set(unit, "RemainAfterExit", "yes");
 
 	/* Java ends with 143 when it is told to stop. */
-	fprintf(f, "\n[Service]\nSuccessExitStatus=143\nSlice=%s\n", once ? u->once : u->slice);
+	fprintf(f, "\n[Service]\nSuccessExitStatus=143\nSlice=%s\n", once ? s->unit.once : s->unit.slice);
 	/* With KillMode=process, as of init scripts, processes could go on after a stop. */
 	if (!systemd_is_set(unit, "KillMode", "control-group"))
 		fprintf(f, "KillMode=mixed\n");
@@ -231,8 +227,8 @@ static void write_process_settings(FILE *f, const struct service_units *u, const
  * Have a unit start only where the volume is, stop with the target, and its processes where they
  * can be killed at once.  raftblk-generator adds what depends on the version of systemd.
  */
-static int write_part(const struct service *s, const struct service_units *u,
-		      const struct service_parts *parts, unsigned int which)
+static int write_part(const struct service *s, const struct service_parts *parts,
+		      unsigned int which)
 {
 	const char *unit = parts->list.name[which];
 	char path[PATH_MAX + 72], template[256];
@@ -242,31 +238,29 @@ static int write_part(const struct service *s, const struct service_units *u,
 	f = begin_drop_in(path, s, parts->all[which] ? template : unit);
 	if (!f)
 		return end_draft(f, path);
-	fprintf(f, "PartOf=%s\n", u->target);
-	write_ties(f, s, u, which < parts->own);
+	fprintf(f, "PartOf=%s\n", s->unit.target);
+	write_ties(f, s, which < parts->own);
 	write_needs(f, s->layers);
 	for (unsigned int i = 0; i < s->nr_mounts; i++)
 		fprintf(f, "RequiresMountsFor=%s\n", s->mount[i].where);
 	if (service_unit_is(unit, "service"))
-		write_process_settings(f, u, unit);
+		write_process_settings(f, s, unit);
 	return end_draft(f, path);
 }
 
 int service_store(const struct service *s, const struct service_parts *parts)
 {
-	struct service_units u;
 	struct service old;
 	int ret;
 
-	service_name_units(s, &u);
 	each_file(s, DRAFT, remove_file);
-	ret = write_layers(s, &u);
+	ret = write_layers(s);
 	for (unsigned int i = 0; i < s->nr_mounts && !ret; i++)
-		ret = write_mount(s, &u, i);
+		ret = write_mount(s, i);
 	for (unsigned int i = 0; i < parts->list.count && !ret; i++)
-		ret = write_part(s, &u, parts, i);
+		ret = write_part(s, parts, i);
 	if (!ret)
-		ret = write_target(s, &u);
+		ret = write_target(s);
 	if (ret) {
 		each_file(s, DRAFT, remove_file);
 		return ret;
