@@ -4,6 +4,7 @@
 
 #include "../lib/confirm.h"
 #include "../lib/error.h"
+#include "../lib/text.h"
 #include "../pool/admin.h"
 #include "verbs.h"
 
@@ -12,11 +13,10 @@ static int delete_pooled(struct target *t, const struct args *a)
 	bool force = a->opt[OPT_FORCE];
 	struct pool *p = t->pool;
 	struct pool_volume v;
-	char warning[160];
+	const char *warning = FORMAT("This destroys all data of %s, on all machines.", t->typed);
 	int ret = target_open_pool(t) ?: pool_check_member(p) ?: pool_find_volume(p, t->name, &v) ?:
 		  pooled_check_deletion(p, &v, force);
 
-	snprintf(warning, sizeof(warning), "This destroys all data of %s, on all machines.", t->typed);
 	if (!ret && !a->opt[OPT_YES])
 		ret = confirm_if_terminal(warning, "volume", t->name);
 	ret = ret ?: pooled_delete(p, &v, force);

@@ -14,11 +14,9 @@
 /* A number without a unit means seconds here, because no token is of use for milliseconds. */
 static int parse_expires(const char *text, u32 *seconds)
 {
-	char with_unit[64];
 	u32 ms;
 
-	snprintf(with_unit, sizeof(with_unit), "%s%s", text, duration_has_unit(text) ? "" : "s");
-	if (parse_duration(with_unit, &ms) || ms < 1000)
+	if (parse_seconds(text, &ms) || ms < 1000)
 		return fail(EXIT_USAGE, "--expires '%s': give a time from 1s to 49d, such as 10m or 2h",
 			    text);
 	*seconds = DIV_ROUND_UP((u64)ms, 1000);

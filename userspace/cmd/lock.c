@@ -11,6 +11,7 @@
 #include "../lib/address.h"
 #include "../lib/clock.h"
 #include "../lib/error.h"
+#include "../lib/text.h"
 #include "../lib/warden.h"
 #include "../module/volume.h"
 #include "../service/holders.h"
@@ -57,13 +58,11 @@ static int parse_name(const char *text)
 /* A number alone is in seconds, as for flock(1).  Without @text, @time_ms stays as it is. */
 static int parse_time(const char *option, const char *text, u64 *time_ms)
 {
-	char with_unit[64];
 	u32 ms;
 
 	if (!text)
 		return EXIT_OK;
-	if (snprintf(with_unit, sizeof(with_unit), "%s%s", text, duration_has_unit(text) ? "" : "s") >=
-	    (int)sizeof(with_unit) || parse_duration(with_unit, &ms))
+	if (parse_seconds(text, &ms))
 		return fail(EXIT_USAGE, "%s '%s': give seconds, or a time such as 500ms or 5m", option,
 			    text);
 	*time_ms = ms;
@@ -232,10 +231,9 @@ static void keep(struct holder *h)
 static int run_command(struct holder *h, const struct wish *w)
 {
 	char *const *argv = w->argv;
-	char token[24];
+	const char *token = FORMAT("%" PRIu64, (uint64_t)h->lock.token);
 	int code, err;
 
-	snprintf(token, sizeof(token), "%" PRIu64, (uint64_t)h->lock.token);
 	err = setenv("RAFTBLK_TOKEN", token, 1) ? -errno : warden_start(argv, h->until);
 	if (err)
 		return fail(EXIT_ERROR, "cannot start %s: %s", argv[0],

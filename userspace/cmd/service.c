@@ -13,6 +13,7 @@
 #include "../lib/address.h"
 #include "../lib/clock.h"
 #include "../lib/error.h"
+#include "../lib/file.h"
 #include "../lib/systemd.h"
 #include "../lib/text.h"
 #include "../module/nl.h"
@@ -91,18 +92,14 @@ struct guests {
 /* All processes of the service are in its two slices.  One that has just ended counts, too. */
 static bool is_of_service(pid_t pid, const struct service *s)
 {
-	char path[64], line[PATH_MAX], slice[160];
+	FILE *f __fclose = fopen(FORMAT("/proc/%d/cgroup", pid), "re");
+	char line[PATH_MAX], slice[160];
 	bool is = true;
-	FILE *f;
 
-	snprintf(path, sizeof(path), "/proc/%d/cgroup", pid);
-	f = fopen(path, "re");
 	while (f && fgets(line, sizeof(line), f))
 		if (!strncmp(line, "0::", 3))
 			is = sscanf(line, "0::/raftblk.slice/%159[^/\n]", slice) == 1 &&
 			     (!strcmp(slice, s->unit.slice) || !strcmp(slice, s->unit.once));
-	if (f)
-		fclose(f);
 	return is;
 }
 
@@ -142,14 +139,11 @@ static int resume_here(const struct service *s)
 
 static int check_unused(const char *volume)
 {
-	char path[64], who[200] = "";
+	const char *path = FORMAT("/dev/raftblk/%s", volume);
+	int fd __close = open(path, O_RDONLY | O_EXCL | O_CLOEXEC);
+	char who[200] = "";
 	struct stat st;
-	int fd;
 
-	snprintf(path, sizeof(path), "/dev/raftblk/%s", volume);
-	fd = open(path, O_RDONLY | O_EXCL | O_CLOEXEC);
-	if (fd >= 0)
-		close(fd);
 	if (fd >= 0 || errno != EBUSY)
 		return EXIT_OK;
 	if (!stat(path, &st))

@@ -205,12 +205,7 @@ static int check_unit(const struct service *s, const char *unit)
 
 static bool has_layer(const struct service *s, const char *unit)
 {
-	char layer[SERVICE_WORDS];
-
-	for (const char *p = s->layers; service_next_word(&p, layer); )
-		if (!strcmp(layer, unit))
-			return true;
-	return false;
+	return strstr(FORMAT(" %s ", s->layers), FORMAT(" %s ", unit));
 }
 
 static int check_units(const struct service *s, const struct service_parts *parts)
@@ -344,9 +339,8 @@ static int parse_mounts(struct service *s, const struct args *a)
 
 static int check_mount_is_free(const struct service *s, const char *where, const char *unit)
 {
-	char path[PATH_MAX + 64];
+	const char *path = FORMAT("/run/systemd/generator/%s", unit);
 
-	snprintf(path, sizeof(path), "/run/systemd/generator/%s", unit);
 	/* The line may be gone, but systemd has not read the file again. */
 	if (!access(path, F_OK))
 		systemctl("daemon-reload", NULL);

@@ -137,11 +137,12 @@ static bool parse_ip6(const char *host, struct raftblk_addr *addr)
 	return true;
 }
 
-static const char *find_trimmed(const char *text, u8 family, struct raftblk_addr *addr)
+const char *address_find(const char *text, u8 family, struct raftblk_addr *addr)
 {
 	char host[NI_MAXHOST];
 	const char *why;
 
+	text = text_trim(FORMAT("%s", text));
 	memset(addr, 0, sizeof(*addr));
 	addr->port = RAFTBLK_DEFAULT_PORT;
 	if (strstr(text, "://"))
@@ -164,14 +165,6 @@ static const char *find_trimmed(const char *text, u8 family, struct raftblk_addr
 	else
 		why = strchr(host, '%') ? LINK_LOCAL : "not an IP address; a name cannot be used here";
 	return why ?: check_ip(addr);
-}
-
-const char *address_find(const char *text, u8 family, struct raftblk_addr *addr)
-{
-	char copy[NI_MAXHOST + 16];
-
-	snprintf(copy, sizeof(copy), "%s", text);
-	return find_trimmed(text_trim(copy), family, addr);
 }
 
 const char *address_parse(const char *text, struct raftblk_addr *addr)
@@ -276,9 +269,9 @@ static int find_interface(const struct raftblk_addr *addr)
 
 static bool binds_to_any(const struct raftblk_addr *addr)
 {
-	char path[64], value[8];
+	const char *path = FORMAT("/proc/sys/net/ipv%u/ip_nonlocal_bind", addr->family);
+	char value[8];
 
-	snprintf(path, sizeof(path), "/proc/sys/net/ipv%u/ip_nonlocal_bind", addr->family);
 	return read_first_line(path, value, sizeof(value)) && strcmp(value, "0");
 }
 

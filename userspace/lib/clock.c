@@ -5,6 +5,7 @@
 #include <time.h>
 
 #include "clock.h"
+#include "text.h"
 
 #define LETTERS	"abcdefghijklmnopqrstuvwxyz"
 
@@ -22,11 +23,9 @@ static u32 duration_unit(const char *text, size_t len)
 		{ " d day days ", 86400000 },
 		{ " w week weeks ", 604800000 },
 	};
-	char word[16];
 
-	snprintf(word, sizeof(word), " %.*s ", (int)len, text);
 	for (size_t i = 0; i < ARRAY_SIZE(units); i++)
-		if (strstr(units[i].names, word))
+		if (strstr(units[i].names, FORMAT(" %.*s ", (int)len, text)))
 			return units[i].ms;
 	return 0;
 }
@@ -59,6 +58,11 @@ int parse_duration(const char *text, u32 *ms)
 	*ms = sum + 0.5L;
 	/* Less than half a millisecond must not become 0, which means forever. */
 	return sum && !*ms ? -1 : 0;
+}
+
+int parse_seconds(const char *text, u32 *ms)
+{
+	return parse_duration(duration_has_unit(text) ? text : FORMAT("%ss", text), ms);
 }
 
 int parse_ms(const char *text, u32 *ms)

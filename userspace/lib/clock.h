@@ -9,6 +9,9 @@
 int parse_duration(const char *text, u32 *ms);
 bool duration_has_unit(const char *text);
 
+/* The same, but a number alone is in seconds. */
+int parse_seconds(const char *text, u32 *ms);
+
 /* The same, but only 0 needs no unit, and the result fits into an int. */
 int parse_ms(const char *text, u32 *ms);
 

@@ -7,6 +7,7 @@
 #include <unistd.h>
 
 #include "file.h"
+#include "text.h"
 
 void close_variable(int *fd)
 {
@@ -37,10 +38,8 @@ bool read_first_line(const char *path, char *line, int size)
 
 bool read_attribute(dev_t rdev, const char *name, char *line, int size)
 {
-	char path[PATH_MAX];
-
-	snprintf(path, sizeof(path), "/sys/dev/block/%u:%u/%s", major(rdev), minor(rdev), name);
-	return read_first_line(path, line, size);
+	return read_first_line(FORMAT("/sys/dev/block/%u:%u/%s", major(rdev), minor(rdev), name),
+			       line, size);
 }
 
 bool file_has_line(const char *path, const char *text)

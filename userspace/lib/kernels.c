@@ -18,10 +18,7 @@
 
 static bool exists(const char *release, const char *name)
 {
-	char path[300];
-
-	snprintf(path, sizeof(path), MODULES "/%s/%s", release, name);
-	return !access(path, F_OK);
+	return !access(FORMAT(MODULES "/%s/%s", release, name), F_OK);
 }
 
 /* Only the folder of a kernel that is installed has modules.builtin. */
@@ -40,14 +37,12 @@ static void find_newest(char *release, size_t size)
 /* While the kernel is being installed, its list of modules is missing or new. */
 static bool lacks_module(const char *release, bool headers)
 {
-	char path[300], *line = NULL;
+	FILE *f __fclose = fopen(FORMAT(MODULES "/%s/modules.dep", release), "re");
+	char *line = NULL;
 	size_t size = 0;
 	struct stat st;
 	bool lacks;
-	FILE *f __fclose = NULL;
 
-	snprintf(path, sizeof(path), MODULES "/%s/modules.dep", release);
-	f = fopen(path, "re");
 	lacks = f && !fstat(fileno(f), &st) && (!headers || time(NULL) - st.st_mtime > BUILD_S);
 	while (lacks && getline(&line, &size, f) > 0)
 		lacks = !strstr(line, "/raftblk.ko");

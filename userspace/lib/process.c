@@ -9,6 +9,7 @@
 
 #include "file.h"
 #include "process.h"
+#include "text.h"
 
 pid_t process_next(DIR **all)
 {
@@ -26,18 +27,14 @@ pid_t process_next(DIR **all)
 
 bool process_read(pid_t pid, struct process *p)
 {
-	char path[32] = "/proc/self/stat", text[1024] = "", *name, *rest;
+	FILE *f __fclose = fopen(pid ? FORMAT("/proc/%d/stat", pid) : "/proc/self/stat", "re");
+	char text[1024] = "", *name, *rest;
 	unsigned long long ticks;
-	FILE *f;
 
-	if (pid)
-		snprintf(path, sizeof(path), "/proc/%d/stat", pid);
-	f = fopen(path, "re");
 	if (!f)
 		return false;
 	/* The name stands in parentheses, and may have any character. */
 	name = fread(text, 1, sizeof(text) - 1, f) ? strchr(text, '(') : NULL;
-	fclose(f);
 	rest = name ? strrchr(++name, ')') : NULL;
 	if (!rest || sscanf(rest, ") %*s %d %*s %*s %*s %*s %*s %*s %*s %*s %*s %*s %*s %*s %*s "
 			    "%*s %*s %*s %*s %llu", &p->parent, &ticks) != 2)
@@ -50,27 +47,21 @@ bool process_read(pid_t pid, struct process *p)
 
 char *process_name(pid_t pid, char name[PROCESS_NAME])
 {
-	char path[32];
-
-	snprintf(path, sizeof(path), "/proc/%d/comm", pid);
-	read_first_line(path, name, PROCESS_NAME);
+	read_first_line(FORMAT("/proc/%d/comm", pid), name, PROCESS_NAME);
 	return name;
 }
 
 bool process_has_link(pid_t pid, const char *folder, bool (*test)(const char *link, void *data),
 		      void *data)
 {
-	char path[PATH_MAX];
-	int n = snprintf(path, sizeof(path), "/proc/%d/%s/", pid, folder);
+	const char *path = FORMAT("/proc/%d/%s", pid, folder);
 	DIR *d __closedir = opendir(path);
-	bool found = false;
 	struct dirent *e;
 
-	while (d && !found && (e = readdir(d))) {
-		snprintf(path + n, sizeof(path) - n, "%s", e->d_name);
-		found = e->d_name[0] != '.' && test(path, data);
-	}
-	return found;
+	while (d && (e = readdir(d)))
+		if (e->d_name[0] != '.' && test(FORMAT("%s/%s", path, e->d_name), data))
+			return true;
+	return false;
 }
 
 dev_t process_link_device(const char *link)

@@ -13,7 +13,9 @@
 #include <unistd.h>
 
 #include "error.h"
+#include "file.h"
 #include "systemd.h"
+#include "text.h"
 
 #define UNIT		"raftblk@"
 #define CLIENT_UNIT	"raftblk-client@"
@@ -81,7 +83,7 @@ unsigned int systemd_state(void)
 
 static void follow(const char *unit, const char *instance, bool up)
 {
-	char name[PATH_MAX + 100];
+	const char *name = FORMAT("%s%s.service", unit, instance);
 
 	if (!is_running())
 		return;
@@ -92,7 +94,6 @@ static void follow(const char *unit, const char *instance, bool up)
 	 * Do not wait for a start, because it may wait for the network.  Wait for a stop,
 	 * or it could take down the volume that is brought up next.
 	 */
-	snprintf(name, sizeof(name), "%s%s.service", unit, instance);
 	if (systemctl_try(up ? "--no-block start" : "stop", name) == -1)
 		fprintf(stderr, "cannot run systemctl for %s: %m\n", name);
 }
@@ -145,10 +146,7 @@ char *systemd_escape(const char *text, char *out, size_t size)
 
 static FILE *open_property(const char *unit, const char *name)
 {
-	char words[128];
-
-	snprintf(words, sizeof(words), "show --value -p %s --", name);
-	return popen(command(words, unit, true), "re");
+	return popen(command(FORMAT("show --value -p %s --", name), unit, true), "re");
 }
 
 char *systemd_property(const char *unit, const char *name, char *value, size_t size)
@@ -226,8 +224,7 @@ bool systemd_notify(const char *text, int fd)
 	struct iovec iov = { (char *)text, strlen(text) };
 	struct msghdr m = { .msg_name = &to, .msg_iov = &iov, .msg_iovlen = 1 };
 	const char *path = getenv("NOTIFY_SOCKET");
-	bool sent;
-	int sock;
+	int sock __close = -1;
 
 	if (!path || strlen(path) >= sizeof(to.sun_path))
 		return true;
@@ -241,11 +238,7 @@ bool systemd_notify(const char *text, int fd)
 		attach(&m, fd);
 	}
 	sock = socket(AF_UNIX, SOCK_DGRAM | SOCK_CLOEXEC, 0);
-	if (sock < 0)
-		return false;
-	sent = sendmsg(sock, &m, MSG_NOSIGNAL | MSG_DONTWAIT) >= 0;
-	close(sock);
-	return sent;
+	return sock >= 0 && sendmsg(sock, &m, MSG_NOSIGNAL | MSG_DONTWAIT) >= 0;
 }
 
 bool systemd_runs_this(void)

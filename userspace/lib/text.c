@@ -41,6 +41,16 @@ void text_add(char *text, size_t size, const char *fmt, ...)
 	va_end(ap);
 }
 
+char *text_format(char text[PATH_MAX], const char *fmt, ...)
+{
+	va_list ap;
+
+	va_start(ap, fmt);
+	vsnprintf(text, PATH_MAX, fmt, ap);
+	va_end(ap);
+	return text;
+}
+
 char *text_trim(char *text)
 {
 	size_t len = strlen(text);

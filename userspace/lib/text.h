@@ -3,6 +3,8 @@
 #ifndef RAFTBLK_TOOL_TEXT_H
 #define RAFTBLK_TOOL_TEXT_H
 
+#include <limits.h>
+
 #include "../../kernel/core/base/port.h"
 
 /* How many bytes has the UTF-8 character at @p?  0: it is none. */
@@ -13,6 +15,10 @@ char *utf8_clean(char *text);
 
 /* Append to @text, which has room for @size bytes; what does not fit is left out. */
 void text_add(char *text, size_t size, const char *fmt, ...) __printf(3, 4);
+
+/* A text of less than PATH_MAX bytes, as from printf().  It lasts to the end of the block. */
+#define FORMAT(...)	text_format((char[PATH_MAX]){ }, __VA_ARGS__)
+char *text_format(char text[PATH_MAX], const char *fmt, ...) __printf(2, 3);
 
 /* Remove white space at both ends.  Return where the text begins now. */
 char *text_trim(char *text);

@@ -8,6 +8,7 @@
 
 #include "../disk/keep.h"
 #include "../lib/clock.h"
+#include "../lib/text.h"
 #include "../module/command.h"
 #include "daemon.h"
 
@@ -155,11 +156,9 @@ void daemon_start_step(struct daemon *d)
 static bool store(struct held *h, const char *name)
 {
 	bool wanted = h->fd >= 0;
-	char text[100];
+	const char *order = wanted ? "FDSTORE=1\nFDPOLL=0" : "FDSTOREREMOVE=1";
 
-	snprintf(text, sizeof(text), "%s\nFDNAME=%s", wanted ? "FDSTORE=1\nFDPOLL=0" : "FDSTOREREMOVE=1",
-		 name);
-	if (h->stored != wanted && systemd_notify(text, h->fd))
+	if (h->stored != wanted && systemd_notify(FORMAT("%s\nFDNAME=%s", order, name), h->fd))
 		h->stored = wanted;
 	return h->stored == wanted;
 }
@@ -175,12 +174,10 @@ static bool give_notice(struct daemon *d)
 
 bool daemon_publish(struct daemon *d)
 {
-	char status[sizeof(d->said) + 8];
 	bool left = give_notice(d);
 
 	for (unsigned int i = d->s.nr_volumes; i--; )
 		left |= !store(&d->held[i], d->s.volume[i]);
-	snprintf(status, sizeof(status), "STATUS=%s", d->said);
-	d->told = d->told || systemd_notify(status, -1);
+	d->told = d->told || systemd_notify(FORMAT("STATUS=%s", d->said), -1);
 	return left || !d->told;
 }

@@ -50,18 +50,15 @@ static bool print_tag(size_t which, char *tag, size_t size)
 
 static bool read_name(const char *path, char *name, size_t size)
 {
-	char attr[100];
-
-	snprintf(attr, sizeof(attr), "/sys/class/block/%s/raftblk/name", path + strlen("/dev/"));
-	return read_first_line(attr, name, size) && name[0];
+	return read_first_line(FORMAT("/sys/class/block/%s/raftblk/name", path + strlen("/dev/")), name,
+			       size) && name[0];
 }
 
 /* Write @path to @out with symbolic links resolved, as far as it exists, and no slash too many. */
 static char *resolve(const char *path, char out[PATH_MAX])
 {
-	char rest[PATH_MAX], longer[PATH_MAX], *save;
+	char *rest = FORMAT("%s", path), longer[PATH_MAX], *save;
 
-	snprintf(rest, sizeof(rest), "%s", path);
 	out[0] = 0;
 	for (char *part = strtok_r(rest, "/", &save); part; part = strtok_r(NULL, "/", &save)) {
 		if (!strcmp(part, "."))
@@ -108,10 +105,7 @@ static void remember_tags(const char *path)
 
 void fstab_forget(const char *name)
 {
-	char file[PATH_MAX];
-
-	snprintf(file, sizeof(file), TAGS "/%s.tags", name);
-	unlink(file);
+	unlink(FORMAT(TAGS "/%s.tags", name));
 }
 
 /* ---- which lines need a volume ---- */
@@ -141,8 +135,7 @@ static bool is_this_volume(const char *what, const char *device)
 			return true;
 	if (!strcmp(what, device))
 		return true;
-	return read_name(device, name, sizeof(name)) && !strncmp(what, "/dev/raftblk/", 13) &&
-	       !strcmp(what + 13, name);
+	return read_name(device, name, sizeof(name)) && !strcmp(what, FORMAT("/dev/raftblk/%s", name));
 }
 
 /* Is it a volume, by its path or by what remember_tags() has stored? */
@@ -220,11 +213,10 @@ static bool names_paths(const char *option)
  */
 static bool options_need(const struct late *late, const struct mntent *line, char *order)
 {
-	char options[PATH_MAX], *rest = options, *option, *path;
+	char *rest = FORMAT("%s", line->mnt_opts), *option, *path;
 	bool needs = false;
 
 	order[0] = 0;
-	snprintf(options, sizeof(options), "%s", line->mnt_opts);
 	while ((option = strsep(&rest, ","))) {
 		char *paths = names_paths(option) ? strchr(option, '=') + 1 : NULL;
 

@@ -5,6 +5,8 @@
 #include <inttypes.h>
 #include <string.h>
 
+#include "../lib/file.h"
+#include "../lib/text.h"
 #include "service.h"
 
 void service_init(struct service *s, const char *name)
@@ -137,12 +139,10 @@ static bool read_line(struct service *s, const char *line)
 
 int service_load(struct service *s, const char *name)
 {
+	FILE *f __fclose = fopen(FORMAT(SERVICE_UNITS "raftblk-%s.target", name), "re");
 	char line[PATH_MAX];
 	bool good = true;
-	FILE *f;
 
-	snprintf(line, sizeof(line), SERVICE_UNITS "raftblk-%s.target", name);
-	f = fopen(line, "re");
 	if (!f)
 		return -errno;
 	service_init(s, name);
@@ -150,7 +150,6 @@ int service_load(struct service *s, const char *name)
 		line[strcspn(line, "\n")] = 0;
 		good = read_line(s, line);
 	}
-	fclose(f);
 	if (!good || !s->wait)
 		return -EINVAL;
 	s->wait = max(s->wait, (u64)SERVICE_WAIT_MS);
@@ -162,7 +161,7 @@ int service_find(struct service *s, const char *volume)
 {
 	static const char before[] = SERVICE_UNITS "raftblk-";
 	int err = service_load(s, volume);
-	glob_t found;
+	glob_t found __globfree = { };
 
 	if (err != -ENOENT || glob(SERVICE_UNITS "raftblk-*.target", 0, NULL, &found))
 		return err;
@@ -173,6 +172,5 @@ int service_find(struct service *s, const char *volume)
 		if (!service_load(s, name) && has_volume(s, volume))
 			err = 0;
 	}
-	globfree(&found);
 	return err;
 }

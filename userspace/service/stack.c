@@ -19,6 +19,7 @@
 #include "../disk/users.h"
 #include "../lib/file.h"
 #include "../lib/process.h"
+#include "../lib/text.h"
 #include "stack.h"
 
 /**
@@ -49,11 +50,11 @@ static void walk(struct level *l, void (*work)(struct level *l));
 static void walk_to(const char *name, bool on_file, void (*work)(struct level *l))
 {
 	struct level l = { .name = name, .on_file = on_file };
-	char path[PATH_MAX], text[32];
+	char text[32];
 	unsigned int maj, min_;
 
-	snprintf(path, sizeof(path), "/sys/class/block/%s/dev", name);
-	if (!read_first_line(path, text, sizeof(text)) || sscanf(text, "%u:%u", &maj, &min_) != 2)
+	if (!read_first_line(FORMAT("/sys/class/block/%s/dev", name), text, sizeof(text)) ||
+	    sscanf(text, "%u:%u", &maj, &min_) != 2)
 		return;
 	l.rdev = makedev(maj, min_);
 	walk(&l, work);
@@ -62,11 +63,9 @@ static void walk_to(const char *name, bool on_file, void (*work)(struct level *l
 /* @pattern: below the device's folder in /sys; its last part is the name of another device */
 static void walk_folder(const struct level *l, const char *pattern, void (*work)(struct level *l))
 {
-	char path[100];
 	glob_t found __globfree = { };
 
-	snprintf(path, sizeof(path), "/sys/dev/block/%u:%u/%s", major(l->rdev), minor(l->rdev), pattern);
-	glob(path, 0, NULL, &found);
+	glob(FORMAT("/sys/dev/block/%u:%u/%s", major(l->rdev), minor(l->rdev), pattern), 0, NULL, &found);
 	for (size_t i = 0; i < found.gl_pathc; i++)
 		walk_to(strrchr(found.gl_pathv[i], '/') + 1, l->on_file, work);
 }
@@ -139,12 +138,11 @@ static void end_swap(const struct level *l)
 static void remove_device(const struct level *l)
 {
 	struct dm_ioctl dm = { .version = { DM_VERSION_MAJOR }, .data_size = sizeof(dm) };
-	char path[PATH_MAX];
+	const char *path = FORMAT("/dev/%s", l->name);
 
-	snprintf(path, sizeof(path), "/sys/class/block/%s/dm/name", l->name);
-	if (read_first_line(path, dm.name, sizeof(dm.name)) && ask("/dev/mapper/control", DM_DEV_REMOVE, &dm))
+	if (read_first_line(FORMAT("/sys/class/block/%s/dm/name", l->name), dm.name, sizeof(dm.name)) &&
+	    ask("/dev/mapper/control", DM_DEV_REMOVE, &dm))
 		printf("the mapping %s is removed\n", dm.name);
-	snprintf(path, sizeof(path), "/dev/%s", l->name);
 	if (!strncmp(l->name, "loop", 4) && !strchr(l->name + 4, 'p') && ask(path, LOOP_CLR_FD, NULL))
 		printf("%s is detached\n", path);
 }

@@ -14,6 +14,7 @@
 #include "../disk/mounts.h"
 #include "../lib/clock.h"
 #include "../lib/file.h"
+#include "../lib/text.h"
 #include "daemon.h"
 #include "stack.h"
 
@@ -255,11 +256,9 @@ void daemon_evict(struct daemon *d)
 
 static void kill_slice(struct daemon *d, const char *slice)
 {
-	char path[300];
-	int fd __close = -1;
+	const char *path = FORMAT("/sys/fs/cgroup/raftblk.slice/%s/cgroup.kill", slice);
+	int fd __close = open(path, O_WRONLY | O_CLOEXEC);
 
-	snprintf(path, sizeof(path), "/sys/fs/cgroup/raftblk.slice/%s/cgroup.kill", slice);
-	fd = open(path, O_WRONLY | O_CLOEXEC);
 	if (fd < 0 ? errno != ENOENT : write(fd, "1", 1) != 1)
 		daemon_say(d, "the service cannot be killed through %s: %m", path);
 }

@@ -6,13 +6,13 @@
 #include <errno.h>
 #include <glob.h>
 #include <libgen.h>
-#include <stdarg.h>
 #include <string.h>
 #include <sys/stat.h>
 #include <unistd.h>
 
 #include "../lib/error.h"
 #include "../lib/file.h"
+#include "../lib/text.h"
 #include "service.h"
 
 #define UNITS		SERVICE_UNITS
@@ -26,60 +26,46 @@
 /* Call a function for each file that the service has in UNITS, or for each draft of one. */
 static int each_file(const struct service *s, const char *suffix, int (*call)(const char *path))
 {
-	char path[PATH_MAX + 64];
-	glob_t found;
+	const int more = GLOB_NOESCAPE | GLOB_APPEND;
+	glob_t found __globfree = { };
 	int bad = 0;
 
-	snprintf(path, sizeof(path), UNITS "*.d/raftblk-%s.conf%s", s->name, suffix);
-	glob(path, GLOB_NOESCAPE, NULL, &found);
-	for (unsigned int i = 0; i < s->nr_mounts; i++) {
-		snprintf(path, sizeof(path), UNITS "%s%s", s->unit.mount[i], suffix);
-		glob(path, GLOB_NOESCAPE | GLOB_APPEND, NULL, &found);
-	}
-	snprintf(path, sizeof(path), UNITS "%s%s", s->unit.target, suffix);
-	glob(path, GLOB_NOESCAPE | GLOB_APPEND, NULL, &found);
+	glob(FORMAT(UNITS "*.d/raftblk-%s.conf%s", s->name, suffix), GLOB_NOESCAPE, NULL, &found);
+	for (unsigned int i = 0; i < s->nr_mounts; i++)
+		glob(FORMAT(UNITS "%s%s", s->unit.mount[i], suffix), more, NULL, &found);
+	glob(FORMAT(UNITS "%s%s", s->unit.target, suffix), more, NULL, &found);
 	for (size_t i = 0; i < found.gl_pathc; i++)
 		bad |= call(found.gl_pathv[i]);
-	globfree(&found);
 	return bad;
 }
 
 static int remove_file(const char *path)
 {
-	char folder[PATH_MAX + 64];
-
 	unlink(path);
-	snprintf(folder, sizeof(folder), "%s", path);
 	if (strstr(path, ".d/"))
-		rmdir(dirname(folder));
+		rmdir(dirname(FORMAT("%s", path)));
 	return 0;
 }
 
 static int remove_old(const char *path)
 {
-	char draft[PATH_MAX + 72];
-
-	snprintf(draft, sizeof(draft), "%s" DRAFT, path);
-	return access(draft, F_OK) ? remove_file(path) : 0;
+	return access(FORMAT("%s" DRAFT, path), F_OK) ? remove_file(path) : 0;
 }
 
 static int use_draft(const char *draft)
 {
-	char path[PATH_MAX + 64];
+	const char *path = FORMAT("%.*s", (int)(strlen(draft) - strlen(DRAFT)), draft);
 
-	snprintf(path, sizeof(path), "%.*s", (int)(strlen(draft) - strlen(DRAFT)), draft);
 	return rename(draft, path) ? fail(EXIT_ERROR, "cannot write %s: %m", path) : 0;
 }
 
-static __printf(2, 3) FILE *begin_draft(char path[PATH_MAX + 72], const char *fmt, ...)
+static FILE *begin_draft(char path[PATH_MAX], const char *file)
 {
-	va_list ap;
+	FILE *f = fopen(text_format(path, UNITS "%s" DRAFT, file), "we");
 
-	va_start(ap, fmt);
-	vsnprintf(path, PATH_MAX + 64, fmt, ap);
-	va_end(ap);
-	strcat(path, DRAFT);
-	return fopen(path, "we");
+	if (f)
+		fputs(HEADING, f);
+	return f;
 }
 
 static int end_draft(FILE *f, const char *path)
@@ -104,24 +90,20 @@ static void name_template(const char *unit, char *name, size_t size)
 
 bool service_owns_mount(const struct service *s, const char *unit)
 {
-	char path[PATH_MAX + 64], line[100];
+	const char *path = FORMAT(UNITS "%s", unit);
 
-	snprintf(path, sizeof(path), UNITS "%s", unit);
-	snprintf(line, sizeof(line), MOUNT_OF, s->name);
-	return access(path, F_OK) || file_has_line(path, line);
+	return access(path, F_OK) || file_has_line(path, FORMAT(MOUNT_OF, s->name));
 }
 
 bool service_fails_with(const struct service *s, const char *unit)
 {
-	char path[3][PATH_MAX], line[200], template[256];
+	const char *line = FORMAT("OnFailure=%s", s->unit.failed);
+	char template[256];
 
 	name_template(unit, template, sizeof(template));
-	snprintf(line, sizeof(line), "OnFailure=%s", s->unit.failed);
-	snprintf(path[0], PATH_MAX, UNITS "%s", unit);
-	snprintf(path[1], PATH_MAX, UNITS "%s.d/raftblk-%s.conf", unit, s->name);
-	snprintf(path[2], PATH_MAX, UNITS "%s.d/raftblk-%s.conf", template, s->name);
-	return file_has_line(path[0], line) || file_has_line(path[1], line) ||
-	       file_has_line(path[2], line);
+	return file_has_line(FORMAT(UNITS "%s", unit), line) ||
+	       file_has_line(FORMAT(UNITS "%s.d/raftblk-%s.conf", unit, s->name), line) ||
+	       file_has_line(FORMAT(UNITS "%s.d/raftblk-%s.conf", template, s->name), line);
 }
 
 /* ---- what is in them ---- */
@@ -145,12 +127,12 @@ static void write_ties(FILE *f, const struct service *s, bool fails)
 
 static int write_target(const struct service *s)
 {
-	char path[PATH_MAX + 72];
-	FILE *f = begin_draft(path, UNITS "%s", s->unit.target);
+	char path[PATH_MAX];
+	FILE *f = begin_draft(path, s->unit.target);
 
 	if (!f)
 		return end_draft(f, path);
-	fprintf(f, HEADING "Description=Service that follows raftblk volume %s\nIgnoreOnIsolate=yes\n",
+	fprintf(f, "Description=Service that follows raftblk volume %s\nIgnoreOnIsolate=yes\n",
 		s->name);
 	write_needs(f, s->layers);
 	for (unsigned int i = 0; i < s->nr_mounts; i++)
@@ -163,12 +145,12 @@ static int write_target(const struct service *s)
 static int write_mount(const struct service *s, unsigned int i)
 {
 	const struct service_mount *m = &s->mount[i];
-	char path[PATH_MAX + 72];
-	FILE *f = begin_draft(path, UNITS "%s", s->unit.mount[i]);
+	char path[PATH_MAX];
+	FILE *f = begin_draft(path, s->unit.mount[i]);
 
 	if (!f)
 		return end_draft(f, path);
-	fprintf(f, HEADING MOUNT_OF "\n", s->name);
+	fprintf(f, MOUNT_OF "\n", s->name);
 	write_ties(f, s, true);
 	write_needs(f, s->layers);
 	fprintf(f, "\n[Mount]\nWhat=%s\nWhere=%s\nOptions=%s%s_netdev\n", m->what, m->where, m->options,
@@ -181,23 +163,17 @@ static int write_mount(const struct service *s, unsigned int i)
 }
 
 /* @file: the name of a unit, or of its template */
-static FILE *begin_drop_in(char path[PATH_MAX + 72], const struct service *s, const char *file)
+static FILE *begin_drop_in(char path[PATH_MAX], const struct service *s, const char *file)
 {
-	FILE *f;
-
-	snprintf(path, PATH_MAX, UNITS "%s.d", file);
-	if (mkdir(path, 0755) && errno != EEXIST)
+	if (mkdir(text_format(path, UNITS "%s.d", file), 0755) && errno != EEXIST)
 		return NULL;
-	f = begin_draft(path, UNITS "%s.d/raftblk-%s.conf", file, s->name);
-	if (f)
-		fputs(HEADING, f);
-	return f;
+	return begin_draft(path, FORMAT("%s.d/raftblk-%s.conf", file, s->name));
 }
 
 /* A layer does not stop with the target, because it has to stay if an unmount fails. */
 static int write_layers(const struct service *s)
 {
-	char path[PATH_MAX + 72], unit[SERVICE_WORDS], below[SERVICE_WORDS] = "";
+	char path[PATH_MAX], unit[SERVICE_WORDS], below[SERVICE_WORDS] = "";
 	int ret = EXIT_OK;
 
 	for (const char *p = s->layers; !ret && service_next_word(&p, unit); strcpy(below, unit)) {
@@ -231,7 +207,7 @@ static int write_part(const struct service *s, const struct service_parts *parts
 		      unsigned int which)
 {
 	const char *unit = parts->list.name[which];
-	char path[PATH_MAX + 72], template[256];
+	char path[PATH_MAX], template[256];
 	FILE *f;
 
 	name_template(unit, template, sizeof(template));
