@@ -57,7 +57,7 @@ static bool count_return(const char *name, bool by_itself)
 	unsigned int count = 0;
 	FILE *f;
 
-	snprintf(path, sizeof(path), SERVICE_RUN "/returns-%s", name);
+	snprintf(path, sizeof(path), RUN_DIR "/returns-%s", name);
 	if (!by_itself) {
 		unlink(path);
 		return true;

@@ -1,6 +1,5 @@
 // SPDX-License-Identifier: GPL-2.0
 /* up: the member on a device, or all members of this machine. */
-#include <fcntl.h>
 #include <stdio.h>
 #include <string.h>
 #include <sys/stat.h>
@@ -20,11 +19,11 @@
 #include "../disk/ticket.h"
 #include "../lib/error.h"
 #include "../lib/file.h"
+#include "../lib/text.h"
 #include "../lvm/damage.h"
 #include "../module/nl.h"
 #include "../module/volume.h"
 #include "../pool/admin.h"
-#include "../service/service.h"
 #include "../shard/admin.h"
 #include "../shard/site.h"
 #include "args.h"
@@ -87,20 +86,17 @@ static bool is_up(struct nl *nl, const char *path)
  */
 static int lock_device(const char *path)
 {
-	char file[64];
 	struct stat st;
 	int fd;
 
 	if (stat(path, &st))
 		return -1;
-	mkdir(SERVICE_RUN, 0755);
-	snprintf(file, sizeof(file), SERVICE_RUN "/up-%u:%u", major(st.st_rdev), minor(st.st_rdev));
-	fd = open(file, O_RDWR | O_CREAT | O_CLOEXEC, 0600);
+	fd = run_dir_open(FORMAT("up-%u:%u", major(st.st_rdev), minor(st.st_rdev)), 0600);
 	if (fd < 0 || !lockf(fd, F_TLOCK, 0))
 		return fd;
 	fprintf(stderr, "%s: waiting for another 'raftblk up' of this device\n", path);
 	if (lockf(fd, F_LOCK, 0))
-		perror(file);
+		perror(RUN_DIR);
 	return fd;
 }
 
@@ -177,7 +173,8 @@ static int check_shards(const char *path)
 
 static int bring_up(struct nl *nl, const char *path, const struct args *a)
 {
-	int fd, ret = a->opt[OPT_FORCE] && !a->opt[OPT_YES] ? home_confirm(path) : EXIT_OK;
+	int fd __close = -1;
+	int ret = a->opt[OPT_FORCE] && !a->opt[OPT_YES] ? home_confirm(path) : EXIT_OK;
 	bool was_up;
 
 	/* Nobody waits for an answer to that question. */
@@ -187,10 +184,7 @@ static int bring_up(struct nl *nl, const char *path, const struct args *a)
 	was_up = !a->opt[OPT_ADDR] && is_up(nl, path);
 	if (!was_up)
 		ret = check_shards(path) ?: start_member(nl, path, a);
-	ret = ret ?: start_rest(nl, path, !was_up, a->opt[OPT_FORCE]);
-	if (fd >= 0)
-		close(fd);
-	return ret;
+	return ret ?: start_rest(nl, path, !was_up, a->opt[OPT_FORCE]);
 }
 
 /* Which of several copies is the right one, only the user knows. */

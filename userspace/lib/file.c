@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: GPL-2.0
+#include <fcntl.h>
 #include <limits.h>
 #include <stdio.h>
 #include <string.h>
@@ -53,6 +54,12 @@ bool file_has_line(const char *path, const char *text)
 			return true;
 	}
 	return false;
+}
+
+int run_dir_open(const char *name, mode_t mode)
+{
+	mkdir(RUN_DIR, 0755);
+	return open(FORMAT(RUN_DIR "/%s", name), O_RDWR | O_CREAT | O_CLOEXEC, mode);
 }
 
 bool same_device(const char *path, dev_t rdev)

@@ -24,6 +24,12 @@ bool read_attribute(dev_t rdev, const char *name, char *line, int size);
 
 bool file_has_line(const char *path, const char *text);
 
+/* The tool's locks, and its notes that last until the next boot */
+#define RUN_DIR	"/run/raftblk"
+
+/* Open a file there for reading and writing.  Make it with @mode if it is missing. */
+int run_dir_open(const char *name, mode_t mode);
+
 /* Does @path lead to this block device? */
 bool same_device(const char *path, dev_t rdev);
 /* The same, but only in /dev.  Any other path may be on a server that does not answer. */

@@ -13,7 +13,6 @@
 #include "../disk/survey.h"
 #include "../lib/error.h"
 #include "../lib/file.h"
-#include "../service/service.h"
 #include "damage.h"
 #include "lvm.h"
 
@@ -141,8 +140,8 @@ static int advise(const struct damaged *d, const struct lvm_text *t, bool is_com
 	char file[PATH_MAX], option[80] = "";
 	int err;
 
-	snprintf(file, sizeof(file), SERVICE_RUN "/%s.lvm", t->group);
-	mkdir(SERVICE_RUN, 0755);
+	snprintf(file, sizeof(file), RUN_DIR "/%s.lvm", t->group);
+	mkdir(RUN_DIR, 0755);
 	err = etc_replace(file, t->text, strlen(t->text));
 	if (err)
 		return fail(REFUSED(DAMAGED), "LVM's metadata on %s is damaged, and %s cannot be written for its "

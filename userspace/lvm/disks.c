@@ -11,7 +11,6 @@
 
 #include "../disk/survey.h"
 #include "../lib/file.h"
-#include "../service/service.h"
 #include "disks.h"
 
 #define ID_LEN		32	/* of LVM's identifiers, without dashes */
@@ -182,7 +181,7 @@ static bool is_on_volume(const char *folder)
 static int lock_device(dev_t rdev, u32 seconds)
 {
 	struct flock byte = { .l_type = F_WRLCK, .l_start = rdev, .l_len = 1 };
-	int fd = open(SERVICE_RUN "/lvm-search", O_RDWR | O_CREAT | O_CLOEXEC, 0600);
+	int fd = open(RUN_DIR "/lvm-search", O_RDWR | O_CREAT | O_CLOEXEC, 0600);
 
 	alarm(seconds);
 	fcntl(fd, F_SETLKW, &byte);
@@ -228,7 +227,7 @@ void disks_probe(struct disks *d, u32 seconds, char silent[LVM_PATH])
 		.look = probe, .data = &seconds, .result_size = sizeof(*found), .ms = seconds * 1000
 	};
 
-	mkdir(SERVICE_RUN, 0755);
+	mkdir(RUN_DIR, 0755);
 	nr_found = survey_devices(&survey, found, DISKS_MAX);
 	strcpy(silent, survey.silent);
 	d->vg = NULL;

@@ -4,14 +4,14 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <sys/file.h>
-#include <sys/stat.h>
 #include <unistd.h>
 
 #include "../lib/clock.h"
 #include "../lib/error.h"
+#include "../lib/file.h"
+#include "../lib/text.h"
 #include "../lvm/lvm.h"
 #include "../module/volume.h"
-#include "../service/service.h"
 #include "blocks.h"
 #include "memory.h"
 #include "pool.h"
@@ -83,11 +83,8 @@ bool pool_lock(struct pool *p, u64 ms)
 {
 	u64 begin = now_ms();
 	bool told = false;
-	char path[100];
 
-	mkdir(SERVICE_RUN, 0755);
-	snprintf(path, sizeof(path), SERVICE_RUN "/pool-%s", p->name);
-	p->lock = open(path, O_RDWR | O_CREAT | O_CLOEXEC, 0600);
+	p->lock = run_dir_open(FORMAT("pool-%s", p->name), 0600);
 	/* A user who cannot open it cannot change anything either. */
 	while (p->lock >= 0 && flock(p->lock, LOCK_EX | LOCK_NB)) {
 		if (now_ms() - begin >= ms) {

@@ -4,8 +4,8 @@
 #include <unistd.h>
 
 #include "../lib/error.h"
+#include "../lib/file.h"
 #include "../module/command.h"
-#include "../service/service.h"
 #include "suspect.h"
 
 #define STAMP_PATH	100
@@ -54,7 +54,7 @@ int suspect_tag_all(struct pool *p)
 /* The size of this file is the root's count that tend has acted on. */
 static char *stamp_path(const struct pool *p, char path[STAMP_PATH])
 {
-	snprintf(path, STAMP_PATH, SERVICE_RUN "/set-back-%s", p->name);
+	snprintf(path, STAMP_PATH, RUN_DIR "/set-back-%s", p->name);
 	return path;
 }
 
@@ -89,7 +89,7 @@ int suspect_set_back(struct pool *p)
 			ret = stop_and_tag(p, s->copy[i].uuid);
 	if (ret)
 		return ret;
-	mkdir(SERVICE_RUN, 0755);
+	mkdir(RUN_DIR, 0755);
 	mknod(stamp_path(p, path), S_IFREG | 0644, 0);
 	return truncate(path, p->root->set_back) ? fail(EXIT_ERROR, "%s: %m", path) : EXIT_OK;
 }

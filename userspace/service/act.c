@@ -8,6 +8,7 @@
 
 #include "../disk/keep.h"
 #include "../lib/clock.h"
+#include "../lib/file.h"
 #include "../lib/text.h"
 #include "../module/command.h"
 #include "daemon.h"
@@ -110,7 +111,7 @@ static void ask_start(struct daemon *d)
 	char unit[SERVICE_WORDS];
 
 	if (service_permit(&d->s, true))
-		daemon_say(d, "cannot write to " SERVICE_RUN ", so the service cannot start: %m");
+		daemon_say(d, "cannot write to " RUN_DIR ", so the service cannot start: %m");
 	jobs_begin(&d->jobs);
 	jobs_start(&d->jobs, d->s.unit.target);
 	/* The target would start without a unit that is missing. */

@@ -1,27 +1,15 @@
 // SPDX-License-Identifier: GPL-2.0
 /* Each holder has a read lock on a file, which ends with the process. */
 #include <fcntl.h>
-#include <stdio.h>
-#include <sys/stat.h>
 
 #include "../lib/file.h"
+#include "../lib/text.h"
 #include "holders.h"
-#include "service.h"
-
-static int open_file(const char *volume, int flags)
-{
-	char path[128];
-
-	snprintf(path, sizeof(path), SERVICE_RUN "/holders:%s", volume);
-	return open(path, O_RDONLY | O_CLOEXEC | flags, 0600);
-}
 
 int holders_join(const char *volume)
 {
-	int fd;
+	int fd = run_dir_open(FORMAT("holders:%s", volume), 0600);
 
-	mkdir(SERVICE_RUN, 0755);
-	fd = open_file(volume, O_CREAT);
 	if (fd >= 0)
 		fcntl(fd, F_SETLK, &(struct flock){ .l_type = F_RDLCK });
 	return fd;
@@ -30,7 +18,7 @@ int holders_join(const char *volume)
 bool holders_exist(const char *volume)
 {
 	struct flock other = { .l_type = F_WRLCK };
-	int fd __close = open_file(volume, 0);
+	int fd __close = open(FORMAT(RUN_DIR "/holders:%s", volume), O_RDONLY | O_CLOEXEC);
 
 	return fd >= 0 && !fcntl(fd, F_GETLK, &other) && other.l_type != F_UNLCK;
 }

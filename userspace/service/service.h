@@ -174,10 +174,7 @@ int service_find(struct service *s, const char *volume);
 
 /* ---- state.c ---- */
 
-/* While this directory has a file with the volume's name, the service may start here. */
-#define SERVICE_RUN	"/run/raftblk"
-
-/* Allow it, or not.  Return 0 or -1 and errno. */
+/* The service may start here while RUN_DIR has a file of its name.  Return 0 or -1 and errno. */
 int service_permit(const struct service *s, bool may_start);
 
 /*

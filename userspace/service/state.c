@@ -1,24 +1,19 @@
 // SPDX-License-Identifier: GPL-2.0
 /* How a service is on this machine, and whether it may start. */
-#include <errno.h>
-#include <fcntl.h>
 #include <string.h>
-#include <sys/stat.h>
 #include <unistd.h>
 
+#include "../lib/file.h"
+#include "../lib/text.h"
 #include "service.h"
 
 int service_permit(const struct service *s, bool may_start)
 {
-	char path[64];
 	int fd;
 
-	snprintf(path, sizeof(path), SERVICE_RUN "/%s", s->name);
 	if (!may_start)
-		return unlink(path);
-	if (mkdir(SERVICE_RUN, 0755) && errno != EEXIST)
-		return -1;
-	fd = open(path, O_WRONLY | O_CREAT | O_CLOEXEC, 0644);
+		return unlink(FORMAT(RUN_DIR "/%s", s->name));
+	fd = run_dir_open(s->name, 0644);
 	return fd < 0 ? -1 : close(fd);
 }
 

@@ -120,7 +120,7 @@ static void write_needs(FILE *f, const char *units)
  */
 static void write_ties(FILE *f, const struct service *s, bool fails)
 {
-	fprintf(f, "AssertPathExists=" SERVICE_RUN "/%s\nIgnoreOnIsolate=yes\n", s->name);
+	fprintf(f, "AssertPathExists=" RUN_DIR "/%s\nIgnoreOnIsolate=yes\n", s->name);
 	if (fails)
 		fprintf(f, "OnFailure=%s\n", s->unit.failed);
 }

@@ -12,7 +12,9 @@
 #include "../disk/home.h"
 #include "../disk/super.h"
 #include "../lib/error.h"
+#include "../lib/file.h"
 #include "../lib/random.h"
+#include "../lib/text.h"
 #include "../module/command.h"
 #include "../module/shard.h"
 #include "../service/service.h"
@@ -26,11 +28,7 @@ void site_init(struct site *site, struct nl *nl, const struct raftblk_super *roo
 
 bool site_lock(struct site *site, bool wait)
 {
-	char path[100];
-
-	mkdir(SERVICE_RUN, 0755);
-	snprintf(path, sizeof(path), SERVICE_RUN "/shards-%s", site->root.name);
-	site->lock = open(path, O_RDWR | O_CREAT | O_CLOEXEC, 0600);
+	site->lock = run_dir_open(FORMAT("shards-%s", site->root.name), 0600);
 	/* A user who cannot open it cannot change anything either. */
 	if (site->lock < 0 || !flock(site->lock, LOCK_EX | LOCK_NB))
 		return true;
