@@ -84,12 +84,8 @@ static const char *name_in_events(const struct target *t)
 
 static int run_events(struct target *t, const struct args *a)
 {
-	int ret = target_connect(t, false);
-
 	(void)a;
-	if (!ret && nl_subscribe(t->nl))
-		ret = fail(EXIT_ERROR, NL_NO_EVENTS, strerror(errno));
-	return ret ?: follow(t->nl, name_in_events(t));
+	return target_connect(t, false) ?: nl_subscribe(t->nl) ?: follow(t->nl, name_in_events(t));
 }
 
 const struct verb events_verb = {

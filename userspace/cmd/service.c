@@ -258,10 +258,7 @@ static int move(const struct service *s)
 		return ret;
 	if (vol->owner != vol->node_id)
 		return refuse_elsewhere(s, vol);
-	ret = nl_open(&events, false);
-	if (!ret && nl_subscribe(&events))
-		ret = fail(EXIT_ERROR, NL_NO_EVENTS, strerror(errno));
-	return ret ?: hand_over(&nl, &events, s);
+	return nl_open(&events, false) ?: nl_subscribe(&events) ?: hand_over(&nl, &events, s);
 }
 
 static int forget(const struct service *s)

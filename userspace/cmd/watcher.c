@@ -1,5 +1,4 @@
 // SPDX-License-Identifier: GPL-2.0
-#include <errno.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -31,10 +30,8 @@ int watch(struct target *t, const struct args *a, bool all, unsigned int ms,
 	  int (*look)(const struct args *a, struct nl_volume *volumes))
 {
 	struct nl events __nl_close = { };
-	int ret = target_connect(t, false) ?: nl_open(&events, true);
+	int ret = target_connect(t, false) ?: nl_open(&events, true) ?: nl_subscribe(&events);
 
-	if (!ret && nl_subscribe(&events))
-		ret = fail(EXIT_ERROR, NL_NO_EVENTS, strerror(errno));
 	while (!ret) {
 		struct nl_volume *volumes __put = NULL;
 

@@ -469,8 +469,8 @@ int nl_subscribe(struct nl *nl)
 {
 	if (mnl_socket_setsockopt(nl->sock, NETLINK_ADD_MEMBERSHIP, &nl->group,
 				  sizeof(nl->group)) < 0)
-		return -errno;
-	return 0;
+		return fail(EXIT_ERROR, NL_NO_EVENTS, strerror(errno));
+	return EXIT_OK;
 }
 
 int nl_fd(const struct nl *nl)

@@ -83,7 +83,7 @@ int nl_show_group(struct nl *nl, const struct group *group, struct nl_volume **v
 	"same version, and restart this machine"
 #define NL_NO_EVENTS	"cannot get events from the kernel module: %s. " NL_CHECK_VERSION
 
-/* Subscribe to events.  The connection cannot be used for anything else. */
+/* Subscribe to events.  The connection cannot be used for anything else.  Return an exit code. */
 int nl_subscribe(struct nl *nl);
 
 /* For poll(): it is readable when an event is there. */

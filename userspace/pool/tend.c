@@ -283,16 +283,14 @@ static void await_news(struct nl *events, int ms, u64 least_ms)
 int pool_tend(struct pool *p)
 {
 	struct nl events;
-	int err, ret = nl_open(&events, false);
+	int ret = nl_open(&events, false);
 
 	if (ret)
 		return ret;
 	if (!p->is_client)
 		thin_guard_fork(p->name);
 	presence_announce(PRESENCE_TEND, p->name);
-	err = nl_subscribe(&events);
-	if (err)
-		ret = fail(EXIT_ERROR, NL_NO_EVENTS, strerror(-err));
+	ret = nl_subscribe(&events);
 	while (!ret) {
 		struct tally t = { 0 };
 		u64 begin;

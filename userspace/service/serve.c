@@ -5,10 +5,8 @@
  * is lost.  Everything it needs to know can be read again, so it may be killed and restarted at
  * any time.
  */
-#include <errno.h>
 #include <fcntl.h>
 #include <signal.h>
-#include <string.h>
 #include <sys/mman.h>
 #include <sys/prctl.h>
 #include <sys/reboot.h>
@@ -187,11 +185,7 @@ int service_serve(const char *name)
 			    "service %s --mount DIR' sets one up", name, name);
 	d.v.wait = d.s.wait;
 	d.v.reboot = d.s.reboot;
-	ret = nl_open(&d.nl, false);
-	if (!ret)
-		ret = nl_open(&d.events, false);
-	if (!ret && nl_subscribe(&d.events))
-		ret = fail(EXIT_ERROR, NL_NO_EVENTS, strerror(errno));
+	ret = nl_open(&d.nl, false) ?: nl_open(&d.events, false) ?: nl_subscribe(&d.events);
 	if (ret)
 		return ret;
 	d.signals = get_signals();
