@@ -25,4 +25,7 @@ int rescue_prepare(const struct rescue_request *q, struct find *f);
 /* All of these for the disk of a plain volume, and then make_new(). */
 int rescue_member(const struct device *dev, const struct rescue_request *q, struct find *f);
 
+/* rescue_look.c.  Make the new volume on a snapshot of @path, whose content is @f. */
+int rescue_look(const char *path, struct find *f);
+
 #endif /* RAFTBLK_TOOL_CLUSTER_RESCUE_H */

@@ -19,7 +19,6 @@
 #include "../shard/rescue.h"
 #include "../shard/rescue_one.h"
 #include "args.h"
-#include "rescue_look.h"
 #include "verbs.h"
 
 /* Read the disk, say what is there, and do what was asked for.  Return EXIT_OK or an exit code. */

@@ -1,4 +1,10 @@
 // SPDX-License-Identifier: GPL-2.0
+#include <errno.h>
+#include <stdio.h>
+#include <sys/prctl.h>
+#include <sys/wait.h>
+#include <unistd.h>
+
 #include "../../kernel/core/base/port.h"
 #include "signals.h"
 
@@ -33,4 +39,34 @@ bool signals_are_pending(void)
 
 	sigemptyset(&none);
 	return signals_would_end(&none);
+}
+
+int signals_run_child(int (*work)(void *data), void *data, const sigset_t *before)
+{
+	const struct timespec moment = { .tv_nsec = 50000000 };
+	sigset_t blocked;
+	pid_t child;
+	int status;
+
+	/* If it is ignored, the exit code is lost. */
+	signal(SIGCHLD, SIG_DFL);
+	fflush(stdout);
+	child = fork();
+	if (child < 0)
+		return -errno;
+	if (!child) {
+		prctl(PR_SET_PDEATHSIG, SIGTERM);
+		sigprocmask(SIG_SETMASK, before, NULL);
+		status = work(data);
+		fflush(stdout);
+		_exit(status);
+	}
+	sigprocmask(SIG_BLOCK, NULL, &blocked);
+	while (!waitpid(child, &status, WNOHANG)) {
+		int number = sigtimedwait(&blocked, NULL, &moment);
+
+		if (number > 0)
+			kill(child, number);
+	}
+	return WIFEXITED(status) ? WEXITSTATUS(status) : -EINTR;
 }

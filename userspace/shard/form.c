@@ -1,8 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0
+#include <errno.h>
 #include <stdio.h>
 #include <string.h>
-#include <sys/prctl.h>
-#include <sys/wait.h>
 #include <unistd.h>
 
 #include "../cluster/member.h"
@@ -83,8 +82,9 @@ static int format_root(struct form *f)
 }
 
 /* The root is formatted last, so that a crash leaves nothing that could come up. */
-static int make_all(struct form *f)
+static int make_all(void *form)
 {
+	struct form *f = form;
 	struct site *site = &f->site;
 	int ret = lvm_create(&site->lvm, site->root.name, 0, layout_bytes(&f->root));
 	u32 minor;
@@ -121,41 +121,17 @@ static void undo(struct site *site, const char *group)
 			"@raftblk_volume=%s'.\n", format_uuid(site->root.uuid, uuid));
 }
 
-/* Wait for the child, and pass on to it the signals that were put off.  Return its exit code. */
-static int await_child(pid_t child)
-{
-	const struct timespec moment = { .tv_nsec = 50000000 };
-	sigset_t blocked;
-	int status;
-
-	sigprocmask(SIG_BLOCK, NULL, &blocked);
-	while (!waitpid(child, &status, WNOHANG)) {
-		int number = sigtimedwait(&blocked, NULL, &moment);
-
-		if (number > 0)
-			kill(child, number);
-	}
-	if (WIFEXITED(status))
-		return WEXITSTATUS(status);
-	progress_end();
-	return fail(EXIT_ERROR, "interrupted");
-}
-
-/* A child does the work, so that it can be ended at any point, and this process cleans up. */
 static int make_or_undo(struct form *f, const char *group)
 {
 	sigset_t before;
-	pid_t child;
 	int ret;
 
 	signals_defer(&before);
-	child = fork();
-	if (!child) {
-		prctl(PR_SET_PDEATHSIG, SIGTERM);
-		sigprocmask(SIG_SETMASK, &before, NULL);
-		_exit(make_all(f));
-	}
-	ret = child < 0 ? fail(EXIT_ERROR, "cannot start a process: %m") : await_child(child);
+	ret = signals_run_child(make_all, f, &before);
+	if (ret == -EINTR)
+		ret = fail(EXIT_ERROR, "interrupted");
+	else if (ret < 0)
+		ret = fail(EXIT_ERROR, "cannot start a process: %s", strerror(-ret));
 	if (ret)
 		undo(&f->site, group);
 	sigprocmask(SIG_SETMASK, &before, NULL);

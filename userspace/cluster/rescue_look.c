@@ -1,26 +1,33 @@
 // SPDX-License-Identifier: GPL-2.0
+/* rescue --look: a new volume on a snapshot, so that the disk stays as it is. */
+#include <errno.h>
 #include <limits.h>
-#include <signal.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-#include <sys/wait.h>
 #include <unistd.h>
 
-#include "../cluster/member.h"
 #include "../disk/device.h"
 #include "../disk/scan.h"
 #include "../lib/address.h"
 #include "../lib/clock.h"
 #include "../lib/error.h"
 #include "../lib/process.h"
+#include "../lib/signals.h"
 #include "../module/command.h"
 #include "../module/nl.h"
 #include "../module/volume.h"
-#include "rescue_look.h"
+#include "member.h"
+#include "rescue.h"
 
 #define LOOK	"-look"		/* also in 60-raftblk.rules */
 #define END_MS	10000
+
+/* @snapshot: of the disk that @f describes */
+struct look {
+	char snapshot[64];
+	struct find *f;
+};
 
 /* The udev rules leave this name alone. */
 static void name_look(const struct find *f, char name[RAFTBLK_NAME_LEN])
@@ -29,13 +36,15 @@ static void name_look(const struct find *f, char name[RAFTBLK_NAME_LEN])
 		 f->super.name);
 }
 
-/* The same on a snapshot.  Nobody else can reach it. */
-static int up_look(const char *path, struct find *f)
+/* Make the new volume, and bring it up.  Nobody else can reach it. */
+static int up_look(void *data)
 {
+	const struct look *l = data;
+	struct find *f = l->f;
 	char name[RAFTBLK_NAME_LEN], device[MEMBER_DEVICE];
 	struct device dev;
 	u32 minor;
-	int ret = device_open(&dev, path, true);
+	int ret = device_open(&dev, l->snapshot, true);
 
 	if (ret)
 		return ret;
@@ -48,7 +57,7 @@ static int up_look(const char *path, struct find *f)
 		ret = make_new(&dev, f);
 	device_close(&dev);
 	if (!ret)
-		ret = member_bring_up(path, &minor);
+		ret = member_bring_up(l->snapshot, &minor);
 	if (!ret)
 		printf("\nTo look at the data, run 'mount %s DIR'. This does not change %s.\n"
 		       "To end this, unmount DIR, and run 'raftblk down %s'.\n",
@@ -86,17 +95,6 @@ static void forget_snapshot(const char *snapshot)
 		shell_run("dmsetup remove --deferred '%s'", snapshot);
 }
 
-/* Ctrl-C would leave a snapshot behind, and the disk in use.  So only a child ends at once. */
-static void hold_signals(sigset_t *held)
-{
-	sigemptyset(held);
-	sigaddset(held, SIGINT);
-	sigaddset(held, SIGTERM);
-	sigaddset(held, SIGHUP);
-	sigaddset(held, SIGCHLD);
-	sigprocmask(SIG_BLOCK, held, NULL);
-}
-
 /*
  * The module finishes what the child has asked for.  So the volume may be up, or still come up;
  * without its disk, that fails soon.
@@ -116,46 +114,28 @@ static void end_look(const char *path, const struct find *f)
 		member_down(&nl, VOLUME_GROUP(name), true);
 }
 
-/* It may take long to read a bad disk. */
-static int up_in_child(const char *path, struct find *f, const sigset_t *held)
-{
-	int sig, status, ret;
-	pid_t child;
-
-	fflush(stdout);
-	child = fork();
-	if (!child) {
-		sigprocmask(SIG_UNBLOCK, held, NULL);
-		ret = up_look(path, f);
-		fflush(stdout);
-		_exit(ret);
-	}
-	if (child < 0)
-		return fail(EXIT_ERROR, "no process can be started: %m");
-	while (!waitpid(child, &status, WNOHANG))
-		if (!sigwait(held, &sig) && sig != SIGCHLD)
-			kill(child, sig);
-	if (WIFEXITED(status))
-		return WEXITSTATUS(status);
-	end_look(path, f);
-	return fail(EXIT_ERROR, "interrupted; %s is as it was", f->path);
-}
-
 int rescue_look(const char *path, struct find *f)
 {
-	char snapshot[64] = "", log[64] = "";
-	sigset_t held;
+	struct look l = { .f = f };
+	char log[64] = "";
+	sigset_t before;
 	int ret;
 
-	hold_signals(&held);
-	ret = make_snapshot(path, "", snapshot);
+	/* Ctrl-C would leave a snapshot behind, and the disk in use.  But a bad disk takes long. */
+	signals_defer(&before);
+	ret = make_snapshot(path, "", l.snapshot);
 	if (!ret && f->log[0])
 		ret = make_snapshot(f->log, "-log", log);
 	f->path = path;
 	f->log_snapshot = log[0] ? log : NULL;
-	if (!ret)
-		ret = up_in_child(snapshot, f, &held);
-	forget_snapshot(snapshot);
+	ret = ret ?: signals_run_child(up_look, &l, &before);
+	if (ret == -EINTR) {
+		end_look(l.snapshot, f);
+		ret = fail(EXIT_ERROR, "interrupted; %s is as it was", path);
+	} else if (ret < 0) {
+		ret = fail(EXIT_ERROR, "no process can be started: %s", strerror(-ret));
+	}
+	forget_snapshot(l.snapshot);
 	forget_snapshot(log);
 	return ret;
 }
