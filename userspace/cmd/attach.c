@@ -45,16 +45,6 @@ static int parse_remotes(const char *text, struct attach *at)
 	return at->nr ? EXIT_OK : fail(EXIT_USAGE, "the address of a member is missing");
 }
 
-static int parse_attach(const struct args *a, struct attach *at)
-{
-	char given[TOKEN_INPUT];
-	int ret = token_hide(a, given) ?: parse_remotes(a->pos[0], at) ?:
-		  token_take(a, given, TOKEN_CLIENT, &at->token);
-
-	explicit_bzero(given, sizeof(given));
-	return ret;
-}
-
 static int refuse_member(const char *name, const char *path)
 {
 	return fail(REFUSED(EXISTS), "this machine has a member of volume '%s' on %s, and cannot be its client as "
@@ -141,7 +131,9 @@ static int attach_as_client(struct target *t, const struct args *a)
 {
 	struct raftblk_disk_ticket ticket;
 	struct attach at = { 0 };
-	int ret = parse_attach(a, &at) ?: target_connect(t, false) ?: attach(t->nl, &at, &ticket);
+	int ret = token_hide(a, TOKEN_CLIENT, &at.token) ?: parse_remotes(a->pos[0], &at) ?:
+		  token_take(a, TOKEN_CLIENT, &at.token) ?: target_connect(t, false) ?:
+		  attach(t->nl, &at, &ticket);
 
 	explicit_bzero(&at, sizeof(at));
 	explicit_bzero(&ticket, sizeof(ticket));

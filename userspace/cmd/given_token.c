@@ -8,12 +8,14 @@
 #include "../lib/error.h"
 #include "given_token.h"
 
-int token_hide(const struct args *a, char *given)
+/* What is wrong with the value of --token, or NULL */
+static const char *problem;
+
+int token_hide(const struct args *a, enum token_kind kind, struct token *t)
 {
-	given[0] = 0;
 	if (!a->opt[OPT_TOKEN])
 		return EXIT_OK;
-	snprintf(given, TOKEN_INPUT, "%s", a->opt[OPT_TOKEN]);
+	problem = token_parse(a->opt[OPT_TOKEN], kind, t);
 	memset((char *)a->opt[OPT_TOKEN], 'x', strlen(a->opt[OPT_TOKEN]));
 	return a->opt[OPT_TOKEN_FILE] ? fail(EXIT_USAGE, "use --token or --token-file, not both") :
 					EXIT_OK;
@@ -38,15 +40,13 @@ static const char *read_quietly(FILE *f, enum token_kind kind, struct token *t)
 	return why;
 }
 
-int token_take(const struct args *a, const char *given, enum token_kind kind, struct token *t)
+int token_take(const struct args *a, enum token_kind kind, struct token *t)
 {
 	const char *why;
 	FILE *f = stdin;
 
-	if (a->opt[OPT_TOKEN]) {
-		why = token_parse(given, kind, t);
-		return why ? fail(EXIT_USAGE, "--token: %s", why) : EXIT_OK;
-	}
+	if (a->opt[OPT_TOKEN])
+		return problem ? fail(EXIT_USAGE, "--token: %s", problem) : EXIT_OK;
 	if (a->opt[OPT_TOKEN_FILE] && strcmp(a->opt[OPT_TOKEN_FILE], "-")) {
 		f = fopen(a->opt[OPT_TOKEN_FILE], "re");
 		if (!f)

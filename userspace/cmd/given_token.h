@@ -13,12 +13,12 @@
 	{ OPT_TOKEN_FILE, "token-file", "FILE", "read the token from FILE; - is standard input", FOR_ALL }
 
 /*
- * Move the value of --token to @given, which has TOKEN_INPUT bytes.  Do this first, because all
- * users can read the arguments of a process.  Erase @given.  Return EXIT_OK or an exit code.
+ * Parse the value of --token into @t, and overwrite it.  Do this first, because all users can read
+ * the arguments of a process.  Both return EXIT_OK or an exit code.
  */
-int token_hide(const struct args *a, char *given);
+int token_hide(const struct args *a, enum token_kind kind, struct token *t);
 
-/* Parse @given, or read the token.  Return EXIT_OK or an exit code. */
-int token_take(const struct args *a, const char *given, enum token_kind kind, struct token *t);
+/* When the other arguments are checked: refuse that value if it was wrong, or read the token. */
+int token_take(const struct args *a, enum token_kind kind, struct token *t);
 
 #endif /* RAFTBLK_TOOL_GIVEN_TOKEN_H */

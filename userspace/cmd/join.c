@@ -332,11 +332,9 @@ static int join_with_group(struct target *t, const struct args *a, struct join *
 
 /* ---- the command ---- */
 
-static int join_args(const struct args *a, const char *token, struct join *join,
-		     struct raftblk_super *s)
+static int parse_member(const struct args *a, struct join *join, struct raftblk_super *s)
 {
 	const char *replaced = a->opt[OPT_REPLACE], *why;
-	struct token t;
 	int ret;
 
 	join->learner = args_is(a, OPT_ROLE, "learner");
@@ -360,25 +358,21 @@ static int join_args(const struct args *a, const char *token, struct join *join,
 		return fail(EXIT_USAGE, "--addr: only this machine can reach %s; give the address that the "
 			    "others use", a->opt[OPT_ADDR]);
 	if (!memcmp(&join->remote, &s->listen, sizeof(s->listen)))
-		ret = fail(EXIT_USAGE, "the first address must be another member's address; --addr is the "
-			   "address of this machine");
-	if (!ret)
-		ret = token_take(a, token, TOKEN_JOIN, &t);
-	if (ret)
-		return ret;
+		return fail(EXIT_USAGE, "the first address must be another member's address; --addr is the "
+			    "address of this machine");
+	return EXIT_OK;
+}
+
+static int parse_join(const struct args *a, struct join *join, struct raftblk_super *s)
+{
+	struct token t = { 0 };
+	int ret = token_hide(a, TOKEN_JOIN, &t) ?: parse_member(a, join, s) ?:
+		  token_take(a, TOKEN_JOIN, &t);
+
 	memcpy(s->uuid, t.uuid, sizeof(s->uuid));
 	memcpy(join->token, t.key, sizeof(t.key));
 	get_random_bytes(s->secrets.private_key, sizeof(s->secrets.private_key));
 	explicit_bzero(&t, sizeof(t));
-	return EXIT_OK;
-}
-
-static int join_args_hidden(const struct args *a, struct join *join, struct raftblk_super *s)
-{
-	char token[TOKEN_INPUT];
-	int ret = token_hide(a, token) ?: join_args(a, token, join, s);
-
-	explicit_bzero(token, sizeof(token));
 	return ret;
 }
 
@@ -423,7 +417,7 @@ static int run_join(struct target *t, const struct args *a)
 	struct raftblk_super s = { 0 };
 	struct join join = { 0 };
 	int ret = check_device_or_group(a) ?: adopt_check_options(a) ?: large_writes_check(a) ?:
-		  join_args_hidden(a, &join, &s);
+		  parse_join(a, &join, &s);
 
 	if (!ret)
 		ret = (a->opt[OPT_VG] ? join_with_group : join_with_device)(t, a, &join, &s);
