@@ -323,7 +323,7 @@ int adopt_confirm(const struct device *dev, const struct args *a, const struct a
 void adopt_undo(const char *path, const struct adoption *ad)
 {
 	static struct find f;
-	struct device dev;
+	struct device dev __device_close = { .fd = -1 };
 	bool undone = false;
 
 	if (ad->was_member || device_open(&dev, path, true))
@@ -333,7 +333,6 @@ void adopt_undo(const char *path, const struct adoption *ad)
 	else if (!super_peek(&dev, &f.super))
 		undone = !read_disk(&dev, true, &f) && !release_member(&dev, &f, false);
 	raftblk_secrets_forget(&f.super.secrets);
-	device_close(&dev);
 	if (undone)
 		fprintf(stderr, "%s has its data back, as it was.\n", path);
 }

@@ -5,7 +5,6 @@
  * This does to the disk what rescue does.  But the original volume goes on, and is not even asked.
  */
 #include <stdio.h>
-#include <stdlib.h>
 #include <string.h>
 
 #include "../cluster/member.h"
@@ -84,22 +83,14 @@ static int clone_device(struct device *dev, const struct args *a, struct find *f
 static int run_clone(const struct args *a)
 {
 	const char *path = a->pos[0];
-	char name[RAFTBLK_NAME_LEN];
+	static struct find f;
 	struct device dev;
-	struct find *f;
-	int ret = device_claim(&dev, path, a->opt[OPT_FORCE]);
+	int ret = device_claim(&dev, path, a->opt[OPT_FORCE]) ?: clone_device(&dev, a, &f);
+	const char *name = FORMAT("%s", f.super.name);
 
-	if (ret)
-		return ret;
-	f = calloc(1, sizeof(*f));
-	ret = clone_device(&dev, a, f);
 	device_close(&dev);	/* the module needs it exclusively */
-	snprintf(name, sizeof(name), "%s", f->super.name);
-	explicit_bzero(f, sizeof(*f));
-	free(f);
-	if (ret)
-		return ret;
-	ret = member_up_new(path, name, !a->opt[OPT_NO_UP]);
+	explicit_bzero(&f, sizeof(f));
+	ret = ret ?: member_up_new(path, name, !a->opt[OPT_NO_UP]);
 	if (!ret && !a->opt[OPT_NO_UP])
 		printf("For each other copy, run 'raftblk member add %s' here. It prints a command to run\n"
 		       "on that machine; add --force to it.\n", name);

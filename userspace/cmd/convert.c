@@ -51,7 +51,7 @@ static int convert(const struct device *dev, const struct raftblk_super *s, int 
 static int run_convert(const struct args *a)
 {
 	struct raftblk_super s;
-	struct device dev;
+	struct device dev __device_close = { .fd = -1 };
 	const char *why;
 	int copy, err, ret = device_claim(&dev, a->pos[0], a->opt[OPT_FORCE]);
 
@@ -60,16 +60,12 @@ static int run_convert(const struct args *a)
 	err = device_super(&dev, &s, &copy, &why);
 	raftblk_secrets_forget(&s.secrets);
 	if (err == -ENODATA)
-		ret = fail(REFUSED(NOT_FOUND), "%s is not a member of a raftblk volume; nothing was done", dev.path);
-	else if (err)
-		ret = fail(EXIT_ERROR, "%s: %s", dev.path, why);
-	else if (first_needs_convert(&dev, &s))
-		ret = (a->opt[OPT_FORCE] ? EXIT_OK : home_refuse_reused(&dev)) ?:
-		      convert(&dev, &s, copy);
-	else
-		ret = tell_unchanged(&dev, &s);
-	device_close(&dev);
-	return ret;
+		return fail(REFUSED(NOT_FOUND), "%s is not a member of a raftblk volume; nothing was done", dev.path);
+	if (err)
+		return fail(EXIT_ERROR, "%s: %s", dev.path, why);
+	if (!first_needs_convert(&dev, &s))
+		return tell_unchanged(&dev, &s);
+	return (a->opt[OPT_FORCE] ? EXIT_OK : home_refuse_reused(&dev)) ?: convert(&dev, &s, copy);
 }
 
 static const struct opt convert_opts[] = {

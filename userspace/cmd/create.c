@@ -128,13 +128,10 @@ static void leave_to_module(struct raftblk_super *s)
 
 static void erase_again(const char *path)
 {
-	struct device dev;
+	struct device dev __device_close = { .fd = -1 };
 
-	if (device_open(&dev, path, true))
-		return;
-	if (!format_erase(&dev))
+	if (!device_open(&dev, path, true) && !format_erase(&dev))
 		fprintf(stderr, "What was written to %s has been erased again.\n", path);
-	device_close(&dev);
 }
 
 /* Bring up a member that was just made.  If that fails, erase it again.  @ad: for --adopt */

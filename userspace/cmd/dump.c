@@ -35,7 +35,7 @@ static int show(const struct device *dev, const struct args *a)
 
 static int run_dump(const struct args *a)
 {
-	struct device dev;
+	struct device dev __device_close = { .fd = -1 };
 	int ret = device_open(&dev, a->pos[0], false);
 	int no_log;
 
@@ -43,9 +43,7 @@ static int run_dump(const struct args *a)
 		return ret;
 	first_refuse(&dev);	/* only to say so, because such a device can be read */
 	no_log = home_open_log(&dev, false);	/* then show the rest */
-	ret = show(&dev, a) ?: no_log;
-	device_close(&dev);
-	return ret;
+	return show(&dev, a) ?: no_log;
 }
 
 static const struct opt dump_opts[] = {

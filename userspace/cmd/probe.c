@@ -27,7 +27,7 @@ static void renew_ticket(const char *device)
 
 static int probe(const struct args *a)
 {
-	struct device dev = { .path = a->pos[0], .fd = -1 };
+	struct device dev __device_close = { .fd = -1 };
 	struct raftblk_super s;
 	char uuid[37];
 	const char *why;
@@ -62,7 +62,6 @@ static int probe(const struct args *a)
 	} else {
 		ret = EXIT_ERROR;
 	}
-	device_close(&dev);
 	raftblk_secrets_forget(&s.secrets);
 	return ret;
 }

@@ -120,7 +120,7 @@ static int release(struct device *dev, const struct args *a, struct find *f)
 static int run_release(const struct args *a)
 {
 	static struct find f;
-	struct device dev;
+	struct device dev __device_close = { .fd = -1 };
 	int ret = device_claim(&dev, a->pos[0], a->opt[OPT_FORCE]);
 	bool force = a->opt[OPT_FORCE], resumes;
 
@@ -137,7 +137,6 @@ static int run_release(const struct args *a)
 	if (!ret && !resumes)
 		tell_rest(&f);
 	raftblk_secrets_forget(&f.super.secrets);
-	device_close(&dev);
 	return ret;
 }
 

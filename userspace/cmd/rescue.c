@@ -111,15 +111,13 @@ static int run_on_copy(struct target *t, const struct args *a, const struct resc
 static int run_on_name(struct target *t, const struct args *a, struct rescue_request q)
 {
 	const struct lv *copy;
-	struct lvm_listing s = { 0 };
+	struct lvm_listing s __listing = { 0 };
 	int ret = copy_name_find(&s, a->pos[0], COPY_TO_RESCUE, &copy);
 
-	if (!ret) {
-		q.path = copy->path;
-		ret = run_on_copy(t, a, &q);
-	}
-	lvm_listing_free(&s);
-	return ret;
+	if (ret)
+		return ret;
+	q.path = copy->path;
+	return run_on_copy(t, a, &q);
 }
 
 static int run_on_catalog(struct target *t, const struct args *a, const struct rescue_request *q)

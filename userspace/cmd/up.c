@@ -50,7 +50,7 @@ static void tell_addresses(const char *path)
 	struct raftblk_vote vote;
 	struct raftblk_ckpt ckpt;
 	struct home_disk d;
-	struct device dev;
+	struct device dev __device_close = { .fd = -1 };
 
 	if (home_describe(path, &d))
 		fputs(advice_clone(path, &d.super), stderr);
@@ -65,7 +65,6 @@ static void tell_addresses(const char *path)
 			fprintf(stderr, "%s%u=ADDR", i ? "," : "", ckpt.applied.config.member[i].id);
 		fputs("\n", stderr);
 	}
-	device_close(&dev);
 }
 
 /* Is it up already?  Then say so. */

@@ -19,44 +19,37 @@ static int wipe_path(const char *path, const struct args *a)
 		.force = a->opt[OPT_FORCE], .keep_copies = a->opt[OPT_KEEP_COPIES],
 	};
 	struct raftblk_super s;
-	struct device dev;
-	const char *why;
-	int copy, err, ret;
+	struct device dev __device_close = { .fd = -1 };
+	int err, ret;
 
 	ret = device_claim(&dev, path, a->opt[OPT_FORCE]);
 	if (ret)
 		return ret;
-	err = device_super(&dev, &s, &copy, &why);
-	raftblk_secrets_forget(&s.secrets);
+	err = super_peek(&dev, &s);
 	if (err == -ENODATA)
-		ret = fail(REFUSED(NOT_FOUND), "%s is not a member of a raftblk volume; nothing was done",
-			   dev.path);
-	else if (err && err != -EBADMSG && err != -EOPNOTSUPP)
-		ret = fail(REFUSED(DAMAGED), "%s: cannot be read: %s; check the disk, dmesg may say more",
-			   dev.path, strerror(-err));
-	else
-		first_refuse(&dev);	/* only to say so, before the question */
-	if (!ret && !a->opt[OPT_FORCE])
-		ret = home_refuse_reused(&dev);
-	if (!ret && a->opt[OPT_KEEP_COPIES] && (err || !raftblk_super_is_pool(&s)))
-		ret = fail(EXIT_USAGE, "--keep-copies is only for the root of a pool; nothing was done");
-	if (!ret && !err && s.incompat & RAFTBLK_POOLED)
-		ret = wipe_in_pool(&dev, &s, &q);
-	else if (!ret)
-		ret = wipe_device(&dev, err ? NULL : &s, &q);
-	device_close(&dev);
-	return ret;
+		return fail(REFUSED(NOT_FOUND), "%s is not a member of a raftblk volume; nothing was done",
+			    dev.path);
+	if (err && err != -EBADMSG && err != -EOPNOTSUPP)
+		return fail(REFUSED(DAMAGED), "%s: cannot be read: %s; check the disk, dmesg may say more",
+			    dev.path, strerror(-err));
+	first_refuse(&dev);	/* only to say so, before the question */
+	ret = q.force ? EXIT_OK : home_refuse_reused(&dev);
+	if (ret)
+		return ret;
+	if (q.keep_copies && (err || !raftblk_super_is_pool(&s)))
+		return fail(EXIT_USAGE, "--keep-copies is only for the root of a pool; nothing was done");
+	if (!err && s.incompat & RAFTBLK_POOLED)
+		return wipe_in_pool(&dev, &s, &q);
+	return wipe_device(&dev, err ? NULL : &s, &q);
 }
 
 static int wipe_named(const struct args *a)
 {
 	const struct lv *copy;
-	struct lvm_listing s = { 0 };
-	int ret = copy_name_find(&s, a->pos[0], COPY_TO_WIPE, &copy);
+	struct lvm_listing s __listing = { 0 };
 
-	ret = ret ?: wipe_check_left_over(&s, copy) ?: wipe_path(copy->path, a);
-	lvm_listing_free(&s);
-	return ret;
+	return copy_name_find(&s, a->pos[0], COPY_TO_WIPE, &copy) ?:
+	       wipe_check_left_over(&s, copy) ?: wipe_path(copy->path, a);
 }
 
 static int run_wipe(struct target *t, const struct args *a)

@@ -266,7 +266,7 @@ static bool each_late(const char *fstab, const char *device,
 		      void *data)
 {
 	struct late late = { .device = device };
-	struct fstab table;
+	struct fstab table __fstab_free = { };
 
 	if (!fstab_read(&table, fstab))
 		return false;
@@ -276,7 +276,6 @@ static bool each_late(const char *fstab, const char *device,
 		if (needs_volume(&late, &l->meant))
 			call(&late, l, data);
 	free(late.dirs);
-	fstab_free(&table);
 	return true;
 }
 
@@ -344,7 +343,7 @@ int fstab_print_late(const char *fstab)
 
 bool fstab_is_wrong(const char *name, const char *device, char *advice)
 {
-	struct fstab table;
+	struct fstab table __fstab_free = { };
 
 	advice[0] = 0;
 	if (!fstab_read(&table, "/etc/fstab"))
@@ -354,7 +353,6 @@ bool fstab_is_wrong(const char *name, const char *device, char *advice)
 			snprintf(advice, FSTAB_ADVICE, "/etc/fstab has %s, which is volume '%s' now, and can "
 				 "be another one after the next boot of this machine. Write /dev/raftblk/NAME "
 				 "of the volume that you mean.", device, name);
-	fstab_free(&table);
 	return advice[0];
 }
 
@@ -405,7 +403,7 @@ static void advise_path(const struct mntent *line, const char *name, char *advic
 
 bool fstab_misses_pooled(const char *name, char *advice)
 {
-	struct fstab table;
+	struct fstab table __fstab_free = { };
 
 	advice[0] = 0;
 	if (!fstab_read(&table, "/etc/fstab"))
@@ -413,6 +411,5 @@ bool fstab_misses_pooled(const char *name, char *advice)
 	for (const struct fstab_line *l = table.line; l < table.line + table.nr && !advice[0]; l++)
 		if (is_unseen(&l->meant))
 			advise_path(&l->meant, name, advice);
-	fstab_free(&table);
 	return advice[0];
 }

@@ -78,11 +78,8 @@ bool fstab_read(struct fstab *table, const char *path)
 	*table = (struct fstab){ 0 };
 	while (ok && getline(&text, &size, f) > 0)
 		ok = parse_line(table, text + (strncmp(text, BOM, strlen(BOM)) ? 0 : strlen(BOM)));
-	ok = ok && !ferror(f);
 	free(text);
-	if (!ok)
-		fstab_free(table);
-	return ok;
+	return ok && !ferror(f);
 }
 
 void fstab_free(struct fstab *table)

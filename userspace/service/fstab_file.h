@@ -32,9 +32,10 @@ struct fstab {
 	size_t nr;
 };
 
-/* A byte order mark is passed over.  Return false and errno; then there is nothing to free. */
+/* A byte order mark is passed over.  Return false and errno.  Free @table in any case. */
 bool fstab_read(struct fstab *table, const char *path);
 void fstab_free(struct fstab *table);
+#define __fstab_free	__attribute__((cleanup(fstab_free)))
 
 /*
  * Print the line with @more behind its options, in a form that each version of systemd takes.  Its
