@@ -67,8 +67,7 @@ static int follow(struct nl *nl, const char *name)
 			j = with_time(spec_json(event));
 			name_client(j, event);
 		}
-		puts(json_object_to_json_string_ext(j, JSON_C_TO_STRING_NOSLASHESCAPE));
-		json_object_put(j);
+		j_print_line(stdout, j);
 		if (fflush(stdout))
 			return EXIT_OK;		/* the reader has gone */
 	}

@@ -7,25 +7,22 @@
 #include "args.h"
 #include "verbs.h"
 
-static struct json_object *verb_json(const struct verb *v)
+static void describe_verb(struct json_object *j, const struct verb *v)
 {
-	struct json_object *j = json_object_new_object();
-	struct json_object *opts = json_object_new_array();
+	struct json_object *opts;
 
-	json_object_object_add(j, "name", json_object_new_string(v->name));
-	json_object_object_add(j, "args", json_object_new_string(v->args));
-	json_object_object_add(j, "summary", json_object_new_string(v->summary));
+	j_set_str(j, "name", v->name);
+	j_set_str(j, "args", v->args);
+	j_set_str(j, "summary", v->summary);
+	opts = j_array(j, "options");
 	for (const struct opt *o = v->opts; o && o->name; o++) {
-		struct json_object *jo = json_object_new_object();
+		struct json_object *jo = j_append(opts);
 
-		json_object_object_add(jo, "name", json_object_new_string(o->name));
+		j_set_str(jo, "name", o->name);
 		json_object_object_add(jo, "arg", o->arg ? json_object_new_string(o->arg) : NULL);
-		json_object_object_add(jo, "help", json_object_new_string(o->help));
-		json_object_object_add(jo, "required", json_object_new_boolean(o->use & REQUIRED));
-		json_object_array_add(opts, jo);
+		j_set_str(jo, "help", o->help);
+		j_set_bool(jo, "required", o->use & REQUIRED);
 	}
-	json_object_object_add(j, "options", opts);
-	return j;
 }
 
 static int help_json(void)
@@ -33,7 +30,7 @@ static int help_json(void)
 	struct json_object *all = json_object_new_array();
 
 	for (size_t i = 0; verbs[i]; i++)
-		json_object_array_add(all, verb_json(verbs[i]));
+		describe_verb(j_append(all), verbs[i]);
 	j_print(all);
 	return EXIT_OK;
 }
@@ -47,8 +44,7 @@ static int run_help(const struct args *a)
 	if (a->nr_pos) {
 		v = verb_find(a->pos[0]);
 		if (!v)
-			return fail(EXIT_USAGE, "unknown verb '%s'; 'raftblk help' lists the verbs",
-				    a->pos[0]);
+			return fail(EXIT_USAGE, UNKNOWN_VERB, a->pos[0]);
 		verb_help(v);
 		return EXIT_OK;
 	}

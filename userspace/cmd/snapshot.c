@@ -29,7 +29,7 @@ static const char *state_of(const struct pool_snapshot *snap)
 
 static void add_json(struct json_object *list, const struct pool_snapshot *snap)
 {
-	struct json_object *j = json_object_new_object(), *machines;
+	struct json_object *j = j_append(list), *machines;
 	char uuid[37];
 
 	j_set_str(j, "volume", snap->volume);
@@ -42,7 +42,6 @@ static void add_json(struct json_object *list, const struct pool_snapshot *snap)
 	snapshot_for_each_taker(t, snap)
 		if (t->take == TAKE_HAS)
 			json_object_array_add(machines, json_object_new_uint64(t->machine));
-	json_object_array_add(list, j);
 }
 
 static void add_row(struct table *table, const struct pool *p, const struct pool_snapshot *snap)

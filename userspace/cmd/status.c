@@ -109,11 +109,9 @@ static int run_status(struct target *t, const struct args *a)
 
 static void print_pool_metrics(struct nl_volume *volumes)
 {
-	struct report **reports = calloc(list_count(volumes) + 1, sizeof(*reports));
+	struct report **reports = zalloc((list_count(volumes) + 1) * sizeof(*reports));
 	size_t nr = 0;
 
-	if (!reports)
-		abort();
 	list_for_each(vol, volumes) {
 		reports[nr] = report_take(vol, false);
 		nr += !!reports[nr];

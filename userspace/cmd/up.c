@@ -67,16 +67,12 @@ static void tell_addresses(const char *path)
 	}
 }
 
-/* Is it up already?  Then say so. */
-static bool is_up(struct nl *nl, const char *path)
+/* The volume that is up on the device @path, or NULL */
+static struct nl_volume *volume_on(struct nl *nl, const char *path)
 {
-	struct nl_volume *vol __put = NULL;
 	struct stat st;
 
-	vol = stat(path, &st) ? NULL : device_volume(nl, st.st_rdev);
-	if (vol)
-		show_up(nl, vol->name, vol->minor);
-	return vol;
+	return stat(path, &st) ? NULL : device_volume(nl, st.st_rdev);
 }
 
 /*
@@ -140,11 +136,9 @@ static int start_member(struct nl *nl, const char *device, const struct args *a)
 /* What is up on @path may be the root of a pool, or of a volume with shards. */
 static int start_rest(struct nl *nl, const char *path, bool wait, bool force)
 {
-	struct nl_volume *vol __put = NULL;
+	struct nl_volume *vol __put = volume_on(nl, path);
 	int ret = EXIT_OK;
-	struct stat st;
 
-	vol = stat(path, &st) ? NULL : device_volume(nl, st.st_rdev);
 	if (vol && vol->is_pool)
 		ret = pool_up(nl, vol->name);
 	else if (vol && vol->shards && !vol->fault)
@@ -174,16 +168,18 @@ static int bring_up(struct nl *nl, const char *path, const struct args *a)
 {
 	int fd __close = -1;
 	int ret = a->opt[OPT_FORCE] && !a->opt[OPT_YES] ? home_confirm(path) : EXIT_OK;
-	bool was_up;
+	struct nl_volume *up __put = NULL;
 
 	/* Nobody waits for an answer to that question. */
 	if (ret)
 		return ret;
 	fd = lock_device(path);
-	was_up = !a->opt[OPT_ADDR] && is_up(nl, path);
-	if (!was_up)
+	up = a->opt[OPT_ADDR] ? NULL : volume_on(nl, path);
+	if (up)
+		show_up(nl, up->name, up->minor);
+	else
 		ret = check_shards(path) ?: start_member(nl, path, a);
-	return ret ?: start_rest(nl, path, !was_up, a->opt[OPT_FORCE]);
+	return ret ?: start_rest(nl, path, !up, a->opt[OPT_FORCE]);
 }
 
 /* Which of several copies is the right one, only the user knows. */

@@ -1,6 +1,5 @@
 // SPDX-License-Identifier: GPL-2.0
 #include <stdio.h>
-#include <stdlib.h>
 #include <string.h>
 
 #include "../lib/error.h"
@@ -47,16 +46,13 @@ int watch(struct target *t, const struct args *a, bool all, unsigned int ms,
 struct watched *watched_find(const char *name)
 {
 	static struct watched *all;
-	static size_t nr;
+	struct watched **w = &all;
 
-	for (size_t i = 0; i < nr; i++) {
-		if (!strcmp(all[i].name, name))
-			return &all[i];
+	while (*w && strcmp((*w)->name, name))
+		w = &(*w)->next;
+	if (!*w) {
+		*w = zalloc(sizeof(**w));
+		snprintf((*w)->name, sizeof((*w)->name), "%s", name);
 	}
-	all = reallocarray(all, nr + 1, sizeof(*all));
-	if (!all)
-		exit(fail(EXIT_ERROR, "no memory"));
-	memset(&all[nr], 0, sizeof(*all));
-	snprintf(all[nr].name, sizeof(all[nr].name), "%s", name);
-	return &all[nr++];
+	return *w;
 }

@@ -23,6 +23,7 @@ int watch(struct target *t, const struct args *a, bool all, unsigned int ms,
  * @advice: what was last said about the next boot
  */
 struct watched {
+	struct watched *next;
 	char name[32];
 	struct news told;
 	char advice[FSTAB_ADVICE];
