@@ -151,7 +151,7 @@ static void add_all(struct nl_volume **list, const struct node *n)
 /* A name finds no copy without a device. */
 static u32 minor_of(const struct group *group)
 {
-	if (group->by_minor)
+	if (group->pool)
 		return group->minor;
 	for_each_volume(v)
 		if (current->node->device[v->nr].minor && !strcmp(group->root, v->name))

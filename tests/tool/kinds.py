@@ -30,6 +30,8 @@ VOLUMES = (
     {'minor': 905, 'name': 'late', 'pool': 'tank', 'client-name': 'n1'},
     {'minor': 906, 'name': 'late', 'pool': 'tank', 'bare': 1},
     {'minor': 907, 'name': 'far', 'client-name': 'web1'},
+    # After it was listed, it goes down, and another volume gets its minor.
+    {'minor': 908, 'name': 'brief', 'pool': 'tank'},
 )
 
 
@@ -49,6 +51,8 @@ class Kinds(Module):
 
     def find(self, asked):
         """Like the module, it finds no copy without a device by its name."""
+        if asked.get('minor') == 908:
+            return [{**self.volumes[-1], 'name': 'other'}]
         return [v for v in self.volumes if v['minor'] == asked.get('minor') or
                 (v['name'] == asked.get('name') and 'bare' not in v)]
 

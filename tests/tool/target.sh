@@ -24,4 +24,9 @@ refused "a pool has no data to fence" 2 "'tank' is a pool" tool fence tank 3
 refused "a shard has no name" 2 "handled as a whole" tool down wide/1
 refused "a client changes nothing" 1 "only a client" tool transfer far 2
 refused "a usage error comes before 'not up'" 2 "is not a size" tool resize missing much
+for words in "verify tank/brief --rewrite 2 --yes" "transfer tank/brief 2" "status tank/brief"; do
+	read -ra line <<< "$words"
+	refused "$words: the minor is another volume's now" 1 "no longer up" tool "${line[@]}"
+	sends "" "${line[@]}" 2> /dev/null
+done
 end

@@ -111,7 +111,7 @@ static void look_up(struct target *t)
 
 	if (connected && t->pool_name[0] && member_is_pool(t->nl, t->pool_name)) {
 		t->vol = pooled_find(t->nl, t->pool_name, t->name, false);
-		t->group.by_minor = true;
+		t->group.pool = t->pool_name;
 		t->group.minor = or_zero(t->vol, minor);
 		return;
 	}

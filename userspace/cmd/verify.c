@@ -24,18 +24,6 @@ static int confirm_rewrite(struct nl_volume *vol, u32 node)
 	return confirm_name(warning, "volume", vol->name);
 }
 
-/* A machine may have the device of a pool's volume, and apart from it a copy that came later. */
-static void prefer_copy(struct target *t)
-{
-	struct nl_volume *copy = pooled_find(t->nl, t->pool_name, t->vol->name, true);
-
-	if (!copy)
-		return;
-	t->group.by_minor = true;
-	t->group.minor = copy->minor;
-	target_set_state(t, copy);
-}
-
 static int check_verify(const struct args *a)
 {
 	if (a->opt[OPT_REWRITE] && (a->opt[OPT_REPAIR] || a->opt[OPT_STOP]))
@@ -66,15 +54,22 @@ static int run_verify(struct target *t, const struct args *a)
 		.stop = a->opt[OPT_STOP], .if_leader = a->opt[OPT_IF_LEADER],
 		.json = a->opt[OPT_JSON],
 	};
+	struct nl_volume *copy __put = NULL;
 	const char *node = a->opt[OPT_REWRITE];
 	int ret = node ? node_find(t->vol, NODE_MEMBER, node, &q.rewrite) : EXIT_OK;
 
+	/* A machine may have the device, and apart from it a copy that came later. */
 	if (t->kind == TARGET_POOLED)
-		prefer_copy(t);
+		copy = pooled_find(t->nl, t->pool_name, t->vol->name, true);
+	if (copy) {
+		t->group = *GROUP_OF(copy);
+		target_set_state(t, spec_get(copy));
+	}
 	ret = ret ?: target_check_member(t);
 	if (!ret && q.rewrite && !a->opt[OPT_YES])
 		ret = confirm_rewrite(t->vol, q.rewrite);
-	return ret ?: verify_target(t, &q);
+	/* The volume may have gone while the user was asked. */
+	return ret ?: target_refresh(t) ?: verify_target(t, &q);
 }
 
 static const struct opt verify_opts[] = {

@@ -17,14 +17,6 @@ static int get_all(struct nl *nl, struct nl_volume **volumes)
 	return EXIT_OK;
 }
 
-/* The module gives the minor number of a volume that has gone to the next one. */
-static int check_same(const struct target *t, const struct nl_volume *vol)
-{
-	if (!t->group.by_minor || (!strcmp(vol->name, t->name) && !strcmp(vol->pool, t->pool_name)))
-		return EXIT_OK;
-	return fail(REFUSED(NOT_UP), "%s is no longer up on this machine", t->typed);
-}
-
 int watch(struct target *t, const struct args *a, bool all, unsigned int ms,
 	  int (*look)(const struct args *a, struct nl_volume *volumes))
 {
@@ -36,7 +28,7 @@ int watch(struct target *t, const struct args *a, bool all, unsigned int ms,
 
 		ret = all ? get_all(t->nl, &volumes) :
 			    whole_show(t->nl, target_or_all(t), &volumes);
-		ret = ret ?: check_same(t, volumes) ?: look(a, volumes);
+		ret = ret ?: look(a, volumes);
 		if (!ret)
 			nl_event(&events, ms, NULL);
 	}

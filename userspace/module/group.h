@@ -10,8 +10,9 @@
  * @root: that volume or pool, as for nl_get().  It is up on this machine
  * @shard: 0, or a shard of @root
  * @uuid: NULL, or a volume in the pool @root
- * @by_minor: the module finds @root by its @minor.  In a pool, a name is not enough: a copy may
- *	have no device, and a client beside it may have the same name
+ * @pool: NULL, or the pool that @root is in.  Then the module finds @root by its @minor, because a
+ *	copy may have no device, and a client beside it may have the same name.  The minor of a
+ *	volume that has gone is used again, so after any wait, let nl_get_group() check it
  *
  * A request to the leader needs no copy of a @shard or @uuid here.  Any other request is about this
  * machine's copy, and takes no @uuid.
@@ -20,7 +21,7 @@ struct group {
 	const char *root;
 	u32 shard;
 	const u8 *uuid;
-	bool by_minor;
+	const char *pool;
 	u32 minor;
 };
 
@@ -30,11 +31,12 @@ struct group {
 
 /* The group whose state is @vol */
 #define GROUP_OF(vol) \
-	(&(const struct group){ (vol)->name, .by_minor = (vol)->has.pool, .minor = (vol)->minor })
+	(&(const struct group){ (vol)->name, .pool = (vol)->has.pool ? (vol)->pool : NULL, \
+			       .minor = (vol)->minor })
 
 /* A shard of the same root as @g, or with 0 that root */
 #define SHARD_OF(g, number) \
-	(&(const struct group){ (g)->root, number, NULL, (g)->by_minor, (g)->minor })
+	(&(const struct group){ (g)->root, number, NULL, (g)->pool, (g)->minor })
 #define ROOT_OF(g)	SHARD_OF(g, 0)
 
 static inline bool group_is_root(const struct group *group)

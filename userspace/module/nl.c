@@ -214,7 +214,7 @@ void nl_put_group(struct nlmsghdr *nlh, const struct group *group)
 		which += strlen(by_name);
 	else if (!strncmp(which, "/dev/raftblk", 12))
 		number = which + 12;
-	if (group->by_minor)
+	if (group->pool)
 		mnl_attr_put_u32(nlh, RAFTBLK_A_VOLUME_MINOR, group->minor);
 	else if (number && isdigit((unsigned char)*number))
 		mnl_attr_put_u32(nlh, RAFTBLK_A_VOLUME_MINOR, strtoul(number, NULL, 10));
@@ -280,6 +280,18 @@ static int get_all(struct nl *nl, struct nl_volume **volumes)
 	return err;
 }
 
+/* Refuse the state of another volume, which has got the minor of @group meanwhile. */
+static int check_same(struct nl *nl, const struct group *group, struct nl_volume **vol)
+{
+	if (!group->pool ||
+	    (!strcmp((*vol)->name, group->root) && !strcmp((*vol)->pool, group->pool)))
+		return 0;
+	spec_put(*vol);
+	*vol = NULL;
+	snprintf(nl->error, NL_ERROR_MAX, "the volume is no longer up on this machine");
+	return -ENODEV;
+}
+
 static int get_state(struct nl *nl, const struct group *group, bool overview,
 		     struct nl_volume **volumes)
 {
@@ -291,7 +303,7 @@ static int get_state(struct nl *nl, const struct group *group, bool overview,
 	nlh = nl_request(nl, RAFTBLK_CMD_GET);
 	nl_put_group(nlh, group);
 	nl_put_flag(nlh, RAFTBLK_A_VOLUME_OVERVIEW, overview);
-	return nl_call(nl, nlh, volume_set(nl), volumes);
+	return nl_call(nl, nlh, volume_set(nl), volumes) ?: check_same(nl, group, volumes);
 }
 
 static bool is_newer(struct nl_volume *volumes, u64 than)
