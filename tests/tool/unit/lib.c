@@ -1,12 +1,15 @@
 // SPDX-License-Identifier: GPL-2.0
-/* Tokens, addresses and sizes. */
+/* Tokens, addresses, sizes and signals. */
+#include <errno.h>
 #include <stdio.h>
 #include <string.h>
+#include <unistd.h>
 
 #include "../../../kernel/uapi/raftblk.h"
 #include "../../../userspace/lib/address.h"
 #include "../../../userspace/lib/clock.h"
 #include "../../../userspace/lib/random.h"
+#include "../../../userspace/lib/signals.h"
 #include "../../../userspace/lib/size.h"
 #include "../../../userspace/lib/token.h"
 #include "unit.h"
@@ -154,4 +157,27 @@ void test_size(void)
 	      parse_size("1.5", &n) && parse_size("1e3", &n) && parse_size("1.2.3G", &n) &&
 	      parse_size(".", &n) && parse_size("G", &n) && parse_size("inf", &n),
 	      "sizes that are none");
+}
+
+static int end_with(void *code)
+{
+	return *(int *)code;
+}
+
+static int signal_parent(void *number)
+{
+	kill(getppid(), *(int *)number);
+	sleep(60);
+	return 0;
+}
+
+void test_signals(void)
+{
+	sigset_t before;
+
+	signals_defer(&before);
+	check(signals_run_child(end_with, &(int){ 7 }, &before) == 7, "a child's exit code comes back");
+	check(signals_run_child(signal_parent, &(int){ SIGTERM }, &before) == -EINTR &&
+	      !signals_are_pending(), "a signal ends the child, and not its parent");
+	sigprocmask(SIG_SETMASK, &before, NULL);
 }

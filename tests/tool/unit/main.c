@@ -89,6 +89,7 @@ int main(int argc, char **argv)
 	test_token();
 	test_address();
 	test_size();
+	test_signals();
 	test_decode(argv[1]);
 	test_malformed();
 	test_waiting();

@@ -34,6 +34,7 @@ void test_layout(void);
 void test_token(void);
 void test_address(void);
 void test_size(void);
+void test_signals(void);
 
 /* lvm.c */
 void test_lvm_area(const char *path);
