@@ -32,6 +32,7 @@ top := $(abspath $(here)/../..)
 core := $(top)/kernel/core
 port := $(top)/userspace/port
 backup := $(top)/userspace/backup
+disk := $(top)/userspace/disk
 O ?= $(top)/build
 out := $(O)/sim
 SEEDS ?= 2000
@@ -54,11 +55,11 @@ ifeq ($(shell uname -m),x86_64)
 port_src := $(filter-out port_user,$(port_src))
 endif
 core_headers := $(wildcard $(core)/*/*.h $(core)/*/*/*.h $(port)/*.h $(core)/../uapi/*.h)
-headers := $(wildcard $(here)/*.h $(here)/../shell/*.h $(backup)/content.h $(backup)/rules.h) \
+headers := $(wildcard $(here)/*.h $(here)/../shell/*.h $(disk)/replay.h $(backup)/rules.h) \
 	$(core_headers)
 
 objs := $(addsuffix .o,$(sim_src) shell $(addprefix core/,$(core_src)) $(addprefix port/,$(port_src)) \
-	backup/content backup/rules)
+	disk/replay backup/rules)
 
 PLANTS = $(shell $(here)/planted list $(if $(RARE),rare,sim))
 find_planted = $(here)/planted find --cc '$(CC) $(CFLAGS)' --built $(out) -j $(JOBS) \
@@ -90,6 +91,9 @@ $(out)/$(1)port/%.o: $(port)/%.c $(core_headers)
 	@mkdir -p $$(@D)
 	$$(CC) $$(CFLAGS) $(WARN) $(2) -c -o $$@ $$<
 $(out)/$(1)backup/%.o: $(backup)/%.c $(headers)
+	@mkdir -p $$(@D)
+	$$(CC) $$(CFLAGS) $(WARN) $(2) -c -o $$@ $$<
+$(out)/$(1)disk/%.o: $(disk)/%.c $(headers)
 	@mkdir -p $$(@D)
 	$$(CC) $$(CFLAGS) $(WARN) $(2) -c -o $$@ $$<
 $(out)/$(1)shell.o: $(here)/../shell/shell.c $(headers)

@@ -5,7 +5,7 @@
  * tool's rules accept the result, it must be what the committed entries have written, and have each
  * entry that was committed when the backup began.
  */
-#include "../../userspace/backup/content.h"
+#include "../../userspace/backup/rules.h"
 #include "sim.h"
 
 #define POLLS	20
@@ -49,7 +49,7 @@ static struct {
 	struct raftblk_super super;
 	struct raftblk_vote vote;
 	struct raftblk_ckpt ckpt;
-	struct content content;
+	struct replay content;
 	struct state result;
 	u8 *copy;
 	bool full;
@@ -61,7 +61,7 @@ static struct {
 
 static void job_free(void)
 {
-	content_free(&job.content);
+	replay_free(&job.content);
 	free(job.result.data);
 	free(job.result.file);
 	free(job.copy);
@@ -155,12 +155,12 @@ static bool load(void)
 	for (u32 i = 0; i < 2 && err; i++)
 		err = read_meta(NULL, RAFTBLK_SUPER_SECTOR(i), buf) ?:
 		      raftblk_super_decode(&job.super, buf, &why);
-	job.content = (struct content){
+	job.content = (struct replay){
 		.read = read_disk, .super = &job.super, .vote = &job.vote, .ckpt = &job.ckpt,
 	};
 	return !err && !raftblk_slots_read(&job.vote, &job.ckpt, job.super.uuid, &reader, &why) &&
-	       !content_load(&job.content) &&
-	       !rules_flaw(&job.ckpt, job.content.moment.end.index, job.content.proof);
+	       !replay_load(&job.content) &&
+	       !rules_flaw(&job.ckpt, job.content.moment.end.index, job.content.found.proof);
 }
 
 static bool is_foreign(u32 own, u64 sector, u32 nsect)
@@ -176,7 +176,7 @@ static bool store(enum need need, u64 sector, u32 nsect)
 	u8 now[128 * SECTOR] = { 0 }, *data = job.result.data + sector * SECTOR;
 
 	if (rules_changed(&job.content.map, NULL, sector, nsect) &&
-	    content_read(&job.content, sector, nsect, now))
+	    replay_read(&job.content, sector, nsect, now))
 		return false;
 	if (need == NEED_COMPARE && !memcmp(data, now, nsect * SECTOR))
 		return true;
@@ -190,7 +190,7 @@ static bool store(enum need need, u64 sector, u32 nsect)
 /* Return false if a sector cannot be read. */
 static bool read_changes(const struct footing *f, u32 own)
 {
-	const struct content *c = &job.content;
+	const struct replay *c = &job.content;
 	u32 cluster = 1 << rnd(8), nsect;
 
 	for (u64 s = 0; s < c->moment.sectors; s += nsect) {
@@ -211,7 +211,7 @@ static bool read_copy(void)
 {
 	job.copy = calloc(sim.set.volume_max, SECTOR);
 	assert(job.copy);
-	return !content_read(&job.content, 0, job.content.moment.sectors, job.copy);
+	return !replay_read(&job.content, 0, job.content.moment.sectors, job.copy);
 }
 
 static bool read_on_top_of(const struct state *last)

@@ -15,15 +15,15 @@
 #include <unistd.h>
 
 #include "../../userspace/backup/chain.h"
-#include "../../userspace/backup/content.h"
 #include "../../userspace/disk/format.h"
+#include "../../userspace/disk/ring.h"
 #include "../../userspace/lib/error.h"
 
 #define WRITE_SECTORS	4096
 
 static struct device dev, model;
 static struct find f;
-static struct content content = { .super = &f.super, .vote = &f.vote, .ckpt = &f.ckpt };
+static struct replay content;
 
 static void must(int err)
 {
@@ -31,16 +31,10 @@ static void must(int err)
 		exit(fail(EXIT_ERROR, "mkbackup: error %d", err));
 }
 
-static int read_sectors(void *ctx, u64 sector, u32 nsect, void *buf)
-{
-	return device_read(ctx, sector * 512, buf, nsect * 512);
-}
-
 static void begin(const char *path, const char *model_path)
 {
-	content.read = read_sectors;
-	content.ctx = &dev;
-	must(device_open(&dev, path, true) ?: read_disk(&dev, true, &f) ?: content_load(&content));
+	content = device_replay(&dev, &f.super, &f.ckpt, &f.vote);
+	must(device_open(&dev, path, true) ?: read_disk(&dev, true, &f) ?: replay_load(&content));
 	model.fd = open(model_path, O_RDWR | O_CREAT, 0600);
 }
 

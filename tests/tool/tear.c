@@ -102,12 +102,12 @@ static bool log_is_right(const struct device *dev)
 	struct raftblk_super s;
 	struct raftblk_vote vote;
 	struct raftblk_ckpt ckpt;
-	struct ring_summary log;
+	struct replay log;
 
 	if (!is_whole(dev, &s, &vote, &ckpt))
 		return false;
 	log = ring_recover(dev, &s, &ckpt, &vote);
-	return !log.error && log.last_index == 1 &&
+	return !log.error && log.moment.end.index == 1 &&
 	       log.found.proof.index == (is_new ? 0 : damaged.index) &&
 	       log.found.proof.term == (is_new ? 0 : damaged.term);
 }

@@ -3,10 +3,10 @@
 #include <stdlib.h>
 #include <time.h>
 
+#include "../disk/replay.h"
 #include "../lib/error.h"
 #include "../lib/random.h"
 #include "../lib/terminal.h"
-#include "content.h"
 #include "image.h"
 
 #define PIECE_CLUSTERS	16	/* read at a time */
@@ -18,7 +18,7 @@
  */
 struct image {
 	struct frozen *from;
-	struct content content;
+	struct replay content;
 	struct base *base;
 	struct footing footing;
 	struct qcow2 file;
@@ -42,15 +42,15 @@ static int read_sectors(void *ctx, u64 sector, u32 nsect, void *buf)
 static int load(struct image *im)
 {
 	const struct find *f = &im->from->find;
-	struct content *c = &im->content;
+	struct replay *c = &im->content;
 	int err;
 
-	*c = (struct content){
+	*c = (struct replay){
 		.read = read_sectors, .ctx = im,
 		.super = &f->super, .vote = &f->vote, .ckpt = &f->ckpt,
 	};
-	err = content_load(c);
-	if (!err && (c->proof.index || c->moment.end.index != f->last))
+	err = replay_load(c);
+	if (!err && (c->found.proof.index || c->moment.end.index != f->last))
 		err = -EIO;
 	return !err ? EXIT_OK :
 	       fail(REFUSED(DAMAGED), "%s: the log or a map cannot be read: %s", f->path, strerror(-err));
@@ -67,7 +67,7 @@ static u32 sectors_of(const struct image *im, u64 first, u32 nr)
 static int read_piece(const struct image *im, u64 first, u32 nr)
 {
 	u32 nsect = sectors_of(im, first, nr);
-	int err = content_read(&im->content, first * CLUSTER_SECTORS, nsect, piece);
+	int err = replay_read(&im->content, first * CLUSTER_SECTORS, nsect, piece);
 
 	memset(piece + nsect * 512, 0, nr * CLUSTER_BYTES - nsect * 512);
 	return !err ? EXIT_OK :
@@ -287,6 +287,6 @@ int image_write(struct frozen *from, const char *name, u64 generation, struct ba
 	ret = ret ?: plan(&im) ?: qcow2_write_head(&im.file, out) ?: copy(&im, out) ?:
 	      check_intact(&im) ?: qcow2_write_end(&im.file, out);
 	free(im.file.cluster);
-	content_free(&im.content);
+	replay_free(&im.content);
 	return ret;
 }

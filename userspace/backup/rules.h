@@ -7,17 +7,7 @@
 #define RAFTBLK_TOOL_BACKUP_RULES_H
 
 #include "../../kernel/core/format/vmap.h"
-
-/**
- * struct moment - a state of a volume
- * @end: the last entry that it includes
- * @sectors: the size of the volume then
- */
-struct moment {
-	u8 uuid[16];
-	struct raftblk_point end;
-	u64 sectors;
-};
+#include "../disk/replay.h"
 
 /**
  * struct standing - what a running member says about itself

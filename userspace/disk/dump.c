@@ -413,7 +413,7 @@ int dump_device(struct dump *d)
 {
 	const struct device *dev = d->dev;
 	struct json_object *super;
-	struct ring_summary log;
+	struct replay log;
 	struct raftblk_vote vote = { 0 };
 	struct raftblk_ckpt ckpt;
 	struct raftblk_super s;
@@ -444,7 +444,7 @@ int dump_device(struct dump *d)
 	if (raftblk_super_log_is_apart(&s) && !dev->log)
 		return EXIT_NO_LOG;	/* the caller has said why */
 	log = ring_recover(dev, &s, &ckpt, &vote);
-	dump_log(d, &s, &log);
+	dump_log(d, &log);
 	if (why)
 		return fail(REFUSED(DAMAGED), "%s: %s, so this member cannot come up. If the volume has other "
 			    "members, %s. Otherwise see 'raftblk help rescue'", dev->path,

@@ -24,7 +24,7 @@ struct dump {
 int dump_device(struct dump *d);
 
 /* Its parts.  The maps are as a member that starts from @ckpt would load them. */
-void dump_log(struct dump *d, const struct raftblk_super *s, const struct ring_summary *log);
+void dump_log(struct dump *d, const struct replay *r);
 void dump_map(struct dump *d, const struct raftblk_super *s, const struct raftblk_ckpt *ckpt);
 
 /* Return why nobody knows where the data is, or NULL. */

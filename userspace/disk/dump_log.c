@@ -4,13 +4,6 @@
 #include "../../kernel/core/format/writers.h"
 #include "dump.h"
 
-/* The records so far.  @last: the last index of the previous one */
-struct listing {
-	struct json_object *json;
-	FILE *text;
-	u64 last;
-};
-
 static const char *op_name(u8 op)
 {
 	static const char *const names[] = {
@@ -81,78 +74,106 @@ static void show_entry(FILE *text, const struct raftblk_disk_desc *d, u64 index)
 	fputc('\n', text);
 }
 
-static void list_record(void *ctx, const struct raftblk_disk_record *d)
+/* @last: the last index of the previous record.  Return the last index of this one. */
+static u64 list_record(FILE *text, struct json_object *j, const struct raftblk_disk_record *d,
+		       u64 last)
 {
 	u64 pos = le64_to_cpu(d->pos), first = le64_to_cpu(d->first_index);
 	u64 durable = le64_to_cpu(d->known_durable), commit = le64_to_cpu(d->commit);
-	struct listing *l = ctx;
-	struct json_object *j = j_append(l->json), *entries;
+	struct json_object *entries;
 
 	j_set_u64(j, "pos", pos);
 	j_set_u64(j, "first_index", first);
 	j_set_u64(j, "known_durable", durable);
 	j_set_u64(j, "inflight_sectors", le32_to_cpu(d->inflight_sectors));
 	j_set_u64(j, "commit", commit);
-	j_set_bool(j, "replaces", first <= l->last);
+	j_set_bool(j, "replaces", first <= last);
 	entries = j_array(j, "entries");
-	fprintf(l->text, "  record at %" PRIu64 ": when it was written, entries up to %" PRIu64
+	fprintf(text, "  record at %" PRIu64 ": when it was written, entries up to %" PRIu64
 		" were on this disk, and up to %" PRIu64 " were committed%s\n", pos, durable,
-		commit, first <= l->last ? "; replaces older entries from its first one on" : "");
+		commit, first <= last ? "; replaces older entries from its first one on" : "");
 	for (u32 i = 0; i < le16_to_cpu(d->nr); i++) {
 		fill_entry(j_append(entries), &d->desc[i], first + i);
-		show_entry(l->text, &d->desc[i], first + i);
+		show_entry(text, &d->desc[i], first + i);
 	}
-	l->last = first + le16_to_cpu(d->nr) - 1;
+	return first + le16_to_cpu(d->nr) - 1;
 }
 
-static void add_summary(struct json_object *j, const struct ring_summary *log)
+static void list_records(FILE *text, struct json_object *list, const struct replay *r)
 {
-	j_set_u64(j, "start_pos", log->start_pos);
-	j_set_u64(j, "end_pos", log->end_pos);
-	j_set_u64(j, "records", log->found.records);
-	j_set_u64(j, "first_index", log->first_index);
-	j_set_u64(j, "last_index", log->last_index);
-	j_set_u64(j, "last_term", log->last_term);
-	j_set_bool(j, "torn", log->found.torn);
-	j_set_bool(j, "retained_unreadable", log->found.discarded);
-	j_set_u64(j, "corrupt_index", log->found.corrupt_index);
-	j_set_u64(j, "proof_index", log->found.proof.index);
-	j_set_u64(j, "proof_term", log->found.proof.term);
-	j_set_str(j, "ends", log->ends);
+	const struct raftblk_disk_record *d;
+
+	for (u64 pos = r->log.head_pos, last = 0; (d = ring_next(r, &pos));)
+		last = list_record(text, j_append(list), d, last);
 }
 
-static void describe(struct dump *d, struct json_object *j, const struct raftblk_super *s,
-		     const struct ring_summary *log)
+/* Why does no valid record follow at @pos? */
+static const char *describe_end(const struct replay *r, u64 pos)
 {
-	add_summary(j, log);
+	const struct raftblk_disk_record *d = ring_header(r, pos);
+	const struct raftblk_super *s = r->super;
+
+	if (!d)
+		return "the sectors after it cannot be read";
+	if (!raftblk_record_has_magic(d))
+		return "no record follows";
+	if (memcmp(d->uuid, s->incarnation, sizeof(d->uuid)))
+		return "the next record is from an earlier use of this disk";
+	if (!raftblk_record_check(d, s->incarnation, s->log_align / 512))
+		return "the next record is damaged, or was not written completely";
+	if (le64_to_cpu(d->pos) != pos)
+		return "the next record is an old one, whose place can be used again";
+	return "the next record does not continue the log, or its data is damaged or not complete";
+}
+
+static void add_summary(struct json_object *j, const struct replay *r)
+{
+	j_set_u64(j, "start_pos", r->log.head_pos);
+	j_set_u64(j, "end_pos", r->log.tail_pos);
+	j_set_u64(j, "records", r->found.records);
+	j_set_u64(j, "first_index", r->log.first);
+	j_set_u64(j, "last_index", r->log.last);
+	j_set_u64(j, "last_term", r->moment.end.term);
+	j_set_bool(j, "torn", r->found.torn);
+	j_set_bool(j, "retained_unreadable", r->found.discarded);
+	j_set_u64(j, "corrupt_index", r->found.corrupt_index);
+	j_set_u64(j, "proof_index", r->found.proof.index);
+	j_set_u64(j, "proof_term", r->found.proof.term);
+}
+
+static void describe(struct dump *d, struct json_object *j, const struct replay *r)
+{
+	const char *ends = r->found.corrupt_index ? r->found.why : describe_end(r, r->log.tail_pos);
+
+	add_summary(j, r);
+	j_set_str(j, "ends", ends);
 	fprintf(d->text, "log: %" PRIu64 " records from position %" PRIu64 " to %" PRIu64 ", ",
-		log->found.records, log->start_pos, log->end_pos);
-	if (log->first_index <= log->last_index)
-		fprintf(d->text, "entries %" PRIu64 " to %" PRIu64 "\n", log->first_index,
-			log->last_index);
+		r->found.records, r->log.head_pos, r->log.tail_pos);
+	if (r->log.first <= r->log.last)
+		fprintf(d->text, "entries %" PRIu64 " to %" PRIu64 "\n", r->log.first,
+			r->log.last);
 	else
 		fputs("no entries\n", d->text);
 	if (d->records)
-		ring_walk(d->dev, s, log, list_record,
-			  &(struct listing){ .json = j_array(j, "list"), .text = d->text });
-	j_set_u64(j, "volume_sectors", log->volume_sectors);
-	fprintf(d->text, "  it ends there because %s\n", log->ends);
-	if (log->found.torn)
+		list_records(d->text, j_array(j, "list"), r);
+	j_set_u64(j, "volume_sectors", r->moment.sectors);
+	fprintf(d->text, "  it ends there because %s\n", ends);
+	if (r->found.torn)
 		fputs("  the last record was not written completely, as after a power cut; nothing "
 		      "is lost\n", d->text);
-	if (log->found.discarded)
+	if (r->found.discarded)
 		fputs("  some old entries cannot be read; only a member that was away would need "
 		      "them\n", d->text);
 }
 
-void dump_log(struct dump *d, const struct raftblk_super *s, const struct ring_summary *log)
+void dump_log(struct dump *d, const struct replay *r)
 {
 	struct json_object *j = j_object(d->json, "log");
 
-	if (log->error)
-		j_set_str(j, "error", log->error);
+	if (r->error)
+		j_set_str(j, "error", r->error);
 	else
-		describe(d, j, s, log);
-	if (log->config_index)
-		j_set_u64(j, "config_index", log->config_index);
+		describe(d, j, r);
+	if (r->config_index)
+		j_set_u64(j, "config_index", r->config_index);
 }

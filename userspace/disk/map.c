@@ -1,37 +1,10 @@
 // SPDX-License-Identifier: GPL-2.0
 /* Summary of the version map on a device. */
 #include <inttypes.h>
-#include <stdlib.h>
 
 #include "../../kernel/core/format/vmap.h"
 #include "device.h"
 #include "dump.h"
-
-/**
- * struct map_sum - result
- * @written: blocks with a valid slot that is not blank
- * @changed: extents with a version
- */
-struct map_sum {
-	u64 written;
-	u64 changed;
-};
-
-static void map_read(const struct device *dev, const struct raftblk_super *s, u64 applied,
-		     struct raftblk_vmap *v, struct map_sum *sum)
-{
-	static u8 slot[2][RAFTBLK_META_BYTES];
-
-	for (u32 i = 0; i < v->nr_blocks; i++) {
-		u64 at = raftblk_vmap_sector(s, i, 0) * 512;
-		bool bad = device_read(dev, at, slot, sizeof(slot));
-
-		raftblk_vmap_load(v, i, bad ? NULL : slot[0], bad ? NULL : slot[1], applied);
-		sum->written += !!v->block[i].generation;
-	}
-	for (u64 i = 0; i < v->nr_extents; i++)
-		sum->changed += !!v->version[i];
-}
 
 /*
  * List runs of extents with the same version as [first, count, version], without those that
@@ -61,22 +34,30 @@ static struct json_object *versions_json(FILE *text, const struct raftblk_vmap *
 	return list;
 }
 
-static void describe(struct dump *d, const struct raftblk_vmap *v, const struct map_sum *sum)
+static void describe(struct dump *d, struct raftblk_vmap *v, const struct raftblk_ckpt *ckpt)
 {
-	u64 newest = raftblk_vmap_newest(v), extents = v->nr_extents, vague = v->vague;
+	u64 extents = v->nr_extents, written = 0, changed = 0, newest, vague;
 	struct json_object *j = j_object(d->json, "version_map");
 
+	for (u32 i = 0; i < v->nr_blocks; i++)
+		written += !!v->block[i].generation;
+	for (u64 i = 0; i < extents; i++)
+		changed += !!v->version[i];
+	if (!(ckpt->flags & RAFTBLK_CKPT_F_VMAP))
+		raftblk_vmap_doubt(v, ckpt->applied.index);
+	newest = raftblk_vmap_newest(v);
+	vague = v->vague;
 	j_set_u64(j, "blocks", v->nr_blocks);
-	j_set_u64(j, "written_blocks", sum->written);
+	j_set_u64(j, "written_blocks", written);
 	j_set_u64(j, "extents", extents);
-	j_set_u64(j, "changed_extents", sum->changed);
+	j_set_u64(j, "changed_extents", changed);
 	j_set_u64(j, "vague_extents", vague);
 	j_set_u64(j, "newest", newest);
-	fprintf(d->text, "version map: %" PRIu64 " of its %u blocks in use; ", sum->written,
+	fprintf(d->text, "version map: %" PRIu64 " of its %u blocks in use; ", written,
 		v->nr_blocks);
 	if (newest)
 		fprintf(d->text, "%" PRIu64 " of %" PRIu64 " extents changed, the last by entry %"
-			PRIu64 "\n", sum->changed, extents, newest);
+			PRIu64 "\n", changed, extents, newest);
 	else
 		fprintf(d->text, "none of %" PRIu64 " extents changed\n", extents);
 	if (vague)
@@ -88,24 +69,13 @@ static void describe(struct dump *d, const struct raftblk_vmap *v, const struct 
 
 void dump_map(struct dump *d, const struct raftblk_super *s, const struct raftblk_ckpt *ckpt)
 {
-	struct map_sum sum = { 0 };
-	struct raftblk_vmap_block *block;
-	struct raftblk_vmap v;
-	u64 *version;
+	struct replay r = device_replay(d->dev, s, ckpt, NULL);
 
 	/* Do not allocate memory for a map that would be beyond the end of the device. */
 	if (!s->vmap_start ||
 	    raftblk_vmap_sector(s, raftblk_vmap_nr_blocks(s), 0) * 512 > d->dev->bytes)
 		return;
-	version = calloc(raftblk_vmap_nr_extents(s), sizeof(*version));
-	block = calloc(raftblk_vmap_nr_blocks(s), sizeof(*block));
-	if (version && block) {
-		raftblk_vmap_init(&v, s, version, block);
-		map_read(d->dev, s, ckpt->applied.index, &v, &sum);
-		if (!(ckpt->flags & RAFTBLK_CKPT_F_VMAP))
-			raftblk_vmap_doubt(&v, ckpt->applied.index);
-		describe(d, &v, &sum);
-	}
-	free(version);
-	free(block);
+	if (!replay_load_map(&r))
+		describe(d, &r.map, ckpt);
+	replay_free(&r);
 }

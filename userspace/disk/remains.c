@@ -105,10 +105,8 @@ static void log_claims_slot(struct remains *r, u64 slot)
 		r->owner[slot] = LOG;
 }
 
-static void record_claims(void *ctx, const struct raftblk_disk_record *d)
+static void record_claims(struct remains *r, const struct raftblk_disk_record *d)
 {
-	struct remains *r = ctx;
-
 	for (u32 i = 0; i < le16_to_cpu(d->nr); i++) {
 		if (le64_to_cpu(d->first_index) + i <= r->ckpt->applied.index)
 			continue;
@@ -121,11 +119,13 @@ static void record_claims(void *ctx, const struct raftblk_disk_record *d)
 static void log_claims(struct remains *r, const struct find *f)
 {
 	struct raftblk_ckpt ckpt = f->ckpt;
-	struct ring_summary log;
+	const struct raftblk_disk_record *d;
+	struct replay replay;
 
 	ckpt.retain_pos = ckpt.replay_pos;
-	log = ring_recover(r->dev, &f->super, &ckpt, &f->vote);
-	ring_walk(r->dev, &f->super, &log, record_claims, r);
+	replay = ring_recover(r->dev, &f->super, &ckpt, &f->vote);
+	for (u64 pos = replay.log.head_pos; (d = ring_next(&replay, &pos));)
+		record_claims(r, d);
 }
 
 /* If two name the same slot, the one that is trusted less is wrong.  Otherwise either may be. */

@@ -47,19 +47,19 @@ const struct raftblk_promise *find_who_had_more(const struct find *f)
 
 static int read_log(const struct device *dev, struct find *f)
 {
-	struct ring_summary log = ring_recover(dev, &f->super, &f->ckpt, &f->vote);
+	struct replay r = ring_recover(dev, &f->super, &f->ckpt, &f->vote);
 
-	f->last = log.last_index;
-	f->term = log.last_term;
-	f->sectors = log.volume_sectors;
-	f->end = log.end_pos;
-	f->proof = log.found.proof;
-	f->joined = log.config_index;
-	f->newest = log.config;
-	f->config = log.trail.newest;
-	if (log.error)
+	f->last = r.moment.end.index;
+	f->term = r.moment.end.term;
+	f->sectors = r.moment.sectors;
+	f->end = r.log.tail_pos;
+	f->proof = r.found.proof;
+	f->joined = r.config_index;
+	f->newest = r.config;
+	f->config = r.trail.newest;
+	if (r.error)
 		return fail(REFUSED(DAMAGED), "%s: its log cannot be read: %s. Use the disk of another "
-			    "member, or a backup", dev->path, log.error);
+			    "member, or a backup", dev->path, r.error);
 	return EXIT_OK;
 }
 

@@ -3,36 +3,22 @@
 #define RAFTBLK_TOOL_RING_H
 
 #include "../../kernel/core/format/places.h"
-#include "../../kernel/core/format/snapshot.h"
-#include "../../kernel/core/log/log.h"
 #include "device.h"
+#include "replay.h"
 
-/**
- * struct ring_summary - the log as recovery would see it
- * @error: why no log can be built, or NULL.  With an error, only the configuration is filled in
- * @ends: why no valid record follows
- * @volume_sectors: the size of the volume when the whole log is applied
- * @config_index: of the first configuration that the checkpoint does not have yet, or 0
- * @config: the last such one that was found, even if later records replace it; or zeros
- * @trail: has the configuration that is in force at the end of the log
- */
-struct ring_summary {
-	const char *error, *ends;
-	u64 start_pos, end_pos, first_index, last_index, last_term, volume_sectors;
-	struct raftblk_recovered found;
-	u64 config_index;
-	struct raftblk_config config;
-	struct raftblk_config_trail trail;
-};
+/* Prepare to read the member on @dev.  The result points to the arguments. */
+struct replay device_replay(const struct device *dev, const struct raftblk_super *s,
+			    const struct raftblk_ckpt *ckpt, const struct raftblk_vote *vote);
 
-/* This changes nothing on the device. */
-struct ring_summary ring_recover(const struct device *dev, const struct raftblk_super *s,
-				 const struct raftblk_ckpt *ckpt, const struct raftblk_vote *vote);
+/* The same, and read the log.  Its entries are not kept, so there is nothing to free. */
+struct replay ring_recover(const struct device *dev, const struct raftblk_super *s,
+			   const struct raftblk_ckpt *ckpt, const struct raftblk_vote *vote);
 
-/* Call @visit with the header of each record of @log. */
-void ring_walk(const struct device *dev, const struct raftblk_super *s,
-	       const struct ring_summary *log,
-	       void (*visit)(void *ctx, const struct raftblk_disk_record *d), void *ctx);
+/* Read what may be a header, into a static buffer.  Return NULL if the read fails. */
+const struct raftblk_disk_record *ring_header(const struct replay *r, u64 pos);
+
+/* The same for a record of the log, and move @pos past it.  Return NULL at the end. */
+const struct raftblk_disk_record *ring_next(const struct replay *r, u64 *pos);
 
 /*
  * Append entries to the log of a group's founder that empty its table of writers, as
