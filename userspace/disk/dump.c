@@ -293,75 +293,50 @@ static void show_object(FILE *text, struct json_object *j, int indent)
 	}
 }
 
-static void dump_slots(struct dump *d, const char *key, const char *what, struct json_object *list)
+/* @j: NULL for a slot that is not valid */
+static void dump_slot(struct dump *d, const char *key, const char *what, int nr,
+		      struct json_object *j)
 {
-	json_object_object_add(d->json, key, list);
-	for (size_t i = 0; i < json_object_array_length(list); i++) {
-		struct json_object *j = json_object_array_get_idx(list, i);
-
-		fprintf(d->text, "%s slot %c:%s\n", what, 'A' + (int)i,
-			j ? "" : " damaged or unreadable");
-		if (j)
-			show_object(d->text, j, 2);
-	}
+	json_object_array_add(j_array(d->json, key), j);
+	fprintf(d->text, "%s slot %c:%s\n", what, 'A' + nr, j ? "" : " damaged or unreadable");
+	if (j)
+		show_object(d->text, j, 2);
 }
 
 /* Dump both vote slots.  Return true if one is valid, and put the newest into @newest. */
-static bool dump_votes(const struct device *dev, const u8 *uuid, struct dump *d,
-		       struct raftblk_vote *newest)
+static bool dump_votes(struct dump *d, const u8 *uuid, struct raftblk_vote *newest)
 {
-	struct json_object *list = json_object_new_array();
 	struct raftblk_vote v;
 	u8 buf[RAFTBLK_VOTE_BYTES];
 	bool good = false;
 
-	for (int g = 0; g < 2; g++) {
-		struct json_object *j = NULL;
+	for (int i = 0; i < 2; i++) {
+		int err = device_read(d->dev, RAFTBLK_VOTE_SECTOR(i) * 512, buf, sizeof(buf)) ?:
+			  raftblk_vote_decode(&v, uuid, buf);
 
-		if (!device_read(dev, RAFTBLK_VOTE_SECTOR(g) * 512, buf, sizeof(buf)) &&
-		    !raftblk_vote_decode(&v, uuid, buf)) {
-			j = vote_json(&v);
-			if (!good || v.generation > newest->generation)
-				*newest = v;
-			good = true;
-		}
-		json_object_array_add(list, j);
+		dump_slot(d, "votes", "vote", i, err ? NULL : vote_json(&v));
+		if (!err && (!good || v.generation > newest->generation))
+			*newest = v;
+		good |= !err;
 	}
-	dump_slots(d, "votes", "vote", list);
 	return good;
 }
 
-static int read_ckpt(const struct device *dev, const struct raftblk_super *s, u32 slot,
-		     struct raftblk_ckpt *c)
-{
-	u8 buf[RAFTBLK_META_BYTES];
-
-	if (!first_needs_convert(dev, s))
-		return raftblk_ckpt_read(c, s->uuid, slot, device_reader(dev));
-	return device_read(dev, RAFTBLK_CKPT_SECTOR(slot) * 512, buf, sizeof(buf)) ?:
-	       first_ckpt_decode(c, s, buf);
-}
-
 /* Dump both checkpoint slots.  Return true if one is valid, and put the newest into @newest. */
-static bool dump_ckpts(const struct device *dev, const struct raftblk_super *s,
-		       struct dump *d, struct raftblk_ckpt *newest)
+static bool dump_ckpts(struct dump *d, const struct raftblk_super *s, struct raftblk_ckpt *newest)
 {
-	struct json_object *list = json_object_new_array();
-	struct raftblk_ckpt c;
+	struct first_slot slot;
 	bool good = false;
 
-	for (int g = 0; g < 2; g++) {
-		struct json_object *j = NULL;
+	for (int i = 0; i < 2; i++) {
+		int err = first_needs_convert(d->dev, s) ? first_slot_read(d->dev, s, i, &slot) :
+			  raftblk_ckpt_read(&slot.ckpt, s->uuid, i, device_reader(d->dev));
 
-		if (!read_ckpt(dev, s, g, &c)) {
-			j = ckpt_json(&c);
-			if (!good || c.generation > newest->generation)
-				*newest = c;
-			good = true;
-		}
-		json_object_array_add(list, j);
+		dump_slot(d, "checkpoints", "checkpoint", i, err ? NULL : ckpt_json(&slot.ckpt));
+		if (!err && (!good || slot.ckpt.generation > newest->generation))
+			*newest = slot.ckpt;
+		good |= !err;
 	}
-	dump_slots(d, "checkpoints", "checkpoint", list);
 	return good;
 }
 
@@ -435,8 +410,8 @@ int dump_device(struct dump *d)
 		return tell_damage(dev, !whole);
 	if (first_needs_convert(dev, &s))
 		j_set_bool(d->json, "needs_convert", true);
-	voted = dump_votes(dev, s.uuid, d, &vote);
-	if (!dump_ckpts(dev, &s, d, &ckpt))
+	voted = dump_votes(d, s.uuid, &vote);
+	if (!dump_ckpts(d, &s, &ckpt))
 		return tell_lost(dev, &s, raftblk_super_features(&s) ? "checkpoint or its sections" :
 				 "checkpoint");
 	dump_map(d, &s, &ckpt);

@@ -34,12 +34,6 @@ struct first_tail {
 static_assert(TAIL_AT == 1168 && TAIL_AT + sizeof(struct first_tail) == RAFTBLK_META_BYTES,
 	      "checkpoint of the first release");
 
-enum layout {
-	LAYOUT_TODAY,
-	LAYOUT_FIRST,
-	LAYOUT_EITHER,	/* the tail is all zeros, which means the same in both */
-};
-
 /* ---- recognising ---- */
 
 static size_t leading_zeros(const void *buf, size_t len)
@@ -72,7 +66,7 @@ static bool is_first_catchup(const struct first_tail *t)
  * id of one.  Today the promises stand 7 words later, so where an id was is the last word of a
  * promise, which is never the only one that is set.
  */
-static enum layout layout_of(const struct raftblk_disk_ckpt *d)
+static enum ckpt_layout layout_of(const struct raftblk_disk_ckpt *d)
 {
 	const struct first_tail *t = tail_of(d);
 	size_t ids = offsetof(struct first_tail, promise), at = leading_zeros(t, sizeof(*t));
@@ -145,45 +139,34 @@ static void translate(struct raftblk_disk_ckpt *d)
 	d->crc = cpu_to_le32(crc_of(d));
 }
 
-/* Change the slot @d to today's layout, and decode it.  @was: the layout that it had */
-static int slot_decode(struct raftblk_ckpt *c, const struct raftblk_super *s,
-		       struct raftblk_disk_ckpt *d, enum layout *was)
-{
-	*was = may_be_first(s) && le32_to_cpu(d->crc) == crc_of(d) ? layout_of(d) : LAYOUT_TODAY;
-	if (*was == LAYOUT_FIRST)
-		translate(d);
-	return raftblk_ckpt_decode(c, s->uuid, d);
-}
-
-int first_ckpt_decode(struct raftblk_ckpt *c, const struct raftblk_super *s, const void *buf)
-{
-	struct raftblk_disk_ckpt d;
-	enum layout was;
-
-	memcpy(&d, buf, sizeof(d));
-	return slot_decode(c, s, &d, &was);
-}
-
-/* Get the newest slot that is whole, in today's layout.  Return false if there is none. */
-static bool newest_slot(const struct device *dev, const struct raftblk_super *s,
-			struct raftblk_disk_ckpt *newest, enum layout *was)
+int first_slot_read(const struct device *dev, const struct raftblk_super *s, int nr,
+		    struct first_slot *slot)
 {
 	/* The device may be open with O_DIRECT. */
 	_Alignas(RAFTBLK_META_BYTES) struct raftblk_disk_ckpt d;
-	struct raftblk_ckpt c;
-	enum layout layout;
-	bool found = false;
+	int err = device_read(dev, RAFTBLK_CKPT_SECTOR(nr) * 512, &d, sizeof(d));
 
-	for (int i = 0; i < 2; i++) {
-		if (device_read(dev, RAFTBLK_CKPT_SECTOR(i) * 512, &d, sizeof(d)) ||
-		    slot_decode(&c, s, &d, &layout) ||
-		    (found && c.generation <= le64_to_cpu(newest->generation)))
-			continue;
-		*newest = d;
-		*was = layout;
-		found = true;
-	}
-	return found;
+	if (err)
+		return err;
+	slot->was = may_be_first(s) && le32_to_cpu(d.crc) == crc_of(&d) ? layout_of(&d) :
+									  LAYOUT_TODAY;
+	if (slot->was == LAYOUT_FIRST)
+		translate(&d);
+	slot->encoded = d;
+	return raftblk_ckpt_decode(&slot->ckpt, s->uuid, &d);
+}
+
+bool first_slot_newest(const struct device *dev, const struct raftblk_super *s,
+		       struct first_slot *newest)
+{
+	bool found = !first_slot_read(dev, s, 0, newest);
+	struct first_slot b;
+
+	if (first_slot_read(dev, s, 1, &b))
+		return found;
+	if (!found || b.ckpt.generation > newest->ckpt.generation)
+		*newest = b;
+	return true;
 }
 
 /*
@@ -193,14 +176,13 @@ static bool newest_slot(const struct device *dev, const struct raftblk_super *s,
  */
 bool first_needs_convert(const struct device *dev, const struct raftblk_super *s)
 {
-	struct raftblk_disk_ckpt d;
-	enum layout was;
+	struct first_slot slot;
 
 	if (s->incompat)
 		return s->incompat == RAFTBLK_CONVERTING;
-	if (!newest_slot(dev, s, &d, &was))
+	if (!first_slot_newest(dev, s, &slot))
 		return false;
-	return was == LAYOUT_FIRST || (was == LAYOUT_EITHER && is_homeless(s));
+	return slot.was == LAYOUT_FIRST || (slot.was == LAYOUT_EITHER && is_homeless(s));
 }
 
 /* ---- converting ---- */
@@ -238,11 +220,10 @@ int first_convert(const struct device *dev, const struct raftblk_super *s, int c
 		  const struct raftblk_home *home)
 {
 	struct raftblk_disk_super super;
-	struct raftblk_disk_ckpt ckpt;
-	enum layout was;
+	struct first_slot slot;
 	int err;
 
-	if (!newest_slot(dev, s, &ckpt, &was))
+	if (!first_slot_newest(dev, s, &slot))
 		return -EBADMSG;
 	/* What was read may be in the cache only, after an attempt that was killed. */
 	err = device_sync(dev);
@@ -253,7 +234,7 @@ int first_convert(const struct device *dev, const struct raftblk_super *s, int c
 		err = write_supers(dev, &super, copy);
 	}
 	if (!err)
-		err = write_slots(dev, &ckpt);
+		err = write_slots(dev, &slot.encoded);
 	if (!err) {
 		seal_super(&super, 0);
 		raftblk_super_mark(&super, RAFTBLK_FEATURE_SECTIONS);

@@ -9,8 +9,26 @@
 /* As raftblk_super_decode(), but RAFTBLK_CONVERTING is accepted, and shows in @s->incompat. */
 int first_super_decode(struct raftblk_super *s, const void *buf, const char **why);
 
-/* As raftblk_ckpt_decode(), for a slot of the member @s in either layout. */
-int first_ckpt_decode(struct raftblk_ckpt *c, const struct raftblk_super *s, const void *buf);
+enum ckpt_layout {
+	LAYOUT_TODAY,
+	LAYOUT_FIRST,
+	LAYOUT_EITHER,	/* the tail is all zeros, which means the same in both */
+};
+
+/* A checkpoint without its sections.  @encoded has today's layout, whatever it @was on the disk. */
+struct first_slot {
+	struct raftblk_ckpt ckpt;
+	struct raftblk_disk_ckpt encoded;
+	enum ckpt_layout was;
+};
+
+/* Read slot @nr of the member @s, in either layout.  Return 0 or -errno. */
+int first_slot_read(const struct device *dev, const struct raftblk_super *s, int nr,
+		    struct first_slot *slot);
+
+/* Read the newest slot that is whole.  Return false if there is none. */
+bool first_slot_newest(const struct device *dev, const struct raftblk_super *s,
+		       struct first_slot *newest);
 
 /* Does the member @s on this device need 'raftblk convert', to begin or to go on? */
 bool first_needs_convert(const struct device *dev, const struct raftblk_super *s);

@@ -82,17 +82,12 @@ static int confirm_other_loss(const struct device *dev, int err, confirm_fn *con
 
 bool device_is_only_copy(const struct device *dev, const struct raftblk_super *s)
 {
-	struct raftblk_ckpt newest = { 0 }, ckpt;
-	const struct raftblk_config *c = &newest.applied.config;
-	u8 buf[RAFTBLK_META_BYTES];
+	struct first_slot newest;
+	const struct raftblk_config *c = &newest.ckpt.applied.config;
 	bool here = false;
 
-	for (int i = 0; i < 2; i++) {
-		if (!device_read(dev, RAFTBLK_CKPT_SECTOR(i) * 512, buf, sizeof(buf)) &&
-		    !first_ckpt_decode(&ckpt, s, buf) &&
-		    ckpt.generation >= newest.generation)
-			newest = ckpt;
-	}
+	if (!first_slot_newest(dev, s, &newest))
+		return false;
 	for (u32 i = 0; i < c->nr; i++) {
 		if (!raftblk_member_has_data(&c->member[i]))
 			continue;

@@ -55,17 +55,15 @@ static void read_generations(const struct device *dev, const struct raftblk_supe
 {
 	_Alignas(RAFTBLK_META_BYTES) u8 buf[RAFTBLK_META_BYTES];
 	struct raftblk_vote v;
-	struct raftblk_ckpt k;
+	struct first_slot newest;
 
-	for (int i = 0; i < 2; i++) {
+	for (int i = 0; i < 2; i++)
 		if (!device_read(dev, RAFTBLK_VOTE_SECTOR(i) * 512, buf, sizeof(buf)) &&
 		    !raftblk_vote_decode(&v, s->uuid, buf))
 			c->vote = max(c->vote, v.generation);
-		if (!device_read(dev, RAFTBLK_CKPT_SECTOR(i) * 512, buf, sizeof(buf)) &&
-		    !first_ckpt_decode(&k, s, buf) && k.generation >= c->ckpt) {
-			c->ckpt = k.generation;
-			c->applied = k.applied.index;
-		}
+	if (first_slot_newest(dev, s, &newest)) {
+		c->ckpt = newest.ckpt.generation;
+		c->applied = newest.ckpt.applied.index;
 	}
 }
 
