@@ -5,7 +5,6 @@
  */
 #include <stdlib.h>
 #include <string.h>
-#include <sys/stat.h>
 
 #include "../lib/confirm.h"
 #include "../lib/error.h"
@@ -42,18 +41,6 @@ static int refuse_reused(const char *path, const struct copy *self)
 		    path, self->name, self->reused);
 }
 
-bool home_describe(const char *path, struct home_disk *d)
-{
-	struct stat st;
-
-	d->path = path;
-	if (stat(path, &st) || read_member(path, &d->super, &d->self))
-		return false;
-	raftblk_secrets_forget(&d->super.secrets);
-	d->rdev = st.st_rdev;
-	return true;
-}
-
 bool home_read(const char *path, struct home_disk *d)
 {
 	return !home_in_use(path) && home_describe(path, d);
@@ -74,12 +61,6 @@ int home_refuse_reused(const struct device *dev)
 	       EXIT_OK;
 }
 
-static int find_twins(const struct home_disk *d, struct copy *copies)
-{
-	return find_copies(&(struct search){ .s = &d->super, .self = &d->self, .rdev = d->rdev },
-			   copies);
-}
-
 int home_refuse_twin(const char *path, struct copy *self)
 {
 	struct copy copies[COPIES_MAX];
@@ -88,7 +69,7 @@ int home_refuse_twin(const char *path, struct copy *self)
 	if (!home_describe(path, &d))
 		return fail(REFUSED(DAMAGED), "%s cannot be read; check the disk, dmesg may say more", path);
 	*self = d.self;
-	if (!find_twins(&d, copies))
+	if (!home_find_twins(&d, copies))
 		return EXIT_OK;
 	return fail(EXIT_ERROR, "%s and %s both hold node %u of volume '%s', and a machine can have only "
 		    "one volume of that name. Move the copy to another machine. To look at its data here, "
@@ -99,7 +80,7 @@ bool home_has_better(const struct home_disk *d, struct copy *better)
 {
 	struct copy copies[COPIES_MAX];
 
-	for (int i = find_twins(d, copies) - 1; i >= 0; i--) {
+	for (int i = home_find_twins(d, copies) - 1; i >= 0; i--) {
 		*better = copies[i];
 		if (!better->elsewhere && home_compare(&d->self, better) < 0)
 			return true;
@@ -181,7 +162,7 @@ int home_check(const struct home_disk *d, bool force)
 	if (ret)
 		return ret;
 	home_here(d->path, &here);
-	nr = find_twins(d, copies);
+	nr = home_find_twins(d, copies);
 	for (int i = 0; i < nr && !ret; i++) {
 		int order = home_compare(&d->self, &copies[i]);
 

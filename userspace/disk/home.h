@@ -6,18 +6,7 @@
 #include "device.h"
 #include "scan.h"
 
-/* A member's device.  @super is without the key. */
-struct home_disk {
-	const char *path;
-	dev_t rdev;
-	struct raftblk_super super;
-	struct copy self;
-};
-
-/* Return false if the device cannot be read properly. */
-bool home_describe(const char *path, struct home_disk *d);
-
-/* Also return false if it is in use.  That test keeps others from opening it for a moment. */
+/* home_describe(), unless it is in use.  That test keeps others from opening it for a moment. */
 bool home_read(const char *path, struct home_disk *d);
 
 /**

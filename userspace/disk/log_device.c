@@ -44,31 +44,30 @@ static bool is_file(const char *path)
 int home_find_log(const char *path, bool tell, char *log, size_t size)
 {
 	struct copy found[COPIES_MAX];
-	struct raftblk_super s, other;
+	struct home_disk d, named;
+	const struct raftblk_super *s = &d.super;
 	const char *name;
 	struct stat st;
 	int nr, best;
 
 	log[0] = 0;
-	if (read_member(path, &s, &found[0]) || !raftblk_super_log_is_apart(&s) ||
-	    raftblk_super_is_log(&s))
+	if (!home_describe(path, &d) || !raftblk_super_log_is_apart(s) || d.self.log)
 		return EXIT_OK;
-	raftblk_secrets_forget(&s.secrets);
-	if (!read_member(s.other_path, &other, &found[0]) && raftblk_super_is_log_of(&other, &s) &&
-	    !found[0].reused[0] && (found[0].at_home || is_file(s.other_path))) {
-		snprintf(log, size, "%s", s.other_path);
+	if (home_describe(s->other_path, &named) && raftblk_super_is_log_of(&named.super, s) &&
+	    !named.self.reused[0] && (named.self.at_home || is_file(s->other_path))) {
+		snprintf(log, size, "%s", s->other_path);
 		return EXIT_OK;
 	}
-	nr = find_copies(&(struct search){ .s = &s }, found);
+	nr = find_copies(&(struct search){ .s = s }, found);
 	if (!nr)
-		return tell ? tell_missing(path, &s) : EXIT_NO_LOG;
-	best = pick_log(path, &s, found, nr);
+		return tell ? tell_missing(path, s) : EXIT_NO_LOG;
+	best = pick_log(path, s, found, nr);
 	if (best < 0)
 		return EXIT_ERROR;
 	/* Of two names for the same device, keep the one that the user knows. */
 	name = found[best].path;
-	if (!stat(name, &st) && same_device(s.other_path, st.st_rdev))
-		name = s.other_path;
+	if (!stat(name, &st) && same_device(s->other_path, st.st_rdev))
+		name = s->other_path;
 	snprintf(log, size, "%s", name);
 	return EXIT_OK;
 }
@@ -83,18 +82,14 @@ int home_refuse_log(const char *path, const struct raftblk_super *s)
 /* A copy of the member's device has the same log device, so its log is that of the original. */
 static int refuse_shared(const char *path, const char *log)
 {
-	struct copy self, copies[COPIES_MAX];
-	struct raftblk_super s;
-	struct stat st;
+	struct copy copies[COPIES_MAX];
+	struct home_disk d;
 
-	if (stat(path, &st) || read_member(path, &s, &self))
-		return EXIT_OK;
-	raftblk_secrets_forget(&s.secrets);
-	if (!find_copies(&(struct search){ .s = &s, .self = &self, .rdev = st.st_rdev }, copies))
+	if (!home_describe(path, &d) || !home_find_twins(&d, copies))
 		return EXIT_OK;
 	return fail(EXIT_ERROR, "%s and %s both hold node %u of volume '%s', and %s is the log of both. "
 		    "Disconnect the one that is a copy, and run this command again", path,
-		    copies[0].path, s.node_id, s.name, log);
+		    copies[0].path, d.super.node_id, d.super.name, log);
 }
 
 int home_open_log(struct device *dev, bool write)

@@ -86,22 +86,25 @@ static void describe(const struct device *dev, const struct raftblk_super *s, st
 	format_uuid(s->uuid, c->uuid);
 }
 
-int read_member(const char *path, struct raftblk_super *s, struct copy *c)
+bool home_describe(const char *path, struct home_disk *d)
 {
-	struct device dev = { .path = path, .fd = open(path, O_RDONLY | O_DIRECT | O_CLOEXEC) };
+	int fd __close = open(path, O_RDONLY | O_DIRECT | O_CLOEXEC);
+	struct device dev = { .path = path, .fd = fd };
 	struct supers supers;
-	int err = device_supers(&dev, s, &supers, true);
+	struct stat st;
+	int err = device_supers(&dev, &d->super, &supers, true);
 
-	memset(c, 0, sizeof(*c));
-	snprintf(c->path, sizeof(c->path), "%s", path);
-	strcpy(c->name, supers.name);
-	c->newer = err == -EOPNOTSUPP;
-	if (!err) {
-		describe(&dev, s, c);
-		find_reuse(path, &supers, c);
-	}
-	device_close(&dev);
-	return err ? -1 : 0;
+	raftblk_secrets_forget(&d->super.secrets);
+	d->path = path;
+	d->self = (struct copy){ .newer = err == -EOPNOTSUPP };
+	snprintf(d->self.path, sizeof(d->self.path), "%s", path);
+	strcpy(d->self.name, supers.name);
+	if (err || fstat(fd, &st))
+		return false;
+	d->rdev = st.st_rdev;
+	describe(&dev, &d->super, &d->self);
+	find_reuse(path, &supers, &d->self);
+	return true;
 }
 
 int home_compare(const struct copy *a, const struct copy *b)
@@ -175,9 +178,10 @@ static bool has_user(dev_t rdev)
 static bool look_at(const char *name, const char *path, const void *search, void *result)
 {
 	const struct search *q = search;
-	struct raftblk_super other;
 	struct copy *c = result;
+	struct home_disk other;
 	struct stat st;
+	bool readable;
 
 	if (stat(path, &st) || st.st_rdev == q->rdev || home_is_backup(st.st_rdev))
 		return false;
@@ -186,9 +190,11 @@ static bool look_at(const char *name, const char *path, const void *search, void
 		return false;
 	if (q->idle && has_user(st.st_rdev))
 		return false;
-	if (read_member(path, &other, c))
+	readable = home_describe(path, &other);
+	*c = other.self;
+	if (!readable)
 		return !q->s && !q->in_raid && c->newer;
-	return c->in_raid == q->in_raid && !c->reused[0] && is_wanted(q, &other, c);
+	return c->in_raid == q->in_raid && !c->reused[0] && is_wanted(q, &other.super, c);
 }
 
 int find_copies(const struct search *q, struct copy *copies)
@@ -206,6 +212,12 @@ int find_copies(const struct search *q, struct copy *copies)
 int home_find(struct copy found[COPIES_MAX], bool idle)
 {
 	return find_copies(&(struct search){ .idle = idle }, found);
+}
+
+int home_find_twins(const struct home_disk *d, struct copy *copies)
+{
+	return find_copies(&(struct search){ .s = &d->super, .self = &d->self, .rdev = d->rdev },
+			   copies);
 }
 
 void home_show_other(const struct copy *c)

@@ -91,10 +91,21 @@ struct search {
 /* Find the devices that @q describes.  @copies: room for COPIES_MAX.  Return how many. */
 int find_copies(const struct search *q, struct copy *copies);
 
+/* A member's device.  @super is without the key. */
+struct home_disk {
+	const char *path;
+	dev_t rdev;
+	struct raftblk_super super;
+	struct copy self;
+};
+
 /*
- * Read the member on a device and how new it is.  Return 0 or -1.  Bypasses the cache,
- * because the module writes below it.  With -1, @c->newer may be set.
+ * Read the member on a device and how new it is.  Bypasses the cache, because the module writes
+ * below it.  Return false if it cannot be read properly; then @d->self.newer may be set.
  */
-int read_member(const char *path, struct raftblk_super *s, struct copy *c);
+bool home_describe(const char *path, struct home_disk *d);
+
+/* Find the other devices that hold the same member, like find_copies(). */
+int home_find_twins(const struct home_disk *d, struct copy *copies);
 
 #endif /* RAFTBLK_TOOL_SCAN_H */
