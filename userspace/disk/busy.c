@@ -14,7 +14,7 @@
 #include "mounts.h"
 #include "partitions.h"
 
-static bool find_holder(dev_t rdev, char *who, size_t size)
+bool device_holder(dev_t rdev, char *who, size_t size)
 {
 	char path[64];
 	struct dirent *e;
@@ -68,7 +68,7 @@ void device_user(dev_t rdev, char *who, size_t size)
 		snprintf(who, size, "mounted on %s ('fuser -vm %s' shows who uses it)", where, where);
 	else if (device_is_swap(rdev))
 		snprintf(who, size, "used for swapping ('swapoff' ends that)");
-	else if (!find_holder(rdev, who, size))
+	else if (!device_holder(rdev, who, size))
 		find_volume(rdev, who, size);
 	if (!who[0])
 		find_partition_user(rdev, who, size);

@@ -1,5 +1,4 @@
 // SPDX-License-Identifier: GPL-2.0
-#include <dirent.h>
 #include <errno.h>
 #include <fcntl.h>
 #include <fnmatch.h>
@@ -116,31 +115,18 @@ int home_compare(const struct copy *a, const struct copy *b)
 	return a->at_home - b->at_home;
 }
 
-/* Is it part of another device, which then shows the same content? */
-static bool is_held(const char *name)
-{
-	char path[300];
-	struct dirent *e;
-	bool held = false;
-	DIR *d __closedir = NULL;
-
-	snprintf(path, sizeof(path), "/sys/class/block/%s/holders", name);
-	d = opendir(path);
-	while (d && !held && (e = readdir(d)))
-		held = e->d_name[0] != '.';
-	return held;
-}
-
 /* Like the udev rule, leave out devices that never come up automatically. */
-static bool is_candidate(const char *name)
+static bool is_candidate(const char *name, dev_t rdev)
 {
 	static const char *const never[] = { "raftblk", "loop", "ram", "zram", "sr", "fd" };
+	char who[300];
 
 	for (size_t i = 0; i < ARRAY_SIZE(never); i++) {
 		if (!strncmp(name, never[i], strlen(never[i])))
 			return false;
 	}
-	return name[0] != '.' && !is_held(name);
+	/* A device that is built on this one shows the same content. */
+	return !device_holder(rdev, who, sizeof(who));
 }
 
 /*
@@ -186,7 +172,8 @@ static bool look_at(const char *name, const char *path, const void *search, void
 	if (stat(path, &st) || st.st_rdev == q->rdev || home_is_backup(st.st_rdev))
 		return false;
 	/* The log may have been put on a kind of device that is left out otherwise. */
-	if (!is_candidate(name) && (!q->s || q->self || !same_device(q->s->other_path, st.st_rdev)))
+	if (!is_candidate(name, st.st_rdev) &&
+	    (!q->s || q->self || !same_device(q->s->other_path, st.st_rdev)))
 		return false;
 	if (q->idle && has_user(st.st_rdev))
 		return false;
