@@ -6,6 +6,7 @@
 #include <sys/types.h>
 
 #include "../../kernel/core/base/port.h"
+#include "../../kernel/uapi/raftblk_disk.h"
 
 /**
  * struct device - an open lower device
@@ -73,6 +74,18 @@ void device_close(struct device *dev);
 int device_read(const struct device *dev, u64 offset, void *buf, size_t len);
 int device_write(const struct device *dev, u64 offset, const void *buf, size_t len);
 int device_sync(const struct device *dev);
+
+static inline int device_write_sync(const struct device *dev, u64 at, const void *buf, size_t len)
+{
+	return device_write(dev, at, buf, len) ?: device_sync(dev);
+}
+
+/* Write both superblocks.  Copy @last stays as it is until the other one is durable. */
+static inline int device_write_supers(const struct device *dev, const void *buf, int last)
+{
+	return device_write_sync(dev, RAFTBLK_SUPER_SECTOR(!last) * 512, buf, RAFTBLK_META_BYTES) ?:
+	       device_write_sync(dev, RAFTBLK_SUPER_SECTOR(last) * 512, buf, RAFTBLK_META_BYTES);
+}
 
 /* A reader of the device's metadata, which lasts until the end of the block */
 #define device_reader(dev) (&(struct raftblk_meta_reader){ \

@@ -187,21 +187,6 @@ bool first_needs_convert(const struct device *dev, const struct raftblk_super *s
 
 /* ---- converting ---- */
 
-static int write_block(const struct device *dev, u64 sector, const void *buf)
-{
-	int err = device_write(dev, sector * 512, buf, RAFTBLK_META_BYTES);
-
-	return err ? err : device_sync(dev);
-}
-
-/* @last: a copy that is known to be whole */
-static int write_supers(const struct device *dev, const struct raftblk_disk_super *d, int last)
-{
-	int err = write_block(dev, RAFTBLK_SUPER_SECTOR(!last), d);
-
-	return err ? err : write_block(dev, RAFTBLK_SUPER_SECTOR(last), d);
-}
-
 static int write_slots(const struct device *dev, struct raftblk_disk_ckpt *d)
 {
 	int err = 0;
@@ -211,7 +196,7 @@ static int write_slots(const struct device *dev, struct raftblk_disk_ckpt *d)
 
 		d->generation = cpu_to_le64(generation);
 		d->crc = cpu_to_le32(crc_of(d));
-		err = write_block(dev, RAFTBLK_CKPT_SECTOR(generation), d);
+		err = device_write_sync(dev, RAFTBLK_CKPT_SECTOR(generation) * 512, d, sizeof(*d));
 	}
 	return err;
 }
@@ -231,7 +216,7 @@ int first_convert(const struct device *dev, const struct raftblk_super *s, int c
 		err = device_read(dev, RAFTBLK_SUPER_SECTOR(copy) * 512, &super, sizeof(super));
 	if (!err) {
 		seal_super(&super, RAFTBLK_CONVERTING);
-		err = write_supers(dev, &super, copy);
+		err = device_write_supers(dev, &super, copy);
 	}
 	if (!err)
 		err = write_slots(dev, &slot.encoded);
@@ -241,7 +226,7 @@ int first_convert(const struct device *dev, const struct raftblk_super *s, int c
 		if (!s->home.system && !s->home.board)
 			raftblk_super_settle(&super, home);
 		/* A counts, so the conversion has ended only when both are written. */
-		err = write_supers(dev, &super, 0);
+		err = device_write_supers(dev, &super, 0);
 	}
 	explicit_bzero(&super, sizeof(super));
 	return err;

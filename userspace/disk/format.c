@@ -76,18 +76,6 @@ int format_device(const struct device *dev, const struct raftblk_super *s, bool 
 	return err ? format_error(dev, err) : format_clear_log(dev) ?: format_maps(dev, s, true);
 }
 
-static int write_super(const struct device *dev, int copy, const void *buf)
-{
-	return device_write(dev, RAFTBLK_SUPER_SECTOR(copy) * 512, buf, RAFTBLK_META_BYTES) ?:
-	       device_sync(dev);
-}
-
-/* Write both superblocks; at every moment one of them is valid. */
-static int write_supers(const struct device *dev, const void *buf)
-{
-	return write_super(dev, 0, buf) ?: write_super(dev, 1, buf);
-}
-
 /* The member's own superblock comes later, so no member can lack its log device. */
 static int finish_log(const struct device *dev, const struct raftblk_super *s)
 {
@@ -101,7 +89,7 @@ static int finish_log(const struct device *dev, const struct raftblk_super *s)
 	log.home.device = home.device;
 	device_lasting_name(dev->path, log.other_path);
 	raftblk_super_encode(&log, buf);
-	err = write_supers(dev->log, buf);
+	err = device_write_supers(dev->log, buf, 1);
 	return err ? format_error(dev->log, err) : EXIT_OK;
 }
 
@@ -149,7 +137,7 @@ int format_finish_with(const struct device *dev, const struct raftblk_super *s,
 		err = write_slots(dev, s->uuid, &vote, ckpt);
 	raftblk_super_encode(s, buf);
 	/* B comes first, because the module would not repair one that is still retired. */
-	err = err ?: write_super(dev, 1, buf) ?: write_super(dev, 0, buf);
+	err = err ?: device_write_supers(dev, buf, 0);
 	explicit_bzero(buf, sizeof(buf));
 	return err ? format_error(dev, err) : EXIT_OK;
 }
@@ -190,7 +178,7 @@ int format_identity(const struct device *dev, const struct raftblk_super *s,
 	err = write_slots(dev, s->uuid, vote, ckpt);
 	raftblk_super_encode(s, buf);
 	if (!err)
-		err = write_supers(dev, buf);
+		err = device_write_supers(dev, buf, 1);
 	explicit_bzero(buf, sizeof(buf));
 	vote->generation++;
 	ckpt->generation++;
@@ -253,7 +241,7 @@ static int change_super(const struct device *dev, const struct raftblk_addr *lis
 		err = raftblk_super_set(buf, offsetof(struct raftblk_disk_super, compat),
 					s.compat | compat);
 	if (!err)
-		err = write_supers(dev, buf);
+		err = device_write_supers(dev, buf, 1);
 	explicit_bzero(buf, sizeof(buf));
 	return err ? fail(REFUSED(DAMAGED), "%s: the superblock cannot be changed: %s; check the disk, "
 			  "and run this command again", dev->path,
@@ -288,7 +276,7 @@ int format_retire(const struct device *dev)
 	      device_read(dev, RAFTBLK_SUPER_SECTOR(copy) * 512, buf, sizeof(buf)) ?:
 	      raftblk_super_set(buf, offsetof(struct raftblk_disk_super, incompat),
 				s.incompat | RAFTBLK_RETIRED) ?:
-	      write_super(dev, !copy, buf) ?: write_super(dev, copy, buf);
+	      device_write_supers(dev, buf, copy);
 	explicit_bzero(buf, sizeof(buf));
 	return change_error(dev, err);
 }

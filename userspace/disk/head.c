@@ -46,11 +46,6 @@ static union {
 	struct mark mark[HEAD_HELD / sizeof(struct mark)];
 } head, copy;
 
-static int write_flushed(const struct device *dev, u64 offset, const void *buf, size_t len)
-{
-	return device_write(dev, offset, buf, len) ?: device_sync(dev);
-}
-
 /* The head goes to @copy. */
 int head_crc(const struct device *dev, u64 at, u32 *crc)
 {
@@ -91,10 +86,10 @@ int head_mark(const struct device *dev, u64 at, u32 crc, bool labels)
 	u32 again = labels ? HEAD_LABELS : HEAD_LABELS_END;
 
 	marks_fill(head.mark, ARRAY_SIZE(head.mark), at, crc);
-	return write_flushed(dev, 0, head.byte, BLOCK) ?:
-	       write_flushed(dev, BLOCK, head.byte, BLOCK) ?:
+	return device_write_sync(dev, 0, head.byte, BLOCK) ?:
+	       device_write_sync(dev, BLOCK, head.byte, BLOCK) ?:
 	       device_write(dev, 2 * BLOCK, head.byte, HEAD_LABELS - 2 * BLOCK) ?:
-	       write_flushed(dev, again, head.byte, HEAD_HELD - again);
+	       device_write_sync(dev, again, head.byte, HEAD_HELD - again);
 }
 
 static bool is_mark(const struct mark *m)
@@ -256,9 +251,9 @@ int head_restore(const struct device *dev, const struct head_return *r)
 	int err = r->len ? 0 : -EIO;
 
 	if (r->len > BLOCK)
-		err = write_flushed(dev, 2 * BLOCK, r->byte + 2 * BLOCK, r->len - 2 * BLOCK) ?:
-		      write_flushed(dev, BLOCK, r->byte + BLOCK, BLOCK);
-	err = err ?: write_flushed(dev, 0, r->byte, BLOCK);
+		err = device_write_sync(dev, 2 * BLOCK, r->byte + 2 * BLOCK, r->len - 2 * BLOCK) ?:
+		      device_write_sync(dev, BLOCK, r->byte + BLOCK, BLOCK);
+	err = err ?: device_write_sync(dev, 0, r->byte, BLOCK);
 	return err || !r->at ? err : device_zero(dev, r->at, HEAD_HELD, NULL) ?: device_sync(dev);
 }
 
@@ -310,8 +305,8 @@ bool head_label_read(const struct device *dev, struct head_label *l)
 /* The block that the label came from may be the only good one, so it comes last. */
 static int write_both(const struct device *dev, const struct head_label *l, const void *block)
 {
-	return write_flushed(dev, label_offset(!l->copy), block, BLOCK) ?:
-	       write_flushed(dev, label_offset(l->copy), block, BLOCK);
+	return device_write_sync(dev, label_offset(!l->copy), block, BLOCK) ?:
+	       device_write_sync(dev, label_offset(l->copy), block, BLOCK);
 }
 
 int head_label_write(const struct device *dev, const struct head_label *l)
