@@ -1,31 +1,10 @@
 // SPDX-License-Identifier: GPL-2.0
 #include <fcntl.h>
 #include <stdio.h>
-#include <stdlib.h>
 #include <unistd.h>
 
 #include "../lib/error.h"
 #include "base.h"
-
-#define NO_TABLE	(~0ULL)
-
-/**
- * struct base_reader - the open files, and where the clusters of one table are in them
- * @nr_open: how many of @fd are in use
- * @table: its number
- * @place: see qcow2_read_table()
- * @file: the newest file in which the cluster is not absent
- * @one, @data: buffers for a table of one file, and for a cluster
- */
-struct base_reader {
-	int fd[CHAIN_FILES];
-	u32 nr_open;
-	u64 table;
-	u64 place[TABLE_CLUSTERS];
-	u8 file[TABLE_CLUSTERS];
-	u64 one[TABLE_CLUSTERS];
-	u8 data[CLUSTER_BYTES];
-};
 
 int base_refuse(const struct base *b, u32 i, const char *why)
 {
@@ -43,88 +22,72 @@ static int unreadable(const struct base *b, u32 i, int err)
 
 static int open_files(struct base *b)
 {
-	struct base_reader *r = calloc(1, sizeof(*r));
-
-	if (!r)
-		return fail(EXIT_ERROR, "no memory");
-	b->reader = r;
-	r->table = NO_TABLE;
-	for (u32 i = 0; i < b->nr; i++) {
-		r->fd[i] = openat(b->dir, b->file[i], O_RDONLY | O_CLOEXEC);
-		if (r->fd[i] < 0)
+	for (u32 i = b->nr_open; i < b->nr; i++) {
+		b->fd[i] = openat(b->dir, b->file[i], O_RDONLY | O_CLOEXEC);
+		if (b->fd[i] < 0)
 			return unreadable(b, i, -errno);
-		r->nr_open++;
+		b->nr_open++;
 	}
 	return EXIT_OK;
 }
 
 void base_close(struct base *b)
 {
-	for (u32 i = 0; b->reader && i < b->reader->nr_open; i++)
-		close(b->reader->fd[i]);
-	free(b->reader);
-	b->reader = NULL;
+	while (b->nr_open)
+		close(b->fd[--b->nr_open]);
 }
 
 /* Lay the tables of all files over each other, the oldest first. */
-static int read_tables(const struct base *b, u64 table)
+static int read_tables(struct base *b, u64 table)
 {
-	struct base_reader *r = b->reader;
+	static u64 one[TABLE_CLUSTERS];
 
-	memset(r->place, CLUSTER_ABSENT, sizeof(r->place));
+	memset(b->place, CLUSTER_ABSENT, sizeof(b->place));
 	for (u32 i = b->nr; i--;) {
-		int found = qcow2_read_table(r->fd[i], &b->label[i], table, r->one);
+		int found = qcow2_read_table(b->fd[i], &b->label[i], table, one);
 
 		if (found < 0)
 			return unreadable(b, i, found);
 		for (u32 k = 0; found && k < TABLE_CLUSTERS; k++) {
-			if (r->one[k] == CLUSTER_ABSENT)
+			if (one[k] == CLUSTER_ABSENT)
 				continue;
-			r->place[k] = r->one[k];
-			r->file[k] = i;
+			b->place[k] = one[k];
+			b->newest[k] = i;
 		}
 	}
-	r->table = table;
+	b->table = table;
 	return EXIT_OK;
 }
 
-static int find(struct base *b, u64 cluster, u64 *place, u32 *file)
+static int load_table(struct base *b, u64 table)
 {
-	int ret = b->reader ? EXIT_OK : open_files(b);
-
-	if (!ret && b->reader->table != cluster / TABLE_CLUSTERS)
-		ret = read_tables(b, cluster / TABLE_CLUSTERS);
-	*place = ret ? CLUSTER_ABSENT : b->reader->place[cluster % TABLE_CLUSTERS];
-	*file = ret ? 0 : b->reader->file[cluster % TABLE_CLUSTERS];
-	return ret;
+	return b->nr_open && b->table == table ? EXIT_OK : open_files(b) ?: read_tables(b, table);
 }
 
 int base_is_foreign(struct base *b, u64 cluster, bool *foreign)
 {
-	u64 place = CLUSTER_ABSENT;
-	u32 file = 0;
-	int ret = b->own ? find(b, cluster, &place, &file) : EXIT_OK;
+	int ret = b->own ? load_table(b, cluster / TABLE_CLUSTERS) : EXIT_OK;
+	u32 k = cluster % TABLE_CLUSTERS;
 
-	*foreign = place != CLUSTER_ABSENT && file < b->own;
+	*foreign = b->place[k] != CLUSTER_ABSENT && b->newest[k] < b->own;
 	return ret;
 }
 
 int base_compare(struct base *b, u64 cluster, const u8 *data, bool *same)
 {
-	struct base_reader *r;
-	u64 place;
-	u32 file;
-	int err, ret = find(b, cluster, &place, &file);
+	static u8 stored[CLUSTER_BYTES];
+	int err, ret = load_table(b, cluster / TABLE_CLUSTERS);
+	u64 place = b->place[cluster % TABLE_CLUSTERS];
+	u32 file = b->newest[cluster % TABLE_CLUSTERS];
 
 	*same = !data;
 	if (ret || place == CLUSTER_ABSENT || place == CLUSTER_ZEROS)
 		return ret;
-	r = b->reader;
-	err = qcow2_read_cluster(r->fd[file], place, r->data);
+	err = qcow2_read_cluster(b->fd[file], place, stored);
 	if (err)
 		return unreadable(b, file, err);
 	/* A backup must not push the data of other programs out of the page cache. */
-	posix_fadvise(r->fd[file], place, CLUSTER_BYTES, POSIX_FADV_DONTNEED);
-	*same = data ? !memcmp(data, r->data, CLUSTER_BYTES) : cluster_is_zeros(r->data);
+	posix_fadvise(b->fd[file], place, CLUSTER_BYTES, POSIX_FADV_DONTNEED);
+	*same = data ? !memcmp(data, stored, CLUSTER_BYTES) : cluster_is_zeros(stored);
 	return EXIT_OK;
 }

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: GPL-2.0 */
 /*
  * The chain that a backup builds on, and the data that a restore of it would give.  The functions
- * that return an int return EXIT_OK or an exit code.
+ * that return an int return EXIT_OK or an exit code.  After an error, only base_close() may follow.
  */
 #ifndef RAFTBLK_TOOL_BACKUP_BASE_H
 #define RAFTBLK_TOOL_BACKUP_BASE_H
@@ -16,7 +16,9 @@
  * @nr: how many there are; 0: the backup builds on nothing
  * @own: the last one that this machine has made; @nr: none is known
  * @generation: of the member, before the snapshot for that file
- * @reader: NULL until data is read
+ * @nr_open: how many of @fd are in use; 0 until data is read
+ * @place: for each cluster of table number @table, see qcow2_read_table()
+ * @newest: for each of these, the newest file in which it is not absent
  */
 struct base {
 	const char *path;
@@ -26,7 +28,11 @@ struct base {
 	struct label label[CHAIN_FILES];
 	u32 own;
 	u64 generation;
-	struct base_reader *reader;
+	u32 nr_open;
+	int fd[CHAIN_FILES];
+	u64 table;
+	u64 place[TABLE_CLUSTERS];
+	u8 newest[TABLE_CLUSTERS];
 };
 
 /* Refuse to build on file @i.  @why: words that follow its name */

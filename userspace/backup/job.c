@@ -30,25 +30,15 @@ static int interrupted(void)
 	return fail(EXIT_ERROR, "interrupted; no backup was made");
 }
 
-static int open_target(struct job *j)
+/* STEP_PUBLISH is too late for signals: the file may have its name already. */
+static int take_step(struct job *j, enum step step)
 {
 	int ret;
 
-	worker_begin(&j->worker, STEP_OPEN, "");
+	worker_begin(&j->worker, step, "");
 	while (!worker_poll(&j->worker, &ret))
-		if (signals_are_pending())
+		if (step != STEP_PUBLISH && signals_are_pending())
 			return interrupted();
-	return ret;
-}
-
-/* It is too late for signals: the file may have its name already. */
-static int publish(struct job *j)
-{
-	int ret;
-
-	worker_begin(&j->worker, STEP_PUBLISH, "");
-	while (!worker_poll(&j->worker, &ret))
-		;
 	return ret;
 }
 
@@ -93,7 +83,7 @@ static int attempt(struct job *j)
 	removed = snapshot_remove(&j->snapshot);
 	if (!ended)
 		ret = snapshot_refuse_pool(&j->snapshot, percent) ?: interrupted();
-	ret = ret ?: publish(j);
+	ret = ret ?: take_step(j, STEP_PUBLISH);
 	return removed ?: ret;
 }
 
@@ -126,7 +116,7 @@ int job_run(struct source *source, const char *dir, bool full)
 	ret = worker_start(&j.worker);
 	if (ret)
 		return ret;
-	ret = open_target(&j) ?: run(&j);
+	ret = take_step(&j, STEP_OPEN) ?: run(&j);
 	worker_stop(&j.worker);
 	return ret;
 }

@@ -26,7 +26,7 @@ struct request {
 
 /* ---- the child ---- */
 
-static struct chain chain = { .dir = -1, .lock = -1 };
+static struct chain chain;
 
 static int judge(struct source *source, const struct frozen *f)
 {
@@ -86,6 +86,7 @@ static void serve(const struct worker *w, int socket)
 	struct request r;
 	sigset_t stop;
 
+	chain = (struct chain){ .dir = -1, .lock = -1 };
 	sigemptyset(&stop);
 	sigaddset(&stop, STOP_SIGNAL);
 	signal(STOP_SIGNAL, on_stop);
