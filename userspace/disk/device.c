@@ -128,6 +128,8 @@ int device_open_shared(struct device *dev, const char *path)
 int device_open_log(struct device *dev, const char *path, bool write)
 {
 	dev->log = calloc(1, sizeof(*dev->log));
+	if (!dev->log)
+		return fail(EXIT_ERROR, "no memory");
 	return write ? device_claim(dev->log, path, dev->forced) :
 		       device_open(dev->log, path, false);
 }

@@ -1,12 +1,16 @@
 // SPDX-License-Identifier: GPL-2.0
-/* Labels of a RAID, and the layout of a volume that has grown. */
+/* Labels of a RAID, a log device without memory, and the layout of a volume that has grown. */
 #include <fcntl.h>
+#include <stdlib.h>
 #include <string.h>
+#include <sys/resource.h>
+#include <sys/wait.h>
 #include <unistd.h>
 
 #include "../../../userspace/disk/device.h"
 #include "../../../userspace/disk/layout.h"
 #include "../../../userspace/disk/signature.h"
+#include "../../../userspace/lib/error.h"
 #include "unit.h"
 
 /* A RAID of version 0.90 has its label in the last 128 KiB. */
@@ -24,6 +28,31 @@ void test_raid(const char *path)
 	      raid.at == size - 65536, "a part of a RAID is told by its label");
 	check(!device_is_raid_part(path, size, &raid), "a label inside the volume says nothing");
 	device_close(&dev);
+}
+
+static bool refuses_log_without_memory(void)
+{
+	struct device dev = { .fd = -1 };
+	void *volatile taken;
+
+	close(STDERR_FILENO);
+	if (setrlimit(RLIMIT_DATA, &(struct rlimit){ 1, 1 }))
+		return false;
+	/* The bound is for a kernel that ignores the limit. */
+	for (int i = 0; i < 1 << 22 && (taken = calloc(1, sizeof(dev))); i++)
+		;
+	return device_open_log(&dev, "", false) == EXIT_ERROR && !dev.log &&
+	       !strcmp(fail_last, "no memory");
+}
+
+void test_log_without_memory(void)
+{
+	pid_t child = fork();
+	int status;
+
+	if (!child)
+		_exit(!refuses_log_without_memory());
+	check(waitpid(child, &status, 0) > 0 && !status, "without memory, a log device is refused");
 }
 
 /*

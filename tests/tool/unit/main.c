@@ -81,6 +81,7 @@ int main(int argc, char **argv)
 	test_raid(argv[1]);
 	test_lvm_area(argv[1]);
 	test_lvm_report();
+	test_log_without_memory();
 	test_grown();
 	test_layout();
 	test_founder();

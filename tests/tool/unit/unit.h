@@ -16,6 +16,7 @@ void test_catalog(void);
 
 /* disk.c */
 void test_raid(const char *path);
+void test_log_without_memory(void);
 void test_grown(void);
 
 /* lvm_report.c */
