@@ -44,6 +44,12 @@ static bool writer_goes_on(void)
 	       !writer->fenced;
 }
 
+/* Several members may have the role, so it is not enough to compare the writer with the leader. */
+static bool writer_leads(void)
+{
+	return writer->rep.raft.role == RAFT_LEADER;
+}
+
 static void writes(u32 nr)
 {
 	while (nr--)
@@ -176,13 +182,16 @@ static bool has_no_writes(void)
 	       list_empty(&ini_of(writer)->write.waiting);
 }
 
-/* It gives the numbers of committed writes to other writes. */
+/*
+ * The writer gives the numbers of committed writes to other writes.  Only its initiator is set back.
+ * That is no model of a leader, whose log would go back, too: tests/unit/test_recall.c has that case.
+ */
 static void memory_goes_back(void)
 {
 	struct raftblk_initiator *ini = ini_of(writer);
 	u64 forgotten = ini->stream.number - old_stream.number;
 
-	if (!writer_goes_on() || ini->stream.version != old_stream.version ||
+	if (!writer_goes_on() || writer_leads() || ini->stream.version != old_stream.version ||
 	    ini->stream.unsure || sim.now > began + 4 * ELECTION) {
 		ambush_end();
 	} else if (!forgotten || !has_no_writes()) {
@@ -242,7 +251,7 @@ static void ambush_try(void)
 	} else if (kind()->diskless && !writer->rep.fault && !writer->is_client) {
 		writers_fail_disk(writer);
 		then(3 * ELECTION, ambush_try);
-	} else if (writer == leader) {
+	} else if (writer_leads()) {
 		then(ELECTION / 10, ambush_try);
 	} else {
 		trace("node %u: is ambushed", writer->id);

@@ -582,6 +582,10 @@ static void check_writer(struct node *n)
 		     n->id, token);
 	if (!n->is_client)
 		writers_check(n, &n->rep.writers, n->rep.followed);
+	/* No PROGRESS corrects a leader's initiator, so its writes would wait for ever. */
+	if (raft_leads(&n->rep.raft) && ini_of(n)->stream.index < n->rep.followed)
+		LOST("node %u: leads, and its initiator has missed committed entry %llu", n->id,
+		     (unsigned long long)n->rep.followed);
 }
 
 #define PROMOTE_LAG	64

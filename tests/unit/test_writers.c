@@ -265,6 +265,26 @@ REPLICA_TEST(set_back_writer, "a machine whose memory was set back is fenced, an
 	check(events(W2, RAFTBLK_EVENT_FENCED) == 1 && !entries_at(W1, 8));
 }
 
+REPLICA_TEST(set_back_writer_leads, "a writer that was set back is also fenced if it becomes the leader")
+{
+	struct raftblk_stream before;
+	struct raftblk_req *other;
+
+	shared();
+	before = W2->rep.ini.stream;
+	W3->cut = true;		/* so that only W2 can win the election */
+	ended(writes(W2, 0, 0xaa), 0);
+	pass(300);
+	W1->cut = true;
+	W3->cut = false;
+	W2->rep.ini.stream = before;
+	other = writes(W2, 8, 0xbb);
+	pass(10000);
+	check(raft_leads(&W2->rep.raft));
+	ended(other, -EIO);
+	check(events(W2, RAFTBLK_EVENT_FENCED) == 1 && !entries_at(W2, 8));
+}
+
 REPLICA_TEST(fence_and_unfence, "a fenced machine gets errors until it is unfenced and has closed the device")
 {
 	shared();
