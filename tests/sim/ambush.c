@@ -176,6 +176,18 @@ static void restarted(void)
 static struct raftblk_stream old_stream;
 static struct raftblk_forward old_forward;
 
+/*
+ * The first new write has the sectors of the first forgotten one, so that only their stamps may
+ * differ.  Once in 65,536 such cases they do not, and the seed fails (see guarantees.md).
+ */
+static bool same_sectors;
+
+static void write_first_block(void)
+{
+	user_write(writer, RAFTBLK_OP_WRITE, 0, sim.set.block_sectors);
+	node_run(writer);
+}
+
 static bool has_no_writes(void)
 {
 	return list_empty(&ini_of(writer)->write.proposed) &&
@@ -202,16 +214,23 @@ static void memory_goes_back(void)
 		sim.forgetful = true;
 		ini->stream = old_stream;
 		ini->forward = old_forward;
-		writes(forgotten);
+		if (same_sectors)
+			write_first_block();
+		writes(forgotten - same_sectors);
 		then(ELECTION, ambush_end);
 	}
 }
 
 static void set_back(void)
 {
+	if (!has_no_writes())
+		return then(0, ambush_end);
 	old_stream = ini_of(writer)->stream;
 	old_forward = ini_of(writer)->forward;
-	then(0, has_no_writes() ? memory_goes_back : ambush_end);
+	same_sectors = (ini_of(writer)->features & RAFTBLK_FEATURE_HASHES) && chance(250);
+	if (same_sectors)
+		write_first_block();
+	then(0, memory_goes_back);
 }
 
 /* ---- choosing ---- */
