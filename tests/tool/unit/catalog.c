@@ -252,6 +252,41 @@ static void test_growth(void)
 	check(damaged_on(&good) == 2, "a later record with a flipped bit is damaged, and so is an unknown state");
 }
 
+/* @crc: what release 0.3 stores for this record */
+static void is_stored_as(const struct record *r, u32 crc, const char *what)
+{
+	__le32 words[RECORD_BYTES / 4];
+	struct record read;
+
+	record_encode(r, b.pool, words);
+	record_decode(&read, b.pool, words);
+	check(le32_to_cpu(words[1]) == crc && read.kind == r->kind, what);
+}
+
+static void test_stored_bytes(void)
+{
+	is_stored_as(&(struct record){ RECORD_SETTINGS, .replace_after_ms = 1 }, 0xda61cc5a,
+		     "the settings are stored as in release 0.3");
+	is_stored_as(&(struct record){ RECORD_MACHINE, .machine = {
+		.id = 5, .drained = true, .space = { 6, 7, 8, THIN_BROKEN }, .error = "error",
+	} }, 0xef0f0748, "so is a machine");
+	is_stored_as(&(struct record){ RECORD_VOLUME, .volume = {
+		.name = "db", .uuid = "uuid", .state = VOLUME_DELETED, .copies = 5, .large = 2,
+		.founder = 6, .block_size = 7, .extent = 8, .log_bytes = 9, .size = 10,
+		.wanted_size = 11, .used = 12, .nr_places = 2, .place = {
+			{ 13, .wanted = true, .founds = true, .seen = SEEN_BAD, .own = OWN_BROKEN },
+			{ 14, .wanted = true, .has_room = true },
+		}, .nr_users = 1, .user = { 15 }, .nr_cloners = 1, .cloner = { 16 },
+		.from = "from", .replaces = "replaces", .claim = "claim",
+	} }, 0x2730dcb9, "and a volume");
+	is_stored_as(&(struct record){ RECORD_SNAPSHOT, .snapshot = {
+		.volume = "db", .name = "daily", .series = 5, .state = SNAPSHOT_DELETED,
+		.uuid = "uuid", .group = "group", .asker = 6, .moment = 7, .serial = 8, .time = 9,
+		.end = { 10, 11 }, .size = 12, .log_bytes = 13, .block_size = 14, .extent = 15,
+		.large = 1, .nr_takers = 2, .taker = { { 16, TAKE_HAS }, { 17, TAKE_FAILED } },
+	} }, 0xf9bc7363, "and a snapshot");
+}
+
 void test_catalog(void)
 {
 	disk_make(&good);
@@ -261,4 +296,5 @@ void test_catalog(void)
 	test_stale();
 	test_no_false_alarm();
 	test_growth();
+	test_stored_bytes();
 }
