@@ -13,7 +13,7 @@ struct replica *member_copy(const struct volume *v, const struct sight_member *m
 	return copy->lv && copy->member == m->id ? copy : NULL;
 }
 
-static struct sight_member *member_find(const struct sight_group *g, u32 id)
+static struct sight_member *member_by_id(const struct sight_group *g, u32 id)
 {
 	for_each_member(m, g)
 		if (m->id == id)
@@ -23,7 +23,7 @@ static struct sight_member *member_find(const struct sight_group *g, u32 id)
 
 const struct sight_member *copy_member(const struct volume *v, const struct node *n)
 {
-	return n->copy[v->nr].lv ? member_find(&v->group, n->copy[v->nr].member) : NULL;
+	return n->copy[v->nr].lv ? member_by_id(&v->group, n->copy[v->nr].member) : NULL;
 }
 
 /* Is the copy of @n a majority by itself, as far as it knows? */
@@ -39,7 +39,7 @@ bool copy_votes_alone(const struct volume *v, const struct node *n)
 
 static void member_delete(struct sight_group *g, u32 id)
 {
-	struct sight_member *m = member_find(g, id);
+	struct sight_member *m = member_by_id(g, id);
 
 	memmove(m, m + 1, (g->member + --g->nr - m) * sizeof(*m));
 }
@@ -147,7 +147,7 @@ static bool member_is_in_use(const struct volume *v, const struct sight_member *
 
 static bool waits(const struct volume *v, const struct sight_member *m)
 {
-	return m->replaces && member_is_in_use(v, member_find(&v->group, m->replaces));
+	return m->replaces && member_is_in_use(v, member_by_id(&v->group, m->replaces));
 }
 
 static enum seen judge(struct volume *v, const struct sight_member *m)
@@ -172,7 +172,7 @@ static enum seen judge(struct volume *v, const struct sight_member *m)
 static bool promote(struct volume *v, const struct sight_member *learner)
 {
 	struct sight_group g = v->group;
-	struct sight_member *m = member_find(&g, learner->id);
+	struct sight_member *m = member_by_id(&g, learner->id);
 
 	m->seen = SEEN_GOOD;
 	m->replaces = 0;
@@ -280,7 +280,7 @@ u32 group_list(struct volume *v, struct node *asker, struct sight_group *g)
 
 u32 group_join(struct volume *v, struct node *n, u32 replaces)
 {
-	const struct sight_member *old = member_find(&v->group, replaces);
+	const struct sight_member *old = member_by_id(&v->group, replaces);
 	struct sight_group g = v->group;
 
 	if (!can_change(v, n) || g.nr == RAFTBLK_MEMBERS_LIMIT)
@@ -288,7 +288,7 @@ u32 group_join(struct volume *v, struct node *n, u32 replaces)
 	if (replaces && (!old || old->replaces || group_replaces(&g, replaces)))
 		return 0;
 	for_each_member(m, &g)
-		if (m->machine == n->id && m != member_find(&g, replaces))
+		if (m->machine == n->id && m != member_by_id(&g, replaces))
 			return 0;
 	trace("v%u: n%u joins as member %u, to replace %u", v->nr, n->id, v->next_id, replaces);
 	count.joined++;
@@ -304,7 +304,7 @@ u32 group_join(struct volume *v, struct node *n, u32 replaces)
 
 bool group_remove(struct volume *v, struct node *asker, u32 id)
 {
-	const struct sight_member *m = member_find(&v->group, id);
+	const struct sight_member *m = member_by_id(&v->group, id);
 	struct sight_group g = v->group;
 
 	if (!can_change(v, asker) || !m || group_replaces(&g, id))

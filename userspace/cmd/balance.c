@@ -2,7 +2,6 @@
 /* balance: give each machine its share of a volume's shards. */
 #include <stdio.h>
 
-#include "../lib/address.h"
 #include "../lib/error.h"
 #include "../module/node.h"
 #include "../pool/admin.h"
@@ -15,7 +14,6 @@ static int balance_pool(struct target *t, const struct args *a)
 	struct pool *p = t->pool;
 	const char *node = a->opt[OPT_DRAIN] ?: a->opt[OPT_UNDRAIN];
 	bool drained = a->opt[OPT_DRAIN];
-	char host[ADDRESS_HOST];
 	u32 machine = 0;
 	int ret;
 
@@ -29,7 +27,7 @@ static int balance_pool(struct target *t, const struct args *a)
 			   p->name, machine, p->name);
 	ret = ret ?: pool_set_drained(p, machine, drained);
 	if (!ret && !drained)
-		printf("%s may get copies again\n", pool_host(p, machine, host));
+		printf("%s may get copies again\n", pool_host(p, machine));
 	return ret || !drained ? ret : pool_await_drain(p, machine);
 }
 

@@ -5,7 +5,6 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "../lib/address.h"
 #include "../lib/clock.h"
 #include "../lib/error.h"
 #include "../lib/json.h"
@@ -46,7 +45,7 @@ static void add_json(struct json_object *list, const struct pool_snapshot *snap)
 
 static void add_row(struct table *table, const struct pool *p, const struct pool_snapshot *snap)
 {
-	char time[TIME_TEXT], size[16], host[ADDRESS_HOST];
+	char time[TIME_TEXT], size[16];
 	const char *before = "";
 
 	table_row(table, strcmp(state_of(snap), "lost") ? NULL : "red");
@@ -60,7 +59,7 @@ static void add_row(struct table *table, const struct pool *p, const struct pool
 	snapshot_for_each_taker(t, snap) {
 		if (t->take != TAKE_HAS)
 			continue;
-		table_add(table, 3, "%s%s%s", before, pool_host(p, t->machine, host),
+		table_add(table, 3, "%s%s%s", before, pool_host(p, t->machine),
 			  sight_hears(p->sight, t->machine) ? "" : " (away)");
 		before = ", ";
 	}

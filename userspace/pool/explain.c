@@ -4,7 +4,6 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "../lib/address.h"
 #include "../lib/error.h"
 #include "admin.h"
 #include "snapshot.h"
@@ -34,18 +33,15 @@ int pool_refused(const struct pool *p, const char *name, int err)
 int pool_refuse_unheard(const struct pool *p, const struct pool_volume *v, u32 user,
 			const char *way_out)
 {
-	char host[ADDRESS_HOST];
-
 	return fail(REFUSED(IN_USE), "%s/%s is in use on %s, although that does not answer the pool. "
-		    "Stop it there, or %s", p->name, v->name, pool_host(p, user, host), way_out);
+		    "Stop it there, or %s", p->name, v->name, pool_host(p, user), way_out);
 }
 
 void pool_tell_trouble(const struct pool *p, u32 machine)
 {
 	const struct pool_machine *m = catalog_machine(p->catalog, machine);
-	char host[ADDRESS_HOST];
+	const char *host = pool_host(p, machine);
 
-	pool_host(p, machine, host);
 	if (!sight_hears(p->sight, machine))
 		fprintf(stderr, "  %s does not answer\n", host);
 	else if (m && m->error[0])
@@ -58,9 +54,8 @@ void pool_tell_trouble(const struct pool *p, u32 machine)
 void pool_tell_why(const struct pool *p, u32 machine, enum unfit why)
 {
 	const struct pool_machine *m = catalog_machine(p->catalog, machine);
-	char host[ADDRESS_HOST];
+	const char *host = pool_host(p, machine);
 
-	pool_host(p, machine, host);
 	if (why == UNFIT_FULL)
 		fail_set_cause(RAFTBLK_REFUSAL_NO_ROOM);
 	if (why == UNFIT_DRAINED)

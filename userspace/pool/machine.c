@@ -56,14 +56,13 @@ static bool is_copying(const struct pool *p)
 static void tell_stuck(const struct pool *p, const struct pool_volume *v, u32 machine)
 {
 	const struct place *next = find_seen(v, SEEN_ABSENT) ?: find_seen(v, SEEN_SILENT);
-	char host[ADDRESS_HOST];
 
 	fprintf(stderr, "%s/%s: ", p->name, v->name);
 	if (!volume_is_led(p->sight, v)) {
 		fputs("it has no leader; start the machines that have its copies\n", stderr);
 	} else if (find_seen(v, SEEN_WAITING)) {
 		fprintf(stderr, "its new copy is ready, but %s writes to it; unmount or close it there\n",
-			pool_host(p, machine, host));
+			pool_host(p, machine));
 	} else if (next) {
 		fputs("its new copy does not get on:\n", stderr);
 		pool_tell_trouble(p, next->machine);
@@ -88,7 +87,7 @@ static void await_freed(struct pool *p, u32 machine)
 int pool_await_drain(struct pool *p, u32 machine)
 {
 	u32 all = catalog_copies(p->catalog, machine), left = all;
-	char host[ADDRESS_HOST];
+	const char *host;
 
 	for (u64 moved_at = now_ms(); left && now_ms() < moved_at + STUCK_MS;) {
 		u32 before = left;
@@ -103,7 +102,7 @@ int pool_await_drain(struct pool *p, u32 machine)
 			moved_at = now_ms();
 	}
 	progress_end();
-	pool_host(p, machine, host);
+	host = pool_host(p, machine);
 	if (!left) {
 		await_freed(p, machine);
 		printf("%s has no copies, and gets none; 'raftblk member remove %s %s' removes it\n", host,
@@ -121,12 +120,10 @@ int pool_await_drain(struct pool *p, u32 machine)
 
 static int refuse_if_attached(struct pool *p, u32 machine)
 {
-	char host[ADDRESS_HOST];
-
 	catalog_for_each(r, p->catalog, RECORD_VOLUME)
 		if (volume_has_user(&r->volume, machine) && sight_hears(p->sight, machine))
 			return fail(REFUSED(IN_USE), "%s has attached %s/%s; first run 'raftblk detach %s/%s' there",
-				    pool_host(p, machine, host), p->name, r->volume.name, p->name,
+				    pool_host(p, machine), p->name, r->volume.name, p->name,
 				    r->volume.name);
 	return EXIT_OK;
 }
@@ -135,12 +132,11 @@ static int refuse_if_attached(struct pool *p, u32 machine)
 static int refuse_last_snapshot(struct pool *p, u32 machine)
 {
 	const struct pool_snapshot *snap = snapshot_only_on(p->catalog, p->sight, machine);
-	char host[ADDRESS_HOST];
 
 	return !snap ? EXIT_OK :
 	       fail(REFUSED(LAST_COPY), "%s has the snapshot %s/%s@%s, and no other machine that answers does. "
 		    "If you need its data, run 'raftblk create --from' first. Then run 'raftblk snapshot "
-		    "delete %s/%s@%s'", pool_host(p, machine, host),
+		    "delete %s/%s@%s'", pool_host(p, machine),
 		    p->name, snap->volume, snap->name, p->name, snap->volume, snap->name);
 }
 
@@ -153,9 +149,8 @@ static int enter_removal(struct pool *p, void *arg)
 	struct drain *d = arg;
 	u32 machine = d->machine;
 	u32 nr = catalog_copies(p->catalog, machine);
-	char host[ADDRESS_HOST];
+	const char *host = pool_host(p, machine);
 
-	pool_host(p, machine, host);
 	catalog_for_each(r, p->catalog, RECORD_VOLUME)
 		if (volume_has_copy(&r->volume, machine))
 			return fail(REFUSED(IN_USE), "%s has %u cop%s, such as that of %s/%s; first run "
@@ -177,9 +172,9 @@ static int enter_removal(struct pool *p, void *arg)
 static int shut_out(struct pool *p, const struct pool_volume *v, u32 user)
 {
 	int err = pool_fence(p, v, user, !raftblk_is_client(user));
-	char host[ADDRESS_HOST], way_out[2 * RAFTBLK_NAME_LEN + ADDRESS_HOST + 32];
+	const char *host = pool_host(p, user);
+	char way_out[2 * RAFTBLK_NAME_LEN + ADDRESS_HOST + 32];
 
-	pool_host(p, user, host);
 	snprintf(way_out, sizeof(way_out), "run 'raftblk fence %s/%s %s'", p->name, v->name, host);
 	if (err == -EBUSY)
 		return pool_refuse_unheard(p, v, user, way_out);
@@ -203,9 +198,8 @@ static int shut_out_of_all(struct pool *p, u32 user)
 
 void pool_tell_drained(const struct pool *p, u32 machine, bool certain)
 {
-	char host[ADDRESS_HOST];
+	const char *host = pool_host(p, machine);
 
-	pool_host(p, machine, host);
 	fprintf(stderr, "%s %s drained. If you keep it in the pool, 'raftblk balance %s --undrain %s' lets it "
 		"get copies again.\n", host, certain ? "stays" : "may still be", p->name, host);
 }

@@ -43,14 +43,12 @@ const char *report_volume_state(const struct finding *f)
 /* "n1, n2 and n3", or with another @word than "and" */
 static void add_hosts(char *text, const struct pool *pool, const struct ids *ids, const char *word)
 {
-	char host[ADDRESS_HOST];
-
 	if (!ids->nr)
 		add(text, "a machine");
 	for (u32 i = 0; i < ids->nr; i++) {
 		if (i)
 			add(text, i + 1 < ids->nr ? ", " : " %s ", word);
-		add(text, "%s", pool_host(pool, ids->id[i], host));
+		add(text, "%s", pool_host(pool, ids->id[i]));
 	}
 }
 

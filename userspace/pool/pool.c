@@ -112,11 +112,6 @@ int pooled_fail(const struct pool *p, const char *volume, int err)
 	return err ? fail(nl_code(p->nl, err), "%s/%s: %s", p->name, volume, p->nl->error) : EXIT_OK;
 }
 
-char *pool_host(const struct pool *p, u32 id, char *host)
-{
-	return member_user(p->root, id, host);
-}
-
 bool pool_hears(const struct pool *p, u32 id)
 {
 	struct nl_client *client = list_find(p->root->clients, id, id);

@@ -6,7 +6,8 @@
 #ifndef RAFTBLK_TOOL_POOL_H
 #define RAFTBLK_TOOL_POOL_H
 
-#include "../module/nl.h"
+#include "../lib/address.h"
+#include "../module/volume.h"
 #include "sight.h"
 #include "thin.h"
 
@@ -62,8 +63,8 @@ int pooled_fail(const struct pool *p, const char *volume, int err);
 /* Does the machine or client @id answer? */
 bool pool_hears(const struct pool *p, u32 id);
 
-/* What to call the machine or client @id.  @host: ADDRESS_HOST bytes; returns it */
-char *pool_host(const struct pool *p, u32 id, char *host);
+/* What to call the machine or client @id.  The text lasts until the end of the caller's block. */
+#define pool_host(p, id)	member_user((p)->root, id, (char[ADDRESS_HOST]){ })
 
 /* look.c */
 

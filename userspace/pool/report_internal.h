@@ -3,13 +3,11 @@
 #ifndef RAFTBLK_TOOL_REPORT_INTERNAL_H
 #define RAFTBLK_TOOL_REPORT_INTERNAL_H
 
-#include "../lib/address.h"
 #include "../lib/size.h"
 #include "../lib/text.h"
 #include "report.h"
 
 #define add(text, ...)	text_add(text, HEALTH_TEXT, __VA_ARGS__)
-#define host(r, id)	pool_host(&(r)->pool, id, (char[ADDRESS_HOST]){ })
 #define size_of(bytes)	format_size(bytes, (char[16]){ })
 #define time_of(ms)	report_duration(ms, (char[DURATION_TEXT]){ })
 

@@ -11,7 +11,7 @@ static void fill_machine(struct json_object *j, const struct report *r,
 	const struct pool_machine *noted = catalog_machine(r->pool.catalog, m->id) ?: &unknown;
 
 	j_set_u64(j, "id", m->id);
-	j_set_str(j, "host", host(r, m->id));
+	j_set_str(j, "host", pool_host(&r->pool, m->id));
 	j_set_bool(j, "away", m->away);
 	j_set_bool(j, "drained", noted->drained);
 	j_set_u64(j, "copies", catalog_copies(r->pool.catalog, m->id));

@@ -76,7 +76,7 @@ static void print_machine(const struct report *r, size_t i, const struct sight_m
 	if (i >= THIN_SIZE && !space->bytes)
 		return;
 	begin(&machine_metrics[i], r);
-	printf(",machine=\"%s\",id=\"%u\"} %.15g\n", metrics_label(host(r, m->id)), m->id, values[i]);
+	printf(",machine=\"%s\",id=\"%u\"} %.15g\n", metrics_label(pool_host(&r->pool, m->id)), m->id, values[i]);
 }
 
 static void print_machines(const struct report *r, size_t i)

@@ -20,7 +20,7 @@ static void machine_row(struct table *t, const struct report *r, const struct si
 	bool filling = noted && max(noted->space.data, noted->space.metadata) >= POOL_WARN_PERCENT;
 
 	table_row(t, m->away ? "red" : filling ? "yellow" : m->id == r->pool.self ? "bold" : NULL);
-	table_add(t, MACHINE, "%s", host(r, m->id));
+	table_add(t, MACHINE, "%s", pool_host(&r->pool, m->id));
 	table_add(t, NODE, "%u%s", m->id, m->id == r->pool.root->leader ? " leader" : "");
 	table_add(t, MACHINE_STATE, m->away ? "away" : "up");
 	if (m->away && m->away_ms)
@@ -61,7 +61,7 @@ static void add_places(struct table *t, const struct report *r, const struct poo
 	volume_for_each_place(p, v) {
 		enum place_state state = judge_place(r->pool.sight, v, p);
 
-		table_add(t, PLACES, "%s%s", p == v->place ? "" : ", ", host(r, p->machine));
+		table_add(t, PLACES, "%s%s", p == v->place ? "" : ", ", pool_host(&r->pool, p->machine));
 		if (state != PLACE_GOOD && (p->wanted || state != PLACE_ABSENT))
 			table_add(t, PLACES, " (%s)", report_place_name(state));
 		else if (!volume_wants(v, p->machine))
@@ -81,7 +81,7 @@ static void volume_row(struct table *t, const struct report *r, const struct poo
 	table_add(t, GOOD, "%u/%u", f.good, v->copies);
 	add_places(t, r, v);
 	for (u32 i = 0; i < v->nr_users; i++)
-		table_add(t, ATTACHED, "%s%s", i ? ", " : "", host(r, v->user[i]));
+		table_add(t, ATTACHED, "%s%s", i ? ", " : "", pool_host(&r->pool, v->user[i]));
 	if (!v->nr_users)
 		table_add(t, ATTACHED, "-");
 	table_add(t, VOLUME_STATE, "%s", v->state == VOLUME_READY ? health_states[grade].label :

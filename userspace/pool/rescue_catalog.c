@@ -7,7 +7,6 @@
 #include "../../kernel/core/format/feature.h"
 #include "../cluster/ask.h"
 #include "../cluster/verify.h"
-#include "../lib/address.h"
 #include "../lib/clock.h"
 #include "../lib/confirm.h"
 #include "../lib/error.h"
@@ -34,13 +33,11 @@ static int begin_comparing(struct pool *p)
 
 static int refuse_differing(const struct pool *p)
 {
-	char host[ADDRESS_HOST];
-
 	return fail(REFUSED(DAMAGED), "nothing was done, because the machines' copies of the catalog differ, so "
 		    "another one may have these records. On a machine whose status shows no damaged record, "
 		    "run 'raftblk transfer %s THAT-MACHINE' and 'raftblk verify %s --rewrite %s'. If all "
 		    "show some, run 'raftblk verify %s --repair' there instead", p->name, p->name,
-		    pool_host(p, p->self, host), p->name);
+		    pool_host(p, p->self), p->name);
 }
 
 /* Refuse unless all machines have the same bytes as this one. */

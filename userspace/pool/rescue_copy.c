@@ -65,7 +65,6 @@ static void ask_at(struct patient *c, const struct raftblk_addr *addr, const cha
 /* This copy may have missed a change of the members, so any machine may have one. */
 static void ask_pool(struct patient *c)
 {
-	char host[ADDRESS_HOST];
 	struct raftblk_addr addr;
 	struct pool *p = c->p;
 
@@ -74,7 +73,7 @@ static void ask_pool(struct patient *c)
 
 		if (!m->self && (expected || sight_hears(p->sight, m->id)) &&
 		    !address_from_module(member_address(m), &addr))
-			ask_at(c, &addr, pool_host(p, m->id, host), expected);
+			ask_at(c, &addr, pool_host(p, m->id), expected);
 	}
 	if (c->answers || (find_needs_nobody(c->f) && pool_copy_up(p, c->lv->uuid)))
 		c->led = !ask_members_of(p->nl, POOLED_GROUP(p->name, c->lv->uuid), &c->members);
@@ -94,17 +93,16 @@ static void ask_earlier_pool(struct patient *c)
 static int check_users(const struct patient *c)
 {
 	const struct pool_volume *v = c->record;
-	char host[ADDRESS_HOST];
 
 	for (u32 i = 0; v && v->state != VOLUME_DELETED && i < v->nr_users; i++) {
 		if (v->user[i] == c->p->self)
 			continue;
-		pool_host(c->p, v->user[i], host);
 		if (pool_hears(c->p, v->user[i]))
 			return fail(REFUSED(IN_USE), "nothing was done, because %s/%s is attached on %s; first run "
-				    "'raftblk detach %s/%s --force' there", c->p->name, v->name, host,
-				    c->p->name, v->name);
-		printf("Attached on:  %s, which does not answer. It loses the device when it is back\n", host);
+				    "'raftblk detach %s/%s --force' there", c->p->name, v->name,
+				    pool_host(c->p, v->user[i]), c->p->name, v->name);
+		printf("Attached on:  %s, which does not answer. It loses the device when it is back\n",
+		       pool_host(c->p, v->user[i]));
 	}
 	return EXIT_OK;
 }

@@ -10,7 +10,6 @@
 
 #include "../cluster/member.h"
 #include "../disk/scan.h"
-#include "../lib/address.h"
 #include "../lib/clock.h"
 #include "../lib/error.h"
 #include "../lib/random.h"
@@ -58,7 +57,6 @@ static int refuse_if_mounted(const struct return_to *r)
 static int fence_user(struct return_to *r, u32 i)
 {
 	struct pool *p = r->p;
-	char host[ADDRESS_HOST];
 	struct user_fences before;
 	int err = pool_find_fences(p, &r->old, r->old.user[i], &before);
 
@@ -66,7 +64,7 @@ static int fence_user(struct return_to *r, u32 i)
 	err = err ?: pool_fence(p, &r->old, r->old.user[i], true);
 	if (err == -EBUSY)
 		return fail(REFUSED(IN_USE), "%s/%s is in use on %s; unmount or close it there first", p->name,
-			    r->old.name, pool_host(p, r->old.user[i], host));
+			    r->old.name, pool_host(p, r->old.user[i]));
 	return !err ? EXIT_OK :
 	       fail(nl_code(p->nl, err), "%s/%s: %s. Without a majority, 'raftblk create --from' still gives "
 		    "the snapshot's data", p->name, r->old.name, p->nl->error);
@@ -84,7 +82,7 @@ static int check_may_lift(struct pool *p, void *order)
 static void lift_fence(struct return_to *r, u32 user)
 {
 	struct pool *p = r->p;
-	char host[ADDRESS_HOST], id[16];
+	char id[16];
 	struct user_fences f;
 
 	/* "client web1" cannot be typed.  A client has the same id in the pool and in its volumes. */
@@ -92,8 +90,8 @@ static void lift_fence(struct return_to *r, u32 user)
 	if (pool_find_fences(p, &r->old, user, &f) ||
 	    (f.any && (store_change(p, check_may_lift, &r->order) || pool_unfence(p, &r->old, &f))))
 		fprintf(stderr, "%s may still be fenced. Unless another rollback runs, 'raftblk unfence %s/%s "
-			"%s' ends that.\n", pool_host(p, user, host), p->name, r->old.name,
-			raftblk_is_client(user) ? id : host);
+			"%s' ends that.\n", pool_host(p, user), p->name, r->old.name,
+			raftblk_is_client(user) ? id : pool_host(p, user));
 }
 
 static int refuse_changed(const struct return_to *r)

@@ -7,7 +7,6 @@
 #include <unistd.h>
 
 #include "../cluster/pause.h"
-#include "../lib/address.h"
 #include "../lib/clock.h"
 #include "../lib/error.h"
 #include "../lib/random.h"
@@ -91,8 +90,6 @@ static void renew(struct attempt *at)
 
 static int refuse_unfit(const struct pool *p, const struct pool_volume *v)
 {
-	char host[ADDRESS_HOST];
-
 	fail(0, "no machine can take a snapshot of %s/%s:", p->name, v->name);
 	volume_for_each_place(place, v) {
 		enum unfit why = snapshot_unfit(p->sight, p->catalog, place->machine);
@@ -101,7 +98,7 @@ static int refuse_unfit(const struct pool *p, const struct pool_volume *v)
 			pool_tell_why(p, place->machine, why);
 		else
 			fprintf(stderr, "  %s has no copy that works and is up to date\n",
-				pool_host(p, place->machine, host));
+				pool_host(p, place->machine));
 	}
 	return EXIT_ERROR;
 }
@@ -317,14 +314,13 @@ static void tell_taken(const struct pool *p, const struct pool_snapshot *snap)
 static int refuse_after_attempts(const struct attempt *at)
 {
 	const struct pool *p = at->p;
-	char host[ADDRESS_HOST];
 
 	fail(0, "%s. No snapshot was taken%s", at->setback, at->refused ? "" :
 	     ". That needs a majority of the copies, and an 'lvcreate --snapshot' of each volume within "
 	     "2 s, unless nothing is written meanwhile");
 	catalog_for_each(r, p->catalog, RECORD_MACHINE)
 		if (r->machine.error[0])
-			fprintf(stderr, "  %s says: %s\n", pool_host(p, r->machine.id, host),
+			fprintf(stderr, "  %s says: %s\n", pool_host(p, r->machine.id),
 				r->machine.error);
 	return EXIT_ERROR;
 }

@@ -3,7 +3,6 @@
 #include <errno.h>
 #include <stdio.h>
 
-#include "../lib/address.h"
 #include "../lib/clock.h"
 #include "../lib/error.h"
 #include "../lib/terminal.h"
@@ -59,12 +58,10 @@ void pooled_await_freed(struct pool *p, const struct pool_volume *v)
 
 static int refuse_if_attached(const struct pool *p, const struct pool_volume *v)
 {
-	char host[ADDRESS_HOST];
-
 	for (u32 i = 0; i < v->nr_users; i++)
 		if (v->user[i] != p->self && pool_hears(p, v->user[i]))
 			return fail(REFUSED(IN_USE), "%s/%s is attached on %s; first run 'raftblk detach %s/%s' there",
-				    p->name, v->name, pool_host(p, v->user[i], host), p->name,
+				    p->name, v->name, pool_host(p, v->user[i]), p->name,
 				    v->name);
 	return EXIT_OK;
 }
@@ -72,12 +69,10 @@ static int refuse_if_attached(const struct pool *p, const struct pool_volume *v)
 /* A machine that the pool does not hear may still reach the volume. */
 static int fence_users(struct pool *p, const struct pool_volume *v, bool force)
 {
-	char host[ADDRESS_HOST];
-
 	for (u32 i = 0; i < v->nr_users; i++) {
 		int err = pool_fence(p, v, v->user[i], !force);
+		const char *host = pool_host(p, v->user[i]);
 
-		pool_host(p, v->user[i], host);
 		if (!err)
 			fprintf(stderr, "%s has attached the volume, and is fenced until 'raftblk unfence'\n", host);
 		else if (force)
