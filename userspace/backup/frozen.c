@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: GPL-2.0
 #include <fcntl.h>
 
-#include "../disk/remains.h"
 #include "frozen.h"
 #include "rules.h"
 
@@ -35,8 +34,7 @@ int frozen_read(const struct frozen *f, u64 sector, u32 nsect, void *buf, bool a
 
 void frozen_close(struct frozen *f)
 {
-	remains_free(f->find.remains);
-	explicit_bzero(&f->find, sizeof(f->find));
+	find_release(&f->find);
 }
 
 const char *frozen_flaw(const struct frozen *f)

@@ -46,15 +46,13 @@ static int open_disk(const struct rescue_request *q, struct find *f)
 
 static int rescue_volume(struct target *t, const struct rescue_request *q)
 {
-	struct find *f = rescue_find();
-	char name[RAFTBLK_NAME_LEN];
-	int ret = open_disk(q, f);
-	bool shards = f->super.shards;
+	struct find f __find_release = { .in_part = true };
+	const char *name = f.super.name;
+	int ret = open_disk(q, &f);
+	bool shards = f.super.shards;
 
 	if (!ret && q->look)
-		ret = rescue_look(q->path, f);
-	snprintf(name, sizeof(name), "%s", f->super.name);
-	rescue_forget(f);
+		ret = rescue_look(q->path, &f);
 	if (ret || q->dry_run || q->look)
 		return ret;
 	ret = member_up_new(q->path, name, !q->no_up);

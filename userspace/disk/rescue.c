@@ -206,6 +206,12 @@ static int open_log(struct device *dev, bool write, const struct find *f)
 	return ret;
 }
 
+void find_release(struct find *f)
+{
+	remains_free(f->remains);
+	explicit_bzero(f, sizeof(*f));
+}
+
 int read_disk(struct device *dev, bool write, struct find *f)
 {
 	const char *why = NULL;

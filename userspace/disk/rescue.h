@@ -49,6 +49,10 @@ struct find {
 	const char *map_damage;
 };
 
+/* Free what @f holds, and erase its keys.  __find_release does so at the end of the scope. */
+void find_release(struct find *f);
+#define __find_release	__attribute__((cleanup(find_release)))
+
 /* Is the data that of no single moment? */
 static inline bool find_is_mixture(const struct find *f)
 {

@@ -12,6 +12,7 @@
 #include "../disk/format.h"
 #include "../disk/identity.h"
 #include "../disk/layout.h"
+#include "../disk/rescue.h"
 #include "../disk/super.h"
 #include "../lib/error.h"
 #include "../lib/random.h"
@@ -21,7 +22,6 @@
 #include "chores.h"
 #include "copy.h"
 #include "orders.h"
-#include "rescue.h"
 #include "store.h"
 #include "suspect.h"
 
@@ -215,19 +215,17 @@ int copy_found(struct pool *p, const struct pool_volume *v, bool *refused)
 
 static int rename_draft(const struct newcomer *n, const struct lv *lv)
 {
-	struct find *f = rescue_find();
+	struct find f __find_release = { 0 };
 	struct device dev __device_close = { .fd = -1 };
 	int ret = device_open(&dev, lv->path, true);
 
-	f->in_part = false;
-	ret = ret ?: read_disk(&dev, true, f);
+	ret = ret ?: read_disk(&dev, true, &f);
 	if (!ret) {
-		memcpy(f->super.name, n->s.name, sizeof(f->super.name));
-		f->super.copies = n->s.copies;
-		f->super.listen = n->s.listen;
-		ret = make_founder(&dev, f, n->v->uuid, n->v->cloner, n->v->nr_cloners);
+		memcpy(f.super.name, n->s.name, sizeof(f.super.name));
+		f.super.copies = n->s.copies;
+		f.super.listen = n->s.listen;
+		ret = make_founder(&dev, &f, n->v->uuid, n->v->cloner, n->v->nr_cloners);
 	}
-	rescue_forget(f);
 	return ret;
 }
 

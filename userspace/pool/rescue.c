@@ -14,12 +14,10 @@
 #include <errno.h>
 #include <fcntl.h>
 #include <stdio.h>
-#include <stdlib.h>
 #include <string.h>
 
 #include "../cluster/member.h"
 #include "../disk/layout.h"
-#include "../disk/remains.h"
 #include "../lib/error.h"
 #include "../lib/random.h"
 #include "../module/command.h"
@@ -42,23 +40,6 @@ struct change {
 
 /* ---- looking ---- */
 
-struct find *rescue_find(void)
-{
-	struct find *f = zalloc(sizeof(*f));
-
-	f->in_part = true;
-	return f;
-}
-
-void rescue_forget(struct find *f)
-{
-	if (!f)
-		return;
-	remains_free(f->remains);
-	explicit_bzero(f, sizeof(*f));
-	free(f);
-}
-
 bool rescue_is_halfway(const struct lv *lv, const struct raftblk_super *s)
 {
 	return lv->begun && memcmp(s->uuid, lv->uuid, sizeof(s->uuid));
@@ -76,17 +57,17 @@ static int check_content(const struct lv *lv, const struct find *f)
 	return EXIT_OK;
 }
 
-int rescue_examine(const struct lv *lv, struct find **f)
+int rescue_examine(const struct lv *lv, struct find *f)
 {
 	struct device dev __device_close = { .fd = -1 };
 	int ret = device_open_shared(&dev, lv->path);
 
-	*f = rescue_find();
+	f->in_part = true;
 	if (ret)
 		return fail(ret, "%s cannot be opened; see 'lvs'", lv->path);
 	/* The module writes past the page cache. */
 	posix_fadvise(dev.fd, 0, 0, POSIX_FADV_DONTNEED);
-	return read_disk(&dev, false, *f) ?: check_content(lv, *f);
+	return read_disk(&dev, false, f) ?: check_content(lv, f);
 }
 
 const char *rescue_flaw(const struct lv *lv, const struct find *f)
@@ -268,16 +249,14 @@ static int give_identity(struct change *c, const struct device *dev, struct find
 static int make_alone(struct change *c, const char *name)
 {
 	struct device dev __device_close = { .fd = -1 };
-	struct find *f;
+	struct find f __find_release = { .in_part = true };
 	int ret = device_claim(&dev, c->lv->path, false);
 
 	if (ret)
 		return ret;
-	f = rescue_find();
-	ret = read_disk(&dev, true, f) ?: stock_begin(c->lv) ?: give_identity(c, &dev, f, name);
-	describe(&c->new, f);
+	ret = read_disk(&dev, true, &f) ?: stock_begin(c->lv) ?: give_identity(c, &dev, &f, name);
+	describe(&c->new, &f);
 	add_voter(&c->new, c->p->self);
-	rescue_forget(f);
 	return ret;
 }
 

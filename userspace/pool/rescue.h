@@ -19,12 +19,8 @@ int rescue_catalog(struct pool *p, const struct rescue_request *q);
 
 /* rescue.c */
 
-/* Make an empty find that takes a damaged disk too, and free one. */
-struct find *rescue_find(void);
-void rescue_forget(struct find *f);
-
-/* Read the copy @lv, which may be up, into a new @f.  Call rescue_forget() in any case. */
-int rescue_examine(const struct lv *lv, struct find **f);
+/* Read the copy @lv, which may be up or damaged, into the zeroed @f. */
+int rescue_examine(const struct lv *lv, struct find *f);
 
 /* Has an interrupted rescue given this root or copy a new identity already? */
 bool rescue_is_halfway(const struct lv *lv, const struct raftblk_super *s);

@@ -227,16 +227,15 @@ static int refuse_untagged(const char *path)
 /* The lock keeps tend from freeing the copy.  What LVM has said before may be out of date. */
 static int rescue_in(struct pool *p, struct lvm_listing *s, const struct rescue_request *q)
 {
-	struct patient c = { .p = p, .q = q };
+	struct find f __find_release = { 0 };
+	struct patient c = { .p = p, .q = q, .f = &f };
 	int ret;
 
 	p->rescues = true;
 	pool_lock(p, POOL_LOCK_FOREVER);
 	ret = stock_read(s, p->root->path) ?: store_read(p) ?: pool_look_at_volumes(p);
 	c.lv = stock_at(s, LV_COPY, q->path);
-	ret = ret ?: !c.lv ? refuse_untagged(q->path) : rescue_examine(c.lv, &c.f) ?: treat(&c);
-	rescue_forget(c.f);
-	return ret;
+	return ret ?: !c.lv ? refuse_untagged(q->path) : rescue_examine(c.lv, &f) ?: treat(&c);
 }
 
 /* A copy goes to the pool that has its thin pool. */

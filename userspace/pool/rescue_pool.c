@@ -56,7 +56,7 @@ static int begin(struct lvm_listing *s, const struct rescue_request *q, const ch
 	const char *path = q->path;
 	bool change = !q->dry_run;
 	struct device dev __device_close = { .fd = -1 };
-	struct find *f;
+	struct find f __find_release = { .in_part = true };
 	int ret;
 
 	if (home_in_use(path))
@@ -65,14 +65,11 @@ static int begin(struct lvm_listing *s, const struct rescue_request *q, const ch
 	ret = change ? device_claim(&dev, path, q->force) : device_open(&dev, path, false);
 	if (ret)
 		return ret;
-	f = rescue_find();
 	ret = (q->force ? EXIT_OK : home_refuse_reused(&dev)) ?:
-	      read_disk(&dev, change, f);
+	      read_disk(&dev, change, &f);
 	if (!ret)
-		printf("%s is the root of node %u of the pool '%s'.\n", path, f->super.node_id, name);
-	ret = ret ?: begin_on(&dev, s, q, f);
-	rescue_forget(f);
-	return ret;
+		printf("%s is the root of node %u of the pool '%s'.\n", path, f.super.node_id, name);
+	return ret ?: begin_on(&dev, s, q, &f);
 }
 
 static int finish_in(struct nl *nl, const struct rescue_request *q, const char *name)

@@ -62,25 +62,23 @@ static void show_copy(const struct estate *e, const struct lv *lv, bool force)
 {
 	char size[16], time[TIME_TEXT];
 	const char *flaw;
-	struct find *f = NULL;
+	struct find f __find_release = { 0 };
 
 	if (is_deleted(e, lv) || rescue_examine(lv, &f)) {
 		printf("  - %s: LEFT OUT, because %s\n", lv->path,
-		       f ? "it cannot be used" : "its volume was deleted");
-		rescue_forget(f);
+		       is_deleted(e, lv) ? "its volume was deleted" : "it cannot be used");
 		return;
 	}
-	flaw = rescue_flaw(lv, f);
+	flaw = rescue_flaw(lv, &f);
 	printf("  - %s (%s) on %s: term %" PRIu64 ", entry %" PRIu64 "; last contact %s\n",
-	       f->super.name, format_size(f->sectors * 512, size), lv->path, f->term, f->last,
-	       f->ckpt.heard_at ? format_time(f->ckpt.heard_at, time) : "unknown");
+	       f.super.name, format_size(f.sectors * 512, size), lv->path, f.term, f.last,
+	       f.ckpt.heard_at ? format_time(f.ckpt.heard_at, time) : "unknown");
 	if (flaw)
 		printf("    %s, because %s\n", force ? "DOUBTFUL" : "LEFT OUT without --force", flaw);
-	else if (find_who_had_more(f))
+	else if (find_who_had_more(&f))
 		puts("    ANOTHER COPY WAS NEWER");
-	if (raftblk_lost_count(&f->ckpt.lost))
-		printf("    %" PRIu64 " blocks of 4 KiB are missing\n", raftblk_lost_count(&f->ckpt.lost));
-	rescue_forget(f);
+	if (raftblk_lost_count(&f.ckpt.lost))
+		printf("    %" PRIu64 " blocks of 4 KiB are missing\n", raftblk_lost_count(&f.ckpt.lost));
 }
 
 static bool has_copy(const struct estate *e, const struct pool_volume *v)
@@ -163,18 +161,17 @@ int rescue_root_begin(const struct lv *root, const struct device *dev, struct fi
 
 static int take_copy(struct pool *p, const struct lv *lv, bool force)
 {
-	struct find *f;
+	struct find f __find_release = { 0 };
 	int ret = rescue_examine(lv, &f);
-	const char *name = f->super.name, *flaw = ret || force ? NULL : rescue_flaw(lv, f);
+	const char *name = f.super.name, *flaw = ret || force ? NULL : rescue_flaw(lv, &f);
 
 	if (flaw)
 		ret = fail(EXIT_ERROR, "%s/%s is left out, because %s. If no machine has a better copy, "
 			   "run 'raftblk rescue %s --force'", p->name, name, flaw, lv->path);
-	ret = ret ?: rescue_check_name(p, lv, f, name) ?: rescue_copy(p, lv, name);
+	ret = ret ?: rescue_check_name(p, lv, &f, name) ?: rescue_copy(p, lv, name);
 	if (!ret)
 		printf("volume '%s/%s' goes on with this machine's copy\n", p->name, name);
 	fflush(stdout);
-	rescue_forget(f);
 	return ret;
 }
 
