@@ -209,19 +209,15 @@ static int check_attached(const char *name, struct nl_volume *vol)
 		    vol ? ", but a member; 'raftblk down' takes that down" : "");
 }
 
-static int refuse_attached(const struct nl_borrowed *attached, void *pool)
-{
-	return fail(REFUSED(IN_USE), "the pool's volume '%s' is attached here; first run 'raftblk detach %s/%s'",
-		    attached->name, (char *)pool, attached->name);
-}
-
 static int check_no_volumes(const char *name)
 {
 	struct raftblk_disk_ticket t;
 	int ret = EXIT_OK;
 
 	if (ticket_exists(name) && !ticket_load(name, &t) && t.is_pool)
-		ret = devices_each(t.uuid, refuse_attached, (void *)name);
+		for_each_attached(a, t.uuid)
+			ret = ret ?: fail(REFUSED(IN_USE), "the pool's volume '%s' is attached here; first run "
+					  "'raftblk detach %s/%s'", a->name, name, a->name);
 	explicit_bzero(&t, sizeof(t));
 	return ret;
 }

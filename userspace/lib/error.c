@@ -72,3 +72,8 @@ void *zalloc(size_t bytes)
 		abort();
 	return p;
 }
+
+void free_variable(void *pointer)
+{
+	free(*(void **)pointer);
+}

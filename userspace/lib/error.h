@@ -53,4 +53,8 @@ int code_of(int err);
 /* Allocate zeroed memory, or abort. */
 void *zalloc(size_t bytes);
 
+/* Free a pointer at the end of its scope. */
+#define __free	__attribute__((cleanup(free_variable)))
+void free_variable(void *pointer);
+
 #endif /* RAFTBLK_TOOL_ERROR_H */

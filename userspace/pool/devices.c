@@ -41,25 +41,21 @@ bool devices_find(const char *name, struct nl_borrowed *attached, u8 *pool)
 	       !member_parse_hex(uuid_text, attached->uuid, 16);
 }
 
-int devices_each(const u8 *of, int (*fn)(const struct nl_borrowed *attached, void *arg),
-		 void *arg)
+struct nl_borrowed *devices_list(const u8 *of)
 {
-	struct nl_borrowed attached;
-	glob_t files;
+	glob_t files __globfree = { 0 };
+	size_t nr = glob(ETC "/*" SUFFIX, 0, NULL, &files) ? 0 : files.gl_pathc;
+	struct nl_borrowed attached, *list = zalloc((nr + 1) * sizeof(*list)), *end = list;
 	u8 pool[16];
-	int ret = 0;
 
-	if (glob(ETC "/*" SUFFIX, 0, NULL, &files))
-		return 0;
-	for (size_t i = 0; i < files.gl_pathc && !ret; i++) {
+	for (size_t i = 0; i < nr; i++) {
 		char *name = files.gl_pathv[i] + strlen(ETC "/");
 
 		name[strlen(name) - strlen(SUFFIX)] = 0;
 		if (devices_find(name, &attached, pool) && !memcmp(pool, of, sizeof(pool)))
-			ret = fn(&attached, arg);
+			*end++ = attached;
 	}
-	globfree(&files);
-	return ret;
+	return list;
 }
 
 int devices_add(const struct pool *p, const struct nl_borrowed *attached)
@@ -87,20 +83,14 @@ int devices_remove(const char *name)
 
 /* ---- the devices ---- */
 
-static int take_if_same(const struct nl_borrowed *attached, void *found)
-{
-	struct nl_borrowed *b = found;
-	bool same = !memcmp(b->uuid, attached->uuid, sizeof(b->uuid));
-
-	if (same)
-		*b = *attached;
-	return same;
-}
-
 static bool find_by_uuid(const struct pool *p, const u8 *uuid, struct nl_borrowed *attached)
 {
-	memcpy(attached->uuid, uuid, sizeof(attached->uuid));
-	return devices_each(p->uuid, take_if_same, attached);
+	for_each_attached(a, p->uuid) {
+		*attached = *a;
+		if (!memcmp(a->uuid, uuid, sizeof(a->uuid)))
+			return true;
+	}
+	return false;
 }
 
 /* A learner may be dropped again, and the device would end with it. */

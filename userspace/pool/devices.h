@@ -6,12 +6,14 @@
 #ifndef RAFTBLK_TOOL_DEVICES_H
 #define RAFTBLK_TOOL_DEVICES_H
 
+#include "../lib/error.h"
 #include "../module/command.h"
 #include "pool.h"
 
-/* Call @fn for each of the pool with the UUID @of, until it returns other than 0.  Return that. */
-int devices_each(const u8 *of, int (*fn)(const struct nl_borrowed *attached, void *arg),
-		 void *arg);
+/* List those of the pool with the UUID @of.  An empty name ends the list; the caller frees it. */
+struct nl_borrowed *devices_list(const u8 *of);
+#define for_each_attached(a, of) \
+	for (struct nl_borrowed *list_ __free = devices_list(of), *a = list_; a->name[0]; a++)
 
 /* Is a volume of this name attached, from any pool?  Then describe it, and its pool. */
 bool devices_find(const char *name, struct nl_borrowed *attached, u8 *pool);

@@ -182,16 +182,17 @@ static void look_at_copies(struct pool *p)
 			look_at_copy(p, uuid);
 }
 
-static int look_at_device(const struct nl_borrowed *attached, void *pool)
+static void look_at_devices(struct pool *p)
 {
-	struct pool *p = pool;
 	struct sight *s = p->sight;
 
-	if (s->nr_devices < ARRAY_SIZE(s->device)) {
+	s->nr_devices = 0;
+	for_each_attached(attached, p->uuid) {
+		if (s->nr_devices == ARRAY_SIZE(s->device))
+			break;
 		memcpy(s->device[s->nr_devices].uuid, attached->uuid, sizeof(attached->uuid));
 		s->device[s->nr_devices++].up = pool_device_up(p, attached->uuid);
 	}
-	return 0;
 }
 
 int pool_look_at_volumes(struct pool *p)
@@ -207,10 +208,9 @@ int pool_look(struct pool *p)
 	if (ret)
 		return ret;
 	p->sight->nr_copies = 0;
-	p->sight->nr_devices = 0;
 	if (!p->is_client)
 		look_at_copies(p);
-	devices_each(p->uuid, look_at_device, p);
+	look_at_devices(p);
 	err = pool_look_at_root(p);
 	p->sight->catalog_is_damaged = false;
 	p->sight->recalling = p->root->recalling;

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: GPL-2.0
 /* Gathering what a report is made of.  This takes no lock, and opens no copy. */
 #include <errno.h>
-#include <stdio.h>
 #include <stdlib.h>
+#include <string.h>
 #include <unistd.h>
 
 #include "../lib/clock.h"
@@ -14,17 +14,6 @@
 
 #define HOLD_MS	2000
 #define POLL_MS	50
-
-static int take_device(const struct nl_borrowed *attached, void *report)
-{
-	struct report *r = report;
-	struct pool_facts *f = &r->facts;
-
-	if (!pool_device_up(&r->pool, attached->uuid) &&
-	    f->nr_deviceless < ARRAY_SIZE(f->deviceless))
-		snprintf(f->deviceless[f->nr_deviceless++], RAFTBLK_NAME_LEN, "%s", attached->name);
-	return 0;
-}
 
 /* LVM would wait for a disk that does not answer. */
 static bool may_ask_lvm(const struct pool *p)
@@ -70,7 +59,9 @@ static void take(struct report *r, bool thorough)
 	list_for_each(vol, p->up)
 		if (pool_has(p, vol))
 			status_complete(vol);
-	devices_each(p->uuid, take_device, r);
+	for_each_attached(attached, p->uuid)
+		if (!pool_device_up(p, attached->uuid) && r->facts.nr_deviceless < SIGHT_COPIES)
+			strcpy(r->facts.deviceless[r->facts.nr_deviceless++], attached->name);
 	/* A record is there before its logical volume, so this order finds no new one astray. */
 	if (thorough && may_ask_lvm(p))
 		thin_peek(p->thin, p->uuid, p->root->path);

@@ -1,5 +1,4 @@
 // SPDX-License-Identifier: GPL-2.0
-#include <stdlib.h>
 #include <string.h>
 
 #include "../lib/error.h"
@@ -41,7 +40,7 @@ const struct lv *stock_user(const struct lvm_listing *s, const struct lv *copy)
 
 int stock_activate(struct lvm_listing *s, const struct lv *thin)
 {
-	const struct lv **lvs = zalloc((s->nr + 1) * sizeof(*lvs));
+	const struct lv **lvs __free = zalloc((s->nr + 1) * sizeof(*lvs));
 	struct lvm_listing now __listing = { 0 };
 	u32 nr = 0;
 	int ret;
@@ -56,7 +55,6 @@ int stock_activate(struct lvm_listing *s, const struct lv *thin)
 		for (u32 i = 0; i < s->nr; i++)
 			if (!strcmp(s->lv[i].id, lv->id) && !strcmp(s->lv[i].vg.id, lv->vg.id))
 				s->lv[i] = *lv;
-	free(lvs);
 	return ret;
 }
 

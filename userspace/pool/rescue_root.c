@@ -6,7 +6,6 @@
  */
 #include <inttypes.h>
 #include <stdio.h>
-#include <stdlib.h>
 #include <string.h>
 
 #include "../lib/clock.h"
@@ -128,7 +127,7 @@ int rescue_root_show(struct lvm_listing *s, const struct device *dev, const stru
 		     bool force)
 {
 	const struct lv *thin = stock_of_pool(s, LV_THIN_POOL, f->super.uuid);
-	struct estate *e = estate_new(s, f->super.uuid);
+	struct estate *e __free = estate_new(s, f->super.uuid);
 	int ret = thin ? stock_activate(s, thin) : EXIT_OK;
 	u32 nr = 0;
 
@@ -144,7 +143,6 @@ int rescue_root_show(struct lvm_listing *s, const struct device *dev, const stru
 		puts("This machine has no copies.");
 	if (!ret)
 		show_absent(e, NULL);
-	free(e);
 	return ret;
 }
 
@@ -175,12 +173,6 @@ static int take_copy(struct pool *p, const struct lv *lv, bool force)
 	return ret;
 }
 
-static int end_attachment(const struct nl_borrowed *attached, void *pool)
-{
-	printf("%s/%s is no longer attached here\n", (char *)pool, attached->name);
-	return devices_remove(attached->name);
-}
-
 /* The setting is stored first, so an interruption cannot lose it. */
 static int enter_setting(struct pool *p, void *arg)
 {
@@ -201,6 +193,8 @@ static int free_old_records(struct pool *p, void *arg)
 
 static int take_copies(struct pool *p, struct estate *e, bool force, u32 *left)
 {
+	int ret = EXIT_OK;
+
 	for (u32 i = 0; i < p->catalog->nr; i++)
 		estate_add(e, p->catalog->record[i].stored);
 	catalog_settle(&e->catalog);
@@ -217,8 +211,12 @@ static int take_copies(struct pool *p, struct estate *e, bool force, u32 *left)
 		       "    raftblk wipe /dev/VG/%s-root --keep-copies\n"
 		       "    raftblk join HOST --vg VG --addr ADDR\n"
 		       "    raftblk rescue %s/NAME\n", p->name, p->name);
-	return devices_each(e->uuid, end_attachment, p->name) ?:
-	       store_change(p, enter_setting, e) ?: store_change(p, free_old_records, NULL);
+	for_each_attached(attached, e->uuid) {
+		if (!ret)
+			printf("%s/%s is no longer attached here\n", p->name, attached->name);
+		ret = ret ?: devices_remove(attached->name);
+	}
+	return ret ?: store_change(p, enter_setting, e) ?: store_change(p, free_old_records, NULL);
 }
 
 /* The root comes last.  Until then tend does not find the volume group, and makes no thin pool. */
@@ -235,7 +233,6 @@ int rescue_root_finish(struct pool *p, bool force, u32 *left)
 {
 	const struct lv *root;
 	struct lvm_listing s __listing = { 0 };
-	struct estate *e;
 	int ret;
 
 	p->rescues = true;
@@ -244,11 +241,10 @@ int rescue_root_finish(struct pool *p, bool force, u32 *left)
 	root = stock_at(&s, LV_ROOT, p->root->path);
 	if (root && root->begun) {
 		struct lv kept = *root;
+		struct estate *e __free = estate_new(&s, kept.uuid);
 
-		e = estate_new(&s, kept.uuid);
 		ret = take_over(p, &s, &kept) ?: store_read(p) ?: take_copies(p, e, force, left) ?:
 		      stock_end_root(&kept);
-		free(e);
 	}
 	pool_unlock(p);
 	return ret;

@@ -62,12 +62,6 @@ static int confirm(const char *name, const struct content *c, const struct wipe_
 	return q->confirm(warning, "pool", name);
 }
 
-static int end_attachment(const struct nl_borrowed *attached, void *arg)
-{
-	(void)arg;
-	return devices_remove(attached->name);
-}
-
 static void tell_kept(const struct lvm_listing *s, const struct lv *thin)
 {
 	for_each_lv(lv, s)
@@ -116,8 +110,11 @@ static int wipe_pool_parts(struct lvm_listing *s, const struct lv *root,
 		tell_kept(s, &thin);
 	else if (!ret && has_thin)
 		ret = c.others ? remove_own(s, &thin) : lv_remove(LVS(&thin));
-	return ret ?: devices_each(super->uuid, end_attachment, NULL) ?:
-	       devices_each(old, end_attachment, NULL);
+	for_each_attached(attached, super->uuid)
+		ret = ret ?: devices_remove(attached->name);
+	for_each_attached(attached, old)
+		ret = ret ?: devices_remove(attached->name);
+	return ret;
 }
 
 int wipe_check_left_over(const struct lvm_listing *s, const struct lv *copy)
