@@ -64,19 +64,15 @@ static void judge_group(struct judge *j, const struct nl_volume *group, const ch
 
 static void judge_unread(struct judge *j, int err)
 {
-	struct finding f = FINDING(j->pool, RAFTBLK_CAUSE_NONE);
+	struct finding f = FINDING(j->pool, RAFTBLK_CAUSE_NO_CATALOG);
 
 	if (err == -EACCES || err == -EPERM) {
-		state(&f, CONDITION_NOT_ROOT);
-		advise(&f, ADVICE_BE_ROOT);
+		emit(j, FINDING(j->pool, RAFTBLK_CAUSE_NONE), CONDITION_NOT_ROOT, ADVICE_BE_ROOT);
 	} else if (raftblk_cause_grade(group_cause(j->pool->root)) < RAFTBLK_GRADE_ELECTING) {
-		f.cause = RAFTBLK_CAUSE_NO_CATALOG;
 		state(&f, CONDITION_NO_CATALOG, .amount = -err);
 		advise(&f, ADVICE_RETRY);
-	} else {
-		return;
+		judge_emit(j, &f);
 	}
-	judge_emit(j, &f);
 }
 
 /* Without the catalog, the volumes that are up here speak for themselves. */

@@ -12,6 +12,12 @@
 enum place_state judge_place(const struct sight *s, const struct pool_volume *v,
 			     const struct place *p)
 {
+	static const enum place_state as_seen[] = {
+		[SEEN_ABSENT] = PLACE_ABSENT, [SEEN_ARRIVING] = PLACE_ARRIVING,
+		[SEEN_WAITING] = PLACE_WAITING, [SEEN_SILENT] = PLACE_BAD,
+		[SEEN_GOOD] = PLACE_GOOD, [SEEN_BEHIND] = PLACE_BEHIND, [SEEN_BAD] = PLACE_BAD,
+	};
+
 	if (!sight_hears(s, p->machine))
 		return PLACE_AWAY;
 	if (p->own == OWN_BROKEN)
@@ -24,20 +30,7 @@ enum place_state judge_place(const struct sight *s, const struct pool_volume *v,
 		return PLACE_LOST;
 	if (p->own == OWN_LEADERLESS && seen_votes(p->seen))
 		return PLACE_LEADERLESS;
-	switch (p->seen) {
-	case SEEN_GOOD:
-		return PLACE_GOOD;
-	case SEEN_BEHIND:
-		return PLACE_BEHIND;
-	case SEEN_ARRIVING:
-		return PLACE_ARRIVING;
-	case SEEN_WAITING:
-		return PLACE_WAITING;
-	case SEEN_ABSENT:
-		return PLACE_ABSENT;
-	default:
-		return PLACE_BAD;
-	}
+	return as_seen[p->seen];
 }
 
 static bool ids_have(const struct ids *ids, u32 id)

@@ -71,23 +71,18 @@ static void take(struct report *r, bool thorough)
 
 struct report *report_take(struct nl_volume *root, bool thorough)
 {
-	struct report *r = root->is_pool ? calloc(1, sizeof(*r)) : NULL;
-	struct nl nl;
-	int ret;
+	struct nl nl __nl_close = { };
+	struct report *r;
 
-	if (!r || nl_open(&nl, true)) {
-		free(r);
+	if (!root->is_pool || nl_open(&nl, true))
 		return NULL;
-	}
-	ret = pool_open(&r->pool, &nl, root->name) ?: pool_look_at_volumes(&r->pool);
-	if (!ret)
-		take(r, thorough);
-	nl_close(&nl);
-	r->pool.nl = NULL;
-	if (ret) {
+	r = zalloc(sizeof(*r));
+	if (pool_open(&r->pool, &nl, root->name) || pool_look_at_volumes(&r->pool)) {
 		report_free(r);
 		return NULL;
 	}
+	take(r, thorough);
+	r->pool.nl = NULL;
 	report_judge(r);
 	field_set_text(root, state, health_states[r->verdict.grade].name);
 	field_set_text(root, cause, health_cause(r->cause));
