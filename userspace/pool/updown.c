@@ -7,7 +7,6 @@
 #include "../lib/error.h"
 #include "../lib/systemd.h"
 #include "../lib/terminal.h"
-#include "../lib/text.h"
 #include "../module/volume.h"
 #include "admin.h"
 #include "devices.h"
@@ -36,7 +35,7 @@ bool pooled_is_attached(const char *name)
 	struct nl_borrowed attached;
 	u8 pool[16];
 
-	return !name_problem(name) && devices_find(name, &attached, pool);
+	return devices_find(name, &attached, pool);
 }
 
 int pooled_up(struct nl *nl, const char *name)
