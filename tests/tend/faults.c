@@ -37,7 +37,7 @@ static void power_cut(void)
 {
 	struct node *n = any_node();
 
-	node_reboot(n, a_while());
+	node_power_off(n, a_while());
 }
 
 static void power_cuts(void)
@@ -50,10 +50,8 @@ static void death(void)
 {
 	struct node *n = any_node();
 
-	if (!chance(400) || !root_survives_without(n))
-		return;
-	n->gone = true;
-	node_power_off(n);
+	if (chance(400) && root_survives_without(n))
+		node_power_off(n, FOR_EVER);
 }
 
 static void partition(void)
@@ -117,12 +115,11 @@ static void set_back(void)
 	    (!own && (copy->lv || v->group.member[0].id == 1)) || n->knows == 1U << n->nr)
 		return;
 	trace("v%u: n%u starts from an older image with its only copy", v->nr, n->id);
-	n->boot_at = a_while();
 	n->set_back = true;
 	if (!own)
 		lv_bring_back(n, v);
 	copy->old = true;
-	node_power_off(n);
+	node_power_off(n, a_while());
 }
 
 static void lose_copy(void)
@@ -145,7 +142,7 @@ void thin_pool_repair(struct node *n)
 	trace("n%u: its thin pool is repaired", n->id);
 	n->thin_failed = false;
 	n->thin_repaired = true;
-	node_reboot(n, w.now);
+	node_power_off(n, w.now);
 }
 
 /* The copy that is to leave is lost, and the machine that was to take over falls out. */
@@ -170,8 +167,7 @@ static void new_disk(void)
 	if (!chance(400))
 		return;
 	trace("n%u gets an empty disk", n->id);
-	n->boot_at = a_while();
-	node_power_off(n);
+	node_power_off(n, a_while());
 	n->has_thin = false;
 	n->thin_failed = false;
 	n->thin_repaired = false;

@@ -17,11 +17,10 @@ static bool is_usable(const struct node *n, const struct volume *v)
 
 static bool is_fit(const struct node *n, const struct volume *v)
 {
-	const struct pool_machine *m = catalog_machine(&stored, n->id);
 	/* An unusable copy is built again in its place, but only from a group that has begun. */
 	bool renews = n->runs && n->copy[v->nr].unusable && v->was_ready;
 
-	return (is_usable(n, v) || renews) && !(m && m->drained);
+	return (is_usable(n, v) || renews) && !is_drained(&stored, n->id);
 }
 
 static bool has_kept_majority(const struct volume *v)
@@ -159,12 +158,9 @@ static void tidy(void)
 {
 	struct node *admin = administrator();
 
-	for_each_machine(n) {
-		const struct pool_machine *m = catalog_machine(&stored, n->id);
-
-		if (n->in_pool && n->gone && !(m && m->drained))
+	for_each_machine(n)
+		if (n->in_pool && n->gone && !is_drained(&stored, n->id))
 			command_drain(admin, n, true);
-	}
 	for_each_volume(v)
 		delete_if_hopeless(admin, v);
 	tidy_lost_snapshots(admin);

@@ -273,8 +273,6 @@ u32 group_list(struct volume *v, struct node *asker, struct sight_group *g)
 	if (!answer)
 		return 0;
 	*g = *answer;
-	for_each_member(m, g)
-		m->seen = seen_votes(m->seen) ? SEEN_GOOD : SEEN_ARRIVING;
 	return next_id;
 }
 

@@ -19,20 +19,9 @@
 struct world w;
 struct counters count;
 bool tracing;
+FILE *report;
 
 static unsigned long long seed;
-static FILE *report;
-
-void trace_line(const char *format, ...)
-{
-	va_list args;
-
-	fprintf(report, "%9.3f ", w.now / 1000.0);
-	va_start(args, format);
-	vfprintf(report, format, args);
-	va_end(args);
-	fputc('\n', report);
-}
 
 void wrong(const char *format, ...)
 {
@@ -46,21 +35,17 @@ void wrong(const char *format, ...)
 	_exit(1);
 }
 
-static void run_second(void)
-{
-	processes_run_until(w.now + SECOND);
-	if (!w.calm) {
-		faults_step();
-		users_step();
-	}
-	for_each_volume(v)
-		group_step(v);
-}
-
 void run_for(u64 ms)
 {
-	for (u64 end = w.now + ms; w.now < end;)
-		run_second();
+	for (u64 end = w.now + ms; w.now < end;) {
+		processes_run_until(w.now + SECOND);
+		if (!w.calm) {
+			faults_step();
+			users_step();
+		}
+		for_each_volume(v)
+			group_step(v);
+	}
 }
 
 #define ALLOW(call) \

@@ -72,8 +72,10 @@ void node_boot(struct node *n)
 	process_start(&n->tend, "tend " POOL, rnd(5 * SECOND));
 }
 
-void node_power_off(struct node *n)
+void node_power_off(struct node *n, u64 until)
 {
+	n->boot_at = until;
+	n->gone |= until == FOR_EVER;
 	trace("n%u loses its power%s", n->id, n->gone ? " for good" : "");
 	n->runs = false;
 	process_end(&n->tend);
@@ -84,12 +86,6 @@ void node_power_off(struct node *n)
 		n->device[v->nr].open = false;
 	}
 	net_update();
-}
-
-void node_reboot(struct node *n, u64 at)
-{
-	n->boot_at = at;
-	node_power_off(n);
 }
 
 /* Would the root keep a majority if @lost never ran again? */
@@ -113,7 +109,6 @@ bool node_remove(struct node *n)
 		oracle_remove(n);
 	count.removed++;
 	n->in_pool = false;
-	n->gone = true;
-	node_power_off(n);
+	node_power_off(n, FOR_EVER);
 	return true;
 }

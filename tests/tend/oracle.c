@@ -7,11 +7,9 @@
 
 #define AT_ONCE	2
 
-static bool is_drained(const struct catalog *c, u32 id)
+bool is_drained(const struct catalog *c, u32 id)
 {
-	const struct pool_machine *m = catalog_machine(c, id);
-
-	return m && m->drained;
+	return or_zero(catalog_machine(c, id), drained);
 }
 
 /* @machines, @away: a bit for each node */

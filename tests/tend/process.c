@@ -132,7 +132,7 @@ void process_step(void)
 		return;
 	}
 	if (chance(200))
-		node_reboot(current->node, w.now + rnd(20 * SECOND));
+		node_power_off(current->node, w.now + rnd(20 * SECOND));
 	process_die();
 }
 

@@ -74,7 +74,7 @@ static void visit(struct volume *v)
 
 static void reboot(struct node *n)
 {
-	node_reboot(n, w.now + rnd(10 * SECOND));
+	node_power_off(n, w.now + rnd(10 * SECOND));
 }
 
 /* A founder loses its copy, often before it has reported that. */

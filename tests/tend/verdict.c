@@ -58,7 +58,7 @@ static bool has_machines(const struct pool_volume *record)
 
 	volume_for_each_place(p, record)
 		nr += p->wanted && is_healthy(node_of(p->machine)) &&
-		      !or_zero(catalog_machine(&stored, p->machine), drained);
+		      !is_drained(&stored, p->machine);
 	return nr >= record->copies;
 }
 
@@ -89,7 +89,7 @@ static bool pool_is_well(void)
 		return complain("it is ok with a damaged record");
 	for_each_machine(n)
 		if (n->in_pool && !is_healthy(n) &&
-		    !(n->runs && or_zero(catalog_machine(&stored, n->id), drained)))
+		    !(n->runs && is_drained(&stored, n->id)))
 			return complain("it is ok, but n%u is not", n->id);
 	for_each_volume(v)
 		if (!v->deleted && !v->orphan && good_copies(v) < v->copies)
@@ -223,7 +223,7 @@ void verdict_check(void)
 	w.calm = true;
 	for_each_machine(n)
 		for (enum ailment a = 0; a < AILMENTS; a++)
-			n->ails_until[a] = ails(n, a) && LASTING >> a & 1 ? ~0ULL : 0;
+			n->ails_until[a] = ails(n, a) && LASTING >> a & 1 ? FOR_EVER : 0;
 	for (u32 round = 0; round < ROUNDS; round++) {
 		u64 deadline = w.now + LAG_MS;
 

@@ -20,13 +20,14 @@
 #define MACHINES	7
 #define NODES		(MACHINES + 1)	/* the last one is the client */
 #define CREATES		10		/* volumes that a seed tries to create */
-#define CLONES_UNTIL	16		/* a seed stops cloning once it has made this many volumes */
+#define CLONES_UNTIL	16		/* no more clones once a seed has this many volumes */
 #define VOLUMES		(CLONES_UNTIL + MACHINES)
-#define TAKES_UNTIL	48		/* and stops taking snapshots once it has made this many */
+#define TAKES_UNTIL	48		/* no more snapshots once it has this many */
 #define SNAPSHOTS	128
 #define TOGETHER	3		/* in one command */
 #define SLOTS		40		/* more records than it can fill, beside snapshots */
 #define SECOND		1000ULL
+#define FOR_EVER	(~0ULL)
 #define GIB		(1ULL << 30)
 #define POOL		"tank"
 #define POOL_UUID	"01000000-0000-0000-0000-000000000000"
@@ -327,6 +328,7 @@ extern struct world w;
 extern struct process *current;
 extern const u8 pool_uuid[16];
 extern bool tracing;
+extern FILE *report;
 
 #define for_each_node(n) for (struct node *n = w.node; n < w.node + NODES; n++)
 #define for_each_machine(n) for (struct node *n = w.node; n < w.node + MACHINES; n++)
@@ -396,8 +398,8 @@ static inline bool mishap(void)
 #define AS_FIELD(name) u64 name;
 extern struct counters { COUNTERS(AS_FIELD) } count;
 
-#define trace(...) do { if (tracing) trace_line(__VA_ARGS__); } while (0)
-void trace_line(const char *format, ...) __attribute__((format(printf, 1, 2)));
+#define trace(format, ...) \
+	((void)(tracing && fprintf(report, "%9.3f " format "\n", w.now / 1000.0, ##__VA_ARGS__)))
 void wrong(const char *format, ...) __attribute__((format(printf, 1, 2), noreturn));
 void run_for(u64 ms);
 
@@ -405,9 +407,8 @@ void run_for(u64 ms);
 void nodes_init(void);
 void net_update(void);
 void node_boot(struct node *n);
-void node_power_off(struct node *n);
+void node_power_off(struct node *n, u64 until);
 bool root_survives_without(const struct node *n);
-void node_reboot(struct node *n, u64 at);
 bool node_remove(struct node *n);
 
 /* process.c */
@@ -500,6 +501,7 @@ void ambush_join(struct volume *v);
 void ambush_step(void);
 
 /* oracle.c */
+bool is_drained(const struct catalog *c, u32 id);
 bool is_storm(u32 machines, u32 away, const struct catalog *c);
 void oracle_stored(const struct process *p, const struct record *old, const struct record *new);
 void oracle_deleted(struct volume *v);
