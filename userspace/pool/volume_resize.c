@@ -13,11 +13,6 @@
 
 #define SIZE_MAX_BYTES	(1ULL << 50)
 
-struct growth {
-	u64 size;
-	struct pool_volume *v;
-};
-
 int pooled_check_size(u64 size)
 {
 	if (size < FORMAT_DATA_MIN)
@@ -31,18 +26,18 @@ int pooled_check_size(u64 size)
 
 static int enter_size(struct pool *p, void *arg)
 {
-	struct growth *g = arg;
-	int err = order_resize(p->catalog, g->v->uuid, g->size);
+	const struct pool_volume *v = arg;
+	int err = order_resize(p->catalog, v->uuid, v->wanted_size);
 	char size[16];
 
 	if (err == -ERANGE)
 		return fail(REFUSED(OUT_OF_RANGE), "%s/%s has or is getting %s, and cannot shrink, because the data "
-			    "beyond the new end would be lost", p->name, g->v->name,
-			    format_size(catalog_volume(p->catalog, g->v->uuid)->wanted_size, size));
+			    "beyond the new end would be lost", p->name, v->name,
+			    format_size(catalog_volume(p->catalog, v->uuid)->wanted_size, size));
 	if (err == -EFBIG)
-		return fail(REFUSED(OUT_OF_RANGE), "%s/%s cannot grow beyond %s", p->name, g->v->name,
-			    format_size(volume_limit(g->v->extent), size));
-	return pool_refused(p, g->v->name, err);
+		return fail(REFUSED(OUT_OF_RANGE), "%s/%s cannot grow beyond %s", p->name, v->name,
+			    format_size(volume_limit(v->extent), size));
+	return pool_refused(p, v->name, err);
 }
 
 static bool is_ready_to_grow(const struct place *place)
@@ -82,6 +77,6 @@ static int await_size(struct pool *p, struct pool_volume *v, u64 size)
 
 int pooled_resize(struct pool *p, struct pool_volume *v, u64 size)
 {
-	return pooled_check_size(size) ?:
-	       store_change(p, enter_size, &(struct growth){ size, v }) ?: await_size(p, v, size);
+	v->wanted_size = size;
+	return pooled_check_size(size) ?: store_change(p, enter_size, v) ?: await_size(p, v, size);
 }
