@@ -14,6 +14,7 @@
 #include "../lib/address.h"
 #include "../lib/clock.h"
 #include "../lib/error.h"
+#include "../lib/size.h"
 #include "../lib/systemd.h"
 #include "../module/command.h"
 #include "../module/features.h"
@@ -187,6 +188,34 @@ int member_up_new(const char *path, const char *name, bool up)
 		printf("The new volume '%s' is up as %s, with this member only.\n", name,
 		       member_device(name, minor, device));
 	return ret;
+}
+
+void member_show_new(const struct raftblk_super *s, u32 minor)
+{
+	char size[16], device[MEMBER_DEVICE];
+
+	format_size((s->shards ? s->shards * s->shard_sectors : s->volume_sectors) * 512, size);
+	if (s->data_sectors)
+		printf("volume '%s' is up as %s: %s, node %u\n", s->name,
+		       member_device(s->name, minor, device), size, s->node_id);
+	else
+		printf("this machine is now node %u of volume '%s' (%s), a witness. It has no data, so "
+		       "the volume can only be used on members with data\n", s->node_id, s->name, size);
+}
+
+int member_up_joined(struct nl *nl, const char *path, const struct raftblk_super *s)
+{
+	u32 minor;
+	int ret = member_up(nl, path, NULL, &minor);
+
+	if (ret) {
+		fprintf(stderr, "The device is formatted and the cluster knows this member; "
+			"'raftblk up %s' tries again.\n", path);
+		return ret;
+	}
+	if (!raftblk_super_is_pool(s))
+		member_show_new(s, minor);
+	return EXIT_OK;
 }
 
 int member_parse_addr(const char *what, const char *text, struct raftblk_addr *addr)

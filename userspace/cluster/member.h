@@ -3,7 +3,7 @@
 #ifndef RAFTBLK_MEMBER_H
 #define RAFTBLK_MEMBER_H
 
-#include "../../kernel/core/format/config.h"
+#include "../../kernel/core/format/meta.h"
 #include "../module/nl.h"
 
 /*
@@ -29,6 +29,12 @@ void member_await_device(const char *name, u32 minor);
 
 /* @path has become the only member of a new volume.  Bring it up if @up, and say how it is. */
 int member_up_new(const char *path, const char *name, bool up);
+
+/* Say that the member @s, which was just made, is up. */
+void member_show_new(const struct raftblk_super *s, u32 minor);
+
+/* Bring up a member that the cluster has just added.  So @path must stay even if this fails. */
+int member_up_joined(struct nl *nl, const char *path, const struct raftblk_super *s);
 
 /*
  * Can this machine listen on the address?  Check this before writing anything or asking a

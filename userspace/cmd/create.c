@@ -208,7 +208,7 @@ static int create_up(struct nl *nl, const struct args *a, const struct adoption 
 
 	if (ret)
 		return ret;
-	show_created(a->pos[0], minor, s);
+	member_show_new(s, minor);
 	if (ad)
 		decoy_tell_rest(a->pos[1], s);
 	if (address_is_loopback(&s->listen))

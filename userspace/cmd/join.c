@@ -1,6 +1,5 @@
 // SPDX-License-Identifier: GPL-2.0
 /* join: make this machine a member of a volume. */
-#include <errno.h>
 #include <stdio.h>
 #include <string.h>
 
@@ -17,14 +16,11 @@
 #include "../lib/address.h"
 #include "../lib/error.h"
 #include "../lib/random.h"
-#include "../lib/signals.h"
 #include "../lib/token.h"
 #include "../module/features.h"
 #include "../module/nl.h"
 #include "../module/node.h"
 #include "../pool/admin.h"
-#include "../pool/rescue_lvm.h"
-#include "../shard/balance.h"
 #include "adopt.h"
 #include "args.h"
 #include "given_token.h"
@@ -82,46 +78,29 @@ static void take_kind(struct join *join)
 		join->witness = !raftblk_member_has_data(&join->config.member[old]);
 }
 
-/* The device of the new member.  @adoption is NULL without --adopt. */
-struct new_disk {
-	struct device dev;
+/* The new member.  @adoption is NULL without --adopt. */
+struct joiner {
+	const struct args *a;
+	struct join join;
+	struct raftblk_super s;
 	struct adoption *adoption;
 };
 
 /* Make a superblock from the cluster's answer, if the device is large enough. */
-static int take_answer(const struct new_disk *d, const struct args *a, struct join *join,
-		       struct raftblk_super *s)
+static int take_answer(const struct device *dev, struct joiner *j)
 {
-	const struct device *dev = &d->dev;
+	const char *replaced = j->a->opt[OPT_REPLACE];
+	struct join *join = &j->join;
 	struct layout_request req = join->layout;
 
-	if (a->opt[OPT_REPLACE] && !join->replaces &&
-	    node_find_listed(&join->config, s->name, a->opt[OPT_REPLACE], &join->replaces))
+	if (replaced && !join->replaces &&
+	    node_find_listed(&join->config, j->s.name, replaced, &join->replaces))
 		return EXIT_USAGE;
 	take_kind(join);
 	req.witness = join->witness;
-	if (d->adoption)
-		return adopt_layout(dev, d->adoption, &req, s);
-	return large_writes_choose(a, dev, s, &req) ?: format_layout(dev, &req, s);
-}
-
-static int join_up(struct nl *nl, const char *path, const struct raftblk_super *s)
-{
-	u32 minor;
-	/*
-	 * Do not erase the device if this fails, because the cluster has already added this
-	 * member.
-	 */
-	int ret = member_up(nl, path, NULL, &minor);
-
-	if (ret) {
-		fprintf(stderr, "The device is formatted and the cluster knows this member; "
-			"'raftblk up %s' tries again.\n", path);
-		return ret;
-	}
-	if (!raftblk_super_is_pool(s))
-		show_created(s->name, minor, s);
-	return EXIT_OK;
+	if (j->adoption)
+		return adopt_layout(dev, j->adoption, &req, &j->s);
+	return large_writes_choose(j->a, dev, &j->s, &req) ?: format_layout(dev, &req, &j->s);
 }
 
 #define NEW_TOKEN "A removal ends the token, so get a new one with 'raftblk token' after it"
@@ -172,30 +151,36 @@ static int check_place(const struct join *join, const struct raftblk_super *s)
 	return EXIT_OK;
 }
 
-static int prepare_disk(const struct new_disk *d, const struct args *a,
-			const struct raftblk_super *s)
+static int prepare_disk(const struct device *dev, const struct joiner *j)
 {
-	return d->adoption ? adoption_prepare(&d->dev, d->adoption, s) :
-			     format_device(&d->dev, s, a->opt[OPT_ASSUME_ZERO]);
+	return j->adoption ? adoption_prepare(dev, j->adoption, &j->s) :
+			     format_device(dev, &j->s, j->a->opt[OPT_ASSUME_ZERO]);
 }
 
-/*
- * Called with the device open and the module loaded.  The first request only asks for the volume's
- * properties.  The cluster adds the member when the device is ready: until then this can be
- * interrupted and repeated.
- */
-static int join_device(const struct new_disk *d, const struct args *a, struct join *join,
-		       struct raftblk_super *s)
+/* Check that this machine can join, and ask what the volume is. */
+static int ask_about_volume(struct target *t, struct joiner *j)
 {
-	const struct adoption *ad = d->adoption;
-	const struct device *dev = &d->dev;
+	int ret = member_check_local(&j->s.listen) ?: target_connect(t, false) ?:
+		  check_not_member(t->nl, j->s.uuid);
+
+	j->join.offers = features_of_module();
+	random_uuid(j->s.incarnation);
+	return ret ?: ask_join(&j->join, &j->s, true);
+}
+
+/* The cluster adds the member when @dev is ready.  Until then, a join can be interrupted. */
+static int join_device(const struct device *dev, void *joiner)
+{
+	struct joiner *j = joiner;
+	const struct adoption *ad = j->adoption;
+	struct raftblk_super *s = &j->s;
+	const struct args *a = j->a;
+	struct join *join = &j->join;
 	u64 start, sectors;
 	int ret;
 
-	join->offers = features_of_module();
-	random_uuid(s->incarnation);
 	home_here(dev->path, &s->home);
-	ret = ask_join(join, s, true) ?: take_answer(d, a, join, s);
+	ret = take_answer(dev, j);
 	if (!ret && s->shards && !a->opt[OPT_VG])
 		ret = fail(REFUSED(UNSUPPORTED), "volume '%s' has shards, which are kept on logical volumes; give "
 			   "--vg VG instead of a device", s->name);
@@ -213,15 +198,15 @@ static int join_device(const struct new_disk *d, const struct args *a, struct jo
 	if (ret || a->opt[OPT_DRY_RUN])
 		return ret;
 	ret = (ad ? adopt_confirm(dev, a, ad, s, true) : confirm_loss(dev, a)) ?:
-	      prepare_disk(d, a, s);
+	      prepare_disk(dev, j);
 	if (ret)
 		return ret;
 	start = s->data_start;
 	sectors = s->data_sectors;
-	ret = ask_join(join, s, false) ?: take_answer(d, a, join, s);
+	ret = ask_join(join, s, false) ?: take_answer(dev, j);
 	/* The volume has grown meanwhile. */
 	if (!ret && (s->data_start != start || s->data_sectors != sectors))
-		ret = prepare_disk(d, a, s);
+		ret = prepare_disk(dev, j);
 	if (!ret)
 		ret = ad ? adoption_finish(dev, ad, s, &join->config) :
 			   format_finish(dev, s, &join->config);
@@ -230,104 +215,20 @@ static int join_device(const struct new_disk *d, const struct args *a, struct jo
 	return ret;
 }
 
-/* ---- a pool, or a volume with shards ---- */
-
-/* Logical volumes of an earlier membership would be taken for copies of this one. */
-static int check_no_leftover(const struct lvm *lvm, const char *name)
+static int join_with_group(struct target *t, struct joiner *j)
 {
-	char uuid[37];
+	const struct root_join q = {
+		.vg = j->a->opt[OPT_VG], .layout = &j->join.layout, .wait = !j->a->opt[OPT_NO_WAIT],
+		.enrol = join_device, .data = j,
+	};
+	struct raftblk_super *s = &j->s;
+	int ret = ask_about_volume(t, j);
 
-	for (u32 shard = 0; shard <= RAFTBLK_MAX_SHARDS; shard++)
-		if (lvm_has(lvm, shard))
-			return fail(REFUSED(EXISTS), "%s already belongs to volume '%s'. If this machine is a "
-				    "member, run 'raftblk up %s'. If nobody needs what it has of the volume, "
-				    "run 'lvremove @raftblk_volume=%s'", lvm->lv[shard].path, name, name,
-				    format_uuid(lvm->uuid, uuid));
-	return EXIT_OK;
-}
-
-/* Ask what the volume is, and begin @site. */
-static int look_at_root(struct site *site, const struct args *a, struct join *join,
-			struct raftblk_super *s)
-{
-	int ret;
-
-	join->offers = features_of_module();
-	random_uuid(s->incarnation);
-	ret = ask_join(join, s, true);
-	if (ret)
-		return ret;
-	if (!s->shards && !raftblk_super_is_pool(s))
+	if (!ret && !s->shards && !raftblk_super_is_pool(s))
 		return fail(REFUSED(UNSUPPORTED), "volume '%s' has no shards; give a device instead of --vg", s->name);
-	site_init(site, site->nl, s);
-	return check_place(join, s) ?:
-	       check_name_free(site->nl, s->name, "a machine cannot have two of the same name") ?:
-	       lvm_read(&site->lvm, s->uuid, a->opt[OPT_VG]) ?:
-	       check_no_leftover(&site->lvm, s->name) ?:
-	       lvm_check_room(&site->lvm, layout_bytes(&join->layout), "the root of the volume");
-}
-
-/* This takes seconds, and is not interrupted: it leaves a member, or no logical volume. */
-static int join_root(struct site *site, const struct args *a, struct join *join,
-		     struct raftblk_super *s)
-{
-	bool is_pool = raftblk_super_is_pool(s), inherited = false;
-	struct new_disk d = { .adoption = NULL };
-	sigset_t before;
-	int ret = is_pool ? stock_inherit(&site->lvm.vg, s->name, s->uuid, &inherited) : EXIT_OK;
-	bool needs_thin = is_pool && !inherited;
-
-	if (ret)
-		return ret;
-	signals_defer(&before);
-	ret = lvm_create(&site->lvm, s->name, 0, layout_bytes(&join->layout)) ?:
-	      (needs_thin ? thin_make_pool(&site->lvm, s->name) : EXIT_OK) ?:
-	      device_open(&d.dev, site->lvm.lv[0].path, true);
-	if (!ret) {
-		ret = join_device(&d, a, join, s);
-		device_close(&d.dev);
-	}
-	if (ret)
-		site_free_all(site);
-	if (ret && needs_thin)
-		thin_remove_all(&site->lvm.vg, s->uuid);
-	site->root.node_id = s->node_id;
-	ret = ret ?: join_up(site->nl, site->lvm.lv[0].path, s);
-	sigprocmask(SIG_SETMASK, &before, NULL);
-	return ret;
-}
-
-static int take_share(struct site *site, const struct args *a)
-{
-	const char *name = site->root.name;
-
-	if (raftblk_super_is_pool(&site->root))
-		return member_wait_joined(site->nl, VOLUME_GROUP(name)) ?:
-		       pool_welcome(site->nl, name);
-	if (a->opt[OPT_NO_WAIT]) {
-		printf("It has no copies yet; 'raftblk balance %s' takes its share.\n", name);
-		return EXIT_OK;
-	}
-	printf("It now takes its share. If that is interrupted, run 'raftblk balance %s'.\n", name);
-	fflush(stdout);
-	return member_wait_joined(site->nl, VOLUME_GROUP(name)) ?: balance_run(site, 0);
-}
-
-static int join_with_group(struct target *t, const struct args *a, struct join *join,
-			   struct raftblk_super *s)
-{
-	struct site site = { .nl = t->nl, .lock = -1 };
-	int ret = member_check_local(&s->listen) ?: target_connect(t, false);
-
-	if (ret)
-		return ret;
-	ret = check_not_member(t->nl, s->uuid) ?: look_at_root(&site, a, join, s);
-	if (!ret) {
-		site_lock(&site, true);
-		ret = join_root(&site, a, join, s) ?: take_share(&site, a);
-	}
-	site_close(&site);
-	return ret;
+	return ret ?: check_place(&j->join, s) ?:
+	       check_name_free(t->nl, s->name, "a machine cannot have two of the same name") ?:
+	       root_join(t->nl, s, &q);
 }
 
 /* ---- the command ---- */
@@ -378,7 +279,7 @@ static int parse_join(const struct args *a, struct join *join, struct raftblk_su
 
 static int join_start(struct nl *nl, const struct args *a, const struct raftblk_super *s)
 {
-	int ret = join_up(nl, a->pos[1], s);
+	int ret = member_up_joined(nl, a->pos[1], s);
 
 	if (!ret && a->opt[OPT_ADOPT])
 		printf("It now compares its data with the volume. While that is in use, 'raftblk set %s "
@@ -387,42 +288,35 @@ static int join_start(struct nl *nl, const struct args *a, const struct raftblk_
 	return ret || a->opt[OPT_NO_WAIT] ? ret : member_wait_joined(nl, VOLUME_GROUP(s->name));
 }
 
-static int join_with_device(struct target *t, const struct args *a, struct join *join,
-			    struct raftblk_super *s)
+static int join_with_device(struct target *t, struct joiner *j)
 {
-	struct adoption adoption = { 0 };
-	struct new_disk d = { .adoption = a->opt[OPT_ADOPT] ? &adoption : NULL };
-	int ret = d.adoption ? adopt_open(&d.dev, a, d.adoption) :
-		  open_disks(&d.dev, a, join->witness ? WAYS_FORCE : WAYS_JOIN);
+	const struct args *a = j->a;
+	struct device dev;
+	int ret = j->adoption ? adopt_open(&dev, a, j->adoption) :
+		  open_disks(&dev, a, j->join.witness ? WAYS_FORCE : WAYS_JOIN);
 
-	if (ret)
-		return ret;
-	ret = format_check_least(&d.dev, join->witness || a->opt[OPT_REPLACE]) ?:
-	      member_check_local(&s->listen) ?: target_connect(t, false);
+	ret = ret ?: format_check_least(&dev, j->join.witness || a->opt[OPT_REPLACE]) ?:
+	      ask_about_volume(t, j);
 	if (ret) {
-		device_close(&d.dev);
+		device_close(&dev);
 		return ret;
 	}
-	ret = check_not_member(t->nl, s->uuid) ?: join_device(&d, a, join, s);
-	device_close(&d.dev);
-	if (ret && d.adoption && !a->opt[OPT_DRY_RUN])
-		adopt_undo(a->pos[1], d.adoption);
-	if (!ret && !a->opt[OPT_DRY_RUN])
-		ret = join_start(t->nl, a, s);
-	return ret;
+	ret = join_device(&dev, j);
+	device_close(&dev);
+	if (ret && j->adoption && !a->opt[OPT_DRY_RUN])
+		adopt_undo(a->pos[1], j->adoption);
+	return ret || a->opt[OPT_DRY_RUN] ? ret : join_start(t->nl, a, &j->s);
 }
 
 static int run_join(struct target *t, const struct args *a)
 {
-	struct raftblk_super s = { 0 };
-	struct join join = { 0 };
+	struct adoption adoption = { 0 };
+	struct joiner j = { .a = a, .adoption = a->opt[OPT_ADOPT] ? &adoption : NULL };
 	int ret = check_device_or_group(a) ?: adopt_check_options(a) ?: large_writes_check(a) ?:
-		  parse_join(a, &join, &s);
+		  parse_join(a, &j.join, &j.s) ?:
+		  (a->opt[OPT_VG] ? join_with_group : join_with_device)(t, &j);
 
-	if (!ret)
-		ret = (a->opt[OPT_VG] ? join_with_group : join_with_device)(t, a, &join, &s);
-	raftblk_secrets_forget(&s.secrets);
-	explicit_bzero(join.token, sizeof(join.token));
+	explicit_bzero(&j, sizeof(j));
 	return ret;
 }
 

@@ -1,12 +1,9 @@
 // SPDX-License-Identifier: GPL-2.0
 #include <errno.h>
-#include <stdio.h>
 
 #include "../disk/first_tell.h"
 #include "../lib/confirm.h"
 #include "../lib/error.h"
-#include "../lib/size.h"
-#include "../module/volume.h"
 #include "new_member.h"
 
 int check_name_free(struct nl *nl, const char *name, const char *advice)
@@ -49,17 +46,4 @@ int confirm_loss(const struct device *dev, const struct args *a)
 		return EXIT_OK;
 	ret = device_confirm_loss(dev, confirm);
 	return ret || !dev->log ? ret : device_confirm_loss(dev->log, confirm);
-}
-
-void show_created(const char *name, u32 minor, const struct raftblk_super *s)
-{
-	char size[16], device[MEMBER_DEVICE];
-
-	format_size((s->shards ? s->shards * s->shard_sectors : s->volume_sectors) * 512, size);
-	if (s->data_sectors)
-		printf("volume '%s' is up as %s: %s, node %u\n", name,
-		       member_device(name, minor, device), size, s->node_id);
-	else
-		printf("this machine is now node %u of volume '%s' (%s), a witness. It has no data, so "
-		       "the volume can only be used on members with data\n", s->node_id, name, size);
 }

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: GPL-2.0 */
-/* What create and join share: the device, the log device and what is said at the end. */
+/* What create and join share: the name, the device and the log device. */
 #ifndef RAFTBLK_TOOL_NEW_MEMBER_H
 #define RAFTBLK_TOOL_NEW_MEMBER_H
 
@@ -16,7 +16,5 @@ int open_disks(struct device *dev, const struct args *a, enum ways ways);
 
 /* Everything was checked, and now the devices are overwritten. */
 int confirm_loss(const struct device *dev, const struct args *a);
-
-void show_created(const char *name, u32 minor, const struct raftblk_super *s);
 
 #endif /* RAFTBLK_TOOL_NEW_MEMBER_H */

@@ -8,6 +8,7 @@
 #define RAFTBLK_TOOL_POOL_ADMIN_H
 
 #include "../cluster/verify.h"
+#include "../disk/layout.h"
 #include "../shard/down.h"
 #include "../shard/wipe.h"
 #include "choose.h"
@@ -108,6 +109,23 @@ int verify_pool(struct pool *p, const struct verify_request *q);
 
 /* form.c.  The root @s has its name, address and features. */
 int pool_create(struct nl *nl, const char *vg, struct raftblk_super *s);
+
+/**
+ * struct root_join - how this machine joins a pool, or a volume with shards
+ * @layout: of the root
+ * @wait: with shards, take this machine's share now
+ * @enrol: gets @data; formats the root's device, and has the cluster add the member
+ */
+struct root_join {
+	const char *vg;
+	const struct layout_request *layout;
+	bool wait;
+	int (*enrol)(const struct device *dev, void *data);
+	void *data;
+};
+
+/* @s has what the leader has said about the root.  @q->enrol completes it. */
+int root_join(struct nl *nl, const struct raftblk_super *s, const struct root_join *q);
 
 /* This machine has made or joined the pool @name: report it, and start tend. */
 int pool_welcome(struct nl *nl, const char *name);

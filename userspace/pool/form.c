@@ -1,16 +1,20 @@
 // SPDX-License-Identifier: GPL-2.0
-/* Making a pool, with this machine as its first one. */
+/* Making this machine's root: for a new pool, or to join a pool or a volume with shards. */
 #include <stdio.h>
 
+#include "../cluster/member.h"
 #include "../cluster/wait.h"
 #include "../lib/address.h"
+#include "../lib/error.h"
 #include "../lib/random.h"
 #include "../lib/signals.h"
 #include "../lib/size.h"
 #include "../lib/systemd.h"
+#include "../shard/balance.h"
 #include "../shard/form.h"
 #include "../shard/lvm.h"
 #include "admin.h"
+#include "rescue_lvm.h"
 #include "tend.h"
 
 int pool_welcome(struct nl *nl, const char *name)
@@ -50,4 +54,79 @@ int pool_create(struct nl *nl, const char *vg, struct raftblk_super *s)
 	if (!ret && address_is_loopback(&s->listen))
 		fputs("Only this machine can reach its address, so no other one can join.\n", stderr);
 	return ret ?: member_wait_leader(nl, s->name) ?: pool_welcome(nl, s->name);
+}
+
+/* Logical volumes of an earlier membership would be taken for copies of this one. */
+static int check_no_leftover(const struct lvm *lvm, const char *name)
+{
+	char uuid[37];
+
+	for (u32 shard = 0; shard <= RAFTBLK_MAX_SHARDS; shard++)
+		if (lvm_has(lvm, shard))
+			return fail(REFUSED(EXISTS), "%s already belongs to volume '%s'. If this machine is a "
+				    "member, run 'raftblk up %s'. If nobody needs what it has of the volume, "
+				    "run 'lvremove @raftblk_volume=%s'", lvm->lv[shard].path, name, name,
+				    format_uuid(lvm->uuid, uuid));
+	return EXIT_OK;
+}
+
+/* This takes seconds, and is not interrupted: it leaves a member, or no logical volume. */
+static int make_root(struct site *site, const struct raftblk_super *s, const struct root_join *q)
+{
+	bool is_pool = raftblk_super_is_pool(s), inherited = false;
+	struct device dev;
+	sigset_t before;
+	int ret = is_pool ? stock_inherit(&site->lvm.vg, s->name, s->uuid, &inherited) : EXIT_OK;
+	bool needs_thin = is_pool && !inherited;
+
+	if (ret)
+		return ret;
+	signals_defer(&before);
+	ret = lvm_create(&site->lvm, s->name, 0, layout_bytes(q->layout)) ?:
+	      (needs_thin ? thin_make_pool(&site->lvm, s->name) : EXIT_OK) ?:
+	      device_open(&dev, site->lvm.lv[0].path, true);
+	if (!ret) {
+		ret = q->enrol(&dev, q->data);
+		device_close(&dev);
+	}
+	if (ret)
+		site_free_all(site);
+	if (ret && needs_thin)
+		thin_remove_all(&site->lvm.vg, s->uuid);
+	site->root.node_id = s->node_id;
+	ret = ret ?: member_up_joined(site->nl, site->lvm.lv[0].path, s);
+	sigprocmask(SIG_SETMASK, &before, NULL);
+	return ret;
+}
+
+static int take_share(struct site *site, bool wait)
+{
+	const char *name = site->root.name;
+
+	if (raftblk_super_is_pool(&site->root))
+		return member_wait_joined(site->nl, VOLUME_GROUP(name)) ?:
+		       pool_welcome(site->nl, name);
+	if (!wait) {
+		printf("It has no copies yet; 'raftblk balance %s' takes its share.\n", name);
+		return EXIT_OK;
+	}
+	printf("It now takes its share. If that is interrupted, run 'raftblk balance %s'.\n", name);
+	fflush(stdout);
+	return member_wait_joined(site->nl, VOLUME_GROUP(name)) ?: balance_run(site, 0);
+}
+
+int root_join(struct nl *nl, const struct raftblk_super *s, const struct root_join *q)
+{
+	struct site site;
+	int ret;
+
+	site_init(&site, nl, s);
+	ret = lvm_read(&site.lvm, s->uuid, q->vg) ?: check_no_leftover(&site.lvm, s->name) ?:
+	      lvm_check_room(&site.lvm, layout_bytes(q->layout), "the root of the volume");
+	if (!ret) {
+		site_lock(&site, true);
+		ret = make_root(&site, s, q) ?: take_share(&site, q->wait);
+	}
+	site_close(&site);
+	return ret;
 }
