@@ -48,6 +48,18 @@ static int parse_settings(struct target *t, struct service *s, const struct args
 	       target_require(t) ?: node_find(t->vol, NODE_MEMBER, prefer, &s->prefer);
 }
 
+/* Call @add for each value of an option that may be repeated. */
+static int add_each(struct service *s, const struct args *a, enum opt_id id,
+		    int (*add)(struct service *s, const char *value))
+{
+	int ret = EXIT_OK;
+
+	for (int i = 0; i < a->nr_list && !ret; i++)
+		if (a->list[i].id == id)
+			ret = add(s, a->list[i].value);
+	return ret;
+}
+
 /* ---- volumes ---- */
 
 static int add_volume(struct service *s, const char *name)
@@ -63,16 +75,6 @@ static int add_volume(struct service *s, const char *name)
 	if (!service_add_volume(s, name))
 		return fail(EXIT_USAGE, "a service can have %d volumes at most", SERVICE_VOLUMES);
 	return EXIT_OK;
-}
-
-static int parse_volumes(struct service *s, const struct args *a)
-{
-	int ret = add_volume(s, s->name);
-
-	for (int i = 0; i < a->nr_list && !ret; i++)
-		if (a->list[i].id == OPT_WITH)
-			ret = add_volume(s, a->list[i].value);
-	return ret;
 }
 
 /* ---- units ---- */
@@ -327,16 +329,6 @@ static int parse_mount(struct service *s, const char *text)
 	       resolve_dir(s, m);
 }
 
-static int parse_mounts(struct service *s, const struct args *a)
-{
-	int ret = EXIT_OK;
-
-	for (int i = 0; i < a->nr_list && !ret; i++)
-		if (a->list[i].id == OPT_MOUNT)
-			ret = parse_mount(s, a->list[i].value);
-	return ret;
-}
-
 static int check_mount_is_free(const struct service *s, const char *where, const char *unit)
 {
 	const char *path = FORMAT("/run/systemd/generator/%s", unit);
@@ -418,8 +410,9 @@ int service_set_up(struct target *t, const struct args *a)
 	int ret;
 
 	service_init(&s, t->name);
-	ret = parse_settings(t, &s, a) ?: parse_volumes(&s, a) ?: check_volumes(t, &s) ?:
-	      find_parts(&s, a, &parts) ?: parse_mounts(&s, a);
+	ret = parse_settings(t, &s, a) ?: add_volume(&s, s.name) ?:
+	      add_each(&s, a, OPT_WITH, add_volume) ?: check_volumes(t, &s) ?:
+	      find_parts(&s, a, &parts) ?: add_each(&s, a, OPT_MOUNT, parse_mount);
 	if (ret)
 		return ret;
 	if (!s.nr_mounts && !s.units[0])

@@ -47,11 +47,11 @@ int systemctl_try(const char *words, const char *unit)
 	return system(command(words, unit, true));
 }
 
-static bool ends_with(const char *text, const char *end)
+bool systemd_unit_is(const char *unit, const char *type)
 {
-	size_t n = strlen(text), m = strlen(end);
+	const char *end = strrchr(unit, '.');
 
-	return n >= m && !strcmp(text + n - m, end);
+	return end && !strcmp(end + 1, type);
 }
 
 unsigned int systemd_state(void)
@@ -72,8 +72,8 @@ unsigned int systemd_state(void)
 		if (!strcmp(type, "stop") && !strcmp(state, "running") &&
 		    strncmp(unit, UNIT, strlen(UNIT)) &&
 		    strncmp(unit, CLIENT_UNIT, strlen(CLIENT_UNIT)) &&
-		    (ends_with(unit, ".service") || ends_with(unit, ".scope") ||
-		     ends_with(unit, ".mount")))
+		    (systemd_unit_is(unit, "service") || systemd_unit_is(unit, "scope") ||
+		     systemd_unit_is(unit, "mount")))
 			found |= SYSTEMD_ENDS_OTHERS;
 	}
 	if (f)

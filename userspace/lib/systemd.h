@@ -34,6 +34,9 @@ int systemd_check(void);
 /* Escape a name or an absolute path like systemd-escape.  Return @out. */
 char *systemd_escape(const char *text, char *out, size_t size);
 
+/* Is the unit a "service", a "timer" and so on? */
+bool systemd_unit_is(const char *unit, const char *type);
+
 /* Run 'systemctl WORDS UNIT', and return 0 if it succeeds.  @unit may be NULL. */
 int systemctl(const char *words, const char *unit);
 /* The same, without its error messages. */

@@ -4,19 +4,12 @@
 
 #include "service.h"
 
-bool service_unit_is(const char *unit, const char *type)
-{
-	const char *end = strrchr(unit, '.');
-
-	return end && !strcmp(end + 1, type);
-}
-
 /* systemd's own targets and the mounts are there for others, too. */
 static bool is_shared(const char *unit)
 {
 	char text[1024];
 
-	return service_unit_is(unit, "mount") ||
+	return systemd_unit_is(unit, "mount") ||
 	       strstr(systemd_property(unit, "Documentation", text, sizeof(text)), "man:systemd.special");
 }
 
@@ -31,7 +24,7 @@ static void add_parts(struct service_parts *parts, unsigned int i)
 	/* The template says that they do, unless it names an instance. */
 	for (; n < list->count; n++)
 		parts->all[n] = parts->all[i] || !strchr(list->name[i], '@');
-	if (!service_unit_is(list->name[i], "target"))
+	if (!systemd_unit_is(list->name[i], "target"))
 		return;
 	memset(&wanted, 0, sizeof(wanted));
 	systemd_add_from(&wanted, list->name[i], "Wants,Requires,BindsTo");
@@ -49,10 +42,10 @@ static void add_started(struct service_parts *parts, unsigned int i)
 	unsigned int n = list->count;
 	char name[300];
 
-	if (service_unit_is(unit, "service"))
+	if (systemd_unit_is(unit, "service"))
 		return;
 	systemd_add_from(list, unit, "Triggers");
-	if (!service_unit_is(unit, "socket") || !systemd_is_set(unit, "Accept", "yes"))
+	if (!systemd_unit_is(unit, "socket") || !systemd_is_set(unit, "Accept", "yes"))
 		return;
 	/* Each connection gets an instance.  Any name tells the settings, even without one now. */
 	snprintf(name, sizeof(name), "%.*s", (int)(strrchr(unit, '.') - unit), unit);

@@ -209,9 +209,6 @@ struct service_parts {
 
 void service_find_parts(const struct service *s, struct service_parts *parts);
 
-/* Is the unit a "service", a "timer" and so on? */
-bool service_unit_is(const char *unit, const char *type);
-
 /* ---- units.c ---- */
 
 /* Is this mount unit free, or of this service? */

@@ -219,7 +219,7 @@ static int write_part(const struct service *s, const struct service_parts *parts
 	write_needs(f, s->layers);
 	for (unsigned int i = 0; i < s->nr_mounts; i++)
 		fprintf(f, "RequiresMountsFor=%s\n", s->mount[i].where);
-	if (service_unit_is(unit, "service"))
+	if (systemd_unit_is(unit, "service"))
 		write_process_settings(f, s, unit);
 	return end_draft(f, path);
 }
