@@ -50,15 +50,12 @@ static int refuse_original(const struct device *dev, const struct copy *self)
 
 static int confirm(const struct device *dev, const struct find *f, const struct copy *self)
 {
-	char warning[600] = "";
+	const char *doubt = self->elsewhere ? "" : "\nNothing shows that this disk is a copy. If it is the "
+			    "original, the volume LOSES THIS MEMBER.";
 
-	text_add(warning, sizeof(warning), "%s holds node %u of volume '%s'. It becomes a NEW VOLUME with "
-		 "the same name and data,\nand can never be a member of the original again.", dev->path,
-		 f->super.node_id, f->super.name);
-	if (!self->elsewhere)
-		text_add(warning, sizeof(warning), "\nNothing shows that this disk is a copy. If it is the "
-			 "original, the volume LOSES THIS MEMBER.");
-	return confirm_name(warning, "volume", f->super.name);
+	return confirm_name(FORMAT("%s holds node %u of volume '%s'. It becomes a NEW VOLUME with the same "
+				   "name and data,\nand can never be a member of the original again.%s", dev->path,
+				   f->super.node_id, f->super.name, doubt), "volume", f->super.name);
 }
 
 static int clone_device(struct device *dev, const struct args *a, struct find *f)

@@ -59,14 +59,11 @@ static int check_whole(const struct device *dev, const struct find *f, bool forc
 
 static int confirm(const struct device *dev, const struct find *f)
 {
-	char warning[500] = "";
+	const char *lack = find_needs_nobody(f) ? "" :
+		" It lacks whatever the other members have written since its last contact with them.";
 
-	text_add(warning, sizeof(warning), "%s will no longer be node %u of volume '%s'. It keeps the data.",
-		 dev->path, f->super.node_id, f->super.name);
-	if (!find_needs_nobody(f))
-		text_add(warning, sizeof(warning), " It lacks whatever the other members have written since "
-			 "its last contact with them.");
-	return confirm_name(warning, "volume", f->super.name);
+	return confirm_name(FORMAT("%s will no longer be node %u of volume '%s'. It keeps the data.%s",
+				   dev->path, f->super.node_id, f->super.name, lack), "volume", f->super.name);
 }
 
 static void tell_content(const struct device *dev)

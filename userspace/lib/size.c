@@ -7,6 +7,8 @@
 #include "size.h"
 #include "text.h"
 
+#define LONGEST	63	/* characters */
+
 /* What a unit stands for: 1024 for K, Ki and KiB, 1000 for KB, and so on; 0 if it is none. */
 static u64 size_unit(const char *unit)
 {
@@ -46,28 +48,19 @@ static int parse_trimmed(const char *text, u64 *bytes)
 	return 0;
 }
 
-static int parse_with_suffix(const char *text, const char *suffix, u64 *bytes)
-{
-	char copy[64], *size, *end;
-
-	if (snprintf(copy, sizeof(copy), "%s", text) >= (int)sizeof(copy))
-		return -1;
-	size = text_trim(copy);
-	end = suffix ? strstr(size, suffix) : NULL;
-	if (end && !strcmp(end, suffix))
-		*end = 0;
-	return parse_trimmed(size, bytes);
-}
-
 int parse_size(const char *text, u64 *bytes)
 {
-	return parse_with_suffix(text, NULL, bytes);
+	return strlen(text) > LONGEST ? -1 : parse_trimmed(text_trim(FORMAT("%s", text)), bytes);
 }
 
 int parse_rate(const char *text, u64 *bytes)
 {
+	char *size = text_trim(FORMAT("%s", text)), *end = strstr(size, "/s");
+
+	if (end && !end[2])
+		*end = 0;
 	/* 100Mb/s are bits, and would count as eight times too much. */
-	return strstr(text, "b/s") ? -1 : parse_with_suffix(text, "/s", bytes);
+	return strlen(text) > LONGEST || strstr(text, "b/s") ? -1 : parse_trimmed(size, bytes);
 }
 
 char *format_size(u64 bytes, char *buf)
