@@ -232,7 +232,7 @@ static int give_name(const struct chain *c, const char *part, const char *file)
 /* The checksum comes first, so each file that has its name has one. */
 int chain_publish(const struct chain *c, u64 generation)
 {
-	char backing[BACKING_NAME], sum[CHAIN_PART], size[16];
+	char backing[BACKING_NAME], sum[CHAIN_PART];
 	struct label l;
 	const char *why = read_head(c, c->part, &l, backing);
 	int ret;
@@ -247,6 +247,6 @@ int chain_publish(const struct chain *c, u64 generation)
 		return ret;
 	note_write(c->note, l.id, generation);
 	printf("%s/%s: %s, %s%s, %s\n", c->path, c->file, l.name,
-	       l.depth ? "changes since " : "full", backing, format_size(l.file_bytes, size));
+	       l.depth ? "changes since " : "full", backing, SIZE_TEXT(l.file_bytes));
 	return EXIT_OK;
 }

@@ -146,7 +146,6 @@ int snapshot_refuse_pool(const struct backup_snapshot *s, unsigned int percent)
 void snapshot_explain(const struct backup_snapshot *s)
 {
 	struct lvm_listing l __listing = { 0 };
-	char size[16];
 
 	if (!s->lv.bytes || frozen_is_intact(s->lv.path))
 		return;
@@ -156,5 +155,5 @@ void snapshot_explain(const struct backup_snapshot *s)
 			fail(REFUSED(NO_ROOM), "the snapshot has overflowed, because its %s were too little for "
 			     "what was written meanwhile. The volume is not harmed. A snapshot gets half of the "
 			     "free space, so run 'vgextend %s DISK', or try when less is written",
-			     format_size(s->lv.bytes, size), lv->vg.name);
+			     SIZE_TEXT(s->lv.bytes), lv->vg.name);
 }

@@ -31,10 +31,9 @@ static struct chain chain;
 static int judge(struct source *source, const struct frozen *f)
 {
 	enum ruling ruling;
-	char uuid[37];
 	int ret;
 
-	if (strcmp(format_uuid(f->find.super.uuid, uuid), source->uuid))
+	if (strcmp(UUID_TEXT(f->find.super.uuid), source->uuid))
 		return source_refuse(source, "has a disk with the superblock of another volume");
 	if (frozen_flaw(f))
 		return source_refuse(source, frozen_flaw(f));

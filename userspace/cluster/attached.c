@@ -77,7 +77,6 @@ static int start(struct nl *nl, const char *name, struct nl_volume **reply)
 int attached_up(struct nl *nl, const char *name)
 {
 	struct nl_volume *vol __put = NULL;
-	char device[MEMBER_DEVICE];
 	int ret = attached_refuse_copy(name) ?: start(nl, name, &vol);
 
 	if (!ret) {
@@ -90,7 +89,7 @@ int attached_up(struct nl *nl, const char *name)
 		if (is_pool)
 			printf("pool '%s' is up\n", name);
 		else
-			printf("volume '%s' is up as %s\n", name, member_device(name, vol->minor, device));
+			printf("volume '%s' is up as %s\n", name, DEVICE_TEXT(name, vol->minor));
 	}
 	return ret;
 }

@@ -173,7 +173,6 @@ int member_bring_up(const char *path, u32 *minor)
 
 int member_up_new(const char *path, const char *name, bool up)
 {
-	char device[MEMBER_DEVICE];
 	u32 minor;
 	int ret;
 
@@ -186,18 +185,18 @@ int member_up_new(const char *path, const char *name, bool up)
 		fprintf(stderr, "The new volume is on %s; 'raftblk up %s' tries again.\n", path, path);
 	else
 		printf("The new volume '%s' is up as %s, with this member only.\n", name,
-		       member_device(name, minor, device));
+		       DEVICE_TEXT(name, minor));
 	return ret;
 }
 
 void member_show_new(const struct raftblk_super *s, u32 minor)
 {
-	char size[16], device[MEMBER_DEVICE];
+	char size[16];
 
 	format_size((s->shards ? s->shards * s->shard_sectors : s->volume_sectors) * 512, size);
 	if (s->data_sectors)
 		printf("volume '%s' is up as %s: %s, node %u\n", s->name,
-		       member_device(s->name, minor, device), size, s->node_id);
+		       DEVICE_TEXT(s->name, minor), size, s->node_id);
 	else
 		printf("this machine is now node %u of volume '%s' (%s), a witness. It has no data, so "
 		       "the volume can only be used on members with data\n", s->node_id, s->name, size);

@@ -30,7 +30,7 @@ static void show_missing(const struct find *f)
 {
 	const struct raftblk_promise *p = find_who_had_more(f);
 	u32 lost = raftblk_lost_count(&f->ckpt.lost);
-	char size[16], who[32] = "another copy";
+	char who[32] = "another copy";
 
 	/* In a pool, that number would mean another machine. */
 	if (p && !raftblk_super_in_pool(&f->super))
@@ -44,7 +44,7 @@ static void show_missing(const struct find *f)
 	if (f->ckpt.flags & RAFTBLK_CKPT_F_INCOMPLETE && bytes_to_copy(f))
 		printf("  - up to %s of data: this member was still copying it from the others, so its\n"
 		       "    data is a mixture of old and new blocks\n",
-		       format_size(bytes_to_copy(f), size));
+		       SIZE_TEXT(bytes_to_copy(f)));
 	else if (f->ckpt.flags & RAFTBLK_CKPT_F_INCOMPLETE)
 		puts("  - the newest writes: this member was still getting them from the others, so its\n"
 		     "    data is a mixture of old and new blocks");
@@ -70,14 +70,14 @@ static void show_missing(const struct find *f)
 
 void rescue_show(const char *path, const struct find *f)
 {
-	char size[16], time[TIME_TEXT];
+	char time[TIME_TEXT];
 
 	if (raftblk_super_in_pool(&f->super))
 		printf("%s is a copy", path);
 	else
 		printf("%s is the disk of node %u", path, f->super.node_id);
 	printf(" of volume '%s' (%s).\n", f->super.name,
-	       format_size(f->ckpt.applied.volume_sectors * 512, size));
+	       SIZE_TEXT(f->ckpt.applied.volume_sectors * 512));
 	printf("Newest entry: term %" PRIu64 ", entry %" PRIu64 "\n", f->term, f->last);
 	if (f->ckpt.heard_at)
 		printf("Last contact: %s or later, by the clock of its machine\n",

@@ -11,14 +11,12 @@
 
 int resize_explain(const char *name, u64 size, int err, unsigned int node, u64 room)
 {
-	char want[16], have[16];
-
 	switch (err) {
 	case -ENOSPC:
 		return fail(REFUSED(NO_ROOM), "%s: the device of node %u has room for a volume of %s (%llu "
 			    "bytes), but not for %s; enlarge that device, or give a smaller size",
-			    name, node, format_size(room, have), (unsigned long long)room,
-			    format_size(size, want));
+			    name, node, SIZE_TEXT(room), (unsigned long long)room,
+			    SIZE_TEXT(size));
 	case -EHOSTDOWN:
 		return fail(REFUSED(UNREACHABLE), "%s: node %u or its disk does not answer, so the size of the disk "
 			    "is not known. Start node %u; if that node is gone for good, run 'raftblk "
@@ -48,14 +46,12 @@ static bool is_limit_of_map(u64 room, u64 extent)
 
 static int explain_map(const char *name, u64 size, unsigned int node, u64 room)
 {
-	char want[16], have[16];
-
 	return fail(REFUSED(OUT_OF_RANGE), "%s: the version map of node %u has room for a volume of %s (%llu "
 		    "bytes), but not for %s. That was fixed when the member was made, so enlarging its "
 		    "device does not help. Give a smaller size. To go further, run 'raftblk member "
 		    "replace %s %u': a new member has room for 16 times the size that the volume has then",
-		    name, node, format_size(room, have), (unsigned long long)room,
-		    format_size(size, want), name, node);
+		    name, node, SIZE_TEXT(room), (unsigned long long)room,
+		    SIZE_TEXT(size), name, node);
 }
 
 /*

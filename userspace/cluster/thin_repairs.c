@@ -35,15 +35,15 @@ static int add_repairs(char line[LINE_BYTES], const struct vg *vg, const char *p
 
 int thin_count_repairs(const char *path, const struct raftblk_super *s)
 {
-	char file[PATH_MAX], line[LINE_BYTES], noted[LINE_BYTES], volume[37], member[37];
+	char file[PATH_MAX], line[LINE_BYTES], noted[LINE_BYTES];
 	struct vg vg;
 	int folder;
 
 	if (name_problem(s->name) || !lvm_group_of(path, &vg))
 		return 0;
 	snprintf(file, sizeof(file), ETC "/%s.repairs", s->name);
-	snprintf(line, sizeof(line), "%s %s", format_uuid(s->uuid, volume),
-		 format_uuid(s->incarnation, member));
+	snprintf(line, sizeof(line), "%s %s", UUID_TEXT(s->uuid),
+		 UUID_TEXT(s->incarnation));
 	if (read_first_line(file, noted, sizeof(noted)) && !strncmp(noted, line, strlen(line)))
 		return add_repairs(noted, &vg, path);
 	if (add_repairs(line, &vg, path) < 0)

@@ -51,7 +51,6 @@ static void show_end(struct nl_volume *vol, struct nl_verify *v)
 	u64 differ = v->differ, mended = v->mended;
 	u64 skipped = v->skipped, in_part = v->in_part;
 	int status = v->status;
-	char size[16];
 
 	list_for_each(f, v->findings)
 		show_finding(vol, f);
@@ -62,12 +61,12 @@ static void show_end(struct nl_volume *vol, struct nl_verify *v)
 	if (in_part)
 		printf("%s were compared without a member that was away or catching up; run this "
 		       "again when 'raftblk status' shows that all members are there\n",
-		       format_size(in_part, size));
+		       SIZE_TEXT(in_part));
 	if (skipped)
 		printf("%s could not be compared, because this part is unreadable or written to all the "
 		       "time. Run this again when there is less I/O. If a disk has unreadable sectors, dmesg on "
 		       "that machine shows them.\n",
-		       format_size(skipped, size));
+		       SIZE_TEXT(skipped));
 	if (status) {
 		fail(EXIT_ERROR, status == -ECANCELED ? "the comparison was stopped before its end" :
 		     status == -EREMOTE ? "the comparison ended early, because this member no longer "

@@ -136,18 +136,17 @@ static int refuse_full(const struct device *dev, const struct adoption *ad,
 	struct layout_request apart = {
 		.volume = req->volume, .extent = req->extent, .decoy = true,
 	};
-	char data[16], room[16];
 
 	fail(REFUSED(NO_ROOM), "%s has %s of data, and raftblk needs %s behind that. %" PRIu64 " MiB are "
 	     "missing; nothing was changed. Each of these makes room:", dev->path,
-	     format_size(req->volume, data), format_size(need, room), mib);
+	     SIZE_TEXT(req->volume), SIZE_TEXT(need), mib);
 	tell_enlarge(dev, mib);
 	if (!req->ring_is_hint && ad->content.exact && !ad->content.below_drbd &&
 	    dev->bytes > need + FORMAT_DATA_MIN)
 		tell_shrink(dev, &ad->content, dev->bytes - need);
 	if (!dev->log)
 		fprintf(stderr, "With --log-device, only %s are needed.\n",
-			format_size(layout_bytes(&apart) - req->volume, room));
+			SIZE_TEXT(layout_bytes(&apart) - req->volume));
 	return EXIT_ERROR;
 }
 
@@ -215,7 +214,6 @@ int adopt_layout(const struct device *dev, const struct adoption *ad,
 {
 	struct layout_request fitted = *req;
 	int ret = check_release(s);
-	char size[16];
 	u64 lacks;
 
 	if (ret)
@@ -232,7 +230,7 @@ int adopt_layout(const struct device *dev, const struct adoption *ad,
 	if (ad->content.bytes > req->volume)
 		return fail(EXIT_ERROR, "the %s on %s has %" PRIu64 " bytes (%s), so it is larger than %s, "
 			    "which has %" PRIu64 ". %s", ad->content.type, dev->path, ad->content.bytes,
-			    format_size(ad->content.bytes, size),
+			    SIZE_TEXT(ad->content.bytes),
 			    req->ring_is_hint ? "the volume" : "--size", req->volume,
 			    req->ring_is_hint ? "If nobody needs it, use --force instead of --adopt" :
 						"Give at least its size");
@@ -254,9 +252,8 @@ int adopt_layout(const struct device *dev, const struct adoption *ad,
 static void find_doubts(const struct device *dev, const struct content *c,
 			const struct raftblk_super *s, bool joins, char *text, size_t size)
 {
-	char end[16];
+	const char *end = SIZE_TEXT(s->volume_sectors * 512);
 
-	format_size(s->volume_sectors * 512, end);
 	if (c->part[0])
 		text_add(text, size, "%s What is on other devices stays on this machine. No other machine "
 			 "can use the data, unless those become volumes as well.\n", c->part);
@@ -273,7 +270,7 @@ static void find_doubts(const struct device *dev, const struct content *c,
 void adopt_show(const struct device *dev, const struct adoption *ad, const struct raftblk_super *s,
 		bool joins)
 {
-	char size[16], doubts[2048] = "";
+	char doubts[2048] = "";
 
 	if (ad->was_member)
 		printf("%s was node %u of volume '%s', and keeps its layout.\n", dev->path,
@@ -282,10 +279,10 @@ void adopt_show(const struct device *dev, const struct adoption *ad, const struc
 		printf("%s has %s on it.\n", dev->path, type_of(&ad->content));
 	printf("It would become %s volume '%s', which has %s in blocks of %u bytes.\n",
 	       joins ? "a member of" : "the first member of", s->name,
-	       format_size(s->volume_sectors * 512, size), s->block_size);
+	       SIZE_TEXT(s->volume_sectors * 512), s->block_size);
 	if (!ad->was_member)
 		printf("Its first %s would move behind the data, over whatever is there.\n",
-		       format_size(min(s->data_start, s->data_sectors) * 512, size));
+		       SIZE_TEXT(min(s->data_start, s->data_sectors) * 512));
 	if (!ad->was_member)
 		find_doubts(dev, &ad->content, s, joins, doubts, sizeof(doubts));
 	fputs(doubts, stdout);

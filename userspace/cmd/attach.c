@@ -57,12 +57,11 @@ static int check_not_member(struct nl *nl, const u8 *uuid)
 {
 	static struct copy found[COPIES_MAX];
 	struct nl_volume *all __put = NULL;
-	char text[37];
+	const char *text = UUID_TEXT(uuid);
 	int nr, ret = nl_show(nl, NULL, &all);
 
 	if (ret)
 		return ret;
-	format_uuid(uuid, text);
 	list_for_each(vol, all)
 		if (!strcmp(vol->uuid, text) && !member_is_client(vol))
 			return refuse_member(vol->name, vol->path);
@@ -143,14 +142,14 @@ static int attach_as_client(struct target *t, const struct args *a)
 static int show_attached(struct pool *p, const char *name)
 {
 	struct nl_volume *vol __put = NULL;
-	char device[MEMBER_DEVICE], advice[FSTAB_ADVICE];
+	char advice[FSTAB_ADVICE];
 	int ret = nl_show(p->nl, name, &vol);
 
 	if (ret)
 		return ret;
 	member_await_device(name, vol->minor);
 	printf("volume '%s/%s' is attached as %s, %s\n", p->name, name,
-	       member_device(name, vol->minor, device),
+	       DEVICE_TEXT(name, vol->minor),
 	       member_is_client(vol) ? "without a copy on this machine" : "with this machine's copy");
 	if (fstab_misses_pooled(name, advice))
 		fprintf(stderr, "%s\n", advice);

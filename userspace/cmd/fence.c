@@ -16,9 +16,8 @@
 static void tell(const struct target *t, const struct user_ids *ids, const char *what)
 {
 	struct nl_volume *vol __put = volume_or_empty(t->nl, &t->group);
-	char host[ADDRESS_HOST];
 
-	printf("%s: %s %s\n", t->name, member_user(vol, ids->id[ids->nr - 1], host), what);
+	printf("%s: %s %s\n", t->name, USER_TEXT(vol, ids->id[ids->nr - 1]), what);
 }
 
 /* A fenced id cannot fence others.  So this machine fences its own id last. */
@@ -67,12 +66,10 @@ static int unfence(const struct target *t, const struct user_ids *ids)
 /* A number is that of a copy.  Whoever has read it in the pool's status means another machine. */
 static void tell_other_meaning(struct nl_volume *root, struct nl_volume *vol, struct nl_member *m)
 {
-	char here[ADDRESS_HOST], there[ADDRESS_HOST];
-
 	if (m->id != m->machine && member_find(root, m->id))
 		fprintf(stderr, "In %s/%s, this number means %s. For %s, give its name.\n", vol->pool,
-			vol->name, member_user(root, m->machine, here),
-			member_user(root, m->id, there));
+			vol->name, USER_TEXT(root, m->machine),
+			USER_TEXT(root, m->id));
 }
 
 /* A name is looked up in the pool, because the machine need not have a copy. */

@@ -59,12 +59,11 @@ static int refuse_second(struct nl_volume *vol)
 static int check_not_member(struct nl *nl, const u8 *uuid)
 {
 	struct nl_volume *all __put = NULL, *vol;
-	char text[37];
+	const char *text = UUID_TEXT(uuid);
 	int ret = attached_refuse_join(uuid) ?: nl_show(nl, NULL, &all);
 
 	if (ret)
 		return ret;
-	format_uuid(uuid, text);
 	vol = list_find_text(all, uuid, text);
 	return vol ? refuse_second(vol) : EXIT_OK;
 }

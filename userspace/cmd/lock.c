@@ -125,13 +125,12 @@ static int parse_wish(const struct target *t, const struct args *a, struct wish 
 static void tell_holder(const struct holder *h, const struct wish *w, const char *then)
 {
 	struct nl_volume *vol __put = NULL;
-	char host[ADDRESS_HOST];
 	struct nl nl __nl_close = { };
 
 	if (!isatty(STDERR_FILENO) || nl_open(&nl, false))
 		return;
 	if (!nl_show_group(&nl, &h->group, &vol))
-		fail(REFUSED(IN_USE), "%s is held on %s%s", w->name, member_user(vol, h->other, host), then);
+		fail(REFUSED(IN_USE), "%s is held on %s%s", w->name, USER_TEXT(vol, h->other), then);
 }
 
 /* The times differ, so that no waiter always comes second. */

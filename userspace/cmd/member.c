@@ -135,12 +135,11 @@ static int confirm_less(const struct request *q, struct nl_volume *vol, bool cop
 static void show_removed(const struct request *q, struct nl_volume *vol)
 {
 	struct nl_member *m = member_find(vol, q->node), *twin = m ? member_twin(vol, m) : NULL;
-	char host[ADDRESS_HOST];
 	const char *name = vol->name;
 
 	if (twin) {
 		printf("node %u is no longer a member of %s. Its machine stays a member, as %s, so leave "
-		       "that as it is\n", q->node, name, member_user(vol, twin->id, host));
+		       "that as it is\n", q->node, name, USER_TEXT(vol, twin->id));
 		return;
 	}
 	printf("node %u is no longer a member of %s. To free its device, run 'raftblk down %s' and "

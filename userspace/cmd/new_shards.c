@@ -62,11 +62,9 @@ int parse_shards(const struct args *a, struct raftblk_super *s)
 
 static int show_formed(const struct target *t, const struct raftblk_super *s)
 {
-	char size[16], device[MEMBER_DEVICE];
-
 	printf("volume '%s' is up as %s: %s in %u shard%s, node 1\n", s->name,
-	       member_device(s->name, t->vol->minor, device),
-	       format_size(t->vol->size, size), s->shards, s->shards == 1 ? "" : "s");
+	       DEVICE_TEXT(s->name, t->vol->minor),
+	       SIZE_TEXT(t->vol->size), s->shards, s->shards == 1 ? "" : "s");
 	if (address_is_loopback(&s->listen))
 		fprintf(stderr, "Only this machine can reach its address, so no other one can join.\n");
 	else if (s->copies > 1)

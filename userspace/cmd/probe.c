@@ -29,7 +29,6 @@ static int probe(const struct args *a)
 {
 	struct device dev __device_close = { .fd = -1 };
 	struct raftblk_super s;
-	char uuid[37];
 	const char *why;
 	int copy, err, ret;
 
@@ -53,9 +52,9 @@ static int probe(const struct args *a)
 		printf("ID_FS_USAGE=raid\nID_FS_TYPE=raftblk_%s\nID_FS_UUID=%s\n",
 		       s.shard ? "shard" : raftblk_super_in_pool(&s) ? "copy" :
 		       raftblk_super_is_log(&s) ? "log" : "member",
-		       format_uuid(s.uuid, uuid));
+		       UUID_TEXT(s.uuid));
 		printf("ID_FS_UUID_SUB=%s\nRAFTBLK_NAME=%s\nRAFTBLK_NODE=%u\n",
-		       format_uuid(s.incarnation, uuid), s.name, s.node_id);
+		       UUID_TEXT(s.incarnation), s.name, s.node_id);
 		/* It is a member all the same, and its unit tells the journal what to do. */
 		if (first_refuse(&dev))
 			puts("RAFTBLK_NEEDS_CONVERT=1");

@@ -78,9 +78,7 @@ static void tell_content(const struct device *dev)
 
 static void tell_rest(const struct find *f)
 {
-	char size[16];
-
-	printf("The data has %s.\n", format_size(f->sectors * 512, size));
+	printf("The data has %s.\n", SIZE_TEXT(f->sectors * 512));
 	if (f->ckpt.applied.config.nr > 1)
 		printf("If the volume goes on, run 'raftblk member remove %s %u' on another member.\n",
 		       f->super.name, f->super.node_id);

@@ -65,7 +65,6 @@ static int resize_outside_pool(struct target *t, const struct args *a)
 		.size = given_size(a), .relative = is_relative(a),
 		.assume_zero = a->opt[OPT_ASSUME_ZERO],
 	};
-	char text[16];
 	int ret;
 
 	if (r.relative)
@@ -74,7 +73,7 @@ static int resize_outside_pool(struct target *t, const struct args *a)
 	if (a->opt[OPT_JSON] && (!ret || r.err))
 		show_json(NULL, &r);
 	else if (!ret)
-		printf("%s now has a size of %s (%llu bytes)\n", t->name, format_size(r.size, text),
+		printf("%s now has a size of %s (%llu bytes)\n", t->name, SIZE_TEXT(r.size),
 		       (unsigned long long)r.size);
 	return ret;
 }
@@ -83,7 +82,6 @@ static int resize_pooled(struct target *t, const struct args *a)
 {
 	struct pool *p = t->pool;
 	struct pool_volume v;
-	char text[16];
 	int ret = target_open_pool(t) ?: pool_check_member(p) ?: pool_find_volume(p, t->name, &v) ?:
 		  pooled_resize(p, &v, given_size(a) + (is_relative(a) ? v.size : 0));
 
@@ -91,7 +89,7 @@ static int resize_pooled(struct target *t, const struct args *a)
 		show_json(t->name, &(struct resize){ .size = v.size });
 	else if (!ret)
 		printf("%s/%s has %s now; grow its filesystem with its own tool, such as resize2fs\n", p->name,
-		       t->name, format_size(v.size, text));
+		       t->name, SIZE_TEXT(v.size));
 	return ret;
 }
 

@@ -59,7 +59,6 @@ static void show_here(const struct service *s)
 
 static int show(struct target *t, const struct service *s)
 {
-	char host[ADDRESS_HOST];
 	int ret = target_require(t);
 
 	if (ret)
@@ -71,7 +70,7 @@ static int show(struct target *t, const struct service *s)
 		printf("%s%s", i ? " " : "  ", s->mount[i].where);
 	printf("  %s\n", s->units);
 	if (t->vol->owner)
-		printf("  the volume is open on %s\n", member_user(t->vol, t->vol->owner, host));
+		printf("  the volume is open on %s\n", USER_TEXT(t->vol, t->vol->owner));
 	else
 		puts("  the volume is not open for writing on any machine");
 	show_here(s);
@@ -239,13 +238,12 @@ static int hand_over(struct nl *nl, struct nl *events, const struct service *s)
 static int refuse_elsewhere(const struct service *s, struct nl_volume *vol)
 {
 	u64 owner = vol->owner;
-	char host[ADDRESS_HOST];
 
 	if (!owner)
 		return fail(EXIT_ERROR, "no machine has %s open for writing, so there is nothing to move; "
 			    "'raftblk service %s' on each machine says why", s->name, s->name);
 	return fail(REFUSED(IN_USE), "%s is open on %s, not on this machine; run this command there", s->name,
-		    member_user(vol, owner, host));
+		    USER_TEXT(vol, owner));
 }
 
 static int move(const struct service *s)

@@ -29,11 +29,10 @@ static const char *state_of(const struct pool_snapshot *snap)
 static void add_json(struct json_object *list, const struct pool_snapshot *snap)
 {
 	struct json_object *j = j_append(list), *machines;
-	char uuid[37];
 
 	j_set_str(j, "volume", snap->volume);
 	j_set_str(j, "name", snap->name);
-	j_set_str(j, "uuid", format_uuid(snap->uuid, uuid));
+	j_set_str(j, "uuid", UUID_TEXT(snap->uuid));
 	j_set_str(j, "state", state_of(snap));
 	j_set_u64(j, "time", snap->time / 1000000000);
 	j_set_u64(j, "size", snap->size);
@@ -45,13 +44,13 @@ static void add_json(struct json_object *list, const struct pool_snapshot *snap)
 
 static void add_row(struct table *table, const struct pool *p, const struct pool_snapshot *snap)
 {
-	char time[TIME_TEXT], size[16];
+	char time[TIME_TEXT];
 	const char *before = "";
 
 	table_row(table, strcmp(state_of(snap), "lost") ? NULL : "red");
 	table_add(table, 0, "%s/%s@%s", p->name, snap->volume, snap->name);
 	table_add(table, 1, "%s", format_time(snap->time, time));
-	table_add(table, 2, "%s", format_size(snap->size, size));
+	table_add(table, 2, "%s", SIZE_TEXT(snap->size));
 	if (strcmp(state_of(snap), "ok")) {
 		table_add(table, 3, snap->state == SNAPSHOT_GOOD ? "no machine: it is lost" : "being taken");
 		return;

@@ -32,7 +32,6 @@
 static void show_up(struct nl *nl, const char *name, u32 minor)
 {
 	struct nl_volume *vol __put = NULL;
-	char device[MEMBER_DEVICE];
 
 	if (!nl_get(nl, name, &vol) && vol->is_pool)
 		printf("pool '%s' is up\n", name);
@@ -40,7 +39,7 @@ static void show_up(struct nl *nl, const char *name, u32 minor)
 		printf("the witness of volume '%s' is up on this machine. It has no data, so the volume can "
 		       "only be used on members with data\n", name);
 	else
-		printf("volume '%s' is up as %s\n", name, member_device(name, minor, device));
+		printf("volume '%s' is up as %s\n", name, DEVICE_TEXT(name, minor));
 }
 
 /* This machine does not have the member's address.  Perhaps none has, after a move. */

@@ -19,9 +19,7 @@
 
 static void add_uuid(struct json_object *j, const char *name, const u8 *uuid)
 {
-	char text[37];
-
-	j_set_str(j, name, format_uuid(uuid, text));
+	j_set_str(j, name, UUID_TEXT(uuid));
 }
 
 static void add_addr(struct json_object *j, const char *name, const struct raftblk_addr *addr)

@@ -156,11 +156,9 @@ static u32 entries_for(u64 ring_sectors)
 
 static int refuse_small(const struct device *dev, u64 need)
 {
-	char have[16], want[16], more[16];
-
 	return fail(REFUSED(NO_ROOM), "%s is too small: it has %s, but %s are needed; use a device that is at "
-		    "least %s larger", dev->path, format_size(dev->bytes, have), format_size(need, want),
-		    format_size(round_up(need - dev->bytes, MIB), more));
+		    "least %s larger", dev->path, SIZE_TEXT(dev->bytes), SIZE_TEXT(need),
+		    SIZE_TEXT(round_up(need - dev->bytes, MIB)));
 }
 
 int format_check_least(const struct device *dev, bool witness)
@@ -237,7 +235,6 @@ static int check_request(const struct device *dev, const struct layout_request *
 
 static int check_extent(const struct layout *l)
 {
-	char extent[16], volume[16], memory[16], better[16];
 	u64 least = l->extent;
 
 	while (l->volume / least > FORMAT_EXTENTS_MAX)
@@ -245,10 +242,10 @@ static int check_extent(const struct layout *l)
 	if (least == l->extent)
 		return EXIT_OK;
 	return fail(EXIT_USAGE, "extents of %s are too small for a volume of %s: their map would "
-		    "take %s of memory; choose an --extent-size of %s or more", format_size(l->extent, extent),
-		    format_size(l->volume, volume),
-		    format_size(l->volume / l->extent * sizeof(u64), memory),
-		    format_size(least, better));
+		    "take %s of memory; choose an --extent-size of %s or more", SIZE_TEXT(l->extent),
+		    SIZE_TEXT(l->volume),
+		    SIZE_TEXT(l->volume / l->extent * sizeof(u64)),
+		    SIZE_TEXT(least));
 }
 
 /* If the size is given, another member has room for it on a device that may be just as large. */
@@ -259,11 +256,9 @@ static u64 tail_bytes(const struct layout_request *req)
 
 static int refuse_slots(const struct device *dev, u64 slots, u64 need)
 {
-	char room[16], more[16];
-
 	return fail(REFUSED(NO_ROOM), "%s is too small for --large-writes once, which takes %s of it; leave "
 		    "that out, or use a device that is at least %s larger", dev->path,
-		    format_size(slots, room), format_size(round_up(need - dev->bytes, MIB), more));
+		    SIZE_TEXT(slots), SIZE_TEXT(round_up(need - dev->bytes, MIB)));
 }
 
 /*
@@ -491,14 +486,13 @@ void layout_tell_limit(const struct device *dev, const struct raftblk_super *s)
 {
 	u64 volume = s->data_sectors * 512, map = raftblk_vmap_room(s) * 512;
 	u64 want = map_bytes(volume, s->extent_sectors * 512, GROW_FACTOR);
-	char limit[16], more[16];
 
 	if (!volume || map >= want)
 		return;
 	fprintf(stderr, "%s has little room beside the volume. While it is a member, the volume cannot "
 		"grow beyond %s, even if the device is enlarged. To grow %u times, the version map needs "
-		"%s more.\n", dev->path, format_size(raftblk_vmap_reach(s) * 512, limit), GROW_FACTOR,
-		format_size(want - map, more));
+		"%s more.\n", dev->path, SIZE_TEXT(raftblk_vmap_reach(s) * 512), GROW_FACTOR,
+		SIZE_TEXT(want - map));
 }
 
 /*

@@ -68,7 +68,7 @@ int device_check_blank(const struct device *dev, enum ways ways)
 /* It holds no member.  @err: from device_super() */
 static int confirm_other_loss(const struct device *dev, int err, confirm_fn *confirm)
 {
-	char warning[800] = "", list[512], size[16];
+	char warning[800] = "", list[512];
 	int found = err == -ENODATA ? list_data(dev, list, sizeof(list)) : -1;
 
 	if (!found)
@@ -76,7 +76,7 @@ static int confirm_other_loss(const struct device *dev, int err, confirm_fn *con
 	if (found < 0)
 		strcpy(list, "unknown, because it cannot be read");
 	text_add(warning, sizeof(warning), "%s (%s) will be overwritten. What is on it: %s.", dev->path,
-		 format_size(dev->bytes, size), list);
+		 SIZE_TEXT(dev->bytes), list);
 	return confirm(warning, "device", dev->path);
 }
 
@@ -100,7 +100,7 @@ bool device_is_only_copy(const struct device *dev, const struct raftblk_super *s
 
 int device_confirm_loss(const struct device *dev, confirm_fn *confirm)
 {
-	char warning[400] = "", size[16];
+	char warning[400] = "";
 	struct raftblk_super s;
 	const char *why;
 	int copy, err = device_super(dev, &s, &copy, &why);
@@ -108,7 +108,7 @@ int device_confirm_loss(const struct device *dev, confirm_fn *confirm)
 	raftblk_secrets_forget(&s.secrets);
 	if (err && err != -EBADMSG && err != -EOPNOTSUPP)
 		return confirm_other_loss(dev, err, confirm);
-	text_add(warning, sizeof(warning), "%s (%s) ", dev->path, format_size(dev->bytes, size));
+	text_add(warning, sizeof(warning), "%s (%s) ", dev->path, SIZE_TEXT(dev->bytes));
 	if (err) {
 		text_add(warning, sizeof(warning), "holds a member of a volume whose name cannot be read "
 			 "(%s). Its data on this device will be lost.", why);

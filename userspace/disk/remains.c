@@ -338,11 +338,10 @@ bool remains_lack_data(const struct remains *r)
 
 static void list_ranges(const struct remains *r, enum trust trust, const char *what, FILE *out)
 {
-	char size[16];
 	u32 end = 0;
 
 	if (bytes_with(r, trust))
-		fprintf(out, "  - %s %s:\n", format_size(bytes_with(r, trust), size), what);
+		fprintf(out, "  - %s %s:\n", SIZE_TEXT(bytes_with(r, trust)), what);
 	for_each_block(block, r, trust) {
 		if (block < end)
 			continue;

@@ -26,9 +26,7 @@ static char *ticket_path(const char *name, char *path)
 
 static char *key_path(const u8 *uuid, char *path)
 {
-	char text[37];
-
-	snprintf(path, PATH_TEXT, TICKETS "/%s.key", format_uuid(uuid, text));
+	snprintf(path, PATH_TEXT, TICKETS "/%s.key", UUID_TEXT(uuid));
 	return path;
 }
 

@@ -16,5 +16,7 @@ int parse_rate(const char *text, u64 *bytes);
 
 /* 1536 -> "1.5 KiB"; @buf at least 16 bytes; returns it */
 char *format_size(u64 bytes, char *buf);
+/* The same without a buffer; the text lasts to the end of the block. */
+#define SIZE_TEXT(bytes)	format_size(bytes, (char[16]){ })
 
 #endif /* RAFTBLK_TOOL_SIZE_H */

@@ -7,6 +7,7 @@
 #include "clock.h"
 #include "size.h"
 #include "terminal.h"
+#include "text.h"
 
 bool on_terminal(int fd)
 {
@@ -56,7 +57,7 @@ static bool progress_drawn;
 void progress_show(const char *what, u64 done, u64 total, bool bytes)
 {
 	static u64 last;
-	char bar[PROGRESS_BAR], a[24], b[24];
+	char bar[PROGRESS_BAR];
 	u64 now = now_ms();
 
 	if (!on_terminal(STDERR_FILENO) || !total)
@@ -66,15 +67,10 @@ void progress_show(const char *what, u64 done, u64 total, bool bytes)
 	last = now;
 	if (done > total)
 		done = total;
-	if (bytes) {
-		format_size(done, a);
-		format_size(total, b);
-	} else {
-		snprintf(a, sizeof(a), "%llu", (unsigned long long)done);
-		snprintf(b, sizeof(b), "%llu", (unsigned long long)total);
-	}
 	fprintf(stderr, "\r%s [%s] %3u%%  %s of %s\033[K", what, progress_bar(done, total, bar),
-		percent_of(done, total), a, b);
+		percent_of(done, total),
+		bytes ? SIZE_TEXT(done) : FORMAT("%llu", (unsigned long long)done),
+		bytes ? SIZE_TEXT(total) : FORMAT("%llu", (unsigned long long)total));
 	fflush(stderr);
 	progress_drawn = true;
 }

@@ -1,11 +1,12 @@
 /* SPDX-License-Identifier: GPL-2.0 */
-/* A volume and its members, as the module reports them. */
+/* A volume and its members, as the module reports them.  A *_TEXT() lasts until its block ends. */
 #ifndef RAFTBLK_TOOL_VOLUME_H
 #define RAFTBLK_TOOL_VOLUME_H
 
 #include <sys/types.h>
 
 #include "../../kernel/core/format/config.h"
+#include "../lib/address.h"
 #include "nl.h"
 
 /* Get a volume, or an empty struct if it is not up.  The caller frees it. */
@@ -20,6 +21,7 @@ bool member_is_pool(struct nl *nl, const char *name);
  */
 #define MEMBER_DEVICE	64
 char *member_device(const char *name, u32 minor, char *path);
+#define DEVICE_TEXT(name, minor)	member_device(name, minor, (char[MEMBER_DEVICE]){ })
 
 /* The member with this node id, or NULL. */
 struct nl_member *member_find(struct nl_volume *vol, u64 id);
@@ -56,6 +58,7 @@ struct nl_member *member_twin(struct nl_volume *vol, struct nl_member *member);
  * its port, as in "n2:7451", so that a command takes the name for this member alone.
  */
 char *member_user(struct nl_volume *vol, u64 id, char *buf);
+#define USER_TEXT(vol, id)	member_user(vol, id, (char[ADDRESS_HOST]){ })
 
 /*
  * "node 2", but the machine's name in a volume of a pool.  That numbers its copies by itself, and

@@ -60,11 +60,11 @@ struct nl_borrowed *devices_list(const u8 *of)
 
 int devices_add(const struct pool *p, const struct nl_borrowed *attached)
 {
-	char path[PATH_TEXT], line[LINE_TEXT], pool[37], uuid[37];
+	char path[PATH_TEXT], line[LINE_TEXT];
 	int folder = etc_lock();
 
 	snprintf(line, sizeof(line), "pool=%s uuid=%s size=%" PRIu64 " block-size=%" PRIu32 "\n",
-		 format_uuid(p->uuid, pool), format_uuid(attached->uuid, uuid), attached->size,
+		 UUID_TEXT(p->uuid), UUID_TEXT(attached->uuid), attached->size,
 		 attached->block_size);
 	path_of(attached->name, path);
 	return etc_unlock(folder, path, min(folder, 0) ?: etc_replace(path, line, strlen(line)));

@@ -19,13 +19,12 @@
 
 int pool_welcome(struct nl *nl, const char *name)
 {
-	char size[16];
 	struct pool p;
 	int ret = pool_open(&p, nl, name) ?: pool_report(&p);
 
 	if (!ret)
 		printf("pool '%s' is up: this machine is node %u, with %s for copies\n", name, p.self,
-		       format_size(p.sight->space.bytes, size));
+		       SIZE_TEXT(p.sight->space.bytes));
 	pool_close(&p);
 	if (!systemd_start_tend(name))
 		fprintf(stderr, "systemd does not run here, so keep 'raftblk tend %s' running yourself.\n",
@@ -59,14 +58,12 @@ int pool_create(struct nl *nl, const char *vg, struct raftblk_super *s)
 /* Logical volumes of an earlier membership would be taken for copies of this one. */
 static int check_no_leftover(const struct lvm *lvm, const char *name)
 {
-	char uuid[37];
-
 	for (u32 shard = 0; shard <= RAFTBLK_MAX_SHARDS; shard++)
 		if (lvm_has(lvm, shard))
 			return fail(REFUSED(EXISTS), "%s already belongs to volume '%s'. If this machine is a "
 				    "member, run 'raftblk up %s'. If nobody needs what it has of the volume, "
 				    "run 'lvremove @raftblk_volume=%s'", lvm->lv[shard].path, name, name,
-				    format_uuid(lvm->uuid, uuid));
+				    UUID_TEXT(lvm->uuid));
 	return EXIT_OK;
 }
 

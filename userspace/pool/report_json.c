@@ -39,10 +39,9 @@ static void fill_volume(struct json_object *j, const struct report *r, const str
 	struct finding f = judge_volume(&r->pool, v);
 	struct note note = report_words(&f);
 	struct json_object *attached;
-	char uuid[37];
 
 	j_set_str(j, "name", v->name);
-	j_set_str(j, "uuid", format_uuid(v->uuid, uuid));
+	j_set_str(j, "uuid", UUID_TEXT(v->uuid));
 	j_set_str(j, "state", report_volume_state(&f));
 	j_set_u64(j, "size", v->size);
 	j_set_u64(j, "wanted_size", v->wanted_size);

@@ -119,7 +119,6 @@ static void show_volumes(const struct report *r)
 static void show_up(const struct report *r)
 {
 	static const char *const head[] = { "VOLUME HERE", "SIZE", "COPY", "DEVICE", "STATE", NULL };
-	char device[MEMBER_DEVICE];
 	struct table t;
 
 	table_init(&t, head);
@@ -132,7 +131,7 @@ static void show_up(const struct report *r)
 		table_add(&t, 0, "%s", vol->name);
 		table_add(&t, 1, "%s", size_of(vol->size));
 		table_add(&t, 2, "%s", member_is_client(vol) ? "-" : vol->path);
-		table_add(&t, 3, "%s", vol->bare ? "-" : member_device(vol->name, vol->minor, device));
+		table_add(&t, 3, "%s", vol->bare ? "-" : DEVICE_TEXT(vol->name, vol->minor));
 		table_add(&t, 4, "%s", health_states[grade].label);
 	}
 	table_print(&t);

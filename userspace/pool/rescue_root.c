@@ -59,7 +59,7 @@ static bool is_deleted(const struct estate *e, const struct lv *lv)
 
 static void show_copy(const struct estate *e, const struct lv *lv, bool force)
 {
-	char size[16], time[TIME_TEXT];
+	char time[TIME_TEXT];
 	const char *flaw;
 	struct find f __find_release = { 0 };
 
@@ -70,7 +70,7 @@ static void show_copy(const struct estate *e, const struct lv *lv, bool force)
 	}
 	flaw = rescue_flaw(lv, &f);
 	printf("  - %s (%s) on %s: term %" PRIu64 ", entry %" PRIu64 "; last contact %s\n",
-	       f.super.name, format_size(f.sectors * 512, size), lv->path, f.term, f.last,
+	       f.super.name, SIZE_TEXT(f.sectors * 512), lv->path, f.term, f.last,
 	       f.ckpt.heard_at ? format_time(f.ckpt.heard_at, time) : "unknown");
 	if (flaw)
 		printf("    %s, because %s\n", force ? "DOUBTFUL" : "LEFT OUT without --force", flaw);

@@ -139,14 +139,13 @@ static void tell(const struct pool *p, const struct chore *chore, const struct p
 		[CHORE_EXTEND] = "enlarged its logical volume",
 		[CHORE_RESIZE] = "it has its new size",
 	};
-	char uuid[37];
 
 	if (!done[chore->kind])
 		return;
 	if (chore->kind == CHORE_MAKE_THIN || chore->kind == CHORE_FREE_SNAPSHOT)
 		printf("%s: %s\n", p->name, done[chore->kind]);
 	else
-		printf("%s/%s: %s\n", p->name, v ? v->name : format_uuid(chore->uuid, uuid),
+		printf("%s/%s: %s\n", p->name, v ? v->name : UUID_TEXT(chore->uuid),
 		       done[chore->kind]);
 	fflush(stdout);
 }

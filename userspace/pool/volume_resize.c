@@ -28,15 +28,14 @@ static int enter_size(struct pool *p, void *arg)
 {
 	const struct pool_volume *v = arg;
 	int err = order_resize(p->catalog, v->uuid, v->wanted_size);
-	char size[16];
 
 	if (err == -ERANGE)
 		return fail(REFUSED(OUT_OF_RANGE), "%s/%s has or is getting %s, and cannot shrink, because the data "
 			    "beyond the new end would be lost", p->name, v->name,
-			    format_size(catalog_volume(p->catalog, v->uuid)->wanted_size, size));
+			    SIZE_TEXT(catalog_volume(p->catalog, v->uuid)->wanted_size));
 	if (err == -EFBIG)
 		return fail(REFUSED(OUT_OF_RANGE), "%s/%s cannot grow beyond %s", p->name, v->name,
-			    format_size(volume_limit(v->extent), size));
+			    SIZE_TEXT(volume_limit(v->extent)));
 	return pool_refused(p, v->name, err);
 }
 

@@ -101,24 +101,21 @@ static int make_all(void *form)
 static void take_down(struct nl *nl, const struct raftblk_super *root)
 {
 	struct nl_volume *vol __put = NULL;
-	char uuid[37];
 
 	if (!nl_get(nl, root->name, &vol) &&
-	    !strcmp(vol->uuid, format_uuid(root->uuid, uuid)) &&
+	    !strcmp(vol->uuid, UUID_TEXT(root->uuid)) &&
 	    !member_down(nl, VOLUME_GROUP(root->name), true))
 		systemd_follow(vol->path, false);
 }
 
 static void undo(struct site *site, const char *group)
 {
-	char uuid[37];
-
 	take_down(site->nl, &site->root);
 	if (!lvm_read(&site->lvm, site->root.uuid, group) && !site_free_all(site))
 		fputs("No volume was made, and no logical volume of it is left.\n", stderr);
 	else
 		fprintf(stderr, "No volume was made. To remove what is left of it, run 'lvremove "
-			"@raftblk_volume=%s'.\n", format_uuid(site->root.uuid, uuid));
+			"@raftblk_volume=%s'.\n", UUID_TEXT(site->root.uuid));
 }
 
 static int make_or_undo(struct form *f, const char *group)
@@ -141,7 +138,6 @@ static int make_or_undo(struct form *f, const char *group)
 static int choose_sizes(struct form *f, const struct layout_request *req)
 {
 	struct raftblk_super *root = &f->site.root;
-	char least[16];
 
 	f->root = (struct layout_request){
 		.volume = FORMAT_DATA_MIN,
@@ -156,7 +152,7 @@ static int choose_sizes(struct form *f, const struct layout_request *req)
 	root->shard_sectors = f->shard.volume / 512;
 	if (f->shard.volume < FORMAT_DATA_MIN)
 		return fail(EXIT_USAGE, "each shard needs 4 MiB or more; give a --size of at least %s, or "
-			    "fewer shards", format_size(root->shards * FORMAT_DATA_MIN, least));
+			    "fewer shards", SIZE_TEXT(root->shards * FORMAT_DATA_MIN));
 	if (!raftblk_shard_sectors_ok(root->shards, root->shard_sectors) ||
 	    f->shard.ring > 1ULL << 56)
 		return fail(EXIT_USAGE, "no volume or log can be that large; give a smaller size");

@@ -107,7 +107,6 @@ u64 lvm_free(const struct lvm *lvm)
 
 int lvm_check_room(struct lvm *lvm, u64 bytes, const char *what)
 {
-	char have[16], want[16];
 	int ret = lvm_refresh(lvm);
 	u64 free = lvm_free(lvm);
 
@@ -115,7 +114,7 @@ int lvm_check_room(struct lvm *lvm, u64 bytes, const char *what)
 		return ret;
 	return bytes <= free ? EXIT_OK :
 	       fail(REFUSED(NO_ROOM), "volume group '%s' has %s free, but %s are needed for %s; 'vgextend %s "
-		    "DISK' adds a disk", lvm->vg.name, format_size(free, have), format_size(bytes, want),
+		    "DISK' adds a disk", lvm->vg.name, SIZE_TEXT(free), SIZE_TEXT(bytes),
 		    what, lvm->vg.name);
 }
 

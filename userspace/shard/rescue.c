@@ -100,7 +100,7 @@ static int open_copy(struct salvage *s, u32 shard, bool write)
 static int refuse_missing(const struct salvage *s, u64 missing)
 {
 	const char *name = s->root->super.name, *group = s->old.vg.name;
-	char list[SHARD_LIST], uuid[37], lv[LVM_NAME], aside[800] = "";
+	char list[SHARD_LIST], lv[LVM_NAME], aside[800] = "";
 	u32 first = __builtin_ctzll(missing) + 1;
 	const char *old = s->old.lv[first].path;
 
@@ -116,7 +116,7 @@ static int refuse_missing(const struct salvage *s, u64 missing)
 		    "    lvchange --addtag " LVM_TAG_VOLUME "%s --addtag " LVM_TAG_SHARD "%u %s/%s\n"
 		    "Then run this command again. If a shard has no copy left, restore a backup",
 		    shard_list(missing, list), group, aside, lv, group, lv, group, lv,
-		    format_uuid(s->root->super.uuid, uuid), first, group, lv);
+		    UUID_TEXT(s->root->super.uuid), first, group, lv);
 }
 
 /* ---- what they have ---- */
@@ -191,11 +191,10 @@ static void show_size(const struct salvage *s)
 	const __le64 *said = raftblk_sections_content(&s->root->ckpt.applied.sections,
 						      RAFTBLK_SECTION_SHARDS);
 	u64 most = max(root->shard_sectors, said ? le64_to_cpu(*said) : 0);
-	char size[16];
 
 	for_each_copy(c, s)
 		most = max(most, c->find.sectors - c->find.sectors % RAFTBLK_STRIPE_SECTORS);
-	printf("Size:         %s\n", format_size(common_sectors(s) * root->shards * 512, size));
+	printf("Size:         %s\n", SIZE_TEXT(common_sectors(s) * root->shards * 512));
 	if (most > common_sectors(s))
 		printf("  Some copies are from before a resize. Before you use the new volume, run\n"
 		       "  'raftblk resize %s %" PRIu64 "M'.\n", root->name, most * root->shards / 2048);

@@ -11,7 +11,6 @@ static int measure(const struct site *site, u32 shard, u64 bytes, u64 *need)
 {
 	const char *path = site->lvm.lv[shard].path;
 	struct home_disk d;
-	char text[16];
 	u64 most;
 
 	if (!home_describe(path, &d))
@@ -20,7 +19,7 @@ static int measure(const struct site *site, u32 shard, u64 bytes, u64 *need)
 	most = raftblk_vmap_reach(&d.super) * 512;
 	if (bytes > most)
 		return fail(REFUSED(OUT_OF_RANGE), "%s has room in its version map for a volume of %s at most; give a "
-			    "smaller size", path, format_size(most * site->root.shards, text));
+			    "smaller size", path, SIZE_TEXT(most * site->root.shards));
 	*need = lvm_round(&site->lvm, (d.super.data_start + RAFTBLK_TAIL_SECTORS) * 512 + bytes);
 	return EXIT_OK;
 }

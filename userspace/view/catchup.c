@@ -28,15 +28,15 @@ char *catchup_text(struct nl_catchup *catchup, char *text)
 	u64 done = catchup->done, total = catchup->total;
 	u64 source = catchup->source;
 	bool over = total && done >= total;
-	char bar[PROGRESS_BAR], a[16], b[16];
+	char bar[PROGRESS_BAR];
 
 	snprintf(text, CATCHUP_TEXT, "[%s] %3u%%  %s of %s", progress_bar(done, total, bar),
-		 percent_of(done, total), format_size(done, a), format_size(total, b));
+		 percent_of(done, total), SIZE_TEXT(done), SIZE_TEXT(total));
 	if (!over && catchup->has.rate)
-		add(text, ", %s/s", format_size(catchup->rate, a));
+		add(text, ", %s/s", SIZE_TEXT(catchup->rate));
 	if (!over && catchup->has.left_ms)
 		catchup_add_left(text, CATCHUP_TEXT, catchup->left_ms);
-	add(text, ", %s received", format_size(catchup->received, a));
+	add(text, ", %s received", SIZE_TEXT(catchup->received));
 	if (source && !over)
 		add(text, ", now from node %" PRIu64, source);
 	if (over)

@@ -15,10 +15,9 @@ static void tell_removed(const struct view *v, struct health *h)
 static void tell_fenced(const struct view *v, struct health *h)
 {
 	u64 owner = v->vol->owner;
-	char name[ADDRESS_HOST];
 
 	if (owner && owner != v->vol->node_id)
-		add(h->why, "%s has the volume, and ", member_user(v->vol, owner, name));
+		add(h->why, "%s has the volume, and ", USER_TEXT(v->vol, owner));
 	add(h->why, "programs that use the volume here get errors");
 	add(h->next, "end these programs, and unmount the volume here; if this client is fenced, 'raftblk "
 	    "status %s' on a member says so", v->vol->name);

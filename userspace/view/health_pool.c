@@ -90,14 +90,12 @@ static void tell_copy_fault(const struct view *v, struct health *h)
 
 void health_add_pool_replaces(char *text, const struct view *v, u32 away)
 {
-	char name[ADDRESS_HOST];
-
 	if (v->vol->has.pool) {
 		add(text, "; the pool replaces a copy that stays away by itself, see 'raftblk status %s'",
 		    v->vol->pool);
 	} else if (hweight32(away) == 1) {
 		add(text, "; if it is gone for good, ");
-		add_drain(text, v->vol, member_user(v->vol, member(v, first_of(away))->id, name));
+		add_drain(text, v->vol, USER_TEXT(v->vol, member(v, first_of(away))->id));
 	}
 }
 

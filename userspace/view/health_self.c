@@ -98,7 +98,6 @@ void health_judge_self(struct nl_volume *vol, struct health *h)
 {
 	const char *name = vol->name, *path = vol->path;
 	u64 owner = vol->owner, silent;
-	char other[ADDRESS_HOST];
 	const char *hangs = health_silent_disk(vol, &silent);
 
 	if (h->verdict.cause == RAFTBLK_CAUSE_FAILED) {
@@ -118,7 +117,7 @@ void health_judge_self(struct nl_volume *vol, struct health *h)
 		    "unfence %s %" PRIu64 "'", name, vol->node_id);
 	} else if (h->verdict.cause == RAFTBLK_CAUSE_FENCED) {
 		if (owner && owner != or_zero(member_self(vol), id))
-			add(h->why, "%s has taken over the volume, and ", member_user(vol, owner, other));
+			add(h->why, "%s has taken over the volume, and ", USER_TEXT(vol, owner));
 		add(h->why, "programs that use the volume here get errors");
 		add(h->next, "end these programs, and unmount the volume here");
 	} else {

@@ -286,14 +286,14 @@ static void show_verify(struct nl_volume *vol)
 {
 	struct nl_verify *v = &vol->verify;
 	u64 done = v->done, total = v->total;
-	char bar[PROGRESS_BAR], a[16], b[16];
+	char bar[PROGRESS_BAR];
 
 	if (vol->has.verify && !v->running && !v->status)
 		show_verified(v);
 	else if (v->running)
 		printf("  comparing members [%s] %3u%%  %s of %s, %" PRIu64 " blocks differ\n",
 		       progress_bar(done, total, bar), percent_of(done, total),
-		       format_size(done, a), format_size(total, b), v->differ);
+		       SIZE_TEXT(done), SIZE_TEXT(total), v->differ);
 }
 
 void status_show_line(const char *name, enum raftblk_grade state, const char *why, const char *next)
@@ -341,11 +341,10 @@ static void show_writers(struct nl_volume *vol)
 {
 	u64 id[RAFTBLK_USER_ROWS];
 	size_t nr = find_writers(vol, id);
-	char name[ADDRESS_HOST];
 
 	printf("%s%sopen for writing", vol->shared ? "shared, " : "", nr ? "" : "not ");
 	for (size_t i = 0; i < nr; i++)
-		printf("%s%s", !i ? " on " : i + 1 < nr ? ", " : " and ", member_user(vol, id[i], name));
+		printf("%s%s", !i ? " on " : i + 1 < nr ? ", " : " and ", USER_TEXT(vol, id[i]));
 	/* It does not know what the others do. */
 	if (!nr && vol->shared && (vol->fault || member_is_client(vol)))
 		printf(" here");
@@ -355,10 +354,10 @@ static void show_device(struct nl_volume *vol)
 {
 	struct json_object *mounts = mounts_of(vol);
 	bool witness = member_has_flag(member_self(vol), RAFTBLK_MEMBER_WITNESS);
-	char size[16], device[MEMBER_DEVICE];
+	char device[MEMBER_DEVICE];
 
 	member_device(vol->name, vol->minor, device);
-	printf("  %s, %s", vol->bare ? "no device here" : device, format_size(vol->size, size));
+	printf("  %s, %s", vol->bare ? "no device here" : device, SIZE_TEXT(vol->size));
 	if (vol->has.pool)
 		printf(" in the pool %s%s", vol->pool, member_is_client(vol) ? "" : ", with a copy");
 	if (vol->has.shards)
@@ -390,14 +389,14 @@ static void show_device(struct nl_volume *vol)
 static void show_log(struct nl_volume *vol)
 {
 	u64 first = vol->first, last = vol->last;
-	char size[16], entries[64] = "no entries";
+	char entries[64] = "no entries";
 
 	if (first <= last)
 		snprintf(entries, sizeof(entries), "entries %" PRIu64 " to %" PRIu64, first, last);
 	printf("  %s%s in term %" PRIu64 "; log: %" PRIu64 "%% of %s in use, %s; newest "
 	       "entry on this disk: %" PRIu64 ", on a majority: %" PRIu64,
 	       color("dim"), spec_word(&spec_role, vol->role), vol->term, vol->log_usage,
-	       format_size(vol->log_size, size), entries, vol->durable, vol->commit);
+	       SIZE_TEXT(vol->log_size), entries, vol->durable, vol->commit);
 	if (!member_has_flag(member_self(vol), RAFTBLK_MEMBER_WITNESS))
 		printf(", in the data area: %" PRIu64, vol->applied);
 	puts(color("off"));
@@ -405,14 +404,12 @@ static void show_log(struct nl_volume *vol)
 
 static void show_locks(struct nl_volume *vol)
 {
-	char name[ADDRESS_HOST];
-
 	list_for_each(l, vol->locks) {
 		u64 id = l->node_id;
 		bool known = member_find(vol, id) || id > RAFTBLK_CLIENT_IDS;
 
 		printf("  lock %s is held on %s, with token %" PRIu64 "\n", l->name,
-		       known ? member_user(vol, id, name) : "a machine that was removed", l->token);
+		       known ? USER_TEXT(vol, id) : "a machine that was removed", l->token);
 	}
 }
 

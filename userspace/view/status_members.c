@@ -55,7 +55,6 @@ static const char *member_state(struct nl_volume *vol, struct nl_member *m)
 static void add_behind(struct table *t, struct nl_member *m)
 {
 	u64 ms = m->lag_time;
-	char size[16];
 
 	/* Whatever its log has, this must not look like a copy to rely on. */
 	if (m->incomplete) {
@@ -71,7 +70,7 @@ static void add_behind(struct table *t, struct nl_member *m)
 	else
 		table_add(t, LAST, "%" PRIu64 " entries", m->lag);
 	if (m->has.lag_bytes)
-		table_add(t, LAST, ", %s", format_size(m->lag_bytes, size));
+		table_add(t, LAST, ", %s", SIZE_TEXT(m->lag_bytes));
 	if (ms < 10000)
 		table_add(t, LAST, ", %" PRIu64 ".%" PRIu64 " s", ms / 1000, ms / 100 % 10);
 	else
@@ -138,7 +137,6 @@ void status_show_members(struct nl_volume *vol)
 void status_show_clients(struct nl_volume *vol)
 {
 	static const char *const head[] = { "CLIENT", "NODE", "STATE", NULL };
-	char host[ADDRESS_HOST];
 	struct table t;
 
 	if (!vol->clients)
@@ -147,7 +145,7 @@ void status_show_clients(struct nl_volume *vol)
 	list_for_each(client, vol->clients) {
 		table_row(&t, NULL);
 		table_add(&t, 0, "%s", client->id < RAFTBLK_MACHINE_IDS ? client->name :
-			  member_user(vol, client->id, host));
+			  USER_TEXT(vol, client->id));
 		table_add(&t, 1, "%" PRIu64 "%s", client->id,
 			  node_right(vol, client->id, client->fenced, client->writes));
 		table_add(&t, 2, client->connected ? "connected" :
