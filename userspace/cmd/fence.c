@@ -3,7 +3,6 @@
 #include <stdio.h>
 
 #include "../cluster/access.h"
-#include "../lib/address.h"
 #include "../lib/error.h"
 #include "../module/nl.h"
 #include "../module/node.h"

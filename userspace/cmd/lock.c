@@ -8,7 +8,6 @@
 #include <unistd.h>
 
 #include "../cluster/lock.h"
-#include "../lib/address.h"
 #include "../lib/clock.h"
 #include "../lib/error.h"
 #include "../lib/text.h"

@@ -2,7 +2,6 @@
 /* status, metrics: print what the module knows. */
 #include <stdio.h>
 #include <stdlib.h>
-#include <string.h>
 
 #include "../cluster/attached.h"
 #include "../disk/first_tell.h"

@@ -1,10 +1,8 @@
 // SPDX-License-Identifier: GPL-2.0
 #include <errno.h>
-#include <fcntl.h>
 #include <stdio.h>
 #include <string.h>
 #include <sys/file.h>
-#include <sys/stat.h>
 #include <unistd.h>
 
 #include "../cluster/member.h"
@@ -14,10 +12,10 @@
 #include "../lib/error.h"
 #include "../lib/file.h"
 #include "../lib/random.h"
+#include "../lib/systemd.h"
 #include "../lib/text.h"
 #include "../module/command.h"
 #include "../module/shard.h"
-#include "../service/service.h"
 #include "site.h"
 
 void site_init(struct site *site, struct nl *nl, const struct raftblk_super *root)
