@@ -319,7 +319,7 @@ int adopt_confirm(const struct device *dev, const struct args *a, const struct a
 
 void adopt_undo(const char *path, const struct adoption *ad)
 {
-	static struct find f;
+	struct find f __find_release = { };
 	struct device dev __device_close = { .fd = -1 };
 	bool undone = false;
 
@@ -329,7 +329,6 @@ void adopt_undo(const char *path, const struct adoption *ad)
 		undone = !move_resume(&dev, false);
 	else if (!super_peek(&dev, &f.super))
 		undone = !read_disk(&dev, true, &f) && !release_member(&dev, &f, false);
-	raftblk_secrets_forget(&f.super.secrets);
 	if (undone)
 		fprintf(stderr, "%s has its data back, as it was.\n", path);
 }

@@ -80,13 +80,12 @@ static int clone_device(struct device *dev, const struct args *a, struct find *f
 static int run_clone(const struct args *a)
 {
 	const char *path = a->pos[0];
-	static struct find f;
+	struct find f __find_release = { };
 	struct device dev;
 	int ret = device_claim(&dev, path, a->opt[OPT_FORCE]) ?: clone_device(&dev, a, &f);
-	const char *name = FORMAT("%s", f.super.name);
+	const char *name = f.super.name;
 
 	device_close(&dev);	/* the module needs it exclusively */
-	explicit_bzero(&f, sizeof(f));
 	ret = ret ?: member_up_new(path, name, !a->opt[OPT_NO_UP]);
 	if (!ret && !a->opt[OPT_NO_UP])
 		printf("For each other copy, run 'raftblk member add %s' here. It prints a command to run\n"

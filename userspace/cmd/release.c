@@ -114,7 +114,7 @@ static int release(struct device *dev, const struct args *a, struct find *f)
 
 static int run_release(const struct args *a)
 {
-	static struct find f;
+	struct find f __find_release = { .in_part = a->opt[OPT_FORCE], .data_only = true };
 	struct device dev __device_close = { .fd = -1 };
 	int ret = device_claim(&dev, a->pos[0], a->opt[OPT_FORCE]);
 	bool force = a->opt[OPT_FORCE], resumes;
@@ -122,8 +122,6 @@ static int run_release(const struct args *a)
 	if (ret)
 		return ret;
 	super_accept_retired();
-	f.in_part = force;
-	f.data_only = true;
 	resumes = move_is_pending(&dev);
 	ret = resumes ? tell_unfinished(&dev, move_resume(&dev, force), force) :
 			release(&dev, a, &f);
@@ -131,7 +129,6 @@ static int run_release(const struct args *a)
 		tell_content(&dev);
 	if (!ret && !resumes)
 		tell_rest(&f);
-	raftblk_secrets_forget(&f.super.secrets);
 	return ret;
 }
 
