@@ -129,6 +129,11 @@ check "a power cut while a member moves to another machine" "$O/userspace/tear" 
 member 1:1:0:0
 poke 40
 check "the same if superblock A is damaged" "$O/userspace/tear" "$DEV" move
+for change in move rescue; do
+	member 1:1:0:0
+	poke $((4096 + 40))
+	check "a power cut in a $change while superblock B is damaged" "$O/userspace/tear" "$DEV" $change
+done
 
 # Another program has taken the disk, and has left the second superblock whole.
 member 1:1:0:0 2:3:8:0

@@ -167,6 +167,17 @@ static int change_error(const struct device *dev, int err)
 			  dev->path, strerror(-err)) : EXIT_OK;
 }
 
+/* A counts, so it comes first.  But a torn write must not hit the only whole superblock. */
+static int replace_supers(const struct device *dev, const void *buf)
+{
+	struct raftblk_super old;
+	struct supers found;
+
+	device_supers(dev, &old, &found, true);
+	raftblk_secrets_forget(&old.secrets);
+	return device_write_supers(dev, buf, found.whole == 1 ? found.copy : 1);
+}
+
 int format_identity(const struct device *dev, const struct raftblk_super *s,
 		    struct raftblk_vote *vote, struct raftblk_ckpt *ckpt)
 {
@@ -178,7 +189,7 @@ int format_identity(const struct device *dev, const struct raftblk_super *s,
 	err = write_slots(dev, s->uuid, vote, ckpt);
 	raftblk_super_encode(s, buf);
 	if (!err)
-		err = device_write_supers(dev, buf, 1);
+		err = replace_supers(dev, buf);
 	explicit_bzero(buf, sizeof(buf));
 	vote->generation++;
 	ckpt->generation++;
@@ -241,7 +252,7 @@ static int change_super(const struct device *dev, const struct raftblk_addr *lis
 		err = raftblk_super_set(buf, offsetof(struct raftblk_disk_super, compat),
 					s.compat | compat);
 	if (!err)
-		err = device_write_supers(dev, buf, 1);
+		err = replace_supers(dev, buf);
 	explicit_bzero(buf, sizeof(buf));
 	return err ? fail(REFUSED(DAMAGED), "%s: the superblock cannot be changed: %s; check the disk, "
 			  "and run this command again", dev->path,
