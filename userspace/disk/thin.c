@@ -136,7 +136,8 @@ bool device_thin_mapped(const char *path, unsigned long long *sectors)
 	struct dm_answer a;
 	struct thin t;
 
-	return thin_find(path, &t) && dm_is(t.dev, "thin", 0, &a) && sscanf(a.text, "%llu", sectors) == 1;
+	return thin_find(path, &t) && dm_is(t.dev, "thin", 0, &a) &&
+	       sscanf(a.text, "%llu", sectors) == 1;
 }
 
 /* The status has the number of sectors that have a block, and the last of them. */

@@ -365,7 +365,8 @@ static int check_super(const struct pool *p, const struct lv *lv, int *refusal)
 	struct raftblk_super s;
 	int err = copy_read_super(lv, &s);
 
-	if (!err && (memcmp(s.uuid, lv->uuid, sizeof(s.uuid)) || memcmp(s.pool, p->uuid, sizeof(s.pool))))
+	if (!err &&
+	    (memcmp(s.uuid, lv->uuid, sizeof(s.uuid)) || memcmp(s.pool, p->uuid, sizeof(s.pool))))
 		return fail(EXIT_ERROR, "%s has the tags of a copy in the pool '%s', but holds something "
 			    "else; 'raftblk dump %s' shows what", lv->path, p->name, lv->path);
 	if (!supers_are_lost(err))
