@@ -110,7 +110,6 @@ int job_run(struct source *source, const char *dir, bool full)
 	int ret;
 
 	signals_defer(NULL);
-	signal(SIGCHLD, SIG_DFL);
 	signal(SIGPIPE, SIG_IGN);
 	signal(SIGXFSZ, SIG_IGN);
 	ret = worker_start(&j.worker);

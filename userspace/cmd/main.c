@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: GPL-2.0
 #include <fcntl.h>
+#include <signal.h>
 #include <stdio.h>
 #include <string.h>
 #include <unistd.h>
@@ -74,6 +75,8 @@ int main(int argc, char **argv)
 	int ret;
 
 	fill_standard_files();
+	/* The caller may have ignored SIGCHLD, and then the exit codes of children are lost. */
+	signal(SIGCHLD, SIG_DFL);
 	if (own_words(argc, argv) == argc)
 		argc = pasted_trim(argc, argv);
 	ret = run(&a, argc, argv);

@@ -48,8 +48,6 @@ int signals_run_child(int (*work)(void *data), void *data, const sigset_t *befor
 	pid_t child;
 	int status;
 
-	/* If it is ignored, the exit code is lost. */
-	signal(SIGCHLD, SIG_DFL);
 	fflush(stdout);
 	child = fork();
 	if (child < 0)

@@ -183,8 +183,6 @@ int warden_start(char *const argv[], u64 deadline)
 	if (prctl(PR_SET_CHILD_SUBREAPER, 1) ||
 	    socketpair(AF_UNIX, SOCK_SEQPACKET | SOCK_CLOEXEC, 0, pair))
 		return -errno;
-	/* If it is ignored, exit codes are lost. */
-	signal(SIGCHLD, SIG_DFL);
 	sigfillset(&all);
 	sigprocmask(SIG_SETMASK, &all, &mask);
 	warden = fork();

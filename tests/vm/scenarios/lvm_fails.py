@@ -68,7 +68,8 @@ def plain_members(node):
     create_and_stop(node, 'vol1', '/dev/mapper/thin')
     up(node, '/dev/mapper/thin')
     replace_lvm(node, WHOLE)
-    up(node, path)
+    node.push('/usr/bin/env', '/root/env')
+    node.run(f'/root/env --ignore-signal=CHLD raftblk up {path}', timeout=120)
 
 
 def run(lab):
