@@ -139,6 +139,9 @@ static void claim_next_id(const struct lv *origin)
 {
 	struct lv probe = describe_untagged(origin, "probe");
 
+	/* In a thin pool that does not zero new blocks, lvcreate would wipe that device's start. */
+	if (origin->active && !device_is_thin(origin->path))
+		return;
 	if (!create_thin(&probe))
 		lv_remove(LVS(&probe));
 }
