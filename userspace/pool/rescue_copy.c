@@ -170,6 +170,17 @@ static int check_catalog(const struct patient *c)
 	return EXIT_OK;
 }
 
+static int decide(struct patient *c, bool *mended)
+{
+	if (c->ours)
+		ask_pool(c);
+	else
+		ask_earlier_pool(c);
+	*mended = c->led && !c->record && !c->lv->begun && !c->q->name;
+	return *mended ? mend_record(c) :
+	       check_force(c) ?: check_catalog(c) ?: check_users(c) ?: confirm(c);
+}
+
 /* Once the old volume is gone, the user has agreed, and there is no way back. */
 static bool is_decided(const struct patient *c)
 {
@@ -181,6 +192,7 @@ static bool is_decided(const struct patient *c)
 static int treat(struct patient *c)
 {
 	struct pool *p = c->p;
+	bool mended = false;
 	int ret;
 
 	c->name = c->q->name ?: c->f->super.name;
@@ -194,16 +206,9 @@ static int treat(struct patient *c)
 	else
 		rescue_show(c->lv->path, c->f);
 	ret = rescue_check_name(p, c->lv, c->f, c->name);
-	if (!ret && !is_decided(c)) {
-		if (c->ours)
-			ask_pool(c);
-		else
-			ask_earlier_pool(c);
-		if (c->led && !c->record && !c->lv->begun && !c->q->name)
-			return mend_record(c);
-		ret = check_force(c) ?: check_catalog(c) ?: check_users(c) ?: confirm(c);
-	}
-	if (ret || c->q->dry_run)
+	if (!ret && !is_decided(c))
+		ret = decide(c, &mended);
+	if (ret || mended || c->q->dry_run)
 		return ret;
 	ret = rescue_copy(p, c->lv, c->name);
 	if (!ret)

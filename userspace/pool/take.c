@@ -133,44 +133,48 @@ int take_snapshots(struct pool *p)
 
 /* ---- checking ---- */
 
-/* Set @snap->size to that of the volume in @lv, or to 0 if @lv does not count. */
-static void judge(const struct lv *lv, struct pool_snapshot *snap)
+/* @size: that of the volume in it; 0 if it does not count */
+struct verdict {
+	struct pool_snapshot snap;
+	u64 size;
+};
+
+static void judge(const struct lv *lv, struct verdict *v)
 {
 	static struct frozen f;
 
-	snap->size = 0;
-	if (!frozen_open(&f, lv->path) && find_ends_at(&f.find, snap->end) &&
-	    !memcmp(f.find.super.uuid, snap->group, sizeof(snap->group)))
-		snap->size = f.find.sectors * 512;
+	if (!frozen_open(&f, lv->path) && find_ends_at(&f.find, v->snap.end) &&
+	    !memcmp(f.find.super.uuid, v->snap.group, sizeof(v->snap.group)))
+		v->size = f.find.sectors * 512;
 	frozen_close(&f);
 }
 
 static int enter_verdict(struct pool *p, void *arg)
 {
-	const struct pool_snapshot *snap = arg;
+	const struct verdict *v = arg;
 
-	if (order_take(p->catalog, snap->uuid, p->self, snap->size ? TAKE_HAS : TAKE_FAILED) &&
-	    snap->size)
-		catalog_snapshot(p->catalog, snap->uuid)->size = snap->size;
+	if (order_take(p->catalog, v->snap.uuid, p->self, v->size ? TAKE_HAS : TAKE_FAILED) &&
+	    v->size)
+		catalog_snapshot(p->catalog, v->snap.uuid)->size = v->size;
 	return EXIT_OK;
 }
 
 int take_check(struct pool *p, const u8 *uuid)
 {
-	struct pool_snapshot snap = *catalog_snapshot(p->catalog, uuid);
+	struct verdict v = { .snap = *catalog_snapshot(p->catalog, uuid) };
 	const struct lv *lv = thin_find_snapshot(p->thin, uuid);
 	int ret;
 
 	if (!lv)
-		return fail(EXIT_ERROR, "LVM does not list a snapshot of %s/%s", p->name, snap.volume);
+		return fail(EXIT_ERROR, "LVM does not list a snapshot of %s/%s", p->name, v.snap.volume);
 	ret = thin_set_active(p->thin, lv, true);
 	if (ret)
 		return ret;
-	judge(lv, &snap);
-	ret = thin_set_active(p->thin, lv, false) ?: store_change(p, enter_verdict, &snap);
+	judge(lv, &v);
+	ret = thin_set_active(p->thin, lv, false) ?: store_change(p, enter_verdict, &v);
 	if (!ret) {
-		printf("%s/%s@%s: %s\n", p->name, snap.volume, snap.name,
-		       snap.size ? "took it" : "its copy was not at the moment of the pause, so it does not count");
+		printf("%s/%s@%s: %s\n", p->name, v.snap.volume, v.snap.name,
+		       v.size ? "took it" : "its copy was not at the moment of the pause, so it does not count");
 		fflush(stdout);
 	}
 	return ret;
