@@ -6,7 +6,7 @@ import re
 from rblab import paths
 
 import _pool
-from _common import expect
+from _common import expect, expect_refusal
 from _pool import POOL
 from _shards import GROUP, logical_volumes
 from _snapshots import clone, snapshot
@@ -104,12 +104,36 @@ def unlisted_devices(lab, node):
     unlisted_data_is_kept(node)
 
 
+def clone_meets_unlisted(lab, node):
+    """LVM deletes that device by itself."""
+    lab.say('an unlisted device has the id of the next clone')
+    add_unlisted(node)
+    clone(node, 'five', 'db@one', '--copies', '1')
+    has(node, _pool.attach(node, 'five'), '/tmp/db')
+
+
+def no_probe_without_zeroing(lab, node):
+    """Without tend, nothing stops the copy meanwhile."""
+    lab.say('the thin pool stops zeroing just before the snapshot of a backup')
+    _pool.kill_tend(node)
+    add_unlisted(node)
+    said = backup_with(node, f'[ $1 != lvcreate ] || /sbin/lvm lvchange -Zn {GROUP}/{POOL}-thin')
+    expect_refusal(said, 'already contain')
+    node.run(f'{LVM} lvchange --zero y {GROUP}/{POOL}-thin', timeout=120)
+    said = node.raftblk('backup', f'{POOL}/db', '/backup', timeout=300)
+    has_others_data(node, re.search(r'found-\w+', said.err)[0])
+
+
+def backup_with(node, hook):
+    """hook: runs before each command of LVM"""
+    node.run('mkdir -p /backup /hook && cat >/hook/lvm && chmod +x /hook/lvm',
+             input=f'#!/bin/sh\n{hook}\nexec /sbin/lvm "$@"\n')
+    return node.run(f'PATH=/hook:$PATH raftblk backup {POOL}/db /backup', check=False, timeout=300)
+
+
 def left_by_backup(lab, node):
     lab.say("LVM is killed before it removes a backup's snapshot")
-    node.run('mkdir -p /backup /killer && cat >/killer/lvm && chmod +x /killer/lvm',
-             input='#!/bin/sh\n[ $1 != lvremove ] || kill -9 $$\nexec /sbin/lvm "$@"\n')
-    type_advice(node, node.run(f'PATH=/killer:$PATH raftblk backup {POOL}/db /backup',
-                               check=False, timeout=300).err)
+    type_advice(node, backup_with(node, '[ $1 != lvremove ] || kill -9 $$').err)
 
 
 def run(lab):
@@ -123,4 +147,6 @@ def run(lab):
                  f'dd if=/tmp/{name} of={device} bs=1M oflag=direct conv=fsync', timeout=120)
     interrupted_snapshots(lab, node)
     unlisted_devices(lab, node)
+    clone_meets_unlisted(lab, node)
     left_by_backup(lab, node)
+    no_probe_without_zeroing(lab, node)
