@@ -8,6 +8,7 @@
 #include "../lib/confirm.h"
 #include "../lib/error.h"
 #include "../lib/systemd.h"
+#include "../lib/text.h"
 #include "../module/command.h"
 #include "../module/volume.h"
 #include "ask.h"
@@ -45,26 +46,20 @@ int attached_refuse_copy(const char *name)
 
 int attached_take_over(const char *name, bool yes)
 {
-	struct raftblk_disk_ticket t;
-	char warning[256];
-	int ret;
+	struct raftblk_disk_ticket t __ticket_erase;
+	const char *warning = FORMAT("If you go on, this machine is that client of '%s'. If the machine "
+		"that had its ticket ever uses it again, FILESYSTEMS CAN BE DAMAGED.", name);
+	int ret = yes ? EXIT_OK : confirm_name(warning, "volume", name);
 
-	snprintf(warning, sizeof(warning), "If you go on, this machine is that client of '%s'. If the "
-		 "machine that had its ticket ever uses it again, FILESYSTEMS CAN BE DAMAGED.", name);
-	ret = yes ? EXIT_OK : confirm_name(warning, "volume", name);
-	if (!ret)
-		ret = ticket_load(name, &t) ?: ticket_store(&t);
-	explicit_bzero(&t, sizeof(t));
-	return ret;
+	return ret ?: ticket_load(name, &t) ?: ticket_store(&t);
 }
 
 static int start(struct nl *nl, const char *name, struct nl_volume **reply)
 {
-	struct raftblk_disk_ticket t;
+	struct raftblk_disk_ticket t __ticket_erase;
 	int ret = ticket_load(name, &t), err = ret ? 0 : nl_attach(nl, &t, reply);
 	char why[NL_ERROR_MAX];
 
-	explicit_bzero(&t, sizeof(t));
 	if (!err)
 		return ret;
 	strcpy(why, nl->error);
@@ -106,7 +101,7 @@ int attached_up_all(struct nl *nl, int *tried)
 
 int attached_renew(struct nl *nl, const char *volume)
 {
-	struct raftblk_disk_ticket t;
+	struct raftblk_disk_ticket t __ticket_erase;
 	int ret = nl_ticket(nl, volume, &t) ? EXIT_OK : ticket_renew(&t);
 
 	/* Nobody reads what udev's helpers print. */
@@ -114,14 +109,13 @@ int attached_renew(struct nl *nl, const char *volume)
 		fail(ret, NOT_STORED, t.name, t.name);
 		syslog(LOG_DAEMON | LOG_WARNING, NOT_STORED, t.name, t.name);
 	}
-	explicit_bzero(&t, sizeof(t));
 	return ret;
 }
 
 int attached_tell(struct nl *nl, const char *only)
 {
 	struct ticket_iter all = { };
-	struct raftblk_disk_ticket t;
+	struct raftblk_disk_ticket t __ticket_erase;
 	int ret = EXIT_OK;
 
 	for (const char *name; (name = ticket_next(&all));) {
@@ -134,7 +128,6 @@ int attached_tell(struct nl *nl, const char *only)
 			printf(NOT_STORED "\n", name, name);
 		}
 	}
-	explicit_bzero(&t, sizeof(t));
 	return ret;
 }
 
@@ -146,12 +139,10 @@ int attached_refuse(struct nl_volume *vol)
 
 int attached_refuse_join(const u8 *uuid)
 {
-	struct raftblk_disk_ticket t;
-	int ret = EXIT_OK;
+	struct raftblk_disk_ticket t __ticket_erase;
 
-	if (ticket_find(uuid, &t))
-		ret = fail(REFUSED(EXISTS), "this machine is a client of volume '%s', and cannot be its member as "
-			   "well; first run 'raftblk detach %s'", t.name, t.name);
-	explicit_bzero(&t, sizeof(t));
-	return ret;
+	if (!ticket_find(uuid, &t))
+		return EXIT_OK;
+	return fail(REFUSED(EXISTS), "this machine is a client of volume '%s', and cannot be its member as "
+		    "well; first run 'raftblk detach %s'", t.name, t.name);
 }

@@ -128,14 +128,13 @@ static int attach(struct nl *nl, struct attach *at, struct raftblk_disk_ticket *
 
 static int attach_as_client(struct target *t, const struct args *a)
 {
-	struct raftblk_disk_ticket ticket;
+	struct raftblk_disk_ticket ticket __ticket_erase;
 	struct attach at = { 0 };
 	int ret = token_hide(a, TOKEN_CLIENT, &at.token) ?: parse_remotes(a->pos[0], &at) ?:
 		  token_take(a, TOKEN_CLIENT, &at.token) ?: target_connect(t, false) ?:
 		  attach(t->nl, &at, &ticket);
 
 	explicit_bzero(&at, sizeof(at));
-	explicit_bzero(&ticket, sizeof(ticket));
 	return ret;
 }
 
@@ -210,14 +209,13 @@ static int check_attached(const char *name, struct nl_volume *vol)
 
 static int check_no_volumes(const char *name)
 {
-	struct raftblk_disk_ticket t;
+	struct raftblk_disk_ticket t __ticket_erase;
 	int ret = EXIT_OK;
 
 	if (ticket_exists(name) && !ticket_load(name, &t) && t.is_pool)
 		for_each_attached(a, t.uuid)
 			ret = ret ?: fail(REFUSED(IN_USE), "the pool's volume '%s' is attached here; first run "
 					  "'raftblk detach %s/%s'", a->name, name, a->name);
-	explicit_bzero(&t, sizeof(t));
 	return ret;
 }
 

@@ -93,6 +93,11 @@ static int read_ticket(const char *name, struct raftblk_disk_ticket *t)
 	return err;
 }
 
+void ticket_erase(struct raftblk_disk_ticket *t)
+{
+	explicit_bzero(t, sizeof(*t));
+}
+
 bool ticket_exists(const char *name)
 {
 	char path[PATH_TEXT];
@@ -102,21 +107,17 @@ bool ticket_exists(const char *name)
 
 bool ticket_is_foreign(const char *name)
 {
-	struct raftblk_disk_ticket t;
-	bool foreign = !name_problem(name) && !read_ticket(name, &t) && is_foreign(&t);
+	struct raftblk_disk_ticket t __ticket_erase;
 
-	explicit_bzero(&t, sizeof(t));
-	return foreign;
+	return !name_problem(name) && !read_ticket(name, &t) && is_foreign(&t);
 }
 
 bool ticket_is_behind(const struct raftblk_disk_ticket *t)
 {
-	struct raftblk_disk_ticket old;
-	bool behind = !read_ticket((const char *)t->name, &old) && old.client.id == t->client.id &&
-		      le64_to_cpu(old.view.config_index) < le64_to_cpu(t->view.config_index);
+	struct raftblk_disk_ticket old __ticket_erase;
 
-	explicit_bzero(&old, sizeof(old));
-	return behind;
+	return !read_ticket((const char *)t->name, &old) && old.client.id == t->client.id &&
+	       le64_to_cpu(old.view.config_index) < le64_to_cpu(t->view.config_index);
 }
 
 int ticket_load(const char *name, struct raftblk_disk_ticket *t)
@@ -149,7 +150,7 @@ const char *ticket_next(struct ticket_iter *all)
 bool ticket_find(const u8 *uuid, struct raftblk_disk_ticket *t)
 {
 	struct ticket_iter all = { };
-	struct raftblk_disk_ticket one;
+	struct raftblk_disk_ticket one __ticket_erase;
 	bool found = false;
 
 	for (const char *name; (name = ticket_next(&all));) {
@@ -158,7 +159,6 @@ bool ticket_find(const u8 *uuid, struct raftblk_disk_ticket *t)
 			found = true;
 		}
 	}
-	explicit_bzero(&one, sizeof(one));
 	return found;
 }
 
@@ -201,7 +201,7 @@ static bool is_renewed_by(const struct raftblk_disk_ticket *old,
 int ticket_renew(struct raftblk_disk_ticket *t)
 {
 	const char *name = (const char *)t->name;
-	struct raftblk_disk_ticket old;
+	struct raftblk_disk_ticket old __ticket_erase;
 	char path[PATH_TEXT];
 	int folder = etc_lock(), err = min(folder, 0);
 
@@ -211,7 +211,6 @@ int ticket_renew(struct raftblk_disk_ticket *t)
 		if (is_renewed_by(&old, t))
 			err = etc_replace(path, t, sizeof(*t));
 	}
-	explicit_bzero(&old, sizeof(old));
 	return etc_unlock(folder, path, err);
 }
 

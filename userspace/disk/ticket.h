@@ -11,6 +11,10 @@
 /* On the root filesystem, because raftblk-generator looks for them. */
 #define TICKETS		ETC
 
+/* A ticket has the client's private key.  __ticket_erase erases it with the scope. */
+void ticket_erase(struct raftblk_disk_ticket *t);
+#define __ticket_erase	__attribute__((cleanup(ticket_erase)))
+
 /* Is there a file for the volume @name, even a damaged one? */
 bool ticket_exists(const char *name);
 
