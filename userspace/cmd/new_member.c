@@ -14,7 +14,7 @@ int check_name_free(struct nl *nl, const char *name, const char *advice)
 	if (err == -ENODEV)
 		return EXIT_OK;
 	if (err)
-		return fail(nl_code(nl, err), "%s", nl->error);
+		return nl_fail(nl, NULL, err);
 	return fail(REFUSED(EXISTS), "a volume '%s' is already up on this machine; %s", name,
 		    advice);
 }

@@ -10,11 +10,9 @@ static int get_all(struct nl *nl, struct nl_volume **volumes)
 {
 	int err = nl_get_all(nl, volumes);
 
-	if (err)
-		return fail(nl_code(nl, err), "%s", nl->error);
 	list_for_each(vol, *volumes)
 		whole_gather(nl, vol);
-	return EXIT_OK;
+	return nl_fail(nl, NULL, err);
 }
 
 int watch(struct target *t, const struct args *a, bool all, unsigned int ms,

@@ -133,7 +133,7 @@ int nl_code(const struct nl *nl, int err)
 
 int nl_fail(const struct nl *nl, const char *name, int err)
 {
-	return err ? fail(nl_code(nl, err), "%s: %s", name, nl->error) : EXIT_OK;
+	return err ? fail(nl_code(nl, err), "%s%s%s", name ?: "", name ? ": " : "", nl->error) : EXIT_OK;
 }
 
 bool nl_module_version(char *buf, size_t size)

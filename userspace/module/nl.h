@@ -50,7 +50,7 @@ void nl_close(struct nl *nl);
 /* For fail(): exit code and cause after a request has ended with -errno @err. */
 int nl_code(const struct nl *nl, int err);
 
-/* Unless @err is 0, print the reason, with the @name of the volume.  Return the exit code. */
+/* Unless @err is 0, print the reason, with the volume's @name or NULL.  Return the exit code. */
 int nl_fail(const struct nl *nl, const char *name, int err);
 
 /* Write the version of the loaded module to @buf; false if none is loaded. */

@@ -1,6 +1,5 @@
 // SPDX-License-Identifier: GPL-2.0
 /* The present state of one group, or of all volumes. */
-#include "../lib/error.h"
 #include "message.h"
 #include "shard.h"
 
@@ -35,11 +34,7 @@ int nl_get_group(struct nl *nl, const struct group *group, struct nl_volume **vo
 
 int nl_show_group(struct nl *nl, const struct group *group, struct nl_volume **volumes)
 {
-	int err = nl_get_group(nl, group, volumes);
-
-	if (!err)
-		return EXIT_OK;
-	return group ? nl_fail(nl, GROUP_TEXT(group), err) : fail(nl_code(nl, err), "%s", nl->error);
+	return nl_fail(nl, group ? GROUP_TEXT(group) : NULL, nl_get_group(nl, group, volumes));
 }
 
 int nl_get(struct nl *nl, const char *which, struct nl_volume **volumes)

@@ -1,6 +1,5 @@
 // SPDX-License-Identifier: GPL-2.0
 #include "../../kernel/core/replica/admin/verify.h"
-#include "../lib/error.h"
 #include "command.h"
 #include "message.h"
 #include "whole.h"
@@ -193,9 +192,7 @@ int whole_show(struct nl *nl, const struct group *group, struct nl_volume **volu
 {
 	int ret = nl_show_group(nl, group, volumes);
 
-	if (ret)
-		return ret;
 	list_for_each(vol, *volumes)
 		whole_gather(nl, vol);
-	return EXIT_OK;
+	return ret;
 }

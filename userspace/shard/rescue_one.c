@@ -203,7 +203,7 @@ static int restart_alone(struct patient *p)
 	int err = member_down(nl, SHARD_GROUP(p->name, p->shard), true);
 
 	if (err && err != -ENODEV)
-		return fail(nl_code(nl, err), "%s: %s", p->path, nl->error);
+		return nl_fail(nl, p->path, err);
 	return make_alone(p) ?: site_up_copy(p->site, p->shard, false);
 }
 

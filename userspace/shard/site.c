@@ -180,7 +180,7 @@ int site_free_copy(struct site *site, u32 shard)
 	int err = member_down(site->nl, SHARD_GROUP(site->root.name, shard), false);
 
 	if (err && err != -ENODEV)
-		return fail(nl_code(site->nl, err), "%s: %s", path, site->nl->error);
+		return nl_fail(site->nl, path, err);
 	erase(path);
 	return lvm_remove(&site->lvm, shard);
 }
