@@ -74,7 +74,6 @@ static int oldest_first(const void *a, const void *b)
 
 static void print_list(const struct pool *p, const struct pool_snapshot **snap, u32 nr, bool json)
 {
-	static const char *const head[] = { "SNAPSHOT", "TAKEN", "SIZE", "ON", NULL };
 	struct json_object *list;
 	struct table table;
 
@@ -85,7 +84,7 @@ static void print_list(const struct pool *p, const struct pool_snapshot **snap, 
 			add_json(list, snap[i]);
 		j_print(list);
 	} else if (nr) {
-		table_init(&table, head);
+		table = TABLE("SNAPSHOT", "TAKEN", "SIZE", "ON");
 		for (u32 i = 0; i < nr; i++)
 			add_row(&table, p, snap[i]);
 		table_print(&table);

@@ -41,12 +41,9 @@ static void machine_row(struct table *t, const struct report *r, const struct si
 
 static void show_machines(const struct report *r)
 {
-	static const char *const head[] = {
-		"MACHINE", "NODE", "STATE", "COPIES", "THIN POOL", "USED", "METADATA", "PROMISED", NULL
-	};
-	struct table t;
+	struct table t = TABLE("MACHINE", "NODE", "STATE", "COPIES", "THIN POOL", "USED", "METADATA",
+			       "PROMISED");
 
-	table_init(&t, head);
 	sight_for_each_machine(m, r->pool.sight)
 		machine_row(&t, r, m);
 	table_print(&t);
@@ -97,9 +94,6 @@ static int by_name(const void *a, const void *b)
 
 static void show_volumes(const struct report *r)
 {
-	static const char *const head[] = {
-		"VOLUME", "SIZE", "USED", "COPIES", "ON", "ATTACHED", "STATE", NULL
-	};
 	const struct pool_volume *sorted[CATALOG_RECORDS];
 	struct table t;
 	u32 nr = 0;
@@ -109,7 +103,7 @@ static void show_volumes(const struct report *r)
 	if (!nr)
 		return;
 	qsort(sorted, nr, sizeof(*sorted), by_name);
-	table_init(&t, head);
+	t = TABLE("VOLUME", "SIZE", "USED", "COPIES", "ON", "ATTACHED", "STATE");
 	for (u32 i = 0; i < nr; i++)
 		volume_row(&t, r, sorted[i]);
 	table_print(&t);
@@ -118,10 +112,8 @@ static void show_volumes(const struct report *r)
 /* What this machine has up, if the catalog cannot say more. */
 static void show_up(const struct report *r)
 {
-	static const char *const head[] = { "VOLUME HERE", "SIZE", "COPY", "DEVICE", "STATE", NULL };
-	struct table t;
+	struct table t = TABLE("VOLUME HERE", "SIZE", "COPY", "DEVICE", "STATE");
 
-	table_init(&t, head);
 	list_for_each(vol, r->pool.up) {
 		enum raftblk_grade grade = health_grade(vol->state);
 

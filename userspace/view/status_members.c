@@ -123,12 +123,8 @@ static void member_row(struct table *t, struct nl_volume *vol, struct nl_member 
 void status_show_members(struct nl_volume *vol)
 {
 	const char *last = vol->groups ? "COPIES" : member_is_client(vol) ? NULL : "BEHIND";
-	const char *const head[] = {
-		vol->has.pool ? "" : "NODE", "HOST", "ADDRESS", "ROLE", "STATE", last, NULL
-	};
-	struct table t;
+	struct table t = TABLE(vol->has.pool ? "" : "NODE", "HOST", "ADDRESS", "ROLE", "STATE", last);
 
-	table_init(&t, head);
 	list_for_each(m, vol->members)
 		member_row(&t, vol, m);
 	table_print(&t);
@@ -136,12 +132,11 @@ void status_show_members(struct nl_volume *vol)
 
 void status_show_clients(struct nl_volume *vol)
 {
-	static const char *const head[] = { "CLIENT", "NODE", "STATE", NULL };
 	struct table t;
 
 	if (!vol->clients)
 		return;
-	table_init(&t, head);
+	t = TABLE("CLIENT", "NODE", "STATE");
 	list_for_each(client, vol->clients) {
 		table_row(&t, NULL);
 		table_add(&t, 0, "%s", client->id < RAFTBLK_MACHINE_IDS ? client->name :

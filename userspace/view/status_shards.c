@@ -110,13 +110,12 @@ static void root_row(struct table *t, struct nl_volume *vol, enum raftblk_grade 
 
 void status_show_shards(struct nl_volume *vol)
 {
-	static const char *const head[] = { "SHARD", "STATE", "GOOD", "LEADER", "COPIES", "HERE", NULL };
 	struct raftblk_volume_verdict v;
 	struct table t;
 
 	if (!vol->groups)
 		return;
-	table_init(&t, head);
+	t = TABLE("SHARD", "STATE", "GOOD", "LEADER", "COPIES", "HERE");
 	judge_groups(vol, &v);
 	root_row(&t, vol, v.root.grade);
 	for (u32 shard = 1; shard <= v.shards; shard++)

@@ -7,12 +7,14 @@
 #include "../lib/terminal.h"
 #include "table.h"
 
-void table_init(struct table *t, const char *const *head)
+struct table table_new(const char *const *head)
 {
-	memset(t, 0, sizeof(*t));
-	table_row(t, "dim");
-	for (; head[t->columns]; t->columns++)
-		table_add(t, t->columns, "%s", head[t->columns]);
+	struct table t = { 0 };
+
+	table_row(&t, "dim");
+	for (; head[t.columns]; t.columns++)
+		table_add(&t, t.columns, "%s", head[t.columns]);
+	return t;
 }
 
 void table_row(struct table *t, const char *paint)

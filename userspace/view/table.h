@@ -20,8 +20,9 @@ struct table {
 	struct table_row *row;
 };
 
-/* @head: the titles of the columns, and then NULL */
-void table_init(struct table *t, const char *const *head);
+/* Begin a table with these titles of columns.  A NULL ends them. */
+#define TABLE(...)	table_new((const char *const[]){ __VA_ARGS__, NULL })
+struct table table_new(const char *const *head);
 
 /* Begin another row. */
 void table_row(struct table *t, const char *paint);
