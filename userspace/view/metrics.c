@@ -4,6 +4,7 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "../lib/text.h"
 #include "facts.h"
 #include "health.h"
 #include "latency.h"
@@ -92,16 +93,16 @@ void metrics_describe(const char *name, const char *help)
 	       counts ? "counter" : "gauge");
 }
 
-static void sample(const struct metric *metric, const void *obj, const char *labels)
+/* @obj is @vol, or a part of it.  @labels: those that tell which part, each after a comma */
+static void sample(const struct metric *metric, struct nl_volume *vol, const void *obj,
+		   const char *labels)
 {
 	spec_for_each(a, obj)
 		if (a->offset == metric->offset)
-			printf("raftblk_%s{%s} %.15g\n", metric->name, labels,
+			printf("raftblk_%s{volume=\"%s\"%s} %.15g\n", metric->name, metrics_label(vol->name), labels,
 			       metric->scale * (a->type == SPEC_BOOL ? spec_value(bool, obj, a) :
 								       spec_value(u64, obj, a)));
 }
-
-#define LABELS	768
 
 char *metrics_escape(const char *text, char value[METRICS_VALUE])
 {
@@ -114,19 +115,6 @@ char *metrics_escape(const char *text, char value[METRICS_VALUE])
 	}
 	*p = 0;
 	return value;
-}
-
-static char *volume_label(struct nl_volume *vol, char *labels)
-{
-	snprintf(labels, LABELS, "volume=\"%s\"", metrics_label(vol->name));
-	return labels;
-}
-
-static char *member_label(struct nl_volume *vol, struct nl_member *m, char *labels)
-{
-	snprintf(labels, LABELS, "volume=\"%s\",member=\"%s\",id=\"%" PRIu64 "\"",
-		 metrics_label(vol->name), metrics_label(m->host), m->id);
-	return labels;
 }
 
 static void print_states(struct nl_volume *volumes)
@@ -164,57 +152,46 @@ static void print_services(struct nl_volume *volumes)
 			       states[i], !strcmp(states[i], vol->service));
 }
 
+#define MEMBER_LABELS(m)	FORMAT(",member=\"%s\",id=\"%" PRIu64 "\"", metrics_label((m)->host), (m)->id)
+
 static void print_members(struct nl_volume *volumes)
 {
-	char labels[LABELS];
-
 	metrics_describe("member_up", "1 if the member answers");
 	list_for_each(vol, volumes)
 		list_for_each(m, vol->members)
-			printf("raftblk_member_up{%s} %d\n", member_label(vol, m, labels),
-			       !facts_away(vol, m));
+			printf("raftblk_member_up{volume=\"%s\"%s} %d\n", metrics_label(vol->name),
+			       MEMBER_LABELS(m), !facts_away(vol, m));
 	for (size_t i = 0; i < ARRAY_SIZE(member_metrics); i++) {
 		metrics_describe(member_metrics[i].name, member_metrics[i].help);
 		list_for_each(vol, volumes)
 			list_for_each(m, vol->members)
-				sample(&member_metrics[i], m, member_label(vol, m, labels));
+				sample(&member_metrics[i], vol, m, MEMBER_LABELS(m));
 	}
 }
 
 static void print_clients(struct nl_volume *volumes)
 {
-	char labels[LABELS];
-
 	for (size_t i = 0; i < ARRAY_SIZE(client_metrics); i++) {
 		metrics_describe(client_metrics[i].name, client_metrics[i].help);
-		list_for_each(vol, volumes) {
-			list_for_each(client, vol->clients) {
-				snprintf(labels, LABELS, "volume=\"%s\",client=\"%s\"",
-					 metrics_label(vol->name), metrics_label(client->name));
-				sample(&client_metrics[i], client, labels);
-			}
-		}
+		list_for_each(vol, volumes)
+			list_for_each(client, vol->clients)
+				sample(&client_metrics[i], vol, client,
+				       FORMAT(",client=\"%s\"", metrics_label(client->name)));
 	}
 }
 
 static void print_shards(struct nl_volume *volumes)
 {
-	char labels[LABELS];
-
 	metrics_describe(shard_metric.name, shard_metric.help);
-	list_for_each(vol, volumes) {
-		list_for_each(group, vol->groups) {
-			snprintf(labels, LABELS, "volume=\"%s\",shard=\"%" PRIu64 "\"",
-				 metrics_label(vol->name), group->shard);
-			sample(&shard_metric, group, labels);
-		}
-	}
+	list_for_each(vol, volumes)
+		list_for_each(group, vol->groups)
+			sample(&shard_metric, vol, group, FORMAT(",shard=\"%" PRIu64 "\"", group->shard));
 }
 
 /* All counters have the same names everywhere, so a new one appears here by itself. */
 static void print_stats(struct nl_volume *volumes)
 {
-	char labels[LABELS], full[64];
+	char full[64];
 
 	if (!volumes)
 		return;
@@ -224,7 +201,7 @@ static void print_stats(struct nl_volume *volumes)
 		snprintf(full, sizeof(full), "%s_total", a->name);
 		metrics_describe(full, "Counted since the volume came up on this machine");
 		list_for_each(vol, volumes)
-			sample(&metric, &vol->stats, volume_label(vol, labels));
+			sample(&metric, vol, &vol->stats, "");
 	}
 }
 
@@ -254,14 +231,12 @@ static void print_latency(struct nl_volume *volumes, bool log, const char *help)
 
 void metrics_print(struct nl_volume *volumes)
 {
-	char labels[LABELS];
-
 	print_states(volumes);
 	print_services(volumes);
 	for (size_t i = 0; i < ARRAY_SIZE(volume_metrics); i++) {
 		metrics_describe(volume_metrics[i].name, volume_metrics[i].help);
 		list_for_each(vol, volumes)
-			sample(&volume_metrics[i], vol, volume_label(vol, labels));
+			sample(&volume_metrics[i], vol, vol, "");
 	}
 	print_members(volumes);
 	print_clients(volumes);
