@@ -47,6 +47,7 @@ static int open_disk(const struct rescue_request *q, struct find *f)
 static int rescue_volume(struct target *t, const struct rescue_request *q)
 {
 	struct find f __find_release = { .in_part = true };
+	struct site site __site_close = { .lock = -1 };
 	const char *name = f.super.name;
 	int ret = open_disk(q, &f);
 	bool shards = f.super.shards;
@@ -57,7 +58,8 @@ static int rescue_volume(struct target *t, const struct rescue_request *q)
 		return ret;
 	ret = member_up_new(q->path, name, !q->no_up);
 	if (!ret && shards && !q->no_up)
-		ret = target_connect(t, false) ?: salvage_up_copies(t->nl, name);
+		ret = target_connect(t, false) ?: site_open_named(&site, t->nl, name) ?:
+		      site_up_copies(&site, false);
 	if (shards)
 		puts("Check the filesystem before you mount it, for example with 'fsck -f'.");
 	if (!ret && !q->no_up)
@@ -70,7 +72,7 @@ static int rescue_outside_pool(struct target *t, const struct rescue_request *q)
 {
 	struct nl_volume *vol __put = NULL;
 	struct home_disk d;
-	struct site site;
+	struct site site __site_close = { .lock = -1 };
 	int ret;
 
 	if (q->look || q->addr || q->log_device || q->no_up || !home_describe(q->path, &d) ||
@@ -79,9 +81,7 @@ static int rescue_outside_pool(struct target *t, const struct rescue_request *q)
 	ret = target_connect(t, false);
 	if (ret || nl_get(t->nl, d.super.name, &vol))
 		return ret ?: rescue_volume(t, q);
-	ret = site_open(&site, t->nl, vol, !q->dry_run) ?: rescue_one(&site, d.super.shard, q);
-	site_close(&site);
-	return ret;
+	return site_open(&site, t->nl, vol, !q->dry_run) ?: rescue_one(&site, d.super.shard, q);
 }
 
 /* What cannot be read is left to the plain rescue, which says why. */
@@ -103,7 +103,7 @@ static int run_on_copy(struct target *t, const struct args *a, const struct resc
 			    "the keys and the address of that pool; --dry-run shows how new it is", o->name);
 	if (why)
 		return fail(EXIT_USAGE, "--name '%s': %s", q->name, why);
-	return target_connect(t, false) ?: rescue_pooled(t->nl, q);
+	return target_connect(t, false) ?: rescue_pooled(t, q);
 }
 
 static int run_on_name(struct target *t, const struct args *a, struct rescue_request q)

@@ -12,7 +12,7 @@
 
 /* rescue_pool.c, rescue_copy.c.  The device is a pool's root with the superblock @s, or a copy. */
 int rescue_pool(struct target *t, const struct rescue_request *q, const struct raftblk_super *s);
-int rescue_pooled(struct nl *nl, const struct rescue_request *q);
+int rescue_pooled(struct target *t, const struct rescue_request *q);
 
 /* rescue_catalog.c */
 int rescue_catalog(struct pool *p, const struct rescue_request *q);

@@ -260,16 +260,11 @@ static int find_pool(struct nl *nl, const struct lvm_listing *s, const char *pat
 		    "the pool has lost its majority for good, run 'raftblk rescue %s'", path, root->path);
 }
 
-int rescue_pooled(struct nl *nl, const struct rescue_request *q)
+int rescue_pooled(struct target *t, const struct rescue_request *q)
 {
 	struct nl_volume *vol __put = NULL;
 	struct lvm_listing s __listing = { 0 };
-	struct pool p;
-	int ret = stock_read(&s, q->path) ?: find_pool(nl, &s, q->path, &vol);
 
-	if (!ret) {
-		ret = pool_open(&p, nl, vol->name) ?: rescue_in(&p, &s, q);
-		pool_close(&p);
-	}
-	return ret;
+	return stock_read(&s, q->path) ?: find_pool(t->nl, &s, q->path, &vol) ?:
+	       pool_open(t->pool, t->nl, vol->name) ?: rescue_in(t->pool, &s, q);
 }

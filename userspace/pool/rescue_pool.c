@@ -72,16 +72,14 @@ static int begin(struct lvm_listing *s, const struct rescue_request *q, const ch
 	return ret ?: begin_on(&dev, s, q, &f);
 }
 
-static int finish_in(struct nl *nl, const struct rescue_request *q, const char *name)
+static int finish_in(struct target *t, const struct rescue_request *q, const char *name)
 {
-	struct pool p;
 	u32 left = 0;
-	int ret = pool_open(&p, nl, name) ?: rescue_root_finish(&p, q->force, &left);
+	int ret = pool_open(t->pool, t->nl, name) ?: rescue_root_finish(t->pool, q->force, &left);
 
-	pool_close(&p);
 	if (ret)
 		return fail(ret, "the rescue is not finished; run this command again");
-	ret = pool_welcome(nl, name);
+	ret = pool_welcome(t->nl, name);
 	printf("'raftblk member add %s' prints how another machine joins it. Then the volumes get their\n"
 	       "other copies by themselves.\n", name);
 	return ret || !left ? ret :
@@ -95,7 +93,7 @@ static int finish(struct target *t, const struct rescue_request *q, const char *
 
 	return target_connect(t, false) ?:
 	       (home_in_use(q->path) ? EXIT_OK : member_up(t->nl, q->path, NULL, &minor)) ?:
-	       member_wait_leader(t->nl, name) ?: finish_in(t->nl, q, name);
+	       member_wait_leader(t->nl, name) ?: finish_in(t, q, name);
 }
 
 int rescue_pool(struct target *t, const struct rescue_request *q, const struct raftblk_super *super)

@@ -313,15 +313,6 @@ static int salvage_make_new(struct salvage *s, const struct device *dev)
 	return ret ?: lvm_retag(&s->old, s->uuid) ?: make_new_as(dev, s->root, s->uuid, 0);
 }
 
-int salvage_up_copies(struct nl *nl, const char *name)
-{
-	struct site site;
-	int ret = site_open_named(&site, nl, name) ?: site_up_copies(&site, false);
-
-	site_close(&site);
-	return ret;
-}
-
 static int check_salvage(const struct device *dev, const struct salvage *s, bool force)
 {
 	int ret;

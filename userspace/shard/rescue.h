@@ -22,7 +22,4 @@ void salvage_show_copy(const char *path, const struct find *f);
 /* As far as the copy knows: has it caught up once, and not been removed since? */
 bool salvage_copy_votes(const struct find *f);
 
-/* Bring up the copies of the new volume, whose root is up. */
-int salvage_up_copies(struct nl *nl, const char *name);
-
 #endif /* RAFTBLK_TOOL_SHARD_RESCUE_H */

@@ -207,20 +207,19 @@ int site_free_all(struct site *site)
 int site_start_copies(struct nl *nl, const char *path, bool wait, bool force)
 {
 	struct home_disk root;
-	struct site site;
-	int ret = EXIT_OK;
+	struct site site __site_close = { .lock = -1 };
+	int ret;
 
 	if (!home_describe(path, &root))
 		return fail(REFUSED(DAMAGED), "%s cannot be read; check the disk, dmesg may say more", path);
 	site_init(&site, nl, &root.super);
-	if (site_lock(&site, wait)) {
-		ret = lvm_read_root(&site.lvm, root.super.uuid, path);
-		if (!ret) {
-			lvm_activate(&site.lvm);
-			ret = site_up_copies(&site, force);
-		}
+	if (!site_lock(&site, wait))
+		return EXIT_OK;
+	ret = lvm_read_root(&site.lvm, root.super.uuid, path);
+	if (!ret) {
+		lvm_activate(&site.lvm);
+		ret = site_up_copies(&site, force);
 	}
-	site_close(&site);
 	/* systemd has to take the volume down even if a copy is missing, so do not fail. */
 	return systemd_runs_this() ? EXIT_OK : ret;
 }

@@ -32,6 +32,7 @@ bool site_lock(struct site *site, bool wait);
 int site_open(struct site *site, struct nl *nl, struct nl_volume *vol, bool lock);
 int site_open_named(struct site *site, struct nl *nl, const char *name);	/* with the lock */
 void site_close(struct site *site);
+#define __site_close	__attribute__((cleanup(site_close)))	/* begin with .lock = -1 */
 
 /* Begin the superblock of a new copy. */
 void site_new_copy(const struct site *site, u32 shard, struct raftblk_super *s);

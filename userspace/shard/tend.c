@@ -28,14 +28,13 @@ static int make_room(struct site *site, u64 mib)
 
 static int do_part(struct nl *nl, const struct call *call)
 {
-	struct site site;
+	struct site site __site_close = { .lock = -1 };
 	int ret = site_open_named(&site, nl, call->volume);
 
 	/* The wait for the site's lock may have been long. */
 	if (!ret && call_is_open(nl, call))
 		ret = call->kind == CALL_RESIZE ? make_room(&site, call->number) :
 		      balance_answer(&site, call);
-	site_close(&site);
 	return ret;
 }
 
