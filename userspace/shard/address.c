@@ -15,7 +15,7 @@
 #include "../lib/text.h"
 #include "../module/node.h"
 #include "admin.h"
-#include "lvm.h"
+#include "site.h"
 
 static int check_places(const struct raftblk_config *c)
 {
@@ -79,7 +79,7 @@ static int read_members(struct device *dev, const struct raftblk_super *s,
 }
 
 /* Give each member of a shard the address that its machine has in @root. */
-static int move_copy(const char *path, const u8 *uuid, const struct raftblk_config *root)
+static int move_copy(const char *path, const u8 *uuid, u32 shard, const struct raftblk_config *root)
 {
 	struct raftblk_config *config;
 	struct raftblk_ckpt ckpt;
@@ -88,7 +88,7 @@ static int move_copy(const char *path, const u8 *uuid, const struct raftblk_conf
 	int ret;
 
 	/* A copy that cannot be read, or is foreign, is named when it is to come up. */
-	if (!home_read(path, &d) || memcmp(d.super.uuid, uuid, sizeof(d.super.uuid)))
+	if (!home_read(path, &d) || !is_shard_of(&d.super, uuid, shard))
 		return EXIT_OK;
 	ret = device_open(&dev, path, true) ?: read_members(&dev, &d.super, &ckpt);
 	config = &ckpt.applied.config;
@@ -110,11 +110,7 @@ static int move_copies(const char *path, const struct raftblk_super *s,
 	if (!ret)
 		lvm_activate(&lvm);
 	for (u32 shard = 1; !ret && shard <= s->shards; shard++) {
-		u8 uuid[16];
-
-		memcpy(uuid, s->uuid, sizeof(uuid));
-		raftblk_uuid_shard(uuid, shard);
-		if (lvm_has(&lvm, shard) && move_copy(lvm.lv[shard].path, uuid, root))
+		if (lvm_has(&lvm, shard) && move_copy(lvm.lv[shard].path, s->uuid, shard, root))
 			fprintf(stderr, "This machine's copy of shard %u keeps the old addresses of the "
 				"others. The rest gets the new ones.\n", shard);
 	}

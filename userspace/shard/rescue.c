@@ -54,15 +54,6 @@ static void derive_uuid(const struct raftblk_super *root, u8 *uuid)
 	uuid[8] = (uuid[8] & 0x3f) | (root->uuid[8] & 0xc0);
 }
 
-static bool is_shard_of(const struct raftblk_super *copy, const u8 *volume, u32 shard)
-{
-	u8 uuid[16];
-
-	memcpy(uuid, volume, sizeof(uuid));
-	raftblk_uuid_shard(uuid, shard);
-	return copy->shard == shard && !memcmp(copy->uuid, uuid, sizeof(uuid));
-}
-
 static int open_copy(struct salvage *s, u32 shard, bool write)
 {
 	const struct lvm *lvm = lvm_has(&s->new, shard) ? &s->new : &s->old;

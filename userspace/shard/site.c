@@ -91,6 +91,15 @@ void site_new_copy(const struct site *site, u32 shard, struct raftblk_super *s)
 	secrets_new(&s->secrets);
 }
 
+bool is_shard_of(const struct raftblk_super *copy, const u8 *volume, u32 shard)
+{
+	u8 uuid[16];
+
+	memcpy(uuid, volume, sizeof(uuid));
+	raftblk_uuid_shard(uuid, shard);
+	return copy->shard == shard && !memcmp(copy->uuid, uuid, sizeof(uuid));
+}
+
 bool site_copy_is_up(struct site *site, u32 shard)
 {
 	struct nl_volume *copy __put = NULL;
@@ -121,11 +130,7 @@ static int follow_root(const struct site *site, const struct home_disk *d)
 
 static int prepare_copy(const struct site *site, u32 shard, struct home_disk *d, bool force)
 {
-	u8 uuid[16];
-
-	memcpy(uuid, site->root.uuid, sizeof(uuid));
-	raftblk_uuid_shard(uuid, shard);
-	if (d->super.shard != shard || memcmp(d->super.uuid, uuid, sizeof(uuid)))
+	if (!is_shard_of(&d->super, site->root.uuid, shard))
 		return fail(EXIT_ERROR, "%s has the tags of shard %u of volume '%s', but holds something "
 			    "else; 'raftblk dump %s' shows what", d->path, shard, site->root.name, d->path);
 	if (d->self.elsewhere && !force)

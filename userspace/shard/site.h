@@ -37,6 +37,9 @@ void site_close(struct site *site);
 /* Begin the superblock of a new copy. */
 void site_new_copy(const struct site *site, u32 shard, struct raftblk_super *s);
 
+/* Is @copy the superblock of a copy of @shard, in the volume with this UUID? */
+bool is_shard_of(const struct raftblk_super *copy, const u8 *volume, u32 shard);
+
 /* Is this machine's copy up? */
 bool site_copy_is_up(struct site *site, u32 shard);
 
