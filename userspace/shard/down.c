@@ -50,6 +50,7 @@
  * @device: /dev/raftblkN
  * @swap: it is used for swapping; swapoff only reads, so a read is progress as well
  * @for_lock: the node that needs this member holds a lock, and does not write
+ * @needy: the name of that node
  * @commit: its newest commit index
  * @reads: how many reads it has done
  * @moved_at: when there was progress, or none was needed
@@ -61,17 +62,11 @@ struct leave {
 	char device[32];
 	bool swap;
 	bool for_lock;
+	char needy[ADDRESS_HOST];
 	u64 commit;
 	u64 reads;
 	u64 moved_at;
 };
-
-static char *name_host(struct leave *l, u64 id, char host[ADDRESS_HOST])
-{
-	struct nl_volume *vol __put = volume_or_empty(l->nl, l->group);
-
-	return member_user(vol, id, host);
-}
 
 /* ---- users on this machine ---- */
 
@@ -156,6 +151,7 @@ static u64 find_needy(struct leave *l)
 	    (!writer || !machine_is_needed(l->nl, vol)))
 		owner = 0;
 	l->for_lock = !writer;
+	member_user(vol, owner, l->needy);
 	return owner;
 }
 
@@ -177,19 +173,18 @@ static u64 wait_while_needed(struct leave *l, unsigned int ms)
 static int refuse_if_needed(struct leave *l)
 {
 	u64 owner = systemd_state() & SYSTEMD_GOES_DOWN ? 0 : wait_while_needed(l, CONNECT_MS);
-	char host[ADDRESS_HOST];
 
 	if (!owner)
 		return 0;
 	if (l->for_lock) {
 		snprintf(l->nl->error, NL_ERROR_MAX, "without this member there is no majority, and a "
 			 "command would be killed on %s, which holds a lock; wait until 'raftblk status' "
-			 "shows no lock, or use --force", name_host(l, owner, host));
+			 "shows no lock, or use --force", l->needy);
 		return -EBUSY;
 	}
 	snprintf(l->nl->error, NL_ERROR_MAX, "without this member there is no majority, and I/O "
 		 "would stop on %s, which has the volume open; close the volume there first, or use "
-		 "--force", name_host(l, owner, host));
+		 "--force", l->needy);
 	return -EBUSY;
 }
 
@@ -198,12 +193,11 @@ static void wait_for_owner(struct leave *l)
 {
 	static bool has_waited;
 	u64 owner = has_waited ? 0 : find_needy(l);
-	char host[ADDRESS_HOST];
 
 	if (!owner)
 		return;
 	fprintf(stderr, "%s: %s %s, and has no majority without this member. Waiting up to %d s "
-		"until the %s there.\n", l->name, name_host(l, owner, host),
+		"until the %s there.\n", l->name, l->needy,
 		l->for_lock ? "holds a lock" : "has the volume open", NEEDED_MS / 1000,
 		l->for_lock ? "lock is released" : "volume is closed");
 	has_waited = wait_while_needed(l, NEEDED_MS);
