@@ -95,11 +95,10 @@ int keys_new_token(const struct target *t, u32 seconds, bool once, struct token 
 static void show_token(const struct raftblk_disk_token *t, u64 now)
 {
 	u64 end = le64_to_cpu(t->expires);
-	char when[TIME_TEXT];
 
 	printf("a token for %s %s at %s\n",
 	       le32_to_cpu(t->flags) & RAFTBLK_TOKEN_ONCE ? "one join" : "any number of joins",
-	       end > now ? "is open, and ends" : "has expired", format_time(end * 1000000000, when));
+	       end > now ? "is open, and ends" : "has expired", TIME_TEXT(end * 1000000000));
 }
 
 /* Those that were made with an end, and are not used up.  Only root learns of them. */
@@ -107,7 +106,6 @@ static void show_tokens(const struct target *t)
 {
 	struct raftblk_secrets s = { 0 };
 	u64 now = time(NULL);
-	char when[TIME_TEXT];
 	struct token plain;
 	u32 shown = 0, places = member_token(t->nl, &t->group, &plain, &s) ? 0 : RAFTBLK_TOKENS;
 
@@ -120,7 +118,7 @@ static void show_tokens(const struct target *t)
 	}
 	if (shown)
 		printf("This machine's clock says %s, but the leader's counts. 'raftblk key rotate %s' ends "
-		       "all tokens.\n", format_time(now * 1000000000, when), t->name);
+		       "all tokens.\n", TIME_TEXT(now * 1000000000), t->name);
 	explicit_bzero(&plain, sizeof(plain));
 	raftblk_secrets_forget(&s);
 }

@@ -28,10 +28,9 @@
 
 int member_check_local(const struct raftblk_addr *addr)
 {
-	char text[ADDRESS_TEXT];
+	const char *text = ADDRESS_TEXT(addr);
 	int err = address_is_local(addr);
 
-	address_format(addr, text);
 	if (err == -EADDRNOTAVAIL)
 		return fail(REFUSED(INVALID), "%s is not an address of this machine; give one of "
 			    "its addresses with --addr ('ip address' lists them)", text);

@@ -61,17 +61,13 @@ const char *reason(const struct reason *r, int err)
 
 int ask_fail(const struct ask *q, enum raftblk_change_kind kind, int err, const char *why)
 {
-	char addr[ADDRESS_TEXT];
-
 	return fail(with_cause(code_of(-err), raftblk_refusal_of(&q->search, kind, err)), "%s%s: %s",
-		    address_format(&q->search.remote, addr), q->search.redirected ? " (the leader)" : "", why);
+		    ADDRESS_TEXT(&q->search.remote), q->search.redirected ? " (the leader)" : "", why);
 }
 
 void ask_explain(const struct ask *q, int err, const char *other, char text[NL_ERROR_MAX])
 {
-	char addr[ADDRESS_TEXT];
-
-	snprintf(text, NL_ERROR_MAX, "%s: %s", address_format(&q->search.remote, addr),
+	snprintf(text, NL_ERROR_MAX, "%s: %s", ADDRESS_TEXT(&q->search.remote),
 		 common_reason(q, err) ?: other);
 }
 

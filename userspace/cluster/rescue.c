@@ -70,8 +70,6 @@ static void show_missing(const struct find *f)
 
 void rescue_show(const char *path, const struct find *f)
 {
-	char time[TIME_TEXT];
-
 	if (raftblk_super_in_pool(&f->super))
 		printf("%s is a copy", path);
 	else
@@ -81,7 +79,7 @@ void rescue_show(const char *path, const struct find *f)
 	printf("Newest entry: term %" PRIu64 ", entry %" PRIu64 "\n", f->term, f->last);
 	if (f->ckpt.heard_at)
 		printf("Last contact: %s or later, by the clock of its machine\n",
-		       format_time(f->ckpt.heard_at, time));
+		       TIME_TEXT(f->ckpt.heard_at));
 	else
 		puts("Last contact: unknown");
 	printf("Data:         %s\n", find_is_mixture(f) ? "A MIXTURE of old and new" :
@@ -95,11 +93,10 @@ void rescue_show(const char *path, const struct find *f)
 
 static bool ask_member(const struct find *f, const struct raftblk_member *m)
 {
-	char addr[ADDRESS_TEXT];
 	const char *why;
 	bool up;
 
-	printf("  - node %u at %s: ", m->id, address_format(&m->addr, addr));
+	printf("  - node %u at %s: ", m->id, ADDRESS_TEXT(&m->addr));
 	fflush(stdout);
 	up = ask_is_up(&f->super, &m->addr, &why);
 	puts(up ? "IT IS UP" : why);

@@ -7,7 +7,6 @@
 #include <unistd.h>
 
 #include "../../kernel/core/replica/admin/verify.h"
-#include "../lib/address.h"
 #include "../lib/error.h"
 #include "../lib/json.h"
 #include "../lib/size.h"
@@ -22,7 +21,6 @@
 static void show_finding(struct nl_volume *vol, struct nl_finding *f)
 {
 	u64 offset = f->offset, end = offset + f->bytes - 1;
-	char name[ADDRESS_HOST];
 	u64 node = f->node_id;
 
 	if (!node)
@@ -30,7 +28,7 @@ static void show_finding(struct nl_volume *vol, struct nl_finding *f)
 		       "agrees; not repaired\n", offset, end);
 	else
 		printf("bytes %" PRIu64 " to %" PRIu64 ": %s differs%s\n",
-		       offset, end, member_node(vol, node, name), f->mended ? "; repaired" : "");
+		       offset, end, NODE_TEXT(vol, node), f->mended ? "; repaired" : "");
 }
 
 static bool metadata_is_whole(struct nl_verify *v)
@@ -156,10 +154,9 @@ int verify_report(struct nl_volume *vol, struct nl_verify *v, struct json_object
 static void tell_rewrite(struct nl *nl, const struct group *group, u32 node)
 {
 	struct nl_volume *vol __put = volume_or_empty(nl, group);
-	char name[ADDRESS_HOST];
 
 	printf("Blocks that differ on %s are rewritten with this member's data.\n",
-	       member_node(vol, node, name));
+	       NODE_TEXT(vol, node));
 }
 
 int verify_members(struct nl *nl, const struct group *group, const struct verify_request *q)

@@ -50,7 +50,6 @@ static int client_list(struct target *t, const struct args *a)
 static void show_attach(struct nl_volume *vol)
 {
 	const char *before = "raftblk attach ";
-	char text[ADDRESS_TEXT];
 	struct raftblk_addr addr;
 
 	for (int self = 1; self >= 0; self--) {
@@ -58,7 +57,7 @@ static void show_attach(struct nl_volume *vol)
 			if (m->self != self || address_from_module(&m->address, &addr))
 				continue;
 			printf("%s%s", before, addr.port == RAFTBLK_DEFAULT_PORT ?
-			       m->address.ip : address_format(&addr, text));
+			       m->address.ip : ADDRESS_TEXT(&addr));
 			before = ",";
 		}
 	}

@@ -49,7 +49,7 @@ static int show_join(struct target *t, const struct request *q)
 {
 	const char *role = q->a->opt[OPT_ROLE];
 	struct nl_volume *vol __put = spec_get(t->vol);
-	char token[TOKEN_TEXT], addr[ADDRESS_TEXT];
+	char token[TOKEN_TEXT];
 	struct raftblk_addr self;
 	struct token plain;
 	int ret;
@@ -60,7 +60,7 @@ static int show_join(struct target *t, const struct request *q)
 	ret = keys_plain_token(t, &plain);
 	if (ret)
 		return ret;
-	printf("raftblk join %s %s --addr ADDRESS", address_format(&self, addr),
+	printf("raftblk join %s %s --addr ADDRESS", ADDRESS_TEXT(&self),
 	       vol->shards || vol->is_pool ? "--vg GROUP" : "DEVICE");
 	if (role && strcmp(role, "voter"))
 		printf(" --role %s", role);

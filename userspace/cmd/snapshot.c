@@ -44,12 +44,11 @@ static void add_json(struct json_object *list, const struct pool_snapshot *snap)
 
 static void add_row(struct table *table, const struct pool *p, const struct pool_snapshot *snap)
 {
-	char time[TIME_TEXT];
 	const char *before = "";
 
 	table_row(table, strcmp(state_of(snap), "lost") ? NULL : "red");
 	table_add(table, 0, "%s/%s@%s", p->name, snap->volume, snap->name);
-	table_add(table, 1, "%s", format_time(snap->time, time));
+	table_add(table, 1, "%s", TIME_TEXT(snap->time));
 	table_add(table, 2, "%s", SIZE_TEXT(snap->size));
 	if (strcmp(state_of(snap), "ok")) {
 		table_add(table, 3, snap->state == SNAPSHOT_GOOD ? "no machine: it is lost" : "being taken");

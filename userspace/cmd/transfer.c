@@ -4,7 +4,6 @@
 #include <stdio.h>
 
 #include "../cluster/ask.h"
-#include "../lib/address.h"
 #include "../lib/error.h"
 #include "../module/nl.h"
 #include "../module/node.h"
@@ -16,7 +15,6 @@
 /* Leadership returns to a node that has the device open, as soon as that one can lead. */
 static void tell_leader(const struct target *t, u32 id, bool already)
 {
-	char leader[ADDRESS_HOST], other[ADDRESS_HOST];
 	struct nl_volume *vol __put = NULL;
 	const char *name = t->name;
 	struct nl_member *owner;
@@ -28,13 +26,12 @@ static void tell_leader(const struct target *t, u32 id, bool already)
 	/* A machine that has died stays the owner until another one opens the device. */
 	returns = owner && owner->id != id && !owner->has.away &&
 		  member_has_flag(owner, RAFTBLK_MEMBER_NEW);
-	member_host(member_find(vol, id), leader);
-	member_host(owner, other);
 	if (returns)
 		printf("%s leads %s for a moment only, because %s has the volume open. To change that, "
-		       "unmount or close the volume there.\n", leader, name, other);
+		       "unmount or close the volume there.\n", HOST_TEXT(member_find(vol, id)), name,
+		       HOST_TEXT(owner));
 	else
-		printf("%s leads %s%s\n", leader, name, already ? " already" : "");
+		printf("%s leads %s%s\n", HOST_TEXT(member_find(vol, id)), name, already ? " already" : "");
 }
 
 static int run_transfer(struct target *t, const struct args *a)

@@ -1,6 +1,5 @@
 // SPDX-License-Identifier: GPL-2.0
 /* verify: compare the data of all members, and repair differences. */
-#include "../lib/address.h"
 #include "../lib/confirm.h"
 #include "../lib/error.h"
 #include "../lib/text.h"
@@ -15,13 +14,11 @@
 
 static int confirm_rewrite(struct nl_volume *vol, u32 node)
 {
-	char warning[400] = "", other[ADDRESS_HOST], self[ADDRESS_HOST];
+	const char *other = NODE_TEXT(vol, node), *self = NODE_TEXT(vol, vol->node_id);
 
-	member_node(vol, node, other);
-	text_add(warning, sizeof(warning), "Blocks that differ on %s get the data of this machine, %s.\n"
-		 "If %s has the right data, that data is lost.", other,
-		 member_node(vol, vol->node_id, self), other);
-	return confirm_name(warning, "volume", vol->name);
+	return confirm_name(FORMAT("Blocks that differ on %s get the data of this machine, %s.\n"
+				   "If %s has the right data, that data is lost.", other, self, other),
+			    "volume", vol->name);
 }
 
 static int check_verify(const struct args *a)

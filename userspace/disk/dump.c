@@ -22,13 +22,6 @@ static void add_uuid(struct json_object *j, const char *name, const u8 *uuid)
 	j_set_str(j, name, UUID_TEXT(uuid));
 }
 
-static void add_addr(struct json_object *j, const char *name, const struct raftblk_addr *addr)
-{
-	char text[ADDRESS_TEXT];
-
-	j_set_str(j, name, address_format(addr, text));
-}
-
 /* Never show the key. */
 static void fill_super(struct json_object *j, const struct raftblk_super *s, int copy)
 {
@@ -37,7 +30,7 @@ static void fill_super(struct json_object *j, const struct raftblk_super *s, int
 	add_uuid(j, "uuid", s->uuid);
 	add_uuid(j, "incarnation", s->incarnation);
 	j_set_u64(j, "node_id", s->node_id);
-	add_addr(j, "listen", &s->listen);
+	j_set_str(j, "listen", ADDRESS_TEXT(&s->listen));
 	j_set_u64(j, "block_size", s->block_size);
 	j_set_u64(j, "ring_start", s->ring_start);
 	j_set_u64(j, "ring_sectors", s->ring_sectors);
@@ -118,7 +111,7 @@ static void fill_config(struct json_object *j, const struct raftblk_config *c)
 			j_set_u64(jm, "replaces", m->replaces);
 		if (m->machine)
 			j_set_u64(jm, "machine", m->machine);
-		add_addr(jm, "address", &m->addr);
+		j_set_str(jm, "address", ADDRESS_TEXT(&m->addr));
 		add_uuid(jm, "incarnation", m->incarnation);
 	}
 }
@@ -237,7 +230,6 @@ static struct json_object *ckpt_json(const struct raftblk_ckpt *c)
 {
 	const __le64 *used = raftblk_sections_content(&c->applied.sections, RAFTBLK_SECTION_SHARDS);
 	struct json_object *j = json_object_new_object();
-	char text[TIME_TEXT];
 
 	j_set_u64(j, "generation", c->generation);
 	j_set_u64(j, "applied_index", c->applied.index);
@@ -256,7 +248,7 @@ static struct json_object *ckpt_json(const struct raftblk_ckpt *c)
 	if (c->places_version)
 		j_set_u64(j, "places_version", c->places_version);
 	if (c->heard_at)
-		j_set_str(j, "heard_at", format_time(c->heard_at, text));
+		j_set_str(j, "heard_at", TIME_TEXT(c->heard_at));
 	j_set_bool(j, "vmap", c->flags & RAFTBLK_CKPT_F_VMAP);
 	if (c->flags & RAFTBLK_CKPT_F_INCOMPLETE)
 		add_catchup(j, c);

@@ -183,7 +183,7 @@ char *address_format(const struct raftblk_addr *addr, char *buf)
 	char ip[INET6_ADDRSTRLEN];
 
 	address_format_ip(addr, ip);
-	snprintf(buf, ADDRESS_TEXT, addr->family == 4 ? "%s:%u" : "[%s]:%u", ip, addr->port);
+	snprintf(buf, ADDRESS_BYTES, addr->family == 4 ? "%s:%u" : "[%s]:%u", ip, addr->port);
 	return buf;
 }
 

@@ -16,10 +16,11 @@ const char *address_find(const char *text, u8 family, struct raftblk_addr *addr)
 /* Split HOST, HOST:PORT or [HOST]:PORT.  Without a port, @port stays as it is. */
 const char *address_split(const char *text, char *host, size_t size, u16 *port);
 
-/* With the port, and without it.  @buf: ADDRESS_TEXT bytes; returns it */
-#define ADDRESS_TEXT	64
+/* With the port, and without it.  @buf: ADDRESS_BYTES long; returns it */
+#define ADDRESS_BYTES	64
 char *address_format(const struct raftblk_addr *addr, char *buf);
 char *address_format_ip(const struct raftblk_addr *addr, char *buf);
+#define ADDRESS_TEXT(addr)	address_format(addr, (char[ADDRESS_BYTES]){ })
 
 /* Fill in @ss with the IP address of @a, and with @port.  Return its length. */
 socklen_t address_to_socket(const struct raftblk_addr *a, u16 port, struct sockaddr_storage *ss);

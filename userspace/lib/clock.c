@@ -71,13 +71,13 @@ int parse_ms(const char *text, u32 *ms)
 	       -1 : 0;
 }
 
-char *format_time(u64 ns, char *buf)
+char *format_time(u64 ns, char buf[TIME_BYTES])
 {
 	time_t seconds = ns / 1000000000;
 	struct tm tm;
 
-	if (!localtime_r(&seconds, &tm) || !strftime(buf, TIME_TEXT, "%Y-%m-%d %H:%M:%S", &tm))
-		snprintf(buf, TIME_TEXT, "unknown");
+	if (!localtime_r(&seconds, &tm) || !strftime(buf, TIME_BYTES, "%Y-%m-%d %H:%M:%S", &tm))
+		snprintf(buf, TIME_BYTES, "unknown");
 	return buf;
 }
 

@@ -15,9 +15,10 @@ int parse_seconds(const char *text, u32 *ms);
 /* The same, but only 0 needs no unit, and the result fits into an int. */
 int parse_ms(const char *text, u32 *ms);
 
-/* Nanoseconds since 1970 -> "2026-12-19 21:40:12", local time; @buf: TIME_TEXT bytes; returns it */
-#define TIME_TEXT	32
-char *format_time(u64 ns, char *buf);
+/* Nanoseconds since 1970 -> "2026-12-19 21:40:12", local time; returns @buf */
+#define TIME_BYTES	32
+char *format_time(u64 ns, char buf[TIME_BYTES]);
+#define TIME_TEXT(ns)	format_time(ns, (char[TIME_BYTES]){ })
 
 u64 now_ms(void);		/* from a clock that never goes back */
 u64 boot_ms(void);		/* from one that also runs while the machine is suspended */

@@ -65,7 +65,7 @@ static void hunt_note(struct hunt *h, u32 id, const struct raftblk_addr *addr, c
 		      enum fit fit)
 {
 	struct match *m = h->kinds & (addr ? NODE_MEMBER : NODE_CLIENT) ? &h->wanted : &h->other;
-	char exact[ADDRESS_TEXT];
+	char exact[ADDRESS_BYTES];
 
 	if (addr && h->kinds & NODE_NO_IDS)
 		address_format(addr, exact);
@@ -86,7 +86,7 @@ static void hunt_note(struct hunt *h, u32 id, const struct raftblk_addr *addr, c
 static enum fit member_fit(const struct hunt *h, const struct raftblk_addr *addr, const char *shown,
 			   bool self)
 {
-	char ip[ADDRESS_TEXT], own[ADDRESS_HOST] = "";
+	char ip[ADDRESS_BYTES], own[ADDRESS_HOST] = "";
 
 	if (h->port && h->port != addr->port)
 		return FIT_NONE;

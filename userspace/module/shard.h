@@ -21,6 +21,7 @@ static inline u64 shard_bit(u32 shard)
 /* Write "shard 3" or "shards 1 to 4, 7 and 9" to @text, which has SHARD_LIST bytes.  Return it. */
 #define SHARD_LIST	256
 char *shard_list(u64 set, char *text);
+#define SHARDS_TEXT(set)	shard_list(set, (char[SHARD_LIST]){ })
 
 /*
  * Get a shard as this machine uses it, with its "holders"; that needs no copy here.  The caller

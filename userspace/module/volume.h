@@ -49,6 +49,7 @@ u64 member_holder(struct nl_volume *vol, u64 but);
  * name even if /etc/hosts does not.  @buf: ADDRESS_HOST bytes; returns it
  */
 char *member_host(struct nl_member *member, char *buf);
+#define HOST_TEXT(member)	member_host(member, (char[ADDRESS_HOST]){ })
 
 /* Another member that seems to be on the machine of @member, or NULL. */
 struct nl_member *member_twin(struct nl_volume *vol, struct nl_member *member);
@@ -65,6 +66,7 @@ char *member_user(struct nl_volume *vol, u64 id, char *buf);
  * the same number may mean another machine in the pool.
  */
 char *member_node(struct nl_volume *vol, u64 id, char *buf);
+#define NODE_TEXT(vol, id)	member_node(vol, id, (char[ADDRESS_HOST]){ })
 
 /* Has a member or a holder this RAFTBLK_MEMBER_* flag?  It may be NULL. */
 #define member_has_flag(member, flag)	(!!(or_zero(member, flags) & (flag)))

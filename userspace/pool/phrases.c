@@ -86,7 +86,7 @@ static void add_field(char *text, char *field, const struct finding *f, const st
 	else if (!strcmp(name, "time"))
 		add(text, "%s", time_of(c->amount));
 	else if (!strcmp(name, "size"))
-		add(text, "%s", size_of(c->amount));
+		add(text, "%s", SIZE_TEXT(c->amount));
 	else if (!strcmp(name, "errno"))
 		add(text, "%s", strerror(c->amount));
 	else if (!strcmp(name, "pool"))

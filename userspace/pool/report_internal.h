@@ -8,7 +8,6 @@
 #include "report.h"
 
 #define add(text, ...)	text_add(text, HEALTH_TEXT, __VA_ARGS__)
-#define size_of(bytes)	format_size(bytes, (char[16]){ })
 #define time_of(ms)	report_duration(ms, (char[DURATION_TEXT]){ })
 
 /* Begin another part of a sentence. */

@@ -28,13 +28,13 @@ static void machine_row(struct table *t, const struct report *r, const struct si
 	if (noted && noted->drained)
 		table_add(t, MACHINE_STATE, ", drained");
 	table_add(t, COPIES, "%u", catalog_copies(r->pool.catalog, m->id));
-	table_add(t, PROMISED, "%s", size_of(catalog_promised(r->pool.catalog, m->id)));
+	table_add(t, PROMISED, "%s", SIZE_TEXT(catalog_promised(r->pool.catalog, m->id)));
 	if (!noted || !noted->space.bytes) {
 		for (int column = THIN; column <= METADATA; column++)
 			table_add(t, column, "-");
 		return;
 	}
-	table_add(t, THIN, "%s", size_of(noted->space.bytes));
+	table_add(t, THIN, "%s", SIZE_TEXT(noted->space.bytes));
 	table_add(t, DATA, "%u %%", noted->space.data);
 	table_add(t, METADATA, "%u %%", noted->space.metadata);
 }
@@ -73,8 +73,8 @@ static void volume_row(struct table *t, const struct report *r, const struct poo
 
 	table_row(t, grade ? health_states[grade].color : NULL);
 	table_add(t, VOLUME, "%s", v->name);
-	table_add(t, SIZE, "%s", size_of(v->size));
-	table_add(t, USED, "%s", size_of(v->used));
+	table_add(t, SIZE, "%s", SIZE_TEXT(v->size));
+	table_add(t, USED, "%s", SIZE_TEXT(v->used));
 	table_add(t, GOOD, "%u/%u", f.good, v->copies);
 	add_places(t, r, v);
 	for (u32 i = 0; i < v->nr_users; i++)
@@ -121,7 +121,7 @@ static void show_up(const struct report *r)
 			continue;
 		table_row(&t, grade ? health_states[grade].color : NULL);
 		table_add(&t, 0, "%s", vol->name);
-		table_add(&t, 1, "%s", size_of(vol->size));
+		table_add(&t, 1, "%s", SIZE_TEXT(vol->size));
 		table_add(&t, 2, "%s", member_is_client(vol) ? "-" : vol->path);
 		table_add(&t, 3, "%s", vol->bare ? "-" : DEVICE_TEXT(vol->name, vol->minor));
 		table_add(&t, 4, "%s", health_states[grade].label);

@@ -82,11 +82,10 @@ static void ask_pool(struct patient *c)
 static void ask_earlier_pool(struct patient *c)
 {
 	const struct raftblk_config *config = find_members(c->f);
-	char text[ADDRESS_TEXT];
 
 	for (const struct raftblk_member *m = config->member; m < config->member + config->nr; m++)
 		if (m->id != c->f->super.node_id)
-			ask_at(c, &m->addr, address_format(&m->addr, text), true);
+			ask_at(c, &m->addr, ADDRESS_TEXT(&m->addr), true);
 }
 
 /* The device of the old volume never becomes one of the new volume on another machine. */

@@ -59,7 +59,6 @@ static bool is_deleted(const struct estate *e, const struct lv *lv)
 
 static void show_copy(const struct estate *e, const struct lv *lv, bool force)
 {
-	char time[TIME_TEXT];
 	const char *flaw;
 	struct find f __find_release = { 0 };
 
@@ -71,7 +70,7 @@ static void show_copy(const struct estate *e, const struct lv *lv, bool force)
 	flaw = rescue_flaw(lv, &f);
 	printf("  - %s (%s) on %s: term %" PRIu64 ", entry %" PRIu64 "; last contact %s\n",
 	       f.super.name, SIZE_TEXT(f.sectors * 512), lv->path, f.term, f.last,
-	       f.ckpt.heard_at ? format_time(f.ckpt.heard_at, time) : "unknown");
+	       f.ckpt.heard_at ? TIME_TEXT(f.ckpt.heard_at) : "unknown");
 	if (flaw)
 		printf("    %s, because %s\n", force ? "DOUBTFUL" : "LEFT OUT without --force", flaw);
 	else if (find_who_had_more(&f))

@@ -19,21 +19,19 @@
 
 static int check_places(const struct raftblk_config *c)
 {
-	char text[ADDRESS_TEXT];
-
 	for (u32 i = 0; i < c->nr; i++)
 		for (u32 j = 0; j < i; j++)
 			if (raftblk_addr_same(&c->member[i].addr, &c->member[j].addr))
 				return fail(EXIT_USAGE, "--addr: nodes %u and %u would both have the address %s",
 					    c->member[j].id, c->member[i].id,
-					    address_format(&c->member[i].addr, text));
+					    ADDRESS_TEXT(&c->member[i].addr));
 	return EXIT_OK;
 }
 
 /* Take "NODE=ADDR,..." into the configuration. */
 static int parse_places(const char *text, const char *volume, struct raftblk_config *config)
 {
-	char copy[RAFTBLK_MAX_MEMBERS * ADDRESS_TEXT], *rest = copy, *part;
+	char copy[RAFTBLK_MAX_MEMBERS * ADDRESS_BYTES], *rest = copy, *part;
 
 	if (strlen(text) >= sizeof(copy))
 		return fail(EXIT_USAGE, "--addr is too long; give NODE=ADDR once for each member");

@@ -91,7 +91,7 @@ static int open_copy(struct salvage *s, u32 shard, bool write)
 static int refuse_missing(const struct salvage *s, u64 missing)
 {
 	const char *name = s->root->super.name, *group = s->old.vg.name;
-	char list[SHARD_LIST], lv[LVM_NAME], aside[800] = "";
+	char lv[LVM_NAME], aside[800] = "";
 	u32 first = __builtin_ctzll(missing) + 1;
 	const char *old = s->old.lv[first].path;
 
@@ -106,7 +106,7 @@ static int refuse_missing(const struct salvage *s, u64 missing)
 		    "    ssh MACHINE cat /dev/GROUP/%s > /dev/%s/%s\n"
 		    "    lvchange --addtag " LVM_TAG_VOLUME "%s --addtag " LVM_TAG_SHARD "%u %s/%s\n"
 		    "Then run this command again. If a shard has no copy left, restore a backup",
-		    shard_list(missing, list), group, aside, lv, group, lv, group, lv,
+		    SHARDS_TEXT(missing), group, aside, lv, group, lv, group, lv,
 		    UUID_TEXT(s->root->super.uuid), first, group, lv);
 }
 
@@ -145,11 +145,9 @@ static const char *describe_data(const struct find *f)
 
 static void show_as(const char *path, const struct find *f, const char *data)
 {
-	char time[TIME_TEXT];
-
 	printf("Shard %2u:     %s: %s; term %" PRIu64 ", entry %" PRIu64 "; last contact %s\n",
 	       f->super.shard, path, data, f->term, f->last,
-	       f->ckpt.heard_at ? format_time(f->ckpt.heard_at, time) : "unknown");
+	       f->ckpt.heard_at ? TIME_TEXT(f->ckpt.heard_at) : "unknown");
 	find_list_damage(f, stdout);
 }
 
@@ -193,7 +191,6 @@ static void show_size(const struct salvage *s)
 
 static void show_doubtful(const struct salvage *s)
 {
-	char list[SHARD_LIST];
 	u64 doubtful = 0;
 
 	for_each_copy(c, s)
@@ -202,7 +199,7 @@ static void show_doubtful(const struct salvage *s)
 	if (doubtful)
 		printf("WARNING: much may be missing in %s. If any machine has another copy, bring that\n"
 		       "here instead, and wipe no machine before you have checked the data.\n",
-		       shard_list(doubtful, list));
+		       SHARDS_TEXT(doubtful));
 }
 
 /*

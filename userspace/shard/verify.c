@@ -8,7 +8,6 @@
 #include <unistd.h>
 
 #include "../cluster/ask.h"
-#include "../lib/address.h"
 #include "../lib/clock.h"
 #include "../lib/error.h"
 #include "../lib/json.h"
@@ -154,24 +153,22 @@ static struct nl_member *best_machine(const struct run *r, u64 left, u64 *set)
 
 static void tell_left(const struct run *r)
 {
-	char list[SHARD_LIST], host[ADDRESS_HOST];
 	u64 left = r->wanted & ~r->planned, set;
 	struct nl_member *m;
 
 	if (left)
 		printf("Not compared, because this machine has no copy that votes: %s.\n",
-		       shard_list(left, list));
+		       SHARDS_TEXT(left));
 	for (; (m = best_machine(r, left, &set)); left &= ~set)
-		printf("For %s, run this command on %s%s.\n", shard_list(set, list), member_host(m, host),
+		printf("For %s, run this command on %s%s.\n", SHARDS_TEXT(set), HOST_TEXT(m),
 		       r->q->rewrite ? ", if that machine has the right data" : "");
 	if (left)
-		printf("No machine that answers can compare %s.\n", shard_list(left, list));
+		printf("No machine that answers can compare %s.\n", SHARDS_TEXT(left));
 }
 
 /* --repair never changes the data of the leader. */
 static void tell_own(const struct run *r)
 {
-	char list[SHARD_LIST];
 	u64 own = 0;
 
 	list_for_each(f, r->sum->findings)
@@ -179,14 +176,13 @@ static void tell_own(const struct run *r)
 			own |= shard_bit(f->shard);
 	if (own)
 		printf("This machine's own copy of %s differs. To repair it, run 'raftblk verify %s --repair' "
-		       "on another machine with a copy.\n", shard_list(own, list), r->name);
+		       "on another machine with a copy.\n", SHARDS_TEXT(own), r->name);
 }
 
 static int report(struct run *r)
 {
 	bool json = r->q->json, all = !r->q->if_leader;
 	struct json_object *j = NULL, *left;
-	char list[SHARD_LIST];
 	int ret = EXIT_OK;
 
 	if (json && !r->sum->has.shards) {
@@ -198,7 +194,7 @@ static int report(struct run *r)
 			json_object_array_add(left, json_object_new_uint64(shard));
 	} else if (r->begun) {
 		printf("%s %s of %s.\n", r->q->no_wait ? "Comparing" : "Compared",
-		       shard_list(r->begun, list), r->name);
+		       SHARDS_TEXT(r->begun), r->name);
 	}
 	if (r->sum->has.shards)
 		ret = verify_report(r->vol, r->sum, j);

@@ -20,7 +20,6 @@ static void tell_root_fault(const struct view *v, struct health *h)
 	struct nl_member *self = member_self(v->vol);
 	const char *name = v->name;
 	struct raftblk_addr addr;
-	char text[ADDRESS_TEXT];
 
 	h->next[0] = 0;
 	if (h->verdict.cause == RAFTBLK_CAUSE_REMOVED) {
@@ -35,7 +34,7 @@ static void tell_root_fault(const struct view *v, struct health *h)
 	add(h->next, "; if the disk is lost, ");
 	/* The others may not know this machine's name, or have the same one. */
 	add_drain(h->next, v->vol, address_from_module(&self->address, &addr) ? self->host :
-				   address_format(&addr, text));
+				   ADDRESS_TEXT(&addr));
 	add(h->next, " on another machine");
 }
 

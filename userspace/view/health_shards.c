@@ -64,8 +64,6 @@ static struct nl_copy *local_copy(const struct shards *s, const struct raftblk_g
 
 /* ---- what is wrong ---- */
 
-#define numbers(set)	shard_list(set, (char[SHARD_LIST]){ })
-
 /* The shards whose copy on machine @i does not work. */
 static u64 failed_on(const struct shards *s, u32 i)
 {
@@ -89,7 +87,7 @@ static u64 add_local(const struct shards *s, u64 failed, char *text, char *next)
 	for_each_group(g, s)
 		if (!local_copy(s, g) == !first && or_zero(local_copy(s, g), fault) == fault)
 			same |= failed & shard_bit(g->shard);
-	add(more(text, ", "), "this machine's copy of %s ", numbers(same));
+	add(more(text, ", "), "this machine's copy of %s ", SHARDS_TEXT(same));
 	if (!first) {
 		add(text, "is not up");
 		add(more(next, "; "), "run 'raftblk up %s'; if the copy is lost, run 'raftblk balance %s' "
@@ -119,13 +117,13 @@ static void add_machine(const struct shards *s, u32 i, char *text, char *next)
 	while (failed && s->self & (1U << i))
 		failed &= ~add_local(s, failed, text, next);
 	if (failed) {
-		add(more(text, ", "), "the copy of %s on %s does not work", numbers(failed), name);
+		add(more(text, ", "), "the copy of %s on %s does not work", SHARDS_TEXT(failed), name);
 		health_add_ask(next, s->v, i);
 	}
 	if (behind)
-		add(more(text, ", "), "%s catching up on %s", name, numbers(behind));
+		add(more(text, ", "), "%s catching up on %s", name, SHARDS_TEXT(behind));
 	if (cut)
-		add(more(text, ", "), "this machine does not reach %s on %s", numbers(cut), name);
+		add(more(text, ", "), "this machine does not reach %s on %s", SHARDS_TEXT(cut), name);
 	if (cut && !strstr(next, "firewall"))
 		health_add_cut(next, s->v, 1U << i);
 }
@@ -261,7 +259,7 @@ static void add_balance(const struct shards *s, char *next)
 		    health_number(s->copies - machines), s->copies - machines > 1 ? "s" : "", v->name);
 	if (removed)
 		add(more(next, "; "), "run 'raftblk balance %s' here, to free the space of the old copy of %s",
-		    v->name, numbers(removed));
+		    v->name, SHARDS_TEXT(removed));
 }
 
 /* ---- the sentence ---- */
@@ -280,17 +278,17 @@ static void add_waiting(const struct shards *s, struct health *h)
 	}
 	if (unreached) {
 		add(h->why, "this machine reaches a majority, but no leader in %s, and I/O may wait",
-		    numbers(set));
+		    SHARDS_TEXT(set));
 		return;
 	}
 	if (unheard)
-		add(h->why, "no copy of %s has answered", numbers(set));
+		add(h->why, "no copy of %s has answered", SHARDS_TEXT(set));
 	else if (h->verdict.cause == RAFTBLK_CAUSE_ELECTING)
-		add(h->why, "there is no leader yet in %s", numbers(set));
+		add(h->why, "there is no leader yet in %s", SHARDS_TEXT(set));
 	else if (h->verdict.cause == RAFTBLK_CAUSE_NO_LEADER)
-		add(h->why, "no leader gets elected in %s", numbers(set));
+		add(h->why, "no leader gets elected in %s", SHARDS_TEXT(set));
 	else
-		add(h->why, "there is no majority of good copies in %s", numbers(set));
+		add(h->why, "there is no majority of good copies in %s", SHARDS_TEXT(set));
 	add(h->why, ", and I/O waits");
 }
 

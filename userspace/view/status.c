@@ -15,6 +15,7 @@
 #include "../lib/kernels.h"
 #include "../lib/size.h"
 #include "../lib/terminal.h"
+#include "../lib/text.h"
 #include "../module/features.h"
 #include "../module/volume.h"
 #include "../service/fstab.h"
@@ -25,11 +26,9 @@
 
 struct nl_member *status_members(struct nl_volume *vol)
 {
-	char host[ADDRESS_HOST];
-
 	list_for_each(m, vol->members) {
 		field_set_text(m, part, member_part(m));
-		field_set_text(m, host, member_host(m, host));
+		field_set_text(m, host, HOST_TEXT(m));
 	}
 	return vol->members;
 }
@@ -120,7 +119,7 @@ static const char *format_place(const struct nl_address *addr, char *text)
 /* This member was also started on another machine. */
 static void show_elsewhere(struct nl_volume *vol)
 {
-	char text[ADDRESS_TEXT];
+	char text[ADDRESS_BYTES];
 	const char *at = format_place(&vol->elsewhere, text);
 
 	hint("The machine at %s runs a copy of this member. The copy was started later, so the volume "
@@ -134,7 +133,7 @@ static void show_elsewhere(struct nl_volume *vol)
 /* Members that run on two machines. */
 static void show_copies(struct nl_volume *vol)
 {
-	char one[ADDRESS_TEXT], other[ADDRESS_TEXT];
+	char one[ADDRESS_BYTES], other[ADDRESS_BYTES];
 
 	list_for_each(m, vol->members) {
 		const char *used;
@@ -270,14 +269,13 @@ void status_show_catchup(struct nl_volume *vol)
 static void show_verified(struct nl_verify *v)
 {
 	u64 at = time(NULL) - v->ended / 1000;
-	char when[TIME_TEXT];
 
 	if (v->shards)
 		printf("  copies of %zu shards", list_count(v->shards));
 	else
 		printf("  members");
 	printf(" last compared by this machine at %s: %" PRIu64 " blocks differed, %" PRIu64
-	       " were repaired%s\n", format_time(at * 1000000000, when), v->differ,
+	       " were repaired%s\n", TIME_TEXT(at * 1000000000), v->differ,
 	       v->mended, v->in_part || v->skipped ?
 	       "; not all data of all members was compared" : "");
 }
@@ -516,10 +514,7 @@ static void format_ms(u64 ms, char *out, size_t size)
 
 static void show_setting(const char *setting, const char *value, const char *meaning)
 {
-	char text[48];
-
-	snprintf(text, sizeof(text), "%s=%s", setting, value);
-	printf("  %-18s  %s\n", text, meaning);
+	printf("  %-18s  %s\n", FORMAT("%s=%s", setting, value), meaning);
 }
 
 static void show_encrypt(struct nl_volume *vol)

@@ -3,7 +3,6 @@
 #include <inttypes.h>
 #include <string.h>
 
-#include "../lib/address.h"
 #include "../lib/size.h"
 #include "../module/volume.h"
 #include "facts.h"
@@ -82,11 +81,10 @@ static void add_part(struct table *t, struct nl_volume *vol, struct nl_member *m
 {
 	const char *part = member_part(m);
 	bool other = member_has_flag(m, RAFTBLK_MEMBER_WITNESS) && strcmp(part, "witness");
-	char old[ADDRESS_HOST];
 
 	table_add(t, ROLE, "%s%s", part, other ? " (witness)" : "");
 	if (m->replaces)
-		table_add(t, ROLE, ", will replace %s", member_node(vol, m->replaces, old));
+		table_add(t, ROLE, ", will replace %s", NODE_TEXT(vol, m->replaces));
 }
 
 static const char *node_right(struct nl_volume *vol, u64 id, bool fenced, bool writes)

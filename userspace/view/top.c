@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: GPL-2.0
 #include <inttypes.h>
 #include <stdio.h>
-#include <string.h>
 
 #include "../lib/size.h"
 #include "../module/volume.h"
@@ -15,12 +14,6 @@
 static u64 per_second(u64 now, u64 old, u64 ms)
 {
 	return ms && now > old ? (now - old) * 1000 / ms : 0;
-}
-
-/* "12.3 MiB/s" */
-static char *byte_rate(u64 bytes, char *text)
-{
-	return strcat(format_size(bytes, text), "/s");
 }
 
 static char *format_us(u64 us, char *text)
@@ -53,10 +46,10 @@ static u64 time_for(u64 nr, const struct nl_latency *now, const struct nl_latenc
 static void show_work(const char *title, u64 nr, u64 bytes, struct nl_latency *latency,
 		      struct nl_latency *before)
 {
-	char size[24], mean[24], half[24], most[24];
+	char mean[24], half[24], most[24];
 	u64 count = latency_count(latency, LATENCY_ANY);
 
-	printf("  %-10s  %8" PRIu64 "/s  %12s", title, nr, byte_rate(bytes, size));
+	printf("  %-10s  %8" PRIu64 "/s  %10s/s", title, nr, SIZE_TEXT(bytes));
 	/* It came up again meanwhile. */
 	if (latency_count(before, LATENCY_ANY) > count)
 		before = NULL;
@@ -71,15 +64,13 @@ static void show_work(const char *title, u64 nr, u64 bytes, struct nl_latency *l
 
 static void show_traffic(struct nl_volume *vol, struct nl_volume *before, u64 ms)
 {
-	char sent[24], received[24];
-
 	list_for_each(m, vol->members) {
 		struct nl_member *old = before ? member_find(before, m->id) : NULL;
 
 		if (!m->self)
-			printf("  %-10s  sent %s, received %s\n", m->host,
-			       byte_rate(rate(m, old, tx_bytes, ms), sent),
-			       byte_rate(rate(m, old, rx_bytes, ms), received));
+			printf("  %-10s  sent %s/s, received %s/s\n", m->host,
+			       SIZE_TEXT(rate(m, old, tx_bytes, ms)),
+			       SIZE_TEXT(rate(m, old, rx_bytes, ms)));
 	}
 }
 

@@ -82,7 +82,7 @@ void test_address(void)
 		"10.0.0.1:7450", "192.168.1.2:1", "[fd00::1]:7450", "[2001:db8::5]:65535",
 	};
 	struct raftblk_addr a;
-	char text[ADDRESS_TEXT];
+	char text[ADDRESS_BYTES];
 	bool good = true;
 
 	for (size_t i = 0; i < ARRAY_SIZE(same); i++)
